@@ -15,7 +15,7 @@ HISTORIES = ./raft:TestSwarm ./kvraft:TestOnePartition3A ./shardctrler:TestBasic
             ./shardkv:TestStaticShards ./pow:TestConverge ./mr:TestWordCount
 PLATFORMS = linux/386 windows/amd64 darwin/arm64 freebsd/amd64
 
-.PHONY: all test race bench cover lint fmt mutants peers foreign today browser beam anywhere help
+.PHONY: all test race bench cover lint compat fmt mutants peers foreign today browser beam anywhere help
 
 all: lint race
 
@@ -40,8 +40,13 @@ cover: ## coverage of all packages by all tests, in cover.out and cover.html
 
 lint: ## gofmt, go vet, staticcheck
 	@files=$$(gofmt -l .); test -z "$$files" || { echo "needs gofmt:"; echo "$$files"; exit 1; }
+	@! grep -rnE --include='*.go' '^\s*//go:no(race|checkptr)|runtime\.Race[A-Z]' . || \
+	  { echo "nothing may be hidden from the race detector"; exit 1; }
 	$(GO) vet $(PKG)
 	$(GO) run $(STATICCHECK) $(PKG)
+
+compat: ## programs written against a release still work
+	cd main/compat && $(GO) test -count=1 -timeout $(TIMEOUT) ./...
 
 fmt: ## gofmt in place
 	gofmt -w .

@@ -10,9 +10,10 @@ import (
 // Go iterates over a map in random order, and encoding/gob sends the entries in that order.
 // This encoder sorts them by their encodings, so that equal maps have equal encodings.
 
+// A span is a part of a buffer.
+type span struct{ from, to int }
+
 // mapEntries appends the entries of m in canonical order.
-//
-//go:norace
 func (e *encoder) mapEntries(t *typeInfo, m reflect.Value, depth int) error {
 	n := m.Len()
 	e.buf = appendUint(e.buf, uint64(n))
@@ -40,7 +41,7 @@ func (e *encoder) mapEntries(t *typeInfo, m reflect.Value, depth int) error {
 	entries := e.entries[outer:]
 	if len(entries) > 1 {
 		// Nested maps are complete, so scratch is free.
-		e.scratch = appendRaw(e.scratch[:0], asString(e.buf[start:]))
+		e.scratch = append(e.scratch[:0], e.buf[start:]...)
 		unsorted := e.scratch
 		slices.SortFunc(entries, func(x, y span) int {
 			return bytes.Compare(
@@ -48,7 +49,7 @@ func (e *encoder) mapEntries(t *typeInfo, m reflect.Value, depth int) error {
 		})
 		e.buf = e.buf[:start]
 		for _, x := range entries {
-			e.buf = appendRaw(e.buf, asString(unsorted[x.from-start:x.to-start]))
+			e.buf = append(e.buf, unsorted[x.from-start:x.to-start]...)
 		}
 	}
 	e.entries = e.entries[:outer]
@@ -93,7 +94,6 @@ func (e *encoder) dynamicMapEntries(t *typeInfo, m reflect.Value, depth int) err
 	return nil
 }
 
-//go:norace
 func (e *encoder) mapEntry(t *typeInfo, key, elem unsafe.Pointer, depth int) error {
 	if err := e.element(t.key, key, depth); err != nil {
 		return err

@@ -44,19 +44,14 @@ func CodecFor(t reflect.Type) (*Codec, error) {
 // Append appends the encoding of v, which is a T or points to one, to dst and returns the
 // extended buffer. Equal values have equal encodings, in every process. If T is an
 // interface type, v may also be any value that implements it.
-//
-//go:norace
 func (c *Codec) Append(dst []byte, v any) ([]byte, error) {
 	e := encoder{buf: dst}
-	err := c.encode(&e, v)
-	noteBytes(noteWrite, dst[len(dst):min(len(e.buf), cap(dst))])
-	if err != nil {
+	if err := c.encode(&e, v); err != nil {
 		return dst, err
 	}
 	return e.buf, nil
 }
 
-//go:norace
 func (c *Codec) encode(e *encoder, v any) error {
 	t := reflect.TypeOf(v)
 	if t != nil {
@@ -88,7 +83,6 @@ func (c *Codec) encode(e *encoder, v any) error {
 // Like [Fingerprint] it is equal for equal values, in every process, but it costs a
 // fraction. The two hashes of a value differ.
 func (c *Codec) Sum(b []byte) uint64 {
-	noteBytes(noteRead, b)
 	return hash(seed^c.info.hash, b)
 }
 
@@ -99,8 +93,6 @@ func (c *Codec) Sum(b []byte) uint64 {
 //
 // Like a [LabDecoder], Decode accepts untrusted input. The decoded value shares no memory
 // with b.
-//
-//go:norace
 func (c *Codec) Decode(b []byte, v any) error {
 	eng, r, err := c.engine, c.value, c.err
 	p := unsafe.Pointer(nil)
@@ -116,9 +108,8 @@ func (c *Codec) Decode(b []byte, v any) error {
 	if err != nil {
 		return err
 	}
-	noteBytes(noteRead, b)
 	d := newDecoder(b, nil)
-	if err := d.topLevel(eng, r.open(p), 0); err != nil {
+	if err := d.topLevel(eng, r.alloc(p), 0); err != nil {
 		return err
 	}
 	return d.end()

@@ -91,7 +91,7 @@ func (d *decoder) decode(w *wireType, r *typeRef, p unsafe.Pointer) error {
 	if err != nil {
 		return err
 	}
-	return d.topLevel(eng, r.open(p), 0)
+	return d.topLevel(eng, r.alloc(p), 0)
 }
 
 // typeID reads a type id. It precedes a value or, if negative, the definition of type -id.

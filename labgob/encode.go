@@ -66,8 +66,6 @@ func (r *typeRef) unregisteredError() error {
 
 // topLevel appends the value of a message or of an interface. A value other than a struct
 // is preceded by a zero; gob calls it a singleton.
-//
-//go:norace
 func (e *encoder) topLevel(t *typeInfo, p unsafe.Pointer, depth int) error {
 	if t.encKind != kindStruct {
 		e.buf = append(e.buf, 0)
@@ -77,8 +75,6 @@ func (e *encoder) topLevel(t *typeInfo, p unsafe.Pointer, depth int) error {
 
 // element appends an array element, slice element, map key or map element. Unlike a struct
 // field, it cannot be omitted.
-//
-//go:norace
 func (e *encoder) element(r *typeRef, p unsafe.Pointer, depth int) error {
 	if p = r.deref(p); p == nil {
 		if e.hashing {
@@ -95,9 +91,6 @@ func (e *encoder) element(r *typeRef, p unsafe.Pointer, depth int) error {
 // It leaves values that contain no others to leaf, which keeps its own frame small. Calls of value
 // are nested, often on the small stack of a new goroutine, and copying that stack to a larger one
 // takes as long as encoding a message.
-//
-//go:norace
-//go:nocheckptr
 func (e *encoder) value(t *typeInfo, p unsafe.Pointer, depth int) error {
 	if depth > maxDepth {
 		return errDepth
@@ -108,14 +101,10 @@ func (e *encoder) value(t *typeInfo, p unsafe.Pointer, depth int) error {
 	case kindInterface:
 		return e.interfaceValue(t, p, depth+1)
 	case kindArray:
-		if !t.whole {
-			t.noteElements(noteRead, p, t.len)
-		}
 		return e.elements(t, p, t.len, depth+1)
 	case kindSlice:
 		s := *(*[]byte)(p) // whatever its elements are
 		first := unsafe.Pointer(unsafe.SliceData(s))
-		t.noteElements(noteRead, first, len(s))
 		return e.elements(t, first, len(s), depth+1)
 	case kindMap:
 		return e.mapEntries(t, reflect.NewAt(t.typ, p).Elem(), depth+1)
@@ -125,9 +114,6 @@ func (e *encoder) value(t *typeInfo, p unsafe.Pointer, depth int) error {
 }
 
 // leaf appends the value at p, which contains no others.
-//
-//go:norace
-//go:nocheckptr
 func (e *encoder) leaf(t *typeInfo, p unsafe.Pointer) error {
 	switch t.encKind {
 	case kindBool:
@@ -145,9 +131,7 @@ func (e *encoder) leaf(t *typeInfo, p unsafe.Pointer) error {
 	case kindString:
 		e.buf = appendText(e.buf, *(*string)(p))
 	case kindBytes:
-		b := *(*[]byte)(p)
-		noteRead(unsafe.Pointer(unsafe.SliceData(b)), len(b))
-		e.buf = appendBytes(e.buf, b)
+		e.buf = appendBytes(e.buf, *(*[]byte)(p))
 	case kindOpaque:
 		b, err := t.marshal(p)
 		switch {
@@ -169,9 +153,6 @@ func (e *encoder) leaf(t *typeInfo, p unsafe.Pointer) error {
 
 // structFields appends the fields of the struct at p that are not zero, each preceded by the
 // difference between its number and that of the previous one, and a final zero.
-//
-//go:norace
-//go:nocheckptr
 func (e *encoder) structFields(t *typeInfo, p unsafe.Pointer, depth int) error {
 	if e.hashing && t.text && len(t.fields) == 0 {
 		e.text(t, p)
@@ -199,9 +180,6 @@ func (e *encoder) structFields(t *typeInfo, p unsafe.Pointer, depth int) error {
 
 // omit reports whether the encoder omits a field whose value is at p, because the receiver has
 // the zero value already.
-//
-//go:norace
-//go:nocheckptr
 func (f *field) omit(p unsafe.Pointer, hashing bool) bool {
 	switch f.encKind {
 	case kindBytes, kindSlice:
@@ -222,9 +200,6 @@ func (f *field) omit(p unsafe.Pointer, hashing bool) bool {
 }
 
 // elements appends the n elements of an array or slice, the first of which is at p.
-//
-//go:norace
-//go:nocheckptr
 func (e *encoder) elements(t *typeInfo, p unsafe.Pointer, n, depth int) error {
 	e.buf = appendUint(e.buf, uint64(n))
 	if t.isBytes() {
@@ -240,9 +215,6 @@ func (e *encoder) elements(t *typeInfo, p unsafe.Pointer, n, depth int) error {
 }
 
 // interfaceValue appends the concrete value of the interface at p, which is of type t.
-//
-//go:norace
-//go:nocheckptr
 func (e *encoder) interfaceValue(t *typeInfo, p unsafe.Pointer, depth int) error {
 	v := t.loadInterface(p)
 	if v == nil {
@@ -280,7 +252,6 @@ func (e *encoder) interfaceValue(t *typeInfo, p unsafe.Pointer, depth int) error
 
 // concreteType appends the name of an interface value's type and, in a stream, its id.
 //
-//go:norace
 //go:noinline
 func (e *encoder) concreteType(c *concrete) error {
 	r := c.ref
@@ -307,7 +278,6 @@ func (e *encoder) beginLength() (at int) {
 	return len(e.buf) - 1
 }
 
-//go:norace
 func (e *encoder) endLength(at int) {
 	n := len(e.buf) - at - 1
 	if n < 0x80 {

@@ -66,8 +66,6 @@ func (s *encStream) append(dst []byte, v any) ([]byte, error) {
 }
 
 // id returns the id of w, assigning one on first use.
-//
-//go:norace
 func (s *encStream) id(w *wireType) int32 {
 	if id := basicIDs[w.kind]; id != 0 {
 		return id

@@ -19,7 +19,6 @@ func Unmarshal(b []byte, v any) error {
 	if err != nil {
 		return err
 	}
-	noteBytes(noteRead, b)
 	s := decStream{next: func() ([]byte, error) {
 		if len(b) == 0 {
 			return nil, io.EOF

@@ -3,6 +3,7 @@ package labgob
 import (
 	"math"
 	"math/bits"
+	"slices"
 )
 
 // Gob encodes an unsigned integer below 128 as one byte, and any other as a byte that holds
@@ -11,14 +12,7 @@ import (
 // lowest bit is set. A float is the unsigned integer made of its bytes in reverse, because
 // its low bytes are often zero.
 
-// appendUint is exempt from the race detector, where each byte would cost a call: it only touches
-// b, which belongs to the encoder.
-//
-//go:norace
 func appendUint(b []byte, x uint64) []byte {
-	if raceEnabled && cap(b)-len(b) < 9 {
-		b = room(b, 9)
-	}
 	if x < 0x80 {
 		return append(b, byte(x))
 	}
@@ -32,10 +26,8 @@ func appendUint(b []byte, x uint64) []byte {
 
 // appendUint8s is appendUint for each element of a byte array: a byte from 0x80 on follows 0xff.
 // It does without branches, since a processor can't predict the bytes of a hash.
-//
-//go:norace
 func appendUint8s(b, elements []byte) []byte {
-	b = room(b, 2*len(elements))
+	b = slices.Grow(b, 2*len(elements))
 	to, n := b[len(b):len(b)+2*len(elements)], 0
 	for _, x := range elements {
 		to[n] = 0xff
@@ -60,8 +52,6 @@ func appendFloat(b []byte, f float64) []byte {
 
 // readUint decodes an unsigned integer at the start of b and returns the number of bytes it
 // takes: 0 if b is too short, -1 if the integer is malformed.
-//
-//go:norace
 func readUint(b []byte) (x uint64, n int) {
 	if len(b) == 0 {
 		return 0, 0

@@ -43,7 +43,7 @@ func newRacy() *racy {
 		Keys:  []valMethod{{"k"}, {"l"}}}
 }
 
-// The codec touches memory unseen by the race detector and has to tell it. Each case is a mistake
+// The race detector must see what the codec accesses by unsafe pointers. Each case is a mistake
 // of the caller, in a process of its own, since the report makes that one fail.
 func TestRacesWithTheCodecAreFound(t *testing.T) {
 	codec, promoted := codecFor[racy](t), codecFor[struct{ Promoted int }](t)

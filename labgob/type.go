@@ -59,8 +59,6 @@ type typeInfo struct {
 	len     int          // of an array
 	size    int          // of a value's own memory, in bytes
 	stride  int          // between the elements of an array or slice
-	parts   []span       // what is sent of that memory
-	whole   bool         // all of it is sent
 	direct  bool         // an interface holds the value itself: see typeRef.locate
 	methods bool         // of an interface: its type has methods
 	mutable bool         // a method may change the value, or a part of it, to encode it
@@ -98,8 +96,6 @@ var typeRefs sync.Map
 var buildMu sync.Mutex
 
 // typeRefOf returns the typeRef for t.
-//
-//go:norace
 func typeRefOf(t reflect.Type) *typeRef {
 	if r, ok := typeRefs.Load(t); ok {
 		return r.(*typeRef)
@@ -274,8 +270,6 @@ func (b typeBuilder) finish() {
 		})
 	}
 	for _, t := range b {
-		t.parts = (&typeRef{typeInfo: t}).appendParts(nil, 0, t.size)
-		t.whole = covers(t.parts, t.size)
 		t.direct = t.isDirect()
 		t.methods = t.kind == kindInterface && t.typ.NumMethod() > 0
 		t.wire = &wireType{kind: t.encKind, via: t.enc, name: t.typ.Name(), len: t.len}

@@ -107,8 +107,6 @@ func CheckDefault(v any) {
 
 // findNonZero reports whether the value at p is, or contains, a number, string or boolean that is
 // not zero. The path leads to it, as in ".Field.Field".
-//
-//go:norace
 func (t *typeInfo) findNonZero(p unsafe.Pointer, depth int) (path string, found bool) {
 	switch t.kind {
 	case kindBool, kindInt, kindUint, kindFloat, kindComplex, kindString:

@@ -96,8 +96,6 @@ func (e *ClientEnd) Call(svcMeth string, args, reply any) bool {
 }
 
 // Do is like [ClientEnd.Call] but returns the reason for a failure, a *[CallError].
-//
-//go:norace
 func (e *ClientEnd) Do(svcMeth string, args, reply any) error {
 	c := newCall(e, svcMeth, args, reply)
 	c.ready = make(chan struct{}, 1)
@@ -115,8 +113,6 @@ func (e *ClientEnd) Do(svcMeth string, args, reply any) error {
 //
 // Go sends the requests of one end in the order of its calls. In a simulation, these must
 // therefore not race with each other; if they do, use [ClientEnd.Begin].
-//
-//go:norace
 func (e *ClientEnd) Go(svcMeth string, args, reply any, done func(error)) {
 	c := newCall(e, svcMeth, args, reply)
 	c.done = done

@@ -18,8 +18,6 @@ type engine struct {
 // In a simulation, f runs as an event of its own: everything it causes happens before the next
 // event. Callbacks of one instant run before the messages of that instant, in the order of their
 // keys. Those with equal keys run in the order in which they were added.
-//
-//go:norace
 func (n *Network) At(when time.Time, key string, f func()) {
 	due, x := n.instantOf(when), &other{key: key, callback: f}
 	if n.simulated() {
@@ -58,10 +56,7 @@ func (n *Network) now() instant {
 }
 
 // instantOf converts t. A bubble has no monotonic clock, so a simulation can subtract wall clocks,
-// which is cheaper than [time.Time.Sub]. It is exempt from the race detector, like the heap,
-// because it reads only what never changes.
-//
-//go:norace
+// which is cheaper than [time.Time.Sub].
 func (n *Network) instantOf(t time.Time) instant {
 	if s := t.Unix(); n.simulated() && s >= 0 && s < 1<<33 {
 		return instant(t.UnixNano() - n.base.UnixNano())
@@ -70,8 +65,6 @@ func (n *Network) instantOf(t time.Time) instant {
 }
 
 // simulate is the engine's goroutine.
-//
-//go:norace
 func (n *Network) simulate() {
 	ended := false
 	defer func() {
@@ -130,8 +123,6 @@ func (g *engine) sleepsUntil() instant {
 
 // executeNext executes the first event. If it ends a call that has a cohort, the events that end
 // the rest of the cohort at the same instant are part of it.
-//
-//go:norace
 func (n *Network) executeNext() {
 	h := &n.engine.heap
 	x := h.pop()
@@ -143,8 +134,6 @@ func (n *Network) executeNext() {
 }
 
 // cohort returns the cohort of the call that x ends, or nil.
-//
-//go:norace
 func (x *entry) cohort() *call {
 	switch {
 	case x.message != nil && x.message.reply:
@@ -155,7 +144,6 @@ func (x *entry) cohort() *call {
 	return nil
 }
 
-//go:norace
 func (n *Network) execute(x entry) {
 	switch {
 	case x.message != nil:

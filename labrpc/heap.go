@@ -38,9 +38,6 @@ type other struct {
 func (x *entry) isCallback() bool { return x.other != nil && x.other.callback != nil }
 
 // A heap is a priority queue of events. It is not safe for concurrent use.
-//
-// Suites run under the race detector, which turns every memory access into a function call. The
-// functions that compare and move entries are exempt: they touch nothing but the heap.
 type heap struct {
 	entries []entry
 	pushed  uint64 // number of entries ever pushed
@@ -54,7 +51,6 @@ func (h *heap) first() instant {
 	return h.entries[0].due
 }
 
-//go:norace
 func (x *entry) before(y *entry) bool {
 	if x.due != y.due {
 		return x.due < y.due
@@ -67,7 +63,6 @@ func (x *entry) before(y *entry) bool {
 	return x.order < y.order
 }
 
-//go:norace
 func (h *heap) push(due instant, m *message, o *other) {
 	h.pushed++
 	x := entry{due, h.pushed, m, o}
@@ -83,7 +78,6 @@ func (h *heap) push(due instant, m *message, o *other) {
 	e[i] = x
 }
 
-//go:norace
 func (h *heap) pop() entry {
 	e := h.entries
 	first, last := e[0], len(e)-1

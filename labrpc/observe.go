@@ -87,10 +87,7 @@ func (n *Network) noteSent(p *policy, m *message, due instant, why string) {
 	n.note(p, kind, m, due, why)
 }
 
-// note notifies the observer of an event. It is exempt from the race detector, where building an
-// Event would cost a dozen calls: messages are immutable, and their calls belong to the caller.
-//
-//go:norace
+// note notifies the observer of an event.
 func (n *Network) note(p *policy, kind EventKind, m *message, due instant, why string) {
 	if p.observer == nil {
 		return

@@ -40,8 +40,6 @@ func newOutbox() outbox {
 
 // unlock unlocks the outbox after something was added that is due at the given time. It wakes the
 // engine if that would sleep for longer.
-//
-//go:norace
 func (o *outbox) unlock(due instant) {
 	o.filled = true
 	wake := due < o.until
@@ -56,15 +54,13 @@ func (o *outbox) unlock(due instant) {
 
 // take empties the outbox. If it is empty already, take returns nil and registers that the engine
 // is going to sleep until the given time. All other goroutines must be at rest.
-//
-//go:norace
 func (o *outbox) take(until instant) *step {
-	if !o.filled { // without the lock, since the others are at rest
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !o.filled {
 		o.until = until
 		return nil
 	}
-	o.mu.Lock()
-	defer o.mu.Unlock()
 	s := o.step
 	o.step, o.last = o.last, s
 	o.step.reset()
@@ -73,8 +69,6 @@ func (o *outbox) take(until instant) *step {
 }
 
 // reset empties a step for reuse. It does not keep the memory of a large one.
-//
-//go:norace
 func (s *step) reset() {
 	if len(s.sent)+len(s.callbacks) > 1000 {
 		*s = step{}
@@ -86,8 +80,6 @@ func (s *step) reset() {
 }
 
 // rest registers that the engine is going to sleep. It reports false if there is something to do.
-//
-//go:norace
 func (o *outbox) rest(until instant) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -98,8 +90,6 @@ func (o *outbox) rest(until instant) bool {
 }
 
 // post queues a message that is being sent.
-//
-//go:norace
 func (n *Network) post(m *message) {
 	o := &n.outbox
 	o.mu.Lock()
@@ -125,8 +115,6 @@ func (n *Network) resume(held []*message) {
 // drain sorts the messages of a step, numbers them, and decides what happens to each. The engine
 // calls it when all goroutines are blocked. It reports whether user code has run and may have
 // woken some.
-//
-//go:norace
 func (n *Network) drain(step *step) (again bool) {
 	sent, resumed, canceled := step.sent, step.resumed, step.canceled
 	now := n.now()
@@ -172,8 +160,6 @@ func (n *Network) drain(step *step) (again bool) {
 }
 
 // compareSent defines the order of the messages of one step.
-//
-//go:norace
 func compareSent(a, b *message) int {
 	if x := a.link().compare(b.link().linkName); x != 0 {
 		return x
@@ -211,8 +197,6 @@ func compareSent(a, b *message) int {
 // goroutines make the same call through one end. Which of them comes first is up to the Go
 // scheduler, so it must not matter: the calls form a cohort, which shares one fate and ends in one
 // step. If the server replies differently to each, however, it remains open who gets which reply.
-//
-//go:norace
 func (m *message) sameAs(o *message) bool {
 	c, d := m.call, o.call
 	return !o.reply && c.end == d.end && c.turn == 0 && d.turn == 0 &&

@@ -11,8 +11,6 @@ type trip struct {
 }
 
 // plan rolls the dice for one copy of m.
-//
-//go:norace
 func (m *message) plan(copy int, cond *Conditions, p *policy, v Verdict, now instant) (t trip) {
 	f := m.call.fate
 	t.timeout = m.call.timeout(p.maxTimeout())
@@ -45,8 +43,6 @@ func (m *message) plan(copy int, cond *Conditions, p *policy, v Verdict, now ins
 }
 
 // planCourse adds the effects of the course's switches.
-//
-//go:norace
 func (m *message) planCourse(copy int, p *policy, now instant, t *trip) {
 	const ms = time.Millisecond
 	f := m.call.fate
@@ -67,8 +63,6 @@ func (m *message) planCourse(copy int, p *policy, now instant, t *trip) {
 }
 
 // sample draws from d, using the answers to q and to the question after it.
-//
-//go:norace
 func (f fate) sample(d Dist, q question, copy int) time.Duration {
 	if d.IsZero() {
 		return 0

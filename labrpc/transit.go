@@ -6,8 +6,6 @@ import (
 )
 
 // send sends the request of a call.
-//
-//go:norace
 func (n *Network) send(c *call) {
 	m := &c.request
 	n.calls.Add(1)
@@ -79,8 +77,6 @@ func (n *Network) abandon(c *call) {
 var errDeleted = fmt.Errorf("%w: the end is deleted", ErrClosed)
 
 // destination returns the server that the call reaches at the moment, or nil.
-//
-//go:norace
 func (c *call) destination() *Server {
 	if e := c.end; !e.enabled.Load() || e.deleted.Load() || c.route.host == nil {
 		return nil
@@ -89,8 +85,6 @@ func (c *call) destination() *Server {
 }
 
 // respond sends a reply.
-//
-//go:norace
 func (n *Network) respond(r *message) {
 	if n.simulated() {
 		n.post(r)
@@ -101,8 +95,6 @@ func (n *Network) respond(r *message) {
 
 // judge decides what happens to a message that is being sent. In a simulation, only the engine
 // calls it, in the one order.
-//
-//go:norace
 func (n *Network) judge(m *message, p *policy) {
 	c := m.call
 	if m.reply {
@@ -180,8 +172,6 @@ func (n *Network) judge(m *message, p *policy) {
 }
 
 // unreachable returns the reason why m cannot be sent at all, or "".
-//
-//go:norace
 func (m *message) unreachable(p *policy, cond *Conditions) string {
 	e := m.call.end
 	switch {
@@ -216,8 +206,6 @@ func (n *Network) deliver(m *message, due instant) {
 }
 
 // arrive handles m at the far end of its link, unless the link is cut or on hold.
-//
-//go:norace
 func (n *Network) arrive(m *message) {
 	p := n.policy.Load()
 	l := m.link()
@@ -248,7 +236,6 @@ func (n *Network) arrive(m *message) {
 	n.workers.run(n, m, s)
 }
 
-//go:norace
 func (n *Network) arriveReply(m *message) {
 	if !m.call.finish(m, nil) {
 		n.note(n.policy.Load(), Ignored, m, 0, "the call is over")

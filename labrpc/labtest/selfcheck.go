@@ -13,8 +13,7 @@ import (
 )
 
 // eventLog keeps all events of a run. It grows in pieces: copying a growing slice over and over
-// would cost more than the rest of the self-check. Only the engine's goroutine touches it, hence
-// the exemptions from the race detector.
+// would cost more than the rest of the self-check. Only the engine's goroutine touches it.
 type eventLog struct {
 	pieces [][]sim.Event // all but the last are full
 	n      int
@@ -22,7 +21,6 @@ type eventLog struct {
 
 const pieceSize = 256
 
-//go:norace
 func (l *eventLog) add(e sim.Event) {
 	if l.n%pieceSize == 0 {
 		l.pieces = append(l.pieces, make([]sim.Event, 0, pieceSize))
@@ -47,7 +45,6 @@ type divergence struct {
 	was, is []byte // scratch
 }
 
-//go:norace
 func (d *divergence) sink(e sim.Event) {
 	if d.found {
 		return

@@ -23,8 +23,6 @@ func newClock(h Host) clock {
 }
 
 // elapsed returns the time since start. Without a monotonic clock, [time.Since] is slow.
-//
-//go:norace
 func (c *clock) elapsed() time.Duration {
 	if c.wall {
 		return time.Duration(time.Now().UnixNano() - c.start.UnixNano())
@@ -34,8 +32,6 @@ func (c *clock) elapsed() time.Duration {
 
 // now reads the clock: the time since its creation. A change of pace takes effect from the
 // previous reading on.
-//
-//go:norace
 func (c *clock) now() time.Duration {
 	t := c.elapsed()
 	d := t - c.since
@@ -50,8 +46,6 @@ func (c *clock) now() time.Duration {
 // wakeAt calls f when the clock reaches the given time, or earlier. The clock must just have been
 // read. If the timer is already set for an earlier time, it stays: an unnecessary wake-up costs
 // less than resetting the timer for each message that postpones a deadline.
-//
-//go:norace
 func (c *clock) wakeAt(at time.Duration, f func()) {
 	d := max(at-c.read, 0)
 	if pace := c.host.Pace(); pace != 1 {

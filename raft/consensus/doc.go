@@ -7,10 +7,6 @@
 // and the current time to [Node.Step], and then calls [Node.Take] for the resulting work: first
 // the writes and, once they are durable, everything else. A leader does both at once.
 //
-// Functions that run for nearly every event are exempt from the race detector (go:norace), since
-// watching them took a sixth of the time of Raft's suite. Step is not exempt, so the detector still
-// finds goroutines that share a node.
-//
 // Figure 2 is implemented in:
 //
 //	State                     node.go, log.go, progress.go (nextIndex, matchIndex)

@@ -50,8 +50,6 @@ func (f *inflight) openSince(seq int) bool {
 }
 
 // send records a message and returns its sequence number.
-//
-//go:norace
 func (f *inflight) send(now time.Duration, carries span, bytes int, acked position) int {
 	f.seq++
 	if len(f.list) == cap(f.list) {
@@ -73,8 +71,6 @@ func (f *inflight) send(now time.Duration, carries span, bytes int, acked positi
 
 // answer records the reply to message seq and returns that message, or the zero message if the
 // reply is a duplicate.
-//
-//go:norace
 func (f *inflight) answer(now time.Duration, seq int) sentMessage {
 	m := f.remove(seq)
 	if m.seq == 0 {
@@ -87,8 +83,6 @@ func (f *inflight) answer(now time.Duration, seq int) sentMessage {
 }
 
 // remove removes message seq from the list and returns it.
-//
-//go:norace
 func (f *inflight) remove(seq int) sentMessage {
 	i, ok := slices.BinarySearchFunc(f.list, seq,
 		func(m sentMessage, n int) int { return m.seq - n })
@@ -111,8 +105,6 @@ func (f *inflight) close(m *sentMessage) {
 }
 
 // cancel closes the messages that carry nothing at or after pos.
-//
-//go:norace
 func (f *inflight) cancel(pos position) {
 	for i := range f.list {
 		if m := &f.list[i]; !pos.before(m.carries.to) {
@@ -123,8 +115,6 @@ func (f *inflight) cancel(pos position) {
 }
 
 // takeLost closes and returns the messages that are presumed lost by now.
-//
-//go:norace
 func (f *inflight) takeLost(now time.Duration) (lost []sentMessage) {
 	timeout := false
 	for i := range f.list {
@@ -147,8 +137,6 @@ func (f *inflight) takeLost(now time.Duration) (lost []sentMessage) {
 }
 
 // due returns when the next message will be presumed lost.
-//
-//go:norace
 func (f *inflight) due() time.Duration {
 	if f.open > 0 {
 		for i := range f.list {
@@ -160,7 +148,6 @@ func (f *inflight) due() time.Duration {
 	return never
 }
 
-//go:norace
 func (f *inflight) lostAt(m *sentMessage) time.Duration {
 	if m.seq < f.answered {
 		return m.sentAt + f.rtt.reordering()
@@ -170,8 +157,6 @@ func (f *inflight) lostAt(m *sentMessage) time.Duration {
 
 // acked returns the position before which everything has been acknowledged, given the position
 // from which nothing was sent yet, and what was lost.
-//
-//go:norace
 func (f *inflight) acked(next position, lost []span) position {
 	if len(lost) > 0 {
 		next = earlier(next, lost[0].from)

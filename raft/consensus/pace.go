@@ -42,8 +42,6 @@ func (p *pace) sent(inflight int) { p.roundPeak = max(p.roundPeak, inflight) }
 
 // answered records the reply to message seq, sent when inflight bytes were in flight. next is the
 // sequence number of the next message.
-//
-//go:norace
 func (p *pace) answered(seq int, rtt time.Duration, inflight, next int) {
 	rtt = max(rtt, 1)
 	if p.minRTT == 0 || rtt < p.minRTT {

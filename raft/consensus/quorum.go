@@ -8,8 +8,6 @@ func (n *Node) members() *Configuration { return n.configs.latest().Configuratio
 // quorumReached returns the largest value that a majority of the voters has reached, and in joint
 // consensus a majority of the old ones, too (§6). For matchIndex it is the N of Figure 2: "there
 // exists an N such that a majority of matchIndex[i] ≥ N".
-//
-//go:norace
 func (n *Node) quorumReached(value func(server int) int) int {
 	reached := maxIndex
 	for _, voters := range n.members().sets() {

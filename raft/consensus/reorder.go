@@ -130,8 +130,6 @@ func (b *reorderBuffer) partial(index int) *heldAppend {
 
 // next removes and returns an append that continues the log, or nil if there is none. It drops
 // those that the log already covers, and those that contradict it. matched is as in hold.
-//
-//go:norace
 func (b *reorderBuffer) next(l *log, matched int) *AppendEntriesArgs {
 	for len(b.list) > 0 {
 		a := b.list[0]
@@ -152,8 +150,6 @@ func (b *reorderBuffer) next(l *log, matched int) *AppendEntriesArgs {
 }
 
 // receiveAppend handles an append that may carry part of an entry, or arrive out of order.
-//
-//go:norace
 func (n *Node) receiveAppend(from int, m *AppendEntriesArgs) *AppendEntriesReply {
 	whole := m
 	if m.isPart() { // on its own it is no more than a heartbeat

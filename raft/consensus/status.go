@@ -14,8 +14,6 @@ type Status struct {
 }
 
 // Status returns the node's state.
-//
-//go:norace
 func (n *Node) Status() Status {
 	s := Status{
 		ID: n.cfg.ID, Role: n.role, Term: n.hard.Term, VotedFor: n.hard.VotedFor, Leader: n.leader,

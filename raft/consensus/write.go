@@ -5,8 +5,6 @@ package consensus
 // that it has not written yet, if the followers are a quorum.
 
 // takeWrites moves what must be written to out.
-//
-//go:norace
 func (n *Node) takeWrites(out *Output, writing bool) {
 	out.Changed, n.log.changed = n.log.changed, 0
 	out.Parallel = n.role == Leader && !n.hardChanged && out.Snapshot == nil &&
@@ -29,8 +27,6 @@ func (n *Node) takeWrites(out *Output, writing bool) {
 
 // written counts this leader among the servers that have its entries. That is true only in the
 // term of the write: later, others may have replaced them, and the new ones may not be durable.
-//
-//go:norace
 func (n *Node) written(ev Written) {
 	if !n.leadsIn(ev.Term) {
 		return

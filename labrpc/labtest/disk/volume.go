@@ -147,10 +147,7 @@ func (v *Volume) Size(name string) int {
 func sum(b []byte) uint64 { return hash(14695981039346656037, b) }
 
 // hash continues a hash. It is FNV-1a, but takes eight bytes at a time: much code writes its whole
-// state each time, and the hash of that took a twentieth of a run. The exemption from the race
-// detector hides no race: every caller also copies b.
-//
-//go:norace
+// state each time, and the hash of that took a twentieth of a run.
 func hash(h uint64, b []byte) uint64 {
 	const prime = 1099511628211
 	for ; len(b) >= 8; b = b[8:] {

@@ -67,7 +67,6 @@ type alarm struct {
 	n   int // its number, from 1
 }
 
-//go:norace
 func (w *World) sleep(who string, d time.Duration) {
 	w.exitIfEnded()
 	at, before := time.Now().Add(d), w.alarm.n

@@ -59,11 +59,6 @@ func (e Event) String() string {
 func (e Event) Brief() string { return strings.Join(strings.Fields(e.String())[2:], " ") }
 
 // AppendDigest appends everything that the run's digest covers of e to b.
-//
-// Like all code that handles every event, it is exempt from the race detector, which would double
-// its cost: it touches only e and b, which belong to its caller.
-//
-//go:norace
 func (e *Event) AppendDigest(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(e.Seq))
 	b = binary.AppendVarint(b, int64(e.At))
@@ -82,11 +77,6 @@ func (e *Event) AppendDigest(b []byte) []byte {
 	return b
 }
 
-//go:norace
 func appendString(b []byte, s string) []byte {
-	b = binary.AppendUvarint(b, uint64(len(s)))
-	for i := range len(s) { // append(b, s...) would tell the race detector, which takes longer
-		b = append(b, s[i])
-	}
-	return b
+	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }

@@ -140,8 +140,6 @@ func (p *Process) Gate() { p.GateOf("") }
 
 // GateOf is Gate for another goroutine of the process, called who. Those that come in one step
 // pass in the order of their names.
-//
-//go:norace
 func (p *Process) GateOf(who string) {
 	w := p.machine.w
 	for { // once more after a pause, which ends for all in one step

@@ -69,7 +69,6 @@ func (r *recorder) add(e *Event) { r.put(e, e.Node, nil) }
 // addCause queues an event of the engine, perhaps about a message.
 func (r *recorder) addCause(e *Event, message *labrpc.Event) { r.put(e, "", message) }
 
-//go:norace
 func (r *recorder) put(e *Event, lane string, message *labrpc.Event) {
 	r.mu.Lock()
 	if !r.closed {
@@ -92,12 +91,17 @@ func (r *recorder) over() bool {
 	return r.closed
 }
 
+// hasPending reports whether events wait to be published.
+func (r *recorder) hasPending() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.pending) > 0
+}
+
 // flush numbers and publishes the waiting events. A sink may add more: these are published in the
 // same flush, after those that caused them.
-//
-//go:norace
 func (r *recorder) flush() {
-	for len(r.pending) > 0 { // without the lock: all other goroutines are at rest
+	for r.hasPending() {
 		r.mu.Lock()
 		events := r.pending
 		r.pending, r.flushed = r.flushed, nil
@@ -140,8 +144,6 @@ const hashAtOnce = 4096
 
 // inOneOrder sorts the events of a step, stably. Usually they are few, large and in order, so it
 // copies as little as possible.
-//
-//go:norace
 func inOneOrder(events []pendingEvent) {
 	if len(events) > 64 { // in a world with many machines
 		slices.SortStableFunc(events, func(a, b pendingEvent) int {
@@ -155,9 +157,7 @@ func inOneOrder(events []pendingEvent) {
 		}
 		to := sort.Search(i, func(k int) bool { return events[i].before(&events[k]) })
 		e := events[i]
-		for k := i; k > to; k-- {
-			events[k] = events[k-1]
-		}
+		copy(events[to+1:], events[to:i])
 		events[to] = e
 	}
 }
@@ -166,11 +166,10 @@ func (a *pendingEvent) before(b *pendingEvent) bool {
 	return a.At < b.At || a.At == b.At && a.lane < b.lane
 }
 
-// number gives e its position in the one order. It needs no lock: all other goroutines are at
-// rest.
-//
-//go:norace
+// number gives e its position in the one order.
 func (r *recorder) number(e *Event) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	e.Seq = r.seq
 	r.seq++
 	r.recent[e.Seq%recentEvents] = *e
@@ -225,8 +224,6 @@ func (w *World) Steer(who, format string, args ...any) {
 func (w *World) OnEvent(check func(Event)) { w.rec.sinks = append(w.rec.sinks, check) }
 
 // observe records a network event.
-//
-//go:norace
 func (w *World) observe(e labrpc.Event) {
 	w.faults.Observe(&e)
 	w.counters.network[e.Kind]++

@@ -109,19 +109,15 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 
 // settle waits until the last event has had all its consequences, and publishes them. Only the
 // engine calls it, which is what makes the order one.
-//
-//go:norace
 func (w *World) settle() {
 	synctest.Wait()
 	w.bubble.Step()
-	if len(w.rec.pending) > 0 {
+	if w.rec.hasPending() {
 		w.publish()
 	}
 }
 
 // publish publishes the events of a step.
-//
-//go:norace
 func (w *World) publish() {
 	defer w.catch("a check")
 	w.rec.flush()
@@ -136,10 +132,7 @@ func (w *World) Seed() int64 { return w.seed }
 // Net returns the world's network.
 func (w *World) Net() *labrpc.Network { return w.net }
 
-// Now returns the virtual time since the world began. It is exempt from the race detector,
-// because it is called constantly and the start never changes.
-//
-//go:norace
+// Now returns the virtual time since the world began.
 func (w *World) Now() time.Duration {
 	// A bubble has no monotonic clock, and without one time.Since is slow.
 	return time.Duration(time.Now().UnixNano() - w.start.UnixNano())

@@ -25,8 +25,6 @@ type applied struct {
 // apply checks State Machine Safety: if a server has applied an entry at a given index to its
 // state machine, no other server will ever apply a different one for that index (Figure 3,
 // §5.4.3); and that entries are applied in order, without a gap.
-//
-//go:norace
 func (m *Monitor) apply(s *server, a Applied) {
 	if s.reports && a.Index >= len(m.committed) {
 		m.violate("only what is committed is applied", "Raft extended, §5.3",

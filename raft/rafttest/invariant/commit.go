@@ -11,8 +11,6 @@ type commitment struct {
 // checkCommit checks a server's new commit index. A leader commits an entry of its own term once a
 // majority has it on disk (§5.3, §5.4.2, Figure 8). All other servers commit what a leader has
 // committed.
-//
-//go:norace
 func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 	n := t.CommitIndex
 	if s.reports && n <= s.last.CommitIndex || n >= len(s.log) {

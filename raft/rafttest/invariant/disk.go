@@ -49,8 +49,6 @@ func (m *Monitor) restore(s *server, t raft.Transition) {
 
 // checkTermAndVote checks that terms never fall and that votes are never changed, even over
 // crashes.
-//
-//go:norace
 func (m *Monitor) checkTermAndVote(s *server, t raft.Transition) {
 	if !s.ever {
 		return
@@ -68,8 +66,6 @@ func (m *Monitor) checkTermAndVote(s *server, t raft.Transition) {
 }
 
 // checkMonotonic checks what must never decrease while a server is up.
-//
-//go:norace
 func (m *Monitor) checkMonotonic(s *server, t raft.Transition) {
 	for _, x := range []struct {
 		what        string

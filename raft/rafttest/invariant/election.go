@@ -38,8 +38,6 @@ type ballot struct {
 
 // checkVotes checks that a new leader has the votes of a majority in its term. Without them there
 // may be two leaders, but only if there is another candidate.
-//
-//go:norace
 func (m *Monitor) checkVotes(s *server, t raft.Transition) {
 	voted := func(voter *server) bool {
 		vote, known := m.ballots[ballot{voter, t.Term}]

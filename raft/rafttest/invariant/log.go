@@ -4,8 +4,6 @@ import "6.824/raft"
 
 // checkAppendOnly checks that a leader never overwrites or deletes entries in its log; it only
 // appends new ones (Leader Append-Only: Figure 3, §5.3).
-//
-//go:norace
 func (m *Monitor) checkAppendOnly(s *server, t raft.Transition) {
 	if !leads(s.last) || t.Term != s.last.Term || t.Log == nil {
 		return
@@ -20,8 +18,6 @@ func (m *Monitor) checkAppendOnly(s *server, t raft.Transition) {
 }
 
 // follow updates the monitor's copy of a server's log.
-//
-//go:norace
 func (m *Monitor) follow(s *server, t raft.Transition) {
 	if !s.reports {
 		m.restore(s, t)
@@ -130,8 +126,6 @@ func (m *Monitor) prefix(index int) []entry {
 
 // checkReport checks that a report is consistent with itself and with those before it. If it
 // isn't, the fault may be in the reporting.
-//
-//go:norace
 func (m *Monitor) checkReport(s *server, t raft.Transition) {
 	last, lastTerm := t.SnapshotIndex, t.SnapshotTerm
 	switch {
