@@ -69,7 +69,9 @@ type alarm struct {
 
 func (w *World) sleep(who string, d time.Duration) {
 	w.exitIfEnded()
+	w.mu.Lock()
 	at, before := time.Now().Add(d), w.alarm.n
+	w.mu.Unlock()
 	woken := make(chan struct{})
 	w.net.At(at, "wake "+who, func() {
 		// No two of one name may go off at one instant: the scheduler would decide who goes on
@@ -79,7 +81,9 @@ func (w *World) sleep(who string, d time.Duration) {
 				"the scheduler decides who goes on first. Start each with World.Go, and let it "+
 				"sleep by its own handle.", who)
 		}
+		w.mu.Lock()
 		w.alarm = alarm{who, at, w.alarm.n + 1}
+		w.mu.Unlock()
 		close(woken)
 	})
 	w.await(woken)

@@ -81,7 +81,7 @@ type World struct {
 	histories []*History
 	endedAt   time.Duration
 
-	alarm alarm // the latest; belongs to the engine
+	alarm alarm // the latest; only the engine writes it, with mu held
 }
 
 func newWorld(c *Config, b *bubble.Bubble) *World {
