@@ -34,6 +34,9 @@ type Options struct {
 	// Mistaken is called with the error of a call that can never succeed, such as one of an
 	// unknown method. Equal errors come once. If Mistaken is nil, the network logs them.
 	Mistaken func(error)
+
+	// Serving, if not nil, is called on the goroutine that is about to run a handler of a server.
+	Serving func(server string)
 }
 
 // A Network connects client ends to servers. It is safe for concurrent use.
@@ -43,6 +46,7 @@ type Network struct {
 	panicked      func(where string, value any, stack []byte) // see Options
 	undeliverable func(error)                                 // see Options.Undeliverable
 	mistaken      func(error)                                 // see Options.Mistaken
+	serving       func(server string)                         // see Options.Serving
 	base          time.Time                                   // the instant 0
 
 	policy   atomic.Pointer[policy]
@@ -76,7 +80,7 @@ func MakeNetwork() *Network { return NewNetwork(Options{Seed: rand.Int64()}) }
 func NewNetwork(o Options) *Network {
 	n := &Network{
 		seed: o.Seed, settle: o.Settle, panicked: o.Panicked, mistaken: o.Mistaken,
-		base:  time.Now(),
+		serving: o.Serving, base: time.Now(),
 		links: map[linkName]*link{}, hosts: map[string]*host{}, ends: map[*ClientEnd]struct{}{},
 		named:  map[string]*ClientEnd{},
 		logged: map[string]bool{},

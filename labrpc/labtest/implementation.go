@@ -3,9 +3,11 @@ package labtest
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 )
 
 // Ability is something that not every implementation can do. A scenario that needs it is skipped
@@ -51,7 +53,8 @@ func Learners() Option {
 	return func(s *Suite) { s.mayDiffer, s.mayLeak, s.learners = true, true, true }
 }
 
-// Seeds makes each scenario run at most n seeds by default.
+// Seeds makes each scenario run at most n seeds by default, except those with long stalls: these
+// find little in a few seeds, and go test skips them.
 func Seeds(n int) Option { return func(s *Suite) { s.mostSeeds = n } }
 
 // Strict fails runs that could not try what their scenario is about. A scenario's conditions on
@@ -90,7 +93,10 @@ func (s *Suite) Add(sc Scenario) {
 			sc.Skip = fmt.Sprintf(contract.Lacks+"%q: see labtest.Can", a)
 		}
 	}
-	if s.mostSeeds > 0 {
+	if strings.Contains(sc.Name, "Concurrent") || strings.Contains(sc.Name, "Churn") {
+		sc.Stalls = max(sc.Stalls, sim.BriefStalls)
+	}
+	if s.mostSeeds > 0 && sc.Stalls != sim.LongStalls {
 		sc.Seeds = min(max(sc.Seeds, 1), s.mostSeeds)
 	}
 	s.Scenarios = append(s.Scenarios, sc)

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
 )
@@ -105,6 +107,10 @@ func (s *Suite) again(t *testing.T, sc Scenario, all []regression) (failures []s
 			return nil, fmt.Errorf("%s: %w", g.path, err)
 		}
 		if g.Scenario != sc.Name {
+			continue
+		}
+		if slices.ContainsFunc(g.Faults, fault.IsStall) && !stalls.Instrumented.Load() {
+			t.Logf("%s has stalls, so only lab replay can run it", g.path)
 			continue
 		}
 		if res := s.runCase(t, sc, g.Case, g.path); !res.OK {
@@ -207,8 +213,12 @@ func (r *runner) retell(c *shrink.Case, path string, res *result) string {
 	default:
 		fmt.Fprintf(&b, "  check   %s\n  what    %s\n", v.Check, v.Text)
 	}
-	if v := res.violation; v != nil && v.Paper != "" {
-		fmt.Fprintf(&b, "  paper   %s\n", v.Paper)
+	if v := res.violation; v != nil {
+		for _, f := range [][2]string{{"locks", v.Locks}, {"stall", v.Stalls}, {"paper", v.Paper}} {
+			if f[1] != "" {
+				fmt.Fprintf(&b, "  %s   %s\n", f[0], indent(f[1]))
+			}
+		}
 	}
 	switch {
 	case c.Digest == "":

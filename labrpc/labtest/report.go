@@ -32,6 +32,8 @@ func report(run string, v *sim.Violation, ev evidence) string {
 	}
 	field("check", v.Check)
 	field("what", v.Text)
+	field("locks", v.Locks)
+	field("stall", v.Stalls)
 	field("error", strings.Join(v.Mistakes, "\n"))
 	field("paper", v.Paper)
 	if v.At > 0 {

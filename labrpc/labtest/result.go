@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -143,6 +144,8 @@ func (res *result) addShrunk(r *runner, s *shrink.Result) {
 	}
 	brief := *res.violation // the story tells the rest
 	brief.Text, brief.At, brief.Last, brief.Under = res.Shrunk.What, 0, nil, nil
+	brief.Stalls = s.Outcome.Violation.Stalls
+	brief.Locks = cmp.Or(s.Outcome.Violation.Locks, brief.Locks)
 	ev := evidence{again: small.again, whole: res.evidence.again, trace: res.evidence.trace}
 	if res.evidence.page != "" {
 		ev.page = show(ev.trace)

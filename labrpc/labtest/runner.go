@@ -117,6 +117,9 @@ func frozen(res *result) *sim.Violation {
 func (r *runner) traceFailure(dir string, failed *result) (remark string) {
 	again := r.failing(failed.violation.Check, func() *result { return r.once(dir, nil) })
 	failed.untraced = again.untraced
+	if again.violation != nil && again.Digest == failed.Digest {
+		failed.violation.Locks = again.violation.Locks // a traced run follows them
+	}
 	switch {
 	case again.untraced != nil:
 		return ""
@@ -163,6 +166,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Scenario: r.sc.Name, Seed: r.seed, Seeds: r.sc.Seeds, Limit: r.sc.Limit,
 		Patience: *flags.patience, MayLeak: r.suite.mayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: r.sc.Play, Sink: sink, Shown: r.shown,
+		Stalls: r.sc.Stalls,
 	}
 	var tr *traceFile
 	var untraced error

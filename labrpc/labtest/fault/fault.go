@@ -29,6 +29,10 @@
 //     (nodes mode?)
 //   - skew: these nodes' clocks advance by pace seconds per second (nodes pace)
 //   - slowdisk: these nodes' disks are slow to make writes durable (nodes latency? rate?)
+//   - stall: the first goroutine of these nodes that comes to the site stands still until the end;
+//     of those that come exactly at the beginning, the n-th (nodes site n?)
+//   - stalls: goroutines stand still at one in n visits of a site, and more often at its first
+//     visits, each for up to longest (nodes? site? n longest)
 //   - twin: each of these nodes has a twin: a second one with its identity and an empty disk,
 //     named like it, with a ' at the end (nodes)
 //   - unreliable: the network is the course's unreliable one: messages are lost, and requests
@@ -65,10 +69,13 @@ type Fault struct {
 	Mode   disk.CrashMode     // of a crash; "" means disk.Keep
 	Pace   float64            // of a skew: seconds that the clock counts per second
 	// of failwrites: how many writes, -1 for all; of crashatwrite: which write, from 1, 0 means 1;
-	// of lie: which lie, from 1
+	// of lie: which lie, from 1; of stalls: see the list of kinds
 	N       int
 	Latency labrpc.Dist // of a slow disk: how long a Sync or Replace takes
 	Rate    int         // of a slow disk: how many bytes it writes per second; 0: any number
+
+	Site    string        // of stalls: where in the source, "raft.Raft.Start#2"
+	Longest time.Duration // of drawn stalls; their lengths are log-uniform
 }
 
 // faultJSON is a Fault as written: times as Go formats durations, a link's conditions inlined.
@@ -86,13 +93,18 @@ type faultJSON struct {
 	N       int            `json:"n,omitzero"`
 	Latency labrpc.Dist    `json:"latency,omitzero"`
 	Rate    int            `json:"rate,omitzero"`
+	Site    string         `json:"site,omitzero"`
+	Longest string         `json:"longest,omitzero"`
 }
 
 // MarshalJSON writes f as one flat object, without the fields that its kind does not use.
 func (f Fault) MarshalJSON() ([]byte, error) {
 	f = f.trimmed()
 	j := faultJSON{f.At.String(), "", f.Kind, f.Nodes, f.Groups, f.From, f.To, f.Link, f.Mode,
-		f.Pace, f.N, f.Latency, f.Rate}
+		f.Pace, f.N, f.Latency, f.Rate, f.Site, ""}
+	if f.Longest != 0 {
+		j.Longest = f.Longest.String()
+	}
 	if f.For != 0 {
 		j.For = f.For.String()
 	}
@@ -109,7 +121,12 @@ func (f *Fault) UnmarshalJSON(b []byte) (err error) {
 		return err
 	}
 	g := Fault{0, 0, j.Kind, j.Nodes, j.Groups, j.From, j.To, j.Conditions, j.Mode, j.Pace, j.N,
-		j.Latency, j.Rate}
+		j.Latency, j.Rate, j.Site, 0}
+	if j.Longest != "" {
+		if g.Longest, err = time.ParseDuration(j.Longest); err != nil {
+			return fmt.Errorf(`"longest" must be a time such as "800ms", not %q`, j.Longest)
+		}
+	}
 	if g.At, err = time.ParseDuration(j.At); err != nil {
 		return fmt.Errorf(`"at" must be a time such as "1.5s", not %q`, j.At)
 	}
@@ -177,6 +194,7 @@ func (f *Fault) fields() map[string]bool {
 		"conditions": f.Link != nil &&
 			*f.Link != (labrpc.Conditions{}), "mode": f.Mode != "", "pace": f.Pace != 0,
 		"n": f.N != 0, "latency": !f.Latency.IsZero(), "rate": f.Rate != 0,
+		"site": f.Site != "", "longest": f.Longest != 0,
 	}
 }
 
@@ -205,6 +223,7 @@ func (f Fault) trimmed() Fault {
 		"conditions": func() { t.Link = nil }, "mode": func() { t.Mode = "" },
 		"pace": func() { t.Pace = 0 }, "n": func() { t.N = 0 },
 		"latency": func() { t.Latency = labrpc.Dist{} }, "rate": func() { t.Rate = 0 },
+		"site": func() { t.Site = "" }, "longest": func() { t.Longest = 0 },
 	} {
 		if !k.has(&f, field) {
 			clear()
@@ -290,6 +309,12 @@ func (f Fault) String() string {
 	}
 	if f.Rate != 0 {
 		part("rate=" + strconv.Itoa(f.Rate) + "B/s")
+	}
+	if f.Site != "" {
+		part("site=" + f.Site)
+	}
+	if f.Longest != 0 {
+		part("longest=" + f.Longest.String())
 	}
 	return string(b)
 }

@@ -123,6 +123,7 @@ func init() {
 				}
 			},
 		},
+		Stall: stallKind, Stalls: stallsKind,
 		"lie": {
 			doc:    "what these tell those is a little wrong; n chooses what, and how",
 			fields: "from to n", byzantine: true,

@@ -47,6 +47,8 @@ func oneOfEach() Schedule {
 		{At: 11 * ms, For: time.Second, Kind: "long-reordering"},
 		{At: 12 * ms, For: time.Second, Kind: "lie", From: one, To: []string{"raft/1"}, N: 4},
 		{At: 13 * ms, For: time.Second, Kind: "twin", Nodes: one},
+		{At: 14 * ms, For: ms, Kind: Stall, Nodes: one, Site: "raft.Raft.Start#2", N: 2},
+		{At: 15 * ms, Kind: Stalls, Site: "raft.*", N: 20, Longest: time.Second},
 	}
 }
 
@@ -186,7 +188,7 @@ func TestEveryKindIsDocumented(t *testing.T) {
 		require.NotEmpty(t, kinds[name].doc, name)
 		require.NotContains(t, KindDoc(name), "\n", name)
 		require.True(t, kinds[name].link != nil || kinds[name].begin != nil ||
-			kinds[name].switches || kinds[name].byzantine, name)
+			kinds[name].switches || kinds[name].byzantine || IsStall(Fault{Kind: name}), name)
 	}
 	require.Empty(t, KindDoc("meteor"))
 	require.Contains(t, KindDoc("hold"), "(nodes, or from to)")

@@ -138,7 +138,8 @@ func (w *World) Eventually(d time.Duration, cond func() bool) bool {
 
 // Ask runs functions at once, each of which calls a method of another node, and reports which have
 // returned. A node that is paused or waits for its disk may not answer, so an answer counts only
-// if it takes no virtual time. Don't read what the other functions set. A panic is a violation.
+// if it takes no virtual time, brief stalls aside. Don't read what the other functions set. A
+// panic is a violation.
 func (a *Actor) Ask(calls ...func()) (answered []bool) {
 	returned := make([]atomic.Bool, len(calls))
 	for i, call := range calls {
@@ -150,9 +151,13 @@ func (a *Actor) Ask(calls ...func()) (answered []bool) {
 	}
 	a.Sleep(0)
 	a.Sleep(0) // a node passes its gate in an event of its own
-	for i := range calls {
-		answered = append(answered, returned[i].Load())
-	}
+	answered = make([]bool, len(calls))
+	a.outwait(func() bool {
+		for i := range calls {
+			answered[i] = returned[i].Load()
+		}
+		return !slices.Contains(answered, false)
+	})
 	return answered
 }
 
@@ -184,7 +189,7 @@ func (w *World) actorDone() {
 func (w *World) act(name string, f func()) {
 	w.net.At(time.Now(), "go "+name, func() {
 		go func() {
-			w.bubble.Mark("actor", name)
+			w.own(name, nil)
 			defer w.catch(name)
 			f()
 		}()

@@ -44,6 +44,10 @@ func (w *World) schedule(s fault.Schedule, by string, now moment) {
 	w.script.injectors[by] += len(s)
 	w.mu.Unlock()
 	for i := range s {
+		if fault.IsStall(s[i]) {
+			w.addStall(s[i])
+			continue
+		}
 		f, key := &s[i], fmt.Sprintf("fault %s %06d", by, first+i)
 		w.after(f.At, key, func() { w.faults.Begin(f) })
 		if f.For > 0 {
@@ -72,6 +76,9 @@ func (w *World) after(at time.Duration, key string, f func()) {
 // Faults that are scheduled for later still happen.
 func (w *World) Heal() {
 	w.noteHealed()
+	if w.stalling {
+		w.director.Heal()
+	}
 	w.do(theScenario, w.faults.Heal)
 	for _, m := range w.Machines() {
 		m.Resume()

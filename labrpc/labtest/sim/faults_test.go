@@ -3,6 +3,7 @@ package sim
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -122,10 +123,12 @@ func TestEveryKindOfFaultHitsAWorld(t *testing.T) {
 		require.Equal(w, before, w.Counter("dropped"), "healed")
 	})
 	requireOK(t, res)
-	for _, kind := range append(fault.Kinds(), "drop", "duplicate", "reorder", "delay", "queue") {
+	kinds := slices.DeleteFunc(fault.Kinds(), // package stall tests the others
+		func(kind string) bool { return fault.IsStall(fault.Fault{Kind: kind}) })
+	for _, kind := range append(kinds, "drop", "duplicate", "reorder", "delay", "queue") {
 		require.Positive(t, w.Counter("hit:"+kind), kind)
 	}
-	for _, kind := range fault.Kinds() {
+	for _, kind := range kinds {
 		require.Positive(t, w.Counter("fault:"+kind), kind)
 	}
 }

@@ -151,7 +151,8 @@ func (m *Machine) start() {
 		kind = "restart"
 	}
 	m.note(kind, fmt.Sprintf("incarnation %d", p.incarnation))
-	m.w.bubble.Mark("process", fmt.Sprintf("%s.%d", m.name, p.incarnation))
+	p.owner.Store(m.w.own(m.name, p))
+	m.w.servers.Store(m.name, p.owner.Load())
 	if m.w.learners {
 		m.apart()
 	}

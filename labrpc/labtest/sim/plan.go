@@ -109,6 +109,7 @@ func InTurn[C any](client func(name string) C,
 	var mu sync.Mutex
 	turns := map[string]*turn{}
 	return func(a *Actor, op Operation) {
+		a.own(op.Node, nil) // stalls name the client
 		mu.Lock()
 		t := turns[op.Node]
 		if t == nil {

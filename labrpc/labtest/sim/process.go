@@ -10,6 +10,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -22,6 +23,8 @@ type Process struct {
 	incarnation int
 	server      *labrpc.Server
 	done        chan struct{} // closed when it has died
+
+	owner atomic.Pointer[stalls.Owner] // of its goroutines; nil until it boots
 
 	dead atomic.Bool // set with machine.mu held
 	// closed when the pause ends; nil when not paused
@@ -180,6 +183,7 @@ func (p *Process) AfterFunc(d time.Duration, f func()) (cancel func()) {
 	var cancelled atomic.Bool
 	m.w.net.At(due, "timer "+m.name+" "+order, func() {
 		go func() {
+			p.Enter()
 			defer p.catch("a timer")
 			p.GateOf("timer " + order)
 			if !cancelled.Load() && p.Alive() {

@@ -226,6 +226,9 @@ func (w *World) OnEvent(check func(Event)) { w.rec.sinks = append(w.rec.sinks, c
 // observe records a network event.
 func (w *World) observe(e labrpc.Event) {
 	w.faults.Observe(&e)
+	if w.stalling {
+		w.director.Observe(&e)
+	}
 	w.counters.network[e.Kind]++
 	var message *labrpc.Event
 	if w.Traced() && (e.Kind == labrpc.Sent || e.Kind == labrpc.Replied ||

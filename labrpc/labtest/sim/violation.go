@@ -23,6 +23,9 @@ type Violation struct {
 	// Mistakes are a likely cause: calls that could never succeed, such as those of an unknown
 	// method, and labgob's warnings.
 	Mistakes []string
+
+	Stalls string // between which lines goroutines stalled, "" if none did
+	Locks  string // why a goroutine has long been waiting for a lock, "" if none is known to
 }
 
 // Checks of the kit's own, beside [NoPanic] and [NotVacuous].
@@ -47,6 +50,7 @@ func (w *World) Violate(check, paper, format string, args ...any) {
 	}
 	w.failure = &Violation{Check: check, Paper: paper, Text: text, At: w.Now(), Last: last,
 		Under: under, Mistakes: slices.Concat(w.mistakes, warnings)}
+	w.explain(w.failure)
 	if len(last) > 0 {
 		w.failure.Seq = last[len(last)-1].Seq
 	}

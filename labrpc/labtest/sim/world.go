@@ -41,6 +41,8 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/bubble"
+	"6.824/labrpc/labtest/internal/goroutine"
+	"6.824/labrpc/labtest/internal/stalls"
 )
 
 // World is one run of one scenario. Its methods may be called by the scenario, and by actors
@@ -59,6 +61,10 @@ type World struct {
 	plan     *Plan          // runs instead of the scenario as it is; nil if there is none
 	override fault.Schedule // replaces everything that the scenario injects, unless nil
 
+	director *stalls.Director // nil unless goroutines stall or their locks are followed
+	stalling bool
+	servers  sync.Map // the *stalls.Owner of each server's handlers, by name
+
 	// done is closed when the run is over: the scenario has returned, or there is a violation.
 	done chan struct{}
 
@@ -71,6 +77,7 @@ type World struct {
 	order    []string // the machines' names, as they were added
 	links    links
 	liars    liars
+	groups   []goroutine.Group
 	actors   int
 	idle     chan struct{} // closed when the last actor has returned; nil while nobody waits
 	counters counters
@@ -98,12 +105,13 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		w.override = append(fault.Schedule{}, onceSetUp(c.Plan.Faults.Sorted())...)
 	}
 	w.net = labrpc.NewNetwork(labrpc.Options{Seed: c.Seed, Settle: w.settle, Panicked: w.panicked,
-		Mistaken: w.mistaken, Undeliverable: func(err error) {
+		Serving: w.serving, Mistaken: w.mistaken, Undeliverable: func(err error) {
 			w.Violate("one-way messages have handlers", "", "%v", err)
 		}})
 	w.net.SetDefault(fault.Healthy)
 	w.net.Observe(w.observe)
 	w.faults = fault.NewActive(stage{w})
+	w.direct(c.Stalls)
 	return w
 }
 

@@ -59,6 +59,10 @@ const (
 // it in words.
 const Steered = "steered"
 
+// Stalled is the text of the [Shown] event for a goroutine that begins to stall. The State says
+// where, in words, and N for how many nanoseconds.
+const Stalled = "stalled"
+
 // Content is the decoded message that event number Of sent.
 type Content struct {
 	Of      int             `json:"of"`

@@ -3,8 +3,10 @@
 package bubble
 
 import (
+	"context"
 	"fmt"
 	"os"
+	"runtime/pprof"
 	"slices"
 	"strings"
 	"sync"
@@ -48,7 +50,8 @@ func (b *Bubble) Run(t *testing.T, f func()) Outcome {
 			running.Delete(b)
 			ended <- out
 		}()
-		b.Mark("", "")
+		pprof.SetGoroutineLabels(
+			pprof.WithLabels(context.Background(), pprof.Labels("lab", b.Label)))
 		synctest.Test(t, func(*testing.T) {
 			b.id.Store(currentBubble())
 			f()

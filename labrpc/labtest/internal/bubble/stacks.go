@@ -18,7 +18,7 @@ type goroutine struct {
 	stack  string // the calls, innermost first
 	text   string // the whole entry
 
-	actor, process string // to which it belongs, see Mark; "" if to none
+	actor, process string // to which it belongs, by its labels; "" if to none
 }
 
 // maxTraceback bounds the traceback that goroutines reads, in bytes.

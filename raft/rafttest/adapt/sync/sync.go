@@ -7,7 +7,11 @@
 // Goroutines get a lock in the order in which they asked for it.
 package sync
 
-import "sync"
+import (
+	"sync"
+
+	"6.824/labrpc/labtest/stall"
+)
 
 // What virtual time can wait for anyway.
 type (
@@ -31,6 +35,19 @@ func OnceValue[T any](f func() T) func() T { return sync.OnceValue(f) }
 // OnceValues is sync.OnceValues.
 func OnceValues[T, U any](f func() (T, U)) func() (T, U) { return sync.OnceValues(f) }
 
+// A DurableOnce replaces Once where goroutines stall: virtual time goes on while one waits in Do.
+type DurableOnce struct {
+	mu   Mutex
+	once Once
+}
+
+// Do is that of sync.Once.
+func (o *DurableOnce) Do(f func()) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.once.Do(f)
+}
+
 // A Mutex is a lock.
 type Mutex struct{ rw RWMutex }
 
@@ -52,6 +69,7 @@ type RWMutex struct {
 	told    bool       // that it has been held for long
 	waiting []waiter
 	spin    spin
+	owners  stall.Lock
 }
 
 // A waiter wants the lock, and gets it when its turn is closed.
@@ -73,12 +91,15 @@ func (m *RWMutex) lock(writer bool) {
 	m.mu.Lock()
 	if m.take(w) {
 		m.mu.Unlock()
+		m.owners.Taken()
 		return
 	}
 	w.turn = make(chan struct{})
 	m.waiting = append(m.waiting, w)
 	m.mu.Unlock()
+	m.owners.Wanted()
 	m.wait(w)
+	m.owners.Taken()
 }
 
 // TryLock locks m for writing if that is possible at once, and reports whether it did.
@@ -92,7 +113,11 @@ func (m *RWMutex) try(writer bool) bool {
 	w := waiter{writer: writer, at: here()}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.take(w)
+	if !m.take(w) {
+		return false
+	}
+	m.owners.Taken()
+	return true
 }
 
 // take takes the lock if it is free and nobody waits for it. m.mu is held.
@@ -120,6 +145,7 @@ func (m *RWMutex) Unlock() {
 		panic("sync: unlock of unlocked mutex")
 	}
 	m.writing = false
+	m.owners.Released()
 	m.next()
 }
 
@@ -131,6 +157,7 @@ func (m *RWMutex) RUnlock() {
 		panic("sync: RUnlock of unlocked RWMutex")
 	}
 	m.readers--
+	m.owners.Released()
 	m.next()
 }
 

@@ -1,0 +1,51 @@
+package sim
+
+import (
+	"fmt"
+
+	"6.824/labrpc/labtest/internal/goroutine"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// Calling returns the process that the calling goroutine belongs to, or nil. A goroutine belongs to
+// the process that it boots or whose request it handles, or else to that of the goroutine that
+// started it.
+func Calling() *Process {
+	o, _ := goroutine.Value().(*stalls.Owner)
+	if o == nil {
+		return nil
+	}
+	p, _ := o.Process.(*Process)
+	return p
+}
+
+// Enter makes the calling goroutine one of the process's: see [Calling]. A suite calls it on a new
+// goroutine, before that calls a method of the code on the machine.
+func (p *Process) Enter() {
+	if o := p.owner.Load(); o != nil {
+		o.Enter()
+	}
+}
+
+// own makes the calling goroutine the first of a process or, if p is nil, of an actor.
+func (w *World) own(name string, p *Process) *stalls.Owner {
+	o := &stalls.Owner{Name: name, Director: w.director}
+	kind := "actor"
+	if p != nil {
+		o.Process, kind, name = p, "process", fmt.Sprintf("%s.%d", name, p.incarnation)
+	}
+	o.Group = goroutine.NewGroup(o, "lab", w.bubble.Label, kind, name)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.groups = append(w.groups, o.Group)
+	return o
+}
+
+// serving gives the goroutine of a handler to the process of its server.
+func (w *World) serving(server string) {
+	if o, ok := w.servers.Load(server); ok {
+		o.(*stalls.Owner).Enter()
+	} else { // the scenario has added it to the network by itself
+		w.servers.Store(server, w.own(server, nil))
+	}
+}

@@ -1,0 +1,116 @@
+package sim
+
+import (
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/stalls"
+	"6.824/labrpc/labtest/trace"
+)
+
+// Stalls says how the goroutines of instrumented code stall in a scenario.
+type Stalls int
+
+const (
+	// NoStalls means that code takes no time.
+	NoStalls Stalls = iota
+	// BriefStalls make calls overlap, but are too short to matter to a timeout. They last until
+	// [World.Heal]. Only odd seeds have them: the bookkeeping synchronizes goroutines, and the race
+	// detector must also see them without it.
+	BriefStalls
+	// LongStalls happen when the scenario calls [World.Stall].
+	LongStalls
+)
+
+// The longest stalls. A long one outlasts most election timeouts.
+const (
+	briefStall = time.Millisecond
+	longStall  = 820 * time.Millisecond
+)
+
+// NoDeadlock is the check that fails when goroutines wait for each other's locks.
+const NoDeadlock = "no deadlock"
+
+// Stall lets goroutines stall during the next span of time, and returns at once. All stalls are
+// over by its end. Until then, only safety can be judged: no call need return.
+func (w *World) Stall(span time.Duration) {
+	r := w.Rand("stalls")
+	w.AtLeast("hit:"+fault.Stall, 1)
+	// Many stalls slow a system down until little happens, and few rarely hit.
+	w.Inject(fault.Schedule{{At: 1, For: span - 1, Kind: fault.Stalls, N: 16 << r.IntN(3),
+		Longest: longStall >> []int{0, 0, 2, 4}[r.IntN(4)]}})
+}
+
+// Stalling reports whether goroutines may stall in this run, so that a call may take time.
+func (w *World) Stalling() bool { return w.stalling }
+
+// direct prepares a new world for stalls. A traced run follows the locks in any case.
+func (w *World) direct(mode Stalls) {
+	if !stalls.Instrumented.Load() {
+		return
+	}
+	brief := mode == BriefStalls && w.seed%2 == 1
+	w.stalling = brief || mode == LongStalls || slices.ContainsFunc(w.override, fault.IsStall)
+	if w.stalling || w.Traced() {
+		w.director = stalls.NewDirector(directed{w}, w.seed, w.stalling)
+	}
+	if brief {
+		w.Inject(fault.Schedule{{At: 1, Kind: fault.Stalls, N: 8, Longest: briefStall}})
+	}
+}
+
+// addStall hands a fault of goroutines to the director.
+func (w *World) addStall(f fault.Fault) {
+	if err := f.Check(); err != nil {
+		stage{w}.Complain("fault %q: %v", f, err)
+	} else if !w.stalling {
+		stage{w}.Complain("fault %q: goroutines stall only in code that lab has instrumented, "+
+			"and in scenarios that set Stalls", f)
+	} else {
+		w.director.Add(f)
+	}
+}
+
+// outwait sleeps until done reports true, as long as brief stalls may be why it does not.
+func (a *Actor) outwait(done func() bool) {
+	for limit := a.Now() + 20*briefStall; !done() && a.stalling; {
+		end, ok := a.director.NextEnd()
+		if !ok || end > min(limit, a.Now()+briefStall) {
+			return
+		}
+		a.Sleep(end - a.Now())
+	}
+}
+
+// explain adds to a violation what the goroutines have to do with it.
+func (w *World) explain(v *Violation) *Violation {
+	if w.director != nil {
+		if v.Stalls = w.director.Report(v.At); v.Check != NoDeadlock {
+			v.Locks = w.director.Stuck(v.At)
+		}
+	}
+	return v
+}
+
+// directed is the World as its director sees it.
+type directed struct{ *World }
+
+func (w directed) At(at time.Duration, key string, f func()) { w.after(at, key, f) }
+func (w directed) Done() <-chan struct{}                     { return w.done }
+
+func (w directed) Deadlocked(cycle string)        { w.Violate(NoDeadlock, "", "%s", cycle) }
+func (w directed) Panicked(who string, value any) { w.panicked(who, value, debug.Stack()) }
+
+func (w directed) Stalled(s *stalls.Stall) {
+	w.Count("hit:" + fault.Stall)
+	// The history has no line numbers: see stalls.Site.
+	w.Record(Event{Kind: fault.Stall, Node: s.Node,
+		Text: fmt.Sprintf("at %s for %v", s.Site.Key, s.For)})
+	if w.Traced() {
+		w.Record(Event{Kind: trace.Shown, Node: s.Node, Text: trace.Stalled, N: uint64(s.For),
+			State: s.Brief()})
+	}
+}

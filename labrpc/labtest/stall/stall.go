@@ -1,0 +1,58 @@
+// Package stall is called by the code that the lab command instruments, and is exported only for
+// that. In a simulation code takes no time, so nothing would ever happen between a server's Unlock
+// and its next Lock. The command adds sites there at which a goroutine may stall: see
+// main/docs/stalls.md.
+package stall
+
+import (
+	"reflect"
+
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+type (
+	// A Site is a point in the source at which a goroutine may stall.
+	Site = stalls.Site
+	// A Place is a line of the source.
+	Place = stalls.Place
+	// A Lock records who holds a mutex, so that a deadlock can be reported as a cycle.
+	Lock = stalls.Lock
+)
+
+// Enable declares that the binary has sites. Without that, scenarios about stalls are skipped.
+func Enable() { stalls.Instrumented.Store(true) }
+
+// At may stall the calling goroutine.
+func At(site *Site) {
+	if o := stalls.Calling(); o != nil {
+		o.Visit(site)
+	}
+}
+
+// After is [At] within an expression: it returns v, which has just been computed.
+func After[T any](site *Site, v T) T {
+	At(site)
+	return v
+}
+
+// Go wraps the function of a new goroutine, which may stall before it begins: go f(x) becomes go
+// Go(site, f)(x). So f and x are still evaluated by the go statement.
+func Go[F any](site *Site, f F) F {
+	o := stalls.Calling()
+	if o == nil {
+		return f
+	}
+	v := reflect.ValueOf(f)
+	return reflect.MakeFunc(v.Type(), func(args []reflect.Value) (results []reflect.Value) {
+		for i := range v.Type().NumOut() { // in case of a panic
+			results = append(results, reflect.Zero(v.Type().Out(i)))
+		}
+		o.Enter()
+		defer o.Catch()
+		o.Visit(site)
+		if v.Type().IsVariadic() {
+			return v.CallSlice(args)
+		}
+		return v.Call(args)
+	}).Interface().(F)
+}
