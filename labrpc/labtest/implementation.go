@@ -3,7 +3,6 @@ package labtest
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
@@ -92,9 +91,6 @@ func (s *Suite) Add(sc Scenario) {
 		if !s.Has(a) && sc.Skip == "" {
 			sc.Skip = fmt.Sprintf(contract.Lacks+"%q: see labtest.Can", a)
 		}
-	}
-	if strings.Contains(sc.Name, "Concurrent") || strings.Contains(sc.Name, "Churn") {
-		sc.Stalls = max(sc.Stalls, sim.BriefStalls)
 	}
 	if s.mostSeeds > 0 && sc.Stalls != sim.LongStalls {
 		sc.Seeds = min(max(sc.Seeds, 1), s.mostSeeds)
