@@ -24,6 +24,24 @@ type miner struct {
 	due   time.Duration // when the time for the slice is over
 	found *ledger.Block // in the slice; nil: nothing
 	tick  time.Duration // some tick of the hardware
+	tried uint64        // nonces, to the end of the slice
+}
+
+// Hashes returns how many nonces the node has tried since it started. A try counts once its time
+// at [Config].HashRate has passed. The error is [ErrDead].
+func (n *Node) Hashes() (tried uint64, err error) {
+	if !n.ask(func() { tried = n.mine.tried - n.triesAhead() }) {
+		return 0, ErrDead
+	}
+	return tried, nil
+}
+
+// triesAhead returns how many tries of the slice end in the future.
+func (n *Node) triesAhead() uint64 {
+	if n.mine.due == math.MaxInt64 || n.mine.due <= n.now {
+		return 0
+	}
+	return min(n.mine.tried, uint64(math.Ceil((n.mine.due-n.now).Seconds()*n.cfg.HashRate)))
 }
 
 // restartMining starts a search on the present tip. Laying out the block takes long, and so is an
@@ -36,6 +54,7 @@ func (n *Node) restartMining() {
 		n.mine.on = true
 		n.mine.tick = n.now - n.jitter(time.Duration(float64(time.Second)/n.cfg.HashRate))
 	}
+	n.mine.tried -= n.triesAhead()
 	n.mine.found, n.mine.due = nil, math.MaxInt64
 	n.post(func() {
 		if n.mine.due == math.MaxInt64 {
@@ -58,6 +77,7 @@ func (n *Node) slice() {
 	target, _, _ := consensus.DecodeCompact(b.Header.Bits)
 	tries := max(1, uint64(n.cfg.HashRate*float64(n.cfg.Params.Spacing())))
 	nonce, tried, found := mining.NewSearch(b.Header, target).Run(0, tries)
+	m.tried += tried
 	m.found = nil
 	if found {
 		b.Header.Nonce = nonce
