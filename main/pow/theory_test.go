@@ -77,6 +77,6 @@ func TestSweep(t *testing.T) {
 	require.Equal(t, "0.1", rows[2][0])
 	page, err := os.ReadFile(filepath.Join(dir, "sweep.html"))
 	require.NoError(t, err)
-	require.Equal(t, 3, strings.Count(string(page), "<circle"))
+	require.Equal(t, 6, strings.Count(string(page), `class="point"`), "simulated and predicted")
 	require.NotContains(t, string(page), "http", "it is self-contained")
 }
