@@ -99,7 +99,11 @@ func CheckDefault(v any) {
 	warned := warnedNonZero[variable]
 	warnedNonZero[variable] = true
 	warnMu.Unlock()
-	if !warned {
+	switch {
+	case warned:
+	case path == "": // only fields are omitted, so this loses nothing and is not among the Warnings
+		slog.Warn("labgob: decoding into a non-zero variable", "variable", variable)
+	default:
 		warn(variable, "decoding into a non-zero variable; zero values will not overwrite it",
 			"variable", variable)
 	}

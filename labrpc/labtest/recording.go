@@ -1,10 +1,12 @@
 package labtest
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -62,6 +64,13 @@ func Record(t *testing.T, path string, h trace.Header, tell func(sim.Event) stri
 	return o, tr.close(footer(o.Digest, o.Violation))
 }
 
+// inspectable reports whether traces have the fields of the servers. Our own implementations report
+// their state themselves. Runs side by side may share data, which is then never at rest. And the
+// race detector does not know that a goroutine which wakes from a sleep comes after the reading.
+func (s *Suite) inspectable() bool {
+	return s.Foreign && (s.learners || runtime.GOMAXPROCS(0) == 1) && !raceEnabled
+}
+
 // footer returns the last line of a trace.
 func footer(digest string, v *sim.Violation) trace.Footer {
 	f := trace.Footer{Digest: digest, OK: v == nil}
@@ -113,7 +122,9 @@ func (t *traceFile) Event(e *sim.Event, message *labrpc.Event) {
 		Seq: e.Seq, At: e.At, Kind: e.Kind, Node: e.Node, To: e.To, Method: e.Method,
 		N: e.N, Copy: e.Copy, Bytes: e.Bytes, Sum: e.Sum, Text: e.Text,
 	}
-	if e.State != nil {
+	if raw, ok := e.State.(json.RawMessage); ok && e.Kind == trace.Shown && e.Text == trace.Fields {
+		line.State = raw
+	} else if e.State != nil {
 		t.state = trace.AppendValue(t.state[:0], e.State, mostInState)
 		line.State = t.state
 	}

@@ -176,7 +176,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 				Paper: r.sc.Paper, Again: reproCommand(r)},
 			r.newStory(r.plan != nil && r.plan.Played))
 		if tr != nil {
-			c.Recording = tr
+			c.Recording, c.Inspect = tr, r.suite.inspectable()
 		}
 	}
 	res := newResult(r, sim.Run(r.t, c, r.sc.Run))

@@ -87,6 +87,7 @@ func (s *story) see(e sim.Event) {
 			line.Who, line.Text = "FAULT", faultInWords(fmt.Sprint(e.State))
 		case trace.FaultEnded:
 			line.Who, line.Text, line.Minor = "over", faultInWords(fmt.Sprint(e.State)), true
+		case trace.Fields:
 		case trace.Steered:
 			line.Text = fmt.Sprint(e.State)
 		default:

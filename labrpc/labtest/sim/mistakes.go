@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"6.824/labgob"
 	"6.824/labrpc"
 )
 
@@ -24,6 +25,20 @@ func (w *World) mistaken(err error) {
 	if len(w.mistakes) < mostMistakes && !slices.Contains(w.mistakes, text) {
 		w.mistakes = append(w.mistakes, text)
 	}
+}
+
+// mistakesBehind returns the mistakes that can make a check fail.
+func (w *World) mistakesBehind(check string) []string {
+	switch check {
+	case NothingLeft, "the case makes sense", "the fault schedule makes sense",
+		"a client does one operation at a time": // whatever the messages say
+		return nil
+	case "linearizability": // a call that fails is a lost message, which excuses no wrong answer
+		return labgob.Warnings()
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.Concat(w.mistakes, labgob.Warnings())
 }
 
 var logged sync.Map // the mistakes of all runs

@@ -98,6 +98,7 @@ func (p *Process) Serve(receivers ...any) {
 		service, ok := r.(*labrpc.Service)
 		if !ok {
 			service = labrpc.MakeService(r)
+			p.Inspect(r)
 		}
 		p.server.AddService(service)
 	}

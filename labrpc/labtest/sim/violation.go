@@ -3,10 +3,8 @@ package sim
 import (
 	"fmt"
 	"runtime"
-	"slices"
 	"time"
 
-	"6.824/labgob"
 	"6.824/labrpc/labtest/fault"
 )
 
@@ -41,7 +39,7 @@ func (v *Violation) Error() string { return fmt.Sprintf("%s: %s", v.Check, v.Tex
 // what was observed. The first violation ends the run: the scenario and its actors end at their
 // next Sleep.
 func (w *World) Violate(check, paper, format string, args ...any) {
-	text, warnings := fmt.Sprintf(format, args...), labgob.Warnings()
+	text, mistakes := fmt.Sprintf(format, args...), w.mistakesBehind(check)
 	last, under := w.rec.last(), w.faults.List()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -49,7 +47,7 @@ func (w *World) Violate(check, paper, format string, args ...any) {
 		return
 	}
 	w.failure = &Violation{Check: check, Paper: paper, Text: text, At: w.Now(), Last: last,
-		Under: under, Mistakes: slices.Concat(w.mistakes, warnings)}
+		Under: under, Mistakes: mistakes}
 	w.explain(w.failure)
 	if len(last) > 0 {
 		w.failure.Seq = last[len(last)-1].Seq

@@ -85,6 +85,7 @@ type World struct {
 	verdicts []func() (check, text string)
 	mistakes []string // see Violation
 
+	inspector inspector
 	histories []*History
 	endedAt   time.Duration
 
@@ -108,6 +109,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		Serving: w.serving, Mistaken: w.mistaken, Undeliverable: func(err error) {
 			w.Violate("one-way messages have handlers", "", "%v", err)
 		}})
+	w.inspector.on = c.Inspect && c.Recording != nil
 	w.net.SetDefault(fault.Healthy)
 	w.net.Observe(w.observe)
 	w.faults = fault.NewActive(stage{w})
@@ -120,6 +122,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 func (w *World) settle() {
 	synctest.Wait()
 	w.bubble.Step()
+	w.inspect()
 	if w.rec.hasPending() {
 		w.publish()
 	}

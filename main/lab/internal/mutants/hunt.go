@@ -142,6 +142,9 @@ func (h *Hunter) try(ctx context.Context, v *Verdict) error {
 func (h *Hunter) binary(ctx context.Context, m *Mutant, scratch string) (testbin.Binary, error) {
 	b := h.Reference
 	b.Scratch = scratch
+	if b.Traces != "" && b.Traces != os.DevNull { // two mutants may fail the same seed
+		b.Traces = filepath.Join(b.Traces, strings.TrimSuffix(filepath.Base(m.File), ".patch"))
+	}
 	// without the flag, reports would give the command for the reference
 	b.Flags = append(slices.Clone(b.Flags), "-lab.again="+m.Again(h.Suite.Name))
 	if h.Built != nil && h.Built.chosen[m.File] != "" {

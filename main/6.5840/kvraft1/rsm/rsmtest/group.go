@@ -52,6 +52,7 @@ func newGroup(w *sim.World, suite *labtest.Suite, im Implementation, n, limit in
 	g.Replicas = replicas.NewReplicas(w, "rsm", n, func(p replicas.Peer) replicas.Server {
 		r := &replica{counter: &counter{process: p.Process, history: g.history}}
 		r.RSM = im.Make(Peer{p, limit}, r.counter)
+		p.Process.Inspect(r.RSM)
 		p.Serve(r.Raft())
 		g.mu.Lock()
 		defer g.mu.Unlock()

@@ -1,0 +1,13 @@
+package trace
+
+// Texts of the [Shown] events that come from inside the code under test.
+const (
+	// Fields has the fields of a server that have changed as its State, under names such as
+	// "Raft.votedFor".
+	Fields = "fields"
+	// Printed has a line that the code has logged or printed as its State.
+	Printed = "printed"
+)
+
+// Guessed begins the text of a [Shown] event whose State was inferred from a message.
+const Guessed = "guessed from "
