@@ -122,7 +122,7 @@ func (t *traceFile) Event(e *sim.Event, message *labrpc.Event) {
 		Seq: e.Seq, At: e.At, Kind: e.Kind, Node: e.Node, To: e.To, Method: e.Method,
 		N: e.N, Copy: e.Copy, Bytes: e.Bytes, Sum: e.Sum, Text: e.Text,
 	}
-	if raw, ok := e.State.(json.RawMessage); ok && e.Kind == trace.Shown && e.Text == trace.Fields {
+	if raw, ok := e.State.(json.RawMessage); ok && line.Inside() {
 		line.State = raw
 	} else if e.State != nil {
 		t.state = trace.AppendValue(t.state[:0], e.State, mostInState)

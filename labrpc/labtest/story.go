@@ -88,6 +88,8 @@ func (s *story) see(e sim.Event) {
 		case trace.FaultEnded:
 			line.Who, line.Text, line.Minor = "over", faultInWords(fmt.Sprint(e.State)), true
 		case trace.Fields:
+		case trace.Printed:
+			line.Text, line.Minor, line.Printed = fmt.Sprint("» ", e.State), true, true
 		case trace.Steered:
 			line.Text = fmt.Sprint(e.State)
 		default:

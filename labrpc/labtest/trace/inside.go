@@ -11,3 +11,6 @@ const (
 
 // Guessed begins the text of a [Shown] event whose State was inferred from a message.
 const Guessed = "guessed from "
+
+// Inside reports whether the event has [Fields] or a line that was [Printed].
+func (e *Event) Inside() bool { return e.Kind == Shown && (e.Text == Fields || e.Text == Printed) }

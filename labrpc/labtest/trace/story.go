@@ -15,14 +15,21 @@ type Told struct {
 	Text  string        `json:"text"`
 	Minor bool          `json:"minor,omitempty"` // left out first when there is no room
 	Seq   int           `json:"seq"`             // number of its event
+	// Printed says that the code under test wrote the line.
+	Printed bool `json:"printed,omitempty"`
 }
 
 // Screenful is the most lines that [Tell] should write for a reader who sees the whole run.
 const Screenful = 32
 
 // Tell writes a story's lines in columns, at most the given number: those that matter, then the
-// latest of the minor ones. It says how many it leaves out.
+// latest of the minor ones. It says how many it leaves out. The latest printed lines get a third of
+// the room, and what the others don't need.
 func Tell(w io.Writer, lines []Told, most int) {
+	lines, earlier := latestPrinted(lines, most)
+	if earlier > 0 {
+		fmt.Fprintf(w, "%12s  (earlier printed lines are in the trace: %d)\n", "", earlier)
+	}
 	keep := fitting(lines, most)
 	wide := len("BROKEN  ")
 	for i, l := range lines {
@@ -49,6 +56,28 @@ func Tell(w io.Writer, lines []Told, most int) {
 			middleOut(strings.TrimSpace(l.Text)))
 	}
 	left()
+}
+
+// latestPrinted returns the lines without the printed ones that don't fit, and their number. Those
+// that remain are no longer minor.
+func latestPrinted(lines []Told, room int) (kept []Told, earlier int) {
+	printed := 0
+	for _, l := range lines {
+		if l.Printed {
+			printed++
+		}
+	}
+	earlier = max(0, printed-max(room/3, room-(len(lines)-printed)))
+	skip := earlier
+	for _, l := range lines {
+		if l.Printed && skip > 0 {
+			skip--
+			continue
+		}
+		l.Minor = l.Minor && !l.Printed
+		kept = append(kept, l)
+	}
+	return kept, earlier
 }
 
 // middleOut shortens a long text, such as a large value that a client reads. Its end is often the

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"6.824/labrpc/labtest/internal/fields"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -17,8 +18,9 @@ var pageFiles embed.FS
 
 // scripts are the parts of the page's program in order.
 var scripts = []string{"model.js", "lens.js", "raft.js", "shards.js", "tasks.js", "ledger.js",
-	"agreement.js", "locks.js", "operations.js", "reports.js", "plane.js", "ink.js", "paint.js",
-	"overview.js", "diagram.js", "story.js", "legend.js", "panels.js", "filter.js", "main.js"}
+	"agreement.js", "locks.js", "operations.js", "reports.js", "fields.js", "printed.js",
+	"plane.js", "ink.js", "paint.js", "overview.js", "diagram.js", "story.js", "legend.js",
+	"panels.js", "filter.js", "main.js"}
 
 var pageTemplate = template.Must(template.New("page.html").Funcs(template.FuncMap{
 	"seconds": func(d time.Duration) string { return (&trace.Event{At: d}).Stamp() },
@@ -154,7 +156,10 @@ func (d *Diagram) pageData() (p *pageData, cut int) {
 		}
 		p.Cause = append(p.Cause, cause)
 		p.Reply = append(p.Reply, map[bool]int{true: 1}[d.Reply[i]])
-		p.State = append(p.State, valueAt(e.State))
+		used := size
+		if p.State = append(p.State, valueAt(e.State)); e.Inside() {
+			size = used // they have bounds of their own
+		}
 		before = *e
 	}
 	p.Select = Nowhere
@@ -180,11 +185,17 @@ func (d *Diagram) pageData() (p *pageData, cut int) {
 
 // kept returns the events in the page: those to show, and earlier ones that report state.
 func (d *Diagram) kept() (kept []int) {
-	for i := range d.Events {
-		if i >= d.First || len(d.Events[i].State) > 0 {
+	records := map[string]int{} // of fields, by server
+	for i := len(d.Events) - 1; i >= 0; i-- {
+		switch e := &d.Events[i]; {
+		case i >= d.First, len(e.State) > 0 && !e.Inside():
+			kept = append(kept, i)
+		case e.Inside() && e.Text == trace.Fields && records[e.Node] < fields.FullEvery:
+			records[e.Node]++
 			kept = append(kept, i)
 		}
 	}
+	slices.Reverse(kept)
 	if more := len(kept) - (len(d.Events) - d.First) - MostEvents/2; more > 0 {
 		kept = kept[more:]
 	}

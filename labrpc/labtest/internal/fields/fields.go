@@ -43,8 +43,8 @@ func (r *Reader) Add(server any) {
 	}
 }
 
-// fullEvery is how often Changes returns all fields, for those who read only the end of a run.
-const fullEvery = 100
+// FullEvery is how often Changes returns all fields, for those who read only the end of a run.
+const FullEvery = 100
 
 // Changes returns the fields that have changed since the last call as a JSON object, or nil if
 // none has. Times are given relative to start.
@@ -58,7 +58,7 @@ func (r *Reader) Changes(start time.Time) []byte {
 		r.buf = e.out
 		if !bytes.Equal(e.out, f.last) {
 			changed, f.last = true, append(f.last[:0], e.out...)
-		} else if r.changes%fullEvery != 0 {
+		} else if r.changes%FullEvery != 0 {
 			continue
 		}
 		out = append(append(appendString(append(out, ','), f.name), ':'), f.last...)

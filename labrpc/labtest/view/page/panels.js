@@ -95,7 +95,7 @@ function eventPanel(i) {
       'under',
       active
         .slice(0, 6)
-        .map(b => b.Text)
+        .map(b => `${b.Down ? b.Text : faultInWords(b.Text)}, since ${seconds(b.From)}`)
         .join('; '),
     );
   const caused = ['delivered', 'returned', 'failed'].includes(run.kind(i))

@@ -59,6 +59,17 @@ lenses.push(
         Math.min(30, Math.floor((document.getElementById('lens').clientWidth - 345) / 27)),
       );
 
+    // known returns a cell with a number of a server. Where its state is guessed from messages, a
+    // field of the usual name takes the place of the guess.
+    const known = (r, i, value, name) => {
+      const real = r.guessed && name ? serverFields.ofRaft(r.lane, i, name) : undefined,
+        text = (real ?? value) >= 0 ? String(real ?? value) : '–';
+      return r.guessed && real === undefined
+        ? element('td', { class: 'guess', title: 'guessed from messages' }, text + '?')
+        : element('td', {}, text);
+    };
+    const guessed = i => run.text(i).startsWith('guessed from ');
+
     const table = (rows, i) => {
       const lastIndex = Math.max(...rows.map(r => r.s.LastIndex)),
         first = Math.max(1, lastIndex - room() + 1),
@@ -70,7 +81,7 @@ lenses.push(
         ...['', 'role', 'term', 'vote', 'commit', 'last'].map(t => element('th', {}, t)),
         ...indexes.map(x => element('th', {}, (x === first && first > 1 ? '…' : '') + x)),
       );
-      const cell = ({ s, log }, x) => {
+      const cell = ({ s, log, guessed }, x) => {
         if (x <= s.SnapshotIndex)
           return element(
             'td',
@@ -85,7 +96,7 @@ lenses.push(
             style: `background:${hue(log[x], 0.35)}`,
             title: `index ${x}, term ${log[x]} ${command(x, log[x])}`,
           },
-          String(log[x]),
+          log[x] + (guessed ? '?' : ''),
         );
       };
       return element(
@@ -109,13 +120,13 @@ lenses.push(
                     class: 'tag',
                     style: `background:var(${r.down ? '--bad' : color(r.s.Role)})`,
                   },
-                  r.down ? 'down' : String(r.s.Role),
+                  r.down ? 'down' : r.s.Role + (r.guessed ? '?' : ''),
                 ),
               ),
-              element('td', {}, String(r.s.Term)),
-              element('td', {}, r.s.VotedFor >= 0 ? String(r.s.VotedFor) : '–'),
-              element('td', {}, String(r.s.CommitIndex)),
-              element('td', {}, String(r.s.LastIndex)),
+              known(r, i, r.s.Term, /^(cur|curr|current)?term$/),
+              known(r, i, r.s.VotedFor, /^voted?for$/),
+              known(r, i, r.s.CommitIndex, /^commit(ted)?(index|idx)?$/),
+              known(r, i, r.s.LastIndex),
               ...indexes.map(x => cell(r, x)),
             ),
           ),
@@ -196,11 +207,12 @@ lenses.push(
         [true, 'pre-candidate', line('--precandidate', '', 4)],
         [true, 'follower', line('--follower', '', 4)],
         [true, 'T2: term 2'],
+        [lanes.some(list => list.some(guessed)), 'roles and terms are guessed from messages'],
       ],
       say: i => {
         const s = run.state(i);
         if (!s || typeof s !== 'object' || !('Role' in s) || !('LastIndex' in s)) return '';
-        return `${s.Role} of term ${s.Term}: log up to ${s.LastIndex}, committed ${s.CommitIndex} — ${s.Event || run.text(i)}`;
+        return `${s.Role} of term ${s.Term}: log up to ${s.LastIndex}, committed ${s.CommitIndex} — ${(!guessed(i) && s.Event) || run.text(i)}`;
       },
       panel: i => {
         // Servers with the same name before the slash form a cluster.
@@ -214,6 +226,7 @@ lenses.push(
             lane,
             s: run.state(list[k - 1]),
             log: logAt(lane, k).slice(),
+            guessed: guessed(list[k - 1]),
             down: wentDown(lane, i) >= 0,
           });
         });
@@ -229,6 +242,9 @@ lenses.push(
             {},
             'Cells are terms of log entries by index; a bold frame: the server knows it is committed; ▪: in its snapshot.',
           ),
+          sorted[0][1].some(r => r.guessed)
+            ? element('p', {}, '?: guessed from messages. The server itself may hold another value.')
+            : '',
           commandsOf(sorted[0][1].find(r => r.lane === run.lane[i])),
         );
       },

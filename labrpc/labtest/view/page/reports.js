@@ -1,7 +1,9 @@
 // Any other lab: the last report of each node.
 lenses.push(
   (() => {
-    const lanes = lenses.some(l => l.sees() && l.panel) ? null : statesOf(() => true);
+    const lanes = lenses.some(l => l.sees() && l.panel)
+      ? null
+      : statesOf((_, i) => !run.isShown(i) || run.text(i) !== 'fields');
     return {
       name: 'Nodes',
       sees: () => lanes !== null,

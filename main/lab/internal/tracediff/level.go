@@ -41,10 +41,10 @@ func LevelNamed(name string) (Level, error) {
 		strings.Join(names, ", "))
 }
 
-// sees reports whether the level includes an event.
+// sees reports whether the level includes an event. None includes fields and printed lines: a new
+// field or log statement makes no other history.
 func (l Level) sees(e trace.Event) bool {
-	return len(l.kinds) == 0 ||
-		slices.Contains(l.kinds, e.Kind)
+	return !e.Inside() && (len(l.kinds) == 0 || slices.Contains(l.kinds, e.Kind))
 }
 
 // Lacking explains which traces have no events at this level, such as those of an implementation
@@ -88,6 +88,7 @@ func (l Level) same(a, b trace.Event) bool {
 func sameApartFromTime(a, b trace.Event) bool {
 	return a.Kind == b.Kind && a.Node == b.Node && a.To == b.To && a.Method == b.Method &&
 		a.N == b.N && a.Copy == b.Copy &&
-		a.Bytes == b.Bytes && a.Sum == b.Sum && a.Text == b.Text &&
+		a.Bytes == b.Bytes && a.Sum == b.Sum &&
+		strings.TrimPrefix(a.Text, trace.Guessed) == strings.TrimPrefix(b.Text, trace.Guessed) &&
 		string(a.State) == string(b.State)
 }
