@@ -76,6 +76,7 @@ func footer(digest string, v *sim.Violation) trace.Footer {
 	f := trace.Footer{Digest: digest, OK: v == nil}
 	if v != nil {
 		f.Check, f.Paper, f.Text, f.At, f.Seq = v.Check, v.Paper, v.Text, v.At, v.Seq
+		f.Stalls, f.Locks = v.Stalls, v.Locks
 	}
 	return f
 }

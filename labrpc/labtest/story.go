@@ -16,10 +16,14 @@ type story struct {
 	tell   func(sim.Event) string // the suite's words
 	played bool                   // clients' requests come from the plan
 	lines  []trace.Told
+	stalls int
 
 	busy    map[string]bool         // clients that wait for an answer
 	waiting map[string][]trace.Told // what they are to ask next
 }
+
+// fewStalls is how many stalls a story tells in any case. A shrunk run has no more.
+const fewStalls = 5
 
 // newStory returns an empty story. Its sink is see.
 func (r *runner) newStory(played bool) *story {
@@ -88,6 +92,9 @@ func (s *story) see(e sim.Event) {
 		case trace.FaultEnded:
 			line.Who, line.Text, line.Minor = "over", faultInWords(fmt.Sprint(e.State)), true
 		case trace.Fields:
+		case trace.Stalled:
+			s.stalls++
+			line.Text, line.Minor = fmt.Sprint(e.State), s.stalls > fewStalls
 		case trace.Printed:
 			line.Text, line.Minor, line.Printed = fmt.Sprint("» ", e.State), true, true
 		case trace.Steered:

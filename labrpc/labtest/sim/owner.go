@@ -29,7 +29,7 @@ func (p *Process) Enter() {
 
 // own makes the calling goroutine the first of a process or, if p is nil, of an actor.
 func (w *World) own(name string, p *Process) *stalls.Owner {
-	o := &stalls.Owner{Name: name, Director: w.director}
+	o := &stalls.Owner{Name: name, Director: w.director, Print: w.printerOf(name)}
 	kind := "actor"
 	if p != nil {
 		o.Process, kind, name = p, "process", fmt.Sprintf("%s.%d", name, p.incarnation)

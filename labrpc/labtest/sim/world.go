@@ -86,6 +86,7 @@ type World struct {
 	mistakes []string // see Violation
 
 	inspector inspector
+	printer   printer
 	histories []*History
 	endedAt   time.Duration
 
@@ -122,6 +123,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 func (w *World) settle() {
 	synctest.Wait()
 	w.bubble.Step()
+	w.printer.endStep(w)
 	w.inspect()
 	if w.rec.hasPending() {
 		w.publish()

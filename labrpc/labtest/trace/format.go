@@ -100,6 +100,9 @@ type Footer struct {
 	Text   string        `json:"text,omitempty"`
 	At     time.Duration `json:"at,omitempty"`
 	Seq    int           `json:"seq,omitempty"` // of the last event before the violation
+
+	Stalls string `json:"stalls,omitempty"` // between which lines goroutines stalled
+	Locks  string `json:"locks,omitempty"`  // why a goroutine has long been waiting for a lock
 }
 
 // Trace is a whole file.

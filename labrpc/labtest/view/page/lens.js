@@ -3,7 +3,7 @@
 //   sees()    whether it applies to this run
 //   segments(lane)  the node's states over time: {i, color, label}, each until the next
 //   bars()    what takes time, such as an operation: {lane, from, to, label, bad, faint, point,
-//             tip, order}; to is -1 if it never ended
+//             tip, order, hollow}; to is -1 if it never ended
 //   panel(i)  an element: the state after event i
 //   say(i)    an event in the lab's words, or ''; asked of operations, and of events whose state
 //             is an object

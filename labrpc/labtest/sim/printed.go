@@ -1,0 +1,124 @@
+package sim
+
+import (
+	"fmt"
+	"io"
+	"log"
+	"regexp"
+	"strings"
+	"sync"
+	"time"
+	"unicode"
+
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/goroutine"
+	"6.824/labrpc/labtest/internal/stalls"
+	"6.824/labrpc/labtest/trace"
+)
+
+// Printing returns a writer that writes to out and, in a traced run, also shows each line in the
+// lane of the goroutine that wrote it. The lines are no part of the history. What goes to
+// [io.Discard] is not shown.
+func Printing(out io.Writer) io.Writer {
+	if _, already := out.(printing); already || out == io.Discard {
+		return out
+	}
+	return printing{out}
+}
+
+type printing struct{ out io.Writer }
+
+func (p printing) Write(text []byte) (int, error) {
+	o, _ := goroutine.Value().(*stalls.Owner)
+	if o != nil && o.Print != nil && (o.Process == nil || o.Process.Alive()) {
+		o.Print(string(text))
+	}
+	return p.out.Write(text)
+}
+
+// showLog makes traces show the standard logger's lines, and so those of slog's default handler.
+var showLog = sync.OnceFunc(func() {
+	// After slog.SetDefault the lines go through a handler, and its writer would show them again.
+	if out := log.Writer(); !strings.HasPrefix(fmt.Sprintf("%T", out), "*slog.") {
+		log.SetOutput(Printing(out))
+	}
+})
+
+// Bounds on the printed lines of a run. There is room for a burst, and more comes with virtual
+// time, so that a flood at the beginning does not hide the lines before a failure.
+const (
+	maxLineBytes = 400
+	lineBurst    = 20_000
+	lineInterval = 2 * time.Millisecond
+)
+
+// A printer records what the goroutines of a world print.
+type printer struct {
+	mu       sync.Mutex
+	line     string // not ended yet
+	lane     string
+	at       time.Duration
+	recorded int
+	dropped  int // since the last line that was recorded
+}
+
+// printerOf returns the function that records what a process or an actor prints, nil if nobody
+// will look.
+func (w *World) printerOf(name string) func(text string) {
+	if !w.Traced() {
+		return nil
+	}
+	return func(text string) {
+		lane := name
+		if _, serves := w.servers.Load(name); !serves && Calling() == nil &&
+			(!fault.IsClient(name) || strings.Contains(name, " ")) {
+			lane = ""
+		}
+		p := &w.printer
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if now := w.Now(); lane != p.lane || now != p.at {
+			p.endLine(w)
+			p.lane, p.at = lane, now
+		}
+		for part := range strings.Lines(text) {
+			p.line += part[:min(len(part), maxLineBytes+1-len(p.line))]
+			if strings.HasSuffix(part, "\n") {
+				p.endLine(w)
+			}
+		}
+	}
+}
+
+// endStep records a line that a step has left without its newline.
+func (p *printer) endStep(w *World) {
+	if w.Traced() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.endLine(w)
+	}
+}
+
+// decoration matches the time stamp of log or slog, which the event has anyway, and colors.
+var decoration = regexp.MustCompile(
+	`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)?|time=\d{4}-\S+) |\x1b\[[0-9;]*[a-zA-Z]`)
+
+func (p *printer) endLine(w *World) {
+	line := strings.TrimRightFunc(p.line, unicode.IsSpace)
+	if p.line = ""; line == "" {
+		return
+	}
+	if p.recorded >= lineBurst+int(p.at/lineInterval) {
+		p.dropped++
+		return
+	}
+	if len(line) > maxLineBytes {
+		line = strings.ToValidUTF8(line[:maxLineBytes], "") + "…"
+	}
+	line = trace.Printable(strings.ToValidUTF8(decoration.ReplaceAllString(line, ""), "\uFFFD"))
+	if p.dropped > 0 {
+		line = fmt.Sprintf("(%d left out) %s", p.dropped, line)
+	}
+	p.recorded, p.dropped = p.recorded+1, 0
+	w.rec.add(&Event{At: p.at, Kind: trace.Shown, Node: p.lane, Text: trace.Printed, State: line})
+}
