@@ -138,7 +138,7 @@ func TestLoadSkipsCommentsAndSaysWhatIsWrongWhere(t *testing.T) {
 		`{"at":"1s","kind":"pause","nodes":["a"]} {}`: `not JSON`,
 		`[]`: `a fault can't be a array`,
 		`{"at":"1s","kind":"pause","nodes":["` + strings.Repeat("x", jsonl.MaxLine) +
-			`"]}`: `token too long`,
+			`"]}`: `longer than the limit of 1 MiB`,
 	} {
 		_, err := Load(strings.NewReader("# a comment\n" + line + "\n"))
 		require.ErrorContains(t, err, want, line)

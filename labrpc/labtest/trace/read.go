@@ -1,14 +1,18 @@
 package trace
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
+	"regexp"
+
+	"6.824/labrpc/labtest/textfile"
 )
+
+// A trace is as long as its run, so only its lines are bounded.
+var limits = textfile.Limits{Line: 64 << 20}
 
 // Read reads a trace file. It ignores an incomplete last line, which a killed process may leave.
 func Read(path string) (*Trace, error) {
@@ -18,30 +22,24 @@ func Read(path string) (*Trace, error) {
 	}
 	defer file.Close()
 	t := &Trace{Path: path, Contents: map[int]json.RawMessage{}}
-	lines := bufio.NewReaderSize(file, 1<<16)
-	// such a file may have no end: /dev/zero
-	if first, _ := lines.Peek(1); len(first) > 0 && first[0] != '{' {
-		return nil, fmt.Errorf("%s: not a trace of labtest", path)
-	}
-	for n := 1; ; n++ {
-		line, err := lines.ReadBytes('\n')
-		switch {
-		case err == io.EOF && n == 1:
-			return nil, fmt.Errorf("%s: not a trace of labtest", path)
-		case err == io.EOF:
-			return t, nil
-		case err != nil:
-			return nil, err
-		}
-		if err := t.line(n, line); err != nil {
+	lines := textfile.NewScanner(file, limits)
+	for lines.ScanRecord() {
+		if err := t.line(lines.Line(), lines.Bytes()); err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 	}
+	if err := lines.Err(); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	if t.Header.Version == 0 {
+		return nil, fmt.Errorf("%s: not a trace of labtest", path)
+	}
+	return t, nil
 }
 
 // line parses the n-th line.
 func (t *Trace) line(n int, text []byte) error {
-	if n == 1 {
+	if t.Header.Version == 0 {
 		return t.header(text)
 	}
 	if t.Footer != nil {
@@ -64,26 +62,37 @@ func (t *Trace) header(text []byte) error {
 	return nil
 }
 
-// further parses a line after the first. The name of its first field gives its type.
+var eventStart = regexp.MustCompile(`^\{"seq":\d+,"at":\d+,"kind":`)
+
+// further parses a line after the first. A field gives its type: the first one, unless a tool
+// such as jq has rewritten the line.
 func (t *Trace) further(text []byte) error {
-	begins := func(field string) bool { return bytes.HasPrefix(text, []byte(`{"`+field+`":`)) }
+	var fields map[string]json.RawMessage
+	if !bytes.HasPrefix(text, []byte(`{"of":`)) && !eventStart.Match(text) { // most lines
+		if err := json.Unmarshal(text, &fields); err != nil {
+			return err
+		}
+	}
+	has := func(field string) bool {
+		return fields[field] != nil || bytes.HasPrefix(text, []byte(`{"`+field+`":`))
+	}
 	switch {
-	case begins("digest"):
+	case has("digest"):
 		var f Footer
 		err := json.Unmarshal(text, &f)
 		t.Footer = &f
 		return err
-	case begins("of"):
+	case has("of"):
 		var c Content
 		err := json.Unmarshal(text, &c)
 		t.Contents[c.Of] = c.Content
 		return err
-	case begins("told"):
+	case has("told"):
 		var l Told
 		err := json.Unmarshal(text, &l)
 		t.Story = append(t.Story, l)
 		return err
-	case begins("order"):
+	case has("order"):
 		var o Order
 		err := json.Unmarshal(text, &o)
 		t.Orders = append(t.Orders, o)

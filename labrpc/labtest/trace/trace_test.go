@@ -1,6 +1,7 @@
 package trace_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"math"
 	"os"
@@ -125,6 +126,19 @@ func TestWriteAndRead(t *testing.T) {
 		Orders:   []trace.Order{order}, Footer: &footer}
 	require.Equal(t, want, got)
 	require.Equal(t, "failed: c: t", got.End())
+
+	edited := []byte("\ufeff") // with sorted keys, blank lines, and no line ending after the last
+	for line := range bytes.Lines(whole) {
+		var fields map[string]json.RawMessage
+		require.NoError(t, json.Unmarshal(line, &fields))
+		line, err = json.Marshal(fields)
+		require.NoError(t, err)
+		edited = append(append(edited, "\r\n\r\n"...), line...)
+	}
+	require.NoError(t, os.WriteFile(path, edited, 0o644))
+	got, err = trace.Read(path)
+	require.NoError(t, err)
+	require.Equal(t, want, got)
 
 	require.NoError(t, os.WriteFile(path, whole[:len(whole)-3], 0o644))
 	got, err = trace.Read(path)

@@ -2,7 +2,6 @@
 package jsonl
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"encoding/json"
@@ -10,34 +9,34 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"6.824/labrpc/labtest/textfile"
 )
 
 // MaxLine bounds a line, in bytes.
 const MaxLine = 1 << 20
 
+const maxFile = 256 << 20
+
 // Each calls f with every line of r and its number, from 1. It skips empty lines and lines that
 // begin with #. It stops at the first error, which names the line in words for the file's author.
 // It returns the number of lines plus one.
 func Each(r io.Reader, f func(n int, line []byte) error) (next int, err error) {
-	lines := bufio.NewScanner(r)
-	lines.Buffer(nil, MaxLine)
-	for next = 1; lines.Scan(); next++ {
-		line := bytes.TrimSpace(lines.Bytes())
-		if len(line) == 0 || line[0] == '#' {
+	lines := textfile.NewScanner(r, textfile.Limits{Line: MaxLine, File: maxFile})
+	for lines.Scan() {
+		n, line := lines.Line(), lines.Bytes()
+		if line[0] == '#' {
 			continue
 		}
 		err := json.Unmarshal(line, new(any)) // whose error is the clearest if this is not JSON
 		if err == nil {
-			err = f(next, line)
+			err = f(n, line)
 		}
 		if err != nil {
-			return next, fmt.Errorf("line %d: %w", next, explain(err))
+			return n, fmt.Errorf("line %d: %w", n, explain(err))
 		}
 	}
-	if err := lines.Err(); err != nil {
-		return next, fmt.Errorf("line %d: %w", next, err)
-	}
-	return next, nil
+	return lines.Line() + 1, lines.Err()
 }
 
 // explain rewrites an error of encoding/json, which speaks of Go types.

@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"6.824/labrpc/labtest/textfile"
 	"6.824/main/lab/internal/sweep"
 )
 
@@ -38,50 +38,52 @@ func (c *Class) Has(submission, lab string) bool {
 
 // IsClass reports whether a file seems to have the reports of a class.
 func IsClass(path string) bool {
-	const begins = `{"grades":`
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false // a pipe can be read only once
+	}
 	f, err := os.Open(path)
 	if err != nil {
 		return false
 	}
 	defer f.Close()
-	text := make([]byte, len(begins))
-	_, err = io.ReadFull(f, text)
-	return err == nil && string(text) == begins
+	lines := textfile.NewScanner(f, sweep.Limits)
+	var first struct{ Grades int }
+	return lines.Scan() && (bytes.HasPrefix(lines.Bytes(), []byte(`{"grades":`)) ||
+		json.Unmarshal(lines.Bytes(), &first) == nil && first.Grades != 0)
 }
 
 // Read reads a file of reports. Its last line may be incomplete.
 func Read(path string) (*Class, error) {
-	if !IsClass(path) { // it may be a device that never ends
-		return nil, fmt.Errorf("%s: not a result file of lab grade", path)
-	}
-	text, err := os.ReadFile(path)
+	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
+	defer f.Close()
 	c := &Class{Path: path}
-	for n := 1; ; n++ {
-		line, rest, complete := bytes.Cut(text, []byte("\n"))
-		if !complete {
-			break
-		}
-		if n == 1 {
-			err = json.Unmarshal(line, &c.Header)
+	lines := textfile.NewScanner(f, sweep.Limits)
+	for lines.ScanRecord() {
+		if c.Header.Version == 0 {
+			err = json.Unmarshal(lines.Bytes(), &c.Header)
 			if err != nil || c.Header.Version != version {
 				return nil, fmt.Errorf("%s: not a result file of lab grade", path)
 			}
-		} else {
-			var r Report
-			if err := json.Unmarshal(line, &r); err != nil {
-				return nil, fmt.Errorf("%s: line %d: %w", path, n, err)
-			}
-			c.Reports = append(c.Reports, &r)
+			continue
 		}
-		text = rest
+		var r Report
+		if err := json.Unmarshal(lines.Bytes(), &r); err != nil {
+			return nil, fmt.Errorf("%s: line %d: %w", path, lines.Line(), err)
+		}
+		c.Reports = append(c.Reports, &r)
 	}
-	if c.Header.Version == 0 {
+	switch {
+	case lines.Err() != nil:
+		return nil, fmt.Errorf("%s: %w", path, lines.Err())
+	case c.Header.Version != 0:
+		return c, nil
+	case IsClass(path):
 		return nil, fmt.Errorf("%s: its first line is incomplete", path)
 	}
-	return c, nil
+	return nil, fmt.Errorf("%s: not a result file of lab grade", path)
 }
 
 // Open creates the file of a share, or continues the one that an interrupted run has left.

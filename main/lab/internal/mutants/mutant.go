@@ -3,15 +3,16 @@
 package mutants
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/textfile"
 	"6.824/main/lab/internal/patch"
 )
 
@@ -57,12 +58,11 @@ func Load(dir string) ([]*Mutant, error) {
 }
 
 func read(path string) (*Mutant, error) {
-	f, err := os.Open(path)
+	text, err := textfile.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	p, err := patch.Parse(f)
+	p, err := patch.Parse(bytes.NewReader(text))
 	if err != nil {
 		return nil, err
 	}

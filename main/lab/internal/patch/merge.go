@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/textfile"
 )
 
 // Chosen is the environment variable that chooses a patch in a binary built with [Merge], by its
@@ -49,7 +51,7 @@ func merge(files map[string]*source, texts map[string]string, n int) bool {
 	patched := map[string]*source{}
 	for path, text := range texts {
 		if files[path] == nil {
-			original, _ := os.ReadFile(path) // there is none if the patch adds the file
+			original, _ := textfile.ReadFile(path) // there is none if the patch adds the file
 			s := parse(string(original))
 			if s == nil {
 				return false

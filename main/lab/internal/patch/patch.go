@@ -14,6 +14,8 @@ import (
 	"strings"
 
 	"github.com/bluekeyes/go-gitdiff/gitdiff"
+
+	"6.824/labrpc/labtest/textfile"
 )
 
 // Patch is a parsed diff.
@@ -124,7 +126,7 @@ func stripPrefix(f *gitdiff.File) string {
 func patched(path string, f *gitdiff.File) (string, error) {
 	var lines []string
 	if !f.IsNew {
-		text, err := os.ReadFile(path)
+		text, err := textfile.ReadFile(path) // with the line endings of a patch
 		if err != nil {
 			return "", err
 		}

@@ -5,18 +5,23 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 
 	"github.com/google/go-cmp/cmp"
 
+	"6.824/labrpc/labtest/textfile"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
 )
 
 // version of the file format, given in the first line.
 const version = 1
+
+// Limits bounds a result file.
+var Limits = textfile.Limits{Line: 64 << 20, File: 1 << 30}
 
 // Unfinished is the suffix of a result file whose share is not done yet.
 const Unfinished = ".part"
@@ -79,7 +84,7 @@ type Results struct {
 	Parts    [][]runner.Part // per scenario
 	Stopped  []int           // scenarios that were stopped early, because of their failures
 	Complete bool            // the share is done
-	size     int             // length of the complete lines
+	text     []byte          // the lines of the header and the parts, as this package writes them
 }
 
 // Read reads a result file. It ignores an incomplete last line, which a killed process may leave.
@@ -87,36 +92,35 @@ func Read(path string) (*Results, error) {
 	if info, err := os.Stat(path); err == nil && info.Mode()&fs.ModeDevice != 0 {
 		return nil, fmt.Errorf("%s is a device, not a result file", path) // it may never end
 	}
-	text, err := os.ReadFile(path)
+	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
+	defer file.Close()
 	r := &Results{Path: path}
-	if err := r.parse(text); err != nil {
+	if err := r.parse(textfile.NewScanner(file, Limits)); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return r, nil
 }
 
-func (r *Results) parse(text []byte) error {
-	for n := 1; ; n++ {
-		end := bytes.IndexByte(text, '\n')
-		if end < 0 {
-			if n == 1 {
-				return errors.New("not a result file of lab run -shard")
-			}
-			return nil
-		}
-		if err := r.line(n, text[:end]); err != nil {
+func (r *Results) parse(lines *textfile.Scanner) error {
+	for lines.ScanRecord() {
+		if err := r.line(lines.Line(), lines.Bytes()); err != nil {
 			return err
 		}
-		r.size += end + 1
-		text = text[end+1:]
+		if !r.Complete {
+			r.text = append(append(r.text, lines.Bytes()...), '\n')
+		}
 	}
+	if lines.Err() == nil && r.Header.Version == 0 {
+		return errors.New("not a result file of lab run -shard")
+	}
+	return lines.Err()
 }
 
 func (r *Results) line(n int, text []byte) error {
-	if n == 1 {
+	if r.Header.Version == 0 {
 		switch err := json.Unmarshal(text, &r.Header); {
 		case err != nil || r.Header.Version == 0 || r.Header.N < 1:
 			return errors.New("not a result file of lab run -shard")
@@ -193,9 +197,12 @@ func Check(path string) error {
 
 // torn reports whether a process was killed while it wrote the first line.
 func torn(path string) bool {
+	if info, err := os.Stat(path); err != nil || info.Size() > int64(Limits.Line) {
+		return false
+	}
 	text, err := os.ReadFile(path)
 	return err == nil && bytes.HasPrefix(text, []byte(`{"sweep":`)) &&
-		!bytes.Contains(text, []byte("\n"))
+		!bytes.ContainsAny(text, "\r\n") && !json.Valid(text)
 }
 
 // File is a result file that is being written. Its name ends in [Unfinished] until it is complete.
@@ -245,18 +252,38 @@ func (f *File) begin(part string, h Header) error {
 	if there, err := os.Stat(part); err != nil || !os.SameFile(mine, there) {
 		return fmt.Errorf("%s: another process has just completed it", part)
 	}
-	if old, err := Read(part); err == nil && !old.Complete {
+	if old, err := Read(part); err == nil {
 		if err := old.continues(h); err != nil {
 			return err
 		}
 		f.Results = *old
-		return f.file.Truncate(int64(old.size)) // drop an incomplete line
+		f.Complete = false // until it has its final name
+		return f.normalize()
 	}
 	f.Results = Results{Header: h, Parts: make([][]runner.Part, len(h.Scenarios))}
 	if err := f.file.Truncate(0); err != nil {
 		return err
 	}
 	return f.write(h)
+}
+
+// normalize prepares the file for more lines: it drops an incomplete line, and undoes what an
+// editor did to the encoding. It rewrites only from the first byte that differs.
+func (f *File) normalize() error {
+	stored := make([]byte, len(f.text))
+	n, err := f.file.ReadAt(stored, 0)
+	if err != nil && err != io.EOF {
+		return err
+	}
+	same := 0
+	for same < n && stored[same] == f.text[same] {
+		same++
+	}
+	if err := f.file.Truncate(int64(same)); err != nil {
+		return err
+	}
+	_, err = f.file.Write(f.text[same:])
+	return err
 }
 
 // continues returns an error if the results are not of the same share of the same run.

@@ -3,6 +3,7 @@ package sweep_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -93,6 +94,25 @@ func TestMergeRejectsDifferentRuns(t *testing.T) {
 		_, err := sweep.Merge(read(t, a, b))
 		require.ErrorContains(t, err, want)
 	}
+}
+
+func TestEditedFileResumes(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "1.jsonl")
+	complete(t, path, header(1, 1))
+	want, err := os.ReadFile(path)
+	require.NoError(t, err)
+	edited := "\ufeff" + strings.TrimSpace(strings.ReplaceAll(string(want), "\n", "\r\n\r\n"))
+	require.NoError(t, os.WriteFile(path, []byte(edited), 0o644))
+	require.True(t, read(t, path)[0].Complete)
+
+	require.NoError(t, os.Rename(path, path+sweep.Unfinished))
+	f, err := sweep.Open(path, header(1, 1))
+	require.NoError(t, err)
+	require.Zero(t, f.Jobs(nil)[0].Left())
+	require.NoError(t, f.Finish(nil))
+	got, err := os.ReadFile(path)
+	require.NoError(t, err)
+	require.Equal(t, string(want), string(got))
 }
 
 func TestKilledTaskResumes(t *testing.T) {

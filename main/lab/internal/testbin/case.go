@@ -1,12 +1,12 @@
 package testbin
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
+
+	"6.824/labrpc/labtest/textfile"
 )
 
 // Case identifies a shrunk failure, by the first line of its file that is no comment.
@@ -43,18 +43,17 @@ func ReadCase(path string) (Case, error) {
 		return Case{}, err
 	}
 	defer f.Close()
-	lines := bufio.NewScanner(f)
-	lines.Buffer(nil, 1<<20)
-	n, mutant, code := 1, "", ""
-	for ; lines.Scan(); n++ {
-		line := bytes.TrimSpace(lines.Bytes())
+	lines := textfile.NewScanner(f, textfile.Limits{Line: 1 << 20, File: 256 << 20}) // the kit's
+	mutant, code := "", ""
+	for lines.Scan() {
+		n, line := lines.Line(), lines.Bytes()
 		if name, ok := bytes.CutPrefix(line, []byte(mutantMark)); ok {
 			mutant = string(name)
 		}
 		if dir, ok := bytes.CutPrefix(line, []byte(codeMark)); ok {
 			code = string(dir)
 		}
-		if len(line) == 0 || line[0] == '#' {
+		if line[0] == '#' {
 			continue
 		}
 		var c Case
@@ -68,10 +67,8 @@ func ReadCase(path string) (Case, error) {
 		c.Mutant, c.Code = mutant, code
 		return c, nil
 	}
-	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) {
-		return Case{}, fmt.Errorf("%s: not a case: line %d is too long", path, n)
-	} else if err != nil {
-		return Case{}, fmt.Errorf("%s: line %d: %w", path, n, err)
+	if err := lines.Err(); err != nil {
+		return Case{}, fmt.Errorf("%s: %w", path, err)
 	}
-	return Case{}, fmt.Errorf("%s: line %d: no case", path, n)
+	return Case{}, fmt.Errorf("%s: line %d: no case", path, lines.Line()+1)
 }
