@@ -27,10 +27,37 @@ type chromeEvent struct {
 // start and end at.
 const instant = time.Microsecond
 
+// Slices on a track must not overlap (perfetto.dev/docs/faq), and an arrow attaches to the slice
+// that encloses its time. So each event starts at least minStep after the one before it, and ends
+// minGap before the next one in its lane, which leaves room for rounding.
+const (
+	minStep = 4 * time.Nanosecond
+	minGap  = 2 * time.Nanosecond
+)
+
+// chromeSlice is where an event is drawn.
+type chromeSlice struct{ start, length time.Duration }
+
+// chromeSlices returns the slices of the events, by index.
+func (d *Diagram) chromeSlices() []chromeSlice {
+	all := make([]chromeSlice, len(d.Events))
+	last := map[int]*chromeSlice{} // by lane
+	var earliest time.Duration
+	for i := d.First; i < len(all); i++ {
+		start := max(d.Events[i].At, earliest)
+		all[i], earliest = chromeSlice{start, instant}, start+minStep
+		if before := last[d.Lane[i]]; before != nil {
+			before.length = min(instant, start-before.start-minGap)
+		}
+		last[d.Lane[i]] = &all[i]
+	}
+	return all
+}
+
 // writeChrome writes a thread per lane, its events as short slices, messages as flows, and
 // operations and bands as slices with their duration.
 func writeChrome(w io.Writer, d *Diagram) error {
-	out := &chromeWriter{w: bufio.NewWriter(w)}
+	out := &chromeWriter{w: bufio.NewWriter(w), open: map[[2]int64]chromeEvent{}}
 	out.raw(`{"displayTimeUnit":"ms","otherData":`)
 	out.json(map[string]any{"suite": d.Header.Suite, "scenario": d.Header.Scenario,
 		"seed": d.Header.Seed, "verdict": d.verdict()})
@@ -55,10 +82,11 @@ func writeChrome(w io.Writer, d *Diagram) error {
 			continue
 		}
 		out.event(chromeEvent{Name: b.Text, Cat: "fault", Phase: "X", At: micros(b.From),
-			Dur: micros(b.To - b.From), PID: faults, TID: i + 1})
+			Dur: micros(max(b.To-b.From, instant)), PID: faults, TID: i + 1})
 	}
+	slices := d.chromeSlices()
 	for i := d.First; i < len(d.Events); i++ {
-		d.chromeEvents(out, i, lanes)
+		d.chromeEvents(out, i, lanes, slices[i])
 	}
 	if d.Break != Nowhere {
 		out.event(chromeEvent{Name: "BROKEN: " + d.Footer.Check, Phase: "i",
@@ -72,12 +100,12 @@ func writeChrome(w io.Writer, d *Diagram) error {
 }
 
 // chromeEvents writes the trace events for one event.
-func (d *Diagram) chromeEvents(out *chromeWriter, i, pid int) {
+func (d *Diagram) chromeEvents(out *chromeWriter, i, pid int, slice chromeSlice) {
 	e, lane := &d.Events[i], d.Lane[i]
 	if lane == Nowhere {
 		return
 	}
-	args := map[string]any{"seq": e.Seq, "text": e.What()}
+	args := map[string]any{"seq": e.Seq, "at": e.At.String(), "text": e.What()}
 	if content, ok := d.Contents[e.Seq]; ok && e.Kind != "shown" {
 		args["content"] = content
 	}
@@ -90,8 +118,8 @@ func (d *Diagram) chromeEvents(out *chromeWriter, i, pid int) {
 	} else if e.Text != "" {
 		name += " " + e.Text
 	}
-	at, tid := micros(e.At), lane+1
-	out.event(chromeEvent{Name: name, Cat: e.Kind, Phase: "X", At: at, Dur: micros(instant),
+	at, tid := micros(slice.start), lane+1
+	out.event(chromeEvent{Name: name, Cat: e.Kind, Phase: "X", At: at, Dur: micros(slice.length),
 		PID: pid, TID: tid, Args: args})
 	if d.leaves(i) {
 		out.event(chromeEvent{Name: e.Method, Cat: "message", Phase: "s", At: at, PID: pid,
@@ -101,13 +129,17 @@ func (d *Diagram) chromeEvents(out *chromeWriter, i, pid int) {
 		out.event(chromeEvent{Name: d.Events[cause].Method, Cat: "message", Phase: "f", Bind: "e",
 			At: at, PID: pid, TID: tid, ID: cause + 1})
 	}
-	switch e.Kind {
-	case "invoke":
-		out.event(chromeEvent{Name: string(e.State), Cat: "operation", Phase: "b", At: at,
-			PID: pid, TID: tid, ID: int(e.N)<<10 | lane})
-	case "return":
-		out.event(chromeEvent{Name: "", Cat: "operation", Phase: "e", At: at, PID: pid, TID: tid,
-			ID: int(e.N)<<10 | lane, Args: map[string]any{"answer": e.State}})
+	// Both ends of an operation have the same name, and an id that no band or other operation has.
+	key := [2]int64{int64(lane), int64(e.N)}
+	switch op, open := out.open[key]; {
+	case e.Kind == "invoke":
+		out.open[key] = chromeEvent{Name: string(e.State), Cat: "operation", Phase: "b", At: at,
+			PID: pid, TID: tid, ID: len(d.Bands) + i + 1}
+		out.event(out.open[key])
+	case e.Kind == "return" && open:
+		op.Phase, op.At, op.Args = "e", at, map[string]any{"answer": e.State}
+		out.event(op)
+		delete(out.open, key)
 	}
 }
 
@@ -116,6 +148,7 @@ func micros(d time.Duration) float64 { return float64(d) / 1e3 }
 // chromeWriter writes a list of events and keeps the first error.
 type chromeWriter struct {
 	w     *bufio.Writer
+	open  map[[2]int64]chromeEvent // operations that have not returned, by lane and number
 	begun bool
 	err   error
 }
