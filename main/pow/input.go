@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"6.824/labrpc/labtest/textfile"
 	"6.824/pow/blockfile"
 	"6.824/pow/consensus"
 )
@@ -78,10 +79,6 @@ func openInput(name string, stdin io.Reader, track func(io.Reader) io.Reader) (*
 		f.close()
 		return nil, err
 	}
-	if text, ok := bytes.CutPrefix(start, []byte("\ufeff")); ok { // as Windows saves UTF-8
-		f.in.Discard(len(start) - len(text))
-		start = text
-	}
 	if err := f.recognize(start); err != nil {
 		f.close()
 		return nil, fmt.Errorf("%s: %w", f.name, err)
@@ -91,9 +88,6 @@ func openInput(name string, stdin io.Reader, track func(io.Reader) io.Reader) (*
 
 // recognize determines the format of a file from its first bytes.
 func (f *input) recognize(start []byte) error {
-	if err := foreign(start); err != nil {
-		return err
-	}
 	if f.net = byMagic(start, blockfile.Key{}); f.net != "" {
 		f.format = blockFrames
 		return nil
@@ -104,6 +98,15 @@ func (f *input) recognize(start []byte) error {
 			f.format, f.key = blockFrames, blockfile.Key(key)
 			return nil
 		}
+	}
+	if !isNamed("blk", f.name) { // obfuscated bytes may look like a byte order mark
+		f.in = textfile.Decode(f.in)
+		if start, err = f.in.Peek(1 << 12); err != nil && err != io.EOF {
+			return err
+		}
+	}
+	if err := foreign(start); err != nil {
+		return err
 	}
 	if text := bytes.TrimSpace(start); len(text) > 0 && isHex(text[:min(len(text), 64)]) {
 		return f.recognizeText(text)
@@ -122,6 +125,7 @@ func (f *input) recognize(start []byte) error {
 
 func (f *input) recognizeText(text []byte) error {
 	line, _, _ := bytes.Cut(text, []byte("\n"))
+	line, _, _ = bytes.Cut(line, []byte("\r"))
 	line = bytes.TrimSpace(line)
 	if len(line) == 64 {
 		return errors.New("these are hashes, not headers: " + howToGet)
@@ -141,27 +145,18 @@ func (f *input) recognizeText(text []byte) error {
 
 const howToGet = "use bitcoin-cli getblockheader HASH false"
 
-// foreign returns an error for common formats that are not supported. Those recognized by a single
-// character must be text.
+// foreign returns an error for common formats that are not supported.
 func foreign(start []byte) error {
-	text := !bytes.ContainsFunc(start[:min(len(start), 80)], func(r rune) bool { return r < '\t' })
-	for _, kind := range []struct{ prefix, what string }{
-		{"\x1f\x8b", "a gzip archive: unpack it first"},
-		{"PK\x03\x04", "a zip archive: unpack it first"},
-		{"\xfd7zXZ\x00", "an xz archive: unpack it first"},
-		{"\x28\xb5\x2f\xfd", "a zstd archive: unpack it first"},
-		{"BZh", "a bzip2 archive: unpack it first"},
-		{"\xff\xfe", "UTF-16 text: save it as plain text"},
-		{"{", "JSON: " + howToGet},
-		{"[", "JSON: " + howToGet},
-		{"<", "a web page"},
-		{"%PDF", "a PDF document"},
-		{"SQLite format 3", "an SQLite database"},
-		{"\x7fELF", "a program"},
-	} {
-		if bytes.HasPrefix(start, []byte(kind.prefix)) && (text || len(kind.prefix) > 1) {
-			return fmt.Errorf("this is %s", kind.what)
-		}
+	if what := textfile.Binary(start); what != "" {
+		return errors.New("this is " + what)
+	}
+	binary := bytes.ContainsFunc(start[:min(len(start), 80)], func(r rune) bool { return r < '\t' })
+	switch text := bytes.TrimSpace(start); {
+	case binary || len(text) == 0:
+	case text[0] == '{' || text[0] == '[':
+		return errors.New("this is JSON: " + howToGet)
+	case text[0] == '<':
+		return errors.New("this is a web page")
 	}
 	return nil
 }

@@ -24,11 +24,16 @@ Headers are checked against all rules: parent, work, difficulty, time and versio
 the Merkle root, the witness commitment (BIP 141) and the height in the coinbase (BIP 34). Scripts,
 signatures and amounts are not checked.
 
+Blocks may come in any order, up to 10 million of them. An invalid or missing block gives exit
+status 1. But a node stores blocks up to 1024 heights out of order, so gaps that near the start of
+pruned files, or the end of a single file or a part of a directory, are only listed.
+
 `
 
 // verification contains the parameters of the command.
 type verification struct {
 	files  []string
+	folder bool // the files are all those of a directory
 	net    string
 	now    int64
 	bip54  int
@@ -168,6 +173,7 @@ func (v *verification) expand() (size int64, err error) {
 		if err != nil {
 			return 0, err
 		}
+		v.folder = true
 		before := len(files)
 		for _, e := range entries {
 			if info, err := e.Info(); err == nil && isNamed("blk", e.Name()) {
@@ -189,7 +195,7 @@ func isNamed(kind, file string) bool {
 }
 
 // verifyFile verifies a file of headers.
-func (v *verification) verifyFile(f *input, stdout io.Writer, bar *progress) error {
+func (v *verification) verifyFile(f *input, stdout io.Writer, bar *readProgress) error {
 	var in io.Reader = f.in
 	if f.format == headerText {
 		in = newHexReader(f.in)

@@ -103,6 +103,39 @@ func TestVerifyBlocks(t *testing.T) {
 	require.NotContains(t, out, "skipped")
 }
 
+// A gap at the end is an error, unless its blocks may be in a later file.
+func TestVerifyGaps(t *testing.T) {
+	dir := t.TempDir()
+	a, b := filepath.Join(dir, "blk00000.dat"), filepath.Join(dir, "blk00001.dat")
+	require.NoError(t, os.WriteFile(a, blockFile(t, 0, 1), 0o600))
+	require.NoError(t, os.WriteFile(b, blockFile(t, 3), 0o600))
+	refused := func(stdin []byte, args ...string) {
+		t.Helper()
+		status, out, errs := call(stdin, append([]string{"verify-headers"}, args...)...)
+		require.Equal(t, bad, status)
+		require.Contains(t, out, "blocks       2, valid up to here")
+		require.Contains(t, errs, "missing block at height 2")
+	}
+	refused(nil, dir)
+	refused(nil, a, b)
+	refused([]byte(hexBlock(0)+"\n"+hexBlock(1)+"\n"+hexBlock(3)), "-")
+	refused(append(blockFile(t, 0, 1), blockFile(t, 2, 3)[1:]...), "-") // a damaged magic
+
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "blk00002.dat"), blockFile(t, 2), 0o600))
+	status, out, errs := call(nil, "verify-headers", a, b)
+	require.Equal(t, good, status, errs)
+	require.Contains(t, out, "blocks       3, of which 2 are connected and valid")
+	require.Contains(t, out, "missing      height 2")
+}
+
+func TestVerifyWhileTheNodeWrites(t *testing.T) {
+	file := blockFile(t, 0, 1)
+	clear(file[len(file)-30:])
+	status, _, errs := call(file, "verify-headers", "-")
+	require.Equal(t, bad, status)
+	require.Contains(t, errs, "a running node may still be writing it")
+}
+
 func TestVerifyText(t *testing.T) {
 	var lines []string
 	for i := range 4 {
@@ -110,7 +143,8 @@ func TestVerifyText(t *testing.T) {
 	}
 	for _, text := range []string{
 		first4, strings.Join(lines, "\n"), strings.Join(lines, "\r\n") + "\r\n",
-		first4[:100] + "\n" + first4[100:],
+		first4[:100] + "\n" + first4[100:], "\n" + strings.Join(lines, "\r"),
+		"\xff\xfe" + strings.Join(strings.Split(first4, ""), "\x00") + "\x00",
 	} {
 		status, out, errs := call([]byte(text), "verify-headers", "-")
 		require.Equal(t, good, status, errs)
@@ -159,7 +193,6 @@ func TestWrongFiles(t *testing.T) {
 		"\x1f\x8b\x08rest":            "a gzip archive",
 		"{\"hash\": \"00\"}":          "JSON: use bitcoin-cli getblockheader HASH false",
 		"<html>":                      "a web page",
-		"\xff\xfe0\x001\x00":          "UTF-16 text",
 		strings.Repeat("0a", 32):      "these are hashes, not headers",
 		strings.Repeat("hello ", 100): "the first 80 bytes have no proof of work",
 		"hello":                       "the file ends within a header",

@@ -14,33 +14,45 @@ const (
 	// window bounds how far out of order Bitcoin Core stores blocks: it downloads from several
 	// peers at once, up to this many blocks ahead (BLOCK_DOWNLOAD_WINDOW).
 	window = 1024
-	// remembered is the number of recent blocks that can get a child. Forks are not as deep.
-	remembered = 10 * window
-	// maxWaiting bounds the blocks that wait for their parents.
-	maxWaiting = 20 * window
+	// maxBlocks bounds the input, and so the memory.
+	maxBlocks = 10_000_000
+	// stride is the distance between blocks that keep the state of their chain.
+	stride = 16
 )
 
 // Chains connects blocks that come in any order to chains, and checks them, stale ones included.
-// Its memory is bounded. Use [NewChains].
+// It keeps every header: a node that began from a snapshot (assumeutxo) stores blocks any distance
+// ahead of their parents. It accepts ten million blocks. Use [NewChains].
 type Chains struct {
 	params *consensus.Params
 	now    int64
-	start  headers.Start
+	start  headers.Start // its hash is set once its block has come
 
 	lines   []*Line
 	known   map[consensus.Hash]*place
-	recent  []consensus.Hash // the keys of known, a ring
-	next    int
-	waiting map[consensus.Hash][]*Block // by their parent, which has not come yet
+	waiting map[consensus.Hash][]*Block // by their parent, which is not connected yet
 	waits   int
 	blocks  int
 	again   int
 }
 
-// place is a block that others can be connected to.
+// place is a valid block that others can be connected to.
 type place struct {
-	chain headers.Chain
-	line  *Line
+	header consensus.Header
+	height int
+	parent *place
+	line   *Line
+	saved  *headers.Chain // nil for most blocks, since it is several times the size of a header
+}
+
+// chain returns the chain that ends with the block.
+func (p *place) chain() headers.Chain {
+	if p.saved != nil {
+		return *p.saved
+	}
+	chain := p.parent.chain()
+	_ = chain.Append(&p.header) // it has passed before
+	return chain
 }
 
 // Line is a chain with its forks. The parent of its first block is not in the input.
@@ -54,121 +66,130 @@ type Line struct {
 func NewChains(p *consensus.Params, now int64, start headers.Start) *Chains {
 	return &Chains{
 		params: p, now: now, start: start, known: map[consensus.Hash]*place{},
-		recent: make([]consensus.Hash, remembered), waiting: map[consensus.Hash][]*Block{},
+		waiting: map[consensus.Hash][]*Block{},
 	}
 }
 
 // Add adds a block. The error may be that of another block which was waiting for this one. It says
 // where the invalid block was found and which rule it breaks.
 func (c *Chains) Add(b *Block) error {
-	c.blocks++
-	before := c.known[b.Header.Prev]
-	switch {
-	case c.known[b.Hash] != nil:
-		c.again++
-		return nil
-	case before != nil:
-		return c.connect(before, b)
-	case b.Hash == c.params.Genesis.Hash():
-		return c.begin(b, 0)
-	case c.start.Begins(b.Hash, c.blocks == 1):
-		return c.begin(b, c.start.Height)
+	if c.blocks++; c.blocks > maxBlocks {
+		return fmt.Errorf("%s: more than the limit of %d blocks", b.Where, maxBlocks)
 	}
-	siblings := c.waiting[b.Header.Prev]
-	if slices.ContainsFunc(siblings, func(s *Block) bool { return s.Hash == b.Hash }) {
-		c.again++
-		return nil
+	if b.Hash == c.params.Genesis.Hash() {
+		return c.connect(b, 0)
 	}
-	c.waiting[b.Header.Prev] = append(siblings, b)
+	if c.start.Begins(b.Hash, c.blocks == 1) {
+		c.start.Hash = b.Hash
+	}
+	if height := c.HeightOn(b.Header.Prev); height >= 0 {
+		return c.connect(b, height)
+	}
+	// Its parent may never come, because the header is damaged.
+	if err := c.params.CheckWork(&b.Header, b.Hash); err != nil {
+		return fmt.Errorf("%s: %w; its parent %v is unknown", b.Where,
+			consensus.Locate(err, b.ClaimedHeight(c.params), b.Hash), b.Header.Prev)
+	}
+	c.waiting[b.Header.Prev] = append(c.waiting[b.Header.Prev], b)
 	c.waits++
-	if c.waits > maxWaiting {
-		return c.settle(maxWaiting / 2)
-	}
 	return nil
 }
 
 // HeightOn returns the height of a block whose parent has the given hash, -1 if that is unknown.
 func (c *Chains) HeightOn(before consensus.Hash) int {
 	if p := c.known[before]; p != nil {
-		return p.chain.Height() + 1
+		return p.height + 1
 	}
 	return -1
 }
 
-// begin starts a line with b, of which only the body is checked.
-func (c *Chains) begin(b *Block, height int) error {
-	line := &Line{}
-	c.lines = append(c.lines, line)
-	return c.put(b, &place{*headers.NewChainFrom(c.params, c.now, height, &b.Header), line})
-}
-
-// connect adds b after its parent.
-func (c *Chains) connect(before *place, b *Block) error {
-	p := &place{before.chain, before.line}
-	if err := p.chain.Append(&b.Header); err != nil {
-		return fmt.Errorf("%s: %w", b.Where, err)
-	}
-	return c.put(b, p)
-}
-
-// put adds a block whose header is valid, and then those that were waiting for it.
-func (c *Chains) put(b *Block, p *place) error {
-	if err := b.Check(c.params, p.chain.Height()); err != nil {
-		return fmt.Errorf("%s: %w", b.Where, err)
-	}
-	delete(c.known, c.recent[c.next])
-	c.recent[c.next], c.known[b.Hash] = b.Hash, p
-	c.next = (c.next + 1) % len(c.recent)
-	if p.line.Blocks++; p.line.Blocks == 1 || p.chain.Work().Cmp(p.line.Best.Work()) > 0 {
-		p.line.Best = p.chain
-	}
-	followers := c.waiting[b.Hash]
-	delete(c.waiting, b.Hash)
-	c.waits -= len(followers)
-	for _, f := range followers { // the recursion is bounded, since the waiting blocks are
-		if err := c.connect(p, f); err != nil {
-			return err
+// connect adds a block at a height, and then the blocks that were waiting for it.
+func (c *Chains) connect(first *Block, height int) error {
+	for level := []*Block{first}; len(level) > 0; height++ {
+		var next []*Block
+		for _, b := range level {
+			if err := c.put(b, height); err != nil {
+				return fmt.Errorf("%s: %w", b.Where, err)
+			}
+			next = append(next, c.waiting[b.Hash]...)
+			delete(c.waiting, b.Hash)
 		}
+		c.waits -= len(next)
+		level = next
 	}
 	return nil
 }
 
-// settle reduces the waiting blocks to the given number: the lowest ones begin lines of their own,
-// at the heights in their coinbases.
-func (c *Chains) settle(most int) error {
-	there := map[consensus.Hash]bool{}
-	for _, siblings := range c.waiting {
-		for _, b := range siblings {
-			there[b.Hash] = true
-		}
+// put checks and adds one block. Without a parent it begins a line.
+func (c *Chains) put(b *Block, height int) error {
+	if c.known[b.Hash] != nil {
+		c.again++
+		return b.Check(c.params, height) // the hash does not cover this copy's witnesses
 	}
-	var first []*Block
-	for before, siblings := range c.waiting {
-		if !there[before] {
-			first = append(first, siblings...)
-		}
-	}
-	height := func(b *Block) int { return b.ClaimedHeight(c.params) }
-	first = slices.DeleteFunc(first, func(b *Block) bool { return height(b) < 0 })
-	slices.SortFunc(first, func(a, b *Block) int {
-		return cmp.Or(cmp.Compare(height(a), height(b)), a.Hash.Num().Cmp(b.Hash.Num()))
-	})
-	for _, b := range first {
-		if c.waits <= most {
-			return nil
-		}
-		siblings := c.waiting[b.Header.Prev]
-		siblings = slices.DeleteFunc(siblings, func(s *Block) bool { return s == b })
-		if c.waiting[b.Header.Prev] = siblings; len(siblings) == 0 {
-			delete(c.waiting, b.Header.Prev)
-		}
-		c.waits--
-		if err := c.begin(b, height(b)); err != nil {
+	p := &place{header: b.Header, height: height, parent: c.known[b.Header.Prev]}
+	var chain headers.Chain
+	if p.parent == nil {
+		chain, p.line = *headers.NewChainFrom(c.params, c.now, height, &b.Header), &Line{}
+	} else {
+		chain, p.line = p.parent.chain(), p.parent.line
+		if err := chain.Append(&b.Header); err != nil {
 			return err
 		}
 	}
-	if c.waits > most && most > 0 {
-		return fmt.Errorf("%w: the parents of %d blocks are missing", ErrNoPlace, c.waits)
+	if err := b.Check(c.params, height); err != nil {
+		return err
+	}
+	if p.parent == nil {
+		c.lines = append(c.lines, p.line)
+	}
+	if p.parent == nil || height%stride == 0 {
+		saved := chain
+		p.saved = &saved
+	}
+	c.known[b.Hash] = p
+	if p.line.Blocks++; p.line.Blocks == 1 || chain.Work().Cmp(p.line.Best.Work()) > 0 {
+		p.line.Best = chain
+	}
+	return nil
+}
+
+// settle lets the blocks whose parents never came begin lines. Their heights follow from the start,
+// or are in their coinbases.
+func (c *Chains) settle() error {
+	byHash := map[consensus.Hash]*Block{}
+	for _, siblings := range c.waiting {
+		for _, b := range siblings {
+			byHash[b.Hash] = b
+		}
+	}
+	fromStart := map[consensus.Hash]int{} // the heights of the start and its ancestors
+	for b, h := byHash[c.start.Hash], c.start.Height; b != nil; b, h = byHash[b.Header.Prev], h-1 {
+		fromStart[b.Hash] = max(h, 1)
+	}
+	height := func(b *Block) int { return cmp.Or(fromStart[b.Hash], b.ClaimedHeight(c.params)) }
+	var first []*Block
+	for parent, siblings := range c.waiting {
+		if byHash[parent] == nil {
+			c.waiting[parent] = slices.DeleteFunc(siblings, func(b *Block) bool {
+				if height(b) >= 0 {
+					first = append(first, b)
+				}
+				return height(b) >= 0
+			})
+		}
+	}
+	slices.SortStableFunc(first, func(a, b *Block) int {
+		return cmp.Or(cmp.Compare(height(a), height(b)), a.Hash.Num().Cmp(b.Hash.Num()))
+	})
+	for _, b := range first {
+		c.waits--
+		if err := c.connect(b, height(b)); err != nil {
+			return err
+		}
+	}
+	if c.start.Height > 0 && !c.start.Hash.IsZero() && c.HeightOn(c.start.Hash) != c.start.Height+1 {
+		return consensus.Broken(headers.ErrCheckpoint, "there is no block %v at height %d",
+			c.start.Hash, c.start.Height)
 	}
 	return nil
 }
@@ -187,17 +208,18 @@ type Summary struct {
 	Blocks  int     // all of them
 	Again   int     // the duplicates among them
 	NoPlace int     // those whose height is unknown
+	Gaps    []Gap   // the lowest first
 }
 
 // Finish places the blocks that still wait, and returns a summary. Files from the middle of a
 // chain lack blocks that are stored in the previous and next files, so there may be several lines.
-// A gap that is farther from both ends than Bitcoin Core stores blocks out of order is
-// [ErrMissing].
+// Any other gap is [ErrMissing]. A caller that has added all files must also refuse gaps at the end.
 func (c *Chains) Finish() (Summary, error) {
-	err := c.settle(0)
+	err := c.settle()
 	s := Summary{Lines: c.lines, Blocks: c.blocks, Again: c.again, NoPlace: c.waits}
 	slices.SortStableFunc(s.Lines, func(a, b *Line) int {
-		return cmp.Compare(a.Best.From(), b.Best.From())
+		return cmp.Or(cmp.Compare(a.Best.From(), b.Best.From()),
+			cmp.Compare(b.Best.Height(), a.Best.Height()))
 	})
 	if err != nil {
 		return s, err
@@ -205,13 +227,10 @@ func (c *Chains) Finish() (Summary, error) {
 	if len(s.Lines) == 0 && c.waits > 0 {
 		return s, ErrNoPlace
 	}
-	top := 0
-	for _, l := range s.Lines {
-		top = max(top, l.Best.Height())
-	}
-	for _, l := range s.Lines {
-		if gap := l.Best.From() - 1; gap > s.Lines[0].Best.From()+window && gap < top-window {
-			return s, fmt.Errorf("%w at height %d", ErrMissing, gap)
+	s.Gaps = s.gaps()
+	for _, g := range s.Gaps {
+		if !g.AtStart && !g.AtEnd {
+			return s, g.Err()
 		}
 	}
 	return s, nil

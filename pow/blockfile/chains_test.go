@@ -78,18 +78,79 @@ func TestMiddleOfAChain(t *testing.T) {
 	require.ErrorIs(t, err, ledger.ErrCoinbaseHeight)
 }
 
-// TestMissingBlock reports a block that is missing far from both ends, which no storage order
-// explains.
+// TestMissingBlock refuses the gaps that no storage order explains, and lists the others.
 func TestMissingBlock(t *testing.T) {
 	blocks := chain(t, 2*window+20)
-	without := func(h int) [][]byte { return slices.Concat(blocks[:h], blocks[h+1:]) }
-	for _, h := range []int{window, window + 20} {
-		_, err := sum(t, headers.Start{}, without(h)...)
-		require.NoError(t, err, "height %d", h)
+	for _, c := range []struct {
+		first int
+		gap   Gap
+		err   string
+	}{
+		{0, Gap{From: 500, To: 999}, "missing blocks at heights 500 to 999"},
+		{1, Gap{From: 500, To: 999, AtStart: true}, ""},
+		{1, Gap{From: 1029, To: 1029}, "missing block at height 1029"},
+		{1, Gap{From: 10, To: 2060}, "missing blocks at heights 10 to 2060"},
+		{0, Gap{From: 1044, To: 1044, AtEnd: true}, ""},
+	} {
+		s, err := sum(t, headers.Start{},
+			slices.Concat(blocks[c.first:c.gap.From], blocks[c.gap.To+1:])...)
+		require.Equal(t, []Gap{c.gap}, s.Gaps)
+		if c.err == "" {
+			require.NoError(t, err)
+		} else {
+			require.ErrorIs(t, err, ErrMissing)
+			require.EqualError(t, err, c.err)
+		}
 	}
-	_, err := sum(t, headers.Start{}, without(window+5)...)
-	require.ErrorIs(t, err, ErrMissing)
-	require.ErrorContains(t, err, "height 1029")
+}
+
+// On regtest, half of all damaged headers still have their proof of work.
+func TestDamageToAnyByteOfAHeader(t *testing.T) {
+	blocks := chain(t, 12)
+	for i := range consensus.HeaderSize {
+		blocks[9][i] ^= 1
+		if _, err := Decode(blocks[9]); err == nil {
+			_, err = sum(t, headers.Start{}, blocks...)
+			require.Error(t, err, "byte %d", i)
+			_, err = sum(t, headers.Start{}, shuffled(blocks[3:], uint64(i))...)
+			require.Error(t, err, "byte %d, pruned", i)
+		}
+		blocks[9][i] ^= 1
+	}
+}
+
+func TestFirstBlockNeedsWork(t *testing.T) {
+	b := chain(t, 5)[5]
+	for hashOf(b)[31] < 0x80 {
+		b[10]++
+	}
+	for _, start := range []headers.Start{{}, {Height: 5}} {
+		_, err := sum(t, start, b)
+		require.ErrorContains(t, err, "at height 5: high-hash")
+	}
+}
+
+func TestNodeThatBeganFromASnapshot(t *testing.T) {
+	p := consensus.BitcoinRegTest()
+	blocks := chain(t, 21*window)
+	stale := newDraft(31).on(t, p, hashOf(blocks[30]), p.Genesis.Time+31*600+1)
+	s, err := sum(t, headers.Start{},
+		slices.Concat(blocks[:1], blocks[100:], blocks[1:100], [][]byte{stale, blocks[7]})...)
+	require.NoError(t, err)
+	require.Len(t, s.Lines, 1)
+	require.Equal(t, len(blocks)+1, s.Main().Blocks)
+	require.Equal(t, 1, s.Again)
+}
+
+func TestCheckpointMustBeThere(t *testing.T) {
+	blocks := chain(t, 10)
+	s, err := sum(t, headers.Start{Height: 7, Hash: hashOf(blocks[7])}, shuffled(blocks[3:], 1)...)
+	require.NoError(t, err)
+	require.Len(t, s.Lines, 1)
+	for _, hash := range []consensus.Hash{{1}, hashOf(blocks[6])} {
+		_, err = sum(t, headers.Start{Height: 7, Hash: hash}, blocks...)
+		require.ErrorIs(t, err, headers.ErrCheckpoint)
+	}
 }
 
 // TestBadBlockAnywhere finds an invalid block in any order, and reports its position and height.
@@ -134,19 +195,12 @@ func TestOldBlocksSayNoHeight(t *testing.T) {
 	require.Equal(t, 20, s.Main().Best.Height())
 }
 
-// TestMemoryIsBounded: an endless stream of unconnected blocks is refused, and old blocks are
-// forgotten.
+// TestMemoryIsBounded: an endless stream of blocks is refused.
 func TestMemoryIsBounded(t *testing.T) {
-	p := consensus.BitcoinRegTest()
-	p.BIP34Height = 1 << 30
-	c := NewChains(p, 1<<40, headers.Start{})
-	var err error
-	n := 0
-	for ; err == nil && n <= maxWaiting; n++ {
-		b := &Block{Hash: consensus.Hash{byte(n), byte(n >> 8), byte(n >> 16)}}
-		b.Header.Prev = consensus.Hash{byte(n), byte(n >> 8), byte(n >> 16), 1}
-		err = c.Add(b)
-	}
-	require.ErrorIs(t, err, ErrNoPlace)
-	require.Equal(t, maxWaiting+1, n)
+	c := NewChains(consensus.BitcoinRegTest(), 1<<40, headers.Start{})
+	c.blocks = maxBlocks - 1
+	b, err := Decode(chain(t, 2)[2])
+	require.NoError(t, err)
+	require.NoError(t, c.Add(b))
+	require.ErrorContains(t, c.Add(b), "more than the limit of 10000000 blocks")
 }

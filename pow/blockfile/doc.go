@@ -7,4 +7,5 @@
 //	block.go     the format of a block
 //	check.go     the rules of a body
 //	chains.go    connecting blocks that come in any order
+//	gaps.go      the blocks that are missing
 package blockfile

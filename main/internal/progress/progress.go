@@ -125,3 +125,14 @@ func Bar(width int, share float64) string {
 	}
 	return bar + strings.Repeat(" ", width-len([]rune(bar)))
 }
+
+// Estimate returns a bar with the percentage, and after a second the time that is probably left.
+func Estimate(share float64, elapsed time.Duration) string {
+	share = min(share, 1)
+	text := fmt.Sprintf("%3.0f%% |%s|", 100*share, Bar(30, share))
+	if share > 0 && elapsed >= time.Second {
+		left := time.Duration(float64(elapsed) * (1 - share) / share)
+		text += fmt.Sprintf(" %v left", left.Round(time.Second))
+	}
+	return text
+}
