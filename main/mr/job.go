@@ -64,7 +64,7 @@ func (j *job) run(ctx context.Context) (err error) {
 	}
 	server := mr.Serve(l, c)
 	workers := newPool(ctx, j, socket, c.WorkerDied)
-	bars := newBars(c.Stats())
+	bars := newBars(c.Stats)
 	mapped, err := j.watch(ctx, c, workers, bars)
 	bars.stop()
 	// Workers go first, since c.Close removes the files that they write.

@@ -8,9 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/schollz/progressbar/v3"
-	"golang.org/x/term"
-
+	"6.824/main/internal/progress"
+	"6.824/main/internal/screen"
 	"6.824/mr"
 	"6.824/mr/tasks"
 )
@@ -18,52 +17,47 @@ import (
 // bars shows the progress of the phases: as bars on a terminal, otherwise as a line per tenth of a
 // phase.
 type bars struct {
-	bar   [2]*progressbar.ProgressBar // nil without a terminal
-	shown [2]int                      // tenths, without a terminal
+	meter *progress.Meter // nil without a terminal
+	shown [2]int          // tenths, without a terminal
 }
 
-func newBars(s tasks.Stats) *bars {
-	b := &bars{}
-	if !term.IsTerminal(int(os.Stderr.Fd())) {
-		return b
+func newBars(stats func() tasks.Stats) *bars {
+	out := screen.Of(os.Stderr)
+	if !out.Live {
+		return &bars{}
 	}
-	for phase := range b.bar {
-		b.bar[phase] = progressbar.NewOptions(s.Total[phase],
-			progressbar.OptionSetWriter(os.Stderr),
-			progressbar.OptionSetDescription(fmt.Sprintf("%-6v", tasks.Phase(phase))),
-			progressbar.OptionShowCount(), progressbar.OptionThrottle(2*pollInterval),
-			progressbar.OptionSetWidth(30), progressbar.OptionSetPredictTime(true),
-			progressbar.OptionOnCompletion(func() { fmt.Fprintln(os.Stderr) }))
-	}
-	return b
+	phase, began := tasks.Map, time.Now()
+	return &bars{meter: progress.Start(out, func(int) string {
+		s := stats()
+		if phase == tasks.Map && s.Done[phase] == s.Total[phase] { // redone tasks are not shown
+			phase, began = tasks.Reduce, time.Now()
+		}
+		done, total := s.Done[phase], s.Total[phase]
+		return fmt.Sprintf("%-6v %4d/%d %s", phase, done, total,
+			progress.Estimate(float64(done)/float64(total), time.Since(began)))
+	})}
 }
 
 func (b *bars) show(s tasks.Stats) {
-	for phase := range b.bar {
+	if b.meter != nil {
+		return
+	}
+	for phase := range b.shown {
 		done, total := s.Done[phase], s.Total[phase]
-		if phase == int(tasks.Reduce) && s.Done[tasks.Map] < s.Total[tasks.Map] {
-			return
-		}
-		if bar := b.bar[phase]; bar != nil {
-			if !bar.IsFinished() { // redone map tasks are not shown
-				bar.Set(done)
-			}
-			continue
-		}
 		if tenth := done * 10 / total; tenth > b.shown[phase] {
 			b.shown[phase] = tenth
 			fmt.Fprintf(os.Stderr, "%v: %d of %d tasks\n", tasks.Phase(phase), done, total)
 		}
+		if done < total {
+			return
+		}
 	}
 }
 
-// stop leaves the cursor on a new line.
+// stop removes the bar.
 func (b *bars) stop() {
-	for _, bar := range b.bar {
-		if bar != nil && !bar.IsFinished() && bar.State().CurrentNum > 0 {
-			bar.Exit()
-			fmt.Fprintln(os.Stderr)
-		}
+	if b.meter != nil {
+		b.meter.Stop()
 	}
 }
 

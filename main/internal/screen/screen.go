@@ -6,8 +6,9 @@ import (
 	"io"
 	"os"
 	"strings"
-	"unicode"
+	"unicode/utf8"
 
+	"github.com/rivo/uniseg"
 	"golang.org/x/term"
 )
 
@@ -65,47 +66,50 @@ func Cut(text string, width int) string {
 		return text
 	}
 	used := 0
-	for i, r := range text {
-		if used += columns(r); used >= width { // one is for the ellipsis
-			return text[:i] + "…"
+	for g := uniseg.NewGraphemes(text); g.Next(); {
+		if used += g.Width(); used >= width { // one is for the ellipsis
+			from, _ := g.Positions()
+			return text[:from] + "…"
 		}
 	}
 	return text
 }
 
 // Wrap breaks a text into lines of at most width columns, with newline between them, which may
-// indent the next line.
+// indent the next line. It breaks at spaces, and in Chinese or Japanese where Unicode allows it.
 func Wrap(text string, width int, newline string) string {
 	var b strings.Builder
-	length := 0
-	for word := range strings.SplitSeq(text, " ") {
-		n := Columns(word)
-		switch {
-		case b.Len() == 0:
-		case length+1+n > width:
+	used, spaces := 0, ""
+	for text != "" {
+		var part string
+		part, text = unbreakable(text)
+		word := strings.TrimRight(part, " ")
+		if b.Len() > 0 && used+len(spaces)+Columns(word) > width {
 			b.WriteString(newline)
-			length = len(newline) - 1
-		default:
-			b.WriteByte(' ')
-			length++
+			used, spaces = len(newline)-1, ""
 		}
-		b.WriteString(word)
-		length += n
+		b.WriteString(spaces + word)
+		used += len(spaces) + Columns(word)
+		spaces = part[len(word):]
 	}
 	return b.String()
 }
 
-// Columns returns how many columns a terminal needs for text. Chinese characters take two.
-func Columns(text string) (n int) {
-	for _, r := range text {
-		n += columns(r)
+// unbreakable returns the start of a text up to the first place where a line may break, and the
+// rest. Unicode also allows breaks after hyphens and slashes, but they would split flags and paths.
+func unbreakable(text string) (part, rest string) {
+	word, after, _ := strings.Cut(text, " ")
+	for tail, state := word, -1; tail != ""; {
+		part, tail, _, state = uniseg.FirstLineSegmentInString(tail, state)
+		last, _ := utf8.DecodeLastRuneInString(part)
+		next, _ := utf8.DecodeRuneInString(tail)
+		if tail != "" && max(Columns(string(last)), Columns(string(next))) > 1 {
+			return text[:len(word)-len(tail)], text[len(word)-len(tail):]
+		}
 	}
-	return n
+	rest = strings.TrimLeft(after, " ")
+	return text[:len(text)-len(rest)], rest
 }
 
-func columns(r rune) int {
-	if unicode.Is(unicode.Han, r) || r >= 0x3000 && r <= 0x303f || r >= 0xff01 && r <= 0xff60 {
-		return 2
-	}
-	return 1
-}
+// Columns returns how many columns a terminal needs for text.
+func Columns(text string) int { return uniseg.StringWidth(text) }

@@ -41,3 +41,20 @@ func TestCut(t *testing.T) {
 	require.Equal(t, "anything", screen.Cut("anything", 0))
 	require.Equal(t, "…", screen.Cut("anything", 1))
 }
+
+func TestWideAndCombinedCharacters(t *testing.T) {
+	for text, want := range map[string]int{"中文": 4, "かな": 4, "한글": 4, "e\u0301": 1, "👍🏽": 2} {
+		require.Equal(t, want, screen.Columns(text), text)
+	}
+	require.Equal(t, "e\u0301👍🏽…", screen.Cut("e\u0301👍🏽한글", 5))
+}
+
+func TestWrap(t *testing.T) {
+	for text, want := range map[string]string{
+		"one  two three 4 five": "one  two\n three 4\n five",
+		"see a/b-c/d.go now":    "see\n a/b-c/d.go\n now",
+		"我们喜欢，共识":               "我们喜\n 欢，共\n 识",
+	} {
+		require.Equal(t, want, screen.Wrap(text, 8, "\n "))
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -45,3 +46,6 @@ func TestPictures(t *testing.T) {
 	}
 	require.GreaterOrEqual(t, pictures, 2)
 }
+
+// picture matches a line that is only a picture.
+var picture = regexp.MustCompile(`^!\[([^\]]+)\]\(([^)]+)\)\n$`)

@@ -31,7 +31,7 @@ func (t *Tour) Hint(on func(check string) string) {
 		if !given[text] {
 			given[text] = true
 			t.blocks = slices.Insert(t.blocks, answer, block{kind: raw, text: hintBegins},
-				block{kind: paragraph, text: text}, block{kind: raw, text: "</details>\n"})
+				block{kind: prose, text: text}, block{kind: raw, text: "</details>\n"})
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"embed"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"html"
 	"html/template"
@@ -14,6 +15,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/yuin/goldmark/ast"
+	extast "github.com/yuin/goldmark/extension/ast"
 
 	"6.824/labrpc/labtest/view"
 )
@@ -34,6 +38,8 @@ type page struct {
 	Script   template.JS
 
 	tour *Tour
+	text []byte // its Markdown
+	runs []*Run // not rendered yet
 	out  strings.Builder
 	err  error
 }
@@ -44,12 +50,13 @@ type chapter struct{ ID, Text string }
 // Page returns the tour as one HTML file with the diagrams of its runs and the source files that
 // it links to. [Tour.Play] comes first.
 func (t *Tour) Page() ([]byte, error) {
-	p := &page{tour: t, Style: template.CSS(asset("page.css")),
+	p := &page{tour: t, text: t.Markdown(), runs: t.Runs,
+		Style:  template.CSS(asset("page.css")),
 		Script: template.JS(asset("page.js")),
 		Shared: map[string]string{view.StyleHere: view.Style(), view.ProgramHere: view.Program()}}
-	for i := range t.blocks {
-		if !t.makesPage(i) && !t.makesPage(i+1) { // the command and the line above it
-			p.render(i)
+	for n := syntaxTree(p.text).FirstChild(); n != nil; n = n.NextSibling() {
+		if !p.makesPage(n) && !p.makesPage(n.NextSibling()) { // the command and the line above it
+			p.render(n)
 		}
 	}
 	if p.err != nil {
@@ -62,10 +69,16 @@ func (t *Tour) Page() ([]byte, error) {
 }
 
 // makesPage reports whether a block is the command that makes this page, which its readers have.
-func (t *Tour) makesPage(i int) bool {
-	return i < len(t.blocks) && t.blocks[i].kind == fence &&
-		strings.HasPrefix(t.blocks[i].text, "go run ./main/lab tour "+t.Lab+" -o ")
+func (p *page) makesPage(n ast.Node) bool {
+	return p.begins(n, ast.KindFencedCodeBlock, "go run ./main/lab tour "+p.tour.Lab+" -o ")
 }
+
+// begins reports whether n is a block of a kind whose content has a prefix.
+func (p *page) begins(n ast.Node, kind ast.NodeKind, prefix string) bool {
+	return n != nil && n.Kind() == kind && strings.HasPrefix(p.content(n), prefix)
+}
+
+func (p *page) content(block ast.Node) string { return string(block.Lines().Value(p.text)) }
 
 func asset(name string) string {
 	b, err := files.ReadFile("page/" + name)
@@ -77,94 +90,83 @@ func asset(name string) string {
 
 func (p *page) printf(format string, args ...any) { fmt.Fprintf(&p.out, format, args...) }
 
-func (p *page) text(s string) string {
-	return inline(strings.ReplaceAll(strings.TrimSpace(s), "\n", " "), p.href)
-}
-
-// picture matches a paragraph that is only a picture.
-var picture = regexp.MustCompile(`^!\[([^\]]+)\]\(([^)]+)\)\n$`)
-
-// render renders a block.
-func (p *page) render(i int) {
-	b := p.tour.blocks[i]
-	switch b.kind {
-	case paragraph:
-		if m := picture.FindStringSubmatch(b.text); m != nil {
-			p.picture(m[1], m[2])
+// render renders a top-level block.
+func (p *page) render(n ast.Node) {
+	p.relink(n)
+	switch n := n.(type) {
+	case *ast.Heading:
+		p.heading(n)
+	case *ast.HTMLBlock:
+		if isComment(n) {
 			return
 		}
-		p.printf("<p>%s</p>\n", p.text(b.text))
-	case heading:
-		p.heading(b.text)
-	case list:
-		p.list(b.text)
-	case table:
-		p.table(b.text)
-	case fence:
-		if i > 0 && p.tour.blocks[i-1].run != nil {
-			p.run(p.tour.blocks[i-1].run, b.text)
-			return
-		}
-		p.printf("<pre>%s</pre>\n", html.EscapeString(b.text))
-	case raw:
-		p.out.WriteString(b.text)
-	}
-}
-
-// heading renders a heading; those of the second level are chapters.
-func (p *page) heading(text string) {
-	marks, text, _ := strings.Cut(strings.TrimSpace(text), " ")
-	if len(marks) == 1 {
-		p.Title = text
-	}
-	id := strings.Trim(notWord.ReplaceAllString(strings.ToLower(text), "-"), "-")
-	if len(marks) == 2 {
-		p.Chapters = append(p.Chapters, chapter{id, text})
-	}
-	p.printf("<h%d id=%q>%s</h%[1]d>\n", len(marks), id, p.text(text))
-}
-
-var notWord = regexp.MustCompile(`[^a-z0-9]+`)
-
-// list renders a list without others in it.
-func (p *page) list(text string) {
-	tag := "ul"
-	if numbered.MatchString(text) {
-		tag = "ol"
-	}
-	p.printf("<%s>\n", tag)
-	var items []string
-	for line := range strings.Lines(text) {
-		if rest, ok := strings.CutPrefix(line, "- "); ok {
-			items = append(items, rest)
-		} else if mark := numbered.FindString(line); mark != "" {
-			items = append(items, line[len(mark):])
+	case *ast.FencedCodeBlock:
+		if p.begins(n.PreviousSibling(), ast.KindHTMLBlock, recipeBegins) {
+			p.run(p.runs[0], p.content(n))
+			p.runs = p.runs[1:]
 		} else {
-			items[len(items)-1] += line
+			p.printf("<pre>%s</pre>\n", html.EscapeString(p.content(n)))
 		}
+		return
+	case *ast.Paragraph:
+		if n.ChildCount() == 1 && n.FirstChild().Kind() == ast.KindImage {
+			p.wide("figure", n.FirstChild())
+			return
+		}
+	case *extast.Table:
+		p.wide("div", n)
+		return
 	}
-	for _, item := range items {
-		p.printf("<li>%s</li>\n", p.text(strings.Join(strings.Fields(item), " ")))
-	}
+	p.plain(n)
+}
+
+// plain renders a node as CommonMark does.
+func (p *page) plain(n ast.Node) {
+	p.err = errors.Join(p.err, markdown.Renderer().Render(&p.out, p.text, n))
+}
+
+// wide renders a node in an element that scrolls sideways.
+func (p *page) wide(tag string, n ast.Node) {
+	p.printf("<%s class=wide>", tag)
+	p.plain(n)
 	p.printf("</%s>\n", tag)
 }
 
-// table renders a table. Its second row only separates the head.
-func (p *page) table(text string) {
-	p.printf("<div class=wide><table>\n")
-	for i, row := range strings.Split(strings.TrimSpace(text), "\n") {
-		if i == 1 {
-			continue
-		}
-		tag := map[bool]string{true: "th", false: "td"}[i == 0]
-		p.printf("<tr>")
-		for _, cell := range strings.Split(strings.Trim(row, "| "), "|") {
-			p.printf("<%s>%s</%[1]s>", tag, p.text(cell))
-		}
-		p.printf("</tr>\n")
+// relink points the links and pictures in n into the page. Of other links only the text stays.
+func (p *page) relink(n ast.Node) {
+	for child := n.FirstChild(); child != nil; {
+		next := child.NextSibling()
+		p.relink(child)
+		child = next
 	}
-	p.printf("</table></div>\n")
+	switch n := n.(type) {
+	case *ast.Image:
+		n.Destination = []byte(p.picture(string(n.Destination)))
+	case *ast.Link:
+		if n.Destination = []byte(p.href(string(n.Destination))); len(n.Destination) == 0 {
+			parent := n.Parent()
+			for n.HasChildren() {
+				parent.InsertBefore(parent, n, n.FirstChild())
+			}
+			parent.RemoveChild(parent, n)
+		}
+	}
 }
+
+// heading gives a heading its id; those of the second level are chapters.
+func (p *page) heading(n *ast.Heading) {
+	text := p.content(n)
+	id := strings.Trim(notWord.ReplaceAllString(strings.ToLower(text), "-"), "-")
+	n.SetAttributeString("id", id)
+	switch n.Level {
+	case 1:
+		p.Title = text
+	case 2:
+		p.Chapters = append(p.Chapters, chapter{id, text})
+	}
+}
+
+var notWord = regexp.MustCompile(`[^a-z0-9]+`)
 
 // run renders the frame of a run, and its story for readers without JavaScript.
 func (p *page) run(r *Run, story string) {
@@ -185,16 +187,12 @@ func (p *page) run(r *Run, story string) {
 		"</figure>\n", html.EscapeString(story))
 }
 
-// picture renders a picture of the module, which becomes part of the page.
-func (p *page) picture(about, target string) {
+// picture returns an SVG file of the module as a data URL.
+func (p *page) picture(target string) string {
 	file := filepath.FromSlash(path.Join(p.tour.Dir, target))
 	b, err := os.ReadFile(filepath.Join(p.tour.Root, file))
-	if err != nil {
-		p.err = err
-		return
-	}
-	p.printf("<figure class=wide><img alt=\"%s\" src=\"data:image/svg+xml;base64,%s\"></figure>\n",
-		html.EscapeString(about), base64.StdEncoding.EncodeToString(b))
+	p.err = errors.Join(p.err, err)
+	return "data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(b)
 }
 
 // href returns the place of a linked file in the page, "" for what is not in it: directories,

@@ -20,12 +20,12 @@ package tour
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
 
+	"6.824/labrpc/labtest/textfile"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -44,12 +44,12 @@ type Tour struct {
 // Read reads the tour of a lab, which is in the directory dir of the repository.
 func Read(root, dir, lab string) (*Tour, error) {
 	path := filepath.Join(root, filepath.FromSlash(dir), File)
-	text, err := os.ReadFile(path)
+	text, err := textfile.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
 	t := &Tour{Lab: lab, Root: root, Dir: dir}
-	if t.blocks, err = parse(string(text)); err != nil {
+	if t.blocks, err = parse(text); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	for i := range t.blocks {
@@ -100,7 +100,7 @@ func (t *Tour) Markdown() []byte {
 			out.WriteByte('\n')
 		}
 		if b.kind == fence {
-			fmt.Fprintf(&out, "```%s\n%s```\n", b.info, b.text)
+			out.WriteString(b.opening + b.text + b.closing)
 			continue
 		}
 		out.WriteString(strings.TrimRight(b.text, "\n") + "\n")

@@ -65,8 +65,22 @@ func TestTour(t *testing.T) {
 	for _, part := range []string{
 		`Some <em>text</em> with <a href="#src-toy-a-go">a file</a>, another tour and ` +
 			`<code>a*b*c &lt;d&gt;</code>.`,
-		"<li>two, in two lines</li>", "<tr><td>1</td><td>2</td></tr>", "wakes up",
+		"<li>two,\nin two lines</li>", "<tr>\n<td>1</td>\n<td>2</td>\n</tr>", "wakes up",
 		"<b>package</b> a <i>// &lt;one&gt;</i>", "<title>A tour</title>"} {
+		require.Contains(t, string(page), part)
+	}
+}
+
+func TestToursAreCommonMark(t *testing.T) {
+	tour, err := Read(write(t, "# A tour\r\n2 * 3 * 4 in [a file][a]\n\n[a]: a.go\n\n"+
+		"- one\n  - nested\n\n<!-- a remark -->\n\n~~~\n```\n~~~\n\n"+
+		"Above.\n| a |\n|---|\n| `x\\|y` |\n"), "toy", "toy")
+	require.NoError(t, err)
+	page, err := tour.Page()
+	require.NoError(t, err)
+	for _, part := range []string{`<h1 id="a-tour">A tour</h1>`,
+		`<p>2 * 3 * 4 in <a href="#src-toy-a-go">a file</a></p>`, "one\n<ul>\n<li>nested</li>",
+		"</ul>\n<pre>```\n</pre>\n<p>Above.</p>", "<td><code>x|y</code></td>"} {
 		require.Contains(t, string(page), part)
 	}
 }
