@@ -1,0 +1,58 @@
+package instrument
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func instrumented(t *testing.T, text string) string {
+	changed, err := Package(map[string][]byte{"a.go": []byte(text)})
+	require.NoError(t, err)
+	return string(changed["a.go"])
+}
+
+func TestSites(t *testing.T) {
+	site := regexp.MustCompile(`(; )?labstall\.At\(&labSites0\[\d+\]\); |labstall\.|&lab.*?, `)
+	for body, want := range map[string]string{
+		"mu.Lock()":                     "•mu.Lock()",
+		`rf.unlock("why")`:              `rf.unlock("why")•`,
+		"defer mu.RUnlock()":            "defer •defer mu.RUnlock()",
+		"cond.Wait()":                   "•cond.Wait()",
+		"c <- 1":                        "•c <- 1•",
+		"return <-c":                    "•return <-c",
+		"select { case <-c: g() }":      "•select { case <-c:• g() }",
+		"for m := range applyCh { m }":  "for m := range applyCh {• m }",
+		"go g(x)":                       "go •Go(•g)(x)•",
+		"atomic.AddInt32(&n, 2)":        "•atomic.AddInt32(&n, 2)•",
+		"n.Store(n.Load() + 1)":         "•n.Store(•After(•n.Load()) + 1)•",
+		"if end.Call(m) { now.Add(d) }": "•if end.Call(m) { now.Add(d) }",
+	} {
+		text := instrumented(t, "package p\nimport \"sync/atomic\"\nfunc f() {\n"+body+"\n}")
+		require.Equal(t, want, site.ReplaceAllString(strings.Split(text, "\n")[3], "•"))
+	}
+}
+
+func TestKeysSurviveNewLinesAndOtherMutants(t *testing.T) {
+	const want = `Key: "p.R.f#1", Func: "f", Op: labstall.Place{What: "Lock", File: "a.go", Line: 3`
+	for _, before := range []string{"", "println()", "if labPatch == 1 { c <- 1 }"} {
+		require.Contains(t,
+			instrumented(t, "package p\nfunc (r *R) f() {"+before+"\nr.mu.Lock()\n}"), want)
+	}
+}
+
+func TestOddCodeKeepsItsMeaning(t *testing.T) {
+	text, err := os.ReadFile("testdata/odd.go.txt")
+	require.NoError(t, err)
+	windows := "\ufeff" + strings.ReplaceAll(string(text), "\n", "\r\n") + "// no newline"
+	path := filepath.Join(t.TempDir(), "odd.go")
+	require.NoError(t, os.WriteFile(path, []byte(instrumented(t, windows)), 0o644))
+	out, err := exec.Command("go", "run", path).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	require.Equal(t, "10\n", string(out))
+}
