@@ -70,9 +70,11 @@ func Shrink(f *Failure) *Result {
 		return nil
 	}
 	began := time.Now()
-	s := &shrinker{Failure: f, deadline: began.Add(f.Budget), spare: spare}
+	smaller := *f // the search for fewer stalls replaces its outcome
+	s := &shrinker{Failure: &smaller, deadline: began.Add(f.Budget), spare: spare}
+	s.fewerStalls()
 	if f.MayDiffer {
-		s.retries, s.spare = 19, max(f.Violation.At, time.Second)
+		s.retries, s.spare = 19, max(s.Violation.At, time.Second)
 	}
 	if !s.begin() {
 		return nil
@@ -88,7 +90,8 @@ func Shrink(f *Failure) *Result {
 		}
 	}
 	script := f.Script(true)
-	r := &Result{FaultsBefore: len(script.Faults()), OpsBefore: len(script.Ops), Stopped: s.late}
+	r := &Result{FaultsBefore: len(withStalls(script.Faults(), f.Stalls)),
+		OpsBefore: len(script.Ops), Stopped: s.late}
 	s.late, s.deadline = false, time.Now().Add(lastRuns)
 	s.tidy()
 	r.Case, r.Outcome, r.Runs = s.best, s.outcome, s.runs
@@ -138,6 +141,7 @@ func (s *shrinker) begin() bool {
 			c.Check, c.Plan = s.Violation.Check,
 				sim.Plan{Until: s.Violation.At + s.spare, Played: played}
 			script := s.Script(apart)
+			script.Later = withStalls(script.Later, s.Stalls)
 			if s.Violation.Check == sim.TimeLimit && len(script.Later)+len(s.Sizes) == 0 {
 				return false // it takes long to learn that nothing can be left out
 			}

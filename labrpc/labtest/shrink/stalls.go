@@ -1,0 +1,153 @@
+package shrink
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+	"sort"
+	"time"
+
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+)
+
+// A run has hundreds of stalls, of which one or two matter. Leaving the others out rarely works:
+// each has shifted all that follows, and the one that matters must hit a narrow gap. So the
+// shrinker first looks for another run of the seed that fails the same check with few stalls.
+
+// Bounds of that search, in runs without a gain.
+const (
+	triesForSite = 400
+	triesForFew  = 150
+)
+
+// withStalls returns the faults of a schedule with other stalls.
+func withStalls(s, stalls fault.Schedule) fault.Schedule {
+	return append(slices.DeleteFunc(slices.Clone(s), fault.IsStall), stalls...)
+}
+
+// A stallSearch replaces a failure's outcome with one that has fewer stalls.
+type stallSearch struct {
+	*shrinker
+	until   time.Time
+	rand    *rand.Rand
+	others  fault.Schedule // the injected faults that are no stalls
+	windows fault.Schedule // in which the scenario allows stalls
+}
+
+// fewerStalls searches for up to half of the budget.
+func (s *shrinker) fewerStalls() {
+	x := stallSearch{shrinker: s, until: time.Now().Add(s.Budget / 2),
+		rand: rand.New(rand.NewPCG(uint64(s.Case.Seed), 0)), others: withStalls(s.Injected, nil)}
+	for _, f := range s.Injected {
+		if f.Kind == fault.Stalls {
+			x.windows = append(x.windows, f)
+		}
+	}
+	if len(s.Stalls) == 0 || len(x.windows) == 0 || x.gains(nil) {
+		return
+	}
+	x.cutTail()
+	x.findSite()
+	for tries := 0; tries < triesForFew && x.goesOn(); tries++ {
+		if x.gains(x.around(s.Stalls[len(s.Stalls)-1])) {
+			x.cutTail()
+			tries = 0
+		}
+	}
+}
+
+func (x *stallSearch) goesOn() bool { return len(x.Stalls) > 1 && time.Now().Before(x.until) }
+
+// attempt runs the scenario with these stalls, and returns the outcome if the same check fails.
+func (x *stallSearch) attempt(stalls fault.Schedule) *sim.Outcome {
+	if time.Now().After(x.until) {
+		return nil
+	}
+	c := x.Case.Clone()
+	c.Plan = sim.Plan{Faults: slices.Concat(x.others, stalls)}
+	x.runs++
+	if o := x.Run(c); o.Violation != nil && o.Violation.Check == x.Violation.Check {
+		return o
+	}
+	return nil
+}
+
+// gains adopts the run with these stalls if it fails and fewer happen in it.
+func (x *stallSearch) gains(stalls fault.Schedule) bool {
+	o := x.attempt(stalls)
+	if o == nil || len(o.Stalls) >= len(x.Stalls) {
+		return false
+	}
+	x.Outcome = o
+	return true
+}
+
+// cutTail leaves out stalls from the end, which keeps the history before them. The last that
+// remains is often the one that matters, so it is tried alone.
+func (x *stallSearch) cutTail() {
+	all := x.Stalls
+	sort.Search(len(all), func(n int) bool { return n > 0 && x.gains(all[:n]) })
+	if x.goesOn() {
+		x.gains(x.Stalls[len(x.Stalls)-1:])
+	}
+}
+
+// findSite looks for a run that fails with stalls at one site only. The suspects are the stalls
+// that were in progress when the last one began, and then the earlier ones.
+func (x *stallSearch) findSite() {
+	var suspects fault.Schedule
+	latest := slices.Clone(x.Stalls)
+	slices.Reverse(latest)
+	slices.SortStableFunc(latest, func(a, b fault.Fault) int {
+		last := x.Stalls[len(x.Stalls)-1].At
+		return cmp.Compare(min(b.At+b.For, last), min(a.At+a.For, last))
+	})
+	for _, f := range latest {
+		if !slices.ContainsFunc(suspects, func(g fault.Fault) bool { return g.Site == f.Site }) {
+			suspects = append(suspects, f)
+		}
+	}
+	for try := 0; try < triesForSite && len(suspects) > 1 && x.goesOn(); try++ {
+		suspect := suspects[x.rand.IntN(1+x.rand.IntN(min(1+try/2, len(suspects))))]
+		if o := x.attempt(x.at(suspect, 0, 0)); o != nil && len(o.Stalls) > 0 {
+			x.Outcome = o
+			x.cutTail()
+			return
+		}
+	}
+}
+
+// at returns faults that draw stalls like a given one, at its site, between two times. to is 0 for
+// no end. They stay within the scenario's windows: outside, it expects progress.
+func (x *stallSearch) at(like fault.Fault, from, to time.Duration) (faults fault.Schedule) {
+	n, longest := 1<<x.rand.IntN(4), like.For<<x.rand.IntN(8)
+	for _, f := range x.windows {
+		end := to
+		if f.For > 0 {
+			end = min(f.At+f.For, cmp.Or(to, f.At+f.For))
+		}
+		f.At = max(f.At, from) + time.Duration(x.rand.IntN(1000)) // which changes the draws
+		if end > 0 && end <= f.At {
+			continue
+		}
+		f.For, f.Site, f.N, f.Longest = max(end-f.At, 0), like.Site, n, min(f.Longest, longest)
+		faults = append(faults, f)
+	}
+	return faults
+}
+
+// around returns stalls to try instead of the present ones: some of these, or new ones shortly
+// before the culprit or at any other time.
+func (x *stallSearch) around(culprit fault.Fault) fault.Schedule {
+	span := (10 * time.Millisecond) << x.rand.IntN(8)
+	switch x.rand.IntN(3) {
+	case 0:
+		from := x.rand.IntN(len(x.Stalls))
+		return without(x.Stalls, from, from+1+x.rand.IntN(len(x.Stalls)-from))
+	case 1:
+		return x.at(culprit, culprit.At-span, culprit.At+culprit.For+span)
+	}
+	from := time.Duration(x.rand.Int64N(int64(x.Ended) + 1))
+	return x.at(culprit, from, from+culprit.For+span)
+}

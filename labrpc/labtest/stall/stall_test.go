@@ -1,0 +1,185 @@
+package stall_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/shrink"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/stall"
+	"6.824/raft/rafttest/adapt/sync"
+)
+
+const ms = time.Millisecond
+
+func init() { stall.Enable() }
+
+func site(key, what string, line int) *stall.Site {
+	return &stall.Site{Key: key, Func: "f", After: what != "Lock",
+		Op: stall.Place{What: what, File: "a.go", Line: line, Code: key}}
+}
+
+func run(t *testing.T, c sim.Config, scenario func(*sim.World)) *sim.Outcome {
+	c.Limit, c.Patience, c.MayLeak = time.Hour, time.Minute, true
+	o := sim.Run(t, c, scenario)
+	require.Empty(t, o.Frozen)
+	return o
+}
+
+// Counter reads in one critical section and writes in the next.
+type Counter struct {
+	w  *sim.World
+	mu sync.Mutex
+	n  int
+}
+
+type Args struct{ Term int }
+
+func (c *Counter) Add(Args, *int) {
+	for _, harmless := range []string{"a", "b", "c", "d", "e", "f"} {
+		stall.At(site(harmless, "Lock", 1))
+	}
+	c.mu.Lock()
+	n := c.n
+	c.mu.Unlock()
+	stall.At(site("read", "Unlock", 3))
+	stall.At(site("write", "Lock", 4))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.n != n && n > 50 {
+		c.w.Violate("no lost update", "", "%d is not %d", c.n, n)
+	}
+	c.n = n + 1
+}
+
+func counting(w *sim.World) {
+	w.AddMachine("s", func(p *sim.Process) func() { p.Serve(&Counter{w: w}); return nil }).Start()
+	w.Stall(10 * time.Second)
+	end := w.Dial("client", "s")
+	for range 1000 {
+		go end.Call("Counter.Add", Args{4}, new(int))
+		w.Sleep(10 * ms)
+	}
+}
+
+func TestStallsAreData(t *testing.T) {
+	c := sim.Config{Seed: 1, Stalls: sim.LongStalls}
+	drawn := run(t, c, counting)
+	require.Equal(t, "no lost update", drawn.Violation.Check)
+	require.Greater(t, len(drawn.Stalls), 20)
+
+	c.Shown = func(sim.Event) {}
+	require.Equal(t, drawn.Digest, run(t, c, counting).Digest, "tracing changed the history")
+	c.Faults = drawn.Stalls
+	require.Equal(t, drawn.Digest, run(t, c, counting).Digest, "the list has another history")
+	c.Faults = fault.Schedule{}
+	require.Nil(t, run(t, c, counting).Violation, "it fails without stalls")
+}
+
+func TestShrunkToTheStallThatMatters(t *testing.T) {
+	with := func(p *sim.Plan) *sim.Outcome {
+		return run(t, sim.Config{Seed: 1, Stalls: sim.LongStalls, Plan: p}, counting)
+	}
+	small := shrink.Shrink(&shrink.Failure{Outcome: with(nil), Budget: time.Hour,
+		Run: func(c *shrink.Case) *sim.Outcome { return with(&c.Plan) }})
+	require.Len(t, small.Case.Faults, 1)
+	report := with(&small.Case.Plan).Violation.Stalls
+	require.Contains(t, report, "s stalled between Unlock (a.go:3) and Lock (a.go:4)")
+	require.Contains(t, report, "meanwhile it handled Add of term 4")
+	require.Contains(t, report, "a.go:3  read\n  a.go:4  write")
+}
+
+// onMachine runs functions as goroutines of a machine for some seconds, and then fails.
+func onMachine(t *testing.T, c sim.Config, all ...func()) *sim.Violation {
+	return run(t, c, func(w *sim.World) {
+		w.AddMachine("s", func(*sim.Process) func() {
+			for _, f := range all {
+				go stall.Go(site("go", "go", 1), f)()
+			}
+			return nil
+		}).Start()
+		w.Sleep(10 * time.Second)
+		w.Violate("the end", "", "")
+	}).Violation
+}
+
+func lock(l sync.Locker, line int) {
+	stall.At(site("mu.Lock()", "Lock", line))
+	l.Lock()
+	time.Sleep(ms)
+}
+
+func TestDeadlockIsACycle(t *testing.T) {
+	var a, b sync.Mutex
+	v := onMachine(t, sim.Config{Stalls: sim.LongStalls},
+		func() { lock(&a, 10); lock(&b, 11) },
+		func() { lock(&b, 20); time.Sleep(ms); lock(&a, 21) })
+	require.Equal(t, sim.NoDeadlock, v.Check)
+	require.Regexp(t, `(?s)goroutine 1 holds.*a.go:10.*for goroutine 2.*a.go:11.*`+
+		`goroutine 2 holds.*a.go:20.*for goroutine 1.*a.go:21`, v.Text)
+}
+
+func TestReaderBehindAWriterWaitsForItself(t *testing.T) {
+	var rw sync.RWMutex
+	v := onMachine(t, sim.Config{Stalls: sim.LongStalls},
+		func() { lock(rw.RLocker(), 10); lock(rw.RLocker(), 11) },
+		func() { time.Sleep(ms / 2); lock(&rw, 20) })
+	require.Contains(t, v.Text, "waits for itself")
+}
+
+func TestLockThatIsHandedOverIsNoDeadlock(t *testing.T) {
+	var mu sync.Mutex
+	v := onMachine(t, sim.Config{Stalls: sim.LongStalls}, func() {
+		for _, d := range []time.Duration{10 * ms, 3 * time.Second, ms} {
+			lock(&mu, 10)
+			go func() { time.Sleep(d); mu.Unlock() }()
+		}
+	})
+	require.Equal(t, "the end", v.Check)
+	require.Empty(t, v.Locks)
+}
+
+func TestTracedRunSaysWhereTheHolderIs(t *testing.T) {
+	var mu sync.Mutex
+	v := onMachine(t, sim.Config{Shown: func(sim.Event) {}},
+		func() { lock(&mu, 10); stall.At(site("ch <- m", "a send", 11)); select {} },
+		func() { time.Sleep(ms); lock(&mu, 20) })
+	require.Equal(t, "the end", v.Check)
+	require.Regexp(t, `(?s)s has waited.*a.go:20.*took it.*a.go:10.*a.go:11  ch <- m`, v.Locks)
+}
+
+func TestPanicOfAGoroutineIsAViolation(t *testing.T) {
+	v := onMachine(t, sim.Config{Stalls: sim.LongStalls}, func() { panic("index out of range") })
+	require.Equal(t, sim.NoPanic, v.Check)
+	require.Contains(t, v.Text, "a goroutine of s panicked: index out of range")
+}
+
+func TestAskOutwaitsBriefStallsAndHealEndsLongOnes(t *testing.T) {
+	at := func(site string, d time.Duration) fault.Fault {
+		return fault.Fault{At: time.Second, For: d, Kind: fault.Stall, Nodes: []string{"s"},
+			Site: site}
+	}
+	o := run(t, sim.Config{Faults: fault.Schedule{at("brief", ms/2), at("long", time.Minute)}},
+		func(w *sim.World) {
+			m := w.AddMachine("s", func(*sim.Process) func() { return nil })
+			m.Start()
+			w.Sleep(time.Second)
+			returned := make(chan bool, 2)
+			call := func(key string) func() {
+				return func() {
+					m.Process().Enter()
+					stall.At(site(key, "Lock", 1))
+					returned <- true
+				}
+			}
+			require.Equal(w, []bool{true, false}, w.Self().Ask(call("brief"), call("long")))
+			require.Equal(w, time.Second+ms/2, w.Now())
+			w.Heal()
+			w.Sleep(ms)
+			require.Len(w, returned, 2)
+		})
+	require.Nil(t, o.Violation)
+}
