@@ -91,7 +91,7 @@ func (s *story) see(e sim.Event) {
 			line.Who, line.Text = "FAULT", faultInWords(fmt.Sprint(e.State))
 		case trace.FaultEnded:
 			line.Who, line.Text, line.Minor = "over", faultInWords(fmt.Sprint(e.State)), true
-		case trace.Fields:
+		case trace.Fields, trace.Sampled:
 		case trace.Stalled:
 			s.stalls++
 			line.Text, line.Minor = fmt.Sprint(e.State), s.stalls > fewStalls

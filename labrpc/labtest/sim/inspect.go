@@ -14,7 +14,8 @@ import (
 type inspector struct {
 	on       bool
 	servers  []*inspected
-	recorded int // bytes
+	read     int // bytes of JSON
+	recorded int // those of them that had changed
 }
 
 type inspected struct {
@@ -26,9 +27,9 @@ type inspected struct {
 const (
 	// idleInspection is the interval at which a server without events is read.
 	idleInspection = 100 * time.Millisecond
-	// Once a run has recorded maxInspected bytes, servers are read only at a long interval.
-	maxInspected     = 16 << 20
-	sparseInspection = 5 * time.Second
+	// Beyond these numbers of bytes, servers are read at growing intervals, and at the end.
+	maxRead     = 32 << 20
+	maxRecorded = 8 << 20
 )
 
 // Inspect shows the fields of the struct that server points to in the trace, if the run is
@@ -52,28 +53,35 @@ func (p *Process) Inspect(server any) {
 // inspect records the fields that have changed in a step. All other goroutines are at rest.
 func (w *World) inspect() {
 	in := &w.inspector
-	if !in.on {
+	if !in.on || w.rec.over() {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	in.servers = slices.DeleteFunc(in.servers, func(s *inspected) bool { return !s.process.Alive() })
-	now, sparse := w.Now(), in.recorded > maxInspected
+	in.servers = slices.DeleteFunc(in.servers,
+		func(s *inspected) bool { return !s.process.Alive() })
+	now, sparse := w.Now(), in.sparse()
 	for _, s := range in.servers {
 		name := s.process.Name()
 		if now < s.due && !w.ended && (sparse || !w.rec.pendingAt(name)) {
 			continue
 		}
 		if s.due = now + idleInspection; sparse {
-			s.due = now + sparseInspection
+			s.due += now / 16
 		}
-		if changes := s.Changes(w.start); changes != nil {
-			in.recorded += len(changes)
+		changes := s.Changes(w.start)
+		in.read, in.recorded = in.read+s.Size(), in.recorded+len(changes)
+		if changes != nil {
 			w.Record(Event{Kind: trace.Shown, Node: name, Text: trace.Fields,
 				State: json.RawMessage(changes)})
 		}
 	}
+	if !sparse && in.sparse() {
+		w.Record(Event{Kind: trace.Shown, Text: trace.Sampled})
+	}
 }
+
+func (in *inspector) sparse() bool { return in.read > maxRead || in.recorded > maxRecorded }
 
 // pendingAt reports whether an event of the present step happened at a machine.
 func (r *recorder) pendingAt(machine string) bool {

@@ -7,10 +7,14 @@ const (
 	Fields = "fields"
 	// Printed has a line that the code has logged or printed as its State.
 	Printed = "printed"
+	// Sampled says that from here on, Fields are no longer recorded after each step.
+	Sampled = "fields are sampled from here on"
 )
 
 // Guessed begins the text of a [Shown] event whose State was inferred from a message.
 const Guessed = "guessed from "
 
-// Inside reports whether the event has [Fields] or a line that was [Printed].
-func (e *Event) Inside() bool { return e.Kind == Shown && (e.Text == Fields || e.Text == Printed) }
+// Inside reports whether the event is one of [Fields], [Printed] and [Sampled].
+func (e *Event) Inside() bool {
+	return e.Kind == Shown && (e.Text == Fields || e.Text == Printed || e.Text == Sampled)
+}

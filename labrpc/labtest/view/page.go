@@ -188,7 +188,7 @@ func (d *Diagram) kept() (kept []int) {
 	records := map[string]int{} // of fields, by server
 	for i := len(d.Events) - 1; i >= 0; i-- {
 		switch e := &d.Events[i]; {
-		case i >= d.First, len(e.State) > 0 && !e.Inside():
+		case i >= d.First, len(e.State) > 0 && !e.Inside(), e.Text == trace.Sampled:
 			kept = append(kept, i)
 		case e.Inside() && e.Text == trace.Fields && records[e.Node] < fields.FullEvery:
 			records[e.Node]++

@@ -71,6 +71,14 @@ func (r *Reader) Changes(start time.Time) []byte {
 	return append(out, '}')
 }
 
+// Size returns how many bytes of JSON the last call of Changes has compared.
+func (r *Reader) Size() (n int) {
+	for _, f := range r.fields {
+		n += len(f.last)
+	}
+	return n
+}
+
 // readable returns an addressable field without the restrictions of an unexported one.
 func readable(f reflect.Value) reflect.Value {
 	if f.CanInterface() {

@@ -8,13 +8,15 @@ const serverFields = (() => {
   /** @type {number[][]} the events that record fields, by lane */
   const records = run.lanes.map(() => []);
   for (let i = 0; i < run.n; i++) if (run.lane[i] >= 0 && isRecord(i)) records[run.lane[i]].push(i);
+  let sampled = 0; // the event from which a long run's fields may be out of date
+  while (sampled < run.n && run.text(sampled) !== 'fields are sampled from here on') sampled++;
   const fullEvery = 100; // records, one has all fields
 
   /**
    * Returns a server's fields at the end of the step of event i, and those that the step changed.
    * @param {number} lane
    * @param {number} i
-   * @returns {{all: Fields, changed: Fields}}
+   * @returns {{all: Fields, changed: Fields, read: number}} read is the time of the last record
    */
   function after(lane, i) {
     let end = i;
@@ -32,7 +34,7 @@ const serverFields = (() => {
         all[name] = value;
       }
     }
-    return { all, changed };
+    return { all, changed, read: k ? run.at[records[lane][k - 1]] : 0 };
   }
 
   /**
@@ -43,6 +45,7 @@ const serverFields = (() => {
    * @returns {number | undefined}
    */
   function ofRaft(lane, i, pattern) {
+    if (i >= sampled) return undefined;
     for (const [name, value] of Object.entries(after(lane, i).all)) {
       const [type, field] = name.toLowerCase().replaceAll('_', '').split('.');
       if (type === 'raft' && pattern.test(field) && typeof value === 'number') return value;
@@ -64,7 +67,10 @@ const serverFields = (() => {
     const servers = lanes.map(lane => after(lane, i));
     const names = new Set(lanes.flatMap(lane => Object.keys(run.state(records[lane][0]))));
     for (const s of servers) for (const name of Object.keys(s.all)) names.add(name);
-    const heads = lanes.map(lane => run.lanes[lane] + (wentDown(lane, i) >= 0 ? ' (down)' : ''));
+    const heads = lanes.map((lane, k) => {
+      const when = i >= sampled ? ` as of ${seconds(servers[k].read)}` : '';
+      return run.lanes[lane] + (wentDown(lane, i) >= 0 ? ' (down)' : when);
+    });
     const head = element('tr', {}, ...['', ...heads].map(text => element('th', {}, text)));
     const rows = [...names].map(name =>
       element(
@@ -87,7 +93,7 @@ const serverFields = (() => {
       'div',
       {},
       ...[...clusters].map(name => table(lanes.filter(lane => clusterOf(lane) === name), i)),
-      element('p', {}, 'Read from the servers after this step; bold: changed in it.'),
+      element('p', {}, 'Read from the servers themselves; bold: changed in this step.'),
     );
   };
 
