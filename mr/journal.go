@@ -30,6 +30,8 @@ type Journal interface {
 
 // header identifies the job.
 type header struct {
+	Version     int     `json:"version"`
+	Migrated    bool    `json:"migrated,omitempty"` // the job began with version 1
 	Job         string  `json:"job"`
 	Incarnation uint32  `json:"incarnation"`
 	App         string  `json:"app,omitempty"`
@@ -46,7 +48,7 @@ type entry struct {
 // loadJournal begins an incarnation: the next one of the job in the journal or, if there is none,
 // the first one of the given job.
 func loadJournal(j Journal, job header) (header, []entry, error) {
-	job.Incarnation = 1
+	job.Version, job.Incarnation = journalVersion, 1
 	if j == nil {
 		return job, nil, nil
 	}
@@ -54,14 +56,16 @@ func loadJournal(j Journal, job header) (header, []entry, error) {
 	if err != nil {
 		return job, nil, fmt.Errorf("can't read the journal: %w", err)
 	}
+	if err := checkJournalVersion(b); err != nil {
+		return job, nil, err
+	}
 	old, entries, ok := parseJournal(b)
 	switch {
 	case !ok && bytes.IndexByte(b, '\n') >= 0:
-		return job, nil, errors.New("the journal is damaged or from another version: " +
+		return job, nil, errors.New("the journal is damaged: " +
 			"its first line is not a header. Remove it to start over")
 	case !ok: // a coordinator died before it could hand out anything
-	case old.App != job.App || old.Reduces != job.Reduces ||
-		!slices.EqualFunc(old.Input, job.Input, slices.Equal):
+	case old.App != job.App || old.Reduces != job.Reduces || !old.hasInput(job.Input):
 		return job, nil, fmt.Errorf("the journal belongs to another job (app %q, %d map tasks, "+
 			"%d reduce tasks). To resume that, name its files in the same order; to start over, "+
 			"remove the journal", old.App, len(old.Input), old.Reduces)
@@ -83,6 +87,7 @@ func loadJournal(j Journal, job header) (header, []entry, error) {
 // parseJournal returns the header and the entries of a journal. It reports false if there is no
 // valid header.
 func parseJournal(b []byte) (h header, entries []entry, ok bool) {
+	var decode func(string) string
 	for i := 0; ; i++ {
 		line, rest, whole := bytes.Cut(b, []byte("\n"))
 		if !whole {
@@ -95,14 +100,15 @@ func parseJournal(b []byte) (h header, entries []entry, ok bool) {
 		}
 		var e entry
 		if i == 0 {
-			if json.Unmarshal(value, &h) != nil {
+			var err error
+			if h, decode, err = parseHeader(value); err != nil {
 				return h, nil, false
 			}
-			h = h.mapStrings(unquote)
+			h = h.mapStrings(decode)
 		} else if json.Unmarshal(value, &e) != nil {
 			return h, entries, true
 		} else {
-			entries = append(entries, e.mapStrings(unquote))
+			entries = append(entries, e.mapStrings(decode))
 		}
 	}
 }

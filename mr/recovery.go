@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 
 	"6.824/mr/store"
 	"6.824/mr/tasks"
@@ -16,6 +17,9 @@ func (c *Coordinator) restore() error {
 		header{Job: c.cfg.ID, Input: c.cfg.Splits, Reduces: c.cfg.Reduces, App: c.cfg.App})
 	if err != nil {
 		return err
+	}
+	if !slices.EqualFunc(head.Input, c.cfg.Splits, slices.Equal) { // see header.hasInput
+		c.cfg.Splits, c.cfg.Hosts = head.Input, nil // the hosts are those of other tasks
 	}
 	c.job.ID = head.Job
 	t := c.cfg.Tasks
@@ -60,7 +64,8 @@ func (c *Coordinator) restoreOutput(o output) {
 		name = OutputFile(o.id.N)
 		sum, err = checksumOf(c.cfg.Store, name)
 	}
-	if err == nil && sum != c.sums[o.id.N] {
+	// A journal of version 1 has no checksums.
+	if want, known := c.sums[o.id.N]; err == nil && known && sum != want {
 		err = errors.Join(fmt.Errorf("%s is corrupt", name), c.cfg.Store.Remove(name))
 	}
 	if err != nil {

@@ -20,6 +20,9 @@ type journal struct {
 	rebase bool  // the next write must replace the state
 	buf    []byte
 
+	outdated bool   // the state has a format that can't be appended to
+	migrated []byte // if not nil, the next write must replace the snapshot with it
+
 	staging staging       // the next snapshot
 	took    time.Duration // by the last write
 	plain   time.Duration // by the last append without a chunk of a snapshot
@@ -43,6 +46,7 @@ func openJournal(ps *Persister) (*journal, recovered, error) {
 		return nil, got, err
 	}
 	j.hard, j.base, j.size = got.HardState, got.base, got.size
+	j.outdated = got.version == 1
 	j.sizes.reset(got.base.index + 1)
 	for _, e := range got.Entries {
 		j.sizes.push(entrySize(e))
@@ -61,7 +65,7 @@ func (j *journal) begin(out *consensus.Output, last int,
 		j.hard = *out.HardState
 	}
 	var err error
-	if j.replacing = out.Snapshot != nil || j.rebase; j.replacing {
+	if j.replacing = out.Snapshot != nil || j.rebase || j.outdated; j.replacing {
 		err = j.replace(out.Snapshot, last, log)
 	} else {
 		err = j.append(out)
@@ -141,7 +145,8 @@ func (j *journal) append(out *consensus.Output) error {
 // replace prepares to rewrite the state and, if snap is not nil, the snapshot.
 func (j *journal) replace(snap *consensus.Snapshot, last int,
 	log func(index int) consensus.Entry) error {
-	j.snapshot, j.promoting = nil, false
+	j.snapshot, j.promoting = j.migrated, false
+	j.migrated, j.outdated = nil, false
 	if snap != nil {
 		j.base = base{index: snap.Index, term: snap.Term, size: len(snap.Data),
 			members: snap.Members}

@@ -8,6 +8,7 @@ import (
 	"iter"
 	"math"
 
+	"6.824/labgob/format"
 	"6.824/raft/consensus"
 )
 
@@ -30,6 +31,8 @@ import (
 // The base is a complete state, whose entries start after the snapshot. It is written with
 // Storage.Replace, and so can't be torn. All other records are appended. Their entries replace
 // those from index first on.
+//
+// Later versions must keep the base record up to its version, so that this one can refuse them.
 
 const (
 	headerSize    = 12
@@ -129,6 +132,7 @@ func appendRecord(buf []byte, h *consensus.HardState, first int,
 // A record is a decoded record.
 type record struct {
 	kind    byte
+	version int                  // of a base record
 	base    base                 // of a base record
 	hard    *consensus.HardState // nil if unchanged
 	first   int                  // index of the first entry
@@ -167,12 +171,15 @@ func readBody(b []byte) (r record, err error) {
 	r.kind = in.byte()
 	switch r.kind {
 	case kindBase:
-		version := in.byte()
-		if version != formatVersion && version != withMembers {
-			return r, fmt.Errorf("format version %d, want %d", version, formatVersion)
+		r.version = int(in.byte())
+		if err := format.Check("Raft state", r.version, withMembers); err != nil {
+			return r, err
+		}
+		if r.version < formatVersion {
+			return r, fmt.Errorf("format version %d in a record of a later one", r.version)
 		}
 		r.base = base{index: in.int(), term: in.int(), size: in.int(), sum: in.uint32()}
-		if version == withMembers {
+		if r.version == withMembers {
 			r.base.members = in.take(in.int())
 		}
 		r.first = r.base.index + 1

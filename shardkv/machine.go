@@ -56,6 +56,8 @@ type machine struct {
 	arrived     [nShards]cursor // how much of an Awaiting shard is installed
 	moves       int64           // the number of entries that changed states or config
 	publish     func(view)      // called whenever anything but the content of a shard changes
+
+	clientsV0 *[nShards]clientsV0 // nil unless the last entry or snapshot was of version 0
 }
 
 func newMachine(gid, maxSessions int, publish func(view)) *machine {
@@ -64,6 +66,7 @@ func newMachine(gid, maxSessions int, publish func(view)) *machine {
 
 // Apply executes a log entry.
 func (m *machine) Apply(o op) result {
+	m.leaveV0()
 	r := result{Result: store.Result{Err: OK}}
 	switch o.Kind {
 	case open, write:
@@ -138,6 +141,7 @@ func (m *machine) Capture() func() ([]byte, error) {
 
 // Restore implements rsm.Machine.
 func (m *machine) Restore(b []byte) error {
+	m.clientsV0 = nil
 	var s stored
 	if err := storedCodec.Decode(b, &s); err != nil {
 		return err

@@ -38,6 +38,7 @@ type reader struct {
 	runs  uint64 // unread runs of the current record
 	long  []byte // holds a key or value that spans blocks
 	last  string // the last value, often equal to the next one
+	v1    bool   // the file is of version 1
 	err   error
 }
 
@@ -52,7 +53,10 @@ func openSection(s store.Store, index int, name string, p int) (*reader, error) 
 		f.Close()
 		return nil, &BadFile{name, err}
 	}
-	r := &reader{index: index, name: name, file: f, left: e.length, want: e.sum}
+	r := &reader{index: index, name: name, file: f, left: e.length, want: e.sum, v1: e.v1}
+	if r.v1 {
+		r.verifyV1(e)
+	}
 	section := io.NewSectionReader(f, int64(e.offset), int64(e.length))
 	r.buf = bufio.NewReaderSize(section, int(min(blockHead+blockSize, max(e.length, 16))))
 	return r, nil
@@ -70,7 +74,8 @@ func readEntry(f store.Source, p int) (e entry, err error) {
 	}
 	sections := int64(binary.LittleEndian.Uint32(tail))
 	from := size - int64(tailSize) - sections*entrySize
-	if string(tail[8:]) != magic || from < 0 || int64(p) >= sections {
+	v1 := string(tail[8:]) == magicV1
+	if string(tail[8:]) != magic && !v1 || from < 0 || int64(p) >= sections {
 		return e, fmt.Errorf("%w: no valid trailer", ErrTorn)
 	}
 	index := make([]byte, sections*entrySize)
@@ -82,7 +87,7 @@ func readEntry(f store.Source, p int) (e entry, err error) {
 	}
 	b := index[p*entrySize:]
 	e = entry{binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:]),
-		binary.LittleEndian.Uint32(b[16:])}
+		binary.LittleEndian.Uint32(b[16:]), v1}
 	if e.offset > uint64(from) || e.length > uint64(from)-e.offset {
 		return e, fmt.Errorf("%w: the index points beyond the end", ErrTorn)
 	}
@@ -127,6 +132,9 @@ func (r *reader) next() bool {
 	}
 	r.buf.Discard(r.taken)
 	r.taken = 0
+	if r.v1 {
+		return r.nextV1()
+	}
 	head, err := r.buf.Peek(blockHead)
 	if err != nil {
 		r.fail(err)

@@ -23,6 +23,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 type entry struct {
 	offset, length uint64
 	sum            uint32 // of its records
+	v1             bool   // the file is of version 1
 }
 
 // writer writes an output file, section by section.

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 
 	"6.824/pow/consensus"
@@ -124,6 +125,10 @@ func (s store) load(p *consensus.Params, header func(*consensus.Header) error,
 		return l, nil
 	}
 	log, ok := s.disk.Read(logFile)
+	coins, hasCoins := s.disk.Read(coinsFile)
+	if err := cmp.Or(checkVersion(logFile, log), checkVersion(coinsFile, coins)); err != nil {
+		return l, err
+	}
 	if !ok {
 		return l, s.disk.Replace(map[string][]byte{logFile: networkHead(p)})
 	}
@@ -170,14 +175,13 @@ func (s store) load(p *consensus.Params, header func(*consensus.Header) error,
 			return l, err
 		}
 	}
-	return l, s.loadCoins(p, &l)
+	if !hasCoins {
+		return l, nil
+	}
+	return l, loadCoins(p, coins, &l)
 }
 
-func (s store) loadCoins(p *consensus.Params, l *loaded) error {
-	file, ok := s.disk.Read(coinsFile)
-	if !ok {
-		return nil
-	}
+func loadCoins(p *consensus.Params, file []byte, l *loaded) error {
 	n := 0
 	whole, err := readRecords(file, func(kind byte, payload []byte) error {
 		n++

@@ -24,7 +24,8 @@ func BenchmarkIdleSession(b *testing.B) {
 		runtime.GC()
 		runtime.ReadMemStats(&after)
 		b.ReportMetric(float64(after.HeapAlloc-before.HeapAlloc)/many, "bytes/session")
-		snapshot, err := encodeSnapshot(ss, func() ([]byte, error) { return nil, nil })
+		snapshot, err := encodeSnapshot(header{envelopeVersion, 1}, ss,
+			func() ([]byte, error) { return nil, nil })
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -16,6 +16,7 @@
 //   - Snapshots whenever raft's state exceeds a limit. The machine only captures its state; it is
 //     encoded in the background.
 //   - Back-pressure: [ErrBusy] when too many operations, or too many bytes, are in flight.
+//   - Versions on all logged operations and snapshots: see [Versioned].
 //
 // # Sessions
 //

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/raft"
 )
 
 // A read whose context ends while it is queued is never served. One that is being served
@@ -113,7 +115,7 @@ func TestTruncatedCommand(t *testing.T) {
 	op := "operation"
 	c := command{Request: Request{300, 5}, closes: 7}
 	require.NoError(t, ops.encode(c, &op, func(b []byte) error {
-		whole, err := parse(b)
+		whole, _, err := commandOf(raft.Raw(b))
 		require.NoError(t, err)
 		require.Equal(t, c.Request, whole.Request)
 		require.Equal(t, c.closes, whole.closes)
@@ -121,7 +123,7 @@ func TestTruncatedCommand(t *testing.T) {
 		require.NoError(t, ops.decode(whole.op, &again))
 		require.Equal(t, op, again)
 		for n := range b {
-			cut, err := parse(b[:n])
+			cut, _, err := commandOf(raft.Raw(b[:n]))
 			if err == nil {
 				err = ops.decode(cut.op, &again)
 			}

@@ -61,10 +61,12 @@ func TestBadOperationIsRefused(t *testing.T) {
 // bytes from the network or the disk are untrusted.
 func FuzzRestore(f *testing.F) {
 	s := &Server[string, int]{config: Config{MaxSessions: 3}, machine: &journal{}}
+	s.formats = newFormats(s.machine)
 	two := NewSessions[int](3)
 	two.Open(0)
 	two.Open(0)
-	good, err := encodeSnapshot(two, func() ([]byte, error) { return []byte("a\nb"), nil })
+	good, err := encodeSnapshot(s.formats.header(), two,
+		func() ([]byte, error) { return []byte("a\nb"), nil })
 	require.NoError(f, err)
 	require.NoError(f, s.restore(good))
 	codec, err := labgob.CodecFor(reflect.TypeFor[snapshot[int]]())
@@ -79,12 +81,13 @@ func FuzzRestore(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s := &Server[string, int]{config: Config{MaxSessions: 3}, machine: &journal{}}
+		s.formats = newFormats(s.machine)
 		if s.restore(b) != nil {
 			return
 		}
 		require.LessOrEqual(t, s.sessions.Len(), 3)
 		all := s.sessions
-		again, err := encodeSnapshot(all, s.machine.Capture())
+		again, err := encodeSnapshot(s.formats.header(), all, s.machine.Capture())
 		require.NoError(t, err)
 		require.NoError(t, s.restore(again))
 		require.Equal(t, slices.Collect(all.Since(0)), slices.Collect(s.sessions.Since(0)))

@@ -34,7 +34,7 @@ func (s *Server[Op, Result]) compact() error {
 	if s.config.MaxRaftState <= 0 || s.grown < max(s.config.MaxRaftState/2, 1) {
 		return nil
 	}
-	if !s.saving.CompareAndSwap(false, true) {
+	if s.inV1 || !s.saving.CompareAndSwap(false, true) {
 		return nil
 	}
 	s.grown = 0
@@ -45,7 +45,7 @@ func (s *Server[Op, Result]) compact() error {
 		return fmt.Errorf("rsm: capturing the state at index %d: %w", index, err)
 	}
 	go func() {
-		if b, err := encodeSnapshot(all, encode); err == nil {
+		if b, err := encodeSnapshot(s.formats.header(), all, encode); err == nil {
 			s.rf.Snapshot(index, b)
 		} else { // the log keeps growing, but nothing is lost
 			s.config.Logger.Error("no snapshot", "server", s.config.Me, "index", index, "err", err)
@@ -57,7 +57,7 @@ func (s *Server[Op, Result]) compact() error {
 }
 
 func encodeSnapshot[Result any](
-	all *Sessions[Result], encode func() ([]byte, error),
+	h header, all *Sessions[Result], encode func() ([]byte, error),
 ) ([]byte, error) {
 	var machine []byte
 	err := guard(func() (err error) {
@@ -72,18 +72,39 @@ func encodeSnapshot[Result any](
 		return nil, fmt.Errorf("rsm: encoding results: %w", err)
 	}
 	const sessionSize = 64 // estimate
-	return codec.Append(make([]byte, 0, len(machine)+sessionSize*(all.Len()+1)),
+	return codec.Append(h.append(make([]byte, 0, len(machine)+sessionSize*(all.Len()+1))),
 		snapshot[Result]{slices.Collect(all.Since(0)), machine})
+}
+
+// decodeSnapshot decodes a snapshot after its header. Its results were stored with the type Old.
+func decodeSnapshot[Old, Result any](envelope int, b []byte) (snap snapshot[Result], err error) {
+	stored := reflect.TypeFor[snapshot[Old]]()
+	if envelope == 1 {
+		stored = reflect.TypeFor[snapshotV1[Old]]()
+	}
+	codec, err := labgob.CodecFor(stored)
+	if err == nil {
+		err = codec.Decode(b, &snap)
+	}
+	if envelope == 1 {
+		renumber(snap.Sessions)
+	}
+	return snap, err
 }
 
 // restore replaces the state with that of a snapshot.
 func (s *Server[Op, Result]) restore(b []byte) error {
-	var snap snapshot[Result]
-	codec, err := labgob.CodecFor(reflect.TypeFor[snapshot[Result]]())
+	h, b, err := cutHeader(b)
 	if err != nil {
 		return err
 	}
-	if err := codec.Decode(b, &snap); err != nil {
+	f, err := s.formats.of(h)
+	if err != nil {
+		return err
+	}
+	s.inV1 = h == headerV1
+	snap, err := f.snapshot(h.envelope, b)
+	if err != nil {
 		return err
 	}
 	s.sessions = NewSessions[Result](s.config.MaxSessions)
@@ -92,5 +113,5 @@ func (s *Server[Op, Result]) restore(b []byte) error {
 			return err
 		}
 	}
-	return s.machine.Restore(snap.Machine)
+	return f.restore(snap.Machine)
 }

@@ -43,6 +43,7 @@ func (s *Server[Op, Result]) Propose(ctx context.Context, op Op) (Result, error)
 // replicate adds a command to the log, and waits until it is applied, or until this server can no
 // longer tell whether it will be.
 func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) outcome[Result] {
+	c.header = s.formats.header()
 	var w *waiter[Result]
 	err := s.operations.encode(c, op, func(b []byte) (err error) {
 		if w, err = s.register(c.Request, len(b)); err == nil {

@@ -37,7 +37,8 @@ const (
 // Ask sends a request to the last known leader, or a read to each server in turn if followers
 // answer reads. Then it tries the leader that a reply names, or the next server, until one
 // answers. It also returns the number of calls that it sent. The error is ErrExpired or ErrRefused
-// if a server refuses, ErrNoServers, ErrNoAnswer, labrpc.ErrClosed, or that of the context.
+// if a server refuses, ErrNoServers, ErrNoAnswer, labrpc.ErrClosed, or that of the context. It is
+// ErrUnreadable if no server can open its disk. If only some can't, the context's error says so.
 //
 // A server that is slow to answer may be paused, or may be a deposed leader that does not know it.
 // So after a timeout that depends on measured round trips and the size of the request, Ask also
@@ -55,6 +56,8 @@ func Ask[R any, P Reply[R]](
 		return nil, 0, ErrNoServers
 	}
 	defer s.putBack(calls)
+	var disks unreadable
+	defer func() { err = disks.explain(err) }()
 	var (
 		server  = min(s.first(q.Read), len(calls.ends)-1) // whose reply is due
 		turn    = server                                  // the last one that was chosen in turn
@@ -87,6 +90,9 @@ func Ask[R any, P Reply[R]](
 		case c.err == nil:
 			reply := c.reply.(*R)
 			a := P(reply).Answered()
+			if disks.note(c.server, a); len(disks) == len(calls.ends) {
+				return nil, calls.sent, disks.err()
+			}
 			s.answered(c.server, a, q.Size+sizeOf(reply), c.took)
 			s.learn(a.Voters)
 			heard = true

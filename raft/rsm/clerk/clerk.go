@@ -26,6 +26,8 @@ var (
 	ErrRefused = errors.New("operation refused")
 	// ErrNoAnswer: no server could answer, and [Request.GiveUp] returned true.
 	ErrNoAnswer = errors.New("no answer from any server")
+	// ErrUnreadable: servers can't open their disks. The error has a server's reason.
+	ErrUnreadable = errors.New("unreadable disk")
 )
 
 // Refusal is the reason that a server refused a request.
@@ -61,6 +63,8 @@ type Answer struct {
 	// Voters are the numbers of all servers, nil unless they have changed since the service was
 	// created.
 	Voters []int
+	// Unreadable is the reason that Server could not open its disk, or "" if it could.
+	Unreadable string
 }
 
 // AnswerOf returns a server's answer to an operation for which raft/rsm returned err.
@@ -68,6 +72,9 @@ func AnswerOf(err error, me int, rf *raft.Raft) Answer {
 	a := Answer{Server: me, Leader: rf.Status().Leader}
 	if members, index := rf.Members(); index > 0 {
 		a.Voters = members.Voters
+	}
+	if err := rf.OpenErr(); err != nil {
+		a.Unreadable = err.Error()
 	}
 	switch {
 	case err == nil:

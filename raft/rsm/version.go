@@ -1,0 +1,155 @@
+package rsm
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+
+	"6.824/labgob/format"
+	"6.824/raft"
+)
+
+// Versioned is implemented by a [Machine] whose stored data has changed: the type Op, the type
+// Result, or the bytes that Capture returns. Any other machine has version 1.
+//
+// Fields are stored by position, so any change to them needs a new version. So does a change in
+// what a logged operation does. [format.CheckLayout] lets a test notice the former.
+type Versioned[Result any] interface {
+	// Formats returns the version that the machine writes, from 1, and how it reads earlier ones.
+	// Release b045d1c's data counts as version 0 if earlier has that, and otherwise as version 1.
+	Formats() (version int, earlier map[int]Format[Result])
+}
+
+// VersionOf returns the version that a machine writes. See [Versioned].
+func VersionOf[Op, Result any](m Machine[Op, Result]) int {
+	version, _ := formatsOf(m)
+	return version
+}
+
+func formatsOf[Op, Result any](m Machine[Op, Result]) (int, map[int]Format[Result]) {
+	if v, ok := m.(Versioned[Result]); ok {
+		return v.Formats()
+	}
+	return 1, nil
+}
+
+// A Format reads what one version of a machine has stored. Use [NewFormat] to make one.
+type Format[Result any] struct {
+	decode   func(b []byte) (op any, err error) // the operation is valid until the next call
+	apply    func() Result                      // applies the last decoded operation
+	snapshot func(envelope int, b []byte) (snapshot[Result], error)
+	restore  func(b []byte) error
+}
+
+// NewFormat returns the format of a version whose operations and results had the types OldOp and
+// OldResult. apply executes such an operation on today's state, and restore reads that version's
+// snapshot. The results in its sessions are converted to Result by the names of their fields.
+// A Format belongs to one replica.
+func NewFormat[OldOp, OldResult, Result any](
+	apply func(OldOp) Result, restore func(snapshot []byte) error,
+) Format[Result] {
+	ops, op := operationsOf[OldOp](), new(OldOp) // reused, to save an allocation
+	return Format[Result]{
+		decode:   func(b []byte) (any, error) { return op, ops.decode(b, op) },
+		apply:    func() Result { return apply(*op) },
+		snapshot: decodeSnapshot[OldResult, Result],
+		restore:  restore,
+	}
+}
+
+// formats has the formats that a replica reads.
+type formats[Result any] struct {
+	version int // of current
+	current Format[Result]
+	earlier map[int]Format[Result]
+}
+
+func newFormats[Op, Result any](m Machine[Op, Result]) formats[Result] {
+	version, earlier := formatsOf(m)
+	return formats[Result]{version, NewFormat[Op, Result](m.Apply, m.Restore), earlier}
+}
+
+// header returns the header of what the replica writes.
+func (fs *formats[Result]) header() header { return header{envelopeVersion, fs.version} }
+
+// of returns the format of data with a header.
+func (fs *formats[Result]) of(h header) (Format[Result], error) {
+	if fs.version < 1 {
+		return fs.current, fmt.Errorf("the machine's version is %d, want at least 1", fs.version)
+	}
+	if _, own := fs.earlier[0]; h.machine == 0 && !own {
+		h.machine = 1
+	}
+	if h.machine == fs.version {
+		return fs.current, nil
+	}
+	f, ok := fs.earlier[h.machine]
+	err := format.Check("service data", h.machine, fs.version)
+	if err == nil && !ok {
+		err = fmt.Errorf("the machine has no format for its earlier version %d", h.machine)
+	}
+	return f, err
+}
+
+// recover implements raft.Config.Recover: it refuses a disk with anything that the replica can't
+// read, before raft changes it.
+func (fs *formats[Result]) recover(disk raft.Stored) ([]byte, error) {
+	check := func(b []byte) error {
+		h, _, err := cutHeader(b)
+		if err == nil {
+			_, err = fs.of(h)
+		}
+		return err
+	}
+	if disk.Snapshot != nil {
+		// Only raft's version tells envelope 1 from 2, and raft is about to rewrite its state.
+		if disk.Version == 1 {
+			disk.Snapshot = append(headerV1.append(nil), disk.Snapshot...)
+		}
+		if err := check(disk.Snapshot); err != nil {
+			return nil, fmt.Errorf("rsm: snapshot: %w", err)
+		}
+	}
+	for index, b := range disk.Commands {
+		if err := check(b); err != nil {
+			return nil, fmt.Errorf("rsm: entry %d: %w", index, err)
+		}
+	}
+	return disk.Snapshot, nil
+}
+
+// A header begins each command and each snapshot: headerMark, and two versions as varints.
+type header struct {
+	envelope int // of this package's part: the types command and snapshot
+	machine  int // of the service's part: see Versioned
+}
+
+const (
+	envelopeVersion = 2
+	// headerMark begins no data without a header. It would be a command's session -2, or the third
+	// field of a snapshot.
+	headerMark = 3
+)
+
+func (h header) append(b []byte) []byte {
+	b = binary.AppendUvarint(append(b, headerMark), uint64(h.envelope))
+	return binary.AppendUvarint(b, uint64(h.machine))
+}
+
+// cutHeader returns the header of a command or snapshot, and the rest. Data without one is from
+// release 4ec09759.
+func cutHeader(b []byte) (h header, rest []byte, err error) {
+	if len(b) == 0 || b[0] != headerMark {
+		return header{envelope: 2, machine: 1}, b, nil
+	}
+	b = b[1:]
+	for _, field := range [...]*int{&h.envelope, &h.machine} {
+		v, size := binary.Uvarint(b)
+		if size <= 0 || v > math.MaxInt32 {
+			return h, nil, errors.New("malformed header")
+		}
+		*field, b = int(v), b[size:]
+	}
+	return h, b, format.Check("rsm envelope", h.envelope, envelopeVersion)
+}
