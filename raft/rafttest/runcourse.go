@@ -39,14 +39,17 @@ func courseSuite[P, M any, R Raft](start func([]*labrpc.ClientEnd, int, *P, chan
 	if err != nil {
 		return nil, err
 	}
-	fixed := adapt.Options[P](Disk)
+	fixed := append(adapt.Options[P](Disk), labtest.Can(longDelays))
 	if _, ok := reflect.TypeFor[M]().FieldByName("SnapshotValid"); !ok {
 		// Before 2021, each student had an interface of their own for that.
-		fixed = append(fixed, labtest.Cannot(Snapshots))
+		fixed = append(fixed, labtest.Cannot(Snapshots), labtest.Can(adapt.ReadsDuringMake))
 	}
 	s := Suite(Implementation[R]{Make: func(p Peer) R {
 		applyCh := make(chan M)
 		attach(p.service, applyCh, convert)
+		if p.service.c.suite.Has(adapt.ReadsDuringMake) {
+			defer readDuringMake(p.service, applyCh, convert)()
+		}
 		rf := start(p.Ends, p.Me, adapt.Persister[P](p.Process, p.Persister), applyCh)
 		adapt.Tell(p.Process, rf)
 		return rf

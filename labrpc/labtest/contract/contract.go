@@ -19,6 +19,10 @@ type Scenario struct {
 // Lacks begins the Skip of a scenario that needs an ability which the implementation lacks.
 const Lacks = "the implementation is not known to have the ability "
 
+// BeyondCourse is a counter. It is 1 in a run of one of the course's scenarios that has passed all
+// that the course checks, and fails only a check that goes further.
+const BeyondCourse = "beyond the course"
+
 // Class is a kind of failure.
 type Class string
 

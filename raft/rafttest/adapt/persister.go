@@ -35,6 +35,13 @@ func CheckPersister[P any]() error {
 
 // save puts a state and a snapshot into a Persister.
 func save(p any, state, snapshot []byte) error {
+	// Until 2020 a Persister returned what it was given, and code tells by nil that there is none.
+	if len(state) == 0 {
+		state = nil
+	}
+	if len(snapshot) == 0 {
+		snapshot = nil
+	}
 	switch p := p.(type) {
 	case saver2023:
 		p.Save(state, snapshot)

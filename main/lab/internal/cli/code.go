@@ -44,6 +44,9 @@ func openCode(ctx context.Context, code string, args []string, opt gotool.BuildO
 // openCourse opens the labs that args name, or all that the repository has.
 func (h *house) openCourse(ctx context.Context, repo *course.Repo, args []string,
 	opt gotool.BuildOptions) ([]*opened, error) {
+	if len(args) > 0 {
+		args = []string{course.Today(args[0])}
+	}
 	chosen, scenario, err := h.choose(ctx, args)
 	if err != nil {
 		return nil, err
@@ -79,9 +82,9 @@ func (h *house) openCourse(ctx context.Context, repo *course.Repo, args []string
 		}
 		o.binary.Again = again(s.Name, repo.String(), opt.Race)
 		for i := range o.scenarios {
-			if sc := &o.scenarios[i]; sc.Skip == "" {
-				sc.Skip = ready.Skip(sc.Name)
-			}
+			sc := &o.scenarios[i]
+			sc.Skip = cmp.Or(sc.Skip, ready.Skip(sc.Name))
+			sc.Course = sc.Course && repo.Asks(s.Name, sc.Name)
 		}
 		all = append(all, o)
 	}
@@ -137,6 +140,9 @@ func (h *house) buildCourse(ctx context.Context, i int, s suites.Suite, opt goto
 	var build *gotool.BuildError
 	if errors.As(first, &build) && strings.Contains(build.Output, "lab_test.go:") {
 		build.Output += otherShape
+	}
+	if edited := repo.Edited(); build != nil && edited != "" {
+		build.Output = strings.TrimRight(build.Output, "\n") + "\nnote: " + edited
 	}
 	return nil, nil, first
 }

@@ -15,6 +15,7 @@ import (
 
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
@@ -182,8 +183,8 @@ func schemeOf(file, part string) (grade.Scheme, error) {
 
 // whatToGrade returns the lab that args name, "" for all, and the directories of the submissions.
 func whatToGrade(args []string, code, class string) (lab string, dirs []string, err error) {
-	if len(args) > 0 && slices.Contains(grade.Labs(), args[0]) {
-		lab, args = args[0], args[1:]
+	if len(args) > 0 && slices.Contains(grade.Labs(), course.Today(args[0])) {
+		lab, args = course.Today(args[0]), args[1:]
 	}
 	for _, dir := range append(args, code) {
 		if dir != "" {

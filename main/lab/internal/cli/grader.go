@@ -77,6 +77,12 @@ func (g *grader) submission(ctx context.Context, dir string, done *grade.Class) 
 		start := time.Now()
 		report := func(tests []grade.Test, failures map[string]*grade.Failure, problem error) {
 			r := g.scheme.Score(dir, lab, tests, failures)
+			if s != nil && s.repo != nil {
+				r.Year = s.repo.Year()
+				if r.Fails() {
+					r.Note = s.repo.Edited()
+				}
+			}
 			r.Seconds = time.Since(start).Round(time.Second / 100).Seconds()
 			if ctx.Err() == nil || len(tests) > 0 {
 				all = append(all, r)
@@ -154,6 +160,11 @@ func (g *grader) run(ctx context.Context, s *submission, lab string) (tests []gr
 	if s.own != "" {
 		o.binary.Again = "cd " + quoted(s.dir) +
 			" && go test . -run '/^{scenario}$' -lab.seed={seed}"
+	}
+	for i, sc := range o.scenarios {
+		if s.repo != nil && !s.repo.Asks(lab, sc.Name) {
+			o.scenarios[i].Skip = otherYear
+		}
 	}
 	o.binary.Flags = append(o.binary.Flags, mutantPatience)
 	return g.play(ctx, o, lab)

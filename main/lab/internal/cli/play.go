@@ -23,8 +23,8 @@ func (g *grader) play(ctx context.Context, o *opened, lab string) (tests []grade
 				hopeless[part.Name] = true
 				for _, job := range jobs {
 					other = append(other, grade.Test{Name: job.Scenario.Name,
-						Result: grade.Blocked,
-						Why:    "not run, since nothing of part " + part.Needs + " works"})
+						Result: grade.Blocked, Course: job.Scenario.Course,
+						Why: "not run, since nothing of part " + part.Needs + " works"})
 				}
 				jobs = nil
 			}
@@ -116,9 +116,11 @@ func (g *grader) plan(o *opened, lab string, part grade.Part) (jobs []runner.Job
 		switch {
 		case p.Name != part.Name:
 		case sc.Skip != "" && sc.Course:
-			other = append(other, grade.Test{Name: sc.Name, Result: grade.Unwritten, Why: sc.Skip})
+			other = append(other, grade.Test{Name: sc.Name, Result: grade.Unwritten, Why: sc.Skip,
+				Course: true})
 		case sc.Skip != "":
-			other = append(other, grade.Test{Name: sc.Name, Result: grade.Skipped, Why: sc.Skip})
+			other = append(other, grade.Test{Name: sc.Name, Result: grade.Skipped, Why: sc.Skip,
+				OtherYear: sc.Skip == otherYear})
 		default:
 			job := runner.Job{Binary: o.binary, Scenario: sc, First: 1, Seeds: part.Seeds}
 			if g.seeds > 0 {
@@ -129,6 +131,9 @@ func (g *grader) plan(o *opened, lab string, part grade.Part) (jobs []runner.Job
 	}
 	return jobs, other
 }
+
+// otherYear is why a test of the course may not count.
+const otherYear = "the labs of the code's year did not have this test"
 
 // maxFailures ends a test: how often it fails is known well enough.
 const maxFailures = 10
@@ -153,13 +158,13 @@ func testsOf(all []*runner.Tally) (tests []grade.Test) {
 // testOf returns the result of a test.
 func testOf(t *runner.Tally) grade.Test {
 	r := grade.Test{Name: t.Job.Scenario.Name, Result: grade.Passed, Seeds: t.Done,
-		Failed: t.Failed}
+		Failed: t.Failed, Course: t.Job.Scenario.Course, Beyond: t.Beyond()}
 	switch {
 	case t.First != nil && t.First.Class == runner.Late:
 		r.Result, r.Why = grade.Unfinished, t.First.Text
-	case t.Failed > 0 && t.Failed < t.Done:
+	case t.Counted() > 0 && t.Counted() < t.Done:
 		r.Result = grade.Flaky
-	case t.Failed > 0:
+	case t.Counted() > 0:
 		r.Result = grade.Failed
 	case t.Done < t.Job.Seeds:
 		r.Result, r.Why = grade.Unfinished, "interrupted"

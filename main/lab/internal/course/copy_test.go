@@ -70,19 +70,6 @@ import "math/rand"
 	}
 }
 
-func TestSpins(t *testing.T) {
-	dir, err := write(t, map[string]string{"raft/raft.go": "package raft" + written +
-		"\nfunc (rf *Raft) await(f func() bool) {\n\tfor f() {\n\t}\n" +
-		"\tfor i := 0; i < 9; i++ {\n\t}\n\tfor !f() { runtime.Gosched() }\n}\n"}, "raft")
-	require.NoError(t, err)
-	text, err := os.ReadFile(filepath.Join(dir, theirs, "raft", "raft.go"))
-	require.NoError(t, err)
-	const sleep = " labtime.Sleep(labtime.Millisecond); "
-	require.Contains(t, string(text), "for f() {"+sleep+"\n")
-	require.Contains(t, string(text), "i++ {\n")
-	require.Contains(t, string(text), "for !f() {"+sleep+" runtime.Gosched() }")
-}
-
 func TestStubs(t *testing.T) {
 	_, err := write(t, map[string]string{"raft/raft.go": "package raft\n\ntype Raft struct{}\n\n" +
 		"func (rf *Raft) GetState() (int, bool) { return 0, false }\n"}, "raft")

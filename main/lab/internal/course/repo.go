@@ -95,6 +95,7 @@ type Repo struct {
 	dir    string // the directory that has raft and so on: src
 	module string // the path of its module; "" before the course had modules
 	root   string // the directory of the module, or dir
+	year   int    // 0 until it is needed
 }
 
 var moduleLine = regexp.MustCompile(`(?m)^module[ \t]+"?([^\s"]+)"?.*$`)

@@ -1,44 +1,78 @@
 package course
 
-import "go/ast"
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+)
 
-// spins returns the edits that let time pass in a loop that does nothing but wait, such as
+// spins returns the edits that let time pass in loops that wait without blocking, such as
 //
-//	for !kv.killed() && kv.applied.Load() < index {
+//	for !kv.killed() {
+//		select {
+//		case m := <-kv.applyCh:
+//		default:
+//		}
 //	}
 //
-// Virtual time would stand still until the loop ends, and the loop until time passes.
-func (w *writer) spins(file *ast.File) (edits []edit) {
-	if w.lab.name == "mr" {
-		return nil
-	}
-	ast.Inspect(file, func(n ast.Node) bool {
-		loop, ok := n.(*ast.ForStmt)
-		if ok && loop.Cond != nil && loop.Post == nil && idle(loop.Body) {
-			edits = append(edits, edit{loop.Body.Lbrace + 1, 0,
-				" labtime.Sleep(labtime.Millisecond); "})
+// Whether a loop does so shows only when it runs: each one that might gets a clock.Loop.
+func spins(file *ast.File) (edits []edit) {
+	loops := 0
+	for body := range functions(file) {
+		turn := func(at token.Pos) {
+			loops++
+			edits = append(edits,
+				edit{body.Lbrace + 1, 0, fmt.Sprintf(" var labloop%d labclock.Loop; ", loops)},
+				edit{at, 0, fmt.Sprintf(" labloop%d.Turn(); ", loops)})
 		}
-		return true
-	})
-	if len(edits) > 0 {
-		edits = append(edits, edit{file.Name.End(), 0, `; import labtime "time"`})
+		ast.Inspect(body, func(n ast.Node) bool {
+			switch n := n.(type) {
+			case *ast.FuncLit:
+				return false
+			case *ast.ForStmt:
+				if !counts(n) && (n.Cond != nil || len(n.Body.List) > 0) { // for {} awaits nothing
+					turn(n.Body.Lbrace + 1)
+				}
+			case *ast.BranchStmt:
+				if n.Tok == token.GOTO {
+					turn(n.Pos())
+				}
+			}
+			return true
+		})
 	}
 	return edits
 }
 
-// idle reports whether a loop's body does nothing, or only lets other goroutines run.
-func idle(body *ast.BlockStmt) bool {
-	if len(body.List) != 1 {
-		return len(body.List) == 0
-	}
-	statement, _ := body.List[0].(*ast.ExprStmt)
-	if statement == nil {
+// counts reports whether each iteration of a loop steps a variable of its condition. Such a loop
+// ends by itself, and must take no time however long it is.
+func counts(loop *ast.ForStmt) bool {
+	if loop.Cond == nil {
 		return false
 	}
-	call, _ := statement.X.(*ast.CallExpr)
-	if call == nil {
-		return false
+	return slices.ContainsFunc(append([]ast.Stmt{loop.Post}, loop.Body.List...),
+		func(s ast.Stmt) bool {
+			switch s := s.(type) {
+			case *ast.IncDecStmt:
+				return contains(loop.Cond, s.X)
+			case *ast.AssignStmt: // i += 2, or queue = queue[1:]
+				steps := s.Tok != token.ASSIGN && s.Tok != token.DEFINE ||
+					contains(s.Rhs[0], s.Lhs[0])
+				return steps && contains(loop.Cond, s.Lhs[0])
+			}
+			return false
+		})
+}
+
+// contains reports whether an expression is part of another.
+func contains(whole, part ast.Expr) bool {
+	text := types.ExprString(part)
+	for n := range ast.Preorder(whole) {
+		if e, ok := n.(ast.Expr); ok && types.ExprString(e) == text {
+			return true
+		}
 	}
-	f, ok := call.Fun.(*ast.SelectorExpr)
-	return ok && f.Sel.Name == "Gosched"
+	return false
 }

@@ -63,7 +63,7 @@ func typeOf(receiver ast.Expr) string {
 	return id.Name
 }
 
-func mentions(body *ast.BlockStmt, name string) bool {
+func mentions(body ast.Node, name string) bool {
 	found := false
 	ast.Inspect(body, func(n ast.Node) bool {
 		id, ok := n.(*ast.Ident)

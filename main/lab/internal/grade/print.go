@@ -14,6 +14,9 @@ import (
 // Print prints the points of each part, and how each lost some.
 func (r *Report) Print(out screen.Screen) {
 	fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bold, r.Lab), r.Submission)
+	if r.Year != 0 {
+		fmt.Fprintln(out, out.Paint(screen.Faint, fmt.Sprint("graded as the labs of ", r.Year)))
+	}
 	if r.Problem != "" {
 		fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bad, "FAIL"), strings.TrimSpace(r.Problem))
 	}
@@ -42,6 +45,12 @@ func (r *Report) Print(out screen.Screen) {
 	t.Print(out)
 	for _, p := range r.Parts {
 		p.printLost(out)
+	}
+	if r.Fails() && (r.CourseTests > 0 || r.Year != 0) {
+		r.Standing.Print(out)
+	}
+	if r.Note != "" {
+		fmt.Fprintln(out, "note:", r.Note)
 	}
 }
 
@@ -81,9 +90,14 @@ func (p *PartReport) printLost(out screen.Screen) {
 	}
 }
 
-// lost says why a test that is not flaky earned nothing; "" if it did, or does not count.
+// lost says why a test that is not flaky earned nothing, or what it found all the same; "" if
+// there is nothing to say.
 func (t *Test) lost() string {
 	switch t.Result {
+	case Passed:
+		if t.Beyond {
+			return "fails only a check that the course does not have, and keeps its points"
+		}
 	case Failed:
 		if t.Seeds == 1 {
 			return fmt.Sprintf("fails (%s)", t.Class)
@@ -124,7 +138,12 @@ func printLab(out screen.Screen, lab string, all []*Report) {
 		for _, p := range r.Parts {
 			cells = append(cells, number(p.Points))
 		}
-		t.Row(append(cells, table.Cell{Text: r.remark(), Style: screen.Faint})...)
+		remark := r.remark()
+		later := func(o *Report) bool { return o.Year > r.Year }
+		if r.Year != 0 && slices.ContainsFunc(all, later) {
+			remark = strings.TrimSuffix(fmt.Sprintf("labs of %d; %s", r.Year, remark), "; ")
+		}
+		t.Row(append(cells, table.Cell{Text: remark, Style: screen.Faint})...)
 		points, of = points+r.Points, of+r.Of
 	}
 	t.Print(out)

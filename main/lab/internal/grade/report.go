@@ -16,7 +16,10 @@ type Report struct {
 	// why nothing could be tested: the code does not build, say
 	Problem string       `json:"problem,omitempty"`
 	Parts   []PartReport `json:"parts"`
-	Seconds float64      `json:"seconds"` // wall time
+	Seconds float64      `json:"seconds"`        // wall time
+	Year    int          `json:"year,omitempty"` // of the labs, for a repository of the course
+	Note    string       `json:"note,omitempty"` // what may explain its failures
+	Standing
 }
 
 // PartReport is the result of one part.
@@ -32,13 +35,16 @@ type PartReport struct {
 
 // Test is the result of one test.
 type Test struct {
-	Name   string         `json:"test"`
-	Result Result         `json:"result"`
-	Seeds  int            `json:"seeds"` // that ended
-	Failed int            `json:"failed"`
-	Class  contract.Class `json:"class,omitempty"` // of the first failure
-	Again  string         `json:"again,omitempty"` // the command that runs that again
-	Why    string         `json:"why,omitempty"`   // it neither passed nor failed
+	Name      string         `json:"test"`
+	Result    Result         `json:"result"`
+	Seeds     int            `json:"seeds"` // that ended
+	Failed    int            `json:"failed"`
+	Class     contract.Class `json:"class,omitempty"`  // of the first failure
+	Again     string         `json:"again,omitempty"`  // the command that runs that again
+	Why       string         `json:"why,omitempty"`    // it neither passed nor failed
+	Course    bool           `json:"course,omitempty"` // the code's year had this test
+	Beyond    bool           `json:"beyond,omitempty"` // it fails, but only beyond the course
+	OtherYear bool           `json:"-"`                // it is skipped because the code's year did not have it
 }
 
 // Result is the verdict on a test.
@@ -75,18 +81,23 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 		}
 		part := PartReport{Part: p.Name, What: p.What, Of: p.Points, Tests: []Test{},
 			Failure: failures[p.Name]}
-		passed, count := 0, 0
+		passed, count, otherYear := 0, 0, false
 		for _, t := range tests {
 			if s.find(lab, t.Name) != i {
 				continue
 			}
 			part.Tests = append(part.Tests, t)
+			r.add(t)
+			otherYear = otherYear || t.OtherYear
 			if t.Result != Skipped {
 				count++
 			}
 			if t.Result == Passed {
 				passed++
 			}
+		}
+		if count == 0 && otherYear {
+			part.Of, part.What = 0, p.What+" (not in this year's labs)"
 		}
 		if passed > 0 {
 			part.Points = math.Round(100*p.Points*float64(passed)/float64(count)) / 100

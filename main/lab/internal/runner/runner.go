@@ -221,7 +221,7 @@ func (r *run) record(w *work, p Part) error {
 // so for every seed.
 func (r *run) enough(t *Tally) bool {
 	return r.opt.MaxFailures > 0 &&
-		(t.Failed >= r.opt.MaxFailures || t.First != nil && t.First.Hangs()) ||
+		(t.Counted() >= r.opt.MaxFailures || t.First != nil && t.First.Hangs()) ||
 		r.opt.Limit > 0 && (t.Wall >= r.opt.Limit || t.First != nil && t.First.Class == Late)
 }
 

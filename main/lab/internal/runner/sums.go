@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/testbin"
 )
 
@@ -13,7 +14,7 @@ type Sums struct {
 	Failed   int              `json:"failed,omitempty"`
 	Untried  int              `json:"untried,omitempty"` // passed, but tested too little
 	Why      string           `json:"why,omitempty"`     // the first of these tested too little
-	First    *Failure         `json:"first,omitempty"`   // the failure with the lowest seed
+	First    *Failure         `json:"first,omitempty"`   // see precedes
 	Virtual  time.Duration    `json:"virtual_ns"`
 	Wall     time.Duration    `json:"wall_ns"` // summed over processes of one core each
 	Messages int64            `json:"messages"`
@@ -36,15 +37,17 @@ func (s *Sums) add(job Job, r testbin.Result) {
 	if r.Untried != "" {
 		untried = 1
 	}
-	s.Add(Sums{
+	one := newSums()
+	one.Add(Sums{
 		Done: 1, Untried: untried, Why: r.Untried, Virtual: r.Virtual(), Messages: r.Messages(),
 		Lost: r.Lost(), Faults: r.Hits(),
 		Hits: r.Faults, Happened: r.Counters, Overall: r.Overall,
 	})
 	if !r.OK {
-		s.fail(job, Failure{Seed: r.Seed, Class: r.Class, Check: r.Check, Text: r.Failure,
+		one.fail(job, Failure{Seed: r.Seed, Class: r.Class, Check: r.Check, Text: r.Failure,
 			Events: r.Events})
 	}
+	s.Add(one)
 }
 
 // crash counts a seed in which the process died.
@@ -60,13 +63,13 @@ func (s *Sums) fail(job Job, f Failure) {
 
 // Add adds the sums over other seeds of the same job.
 func (s *Sums) Add(o Sums) {
+	if o.First != nil && (s.First == nil || o.precedes(s)) {
+		s.First = o.First
+	}
 	s.Done += o.Done
 	s.Failed += o.Failed
 	s.Untried += o.Untried
 	s.Why = cmp.Or(s.Why, o.Why)
-	if o.First != nil && (s.First == nil || o.First.Seed < s.First.Seed) {
-		s.First = o.First
-	}
 	s.Virtual += o.Virtual
 	s.Wall += o.Wall
 	s.Messages += o.Messages
@@ -79,6 +82,19 @@ func (s *Sums) Add(o Sums) {
 	}
 }
 
+// Counted returns the number of failures without those that the course's version of the scenario
+// would not notice.
+func (s *Sums) Counted() int { return s.Failed - int(s.Happened[contract.BeyondCourse]) }
+
+// precedes reports whether the first failure of s is shown rather than that of o: one that the
+// course would notice, and then the lower seed.
+func (s *Sums) precedes(o *Sums) bool {
+	if counts := s.Counted() > 0; counts != (o.Counted() > 0) {
+		return counts
+	}
+	return s.First.Seed < o.First.Seed
+}
+
 // Idle reports whether the seeds that passed have tested nothing: what the scenario is about has
 // never happened.
 func (s *Sums) Idle() bool {
@@ -87,7 +103,7 @@ func (s *Sums) Idle() bool {
 			return true
 		}
 	}
-	return s.Failed+s.Untried == s.Done
+	return s.Counted()+s.Untried == s.Done
 }
 
 func addTo(sums, more map[string]int64) {

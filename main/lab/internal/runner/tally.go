@@ -40,6 +40,11 @@ func (t *Tally) Vacuous() string {
 // OK reports whether all seeds have run and none failed.
 func (t *Tally) OK() bool { return t.Failed == 0 && t.Done >= t.Job.Seeds && t.Vacuous() == "" }
 
+// Beyond reports whether there are failures, and all of them go beyond what the course asks.
+func (t *Tally) Beyond() bool {
+	return t.Failed > 0 && (!t.Job.Scenario.Course || t.Counted() == 0)
+}
+
 // Rate returns the seeds per second and core.
 func (t *Tally) Rate() float64 {
 	if t.Wall <= 0 {

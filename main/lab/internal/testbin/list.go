@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -114,12 +115,15 @@ func parseList(out []byte) ([]Scenario, error) {
 		if sc.Test == "" {
 			sc.Test = sc.Name
 		}
-		if !sc.Course {
-			sc.Course = courseName.MatchString(sc.Name)
-		}
 		if !seen[sc.Test] {
 			seen[sc.Test] = true
 			found = append(found, sc)
+		}
+	}
+	// Names decide only if the suite does not say: some scenarios of ours extend a part.
+	if !slices.ContainsFunc(found, func(sc Scenario) bool { return sc.Course }) {
+		for i := range found {
+			found[i].Course = courseName.MatchString(found[i].Name)
 		}
 	}
 	return found, lines.Err()

@@ -1,0 +1,77 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin"
+)
+
+// printCourse says which failures are of what the course asks and which go beyond it, followed by
+// notes on the code. It prints nothing if all is well, or if the run is not about the course.
+func printCourse(out screen.Screen, tallies []*runner.Tally, notes []string) {
+	var s grade.Standing
+	relevant := false
+	for _, t := range tallies {
+		sc := t.Job.Scenario
+		relevant = relevant || sc.Course || t.Job.Binary.Code != ""
+		switch {
+		case t.Beyond():
+			s.FailsBeyond = append(s.FailsBeyond, sc.Name)
+		case t.Failed > 0:
+			s.FailsCourse = append(s.FailsCourse, sc.Name)
+		}
+		if sc.Course && t.Done > t.Untried {
+			s.CourseTests++
+		}
+	}
+	if relevant && s.Fails() {
+		s.Print(out)
+		for _, note := range notes {
+			fmt.Fprintln(out, "note:", note)
+		}
+	}
+}
+
+// checkEdited returns a note if the repository in code has edited labrpc or labgob. If then even
+// the first scenario of a lab fails, the others are skipped: they would repeat that failure.
+func checkEdited(ctx context.Context, code string, all []*opened) (notes []string, err error) {
+	if code == "" {
+		return nil, nil
+	}
+	repo, err := course.Open(code)
+	if err != nil {
+		return nil, err
+	}
+	note := repo.Edited()
+	if note == "" {
+		return nil, nil
+	}
+	for _, o := range all {
+		first := slices.IndexFunc(o.scenarios, func(sc testbin.Scenario) bool {
+			return sc.Skip == "" && sc.Course
+		})
+		if first < 0 || first == len(o.scenarios)-1 {
+			continue
+		}
+		probe := runner.Job{Binary: o.binary, Scenario: o.scenarios[first], First: 1, Seeds: 3}
+		tallies, err := runner.Run(ctx, []runner.Job{probe}, runner.Options{Workers: 1})
+		if err != nil {
+			return nil, err
+		}
+		if t := tallies[0]; t.Counted() < t.Done {
+			continue
+		}
+		for i := range o.scenarios {
+			if sc := &o.scenarios[i]; i != first && sc.Skip == "" {
+				sc.Skip = "even " + probe.Scenario.Name + " fails; see the note below"
+			}
+		}
+	}
+	return []string{note}, nil
+}

@@ -1,0 +1,135 @@
+package cli
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/lab/internal/grade"
+)
+
+// change replaces texts in a file of a repository. The text "" of a new file is its content.
+func change(t *testing.T, dir, file string, changes ...string) {
+	t.Helper()
+	path := filepath.Join(dir, "src", file)
+	data, _ := os.ReadFile(path)
+	text := string(data)
+	for i := 0; i < len(changes); i += 2 {
+		require.Contains(t, text, changes[i])
+		text = strings.Replace(text, changes[i], changes[i+1], 1)
+	}
+	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
+}
+
+func graded(t *testing.T, dir string, args ...string) (r grade.Report) {
+	t.Helper()
+	_, out, errOut := onCode(t, dir,
+		append([]string{"grade", "-seeds=1", "-json", "-budget=0"}, args...)...)
+	require.NoError(t, json.Unmarshal([]byte(out), &r), errOut)
+	return r
+}
+
+const sendInMake = "if len(rf.log) > 1 { applyCh <- ApplyMsg{} }; go rf.ticker()"
+
+// One Raft has many habits that the tester of its year accepts.
+func TestHabitsOfRafts(t *testing.T) {
+	dir := repository(t, "2022", "go.mod", "go 1.15",
+		"go 1.15\n\nrequire github.com/sasha-s/go-deadlock v0.3.5")
+	change(t, dir, "raft/raft.go",
+		`"sync"`, `"sync"; "github.com/sasha-s/go-deadlock"`, "sync.Mutex", "deadlock.Mutex",
+		"go rf.ticker()", sendInMake,
+		"go rf.apply()", `go rf.apply(); if persister.ReadSnapshot() != nil { panic("not nil") }`,
+		"func (rf *Raft) ticker() {", `func (rf *Raft) ticker() {
+			before := time.Now()
+			time.Sleep(time.Millisecond)
+			if time.Since(before) <= time.Millisecond { panic("no sleep is that exact") }`,
+		"if !rf.peers[i].Call(\"Raft.AppendEntries\", &args, &reply) {\n\t\treturn",
+		`for !rf.peers[i].Call("Raft.AppendEntries", &args, &reply) {
+			rf.mu.Lock()
+			over := rf.dead || rf.term != args.Term
+			rf.mu.Unlock()
+			if over { return }`)
+	status, out, errOut := onCode(t, dir, "run", "raft/Test[BP]*[p1]2?", "-seeds=3")
+	require.Zero(t, status, out+errOut)
+	require.Regexp(t, `TestPersist12C +ok +3 `, out)
+	row := strings.Fields(regexp.MustCompile(`TestBackup2B +ok.*`).FindString(out))
+	messages, err := strconv.Atoi(strings.ReplaceAll(row[len(row)-3], ",", ""))
+	require.NoError(t, err)
+	require.Less(t, messages, 3*10_000, "with short delays there are over 100,000 a seed")
+}
+
+func TestSendInMakeOfLaterYear(t *testing.T) {
+	dir := repository(t, "2022", "raft/raft.go", "go rf.ticker()", sendInMake,
+		"CommandTerm  int", "CommandTerm int; SnapshotValid bool",
+		"i, rf.log[i].Term}", "i, rf.log[i].Term, false}")
+	status, out, errOut := onCode(t, dir, "run", "raft/Persist12C", "-seeds=1", "-shrink=false")
+	require.Equal(t, 1, status, out+errOut)
+	require.Contains(t, out, "Make returns")
+	require.Contains(t, out, "\nfails what the course asks: TestPersist12C\n")
+}
+
+func TestHabitsOfStores(t *testing.T) {
+	dir := repository(t, "2022", "kvraft/client.go", `"math/rand"`, "",
+		"rand.Int63()", "time.Now().UnixNano()")
+	change(t, dir, "kvraft/server.go", "case m := <-", "default:\ncase m := <-")
+	status, out, errOut := onCode(t, dir, "run", "kvraft/TestConcurrent3A", "-seeds=1")
+	require.Zero(t, status, out+errOut)
+}
+
+func TestAppliedIndexThatSurvives(t *testing.T) {
+	dir := repository(t, "2022", "raft/raft.go", "commit   int", "commit, applied int",
+		"e.Encode(rf.log)", "e.Encode(rf.log); e.Encode(rf.applied)",
+		"d.Decode(&rf.log)", "d.Decode(&rf.log); d.Decode(&rf.applied)",
+		"for i := 1; ; i++ {", "for i := rf.applied + 1; ; i++ {",
+		"<- m\n\t\trf.mu.Lock()", "<- m\n\t\trf.mu.Lock(); rf.applied = i; rf.persist()")
+	parts := filepath.Join(dir, "src", "parts.yaml")
+	change(t, dir, "parts.yaml", "", `raft:
+  - {part: 2C, points: 10, tests: [Persist12C]}
+  - {part: 2D, points: 5, tests: ["*2D"]}`)
+	r := graded(t, dir, "raft", "-parts", parts)
+	require.Equal(t, 2020, r.Year, "its ApplyMsg has no snapshots")
+	require.Equal(t, [2]float64{10, 10}, [2]float64{r.Points, r.Of}, "2D came in 2021")
+	require.Equal(t, grade.Standing{CourseTests: 1, FailsBeyond: []string{"TestPersist12C"}},
+		r.Standing)
+	require.Regexp(t, "the applied index survived a restart.*The course accepts this",
+		r.Parts[0].Failure.Text)
+}
+
+// The course accepts a command that is applied twice, but not another one in its place.
+func TestRepeatedCommands(t *testing.T) {
+	for again, want := range map[string]string{
+		"":                "its tests that ran\nfails beyond the course: TestBasicAgree2B\n",
+		"m.Command = -1;": "\nfails what the course asks: TestBasicAgree2B\n",
+	} {
+		dir := repository(t, "2022", "raft/raft.go", "rf.applyCh <- m",
+			"rf.applyCh <- m;"+again+"rf.applyCh <- m")
+		status, out, errOut := onCode(t, dir, "run", "raft/BasicAgree2B", "-seeds=2")
+		require.Equal(t, 1, status, out+errOut)
+		require.Contains(t, out, want)
+	}
+}
+
+func TestShardmaster(t *testing.T) {
+	dir := repository(t, "2018", "")
+	change(t, dir, "shardmaster/server.go", "", "package shardmaster\nfunc (*M) Query() {}")
+	const want = "shardmaster/server.go:2:1: Query does nothing"
+	_, _, errOut := onCode(t, dir, "run", "shardmaster/TestBasic")
+	require.Contains(t, errOut, want)
+	require.Contains(t, graded(t, dir, "shardmaster").Problem, want)
+}
+
+func TestEditedLabrpcIsSaidOnce(t *testing.T) {
+	dir := repository(t, "2022", "raft/raft.go", `"Raft.RequestVote"`, `"RequestVote"`)
+	change(t, dir, "labrpc/labrpc.go", "", "package labrpc\nfunc (*Server) dispatch() {}")
+	status, out, errOut := onCode(t, dir, "run", "raft", "-seeds=1", "-shrink=false")
+	require.Equal(t, 1, status, out+errOut)
+	require.Equal(t, 1, strings.Count(out, "labrpc is edited (Server.dispatch)"), out)
+	require.Contains(t, out, "1 of 1 seed failed, in 1 of 1 scenario")
+}

@@ -1,0 +1,141 @@
+package course
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+)
+
+// clocks returns the edits for code that relies on a clock that moves while it runs: see package
+// raft/rafttest/adapt/clock.
+func (w *writer) clocks(file *ast.File) []edit {
+	if w.lab.name == "mr" { // it runs in real time
+		return nil
+	}
+	edits := slices.Concat(spins(file), sleeps(file), stamps(file))
+	if len(edits) == 0 {
+		return nil
+	}
+	return append(edits, edit{file.Name.End(), 0,
+		fmt.Sprintf("; import labclock %q", w.kit.Path+"/raft/rafttest/adapt/clock")})
+}
+
+// sleeps returns the edits that make sleeps end a little late, as real ones do.
+func sleeps(file *ast.File) (edits []edit) {
+	for n := range ast.Preorder(file) {
+		call := timeCall(file, n, "Sleep")
+		if receive, ok := n.(*ast.UnaryExpr); ok && receive.Op == token.ARROW {
+			call = timeCall(file, receive.X, "After")
+		}
+		if call != nil {
+			edits = append(edits, edit{call.Lparen + 1, 0, "labclock.Late("},
+				edit{call.Rparen, 0, ")"})
+		}
+	}
+	return edits
+}
+
+// units are the methods that turn a time into a number that is fine enough for an ID.
+var units = map[string]time.Duration{"UnixNano": time.Nanosecond, "Nanosecond": time.Nanosecond,
+	"UnixMicro": time.Microsecond}
+
+// stamps returns the edits that make readings of the clock differ if they may become IDs: those
+// that are only turned into numbers, and all that a clerk or a lock is made with.
+func stamps(file *ast.File) (edits []edit) {
+	unit := map[ast.Node]time.Duration{} // of the number that an expression is turned into
+	for n := range ast.Preorder(file) {
+		switch n := n.(type) {
+		case *ast.SelectorExpr:
+			unit[n.X] = max(unit[n.X], units[n.Sel.Name])
+		case *ast.CallExpr:
+			f, ok := n.Fun.(*ast.SelectorExpr)
+			if ok && slices.Contains([]string{"UTC", "Local", "In"}, f.Sel.Name) {
+				unit[f.X] = unit[n]
+			}
+		}
+	}
+	for _, decl := range file.Decls {
+		f, ok := decl.(*ast.FuncDecl)
+		maker := ok && (strings.HasSuffix(f.Name.Name, "Clerk") || f.Name.Name == "MakeLock")
+		for n := range ast.Preorder(decl) {
+			if a, ok := n.(*ast.AssignStmt); ok && timeCall(file, a.Rhs[0], "Now") != nil {
+				unit[a.Rhs[0]] = unitOfUses(decl, a.Lhs[0], unit)
+			}
+			if timeCall(file, n, "Now") == nil {
+				continue
+			}
+			if maker {
+				unit[n] = time.Microsecond
+			}
+			if unit[n] > 0 {
+				edits = append(edits, edit{n.End(), 0, ")"},
+					edit{n.Pos(), 0, fmt.Sprintf("labclock.Distinct(%d, ", unit[n])})
+			}
+		}
+	}
+	return edits
+}
+
+// unitOfUses returns the unit of the numbers that a variable is turned into, or 0 if it has
+// other uses.
+func unitOfUses(scope ast.Node, variable ast.Expr,
+	unit map[ast.Node]time.Duration) (coarsest time.Duration) {
+	v, ok := variable.(*ast.Ident)
+	if !ok {
+		return 0
+	}
+	for n := range ast.Preorder(scope) {
+		if use, ok := n.(*ast.Ident); ok && use != v && use.Name == v.Name {
+			if unit[use] == 0 {
+				return 0
+			}
+			coarsest = max(coarsest, unit[use])
+		}
+	}
+	return coarsest
+}
+
+// timeCall returns n if it calls a function of package time, and else nil.
+func timeCall(file *ast.File, n ast.Node, name string) *ast.CallExpr {
+	call, ok := n.(*ast.CallExpr)
+	if !ok {
+		return nil
+	}
+	f, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok || f.Sel.Name != name {
+		return nil
+	}
+	pkg, ok := f.X.(*ast.Ident)
+	if !ok {
+		return nil
+	}
+	for _, spec := range file.Imports {
+		if spec.Path.Value == `"time"` && (spec.Name == nil && pkg.Name == "time" ||
+			spec.Name != nil && pkg.Name == spec.Name.Name) {
+			return call
+		}
+	}
+	return nil
+}
+
+// functions returns the bodies of a file's functions and function literals.
+func functions(file *ast.File) iter.Seq[*ast.BlockStmt] {
+	return func(yield func(*ast.BlockStmt) bool) {
+		for n := range ast.Preorder(file) {
+			var body *ast.BlockStmt
+			switch n := n.(type) {
+			case *ast.FuncDecl:
+				body = n.Body
+			case *ast.FuncLit:
+				body = n.Body
+			}
+			if body != nil && !yield(body) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,159 @@
+package course
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// An edition is the tester of one year.
+type edition struct {
+	year int
+	// what its Raft tester does: see the constants of these names in raft/rafttest/adapt
+	tester []string
+	// tests that the year before did not have, and those that it had last, as suite/name
+	adds, drops []string
+}
+
+const (
+	readsDuringMake = "ReadsDuringMake"
+	noCondInstall   = "NoCondInstall"
+	repeats         = "AcceptsRepeats"
+	resuming        = "AcceptsResuming"
+	laxSnapshots    = "LaxSnapshots"
+)
+
+// editions are the differences between the course's testers, from the files that it handed out:
+// raft/config.go, raft1/server.go, raft1/test.go and the tests. Code of 2019 has the labs of 2018.
+//
+// Two things need no column. Every Raft tester has long delays, and no other one does. Whether a
+// missing snapshot is nil (until 2020) or empty is up to the Persister, which is the code's own.
+var editions = []edition{
+	{year: 2018, tester: []string{readsDuringMake, repeats, resuming}},
+	{year: 2020, tester: []string{readsDuringMake, repeats, resuming},
+		adds: []string{"raft/RPCBytes"}},
+	{year: 2021, tester: []string{repeats, resuming, laxSnapshots},
+		adds: []string{"raft/ManyElections", "raft/SnapshotBasic", "raft/SnapshotInstall",
+			"raft/SnapshotInstallUnreliable", "raft/SnapshotInstallCrash",
+			"raft/SnapshotInstallUnCrash", "kvraft/Speed", "shardkv/Concurrent3"},
+		drops: []string{"shardkv/Challenge1Concurrent"}},
+	{year: 2022, tester: []string{repeats, resuming},
+		adds: []string{"raft/SnapshotAllCrash"}},
+	{year: 2023, tester: []string{repeats, resuming, noCondInstall},
+		adds: []string{"raft/FollowerFailure", "raft/LeaderFailure", "raft/SnapshotInit"}},
+	{year: 2024, tester: []string{repeats, resuming, noCondInstall},
+		adds: []string{"shardctrler/MinimalAgain"}},
+	{year: 2025, tester: []string{repeats, noCondInstall}},
+	{year: 2026, tester: []string{repeats, resuming, noCondInstall}},
+}
+
+// Year returns the year of the labs that the repository was written for. The tests and packages
+// that the course handed out decide; without them, the API of the Raft does.
+func (r *Repo) Year() int {
+	if r.year == 0 {
+		r.year = r.findYear()
+	}
+	return r.year
+}
+
+func (r *Repo) findYear() int {
+	has := func(pkg string) bool { return len(sources(filepath.Join(r.dir, pkg))) > 0 }
+	tests, code := r.OwnTests("raft"), parse(sources(filepath.Join(r.dir, "raft")))
+	switch {
+	case r.Daemons():
+		return 2026
+	case r.HasTester() || has("raft1"):
+		return 2025
+	case has("kvsrv") || slices.Contains(tests, "TestInitialElection3A"):
+		return 2024
+	case r.module == today || slices.Contains(tests, "TestSnapshotInit2D"):
+		return 2023
+	case slices.Contains(tests, "TestSnapshotAllCrash2D"):
+		return 2022
+	case slices.Contains(tests, "TestSnapshotBasic2D"):
+		return 2021
+	case has("mapreduce") || has("linearizability"):
+		return 2018
+	case has("shardmaster") || len(code) > 0 && !uses(code, "SnapshotValid"):
+		return 2020
+	}
+	return 2022
+}
+
+// raftTester returns what the repository's Raft tester does. If it has the file, that decides two
+// things: the course changed one of them in the middle of 2021, and students change the other.
+func (r *Repo) raftTester() []string {
+	i := slices.IndexFunc(editions, func(e edition) bool { return e.year == r.Year() })
+	does := slices.Clone(editions[i].tester)
+	config := parse([]string{filepath.Join(r.Dir("raft"), "config.go")})
+	if startsReaderFirst(config) && !slices.Contains(does, readsDuringMake) {
+		does = append(does, readsDuringMake)
+	}
+	if uses(config, "CondInstallSnapshot") || len(config) == 0 && r.Year() < 2025 {
+		does = slices.DeleteFunc(does, func(s string) bool { return s == noCondInstall })
+	}
+	return does
+}
+
+// startsReaderFirst reports whether the tester's start1 starts a goroutine before it calls Make.
+func startsReaderFirst(config []*ast.File) bool {
+	for _, file := range config {
+		for _, decl := range file.Decls {
+			f, ok := decl.(*ast.FuncDecl)
+			if !ok || f.Name.Name != "start1" || f.Body == nil {
+				continue
+			}
+			for _, statement := range f.Body.List {
+				if _, starts := statement.(*ast.GoStmt); starts || mentions(statement, "Make") {
+					return starts
+				}
+			}
+		}
+	}
+	return false
+}
+
+// decoration is what surrounds the name of a test: the prefix, and the part, which years renumber.
+var decoration = regexp.MustCompile(`^Test|_?\d[A-D]$`)
+
+// Asks reports whether a test that the course had in some year was one of the repository's year.
+func (r *Repo) Asks(lab, test string) bool {
+	name := decoration.ReplaceAllString(test, "")
+	for _, e := range editions {
+		if e.year > r.Year() && slices.Contains(e.adds, lab+"/"+name) ||
+			e.year <= r.Year() && slices.Contains(e.drops, lab+"/"+name) {
+			return false
+		}
+	}
+	return true
+}
+
+// Today returns a lab, or lab/scenario, with the name that the lab has here.
+func Today(arg string) string {
+	lab, _, _ := strings.Cut(arg, "/")
+	if lab == otherwise["shardctrler"] {
+		return "shardctrler" + arg[len(lab):]
+	}
+	return arg
+}
+
+// parse parses the files that exist, as far as it can. The compiler reports their errors.
+func parse(names []string) (files []*ast.File) {
+	for _, name := range names {
+		if text, err := os.ReadFile(name); err == nil {
+			file, _ := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution)
+			files = append(files, file)
+		}
+	}
+	return files
+}
+
+// uses reports whether an identifier occurs in the files.
+func uses(files []*ast.File, name string) bool {
+	return slices.ContainsFunc(files, func(file *ast.File) bool { return mentions(file, name) })
+}

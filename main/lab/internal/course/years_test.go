@@ -1,0 +1,71 @@
+package course
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/require"
+)
+
+// repoWith returns a repository with a Raft that has snapshots, and with one more file.
+func repoWith(t *testing.T, name, text string) *Repo {
+	t.Helper()
+	files := fstest.MapFS{"raft/raft.go": {Data: []byte("package p; var SnapshotValid bool")}}
+	if filepath.Ext(name) == ".go" {
+		text = "package p\n" + text
+	}
+	files[name] = &fstest.MapFile{Data: []byte(text)}
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, files))
+	r, err := Open(dir)
+	require.NoError(t, err)
+	return r
+}
+
+func TestYear(t *testing.T) {
+	for _, c := range []struct {
+		file, text string
+		year       int
+	}{
+		{"mapreduce/master.go", "", 2018},
+		{"shardmaster/server.go", "", 2020},
+		{"raft/raft.go", "// no SnapshotValid", 2020},
+		{"raft/test_test.go", "func TestSnapshotBasic2D(t *T) {}", 2021},
+		{"raft/test_test.go", "func TestSnapshotAllCrash2D(t *T) {}", 2022},
+		{"raft/util.go", "func (", 2022},
+		{"go.mod", "module 6.5840\n", 2023},
+		{"kvsrv/server.go", "", 2024},
+		{"tester1/config.go", "", 2025},
+		{"tester1/daemon.go", "func InitDaemon() {}", 2026},
+	} {
+		r := repoWith(t, c.file, c.text)
+		require.Equal(t, c.year, r.Year(), c.file)
+		require.Equal(t, c.year >= 2021, r.Asks("kvraft", "TestSpeed3B"))
+		require.Equal(t, c.year < 2021, r.Asks("shardkv", "TestChallenge1Concurrent"))
+		require.True(t, r.Asks("raft", "TestPersist12C"))
+		require.Equal(t, c.year < 2021, slices.Contains(r.raftTester(), readsDuringMake))
+	}
+}
+
+func TestTesterOfTheRepositoryDecides(t *testing.T) {
+	early := repoWith(t, "raft/config.go", "func start1() { go read(); rf := Make() }")
+	require.Contains(t, early.raftTester(), readsDuringMake)
+	late := repoWith(t, "raft/config.go", "func start1() { rf := Make(); go read() }")
+	require.NotContains(t, late.raftTester(), readsDuringMake)
+	late.year = 2023
+	require.Contains(t, late.raftTester(), noCondInstall)
+	calls := repoWith(t, "raft/config.go", "func read() { rf.CondInstallSnapshot() }")
+	calls.year = 2023
+	require.NotContains(t, calls.raftTester(), noCondInstall)
+}
+
+func TestEdited(t *testing.T) {
+	edited := func(text string) string { return repoWith(t, "labrpc/labrpc.go", text).Edited() }
+	require.Empty(t, edited("const LONGDELAY = 7000 // my comment"))
+	require.Empty(t, edited(`func (n *Network) Cleanup() { log.Print(n.ends); close(n.done) }`))
+	require.Contains(t, edited("const LONGDELAY = 70"), "labrpc is edited (LONGDELAY)")
+	require.Contains(t, edited("func (n *Network) Cleanup() {}"), "(Network.Cleanup)")
+}

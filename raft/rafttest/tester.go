@@ -1,0 +1,186 @@
+package rafttest
+
+import (
+	"fmt"
+	"time"
+
+	"6.824/labgob"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+	"6.824/raft"
+	"6.824/raft/rafttest/adapt"
+)
+
+// This file makes a cluster treat code of the course as the course's tester does.
+
+// longDelays is the option of a suite whose lost calls take up to 7 s to fail, as in the Raft
+// tests of every year.
+const longDelays = "tester has long delays"
+
+// delayLostCalls turns long delays on. Scenarios beyond the course have bounds that a Raft with
+// one call at a time could not meet then. They turn them on only for a Raft that floods a dead
+// link, which shows that it does not wait for its calls.
+func (c *Cluster) delayLostCalls() {
+	if c.setup.course {
+		c.Net().LongDelays(true)
+		return
+	}
+	const flood = 200 // lost calls on one link in one second
+	lost, second := map[[2]string]int{}, time.Duration(0)
+	c.OnEvent(func(e sim.Event) {
+		if e.Kind != "dropped" {
+			return
+		}
+		if now := e.At.Truncate(time.Second); now != second {
+			second = now
+			clear(lost)
+		}
+		link := [2]string{e.Node, e.To}
+		if lost[link]++; lost[link] == flood {
+			c.Net().LongDelays(true)
+		}
+	})
+}
+
+// readDuringMake receives from applyCh until made is called. The service gets these messages first.
+func readDuringMake[M any](s *service, applyCh <-chan M,
+	convert func(M) raft.ApplyMsg) (made func()) {
+	stop, early := make(chan struct{}), make(chan []M, 1)
+	go func() {
+		var all []M
+		defer func() { early <- all }()
+		for {
+			select {
+			case m, ok := <-applyCh:
+				if !ok {
+					return
+				}
+				all = append(all, m)
+			case <-stop:
+				return
+			}
+		}
+	}()
+	listen := s.listen
+	s.listen = func() {
+		for _, m := range <-early {
+			s.take(convert(m))
+		}
+		listen()
+	}
+	return func() { close(stop) }
+}
+
+// deliveries is what a service has received from applyCh. It belongs to the goroutine that reads.
+type deliveries struct {
+	sums    map[int]uint64 // the fingerprints of the commands, by index
+	rewound int            // after an old snapshot, the index that must come next; else 0
+}
+
+// A lapse is a violation that the course's tester does not notice.
+type lapse struct{ Check, Paper, Text string }
+
+func outOfOrder(format string, args ...any) lapse {
+	return lapse{Check: "entries are applied in order", Paper: "Raft extended, §5.3 and Figure 2",
+		Text: fmt.Sprintf(format, args...)}
+}
+
+// admitCommand deals with the commands out of order that some tester accepts, and reports whether
+// the service is to apply m.
+func (s *service) admitCommand(m raft.ApplyMsg) bool {
+	c, d := s.c, &s.deliveries
+	if !c.suite.Has(adapt.AcceptsRepeats) || !s.process.Alive() {
+		return true
+	}
+	index, applied, sum := m.CommandIndex, s.upTo(), labgob.Fingerprint(m.Command)
+	lax := !c.setup.Snapshots || c.suite.Has(adapt.LaxSnapshots)
+	if before, ok := d.sums[index]; ok && before != sum {
+		return true // the checks report it
+	}
+	first := len(d.sums) == 0
+	if first {
+		d.sums = map[int]uint64{}
+	}
+	d.sums[index] = sum
+	c.mu.Lock()
+	reached := c.reached[s.name]
+	c.reached[s.name] = max(reached, index)
+	c.mu.Unlock()
+	switch {
+	case d.rewound > 0:
+		if index != d.rewound && !lax {
+			c.report(outOfOrder(
+				"%s has delivered an old snapshot, and then index %d instead of %d.",
+				s.name, index, d.rewound))
+		}
+		if d.rewound++; index > applied {
+			d.rewound = 0
+		}
+	case index <= applied && lax:
+		c.overlook(outOfOrder("%s has applied index %d (%v) after index %d. A server must apply "+
+			"every entry once, in log order, from index 1.", s.name, index, m.Command, applied))
+	case first && index > applied+1 && index <= reached+1:
+		l := outOfOrder("%s has applied index %d (%v) after index %d: the applied index survived "+
+			"a restart. lastApplied is volatile, because the service loses its state in a crash "+
+			"and needs the entries again.", s.name, index, m.Command, applied)
+		if !lax || !c.suite.Has(adapt.AcceptsResuming) {
+			c.report(l)
+			return false
+		}
+		c.overlook(l)
+		for i := applied + 1; i < index; i++ {
+			s.apply(raft.ApplyMsg{CommandIndex: i, Command: c.checks.Command(i)})
+		}
+	default:
+		return true
+	}
+	return index > applied
+}
+
+// admitSnapshot is like admitCommand for a snapshot.
+func (s *service) admitSnapshot(m raft.ApplyMsg) bool {
+	c, applied := s.c, s.upTo()
+	if !c.suite.Has(adapt.AcceptsRepeats) || !s.process.Alive() {
+		return true
+	}
+	if !c.setup.Snapshots && len(m.Snapshot) == 0 {
+		return false // some Rafts announce at their start that they have none
+	}
+	s.deliveries.rewound = 0
+	if index, _, _, ok := decodeSnapshot(m.Snapshot); !ok || index != m.SnapshotIndex ||
+		index >= applied {
+		return true
+	}
+	s.deliveries.rewound = m.SnapshotIndex + 1
+	c.overlook(lapse{Check: "a snapshot does not take the service back", Paper: "Raft extended, §7",
+		Text: fmt.Sprintf("%s had applied index %d and then got a snapshot that ends at index %d.",
+			s.name, applied, m.SnapshotIndex)})
+	return false
+}
+
+func (c *Cluster) report(l lapse) {
+	check := l.Check
+	c.Violate(check, l.Paper, "%s", l.Text)
+}
+
+// overlook reports a lapse. One of the course's scenarios first runs to its end, to find out
+// whether the code does what the course asks.
+func (c *Cluster) overlook(l lapse) {
+	l.Text += " The course accepts this: the Raft tester of this code's year does not check it."
+	if !c.setup.course || c.setup.played {
+		c.report(l)
+		return
+	}
+	l.Text = fmt.Sprintf("At %s, %s", trace.Stamp(c.Now()), l.Text)
+	c.lapse.CompareAndSwap(nil, &l)
+}
+
+// reportOverlooked reports the first lapse of a scenario that has passed otherwise.
+func (c *Cluster) reportOverlooked() {
+	if l := c.lapse.Load(); l != nil {
+		c.Sleep(0) // the checks see the last events
+		c.Count(contract.BeyondCourse)
+		c.report(*l)
+	}
+}
