@@ -39,7 +39,7 @@ func courseSuite[P, M any, R Raft](start func([]*labrpc.ClientEnd, int, *P, chan
 	if err != nil {
 		return nil, err
 	}
-	fixed := append(adapt.Options[P](Disk), labtest.Can(longDelays))
+	fixed := append(adapt.Options[P](Disk), labtest.Can(courseCode))
 	if _, ok := reflect.TypeFor[M]().FieldByName("SnapshotValid"); !ok {
 		// Before 2021, each student had an interface of their own for that.
 		fixed = append(fixed, labtest.Cannot(Snapshots), labtest.Can(adapt.ReadsDuringMake))

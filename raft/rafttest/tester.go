@@ -14,13 +14,12 @@ import (
 
 // This file makes a cluster treat code of the course as the course's tester does.
 
-// longDelays is the option of a suite whose lost calls take up to 7 s to fail, as in the Raft
-// tests of every year.
-const longDelays = "tester has long delays"
+// courseCode marks a suite of [RunCourse].
+const courseCode = "written for the course"
 
-// delayLostCalls turns long delays on. Scenarios beyond the course have bounds that a Raft with
-// one call at a time could not meet then. They turn them on only for a Raft that floods a dead
-// link, which shows that it does not wait for its calls.
+// delayLostCalls lets lost calls take up to 7 s to fail, as the Raft tests of every year do.
+// Scenarios beyond the course have bounds that a Raft with one call at a time could not meet then.
+// They do so only for a Raft that floods a dead link, and thus does not wait for its calls.
 func (c *Cluster) delayLostCalls() {
 	if c.setup.course {
 		c.Net().LongDelays(true)
@@ -157,6 +156,16 @@ func (s *service) admitSnapshot(m raft.ApplyMsg) bool {
 		Text: fmt.Sprintf("%s had applied index %d and then got a snapshot that ends at index %d.",
 			s.name, applied, m.SnapshotIndex)})
 	return false
+}
+
+// violate reports a broken invariant. No tester compares the terms of one server over time.
+func (c *Cluster) violate(check, paper, format string, args ...any) {
+	l := lapse{Check: check, Paper: paper, Text: fmt.Sprintf(format, args...)}
+	if check == "terms never fall" && c.suite.Has(courseCode) {
+		c.overlook(l)
+		return
+	}
+	c.report(l)
 }
 
 func (c *Cluster) report(l lapse) {

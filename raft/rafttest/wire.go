@@ -21,7 +21,7 @@ var (
 	lastTermNames = []string{"lastlogterm", "lastterm", "lastentryterm", "lastlogentryterm",
 		"logterm"}
 	grantedNames = []string{"votegranted", "granted", "grantvote", "grant", "isgranted", "voted",
-		"vote", "success", "accepted", "accept", "agreed", "agree", "yes", "ok"}
+		"vote", "success", "accepted", "accept", "agreed", "agree", "yes", "ok", "isvotegranted"}
 	commitNames = []string{"leadercommit", "leadercommitindex", "commitindex", "committedindex",
 		"commit"}
 	preVoteNames = []string{"prevote", "isprevote", "pre"}

@@ -43,7 +43,11 @@ func TestHabitsOfRafts(t *testing.T) {
 	dir := repository(t, "2022", "go.mod", "go 1.15",
 		"go 1.15\n\nrequire github.com/sasha-s/go-deadlock v0.3.5")
 	change(t, dir, "raft/raft.go",
-		`"sync"`, `"sync"; "github.com/sasha-s/go-deadlock"`, "sync.Mutex", "deadlock.Mutex",
+		`"sync"`, `"sync"; "os"; "github.com/sasha-s/go-deadlock"`, "sync.Mutex", "deadlock.Mutex",
+		"func Make(", `func init() {
+			if _, err := os.OpenFile("log", os.O_CREATE|os.O_EXCL, 0o644); err != nil { panic(err) }
+		}
+		func Make(`,
 		"go rf.ticker()", sendInMake,
 		"go rf.apply()", `go rf.apply(); if persister.ReadSnapshot() != nil { panic("not nil") }`,
 		"func (rf *Raft) ticker() {", `func (rf *Raft) ticker() {
