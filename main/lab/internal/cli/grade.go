@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/textfile"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
@@ -167,7 +168,7 @@ func schemeOf(file, part string) (grade.Scheme, error) {
 	text := grade.Default
 	if file != "" {
 		var err error
-		if text, err = os.ReadFile(file); err != nil {
+		if text, err = textfile.ReadFile(file); err != nil {
 			return nil, fmt.Errorf("-parts: %w", err)
 		}
 	}
