@@ -3,16 +3,24 @@ package sim
 import (
 	"hash/fnv"
 	"math/rand"
+	"sync/atomic"
 	"time"
 )
 
 // Code of the course knows no [Process]: it draws random numbers from package math/rand, and
 // sleeps for whole milliseconds. This file lets its runs follow from their seeds, too.
 
+var current atomic.Pointer[World]
+
+// Current returns the world of the latest run with [Config.Learners], nil before the first. It is
+// for the stand-ins in such code, which has no handle on its world.
+func Current() *World { return current.Load() }
+
 // seedGlobal makes the numbers of math/rand follow from the run's seed, as long as this process
 // has one run at a time. It has an effect only with the setting randseednop=0: see go doc
 // math/rand.Seed.
 func (w *World) seedGlobal() {
+	current.Store(w)
 	//lint:ignore SA1019 the code under test uses this source
 	rand.Seed(w.Rand("math/rand").Int64())
 }
