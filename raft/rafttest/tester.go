@@ -116,6 +116,8 @@ func (s *service) admitCommand(m raft.ApplyMsg) bool {
 		if d.rewound++; index > applied {
 			d.rewound = 0
 		}
+	case index <= applied && lax && c.setup.Snapshots:
+		// In 2021 it was the service's job to drop the commands that a snapshot had overtaken.
 	case index <= applied && lax:
 		c.overlook(outOfOrder("%s has applied index %d (%v) after index %d. A server must apply "+
 			"every entry once, in log order, from index 1.", s.name, index, m.Command, applied))

@@ -47,7 +47,9 @@ func TestHabitsOfRafts(t *testing.T) {
 		"func Make(", `func init() {
 			if _, err := os.OpenFile("log", os.O_CREATE|os.O_EXCL, 0o644); err != nil { panic(err) }
 		}
+		type Command interface{}
 		func Make(`,
+		"Start(command interface{})", "Start(command Command)",
 		"go rf.ticker()", sendInMake,
 		"go rf.apply()", `go rf.apply(); if persister.ReadSnapshot() != nil { panic("not nil") }`,
 		"func (rf *Raft) ticker() {", `func (rf *Raft) ticker() {
