@@ -8,6 +8,7 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/interrupt"
@@ -163,8 +164,12 @@ func (h *house) build(ctx context.Context, i int, s suites.Suite,
 		Contained: h.contained,
 		Traces:    filepath.Join(h.traces, strings.ReplaceAll(filepath.Clean(s.Name), "/", "_")),
 	}
-	if s.Within != "" { // there is no path from here that go test would take
-		b.Again = fmt.Sprintf("lab run %s/{scenario} -seed {seed}", s.Name)
+	// go test has the stock runtime, and takes no path into another module.
+	if opt = h.options(s, opt); opt.Seeded || s.Within != "" {
+		b.Again = fmt.Sprintf("lab run %s/{scenario} -seed {seed}", quoted(s.Name))
+		if opt.Race {
+			b.Again += " -race"
+		}
 	}
 	if err := h.toolOf(s).BuildTest(ctx, s.ImportPath, b.Path, opt); err != nil {
 		return nil, err
@@ -174,6 +179,22 @@ func (h *house) build(ctx context.Context, i int, s suites.Suite,
 		return nil, err
 	}
 	return &opened{Suite: s, binary: b, scenarios: scenarios}, nil
+}
+
+// options completes the options for building a suite. The labs' own implementations have one
+// history per seed as they are; all other code gets the seeded runtime.
+func (h *house) options(s suites.Suite, opt gotool.BuildOptions) gotool.BuildOptions {
+	opt.Seeded, opt.OnStock = s.Conformance == "", warnOfStock
+	return opt
+}
+
+var stockWarning sync.Once
+
+// warnOfStock says once, however much is built, that the runtime is not seeded.
+func warnOfStock(why error) {
+	stockWarning.Do(func() {
+		fmt.Fprintf(os.Stderr, "lab: using Go's stock runtime, so a seed may not repeat: %v\n", why)
+	})
 }
 
 // toolOf returns the tool that builds a suite.

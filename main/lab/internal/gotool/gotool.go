@@ -113,22 +113,44 @@ func (t Tool) List(ctx context.Context, patterns ...string) ([]Package, error) {
 type BuildOptions struct {
 	Race    bool
 	Overlay string // file for go build -overlay
+	// Seeded adds the runtime of package seeded to the overlay. If that is impossible, the build
+	// uses the stock runtime and tells OnStock why, unless that is nil.
+	Seeded  bool
+	OnStock func(why error)
 }
 
-// BuildTest builds a package's test binary as the file out. The go command keeps its temporary
-// files in the same directory, where it may leave them if it is interrupted. If the package does
-// not build, the error is a *BuildError.
-func (t Tool) BuildTest(ctx context.Context, pkg, out string, opt BuildOptions) error {
-	args := []string{"test", "-c", "-o", out,
-		"-vet=off",    // the compiler's errors suffice
-		"-ldflags=-w", // without debug information, linking takes a third less
-	}
+func (opt BuildOptions) flags() (args []string) {
 	if opt.Race {
 		args = append(args, "-race")
 	}
 	if opt.Overlay != "" {
 		args = append(args, "-overlay", opt.Overlay)
 	}
+	return args
+}
+
+// BuildTest builds a package's test binary as the file out. The go command keeps its temporary
+// files in the same directory, where it may leave them if it is interrupted. If the package does
+// not build, the error is a *BuildError.
+func (t Tool) BuildTest(ctx context.Context, pkg, out string, opt BuildOptions) error {
+	if !opt.Seeded {
+		return t.build(ctx, pkg, out, opt)
+	}
+	err := t.buildSeeded(ctx, pkg, out, opt)
+	if why, ok := errors.AsType[stockError](err); ok {
+		if err = t.build(ctx, pkg, out, opt); err == nil && opt.OnStock != nil {
+			opt.OnStock(why)
+		}
+	}
+	return err
+}
+
+func (t Tool) build(ctx context.Context, pkg, out string, opt BuildOptions) error {
+	args := []string{"test", "-c", "-o", out,
+		"-vet=off",    // the compiler's errors suffice
+		"-ldflags=-w", // without debug information, linking takes a third less
+	}
+	args = append(args, opt.flags()...)
 	stdout, stderr, err := t.run(ctx, []string{"GOTMPDIR=" + filepath.Dir(out)},
 		append(args, pkg)...)
 	switch {
@@ -148,10 +170,10 @@ func (t Tool) run(ctx context.Context, env []string, args ...string) (stdout, st
 	err error) {
 	cmd := exec.CommandContext(ctx, t.path, args...)
 	// The compiler takes a tenth less time if it collects less garbage. A GOGC of the user's wins.
-	cmd.Env = slices.Concat([]string{"GOGC=400"}, os.Environ(), env)
+	cmd.Env = slices.Concat([]string{"GOGC=400"}, os.Environ(), env, t.env)
 	if t.dir != "" {
 		cmd.Dir = t.dir
-		cmd.Env = append(append(cmd.Env, "PWD="+t.dir), t.env...)
+		cmd.Env = append(cmd.Env, "PWD="+t.dir)
 	}
 	// unlike a kill, an interrupt lets it remove its work directory
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
