@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/repeat"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
@@ -131,7 +132,7 @@ func (r *runner) traceFailure(dir string, failed *result) (remark string) {
 		return fmt.Sprintf("\n(The trace is of a second run of this seed, "+
 			"which failed another check: %s.)",
 			again.violation.Check)
-	case again.Digest != failed.Digest && !r.suite.mayDiffer:
+	case again.Digest != failed.Digest && (!r.suite.mayDiffer || repeat.Seeded()):
 		return fmt.Sprintf("\n(The trace is of a second run of this seed with another history: "+
 			"digests %s and %s.)", failed.Digest, again.Digest)
 	}

@@ -164,7 +164,7 @@ func (o *opened) hunter(h *house) mutants.Hunter {
 		Built: o.built,
 		Build: func(ctx context.Context, overlay, out string) error {
 			return h.toolOf(o.Suite).BuildTest(ctx, o.ImportPath, out,
-				gotool.BuildOptions{Overlay: overlay, Race: reference.Race})
+				h.options(o.Suite, gotool.BuildOptions{Overlay: overlay, Race: reference.Race}))
 		}}
 }
 
