@@ -6,7 +6,6 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -35,7 +34,6 @@ func Merge(root, scratch string, patches []*Patch) (overlay string, merged []boo
 		texts[filepath.Join(filepath.Dir(path), "lab_patch.go")] = fmt.Sprintf(`package %s
 
 import (
-	"os"
 	"strconv"
 )
 
