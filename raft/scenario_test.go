@@ -114,6 +114,9 @@ func TestReadAtNewLeader(t *testing.T)        { suite.Test(t) }
 
 func TestSwarm(t *testing.T) { suite.Test(t) }
 
+func TestStalls(t *testing.T)              { suite.Test(t) }
+func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }
+
 func TestLeaseReads(t *testing.T)         { suite.Test(t) }
 func TestLeaseAfterTransfer(t *testing.T) { suite.Test(t) }
 func TestLeaseWithLateAcks(t *testing.T)  { suite.Test(t) }

@@ -39,7 +39,7 @@ func agreement() []scenario {
 			Name:   "TestConcurrentStarts2B",
 			Doc:    "commands that are proposed at the same time are all committed, once",
 			Paper:  "§5.3",
-			Course: true, Run: concurrentStarts,
+			Course: true, Run: concurrentStarts, Stalls: sim.BriefStalls,
 		}, {
 			Name:   "TestRejoin2B",
 			Doc:    "a leader that was isolated returns with entries that no other server has",

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 )
 
 // churn returns the last scenarios of the course's part 2C.
@@ -14,14 +15,16 @@ func churn() []scenario {
 			Doc:    "many clients agree on commands over a network that loses messages",
 			Paper:  "§5.3, §5.5",
 			Course: true, Servers: 5, Setup: setup{Unreliable: true}, Run: unreliableAgree,
+			Stalls: sim.BriefStalls,
 		}, {
 			Name: "TestReliableChurn2C",
 			Doc:  "servers are isolated, crash and come back all the time", Paper: "§5.5",
-			Course: true, Servers: 5, Run: churnServers,
+			Course: true, Servers: 5, Run: churnServers, Stalls: sim.BriefStalls,
 		}, {
 			Name: "TestUnreliableChurn2C", Doc: "the same over a network that loses messages",
 			Paper:  "§5.5",
 			Course: true, Servers: 5, Setup: setup{Unreliable: true}, Run: churnServers,
+			Stalls: sim.BriefStalls,
 		}, {
 			Name:    "TestLongChurn",
 			Doc:     "for 20 s servers crash and come back all the time, under a light load",

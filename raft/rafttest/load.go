@@ -213,6 +213,7 @@ func (l *Load) submit(server int, op Op) (int, answer) {
 	var ok bool
 	taken := l.c.Asks("start", s.name, op)
 	if !l.c.Ask(func() {
+		s.process.Enter()
 		if index, _, ok = s.rf.Start(op); ok {
 			taken()
 		}

@@ -11,6 +11,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -145,8 +146,8 @@ func parseHeader(line []byte) (*Case, error) {
 	if err := d.Decode(&j); err != nil {
 		return nil, err
 	}
-	suite, scenario, ok := strings.Cut(j.Case, "/")
-	if !ok || suite == "" || scenario == "" {
+	suite, scenario := path.Split(j.Case) // a suite may be called kvraft1/rsm
+	if suite = strings.TrimSuffix(suite, "/"); suite == "" || scenario == "" {
 		return nil,
 			fmt.Errorf(`the first line must be {"case":"suite/scenario",…}, not %q`,
 				j.Case)

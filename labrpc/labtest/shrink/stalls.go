@@ -18,6 +18,7 @@ import (
 // Bounds of that search, in runs without a gain.
 const (
 	triesForSite = 400
+	triesPerSite = 40
 	triesForFew  = 150
 )
 
@@ -47,8 +48,16 @@ func (s *shrinker) fewerStalls() {
 	if len(s.Stalls) == 0 || len(x.windows) == 0 || x.gains(nil) {
 		return
 	}
-	x.cutTail()
-	x.findSite()
+	if x.cutTail(); len(s.Stalls) == 0 {
+		return
+	}
+	// A goroutine that stalls with a lock makes others queue for it. The bug is then usually in a
+	// gap of one of those, and that is the place to show.
+	found := len(s.Stalls) == 1 && hasSite(s.Gaps, s.Stalls[0].Site) ||
+		s.Violation.Check != sim.NoDeadlock && x.findSite(s.Gaps)
+	if !found && x.goesOn() {
+		x.findSite(s.Stalls)
+	}
 	for tries := 0; tries < triesForFew && x.goesOn(); tries++ {
 		if x.gains(x.around(s.Stalls[len(s.Stalls)-1])) {
 			x.cutTail()
@@ -93,35 +102,38 @@ func (x *stallSearch) cutTail() {
 	}
 }
 
-// findSite looks for a run that fails with stalls at one site only. The suspects are the stalls
-// that were in progress when the last one began, and then the earlier ones.
-func (x *stallSearch) findSite() {
-	var suspects fault.Schedule
-	latest := slices.Clone(x.Stalls)
-	slices.Reverse(latest)
-	slices.SortStableFunc(latest, func(a, b fault.Fault) int {
-		last := x.Stalls[len(x.Stalls)-1].At
-		return cmp.Compare(min(b.At+b.For, last), min(a.At+a.For, last))
-	})
-	for _, f := range latest {
-		if !slices.ContainsFunc(suspects, func(g fault.Fault) bool { return g.Site == f.Site }) {
-			suspects = append(suspects, f)
+// findSite looks for a run that fails with stalls at the site of only one of the suspects, and
+// reports whether it has found one. It favors those that ended nearest to the last stall's end.
+func (x *stallSearch) findSite(suspects fault.Schedule) bool {
+	last := x.Stalls[len(x.Stalls)-1]
+	end := last.At + last.For
+	distance := func(f fault.Fault) time.Duration { return (f.At + f.For - end).Abs() }
+	var sites fault.Schedule
+	for _, f := range slices.SortedStableFunc(slices.Values(suspects),
+		func(a, b fault.Fault) int { return cmp.Compare(distance(a), distance(b)) }) {
+		if !hasSite(sites, f.Site) {
+			sites = append(sites, f)
 		}
 	}
-	for try := 0; try < triesForSite && len(suspects) > 1 && x.goesOn(); try++ {
-		suspect := suspects[x.rand.IntN(1+x.rand.IntN(min(1+try/2, len(suspects))))]
+	for try := range min(triesForSite, triesPerSite*len(sites)) {
+		suspect := sites[x.rand.IntN(1+x.rand.IntN(min(1+try/2, len(sites))))]
 		if o := x.attempt(x.at(suspect, 0, 0)); o != nil && len(o.Stalls) > 0 {
 			x.Outcome = o
 			x.cutTail()
-			return
+			return true
 		}
 	}
+	return false
+}
+
+func hasSite(s fault.Schedule, site string) bool {
+	return slices.ContainsFunc(s, func(f fault.Fault) bool { return f.Site == site })
 }
 
 // at returns faults that draw stalls like a given one, at its site, between two times. to is 0 for
 // no end. They stay within the scenario's windows: outside, it expects progress.
 func (x *stallSearch) at(like fault.Fault, from, to time.Duration) (faults fault.Schedule) {
-	n, longest := 1<<x.rand.IntN(4), like.For<<x.rand.IntN(8)
+	n, longest := 1<<x.rand.IntN(4), max(like.For, time.Millisecond)<<x.rand.IntN(10)
 	for _, f := range x.windows {
 		end := to
 		if f.For > 0 {

@@ -54,6 +54,15 @@ func (m *Monitor) checkVotes(s *server, t raft.Transition) {
 	}
 }
 
+// Leads processes a late result of GetState: the server has led the term at some time.
+func (m *Monitor) Leads(name string, incarnation, term int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if s := m.byName[name]; s != nil {
+		m.checkElection(s, incarnation, term)
+	}
+}
+
 // State processes a result of GetState. Incarnations of a server count from 1.
 func (m *Monitor) State(name string, incarnation, term int, isLeader bool) {
 	m.mu.Lock()

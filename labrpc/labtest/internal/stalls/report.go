@@ -129,9 +129,12 @@ func (d *Director) Report(now time.Duration) string {
 		shown = shown[max(0, len(shown)-mostShown):]
 	}
 	for _, s := range shown {
-		parts = append(parts, fmt.Sprintf("%s stalled between %v and %v, at %s for %v%s%s%s",
-			s.Node, s.from, s.to, trace.Stamp(s.At), rounded(s.For), s.inWords(),
-			s.from.quoted(), s.to.quoted()))
+		when := fmt.Sprintf("\nat %s, for %v", trace.Stamp(s.At), rounded(s.For))
+		if s.blocks {
+			when += ", holding a lock that others wanted"
+		}
+		parts = append(parts, fmt.Sprintf("%s stalled between %v and %v%s%s%s%s", s.Node, s.from,
+			s.to, s.inWords(), s.from.quoted(), s.to.quoted(), when))
 	}
 	return strings.Join(parts, "\n")
 }

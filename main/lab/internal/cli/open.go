@@ -170,6 +170,9 @@ func (h *house) build(ctx context.Context, i int, s suites.Suite,
 		if opt.Race {
 			b.Again += " -race"
 		}
+		if b.Stalls = opt.StallReferences; b.Stalls {
+			b.Again += " -stalls"
+		}
 	}
 	if err := h.toolOf(s).BuildTest(ctx, s.ImportPath, b.Path, opt); err != nil {
 		return nil, err
@@ -182,9 +185,15 @@ func (h *house) build(ctx context.Context, i int, s suites.Suite,
 }
 
 // options completes the options for building a suite. The labs' own implementations have one
-// history per seed as they are; all other code gets the seeded runtime.
+// history per seed as they are; all other code gets the seeded runtime, and stalls.
 func (h *house) options(s suites.Suite, opt gotool.BuildOptions) gotool.BuildOptions {
-	opt.Seeded, opt.OnStock = s.Conformance == "", warnOfStock
+	opt.StallReferences = opt.StallReferences && s.Conformance != ""
+	opt.Seeded, opt.OnStock = s.Conformance == "" || opt.StallReferences, warnOfStock
+	opt.Instrumented = opt.Seeded
+	opt.OnNoStalls = func(why error) {
+		fmt.Fprintf(os.Stderr, "lab: %s runs without stalls, as it can't be instrumented: %v\n",
+			s.Name, why)
+	}
 	return opt
 }
 

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -55,7 +56,12 @@ func replay(ctx context.Context, args []string, out screen.Screen) error {
 		}
 		suite = suiteOf(c, root)
 	}
-	h, all, err := openCode(ctx, c.Code, []string{suite}, gotool.BuildOptions{Race: *race}, out)
+	open := openCode
+	if c.Own {
+		open, suite = openOwn, path.Dir(c.Case)
+	}
+	h, all, err := open(ctx, c.Code, []string{suite},
+		gotool.BuildOptions{Race: *race, StallReferences: c.Stalls}, out)
 	if err != nil {
 		return err
 	}

@@ -103,6 +103,10 @@ func (h *house) openOwn(ctx context.Context, repo *course.Repo, packages []strin
 			return nil, err
 		}
 		o.binary.Again = again(name, repo.String(), opt.Race) + " -own"
+		if o.binary.Own = true; opt.StallReferences { // which is what -stalls sets
+			o.binary.Stalls, o.binary.Again = true, o.binary.Again+" -stalls"
+			o.binary.Env = append(o.binary.Env, "LAB_STALLS=1")
+		}
 		all = append(all, o)
 	}
 	return all, nil

@@ -117,6 +117,11 @@ type BuildOptions struct {
 	// uses the stock runtime and tells OnStock why, unless that is nil.
 	Seeded  bool
 	OnStock func(why error)
+	// Instrumented lets the goroutines of the code under test stall: see package instrument. Our
+	// references count as such code only with StallReferences. If it is impossible, the build goes
+	// without and tells OnNoStalls why, unless that is nil.
+	Instrumented, StallReferences bool
+	OnNoStalls                    func(why error)
 }
 
 func (opt BuildOptions) flags() (args []string) {
@@ -133,6 +138,14 @@ func (opt BuildOptions) flags() (args []string) {
 // files in the same directory, where it may leave them if it is interrupted. If the package does
 // not build, the error is a *BuildError.
 func (t Tool) BuildTest(ctx context.Context, pkg, out string, opt BuildOptions) error {
+	if opt.Instrumented {
+		return t.buildInstrumented(ctx, pkg, out, opt)
+	}
+	return t.buildOnRuntime(ctx, pkg, out, opt)
+}
+
+// buildOnRuntime builds with the seeded runtime if that is asked for and possible.
+func (t Tool) buildOnRuntime(ctx context.Context, pkg, out string, opt BuildOptions) error {
 	if !opt.Seeded {
 		return t.build(ctx, pkg, out, opt)
 	}

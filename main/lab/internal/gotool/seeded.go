@@ -114,21 +114,13 @@ func linkTo(goroot, scratch string) (string, error) {
 // all that its tests import from directories of the user.
 func (t Tool) variables(ctx context.Context, pkg string, opt BuildOptions,
 	base overlay) (map[string]string, error) {
-	out, errOut, err := t.run(ctx, nil, slices.Concat([]string{"list", "-e", "-test", "-deps",
-		"-json=ImportPath,Dir,GoFiles,CgoFiles,Module,DepOnly"}, opt.flags(), []string{pkg})...)
+	packages, err := t.editables(ctx, pkg, opt)
 	if err != nil {
-		return nil, fmt.Errorf("go list: %s", firstLine(errOut, err))
+		return nil, err
 	}
 	files := map[string]string{}
-	for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); {
-		var p struct {
-			source
-			DepOnly bool
-		}
-		if err := dec.Decode(&p); err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
-		if !p.editable() || p.DepOnly && slices.Contains(kitModules, p.Module.Path) {
+	for _, p := range packages {
+		if p.DepOnly && slices.Contains(kitModules, p.Module.Path) {
 			continue
 		}
 		var paths []string
@@ -137,12 +129,38 @@ func (t Tool) variables(ctx context.Context, pkg string, opt BuildOptions,
 				paths = append(paths, base.actual(filepath.Join(p.Dir, name)))
 			}
 		}
-		importPath, _, _ := strings.Cut(p.ImportPath, " ") // a variant for a test names that
-		if text := seeded.Variables(importPath, paths); text != "" {
+		if text := seeded.Variables(p.ImportPath, paths); text != "" {
 			files[filepath.Join(p.Dir, seeded.VariablesFile)] = text
 		}
 	}
 	return files, nil
+}
+
+// A dependency is a package that a test is built from.
+type dependency struct {
+	source
+	DepOnly bool // it is not the package of the test
+}
+
+// editables lists the packages of a test that an overlay may change.
+func (t Tool) editables(ctx context.Context, pkg string, opt BuildOptions) ([]dependency, error) {
+	out, errOut, err := t.run(ctx, nil, slices.Concat([]string{"list", "-e", "-test", "-deps",
+		"-json=ImportPath,Dir,GoFiles,CgoFiles,Module,DepOnly"}, opt.flags(), []string{pkg})...)
+	if err != nil {
+		return nil, fmt.Errorf("go list: %s", firstLine(errOut, err))
+	}
+	var packages []dependency
+	for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); {
+		var p dependency
+		if err := dec.Decode(&p); err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		if p.editable() {
+			p.ImportPath, _, _ = strings.Cut(p.ImportPath, " ") // a variant for a test names that
+			packages = append(packages, p)
+		}
+	}
+	return packages, nil
 }
 
 // editable reports whether a package is neither downloaded, standard nor generated.

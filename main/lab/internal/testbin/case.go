@@ -13,16 +13,19 @@ import (
 type Case struct {
 	Case string `json:"case"` // suite/scenario
 	// directory of the suite's tests, relative to the module's root
-	Package string `json:"package"`
-	Test    string `json:"test"` // full name of the test
-	Mutant  string `json:"-"`    // patch file of the mutant that failed; see [MarkCase]
-	Code    string `json:"-"`    // see [Binary].Code
+	Package     string `json:"package"`
+	Test        string `json:"test"` // full name of the test
+	Mutant      string `json:"-"`    // patch file of the mutant that failed; see [MarkCase]
+	Code        string `json:"-"`    // see [Binary].Code
+	Own, Stalls bool   `json:"-"`    // see [Binary]
 }
 
-// These begin the comments that name a case's mutant, and the code that it is of.
+// These begin the comments that name a case's mutant, the code that it is of, and its flags.
 const (
 	mutantMark = "# mutant "
 	codeMark   = "# code "
+	ownMark    = "# with -own"
+	stallsMark = "# with -stalls"
 )
 
 // MarkCase notes in a case's file that the failure is a mutant's, given by its patch file.
@@ -45,6 +48,7 @@ func ReadCase(path string) (Case, error) {
 	defer f.Close()
 	lines := textfile.NewScanner(f, textfile.Limits{Line: 1 << 20, File: 256 << 20}) // the kit's
 	mutant, code := "", ""
+	var own, stalls bool
 	for lines.Scan() {
 		n, line := lines.Line(), lines.Bytes()
 		if name, ok := bytes.CutPrefix(line, []byte(mutantMark)); ok {
@@ -53,6 +57,7 @@ func ReadCase(path string) (Case, error) {
 		if dir, ok := bytes.CutPrefix(line, []byte(codeMark)); ok {
 			code = string(dir)
 		}
+		own, stalls = own || string(line) == ownMark, stalls || string(line) == stallsMark
 		if line[0] == '#' {
 			continue
 		}
@@ -64,7 +69,7 @@ func ReadCase(path string) (Case, error) {
 			return c, fmt.Errorf(`%s: line %d: the first line must identify the case: `+
 				`{"case":"suite/scenario","package":"./dir","test":"TestName",…}`, path, n)
 		}
-		c.Mutant, c.Code = mutant, code
+		c.Mutant, c.Code, c.Own, c.Stalls = mutant, code, own, stalls
 		return c, nil
 	}
 	if err := lines.Err(); err != nil {

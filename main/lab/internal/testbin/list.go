@@ -29,6 +29,8 @@ type Binary struct {
 	// Again is the command that runs one {seed} of a {scenario} again; "" means go test.
 	Again string
 	Code  string // the directory of the code under test, if that is not in this module
+	// Own and Stalls are the flags -own and -stalls of lab run, which a case needs again.
+	Own, Stalls bool
 	// Memory, if positive, limits what a process may allocate, in bytes, and the files that it
 	// may write, on Unix. The race detector needs too much for such a limit.
 	Memory int64

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -32,8 +33,18 @@ func (b Binary) Shrink(ctx context.Context, test string, seed int64, opt ShrinkO
 	var result Result
 	_, err := b.Run(ctx, Batch{Tests: []string{test}, First: seed, Seeds: 1},
 		func(r Result) { result = r })
-	if err == nil && b.Code != "" && result.Shrunk != nil && b.owns(result.Shrunk.File) {
-		err = mark(result.Shrunk.File, codeMark+b.Code)
+	var marks []string
+	if b.Code != "" {
+		marks = append(marks, codeMark+b.Code)
+	}
+	if b.Own {
+		marks = append(marks, ownMark)
+	}
+	if b.Stalls {
+		marks = append(marks, stallsMark)
+	}
+	if err == nil && marks != nil && result.Shrunk != nil && b.owns(result.Shrunk.File) {
+		err = mark(result.Shrunk.File, strings.Join(marks, "\n"))
 	}
 	return result, err
 }

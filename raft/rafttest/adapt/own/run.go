@@ -7,6 +7,7 @@
 package own
 
 import (
+	"os"
 	"sync/atomic"
 	"testing"
 
@@ -29,9 +30,13 @@ var current atomic.Pointer[sim.World]
 // Run runs the tests of a package as scenarios.
 func Run(t *testing.T, suite string, tests []Test) {
 	s := labtest.NewSuite(suite, nil, labtest.Learners())
+	stalls := sim.NoStalls
+	if os.Getenv("LAB_STALLS") != "" { // lab run -stalls; long ones would break the tests' timing
+		stalls = sim.BriefStalls
+	}
 	for _, test := range tests {
 		s.Add(labtest.Scenario{Name: test.Name, Doc: test.Doc, Skip: test.Skip, Course: true,
-			Run: func(w *sim.World) {
+			Stalls: stalls, Run: func(w *sim.World) {
 				current.Store(w)
 				t := &T{name: test.Name, world: w}
 				defer t.cleanup()

@@ -1,0 +1,88 @@
+package gotool
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"6.824/main/lab/internal/instrument"
+)
+
+// buildInstrumented is [Tool.BuildTest] for code in which goroutines may stall. If that fails, it
+// builds the code as it is, whose errors are the ones to show.
+func (t Tool) buildInstrumented(ctx context.Context, pkg, out string, opt BuildOptions) error {
+	dir, err := os.MkdirTemp(filepath.Dir(out), "stalls-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	with := opt
+	var why error
+	if with.Overlay, why = t.instrument(ctx, pkg, dir, opt); why == nil {
+		why = t.buildOnRuntime(ctx, pkg, out, with)
+		broken, ok := errors.AsType[*BuildError](why)
+		if !ok {
+			return why
+		}
+		why = errors.New(broken.First())
+	}
+	if err = t.buildOnRuntime(ctx, pkg, out, opt); err == nil && opt.OnNoStalls != nil {
+		opt.OnNoStalls(why)
+	}
+	return err
+}
+
+// instrument writes an overlay with the instrumented code into dir, and returns its file.
+func (t Tool) instrument(ctx context.Context, pkg, dir string, opt BuildOptions) (string, error) {
+	base, err := t.readOverlay(opt.Overlay)
+	if err != nil {
+		return "", err
+	}
+	packages, err := t.editables(ctx, pkg, opt)
+	if err != nil {
+		return "", err
+	}
+	texts := map[string]string{}
+	for _, p := range packages {
+		if !underTest(p.ImportPath, opt.StallReferences) {
+			continue
+		}
+		sources := map[string][]byte{}
+		for _, name := range p.GoFiles {
+			if strings.HasSuffix(name, "_test.go") {
+				continue
+			}
+			path := filepath.Join(p.Dir, name)
+			if sources[path], err = os.ReadFile(base.actual(path)); err != nil {
+				return "", err
+			}
+		}
+		changed, err := instrument.Package(sources)
+		if err != nil {
+			return "", fmt.Errorf("%s: %w", p.ImportPath, err)
+		}
+		for path, text := range changed {
+			texts[path] = string(text)
+		}
+	}
+	return base.write(dir, texts)
+}
+
+// underTest reports whether a package is the user's, a tiny implementation or, if these count, one
+// of our references. The network and the suites are none of that.
+func underTest(importPath string, references bool) bool {
+	parts := strings.Split(importPath, "/")
+	switch {
+	case !slices.Contains(kitModules, parts[0]), strings.Contains(importPath, "test/tiny"):
+		return true
+	case strings.HasSuffix(importPath, "/labrpc/loop"):
+		return references
+	}
+	return references && !slices.ContainsFunc(parts, func(part string) bool {
+		return part == "labrpc" || part == "labgob" || strings.Contains(part, "test")
+	})
+}
