@@ -104,6 +104,9 @@ func (e *ClientEnd) Do(svcMeth string, args, reply any) error {
 	if !c.concluded {
 		c.conclude()
 	}
+	if c.err == ErrClosed && e.net.onClosed != nil {
+		e.net.onClosed()
+	}
 	return c.failure(c.err)
 }
 

@@ -37,6 +37,9 @@ type Options struct {
 
 	// Serving, if not nil, is called on the goroutine that is about to run a handler of a server.
 	Serving func(server string)
+
+	// Deprecated: Check the error of [ClientEnd.Do] for [ErrClosed].
+	Closed func() // called by Call and Do before they return because the network is closed
 }
 
 // A Network connects client ends to servers. It is safe for concurrent use.
@@ -47,7 +50,8 @@ type Network struct {
 	undeliverable func(error)                                 // see Options.Undeliverable
 	mistaken      func(error)                                 // see Options.Mistaken
 	serving       func(server string)                         // see Options.Serving
-	base          time.Time                                   // the instant 0
+	onClosed      func()
+	base          time.Time // the instant 0
 
 	policy   atomic.Pointer[policy]
 	closed   atomic.Bool
@@ -80,7 +84,7 @@ func MakeNetwork() *Network { return NewNetwork(Options{Seed: rand.Int64()}) }
 func NewNetwork(o Options) *Network {
 	n := &Network{
 		seed: o.Seed, settle: o.Settle, panicked: o.Panicked, mistaken: o.Mistaken,
-		serving: o.Serving, base: time.Now(),
+		serving: o.Serving, onClosed: o.Closed, base: time.Now(),
 		links: map[linkName]*link{}, hosts: map[string]*host{}, ends: map[*ClientEnd]struct{}{},
 		named:  map[string]*ClientEnd{},
 		logged: map[string]bool{},

@@ -33,6 +33,9 @@ type Config struct {
 	// Observe is called with everything that changes the node; nil: nobody watches. It is called
 	// on the node's loop: it must not block or call the node.
 	Observe func(Event)
+
+	// Deprecated: Use Observe.
+	Observer func(Event)
 }
 
 // Peer is another node that this one talks to.

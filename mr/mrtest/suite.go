@@ -42,6 +42,9 @@ type CoordinatorEnv struct {
 	Journal mr.Journal           // outlives the coordinator
 	Hosts   func(m int) []string // the hosts that have the input of a map task
 	Skip    bool                 // skip bad records
+
+	// Deprecated: Use Process.
+	Node *sim.Machine
 }
 
 // WorkerEnv is the environment of a worker.
@@ -55,6 +58,9 @@ type WorkerEnv struct {
 	// Done must be called with the job's result if the implementation has the ability Results:
 	// the names of the output files and the sums of the counters.
 	Done func(outputs []string, counters map[string]int64)
+
+	// Deprecated: Use Process.
+	Node *sim.Machine
 }
 
 // Rand returns the worker's own source of random numbers.
@@ -67,6 +73,9 @@ type Implementation struct {
 	// Worker works until the context ends or the job is over. It may also return if a call to the
 	// coordinator fails, or with an error; the suite then starts another worker.
 	Worker func(context.Context, WorkerEnv) error
+
+	// Deprecated: Use [labtest.Can].
+	Beats, Journals, Rebuilds, Backups, Skips, Locates bool
 }
 
 // Abilities beyond the course's lab. An implementation has those that it claims with
@@ -88,7 +97,7 @@ const (
 
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
-	s := labtest.NewSuite("mr", nil, opts...)
+	s := labtest.NewSuite("mr", im.abilities(), opts...)
 	s.Tell = storyteller
 	for _, sc := range scenarios() {
 		s.Add(sc.scenario(s, im))

@@ -12,14 +12,17 @@ import (
 )
 
 // Dir is a folder of this machine's file system.
-type Dir struct{ path string }
+type Dir struct {
+	path   string
+	synced bool // see Synced
+}
 
 // NewDir returns the folder at path, which it creates if need be.
 func NewDir(path string) (*Dir, error) {
 	if err := os.MkdirAll(path, 0o755); err != nil {
 		return nil, fmt.Errorf("can't make the output directory: %w", err)
 	}
-	return &Dir{path}, nil
+	return &Dir{path: path}, nil
 }
 
 // Path returns the path of a file.
@@ -82,6 +85,9 @@ func (d *Dir) Create(name string) (Sink, error) {
 	f, err := os.OpenFile(d.Path(name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if err != nil {
 		return nil, err
+	}
+	if d.synced {
+		return syncedFile{f}, nil
 	}
 	return f, nil
 }

@@ -41,7 +41,7 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 		rs.machines = append(rs.machines, w.AddMachine(name, func(process *sim.Process) func() {
 			h := &host{persister: raft.NewPersister(rafttest.NewStorage(process.Open()))}
 			p := Peer{Me: i, Persister: h.persister, Process: process, Join: i >= rs.Founders,
-				replicas: rs, host: h}
+				Node: w.Machine(name), replicas: rs, host: h}
 			for _, to := range rs.founders() {
 				if !p.Join {
 					p.Ends = append(p.Ends, process.Dial(to))

@@ -1,0 +1,10 @@
+package tinymr
+
+// Deprecated: Use [AskReply].
+type Order = AskReply
+
+// Deprecated: Use [FinishArgs].
+type DoneArgs = FinishArgs
+
+// Deprecated: Use [FinishReply].
+type DoneReply = FinishReply

@@ -1,0 +1,4 @@
+package powtest
+
+// Deprecated: Use [Implementation].
+type Maker func(Peer) (Node, error)

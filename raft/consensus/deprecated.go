@@ -1,0 +1,4 @@
+package consensus
+
+// Deprecated: Use [RequestFailed].
+type Lost = RequestFailed
