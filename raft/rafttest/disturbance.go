@@ -156,13 +156,23 @@ func star(c *Cluster) {
 		c.Inject(append(s, fault.Fault{Kind: "isolate", For: c.electionPause(),
 			Nodes: c.Names(lost)})...)
 		c.Sleep(c.electionPause() + 100*time.Millisecond)
-		if _, ok := c.try(c.command(), c.N, true, bound); !ok {
+		terms := c.checks.Terms()
+		_, ok := c.try(c.command(), c.N, true, bound)
+		if !ok && !c.suite.Has(PreVotes) {
+			// The center may have been deposed. Each vote that it gives restarts its timer, so a
+			// correct Raft can take any time to elect it again.
+			_, late, _ := c.LeaderNow()
+			_, ok = c.try(c.command(), c.N, true, c.electionPause())
+			_, term, leads := c.LeaderNow()
+			ok = ok || c.checks.Terms() <= terms+1 && (!leads || term > late)
+		}
+		if !ok {
 			c.Violate("a candidate follows the leader that it hears", "Raft extended, §5.2",
 				"%s was isolated for %v. Since then all servers can reach the leader, %s, but "+
 					"not each other, and after %v not all of them have applied a new command.",
 				c.Servers[lost], c.electionPause(), c.Servers[leader], bound)
 		}
-		c.Sleep(long - (c.Now() - began))
+		c.Sleep(max(0, long-(c.Now()-began)))
 	}
 	c.Recover(c.electionBound())
 }
@@ -262,10 +272,13 @@ func refusedVotes(c *Cluster) {
 			return e.Kind == "sent" && e.Node == c.Servers[i] && strings.Contains(e.Method, "Vote")
 		})
 		before, bound := c.Counter(stood), 3*c.electionPause()
+		candidate := (i + 1) % c.N
 		for began := c.Now(); c.Counter(stood) == before; c.Sleep(50 * time.Millisecond) {
-			other := request{candidate: (i + 1) % c.N, term: c.termOf(i), emptyLog: true}
+			other := request{candidate: candidate, term: c.termOf(i), emptyLog: true}
 			if !b.ask(c, i, other) {
 				c.Count("votes refused")
+			} else { // it may repeat a vote without another look at the log
+				candidate = (i + 2) % c.N
 			}
 			if c.Now() > began+bound {
 				c.Violate("a leader is elected", "Raft extended, §5.2",

@@ -28,13 +28,13 @@ func initialElection(c *Cluster) {
 	c.Leader()
 	c.Sleep(300 * time.Millisecond) // for elections that were just about to begin
 	leader, term := c.Leader(), c.Term()
-	if term < 1 {
+	if term < c.firstTerm() {
 		c.Violate("terms count from 1", "Raft extended, §5.1 and Figure 2",
 			"A leader was elected in term %d.", term)
 	}
 	c.Sleep(2 * c.electionPause())
 	if c.Term() != term || c.Leader() != leader {
-		c.Violate("no election without need", "Raft extended, §5.2",
+		c.violate("no election without need", "Raft extended, §5.2",
 			"Nothing has failed, but the leader has changed or the term went from %d to %d. "+
 				"Heartbeats must prevent elections, and a candidate must "+
 				"follow a leader of its term.", term, c.Term())

@@ -13,7 +13,7 @@ type promises struct {
 func (c *Cluster) sawStart(i, index, term int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if index < 1 || term < 1 {
+	if index < 1 || term < c.firstTerm() {
 		c.Violate("Start", "the course's Start",
 			"%s accepted a command at index %d in term %d. Both count from 1.", c.Servers[i],
 			index, term)

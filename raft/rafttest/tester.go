@@ -160,10 +160,20 @@ func (s *service) admitSnapshot(m raft.ApplyMsg) bool {
 	return false
 }
 
-// violate reports a broken invariant. No tester compares the terms of one server over time.
+// firstTerm returns the lowest term in which a server may lead.
+func (c *Cluster) firstTerm() int {
+	if c.suite.Has(adapt.AcceptsTermZero) {
+		return 0
+	}
+	return 1
+}
+
+// violate reports a failed check. No tester compares the terms of one server over time, and of an
+// election without need they only warn.
 func (c *Cluster) violate(check, paper, format string, args ...any) {
 	l := lapse{Check: check, Paper: paper, Text: fmt.Sprintf(format, args...)}
-	if check == "terms never fall" && c.suite.Has(courseCode) {
+	if c.suite.Has(courseCode) &&
+		(check == "terms never fall" || check == "no election without need") {
 		c.overlook(l)
 		return
 	}

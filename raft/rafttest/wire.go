@@ -13,13 +13,15 @@ import (
 // Implementations name their RPCs and the fields of their messages as they like. These are the
 // names of Figure 2 and their usual variations, in lower case and without underscores.
 var (
-	termNames      = []string{"term", "currentterm", "candidateterm", "electionterm", "newterm"}
+	termNames = []string{"term", "currentterm", "candidateterm", "electionterm", "newterm",
+		"followerterm", "replyterm"}
 	candidateNames = []string{"candidateid", "candidate", "candidateindex", "candidateidx", "id",
 		"from", "serverid", "server", "peerid", "peer", "nodeid", "node", "sender", "who", "me"}
 	lastIndexNames = []string{"lastlogindex", "lastindex", "lastlogid", "lastlogidx", "lastidx",
-		"lastentryindex", "lastlogentryindex", "lastentry", "lastlog", "last", "logindex"}
+		"lastentryindex", "lastlogentryindex", "lastentry", "lastlog", "last", "logindex",
+		"candidatelastlogindex"}
 	lastTermNames = []string{"lastlogterm", "lastterm", "lastentryterm", "lastlogentryterm",
-		"logterm"}
+		"logterm", "candidatelastlogterm"}
 	grantedNames = []string{"votegranted", "granted", "grantvote", "grant", "isgranted", "voted",
 		"vote", "success", "accepted", "accept", "agreed", "agree", "yes", "ok", "isvotegranted"}
 	commitNames = []string{"leadercommit", "leadercommitindex", "commitindex", "committedindex",

@@ -15,6 +15,8 @@ const (
 	// AcceptsResuming means that in tests without snapshots, a restarted server may leave out the
 	// commands that it had applied before the crash.
 	AcceptsResuming labtest.Ability = "tester remembers commands across restarts"
+	// AcceptsTermZero means that the first leader may have term 0.
+	AcceptsTermZero labtest.Ability = "tester accepts term 0"
 	// LaxSnapshots extends AcceptsRepeats and AcceptsResuming to the tests with snapshots.
 	LaxSnapshots labtest.Ability = "tester does not count applied commands"
 )

@@ -71,6 +71,30 @@ func TestHabitsOfRafts(t *testing.T) {
 	require.Less(t, messages, 3*10_000, "with short delays there are over 100,000 a seed")
 }
 
+// This Raft of 2018 counts terms from 0, repeats a vote without comparing logs, and waits long
+// after a vote, so that the center of a star never stands for election.
+func TestHabitsInElections(t *testing.T) {
+	dir := repository(t, "2022", "")
+	change(t, dir, "mapreduce/master.go", "", "package mapreduce")
+	change(t, dir, "raft/raft.go", "rf.news = sync", "rf.term = -1; rf.news = sync",
+		"d.Decode(&rf.term)", "rf.term = 0; d.Decode(&rf.term)",
+		"func (rf *Raft) RequestVote(", `
+		func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
+			rf.vote(args, reply)
+			rf.mu.Lock()
+			defer rf.mu.Unlock()
+			if args.Term == rf.term && args.CandidateId == rf.votedFor {
+				reply.VoteGranted, rf.deadline = true, time.Now().Add(700*time.Millisecond)
+			}
+		}
+		func (rf *Raft) vote(`)
+	change(t, dir, "parts.yaml", "",
+		"raft: [{part: A, points: 3, tests: [InitialElection2A, Star, RefusedVotes]}]")
+	r := graded(t, dir, "raft", "-seeds=3", "-parts", filepath.Join(dir, "src", "parts.yaml"))
+	require.Nil(t, r.Parts[0].Failure)
+	require.Equal(t, 3.0, r.Points, r.Problem)
+}
+
 func TestSendInMakeOfLaterYear(t *testing.T) {
 	dir := repository(t, "2022", "raft/raft.go", "go rf.ticker()", sendInMake,
 		"CommandTerm  int", "CommandTerm int; SnapshotValid bool",

@@ -25,6 +25,7 @@ const (
 	noCondInstall   = "NoCondInstall"
 	repeats         = "AcceptsRepeats"
 	resuming        = "AcceptsResuming"
+	termZero        = "AcceptsTermZero"
 	laxSnapshots    = "LaxSnapshots"
 )
 
@@ -34,7 +35,7 @@ const (
 // Two things need no column. Every Raft tester has long delays, and no other one does. Whether a
 // missing snapshot is nil (until 2020) or empty is up to the Persister, which is the code's own.
 var editions = []edition{
-	{year: 2018, tester: []string{readsDuringMake, repeats, resuming}},
+	{year: 2018, tester: []string{readsDuringMake, repeats, resuming, termZero}},
 	{year: 2020, tester: []string{readsDuringMake, repeats, resuming},
 		adds: []string{"raft/RPCBytes"}},
 	{year: 2021, tester: []string{repeats, resuming, laxSnapshots},
