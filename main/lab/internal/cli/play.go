@@ -123,6 +123,9 @@ func (g *grader) plan(o *opened, lab string, part grade.Part) (jobs []runner.Job
 				OtherYear: sc.Skip == otherYear})
 		default:
 			job := runner.Job{Binary: o.binary, Scenario: sc, First: 1, Seeds: part.Seeds}
+			if strings.HasPrefix(sc.Name, "TestStalls") { // a few seeds find little
+				job.Seeds = max(job.Seeds, sc.Seeds)
+			}
 			if g.seeds > 0 {
 				job.Seeds = g.seeds
 			}
