@@ -39,17 +39,17 @@ func Cannot(abilities ...Ability) Option {
 // MayDiffer allows one seed to have several histories, for implementations that draw random
 // numbers from other sources than the one that the suite gives them. A failure may then not come
 // back.
-func MayDiffer() Option { return func(s *Suite) { s.mayDiffer = true } }
+func MayDiffer() Option { return func(s *Suite) { s.MayDiffer = true } }
 
 // MayLeak tolerates goroutines that are still blocked long after Kill, as many course solutions
 // leave them.
-func MayLeak() Option { return func(s *Suite) { s.mayLeak = true } }
+func MayLeak() Option { return func(s *Suite) { s.MayLeak = true } }
 
 // Learners is for code written for the course. It includes [MayDiffer] and [MayLeak], and runs one
 // seed at a time: then the numbers that such code draws from package math/rand follow from the
 // seed, if the test file says //go:debug randseednop=0.
 func Learners() Option {
-	return func(s *Suite) { s.mayDiffer, s.mayLeak, s.learners = true, true, true }
+	return func(s *Suite) { s.MayDiffer, s.MayLeak, s.learners = true, true, true }
 }
 
 // Seeds makes each scenario run at most n seeds by default, except those with long stalls: these

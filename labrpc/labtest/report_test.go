@@ -33,7 +33,7 @@ func sometimes() *Suite {
 		}
 		w.Sleep(time.Second)
 	}
-	return &Suite{Name: "kit", mayDiffer: true, Scenarios: []Scenario{
+	return &Suite{Name: "kit", MayDiffer: true, Scenarios: []Scenario{
 		{Name: "TestSometimes", Limit: time.Minute, Run: run},
 	}}
 }

@@ -105,7 +105,7 @@ func (r *runner) shrink(res *result) *shrink.Result {
 	told := time.Now()
 	return shrink.Shrink(&shrink.Failure{
 		Outcome: res.run, Playable: r.sc.Play != nil, Budget: *flags.budget,
-		MayDiffer: r.suite.mayDiffer,
+		MayDiffer: r.suite.MayDiffer,
 		Case: shrink.Case{Suite: r.suite.Name, Scenario: r.sc.Name, Package: packageDir(),
 			Test: r.t.Name(), Seed: r.seed},
 		Run: func(c *shrink.Case) (o *sim.Outcome) {

@@ -132,7 +132,7 @@ func (r *runner) traceFailure(dir string, failed *result) (remark string) {
 		return fmt.Sprintf("\n(The trace is of a second run of this seed, "+
 			"which failed another check: %s.)",
 			again.violation.Check)
-	case again.Digest != failed.Digest && (!r.suite.mayDiffer || repeat.Seeded()):
+	case again.Digest != failed.Digest && (!r.suite.MayDiffer || repeat.Seeded()):
 		return fmt.Sprintf("\n(The trace is of a second run of this seed with another history: "+
 			"digests %s and %s.)", failed.Digest, again.Digest)
 	}
@@ -147,7 +147,7 @@ func (r *runner) label() string {
 // failing calls run until it fails the check again: once, or several times if two runs may differ.
 func (r *runner) failing(check string, run func() *result) (res *result) {
 	tries := 1
-	if r.suite.mayDiffer {
+	if r.suite.MayDiffer {
 		tries = 10
 	}
 	for range tries {
@@ -165,7 +165,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 	c := sim.Config{
 		Label:    r.label(),
 		Scenario: r.sc.Name, Seed: r.seed, Seeds: r.sc.Seeds, Limit: r.sc.Limit,
-		Patience: *flags.patience, MayLeak: r.suite.mayLeak, Learners: r.suite.learners,
+		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: r.sc.Play, Sink: sink, Shown: r.shown,
 		Stalls: r.sc.Stalls,
 	}

@@ -161,7 +161,7 @@ func TestHangingEndsTheScenario(t *testing.T) {
 		sim.TimeGoesOn: freeze, sim.TimeLimit: func(w *sim.World) { w.Sleep(2 * time.Hour) },
 	} {
 		var runs atomic.Int32
-		s := &Suite{Name: "kit", mayDiffer: true}
+		s := &Suite{Name: "kit", MayDiffer: true}
 		sc := Scenario{Name: t.Name(), Seeds: 100, Limit: time.Hour, Run: func(w *sim.World) {
 			runs.Add(1)
 			hang(w)

@@ -423,7 +423,7 @@ func TestNotEverythingCanBeShrunk(t *testing.T) {
 // several times.
 func TestShrinkTriesAgainIfRunsDiffer(t *testing.T) {
 	var runs atomic.Int64
-	s := &Suite{Name: "toy", mayDiffer: true, Scenarios: []Scenario{{Name: "TestSometimes",
+	s := &Suite{Name: "toy", MayDiffer: true, Scenarios: []Scenario{{Name: "TestSometimes",
 		Limit: time.Minute, Run: func(w *sim.World) {
 			newToy(w, 2)
 			for at := range 8 {
