@@ -81,6 +81,9 @@ func (v *verdict) print(out screen.Screen) {
 		if i >= maxReports || !strings.Contains(t.First.Text, "\n  again ") {
 			fmt.Fprintf(out, "  again   %s\n", t.First.Command)
 		}
+		if t.First.Doubt != "" {
+			fmt.Fprintf(out, "  note    %s\n", t.First.Doubt)
+		}
 	}
 	for _, t := range v.tallies {
 		if reason := t.Vacuous(); reason != "" {

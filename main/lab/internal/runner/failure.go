@@ -16,9 +16,13 @@ type Failure struct {
 	Text    string         `json:"text"`             // the report
 	Command string         `json:"command"`          // runs the seed again
 	Events  int            `json:"events,omitempty"` // length of the run
+	Digest  string         `json:"digest,omitempty"` // of its history
 	// faults and operations left after shrinking, if it worked
 	Steps int    `json:"-"`
 	Page  string `json:"-"` // the file that shows it, after shrinking
+
+	Shrunk *contract.Shrunk `json:"-"` // nil unless shrinking worked
+	Doubt  string           `json:"-"` // why the failure may not come back
 }
 
 // Died reports whether the process did, so that the kit wrote no report.
