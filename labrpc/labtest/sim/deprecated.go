@@ -6,9 +6,6 @@ import (
 	"6.824/labrpc"
 )
 
-// Deprecated: Use [World.Scenario].
-func (w *World) Name() string { return w.Scenario() }
-
 // Deprecated: Use [World.AddMachine].
 func (w *World) AddNode(name string, boot func(*Machine) (stop func())) *Machine {
 	return w.AddMachine(name, func(p *Process) func() { return boot(p.machine) })
