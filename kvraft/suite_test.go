@@ -95,3 +95,6 @@ func TestDeadlines(t *testing.T) { suite.Test(t) }
 func TestReplacedServers(t *testing.T) { suite.Test(t) }
 
 func TestSwarm(t *testing.T) { suite.Test(t) }
+
+func TestStalls(t *testing.T)              { suite.Test(t) }
+func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // course returns the 23 scenarios of the course, under the course's names. Most follow one recipe:
@@ -13,7 +15,11 @@ import (
 func course() []scenario {
 	const limit = 1000
 	mixed := func(name, doc string, s setup, m mix) scenario {
-		return scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Setup: s, Run: m.run}
+		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Setup: s, Run: m.run}
+		if strings.Contains(name, "Concurrent") {
+			sc.Stalls = sim.BriefStalls
+		}
+		return sc
 	}
 	five, unreliable := setup{Servers: 5}, setup{Servers: 5, Unreliable: true}
 	snapshots, both := setup{Servers: 5, MaxRaftState: limit},
@@ -182,7 +188,7 @@ func (m mix) client(c *Cluster, k *clerk, me int, gap time.Duration, goOn func()
 		default:
 			k.Get(key)
 		}
-		c.Sleep(time.Duration(r.Int64N(int64(2 * gap))))
+		c.Sleep(rsmtest.InStep(c.World, time.Duration(r.Int64N(int64(2*gap))), gap))
 	}
 	if !m.shared {
 		k.Get(key)

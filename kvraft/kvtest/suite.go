@@ -118,6 +118,7 @@ type scenario struct {
 	Seeds  int  // 0 means 5
 	Needs  []labtest.Ability
 	Setup  setup
+	Stalls sim.Stalls
 	Run    func(*Cluster)
 }
 
@@ -143,7 +144,7 @@ func (sc scenario) scenario(suite *labtest.Suite, im Implementation) labtest.Sce
 	}
 	return labtest.Scenario{
 		Name: sc.Name, Doc: sc.Doc, Paper: sc.Paper, Course: sc.Course, Seeds: sc.Seeds,
-		Needs: sc.Needs,
+		Needs: sc.Needs, Stalls: sc.Stalls,
 		Run: func(w *sim.World) {
 			s := sc.Setup
 			switch s.Servers {

@@ -84,11 +84,12 @@ func (rs *Replicas) LeaderNow() (leader, term int, found bool) {
 func (rs *Replicas) leaderNow(a *sim.Actor) (leader, term int, found bool) {
 	terms, calls := make([]int, len(rs.Servers)), make([]func(), len(rs.Servers))
 	for i := range rs.Servers {
-		rf := rs.Raft(i)
+		rf, process := rs.Raft(i), rs.machines[i].Process()
 		calls[i] = func() {
 			if rf == nil {
 				return
 			}
+			process.Enter()
 			if term, leads := rf.GetState(); leads {
 				terms[i] = term
 			}
