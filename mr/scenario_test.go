@@ -45,3 +45,5 @@ func TestRepeatedRequests(t *testing.T)     { suite.Test(t) }
 func TestZombieWrites(t *testing.T)         { suite.Test(t) }
 func TestConcurrentCalls(t *testing.T)      { suite.Test(t) }
 func TestRacingAttempts(t *testing.T)       { suite.Test(t) }
+
+func TestStalls(t *testing.T) { suite.Test(t) }

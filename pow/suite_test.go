@@ -85,3 +85,5 @@ func TestBackbone(t *testing.T)          { suite.Test(t) }
 
 func TestArithmetic(t *testing.T) { suite.Test(t) }
 func TestHalving(t *testing.T)    { suite.Test(t) }
+
+func TestStalls(t *testing.T) { suite.Test(t) }

@@ -34,3 +34,5 @@ func TestLateRequests(t *testing.T)  { suite.Test(t) }
 func TestLeaderCrash(t *testing.T)   { suite.Test(t) }
 func TestRestart(t *testing.T)       { suite.Test(t) }
 func TestLinearizable(t *testing.T)  { suite.Test(t) }
+
+func TestStalls(t *testing.T) { suite.Test(t) }

@@ -30,8 +30,9 @@ func late() []scenario {
 		},
 		{
 			Name: "TestConcurrentCalls", Seeds: 3,
-			Doc: "a coordinator gets all requests of a job at once (for the race detector)",
-			Run: concurrentCalls,
+			Stalls: sim.BriefStalls,
+			Doc:    "a coordinator gets all requests of a job at once (for the race detector)",
+			Run:    concurrentCalls,
 		},
 	}
 }
@@ -130,6 +131,9 @@ func concurrentCalls(c *cluster) {
 	sent := c.recordRequests()
 	c.Start()
 	c.AwaitDone()
+	if c.Stalling() {
+		c.Heal() // the order of stalls on another network would be left to the scheduler
+	}
 	var second Coordinator
 	m := c.AddMachine("mr/second", func(p *sim.Process) func() {
 		if second == nil {

@@ -119,6 +119,7 @@ type scenario struct {
 	Seeds  int // default 10
 	Needs  []labtest.Ability
 	Setup  setup
+	Stalls sim.Stalls
 	Run    func(*cluster)
 }
 
@@ -142,6 +143,7 @@ func (sc scenario) scenario(suite *labtest.Suite, im Implementation) labtest.Sce
 	return labtest.Scenario{
 		Name: sc.Name, Doc: sc.Doc, Paper: sc.Paper, Course: sc.Course, Seeds: sc.Seeds,
 		Needs: sc.Needs, Limit: 3 * time.Hour,
+		Stalls: sc.Stalls,
 		Run: func(w *sim.World) {
 			c := newCluster(w, suite, im, sc.Setup)
 			sc.Run(c)

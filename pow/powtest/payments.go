@@ -35,7 +35,11 @@ func payments() []scenario {
 // answered.
 func (n *network) payer(i int, f func(Payer)) bool {
 	node, ok := n.Node(i).(Payer)
-	return ok && n.Self().Ask(func() { f(node) })[0]
+	process := n.nodes[i].Process()
+	return ok && n.Self().Ask(func() {
+		process.Enter()
+		f(node)
+	})[0]
 }
 
 // receipt is a payment that was drafted.

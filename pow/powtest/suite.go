@@ -81,13 +81,14 @@ type scenario struct {
 	Doc  string
 	// Paper names the source of the rule. A section alone refers to "Bitcoin: A Peer-to-Peer
 	// Electronic Cash System".
-	Paper string
-	Needs []labtest.Ability
-	Seeds int           // 0 means 5
-	Limit time.Duration // of virtual time; 0 means a day
-	Setup setup
-	Run   func(*network)
-	Alone func(*sim.World) // runs instead of Run, without a network
+	Paper  string
+	Needs  []labtest.Ability
+	Seeds  int           // 0 means 5
+	Limit  time.Duration // of virtual time; 0 means a day
+	Setup  setup
+	Stalls sim.Stalls
+	Run    func(*network)
+	Alone  func(*sim.World) // runs instead of Run, without a network
 }
 
 // scenario turns sc into a scenario of the kit.
@@ -105,6 +106,7 @@ func (sc scenario) scenario(im implementation) labtest.Scenario {
 	return labtest.Scenario{
 		Name: sc.Name, Doc: sc.Doc, Paper: sc.Paper, Needs: sc.Needs, Seeds: sc.Seeds,
 		Limit: sc.Limit, Skip: skip,
+		Stalls: sc.Stalls,
 		Run: func(w *sim.World) {
 			if sc.Alone != nil {
 				sc.Alone(w)
@@ -119,7 +121,7 @@ func (sc scenario) scenario(im implementation) labtest.Scenario {
 
 // scenarios lists all scenarios: first those for any ledger, then those for pow's protocol.
 func scenarios() []scenario {
-	anyLedger := slices.Concat(convergence(), payments(), crashes(), swarms())
+	anyLedger := slices.Concat(convergence(), payments(), crashes(), swarms(), stalls())
 	powOnly := slices.Concat(arithmetic(), forks(), pools(), badBlocks(), dates(), badPeers(),
 		floods(), syncing(), strangers(), attacks(), theory())
 	for i := range powOnly {

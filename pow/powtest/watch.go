@@ -47,6 +47,7 @@ func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
 		processes[k] = n.nodes[i].Process()
 		calls[k] = func() {
 			if node != nil {
+				processes[k].Enter()
 				answers[k] = node.Chain()
 			}
 		}

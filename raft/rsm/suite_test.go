@@ -16,3 +16,6 @@ func TestSnapshotFallsDue(t *testing.T)     { suite.Test(t) }
 func TestSnapshotOvertakes(t *testing.T)    { suite.Test(t) }
 func TestReadAfterRestart(t *testing.T)     { suite.Test(t) }
 func TestSessionOrderRestored(t *testing.T) { suite.Test(t) }
+
+func TestStalls(t *testing.T)              { suite.Test(t) }
+func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/sim"
 )
 
 // scenarios returns the whole suite.
@@ -56,6 +57,9 @@ func scenarios() []scenario {
 		}, {
 			Name: "TestLinearizable", Seeds: 20, Crowd: true, Run: linearizable,
 			Doc: "clients join, leave, move and query under a random mix of faults",
+		}, {
+			Name: "TestStalls", Seeds: 20, Crowd: true, Stalls: sim.LongStalls, Run: stalled,
+			Doc: "goroutines stall while leaders are deposed and servers restart",
 		},
 	}
 }

@@ -125,6 +125,7 @@ type scenario struct {
 	Needs     []labtest.Ability
 	Crowd     bool // what clients see must be linearizable
 	Sessions  int  // how many sessions the servers keep; 0 leaves that to them
+	Stalls    sim.Stalls
 	Run       func(*Controller)
 }
 
@@ -140,8 +141,9 @@ func (sc scenario) scenario(suite *labtest.Suite, im implementation) labtest.Sce
 	}
 	return labtest.Scenario{
 		Name: sc.Name, Doc: sc.Doc, Course: sc.Course, Seeds: sc.Seeds, Needs: sc.Needs,
-		Limit: limit,
-		Run:   func(w *sim.World) { sc.Run(newController(w, suite, im, sc, servers)) },
+		Limit:  limit,
+		Stalls: sc.Stalls,
+		Run:    func(w *sim.World) { sc.Run(newController(w, suite, im, sc, servers)) },
 		Play: func(w *sim.World, nodes int) func(*sim.Actor, sim.Operation) {
 			return newController(w, suite, im, sc, nodes).player()
 		},

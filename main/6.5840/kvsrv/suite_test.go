@@ -29,3 +29,5 @@ func TestMemManyAppends(t *testing.T)    { suite.Test(t) }
 
 func TestLostReplies(t *testing.T) { suite.Test(t) }
 func TestAnyNetwork(t *testing.T)  { suite.Test(t) }
+
+func TestStalls(t *testing.T) { suite.Test(t) }

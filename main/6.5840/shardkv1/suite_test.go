@@ -74,3 +74,6 @@ func TestUnansweredPuts(t *testing.T) { suite.Test(t) }
 func TestLostMessages(t *testing.T)   { suite.Test(t) }
 func TestOldRequests(t *testing.T)    { suite.Test(t) }
 func TestAnyNetwork(t *testing.T)     { suite.Test(t) }
+
+func TestStalls(t *testing.T)              { suite.Test(t) }
+func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }

@@ -8,6 +8,7 @@ import (
 
 	"6.5840/kvsrv1/rpc"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // Load says how a number of clients read and write keys that they share. Zero fields have
@@ -57,7 +58,7 @@ func (c *Clients) Load(l Load) *Running {
 
 func (r *Running) client(a *sim.Actor, k *Client, l Load, random *rand.Rand) {
 	for {
-		a.Sleep(time.Duration(random.Int64N(2 * int64(l.Gap))))
+		a.Sleep(rsmtest.InStep(a.World, time.Duration(random.Int64N(2*int64(l.Gap))), l.Gap))
 		if r.stopped.Load() {
 			return
 		}

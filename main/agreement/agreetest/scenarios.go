@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 )
 
 // common returns the scenarios that every protocol for replicated state machines must pass.
@@ -28,6 +29,14 @@ func common() []Scenario {
 		under("TestPauses", "replicas stand still, and clocks are wrong", "pauses", "clock-skew"),
 		{Name: "TestSwarm", Doc: "a random mix of all faults, in clusters of all sizes", Seeds: 20,
 			Replicas: AnySize, Run: func(c *Cluster) { c.Endure(5 * time.Second) }},
+		{Name: "TestStalls", Doc: "goroutines stall between their critical sections",
+			Stalls: sim.LongStalls, Run: func(c *Cluster) {
+				const span = 5 * time.Second
+				l := c.Load(Load{Reads: 0.3})
+				c.Stall(span)
+				c.Sleep(span)
+				c.Recover(l)
+			}},
 	}
 }
 

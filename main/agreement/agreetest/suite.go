@@ -61,6 +61,8 @@ type Scenario struct {
 	// lie, say. It may be nil.
 	With func(Implementation) Implementation
 	Run  func(*Cluster)
+	// Stalls says how goroutines stall: see [labtest.Scenario].
+	Stalls sim.Stalls
 }
 
 // AnySize makes a scenario run with all of the protocol's sizes.
@@ -88,7 +90,7 @@ func (sc Scenario) scenario(s *labtest.Suite, p Protocol, im Implementation) lab
 	}
 	return labtest.Scenario{
 		Name: sc.Name, Doc: sc.Doc, Paper: sc.Paper, Seeds: sc.Seeds, Needs: sc.Needs,
-		Breaks: sc.Breaks,
+		Breaks: sc.Breaks, Stalls: sc.Stalls,
 		Run: func(w *sim.World) {
 			replicas := sc.Replicas
 			switch replicas {

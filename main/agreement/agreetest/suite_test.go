@@ -64,6 +64,8 @@ func TestCrashes(t *testing.T)      { soloSuite(false).Test(t) }
 func TestPauses(t *testing.T)       { soloSuite(false).Test(t) }
 func TestSwarm(t *testing.T)        { soloSuite(false).Test(t) }
 
+func TestStalls(t *testing.T) { soloSuite(false).Test(t) }
+
 // breaks reports whether one of 5 seeds of a scenario violates a check.
 func breaks(t *testing.T, s *labtest.Suite, scenario string) bool {
 	i := slices.IndexFunc(s.Scenarios,

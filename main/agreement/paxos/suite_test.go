@@ -23,3 +23,5 @@ func TestLaggard(t *testing.T)        { suite.Test(t) }
 func TestHalf(t *testing.T)           { suite.Test(t) }
 func TestAmnesia(t *testing.T)        { suite.Test(t) }
 func TestOneLiarTooMany(t *testing.T) { suite.Test(t) }
+
+func TestStalls(t *testing.T) { suite.Test(t) }

@@ -36,6 +36,8 @@ func TestFastReadsBlocked(t *testing.T) { suite.Test(t) }
 func TestCampaigns(t *testing.T)      { suite.Test(t) }
 func TestOneLiarTooMany(t *testing.T) { suite.Test(t) }
 
+func TestStalls(t *testing.T) { suite.Test(t) }
+
 func BenchmarkDecisions(b *testing.B) {
 	for _, n := range []int{4, 7} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {

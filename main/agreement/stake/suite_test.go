@@ -31,3 +31,5 @@ func TestLongRange(t *testing.T)       { suite.Test(t) }
 func TestGrinding(t *testing.T)        { suite.Test(t) }
 func TestBouncing(t *testing.T)        { suite.Test(t) }
 func TestCampaigns(t *testing.T)       { suite.Test(t) }
+
+func TestStalls(t *testing.T) { suite.Test(t) }

@@ -22,3 +22,5 @@ func TestFewLie(t *testing.T)         { suite.Test(t) }
 func TestEvenPartition(t *testing.T)  { suite.Test(t) }
 func TestCampaigns(t *testing.T)      { suite.Test(t) }
 func TestOneLiarTooMany(t *testing.T) { suite.Test(t) }
+
+func TestStalls(t *testing.T) { suite.Test(t) }

@@ -21,3 +21,5 @@ func TestRejoin(t *testing.T)          { suite.Test(t) }
 func TestQuorum(t *testing.T)          { suite.Test(t) }
 func TestOneLiarTooMany(t *testing.T)  { suite.Test(t) }
 func TestForgetfulDisk(t *testing.T)   { suite.Test(t) }
+
+func TestStalls(t *testing.T) { suite.Test(t) }

@@ -89,6 +89,7 @@ func (j *journal) take(applying, saving time.Duration) {
 type replica struct {
 	*rsm.Server[op, int]
 	journal *journal
+	process *sim.Process
 }
 
 func (r *replica) Kill() {
@@ -114,7 +115,7 @@ func newGroup(w *sim.World, change func(*rsm.Config)) *group {
 		c := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister}
 		p.Simulated(&c)
 		change(&c)
-		r := &replica{journal: &journal{}}
+		r := &replica{journal: &journal{}, process: p.Process}
 		r.Server = rsm.Start[op, int](r.journal, c)
 		p.Serve(r.Raft())
 		g.mu.Lock()

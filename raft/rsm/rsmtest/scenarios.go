@@ -48,6 +48,14 @@ func Suite() *labtest.Suite {
 			Name: "TestSessionOrderRestored", Paper: "Ongaro's dissertation, §6.3",
 			Run: sessionOrderRestored,
 			Doc: "a server that has restored a snapshot drops the same sessions as the others",
+		}, {
+			Name: "TestStalls", Seeds: 8, Stalls: sim.LongStalls,
+			Doc: "goroutines stall while leaders are deposed and servers restart",
+			Run: func(w *sim.World) { stalledJournal(w, -1) },
+		}, {
+			Name: "TestStallsWithSnapshots", Seeds: 8, Stalls: sim.LongStalls,
+			Doc: "the same with snapshots",
+			Run: func(w *sim.World) { stalledJournal(w, 300) },
 		},
 	}}
 }

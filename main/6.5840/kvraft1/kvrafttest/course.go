@@ -3,6 +3,7 @@ package kvrafttest
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"6.5840/versiontest"
@@ -17,8 +18,12 @@ func course() []scenario {
 		if m.clients == 15 {
 			servers = 7
 		}
-		return scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Servers: servers,
+		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Servers: servers,
 			Snapshots: snapshots, Run: m.run}
+		if strings.Contains(name, "Concurrent") {
+			sc.Stalls = sim.BriefStalls
+		}
+		return sc
 	}
 	return []scenario{
 		mixed("TestBasic4B", "one client", 0, mix{clients: 1}),

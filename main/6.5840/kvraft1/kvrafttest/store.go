@@ -20,6 +20,7 @@ type scenario struct {
 	Seeds     int    // 0 means 3
 	Servers   int    // 0 means 3
 	Snapshots int    // maxraftstate; 0 means no snapshots
+	Stalls    sim.Stalls
 	Run       func(*Store)
 }
 
@@ -31,7 +32,8 @@ func (sc scenario) scenario(suite *labtest.Suite, im Implementation) labtest.Sce
 		sc.Snapshots = -1
 	}
 	return labtest.Scenario{Name: sc.Name, Doc: sc.Doc, Paper: sc.Paper, Course: sc.Course,
-		Seeds: sc.Seeds,
+		Seeds:  sc.Seeds,
+		Stalls: sc.Stalls,
 		Run: func(w *sim.World) {
 			servers, clerk := start(w, im, sc.Servers, sc.Snapshots)
 			sc.Run(&Store{versiontest.New(w, clerk), servers, suite, w.Rand("scenario"),

@@ -7,6 +7,7 @@
 package kvrafttest
 
 import (
+	"slices"
 	"testing"
 
 	kvtest "6.5840/kvtest1"
@@ -35,7 +36,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvraft1", nil, opts...)
 	s.Tell = versiontest.Together(rafttest.TellLeaders, versiontest.TellUnanswered)
-	for _, sc := range append(course(), further()...) {
+	for _, sc := range slices.Concat(course(), further(), stalls()) {
 		s.Add(sc.scenario(s, im))
 	}
 	for _, sc := range versiontest.Scenarios(func(w *sim.World, servers int) func(

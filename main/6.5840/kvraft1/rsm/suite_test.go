@@ -29,3 +29,6 @@ func TestLateCommit(t *testing.T)       { suite.Test(t) }
 func TestRestoredState(t *testing.T)    { suite.Test(t) }
 func TestLargeRequests(t *testing.T)    { suite.Test(t) }
 func TestSwarm(t *testing.T)            { suite.Test(t) }
+
+func TestStalls(t *testing.T)              { suite.Test(t) }
+func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }

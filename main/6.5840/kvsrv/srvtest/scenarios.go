@@ -2,18 +2,21 @@ package srvtest
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"sync/atomic"
 	"time"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // scenario is a scenario with one server.
 type scenario struct {
 	Name, Doc string
 	Course    bool // it is one of the course's own
+	Stalls    sim.Stalls
 	Run       func(*clients)
 }
 
@@ -22,7 +25,8 @@ func scenarios() []scenario {
 		{Name: "TestBasic2", Course: true, Doc: "one client appends and reads",
 			Run: func(c *clients) { c.load(1, time.Second) }},
 		{Name: "TestConcurrent2", Course: true, Doc: "five clients, each with a key of its own",
-			Run: func(c *clients) { c.load(5, time.Second) }},
+			Stalls: sim.BriefStalls,
+			Run:    func(c *clients) { c.load(5, time.Second) }},
 		{Name: "TestUnreliable2", Course: true, Doc: "the same, and messages are lost",
 			Run: func(c *clients) { c.Unreliable(true); c.load(5, 3*time.Second) }},
 		{Name: "TestUnreliableOneKey2", Course: true,
@@ -33,6 +37,8 @@ func scenarios() []scenario {
 				"repeated append returns what the first one found"},
 		{Name: "TestAnyNetwork", Run: anyNetwork,
 			Doc: "networks that lose, delay and reorder messages, each in its own way"},
+		{Name: "TestStalls", Stalls: sim.LongStalls, Run: stalled,
+			Doc: "goroutines stall while clients put and append to the same keys"},
 	}
 }
 
@@ -105,17 +111,39 @@ func (c *clients) share(each int) {
 		k, r := c.client(), c.Rand(fmt.Sprint("client ", c.made))
 		all = append(all, c.Go(k.name, func(*sim.Actor) {
 			for range each {
-				key := fmt.Sprint("k", r.IntN(2))
-				switch r.IntN(5) {
-				case 0:
-					k.put(key, k.value())
-				case 1:
-					k.get(key)
-				default:
-					k.append(key, k.value())
-				}
+				k.useSharedKey(r)
 			}
 		}))
 	}
 	c.finish(all...)
+}
+
+// useSharedKey puts, appends to or reads the key k0 or k1.
+func (k *client) useSharedKey(r *rand.Rand) {
+	key := fmt.Sprint("k", r.IntN(2))
+	switch r.IntN(5) {
+	case 0:
+		k.put(key, k.value())
+	case 1:
+		k.get(key)
+	default:
+		k.append(key, k.value())
+	}
+}
+
+func stalled(c *clients) {
+	const n = 5
+	c.AtLeastInTen("operations", 300)
+	verifier := c.numbered(n)
+	rsmtest.Stalls{
+		Clients: n,
+		Client: func(number int, r *rand.Rand) func(*sim.Actor) {
+			k := c.numbered(number)
+			return func(*sim.Actor) { k.useSharedKey(r) }
+		},
+		Verify: func(*sim.Actor) {
+			verifier.get("k0")
+			verifier.get("k1")
+		},
+	}.Run(c.World)
 }

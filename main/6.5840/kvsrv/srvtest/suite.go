@@ -36,7 +36,8 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s.Tell = versiontest.TellUnanswered
 	for _, sc := range append(scenarios(), memory()...) {
 		s.Add(labtest.Scenario{Name: sc.Name, Doc: sc.Doc, Course: sc.Course, Seeds: 5,
-			Run: func(w *sim.World) { sc.Run(newClients(w, im)) },
+			Stalls: sc.Stalls,
+			Run:    func(w *sim.World) { sc.Run(newClients(w, im)) },
 			Play: func(w *sim.World, _ int) func(*sim.Actor, sim.Operation) {
 				return newClients(w, im).player()
 			}})

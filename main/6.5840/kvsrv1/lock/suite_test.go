@@ -25,3 +25,5 @@ func TestOldRequests(t *testing.T) { suite.Test(t) }
 func TestTwoLocks(t *testing.T)    { suite.Test(t) }
 func TestHolderDies(t *testing.T)  { suite.Test(t) }
 func TestClientsDie(t *testing.T)  { suite.Test(t) }
+
+func TestStalls(t *testing.T) { suite.Test(t) }

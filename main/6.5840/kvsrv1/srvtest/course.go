@@ -1,18 +1,23 @@
 package srvtest
 
 import (
+	"strings"
 	"time"
 
 	"6.5840/kvsrv1/rpc"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/sim"
 )
 
 // course returns the course's four scenarios.
 func course(im Implementation) []labtest.Scenario {
 	scenario := func(name, doc string, run func(*versiontest.Clients)) labtest.Scenario {
-		return versiontest.Scenario(labtest.Scenario{Name: name, Doc: doc, Course: true, Seeds: 3},
-			im.start, run)
+		sc := labtest.Scenario{Name: name, Doc: doc, Course: true, Seeds: 3}
+		if strings.Contains(name, "Concurrent") {
+			sc.Stalls = sim.BriefStalls
+		}
+		return versiontest.Scenario(sc, im.start, run)
 	}
 	return []labtest.Scenario{
 		scenario("TestReliablePut", "one client puts and gets, and gets the right errors",

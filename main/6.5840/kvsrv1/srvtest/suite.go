@@ -29,6 +29,10 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	for _, sc := range append(course(im), versiontest.Scenarios(im.start)...) {
 		s.Add(sc)
 	}
+	s.Add(versiontest.Scenario(labtest.Scenario{
+		Name: "TestStalls", Seeds: 8, Stalls: sim.LongStalls,
+		Doc: "goroutines stall while clients compete for two keys",
+	}, im.start, func(c *versiontest.Clients) { c.Stalls([]string{"a", "b"}).Run(c.World) }))
 	return s
 }
 

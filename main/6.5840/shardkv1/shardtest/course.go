@@ -54,16 +54,20 @@ func fromCourse() []scenario {
 		Doc: "shards that don't move are served while others do",
 	}, {
 		Name: "TestOneConcurrentClerkReliable5A", Run: concurrent(1), Groups: 5,
-		Doc: "a client puts while groups join and leave",
+		Stalls: sim.BriefStalls,
+		Doc:    "a client puts while groups join and leave",
 	}, {
 		Name: "TestManyConcurrentClerkReliable5A", Run: concurrent(10), Groups: 5,
-		Doc: "ten clients put while groups join and leave",
+		Stalls: sim.BriefStalls,
+		Doc:    "ten clients put while groups join and leave",
 	}, {
 		Name: "TestOneConcurrentClerkUnreliable5A", Run: concurrent(1), Groups: 5,
+		Stalls:     sim.BriefStalls,
 		Unreliable: true,
 		Doc:        "a client puts while groups join and leave, on an unreliable network",
 	}, {
 		Name: "TestManyConcurrentClerkUnreliable5A", Run: concurrent(10), Groups: 5,
+		Stalls:     sim.BriefStalls,
 		Unreliable: true,
 		Doc:        "ten clients put while groups join and leave, on an unreliable network",
 	}, {
@@ -75,10 +79,12 @@ func fromCourse() []scenario {
 			"completes it",
 	}, {
 		Name: "TestConcurrentReliable5C", Run: rivals, Groups: 5,
-		Doc: "four controllers compete",
+		Stalls: sim.BriefStalls,
+		Doc:    "four controllers compete",
 	}, {
 		Name: "TestAcquireLockConcurrentUnreliable5C", Run: rivals, Groups: 5, Unreliable: true,
-		Doc: "four controllers compete on an unreliable network",
+		Stalls: sim.BriefStalls,
+		Doc:    "four controllers compete on an unreliable network",
 	}, {
 		Name: "TestPartitionControllerJoin5C", Run: partitionedJoin, Groups: 2,
 		Doc: "a controller that was cut off while a group joined comes back when that is done",

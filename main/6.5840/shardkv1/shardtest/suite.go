@@ -95,6 +95,7 @@ type scenario struct {
 	Groups     int  // 0 means 3
 	MaxRaft    int  // maxraftstate; 0 means -1
 	Unreliable bool // the network is the course's unreliable one
+	Stalls     sim.Stalls
 	Run        func(*Store)
 }
 
@@ -114,7 +115,8 @@ func (sc scenario) scenario(suite *labtest.Suite, im code) labtest.Scenario {
 	}
 	return labtest.Scenario{
 		Name: sc.Name, Doc: sc.Doc, Course: sc.Course, Seeds: sc.Seeds, Needs: sc.Needs,
-		Limit: limit,
+		Limit:  limit,
+		Stalls: sc.Stalls,
 		Run: func(w *sim.World) {
 			st := newStore(w, suite, im, sc, perGroup*sc.Groups)
 			w.Unreliable(sc.Unreliable)

@@ -16,7 +16,8 @@ func course() []scenario {
 			Paper: "§8", Course: true, Run: basic,
 		}, {
 			Name: "TestConcurrent4A", Doc: "50 requests at once", Paper: "§8", Course: true,
-			Run: func(g *Group) { g.all(50, Patience, healthy, one); g.agree() },
+			Stalls: sim.BriefStalls,
+			Run:    func(g *Group) { g.all(50, Patience, healthy, one); g.agree() },
 		}, {
 			Name: "TestLeaderFailure4A", Paper: "§5.2, §8", Course: true, Run: leaderFailure,
 			Doc: "the leader is cut off: the others go on, and it catches up later",

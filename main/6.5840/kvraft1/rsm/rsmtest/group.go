@@ -147,6 +147,7 @@ func (c *client) submit(a *sim.Actor, server, size int) (n int, ok bool) {
 // when the next incarnation has started.
 func (g *Group) ask(a *sim.Actor, server int, r request) (rpc.Err, any) {
 	asked := g.replica(server)
+	asked.counter.process.Enter() // a client has no code of its own
 	if g.suite.Has(Stops) {
 		return asked.Submit(r)
 	}
@@ -184,7 +185,7 @@ func (c *client) once(a *sim.Actor, server int) bool {
 func (c *client) do(a *sim.Actor, size int) {
 	returned := c.calls(asked{Server: c.server, Size: size})
 	for try := 1; ; try++ {
-		if c.server != c.g.away {
+		if c.g.reachable(c.server) {
 			if n, ok := c.submit(a, c.server, size); ok {
 				returned(n, true)
 				return
@@ -195,6 +196,12 @@ func (c *client) do(a *sim.Actor, size int) {
 			a.Sleep(20 * time.Millisecond)
 		}
 	}
+}
+
+// reachable reports whether clients may ask a server. [replicas.Stalls] keeps a server down until
+// they have their answers, so they must not wait for its restart.
+func (g *Group) reachable(server int) bool {
+	return server != g.away && (!g.Stalling() || g.Machine(g.Servers[server]).Up())
 }
 
 // all runs f for each of n new clients, and waits until all have returned. That may take as long

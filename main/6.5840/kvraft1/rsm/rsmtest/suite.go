@@ -11,6 +11,7 @@ package rsmtest
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -57,7 +58,7 @@ const Stops labtest.Ability = "stops"
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("rsm", nil, opts...)
 	s.Tell = versiontest.Together(rafttest.TellLeaders, tellRequests)
-	for _, sc := range append(course(), further()...) {
+	for _, sc := range slices.Concat(course(), further(), stalls()) {
 		s.Add(sc.scenario(s, im))
 	}
 	return s
@@ -92,6 +93,7 @@ type scenario struct {
 	Seeds     int    // 0 means 5
 	Snapshots int    // maxraftstate; 0 means no snapshots
 	Needs     []labtest.Ability
+	Stalls    sim.Stalls
 	Run       func(*Group)
 }
 
@@ -104,7 +106,8 @@ func (sc scenario) scenario(suite *labtest.Suite, im Implementation) labtest.Sce
 	}
 	return labtest.Scenario{Name: sc.Name, Doc: sc.Doc, Paper: sc.Paper, Course: sc.Course,
 		Seeds: sc.Seeds, Needs: sc.Needs, Limit: 5 * time.Minute,
-		Run: func(w *sim.World) { sc.Run(newGroup(w, suite, im, 3, sc.Snapshots)) },
+		Stalls: sc.Stalls,
+		Run:    func(w *sim.World) { sc.Run(newGroup(w, suite, im, 3, sc.Snapshots)) },
 		Play: func(w *sim.World, servers int) func(*sim.Actor, sim.Operation) {
 			return newGroup(w, suite, im, servers, sc.Snapshots).player()
 		},

@@ -15,12 +15,14 @@ import (
 type scenario struct {
 	Name, Doc string
 	Course    bool // it is one of the course's own
+	Stalls    sim.Stalls
 	Run       func(*users)
 }
 
 func (sc scenario) scenario(im Implementation) labtest.Scenario {
 	return labtest.Scenario{Name: sc.Name, Doc: sc.Doc, Course: sc.Course, Seeds: 5,
-		Run: func(w *sim.World) { sc.Run(newUsers(w, im)) },
+		Stalls: sc.Stalls,
+		Run:    func(w *sim.World) { sc.Run(newUsers(w, im)) },
 		Play: func(w *sim.World, _ int) func(*sim.Actor, sim.Operation) {
 			return newUsers(w, im).player()
 		},
@@ -55,6 +57,8 @@ func scenarios() []scenario {
 			Doc: "a client dies while it holds the lock: nobody else gets it"},
 		{Name: "TestClientsDie", Run: clientsDie,
 			Doc: "clients die while they acquire or release it: there are never two holders"},
+		{Name: "TestStalls", Stalls: sim.LongStalls, Run: stalled,
+			Doc: "clients stall between their requests to the store"},
 	}
 }
 

@@ -1,0 +1,16 @@
+package kvrafttest
+
+import "6.824/labrpc/labtest/sim"
+
+// stalls returns the scenarios in which goroutines stall between their critical sections.
+func stalls() []scenario {
+	return []scenario{{
+		Name: "TestStalls", Paper: "§8", Seeds: 24, Stalls: sim.LongStalls, Run: stalled,
+		Doc: "goroutines stall while leaders are deposed and servers restart",
+	}, {
+		Name: "TestStallsWithSnapshots", Paper: "§7, §8", Seeds: 24, Stalls: sim.LongStalls,
+		Doc: "the same with snapshots", Snapshots: 600, Run: stalled,
+	}}
+}
+
+func stalled(s *Store) { s.Stalls([]string{"a", "b", "c"}, s.Replicas).Run(s.Clients.World) }

@@ -1,0 +1,68 @@
+package shardtest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
+)
+
+// stalls returns the scenarios in which goroutines stall between their critical sections.
+func stalls() []scenario {
+	return []scenario{{
+		Name: "TestStalls", Seeds: 12, Stalls: sim.LongStalls, Groups: 2, Run: stalled,
+		Doc: "goroutines stall while shards move, leaders are deposed and servers restart",
+	}, {
+		Name: "TestStallsWithSnapshots", Seeds: 12, Stalls: sim.LongStalls,
+		Doc: "the same with snapshots", MaxRaft: 1000, Groups: 2, Run: stalled,
+	}}
+}
+
+func stalled(st *Store) {
+	const clients = 6
+	st.AtLeastInTen("operations", 500)
+	st.AtLeastInTen("changes", 50)
+	st.Join(0, 1)
+	in, keys := map[int]bool{0: true, 1: true}, oneOfEach()
+	st.ids = clients
+	verifier := st.Clerk()
+	rsmtest.Stalls{
+		Groups: st.Groups, Clients: clients,
+		Patience: func() time.Duration { return 2 * st.healthy() },
+		Client: func(number int, r *rand.Rand) func(*sim.Actor) {
+			if number == 0 {
+				return func(a *sim.Actor) {
+					st.shuffle(in)
+					a.Sleep(st.ms(0, 500))
+				}
+			}
+			ck, writes := st.clerk(number), 0
+			return func(*sim.Actor) {
+				if key := keys[r.IntN(len(keys))]; r.IntN(2) == 0 {
+					ck.Get(key)
+				} else {
+					writes++
+					ck.Append(key, fmt.Sprintf("%d.%d ", number, writes))
+				}
+			}
+		},
+		Verify: func(*sim.Actor) {
+			for _, g := range st.all() {
+				if !in[g] {
+					st.Join(g)
+					in[g] = true
+				}
+			}
+			config, written := st.Config(), map[int]bool{}
+			for _, key := range keys {
+				verifier.Get(key)
+				if gid := config.Shards[shardOf(key)]; !written[gid] {
+					written[gid] = true
+					verifier.Append(key, "!")
+				}
+			}
+		},
+	}.Run(st.World)
+}
