@@ -42,7 +42,7 @@ func (v *verification) verifyBlocks(
 		}
 	}
 	s, end := chains.Finish()
-	err = cmp.Or(err, end, v.checkGaps(s.Gaps, first.format, skipped))
+	err = cmp.Or(err, v.checkGaps(s.Gaps, first.format, skipped), end)
 	if errors.Is(err, blockfile.ErrNoPlace) {
 		err = fmt.Errorf("%w; give that of the first block in the file by -from HEIGHT", err)
 	}
@@ -58,7 +58,7 @@ func (v *verification) verifyBlocks(
 	return err
 }
 
-// checkGaps returns an error for a gap whose blocks can't be in files that were pruned or left out.
+// checkGaps returns an error for a gap whose blocks can't be in pruned or omitted files.
 func (v *verification) checkGaps(gaps []blockfile.Gap, f format, skipped int64) error {
 	for _, g := range gaps {
 		switch {
@@ -67,20 +67,22 @@ func (v *verification) checkGaps(gaps []blockfile.Gap, f format, skipped int64) 
 		case f != blockFrames:
 			return g.Err()
 		case !g.AtStart && !v.isExcerpt():
-			return fmt.Errorf("%w; if the node is still downloading, try again later", g.Err())
+			return fmt.Errorf("%w; the files are damaged, or the node is still downloading",
+				g.Err())
 		}
 	}
 	return nil
 }
 
-// isExcerpt reports whether a node may have later block files than those of the input: the input is
-// a single file, or there is a later one beside its last.
+// isExcerpt reports whether a node may have later block files than those of the input: the input
+// is a single file, or there is a later one beside its last.
 func (v *verification) isExcerpt() bool {
 	last := slices.Max(v.files)
 	beside, _ := os.ReadDir(filepath.Dir(last)) // none, if it can't be listed
-	return !v.folder && (len(v.files) == 1 || slices.ContainsFunc(beside, func(e os.DirEntry) bool {
+	later := slices.ContainsFunc(beside, func(e os.DirEntry) bool {
 		return isNamed("blk", e.Name()) && e.Name() > filepath.Base(last)
-	}))
+	})
+	return !v.folder && (len(v.files) == 1 || later)
 }
 
 // readBlocks adds the blocks of one file. It returns the number of bytes that were neither blocks
@@ -194,6 +196,6 @@ func (v *verification) reportBlocks(w io.Writer, s blockfile.Summary, err error)
 		fmt.Fprintf(w, "duplicates   %d\n", s.Again)
 	}
 	if s.NoPlace > 0 {
-		fmt.Fprintf(w, "unconnected  %d: only their work and Merkle roots were checked\n", s.NoPlace)
+		fmt.Fprintf(w, "unconnected  %d: only work and Merkle roots were checked\n", s.NoPlace)
 	}
 }

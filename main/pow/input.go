@@ -150,7 +150,8 @@ func foreign(start []byte) error {
 	if what := textfile.Binary(start); what != "" {
 		return errors.New("this is " + what)
 	}
-	binary := bytes.ContainsFunc(start[:min(len(start), 80)], func(r rune) bool { return r < '\t' })
+	binary := bytes.ContainsFunc(start[:min(len(start), 80)],
+		func(r rune) bool { return r < '\t' })
 	switch text := bytes.TrimSpace(start); {
 	case binary || len(text) == 0:
 	case text[0] == '{' || text[0] == '[':

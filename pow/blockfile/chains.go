@@ -153,8 +153,8 @@ func (c *Chains) put(b *Block, height int) error {
 	return nil
 }
 
-// settle lets the blocks whose parents never came begin lines. Their heights follow from the start,
-// or are in their coinbases.
+// settle lets the blocks whose parents never came begin lines. Their heights follow from the
+// start, or are in their coinbases.
 func (c *Chains) settle() error {
 	byHash := map[consensus.Hash]*Block{}
 	for _, siblings := range c.waiting {
@@ -187,7 +187,8 @@ func (c *Chains) settle() error {
 			return err
 		}
 	}
-	if c.start.Height > 0 && !c.start.Hash.IsZero() && c.HeightOn(c.start.Hash) != c.start.Height+1 {
+	if c.start.Height > 0 && !c.start.Hash.IsZero() &&
+		c.HeightOn(c.start.Hash) != c.start.Height+1 {
 		return consensus.Broken(headers.ErrCheckpoint, "there is no block %v at height %d",
 			c.start.Hash, c.start.Height)
 	}
@@ -213,7 +214,7 @@ type Summary struct {
 
 // Finish places the blocks that still wait, and returns a summary. Files from the middle of a
 // chain lack blocks that are stored in the previous and next files, so there may be several lines.
-// Any other gap is [ErrMissing]. A caller that has added all files must also refuse gaps at the end.
+// Any other gap is [ErrMissing]. A caller with all files must also refuse gaps at the end.
 func (c *Chains) Finish() (Summary, error) {
 	err := c.settle()
 	s := Summary{Lines: c.lines, Blocks: c.blocks, Again: c.again, NoPlace: c.waits}
