@@ -1,6 +1,8 @@
 package mr
 
 import (
+	"bufio"
+	"io"
 	"iter"
 	"slices"
 )
@@ -36,6 +38,10 @@ type App struct {
 	// without changing the result. A large file then need not fit in memory and is mapped in
 	// parallel.
 	Pieces bool
+	// Decode, if set, makes the input text, of which a byte order mark is dropped. It returns a
+	// file's contents as UTF-8, or nil if they need no conversion; then it must only peek at r.
+	// One task maps all of a converted file, in batches of lines if the app allows Pieces.
+	Decode func(t *Task, file string, r *bufio.Reader) (io.Reader, error)
 }
 
 // Course returns an App made of functions with the course's signatures.

@@ -1,8 +1,10 @@
 package mr
 
 import (
+	"fmt"
 	"iter"
 	"slices"
+	"strings"
 )
 
 // Other engines can run an App through these calls, which work as in our own workers.
@@ -12,11 +14,24 @@ import (
 func (app App) CallMap(file, contents string,
 	emit func(key, value string)) (counters map[string]int64, err error) {
 	t := &Task{emit: emit, counters: map[string]int64{}}
-	for n, record := range records(contents, app.Lines) {
-		err := guard(n, func() { app.Map(t, file, record) }, "Map of %s, record %d,", file, n)
+	text, err := app.decode(t, file, strings.NewReader(contents))
+	if err != nil {
+		return nil, fmt.Errorf("can't read the input %s: %w", file, err)
+	}
+	records := app.records(contents, true)
+	if text != nil {
+		records = app.streamRecords(text)
+	}
+	n := int64(0)
+	for record, err := range records {
+		if err != nil {
+			return nil, fmt.Errorf("can't read the input %s: %w", file, err)
+		}
+		err = guard(n, func() { app.Map(t, file, record) }, "Map of %s, record %d,", file, n)
 		if err != nil {
 			return nil, err
 		}
+		n++
 	}
 	return t.counters, nil
 }

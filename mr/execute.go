@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"6.824/mr/shuffle"
 	"6.824/mr/store"
@@ -95,13 +94,28 @@ func (w *worker) mapTask(at *attempt, t *Task) (err error) {
 
 // mapPiece calls Map for the n records of a piece, which are numbered from first.
 func (w *worker) mapPiece(at *attempt, t *Task, piece Piece, first int64) (n int64, err error) {
-	contents, err := w.read(piece)
+	w.Gate("worker")
+	f, err := w.Input(piece.File)
 	if err != nil {
-		return 0, err
+		return 0, failed(tasks.Function,
+			fmt.Errorf("can't open the input %s: %w", piece.File, err))
 	}
-	t.Count("map input bytes", int64(len(contents)))
-	for i, record := range records(contents, w.App.Lines) {
-		n = i + 1
+	defer f.Close()
+	unreadable := func(err error) error {
+		return failed(tasks.Function, fmt.Errorf("can't read the input %v: %w", piece, err))
+	}
+	records, err := w.App.pieceRecords(t, piece, f)
+	if err != nil {
+		return 0, unreadable(err)
+	}
+	size := 0
+	for record, err := range records {
+		if err != nil {
+			return n, unreadable(err)
+		}
+		i := n
+		n++
+		size += len(record)
 		if slices.Contains(at.order.Skip, first+i) {
 			t.Count("records skipped", 1)
 			continue
@@ -113,39 +127,8 @@ func (w *worker) mapPiece(at *attempt, t *Task, piece Piece, first int64) (n int
 			return n, err
 		}
 	}
+	t.Count("map input bytes", int64(size))
 	return n, nil
-}
-
-// read reads a piece of the input.
-func (w *worker) read(p Piece) (string, error) {
-	w.Gate("worker")
-	f, err := w.Input(p.File)
-	if err != nil {
-		return "", failed(tasks.Function, fmt.Errorf("can't open the input %s: %w", p.File, err))
-	}
-	defer f.Close()
-	contents, err := p.read(f)
-	if err != nil {
-		return "", failed(tasks.Function, fmt.Errorf("can't read the input %v: %w", p, err))
-	}
-	return contents, nil
-}
-
-// records iterates over the records of an input and their numbers.
-func records(contents string, lines bool) func(yield func(int64, string) bool) {
-	return func(yield func(int64, string) bool) {
-		if !lines {
-			yield(0, contents)
-			return
-		}
-		n := int64(0)
-		for line := range strings.Lines(contents) {
-			if !yield(n, line) {
-				return
-			}
-			n++
-		}
-	}
 }
 
 // reduceTask merges the outputs of the map tasks, calls Reduce for each key and writes what it

@@ -1,23 +1,41 @@
 package mr
 
 import (
+	"fmt"
 	"math"
 	"os"
 	"path"
 	"runtime/debug"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // MemoryLimit returns how many bytes this process and its children may use: the minimum of
-// GOMEMLIMIT and the limits of its control groups (containers have those). It is [math.MaxInt64]
-// if there is no limit.
-func MemoryLimit() int64 {
-	limit := debug.SetMemoryLimit(-1)
-	if groups, err := os.ReadFile("/proc/self/cgroup"); err == nil {
-		limit = min(limit, groupLimit("/sys/fs/cgroup", string(groups)))
+// GOMEMLIMIT, the limits of its control groups (containers have those), and half of ulimit -v on
+// Linux. It is [math.MaxInt64] if there is no limit.
+func MemoryLimit() int64 { return min(debug.SetMemoryLimit(-1), hardLimit()) }
+
+// hardLimit is the limit that the system enforces, unlike GOMEMLIMIT.
+var hardLimit = sync.OnceValue(func() int64 {
+	groups, _ := os.ReadFile("/proc/self/cgroup") // only Linux has these files
+	limits, _ := os.ReadFile("/proc/self/limits")
+	limit := groupLimit("/sys/fs/cgroup", string(groups))
+	_, rest, _ := strings.Cut(string(limits), "Max address space")
+	var space int64
+	if _, err := fmt.Sscan(rest, &space); err == nil { // otherwise it is "unlimited"
+		limit = min(limit, space/2) // the runtime reserves much that it does not use
 	}
 	return limit
+})
+
+// checkFits returns an error if so many bytes of input can't be in memory at once.
+func checkFits(size int64) error {
+	if size > hardLimit() {
+		return fmt.Errorf("%d MiB must be mapped at once, but memory is limited to %d MiB",
+			size>>20, hardLimit()>>20)
+	}
+	return nil
 }
 
 // groupLimit returns the lowest limit of the given control groups, which are lines of the form

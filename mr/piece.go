@@ -38,6 +38,9 @@ func (p Piece) read(f store.Source) (string, error) {
 			return "", err
 		}
 	}
+	if err := checkFits(to - from); err != nil {
+		return "", err
+	}
 	b := make([]byte, max(0, to-from))
 	if n, err := f.ReadAt(b, from); n < len(b) {
 		return "", err

@@ -85,6 +85,9 @@ func readAll(name string, input func(name string) (store.Source, error)) (string
 		return "", fmt.Errorf("can't open the input %s: %w", name, err)
 	}
 	defer f.Close()
+	if err := checkFits(f.Size()); err != nil {
+		return "", fmt.Errorf("can't read the input %s: %w", name, err)
+	}
 	var b strings.Builder
 	b.Grow(int(f.Size()))
 	if _, err := io.Copy(&b, io.NewSectionReader(f, 0, f.Size())); err != nil {

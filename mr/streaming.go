@@ -18,9 +18,11 @@ import (
 var ErrNotALine = errors.New("a key with a tab or newline, or a value with a newline, " +
 	"can't be streamed")
 
-// StreamMap calls Map for everything in in, or for each line if the app wants that, as the
-// contents of file, and writes what it emits to out. It writes counters in the form that Hadoop
-// reads from a program's standard error.
+// StreamMap calls Map with in as the contents of file, and writes what it emits to out. It writes
+// counters in the form that Hadoop reads from a program's standard error.
+//
+// Map gets each line if the app wants Lines, batches of lines if it allows Pieces, and otherwise
+// everything. Such a record may have 512 MiB, or a third of [MemoryLimit] if there is one.
 func StreamMap(app App, file string, in io.Reader, out, counters io.Writer) error {
 	w := bufio.NewWriter(out)
 	t := &Task{counters: map[string]int64{}}
@@ -29,12 +31,13 @@ func StreamMap(app App, file string, in io.Reader, out, counters io.Writer) erro
 			panic(unwind{err})
 		}
 	}
-	r := bufio.NewReader(in)
-	for n := int64(0); ; n++ {
-		record, err := nextRecord(r, app.Lines)
-		if err == io.EOF {
-			break
-		}
+	r, err := app.decodeStream(t, file, in)
+	if err != nil {
+		return err
+	}
+	n := int64(-1)
+	for record, err := range app.streamRecords(r) {
+		n++
 		if err == nil {
 			err = guard(n, func() { app.Map(t, file, record) }, "Map of record %d", n)
 		}
@@ -45,28 +48,27 @@ func StreamMap(app App, file string, in io.Reader, out, counters io.Writer) erro
 	return errors.Join(w.Flush(), writeCounters(counters, app, t))
 }
 
-// nextRecord returns the next line, or everything that is left; then io.EOF.
-func nextRecord(r *bufio.Reader, lines bool) (string, error) {
-	if _, err := r.Peek(1); err != nil {
-		return "", err
-	}
-	if lines {
-		line, err := r.ReadString('\n')
-		if err == io.EOF {
-			err = nil
+// decodeStream returns the text of a stream, converted or not.
+func (app App) decodeStream(t *Task, file string, in io.Reader) (io.Reader, error) {
+	r := bufio.NewReader(in) // keeps what Decode peeks at
+	if app.Decode != nil {
+		if text, err := app.Decode(t, file, r); text != nil || err != nil {
+			return text, err
 		}
-		return line, err
 	}
-	all, err := io.ReadAll(r)
-	return string(all), err
+	return r, nil
 }
 
 // StreamReduce reads pairs sorted by key, calls Reduce for each key and writes what it returns to
-// out. Unsorted input is an error.
+// out. Unsorted input is an error. If the app decodes text, CRLF and blank lines are accepted.
 func StreamReduce(app App, in io.Reader, out, counters io.Writer) error {
 	w := bufio.NewWriter(out)
 	t := &Task{counters: map[string]int64{}}
-	p := &pairs{r: bufio.NewReader(in)}
+	r, err := app.decodeStream(t, "", in)
+	if err != nil {
+		return err
+	}
+	p := &pairs{r: bufio.NewReader(r), text: app.Decode != nil}
 	p.next()
 	for order := 0; p.err == nil; {
 		key := p.key
@@ -110,17 +112,26 @@ func StreamReduce(app App, in io.Reader, out, counters io.Writer) error {
 // pairs reads lines of pairs.
 type pairs struct {
 	r          *bufio.Reader
+	text       bool
 	key, value string
 	err        error // io.EOF after the last one
 }
 
 func (p *pairs) next() {
-	line, err := p.r.ReadString('\n')
-	if err != nil && (err != io.EOF || line == "") {
-		p.err = err
+	for {
+		var line string
+		if line, p.err = readLines(p.r, 1); p.err != nil {
+			return
+		}
+		line = strings.TrimSuffix(line, "\n")
+		if p.text {
+			if line = strings.TrimSuffix(strings.TrimPrefix(line, bom), "\r"); line == "" {
+				continue
+			}
+		}
+		p.key, p.value, _ = strings.Cut(line, "\t")
 		return
 	}
-	p.key, p.value, _ = strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
 }
 
 func writePair(w *bufio.Writer, key, value string) error {

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"time"
 
+	"6.824/main/internal/mrtext"
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
 	"6.824/mr/store"
@@ -17,7 +18,7 @@ import (
 
 // job is a job on this machine.
 type job struct {
-	app              string
+	app, encoding    string
 	files            []mr.File
 	splits           []mr.Split
 	out              string
@@ -77,7 +78,8 @@ func (j *job) run(ctx context.Context) (err error) {
 	}
 	remove() // before printing: "| head" may kill this process
 	if closed == nil {
-		j.summary(c.Stats(), c.Counters(), mapped.Sub(began), time.Since(began), workers.died())
+		counters := mrtext.Warn(os.Stderr, c.Counters())
+		j.summary(c.Stats(), counters, mapped.Sub(began), time.Since(began), workers.died())
 	}
 	return closed
 }

@@ -67,6 +67,16 @@ func TestLittleMemory(t *testing.T) {
 	require.NotContains(t, said, "map           5 tasks")
 }
 
+func TestFileLargerThanMemory(t *testing.T) {
+	cmd := exec.Command("sh", "-c",
+		`truncate -s 5G big && ulimit -v 4194304 && exec "$0" -workers 1 indexer big`, command)
+	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GOMAXPROCS=2") // threads take addresses
+	out, err := cmd.CombinedOutput()
+	require.Error(t, err)
+	require.Regexp(t, "^mr: .*big: 5120 MiB must be mapped at once, but memory is limited.*\n$",
+		string(out))
+}
+
 // countRepeated counts the words of a file that repeats text until it has size bytes, and returns
 // the output of the command. The map per says how often text has each word. No process may use
 // more than maxKB.

@@ -1,10 +1,10 @@
 // Mr runs a whole MapReduce job on this machine: a coordinator, and worker processes.
 //
 //	mr [-workers N] [-nreduce R] [-o DIR] [-split MB] [-nocombine] [-skip] [-patience DURATION]
-//	   APP FILE-OR-DIR...
+//	   [-encoding NAME] APP FILE-OR-DIR...
 //	mr -streaming map|reduce APP
 //
-// APP is the name of an application in mr/apps, or the path of a plugin, *.so, that exports Map
+// APP is words, an application in mr/apps, or the path of a plugin, *.so, that exports Map
 // and Reduce. A directory stands for all files below it. The output is in DIR, as mr-out-0 and so
 // on, with a line per key.
 //
@@ -20,6 +20,7 @@ import (
 	"runtime"
 	"time"
 
+	"6.824/main/internal/mrtext"
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
 )
@@ -34,6 +35,7 @@ func run(args []string) error {
 		"`number` of worker processes")
 	reduces := f.Int("nreduce", 10, "`number` of reduce tasks, and so of output files")
 	out := f.String("o", ".", "the `DIR` for the output")
+	encoding := mrcmd.EncodingFlag(f)
 	nocombine := f.Bool("nocombine", false, mrcmd.NoCombineHelp)
 	skip := f.Bool("skip", false, mrcmd.SkipHelp)
 	patience := f.Duration("patience", 30*time.Second,
@@ -45,6 +47,7 @@ func run(args []string) error {
 	worker := f.String("worker", "",
 		"be a worker of the coordinator at `ADDRESS`; a job starts its workers with this")
 	workerName := f.String("name", "", "with -worker: its `NAME`")
+	f.StringVar(workerName, "called", "", "deprecated: use -name `NAME`")
 	name, app, rest, err := mrcmd.Parse(f, args)
 	if err != nil {
 		return err
@@ -54,9 +57,14 @@ func run(args []string) error {
 	}
 	switch {
 	case *streaming == "map":
-		return mr.StreamMap(app, os.Getenv("mapreduce_map_input_file"), os.Stdin, os.Stdout,
+		return mrtext.StreamMap(app, os.Getenv("mapreduce_map_input_file"), os.Stdin, os.Stdout,
 			os.Stderr)
 	case *streaming == "reduce":
+		if app.Decode != nil { // mappers write UTF-8, whatever they read
+			if app, err = mrcmd.Lookup(name, "auto"); err != nil {
+				return err
+			}
+		}
 		return mr.StreamReduce(app, os.Stdin, os.Stdout, os.Stderr)
 	case *streaming != "":
 		return mrcmd.Usagef("-streaming must be map or reduce, not %q", *streaming)
@@ -84,7 +92,7 @@ func run(args []string) error {
 	}
 	j := &job{
 		app: name, files: files, splits: mr.Splits(files, size), out: *out,
-		workers: *workers, memory: perWorker,
+		workers: *workers, memory: perWorker, encoding: *encoding,
 		reduces: *reduces, nocombine: *nocombine, skip: *skip, patience: *patience,
 	}
 	return mrcmd.Interruptible(j.run)

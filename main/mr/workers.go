@@ -56,7 +56,7 @@ func work(address, name string, app mr.App, out string) error {
 func newPool(ctx context.Context, j *job, socket string, onDeath func(name string)) *pool {
 	ctx, stop := context.WithCancel(ctx)
 	command := func(name string) *exec.Cmd {
-		args := []string{"-worker", socket, "-name", name, "-o", j.out}
+		args := []string{"-worker", socket, "-name", name, "-o", j.out, "-encoding=" + j.encoding}
 		if j.nocombine {
 			args = append(args, "-nocombine")
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/io/filesystem"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/register"
 
+	"6.824/main/mr/mrcmd"
 	"6.824/mr"
-	"6.824/mr/apps"
 	"6.824/mr/shuffle"
 )
 
@@ -36,15 +36,16 @@ type Line struct{ Key, Value []byte }
 
 // mapFn calls Map for files.
 type mapFn struct {
-	App     string // for apps.Lookup
-	Combine bool
+	App      string // for mrcmd.Lookup
+	Encoding string
+	Combine  bool
 
 	app      mr.App
 	combiner *combiner // of the current bundle, which succeeds or fails as a whole
 }
 
 func (f *mapFn) Setup() (err error) {
-	f.app, err = apps.Lookup(f.App)
+	f.app, err = mrcmd.Lookup(f.App, f.Encoding)
 	return err
 }
 
@@ -87,7 +88,7 @@ type reduceFn struct {
 }
 
 func (f *reduceFn) Setup() (err error) {
-	if f.app, err = apps.Lookup(f.App); f.app.Partition == nil {
+	if f.app, err = mrcmd.Lookup(f.App, "raw"); f.app.Partition == nil {
 		f.app.Partition = shuffle.Hash
 	}
 	return err

@@ -27,7 +27,6 @@ import (
 
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
-	"6.824/mr/apps"
 
 	_ "github.com/apache/beam/sdks/v2/go/pkg/beam/io/filesystem/s3"
 	// every runner, gs:// and the local file system
@@ -51,7 +50,8 @@ var (
 	out       = flag.String("o", ".", "the `DIR` for the output")
 	nocombine = flag.Bool("nocombine", false,
 		mrcmd.NoCombineHelp)
-	verbose = flag.Bool("v", false, "show the log of Prism in this process")
+	encoding = mrcmd.EncodingFlag(flag.CommandLine)
+	verbose  = flag.Bool("v", false, "show the log of Prism in this process")
 )
 
 func run(ctx context.Context, args []string) error {
@@ -65,7 +65,7 @@ func run(ctx context.Context, args []string) error {
 	if name == "" {
 		return mrcmd.Usagef("missing APP: %s", mrcmd.Apps())
 	}
-	app, err := apps.Lookup(name)
+	app, err := mrcmd.Lookup(name, *encoding)
 	if err != nil {
 		return mrcmd.Usage(err)
 	}
@@ -102,7 +102,7 @@ func run(ctx context.Context, args []string) error {
 	}
 	defer unlock()
 	j := job{app: app.Name, path: name, files: files, out: o, reduces: *reduces,
-		combine: app.Combine != nil && !*nocombine, embedded: embedded}
+		combine: app.Combine != nil && !*nocombine, embedded: embedded, encoding: *encoding}
 	return j.run(ctx)
 }
 

@@ -14,6 +14,8 @@ import (
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/core/metrics"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/options/jobopts"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/runners"
+
+	"6.824/main/internal/mrtext"
 )
 
 // job describes a pipeline.
@@ -25,7 +27,8 @@ type job struct {
 	reduces int
 	combine bool
 
-	embedded bool // runs on Prism in this process
+	encoding string // of the input
+	embedded bool   // runs on Prism in this process
 }
 
 // pipeline returns the job as a pipeline. Beam sends its functions to workers with their exported
@@ -43,7 +46,8 @@ func (j *job) pipeline() *beam.Pipeline {
 	}
 	// otherwise one worker maps all of them
 	files := beam.Reshuffle(s, beam.CreateList(s, j.files))
-	pairs := beam.ParDo(s.Scope("Map"), &mapFn{App: j.path, Combine: j.combine}, files)
+	pairs := beam.ParDo(s.Scope("Map"),
+		&mapFn{App: j.path, Encoding: j.encoding, Combine: j.combine}, files)
 	lines := beam.ParDo(s.Scope("Reduce"), &reduceFn{App: j.path, Reduces: j.reduces},
 		beam.GroupByKey(s, pairs))
 	all := beam.ParDo(s.Scope("Partitions"), partitionFn, beam.CreateList(s, partitions))
@@ -94,7 +98,7 @@ func counters(result beam.PipelineResult) {
 	for _, c := range result.Metrics().Query(ours).Counters() {
 		sums[c.Name()] += c.Result()
 	}
-	for _, name := range slices.Sorted(maps.Keys(sums)) {
+	for _, name := range slices.Sorted(maps.Keys(mrtext.Warn(os.Stderr, sums))) {
 		fmt.Printf("  counter  %s = %d\n", name, sums[name])
 	}
 }

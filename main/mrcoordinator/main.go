@@ -13,11 +13,12 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"os"
 	"time"
 
+	"6.824/main/internal/mrtext"
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
-	"6.824/mr/apps"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
 )
@@ -56,7 +57,7 @@ func run(args []string) error {
 	}
 	var app mr.App
 	if *name != "" {
-		if app, err = apps.Lookup(*name); err != nil {
+		if app, err = mrcmd.Lookup(*name, ""); err != nil {
 			return mrcmd.Usage(err)
 		}
 	}
@@ -122,7 +123,7 @@ func coordinate(ctx context.Context, cfg mr.Config, out, journal, listen,
 	}
 	result := c.Result()
 	slog.Info("the job is over", "maps", c.Stats().Total[tasks.Map],
-		"outputs", len(result.Outputs), "counters", result.Counters)
+		"outputs", len(result.Outputs), "counters", mrtext.Warn(os.Stderr, result.Counters))
 	return c.Err()
 }
 

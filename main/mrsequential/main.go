@@ -1,7 +1,7 @@
 // Mrsequential runs a MapReduce job in one process, without tasks or workers, and writes its
 // output to mr-out-0. That defines the correct output of any other way to run the job.
 //
-//	mrsequential APP FILE...
+//	mrsequential [-encoding NAME] APP FILE...
 //
 // The exit status is 0 if the job has succeeded, 1 if not, 2 after a usage error, and 130 after
 // Ctrl-C.
@@ -13,6 +13,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"6.824/main/internal/mrtext"
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
 	"6.824/mr/store"
@@ -21,7 +22,9 @@ import (
 func main() { mrcmd.Main("mrsequential", run) }
 
 func run(args []string) error {
-	_, app, files, err := mrcmd.Parse(mrcmd.Flags("mrsequential APP FILE..."), args)
+	flags := mrcmd.Flags("mrsequential [-encoding NAME] APP FILE...")
+	mrcmd.EncodingFlag(flags)
+	_, app, files, err := mrcmd.Parse(flags, args)
 	if err != nil {
 		return err
 	}
@@ -49,7 +52,8 @@ func run(args []string) error {
 		os.Remove(temp)
 		os.Exit(130)
 	}()
-	_, err = mr.Sequential(app, files, store.OpenFile, f)
+	counters, err := mr.Sequential(app, files, store.OpenFile, f)
+	mrtext.Warn(os.Stderr, counters)
 	if err = errors.Join(err, f.Close()); err != nil {
 		return errors.Join(err, os.Remove(temp))
 	}

@@ -32,7 +32,10 @@ func sum(values iter.Seq[string]) string {
 			n++
 			continue
 		}
-		i, _ := strconv.Atoi(v) // only sum makes others
+		i, err := strconv.Atoi(strings.TrimSpace(v))
+		if err != nil { // a streaming reducer's input may come from anywhere
+			panic(fmt.Sprintf("%.40q is not a count", v))
+		}
 		n += i
 	}
 	return strconv.Itoa(n)

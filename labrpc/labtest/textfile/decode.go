@@ -79,7 +79,8 @@ func (u *utf16Reader) Read(b []byte) (int, error) {
 			r, size = rune(u.order.Uint16(next)), 2
 		}
 		if len(next) == 4 {
-			if pair := utf16.DecodeRune(r, rune(u.order.Uint16(next[2:]))); pair != utf8.RuneError {
+			pair := utf16.DecodeRune(r, rune(u.order.Uint16(next[2:])))
+			if pair != utf8.RuneError {
 				r, size = pair, 4
 			}
 		}

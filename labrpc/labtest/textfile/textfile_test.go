@@ -35,7 +35,8 @@ func TestEveryWayToSaveAFile(t *testing.T) {
 	for _, ending := range []string{"\n", "\r\n", "\r"} {
 		whole := strings.ReplaceAll(text, "\n", ending)
 		for _, s := range []string{whole, "\ufeff" + whole, strings.TrimSuffix(whole, ending)} {
-			for _, s := range []string{s, wide(binary.LittleEndian, s), wide(binary.BigEndian, s)} {
+			little, big := wide(binary.LittleEndian, s), wide(binary.BigEndian, s)
+			for _, s := range []string{s, little, big} {
 				lines, err := records(iotest.OneByteReader(strings.NewReader(s)))
 				require.NoError(t, err, "%q", s)
 				require.Equal(t, []string{"2 one é中😀", `4 {"two":2}`}, lines, "%q", s)

@@ -96,7 +96,7 @@ func Wrap(text string, width int, newline string) string {
 }
 
 // unbreakable returns the start of a text up to the first place where a line may break, and the
-// rest. Unicode also allows breaks after hyphens and slashes, but they would split flags and paths.
+// rest. Unicode also allows breaks after hyphens and slashes, which would split flags and paths.
 func unbreakable(text string) (part, rest string) {
 	word, after, _ := strings.Cut(text, " ")
 	for tail, state := word, -1; tail != ""; {

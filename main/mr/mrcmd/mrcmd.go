@@ -10,10 +10,13 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
 
+	"6.824/main/internal/mrtext"
 	"6.824/mr"
 	"6.824/mr/apps"
 )
@@ -84,7 +87,34 @@ func Work(ctx context.Context, address, name string, app mr.App, dir string) err
 }
 
 // Apps lists the possible values of APP.
-func Apps() string { return strings.Join(apps.Names(), ", ") + ", or the path of a plugin, *.so" }
+func Apps() string {
+	return strings.Join(append(apps.Names(), mrtext.WordsName), ", ") +
+		", or the path of a plugin, *.so"
+}
+
+// EncodingFlag adds -encoding to a flag set. [Parse] applies it to the app.
+func EncodingFlag(f *flag.FlagSet) *string { return f.String("encoding", "", encodingHelp) }
+
+const encodingHelp = "`NAME` of the input's encoding, such as gbk, shift_jis or windows-1252;\n" +
+	"gzip, UTF-16 and byte order marks are recognized anyway. auto: the rest is UTF-8;\n" +
+	"raw: decode nothing (default auto; for a plugin raw, with warnings)"
+
+// Lookup returns the app for a value of APP and a value of -encoding.
+func Lookup(name, encoding string) (app mr.App, err error) {
+	plugin := filepath.Ext(name) == ".so"
+	switch {
+	case name == mrtext.WordsName:
+		app, err = mrtext.Words()
+	case plugin || slices.Contains(apps.Names(), name):
+		app, err = apps.Lookup(name)
+	default:
+		err = fmt.Errorf("unknown app %q; known are %s", name, Apps())
+	}
+	if err != nil {
+		return app, err
+	}
+	return mrtext.Decoding(app, encoding, plugin)
+}
 
 // Flags returns a flag set for ParseFlags. Its help begins with the command's synopsis.
 func Flags(synopsis string) *flag.FlagSet {
@@ -115,9 +145,13 @@ func Parse(f *flag.FlagSet, args []string) (name string, app mr.App, rest []stri
 	if name = f.Arg(0); name == "" {
 		return "", app, nil, Usagef("missing APP: %s", Apps())
 	}
-	if app, err = apps.Lookup(name); err != nil {
-		return "", app, nil, Usage(err)
+	if err := ParseFlags(f, f.Args()[1:]); err != nil {
+		return "", app, nil, err
 	}
-	err = ParseFlags(f, f.Args()[1:])
-	return name, app, f.Args(), err
+	encoding := "raw"
+	if e := f.Lookup("encoding"); e != nil && e.Usage == encodingHelp {
+		encoding = e.Value.String()
+	}
+	app, err = Lookup(name, encoding)
+	return name, app, f.Args(), Usage(err)
 }

@@ -39,7 +39,9 @@ type block struct {
 	run              *Run // whose recipe a comment is
 }
 
-func syntaxTree(source []byte) ast.Node { return markdown.Parser().Parse(gmtext.NewReader(source)) }
+func syntaxTree(source []byte) ast.Node {
+	return markdown.Parser().Parse(gmtext.NewReader(source))
+}
 
 // parse splits a text into blocks.
 func parse(source []byte) (blocks []block, err error) {
@@ -54,7 +56,8 @@ func parse(source []byte) (blocks []block, err error) {
 	}
 	for n := syntaxTree(source).FirstChild(); n != nil; n = n.NextSibling() {
 		from, to := lineStart(n), lineStart(n.NextSibling())
-		b := block{line: 1 + bytes.Count(source[:from], []byte("\n")), text: string(source[from:to])}
+		b := block{line: 1 + bytes.Count(source[:from], []byte("\n"))}
+		b.text = string(source[from:to])
 		if err := b.classify(n); err != nil {
 			return nil, fmt.Errorf("line %d: %w", b.line, err)
 		}
