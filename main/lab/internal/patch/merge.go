@@ -34,6 +34,7 @@ func Merge(root, scratch string, patches []*Patch) (overlay string, merged []boo
 		texts[filepath.Join(filepath.Dir(path), "lab_patch.go")] = fmt.Sprintf(`package %s
 
 import (
+	"os"
 	"strconv"
 )
 
