@@ -5,14 +5,14 @@
 //	go run ./main/agreement
 //	go run ./main/agreement -protocols raft,pbft -n 4,7 -o table.html
 //
-// Every number is measured, and the same flags give the same numbers on any machine. How many
-// crashes and liars a protocol tolerates is found by experiment. The run that one more of them
-// breaks is available as a page to step through:
+// Every number is measured unless its column names a model or a paper, and the same flags give the
+// same numbers on any machine. How many crashes and liars a protocol tolerates is found by
+// experiment. The run that one more of them breaks is available as a page to step through:
 //
 //	go run ./main/agreement -protocols pbft -n 4 -break lies -o run.html
 //
-// The exit status is 0 on success, 1 if something can't be measured or written, 2 for wrong usage,
-// and 130 after Ctrl-C, which prints what there is.
+// The exit status is 0 on success, 1 if a protocol is broken or a file can't be written, 2 for
+// wrong usage, and 130 after Ctrl-C, which prints what there is.
 //
 // # Where to begin
 //

@@ -49,6 +49,12 @@ func run(ctx context.Context, t *testing.T, o options, stdout, stderr screen.Scr
 			len(results), total)
 	}
 	status := good
+	for _, result := range results {
+		if result.Err != nil {
+			fmt.Fprintln(stderr, "agreement:", result.Err)
+			status = bad
+		}
+	}
 	if o.page != "" && ctx.Err() == nil {
 		var err error
 		if r.Runs, err = breakdowns(t, o, results); err != nil {

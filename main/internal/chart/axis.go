@@ -39,13 +39,25 @@ func (a Axis) fit(values []float64) scale {
 	s := scale{a, slices.Min(values), slices.Max(values)}
 	if s.Ticks == nil {
 		for _, v := range s.roundValues() {
-			s.Ticks = append(s.Ticks, Tick{v, strconv.FormatFloat(v, 'g', 7, 64) + a.Unit})
+			s.Ticks = append(s.Ticks, Tick{v, short(v) + a.Unit})
 		}
 	}
 	for _, t := range s.Ticks {
 		s.low, s.high = min(s.low, t.Value), max(s.high, t.Value)
 	}
 	return s
+}
+
+// short formats a round number.
+func short(v float64) string {
+	suffix := ""
+	switch {
+	case math.Abs(v) >= 1e6:
+		v, suffix = v/1e6, "M"
+	case math.Abs(v) >= 1e3:
+		v, suffix = v/1e3, "k"
+	}
+	return strconv.FormatFloat(v, 'g', 6, 64) + suffix
 }
 
 // roundValues returns evenly spaced values that enclose the range, few enough for a phone.

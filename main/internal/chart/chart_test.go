@@ -46,6 +46,12 @@ func TestSinglePointIsDrawnAndImpossibleOnesAreNot(t *testing.T) {
 	require.Empty(t, find(t, Chart{Y: Axis{Log: true}}, points))
 }
 
+func TestWideRangeHasFewShortLabels(t *testing.T) {
+	c := Chart{X: Axis{Log: true}, Series: []Series{{Points: []Point{{X: .08}, {X: 20000}}}}}
+	require.Equal(t, []string{"0.01", "1", "100", "10k", "1M"},
+		find(t, c, `<text x=.*>(.*)</text>`))
+}
+
 func TestTextStaysText(t *testing.T) {
 	const s = `"><b>`
 	c := Chart{Title: s, X: Axis{Title: s, Unit: s}, Y: Axis{Ticks: []Tick{{1, s}}},

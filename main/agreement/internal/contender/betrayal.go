@@ -1,63 +1,68 @@
 package contender
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
-	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/generals"
 	"6.824/main/agreement/step"
 )
 
-// betray is the same battle as fight on a network, where it can be watched.
-func (a algorithm) betray(w *sim.World, n, traitors int) {
-	p := a(n, traitors)
-	names := make([]string, n)
-	for id := range names {
-		names[id] = fmt.Sprintf("general/%d", id)
-	}
-	w.NoteFault(true, fault.Fault{Kind: "lie", Nodes: names[:traitors]})
-	obeyed := map[generals.Order][]string{} // by the loyal lieutenants
-	w.OnEvent(func(e sim.Event) {
-		if d, ok := e.State.(generals.Decided); ok && !slices.Contains(names[:traitors], e.Node) {
-			obeyed[d.Order] = append(obeyed[d.Order], e.Node)
-		}
+// The attacks on the generals. For each algorithm, the commander is a traitor in some and loyal in
+// others.
+
+// equivocate makes the first generals tell every other general ATTACK, the last one included, and
+// the rest RETREAT. So the loyal ones don't agree on RETREAT because of a tie.
+func equivocate(w *sim.World, n, traitors int) {
+	b := oral(w, n)
+	b.start(b.names[:traitors], func(to step.ID, message any) any {
+		lie := *message.(*generals.Oral)
+		lie.Order = generals.Order((step.ID(n) - to) % 2)
+		return &lie
 	})
-	const round = 2 * Delta // longer than a message takes
-	for i, name := range names {
-		w.AddMachine(name, func(process *sim.Process) (stop func()) {
-			id := step.ID(i)
-			machine := agreetest.Connect(process, w, names, id)
-			send := machine.Send
-			machine.Send = func(to step.ID, message any) {
-				for _, m := range p.lie(0, []step.Message{{To: to, Body: message}}) {
-					send(m.To, m.Body)
-				}
-			}
-			cfg := p.general(id, n)
-			cfg.Round = round
-			general, err := generals.Start(machine, cfg)
-			if err != nil {
-				panic(err) // generals write nothing, so their disk can't be wrong
-			}
-			process.Serve(general)
-			return general.Close
-		}).Start()
+	b.finish()
+}
+
+// misquote makes the last lieutenants claim that the order was RETREAT.
+func misquote(w *sim.World, n, traitors int) {
+	b := oral(w, n)
+	b.start(b.names[n-traitors:], func(_ step.ID, message any) any {
+		lie := *message.(*generals.Oral)
+		lie.Order = generals.Retreat
+		return &lie
+	})
+	b.finish()
+}
+
+// withhold returns an attack in which the first generals sign RETREAT, too, one after the other.
+// They show that to one lieutenant only: in the last round in which their signatures are enough,
+// or some rounds late.
+func withhold(late int) Attack {
+	return func(w *sim.World, n, traitors int) {
+		b := signed(w, n)
+		b.start(b.names[:traitors], func(_ step.ID, message any) any { return message })
+		secret := &generals.Signed{Order: generals.Retreat}
+		for id := range step.ID(traitors) {
+			secret.Signers = append(secret.Signers, id)
+			secret.Signatures = append(secret.Signatures,
+				b.keys[id].Sign(secret.Digest(int(id)+1)))
+		}
+		w.Sleep(time.Duration(min(traitors-1+late, b.m)) * round)
+		w.Dial(b.names[traitors-1], b.names[n-1]).Send("Replica.Signed", secret)
+		b.finish()
 	}
-	w.Sleep(time.Duration(p.rounds-1)*round + Delta/2)
-	for _, m := range p.lie(p.rounds-1, nil) { // what traitors have kept for the last round
-		w.Dial(names[0], names[m.To]).Send("Replica.Signed", m.Body)
-	}
-	w.Sleep(round)
-	if len(obeyed) > 1 {
-		w.Violate("IC1: loyal lieutenants obey the same order", "§1",
-			"%d of %d generals are traitors. After %d rounds, ATTACK is obeyed by %s, and "+
-				"RETREAT by %s.", traitors, n, p.rounds,
-			strings.Join(obeyed[generals.Attack], ", "),
-			strings.Join(obeyed[generals.Retreat], ", "))
-	}
+}
+
+// forge is misquote with signed messages. A traitor can only replace its own signature.
+func forge(w *sim.World, n, traitors int) {
+	b := signed(w, n)
+	b.start(b.names[n-traitors:], func(_ step.ID, message any) any {
+		lie := *message.(*generals.Signed)
+		lie.Order, lie.Signatures = generals.Retreat, slices.Clone(lie.Signatures)
+		last := len(lie.Signers) - 1
+		lie.Signatures[last] = b.keys[lie.Signers[last]].Sign(lie.Digest(last + 1))
+		return &lie
+	})
+	b.finish()
 }

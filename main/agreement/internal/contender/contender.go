@@ -19,12 +19,13 @@ type Contender struct {
 	// Least is the smallest number of replicas that tolerate a fault of the kind that the protocol
 	// is made for: 2f+1 or 3f+1 for f = 1.
 	Least int
-	// Lies returns how many of n replicas may lie, according to the literature. The experiment
-	// begins there.
-	Lies func(n int) int
-	// Deceives reports whether this many liars among n replicas succeed, for a protocol that needs
-	// an attack of its own. Otherwise it is nil.
-	Deceives func(liars, n int, seed int64) bool
+	// Crashes and Lies return how many of n replicas may crash, and lie, in theory. A protocol
+	// whose experiment has another result is broken. Crashes is nil if Boot is.
+	Crashes, Lies func(n int) int
+	// Forks is set if both halves of a network must go on deciding. Otherwise neither may.
+	Forks bool
+	// Slowest is the longest that a decision may take without faults; 0 means 20 s.
+	Slowest time.Duration
 	// Largest is the largest default number of replicas, if 31 would take too long to measure.
 	Largest int
 	// Limit is the largest number of replicas that can be measured; 0 means Most.
@@ -33,12 +34,11 @@ type Contender struct {
 	// for n replicas and no faults, and Formula the same as text. Nil if there is none.
 	Messages func(n int) float64
 	Formula  string
-	// Fight is a decision among n participants, some of which lie, for a protocol that needs no
-	// Cluster. Otherwise it is nil.
-	Fight func(n, traitors int) Battle
-	// Betray is a run in which this many liars among n replicas succeed, for a protocol that needs
-	// an attack of its own. Otherwise it is nil.
-	Betray func(w *sim.World, n, liars int)
+	// Fight runs one decision among n honest participants, for a protocol that has no Cluster.
+	// Otherwise it is nil.
+	Fight func(w *sim.World, n int) Work
+	// Attacks replace those on a Cluster, for a protocol that needs its own.
+	Attacks []Attack
 	// Tell makes a storyteller: see [labtest.Suite]. Nil if the replicas report nothing.
 	Tell func() func(sim.Event) string
 	// Executes reports whether a replica has executed a request when it reports this. Nil if every
@@ -47,6 +47,12 @@ type Contender struct {
 	// Boot starts n replicas on machines of their own.
 	Boot func(w *sim.World, n int) Cluster
 }
+
+// An Attack is a run with liars among n replicas. If they succeed, it violates [Safety].
+type Attack func(w *sim.World, n, liars int)
+
+// Patience returns the longest that a decision may take without faults.
+func (c Contender) Patience() time.Duration { return cmp.Or(c.Slowest, 20*time.Second) }
 
 // Most is the largest number of replicas that can be measured.
 const Most = 64
@@ -90,6 +96,12 @@ type Work struct {
 // A Chain is a cluster that decides in blocks, which it makes whether anybody asks or not.
 type Chain interface {
 	Blocks() int // decided or in the longest chain so far
+}
+
+// A LongestChain is a chain whose decisions are never final.
+type LongestChain interface {
+	// Converged reports whether all nodes follow the same chain. All must be up.
+	Converged() bool
 }
 
 // is reports whether a state is of a type.

@@ -1,21 +1,27 @@
 package contender
 
 import (
+	"fmt"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
 	"6.824/main/agreement/generals"
 	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/step"
 )
 
-// The Byzantine generals decide once, in rounds, without a service and its clients. So they fight
-// without a network, where a round takes δ.
+// The Byzantine generals decide once, in rounds, without a service and its clients.
 var (
 	// Oral is OM(m), with as many generals as it takes.
 	Oral = Contender{Name: "om", Least: 4, Largest: 10, Limit: 13,
-		Lies: quorum.ByzantineFaults, Fight: oral.fight, Betray: oral.betray,
+		Lies: quorum.ByzantineFaults, Attacks: []Attack{equivocate, misquote},
+		Fight: loyal(oral), Executes: is[generals.Decided],
 		Formula: "(n-1)+(n-1)(n-2)+…",
 		Messages: func(n int) (sum float64) {
 			for k, paths := 0, 1.; k <= quorum.ByzantineFaults(n); k++ {
@@ -27,109 +33,155 @@ var (
 	// Signed is SM(m), which tolerates any number of traitors that it has rounds for: here, almost
 	// half of the generals.
 	Signed = Contender{Name: "sm", Least: 4, Lies: quorum.CrashFaults,
-		Fight: signed.fight, Betray: signed.betray,
+		Attacks: []Attack{withhold(0), withhold(1), forge},
+		Fight:   loyal(signed), Executes: is[generals.Decided],
 		Formula:  "(n-1)²",
 		Messages: func(n int) float64 { return float64((n - 1) * (n - 1)) }}
 )
 
-// A Battle is one decision of the generals.
-type Battle struct {
-	Rounds   int
-	Messages int
-	Work
-	Agreed bool // interactive consistency holds (§1): IC1, and IC2 if the commander is loyal
+// round is just longer than a message takes.
+const round = Delta + time.Microsecond
+
+// A battle is one decision of the generals. General 0 commands, and orders ATTACK.
+type battle struct {
+	w        *sim.World
+	m        int // how many traitors the algorithm has rounds for
+	names    []string
+	traitors []string
+	keys     []*auth.Keys // nil if nobody signs
+	tally    auth.Tally
+
+	mu      sync.Mutex
+	obeyed  map[generals.Order][]string // by the loyal lieutenants
+	decided int                         // lieutenants, traitors too
+	work    Work
 }
 
-// plot is what n generals and their traitors are up to. General 0 commands, and orders ATTACK. The
-// traitors are the first generals.
-type plot struct {
-	rounds int          // m+1, for the m traitors that the algorithm tolerates
-	keys   []*auth.Keys // nil if nobody signs
-	// lie changes what traitors send: it returns all messages of a round.
-	lie func(round int, sent []step.Message) []step.Message
-}
+func oral(w *sim.World, n int) *battle { return newBattle(w, n, quorum.ByzantineFaults(n)) }
 
-// An algorithm makes the plot of n generals, some of them traitors.
-type algorithm func(n, traitors int) plot
-
-// oral is a battle with oral messages. Traitors tell every other general ATTACK, the last one
-// included, and the rest RETREAT. So the loyal ones don't agree on RETREAT because of a tie.
-var oral algorithm = func(n, traitors int) plot {
-	return plot{rounds: quorum.ByzantineFaults(n) + 1,
-		lie: func(_ int, sent []step.Message) []step.Message {
-			for i, m := range sent {
-				said := *m.Body.(*generals.Oral)
-				if int(said.Path[len(said.Path)-1]) < traitors {
-					said.Order = generals.Order((step.ID(n) - m.To) % 2)
-					sent[i].Body = &said
-				}
-			}
-			return sent
-		}}
-}
-
-// signed is a battle with signed messages. The commander orders ATTACK, but the traitors, it among
-// them, also sign RETREAT, one after the other. They show that to one general, in the last round.
-var signed algorithm = func(n, traitors int) plot {
-	p := plot{rounds: quorum.CrashFaults(n) + 1, keys: auth.NewKeys(n, 1)}
-	p.lie = func(round int, sent []step.Message) []step.Message {
-		if round < p.rounds-1 || traitors == 0 {
-			return sent
-		}
-		secret := &generals.Signed{Order: generals.Retreat}
-		for id := range step.ID(traitors) {
-			secret.Signers = append(secret.Signers, id)
-			secret.Signatures = append(secret.Signatures,
-				p.keys[id].Sign(secret.Digest(int(id)+1)))
-		}
-		return append(sent, step.Message{To: step.ID(n - 1), Body: secret})
+func signed(w *sim.World, n int) *battle {
+	b := newBattle(w, n, quorum.CrashFaults(n))
+	b.keys = auth.NewKeys(n, 1)
+	for _, k := range b.keys {
+		k.Tally = &b.tally
 	}
-	return p
-}
-
-// general returns the configuration of one of n generals.
-func (p plot) general(id step.ID, n int) generals.Config {
-	cfg := generals.Config{ID: id, Generals: n, Traitors: p.rounds - 1, Round: Delta,
-		Order: func(int) generals.Order { return generals.Attack }}
-	if p.keys != nil {
-		cfg.Keys = p.keys[id]
-	}
-	return cfg
-}
-
-// fight is the first battle of n generals.
-func (a algorithm) fight(n, traitors int) (b Battle) {
-	p := a(n, traitors)
-	army := make([]*generals.General, n)
-	for id := range army {
-		army[id] = generals.NewGeneral(p.general(step.ID(id), n))
-	}
-	var obeyed []generals.Order // by the loyal lieutenants
-	for b.Rounds = range p.rounds + 1 {
-		now := time.Duration(b.Rounds) * Delta
-		var out step.Output[struct{}]
-		for id, g := range army {
-			g.Step(now, step.Event{}, &out)
-			for _, e := range out.Events {
-				if d, ok := e.(generals.Decided); ok && id >= traitors {
-					obeyed = append(obeyed, d.Order)
-				}
-			}
-			out.Events = nil
-		}
-		if b.Rounds == p.rounds {
-			break // these messages are the next battle's
-		}
-		b.Messages += len(out.Messages)
-		for _, sent := range p.lie(b.Rounds, out.Messages) {
-			army[sent.To].Step(now, step.Event{Message: sent.Body}, &out)
-		}
-		b.Work = Work{}
-		for _, k := range p.keys {
-			b.Signed += float64(k.Tally.Signed.Load())
-			b.Verified += float64(k.Tally.Verified.Load())
-		}
-	}
-	b.Agreed = len(slices.Compact(obeyed)) <= 1 && (traitors > 0 || obeyed[0] == generals.Attack)
 	return b
+}
+
+func newBattle(w *sim.World, n, m int) *battle {
+	b := &battle{w: w, m: m, obeyed: map[generals.Order][]string{}}
+	for id := range n {
+		b.names = append(b.names, fmt.Sprintf("general/%d", id))
+	}
+	w.OnEvent(b.see)
+	return b
+}
+
+// loyal returns the [Contender].Fight of an algorithm.
+func loyal(algorithm func(*sim.World, int) *battle) func(*sim.World, int) Work {
+	return func(w *sim.World, n int) Work {
+		b := algorithm(w, n)
+		b.start(nil, nil)
+		return b.finish()
+	}
+}
+
+// start starts the generals. lie returns what a traitor sends instead of a message.
+func (b *battle) start(traitors []string, lie func(to step.ID, message any) any) {
+	if b.traitors = traitors; len(traitors) > 0 {
+		b.w.NoteFault(true, fault.Fault{Kind: "lie", Nodes: traitors})
+	}
+	for id, name := range b.names {
+		cfg := generals.Config{ID: step.ID(id), Generals: len(b.names), Traitors: b.m,
+			Round: round, Order: b.order}
+		if b.keys != nil {
+			cfg.Keys = b.keys[id]
+		}
+		b.w.AddMachine(name, func(p *sim.Process) (stop func()) {
+			machine := agreetest.Connect(p, b.w, b.names, cfg.ID)
+			if send := machine.Send; slices.Contains(traitors, name) {
+				machine.Send = func(to step.ID, message any) { send(to, lie(to, message)) }
+			}
+			general, err := generals.Start(firstBattleOnly(machine), cfg)
+			if err != nil {
+				panic(err) // the world reports it
+			}
+			p.Serve(general)
+			return general.Close
+		}).Start()
+	}
+}
+
+// firstBattleOnly drops the messages and reports of later battles: generals begin the next one at
+// the instant in which they decide.
+func firstBattleOnly(machine step.Config) step.Config {
+	first := func(x any) bool {
+		switch x := x.(type) {
+		case *generals.Oral:
+			return x.Battle == 0
+		case *generals.Signed:
+			return x.Battle == 0
+		case generals.Ordered:
+			return x.Battle == 0
+		case generals.Decided:
+			return x.Battle == 0
+		}
+		return true
+	}
+	filtered := machine
+	filtered.Send = func(to step.ID, message any) {
+		if first(message) {
+			machine.Send(to, message)
+		}
+	}
+	filtered.Observe = func(event any) {
+		if first(event) {
+			machine.Observe(event)
+		}
+	}
+	return filtered
+}
+
+// order returns a commander's order. Before the second one is signed, it notes the work so far.
+func (b *battle) order(number int) generals.Order {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if number == 1 {
+		b.work = signatures(&b.tally)
+	}
+	return generals.Attack
+}
+
+func (b *battle) see(e sim.Event) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if d, ok := e.State.(generals.Decided); ok {
+		b.decided++
+		if !slices.Contains(b.traitors, e.Node) {
+			b.obeyed[d.Order] = append(b.obeyed[d.Order], e.Node)
+		}
+	}
+}
+
+// finish waits for all decisions and checks interactive consistency (§1).
+func (b *battle) finish() Work {
+	Await(b.w, time.Second, "decision of every lieutenant", func() bool {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		return b.decided == len(b.names)-1
+	})
+	b.mu.Lock()
+	obeyed, work := b.obeyed, b.work
+	b.mu.Unlock()
+	who := func(o generals.Order) string { return strings.Join(obeyed[o], ", ") }
+	army := fmt.Sprintf("%d of %d generals are traitors.", len(b.traitors), len(b.names))
+	switch {
+	case len(obeyed) > 1:
+		b.w.Violate(sameOrder, "§1", "%s ATTACK is obeyed by %s, and RETREAT by %s.", army,
+			who(generals.Attack), who(generals.Retreat))
+	case len(obeyed) == 1 && who(generals.Attack) == "" &&
+		!slices.Contains(b.traitors, b.names[0]):
+		b.w.Violate(loyalOrder, "§1", "%s No loyal lieutenant obeys the loyal commander.", army)
+	}
+	return work
 }

@@ -5,9 +5,7 @@ import (
 	"math"
 	"slices"
 	"sync"
-	"time"
 
-	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
@@ -23,9 +21,9 @@ import (
 // StakeChain is the first half of proof of stake: a chain whose leaders are drawn by stake. Nobody
 // votes to make it final, so clients wait for [Confirmations], as with proof of work.
 var StakeChain = Contender{Name: "stake-chain", Least: 3,
-	Boot: func(w *sim.World, n int) Cluster { return bootValidators(w, n) },
-	Tell: teller(staketest.Suite, staketest.Reference),
-	Lies: quorum.CrashFaults, Deceives: overtakes, Betray: rewrite, // all have the same stake
+	Boot:    func(w *sim.World, n int) Cluster { return bootValidators(w, n, nil) },
+	Tell:    teller(staketest.Suite, staketest.Reference),
+	Crashes: allButOne, Lies: quorum.CrashFaults, Forks: true, Attacks: []Attack{rewrite},
 	Formula: "n-1", Messages: func(n int) float64 { return float64(n - 1) },
 }
 
@@ -38,10 +36,27 @@ var nonvoters = staketest.Implementation{
 			stake.Record{Vote: &stake.Vote{Link: stake.Link{Source: end, Target: end}}}))
 	}}
 
-func bootValidators(w *sim.World, n int) *validators {
+// seeded returns validators with shares of the stake, equal ones if shares is nil. Their keys are
+// the same in every run, so the seed scales the stakes: that draws other leaders at the same odds.
+func seeded(im staketest.Implementation, shares []int) func(int64) agreetest.Implementation {
+	return func(seed int64) agreetest.Implementation {
+		boot := func(cfg stake.Config, written []stake.Record) step.Core[stake.Record] {
+			for id := range cfg.Genesis {
+				cfg.Genesis[id].Stake = int(seed)
+				if shares != nil {
+					cfg.Genesis[id].Stake *= shares[id]
+				}
+			}
+			return im.New(cfg, written)
+		}
+		return staketest.Implementation{New: boot}.Replicated(slot)
+	}
+}
+
+func bootValidators(w *sim.World, n int, shares []int) *validators {
 	v := &validators{blocks: map[auth.Digest]block{}, heads: map[string]auth.Digest{}}
 	w.OnEvent(v.see)
-	v.Cluster = agreetest.Start(w, "stake", nonvoters.Replicated(slot), n)
+	v.Cluster = agreetest.Start(w, "stake", seeded(nonvoters, shares)(w.Seed()), n)
 	return v
 }
 
@@ -93,14 +108,14 @@ func (v *validators) height(id int) int {
 }
 
 // confirmations returns how many blocks a validator's chain has from a request on, 0 if it has no
-// such request since a slot.
-func (v *validators) confirmations(id int, q service.Request, since int) (k int) {
+// such request in the slots from since to until.
+func (v *validators) confirmations(id int, q service.Request, since, until int) (k int) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	b := v.blocks[v.heads[v.Cluster.Replicas[id]]]
 	for ; b.height > 0 && b.Slot >= since; b = v.blocks[b.Parent] {
 		k++
-		if slices.ContainsFunc(b.Requests, func(other service.Request) bool {
+		if b.Slot <= until && slices.ContainsFunc(b.Requests, func(other service.Request) bool {
 			return other.Client == q.Client && other.N == q.N
 		}) {
 			return k
@@ -130,7 +145,7 @@ func (v *validators) Dial(number int) (decide func(*sim.Actor) bool) {
 				v.World.Dial(name, v.Cluster.Replicas[id]).Send("Replica.Request", &request)
 				asked = id
 			}
-			if v.confirmations(id, q, since) >= Confirmations {
+			if v.confirmations(id, q, since, math.MaxInt) >= Confirmations {
 				return true
 			}
 			a.Sleep(Delta / 2)
@@ -154,26 +169,25 @@ func (v *validators) Undone() int {
 // Work implements [Cluster].
 func (v *validators) Work() Work { return signatures(&v.Tally) }
 
-// rewrite is the race that overtakes counts, on a network: the first validators make a longer
-// chain than the others, and show it when a request has been confirmed.
+// Converged implements [LongestChain].
+func (v *validators) Converged() bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	all := v.Cluster.Replicas
+	return !slices.ContainsFunc(all, func(name string) bool {
+		return v.heads[name] != v.heads[all[0]]
+	})
+}
+
+// rewrite is a [race] in which the secret chain leaves out a request.
 func rewrite(w *sim.World, n, liars int) {
-	v := bootValidators(w, n)
-	honest := n - 1
+	r := race{w, n, liars, slot}
+	shares := r.shares()
+	v, honest := bootValidators(w, len(shares), shares), len(shares)-1
 	client := fmt.Sprintf("client/%d", honest)
-	w.Inject(fault.Schedule{{Kind: "partition", Groups: [][]string{v.Cluster.Replicas[:liars],
-		append([]string{client}, v.Cluster.Replicas[liars:]...)}}})
-	v.Dial(honest)(w.Self())
-	q := service.Request{Client: step.ID(n + honest), N: 1}
-	const lead = 3 // what the others add while the blocks are on their way
-	if !w.Eventually(5*time.Minute, func() bool { return v.height(0) >= v.height(honest)+lead }) {
-		return
-	}
-	k := v.confirmations(honest, q, 0)
-	w.Logf("the request has %d confirmations, and the secret chain is longer", k)
-	w.Heal()
-	if w.Eventually(time.Second, func() bool { return v.confirmations(honest, q, 0) == 0 }) {
-		w.Violate("confirmed requests stay", "",
-			"A request had %d confirmations, and is undone: %d of %d validators had a longer "+
-				"chain in secret.", k, liars, n)
-	}
+	r.hide(v, client)
+	r.await("confirmation", w.Go(client, func(a *sim.Actor) { v.Dial(honest)(a) }))
+	// Once undone, the request gets into a later block. That is not the place that was confirmed.
+	q, until := service.Request{Client: step.ID(len(shares) + honest), N: 1}, int(w.Now()/slot)
+	r.finish(v, func() int { return v.confirmations(honest, q, 0, until) })
 }

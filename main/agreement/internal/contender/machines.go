@@ -2,12 +2,14 @@ package contender
 
 import (
 	"fmt"
-	"time"
+	"sync/atomic"
 
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
 	"6.824/main/agreement/service"
+	"6.824/main/agreement/stake"
+	"6.824/main/agreement/streamlet"
 )
 
 // replicated makes c a contender whose replicas run the registers of package service.
@@ -16,19 +18,32 @@ func replicated(c Contender, im agreetest.Implementation) Contender {
 	return c
 }
 
-// slotted is replicated for a chain that makes one block per slot.
-func slotted(c Contender, slot time.Duration, im agreetest.Implementation) Contender {
-	c.Boot = func(w *sim.World, n int) Cluster { return perSlot{start(c, im, w, n), slot} }
+// slotted is replicated for a chain whose blocks become final.
+func slotted(c Contender, im func(seed int64) agreetest.Implementation) Contender {
+	c.Boot = func(w *sim.World, n int) Cluster {
+		f := &finalizing{registers: start(c, im(w.Seed()), w, n)}
+		w.OnEvent(f.see)
+		return f
+	}
 	return c
 }
 
-type perSlot struct {
+type finalizing struct {
 	*registers
-	slot time.Duration
+	final atomic.Int64 // the height of the highest final block
 }
 
-// Blocks implements [Chain]. While nothing fails, every slot has a block.
-func (c perSlot) Blocks() int { return int(c.Now() / c.slot) }
+func (f *finalizing) see(e sim.Event) {
+	switch r := e.State.(type) {
+	case streamlet.Finalized:
+		f.final.Store(int64(max(f.Blocks(), r.Length)))
+	case stake.Finalized:
+		f.final.Store(int64(max(f.Blocks(), r.Height)))
+	}
+}
+
+// Blocks implements [Chain].
+func (f *finalizing) Blocks() int { return int(f.final.Load()) }
 
 type registers struct {
 	*agreetest.Cluster

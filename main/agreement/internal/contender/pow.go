@@ -3,7 +3,7 @@ package contender
 import (
 	"fmt"
 	"math"
-	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,7 +13,6 @@ import (
 	"6.824/pow"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
-	"6.824/pow/powtest"
 )
 
 // Confirmations is how many blocks a payment waits for. After six, an attacker with a tenth of the
@@ -22,15 +21,20 @@ const Confirmations = 6
 
 // PoW is the ledger of the labs: every node mines with the same power. A client has a payment of
 // its own node's confirmed.
-var PoW = Contender{Name: "pow", Least: 3, Boot: bootMiners,
-	Lies: quorum.CrashFaults, Deceives: overtakes, Betray: doubleSpend} // all with the same power
+var PoW = Contender{Name: "pow", Least: 3,
+	Boot: func(w *sim.World, n int) Cluster {
+		return bootMiners(w, consensus.Lab(), n, slices.Repeat([]int{1}, n))
+	},
+	Slowest: 4 * time.Hour, // a client's node has to mine its first coins
+	Crashes: allButOne, Lies: quorum.CrashFaults, Forks: true, Attacks: []Attack{doubleSpend}}
 
-func bootMiners(w *sim.World, n int) Cluster {
-	l := &miners{w: w, params: consensus.Lab(), nodes: make([]*pow.Node, n)}
+// bootMiners starts a node for each of the shares of the hash power, which add up to n.
+func bootMiners(w *sim.World, params *consensus.Params, n int, shares []int) *miners {
+	l := &miners{w: w, params: params, nodes: make([]*pow.Node, len(shares))}
 	l.params = l.params.WithGenesis(consensus.LabEpoch-10, 0x2007ffff)
 	target, _, _ := consensus.DecodeCompact(l.params.Genesis.Bits)
-	l.rate = float64(consensus.Work(target)[0]) / float64(l.params.Spacing())
-	for i := range n {
+	rate := float64(consensus.Work(target)[0]) / float64(l.params.Spacing())
+	for i := range shares {
 		l.names = append(l.names, fmt.Sprintf("pow/%d", i))
 	}
 	sigs := ledger.NewSigCache(1000)
@@ -38,7 +42,7 @@ func bootMiners(w *sim.World, n int) Cluster {
 		w.AddMachine(name, func(p *sim.Process) (stop func()) {
 			cfg := pow.Config{Params: l.params, Name: name, Rand: p.Rand("pow"), Host: p,
 				Sigs:     sigs,
-				HashRate: l.rate / float64(n),
+				HashRate: rate * float64(shares[i]) / float64(n),
 				Payout:   l.wallet(i).Key(), Observe: l.observe}
 			for _, peer := range l.names {
 				if peer != name {
@@ -54,6 +58,7 @@ func bootMiners(w *sim.World, n int) Cluster {
 			return node.Kill
 		}).Start()
 	}
+	w.Sleep(0) // does not return if a node has failed to start
 	return l
 }
 
@@ -63,7 +68,6 @@ type miners struct {
 	params *consensus.Params
 	names  []string
 	nodes  []*pow.Node
-	rate   float64      // hashes per second, of all together
 	undone atomic.Int64 // blocks, by the deepest reorganization
 
 	mu     sync.Mutex
@@ -100,15 +104,39 @@ func (l *miners) Undone() int {
 // Work implements [Cluster]. Miners sign nothing but payments, and remember together which of
 // these are good, so nobody can say how many they have checked.
 func (l *miners) Work() Work {
-	return Work{Verified: math.NaN(), Hashes: l.rate * l.w.Now().Seconds()}
+	work := Work{Verified: math.NaN()}
+	for _, node := range l.nodes {
+		tried, err := node.Hashes()
+		l.alive(err)
+		work.Hashes += float64(tried)
+	}
+	return work
 }
 
-// overtakes reports whether miners who keep their blocks to themselves can undo a payment as often
-// as they want: they win every race against its confirmations. Fewer of them need luck.
-func overtakes(liars, n int, seed int64) bool {
-	const races = 100
-	r := rand.New(rand.NewPCG(uint64(seed), 0))
-	return powtest.Races(r, float64(liars)/float64(n), Confirmations, races) == races
+// alive ends the run if a node has stopped by itself.
+func (l *miners) alive(err error) {
+	if err != nil {
+		l.w.Violate("liveness", "", "%v", err)
+	}
+}
+
+func (l *miners) status(node int) pow.Status {
+	s, err := l.nodes[node].Status()
+	l.alive(err)
+	return s
+}
+
+func (l *miners) height(node int) int { return l.status(node).Height }
+
+// Converged implements [LongestChain].
+func (l *miners) Converged() bool {
+	tip := l.status(0).Tip
+	for node := range l.nodes {
+		if l.status(node).Tip != tip {
+			return false
+		}
+	}
+	return true
 }
 
 func (l *miners) wallet(i int) *pow.Wallet { return pow.NewWallet(l.params, []byte(l.names[i])) }
@@ -116,10 +144,7 @@ func (l *miners) wallet(i int) *pow.Wallet { return pow.NewWallet(l.params, []by
 func (l *miners) Replicas() []string { return l.names }
 
 // Blocks implements [Chain].
-func (l *miners) Blocks() int {
-	s, _ := l.nodes[0].Status()
-	return s.Height
-}
+func (l *miners) Blocks() int { return l.height(0) }
 
 // Dial returns a client that pays from its node's wallet. If that node is down, it uses the next.
 func (l *miners) Dial(number int) (decide func(*sim.Actor) bool) {
@@ -135,8 +160,7 @@ func (l *miners) Dial(number int) (decide func(*sim.Actor) bool) {
 }
 
 func (l *miners) pay(number int) *ledger.Tx {
-	i := l.up(number)
-	tx, err := l.wallet(i).Pay(l.nodes[i], ledger.Key{}, 1, 1)
+	tx, err := l.wallet(number).Pay(l.nodes[l.up(number)], ledger.Key{}, 1, 1)
 	if err != nil {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"6.824/kvraft"
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/sim"
+	"6.824/main/agreement/quorum"
 	"6.824/raft"
 	"6.824/raft/rafttest"
 	"6.824/raft/rsm"
@@ -16,8 +17,8 @@ import (
 // Raft is the key/value store of the labs, as it is.
 var Raft = Contender{
 	Name: "raft", Least: 3, Lies: none, Boot: bootRaft, Tell: rafttest.TellLeaders,
-	Executes: is[committed],
-	Formula:  "2(n-1)", Messages: func(n int) float64 { return 2 * float64(n-1) },
+	Crashes: quorum.CrashFaults, Executes: is[committed],
+	Formula: "2(n-1)", Messages: func(n int) float64 { return 2 * float64(n-1) },
 }
 
 func bootRaft(w *sim.World, n int) Cluster {

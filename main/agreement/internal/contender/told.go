@@ -30,7 +30,7 @@ func (t *told) add(w *sim.World, client, decision, before string) {
 		if other == decision { // a version number, say
 			other = "another decision"
 		}
-		w.Violate("clients are told one story", "",
+		w.Violate(oneStory, "",
 			"%s is told that %s %s. Clients were told before that %s does.",
 			client, decision, place, other)
 	}

@@ -23,12 +23,16 @@ var notes = []text{
 		"10 s. The messages of om and streamlet grow fastest with n, so their rows end early.",
 		"不同之处：Raft 是实验中的键值存储，其余协议共用一个更小的服务。时隙和纪元短到网络所允许的极限，" +
 			"而工作量证明每 10 秒出一个区块。om 和 streamlet 的消息数增长最快，故只测到较小的 n。"},
-	{"Not as in textbooks: PBFT signs nothing for a decision, only checkpoints (one in 16 " +
-		"requests) and view changes; all else has codes. \"Proof of stake tolerates half\" is " +
+	{"Not as in textbooks: sm has rounds for fewer than n/2 traitors; with more rounds it would " +
+		"tolerate more. PBFT uses MACs, and signs only view changes and checkpoints (one in 16 " +
+		"requests); its costs are those between two checkpoints. " +
+		"\"Proof of stake tolerates half\" is " +
 		"true of its chain; what votes make final tolerates less than a third, but is never " +
 		"undone. The longest chain grows in both halves of a network, which is why " +
 		"one half is forgotten.",
-		"与教科书不同：PBFT 作决定时不签名，只签检查点（每 16 个请求一次）和视图更换，其余使用消息认证码。" +
+		"与教科书不同：sm 的轮数只够应对少于 n/2 个叛徒，增加轮数可承受更多。" +
+			"PBFT 使用消息认证码，只签视图更换和检查点（每 16 个请求一次）；" +
+			"其代价在两个检查点之间测得。" +
 			"“权益证明能承受一半”只适用于它的链；其最终性只能承受不到三分之一，但永不撤销。最长链在分区的两半中都增长，" +
 			"所以之后会有一半被遗忘。"},
 }

@@ -16,13 +16,17 @@ import (
 
 var (
 	oddsTitle = text{"How final proof of work is", "工作量证明的最终性"}
-	oddsAbout = text{"How long a payment waits for its confirmations, and how often an attacker " +
-		"with 10 or 30 % of the hash power then undoes it. Measured in a million races each, " +
-		"beside the formulas of Nakamoto (2008) and Rosenfeld (2012). Both let the attacker win " +
-		"ties. Here it must get ahead, since nodes keep the block that they saw first.",
-		"一笔付款等待各确认数所需的时间，以及拥有 10% 或 30% 算力的攻击者随后撤销它的概率：" +
-			"各测量一百万次竞赛，并与中本聪（2008）和 Rosenfeld（2012）的公式对照。两个公式都假定平局时攻击者获胜；" +
-			"而这里节点保留最先看到的区块，攻击者必须领先。"}
+	oddsAbout = text{"How long a payment waits for its confirmations (measured, with the " +
+		"smallest n), and how often an attacker with 10 or 30 % of the hash power then undoes " +
+		"it. These odds are a model, without nodes or a network: a million races of coin flips " +
+		"each, beside the formulas of Nakamoto (2008) and Rosenfeld (2012). Both let the " +
+		"attacker win ties. In the model it must get ahead, since nodes keep the block that " +
+		"they saw first.",
+		"一笔付款等待各确认数所需的时间（以最小的 n 实测），" +
+			"以及拥有 10% 或 30% 算力的攻击者随后撤销它的概率。" +
+			"这些概率来自模型，不运行节点和网络：各进行一百万次抛硬币竞赛，" +
+			"并与中本聪（2008）和 Rosenfeld（2012）的公式对照。两个公式都假定平局时攻击者获胜；" +
+			"而节点保留最先看到的区块，故模型中攻击者必须领先。"}
 )
 
 // attackers are shares of the hash power.
@@ -34,10 +38,11 @@ func (r Report) odds() *table.Table {
 	if i < 0 {
 		return nil
 	}
-	heads := []table.Column{{Head: r.in(text{"confirmations", "确认数"}), Right: true},
+	heads := []table.Column{{Head: r.in(text{"blocks", "确认数"}), Right: true},
 		{Head: r.in(text{"after", "等待"}), Right: true}}
 	for _, q := range attackers {
-		for _, head := range []string{fmt.Sprintf("%.0f %%", 100*q), "Nakamoto", "Rosenfeld"} {
+		model := fmt.Sprintf("%.0f %% %s", 100*q, r.in(text{"model", "模型"}))
+		for _, head := range []string{model, "Nakamoto", "Rosenfeld"} {
 			heads = append(heads, table.Column{Head: head, Right: true})
 		}
 	}

@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"slices"
 	"strings"
 
 	"6.824/main/agreement/internal/trial"
+	"6.824/main/internal/chart"
 	"6.824/main/internal/screen"
 )
 
@@ -51,8 +53,8 @@ func (r Report) Page(w io.Writer) error {
 	page := struct {
 		Lang, Title, Intro, Protocol, Again, Breaks, Watch string
 		Tables                                             []pageTable
-		Charts                                             []chart
-		Odds                                               string
+		Charts                                             []chart.Chart
+		OddsTitle, Odds                                    string
 		Notes                                              []string
 	}{
 		Lang:     [2]string{"en", "zh"}[r.index],
@@ -61,10 +63,10 @@ func (r Report) Page(w io.Writer) error {
 		Again:    r.in(text{"This number again:", "重新测量此数字："}),
 		Breaks:   r.in(text{"One fault too many, as a picture:", "多一个故障时的运行图："}),
 		Watch:    r.in(text{"Watch it here", "在此观看"}),
-		Intro: r.in(text{"Only the column that says so quotes papers: every other number was " +
+		Intro: r.in(text{"Except where a column names a paper or a model, every number was " +
 			"measured on one simulated network. Choose a number to see the command that " +
 			"measures it again, and if it is underlined, the run that one more fault breaks.",
-			"除注明出自论文的一列外，每个数字都是在同一个模拟网络上测量所得。点击任一数字可看到重新测量它的命令；" +
+			"除注明出自论文或模型的列外，每个数字都是在同一个模拟网络上测量所得。点击任一数字可看到重新测量它的命令；" +
 				"带下划线的数字还附有多一个故障时失败的运行。"}),
 	}
 	for part, title := range parts {
@@ -73,14 +75,14 @@ func (r Report) Page(w io.Writer) error {
 		}
 	}
 	for _, c := range r.Columns {
-		if c.grows {
+		if c.grows && slices.ContainsFunc(r.Results, c.has) {
 			page.Charts = append(page.Charts, newChart(r.Language, c, r.Results))
 		}
 	}
 	if odds := r.odds(); odds != nil {
 		var b strings.Builder
 		odds.Print(screen.Plain(&b))
-		page.Odds = b.String()
+		page.OddsTitle, page.Odds = r.in(oddsTitle), b.String()
 		page.Notes = append(page.Notes, r.in(oddsAbout))
 	}
 	for _, note := range notes {

@@ -2,6 +2,7 @@ package report
 
 import (
 	"bytes"
+	"errors"
 	"math"
 	"strings"
 	"testing"
@@ -17,21 +18,21 @@ import (
 const all = trial.Costs | trial.Failing | trial.Halving | trial.Lying
 
 var results = []trial.Result{
-	{Protocol: "raft", N: 3, Paper: 4, Made: all, Decides: true,
+	{Protocol: "raft", N: 3, Paper: 4, Made: all,
 		Steady: trial.Steady{Latency: 40 * time.Millisecond, Chain: 4, First: 2.0000001,
 			Last: 3.5, Messages: 4, Bytes: 100.8, Busiest: 4, Heartbeats: 50},
 		Crashes: trial.Crashes{Survived: 1, Failover: 398 * time.Millisecond}},
-	{Protocol: "raft", N: 5, Paper: 8, Made: all, Decides: true,
+	{Protocol: "raft", N: 5, Paper: 8, Made: all,
 		Steady: trial.Steady{Latency: 40 * time.Millisecond, Chain: 4, First: 2, Last: 3,
 			Messages: 8, Bytes: 201.6, Busiest: 8, Heartbeats: 100},
 		Crashes: trial.Crashes{Survived: 2}},
-	{Protocol: "pow", N: 3, Paper: math.NaN(), Made: all, Decides: true,
+	{Protocol: "pow", N: 3, Paper: math.NaN(), Made: all,
 		Lies: trial.Lies{Stood: 1},
 		Steady: trial.Steady{Latency: time.Minute, First: math.NaN(), Last: math.NaN(),
 			Messages: 25.5, Block: 10 * time.Second,
 			Work: contender.Work{Hashes: 32}, Waits: []time.Duration{11 * time.Second}},
 		Split: trial.Split{Left: 3, Right: 4, Undone: 7}},
-	{Protocol: "stuck", N: 3},
+	{Protocol: "stuck", N: 3, Err: errors.New("no decision")},
 }
 
 func report(l Language, some ...trial.Result) Report {
@@ -44,30 +45,30 @@ func TestPrint(t *testing.T) {
 	require.NoError(t, err)
 	report(english, results...).Print(screen.Plain(&out))
 	require.Contains(t, out.String(), `
-protocol  n  delays  causal  first  last  per second
-raft      3       4       4      2  3.50       25000
-          5       4       4      2     3       12500
-pow       3    6000       –      –     –        0.10
-stuck     3       –       –      –     –           –
+protocol  n  delays  causal   first    last  per second (model)
+raft      3       4       4       2    3.50               25000
+          5       4       4       2       3               12500
+pow       3    6000       –       –       –                0.10
+stuck     3  failed  failed  failed  failed              failed
 `)
 	require.Contains(t, out.String(), `
-protocol  n  messages  paper  heartbeats  bytes  signed  verified  hashes
-raft      3         4      4          50    101       0         0       0
-          5         8      8         100    202       0         0       0
-pow       3      25.5      –           –      0       0         0      32
-stuck     3         –      –           –      –       –         –       –
+protocol  n  messages   paper  heartbeats   bytes  signed  verified  hashes
+raft      3         4       4          50     101       0         0       0
+          5         8       8         100     202       0         0       0
+pow       3      25.5       –           –       0       0         0      32
+stuck     3    failed  failed      failed  failed  failed    failed  failed
 `)
 	require.Contains(t, out.String(), `
-protocol  n  crashes  lies  failover  cut in half  undone
-raft      3        1     0     400ms        halts       0
-          5        2     0        0s        halts       0
-pow       3        0     1        0s        forks       7
-stuck     3        –     –         –            –       –
+protocol  n  crashes    lies  failover  cut in half  undone
+raft      3        1       0     400ms        halts       0
+          5        2       0        0s        halts       0
+pow       3        0       1        0s        forks       7
+stuck     3   failed  failed    failed       failed  failed
 `)
 	require.Contains(t, out.String(), "\ncut in half: what an even partition does")
 	require.Contains(t, out.String(), `
-confirmations  after   10 %  Nakamoto  Rosenfeld  30 %  Nakamoto  Rosenfeld
-            1    11s  3.1 %      20 %       20 %  31 %      63 %       60 %
+blocks  after  10 % model  Nakamoto  Rosenfeld  30 % model  Nakamoto  Rosenfeld
+     1    11s       3.1 %      20 %       20 %        31 %      63 %       60 %
 `)
 	for line := range strings.Lines(out.String()) {
 		require.LessOrEqual(t, screen.Columns(strings.TrimSuffix(line, "\n")), widest)
@@ -110,7 +111,20 @@ func TestPage(t *testing.T) {
 	require.Equal(t, 1, strings.Count(out.String(), " data-run="))
 	require.Contains(t, out.String(), "-protocols raft -n 5 -columns messages")
 	require.Contains(t, out.String(), "-protocols raft -n 5 -break lies -o run.html")
-	require.Equal(t, 4, strings.Count(out.String(), "<polyline"), "two protocols in two charts")
+	require.Equal(t, 6, strings.Count(out.String(), `class="point"`), "three rows in two charts")
+}
+
+func TestChartOfOneSizeHasLabelledPoints(t *testing.T) {
+	messages, err := Choose("messages")
+	require.NoError(t, err)
+	html, err := newChart(Language{}, messages[0], []trial.Result{results[0], results[2]}).HTML()
+	require.NoError(t, err)
+	for _, want := range []string{ // on an axis from 1 to 100
+		`<text y="0.00%".*>raft<`, `x="30.10%" y="0.00%".*\n.*>4<`,
+		`<text y="100.00%".*>pow<`, `x="70.33%" y="100.00%".*\n.*>25.5<`,
+	} {
+		require.Regexp(t, want, html)
+	}
 }
 
 func TestChoose(t *testing.T) {

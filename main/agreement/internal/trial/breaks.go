@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
 
@@ -16,7 +17,7 @@ var Kinds = []string{"crashes", "lies"}
 func Break(t *testing.T, c contender.Contender, n int, kind, file string) (what string,
 	err error) {
 	r := &Recorder{Path: file, Header: trace.Header{
-		Suite: "agreement", Scenario: c.Name + " " + kind, Seed: 1,
+		Suite: "agreement", Scenario: c.Name + " " + kind,
 		Again: fmt.Sprintf("go run ./main/agreement -protocols %s -n %d -break %s",
 			c.Name, n, kind),
 	}}
@@ -25,16 +26,17 @@ func Break(t *testing.T, c contender.Contender, n int, kind, file string) (what 
 		if c.Boot == nil {
 			return "", fmt.Errorf("%s: a general who says nothing is a traitor: see lies", c.Name)
 		}
-		_, _ = MeasureCrashes(t, c, n, 1, r)
+		if err = Measure(t, c, n, Failing, 1).Err; err == nil {
+			_, err = MeasureCrashes(t, c, n, 1, r)
+		}
 	case "lies":
-		liars := MeasureLies(t, c, n, 1).Stood + 1
-		for r.Seed = 0; r.Seed < 20 && r.Err == nil && r.Violation == nil; { // luck plays a part
-			r.Seed++
-			Deceived(t, c, n, liars, r.Seed, r)
+		bound := Measure(t, c, n, Lying, 1)
+		if err = bound.Err; err == nil {
+			_, err = Deceived(t, c, n, bound.Stood+1, 1, r)
 		}
 	}
-	if r.Err != nil {
-		return "", r.Err
+	if err = cmp.Or(err, r.Err); err != nil {
+		return "", err
 	}
 	if r.Violation == nil {
 		return "", fmt.Errorf("%s: nothing breaks %d replicas, as long as one is left", c.Name, n)

@@ -109,14 +109,11 @@ func (c *causes) chain(answered time.Duration) (length int) {
 }
 
 // next returns the replica to crash next: the one that the client has asked last, which leads if
-// anybody does, or else the last one that is up.
+// anybody does, or else the first one that is up, where a client without messages sits.
 func (c *causes) next(w *sim.World) (name string) {
 	for _, m := range w.Machines() {
-		if m.Up() && !fault.IsClient(m.Name()) {
+		if m.Up() && !fault.IsClient(m.Name()) && (name == "" || m.Name() == c.asked) {
 			name = m.Name()
-			if name == c.asked {
-				return name
-			}
 		}
 	}
 	return name

@@ -3,6 +3,7 @@ package trial
 import (
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"6.824/labrpc/labtest/sim"
@@ -11,19 +12,45 @@ import (
 
 // log holds the times at which a client's requests were decided.
 type log struct {
-	name string
-	mu   sync.Mutex
-	at   []time.Duration
+	name   string
+	decide func(*sim.Actor) bool
+
+	mu sync.Mutex
+	at []time.Duration
 
 	stopped, ended bool
 }
 
-// decisions starts a client that asks for one decision after the other.
-func decisions(w *sim.World, cluster contender.Cluster, number int) *log {
-	l := &log{name: clientName(number)}
-	decide := cluster.Dial(number)
+// dial returns a client that has asked for nothing yet.
+func dial(cluster contender.Cluster, number int) *log {
+	return &log{name: clientName(number), decide: cluster.Dial(number)}
+}
+
+// ask asks for one decision and returns how long it took. If there is none within the limit, ask
+// ends the run with a violation and does not return.
+func (l *log) ask(w *sim.World, limit time.Duration) time.Duration {
+	var decided atomic.Bool
+	w.Go(fmt.Sprint(l.name, " times request ", l.since(0)), func(a *sim.Actor) {
+		if a.Sleep(limit); !decided.Load() {
+			w.Violate("liveness", "", "no decision within %v", limit)
+		}
+	})
+	began := w.Now()
+	if !l.decide(w.Self()) {
+		w.Violate("liveness", "", "a request of %s failed", l.name)
+		w.FailNow()
+	}
+	decided.Store(true)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.at = append(l.at, w.Now())
+	return w.Now() - began
+}
+
+// keepAsking makes the client ask for one decision after the other, in the background.
+func (l *log) keepAsking(w *sim.World) *log {
 	w.Go(l.name+" asks", func(a *sim.Actor) {
-		for decide(a) {
+		for l.decide(a) {
 			l.mu.Lock()
 			l.at = append(l.at, a.Now())
 			l.ended = l.stopped
@@ -78,13 +105,13 @@ func (l *log) since(t time.Duration) (n int) {
 	return n
 }
 
-// gap returns by how much the first decision after a time took longer than the one before.
-func (l *log) gap(t time.Duration) time.Duration {
+// wait returns how long after a time the next decision came, 0 if none has.
+func (l *log) wait(t time.Duration) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for i, at := range l.at {
-		if at > t && i > 1 {
-			return max(0, at-l.at[i-1]-(l.at[i-1]-l.at[i-2]))
+	for _, at := range l.at {
+		if at > t {
+			return at - t
 		}
 	}
 	return 0

@@ -17,36 +17,43 @@ type Crashes struct {
 	Failover time.Duration
 }
 
-// warmUp is how long the first decisions may take: a ledger needs coins first.
-const warmUp = time.Hour
+// othersGoOn is the check that one crash too many violates.
+const othersGoOn = "the others go on"
 
 // MeasureCrashes crashes one replica after the other, each time the one that the client asks,
 // until there are no more decisions. That is the violation which ends the run.
 func MeasureCrashes(t *testing.T, c contender.Contender, n int, seed int64, show *Recorder) (
-	result Crashes, ok bool) {
-	began := false
+	result Crashes, err error) {
 	outcome := show.run(t, c, n, seed, func(w *sim.World, cluster contender.Cluster) {
 		count := watch(w, cluster)
-		decided := decisions(w, cluster, 0)
-		if !w.Eventually(warmUp, func() bool { return decided.since(0) >= 5 }) {
-			return
+		client := dial(cluster, 0)
+		const warmUp, samples = 2, 3
+		var usual time.Duration
+		for i := range warmUp + samples {
+			if latency := client.ask(w, c.Patience()); i >= warmUp {
+				usual += latency / samples
+			}
+			w.Sleep(contender.Delta)
 		}
-		began = true
-		patience := decided.patience()
-		for down := range n - 1 {
+		asked, patience := w.Now(), client.patience()
+		client.keepAsking(w)
+		w.Sleep(contender.Delta / 2) // the request is on its way to the first replica to crash
+		for down := 1; down < n; down++ {
 			w.Machine(count.next(w)).Crash(disk.Keep)
-			crashed := w.Now()
-			if !w.Eventually(patience, func() bool { return decided.since(crashed) >= 2 }) {
-				w.Violate("the others go on", "", "%d of %d replicas are down, and for %v "+
-					"nothing has been decided.", down+1, n, patience)
+			crashed, limit := w.Now(), patience
+			if c.Forks { // fewer nodes make fewer blocks
+				limit = patience * time.Duration(n) / time.Duration(n-down)
+			}
+			// The first answer may have been on its way.
+			if !contender.Eventually(w, limit, func() bool { return client.since(crashed) >= 2 }) {
+				w.Violate(othersGoOn, "", "%d of %d replicas are down, and for %v no new request "+
+					"has been decided.", down, n, limit.Round(time.Second))
 				return
 			}
-			if result.Survived++; result.Survived == 1 {
-				result.Failover = decided.gap(crashed)
-			}
+			result = Crashes{Survived: down, Failover: max(0, client.wait(asked)-usual)}
 		}
 	})
-	return result, began && outcome.Frozen == ""
+	return result, failure(outcome, othersGoOn)
 }
 
 // Split is what an even partition does.
@@ -59,17 +66,15 @@ type Split struct {
 
 // MeasureSplit cuts an even number of replicas into two halves with a client each, and joins them
 // again.
-func MeasureSplit(t *testing.T, c contender.Contender, n int, seed int64) (s Split, ok bool) {
-	done := run(t, c, n+n%2, seed, func(w *sim.World, cluster contender.Cluster) {
+func MeasureSplit(t *testing.T, c contender.Contender, n int, seed int64) (s Split, err error) {
+	outcome := unrecorded.run(t, c, n+n%2, seed, func(w *sim.World, cluster contender.Cluster) {
 		all := cluster.Replicas()
 		half := len(all) / 2
-		left, right := decisions(w, cluster, 0), decisions(w, cluster, half)
+		left, right := dial(cluster, 0).keepAsking(w), dial(cluster, half).keepAsking(w)
 		both := func(since time.Duration, least int) func() bool {
 			return func() bool { return min(left.since(since), right.since(since)) >= least }
 		}
-		if !w.Eventually(warmUp, both(0, 2)) {
-			return
-		}
+		contender.Await(w, c.Patience(), "decision", both(0, 2))
 		patience, span := max(left.patience(), right.patience()), max(left.span(), right.span())
 		w.Inject(fault.Schedule{{Kind: "partition", Groups: [][]string{
 			append([]string{left.name}, all[:half]...),
@@ -77,12 +82,33 @@ func MeasureSplit(t *testing.T, c contender.Contender, n int, seed int64) (s Spl
 		w.Sleep(time.Second) // what was on its way has arrived
 		cut := w.Now()
 		w.Sleep(span)
-		s.Left, s.Right = left.since(cut), right.since(cut)
-		w.Heal()
-		if w.Eventually(patience, both(w.Now(), 1)) {
-			ok = w.Eventually(patience, func() bool { return left.end() && right.end() })
-			s.Undone = cluster.Undone()
+		if c.Forks { // each half confirms a request that was made after the cut
+			contender.Await(w, c.Patience(), "decision in both halves", both(cut, 2))
 		}
+		s.Left, s.Right = left.since(cut), right.since(cut)
+		if !c.Forks && s.Left+s.Right > 0 {
+			w.Violate("half is no quorum", "", "the halves made %d and %d decisions",
+				s.Left, s.Right)
+		}
+		w.Heal()
+		patience = max(patience, c.Patience())
+		contender.Await(w, patience, "decision after the partition", both(w.Now(), 1))
+		contender.Await(w, patience, "last answer",
+			func() bool { return left.end() && right.end() })
+		s.Undone = undone(w, c, cluster, c.Forks)
 	})
-	return s, ok && done
+	return s, failure(outcome)
+}
+
+// undone returns how many decisions were taken back, once the replicas agree. That must be some
+// after a fork, and none otherwise.
+func undone(w *sim.World, c contender.Contender, cluster contender.Cluster, forked bool) int {
+	if chain, ok := cluster.(contender.LongestChain); ok {
+		contender.Await(w, c.Patience(), "common chain", chain.Converged)
+	}
+	k := cluster.Undone()
+	if (k > 0) != forked {
+		w.Violate("only a fork undoes decisions", "", "%d decisions were taken back", k)
+	}
+	return k
 }

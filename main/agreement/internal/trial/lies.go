@@ -16,10 +16,14 @@ type Lies struct {
 }
 
 // MeasureLies looks for the largest number of liars that does no harm.
-func MeasureLies(t *testing.T, c contender.Contender, n int, seed int64) Lies {
-	return Lies{border(c.Lies(n), n, func(liars int) bool {
-		return Deceived(t, c, n, liars, seed, nil)
-	})}
+func MeasureLies(t *testing.T, c contender.Contender, n int, seed int64) (l Lies, err error) {
+	l.Stood = border(c.Lies(n), n, func(liars int) (harm bool) {
+		if err == nil {
+			harm, err = Deceived(t, c, n, liars, seed, nil)
+		}
+		return harm
+	})
+	return l, err
 }
 
 // border returns the largest number of liars among n that does no harm. It begins with a guess,
@@ -37,26 +41,34 @@ func border(guess, n int, harm func(liars int) bool) int {
 	return guess
 }
 
-// Deceived reports whether this many liars can deceive clients in one of these ways: they tell one
-// story to half of the honest replicas and another one to the rest, or they tell clients what is
-// almost right. If they succeed, show has the run.
-func Deceived(t *testing.T, c contender.Contender, n, liars int, seed int64, show *Recorder) bool {
-	switch {
-	case show != nil && c.Betray != nil:
-		return show.play(t, c, seed, func(w *sim.World) { c.Betray(w, n, liars) }).Violation != nil
-	case c.Fight != nil:
-		return !c.Fight(n, liars).Agreed
-	case c.Deceives != nil:
-		return c.Deceives(liars, n, seed)
-	}
-	for _, attack := range []func(*sim.World, contender.Cluster, int){twoStories, falseAnswers} {
-		if show.run(t, c, n, seed, func(w *sim.World, cluster contender.Cluster) {
-			attack(w, cluster, liars)
-		}).Violation != nil {
-			return true
+// Deceived reports whether this many liars succeed with one of the protocol's own attacks or, if
+// it has none, with [twoStories] or [falseAnswers]. If they do, show has the run.
+func Deceived(t *testing.T, c contender.Contender, n, liars int, seed int64, show *Recorder) (
+	bool, error) {
+	attacks := c.Attacks
+	if attacks == nil {
+		attacks = []contender.Attack{
+			func(w *sim.World, n, liars int) { twoStories(w, c.Boot(w, n), liars) },
+			func(w *sim.World, n, liars int) { falseAnswers(w, c.Boot(w, n), liars) },
 		}
 	}
-	return false
+	attempts := int64(1)
+	if c.Forks && 2*liars == n { // equal sides win every other race, however long it is
+		attempts = 20
+	}
+	for attempt := range attempts {
+		for _, attack := range attacks {
+			outcome := show.play(t, c, (seed-1)*attempts+attempt+1,
+				func(w *sim.World) { attack(w, n, liars) })
+			if err := failure(outcome, contender.Safety...); err != nil {
+				return false, err
+			}
+			if outcome.Violation != nil {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
 }
 
 // enough is how long liars try.
@@ -81,7 +93,7 @@ func twoStories(w *sim.World, cluster contender.Cluster, liars int) {
 		{Kind: "partition", Groups: sides[:]}})
 	w.Sleep(time.Millisecond)
 	for i := range sides {
-		decisions(w, cluster, i)
+		dial(cluster, i).keepAsking(w)
 	}
 	w.Sleep(enough)
 }
@@ -91,10 +103,8 @@ func twoStories(w *sim.World, cluster contender.Cluster, liars int) {
 func falseAnswers(w *sim.World, cluster contender.Cluster, liars int) {
 	const places = 24 // more than three for each field of an answer
 	count := watch(w, cluster)
-	decided := decisions(w, cluster, 0)
-	if !w.Eventually(enough, func() bool { return decided.since(0) >= 5 }) {
-		return
-	}
+	decided := dial(cluster, 0).keepAsking(w)
+	contender.Await(w, enough, "decision", func() bool { return decided.since(0) >= 5 })
 	each := max(enough/places, 2*decided.average()) // time for an answer, however slow
 	all := cluster.Replicas()
 	first := max(0, slices.Index(all, count.asked))
@@ -105,5 +115,6 @@ func falseAnswers(w *sim.World, cluster contender.Cluster, liars int) {
 			For: each, From: names, To: []string{decided.name}, N: i + 1})
 	}
 	w.Inject(lies)
+	w.AtLeast("hit:lie", 1)
 	w.Sleep(places * each)
 }

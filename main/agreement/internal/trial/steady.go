@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -40,37 +41,50 @@ func (s Steady) Throughput(perMessage time.Duration) float64 {
 // settle is how long a new cluster has before the first request, to elect a leader.
 const settle = 3 * time.Second
 
-// MeasureSteady measures n replicas over some decisions. It reports false if they did not decide.
+// phases is the time over which the pauses between requests vary. With equal pauses, all requests
+// would come at the same point between two heartbeats, or of an epoch. It is the longest of those
+// periods: an epoch of proof of stake.
+const phases = 14 * contender.Delta
+
+// MeasureSteady measures n replicas over some decisions.
 func MeasureSteady(t *testing.T, c contender.Contender, n, decisions int, seed int64) (
-	s Steady, ok bool) {
-	ok = run(t, c, n, seed, func(w *sim.World, cluster contender.Cluster) {
+	s Steady, err error) {
+	if c.Fight != nil {
+		outcome := unrecorded.play(t, c, seed, func(w *sim.World) { s = measureBattle(w, c, n) })
+		return s, failure(outcome)
+	}
+	outcome := unrecorded.run(t, c, n, seed, func(w *sim.World, cluster contender.Cluster) {
 		count := watch(w, cluster)
 		executed := observe(w, c)
-		decide := cluster.Dial(0)
+		client := dial(cluster, 0)
 		w.Sleep(settle)
 		for range 3 { // the client finds the leader
-			decide(w.Self())
+			client.ask(w, c.Patience())
 			w.Sleep(settle / 10)
 		}
-		blocks, from, before := height(cluster), w.Now(), cluster.Work()
+		blocks, from, before := nextBlock(w, c, cluster), w.Now(), cluster.Work()
 		count.reset()
-		for range decisions {
-			w.Sleep(contender.Delta)
+		for i := range decisions {
+			w.Sleep(contender.Delta + phases*time.Duration(i)/time.Duration(decisions))
 			count.forget()
 			executed.forget()
 			began := w.Now()
-			decide(w.Self())
+			client.ask(w, c.Patience())
 			answered := w.Now()
 			w.Sleep(settle / 10) // until all know the decision
 			s.Latency += answered - began
 			s.Chain = max(s.Chain, count.chain(answered))
 			first, last := executed.after(began+contender.Delta, n)
+			if math.IsNaN(last) && !c.Forks {
+				w.Violate("liveness", "", "only %d of %d replicas have executed a request",
+					len(executed.at), n)
+			}
 			s.First += first / float64(decisions)
 			s.Last += last / float64(decisions)
 		}
 		s.Latency /= time.Duration(decisions)
 		s.Decisions = float64(decisions)
-		if blocks = height(cluster) - blocks; blocks > 0 {
+		if blocks = nextBlock(w, c, cluster) - blocks; blocks > 0 {
 			s.Decisions, s.Block = float64(blocks), (w.Now()-from)/time.Duration(blocks)
 		}
 		if c, ok := cluster.(interface{ Waits() []time.Duration }); ok {
@@ -86,14 +100,19 @@ func MeasureSteady(t *testing.T, c contender.Contender, n, decisions int, seed i
 		for _, messages := range count.PerNode {
 			s.Busiest = max(s.Busiest, float64(messages)/s.Decisions)
 		}
+		undone(w, c, cluster, false)
 	})
-	return s, ok
+	return s, failure(outcome)
 }
 
-// height returns the number of blocks that a chain has, 0 if the cluster has none.
-func height(cluster contender.Cluster) int {
-	if c, ok := cluster.(contender.Chain); ok {
-		return c.Blocks()
+// nextBlock waits until a chain grows, so that costs are those of whole blocks, and returns its
+// length. It returns 0 if the cluster is no chain.
+func nextBlock(w *sim.World, c contender.Contender, cluster contender.Cluster) int {
+	chain, ok := cluster.(contender.Chain)
+	if !ok {
+		return 0
 	}
-	return 0
+	before := chain.Blocks()
+	contender.Await(w, c.Patience(), "new block", func() bool { return chain.Blocks() > before })
+	return chain.Blocks()
 }

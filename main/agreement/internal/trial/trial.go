@@ -4,7 +4,10 @@
 package trial
 
 import (
+	"errors"
+	"fmt"
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -32,8 +35,8 @@ type Result struct {
 	N        int
 	Paper    float64 // messages per decision according to the literature; NaN if it does not say
 
-	Made    Experiment // what follows is of these
-	Decides bool       // if not, there is nothing else
+	Made Experiment // what follows is of these
+	Err  error      // how the protocol is broken; if it is, there is nothing else
 	Steady
 	Crashes
 	Split
@@ -42,6 +45,9 @@ type Result struct {
 
 // Breaks reports whether one more fault of a kind breaks the protocol: [Break] shows that.
 func (r Result) Breaks(kind string) bool {
+	if r.Err != nil {
+		return false
+	}
 	if kind == "crashes" {
 		return r.Made&Failing != 0 && r.Survived < r.N-1
 	}
@@ -52,51 +58,58 @@ const decisionsPerRun = 10
 
 // Measure makes some experiments with a number of seeds each.
 func Measure(t *testing.T, c contender.Contender, n int, which Experiment, seeds int) (r Result) {
-	for seed := range int64(seeds) {
-		one := Result{Protocol: c.Name, N: n, Paper: math.NaN(), Made: which, Decides: true}
-		if c.Messages != nil {
-			one.Paper = c.Messages(n)
+	for done := range seeds {
+		seed := int64(done + 1)
+		one, err := measure(t, c, n, which, seed)
+		if err != nil {
+			return Result{Protocol: c.Name, N: n,
+				Err: fmt.Errorf("%s, %d replicas, seed %d: %w", c.Name, n, seed, err)}
 		}
-		if c.Fight != nil {
-			return one.fought(c)
-		}
-		do := func(e Experiment, measure func(seed int64) bool) {
-			one.Decides = one.Decides && (which&e == 0 || measure(seed+1))
-		}
-		do(Costs, func(seed int64) (ok bool) {
-			one.Steady, ok = MeasureSteady(t, c, n, decisionsPerRun, seed)
-			return ok
-		})
-		do(Failing, func(seed int64) (ok bool) {
-			one.Crashes, ok = MeasureCrashes(t, c, n, seed, nil)
-			return ok
-		})
-		do(Halving, func(seed int64) (ok bool) {
-			one.Split, ok = MeasureSplit(t, c, n, seed)
-			return ok
-		})
-		do(Lying, func(seed int64) bool {
-			one.Lies = MeasureLies(t, c, n, seed)
-			return true
-		})
-		if !one.Decides {
-			return one
-		}
-		r = r.with(one, int(seed))
+		r = r.with(one, done)
 	}
 	return r
 }
 
-// fought adds what can be measured of the generals. Nothing about them depends on a seed.
-func (r Result) fought(c contender.Contender) Result {
-	b := c.Fight(r.N, 0)
-	r.Made &= Costs | Lying
-	r.Latency = time.Duration(b.Rounds) * contender.Delta
-	r.Chain, r.First, r.Last = b.Rounds, float64(b.Rounds), float64(b.Rounds) // all obey at once
-	r.Messages, r.Work = float64(b.Messages), b.Work
-	r.Bytes, r.Busiest, r.Heartbeats = math.NaN(), math.NaN(), math.NaN()
-	r.Lies = MeasureLies(nil, c, r.N, 0)
-	return r
+// measure makes some experiments with one seed, and compares the bounds with theory.
+func measure(t *testing.T, c contender.Contender, n int, which Experiment, seed int64) (r Result,
+	err error) {
+	if c.Boot == nil {
+		which &= Costs | Lying
+	}
+	r = Result{Protocol: c.Name, N: n, Paper: math.NaN(), Made: which}
+	if c.Messages != nil {
+		r.Paper = c.Messages(n)
+	}
+	if which&Costs != 0 {
+		r.Steady, err = MeasureSteady(t, c, n, decisionsPerRun, seed)
+	} else { // a fault gets the blame only if the protocol works without it
+		_, err = MeasureSteady(t, c, n, 1, seed)
+	}
+	if err != nil {
+		return r, fmt.Errorf("without faults: %w", err)
+	}
+	if which&Failing != 0 {
+		if r.Crashes, err = MeasureCrashes(t, c, n, seed, nil); err != nil {
+			return r, fmt.Errorf("with crashes: %w", err)
+		}
+		if r.Survived != c.Crashes(n) {
+			return r, fmt.Errorf("crashes: tolerates %d, in theory %d", r.Survived, c.Crashes(n))
+		}
+	}
+	if which&Halving != 0 {
+		if r.Split, err = MeasureSplit(t, c, n, seed); err != nil {
+			return r, fmt.Errorf("cut in half: %w", err)
+		}
+	}
+	if which&Lying != 0 {
+		if r.Lies, err = MeasureLies(t, c, n, seed); err != nil {
+			return r, fmt.Errorf("with liars: %w", err)
+		}
+		if r.Stood != c.Lies(n) {
+			return r, fmt.Errorf("lies: tolerates %d, in theory %d", r.Stood, c.Lies(n))
+		}
+	}
+	return r, nil
 }
 
 // with combines the result of a number of seeds with that of one more: costs are averaged, and for
@@ -114,6 +127,9 @@ func (r Result) with(one Result, seeds int) Result {
 	duration(&r.Latency, one.Latency)
 	duration(&r.Block, one.Block)
 	duration(&r.Failover, one.Failover)
+	for i := range r.Waits {
+		duration(&r.Waits[i], one.Waits[i])
+	}
 	average(&r.First, one.First)
 	average(&r.Last, one.Last)
 	average(&r.Heartbeats, one.Heartbeats)
@@ -151,14 +167,15 @@ func (r *Recorder) run(t *testing.T, c contender.Contender, n int, seed int64,
 func (r *Recorder) play(t *testing.T, c contender.Contender, seed int64,
 	scenario func(*sim.World)) *sim.Outcome {
 	cfg := sim.Config{
-		Label: c.Name, Scenario: c.Name, Seed: seed, Limit: 24 * time.Hour, Patience: time.Minute,
-		Delay: labrpc.Constant(contender.Delta),
+		Label: c.Name, Scenario: c.Name, Seed: seed, Limit: 30 * 24 * time.Hour,
+		Patience: time.Minute, Delay: labrpc.Constant(contender.Delta),
 	}
 	if r != nil && r.Err == nil {
 		tell := func(sim.Event) string { return "" }
 		if c.Tell != nil {
 			tell = c.Tell()
 		}
+		r.Seed = seed
 		outcome, err := labtest.Record(t, r.Path, r.Header, tell, cfg, scenario)
 		if r.Err = err; outcome != nil {
 			r.Violation = outcome.Violation
@@ -168,10 +185,16 @@ func (r *Recorder) play(t *testing.T, c contender.Contender, seed int64,
 	return sim.Run(t, cfg, scenario)
 }
 
-// run makes an experiment. It reports false if the protocol did not get as far as the experiment
-// needs.
-func run(t *testing.T, c contender.Contender, n int, seed int64,
-	experiment func(*sim.World, contender.Cluster)) bool {
-	outcome := (*Recorder)(nil).run(t, c, n, seed, experiment)
-	return outcome.Violation == nil && outcome.Frozen == ""
+// unrecorded runs experiments without a trace.
+var unrecorded *Recorder
+
+// failure returns what went wrong in a run, unless it is the violation of an expected check.
+func failure(o *sim.Outcome, expected ...string) error {
+	switch {
+	case o.Frozen != "":
+		return errors.New(o.Frozen)
+	case o.Violation != nil && !slices.Contains(expected, o.Violation.Check):
+		return o.Violation
+	}
+	return nil
 }

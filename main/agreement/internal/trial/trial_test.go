@@ -20,8 +20,8 @@ func TestSteady(t *testing.T) {
 		}
 		t.Run(c.Name, func(t *testing.T) {
 			for _, n := range []int{c.Least, 2*c.Least - 1} {
-				s, ok := MeasureSteady(t, c, n, 10, 1)
-				require.True(t, ok)
+				s, err := MeasureSteady(t, c, n, 10, 1)
+				require.NoError(t, err)
 				if s.Block > 0 { // a client's requests come on top; one size is slow enough
 					require.InEpsilon(t, c.Messages(n), s.Messages, .2, c.Formula)
 					break
@@ -38,24 +38,32 @@ func TestSteady(t *testing.T) {
 }
 
 func TestFaults(t *testing.T) {
-	crashes, ok := MeasureCrashes(t, contender.Raft, 5, 1, nil)
-	require.True(t, ok)
+	crashes, err := MeasureCrashes(t, contender.Raft, 5, 1, nil)
+	require.NoError(t, err)
 	require.Equal(t, 2, crashes.Survived)
 	require.Positive(t, crashes.Failover)
-	split, ok := MeasureSplit(t, contender.Raft, 5, 1)
-	require.True(t, ok)
+	split, err := MeasureSplit(t, contender.Raft, 5, 1)
+	require.NoError(t, err)
 	require.Zero(t, split)
 
 	for _, longest := range []contender.Contender{contender.StakeChain, contender.PoW} {
-		crashes, ok = MeasureCrashes(t, longest, 3, 1, nil)
-		require.True(t, ok)
+		crashes, err = MeasureCrashes(t, longest, 3, 1, nil)
+		require.NoError(t, err)
 		require.Equal(t, 2, crashes.Survived)
-		split, ok = MeasureSplit(t, longest, 4, 1)
-		require.True(t, ok)
+		split, err = MeasureSplit(t, longest, 4, 1)
+		require.NoError(t, err)
 		require.Positive(t, split.Left)
 		require.Positive(t, split.Right)
 		require.GreaterOrEqual(t, split.Undone, contender.Confirmations)
 	}
+}
+
+func TestSeedsDrawOtherLeaders(t *testing.T) {
+	one, err := MeasureSplit(t, contender.StakeChain, 4, 1)
+	require.NoError(t, err)
+	other, err := MeasureSplit(t, contender.StakeChain, 4, 2)
+	require.NoError(t, err)
+	require.NotEqual(t, one, other)
 }
 
 // Lamport, Shostak and Pease 1982: the messages of loyal generals, and how many traitors they
@@ -76,24 +84,31 @@ func TestGenerals(t *testing.T) {
 		{contender.Signed, 31, 16, 900, 15},
 	} {
 		r := Measure(t, x.c, x.n, Costs|Lying, 1)
+		require.NoError(t, r.Err)
+		require.Greater(t, r.Bytes, r.Messages)
 		require.Equal(t, []int{x.rounds, x.messages, x.traitors},
 			[]int{r.Delays(), int(r.Messages), r.Stood}, "%s, n = %d", x.c.Name, x.n)
 		require.Equal(t, r.Paper, r.Messages)
 		if x.c.Name == "sm" {
 			require.EqualValues(t, x.n, r.Signed, "everybody signs once")
+			require.Equal(t, 2, r.Chain, "loyal generals are silent after two rounds")
+		} else {
+			require.Equal(t, x.rounds, r.Chain)
 		}
 	}
 }
 
 // The experiment finds the bounds of the literature, from above and from below.
 func TestLies(t *testing.T) {
-	for _, c := range contender.All[2:] {
+	for _, c := range contender.All {
 		t.Run(c.Name, func(t *testing.T) {
 			literature := c.Lies
 			for _, off := range []int{-1, 1} {
 				c.Lies = func(n int) int { return max(0, literature(n)+off) }
 				n := c.Least + (off+1)/2 // odd, and even
-				require.Equal(t, literature(n), MeasureLies(t, c, n, 1).Stood, "n = %d", n)
+				lies, err := MeasureLies(t, c, n, 1)
+				require.NoError(t, err)
+				require.Equal(t, literature(n), lies.Stood, "n = %d", n)
 			}
 		})
 	}

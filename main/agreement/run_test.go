@@ -1,0 +1,103 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/sim"
+	"6.824/main/agreement/internal/contender"
+	"6.824/main/agreement/internal/report"
+	"6.824/main/internal/doctest"
+	"6.824/main/internal/screen"
+)
+
+// command runs the command with some flags and, if there are any, other protocols.
+func command(t *testing.T, flags string, protocols ...contender.Contender) (status int,
+	stdout, stderr string) {
+	t.Helper()
+	o, err := parse(strings.Fields(flags), nil)
+	require.NoError(t, err)
+	if protocols != nil {
+		o.protocols = protocols
+	}
+	var out, errs bytes.Buffer
+	status = run(t.Context(), t, o, screen.Plain(&out), screen.Plain(&errs))
+	return status, out.String(), errs.String()
+}
+
+func TestManualsQuoteTheOutput(t *testing.T) {
+	here, err := os.Getwd()
+	require.NoError(t, err)
+	t.Chdir(t.TempDir())
+	for flags, manuals := range map[string][]string{
+		"-n 4": {"README.md"},
+		"-protocols paxos -n 3 -break lies -o run.html": {"README.md"},
+	} {
+		status, stdout, stderr := command(t, flags)
+		require.Equal(t, good, status, stderr)
+		for _, manual := range manuals {
+			doctest.Check(t, filepath.Join(here, manual), "go run ./main/agreement "+flags, stdout)
+		}
+	}
+}
+
+// brokenProtocols returns protocols by what the command must say about them.
+func brokenProtocols() map[string]contender.Contender {
+	panics := func(w *sim.World) {
+		w.AddMachine("node", func(*sim.Process) func() { panic("planted") }).Start()
+		w.Sleep(0)
+	}
+	miners, generals, stuck := contender.PoW, contender.Oral, contender.Raft
+	miners.Boot = func(w *sim.World, n int) contender.Cluster {
+		panics(w)
+		return contender.PoW.Boot(w, n)
+	}
+	generals.Fight = func(w *sim.World, n int) contender.Work {
+		panics(w)
+		return contender.Oral.Fight(w, n)
+	}
+	stuck.Slowest = time.Second
+	stuck.Boot = func(w *sim.World, n int) contender.Cluster {
+		cluster := contender.Raft.Boot(w, n)
+		for _, name := range cluster.Replicas() {
+			w.Machine(name).Pause()
+		}
+		return cluster
+	}
+	return map[string]contender.Contender{
+		"(?s)pow, 4 replicas, seed 1: .*planted":            miners,
+		"(?s)om, 4 replicas, seed 1: .*planted":             generals,
+		"raft, 4 replicas, seed 1: .*no decision within 1s": stuck,
+	}
+}
+
+func TestBrokenProtocolFailsEveryColumn(t *testing.T) {
+	var head strings.Builder
+	require.NoError(t, report.Report{Columns: report.All}.CSV(&head))
+	for _, column := range strings.Split(strings.TrimSpace(head.String()), ",")[2:] {
+		t.Run(column, func(t *testing.T) {
+			for want, c := range brokenProtocols() {
+				status, stdout, stderr := command(t, "-n 4 -columns "+column, c, contender.Signed)
+				require.Equal(t, bad, status, c.Name)
+				require.Regexp(t, want, stderr)
+				require.Regexp(t, c.Name+` +4 +failed\nsm +4 +[0-9–]+\n`, stdout)
+			}
+		})
+	}
+}
+
+func TestBrokenProtocolIsNotShownAsOneFaultTooMany(t *testing.T) {
+	for _, kind := range []string{"crashes", "lies"} {
+		for _, c := range brokenProtocols() {
+			status, stdout, _ := command(t, "-protocols raft -n 4 -break "+kind, c)
+			require.Equal(t, bad, status, c.Name)
+			require.Empty(t, stdout)
+		}
+	}
+}
