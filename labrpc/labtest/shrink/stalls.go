@@ -33,7 +33,7 @@ type stallSearch struct {
 	until   time.Time
 	rand    *rand.Rand
 	others  fault.Schedule // the injected faults that are no stalls
-	windows fault.Schedule // in which the scenario allows stalls
+	longest time.Duration  // of the stalls that the scenario draws
 }
 
 // fewerStalls searches for up to half of the budget.
@@ -41,11 +41,9 @@ func (s *shrinker) fewerStalls() {
 	x := stallSearch{shrinker: s, until: time.Now().Add(s.Budget / 2),
 		rand: rand.New(rand.NewPCG(uint64(s.Case.Seed), 0)), others: withStalls(s.Injected, nil)}
 	for _, f := range s.Injected {
-		if f.Kind == fault.Stalls {
-			x.windows = append(x.windows, f)
-		}
+		x.longest = max(x.longest, f.Longest)
 	}
-	if len(s.Stalls) == 0 || len(x.windows) == 0 || x.gains(nil) {
+	if len(s.Stalls) == 0 || x.longest == 0 || x.gains(nil) {
 		return
 	}
 	if x.cutTail(); len(s.Stalls) == 0 {
@@ -130,23 +128,12 @@ func hasSite(s fault.Schedule, site string) bool {
 	return slices.ContainsFunc(s, func(f fault.Fault) bool { return f.Site == site })
 }
 
-// at returns faults that draw stalls like a given one, at its site, between two times. to is 0 for
-// no end. They stay within the scenario's windows: outside, it expects progress.
-func (x *stallSearch) at(like fault.Fault, from, to time.Duration) (faults fault.Schedule) {
-	n, longest := 1<<x.rand.IntN(4), max(like.For, time.Millisecond)<<x.rand.IntN(10)
-	for _, f := range x.windows {
-		end := to
-		if f.For > 0 {
-			end = min(f.At+f.For, cmp.Or(to, f.At+f.For))
-		}
-		f.At = max(f.At, from) + time.Duration(x.rand.IntN(1000)) // which changes the draws
-		if end > 0 && end <= f.At {
-			continue
-		}
-		f.For, f.Site, f.N, f.Longest = max(end-f.At, 0), like.Site, n, min(f.Longest, longest)
-		faults = append(faults, f)
-	}
-	return faults
+// at returns a fault that draws stalls like a given one, at its site, from a time on. span is 0
+// for no end.
+func (x *stallSearch) at(like fault.Fault, from, span time.Duration) fault.Schedule {
+	return fault.Schedule{{Kind: fault.Stalls, Site: like.Site, For: span, N: 1 << x.rand.IntN(4),
+		At:      max(from, 1) + time.Duration(x.rand.IntN(1000)), // which changes the draws
+		Longest: min(x.longest, max(like.For, time.Millisecond)<<x.rand.IntN(10))}}
 }
 
 // around returns stalls to try instead of the present ones: some of these, or new ones shortly
@@ -158,8 +145,8 @@ func (x *stallSearch) around(culprit fault.Fault) fault.Schedule {
 		from := x.rand.IntN(len(x.Stalls))
 		return without(x.Stalls, from, from+1+x.rand.IntN(len(x.Stalls)-from))
 	case 1:
-		return x.at(culprit, culprit.At-span, culprit.At+culprit.For+span)
+		return x.at(culprit, culprit.At-span, culprit.For+2*span)
 	}
 	from := time.Duration(x.rand.Int64N(int64(x.Ended) + 1))
-	return x.at(culprit, from, from+culprit.For+span)
+	return x.at(culprit, from, culprit.For+span)
 }

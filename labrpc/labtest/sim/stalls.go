@@ -39,6 +39,9 @@ const NoDeadlock = "no deadlock"
 func (w *World) Stall(span time.Duration) {
 	r := w.Rand("stalls")
 	w.AtLeast("hit:"+fault.Stall, 1)
+	if w.stalling {
+		w.director.Allow(w.Now() + span)
+	}
 	// Many stalls slow a system down until little happens, and few rarely hit.
 	w.Inject(fault.Schedule{{At: 1, For: span - 1, Kind: fault.Stalls, N: 16 << r.IntN(3),
 		Longest: longStall >> []int{0, 0, 2, 4}[r.IntN(4)]}})
@@ -56,6 +59,10 @@ func (w *World) direct(mode Stalls) {
 	w.stalling = brief || mode == LongStalls || slices.ContainsFunc(w.override, fault.IsStall)
 	if w.stalling || w.Traced() {
 		w.director = stalls.NewDirector(directed{w}, w.seed, w.stalling)
+	}
+	if mode == LongStalls && (w.plan == nil || !w.plan.Played) {
+		// With other stalls the scenario's phases shift. None may fall where it expects progress.
+		w.director.Allow(0)
 	}
 	if brief {
 		w.Inject(fault.Schedule{{At: 1, Kind: fault.Stalls, N: 8, Longest: briefStall}})

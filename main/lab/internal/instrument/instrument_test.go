@@ -28,6 +28,8 @@ func TestSites(t *testing.T) {
 		"return <-c":                    "•return <-c",
 		"select { case <-c: g() }":      "•select { case <-c:• g() }",
 		"for m := range applyCh { m }":  "for m := range applyCh {• m }",
+		"if !done.Load() { g() }":       "•if !done.Load() {• g() }",
+		"wg.Go(func() {})":              "wg.Go(•Go(•func() {}))",
 		"go g(x)":                       "go •Go(•g)(x)•",
 		"atomic.AddInt32(&n, 2)":        "•atomic.AddInt32(&n, 2)•",
 		"n.Store(n.Load() + 1)":         "•n.Store(•After(•n.Load()) + 1)•",

@@ -25,6 +25,14 @@ func (f *file) visit(n ast.Node) bool {
 		if op, ok := f.operationIn(n.Cond); ok {
 			f.after(n.Body.Lbrace+1, op.place, next(n.Body.List, n.Body.Rbrace))
 		}
+	case *ast.IfStmt: // check, then act
+		op, ok := f.operationIn(n.Init)
+		if !ok {
+			op, ok = f.operationIn(n.Cond)
+		}
+		if ok && op.after {
+			f.after(n.Body.Lbrace+1, op.place, next(n.Body.List, n.Body.Rbrace))
+		}
 	case *ast.RangeStmt:
 		if n.Value == nil && channelName.MatchString(types.ExprString(n.X)) {
 			f.after(n.Body.Lbrace+1, place{"a receive", n.For}, next(n.Body.List, n.Body.Rbrace))
@@ -37,6 +45,11 @@ func (f *file) visit(n ast.Node) bool {
 		x, ok := n.Fun.(*ast.SelectorExpr)
 		if ok && x.Sel.Name == "AfterFunc" && f.imported(x.X) == "time" && len(n.Args) == 2 {
 			f.goroutine(place{"AfterFunc", n.Pos()}, n.Args[1])
+		}
+		if ok && x.Sel.Name == "Go" && len(n.Args) == 1 { // of a WaitGroup or an errgroup
+			if fn, ok := n.Args[0].(*ast.FuncLit); ok {
+				f.goroutine(place{"Go", n.Pos()}, fn)
+			}
 		}
 	}
 	return true
@@ -190,6 +203,8 @@ func (f *file) call(call *ast.CallExpr) operation {
 		return operation{at, true, false}
 	case "Call", "Get", "Put": // an RPC, directly or by a clerk
 		return operation{at, true, false}
+	case "Start", "GetState", "Submit", "Query", "Snapshot": // the layer below locks by itself
+		return operation{at, false, true}
 	case "Load", "Store", "Swap", "CompareAndSwap", "LoadOrStore", "LoadAndDelete", "Delete":
 		return operation{at, true, true}
 	case "Add": // of a counter, not of a time
