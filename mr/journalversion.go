@@ -17,11 +17,10 @@ const journalVersion = 2
 func checkJournalVersion(journal []byte) error {
 	line, _, _ := bytes.Cut(journal, []byte("\n"))
 	sum, value, _ := bytes.Cut(line, []byte(" "))
-	var h struct{ Version int }
-	if string(sum) != checksum(value) || json.Unmarshal(value, &h) != nil {
+	if string(sum) != checksum(value) {
 		return nil // damaged, which parseJournal reports
 	}
-	return format.Check("journal", h.Version, journalVersion)
+	return format.CheckJSON("journal", value, "version", journalVersion)
 }
 
 // parseHeader converts a header of any known version to today's. It also returns the function

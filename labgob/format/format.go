@@ -2,6 +2,7 @@
 package format
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 )
@@ -16,6 +17,17 @@ func Check(what string, version, latest int) error {
 	if version <= latest {
 		return nil
 	}
-	return fmt.Errorf("%w: %s of version %d, but this release reads up to version %d; upgrade it",
-		ErrNewer, what, version, latest)
+	return fmt.Errorf("%w: %s of version %d, but this release reads up to version %d; "+
+		"use a later release", ErrNewer, what, version, latest)
+}
+
+// CheckJSON is [Check] for the version in a field of a JSON object. It ignores the other fields,
+// whose types a later version may have changed, and returns nil if there is no such version.
+func CheckJSON(what string, object []byte, field string, latest int) error {
+	var fields map[string]json.RawMessage
+	var version int
+	if json.Unmarshal(object, &fields) != nil || json.Unmarshal(fields[field], &version) != nil {
+		return nil
+	}
+	return Check(what, version, latest)
 }

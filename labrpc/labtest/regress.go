@@ -106,7 +106,7 @@ func (s *Suite) again(t *testing.T, sc Scenario, all []regression) (failures []s
 		if err := s.fits(g.Case); err != nil {
 			return nil, fmt.Errorf("%s: %w", g.path, err)
 		}
-		if g.Scenario != sc.Name {
+		if s.current(g.Scenario) != sc.Name {
 			continue
 		}
 		if slices.ContainsFunc(g.Faults, fault.IsStall) && !stalls.Instrumented.Load() {
@@ -152,9 +152,18 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 	return res
 }
 
+// current returns the suite's name for a scenario, which may have been renamed.
+func (s *Suite) current(name string) string {
+	if slices.ContainsFunc(s.Scenarios, func(sc Scenario) bool { return sc.Name == name }) {
+		return name
+	}
+	return contract.Renamed(name)
+}
+
 // fits returns an error if the suite can't run a case.
 func (s *Suite) fits(c *shrink.Case) error {
-	i := slices.IndexFunc(s.Scenarios, func(sc Scenario) bool { return sc.Name == c.Scenario })
+	name := s.current(c.Scenario)
+	i := slices.IndexFunc(s.Scenarios, func(sc Scenario) bool { return sc.Name == name })
 	switch {
 	case c.Suite != s.Name:
 		return c.Errorf("the case belongs to the suite %s, not to %s", c.Suite, s.Name)
@@ -181,7 +190,7 @@ func (s *Suite) replay(t *testing.T, sc Scenario) bool {
 	if err := s.fits(c); err != nil {
 		t.Fatalf("%s: %v", path, err)
 	}
-	if c.Scenario != sc.Name {
+	if s.current(c.Scenario) != sc.Name {
 		t.Skipf("%s is a case of %s", path, c.Scenario)
 	}
 	res := s.runCase(t, sc, c, path)

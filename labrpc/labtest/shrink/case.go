@@ -16,6 +16,8 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labgob/format"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/jsonl"
 	"6.824/labrpc/labtest/sim"
@@ -48,6 +50,7 @@ type header struct {
 	Sizes   map[string]int `json:"sizes,omitempty"`
 	Until   string         `json:"until,omitempty"`
 	Digest  string         `json:"digest,omitempty"`
+	Version int            `json:"version,omitempty"` // not written while it is 1
 }
 
 // Errorf returns an error about the case's header.
@@ -88,7 +91,7 @@ func (c *Case) WriteTo(w io.Writer) (int64, error) {
 		fmt.Fprintf(&b, "# %s\n", line)
 	}
 	head := header{c.Name(), c.Package, c.Test, c.Seed, c.Check, c.Played, c.Nodes, c.Sizes, "",
-		c.Digest}
+		c.Digest, 0}
 	if c.Until > 0 {
 		head.Until = c.Until.String()
 	}
@@ -140,6 +143,9 @@ func Load(r io.Reader) (*Case, error) {
 }
 
 func parseHeader(line []byte) (*Case, error) {
+	if err := format.CheckJSON("case", line, "version", contract.CaseVersion); err != nil {
+		return nil, err
+	}
 	var j header
 	d := json.NewDecoder(bytes.NewReader(line))
 	d.DisallowUnknownFields()

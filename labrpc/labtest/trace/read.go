@@ -8,6 +8,7 @@ import (
 	"os"
 	"regexp"
 
+	"6.824/labgob/format"
 	"6.824/labrpc/labtest/textfile"
 )
 
@@ -52,6 +53,9 @@ func (t *Trace) line(n int, text []byte) error {
 }
 
 func (t *Trace) header(text []byte) error {
+	if err := format.CheckJSON("trace", text, "version", Version); err != nil {
+		return err
+	}
 	switch err := json.Unmarshal(text, &t.Header); {
 	case err != nil || t.Header.Version == 0 || t.Header.Scenario == "":
 		return errors.New("not a trace of labtest")

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"6.824/labgob/format"
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/lab/internal/sweep"
 )
@@ -63,6 +64,9 @@ func Read(path string) (*Class, error) {
 	lines := textfile.NewScanner(f, sweep.Limits)
 	for lines.ScanRecord() {
 		if c.Header.Version == 0 {
+			if err := format.CheckJSON("grades", lines.Bytes(), "grades", version); err != nil {
+				return nil, fmt.Errorf("%s: %w", path, err)
+			}
 			err = json.Unmarshal(lines.Bytes(), &c.Header)
 			if err != nil || c.Header.Version != version {
 				return nil, fmt.Errorf("%s: not a result file of lab grade", path)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"6.824/labgob/format"
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
@@ -121,12 +122,11 @@ func (r *Results) parse(lines *textfile.Scanner) error {
 
 func (r *Results) line(n int, text []byte) error {
 	if r.Header.Version == 0 {
-		switch err := json.Unmarshal(text, &r.Header); {
-		case err != nil || r.Header.Version == 0 || r.Header.N < 1:
+		if err := format.CheckJSON("result file", text, "sweep", version); err != nil {
+			return err
+		}
+		if json.Unmarshal(text, &r.Header) != nil || r.Header.Version < 1 || r.Header.N < 1 {
 			return errors.New("not a result file of lab run -shard")
-		case r.Header.Version != version:
-			return fmt.Errorf("a result file of version %d; this lab reads version %d",
-				r.Header.Version, version)
 		}
 		r.Parts = make([][]runner.Part, len(r.Header.Scenarios))
 		return nil
@@ -178,7 +178,7 @@ func Check(path string) error {
 		case !info.Mode().IsRegular():
 			return fmt.Errorf("%s is not a regular file", name)
 		case info.Size() > 0:
-			if _, err := Read(name); err != nil && !torn(name) {
+			if _, err := Read(name); errors.Is(err, format.ErrNewer) || err != nil && !torn(name) {
 				return fmt.Errorf("won't overwrite %w", err)
 			}
 		}

@@ -187,7 +187,7 @@ func TestReadErrors(t *testing.T) {
 		"":                                       "not a result file",
 		"hello\n":                                "not a result file",
 		"{}\n":                                   "not a result file",
-		`{"sweep":2,"of":1}` + "\n":              "version 2; this lab reads version 1",
+		`{"sweep":2,"of":1}` + "\n":              "newer format: result file of version 2",
 		head + part + part:                       "line 3: s/TestX: duplicate seeds, from 1 on",
 		head + "nonsense\n":                      "line 2: ",
 		head + `{"scenario":4}` + "\n":           "line 2: no such scenario",

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 
+	"6.824/labgob/format"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/textfile"
 )
 
@@ -62,6 +64,9 @@ func ReadCase(path string) (Case, error) {
 			continue
 		}
 		var c Case
+		if err := format.CheckJSON("case", line, "version", contract.CaseVersion); err != nil {
+			return c, fmt.Errorf("%s: %w", path, err)
+		}
 		switch err := json.Unmarshal(line, &c); {
 		case err != nil:
 			return c, fmt.Errorf("%s: line %d: not JSON: %w", path, n, err)

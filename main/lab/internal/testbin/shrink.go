@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // ShrinkOptions configure [Binary.Shrink].
@@ -51,9 +54,14 @@ func (b Binary) Shrink(ctx context.Context, test string, seed int64, opt ShrinkO
 
 // Replay runs a case. If the case can't be run, the result has no digest and the output says why.
 func (b Binary) Replay(ctx context.Context, test, file string) (Result, Outcome, error) {
-	b.Flags = append(slices.Clone(b.Flags), "-lab.replay="+file)
+	run := b
+	run.Flags = append(slices.Clone(b.Flags), "-lab.replay="+file)
 	var result Result
-	out, err := b.Run(ctx, Batch{Tests: []string{test}, First: 1, Seeds: 1},
+	out, err := run.Run(ctx, Batch{Tests: []string{test}, First: 1, Seeds: 1},
 		func(r Result) { result = r })
+	parent, name := path.Split(test)
+	if renamed := contract.Renamed(name); renamed != name && result.Replayed == "" {
+		return b.Replay(ctx, parent+renamed, file)
+	}
 	return result, out, err
 }

@@ -143,7 +143,7 @@ func TestReadErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                    "not a trace of labtest",
 		"hello\n":                             "not a trace of labtest",
-		`{"version":9,"scenario":"X"}` + "\n": "a trace of version 9; this lab reads version 2",
+		`{"version":9,"scenario":"X"}` + "\n": "newer format: trace of version 9",
 		head + "{}\n":                         "line 2: not an event",
 		head + "[1]\n":                        "line 2: ",
 		head + `{"digest":"","ok":true}` + "\n{}\n": "line 3: more data after the end",

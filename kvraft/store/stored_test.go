@@ -1,0 +1,14 @@
+package store
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labgob/format"
+	"6.824/raft/rsm"
+)
+
+func TestStoredLayout(t *testing.T) {
+	require.NoError(t, format.CheckLayout(rsm.VersionOf(&Map{}), Op{}, Result{}, stored{}))
+}

@@ -1,0 +1,84 @@
+package raft
+
+import (
+	"bytes"
+	"os"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labgob"
+	"6.824/labrpc"
+)
+
+type storedPut struct {
+	Key string
+	N   int
+}
+
+func init() { labgob.RegisterName("stored.put", storedPut{}) }
+
+// storedState returns the disk of a single peer after two terms. Release b045d1c wrote v1, and
+// 4ec09759 wrote v2 and, with a learner, v3.
+func storedState(t *testing.T, version string) (state, snapshot []byte) {
+	state, err := os.ReadFile("testdata/stored/" + version + ".state")
+	require.NoError(t, err)
+	return state, []byte("snapshot")
+}
+
+func TestStatesOfReleasesOpen(t *testing.T) {
+	for version, learners := range map[string][]int{"v1": nil, "v2": nil, "v3": {5}} {
+		synctest.Test(t, func(t *testing.T) {
+			disk := MakePersister()
+			disk.Save(storedState(t, version))
+			want := []any{7, "值", []byte{0xff, 0}, storedPut{"k", -1}}
+			for term := 2; term <= 3; term++ {
+				applied := make(chan ApplyMsg, 20)
+				rf := Make([]*labrpc.ClientEnd{nil}, 0, disk, applied)
+				defer rf.Kill()
+				require.NoError(t, rf.Err(), version)
+				time.Sleep(time.Second)
+				_, next, _ := rf.Start(term)
+				require.Equal(t, term+1, next, version)
+				want = append(want, term)
+				time.Sleep(time.Second)
+				rf.Kill()
+				require.Equal(t, "snapshot", string((<-applied).Snapshot), version)
+				var got []any
+				for len(applied) > 0 {
+					if m := <-applied; m.Command != nil {
+						got = append(got, m.Command)
+					}
+				}
+				require.Equal(t, want, got, version)
+				members, _ := rf.Members()
+				require.ElementsMatch(t, learners, members.Learners, version)
+			}
+		})
+	}
+}
+
+func TestVersion1TellsTornFromDamaged(t *testing.T) {
+	state, snapshot := storedState(t, "v1")
+	for start := 0; start < len(state); {
+		size, err := frameV1(state[start:])
+		require.NoError(t, err)
+		for i := start; i < start+size; i++ {
+			if start > 0 {
+				got, err := recoverState(state[:i], snapshot)
+				require.NoError(t, err, "cut at %d", i)
+				require.Equal(t, start, got.size)
+				require.Equal(t, 0, got.VotedFor)
+			}
+			for bit := 0; bit < 8 && start+size < len(state); bit++ {
+				damaged := bytes.Clone(state)
+				damaged[i] ^= 1 << bit
+				_, err := recoverState(damaged, snapshot)
+				require.ErrorAs(t, err, new(*CorruptError), "byte %d, bit %d", i, bit)
+			}
+		}
+		start += size
+	}
+}
