@@ -152,7 +152,7 @@ func TestJob(t *testing.T) {
 				"in/a.txt")
 			stdout, stderr, status := mrbeam(t, dir, args...)
 			require.Zero(t, status, stderr)
-			require.Empty(t, stderr)
+			require.Equal(t, "warning: \"in/z\" is not text: it has NUL bytes\n", stderr)
 			require.Contains(t, stdout, c.app+": 5 files on prism in ")
 			requireOutput(t, c.app, dir, out, 4, files...)
 		})
