@@ -130,7 +130,7 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 		sc.Limit = defaultLimit
 	}
 	r := &runner{t: t, suite: s, sc: sc, seed: c.Seed, plan: &c.Plan,
-		again: "lab replay " + fromRoot(path)}
+		again: "lab replay " + quoted(fromRoot(path))}
 	s.onACore(func() {
 		res = r.failing(c.Check, func() *result { return r.once(*flags.trace, nil) })
 	})

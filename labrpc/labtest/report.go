@@ -74,9 +74,17 @@ func reproCommand(r *runner) string {
 	cmd := fmt.Sprintf("go test %s%s -run '%s' -lab.seed=%d",
 		packageDir(), race, runPattern(r.t.Name()), r.seed)
 	if *flags.faults != "" {
-		cmd += " -lab.faults=" + *flags.faults
+		cmd += " -lab.faults=" + quoted(*flags.faults)
 	}
 	return cmd
+}
+
+// quoted returns a path as one word of a shell.
+func quoted(path string) string {
+	if strings.ContainsAny(path, " \t\n'\"`$&;|<>()*?[]{}#!") {
+		return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+	}
+	return path
 }
 
 // runPattern is the argument of -run that selects exactly this test.

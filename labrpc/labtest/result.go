@@ -135,7 +135,7 @@ func (res *result) addShrunk(r *runner, s *shrink.Result) {
 		return
 	}
 	small := *r
-	small.again = "lab replay " + file
+	small.again = "lab replay " + quoted(file)
 	res.Shrunk = &contract.Shrunk{
 		Story: small.story(s.Case, dir), What: s.Outcome.Violation.Text, File: file,
 		Digest: s.Case.Digest, Played: s.Case.Played,

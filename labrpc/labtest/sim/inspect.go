@@ -71,6 +71,9 @@ func (w *World) inspect() {
 		}
 		changes := s.Changes(w.start)
 		in.read, in.recorded = in.read+s.Size(), in.recorded+len(changes)
+		if changes != nil && !sparse {
+			s.due = now + 1 // another of its goroutines may follow up without an event
+		}
 		if changes != nil {
 			w.Record(Event{Kind: trace.Shown, Node: name, Text: trace.Fields,
 				State: json.RawMessage(changes)})

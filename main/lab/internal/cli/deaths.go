@@ -32,9 +32,3 @@ func traceDeath(ctx context.Context, t *runner.Tally) {
 	t.First.Text = fmt.Sprintf("%s\n  trace   %s  (%s; lab view shows it)",
 		strings.TrimSpace(t.First.Text), path, what)
 }
-
-// inFull returns the tallies whose failures are printed in full: the most telling ones.
-func inFull(tallies []*runner.Tally) []*runner.Tally {
-	telling := runner.MostTelling(tallies)
-	return telling[:min(maxReports, len(telling))]
-}

@@ -184,7 +184,10 @@ func (g *grader) failure(ctx context.Context, all []*runner.Tally) *grade.Failur
 		if g.budget > 0 {
 			shrink(limited, t, testbin.ShrinkOptions{Budget: g.budget}, screen.Plain(io.Discard))
 		}
-		f.Text = beginning(f.Text, mostLines)
+		addFields(limited, t)
+		if f.Shrunk == nil { // a story has its own bound, and its end matters most
+			f.Text = beginning(f.Text, mostLines)
+		}
 		traceDeath(limited, t)
 	}
 	g.hints.explain(t)

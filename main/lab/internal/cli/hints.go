@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/evidence"
 	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/runner"
@@ -56,8 +58,7 @@ func (h hinter) all(tallies []*runner.Tally) {
 // explain adds a hint to the first failure of a scenario.
 func (h hinter) explain(t *runner.Tally) {
 	sc := t.Job.Scenario
-	t.First.Text = strings.TrimRight(t.First.Text, "\n") +
-		h.on(sc.Suite, sc.Name, checkOf(t.First.Class, t.First.Check))
+	t.First.Text = strings.TrimRight(t.First.Text, "\n") + h.on(sc.Suite, sc.Name, t.First)
 }
 
 // checkOf returns the check that stands for a failure. A process that died failed none.
@@ -74,24 +75,28 @@ func checkOf(class contract.Class, check string) string {
 	return "no panic"
 }
 
-// on returns the steps of the hint on a failed check of a scenario, as lines of its report.
-func (h hinter) on(suite, scenario, check string) string {
+// on returns the steps of the hint on a failure of a scenario, as lines of its report.
+func (h hinter) on(suite, scenario string, f *runner.Failure) string {
 	if h.steps == 0 {
 		return ""
 	}
-	book, known, err := guide(h.catalog, suite)
+	g, err := loadGuide(h.catalog, suite)
 	if err != nil {
 		return "\n  hint    " + err.Error()
 	}
-	hint := book.On(check)
+	hint := g.book.On(checkOf(f.Class, f.Check))
 	if hint == nil {
 		return ""
 	}
 	fields := []string{"broke   " + hint.What, "rule    " + hint.Rule}[:min(h.steps, 2)]
 	if h.steps > 2 {
-		for i, m := range book.Likely(check, finds(known, scenario)) {
+		for i, m := range g.likely(scenario, f, findings(f, maxHinted), "") {
 			fields = append(fields, []string{"usually ", "or      "}[min(i, 1)]+m.Text)
-			if mutant := example(m, known, scenario); i == 0 && mutant != nil {
+			if m.Seen != nil {
+				fields = append(fields,
+					fmt.Sprintf("seen    at %s: %s", trace.Stamp(m.Seen.At), m.Seen.Text))
+			}
+			if mutant := example(m.Mistake, g.mutants, scenario); i == 0 && mutant != nil {
 				fields = append(fields, "see     "+mutant.Again(suite))
 			}
 		}
@@ -103,24 +108,51 @@ func (h hinter) on(suite, scenario, check string) string {
 	return text.String()
 }
 
-// guide returns the hints of a suite and its mutants.
-func guide(catalog *suites.Catalog, suite string) (b *hints.Book, known []*mutants.Mutant,
-	err error) {
+// A guide has the hints of a suite and its mutants.
+type guide struct {
+	book    *hints.Book
+	mutants []*mutants.Mutant
+}
+
+func loadGuide(catalog *suites.Catalog, suite string) (g *guide, err error) {
+	g = &guide{}
 	var dirs []string
 	for _, lab := range catalog.Labs {
 		if lab.Name == suite {
 			dirs = append(dirs, lab.Conformance)
-			if known, err = mutants.Load(lab.Conformance); err != nil {
-				return nil, nil, err
+			if g.mutants, err = mutants.Load(lab.Conformance); err != nil {
+				return nil, err
 			}
 		}
 	}
+	if len(catalog.Labs) == 0 {
+		return &guide{book: &hints.Book{}}, nil
+	}
+	root := catalog.Labs[0].Root
 	for _, dir := range []string{"main/agreement/agreetest", "main/6.5840/versiontest",
 		"labrpc/labtest"} {
-		dirs = append(dirs, filepath.Join(catalog.Labs[0].Root, filepath.FromSlash(dir)))
+		dirs = append(dirs, filepath.Join(root, filepath.FromSlash(dir)))
 	}
-	b, err = hints.Load(dirs...)
-	return b, known, err
+	if g.book, err = hints.Load(dirs...); err != nil || suite == "raft" {
+		return g, err
+	}
+	raft, err := hints.Load(filepath.Join(root, "raft", "rafttest"))
+	if err == nil {
+		g.book.Borrow("Raft", raft)
+	}
+	return g, err
+}
+
+// likely ranks the mistakes behind a failure of a scenario. It does not use what it knows of the
+// mutants called except.
+func (g *guide) likely(scenario string, f *runner.Failure, seen []evidence.Finding,
+	except string) []hints.Guess {
+	return g.book.Likely(hints.Failure{Check: checkOf(f.Class, f.Check), What: f.What(),
+		Findings: seen, Finds: func(name string) bool {
+			return name != except && slices.ContainsFunc(g.mutants, func(m *mutants.Mutant) bool {
+				return m.Name == name && slices.Contains(m.KilledBy, scenario)
+			})
+		}})
 }
 
 // example returns a mutant of the reference that makes a mistake, if possible one that the
@@ -136,18 +168,10 @@ func example(m *hints.Mistake, known []*mutants.Mutant, scenario string) (found 
 	return found
 }
 
-// finds returns whether a scenario is known to find a mutant.
-func finds(known []*mutants.Mutant, scenario string) func(string) bool {
-	return func(name string) bool {
-		return slices.ContainsFunc(known, func(m *mutants.Mutant) bool {
-			return m.Name == name && slices.Contains(m.KilledBy, scenario)
-		})
-	}
-}
-
-// guide looks up whether the hints on each failure name the mistake that the mutant makes.
+// guide looks up whether the hints on each failure name the mistake that the mutant makes, and
+// whether it would come first if the mutant were unknown.
 func (h *hunted) guide(catalog *suites.Catalog, suite string) error {
-	book, known, err := guide(catalog, suite)
+	g, err := loadGuide(catalog, suite)
 	if err != nil {
 		return err
 	}
@@ -155,11 +179,19 @@ func (h *hunted) guide(catalog *suites.Catalog, suite string) error {
 		if v == nil || !v.Killed() {
 			continue
 		}
-		check := checkOf(v.Failure.Class, v.Failure.Check)
-		if hints.Name(book.Likely(check, finds(known, v.Killer)), v.Mutant.Name) {
+		f, name := *v.Failure, v.Mutant.Name
+		f.Shrunk = v.Shrunk
+		seen := findings(&f, maxHinted)
+		if hints.Rank(g.likely(v.Killer, &f, seen, name), name) == 0 {
+			h.first++
+		} else {
+			h.later = append(h.later, name)
+		}
+		if hints.Rank(g.likely(v.Killer, &f, seen, ""), name) >= 0 {
 			h.hinted++
 		} else {
-			h.misled = append(h.misled, fmt.Sprintf("%s: %s, %q", v.Mutant.Name, v.Killer, check))
+			h.misled = append(h.misled,
+				fmt.Sprintf("%s: %s, %q", name, v.Killer, checkOf(f.Class, f.Check)))
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
 )
 
@@ -18,7 +19,7 @@ func TestHintsComeStepByStep(t *testing.T) {
 	require.NoError(t, err)
 	hint := func(steps int) string {
 		return hinter{steps, catalog}.on("raft", "TestFigure8Exactly",
-			"leaders commit by their own term's entries")
+			&runner.Failure{Check: "leaders commit by their own term's entries"})
 	}
 	require.Empty(t, hint(0))
 	require.Regexp(t, `^\n  broke   A leader has committed an entry of an earlier term.*$`,

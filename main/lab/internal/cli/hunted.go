@@ -21,6 +21,8 @@ type hunted struct {
 	took     time.Duration
 	misled   []string // mutants whose mistake the hints don't name; nil if nobody has looked
 	hinted   int      // mutants whose mistake they do name
+	first    int      // mutants whose mistake comes first, without knowledge of the mutant
+	later    []string // the others
 }
 
 // failed reports whether a mutant survived or could not run, or the reference failed.
@@ -121,6 +123,10 @@ func (h *hunted) print(out screen.Screen, failures bool) {
 	if h.hinted+len(h.misled) > 0 {
 		fmt.Fprintf(out, "\nThe hints name the mistake of %d of %s.\n", h.hinted,
 			plural(h.hinted+len(h.misled), "killed mutant"))
+		fmt.Fprintf(out, "The first hint is right for %d.\n", h.first)
+	}
+	if len(h.later) > 0 {
+		fmt.Fprintln(out, screen.Wrap("It is wrong for "+strings.Join(h.later, ", ")+".", 98, "\n"))
 	}
 	for _, m := range h.misled {
 		fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bad, "MISLED"), m)

@@ -36,7 +36,7 @@ func hunt(ctx context.Context, args []string, out screen.Screen) error {
 	budget := f.Duration("budget", time.Minute,
 		"spend at most this wall time on shrinking a failure")
 	guided := f.Bool("hints", false,
-		"check that the hints on each failure name the mutant's mistake")
+		"check that the hints on each failure name the mutant's mistake, and count the first places")
 	verbose := f.Bool("v", false, "print the failure that killed each mutant")
 	args, err := parse(f, "mutants [suite] [flags]", args, 1, out)
 	if err != nil {
@@ -69,6 +69,7 @@ func hunt(ctx context.Context, args []string, out screen.Screen) error {
 	}
 	defer h.close()
 	alive := false
+	first, ranked := 0, 0 // of the hints
 	for _, o := range all {
 		found, err := o.mutants(chosen)
 		if err != nil {
@@ -85,7 +86,7 @@ func hunt(ctx context.Context, args []string, out screen.Screen) error {
 			opt = &testbin.ShrinkOptions{Budget: *budget,
 				Dir: o.binary.Traces}
 		}
-		if !*shrink && !*verbose { // the traces are for those who see the failures
+		if !*shrink && !*verbose && !*guided { // the traces are for those who see the failures
 			o.binary.Traces = os.DevNull
 		}
 		if asGoTest {
@@ -102,10 +103,15 @@ func hunt(ctx context.Context, args []string, out screen.Screen) error {
 			}
 		}
 		report.print(out, *verbose)
+		first, ranked = first+report.first, ranked+report.first+len(report.later)
 		alive = alive || report.failed()
 		if ctx.Err() != nil {
 			break
 		}
+	}
+	if len(all) > 1 && ranked > 0 {
+		fmt.Fprintf(out, "\nIn all, the first hint is right for %d of %s (%d %%).\n", first,
+			plural(ranked, "mutant"), 100*first/ranked)
 	}
 	switch {
 	case alive:

@@ -177,6 +177,9 @@ func (h *house) build(ctx context.Context, i int, s suites.Suite,
 	if err := h.toolOf(s).BuildTest(ctx, s.ImportPath, b.Path, opt); err != nil {
 		return nil, err
 	}
+	if opt.Race && s.Conformance == "" { // our own implementations report their state
+		b.WithoutRace = h.withoutRace(ctx, s, b.Path, opt)
+	}
 	scenarios, err := b.List(ctx, s.Tests)
 	if err != nil {
 		return nil, err

@@ -15,7 +15,9 @@ import (
 	"6.824/labrpc/labtest/view"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/mutants"
+	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 )
@@ -67,7 +69,7 @@ func replay(ctx context.Context, args []string, out screen.Screen) error {
 	}
 	defer h.close()
 	traces := filepath.Join(h.scratch, "traces")
-	if *page != "" {
+	if *page != "" || *steps == hints.Steps {
 		all[0].binary.Flags = append(all[0].binary.Flags, "-lab.trace="+traces)
 	}
 	result, outcome, err := all[0].replay(ctx, h, c, file)
@@ -83,7 +85,11 @@ func replay(ctx context.Context, args []string, out screen.Screen) error {
 	}
 	text := strings.TrimSpace(result.Replayed)
 	if !result.OK {
-		text += newHinter(ctx, *steps, h.catalog).on(result.Suite, result.Scenario, result.Check)
+		failure := &runner.Failure{Class: result.Class, Check: result.Check, Text: text}
+		if found, _ := filepath.Glob(filepath.Join(traces, "*.jsonl")); len(found) > 0 {
+			failure.Text += "\n  trace   " + found[0]
+		}
+		text += newHinter(ctx, *steps, h.catalog).on(result.Suite, result.Scenario, failure)
 	}
 	fmt.Fprintf(out, "%s %s\n", word, text)
 	if *page != "" {

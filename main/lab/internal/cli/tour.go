@@ -170,12 +170,12 @@ func (h *house) openWith(ctx context.Context, dir string, shown map[string]bool)
 
 // hint adds the first two steps of the hint on each exercise: what broke, and which rule.
 func (h *house) hint(t *tour.Tour) error {
-	book, _, err := guide(h.catalog, t.Lab)
+	g, err := loadGuide(h.catalog, t.Lab)
 	if err != nil {
 		return err
 	}
 	t.Hint(func(check string) string {
-		hint := book.On(check)
+		hint := g.book.On(check)
 		if hint == nil {
 			return "The check is: " + check + "."
 		}

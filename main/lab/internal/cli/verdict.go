@@ -22,7 +22,8 @@ type verdict struct {
 	interrupted bool
 	partial     bool // shares are missing
 	race        bool
-	tip         string // printed below failures
+	tip         string   // printed below failures
+	notes       []string // on the code; see printCourse
 }
 
 func (v *verdict) failed() bool {
@@ -45,8 +46,8 @@ func (v *verdict) err() error {
 	return nil
 }
 
-// print prints a row per scenario, the most telling failures in full, the others in a few lines,
-// and a summary.
+// print prints a row per scenario, a failure per cause (the most telling ones in full, the others
+// in a few lines), and a summary.
 func (v *verdict) print(out screen.Screen) {
 	if v.failed() {
 		fmt.Fprintln(out) // separates the table from the headlines
@@ -68,7 +69,8 @@ func (v *verdict) print(out screen.Screen) {
 	for _, s := range byReason(v.skipped) {
 		fmt.Fprintln(out, out.Paint(screen.Faint, "skipped "+s))
 	}
-	for i, t := range runner.MostTelling(v.tallies) {
+	for i, g := range runner.Groups(v.tallies) {
+		t := g[0]
 		if i <= maxReports {
 			fmt.Fprintln(out)
 		}
@@ -84,6 +86,7 @@ func (v *verdict) print(out screen.Screen) {
 		if t.First.Doubt != "" {
 			fmt.Fprintf(out, "  note    %s\n", t.First.Doubt)
 		}
+		printAlike(out, g)
 	}
 	for _, t := range v.tallies {
 		if reason := t.Vacuous(); reason != "" {
@@ -93,7 +96,9 @@ func (v *verdict) print(out screen.Screen) {
 	if v.failed() && v.tip != "" {
 		fmt.Fprintf(out, "\n%s\n", out.Paint(screen.Faint, v.tip))
 	}
-	fmt.Fprintf(out, "\n%s\n", v.summary(out))
+	fmt.Fprintln(out)
+	printCourse(out, v.tallies, v.notes)
+	fmt.Fprintln(out, v.summary(out))
 }
 
 // untried returns in how many seeds too little happened.

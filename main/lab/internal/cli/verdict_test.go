@@ -47,7 +47,7 @@ func TestEachFailureHasItsCommand(t *testing.T) {
 	require.Contains(t, out.String(), "FAIL: 10 of 60 seeds failed, in 5 of 6 scenarios")
 }
 
-// Safety comes before liveness, a new check before a known one, and then the smallest first.
+// Safety comes before liveness, and then the smallest first. A check is reported once.
 func TestMostTellingFailuresFirst(t *testing.T) {
 	failure := func(class contract.Class, check string, events, steps int) *runner.Failure {
 		return &runner.Failure{Seed: 1, Class: class, Check: check, Text: "TestX seed=1 failed\n",
@@ -73,7 +73,7 @@ func TestMostTellingFailuresFirst(t *testing.T) {
 			order = append(order, name)
 		}
 	}
-	require.Equal(t, []string{"Shrunk", "Short", "Long", "Second", "Died", "Frozen", "Live",
+	require.Equal(t, []string{"Shrunk", "Short", "Long", "Died", "Frozen", "Live",
 		"Vacuous"}, order)
 }
 

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -28,6 +29,9 @@ type Mistake struct {
 	Name    string
 	Text    string
 	Mutants []string // that make it
+
+	Evidence []string       // the facts of package evidence that speak for it
+	Report   *regexp.Regexp // matches the "check: observation" that is typical of it; may be nil
 }
 
 // Book has the hints of a suite.
@@ -74,9 +78,15 @@ func (b *Book) parse(text string) error {
 			m := b.mistake(get("Mistake"))
 			if m == nil {
 				m = &Mistake{Name: get("Mistake"), Text: get("Text")}
+				if fields["Report"] != nil {
+					if m.Report, err = regexp.Compile(get("Report")); err != nil {
+						return fmt.Errorf("the mistake %s: %w", m.Name, err)
+					}
+				}
 				b.Mistakes = append(b.Mistakes, m)
 			}
 			m.Mutants = append(m.Mutants, list(get("Mutants"))...)
+			m.Evidence = append(m.Evidence, list(get("Evidence"))...)
 		default:
 			return fmt.Errorf("%q needs Check, What, Rule and From, or Mistake, Text and Mutants",
 				strings.TrimSpace(part))
@@ -110,6 +120,14 @@ func fieldsOf(part string) (map[string][]string, error) {
 func list(text string) []string {
 	names := strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
 	return slices.Clip(names)
+}
+
+// Borrow adds the mistakes of a layer below, such as a store's Raft. Only findings lead to them.
+func (b *Book) Borrow(layer string, below *Book) {
+	for _, m := range below.Mistakes {
+		b.Mistakes = append(b.Mistakes, &Mistake{Name: layer + " " + m.Name,
+			Text: "In " + layer + ": " + m.Text, Evidence: m.Evidence})
+	}
 }
 
 // On returns the hint on a check, nil if there is none.

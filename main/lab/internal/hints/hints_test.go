@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/main/lab/internal/evidence"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/suites"
@@ -121,4 +122,34 @@ func TestMistakeIsNamedOnce(t *testing.T) {
 	require.NoError(t, b.parse("Mistake: lost\nText: It has gone.\nMutants: b"))
 	require.Equal(t, []*Mistake{{Name: "lost", Text: "It is gone.", Mutants: []string{"a", "b"}}},
 		b.Mistakes)
+}
+
+// Each fact that a trace can show speaks for a mistake, and mistakes name no others.
+func TestEveryFactHasAMistake(t *testing.T) {
+	book, err := Load(conformance(t)...)
+	require.NoError(t, err)
+	var named []string
+	for _, m := range book.Mistakes {
+		named = append(named, m.Evidence...)
+	}
+	slices.Sort(named)
+	require.Equal(t, evidence.Facts(), slices.Compact(named))
+}
+
+func TestEvidenceComesFirst(t *testing.T) {
+	b := &Book{}
+	require.NoError(t, b.parse("Check: c\nWhat: w\nRule: r\nFrom: usual, known, sign"))
+	for _, name := range []string{"unrelated", "usual", "known", "typical", "sign", "late", "early"} {
+		require.NoError(t, b.parse(strings.ReplaceAll(
+			"Mistake: @\nText: t\nEvidence: @\nReport: ^c: @\nMutants: @", "@", name)))
+	}
+	var order []string
+	for _, g := range b.Likely(Failure{Check: "c", What: "typical",
+		Finds: func(mutant string) bool { return mutant == "known" },
+		Findings: []evidence.Finding{{Fact: "unrelated"}, {Fact: "sign"},
+			{Fact: "early", Breach: true}, {Fact: "late", Breach: true}}}) {
+		order = append(order, g.Name)
+	}
+	require.Equal(t, []string{"early", "late", "sign", "typical", "known", "usual"}, order)
+	require.ErrorContains(t, b.parse("Mistake: m\nText: t\nReport: (\nMutants:"), "the mistake m")
 }

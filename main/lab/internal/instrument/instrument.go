@@ -1,6 +1,7 @@
 // Package instrument adds sites to Go source at which a goroutine may stall: see package
 // labrpc/labtest/stall. It goes by syntax alone. A site too many does no harm, since a real
-// goroutine can be descheduled anywhere. No line changes its number.
+// goroutine can be descheduled anywhere. It also sends printed lines into the trace. No line
+// changes its number.
 package instrument
 
 import (
@@ -44,9 +45,10 @@ func Package(sources map[string][]byte) (map[string][]byte, error) {
 		files = append(files, &file{File: syntax, fset: fset, path: path, text: sources[path],
 			generic: generic, table: fmt.Sprint("labSites", i), imports: map[string]string{}})
 	}
-	changed := map[string][]byte{}
+	changed, own := map[string][]byte{}, ownPrints(files)
 	for _, f := range files {
-		if f.instrument(); len(f.edits) > 0 {
+		f.instrument()
+		if f.prints(own); len(f.edits) > 0 {
 			changed[f.path] = f.result()
 		}
 	}

@@ -23,6 +23,7 @@ type Failure struct {
 
 	Shrunk *contract.Shrunk `json:"-"` // nil unless shrinking worked
 	Doubt  string           `json:"-"` // why the failure may not come back
+	Cause  string           `json:"-"` // the mistake that its trace shows; see [Groups]
 }
 
 // Died reports whether the process did, so that the kit wrote no report.
@@ -58,8 +59,8 @@ func (f *Failure) rank() int {
 	return safety
 }
 
-// MostTelling sorts the tallies that have failures: safety before liveness, then one failure of
-// each check before further ones, and then the smallest first.
+// MostTelling sorts the tallies that have failures: what the course asks before the rest, safety
+// before liveness, then one failure of each check before further ones, and then the smallest first.
 func MostTelling(all []*Tally) []*Tally {
 	failed := slices.DeleteFunc(slices.Clone(all), func(t *Tally) bool { return t.First == nil })
 	slices.SortStableFunc(failed, func(a, b *Tally) int { return a.First.compareSize(b.First) })
@@ -70,6 +71,9 @@ func MostTelling(all []*Tally) []*Tally {
 		seen[t.First.Check]++
 	}
 	slices.SortStableFunc(failed, func(a, b *Tally) int {
+		if a.Beyond() != b.Beyond() {
+			return map[bool]int{true: 1, false: -1}[a.Beyond()]
+		}
 		return cmp.Or(cmp.Compare(a.First.rank(), b.First.rank()),
 			cmp.Compare(before[a], before[b]))
 	})

@@ -36,6 +36,8 @@ type Binary struct {
 	Memory int64
 	// Contained runs processes in a container: see [CanContain]
 	Contained bool
+	// WithoutRace returns the path of the same tests, built without -race. It may be nil.
+	WithoutRace func() (string, error)
 }
 
 // command returns a command that runs the binary.

@@ -1,0 +1,43 @@
+package evidence
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+var (
+	fileShared     = sign("file-continued-by-another-process")
+	writtenInPlace = sign("file-never-renamed")
+)
+
+// files examines how the workers of MapReduce write.
+func (r *run) files() {
+	if r.Header.Suite != "mr" {
+		return
+	}
+	open, renamed := map[string]int{}, map[bool]bool{} // by name; by whether they are outputs
+	isOutput := func(name string) bool { return strings.Contains(name, "mr-out") }
+	for i, e := range r.Events {
+		switch n, names := r.byName[e.Node], strings.Fields(e.Text); {
+		case !strings.Contains(e.Node, "worker") || n == nil:
+		case e.Kind == "replace" && len(names) == 2:
+			renamed[isOutput(names[0])] = true
+			delete(open, names[0])
+			delete(open, names[1])
+		case e.Kind == "replace": // it has removed or emptied a file
+			maps.DeleteFunc(open, func(_ string, at int) bool { return r.at(at) < e.At })
+		case e.Kind == "append":
+			if at, ok := open[e.Text]; ok && (r.Events[at].Node != e.Node || n.life(at) != n.life(i)) {
+				r.note(fileShared, i, "%s appended to %s, which an earlier attempt had begun", n,
+					e.Text)
+			}
+			open[e.Text] = i
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(open)) {
+		if strings.HasPrefix(name, "mr-") && !renamed[isOutput(name)] {
+			r.note(writtenInPlace, r.end(), "%s was written under its final name", name)
+		}
+	}
+}

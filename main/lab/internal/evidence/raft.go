@@ -1,0 +1,304 @@
+package evidence
+
+import (
+	"slices"
+	"sort"
+	"strconv"
+	"strings"
+
+	"6.824/labrpc/labtest/trace"
+)
+
+// The names of Figure 2 and Figure 13 of the Raft paper.
+var (
+	termName      = named(`(cur|curr|current|leader|candidate)?term`)
+	entryTermName = named(`(log|entry)?term`)
+	roleName      = named(`(cur|current|server)?(role|state|status)`)
+	voteName      = named(`voted?for`)
+	grantedName   = named(`(vote|is)?granted`)
+	successName   = named(`success|succ|ok`)
+	preVoteName   = named(`(is)?pre(vote)?`)
+	lastIndexName = named(`last(log)?(index|idx)`)
+	lastTermName  = named(`last(log)?term`)
+	prevIndexName = named(`prev?(log)?(index|idx)`)
+	prevTermName  = named(`prev?(log)?term`)
+	logName       = named(`logs?|(log)?entries`)
+	indexName     = named(`(log|command)?(index|idx)`)
+	commitName    = named(`(leader)?commit(ted)?(index|idx)?`)
+	appliedName   = named(`(last)?applied(index)?`)
+	matchName     = named(`match(index|idx)?`)
+	baseName      = named(`(lastincluded?|(last)?snap(shot)?(last)?)(index|idx)|base|index0`)
+	baseTermName  = named(`(lastincluded?|(last)?snap(shot)?(last)?)term`)
+)
+
+// A raft is a server that speaks Raft.
+type raft struct {
+	*run
+	*node
+	size     int    // of its cluster
+	heard    []*rpc // the requests that it got, in order
+	asked    []*rpc // and those that it sent
+	arrivals []arrival
+	views    []view
+}
+
+// The kinds of Raft's RPCs.
+const (
+	requestVote = iota + 1
+	appendEntries
+	installSnapshot
+)
+
+// An rpc is a call of Raft.
+type rpc struct {
+	*call
+	kind            int
+	term, replyTerm int
+	// the candidate's last entry, the one before the new entries, or the snapshot's last
+	index, indexTerm int
+	entries          []int // their terms
+	reach            int   // the last index that the request covers
+	yes, no          bool  // the answer
+}
+
+// An arrival is that of a request or a reply.
+type arrival struct {
+	event int
+	*rpc
+}
+
+// A view has the variables of Figure 2 after an event, each of which may be unknown.
+type view struct {
+	event                       int
+	term, vote, commit, applied int
+	base, last                  int   // the last indices of the snapshot and the log
+	tail                        []int // the terms of the last entries
+	match                       []any
+	role                        string // in the server's own terms
+}
+
+var noView = view{never, unknown, unknown, unknown, unknown, unknown, unknown, nil, nil, ""}
+
+// termAt returns the term of an entry behind the snapshot.
+func (v view) termAt(index int) int {
+	if !known(v.last) || index <= max(0, v.base, v.last-len(v.tail)) || index > v.last {
+		return unknown
+	}
+	return v.tail[len(v.tail)-1-(v.last-index)]
+}
+
+// rafts returns the servers whose Raft is of the course's kind. One with leases, pipelines or
+// changing members, such as ours, keeps other rules.
+func (r *run) rafts() (all []*raft) {
+	guessed := slices.ContainsFunc(r.Events,
+		func(e trace.Event) bool { return strings.HasPrefix(e.Text, trace.Guessed) })
+	for _, n := range r.nodes {
+		s := &raft{run: r, node: n, heard: rpcsOf(n.in), asked: rpcsOf(n.out)}
+		if len(s.heard)+len(s.asked)+len(n.states) == 0 || n.isClient() {
+			continue
+		}
+		for _, peer := range r.nodes {
+			if peer.group() == n.group() && len(peer.starts) > 0 {
+				s.size++
+			}
+		}
+		for _, c := range s.heard {
+			s.arrivals = append(s.arrivals, arrival{c.delivered, c})
+		}
+		for _, c := range s.asked {
+			if c.returned != never {
+				s.arrivals = append(s.arrivals, arrival{c.returned, c})
+			}
+		}
+		slices.SortStableFunc(s.asked, func(a, b *rpc) int { return a.sent - b.sent })
+		slices.SortFunc(s.arrivals, func(a, b arrival) int { return a.event - b.event })
+		for _, state := range n.states {
+			s.views = append(s.views, viewOf(state))
+		}
+		if s.size > 0 && (guessed || len(s.views) > 0 && known(s.views[0].term)) {
+			n.raft, all = s, append(all, s)
+		}
+	}
+	calibrate(all)
+	return all
+}
+
+func rpcsOf(calls []*call) (all []*rpc) {
+	for _, c := range calls {
+		if x := rpcOf(c); x != nil {
+			all = append(all, x)
+		}
+	}
+	return all
+}
+
+// rpcOf returns nil for a call that is not Raft's, or is a pre-vote.
+func rpcOf(c *call) *rpc {
+	method := strings.ToLower(c.method)
+	x := &rpc{call: c, term: c.args.number(termName), replyTerm: c.reply.number(termName)}
+	if !strings.HasPrefix(method, "raft.") || !known(x.term) ||
+		strings.Contains(method, "prevote") || c.args.get(preVoteName) == true {
+		return nil
+	}
+	index, term, answer := prevIndexName, prevTermName, successName
+	switch x.kind = appendEntries; {
+	case strings.Contains(method, "vote"):
+		x.kind, index, term, answer = requestVote, lastIndexName, lastTermName, grantedName
+	case strings.Contains(method, "snap"):
+		x.kind, index, term = installSnapshot, baseName, baseTermName
+	}
+	x.index, x.indexTerm = c.args.number(index), c.args.number(term)
+	x.yes, x.no = c.reply.get(answer) == true, c.reply.get(answer) == false
+	if x.kind == installSnapshot {
+		x.yes = c.reply != nil && !x.no && x.replyTerm <= x.term
+	}
+	for _, field := range c.args {
+		if list, ok := field.([]any); ok && x.kind == appendEntries {
+			x.entries = append(x.entries, termsOf(list)...)
+		}
+	}
+	if x.reach = x.index + len(x.entries); !known(x.index) || !known(x.entries...) {
+		x.reach = unknown
+	}
+	return x
+}
+
+func termsOf(entries []any) (terms []int) {
+	for _, e := range entries {
+		terms = append(terms, asObject(e).number(entryTermName))
+	}
+	return terms
+}
+
+// viewOf reads a server's fields. Its last index may be off by a constant: see calibrate.
+func viewOf(s state) view {
+	o := object{}
+	for name, value := range s.fields {
+		if name, ok := strings.CutPrefix(name, "Raft."); ok {
+			o[name] = value
+		}
+	}
+	v := view{event: s.event, term: o.number(termName), vote: o.number(voteName), last: unknown,
+		commit: o.number(commitName), applied: o.number(appliedName), base: o.number(baseName)}
+	v.role = o.text(roleName)
+	v.match, _ = o.get(matchName).([]any)
+	entries, length := lastItems(o.get(logName))
+	if log := asObject(o.get(logName)); !known(length) {
+		entries, length = lastItems(log.get(logName))
+		v.base = max(v.base, log.number(baseName))
+	}
+	if v.tail = termsOf(entries); known(length) {
+		v.last = max(0, v.base) + length
+	}
+	if len(entries) > 1 && !known(v.base) { // the first entry may stand for the snapshot
+		if last := asObject(entries[len(entries)-1]).number(indexName); last > 0 {
+			v.last, v.base = last+1, last+1-length
+		}
+	} else if len(entries) == 1 && !known(v.base) {
+		v.base = asObject(entries[0]).number(indexName)
+		v.last += max(0, v.base)
+	}
+	return v
+}
+
+// calibrate finds out whether logs begin with a dummy entry, by comparing them with the requests
+// that their servers send. If neither reading fits, logs count as unknown.
+func calibrate(all []*raft) {
+	offsets, samples, misread := map[int]int{}, 0, false
+	for _, s := range all {
+		for _, c := range s.asked {
+			v := s.after(c.sent)
+			if !known(v.last, c.index) || !s.undisturbed(s.node, c.sent, c.sent) {
+				continue
+			}
+			if c.kind == requestVote {
+				offsets[v.last-c.index]++
+				samples++
+			}
+			misread = misread || !known(v.base) && (c.kind == installSnapshot || v.commit > v.last)
+		}
+	}
+	dummy := 0
+	if offsets[1] > offsets[0] {
+		dummy = 1
+	}
+	for _, s := range all {
+		for i := range s.views {
+			if v := &s.views[i]; misread || samples == 0 || offsets[dummy] < samples {
+				v.last = unknown
+			} else if known(v.last) {
+				v.last -= dummy
+			}
+		}
+	}
+}
+
+// before returns the variables before an event.
+func (s *raft) before(event int) view {
+	i := sort.Search(len(s.views), func(i int) bool { return s.views[i].event >= event })
+	if i == 0 || event > s.sampled || s.life(s.views[i-1].event) != s.life(event-1) {
+		return noView
+	}
+	return s.views[i-1]
+}
+
+// after returns the variables at the end of an event's instant, or before a crash in it.
+func (s *raft) after(event int) view {
+	end := s.settled(event)
+	for s.life(end) != s.life(event) {
+		end--
+	}
+	return s.before(end + 1)
+}
+
+// arrived returns what has arrived from one event up to another.
+func (s *raft) arrived(from, to int) []arrival {
+	position := func(event int) int {
+		return sort.Search(len(s.arrivals), func(i int) bool { return s.arrivals[i].event >= event })
+	}
+	return s.arrivals[position(from):position(max(from, to+1))]
+}
+
+// around returns the variables before and after the server handled a request. They are unknown if
+// anything else may have changed them meanwhile.
+func (s *raft) around(c *rpc) (before, after view) {
+	done := c.replied
+	if done == never && c.from.isReplayer() { // which sends old requests one way
+		done = c.delivered
+	}
+	if done == never || s.at(done) != s.at(c.delivered) ||
+		!s.undisturbed(s.node, c.delivered, done) ||
+		len(s.arrived(c.delivered, s.settled(done))) > 1 {
+		return noView, noView
+	}
+	return s.before(c.delivered), s.after(done)
+}
+
+// changes yields the variables before and after each change within one life of the server.
+func (s *raft) changes(yield func(before, after view) bool) {
+	for i := 1; i < len(s.views); i++ {
+		a, b := s.views[i-1], s.views[i]
+		if s.undisturbed(s.node, a.event, b.event) && !yield(a, b) {
+			return
+		}
+	}
+}
+
+// firsts returns the first request of each term in which the server stood, or led.
+func (s *raft) firsts(leading bool) (all []*rpc) {
+	seen := map[int]bool{}
+	for _, c := range s.asked {
+		if (c.kind != requestVote) == leading && !seen[c.term] {
+			seen[c.term], all = true, append(all, c)
+		}
+	}
+	return all
+}
+
+// id returns a server's index among its peers.
+func (n *node) id() int {
+	if id, err := strconv.Atoi(n.name[len(n.group()):]); err == nil {
+		return id
+	}
+	return unknown
+}

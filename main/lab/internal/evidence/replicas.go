@@ -1,0 +1,139 @@
+package evidence
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+)
+
+var (
+	replicasDiffer   = sign("replicas-differ")
+	restoredDiffers  = sign("restored-replica-differs")
+	sessionsDiffer   = sign("sessions-differ")
+	applierStuck     = sign("applier-stuck")
+	followersKeepLog = sign("only-leaders-compact")
+)
+
+// A replica is the state of a service that has applied everything that is committed.
+type replica struct {
+	*node
+	state
+	applied int
+}
+
+// replicas compares the services on the servers of a group where they have applied the same log.
+func (r *run) replicas() {
+	type position struct {
+		group   string
+		applied int
+	}
+	var all []replica
+	for _, n := range r.nodes {
+		if n.raft == nil || len(n.states) == 0 || r.Header.Suite == "raft" {
+			continue
+		}
+		n.raft.applier()
+		all = append(all, n.raft.caughtUp()...)
+	}
+	slices.SortFunc(all, func(a, b replica) int { return a.event - b.event })
+	keys, clients := map[string]bool{"Shards": true}, map[string]bool{} // of a configuration
+	for _, c := range r.calls {
+		if c.from.isClient() {
+			keys[c.args.text(keyName)], clients[c.args.text(clientName)] = true, true
+		}
+	}
+	first := map[position]replica{}
+	for _, b := range all {
+		at := position{b.group(), b.applied}
+		if a, ok := first[at]; !ok {
+			first[at] = b
+		} else if r.differ(a, b, at.applied, keys, clients) {
+			return
+		}
+	}
+}
+
+// caughtUp returns a state for each index at which the server has rested. Its service may need a
+// moment to take what Raft has sent.
+func (s *raft) caughtUp() (all []replica) {
+	first, taken := noView, false
+	for i, v := range s.views {
+		if v.applied != first.applied || s.life(v.event) != s.life(first.event) {
+			first, taken = v, false
+		} else if !taken && v.applied > 0 && v.applied == v.commit &&
+			s.between(first.event, v.event) > time.Millisecond &&
+			s.undisturbed(s.node, first.event, v.event) {
+			all, taken = append(all, replica{s.node, s.states[i], v.applied}), true
+		}
+	}
+	return all
+}
+
+// waitersName matches the fields in which a server keeps what its own callers wait for.
+var waitersName = named(`.*\..*(wait|notif|pending|chan|chs|applied|result).*`)
+
+// differ compares the fields with the clients' keys, and then those with their ids.
+func (r *run) differ(a, b replica, index int, keys, clients map[string]bool) bool {
+	for i, words := range []map[string]bool{keys, clients} {
+		for _, name := range slices.Sorted(maps.Keys(a.fields)) {
+			x, y := a.fields[name], b.fields[name]
+			if strings.HasPrefix(name, "Raft.") || waitersName.has(name) ||
+				reflect.DeepEqual(within(x, words), within(y, words)) {
+				continue
+			}
+			f, remark := replicasDiffer, ""
+			if r.restoredBefore(a.node, a.event) || r.restoredBefore(b.node, b.event) {
+				f, remark = restoredDiffers, ", after a restart or a snapshot"
+			}
+			if i == 1 {
+				f = sessionsDiffer
+			}
+			r.note(f, b.event, "with the log applied up to %d, %s had another %s than %s had%s",
+				index, b.node, name, a.node, remark)
+			return true
+		}
+	}
+	return false
+}
+
+// within returns what a value has under some keys, at any depth.
+func within(v any, keys map[string]bool) (found []any) {
+	list, _ := v.([]any)
+	for _, item := range list {
+		found = append(found, within(item, keys)...)
+	}
+	o := asObject(v)
+	for _, key := range slices.Sorted(maps.Keys(o)) {
+		if keys[key] {
+			found = append(found, key, o[key])
+		} else {
+			found = append(found, within(o[key], keys)...)
+		}
+	}
+	return found
+}
+
+// applier examines how far the server's service has got at the end of the run.
+func (s *raft) applier() {
+	last := s.after(s.end())
+	i := slices.IndexFunc(s.views, func(v view) bool {
+		return v.applied == last.applied && v.commit > v.applied && s.life(v.event) == s.life(s.end())
+	})
+	if known(last.applied) && i >= 0 && s.between(s.views[i].event, s.end()) > patience {
+		s.note(applierStuck, s.views[i].event, "%s had committed up to %d, but applied only up to "+
+			"%d for %v", s, last.commit, last.applied, s.between(s.views[i].event, s.end()))
+	}
+	if !known(last.base) {
+		return
+	}
+	for _, n := range s.nodes {
+		if n.raft != nil && n.group() == s.group() {
+			if v := n.raft.after(s.end()); min(v.base, last.applied)-last.base > 30 {
+				s.note(followersKeepLog, s.end(), "%s had a snapshot up to %d, and %s only up to %d",
+					n, v.base, s, last.base)
+			}
+		}
+	}
+}

@@ -1,0 +1,253 @@
+package evidence
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+)
+
+var (
+	renumbered      = sign("retry-renumbered")
+	idShared        = sign("client-id-shared")
+	readAtOnce      = sign("read-answered-alone")
+	answeredEarly   = sign("answered-before-the-commit")
+	answeredByOther = sign("answered-for-another-entry")
+	answersDiffer   = sign("repeat-answered-differently")
+	lossTaken       = sign("returned-without-a-reply")
+	refusalTaken    = sign("returned-after-a-refusal")
+	oneServerAsked  = sign("one-server-asked")
+	neverAnswered   = sign("request-never-answered")
+	repeatRefused   = sign("repeat-never-answered")
+)
+
+// The fields of the requests and replies of a service.
+var (
+	clientName = named(`(client|clerk|ck|cli)(id)?|cid`)
+	numberName = named(`(seq|sequence|serial)(num|number|no|id)?|number|` +
+		`(req|request|op|cmd|command|msg)(id|num|no|seq)`)
+	kindName        = named(`op|kind|type|optype`)
+	keyName         = named(`key`)
+	valueName       = named(`value`)
+	errName         = named(`err|error`)
+	wrongLeaderName = named(`wrongleader`)
+)
+
+// reads reports whether a request changes nothing.
+func (c *call) reads() bool {
+	what := strings.ToLower(c.method + " " + c.args.text(kindName))
+	return strings.Contains(what, "get") || strings.Contains(what, "query")
+}
+
+// served reports whether the reply is the service's answer, and no request to try elsewhere.
+func (c *call) served() bool {
+	return c.reply != nil && c.reply.get(successName) != false &&
+		c.reply.get(wrongLeaderName) != true &&
+		slices.Contains([]string{"", "0", "OK", "ErrNoKey", "ErrVersion"}, c.reply.text(errName))
+}
+
+// payload returns a request without its number.
+func (c *call) payload() object {
+	o := maps.Clone(c.args)
+	maps.DeleteFunc(o, func(name string, _ any) bool { return numberName.has(name) })
+	return o
+}
+
+// requests examines the calls of clients.
+func (r *run) requests() {
+	var calls []*call
+	for _, n := range r.nodes {
+		if !n.isClient() || len(n.out) == 0 || strings.HasPrefix(n.out[0].method, "Raft.") ||
+			n.out[0].args == nil {
+			continue
+		}
+		if calls = append(calls, n.out...); !n.isReplayer() {
+			r.retries(n)
+			r.waits(n)
+		}
+	}
+	slices.SortStableFunc(calls, func(a, b *call) int { return a.sent - b.sent })
+	r.identities(calls)
+	r.answers(calls)
+	for _, op := range r.operations() {
+		r.returns(op)
+	}
+}
+
+// identities looks for two clients with one id.
+func (r *run) identities(calls []*call) {
+	owners := map[string]*node{}
+	for _, c := range calls {
+		id := c.args.text(clientName)
+		if id == "" || id+c.args.text(numberName) == "00" || c.reads() || c.from.isReplayer() {
+			continue // it has no id, or asks for one
+		}
+		if owner := owners[c.to.group()+id]; owner != nil && owner != c.from {
+			r.note(idShared, c.sent, "%s and %s both had the id %s", owner, c.from, id)
+		}
+		owners[c.to.group()+id] = c.from
+	}
+}
+
+// answers examines the replies that clients take for the service's.
+func (r *run) answers(calls []*call) {
+	answered, taken := map[string]*call{}, map[string]*call{} // first, by numbered request
+	for _, c := range calls {
+		request := c.method + asText(c.args)
+		if first := taken[request]; c.served() {
+			r.answer(c, first != nil && first.sent != c.sent)
+		}
+		if c.args.text(numberName) == "" || c.delivered == never {
+			continue
+		}
+		if taken[request] == nil && (c.replied == never || c.served() || !r.atOnce(c)) {
+			taken[request] = c
+		}
+		if first := answered[request]; c.served() && first == nil {
+			answered[request] = c
+		} else if c.served() && c.returned != never && !c.from.isReplayer() {
+			r.repeat(first, c)
+		}
+	}
+}
+
+// repeat compares two answers to one request. A read may simply be done again.
+func (r *run) repeat(first, c *call) {
+	was, now := first.reply.text(valueName), c.reply.text(valueName)
+	if was != now && (c.reads() && now == "" || !c.reads() && !r.hasReplicas(c.to)) {
+		r.note(answersDiffer, c.replied, "%s answered a repeated request of %s with %.40q, after "+
+			"%.40q the first time", c.to, c.from, now, was)
+	}
+}
+
+func (r *run) hasReplicas(n *node) bool { return r.byName[n.group()+"1"] != nil }
+
+func (r *run) atOnce(c *call) bool { return r.at(c.replied) == r.at(c.delivered) }
+
+// answer examines on what grounds a replicated server has answered. A request that the service has
+// seen before may be answered from its memory.
+func (r *run) answer(c *call, seen bool) {
+	if !r.hasReplicas(c.to) {
+		return
+	}
+	if r.atOnce(c) && !seen && !c.repeated && c.reads() &&
+		asNumber(c.args["Num"]) < 0 { // an old configuration never changes
+		r.note(readAtOnce, c.replied, "%s answered a read of %s at once, without hearing from "+
+			"another server", c.to, c.from)
+	}
+	s := c.to.raft
+	if s == nil || !r.undisturbed(c.to, c.delivered, c.delivered) {
+		return
+	}
+	before, entry, then := s.before(c.delivered), s.after(c.delivered), s.after(c.replied)
+	switch term := then.termAt(entry.last); {
+	case entry.last != before.last+1 || !known(then.commit) || c.reads() && r.atOnce(c):
+	case seen && (r.atOnce(c) || then.commit > entry.commit): // for an earlier try
+	case then.commit < entry.last && c.repeated: // for the other copy
+	case then.commit < entry.last && then.commit > entry.commit:
+		r.note(answeredByOther, c.replied, "%s put a request of %s at index %d, and reported success "+
+			"when index %d was committed", s, c.from, entry.last, then.commit)
+	case then.commit < entry.last:
+		r.note(answeredEarly, c.replied, "%s put a request of %s at index %d, and reported success "+
+			"when it had committed only up to %d", s, c.from, entry.last, then.commit)
+	case known(term) && term != entry.termAt(entry.last):
+		r.note(answeredByOther, c.replied, "%s put a request of %s at index %d in term %d, and "+
+			"reported success when an entry of term %d was committed there", s, c.from, entry.last,
+			entry.termAt(entry.last), term)
+	}
+}
+
+// retries examines how a client repeats writes.
+func (r *run) retries(n *node) {
+	var last *call
+	for _, c := range n.out {
+		if c.reads() || c.repeated {
+			continue
+		}
+		if last != nil && (last.returned == never || !last.served()) && c.method == last.method &&
+			c.args.text(numberName) != last.args.text(numberName) &&
+			reflect.DeepEqual(c.payload(), last.payload()) {
+			r.note(renumbered, c.sent, "%s sent a write as request %s, and again as request %s", n,
+				last.args.text(numberName), c.args.text(numberName))
+		}
+		last = c
+	}
+}
+
+// patience is how long a client waits before that is worth a remark.
+const patience = 5 * time.Second
+
+// waits examines a client that is still without an answer at the end of the run.
+func (r *run) waits(n *node) {
+	last := n.out[len(n.out)-1]
+	if last.delivered != never && last.replied == never &&
+		r.between(last.delivered, r.end()) > patience &&
+		last.to.life(last.delivered) == last.to.life(r.end()) {
+		r.note(neverAnswered, r.end(), "%s has not answered a request of %s for %v", last.to, n,
+			r.between(last.delivered, r.end()))
+	}
+	tries, alone := 0, true
+	for _, c := range slices.Backward(n.out) {
+		if c.served() && c.returned != never || !reflect.DeepEqual(c.args, last.args) {
+			break
+		}
+		tries, alone = tries+1, alone && c.to == last.to
+		switch long := tries > 3 && r.between(c.sent, last.sent) > patience; {
+		case long && alone && r.hasReplicas(c.to):
+			r.note(oneServerAsked, r.end(), "%s asked %s %d times in vain, and no other server", n,
+				c.to, tries)
+			return
+		case long && c.served():
+			r.note(repeatRefused, r.end(), "the reply to a request of %s was lost, and none of its "+
+				"%d further tries was served", n, tries-1)
+			return
+		}
+	}
+}
+
+// An operation is one of a clerk, with the calls that it made for it.
+type operation struct {
+	client   *node
+	output   object
+	returned int
+	calls    []*call
+}
+
+// operations returns those that have returned.
+func (r *run) operations() (all []operation) {
+	open, next := map[string][]*call{}, 0
+	for i, e := range r.Events {
+		switch {
+		case next < len(r.calls) && r.calls[next].sent == i:
+			if c := r.calls[next]; c.from.isClient() && c.args.get(keyName) != nil {
+				open[e.Node] = append(open[e.Node], c)
+			}
+			next++
+		case e.Kind == "invoke":
+			delete(open, e.Node)
+		case e.Kind == "return" && len(open[e.Node]) > 0 && len(decode(e.State)) > 0:
+			all = append(all, operation{r.byName[e.Node], decode(e.State), i, open[e.Node]})
+		}
+	}
+	return all
+}
+
+// returns examines on what grounds a clerk has returned.
+func (r *run) returns(op operation) {
+	answered := func(c *call) bool { return c.returned != never && (c.served() || c.repeated) }
+	switch last := op.calls[len(op.calls)-1]; {
+	case op.output.text(errName) == "ErrMaybe" || last.repeated:
+	case last.returned != never && last.served():
+		r.reports(op, last)
+	case slices.ContainsFunc(op.calls, func(c *call) bool {
+		return answered(c) && c.args.text(keyName) == last.args.text(keyName)
+	}):
+	case last.returned == never:
+		r.note(lossTaken, op.returned, "an operation of %s returned, though its request to %s got "+
+			"no reply", op.client, last.to)
+	default:
+		r.note(refusalTaken, op.returned, "an operation of %s returned, though %s had refused it",
+			op.client, last.to)
+	}
+}

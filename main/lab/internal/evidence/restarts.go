@@ -1,0 +1,85 @@
+package evidence
+
+import "slices"
+
+var (
+	termLost        = breach("term-lost-in-a-crash")
+	untoldTermLost  = sign("untold-term-lost-in-a-crash")
+	entriesLost     = breach("entries-lost-in-a-crash")
+	snapshotLost    = sign("snapshot-lost-in-a-crash")
+	restartedBehind = sign("restarted-before-its-snapshot")
+)
+
+// restarts compares what the server had before each crash with what it has afterwards.
+func (s *raft) restarts() {
+	for _, crash := range s.crashes {
+		i := slices.IndexFunc(s.views, func(v view) bool { return v.event > crash })
+		if i < 0 || s.life(s.views[i].event) != s.life(crash)+1 ||
+			len(s.arrived(crash, s.views[i].event)) > 0 {
+			continue
+		}
+		was, now := s.before(crash), s.views[i]
+		term, voted, entries := s.promised(crash, was.term)
+		switch {
+		case !known(was.term, now.term):
+		case now.term < term:
+			s.note(termLost, now.event, "%s crashed in term %d and restarted in term %d", s,
+				was.term, now.term)
+		case now.term < was.term:
+			s.note(untoldTermLost, now.event, "%s crashed in term %d and restarted in term %d", s,
+				was.term, now.term)
+		case now.term == was.term && voted && was.vote >= 0 && now.vote != was.vote:
+			s.note(voteLost, now.event, "%s crashed with votedFor = %d and restarted with %d", s,
+				was.vote, now.vote)
+		}
+		switch last := min(was.last, max(entries, was.commit)); {
+		case now.base < was.base:
+			s.note(snapshotLost, now.event, "%s crashed with a snapshot up to %d and restarted with "+
+				"one up to %d", s, was.base, now.base)
+		case !known(last, now.last):
+		case now.last < last || known(was.termAt(last), now.termAt(last)) &&
+			was.termAt(last) != now.termAt(last):
+			s.note(entriesLost, now.event, "%s restarted without entry %d, which it had confirmed or "+
+				"committed", s, last)
+		case known(now.applied) && now.applied < now.base:
+			s.note(restartedBehind, now.event, "%s restarted with a snapshot up to %d, but "+
+				"lastApplied = %d", s, now.base, now.applied)
+		}
+		s.restored(now)
+	}
+}
+
+// promised returns what the server has told others before an event: its latest term, whether it
+// has voted in the current term, and up to which index it has confirmed entries in that.
+func (s *raft) promised(event, current int) (term int, voted bool, entries int) {
+	for _, c := range s.heard {
+		if c.replied == never || c.replied > event || !c.yes {
+			continue
+		}
+		if term = max(term, c.term); c.term == current && c.kind == requestVote {
+			voted = true
+		} else if c.term == current && c.kind == appendEntries && len(c.entries) > 0 {
+			entries = max(entries, c.reach)
+		}
+	}
+	for _, c := range s.asked {
+		if c.sent < event {
+			term, voted = max(term, c.term), voted || c.term == current
+		}
+	}
+	return term, voted, entries
+}
+
+// restored examines the snapshot with which the suite's service has restarted.
+func (s *raft) restored(now view) {
+	index := 0
+	for i := s.settled(now.event); i > 0 && s.life(i) >= s.life(now.event)-1; i-- {
+		if a, ok := s.applies(i); ok && a.snapshot {
+			index = max(index, a.index)
+		}
+	}
+	if s.Header.Suite == "raft" && now.base > index {
+		s.note(snapshotLost, now.event, "%s restarted with a log that begins after %d, but its "+
+			"saved snapshot ends at %d", s, now.base, index)
+	}
+}

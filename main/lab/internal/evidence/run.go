@@ -1,0 +1,165 @@
+package evidence
+
+import (
+	"maps"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"6.824/labrpc/labtest/trace"
+)
+
+// A run is a trace, arranged by calls and nodes. An event is an index into its Events.
+type run struct {
+	*trace.Trace
+	calls   []*call // in the order in which they were sent
+	nodes   []*node // in the order in which they appear
+	byName  map[string]*node
+	sampled int // the event from which the trace lacks changes of fields
+	found   []Finding
+}
+
+// never is the event of what did not happen.
+const never = -1
+
+// A call is one copy of a request, with its reply.
+type call struct {
+	method                             string
+	from, to                           *node
+	args, reply                        object
+	sent, delivered, replied, returned int
+	repeated                           bool // the network has duplicated it, or its reply
+}
+
+// A node is a server or a client.
+type node struct {
+	name            string
+	in, out         []*call // in the order in which they were delivered, and sent
+	starts, crashes []int
+	states          []state
+	delays          [][2]time.Duration // when it was paused, or one of its goroutines stalled
+	raft            *raft              // nil if it has none
+}
+
+// A state has all fields of a server after an event.
+type state struct {
+	event  int
+	fields object // by names such as Raft.votedFor
+}
+
+func newRun(t *trace.Trace) *run {
+	r := &run{Trace: t, byName: map[string]*node{}, sampled: len(t.Events)}
+	calls := map[callID]*call{}
+	for i := range t.Events {
+		if e := &t.Events[i]; e.To != "" {
+			r.message(i, calls)
+		} else if e.Node != "" {
+			r.local(i)
+		} else if e.Text == trace.Sampled {
+			r.sampled = i
+		}
+	}
+	return r
+}
+
+type callID struct {
+	from, to string
+	n        uint64
+	copy     int
+}
+
+// message takes an event of the network.
+func (r *run) message(i int, calls map[callID]*call) {
+	e := &r.Events[i]
+	id := callID{e.Node, e.To, e.N, e.Copy}
+	c, first := calls[id], calls[callID{e.Node, e.To, e.N, 0}]
+	switch {
+	case e.Kind == "sent":
+		c = &call{method: e.Method, from: r.node(e.Node), to: r.node(e.To), sent: i,
+			args: decode(r.Contents[e.Seq]), delivered: never, replied: never, returned: never}
+		calls[id], r.calls, c.from.out = c, append(r.calls, c), append(c.from.out, c)
+	case first == nil:
+	case e.Kind == "duplicated":
+		first.repeated = true
+	case e.Kind == "delivered":
+		if c == nil {
+			c = &call{method: e.Method, from: first.from, to: first.to, args: first.args,
+				sent: first.sent, replied: never, returned: never, repeated: true}
+			calls[id], c.from.out = c, append(c.from.out, c)
+		}
+		c.delivered, c.to.in = i, append(c.to.in, c)
+	case e.Kind == "replied" && c != nil:
+		c.replied, c.reply = i, decode(r.Contents[e.Seq])
+	case e.Kind == "returned" && c != nil && c.replied != never:
+		c.returned = i
+	case e.Kind == "returned":
+		first.returned = i
+	}
+}
+
+// local takes an event at a node.
+func (r *run) local(i int) {
+	e := &r.Events[i]
+	name, _, _ := strings.Cut(e.Node, " ")
+	switch n := r.node(name); {
+	case e.Kind == "start", e.Kind == "restart":
+		n.starts = append(n.starts, i)
+	case e.Kind == "crash":
+		n.crashes = append(n.crashes, i)
+	case e.Kind == "pause":
+		n.delays = append(n.delays, [2]time.Duration{e.At, r.at(r.end())})
+	case e.Kind == trace.Shown && e.Text == trace.Stalled:
+		n.delays = append(n.delays, [2]time.Duration{e.At, e.At + time.Duration(e.N)})
+	case e.Kind == trace.Shown && e.Text == trace.Fields && i < r.sampled:
+		fields := object{}
+		if len(n.states) > 0 {
+			fields = maps.Clone(n.states[len(n.states)-1].fields)
+		}
+		maps.Copy(fields, decode(e.State))
+		n.states = append(n.states, state{i, fields})
+	}
+}
+
+func (r *run) node(name string) *node {
+	if r.byName[name] == nil {
+		r.byName[name] = &node{name: name}
+		r.nodes = append(r.nodes, r.byName[name])
+	}
+	return r.byName[name]
+}
+
+func (r *run) at(event int) time.Duration { return r.Events[event].At }
+func (r *run) end() int                   { return len(r.Events) - 1 }
+
+// between returns the time from one event to another, rounded for a reader.
+func (r *run) between(a, b int) time.Duration { return (r.at(b) - r.at(a)).Round(time.Millisecond) }
+
+// settled returns the last event of an event's instant.
+func (r *run) settled(event int) int {
+	for event < r.end() && r.at(event+1) == r.at(event) {
+		event++
+	}
+	return event
+}
+
+// undisturbed reports whether a node ran without a crash, pause or stall between two events. Only
+// then does what it did show what it had heard.
+func (r *run) undisturbed(n *node, a, b int) bool {
+	return n.life(a) == n.life(b) && !slices.ContainsFunc(n.delays,
+		func(d [2]time.Duration) bool { return d[0] <= r.at(b) && d[1] >= r.at(a) })
+}
+
+// life numbers the periods in which a node is up or down.
+func (n *node) life(event int) int {
+	return sort.SearchInts(n.starts, event+1) + sort.SearchInts(n.crashes, event+1)
+}
+
+func (n *node) String() string { return n.name }
+func (n *node) isClient() bool { return strings.HasPrefix(n.name, "client") }
+
+// isReplayer reports whether the node is a scenario that speaks in the name of another.
+func (n *node) isReplayer() bool { return strings.Contains(n.name, " ") }
+
+// group returns what the names of a node and its replicas begin with.
+func (n *node) group() string { return n.name[:strings.LastIndexByte(n.name, '/')+1] }

@@ -1,0 +1,208 @@
+package evidence
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Facts about a store whose groups hand shards to each other.
+var (
+	servedUnowned = sign("served-without-the-shard")
+	servedLate    = sign("served-across-a-hand-over")
+	overwritten   = sign("write-undone-by-a-hand-over")
+	twiceInOne    = sign("executed-twice-in-one-group")
+	twiceInTwo    = sign("executed-in-two-groups")
+	configSkipped = sign("configuration-skipped")
+	shardGone     = sign("hand-over-not-repeatable")
+)
+
+// A handOver is a message that carries a key from one group to another.
+type handOver struct {
+	from, to      string
+	left, arrived int
+	value         string
+}
+
+// shards follows each key from group to group.
+func (r *run) shards() {
+	if r.Header.Suite != "shardkv" {
+		return
+	}
+	byKey := map[string][]*call{}
+	var between []*call
+	for _, c := range r.calls {
+		if key := c.args.text(keyName); c.from.isClient() && key != "" {
+			byKey[key] = append(byKey[key], c)
+		} else if c.from.inShardGroup() && c.to.inShardGroup() && c.from.group() != c.to.group() {
+			between = append(between, c)
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		r.follow(key, byKey[key], between)
+	}
+	r.unrepeatable(between)
+	r.configurations()
+}
+
+func (n *node) inShardGroup() bool { return strings.HasPrefix(n.name, "g") }
+
+// follow explains the first read of a key that lacks a write, or has one twice.
+func (r *run) follow(key string, calls, between []*call) {
+	var writes []*call // since the last put
+	for _, c := range calls {
+		value := c.reply.text(valueName)
+		switch {
+		case !c.served():
+		case !c.reads() && strings.EqualFold(c.args.text(kindName), "put"):
+			writes = []*call{c}
+		case !c.reads():
+			writes = append(writes, c)
+		case !strings.Contains(value, "…"): // or the trace lacks a part of it
+			for _, w := range writes {
+				if w.replied < c.sent && !strings.Contains(value, w.args.text(valueName)) {
+					r.lostWrite(w, c, handOvers(key, between))
+					return
+				}
+			}
+			if r.doubled(writes, c, calls) {
+				return
+			}
+		}
+	}
+}
+
+func handOvers(key string, between []*call) (all []handOver) {
+	valueIn := func(o object) string {
+		for _, v := range within(map[string]any(o), map[string]bool{key: true}) {
+			if s, ok := v.(string); ok && s != key {
+				return s
+			}
+		}
+		return ""
+	}
+	for _, c := range between {
+		if v := valueIn(c.args); v != "" {
+			all = append(all, handOver{c.from.group(), c.to.group(), c.sent, c.delivered, v})
+		} else if v := valueIn(c.reply); v != "" {
+			all = append(all, handOver{c.to.group(), c.from.group(), c.replied, c.returned, v})
+		}
+	}
+	return all
+}
+
+func (r *run) lostWrite(w, read *call, moves []handOver) {
+	key, group := w.args.text(keyName), w.to.group()
+	gone, back, came := never, never, false
+	for _, m := range moves {
+		arrives := m.arrived > w.replied && m.arrived < read.replied
+		came = came || arrives && m.to == read.to.group()
+		switch {
+		case m.from == group && m.left < w.replied:
+			gone = m.left
+		case m.to == group && m.arrived != never && m.arrived < w.replied:
+			gone = never
+		case m.to == group && arrives && back == never:
+			back = m.arrived
+		}
+	}
+	switch {
+	case gone > w.delivered:
+		r.note(servedLate, read.replied, "%s got a write of %.40q, handed the key over, and then "+
+			"confirmed the write, which was lost", w.to, key)
+	case slices.ContainsFunc(moves, func(m handOver) bool {
+		return m.from == group && m.left > w.replied && (back == never || m.left < back) &&
+			!strings.Contains(m.value, w.args.text(valueName))
+	}):
+		r.note(servedUnowned, read.replied, "%s confirmed a write of %.40q that was not in the copy "+
+			"which its group handed over", w.to, key)
+	case gone != never:
+		r.note(servedUnowned, read.replied, "%s took a write of %.40q after its group had handed "+
+			"the key over", w.to, key)
+	case read.to.group() != group && !came:
+		r.note(servedUnowned, read.replied, "%s answered a read of %.40q before the key had reached "+
+			"its group", read.to, key)
+	case back != never && !slices.ContainsFunc(moves, func(m handOver) bool {
+		return m.from == group && m.left > w.replied && m.left < back
+	}):
+		r.note(overwritten, read.replied, "a write of %.40q at %s was lost when a copy of the shard "+
+			"arrived after it", key, w.to)
+	}
+}
+
+// doubled reports whether a read has a write twice, and notes which groups had got that write.
+func (r *run) doubled(writes []*call, read *call, calls []*call) bool {
+	var values []string
+	requests := map[string]bool{}
+	for _, w := range writes {
+		if request := asText(w.args); !requests[request] {
+			requests[request], values = true, append(values, w.args.text(valueName))
+		}
+	}
+	written, moved := strings.Join(values, ""), ""
+	for _, v := range values {
+		if v == "" || strings.Count(read.reply.text(valueName), v) <= strings.Count(written, v) {
+			continue
+		}
+		groups := map[string]bool{}
+		for _, c := range calls {
+			if c.args.text(valueName) == v && c.delivered != never {
+				groups[c.to.group()] = true
+			}
+		}
+		if moved = v; len(groups) == 1 {
+			r.note(twiceInOne, read.replied, "%.40q was appended twice, by one group", v)
+			return true
+		}
+	}
+	if moved != "" {
+		r.note(twiceInTwo, read.replied, "%.40q was appended twice, and two groups had got it", moved)
+	}
+	return moved != ""
+}
+
+// unrepeatable looks for a request between groups whose reply was lost, and that then kept failing.
+func (r *run) unrepeatable(between []*call) {
+	lost, tries := map[string]*call{}, map[string]int{}
+	for _, c := range between {
+		switch request := c.to.group() + c.method + asText(c.args); {
+		case c.served() && c.returned == never:
+			lost[request], tries[request] = c, 0
+		case c.served():
+			delete(lost, request)
+		case lost[request] != nil && c.reply != nil:
+			if tries[request]++; tries[request] == 100 {
+				r.note(shardGone, c.sent, "a reply of %s to %s was lost, and its group refused the "+
+					"same request from then on", lost[request].to, c.method)
+			}
+		}
+	}
+}
+
+// configurations looks for a configuration that no server of a group ever had.
+func (r *run) configurations() {
+	had := map[string]map[int]int{} // the first event, by group and number
+	for _, n := range r.nodes {
+		if !n.inShardGroup() {
+			continue
+		}
+		if had[n.group()] == nil {
+			had[n.group()] = map[int]int{}
+		}
+		for _, s := range n.states {
+			for _, v := range within(map[string]any(s.fields), map[string]bool{"Num": true}) {
+				if num := asNumber(v); num > 0 && had[n.group()][num] == 0 {
+					had[n.group()][num] = s.event
+				}
+			}
+		}
+	}
+	for group, nums := range had {
+		for _, num := range slices.Sorted(maps.Keys(nums)) {
+			if num > 1 && nums[num-1] == 0 {
+				r.note(configSkipped, nums[num], "a server of %s had configuration %d, and none ever "+
+					"had %d", strings.TrimSuffix(group, "/"), num, num-1)
+			}
+		}
+	}
+}

@@ -1,0 +1,87 @@
+package evidence
+
+import "time"
+
+var (
+	tailDropped      = breach("matching-tail-dropped")
+	tailKept         = sign("conflicting-tail-kept")
+	olderInstalled   = breach("older-snapshot-installed")
+	snapshotMislabel = breach("snapshot-mislabelled")
+	snapshotSkipped  = sign("snapshot-never-applied")
+	emptySnapshot    = sign("empty-snapshot-sent")
+)
+
+var dataName = named(`data|snapshot`)
+
+// An application is a message that the Raft suite's service has read from applyCh.
+type application struct {
+	index    int
+	snapshot bool
+}
+
+func (s *raft) applies(event int) (a application, ok bool) {
+	e := &s.Events[event]
+	if e.Text != "applied" || e.Node != s.name+" service" {
+		return a, false
+	}
+	o := decode(e.State)
+	return application{asNumber(o["Index"]), o["Snapshot"] == true}, true
+}
+
+// snapshots examines the snapshots that the server sends and installs.
+func (s *raft) snapshots() {
+	for _, c := range s.heard {
+		if before, after := s.around(c); c.kind == installSnapshot && known(c.index, c.indexTerm) &&
+			after.base == c.index && before.base != c.index {
+			s.installed(c, before, after)
+		}
+	}
+	terms := map[int]int{} // of the entries at which it took snapshots
+	for before, after := range s.changes {
+		if after.base > before.base && after.base <= before.commit {
+			terms[after.base] = before.termAt(after.base)
+		}
+	}
+	for _, c := range s.asked {
+		if c.kind != installSnapshot {
+			continue
+		}
+		if term := terms[c.index]; term > 0 && known(c.indexTerm) && term != c.indexTerm {
+			s.note(snapshotMislabel, c.sent, "%s sent a snapshot up to entry %d with the term %d, "+
+				"but that entry is of term %d", s, c.index, c.indexTerm, term)
+		}
+		if s.life(c.sent) > 1 && c.args.text(dataName) == "" {
+			s.note(emptySnapshot, c.sent, "after a restart, %s sent a snapshot without data", s)
+		}
+	}
+}
+
+func (s *raft) installed(c *rpc, before, after view) {
+	switch had := before.termAt(c.index); {
+	case c.index < before.base:
+		s.note(olderInstalled, c.delivered, "%s replaced its snapshot up to %d by one up to %d", s,
+			before.base, c.index)
+	case had == c.indexTerm && after.last < before.last:
+		s.note(tailDropped, c.delivered, "%s installed a snapshot up to %d, which matched its log, and "+
+			"dropped the entries behind it up to %d", s, c.index, before.last)
+	case known(had) && had != c.indexTerm && after.last > c.index:
+		s.note(tailKept, c.delivered, "%s installed a snapshot up to %d, which conflicted with its "+
+			"log, and kept the entries behind it", s, c.index)
+	}
+	if s.Header.Suite != "raft" || c.index <= before.commit {
+		return
+	}
+	overdue := s.between(c.delivered, s.end()) > time.Second
+	for i := c.delivered; i <= s.end(); i++ {
+		a, ok := s.applies(i)
+		if ok && (a.snapshot || a.index <= c.index) || s.life(i) != s.life(c.delivered) {
+			return
+		}
+		overdue = overdue || ok
+	}
+	if !overdue {
+		return
+	}
+	s.note(snapshotSkipped, c.delivered, "%s installed a snapshot up to %d, and its service never got "+
+		"it", s, c.index)
+}

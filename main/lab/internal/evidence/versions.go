@@ -1,0 +1,161 @@
+package evidence
+
+import (
+	"slices"
+	"strings"
+)
+
+// Facts about the stores with versions, of the labs since 2025.
+var (
+	doubtHidden   = sign("resent-put-reported-as-refused")
+	errorHidden   = sign("refused-put-reported-as-done")
+	wrongVersion  = breach("put-against-the-version")
+	wrongNoKey    = breach("missing-key-misreported")
+	putTwice      = sign("version-taken-twice")
+	lostInMove    = sign("version-fell-in-a-move")
+	lostInRestore = sign("version-fell-after-a-restore")
+	oldMoveObeyed = sign("version-fell-after-an-old-move")
+)
+
+var versionName = named(`version`)
+
+// reports compares what a clerk has returned with the reply that it got last.
+func (r *run) reports(op operation, last *call) {
+	told, heard := op.output.text(errName), last.reply.text(errName)
+	doubtful := slices.ContainsFunc(op.calls, func(c *call) bool {
+		return c != last && !c.reads() && c.delivered != never && (c.replied == never ||
+			c.reply.text(errName) == "OK" || !c.served() && !r.atOnce(c))
+	})
+	switch {
+	case told == "ErrVersion" && doubtful:
+		r.note(doubtHidden, op.returned, "%s returned ErrVersion for a put whose earlier request may "+
+			"have been executed", op.client)
+	case told == "OK" && heard == "ErrVersion":
+		r.note(errorHidden, op.returned, "%s returned OK, though %s had answered ErrVersion",
+			op.client, last.to)
+	}
+}
+
+// A pair is what the replies have told about a key.
+type pair struct {
+	version int
+	value   string
+	put     *call
+}
+
+// versions follows the version of each key through the servers' replies.
+func (r *run) versions() {
+	var calls []*call
+	for _, n := range r.nodes {
+		for _, c := range n.in {
+			if c.served() && c.args.get(keyName) != nil &&
+				known(max(c.args.number(versionName), c.reply.number(versionName))) {
+				calls = append(calls, c)
+			}
+		}
+	}
+	slices.SortFunc(calls, func(a, b *call) int { return a.replied - b.replied })
+	pairs := map[string]pair{}
+	for _, c := range calls {
+		key := c.args.text(keyName)
+		p := pairs[key]
+		if r.hasReplicas(c.to) {
+			r.replicated(c, p)
+		} else if len(c.to.delays) == 0 && len(c.to.crashes) == 0 && r.atOnce(c) {
+			r.single(c, p)
+		}
+		if !c.reads() && c.reply.text(errName) == "OK" {
+			pairs[key] = pair{c.args.number(versionName) + 1, c.args.text(valueName), c}
+		}
+	}
+	if r.Header.Suite == "lock" {
+		r.locks(calls)
+	}
+}
+
+// single examines a reply of a server without replicas, whose replies are in their true order.
+func (r *run) single(c *call, p pair) {
+	err, version, key := c.reply.text(errName), c.args.number(versionName), c.args.text(keyName)
+	switch {
+	case !c.reads() && err == "OK" && version != p.version && r.resent(c):
+	case !c.reads() && (err == "OK") != (version == p.version):
+		r.note(wrongVersion, c.replied, "%s answered %s to a put at version %d, when %.40q had "+
+			"version %d", c.to, err, version, key, p.version)
+	case (err == "ErrNoKey") != (p.version == 0 && version != 0):
+		r.note(wrongNoKey, c.replied, "%s answered %s, when %.40q had been put %d times", c.to, err,
+			key, p.version)
+	case c.reads() && err == "OK" &&
+		(c.reply.number(versionName) != p.version || c.reply.text(valueName) != p.value):
+		r.note(wrongVersion, c.replied, "%s returned %.40q of version %d, but the last put that it "+
+			"accepted made %.40q of version %d", c.to, c.reply.text(valueName),
+			c.reply.number(versionName), p.value, p.version)
+	}
+}
+
+// resent reports whether the server has had a request before, so that it may remember the reply.
+func (r *run) resent(c *call) bool {
+	return slices.ContainsFunc(c.to.in, func(x *call) bool {
+		return x.delivered < c.delivered && x.from == c.from && asText(x.args) == asText(c.args)
+	})
+}
+
+// replicated examines a reply that shows an older version than a put has made before.
+func (r *run) replicated(c *call, p pair) {
+	saw := c.reply.number(versionName)
+	switch err := c.reply.text(errName); {
+	case err == "ErrNoKey":
+		saw = 0
+	case err == "OK" && !c.reads():
+		saw = c.args.number(versionName)
+	}
+	if !known(saw) || saw >= p.version || p.put.replied > c.delivered && c.reads() {
+		return
+	}
+	note := func(f fact, when string) {
+		r.note(f, c.replied, "%s had version %d of %.40q %s, though %s had made version %d", c.to, saw,
+			c.args.text(keyName), when, p.put.to, p.version)
+	}
+	switch {
+	case c.to.group() == p.put.to.group() && r.oldMove(c, p.put):
+		note(oldMoveObeyed, "after a request of an old configuration")
+	case r.restoredBefore(c.to, c.replied):
+		note(lostInRestore, "after a restart or a snapshot")
+	case c.to.group() != p.put.to.group():
+		note(lostInMove, "in its group")
+	case !c.reads():
+		note(putTwice, "when it took a put")
+	}
+}
+
+// oldMove reports whether, between a put and a later call, the group has accepted a controller's
+// request for a shard that was not newer than one before.
+func (r *run) oldMove(c, put *call) bool {
+	latest, first := map[string]int{}, map[string]int{} // number and event, by method and shard
+	var moves []*call
+	for _, n := range r.nodes {
+		for _, m := range n.in {
+			if n.group() == c.to.group() && m.args["Shard"] != nil && m.served() {
+				moves = append(moves, m)
+			}
+		}
+	}
+	slices.SortFunc(moves, func(a, b *call) int { return a.replied - b.replied })
+	for _, m := range moves {
+		shard, num := m.method+asText(m.args["Shard"]), asNumber(m.args["Num"])
+		if num <= latest[shard] && first[shard] < put.replied && m.replied > put.replied &&
+			m.replied < c.replied {
+			return true
+		}
+		if num > latest[shard] {
+			latest[shard], first[shard] = num, m.replied
+		}
+	}
+	return false
+}
+
+// restoredBefore reports whether a server has restarted or got a snapshot before an event.
+func (r *run) restoredBefore(n *node, event int) bool {
+	return n.life(event) > 1 || slices.ContainsFunc(n.in, func(c *call) bool {
+		return c.delivered < event && strings.Contains(strings.ToLower(c.method), "snapshot")
+	})
+}
