@@ -21,3 +21,13 @@ func TestFailureNamesMistakes(t *testing.T) {
 	require.Contains(t, res.Violation.Mistakes[0], "Echo.Shout: no such method")
 	require.Contains(t, res.Violation.Mistakes[1], "Echo.Say: wrong type: the reply must be")
 }
+
+// A call that fails is a lost message, and can't be why an answer is wrong.
+func TestFailureOmitsHarmlessMistakes(t *testing.T) {
+	res, _ := runOnce(t, func(w *World) {
+		addEchoes(w, 1)
+		require.False(w, w.Dial("client", "echo/0").Call("Echo.Shout", &EchoArgs{}, &EchoReply{}))
+		w.Violate("linearizability", "", "no order fits")
+	})
+	require.Empty(t, res.Violation.Mistakes)
+}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -31,5 +32,21 @@ func TestHintsComeStepByStep(t *testing.T) {
 		"\n  see     lab mutants raft -v -run '^old-term-committed-by-counting$'\n")
 	for line := range strings.Lines(hint(3)) {
 		require.Less(t, len([]rune(line)), 101)
+	}
+}
+
+// These mutants fail one check, so only their traces can tell them apart.
+func TestFirstHints(t *testing.T) {
+	for suite, mutants := range map[string][]string{
+		"./raft/rafttest/tinyraft": {"conflicts-kept", "previous-term-not-checked",
+			"command-not-persisted", "old-terms-committed", "snapshot-drops-acknowledged-tail",
+			"truncated-by-heartbeats", "entries-before-snapshot-appended"},
+		"./kvraft/kvtest/tinykv": {"new-number-for-each-try", "requests-not-in-snapshot",
+			"leader-reads-without-asking", "installed-snapshot-ignored"},
+	} {
+		status, out, errOut := onCode(t, "", "mutants", suite, "-hints", "-run",
+			"^("+strings.Join(mutants, "|")+")$")
+		require.Zero(t, status, out+errOut)
+		require.Contains(t, out, fmt.Sprintf("The first hint is right for %d.", len(mutants)))
 	}
 }
