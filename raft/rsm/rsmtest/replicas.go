@@ -91,13 +91,13 @@ func (rs *Replicas) leaderNow(a *sim.Actor) (leader, term int, found bool) {
 			}
 			process.Enter()
 			if term, leads := rf.GetState(); leads {
-				terms[i] = term
+				terms[i] = term + 1 // 0 stands for no leader, and a leader may have term 0
 			}
 		}
 	}
 	for i, answered := range a.Ask(calls...) {
-		if answered && terms[i] > term {
-			leader, term, found = i, terms[i], true
+		if answered && terms[i] > 0 && (!found || terms[i]-1 > term) {
+			leader, term, found = i, terms[i]-1, true
 		}
 	}
 	return leader, term, found
