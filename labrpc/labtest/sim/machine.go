@@ -275,7 +275,15 @@ func (m *Machine) halt() {
 	if p, stop := m.kill(); stop != nil {
 		close(p.done)
 		m.release(p)
-		m.end(stop)
+		stopped := make(chan struct{})
+		go func() {
+			defer close(stopped)
+			m.end(stop)
+		}()
+		select {
+		case <-stopped:
+		case <-time.After(shutdown): // it is deadlocked, and tickers would keep time going forever
+		}
 	}
 }
 
