@@ -36,7 +36,7 @@ func TestManualsQuoteTheOutput(t *testing.T) {
 	require.NoError(t, err)
 	t.Chdir(t.TempDir())
 	for flags, manuals := range map[string][]string{
-		"-n 4": {"README.md"},
+		"-n 4": {"README.md", "../../README.md"},
 		"-protocols paxos -n 3 -break lies -o run.html": {"README.md"},
 	} {
 		status, stdout, stderr := command(t, flags)
