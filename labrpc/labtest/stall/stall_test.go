@@ -1,6 +1,7 @@
 package stall_test
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -120,6 +121,22 @@ func TestDeadlockIsACycle(t *testing.T) {
 	require.Equal(t, sim.NoDeadlock, v.Check)
 	require.Regexp(t, `(?s)goroutine 1 holds.*a.go:10.*for goroutine 2.*a.go:11.*`+
 		`goroutine 2 holds.*a.go:20.*for goroutine 1.*a.go:21`, v.Text)
+}
+
+func TestRunEndsThoughKillIsDeadlocked(t *testing.T) {
+	var stopped atomic.Bool
+	o := run(t, sim.Config{Stalls: sim.LongStalls}, func(w *sim.World) {
+		var mu sync.Mutex
+		w.AddMachine("a", func(*sim.Process) func() {
+			go func() { lock(&mu, 10); lock(&mu, 11) }()
+			return mu.Lock
+		}).Start()
+		stop := func() { stopped.Store(true) }
+		w.AddMachine("b", func(*sim.Process) func() { return stop }).Start()
+		w.Sleep(time.Minute)
+	})
+	require.Equal(t, sim.NoDeadlock, o.Violation.Check)
+	require.True(t, stopped.Load(), "the other machine would have run for ever")
 }
 
 func TestReaderBehindAWriterWaitsForItself(t *testing.T) {
