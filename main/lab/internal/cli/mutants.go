@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -90,8 +89,12 @@ func hunt(ctx context.Context, args []string, out screen.Screen) error {
 			o.binary.Traces = os.DevNull
 		}
 		if asGoTest {
-			*seeds = slices.MaxFunc(o.scenarios,
-				func(a, b testbin.Scenario) int { return cmp.Compare(a.Seeds, b.Seeds) }).Seeds
+			*seeds = 1
+			for _, sc := range o.scenarios {
+				if !mutants.AboutStalls(sc) { // which go test skips
+					*seeds = max(*seeds, sc.Seeds)
+				}
+			}
 		}
 		report, err := o.hunt(ctx, h, found, *seeds, *jobs, opt)
 		if err != nil && ctx.Err() == nil {
@@ -177,14 +180,18 @@ func (o *opened) hunter(h *house) mutants.Hunter {
 // once returns each scenario once, though the package may run it with several variants of its
 // implementation: the main one has the most seeds.
 func (o *opened) once() (scenarios []testbin.Scenario) {
-	at := map[string]int{}
+	at, seeds := map[string]int{}, map[string]int{}
+	for _, sc := range o.scenarios {
+		seeds[path.Dir(sc.Test)] += sc.Seeds
+	}
 	for _, sc := range o.scenarios {
 		i, known := at[sc.Name]
 		switch {
 		case !known:
 			at[sc.Name] = len(scenarios)
 			scenarios = append(scenarios, sc)
-		case sc.Seeds > scenarios[i].Seeds:
+		case sc.Seeds > scenarios[i].Seeds, mutants.AboutStalls(sc) &&
+			seeds[path.Dir(sc.Test)] > seeds[path.Dir(scenarios[i].Test)]:
 			scenarios[i] = sc
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"path"
 	"slices"
+	"strings"
 
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
@@ -108,8 +109,16 @@ func (h *Hunter) plan(m *Mutant) ([]lap, error) {
 			others = append(others, sc)
 		}
 	}
-	return append(laps(expected, h.Budget), laps(others, h.Others)...), nil
+	budget := h.Budget
+	if i := slices.IndexFunc(expected, AboutStalls); i >= 0 {
+		budget = max(budget, expected[i].Seeds)
+	}
+	return append(laps(expected, budget), laps(others, h.Others)...), nil
 }
+
+// AboutStalls reports whether a scenario is one of those with long stalls. They find a bug only in
+// some of their seeds, so a mutant that names one gets at least the seeds of a default run.
+func AboutStalls(sc testbin.Scenario) bool { return strings.HasPrefix(sc.Name, "TestStalls") }
 
 // laps runs the first seed of every scenario first, which kills most mutants, and then up to ten
 // times as many seeds each time. A lap is one process, or one for each parent test.
