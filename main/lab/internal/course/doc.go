@@ -21,6 +21,8 @@
 // original file. go test -overlay could do without the copies, but not without the renaming, and
 // the repository would have to require our module.
 //
+// What the testers of the years do differently is in one table, [editions].
+//
 // # The labs since 2025
 //
 // The module is called 6.5840 now, as is ours in main/6.5840, whose packages have the types that a

@@ -21,7 +21,7 @@ const (
 type Loop struct {
 	turns  int   // since the clock last moved by itself
 	now    int64 // at the last look
-	pauses int
+	pauses int   // since the clock last moved by itself
 }
 
 // Turn counts an iteration.
@@ -33,10 +33,10 @@ func (l *Loop) Turn() {
 
 func (l *Loop) look() {
 	if now := time.Now().UnixNano(); now != l.now {
-		l.turns, l.now = 0, now
+		*l = Loop{now: now}
 		return
 	}
-	if l.turns < patience && l.pauses == 0 {
+	if l.turns < patience {
 		return
 	}
 	// The loop may be endless by mistake, so the story of a failure names it.
