@@ -1,6 +1,9 @@
 package hashicorp
 
 import (
+	"flag"
+	"os"
+	"os/exec"
 	"testing"
 
 	"6.824/labrpc/labtest"
@@ -21,8 +24,12 @@ func implementation(change ...func(*Config)) rafttest.Implementation[*Raft] {
 // TestRaft leaves out snapshots. With the library's default of 10,240 trailing logs, no run is
 // long enough for one to be sent, and with fewer it has the bug below.
 func TestRaft(t *testing.T) {
-	s := rafttest.Suite(implementation(), labtest.Can(labtest.Machines, rafttest.PreVotes),
-		labtest.Cannot(rafttest.Snapshots), labtest.MayDiffer())
+	opts := []labtest.Option{labtest.Can(labtest.Machines, rafttest.PreVotes),
+		labtest.Cannot(rafttest.Snapshots)}
+	if os.Getenv(oneHistory) == "" {
+		opts = append(opts, labtest.MayDiffer())
+	}
+	s := rafttest.Suite(implementation(), opts...)
 	for i := range s.Scenarios {
 		switch sc := &s.Scenarios[i]; sc.Name {
 		case "TestFigure8Unreliable2C":
@@ -35,6 +42,21 @@ func TestRaft(t *testing.T) {
 		}
 	}
 	s.Run(t)
+}
+
+// oneHistory, in the environment, makes TestRaft repeat seeds and compare their histories.
+const oneHistory = "HASHICORP_ONE_HISTORY"
+
+// TestOneHistory shows that a seed has one history with lab's runtime. With Go's it has many.
+func TestOneHistory(t *testing.T) {
+	if flag.Lookup("lab.list").Value.String() == "true" {
+		return
+	}
+	cmd := exec.Command("go", "tool", "lab", "run", "./*2[ABC]", "-seeds", "1")
+	cmd.Env = append(os.Environ(), oneHistory+"=1")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
 }
 
 // TestSnapshots shows that a follower with entries that conflict with a snapshot keeps them when

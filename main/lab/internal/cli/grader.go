@@ -159,7 +159,10 @@ func (g *grader) run(ctx context.Context, s *submission, lab string) (tests []gr
 	}
 	if s.own != "" {
 		o.binary.Again = "cd " + quoted(s.dir) +
-			" && go test . -run '/^{scenario}$' -lab.seed={seed}"
+			" && go tool lab run ./{scenario} -seed {seed}"
+		if o.binary.Race {
+			o.binary.Again += " -race"
+		}
 	}
 	for i, sc := range o.scenarios {
 		if s.repo != nil && !s.repo.Asks(lab, sc.Name) {
@@ -189,6 +192,9 @@ func (g *grader) failure(ctx context.Context, all []*runner.Tally) *grade.Failur
 			f.Text = beginning(f.Text, mostLines)
 		}
 		traceDeath(limited, t)
+		if confirm(limited, t); f.Doubt != "" {
+			f.Text = strings.TrimSpace(f.Text) + "\n  note    " + f.Doubt
+		}
 	}
 	g.hints.explain(t)
 	return &grade.Failure{Test: t.Job.Scenario.Name, Seed: f.Seed, Class: f.Class, Check: f.Check,

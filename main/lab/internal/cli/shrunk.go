@@ -58,6 +58,7 @@ func shrink(ctx context.Context, t *runner.Tally, opt testbin.ShrinkOptions, out
 	}
 	t.First.Text, t.First.Page = res.Failure, res.Page // which the first run did not draw
 	if res.Shrunk != nil {
+		t.First.Shrunk = res.Shrunk
 		t.First.Steps = max(1, res.Shrunk.Faults+res.Shrunk.Ops)
 	}
 }

@@ -45,7 +45,7 @@ func (s *Sums) add(job Job, r testbin.Result) {
 	})
 	if !r.OK {
 		one.fail(job, Failure{Seed: r.Seed, Class: r.Class, Check: r.Check, Text: r.Failure,
-			Events: r.Events})
+			Events: r.Events, Digest: r.Digest})
 	}
 	s.Add(one)
 }

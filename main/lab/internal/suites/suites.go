@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -248,7 +249,7 @@ func (c *Catalog) resolveDir(ctx context.Context, arg string) (Suite, string, er
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		above, last := filepath.Split(dir)
 		if info, err := os.Stat(filepath.Clean(above)); err != nil || !info.IsDir() ||
-			!strings.HasPrefix(last, "Test") && !IsPattern(last) {
+			!strings.HasPrefix(last, "Test") && !IsPattern(last) && !hasTestFiles(above) {
 			return Suite{}, "", fmt.Errorf("no directory %s", dir)
 		}
 		dir, scenario = strings.TrimRight(above, "/"), last
@@ -282,6 +283,11 @@ func (c *Catalog) resolveDir(ctx context.Context, arg string) (Suite, string, er
 	s := newSuite(dir, found[0])
 	s.Within = within
 	return s, scenario, nil
+}
+
+func hasTestFiles(dir string) bool {
+	files, _ := fs.Glob(os.DirFS(dir), "*_test.go")
+	return len(files) > 0
 }
 
 func oneLine(s string) string {

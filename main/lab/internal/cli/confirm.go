@@ -1,0 +1,85 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"6.824/main/internal/progress"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin"
+)
+
+// confirmAll tries the commands that the verdict will print to bring failures back. Of the freezes
+// it tries only one, since each may cost the kit's whole patience.
+func confirmAll(ctx context.Context, tallies []*runner.Tally, jobs int, out screen.Screen) {
+	failed := reported(tallies)
+	if len(failed) == 0 {
+		return
+	}
+	meter := progress.Start(out, func(int) string {
+		return "running " + plural(len(failed), "failure") + " again …"
+	})
+	defer meter.Stop()
+	var workers errgroup.Group
+	workers.SetLimit(jobs)
+	froze := false
+	for _, t := range failed {
+		if !froze || !t.First.Frozen() {
+			workers.Go(func() error { confirm(ctx, t); return nil })
+		}
+		froze = froze || t.First.Frozen()
+	}
+	_ = workers.Wait()
+}
+
+// confirm runs a scenario's first failure in a new process, and its shrunk case in another. If one
+// of them does not repeat, it sets the failure's Doubt.
+func confirm(ctx context.Context, t *runner.Tally) {
+	f, b, test := t.First, t.Job.Binary, t.Job.Scenario.Test
+	if f.Class == runner.Late { // about real time, not about a seed
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute+10*t.Wall) // another history may not end
+	defer cancel()
+	b.Traces = os.DevNull
+	var res testbin.Result
+	out, err := b.Run(ctx, testbin.Batch{Tests: []string{test}, First: f.Seed, Seeds: 1},
+		func(r testbin.Result) { res = r })
+	what, how := "seed", difference(f, f.Digest, res, out)
+	if err == nil && how == "" && f.Shrunk != nil {
+		res, out, err = b.Replay(ctx, test, f.Shrunk.File)
+		what, how = "shrunk case", difference(f, f.Shrunk.Digest, res, out)
+	}
+	switch {
+	case err != nil:
+		f.Doubt = fmt.Sprintf("lab could not check that this failure comes back: %v", err)
+	case how != "":
+		f.Doubt = fmt.Sprintf("the history differs: in a new process, the %s %s. "+
+			"See \"Limits\" in main/docs/determinism.md", what, how)
+	}
+}
+
+// difference says how a second run differs from a failure with a digest, "" if it does not.
+func difference(f *runner.Failure, digest string, res testbin.Result, out testbin.Outcome) string {
+	died := out.Reported == 0
+	switch {
+	case died && f.Died():
+		return ""
+	case died:
+		return "ended the process"
+	case res.OK && f.Class == runner.Exit && out.Exit != nil: // the test failed after its runs
+		return ""
+	case res.OK:
+		return "passed"
+	case res.Check != f.Check:
+		return fmt.Sprintf("failed the check %q", res.Check)
+	case digest != "" && res.Digest != digest: // a stored result may have none
+		return "failed the same check after other events"
+	}
+	return ""
+}
