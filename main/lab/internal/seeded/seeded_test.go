@@ -63,8 +63,9 @@ func TestOneResultPerSeed(t *testing.T) {
 		assert.Equal(t, strings.HasPrefix(name, "drawn"), distinct > 1, "%s: %v", name, bySeed)
 	}
 
-	t.Run("a spin loop ends", func(t *testing.T) {
-		out, err := exec.Command(binary, "-test.run=Spin").CombinedOutput()
+	t.Run("spin loops starve nobody", func(t *testing.T) {
+		out, err := exec.Command(binary, "-test.run=Spin|Freeze", "-test.timeout=2m").
+			CombinedOutput()
 		require.NoError(t, err, "%s", out)
 	})
 	t.Run("the race detector changes nothing and sees races", func(t *testing.T) {

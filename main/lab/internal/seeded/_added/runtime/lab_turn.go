@@ -44,7 +44,8 @@ func (t *labTurns) pass() {
 	if gp := t.holder.ptr(); gp != nil {
 		t.clock = gp.lab.due
 		t.merge(gp.lab.left.ptr(), gp.lab.right.ptr())
-		runqput(getg().m.p.ptr(), gp, false)
+		// In the same time slice, or a busy goroutine outside would get one every few turns.
+		runqput(getg().m.p.ptr(), gp, true)
 	}
 }
 

@@ -43,3 +43,20 @@ func TestSpin(t *testing.T) { run(t, 1, Spin) }
 
 // TestRace has a data race between goroutines that take turns.
 func TestRace(t *testing.T) { run(t, 1, func() { order(func() { dice.Int() }) }) }
+
+// TestAfterFreeze leaves a run behind that spins for ever.
+func TestAfterFreeze(t *testing.T) {
+	o := sim.Run(t, sim.Config{Limit: time.Hour, Patience: 100 * time.Millisecond},
+		func(*sim.World) {
+			for {
+			}
+		})
+	if o.Frozen == "" {
+		t.Fatal("the run has ended")
+	}
+	run(t, 1, func() {
+		for range 500_000 {
+			time.Sleep(1)
+		}
+	})
+}
