@@ -1,9 +1,14 @@
 package compat
 
 import (
+	"maps"
+	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/exp/apidiff"
@@ -34,6 +39,10 @@ func apiBreaks(before, after *apidiff.Module) (breaks []string) {
 			breaks = append(breaks, c.Message)
 		}
 	}
+	for symbol, change := range changedSymbols(before, after) {
+		breaks = append(breaks, symbol+": "+change)
+	}
+	slices.Sort(breaks)
 	return breaks
 }
 
@@ -44,4 +53,85 @@ func TestAPIOfLatestRelease(t *testing.T) {
 			t.Errorf("%s: %s", before.Path, b)
 		}
 	}
+}
+
+// brokenSymbols is apiBreaks by symbol, for versions between which types have moved. apidiff
+// reports every use of those as changed or removed, so that part is left to changedSymbols.
+func brokenSymbols(before, after *apidiff.Module) map[string]string {
+	broken := changedSymbols(before, after)
+	for _, c := range apidiff.ModuleChanges(before, after).Changes {
+		symbol, change, _ := strings.Cut(strings.TrimPrefix(c.Message, "./"), ": ")
+		if !c.Compatible && change != "removed" && !strings.HasPrefix(change, "changed from") {
+			broken[symbol] = change
+		}
+	}
+	return broken
+}
+
+// documentedBreaks returns the symbols in the tables of the upgrade page. Each row has a package,
+// names in it, and their replacement.
+func documentedBreaks(t *testing.T) (symbols []string) {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(workTree, "main/docs/upgrading.md"))
+	require.NoError(t, err)
+	rows := regexp.MustCompile("(?m)^[|] `([a-z/]+)` [|] (`[A-Z][^|]+) [|] [^|]+ [|]")
+	for _, row := range rows.FindAllStringSubmatch(string(page), -1) {
+		for name := range strings.SplitSeq(row[2], ", ") {
+			symbols = append(symbols, row[1]+"."+strings.Trim(name, "`"))
+		}
+	}
+	return symbols
+}
+
+// The upgrade page lists exactly what has broken since the first release.
+func TestAPIOfFirstRelease(t *testing.T) {
+	broken := brokenSymbols(loadAPI(t, checkout(t, first)), loadAPI(t, workTree))
+	for _, symbol := range documentedBreaks(t) {
+		if broken[symbol] == "" {
+			t.Errorf("%s: works, or is on the upgrade page twice", symbol)
+		}
+		delete(broken, symbol)
+	}
+	for _, symbol := range slices.Sorted(maps.Keys(broken)) {
+		t.Errorf("%s: %s", symbol, broken[symbol])
+	}
+}
+
+func TestAPIBreaksAreFound(t *testing.T) {
+	const source = `package p
+		import "m/q"
+		var _ q.Same
+		const Limit = 1
+		func Make(n int) *Moved { return nil }
+		type Moved struct{ A, B int }
+		type Store interface{ Get() }
+		type Key struct{ N int }
+		type Handle struct{ *shared }
+		type shared struct{ Size int }`
+	load := func(source string) *apidiff.Module {
+		dir := t.TempDir()
+		require.NoError(t, os.CopyFS(dir, fstest.MapFS{
+			"go.mod": {Data: []byte("module m")},
+			"p/p.go": {Data: []byte(source)},
+			"q/q.go": {Data: []byte("package q; type (Same struct{A, B int}; Less struct{A int})")},
+		}))
+		return loadAPI(t, dir)
+	}
+	before := load(source)
+	for symbol, edit := range map[string][2]string{
+		"p.Limit":       {"= 1", "= 2"},
+		"p.Make":        {"n int", "n int64"},
+		"p.Moved.B":     {"struct{ A, B int }", "= q.Less"},
+		"p.Store.Put":   {"Get()", "Get(); Put()"},
+		"p.Key":         {"N int", "N int; List []int"},
+		"p.Handle":      {"Handle", "Renamed"},
+		"p.Handle.Size": {"Size", "size"},
+	} {
+		after := load(strings.Replace(source, edit[0], edit[1], 1))
+		require.Contains(t, strings.Join(apiBreaks(before, after), "\n"), symbol+":")
+		require.Equal(t, []string{symbol}, slices.Sorted(maps.Keys(brokenSymbols(before, after))))
+	}
+	require.Empty(t, apiBreaks(before, load(source+"; func Added() {}")))
+	moved := load(strings.Replace(source, "struct{ A, B int }", "= q.Same", 1))
+	require.Empty(t, brokenSymbols(before, moved))
 }
