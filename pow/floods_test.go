@@ -1,5 +1,7 @@
 //go:build linux && !race
 
+// The race detector would multiply the times that this test bounds.
+
 package pow_test
 
 import (

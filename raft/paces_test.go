@@ -1,7 +1,3 @@
-//go:build !race
-
-// The race detector has nothing more to find here than in the tests of the scenarios.
-
 package raft_test
 
 import (

@@ -37,6 +37,6 @@ func TestLearnersNumbersFollowFromTheSeed(t *testing.T) {
 		return drawn
 	}
 	first := run(t)
-	require.Greater(t, len(first), 4) // with -race, there are fewer seeds
+	require.Greater(t, len(first), 4)
 	require.Equal(t, first, run(t))
 }

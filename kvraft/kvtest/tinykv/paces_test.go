@@ -1,5 +1,3 @@
-//go:build !race
-
 package tinykv_test
 
 import (
@@ -9,8 +7,7 @@ import (
 	"6.824/raft/rafttest/tinyraft"
 )
 
-// TestPaces runs the suite with other timeouts than those that it was made with. The race detector
-// would find nothing new in that, and takes ten times as long.
+// TestPaces runs the suite with other timeouts than those that it was made with.
 func TestPaces(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes a while")

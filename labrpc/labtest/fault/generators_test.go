@@ -24,7 +24,7 @@ func nodeNames(n int) (names []string) {
 
 func dice(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 0)) }
 
-var draws = 20 // of each generator, for each number of nodes and each span
+const draws = 20 // of each generator, for each number of nodes and each span
 
 // forEachDraw calls f with many schedules of a generator.
 func forEachDraw(g Generator, f func(nodes []string, span time.Duration, s Schedule)) {
