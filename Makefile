@@ -1,4 +1,4 @@
-# What there is to do here. Only Go is needed; `make lint` fetches staticcheck
+# `make help` lists the targets. Most need only Go; `make lint` fetches staticcheck
 # through the module proxy, without a trace in go.mod.
 
 GO          ?= go
@@ -15,20 +15,26 @@ HISTORIES = ./raft:TestSwarm ./kvraft:TestOnePartition3A ./shardctrler:TestBasic
             ./shardkv:TestStaticShards ./pow:TestConverge ./mr:TestWordCount
 PLATFORMS = linux/386 windows/amd64 darwin/arm64 freebsd/amd64
 
-.PHONY: all test race bench cover lint compat fmt mutants peers foreign today browser beam anywhere help
+# The nested modules, which have the heavy dependencies.
+MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*')))
 
-all: lint race
+.PHONY: all test race bench cover lint lint-race lint-modules lint-js compat fmt mutants peers \
+        foreign today browser beam anywhere help
 
-test: ## every test
-	$(GO) test $(PKG) -timeout $(TIMEOUT)
+all: lint test
+
+test: ## the tests of the root module
+	$(GO) test $(PKG) -timeout $(TIMEOUT) $(TESTFLAGS)
 
 # By default, the detector sleeps for a second at the end of each package, and maps new shadow
 # memory for each allocation of more than 64 KiB.
 race: export GORACE ?= atexit_sleep_ms=0 clear_shadow_mmap_threshold=16777216
 # Compilers are faster if they collect less garbage, but tests are not.
 race: export GOFLAGS := $(shell $(GO) env GOFLAGS) "-toolexec=env GOGC=400"
-race: ## every test, with the race detector
-	$(GO) test $(PKG) -race -timeout $(TIMEOUT)
+# Planted races run only here. Three tests run only in `make test`: TestFloods and
+# TestRunDoesNotAllocate measure what the detector distorts, and TestTours runs other programs.
+race: ## the tests of the root module with the race detector, on the same seeds
+	$(GO) test $(PKG) -race -timeout $(TIMEOUT) $(TESTFLAGS)
 
 bench: ## every benchmark, without the tests: make bench PKG=./raft
 	$(GO) test $(PKG) -run '^$$' -bench . -benchmem
@@ -38,18 +44,28 @@ cover: ## coverage of all packages by all tests, in cover.out and cover.html
 	$(GO) tool cover -html=cover.out -o cover.html
 	$(GO) tool cover -func=cover.out | tail -n 1
 
-lint: ## gofmt, go vet, staticcheck
-	@files=$$(gofmt -l .); test -z "$$files" || { echo "needs gofmt:"; echo "$$files"; exit 1; }
-	@! grep -rnE --include='*.go' '^\s*//go:no(race|checkptr)|runtime\.Race[A-Z]' . || \
-	  { echo "nothing may be hidden from the race detector"; exit 1; }
+lint: lint-race ## gofmt; go vet and staticcheck for the root module
+	@files=$$(gofmt -l */); test -z "$$files" || { echo "needs gofmt:"; echo "$$files"; exit 1; }
 	$(GO) vet $(PKG)
 	$(GO) run $(STATICCHECK) $(PKG)
+
+lint-race:
+	@! grep -rnE --include='*.go' '^[[:space:]]*//go:no(race|checkptr)|runtime\.Race[A-Z]' */ || \
+	  { echo "nothing may be hidden from the race detector"; exit 1; }
+
+lint-modules: ## go vet and staticcheck for every nested module
+	@for m in $(MODULES); do echo "lint $$m"; \
+	  (cd $$m && $(GO) vet ./... && $(GO) run $(STATICCHECK) ./...) || failed=1; \
+	done; test -z "$$failed"
+
+lint-js: ## ESLint and tsc, which it installs with npm
+	.ci/js/lint
 
 compat: ## programs written against a release still work
 	cd main/compat && $(GO) test -count=1 -timeout $(TIMEOUT) ./...
 
 fmt: ## gofmt in place
-	gofmt -w .
+	gofmt -w */
 
 mutants: ## the suites against implementations with a known bug
 	$(GO) run ./main/lab mutants
@@ -86,4 +102,4 @@ anywhere: ## go vet for other platforms, and the same histories on other process
 	  done; done
 
 help:
-	@sed -n 's/^\([a-z]*\):.*## /\1	/p' Makefile
+	@sed -n 's/^\([a-z-]*\):.*## /\1	/p' Makefile

@@ -35,6 +35,7 @@ var (
 	flagHelp        = regexp.MustCompile(`(?m)^  (-\S+)( \S)?.*(?:\n    \t.*)*`)
 	flagDefault     = regexp.MustCompile(`\(default \S+\)$`)
 	flagDeclaration = regexp.MustCompile(`flag\.\w+\("[^"]+", [^,]+`)
+	commentLine     = regexp.MustCompile(`(?m)^#.*`)
 	jsonTag         = regexp.MustCompile(`json:"(\w+)`)
 )
 
@@ -54,7 +55,9 @@ func flagsIn(help string, withDefaults bool) (facts []string) {
 }
 
 // jsonFields returns the path and type of each field in the JSON values that text begins with.
+// It skips comment lines, which the files of shrunk failures have.
 func jsonFields(text string) (facts []string) {
+	text = commentLine.ReplaceAllString(text, "")
 	var visit func(path string, value any)
 	visit = func(path string, value any) {
 		facts = append(facts, path)
