@@ -51,7 +51,7 @@ type Config struct {
 	// or nil if there is none. It is called until it has returned an end.
 	Dial func(id int) *labrpc.ClientEnd
 
-	// Recover is called by Make with what is on the disk, unless that is empty, and before anything
+	// Recover is called by Make with what is on the disk, unless that is empty, before anything
 	// is written. It returns the snapshot to continue with: the stored one, or the same state in
 	// another format. If it returns an error, the peer fails with it and leaves the disk as it is.
 	Recover func(Stored) (snapshot []byte, err error)
