@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/internal/contender"
@@ -108,8 +109,11 @@ func falseAnswers(w *sim.World, cluster contender.Cluster, liars int) {
 	each := max(enough/places, 2*decided.average()) // time for an answer, however slow
 	all := cluster.Replicas()
 	first := max(0, slices.Index(all, count.asked))
-	names := slices.Concat(all[first:], all[:first])[:liars]
-	var lies fault.Schedule
+	all = slices.Concat(all[first:], all[:first])
+	names := all[:liars]
+	// A client believes the first answers that agree, so the honest ones are delayed.
+	lies := fault.Schedule{{Kind: "link", From: all[liars:], To: []string{decided.name},
+		Link: &labrpc.Conditions{Delay: labrpc.Constant(3 * contender.Delta)}}}
 	for i := range places {
 		lies = append(lies, fault.Fault{Kind: "lie", At: time.Duration(i) * each,
 			For: each, From: names, To: []string{decided.name}, N: i + 1})

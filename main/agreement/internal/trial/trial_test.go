@@ -3,6 +3,7 @@ package trial
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -112,6 +113,15 @@ func TestLies(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Among 3f+2 replicas, f+1 twins can't make two quorums. Only false answers find the bound.
+func TestFalseAnswersOvertakeHonestOnes(t *testing.T) {
+	i := slices.IndexFunc(contender.All,
+		func(c contender.Contender) bool { return c.Name == "stake" })
+	deceived, err := Deceived(t, contender.All[i], 8, 3, 2, nil)
+	require.NoError(t, err)
+	require.True(t, deceived)
 }
 
 // Protocols that need an attack of their own can be shown with one liar too many, too.
