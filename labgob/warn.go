@@ -101,7 +101,7 @@ func CheckDefault(v any) {
 	warnMu.Unlock()
 	switch {
 	case warned:
-	case path == "": // only fields are omitted, so this loses nothing and is not among the Warnings
+	case path == "": // only fields are omitted, so this loses nothing: see Warnings
 		slog.Warn("labgob: decoding into a non-zero variable", "variable", variable)
 	default:
 		warn(variable, "decoding into a non-zero variable; zero values will not overwrite it",

@@ -64,9 +64,10 @@ func Record(t *testing.T, path string, h trace.Header, tell func(sim.Event) stri
 	return o, tr.close(footer(o.Digest, o.Violation))
 }
 
-// inspectable reports whether traces have the fields of the servers. Our own implementations report
-// their state themselves. Runs side by side may share data, which is then never at rest. And the
-// race detector does not know that a goroutine which wakes from a sleep comes after the reading.
+// inspectable reports whether traces have the fields of the servers. Our own implementations
+// report their state themselves. Runs side by side may share data, which is then never at rest.
+// And the race detector does not know that a goroutine which wakes from a sleep comes after the
+// reading.
 func (s *Suite) inspectable() bool {
 	return s.Foreign && (s.learners || runtime.GOMAXPROCS(0) == 1) && !raceEnabled
 }

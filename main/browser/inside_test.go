@@ -14,7 +14,8 @@ import (
 // TestInsideTheServer opens the run of a server that prints, stalls, and keeps an old vote.
 func TestInsideTheServer(t *testing.T) {
 	const markup = "</script><img src=x onerror=alert(1)>"
-	tr := &trace.Trace{Header: trace.Header{Version: trace.Version, Suite: "raft", Scenario: "TestX"},
+	tr := &trace.Trace{Header: trace.Header{Version: trace.Version, Suite: "raft",
+		Scenario: "TestX"},
 		Events: []trace.Event{{Kind: "start", Node: "raft/0"}},
 		Footer: &trace.Footer{Check: "a leader is elected", At: time.Second, Seq: 1,
 			Stalls: "raft/0 stalled between Unlock and Lock"}}
@@ -22,14 +23,16 @@ func TestInsideTheServer(t *testing.T) {
 		tr.Events = append(tr.Events, trace.Event{At: at * time.Millisecond, Kind: trace.Shown,
 			Node: node, Text: text, N: uint64(time.Millisecond), State: json.RawMessage(state)})
 	}
-	show(0, "raft/0", trace.Fields, `{"Raft.currentTerm":1,"Raft.votedFor":2,"Raft.x":"`+markup+`"}`)
+	show(0, "raft/0", trace.Fields,
+		`{"Raft.currentTerm":1,"Raft.votedFor":2,"Raft.x":"`+markup+`"}`)
 	show(200, "", trace.FaultBegan, `"0.000000s isolate raft/0"`)
 	show(300, "raft/0", trace.Printed, `"`+markup+`"`)
 	show(400, "raft/0", trace.Stalled, `"stalls in Start"`)
 	show(500, "raft/0", trace.Fields, `{"Raft.currentTerm":7}`)
 	show(500, "raft/0", trace.Guessed+"RequestVote",
 		`{"Role":"follower","Term":7,"VotedFor":-1,"LastIndex":0,"CommitIndex":0}`)
-	tr.Events = append(tr.Events, trace.Event{Seq: 1, At: time.Second, Kind: "note", Node: "raft/0"})
+	tr.Events = append(tr.Events,
+		trace.Event{Seq: 1, At: time.Second, Kind: "note", Node: "raft/0"})
 
 	tab := start(t, 1400, 1000)
 	console := listen(t, tab)

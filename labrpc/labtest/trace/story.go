@@ -23,8 +23,8 @@ type Told struct {
 const Screenful = 32
 
 // Tell writes a story's lines in columns, at most the given number: those that matter, then the
-// latest of the minor ones. It says how many it leaves out. The latest printed lines get a third of
-// the room, and what the others don't need.
+// latest of the minor ones. It says how many it leaves out. The latest printed lines get a third
+// of the room, and what the others don't need.
 func Tell(w io.Writer, lines []Told, most int) {
 	lines, earlier := latestPrinted(lines, most)
 	if earlier > 0 {

@@ -7,7 +7,8 @@ const serverFields = (() => {
   const isRecord = i => run.isShown(i) && run.text(i) === 'fields';
   /** @type {number[][]} the events that record fields, by lane */
   const records = run.lanes.map(() => []);
-  for (let i = 0; i < run.n; i++) if (run.lane[i] >= 0 && isRecord(i)) records[run.lane[i]].push(i);
+  for (let i = 0; i < run.n; i++)
+    if (run.lane[i] >= 0 && isRecord(i)) records[run.lane[i]].push(i);
   let sampled = 0; // the event from which a long run's fields may be out of date
   while (sampled < run.n && run.text(sampled) !== 'fields are sampled from here on') sampled++;
   const fullEvery = 100; // records, one has all fields

@@ -49,7 +49,7 @@ const run = (() => {
   // The sender's and the receiver's lane of an event's message.
   const ends = i => {
     if (lane[i] < 0) return cause[i] >= 0 ? ends(cause[i]) : [-1, peer[i]];
-    const leaves = ['sent', 'replied', 'duplicated', 'tampered'].includes(kind(i));
+    const leaves = ['sent', 'replied', 'duplicated', 'tampered', 'failed'].includes(kind(i));
     return leaves ? [lane[i], peer[i]] : [peer[i], lane[i]];
   };
 

@@ -4,6 +4,8 @@
   const lines = [];
   for (let i = run.first; i < run.n; i++)
     if (run.isShown(i) && run.text(i) === 'printed') lines.push(i);
+  /** @type {(i: number) => string} */
+  const quote = i => '» ' + run.state(i);
   const inPanel = 200;
   const inStory = 100;
 
@@ -36,11 +38,11 @@
       lines
         .filter(i => run.broke < 0 || run.at[i] <= run.at[run.broke])
         .slice(-inStory)
-        .map(i => ({ i, weight: 2, text: '» ' + run.state(i) })),
+        .map(i => ({ i, weight: 2, text: quote(i) })),
     bars: () =>
       lines
         .filter(i => run.lane[i] >= 0)
-        .map(i => ({ lane: run.lane[i], from: i, to: i, label: '» ' + run.state(i), faint: true })),
+        .map(i => ({ lane: run.lane[i], from: i, to: i, label: quote(i), faint: true })),
     legend: () => [[true, '»: printed by the code']],
   });
 })();

@@ -28,7 +28,7 @@ func findings(f *runner.Failure, maxSize int64) []evidence.Finding {
 	switch {
 	case err != nil || t.Footer != nil && t.Footer.Check != f.Check: // it is of another history
 		return nil
-	case f.Shrunk != nil && !f.Shrunk.Stopped && f.Check != "no deadlock":
+	case f.Shrunk != nil && !f.Shrunk.Stopped:
 		return evidence.FindInShrunk(t)
 	}
 	return evidence.Find(t)

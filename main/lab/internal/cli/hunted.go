@@ -126,7 +126,8 @@ func (h *hunted) print(out screen.Screen, failures bool) {
 		fmt.Fprintf(out, "The first hint is right for %d.\n", h.first)
 	}
 	if len(h.later) > 0 {
-		fmt.Fprintln(out, screen.Wrap("It is wrong for "+strings.Join(h.later, ", ")+".", 98, "\n"))
+		fmt.Fprintln(out, screen.Wrap("It is wrong for "+strings.Join(h.later, ", ")+".", 98,
+			"\n"))
 	}
 	for _, m := range h.misled {
 		fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bad, "MISLED"), m)

@@ -35,7 +35,7 @@ func hunt(ctx context.Context, args []string, out screen.Screen) error {
 	budget := f.Duration("budget", time.Minute,
 		"spend at most this wall time on shrinking a failure")
 	guided := f.Bool("hints", false,
-		"check that the hints on each failure name the mutant's mistake, and count the first places")
+		"check that the hints name each mutant's mistake, and count how often it comes first")
 	verbose := f.Bool("v", false, "print the failure that killed each mutant")
 	args, err := parse(f, "mutants [suite] [flags]", args, 1, out)
 	if err != nil {

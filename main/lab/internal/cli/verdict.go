@@ -96,9 +96,8 @@ func (v *verdict) print(out screen.Screen) {
 	if v.failed() && v.tip != "" {
 		fmt.Fprintf(out, "\n%s\n", out.Paint(screen.Faint, v.tip))
 	}
-	fmt.Fprintln(out)
 	printCourse(out, v.tallies, v.notes)
-	fmt.Fprintln(out, v.summary(out))
+	fmt.Fprintf(out, "\n%s\n", v.summary(out))
 }
 
 // untried returns in how many seeds too little happened.

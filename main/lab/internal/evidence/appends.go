@@ -24,8 +24,9 @@ func (s *raft) appends() {
 			s.accepted(c, before, after)
 		}
 		if known(before.commit) && after.commit > max(before.commit, c.reach) {
-			s.note(committedBeyond, c.delivered, "%s committed up to %d after a request that matched "+
-				"its log only up to %d", s, after.commit, c.reach)
+			s.note(committedBeyond, c.delivered,
+				"%s committed up to %d after a request that matched its log only up to %d",
+				s, after.commit, c.reach)
 		}
 	}
 	for before, after := range s.changes {
@@ -54,14 +55,16 @@ func (s *raft) accepted(c *rpc, before, after view) {
 	switch had := before.termAt(c.index); {
 	case c.index < before.base:
 		if after.last != want && after.last != before.last && (readable || after.last != c.reach) {
-			s.note(misplaced, c.delivered, "%s, with a snapshot up to %d and a log up to %d, got the "+
-				"entries after %d up to %d; then its log ended at %d", s, before.base, before.last,
-				c.index, c.reach, after.last)
+			s.note(misplaced, c.delivered,
+				"%s, with a snapshot up to %d and a log up to %d, got the entries after %d "+
+					"up to %d; then its log ended at %d",
+				s, before.base, before.last, c.index, c.reach, after.last)
 		}
 		return
 	case c.index > before.last || known(had) && had != c.indexTerm:
 		if len(c.entries) > 0 || after.commit > before.commit { // else it has had no effect
-			s.note(mismatchAccepted, c.delivered, "%s accepted %s though it had no entry %d of term %d",
+			s.note(mismatchAccepted, c.delivered,
+				"%s accepted %s though it had no entry %d of term %d",
 				s, c.method, c.index, c.indexTerm)
 		}
 		return
@@ -73,13 +76,15 @@ func (s *raft) accepted(c *rpc, before, after view) {
 		s.note(f, c.delivered, "%s cut its log from %d to %d entries for a request "+
 			"that conflicted with none", s, before.last, after.last)
 	case conflict && after.last > want:
-		s.note(conflictKept, c.delivered, "%s got conflicting entries up to %d, and kept its log up "+
-			"to %d", s, c.reach, after.last)
+		s.note(conflictKept, c.delivered,
+			"%s got conflicting entries up to %d, and kept its log up to %d",
+			s, c.reach, after.last)
 	}
 	for i, term := range c.entries {
 		if now := after.termAt(c.index + 1 + i); conflict && known(now) && now != term {
-			s.note(conflictKept, c.delivered, "%s accepted entry %d of term %d, and kept its own of "+
-				"term %d", s, c.index+1+i, term, now)
+			s.note(conflictKept, c.delivered,
+				"%s accepted entry %d of term %d, and kept its own of term %d",
+				s, c.index+1+i, term, now)
 		}
 	}
 }

@@ -1,4 +1,5 @@
-// Package evidence looks in the trace of a failed run for behaviour that points to a usual mistake.
+// Package evidence looks in the trace of a failed run for behaviour that points to a usual
+// mistake.
 //
 // It sees only what any implementation shows: messages, clients' operations, crashes, and the
 // servers' fields. It knows fields by the names of the papers and their usual variations, and says
@@ -20,8 +21,8 @@ type Finding struct {
 	Fact string // names the behaviour, such as "voted-twice"
 	Text string // says who did what
 	At   time.Duration
-	// Breach says that the behaviour breaks a rule. Otherwise it is only a sign, which correct code
-	// may show, too.
+	// Breach says that the behaviour breaks a rule. Otherwise it is only a sign, which correct
+	// code may show, too.
 	Breach bool
 
 	event int
@@ -64,6 +65,7 @@ func Find(t *trace.Trace) []Finding {
 	r.shards()
 	r.replicas()
 	r.files()
+	r.stall(stalled, "%s %s; shrinking would tell whether any stall matters")
 	slices.SortStableFunc(r.found, func(a, b Finding) int { return cmp.Compare(a.event, b.event) })
 	return r.found
 }
@@ -77,6 +79,7 @@ func (r *run) note(f fact, event int, format string, args ...any) {
 	if i >= 0 {
 		r.found = slices.Delete(r.found, i, i+1)
 	}
-	r.found = append(r.found, Finding{Fact: f.name, Breach: f.breach, At: r.at(event), event: event,
-		Text: trace.Printable(fmt.Sprintf(format, args...))})
+	r.found = append(r.found, Finding{Fact: f.name, Breach: f.breach, At: r.at(event),
+		event: event,
+		Text:  trace.Printable(fmt.Sprintf(format, args...))})
 }

@@ -15,7 +15,8 @@ import (
 // out is for lab mutants -hints to show: see TestFirstHints in package cli.
 func TestCorrectCodeShowsNoBreach(t *testing.T) {
 	dir := t.TempDir()
-	cmd := exec.CommandContext(t.Context(), "go", "test", "6.824/raft/rafttest/tinyraft", "-count=1",
+	cmd := exec.CommandContext(t.Context(), "go", "test", "6.824/raft/rafttest/tinyraft",
+		"-count=1",
 		"-vet=off", "-race=false", "-lab.seed=1", "-lab.trace="+dir, "-run",
 		"TestTinyRaft/(Swarm|LastCopy|Vote|Term|Deposed|Figure8Exactly|SnapshotBehind|Compacted)")
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1") // which records fields
@@ -41,14 +42,14 @@ func TestCorrectCodeShowsNoBreach(t *testing.T) {
 	require.Empty(t, Find(&trace.Trace{}))
 }
 
-// People keep their logs in many ways. Each of these has a snapshot up to 5, a dummy entry, and the
-// entries 6 and 7.
+// People keep their logs in many ways. Each of these has a snapshot up to 5, a dummy entry, and
+// the entries 6 and 7.
 func TestShapesOfLogs(t *testing.T) {
 	for _, fields := range []string{
 		`{"Raft.log":[{"Term":1},{"Term":2},{"Term":3}],"Raft.lastIncludedIndex":5}`,
 		`{"Raft.logs":[{"Term":1,"Index":5},{"Term":2,"Index":6},{"Term":3,"Index":7}]}`,
 		`{"Raft.log":{"Entries":[{"Term":1},{"Term":2},{"Term":3}],"Index0":5}}`,
-		`{"Raft.log_entries":{"…":"3 in all","1":{"Term":2},"2":{"Term":3}},"Raft.snapshotIndex":5}`,
+		`{"Raft.log_entries":{"…":"3 in all","1":{"Term":2},"2":{"Term":3}},"Raft.snap_idx":5}`,
 	} {
 		v := viewOf(state{fields: decode([]byte(fields))})
 		v.last--

@@ -28,7 +28,8 @@ func (r *run) files() {
 		case e.Kind == "replace": // it has removed or emptied a file
 			maps.DeleteFunc(open, func(_ string, at int) bool { return r.at(at) < e.At })
 		case e.Kind == "append":
-			if at, ok := open[e.Text]; ok && (r.Events[at].Node != e.Node || n.life(at) != n.life(i)) {
+			if at, ok := open[e.Text]; ok &&
+				(r.Events[at].Node != e.Node || n.life(at) != n.life(i)) {
 				r.note(fileShared, i, "%s appended to %s, which an earlier attempt had begun", n,
 					e.Text)
 			}

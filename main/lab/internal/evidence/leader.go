@@ -10,7 +10,6 @@ var (
 	oldTermCommitted  = breach("old-term-committed")
 	minorityCommitted = breach("committed-by-a-minority")
 	matchTooHigh      = sign("match-beyond-the-replies")
-	matchFell         = sign("match-fell")
 	oldReplyCounted   = breach("old-reply-counted")
 	neverBackedUp     = sign("refused-request-repeated")
 )
@@ -43,8 +42,8 @@ func (s *raft) leads() {
 		} else if after.last > before.last && after.termAt(after.last) == after.term &&
 			!s.followed(after) {
 			if votes, _ := s.tally(first, after.event); votes <= s.size/2 {
-				s.note(followerAppended, after.event, "%s took a command in term %d, which it did "+
-					"not lead", s, after.term)
+				s.note(followerAppended, after.event,
+					"%s took a command in term %d, which it did not lead", s, after.term)
 			}
 		}
 	}
@@ -91,16 +90,15 @@ func (r *reign) matches(before, after view) bool {
 		case id == r.id():
 		case now > max(was, r.acked[id]) && r.last.rpc != nil && r.last.term < r.term &&
 			r.last.to.id() == id && r.last.kind != requestVote:
-			r.note(oldReplyCounted, after.event, "%s, leader of term %d, raised matchIndex[%d] to %d "+
-				"for a reply to its request of term %d", r, r.term, id, now, r.last.term)
+			r.note(oldReplyCounted, after.event,
+				"%s, leader of term %d, raised matchIndex[%d] to %d for a reply to its "+
+					"request of term %d", r, r.term, id, now, r.last.term)
 			return false
 		case now > max(r.acked[id], before.commit) && len(r.acked) > 0:
-			r.note(matchTooHigh, after.event, "%s had matchIndex[%d] = %d, but in term %d that server "+
-				"had confirmed only %d", r, id, now, r.term, r.acked[id])
+			r.note(matchTooHigh, after.event,
+				"%s had matchIndex[%d] = %d, but in term %d that server had confirmed only %d",
+				r, id, now, r.term, r.acked[id])
 			return false
-		case now < was && was <= r.acked[id]:
-			r.note(matchFell, after.event, "matchIndex[%d] of %s fell from %d to %d within term %d",
-				id, r, was, now, r.term)
 		}
 	}
 	return true
@@ -121,8 +119,9 @@ func (r *reign) commits(before, after view) {
 		if n := copies(after.last); n > r.size/2 && after.termAt(after.last) == r.term &&
 			r.after(r.end()).term == r.term && r.after(r.end()).commit < after.last &&
 			r.between(after.event, r.end()) > time.Second {
-			r.note(majorityIgnored, after.event, "%s knew that %d of %d servers had entry %d of its "+
-				"term, and never committed it", r, n, r.size, after.last)
+			r.note(majorityIgnored, after.event,
+				"%s knew that %d of %d servers had entry %d of its term, and never committed it",
+				r, n, r.size, after.last)
 		}
 	case n <= r.size/2:
 		r.note(minorityCommitted, after.event, "%s committed entry %d when it knew of %d of %d "+
@@ -138,7 +137,8 @@ func (s *raft) backsUp() {
 	last, times := map[*node]*rpc{}, map[*node]int{}
 	for _, c := range s.asked {
 		before := last[c.to]
-		if c.kind != appendEntries || c.returned == never || before != nil && c.sent < before.returned {
+		if c.kind != appendEntries || c.returned == never || before != nil &&
+			c.sent < before.returned {
 			continue
 		}
 		last[c.to] = c
@@ -146,7 +146,8 @@ func (s *raft) backsUp() {
 			c.index != before.index || c.term != before.term {
 			times[c.to] = 0
 		} else if times[c.to]++; times[c.to] == 8 {
-			s.note(neverBackedUp, c.sent, "%s kept sending %s the previous index %d, which it refused",
+			s.note(neverBackedUp, c.sent,
+				"%s kept sending %s the previous index %d, which it refused",
 				s, c.to, c.index)
 		}
 	}

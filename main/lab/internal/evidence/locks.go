@@ -33,11 +33,11 @@ func (r *run) locks(served []*call) {
 		case e.Kind == "invoke":
 			u.acquiring[n], u.looks[n] = strings.Contains(string(e.State), "acquire"), 0
 		case e.Kind == "return" && u.acquiring[n] && !holds:
-			r.note(neverTaken, i, "Acquire of %s returned, though the store had accepted no put of "+
-				"it", n)
+			r.note(neverTaken, i,
+				"Acquire of %s returned, though the store had accepted no put of it", n)
 		case e.Kind == "return" && !u.acquiring[n] && holds:
-			r.note(neverFreed, i, "Release of %s returned, though the store had accepted no put of "+
-				"it", n)
+			r.note(neverFreed, i,
+				"Release of %s returned, though the store had accepted no put of it", n)
 		}
 	}
 }
@@ -48,13 +48,14 @@ func (u lockUsers) request(c *call) {
 	switch holder, done := u.holders[key], c.reply.text(errName) == "OK"; {
 	case c.reads() && holder == n && u.acquiring[n]:
 		if u.looks[n]++; u.looks[n] == 50 {
-			u.note(ownLockAwaited, c.replied, "%s kept reading the lock, which had the value that it "+
-				"had put itself", n)
+			u.note(ownLockAwaited, c.replied,
+				"%s kept reading the lock, which had the value that it had put itself", n)
 		}
 	case c.reads():
 	case u.acquiring[n] && value != "":
 		if other := u.names[value]; other != nil && other != n {
-			u.note(nameShared, c.replied, "%s and %s both put %.40q to take the lock", other, n, value)
+			u.note(nameShared, c.replied,
+				"%s and %s both put %.40q to take the lock", other, n, value)
 		}
 		if u.names[value] = n; done {
 			u.holders[key] = n

@@ -11,8 +11,8 @@ import (
 
 // The names of Figure 2 and Figure 13 of the Raft paper.
 var (
-	termName      = named(`(cur|curr|current|leader|candidate)?term`)
-	entryTermName = named(`(log|entry)?term`)
+	termName      = named(`(cur|curr|current|leader|candidate|follower)?term`)
+	entryTermName = named(`(log|entry|command)?term`)
 	roleName      = named(`(cur|current|server)?(role|state|status)`)
 	voteName      = named(`voted?for`)
 	grantedName   = named(`(vote|is)?granted`)
@@ -254,7 +254,8 @@ func (s *raft) after(event int) view {
 // arrived returns what has arrived from one event up to another.
 func (s *raft) arrived(from, to int) []arrival {
 	position := func(event int) int {
-		return sort.Search(len(s.arrivals), func(i int) bool { return s.arrivals[i].event >= event })
+		return sort.Search(len(s.arrivals),
+			func(i int) bool { return s.arrivals[i].event >= event })
 	}
 	return s.arrivals[position(from):position(max(from, to+1))]
 }

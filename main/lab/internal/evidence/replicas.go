@@ -119,11 +119,13 @@ func within(v any, keys map[string]bool) (found []any) {
 func (s *raft) applier() {
 	last := s.after(s.end())
 	i := slices.IndexFunc(s.views, func(v view) bool {
-		return v.applied == last.applied && v.commit > v.applied && s.life(v.event) == s.life(s.end())
+		return v.applied == last.applied && v.commit > v.applied &&
+			s.life(v.event) == s.life(s.end())
 	})
 	if known(last.applied) && i >= 0 && s.between(s.views[i].event, s.end()) > patience {
-		s.note(applierStuck, s.views[i].event, "%s had committed up to %d, but applied only up to "+
-			"%d for %v", s, last.commit, last.applied, s.between(s.views[i].event, s.end()))
+		s.note(applierStuck, s.views[i].event,
+			"%s had committed up to %d, but applied only up to %d for %v",
+			s, last.commit, last.applied, s.between(s.views[i].event, s.end()))
 	}
 	if !known(last.base) {
 		return
@@ -131,7 +133,8 @@ func (s *raft) applier() {
 	for _, n := range s.nodes {
 		if n.raft != nil && n.group() == s.group() {
 			if v := n.raft.after(s.end()); min(v.base, last.applied)-last.base > 30 {
-				s.note(followersKeepLog, s.end(), "%s had a snapshot up to %d, and %s only up to %d",
+				s.note(followersKeepLog, s.end(),
+					"%s had a snapshot up to %d, and %s only up to %d",
 					n, v.base, s, last.base)
 			}
 		}

@@ -146,11 +146,13 @@ func (r *run) answer(c *call, seen bool) {
 	case seen && (r.atOnce(c) || then.commit > entry.commit): // for an earlier try
 	case then.commit < entry.last && c.repeated: // for the other copy
 	case then.commit < entry.last && then.commit > entry.commit:
-		r.note(answeredByOther, c.replied, "%s put a request of %s at index %d, and reported success "+
-			"when index %d was committed", s, c.from, entry.last, then.commit)
+		r.note(answeredByOther, c.replied,
+			"%s put a request of %s at index %d, and reported success when index %d was committed",
+			s, c.from, entry.last, then.commit)
 	case then.commit < entry.last:
-		r.note(answeredEarly, c.replied, "%s put a request of %s at index %d, and reported success "+
-			"when it had committed only up to %d", s, c.from, entry.last, then.commit)
+		r.note(answeredEarly, c.replied,
+			"%s put a request of %s at index %d, and reported success when it had committed "+
+				"only up to %d", s, c.from, entry.last, then.commit)
 	case known(term) && term != entry.termAt(entry.last):
 		r.note(answeredByOther, c.replied, "%s put a request of %s at index %d in term %d, and "+
 			"reported success when an entry of term %d was committed there", s, c.from, entry.last,
@@ -199,8 +201,9 @@ func (r *run) waits(n *node) {
 				c.to, tries)
 			return
 		case long && c.served():
-			r.note(repeatRefused, r.end(), "the reply to a request of %s was lost, and none of its "+
-				"%d further tries was served", n, tries-1)
+			r.note(repeatRefused, r.end(),
+				"the reply to a request of %s was lost, and none of its %d further tries was "+
+					"served", n, tries-1)
 			return
 		}
 	}
@@ -244,8 +247,9 @@ func (r *run) returns(op operation) {
 		return answered(c) && c.args.text(keyName) == last.args.text(keyName)
 	}):
 	case last.returned == never:
-		r.note(lossTaken, op.returned, "an operation of %s returned, though its request to %s got "+
-			"no reply", op.client, last.to)
+		r.note(lossTaken, op.returned,
+			"an operation of %s returned, though its request to %s got no reply",
+			op.client, last.to)
 	default:
 		r.note(refusalTaken, op.returned, "an operation of %s returned, though %s had refused it",
 			op.client, last.to)

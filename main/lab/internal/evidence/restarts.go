@@ -34,13 +34,14 @@ func (s *raft) restarts() {
 		}
 		switch last := min(was.last, max(entries, was.commit)); {
 		case now.base < was.base:
-			s.note(snapshotLost, now.event, "%s crashed with a snapshot up to %d and restarted with "+
-				"one up to %d", s, was.base, now.base)
+			s.note(snapshotLost, now.event,
+				"%s crashed with a snapshot up to %d and restarted with one up to %d",
+				s, was.base, now.base)
 		case !known(last, now.last):
 		case now.last < last || known(was.termAt(last), now.termAt(last)) &&
 			was.termAt(last) != now.termAt(last):
-			s.note(entriesLost, now.event, "%s restarted without entry %d, which it had confirmed or "+
-				"committed", s, last)
+			s.note(entriesLost, now.event,
+				"%s restarted without entry %d, which it had confirmed or committed", s, last)
 		case known(now.applied) && now.applied < now.base:
 			s.note(restartedBehind, now.event, "%s restarted with a snapshot up to %d, but "+
 				"lastApplied = %d", s, now.base, now.applied)

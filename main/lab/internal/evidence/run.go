@@ -133,7 +133,9 @@ func (r *run) at(event int) time.Duration { return r.Events[event].At }
 func (r *run) end() int                   { return len(r.Events) - 1 }
 
 // between returns the time from one event to another, rounded for a reader.
-func (r *run) between(a, b int) time.Duration { return (r.at(b) - r.at(a)).Round(time.Millisecond) }
+func (r *run) between(a, b int) time.Duration {
+	return (r.at(b) - r.at(a)).Round(time.Millisecond)
+}
 
 // settled returns the last event of an event's instant.
 func (r *run) settled(event int) int {

@@ -114,19 +114,21 @@ func (r *run) lostWrite(w, read *call, moves []handOver) {
 		return m.from == group && m.left > w.replied && (back == never || m.left < back) &&
 			!strings.Contains(m.value, w.args.text(valueName))
 	}):
-		r.note(servedUnowned, read.replied, "%s confirmed a write of %.40q that was not in the copy "+
-			"which its group handed over", w.to, key)
+		r.note(servedUnowned, read.replied,
+			"%s confirmed a write of %.40q that was not in the copy which its group handed over",
+			w.to, key)
 	case gone != never:
 		r.note(servedUnowned, read.replied, "%s took a write of %.40q after its group had handed "+
 			"the key over", w.to, key)
 	case read.to.group() != group && !came:
-		r.note(servedUnowned, read.replied, "%s answered a read of %.40q before the key had reached "+
-			"its group", read.to, key)
+		r.note(servedUnowned, read.replied,
+			"%s answered a read of %.40q before the key had reached its group", read.to, key)
 	case back != never && !slices.ContainsFunc(moves, func(m handOver) bool {
 		return m.from == group && m.left > w.replied && m.left < back
 	}):
-		r.note(overwritten, read.replied, "a write of %.40q at %s was lost when a copy of the shard "+
-			"arrived after it", key, w.to)
+		r.note(overwritten, read.replied,
+			"a write of %.40q at %s was lost when a copy of the shard arrived after it",
+			key, w.to)
 	}
 }
 
@@ -156,12 +158,14 @@ func (r *run) doubled(writes []*call, read *call, calls []*call) bool {
 		}
 	}
 	if moved != "" {
-		r.note(twiceInTwo, read.replied, "%.40q was appended twice, and two groups had got it", moved)
+		r.note(twiceInTwo, read.replied,
+			"%.40q was appended twice, and two groups had got it", moved)
 	}
 	return moved != ""
 }
 
-// unrepeatable looks for a request between groups whose reply was lost, and that then kept failing.
+// unrepeatable looks for a request between groups whose reply was lost, and that then kept
+// failing.
 func (r *run) unrepeatable(between []*call) {
 	lost, tries := map[string]*call{}, map[string]int{}
 	for _, c := range between {
@@ -172,8 +176,9 @@ func (r *run) unrepeatable(between []*call) {
 			delete(lost, request)
 		case lost[request] != nil && c.reply != nil:
 			if tries[request]++; tries[request] == 100 {
-				r.note(shardGone, c.sent, "a reply of %s to %s was lost, and its group refused the "+
-					"same request from then on", lost[request].to, c.method)
+				r.note(shardGone, c.sent,
+					"a reply of %s to %s was lost, and its group refused the same request "+
+						"from then on", lost[request].to, c.method)
 			}
 		}
 	}
@@ -200,8 +205,9 @@ func (r *run) configurations() {
 	for group, nums := range had {
 		for _, num := range slices.Sorted(maps.Keys(nums)) {
 			if num > 1 && nums[num-1] == 0 {
-				r.note(configSkipped, nums[num], "a server of %s had configuration %d, and none ever "+
-					"had %d", strings.TrimSuffix(group, "/"), num, num-1)
+				r.note(configSkipped, nums[num],
+					"a server of %s had configuration %d, and none ever had %d",
+					strings.TrimSuffix(group, "/"), num, num-1)
 			}
 		}
 	}

@@ -11,8 +11,6 @@ var (
 	emptySnapshot    = sign("empty-snapshot-sent")
 )
 
-var dataName = named(`data|snapshot`)
-
 // An application is a message that the Raft suite's service has read from applyCh.
 type application struct {
 	index    int
@@ -31,7 +29,8 @@ func (s *raft) applies(event int) (a application, ok bool) {
 // snapshots examines the snapshots that the server sends and installs.
 func (s *raft) snapshots() {
 	for _, c := range s.heard {
-		if before, after := s.around(c); c.kind == installSnapshot && known(c.index, c.indexTerm) &&
+		if before, after := s.around(c); c.kind == installSnapshot &&
+			known(c.index, c.indexTerm) &&
 			after.base == c.index && before.base != c.index {
 			s.installed(c, before, after)
 		}
@@ -47,10 +46,11 @@ func (s *raft) snapshots() {
 			continue
 		}
 		if term := terms[c.index]; term > 0 && known(c.indexTerm) && term != c.indexTerm {
-			s.note(snapshotMislabel, c.sent, "%s sent a snapshot up to entry %d with the term %d, "+
-				"but that entry is of term %d", s, c.index, c.indexTerm, term)
+			s.note(snapshotMislabel, c.sent,
+				"%s sent a snapshot up to entry %d with the term %d, but that entry is of term %d",
+				s, c.index, c.indexTerm, term)
 		}
-		if s.life(c.sent) > 1 && c.args.text(dataName) == "" {
+		if data, ok := c.args["Data"]; ok && asText(data) == "" && s.life(c.sent) > 1 {
 			s.note(emptySnapshot, c.sent, "after a restart, %s sent a snapshot without data", s)
 		}
 	}
@@ -62,11 +62,13 @@ func (s *raft) installed(c *rpc, before, after view) {
 		s.note(olderInstalled, c.delivered, "%s replaced its snapshot up to %d by one up to %d", s,
 			before.base, c.index)
 	case had == c.indexTerm && after.last < before.last:
-		s.note(tailDropped, c.delivered, "%s installed a snapshot up to %d, which matched its log, and "+
-			"dropped the entries behind it up to %d", s, c.index, before.last)
+		s.note(tailDropped, c.delivered,
+			"%s installed a snapshot up to %d, which matched its log, and dropped the "+
+				"entries behind it up to %d", s, c.index, before.last)
 	case known(had) && had != c.indexTerm && after.last > c.index:
-		s.note(tailKept, c.delivered, "%s installed a snapshot up to %d, which conflicted with its "+
-			"log, and kept the entries behind it", s, c.index)
+		s.note(tailKept, c.delivered,
+			"%s installed a snapshot up to %d, which conflicted with its log, and kept the "+
+				"entries behind it", s, c.index)
 	}
 	if s.Header.Suite != "raft" || c.index <= before.commit {
 		return
@@ -82,6 +84,6 @@ func (s *raft) installed(c *rpc, before, after view) {
 	if !overdue {
 		return
 	}
-	s.note(snapshotSkipped, c.delivered, "%s installed a snapshot up to %d, and its service never got "+
-		"it", s, c.index)
+	s.note(snapshotSkipped, c.delivered,
+		"%s installed a snapshot up to %d, and its service never got it", s, c.index)
 }

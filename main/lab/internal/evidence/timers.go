@@ -56,12 +56,14 @@ func (s *raft) despite(heartbeat, stood *rpc) {
 	}
 	deposed := slices.ContainsFunc(leader.arrived(heartbeat.sent, stood.sent),
 		func(a arrival) bool { return max(a.term, a.replyTerm) > heartbeat.term })
-	tried := slices.ContainsFunc(leader.asked,
-		func(c *rpc) bool { return c.to == s.node && c.sent > heartbeat.sent && c.sent < stood.sent })
+	tried := slices.ContainsFunc(leader.asked, func(c *rpc) bool {
+		return c.to == s.node && c.sent > heartbeat.sent && c.sent < stood.sent
+	})
 	if !deposed && !tried && heartbeat.returned != never && heartbeat.returned < stood.sent &&
 		s.undisturbed(leader.node, heartbeat.sent, stood.sent) {
-		s.note(heartbeatsRare, stood.sent, "%s stood for election after %v, in which its leader %s "+
-			"sent it nothing", s, gap, leader)
+		s.note(heartbeatsRare, stood.sent,
+			"%s stood for election after %v, in which its leader %s sent it nothing",
+			s, gap, leader)
 	}
 }
 
@@ -83,10 +85,11 @@ func (s *raft) silence() {
 	switch long := s.between(since, s.end()); {
 	case long < longestTimeout || !s.undisturbed(s.node, since, s.end()):
 	case refused >= 4:
-		s.note(keptFromStanding, s.end(), "%s refused %d requests in %v without a leader, and never "+
-			"stood for election", s, refused, long)
+		s.note(keptFromStanding, s.end(),
+			"%s refused %d requests in %v without a leader, and never stood for election",
+			s, refused, long)
 	case candidate:
-		s.note(neverStoodAgain, s.end(), "%s did not win its election, and began no other in %v", s,
-			long)
+		s.note(neverStoodAgain, s.end(),
+			"%s did not win its election, and began no other in %v", s, long)
 	}
 }

@@ -28,8 +28,9 @@ func (r *run) reports(op operation, last *call) {
 	})
 	switch {
 	case told == "ErrVersion" && doubtful:
-		r.note(doubtHidden, op.returned, "%s returned ErrVersion for a put whose earlier request may "+
-			"have been executed", op.client)
+		r.note(doubtHidden, op.returned,
+			"%s returned ErrVersion for a put whose earlier request may have been executed",
+			op.client)
 	case told == "OK" && heard == "ErrVersion":
 		r.note(errorHidden, op.returned, "%s returned OK, though %s had answered ErrVersion",
 			op.client, last.to)
@@ -82,13 +83,14 @@ func (r *run) single(c *call, p pair) {
 		r.note(wrongVersion, c.replied, "%s answered %s to a put at version %d, when %.40q had "+
 			"version %d", c.to, err, version, key, p.version)
 	case (err == "ErrNoKey") != (p.version == 0 && version != 0):
-		r.note(wrongNoKey, c.replied, "%s answered %s, when %.40q had been put %d times", c.to, err,
-			key, p.version)
+		r.note(wrongNoKey, c.replied,
+			"%s answered %s, when %.40q had been put %d times", c.to, err, key, p.version)
 	case c.reads() && err == "OK" &&
 		(c.reply.number(versionName) != p.version || c.reply.text(valueName) != p.value):
-		r.note(wrongVersion, c.replied, "%s returned %.40q of version %d, but the last put that it "+
-			"accepted made %.40q of version %d", c.to, c.reply.text(valueName),
-			c.reply.number(versionName), p.value, p.version)
+		r.note(wrongVersion, c.replied,
+			"%s returned %.40q of version %d, but the last put that it accepted made %.40q "+
+				"of version %d",
+			c.to, c.reply.text(valueName), c.reply.number(versionName), p.value, p.version)
 	}
 }
 
@@ -112,8 +114,9 @@ func (r *run) replicated(c *call, p pair) {
 		return
 	}
 	note := func(f fact, when string) {
-		r.note(f, c.replied, "%s had version %d of %.40q %s, though %s had made version %d", c.to, saw,
-			c.args.text(keyName), when, p.put.to, p.version)
+		r.note(f, c.replied,
+			"%s had version %d of %.40q %s, though %s had made version %d",
+			c.to, saw, c.args.text(keyName), when, p.put.to, p.version)
 	}
 	switch {
 	case c.to.group() == p.put.to.group() && r.oldMove(c, p.put):

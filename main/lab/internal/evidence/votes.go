@@ -53,17 +53,20 @@ func (s *raft) votes() {
 				max(before.term, c.replyTerm), c.term)
 		case voted && first.candidate != candidate && s.life(first.event) != s.life(c.replied) &&
 			(before.term != c.term || before.vote < 0):
-			s.note(voteLost, max(first.event, c.replied), "%s voted for both %s and %s in term %d, "+
-				"with a restart in between", s, first.candidate, candidate, c.term)
+			s.note(voteLost, max(first.event, c.replied),
+				"%s voted for both %s and %s in term %d, with a restart in between",
+				s, first.candidate, candidate, c.term)
 		case voted && first.candidate != candidate:
-			s.note(votedTwice, max(first.event, c.replied), "%s voted for both %s and %s in term %d",
+			s.note(votedTwice, max(first.event, c.replied),
+				"%s voted for both %s and %s in term %d",
 				s, first.candidate, candidate, c.term)
 		default:
 			given[c.term] = vote{candidate, c.replied}
 			if order := compareLogs(c, before); known(order) && order < 0 {
-				s.note(worseLogElected, c.replied, "%s, whose log ends at %d in term %d, voted for "+
-					"%s, whose log ends at %d in term %d", s, before.last,
-					before.termAt(before.last), candidate, c.index, c.indexTerm)
+				s.note(worseLogElected, c.replied,
+					"%s, whose log ends at %d in term %d, voted for %s, whose log ends at %d "+
+						"in term %d",
+					s, before.last, before.termAt(before.last), candidate, c.index, c.indexTerm)
 			}
 		}
 	}
@@ -91,7 +94,8 @@ func compareLogs(c *rpc, voter view) int {
 func (s *raft) refusal(c *rpc, candidate string) {
 	before, after := s.around(c)
 	order := compareLogs(c, before)
-	if c.replyTerm != c.term && after.term != c.term || before.term >= c.term || known(order) && order < 0 {
+	if c.replyTerm != c.term && after.term != c.term || before.term >= c.term || known(order) &&
+		order < 0 {
 		return
 	}
 	hasEntries := func(x *rpc) bool { return x.sent < c.replied && x.reach > 0 }
@@ -100,8 +104,9 @@ func (s *raft) refusal(c *rpc, candidate string) {
 		s.note(voteKept, c.replied, "%s refused %s its vote in the new term %d, and votedFor was "+
 			"still %d, from term %d", s, candidate, c.term, after.vote, before.term)
 	case after.term == c.term && known(order, after.vote):
-		s.note(betterLogRefused, c.replied, "%s refused %s its vote in the new term %d, though the "+
-			"candidate's log was as up to date as its own", s, candidate, c.term)
+		s.note(betterLogRefused, c.replied,
+			"%s refused %s its vote in the new term %d, though the candidate's log was as up "+
+				"to date as its own", s, candidate, c.term)
 	case !slices.ContainsFunc(s.heard, hasEntries) && !slices.ContainsFunc(s.asked, hasEntries):
 		s.note(freeVoteRefused, c.replied, "%s refused %s its vote in the new term %d, though it "+
 			"had given none and its log was empty", s, candidate, c.term)
@@ -118,8 +123,8 @@ func (s *raft) elections() {
 	for i, c := range stood {
 		v := s.after(c.sent)
 		if v.term == c.term && known(v.vote) && v.vote < 0 {
-			s.note(noOwnVote, c.sent, "%s stood for election in term %d, and votedFor stayed empty",
-				s, c.term)
+			s.note(noOwnVote, c.sent,
+				"%s stood for election in term %d, and votedFor stayed empty", s, c.term)
 		}
 		if t := v.termAt(c.index); known(t, c.indexTerm) && t != c.indexTerm && v.term == c.term &&
 			s.undisturbed(s.node, c.sent, c.sent) {
@@ -134,11 +139,13 @@ func (s *raft) elections() {
 		delete(led, c.term)
 	}
 	for _, c := range led {
-		if arrived := s.arrived(0, c.sent); len(stood) == 0 || len(arrived) == 0 {
+		arrived := s.arrived(0, c.sent)
+		if len(stood) == 0 || len(arrived) == 0 {
 			continue // its requests for votes can't be read
-		} else if a := arrived[len(arrived)-1]; a.from == s.node && a.kind == requestVote && a.yes {
-			s.note(oldVotesCounted, c.sent, "%s led term %d after a vote for its term %d", s, c.term,
-				a.term)
+		}
+		if a := arrived[len(arrived)-1]; a.from == s.node && a.kind == requestVote && a.yes {
+			s.note(oldVotesCounted, c.sent,
+				"%s led term %d after a vote for its term %d", s, c.term, a.term)
 		} else {
 			s.note(ledUnelected, c.sent, "%s sent %s as the leader of term %d, in which it never "+
 				"stood for election", s, c.method, c.term)
@@ -169,8 +176,8 @@ func (s *raft) won(first, lead *rpc) {
 		s.note(oldVotesCounted, lead.sent, "%s led term %d with %d of %d votes, after late votes "+
 			"for an earlier term", s, lead.term, votes, s.size)
 	case s.undisturbed(s.node, first.sent, lead.sent):
-		s.note(minorityElected, lead.sent, "%s led term %d with %d of %d votes", s, lead.term, votes,
-			s.size)
+		s.note(minorityElected, lead.sent,
+			"%s led term %d with %d of %d votes", s, lead.term, votes, s.size)
 	}
 }
 
@@ -187,7 +194,8 @@ func (s *raft) lost(first, next *rpc) {
 func (s *raft) terms() {
 	for _, c := range s.heard {
 		before, _ := s.around(c)
-		if term := max(before.term, c.replyTerm); c.kind == appendEntries && c.yes && c.term < term {
+		if term := max(before.term, c.replyTerm); c.kind == appendEntries && c.yes &&
+			c.term < term {
 			s.note(oldLeaderObeyed, c.delivered, "%s, in term %d, accepted %s of term %d", s, term,
 				c.method, c.term)
 		}
@@ -210,8 +218,9 @@ func (s *raft) terms() {
 			!s.undisturbed(s.node, c.sent, next.sent) {
 			ignored = 0
 		} else if ignored++; ignored == 3 {
-			s.note(laterTermIgnored, c.returned, "%s got a reply of term %d to %s, and went on in "+
-				"term %d", s, c.replyTerm, c.method, next.term)
+			s.note(laterTermIgnored, c.returned,
+				"%s got a reply of term %d to %s, and went on in term %d",
+				s, c.replyTerm, c.method, next.term)
 		}
 	}
 }
@@ -233,7 +242,8 @@ func (s *raft) roles() {
 		}
 	}
 	for _, c := range s.heard {
-		if before, after := s.around(c); c.kind == appendEntries && c.yes && before.term == c.term &&
+		if before, after := s.around(c); c.kind == appendEntries && c.yes &&
+			before.term == c.term &&
 			after.role != follower && after.role == before.role {
 			s.note(roleKept, c.replied, "%s heard the leader of term %d, and did not become a "+
 				"follower", s, c.term)

@@ -86,7 +86,8 @@ func (b *Book) Likely(f Failure) (all []Guess) {
 func (m *Mistake) seen(findings []evidence.Finding) int {
 	best := -1
 	for i, f := range findings {
-		if slices.Contains(m.Evidence, f.Fact) && (best < 0 || f.Breach && !findings[best].Breach) {
+		if slices.Contains(m.Evidence, f.Fact) &&
+			(best < 0 || f.Breach && !findings[best].Breach) {
 			best = i
 		}
 	}

@@ -139,7 +139,8 @@ func TestEveryFactHasAMistake(t *testing.T) {
 func TestEvidenceComesFirst(t *testing.T) {
 	b := &Book{}
 	require.NoError(t, b.parse("Check: c\nWhat: w\nRule: r\nFrom: usual, known, sign"))
-	for _, name := range []string{"unrelated", "usual", "known", "typical", "sign", "late", "early"} {
+	for _, name := range []string{"unrelated", "usual", "known", "typical", "sign", "late",
+		"early"} {
 		require.NoError(t, b.parse(strings.ReplaceAll(
 			"Mistake: @\nText: t\nEvidence: @\nReport: ^c: @\nMutants: @", "@", name)))
 	}

@@ -57,7 +57,8 @@ func (f *Failure) Symptom() string {
 			}
 		}
 		if _, rest, ok := strings.Cut(what, "\n"); ok && f.Died() { // below the scenario's name
-			return string(f.Class) + " " + digits.ReplaceAllString(strings.Split(rest, "\n")[0], "0")
+			reason, _, _ := strings.Cut(rest, "\n")
+			return string(f.Class) + " " + digits.ReplaceAllString(reason, "0")
 		}
 		return what
 	case "the test passes", "the scenario's assertion":

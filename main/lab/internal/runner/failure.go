@@ -60,7 +60,8 @@ func (f *Failure) rank() int {
 }
 
 // MostTelling sorts the tallies that have failures: what the course asks before the rest, safety
-// before liveness, then one failure of each check before further ones, and then the smallest first.
+// before liveness, then one failure of each check before further ones, and then the smallest
+// first.
 func MostTelling(all []*Tally) []*Tally {
 	failed := slices.DeleteFunc(slices.Clone(all), func(t *Tally) bool { return t.First == nil })
 	slices.SortStableFunc(failed, func(a, b *Tally) int { return a.First.compareSize(b.First) })
