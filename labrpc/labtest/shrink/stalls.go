@@ -132,6 +132,7 @@ func hasSite(s fault.Schedule, site string) bool {
 // for no end.
 func (x *stallSearch) at(like fault.Fault, from, span time.Duration) fault.Schedule {
 	return fault.Schedule{{Kind: fault.Stalls, Site: like.Site, For: span, N: 1 << x.rand.IntN(4),
+		Nodes:   like.Nodes[:x.rand.IntN(2)],                     // all, or that one
 		At:      max(from, 1) + time.Duration(x.rand.IntN(1000)), // which changes the draws
 		Longest: min(x.longest, max(like.For, time.Millisecond)<<x.rand.IntN(10))}}
 }

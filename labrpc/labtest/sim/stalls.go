@@ -35,8 +35,9 @@ const (
 const NoDeadlock = "no deadlock"
 
 // Stall lets goroutines stall during the next span of time, and returns at once. All stalls are
-// over by its end. Until then, only safety can be judged: no call need return.
-func (w *World) Stall(span time.Duration) {
+// over by its end. Until then, only safety can be judged: no call need return. With nodes, only
+// these stall, and the others get ahead at full speed.
+func (w *World) Stall(span time.Duration, nodes ...string) {
 	r := w.Rand("stalls")
 	w.AtLeast("hit:"+fault.Stall, 1)
 	if w.stalling {
@@ -44,7 +45,7 @@ func (w *World) Stall(span time.Duration) {
 	}
 	// Many stalls slow a system down until little happens, and few rarely hit.
 	w.Inject(fault.Schedule{{At: 1, For: span - 1, Kind: fault.Stalls, N: 16 << r.IntN(3),
-		Longest: longStall >> []int{0, 0, 2, 4}[r.IntN(4)]}})
+		Nodes: nodes, Longest: longStall >> []int{0, 0, 2, 4}[r.IntN(4)]}})
 }
 
 // Stalling reports whether goroutines may stall in this run, so that a call may take time.

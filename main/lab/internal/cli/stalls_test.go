@@ -1,0 +1,108 @@
+package cli
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/lab/internal/patch"
+)
+
+// withBug copies a repository of the course and applies one of the patches beside its code.
+func withBug(t *testing.T, name, bug string) string {
+	t.Helper()
+	dir := repository(t, name, "")
+	f, err := os.Open(filepath.Join(dir, bug+".patch"))
+	require.NoError(t, err)
+	defer f.Close()
+	p, err := patch.Parse(f)
+	require.NoError(t, err)
+	file, err := p.Overlay(dir, t.TempDir())
+	require.NoError(t, err)
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	var overlay struct{ Replace map[string]string }
+	require.NoError(t, json.Unmarshal(text, &overlay))
+	for path, patched := range overlay.Replace {
+		require.NoError(t, os.Rename(patched, path))
+	}
+	return dir
+}
+
+func TestCorrectCodeSurvivesStalls(t *testing.T) {
+	dir := repository(t, "interleavings", "")
+	for _, lab := range []string{"raft", "kvraft"} {
+		status, out, errOut := onCode(t, dir, "run", lab+"/Stalls*", "-seeds=10")
+		require.Zero(t, status, out+errOut)
+		require.Regexp(t, `TestStalls +ok +10 `, out)
+	}
+}
+
+func TestDefaultSeedsFindInterleavings(t *testing.T) {
+	const snapshots = "raft/StallsWithSnapshots"
+	for _, c := range []struct{ code, bug, scenario, want string }{
+		{"interleavings", "append-term-read-late", "raft/Stalls", "only the leader sends"},
+		{"interleavings", "entries-aliased", "raft/Stalls", "a leader sends its own log"},
+		{"interleavings", "goroutine-per-batch", "raft/Stalls", "applied in order"},
+		{"interleavings", "index-after-trim", snapshots, "index out of range"},
+		{"interleavings", "lastapplied-after-relock", snapshots, "out of range|in order"},
+		{"interleavings", "lost-wakeup", "raft/Stalls", "check +agreement"},
+		{"interleavings", "persist-in-go", "raft/Stalls", "never fall|Safety|agreement|panic"},
+		{"interleavings", "snapshot-from-goroutine", snapshots, "in order|service back"},
+		{"interleavings", "waiter-after-start", "kvraft/Stalls", "stalled between"},
+		{"2022", "concurrent-starts", "raft/ConcurrentStarts2B", "for two commands"},
+		{"2022", "lock-order", "raft/ReliableChurn2C",
+			`took it in Start\n +raft.go:\d+  rf.logMu.Lock\(\).*\n +and waits for goroutine`},
+	} {
+		t.Run(c.bug, func(t *testing.T) {
+			status, out, errOut := onCode(t, withBug(t, c.code, c.bug), "run", c.scenario,
+				"-failures=1", "-shrink=false", "-jobs=1")
+			require.Equal(t, 1, status, out+errOut)
+			require.Regexp(t, c.want, out)
+		})
+	}
+}
+
+// replayed runs the case that a report names, and requires the same history.
+func replayed(t *testing.T, report string) string {
+	t.Helper()
+	again := regexp.MustCompile(`again +lab replay (\S+)`).FindStringSubmatch(report)
+	require.NotNil(t, again, report)
+	status, out, errOut := onCode(t, "", "replay", again[1])
+	require.Equal(t, 1, status, out+errOut)
+	require.Contains(t, out, "this is the same history")
+	return out
+}
+
+func TestReportNamesTheTwoLines(t *testing.T) {
+	status, out, errOut := onCode(t, withBug(t, "interleavings", "start-relocks"), "run",
+		"raft/Stalls", "-failures=1", "-jobs=1", "-budget=10m")
+	require.Equal(t, 1, status, out+errOut)
+	const lines = "stalled between GetState (raft.go:339) and Lock (raft.go:342)"
+	require.Contains(t, out, lines)
+	require.Contains(t, replayed(t, out), lines)
+}
+
+func TestOwnTestsStallOnRequest(t *testing.T) {
+	dir := repository(t, "2022", "")
+	change(t, dir, "count/count.go", "", `package count
+		import "sync/atomic"
+		var n int32
+		func add() { atomic.StoreInt32(&n, atomic.LoadInt32(&n)+1) }`)
+	change(t, dir, "count/count_test.go", "", `package count
+		import ("testing"; "time")
+		func TestAdd(t *testing.T) {
+			for i := 0; i < 100; i++ { go add(); time.Sleep(time.Microsecond) }
+			time.Sleep(time.Second)
+			if n != 100 { t.Fatal("an update is lost") }
+		}`)
+	status, out, errOut := onCode(t, dir, "run", "-own", "count")
+	require.Zero(t, status, out+errOut)
+	status, out, errOut = onCode(t, dir, "run", "-own", "count", "-stalls")
+	require.Equal(t, 1, status, out+errOut)
+	require.Contains(t, replayed(t, out), "stalled between atomic.LoadInt32 (count.go:4) and")
+}
