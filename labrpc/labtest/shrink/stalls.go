@@ -34,6 +34,8 @@ type stallSearch struct {
 	rand    *rand.Rand
 	others  fault.Schedule // the injected faults that are no stalls
 	longest time.Duration  // of the stalls that the scenario draws
+
+	onlyGaps bool // a run counts only if none of its stalls blocks another goroutine
 }
 
 // fewerStalls searches for up to half of the budget.
@@ -51,9 +53,10 @@ func (s *shrinker) fewerStalls() {
 	}
 	// A goroutine that stalls with a lock makes others queue for it. The bug is then usually in a
 	// gap of one of those, and that is the place to show.
-	found := len(s.Stalls) == 1 && hasSite(s.Gaps, s.Stalls[0].Site) ||
-		s.Violation.Check != sim.NoDeadlock && x.findSite(s.Gaps)
-	if !found && x.goesOn() {
+	if x.onlyGaps = s.Violation.Check != sim.NoDeadlock; x.onlyGaps {
+		x.onlyGaps = len(s.Stalls) == 1 && onlyGaps(s.Outcome) || x.findSite(s.Gaps)
+	}
+	if !x.onlyGaps && x.goesOn() {
 		x.findSite(s.Stalls)
 	}
 	for tries := 0; tries < triesForFew && x.goesOn(); tries++ {
@@ -74,10 +77,19 @@ func (x *stallSearch) attempt(stalls fault.Schedule) *sim.Outcome {
 	c := x.Case.Clone()
 	c.Plan = sim.Plan{Faults: slices.Concat(x.others, stalls)}
 	x.runs++
-	if o := x.Run(c); o.Violation != nil && o.Violation.Check == x.Violation.Check {
-		return o
+	o := x.Run(c)
+	if o.Violation == nil || o.Violation.Check != x.Violation.Check || x.onlyGaps && !onlyGaps(o) {
+		return nil
 	}
-	return nil
+	return o
+}
+
+// onlyGaps reports whether no stall of a run has blocked another goroutine.
+func onlyGaps(o *sim.Outcome) bool {
+	return !slices.ContainsFunc(o.Stalls, func(f fault.Fault) bool {
+		return !slices.ContainsFunc(o.Gaps,
+			func(g fault.Fault) bool { return g.At == f.At && g.For == f.For && g.Site == f.Site })
+	})
 }
 
 // gains adopts the run with these stalls if it fails and fewer happen in it.
@@ -109,7 +121,7 @@ func (x *stallSearch) findSite(suspects fault.Schedule) bool {
 	var sites fault.Schedule
 	for _, f := range slices.SortedStableFunc(slices.Values(suspects),
 		func(a, b fault.Fault) int { return cmp.Compare(distance(a), distance(b)) }) {
-		if !hasSite(sites, f.Site) {
+		if !slices.ContainsFunc(sites, func(g fault.Fault) bool { return g.Site == f.Site }) {
 			sites = append(sites, f)
 		}
 	}
@@ -122,10 +134,6 @@ func (x *stallSearch) findSite(suspects fault.Schedule) bool {
 		}
 	}
 	return false
-}
-
-func hasSite(s fault.Schedule, site string) bool {
-	return slices.ContainsFunc(s, func(f fault.Fault) bool { return f.Site == site })
 }
 
 // at returns a fault that draws stalls like a given one, at its site, from a time on. span is 0

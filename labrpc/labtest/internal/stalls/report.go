@@ -41,6 +41,7 @@ func (d *Director) Observe(e *labrpc.Event) {
 	defer d.mu.Unlock()
 	for _, s := range d.current {
 		switch {
+		case !s.owner.alive():
 		case e.Kind == labrpc.Delivered && e.To == s.Node,
 			e.Kind == labrpc.Returned && e.From == s.Node:
 			if len(s.received) < mostReceived {
@@ -133,8 +134,9 @@ func (d *Director) Report(now time.Duration) string {
 		if s.blocks {
 			when += ", holding a lock that others wanted"
 		}
-		parts = append(parts, fmt.Sprintf("%s stalled between %v and %v%s%s%s%s", s.Node, s.from,
-			s.to, s.inWords(), s.from.quoted(), s.to.quoted(), when))
+		lines := slices.Compact([]string{s.from.quoted(), s.to.quoted()})
+		parts = append(parts, fmt.Sprintf("%s stalled between %v and %v%s%s%s", s.Node, s.from,
+			s.to, s.inWords(), strings.Join(lines, ""), when))
 	}
 	return strings.Join(parts, "\n")
 }
