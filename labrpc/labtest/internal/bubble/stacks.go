@@ -145,6 +145,9 @@ func Panicked(stack string) string {
 	for end < len(frames) && !harness.MatchString(frames[end].function) {
 		end++
 	}
+	for end > begin+1 && strings.HasPrefix(frames[end-1].function, "reflect.") {
+		end--
+	}
 	return strings.Join(lines[from:from+2*end], "\n")
 }
 

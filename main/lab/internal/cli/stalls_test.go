@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/main/internal/doctest"
 	"6.824/main/lab/internal/patch"
 )
 
@@ -83,7 +84,7 @@ func TestReportNamesTheTwoLines(t *testing.T) {
 		"raft/Stalls", "-failures=1", "-jobs=1", "-budget=10m")
 	require.Equal(t, 1, status, out+errOut)
 	const lines = "stalled between GetState (raft.go:339) and Lock (raft.go:342)"
-	require.Contains(t, out, lines)
+	doctest.Check(t, "main/docs/stalls.md", "lab run raft/Stalls -code DIR", out)
 	require.Contains(t, replayed(t, out), lines)
 }
 
