@@ -275,15 +275,7 @@ func (m *Machine) halt() {
 	if p, stop := m.kill(); stop != nil {
 		close(p.done)
 		m.release(p)
-		stopped := make(chan struct{})
-		go func() {
-			defer close(stopped)
-			m.end(stop)
-		}()
-		select {
-		case <-stopped:
-		case <-time.After(shutdown): // it is deadlocked, and tickers would keep time going forever
-		}
+		m.end(stop)
 	}
 }
 
