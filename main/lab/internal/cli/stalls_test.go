@@ -83,7 +83,7 @@ func TestReportNamesTheTwoLines(t *testing.T) {
 	status, out, errOut := onCode(t, withBug(t, "interleavings", "start-relocks"), "run",
 		"raft/Stalls", "-failures=1", "-jobs=1", "-budget=10m")
 	require.Equal(t, 1, status, out+errOut)
-	const lines = "stalled between GetState (raft.go:339) and Lock (raft.go:342)"
+	const lines = "stalled between Unlock (raft.go:68) and Lock (raft.go:342)"
 	doctest.Check(t, "main/docs/stalls.md", "lab run raft/Stalls -code DIR", out)
 	require.Contains(t, replayed(t, out), lines)
 }
@@ -97,7 +97,7 @@ func TestOwnTestsStallOnRequest(t *testing.T) {
 	change(t, dir, "count/count_test.go", "", `package count
 		import ("testing"; "time")
 		func TestAdd(t *testing.T) {
-			for i := 0; i < 100; i++ { go add(); time.Sleep(time.Microsecond) }
+			for i := 0; i < 100; i++ { go add() }
 			time.Sleep(time.Second)
 			if n != 100 { t.Fatal("an update is lost") }
 		}`)
