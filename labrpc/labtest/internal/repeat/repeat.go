@@ -3,14 +3,15 @@
 package repeat
 
 import (
-	"bytes"
 	"hash/fnv"
 	"maps"
 	"reflect"
 	"runtime"
 	"runtime/pprof"
+	"strings"
 	"sync"
 	"testing/synctest"
+	"time"
 	"unsafe"
 )
 
@@ -56,14 +57,36 @@ func Isolate() (end func()) {
 	}
 }
 
-// variables returns pointers to the variables to restore, by package. It leaves out packages that
-// have started a goroutine before the first run: that may use them at any time.
+// variables returns pointers to the variables to restore, by package. It leaves out packages with
+// a goroutine outside of the runs, which may use them at any time.
 var variables = sync.OnceValue(func() map[string][]any {
-	var stacks bytes.Buffer
-	_ = pprof.Lookup("goroutine").WriteTo(&stacks, 2) // a buffer does not fail
 	all := maps.Clone(hooks.LabVariables())
-	maps.DeleteFunc(all, func(pkg string, _ []any) bool {
-		return bytes.Contains(stacks.Bytes(), []byte("\ncreated by "+pkg+"."))
-	})
+	busy := withGoroutines(all)
+	if len(busy) > 0 { // they may be about to end or to listen
+		time.Sleep(100 * time.Millisecond)
+		busy = withGoroutines(all)
+	}
+	for _, pkg := range busy {
+		delete(all, pkg)
+	}
 	return all
 })
+
+// withGoroutines returns the packages that have started a goroutine. Those of tests do not count,
+// nor HTTP servers, which many programs start for pprof.
+func withGoroutines(packages map[string][]any) (busy []string) {
+	var stacks strings.Builder
+	_ = pprof.Lookup("goroutine").WriteTo(&stacks, 2) // a builder does not fail
+	for stack := range strings.SplitSeq(stacks.String(), "\n\n") {
+		calls, creator, _ := strings.Cut(stack, "\ncreated by ")
+		if strings.Contains(calls, "\nnet/http.") || strings.Contains(creator, "_test.go:") {
+			continue
+		}
+		for pkg := range packages {
+			if strings.HasPrefix(creator, pkg+".") {
+				busy = append(busy, pkg)
+			}
+		}
+	}
+	return busy
+}

@@ -12,6 +12,7 @@ import (
 	"iter"
 	"math/rand"
 	rand2 "math/rand/v2"
+	"net/http"
 	"os"
 	"reflect"
 	"runtime"
@@ -190,6 +191,7 @@ var (
 )
 
 func init() {
+	go http.ListenAndServe("127.0.0.1:0", nil) // as for pprof
 	for i := range many {
 		table[i] = i
 	}
