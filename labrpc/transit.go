@@ -107,9 +107,9 @@ func (n *Network) judge(m *message, p *policy) {
 			return
 		}
 		if p.plain {
-			n.arriveReply(m)
+			won := n.arriveReply(m) // otherwise another goroutine may be ending the call
 			// There were no other messages, and observers have kept none of these.
-			if c.done != nil && c.won == m && c.plain && !c.listed && n.policy.Load() == p {
+			if won && c.done != nil && c.plain && !c.listed && n.policy.Load() == p {
 				n.recycle(c)
 			}
 			return
@@ -236,10 +236,13 @@ func (n *Network) arrive(m *message) {
 	n.workers.run(n, m, s)
 }
 
-func (n *Network) arriveReply(m *message) {
-	if !m.call.finish(m, nil) {
+// arriveReply delivers a reply, and reports whether it has ended the call.
+func (n *Network) arriveReply(m *message) bool {
+	won := m.call.finish(m, nil)
+	if !won {
 		n.note(n.policy.Load(), Ignored, m, 0, "the call is over")
 	}
+	return won
 }
 
 // drop loses m. If its call can no longer get a reply, the call fails after the timeout.
