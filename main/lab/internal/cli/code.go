@@ -83,7 +83,7 @@ func (h *house) openCourse(ctx context.Context, repo *course.Repo, args []string
 		o.binary.Again = again(s.Name, repo.String(), opt.Race)
 		for i := range o.scenarios {
 			sc := &o.scenarios[i]
-			sc.Skip = cmp.Or(sc.Skip, ready.Skip(sc.Name))
+			sc.Skip = cmp.Or(sc.Skip, ready.Skip(sc.Name), repo.Spares(s.Name, sc.Name))
 			sc.Course = sc.Course && repo.Asks(s.Name, sc.Name)
 		}
 		all = append(all, o)

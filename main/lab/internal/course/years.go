@@ -1,6 +1,7 @@
 package course
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -132,6 +133,16 @@ func (r *Repo) Asks(lab, test string) bool {
 		}
 	}
 	return true
+}
+
+// Spares returns why a test does not run, "" if it does. Tests of other years run, because they
+// find bugs, but not those that only set a bound on speed or bytes.
+func (r *Repo) Spares(lab, test string) string {
+	name := decoration.ReplaceAllString(test, "")
+	if (name == "Speed" || name == "RPCBytes") && !r.Asks(lab, test) {
+		return fmt.Sprintf("the labs of %d did not have this bound", r.Year())
+	}
+	return ""
 }
 
 // Today returns a lab, or lab/scenario, with the name that the lab has here.

@@ -45,6 +45,8 @@ func TestYear(t *testing.T) {
 		require.Equal(t, c.year, r.Year(), c.file)
 		require.Equal(t, c.year >= 2021, r.Asks("kvraft", "TestSpeed3B"))
 		require.Equal(t, c.year < 2021, r.Asks("shardkv", "TestChallenge1Concurrent"))
+		require.Equal(t, c.year >= 2021, r.Spares("kvraft", "TestSpeed3B") == "")
+		require.Empty(t, r.Spares("raft", "TestManyElections2A"))
 		require.True(t, r.Asks("raft", "TestPersist12C"))
 		require.Equal(t, c.year < 2021, slices.Contains(r.raftTester(), readsDuringMake))
 	}
