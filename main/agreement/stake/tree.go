@@ -36,6 +36,9 @@ func newTree(root *node, trusted Checkpoint) tree {
 
 // extends reports whether n's chain contains b, which may be nil.
 func (n *node) extends(b *node) bool {
+	if n != nil && b != nil && b.parent == nil {
+		return true // the genesis: without finality, the walk to it grows with every block
+	}
 	for n != nil && b != nil && n.Slot > b.Slot {
 		n = n.parent
 	}
