@@ -29,7 +29,9 @@ func Read(path string) (*Trace, error) {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 	}
-	if err := lines.Err(); err != nil {
+	if err := lines.Err(); errors.As(err, new(*os.PathError)) {
+		return nil, err // which names the file
+	} else if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if t.Header.Version == 0 {
