@@ -10,8 +10,8 @@ import (
 	"unsafe"
 )
 
-// A snapshot holds copies of variables and of what they point to. It restores each object in place,
-// so pointers keep their identity: a sentinel error stays equal to itself.
+// A snapshot holds copies of variables and of what they point to. It restores each object in
+// place, so pointers keep their identity: a sentinel error stays equal to itself.
 type snapshot struct {
 	packages map[string][]any // under test
 	seen     map[object]bool
@@ -100,7 +100,7 @@ func (s *snapshot) followFields(v reflect.Value) {
 	default:
 		for i := range v.NumField() {
 			f := v.Field(i)
-			s.follow(reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()) // even if unexported
+			s.follow(reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()) // now writable
 		}
 	}
 }

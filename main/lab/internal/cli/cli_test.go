@@ -95,7 +95,7 @@ func TestRunWithFailures(t *testing.T) {
 	require.Contains(t, out, `FAIL raft/TestQuorum2A: 3 of 6 seeds failed, the first is 2
 TestQuorum2A seed=2 failed
   check   election safety
-  again   go test ./raft -run '^TestQuorum2A$' -lab.seed=2
+  again   lab run ./mine/TestQuorum2A -seed 2
 `)
 	require.Contains(t, out, "\nFAIL: 3 of 12 seeds failed, in 1 of 2 scenarios;")
 }

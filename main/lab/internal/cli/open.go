@@ -205,7 +205,8 @@ var stockWarning sync.Once
 // warnOfStock says once, however much is built, that the runtime is not seeded.
 func warnOfStock(why error) {
 	stockWarning.Do(func() {
-		fmt.Fprintf(os.Stderr, "lab: using Go's stock runtime, so a seed may not repeat: %v\n", why)
+		fmt.Fprintf(os.Stderr, "lab: using Go's stock runtime, so a seed may not repeat: %v\n",
+			why)
 	})
 }
 

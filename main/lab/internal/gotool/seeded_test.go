@@ -86,7 +86,8 @@ func TestToolchainInModuleCacheTakesTheOverlay(t *testing.T) {
 	require.NoError(t, err)
 	file, err := overlay{map[string]string{}}.write(t.TempDir(), files)
 	require.NoError(t, err)
-	_, commands, err := tool.run(t.Context(), nil, "build", "-a", "-n", "-overlay", file, "runtime")
+	_, commands, err := tool.run(t.Context(), nil, "build", "-a", "-n", "-overlay", file,
+		"runtime")
 	require.NoError(t, err, "%s", commands)
 	require.Contains(t, string(commands), "lab_turn.go")
 }

@@ -69,7 +69,7 @@ var Drawn = map[string]func() any{
 	"string keys":   func() any { return ranged(99, func(i int) string { return fmt.Sprint(i) }) },
 	"pointer keys":  func() any { return ranged(2000, func(i int) *int { return &i }) },
 	"channel keys":  func() any { return ranged(99, func(int) any { return make(chan int) }) },
-	"struct keys":   func() any { return ranged(99, func(int) node { return node{next: &node{}} }) },
+	"struct keys":   func() any { return ranged(99, func(int) node { return node{&node{}, 0} }) },
 	"global map":    func() any { table[rand.Int()] = 1; return values(table) },
 	"math/rand":     func() any { b := make([]byte, 9); rand.Read(b); return b },
 	"math/rand/v2":  func() any { return rand2.Int() },

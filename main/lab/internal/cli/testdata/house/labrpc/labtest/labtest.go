@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"strconv"
 	"syscall"
+	"strings"
 	"testing"
 	"time"
 )
@@ -75,7 +76,8 @@ func (s Suite) run(t *testing.T, sc Scenario) {
 		}
 		if err := sc.Run(n); err != nil {
 			t.Error(err)
-			command := *again
+			command := strings.NewReplacer("{scenario}", sc.Name, "{seed}", fmt.Sprint(n)).
+				Replace(*again)
 			if command == "" {
 				command = fmt.Sprintf("go test ./raft -run '^%s$' -lab.seed=%d", sc.Name, n)
 			}
