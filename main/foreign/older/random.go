@@ -10,7 +10,7 @@ import (
 
 // lockedRand is the type of the library's source of random numbers.
 type lockedRand struct {
-	mu   sync.Mutex
+	_    sync.Mutex
 	rand *oldrand.Rand
 }
 
