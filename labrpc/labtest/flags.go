@@ -38,7 +38,7 @@ var flags = struct {
 	list:    flag.Bool("lab.list", false, "print one JSON line per scenario and run nothing"),
 	patience: flag.Duration("lab.patience", 30*time.Second,
 		"processor time without virtual progress after which a run counts as frozen"),
-	shrink: flag.Bool("lab.shrink", false, "make the first failure of each scenario smaller"),
+	shrink: flag.Bool("lab.shrink", false, "shrink the first failure of each scenario"),
 	budget: flag.Duration("lab.budget", time.Minute,
 		"wall time that -lab.shrink may take for a failure"),
 	save: flag.Bool("lab.save", false,

@@ -21,10 +21,10 @@ func strangers() []scenario {
 			Doc:   "a liar is the first to announce each block, and never sends it"},
 		{Name: "TestSilence", Paper: "§5", Run: silence,
 			Setup: setup{Nodes: 2, Miners: 1, Limits: seldom},
-			Doc:   "a stranger floods a node in its peer's name: the peer is heard as before"},
+			Doc:   "an attacker floods a node in its peer's name: the peer is heard as before"},
 		{Name: "TestFalseWitness", Paper: "§5, step 4", Run: falseWitness,
 			Setup: setup{Nodes: 2, Rate: -1, Also: peer, Limits: seldom},
-			Doc: "a stranger claims that a node has a block, so that nobody sends it: it gets " +
+			Doc: "an attacker claims that a node has a block, so that nobody sends it: it gets " +
 				"the block"},
 		{Name: "TestOrphanShare", Paper: "§5", Run: orphanShare,
 			Setup: setup{Nodes: 3, Also: two, Limits: pow.Limits{Orphans: 20}},

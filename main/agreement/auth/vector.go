@@ -2,7 +2,7 @@ package auth
 
 import "6.824/main/agreement/step"
 
-// Vector returns the codes of a digest for the participants 0 to n-1, one after the other: what
+// Vector returns the MACs of a digest for the participants 0 to n-1, one after the other: what
 // Castro and Liskov call an authenticator (§5.2). A message with it convinces each of them, also
 // when somebody else passes it on.
 func (k *Keys) Vector(n int, d Digest) []byte {

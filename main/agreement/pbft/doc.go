@@ -30,10 +30,10 @@
 //   - retry.go: a layer below all that, which replaces lost messages (thesis, §5.2)
 //   - core.go: the replica as a step function; replica.go puts it on the network
 //
-// # Signatures and codes
+// # Signatures and MACs
 //
 // Only what must convince third parties is signed: checkpoints, view changes, new views, and the
-// requests of clients. All else carries codes that are a hundred times cheaper (§5.2). But then a
+// requests of clients. All else carries MACs, which are much cheaper (§5.2). But then a
 // replica can't prove that a request has prepared, as it does in §4.4. So a new view believes what
 // f+1 replicas confirm, as in the thesis.
 //

@@ -92,7 +92,7 @@ func (g *grader) parse(f *flag.FlagSet, args []string, out screen.Screen) (o gra
 	f.Int64Var(&g.memory, "memory", 2048, "let a process allocate at most `N` MB; not with -race")
 	f.DurationVar(&g.budget, "budget", 30*time.Second,
 		"spend at most this wall time on shrinking a failure, one per part; 0 shrinks none")
-	f.StringVar(&g.pages, "o", "", "write reports, smaller failures and their pages to `DIR`")
+	f.StringVar(&g.pages, "o", "", "write reports, shrunk failures and their pages to `DIR`")
 	f.BoolVar(&g.race, "race", false, "enable the race detector")
 	f.BoolVar(&g.contained, "contain", false,
 		"run submissions without network and without your files, by bubblewrap")

@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/internal/doctest"
+)
+
+// outputOf runs a command line of lab that must succeed.
+func outputOf(t *testing.T, command string) string {
+	t.Helper()
+	status, out, errOut := onCode(t, "", strings.Fields(command)[1:]...)
+	require.Zero(t, status, out+errOut)
+	return out
+}
+
+func TestManualQuotesFigure8(t *testing.T) {
+	const page, command = "main/docs/failures.md", "lab mutants raft -v -run old-term"
+	out := outputOf(t, command)
+	doctest.Check(t, "README.md", command, out)
+	doctest.Check(t, page, command, out)
+
+	out = outputOf(t, command+" -shrink")
+	doctest.Check(t, page, command+" -shrink", out)
+	again := regexp.MustCompile(`again +lab replay '?(.*\.case)`).FindStringSubmatch(out)
+	require.NotNil(t, again, out)
+	shrunk, err := os.ReadFile(again[1])
+	require.NoError(t, err)
+	doctest.Check(t, page, "cat FILE.case", string(shrunk))
+}
+
+// Package twophase has the files of the guide, and the guide's bug as a mutant.
+func TestGuideQuotesItsRuns(t *testing.T) {
+	const page, pkg = "labrpc/labtest/GUIDE.md", "./labrpc/labtest/twophase"
+	doctest.Check(t, page, "go tool lab run .", outputOf(t, "lab run "+pkg))
+	doctest.Check(t, page, "go tool lab run ./TestCrashes",
+		outputOf(t, "lab mutants "+pkg+" -v -shrink -run not-synced"))
+}
