@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/main/internal/doctest"
 	"6.824/main/lab/internal/grade"
 )
 
@@ -143,6 +144,10 @@ func TestRepeatedCommands(t *testing.T) {
 		status, out, errOut := onCode(t, dir, "run", "raft/BasicAgree2B", "-seeds=2")
 		require.Equal(t, 1, status, out+errOut)
 		require.Contains(t, out, want)
+		if again == "" {
+			doctest.Check(t, "main/docs/course-code.md",
+				"lab run raft/BasicAgree2B -seeds 2 -code DIR", out)
+		}
 	}
 }
 
