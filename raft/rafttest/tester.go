@@ -42,7 +42,7 @@ func (c *Cluster) delayLostCalls() {
 	})
 }
 
-// readDuringMake receives from applyCh until made is called. The service gets these messages first.
+// readDuringMake receives from applyCh until made is called. The service gets those first.
 func readDuringMake[M any](s *service, applyCh <-chan M,
 	convert func(M) raft.ApplyMsg) (made func()) {
 	stop, early := make(chan struct{}), make(chan []M, 1)
@@ -154,7 +154,8 @@ func (s *service) admitSnapshot(m raft.ApplyMsg) bool {
 		return true
 	}
 	s.deliveries.rewound = m.SnapshotIndex + 1
-	c.overlook(lapse{Check: "a snapshot does not take the service back", Paper: "Raft extended, §7",
+	c.overlook(lapse{Check: "a snapshot does not take the service back",
+		Paper: "Raft extended, §7",
 		Text: fmt.Sprintf("%s had applied index %d and then got a snapshot that ends at index %d.",
 			s.name, applied, m.SnapshotIndex)})
 	return false

@@ -42,8 +42,8 @@ func (r *Repo) Edited() string {
 }
 
 // fingerprints returns a checksum for each function and constant of a package, by name. It covers
-// the fields, methods, numbers and comparisons with numbers, in order. So comments, added log lines
-// and what formatters and linters rewrite do not change it.
+// the fields, methods, numbers and comparisons with numbers, in order. So comments, added log
+// lines and what formatters and linters rewrite do not change it.
 func fingerprints(dir string) map[string]string {
 	all := map[string]string{}
 	add := func(name string, n ast.Node) {

@@ -158,7 +158,8 @@ func Today(arg string) string {
 func parse(names []string) (files []*ast.File) {
 	for _, name := range names {
 		if text, err := os.ReadFile(name); err == nil {
-			file, _ := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution)
+			file, _ := parser.ParseFile(token.NewFileSet(), name, text,
+				parser.SkipObjectResolution)
 			files = append(files, file)
 		}
 	}

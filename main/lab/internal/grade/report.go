@@ -44,7 +44,7 @@ type Test struct {
 	Why       string         `json:"why,omitempty"`    // it neither passed nor failed
 	Course    bool           `json:"course,omitempty"` // the code's year had this test
 	Beyond    bool           `json:"beyond,omitempty"` // it fails, but only beyond the course
-	OtherYear bool           `json:"-"`                // it is skipped because the code's year did not have it
+	OtherYear bool           `json:"-"`                // skipped: its year did not have it
 }
 
 // Result is the verdict on a test.
