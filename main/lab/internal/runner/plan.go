@@ -51,11 +51,16 @@ func (w *work) putBack(s span) {
 }
 
 // batchSize returns how many seeds the next process should run: enough for targetBatch, but at
-// most a worker's fair share of the rest. The first batch is a single seed, to measure.
-func (w *work) batchSize(workers int) int {
+// most a worker's fair share of what is left of all jobs. The first batch is a single seed, to
+// measure.
+func (w *work) batchSize(all []*work, workers int) int {
 	left := 0
-	for _, s := range w.todo {
-		left += s.n
+	for _, other := range all {
+		for _, s := range other.todo {
+			if !other.tally.Stopped {
+				left += s.n
+			}
+		}
 	}
 	return max(1, min(w.size, (left+workers-1)/workers))
 }
@@ -64,6 +69,8 @@ func (w *work) batchSize(workers int) int {
 func (w *work) took(n int, wall time.Duration) {
 	switch {
 	case n < w.size: // limited by the fair share, or already adapted
+	case wall < targetBatch/12:
+		w.size = 12 * n
 	case wall < targetBatch/4:
 		w.size = 4 * n
 	case wall < targetBatch/2:

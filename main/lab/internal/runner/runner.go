@@ -101,7 +101,7 @@ func (r *run) worker(ctx context.Context) error {
 			}
 			continue
 		}
-		s := w.next(w.batchSize(max(r.opt.Workers, 1)))
+		s := w.next(w.batchSize(r.all, max(r.opt.Workers, 1)))
 		batchCtx, cancel := r.limited(ctx, w.tally)
 		w.cancels[s.first] = cancel
 		r.running++
