@@ -38,6 +38,9 @@ type Options struct {
 	// Serving, if not nil, is called on the goroutine that is about to run a handler of a server.
 	Serving func(server string)
 
+	// Callback, if not nil, is called in place of the callback of [ClientEnd.Go], and must run it.
+	Callback func(done func(error), err error)
+
 	// Deprecated: Check the error of [ClientEnd.Do] for [ErrClosed].
 	Closed func() // called by Call and Do before they return because the network is closed
 }
@@ -50,6 +53,7 @@ type Network struct {
 	undeliverable func(error)                                 // see Options.Undeliverable
 	mistaken      func(error)                                 // see Options.Mistaken
 	serving       func(server string)                         // see Options.Serving
+	callback      func(done func(error), err error)           // see Options.Callback
 	onClosed      func()
 	base          time.Time // the instant 0
 
@@ -84,7 +88,7 @@ func MakeNetwork() *Network { return NewNetwork(Options{Seed: rand.Int64()}) }
 func NewNetwork(o Options) *Network {
 	n := &Network{
 		seed: o.Seed, settle: o.Settle, panicked: o.Panicked, mistaken: o.Mistaken,
-		serving: o.Serving, onClosed: o.Closed, base: time.Now(),
+		serving: o.Serving, callback: o.Callback, onClosed: o.Closed, base: time.Now(),
 		links: map[linkName]*link{}, hosts: map[string]*host{}, ends: map[*ClientEnd]struct{}{},
 		named:  map[string]*ClientEnd{},
 		logged: map[string]bool{},

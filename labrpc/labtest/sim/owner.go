@@ -49,3 +49,13 @@ func (w *World) serving(server string) {
 		w.servers.Store(server, w.own(server, nil))
 	}
 }
+
+// callback runs the callback of an asynchronous call. It may need a lock whose holder stalls, and
+// the engine, which ends stalls, must not wait for that.
+func (w *World) callback(done func(error), err error) {
+	if w.stalling {
+		go done(err)
+	} else {
+		done(err)
+	}
+}

@@ -107,7 +107,8 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		w.override = append(fault.Schedule{}, onceSetUp(c.Plan.Faults.Sorted())...)
 	}
 	w.net = labrpc.NewNetwork(labrpc.Options{Seed: c.Seed, Settle: w.settle, Panicked: w.panicked,
-		Serving: w.serving, Mistaken: w.mistaken, Undeliverable: func(err error) {
+		Serving: w.serving, Callback: w.callback, Mistaken: w.mistaken,
+		Undeliverable: func(err error) {
 			w.Violate("one-way messages have handlers", "", "%v", err)
 		}})
 	w.inspector.on = c.Inspect && c.Recording != nil
