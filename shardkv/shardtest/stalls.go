@@ -12,10 +12,10 @@ import (
 // stalls returns the scenarios in which goroutines stall between their critical sections.
 func stalls() []scenario {
 	return []scenario{{
-		Name: "TestStalls", Seeds: 12, Stalls: sim.LongStalls, Groups: 2, Run: stalled,
+		Name: "TestStalls", Seeds: 20, Stalls: sim.LongStalls, Groups: 2, Run: stalled,
 		Doc: "goroutines stall while shards move, leaders are deposed and servers restart",
 	}, {
-		Name: "TestStallsWithSnapshots", Seeds: 12, Stalls: sim.LongStalls,
+		Name: "TestStallsWithSnapshots", Seeds: 20, Stalls: sim.LongStalls,
 		Doc: "the same with snapshots", MaxRaft: 1000, Groups: 2, Run: stalled,
 	}}
 }
@@ -35,7 +35,7 @@ func stalled(st *Store) {
 			if number == 0 {
 				return func(a *sim.Actor) {
 					st.shuffle(in)
-					a.Sleep(st.ms(0, 500))
+					a.Sleep(st.ms(0, 250))
 				}
 			}
 			ck, writes := st.clerk(number), 0

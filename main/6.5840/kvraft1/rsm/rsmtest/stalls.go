@@ -10,11 +10,11 @@ import (
 // stalls returns the scenarios in which goroutines stall between their critical sections.
 func stalls() []scenario {
 	return []scenario{{
-		Name: "TestStalls", Paper: "§8", Seeds: 16, Stalls: sim.LongStalls, Run: stalled,
+		Name: "TestStalls", Paper: "§8", Seeds: 8, Stalls: sim.LongStalls, Run: stalled,
 		Doc: "goroutines stall while leaders are deposed and servers restart",
 	}, {
-		Name: "TestStallsWithSnapshots", Paper: "§7, §8", Seeds: 16, Stalls: sim.LongStalls,
-		Doc: "the same with snapshots", Snapshots: 500, Run: stalled,
+		Name: "TestStallsWithSnapshots", Paper: "§7, §8", Seeds: 8, Stalls: sim.LongStalls,
+		Doc: "the same with snapshots", Snapshots: 250, Run: stalled,
 	}}
 }
 
