@@ -133,7 +133,11 @@ func (c *client) submit(a *sim.Actor, server, size int) (n int, ok bool) {
 	h.mu.Lock()
 	seen := h.seen
 	h.mu.Unlock()
+	process := c.g.replica(server).counter.process
 	err, got := c.g.ask(a, server, r)
+	if c.g.Stalling() && !process.Alive() {
+		err = rpc.ErrWrongLeader // its stalled goroutines go on, but history ignores what they do
+	}
 	c.g.ExitIfOver()
 	a.Sleep(0) // a server may answer several clients at once, who then go on in order
 	if err != rpc.OK {

@@ -2,6 +2,7 @@ package rsmtest
 
 import (
 	"math/rand/v2"
+	"time"
 
 	"6.824/labrpc/labtest/sim"
 	replicas "6.824/raft/rsm/rsmtest"
@@ -10,11 +11,11 @@ import (
 // stalls returns the scenarios in which goroutines stall between their critical sections.
 func stalls() []scenario {
 	return []scenario{{
-		Name: "TestStalls", Paper: "§8", Seeds: 8, Stalls: sim.LongStalls, Run: stalled,
+		Name: "TestStalls", Paper: "§8", Seeds: 4, Stalls: sim.LongStalls, Run: stalled,
 		Doc: "goroutines stall while leaders are deposed and servers restart",
 	}, {
-		Name: "TestStallsWithSnapshots", Paper: "§7, §8", Seeds: 8, Stalls: sim.LongStalls,
-		Doc: "the same with snapshots", Snapshots: 250, Run: stalled,
+		Name: "TestStallsWithSnapshots", Paper: "§7, §8", Seeds: 16, Stalls: sim.LongStalls,
+		Doc: "the same with snapshots", Snapshots: 500, Run: stalled,
 	}}
 }
 
@@ -30,4 +31,28 @@ func stalled(g *Group) {
 		Client: newClient, Verify: newClient(clients, nil),
 	}.Run(g.World)
 	g.agree()
+	if g.limit > 0 {
+		g.clients = clients + 1
+		restoreOften(g)
+	}
+}
+
+// restoreOften restarts a follower again and again. A snapshot that does not match its index shows
+// only if it is restored before the next one is taken.
+func restoreOften(g *Group) {
+	const span = 2 * time.Second
+	follower, end := g.Others(g.elected())[0], g.Now()+span
+	g.Stall(span)
+	running := g.start(4, func(a *sim.Actor, c *client) {
+		for g.Now() < end {
+			c.do(a, 0)
+			a.Sleep(replicas.InStep(g.World, 0, 20*time.Millisecond))
+		}
+	})
+	for g.Now() < end {
+		g.Sleep(time.Duration(g.rand.IntN(60)) * time.Millisecond)
+		g.Crash(follower)
+		g.Start()
+	}
+	g.await(running, Patience, healthy)
 }
