@@ -19,7 +19,7 @@ PLATFORMS = linux/386 windows/amd64 darwin/arm64 freebsd/amd64
 MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*')))
 
 .PHONY: all test race bench cover lint lint-race lint-modules lint-js compat fmt mutants peers \
-        foreign today browser beam anywhere help
+        stalls foreign today browser beam anywhere help
 
 all: lint test
 
@@ -69,6 +69,12 @@ fmt: ## gofmt in place
 
 mutants: ## the suites against implementations with a known bug
 	$(GO) run ./main/lab mutants
+
+STALLED ?= raft raft/rsm kvraft shardctrler shardkv mr pow kvsrv2024 kvsrv lock rsm kvraft1 shardkv1
+
+stalls: ## the references of the labs in STALLED, while their goroutines stall
+	for lab in $(STALLED); do \
+	  $(GO) run ./main/lab run "$$lab/Stalls*" -stalls -seeds 8 || exit 1; done
 
 peers: ## our Raft and other libraries' side by side
 	cd main/peers && $(GO) test -run '^$$' -bench . -benchmem
