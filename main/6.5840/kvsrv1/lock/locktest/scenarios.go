@@ -1,6 +1,7 @@
 package locktest
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -15,14 +16,15 @@ import (
 type scenario struct {
 	Name, Doc string
 	Course    bool // it is one of the course's own
+	Seeds     int  // 0 means 5
 	Stalls    sim.Stalls
 	Run       func(*users)
 }
 
 func (sc scenario) scenario(im Implementation) labtest.Scenario {
-	return labtest.Scenario{Name: sc.Name, Doc: sc.Doc, Course: sc.Course, Seeds: 5,
-		Stalls: sc.Stalls,
-		Run:    func(w *sim.World) { sc.Run(newUsers(w, im)) },
+	return labtest.Scenario{Name: sc.Name, Doc: sc.Doc, Course: sc.Course,
+		Seeds: cmp.Or(sc.Seeds, 5), Stalls: sc.Stalls,
+		Run: func(w *sim.World) { sc.Run(newUsers(w, im)) },
 		Play: func(w *sim.World, _ int) func(*sim.Actor, sim.Operation) {
 			return newUsers(w, im).player()
 		},
@@ -57,7 +59,7 @@ func scenarios() []scenario {
 			Doc: "a client dies while it holds the lock: nobody else gets it"},
 		{Name: "TestClientsDie", Run: clientsDie,
 			Doc: "clients die while they acquire or release it: there are never two holders"},
-		{Name: "TestStalls", Stalls: sim.LongStalls, Run: stalled,
+		{Name: "TestStalls", Seeds: 16, Stalls: sim.LongStalls, Run: stalled,
 			Doc: "clients stall between their requests to the store"},
 	}
 }
