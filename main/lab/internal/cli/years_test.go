@@ -46,7 +46,9 @@ func TestHabitsOfRafts(t *testing.T) {
 	change(t, dir, "raft/raft.go",
 		`"sync"`, `"sync"; "os"; "github.com/sasha-s/go-deadlock"`, "sync.Mutex", "deadlock.Mutex",
 		"func Make(", `func init() {
-			if _, err := os.OpenFile("log", os.O_CREATE|os.O_EXCL, 0o644); err != nil { panic(err) }
+			if _, err := os.OpenFile("log", os.O_CREATE|os.O_EXCL, 0o644); err != nil {
+				panic(err)
+			}
 		}
 		type Command interface{}
 		func Make(`,

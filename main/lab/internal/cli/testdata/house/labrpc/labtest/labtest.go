@@ -9,8 +9,8 @@ import (
 	"os"
 	"os/signal"
 	"strconv"
-	"syscall"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
