@@ -113,7 +113,7 @@ func TestAPIBreaksAreFound(t *testing.T) {
 		require.NoError(t, os.CopyFS(dir, fstest.MapFS{
 			"go.mod": {Data: []byte("module m")},
 			"p/p.go": {Data: []byte(source)},
-			"q/q.go": {Data: []byte("package q; type (Same struct{A, B int}; Less struct{A int})")},
+			"q/q.go": {Data: []byte("package q; type (Same struct{A,B int}; Less struct{A int})")},
 		}))
 		return loadAPI(t, dir)
 	}

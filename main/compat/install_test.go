@@ -37,7 +37,8 @@ func userModule(t *testing.T, source string) string {
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o666))
 	}
-	goTool(t, dir, "mod", "edit", "-module=user", "-require=6.824@v0.0.0", "-replace=6.824="+source)
+	goTool(t, dir, "mod", "edit", "-module=user", "-require=6.824@v0.0.0",
+		"-replace=6.824="+source)
 	return dir
 }
 

@@ -134,6 +134,7 @@ func TestLostFlagsAndFieldsAreFound(t *testing.T) {
 	} {
 		before := c.facts(c.text)
 		require.Empty(t, lost(before, before))
-		require.Contains(t, lost(before, c.facts(strings.Replace(c.text, c.from, c.to, 1))), c.want)
+		after := c.facts(strings.Replace(c.text, c.from, c.to, 1))
+		require.Contains(t, lost(before, after), c.want)
 	}
 }

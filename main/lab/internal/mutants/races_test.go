@@ -35,7 +35,8 @@ func TestPlantedRaces(t *testing.T) {
 			require.NoError(t, err)
 			// The detector only sees races that happen, which may take several runs.
 			cmd := exec.Command("go", "test", "-race", "-vet=off", "-overlay", overlay, "-cpu=4",
-				"-count=200", "-failfast", "-run", strings.Join(m.KilledBy, "|"), races[m.Name].pkg)
+				"-count=200", "-failfast", "-run", strings.Join(m.KilledBy, "|"),
+				races[m.Name].pkg)
 			cmd.Dir = root
 			out, err := cmd.CombinedOutput()
 			require.Error(t, err, "the mutant survived:\n%s", out)
