@@ -135,6 +135,7 @@ func bridge(c *Cluster) {
 // star cuts all links but the leader's. Only the leader can refuse votes, and only its appends can
 // end a candidacy.
 func star(c *Cluster) {
+	c.AtLeast("agreed in a star", 1)
 	c.AtLeast("hit:isolate", 6)
 	c.Leader()
 	// Only one of the servers can be elected, and others may stand before it several times.
@@ -158,15 +159,18 @@ func star(c *Cluster) {
 		c.Sleep(c.electionPause() + 100*time.Millisecond)
 		terms := c.checks.Terms()
 		_, ok := c.try(c.command(), c.N, true, bound)
+		excused := false
 		if !ok && !c.suite.Has(PreVotes) {
 			// The center may have been deposed. Each vote that it gives restarts its timer, so a
 			// correct Raft can take any time to elect it again.
 			_, late, _ := c.LeaderNow()
 			_, ok = c.try(c.command(), c.N, true, c.electionPause())
 			_, term, leads := c.LeaderNow()
-			ok = ok || c.checks.Terms() <= terms+1 && (!leads || term > late)
+			excused = c.checks.Terms() <= terms+1 && (!leads || term > late)
 		}
-		if !ok {
+		if ok {
+			c.Count("agreed in a star")
+		} else if !excused {
 			c.Violate("a candidate follows the leader that it hears", "Raft extended, §5.2",
 				"%s was isolated for %v. Since then all servers can reach the leader, %s, but "+
 					"not each other, and after %v not all of them have applied a new command.",

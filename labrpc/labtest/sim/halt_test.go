@@ -8,7 +8,7 @@ import (
 )
 
 func TestRunEndsAlthoughKillIsDeadlocked(t *testing.T) {
-	o := Run(t, Config{Label: t.Name(), Seed: 1, Limit: time.Minute, Patience: time.Minute},
+	o := Run(t, Config{MayLeak: true, Seed: 1, Limit: time.Minute, Patience: time.Minute},
 		func(w *World) {
 			w.AddMachine("a", func(*Process) func() {
 				go func() {

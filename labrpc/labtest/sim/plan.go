@@ -109,7 +109,9 @@ func InTurn[C any](client func(name string) C,
 	var mu sync.Mutex
 	turns := map[string]*turn{}
 	return func(a *Actor, op Operation) {
-		a.own(op.Node, nil) // stalls name the client
+		if a != nil {
+			a.own(op.Node, nil) // stalls name the client
+		}
 		mu.Lock()
 		t := turns[op.Node]
 		if t == nil {

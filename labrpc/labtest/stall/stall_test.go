@@ -139,6 +139,14 @@ func TestRunEndsThoughKillIsDeadlocked(t *testing.T) {
 	require.True(t, stopped.Load(), "the other machine would have run for ever")
 }
 
+func TestTimeGoesOnWhileOneWaitsForOnce(t *testing.T) {
+	var once sync.DurableOnce
+	slow := func() { time.Sleep(ms) }
+	for _, f := range []func(){sync.OnceFunc(slow), func() { once.Do(slow) }} {
+		require.Equal(t, "the end", onMachine(t, sim.Config{}, f, f).Check)
+	}
+}
+
 func TestReaderBehindAWriterWaitsForItself(t *testing.T) {
 	var rw sync.RWMutex
 	v := onMachine(t, sim.Config{Stalls: sim.LongStalls},

@@ -83,6 +83,9 @@ func (g *grader) submission(ctx context.Context, dir string, done *grade.Class) 
 					r.Note = s.repo.Edited()
 				}
 			}
+			if s != nil && s.note != "" {
+				r.Note, s.note = strings.TrimSpace(r.Note+"\n"+s.note), ""
+			}
 			r.Seconds = time.Since(start).Round(time.Second / 100).Seconds()
 			if ctx.Err() == nil || len(tests) > 0 {
 				all = append(all, r)
@@ -136,7 +139,7 @@ func (g *grader) run(ctx context.Context, s *submission, lab string) (tests []gr
 		}
 	}()
 	h := *g.h // with a directory of its own
-	h.out = screen.Plain(io.Discard)
+	h.out, h.note = screen.Plain(io.Discard), &s.note
 	if h.scratch, err = os.MkdirTemp(g.h.scratch, "submission-"); err != nil {
 		return nil, nil, err
 	}

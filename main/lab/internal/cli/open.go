@@ -38,6 +38,7 @@ type house struct {
 	// see [testbin.Binary]
 	memory    int64
 	contained bool
+	note      *string // gets what a grade must say about the build; may be nil
 	release   func()
 	out       screen.Screen
 }
@@ -194,8 +195,11 @@ func (h *house) options(s suites.Suite, opt gotool.BuildOptions) gotool.BuildOpt
 	opt.Seeded, opt.OnStock = s.Conformance == "" || opt.StallReferences, warnOfStock
 	opt.Instrumented = opt.Seeded
 	opt.OnNoStalls = func(why error) {
-		fmt.Fprintf(os.Stderr, "lab: %s runs without stalls, as it can't be instrumented: %v\n",
-			s.Name, why)
+		text := fmt.Sprintf("%s runs without stalls, as it can't be instrumented: %v", s.Name, why)
+		fmt.Fprintln(os.Stderr, "lab:", text)
+		if h.note != nil {
+			*h.note = text
+		}
 	}
 	return opt
 }

@@ -88,6 +88,13 @@ func TestReportNamesTheTwoLines(t *testing.T) {
 	require.Contains(t, replayed(t, out), lines)
 }
 
+func TestGradeSaysThatThereWereNoStalls(t *testing.T) {
+	dir := repository(t, "2022", "raft/raft.go", "func Make(", "var labstall int\nfunc Make(")
+	r := graded(t, dir, "raft", "-part=2A")
+	require.Positive(t, r.Points, r.Problem)
+	require.Contains(t, r.Note, "runs without stalls")
+}
+
 func TestOwnTestsStallOnRequest(t *testing.T) {
 	dir := repository(t, "2022", "")
 	change(t, dir, "count/count.go", "", `package count
@@ -97,6 +104,7 @@ func TestOwnTestsStallOnRequest(t *testing.T) {
 	change(t, dir, "count/count_test.go", "", `package count
 		import ("testing"; "time")
 		func TestAdd(t *testing.T) {
+			time.Sleep(time.Second)
 			for i := 0; i < 100; i++ { go add() }
 			time.Sleep(time.Second)
 			if n != 100 { t.Fatal("an update is lost") }

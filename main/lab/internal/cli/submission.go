@@ -25,6 +25,7 @@ type submission struct {
 	dir  string       // the same, absolute
 	own  string       // the lab of such a module, "" for a repository
 	repo *course.Repo // nil for a module
+	note string       // about the build of the lab that is being graded
 }
 
 // openSubmission finds out what a directory has.

@@ -72,12 +72,18 @@ func (t Tool) instrument(ctx context.Context, pkg, dir string, opt BuildOptions)
 	return base.write(dir, texts)
 }
 
+// ourFolders are the top-level folders of this module. Any other is the user's.
+var ourFolders = []string{"kvraft", "labgob", "labrpc", "main", "mr", "pow", "raft", "shardctrler",
+	"shardkv"}
+
 // underTest reports whether a package is the user's, a tiny implementation or, if these count, one
 // of our references. The network and the suites are none of that.
 func underTest(importPath string, references bool) bool {
 	parts := strings.Split(importPath, "/")
 	switch {
 	case !slices.Contains(kitModules, parts[0]), strings.Contains(importPath, "test/tiny"):
+		return true
+	case parts[0] == kitModules[0] && len(parts) > 1 && !slices.Contains(ourFolders, parts[1]):
 		return true
 	case strings.HasSuffix(importPath, "/labrpc/loop"):
 		return references

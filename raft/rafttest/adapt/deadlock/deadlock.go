@@ -16,7 +16,7 @@ type (
 	Locker    = sync.Locker
 	Map       = sync.Map
 	Mutex     = sync.Mutex
-	Once      = sync.Once
+	Once      = sync.DurableOnce
 	Pool      = sync.Pool
 	RWMutex   = sync.RWMutex
 	WaitGroup = sync.WaitGroup

@@ -27,13 +27,27 @@ type (
 func NewCond(l Locker) *Cond { return sync.NewCond(l) }
 
 // OnceFunc is sync.OnceFunc.
-func OnceFunc(f func()) func() { return sync.OnceFunc(f) }
+func OnceFunc(f func()) func() {
+	once := OnceValue(func() bool { f(); return true })
+	return func() { once() }
+}
 
 // OnceValue is sync.OnceValue.
-func OnceValue[T any](f func() T) func() T { return sync.OnceValue(f) }
+func OnceValue[T any](f func() T) func() T {
+	once := OnceValues(func() (T, bool) { return f(), true })
+	return func() T { v, _ := once(); return v }
+}
 
 // OnceValues is sync.OnceValues.
-func OnceValues[T, U any](f func() (T, U)) func() (T, U) { return sync.OnceValues(f) }
+func OnceValues[T, U any](f func() (T, U)) func() (T, U) {
+	var mu Mutex // see DurableOnce
+	once := sync.OnceValues(f)
+	return func() (T, U) {
+		mu.Lock()
+		defer mu.Unlock()
+		return once()
+	}
+}
 
 // A DurableOnce replaces Once where goroutines stall: virtual time goes on while one waits in Do.
 type DurableOnce struct {
