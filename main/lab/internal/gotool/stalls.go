@@ -85,6 +85,8 @@ func underTest(importPath string, references bool) bool {
 		return true
 	case parts[0] == kitModules[0] && len(parts) > 1 && !slices.Contains(ourFolders, parts[1]):
 		return true
+	case strings.HasSuffix(importPath, "/agreement/auth"): // its cache outlives a run
+		return false
 	case strings.HasSuffix(importPath, "/labrpc/loop"):
 		return references
 	}
