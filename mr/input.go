@@ -40,6 +40,9 @@ const bom = "\ufeff"
 // so the first piece of an encoded file has all of its records, and the others have none.
 func (app App) pieceRecords(t *Task, p Piece, f store.Source) (input, error) {
 	text, err := app.decode(t, p.File, io.NewSectionReader(f, 0, f.Size()))
+	if text != nil && !p.whole() {
+		t.Count(decodedPrefix+p.File, 1)
+	}
 	switch {
 	case err != nil:
 		return nil, err

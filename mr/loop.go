@@ -105,7 +105,7 @@ func (c *Coordinator) handle(batch []event) error {
 
 // accept handles a report, and reports whether the attempt's output was accepted.
 func (c *Coordinator) accept(e *reportCall) bool {
-	r := e.args
+	r := c.checkDecoding(e.args)
 	e.reply.Known = true
 	ch := Change{ID: r.ID, Attempt: r.Attempt, Worker: r.Worker}
 	holder := c.table.Holder(r.ID, r.Attempt)
@@ -163,7 +163,7 @@ func (c *Coordinator) order(a *AskArgs) AskReply {
 // finalResult returns the result of the job, which must be over.
 func (c *Coordinator) finalResult() *Result {
 	if c.result == nil {
-		c.result = &Result{Counters: c.table.Counters()}
+		c.result = &Result{Counters: withoutDecoding(c.table.Counters())}
 		for r := 0; r < c.cfg.Reduces && c.table.Err() == nil; r++ {
 			c.result.Outputs = append(c.result.Outputs, OutputFile(r))
 		}

@@ -33,6 +33,11 @@ func (c *Coordinator) restore() error {
 		if err := c.table.Replay(e.Record); err != nil {
 			return fmt.Errorf("journal: %w", err)
 		}
+		if e.Op == tasks.OpDone && e.Phase == tasks.Map {
+			if err := c.noteDecoding(e.N, e.Counters); err != nil {
+				return fmt.Errorf("journal: %w", err)
+			}
+		}
 		if e.Output != nil {
 			c.sums[e.N] = *e.Output
 		}

@@ -61,14 +61,11 @@ func (app App) decodeStream(t *Task, file string, in io.Reader) (io.Reader, erro
 
 // StreamReduce reads pairs sorted by key, calls Reduce for each key and writes what it returns to
 // out. Unsorted input is an error. If the app decodes text, CRLF and blank lines are accepted.
+// Decode itself is not called: mappers have decoded what they read.
 func StreamReduce(app App, in io.Reader, out, counters io.Writer) error {
 	w := bufio.NewWriter(out)
 	t := &Task{counters: map[string]int64{}}
-	r, err := app.decodeStream(t, "", in)
-	if err != nil {
-		return err
-	}
-	p := &pairs{r: bufio.NewReader(r), text: app.Decode != nil}
+	p := &pairs{r: bufio.NewReader(in), text: app.Decode != nil}
 	p.next()
 	for order := 0; p.err == nil; {
 		key := p.key

@@ -60,11 +60,6 @@ func run(args []string) error {
 		return mrtext.StreamMap(app, os.Getenv("mapreduce_map_input_file"), os.Stdin, os.Stdout,
 			os.Stderr)
 	case *streaming == "reduce":
-		if app.Decode != nil { // mappers write UTF-8, whatever they read
-			if app, err = mrcmd.Lookup(name, "auto"); err != nil {
-				return err
-			}
-		}
 		return mr.StreamReduce(app, os.Stdin, os.Stdout, os.Stderr)
 	case *streaming != "":
 		return mrcmd.Usagef("-streaming must be map or reduce, not %q", *streaming)
