@@ -84,9 +84,11 @@ func (kv *ShardKV) send(v *view, i int) bool {
 		q := clerk.Request{Method: "ShardKV.Install", Args: args, Size: size}
 		q.GiveUp = func() bool {
 			rounds++
-			return !kv.leads() || rounds%roundsPerGroup == 0 && kv.replaced(gid, names)
+			// The sender of another shard may have been the first to learn of new servers.
+			return !kv.leads() || kv.groups.of(names) != to ||
+				rounds%roundsPerGroup == 0 && kv.replaced(gid, names)
 		}
-		reply, _, err := clerk.Ask[installReply](kv.ctx, to, q)
+		reply, _, err := clerk.Ask[installReply](clerk.WaitForDisks(kv.ctx), to, q)
 		if err != nil || reply.Err != OK {
 			return false
 		}

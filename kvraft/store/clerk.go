@@ -12,7 +12,7 @@ type Clerk struct{ Client Client }
 
 // Get returns the value of a key, or "" if the key does not exist.
 func (ck Clerk) Get(key string) string {
-	value, _, err := ck.Client.Get(context.Background(), key)
+	value, _, err := ck.Client.Get(clerk.WaitForDisks(context.Background()), key)
 	if !errors.Is(err, ErrNotFound) {
 		complain("Get", key, err)
 	}
@@ -21,13 +21,13 @@ func (ck Clerk) Get(key string) string {
 
 // Put sets the value of a key.
 func (ck Clerk) Put(key, value string) {
-	_, err := ck.Client.Put(context.Background(), key, value)
+	_, err := ck.Client.Put(clerk.WaitForDisks(context.Background()), key, value)
 	complain("Put", key, err)
 }
 
 // Append appends to the value of a key.
 func (ck Clerk) Append(key, value string) {
-	_, err := ck.Client.Append(context.Background(), key, value)
+	_, err := ck.Client.Append(clerk.WaitForDisks(context.Background()), key, value)
 	complain("Append", key, err)
 }
 

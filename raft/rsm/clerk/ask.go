@@ -38,7 +38,8 @@ const (
 // answer reads. Then it tries the leader that a reply names, or the next server, until one
 // answers. It also returns the number of calls that it sent. The error is ErrExpired or ErrRefused
 // if a server refuses, ErrNoServers, ErrNoAnswer, labrpc.ErrClosed, or that of the context. It is
-// ErrUnreadable if no server can open its disk. If only some can't, the context's error says so.
+// ErrUnreadable if no server can open its disk, unless the context is from [WaitForDisks]. If only
+// some can't, the context's error says so.
 //
 // A server that is slow to answer may be paused, or may be a deposed leader that does not know it.
 // So after a timeout that depends on measured round trips and the size of the request, Ask also
@@ -90,7 +91,7 @@ func Ask[R any, P Reply[R]](
 		case c.err == nil:
 			reply := c.reply.(*R)
 			a := P(reply).Answered()
-			if disks.note(c.server, a); len(disks) == len(calls.ends) {
+			if disks.note(c.server, a); len(disks) == len(calls.ends) && !disks.awaited(ctx) {
 				return nil, calls.sent, disks.err()
 			}
 			s.answered(c.server, a, q.Size+sizeOf(reply), c.took)
