@@ -90,6 +90,8 @@ func TestScheduleReadsAsLines(t *testing.T) {
 		"0.011000s for 1s long-reordering",
 		"0.012000s for 1s lie raft/0 → raft/1 n=4",
 		"0.013000s for 1s twin raft/0",
+		"0.014000s for 1ms stall raft/0 n=2 site=raft.Raft.Start#2",
+		"0.015000s stalls n=20 site=raft.* longest=1s",
 		"0.100000s cut raft/0 → raft/1,raft/2",
 		"0.100000s for 1s link * → raft/0 dropRequest=0.25 dropReply=0.5 duplicate=0.1 reorder=0.2 reorderBy=uniform(0s, 20ms) delay=bimodal(constant(1ms), exponential(1s), 0.01) bandwidth=1000B/s queue=7",
 		"0.300000s for 1ms hold raft/0",

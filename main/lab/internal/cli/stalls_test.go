@@ -57,7 +57,7 @@ func TestDefaultSeedsFindInterleavings(t *testing.T) {
 		{"interleavings", "waiter-after-start", "kvraft/Stalls", "stalled between"},
 		{"2022", "concurrent-starts", "raft/ConcurrentStarts2B", "for two commands"},
 		{"2022", "lock-order", "raft/ReliableChurn2C",
-			`took it in Start\n +raft.go:\d+  rf.logMu.Lock\(\).*\n +and waits for goroutine`},
+			`it took in Start\n +raft.go:\d+  rf.logMu.Lock\(\).*\n +and waits for goroutine`},
 	} {
 		t.Run(c.bug, func(t *testing.T) {
 			status, out, errOut := onCode(t, withBug(t, c.code, c.bug), "run", c.scenario,
