@@ -223,7 +223,8 @@ func (r *runner) retell(c *shrink.Case, path string, res *result) string {
 		fmt.Fprintf(&b, "  check   %s\n  what    %s\n", v.Check, v.Text)
 	}
 	if v := res.violation; v != nil {
-		for _, f := range [][2]string{{"locks", v.Locks}, {"stall", v.Stalls}, {"paper", v.Paper}} {
+		for _, f := range [][2]string{{"locks", v.Locks}, {"stall", v.Stalls},
+			{"paper", v.Paper}} {
 			if f[1] != "" {
 				fmt.Fprintf(&b, "  %s   %s\n", f[0], indent(f[1]))
 			}

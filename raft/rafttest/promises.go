@@ -106,7 +106,8 @@ func (c *Cluster) stalledState(s *service) (term int, leads bool) {
 	if term < least && least > 0 { // a Raft of 2018 may begin below 0
 		c.violate("terms never fall", "Raft extended, §5.1 and Figure 2",
 			"GetState of %s returned term %d after it had been in term %d. The current term "+
-				"never falls, even over crashes, so it must be on disk before a peer learns of it.",
+				"never falls, even over crashes, so it must be on disk before a peer "+
+				"learns of it.",
 			s.name, term, least)
 	}
 	if leads {

@@ -7,8 +7,8 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// Calling returns the process that the calling goroutine belongs to, or nil. A goroutine belongs to
-// the process that it boots or whose request it handles, or else to that of the goroutine that
+// Calling returns the process that the calling goroutine belongs to, or nil. A goroutine belongs
+// to the process that it boots or whose request it handles, or else to that of the goroutine that
 // started it.
 func Calling() *Process {
 	o, _ := goroutine.Value().(*stalls.Owner)

@@ -18,8 +18,8 @@ const (
 	// NoStalls means that code takes no time.
 	NoStalls Stalls = iota
 	// BriefStalls make calls overlap, but are too short to matter to a timeout. They last until
-	// [World.Heal]. Only odd seeds have them: the bookkeeping synchronizes goroutines, and the race
-	// detector must also see them without it.
+	// [World.Heal]. Only odd seeds have them: the bookkeeping synchronizes goroutines, and the
+	// race detector must also see them without it.
 	BriefStalls
 	// LongStalls happen when the scenario calls [World.Stall].
 	LongStalls

@@ -100,7 +100,8 @@ func TestLinksResolve(t *testing.T) {
 }
 
 func TestBrokenLinksAreFound(t *testing.T) {
-	require.ElementsMatch(t, []string{"a.md: #b", "a.md: d/b.md#code", "d/b.md: a.md", "d/b.md: p"},
+	require.ElementsMatch(t,
+		[]string{"a.md: #b", "a.md: d/b.md#code", "d/b.md: a.md", "d/b.md: p"},
 		brokenLinks(t, fstest.MapFS{
 			"a.md": {Data: []byte("# It's `a`\n[1](#its-a) [2](#b) [two\nlines](d/b.md#code) " +
 				"[3](d/b.md#b-1) [4](d) `f[T](x)` [5](https://example.com/x)")},

@@ -212,7 +212,8 @@ lenses.push(
       say: i => {
         const s = run.state(i);
         if (!s || typeof s !== 'object' || !('Role' in s) || !('LastIndex' in s)) return '';
-        return `${s.Role} of term ${s.Term}: log up to ${s.LastIndex}, committed ${s.CommitIndex} — ${(!guessed(i) && s.Event) || run.text(i)}`;
+        return `${s.Role} of term ${s.Term}: log up to ${s.LastIndex}, ` +
+          `committed ${s.CommitIndex} — ${(!guessed(i) && s.Event) || run.text(i)}`;
       },
       panel: i => {
         // Servers with the same name before the slash form a cluster.
@@ -243,7 +244,8 @@ lenses.push(
             'Cells are terms of log entries by index; a bold frame: the server knows it is committed; ▪: in its snapshot.',
           ),
           sorted[0][1].some(r => r.guessed)
-            ? element('p', {}, '?: guessed from messages. The server itself may hold another value.')
+            ? element('p', {},
+              '?: guessed from messages. The server itself may hold another value.')
             : '',
           commandsOf(sorted[0][1].find(r => r.lane === run.lane[i])),
         );

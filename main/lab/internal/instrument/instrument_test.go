@@ -41,7 +41,8 @@ func TestSites(t *testing.T) {
 }
 
 func TestKeysSurviveNewLinesAndOtherMutants(t *testing.T) {
-	const want = `Key: "p.R.f#1", Func: "f", Op: labstall.Place{What: "Lock", File: "a.go", Line: 3`
+	const want = `Key: "p.R.f#1", Func: "f", ` +
+		`Op: labstall.Place{What: "Lock", File: "a.go", Line: 3`
 	for _, before := range []string{"", "println()", "if labPatch == 1 { c <- 1 }"} {
 		require.Contains(t,
 			instrumented(t, "package p\nfunc (r *R) f() {"+before+"\nr.mu.Lock()\n}"), want)
