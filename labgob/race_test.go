@@ -65,6 +65,8 @@ func TestRacesWithTheCodecAreFound(t *testing.T) {
 	method := func() { keys[1].s = "m" }
 	partOfArray := func() { v.Votes[1].Term++ }
 	unexported := func() { v.guard, v.Votes[1].guard = 1, 1 }
+	// The detector remembers four accesses per eight bytes. Append may write more single bytes.
+	allBytes := func() { copy(data, "12345678") }
 	reuse := func() { copy(message, make([]byte, len(message))) }
 
 	mistakes := map[string]struct {
@@ -87,7 +89,7 @@ func TestRacesWithTheCodecAreFound(t *testing.T) {
 		"decode/unexported": {unexported, decode, false},
 		"decode/promoted": {func() { v.Promoted++ }, func() { _ = promoted.Decode(five, v) },
 			true},
-		"buffer/append":    {someBytes, func() { _, _ = codec.Append(data[:0], sent) }, true},
+		"buffer/append":    {allBytes, func() { _, _ = codec.Append(data[:0], sent) }, true},
 		"buffer/decode":    {reuse, func() { _ = codec.Decode(message, new(racy)) }, true},
 		"buffer/unmarshal": {reuse, func() { _ = labgob.Unmarshal(message, new(racy)) }, true},
 		"buffer/sum":       {reuse, func() { codec.Sum(message) }, true},
@@ -102,7 +104,9 @@ func TestRacesWithTheCodecAreFound(t *testing.T) {
 	for name, m := range mistakes {
 		t.Run(name, func(t *testing.T) {
 			cmd := exec.Command(os.Args[0], "-test.run=^TestRacesWithTheCodecAreFound$")
-			cmd.Env = append(os.Environ(), "LABGOB_MISTAKE="+name, "GORACE=atexit_sleep_ms=0")
+			// One core: the detector can miss two accesses in the very same instant.
+			cmd.Env = append(os.Environ(), "LABGOB_MISTAKE="+name, "GORACE=atexit_sleep_ms=0",
+				"GOMAXPROCS=1")
 			out, err := cmd.CombinedOutput()
 			if !m.race {
 				require.NoError(t, err, "%s", out)

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+	"log"
 	"maps"
 	"os"
 	"os/exec"
@@ -97,9 +99,12 @@ func countRepeated(t *testing.T, env []string, text string, size, workers int, p
 	}
 	require.NoError(t, f.Close())
 
-	cmd := exec.Command(command, "-workers", strconv.Itoa(workers), "-o", "out", "wc", "all.txt")
+	self, err := os.Executable()
+	require.NoError(t, err)
+	cmd := exec.Command(self, command, "-workers", strconv.Itoa(workers), "-o", "out", "wc",
+		"all.txt")
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), env...)
+	cmd.Env = slices.Concat(os.Environ(), env, []string{peakVariable + "=peak"})
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	var want strings.Builder
@@ -107,8 +112,32 @@ func countRepeated(t *testing.T, env []string, text string, size, workers int, p
 		want.WriteString(word + " " + strconv.Itoa(per[word]*n) + "\n")
 	}
 	require.Equal(t, want.String(), lines(t, filepath.Join(dir, "out", "mr-out-*")))
-	// the maximum of the process and its children
-	usage := cmd.ProcessState.SysUsage().(*syscall.Rusage)
-	require.Less(t, int64(usage.Maxrss), maxKB) // int32 on 32-bit machines
+	written, err := os.ReadFile(filepath.Join(dir, "peak"))
+	require.NoError(t, err)
+	peak, err := strconv.ParseInt(string(written), 10, 64)
+	require.NoError(t, err)
+	require.Less(t, peak, maxKB)
 	return string(out)
+}
+
+// peakVariable names a file. If it is set, the test binary only runs its arguments, and writes
+// there the most memory that any of their processes used. Linux starts a child's count at its
+// parent's peak, so the parent must be a new process.
+const peakVariable = "MR_TEST_PEAK"
+
+func init() {
+	file := os.Getenv(peakVariable)
+	if file == "" {
+		return
+	}
+	cmd := exec.Command(os.Args[1], os.Args[2:]...)
+	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	if err := cmd.Run(); err != nil {
+		log.Fatal(err)
+	}
+	peak := cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss
+	if err := os.WriteFile(file, fmt.Append(nil, peak), 0o644); err != nil {
+		log.Fatal(err)
+	}
+	os.Exit(0)
 }
