@@ -52,9 +52,12 @@ func Learners() Option {
 	return func(s *Suite) { s.MayDiffer, s.MayLeak, s.learners = true, true, true }
 }
 
-// Seeds makes each scenario run at most n seeds by default, except those with long stalls: these
-// find little in a few seeds, and go test skips them.
+// Seeds makes each scenario run at most n seeds by default.
 func Seeds(n int) Option { return func(s *Suite) { s.mostSeeds = n } }
+
+// FewSeeds is [Seeds], except that scenarios with long stalls keep all their seeds: they find
+// little in a few, and go test skips them.
+func FewSeeds(n int) Option { return func(s *Suite) { s.mostSeeds, s.allStalls = n, true } }
 
 // Strict fails runs that could not try what their scenario is about. A scenario's conditions on
 // its counters, such as how many elections there must be, are made for the pace of the lab's own
@@ -92,7 +95,7 @@ func (s *Suite) Add(sc Scenario) {
 			sc.Skip = fmt.Sprintf(contract.Lacks+"%q: see labtest.Can", a)
 		}
 	}
-	if s.mostSeeds > 0 && sc.Stalls != sim.LongStalls {
+	if s.mostSeeds > 0 && (!s.allStalls || sc.Stalls != sim.LongStalls) {
 		sc.Seeds = min(max(sc.Seeds, 1), s.mostSeeds)
 	}
 	s.Scenarios = append(s.Scenarios, sc)

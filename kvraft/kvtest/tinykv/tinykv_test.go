@@ -18,7 +18,7 @@ func run(t *testing.T, seeds int, pace ...tinyraft.Pace) {
 			return kv
 		},
 		Clerk: func(d kvtest.Dialer) kvtest.Clerk { return tinykv.MakeClerk(d.Ends, d.Rand) },
-	}, labtest.Seeds(seeds))
+	}, labtest.FewSeeds(seeds))
 }
 
 func TestTinyKV(t *testing.T) { run(t, 2) }

@@ -41,12 +41,12 @@ func TestTinyMR(t *testing.T) {
 // TestHasty gives up on workers as early as the course allows, and its workers give up on the
 // coordinator at once.
 func TestHasty(t *testing.T) {
-	run(t, pace{8 * time.Second, 50 * time.Millisecond, 0}, labtest.Seeds(2))
+	run(t, pace{8 * time.Second, 50 * time.Millisecond, 0}, labtest.FewSeeds(2))
 }
 
 // TestPatient waits long for everything.
 func TestPatient(t *testing.T) {
-	run(t, pace{40 * time.Second, time.Second, 2 * time.Minute}, labtest.Seeds(2))
+	run(t, pace{40 * time.Second, time.Second, 2 * time.Minute}, labtest.FewSeeds(2))
 }
 
 func read(f store.Source, err error) (string, error) {

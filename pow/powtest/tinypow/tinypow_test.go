@@ -10,7 +10,7 @@ import (
 
 func TestTinyPow(t *testing.T) {
 	powtest.Run(t, powtest.Implementation[node]{Make: start, Supply: supply},
-		labtest.Can(powtest.Persistence, powtest.Retargeting, labtest.Machines), labtest.Seeds(2))
+		labtest.Can(powtest.Persistence, powtest.Retargeting, labtest.Machines), labtest.FewSeeds(2))
 }
 
 // TestForgetful checks that the suite is fair to a ledger that keeps its chain in memory.
@@ -22,7 +22,7 @@ func TestForgetful(t *testing.T) {
 			return startWith(p, c)
 		},
 		Supply: supply,
-	}, labtest.Can(powtest.Retargeting, labtest.Machines), labtest.Seeds(1))
+	}, labtest.Can(powtest.Retargeting, labtest.Machines), labtest.FewSeeds(1))
 }
 
 type noDisk struct{}

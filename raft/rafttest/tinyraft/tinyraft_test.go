@@ -15,7 +15,7 @@ func run(t *testing.T, seeds int, pace ...tinyraft.Pace) {
 		Make: func(p rafttest.Peer) *tinyraft.Raft {
 			return tinyraft.Make(p.Ends, p.Me, p.Persister, p.ApplyCh, p.Rand(), pace...)
 		},
-	}, labtest.Seeds(seeds))
+	}, labtest.FewSeeds(seeds))
 }
 
 func TestTinyRaft(t *testing.T) { run(t, 2) }

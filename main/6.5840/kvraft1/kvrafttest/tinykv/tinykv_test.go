@@ -23,10 +23,10 @@ func TestTinyKV(t *testing.T) {
 			})
 		},
 		Clerk: tinykv.MakeClerk,
-	}, labtest.Seeds(2))
+	}, labtest.FewSeeds(2))
 }
 
 // With the course's signatures, on our Raft.
 func TestCourse(t *testing.T) {
-	kvrafttest.RunCourse(t, tinykv.StartKVServer, tinykv.MakeClerk, labtest.Seeds(1))
+	kvrafttest.RunCourse(t, tinykv.StartKVServer, tinykv.MakeClerk, labtest.FewSeeds(1))
 }

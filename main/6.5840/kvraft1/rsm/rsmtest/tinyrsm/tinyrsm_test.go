@@ -22,4 +22,4 @@ func TestTinyRSM(t *testing.T) {
 }
 
 // With the course's signatures, on our Raft.
-func TestCourse(t *testing.T) { rsmtest.RunCourse(t, tinyrsm.MakeRSM, labtest.Seeds(1)) }
+func TestCourse(t *testing.T) { rsmtest.RunCourse(t, tinyrsm.MakeRSM, labtest.FewSeeds(1)) }
