@@ -7,7 +7,9 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -32,9 +34,11 @@ const usage = `lab runs the test suites of 6.824.
   lab mutants [suite] [flags]         check that the suites find known bugs
   lab tour LAB [-o FILE]              make a page that explains a lab by recorded runs
   lab new LAB DIRECTORY               begin a lab of your own: what its tests need, to be filled in
+  lab completion bash|zsh|fish        print the script that completes these in a shell
 
 A suite is a lab, such as raft, or the directory of a package whose tests run one, such
-as ./mypkg. The default is all labs. Patterns work, too: lab run 'raft/Snapshot*'.
+as ./mypkg. Patterns work, too: lab run 'raft/Snapshot*'. In a folder of your own code,
+lab run tests that code, and the default is the folder's lab; elsewhere it is all labs.
 lab run -h, lab view -h and so on list the flags.
 `
 
@@ -107,6 +111,7 @@ func dispatch(ctx context.Context, args []string, out screen.Screen) error {
 	commands := map[string]func(context.Context, []string, screen.Screen) error{
 		"list": list, "run": run, "replay": replay, "merge": merge, "view": show, "diff": diff,
 		"mutants": hunt, "new": begin, "grade": gradeCommand, "tour": writeTour,
+		"completion": completion,
 	}
 	switch name := args[0]; name {
 	case "help", "-h", "-help", "--help":
@@ -118,8 +123,7 @@ func dispatch(ctx context.Context, args []string, out screen.Screen) error {
 	default:
 		command, ok := commands[name]
 		if !ok {
-			known := []string{"list", "run", "replay", "merge", "view", "diff", "mutants", "new",
-				"grade", "tour"}
+			known := slices.Sorted(maps.Keys(commands))
 			return &suites.UnknownError{What: "command", Name: name,
 				Near: suites.Near(name, known), Known: known}
 		}

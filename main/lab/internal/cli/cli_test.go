@@ -167,7 +167,7 @@ func TestErrors(t *testing.T) {
 			status, out, errOut := lab(t, t.Context(), strings.Fields(c.args)...)
 			require.Equal(t, 2, status)
 			require.Equal(t, c.want+"\n", errOut, "one clear line")
-			require.Empty(t, out)
+			require.Regexp(t, `^(testing .*\n)?$`, out)
 		})
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"strings"
 
+	"6.824/labrpc/labtest/shell"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
@@ -54,6 +55,7 @@ func (h *house) openCourse(ctx context.Context, repo *course.Repo, args []string
 	dir := filepath.Join(h.scratch, "code")
 	h.tool = within(h.tool, dir)
 	var all []*opened
+	var renamed []string     // what scenario may be called here: 3B of one year is 2B of another
 	var first, missing error // first is of a lab that the repository has
 	for i, s := range chosen {
 		if len(chosen) > 1 && repo.Lab(s.Name) != s.Name {
@@ -83,10 +85,16 @@ func (h *house) openCourse(ctx context.Context, repo *course.Repo, args []string
 		o.binary.Again = again(s.Name, repo.String(), opt.Race)
 		for i := range o.scenarios {
 			sc := &o.scenarios[i]
+			if course.SameTest(sc.Name, scenario) {
+				renamed = append(renamed, sc.Name)
+			}
 			sc.Skip = cmp.Or(sc.Skip, ready.Skip(sc.Name), repo.Spares(s.Name, sc.Name))
 			sc.Course = sc.Course && repo.Asks(s.Name, sc.Name)
 		}
 		all = append(all, o)
+	}
+	if len(renamed) == 1 {
+		scenario = renamed[0]
 	}
 	switch {
 	case len(all) > 0:
@@ -173,12 +181,7 @@ func sourceTree() string {
 }
 
 // quoted returns a path as a shell takes it.
-func quoted(path string) string {
-	if strings.ContainsAny(path, " '\"$&;()*?[]") {
-		return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
-	}
-	return path
-}
+func quoted(path string) string { return shell.Path(path) }
 
 // again returns the command that runs a seed again, in which the kit fills in {scenario} and
 // {seed}.

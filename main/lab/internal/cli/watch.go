@@ -16,7 +16,8 @@ type watch struct {
 	start time.Time
 	clock runner.Clock
 
-	parts string // of a grading scheme that run; "" in lab run
+	parts string        // of a grading scheme that run; "" in lab run
+	limit time.Duration // -for; 0 if the seeds are counted
 
 	mu           sync.Mutex
 	done, failed int
@@ -66,8 +67,11 @@ func (w *watch) line(width int) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if room := width - len([]rune(text)) - 3; room >= 8 {
-		text = "[" + progress.Bar(min(room, 24), float64(w.done)/float64(max(w.done+w.left, 1))) +
-			"] " + text
+		share := float64(w.done) / float64(max(w.done+w.left, 1))
+		if w.limit > 0 {
+			share = min(1, w.elapsed().Seconds()/w.limit.Seconds())
+		}
+		text = "[" + progress.Bar(min(room, 24), share) + "] " + text
 	}
 	return text
 }
@@ -76,9 +80,13 @@ func (w *watch) line(width int) string {
 func (w *watch) facts() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	seeds := fmt.Sprintf("%s/%s seeds", count(w.done), count(w.done+w.left))
+	if w.limit > 0 {
+		seeds = plural(w.done, "seed")
+	}
 	facts := []string{ // the most important first: a narrow terminal cuts the rest
 		w.parts,
-		fmt.Sprintf("%s/%s seeds", count(w.done), count(w.done+w.left)),
+		seeds,
 		plural(w.failed, "failure"),
 		w.longest(),
 		rate(float64(w.done)/w.elapsed().Seconds()) + " seeds/s",

@@ -65,7 +65,7 @@ func Find(t *trace.Trace) []Finding {
 	r.shards()
 	r.replicas()
 	r.files()
-	r.stall(stalled, "%s %s; shrinking would tell whether any stall matters")
+	r.stall(stalled, "%s %s; shrinking, with enough -budget, tells whether any stall matters")
 	slices.SortStableFunc(r.found, func(a, b Finding) int { return cmp.Compare(a.event, b.event) })
 	return r.found
 }

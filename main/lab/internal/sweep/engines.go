@@ -66,7 +66,7 @@ func (e engine) share(getenv func(string) string) (Share, error) {
 				fmt.Errorf("the array's task numbers have no constant step; set %s "+
 					"and number them from %d", CountVariable, e.first)
 		}
-	case e.count != "":
+	case e.count != "" && getenv(e.count) != "":
 		n = vars.number(e.count)
 	default:
 		return Share{}, fmt.Errorf("%s is set, but not the number of tasks; set %s",

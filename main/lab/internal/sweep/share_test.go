@@ -85,6 +85,8 @@ func TestShareFromEnv(t *testing.T) {
 			map[string]string{"JOB_COMPLETION_INDEX": "8", "LAB_SHARDS": "8"}, "outside the 8 tasks"},
 		{"AWS Batch", map[string]string{"AWS_BATCH_JOB_ARRAY_INDEX": "3",
 			"AWS_BATCH_JOB_ARRAY_SIZE": "4"}, "4/4"},
+		{"AWS Batch without a count", map[string]string{"AWS_BATCH_JOB_ARRAY_INDEX": "0"},
+			"set LAB_SHARDS"},
 		{"Cloud Run", map[string]string{"CLOUD_RUN_TASK_INDEX": "0", "CLOUD_RUN_TASK_COUNT": "4"},
 			"1/4"},
 		{"Grid Engine", map[string]string{"SGE_TASK_ID": "5", "SGE_TASK_FIRST": "1",

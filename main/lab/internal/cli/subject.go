@@ -1,0 +1,150 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/here"
+	"6.824/main/lab/internal/suites"
+)
+
+// A subject is the code that lab run tests.
+type subject struct {
+	arg, code      string // the argument and -code
+	own, reference bool   // the flags
+
+	cwd   string
+	place here.Place
+	repo  *course.Repo // nil unless it is code for the course
+}
+
+// find completes what the command line leaves open, from the current directory.
+func (s *subject) find() (err error) {
+	if s.reference && (s.code != "" || s.own || suites.IsPackage(s.arg)) {
+		return errors.New("-reference goes with neither -code, -own nor a directory")
+	}
+	if s.cwd, err = os.Getwd(); err != nil {
+		return err
+	}
+	if s.code == "" && !s.reference {
+		if s.place, err = here.Find(s.cwd); err != nil {
+			return fmt.Errorf("%w; -code DIR says where your code is, -reference tests ours", err)
+		}
+		if s.place.Kind == here.Course {
+			s.code = s.place.Root
+		}
+	}
+	if s.code == "" {
+		if s.own {
+			return errors.New("-own needs -code DIR, the repository whose tests are meant")
+		}
+		return nil
+	}
+	if s.repo, err = course.Open(s.code); err != nil {
+		return fmt.Errorf("-code %s: %w", s.code, err)
+	}
+	if s.arg != "" || s.place.Kind == here.Course { // -code alone means all labs
+		s.arg = s.repo.Meant(s.cwd, s.arg, s.own)
+	}
+	return nil
+}
+
+func (s *subject) args() []string {
+	if s.arg == "" {
+		return nil
+	}
+	return []string{s.arg}
+}
+
+// announce says whose code is tested.
+func (s *subject) announce(out screen.Screen) {
+	what := cmp.Or(s.arg, "all labs")
+	switch {
+	case s.repo != nil:
+		fmt.Fprintf(out, "testing your code in %s (the course of %d): %s\n", s.repo,
+			s.repo.Year(), what)
+	case s.place.Kind == here.Module:
+		fmt.Fprintf(out, "testing your code in %s: %s\n", s.place.Root, what)
+	case suites.IsPackage(s.arg):
+		fmt.Fprintf(out, "testing the code in %s\n", s.arg)
+	default:
+		fmt.Fprintf(out, "testing our reference: %s (-code DIR tests your code)\n", what)
+	}
+}
+
+// open announces the subject and builds it.
+func (s *subject) open(ctx context.Context, opt gotool.BuildOptions,
+	out screen.Screen) (*house, []*opened, error) {
+	if s.repo != nil {
+		s.announce(out)
+		if s.own {
+			return openOwn(ctx, s.code, s.args(), opt, out)
+		}
+		return openCode(ctx, s.code, s.args(), opt, out)
+	}
+	h, err := newHouse(ctx, "", out)
+	if err != nil {
+		return nil, nil, err
+	}
+	all, err := s.build(ctx, h, opt)
+	if err != nil {
+		h.close()
+		return nil, nil, err
+	}
+	return h, all, nil
+}
+
+// build builds a subject that is not code for the course.
+func (s *subject) build(ctx context.Context, h *house, opt gotool.BuildOptions) ([]*opened,
+	error) {
+	args := s.args()
+	chosen, scenario, err := s.choose(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	s.announce(h.out)
+	var all []*opened
+	for i, suite := range chosen {
+		o, err := h.build(ctx, i, suite, opt)
+		if err != nil {
+			return nil, err
+		}
+		if s.reference && o.binary.Again != "" {
+			o.binary.Again += " -reference"
+		}
+		all = append(all, o)
+	}
+	return keep(all, scenario, args)
+}
+
+// choose is [house.choose], but in a user's module it prefers the user's packages.
+func (s *subject) choose(ctx context.Context, h *house) ([]suites.Suite, string, error) {
+	if s.place.Kind != here.Module || suites.IsPackage(s.arg) {
+		return h.choose(ctx, s.args())
+	}
+	chosen, scenario, err := h.catalog.OfUser(ctx, s.place.Root, s.cwd, s.arg)
+	if err != nil {
+		return nil, "", err
+	}
+	if len(chosen) > 0 {
+		var names []string
+		for _, suite := range chosen {
+			names = append(names, suite.ImportPath)
+		}
+		s.arg = strings.Join(names, ", ")
+		return chosen, scenario, nil
+	}
+	if lab, _, _ := strings.Cut(s.arg, "/"); here.Implements(s.place.Root, lab) {
+		return nil, "", fmt.Errorf("no test in %s runs the suite: add one (see \"In a module of "+
+			"your own\" in main/lab/README.md); -reference tests our code", s.place.Root)
+	}
+	s.place = here.Place{} // the module only uses the library
+	return h.choose(ctx, s.args())
+}

@@ -1,0 +1,118 @@
+// Package here finds out whose code a user means, from the directory that the user is in.
+package here
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"regexp"
+
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/suites"
+)
+
+// Kind is a kind of place.
+type Kind int
+
+const (
+	Elsewhere Kind = iota // there is no code for a lab
+	Kit                   // the source of this library
+	Course                // a repository of the course's labs
+	Module                // a module that requires this library, as lab new makes one
+)
+
+// A Place is the nearest body of code in or above a directory.
+type Place struct {
+	Kind Kind
+	Root string // "" for Elsewhere
+}
+
+var requiresKit = regexp.MustCompile(`(?m)^\s*(require\s+)?"?6\.(824|5840)"?\s+v\d`)
+
+// Find returns the place that an absolute directory is in. It fails where there is code for a lab,
+// but no telling which is meant.
+func Find(dir string) (Place, error) {
+	var labs string // the nearest directory with packages that are named as the course's
+	for at := dir; ; at = filepath.Dir(at) {
+		mod, err := os.ReadFile(filepath.Join(at, "go.mod"))
+		isModule, isClone := err == nil, exists(at, ".git")
+		switch {
+		case isModule && isKit(at):
+			return Place{Kit, at}, nil
+		case requiresKit.Match(mod):
+			return Place{Module, at}, nil
+		case labs != "":
+		case course.Holds(at, dir):
+			labs = at
+		case at == dir && course.Holds(filepath.Join(at, "src"), ""):
+			labs = filepath.Join(at, "src")
+		}
+		if isModule || isClone || at == filepath.Dir(at) {
+			if labs != "" {
+				return Place{Course, labs}, nil
+			}
+			if isModule || isClone {
+				return search(dir, at)
+			}
+			return elsewhere(dir)
+		}
+	}
+}
+
+// search looks for the labs further down in a project: below dir, or else below its root.
+func search(dir, root string) (Place, error) {
+	if home, _ := os.UserHomeDir(); root == home { // a repository of dotfiles
+		return elsewhere(dir)
+	}
+	for _, from := range []string{dir, root} {
+		var found []string
+		for _, labs := range course.Below(from) {
+			if !isKit(labs) {
+				found = append(found, labs)
+			}
+		}
+		if len(found) == 1 {
+			return Place{Course, found[0]}, nil
+		}
+		if len(found) > 1 {
+			return Place{}, errors.New("there are several copies of the labs here, such as " +
+				found[0] + " and " + found[1])
+		}
+	}
+	return elsewhere(dir)
+}
+
+func elsewhere(dir string) (Place, error) {
+	if name := course.PackageIn(dir); name != "" {
+		return Place{}, errors.New("package " + name + " is here, but not in a folder src/" +
+			name + " as in the course's repository")
+	}
+	return Place{}, nil
+}
+
+// isKit reports whether a directory is the root of one of this library's two modules.
+func isKit(dir string) bool {
+	return exists(dir, "labrpc/labtest") ||
+		filepath.Base(dir) == suites.Newer && exists(dir, "../../labrpc/labtest")
+}
+
+func exists(dir, name string) bool {
+	_, err := os.Stat(filepath.Join(dir, name))
+	return err == nil
+}
+
+// Implements reports whether a module has, in or right below its root, a package with the name of
+// a lab; "" means any lab.
+func Implements(root, lab string) bool {
+	dirs := []string{root}
+	entries, _ := os.ReadDir(root) // what can't be read can't be tested either
+	for _, e := range entries {
+		dirs = append(dirs, filepath.Join(root, e.Name()))
+	}
+	for _, dir := range dirs {
+		if name := course.PackageIn(dir); name != "" && (lab == "" || lab == name) {
+			return true
+		}
+	}
+	return false
+}

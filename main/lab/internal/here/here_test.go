@@ -1,0 +1,87 @@
+package here_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/here"
+)
+
+func tree(t *testing.T) string {
+	files := fstest.MapFS{}
+	for name, text := range map[string]string{
+		"kit/go.mod": "module 6.824", "kit/raft/a.go": "", "kit/labrpc/labtest/a.go": "",
+		"kit/main/6.5840/go.mod": "module 6.5840\nrequire 6.824 v0.0.0",
+		"kit/mine/go.mod":        "module mine\r\nrequire (\r\n\t6.824 v0.0.0\r\n)\r\n",
+		"kit/mine/raft/a.go":     "package raft",
+		"new/.git/HEAD":          "", "new/docs/a.md": "", "new/src/go.mod": "module 6.5840",
+		"new/src/raft1/a.go": "", "new/src/tester1/a.go": "", "new/src/kvraft1/a.go": "",
+		"new/src/kvraft1/rsm/a.go": "", "new/src/shardkv1/a.go": "",
+		"new/src/shardkv1/shardgrp/a.go": "",
+		"old/src/raft/a.go":              "", "old/src/shardmaster/a.go": "",
+		"twice/.git/HEAD": "", "twice/lab2/raft/a.go": "", "twice/lab3/raft/a.go": "",
+		"loose/raft.go": "package raft", "stray/raft/a.go": "", "stray/notes/a.txt": "",
+	} {
+		files[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	root := t.TempDir()
+	require.NoError(t, os.CopyFS(root, files))
+	return root
+}
+
+func TestFind(t *testing.T) {
+	root := tree(t)
+	at := func(kind here.Kind, dir string) here.Place {
+		return here.Place{Kind: kind, Root: filepath.Join(root, dir)}
+	}
+	for dir, want := range map[string]here.Place{
+		".":                   {},
+		"stray/notes":         {},
+		"kit/raft":            at(here.Kit, "kit"),
+		"kit/main/6.5840":     at(here.Kit, "kit/main/6.5840"),
+		"kit/mine/raft":       at(here.Module, "kit/mine"),
+		"new":                 at(here.Course, "new/src"),
+		"new/docs":            at(here.Course, "new/src"),
+		"new/src/kvraft1/rsm": at(here.Course, "new/src"),
+		"old/src/shardmaster": at(here.Course, "old/src"),
+		"twice/lab3/raft":     at(here.Course, "twice/lab3"),
+	} {
+		got, err := here.Find(filepath.Join(root, dir))
+		require.NoError(t, err, dir)
+		require.Equal(t, want, got, dir)
+	}
+	for dir, want := range map[string]string{"twice": "several copies", "loose": "package raft"} {
+		_, err := here.Find(filepath.Join(root, dir))
+		require.ErrorContains(t, err, want)
+	}
+	require.True(t, here.Implements(filepath.Join(root, "kit/mine"), "raft"))
+	require.False(t, here.Implements(filepath.Join(root, "kit/mine"), "kvraft"))
+}
+
+func TestWhatIsMeant(t *testing.T) {
+	root := tree(t)
+	for _, c := range []struct{ dir, typed, meant string }{
+		{"new/src/raft1", "", "raft"},
+		{"new/src/raft1", ".", "raft"},
+		{"new/src/raft1", "TestBackup3B", "raft/TestBackup3B"},
+		{"new/src/raft1", "kvraft", "kvraft1"},
+		{"new/src/raft1", "rsm", "rsm"},
+		{"new/src/raft1", "../kvraft1/rsm", "rsm"},
+		{"new/src/shardkv1/shardgrp", "", "shardkv1"},
+		{"new/src", "", ""},
+		{"new", "raft1/Snap*", "raft/Snap*"},
+		{"old/src/shardmaster", "", "shardctrler"},
+	} {
+		dir := filepath.Join(root, c.dir)
+		place, err := here.Find(dir)
+		require.NoError(t, err)
+		repo, err := course.Open(place.Root)
+		require.NoError(t, err)
+		require.Equal(t, c.meant, repo.Meant(dir, c.typed, false), "%+v", c)
+	}
+}

@@ -1,0 +1,79 @@
+// Package lastrun remembers, in the user's cache, which seeds of a scenario have failed and which
+// have been tried, so that lab run -for can begin with the former and go on behind the latter.
+package lastrun
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"6.824/main/lab/internal/runner"
+)
+
+// A record is what is known of one scenario on one body of code.
+type record struct {
+	Failed int64 `json:"failed,omitempty"` // a seed that failed when it last ran; 0 if none did
+	Next   int64 `json:"next,omitempty"`   // the first seed that For has not tried
+}
+
+// fileOf returns the file of a job's record. It stays the same when the code is edited.
+func fileOf(job runner.Job) (string, error) {
+	cache, err := os.UserCacheDir()
+	cache = filepath.Join(cache, "6.824-lab")
+	if dir := os.Getenv("LAB_CACHE"); dir != "" {
+		cache, err = dir, nil
+	}
+	b := job.Binary
+	sum := sha256.Sum256(fmt.Appendln(nil, cmp.Or(b.Code, b.Dir), b.Own, b.Stalls,
+		job.Scenario.Suite, job.Scenario.Test))
+	return filepath.Join(cache, "seeds", fmt.Sprintf("%x.json", sum[:12])), err
+}
+
+// load returns a job's record. One that is missing or damaged is empty.
+func load(job runner.Job) (r record) {
+	file, err := fileOf(job)
+	if err != nil {
+		return record{}
+	}
+	text, err := os.ReadFile(file)
+	if err != nil || json.Unmarshal(text, &r) != nil {
+		return record{}
+	}
+	return r
+}
+
+func save(job runner.Job, r record) error {
+	if r == load(job) {
+		return nil
+	}
+	file, err := fileOf(job)
+	if err != nil {
+		return err
+	}
+	text, err := json.Marshal(r)
+	if err = errors.Join(err, os.MkdirAll(filepath.Dir(file), 0o700)); err != nil {
+		return err
+	}
+	return os.WriteFile(file, text, 0o600)
+}
+
+// Note remembers the seeds that have failed, and forgets those that pass now.
+func Note(tallies []*runner.Tally) error {
+	for _, t := range tallies {
+		r := load(t.Job)
+		if t.First != nil {
+			r.Failed = t.First.Seed
+		} else if t.Done >= t.Job.Seeds && r.Failed >= t.Job.First &&
+			r.Failed-t.Job.First < int64(t.Job.Seeds) {
+			r.Failed = 0
+		}
+		if err := save(t.Job, r); err != nil {
+			return err
+		}
+	}
+	return nil
+}

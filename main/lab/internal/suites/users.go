@@ -1,0 +1,61 @@
+package suites
+
+import (
+	"context"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// OfUser returns the packages of a user's module that arg means, and the scenario in arg. The
+// name of a lab means those that run its suite, and there may be none. Anything else is taken as
+// a scenario of the packages in and below cwd, or of the whole module if there are none.
+func (c *Catalog) OfUser(ctx context.Context, root, cwd, arg string) (all []Suite,
+	scenario string, err error) {
+	if err := c.LoadNewer(ctx); err != nil {
+		return nil, "", err
+	}
+	labs, wanted := c.Labs, []string{kit}
+	lab, scenario, named := c.lab(strings.Replace(arg, "raft1", "raft", 1))
+	if l, rest, ok := c.lab(arg); ok {
+		lab, scenario, named = l, rest, true
+	}
+	if named {
+		labs, wanted = []Suite{lab}, nil
+	} else {
+		scenario = strings.TrimPrefix(arg, "*/")
+	}
+	for _, l := range labs {
+		wanted = append(wanted, path.Join(l.ImportPath, filepath.Base(l.Conformance)))
+	}
+	packages, err := c.tool.In(root).List(ctx, "./...")
+	if err != nil {
+		return nil, "", err
+	}
+	var near []Suite
+	for _, p := range packages {
+		if !slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports),
+			func(imported string) bool { return slices.Contains(wanted, imported) }) {
+			continue
+		}
+		rel, err := filepath.Rel(cwd, p.Dir)
+		if err != nil {
+			return nil, "", err
+		}
+		name := filepath.ToSlash(rel)
+		if !isDir(name) {
+			name = "./" + name
+		}
+		if all = append(all, newSuite(name, p)); filepath.IsLocal(rel) {
+			near = append(near, all[len(all)-1])
+		}
+	}
+	if len(near) > 0 {
+		all = near
+	}
+	return all, scenario, nil
+}
+
+// IsPackage reports whether arg names a directory, not a lab.
+func IsPackage(arg string) bool { return isDir(arg) }
