@@ -116,6 +116,7 @@ func TestSwarm(t *testing.T) { suite.Test(t) }
 
 func TestStalls(t *testing.T)              { suite.Test(t) }
 func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }
+func TestStallsAcrossTerms(t *testing.T)   { suite.Test(t) }
 
 func TestLeaseReads(t *testing.T)         { suite.Test(t) }
 func TestLeaseAfterTransfer(t *testing.T) { suite.Test(t) }

@@ -48,6 +48,25 @@ func (w *World) Stall(span time.Duration, nodes ...string) {
 		Nodes: nodes, Longest: longStall >> []int{0, 0, 2, 4}[r.IntN(4)]}})
 }
 
+// StallAtOneSite is like [World.Stall], but draws one site between two critical sections. On each
+// of the nodes, the next few goroutines that come there stand still until the span is over. All
+// else runs at full speed, so much can change meanwhile.
+func (w *World) StallAtOneSite(span time.Duration, nodes ...string) {
+	if !w.stalling {
+		return
+	}
+	w.director.Allow(w.Now() + span)
+	r := w.Rand("stalls at one site")
+	pick, held := r.Uint64(), 1+r.IntN(3)
+	seams := w.director.Seams()
+	if len(seams) == 0 {
+		return
+	}
+	f := fault.Fault{At: 1, For: span - 1, Kind: fault.Stall, Nodes: nodes,
+		Site: seams[pick%uint64(len(seams))]}
+	w.Inject(slices.Repeat(fault.Schedule{f}, held))
+}
+
 // Stalling reports whether goroutines may stall in this run, so that a call may take time.
 func (w *World) Stalling() bool { return w.stalling }
 
