@@ -64,6 +64,14 @@ func (n *Network) Hangup(e *ClientEnd) {
 	n.failCanceled(canceled)
 }
 
+// Redirect makes an end's later calls go to another server, as if that had taken over the address.
+// Messages in flight keep their way.
+func (n *Network) Redirect(e *ClientEnd, to any) {
+	if !e.deleted.Load() {
+		e.connect(fmt.Sprint(to))
+	}
+}
+
 // forget removes a deleted end from the network's list, unless it has pending calls, which Cleanup
 // must be able to find.
 func (n *Network) forget(e *ClientEnd) {

@@ -63,6 +63,8 @@ func (s *story) see(e sim.Event) {
 		line.Text, line.Minor = "resumes", true
 	case "lie":
 		line.Text = "lies " + e.Text
+	case "disk":
+		line.Text = e.Text
 	case "asked":
 		if line.Text = "is asked: " + e.Text; fault.IsClient(e.Node) {
 			line.Text = "asks: " + e.Text

@@ -1,5 +1,5 @@
 // Package disk simulates a machine's disk: named files whose contents are certain to survive a
-// crash only once they are synced. Writes can be slow, fail, or be cut short by a crash.
+// crash only once they are synced. Writes can be slow, hang, fail, or be cut short by a crash.
 //
 // The [Disk] itself outlives crashes. What a process holds of it is a [Volume], which is fenced
 // off when the process dies.
@@ -24,6 +24,8 @@ const (
 	Keep CrashMode = "keep" // they survive: the process died, the machine did not
 	Lose CrashMode = "lose" // they are lost: the power failed
 	Torn CrashMode = "torn" // a prefix of each file survives, which may end within a write
+	// Zeros is Torn, but each file keeps its size: what did not survive reads as zeros.
+	Zeros CrashMode = "zeros"
 )
 
 // Why a write failed, for errors.Is.
@@ -60,9 +62,11 @@ type drive struct {
 	latency  labrpc.Dist
 	rate     int       // bytes per second; 0: any number
 	busy     time.Time // until then, it writes what it was given at that rate
-	slow     uint64    // writes that took time
-	failing  int       // writes that will fail; negative: all
-	crashIn  int       // the machine crashes during the write that brings it to 0; 0: during none
+	hung     bool
+	hangs    uint64 // writes that hung
+	slow     uint64 // writes that took time
+	failing  int    // writes that will fail; negative: all
+	crashIn  int    // the machine crashes during the write that brings it to 0; 0: during none
 	crashHow CrashMode
 	crashes  uint64
 }
@@ -74,8 +78,8 @@ type Events struct {
 	// Crashed is called in the middle of a write that [Disk.CrashAtWrite] has chosen. It must call
 	// [Disk.Crash].
 	Crashed func(CrashMode)
-	// Touched is called when a fault affects a write: "slowdisk", "failwrites" or "crashatwrite".
-	// It may be nil.
+	// Touched is called when a fault affects a write: "slowdisk", "hangdisk", "failwrites" or
+	// "crashatwrite". It may be nil.
 	Touched func(kind string)
 }
 
@@ -138,6 +142,13 @@ func (d *Disk) SetRate(bytesPerSecond int) {
 	d.rate, d.busy = bytesPerSecond, time.Time{}
 }
 
+// Hang makes every Sync and Replace wait until Hang(false) is called or the machine crashes.
+func (d *Disk) Hang(yes bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.hung = yes
+}
+
 // FailWrites makes the next n writes (Append, Sync, Replace) fail with ErrDisk: all if n is
 // negative, none if it is 0. A write that fails changes nothing, and what was appended before
 // stays unsynced.
@@ -150,7 +161,7 @@ func (d *Disk) FailWrites(n int) {
 // CrashAtWrite makes the machine crash in the middle of its k-th write (Append, Sync, Replace)
 // from now, 1 being the next; k ≤ 0 cancels that. The write returns ErrCrashed. Its effect depends
 // on the mode. Keep: an Append or Replace has happened, and no Sync was needed. Lose: it has not
-// happened. Torn: an Append may be cut off anywhere; a Replace has happened or not.
+// happened. Torn, Zeros: an Append may be cut off anywhere; a Replace has happened or not.
 func (d *Disk) CrashAtWrite(k int, mode CrashMode) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -181,6 +192,10 @@ func (d *Disk) Crash(mode CrashMode) {
 			f.cut(f.durable)
 		case Torn:
 			f.cut(f.tear(d.dice("tear "+name, d.crashes)))
+		case Zeros:
+			size, r := f.size, d.dice("tear "+name, d.crashes)
+			f.cut([]int{f.durable, f.tear(r)}[r.IntN(2)])
+			f.append(make([]byte, size-f.size))
 		}
 		if f.size == 0 && !f.created {
 			delete(d.files, name)
@@ -219,6 +234,7 @@ func (v *Volume) try(w Write, unsynced int, do func(w *Write)) error {
 	d := v.disk
 	wait := time.Duration(0)
 	if unsynced >= 0 {
+		v.waitWhileHung()
 		wait = v.delay(unsynced)
 	}
 	if wait > 0 {
@@ -252,6 +268,26 @@ func (v *Volume) try(w Write, unsynced int, do func(w *Write)) error {
 		return fmt.Errorf("disk: %s %s: %w", w.Op, w.File, w.Err)
 	}
 	return nil
+}
+
+// waitWhileHung polls, each write at a period of its own, so that no two go on at one instant.
+func (v *Volume) waitWhileHung() {
+	d := v.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for period := time.Duration(0); d.hung && v.epoch == d.epoch; d.mu.Lock() {
+		var touched func(string)
+		if period == 0 {
+			d.hangs++
+			period = 10*time.Millisecond + time.Duration(d.dice("hang", d.hangs).IntN(1e6))
+			touched = d.events.Touched
+		}
+		d.mu.Unlock()
+		if touched != nil {
+			touched("hangdisk")
+		}
+		time.Sleep(period)
+	}
 }
 
 // A writeFate says how a write ends.
@@ -309,7 +345,7 @@ func (f writeFate) happens(op string, d *Disk) bool {
 	case op == "append":
 		return true // the crash decides how much of it survives
 	case op == "replace":
-		return f.crash == Keep || f.crash == Torn && d.dice("replace", d.crashes).IntN(2) == 0
+		return f.crash == Keep || f.crash != Lose && d.dice("replace", d.crashes).IntN(2) == 0
 	}
 	return false
 }

@@ -42,7 +42,8 @@ type Stage interface {
 // from all of them whenever one begins or ends, and a machine stays down or paused as long as one
 // of them says so. So faults may overlap and end in any order.
 type Active struct {
-	stage Stage
+	stage    Stage
+	operated OperatedStage // the same, nil if it is none
 
 	some atomic.Bool // there are faults: spares Observe the lock if not
 
@@ -50,6 +51,9 @@ type Active struct {
 	faults []*activeFault
 	nodes  map[string]*victim
 	said   map[string][]any // the latest messages of liars, by sender and method
+
+	mistakes map[string]*mistake // by machine
+	backups  map[string]disk.Image
 }
 
 // activeFault is a fault with its effect on links, nil if it has none.
@@ -68,7 +72,10 @@ type victim struct {
 
 // NewActive returns a stage's faults: none yet.
 func NewActive(s Stage) *Active {
-	return &Active{stage: s, nodes: map[string]*victim{}, said: map[string][]any{}}
+	a := &Active{stage: s, nodes: map[string]*victim{}, said: map[string][]any{},
+		mistakes: map[string]*mistake{}, backups: map[string]disk.Image{}}
+	a.operated, _ = s.(OperatedStage)
+	return a
 }
 
 // List returns the active faults in the order in which they began.
@@ -95,6 +102,10 @@ func (a *Active) Begin(f *Fault) {
 		}
 	}
 	k := kinds[f.Kind]
+	if k.operated && a.operated == nil {
+		a.stage.Complain("fault %q: the stage is no OperatedStage", f)
+		return
+	}
 	if !k.instant {
 		x := &activeFault{Fault: f}
 		if k.link != nil {
@@ -110,8 +121,19 @@ func (a *Active) Begin(f *Fault) {
 	a.act(f, k, k.begin)
 }
 
-// End ends f, unless it has ended or never began.
+// End ends f, unless it has ended or never began. While only a quorum is healed, f lasts as long
+// as that does.
 func (a *Active) End(f *Fault) {
+	switch {
+	case a.Quorum() == nil:
+		a.end(f)
+	case f.Kind == "quorum" &&
+		slices.ContainsFunc(a.all(), func(x *activeFault) bool { return x.Fault == f }):
+		a.Heal()
+	}
+}
+
+func (a *Active) end(f *Fault) {
 	a.mu.Lock()
 	i := slices.IndexFunc(a.faults, func(x *activeFault) bool { return x.Fault == f })
 	if i >= 0 {
@@ -129,27 +151,35 @@ func (a *Active) End(f *Fault) {
 
 // Heal ends all active faults.
 func (a *Active) Heal() {
-	a.mu.Lock()
-	faults := slices.Clone(a.faults)
-	a.mu.Unlock()
-	for _, f := range faults {
-		a.End(f.Fault)
+	for _, f := range a.all() {
+		a.end(f.Fault)
 	}
+}
+
+func (a *Active) all() []*activeFault {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Clone(a.faults)
 }
 
 // act changes the stage for a fault that has just begun or ended.
 func (a *Active) act(f *Fault, k *kind, onNode func(*Active, *Fault, string)) {
-	if k.link != nil {
+	quorum, heals := a.Quorum(), f.Kind == "quorum"
+	if k.link != nil || heals {
 		a.stage.SetConditions(a.conditions())
 	}
-	if k.switches {
-		a.stage.SetCourse(a.any("unreliable"), a.any("long-reordering"))
+	if k.switches || heals {
+		a.stage.SetCourse(quorum == nil && a.any("unreliable"),
+			quorum == nil && a.any("long-reordering"))
+	}
+	if k.routes || heals && a.any("misroute") {
+		a.operated.SetRoutes(a.routes())
 	}
 	if onNode == nil {
 		return
 	}
 	for _, node := range a.stage.Nodes() {
-		if Among(f.Nodes, node) {
+		if Among(f.Nodes, node) && (heals || !Among(quorum, node)) {
 			onNode(a, f, node)
 		}
 	}
@@ -165,8 +195,12 @@ func (a *Active) conditions() func(from, to string) labrpc.Conditions {
 			effects = append(effects, f.effect)
 		}
 	}
+	quorum := a.quorum()
 	return func(from, to string) labrpc.Conditions {
 		c := Healthy
+		if healed(quorum, from, to) {
+			return c
+		}
 		for _, apply := range effects {
 			apply(from, to, &c)
 		}
@@ -185,6 +219,9 @@ func (a *Active) any(kind string) bool {
 func (a *Active) on(node, kind string) (active []*Fault) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if Among(a.quorum(), node) {
+		return nil
+	}
 	for _, f := range a.faults {
 		if f.Kind == kind && Among(f.Nodes, node) {
 			active = append(active, f.Fault)
@@ -295,6 +332,10 @@ func (a *Active) setDiskSpeed(node string) {
 	}
 	a.disk(node).SetLatency(latest.Latency)
 	a.disk(node).SetRate(latest.Rate)
+}
+
+func (a *Active) setHung(_ *Fault, node string) {
+	a.disk(node).Hang(len(a.on(node, "hangdisk")) > 0)
 }
 
 func (a *Active) hitIfUp(f *Fault, node string) {

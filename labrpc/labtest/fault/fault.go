@@ -7,6 +7,7 @@
 //
 // In parentheses are the fields of each kind, besides at and for. A question mark means optional.
 //
+//   - backup: these nodes' disks are copied, for a later olddisk (nodes)
 //   - clients: these nodes and the clients don't hear each other (nodes)
 //   - crash: these nodes crash, and start again at the end (nodes mode?)
 //   - crashatwrite: these nodes crash in the middle of their n-th write from now, and start again
@@ -14,6 +15,8 @@
 //   - cut: nothing gets from these to those: one way (from to)
 //   - failwrites: these nodes' next n writes fail (-1: all); at the end the disk works again, and
 //     a node whose write failed restarts without its unsynced writes (nodes n)
+//   - hangdisk: these nodes' disks make nothing durable until the end, and report no error
+//     (nodes)
 //   - hold: what goes this way waits until the end, and then goes on in its order (nodes, or
 //     from to)
 //   - isolate: these nodes hear nobody, and nobody hears them (nodes)
@@ -21,12 +24,20 @@
 //   - link: what goes this way is lost, duplicated, delayed, reordered, or waits for bandwidth
 //     (nodes, or from to conditions)
 //   - long-reordering: two of three replies come late, as in the course's network
+//   - misroute: what these send to those reaches the machine in nodes instead, as when an address
+//     is reused (from to nodes)
+//   - olddisk: these nodes restart on their latest backup, if there is one; undone at the end,
+//     unless they have written to it (nodes)
 //   - partition: names of different groups don't hear each other; one that is in several groups
 //     hears all of them, and one that is in none hears everybody (groups)
 //   - pause: these nodes stand still, as in a long garbage collection, and go on at the end
 //     (nodes)
+//   - quorum: these nodes, the links among them and all links of clients are healed, while other
+//     faults outlast their time; at the end all faults end (nodes)
 //   - restart: these nodes crash, if they are up, and start at once, whatever keeps them down
 //     (nodes mode?)
+//   - rot: these nodes restart on a disk with a flipped bit, which n chooses; undone at the end,
+//     unless they have written to it (nodes n?)
 //   - skew: these nodes' clocks advance by pace seconds per second (nodes pace)
 //   - slowdisk: these nodes' disks are slow to make writes durable (nodes latency? rate?)
 //   - stall: the first goroutine of these nodes that comes to the site stands still until the end;
@@ -37,6 +48,12 @@
 //     named like it, with a ' at the end (nodes)
 //   - unreliable: the network is the course's unreliable one: messages are lost, and requests
 //     come late
+//   - wipe: these nodes restart on an empty disk; undone at the end, unless they have written to
+//     it (nodes)
+//   - wrongdisk: these nodes restart on a copy of the disk of the machine in from, and on their
+//     own at the end (nodes from)
+//   - wrongpeers: these nodes restart with to as their list of peers, and with the right one at
+//     the end (nodes to)
 package fault
 
 import (
@@ -69,7 +86,7 @@ type Fault struct {
 	Mode   disk.CrashMode     // of a crash; "" means disk.Keep
 	Pace   float64            // of a skew: seconds that the clock counts per second
 	// of failwrites: how many writes, -1 for all; of crashatwrite: which write, from 1, 0 means 1;
-	// of lie: which lie, from 1; of stalls: see the list of kinds
+	// of lie: which lie, from 1; of rot and stalls: see the list of kinds
 	N       int
 	Latency labrpc.Dist // of a slow disk: how long a Sync or Replace takes
 	Rate    int         // of a slow disk: how many bytes it writes per second; 0: any number
@@ -165,9 +182,9 @@ func (f *Fault) Check() error {
 		}
 	}
 	switch f.Mode {
-	case "", disk.Keep, disk.Lose, disk.Torn:
+	case "", disk.Keep, disk.Lose, disk.Torn, disk.Zeros:
 	default:
-		return fmt.Errorf("there is no crash mode %q, only keep, lose, torn", f.Mode)
+		return fmt.Errorf("there is no crash mode %q, only keep, lose, torn, zeros", f.Mode)
 	}
 	if f.Pace < 0 || f.Pace != f.Pace {
 		return fmt.Errorf("a pace must be above 0")
@@ -280,7 +297,7 @@ func (f Fault) String() string {
 	}
 	b = append(append(b, ' '), f.Kind...)
 	part := func(text string) { b = append(append(b, ' '), text...) }
-	if len(f.Nodes) > 0 {
+	if len(f.Nodes) > 0 && f.Kind != "misroute" {
 		part(strings.Join(f.Nodes, " "))
 	}
 	for i, g := range f.Groups {
@@ -289,8 +306,15 @@ func (f Fault) String() string {
 		}
 		part(strings.Join(g, " "))
 	}
-	if len(f.From)+len(f.To) > 0 {
-		part(strings.Join(f.From, ",") + " → " + strings.Join(f.To, ","))
+	switch from, to := strings.Join(f.From, ","), strings.Join(f.To, ","); {
+	case f.Kind == "wrongdisk":
+		part("from " + from)
+	case f.Kind == "wrongpeers":
+		part("peers=" + to)
+	case f.Kind == "misroute":
+		part(from + " → " + to + " reaches " + strings.Join(f.Nodes, " "))
+	case len(f.From)+len(f.To) > 0:
+		part(from + " → " + to)
 	}
 	if f.Link != nil {
 		b = describeConditions(b, f.Link)

@@ -20,7 +20,7 @@ type Generator struct {
 	Draw func(r *rand.Rand, nodes []string, span time.Duration) Schedule
 }
 
-// Generators lists the built-in generators.
+// Generators lists the generators that [Swarm] uses by default. See also [OptionalGenerators].
 func Generators() []Generator {
 	return []Generator{
 		{"churn",
@@ -137,7 +137,8 @@ func (s Schedule) withinMinority(nodes []string) Schedule {
 	until := map[string]time.Duration{}
 	return slices.DeleteFunc(s.Sorted(), func(f Fault) bool {
 		switch f.Kind {
-		case "crash", "restart", "pause", "crashatwrite", "failwrites":
+		case "crash", "restart", "pause", "crashatwrite", "failwrites", "hangdisk",
+			"wipe", "olddisk", "rot", "wrongdisk", "wrongpeers":
 		default:
 			return false
 		}
@@ -416,11 +417,12 @@ func GeneratorNames() []string {
 
 // generatorOf returns the generator of that name.
 func generatorOf(name string) (Generator, error) {
-	for _, g := range Generators() {
+	var names []string
+	for _, g := range append(Generators(), OptionalGenerators()...) {
 		if g.Name == name {
 			return g, nil
 		}
+		names = append(names, g.Name)
 	}
-	return Generator{}, fmt.Errorf("fault: there is no generator %q, only %q", name,
-		GeneratorNames())
+	return Generator{}, fmt.Errorf("fault: there is no generator %q, only %q", name, names)
 }

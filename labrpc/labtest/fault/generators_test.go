@@ -44,6 +44,9 @@ func mostDown(s Schedule, nodes []string) (most int) {
 		down := map[string]bool{}
 		for _, f := range s {
 			over := f.For > 0 && at.At >= f.At+f.For
+			if f.Kind == "backup" || f.Kind == "misroute" {
+				continue
+			}
 			if f.At > at.At || over || f.Kind == "slowdisk" || kinds[f.Kind].link != nil ||
 				f.Kind == "skew" {
 				continue
@@ -59,7 +62,7 @@ func mostDown(s Schedule, nodes []string) (most int) {
 
 func TestGeneratorsKeepTheirPromises(t *testing.T) {
 	names := map[string]bool{}
-	for _, g := range Generators() {
+	for _, g := range append(Generators(), OptionalGenerators()...) {
 		require.False(t, names[g.Name], g.Name)
 		names[g.Name] = true
 		require.NotEmpty(t, g.Doc)
@@ -68,7 +71,7 @@ func TestGeneratorsKeepTheirPromises(t *testing.T) {
 			require.NoError(t, s.Validate(nodes), g.Name)
 			require.LessOrEqual(t, s.end(), span, g.Name)
 			for _, f := range s {
-				require.Positive(t, f.For, "%s: %v", g.Name, f)
+				require.True(t, f.For > 0 || f.Instant(), "%s: %v", g.Name, f)
 				require.Zero(t, f.At%time.Millisecond, "%s: %v", g.Name, f)
 			}
 			if len(nodes) >= 3 {
@@ -245,7 +248,8 @@ func TestSwarmTurnsKindsOffAndKeepsAMajority(t *testing.T) {
 	}
 	require.Greater(t, len(shares), 10, "intensities differ")
 	require.PanicsWithError(t, `fault: there is no generator "meteors", only `+
-		fmt.Sprintf("%q", GeneratorNames()),
+		fmt.Sprintf("%q", append(GeneratorNames(), "stragglers", "zeroed-tails", "hung-disks",
+			"bit-rot", "lost-disks", "mix-ups")),
 		func() { Swarm(dice(1), nodes, time.Second, "meteors") })
 }
 

@@ -21,12 +21,17 @@ func (a *Active) Observe(e *labrpc.Event) {
 	}
 	var hits []string // counted after the lock is released
 	a.mu.Lock()
+	shielded := healed(a.quorum(), from, to)
 	for _, f := range a.faults {
+		if f.Kind == "misroute" && e.Kind == labrpc.Sent && to == f.Nodes[0] &&
+			Among(f.From, from) {
+			hits = append(hits, f.Kind) // or it was meant for that machine: events don't tell
+		}
 		if f.Kind == "unreliable" && e.Why == "unreliable" ||
 			f.Kind == "long-reordering" && e.Why == "long reordering" {
 			hits = append(hits, f.Kind)
 		}
-		if f.effect == nil {
+		if f.effect == nil || shielded {
 			continue
 		}
 		var c labrpc.Conditions

@@ -27,6 +27,8 @@ type kind struct {
 	begin, end func(a *Active, f *Fault, node string)
 	switches   bool // it is one of the course's switches of the whole network
 	byzantine  bool // machines that it hits can't be trusted in that run
+	operated   bool // it needs an OperatedStage
+	routes     bool // it changes who is reached at an address
 }
 
 // effect changes the conditions of a link. It is called for every link whenever a fault begins or
@@ -167,6 +169,11 @@ func init() {
 			begin: func(a *Active, f *Fault, node string) { a.setDiskSpeed(node) },
 			end:   func(a *Active, f *Fault, node string) { a.setDiskSpeed(node) },
 		},
+		"hangdisk": {
+			doc:    "these nodes' disks make nothing durable until the end, and report no error",
+			fields: "nodes", begin: (*Active).setHung, end: (*Active).setHung,
+		},
+		"quorum": quorumKind,
 		"failwrites": {
 			doc: "these nodes' next n writes fail (-1: all); at the end the disk works " +
 				"again, and a node whose write failed restarts without its unsynced writes",
@@ -202,6 +209,7 @@ func init() {
 			},
 		},
 	}
+	maps.Copy(kinds, mistakeKinds())
 }
 
 // Kinds lists the kinds of faults, sorted.

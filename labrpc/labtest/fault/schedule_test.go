@@ -49,6 +49,15 @@ func oneOfEach() Schedule {
 		{At: 13 * ms, For: time.Second, Kind: "twin", Nodes: one},
 		{At: 14 * ms, For: ms, Kind: Stall, Nodes: one, Site: "raft.Raft.Start#2", N: 2},
 		{At: 15 * ms, Kind: Stalls, Site: "raft.*", N: 20, Longest: time.Second},
+		{At: 16 * ms, Kind: "hangdisk", Nodes: one},
+		{At: 16 * ms, Kind: "backup", Nodes: one},
+		{At: 16 * ms, Kind: "olddisk", Nodes: one},
+		{At: 16 * ms, Kind: "wipe", Nodes: one},
+		{At: 16 * ms, Kind: "rot", Nodes: one, N: 7},
+		{At: 16 * ms, Kind: "wrongdisk", Nodes: one, From: []string{"raft/1"}},
+		{At: 16 * ms, Kind: "wrongpeers", Nodes: one, To: []string{"raft/1", "raft/0"}},
+		{At: 16 * ms, Kind: "misroute", From: []string{"*"}, To: []string{"raft/1"}, Nodes: one},
+		{At: 16 * ms, Kind: "quorum", Nodes: one},
 	}
 }
 
@@ -92,6 +101,15 @@ func TestScheduleReadsAsLines(t *testing.T) {
 		"0.013000s for 1s twin raft/0",
 		"0.014000s for 1ms stall raft/0 n=2 site=raft.Raft.Start#2",
 		"0.015000s stalls n=20 site=raft.* longest=1s",
+		"0.016000s hangdisk raft/0",
+		"0.016000s backup raft/0",
+		"0.016000s olddisk raft/0",
+		"0.016000s wipe raft/0",
+		"0.016000s rot raft/0 n=7",
+		"0.016000s wrongdisk raft/0 from raft/1",
+		"0.016000s wrongpeers raft/0 peers=raft/1,raft/0",
+		"0.016000s misroute * → raft/1 reaches raft/0",
+		"0.016000s quorum raft/0",
 		"0.100000s cut raft/0 → raft/1,raft/2",
 		"0.100000s for 1s link * → raft/0 dropRequest=0.25 dropReply=0.5 duplicate=0.1 reorder=0.2 reorderBy=uniform(0s, 20ms) delay=bimodal(constant(1ms), exponential(1s), 0.01) bandwidth=1000B/s queue=7",
 		"0.300000s for 1ms hold raft/0",
@@ -111,7 +129,7 @@ func TestLoadSkipsCommentsAndSaysWhatIsWrongWhere(t *testing.T) {
 	require.NotNil(t, s, "an empty schedule is one, too")
 
 	for line, want := range map[string]string{
-		`{"at":"1s","kind":"meteor","nodes":["a"]}`:                  `there is no kind "meteor" of faults, only clients, crash,`,
+		`{"at":"1s","kind":"meteor","nodes":["a"]}`:                  `there is no kind "meteor" of faults, only backup, clients,`,
 		`{"at":"1s","kind":"crash","nodes":["a"],"node":"b"}`:        `unknown field "node"`,
 		`{"at":"-1s","kind":"crash","nodes":["a"]}`:                  `a time can't be negative`,
 		`{"at":"1s","for":"-1s","kind":"crash","nodes":["a"]}`:       `a time can't be negative`,
@@ -122,6 +140,7 @@ func TestLoadSkipsCommentsAndSaysWhatIsWrongWhere(t *testing.T) {
 		`{"at":"1s","kind":"crash","nodes":"a"}`:                     `nodes can't be a string`,
 		`{"at":"1s","kind":"crash"}`:                                 `a crash needs "nodes"`,
 		`{"at":"1s","kind":"crash","nodes":["a"],"mode":"soft"}`:     `there is no crash mode "soft", only keep, lose, torn`,
+		`{"at":"1s","kind":"wrongdisk","nodes":["a"],"from":["*"]}`:  `whole names of machines`,
 		`{"at":"1s","kind":"crash","nodes":["a"],"pace":2}`:          `a crash has no "pace"`,
 		`{"at":"1s","kind":"crash","nodes":["a"],"cut":true}`:        `a crash has no conditions`,
 		`{"at":"1s","kind":"restart","nodes":["a"],"for":"1s"}`:      `a restart has no "for"`,
@@ -189,7 +208,7 @@ func TestEveryKindIsDocumented(t *testing.T) {
 	for _, name := range Kinds() {
 		require.NotEmpty(t, kinds[name].doc, name)
 		require.NotContains(t, KindDoc(name), "\n", name)
-		require.True(t, kinds[name].link != nil || kinds[name].begin != nil ||
+		require.True(t, kinds[name].link != nil || kinds[name].begin != nil || kinds[name].routes ||
 			kinds[name].switches || kinds[name].byzantine || IsStall(Fault{Kind: name}), name)
 	}
 	require.Empty(t, KindDoc("meteor"))

@@ -342,7 +342,7 @@ func withoutNames(s fault.Schedule, gone func(string) bool) fault.Schedule {
 			}
 		}
 		nobody := len(f.Nodes) > 0 && len(nodes) == 0 ||
-			len(f.From) > 0 && (len(from) == 0 || len(to) == 0) ||
+			len(f.From) > 0 && len(from) == 0 || len(f.To) > 0 && len(to) == 0 ||
 			len(f.Groups) > 0 && len(groups) < 2
 		if !nobody {
 			f.Nodes, f.From, f.To, f.Groups = nodes, from, to, groups

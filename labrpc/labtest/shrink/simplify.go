@@ -122,9 +122,12 @@ func faultVariants(f fault.Fault) (all []fault.Fault) {
 		}
 	}
 	for _, n := range []int{1, f.N / 2, f.N - 1} {
-		if n >= 1 && n < f.N {
+		if n >= 1 && n < f.N && f.Kind != "rot" { // no bit is simpler than another
 			vary(func(g *fault.Fault) { g.N = n })
 		}
+	}
+	if f.Mode == disk.Zeros {
+		vary(func(g *fault.Fault) { g.Mode = disk.Torn })
 	}
 	if f.Mode == disk.Torn {
 		vary(func(g *fault.Fault) { g.Mode = disk.Lose })

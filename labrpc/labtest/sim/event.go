@@ -16,8 +16,8 @@ import (
 // The network's kinds are those of labrpc: sent, dropped, delivered and so on. The others are
 // start, crash, restart, pause and resume (of a machine), began and ended (of a fault), lie (of a
 // message that one has changed), append, replace and sync (of a disk), report (of a process's
-// state), invoke and return (of a client's operation, see [History]), stall (of a goroutine), and
-// note (of the scenario).
+// state), invoke and return (of a client's operation, see [History]), stall (of a goroutine), disk
+// (of a machine whose disk a fault has exchanged), and note (of the scenario).
 type Event struct {
 	Seq    int           // position in the one order, from 0
 	At     time.Duration // virtual time since the world began

@@ -89,6 +89,15 @@ func oneOfEach(names []string) fault.Schedule {
 		{Kind: "long-reordering"},
 		{Kind: "lie", From: one, To: others, N: 3},
 		{Kind: "twin", Nodes: one},
+		{Kind: "backup", Nodes: one},
+		{Kind: "hangdisk", Nodes: one},
+		{Kind: "olddisk", Nodes: one},
+		{Kind: "wipe", Nodes: one},
+		{Kind: "rot", Nodes: one},
+		{Kind: "wrongdisk", Nodes: one, From: others[:1]},
+		{Kind: "wrongpeers", Nodes: one, To: one},
+		{Kind: "misroute", From: one, To: others[:1], Nodes: others[1:2]},
+		{Kind: "quorum", Nodes: others},
 	}
 }
 
@@ -96,7 +105,7 @@ func TestEveryKindOfFaultHitsAWorld(t *testing.T) {
 	res, w := runOnce(t, func(w *World) {
 		names := addClerks(w, 3)
 		w.Go("client", func(a *Actor) {
-			for range 300 {
+			for range 350 {
 				a.Sleep(50 * time.Millisecond)
 				a.Dial(names[0]).Call("Echo.Say", &EchoArgs{}, &EchoReply{})
 			}

@@ -25,6 +25,7 @@ type Machine struct {
 	mu      sync.Mutex // also guards its processes
 	process *Process   // the latest; a dead one before the first start
 	twin    *Machine   // nil if it has never had one
+	peers   []string   // a wrong list to start with; nil if there is none
 	dying   func()     // stops a process that crashed during its own write; nil once called
 }
 
@@ -271,6 +272,7 @@ func (m *Machine) halt() {
 	if m.twin != nil {
 		m.twin.halt()
 	}
+	m.disk.Hang(false) // or the process could not be stopped
 	m.bury()
 	if p, stop := m.kill(); stop != nil {
 		close(p.done)

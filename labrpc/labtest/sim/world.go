@@ -76,6 +76,8 @@ type World struct {
 	machines map[string]*Machine
 	order    []string // the machines' names, as they were added
 	links    links
+	routes   routes
+	permits  []func(fault.Fault, string) bool // see Permit
 	liars    liars
 	groups   []goroutine.Group
 	actors   int
@@ -171,7 +173,9 @@ func (w *World) Rand(name string) *rand.Rand {
 // Dial returns a new end for calls from one name to another. Names of clients begin with "client".
 func (w *World) Dial(from, to string) *labrpc.ClientEnd {
 	w.knowLink(from, to)
-	return w.net.Dial(from, to)
+	end := w.net.Dial(from, to)
+	w.addEnd(dialled{link{from, to}, end})
+	return end
 }
 
 // Traced reports whether somebody will look at the run: what only they need is recorded, too.

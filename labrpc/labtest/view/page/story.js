@@ -30,6 +30,7 @@ const story = (() => {
         lines.push({ i, weight: 3, look: 'fault', text: faultInWords(own || text) });
       else if (kind === 'ended' || (own && text === 'fault ended'))
         lines.push({ i, weight: 1, text: 'over: ' + faultInWords(own || text) });
+      else if (kind === 'disk') lines.push({ i, weight: 3, look: 'fault', text });
       else if (kind === 'start' && !started.has(run.lane[i])) started.add(run.lane[i]);
       else if (words[kind] || kind === 'start') {
         const stops = kind === 'crash' || kind === 'pause';

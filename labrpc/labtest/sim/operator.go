@@ -1,0 +1,124 @@
+package sim
+
+import (
+	"slices"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/fault"
+)
+
+// Permit makes the world ask may before a fault gives a machine a wrong disk or wrong peers: wipe,
+// olddisk, rot, wrongdisk and wrongpeers. If one such function returns false, the machine is
+// spared. So a suite stays within what its protocol can survive, in shrunk and edited cases too.
+// may is called between two events and must not block.
+func (w *World) Permit(may func(f fault.Fault, node string) bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.permits = append(w.permits, may)
+}
+
+// Quorum returns the machines that a fault of the kind "quorum" keeps healthy now.
+func (w *World) Quorum() []string {
+	names := w.faults.Quorum()
+	return slices.DeleteFunc(stage{w}.Nodes(),
+		func(node string) bool { return !fault.Among(names, node) })
+}
+
+// Peers returns the list of peers that the process is started with. That is right, unless a fault
+// of the kind "wrongpeers" says otherwise. Call it in the boot function.
+func (p *Process) Peers(right []string) []string {
+	m := p.machine
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.peers != nil {
+		return slices.Clone(m.peers)
+	}
+	return right
+}
+
+func (s stage) Permits(f fault.Fault, node string) bool {
+	s.w.mu.Lock()
+	permits := s.w.permits
+	s.w.mu.Unlock()
+	for _, may := range permits {
+		if !may(f, node) {
+			s.w.Steer(node, "is spared: the protocol need not survive %s now", f.Kind)
+			return false
+		}
+	}
+	return true
+}
+
+func (s stage) Reboot(node string, change func() string) {
+	m := s.w.Machine(node)
+	var up, paused bool
+	s.w.act(theFaults, func() {
+		up, paused = m.Up(), m.Paused()
+		m.crash(disk.Lose)
+	})
+	s.w.act(theFaults, func() {
+		if m.Up() { // the scenario has started it at this instant
+			s.Reboot(node, change)
+			return
+		}
+		if text := change(); text != "" {
+			m.note("disk", text)
+		}
+		if up {
+			m.start()
+		}
+	})
+	s.w.act(theFaults, func() {
+		if paused {
+			m.pause()
+		}
+	})
+}
+
+func (s stage) SetPeers(node string, peers []string) {
+	m := s.w.Machine(node)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.peers = peers
+}
+
+// routes say who is reached at which address. World.mu guards them.
+type routes struct {
+	reach func(from, address string) string // nil until a fault has changed a route
+	ends  []dialled
+}
+
+// dialled is an end with the address that it was made for.
+type dialled struct {
+	link
+	end *labrpc.ClientEnd
+}
+
+func (s stage) SetRoutes(reach func(from, address string) string) {
+	w := s.w
+	w.mu.Lock()
+	w.routes.reach = reach
+	ends := w.routes.ends
+	w.mu.Unlock()
+	for _, d := range ends {
+		w.route(d, reach)
+	}
+}
+
+// addEnd makes a new end follow the routes.
+func (w *World) addEnd(d dialled) {
+	w.mu.Lock()
+	w.routes.ends = append(w.routes.ends, d)
+	reach := w.routes.reach
+	w.mu.Unlock()
+	if reach != nil {
+		w.route(d, reach)
+	}
+}
+
+func (w *World) route(d dialled, reach func(from, address string) string) {
+	to := reach(d.from, d.to)
+	w.knowLink(d.from, to)
+	w.net.Redirect(d.end, to)
+}
