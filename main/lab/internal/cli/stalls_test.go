@@ -47,6 +47,7 @@ func TestDefaultSeedsFindInterleavings(t *testing.T) {
 	const snapshots = "raft/StallsWithSnapshots"
 	for _, c := range []struct{ code, bug, scenario, want string }{
 		{"interleavings", "append-term-read-late", "raft/Stalls", "only the leader sends"},
+		{"interleavings", "append-relocks", "raft/StallsAcrossTerms", "stalled between"},
 		{"interleavings", "entries-aliased", "raft/Stalls", "a leader sends its own log"},
 		{"interleavings", "goroutine-per-batch", "raft/Stalls", "applied in order"},
 		{"interleavings", "index-after-trim", snapshots, "index out of range"},
