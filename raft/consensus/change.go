@@ -87,9 +87,9 @@ func (n *Node) advanceChange() {
 		return
 	}
 	switch {
-	case n.log.term(n.commitIndex) != n.hard.Term:
+	case n.log.term(n.commitIndex) != n.currentTerm:
 		if n.log.lastIndex() < l.termStart && n.handover.to == nobody {
-			n.appendOwn(Entry{Term: n.hard.Term, NoOp: true})
+			n.appendOwn(Entry{Term: n.currentTerm, NoOp: true})
 		}
 	case now.index > n.commitIndex:
 	case now.Old == nil && now.Equal(l.change.to):
@@ -139,7 +139,7 @@ func (n *Node) catchUp(now *Configuration) (done bool, err error) {
 		if slices.Contains(now.Voters, id) || p.matchIndex >= c.target {
 			continue
 		}
-		if n.now > p.inflight.heardAt+silentTimeouts*n.cfg.ElectionTimeout {
+		if n.now > p.sender.HeardAt()+silentTimeouts*n.cfg.ElectionTimeout {
 			return false, ErrBehind
 		}
 		return false, nil
@@ -170,7 +170,7 @@ func different(a, b []int) (count int) {
 
 // appendMembers appends a configuration, which counts from now on.
 func (n *Node) appendMembers(c Configuration) {
-	n.appendOwn(Entry{Term: n.hard.Term, NoOp: true, Data: c.encode()})
+	n.appendOwn(Entry{Term: n.currentTerm, NoOp: true, Data: c.encode()})
 }
 
 // endChange reports the result of the change in progress, if there is one.
@@ -188,6 +188,6 @@ func (n *Node) leaveOnceReplaced() {
 	if now := n.configs.latest(); n.role == Leader && now.index <= n.commitIndex &&
 		!now.votes(n.cfg.ID) {
 		n.leader = nobody
-		n.becomeFollower(n.hard.Term, nobody)
+		n.becomeFollower(n.currentTerm, nobody)
 	}
 }

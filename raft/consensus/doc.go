@@ -9,18 +9,19 @@
 //
 // Figure 2 is implemented in:
 //
-//	State                     node.go, log.go, progress.go (nextIndex, matchIndex)
-//	RequestVote RPC           election.go
-//	AppendEntries RPC         replication.go
-//	InstallSnapshot RPC       snapshot.go (Figure 13)
-//	Rules for Servers         node.go (all servers), election.go (followers, candidates),
-//	                          replication.go (leaders)
+//	State, all servers   node.go      currentTerm, votedFor, log, commitIndex, lastApplied
+//	State, leaders       progress.go  nextIndex, matchIndex
+//	RequestVote RPC      election.go  handleRequestVote
+//	AppendEntries RPC    follower.go  handleAppendEntries
+//	Rules, all servers   node.go      commitTo, observeTerm
+//	Rules, followers     node.go      receive, tick
+//	Rules, candidates    election.go  campaign, tallyVotes
+//	Rules, leaders       leader.go    sendHeartbeat, propose, replicate, advanceCommit
 //
-// The documentation of package raft goes on, section by section. Neither paper has:
+// Figure 13 is in snapshot.go. The documentation of package raft goes on, section by section.
 //
-//	loss detection            inflight.go, roundtrip.go (RFC 6298, RFC 8985)
-//	congestion control        pace.go
-//	reordering, large entries reorder.go, reassembly.go
+// Loss detection, congestion control, reordering and reassembly are in neither paper. They are in
+// package internal/flow, which transport.go connects. You can skip both.
 //
 // Messages may be lost, delayed, duplicated and reordered, so each one is self-describing. A
 // message that no correct Raft would send is ignored; it never causes a panic.

@@ -4,23 +4,24 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/raft/consensus/internal/flow"
 )
 
 // TestStaleSuccessWhileProbing: a delayed reply that confirms an earlier part of the log does not
 // cause the latest probe to be sent again.
 func TestStaleSuccessWhileProbing(t *testing.T) {
-	var p progress
-	p.inflight = *newInflight()
-	p.restart(probing, after(9))
-	seq := p.send(0, span{p.next, after(12)}, 30)
+	p := newFollower(t, Config{}).newProgress(0)
+	p.probe(10)
+	seq := p.sender.Send(0, flow.Span{From: flow.After(9), To: flow.After(12)}, 30)
 	p.matched(5)
 	require.Equal(t, probing, p.state)
-	require.True(t, p.pending(after(12)).empty())
-	m := p.answered(ms, seq)
+	require.Equal(t, flow.After(12), p.sender.First())
+	request := p.sender.Answered(1, seq)
 	p.matched(12)
-	p.delivered(m, true, after(12))
+	p.sender.Delivered(request, true, flow.After(12))
 	require.Equal(t, replicating, p.state)
-	require.True(t, p.pending(after(12)).empty())
+	require.Equal(t, flow.After(12), p.sender.First())
 	require.Equal(t, 12, p.matchIndex)
 }
 

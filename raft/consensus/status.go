@@ -16,7 +16,7 @@ type Status struct {
 // Status returns the node's state.
 func (n *Node) Status() Status {
 	s := Status{
-		ID: n.cfg.ID, Role: n.role, Term: n.hard.Term, VotedFor: n.hard.VotedFor, Leader: n.leader,
+		ID: n.cfg.ID, Role: n.role, Term: n.currentTerm, VotedFor: n.votedFor, Leader: n.leader,
 		LastIndex: n.log.lastIndex(), LastTerm: n.log.lastTerm(),
 		CommitIndex: n.commitIndex, Applied: n.lastApplied,
 		SnapshotIndex: n.log.snapshotIndex, SnapshotTerm: n.log.snapshotTerm,

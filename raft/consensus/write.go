@@ -11,7 +11,7 @@ func (n *Node) takeWrites(out *Output, writing bool) {
 		(n.log.unwritten == 0 || n.log.unwritten >= n.lead.termStart) &&
 		n.lead.backlog <= n.cfg.MaxInflightBytes
 	if n.hardChanged {
-		hard := n.hard
+		hard := HardState{n.currentTerm, n.votedFor}
 		out.HardState, n.hardChanged = &hard, false
 	}
 	// Entries that arrive during a write share the next one.
@@ -20,7 +20,7 @@ func (n *Node) takeWrites(out *Output, writing bool) {
 		out.Entries = n.log.slice(out.First, n.log.lastIndex())
 	}
 	if out.HardState != nil || out.Snapshot != nil || out.First > 0 {
-		out.Written = Written{n.hard.Term, n.log.lastIndex()}
+		out.Written = Written{n.currentTerm, n.log.lastIndex()}
 		n.lead.backlog = 0
 	}
 }

@@ -22,6 +22,9 @@ func call[R Message](n *Node, m Message) R {
 	return replies[len(replies)-1].Msg.(R)
 }
 
+func heldAppends(n *Node) int { bytes, _ := n.receiver.Memory(); return bytes }
+func heldChunks(n *Node) int  { _, bytes := n.receiver.Memory(); return bytes }
+
 // TestReorderBufferIsBounded: appends that arrive out of order are held while there is room, and
 // refused beyond that, so that the leader retransmits them. The next entry is always accepted.
 func TestReorderBufferIsBounded(t *testing.T) {
@@ -45,8 +48,7 @@ func TestReorderBufferIsBounded(t *testing.T) {
 	require.True(t, r.Success)
 	require.Equal(t, []int{1, 7}, []int{r.Match, r.Seq})
 	require.Equal(t, 3, send(2, 60, 0, false).Match, "including the one that was held")
-	require.Zero(t, n.reorder.bytes)
-	require.Empty(t, n.reorder.list)
+	require.Zero(t, heldAppends(n))
 	require.Len(t, n.log.entries[0].Data, 660)
 }
 
@@ -55,19 +57,6 @@ func TestReorderBufferIsBounded(t *testing.T) {
 func TestFaultyLeaderIsBounded(t *testing.T) {
 	const window, transfer, size = 1000, 3000, 100
 	n := newFollower(t, Config{MaxInflightBytes: window, MaxTransferBytes: transfer})
-	buffered := func() (bytes int) {
-		for _, a := range n.reorder.list {
-			bytes += sizeOf(a.Entries) + a.parts.memory()
-			for _, f := range a.parts.ahead {
-				bytes += len(f.data)
-			}
-		}
-		bytes += n.incoming.memory()
-		for _, f := range n.incoming.ahead {
-			bytes += len(f.data)
-		}
-		return bytes
-	}
 	data := make([]byte, size)
 	part := func(prev, prevTerm, term, offset int) {
 		call[*AppendEntriesReply](n, &AppendEntriesArgs{Term: 1, PrevLogIndex: prev,
@@ -88,7 +77,7 @@ func TestFaultyLeaderIsBounded(t *testing.T) {
 		chunk(1000, i*size+size+1, string(data), false)
 	}
 	// The data of one entry and one snapshot, and as much again where a slice has grown.
-	require.LessOrEqual(t, buffered(), 2*2*(transfer+window))
+	require.LessOrEqual(t, heldAppends(n)+heldChunks(n), 2*2*(transfer+window))
 
 	require.False(t, chunk(7, 0, "state", true).Installed, "it looks older than the other")
 	n.now += DefaultElectionTimeout + 1
@@ -111,11 +100,12 @@ func TestPartOfKnownEntry(t *testing.T) {
 	require.Zero(t, call[*AppendEntriesReply](n, part).Match)
 	require.Equal(t, 1, call[*AppendEntriesReply](n, rest).Match)
 	for _, m := range []Message{part, rest} {
-		restarted, err := New(n.cfg, Restored{HardState: n.hard, Entries: n.log.entries})
+		restarted, err := New(n.cfg,
+			Restored{HardState: HardState{n.currentTerm, n.votedFor}, Entries: n.log.entries})
 		require.NoError(t, err)
 		require.Equal(t, 1, call[*AppendEntriesReply](restarted, m).Match)
 		require.Equal(t, "abcd", string(restarted.log.entries[0].Data))
-		require.Empty(t, restarted.reorder.list)
+		require.Zero(t, heldAppends(restarted))
 	}
 }
 
@@ -148,11 +138,11 @@ func TestIncompleteDataIsDropped(t *testing.T) {
 		require.Equal(t, 3, call[*InstallSnapshotReply](n, chunk).Offset)
 		early := &AppendEntriesArgs{Term: 1, PrevLogIndex: 9, PrevLogTerm: 1, Entries: entries}
 		require.True(t, call[*AppendEntriesReply](n, early).Held)
-		require.Positive(t, n.incoming.have)
+		require.Positive(t, heldChunks(n))
 		call[Message](n, m)
-		require.Zero(t, n.incoming.have, name)
-		if n.hard.Term == 2 {
-			require.Empty(t, n.reorder.list)
+		require.Zero(t, heldChunks(n), name)
+		if n.currentTerm == 2 {
+			require.Zero(t, heldAppends(n))
 		}
 	}
 }

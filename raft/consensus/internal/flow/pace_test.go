@@ -1,4 +1,4 @@
-package consensus
+package flow
 
 import (
 	"slices"
@@ -33,21 +33,21 @@ func (l *link) transfer(t *testing.T, f *inflight, now time.Duration, size int) 
 		seq int
 	}
 	var replies []reply
-	send := func(carries span, bytes int) time.Duration {
+	send := func(carries Span, bytes int) time.Duration {
 		queued, replyAt := l.send(now, bytes)
-		replies = append(replies, reply{replyAt, f.send(now, carries, bytes, position{})})
+		replies = append(replies, reply{replyAt, f.send(now, carries, bytes, Position{})})
 		return queued
 	}
 	heartbeat := now
 	for at := 0; at < size || f.open > 0; {
-		for at < size && !f.full(DefaultMaxInflight) {
+		for at < size && !f.full(16) {
 			n := min(f.pace.messageSize(), size-at)
-			send(span{position{1, at}, position{1, at + n}}, n)
+			send(Span{Position{1, at}, Position{1, at + n}}, n)
 			at += n
 		}
 		if heartbeat < replies[0].at {
 			now = heartbeat
-			queued = append(queued, send(span{}, 0))
+			queued = append(queued, send(Span{}, 0))
 			heartbeat += 100 * time.Millisecond
 			continue
 		}
@@ -86,7 +86,7 @@ func TestPaceForgets(t *testing.T) {
 	require.Greater(t, f.pace.window, 1<<20)
 	for range 3 {
 		now += 100 * time.Millisecond
-		f.answer(now+l.rtt, f.send(now, span{}, 0, position{}))
+		f.answer(now+l.rtt, f.send(now, Span{}, 0, Position{}))
 	}
 	require.Equal(t, initialWindow, f.pace.window)
 	l.bandwidth = 1 << 20

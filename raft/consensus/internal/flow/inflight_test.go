@@ -1,4 +1,4 @@
-package consensus
+package flow
 
 import (
 	"testing"
@@ -16,7 +16,7 @@ func newInflight() *inflight {
 	}
 }
 
-func entriesSpan(from, to int) span { return span{position{index: from}, position{index: to}} }
+func entriesSpan(from, to int) Span { return Span{Position{Index: from}, Position{Index: to}} }
 
 func seqsOf(list []sentMessage) (seqs []int) {
 	for _, m := range list {
@@ -29,9 +29,9 @@ func seqsOf(list []sentMessage) (seqs []int) {
 // allowance for reordering. A late reply still gives a round-trip sample.
 func TestLossByLaterReply(t *testing.T) {
 	f := newInflight()
-	f.answer(20*ms, f.send(0, span{}, 0, position{}))
+	f.answer(20*ms, f.send(0, Span{}, 0, Position{}))
 	for i := range 4 {
-		f.send(time.Duration(100+i)*ms, entriesSpan(i+1, i+2), 10, position{})
+		f.send(time.Duration(100+i)*ms, entriesSpan(i+1, i+2), 10, Position{})
 	}
 	require.Equal(t, 4, f.open)
 	f.answer(121*ms, 3)
@@ -53,23 +53,23 @@ func TestLossByLaterReply(t *testing.T) {
 // follows the round-trip time. It doubles once for all that was in flight together.
 func TestLossByTimeout(t *testing.T) {
 	f := newInflight()
-	f.send(0, entriesSpan(1, 2), 10, position{})
+	f.send(0, entriesSpan(1, 2), 10, Position{})
 	require.Equal(t, 300*ms, f.due(), "before the first sample")
 	f.answer(200*ms, 1)
 	for i := range 20 {
 		now := time.Duration(i+1) * time.Second
-		f.answer(now+200*ms, f.send(now, entriesSpan(1, 2), 10, position{}))
+		f.answer(now+200*ms, f.send(now, entriesSpan(1, 2), 10, Position{}))
 	}
 	now := 30 * time.Second
-	f.send(now, entriesSpan(2, 3), 10, position{})
-	f.send(now, entriesSpan(3, 4), 10, position{})
-	f.send(now+ms, entriesSpan(4, 5), 10, position{})
+	f.send(now, entriesSpan(2, 3), 10, Position{})
+	f.send(now, entriesSpan(3, 4), 10, Position{})
+	f.send(now+ms, entriesSpan(4, 5), 10, Position{})
 	timeout := f.due() - now
 	require.InDelta(t, 200*ms, timeout, float64(5*ms))
 	require.Len(t, f.takeLost(now+timeout), 2)
 	require.Len(t, f.takeLost(now+ms+2*timeout), 1)
 	now += time.Second
-	f.send(now, entriesSpan(2, 3), 10, position{})
+	f.send(now, entriesSpan(2, 3), 10, Position{})
 	require.Equal(t, now+2*timeout, f.due())
 }
 

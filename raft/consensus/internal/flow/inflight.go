@@ -1,4 +1,4 @@
-package consensus
+package flow
 
 import (
 	"slices"
@@ -8,11 +8,11 @@ import (
 // sentMessage is a message to a peer that has not been answered.
 type sentMessage struct {
 	seq      int
-	carries  span // empty for a heartbeat
+	carries  Span // empty for a heartbeat
 	bytes    int
 	inflight int // bytes in flight once it was sent, including its own
 	sentAt   time.Duration
-	acked    position // everything before it had been acknowledged when it was sent
+	acked    Position // everything before it had been acknowledged when it was sent
 	closed   bool     // presumed lost, or obsolete; a late reply is still welcome
 }
 
@@ -50,7 +50,7 @@ func (f *inflight) openSince(seq int) bool {
 }
 
 // send records a message and returns its sequence number.
-func (f *inflight) send(now time.Duration, carries span, bytes int, acked position) int {
+func (f *inflight) send(now time.Duration, carries Span, bytes int, acked Position) int {
 	f.seq++
 	if len(f.list) == cap(f.list) {
 		// Before the list grows, drop messages that are unlikely to be answered.
@@ -59,7 +59,7 @@ func (f *inflight) send(now time.Duration, carries span, bytes int, acked positi
 		})
 	}
 	m := sentMessage{seq: f.seq, carries: carries, bytes: bytes, sentAt: now, acked: acked}
-	if m.closed = carries.empty(); !m.closed {
+	if m.closed = carries.Empty(); !m.closed {
 		f.open++
 		f.bytes += bytes
 		f.pace.sent(f.bytes)
@@ -105,11 +105,11 @@ func (f *inflight) close(m *sentMessage) {
 }
 
 // cancel closes the messages that carry nothing at or after pos.
-func (f *inflight) cancel(pos position) {
+func (f *inflight) cancel(pos Position) {
 	for i := range f.list {
-		if m := &f.list[i]; !pos.before(m.carries.to) {
+		if m := &f.list[i]; !pos.before(m.carries.To) {
 			f.close(m)
-			m.carries = span{}
+			m.carries = Span{}
 		}
 	}
 }
@@ -157,14 +157,14 @@ func (f *inflight) lostAt(m *sentMessage) time.Duration {
 
 // acked returns the position before which everything has been acknowledged, given the position
 // from which nothing was sent yet, and what was lost.
-func (f *inflight) acked(next position, lost []span) position {
+func (f *inflight) acked(next Position, lost []Span) Position {
 	if len(lost) > 0 {
-		next = earlier(next, lost[0].from)
+		next = earlier(next, lost[0].From)
 	}
 	if f.open > 0 {
 		for i := range f.list {
 			if m := &f.list[i]; !m.closed {
-				next = earlier(next, m.carries.from)
+				next = earlier(next, m.carries.From)
 			}
 		}
 	}

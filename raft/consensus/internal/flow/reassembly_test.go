@@ -1,4 +1,4 @@
-package consensus
+package flow
 
 import (
 	"math/rand/v2"
@@ -53,14 +53,6 @@ func TestReassemblyIsBounded(t *testing.T) {
 	require.False(t, r.complete())
 	require.True(t, r.add(500, nil, true, 100))
 	require.True(t, r.complete())
-}
-
-// memory returns how many bytes the contiguous parts take.
-func (r *reassembly) memory() (bytes int) {
-	for _, p := range r.parts {
-		bytes += cap(p)
-	}
-	return bytes
 }
 
 // TestTinyFragments: fragments of a byte take no more memory than larger ones.

@@ -1,0 +1,209 @@
+package consensus
+
+import (
+	"slices"
+	"time"
+
+	"6.824/raft/consensus/internal/flow"
+)
+
+// This file connects Raft's messages to package flow. None of it is in the papers.
+
+func (c *Config) flow() flow.Config {
+	return flow.Config{
+		Heartbeat: c.Heartbeat, ElectionTimeout: c.ElectionTimeout,
+		MaxInflight: c.MaxInflight, MaxInflightBytes: c.MaxInflightBytes,
+		MaxTransferBytes: c.MaxTransferBytes, SnapshotRate: c.SnapshotRate,
+	}
+}
+
+// The leader's side.
+
+// sendEntries sends the entries from nextIndex on that are not in flight, as far as the link has
+// room. Each append has some entries, or part of one.
+func (n *Node) sendEntries(p *progress) {
+	for {
+		next, ok := p.sender.Next(n.now, flow.After(n.log.lastIndex()), p.state == probing)
+		if !ok {
+			return
+		}
+		room := min(p.sender.MessageSize(), n.cfg.MaxBatchBytes)
+		index := next.From.Index
+		first := n.log.slice(index, index)[0]
+		if next.From.Offset == 0 && len(first.Data) <= room && index < next.To.Index {
+			m := n.appendEntriesArgs(index-1, n.batch(index, next.To.Index-1, room))
+			n.sendAppend(p, m, flow.Span{From: next.From, To: flow.After(m.last())})
+			continue
+		}
+		part, carries := next.Cut(first.Data, room)
+		first.Data = part.Data
+		m := n.appendEntriesArgs(index-1, []Entry{first})
+		m.Offset, m.More = part.Offset, !part.Last
+		n.sendAppend(p, m, carries)
+	}
+}
+
+// batch returns the entries from index i to j, limited to size bytes but at least one entry.
+func (n *Node) batch(i, j, size int) []Entry {
+	all := n.log.slice(i, j)
+	for k := range all {
+		if size -= sizeOf(all[k : k+1]); k > 0 && size < 0 {
+			return all[:k:k]
+		}
+	}
+	return all
+}
+
+func (n *Node) sendEmpty(p *progress, m *AppendEntriesArgs) { n.sendAppend(p, m, flow.Span{}) }
+
+// sendAppend numbers m and sends it. carries is the data in it.
+func (n *Node) sendAppend(p *progress, m *AppendEntriesArgs, carries flow.Span) {
+	m.Seq = p.sender.Send(n.now, carries, sizeOf(m.Entries))
+	n.out.Messages = append(n.out.Messages, Send{p.id, m})
+	p.mustSend, p.commitSent = false, m.LeaderCommit
+}
+
+// sendChunks sends as much of the snapshot as the link has room for. A chunk serves as heartbeat,
+// but does not carry the round that reads wait for.
+func (n *Node) sendChunks(p *progress) {
+	for s := p.snapshot; ; {
+		next, ok := p.sender.Next(n.now, flow.After(0), false)
+		if !ok {
+			return
+		}
+		chunk, carries := next.Cut(s.Data, min(p.sender.MessageSize(), n.cfg.SnapshotChunk))
+		n.out.Messages = append(n.out.Messages, Send{p.id, &InstallSnapshotArgs{
+			Term: n.currentTerm, LeaderID: n.cfg.ID,
+			LastIncludedIndex: s.Index, LastIncludedTerm: s.Term, Members: s.Members,
+			Offset: chunk.Offset, Data: chunk.Data, Done: chunk.Last,
+			Seq: p.sender.Send(n.now, carries, len(chunk.Data)),
+		}})
+		p.mustSend = n.lead.roundSent < n.lead.round
+	}
+}
+
+// answered records a reply of this term, and returns its peer and its request. The peer is nil if
+// the reply does not count.
+func (n *Node) answered(from, seq int) (*progress, flow.Request) {
+	p := n.lead.peer(from)
+	if p == nil || seq <= p.since {
+		return nil, flow.Request{}
+	}
+	request := p.sender.Answered(n.now, seq)
+	p.active = true
+	p.heardSince = max(p.heardSince, request.SentAt())
+	return p, request
+}
+
+// appendDelivered tells the sender what has become of the entries of a request.
+func (p *progress) appendDelivered(request flow.Request, m *AppendEntriesReply) {
+	if p.state == replicating {
+		p.sender.Delivered(request, m.Held, flow.Position{Index: m.Match + 1, Offset: m.Offset})
+	}
+}
+
+// chunkDelivered tells the sender what has become of the chunk of a request.
+func (p *progress) chunkDelivered(request flow.Request, m *InstallSnapshotReply) {
+	if p.state == sendingSnapshot && m.LastIncludedIndex == p.snapshot.Index {
+		p.sender.Delivered(request, m.Held, flow.Position{Offset: m.Offset})
+	}
+}
+
+// detectLosses schedules retransmissions.
+func (p *progress) detectLosses(now time.Duration) {
+	p.sender.DetectLosses(now)
+	if p.state != probing {
+		p.sender.ResendDiscarded()
+	}
+}
+
+// requestFailed handles a request that will get no reply.
+func (n *Node) requestFailed(ev RequestFailed) {
+	if n.role != Leader {
+		return
+	}
+	p := n.lead.peer(ev.To)
+	if p == nil {
+		return
+	}
+	switch m := ev.Msg.(type) {
+	case *AppendEntriesArgs:
+		if m.Term == n.currentTerm {
+			p.sender.Failed(m.Seq)
+		}
+	case *InstallSnapshotArgs:
+		if m.Term == n.currentTerm {
+			p.sender.Failed(m.Seq)
+		}
+	}
+}
+
+// The follower's side.
+
+// last returns the index of the last entry.
+func (m *AppendEntriesArgs) last() int { return m.PrevLogIndex + len(m.Entries) }
+
+// isPart reports whether m carries part of an entry.
+func (m *AppendEntriesArgs) isPart() bool { return m.Offset != 0 || m.More }
+
+// wholeEntries returns the entries of m. A part counts only if the log has its entry already.
+// Otherwise its message is no more than a heartbeat, until reorder has all parts.
+func (n *Node) wholeEntries(m *AppendEntriesArgs) []Entry {
+	if m.isPart() && n.log.term(m.PrevLogIndex+1) != m.Entries[0].Term {
+		return nil
+	}
+	return m.Entries
+}
+
+// reorder holds the entries of m if they could not be appended, and delivers the held appends that
+// fit now. It brings the reply to m up to date.
+func (n *Node) reorder(from int, m *AppendEntriesArgs, reply *AppendEntriesReply) {
+	if m.Term != n.currentTerm || n.leader != from || m.malformed() {
+		return
+	}
+	appended := reply.Success && (!m.isPart() || reply.Match > m.PrevLogIndex)
+	if !appended && len(m.Entries) > 0 {
+		reply.Held = n.hold(m)
+	}
+	for next := n.nextHeld(); next != nil; next = n.nextHeld() {
+		if r := n.handleAppendEntries(from, next); r.Success {
+			r.Seq, r.Round = m.Seq, m.Round
+			*reply = *r
+		}
+	}
+	reply.Offset = n.receiver.Offset(n.matched)
+}
+
+func (n *Node) hold(m *AppendEntriesArgs) bool {
+	last := m.Entries[len(m.Entries)-1]
+	a := flow.Append{
+		PrevLogIndex: m.PrevLogIndex, PrevLogTerm: m.PrevLogTerm,
+		LastIndex: m.last(), LastTerm: last.Term, Size: sizeOf(m.Entries),
+	}
+	if m.isPart() {
+		a.Part = &flow.Fragment{Offset: m.Offset, Data: last.Data, Last: !m.More}
+	}
+	held := *m
+	held.Entries = slices.Clone(m.Entries)
+	return n.receiver.Hold(n.now, &held, a, n.matched)
+}
+
+// nextHeld returns a held append with whole entries that continues the log, or nil.
+func (n *Node) nextHeld() *AppendEntriesArgs {
+	m, whole, ok := n.receiver.Next(&n.log, n.matched)
+	if ok && m.isPart() {
+		m.Entries[0].Data, m.Offset, m.More = whole, 0, false
+	}
+	return m
+}
+
+// reassemble holds a chunk, and returns the snapshot if that completes it.
+func (n *Node) reassemble(m *InstallSnapshotArgs, reply *InstallSnapshotReply) ([]byte, bool) {
+	chunk := flow.Fragment{Offset: m.Offset, Data: m.Data, Last: m.Done}
+	held, missing := n.receiver.HoldChunk(n.now, m.LastIncludedIndex, m.LastIncludedTerm, chunk)
+	data, done := n.receiver.TakeSnapshot()
+	if reply.Held = held; !done {
+		reply.Offset = missing
+	}
+	return data, done
+}
