@@ -187,7 +187,6 @@ func (n *Node) endChange(err error) {
 func (n *Node) leaveOnceReplaced() {
 	if now := n.configs.latest(); n.role == Leader && now.index <= n.commitIndex &&
 		!now.votes(n.cfg.ID) {
-		n.leader = nobody
-		n.becomeFollower(n.currentTerm, nobody)
+		n.stepDown()
 	}
 }

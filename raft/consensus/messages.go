@@ -1,7 +1,8 @@
 package consensus
 
 // Message is a request or a reply between two peers: one of the types below. All fields are
-// exported, so messages can be encoded as they are.
+// exported, so messages can be encoded as they are. Header belongs to the driver: a node neither
+// sets nor reads it.
 type Message interface{ message() }
 
 // RequestVoteArgs requests a vote (Figure 2) or, as a pre-vote, asks whether the peer would grant
@@ -13,6 +14,8 @@ type RequestVoteArgs struct {
 	LastLogTerm  int
 	PreVote      bool
 	Transfer     bool // the leader requested this election, so voters need not protect it
+
+	Header string `json:"-"`
 }
 
 // RequestVoteReply answers a RequestVoteArgs.
@@ -20,6 +23,8 @@ type RequestVoteReply struct {
 	Term        int // the voter's term; for a granted pre-vote, the requested term
 	VoteGranted bool
 	PreVote     bool
+
+	Header string `json:"-"`
 }
 
 // AppendEntriesArgs replicates entries and serves as heartbeat (Figure 2). An entry that is too
@@ -36,6 +41,8 @@ type AppendEntriesArgs struct {
 	Seq          int  // sequence number on the link from leader to peer; echoed in the reply
 	Offset       int  // byte offset of a part; 0 otherwise
 	More         bool // the entry has more data after this part
+
+	Header string `json:"-"`
 }
 
 // EncodedSize implements labrpc.Sized.
@@ -57,6 +64,8 @@ type AppendEntriesReply struct {
 	Seq           int
 	Held          bool // the entries can't be appended yet, but are buffered: don't resend them
 	Offset        int  // number of bytes buffered of the entry after Match
+
+	Header string `json:"-"`
 }
 
 // InstallSnapshotArgs carries a chunk of a snapshot (Figure 13).
@@ -70,6 +79,8 @@ type InstallSnapshotArgs struct {
 	Done              bool
 	Seq               int    // as in AppendEntriesArgs
 	Members           []byte // see Snapshot.Members
+
+	Header string `json:"-"`
 }
 
 // InstallSnapshotReply answers an InstallSnapshotArgs.
@@ -80,16 +91,24 @@ type InstallSnapshotReply struct {
 	Held              bool // the chunk is buffered: don't resend it
 	Installed         bool // the log now reaches at least LastIncludedIndex
 	Seq               int
+
+	Header string `json:"-"`
 }
 
 // TimeoutNowArgs asks the peer to start an election at once (dissertation §3.10).
 type TimeoutNowArgs struct {
 	Term     int
 	LeaderID int
+
+	Header string `json:"-"`
 }
 
 // TimeoutNowReply answers a TimeoutNowArgs.
-type TimeoutNowReply struct{ Term int }
+type TimeoutNowReply struct {
+	Term int
+
+	Header string `json:"-"`
+}
 
 func (*RequestVoteArgs) message()      {}
 func (*RequestVoteReply) message()     {}

@@ -11,6 +11,10 @@ type Status struct {
 	CommitIndex                 int
 	Applied                     int // index of the last Apply that Take has returned
 	SnapshotIndex, SnapshotTerm int
+
+	// Removed says that the server is no longer a member, and knows that this is committed. After
+	// a restart, it may have to hear that again. It is false again once the server is added.
+	Removed bool
 }
 
 // Status returns the node's state.
@@ -20,6 +24,7 @@ func (n *Node) Status() Status {
 		LastIndex: n.log.lastIndex(), LastTerm: n.log.lastTerm(),
 		CommitIndex: n.commitIndex, Applied: n.lastApplied,
 		SnapshotIndex: n.log.snapshotIndex, SnapshotTerm: n.log.snapshotTerm,
+		Removed: n.removed(),
 	}
 	if n.role == Leader {
 		s.Unwritten = s.LastIndex - n.lead.peer(n.cfg.ID).matchIndex
