@@ -5,17 +5,20 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/crc32"
+	"log/slog"
+	"regexp"
 	"slices"
 	"strconv"
 
+	"6.824/labgob/format"
+	"6.824/labgob/wal"
 	"6.824/mr/tasks"
 )
 
 // Journal is a file that survives the coordinator.
 type Journal interface {
 	// Load returns what was appended. What could not be made durable may be missing from the end,
-	// cut at any byte.
+	// cut at any byte, or read as zeros.
 	Load() ([]byte, error)
 	// Reset replaces the contents atomically.
 	Reset(b []byte) error
@@ -25,8 +28,7 @@ type Journal interface {
 	Remove() error
 }
 
-// A journal is a sequence of lines: the header, then entries, each a checksum and a JSON value.
-// The first incomplete line ends it: nobody was told what would follow.
+// A journal is a log of package wal, in lines of JSON: the header, and then entries.
 
 // header identifies the job.
 type header struct {
@@ -47,7 +49,7 @@ type entry struct {
 
 // loadJournal begins an incarnation: the next one of the job in the journal or, if there is none,
 // the first one of the given job.
-func loadJournal(j Journal, job header) (header, []entry, error) {
+func loadJournal(j Journal, job header, log *slog.Logger) (header, []entry, error) {
 	job.Version, job.Incarnation = journalVersion, 1
 	if j == nil {
 		return job, nil, nil
@@ -56,15 +58,13 @@ func loadJournal(j Journal, job header) (header, []entry, error) {
 	if err != nil {
 		return job, nil, fmt.Errorf("can't read the journal: %w", err)
 	}
-	if err := checkJournalVersion(b); err != nil {
-		return job, nil, err
-	}
-	old, entries, ok := parseJournal(b)
+	old, entries, size, err := parseJournal(b)
 	switch {
-	case !ok && bytes.IndexByte(b, '\n') >= 0:
-		return job, nil, errors.New("the journal is damaged: " +
-			"its first line is not a header. Remove it to start over")
-	case !ok: // a coordinator died before it could hand out anything
+	case errors.Is(err, format.ErrNewer):
+		return job, nil, errors.Unwrap(err)
+	case err != nil:
+		return job, nil, fmt.Errorf("the journal is damaged: %w. Remove it to start over", err)
+	case size == 0: // a coordinator died before it could hand out anything
 	case old.App != job.App || old.Reduces != job.Reduces || !old.hasInput(job.Input):
 		return job, nil, fmt.Errorf("the journal belongs to another job (app %q, %d map tasks, "+
 			"%d reduce tasks). To resume that, name its files in the same order; to start over, "+
@@ -73,6 +73,7 @@ func loadJournal(j Journal, job header) (header, []entry, error) {
 		job = old
 		job.Incarnation++
 	}
+	wal.LogCut(log, "the journal", size, len(b))
 	var out bytes.Buffer
 	writeLine(&out, job.mapStrings(quote))
 	for _, e := range entries {
@@ -84,33 +85,28 @@ func loadJournal(j Journal, job header) (header, []entry, error) {
 	return job, entries, nil
 }
 
-// parseJournal returns the header and the entries of a journal. It reports false if there is no
-// valid header.
-func parseJournal(b []byte) (h header, entries []entry, ok bool) {
+// tornHeader matches what a crash can leave of the first line. Anything else may be a user's file.
+var tornHeader = regexp.MustCompile(`^([0-9a-f]{0,8}|[0-9a-f]{8} ({.*)?)\x00*$`)
+
+// parseJournal returns the header and the entries of a journal, and its size without a torn tail.
+func parseJournal(b []byte) (h header, entries []entry, size int, err error) {
 	var decode func(string) string
-	for i := 0; ; i++ {
-		line, rest, whole := bytes.Cut(b, []byte("\n"))
-		if !whole {
-			return h, entries, i > 0
-		}
-		b = rest
-		sum, value, _ := bytes.Cut(line, []byte(" "))
-		if string(sum) != checksum(value) {
-			return h, entries, i > 0
+	size, err = wal.Scanner{Framing: wal.Lines}.Scan(b, func(value []byte) (err error) {
+		if decode == nil {
+			if h, decode, err = parseHeader(value); err == nil {
+				h = h.mapStrings(decode)
+			}
+			return err
 		}
 		var e entry
-		if i == 0 {
-			var err error
-			if h, decode, err = parseHeader(value); err != nil {
-				return h, nil, false
-			}
-			h = h.mapStrings(decode)
-		} else if json.Unmarshal(value, &e) != nil {
-			return h, entries, true
-		} else {
-			entries = append(entries, e.mapStrings(decode))
-		}
+		err = json.Unmarshal(value, &e)
+		entries = append(entries, e.mapStrings(decode))
+		return err
+	})
+	if err == nil && size == 0 && !tornHeader.Match(b) {
+		err = errors.New("it does not begin with a header")
 	}
+	return h, entries, size, err
 }
 
 // Names of files and counters may be invalid UTF-8, which JSON can't represent. So all strings in
@@ -152,14 +148,12 @@ func (e entry) mapStrings(f func(string) string) entry {
 	return e
 }
 
-func checksum(b []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(b)) }
-
 func writeLine(w *bytes.Buffer, v any) {
 	b, err := json.Marshal(v)
 	if err != nil {
 		panic(err) // impossible: it has only numbers and strings
 	}
-	fmt.Fprintf(w, "%s %s\n", checksum(b), b)
+	w.Write(wal.AppendLine(w.AvailableBuffer(), b))
 }
 
 func appendJournal(j Journal, entries []entry) error {

@@ -3,6 +3,7 @@ package mr
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labgob/wal"
+	"6.824/labgob/wal/waltest"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
 )
@@ -70,25 +73,41 @@ func TestJournalOfAnotherJob(t *testing.T) {
 	require.ErrorContains(t, err, "damaged")
 }
 
-// Any prefix of a journal yields a prefix of its entries.
-func TestTornJournal(t *testing.T) {
-	s := newSite(t, "a")
-	journal := s.journal()
-	h := header{Job: "j", Incarnation: 1, Reduces: 1, Input: []Split{{{File: "f"}}}}
-	_, _, err := loadJournal(journal, h)
+// memoryJournal is a journal whose reads return err.
+type memoryJournal struct {
+	Journal
+	b   []byte
+	err error
+}
+
+func (j *memoryJournal) Load() ([]byte, error) { return j.b, j.err }
+func (j *memoryJournal) Reset(b []byte) error  { j.b = b; return nil }
+func (j *memoryJournal) Append(b []byte) error { j.b = append(j.b, b...); return nil }
+
+func TestJournalTellsTornFromDamaged(t *testing.T) {
+	open := func(j Journal) (records int, err error) {
+		h, entries, err := loadJournal(j, header{Job: "j", Reduces: 1, Input: []Split{{}}},
+			slog.New(slog.DiscardHandler))
+		for i, e := range entries {
+			require.Equal(t, []tasks.Op{tasks.OpDone, tasks.OpLost}[i], e.Op)
+		}
+		return int(h.Incarnation) - 1 + len(entries), err
+	}
+	journal := &memoryJournal{}
+	_, err := open(journal)
 	require.NoError(t, err)
 	require.NoError(t, appendJournal(journal, []entry{
 		{Record: tasks.Record{Op: tasks.OpDone, N: 0, Attempt: 5}},
 		{Record: tasks.Record{Op: tasks.OpLost, N: 0, Attempt: 5}},
 	}))
-	whole, err := journal.Load()
-	require.NoError(t, err)
-	for n := range whole {
-		_, records, _ := parseJournal(whole[:n])
-		require.LessOrEqual(t, len(records), 2)
-		for i, r := range records {
-			require.Equal(t, []tasks.Op{tasks.OpDone, tasks.OpLost}[i], r.Op)
-		}
+	waltest.Check(t, wal.Scanner{Framing: wal.Lines}, journal.b,
+		func(b []byte) (int, error) { return open(&memoryJournal{b: b}) })
+
+	for _, j := range []memoryJournal{{err: os.ErrPermission}, {b: []byte("my notes")}} {
+		before := j
+		_, err = open(&j)
+		require.Error(t, err)
+		require.Equal(t, before, j, "it was overwritten")
 	}
 }
 

@@ -1,7 +1,6 @@
 package mr
 
 import (
-	"bytes"
 	"encoding/json"
 	"slices"
 
@@ -13,19 +12,12 @@ import (
 // of version 1 or 2, depending on the type of its input.
 const journalVersion = 2
 
-// checkJournalVersion returns an error if a later release has written the journal.
-func checkJournalVersion(journal []byte) error {
-	line, _, _ := bytes.Cut(journal, []byte("\n"))
-	sum, value, _ := bytes.Cut(line, []byte(" "))
-	if string(sum) != checksum(value) {
-		return nil // damaged, which parseJournal reports
-	}
-	return format.CheckJSON("journal", value, "version", journalVersion)
-}
-
 // parseHeader converts a header of any known version to today's. It also returns the function
 // that decodes the strings of that journal.
 func parseHeader(value []byte) (h header, decode func(string) string, err error) {
+	if err := format.CheckJSON("journal", value, "version", journalVersion); err != nil {
+		return h, nil, err
+	}
 	if json.Unmarshal(value, &h) == nil {
 		h.Version = journalVersion
 		return h, unquote, nil

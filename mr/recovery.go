@@ -14,7 +14,8 @@ import (
 // coordinators.
 func (c *Coordinator) restore() error {
 	head, entries, err := loadJournal(c.cfg.Journal,
-		header{Job: c.cfg.ID, Input: c.cfg.Splits, Reduces: c.cfg.Reduces, App: c.cfg.App})
+		header{Job: c.cfg.ID, Input: c.cfg.Splits, Reduces: c.cfg.Reduces, App: c.cfg.App},
+		c.cfg.Log)
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package pow
 
 import (
 	"cmp"
+	"log/slog"
 	"math/rand/v2"
 	"time"
 
@@ -33,6 +34,8 @@ type Config struct {
 	// Observe is called with everything that changes the node; nil: nobody watches. It is called
 	// on the node's loop: it must not block or call the node.
 	Observe func(Event)
+
+	Logger *slog.Logger // is warned of a torn log; nil: slog.Default
 
 	// Deprecated: Use Observe.
 	Observer func(Event)

@@ -47,15 +47,13 @@ func TestMakeOnDamagedState(t *testing.T) {
 		require.ErrorIs(t, err, rf.Err())
 		require.Equal(t, state, damaged.ReadRaftState(), "the damaged state is preserved")
 	}
-	tail := starts[len(starts)-2] // where the last record begins
 	for at := range state {
 		if at > 0 {
 			check(fmt.Sprint("cut off at byte ", at), state[:at], at >= starts[1])
 		}
 		bad := bytes.Clone(state)
 		bad[at] ^= 0xff
-		// A torn write can't change a length.
-		check(fmt.Sprint("byte ", at, " changed"), bad, at >= tail+8)
+		check(fmt.Sprint("byte ", at, " changed"), bad, false)
 	}
 }
 

@@ -41,12 +41,12 @@ const minGarbage = 512
 // openJournal recovers the state from disk, and makes the caller the only writer from now on.
 func openJournal(ps *Persister) (*journal, recovered, error) {
 	j := &journal{ps: ps, owner: ps.own()}
-	got, err := recoverState(ps.ReadRaftState(), ps.ReadSnapshot())
+	got, err := recoverDisk(ps.storage())
 	if err != nil {
 		return nil, got, err
 	}
 	j.hard, j.base, j.size = got.HardState, got.base, got.size
-	j.outdated = got.version == 1
+	j.outdated = got.version < formatVersion
 	j.sizes.reset(got.base.index + 1)
 	for _, e := range got.Entries {
 		j.sizes.push(entrySize(e))

@@ -193,7 +193,7 @@ func TestStateIsCompact(t *testing.T) {
 		require.NoError(t, d.change(consensus.Output{First: i + 1,
 			Entries: []consensus.Entry{{Term: 3, Data: make([]byte, 20)}}}))
 	}
-	require.LessOrEqual(t, ps.RaftStateSize(), 40+n*(20+16))
+	require.LessOrEqual(t, ps.RaftStateSize(), 40+n*(20+17))
 }
 
 // A countingStorage counts writes, and can fail them.

@@ -2,31 +2,28 @@ package raft
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"iter"
 	"math"
 
 	"6.824/labgob/format"
+	"6.824/labgob/wal"
 	"6.824/raft/consensus"
 )
 
-// The state on disk is a sequence of records. Each record has the changes of one batch of events,
+// The state on disk is a log of package wal. Each record has the changes of one batch of events,
 // so that a crash preserves either all of them or none: there is never a term without its vote, or
 // an entry without its term.
 //
-//	record  = length of the body | checksum of that | checksum of the body | body
 //	body    = 'B' version base hard entries                 the base: only the first record
 //	        | 'A' first entries | 'H' hard [first entries]  an append
 //	base    = snapshotIndex snapshotTerm snapshotSize checksum  of the snapshot (4 bytes)
-//	          [length members]                              in version 3: if they have changed
+//	          length members                                empty unless they have changed
 //	hard    = term votedFor+1
 //	entries = any number, up to the end of the body: term 2*length+noOp data
 //
-// Length and checksums (CRC-32C) have 4 bytes and are little-endian; all other numbers are
-// varints. The length has its own checksum, so that it can be trusted even if the record is
-// incomplete.
+// The checksum (CRC-32C) is little-endian; all other numbers are varints.
 //
 // The base is a complete state, whose entries start after the snapshot. It is written with
 // Storage.Replace, and so can't be torn. All other records are appended. Their entries replace
@@ -35,12 +32,10 @@ import (
 // Later versions must keep the base record up to its version, so that this one can refuse them.
 
 const (
-	headerSize    = 12
 	kindBase      = 'B'
 	kindAppend    = 'A'
 	kindHard      = 'H'
-	formatVersion = 2
-	withMembers   = 3
+	formatVersion = 4
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -55,35 +50,19 @@ type base struct {
 
 // openRecord starts a record, reusing the memory of buf.
 func openRecord(buf []byte, kind byte) []byte {
-	return append(append(buf[:0], make([]byte, headerSize)...), kind)
+	return append(wal.Begin(buf[:0]), kind)
 }
 
-// closeRecord fills in the header of rec.
-func closeRecord(rec []byte) ([]byte, error) {
-	body := rec[headerSize:]
-	if uint64(len(body)) > math.MaxUint32 {
-		return nil, fmt.Errorf("record of %d bytes is too large", len(body))
-	}
-	binary.LittleEndian.PutUint32(rec, uint32(len(body)))
-	binary.LittleEndian.PutUint32(rec[4:], crc32.Checksum(rec[:4], castagnoli))
-	binary.LittleEndian.PutUint32(rec[8:], crc32.Checksum(body, castagnoli))
-	return rec, nil
-}
+// closeRecord completes rec.
+func closeRecord(rec []byte) ([]byte, error) { return wal.End(rec, 0) }
 
 func appendBase(rec []byte, b base) []byte {
-	version := byte(formatVersion)
-	if b.members != nil {
-		version = withMembers
-	}
-	rec = append(rec, version)
+	rec = append(rec, formatVersion)
 	rec = binary.AppendUvarint(rec, uint64(b.index))
 	rec = binary.AppendUvarint(rec, uint64(b.term))
 	rec = binary.AppendUvarint(rec, uint64(b.size))
 	rec = binary.LittleEndian.AppendUint32(rec, b.sum)
-	if b.members != nil {
-		rec = append(binary.AppendUvarint(rec, uint64(len(b.members))), b.members...)
-	}
-	return rec
+	return append(binary.AppendUvarint(rec, uint64(len(b.members))), b.members...)
 }
 
 func appendHard(rec []byte, h consensus.HardState) []byte {
@@ -139,48 +118,23 @@ type record struct {
 	entries []consensus.Entry    // their data aliases the encoded record
 }
 
-var (
-	errIncomplete = errors.New("incomplete record")
-	errLength     = errors.New("checksum mismatch in the record's length")
-	errChecksum   = errors.New("checksum mismatch")
-)
-
-// readRecord decodes the first record of b, and returns its size. The size is 0 if err is
-// errIncomplete or errLength.
-func readRecord(b []byte) (r record, size int, err error) {
-	if len(b) < headerSize {
-		return r, 0, errIncomplete
-	}
-	if crc32.Checksum(b[:4], castagnoli) != binary.LittleEndian.Uint32(b[4:]) {
-		return r, 0, errLength
-	}
-	n := int64(binary.LittleEndian.Uint32(b))
-	if n > int64(len(b)-headerSize) {
-		return r, 0, errIncomplete
-	}
-	size = headerSize + int(n)
-	if crc32.Checksum(b[headerSize:size], castagnoli) != binary.LittleEndian.Uint32(b[8:]) {
-		return r, size, errChecksum
-	}
-	r, err = readBody(b[headerSize:size])
-	return r, size, err
-}
-
 func readBody(b []byte) (r record, err error) {
 	in := reader{b: b}
 	r.kind = in.byte()
 	switch r.kind {
 	case kindBase:
 		r.version = int(in.byte())
-		if err := format.Check("Raft state", r.version, withMembers); err != nil {
+		if err := format.Check("Raft state", r.version, formatVersion); err != nil {
 			return r, err
 		}
-		if r.version < formatVersion {
+		if r.version < 2 {
 			return r, fmt.Errorf("format version %d in a record of a later one", r.version)
 		}
 		r.base = base{index: in.int(), term: in.int(), size: in.int(), sum: in.uint32()}
-		if r.version == withMembers {
-			r.base.members = in.take(in.int())
+		if r.version > 2 {
+			if n := in.int(); n > 0 {
+				r.base.members = in.take(n)
+			}
 		}
 		r.first = r.base.index + 1
 	case kindAppend, kindHard:

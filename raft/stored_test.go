@@ -1,7 +1,6 @@
 package raft
 
 import (
-	"bytes"
 	"os"
 	"testing"
 	"testing/synctest"
@@ -60,25 +59,11 @@ func TestStatesOfReleasesOpen(t *testing.T) {
 	}
 }
 
-func TestVersion1TellsTornFromDamaged(t *testing.T) {
-	state, snapshot := storedState(t, "v1")
-	for start := 0; start < len(state); {
-		size, err := frameV1(state[start:])
-		require.NoError(t, err)
-		for i := start; i < start+size; i++ {
-			if start > 0 {
-				got, err := recoverState(state[:i], snapshot)
-				require.NoError(t, err, "cut at %d", i)
-				require.Equal(t, start, got.size)
-				require.Equal(t, 0, got.VotedFor)
-			}
-			for bit := 0; bit < 8 && start+size < len(state); bit++ {
-				damaged := bytes.Clone(state)
-				damaged[i] ^= 1 << bit
-				_, err := recoverState(damaged, snapshot)
-				require.ErrorAs(t, err, new(*CorruptError), "byte %d, bit %d", i, bit)
-			}
-		}
-		start += size
+func TestOlderVersionsTellTornFromDamaged(t *testing.T) {
+	for _, version := range []string{"v1", "v2", "v3"} {
+		t.Run(version, func(t *testing.T) {
+			state, snapshot := storedState(t, version)
+			checkDamage(t, state, snapshot)
+		})
 	}
 }

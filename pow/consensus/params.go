@@ -1,6 +1,9 @@
 package consensus
 
-import "math"
+import (
+	"fmt"
+	"math"
+)
 
 // Params contains the constants of a network. Nodes that differ in one of them fork. A Params must
 // not change while it is in use.
@@ -49,6 +52,27 @@ type MinVersion struct {
 
 // Spacing returns the intended time between blocks, in seconds.
 func (p *Params) Spacing() int64 { return p.TargetTimespan / int64(max(p.RetargetInterval, 1)) }
+
+// Rules returns the constants that, with genesis, identify a network, as "Name=value". Those that
+// may change during its life are left out: its name, the tolerance for clocks, and the heights of
+// soft forks. Ledgers store these strings.
+func (p *Params) Rules() []string {
+	return []string{
+		fmt.Sprintf("PowLimit=%016x%016x%016x%016x",
+			p.PowLimit[3], p.PowLimit[2], p.PowLimit[1], p.PowLimit[0]),
+		fmt.Sprint("RetargetInterval=", p.RetargetInterval),
+		fmt.Sprint("TargetTimespan=", p.TargetTimespan),
+		fmt.Sprint("NoRetarget=", p.NoRetarget),
+		fmt.Sprint("MinDifficultyAfter=", p.MinDifficultyAfter),
+		fmt.Sprint("RetargetFromFirst=", p.RetargetFromFirst),
+		fmt.Sprint("TimewarpRule=", p.TimewarpRule),
+		fmt.Sprint("TimewarpGrace=", p.TimewarpGrace),
+		fmt.Sprint("InitialSubsidy=", p.InitialSubsidy),
+		fmt.Sprint("HalvingInterval=", p.HalvingInterval),
+		fmt.Sprint("CoinbaseMaturity=", p.CoinbaseMaturity),
+		fmt.Sprint("MaxBlockBytes=", p.MaxBlockBytes),
+	}
+}
 
 // MainNet returns the constants of Bitcoin's main network, whose real headers they verify. Its
 // blocks have Bitcoin's own format, which package blockfile reads, not package ledger.

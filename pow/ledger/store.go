@@ -1,25 +1,17 @@
 package ledger
 
 import (
-	"cmp"
+	"bytes"
 	"fmt"
+	"log/slog"
 
+	"6.824/labgob/wal"
 	"6.824/pow/consensus"
 	"6.824/pow/headers"
 )
 
 // Disk stores the state of a [Chain]: files that can be appended to, and replaced atomically.
-type Disk interface {
-	// Append appends b to a file. A crash before the next Sync returns may keep any prefix of what
-	// was appended, and even nothing or all of it.
-	Append(file string, b []byte) error
-	// Sync makes all appends durable.
-	Sync() error
-	// Replace replaces the contents of files, all or none. They are durable when it returns.
-	Replace(files map[string][]byte) error
-	// Read returns the contents of a file; ok is false if there is none.
-	Read(file string) (b []byte, ok bool)
-}
+type Disk = wal.Disk
 
 // The files. The log contains all events in order; a tip record commits everything before it. The
 // second file is a snapshot of the coins at an earlier tip, from which a restart continues. Losing
@@ -31,7 +23,7 @@ const (
 
 // The kinds of records.
 const (
-	networkRecord = 'N' // the hash of genesis, at the beginning of either file
+	networkRecord = 'N' // at the beginning of either file; see storeVersion
 	headerRecord  = 'H' // a header
 	blockRecord   = 'B' // a block, with its header
 	undoRecord    = 'U' // a block's hash, and its undo record
@@ -42,7 +34,8 @@ const (
 // store records what a chain does. Each method is atomic, whenever the node crashes: records in
 // the log without a tip record after them are only things that the node has heard of.
 type store struct {
-	disk Disk // nil: nothing is kept
+	disk   Disk // nil: nothing is kept
+	logger *slog.Logger
 }
 
 func (s store) append(record []byte) error {
@@ -66,7 +59,7 @@ func (s store) block(k *CheckedBlock) error {
 	if k.raw == nil {
 		k.raw = k.block.Append(make([]byte, 0, k.block.Size()))
 	}
-	return s.append(appendRecord(make([]byte, 0, recordHead+len(k.raw)+recordTail), blockRecord,
+	return s.append(appendRecord(make([]byte, 0, wal.Overhead+1+len(k.raw)), blockRecord,
 		k.raw))
 }
 
@@ -98,13 +91,13 @@ func (s store) snapshot(p *consensus.Params, tip consensus.Hash, u *UTXO) error 
 	if s.disk == nil {
 		return nil
 	}
-	file := appendRecord(networkHead(p), coinsRecord, u.append(tip[:]))
+	head := networkHead(p)
+	file := append(append(wal.Begin(head), coinsRecord), tip[:]...)
+	file, err := wal.End(u.append(file), len(head))
+	if err != nil {
+		return fmt.Errorf("%s: %w", coinsFile, err)
+	}
 	return s.disk.Replace(map[string][]byte{coinsFile: file})
-}
-
-func networkHead(p *consensus.Params) []byte {
-	genesis := p.Genesis.Hash()
-	return appendRecord(nil, networkRecord, genesis[:])
 }
 
 // loaded is the state on a disk.
@@ -112,11 +105,13 @@ type loaded struct {
 	tip   consensus.Hash // zero: none was committed
 	base  consensus.Hash // the tip that the coins are of; zero: genesis
 	coins *UTXO
+
+	found, kept int    // size of the log, with and without a torn tail
+	repaired    []byte // if not nil, it must replace the log before anything is appended
 }
 
 // load reads the disk, and calls the given functions with headers, blocks and undo records in the
-// order in which they were written. It removes a record that was cut off by a crash, since the
-// next ones are appended there.
+// order in which they were written. The caller checks the result, and then calls repair.
 func (s store) load(p *consensus.Params, header func(*consensus.Header) error,
 	block func(*Block) error,
 	undo func(consensus.Hash, *Undo) error) (l loaded, err error) {
@@ -124,19 +119,28 @@ func (s store) load(p *consensus.Params, header func(*consensus.Header) error,
 	if s.disk == nil {
 		return l, nil
 	}
-	log, ok := s.disk.Read(logFile)
-	coins, hasCoins := s.disk.Read(coinsFile)
-	if err := cmp.Or(checkVersion(logFile, log), checkVersion(coinsFile, coins)); err != nil {
+	log, err := wal.Read(s.disk, logFile)
+	if err != nil {
 		return l, err
 	}
-	if !ok {
-		return l, s.disk.Replace(map[string][]byte{logFile: networkHead(p)})
+	if err := s.loadCoins(p, &l); err != nil {
+		return l, err
 	}
-	first := true
-	whole, err := readRecords(log, func(kind byte, payload []byte) error {
-		if first {
-			first = false
-			return checkNetwork(p, kind, payload)
+	if len(log) < wal.Overhead && len(bytes.Trim(log, "\x00")) == 0 { // as wal.Read creates it
+		if !l.base.IsZero() {
+			return l, fmt.Errorf("%w: there is %s, but no %s", ErrCorrupt, coinsFile, logFile)
+		}
+		l.repaired = networkHead(p)
+		return l, nil
+	}
+	outdated := wal.Detect(log, wal.Ledger1) == wal.Ledger1
+	if outdated {
+		l.repaired = networkHead(p)
+	}
+	l.found = len(log)
+	l.kept, err = readRecords(p, logFile, log, 1, func(kind byte, payload []byte) error {
+		if outdated {
+			l.repaired = appendRecord(l.repaired, kind, payload)
 		}
 		r := &reader{b: payload}
 		switch kind {
@@ -164,50 +168,33 @@ func (s store) load(p *consensus.Params, header func(*consensus.Header) error,
 		}
 		return fmt.Errorf("unexpected record of kind %q", kind)
 	})
-	if err == nil && first {
-		err = fmt.Errorf("%w: it does not begin with a network", ErrCorrupt)
+	if l.kept < l.found && !outdated {
+		l.repaired = log[:l.kept]
 	}
-	if err != nil {
-		return l, fmt.Errorf("%s: %w", logFile, err)
-	}
-	if whole < len(log) {
-		if err := s.disk.Replace(map[string][]byte{logFile: log[:whole]}); err != nil {
-			return l, err
-		}
-	}
-	if !hasCoins {
-		return l, nil
-	}
-	return l, loadCoins(p, coins, &l)
+	return l, err
 }
 
-func loadCoins(p *consensus.Params, file []byte, l *loaded) error {
-	n := 0
-	whole, err := readRecords(file, func(kind byte, payload []byte) error {
-		n++
-		switch {
-		case n == 1:
-			return checkNetwork(p, kind, payload)
-		case n == 2 && kind == coinsRecord:
-			r := &reader{b: payload}
-			l.base, l.coins = r.hash("tip's hash"), r.utxo()
-			return r.end("coins")
+// repair creates the log, cuts its torn tail, or converts it to today's version, if need be.
+func (s store) repair(l loaded) error {
+	if l.repaired == nil {
+		return nil
+	}
+	wal.LogCut(s.logger, logFile, l.kept, l.found)
+	return s.disk.Replace(map[string][]byte{logFile: l.repaired})
+}
+
+func (s store) loadCoins(p *consensus.Params, l *loaded) error {
+	file, ok := s.disk.Read(coinsFile)
+	if err := wal.CheckRead(s.disk, coinsFile, file, 0); err != nil || !ok {
+		return err
+	}
+	_, err := readRecords(p, coinsFile, file, 2, func(kind byte, payload []byte) error {
+		if kind != coinsRecord || !l.base.IsZero() {
+			return fmt.Errorf("unexpected record of kind %q", kind)
 		}
-		return fmt.Errorf("unexpected record of kind %q", kind)
+		r := &reader{b: payload}
+		l.base, l.coins = r.hash("tip's hash"), r.utxo()
+		return r.end("coins")
 	})
-	if err == nil && (n != 2 || whole != len(file)) {
-		err = fmt.Errorf("%w: incomplete, though it is replaced atomically", ErrCorrupt)
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", coinsFile, err)
-	}
-	return nil
-}
-
-func checkNetwork(p *consensus.Params, kind byte, payload []byte) error {
-	if genesis := p.Genesis.Hash(); kind != networkRecord ||
-		string(payload) != string(genesis[:]) {
-		return fmt.Errorf("it belongs to another network than %s", p.Name)
-	}
-	return nil
+	return err
 }

@@ -2,11 +2,14 @@ package ledger
 
 import (
 	"fmt"
+	"log/slog"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labgob/wal"
+	"6.824/labgob/wal/waltest"
 	"6.824/pow/consensus"
 )
 
@@ -157,6 +160,57 @@ func TestDamageIsSeen(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, s.tips[len(s.tips)-1], c.Tip().Hash)
 	require.Equal(t, s.digests[c.Tip().Hash], c.UTXO().Digest())
+}
+
+func TestLogTellsTornFromDamaged(t *testing.T) {
+	w := newWorld(t)
+	header := w.build(w.chain.Tip(), 0).Header.Bytes()
+	log := appendRecord(networkHead(w.p), headerRecord, header[:])
+	waltest.Check(t, wal.Scanner{Atomic: 1}, log, func(damaged []byte) (int, error) {
+		d := newDisk()
+		d.files[logFile] = damaged
+		c, err := Open(Config{Params: w.p, Disk: d, Logger: slog.New(slog.DiscardHandler)})
+		if err != nil {
+			require.ErrorIs(t, err, ErrCorrupt)
+			require.Zero(t, d.writes)
+			return 0, err
+		}
+		require.Contains(t, [][]byte{networkHead(w.p), log}, d.files[logFile], "the tail is cut")
+		return c.Tree().Len(), nil
+	})
+}
+
+type unreadable struct{ *disk }
+
+func (unreadable) Read(string) ([]byte, bool) { return nil, false }
+
+func TestFailedReadKeepsTheLog(t *testing.T) {
+	d := newDisk()
+	w := openWorld(t, smallNet(), d)
+	tip := w.grow(w.chain.Tip(), 2)
+	_, err := Open(Config{Params: w.p, Disk: unreadable{d}})
+	require.ErrorIs(t, err, wal.ErrRead)
+	require.Equal(t, tip.Hash, openWorld(t, w.p, d).chain.Tip().Hash)
+}
+
+func TestLostLogIsRefusedEveryTime(t *testing.T) {
+	d := releasedDisk(t)
+	delete(d.files, logFile)
+	for range 2 {
+		_, err := Open(Config{Params: smallNet(), Disk: d})
+		require.ErrorContains(t, err, "but no ledger.log")
+	}
+}
+
+func TestDiskWithOtherRulesIsRefused(t *testing.T) {
+	d, p := newDisk(), smallNet()
+	openWorld(t, p, d)
+	p.Name, p.BIP54Height = "renamed", 1000
+	openWorld(t, p, d)
+	was := fmt.Sprint("InitialSubsidy=", p.InitialSubsidy)
+	p.InitialSubsidy++
+	_, err := Open(Config{Params: p, Disk: d})
+	require.ErrorContains(t, err, was)
 }
 
 // TestUndoOfAnotherBlock: the undo record is complete, but belongs to another block.

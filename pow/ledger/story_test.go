@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"errors"
+	"log/slog"
 	"maps"
 	"slices"
 	"testing"
@@ -173,5 +174,6 @@ func (s *story) run(c *Chain) (done int) {
 }
 
 func (s *story) open(d *disk) (*Chain, error) {
-	return Open(Config{Params: s.p, Disk: d, SnapshotEvery: 3, Sigs: s.sigs})
+	return Open(Config{Params: s.p, Disk: d, SnapshotEvery: 3, Sigs: s.sigs,
+		Logger: slog.New(slog.DiscardHandler)})
 }

@@ -1,6 +1,7 @@
 package powtest
 
 import (
+	"log/slog"
 	"sync"
 
 	"6.824/labrpc/labtest"
@@ -41,6 +42,7 @@ func Adapt[N FullNode](make func(pow.Config) (N, error)) Implementation[*Adapted
 func (p Peer) config() pow.Config {
 	n := p.net
 	cfg := pow.Config{
+		Logger: slog.New(slog.DiscardHandler),
 		Params: n.Params, Name: p.Name, Disk: p.Disk, Rand: p.Rand, Host: p.Process, Sigs: n.sigs,
 		HashRate: p.HashRate, Payout: n.account(p.Name).Key(), Pool: n.setup.Pool,
 		Limits: n.setup.Limits, Observe: n.oracle.observer(p.Process),

@@ -1,7 +1,9 @@
 package step
 
 import (
+	"encoding/binary"
 	"errors"
+	"hash/crc32"
 	"math/rand/v2"
 	"testing"
 	"testing/synctest"
@@ -9,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labgob/wal"
+	"6.824/labgob/wal/waltest"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/loop"
 )
@@ -146,4 +150,56 @@ func TestJournal(t *testing.T) {
 	none, _, err := openJournal[string](nil)
 	require.NoError(t, err)
 	require.True(t, errors.Is(none.write([]string{"a"}, false), errNoDisk))
+}
+
+func TestJournalTellsTornFromDamaged(t *testing.T) {
+	records := []string{"promise", "", "accept"}
+	v := newDisk().Open()
+	j, _, err := openJournal[string](v)
+	require.NoError(t, err)
+	require.NoError(t, j.write(records, false))
+	open := func(log []byte) (int, error) {
+		require.NoError(t, v.Replace(map[string][]byte{file: log}))
+		j, written, err := openJournal[string](v)
+		if err != nil {
+			return 0, err
+		}
+		require.NoError(t, j.write([]string{"next"}, false))
+		_, again, err := openJournal[string](v)
+		n := len(written)
+		require.Equal(t, append(records[:n:n], "next"), again)
+		return n, err
+	}
+	log, _ := v.Read(file)
+	waltest.Check(t, wal.Scanner{}, log, open)
+
+	var old []byte // as 4ec09759 wrote it
+	for _, r := range records {
+		body, err := j.codec.Append(nil, &r)
+		require.NoError(t, err)
+		old = binary.LittleEndian.AppendUint32(old, uint32(len(body)))
+		old = append(binary.LittleEndian.AppendUint32(old, crc32.ChecksumIEEE(body)), body...)
+	}
+	for cut, want := range []int{3, 2} {
+		n, err := open(old[:len(old)-cut])
+		require.NoError(t, err)
+		require.Equal(t, want, n)
+	}
+	for bit := range 8 * len(old) {
+		old[bit/8] ^= 1 << (bit % 8)
+		_, err := open(old)
+		require.ErrorContains(t, err, "offset", "bit %d", bit)
+		old[bit/8] ^= 1 << (bit % 8)
+	}
+}
+
+type unreadable struct{ *disk.Volume }
+
+func (unreadable) Read(string) ([]byte, bool) { return nil, false }
+
+func TestFailedReadIsNoEmptyJournal(t *testing.T) {
+	v := newDisk().Open()
+	require.NoError(t, v.Append(file, []byte("records")))
+	_, _, err := openJournal[string](unreadable{v})
+	require.ErrorIs(t, err, wal.ErrRead)
 }

@@ -2,11 +2,16 @@ package adapt
 
 import (
 	"bytes"
+	"encoding/binary"
+	"hash/crc32"
+	"log/slog"
 	"maps"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labgob/wal"
+	"6.824/labgob/wal/waltest"
 	"6.824/raft"
 )
 
@@ -49,6 +54,43 @@ func TestStoreAfterTornWrite(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, map[string][]byte{"term": {4}, "vote": {2}}, maps.Collect(s.All()))
 	}
+}
+
+func TestStoreTellsTornFromDamaged(t *testing.T) {
+	defer slog.SetLogLoggerLevel(slog.SetLogLoggerLevel(slog.LevelError))
+	disk := &slowpoke{}
+	s, err := OpenStore(disk)
+	require.NoError(t, err)
+	for _, key := range []string{"term", "vote", "log"} {
+		require.NoError(t, s.Write(map[string][]byte{key: {0}}))
+	}
+	waltest.Check(t, wal.Scanner{}, disk.state, func(log []byte) (int, error) {
+		s, err := OpenStore(&slowpoke{state: log})
+		if err != nil {
+			return 0, err
+		}
+		return len(s.values), nil
+	})
+	_, err = OpenStore(unreadable{disk})
+	require.ErrorIs(t, err, wal.ErrRead)
+}
+
+type unreadable struct{ raft.Storage }
+
+func (unreadable) State() []byte { return nil }
+
+func TestStoreOfReleaseOpens(t *testing.T) {
+	body, err := changes.Append(nil, map[string][]byte{"term": {1}})
+	require.NoError(t, err)
+	old := binary.LittleEndian.AppendUint32(nil, uint32(len(body)))
+	old = append(binary.LittleEndian.AppendUint32(old, crc32.ChecksumIEEE(body)), body...)
+	disk := &slowpoke{state: old}
+	s, err := OpenStore(disk)
+	require.NoError(t, err)
+	require.NoError(t, s.Write(map[string][]byte{"vote": {2}}))
+	s, err = OpenStore(disk)
+	require.NoError(t, err)
+	require.Equal(t, map[string][]byte{"term": {1}, "vote": {2}}, maps.Collect(s.All()))
 }
 
 func TestStoreForgetsWhatIsObsolete(t *testing.T) {

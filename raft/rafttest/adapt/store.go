@@ -1,15 +1,15 @@
 package adapt
 
 import (
-	"encoding/binary"
 	"errors"
-	"hash/crc32"
+	"fmt"
 	"iter"
 	"maps"
 	"reflect"
 	"slices"
 
 	"6.824/labgob"
+	"6.824/labgob/wal"
 	"6.824/labrpc/loop"
 	"6.824/raft"
 )
@@ -27,8 +27,7 @@ type Store struct {
 	live   int // size of the values and their keys
 }
 
-// The state is a sequence of records. Each has the size of its content and a checksum, 4 bytes
-// each, and then a map with the changes, encoded by this codec.
+// The state is a log of package wal. Each record is a map with changes, encoded by this codec.
 var changes = codecFor[map[string][]byte]()
 
 func codecFor[T any]() *labgob.Codec {
@@ -39,29 +38,27 @@ func codecFor[T any]() *labgob.Codec {
 	return c
 }
 
-const recordHeader = 8
-
-// OpenStore reads what earlier processes have written.
+// OpenStore reads what earlier processes have written. It cuts a torn tail, with a warning to the
+// default logger, and returns an error for other damage.
 func OpenStore(disk raft.Storage) (*Store, error) {
 	s := &Store{disk: disk, values: map[string][]byte{}}
 	state := disk.State()
-	rest := state
-	for len(rest) >= recordHeader {
-		size := binary.LittleEndian.Uint32(rest)
-		sum := binary.LittleEndian.Uint32(rest[4:])
-		if uint64(len(rest)-recordHeader) < uint64(size) {
-			break
-		}
-		content := rest[recordHeader : recordHeader+size]
-		var batch map[string][]byte
-		if crc32.ChecksumIEEE(content) != sum || changes.Decode(content, &batch) != nil {
-			break
-		}
-		s.change(batch)
-		rest = rest[recordHeader+size:]
+	if err := wal.CheckRead(disk, "the store", state, disk.StateSize()); err != nil {
+		return nil, err
 	}
-	if len(rest) > 0 { // a crash has cut the last write short
-		return s, alive(disk.Replace(state[:len(state)-len(rest)], nil))
+	framing := wal.Detect(state, wal.Plain)
+	size, err := wal.Scanner{Framing: framing}.Scan(state, func(body []byte) error {
+		var batch map[string][]byte
+		err := changes.Decode(body, &batch)
+		s.change(batch)
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("corrupt store: %w", err)
+	}
+	wal.LogCut(nil, "the store", size, len(state))
+	if size < len(state) || framing != wal.Binary {
+		return s, s.rewrite(nil)
 	}
 	return s, nil
 }
@@ -82,9 +79,12 @@ func (s *Store) Write(batch map[string][]byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.change(batch)
-	b := record(batch)
+	b, err := record(batch)
+	if err != nil {
+		return err
+	}
 	if s.disk.StateSize()+len(b) > s.live*3/2+512 { // a third of it is obsolete
-		return alive(s.disk.Replace(record(s.values), nil))
+		return s.rewrite(nil)
 	}
 	return alive(errors.Join(s.disk.Append(b), s.disk.Sync()))
 }
@@ -94,7 +94,16 @@ func (s *Store) WriteSnapshot(batch map[string][]byte, snapshot []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.change(batch)
-	return alive(s.disk.Replace(record(s.values), snapshot))
+	return s.rewrite(snapshot)
+}
+
+// rewrite replaces the state with one record, and the snapshot unless it is nil.
+func (s *Store) rewrite(snapshot []byte) error {
+	b, err := record(s.values)
+	if err != nil {
+		return err
+	}
+	return alive(s.disk.Replace(b, snapshot))
 }
 
 func (s *Store) change(batch map[string][]byte) {
@@ -110,14 +119,12 @@ func (s *Store) change(batch map[string][]byte) {
 	}
 }
 
-func record(batch map[string][]byte) []byte {
-	b, err := changes.Append(make([]byte, recordHeader), batch)
+func record(batch map[string][]byte) ([]byte, error) {
+	b, err := changes.Append(wal.Begin(nil), batch)
 	if err != nil {
-		panic(err) // a map of bytes can always be encoded
+		return nil, err
 	}
-	binary.LittleEndian.PutUint32(b, uint32(len(b)-recordHeader))
-	binary.LittleEndian.PutUint32(b[4:], crc32.ChecksumIEEE(b[recordHeader:]))
-	return b
+	return wal.End(b, 0)
 }
 
 // alive drops the error of a disk whose machine has crashed.
