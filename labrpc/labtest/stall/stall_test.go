@@ -11,7 +11,7 @@ import (
 	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/stall"
-	"6.824/raft/rafttest/adapt/sync"
+	"6.824/labrpc/labtest/standin/sync"
 )
 
 const ms = time.Millisecond

@@ -11,7 +11,7 @@ import (
 )
 
 // clocks returns the edits for code that relies on a clock that moves while it runs: see package
-// raft/rafttest/adapt/clock.
+// labrpc/labtest/standin/clock.
 func (w *writer) clocks(file *ast.File) []edit {
 	if w.lab.name == "mr" { // it runs in real time
 		return nil
@@ -21,7 +21,7 @@ func (w *writer) clocks(file *ast.File) []edit {
 		return nil
 	}
 	return append(edits, edit{file.Name.End(), 0,
-		fmt.Sprintf("; import labclock %q", w.kit.Path+"/raft/rafttest/adapt/clock")})
+		fmt.Sprintf("; import labclock %q", w.kit.Path+"/labrpc/labtest/standin/clock")})
 }
 
 // sleeps returns the edits that make sleeps end a little late, as real ones do.

@@ -38,5 +38,5 @@
 //
 // [Repo.WriteOwn] writes a module in which the repository's own tests are scenarios. Their package
 // testing, network and tester have stand-ins too, and what would end the process ends the run. See
-// package own in raft/rafttest/adapt.
+// package own in labrpc/labtest/standin.
 package course

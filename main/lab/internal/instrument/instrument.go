@@ -24,7 +24,7 @@ import (
 // The packages that instrumented code imports.
 const (
 	stallPackage = "6.824/labrpc/labtest/stall"
-	syncPackage  = "6.824/raft/rafttest/adapt/sync"
+	syncPackage  = "6.824/labrpc/labtest/standin/sync"
 )
 
 // Package instruments the files of a package, by path, and returns those that have changed.
@@ -117,7 +117,7 @@ func (f *file) instrument() {
 func (f *file) durableLocks() {
 	for _, spec := range f.Imports {
 		path, _ := strconv.Unquote(spec.Path.Value)
-		if path == "sync" {
+		if path == "sync" || path == "6.824/raft/rafttest/adapt/sync" { // which only forwards
 			path = syncPackage
 			f.edits = append(f.edits,
 				edit{spec.Path.Pos(), len(spec.Path.Value), strconv.Quote(path)})

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-const printedPackage = "6.824/raft/rafttest/adapt/printed"
+const printedPackage = "6.824/labrpc/labtest/standin/printed"
 
 // writerFirst are the functions whose first argument is where a logger writes, with the number of
 // their arguments. The simulator sees to the standard logger's default.

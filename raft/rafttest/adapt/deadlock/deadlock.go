@@ -7,7 +7,7 @@ import (
 	"io"
 	"time"
 
-	"6.824/raft/rafttest/adapt/sync"
+	"6.824/labrpc/labtest/standin/sync"
 )
 
 // The types of package sync.

@@ -4,7 +4,7 @@ package testing
 import (
 	"testing"
 
-	"6.824/raft/rafttest/adapt/own"
+	"6.824/labrpc/labtest/standin/own"
 )
 
 // A T is a test.

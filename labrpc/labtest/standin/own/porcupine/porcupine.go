@@ -9,7 +9,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"6.824/raft/rafttest/adapt/own"
+	"6.824/labrpc/labtest/standin/own"
 )
 
 // The types of the package that this one replaces.

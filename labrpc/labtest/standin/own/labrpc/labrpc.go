@@ -4,7 +4,7 @@ package labrpc
 
 import (
 	"6.824/labrpc"
-	"6.824/raft/rafttest/adapt/own"
+	"6.824/labrpc/labtest/standin/own"
 )
 
 // The types of the package that this one replaces, except that of networks.

@@ -53,8 +53,8 @@ func here() (p place) {
 func (p place) String() string {
 	for frames := runtime.CallersFrames(p[:]); ; {
 		f, more := frames.Next()
-		if !strings.Contains(f.Function, "/adapt/sync.(*") &&
-			!strings.HasSuffix(f.Function, "/adapt/sync.here") {
+		if !strings.Contains(f.Function, "/standin/sync.(*") &&
+			!strings.HasSuffix(f.Function, "/standin/sync.here") {
 			return fmt.Sprintf("%s (%s:%d)", path.Base(f.Function), path.Base(f.File), f.Line)
 		}
 		if !more {

@@ -1,0 +1,21 @@
+// Package labrpc has moved.
+//
+// Deprecated: Use 6.824/labrpc/labtest/standin/own/labrpc.
+package labrpc
+
+import (
+	moved "6.824/labrpc/labtest/standin/own/labrpc"
+)
+
+type (
+	Network   = moved.Network
+	ClientEnd = moved.ClientEnd
+	Server    = moved.Server
+	Service   = moved.Service
+)
+
+func MakeNetwork() *Network { return moved.MakeNetwork() }
+
+func MakeServer() *Server { return moved.MakeServer() }
+
+func MakeService(rcvr any) *Service { return moved.MakeService(rcvr) }

@@ -1,0 +1,22 @@
+// Package testing has moved.
+//
+// Deprecated: Use 6.824/labrpc/labtest/standin/own/testing.
+package testing
+
+import (
+	moved "6.824/labrpc/labtest/standin/own/testing"
+)
+
+type (
+	T  = moved.T
+	B  = moved.B
+	F  = moved.F
+	M  = moved.M
+	TB = moved.TB
+)
+
+func Short() bool { return moved.Short() }
+
+func Verbose() bool { return moved.Verbose() }
+
+func Testing() bool { return moved.Testing() }
