@@ -15,13 +15,29 @@ HISTORIES = ./raft:TestSwarm ./kvraft:TestOnePartition3A ./shardctrler:TestBasic
             ./shardkv:TestStaticShards ./pow:TestConverge ./mr:TestWordCount
 PLATFORMS = linux/386 windows/amd64 darwin/arm64 freebsd/amd64
 
+# Where `make dist` writes its archives, and for which platforms.
+DIST    ?= dist
+TARGETS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
+
 # The nested modules, which have the heavy dependencies.
 MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*')))
 
 .PHONY: all test race bench cover lint lint-race lint-modules lint-js compat fmt mutants peers \
-        stalls foreign today browser beam anywhere help
+        stalls foreign today browser beam anywhere install dist check-install have-go help
 
 all: lint test
+
+install: have-go ## the commands, into GOBIN; they keep working without this folder
+	$(GO) run ./main/lab/install
+
+dist: have-go ## archives of the commands for TARGETS, with checksums
+	$(GO) run ./main/lab/install -dist "$(DIST)" $(TARGETS)
+
+check-install: ## each way to install, and the handouts, without this folder and without a network
+	$(GO) test -tags installed -count=1 -timeout $(TIMEOUT) ./main/lab/install $(TESTFLAGS)
+
+have-go:
+	$(if $(shell command -v $(GO) 2>/dev/null),,$(error no Go on PATH: see https://go.dev/dl))
 
 test: ## the tests of the root module
 	$(GO) test $(PKG) -timeout $(TIMEOUT) $(TESTFLAGS)
@@ -30,7 +46,7 @@ test: ## the tests of the root module
 # memory for each allocation of more than 64 KiB.
 race: export GORACE ?= atexit_sleep_ms=0 clear_shadow_mmap_threshold=16777216
 # Compilers are faster if they collect less garbage, but tests are not.
-race: export GOFLAGS := $(shell $(GO) env GOFLAGS) "-toolexec=env GOGC=400"
+race: export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) "-toolexec=env GOGC=400"
 # Planted races run only here. Three tests run only in `make test`: TestFloods and
 # TestRunDoesNotAllocate measure what the detector distorts, and TestTours runs other programs.
 race: ## the tests of the root module with the race detector, on the same seeds

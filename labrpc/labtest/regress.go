@@ -13,6 +13,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
+	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
 )
@@ -130,7 +131,7 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 		sc.Limit = defaultLimit
 	}
 	r := &runner{t: t, suite: s, sc: sc, seed: c.Seed, plan: &c.Plan,
-		again: "lab replay " + quoted(fromRoot(path))}
+		again: "lab replay " + shell.Path(fromRoot(path))}
 	s.onACore(func() {
 		res = r.failing(c.Check, func() *result { return r.once(*flags.trace, nil) })
 	})

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
@@ -64,27 +65,19 @@ func reproCommand(r *runner) string {
 		return r.again
 	}
 	if *flags.again != "" {
-		return strings.NewReplacer("{scenario}", r.sc.Name, "{seed}", fmt.Sprint(r.seed)).
-			Replace(*flags.again)
+		return strings.NewReplacer("{scenario}", shell.Quote(r.sc.Name),
+			"{seed}", fmt.Sprint(r.seed)).Replace(*flags.again)
 	}
 	race := ""
 	if raceEnabled {
 		race = " -race"
 	}
-	cmd := fmt.Sprintf("go test %s%s -run '%s' -lab.seed=%d",
-		packageDir(), race, runPattern(r.t.Name()), r.seed)
+	cmd := fmt.Sprintf("go test %s%s -run %s -lab.seed=%d",
+		shell.Quote(packageDir()), race, shell.Quote(runPattern(r.t.Name())), r.seed)
 	if *flags.faults != "" {
-		cmd += " -lab.faults=" + quoted(*flags.faults)
+		cmd += " -lab.faults=" + shell.Path(*flags.faults)
 	}
 	return cmd
-}
-
-// quoted returns a path as one word of a shell.
-func quoted(path string) string {
-	if strings.ContainsAny(path, " \t\n'\"`$&;|<>()*?[]{}#!") {
-		return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
-	}
-	return path
 }
 
 // runPattern is the argument of -run that selects exactly this test.

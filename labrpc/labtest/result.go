@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -135,7 +136,7 @@ func (res *result) addShrunk(r *runner, s *shrink.Result) {
 		return
 	}
 	small := *r
-	small.again = "lab replay " + quoted(file)
+	small.again = "lab replay " + shell.Path(file)
 	res.Shrunk = &contract.Shrunk{
 		Story: small.story(s.Case, dir), What: s.Outcome.Violation.Text, File: file,
 		Digest: s.Case.Digest, Played: s.Case.Played,

@@ -24,6 +24,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"6.824/main/internal/program"
 )
 
 func main() {
@@ -51,6 +53,9 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	if len(args) == 0 {
 		fmt.Fprint(stderr, usage)
 		return badUse
+	}
+	if program.AnswerVersion(stdout, "pow", args) {
+		return good
 	}
 	switch args[0] {
 	case "verify-headers":

@@ -15,9 +15,9 @@ const keep = 7 * 24 * time.Hour
 var dirName = regexp.MustCompile(`^\d{4}-\d{6}-\d+$`)
 
 // NewDir returns a directory for the traces of this process, which it does not create: it is below
-// lab.trace in [os.TempDir], so that no process overwrites another's. It removes old ones.
+// lab.trace-UID in [os.TempDir], so that no process overwrites another's. It removes old ones.
 func NewDir() string {
-	all := filepath.Join(os.TempDir(), "lab.trace")
+	all := userDir(os.Getuid())
 	dirs, _ := os.ReadDir(all) // there may be none yet
 	for _, dir := range dirs {
 		info, err := dir.Info()
@@ -26,4 +26,16 @@ func NewDir() string {
 		}
 	}
 	return filepath.Join(all, fmt.Sprintf("%s-%d", time.Now().Format("0102-150405"), os.Getpid()))
+}
+
+// userDir returns the directory for all traces of a user. It avoids a name that somebody else has
+// taken, since all users share the temporary directory.
+func userDir(uid int) string {
+	first := filepath.Join(os.TempDir(), fmt.Sprint("lab.trace-", max(uid, 0))) // -1 on Windows
+	for dir, n := first, 2; ; dir, n = fmt.Sprint(first, "-", n), n+1 {
+		info, err := os.Lstat(dir)
+		if err != nil || info.IsDir() && ownedBy(info, uid) {
+			return dir
+		}
+	}
 }

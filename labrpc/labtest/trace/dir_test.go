@@ -12,7 +12,7 @@ import (
 // Only the directories of old processes are removed, and nothing that is not a process's.
 func TestOldTracesAreRemoved(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
-	all := filepath.Join(os.TempDir(), "lab.trace")
+	all := userDir(os.Getuid())
 	old, recent := time.Now().Add(-2*keep), time.Now().Add(-keep/2)
 	for name, at := range map[string]time.Time{
 		"0102-030405-67": old, "0203-040506-78": recent, "mine": old,

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"6.824/main/internal/mrtext"
+	"6.824/main/internal/program"
 	"6.824/mr"
 	"6.824/mr/apps"
 )
@@ -46,6 +47,9 @@ var ErrInterrupted = errors.New("interrupted")
 // Main runs a command and exits with its status: 0 if it has succeeded or printed help, 2 after an
 // error of the command line, 130 after [ErrInterrupted], and 1 after any other error.
 func Main(name string, run func(args []string) error) {
+	if program.AnswerVersion(os.Stdout, name, os.Args[1:]) {
+		os.Exit(0)
+	}
 	err := run(os.Args[1:])
 	if err == nil || errors.Is(err, flag.ErrHelp) {
 		os.Exit(0)

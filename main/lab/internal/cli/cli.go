@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"6.824/main/internal/interrupt"
+	"6.824/main/internal/program"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/suites"
@@ -35,6 +36,7 @@ const usage = `lab runs the test suites of 6.824.
   lab tour LAB [-o FILE]              make a page that explains a lab by recorded runs
   lab new LAB DIRECTORY               begin a lab of your own: what its tests need, to be filled in
   lab completion bash|zsh|fish        print the script that completes these in a shell
+  lab version                         print the version
 
 A suite is a lab, such as raft, or the directory of a package whose tests run one, such
 as ./mypkg. Patterns work, too: lab run 'raft/Snapshot*'. In a folder of your own code,
@@ -60,6 +62,9 @@ var (
 func Main(ctx context.Context, args []string, stdout, stderr screen.Screen) int {
 	out := &checked{Writer: stdout.Writer}
 	stdout.Writer = out
+	if len(args) > 0 && args[0] != "grade" { // a grade is read on another machine
+		stdout.Writer = pasteable{out, program.Invocation("lab")}
+	}
 	status := statusOf(ctx, dispatch(ctx, args, stdout), stderr)
 	if out.err != nil && !errors.Is(out.err, syscall.EPIPE) {
 		fmt.Fprintf(stderr, "lab: standard output: %v\n", out.err)
@@ -108,10 +113,13 @@ func dispatch(ctx context.Context, args []string, out screen.Screen) error {
 		fmt.Fprint(out, usage)
 		return nil
 	}
+	if program.AnswerVersion(out, "lab", args) {
+		return nil
+	}
 	commands := map[string]func(context.Context, []string, screen.Screen) error{
 		"list": list, "run": run, "replay": replay, "merge": merge, "view": show, "diff": diff,
 		"mutants": hunt, "new": begin, "grade": gradeCommand, "tour": writeTour,
-		"completion": completion,
+		"completion": completion, "version": printVersion,
 	}
 	switch name := args[0]; name {
 	case "help", "-h", "-help", "--help":

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 
 	"6.824/labrpc/labtest/shell"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/suites"
 )
 
@@ -64,7 +64,7 @@ func (h *house) openCourse(ctx context.Context, repo *course.Repo, args []string
 		if s.Name == "mr" && len(chosen) > 1 {
 			if repo.Dir(s.Name) != "" {
 				h.skipped = append(h.skipped,
-					"mr: it has no seeds; see lab run mr -code "+repo.String())
+					"mr: it has no seeds; see lab run mr -code "+quoted(repo.String()))
 			}
 			continue
 		}
@@ -128,7 +128,7 @@ func (h *house) buildCourse(ctx context.Context, i int, s suites.Suite, opt goto
 	write func(course.Kit) (*course.Written, error)) (*opened, *course.Written, error) {
 	var first error
 	for _, tester := range testers {
-		ready, err := write(course.Kit{Path: suites.Module, Dir: h.catalog.Labs[0].Root,
+		ready, err := write(course.Kit{Path: suites.Module, Dir: h.catalog.Root,
 			Tester: tester})
 		if err != nil {
 			return nil, nil, err
@@ -169,14 +169,7 @@ func within(t gotool.Tool, dir string) gotool.Tool {
 // sourceTree returns the directory of the module that lab was built from, "" if that is not known
 // or gone. So lab finds its suites when it runs in the repository under test.
 func sourceTree() string {
-	_, file, _, _ := runtime.Caller(0)
-	dir := file
-	for range strings.Count("main/lab/internal/cli/code.go", "/") + 1 {
-		dir = filepath.Dir(dir)
-	}
-	if _, err := os.Stat(file); err != nil || !filepath.IsAbs(file) {
-		return ""
-	}
+	dir, _ := home.Own() // newHouse reports the error, unless the current module has the sources
 	return dir
 }
 

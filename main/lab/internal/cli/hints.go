@@ -128,7 +128,7 @@ func loadGuide(catalog *suites.Catalog, suite string) (g *guide, err error) {
 	if len(catalog.Labs) == 0 {
 		return &guide{book: &hints.Book{}}, nil
 	}
-	root := catalog.Labs[0].Root
+	root := catalog.Root
 	for _, dir := range []string{"main/agreement/agreetest", "main/6.5840/versiontest",
 		"labrpc/labtest"} {
 		dirs = append(dirs, filepath.Join(root, filepath.FromSlash(dir)))

@@ -9,8 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/shell"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/skeleton"
 	"6.824/main/lab/internal/suites"
 )
@@ -18,7 +19,7 @@ import (
 // begin starts a module for a lab of one's own.
 func begin(ctx context.Context, args []string, out screen.Screen) error {
 	f := flag.NewFlagSet("lab new", flag.ContinueOnError)
-	rest, err := parse(f, "LAB DIRECTORY", args, 2, out)
+	rest, err := parse(f, "new LAB DIRECTORY", args, 2, out)
 	if err != nil {
 		return err
 	}
@@ -32,7 +33,7 @@ func begin(ctx context.Context, args []string, out screen.Screen) error {
 		return &suites.UnknownError{What: "lab", Name: lab, Near: suites.Near(lab, known),
 			Known: known}
 	}
-	kit, err := source(ctx)
+	kit, err := home.Find(ctx)
 	if err != nil {
 		return err
 	}
@@ -41,22 +42,6 @@ func begin(ctx context.Context, args []string, out screen.Screen) error {
 	}
 	readme, _ := os.ReadFile(filepath.Join(dir, "README.md"))
 	fmt.Fprintf(out, "%s\nThis is the README.md of your new lab. Go there first:\n\n    cd %s\n",
-		readme, dir)
+		readme, shell.Path(dir))
 	return nil
-}
-
-// source returns the directory of this module's source.
-func source(ctx context.Context) (string, error) {
-	tool, err := gotool.Find()
-	if err != nil {
-		return "", err
-	}
-	found, err := tool.List(ctx, suites.Module+"/labrpc")
-	if err != nil {
-		return "", err
-	}
-	if len(found) != 1 || found[0].Module == nil || found[0].Module.Dir == "" {
-		return "", fmt.Errorf("module %s not found: run lab in its source tree", suites.Module)
-	}
-	return found[0].Module.Dir, nil
 }

@@ -10,11 +10,13 @@ import (
 	"strings"
 	"sync"
 
+	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/interrupt"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
@@ -59,13 +61,18 @@ func openHouse(ctx context.Context, args []string, opt gotool.BuildOptions,
 	return h, all, nil
 }
 
-// newHouse finds the labs of the module in a directory; "" means the current one.
+// newHouse finds the labs that the module in a directory uses, or else lab's own; "" means the
+// current directory.
 func newHouse(ctx context.Context, dir string, out screen.Screen) (*house, error) {
 	tool, err := gotool.Find()
 	if err != nil {
 		return nil, err
 	}
-	tool = tool.In(dir)
+	root, err := home.From(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+	tool = tool.InTree(root)
 	catalog, err := suites.Load(ctx, tool)
 	if err != nil {
 		return nil, err
@@ -165,9 +172,9 @@ func (h *house) build(ctx context.Context, i int, s suites.Suite,
 		Contained: h.contained,
 		Traces:    filepath.Join(h.traces, strings.ReplaceAll(filepath.Clean(s.Name), "/", "_")),
 	}
-	// go test has the stock runtime, and takes no path into another module.
-	if opt = h.options(s, opt); opt.Seeded || s.Within != "" {
-		b.Again = fmt.Sprintf("lab run %s/{scenario} -seed {seed}", quoted(s.Name))
+	// go test has the stock runtime, and its command works only at the root of the module.
+	if opt = h.options(s, opt); opt.Seeded || !suites.SameDir(s.Root, ".") {
+		b.Again = fmt.Sprintf("lab run %s/{scenario} -seed {seed}", shell.Quote(s.Name))
 		if opt.Race {
 			b.Again += " -race"
 		}

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -32,11 +33,7 @@ func writeTour(ctx context.Context, args []string, out screen.Screen) error {
 	if err != nil {
 		return err
 	}
-	root, err := source(ctx)
-	if err != nil {
-		return err
-	}
-	h, err := newHouse(ctx, root, out)
+	h, err := newHouse(ctx, "", out)
 	if err != nil {
 		return err
 	}
@@ -58,7 +55,7 @@ func writeTour(ctx context.Context, args []string, out screen.Screen) error {
 		return &suites.UnknownError{What: "tour", Name: lab, Near: suites.Near(lab, known),
 			Known: known}
 	}
-	t, err := readTour(root, labs[i])
+	t, err := readTour(h.catalog.Root, labs[i])
 	if err != nil {
 		return err
 	}
@@ -213,9 +210,9 @@ func (h *house) record(ctx context.Context, recipe []byte,
 	if result.Replayed == "" {
 		return nil, errors.New(complaint(outcome.Output, file, c))
 	}
-	found, err := filepath.Glob(filepath.Join(dir, "*.jsonl"))
+	found, err := fs.Glob(os.DirFS(dir), "*.jsonl")
 	if err != nil || len(found) == 0 {
 		return nil, errors.Join(err, errors.New("the run left no trace"))
 	}
-	return trace.Read(found[0])
+	return trace.Read(filepath.Join(dir, found[0]))
 }

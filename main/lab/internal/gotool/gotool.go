@@ -3,6 +3,7 @@ package gotool
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -66,12 +67,22 @@ type Tool struct {
 	path string
 	dir  string   // "" means the current directory
 	env  []string // beside our own
+	tree string   // see [Tool.InTree]
 }
 
 // In returns a tool that works in another directory, with further environment variables.
 func (t Tool) In(dir string, env ...string) Tool {
 	t.dir, t.env = dir, env
 	return t
+}
+
+// InTree returns a tool that works in our source tree. Whenever it works there or below, it ignores
+// a go.work above the tree, which would not list it.
+func (t Tool) InTree(root string) Tool {
+	if _, err := os.Stat(filepath.Join(root, "go.work")); err != nil {
+		t.tree = root
+	}
+	return t.In(root)
 }
 
 // Find finds the go command on PATH.
@@ -179,6 +190,16 @@ func (t Tool) build(ctx context.Context, pkg, out string, opt BuildOptions) erro
 	return nil
 }
 
+// Output runs the go command and returns its standard output, trimmed, even if it fails.
+func (t Tool) Output(ctx context.Context, args ...string) (string, error) {
+	out, errOut, err := t.run(ctx, nil, args...)
+	if err != nil {
+		reason := cmp.Or(strings.TrimSpace(string(errOut)), err.Error())
+		err = cmp.Or(ctx.Err(), fmt.Errorf("go %s: %s", args[0], reason))
+	}
+	return strings.TrimSpace(string(out)), err
+}
+
 func (t Tool) run(ctx context.Context, env []string, args ...string) (stdout, stderr []byte,
 	err error) {
 	cmd := exec.CommandContext(ctx, t.path, args...)
@@ -187,6 +208,10 @@ func (t Tool) run(ctx context.Context, env []string, args ...string) (stdout, st
 	if t.dir != "" {
 		cmd.Dir = t.dir
 		cmd.Env = append(cmd.Env, "PWD="+t.dir)
+	}
+	rel, err := filepath.Rel(t.tree, t.dir)
+	if t.tree != "" && err == nil && filepath.IsLocal(rel) {
+		cmd.Env = append(cmd.Env, "GOWORK=off")
 	}
 	// unlike a kill, an interrupt lets it remove its work directory
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }

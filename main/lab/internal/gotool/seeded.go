@@ -93,13 +93,22 @@ func (t Tool) seededRuntime(ctx context.Context, scratch string) (Tool, map[stri
 	return t, files, err
 }
 
+// CacheDir returns lab's folder in the user's cache, or the one that LAB_CACHE names.
+func CacheDir() (string, error) {
+	if dir := os.Getenv("LAB_CACHE"); dir != "" {
+		return filepath.Abs(dir)
+	}
+	dir, err := os.UserCacheDir()
+	return filepath.Join(dir, "6.824-lab"), err
+}
+
 // linkTo returns a link to a toolchain in the module cache, below which the go command takes no
 // overlay. The build cache and tracebacks know files by their paths, so the link stays in the
 // user's cache directory if possible.
 func linkTo(goroot, scratch string) (string, error) {
-	if cache, err := os.UserCacheDir(); err == nil {
+	if cache, err := CacheDir(); err == nil {
 		sum := sha256.Sum256([]byte(goroot))
-		link := filepath.Join(cache, "6.824-lab", fmt.Sprintf("go-%x", sum[:8]))
+		link := filepath.Join(cache, fmt.Sprintf("go-%x", sum[:8]))
 		_ = os.MkdirAll(filepath.Dir(link), 0o755)
 		_ = os.Symlink(goroot, link) // it usually exists
 		if target, _ := os.Readlink(link); target == goroot {

@@ -76,6 +76,9 @@ func (t Tool) instrument(ctx context.Context, pkg, dir string, opt BuildOptions)
 var ourFolders = []string{"kvraft", "labgob", "labrpc", "main", "mr", "pow", "raft", "shardctrler",
 	"shardkv"}
 
+// OurFolders returns the top-level folders of this module.
+func OurFolders() []string { return slices.Clone(ourFolders) }
+
 // underTest reports whether a package is the user's, a tiny implementation or, if these count, one
 // of our references. The network and the suites are none of that.
 func underTest(importPath string, references bool) bool {

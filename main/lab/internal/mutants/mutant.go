@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/lab/internal/patch"
 )
@@ -29,7 +30,7 @@ type Mutant struct {
 
 // Again returns the command that runs the suite against the mutant again and prints the failure.
 func (m *Mutant) Again(suite string) string {
-	return fmt.Sprintf("lab mutants %s -v -run '^%s$'", suite, regexp.QuoteMeta(m.Name))
+	return shell.Join("lab", "mutants", suite, "-v", "-run", "^"+regexp.QuoteMeta(m.Name)+"$")
 }
 
 // Load reads all mutants below a directory, *.patch, sorted by file name.

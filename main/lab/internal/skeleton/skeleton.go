@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/suites"
 )
 
@@ -54,9 +55,6 @@ func Write(lab, dir, kit string) error {
 	if err != nil {
 		return err
 	}
-	if near, err := filepath.Rel(dir, kit); err == nil {
-		kit = near
-	}
 	texts, err := read(lab)
 	if err != nil {
 		return fmt.Errorf("no skeleton for %q", lab)
@@ -69,8 +67,12 @@ func Write(lab, dir, kit string) error {
 		texts["README.md"] = slices.Concat(texts["README.md"],
 			bytes.ReplaceAll(failures, []byte("LAB"), []byte(tourOf(lab))))
 	}
-	texts["go.mod"] = fmt.Appendf(nil, "module example.com/%s\n\ngo 1.26\n%s\ntool %s/main/lab\n",
-		lab, Requirements(kit, newer), suites.Module)
+	if texts["go.mod"], err = goMod(lab, dir, kit, newer); err != nil {
+		return err
+	}
+	if texts["go.sum"], err = os.ReadFile(filepath.Join(kit, "go.sum")); err != nil {
+		return err
+	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
@@ -80,6 +82,22 @@ func Write(lab, dir, kit string) error {
 		}
 	}
 	return nil
+}
+
+// goMod returns the go.mod of a new module. It has all the requirements of the kit, so that the go
+// command has nothing to look up.
+func goMod(lab, dir, kit string, newer bool) ([]byte, error) {
+	ours, err := os.ReadFile(filepath.Join(kit, "go.mod"))
+	if err != nil {
+		return nil, err
+	}
+	// A checkout may move together with the module, but the cache stays where it is.
+	if near, err := filepath.Rel(dir, kit); err == nil && !home.IsCached(kit) {
+		kit = near
+	}
+	text := bytes.Replace(ours, []byte("module "+suites.Module),
+		[]byte("module example.com/"+lab), 1)
+	return fmt.Appendf(text, "%s\ntool %s/main/lab\n", Requirements(kit, newer), suites.Module), nil
 }
 
 // read returns the files of a lab by name. The Raft of 2025 has other types than that of 2022, and

@@ -16,7 +16,7 @@ const (
 	NewerDir = "main/" + Newer
 )
 
-// findNewer finds the module of the newer labs below this one. In the module cache there is none.
+// findNewer finds the module of the newer labs below this one.
 func (c *Catalog) findNewer(root string) {
 	dir := filepath.Join(root, NewerDir)
 	if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
@@ -26,7 +26,8 @@ func (c *Catalog) findNewer(root string) {
 
 // isNewer reports whether a directory is in the module of the newer labs.
 func (c *Catalog) isNewer(dir string) bool {
-	return c.newer != "" && strings.HasPrefix(dir+"/", c.newer+"/")
+	const slash = string(filepath.Separator)
+	return c.newer != "" && strings.HasPrefix(dir+slash, c.newer+slash)
 }
 
 // LoadNewer adds the newer labs to the catalog. It takes as long as [Load], so call it only for

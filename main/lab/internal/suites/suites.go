@@ -35,7 +35,7 @@ type Suite struct {
 	Dir        string
 	Root       string // the directory of its module
 	// Within is the directory in which the go command finds the package, if that is in another
-	// module; "" means the current one.
+	// module; "" means that of the catalog.
 	Within string
 	// directory of the conformance suite; "" if the package is not one of the labs
 	Conformance string
@@ -48,6 +48,7 @@ func (s Suite) Mutants() string { return filepath.Join(cmp.Or(s.Conformance, s.D
 
 // Catalog lists the suites of the module. Those of [Catalog.LoadNewer] are missing at first.
 type Catalog struct {
+	Root   string // the directory of the module
 	Labs   []Suite
 	Also   []Suite // packages that run a lab's suite against another implementation
 	tool   gotool.Tool
@@ -85,6 +86,7 @@ func Load(ctx context.Context, tool gotool.Tool) (*Catalog, error) {
 	}
 	c := &Catalog{tool: tool}
 	if m := packages[0].Module; m != nil {
+		c.Root = m.Dir
 		c.findNewer(m.Dir)
 	}
 	c.add(packages, Module, "", func(p string) string { return strings.TrimPrefix(p, protocols) })
@@ -200,7 +202,10 @@ func (c *Catalog) Match(ctx context.Context, arg string) (all []Suite, scenario 
 // exists.
 func (c *Catalog) Resolve(ctx context.Context, arg string) (s Suite, scenario string, err error) {
 	if isDir(arg) {
-		return c.resolveDir(ctx, arg)
+		if s, scenario, found := c.other(ctx, arg); found {
+			return s, scenario, nil
+		}
+		return c.resolveDir(ctx, filepath.ToSlash(arg))
 	}
 	arg = strings.Trim(arg, "/")
 	s, scenario, found := c.lab(arg)
@@ -237,8 +242,24 @@ func (c *Catalog) lab(arg string) (s Suite, scenario string, found bool) {
 	return s, scenario, found
 }
 
+// other returns the suite of [Catalog.Also] that arg begins with, and the scenario behind that, for
+// a user who is outside our source tree and so has no such directory.
+func (c *Catalog) other(ctx context.Context, arg string) (s Suite, scenario string, found bool) {
+	if strings.HasPrefix(arg, "./"+NewerDir+"/") && c.LoadNewer(ctx) != nil {
+		return Suite{}, "", false
+	}
+	for _, also := range c.Also {
+		rest, ok := strings.CutPrefix(arg+"/", also.Name+"/")
+		if _, err := os.Stat(also.Name); ok && err != nil && len(also.Name) > len(s.Name) {
+			s, scenario, found = also, strings.TrimSuffix(rest, "/"), true
+		}
+	}
+	return s, scenario, found
+}
+
 // isDir reports whether the go command would treat arg as a directory.
 func isDir(arg string) bool {
+	arg = filepath.ToSlash(arg)
 	return arg == "." || arg == ".." || strings.HasPrefix(arg, "./") ||
 		strings.HasPrefix(arg, "../") || filepath.IsAbs(arg)
 }
@@ -254,21 +275,21 @@ func (c *Catalog) resolveDir(ctx context.Context, arg string) (Suite, string, er
 		}
 		dir, scenario = strings.TrimRight(above, "/"), last
 	}
-	tool, within, pattern := c.tool, "", dir
-	if abs, err := filepath.Abs(dir); err == nil && c.isNewer(abs) {
-		if err := c.LoadNewer(ctx); err != nil {
-			return Suite{}, "", err
-		}
-		tool, within, pattern = c.tool.In(c.newer), c.newer, abs
+	abs, err := filepath.Abs(dir)
+	if err == nil && c.isNewer(abs) {
+		err = c.LoadNewer(ctx)
 	}
-	found, err := tool.List(ctx, pattern)
+	if err != nil {
+		return Suite{}, "", err
+	}
+	found, err := c.tool.In(abs).List(ctx, ".")
 	switch {
 	case err != nil:
 		return Suite{}, "", err
 	case len(found) != 1:
 		return Suite{}, "", fmt.Errorf("%s is not one package", dir)
 	case found[0].Dir == "" || found[0].ImportPath == "":
-		return Suite{}, "", fmt.Errorf("%s is not a package of this module", dir)
+		return Suite{}, "", fmt.Errorf("%s is not a package of a module", dir)
 	case !found[0].HasTests() && found[0].Error != nil:
 		return Suite{}, "", fmt.Errorf("%s: %s", dir, oneLine(found[0].Error.Err))
 	case !found[0].HasTests():
@@ -276,13 +297,22 @@ func (c *Catalog) resolveDir(ctx context.Context, arg string) (Suite, string, er
 			fmt.Errorf("%s has no tests; the README shows the few lines that run a suite", dir)
 	}
 	for _, lab := range c.Labs { // ./raft is raft
-		if lab.ImportPath == found[0].ImportPath {
+		if SameDir(lab.Dir, abs) {
 			return lab, scenario, nil
 		}
 	}
 	s := newSuite(dir, found[0])
-	s.Within = within
+	if !SameDir(s.Root, c.Root) {
+		s.Within = s.Root
+	}
 	return s, scenario, nil
+}
+
+// SameDir reports whether two paths lead to the same directory.
+func SameDir(a, b string) bool {
+	x, errA := os.Stat(a)
+	y, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(x, y)
 }
 
 func hasTestFiles(dir string) bool {

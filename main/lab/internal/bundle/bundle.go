@@ -1,0 +1,131 @@
+// Package bundle builds the commands so that they work without a checkout: lab gets an archive of
+// the module's sources and dependencies, which package home unpacks.
+//
+// The archive enters the build through an overlay, so nothing is written into the source tree.
+// This package imports no other module, since it must run before any has been unpacked.
+package bundle
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/suites"
+)
+
+// A Target is a platform, as GOOS and GOARCH name it.
+type Target struct{ OS, Arch string }
+
+// embedding is the file that puts the archive into package home.
+const embedding = `package home
+
+import _ "embed"
+
+//go:embed bundled.zip
+var bundled string
+
+func init() { archive, archiveID = bundled, "%.8x" }
+`
+
+// A builder builds commands from one source tree.
+type builder struct {
+	tool          gotool.Tool
+	root, scratch string
+	files         Files
+}
+
+// withBuilder calls use with a builder for the tree at root.
+func withBuilder(ctx context.Context, root string, use func(*builder) error) (err error) {
+	b := &builder{root: root}
+	if b.tool, err = gotool.Find(); err != nil {
+		return err
+	}
+	if b.files, err = Read(ctx, root); err != nil {
+		return err
+	}
+	if b.scratch, err = os.MkdirTemp("", "lab-bundle-"); err != nil {
+		return err
+	}
+	defer os.RemoveAll(b.scratch)
+	if err := b.writeOverlay(); err != nil {
+		return err
+	}
+	return use(b)
+}
+
+func (b *builder) version() string { return string(b.files[VersionFile]) }
+func (b *builder) overlay() string { return filepath.Join(b.scratch, "overlay.json") }
+
+func (b *builder) writeOverlay() error {
+	archive, err := b.files.zip("")
+	if err != nil {
+		return err
+	}
+	added := Files{"bundled.zip": archive,
+		"bundled.go": fmt.Appendf(nil, embedding, sha256.Sum256(archive))}
+	replace := map[string]string{}
+	for name, data := range added {
+		file := filepath.Join(b.scratch, name)
+		replace[filepath.Join(b.root, "main/lab/internal/home", name)] = file
+		if err := os.WriteFile(file, data, 0o644); err != nil {
+			return err
+		}
+	}
+	text, err := json.Marshal(map[string]any{"Replace": replace})
+	return errors.Join(err, os.WriteFile(b.overlay(), text, 0o644))
+}
+
+// commands returns the packages of the commands that the tree has. A handout has only lab.
+func (b *builder) commands() (packages []string) {
+	for _, name := range []string{"lab", "agreement", "mr", "mrcoordinator", "mrsequential",
+		"mrworker", "pow"} {
+		if b.files["main/"+name+"/main.go"] != nil {
+			packages = append(packages, "./main/"+name)
+		}
+	}
+	return packages
+}
+
+// compile runs go build or go install.
+func (b *builder) compile(ctx context.Context, env []string, verb string, args ...string) error {
+	stamp := suites.Module + "/main/internal/program.version=" + b.version()
+	flags := []string{verb, "-overlay", b.overlay(), "-buildvcs=false", "-ldflags=-w -X " + stamp}
+	_, err := b.tool.In(b.root, append(env, "GOWORK=off")...).Output(ctx, append(flags, args...)...)
+	return err
+}
+
+// crossCompile builds static executables that contain no path of this machine.
+func (b *builder) crossCompile(ctx context.Context, t Target, out string, packages ...string) error {
+	return b.compile(ctx, []string{"GOOS=" + t.OS, "GOARCH=" + t.Arch, "CGO_ENABLED=0"}, "build",
+		slices.Concat([]string{"-trimpath", "-o", out}, packages)...)
+}
+
+// Build builds a self-contained lab from the tree at root, as the file out.
+func Build(ctx context.Context, root string, target Target, out string) error {
+	out, err := filepath.Abs(out)
+	if err != nil {
+		return err
+	}
+	return withBuilder(ctx, root, func(b *builder) error {
+		return b.crossCompile(ctx, target, out, "./main/lab")
+	})
+}
+
+// Install installs the commands where go install puts them, and returns the path of lab.
+func Install(ctx context.Context, root string) (lab string, err error) {
+	err = withBuilder(ctx, root, func(b *builder) error {
+		if err := b.compile(ctx, nil, "install", b.commands()...); err != nil {
+			return err
+		}
+		lab, err = b.tool.In(root, "GOWORK=off").Output(ctx, "list", "-buildvcs=false",
+			"-f={{.Target}}", "./main/lab")
+		return err
+	})
+	return lab, err
+}
