@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/home"
 )
 
 // manuals returns the texts of the repository, by path.
@@ -46,7 +47,7 @@ var (
 // TestManuals checks the commands of lab in all manuals, as they are printed there: each has the
 // flags, and there are such suites and scenarios. To run them takes too long.
 func TestManuals(t *testing.T) {
-	root, err := source(t.Context())
+	root, err := home.Find(t.Context())
 	require.NoError(t, err)
 	h, err := newHouse(t.Context(), root, screen.Plain(io.Discard))
 	require.NoError(t, err)

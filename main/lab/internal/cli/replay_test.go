@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 )
@@ -44,7 +45,7 @@ func TestReplay(t *testing.T) {
 
 // The newer labs are in a module of their own, and their cases name packages from there.
 func TestSuiteOfACase(t *testing.T) {
-	root, err := source(t.Context())
+	root, err := home.Find(t.Context())
 	require.NoError(t, err)
 	c := testbin.Case{Case: "raft/TestFigure82C", Package: "./raft"}
 	require.Equal(t, filepath.Join(root, "raft"), suiteOf(c, root))

@@ -46,7 +46,7 @@ func (h *house) openShard(ctx context.Context, share sweep.Share, path string, a
 		s := sweep.Suite{Package: o.binary.Package}
 		if path != "" {
 			var err error
-			if s.Code, err = h.tool.SourceSum(ctx, o.ImportPath); err != nil {
+			if s.Code, err = h.toolOf(o.Suite).SourceSum(ctx, o.ImportPath); err != nil {
 				return nil, err
 			}
 		}

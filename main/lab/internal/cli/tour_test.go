@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/tour"
 )
 
@@ -27,7 +28,7 @@ func TestTours(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds each lab, and six mutants of each")
 	}
-	root, err := source(t.Context())
+	root, err := home.Find(t.Context())
 	require.NoError(t, err)
 	h, err := newHouse(t.Context(), root, screen.Plain(io.Discard))
 	require.NoError(t, err)

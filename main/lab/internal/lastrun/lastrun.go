@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/runner"
 )
 
@@ -22,11 +23,7 @@ type record struct {
 
 // fileOf returns the file of a job's record. It stays the same when the code is edited.
 func fileOf(job runner.Job) (string, error) {
-	cache, err := os.UserCacheDir()
-	cache = filepath.Join(cache, "6.824-lab")
-	if dir := os.Getenv("LAB_CACHE"); dir != "" {
-		cache, err = dir, nil
-	}
+	cache, err := gotool.CacheDir()
 	b := job.Binary
 	sum := sha256.Sum256(fmt.Appendln(nil, cmp.Or(b.Code, b.Dir), b.Own, b.Stalls,
 		job.Scenario.Suite, job.Scenario.Test))

@@ -301,11 +301,16 @@ func (c *Catalog) resolveDir(ctx context.Context, arg string) (Suite, string, er
 			return lab, scenario, nil
 		}
 	}
-	s := newSuite(dir, found[0])
+	return c.suiteIn(dir, found[0]), scenario, nil
+}
+
+// suiteIn returns the suite of a package that may be in any module.
+func (c *Catalog) suiteIn(name string, p gotool.Package) Suite {
+	s := newSuite(name, p)
 	if !SameDir(s.Root, c.Root) {
 		s.Within = s.Root
 	}
-	return s, scenario, nil
+	return s
 }
 
 // SameDir reports whether two paths lead to the same directory.

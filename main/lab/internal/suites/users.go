@@ -47,7 +47,7 @@ func (c *Catalog) OfUser(ctx context.Context, root, cwd, arg string) (all []Suit
 		if !isDir(name) {
 			name = "./" + name
 		}
-		if all = append(all, newSuite(name, p)); filepath.IsLocal(rel) {
+		if all = append(all, c.suiteIn(name, p)); filepath.IsLocal(rel) {
 			near = append(near, all[len(all)-1])
 		}
 	}
