@@ -13,6 +13,11 @@ import (
 // Config is what [Make] can be told beyond the course's arguments. The zero value of every field
 // selects its default.
 type Config struct {
+	// Cluster names the cluster, and must be the same for all its servers. The disk keeps the name,
+	// and Make refuses a disk with another. Clusters without names are told apart as well, but
+	// only after their first commit, and only by asking other servers. See [Identity].
+	Cluster string
+
 	// ElectionTimeout is the minimum time without a leader after which a peer stands for election.
 	// Each timeout is drawn from [ElectionTimeout, 2*ElectionTimeout). All peers should have the
 	// same. The default is 300 ms, which suits networks that deliver within some 30 ms and still
@@ -30,14 +35,19 @@ type Config struct {
 	SnapshotRate int
 	// MaxTransferBytes is the maximum size of an encoded command and of a snapshot. Start and
 	// Snapshot refuse larger ones. It bounds what a faulty leader can make this peer buffer. All
-	// peers should have the same. The default is 1 GiB.
+	// peers should have the same: one that can't receive what its leader sends stops with
+	// [ErrSettings]. The default is 1 GiB.
 	MaxTransferBytes int
+	// DiskTimeout is how long a write may take before the disk counts as hung: see [ErrDiskHung].
+	// The default is ten election timeouts, and at least 3 s.
+	DiskTimeout time.Duration
 
 	// LeaseDrift makes [Raft.ReadIndex] faster while clocks can be trusted: a leader that a quorum
 	// has answered within an election timeout returns at once (dissertation §6.4.1). It is the
 	// most by which the pace of any server's clock may be wrong, 0.01 for one percent. It and
-	// ElectionTimeout must be the same for all. If a clock is worse, or stands still while its
-	// machine is suspended, reads may be stale. The default, 0, trusts no clock.
+	// ElectionTimeout must be the same for all, or servers refuse each other. If a clock is worse,
+	// or stands still while its machine is suspended, reads may be stale. The default, 0, trusts
+	// no clock.
 	LeaseDrift float64
 
 	// ForwardReads makes [Raft.ReadIndex] work at followers: they ask the leader for the index.
@@ -45,7 +55,7 @@ type Config struct {
 	ForwardReads bool
 
 	// Join makes the peer a server that joins a running cluster: it waits until a leader adds it.
-	// See [Raft.Change].
+	// See [Raft.Change]. It matters only at the first start: later, the disk knows.
 	Join bool
 	// Dial returns the end for calls to a server that is not among the peers that Make was given,
 	// or nil if there is none. It is called until it has returned an end.
@@ -67,8 +77,9 @@ type Config struct {
 	// it must not block, and may call no methods of the peer but GetState, Status, Err and Kill.
 	Observe func(Transition)
 	// ObserveRole is called whenever the peer enters another term, and when it gains or loses
-	// leadership, also when a leader fails. The rules of Observe apply. A service uses it to tell
-	// its clients at once that a command may never be committed.
+	// leadership, also when a leader fails or its disk hangs, and when [Status].Removed changes.
+	// The rules of Observe apply. A service uses it to tell its clients at once that a command may
+	// never be committed.
 	ObserveRole func(term int, leads bool)
 	// Logger receives fatal errors at the error level, and elections and snapshots at the debug
 	// level. The default is slog.Default().
@@ -88,6 +99,15 @@ func newConfig(change []func(*Config)) Config {
 	}
 	if c.MaxTransferBytes <= 0 {
 		c.MaxTransferBytes = consensus.DefaultMaxTransferBytes
+	}
+	if c.ElectionTimeout <= 0 {
+		c.ElectionTimeout = consensus.DefaultElectionTimeout
+	}
+	if c.Heartbeat <= 0 {
+		c.Heartbeat = consensus.DefaultHeartbeat
+	}
+	if c.DiskTimeout <= 0 {
+		c.DiskTimeout = 10 * max(c.ElectionTimeout, consensus.DefaultElectionTimeout)
 	}
 	if c.Host == nil {
 		c.Host = loop.Real

@@ -67,7 +67,7 @@ func TestGoingOnAfterTornWrite(t *testing.T) {
 			n.crash()
 			state := n.ps.ReadRaftState()
 			// an incomplete record
-			n.ps.SaveRaftState(append(state, state[len(state)-9:len(state)-1-round%7]...))
+			n.ps.SaveRaftState(append(state, state[:2+2*round]...))
 			n.start()
 			require.NoError(t, n.Err())
 			c.commit(-round)

@@ -5,7 +5,10 @@ import "6.824/raft/consensus"
 // A follower can answer linearizable reads, too: it asks the leader for the index, and the leader
 // confirms that it still leads after it was asked (dissertation §6.4).
 
-type readArgs struct{}
+type readArgs struct {
+	From   int
+	Header string `json:"-"`
+}
 
 // readReply answers a follower. The zero value means that the peer does not lead.
 type readReply struct {
@@ -14,8 +17,8 @@ type readReply struct {
 }
 
 // ForwardedRead returns a read index to a follower.
-func (rf *Raft) ForwardedRead(_ *readArgs, reply *readReply) {
-	w, ok := rf.ask(forwardedRead{})
+func (rf *Raft) ForwardedRead(args *readArgs, reply *readReply) {
+	w, ok := rf.ask(forwardedRead{readArgs: args})
 	if !ok {
 		return
 	}
@@ -24,7 +27,10 @@ func (rf *Raft) ForwardedRead(_ *readArgs, reply *readReply) {
 }
 
 // forwardedRead is a follower's read. It is not forwarded again.
-type forwardedRead struct{ consensus.Read }
+type forwardedRead struct {
+	consensus.Read
+	*readArgs
+}
 
 // confirmedRead is the leader's answer to this peer's own read.
 type confirmedRead struct {
@@ -43,8 +49,8 @@ func (l *driver) forward(w *waiter) bool {
 	if end == nil {
 		return false
 	}
-	reply := new(readReply)
-	end.Go("Raft.ForwardedRead", &readArgs{}, reply, func(err error) {
+	args, reply := &readArgs{l.rf.me, l.guard.header(leader)}, new(readReply)
+	end.Go("Raft.ForwardedRead", args, reply, func(err error) {
 		if err != nil {
 			*reply = readReply{}
 		}

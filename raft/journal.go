@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"fmt"
 	"hash/crc32"
 	"math/bits"
 	"time"
@@ -19,6 +20,7 @@ type journal struct {
 	sizes  sizes // of the log's entries on disk; almost everything else is garbage
 	rebase bool  // the next write must replace the state
 	buf    []byte
+	label  []byte // for the next write; nil if unchanged
 
 	outdated bool   // the state has a format that can't be appended to
 	migrated []byte // if not nil, the next write must replace the snapshot with it
@@ -54,6 +56,32 @@ func openJournal(ps *Persister) (*journal, recovered, error) {
 	// A torn record must be removed before another one follows it.
 	j.rebase = got.size == 0 || got.torn
 	return j, got, nil
+}
+
+// relabel sets the label that the next write saves. nil keeps the present one. A peer's first
+// write must have one.
+func (j *journal) relabel(label []byte) {
+	if j.label = label; label != nil {
+		j.base.label = label
+	}
+}
+
+// saveLabel saves a label and nothing else, as the journal's last write. It leaves alone a state
+// that is empty or has an earlier format.
+func (j *journal) saveLabel(label []byte) error {
+	rec, err := appendRecord(nil, label, nil, 0, nil)
+	if err != nil || j.outdated {
+		return err
+	}
+	if err := j.ps.hold(j.owner); err != nil {
+		return err
+	}
+	defer j.ps.release()
+	state := j.ps.ReadRaftState() // it may still end in a torn tail
+	if len(state) < j.size {
+		return fmt.Errorf("raft: read %d bytes of the state, want %d", len(state), j.size)
+	}
+	return j.ps.storage().Replace(append(state[:j.size], rec...), nil)
 }
 
 // begin begins to write the changes of out, all at once, and the next chunk of a snapshot. Without
@@ -116,11 +144,11 @@ func (j *journal) end() (err error) {
 // append prepares a record to be appended, at a cost that does not depend on the size of the
 // state. There is none if nothing has changed.
 func (j *journal) append(out *consensus.Output) error {
-	if out.HardState == nil && out.First == 0 {
+	if out.HardState == nil && out.First == 0 && j.label == nil {
 		j.rec = nil
 		return nil
 	}
-	rec, err := appendRecord(j.buf, out.HardState, out.First, out.Entries)
+	rec, err := appendRecord(j.buf, j.label, out.HardState, out.First, out.Entries)
 	if err != nil {
 		return err
 	}
@@ -137,7 +165,7 @@ func (j *journal) append(out *consensus.Output) error {
 			j.sizes.push(entrySize(e))
 		}
 	}
-	garbage := j.size - j.sizes.total
+	garbage := j.size - j.sizes.total - len(j.base.label)
 	j.rebase = garbage > minGarbage && garbage > j.size/2
 	return nil
 }
@@ -149,7 +177,7 @@ func (j *journal) replace(snap *consensus.Snapshot, last int,
 	j.migrated, j.outdated = nil, false
 	if snap != nil {
 		j.base = base{index: snap.Index, term: snap.Term, size: len(snap.Data),
-			members: snap.Members}
+			members: snap.Members, label: j.base.label}
 		if j.base.sum, j.promoting = j.staging.all(snap.Data); !j.promoting {
 			j.base.sum = crc32.Checksum(snap.Data, castagnoli)
 			if j.snapshot = snap.Data; j.snapshot == nil {

@@ -18,8 +18,10 @@ import (
 //
 //	body    = 'B' version base hard entries                 the base: only the first record
 //	        | 'A' first entries | 'H' hard [first entries]  an append
+//	        | 'L' length label append                       an append with a new label
 //	base    = snapshotIndex snapshotTerm snapshotSize checksum  of the snapshot (4 bytes)
 //	          length members                                empty unless they have changed
+//	          length label                                  whose disk this is: see label.encode
 //	hard    = term votedFor+1
 //	entries = any number, up to the end of the body: term 2*length+noOp data
 //
@@ -35,6 +37,7 @@ const (
 	kindBase      = 'B'
 	kindAppend    = 'A'
 	kindHard      = 'H'
+	kindLabel     = 'L'
 	formatVersion = 4
 )
 
@@ -46,6 +49,7 @@ type base struct {
 	size        int    // of the snapshot, in bytes
 	sum         uint32 // its CRC-32C
 	members     []byte // see consensus.Snapshot
+	label       []byte // the latest one, encoded
 }
 
 // openRecord starts a record, reusing the memory of buf.
@@ -62,8 +66,10 @@ func appendBase(rec []byte, b base) []byte {
 	rec = binary.AppendUvarint(rec, uint64(b.term))
 	rec = binary.AppendUvarint(rec, uint64(b.size))
 	rec = binary.LittleEndian.AppendUint32(rec, b.sum)
-	return append(binary.AppendUvarint(rec, uint64(len(b.members))), b.members...)
+	return appendBytes(appendBytes(rec, b.members), b.label)
 }
+
+func appendBytes(rec, b []byte) []byte { return append(appendInts(rec, len(b)), b...) }
 
 func appendHard(rec []byte, h consensus.HardState) []byte {
 	rec = binary.AppendUvarint(rec, uint64(h.Term))
@@ -92,12 +98,17 @@ func baseRecord(buf []byte, b base, h consensus.HardState,
 }
 
 // appendRecord returns the record of a change, reusing the memory of buf. h is nil if term and
-// vote did not change.
-func appendRecord(buf []byte, h *consensus.HardState, first int,
+// vote did not change, and label if that did not.
+func appendRecord(buf, label []byte, h *consensus.HardState, first int,
 	entries []consensus.Entry) ([]byte, error) {
-	rec := openRecord(buf, kindAppend)
+	rec := wal.Begin(buf[:0])
+	if label != nil {
+		rec = appendBytes(append(rec, kindLabel), label)
+	}
 	if h != nil {
-		rec = appendHard(openRecord(buf, kindHard), *h)
+		rec = appendHard(append(rec, kindHard), *h)
+	} else {
+		rec = append(rec, kindAppend)
 	}
 	if len(entries) > 0 {
 		rec = binary.AppendUvarint(rec, uint64(first))
@@ -114,13 +125,16 @@ type record struct {
 	version int                  // of a base record
 	base    base                 // of a base record
 	hard    *consensus.HardState // nil if unchanged
+	label   []byte               // empty if unchanged
 	first   int                  // index of the first entry
 	entries []consensus.Entry    // their data aliases the encoded record
 }
 
 func readBody(b []byte) (r record, err error) {
 	in := reader{b: b}
-	r.kind = in.byte()
+	if r.kind = in.byte(); r.kind == kindLabel {
+		r.label, r.kind = in.take(in.int()), in.byte()
+	}
 	switch r.kind {
 	case kindBase:
 		r.version = int(in.byte())
@@ -135,6 +149,9 @@ func readBody(b []byte) (r record, err error) {
 			if n := in.int(); n > 0 {
 				r.base.members = in.take(n)
 			}
+		}
+		if r.version > 3 {
+			r.label = in.take(in.int())
 		}
 		r.first = r.base.index + 1
 	case kindAppend, kindHard:
@@ -186,13 +203,22 @@ func (in *reader) uint32() uint32 {
 	return 0
 }
 
-func (in *reader) int() int {
+func (in *reader) uvarint() uint64 {
 	v, n := binary.Uvarint(in.b)
-	if in.bad || n <= 0 || v > math.MaxInt {
+	if in.bad || n <= 0 {
 		in.bad = true
 		return 0
 	}
 	in.b = in.b[n:]
+	return v
+}
+
+func (in *reader) int() int {
+	v := in.uvarint()
+	if v > math.MaxInt {
+		in.bad = true
+		return 0
+	}
 	return int(v)
 }
 

@@ -134,6 +134,9 @@ type request struct {
 func (b *ballot) ask(c *Cluster, voter int, r request) (granted bool) {
 	args, reply := reflect.New(b.args.Type()), reflect.New(b.reply.Type())
 	args.Elem().Set(b.args)
+	if header := fieldOf(args.Elem(), []string{"header"}, reflect.String); header.IsValid() {
+		header.SetZero() // it names the sender and the addressee of the original
+	}
 	set := func(names []string, n int) { intField(args.Elem(), names).SetInt(int64(n)) }
 	set(termNames, r.term)
 	set(candidateNames, r.candidate)
