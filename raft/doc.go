@@ -24,7 +24,9 @@
 //     exception is [Config].LeaseDrift, which is off unless you set it.
 //   - Start may wait for a disk write in progress. Apart from that, only Snapshot, ReadIndex,
 //     TransferLeadership and Change wait for the disk or the network. All methods return when the
-//     peer is killed.
+//     peer is killed, or its disk hangs: see [ErrDiskHung].
+//   - Wrong addresses, disks and settings are refused, as far as they can be detected: see
+//     main/docs/operating.md.
 //
 // # Structure
 //
@@ -42,6 +44,13 @@
 //	rpc.go            requests to and from other peers
 //	apply.go          delivery to the service
 //	observe.go        status and transitions, for observers
+//
+//	identity.go       the cluster's ID, and the label that says whose disk this is
+//	header.go         what a message says about its sender and addressee
+//	marks.go          how far each server's disk has got
+//	guard.go          keeps these up to date
+//	admit.go          refuses messages, or stops the peer, if they disagree
+//	watchdog.go       suspends a peer whose disk hangs
 //
 //	persister.go      the course's Persister
 //	storage.go        the interface below it, and its default in memory
@@ -63,8 +72,8 @@
 // First Raft extended:
 //
 //	§5.2     leader election           election.go     TestReElection2A
-//	§5.3     log replication           replication.go  TestBackup2B
-//	§5.4.2   entries of earlier terms  replication.go  TestFigure8Exactly
+//	§5.3     log replication           follower.go     TestBackup2B
+//	§5.4.2   entries of earlier terms  leader.go       TestFigure8Exactly
 //	§6       changes of the members    change.go       TestReplaceAll
 //	§7       log compaction            snapshot.go     TestSnapshotInstall2D
 //	§8       clients                   package rsm     package rsmtest
@@ -73,9 +82,9 @@
 //
 //	§3.10    leadership transfer       transfer.go     TestTransferUnderLoad
 //	§4.2.1   new servers catch up      change.go       TestSlowNewcomer
-//	§4.2.3   removed servers           election.go     TestRemovedServer
+//	§4.2.3   removed servers           removal.go      TestRemovedServer
 //	§5.1.1   concurrent snapshots      package raft    TestLargeSnapshots
-//	§6.2     leaders without a quorum  replication.go  TestLeaderWithoutMajority
+//	§6.2     leaders without a quorum  leader.go       TestLeaderWithoutMajority
 //	§6.4     reads, at followers too   read.go         TestReadsUnderLeaderChange
 //	§6.4.1   reads by lease            lease.go        TestLeaseReads
 //	§9.6     pre-votes                 election.go     TestBridge
@@ -97,7 +106,7 @@
 // depends on the size of the change, and not on that of the log. The state is rewritten when the
 // log is compacted, atomically with the snapshot, and when half of it has become garbage. By then,
 // a large snapshot is already on disk: it was written in chunks, between and with the records. An
-// incomplete record at the end is a torn write: it is dropped, with a warning. Any other damage is
-// a [CorruptError]. If a write fails, the peer stops as if it had crashed, and [Raft.Err] returns
-// the reason.
+// incomplete record or zeros at the end are a torn write: it is dropped, with a warning. Any other
+// damage is a [CorruptError]. If a write fails, the peer stops as if it had crashed, and
+// [Raft.Err] returns the reason.
 package raft

@@ -14,10 +14,11 @@ var ErrDead = errors.New("the server has crashed")
 // the service's snapshot. Only Raft interprets the state.
 //
 // Methods that write are called by one goroutine at a time, the others concurrently. No method may
-// modify or retain its arguments. Returned slices belong to the caller.
+// modify or retain its arguments. Returned slices belong to the caller. A Storage whose reads can
+// fail should be a [6.824/labgob/wal.Fallible].
 type Storage interface {
 	// Append appends b to the state. If a crash occurs before the next Sync returns, any prefix of
-	// b may survive.
+	// b may survive, perhaps followed by zeros.
 	Append(b []byte) error
 	// Sync returns once everything that was appended is durable.
 	Sync() error
