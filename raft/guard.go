@@ -84,10 +84,10 @@ func (g *guard) foundersInUse() int {
 	return g.founders
 }
 
-func (g *guard) isMember(server int) bool {
-	m := g.members
-	return slices.Contains(m.Voters, server) || slices.Contains(m.Learners, server) ||
-		slices.Contains(m.Old, server)
+// votes reports whether a server has a vote. Only such a server's mark is kept: any other may lose
+// its disk, since it has to catch up before it counts.
+func (g *guard) votes(server int) bool {
+	return slices.Contains(g.members.Voters, server) || slices.Contains(g.members.Old, server)
 }
 
 func (g *guard) setCluster(id clusterID) {
@@ -114,7 +114,7 @@ func (g *guard) raise(m mark) {
 func (g *guard) beforeWrite() {
 	if members, _ := g.node.Members(); members != g.members {
 		g.members = members
-		g.marks = slices.DeleteFunc(g.marks, func(m mark) bool { return !g.isMember(m.server) })
+		g.marks = slices.DeleteFunc(g.marks, func(m mark) bool { return !g.votes(m.server) })
 		clear(g.contacts)
 	}
 	if g.cluster.final {

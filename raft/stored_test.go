@@ -54,6 +54,8 @@ func TestStatesOfReleasesOpen(t *testing.T) {
 				require.Equal(t, want, got, version)
 				members, _ := rf.Members()
 				require.ElementsMatch(t, learners, members.Learners, version)
+				require.NotZero(t, rf.Identity().Cluster, version)
+				require.Equal(t, rf.Identity(), requireWholeState(t, disk).label.identity())
 			}
 		})
 	}
