@@ -17,22 +17,28 @@ type Members = consensus.Members
 var (
 	ErrChanging = consensus.ErrChanging
 	ErrBehind   = consensus.ErrBehind
+	ErrNoQuorum = consensus.ErrNoQuorum
 )
 
 // Change replaces the members of the cluster while it runs (Raft extended, §6), and returns once
 // that is committed. Only the leader can do it. Any number of servers can be added, removed or
 // replaced at once; until the new voters have the log, they do not count. If one of them can't
-// catch up, Change undoes what it has done, and returns [ErrBehind]. If the leader is removed, it
-// steps down at the end.
+// catch up, Change undoes what it has done, and returns [ErrBehind]. It does the same, with
+// [ErrNoQuorum], unless a majority of the resulting voters answers after the call. If the leader is
+// removed, it steps down at the end. Removed servers are told: see [Status].Removed.
 //
 // A new server must run already: see [Config].Join. The others reach it by [Config].Dial. It may
 // be one that was a member before, with its old disk. A server that has lost its disk needs a new
 // ID: it has forgotten whom it voted for.
 //
-// If Change returns the error of ctx, or ErrNotLeader, the members may still change.
+// The end of ctx undoes a change whose voters do not count yet; a call that follows at once
+// continues where they have got to. Later it is too late. So if Change returns the error of ctx, or
+// ErrNotLeader, the members may still change. After ErrNotLeader, new servers may remain learners.
 func (rf *Raft) Change(ctx context.Context, to Members) error {
-	w, err := rf.askUntil(ctx, consensus.ChangeMembers{Members: to.Sorted()}) // a copy
+	id := rf.lastChange.Add(1)
+	w, err := rf.askUntil(ctx, consensus.ChangeMembers{ID: id, Members: to.Sorted()}) // a copy
 	if err != nil {
+		rf.box.post(consensus.CancelChange{ID: id})
 		return err
 	}
 	defer rf.box.putBack(w)
@@ -41,7 +47,8 @@ func (rf *Raft) Change(ctx context.Context, to Members) error {
 
 // Members returns the members by this peer's log, which may lag behind, and the index of the entry
 // or snapshot that they are from, 0 if the cluster started with them. During a change they are the
-// new ones. The slices may be appended to, but their elements must not be modified.
+// new ones. A removed server returns those that it was told last. The slices may be appended to,
+// but their elements must not be modified.
 func (rf *Raft) Members() (m Members, index int) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()

@@ -11,16 +11,22 @@ import (
 //  1. waits until an entry of its own term is committed, and with it all changes of earlier
 //     leaders (Ongaro, "bug in single-server membership changes", 2015);
 //  2. adds new voters as learners, until they have caught up (dissertation §4.2.1);
-//  3. appends the new configuration or, if it differs by more than one voter, first a joint one:
+//  3. confirms that they and a majority of the resulting voters answer, and have the log: a
+//     configuration counts at once, so one without a quorum could not even be taken back;
+//  4. appends the new configuration or, if it differs by more than one voter, first a joint one:
 //     if only one voter differs, any old majority and any new one have a server in common
 //     (dissertation §4.1);
-//  4. once the joint configuration is committed, appends the new one, even under another leader.
+//  5. once the joint configuration is committed, appends the new one, even under another leader.
 //
 // The change is done when the new configuration is committed.
 type ChangeMembers struct {
 	ID uint64
 	Members
 }
+
+// CancelChange takes back the ChangeMembers with this ID, unless the voters are the new ones
+// already. The leader removes the learners that it has added, and answers with [ErrCanceled].
+type CancelChange struct{ ID uint64 }
 
 // MembersChanged answers a ChangeMembers.
 type MembersChanged struct {
@@ -34,15 +40,18 @@ var (
 	ErrChanging     = errors.New("another change of the members is in progress")
 	ErrTransferring = errors.New("leadership is being transferred")
 	ErrBehind       = errors.New("a new voter does not catch up")
+	ErrNoQuorum     = errors.New("no majority of the resulting voters answers")
+	ErrCanceled     = errors.New("the change was canceled")
 )
 
 // changing is a change that the leader was asked for.
 type changing struct {
-	active bool
-	id     uint64
-	before Members
-	to     Members
-	err    error // why the leader has given up, and returns to the members before
+	active  bool
+	id      uint64
+	askedAt time.Duration
+	before  Members
+	to      Members
+	err     error // why the leader has given up, and returns to the members before
 
 	// New voters catch up in rounds. Each round replicates the log as it was when the round began.
 	// One that takes less than an election timeout is the last: what is missing then delays
@@ -50,6 +59,8 @@ type changing struct {
 	rounds int // so far
 	target int // the last index of the present round; 0 if none has begun
 	began  time.Duration
+
+	confirm int // the round of appends that the resulting voters must answer; 0 until then
 }
 
 const (
@@ -58,6 +69,8 @@ const (
 	maxRounds = 10
 	// silentTimeouts is for how many election timeouts a new voter may be silent.
 	silentTimeouts = 20
+	// quorumTimeouts is the same for a majority. It is also the least that a change waits.
+	quorumTimeouts = 3
 )
 
 func (n *Node) changeMembers(ev ChangeMembers) {
@@ -65,7 +78,7 @@ func (n *Node) changeMembers(ev ChangeMembers) {
 	switch {
 	case n.role != Leader:
 		err = ErrNotLeader
-	case n.lead.change.active || n.members().Old != nil:
+	case n.lead.change.active && n.lead.change.err == nil || n.members().Old != nil:
 		err = ErrChanging
 	case n.handover.to != nobody:
 		err = ErrTransferring
@@ -76,14 +89,36 @@ func (n *Node) changeMembers(ev ChangeMembers) {
 		n.out.MembersChanged = append(n.out.MembersChanged, MembersChanged{ev.ID, err})
 		return
 	}
-	n.lead.change = changing{active: true, id: ev.ID, before: n.members().Members, to: ev.Sorted()}
+	before := n.members().Members
+	if c := n.lead.change; c.active { // it is being undone, which this one supersedes
+		before = c.before
+		n.endChange(c.err)
+	}
+	n.lead.change = changing{
+		active: true, id: ev.ID, askedAt: n.now, before: before, to: ev.Sorted(),
+	}
 	n.advanceChange()
 }
 
-// advanceChange takes the next step of a change, if that is due.
+func (n *Node) cancelChange(id uint64) {
+	c := &n.lead.change
+	if c.active && c.id == id && !slices.Equal(n.members().Voters, c.to.Voters) {
+		n.undoChange(ErrCanceled)
+	}
+}
+
+// undoChange gives up a change, and removes the learners that it has added.
+func (n *Node) undoChange(err error) {
+	c := &n.lead.change
+	c.err, c.to = err, c.before
+	n.advanceChange()
+}
+
+// advanceChange takes the next step of a change, if that is due. It also commits the last step
+// of an earlier leader's change, so that those whom it removes can be told.
 func (n *Node) advanceChange() {
 	l, now := &n.lead, n.configs.latest()
-	if n.role != Leader || !l.change.active && now.Old == nil {
+	if n.role != Leader || !l.change.active && now.Old == nil && now.index <= n.commitIndex {
 		return
 	}
 	switch {
@@ -113,10 +148,9 @@ func (n *Node) approach(now *Configuration) {
 		n.appendMembers(Configuration{Members: learners.Sorted()})
 		return
 	}
-	switch done, err := n.catchUp(now); {
-	case err != nil: // remove the new learners again
-		c.err, c.to = err, c.before
-		n.advanceChange()
+	switch done, err := n.ready(now); {
+	case err != nil:
+		n.undoChange(err)
 		return
 	case !done:
 		return
@@ -128,6 +162,61 @@ func (n *Node) approach(now *Configuration) {
 	n.appendMembers(next)
 }
 
+// ready reports whether the wanted voters can take over, or why they never will.
+func (n *Node) ready(now *Configuration) (done bool, err error) {
+	c := &n.lead.change
+	if slices.Equal(now.Voters, c.to.Voters) {
+		return true, nil
+	}
+	if err := n.checkSilence(now); err != nil {
+		return false, err
+	}
+	if c.confirm == 0 {
+		if done, err := n.catchUp(now); !done {
+			return false, err
+		}
+		c.confirm = n.lead.nextRound()
+	}
+	confirmed := 0
+	for _, id := range c.to.Voters {
+		p := n.lead.peer(id)
+		if id == n.cfg.ID || p.round >= c.confirm && p.matchIndex >= c.target && !n.silent(id, 1) {
+			confirmed++
+		} else if !now.votes(id) {
+			return false, nil
+		}
+	}
+	return confirmed >= majority(c.to.Voters), nil
+}
+
+// checkSilence returns an error if a new voter, or too many of those that stay, have been silent
+// for too long.
+func (n *Node) checkSilence(now *Configuration) error {
+	c := &n.lead.change
+	if n.now <= c.askedAt+quorumTimeouts*n.cfg.ElectionTimeout {
+		return nil // they may have been started just now
+	}
+	up := len(c.to.Voters)
+	for _, id := range c.to.Voters {
+		if !now.votes(id) && n.silent(id, silentTimeouts) {
+			return ErrBehind
+		}
+		if now.votes(id) && n.silent(id, quorumTimeouts) {
+			up--
+		}
+	}
+	if up < majority(c.to.Voters) {
+		return ErrNoQuorum
+	}
+	return nil
+}
+
+// silent reports whether a member has not answered for so many election timeouts.
+func (n *Node) silent(id, timeouts int) bool {
+	silence := n.now - n.lead.peer(id).sender.HeardAt()
+	return id != n.cfg.ID && silence > time.Duration(timeouts)*n.cfg.ElectionTimeout
+}
+
 // catchUp reports whether the learners that are to vote have almost the whole log.
 func (n *Node) catchUp(now *Configuration) (done bool, err error) {
 	c := &n.lead.change
@@ -135,14 +224,9 @@ func (n *Node) catchUp(now *Configuration) (done bool, err error) {
 		c.rounds, c.target, c.began = c.rounds+1, n.log.lastIndex(), n.now
 	}
 	for _, id := range c.to.Voters {
-		p := n.lead.peer(id)
-		if slices.Contains(now.Voters, id) || p.matchIndex >= c.target {
-			continue
+		if !now.votes(id) && n.lead.peer(id).matchIndex < c.target {
+			return false, nil
 		}
-		if n.now > p.sender.HeardAt()+silentTimeouts*n.cfg.ElectionTimeout {
-			return false, ErrBehind
-		}
-		return false, nil
 	}
 	if n.now-c.began <= n.cfg.ElectionTimeout || c.target == n.log.lastIndex() {
 		return true, nil

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -22,12 +23,12 @@ func TestChangeOutlivesLeader(t *testing.T) {
 	c.settle()
 	// Server 0 removes itself, but restarts before anybody hears of it, and leads again.
 	c.step(0, ChangeMembers{ID: 1, Members: Members{Voters: []int{1, 2}}})
+	c.settleUntil(func() bool { return !c.hosts[0].node.members().has(0) })
 	c.inflight = nil
 	c.start(0)
 	c.now += DefaultElectionTimeout
 	c.timeout(0)
-	c.settle()
-	require.Equal(t, Leader, c.hosts[0].node.Status().Role)
+	c.settleUntil(func() bool { return c.hosts[0].node.role == Leader })
 
 	var done []MembersChanged
 	c.seen = func(_ int, _ Status, out *Output) { done = append(done, out.MembersChanged...) }
@@ -48,4 +49,90 @@ func TestChangeDuringTransfer(t *testing.T) {
 	c.step(0, Transfer{1})
 	c.settle()
 	require.Equal(t, Leader, c.hosts[1].node.Status().Role)
+}
+
+// results collects the results of changes from now on.
+func (c *cluster) results() *[]MembersChanged {
+	var done []MembersChanged
+	c.seen = func(_ int, _ Status, out *Output) { done = append(done, out.MembersChanged...) }
+	return &done
+}
+
+// change asks server 0 for a change, and returns the result ten seconds later.
+func (c *cluster) change(t *testing.T, voters []int, learners ...int) error {
+	done := c.results()
+	c.step(0, ChangeMembers{Members: Members{voters, learners}})
+	c.run(10 * time.Second)
+	require.Len(t, *done, 1)
+	return (*done)[0].Err
+}
+
+// TestChangeNeedsAnswers: a server that has failed just before a change does not count for it.
+func TestChangeNeedsAnswers(t *testing.T) {
+	for name, tc := range map[string]struct {
+		dead   int
+		voters []int
+		want   error
+	}{
+		"promote the dead":     {3, []int{0, 1, 2, 3}, ErrBehind},
+		"remove the living":    {2, []int{0, 2}, ErrNoQuorum},
+		"remove the leader":    {2, []int{1, 2}, ErrNoQuorum},
+		"leave only the dead":  {2, []int{2}, ErrNoQuorum},
+		"replace the living":   {2, []int{2, 4}, ErrNoQuorum},
+		"remove the dead":      {2, []int{0, 1}, nil},
+		"add despite the dead": {2, []int{0, 1, 2, 4}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := running(5, 3, Config{})
+			require.NoError(t, c.change(t, []int{0, 1, 2}, 3))
+			n := c.hosts[0].node
+			before := n.members().Members
+			c.hosts[tc.dead].node = nil
+			require.Equal(t, tc.want, c.change(t, tc.voters))
+			require.Equal(t, tc.want != nil, n.members().Equal(before))
+			require.Equal(t, Leader, n.role)
+		})
+	}
+}
+
+// slowChange begins to add server 3, which takes eight seconds to catch up.
+func slowChange() (*cluster, *[]MembersChanged) {
+	c := running(4, 3, Config{SnapshotRate: 8 << 10, SnapshotChunk: 1 << 10})
+	c.step(0, Compact{1, make([]byte, 64<<10)})
+	done := c.results()
+	c.step(0, ChangeMembers{ID: 1, Members: Servers(4)})
+	c.run(time.Second)
+	return c, done
+}
+
+func TestCancelChange(t *testing.T) {
+	c, done := slowChange()
+	c.step(0, CancelChange{ID: 7})
+	c.settle()
+	require.Empty(t, *done, "that was another change")
+	c.step(0, CancelChange{ID: 1})
+	c.run(20 * time.Second)
+	require.Equal(t, []MembersChanged{{1, ErrCanceled}}, *done)
+	require.True(t, c.hosts[0].node.members().Equal(Servers(3)))
+	require.Nil(t, c.hosts[0].node.lead.peer(3))
+}
+
+// TestRetriedChangeContinues: a caller with a short timeout succeeds by trying again.
+func TestRetriedChangeContinues(t *testing.T) {
+	c, _ := slowChange()
+	for range 10 {
+		c.step(0, CancelChange{ID: 1}, ChangeMembers{ID: 1, Members: Servers(4)})
+		c.run(time.Second)
+	}
+	require.True(t, c.hosts[0].node.members().Equal(Servers(4)))
+}
+
+func TestCancelInJointConsensus(t *testing.T) {
+	c := running(5, 3, Config{})
+	done := c.results()
+	c.step(0, ChangeMembers{ID: 1, Members: Servers(5)})
+	c.settleUntil(func() bool { return c.hosts[0].node.members().Old != nil })
+	c.step(0, CancelChange{ID: 1})
+	c.settle()
+	require.Equal(t, []MembersChanged{{ID: 1}}, *done)
 }

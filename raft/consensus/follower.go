@@ -1,10 +1,13 @@
 package consensus
 
+import "fmt"
+
 // handleAppendEntries is Figure 2's AppendEntries RPC, with the receiver's steps 1 to 5.
 func (n *Node) handleAppendEntries(from int, m *AppendEntriesArgs) *AppendEntriesReply {
-	// 1. Reply false if term < currentTerm (§5.1).
+	// 1. Reply false if term < currentTerm (§5.1). The sender may lead currentTerm by now, so the
+	// reply echoes no number that it could take for one of that term.
 	if m.Term < n.currentTerm || n.nobodyElseLeads(m.Term) || m.malformed() {
-		return &AppendEntriesReply{Term: n.currentTerm, PrevLogIndex: m.PrevLogIndex, Seq: m.Seq}
+		return &AppendEntriesReply{Term: n.currentTerm, PrevLogIndex: m.PrevLogIndex}
 	}
 	n.heardFromLeader(m.Term, from)
 	reply := &AppendEntriesReply{Term: n.currentTerm, Round: m.Round, Seq: m.Seq}
@@ -14,6 +17,7 @@ func (n *Node) handleAppendEntries(from int, m *AppendEntriesArgs) *AppendEntrie
 	if n.log.term(prevLogIndex) != prevLogTerm {
 		reply.PrevLogIndex = m.PrevLogIndex
 		reply.ConflictIndex, reply.ConflictTerm = n.conflictAt(prevLogIndex)
+		n.stopIfAcked(m)
 	} else if n.plausible(prevLogIndex, entries) {
 		// 3. If an existing entry conflicts with a new one, delete it and all that follow (§5.3).
 		// Nothing else is deleted: a delayed append must not remove what a later one has added.
@@ -44,6 +48,7 @@ func (n *Node) heardFromLeader(term, leader int) {
 	n.becomeFollower(term, leader)
 	n.endTransfer(leader == n.handover.to)
 	n.heardAt = n.now
+	n.told = indexed{}
 	n.resetElectionTimer()
 }
 
@@ -71,6 +76,15 @@ func (n *Node) conflictAt(prevLogIndex int) (index, term int) {
 		return n.log.lastIndex() + 1, 0
 	}
 	return n.log.firstOf(prevLogIndex), n.log.term(prevLogIndex)
+}
+
+// stopIfAcked stops a voter that lacks an entry which it has acknowledged. Sending that again would
+// not make it safe: its disk may have lost a vote, too.
+func (n *Node) stopIfAcked(m *AppendEntriesArgs) {
+	if m.Acked {
+		n.out.Err = fmt.Errorf("entry %d was acknowledged to server %d, but is not in the log",
+			m.PrevLogIndex, m.LeaderID)
+	}
 }
 
 // The paper trusts all messages. The rest of this file recognizes those that no leader would send.

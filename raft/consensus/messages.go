@@ -14,6 +14,7 @@ type RequestVoteArgs struct {
 	LastLogTerm  int
 	PreVote      bool
 	Transfer     bool // the leader requested this election, so voters need not protect it
+	Round        int  // tells this attempt from the sender's earlier ones; echoed in the reply
 
 	Header string `json:"-"`
 }
@@ -23,8 +24,16 @@ type RequestVoteReply struct {
 	Term        int // the voter's term; for a granted pre-vote, the requested term
 	VoteGranted bool
 	PreVote     bool
+	Round       int
+	Removal     *Removal `json:",omitempty"` // nil if the voter knows the candidate as a member
 
 	Header string `json:"-"`
+}
+
+// Removal tells a server that it is no member as of a committed entry.
+type Removal struct {
+	Index, Term int    // of that entry
+	Members     []byte // the encoded configuration after it
 }
 
 // AppendEntriesArgs replicates entries and serves as heartbeat (Figure 2). An entry that is too
@@ -41,6 +50,7 @@ type AppendEntriesArgs struct {
 	Seq          int  // sequence number on the link from leader to peer; echoed in the reply
 	Offset       int  // byte offset of a part; 0 otherwise
 	More         bool // the entry has more data after this part
+	Acked        bool // the peer has acknowledged PrevLogIndex, and denied it later
 
 	Header string `json:"-"`
 }
@@ -61,7 +71,7 @@ type AppendEntriesReply struct {
 	ConflictTerm  int // on failure, the term of the entry at PrevLogIndex, or 0 if there is none
 	ConflictIndex int // first index of ConflictTerm, or first missing index (§5.3)
 	Round         int
-	Seq           int
+	Seq           int  // 0 if the request was not of Term: each term has its own numbers
 	Held          bool // the entries can't be appended yet, but are buffered: don't resend them
 	Offset        int  // number of bytes buffered of the entry after Match
 
@@ -90,7 +100,7 @@ type InstallSnapshotReply struct {
 	Offset            int  // first missing byte
 	Held              bool // the chunk is buffered: don't resend it
 	Installed         bool // the log now reaches at least LastIncludedIndex
-	Seq               int
+	Seq               int  // as in AppendEntriesReply
 
 	Header string `json:"-"`
 }

@@ -39,6 +39,15 @@ func (n *Node) Members() (now *Configuration, index int) {
 	return latest.Configuration, latest.index
 }
 
+// KnownMembers is like Members, except at a server that was told of its removal without receiving
+// the entry. There it returns the members that it was told, and an index at which they hold.
+func (n *Node) KnownMembers() (now *Configuration, index int) {
+	if n.told.index > 0 {
+		return n.told.Configuration, n.told.index
+	}
+	return n.Members()
+}
+
 // Term returns the term of the entry at index, or -1 if the log does not have it.
 func (n *Node) Term(index int) int { return n.log.term(index) }
 

@@ -58,6 +58,8 @@ func (n *Node) sendEmpty(p *progress, m *AppendEntriesArgs) { n.sendAppend(p, m,
 
 // sendAppend numbers m and sends it. carries is the data in it.
 func (n *Node) sendAppend(p *progress, m *AppendEntriesArgs, carries flow.Span) {
+	m.Acked = p.state == probing && p.denied > 0 && m.PrevLogIndex <= p.denied &&
+		n.members().votes(p.id)
 	m.Seq = p.sender.Send(n.now, carries, sizeOf(m.Entries))
 	n.out.Messages = append(n.out.Messages, Send{p.id, m})
 	p.mustSend, p.commitSent = false, m.LeaderCommit
@@ -90,7 +92,7 @@ func (n *Node) answered(from, seq int) (*progress, flow.Request) {
 		return nil, flow.Request{}
 	}
 	request := p.sender.Answered(n.now, seq)
-	p.active = true
+	p.active = p.active || request.Known()
 	p.heardSince = max(p.heardSince, request.SentAt())
 	return p, request
 }

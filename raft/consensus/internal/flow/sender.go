@@ -125,6 +125,9 @@ func (s *Sender) advance(pos Position) {
 // Request is a message that was answered.
 type Request struct{ m sentMessage }
 
+// Known reports whether the message was waiting for a reply, which is not so for a duplicate.
+func (r Request) Known() bool { return r.m.seq > 0 }
+
 // SentAt returns when the message was sent, 0 if the reply was a duplicate.
 func (r Request) SentAt() time.Duration { return r.m.sentAt }
 

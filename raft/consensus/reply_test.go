@@ -1,0 +1,104 @@
+package consensus
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// TestRefusalOfEarlierTerm: a leader does not take the refusal of a request of its earlier term for
+// the answer to a present one with the same number.
+func TestRefusalOfEarlierTerm(t *testing.T) {
+	c := running(3, 3, Config{LeaseDrift: 0.1})
+	c.step(0, Transfer{1})
+	c.settle()
+	c.step(1, Transfer{0})
+	c.settle()
+	n := c.hosts[0].node
+	require.True(t, n.leadsIn(3))
+	c.now += DefaultElectionTimeout
+	c.step(0, Tick{})
+	c.inflight = nil
+	seq := n.lead.peer(1).sender.LastSeq()
+	for _, old := range []Message{
+		&AppendEntriesArgs{Term: 1, Seq: seq}, &InstallSnapshotArgs{Term: 1, Seq: seq},
+	} {
+		c.step(0, Receive{From: 1, Msg: call[Message](c.hosts[1].node, old)})
+		require.False(t, n.leased(), "%T", old)
+		require.False(t, n.lead.peer(1).active, "%T", old)
+	}
+}
+
+func TestDuplicateRepliesAreNoQuorum(t *testing.T) {
+	c := running(3, 3, Config{})
+	n := c.hosts[0].node
+	again := &AppendEntriesReply{Term: 1, Success: true, Seq: n.lead.peer(1).sender.LastSeq()}
+	c.cut[0] = true
+	for range 10 {
+		c.step(0, Receive{From: 1, Msg: again})
+		c.run(DefaultHeartbeat)
+	}
+	require.NotEqual(t, Leader, n.role)
+}
+
+// TestPreVoteOfEarlierRound: it may be from before the voter had a leader.
+func TestPreVoteOfEarlierRound(t *testing.T) {
+	for _, restart := range []bool{false, true} {
+		c := newCluster(3, Config{})
+		c.boot()
+		c.timeout(0)
+		late := call[*RequestVoteReply](c.hosts[1].node, c.inflight[0].msg)
+		require.True(t, late.VoteGranted)
+		if restart {
+			c.start(0)
+		}
+		c.now += 2 * DefaultElectionTimeout
+		c.step(0, Tick{}, Receive{From: 1, Msg: late})
+		require.Equal(t, PreCandidate, c.hosts[0].node.role)
+	}
+}
+
+// TestLostEntries: a voter whose disk has lost what it had acknowledged stops, and a learner gets
+// it again. The leader does not spin.
+func TestLostEntries(t *testing.T) {
+	const voter, learner = 2, 3
+	for _, id := range []int{voter, learner} {
+		for keep := range 2 {
+			c := running(4, 3, Config{})
+			require.NoError(t, c.change(t, []int{0, 1, 2}, learner))
+			h, sent := c.hosts[id], 0
+			h.disk.Entries = h.disk.Entries[:keep]
+			c.start(id)
+			c.seen = func(from int, _ Status, out *Output) {
+				sent += len(out.Messages)
+				require.Less(t, sent, 60)
+				if out.Err != nil {
+					require.ErrorContains(t, out.Err, "entry 2 was acknowledged")
+					c.hosts[from].node = nil
+				}
+			}
+			c.step(0, Propose{[]byte("b")})
+			c.run(time.Second)
+			if id == voter {
+				require.Nil(t, h.node)
+				require.Zero(t, c.hosts[0].node.lead.peer(id).matchIndex)
+			} else {
+				require.Equal(t, 3, h.node.commitIndex)
+			}
+		}
+	}
+}
+
+// TestWipedServerIsAddedAgain: what the leader remembers of a removed server does not count.
+func TestWipedServerIsAddedAgain(t *testing.T) {
+	c := running(3, 3, Config{})
+	c.step(0, ChangeMembers{Members: Servers(2)})
+	c.settle()
+	c.hosts[2].disk, c.hosts[2].cfg.Members = Restored{}, Members{}
+	c.start(2)
+	c.seen = func(_ int, _ Status, out *Output) { require.NoError(t, out.Err) }
+	c.step(0, ChangeMembers{Members: Servers(3)})
+	c.run(time.Second)
+	require.True(t, c.hosts[2].node.members().Equal(Servers(3)))
+}
