@@ -22,7 +22,7 @@ func (n *Node) pushTip(p *peer, tip *headers.Entry) {
 // push sends p an announcement.
 func (n *Node) push(p *peer, args *AnnounceArgs) {
 	if n.now >= p.bannedUntil {
-		args.From, args.Pass = n.cfg.Name, p.ours
+		args.From, args.Pass, args.Network = n.cfg.Name, p.ours, n.network
 		p.End.Send("Node.Announce", args)
 	}
 }

@@ -62,6 +62,7 @@ func (n *Node) gotBlocks(p *peer, c *call, r *BlocksReply) {
 		p.empties, p.bareUntil = 0, 0
 	} else {
 		n.sentNoBlocks(p)
+		n.forgetChain(p)
 	}
 	n.nextBlock(p, c, c.hashes, r.Blocks)
 }
@@ -71,6 +72,15 @@ func (n *Node) gotBlocks(p *peer, c *call, r *BlocksReply) {
 func (n *Node) sentNoBlocks(p *peer) {
 	p.bareUntil = n.now + time.Second<<p.empties
 	p.empties = min(p.empties+1, 6)
+}
+
+// forgetChain asks p again which chain it has. What it has shown may be lost with its disk, and
+// would hide any later chain with less work.
+func (n *Node) forgetChain(p *peer) {
+	if p.best != nil {
+		p.best = n.lastComplete(p.best)
+		n.askHeaders(p, nil)
+	}
 }
 
 // nextBlock handles the first of blocks, and then the others.

@@ -35,7 +35,7 @@ type Config struct {
 	// on the node's loop: it must not block or call the node.
 	Observe func(Event)
 
-	Logger *slog.Logger // is warned of a torn log; nil: slog.Default
+	Logger *slog.Logger // is warned of a torn log and of other networks; nil: slog.Default
 
 	// Deprecated: Use Observe.
 	Observer func(Event)
@@ -58,7 +58,7 @@ type Limits struct {
 	GateDepth int
 	Pending   int
 
-	// The most that one message holds; the same for all nodes of a network.
+	// The most that one message holds; the same for all nodes of a network: see [NetworkID].
 	Headers int // 500
 	Blocks  int // 16
 	Txs     int // 100

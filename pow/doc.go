@@ -19,6 +19,7 @@
 //	loop.go        its event loop, and what is due by the clock
 //	tasks.go       long computations outside the loop
 //	messages.go    the protocol
+//	network.go     recognizing nodes of another network
 //	link.go        recognizing callers, and their budgets
 //	serve.go       answering requests
 //	announce.go    announcements of blocks
@@ -56,6 +57,12 @@
 // work. Three things take longer, and cannot be had for less: a reorganization takes as long as
 // all its blocks together, every thousandth block all coins are written to the disk, and each new
 // tip syncs it.
+//
+// # Mistakes and broken disks
+//
+// A node refuses to start on a damaged disk, or on one of another network or with other rules. It
+// stops, with the reason in [Node.Err], if a write fails or hangs for a minute. A wiped or outdated
+// disk, or another node's, only costs the time to catch up. Peers of another network are ignored.
 //
 // There is no peer discovery: a node talks only to the peers in its [Config].
 //

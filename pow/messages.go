@@ -15,10 +15,11 @@ import "6.824/pow/consensus"
 
 // AnnounceArgs says what From has. It is cheap to send and cheap to ignore.
 type AnnounceArgs struct {
-	From   string           // the sender, which can be asked for what it announces
-	Pass   consensus.Hash   // that From has been given
-	Header []byte           // of the tip; empty: this message is about payments only
-	Txs    []consensus.Hash // transactions that From has
+	From    string           // the sender, which can be asked for what it announces
+	Pass    consensus.Hash   // that From has been given
+	Header  []byte           // of the tip; empty: this message is about payments only
+	Txs     []consensus.Hash // transactions that From has
+	Network NetworkID
 }
 
 // GetHeadersArgs asks for the headers that follow the first hash of the locator that is on the
@@ -35,6 +36,7 @@ type GetHeadersArgs struct {
 type HeadersReply struct {
 	Headers []byte
 	Seal    consensus.Hash // of the pass that the server gives to From
+	Network NetworkID
 }
 
 // GetBlocksArgs asks for blocks by their hashes.
@@ -47,7 +49,8 @@ type GetBlocksArgs struct {
 // BlocksReply is those of the requested blocks that the server has, in the order of the request,
 // up to the size of one full block in all.
 type BlocksReply struct {
-	Blocks [][]byte
+	Blocks  [][]byte
+	Network NetworkID
 }
 
 // GetTxsArgs asks for transactions by their ids.
@@ -60,7 +63,8 @@ type GetTxsArgs struct {
 // TxsReply is those of the requested transactions that are in the server's pool, in the order of
 // the request, up to the size of one full block in all.
 type TxsReply struct {
-	Txs [][]byte
+	Txs     [][]byte
+	Network NetworkID
 }
 
 // splitHeaders decodes a HeadersReply. ok is true only for at most limit headers, each building on

@@ -2,6 +2,7 @@ package pow_test
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"sync/atomic"
 	"testing"
@@ -212,4 +213,15 @@ func TestAnnouncementsAreRepeated(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, payments, s.Pool)
 	})
+}
+
+func TestUnusableSettingsAreRefused(t *testing.T) {
+	for want, cfg := range map[string]pow.Config{
+		"NaN": {HashRate: math.NaN()}, "Inf": {HashRate: math.Inf(1)},
+		"Blocks:-1": {Limits: pow.Limits{Blocks: -1}}, "Poll:-1": {Limits: pow.Limits{Poll: -1}},
+	} {
+		cfg.Params, cfg.Name, cfg.Rand = consensus.Lab(), "x", rand.New(rand.NewPCG(1, 1))
+		_, err := pow.Make(cfg)
+		require.ErrorContains(t, err, want)
+	}
 }

@@ -36,6 +36,8 @@ type peer struct {
 	stalls  int // calls in a row that it left unanswered
 	empties int // replies in a row without any of the blocks that it has shown
 
+	foreign bool // its last reply came from another network
+
 	// The node does not ask it for anything until
 	bannedUntil time.Duration // since it has lied,
 	quietUntil  time.Duration // since it left calls unanswered;
@@ -71,7 +73,7 @@ func (n *Node) free(p *peer, kind int) bool {
 // ask sends p a request. The loop calls answer with the reply, unless the call has stalled: late
 // blocks are the exception. answer must see to it that done is called after the reply has been
 // verified.
-func ask[R any](n *Node, p *peer, kind int, method string, args any, hashes []consensus.Hash,
+func ask[R anyReply](n *Node, p *peer, kind int, method string, args any, hashes []consensus.Hash,
 	answer func(*call, *R)) {
 	c := &call{kind: kind, asked: n.now, deadline: n.now + n.cfg.Limits.RequestTime,
 		hashes: hashes}
@@ -82,6 +84,9 @@ func ask[R any](n *Node, p *peer, kind int, method string, args any, hashes []co
 	p.End.Go("Node."+method, args, reply, func(err error) {
 		p.open.Add(-1)
 		n.post(func() {
+			if err == nil {
+				err = n.checkNetwork(p, (*reply).network())
+			}
 			if p.calls[kind] != c { // it has stalled
 				// On a slow link, the same blocks would be as late the next time.
 				if kind == blocksCall && err == nil && n.now >= p.bannedUntil {

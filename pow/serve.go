@@ -12,6 +12,9 @@ import (
 
 // Announce takes a hint. It returns at once.
 func (n *Node) Announce(args *AnnounceArgs) {
+	if n.foreign(args.Network) {
+		return
+	}
 	p := n.byName[args.From]
 	if p == nil || len(args.Header) > consensus.HeaderSize || len(args.Txs) > n.cfg.Limits.Txs {
 		return // only small messages may wait in the mailbox
@@ -22,6 +25,7 @@ func (n *Node) Announce(args *AnnounceArgs) {
 
 // GetHeaders replies with headers of the active chain.
 func (n *Node) GetHeaders(args *GetHeadersArgs, reply *HeadersReply) {
+	reply.Network = n.network
 	if len(args.Locator) > headers.MaxLocator {
 		return
 	}
@@ -47,6 +51,7 @@ func (n *Node) GetHeaders(args *GetHeadersArgs, reply *HeadersReply) {
 
 // GetBlocks replies with blocks of any chain, except those known to be invalid.
 func (n *Node) GetBlocks(args *GetBlocksArgs, reply *BlocksReply) {
+	reply.Network = n.network
 	if len(args.Hashes) > n.cfg.Limits.Blocks {
 		return
 	}
@@ -62,6 +67,7 @@ func (n *Node) GetBlocks(args *GetBlocksArgs, reply *BlocksReply) {
 
 // GetTxs replies with transactions of the pool.
 func (n *Node) GetTxs(args *GetTxsArgs, reply *TxsReply) {
+	reply.Network = n.network
 	if len(args.IDs) > n.cfg.Limits.Txs {
 		return
 	}

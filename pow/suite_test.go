@@ -8,7 +8,7 @@ import (
 	"6.824/pow/powtest"
 )
 
-var suite = powtest.Suite(powtest.Adapt(pow.Make), labtest.Strict())
+var suite = powtest.Suite(powtest.Adapt(pow.Make), labtest.Can(powtest.Mishaps), labtest.Strict())
 
 func TestConverge(t *testing.T)      { suite.Test(t) }
 func TestRetarget(t *testing.T)      { suite.Test(t) }
@@ -87,3 +87,10 @@ func TestArithmetic(t *testing.T) { suite.Test(t) }
 func TestHalving(t *testing.T)    { suite.Test(t) }
 
 func TestStalls(t *testing.T) { suite.Test(t) }
+
+func TestOtherNetwork(t *testing.T)   { suite.Test(t) }
+func TestOtherRules(t *testing.T)     { suite.Test(t) }
+func TestPeerLosesChain(t *testing.T) { suite.Test(t) }
+func TestHungDisk(t *testing.T)       { suite.Test(t) }
+func TestHugePayment(t *testing.T)    { suite.Test(t) }
+func TestMishaps(t *testing.T)        { suite.Test(t) }

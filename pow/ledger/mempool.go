@@ -14,7 +14,7 @@ import (
 // consensus: each node may choose.
 type PoolConfig struct {
 	MaxBytes   int    // total size of all transactions, encoded; 1,000,000
-	MaxTxBytes int    // size of one; 50,000
+	MaxTxBytes int    // size of one; 50,000, but never more than fits into a block
 	MinFeeRate Amount // per 1,000 bytes; 0: free transactions are accepted while there is room
 	// MaxAncestors bounds the unconfirmed ancestors of a transaction, and its descendants, each
 	// including itself; 25.
@@ -53,7 +53,7 @@ type poolTx struct {
 // NewPool returns an empty pool on a chain.
 func NewPool(c *Chain, cfg PoolConfig) *Pool {
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, 1_000_000)
-	cfg.MaxTxBytes = cmp.Or(cfg.MaxTxBytes, 50_000)
+	cfg.MaxTxBytes = min(cmp.Or(cfg.MaxTxBytes, 50_000), roomForTxs(c.cfg.Params))
 	cfg.MaxAncestors = cmp.Or(cfg.MaxAncestors, 25)
 	p := &Pool{chain: c, cfg: cfg}
 	p.clear()

@@ -42,7 +42,11 @@ func (s store) append(record []byte) error {
 	if s.disk == nil {
 		return nil
 	}
-	return s.disk.Append(logFile, record)
+	return wal.Await(len(record), func() error { return s.disk.Append(logFile, record) })
+}
+
+func (s store) replace(file string, b []byte) error {
+	return wal.Await(len(b), func() error { return s.disk.Replace(map[string][]byte{file: b}) })
 }
 
 func (s store) header(h *consensus.Header) error {
@@ -83,7 +87,7 @@ func (s store) commit(newly []connected, tip consensus.Hash) error {
 	if err := s.append(appendRecord(b, tipRecord, tip[:])); err != nil {
 		return err
 	}
-	return s.disk.Sync()
+	return wal.Await(len(b), s.disk.Sync)
 }
 
 // snapshot writes the coins at a committed tip.
@@ -97,7 +101,7 @@ func (s store) snapshot(p *consensus.Params, tip consensus.Hash, u *UTXO) error 
 	if err != nil {
 		return fmt.Errorf("%s: %w", coinsFile, err)
 	}
-	return s.disk.Replace(map[string][]byte{coinsFile: file})
+	return s.replace(coinsFile, file)
 }
 
 // loaded is the state on a disk.
@@ -180,7 +184,7 @@ func (s store) repair(l loaded) error {
 		return nil
 	}
 	wal.LogCut(s.logger, logFile, l.kept, l.found)
-	return s.disk.Replace(map[string][]byte{logFile: l.repaired})
+	return s.replace(logFile, l.repaired)
 }
 
 func (s store) loadCoins(p *consensus.Params, l *loaded) error {

@@ -48,12 +48,16 @@ func earliest(p *consensus.Params, at consensus.Context) uint32 {
 	return uint32(t)
 }
 
+// roomForTxs returns the bytes that a template has besides its header and coinbase.
+func roomForTxs(p *consensus.Params) int {
+	return p.MaxBlockBytes - consensus.HeaderSize - maxCountSize - coinbaseRoom
+}
+
 // Template returns a block on the chain's tip with the waiting transactions that pay the most,
 // ready to be mined.
 func (p *Pool) Template(owner Key, extra []byte, now int64) *Block {
 	c := p.chain
-	room := c.cfg.Params.MaxBlockBytes - consensus.HeaderSize - maxCountSize - coinbaseRoom
-	picked, fees := p.pick(room)
+	picked, fees := p.pick(roomForTxs(c.cfg.Params))
 	b := layOut(c.cfg.Params, c.tree.Next(c.Tip(), now), owner, txsOf(picked), fees, extra)
 	ids := make([]consensus.Hash, 0, len(b.Txs)) // from the pool: hashing again would take long
 	ids = append(ids, b.Txs[0].ID())

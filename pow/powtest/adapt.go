@@ -20,7 +20,8 @@ type FullNode interface {
 	Kill()
 }
 
-// Adapt describes an implementation of pow's protocol to the suite. It has all abilities.
+// Adapt describes an implementation of pow's protocol to the suite. It has all abilities but
+// [Mishaps], which must be declared.
 func Adapt[N FullNode](make func(pow.Config) (N, error)) Implementation[*Adapted] {
 	schedule := consensus.Lab()
 	return Implementation[*Adapted]{
@@ -54,6 +55,9 @@ func (p Peer) config() pow.Config {
 		if name == p.Name && n.setup.Ahead != nil {
 			cfg.Ahead = n.setup.Ahead(i)
 		}
+	}
+	if p.outside != nil {
+		cfg.Params, cfg.Sigs, cfg.Observe = p.outside, nil, func(pow.Event) {}
 	}
 	return cfg
 }

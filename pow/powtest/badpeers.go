@@ -194,6 +194,7 @@ func hugeMessages(n *network) {
 				&pow.AnnounceArgs{From: "liar", Header: b, Txs: many[:len(b)%200]})
 			end.Send("Node.Announce", &pow.AnnounceArgs{From: string(b)})
 		}
+		headers = pow.HeadersReply{}
 		if !end.Call("Node.GetHeaders", &pow.GetHeadersArgs{}, &headers) ||
 			len(headers.Headers) == 0 {
 			n.Violate("a node survives malformed requests", "",

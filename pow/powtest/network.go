@@ -178,6 +178,11 @@ func (n *network) boot(i int, p *sim.Process) (stop func()) {
 		return nil
 	case errors.Is(err, disk.ErrCrashed), errors.Is(err, disk.ErrFenced):
 		return nil // it has crashed while it started
+	case errors.Is(err, ledger.ErrCorrupt) && n.Counter("rotten disks") > 0:
+		n.Count("refused disks")
+		type Node struct{ stopped } // gives the RPC service its name
+		p.Serve(&Node{})
+		return nil
 	case err != nil:
 		n.Violate("a node starts from whatever a crash leaves on its disk", "",
 			"%s does not start: %v", p.Name(), err)
@@ -232,3 +237,11 @@ func (n *network) All() []int {
 	}
 	return all
 }
+
+// stopped stands in for a node that has refused its disk, until the fault ends and restarts it.
+type stopped struct{}
+
+func (stopped) Announce(*pow.AnnounceArgs)                        {}
+func (stopped) GetHeaders(*pow.GetHeadersArgs, *pow.HeadersReply) {}
+func (stopped) GetBlocks(*pow.GetBlocksArgs, *pow.BlocksReply)    {}
+func (stopped) GetTxs(*pow.GetTxsArgs, *pow.TxsReply)             {}

@@ -122,10 +122,15 @@ func (sc scenario) scenario(im implementation) labtest.Scenario {
 // scenarios lists all scenarios: first those for any ledger, then those for pow's protocol.
 func scenarios() []scenario {
 	anyLedger := slices.Concat(convergence(), payments(), crashes(), swarms(), stalls())
+	return append(anyLedger, protocolScenarios()...)
+}
+
+// protocolScenarios lists the scenarios for nodes that speak pow's protocol.
+func protocolScenarios() []scenario {
 	powOnly := slices.Concat(arithmetic(), forks(), pools(), badBlocks(), dates(), badPeers(),
-		floods(), syncing(), strangers(), attacks(), theory())
+		floods(), syncing(), strangers(), attacks(), theory(), mishaps())
 	for i := range powOnly {
 		powOnly[i].Needs = append(powOnly[i].Needs, Protocol)
 	}
-	return append(anyLedger, powOnly...)
+	return powOnly
 }

@@ -1,0 +1,50 @@
+package pow
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"6.824/pow/consensus"
+)
+
+// A NetworkID is a hash of what the nodes of a network must have in common: genesis, the
+// [consensus.Params.Rules], and the [Limits] on messages. Announcements and replies carry it, and
+// are ignored by a node with another. Zero means that the sender does not say. It guards against
+// mistakes, not lies.
+type NetworkID uint32
+
+// ErrOtherNetwork refuses a reply with another [NetworkID]. The peer is retried and not banned: its
+// address may lead to the right node again soon.
+var ErrOtherNetwork = &consensus.Rule{Name: "other-network", Class: consensus.Policy,
+	Doc: "peers have the same genesis, rules and limits on messages"}
+
+func networkOf(p *consensus.Params, l Limits) NetworkID {
+	text := fmt.Appendln(nil, p.Genesis.Hash(), p.Rules(), l.Headers, l.Blocks, l.Txs)
+	hash := consensus.DoubleSHA256(text)
+	return NetworkID(max(1, binary.LittleEndian.Uint32(hash[:])))
+}
+
+// foreign reports whether a message comes from another network.
+func (n *Node) foreign(id NetworkID) bool { return id != 0 && id != n.network }
+
+// anyReply is the reply to a request.
+type anyReply interface{ network() NetworkID }
+
+func (r HeadersReply) network() NetworkID { return r.Network }
+func (r BlocksReply) network() NetworkID  { return r.Network }
+func (r TxsReply) network() NetworkID     { return r.Network }
+
+// checkNetwork returns an error if p's reply comes from another network, and logs the first such
+// reply in a row.
+func (n *Node) checkNetwork(p *peer, id NetworkID) error {
+	known := p.foreign
+	if p.foreign = n.foreign(id); !p.foreign {
+		return nil
+	}
+	err := consensus.Broken(ErrOtherNetwork, "its genesis, rules or limits on messages differ")
+	n.observe(Event{Kind: Refused, Peer: p.Name, Err: err})
+	if !known {
+		n.cfg.Logger.Warn("pow: ignoring a peer", "node", n.cfg.Name, "peer", p.Name, "err", err)
+	}
+	return err
+}
