@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"6.824/labgob/wal"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
 )
@@ -22,7 +23,9 @@ func (c *Coordinator) commit(o output, worker string) bool {
 		return true // nothing to move, or a duplicate report
 	}
 	ch := Change{What: "committed", ID: o.id, Attempt: o.attempt, Worker: worker}
-	err := c.moveIntoPlace(ReduceFile(c.job.ID, r, o.attempt), OutputFile(r))
+	err := wal.Await(int(c.sums[r].Bytes), func() error {
+		return c.moveIntoPlace(ReduceFile(c.job.ID, r, o.attempt), OutputFile(r))
+	})
 	if err == nil {
 		c.inPlace[r] = o.attempt
 		c.table.Release(o.id)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -39,6 +40,8 @@ type header struct {
 	App         string  `json:"app,omitempty"`
 	Reduces     int     `json:"reduces"`
 	Input       []Split `json:"input"`
+
+	Files map[string]Checksum `json:"files,omitempty"` // see fingerprints
 }
 
 // entry is a record of the table and, for a finished reduce task, the checksum of its output.
@@ -53,6 +56,9 @@ func loadJournal(j Journal, job header, log *slog.Logger) (header, []entry, erro
 	job.Version, job.Incarnation = journalVersion, 1
 	if j == nil {
 		return job, nil, nil
+	}
+	if _, local := j.(*JournalFile); local { // otherwise the input may be elsewhere, too
+		job.Files = fingerprints(job.Input)
 	}
 	b, err := j.Load()
 	if err != nil {
@@ -70,6 +76,10 @@ func loadJournal(j Journal, job header, log *slog.Logger) (header, []entry, erro
 			"%d reduce tasks). To resume that, name its files in the same order; to start over, "+
 			"remove the journal", old.App, len(old.Input), old.Reduces)
 	default:
+		if err := old.checkFiles(job.Files, entries); err != nil {
+			return job, nil, err
+		}
+		maps.Copy(old.Files, job.Files)
 		job = old
 		job.Incarnation++
 	}
@@ -79,7 +89,7 @@ func loadJournal(j Journal, job header, log *slog.Logger) (header, []entry, erro
 	for _, e := range entries {
 		writeLine(&out, e.mapStrings(quote))
 	}
-	if err := j.Reset(out.Bytes()); err != nil {
+	if err := wal.Await(out.Len(), func() error { return j.Reset(out.Bytes()) }); err != nil {
 		return job, nil, fmt.Errorf("can't write the journal: %w", err)
 	}
 	return job, entries, nil
@@ -134,18 +144,22 @@ func (h header) mapStrings(f func(string) string) header {
 			input[i][j].File = f(split[j].File)
 		}
 	}
-	h.Input = input
+	h.Input, h.Files = input, mapKeys(h.Files, f)
 	return h
 }
 
 // mapStrings returns the entry with f applied to all of its strings.
 func (e entry) mapStrings(f func(string) string) entry {
-	counters := make(map[string]int64, len(e.Counters))
-	for name, n := range e.Counters {
-		counters[f(name)] = n
-	}
-	e.Counters = counters
+	e.Counters = mapKeys(e.Counters, f)
 	return e
+}
+
+func mapKeys[V any](m map[string]V, f func(string) string) map[string]V {
+	mapped := make(map[string]V, len(m))
+	for key, v := range m {
+		mapped[f(key)] = v
+	}
+	return mapped
 }
 
 func writeLine(w *bytes.Buffer, v any) {
@@ -161,7 +175,7 @@ func appendJournal(j Journal, entries []entry) error {
 	for _, e := range entries {
 		writeLine(&b, e.mapStrings(quote))
 	}
-	if err := j.Append(b.Bytes()); err != nil {
+	if err := wal.Await(b.Len(), func() error { return j.Append(b.Bytes()) }); err != nil {
 		return fmt.Errorf("can't write the journal: %w", err)
 	}
 	return nil

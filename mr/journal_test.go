@@ -73,6 +73,30 @@ func TestJournalOfAnotherJob(t *testing.T) {
 	require.ErrorContains(t, err, "damaged")
 }
 
+func TestOnlyUnmappedInputMayChange(t *testing.T) {
+	s := newSite(t, "a b c", "d")
+	s.cfg.Journal = s.journal()
+	c, _ := s.serve()
+	c.Kill()
+	require.NoError(t, appendJournal(s.cfg.Journal,
+		[]entry{{Record: tasks.Record{Op: tasks.OpDone, N: 0, Attempt: 5}}}))
+	require.NoError(t, os.WriteFile(s.files[1], []byte("repaired"), 0o644))
+	c, err := NewCoordinator(s.cfg)
+	require.NoError(t, err)
+	require.NoError(t, c.Close())
+	require.NoError(t, os.WriteFile(s.files[0], []byte("a x c"), 0o644))
+	_, err = NewCoordinator(s.cfg)
+	require.ErrorContains(t, err, "in-0 has changed")
+}
+
+func TestUnusableLeaseIsRefused(t *testing.T) {
+	s := newSite(t, "a")
+	for _, s.cfg.Tasks.Lease = range []time.Duration{-time.Second, 3} {
+		_, err := NewCoordinator(s.cfg)
+		require.ErrorContains(t, err, "lease")
+	}
+}
+
 // memoryJournal is a journal whose reads return err.
 type memoryJournal struct {
 	Journal

@@ -9,8 +9,8 @@ import (
 
 // journalVersion is the version of the journals that are written. In version 1, each map task has
 // one piece, strings are not quoted, and outputs have no checksums. A header without a version is
-// of version 1 or 2, depending on the type of its input.
-const journalVersion = 2
+// of version 1 or 2, depending on the type of its input. Version 3 adds fingerprints.
+const journalVersion = 3
 
 // parseHeader converts a header of any known version to today's. It also returns the function
 // that decodes the strings of that journal.

@@ -74,8 +74,7 @@ func (c *Coordinator) handle(batch []event) error {
 			}
 		case *heartbeatCall:
 			a := e.args
-			valid := a.Job == c.job.ID &&
-				c.table.Heartbeat(c.now, a.Worker, a.ID, a.Attempt, a.Record)
+			valid := a.Job == c.job.ID && c.heartbeat(a)
 			e.reply = HeartbeatReply{Known: true, Void: !valid}
 		case workerDied:
 			c.table.WorkerDied(string(e))
@@ -101,6 +100,14 @@ func (c *Coordinator) handle(batch []event) error {
 		}
 	}
 	return nil
+}
+
+// heartbeat handles a heartbeat, and reports whether its attempt can still be accepted.
+func (c *Coordinator) heartbeat(a *HeartbeatArgs) bool {
+	if a.Blocked {
+		return c.table.Blocked(c.now, a.Worker, a.ID, a.Attempt)
+	}
+	return c.table.Heartbeat(c.now, a.Worker, a.ID, a.Attempt, a.Record)
 }
 
 // accept handles a report, and reports whether the attempt's output was accepted.
@@ -136,6 +143,9 @@ func (c *Coordinator) order(a *AskArgs) AskReply {
 	case a.Version != Version:
 		reply.Err = fmt.Sprintf("this worker speaks version %d, the coordinator version %d",
 			a.Version, Version)
+	case a.Job != "" && a.Job != c.job.ID: // it may have other functions, or another folder
+		reply.Err = fmt.Sprintf("this worker serves the job %q, but the coordinator at its "+
+			"address now has the job %q; start a new worker for that", a.Job, c.job.ID)
 	case c.job.App != "" && a.App != c.job.App:
 		reply.Err = fmt.Sprintf("this worker has the app %q, the job needs %q", a.App, c.job.App)
 	}

@@ -28,6 +28,7 @@ type AskArgs struct {
 	Host    string
 	App     string
 	N       uint64 // numbers the requests, from 1; a retransmission keeps its number
+	Job     string // that the worker serves; "" until a coordinator has answered it
 }
 
 // AskReply answers it. If not Known, the coordinator is shutting down.
@@ -82,6 +83,7 @@ type HeartbeatArgs struct {
 	ID      tasks.ID
 	Attempt tasks.Attempt
 	Record  int64 // in a careful attempt, the record that it will use next, from 1; 0 if unknown
+	Blocked bool  // it has waited for one file operation since its last heartbeat
 }
 
 // HeartbeatReply answers it. If not Known, the coordinator is shutting down.

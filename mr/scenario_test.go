@@ -47,3 +47,10 @@ func TestConcurrentCalls(t *testing.T)      { suite.Test(t) }
 func TestRacingAttempts(t *testing.T)       { suite.Test(t) }
 
 func TestStalls(t *testing.T) { suite.Test(t) }
+
+func TestHungWorker(t *testing.T)    { suite.Test(t) }
+func TestOneFullDisk(t *testing.T)   { suite.Test(t) }
+func TestHungJournal(t *testing.T)   { suite.Test(t) }
+func TestRottenJournal(t *testing.T) { suite.Test(t) }
+func TestJobReplaced(t *testing.T)   { suite.Test(t) }
+func TestMishaps(t *testing.T)       { suite.Test(t) }

@@ -10,7 +10,7 @@ import (
 // scenarios lists all scenarios: the course's, then those about what fails.
 func scenarios() []scenario {
 	return slices.Concat(course(), workers(), attempts(), late(), files(), coordinators(),
-		refinements(), stalls())
+		refinements(), mishaps(), stalls())
 }
 
 // course is the course's checks in virtual time, and similar ones. Commands.Check has the same

@@ -93,6 +93,9 @@ const (
 	Sorting    labtest.Ability = "sorting"    // the keys in each output file are sorted
 	// workers learn the job's result: see WorkerEnv.Done
 	Results labtest.Ability = "results"
+	// the job survives broken disks and operators' mistakes, or the coordinator stops and returns
+	// the reason from a method Err
+	Mishaps labtest.Ability = "mishaps"
 )
 
 // Suite returns the suite for an implementation.

@@ -10,6 +10,7 @@
 //	table.go     handing out tasks, heartbeats, completions
 //	pick.go      which task a worker gets: locality and backups
 //	failures.go  failed attempts, lost outputs, bad records
+//	stalled.go   workers that are alive, but don't get on
 //	replay.go    what must outlive the coordinator
 //	stats.go     the state of the job, for people
 package tasks

@@ -60,6 +60,9 @@ type worker struct {
 	asked uint64        // number of its last request for work
 	order Order         // the answer to that
 	busy  bool          // running the attempt of order
+
+	progress  time.Duration // last known to get on; see stalled
+	cantWrite bool          // it has failed to write, and has finished no task since
 }
 
 // New returns the table of a job that has not begun.
@@ -125,6 +128,9 @@ func (t *Table) Ask(now time.Duration, name, host string, n uint64) Order {
 	if n < w.asked {
 		return Order{} // a late duplicate: nobody waits for the answer
 	}
+	if n > w.asked {
+		w.progress = now
+	}
 	if n == w.asked && w.busy {
 		return w.order
 	}
@@ -150,6 +156,10 @@ func (t *Table) pick(now time.Duration, name, host string) Order {
 	backup := false
 	if !ok {
 		n, ok = t.straggler(now, p, name)
+		backup = ok
+	}
+	if !ok {
+		n, ok = t.stranded(p, name)
 		backup = ok
 	}
 	if !ok {
@@ -207,6 +217,7 @@ func (t *Table) Heartbeat(now time.Duration, name string, id ID, a Attempt, reco
 		return false
 	}
 	r.record = max(r.record, record) // heartbeats may be reordered
+	t.workers[name].progress = now
 	return true
 }
 
@@ -235,7 +246,7 @@ func (t *Table) Finish(now time.Duration, id ID, a Attempt,
 	if r.backup {
 		t.stats.BackupsWon++
 	}
-	t.stuck = -1
+	t.stuck, t.workers[r.worker].cantWrite = -1, false
 	t.phases[id.Phase].pace.add(now - r.since)
 	t.workers[r.worker].seen = max(t.workers[r.worker].seen, now)
 	for _, r := range k.runs { // the others run a task that is done

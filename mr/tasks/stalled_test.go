@@ -1,0 +1,40 @@
+package tasks
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestOnlyStalledWorkersShareTheirTask(t *testing.T) {
+	for _, how := range []string{"deaf", "blocked", "slow"} {
+		tab := New(Config{Maps: 1, Reduces: 1, Lease: 10, NoBackups: true})
+		a := tab.Ask(0, "a", "", 1)
+		for now := range time.Duration(11) {
+			switch how {
+			case "deaf":
+				tab.Ask(now, "a", "", 1)
+			case "blocked":
+				require.True(t, tab.Blocked(now, "a", a.ID, a.Attempt))
+			case "slow":
+				tab.Heartbeat(now, "a", a.ID, a.Attempt, 0)
+			}
+			tab.Tick(now)
+			b := tab.Ask(now, "b", "", uint64(now+1))
+			require.Equal(t, now == 10 && how != "slow", b.Action == Run, "%s at %d", how, now)
+		}
+		require.Equal(t, Wait, tab.Ask(10, "c", "", 1).Action, how)
+		require.True(t, tab.Finish(11, a.ID, a.Attempt, nil), how)
+	}
+}
+
+func TestFailedTaskDoesNotWaitForStalledWorker(t *testing.T) {
+	tab := New(Config{Maps: 2, Reduces: 1, Lease: 10, NoBackups: true})
+	a, b := tab.Ask(0, "a", "", 1), tab.Ask(0, "b", "", 1)
+	tab.Finish(1, a.ID, a.Attempt, nil) // a never hears the reply
+	tab.Fail(1, b.ID, b.Attempt, Failure{Record: -1})
+	require.Equal(t, Wait, tab.Ask(2, "b", "", 2).Action)
+	tab.Heartbeat(10, "a", a.ID, a.Attempt, 0)
+	require.Equal(t, Run, tab.Ask(10, "b", "", 3).Action)
+}
