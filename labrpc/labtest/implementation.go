@@ -3,6 +3,7 @@ package labtest
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
@@ -90,10 +91,14 @@ func (s *Suite) Generators() []string {
 // Add adds a scenario. If the implementation lacks an ability that it needs, the scenario will be
 // skipped.
 func (s *Suite) Add(sc Scenario) {
+	var lacks []string
 	for _, a := range sc.Needs {
-		if !s.Has(a) && sc.Skip == "" {
-			sc.Skip = fmt.Sprintf(contract.Lacks+"%q: see labtest.Can", a)
+		if !s.Has(a) {
+			lacks = append(lacks, fmt.Sprintf("%q", a))
 		}
+	}
+	if lacks != nil && sc.Skip == "" {
+		sc.Skip = contract.Lacks + strings.Join(lacks, " or ") + ": see labtest.Can"
 	}
 	if s.mostSeeds > 0 && (!s.allStalls || sc.Stalls != sim.LongStalls) {
 		sc.Seeds = min(max(sc.Seeds, 1), s.mostSeeds)

@@ -95,7 +95,9 @@ type Repo struct {
 	dir    string // the directory that has raft and so on: src
 	module string // the path of its module; "" before the course had modules
 	root   string // the directory of the module, or dir
+	top    string // see [OpenAt]
 	year   int    // 0 until it is needed
+	pinned bool   // by [Repo.SetYear]
 }
 
 var moduleLine = regexp.MustCompile(`(?m)^module[ \t]+"?([^\s"]+)"?.*$`)
@@ -111,7 +113,10 @@ func Open(dir string) (*Repo, error) {
 	} else if !info.IsDir() {
 		return nil, errors.New("not a directory")
 	}
-	candidates := []string{abs, filepath.Join(abs, "src"), filepath.Dir(abs)}
+	candidates := []string{abs, filepath.Join(abs, "src")}
+	if len(sources(abs)) > 0 {
+		candidates = append(candidates, filepath.Dir(abs))
+	}
 	if !slices.ContainsFunc(candidates, hasLab) {
 		if candidates = below(abs); len(candidates) > 1 {
 			return nil, fmt.Errorf("there are %d repositories of the course below it; "+
@@ -119,26 +124,36 @@ func Open(dir string) (*Repo, error) {
 		}
 	}
 	for _, candidate := range candidates {
-		if !hasLab(candidate) {
-			continue
-		}
-		r := &Repo{dir: candidate, root: candidate}
-		for above := candidate; ; above = filepath.Dir(above) {
-			text, err := os.ReadFile(filepath.Join(above, "go.mod"))
-			if err == nil {
-				m := moduleLine.FindSubmatch(text)
-				if m == nil {
-					return nil, fmt.Errorf("%s has no module line", filepath.Join(above, "go.mod"))
-				}
-				r.root, r.module = above, string(m[1])
-			}
-			if err == nil || above == filepath.Dir(above) {
-				return r, nil
-			}
+		if hasLab(candidate) {
+			return OpenAt(candidate, "")
 		}
 	}
-	return nil, fmt.Errorf(
-		"no repository of the course: there is no raft/*.go or src/raft/*.go, nor another lab's")
+	return nil, ErrNoRepo
+}
+
+// ErrNoRepo means that a directory has no code for the course.
+var ErrNoRepo = errors.New(
+	"no repository of the course: there is no raft/*.go or src/raft/*.go, nor another lab's")
+
+// OpenAt opens the repository whose packages are in dir, an absolute path. It reads nothing above
+// the directory top, unless that is "".
+func OpenAt(dir, top string) (*Repo, error) {
+	r := &Repo{dir: dir, root: dir, top: top}
+	if root := nearest("go.mod", dir, top); root != "" {
+		if r.root, r.module = root, ModulePath(root); r.module == "" {
+			return nil, missing("%s has no module line", filepath.Join(root, "go.mod"))
+		}
+	}
+	return r, nil
+}
+
+// PackageDir returns the directory of a lab's package if dir has the packages of a repository,
+// and else "".
+func PackageDir(dir, lab string) string {
+	if !Has(lab) || !hasLab(dir) && lab != "shardctrler" && lab != "kvraft1" {
+		return ""
+	}
+	return (&Repo{dir: dir}).Dir(lab)
 }
 
 // below returns the directories with labs some levels below a directory: people keep the course
@@ -167,12 +182,6 @@ func hasLab(dir string) bool {
 	return slices.ContainsFunc(
 		[]string{"raft", "raft1", "kvraft", "shardkv", "mr", "kvsrv", "kvsrv1"},
 		func(name string) bool { return len(sources(filepath.Join(dir, name))) > 0 })
-}
-
-// sources lists the files of a package without its tests.
-func sources(dir string) []string {
-	all, _ := filepath.Glob(filepath.Join(dir, "*.go"))
-	return slices.DeleteFunc(all, func(f string) bool { return strings.HasSuffix(f, "_test.go") })
 }
 
 // Dir returns the directory of a lab's package, "" if there is none.

@@ -78,8 +78,7 @@ func tests(dir string) (found []testFunc) {
 
 // testFiles lists the files of tests that belong to the package itself.
 func testFiles(dir string) []string {
-	all, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
-	return slices.DeleteFunc(all, func(name string) bool {
+	return slices.DeleteFunc(goFiles(dir, true), func(name string) bool {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly)
 		return err == nil && strings.HasSuffix(file.Name.Name, "_test")
 	})

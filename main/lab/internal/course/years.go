@@ -58,12 +58,32 @@ var editions = []edition{
 // that the course handed out decide; without them, the API of the Raft does.
 func (r *Repo) Year() int {
 	if r.year == 0 {
-		r.year = r.findYear()
+		r.year = r.ApparentYear()
 	}
 	return r.year
 }
 
-func (r *Repo) findYear() int {
+// LatestYear returns the last year whose labs are known.
+func LatestYear() int { return editions[len(editions)-1].year }
+
+// SetYear chooses the year whose tests and tester apply, whatever files the repository has.
+// The year 0 leaves that to the files.
+func (r *Repo) SetYear(year int) error {
+	if year != 0 && (year < editions[0].year || year > LatestYear()) {
+		return fmt.Errorf("the labs of %d are not known, only those of %d to %d", year,
+			editions[0].year, LatestYear())
+	}
+	r.year, r.pinned = 0, year != 0
+	for _, e := range editions {
+		if e.year <= year {
+			r.year = e.year
+		}
+	}
+	return nil
+}
+
+// ApparentYear returns the year that the repository's files suggest.
+func (r *Repo) ApparentYear() int {
 	has := func(pkg string) bool { return len(sources(filepath.Join(r.dir, pkg))) > 0 }
 	tests, code := r.OwnTests("raft"), parse(sources(filepath.Join(r.dir, "raft")))
 	switch {
@@ -93,10 +113,14 @@ func (r *Repo) raftTester() []string {
 	i := slices.IndexFunc(editions, func(e edition) bool { return e.year == r.Year() })
 	does := slices.Clone(editions[i].tester)
 	config := parse([]string{filepath.Join(r.Dir("raft"), "config.go")})
-	if startsReaderFirst(config) && !slices.Contains(does, readsDuringMake) {
+	early := startsReaderFirst(config)
+	if r.pinned {
+		early = r.year == 2021
+	}
+	if early && !slices.Contains(does, readsDuringMake) {
 		does = append(does, readsDuringMake)
 	}
-	if uses(config, "CondInstallSnapshot") || len(config) == 0 && r.Year() < 2025 {
+	if uses(config, "CondInstallSnapshot") || len(config) == 0 && r.ApparentYear() < 2025 {
 		does = slices.DeleteFunc(does, func(s string) bool { return s == noCondInstall })
 	}
 	return does

@@ -19,8 +19,8 @@ type Options struct {
 	MaxFailures int // stop a job after this many failures; 0 means never
 	// OneProcess runs all seeds of a job in one process, if it doesn't crash.
 	OneProcess bool
-	// Limit, if positive, is how long the processes of a job may run, all in all. A job that takes
-	// longer ends with a failure of class [Late].
+	// Limit, if positive, is the processor time of all processes of a job. A job that needs more
+	// ends with a failure of class [Late]. So does one that hardly gets a core: see [Sums.CPU].
 	Limit time.Duration
 	// Clock, if not nil, follows the seeds that are running.
 	Clock *Clock
@@ -102,12 +102,12 @@ func (r *run) worker(ctx context.Context) error {
 			continue
 		}
 		s := w.next(w.batchSize(r.all, max(r.opt.Workers, 1)))
-		batchCtx, cancel := r.limited(ctx, w.tally)
+		batchCtx, cancel, cpu := r.limited(ctx, w.tally)
 		w.cancels[s.first] = cancel
 		r.running++
 		r.mu.Unlock()
 
-		err := r.batch(ctx, batchCtx, w, s)
+		err := r.batch(ctx, batchCtx, w, s, cpu)
 
 		cancel()
 		r.mu.Lock()
@@ -121,12 +121,24 @@ func (r *run) worker(ctx context.Context) error {
 	}
 }
 
-// limited returns the context of a process that runs a batch of a job.
-func (r *run) limited(ctx context.Context, t *Tally) (context.Context, context.CancelFunc) {
+// slowest is by how much a busy machine may stretch [Options.Limit] in real time.
+const slowest = 20
+
+// limited returns the context of a process that runs a batch of a job, and the processor time that
+// it may use.
+func (r *run) limited(ctx context.Context, t *Tally) (context.Context, context.CancelFunc,
+	time.Duration) {
 	if r.opt.Limit <= 0 {
-		return context.WithCancel(ctx)
+		ctx, cancel := context.WithCancel(ctx)
+		return ctx, cancel, 0
 	}
-	return context.WithTimeout(ctx, r.opt.Limit-t.Wall)
+	left := max(r.opt.Limit-t.CPU, time.Millisecond)
+	wall := left
+	if testbin.MeasuresCPU {
+		wall = max(left, slowest*left)
+	}
+	ctx, cancel := context.WithTimeout(ctx, wall+time.Second)
+	return ctx, cancel, left
 }
 
 // wake wakes one waiting worker, which wakes the next.
@@ -138,13 +150,13 @@ func (r *run) wake() {
 }
 
 // batch runs one batch and puts back what its process did not finish.
-func (r *run) batch(ctx, batchCtx context.Context, w *work, s span) error {
+func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Duration) error {
 	job := w.tally.Job
 	part := Part{From: s.first, Sums: newSums()}
 	lane := r.opt.Clock.start(job, s.first)
 	defer lane.stop()
 	out, err := job.Binary.Run(batchCtx,
-		testbin.Batch{Tests: []string{job.Scenario.Test}, First: s.first, Seeds: s.n},
+		testbin.Batch{Tests: []string{job.Scenario.Test}, First: s.first, Seeds: s.n, CPU: cpu},
 		func(res testbin.Result) {
 			lane.next()
 			part.add(job, res)
@@ -152,19 +164,22 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span) error {
 		})
 	r.mu.Lock()
 	w.tally.Wall += out.Wall
-	part.Wall = out.Wall
+	w.tally.CPU += out.CPU
+	part.Wall, part.CPU = out.Wall, out.CPU
 	w.took(s.n, out.Wall)
 	stopped := w.tally.Stopped
 	r.mu.Unlock()
 	switch {
 	case stopped && ctx.Err() == nil:
 		return r.record(w, part) // we stopped it
-	case errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil:
+	case errors.Is(err, testbin.ErrCPULimit),
+		errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil:
 		f := Failure{Seed: s.first + int64(out.Reported), Class: Late, Check: "time limit",
 			Text: fmt.Sprintf("%s: its seeds have run for longer than %v", job.Scenario.Name,
-				r.opt.Limit) + starved(job, out)}
+				r.opt.Limit)}
 		part.crash(job, f)
-		r.update(w, func(t *Tally) { t.crash(job, f) })
+		part.Late = true
+		r.update(w, func(t *Tally) { t.crash(job, f); t.Late = true })
 		return r.record(w, part)
 	case err != nil:
 		return err
@@ -197,16 +212,6 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span) error {
 	return r.record(w, part)
 }
 
-// starved adds to the failure of a process that took too long whether that may be the machine's
-// fault.
-func starved(job Job, out testbin.Outcome) string {
-	if out.CPU > out.Wall/2 || job.Binary.Contained { // there, the time is the container's
-		return ""
-	}
-	return fmt.Sprintf("; but of the last %v they had a core for only %v: is the machine busy?",
-		out.Wall.Round(time.Second/10), out.CPU.Round(time.Second/10))
-}
-
 // record reports a finished part.
 func (r *run) record(w *work, p Part) error {
 	if r.opt.Record == nil || p.Done == 0 {
@@ -222,7 +227,7 @@ func (r *run) record(w *work, p Part) error {
 func (r *run) enough(t *Tally) bool {
 	return r.opt.MaxFailures > 0 &&
 		(t.Counted() >= r.opt.MaxFailures || t.First != nil && t.First.Hangs()) ||
-		r.opt.Limit > 0 && (t.Wall >= r.opt.Limit || t.First != nil && t.First.Class == Late)
+		t.Late
 }
 
 // update changes a tally, notifies the caller, and stops the job if it has failed enough.

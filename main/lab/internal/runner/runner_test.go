@@ -192,16 +192,16 @@ func TestInterruptReturnsPartialResults(t *testing.T) {
 	require.False(t, tallies[0].OK(), "what is not done is not proven")
 }
 
-// A test that has no time left on a busy machine may be right. The report says that the machine was
-// busy.
+// A test that has no time left on a busy machine may be right. The tally shows that.
 func TestLateForWantOfACore(t *testing.T) {
 	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Hang: map[string][]int64{"TestCalm": {1}}})
 	tallies, err := runner.Run(t.Context(), jobs(b, 1)[:1],
-		runner.Options{Workers: 1, Limit: time.Second})
+		runner.Options{Workers: 1, Limit: 100 * time.Millisecond})
 	require.NoError(t, err)
 	require.Equal(t, runner.Late, tallies[0].First.Class)
-	require.Contains(t, tallies[0].First.Text, "have run for longer than 1s; but of the last ")
-	require.Contains(t, tallies[0].First.Text, "is the machine busy?")
+	require.Contains(t, tallies[0].First.Text, "have run for longer than 100ms")
+	require.True(t, tallies[0].Late)
+	require.Less(t, tallies[0].CPU, tallies[0].Wall/2)
 }
 
 func TestMissingBinaryIsAnError(t *testing.T) {

@@ -17,6 +17,8 @@ type Sums struct {
 	First    *Failure         `json:"first,omitempty"`   // see precedes
 	Virtual  time.Duration    `json:"virtual_ns"`
 	Wall     time.Duration    `json:"wall_ns"` // summed over processes of one core each
+	CPU      time.Duration    `json:"-"`       // the part of Wall in which they had the core
+	Late     bool             `json:"-"`       // a failure has the class [Late]
 	Messages int64            `json:"messages"`
 	Lost     int64            `json:"lost"`           // messages
 	Faults   int64            `json:"faults"`         // messages and writes hit by injected faults
@@ -72,6 +74,8 @@ func (s *Sums) Add(o Sums) {
 	s.Why = cmp.Or(s.Why, o.Why)
 	s.Virtual += o.Virtual
 	s.Wall += o.Wall
+	s.CPU += o.CPU
+	s.Late = s.Late || o.Late
 	s.Messages += o.Messages
 	s.Lost += o.Lost
 	s.Faults += o.Faults

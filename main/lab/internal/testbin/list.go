@@ -54,6 +54,11 @@ func (b Binary) command(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
+// A StartError means that a binary did not get as far as listing its scenarios.
+type StartError struct{ error }
+
+func (e StartError) Unwrap() error { return e.error }
+
 // listLimit is the time that a binary may take to list its scenarios.
 const listLimit = 2 * time.Minute
 
@@ -79,8 +84,8 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 		return nil, ctx.Err()
 	}
 	if limited.Err() != nil {
-		return nil, fmt.Errorf("%s does not list its tests within %v: does an init not end?",
-			b.Package, listLimit)
+		return nil, StartError{fmt.Errorf(
+			"%s does not list its tests within %v: does an init not end?", b.Package, listLimit)}
 	}
 	if strings.Contains(all.String(), "flag provided but not defined: -lab.list") {
 		return nil, fmt.Errorf("%s is not built on 6.824/labrpc/labtest, so it has no scenarios",
@@ -92,11 +97,11 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 	}
 	var exit *exec.ExitError
 	if runErr != nil && (len(found) == 0 || !errors.As(runErr, &exit)) {
-		return nil, fmt.Errorf("%s -lab.list: %w\n%s%s", b.Package, runErr, stdout.String(),
-			all.String())
+		return nil, StartError{fmt.Errorf("%s -lab.list: %w\n%s%s", b.Package, runErr,
+			stdout.String(), all.String())}
 	}
 	if len(found) == 0 {
-		return nil, fmt.Errorf("%s has no scenarios", b.Package)
+		return nil, StartError{fmt.Errorf("%s has no scenarios", b.Package)}
 	}
 	return found, nil
 }

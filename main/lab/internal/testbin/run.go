@@ -21,6 +21,8 @@ type Batch struct {
 	Tests []string // full test names of scenarios with the same parent test
 	First int64
 	Seeds int // per test
+	// CPU, if positive, is the processor time that the process may use; see [MeasuresCPU].
+	CPU time.Duration
 }
 
 // Outcome is how a process ended.
@@ -78,7 +80,7 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	exited := make(chan error, 1)
 	go func() { exited <- cmd.Wait() }()
 
-	o := Outcome{}
+	o, spent := Outcome{}, false
 	lines := tail{r: file}
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -87,6 +89,12 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 		case o.Exit = <-exited:
 			running = false
 		case <-ticker.C:
+			if batch.CPU > 0 {
+				o.CPU = max(o.CPU, CPUTime(cmd.Process.Pid))
+				if spent = o.CPU > batch.CPU; spent {
+					kill(cmd.Process)
+				}
+			}
 		}
 		n, err := lines.results(each)
 		o.Reported += n
@@ -101,11 +109,14 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	kill(cmd.Process) // processes that it has left behind
 	o.Wall = time.Since(start)
 	if s := cmd.ProcessState; s != nil {
-		o.CPU = s.UserTime() + s.SystemTime()
+		o.CPU = max(o.CPU, s.UserTime()+s.SystemTime())
 	}
 	o.Output = out.String()
 	if ctx.Err() != nil {
 		return o, ctx.Err()
+	}
+	if spent {
+		return o, ErrCPULimit
 	}
 	var exit *exec.ExitError
 	if o.Exit != nil && !errors.As(o.Exit, &exit) && !errors.Is(o.Exit, exec.ErrWaitDelay) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,7 +24,7 @@ func (b Binary) Trace(ctx context.Context, test string, seed int64) (
 	}
 	b.Flags = append(slices.Clone(b.Flags), "-lab.trace="+dir)
 	out, err := b.Run(ctx, Batch{Tests: []string{test}, First: seed, Seeds: 1}, func(Result) {})
-	files, _ := filepath.Glob(filepath.Join(dir, "*.jsonl"))
+	files, _ := fs.Glob(os.DirFS(dir), "*.jsonl")
 	if err == nil && len(files) == 0 {
 		err = errors.New("the run left no trace")
 	}
@@ -31,5 +32,5 @@ func (b Binary) Trace(ctx context.Context, test string, seed int64) (
 		os.RemoveAll(dir)
 		return "", false, err
 	}
-	return files[0], out.Reported == 0, nil
+	return filepath.Join(dir, files[0]), out.Reported == 0, nil
 }

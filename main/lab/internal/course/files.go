@@ -1,0 +1,110 @@
+package course
+
+import (
+	"bytes"
+	"go/build"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// buildContext returns the go command's rules for choosing files, with the tags of GOFLAGS.
+func buildContext(tags ...string) *build.Context {
+	c := build.Default
+	c.BuildTags = tags
+	for flag := range strings.FieldsSeq(os.Getenv("GOFLAGS")) {
+		if list, ok := strings.CutPrefix(strings.TrimLeft(flag, "-"), "tags="); ok {
+			c.BuildTags = append(c.BuildTags, strings.Split(list, ",")...)
+		}
+	}
+	return &c
+}
+
+// goFiles lists either the tests of a package or its other Go files, as far as the go command
+// builds them with or without -race.
+func goFiles(dir string, tests bool) (files []string) {
+	entries, _ := os.ReadDir(dir) // a missing package has no files
+	contexts := []*build.Context{buildContext(), buildContext("race")}
+	for _, e := range entries {
+		name := e.Name()
+		if e.IsDir() || filepath.Ext(name) != ".go" ||
+			strings.HasSuffix(name, "_test.go") != tests {
+			continue
+		}
+		if slices.ContainsFunc(contexts, func(c *build.Context) bool {
+			match, err := c.MatchFile(dir, name)
+			return match || err != nil // the build reports the error
+		}) {
+			files = append(files, filepath.Join(dir, name))
+		}
+	}
+	return files
+}
+
+// sources lists the files of a package without its tests.
+func sources(dir string) []string { return goFiles(dir, false) }
+
+// PackageName returns the name of the package in a directory, "" if there is none.
+func PackageName(dir string) string {
+	for _, name := range sources(dir) {
+		if files := parse([]string{name}); len(files) > 0 && files[0].Name.Name != "" {
+			return files[0].Name.Name
+		}
+	}
+	return ""
+}
+
+// readText reads a file without its byte order mark, which is legal only at the very beginning.
+func readText(name string) ([]byte, error) {
+	text, err := os.ReadFile(name)
+	return bytes.TrimPrefix(text, []byte("\uFEFF")), err
+}
+
+// copyAssets copies what a package is built from besides Go: embedded files, assembly and C.
+func copyAssets(from, to string) error {
+	pkg, _ := buildContext().ImportDir(from, 0) // the build reports the error
+	names, tree := slices.Concat(pkg.SFiles, pkg.CFiles, pkg.HFiles), os.DirFS(from)
+	for _, pattern := range pkg.EmbedPatterns {
+		matches, _ := fs.Glob(tree, strings.TrimPrefix(pattern, "all:"))
+		names = append(names, matches...)
+	}
+	for _, name := range names {
+		if err := copyMissing(tree, name, to); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// copyMissing copies the files at or below name into the directory to, unless it has them.
+func copyMissing(tree fs.FS, name, to string) error {
+	return fs.WalkDir(tree, name, func(name string, d fs.DirEntry, err error) error {
+		target := filepath.Join(to, name)
+		if _, absent := os.Stat(target); err != nil || absent == nil || !d.Type().IsRegular() {
+			return err
+		}
+		data, err := fs.ReadFile(tree, name)
+		if err != nil {
+			return err
+		}
+		if err := os.MkdirAll(filepath.Dir(target), 0o755); err != nil {
+			return err
+		}
+		return os.WriteFile(target, data, 0o644)
+	})
+}
+
+// nearest returns the closest directory from dir up to top that has a file, "" if none has.
+// If top is "", the search ends at the root of the file system.
+func nearest(file, dir, top string) string {
+	for ; ; dir = filepath.Dir(dir) {
+		if info, err := os.Stat(filepath.Join(dir, file)); err == nil && !info.IsDir() {
+			return dir
+		}
+		if dir == top || dir == filepath.Dir(dir) {
+			return ""
+		}
+	}
+}

@@ -1,0 +1,150 @@
+package course
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var modToken = regexp.MustCompile(`//.*|"[^"]*"|[()]|[^\s()]+`)
+
+// directives returns the arguments of each directive with a verb in a go.mod or go.work.
+func directives(file, verb string) (all [][]string) {
+	text, _ := readText(file) // a missing file has none
+	var block []string
+	for line := range strings.Lines(string(text)) {
+		words := slices.Clone(block)
+		for _, word := range modToken.FindAllString(line, -1) {
+			switch {
+			case word == "(":
+				block = words
+			case word == ")":
+				block = nil
+			case !strings.HasPrefix(word, "//"):
+				words = append(words, strings.Trim(word, `"`))
+			}
+		}
+		if len(words) > 1 && words[0] == verb {
+			all = append(all, words[1:])
+		}
+	}
+	return all
+}
+
+// ModulePath returns the path of the module in a directory, "" if there is none.
+func ModulePath(dir string) string {
+	if found := directives(filepath.Join(dir, "go.mod"), "module"); len(found) > 0 {
+		return found[0][0]
+	}
+	return ""
+}
+
+// Replacements returns replace directives with which any main module finds the dependencies that
+// the module in root gets from its own replace directives, from a go.work up to the directory top,
+// or from its vendor directory. Vendored modules are copied to scratch. The kit and its
+// dependencies are never replaced.
+func (k Kit) Replacements(root, top, scratch string) (string, error) {
+	ours := []string{k.Path, today, ModulePath(root), ""}
+	for _, words := range directives(filepath.Join(k.Dir, "go.mod"), "require") {
+		ours = append(ours, words[0])
+	}
+	targets := map[string]string{}
+	readReplaces(targets, root, "go.mod")
+	if work := nearest("go.work", root, top); work != "" {
+		readReplaces(targets, work, "go.work")
+		for _, words := range directives(filepath.Join(work, "go.work"), "use") {
+			dir := resolve(work, words[0])
+			targets[ModulePath(dir)] = fmt.Sprintf("%q", dir)
+		}
+	}
+	for module, version := range vendored(root) {
+		if slices.Contains(ours, module) {
+			continue
+		}
+		from := filepath.Join(root, "vendor", module)
+		to := filepath.Join(scratch, "vendored", strings.ReplaceAll(module, "/", "+"))
+		if err := copyMissing(os.DirFS(from), ".", to); err != nil {
+			return "", err
+		}
+		mod := withGenerics(fmt.Appendf(nil, "module %s\n\ngo %s\n", module, version))
+		if err := os.WriteFile(filepath.Join(to, "go.mod"), mod, 0o644); err != nil {
+			return "", err
+		}
+		targets[module] = fmt.Sprintf("%q", to)
+	}
+	var text strings.Builder
+	for _, module := range slices.Sorted(maps.Keys(targets)) {
+		if !slices.Contains(ours, module) {
+			fmt.Fprintf(&text, "\nreplace %s => %s\n", module, targets[module])
+		}
+	}
+	return text.String(), nil
+}
+
+// readReplaces adds the right-hand sides of a file's replace directives to targets, by module.
+func readReplaces(targets map[string]string, dir, file string) {
+	for _, words := range directives(filepath.Join(dir, file), "replace") {
+		switch right := words[slices.Index(words, "=>")+1:]; len(right) {
+		case 1:
+			targets[words[0]] = fmt.Sprintf("%q", resolve(dir, right[0]))
+		case 2:
+			targets[words[0]] = strings.Join(right, " ")
+		}
+	}
+}
+
+// resolve returns the directory that a go.mod or go.work in dir means, also one from Windows.
+func resolve(dir, name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(dir, strings.ReplaceAll(name, `\`, "/"))
+}
+
+// vendored returns the language version of each module that has a package in root/vendor.
+func vendored(root string) map[string]string {
+	text, _ := readText(filepath.Join(root, "vendor", "modules.txt")) // most have none
+	versions := map[string]string{}
+	var module, version string
+	for line := range strings.Lines(string(text)) {
+		switch words := strings.Fields(line); {
+		case len(words) > 1 && words[0] == "#":
+			module, version = words[1], "1.16"
+		case len(words) > 2 && words[len(words)-2] == "go":
+			version = words[len(words)-1]
+		case len(words) == 1 && filepath.IsLocal(module) &&
+			len(sources(filepath.Join(root, "vendor", words[0]))) > 0:
+			versions[module] = version
+		}
+	}
+	return versions
+}
+
+// withGenerics raises the language version of a go.mod to one that instrumented code can use.
+func withGenerics(mod []byte) []byte {
+	if sinceGenerics.Match(mod) {
+		return mod
+	}
+	return append(goLine.ReplaceAll(mod, nil), "\ngo 1.18\n"...)
+}
+
+// Standalone returns the go.mod of the module in dir with only its name, its language version and
+// its requirements other than the kit: the rest may depend on its author's machine.
+func (k Kit) Standalone(dir string) []byte {
+	var mod []byte
+	for _, verb := range []string{"module", "go", "require"} {
+		for _, words := range directives(filepath.Join(dir, "go.mod"), verb) {
+			switch {
+			case words[0] != k.Path && words[0] != today:
+				mod = fmt.Appendln(mod, verb, strings.Join(words, " "))
+			case verb == "module":
+				mod = fmt.Appendln(mod, verb, theirs)
+			}
+		}
+	}
+	return mod
+}
