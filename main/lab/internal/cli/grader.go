@@ -2,231 +2,125 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"hash/crc32"
 	"io"
-	"os"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/grader"
+	"6.824/main/lab/internal/handin"
 	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 )
 
-// A grader runs the tests of submissions. Whatever a submission does, its report says so, and the
-// next one is graded.
-type grader struct {
+// gradeHost is the [grader.Host] that builds, shows progress and explains as lab run does.
+type gradeHost struct {
 	h      *house
-	meter  *progress.Meter
-	watch  atomic.Pointer[watch] // of the tests that run
-	scheme grade.Scheme
-	lab    string // "" means all that a submission has
-	seeds  int    // per test; 0 means what the part says
-	jobs   int
-	limit  time.Duration // per test
-	memory int64         // per process, in MB
+	g      *grader.Grader
 	budget time.Duration // for shrinking a failure
-	pages  string        // -o
-	race   bool
 	hints  hinter
-	cut    []*grade.Report // of the submission that was interrupted
-
-	contained bool // see [testbin.Binary]
+	watch  atomic.Pointer[watch] // of the tests that run
 }
 
-// buildLimit is the time that a submission may take to build.
-const buildLimit = 10 * time.Minute
-
-// conditions says how the tests ran.
-func (g *grader) conditions() string {
-	text := fmt.Sprintf("A test earns points if all its seeds pass. Its processes may run for %v "+
-		"in all", g.limit)
-	if !g.race {
-		text += fmt.Sprintf(" and allocate %d MB each", g.memory)
-	}
-	return text + "."
+// host lets a grader work in the house.
+func (h *house) host(g *grader.Grader) *gradeHost {
+	host := &gradeHost{h: h, g: g}
+	g.Host, g.Tool, g.Kit = host, h.tool, h.catalog.Labs[0].Root
+	g.Scratch, g.Traces = h.scratch, h.traces
+	return host
 }
 
-// terms identifies what all shares of a class have in common.
-func (g *grader) terms() string {
-	return fmt.Sprintf("lab=%s parts=%08x seeds=%d limit=%v memory=%d race=%v", g.lab,
-		crc32.ChecksumIEEE([]byte(fmt.Sprint(g.scheme))), g.seeds, g.limit, g.memory, g.race)
-}
-
-// submission grades the labs of one submission that are not done yet.
-func (g *grader) submission(ctx context.Context, dir string, done *grade.Class) (
-	all []*grade.Report) {
-	s, err := openSubmission(dir)
-	labs := []string{g.lab}
-	if err == nil && g.lab == "" {
-		labs = s.labs()
-	}
-	for _, lab := range labs {
-		if !g.scheme.Wants(lab) && lab != "" || done.Has(dir, lab) {
-			continue
+// grade is [grader.Grader.Class] with a progress line.
+func (host *gradeHost) grade(ctx context.Context, entries []handin.Entry, done *grade.Class) (
+	grade.Gradebook, []*grade.Report, error) {
+	var current atomic.Int64
+	start := time.Now()
+	meter := progress.Start(host.h.out, func(int) string {
+		facts := []string{clock(time.Since(start))}
+		if i := current.Load(); len(entries) > 1 {
+			facts = append(facts, fmt.Sprintf("%d/%d submissions", i, len(entries)),
+				entries[i].Name)
 		}
-		start := time.Now()
-		report := func(tests []grade.Test, failures map[string]*grade.Failure, problem error) {
-			r := g.scheme.Score(dir, lab, tests, failures)
-			if s != nil && s.repo != nil {
-				r.Year = s.repo.Year()
-				if r.Fails() {
-					r.Note = s.repo.Edited()
-				}
-			}
-			if s != nil && s.note != "" {
-				r.Note, s.note = strings.TrimSpace(r.Note+"\n"+s.note), ""
-			}
-			r.Seconds = time.Since(start).Round(time.Second / 100).Seconds()
-			if ctx.Err() == nil || len(tests) > 0 {
-				all = append(all, r)
-			}
-			if ctx.Err() != nil {
-				return // an interrupt is no problem of the submission
-			}
-			if problem != nil {
-				r.Problem = explain(problem)
-			}
-			g.write(r)
+		if w := host.watch.Load(); w != nil {
+			return strings.Join(append(facts, w.facts()), " · ")
 		}
-		if err != nil {
-			report(nil, nil, err)
-			continue
-		}
-		tests, failures, err := g.run(ctx, s, lab)
-		report(tests, failures, err)
-	}
-	return all
+		return strings.Join(append(facts, "building"), " · ")
+	})
+	defer meter.Stop()
+	return host.g.Class(ctx, entries, done, func(i int) {
+		current.Store(int64(i))
+		host.watch.Store(nil)
+	})
 }
 
-// explain returns why a submission can't be tested: of a package that does not build, what the
-// compiler says.
-func explain(problem error) string {
-	var build *gotool.BuildError
-	if errors.As(problem, &build) {
-		return "it does not build\n" + beginning(build.Output, 10)
-	}
-	if errors.Is(problem, context.DeadlineExceeded) {
-		return fmt.Sprintf("it took longer than %v to build, or to list its tests", buildLimit)
-	}
-	return problem.Error()
-}
-
-// beginning returns the first n lines of a text.
-func beginning(text string, n int) string {
-	lines := strings.Split(strings.TrimSpace(text), "\n")
-	if len(lines) > n {
-		lines = append(lines[:n], fmt.Sprintf("… and %d more lines", len(lines)-n))
-	}
-	return strings.Join(lines, "\n")
-}
-
-// run runs the tests of one lab. An error says why there are none.
-func (g *grader) run(ctx context.Context, s *submission, lab string) (tests []grade.Test,
-	failures map[string]*grade.Failure, err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("lab failed with it: %v\n%s", p, debug.Stack())
-		}
-	}()
-	h := *g.h // with a directory of its own
-	h.out, h.note = screen.Plain(io.Discard), &s.note
-	if h.scratch, err = os.MkdirTemp(g.h.scratch, "submission-"); err != nil {
-		return nil, nil, err
-	}
-	defer os.RemoveAll(h.scratch)
-	h.traces = filepath.Join(g.h.traces, filepath.Base(s.dir))
-	if g.pages != "" {
-		if h.traces, err = filepath.Abs(g.folder(s.name)); err != nil {
-			return nil, nil, err
-		}
-	}
-	building, cancel := context.WithTimeout(ctx, buildLimit)
-	defer cancel()
-	if lab == "mr" {
-		return g.processes(ctx, building, &h, s)
-	}
-	h.memory, h.contained = g.memory<<20, g.contained
-	o, err := h.openSubmitted(building, s, lab, g.race)
+func (host *gradeHost) Build(ctx context.Context, t grader.Target) (*grader.Built, error) {
+	built, h := &grader.Built{}, *host.h
+	h.out, h.note, h.tool = screen.Plain(io.Discard), &built.Note, within(h.tool, t.Dir)
+	h.scratch, h.traces = t.Scratch, t.Traces
+	h.memory, h.contained = host.g.Memory<<20, host.g.Contained
+	o, err := h.openTarget(ctx, t, gotool.BuildOptions{Race: host.g.Race})
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if s.own != "" {
-		o.binary.Again = "cd " + quoted(s.dir) +
-			" && go tool lab run ./{scenario} -seed {seed}"
-		if o.binary.Race {
-			o.binary.Again += " -race"
-		}
-	}
-	for i, sc := range o.scenarios {
-		if s.repo != nil && !s.repo.Asks(lab, sc.Name) {
-			o.scenarios[i].Skip = otherYear
-		}
-	}
-	o.binary.Flags = append(o.binary.Flags, mutantPatience)
-	return g.play(ctx, o, lab)
+	built.Binary, built.Scenarios = o.binary, o.scenarios
+	built.Binary.Flags = append(o.binary.Flags, mutantPatience)
+	return built, nil
 }
 
-// failure returns the most telling failure of a part's tests, shrunk; nil if all passed.
-func (g *grader) failure(ctx context.Context, all []*runner.Tally) *grade.Failure {
-	telling := runner.MostTelling(all)
-	if len(telling) == 0 {
-		return nil
+func (h *house) openTarget(ctx context.Context, t grader.Target, opt gotool.BuildOptions) (
+	o *opened, err error) {
+	switch {
+	case t.Lab != "mr" && t.Repo == nil:
+		return h.build(ctx, 0,
+			suites.Suite{Name: t.Lab, ImportPath: course.ModulePath(t.Dir), Dir: t.Dir}, opt)
+	case t.Lab != "mr":
+		all, err := h.openCourse(ctx, t.Repo, []string{t.Lab}, opt)
+		if err != nil {
+			return nil, err
+		}
+		return all[0], nil
 	}
-	t := telling[0]
-	f := t.First
-	if f.Class != runner.Late { // it would be again
-		limited, cancel := context.WithTimeout(ctx, g.limit+g.budget)
+	p := &processes{testbin.Binary{Path: filepath.Join(h.scratch, "mr.test"), Dir: h.scratch,
+		Race: opt.Race}, "TestMR"}
+	if t.Repo == nil {
+		err = h.tool.BuildTest(ctx, ".", p.binary.Path, opt)
+	} else if p, err = h.buildProcesses(ctx, t.Repo, opt.Race); err != nil {
+		return nil, err
+	}
+	p.binary.Memory, p.binary.Contained, p.binary.Scratch = h.memory, h.contained, h.scratch
+	return &opened{binary: p.binary, scenarios: []testbin.Scenario{{Test: p.test}}}, err
+}
+
+func (host *gradeHost) Watch(parts string, plan []runner.Job, opt *runner.Options) {
+	w := newWatch(plan)
+	w.parts, opt.Clock = parts, &w.clock
+	opt.Notify = func(_ int, before, after runner.Snapshot) { w.update(before, after) }
+	host.watch.Store(w)
+}
+
+func (host *gradeHost) Explain(ctx context.Context, t *runner.Tally) {
+	if f := t.First; f.Class != runner.Late { // it would be again
+		ctx, cancel := context.WithTimeout(ctx, host.g.Limit+host.budget)
 		defer cancel()
-		if g.budget > 0 {
-			shrink(limited, t, testbin.ShrinkOptions{Budget: g.budget}, screen.Plain(io.Discard))
+		if host.budget > 0 {
+			shrink(ctx, t, testbin.ShrinkOptions{Budget: host.budget}, screen.Plain(io.Discard))
 		}
-		addFields(limited, t)
+		addFields(ctx, t)
 		if f.Shrunk == nil { // a story has its own bound, and its end matters most
-			f.Text = beginning(f.Text, mostLines)
+			f.Text = grader.Beginning(f.Text)
 		}
-		traceDeath(limited, t)
-		if confirm(limited, t); f.Doubt != "" {
+		traceDeath(ctx, t)
+		if confirm(ctx, t); f.Doubt != "" {
 			f.Text = strings.TrimSpace(f.Text) + "\n  note    " + f.Doubt
 		}
 	}
-	g.hints.explain(t)
-	return &grade.Failure{Test: t.Job.Scenario.Name, Seed: f.Seed, Class: f.Class, Check: f.Check,
-		Text: f.Text, Again: f.Command, Page: f.Page}
-}
-
-// mostLines is the length of a report. The output of a process that died may be very long.
-const mostLines = 60
-
-// folder returns where the files of a submission go.
-func (g *grader) folder(name string) string {
-	return filepath.Join(g.pages, filepath.Base(filepath.Clean(name)))
-}
-
-// write writes a report with -o, as text and as JSON.
-func (g *grader) write(r *grade.Report) {
-	if g.pages == "" {
-		return
-	}
-	var text strings.Builder
-	r.Print(screen.Plain(&text))
-	data, err := json.MarshalIndent(r, "", "\t")
-	dir := g.folder(r.Submission)
-	for name, content := range map[string][]byte{
-		r.Lab + ".txt": []byte(text.String()), r.Lab + ".json": append(data, '\n')} {
-		err = errors.Join(err, os.MkdirAll(dir, 0o755),
-			os.WriteFile(filepath.Join(dir, name), content, 0o644))
-	}
-	if err != nil {
-		g.meter.Say("-o: %v", err)
-	}
+	host.hints.explain(t)
 }

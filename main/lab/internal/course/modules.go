@@ -43,15 +43,21 @@ func ModulePath(dir string) string {
 	return ""
 }
 
+// modules lists the kit's modules and those that it requires.
+func (k Kit) modules() []string {
+	all := []string{k.Path, today}
+	for _, words := range directives(filepath.Join(k.Dir, "go.mod"), "require") {
+		all = append(all, words[0])
+	}
+	return all
+}
+
 // Replacements returns replace directives with which any main module finds the dependencies that
 // the module in root gets from its own replace directives, from a go.work up to the directory top,
 // or from its vendor directory. Vendored modules are copied to scratch. The kit and its
 // dependencies are never replaced.
 func (k Kit) Replacements(root, top, scratch string) (string, error) {
-	ours := []string{k.Path, today, ModulePath(root), ""}
-	for _, words := range directives(filepath.Join(k.Dir, "go.mod"), "require") {
-		ours = append(ours, words[0])
-	}
+	ours := append(k.modules(), ModulePath(root), "")
 	targets := map[string]string{}
 	readReplaces(targets, root, "go.mod")
 	if work := nearest("go.work", root, top); work != "" {
@@ -133,18 +139,23 @@ func withGenerics(mod []byte) []byte {
 }
 
 // Standalone returns the go.mod of the module in dir with only its name, its language version and
-// its requirements other than the kit: the rest may depend on its author's machine.
+// its requirements: the rest may depend on its author's machine. What the kit requires takes the
+// place of the kit, so that the go command has nothing to look up.
 func (k Kit) Standalone(dir string) []byte {
 	var mod []byte
+	ours := k.modules()
 	for _, verb := range []string{"module", "go", "require"} {
 		for _, words := range directives(filepath.Join(dir, "go.mod"), verb) {
 			switch {
-			case words[0] != k.Path && words[0] != today:
+			case !slices.Contains(ours, words[0]):
 				mod = fmt.Appendln(mod, verb, strings.Join(words, " "))
 			case verb == "module":
 				mod = fmt.Appendln(mod, verb, theirs)
 			}
 		}
+	}
+	for _, words := range directives(filepath.Join(k.Dir, "go.mod"), "require") {
+		mod = fmt.Appendln(mod, "require", strings.Join(words, " "))
 	}
 	return mod
 }

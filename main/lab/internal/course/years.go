@@ -66,12 +66,20 @@ func (r *Repo) Year() int {
 // LatestYear returns the last year whose labs are known.
 func LatestYear() int { return editions[len(editions)-1].year }
 
-// SetYear chooses the year whose tests and tester apply, whatever files the repository has.
-// The year 0 leaves that to the files.
-func (r *Repo) SetYear(year int) error {
+// CheckYear returns an error unless the labs of a year are known, or it is 0.
+func CheckYear(year int) error {
 	if year != 0 && (year < editions[0].year || year > LatestYear()) {
 		return fmt.Errorf("the labs of %d are not known, only those of %d to %d", year,
 			editions[0].year, LatestYear())
+	}
+	return nil
+}
+
+// SetYear chooses the year whose tests and tester apply, whatever files the repository has.
+// The year 0 leaves that to the files.
+func (r *Repo) SetYear(year int) error {
+	if err := CheckYear(year); err != nil {
+		return err
 	}
 	r.year, r.pinned = 0, year != 0
 	for _, e := range editions {

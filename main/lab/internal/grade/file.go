@@ -5,12 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"6.824/labgob/format"
 	"6.824/labrpc/labtest/textfile"
+	"6.824/main/internal/outfile"
 	"6.824/main/lab/internal/sweep"
 )
 
@@ -20,6 +22,7 @@ type Header struct {
 	sweep.Share          // of the submissions
 	Submissions []string `json:"submissions"` // of all shares
 	Terms       string   `json:"terms"`       // seeds, limits and parts, the same for all shares
+	Ignored []Ungraded `json:"ignored,omitempty"`
 }
 
 const version = 1
@@ -31,10 +34,28 @@ type Class struct {
 	Reports []*Report
 }
 
-// Has reports whether a submission has been graded in a lab.
-func (c *Class) Has(submission, lab string) bool {
-	return slices.ContainsFunc(c.Reports,
-		func(r *Report) bool { return r.Submission == submission && r.Lab == lab })
+// Of returns the reports of a submission, one per lab.
+func (c *Class) Of(submission string) (all []*Report) {
+	for _, r := range c.Reports {
+		if r.Submission == submission {
+			all = append(all, r)
+		}
+	}
+	return all
+}
+
+// Own returns the submissions of the header's share.
+func (h Header) Own() []string {
+	first, n := h.Share.Of(0, len(h.Submissions), 0)
+	return h.Submissions[first:][:n]
+}
+
+// folder returns the folder of the class.
+func (h Header) folder() string {
+	if len(h.Submissions) == 0 {
+		return ""
+	}
+	return filepath.Dir(h.Submissions[0])
 }
 
 // IsClass reports whether a file seems to have the reports of a class.
@@ -68,7 +89,8 @@ func Read(path string) (*Class, error) {
 				return nil, fmt.Errorf("%s: %w", path, err)
 			}
 			err = json.Unmarshal(lines.Bytes(), &c.Header)
-			if err != nil || c.Header.Version != version {
+			if err != nil || c.Header.Version != version || c.Header.I < 1 ||
+				c.Header.I > c.Header.N {
 				return nil, fmt.Errorf("%s: not a result file of lab grade", path)
 			}
 			continue
@@ -90,7 +112,8 @@ func Read(path string) (*Class, error) {
 	return nil, fmt.Errorf("%s: not a result file of lab grade", path)
 }
 
-// Open creates the file of a share, or continues the one that an interrupted run has left.
+// Open creates the file of a share, or continues that of an earlier run on the same terms.
+// Submissions may have come and gone since.
 func Open(path string, h Header) (*Class, error) {
 	h.Version = version
 	info, err := os.Stat(path)
@@ -102,9 +125,10 @@ func Open(path string, h Header) (*Class, error) {
 		if err != nil {
 			return nil, fmt.Errorf("won't overwrite %w", err)
 		}
-		if err := same(old.Header, h); err != nil || old.Header.Share != h.Share {
+		if o := old.Header; o.Terms != h.Terms || o.Share != h.Share || o.folder() != h.folder() {
 			return nil, fmt.Errorf("%s has other results; remove it or choose another name", path)
 		}
+		old.Header = h
 		return old, old.rewrite()
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
@@ -114,33 +138,42 @@ func Open(path string, h Header) (*Class, error) {
 	return c, c.rewrite()
 }
 
-// rewrite writes the whole file, without what a killed process has left of a line.
+// rewrite replaces the file, if there is one.
 func (c *Class) rewrite() error {
-	var b bytes.Buffer
-	lines := json.NewEncoder(&b)
-	err := lines.Encode(c.Header)
-	for _, r := range c.Reports {
-		err = errors.Join(err, lines.Encode(r))
-	}
-	return errors.Join(err, os.WriteFile(c.Path, b.Bytes(), 0o644))
-}
-
-// Add appends a report to the file, if there is one.
-func (c *Class) Add(r *Report) error {
-	c.Reports = append(c.Reports, r)
 	if c.Path == "" {
 		return nil
 	}
-	line, err := json.Marshal(r)
-	if err != nil {
-		return err
+	return outfile.Replace(c.Path, func(w io.Writer) error {
+		return errors.Join(json.NewEncoder(w).Encode(c.Header), WriteJSON(w, c.Reports))
+	})
+}
+
+// WriteJSON writes a line per report.
+func WriteJSON(w io.Writer, reports []*Report) error {
+	lines := json.NewEncoder(w)
+	for _, r := range reports {
+		if err := lines.Encode(r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Set replaces the reports of a submission, also in the file: all of them or, after a crash, none.
+func (c *Class) Set(submission string, reports ...*Report) error {
+	before := len(c.Reports)
+	c.Reports = slices.DeleteFunc(c.Reports,
+		func(r *Report) bool { return r.Submission == submission })
+	replaces := len(c.Reports) < before
+	c.Reports = append(c.Reports, reports...)
+	if replaces || len(reports) > 1 || c.Path == "" {
+		return c.rewrite()
 	}
 	f, err := os.OpenFile(c.Path, os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(append(line, '\n'))
-	return errors.Join(err, f.Close())
+	return errors.Join(WriteJSON(f, reports), f.Close())
 }
 
 // same returns an error unless two files are of one run.
@@ -149,7 +182,7 @@ func same(a, b Header) error {
 	case a.N != b.N:
 		return fmt.Errorf("one has %d shares, the other %d", a.N, b.N)
 	case !slices.Equal(a.Submissions, b.Submissions):
-		return errors.New("different submissions")
+		return errors.New("different submissions; run each share again")
 	case a.Terms != b.Terms:
 		return errors.New("different parts, seeds or limits")
 	}
@@ -157,32 +190,32 @@ func same(a, b Header) error {
 }
 
 // Merge returns the reports of all shares, by submission, and the submissions without one.
-func Merge(all []*Class) (reports []*Report, missing []string, err error) {
+func Merge(all []*Class) (b Gradebook, err error) {
 	first := all[0]
 	for i, c := range all {
 		if err := same(first.Header, c.Header); err != nil {
-			return nil, nil, fmt.Errorf("%s and %s are from different runs: %w", first.Path,
+			return b, fmt.Errorf("%s and %s are from different runs: %w", first.Path,
 				c.Path, err)
 		}
 		for _, other := range all[:i] {
 			if other.Header.I == c.Header.I {
-				return nil, nil, fmt.Errorf("two files have share %s: %s and %s", c.Header.Share,
+				return b, fmt.Errorf("two files have share %s: %s and %s", c.Header.Share,
 					other.Path, c.Path)
 			}
 		}
 	}
-	for _, name := range first.Header.Submissions {
-		before := len(reports)
-		for _, c := range all {
-			for _, r := range c.Reports {
-				if r.Submission == name {
-					reports = append(reports, r)
-				}
-			}
-		}
-		if len(reports) == before {
-			missing = append(missing, name)
+	// A share keeps the reports of submissions that a late one has pushed into another share.
+	reports := map[string][]*Report{}
+	for _, c := range all {
+		for _, name := range c.Header.Own() {
+			reports[name] = c.Of(name)
 		}
 	}
-	return reports, missing, nil
+	b.Ignored = first.Header.Ignored
+	for _, name := range first.Header.Submissions {
+		if b.Reports = append(b.Reports, reports[name]...); reports[name] == nil {
+			b.Missing = append(b.Missing, Ungraded{name, "not graded yet"})
+		}
+	}
+	return b, nil
 }

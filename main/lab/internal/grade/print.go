@@ -1,7 +1,9 @@
 package grade
 
 import (
+	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +18,10 @@ func (r *Report) Print(out screen.Screen) {
 	fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bold, r.Lab), r.Submission)
 	if r.Year != 0 {
 		fmt.Fprintln(out, out.Paint(screen.Faint, fmt.Sprint("graded as the labs of ", r.Year)))
+	}
+	if r.Refused {
+		fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bad, "refused, no grade:"), r.Problem)
+		return
 	}
 	if r.Problem != "" {
 		fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bad, "FAIL"), strings.TrimSpace(r.Problem))
@@ -38,13 +44,13 @@ func (r *Report) Print(out screen.Screen) {
 		if p.Points < p.Of {
 			style = screen.Bad
 		}
-		t.Row(p.Part, table.Cell{Text: number(p.Points), Style: style}, number(p.Of),
+		t.Row(p.Part, table.Cell{Text: Number(p.Points), Style: style}, Number(p.Of),
 			fmt.Sprintf("%d/%d", passed, tests), seeds, p.What)
 	}
-	t.Row(table.Cell{Text: "all", Style: screen.Bold}, number(r.Points), number(r.Of))
+	t.Row(table.Cell{Text: "all", Style: screen.Bold}, Number(r.Points), Number(r.Of))
 	t.Print(out)
 	for _, p := range r.Parts {
-		p.printLost(out)
+		p.PrintLost(out)
 	}
 	if r.Fails() && (r.CourseTests > 0 || r.Year != 0) {
 		r.Standing.Print(out)
@@ -54,8 +60,8 @@ func (r *Report) Print(out screen.Screen) {
 	}
 }
 
-// printLost prints the tests that earned nothing, and one failure.
-func (p *PartReport) printLost(out screen.Screen) {
+// PrintLost prints the tests that earned nothing, and one failure.
+func (p *PartReport) PrintLost(out screen.Screen) {
 	var how []string
 	names := map[string][]string{}
 	for _, t := range p.Tests {
@@ -109,54 +115,59 @@ func (t *Test) lost() string {
 	return ""
 }
 
-// PrintClass prints a line per submission, the points of each part in columns.
-func PrintClass(out screen.Screen, all []*Report) {
-	var labs []string
-	for _, r := range all {
-		if !slices.Contains(labs, r.Lab) {
-			labs = append(labs, r.Lab)
-		}
-	}
-	for i, lab := range labs {
+// Print prints a line per entry of the class, the points of each part in columns.
+func (b Gradebook) Print(out screen.Screen) {
+	for i, s := range b.Sheets() {
 		if i > 0 {
 			fmt.Fprintln(out)
 		}
-		printLab(out, lab, slices.DeleteFunc(slices.Clone(all),
-			func(r *Report) bool { return r.Lab != lab }))
+		s.print(out)
+	}
+	b.PrintIgnored(out)
+}
+
+// PrintIgnored names the entries that are no submissions.
+func (b Gradebook) PrintIgnored(out io.Writer) {
+	for _, e := range b.Ignored {
+		fmt.Fprintf(out, "ignored %s: %s\n", e.Name, e.Why)
 	}
 }
 
-func printLab(out screen.Screen, lab string, all []*Report) {
-	columns := []table.Column{{Head: lab, Gives: 20}, {Head: "points", Right: true}}
-	for _, p := range all[0].Parts {
+func (s Sheet) print(out screen.Screen) {
+	columns := []table.Column{{Head: s.Lab, Gives: 20}, {Head: "points", Right: true}}
+	for _, p := range s.Reports[0].Parts {
 		columns = append(columns, table.Column{Head: p.Part, Right: true})
 	}
 	t := table.New(append(columns, table.Column{Head: "", Gives: 30})...)
-	var points, of float64
-	for _, r := range all {
-		cells := []any{r.Submission, number(r.Points)}
+	for _, r := range s.Reports {
+		cells := []any{r.Submission, cmp.Or(r.Shown(r.Points), "-")}
 		for _, p := range r.Parts {
-			cells = append(cells, number(p.Points))
+			cells = append(cells, cmp.Or(r.Shown(p.Points), "-"))
 		}
-		remark := r.remark()
-		later := func(o *Report) bool { return o.Year > r.Year }
-		if r.Year != 0 && slices.ContainsFunc(all, later) {
-			remark = strings.TrimSuffix(fmt.Sprintf("labs of %d; %s", r.Year, remark), "; ")
-		}
-		t.Row(append(cells, table.Cell{Text: remark, Style: screen.Faint})...)
-		points, of = points+r.Points, of+r.Of
+		t.Row(append(cells, table.Cell{Text: s.Remark(r), Style: screen.Faint})...)
 	}
 	t.Print(out)
-	if n := float64(len(all)); n > 1 {
-		fmt.Fprintf(out, "%v submissions, %s of %s points on average\n", n, number(points/n),
-			number(of/n))
+	if n, mean := len(s.Graded()), s.Average(); n > 1 {
+		fmt.Fprintf(out, "%d submissions, %s of %s points on average\n", n, Number(mean.Points),
+			Number(mean.Of))
 	}
+}
+
+// Shown formats points of the report. A refusal has none, so the result is "".
+func (r *Report) Shown(points float64) string {
+	if r.Refused {
+		return ""
+	}
+	return Number(points)
 }
 
 // remark says in a line what is worth knowing beside the points.
 func (r *Report) remark() string {
 	if r.Problem != "" {
 		line, _, _ := strings.Cut(strings.TrimSpace(r.Problem), "\n")
+		if r.Refused {
+			return "refused: " + line
+		}
 		return line
 	}
 	var flaky, how []string
@@ -173,11 +184,14 @@ func (r *Report) remark() string {
 	if len(flaky) > 0 {
 		how = append(how, "flaky: "+strings.Join(flaky, ", "))
 	}
+	if r.LooksLike != 0 && !r.Full() {
+		how = append(how, fmt.Sprintf("looks like %d, graded by -year %d", r.LooksLike, r.Year))
+	}
 	return strings.Join(how, "; ")
 }
 
-// number formats points without needless zeros, rounded to two digits.
-func number(points float64) string {
+// Number formats points without needless zeros, rounded to two digits.
+func Number(points float64) string {
 	text := strconv.FormatFloat(points, 'f', 2, 64)
 	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 }

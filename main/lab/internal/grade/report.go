@@ -2,6 +2,7 @@ package grade
 
 import (
 	"math"
+	"slices"
 
 	"6.824/labrpc/labtest/contract"
 )
@@ -20,6 +21,11 @@ type Report struct {
 	Year    int          `json:"year,omitempty"` // of the labs, for a repository of the course
 	Note    string       `json:"note,omitempty"` // what may explain its failures
 	Standing
+	// Refused means that there is no grade, not a zero: somebody must look at Problem.
+	Refused bool   `json:"refused,omitempty"`
+	Digest  string `json:"digest,omitempty"` // of the submission's files
+	// the year that its files suggest, if that is not Year
+	LooksLike int `json:"looks_like,omitempty"`
 }
 
 // PartReport is the result of one part.
@@ -40,6 +46,7 @@ type Test struct {
 	Seeds     int            `json:"seeds"` // that ended
 	Failed    int            `json:"failed"`
 	Class     contract.Class `json:"class,omitempty"`  // of the first failure
+	Check string `json:"check,omitempty"` // that the first failure broke
 	Again     string         `json:"again,omitempty"`  // the command that runs that again
 	Why       string         `json:"why,omitempty"`    // it neither passed nor failed
 	Course    bool           `json:"course,omitempty"` // the code's year had this test
@@ -61,6 +68,9 @@ const (
 	Skipped    Result = "skipped"    // it can't test this code, and doesn't count
 )
 
+// PastDeadline is why a test is [Unfinished] if the time for the whole submission ran out.
+const PastDeadline = "not finished when the time for grading was over"
+
 // Failure is a run that failed.
 type Failure struct {
 	Test  string         `json:"test"`
@@ -79,8 +89,8 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 		if p.dropped {
 			continue
 		}
-		part := PartReport{Part: p.Name, What: p.What, Of: p.Points, Tests: []Test{},
-			Failure: failures[p.Name]}
+		part := PartReport{Part: p.Name, What: p.What, Of: math.Round(100*p.Points) / 100,
+ Tests: []Test{}, Failure: failures[p.Name]}
 		passed, count, otherYear := 0, 0, false
 		for _, t := range tests {
 			if s.find(lab, t.Name) != i {
@@ -106,8 +116,27 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 		r.Points += part.Points
 		r.Of += part.Of
 	}
-	r.Points = math.Round(100*r.Points) / 100
+	r.Points, r.Of = math.Round(100*r.Points)/100, math.Round(100*r.Of)/100
 	return r
+}
+
+// Rewritten returns a copy of the report in which change has been applied to all texts that may
+// have paths.
+func (r Report) Rewritten(change func(string) string) *Report {
+	r.Problem, r.Note, r.Parts = change(r.Problem), change(r.Note), slices.Clone(r.Parts)
+	for i := range r.Parts {
+		p := &r.Parts[i]
+		p.Tests = slices.Clone(p.Tests)
+		for j, t := range p.Tests {
+			p.Tests[j].Again, p.Tests[j].Why = change(t.Again), change(t.Why)
+		}
+		if p.Failure != nil {
+			f := *p.Failure
+			f.Text, f.Again, f.Page = change(f.Text), change(f.Again), change(f.Page)
+			p.Failure = &f
+		}
+	}
+	return &r
 }
 
 // Full reports whether the submission has all points.

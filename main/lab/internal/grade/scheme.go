@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"path"
 	"slices"
 	"strings"
@@ -88,6 +89,8 @@ func (p *Part) check() error {
 		return errors.New("it needs a name, as in part: 2A")
 	case p.Points < 0:
 		return fmt.Errorf("points: %v is negative", p.Points)
+	case math.IsNaN(p.Points) || math.IsInf(p.Points, 0):
+		return fmt.Errorf("points: %v is not a number", p.Points)
 	case p.Seeds < 0:
 		return fmt.Errorf("seeds: %d is negative", p.Seeds)
 	case len(p.Tests) == 0:

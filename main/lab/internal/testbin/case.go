@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"strconv"
 
 	"6.824/labgob/format"
 	"6.824/labrpc/labtest/contract"
@@ -20,6 +21,8 @@ type Case struct {
 	Mutant      string `json:"-"`    // patch file of the mutant that failed; see [MarkCase]
 	Code        string `json:"-"`    // see [Binary].Code
 	Own, Stalls bool   `json:"-"`    // see [Binary]
+	Graded bool `json:"-"`
+	Year int `json:"-"`
 }
 
 // These begin the comments that name a case's mutant, the code that it is of, and its flags.
@@ -28,6 +31,8 @@ const (
 	codeMark   = "# code "
 	ownMark    = "# with -own"
 	stallsMark = "# with -stalls"
+	yearMark = "# with -year "
+	gradedMark = "# from lab grade"
 )
 
 // MarkCase notes in a case's file that the failure is a mutant's, given by its patch file.
@@ -50,7 +55,8 @@ func ReadCase(path string) (Case, error) {
 	defer f.Close()
 	lines := textfile.NewScanner(f, textfile.Limits{Line: 1 << 20, File: 256 << 20}) // the kit's
 	mutant, code := "", ""
-	var own, stalls bool
+	var own, stalls, graded bool
+	year := 0
 	for lines.Scan() {
 		n, line := lines.Line(), lines.Bytes()
 		if name, ok := bytes.CutPrefix(line, []byte(mutantMark)); ok {
@@ -59,6 +65,12 @@ func ReadCase(path string) (Case, error) {
 		if dir, ok := bytes.CutPrefix(line, []byte(codeMark)); ok {
 			code = string(dir)
 		}
+		if digits, ok := bytes.CutPrefix(line, []byte(yearMark)); ok {
+			if year, err = strconv.Atoi(string(digits)); err != nil {
+				return Case{}, fmt.Errorf("%s: line %d: %q is no year", path, n, digits)
+			}
+		}
+		graded = graded || string(line) == gradedMark
 		own, stalls = own || string(line) == ownMark, stalls || string(line) == stallsMark
 		if line[0] == '#' {
 			continue
@@ -75,6 +87,7 @@ func ReadCase(path string) (Case, error) {
 				`{"case":"suite/scenario","package":"./dir","test":"TestName",…}`, path, n)
 		}
 		c.Mutant, c.Code, c.Own, c.Stalls = mutant, code, own, stalls
+		c.Graded, c.Year = graded, year
 		return c, nil
 	}
 	if err := lines.Err(); err != nil {

@@ -40,6 +40,12 @@ func (b Binary) Shrink(ctx context.Context, test string, seed int64, opt ShrinkO
 	if b.Code != "" {
 		marks = append(marks, codeMark+b.Code)
 	}
+	if b.Year != 0 {
+		marks = append(marks, fmt.Sprint(yearMark, b.Year))
+	}
+	if b.Graded {
+		marks = append(marks, gradedMark)
+	}
 	if b.Own {
 		marks = append(marks, ownMark)
 	}

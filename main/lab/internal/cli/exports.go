@@ -1,0 +1,79 @@
+package cli
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	"6.824/main/internal/outfile"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/grade/export"
+)
+
+// exports are the flags with which lab grade and lab merge write grades.
+type exports struct {
+	json             bool
+	csv, junit, html string
+}
+
+func (e *exports) register(f *flag.FlagSet) {
+	f.BoolVar(&e.json, "json", false, "print the results as JSON objects, a line each")
+	f.StringVar(&e.csv, "csv", "", "write the points to `FILE`, for a gradebook")
+	f.StringVar(&e.junit, "junit", "", "write the graded tests to `FILE` as JUnit XML, for CI")
+	f.StringVar(&e.html, "html", "",
+		"write a page with the points per part and the most common failures to `FILE`")
+}
+
+func (e *exports) files() []string { return []string{e.csv, e.junit, e.html} }
+
+// check returns an error unless the files can be written without harm to some others.
+func (e *exports) check(others ...string) error {
+	for _, file := range e.files() {
+		if file == "" {
+			continue
+		}
+		if slices.ContainsFunc(others, func(other string) bool {
+			return filepath.Clean(other) == filepath.Clean(file) || same(other, file)
+		}) {
+			return fmt.Errorf("%s is named twice", file)
+		}
+		others = append(others, file)
+	}
+	return outfile.Check(e.files()...)
+}
+
+func (e *exports) write(book grade.Gradebook) (err error) {
+	for file, write := range map[string]func(io.Writer, grade.Gradebook) error{
+		e.csv: export.CSV, e.junit: export.JUnit, e.html: export.Page} {
+		if file != "" {
+			err = errors.Join(err,
+				outfile.Replace(file, func(w io.Writer) error { return write(w, book) }))
+		}
+	}
+	return err
+}
+
+// printClass prints a table or JSON. It returns an error if that was lost.
+func (e *exports) printClass(book grade.Gradebook, out screen.Screen) error {
+	if e.json {
+		book.PrintIgnored(os.Stderr)
+		return grade.WriteJSON(out, book.Reports)
+	}
+	return printChecked(out, book.Print)
+}
+
+// printChecked calls print, and returns an error if the output did not take it all.
+func printChecked(out screen.Screen, print func(screen.Screen)) error {
+	w := &checked{Writer: out.Writer}
+	out.Writer = w
+	if print(out); w.err != nil && !errors.Is(w.err, syscall.EPIPE) {
+		return errors.New("the grades could not be printed")
+	}
+	return nil
+}

@@ -1,0 +1,79 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"6.824/main/internal/outfile"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/bundle"
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/gradescope"
+)
+
+// gradescopeCommand writes the autograder of a lab.
+func gradescopeCommand(ctx context.Context, args []string, out screen.Screen) error {
+	f := flag.NewFlagSet("gradescope", flag.ContinueOnError)
+	var terms termFlags
+	terms.register(f, 2*time.Minute, 512)
+	to := f.String("o", "autograder.zip", "write the autograder to `FILE`")
+	timeout := f.Duration("timeout", 10*time.Minute, "the assignment's timeout on Gradescope")
+	const use = "gradescope LAB [flags]"
+	args, err := parse(f, use, args, 1, out)
+	if err != nil {
+		return err
+	}
+	if len(args) == 0 || !slices.Contains(grade.Labs(), course.Today(args[0])) {
+		return fmt.Errorf("gradescope: needs one of the labs %v; usage: lab %s", grade.Labs(), use)
+	}
+	if *timeout < gradescope.MinTimeout {
+		return fmt.Errorf("gradescope: -timeout must be %v or more", gradescope.MinTimeout)
+	}
+	terms.Lab = course.Today(args[0])
+	if err := errors.Join(terms.check(f), outfile.Check(*to)); err != nil {
+		return err
+	}
+	a := gradescope.Autograder{Lab: terms.Lab, Parts: terms.text, Timeout: *timeout}
+	f.VisitAll(func(given *flag.Flag) {
+		if value := given.Value.String(); value != "" && value != "0" &&
+			!slices.Contains([]string{"o", "timeout", "parts"}, given.Name) {
+			a.Flags = append(a.Flags, "-"+given.Name+"="+value)
+		}
+	})
+	fmt.Fprintln(out, "building lab for Linux …")
+	if a.Program, a.Go, err = linuxLab(ctx, out); err != nil {
+		return fmt.Errorf("gradescope: %w", err)
+	}
+	if err := outfile.Replace(*to, a.Write); err != nil {
+		return fmt.Errorf("gradescope: -o: %w", err)
+	}
+	fmt.Fprintf(out, "Upload %s under Configure Autograder. Keep it from students: it has our "+
+		"solutions.\n", *to)
+	return nil
+}
+
+// linuxLab returns a self-contained lab for Gradescope's machines, and the version of its Go.
+func linuxLab(ctx context.Context, out screen.Screen) (program []byte, version string, err error) {
+	h, err := newHouse(ctx, sourceTree(), out)
+	if err != nil {
+		return nil, "", err
+	}
+	defer h.close()
+	if version, err = h.tool.Output(ctx, "env", "GOVERSION"); err != nil {
+		return nil, "", err
+	}
+	file := filepath.Join(h.scratch, "lab")
+	target := bundle.Target{OS: "linux", Arch: "amd64"}
+	if err := bundle.Build(ctx, h.catalog.Labs[0].Root, target, file); err != nil {
+		return nil, "", err
+	}
+	program, err = os.ReadFile(file)
+	return program, version, err
+}

@@ -1,0 +1,68 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"time"
+
+	"6.824/labrpc/labtest/textfile"
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/grader"
+)
+
+// termFlags are the flags that lab grade and lab gradescope share.
+type termFlags struct {
+	grader.Terms
+	part, parts string
+	text        []byte // of the parts
+	hints       *int
+}
+
+func (t *termFlags) register(f *flag.FlagSet, limit time.Duration, memory int64) {
+	f.StringVar(&t.part, "part", "", "grade only this `PART`: 2B, say")
+	f.StringVar(&t.parts, "parts", "", "read parts, points and tests from `FILE`")
+	f.IntVar(&t.Year, "year", 0, "use the tests of the course's `YEAR` "+
+		"(default: the latest for a class and Gradescope, else the code's own)")
+	f.IntVar(&t.Seeds, "seeds", 0, "run `N` seeds per test (default: as the parts say)")
+	f.DurationVar(&t.Limit, "limit", limit, "stop a test whose processes have run for `TIME`")
+	f.Int64Var(&t.Memory, "memory", memory,
+		"let a process allocate at most `N` MB; not with -race")
+	t.hints = hintFlag(f)
+}
+
+// check checks the flags and reads the parts.
+func (t *termFlags) check(f *flag.FlagSet) error {
+	if err := cmp.Or(positive(f, "seeds", "jobs", "memory"), checkHints(f, *t.hints)); err != nil {
+		return err
+	}
+	if t.Limit <= 0 {
+		return fmt.Errorf("%s: -limit must be positive", f.Name())
+	}
+	if err := cmp.Or(course.CheckYear(t.Year), t.readParts()); err != nil {
+		return fmt.Errorf("%s: %w", f.Name(), err)
+	}
+	return nil
+}
+
+func (t *termFlags) readParts() (err error) {
+	if t.text = grade.Default; t.parts != "" {
+		if t.text, err = textfile.ReadFile(t.parts); err != nil {
+			return fmt.Errorf("-parts: %w", err)
+		}
+	}
+	if t.Scheme, err = grade.Parse(t.text); err != nil {
+		return fmt.Errorf("-parts %s: %w", t.parts, err)
+	}
+	if t.part != "" {
+		if err := t.Scheme.Only(t.part); err != nil {
+			return err
+		}
+	}
+	if len(t.Labs()) == 0 {
+		return errors.New("-part and -parts leave no part of " + cmp.Or(t.Lab, "any lab"))
+	}
+	return nil
+}

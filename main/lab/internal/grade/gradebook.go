@@ -1,0 +1,130 @@
+package grade
+
+import (
+	"cmp"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"6.824/main/lab/internal/handin"
+)
+
+// Ungraded is an entry of a class's folder that has no report.
+type Ungraded struct {
+	Name string `json:"name"`
+	Why  string `json:"why"`
+}
+
+// A Gradebook accounts for every entry of a class's folder.
+type Gradebook struct {
+	Reports []*Report
+	Missing []Ungraded // submissions that lab could not grade, or has not yet
+	Ignored []Ungraded // entries that are no submissions
+}
+
+// A Sheet has the reports of one lab, which all have the same parts.
+type Sheet struct {
+	Lab     string
+	Reports []*Report
+	twins   map[string][]string // the names of each student's submissions
+}
+
+// Sheets returns the reports by lab.
+func (b Gradebook) Sheets() (all []Sheet) {
+	for _, r := range b.Reports {
+		i := slices.IndexFunc(all, func(s Sheet) bool { return s.Lab == r.Lab })
+		if i < 0 {
+			i, all = len(all), append(all, Sheet{Lab: r.Lab, twins: map[string][]string{}})
+		}
+		s := &all[i]
+		s.Reports = append(s.Reports, r)
+		s.twins[r.studentKey()] = append(s.twins[r.studentKey()], filepath.Base(r.Submission))
+	}
+	return all
+}
+
+// Student returns the name of the submission without its directory and extension.
+func (r *Report) Student() string { return handin.Student(r.Submission) }
+
+var secondDownload = regexp.MustCompile(` ?\(\d\)$`)
+
+func (r *Report) studentKey() string {
+	return handin.Fold(secondDownload.ReplaceAllString(r.Student(), ""))
+}
+
+// Remark says in a line what a teacher should know beside a report's points.
+func (s Sheet) Remark(r *Report) string {
+	var facts []string
+	for _, name := range s.twins[r.studentKey()] {
+		if name != filepath.Base(r.Submission) {
+			facts = append(facts, "same name as "+name)
+		}
+	}
+	if remark := r.remark(); remark != "" {
+		facts = append(facts, remark)
+	}
+	return strings.Join(facts, "; ")
+}
+
+// Graded returns the reports that are not refusals.
+func (s Sheet) Graded() []*Report {
+	return slices.DeleteFunc(slices.Clone(s.Reports), func(r *Report) bool { return r.Refused })
+}
+
+// Average returns the mean points of the graded reports, in all and by part.
+func (s Sheet) Average() (mean Report) {
+	graded := s.Graded()
+	n := float64(len(graded))
+	for _, p := range s.Reports[0].Parts {
+		mean.Parts = append(mean.Parts, PartReport{Part: p.Part, What: p.What})
+	}
+	for _, r := range graded {
+		mean.Points, mean.Of = mean.Points+r.Points/n, mean.Of+r.Of/n
+		for i, p := range r.Parts[:min(len(r.Parts), len(mean.Parts))] {
+			mean.Parts[i].Points += p.Points / n
+			mean.Parts[i].Of += p.Of / n
+		}
+	}
+	return mean
+}
+
+// A Common is a failure with the submissions that have it.
+type Common struct {
+	What     string // the check that failed
+	Tests    []string
+	Students []string
+}
+
+// CommonFailures returns why submissions have lost points, the most frequent reason first.
+func (s Sheet) CommonFailures() (all []*Common) {
+	for _, r := range s.Graded() {
+		counted := map[string]bool{}
+		add := func(what, test string) {
+			i := slices.IndexFunc(all, func(c *Common) bool { return c.What == what })
+			if i < 0 {
+				i, all = len(all), append(all, &Common{What: what})
+			}
+			if !counted[what] {
+				counted[what], all[i].Students = true, append(all[i].Students, r.Student())
+			}
+			if test != "" && !slices.Contains(all[i].Tests, test) {
+				all[i].Tests = append(all[i].Tests, test)
+			}
+		}
+		if r.Problem != "" {
+			add("the code is there, builds and starts", "")
+		}
+		for _, p := range r.Parts {
+			for _, t := range p.Tests {
+				if t.Result == Unwritten {
+					add("the part is written", t.Name)
+				} else if t.Failed > 0 && t.Result != Passed {
+					add(cmp.Or(t.Check, "no failure of class "+string(t.Class)), t.Name)
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *Common) int { return len(b.Students) - len(a.Students) })
+	return all
+}

@@ -1,0 +1,131 @@
+package grader
+
+import (
+	"errors"
+	"fmt"
+	"go/scanner"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin"
+)
+
+// A problem is a student's mistake that keeps all tests from running. It earns zero points.
+type problem string
+
+func (p problem) Error() string { return string(p) }
+
+// What processes print when the machine fails them, and the go command when a download does.
+var (
+	machineTrouble = regexp.MustCompile(`(?i).*(no space left on device|disk quota exceeded|` +
+		`not enough space on the disk|input/output error|too many open files in system|` +
+		`signal: (killed|terminated|hangup)|exit status 137|failed to create new OS thread|` +
+		`resource temporarily unavailable|fork/exec |ulimit: |bwrap: |-lab\.results: ).*`)
+	startTrouble = regexp.MustCompile(`out of memory|cannot allocate memory|failed to reserve|` +
+		`exit status 12[67]|signal: `)
+	moduleTrouble = regexp.MustCompile(`lookup disabled|GOPROXY|GOSUMDB|(https?|file)://|` +
+		`@v\d|cannot find module|requires go|permission denied|read-only file system`)
+)
+
+// position matches the file at the beginning of a compiler's message.
+var position = regexp.MustCompile(`(?m)^(\S.*?\.(?:go|s|c|h|mod|sum)):\d+(?::\d+)?:`)
+
+// mistake matches the go command's complaints about code that have no position.
+var mistake = regexp.MustCompile(`import cycle not allowed|found packages \w+ \(|` +
+	`case-insensitive (file name|import) collision|use of internal package|errors parsing .*go.mod`)
+
+// blame returns a [problem] if an error of a build in dir is clearly the student's fault. In doubt
+// it is ours.
+func (a *attempt) blame(err error, dir string) error {
+	if broken, ok := errors.AsType[*gotool.BuildError](err); ok {
+		return a.blameBuild(broken.Output, dir)
+	}
+	_, syntax := errors.AsType[*scanner.Error](err)
+	_, syntaxes := errors.AsType[scanner.ErrorList](err)
+	_, start := errors.AsType[testbin.StartError](err)
+	if syntax || syntaxes || errors.Is(err, course.ErrMissing) || start &&
+		!machineTrouble.MatchString(err.Error()) && !startTrouble.MatchString(err.Error()) {
+		return problem(Beginning(err.Error()))
+	}
+	return err
+}
+
+func (a *attempt) blameBuild(output, dir string) error {
+	theirs, ours := mistake.MatchString(output), false
+	output = position.ReplaceAllStringFunc(output, func(at string) string {
+		file := position.FindStringSubmatch(at)[1]
+		line := at[len(file):]
+		if strings.HasPrefix(file, "go: ") {
+			return at
+		} else if !filepath.IsAbs(file) {
+			file = filepath.Join(dir, file)
+		}
+		theirs, ours = true, ours || !within(a.scratch, file)
+		return file + line
+	})
+	compiled := strings.HasPrefix(output, "# ") && !strings.Contains(output, "[setup failed]")
+	switch text := firstLines(output, 10); {
+	case strings.Contains(output, "replacement directory"):
+		return handin.Refuse("its go.mod needs a directory that was not handed in\n%s", text)
+	case theirs && !ours && !machineTrouble.MatchString(output) &&
+		(compiled || !moduleTrouble.MatchString(output)):
+		return problem("it does not build\n" + text)
+	default:
+		return errors.New("the go command failed:\n" + text)
+	}
+}
+
+// unfair returns an error if the machine, not the code, may have failed a test.
+func (t Terms) unfair(test string, s runner.Sums) error {
+	if s.First == nil {
+		return nil
+	}
+	if line := machineTrouble.FindString(s.First.Text); line != "" {
+		return fmt.Errorf("the machine failed in %s: %s", test, strings.TrimSpace(line))
+	}
+	undecided := strings.Contains(s.First.Text, "undecided after") // the checker has real time
+	if s.Late && s.CPU < t.Limit*9/10 || undecided && s.CPU < s.Wall/3 {
+		return fmt.Errorf("the machine is too busy: %s had a core for only %v of %v", test,
+			s.CPU.Round(time.Millisecond), s.Wall.Round(time.Millisecond))
+	}
+	return nil
+}
+
+// overloaded reports whether a process gets less than a third of a core right now.
+func overloaded() bool {
+	const probe = 500 * time.Millisecond
+	before := testbin.CPUTime(os.Getpid())
+	for start := time.Now(); testbin.MeasuresCPU && time.Since(start) < probe; {
+		if testbin.CPUTime(os.Getpid())-before >= probe/3 {
+			return false
+		}
+	}
+	return testbin.MeasuresCPU
+}
+
+// within reports whether a path is dir or below it.
+func within(dir, path string) bool {
+	rel, err := filepath.Rel(dir, path)
+	return err == nil && filepath.IsLocal(rel)
+}
+
+// mostLines is the length of a report. The output of a process that died may be very long.
+const mostLines = 60
+
+// Beginning cuts a text to the length of a report.
+func Beginning(text string) string { return firstLines(text, mostLines) }
+
+func firstLines(text string, n int) string {
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	if len(lines) > n {
+		lines = append(lines[:n], fmt.Sprintf("… and %d more lines", len(lines)-n))
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,148 @@
+package grader
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/testbin"
+)
+
+// A Target is code whose tests are to be built.
+type Target struct {
+	Lab     string
+	Repo    *course.Repo // nil if Dir is a module that has the tests already
+	Dir     string       // where the go command runs; for a Repo, "code" in Scratch
+	Scratch string
+	Traces  string
+}
+
+// Built are the tests of a target.
+type Built struct {
+	Binary    testbin.Binary
+	Scenarios []testbin.Scenario // for mr, only the test that has all others as subtests
+	Note      string             // what a report must say about the build
+}
+
+// buildLimit is the time that a submission may take to build.
+const buildLimit = 10 * time.Minute
+
+// build finds the lab's code, builds its tests, and checks that it is the student's own.
+func (a *attempt) build(ctx context.Context) (*Built, error) {
+	ctx, cancel := context.WithTimeout(ctx, buildLimit)
+	defer cancel()
+	target, err := a.target()
+	if err != nil {
+		return nil, a.blame(err, "")
+	}
+	built, err := a.Host.Build(ctx, target)
+	if err = a.blame(err, target.Dir); ctx.Err() != nil {
+		return nil, fmt.Errorf("its build did not end in time: %w", ctx.Err())
+	}
+	if err := a.checkImports(ctx, target, err); err != nil {
+		return nil, err
+	}
+	if built.Note != "" {
+		a.notes = append(a.notes, built.Note)
+	}
+	b := &built.Binary
+	b.Again, b.Code, b.Graded, b.Year = a.again(), ".", true, a.year()
+	if a.Feedback == "" && !a.Portable {
+		b.Again, b.Code = a.local(b.Again), a.original()
+	}
+	return built, nil
+}
+
+func (a *attempt) target() (t Target, err error) {
+	if a.refusal != nil {
+		return t, a.refusal
+	}
+	code, err := a.copy.Find(a.lab)
+	switch {
+	case err != nil:
+		return t, err
+	case code == nil && a.lab == "":
+		return t, problem(course.ErrNoRepo.Error())
+	case code == nil:
+		return t, problem("it has no package " + a.lab)
+	case code.Others != nil:
+		a.notes = append(a.notes, fmt.Sprintf("graded the code in %q, not that in %q", code.Dir,
+			code.Others))
+	}
+	a.code = *code
+	t = Target{Lab: a.lab, Dir: filepath.Join(a.top(), code.Dir), Scratch: a.scratch,
+		Traces: a.evidence()}
+	if code.Module {
+		return t, a.adopt(t.Dir)
+	}
+	if a.repo, err = course.OpenAt(t.Dir, a.top()); err != nil {
+		return t, err
+	}
+	if a.Year > 2024 && a.repo.Lab(a.lab) != a.lab {
+		return t, problem(fmt.Sprintf("it has the %s of 2024, not of %d", a.lab, a.Year))
+	}
+	t.Repo, t.Dir = a.repo, filepath.Join(a.scratch, "code")
+	return t, errors.Join(a.repo.SetYear(a.year()), os.RemoveAll(t.Dir)) // of the previous lab
+}
+
+// adopt gives the copy of a module our tests instead of its own, and this library instead of the
+// one on its author's machine.
+func (a *attempt) adopt(dir string) error {
+	test, err := skeleton.Test(a.lab)
+	if err != nil {
+		return err
+	}
+	kit := course.Kit{Path: suites.Module, Dir: a.Kit}
+	replacements, err := kit.Replacements(dir, a.top(), a.scratch)
+	if err != nil {
+		return err
+	}
+	_, noNewer := os.Stat(filepath.Join(a.Kit, suites.NewerDir, "go.mod"))
+	mod := fmt.Append(kit.Standalone(dir), skeleton.Requirements(a.Kit, noNewer == nil),
+		replacements)
+	theirs, _ := os.ReadFile(filepath.Join(dir, "go.sum")) // there may be none
+	ours, err := os.ReadFile(filepath.Join(a.Kit, "go.sum"))
+	if err != nil {
+		return err
+	}
+	files, err := os.ReadDir(dir)
+	for _, f := range files {
+		if strings.HasSuffix(f.Name(), "_test.go") {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, f.Name())))
+		}
+	}
+	for name, text := range map[string][]byte{"lab_grade_test.go": test, "go.mod": mod,
+		"go.sum": slices.Concat(ours, theirs)} {
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), text, 0o644))
+	}
+	return err
+}
+
+// again returns the command that runs a {seed} of a {scenario} again on the code in DIR.
+func (a *attempt) again() (command string) {
+	switch {
+	case a.lab == "mr" && a.code.Module:
+		command = "cd DIR && go test ."
+	case a.lab == "mr":
+		command = "lab run mr -code DIR"
+	case a.code.Module:
+		command = "cd DIR && go tool lab run ./{scenario} -seed {seed}"
+	default:
+		command = "lab run " + a.lab + "/{scenario} -seed {seed} -code DIR"
+		if a.year() != 0 {
+			command += fmt.Sprint(" -year ", a.year())
+		}
+	}
+	if a.Race {
+		command += " -race"
+	}
+	return command
+}

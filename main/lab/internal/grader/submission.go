@@ -1,0 +1,124 @@
+package grader
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/handin"
+)
+
+// A submission is an entry that is being graded. It is built and run in a copy, so it can't use
+// its neighbors, and its log files stay out of the original.
+type submission struct {
+	*Grader
+	entry   handin.Entry
+	scratch string
+	copy    *handin.Copy
+	digest  string
+	refusal error // why there is no copy
+}
+
+// top returns the directory of the copy.
+func (s *submission) top() string { return filepath.Join(s.scratch, "handin") }
+
+// labs lists the labs that get a report. There is always one, so that no submission goes unnamed.
+func (s *submission) labs() []string {
+	labs := slices.DeleteFunc(s.Labs(), func(lab string) bool {
+		if s.refusal != nil {
+			return true
+		}
+		code, err := s.copy.Find(lab)
+		return code == nil && err == nil
+	})
+	switch {
+	case len(labs) > 0:
+		return labs
+	case len(s.Labs()) == 1:
+		return s.Labs()
+	}
+	return []string{""}
+}
+
+// An attempt is one lab of a submission.
+type attempt struct {
+	*submission
+	lab      string
+	code     handin.Code
+	repo     *course.Repo // nil for a module
+	notes    []string
+	tests    []grade.Test
+	failures map[string]*grade.Failure // by part
+	cases    []string                  // files of shrunk failures
+}
+
+// grade returns the report of a lab and writes its feedback. If ctx ends, the error may come with
+// the results so far.
+func (s *submission) grade(ctx context.Context, lab string) (*grade.Report, error) {
+	start := time.Now()
+	a := &attempt{submission: s, lab: lab, failures: map[string]*grade.Failure{}}
+	err := a.run(ctx)
+	r := a.report()
+	r.Seconds = time.Since(start).Round(time.Second / 100).Seconds()
+	_, theirs := errors.AsType[problem](err)
+	_, r.Refused = errors.AsType[*handin.Refusal](err)
+	switch {
+	case ctx.Err() != nil && a.tests == nil:
+		return nil, ctx.Err()
+	case ctx.Err() != nil:
+		return r.Rewritten(a.local), errors.Join(ctx.Err(), a.copyEvidence())
+	case theirs && s.copy.LeftOut != nil:
+		r.Refused, r.Problem = true, fmt.Sprintf("it may need what was left out: %.500s\n%v",
+			strings.Join(s.copy.LeftOut, ", "), err)
+	case theirs || r.Refused:
+		r.Problem = err.Error()
+	case err != nil:
+		return nil, errors.New(a.local(err.Error()))
+	}
+	portable := r.Rewritten(a.portable().Replace)
+	portable.Submission = filepath.Base(r.Submission)
+	if err := a.writeFeedback(portable); err != nil {
+		return nil, outputError{fmt.Errorf("-o: %w", err)}
+	}
+	if s.Portable {
+		return portable, nil
+	}
+	return r.Rewritten(a.local), nil
+}
+
+func (a *attempt) run(ctx context.Context) error {
+	if !a.Deadline.IsZero() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, a.Deadline)
+		defer cancel()
+	}
+	built, err := a.build(ctx)
+	if err != nil {
+		return err
+	}
+	if a.lab == "mr" {
+		return a.processes(ctx, built)
+	}
+	return a.play(ctx, built)
+}
+
+func (a *attempt) report() *grade.Report {
+	r := a.Scheme.Score(a.entry.Name, a.lab, a.tests, a.failures)
+	notes := a.notes
+	if a.repo != nil {
+		if r.Year = a.repo.Year(); r.Year != a.repo.ApparentYear() {
+			r.LooksLike = a.repo.ApparentYear()
+		}
+		if r.Fails() {
+			notes = append(notes, a.repo.Edited())
+		}
+	}
+	r.Digest, r.Note = a.digest, strings.TrimSpace(strings.Join(notes, "\n"))
+	return r
+}

@@ -1,0 +1,78 @@
+// Package gradescope writes an autograder for Gradescope, and its results. The formats are those
+// of docs/specs.md in github.com/gradescope/autograder_samples.
+package gradescope
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"math"
+	"regexp"
+	"strings"
+
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/grade"
+)
+
+// Results is the file results.json.
+type Results struct {
+	Score   float64 `json:"score"`
+	Seconds int     `json:"execution_time,omitempty"`
+	Output  string  `json:"output"`
+	Format  string  `json:"output_format"` // by default, a student's text would be taken for HTML
+	Tests   []Test  `json:"tests,omitempty"`
+	Extra   struct {
+		Graded bool `json:"graded"`
+	} `json:"extra_data"`
+}
+
+// A Test is a part of the lab.
+type Test struct {
+	Name     string  `json:"name"`
+	Score    float64 `json:"score"`
+	MaxScore float64 `json:"max_score"`
+	Output   string  `json:"output,omitempty"`
+}
+
+// notGraded returns results without a grade. The format demands a score all the same.
+func notGraded(why string) Results {
+	return Results{Format: "text", Output: "NOT GRADED: the score 0 is only a placeholder.\n" + why}
+}
+
+const ourFault = "The autograder could not finish. Submit again, or tell the course staff."
+
+// files matches the lines of a report that name files, which students can't get from Gradescope.
+var files = regexp.MustCompile(`(?m)^  (trace|page|faults) .*\.(jsonl|html).*\n`)
+
+// ResultsOf returns the results of a gradebook with one submission and lab.
+func ResultsOf(book grade.Gradebook) Results {
+	if len(book.Reports) == 0 {
+		return notGraded(ourFault) // the staff sees why in the standard output
+	}
+	r := book.Reports[0]
+	if r.Refused {
+		return notGraded("The submission is refused: " + r.Problem)
+	}
+	res := Results{Score: r.Points, Seconds: int(math.Ceil(r.Seconds)), Format: "text"}
+	res.Extra.Graded = true
+	for _, p := range r.Parts {
+		var lost strings.Builder
+		p.PrintLost(screen.Plain(&lost))
+		res.Tests = append(res.Tests, Test{strings.TrimSuffix(p.Part+": "+p.What, ": "), p.Points,
+			p.Of, strings.TrimSpace(files.ReplaceAllString(lost.String(), ""))})
+		for _, t := range p.Tests {
+			res.Extra.Graded = res.Extra.Graded && t.Why != grade.PastDeadline
+		}
+	}
+	res.Output = strings.TrimSpace(fmt.Sprintf("%s of %s points. A test earns points if all its "+
+		"seeds pass. In commands, DIR is the folder of your code.\n%s\n%s", grade.Number(r.Points),
+		grade.Number(r.Of), r.Problem, r.Note))
+	if !res.Extra.Graded {
+		res.Output = "INCOMPLETE: time ran out, because the code or the machine is slow. The " +
+			"score counts only the tests that ended. Tell the course staff.\n" + res.Output
+	}
+	return res
+}
+
+// Write writes the results as JSON.
+func (r Results) Write(w io.Writer) error { return json.NewEncoder(w).Encode(r) }
