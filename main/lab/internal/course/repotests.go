@@ -121,7 +121,7 @@ package lab
 import (
 	"testing"
 
-	"{{.Kit}}/raft/rafttest/adapt/own"
+	"{{.Kit}}/labrpc/labtest/standin/own"
 	their "{{.Package}}"
 {{if .Programs}}	tester "{{.Tester}}"
 {{end}}{{range .Programs}}	{{.Name}} "{{.Package}}"
@@ -144,7 +144,7 @@ func (w *writer) ours(by, name string) (renamed, dir string) {
 	switch name {
 	case "testing", "github.com/anishathalye/porcupine", w.repo.module + "/labrpc",
 		today + "/labrpc":
-		return w.kit.Path + "/raft/rafttest/adapt/own/" + path.Base(name), ""
+		return w.kit.Path + "/labrpc/labtest/standin/own/" + path.Base(name), ""
 	}
 	if !strings.HasPrefix(by, w.kit.today()) {
 		return "", ""
@@ -211,7 +211,7 @@ func (w *writer) ends(file *ast.File) (edits []edit) {
 		return nil
 	}
 	edits = append(edits, edit{file.Name.End(), 0,
-		fmt.Sprintf("; import labown %q", w.kit.Path+"/raft/rafttest/adapt/own")})
+		fmt.Sprintf("; import labown %q", w.kit.Path+"/labrpc/labtest/standin/own")})
 	rest := "\nvar _ = labown.Exit\n"
 	for name := range used { // the import may have no other use
 		rest += "var _ = " + name + "\n"
