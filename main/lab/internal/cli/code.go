@@ -26,7 +26,16 @@ func openCode(ctx context.Context, code string, args []string, opt gotool.BuildO
 	if code == "" {
 		return openHouse(ctx, args, opt, out)
 	}
+	return openYear(ctx, code, 0, args, opt, out)
+}
+
+// openYear is [openCode] with the tests of a year; 0 means the repository's own.
+func openYear(ctx context.Context, code string, year int, args []string, opt gotool.BuildOptions,
+	out screen.Screen) (*house, []*opened, error) {
 	repo, err := course.Open(code)
+	if err == nil {
+		err = repo.SetYear(year)
+	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("-code %s: %w", code, err)
 	}
@@ -38,6 +47,11 @@ func openCode(ctx context.Context, code string, args []string, opt gotool.BuildO
 	if err != nil {
 		h.close()
 		return nil, nil, fmt.Errorf("-code %s: %w", code, err)
+	}
+	for _, o := range all {
+		if o.binary.Year = year; year != 0 {
+			o.binary.Again += fmt.Sprint(" -year ", year)
+		}
 	}
 	return h, all, nil
 }

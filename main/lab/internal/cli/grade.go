@@ -175,6 +175,11 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 	}
 	defer h.close()
 	host := h.host(&o.grader)
+	o.grader.Has = func(lab string) bool {
+		_, _, err := h.catalog.Resolve(ctx, lab)
+		_, unknown := errors.AsType[*suites.UnknownError](err)
+		return !unknown
+	}
 	host.budget, host.hints = o.budget, newHinter(ctx, *o.terms.hints, h.catalog)
 	book, cut, err := host.grade(ctx, entries, done)
 	if err != nil {

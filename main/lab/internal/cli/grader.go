@@ -33,7 +33,7 @@ type gradeHost struct {
 // host lets a grader work in the house.
 func (h *house) host(g *grader.Grader) *gradeHost {
 	host := &gradeHost{h: h, g: g}
-	g.Host, g.Tool, g.Kit = host, h.tool, h.catalog.Labs[0].Root
+	g.Host, g.Tool, g.Kit = host, h.tool, h.catalog.Root
 	g.Scratch, g.Traces = h.scratch, h.traces
 	return host
 }

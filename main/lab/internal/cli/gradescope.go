@@ -71,7 +71,7 @@ func linuxLab(ctx context.Context, out screen.Screen) (program []byte, version s
 	}
 	file := filepath.Join(h.scratch, "lab")
 	target := bundle.Target{OS: "linux", Arch: "amd64"}
-	if err := bundle.Build(ctx, h.catalog.Labs[0].Root, target, file); err != nil {
+	if err := bundle.Build(ctx, h.catalog.Root, target, file); err != nil {
 		return nil, "", err
 	}
 	program, err = os.ReadFile(file)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"6.824/labrpc/labtest/view"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/grader"
 	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/runner"
@@ -27,6 +29,7 @@ func replay(ctx context.Context, args []string, out screen.Screen) error {
 	f := flag.NewFlagSet("replay", flag.ContinueOnError)
 	race := f.Bool("race", false, "enable the race detector")
 	page := f.String("o", "", "write a page to step through the run to `PAGE.html`")
+	code := f.String("code", "", "run the case on the code in `DIR`, not on that which it names")
 	steps := hintFlag(f)
 	const use = "replay FILE [flags]"
 	args, err := parse(f, use, args, 1, out)
@@ -50,20 +53,10 @@ func replay(ctx context.Context, args []string, out screen.Screen) error {
 	if *page != "" && same(*page, file) {
 		return fmt.Errorf("replay: -o: %s is the case itself", *page)
 	}
-	suite, _, _ := strings.Cut(c.Case, "/")
-	if c.Code == "" {
-		root, err := moduleRoot()
-		if err != nil {
-			return err
-		}
-		suite = suiteOf(c, root)
+	if *code != "" {
+		c.Code, c.Mutant, c.Graded = *code, "", !c.Own
 	}
-	open := openCode
-	if c.Own {
-		open, suite = openOwn, path.Dir(c.Case)
-	}
-	h, all, err := open(ctx, c.Code, []string{suite},
-		gotool.BuildOptions{Race: *race, StallReferences: c.Stalls}, out)
+	h, all, paths, err := openCase(ctx, &c, *race, out)
 	if err != nil {
 		return err
 	}
@@ -83,11 +76,14 @@ func replay(ctx context.Context, args []string, out screen.Screen) error {
 	if result.OK {
 		word = out.Paint(screen.Good, "ok")
 	}
-	text := strings.TrimSpace(result.Replayed)
+	text := paths(strings.TrimSpace(result.Replayed))
+	if again := "lab replay " + quoted(file); *code != "" {
+		text = strings.Replace(text, again, again+" -code "+quoted(*code), 1)
+	}
 	if !result.OK {
 		failure := &runner.Failure{Class: result.Class, Check: result.Check, Text: text}
-		if found, _ := filepath.Glob(filepath.Join(traces, "*.jsonl")); len(found) > 0 {
-			failure.Text += "\n  trace   " + found[0]
+		if found, _ := fs.Glob(os.DirFS(traces), "*.jsonl"); len(found) > 0 {
+			failure.Text += "\n  trace   " + filepath.Join(traces, found[0])
 		}
 		text += newHinter(ctx, *steps, h.catalog).on(result.Suite, result.Scenario, failure)
 	}
@@ -102,6 +98,49 @@ func replay(ctx context.Context, args []string, out screen.Screen) error {
 		return errFailed
 	}
 	return nil
+}
+
+// openCase builds the code that a case is of. paths makes a report name that code, not its copy.
+func openCase(ctx context.Context, c *testbin.Case, race bool, out screen.Screen) (h *house,
+	all []*opened, paths func(string) string, err error) {
+	suite, _, _ := strings.Cut(c.Case, "/")
+	opt := gotool.BuildOptions{Race: race, StallReferences: c.Stalls}
+	switch {
+	case c.Graded:
+		return openGraded(ctx, c, race, out)
+	case c.Own:
+		h, all, err = openOwn(ctx, c.Code, []string{path.Dir(c.Case)}, opt, out)
+	case c.Code != "":
+		h, all, err = openYear(ctx, c.Code, c.Year, []string{suite}, opt, out)
+	default:
+		var root string
+		if root, err = moduleRoot(); err == nil {
+			h, all, err = openHouse(ctx, []string{suiteOf(*c, root)}, opt, out)
+		}
+	}
+	return h, all, strings.Clone, err
+}
+
+// openGraded is [openCase] for code in any form that lab grade takes. It sets the case's Test to
+// the name that the scenario has there.
+func openGraded(ctx context.Context, c *testbin.Case, race bool, out screen.Screen) (*house,
+	[]*opened, func(string) string, error) {
+	if _, err := os.Stat(c.Code); err != nil {
+		return nil, nil, nil, fmt.Errorf("replay: %w; -code DIR says where your code is", err)
+	}
+	h, err := newHouse(ctx, sourceTree(), out)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	g := &grader.Grader{Terms: grader.Terms{Year: c.Year, Race: race}}
+	h.host(g)
+	built, paths, err := g.Open(ctx, c.Code, strings.TrimSuffix(path.Dir(c.Case), "2024"))
+	if err != nil {
+		h.close()
+		return nil, nil, nil, fmt.Errorf("replay: the code in %q (see -code): %w", c.Code, err)
+	}
+	c.Test = path.Join(path.Dir(built.Scenarios[0].Test), path.Base(c.Test))
+	return h, []*opened{{binary: built.Binary}}, paths, nil
 }
 
 // suiteOf returns the suite that a case is of: its package, which is in the module at root or in
@@ -139,11 +178,11 @@ func (o *opened) replay(ctx context.Context, h *house, c testbin.Case,
 
 // writePage writes the page of the only trace in a directory.
 func writePage(path, dir string) error {
-	found, err := filepath.Glob(filepath.Join(dir, "*.jsonl"))
+	found, err := fs.Glob(os.DirFS(dir), "*.jsonl")
 	if err != nil || len(found) == 0 {
 		return errors.Join(err, errors.New("the run left no trace"))
 	}
-	t, err := trace.Read(found[0])
+	t, err := trace.Read(filepath.Join(dir, found[0]))
 	if err != nil {
 		return err
 	}

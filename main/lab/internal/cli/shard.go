@@ -2,14 +2,10 @@ package cli
 
 import (
 	"context"
-	"errors"
-	"flag"
 	"fmt"
 	"os"
-	"strings"
 
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/sweep"
 	"6.824/main/lab/internal/testbin"
@@ -110,86 +106,4 @@ func (sh *shard) tell(out screen.Screen) {
 		text += "; the same command continues " + sh.path + sweep.Unfinished
 	}
 	fmt.Fprintln(out, text)
-}
-
-// merge prints the verdict of several result files.
-func merge(_ context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("merge", flag.ContinueOnError)
-	args, err := parse(f, "merge FILE|DIRECTORY …", args, len(args), out)
-	if err != nil {
-		return err
-	}
-	if len(args) == 0 {
-		return errors.New("merge: needs result files or their directory; usage: " +
-			"lab merge FILE|DIRECTORY …")
-	}
-	paths, err := sweep.Files(args)
-	if err != nil {
-		return fmt.Errorf("merge: %w", err)
-	}
-	if grade.IsClass(paths[0]) {
-		return mergeGrades(paths, out)
-	}
-	var all []*sweep.Results
-	for _, path := range paths {
-		r, err := sweep.Read(path)
-		if err != nil {
-			return fmt.Errorf("merge: %w", err)
-		}
-		all = append(all, r)
-	}
-	m, err := sweep.Merge(all)
-	if err != nil {
-		return fmt.Errorf("merge: %w", err)
-	}
-	lack := missing(m)
-	v := verdict{tallies: m.Tallies, skipped: m.Header.Skipped, partial: lack != "",
-		race: m.Header.Race}
-	v.print(out)
-	fmt.Fprintf(out, "merged from %s of %d\n", plural(len(all), "share"), m.Header.N)
-	switch {
-	case v.failed():
-		if lack != "" {
-			fmt.Fprintln(out, lack)
-		}
-		return errFailed
-	case lack != "":
-		return errors.New("merge: " + lack)
-	}
-	return nil
-}
-
-// missing describes what has not run yet; "" if nothing.
-func missing(m *sweep.Merged) string {
-	var facts []string
-	if n := len(m.Missing); n > 0 {
-		verb := "is"
-		if n > 1 {
-			verb = "are"
-		}
-		facts = append(facts, fmt.Sprintf("%s of %d %s missing: %s", plural(n, "share"),
-			m.Header.N, verb, ranges(m.Missing)))
-	}
-	for _, r := range m.Partial {
-		facts = append(facts, fmt.Sprintf("share %s is incomplete: %s", r.Header.Share, r.Path))
-	}
-	return strings.Join(facts, "; ")
-}
-
-// ranges formats ascending numbers as job arrays expect them: 1-3,7.
-func ranges(numbers []int) string {
-	var parts []string
-	for i := 0; i < len(numbers); {
-		end := i
-		for end+1 < len(numbers) && numbers[end+1] == numbers[end]+1 {
-			end++
-		}
-		text := fmt.Sprint(numbers[i])
-		if end > i {
-			text += fmt.Sprintf("-%d", numbers[end])
-		}
-		parts = append(parts, text)
-		i = end + 1
-	}
-	return strings.Join(parts, ",")
 }

@@ -19,6 +19,7 @@ import (
 type subject struct {
 	arg, code      string // the argument and -code
 	own, reference bool   // the flags
+	year           int
 
 	cwd   string
 	place here.Place
@@ -41,6 +42,9 @@ func (s *subject) find() (err error) {
 			s.code = s.place.Root
 		}
 	}
+	if s.year != 0 && (s.code == "" || s.own) {
+		return errors.New("-year needs a repository of the course, and does not go with -own")
+	}
 	if s.code == "" {
 		if s.own {
 			return errors.New("-own needs -code DIR, the repository whose tests are meant")
@@ -53,7 +57,7 @@ func (s *subject) find() (err error) {
 	if s.arg != "" || s.place.Kind == here.Course { // -code alone means all labs
 		s.arg = s.repo.Meant(s.cwd, s.arg, s.own)
 	}
-	return nil
+	return s.repo.SetYear(s.year)
 }
 
 func (s *subject) args() []string {
@@ -87,7 +91,7 @@ func (s *subject) open(ctx context.Context, opt gotool.BuildOptions,
 		if s.own {
 			return openOwn(ctx, s.code, s.args(), opt, out)
 		}
-		return openCode(ctx, s.code, s.args(), opt, out)
+		return openYear(ctx, s.code, s.year, s.args(), opt, out)
 	}
 	h, err := newHouse(ctx, "", out)
 	if err != nil {

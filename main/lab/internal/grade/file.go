@@ -18,11 +18,11 @@ import (
 
 // Header is the first line of a file with the reports of a class. The reports follow, a line each.
 type Header struct {
-	Version     int      `json:"grades"`
-	sweep.Share          // of the submissions
-	Submissions []string `json:"submissions"` // of all shares
-	Terms       string   `json:"terms"`       // seeds, limits and parts, the same for all shares
-	Ignored []Ungraded `json:"ignored,omitempty"`
+	Version     int        `json:"grades"`
+	sweep.Share            // of the submissions
+	Submissions []string   `json:"submissions"` // of all shares
+	Terms       string     `json:"terms"`       // seeds, limits and parts, the same for all shares
+	Ignored     []Ungraded `json:"ignored,omitempty"`
 }
 
 const version = 1

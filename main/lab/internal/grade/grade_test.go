@@ -125,15 +125,15 @@ func TestSharesOfAClass(t *testing.T) {
 		c, err := Open(filepath.Join(dir, names[0]+".jsonl"), header(i+1))
 		require.NoError(t, err)
 		for _, name := range names {
-			require.NoError(t, c.Add(&Report{Submission: name, Lab: "raft"}))
+			require.NoError(t, c.Set(name, &Report{Submission: name, Lab: "raft"}))
 		}
 		all = append(all, c)
 	}
-	reports, missing, err := Merge(all)
+	book, err := Merge(all)
 	require.NoError(t, err)
-	require.Len(t, reports, 2)
-	require.Equal(t, []string{"eve"}, missing)
-	_, _, err = Merge([]*Class{all[0], all[0]})
+	require.Len(t, book.Reports, 2)
+	require.Equal(t, []Ungraded{{"eve", "not graded yet"}}, book.Missing)
+	_, err = Merge([]*Class{all[0], all[0]})
 	require.ErrorContains(t, err, "two files have share 1/2")
 
 	// A process was killed while it wrote.
@@ -143,9 +143,9 @@ func TestSharesOfAClass(t *testing.T) {
 	require.NoError(t, os.WriteFile(path, append(text, `{"submission":"e`...), 0o644))
 	c, err := Open(path, header(2))
 	require.NoError(t, err)
-	require.True(t, c.Has("bob", "raft"))
-	require.False(t, c.Has("eve", "raft"))
-	require.NoError(t, c.Add(&Report{Submission: "eve", Lab: "raft"}))
+	require.Len(t, c.Of("bob"), 1)
+	require.Empty(t, c.Of("eve"))
+	require.NoError(t, c.Set("eve", &Report{Submission: "eve", Lab: "raft"}))
 	c, err = Read(path)
 	require.NoError(t, err)
 	require.Len(t, c.Reports, 2)

@@ -46,7 +46,7 @@ type Test struct {
 	Seeds     int            `json:"seeds"` // that ended
 	Failed    int            `json:"failed"`
 	Class     contract.Class `json:"class,omitempty"`  // of the first failure
-	Check string `json:"check,omitempty"` // that the first failure broke
+	Check     string         `json:"check,omitempty"`  // that the first failure broke
 	Again     string         `json:"again,omitempty"`  // the command that runs that again
 	Why       string         `json:"why,omitempty"`    // it neither passed nor failed
 	Course    bool           `json:"course,omitempty"` // the code's year had this test
@@ -90,7 +90,7 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 			continue
 		}
 		part := PartReport{Part: p.Name, What: p.What, Of: math.Round(100*p.Points) / 100,
- Tests: []Test{}, Failure: failures[p.Name]}
+			Tests: []Test{}, Failure: failures[p.Name]}
 		passed, count, otherYear := 0, 0, false
 		for _, t := range tests {
 			if s.find(lab, t.Name) != i {

@@ -86,7 +86,7 @@ func (a *attempt) target() (t Target, err error) {
 	if a.repo, err = course.OpenAt(t.Dir, a.top()); err != nil {
 		return t, err
 	}
-	if a.Year > 2024 && a.repo.Lab(a.lab) != a.lab {
+	if a.Uniform && a.Year > 2024 && a.repo.Lab(a.lab) != a.lab {
 		return t, problem(fmt.Sprintf("it has the %s of 2024, not of %d", a.lab, a.Year))
 	}
 	t.Repo, t.Dir = a.repo, filepath.Join(a.scratch, "code")

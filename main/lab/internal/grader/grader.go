@@ -72,6 +72,9 @@ type Grader struct {
 	Portable bool     // return reports as they are in those files
 	Outputs  []string // what lab writes, which is no part of a submission
 
+	// Has reports whether the kit has the suite of a lab: a handout has only one.
+	Has func(lab string) bool
+
 	Host    Host
 	Tool    gotool.Tool
 	Kit     string // directory of this library's source

@@ -35,7 +35,7 @@ func (s *submission) labs() []string {
 			return true
 		}
 		code, err := s.copy.Find(lab)
-		return code == nil && err == nil
+		return code == nil && err == nil || s.Lab == "" && !s.Has(lab)
 	})
 	switch {
 	case len(labs) > 0:

@@ -28,7 +28,7 @@ const (
 // nothing in it leads outside.
 type Copy struct {
 	Dir     string
-	Moved  bool     // the code has another place than in the original, such as an archive
+	Moved   bool     // the code has another place than in the original, such as an archive
 	LeftOut []string // files that the code may miss, each with the reason
 
 	sums    map[string][sha256.Size]byte // of the files, by name; names have slashes

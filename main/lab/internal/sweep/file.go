@@ -395,11 +395,13 @@ func Files(args []string) ([]string, error) {
 			continue
 		}
 		for _, pattern := range []string{"*.jsonl", "*.jsonl" + Unfinished} {
-			there, err := filepath.Glob(filepath.Join(arg, pattern))
+			there, err := fs.Glob(os.DirFS(arg), pattern)
 			if err != nil {
 				return nil, err
 			}
-			found = append(found, there...)
+			for _, name := range there {
+				found = append(found, filepath.Join(arg, name))
+			}
 		}
 	}
 	if len(found) == 0 {

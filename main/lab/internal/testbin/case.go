@@ -21,8 +21,8 @@ type Case struct {
 	Mutant      string `json:"-"`    // patch file of the mutant that failed; see [MarkCase]
 	Code        string `json:"-"`    // see [Binary].Code
 	Own, Stalls bool   `json:"-"`    // see [Binary]
-	Graded bool `json:"-"`
-	Year int `json:"-"`
+	Graded      bool   `json:"-"`
+	Year        int    `json:"-"`
 }
 
 // These begin the comments that name a case's mutant, the code that it is of, and its flags.
@@ -31,7 +31,7 @@ const (
 	codeMark   = "# code "
 	ownMark    = "# with -own"
 	stallsMark = "# with -stalls"
-	yearMark = "# with -year "
+	yearMark   = "# with -year "
 	gradedMark = "# from lab grade"
 )
 

@@ -31,8 +31,8 @@ type Binary struct {
 	Code  string // the directory of the code under test, if that is not in this module
 	// Own and Stalls are the flags -own and -stalls of lab run, which a case needs again.
 	Own, Stalls bool
-	Year int // the flag -year, which it needs too
-	Graded bool // Code is a submission, which lab grade has built from a copy
+	Year        int  // the flag -year, which it needs too
+	Graded      bool // Code is a submission, which lab grade has built from a copy
 	// Memory, if positive, limits what a process may allocate, in bytes, and the files that it
 	// may write, on Unix. The race detector needs too much for such a limit.
 	Memory int64

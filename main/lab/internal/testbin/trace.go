@@ -1,20 +1,24 @@
 package testbin
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+
+	"6.824/labrpc/labtest/trace"
 )
 
 // Trace runs one seed and returns its trace file. If the process dies, the trace ends with its
 // last step.
 func (b Binary) Trace(ctx context.Context, test string, seed int64) (
 	path string, died bool, err error) {
-	all := cmp.Or(b.Traces, filepath.Join(os.TempDir(), "lab.trace"))
+	all := b.Traces
+	if all == "" {
+		all = trace.NewDir()
+	}
 	if err := os.MkdirAll(all, 0o755); err != nil {
 		return "", false, err
 	}
