@@ -43,6 +43,9 @@ func TestFilesOfReleasesOpen(t *testing.T) {
 		require.Equal(t, 1, status, errOut)
 		require.Regexp(t, `TestFigure8Exactly +FAIL +2 +2 +2.82 s`, out)
 		require.Contains(t, out, check)
+		status, out, errOut = lab(t, t.Context(), "merge", "-json", path)
+		require.Equal(t, 1, status, errOut)
+		require.Regexp(t, `^{.*"TestFigure8Exactly","verdict":"fail","seeds":2,.*}\n$`, out)
 
 		path = filepath.Join(stored, release, "figure8.case")
 		c, err := cases.LoadFile(path)

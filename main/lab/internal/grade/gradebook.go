@@ -2,6 +2,8 @@ package grade
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -65,6 +67,26 @@ func (s Sheet) Remark(r *Report) string {
 		facts = append(facts, remark)
 	}
 	return strings.Join(facts, "; ")
+}
+
+// YearNote says which other years the submissions that lost points look like, "" if none.
+func (s Sheet) YearNote() string {
+	year, counts := 0, map[int]int{}
+	for _, r := range s.Graded() {
+		if r.LooksLike != 0 && r.Problem == "" && !r.Full() {
+			year = r.Year
+			counts[r.LooksLike]++
+		}
+	}
+	if year == 0 {
+		return ""
+	}
+	var others []string
+	for _, other := range slices.Sorted(maps.Keys(counts)) {
+		others = append(others, fmt.Sprintf("%d (%d)", other, counts[other]))
+	}
+	return fmt.Sprintf("The tests are those of %d (see -year). Some code that lost points looks "+
+		"like %s.", year, strings.Join(others, ", "))
 }
 
 // Graded returns the reports that are not refusals.

@@ -151,6 +151,9 @@ func (s Sheet) print(out screen.Screen) {
 		fmt.Fprintf(out, "%d submissions, %s of %s points on average\n", n, Number(mean.Points),
 			Number(mean.Of))
 	}
+	if note := s.YearNote(); note != "" {
+		fmt.Fprintln(out, note)
+	}
 }
 
 // Shown formats points of the report. A refusal has none, so the result is "".
@@ -183,9 +186,6 @@ func (r *Report) remark() string {
 	}
 	if len(flaky) > 0 {
 		how = append(how, "flaky: "+strings.Join(flaky, ", "))
-	}
-	if r.LooksLike != 0 && !r.Full() {
-		how = append(how, fmt.Sprintf("looks like %d, graded by -year %d", r.LooksLike, r.Year))
 	}
 	return strings.Join(how, "; ")
 }
