@@ -157,5 +157,5 @@ func (k Kit) Standalone(dir string) []byte {
 	for _, words := range directives(filepath.Join(k.Dir, "go.mod"), "require") {
 		mod = fmt.Appendln(mod, "require", strings.Join(words, " "))
 	}
-	return mod
+	return withGenerics(mod)
 }

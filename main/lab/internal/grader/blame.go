@@ -75,6 +75,7 @@ func (a *attempt) blameBuild(output, dir string) error {
 	case strings.Contains(output, "replacement directory"):
 		return handin.Refuse("its go.mod needs a directory that was not handed in\n%s", text)
 	case theirs && !ours && !machineTrouble.MatchString(output) &&
+		!strings.Contains(output, "could not import") && // a damaged build cache
 		(compiled || !moduleTrouble.MatchString(output)):
 		return problem("it does not build\n" + text)
 	default:

@@ -1,0 +1,232 @@
+package grader
+
+import (
+	"context"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/sweep"
+	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/testbin/fakebin"
+)
+
+func TestMain(m *testing.M) { fakebin.Main(m) }
+
+// A classroom grades modules with a fake binary in place of their tests.
+type classroom struct {
+	Grader
+	t      *testing.T
+	dir    string
+	plan   fakebin.Plan
+	broken string // output of a build that fails
+	builds int
+}
+
+func newClassroom(t *testing.T) *classroom {
+	scheme, err := grade.Parse([]byte(`raft: [{part: A, points: 10, seeds: 1, tests: ["*"]}]`))
+	require.NoError(t, err)
+	tool, err := gotool.Find()
+	require.NoError(t, err)
+	c := &classroom{t: t, dir: t.TempDir()}
+	c.plan.Scenarios = []testbin.Scenario{{Suite: "raft", Name: "TestA", Test: "TestA"}}
+	c.Grader = Grader{Terms: Terms{Scheme: scheme, Lab: "raft", Limit: time.Minute}, Host: c,
+		Tool: tool, Kit: absolute("../../../.."), Scratch: t.TempDir(), Traces: t.TempDir()}
+	return c
+}
+
+func (c *classroom) Build(context.Context, Target) (*Built, error) {
+	if c.builds++; c.broken != "" {
+		return nil, &gotool.BuildError{Output: c.broken}
+	}
+	return &Built{Binary: fakebin.Binary(c.t, c.plan), Scenarios: c.plan.Scenarios}, nil
+}
+
+func (*classroom) Watch(string, []runner.Job, *runner.Options) {}
+func (*classroom) Explain(context.Context, *runner.Tally)      {}
+
+func (c *classroom) write(name, text string) {
+	path := filepath.Join(c.dir, "class", name)
+	require.NoError(c.t, os.MkdirAll(filepath.Dir(path), 0o755))
+	require.NoError(c.t, os.WriteFile(path, []byte(text), 0o644))
+}
+
+func (c *classroom) submit(student, code string) {
+	c.write(student+"/go.mod", "module mine\ngo 1.26\nreplace 6.824 => /on/my/laptop\n")
+	c.write(student+"/raft.go", "package raft\n"+code)
+}
+
+func (c *classroom) result() string { return filepath.Join(c.dir, "grades.jsonl") }
+
+func (c *classroom) run() grade.Gradebook {
+	c.builds = 0
+	entries, done, err := c.OpenClass(filepath.Join(c.dir, "class"), sweep.Share{I: 1, N: 1},
+		c.result())
+	require.NoError(c.t, err)
+	book, _, err := c.Class(c.t.Context(), entries, done, func(int) {})
+	require.NoError(c.t, err)
+	return book
+}
+
+func TestResultsAreKeyedByContent(t *testing.T) {
+	c := newClassroom(t)
+	check := func(builds int, want ...float64) {
+		t.Helper()
+		book := c.run()
+		var points []float64
+		for _, r := range book.Reports {
+			points = append(points, r.Points)
+		}
+		require.Equal(t, want, points, book.Missing)
+		require.Equal(t, builds, c.builds)
+		stored, err := grade.Read(c.result())
+		require.NoError(t, err)
+		require.ElementsMatch(t, book.Reports, stored.Reports)
+	}
+	c.submit("bob", "")
+	c.plan.Fail = map[string][]int64{"TestA": {1}}
+	check(1, 0)
+	c.plan.Fail = nil
+	c.submit("ann", "// late")
+	c.write("bob/.git/index", "no code")
+	check(1, 10, 0)
+	c.submit("bob", "// fixed")
+	check(1, 10, 10)
+	c.Feedback = t.TempDir()
+	check(2, 10, 10)
+	check(0, 10, 10)
+
+	c.submit("bob", "// again")
+	c.broken = "go: write: no space left on device"
+	check(1, 10)
+	require.NoFileExists(t, filepath.Join(c.Feedback, "bob", "raft.txt"), "it is of other code")
+	c.broken = ""
+	check(1, 10, 10)
+}
+
+func TestOnlyOwnCodeIsGraded(t *testing.T) {
+	c := newClassroom(t)
+	c.submit("a", `import _ "mine/util"`)
+	c.write("a/util/util.go", `package util; import _ "6.824/raft/rsm"`)
+	c.submit("b", "//go:linkname Make 6.824/raft.Make")
+	for student, dir := range map[string]string{"c": "./lib", "d": c.dir + "/class/c/lib"} {
+		c.submit(student, `import _ "x.org/lib/`+student+`"`)
+		c.write(student+"/go.mod", "module mine\nreplace x.org/lib => "+dir)
+	}
+	c.write("c/lib/go.mod", "module x.org/lib")
+	c.write("c/lib/c/c.go", `package c; import _ "6.5840/raft1"`)
+	c.write("c/lib/d/d.go", "package d")
+	book := c.run()
+	require.Empty(t, book.Missing)
+	for i, want := range []string{"mine → mine/util → 6.824/raft/rsm → 6.824/raft",
+		"mine → 6.824/raft", "mine → x.org/lib/c → 6.5840/raft1", "x.org/lib/d from outside"} {
+		require.Contains(t, book.Reports[i].Problem, want)
+		require.True(t, book.Reports[i].Refused)
+		require.Zero(t, book.Reports[i].Points)
+	}
+}
+
+func TestMissingSnapshotsCount(t *testing.T) {
+	c := newClassroom(t)
+	c.submit("ann", "")
+	c.plan.Scenarios = append(c.plan.Scenarios,
+		testbin.Scenario{Name: "TestB", Skip: contract.Lacks + `"snapshots": see`},
+		testbin.Scenario{Name: "TestC", Skip: contract.Lacks + `"snapshots" or "members": see`})
+	require.Equal(t, 5.0, c.run().Reports[0].Points)
+}
+
+func TestWhoIsToBlameForABuild(t *testing.T) {
+	a := &attempt{submission: &submission{scratch: "/s"}}
+	const setup = "\nFAIL lab/raft [setup failed]"
+	for output, theirs := range map[string]bool{
+		"# raft\n../handin/a b/raft.go:3:1: undefined: x":               true,
+		"# raft\nraft/lab_test.go:3:1: undefined: raft.Make":            true,
+		"# raft\na.go:3:1: package fmtt is not in std" + setup:          true,
+		"package a\n\timports a: import cycle not allowed":              true,
+		"go: errors parsing go.mod:\ngo.mod:2: invalid go version":      true,
+		"# raft\na.go:3:1: x.org/y@v1.0.0: dial tcp: timeout" + setup:   false,
+		"# raft\na.go:3:1: module lookup disabled" + setup:              false,
+		"# 6.824/labrpc\n../../kit/labrpc/a.go:3:1: undefined: x":       false,
+		"# raft\na.go:1:1: writing output: no space left on device":     false,
+		"# raft\na.go:3:2: could not import fmt (open /cache/1-d: EOF)": false,
+		"raft: compile: signal: killed":                                 false,
+		"something new":                                                 false,
+	} {
+		_, zero := a.blame(&gotool.BuildError{Output: output}, "/s/code").(problem)
+		require.Equal(t, theirs, zero, output)
+	}
+}
+
+func TestWhoIsToBlameForATest(t *testing.T) {
+	terms := Terms{Limit: time.Minute}
+	failed := func(text string) runner.Sums {
+		return runner.Sums{First: &runner.Failure{Text: text}, Wall: time.Hour, CPU: time.Second}
+	}
+	require.NoError(t, terms.unfair("A", failed("the process died (exit status 2)\npanic: x")))
+	require.Error(t, terms.unfair("A", failed("the process died (signal: killed)")))
+	require.Error(t, terms.unfair("A", failed("undecided after 1m0s")))
+	late := failed("")
+	late.Late = true
+	require.ErrorContains(t, terms.unfair("A", late), "too busy")
+	late.CPU = time.Minute
+	require.NoError(t, terms.unfair("A", late))
+}
+
+// Every lab must refuse its reference and its tiny implementation, and accept its skeleton.
+func TestSolutionsOfAllLabs(t *testing.T) {
+	c := newClassroom(t)
+	imports := map[string][]string{}
+	for _, module := range []string{".", suites.NewerDir} {
+		packages, err := c.Tool.In(filepath.Join(c.Kit, module)).List(t.Context(), "./...")
+		require.NoError(t, err)
+		for _, p := range packages {
+			imports[p.ImportPath] = p.Imports
+		}
+	}
+	chain := func(lab string, imported ...string) []string {
+		imports["mine"] = imported
+		return chainTo(solutions[lab], "mine", imports, map[string]bool{})
+	}
+	ours := regexp.MustCompile(`6\.\d+/[\w/]+"`)
+	importsOf := func(text []byte) []string {
+		return strings.Split(strings.Join(ours.FindAllString(string(text), -1), ""), `"`)
+	}
+	for _, name := range skeleton.Labs() {
+		lab := name
+		if name == "raft1" {
+			lab = "raft"
+		}
+		files, err := filepath.Glob("../skeleton/labs/" + name + "/*.go.txt")
+		require.NoError(t, err)
+		require.NotEmpty(t, files)
+		for _, file := range files {
+			text, err := os.ReadFile(file)
+			require.NoError(t, err)
+			if !strings.Contains(file, "_test") {
+				require.Nil(t, chain(lab, importsOf(text)...), file)
+				continue
+			}
+			suite := importsOf(text)[len(importsOf(text))-2]
+			require.NotNil(t, chain(lab, path.Dir(suite)), suite)
+			for pkg := range imports {
+				if strings.HasPrefix(pkg, suite+"/tiny") && path.Dir(pkg) == suite {
+					require.NotNil(t, chain(lab, pkg), pkg)
+				} else if strings.Contains(pkg, "/standin/") {
+					require.Nil(t, chain(lab, pkg), "lab adds it to a copy")
+				}
+			}
+		}
+	}
+}
