@@ -33,8 +33,8 @@ install: have-go ## the commands, into GOBIN; they keep working without this fol
 dist: have-go ## archives of the commands for TARGETS, with checksums
 	$(GO) run ./main/lab/install -dist "$(DIST)" $(TARGETS)
 
-check-install: ## each way to install, and the handouts, without this folder and without a network
-	$(GO) test -tags installed -count=1 -timeout $(TIMEOUT) ./main/lab/install $(TESTFLAGS)
+check-install: ## each way to install, and a handout (all: TESTFLAGS=-handouts)
+	$(GO) test -count=1 -timeout $(TIMEOUT) ./main/lab/install -install $(TESTFLAGS)
 
 have-go:
 	$(if $(shell command -v $(GO) 2>/dev/null),,$(error no Go on PATH: see https://go.dev/dl))

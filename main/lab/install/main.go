@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 
 	"6.824/main/internal/interrupt"
@@ -36,10 +37,14 @@ func run(ctx context.Context, dist string, platforms []string) error {
 	var targets []bundle.Target
 	for _, platform := range platforms {
 		system, arch, _ := strings.Cut(platform, "/")
-		if system == "" || arch == "" {
-			return fmt.Errorf("platform %q is not OS/ARCH, such as linux/amd64", platform)
+		native := platform == "native"
+		if native {
+			system, arch = runtime.GOOS, runtime.GOARCH
 		}
-		targets = append(targets, bundle.Target{OS: system, Arch: arch})
+		if system == "" || arch == "" {
+			return fmt.Errorf("platform %q is neither OS/ARCH nor native", platform)
+		}
+		targets = append(targets, bundle.Target{OS: system, Arch: arch, Native: native})
 	}
 	root, err := home.Find(ctx)
 	if err != nil {

@@ -20,7 +20,11 @@ import (
 )
 
 // A Target is a platform, as GOOS and GOARCH name it.
-type Target struct{ OS, Arch string }
+type Target struct {
+	OS, Arch string
+	// Native builds for this machine as go install does: with cgo, which plugins need.
+	Native bool
+}
 
 // embedding is the file that puts the archive into package home.
 const embedding = `package home
@@ -100,8 +104,11 @@ func (b *builder) compile(ctx context.Context, env []string, verb string, args .
 	return err
 }
 
-// crossCompile builds static executables that contain no path of this machine.
-func (b *builder) crossCompile(ctx context.Context, t Target, out string, packages ...string) error {
+// build builds executables. Unless they are native, they are static and contain no local path.
+func (b *builder) build(ctx context.Context, t Target, out string, packages ...string) error {
+	if t.Native {
+		return b.compile(ctx, nil, "build", append([]string{"-o", out}, packages...)...)
+	}
 	return b.compile(ctx, []string{"GOOS=" + t.OS, "GOARCH=" + t.Arch, "CGO_ENABLED=0"}, "build",
 		slices.Concat([]string{"-trimpath", "-o", out}, packages)...)
 }
@@ -113,7 +120,7 @@ func Build(ctx context.Context, root string, target Target, out string) error {
 		return err
 	}
 	return withBuilder(ctx, root, func(b *builder) error {
-		return b.crossCompile(ctx, target, out, "./main/lab")
+		return b.build(ctx, target, out, "./main/lab")
 	})
 }
 

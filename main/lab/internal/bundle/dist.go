@@ -49,7 +49,7 @@ func (b *builder) release(ctx context.Context, t Target) (name string, archive [
 	name = strings.Join([]string{suites.Module, b.version(), t.OS, t.Arch}, "-")
 	bin := filepath.Join(b.scratch, "bin")
 	defer os.RemoveAll(bin)
-	if err := b.crossCompile(ctx, t, bin+"/", b.commands()...); err != nil {
+	if err := b.build(ctx, t, bin+"/", b.commands()...); err != nil {
 		return "", nil, err
 	}
 	built, err := os.ReadDir(bin)

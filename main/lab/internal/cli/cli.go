@@ -28,6 +28,7 @@ const usage = `lab runs the test suites of 6.824.
   lab run … -shard I/N -result FILE   run a share of the seeds, as a task of a job array
   lab merge FILE|DIRECTORY …          merge the result files of all shares
   lab grade DIRECTORY                 say what your code is worth, part by part; also a class's
+  lab gradescope LAB [-o FILE.zip]    write an autograder for Gradescope
   lab replay FILE [-o PAGE.html]      run a shrunk failure again
   lab view TRACE.jsonl [-o FILE]      make a page to step through a recorded run; or text,
                                       a ShiViz log, Chrome trace events
@@ -35,6 +36,7 @@ const usage = `lab runs the test suites of 6.824.
   lab mutants [suite] [flags]         check that the suites find known bugs
   lab tour LAB [-o FILE]              make a page that explains a lab by recorded runs
   lab new LAB DIRECTORY               begin a lab of your own: what its tests need, to be filled in
+  lab handout LAB DIRECTORY           write a kit for students, without the solution of that lab
   lab completion bash|zsh|fish        print the script that completes these in a shell
   lab version                         print the version
 
@@ -119,7 +121,8 @@ func dispatch(ctx context.Context, args []string, out screen.Screen) error {
 	commands := map[string]func(context.Context, []string, screen.Screen) error{
 		"list": list, "run": run, "replay": replay, "merge": merge, "view": show, "diff": diff,
 		"mutants": hunt, "new": begin, "grade": gradeCommand, "tour": writeTour,
-		"completion": completion, "version": printVersion,
+		"completion": completion, "version": printVersion, "handout": writeHandout,
+		"gradescope": gradescopeCommand,
 	}
 	switch name := args[0]; name {
 	case "help", "-h", "-help", "--help":

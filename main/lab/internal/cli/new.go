@@ -37,6 +37,9 @@ func begin(ctx context.Context, args []string, out screen.Screen) error {
 	if err != nil {
 		return err
 	}
+	if err := home.RequireSolutions(kit); err != nil && home.Handout(kit) != lab {
+		return err
+	}
 	if err := skeleton.Write(lab, dir, kit); err != nil {
 		return err
 	}

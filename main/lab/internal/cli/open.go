@@ -163,6 +163,11 @@ func keep(all []*opened, scenario string, args []string) ([]*opened, error) {
 // build builds a suite's test binary and lists its scenarios.
 func (h *house) build(ctx context.Context, i int, s suites.Suite,
 	opt gotool.BuildOptions) (*opened, error) {
+	if s.Conformance != "" {
+		if err := home.RequireSolutions(h.catalog.Root); err != nil {
+			return nil, err
+		}
+	}
 	meter := progress.Start(h.out, func(int) string { return "building " + s.ImportPath + " …" })
 	defer meter.Stop()
 	b := testbin.Binary{
@@ -171,6 +176,9 @@ func (h *house) build(ctx context.Context, i int, s suites.Suite,
 		Race:    opt.Race, Scratch: h.scratch, Memory: h.memory,
 		Contained: h.contained,
 		Traces:    filepath.Join(h.traces, strings.ReplaceAll(filepath.Clean(s.Name), "/", "_")),
+	}
+	if s.Conformance == "" {
+		b.Module = s.Within
 	}
 	// go test has the stock runtime, and its command works only at the root of the module.
 	if opt = h.options(s, opt); opt.Seeded || !suites.SameDir(s.Root, ".") {

@@ -17,7 +17,9 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/grader"
+	"6.824/main/lab/internal/here"
 	"6.824/main/lab/internal/hints"
+	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
@@ -114,7 +116,7 @@ func openCase(ctx context.Context, c *testbin.Case, race bool, out screen.Screen
 		h, all, err = openYear(ctx, c.Code, c.Year, []string{suite}, opt, out)
 	default:
 		var root string
-		if root, err = moduleRoot(); err == nil {
+		if root, err = moduleOf(ctx, *c); err == nil {
 			h, all, err = openHouse(ctx, []string{suiteOf(*c, root)}, opt, out)
 		}
 	}
@@ -212,18 +214,24 @@ func isDir(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-// moduleRoot returns the root directory of the current module.
-func moduleRoot() (string, error) {
+// moduleOf returns the module with the package of a case: the one that the case names, else the
+// user's current one, else ours.
+func moduleOf(ctx context.Context, c testbin.Case) (string, error) {
+	if isDir(c.Module) {
+		return c.Module, nil
+	}
 	dir, err := os.Getwd()
 	if err != nil {
 		return "", err
 	}
-	for root := dir; ; root = filepath.Dir(root) {
-		if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil {
-			return root, nil
-		}
-		if root == filepath.Dir(root) {
-			return "", fmt.Errorf("no go.mod in or above %s: run lab in the tree of a module", dir)
-		}
+	place, _ := here.Find(dir) // its errors are about code for the course
+	if (place.Kind == here.Module || place.Kind == here.Kit) &&
+		isDir(filepath.Join(place.Root, c.Package)) {
+		return place.Root, nil
 	}
+	if c.Module != "" && filepath.Base(c.Module) != suites.Newer {
+		return "", fmt.Errorf("replay: the case is of the code in %s, which is gone: "+
+			"run this in the folder of that code", c.Module)
+	}
+	return home.From(ctx, dir)
 }

@@ -18,6 +18,7 @@ import (
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
@@ -38,6 +39,9 @@ func writeTour(ctx context.Context, args []string, out screen.Screen) error {
 		return err
 	}
 	defer h.close()
+	if err := home.RequireSolutions(h.catalog.Root); err != nil {
+		return err
+	}
 	labs, err := h.toured(ctx)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -37,11 +38,25 @@ func Test(lab string) ([]byte, error) {
 	return fs.ReadFile(files, path.Join("labs", lab, lab+"_test.go.txt"))
 }
 
-// failures says what to do about failed tests, and LAB stands for the lab. It ends the README.md
-// of each lab, except for mr, whose tests run real processes, without a seed.
+// failures says what to do about failed tests. It is in the README.md of each lab,
+// except for mr, whose tests run real processes, without a seed.
 //
 //go:embed failures.md
 var failures []byte
+
+const aboutTour = "\n`go tool lab tour %s -o tour.html` makes a page of recorded runs.\n" +
+	"It shows a solution: if this lab is your homework, ask your teacher first.\n"
+
+// Code returns the text of all Go files of a lab.
+func Code(lab string) (code string) {
+	texts, _ := read(lab) // an unknown lab has none
+	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		if path.Ext(name) == ".go" {
+			code += string(texts[name])
+		}
+	}
+	return code
+}
 
 // Write writes the skeleton of a lab to dir, which must be new or empty. Kit is the directory of
 // this module's source.
@@ -64,8 +79,10 @@ func Write(lab, dir, kit string) error {
 		newer = newer || bytes.Contains(text, []byte(`"`+suites.Newer+`/`))
 	}
 	if lab != "mr" {
-		texts["README.md"] = slices.Concat(texts["README.md"],
-			bytes.ReplaceAll(failures, []byte("LAB"), []byte(tourOf(lab))))
+		texts["README.md"] = slices.Concat(texts["README.md"], failures)
+	}
+	if home.Handout(kit) == "" {
+		texts["README.md"] = fmt.Appendf(texts["README.md"], aboutTour, tourOf(lab))
 	}
 	if texts["go.mod"], err = goMod(lab, dir, kit, newer); err != nil {
 		return err
@@ -97,7 +114,9 @@ func goMod(lab, dir, kit string, newer bool) ([]byte, error) {
 	}
 	text := bytes.Replace(ours, []byte("module "+suites.Module),
 		[]byte("module example.com/"+lab), 1)
-	return fmt.Appendf(text, "%s\ntool %s/main/lab\n", Requirements(kit, newer), suites.Module), nil
+	const moved = "// On another machine, use the folder that `lab version -source` prints."
+	return fmt.Appendf(text, "%s\n%s\n\ntool %s/main/lab\n", Requirements(kit, newer), moved,
+		suites.Module), nil
 }
 
 // read returns the files of a lab by name. The Raft of 2025 has other types than that of 2022, and

@@ -21,6 +21,7 @@ type Case struct {
 	Mutant      string `json:"-"`    // patch file of the mutant that failed; see [MarkCase]
 	Code        string `json:"-"`    // see [Binary].Code
 	Own, Stalls bool   `json:"-"`    // see [Binary]
+	Module      string `json:"-"`
 	Graded      bool   `json:"-"`
 	Year        int    `json:"-"`
 }
@@ -31,6 +32,7 @@ const (
 	codeMark   = "# code "
 	ownMark    = "# with -own"
 	stallsMark = "# with -stalls"
+	moduleMark = "# in the module "
 	yearMark   = "# with -year "
 	gradedMark = "# from lab grade"
 )
@@ -54,7 +56,7 @@ func ReadCase(path string) (Case, error) {
 	}
 	defer f.Close()
 	lines := textfile.NewScanner(f, textfile.Limits{Line: 1 << 20, File: 256 << 20}) // the kit's
-	mutant, code := "", ""
+	mutant, code, module := "", "", ""
 	var own, stalls, graded bool
 	year := 0
 	for lines.Scan() {
@@ -64,6 +66,9 @@ func ReadCase(path string) (Case, error) {
 		}
 		if dir, ok := bytes.CutPrefix(line, []byte(codeMark)); ok {
 			code = string(dir)
+		}
+		if dir, ok := bytes.CutPrefix(line, []byte(moduleMark)); ok {
+			module = string(dir)
 		}
 		if digits, ok := bytes.CutPrefix(line, []byte(yearMark)); ok {
 			if year, err = strconv.Atoi(string(digits)); err != nil {
@@ -87,7 +92,7 @@ func ReadCase(path string) (Case, error) {
 				`{"case":"suite/scenario","package":"./dir","test":"TestName",…}`, path, n)
 		}
 		c.Mutant, c.Code, c.Own, c.Stalls = mutant, code, own, stalls
-		c.Graded, c.Year = graded, year
+		c.Graded, c.Year, c.Module = graded, year, module
 		return c, nil
 	}
 	if err := lines.Err(); err != nil {

@@ -33,6 +33,8 @@ type Binary struct {
 	Own, Stalls bool
 	Year        int  // the flag -year, which it needs too
 	Graded      bool // Code is a submission, which lab grade has built from a copy
+	// Module is the directory of the user's module, so that a case replays from anywhere.
+	Module string
 	// Memory, if positive, limits what a process may allocate, in bytes, and the files that it
 	// may write, on Unix. The race detector needs too much for such a limit.
 	Memory int64

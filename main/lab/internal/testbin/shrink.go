@@ -40,6 +40,9 @@ func (b Binary) Shrink(ctx context.Context, test string, seed int64, opt ShrinkO
 	if b.Code != "" {
 		marks = append(marks, codeMark+b.Code)
 	}
+	if b.Module != "" && !opt.Save { // a saved case is committed, and moves with the module
+		marks = append(marks, moduleMark+b.Module)
+	}
 	if b.Year != 0 {
 		marks = append(marks, fmt.Sprint(yearMark, b.Year))
 	}

@@ -1,0 +1,49 @@
+package cli
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/handout"
+	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/suites"
+)
+
+// writeHandout writes a kit for students.
+func writeHandout(ctx context.Context, args []string, out screen.Screen) error {
+	const use = "handout LAB DIRECTORY"
+	args, err := parse(flag.NewFlagSet("handout", flag.ContinueOnError), use, args, 2, out)
+	if err != nil {
+		return err
+	}
+	known := handout.Labs()
+	if len(args) != 2 {
+		return fmt.Errorf("handout: needs a lab (%s) and a new directory; usage: lab %s",
+			strings.Join(known, ", "), use)
+	}
+	lab, dir := args[0], args[1]
+	if !slices.Contains(known, lab) {
+		return &suites.UnknownError{What: "lab", Name: lab, Near: suites.Near(lab, known),
+			Known: known}
+	}
+	root, err := home.Find(ctx)
+	if err != nil {
+		return err
+	}
+	if err := home.RequireSolutions(root); err != nil {
+		return err
+	}
+	if err := handout.Write(ctx, root, lab, dir); err != nil {
+		return fmt.Errorf("handout: %w", err)
+	}
+	fmt.Fprintf(out, "wrote the handout of %s to %s; students begin with its README.md\n", lab, dir)
+	if given := handout.Given(lab); given != nil {
+		fmt.Fprintf(out, "It contains solutions of other labs, which it needs to run: %s.\n",
+			strings.Join(given, ", "))
+	}
+	return nil
+}

@@ -1,0 +1,173 @@
+// Package handout writes a kit for students: the skeleton of one lab, and a copy of this module that
+// tests and grades it but does not contain its solution.
+//
+// The copy starts empty. It gets the source of lab and of the simulator, the hints, and those
+// declarations of the other packages that the suite and the skeleton need. Suites share types with
+// the references, so whole packages or files would be too much. Tests, test data, mutants, tours
+// and the manual are never copied.
+package handout
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"6.824/main/lab/internal/bundle"
+	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/hints"
+	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/prune"
+	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/suites"
+)
+
+//go:embed README.md.txt
+var readme string
+
+// Write writes the handout of one of [Labs] from the source tree at root. The directory must be new
+// or empty.
+func Write(ctx context.Context, root, lab, dir string) (err error) {
+	if old, err := os.ReadDir(dir); len(old) > 0 {
+		return fmt.Errorf("%s is not empty", dir)
+	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	s, err := load(ctx, root)
+	if err != nil {
+		return err
+	}
+	files, err := s.library(lab)
+	if err != nil {
+		return err
+	}
+	if dir, err = filepath.Abs(dir); err != nil {
+		return err
+	}
+	library, work := filepath.Join(dir, suites.Module), filepath.Join(dir, "work")
+	defer func() {
+		if err != nil { // half a handout must not reach a class
+			os.RemoveAll(library)
+			os.RemoveAll(work)
+		}
+	}()
+	for name, text := range files {
+		file := filepath.Join(library, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+			return err
+		}
+		if err := os.WriteFile(file, text, 0o644); err != nil {
+			return err
+		}
+	}
+	if err := skeleton.Write(lab, work, library); err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(dir, "README.md"),
+		[]byte(strings.ReplaceAll(readme, "LAB", lab)), 0o644)
+}
+
+// A source is the tree from which handouts are made.
+type source struct {
+	root     string
+	files    bundle.Files
+	commands []*prune.Package // lab, its installer and the simulator, with what they import
+	labs     *prune.Program
+}
+
+func load(ctx context.Context, root string) (*source, error) {
+	tool, err := gotool.Find()
+	if err != nil {
+		return nil, err
+	}
+	s := &source{root: root}
+	if s.files, err = bundle.Read(ctx, root); err != nil {
+		return nil, err
+	}
+	tool = tool.InTree(root)
+	s.commands, err = prune.List(ctx, tool, "./main/lab", "./main/lab/install", "./labrpc/...",
+		"./labgob/...")
+	if err != nil {
+		return nil, err
+	}
+	patterns := []string{"./...", standIns[0] + "/..."}
+	for lab, a := range assignments {
+		patterns = append(append(patterns, a.suite), importsOf(skeleton.Code(lab))...)
+	}
+	packages, err := prune.List(ctx, tool.In(filepath.Join(root, suites.NewerDir)), patterns...)
+	if err != nil {
+		return nil, err
+	}
+	s.labs, err = prune.Load(packages, prunable)
+	return s, err
+}
+
+// folderOf returns the folder of one of our packages in the source tree.
+func folderOf(pkg string) string {
+	if rest, ok := strings.CutPrefix(pkg, suites.Newer+"/"); ok {
+		return path.Join(suites.NewerDir, rest)
+	}
+	return strings.TrimPrefix(pkg, suites.Module+"/")
+}
+
+// library returns the copy of this module for a lab.
+func (s *source) library(lab string) (bundle.Files, error) {
+	a := assignments[lab]
+	left, err := s.labs.Prune(a.rules(skeleton.Code(lab)))
+	if err != nil {
+		return nil, err
+	}
+	files := s.common()
+	for file, text := range left {
+		name, err := filepath.Rel(s.root, file)
+		if err != nil {
+			return nil, err
+		}
+		name = filepath.ToSlash(name)
+		files[name] = text
+		if book := path.Join(path.Dir(name), hints.File); s.files[book] != nil {
+			files[book] = s.files[book]
+		}
+	}
+	// Package suites knows a lab by a test that imports the suite below it.
+	reference := path.Dir(a.suite)
+	name := strings.TrimSuffix(path.Base(reference), "1")
+	files[folderOf(reference)+"/doc.go"] = fmt.Appendf(nil,
+		"// Package %s is the lab of this handout.\npackage %[1]s\n", name)
+	files[folderOf(reference)+"/handout_test.go"] = fmt.Appendf(nil,
+		"package %s_test\n\nimport _ %q\n", name, a.suite)
+	files[home.HandoutFile] = []byte(lab + "\n")
+	files[bundle.VersionFile] = fmt.Appendf(nil, "%s+handout.%s", s.files[bundle.VersionFile], lab)
+	return files, nil
+}
+
+// common returns the files that all handouts have.
+func (s *source) common() bundle.Files {
+	names := []string{"LICENSE", "go.mod", "go.sum", suites.NewerDir + "/go.mod",
+		suites.NewerDir + "/go.sum"}
+	folders := map[string]bool{}
+	for _, pkg := range slices.Concat(s.commands, s.labs.Packages) {
+		if folder := folderOf(pkg.ImportPath); within(pkg.ImportPath, tools...) {
+			folders[folder] = true
+			for _, name := range pkg.EmbedFiles {
+				names = append(names, path.Join(folder, name))
+			}
+		}
+	}
+	files := bundle.Files{}
+	for name, text := range s.files {
+		code := path.Ext(name) == ".s" ||
+			path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go")
+		if slices.Contains(names, name) || within(name, home.Modules) ||
+			folders[path.Dir(name)] && (code || path.Base(name) == hints.File) {
+			files[name] = text
+		}
+	}
+	return files
+}

@@ -1,0 +1,88 @@
+package handout
+
+import (
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/skeleton"
+)
+
+// solved matches the folders with each lab's solutions.
+var solved = map[string]string{
+	"raft":        `raft|raft/(consensus|internal).*|.*/tinyraft|.*/raft1`,
+	"rsm":         `raft/rsm(/clerk|/internal.*)?|.*/kvraft1/rsm|.*/tinyrsm.*`,
+	"kvraft":      `kvraft(/store)?|.*/kvraft1|.*/tinykv`,
+	"shardctrler": `shardctrler|.*/tinyctrler`,
+	"shardkv":     `shardkv|.*/shardkv1(/shardgrp|/shardctrler)?|.*/tinyshard`,
+	"kvsrv":       `main/6.5840/kvsrv1?|.*/tinysrv`,
+	"lock":        `.*/lock|.*/tinylock`,
+	"mr":          `mr(/tasks|/shuffle)?|.*/tinymr`,
+	"pow":         `pow(/consensus|/headers|/ledger|/mining)?|.*/tinypow`,
+}
+
+// harmless matches the functions in those folders that a handout may have, as file:function. Read a
+// function before you add it.
+var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
+	`.*:(String|Error|Unwrap|MarshalText|UnmarshalText|init)`,
+	`raft/(persister|storage).go:.*`, // the course hands out the Persister
+	`kvraft/lock.go:.*`,              // a client of the store
+	`raft/rsm/clerk/.*:(Sleep|ended)`,
+	`shardctrler/.*:(GIDs|shardsOf)`,
+	`mr/(app|decoding|failure|input|memory|sequential).go:.*`, // and a sequential MapReduce
+	`mr/engine.go:Call(Map|Reduce)`,
+	// The suite computes the first difficulty from Bitcoin's number formats.
+	`pow/consensus/(compact|hash|header|params|rule|uint256|work).go:.*`,
+	// Encodings and accessors of types that it names
+	`pow/ledger/((tx|wire).go:.*|mempool.go:Get|query.go:(Height|Confirmations))`,
+	`pow/ledger/(evict.go:(less|score|Len|Less|Swap|Push|Pop)|sigcache.go:NewSigCache)`,
+}, "|") + `)$`)
+
+var function = regexp.MustCompile(`(?m)^func (?:\(.*?\) )?(\w+)`)
+
+func TestHandoutsHaveNoSolution(t *testing.T) {
+	require.Equal(t, skeleton.Labs(), Labs())
+	root, err := filepath.Abs("../../../..")
+	require.NoError(t, err)
+	s, err := load(t.Context(), root)
+	require.NoError(t, err)
+	forbidden := regexp.MustCompile(`testdata|\.patch$|TOUR|docs/|agreement/|_test\.go$`)
+	for _, lab := range Labs() {
+		files, err := s.library(lab)
+		require.NoError(t, err, lab)
+		require.NotEmpty(t, files[folderOf(assignments[lab].suite)+"/hints.txt"], lab)
+		require.NotContains(t, Given(lab), strings.TrimSuffix(lab, "1"))
+		var folders, leaks []string
+		for other, pattern := range solved {
+			if !slices.Contains(Given(lab), other) {
+				folders = append(folders, pattern)
+			}
+		}
+		withheld := regexp.MustCompile("^(" + strings.Join(folders, "|") + ")$")
+		for name, text := range files {
+			if forbidden.MatchString(name) && path.Base(name) != "handout_test.go" {
+				leaks = append(leaks, name)
+			}
+			if !withheld.MatchString(path.Dir(name)) || within(name, home.Modules, "main/lab") {
+				continue
+			}
+			for _, m := range function.FindAllSubmatch(text, -1) {
+				if f := name + ":" + string(m[1]); !harmless.MatchString(f) {
+					leaks = append(leaks, f)
+				}
+			}
+		}
+		assert.Empty(t, leaks, "in the handout of %s", lab)
+	}
+}
+
+func TestWriteRefusesAFolderInUse(t *testing.T) {
+	require.EqualError(t, Write(t.Context(), "../../../..", "raft", "."), ". is not empty")
+}
