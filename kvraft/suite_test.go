@@ -6,6 +6,7 @@ import (
 	"6.824/kvraft"
 	"6.824/kvraft/kvtest"
 	"6.824/labrpc/labtest"
+	"6.824/raft/rafttest"
 )
 
 // suite tests the reference implementation, which has all abilities.
@@ -21,7 +22,7 @@ var suite = kvtest.Suite(kvtest.Implementation{
 		c.Follow(d.DialID)
 		return c
 	},
-}, labtest.Strict(),
+}, labtest.Strict(), labtest.Can(rafttest.Operators),
 	labtest.Can(kvtest.Expiry, kvtest.Ordered, kvtest.Large, kvtest.Prompt, kvtest.Members,
 		kvtest.FollowerReads, kvtest.Leases, kvtest.Background, labtest.Machines))
 
@@ -94,7 +95,8 @@ func TestDeadlines(t *testing.T) { suite.Test(t) }
 
 func TestReplacedServers(t *testing.T) { suite.Test(t) }
 
-func TestSwarm(t *testing.T) { suite.Test(t) }
+func TestOperatorSwarm(t *testing.T) { suite.Test(t) }
+func TestSwarm(t *testing.T)         { suite.Test(t) }
 
 func TestStalls(t *testing.T)              { suite.Test(t) }
 func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }

@@ -112,7 +112,8 @@ func TestReadAtDeposedLeader(t *testing.T)    { suite.Test(t) }
 func TestReadWithLateAcks(t *testing.T)       { suite.Test(t) }
 func TestReadAtNewLeader(t *testing.T)        { suite.Test(t) }
 
-func TestSwarm(t *testing.T) { suite.Test(t) }
+func TestOperatorSwarm(t *testing.T) { suite.Test(t) }
+func TestSwarm(t *testing.T)         { suite.Test(t) }
 
 func TestStalls(t *testing.T)              { suite.Test(t) }
 func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }

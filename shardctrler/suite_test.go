@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"6.824/labrpc/labtest"
+	"6.824/raft/rafttest"
 	"6.824/shardctrler"
 	"6.824/shardctrler/ctrltest"
 )
@@ -18,7 +19,7 @@ var suite = ctrltest.Suite(ctrltest.Implementation[shardctrler.Config]{
 		return shardctrler.MakeClerk(d.Ends)
 	},
 	Client: func(d ctrltest.Dialer) ctrltest.Client { return shardctrler.NewClient(d.Ends) },
-}, labtest.Can(ctrltest.Refuses, labtest.Machines), labtest.Strict())
+}, labtest.Can(ctrltest.Refuses, labtest.Machines, rafttest.Operators), labtest.Strict())
 
 func TestBasic(t *testing.T)         { suite.Test(t) }
 func TestMulti(t *testing.T)         { suite.Test(t) }
@@ -33,6 +34,7 @@ func TestForgotten(t *testing.T)     { suite.Test(t) }
 func TestLateRequests(t *testing.T)  { suite.Test(t) }
 func TestLeaderCrash(t *testing.T)   { suite.Test(t) }
 func TestRestart(t *testing.T)       { suite.Test(t) }
+func TestOperatorSwarm(t *testing.T) { suite.Test(t) }
 func TestLinearizable(t *testing.T)  { suite.Test(t) }
 
 func TestStalls(t *testing.T) { suite.Test(t) }

@@ -32,6 +32,7 @@ type cluster struct {
 	first time.Duration // when the first leader was found: after at least one election timeout
 	pause time.Duration // longer than an election takes; see measure
 
+	operator  *rsmtest.Operator // nil unless setup.Operated
 	history   *sim.History
 	sequences rsmtest.Sequences
 	clients   int // created by the scenario so far
@@ -46,19 +47,26 @@ func (c *Cluster) Go(name string, f func(*Cluster)) (ended func() bool) {
 
 func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) *Cluster {
 	s.FollowerReads = s.FollowerReads || w.Seed()%2 == 0
+	if s.Operated && suite.Has(Leases) && w.Rand("setup").IntN(2) == 0 {
+		s.LeaseDrift = 0.01
+	}
+	start := func(p rsmtest.Peer) Server {
+		p.MaxSessions = s.MaxSessions
+		return im.Server(Peer{p, s.MaxRaftState, s.FollowerReads, s.LeaseDrift})
+	}
 	c := &Cluster{w.Self(), &cluster{
 		N: s.Servers, suite: suite, im: im, setup: s, rand: w.Rand("scenario"),
 		pause: coursePause, history: sim.NewHistory(w, model),
-		Replicas: rsmtest.NewReplicas(w, "kv", s.Servers, func(p rsmtest.Peer) Server {
-			p.MaxSessions = s.MaxSessions
-			return im.Server(Peer{p, s.MaxRaftState, s.FollowerReads, s.LeaseDrift})
-		}),
+		Replicas: rsmtest.NewReplicas(w, "kv", s.Servers, start),
 	}}
 	if s.Founders > 0 {
 		c.Founders = s.Founders
 	}
 	c.Unreliable(s.Unreliable)
 	c.Start()
+	if s.Operated {
+		c.operate(start)
+	}
 	return c
 }
 

@@ -135,6 +135,7 @@ type setup struct {
 	// Followers answer reads in every run, and not only if the seed is even.
 	FollowerReads bool
 	LeaseDrift    float64 // see Peer
+	Operated      bool    // there is an operator, and a second store
 }
 
 // scenario turns sc into a scenario of the kit.
@@ -166,7 +167,11 @@ func (sc scenario) scenario(suite *labtest.Suite, im Implementation) labtest.Sce
 			if s.MaxRaftState == 0 {
 				s.MaxRaftState = -1
 			}
-			return newCluster(w, suite, im, s).player()
+			if s.Operated {
+				s.Servers = max(nodes-strangers, 1)
+			}
+			c := newCluster(w, suite, im, s)
+			return c.operator.Player(c.player())
 		},
 	}
 }

@@ -109,12 +109,17 @@ func (c *Cluster) Load(l Load) *Load {
 
 // Stop waits for the clients to finish their operations and stops them.
 func (l *Load) Stop() {
-	l.c.mu.Lock()
-	l.stopped = true
-	l.c.mu.Unlock()
+	l.dismiss()
 	for !sim.Ended(l.actors) {
 		l.c.Sleep(agreementPoll)
 	}
+}
+
+// dismiss is Stop without the wait.
+func (l *Load) dismiss() {
+	l.c.mu.Lock()
+	defer l.c.mu.Unlock()
+	l.stopped = true
 }
 
 // Worst returns the longest time so far in which no client had an answer.

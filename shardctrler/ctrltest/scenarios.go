@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rafttest"
 )
 
 // scenarios returns the whole suite.
@@ -57,6 +58,10 @@ func scenarios() []scenario {
 		}, {
 			Name: "TestLinearizable", Seeds: 20, Crowd: true, Run: linearizable,
 			Doc: "clients join, leave, move and query under a random mix of faults",
+		}, {
+			Name: "TestOperatorSwarm", Seeds: 5, Crowd: true, Operated: true, Run: operatorSwarm,
+			Needs: []labtest.Ability{rafttest.Operators},
+			Doc:   "a random mix of an operator's mistakes and bad disks; then only a quorum heals",
 		}, {
 			Name: "TestStalls", Seeds: 20, Crowd: true, Stalls: sim.LongStalls, Run: stalled,
 			Doc: "goroutines stall while leaders are deposed and servers restart",

@@ -125,6 +125,7 @@ type scenario struct {
 	Needs     []labtest.Ability
 	Crowd     bool // what clients see must be linearizable
 	Sessions  int  // how many sessions the servers keep; 0 leaves that to them
+	Operated  bool // there is an operator, and a second controller
 	Stalls    sim.Stalls
 	Run       func(*Controller)
 }
@@ -145,7 +146,11 @@ func (sc scenario) scenario(suite *labtest.Suite, im implementation) labtest.Sce
 		Stalls: sc.Stalls,
 		Run:    func(w *sim.World) { sc.Run(newController(w, suite, im, sc, servers)) },
 		Play: func(w *sim.World, nodes int) func(*sim.Actor, sim.Operation) {
-			return newController(w, suite, im, sc, nodes).player()
+			if sc.Operated {
+				nodes = max(nodes-servers, 1)
+			}
+			c := newController(w, suite, im, sc, nodes)
+			return c.operator.Player(c.player())
 		},
 	}
 }

@@ -71,13 +71,18 @@ func (l *Load) client(st *Store, ck *recorded) {
 // Stop stops the clients and waits for their last operations. All groups must be healthy, or
 // become so soon.
 func (l *Load) Stop() {
-	l.st.mu.Lock()
-	l.stopped = true
-	l.st.mu.Unlock()
+	l.dismiss()
 	healthy := l.st.healthy()
 	ended := l.st.Eventually(healthy, func() bool { return sim.Ended(l.clients) })
 	l.st.require(ended, "every operation is answered",
 		"%v after the last fault, clients still wait for an answer: %s", healthy, l.st.moves)
+}
+
+// dismiss is Stop without the wait.
+func (l *Load) dismiss() {
+	l.st.mu.Lock()
+	defer l.st.mu.Unlock()
+	l.stopped = true
 }
 
 // Worst returns the longest that an operation took which ended since the last call.

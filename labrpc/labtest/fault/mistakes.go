@@ -154,6 +154,15 @@ func (a *Active) ownDisk(node string) disk.Image {
 	return a.stage.Disk(node).Image()
 }
 
+// Mistake returns the kind of the active fault that has given a machine a wrong disk or wrong
+// peers, "" if there is none.
+func (a *Active) Mistake(node string) string {
+	if m := a.mistakeOn(node); m != nil {
+		return m.fault.Kind
+	}
+	return ""
+}
+
 func (a *Active) mistakeOn(node string) *mistake {
 	a.mu.Lock()
 	defer a.mu.Unlock()

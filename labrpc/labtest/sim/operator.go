@@ -37,6 +37,22 @@ func (p *Process) Peers(right []string) []string {
 	return right
 }
 
+// Mistake returns the kind of the active fault that has given the machine a wrong disk or wrong
+// peers, "" if there is none.
+func (m *Machine) Mistake() string { return m.w.faults.Mistake(m.name) }
+
+// Repair restarts the machine, with own on its disk unless that is nil. It does not wait. It is no
+// fault, so a case does not record it: a [Player] has to repair, too.
+func (m *Machine) Repair(own disk.Image) {
+	stage{m.w}.Reboot(m.name, func() string {
+		if own == nil {
+			return ""
+		}
+		m.disk.Restore(own)
+		return "gets its own disk back"
+	})
+}
+
 func (s stage) Permits(f fault.Fault, node string) bool {
 	s.w.mu.Lock()
 	permits := s.w.permits

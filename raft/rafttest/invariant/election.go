@@ -68,7 +68,7 @@ func (m *Monitor) State(name string, incarnation, term int, isLeader bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.byName[name]
-	if s == nil {
+	if s == nil || s.foreign {
 		return
 	}
 	if term < s.term {

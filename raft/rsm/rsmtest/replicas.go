@@ -42,7 +42,11 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 			h := &host{persister: raft.NewPersister(rafttest.NewStorage(process.Open()))}
 			p := Peer{Me: i, Persister: h.persister, Process: process, Join: i >= rs.Founders,
 				Node: w.Machine(name), replicas: rs, host: h}
-			for _, to := range rs.founders() {
+			peers := process.Peers(rs.founders())
+			if at := slices.Index(peers, name); at >= 0 {
+				p.Me = at
+			}
+			for _, to := range peers {
 				if !p.Join {
 					p.Ends = append(p.Ends, process.Dial(to))
 				}

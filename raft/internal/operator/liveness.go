@@ -1,0 +1,151 @@
+package operator
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft"
+)
+
+// watchQuorum checks that a client is served again and again while only a quorum is healed.
+func (o *Operator) watchQuorum(a *sim.Actor) {
+	for ; !o.retired; a.Sleep(poll) {
+		quorum := o.w.Quorum()
+		if len(quorum) == 0 || !o.suffices(quorum) {
+			continue
+		}
+		over := func() bool { return len(o.w.Quorum()) == 0 }
+		for ; !over(); a.Sleep(5 * poll) {
+			if !o.serves(a, over) {
+				a.Violate("a connected quorum makes progress", "Raft extended, §2",
+					"%v are up and connected, but a client has waited for %v.%s", quorum,
+					patience, o)
+			} else if !over() {
+				a.Count("served by a quorum")
+			}
+		}
+	}
+}
+
+// serves reports whether a client is served in time, or is excused before.
+func (o *Operator) serves(a *sim.Actor, excused func() bool) bool {
+	o.probes++
+	began, ended := a.Now(), a.Go(fmt.Sprint("client/probe", o.probes), o.probe)
+	ok := a.Eventually(patience, func() bool { return ended() || excused() })
+	if ended() {
+		o.served = began
+	}
+	return ok
+}
+
+// suffices reports whether the named servers must be able to serve clients without the others.
+func (o *Operator) suffices(names []string) bool {
+	return !slices.ContainsFunc(o.clusters, func(c *cluster) bool {
+		unannounced := c.Change != nil && len(c.voters) > 1
+		return unannounced || !c.isQuorum(names)
+	})
+}
+
+// isQuorum reports whether the sound ones of the named servers are a majority by all members that
+// may be in use.
+func (c *cluster) isQuorum(names []string) bool {
+	sets := slices.Clone(c.voters)
+	for _, s := range c.servers {
+		if len(s.members.Voters) > 0 && slices.Contains(names, s.Name()) {
+			sets = append(sets, s.members.Voters)
+		}
+	}
+	return !slices.ContainsFunc(sets, func(voters []int) bool {
+		n := 0
+		for _, id := range voters {
+			if c.servers[id].loss == nil && slices.Contains(names, c.Servers[id]) {
+				n++
+			}
+		}
+		return 2*n <= len(voters)
+	})
+}
+
+// settle ends all faults. Then a change must succeed where there were any, a client must be
+// served, and all members must catch up.
+func (o *Operator) settle(a *sim.Actor) {
+	a.Asks("settle", "", nil)()
+	a.Heal()
+	a.Sleep(poll)
+	expect := func(what string, ok bool) {
+		if !ok {
+			a.Violate("the cluster settles after the faults", "Raft extended, §5.6 and §6",
+				"All faults have ended, but after %v %s.%s", patience, what, o)
+			a.Sleep(0) // does not return
+		}
+	}
+	never := func() bool { return false }
+	become := func(c *cluster, voters []int) {
+		expect(fmt.Sprint("the voters could not be changed to ", voters), a.Eventually(patience,
+			func() bool { return c.change(a, raft.Members{Voters: voters}) == nil }))
+	}
+	for _, c := range o.clusters {
+		if c.changed {
+			become(c, c.voters[len(c.voters)-1])
+		}
+	}
+	expect("no client is served", o.serves(a, never))
+	for _, c := range o.clusters {
+		expect("a member has not caught up", a.Eventually(patience, c.caughtUp()))
+		expect("a removed server still campaigns", a.Eventually(patience, c.calm))
+	}
+}
+
+// caughtUp returns a condition: all voters have committed what any server has by now.
+func (c *cluster) caughtUp() func() bool {
+	c.look()
+	committed := 0
+	for _, s := range c.servers {
+		committed = max(committed, s.status.CommitIndex)
+	}
+	return func() bool {
+		c.look()
+		return !slices.ContainsFunc(c.voters[0], func(id int) bool {
+			// Raft commits old entries only with a new one, so the log has to do.
+			return !c.writtenOff(id) && (!c.runs(id) || c.servers[id].status.LastIndex < committed)
+		})
+	}
+}
+
+// calm reports whether no removed server that knows the leader's address counts itself a voter.
+func (c *cluster) calm() bool {
+	leader := c.look()
+	return leader >= 0 && !slices.ContainsFunc(c.all(), func(id int) bool {
+		known := c.servers[id].members.Voters
+		return !slices.Contains(c.voters[0], id) && slices.Contains(known, id) &&
+			slices.Contains(known, leader)
+	})
+}
+
+// String describes each server on a new line.
+func (o *Operator) String() (text string) {
+	for _, c := range o.clusters {
+		c.look()
+		for id, s := range c.servers {
+			text += "\n" + s.Name()
+			switch rf, st := c.raft(id), s.status; {
+			case rf == nil:
+				text += " is down"
+			case rf.Err() != nil:
+				text += fmt.Sprint(" has stopped: ", rf.Err())
+			default:
+				text += fmt.Sprintf(" is a %v in term %d, has committed %d of %d, voters %v",
+					st.Role, st.Term, st.CommitIndex, st.LastIndex, s.members.Voters)
+			}
+		}
+	}
+	return text
+}
+
+// waitForProbe waits until a probe that begins after d has been answered.
+func (o *Operator) waitForProbe(d time.Duration) {
+	after := o.w.Now() + d
+	o.w.Eventually(d+2*patience, func() bool { return o.served >= after })
+}

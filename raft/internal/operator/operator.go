@@ -1,0 +1,152 @@
+// Package operator simulates the operator of Raft clusters, who makes mistakes, moves leaders,
+// changes members, and repairs servers that have stopped. The suites of Raft and of its services
+// share it for their TestOperatorSwarm.
+package operator
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft"
+)
+
+// Raft has the methods of [raft.Raft] that an operator uses. The first three never wait.
+type Raft interface {
+	Status() raft.Status
+	Members() (m raft.Members, index int)
+	Err() error
+	TransferLeadership(ctx context.Context, to int) error
+	Change(context.Context, raft.Members) error
+}
+
+// A Cluster is one group of servers.
+type Cluster struct {
+	Servers  []string // by ID
+	Founders int
+	// Strangers are servers of another cluster of the same service, to be confused with these.
+	Strangers []string
+	Raft      func(id int) any // of a server that is up; nil while it starts
+	// Change replaces Raft.Change in a service that must announce its members. It may be nil.
+	Change func(ctx context.Context, leader int, to raft.Members) error
+}
+
+// An Operator looks after the clusters of a world. Its actors take turns, so it needs no lock.
+type Operator struct {
+	w        *sim.World
+	clusters []*cluster
+	probe    func(*sim.Actor)
+	probes   int           // how many have begun
+	served   time.Duration // when the last probe that was answered began
+	retired  bool
+}
+
+type cluster struct {
+	Cluster
+	w       *sim.World
+	servers []*server
+	changed bool    // a change of the members was asked for
+	voters  [][]int // of the last change that succeeded, and of all that were asked for since
+}
+
+type server struct {
+	*sim.Machine
+	status  raft.Status  // when it last ran on its own disk
+	members raft.Members // likewise
+	settled bool         // it has seen a commit, so its disk knows its cluster
+	loss    *loss        // nil if its disk has all that it has promised
+	stopped int          // for how many polls it has had an error
+}
+
+// A loss is what a server had before its disk was damaged.
+type loss struct {
+	disk   disk.Image // nil if the server has since promised more, or has got it back
+	status raft.Status
+}
+
+const (
+	poll = 100 * time.Millisecond
+	// patience is how long a connected quorum may take to serve a client.
+	patience = 15 * time.Second
+)
+
+// New starts an operator. probe returns when a single new client has been served.
+func New(w *sim.World, probe func(*sim.Actor), clusters ...Cluster) *Operator {
+	o := &Operator{w: w, probe: probe}
+	for _, given := range clusters {
+		c := &cluster{Cluster: given, w: w}
+		for _, name := range c.Servers {
+			c.servers = append(c.servers, &server{Machine: w.Machine(name)})
+		}
+		c.Founders = min(c.Founders, len(c.Servers))
+		c.voters = [][]int{c.all()[:c.Founders]}
+		o.clusters = append(o.clusters, c)
+	}
+	w.Permit(o.permits)
+	w.Go("repairs", o.repair)
+	w.Go("liveness", o.watchQuorum)
+	return o
+}
+
+// find returns a machine's cluster, nil if it has none, and its ID.
+func (o *Operator) find(name string) (*cluster, int) {
+	for _, c := range o.clusters {
+		if id := slices.Index(c.Servers, name); id >= 0 {
+			return c, id
+		}
+	}
+	return nil, 0
+}
+
+func (c *cluster) all() (ids []int) {
+	for id := range c.servers {
+		ids = append(ids, id)
+	}
+	return ids
+}
+
+// raft returns a server's Raft, nil if it is down.
+func (c *cluster) raft(id int) Raft {
+	given := c.Raft(id)
+	rf, ok := given.(Raft)
+	if !ok && given != nil {
+		c.w.Violate("the case makes sense", "",
+			"%T lacks a method that rafttest.Operators requires.", given)
+	}
+	return rf
+}
+
+// runs reports whether a server is up, on a disk of its own, and has not stopped.
+func (c *cluster) runs(id int) bool {
+	rf := c.raft(id)
+	return rf != nil && rf.Err() == nil && c.servers[id].Mistake() != "wrongdisk"
+}
+
+// look updates what is known of the servers, and returns the latest leader, -1 if there is none.
+func (c *cluster) look() (leader int) {
+	leader = -1
+	for id, s := range c.servers {
+		if !c.runs(id) {
+			continue
+		}
+		s.status = c.raft(id).Status()
+		s.members, _ = c.raft(id).Members()
+		s.settled = s.settled || s.status.CommitIndex > 0
+		if l := s.loss; l != nil && s.Mistake() == "" && s.status.Term >= l.status.Term &&
+			s.status.CommitIndex >= l.status.LastIndex {
+			s.loss = nil
+		}
+		if s.status.Role == raft.Leader &&
+			(leader < 0 || s.status.Term > c.servers[leader].status.Term) {
+			leader = id
+		}
+	}
+	return leader
+}
+
+// damaged reports whether a server may lack something that it has promised.
+func (c *cluster) damaged() bool {
+	return slices.ContainsFunc(c.servers, func(s *server) bool { return s.loss != nil })
+}

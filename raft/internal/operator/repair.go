@@ -1,0 +1,76 @@
+package operator
+
+import (
+	"errors"
+	"slices"
+
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft"
+)
+
+// repair restarts servers half a second after they have stopped.
+func (o *Operator) repair(a *sim.Actor) {
+	for ; !o.retired; a.Sleep(poll) {
+		for _, c := range o.clusters {
+			c.look()
+			for id, s := range c.servers {
+				if rf := c.raft(id); rf == nil || rf.Err() == nil {
+					s.stopped = 0
+				} else if s.stopped++; s.stopped == 1 {
+					c.checkStop(s, rf)
+				} else if s.stopped > 5 && s.Mistake() == "" {
+					s.restart(rf.Err())
+				}
+			}
+		}
+	}
+}
+
+// checkStop checks that something was done to a server that has stopped.
+func (c *cluster) checkStop(s *server, rf Raft) {
+	c.w.Count("stopped with a reason")
+	c.w.Steer(s.Name(), "has stopped: %v", rf.Err())
+	if l, now := s.loss, rf.Status(); l != nil {
+		if now.Term > l.status.Term || now.LastIndex > l.status.LastIndex {
+			l.disk = nil
+		}
+		return
+	}
+	explains := func(f fault.Fault) bool {
+		switch f.Kind {
+		case "failwrites":
+			return fault.Among(f.Nodes, s.Name())
+		case "misroute":
+			return fault.Among(f.From, s.Name())
+		case "wrongdisk": // if half of the voters are foreign, nobody can tell which half
+			return c.changed
+		}
+		return false
+	}
+	if s.Mistake() == "" && !slices.ContainsFunc(c.w.Injected(), explains) {
+		c.w.Violate("a sound server keeps running", "",
+			"%s has its own disk and the right peers, but has stopped: %v", s.Name(), rf.Err())
+	}
+}
+
+// restart restarts a server. One that has lost state gets its disk back, unless it has made
+// promises since: then it stays stopped.
+func (s *server) restart(why error) {
+	switch {
+	case s.loss == nil || !errors.Is(why, raft.ErrLostState):
+		s.Repair(nil)
+	case s.loss.disk == nil:
+		return
+	default:
+		s.Repair(s.loss.disk)
+		s.loss.disk = nil
+	}
+	s.stopped = 0
+}
+
+// writtenOff reports whether a server has stopped for good.
+func (c *cluster) writtenOff(id int) bool {
+	l, rf := c.servers[id].loss, c.raft(id)
+	return l != nil && l.disk == nil && rf != nil && errors.Is(rf.Err(), raft.ErrLostState)
+}

@@ -1,0 +1,119 @@
+package operator
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft"
+)
+
+// Span is how long faults are drawn for.
+const Span = 6 * time.Second
+
+// Swarm is the scenario: a safety phase with random faults, a liveness phase in which only a
+// quorum is healed, and the end of all faults. load starts the clients of the first phase, and
+// returns a function that tells them to stop. generators are mixed with the optional ones.
+func (o *Operator) Swarm(generators []string, load func() (stop func())) {
+	w, r := o.w, o.w.Rand("operator")
+	w.AtLeast("fault:quorum", 1)
+	w.AtLeastOverall("served by a quorum", 1)
+	o.settle(w.Self())
+	w.Sleep(time.Second) // strangers settle, too
+	stop := load()
+	var admins []func() bool
+	for _, c := range o.clusters {
+		if len(o.clusters) == 1 || r.IntN(3) > 0 {
+			w.Inject(c.drawFaults(r, generators))
+			admins = append(admins, w.Go("admin of "+c.Servers[0], c.administer))
+		}
+	}
+	w.Sleep(Span)
+	if r.IntN(2) == 0 { // traffic hides some bugs, and shows others
+		stop()
+	}
+	o.onlyQuorum(r, admins)
+	stop()
+	o.settle(w.Self())
+	o.retired = true
+}
+
+// drawFaults draws the faults of the safety phase. Some are still active at its end.
+func (c *cluster) drawFaults(r *rand.Rand, generators []string) fault.Schedule {
+	const longer = Span * 3 / 2
+	nodes := c.Servers[:c.Founders]
+	s := fault.Swarm(r, nodes, longer, "stragglers", "zeroed-tails", "hung-disks", "bit-rot",
+		"lost-disks")
+	if r.IntN(2) == 0 {
+		s = append(s, fault.MixUps(r, nodes, c.Strangers, longer)...)
+	}
+	if r.IntN(2) == 0 {
+		s = append(s, fault.Swarm(r, c.Servers, longer, generators...)...)
+	}
+	return slices.DeleteFunc(s, func(f fault.Fault) bool { return f.At >= Span })
+}
+
+// administer moves the leadership around, and in some runs changes the members.
+func (c *cluster) administer(a *sim.Actor) {
+	r := a.Rand(a.Name())
+	changes, gap := r.IntN(3) == 0, time.Duration(200+r.IntN(2000))*time.Millisecond
+	for end := a.Now() + Span; ; {
+		a.Sleep(min(time.Duration(r.Int64N(int64(gap))), max(0, end-a.Now())))
+		switch {
+		case a.Now() >= end:
+			return
+		case changes && r.IntN(2) == 0:
+			c.change(a, drawMembers(r, c.all()))
+		default:
+			c.transfer(a, c.voters[0][r.IntN(len(c.voters[0]))])
+		}
+	}
+}
+
+func drawMembers(r *rand.Rand, ids []int) raft.Members {
+	r.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
+	voters := 1 + r.IntN(len(ids))
+	return raft.Members{Voters: ids[:voters], Learners: ids[voters:][:r.IntN(len(ids)-voters+1)]}
+}
+
+// onlyQuorum is the liveness phase.
+func (o *Operator) onlyQuorum(r *rand.Rand, admins []func() bool) {
+	var nodes, quorum []string
+	for _, c := range o.clusters {
+		nodes, quorum = append(nodes, c.Servers...), append(quorum, c.drawQuorum(r)...)
+	}
+	o.w.Inject(fault.OnlyQuorum(r, nodes, quorum))
+	o.w.Sleep(poll)
+	o.w.Eventually(patience, func() bool { return sim.Ended(admins) })
+	if !o.suffices(quorum) {
+		return
+	}
+	o.waitForProbe(2 * time.Second)
+	for _, c := range o.clusters {
+		if c.changed && c.Change == nil { // a change that needs dead servers must be refused
+			c.change(o.w.Self(), drawMembers(r, slices.DeleteFunc(c.all(), func(id int) bool {
+				return c.servers[id].Up() && !slices.Contains(quorum, c.Servers[id])
+			})))
+			o.waitForProbe(0)
+		}
+	}
+}
+
+// drawQuorum returns as few servers as make a quorum, more often than not without the leader.
+func (c *cluster) drawQuorum(r *rand.Rand) []string {
+	order := r.Perm(len(c.servers))
+	if leader := c.look(); leader >= 0 && r.IntN(2) == 0 {
+		order = slices.Insert(order, 0, leader)
+	}
+	quorum := c.Servers
+	for _, id := range order {
+		fewer := slices.DeleteFunc(slices.Clone(quorum),
+			func(name string) bool { return name == c.Servers[id] })
+		if c.isQuorum(fewer) {
+			quorum = fewer
+		}
+	}
+	return quorum
+}
