@@ -170,7 +170,7 @@ func snapshotOverConflicts(c *Cluster) {
 
 func snapshotWhileApplying(c *Cluster) {
 	c.AtLeastInTen("snapshots installed", 10)
-	for range 4 {
+	for range c.Rounds(4) {
 		c.One(c.command(), c.N, true)
 		leader := c.Leader()
 		slow := (leader + 1 + c.rand.IntN(c.N-1)) % c.N

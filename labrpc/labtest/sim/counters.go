@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"iter"
 	"maps"
 	"strings"
 
@@ -77,6 +78,30 @@ func (w *World) AtLeastOverall(counter string, n int64) {
 // AtLeastInTen is AtLeastOverall for n per ten default seeds, however many there are.
 func (w *World) AtLeastInTen(counter string, n int) {
 	w.AtLeastOverall(counter, int64(n*w.seeds/10))
+}
+
+// Rounds yields 0 to n-1, and goes on, to at most four times as many, until the run has its share
+// of what [World.AtLeastOverall] asks for. A scenario that repeats its steps this way does not
+// depend on lucky seeds. The counters must rise during the rounds.
+func (w *World) Rounds(n int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for i := 0; i < n || i < 4*n && w.lacksShare(); i++ {
+			if !yield(i) {
+				return
+			}
+		}
+	}
+}
+
+func (w *World) lacksShare() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for name, need := range w.counters.overall {
+		if w.counters.all()[name]*int64(max(w.seeds, 1)) < need {
+			return true
+		}
+	}
+	return false
 }
 
 // hits returns per kind of fault how many messages and writes it affected.

@@ -18,7 +18,8 @@ const root = "../../../.."
 
 // shared has the checks and hints that suites have in common.
 var shared = []string{root + "/main/agreement/agreetest", root + "/main/agreement/chain/chaintest",
-	root + "/main/6.5840/versiontest", root + "/labrpc/labtest/standin/own", root + "/labrpc/labtest"}
+	root + "/main/6.5840/versiontest", root + "/labrpc/labtest/standin/own",
+	root + "/raft/internal/operator", root + "/labrpc/labtest"}
 
 // lenders have checks that other suites use, too, with hints of their own.
 var lenders = []string{root + "/raft/rsm/rsmtest", root + "/kvraft/kvtest"}
