@@ -70,7 +70,7 @@ func (st *Store) wrongGroups() (s fault.Schedule) {
 		meant, reached := st.Groups[order[0]], st.Groups[order[1]]
 		outside := slices.DeleteFunc(append(st.names(), "client*"),
 			func(name string) bool { return slices.Contains(meant.Servers, name) })
-		s = append(s, fault.Fault{Kind: "misroute", At: st.ms(0, 4000), For: 2 * time.Second,
+		s = append(s, fault.Fault{Kind: "misroute", At: st.ms(0, 3900), For: 2 * time.Second,
 			From: outside, To: meant.Servers, Nodes: reached.Names(i)})
 	}
 	return s

@@ -26,6 +26,7 @@ type OperatedStage interface {
 type mistake struct {
 	fault      *Fault
 	own, given disk.Image // nil until the disk is exchanged
+	ending     bool
 }
 
 // mistakeKinds returns the kinds that need an [OperatedStage].
@@ -203,17 +204,22 @@ func (a *Active) exchange(f *Fault, node string, other func(own disk.Image) (dis
 // may have made new promises.
 func (a *Active) undo(f *Fault, node string) {
 	m, d := a.mistakeOn(node), a.stage.Disk(node)
-	if m == nil || m.fault != f {
+	if m == nil || m.fault != f || m.ending {
 		return
 	}
-	a.mu.Lock()
-	delete(a.mistakes, node)
-	a.mu.Unlock()
+	m.ending = true
+	forget := func() {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		delete(a.mistakes, node)
+	}
 	keeps := func() bool { return f.Kind != "wrongdisk" && !d.Image().Equal(m.given) }
 	if m.own != nil && keeps() {
+		forget()
 		return
 	}
 	a.operated.Reboot(node, func() string {
+		forget() // not before: another fault that ends now may start the machine first
 		a.operated.SetPeers(node, nil)
 		if m.own == nil || keeps() {
 			return ""
@@ -228,8 +234,11 @@ func (a *Active) routes() func(from, address string) string {
 	wrong := slices.DeleteFunc(a.List(), func(f Fault) bool { return !kinds[f.Kind].routes })
 	quorum := a.Quorum()
 	return func(from, address string) string {
+		if healed(quorum, from, from) { // the addresses that it uses are part of it
+			return address
+		}
 		for _, f := range slices.Backward(wrong) {
-			if Among(f.From, from) && Among(f.To, address) && !healed(quorum, from, address) {
+			if Among(f.From, from) && Among(f.To, address) {
 				return f.Nodes[0]
 			}
 		}

@@ -80,12 +80,11 @@ func drawMembers(r *rand.Rand, ids []int) raft.Members {
 
 // onlyQuorum is the liveness phase.
 func (o *Operator) onlyQuorum(r *rand.Rand, admins []func() bool) {
-	var nodes, quorum []string
-	for _, c := range o.clusters {
-		nodes, quorum = append(nodes, c.Servers...), append(quorum, c.drawQuorum(r)...)
+	for _, c := range o.clusters { // clusters are each other's clients, so those links stay whole
+		o.w.Inject(fault.OnlyQuorum(r, c.Servers, c.drawQuorum(r)))
 	}
-	o.w.Inject(fault.OnlyQuorum(r, nodes, quorum))
 	o.w.Sleep(poll)
+	quorum := o.w.Quorum()
 	o.w.Eventually(patience, func() bool { return sim.Ended(admins) })
 	if !o.suffices(quorum) {
 		return
