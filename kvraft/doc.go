@@ -25,10 +25,20 @@
 // leader and to execute each write once. A large value gets the time that the client's link needs,
 // and is sent once.
 //
-// The servers keep 65,536 sessions and drop the least recently used one. If that happens while one
-// of the session's writes is in flight, which takes that many other clients in the meantime, there
-// is no way to tell whether the write was executed. Client then returns [ErrMaybe]; Clerk, whose
-// API has no errors, logs it and goes on.
+// The servers keep 65,536 sessions and drop the least recently used one. If a write finds its
+// session gone, which takes that many other clients within seconds, Client returns [ErrMaybe].
+// Clerk, whose API has no errors, writes again if the servers know that the write was not
+// executed. Otherwise it panics.
+//
+// # The way of a Put
+//
+//  1. [store.Client.Put] makes a [store.Op].
+//  2. [clerk.Client.Write] numbers it in the client's session, and sends it to the leader.
+//  3. [KVServer.Write] receives it.
+//  4. [rsm.Server.Submit] puts it into Raft's log, and waits until it is committed and applied.
+//  5. On every server, [rsm.Sessions.Do] skips a repetition, or [store.Map.Apply] executes it.
+//
+// TOUR.md follows it from function to function.
 //
 // # Tests
 //

@@ -17,11 +17,12 @@ const (
 
 // The errors of a Client, for errors.Is. All clients in this module share them.
 var (
-	ErrNotFound  = store.ErrNotFound
-	ErrVersion   = store.ErrVersion
-	ErrTooLarge  = store.ErrTooLarge
-	ErrMaybe     = clerk.ErrMaybe
-	ErrNoServers = clerk.ErrNoServers
+	ErrNotFound     = store.ErrNotFound
+	ErrVersion      = store.ErrVersion
+	ErrTooLarge     = store.ErrTooLarge
+	ErrMaybe        = clerk.ErrMaybe
+	ErrNoServers    = clerk.ErrNoServers
+	ErrWrongCluster = clerk.ErrWrongCluster
 )
 
 // The maximum sizes of keys and values, in bytes.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"6.824/labgob"
+	"6.824/raft/rsm"
 )
 
 // kind is the kind of a request.
@@ -15,8 +16,10 @@ const (
 	join kind = iota + 1
 	leave
 	move
-	query // the only read-only one
+	query // read-only
 	replace
+	relocate
+	locate // read-only
 )
 
 // op is a request, as it is sent and as it is logged.
@@ -25,7 +28,7 @@ type op struct {
 	Groups map[int][]string // the groups that join, or whose servers are replaced
 	GIDs   []int            // the groups that leave
 	Shard  int              // the shard that moves
-	GID    int              // the group that it moves to
+	GID    int              // the group that it moves to, or that is located or relocated
 	Num    int              // the configuration that is queried
 }
 
@@ -34,15 +37,19 @@ type result struct {
 	Num    int     // the number of the new configuration
 	Err    string  // a key of refusals, or "" if the request succeeded
 	About  int     // the gid or shard that Err is about
-	Config *Config // the result of a query
+	Config *Config // the result of a query; of locate, it has only that group
 }
 
 // machine is the controller's state machine. Its state is the list of all configurations.
 type machine struct {
 	configs []Config // configs[i].Num == i; configurations and their maps are immutable
+	// servers has the latest servers of each group that has ever joined.
+	servers map[int][]string
 }
 
-func newMachine() *machine { return &machine{[]Config{{Groups: map[int][]string{}}}} }
+func newMachine() *machine {
+	return &machine{[]Config{{Groups: map[int][]string{}}}, map[int][]string{}}
+}
 
 // at returns the configuration numbered num, or the latest if there is none.
 func (m *machine) at(num int) Config {
@@ -54,6 +61,9 @@ func (m *machine) at(num int) Config {
 
 // Read executes a query.
 func (m *machine) Read(o op) result {
+	if o.Kind == locate {
+		return result{Config: &Config{Groups: map[int][]string{o.GID: m.servers[o.GID]}}}
+	}
 	if o.Kind != query {
 		return result{Err: "ErrBadOp"}
 	}
@@ -75,14 +85,30 @@ func (m *machine) Apply(o op) result {
 		r = next.move(o.Shard, o.GID)
 	case replace:
 		r = next.replace(o.Groups)
+	case relocate:
+		return m.relocate(o.GID, o.Groups[o.GID])
 	default:
 		r = result{Err: "ErrBadOp"}
 	}
 	if r.Err == "" {
 		m.configs = append(m.configs, next)
 		r.Num = next.Num
+		maps.Copy(m.servers, next.Groups)
 	}
 	return r
+}
+
+func (m *machine) relocate(gid int, servers []string) result {
+	switch present := m.at(-1).Groups[gid]; {
+	case m.servers[gid] == nil:
+		return result{Err: "ErrNoGroup", About: gid}
+	case len(servers) == 0:
+		return result{Err: "ErrBadGroup", About: gid}
+	case present != nil && !slices.Equal(present, servers):
+		return m.Apply(op{Kind: replace, Groups: map[int][]string{gid: servers}})
+	}
+	m.servers[gid] = servers
+	return result{}
 }
 
 func (c *Config) join(groups map[int][]string) result {
@@ -150,25 +176,54 @@ func (c *Config) move(shard, gid int) result {
 
 func (c *Config) rebalance() { copy(c.Shards[:], balance(c.Shards[:], c.GIDs())) }
 
-var configsCodec, _ = labgob.CodecFor(reflect.TypeFor[[]Config]())
+// stored is the snapshot format of a machine. That of version 1 is []Config.
+type stored struct {
+	Configs []Config
+	Servers map[int][]string
+}
+
+var (
+	storedCodec, _   = labgob.CodecFor(reflect.TypeFor[stored]())
+	storedCodecV1, _ = labgob.CodecFor(reflect.TypeFor[[]Config]())
+)
+
+// Formats implements rsm.Versioned.
+func (m *machine) Formats() (int, map[int]rsm.Format[result]) {
+	return 2, map[int]rsm.Format[result]{1: rsm.NewFormat[op, result](m.Apply, m.restoreV1)}
+}
 
 // Capture implements rsm.Machine.
 func (m *machine) Capture() func() ([]byte, error) {
-	configs := slices.Clip(m.configs)
-	return func() ([]byte, error) { return configsCodec.Append(nil, configs) }
+	s := stored{slices.Clip(m.configs), maps.Clone(m.servers)}
+	return func() ([]byte, error) { return storedCodec.Append(nil, s) }
 }
 
 // Restore implements rsm.Machine.
 func (m *machine) Restore(b []byte) error {
-	var configs []Config
-	if err := configsCodec.Decode(b, &configs); err != nil {
+	var s stored
+	if err := storedCodec.Decode(b, &s); err != nil {
 		return err
 	}
-	m.configs = configs
+	m.load(s)
+	return nil
+}
+
+func (m *machine) restoreV1(b []byte) error {
+	var s stored
+	if err := storedCodecV1.Decode(b, &s.Configs); err != nil {
+		return err
+	}
+	m.load(s)
+	return nil
+}
+
+func (m *machine) load(s stored) {
+	m.configs, m.servers = s.Configs, map[int][]string{}
 	for i := range m.configs {
 		if m.configs[i].Groups == nil { // gob decodes an empty map as nil
 			m.configs[i].Groups = map[int][]string{}
 		}
+		maps.Copy(m.servers, m.configs[i].Groups)
 	}
-	return nil
+	maps.Copy(m.servers, s.Servers)
 }

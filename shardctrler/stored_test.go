@@ -10,5 +10,6 @@ import (
 )
 
 func TestStoredLayout(t *testing.T) {
-	require.NoError(t, format.CheckLayout(rsm.VersionOf(newMachine()), op{}, result{}, []Config{}))
+	require.NoError(t, format.CheckLayout(1, op{}, result{}, []Config{}))
+	require.NoError(t, format.CheckLayout(rsm.VersionOf(newMachine()), op{}, result{}, stored{}))
 }

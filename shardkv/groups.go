@@ -2,7 +2,6 @@ package shardkv
 
 import (
 	"slices"
-	"strings"
 	"sync"
 
 	"6.824/labrpc"
@@ -15,47 +14,29 @@ type groups struct {
 	makeEnd func(string) *labrpc.ClientEnd
 
 	mu      sync.Mutex
-	servers map[string]*clerk.Servers // by the joined names of a group's servers
-	heirs   map[string][]string       // those that have replaced them, if that is known
+	servers map[int]*listed // by gid
+}
+
+// listed are the servers of a group by one list of names.
+type listed struct {
+	names []string
+	*clerk.Servers
 }
 
 func newGroups(makeEnd func(string) *labrpc.ClientEnd) *groups {
-	return &groups{makeEnd: makeEnd, servers: map[string]*clerk.Servers{},
-		heirs: map[string][]string{}}
+	return &groups{makeEnd: makeEnd, servers: map[int]*listed{}}
 }
 
-const separator = "\x00"
-
-// replace makes of return the servers of a group that have replaced earlier ones. It reports
-// whether that is news.
-func (g *groups) replace(names, by []string) bool {
+// of returns the servers of a group that has these names.
+func (g *groups) of(gid int, names []string) *clerk.Servers {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	key := strings.Join(names, separator)
-	if slices.Equal(names, by) {
-		by = nil // they are back, if they were ever replaced
-	}
-	if slices.Equal(g.heirs[key], by) {
-		return false
-	}
-	g.heirs[key] = by
-	return true
-}
-
-// of returns the servers with these names, or those that have replaced them.
-func (g *groups) of(names []string) *clerk.Servers {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	key := strings.Join(names, separator)
-	if heirs := g.heirs[key]; heirs != nil {
-		names, key = heirs, strings.Join(heirs, separator)
-	}
-	if g.servers[key] == nil {
+	if known := g.servers[gid]; known == nil || !slices.Equal(known.names, names) {
 		var ends []*labrpc.ClientEnd
 		for _, name := range names {
 			ends = append(ends, g.makeEnd(name))
 		}
-		g.servers[key] = clerk.New(ends)
+		g.servers[gid] = &listed{names, clerk.New(ends)}
 	}
-	return g.servers[key]
+	return g.servers[gid].Servers
 }

@@ -28,11 +28,12 @@ type op struct {
 	Kind  kind
 	Shard int // of all kinds but configure
 
-	Closes  int64       // open: the client's previous session with the shard
+	Opening rsm.Opening // open
 	Request rsm.Request // write
 	Op      store.Op    // write
 
 	Config shardctrler.Config // configure
+	Ctrler uint64             // configure: the ID of the controller that has made Config
 	Num    int                // install, forget: the configuration that moves the shard
 	Piece  piece              // install
 }
@@ -48,7 +49,8 @@ type result struct {
 // machine is the replicated state of a group: its configuration and its shards.
 type machine struct {
 	gid         int
-	maxSessions int // per shard
+	maxSessions int    // per shard, in entries of versions 0 and 1
+	ctrler      uint64 // the ID of the group's controller, and so of the store; 0 if not known
 	config      shardctrler.Config
 	owners      [nShards]int    // the last group that each shard was assigned to, 0 for none
 	states      [nShards]State  // of the shards at this group
@@ -75,13 +77,15 @@ func (m *machine) Apply(o op) result {
 		case refused.Err != OK:
 			return refused
 		case o.Kind == open:
-			r.Session = s.sessions.Open(o.Closes)
+			r.Session = s.sessions.Admit(o.Opening)
 		default:
 			r.Result = s.write(o.Request, o.Op)
 		}
 		return r
 	case configure:
-		m.configure(o.Config)
+		if m.bind(o.Ctrler, o.Config) {
+			m.configure(o.Config)
+		}
 	case install:
 		r.Next = m.install(o.Shard, o.Num, o.Piece)
 	case forget:
@@ -115,6 +119,7 @@ type stored struct {
 	Arrived [nShards]cursor
 	Moves   int64
 	Shards  [nShards]piece // each a whole shard, or empty if Absent
+	Ctrler  uint64
 }
 
 var storedCodec, _ = labgob.CodecFor(reflect.TypeFor[stored]())
@@ -122,7 +127,7 @@ var storedCodec, _ = labgob.CodecFor(reflect.TypeFor[stored]())
 // Capture implements rsm.Machine.
 func (m *machine) Capture() func() ([]byte, error) {
 	s := stored{Config: m.config, Owners: m.owners, States: m.states, Arrived: m.arrived,
-		Moves: m.moves}
+		Moves: m.moves, Ctrler: m.ctrler}
 	var shards [nShards]*shard
 	for i, sh := range m.shards {
 		if sh != nil {
@@ -151,13 +156,13 @@ func (m *machine) Restore(b []byte) error {
 		if state == Absent {
 			continue
 		}
-		shards[i] = newShard(m.maxSessions)
+		shards[i] = newShard()
 		if err := shards[i].add(s.Shards[i]); err != nil {
 			return err
 		}
 	}
 	m.config, m.owners, m.states, m.moves = s.Config, s.Owners, s.States, s.Moves
-	m.shards, m.arrived = shards, s.Arrived
+	m.shards, m.arrived, m.ctrler = shards, s.Arrived, s.Ctrler
 	m.publish(m.view())
 	return nil
 }

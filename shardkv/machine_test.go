@@ -28,7 +28,8 @@ func assigns(num, gid int) op {
 
 // puts returns the entry of a put, the first write of a session that puts opens.
 func puts(m *machine, key, value string) op {
-	session := m.Apply(op{Kind: open, Shard: key2shard(key)}).Session
+	opening := rsm.Opening{Limit: m.maxSessions}
+	session := m.Apply(op{Kind: open, Shard: key2shard(key), Opening: opening}).Session
 	return writes(session, 1, store.Op{Kind: store.Put, Key: key, Value: value})
 }
 

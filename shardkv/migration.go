@@ -2,10 +2,15 @@ package shardkv
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"math"
 	"time"
 
+	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
+	"6.824/shardctrler"
 )
 
 const (
@@ -30,21 +35,49 @@ func (kv *ShardKV) followConfigs() {
 			// along with one of the current term (Raft extended, §5.4.2), and a read ensures that
 			// there is one.
 			kv.rsm.Read(kv.ctx, func() {})
-		case kv.adopt(v.config.Num + 1):
+		case kv.adopt(v):
 			continue
 		}
 		kv.await(kv.configHint, pollInterval)
 	}
 }
 
-// adopt proposes configuration num if it exists, and reports whether it was applied.
-func (kv *ShardKV) adopt(num int) bool {
+// adopt proposes the configuration after that of v if it exists, and reports whether it was
+// applied.
+func (kv *ShardKV) adopt(v *view) bool {
+	kv.ctrler.Expect(v.ctrler) // a group without a configuration belongs to no controller yet
+	num := v.config.Num + 1
+	if v.ctrler == 0 && v.config.Num > 0 {
+		num-- // the log is from an earlier release: add only the controller's ID
+	}
 	next, err := kv.ctrler.Query(kv.ctx, num)
-	if err != nil || next.Num != num {
+	if err == nil && next.Num < num && next.Num == v.config.Num {
 		return false
 	}
-	_, err = kv.rsm.Propose(kv.ctx, op{Kind: configure, Config: next})
+	ctrler := kv.ctrler.Cluster()
+	if err == nil {
+		err = kv.checkHistory(v.config)
+	}
+	if err == nil {
+		_, err = kv.rsm.Propose(kv.ctx, op{Kind: configure, Config: next, Ctrler: ctrler})
+	}
+	if errors.Is(err, ErrWrongCluster) || errors.Is(err, rsm.ErrTooLarge) {
+		kv.complain("shardkv: can't follow the controller", err)
+	}
 	return err == nil
+}
+
+// checkHistory returns an error unless the controller has the group's configuration. One that was
+// restored from a backup has the right ID, but may have used that number again.
+func (kv *ShardKV) checkHistory(own shardctrler.Config) error {
+	if own.Num == 0 {
+		return nil
+	}
+	its, err := kv.ctrler.Query(kv.ctx, own.Num)
+	if err == nil && !same(its, own) {
+		err = fmt.Errorf("%w: the controller has %v instead of %v", ErrWrongCluster, its, own)
+	}
+	return err
 }
 
 // handOver sends shard i to its new owner whenever it is Leaving and this server leads, and then
@@ -76,21 +109,39 @@ const (
 // new owner has the whole shard in its log.
 func (kv *ShardKV) send(v *view, i int) bool {
 	gid := v.config.Shards[i]
-	names := v.config.Groups[gid]
-	to, rounds := kv.groups.of(names), 0
+	to := &recipient{gid: gid, names: v.config.Groups[gid]}
+	ctx := clerk.WaitForDisks(kv.ctx)
+	over := func() bool { return !kv.leads() || kv.view.Load().config.Num != v.config.Num }
 	var next cursor
-	for size, trip := minPiece, time.Duration(math.MaxInt64); !next.End && kv.leads(); {
-		args, began := &installArgs{v.config.Num, i, v.leaving[i].cut(next, size)}, time.Now()
+	stalled := 0      // replies that the new owner is not ready
+	limit := maxPiece // less if the new owner's log refuses such entries
+	for size, trip := minPiece, time.Duration(math.MaxInt64); !next.End && !over(); {
+		size = min(size, limit)
+		args, began := &installArgs{v.config.Num, i, v.leaving[i].cut(next, size),
+			service.Addressee{Cluster: v.ctrler, Group: gid}}, time.Now()
 		q := clerk.Request{Method: "ShardKV.Install", Args: args, Size: size}
-		q.GiveUp = func() bool {
-			rounds++
-			// The sender of another shard may have been the first to learn of new servers.
-			return !kv.leads() || kv.groups.of(names) != to ||
-				rounds%roundsPerGroup == 0 && kv.replaced(gid, names)
-		}
-		reply, _, err := clerk.Ask[installReply](clerk.WaitForDisks(kv.ctx), to, q)
-		if err != nil || reply.Err != OK {
+		q.GiveUp = func() bool { return over() || kv.replaced(to) }
+		reply, _, err := clerk.Ask[installReply](ctx, kv.groups.of(gid, to.names), q)
+		switch {
+		case errors.Is(err, clerk.ErrNoAnswer):
+			continue
+		case errors.Is(err, rsm.ErrTooLarge) && size > 1:
+			limit = size / 2
+			continue
+		case errors.Is(err, clerk.ErrRefused):
+			kv.complain(fmt.Sprintf("shardkv: group %d refuses shard %d", gid, i), err)
+			kv.await(nil, pollInterval)
+			kv.replaced(to)
+			size, limit = minPiece, maxPiece
+			continue
+		case err != nil:
 			return false
+		case reply.Err != OK:
+			kv.await(nil, retryInterval)
+			if stalled++; stalled%triesPerCheck == 0 {
+				kv.replaced(to)
+			}
+			continue
 		}
 		took := time.Since(began)
 		trip = min(trip, took)

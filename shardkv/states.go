@@ -1,6 +1,11 @@
 package shardkv
 
-import "6.824/shardctrler"
+import (
+	"maps"
+	"slices"
+
+	"6.824/shardctrler"
+)
 
 // State is the state of a shard at one group. The package documentation has the diagram.
 type State uint8
@@ -29,6 +34,21 @@ func (s State) refusal() Err {
 	return ErrWrongGroup
 }
 
+// bind reports whether a controller is the group's. That is the first one in its log; after
+// entries of an earlier release, the first one that has shown the group's configuration.
+func (m *machine) bind(ctrler uint64, shown shardctrler.Config) bool {
+	if m.ctrler == 0 && ctrler != 0 && (m.config.Num == 0 || same(shown, m.config)) {
+		m.ctrler = ctrler
+		m.publish(m.view())
+	}
+	return m.ctrler == ctrler
+}
+
+func same(a, b shardctrler.Config) bool {
+	return a.Num == b.Num && a.Shards == b.Shards &&
+		maps.EqualFunc(a.Groups, b.Groups, slices.Equal)
+}
+
 // configure adopts the next configuration. It ignores any other, and even that one while shards
 // are still moving.
 func (m *machine) configure(next shardctrler.Config) {
@@ -39,11 +59,11 @@ func (m *machine) configure(next shardctrler.Config) {
 		previous := m.owners[i]
 		switch {
 		case owner == m.gid && previous == 0:
-			m.states[i], m.shards[i] = Serving, newShard(m.maxSessions)
+			m.states[i], m.shards[i] = Serving, newShard()
 		case owner == m.gid && previous == m.gid:
 			m.states[i] = Serving
 		case owner == m.gid:
-			m.states[i], m.shards[i], m.arrived[i] = Awaiting, newShard(m.maxSessions), cursor{}
+			m.states[i], m.shards[i], m.arrived[i] = Awaiting, newShard(), cursor{}
 		case previous == m.gid && owner == 0:
 			m.states[i] = Kept
 		case previous == m.gid:
@@ -71,7 +91,7 @@ func (m *machine) install(i, num int, p piece) (next cursor) {
 	}
 	// If the piece does not fit, another sender has cut the shard differently: start over.
 	if err := m.shards[i].add(p); err != nil {
-		m.shards[i], p.To = newShard(m.maxSessions), cursor{}
+		m.shards[i], p.To = newShard(), cursor{}
 	}
 	m.arrived[i] = p.To
 	if p.To.End {
@@ -99,6 +119,7 @@ func (m *machine) moved() {
 
 // view is what the server's other goroutines see of the machine, as of the last entry applied.
 type view struct {
+	ctrler  uint64
 	config  shardctrler.Config
 	states  [nShards]State
 	arrived [nShards]cursor
@@ -107,7 +128,8 @@ type view struct {
 }
 
 func (m *machine) view() view {
-	v := view{config: m.config, states: m.states, arrived: m.arrived, moves: m.moves}
+	v := view{config: m.config, states: m.states, arrived: m.arrived, moves: m.moves,
+		ctrler: m.ctrler}
 	for i, state := range m.states {
 		if state == Leaving {
 			v.leaving[i] = m.shards[i].copy()

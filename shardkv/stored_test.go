@@ -1,6 +1,8 @@
 package shardkv
 
 import (
+	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,6 +14,9 @@ import (
 
 func TestStoredLayout(t *testing.T) {
 	require.NoError(t, format.CheckLayout(0, opV0{}, storedV0{}))
+	fields := slices.Collect(reflect.TypeFor[stored]().Fields())
+	storedV1 := reflect.New(reflect.StructOf(fields[:len(fields)-1])).Interface()
+	require.NoError(t, format.CheckLayout(1, opV1{}, storedV1))
 	require.NoError(t, format.CheckLayout(rsm.VersionOf(machineOf(1)), op{}, stored{}))
 }
 

@@ -20,16 +20,18 @@ const (
 
 	errNotYet  Err = "ErrNotYet" // the group owns the shard but has not received it yet
 	errExpired Err = "ErrExpired"
+	errDropped Err = "ErrDropped"
 )
 
 // The errors of a Client, for errors.Is. All clients in this module share them, except for
 // ErrNoPrefix.
 var (
-	ErrNotFound  = store.ErrNotFound
-	ErrVersion   = store.ErrVersion
-	ErrTooLarge  = store.ErrTooLarge
-	ErrMaybe     = clerk.ErrMaybe
-	ErrNoServers = clerk.ErrNoServers
+	ErrNotFound     = store.ErrNotFound
+	ErrVersion      = store.ErrVersion
+	ErrTooLarge     = store.ErrTooLarge
+	ErrMaybe        = clerk.ErrMaybe
+	ErrNoServers    = clerk.ErrNoServers
+	ErrWrongCluster = clerk.ErrWrongCluster
 	// ErrNoPrefix means that a scan has no prefix: it would span all shards, which belong to many
 	// groups.
 	ErrNoPrefix = errors.New("shardkv: a scan needs a prefix")

@@ -18,11 +18,6 @@ import (
 // by that version's rules. A shard's clients become sessions when it leaves, or at the first entry
 // of a later version. Package rsm takes no snapshot before that.
 
-// Formats implements rsm.Versioned.
-func (m *machine) Formats() (int, map[int]rsm.Format[result]) {
-	return 1, map[int]rsm.Format[result]{0: rsm.NewFormat[opV0, resultV0](m.applyV0, m.restoreV0)}
-}
-
 // The kinds of entries.
 const configureV0, installV0, forgetV0 = 6, 7, 8
 
@@ -156,7 +151,7 @@ func (m *machine) restoreV0(b []byte) error {
 
 // loadV0 replaces the content of shard i.
 func (m *machine) loadV0(i int, s shardV0) error {
-	m.shards[i], m.clientsV0[i] = newShard(m.maxSessions), clientsV0{gone: s.Gone}
+	m.shards[i], m.clientsV0[i] = newShard(), clientsV0{gone: s.Gone}
 	for _, c := range s.Clients {
 		m.clientsV0[i].byNumber.Set(c.Client, c)
 	}

@@ -7,14 +7,16 @@ import (
 	"6.824/raft/rsm/clerk"
 )
 
-// Clerk is the course's client of a key/value store: its methods block until they succeed.
+// Clerk is the course's client of a key/value store: its methods block until they succeed. They
+// panic if that can't happen: if a key or value is too large, or if a write's session has expired
+// and nobody knows whether it was executed. See [clerk.Must].
 type Clerk struct{ Client Client }
 
 // Get returns the value of a key, or "" if the key does not exist.
 func (ck Clerk) Get(key string) string {
 	value, _, err := ck.Client.Get(clerk.WaitForDisks(context.Background()), key)
 	if !errors.Is(err, ErrNotFound) {
-		complain("Get", key, err)
+		clerk.Must(err, "Get")
 	}
 	return value
 }
@@ -22,17 +24,11 @@ func (ck Clerk) Get(key string) string {
 // Put sets the value of a key.
 func (ck Clerk) Put(key, value string) {
 	_, err := ck.Client.Put(clerk.WaitForDisks(context.Background()), key, value)
-	complain("Put", key, err)
+	clerk.Must(err, "Put")
 }
 
 // Append appends to the value of a key.
 func (ck Clerk) Append(key, value string) {
 	_, err := ck.Client.Append(clerk.WaitForDisks(context.Background()), key, value)
-	complain("Append", key, err)
-}
-
-// complain logs the errors that the course's API can't return: the key or value was too large, or
-// the session expired during the operation because the clerk was idle for too long.
-func complain(operation, key string, err error) {
-	clerk.Complain(err, "operation failed", "operation", operation, "key", key)
+	clerk.Must(err, "Append")
 }

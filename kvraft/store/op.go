@@ -77,7 +77,8 @@ var (
 	ErrNotFound = errors.New("key not found")
 	// ErrVersion means that the key does not have the version that the operation expects.
 	ErrVersion = errors.New("version mismatch")
-	// ErrTooLarge means that a key exceeds MaxKey, or a value MaxValue.
+	// ErrTooLarge means that a key exceeds MaxKey, a value MaxValue, or the operation the servers'
+	// raft.Config.MaxTransferBytes.
 	ErrTooLarge = errors.New("key or value too large")
 )
 

@@ -23,8 +23,9 @@
 // [Sessions] is the session table of all services. It keeps up to Config.MaxSessions: beyond that,
 // opening a session drops the least recently used one, at the same log position on every replica.
 // An operation of a dropped session fails with [ErrSessionExpired] and is not applied. Whether an
-// earlier attempt was applied is no longer known. In this way short-lived clients leave a bounded
-// amount of state behind, however many there are.
+// earlier attempt was applied is no longer known, unless the error is [ErrSessionDropped]. In this
+// way short-lived clients leave a bounded amount of state behind, however many there are.
 //
-// Package clerk is the client's half: numbering, retries, and the handling of expired sessions.
+// Package service executes clients' requests on a Server. Package clerk is the client's half:
+// numbering, retries, and the handling of expired sessions.
 package rsm

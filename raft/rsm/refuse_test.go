@@ -85,7 +85,6 @@ func FuzzRestore(f *testing.F) {
 		if s.restore(b) != nil {
 			return
 		}
-		require.LessOrEqual(t, s.sessions.Len(), 3)
 		all := s.sessions
 		again, err := encodeSnapshot(s.formats.header(), all, s.machine.Capture())
 		require.NoError(t, err)

@@ -107,7 +107,7 @@ func (s *Server[Op, Result]) restore(b []byte) error {
 	if err != nil {
 		return err
 	}
-	s.sessions = NewSessions[Result](s.config.MaxSessions)
+	s.sessions = NewSessions[Result](Unlimited)
 	for _, one := range snap.Sessions {
 		if err := s.sessions.Load(one); err != nil {
 			return err

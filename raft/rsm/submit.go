@@ -1,8 +1,11 @@
 package rsm
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"math/rand/v2"
 
 	"6.824/raft"
 )
@@ -14,14 +17,6 @@ type Request struct {
 	Seq     int64
 }
 
-// Open opens a session and returns its ID. The same log entry closes the client's previous
-// session, unless closes is 0: see [Sessions]. If the reply is lost, the client can open another
-// session; the first will eventually be dropped.
-func (s *Server[Op, Result]) Open(ctx context.Context, closes int64) (session int64, err error) {
-	out := s.replicate(ctx, command{Request: Request{Seq: s.nonce()}, closes: closes}, nil)
-	return out.session, out.err
-}
-
 // Submit replicates an operation, executes it exactly once, and returns its result. The result may
 // be that of an earlier attempt.
 func (s *Server[Op, Result]) Submit(ctx context.Context, request Request, op Op) (Result, error) {
@@ -30,7 +25,20 @@ func (s *Server[Op, Result]) Submit(ctx context.Context, request Request, op Op)
 		return none, fmt.Errorf("%w: request %+v", ErrSessionExpired, request)
 	}
 	out := s.replicate(ctx, command{Request: request}, &op)
+	if errors.Is(out.err, ErrTooLarge) {
+		return s.recall(ctx, request, out.err)
+	}
 	return out.result, out.err
+}
+
+// recall returns the refusal of a request that is too large, unless an earlier leader with a
+// higher limit has executed it.
+func (s *Server[Op, Result]) recall(ctx context.Context, r Request, refusal error) (
+	Result, error,
+) {
+	var result Result
+	err := s.Read(ctx, func() { result, refusal = s.sessions.Recall(r, refusal) })
+	return result, cmp.Or(err, refusal)
 }
 
 // Propose replicates an operation without a session. It is applied once per attempt that reaches
@@ -48,8 +56,11 @@ func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) o
 	err := s.operations.encode(c, op, func(b []byte) (err error) {
 		if w, err = s.register(c.Request, len(b)); err == nil {
 			// Not under the lock, which raft's loop may need for roleChanged.
-			index, term, leader := s.rf.Start(raft.Raw(b))
-			s.placed(w, index, term, leader)
+			index, term, refusal := s.rf.Propose(raft.Raw(b))
+			if errors.Is(refusal, ErrTooLarge) && s.rf.Status().Role == raft.Leader {
+				s.answer(w, refusal)
+			}
+			s.placed(w, index, term, refusal == nil)
 		}
 		return err
 	})
@@ -99,7 +110,7 @@ func (s *Server[Op, Result]) admit(size int) error {
 	return nil
 }
 
-// placed records the result of raft's Start for a waiter's command. If that index was applied in
+// placed records the result of raft's Propose for a waiter's command. If that index was applied in
 // the meantime, and the waiter has no answer, another leader's entry has taken its place.
 func (s *Server[Op, Result]) placed(w *waiter[Result], index, term int, leader bool) {
 	s.mu.Lock()
@@ -113,9 +124,9 @@ func (s *Server[Op, Result]) placed(w *waiter[Result], index, term int, leader b
 	}
 }
 
-// roleChanged is called by raft when its term or role changes. Entries of an earlier term may
-// still be committed, but this server can't tell. It fails their waiters, so that the clients ask
-// the new leader.
+// roleChanged is called by raft when its term or role changes, or when it is removed. Entries of
+// an earlier term may still be committed, but this server can't tell. It fails their waiters, so
+// that the clients ask the new leader.
 func (s *Server[Op, Result]) roleChanged(term int, leader bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -123,6 +134,9 @@ func (s *Server[Op, Result]) roleChanged(term int, leader bool) {
 	s.waiters.answerIf(func(w *waiter[Result]) bool {
 		return w.index > 0 && s.deposed(w.term)
 	}, outcome[Result]{err: ErrWrongLeader})
+	if len(s.readers) > 0 && s.removed() {
+		s.failReaders(ErrWrongLeader)
+	}
 }
 
 // deposed reports whether this server's leadership in term is over. s.mu is held.
@@ -130,9 +144,14 @@ func (s *Server[Op, Result]) deposed(term int) bool {
 	return s.term > term || s.term == term && !s.leader
 }
 
-// nonce returns a random number that identifies a request without a session.
+// nonce returns a random number that identifies a request without a session. It also depends on
+// the server and the term: if Config.Rand repeats itself, the entry of another replica or of an
+// earlier incarnation must not answer this request. All nonces take the same number of bytes, so
+// that no retry is too large unless all attempts were.
 func (s *Server[Op, Result]) nonce() int64 {
+	term, _ := s.rf.GetState()
+	salt := rand.NewPCG(uint64(s.config.Me), uint64(term)).Uint64()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.config.Rand.Int64()
+	return int64((s.config.Rand.Uint64()^salt)>>2) | 1<<62
 }

@@ -126,7 +126,7 @@ type header struct {
 }
 
 const (
-	envelopeVersion = 2
+	envelopeVersion = 3
 	// headerMark begins no data without a header. It would be a command's session -2, or the third
 	// field of a snapshot.
 	headerMark = 3

@@ -37,8 +37,9 @@ type sessionV1[Result any] struct {
 }
 
 // openV1 opens the session of the entry at index.
-func (ss *Sessions[Result]) openV1(index int) {
+func (ss *Sessions[Result]) openV1(index, limit int) {
 	ss.add(Session[Result]{ID: int64(index), Used: ss.now() + 1})
+	ss.Trim(limit)
 }
 
 // renumber gives sessions consecutive times of last use that follow all of their IDs.
@@ -57,7 +58,7 @@ func renumber[Result any](all []Session[Result]) []Session[Result] {
 func (s *Server[Op, Result]) enter(h header) {
 	if s.inV1 && h != headerV1 {
 		all := renumber(slices.Collect(s.sessions.Since(0)))
-		s.sessions = NewSessions[Result](s.config.MaxSessions)
+		s.sessions = NewSessions[Result](Unlimited)
 		for _, one := range all {
 			s.sessions.add(one)
 		}

@@ -17,6 +17,7 @@ import (
 
 func TestStoredLayout(t *testing.T) {
 	require.NoError(t, format.CheckLayout(1, commandV1{}, snapshotV1[int]{}))
+	require.NoError(t, format.CheckLayout(2, snapshot[int]{}))
 	require.NoError(t, format.CheckLayout(envelopeVersion, snapshot[int]{}))
 }
 

@@ -15,9 +15,9 @@ type waiter[Result any] struct {
 
 // outcome is the result of a request.
 type outcome[Result any] struct {
-	result  Result
-	session int64 // if the request opened one
-	err     error
+	result Result
+	id     int64 // of a new session, or a unique ID
+	err    error
 }
 
 // waiters indexes the waiters by request and by log index. A request that is repeated while its

@@ -34,12 +34,15 @@ const (
 	maxBackoff = 100 * time.Millisecond
 )
 
+// leaderless is how long a request finds no leader before former servers get their turn.
+const leaderless = 2 * time.Second
+
 // Ask sends a request to the last known leader, or a read to each server in turn if followers
 // answer reads. Then it tries the leader that a reply names, or the next server, until one
 // answers. It also returns the number of calls that it sent. The error is ErrExpired or ErrRefused
 // if a server refuses, ErrNoServers, ErrNoAnswer, labrpc.ErrClosed, or that of the context. It is
-// ErrUnreadable if no server can open its disk, unless the context is from [WaitForDisks]. If only
-// some can't, the context's error says so.
+// ErrUnreadable or ErrWrongCluster if all servers say one of these, unless the context is from
+// [WaitForDisks]. If only some do, the context's error says so.
 //
 // A server that is slow to answer may be paused, or may be a deposed leader that does not know it.
 // So after a timeout that depends on measured round trips and the size of the request, Ask also
@@ -57,8 +60,8 @@ func Ask[R any, P Reply[R]](
 		return nil, 0, ErrNoServers
 	}
 	defer s.putBack(calls)
-	var disks unreadable
-	defer func() { err = disks.explain(err) }()
+	var unusable unfit
+	defer func() { err = unusable.explain(err) }()
 	var (
 		server  = min(s.first(q.Read), len(calls.ends)-1) // whose reply is due
 		turn    = server                                  // the last one that was chosen in turn
@@ -67,6 +70,7 @@ func Ask[R any, P Reply[R]](
 		all     = false                                   // former servers get their turn, too
 		late    = 0                                       // number of timeouts
 		backoff = minBackoff
+		began   = time.Now()
 	)
 	next := func() int {
 		turn = s.next(turn, len(calls.ends), all)
@@ -91,8 +95,15 @@ func Ask[R any, P Reply[R]](
 		case c.err == nil:
 			reply := c.reply.(*R)
 			a := P(reply).Answered()
-			if disks.note(c.server, a); len(disks) == len(calls.ends) && !disks.awaited(ctx) {
-				return nil, calls.sent, disks.err()
+			unusable.note(c.server, a)
+			if len(unusable) == len(calls.ends) && !unusable.awaited(ctx) {
+				return nil, calls.sent, unusable.err()
+			}
+			if a.Refusal == WrongCluster { // its leader and its voters are not ours
+				if c.server == server {
+					server = next()
+				}
+				break
 			}
 			s.answered(c.server, a, q.Size+sizeOf(reply), c.took)
 			s.learn(a.Voters)
@@ -106,7 +117,7 @@ func Ask[R any, P Reply[R]](
 				if !q.Read || !a.Followers {
 					s.remember(c.server)
 				}
-				return reply, calls.sent, a.Refusal.err()
+				return reply, calls.sent, errorOf(a.Refusal)
 			case named && leader >= len(calls.ends): // a new server: begin again with it
 				s.remember(leader)
 				reply, sent, err := Ask[R, P](ctx, s, q)
@@ -123,7 +134,8 @@ func Ask[R any, P Reply[R]](
 		if failed < s.round(len(calls.ends), all) {
 			continue
 		}
-		failed, heard, all = 0, false, !heard
+		// Servers that answer may have been removed, and former ones may be back.
+		failed, heard, all = 0, false, !heard || time.Since(began) > leaderless
 		if q.GiveUp != nil && q.GiveUp() {
 			return nil, calls.sent, ErrNoAnswer
 		}
@@ -131,6 +143,10 @@ func Ask[R any, P Reply[R]](
 			return nil, calls.sent, err
 		}
 		backoff = min(2*backoff, maxBackoff)
+		if s.count() > len(calls.ends) { // a removed server knows the new ones, but no leader
+			reply, sent, err := Ask[R, P](ctx, s, q)
+			return reply, sent + calls.sent, err
+		}
 	}
 }
 

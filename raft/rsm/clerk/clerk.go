@@ -1,6 +1,7 @@
 // Package clerk is the client's half of the services on raft/rsm: it finds the server that can
-// answer a request ([Ask]), executes each write exactly once ([Session]), and defines how servers
-// refuse requests ([Answer]).
+// answer a request ([Ask]), and executes each write exactly once ([Session]). [Client] does both.
+// It also declares the messages. Package [service] is the server's half, which [Service] forwards
+// them to.
 package clerk
 
 import (
@@ -9,8 +10,8 @@ import (
 	"log/slog"
 
 	"6.824/labrpc"
-	"6.824/raft"
 	"6.824/raft/rsm"
+	"6.824/raft/rsm/service"
 )
 
 // Errors that the clients of all services return, for use with errors.Is.
@@ -28,70 +29,39 @@ var (
 	ErrNoAnswer = errors.New("no answer from any server")
 	// ErrUnreadable: servers can't open their disks. The error has a server's reason.
 	ErrUnreadable = errors.New("unreadable disk")
+	// ErrWrongCluster: the servers are not those that the client has used so far, or not the group
+	// that a configuration names. The addresses are wrong, or the cluster was created anew.
+	ErrWrongCluster = service.ErrWrongCluster
 )
 
-// Refusal is the reason that a server refused a request.
-type Refusal string
-
-// The refusals. After the first two, another server or a later attempt may succeed.
-const (
-	WrongLeader Refusal = "wrong leader"
-	Busy        Refusal = "too many operations in flight"
-	Expired     Refusal = "session expired"
-	BadOp       Refusal = "bad operation"
-)
-
-// err returns the error of a refusal that other servers would repeat.
-func (r Refusal) err() error {
+// errorOf returns the error of a refusal that other servers would repeat.
+func errorOf(r Refusal) error {
 	switch r {
 	case "":
 		return nil
 	case Expired:
 		return ErrExpired
+	case Dropped:
+		return errDropped
+	case TooLarge:
+		return fmt.Errorf("%w: %w", ErrRefused, rsm.ErrTooLarge)
 	}
 	return fmt.Errorf("%w: %s", ErrRefused, r)
 }
 
-// Answer is embedded in every reply. It identifies the server, the leader, and the refusal, if
-// any.
-type Answer struct {
-	Refusal Refusal // "" if the operation was executed, whatever its result
-	Server  int
-	Leader  int // as far as Server knows, -1 if none
-	// Followers says that the servers answer reads whether they lead or not.
-	Followers bool
-	// Voters are the numbers of all servers, nil unless they have changed since the service was
-	// created.
-	Voters []int
-	// Unreadable is the reason that Server could not open its disk, or "" if it could.
-	Unreadable string
-}
+// errDropped means that the session has expired before it executed the request.
+var errDropped = fmt.Errorf("%w before the request", ErrExpired)
 
-// AnswerOf returns a server's answer to an operation for which raft/rsm returned err.
-func AnswerOf(err error, me int, rf *raft.Raft) Answer {
-	a := Answer{Server: me, Leader: rf.Status().Leader}
-	if members, index := rf.Members(); index > 0 {
-		a.Voters = members.Voters
+// Must ends an operation of the course's API, which has no errors. To return would mean that the
+// operation was executed, so Must panics with an error that wraps err. It only calls [Complain] if
+// there is no service to speak of: the list of servers is empty, or the network was closed.
+func Must(err error, operation string) {
+	if err != nil && !errors.Is(err, ErrNoServers) && !errors.Is(err, labrpc.ErrClosed) {
+		panic(fmt.Errorf("a Clerk's %s has failed (a Client returns such errors): %w",
+			operation, err))
 	}
-	if err := rf.OpenErr(); err != nil {
-		a.Unreadable = err.Error()
-	}
-	switch {
-	case err == nil:
-	case errors.Is(err, rsm.ErrSessionExpired), errors.Is(err, rsm.ErrStale):
-		a.Refusal = Expired
-	case errors.Is(err, rsm.ErrBusy):
-		a.Refusal = Busy
-	case errors.Is(err, rsm.ErrBadOp):
-		a.Refusal = BadOp
-	default:
-		a.Refusal = WrongLeader
-	}
-	return a
+	Complain(err, "operation failed", "operation", operation)
 }
-
-// Answered returns a. Replies that embed an Answer satisfy [Reply] by it.
-func (a *Answer) Answered() *Answer { return a }
 
 // Complain logs an error that the course's API can't return, unless the network was closed and the
 // error is expected.

@@ -75,9 +75,21 @@ func (s *Servers) retire(voters []int) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for number, i := range s.index {
-		s.former[i] = !slices.Contains(voters, number)
+	for _, i := range s.index {
+		s.former[i] = true
 	}
+	for _, number := range voters { // a new server may have the address of a former one
+		if i, known := s.index[number]; known {
+			s.former[i] = false
+		}
+	}
+}
+
+// count returns the number of known servers.
+func (s *Servers) count() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.ends)
 }
 
 // round returns how many of the first n servers get their turn: see after.

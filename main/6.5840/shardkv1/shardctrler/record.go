@@ -3,8 +3,11 @@ package shardctrler
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 
 	"6.5840/shardkv1/shardcfg"
+	tester "6.5840/tester1"
 )
 
 // A record is what the store of configurations holds, under one key. It goes through
@@ -39,7 +42,12 @@ func parse(s string) record {
 type move struct {
 	shard    shardcfg.Tshid
 	num      shardcfg.Tnum // of the configuration
-	from, to []string      // the servers of the two groups
+	from, to group
+}
+
+type group struct {
+	gid     tester.Tgid
+	servers []string
 }
 
 // moves returns what Next changes, in the order of the shards.
@@ -47,11 +55,22 @@ func (r record) moves() (all []move) {
 	for i := range shardcfg.Tshid(shardcfg.NShards) {
 		from, old, _ := r.Current.GidServers(i)
 		to, servers, _ := r.Next.GidServers(i)
+		if now := r.Next.Groups[from]; len(now) > 0 {
+			old = now
+		}
 		if from != to {
-			all = append(all, move{i, r.Next.Num, old, servers})
+			all = append(all, move{i, r.Next.Num, group{from, old}, group{to, servers}})
 		}
 	}
 	return all
+}
+
+// corrects reports whether c is Next with other addresses.
+func (r record) corrects(c *shardcfg.ShardConfig) bool {
+	anyServers := func(_, _ []string) bool { return true }
+	return r.Next != nil && c.Num == r.Next.Num && c.Shards == r.Next.Shards &&
+		maps.EqualFunc(c.Groups, r.Next.Groups, anyServers) &&
+		!maps.EqualFunc(c.Groups, r.Next.Groups, slices.Equal)
 }
 
 // check returns an error if a configuration does not assign every shard to one of its groups. A

@@ -54,15 +54,21 @@ func (sck *ShardCtrler) InitController() {
 //
 // When it returns, configuration new.Num or a later one is in force, whichever controller
 // made it.
+//
+// A change can't end while it has a wrong address. To correct that, pass the same configuration
+// with the right addresses of the same groups.
 func (sck *ShardCtrler) ChangeConfigTo(new *shardcfg.ShardConfig) {
 	if err := check(new); err != nil {
 		slog.Error("shardctrler: refused a configuration", "num", new.Num, "err", err)
 		return
 	}
-	for {
+	for first := true; ; first = false {
 		switch r, version := sck.read(); {
 		case r.Current.Num >= new.Num:
 			return
+		case first && r.corrects(new): // later, it is ours that was corrected
+			r.Next = new
+			sck.store.Put(key, r.String(), version)
 		case r.Next != nil: // ours or another controller's
 			sck.complete(r, version)
 		case r.Current.Num+1 < new.Num:
@@ -107,7 +113,8 @@ func (sck *ShardCtrler) read() (record, rpc.Tversion) {
 	return parse(s), version
 }
 
-// complete puts r.Next into force. When it returns, that was done, perhaps by another controller.
+// complete puts r.Next into force. When it returns, that was done, perhaps by another controller,
+// or another one has corrected it.
 func (sck *ShardCtrler) complete(r record, version rpc.Tversion) {
 	for _, m := range r.moves() {
 		if !sck.move(m, version) {
@@ -120,7 +127,8 @@ func (sck *ShardCtrler) complete(r record, version rpc.Tversion) {
 // move moves a shard. The old group deletes it when the new one has it. It returns false if the
 // record no longer has the given version: then another controller has completed the change.
 func (sck *ShardCtrler) move(m move, version rpc.Tversion) bool {
-	from, to := shardgrp.MakeClerk(sck.clnt, m.from), shardgrp.MakeClerk(sck.clnt, m.to)
+	from := shardgrp.ClerkOf(sck.clnt, m.from.gid, m.from.servers)
+	to := shardgrp.ClerkOf(sck.clnt, m.to.gid, m.to.servers)
 	var state []byte
 	return sck.insist(version, func() (err rpc.Err) {
 		state, err = from.FreezeShard(m.shard, m.num)

@@ -1,16 +1,22 @@
 // Package shardrpc has the messages by which a controller moves a shard from one group to another.
-// Each names the configuration that moves it.
+// Each names the configuration that moves it, and the group that it is meant for: GID, unless
+// that is 0.
 package shardrpc
 
 import (
 	"6.5840/kvsrv1/rpc"
 	"6.5840/shardkv1/shardcfg"
+	tester "6.5840/tester1"
 )
+
+// ErrWrongAddress is the answer of a server that is not in the group GID.
+const ErrWrongAddress = "ErrWrongAddress"
 
 // FreezeShardArgs ask the old group for a shard, which it serves no more.
 type FreezeShardArgs struct {
 	Shard shardcfg.Tshid
 	Num   shardcfg.Tnum
+	GID   tester.Tgid
 }
 
 // A FreezeShardReply answers [FreezeShardArgs]. State is the content of the shard. It is empty if
@@ -26,6 +32,7 @@ type InstallShardArgs struct {
 	Shard shardcfg.Tshid
 	State []byte
 	Num   shardcfg.Tnum
+	GID   tester.Tgid
 }
 
 // An InstallShardReply answers [InstallShardArgs].
@@ -37,6 +44,7 @@ type InstallShardReply struct {
 type DeleteShardArgs struct {
 	Shard shardcfg.Tshid
 	Num   shardcfg.Tnum
+	GID   tester.Tgid
 }
 
 // A DeleteShardReply answers [DeleteShardArgs].

@@ -1,0 +1,114 @@
+// Package service is the server's half of the services on raft/rsm: it checks that a request is
+// meant for this cluster, and executes it. Package clerk is the client's half, and has the
+// messages between the two.
+package service
+
+import (
+	"context"
+	"errors"
+
+	"6.824/raft"
+	"6.824/raft/rsm"
+)
+
+// Machine is a replicated state machine that also answers read-only operations.
+type Machine[Op, Result any] interface {
+	rsm.Machine[Op, Result]
+	// Read executes an operation that changes nothing. The result must stay valid while later
+	// operations are applied.
+	Read(op Op) Result
+}
+
+// Addressee names the servers that a request is meant for. Others refuse it: an address may be
+// wrong, or may have been reused. A field that is 0 matches all servers.
+type Addressee struct {
+	Cluster uint64 // see raft.Identity; in a sharded store, that of its controller
+	Group   int    // in a sharded store, the gid
+}
+
+// ErrWrongCluster means that a request is meant for other servers: see [Addressee].
+var ErrWrongCluster = errors.New("wrong cluster or group")
+
+// Server is one server of a replicated service.
+type Server[Op, Result any] struct {
+	machine   Machine[Op, Result]
+	rsm       *rsm.Server[Op, Result]
+	followers bool
+}
+
+// Start starts a server. It applies each change to the configuration first.
+func Start[Op, Result any](machine Machine[Op, Result], config rsm.Config,
+	change ...func(*rsm.Config)) *Server[Op, Result] {
+	for _, f := range change {
+		f(&config)
+	}
+	return &Server[Op, Result]{machine, rsm.Start(machine, config), config.Raft.ForwardReads}
+}
+
+// Raft returns the server's Raft peer.
+func (s *Server[Op, Result]) Raft() *raft.Raft { return s.rsm.Raft() }
+
+// Change replaces the servers of the service while it runs: see [raft.Raft.Change].
+func (s *Server[Op, Result]) Change(ctx context.Context, to raft.Members) error {
+	return s.Raft().Change(ctx, to)
+}
+
+// Kill stops the server.
+func (s *Server[Op, Result]) Kill() { s.rsm.Kill() }
+
+// FollowersRead reports whether all servers answer reads: see raft.Config.ForwardReads.
+func (s *Server[Op, Result]) FollowersRead() bool { return s.followers }
+
+// Open opens a session: see [rsm.Server.Open].
+func (s *Server[Op, Result]) Open(to Addressee, closes int64) (session int64, err error) {
+	if err := s.accept(to); err != nil {
+		return 0, err
+	}
+	return s.rsm.Open(context.Background(), closes)
+}
+
+// Write executes an operation that changes something, once.
+func (s *Server[Op, Result]) Write(to Addressee, r rsm.Request, op Op) (result Result, err error) {
+	if err := s.accept(to); err != nil {
+		return result, err
+	}
+	return s.rsm.Submit(context.Background(), r, op)
+}
+
+// Read executes a read-only operation, and stores its result. Reads are linearizable and write
+// nothing to the log.
+func (s *Server[Op, Result]) Read(to Addressee, op *Op, result *Result) error {
+	if err := s.accept(to); err != nil {
+		return err
+	}
+	return s.rsm.Read(context.Background(), func() { *result = s.machine.Read(*op) })
+}
+
+// UniqueID returns a positive number that no server returns again.
+func (s *Server[Op, Result]) UniqueID(to Addressee) (int64, error) {
+	if err := s.accept(to); err != nil {
+		return 0, err
+	}
+	return s.rsm.UniqueID(context.Background())
+}
+
+// accept returns an error unless this server knows that a request is meant for its cluster.
+func (s *Server[Op, Result]) accept(to Addressee) error {
+	if to.Cluster == 0 {
+		return nil
+	}
+	own := s.Raft().Identity().Cluster
+	if own == 0 { // it is fixed by the first commit, and a read ensures that there is one
+		if err := s.rsm.Read(context.Background(), func() {}); err != nil {
+			return err
+		}
+		own = s.Raft().Identity().Cluster
+	}
+	switch own {
+	case to.Cluster:
+		return nil
+	case 0:
+		return rsm.ErrWrongLeader
+	}
+	return ErrWrongCluster
+}
