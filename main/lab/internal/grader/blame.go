@@ -50,9 +50,12 @@ func (a *attempt) blame(err error, dir string) error {
 	_, syntax := errors.AsType[*scanner.Error](err)
 	_, syntaxes := errors.AsType[scanner.ErrorList](err)
 	_, start := errors.AsType[testbin.StartError](err)
-	if syntax || syntaxes || errors.Is(err, course.ErrMissing) || start &&
-		!machineTrouble.MatchString(err.Error()) && !startTrouble.MatchString(err.Error()) {
-		return problem(Beginning(err.Error()))
+	switch {
+	case syntax || syntaxes || errors.Is(err, course.ErrMissing):
+		return problem(err.Error())
+	case start && !machineTrouble.MatchString(err.Error()) &&
+		!startTrouble.MatchString(err.Error()):
+		return problem("it fails before the first test\n" + Beginning(err.Error()))
 	}
 	return err
 }

@@ -95,6 +95,7 @@ func (a *attempt) portable() *strings.Replacer {
 	replace(a.goDirs[0]+separator, "GOROOT/")
 	replace(a.goDirs[1]+separator, "GOMODCACHE/")
 	replace(a.Kit+separator, suites.Module+"/")
+	replace("replaced by "+a.Kit, "replaced by lab's own")
 	if cache, err := gotool.CacheDir(); err == nil { // it may have a link to GOROOT
 		replace(cache+separator, "")
 	}
