@@ -118,6 +118,10 @@ type Common struct {
 	Students []string
 }
 
+// byClass stands in for the check of a failure that has none.
+var byClass = map[string]string{"exit": "the process lives", "memory": "memory has a limit",
+	"late": "time limit", "violation": "the test passes"}
+
 // CommonFailures returns why submissions have lost points, the most frequent reason first.
 func (s Sheet) CommonFailures() (all []*Common) {
 	for _, r := range s.Graded() {
@@ -142,7 +146,7 @@ func (s Sheet) CommonFailures() (all []*Common) {
 				if t.Result == Unwritten {
 					add("the part is written", t.Name)
 				} else if t.Failed > 0 && t.Result != Passed {
-					add(cmp.Or(t.Check, "no failure of class "+string(t.Class)), t.Name)
+					add(cmp.Or(t.Check, byClass[string(t.Class)], "no "+string(t.Class)), t.Name)
 				}
 			}
 		}

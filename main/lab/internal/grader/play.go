@@ -203,7 +203,7 @@ func testOf(t *runner.Tally, cut string) grade.Test {
 		Failed: t.Failed, Course: t.Job.Scenario.Course, Beyond: t.Beyond()}
 	switch {
 	case t.First != nil && t.First.Class == runner.Late:
-		r.Result, r.Why = grade.Unfinished, t.First.Text
+		r.Result, r.Why = grade.Unfinished, strings.TrimPrefix(t.First.Text, r.Name+": ")
 	case t.Counted() > 0 && t.Counted() < t.Done:
 		r.Result = grade.Flaky
 	case t.Counted() > 0:
