@@ -11,7 +11,7 @@ import (
 )
 
 // Disk stores the state of a [Chain]: files that can be appended to, and replaced atomically.
-type Disk = wal.Disk
+type Disk wal.Disk
 
 // The files. The log contains all events in order; a tip record commits everything before it. The
 // second file is a snapshot of the coins at an earlier tip, from which a restart continues. Losing

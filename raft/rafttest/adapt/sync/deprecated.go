@@ -11,10 +11,10 @@ type (
 	Cond      = moved.Cond
 	Locker    = moved.Locker
 	Map       = moved.Map
-	Mutex     = moved.Mutex
+	Mutex     struct{ moved.Mutex }
 	Once      = moved.Once
 	Pool      = moved.Pool
-	RWMutex   = moved.RWMutex
+	RWMutex   struct{ moved.RWMutex }
 	WaitGroup = moved.WaitGroup
 )
 

@@ -5,16 +5,17 @@ package labrpc
 
 import (
 	moved "6.824/labrpc/labtest/standin/own/labrpc"
+	"6.824/raft/rafttest/adapt/own"
 )
 
 type (
-	Network   = moved.Network
+	Network   = own.Network
 	ClientEnd = moved.ClientEnd
 	Server    = moved.Server
 	Service   = moved.Service
 )
 
-func MakeNetwork() *Network { return moved.MakeNetwork() }
+func MakeNetwork() *Network { return own.MakeNetwork() }
 
 func MakeServer() *Server { return moved.MakeServer() }
 

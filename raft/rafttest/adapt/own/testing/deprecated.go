@@ -5,14 +5,15 @@ package testing
 
 import (
 	moved "6.824/labrpc/labtest/standin/own/testing"
+	"6.824/raft/rafttest/adapt/own"
 )
 
 type (
-	T  = moved.T
+	T  = own.T
 	B  = moved.B
 	F  = moved.F
 	M  = moved.M
-	TB = moved.TB
+	TB moved.TB
 )
 
 func Short() bool { return moved.Short() }
