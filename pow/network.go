@@ -13,7 +13,7 @@ import (
 // mistakes, not lies.
 type NetworkID uint32
 
-// ErrOtherNetwork refuses a reply with another [NetworkID]. The peer is retried and not banned: its
+// ErrOtherNetwork refuses a reply with another [NetworkID]. The peer is retried, not banned: its
 // address may lead to the right node again soon.
 var ErrOtherNetwork = &consensus.Rule{Name: "other-network", Class: consensus.Policy,
 	Doc: "peers have the same genesis, rules and limits on messages"}

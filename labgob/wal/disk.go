@@ -56,7 +56,7 @@ func Read(d Disk, file string) ([]byte, error) {
 	if _, is := d.(Fallible); is || ok {
 		return log, CheckRead(d, file, log, 0)
 	}
-	for _, probe := range [][]byte{{}, {0}} { // some disks have no empty files; a zero is cut later
+	for _, probe := range [][]byte{{}, {0}} { // some disks have no empty files; zeros are cut
 		if err := errors.Join(d.Append(file, probe), d.Sync()); err != nil {
 			return nil, fmt.Errorf("creating %s: %w", file, err)
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // storeVersion is the version of both files. Their first record has the hash of genesis, the
-// version (2 bytes, little-endian) and the [consensus.Params.Rules], one on a line. In version 1 it
+// version (2 bytes, little-endian) and the [consensus.Params.Rules], one per line. In version 1 it
 // has only the hash, and the framing is wal.Ledger1.
 const storeVersion = 2
 

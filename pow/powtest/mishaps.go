@@ -133,7 +133,8 @@ func hugePayment(n *network) {
 	if err := errors.Join(n.wallet(0).Sign(t), n.SubmitTx(0, t)); !errors.Is(err,
 		ledger.ErrPoolSize) {
 		n.Violate("a payment that can't confirm is refused", "",
-			"Submit returns %v for %d bytes; a block has %d", err, t.Size(), n.Params.MaxBlockBytes)
+			"Submit returns %v for %d bytes; blocks have %d", err, t.Size(),
+			n.Params.MaxBlockBytes)
 	}
 }
 

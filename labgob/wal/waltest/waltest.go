@@ -12,7 +12,7 @@ import (
 // Check damages a whole log in many ways, and passes each result to open, which returns the number
 // of records that it has recovered. s describes the log.
 //
-// Every flipped bit, and every zeroed record before the last, must be a [wal.CorruptError] with the
+// Each flipped bit, and each zeroed record before the last, must be a [wal.CorruptError] with the
 // offset of its record. Every truncation, with and without zeros after it, must keep exactly the
 // whole records.
 func Check(t testing.TB, s wal.Scanner, log []byte, open func(log []byte) (int, error)) {

@@ -5,6 +5,7 @@ package labrpc
 
 import (
 	moved "6.824/labrpc/labtest/standin/own/labrpc"
+	//lint:ignore SA1019 The deprecated packages share their types.
 	"6.824/raft/rafttest/adapt/own"
 )
 

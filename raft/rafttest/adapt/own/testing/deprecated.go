@@ -5,6 +5,7 @@ package testing
 
 import (
 	moved "6.824/labrpc/labtest/standin/own/testing"
+	//lint:ignore SA1019 The deprecated packages share their types.
 	"6.824/raft/rafttest/adapt/own"
 )
 
