@@ -3,8 +3,10 @@ package agreetest
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"reflect"
+	"sync/atomic"
 	"time"
 
 	"6.824/labrpc"
@@ -27,7 +29,11 @@ type Cluster struct {
 	history *sim.History // nil in a scenario that must break
 	clients int
 
-	operations int // see Protocol
+	operations int          // see Protocol
+	completed  atomic.Int64 // operations of its clients
+
+	cluster   string   // its name, if the scenario needs Named
+	strangers *Cluster // another one, then
 }
 
 func newCluster(w *sim.World, s *labtest.Suite, p Protocol, im Implementation, n int,
@@ -43,17 +49,38 @@ func newCluster(w *sim.World, s *labtest.Suite, p Protocol, im Implementation, n
 	if p.Watch != nil {
 		p.Watch(c)
 	}
+	if p.named {
+		c.meetStrangers()
+	}
+	c.start(func(*Peer) {})
+	return c
+}
+
+// start starts the replicas, each after adjust has seen what it is made from.
+func (c *Cluster) start(adjust func(*Peer)) {
 	for id, name := range c.Replicas {
-		w.AddMachine(name, func(process *sim.Process) (stop func()) {
-			stop, err := im.Start(Peer{Config: c.machine(process, step.ID(id)), Replicas: n,
-				Process: process, tally: &c.Tally})
-			if err != nil && process.Alive() && !errors.Is(err, disk.ErrDisk) {
-				w.Violate("a replica starts from what it has written", "", "%s: %v", name, err)
+		format := c.cluster != ""
+		c.AddMachine(name, func(process *sim.Process) (stop func()) {
+			peer := c.peer(process, step.ID(id))
+			adjust(&peer)
+			var err error
+			if format {
+				err = step.Format(peer.Disk, c.cluster, peer.ID, len(c.Replicas))
+				format = err != nil
+			}
+			if err == nil {
+				stop, err = c.im.Start(peer)
+			}
+			if err != nil && process.Alive() && !errors.Is(err, disk.ErrDisk) &&
+				!c.mayRefuse(name, err) {
+				c.Violate("a replica starts from what it has written", "", "%s: %v", name, err)
+			}
+			if err != nil {
+				serveNothing(process)
 			}
 			return stop
 		}).Start()
 	}
-	return c
 }
 
 // machine connects a participant to its machine.
@@ -62,7 +89,9 @@ func (c *Cluster) machine(p *sim.Process, id step.ID) step.Config {
 	twins := map[step.ID]*labrpc.ClientEnd{}
 	methods := map[reflect.Type]string{} // by type of message
 	return step.Config{
-		ID: id, Host: p, Disk: p.Open(),
+		Cluster: c.cluster,
+		Logger:  slog.New(slog.DiscardHandler),
+		ID:      id, Host: p, Disk: p.Open(),
 		Observe: func(event any) { p.Report(reflect.TypeOf(event).Name(), event) },
 		Send: func(to step.ID, message any) {
 			if ends[to] == nil {
@@ -70,7 +99,7 @@ func (c *Cluster) machine(p *sim.Process, id step.ID) step.Config {
 			}
 			t := reflect.TypeOf(message).Elem()
 			method, known := methods[t]
-			if !known { // all messages of a type go to replicas, or all to clients
+			if !known || c.cluster != "" { // only envelopes go to both replicas and clients
 				service := "Replica"
 				if int(to) >= len(c.Replicas) {
 					service = "Client"

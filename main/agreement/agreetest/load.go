@@ -19,13 +19,15 @@ type client struct {
 	number int
 	name   string
 	writes int
+
+	started chan struct{} // receives after each start
 }
 
 // client starts a client on a machine of its own, which never fails.
 func (c *Cluster) client(number int) *client {
 	k := &client{c: c, number: number, name: fmt.Sprintf("client/%d", number)}
 	n := len(c.Replicas)
-	started := make(chan struct{})
+	k.started = make(chan struct{}, 1)
 	c.AddMachine(k.name, func(p *sim.Process) (stop func()) {
 		id := step.ID(n + number)
 		cfg := service.ClientConfig{ID: id, Replicas: n, Need: 1,
@@ -39,10 +41,10 @@ func (c *Cluster) client(number int) *client {
 			panic(err) // a client has no disk that could hold anything else
 		}
 		p.Serve(k.Client)
-		close(started)
+		k.started <- struct{}{}
 		return k.Close
 	}).Start()
-	<-started
+	<-k.started
 	return k
 }
 
@@ -57,6 +59,7 @@ func (k *client) do(op service.Op) {
 	value, ok := k.Do(op)
 	k.c.ExitIfOver()
 	if ok {
+		k.c.completed.Add(1)
 		returned(value)
 	}
 }
@@ -145,6 +148,9 @@ func (c *Cluster) player() func(*sim.Actor, sim.Operation) {
 		number := 0
 		if _, err := fmt.Sscanf(name, "client/%d", &number); err != nil {
 			c.Violate("the case makes sense", "", "Clients are called client/N, not %q.", name)
+		}
+		if c.strangers != nil && number >= firstStranger {
+			return c.strangers.client(number)
 		}
 		return c.client(number)
 	}

@@ -29,6 +29,8 @@ func common() []Scenario {
 		under("TestPauses", "replicas stand still, and clocks are wrong", "pauses", "clock-skew"),
 		{Name: "TestSwarm", Doc: "a random mix of all faults, in clusters of all sizes", Seeds: 20,
 			Replicas: AnySize, Run: func(c *Cluster) { c.Endure(5 * time.Second) }},
+		operatorSwarm,
+		clientRestarts,
 		{Name: "TestStalls", Doc: "goroutines stall between their critical sections",
 			Stalls: sim.LongStalls, Run: func(c *Cluster) {
 				const span = 5 * time.Second

@@ -8,6 +8,7 @@ package agreetest
 
 import (
 	"cmp"
+	"slices"
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
@@ -43,6 +44,11 @@ type Protocol struct {
 	Sizes []int
 	// Scenarios are those that only this protocol has.
 	Scenarios []Scenario
+	// Quorum returns how many of n replicas make progress. If it is nil, there are no scenarios
+	// for [AnyQuorum].
+	Quorum func(n int) int
+
+	named bool // the scenario at hand needs Named
 }
 
 // Scenario runs on a cluster.
@@ -71,7 +77,7 @@ const AnySize = -1
 // Suite returns the common scenarios and the protocol's own for an implementation.
 func (p Protocol) Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite(p.Name, []labtest.Ability{labtest.Machines}, opts...)
-	for _, sc := range append(common(), p.Scenarios...) {
+	for _, sc := range slices.Concat(common(), p.quorumScenarios(), p.Scenarios) {
 		s.Add(sc.scenario(s, p, im))
 	}
 	return s
@@ -82,6 +88,7 @@ func (sc Scenario) scenario(s *labtest.Suite, p Protocol, im Implementation) lab
 	if sc.Watch != nil {
 		p.Watch = sc.Watch
 	}
+	p.named = slices.Contains(sc.Needs, Named)
 	if sc.Seeds == 0 {
 		sc.Seeds = 5
 	}

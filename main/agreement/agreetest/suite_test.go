@@ -16,9 +16,13 @@ import (
 
 // solo is the simplest protocol: replica 0 decides everything alone, and writes it down.
 type solo struct {
-	step.Config
+	Peer
 	registers *service.Registers
 	forgetful bool // a bug: it writes nothing
+}
+
+func (s *solo) Membership() step.Membership {
+	return step.Membership{Replicas: s.Replicas, Protocol: "solo"}
 }
 
 func (s *solo) Deadline() time.Duration { return loop.Never }
@@ -41,10 +45,12 @@ type Replica struct{ *step.Node[service.Request] }
 
 func (r Replica) Request(q *service.Request) { r.Receive(q.Client, q) }
 
+func (r Replica) Envelope(e *step.Envelope) { r.Open(e, r) }
+
 func soloSuite(forgetful bool) *labtest.Suite {
 	start := func(p Peer) (stop func(), err error) {
 		node, err := step.Start(p.Config, func(log []service.Request) step.Core[service.Request] {
-			s := &solo{p.Config, service.NewRegisters(), forgetful}
+			s := &solo{p, service.NewRegisters(), forgetful}
 			for _, q := range log {
 				s.registers.Apply(q)
 			}
@@ -54,7 +60,7 @@ func soloSuite(forgetful bool) *labtest.Suite {
 	}
 	trusts := func(int) int { return 1 } // which is wrong
 	p := Protocol{Name: "solo", Sizes: []int{3, 1}, Scenarios: Liars(trusts, nil)}
-	return p.Suite(Implementation{Start: start}, labtest.Strict())
+	return p.Suite(Implementation{Start: start}, labtest.Strict(), labtest.Can(Named))
 }
 
 func TestAgreement(t *testing.T)    { soloSuite(false).Test(t) }
@@ -63,6 +69,9 @@ func TestPartitions(t *testing.T)   { soloSuite(false).Test(t) }
 func TestCrashes(t *testing.T)      { soloSuite(false).Test(t) }
 func TestPauses(t *testing.T)       { soloSuite(false).Test(t) }
 func TestSwarm(t *testing.T)        { soloSuite(false).Test(t) }
+
+func TestClientRestarts(t *testing.T) { soloSuite(false).Test(t) }
+func TestOperatorSwarm(t *testing.T)  { soloSuite(false).Test(t) }
 
 func TestStalls(t *testing.T) { soloSuite(false).Test(t) }
 

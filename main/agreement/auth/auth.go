@@ -56,6 +56,12 @@ func secret(seed uint64, a, b int) []byte {
 // ID returns the participant that the private key belongs to.
 func (k *Keys) ID() step.ID { return k.id }
 
+// Fingerprint tells the keys of one cluster from those of another.
+func (k *Keys) Fingerprint() Digest {
+	first, _ := k.public[0].Bytes() // NewKeys makes valid keys
+	return sha256.Sum256(first)
+}
+
 // Sign returns the participant's signature of a digest.
 func (k *Keys) Sign(d Digest) []byte {
 	k.Tally.Signed.Add(1)

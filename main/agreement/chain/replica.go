@@ -1,6 +1,7 @@
 package chain
 
 import (
+	"fmt"
 	"time"
 
 	"6.824/main/agreement/service"
@@ -15,6 +16,9 @@ type Replica[R any] struct{ *step.Node[R] }
 // same for all replicas; the machine's own clock is set by it once per period.
 func Start[R any](machine step.Config, period time.Duration, clock func() time.Duration,
 	boot func(written []R) step.Core[R]) (Replica[R], error) {
+	if period <= 0 {
+		return Replica[R]{}, fmt.Errorf("a slot or epoch of %v: it must be positive", period)
+	}
 	node, err := step.Start(machine, func(written []R) step.Core[R] {
 		return step.Synchronized(boot(written), clock, period)
 	})

@@ -35,8 +35,11 @@ func (s *Server) follows(b Ballot) bool {
 
 // valid reports whether a ballot is one that somebody may use.
 func (s *Server) valid(b Ballot) bool {
-	return b.Round > 0 && b.Proposer >= 0 && int(b.Proposer) < s.Servers
+	return b.Round > 0 && s.member(b.Proposer)
 }
+
+// member reports whether id is one of the servers. Nobody else has a vote.
+func (s *Server) member(id step.ID) bool { return id >= 0 && int(id) < s.Servers }
 
 // promise makes the acceptor ignore all ballots below b. It may do so unasked.
 func (s *Server) promise(b Ballot) {

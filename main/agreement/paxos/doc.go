@@ -34,6 +34,9 @@
 // is back. But if one disk too many forgets, two values can be chosen in one slot: a majority that
 // has promised something must not turn into one that has not. Servers that lie can do the same.
 //
+// A connected majority decides whatever the links of the others do: a leader that no majority
+// answers resigns, and servers pass requests on to a leader that the client can't reach.
+//
 // # Left out
 //
 // Changes of the set of servers (§3 has a way, by α), leaders that stay although somebody can't

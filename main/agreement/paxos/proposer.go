@@ -19,6 +19,7 @@ func (s *Server) begin() {
 	s.ballot = s.promised.Next(s.ID)
 	s.promise(s.ballot)
 	s.phase, s.promises, s.highest = 1, quorum.Set{}, map[int]Vote{}
+	s.began = s.now
 	s.out.Report(Began{s.ballot})
 	s.out.Broadcast(s.Servers, &Prepare{s.ballot, s.chosen})
 	s.wait()
@@ -35,6 +36,9 @@ func (s *Server) refused(m *Refused) {
 
 // countPromise ends phase 1 when a majority of the acceptors has promised the ballot.
 func (s *Server) countPromise(m *Promise) {
+	if !s.member(m.From) {
+		return
+	}
 	if s.phase != 1 || m.Ballot != s.ballot || s.ballot != s.promised || !s.promises.Add(m.From) {
 		return
 	}
@@ -56,6 +60,8 @@ func (s *Server) countPromise(m *Promise) {
 // been chosen, get a no-op (§3).
 func (s *Server) lead() {
 	s.phase, s.next, s.recent, s.accepted = 2, s.chosen, s.chosen, map[int]quorum.Set{}
+	// Phase 1 has shown how long a round trip takes.
+	s.heard, s.contact, s.patience = quorum.Of(s.ID), s.now, 4*s.Timeout+2*(s.now-s.began)
 	s.out.Report(Leads{s.ballot})
 	for _, slot := range slices.Sorted(maps.Keys(s.highest)) {
 		if slot-s.next >= s.Alpha {
@@ -80,15 +86,18 @@ func (s *Server) propose(value service.Request) {
 	s.out.Broadcast(s.Servers, &Accept{s.ballot, s.next, value, s.chosen})
 	s.next++
 	if known, ok := s.open[value.Client]; ok && known.N == value.N {
-		s.open[value.Client] = asked{value, s.ballot}
+		s.open[value.Client] = asked{value, s.ballot, s.now}
 	}
 }
 
 // countVotes counts an acceptor's votes in the slots from first to before end. A value is chosen
 // when a majority of the acceptors has accepted it (§2.2).
 func (s *Server) countVotes(from step.ID, b Ballot, first, end int) {
-	if b != s.ballot || !s.leads() {
+	if b != s.ballot || !s.leads() || !s.member(from) {
 		return
+	}
+	if s.heard.Add(from) && s.heard.Len() >= quorum.Majority(s.Servers) {
+		s.heard, s.contact = quorum.Of(s.ID), s.now
 	}
 	for slot := max(first, s.chosen); slot < min(end, s.next); slot++ {
 		acceptors := s.accepted[slot]
@@ -108,11 +117,18 @@ func (s *Server) beat() {
 	s.deadline = s.now + s.Timeout/4
 }
 
+// resign ends the leadership of a server that no majority answers. Its heartbeats may still
+// arrive, and would keep the others from taking over. It waits longer than they do.
+func (s *Server) resign() {
+	s.phase, s.attempts = 0, max(s.attempts, 2)
+	s.wait()
+}
+
 // catchUp sends a server what it has missed, as its answer to a heartbeat shows. What is due and
 // has not arrived was lost, or the server was down or cut off.
 func (s *Server) catchUp(m *HeartbeatReply) {
 	const burst = 50 // slots at a time
-	if m.Ballot != s.ballot || !s.leads() {
+	if m.Ballot != s.ballot || !s.leads() || !s.member(m.From) {
 		return
 	}
 	s.attempts = 0
@@ -138,12 +154,15 @@ func (s *Server) request(q service.Request) {
 	if int(q.Client) < s.Servers || q.Noop() {
 		return // it is no client's
 	}
-	if value, executed := s.registers.Answered(q.Client, q.N); executed {
-		s.reply(q, value)
+	if _, executed := s.registers.Answered(q.Client, q.N); executed {
+		if value, ok := s.registers.Apply(q); ok {
+			s.reply(q, value)
+		}
 		return
 	}
 	known := s.open[q.Client]
-	if q.N < known.N || q.N == known.N && known.in == s.promised {
+	lost := s.leader() != s.ID && s.now >= known.at+s.Timeout // on its way to the leader
+	if q.N < known.N || q.N == known.N && known.in == s.promised && !lost {
 		return
 	}
 	s.open[q.Client] = asked{Request: q}
@@ -151,7 +170,7 @@ func (s *Server) request(q service.Request) {
 	case s.leads() && s.next < s.chosen+s.Alpha:
 		s.propose(q)
 	case s.leader() != s.ID:
-		s.open[q.Client] = asked{q, s.promised}
+		s.open[q.Client] = asked{q, s.promised, s.now}
 		s.out.Send(s.leader(), &q)
 	}
 }

@@ -1,6 +1,8 @@
 package paxos
 
 import (
+	"fmt"
+
 	"6.824/main/agreement/service"
 	"6.824/main/agreement/step"
 )
@@ -28,3 +30,11 @@ func (r Replica) Promise(m *Promise)               { r.Receive(m.From, m) }
 func (r Replica) Accepted(m *Accepted)             { r.Receive(m.From, m) }
 func (r Replica) HeartbeatReply(m *HeartbeatReply) { r.Receive(m.From, m) }
 func (r Replica) Refused(m *Refused)               { r.Receive(m.Promised.Proposer, m) }
+
+// Envelope takes any message of a named cluster.
+func (r Replica) Envelope(e *step.Envelope) { r.Open(e, r) }
+
+// Membership implements [step.Member].
+func (s *Server) Membership() step.Membership {
+	return step.Membership{Replicas: s.Servers, Protocol: fmt.Sprint("paxos, Alpha ", s.Alpha)}
+}

@@ -296,3 +296,11 @@ func distort(r *rand.Rand, v reflect.Value) {
 		v.SetInt(int64(odd))
 	}
 }
+
+func TestPatienceDoesNotOverflow(t *testing.T) {
+	r := newCores(4).replicas[0]
+	for range 70 {
+		r.suspect(r.view + 1)
+	}
+	require.Equal(t, r.Timeout<<maxDoublings, r.patience)
+}

@@ -1,6 +1,7 @@
 package pbft
 
 import (
+	"fmt"
 	"time"
 
 	"6.824/main/agreement/auth"
@@ -18,7 +19,7 @@ type Config struct {
 	// 2K. 0 means 32.
 	Interval uint64
 	// Timeout is how long a backup waits for the execution of a request before it suspects the
-	// primary. It doubles with each view change (§4.5.2). 0 means 200 ms.
+	// primary. It doubles with each view change (§4.5.2), at most ten times. 0 means 200 ms.
 	Timeout time.Duration
 }
 
@@ -36,6 +37,13 @@ type Replica struct{ node *step.Node[Record] }
 // Start starts a replica from what earlier incarnations have written to the machine's disk.
 func Start(machine step.Config, cfg Config) (*Replica, error) {
 	cfg.ID = machine.ID
+	members := step.Membership{Replicas: cfg.Replicas, Protocol: "pbft"}
+	if err := members.Check(cfg.ID); err != nil {
+		return nil, err // before records are replayed with it
+	}
+	if cfg.Keys == nil || cfg.Keys.ID() != cfg.ID {
+		return nil, fmt.Errorf("%w: replica %d lacks its own keys", step.ErrIdentity, cfg.ID)
+	}
 	node, err := step.Start(machine,
 		func(written []Record) step.Core[Record] { return newReplica(cfg, written) })
 	if err != nil {
@@ -46,6 +54,9 @@ func Start(machine step.Config, cfg Config) (*Replica, error) {
 
 // Close stops the replica as a crash would.
 func (r *Replica) Close() { r.node.Close() }
+
+// Err returns why the replica has stopped by itself: see [step.Node.Err].
+func (r *Replica) Err() error { return r.node.Err() }
 
 // Request takes a client's request.
 func (r *Replica) Request(m *service.Request) { r.node.Receive(m.Client, m) }
@@ -58,3 +69,12 @@ func (r *Replica) ViewChange(m *ViewChange) { r.node.Receive(m.From, m) }
 func (r *Replica) NewView(m *NewView)       { r.node.Receive(m.From, m) }
 func (r *Replica) Status(m *Status)         { r.node.Receive(m.From, m) }
 func (r *Replica) State(m *State)           { r.node.Receive(0, m) }
+
+// Envelope takes any message of a named cluster.
+func (r *Replica) Envelope(e *step.Envelope) { r.node.Open(e, r) }
+
+// Membership implements [step.Member].
+func (r *replica) Membership() step.Membership {
+	return step.Membership{Replicas: r.Replicas, Byzantine: true,
+		Protocol: fmt.Sprintf("pbft, Interval %d, keys %v", r.Interval, r.Keys.Fingerprint())}
+}

@@ -10,7 +10,8 @@ import (
 )
 
 // suite tests the reference.
-var suite = pbfttest.Suite(pbfttest.Reference, labtest.Strict())
+var suite = pbfttest.Suite(pbfttest.Reference, labtest.Strict(),
+	labtest.Can(agreetest.AnyQuorum, agreetest.Named))
 
 func TestAgreement(t *testing.T)        { suite.Test(t) }
 func TestLostMessages(t *testing.T)     { suite.Test(t) }
@@ -35,6 +36,13 @@ func TestFastReadsBlocked(t *testing.T) { suite.Test(t) }
 
 func TestCampaigns(t *testing.T)      { suite.Test(t) }
 func TestOneLiarTooMany(t *testing.T) { suite.Test(t) }
+
+func TestOneWay(t *testing.T)             { suite.Test(t) }
+func TestQuorumSwarm(t *testing.T)        { suite.Test(t) }
+func TestOperatorSwarm(t *testing.T)      { suite.Test(t) }
+func TestClientRestarts(t *testing.T)     { suite.Test(t) }
+func TestLoneSuspect(t *testing.T)        { suite.Test(t) }
+func TestUnprovenCheckpoint(t *testing.T) { suite.Test(t) }
 
 func TestStalls(t *testing.T) { suite.Test(t) }
 

@@ -8,12 +8,16 @@ import (
 	"6.824/main/agreement/step"
 )
 
+// maxDoublings bounds the timeout. A replica that joins view changes but executes nothing would
+// otherwise double it until it overflows.
+const maxDoublings = 10
+
 // suspect leaves the present view, and votes for a later one (§4.4). Each time the replica gets
 // more patient (§4.5.2).
 func (r *replica) suspect(view uint64) {
 	r.write(Record{Left: view})
 	r.out.Report(Suspected{view})
-	r.patience *= 2
+	r.patience = min(2*r.patience, r.Timeout<<maxDoublings)
 	r.suspicion = loop.Never
 	r.progress()
 	r.broadcast(r.changes[r.ID])
@@ -29,11 +33,11 @@ func (r *replica) viewChange(m *ViewChange) {
 	}
 }
 
-// valid reports whether a view-change message makes sense.
+// valid reports whether a view-change message makes sense. That must depend on nothing but the
+// message: what the primary accepts goes into its new-view message, which all must accept.
 func (r *replica) valid(m *ViewChange) bool {
 	h := m.Stable.Seq
-	known := h == r.stable.Seq && m.Stable.Digest == r.stable.Digest
-	return (known || r.proven(m.Stable)) &&
+	return r.proven(m.Stable) &&
 		!slices.ContainsFunc(m.Claims, func(c Claim) bool {
 			return c.Seq <= h || c.Seq > h+2*r.Interval || c.View >= m.View ||
 				c.Prepared && c.PreparedIn > c.View || c.Digest != auth.DigestOf(&c.Request)

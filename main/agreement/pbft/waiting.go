@@ -46,11 +46,16 @@ func (r *replica) request(q *service.Request) {
 
 // watch starts the timer of a backup if it waits for a request (§4.4). It is for the oldest one,
 // so a primary can't let one client wait for ever while it serves others.
+//
+// Unlike in the paper, the primary has a timer too, a longer one. Backups that have left the view
+// no longer repeat their votes, and without the primary they may be too few to end it.
 func (r *replica) watch() {
 	switch {
 	case !r.active: // then the timer is for the next view: see tally
-	case r.leads() || len(r.waiting) == 0:
+	case len(r.waiting) == 0:
 		r.suspicion = loop.Never
+	case r.leads():
+		r.suspicion = r.now + 4*r.patience
 	default:
 		r.suspicion = r.now + r.patience
 	}

@@ -24,7 +24,7 @@ func Byzantine(n int) int { return (n+ByzantineFaults(n))/2 + 1 }
 func ByzantineFaults(n int) int { return (n - 1) / 3 }
 
 // Max is the largest number of replicas that a [Set] can hold.
-const Max = 64
+const Max = step.MaxReplicas
 
 // A Set is a set of replicas, such as those that have voted for something. A replica that votes
 // twice counts once. The zero Set is empty.

@@ -30,7 +30,7 @@ func (o Op) String() string {
 	return fmt.Sprintf("write %s=%q", o.Key, o.Value)
 }
 
-// Request is a client's operation. A client has one at a time; they are numbered from 1. The zero
+// Request is a client's operation. A client has one at a time; their numbers increase. The zero
 // Request is no operation: protocols fill gaps with it.
 type Request struct {
 	Client step.ID

@@ -17,6 +17,8 @@ type core struct {
 	ledger  *chain.Ledger
 	changes map[step.ID]Change
 
+	lotteries map[int]Lottery // its own, by round
+
 	slot     int           // the latest one that has begun
 	deadline time.Duration // when the next slot begins, or it is time to vote
 	proposed int           // the slot of its latest block
@@ -26,6 +28,7 @@ type core struct {
 
 // New returns a validator that has written these records.
 func New(cfg Config, written []Record) step.Core[Record] {
+	cfg.Genesis = withDefaults(cfg.Genesis)
 	genesis := &Block{}
 	root := &node{Block: genesis, id: genesis.Digest(), state: state{validators: cfg.Genesis}}
 	root.state.finalized.Block, root.state.justified.Block = root.id, root.id
@@ -34,7 +37,7 @@ func New(cfg Config, written []Record) step.Core[Record] {
 		Config: cfg, tree: newTree(root, cfg.Trusted),
 		pool:    pool{map[step.ID][]Vote{}, map[step.ID]Evidence{}},
 		ledger:  chain.NewLedger(cfg.ID, len(cfg.Genesis), cfg.Keys),
-		changes: map[step.ID]Change{},
+		changes: map[step.ID]Change{}, lotteries: map[int]Lottery{0: cfg.Lottery},
 	}
 	var done step.Output[Record] // it has all happened before
 	for _, r := range written {
@@ -105,12 +108,9 @@ func (c *core) propose(out *step.Output[Record]) {
 	if s.leader(c.slot) != c.ID || c.slot <= max(c.proposed, c.head.Slot) {
 		return
 	}
-	reveal, ok := c.Lottery.draw(&s.validators[c.ID])
-	if !ok {
-		return
-	}
-	b := &Block{Slot: c.slot, Parent: c.head.id, Proposer: c.ID, Reveal: reveal,
-		Requests: c.ledger.Next(c.head.requests(c.final))}
+	reveal, renewal := c.draw(&s.validators[c.ID])
+	b := &Block{Slot: c.slot, Parent: c.head.id, Proposer: c.ID, Reveal: reveal, Renewal: renewal,
+		Uncles: c.uncles(c.slot), Requests: c.ledger.Next(c.head.requests(c.final))}
 	for id := range s.validators {
 		id := step.ID(id)
 		if v, ok := c.find(id, s.link); ok && c.slot%SlotsPerEpoch > 0 && !s.voted.Has(id) {
@@ -118,10 +118,9 @@ func (c *core) propose(out *step.Output[Record]) {
 		}
 		if e, ok := c.guilty[id]; ok && s.validators[id].punishable(s.finals) {
 			b.Evidence = append(b.Evidence, e)
-		} else if change, ok := c.changes[id]; ok && change.possible(s.validators) {
-			b.Changes = append(b.Changes, change)
 		}
 	}
+	b.Changes = c.admit(s.validators, b.Evidence)
 	id := b.Digest()
 	b.Signature = c.Keys.Sign(id)
 	c.accept(b, id, out)
@@ -133,7 +132,9 @@ func (c *core) propose(out *step.Output[Record]) {
 func (c *core) vote(out *step.Output[Record]) {
 	s := c.now()
 	v := &s.validators[c.ID]
-	if !allowed(c.last, s.link) || !v.forward(s.targetDynasty) && !v.rear(s.targetDynasty) {
+	counts := v.forward(s.targetDynasty) || v.rear(s.targetDynasty)
+	joins := v.Start > s.targetDynasty && c.changes[c.ID].Deposit > 0 // it shows that it is up
+	if !allowed(c.last, s.link) || !counts && !joins {
 		return
 	}
 	c.last = s.link
@@ -158,19 +159,9 @@ func (c *core) genuine(v Vote) bool {
 		(c.seen(v) || c.Keys.Verify(v.Validator, auth.DigestOf(v.Link), v.Signature))
 }
 
-// change takes a validator's wish to join or leave, and passes it on.
-func (c *core) change(m Change, out *step.Output[Record]) {
-	if old, known := c.changes[m.Validator]; known && old.Deposit == m.Deposit ||
-		!m.possible(c.head.state.validators) || !m.genuine(c.Keys) {
-		return
-	}
-	c.changes[m.Validator] = m
-	out.SendOthers(len(c.Genesis), c.ID, &m)
-}
-
 // moved reports a new head, and executes what it has finalized.
 func (c *core) moved(out *step.Output[Record]) {
-	out.Report(Head{c.head.id, c.head.state.justified})
+	out.Report(Head{c.head.id, c.justified()})
 	path := c.finalize()
 	if len(path) == 0 {
 		return

@@ -113,3 +113,38 @@ func TestHostileMessages(t *testing.T) {
 	require.Empty(t, c.guilty, "two votes with increasing targets are fine")
 	require.Less(t, c.Deadline(), 10*time.Second+1)
 }
+
+// A block is refused unless its uncles prove what they must, and its renewal is due.
+func TestUnclesAndRenewalsAreChecked(t *testing.T) {
+	keys := auth.NewKeys(1, 1)[0]
+	l := NewLottery(keys)
+	c := New(Config{Keys: keys, Genesis: []Validator{NewValidator(1, l)}}, nil).(*core)
+	c.slot = 20
+	signed := func(b Block) *Block {
+		b.Signature = keys.Sign(b.Digest())
+		return &b
+	}
+	root := c.final.id
+	link := Link{Checkpoint{0, root}, Checkpoint{1, root}}
+	first := signed(Block{Slot: 5, Parent: root, Reveal: l[1]})
+	second := signed(Block{Slot: 6, Parent: first.Digest(), Reveal: l[2],
+		Votes: []Vote{{0, link, keys.Sign(auth.DigestOf(link))}}})
+	offer := func(b Block) *node {
+		b.Parent, b.Reveal = root, l[1]
+		c.accept(signed(b), b.Digest(), &step.Output[Record]{})
+		return c.nodes[b.Digest()]
+	}
+	n := offer(Block{Slot: 9, Uncles: []*Block{first, second}})
+	require.Equal(t, link.Target, n.state.justified)
+	unsigned := *second
+	unsigned.Signature = nil
+	for why, b := range map[string]Block{
+		"a gap":          {Slot: 9, Uncles: []*Block{second}},
+		"out of order":   {Slot: 9, Uncles: []*Block{first, first, second}},
+		"no signature":   {Slot: 9, Uncles: []*Block{first, &unsigned}},
+		"the same epoch": {Slot: 7, Uncles: []*Block{first, second}},
+		"early renewal":  {Slot: 9, Renewal: &l[0]},
+	} {
+		require.Nil(t, offer(b), why)
+	}
+}

@@ -26,14 +26,17 @@
 //   - state.go: what a chain says about itself: who has voted, what is justified and final (§2)
 //   - tree.go: the block tree and the fork choice rule (§2.2), and the trusted checkpoint that
 //     stops long-range revisions (§4.1)
+//   - uncles.go: how a chain learns that another branch has justified one of its checkpoints
 //   - slashing.go: the two commandments, and the pool of evidence (§2, Fig. 2)
-//   - validators.go: how validators join and leave: dynasties (§3)
+//   - validators.go, change.go: how validators join and leave: dynasties (§3)
 //   - lottery.go: who leads a slot, and why nobody can steer that
 //   - core.go: what a validator does, and when
 //   - sync.go: how it gets blocks that it has missed
 //   - replica.go: the validator on the network
 //
 // # What is left out
+//
+// Payments: what a participant owns is fixed by the genesis. A pending change can't be withdrawn.
 //
 // Rewards, penalties for silence and the inactivity leak (§4.2), which would let half a network go
 // on alone and pay with safety for it. A leader that makes two blocks in a slot is not slashed:

@@ -14,6 +14,11 @@ type (
 		Block  *Block
 		Reason string
 	}
+	// Declined is a change of the validators that it will not put into a block.
+	Declined struct {
+		Change Change
+		Reason string
+	}
 	// Voted is a vote that it casts.
 	Voted struct{ Vote Vote }
 	// Justified is a link that has justified its target.

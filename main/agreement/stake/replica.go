@@ -1,6 +1,7 @@
 package stake
 
 import (
+	"fmt"
 	"time"
 
 	"6.824/main/agreement/auth"
@@ -37,3 +38,13 @@ func (r *Replica) Proposal(m *Proposal) { r.Receive(m.From, m) }
 func (r *Replica) Ballot(m *Ballot)     { r.Receive(m.From, m) }
 func (r *Replica) Fetch(m *Fetch)       { r.Receive(m.From, m) }
 func (r *Replica) Blocks(m *Blocks)     { r.Receive(m.From, m) }
+
+// Envelope takes any message of a named cluster.
+func (r *Replica) Envelope(e *step.Envelope) { r.Open(e, r) }
+
+// Membership implements [step.Member].
+func (c *core) Membership() step.Membership {
+	return step.Membership{Replicas: len(c.Genesis), Byzantine: true,
+		Protocol: fmt.Sprintf("stake, SlotTime %v, genesis %v, keys %v", c.SlotTime,
+			auth.DigestOf(c.Genesis), c.Keys.Fingerprint())}
+}

@@ -48,6 +48,8 @@ var (
 	errSlot     = errors.New("it is not after its parent")
 	errProposer = errors.New("its proposer does not lead this slot")
 	errLottery  = errors.New("it does not reveal its proposer's next number")
+	errRenewal  = errors.New("it renews its proposer's numbers at the wrong time")
+	errUncles   = errors.New("its uncles justify no checkpoint of its chain")
 	errVote     = errors.New("it has a vote for something else, or twice")
 	errEvidence = errors.New("it has evidence that proves nothing, or comes too late")
 	errChange   = errors.New("it has an impossible change of the validators")
@@ -74,8 +76,10 @@ func (s state) apply(b *Block, id auth.Digest) (state, error) {
 	if sha256.Sum256(b.Reveal[:]) != proposer.Number {
 		return s, errLottery
 	}
-	proposer.Number = b.Reveal
-	proposer.Drawn++
+	if b.Renewal != nil && !proposer.renews() {
+		return s, errRenewal
+	}
+	proposer.use(b)
 	s.randomness = mix(s.randomness, b.Reveal)
 
 	for _, e := range b.Evidence {
@@ -85,7 +89,7 @@ func (s state) apply(b *Block, id auth.Digest) (state, error) {
 		s.validators[e.A.Validator].Slashed = true
 	}
 	for _, c := range b.Changes {
-		if !c.possible(s.validators) {
+		if c.check(s.validators) != nil {
 			return s, errChange
 		}
 		c.apply(&s.validators[c.Validator], s.dynasty)

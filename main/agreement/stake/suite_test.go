@@ -4,10 +4,12 @@ import (
 	"testing"
 
 	"6.824/labrpc/labtest"
+	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/stake/staketest"
 )
 
-var suite = staketest.Suite(staketest.Reference, labtest.Strict(), labtest.Seeds(3))
+var suite = staketest.Suite(staketest.Reference, labtest.Strict(), labtest.Seeds(3),
+	labtest.Can(agreetest.AnyQuorum, agreetest.Named))
 
 func TestAgreement(t *testing.T)       { suite.Test(t) }
 func TestLostMessages(t *testing.T)    { suite.Test(t) }
@@ -31,5 +33,14 @@ func TestLongRange(t *testing.T)       { suite.Test(t) }
 func TestGrinding(t *testing.T)        { suite.Test(t) }
 func TestBouncing(t *testing.T)        { suite.Test(t) }
 func TestCampaigns(t *testing.T)       { suite.Test(t) }
+
+func TestOneWay(t *testing.T)         { suite.Test(t) }
+func TestQuorumSwarm(t *testing.T)    { suite.Test(t) }
+func TestOperatorSwarm(t *testing.T)  { suite.Test(t) }
+func TestClientRestarts(t *testing.T) { suite.Test(t) }
+func TestWithheldVotes(t *testing.T)  { suite.Test(t) }
+func TestRenewal(t *testing.T)        { suite.Test(t) }
+func TestDeposits(t *testing.T)       { suite.Test(t) }
+func TestExodus(t *testing.T)         { suite.Test(t) }
 
 func TestStalls(t *testing.T) { suite.Test(t) }

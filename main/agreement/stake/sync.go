@@ -31,6 +31,10 @@ func (c *core) accept(b *Block, id auth.Digest, out *step.Output[Record]) {
 		return
 	}
 	s, err := parent.state.apply(b, id)
+	justifies := s.justified != parent.state.justified
+	if err == nil && len(b.Uncles) > 0 {
+		err = c.adopt(b, &s, out)
+	}
 	if err != nil {
 		out.Report(Refused{b, err.Error()})
 		return
@@ -45,7 +49,7 @@ func (c *core) accept(b *Block, id auth.Digest, out *step.Output[Record]) {
 	}
 	n, head := &node{Block: b, id: id, parent: parent, state: s}, c.head
 	c.add(n)
-	if s.justified != parent.state.justified && c.possible(n) {
+	if justifies && c.possible(n) {
 		out.Report(Justified{s.link, id, s.targetDynasty, s.validators})
 	}
 	if c.head != head {

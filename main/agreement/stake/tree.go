@@ -21,6 +21,10 @@ type tree struct {
 	nodes map[auth.Digest]*node
 	head  *node // of the chain that it follows
 	final *node // the latest finalized block; all before it are final, too
+	// justifier is the block whose votes have justified the highest checkpoint. The head's chain
+	// contains that checkpoint, but need not contain this block.
+	justifier *node
+	arrived   []*node // all blocks, in the order in which they were added
 	// trusted is a checkpoint that is known to be final from elsewhere. Without it, a newcomer
 	// could be shown another history by validators that have long got back their deposits, and
 	// have nothing to lose: a long-range revision (§4.1).
@@ -31,7 +35,8 @@ func newTree(root *node, trusted Checkpoint) tree {
 	if trusted == (Checkpoint{}) {
 		trusted.Block = root.id
 	}
-	return tree{map[auth.Digest]*node{root.id: root}, root, root, trusted}
+	return tree{nodes: map[auth.Digest]*node{root.id: root}, head: root, final: root,
+		justifier: root, trusted: trusted}
 }
 
 // extends reports whether n's chain contains b, which may be nil.
@@ -64,14 +69,13 @@ func (n *node) requests(b *node) iter.Seq[[]service.Request] {
 	}
 }
 
-// better is the fork choice rule: follow the chain with the justified checkpoint of the greatest
-// height (§2.2), and among those the longest chain. The first one wins a tie.
-func (n *node) better(than *node) bool {
-	if a, b := n.state.justified.Epoch, than.state.justified.Epoch; a != b {
-		return a > b
-	}
-	return n.state.height > than.state.height
-}
+// justified returns the justified checkpoint of the greatest height.
+func (t *tree) justified() Checkpoint { return t.justifier.state.justified }
+
+// eligible reports whether n's chain contains the highest justified checkpoint. It does not matter
+// which branch has the votes: or a minority could keep one block with votes to itself, and later
+// undo all that the majority has built on the same checkpoint.
+func (t *tree) eligible(n *node) bool { return n.extends(t.nodes[t.justified().Block]) }
 
 // possible reports whether n's chain contains what is final, and the trusted checkpoint if it has
 // got that far.
@@ -83,11 +87,21 @@ func (t *tree) possible(n *node) bool {
 	return n.extends(t.final)
 }
 
-// add adds a block, and follows its chain if that is better.
+// add adds a block and applies the fork choice rule: follow the chain that contains the justified
+// checkpoint of the greatest height (§2.2), and among those the longest. The head wins a tie.
 func (t *tree) add(n *node) {
-	t.nodes[n.id] = n
-	if n.better(t.head) && t.possible(n) {
-		t.head = n
+	t.nodes[n.id], t.arrived = n, append(t.arrived, n)
+	rivals := []*node{n}
+	if n.state.justified.Epoch > t.justified().Epoch && t.possible(n) {
+		t.justifier = n
+		if !t.eligible(t.head) {
+			t.head, rivals = n, t.arrived
+		}
+	}
+	for _, r := range rivals {
+		if r.state.height > t.head.state.height && t.eligible(r) && t.possible(r) {
+			t.head = r
+		}
 	}
 }
 

@@ -1,7 +1,9 @@
 package stake
 
 import (
+	"cmp"
 	"math"
+	"slices"
 
 	"6.824/main/agreement/auth"
 	"6.824/main/agreement/quorum"
@@ -27,15 +29,39 @@ type Validator struct {
 	Slashed    bool
 	Number     auth.Digest // that it has revealed last: see Lottery
 	Drawn      int         // how many it has revealed
+	Tickets    int         // how many numbers each of its lotteries has
+	Renewal    auth.Digest // its commitment to the next lottery
+	// Funds are what a participant without a stake owns, and so the most that it can deposit. In
+	// the genesis, a negative number means nothing, and 0 an equal share of a grant that is too
+	// small to stop finality: less than half of the initial stake.
+	Funds int
 }
 
-// NewValidator returns one of a new chain. Without a stake it can join later.
+// NewValidator returns one of a new chain. Without a stake it can join later, with its Funds.
 func NewValidator(stake int, l Lottery) Validator {
-	v := Validator{Stake: stake, Start: -1, End: never, Number: l[0]}
+	v := Validator{Stake: stake, Start: -1, End: never, Number: l[0], Tickets: len(l) - 1}
 	if stake == 0 {
 		v.Start = never
 	}
 	return v
+}
+
+// withDefaults returns the validators of a genesis with their Tickets and Funds filled in.
+func withDefaults(genesis []Validator) []Validator {
+	all, total := slices.Clone(genesis), 0
+	var granted []*Validator
+	for id := range all {
+		v := &all[id]
+		if v.Stake == 0 && v.Funds == 0 {
+			granted = append(granted, v)
+		}
+		v.Tickets, v.Funds = cmp.Or(v.Tickets, tickets), max(v.Funds, 0)
+		total += v.Stake
+	}
+	for _, v := range granted {
+		v.Funds = (total - 1) / 2 / len(granted)
+	}
+	return all
 }
 
 // forward and rear report whether the validator is in these sets of a dynasty: those who vote in
@@ -66,43 +92,4 @@ func twoThirds(all []Validator, voters quorum.Set, in func(*Validator) bool) boo
 		}
 	}
 	return total > 0 && 3*voted >= 2*total
-}
-
-// Change is a validator's wish to join with a deposit, or to leave if that is 0.
-type Change struct {
-	Validator step.ID
-	Deposit   int
-	Signature []byte
-}
-
-// NewChange returns a change that the validator has signed.
-func NewChange(id step.ID, deposit int, keys *auth.Keys) Change {
-	c := Change{Validator: id, Deposit: deposit}
-	c.Signature = keys.Sign(auth.DigestOf(c))
-	return c
-}
-
-func (c Change) genuine(keys *auth.Keys) bool {
-	signature := c.Signature
-	c.Signature = nil
-	return keys.Verify(c.Validator, auth.DigestOf(c), signature)
-}
-
-// possible reports whether a change makes sense: each validator joins at most once and leaves at
-// most once, for good.
-func (c Change) possible(all []Validator) bool {
-	if c.Validator < 0 || int(c.Validator) >= len(all) || c.Deposit < 0 || c.Deposit > never {
-		return false
-	}
-	v := &all[c.Validator]
-	return !v.Slashed && (v.Start == never) == (c.Deposit > 0) && v.End == never
-}
-
-// apply makes a change take effect some dynasties after d, in which it is in a block.
-func (c Change) apply(v *Validator, d int) {
-	if c.Deposit > 0 {
-		v.Stake, v.Start = c.Deposit, d+EntryDelay
-	} else {
-		v.End = d + EntryDelay
-	}
 }

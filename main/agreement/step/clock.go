@@ -32,6 +32,14 @@ func (s *synchronized[R]) Step(now time.Duration, e Event, out *Output[R]) {
 	s.core.Step(s.now, e, out)
 }
 
+// Membership implements [Member].
+func (s *synchronized[R]) Membership() Membership {
+	if m, ok := s.core.(Member); ok {
+		return m.Membership()
+	}
+	return Membership{}
+}
+
 // Deadline implements [Core].
 func (s *synchronized[R]) Deadline() time.Duration {
 	if at := s.core.Deadline(); at != loop.Never {

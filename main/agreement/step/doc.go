@@ -7,5 +7,6 @@
 //
 // A [Node] runs a core on a machine. It does what every protocol needs and easily gets wrong:
 // nothing that depends on a record leaves the node before the record is durable, and after a crash
-// the core starts from exactly what was written.
+// the core starts from exactly what was written. It also guards against an operator's mistakes: a
+// disk knows its [Identity], and so does each message of a named cluster.
 package step

@@ -92,9 +92,10 @@ func (c *core) receive(e step.Event, out *step.Output[Record]) {
 	}
 }
 
-// propose extends the longest notarized chain if the player leads the epoch.
+// propose extends the longest notarized chain if the player leads the epoch. After a restart it
+// signs no second block, since that signature would pass for a second vote.
 func (c *core) propose(out *step.Output[Record]) {
-	if Leader(c.epoch, c.Players) != c.ID {
+	if Leader(c.epoch, c.Players) != c.ID || c.epoch <= c.voted {
 		return
 	}
 	b := &Block{Parent: c.longest.id, Epoch: c.epoch, Requests: c.ledger.Next(c.requests())}
@@ -140,6 +141,9 @@ func (c *core) vote(out *step.Output[Record]) {
 
 // count takes a vote, and echoes it.
 func (c *core) count(v Vote, out *step.Output[Record]) {
+	if int(v.Voter) >= c.Players {
+		return // clients have keys too
+	}
 	n := c.nodes[v.Block]
 	if n != nil && n.voters.Has(v.Voter) || !c.Keys.Verify(v.Voter, v.Block, v.Signature) {
 		return

@@ -1,6 +1,7 @@
 package streamlet
 
 import (
+	"fmt"
 	"time"
 
 	"6.824/main/agreement/auth"
@@ -34,3 +35,12 @@ func (r *Replica) Proposal(m *Proposal) { r.Receive(m.From, m) }
 func (r *Replica) Ballot(m *Ballot)     { r.Receive(m.From, m) }
 func (r *Replica) Fetch(m *Fetch)       { r.Receive(m.From, m) }
 func (r *Replica) Blocks(m *Blocks)     { r.Receive(m.From, m) }
+
+// Envelope takes any message of a named cluster.
+func (r *Replica) Envelope(e *step.Envelope) { r.Open(e, r) }
+
+// Membership implements [step.Member].
+func (c *core) Membership() step.Membership {
+	return step.Membership{Replicas: c.Players, Byzantine: true, Protocol: fmt.Sprintf(
+		"streamlet, EpochTime %v, keys %v", c.EpochTime, c.Keys.Fingerprint())}
+}

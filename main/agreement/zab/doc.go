@@ -39,5 +39,7 @@
 // When a replica has promised an epoch to a leader that failed, and the others have gone on with
 // an earlier one, it can't join them. Here the leader then gives up once, for a later epoch.
 //
+// Timeouts are fixed: a round trip must take less than 160 ms.
+//
 // Left out: observers, reconfiguration, sessions, and snapshots in pieces.
 package zab

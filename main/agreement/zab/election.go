@@ -9,16 +9,18 @@ import (
 )
 
 // The paper leaves leader election to an oracle: any will do that in the end chooses one replica
-// that is up and connected. Here, each replica tells all others where its history ends until it
-// has heard from a quorum, and then picks the best of those. (ZooKeeper's fast leader election
-// also passes on what others have said, and needs numbered rounds to get rid of old votes.)
+// that is up and connected. Here, each replica tells all others where its history ends and whom it
+// hears. It leads if it is the best of a quorum whose links to it work both ways, and the others
+// follow when it says so. (ZooKeeper's fast leader election also passes on what others have said,
+// and needs numbered rounds to get rid of old votes.)
 //
 // The choice matters for more than liveness, since the leader's history becomes everybody's: if it
 // isn't the best of a quorum, the leader finds out in phase 1 and gives up.
 
 // election is what a replica knows while it looks for a leader.
 type election struct {
-	heard []heard // by ID
+	heard   []heard // by ID
+	yielded int     // for how many ticks it could have led, but has let better replicas go first
 }
 
 type heard struct {
@@ -29,19 +31,33 @@ type heard struct {
 // look makes the replica stop leading or following, and look for a leader.
 func (p *peer) look() {
 	p.channel, p.leading = nil, nil
-	p.election = &election{make([]heard, p.replicas)}
+	p.election = &election{heard: make([]heard, p.replicas)}
 	p.notify()
 }
 
 // notify tells all others about this replica's history.
 func (p *peer) notify() {
-	p.out.SendOthers(p.replicas, p.id, p.notification())
+	n := p.notification()
+	for id := range step.ID(p.replicas) {
+		if id != p.id && p.looking(id) == nil {
+			n.Unheard |= 1 << id
+		}
+	}
+	p.out.SendOthers(p.replicas, p.id, n)
 	// If it were not random, two replicas could miss each other's leadership again and again.
 	p.next = p.now + interval/2 + time.Duration(p.rand.Int64N(int64(interval/2)))
 }
 
 func (p *peer) notification() *Notification {
-	return &Notification{p.id, p.leading != nil, p.standing()}
+	return &Notification{From: p.id, Leading: p.leading != nil, Standing: p.standing()}
+}
+
+// looking returns a replica's latest notification, or nil if that is not recent.
+func (p *peer) looking(id step.ID) *Notification {
+	if h := p.election.heard[id]; p.now-h.at < 2*interval {
+		return h.Notification
+	}
+	return nil
 }
 
 // notified handles another replica's notification.
@@ -49,7 +65,10 @@ func (p *peer) notified(n *Notification) {
 	switch {
 	case n.From < 0 || int(n.From) >= p.replicas || n.From == p.id:
 	case p.leading != nil && !n.Leading:
-		p.out.Send(n.From, p.notification())
+		// During discovery, a more recent history would make the leader give up.
+		if p.leading.phase >= promised || n.Standing.Compare(p.standing()) <= 0 {
+			p.out.Send(n.From, p.notification())
+		}
 	case p.election != nil && n.Leading:
 		p.follow(n.From)
 	case p.election != nil:
@@ -57,24 +76,32 @@ func (p *peer) notified(n *Notification) {
 	}
 }
 
-// elect chooses a leader if a quorum is looking for one.
+// elect makes the replica lead if a quorum could follow it. Better replicas go first, but only for
+// a while: they may be deaf, or lack a quorum.
 func (p *peer) elect() {
-	voters, best := quorum.Of(p.id), p.notification()
-	for id, h := range p.election.heard {
-		if h.Notification != nil && p.now-h.at < 2*interval {
-			voters.Add(step.ID(id))
-			if h.better(best) {
-				best = h.Notification
-			}
+	const headStart = 4 // ticks for each better replica
+	var voters quorum.Set
+	better := 0
+	for id := range step.ID(p.replicas) {
+		switch n := p.looking(id); {
+		case n == nil:
+		case n.better(p.notification()):
+			better++
+		case n.Unheard&(1<<p.id) == 0:
+			voters.Add(id)
 		}
 	}
 	switch {
-	case voters.Len() < p.quorum():
+	case voters.Len()+1 < p.quorum():
 		p.notify()
-	case best.From == p.id:
-		p.lead()
+	case p.election.yielded < better*headStart:
+		p.election.yielded++
+		p.notify()
 	default:
-		p.follow(best.From)
+		p.lead()
+		for id := range voters.All() {
+			p.out.Send(id, p.notification())
+		}
 	}
 }
 

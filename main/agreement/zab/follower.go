@@ -1,6 +1,9 @@
 package zab
 
-import "6.824/main/agreement/step"
+import (
+	"6.824/main/agreement/service"
+	"6.824/main/agreement/step"
+)
 
 // follow begins to follow a prospective leader: step f.1.1.
 func (p *peer) follow(leader step.ID) {
@@ -12,6 +15,13 @@ func (p *peer) follow(leader step.ID) {
 
 // reply sends a message to the leader.
 func (p *peer) reply(m message) { p.channel.send(m, p.out) }
+
+// forward passes a request on to the leader, which its client may be unable to reach.
+func (p *peer) forward(q *service.Request) {
+	if p.channel != nil && p.channel.received > 0 {
+		p.out.Send(p.channel.to, q)
+	}
+}
 
 func (p *peer) fromLeader(m message) {
 	switch m := m.(type) {
@@ -81,9 +91,9 @@ func (p *peer) accept(t Txn) {
 func (p *peer) deliver(z Zxid) {
 	for n := p.upTo(z); p.delivered < n; p.delivered++ {
 		t := p.txns[p.delivered]
-		value, _ := p.registers.Apply(t.Request)
+		value, ok := p.registers.Apply(t.Request)
 		p.out.Report(Delivered{t})
-		if p.leading != nil && p.leading.ready {
+		if ok && p.leading != nil && p.leading.ready {
 			p.answer(t.Request, value)
 		}
 	}

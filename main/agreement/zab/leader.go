@@ -16,6 +16,8 @@ type leadership struct {
 	counter   uint64      // of the last proposal
 	committed Zxid        // the last committed transaction, once a quorum has synchronized
 	ready     bool        // it may propose: ready(e') in the paper
+
+	proposed map[step.ID]uint64 // by client: its latest request in this epoch
 }
 
 // follower is what a leader knows about a follower. Itself is one, too.
@@ -36,7 +38,8 @@ const (
 
 // lead makes the replica a prospective leader.
 func (p *peer) lead() {
-	p.leading = &leadership{began: p.now, followers: make([]*follower, p.replicas)}
+	p.leading = &leadership{began: p.now, followers: make([]*follower, p.replicas),
+		proposed: map[step.ID]uint64{}}
 	p.follow(p.id)
 }
 
@@ -168,13 +171,23 @@ func (p *peer) ackLeader(f *follower, m *AckLeader) {
 // have got the leader's history get all later proposals.
 func (p *peer) request(q *service.Request) {
 	l := p.leading
-	if l == nil || !l.ready || q.Noop() {
+	if int(q.Client) < p.replicas || q.Noop() {
+		return // it is no client's
+	}
+	if _, executed := p.registers.Answered(q.Client, q.N); executed {
+		if value, ok := p.registers.Apply(*q); ok {
+			p.answer(*q, value)
+		}
 		return
 	}
-	if value, executed := p.registers.Answered(q.Client, q.N); executed {
-		p.answer(*q, value)
+	if l == nil {
+		p.forward(q)
 		return
 	}
+	if !l.ready || q.N <= l.proposed[q.Client] {
+		return
+	}
+	l.proposed[q.Client] = q.N
 	l.counter++
 	t := Txn{Zxid{l.epoch, l.counter}, *q}
 	p.out.Report(Broadcast{t})
@@ -210,5 +223,9 @@ func (p *peer) ack(f *follower, z Zxid) {
 
 // answer answers a client.
 func (p *peer) answer(q service.Request, value string) {
-	p.out.Send(q.Client, &service.Reply{From: p.id, N: q.N, Value: value, Leader: p.id})
+	r := &service.Reply{From: p.id, N: q.N, Value: value, Leader: p.id}
+	if p.channel != nil {
+		r.Leader = p.channel.to
+	}
+	p.out.Send(q.Client, r)
 }

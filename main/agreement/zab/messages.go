@@ -60,4 +60,5 @@ type Notification struct {
 	From     step.ID
 	Leading  bool
 	Standing Standing
+	Unheard  uint64 // bit i is set if the sender has no recent notification from replica i
 }

@@ -81,7 +81,7 @@ func (p *peer) tick() {
 		p.look()
 	case p.leading != nil:
 		p.beat()
-	case p.channel.received == 0: // its CEPOCH may have come before the leader knew that it is one
+	case p.channel.received == 0: // its CEPOCH may be lost
 		p.channel.resend(1, p.out)
 		p.next = p.now + interval
 	default:

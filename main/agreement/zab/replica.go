@@ -48,3 +48,11 @@ func (r *Replica) Propose(m *Propose)         { r.receive(m) }
 func (r *Replica) Ack(m *Ack)                 { r.receive(m) }
 func (r *Replica) Commit(m *Commit)           { r.receive(m) }
 func (r *Replica) Heartbeat(m *Heartbeat)     { r.receive(m) }
+
+// Envelope takes any message of a named cluster.
+func (r *Replica) Envelope(e *step.Envelope) { r.node.Open(e, r) }
+
+// Membership implements [step.Member].
+func (p *peer) Membership() step.Membership {
+	return step.Membership{Replicas: p.replicas, Protocol: "zab"}
+}

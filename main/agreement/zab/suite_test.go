@@ -4,10 +4,12 @@ import (
 	"testing"
 
 	"6.824/labrpc/labtest"
+	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/zab/zabtest"
 )
 
-var suite = zabtest.Suite(zabtest.Reference, labtest.Strict(), labtest.Seeds(8))
+var suite = zabtest.Suite(zabtest.Reference, labtest.Strict(), labtest.Seeds(8),
+	labtest.Can(agreetest.AnyQuorum, agreetest.Named))
 
 func TestAgreement(t *testing.T)       { suite.Test(t) }
 func TestLostMessages(t *testing.T)    { suite.Test(t) }
@@ -21,5 +23,11 @@ func TestRejoin(t *testing.T)          { suite.Test(t) }
 func TestQuorum(t *testing.T)          { suite.Test(t) }
 func TestOneLiarTooMany(t *testing.T)  { suite.Test(t) }
 func TestForgetfulDisk(t *testing.T)   { suite.Test(t) }
+
+func TestOneWay(t *testing.T)         { suite.Test(t) }
+func TestQuorumSwarm(t *testing.T)    { suite.Test(t) }
+func TestOperatorSwarm(t *testing.T)  { suite.Test(t) }
+func TestClientRestarts(t *testing.T) { suite.Test(t) }
+func TestHalfLinks(t *testing.T)      { suite.Test(t) }
 
 func TestStalls(t *testing.T) { suite.Test(t) }

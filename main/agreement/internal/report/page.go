@@ -13,6 +13,7 @@ import (
 
 	"6.824/main/agreement/internal/trial"
 	"6.824/main/internal/chart"
+	"6.824/main/internal/program"
 	"6.824/main/internal/screen"
 )
 
@@ -107,8 +108,8 @@ func (r Report) pageTable(title string, columns []Column) pageTable {
 }
 
 func (r Report) pageCell(c Column, result trial.Result) cell {
-	command := fmt.Sprintf("go run ./main/agreement -protocols %s -n %d", result.Protocol,
-		result.N)
+	command := fmt.Sprintf("%s -protocols %s -n %d", program.Invocation("agreement"),
+		result.Protocol, result.N)
 	x := cell{Text: c.cell(r.Language, result), Again: command + " -columns " + c.name}
 	if r.Seeds > 1 {
 		x.Again += fmt.Sprint(" -seeds ", r.Seeds)

@@ -7,6 +7,7 @@ import (
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/internal/contender"
+	"6.824/main/internal/program"
 )
 
 // Kinds are the kinds of faults that [Break] knows.
@@ -18,7 +19,7 @@ func Break(t *testing.T, c contender.Contender, n int, kind, file string) (what 
 	err error) {
 	r := &Recorder{Path: file, Header: trace.Header{
 		Suite: "agreement", Scenario: c.Name + " " + kind,
-		Again: fmt.Sprintf("go run ./main/agreement -protocols %s -n %d -break %s",
+		Again: fmt.Sprintf("%s -protocols %s -n %d -break %s", program.Invocation("agreement"),
 			c.Name, n, kind),
 	}}
 	switch kind {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
@@ -29,6 +30,13 @@ func scenarios() []agreetest.Scenario {
 			Paper: "§2.2", Replicas: 4, Run: half},
 		{Name: "TestAmnesia", Doc: "an acceptor forgets its disk: two values are chosen",
 			Paper: "§2.2, P1a; §2.5", Seeds: 2, Breaks: true, Run: amnesia},
+		{Name: "TestLongOutage", Doc: "a client has waited for minutes, and still tries often",
+			Seeds: 1, Run: agreetest.LongOutage},
+		{Name: "TestOldBackup", Doc: "a server that is restored from a backup stops", Seeds: 1,
+			Needs: []labtest.Ability{agreetest.Named}, Run: oldBackup,
+			Watch: func(*agreetest.Cluster) {}}, // it starts without its votes, by design
+		{Name: "TestOutsiders", Doc: "promises and votes of others than the servers don't count",
+			Seeds: 1, Run: outsiders},
 	}, agreetest.Liars(func(int) int { return 0 }, learned)...)
 }
 
@@ -73,7 +81,7 @@ func rivals(c *agreetest.Cluster) {
 			ReorderBy: labrpc.Uniform(0, 500*time.Millisecond)}}})
 	l := c.Load(agreetest.Load{Clients: 8, Gap: time.Millisecond})
 	leader := leader(c)
-	for range 10 {
+	for range c.Rounds(10) {
 		was := leader()
 		c.Eventually(2*time.Second, func() bool { return leader() != was })
 		c.Sleep(time.Duration(c.Rand.IntN(300)) * time.Millisecond)

@@ -9,6 +9,7 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/paxos"
+	"6.824/main/agreement/quorum"
 )
 
 type (
@@ -28,7 +29,7 @@ var Reference = Implementation{Start: func(p Peer) (stop func(), err error) {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := agreetest.Protocol{
-		Name: "paxos", Sizes: []int{3, 4, 5}, Scenarios: scenarios(),
+		Name: "paxos", Sizes: []int{3, 4, 5}, Scenarios: scenarios(), Quorum: quorum.Majority,
 		Watch: func(c *agreetest.Cluster) {
 			m := newMonitor(len(c.Replicas), c.Violate, c.Count)
 			c.OnEvent(m.see)

@@ -54,6 +54,16 @@ func rewrite(_ *liar, _ step.ID, message any) []any {
 	return []any{message}
 }
 
+// unproven leaves the proof of its checkpoint out of its view changes.
+func unproven(_ *liar, _ step.ID, message any) []any {
+	if m, ok := message.(*pbft.ViewChange); ok {
+		forged := *m
+		forged.Stable.Proof = nil
+		return []any{&forged}
+	}
+	return []any{message}
+}
+
 // usurp begins a view with null requests instead of those that V demands.
 func usurp(_ *liar, _ step.ID, message any) []any {
 	if m, ok := message.(*pbft.NewView); ok {

@@ -37,6 +37,10 @@ var scenarios = []agreetest.Scenario{
 	{Name: "TestStarvation",
 		Doc:   "one client reaches only f+1 backups, and these can't reach the primary",
 		Paper: "PBFT §4.5.2", Seeds: 40, Run: starvation},
+	{Name: "TestLoneSuspect", Doc: "one replica is down, one executes, and one leaves the view",
+		Paper: "PBFT §4.5.2", Run: loneSuspect},
+	{Name: "TestUnprovenCheckpoint", Doc: "a view change names a true checkpoint without its proof",
+		Paper: "PBFT §4.4", With: liars(first, unproven), Run: lateForView},
 	{Name: "TestPowerFailures", Doc: "all replicas lose power at once, again and again",
 		Run: powerFailures},
 	{Name: "TestLaggard", Doc: "a replica that has missed much is needed for a quorum",
@@ -180,7 +184,9 @@ func powerFailures(c *agreetest.Cluster) {
 func laggard(c *agreetest.Cluster) {
 	c.AtLeastInTen("state transfers", 10)
 	l := c.Load(agreetest.Load{Gap: 10 * time.Millisecond})
-	for _, i := range c.Rand.Perm(len(c.Replicas))[:2] {
+	order := c.Rand.Perm(len(c.Replicas))
+	for k := range c.Rounds(2) {
+		i := order[k%len(order)]
 		c.Inject(fault.Schedule{
 			{For: 500 * time.Millisecond, Kind: "isolate", Nodes: c.Replicas[i : i+1]}})
 		c.Sleep(500 * time.Millisecond)
@@ -215,6 +221,47 @@ func readFast(c *agreetest.Cluster) {
 		c.Machine(c.Replicas[i]).Crash(disk.Lose)
 		c.Sleep(300 * time.Millisecond)
 		c.Machine(c.Replicas[i]).Start()
+	}
+	c.Recover(l)
+}
+
+// loneSuspect lets a request commit at a single backup.
+func loneSuspect(c *agreetest.Cluster) {
+	c.Inject(fault.Schedule{{Kind: "crash", Nodes: c.Replicas[3:]}})
+	release := c.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+		return labrpc.Verdict{Drop: m.Method == "Replica.Commit" && m.To != c.Replicas[1]}
+	})
+	l := c.Load(agreetest.Load{Clients: 1})
+	c.Sleep(600 * time.Millisecond)
+	release()
+	c.Progress("one replica is down")
+	c.Recover(l)
+}
+
+// lateForView keeps a replica away while the others change the view and pass checkpoints. It must
+// then enter their view.
+func lateForView(c *agreetest.Cluster) {
+	c.AtLeast("stable checkpoints", 1)
+	c.AtLeast("new views", 1)
+	views := map[string]uint64{}
+	c.OnEvent(func(e sim.Event) {
+		if entered, ok := e.State.(pbft.Entered); ok {
+			views[e.Node] = entered.NewView.View
+		}
+	})
+	c.Inject(fault.Schedule{{Kind: "isolate", Nodes: c.Replicas[3:]}})
+	l := c.Load(agreetest.Load{Clients: 1, Gap: 10 * time.Millisecond})
+	c.Eventually(10*time.Second, func() bool { return c.Counter("stable checkpoints") > 1 })
+	c.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+		return labrpc.Verdict{Drop: m.Method == "Replica.PrePrepare" && m.From == c.Replicas[0]}
+	})
+	c.Sleep(1500 * time.Millisecond)
+	c.Heal()
+	late, other := c.Replicas[3], c.Replicas[1]
+	if !c.Eventually(5*time.Second,
+		func() bool { return views[late] > 0 && views[late] == views[other] }) {
+		c.Violate("a correct primary's new view convinces all", "PBFT §4.4",
+			"%s is in view %d, and %s in view %d.", late, views[late], other, views[other])
 	}
 	c.Recover(l)
 }

@@ -63,6 +63,11 @@ func (im Implementation) bounds() []agreetest.Scenario {
 				"Nothing is final, but the others keep their blocks",
 			Replicas: 2, With: im.with(cast{stakes: func(int) []int { return []int{3, 2} }}),
 			Run: privateChain},
+		{Name: "TestWithheldVotes", Seeds: 1, Paper: "§2.2",
+			Doc: "only the minority's chain has the votes for the last common checkpoint. " +
+				"The others keep their blocks, and finality goes on",
+			Replicas: 2, With: im.with(cast{stakes: func(int) []int { return []int{3, 2} }}),
+			Run: withheldVotes},
 		{Name: "TestMajorityReturns", Seeds: 1,
 			Doc: "three fifths of the stake make a chain of their own, and " +
 				"the others lose their blocks",
@@ -111,12 +116,31 @@ func conflict(c *agreetest.Cluster, liars int) {
 	}
 }
 
+// withheldVotes begins a private chain with a block that justifies a checkpoint.
+func withheldVotes(c *agreetest.Cluster) {
+	c.AtLeast("withheld", 1)
+	for try := 0; try < 50 && c.Counter("withheld") == 0; try++ {
+		c.Heal()
+		c.Sleep(10 * slot)
+		c.Inject(fault.Schedule{{Kind: "cut", From: c.Replicas[1:], To: c.Replicas[:1]}})
+		c.Sleep(10 * slot)
+		c.Add("withheld", max(0, c.Counter("justified by "+c.Replicas[1])-
+			c.Counter("justified by "+c.Replicas[0])))
+	}
+	returns(c)
+}
+
 // privateChain lets the second of two validators make a chain of its own, and then show it. The
 // first one must not lose blocks that are deep in its chain.
 func privateChain(c *agreetest.Cluster) {
-	const deep = 20
 	// the draw depends on what was before
 	c.Sleep(time.Duration(c.Rand.Int64N(int64(time.Second))))
+	returns(c)
+}
+
+// returns keeps two validators apart for long, and checks what the first loses when they meet.
+func returns(c *agreetest.Cluster) {
+	const deep = 20
 	chaintest.Split(c, 1)
 	stalls(c, 6*time.Second)
 	c.Heal()

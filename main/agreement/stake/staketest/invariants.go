@@ -49,6 +49,8 @@ func (m *monitor) see(e sim.Event) {
 		m.added(r)
 	case stake.Refused:
 		m.c.Count("refused")
+	case stake.Declined:
+		m.c.Count("declined")
 	case stake.Voted:
 		m.voted(r.Vote, e.Node)
 	case stake.Justified:
@@ -82,7 +84,7 @@ func (m *monitor) added(r stake.Added) {
 func (m *monitor) reveals(b *stake.Block) {
 	for before := m.blocks[b.Parent]; before != nil; before = m.blocks[before.Parent] {
 		if before.Proposer == b.Proposer {
-			if sha256.Sum256(b.Reveal[:]) != before.Reveal {
+			if sha256.Sum256(b.Reveal[:]) != before.Reveal && !m.renewed(b) {
 				m.c.Violate("nobody can steer the draw of the leaders", "",
 					"%d has made up a number in %v",
 					b.Proposer, b)
@@ -90,6 +92,17 @@ func (m *monitor) reveals(b *stake.Block) {
 			return
 		}
 	}
+}
+
+// renewed reports whether a block reveals the first number of its proposer's latest commitment.
+func (m *monitor) renewed(b *stake.Block) bool {
+	for before := m.blocks[b.Parent]; before != nil; before = m.blocks[before.Parent] {
+		if before.Proposer == b.Proposer && before.Renewal != nil {
+			m.c.Count("renewals")
+			return sha256.Sum256(b.Reveal[:]) == *before.Renewal
+		}
+	}
+	return false
 }
 
 // signed notes a vote, and reports whether an earlier one makes it slashable (§2, Fig. 2).
@@ -126,6 +139,7 @@ func (m *monitor) voted(v stake.Vote, who string) {
 func (m *monitor) justifies(r stake.Justified, who string) {
 	if l := m.latest[who]; r.Link.Target.Epoch > l.Epoch {
 		m.latest[who] = r.Link.Target
+		m.c.Add("justified by "+who, int64(r.Link.Target.Epoch-l.Epoch)) // sums to the epoch
 	}
 	if m.links[r.Link] {
 		return
@@ -182,7 +196,8 @@ func (m *monitor) majority(r stake.Justified, voters quorum.Set, set string,
 
 // follows checks the fork choice rule (§2.2).
 func (m *monitor) follows(r stake.Head, who string) {
-	if latest := m.latest[who]; !m.broken && r.Justified.Epoch < latest.Epoch {
+	if latest := m.latest[who]; !m.broken &&
+		(r.Justified.Epoch < latest.Epoch || m.bypasses(r.Block, r.Justified.Block)) {
 		m.c.Violate("follow the chain with the highest justified checkpoint", "§2.2",
 			"%s follows %v with %v, though it knows %v", who, r.Block, r.Justified, latest)
 	}
@@ -193,6 +208,17 @@ func (m *monitor) follows(r stake.Head, who string) {
 		}
 	}
 	m.heads[who] = r.Block
+}
+
+// bypasses reports whether a chain is known not to contain a block. The monitor misses a block
+// whose proposer crashes between writing and reporting it.
+func (m *monitor) bypasses(head, block auth.Digest) bool {
+	for want := m.blocks[block]; want != nil && head != block; head = m.blocks[head].Parent {
+		if b := m.blocks[head]; b == nil || b.Slot <= want.Slot {
+			return b != nil
+		}
+	}
+	return false
 }
 
 // lost returns how many blocks a validator gives up when it leaves one chain for another.

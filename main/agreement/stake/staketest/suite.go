@@ -48,7 +48,8 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	// that conflict; TestThirdLies does so on purpose.
 	campaigns := agreetest.Liars(quorum.ByzantineFaults, nil)[1:]
 	s := agreetest.Protocol{Name: "stake", Watch: watch, Sizes: []int{4, 7},
-		Scenarios: slices.Concat(im.bounds(), im.attacks(), campaigns),
+		Quorum:    quorum.Byzantine,
+		Scenarios: slices.Concat(im.bounds(), im.attacks(), im.limits(), campaigns),
 	}.Suite(im.Replicated(slot), opts...)
 	s.Tell = tell
 	return s

@@ -5,9 +5,12 @@ import (
 	"testing"
 	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
+	"6.824/main/agreement/auth"
 	"6.824/main/agreement/chain/chaintest"
 	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/step"
@@ -49,6 +52,7 @@ func (im Implementation) start(p agreetest.Peer, cfg streamlet.Config) (stop fun
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := agreetest.Protocol{Name: "streamlet", Watch: watch, Sizes: []int{4, 7},
+		Quorum:    quorum.Byzantine,
 		Scenarios: append(im.bounds(), agreetest.Liars(quorum.ByzantineFaults, nil)...),
 	}.Suite(im.Replicated(epoch), opts...)
 	s.Tell = tell
@@ -63,7 +67,7 @@ func (im Implementation) bounds() []agreetest.Scenario {
 	return []agreetest.Scenario{
 		{Name: "TestRestarts",
 			Doc:   "replicas crash and start at once, and remember what they have signed",
-			Paper: "§3", Run: chaintest.Restarts},
+			Paper: "§3", Run: restarts},
 		{Name: "TestReturn", Doc: "a replica that was cut off catches up", Run: chaintest.Return},
 		{Name: "TestThirdLies",
 			Doc:   "more than a third votes on two branches, and both become final",
@@ -76,6 +80,8 @@ func (im Implementation) bounds() []agreetest.Scenario {
 				conflict(c, quorum.ByzantineFaults(len(c.Replicas)))
 				c.Recover(nil)
 			}},
+		{Name: "TestClientsVote", Doc: "a client signs blocks for half of the players", Seeds: 1,
+			Paper: "§3", Run: clientsVote},
 		{Name: "TestEvenPartition",
 			Doc:   "in two halves nothing is notarized, so the chain waits, too",
 			Paper: "§3", Run: func(c *agreetest.Cluster) {
@@ -126,4 +132,44 @@ func conflict(c *agreetest.Cluster, liars int) {
 	c.Sleep(2 * time.Second)
 	c.Heal()
 	c.Sleep(200 * time.Millisecond)
+}
+
+// clientsVote offers two of four players the signature of a client as the third vote.
+func clientsVote(c *agreetest.Cluster) {
+	c.AtLeast("offered", 1)
+	chaintest.Split(c, 2)
+	var block auth.Digest
+	c.OnEvent(func(e sim.Event) {
+		if v, ok := e.State.(streamlet.Voted); ok && e.Node == c.Replicas[0] {
+			block = v.Block
+			c.Count("offered")
+		}
+	})
+	c.Sleep(20*epoch + epoch/2)
+	client := step.ID(len(c.Replicas))
+	c.World.Dial("client/voter", c.Replicas[0]).Send("Replica.Ballot", &streamlet.Ballot{From: 1,
+		Vote: streamlet.Vote{Voter: client, Block: block,
+			Signature: chaintest.KeysOf(client).Sign(block)}})
+	c.Sleep(epoch)
+	if c.Counter("notarized") > 0 {
+		c.Violate("two thirds notarize a block", "§3", "two players and a client notarize one")
+	}
+	c.Recover(nil)
+}
+
+// restarts also checks that leaders sign one block per epoch, since that signature is a vote.
+func restarts(c *agreetest.Cluster) {
+	proposed := map[int]auth.Digest{}
+	c.Net().Hook(func(m *labrpc.Message) (pass labrpc.Verdict) {
+		if p, ok := m.Body.(*streamlet.Proposal); ok {
+			epoch, id := p.Block.Epoch, p.Block.Digest()
+			if other, known := proposed[epoch]; known && other != id {
+				c.Violate("one vote per epoch", "§3", "the leader of epoch %d signs %v and %v",
+					epoch, other, id)
+			}
+			proposed[epoch] = id
+		}
+		return pass
+	})
+	chaintest.Restarts(c)
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/main/agreement/agreetest"
@@ -11,6 +12,8 @@ import (
 )
 
 var scenarios = []agreetest.Scenario{
+	{Name: "TestHalfLinks", Doc: "the best replica hears all, but too few hear it", Seeds: 2,
+		Replicas: 5, Needs: []labtest.Ability{agreetest.AnyQuorum}, Run: halfLinks},
 	{Name: "TestSynchronization", Seeds: 8, Paper: "Phase 2",
 		Doc: "leaders change all the time, and replicas crash while they catch up",
 		Run: synchronization},
@@ -168,4 +171,16 @@ func forget(c *agreetest.Cluster) {
 	forgetful.Disk().Clear()
 	forgetful.Start()
 	decide()
+}
+
+// halfLinks lets replica 0 reach only one of the three that must form a quorum.
+func halfLinks(c *agreetest.Cluster) {
+	c.Inject(fault.Schedule{{Kind: "crash", Nodes: c.Replicas[1:2]},
+		{Kind: "cut", From: c.Replicas[:1], To: c.Replicas[3:]}})
+	l := c.Load(agreetest.Load{Clients: 1, Operations: 1})
+	if !c.Eventually(time.Second, l.Ended) {
+		c.Violate("a majority is enough", "phase 0",
+			"%s has no quorum, and keeps three others from electing a leader", c.Replicas[0])
+	}
+	c.Recover(l)
 }

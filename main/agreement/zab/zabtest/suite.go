@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/main/agreement/agreetest"
+	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/zab"
 )
 
@@ -19,6 +20,7 @@ var Reference = agreetest.Implementation{Start: func(p agreetest.Peer) (stop fun
 // Suite returns the suite for an implementation.
 func Suite(im agreetest.Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := agreetest.Protocol{Name: "zab", Watch: watch, Sizes: []int{3, 5, 4},
+		Quorum:    quorum.Majority,
 		Scenarios: append(scenarios, agreetest.Liars(func(int) int { return 0 }, delivered)...),
 	}.Suite(im, opts...)
 	s.Tell = tell

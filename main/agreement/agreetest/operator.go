@@ -1,0 +1,78 @@
+package agreetest
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"6.824/labgob/wal"
+	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/main/agreement/step"
+)
+
+// Named is the ability to run in a named cluster: see [step.Config].
+const Named labtest.Ability = "named cluster"
+
+var operatorSwarm = Scenario{Name: "TestOperatorSwarm", Seeds: 2, Needs: []labtest.Ability{Named},
+	Doc: "disks rot or are wiped, and the disks and addresses of two clusters are confused",
+	Run: func(c *Cluster) {
+		const span = 2 * time.Second
+		l := c.Load(Load{Clients: 2, Reads: 0.3})
+		theirs := c.strangers.Load(Load{Clients: 1})
+		c.Inject(fault.Swarm(c.Rand, c.Replicas, span, "bit-rot", "lost-disks", "zeroed-tails",
+			"random-partitions", "stragglers"))
+		c.Inject(fault.MixUps(c.Rand, c.Replicas, c.strangers.Replicas, span))
+		i := c.Rand.IntN(len(c.Replicas))
+		c.Inject(fault.Schedule{{Kind: "misroute", At: span / 4, For: span / 2,
+			From: c.strangers.Replicas, To: c.strangers.Replicas[i : i+1],
+			Nodes: c.Replicas[i : i+1]}})
+		c.AtLeastInTen("hit:misroute", 1)
+		c.Sleep(span)
+		theirs.Stop()
+		c.Recover(l)
+	}}
+
+// meetStrangers names the cluster, and starts another one that is not checked. It even has the
+// same keys.
+func (c *Cluster) meetStrangers() {
+	c.cluster = "ours"
+	c.strangers = &Cluster{World: c.World, im: c.im, cluster: "theirs", clients: firstStranger}
+	for _, name := range c.Replicas {
+		c.strangers.Replicas = append(c.strangers.Replicas, "other-"+name)
+	}
+	c.strangers.start(func(p *Peer) { p.Observe = nil })
+	// An outdated disk is noticed only if a witness speaks first.
+	c.Permit(func(f fault.Fault, _ string) bool { return f.Kind != "olddisk" })
+}
+
+// firstStranger is the number of the other cluster's first client.
+const firstStranger = 50
+
+// mayRefuse reports whether an operator's mistake explains why a replica does not start.
+func (c *Cluster) mayRefuse(name string, err error) bool {
+	var corrupt *wal.CorruptError
+	return slices.ContainsFunc(c.Injected(), func(f fault.Fault) bool {
+		return fault.Among(f.Nodes, name) && (f.Kind == "wrongpeers" || f.Kind == "wrongdisk" ||
+			f.Kind == "rot" && errors.As(err, &corrupt) ||
+			f.Kind == "wipe" && errors.Is(err, step.ErrLostState))
+	})
+}
+
+// serveNothing drops the envelopes for a replica that has refused to start.
+func serveNothing(p *sim.Process) {
+	type Replica struct{ sink } // the name of the service
+	p.Serve(Replica{})
+}
+
+type sink struct{}
+
+func (sink) Envelope(*step.Envelope) {}
+
+// peer returns what a replica is started with. A fault may give it a wrong list of peers.
+func (c *Cluster) peer(p *sim.Process, id step.ID) Peer {
+	told := &Cluster{World: c.World, Replicas: p.Peers(c.Replicas), cluster: c.cluster}
+	return Peer{Config: told.machine(p, id), Replicas: len(told.Replicas), Process: p,
+		tally: &c.Tally}
+}

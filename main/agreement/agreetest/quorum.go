@@ -1,0 +1,84 @@
+package agreetest
+
+import (
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+)
+
+// AnyQuorum is the ability to serve a single client as long as a quorum is connected, whatever the
+// links and disks of the other replicas do.
+const AnyQuorum labtest.Ability = "any quorum"
+
+// quorumScenarios returns the scenarios that need [AnyQuorum].
+func (p Protocol) quorumScenarios() []Scenario {
+	if p.Quorum == nil {
+		return nil
+	}
+	needs := []labtest.Ability{AnyQuorum}
+	return []Scenario{
+		{Name: "TestOneWay", Seeds: 1, Needs: needs, Run: oneWay,
+			Doc: "each replica in turn is deaf, mute, hidden from the client, or has a hung disk"},
+		{Name: "TestQuorumSwarm", Seeds: 2, Needs: needs, Replicas: AnySize, Run: p.quorumSwarm,
+			Doc: "a random mix of faults, which then end only for a quorum"},
+	}
+}
+
+// Progress checks that running clients complete some operations while the present faults last.
+func (c *Cluster) Progress(despite string) {
+	goal := c.completed.Load() + 2 // the first may have been decided before
+	if !c.Eventually(patience, func() bool { return c.completed.Load() >= goal }) {
+		c.Violate("a connected quorum makes progress", "", "A client has waited for %v while %s.",
+			patience, despite)
+		c.Sleep(0)
+	}
+}
+
+// oneWay hits every leader with each fault, since a leader stays until it is its turn.
+func oneWay(c *Cluster) {
+	l := c.Load(Load{Clients: 1, Gap: time.Millisecond})
+	c.Progress("nothing fails")
+	for _, trouble := range []string{"deaf", "mute", "hidden", "waiting for its disk"} {
+		for i, name := range c.Replicas {
+			one, rest := []string{name}, slices.Concat(c.Replicas[:i], c.Replicas[i+1:])
+			c.Inject(map[string]fault.Schedule{
+				"deaf": {{Kind: "cut", From: rest, To: one}},
+				"mute": {{Kind: "cut", From: one, To: rest}},
+				"hidden": {{Kind: "clients", Nodes: one}, // the first forwarded request is lost
+					{Kind: "cut", From: rest, To: one, For: 300 * time.Millisecond}},
+				"waiting for its disk": {{Kind: "hangdisk", Nodes: one}},
+			}[trouble])
+			c.Progress(name + " is " + trouble)
+			c.Heal()
+		}
+	}
+	c.Recover(l)
+}
+
+func (p Protocol) quorumSwarm(c *Cluster) {
+	const span = 2 * time.Second
+	c.AtLeast("hit:quorum", 1)
+	leader := c.Replicas[0] // probably: it has answered last
+	c.OnEvent(func(e sim.Event) {
+		if e.Kind == "sent" && fault.IsClient(e.To) {
+			leader = e.Node
+		}
+	})
+	l := c.Load(Load{Clients: 1, Reads: 0.3})
+	c.Inject(fault.VariedSwarm(c.Rand, c.Replicas, span, 3,
+		append(c.suite.Generators(), "stragglers", "zeroed-tails", "hung-disks")...))
+	c.Sleep(span)
+	names := slices.Clone(c.Replicas)
+	c.Rand.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+	if i, last := slices.Index(names, leader), len(names)-1; c.Rand.IntN(2) == 0 {
+		names[i], names[last] = names[last], names[i]
+	}
+	c.Inject(fault.OnlyQuorum(c.Rand, c.Replicas, names[:p.Quorum(len(names))]))
+	for range 2 {
+		c.Progress("only a quorum is healed")
+	}
+	c.Recover(l)
+}

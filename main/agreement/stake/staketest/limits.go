@@ -1,0 +1,77 @@
+package staketest
+
+import (
+	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/fault"
+	"6.824/main/agreement/agreetest"
+	"6.824/main/agreement/chain/chaintest"
+	"6.824/main/agreement/stake"
+	"6.824/main/agreement/step"
+)
+
+// limits returns the scenarios in which something could run out: numbers, funds or validators.
+func (im Implementation) limits() []agreetest.Scenario {
+	short := Implementation{func(cfg stake.Config, written []stake.Record) step.Core[stake.Record] {
+		for id := range cfg.Genesis {
+			cfg.Genesis[id].Tickets = 6
+		}
+		return im.New(cfg, written)
+	}}
+	return []agreetest.Scenario{
+		{Name: "TestRenewal", Doc: "validators use up their numbers many times, and restart",
+			Seeds: 1, With: short.with(cast{}), Run: func(c *agreetest.Cluster) {
+				c.AtLeast("renewals", 4)
+				chaintest.Restarts(c)
+			}},
+		{Name: "TestDeposits", Doc: "a newcomer offers several deposits, one beyond its funds",
+			Paper: "§3", Seeds: 1, Run: deposits,
+			With: im.with(cast{stakes: func(int) []int { return []int{10, 10, 10, 0} }})},
+		{Name: "TestExodus", Doc: "all validators want to leave, while one of them is down",
+			Paper: "§3", Seeds: 1, Run: exodus},
+	}
+}
+
+// wish sends a replica a participant's change.
+func wish(c *agreetest.Cluster, replica int, id step.ID, deposit int) {
+	m := stake.NewChange(id, deposit, chaintest.KeysOf(id))
+	c.World.Dial("client/validators", c.Replicas[replica]).Send("Replica.Change", &m)
+}
+
+func deposits(c *agreetest.Cluster) {
+	c.AtLeast("joined", 1)
+	c.AtLeast("declined", 1)
+	c.Net().Hook(func(m *labrpc.Message) (pass labrpc.Verdict) {
+		if m.Method == "Replica.Change" {
+			if c.Count("changes"); c.Counter("changes") > 100 {
+				c.Violate("a change is passed on once", "", "three changes make 100 messages")
+				pass.Drop = true
+			}
+		}
+		return pass
+	})
+	for replica, deposit := range []int{1000, 4, 5} {
+		wish(c, replica, 3, deposit)
+	}
+	c.Sleep(500 * time.Millisecond)
+	c.Inject(fault.Schedule{{Kind: "crash", Nodes: c.Replicas[3:]}})
+	l := c.Load(agreetest.Load{Clients: 1})
+	c.Progress("the newcomer is down")
+	c.Recover(l)
+}
+
+func exodus(c *agreetest.Cluster) {
+	c.AtLeast("left", 3)
+	c.Inject(fault.Schedule{{Kind: "crash", Nodes: c.Replicas[3:]}})
+	for id := range step.ID(3) {
+		wish(c, int(id), id, 0)
+	}
+	c.Sleep(500 * time.Millisecond)
+	l := c.Load(agreetest.Load{Clients: 1})
+	c.Progress("all but a validator that is down want to leave")
+	c.Heal()
+	wish(c, 0, 3, 0)
+	c.Sleep(time.Second)
+	c.Recover(l)
+}
