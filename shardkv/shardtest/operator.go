@@ -40,7 +40,8 @@ func (st *Store) probe(a *sim.Actor) {
 
 func operatorSwarm(st *Store) {
 	st.AtLeastInTen("operations", 200)
-	st.Join(st.all()...)
+	in := map[int]bool{0: true, 1: true}
+	st.Join(0, 1)
 	var l *Load
 	var moved func() bool
 	st.operator.Swarm(st.suite.Generators(), func() func() {
@@ -50,7 +51,7 @@ func operatorSwarm(st *Store) {
 		moved = st.Go("mover", func(st *Store) {
 			for n := 0; n < 12 && !stopped.Load(); n++ {
 				st.Sleep(st.ms(0, 800))
-				st.Move(st.rand.IntN(10), st.rand.IntN(len(st.Groups)))
+				st.shuffle(in)
 			}
 		})
 		return func() {

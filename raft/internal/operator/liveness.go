@@ -94,7 +94,7 @@ func (o *Operator) settle(a *sim.Actor) {
 	expect("no client is served", o.serves(a, never))
 	for _, c := range o.clusters {
 		expect("a member has not caught up", a.Eventually(patience, c.caughtUp()))
-		expect("a removed server still campaigns", a.Eventually(patience, c.calm))
+		expect("a removed server has not learned of it", a.Eventually(patience, c.calm))
 	}
 }
 
@@ -114,13 +114,43 @@ func (c *cluster) caughtUp() func() bool {
 	}
 }
 
-// calm reports whether no removed server that knows the leader's address counts itself a voter.
+// calm reports whether no removed server that would ask the leader counts itself a member.
 func (c *cluster) calm() bool {
 	leader := c.look()
 	return leader >= 0 && !slices.ContainsFunc(c.all(), func(id int) bool {
-		known := c.servers[id].members.Voters
-		return !slices.Contains(c.voters[0], id) && slices.Contains(known, id) &&
-			slices.Contains(known, leader)
+		known := c.servers[id].members
+		return !slices.Contains(c.voters[0], id) && slices.Contains(known.Voters, leader) &&
+			slices.Contains(slices.Concat(known.Voters, known.Learners), id)
+	})
+}
+
+// watchTraffic checks that no server calls another once per round trip without any effect. The
+// clients of a swarm cause less than half of the limit.
+func (c *cluster) watchTraffic() {
+	const limit = 350 // calls in a second
+	type period struct {
+		began        time.Duration
+		index, calls int
+	}
+	periods := map[[2]int]period{}
+	c.w.OnEvent(func(e sim.Event) {
+		if e.Kind != "sent" {
+			return
+		}
+		from, to := slices.Index(c.Servers, e.Node), slices.Index(c.Servers, e.To)
+		if from < 0 || to < 0 {
+			return
+		}
+		p, index := periods[[2]int{from, to}], c.servers[to].status.LastIndex
+		if index != p.index || e.At > p.began+time.Second {
+			p = period{began: e.At, index: index}
+		}
+		if p.calls++; p.calls > limit {
+			c.w.Violate("no server spins", "",
+				"%s has called %s %d times in %v, and that log still ends at index %d.",
+				e.Node, e.To, p.calls, e.At-p.began, index)
+		}
+		periods[[2]int{from, to}] = p
 	})
 }
 

@@ -82,6 +82,7 @@ func New(w *sim.World, probe func(*sim.Actor), clusters ...Cluster) *Operator {
 		}
 		c.Founders = min(c.Founders, len(c.Servers))
 		c.voters = [][]int{c.all()[:c.Founders]}
+		c.watchTraffic()
 		o.clusters = append(o.clusters, c)
 	}
 	w.Permit(o.permits)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
@@ -55,10 +56,14 @@ func (c *cluster) drawFaults(r *rand.Rand, generators []string) fault.Schedule {
 	return slices.DeleteFunc(s, func(f fault.Fault) bool { return f.At >= Span })
 }
 
-// administer moves the leadership around, and in some runs changes the members.
+// administer moves the leadership around, and in some runs strikes or changes the members.
 func (c *cluster) administer(a *sim.Actor) {
 	r := a.Rand(a.Name())
 	changes, gap := r.IntN(3) == 0, time.Duration(200+r.IntN(2000))*time.Millisecond
+	strikes, favorite := r.IntN(2) == 0, r.IntN(c.Founders)
+	if strikes {
+		gap /= 3
+	}
 	for end := a.Now() + Span; ; {
 		a.Sleep(min(time.Duration(r.Int64N(int64(gap))), max(0, end-a.Now())))
 		switch {
@@ -66,10 +71,42 @@ func (c *cluster) administer(a *sim.Actor) {
 			return
 		case changes && r.IntN(2) == 0:
 			c.change(a, drawMembers(r, c.all()))
+		case strikes && r.IntN(2) == 0:
+			if leader := c.look(); leader >= 0 {
+				a.Inject(c.drawStrike(r, leader))
+			}
+		case strikes && c.look() != favorite: // so that it meets messages of its earlier terms
+			c.transfer(a, favorite)
 		default:
 			c.transfer(a, c.voters[0][r.IntN(len(c.voters[0]))])
 		}
 	}
+}
+
+// drawStrike draws faults that depend on who leads.
+func (c *cluster) drawStrike(r *rand.Rand, leader int) fault.Schedule {
+	ms := func(lo, hi int) time.Duration {
+		return time.Duration(lo+r.IntN(hi-lo)) * time.Millisecond
+	}
+	one := []string{c.Servers[leader]}
+	follower := []string{c.Servers[(leader+1+r.IntN(max(c.Founders-1, 1)))%c.Founders]}
+	f := fault.Fault{At: time.Microsecond, For: ms(500, 1500), Kind: "link"}
+	switch r.IntN(6) {
+	case 0:
+		f.Kind, f.Nodes = "hangdisk", one
+	case 1: // too recent for anybody but the leader to know
+		f.Kind, f.Nodes, f.At = "olddisk", follower, ms(5, 60)
+		return fault.Schedule{{At: time.Microsecond, Kind: "backup", Nodes: follower}, f}
+	case 2, 3:
+		f.From, f.To = one, c.Servers
+		f.Link = &labrpc.Conditions{Reorder: 0.3, ReorderBy: labrpc.Uniform(time.Second, Span/2)}
+	default: // only replies get through
+		f.From, f.To, f.Link = one, c.Servers, &labrpc.Conditions{DropRequest: 1}
+		back := f
+		back.From, back.To = f.To, f.From
+		return fault.Schedule{f, back}
+	}
+	return fault.Schedule{f}
 }
 
 func drawMembers(r *rand.Rand, ids []int) raft.Members {
