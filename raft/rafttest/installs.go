@@ -143,7 +143,7 @@ func lateSnapshots(c *Cluster) {
 		return v
 	})
 	l := c.Load(Load{Gap: 30 * time.Millisecond})
-	for range 10 {
+	for range c.Rounds(10) {
 		away := c.rand.IntN(c.N)
 		c.Inject(fault.Fault{Kind: "isolate", For: 500 * time.Millisecond, Nodes: c.Names(away)})
 		c.Sleep(time.Duration(600+c.rand.IntN(400)) * time.Millisecond)
@@ -170,7 +170,7 @@ func snapshotOverConflicts(c *Cluster) {
 
 func snapshotWhileApplying(c *Cluster) {
 	c.AtLeastInTen("snapshots installed", 10)
-	for range c.Rounds(4) {
+	for round := range c.Rounds(4) {
 		c.One(c.command(), c.N, true)
 		leader := c.Leader()
 		slow := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
@@ -179,6 +179,12 @@ func snapshotWhileApplying(c *Cluster) {
 		c.flood(leader, SnapshotInterval)
 		c.until(time.Second, func() bool { return busy.upTo() >= before+SnapshotInterval/2 })
 		c.Disconnect(slow)
+		if round >= 4 { // the leader keeps entries for this follower: outgrow what it keeps
+			for range 4 {
+				c.flood(leader, SnapshotInterval)
+				c.Sleep(40 * time.Millisecond)
+			}
+		}
 		c.flood(leader, SnapshotInterval+2)
 		c.until(time.Second, func() bool { return c.LastApplied() >= before+2*SnapshotInterval+2 })
 		c.Connect(slow)

@@ -41,7 +41,7 @@ func readsUnderLeaderChange(c *Cluster) {
 	c.AtLeast("terms", 2)
 	c.Leader()
 	l := c.Load(Load{Clients: 4, Gap: 50 * time.Millisecond, Reads: 0.8, Anyone: true})
-	for range 6 {
+	for range c.Rounds(6) {
 		leader := c.Leader()
 		c.Sleep(time.Duration(c.rand.IntN(200)) * time.Millisecond)
 		f := fault.Fault{For: time.Duration(500+c.rand.IntN(500)) * time.Millisecond,

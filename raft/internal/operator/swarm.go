@@ -53,6 +53,13 @@ func (c *cluster) drawFaults(r *rand.Rand, generators []string) fault.Schedule {
 	if r.IntN(2) == 0 {
 		s = append(s, fault.Swarm(r, c.Servers, longer, generators...)...)
 	}
+	for i, f := range s {
+		if f.Kind == "hold" { // not the links to other clusters, which are clients of this one
+			s[i].Nodes, s[i].From, s[i].To = nil, f.Nodes, c.Servers
+			f.Nodes, f.From, f.To = nil, c.Servers, f.Nodes
+			s = append(s, f)
+		}
+	}
 	return slices.DeleteFunc(s, func(f fault.Fault) bool { return f.At >= Span })
 }
 
