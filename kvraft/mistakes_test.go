@@ -219,6 +219,7 @@ func repeatedSeed(w *sim.World) {
 	s.append(s.client(), "a")
 	s.Crash()
 	s.Start()
+	s.Leader(time.Minute) // so that the first request draws the first number again
 	s.append(s.client(), "b")
 	s.expect(s.client(), "ab")
 }
