@@ -132,3 +132,9 @@ func TestUncommittedRemoval(t *testing.T) { suite.Test(t) }
 func TestNewMemberLeads(t *testing.T)     { suite.Test(t) }
 func TestSlowNewcomer(t *testing.T)       { suite.Test(t) }
 func TestMembersSwarm(t *testing.T)       { suite.Test(t) }
+
+func TestLeaseAfterReelection(t *testing.T) { suite.Test(t) }
+func TestChangeWithoutQuorum(t *testing.T)  { suite.Test(t) }
+func TestCanceledChange(t *testing.T)       { suite.Test(t) }
+func TestRemovedServerLearns(t *testing.T)  { suite.Test(t) }
+func TestLostTail(t *testing.T)             { suite.Test(t) }

@@ -19,6 +19,9 @@ func leases() []scenario {
 			Needs: []labtest.Ability{Reads, Leases}, Setup: setup{LeaseDrift: leaseDrift},
 			Run: run}
 	}
+	reelection := with("TestLeaseAfterReelection",
+		"replies to a leader's requests of an earlier term extend no lease", leaseAfterReelection)
+	reelection.Needs = append(reelection.Needs, Transfers)
 	return []scenario{
 		with("TestLeaseReads",
 			"reads by lease are linearizable while leaders pause, crash and are "+
@@ -32,6 +35,7 @@ func leases() []scenario {
 			"supported", leaseAfterRestart),
 		with("TestLeaseBeyondDrift", "if clocks are worse than was promised, reads are stale",
 			leaseBeyondDrift),
+		reelection,
 	}
 }
 
@@ -137,10 +141,47 @@ func leaseAfterRestart(c *Cluster) {
 	c.Recover(c.agreementBound())
 }
 
+func leaseAfterReelection(c *Cluster) {
+	c.AtLeast("reelections", 1)
+	value := 0
+	for range 4 {
+		old := c.Leader()
+		late, other := c.Others(old)[0], c.Others(old)[1]
+		// The requests of three seconds arrive together, two terms later.
+		arrival := c.Now() + 4*time.Second
+		stop := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
+			if !m.Reply && m.From == c.Servers[old] && m.To == c.Servers[late] {
+				v.Delay = arrival - c.Now()
+			}
+			return v
+		})
+		c.Sleep(3 * time.Second)
+		stop()
+		if !c.transfer(old, other) || !c.transfer(other, old) {
+			continue
+		}
+		c.Count("reelections")
+		value++
+		c.put(0, value)
+		// By then, their refusals are all that the leader hears.
+		c.Sleep(max(arrival-c.Now()-250*time.Millisecond, 0))
+		stop = c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
+			if !m.Reply && (m.From == c.Servers[old] || m.To == c.Servers[old]) {
+				v.Delay = 3 * time.Second
+			}
+			return v
+		})
+		c.deposeAndRead(old, &value)
+		stop()
+		c.Sleep(time.Second)
+	}
+	c.Recover(c.agreementBound())
+}
+
 // deposeAndRead cuts off a leader. As soon as there is another one, it writes there and reads at
 // the old one, which must not answer with the old value.
-func (c *Cluster) deposeAndRead(old int, value *int, off fault.Fault) {
-	c.Inject(off)
+func (c *Cluster) deposeAndRead(old int, value *int, off ...fault.Fault) {
+	c.Inject(off...)
 	for range 400 {
 		c.Sleep(5 * time.Millisecond)
 		for _, s := range c.States() {
