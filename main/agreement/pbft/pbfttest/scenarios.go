@@ -39,7 +39,7 @@ var scenarios = []agreetest.Scenario{
 		Paper: "PBFT §4.5.2", Seeds: 40, Run: starvation},
 	{Name: "TestLoneSuspect", Doc: "one replica is down, one executes, and one leaves the view",
 		Paper: "PBFT §4.5.2", Run: loneSuspect},
-	{Name: "TestUnprovenCheckpoint", Doc: "a view change names a true checkpoint without its proof",
+	{Name: "TestUnprovenCheckpoint", Doc: "a view change names a true checkpoint without proof",
 		Paper: "PBFT §4.4", With: liars(first, unproven), Run: lateForView},
 	{Name: "TestPowerFailures", Doc: "all replicas lose power at once, again and again",
 		Run: powerFailures},

@@ -13,11 +13,11 @@ import (
 
 // limits returns the scenarios in which something could run out: numbers, funds or validators.
 func (im Implementation) limits() []agreetest.Scenario {
-	short := Implementation{func(cfg stake.Config, written []stake.Record) step.Core[stake.Record] {
+	short := Implementation{func(cfg stake.Config, log []stake.Record) step.Core[stake.Record] {
 		for id := range cfg.Genesis {
 			cfg.Genesis[id].Tickets = 6
 		}
-		return im.New(cfg, written)
+		return im.New(cfg, log)
 	}}
 	return []agreetest.Scenario{
 		{Name: "TestRenewal", Doc: "validators use up their numbers many times, and restart",
