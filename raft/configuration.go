@@ -13,7 +13,7 @@ import (
 // Config is what [Make] can be told beyond the course's arguments. The zero value of every field
 // selects its default.
 type Config struct {
-	// Cluster names the cluster, and must be the same for all its servers. The disk keeps the name,
+	// Cluster names the cluster, and must be the same for all servers. The disk keeps the name,
 	// and Make refuses a disk with another. Clusters without names are told apart as well, but
 	// only after their first commit, and only by asking other servers. See [Identity].
 	Cluster string

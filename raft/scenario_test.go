@@ -138,3 +138,11 @@ func TestChangeWithoutQuorum(t *testing.T)  { suite.Test(t) }
 func TestCanceledChange(t *testing.T)       { suite.Test(t) }
 func TestRemovedServerLearns(t *testing.T)  { suite.Test(t) }
 func TestLostTail(t *testing.T)             { suite.Test(t) }
+
+// An operator's mistakes.
+func TestWipedVoter(t *testing.T)    { suite.Test(t) }
+func TestOutdatedVoter(t *testing.T) { suite.Test(t) }
+func TestReusedAddress(t *testing.T) { suite.Test(t) }
+func TestShortPeerList(t *testing.T) { suite.Test(t) }
+func TestForeignDisk(t *testing.T)   { suite.Test(t) }
+func TestHungLeader(t *testing.T)    { suite.Test(t) }
