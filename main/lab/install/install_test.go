@@ -127,7 +127,8 @@ func tryCommands(t *testing.T, u user) {
 	tryOverlays(t, u, "lab")
 }
 
-const someGrade = `\d of 100`
+// someGrade matches the row of a part whose tests have run.
+const someGrade = `(?m)^\S+ +[\d.]+ +\d+ +\d+/[1-9]\d* +[1-9]`
 
 // tryOverlays runs the commands that build a changed copy of a reference.
 func tryOverlays(t *testing.T, u user, lab string) {
@@ -164,11 +165,10 @@ func tryHandout(t *testing.T, u user, lab string) {
 	grade := func() string { return u.run(t, 0, "go tool lab grade . -hints 1 || test $? = 1") }
 	begun := grade()
 	require.Regexp(t, someGrade, begun)
-	require.NotContains(t, begun, "not build")
 	if lab == "kvsrv" {
 		require.Contains(t, begun, "broke ")
 		u.run(t, 0, `cd "$SOURCE/main/6.5840/kvsrv1" && cp client.go server.go "$OLDPWD"`)
 		require.Contains(t, u.run(t, 0, "lab run -seed 1"), "testing your code")
-		require.Contains(t, grade(), "100 of 100")
+		require.Regexp(t, `all +100 +100`, grade())
 	}
 }
