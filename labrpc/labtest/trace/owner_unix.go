@@ -7,4 +7,6 @@ import (
 	"syscall"
 )
 
-func ownedBy(info fs.FileInfo, uid int) bool { return int(info.Sys().(*syscall.Stat_t).Uid) == uid }
+func ownedBy(info fs.FileInfo, uid int) bool {
+	return int(info.Sys().(*syscall.Stat_t).Uid) == uid
+}

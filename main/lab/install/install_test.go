@@ -44,8 +44,8 @@ func (u user) run(t *testing.T, status int, script string) string {
 	return string(out)
 }
 
-// newUser returns a user in an empty folder with an awkward name, which $TOP names. The path is the
-// same in each run, since the build cache goes by it.
+// newUser returns a user in an empty folder with an awkward name, which $TOP names. The path is
+// the same in each run, since the build cache goes by it.
 func newUser(t *testing.T) user {
 	source, err := filepath.Abs("../../..")
 	require.NoError(t, err)
@@ -62,6 +62,11 @@ func (u user) offline(t *testing.T, bin string) user {
 	u.run(t, 0, "rm -rf modules cache")
 	return u.with("GOPROXY=off", "GOMODCACHE="+u.dir+"/modules", "GOFLAGS=-modcacherw",
 		"PATH="+strings.Join([]string{filepath.Join(u.dir, bin), os.Getenv("PATH")}, ":"))
+}
+
+// In a handout, the installer runs before any dependency has been unpacked.
+func TestInstallerNeedsNoOtherModule(t *testing.T) {
+	user{dir: "."}.with("GOPROXY=off", "GOMODCACHE="+t.TempDir()).run(t, 0, "go list -deps .")
 }
 
 func TestInstall(t *testing.T) {

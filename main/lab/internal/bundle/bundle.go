@@ -100,7 +100,8 @@ func (b *builder) commands() (packages []string) {
 func (b *builder) compile(ctx context.Context, env []string, verb string, args ...string) error {
 	stamp := suites.Module + "/main/internal/program.version=" + b.version()
 	flags := []string{verb, "-overlay", b.overlay(), "-buildvcs=false", "-ldflags=-w -X " + stamp}
-	_, err := b.tool.In(b.root, append(env, "GOWORK=off")...).Output(ctx, append(flags, args...)...)
+	tool := b.tool.In(b.root, append(env, "GOWORK=off")...)
+	_, err := tool.Output(ctx, append(flags, args...)...)
 	return err
 }
 

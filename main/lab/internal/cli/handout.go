@@ -40,7 +40,7 @@ func writeHandout(ctx context.Context, args []string, out screen.Screen) error {
 	if err := handout.Write(ctx, root, lab, dir); err != nil {
 		return fmt.Errorf("handout: %w", err)
 	}
-	fmt.Fprintf(out, "wrote the handout of %s to %s; students begin with its README.md\n", lab, dir)
+	fmt.Fprintf(out, "wrote the handout of %s to %s; students begin with README.md\n", lab, dir)
 	if given := handout.Given(lab); given != nil {
 		fmt.Fprintf(out, "It contains solutions of other labs, which it needs to run: %s.\n",
 			strings.Join(given, ", "))

@@ -76,8 +76,8 @@ func (t Tool) In(dir string, env ...string) Tool {
 	return t
 }
 
-// InTree returns a tool that works in our source tree. Whenever it works there or below, it ignores
-// a go.work above the tree, which would not list it.
+// InTree returns a tool that works in our source tree. Whenever it works there or below, it
+// ignores a go.work above the tree, which would not list it.
 func (t Tool) InTree(root string) Tool {
 	if _, err := os.Stat(filepath.Join(root, "go.work")); err != nil {
 		t.tree = root

@@ -1,5 +1,5 @@
-// Package handout writes a kit for students: the skeleton of one lab, and a copy of this module that
-// tests and grades it but does not contain its solution.
+// Package handout writes a kit for students: the skeleton of one lab, and a copy of this module
+// that tests and grades it but does not contain its solution.
 //
 // The copy starts empty. It gets the source of lab and of the simulator, the hints, and those
 // declarations of the other packages that the suite and the skeleton need. Suites share types with
@@ -31,8 +31,8 @@ import (
 //go:embed README.md.txt
 var readme string
 
-// Write writes the handout of one of [Labs] from the source tree at root. The directory must be new
-// or empty.
+// Write writes the handout of one of [Labs] from the source tree at root. The directory must be
+// new or empty.
 func Write(ctx context.Context, root, lab, dir string) (err error) {
 	if old, err := os.ReadDir(dir); len(old) > 0 {
 		return fmt.Errorf("%s is not empty", dir)

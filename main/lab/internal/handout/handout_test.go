@@ -28,8 +28,8 @@ var solved = map[string]string{
 	"pow":         `pow(/consensus|/headers|/ledger|/mining)?|.*/tinypow`,
 }
 
-// harmless matches the functions in those folders that a handout may have, as file:function. Read a
-// function before you add it.
+// harmless matches the functions in those folders that a handout may have, as file:function. Read
+// a function before you add it.
 var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	`.*:(String|Error|Unwrap|MarshalText|UnmarshalText|init)`,
 	`raft/(persister|storage).go:.*`, // the course hands out the Persister

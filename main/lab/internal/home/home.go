@@ -24,8 +24,8 @@ import (
 // Modules is the folder in which a tree may carry its dependencies, laid out as a module proxy.
 const Modules = ".modules"
 
-// archive is a tree as a zip file, and archiveID its hash. Package bundle sets them, in a file that
-// it adds to the build.
+// archive is a tree as a zip file, and archiveID its hash. Package bundle sets them, in a file
+// that it adds to the build.
 var archive, archiveID string
 
 // Find returns the tree that lab was built from, ready for builds. If that is gone, it returns

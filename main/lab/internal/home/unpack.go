@@ -71,7 +71,8 @@ func writeAtomically(path string, data []byte, staging string) error {
 	}
 	defer os.Remove(f.Name())
 	_, err = f.Write(data)
-	err = errors.Join(err, f.Chmod(0o644), f.Close(), os.Chtimes(f.Name(), time.Time{}, unpackedAt))
+	err = errors.Join(err, f.Chmod(0o644), f.Close(),
+		os.Chtimes(f.Name(), time.Time{}, unpackedAt))
 	if err != nil {
 		return err
 	}

@@ -17,8 +17,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"6.824/main/lab/internal/patch"
 )
 
 // The packages that instrumented code imports.
@@ -98,7 +96,7 @@ func (f *file) instrument() {
 	}
 	for _, decl := range f.Decls {
 		if fn, ok := decl.(*ast.FuncDecl); ok && fn.Body != nil && !exempt(fn) {
-			for _, body := range patch.Bodies(fn) { // a mutant has the same keys in any binary
+			for _, body := range mergedBodies(fn) { // a mutant has the same keys in any binary
 				f.fn, f.body, f.first = fn, body, len(f.sites)
 				ast.Inspect(body, f.visit)
 			}

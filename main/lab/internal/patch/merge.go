@@ -5,7 +5,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -67,19 +66,6 @@ func merge(files map[string]*source, texts map[string]string, n int) bool {
 		files[path].add(path, p, n)
 	}
 	return true
-}
-
-// Bodies returns the bodies that [Merge] has given a function, and its own.
-func Bodies(f *ast.FuncDecl) (bodies []*ast.BlockStmt) {
-	own := *f.Body
-	for len(own.List) > 0 {
-		choice, ok := own.List[0].(*ast.IfStmt)
-		if !ok || !strings.HasPrefix(types.ExprString(choice.Cond), "labPatch == ") {
-			break
-		}
-		bodies, own.List = append(bodies, choice.Body), own.List[1:]
-	}
-	return append(bodies, &own)
 }
 
 // source is a Go file.

@@ -15,8 +15,8 @@ import (
 	"strings"
 )
 
-// Prune returns what is left of the prunable packages, by file path. A package with files for other
-// platforms stays whole or not at all, since there is no telling what those need.
+// Prune returns what is left of the prunable packages, by file path. A package with files for
+// other platforms stays whole or not at all, since there is no telling what those need.
 func (p *Program) Prune(rules Rules) (left map[string][]byte, err error) {
 	w, left := p.walk(rules), map[string][]byte{}
 	for pkg := range w.reached {
@@ -47,7 +47,8 @@ func (p *Program) verify(left map[string][]byte) error {
 			if left[f.path] == nil {
 				continue
 			}
-			tree, err := parser.ParseFile(p.fset, f.path, left[f.path], parser.SkipObjectResolution)
+			tree, err := parser.ParseFile(p.fset, f.path, left[f.path],
+				parser.SkipObjectResolution)
 			if err != nil {
 				return err
 			}

@@ -242,8 +242,8 @@ func (c *Catalog) lab(arg string) (s Suite, scenario string, found bool) {
 	return s, scenario, found
 }
 
-// other returns the suite of [Catalog.Also] that arg begins with, and the scenario behind that, for
-// a user who is outside our source tree and so has no such directory.
+// other returns the suite of [Catalog.Also] that arg begins with, and the scenario behind that,
+// for a user who is outside our source tree and so has no such directory.
 func (c *Catalog) other(ctx context.Context, arg string) (s Suite, scenario string, found bool) {
 	if strings.HasPrefix(arg, "./"+NewerDir+"/") && c.LoadNewer(ctx) != nil {
 		return Suite{}, "", false
