@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 
+	"6.824/labrpc/labtest/shell"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
@@ -116,6 +117,15 @@ func (s *subject) build(ctx context.Context, h *house, opt gotool.BuildOptions) 
 	s.announce(h.out)
 	var all []*opened
 	for i, suite := range chosen {
+		if suite.HasNoSeeds() {
+			why := fmt.Sprintf("%s: it runs as real processes, without seeds; see go test -v %s",
+				suite.ImportPath, shell.Path(suite.Name))
+			if len(chosen) == 1 {
+				return nil, errors.New(why)
+			}
+			h.skipped = append(h.skipped, why)
+			continue
+		}
 		o, err := h.build(ctx, i, suite, opt)
 		if err != nil {
 			return nil, err

@@ -2,6 +2,8 @@ package suites
 
 import (
 	"context"
+	"io/fs"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -55,6 +57,18 @@ func (c *Catalog) OfUser(ctx context.Context, root, cwd, arg string) (all []Suit
 		all = near
 	}
 	return all, scenario, nil
+}
+
+// HasNoSeeds reports whether the suite's tests run only the course's checks of MapReduce.
+func (s Suite) HasNoSeeds() bool {
+	var tests strings.Builder
+	files, _ := fs.Glob(os.DirFS(s.Dir), "*_test.go")
+	for _, name := range files {
+		text, _ := os.ReadFile(filepath.Join(s.Dir, name)) // the build reports the error
+		tests.Write(text)
+	}
+	calls := func(name string) bool { return strings.Contains(tests.String(), "mrtest."+name+"(") }
+	return s.Conformance == "" && calls("RunCourse") && !calls("Run") && !calls("Suite")
 }
 
 // IsPackage reports whether arg names a directory, not a lab.
