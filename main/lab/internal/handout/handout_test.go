@@ -33,7 +33,9 @@ var solved = map[string]string{
 var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	`.*:(String|Error|Unwrap|MarshalText|UnmarshalText|init)`,
 	`raft/(persister|storage).go:.*`, // the course hands out the Persister
-	`kvraft/lock.go:.*`,              // a client of the store
+	`raft/internal/operator/.*`,      // a part of the suite
+	`raft/consensus/members.go:Check`,
+	`kvraft/lock.go:.*`, // a client of the store
 	`raft/rsm/clerk/.*:(Sleep|ended)`,
 	`shardctrler/.*:(GIDs|shardsOf)`,
 	`mr/(app|decoding|failure|input|memory|sequential).go:.*`, // and a sequential MapReduce

@@ -84,6 +84,9 @@ var generated = []string{"RunCourse", "Snapshots", "Stops"}
 // rules says what the handout keeps, given the source code of the skeleton.
 func (a assignment) rules(skeleton string) prune.Rules {
 	imported := importsOf(skeleton)
+	if slices.Contains(a.given, "raft") { // a student may use it where the skeleton uses rsm
+		imported = append(imported, "6.824/raft", "6.5840/raft1")
+	}
 	return prune.Rules{
 		Root: func(pkg, name string) bool {
 			if pkg == a.suite {
