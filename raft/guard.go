@@ -29,7 +29,8 @@ type guard struct {
 	markDue, saveDue, warnDue time.Duration
 	abstainUntil              time.Duration // it takes no part in elections before that
 
-	err error // why the peer must stop
+	hadLeader bool  // in this run, so a majority has agreed with its disk and its settings
+	err       error // why the peer must stop
 }
 
 // A contact is what a guard remembers of another server.
@@ -48,7 +49,7 @@ func newGuard(l label, node *consensus.Node, config Config) *guard {
 		nameSum: crc32.Checksum([]byte(l.name), castagnoli), contacts: map[int]*contact{},
 		unsaved: true,
 	}
-	g.members, _ = node.Members()
+	g.followMembers() // the stored marks may be older than the stored members
 	if config.LeaseDrift > 0 {
 		g.lease = leaseSettings{config.ElectionTimeout, config.LeaseDrift}
 	}
@@ -110,20 +111,25 @@ func (g *guard) raise(m mark) {
 	}
 }
 
-// beforeWrite updates the label after the steps of a batch.
-func (g *guard) beforeWrite() {
+// followMembers drops the marks of servers that have lost their votes.
+func (g *guard) followMembers() {
 	if members, _ := g.node.Members(); members != g.members {
 		g.members = members
 		g.marks = slices.DeleteFunc(g.marks, func(m mark) bool { return !g.votes(m.server) })
 		clear(g.contacts)
 	}
+}
+
+// beforeWrite updates the label after the steps of a batch.
+func (g *guard) beforeWrite() {
+	g.followMembers()
 	if g.cluster.final {
 		return
 	}
 	if s := g.node.Status(); s.Role == Leader {
 		id := clusterID{g.cluster.number, g.node.Term(s.CommitIndex) == s.Term}
 		if id.number == 0 {
-			id.number = drawNumber(g.random)
+			id.number = drawNumber(g.name, g.random)
 		}
 		g.setCluster(id)
 	}
@@ -145,6 +151,7 @@ func (g *guard) toSave() []byte {
 // beforeSend raises this server's own mark to what is durable. writing says that a write is still
 // in progress.
 func (g *guard) beforeSend(s *Status, writing bool) {
+	g.hadLeader = g.hadLeader || s.Leader >= 0
 	g.onDisk = g.onDisk || g.cluster.final && !g.mustSave && !writing
 	m := mark{server: g.server, term: s.Term}
 	// The index changes with every command, and headers should not.

@@ -43,10 +43,11 @@ type clusterID struct {
 	final  bool
 }
 
-// drawNumber returns the number of a new cluster. It depends on the time, since a cluster may be
-// recreated with the same seeds.
-func drawNumber(random time.Duration) uint64 {
+// drawNumber returns the number of a new cluster. It depends on the name and the time, since
+// another cluster may have the same seeds.
+func drawNumber(name string, random time.Duration) uint64 {
 	h := fnv.New64a()
+	fmt.Fprint(h, name)
 	fmt.Fprintln(h, int64(random), time.Now().UnixNano())
 	return max(h.Sum64(), 1)
 }

@@ -97,6 +97,23 @@ func TestHungLeaderGoesOnOnlyWhileItCommits(t *testing.T) {
 	})
 }
 
+// A course-style service asks for the size of the state, which waits if the Storage has one lock.
+func TestHungLeaderGoesOnOnlyWhileItApplies(t *testing.T) {
+	withHangingDisks(t, func(t *testing.T, c *cluster, leader, _ *testNode) {
+		over := time.Now().Add(hangTime)
+		leader.mu.Lock()
+		leader.onApply = func(ApplyMsg) { time.Sleep(time.Until(over)) }
+		leader.mu.Unlock()
+		leader.hangIn("Sync")
+		for i := range 8 {
+			leader.Start(i)
+			time.Sleep(time.Second)
+		}
+		require.Equal(t, Follower, leader.Status().Role)
+		c.commit("without it", leader)
+	})
+}
+
 func TestRestartWhileDiskHangs(t *testing.T) {
 	withHangingDisks(t, func(t *testing.T, c *cluster, _, n *testNode) {
 		n.hangIn("Sync")
