@@ -61,7 +61,7 @@ func gradeCommand(ctx context.Context, args []string, out screen.Screen) error {
 
 func (o *gradeOptions) register(f *flag.FlagSet) {
 	g := &o.grader
-	o.terms.register(f, 5*time.Minute, 2048)
+	o.terms.register(f, 2048)
 	o.exports.register(f)
 	f.StringVar(&o.code, "code", "", "grade the folder or archive `DIR`; nothing in it is changed")
 	f.StringVar(&o.class, "class", "", "grade each folder and archive in `DIR`")

@@ -22,7 +22,7 @@ import (
 func gradescopeCommand(ctx context.Context, args []string, out screen.Screen) error {
 	f := flag.NewFlagSet("gradescope", flag.ContinueOnError)
 	var terms termFlags
-	terms.register(f, 2*time.Minute, 512)
+	terms.register(f, 512)
 	to := f.String("o", "autograder.zip", "write the autograder to `FILE`")
 	timeout := f.Duration("timeout", 10*time.Minute, "the assignment's timeout on Gradescope")
 	const use = "gradescope LAB [flags]"

@@ -21,13 +21,14 @@ type termFlags struct {
 	hints       *int
 }
 
-func (t *termFlags) register(f *flag.FlagSet, limit time.Duration, memory int64) {
+func (t *termFlags) register(f *flag.FlagSet, memory int64) {
 	f.StringVar(&t.part, "part", "", "grade only this `PART`: 2B, say")
 	f.StringVar(&t.parts, "parts", "", "read parts, points and tests from `FILE`")
 	f.IntVar(&t.Year, "year", 0, "use the tests of the course's `YEAR` "+
 		"(default: the latest for a class and Gradescope, else the code's own)")
 	f.IntVar(&t.Seeds, "seeds", 0, "run `N` seeds per test (default: as the parts say)")
-	f.DurationVar(&t.Limit, "limit", limit, "stop a test whose processes have run for `TIME`")
+	f.DurationVar(&t.Limit, "limit", 5*time.Minute,
+		"stop a test whose processes have run for `TIME`")
 	f.Int64Var(&t.Memory, "memory", memory,
 		"let a process allocate at most `N` MB; not with -race")
 	t.hints = hintFlag(f)

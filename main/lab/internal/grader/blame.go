@@ -39,7 +39,8 @@ var position = regexp.MustCompile(`(?m)^(\S.*?\.(?:go|s|c|h|mod|sum)):\d+(?::\d+
 
 // mistake matches the go command's complaints about code that have no position.
 var mistake = regexp.MustCompile(`import cycle not allowed|found packages \w+ \(|` +
-	`case-insensitive (file name|import) collision|use of internal package|errors parsing .*go.mod`)
+	`case-insensitive (file name|import) collision|use of internal package|` +
+	`errors parsing .*go.mod`)
 
 // blame returns a [problem] if an error of a build in dir is clearly the student's fault. In doubt
 // it is ours.

@@ -17,8 +17,8 @@ import (
 	"6.824/main/lab/internal/suites"
 )
 
-// solutions are our packages that do the work of a lab, as patterns of [path.Match]. A package that
-// imports one of them counts as well, unless it is [given].
+// solutions are our packages that do the work of a lab, as patterns of [path.Match]. A package
+// that imports one of them counts as well, unless it is [given].
 var solutions = map[string][]string{
 	"raft": {"6.824/raft", "6.824/raft/consensus", "6.824/raft/*/tiny*", "6.5840/raft1",
 		"6.824/main/agreement/*"},

@@ -75,7 +75,8 @@ func (a *attempt) explain(ctx context.Context, part string, all []*runner.Tally)
 
 // seedsOf runs the seeds of tests. If all tests of a part fail with their first seed, it leaves it
 // at that.
-func (a *attempt) seedsOf(ctx context.Context, plan []runner.Job) (all []*runner.Tally, err error) {
+func (a *attempt) seedsOf(ctx context.Context, plan []runner.Job) (all []*runner.Tally,
+	err error) {
 	first := slices.Clone(plan)
 	for i := range first {
 		first[i].Seeds = 1

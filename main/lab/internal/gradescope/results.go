@@ -36,7 +36,8 @@ type Test struct {
 
 // notGraded returns results without a grade. The format demands a score all the same.
 func notGraded(why string) Results {
-	return Results{Format: "text", Output: "NOT GRADED: the score 0 is only a placeholder.\n" + why}
+	return Results{Format: "text",
+		Output: "NOT GRADED: the score 0 is only a placeholder.\n" + why}
 }
 
 const ourFault = "The autograder could not finish. Submit again, or tell the course staff."

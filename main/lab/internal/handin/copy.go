@@ -64,7 +64,7 @@ func Unpack(ctx context.Context, from, dir string, labs, outputs []string) (*Cop
 		if err := c.copyLinks(); err != nil {
 			return nil, err
 		}
-		archives := slices.DeleteFunc(c.names(), func(name string) bool { return !IsArchive(name) })
+		archives := slices.DeleteFunc(c.names(), func(n string) bool { return !IsArchive(n) })
 		if found, err := c.arrange(labs); err != nil || found || len(archives) == 0 {
 			return c, err
 		}
