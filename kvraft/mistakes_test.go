@@ -234,6 +234,7 @@ func oversized(w *sim.World) {
 	require.ErrorIs(w, err, kvraft.ErrTooLarge)
 	s.append(c, "a")
 	s.expect(c, "a")
+	require.Empty(w, kvraft.MakeClerk(s.ends()).Get(strings.Repeat("k", kvraft.MaxKey+1)))
 	_, err = c.Scan(soon(), "", strings.Repeat("k", kvraft.MaxKey)+"\x00", 0)
 	require.NoError(w, err, "a scan continues after the longest key")
 
