@@ -80,6 +80,9 @@ func (f Framing) cutUnguarded(b []byte) (body []byte, size int, err error) {
 		}
 	}
 	if errors.Is(err, ErrIncomplete) {
+		if f.wholeWith(b, uint32(len(b)-unguardedHeader)) {
+			return nil, 0, ErrLength
+		}
 		for rest := b[1:]; len(rest) > unguardedHeader; rest = rest[1:] {
 			if f.wholeWith(rest, le.Uint32(rest)) {
 				return nil, 0, ErrLength
@@ -111,4 +114,28 @@ func (f Framing) checksum(body []byte) (sum, polynomial uint32) {
 	}
 	sum = crc32.Checksum(le.AppendUint32(nil, uint32(len(body))), castagnoli)
 	return crc32.Update(sum, castagnoli, body), crc32.Castagnoli
+}
+
+// maxTornPlain bounds the length of a torn first record. Nothing else tells one from garbage, which
+// must not pass for an empty log.
+const maxTornPlain = 1 << 20
+
+// tornPlain reports whether log is a torn first record of [Plain]. A [Binary] log whose first
+// length is damaged begins like one, but has a whole body or a whole later record.
+func tornPlain(log []byte) bool {
+	if len(log) < unguardedHeader || le.Uint32(log) > maxTornPlain {
+		return false
+	}
+	if _, _, err := Plain.cut(log); !(Scanner{Framing: Plain}).torn(log, err) {
+		return false
+	}
+	var sum uint32
+	for i := headerSize; i < len(log); i++ {
+		sum = crc32.Update(sum, castagnoli, log[i:i+1])
+		_, _, err := cutBinary(log[i:])
+		if err == nil || log[i] == endMark && sum == le.Uint32(log[8:]) {
+			return false
+		}
+	}
+	return true
 }

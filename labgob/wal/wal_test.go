@@ -80,6 +80,29 @@ func TestEveryFramingKeepsTheRule(t *testing.T) {
 	}
 }
 
+func TestDetectKeepsTheRule(t *testing.T) {
+	open := func(log []byte) (int, error) {
+		got, _, err := scan(wal.Scanner{Framing: wal.Detect(log, wal.Plain)}, log)
+		return len(got), err
+	}
+	const first = "a first record \xa5 that is longer than a header"
+	for _, f := range []wal.Framing{wal.Binary, wal.Plain} {
+		one, two := frame(t, f, first), frame(t, f, first, "next")
+		waltest.Check(t, wal.Scanner{Framing: f}, two, open)
+		for size := range one {
+			n, err := open(slices.Concat(one[:size], make([]byte, 100)))
+			require.NoError(t, err, "%d bytes and zeros", size)
+			require.Zero(t, n)
+		}
+		for garbage, log := range map[string][]byte{
+			"\xff\xff": one, "\xff\xff\x00\x00 and both sums": two, "overwritten header": one,
+		} {
+			_, err := open(slices.Concat([]byte(garbage), log[len(garbage):]))
+			require.Error(t, err, "%q", garbage)
+		}
+	}
+}
+
 func TestRefusedRecordIsNotTorn(t *testing.T) {
 	_, err := wal.Scanner{}.Scan(frame(t, wal.Binary, ""),
 		func([]byte) error { return wal.ErrIncomplete })

@@ -180,17 +180,7 @@ func TestJournalTellsTornFromDamaged(t *testing.T) {
 		old = binary.LittleEndian.AppendUint32(old, uint32(len(body)))
 		old = append(binary.LittleEndian.AppendUint32(old, crc32.ChecksumIEEE(body)), body...)
 	}
-	for cut, want := range []int{3, 2} {
-		n, err := open(old[:len(old)-cut])
-		require.NoError(t, err)
-		require.Equal(t, want, n)
-	}
-	for bit := range 8 * len(old) {
-		old[bit/8] ^= 1 << (bit % 8)
-		_, err := open(old)
-		require.ErrorContains(t, err, "offset", "bit %d", bit)
-		old[bit/8] ^= 1 << (bit % 8)
-	}
+	waltest.Check(t, wal.Scanner{Framing: wal.Plain}, old, open)
 }
 
 type unreadable struct{ *disk.Volume }

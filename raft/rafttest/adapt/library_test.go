@@ -84,6 +84,11 @@ func TestStoreOfReleaseOpens(t *testing.T) {
 	require.NoError(t, err)
 	old := binary.LittleEndian.AppendUint32(nil, uint32(len(body)))
 	old = append(binary.LittleEndian.AppendUint32(old, crc32.ChecksumIEEE(body)), body...)
+	torn := &slowpoke{state: bytes.Clone(old[:len(old)-1])}
+	empty, err := OpenStore(torn)
+	require.NoError(t, err)
+	require.Empty(t, empty.values)
+
 	disk := &slowpoke{state: old}
 	s, err := OpenStore(disk)
 	require.NoError(t, err)
