@@ -30,24 +30,33 @@ func (c Change) genuine(keys *auth.Keys) bool {
 	return keys.Verify(c.Validator, auth.DigestOf(c), signature)
 }
 
-// check returns why a change is impossible, or nil. Each validator joins at most once and leaves
-// at most once, for good.
+// check returns why a change is impossible, or nil.
 func (c Change) check(all []Validator) error {
-	if c.Validator < 0 || int(c.Validator) >= len(all) {
-		return fmt.Errorf("participant %d is not in the genesis", c.Validator)
+	if err := c.checkForm(all); err != nil {
+		return err
 	}
 	v, others := all[c.Validator], slices.Concat(all[:c.Validator], all[c.Validator+1:])
 	switch {
-	case c.Deposit < 0 || c.Deposit > never:
-		return fmt.Errorf("deposit %d is not between 0 and %d", c.Deposit, never)
-	case c.Deposit > 0 && v.Start != never:
-		return errors.New("it has joined before")
 	case c.Deposit > v.Funds:
 		return fmt.Errorf("deposit %d exceeds its funds of %d", c.Deposit, v.Funds)
-	case c.Deposit == 0 && !stays(v):
-		return errors.New("it is no validator, or is leaving already")
 	case c.Deposit == 0 && !slices.ContainsFunc(others, stays):
 		return errors.New("it is the last validator")
+	}
+	return nil
+}
+
+// checkForm is the part of check that holds before [Config.UpgradeSlot] too. Each validator joins
+// at most once and leaves at most once, for good.
+func (c Change) checkForm(all []Validator) error {
+	switch {
+	case c.Validator < 0 || int(c.Validator) >= len(all):
+		return fmt.Errorf("participant %d is not in the genesis", c.Validator)
+	case c.Deposit < 0 || c.Deposit > never:
+		return fmt.Errorf("deposit %d is not between 0 and %d", c.Deposit, never)
+	case c.Deposit > 0 && all[c.Validator].Start != never:
+		return errors.New("it has joined before")
+	case c.Deposit == 0 && !stays(all[c.Validator]):
+		return errors.New("it is no validator, or is leaving already")
 	}
 	return nil
 }

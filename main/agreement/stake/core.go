@@ -1,6 +1,8 @@
 package stake
 
 import (
+	"fmt"
+	"math"
 	"time"
 
 	"6.824/main/agreement/auth"
@@ -18,6 +20,7 @@ type core struct {
 	changes map[step.ID]Change
 
 	lotteries map[int]Lottery // its own, by round
+	replayErr error
 
 	slot     int           // the latest one that has begun
 	deadline time.Duration // when the next slot begins, or it is time to vote
@@ -39,17 +42,28 @@ func New(cfg Config, written []Record) step.Core[Record] {
 		ledger:  chain.NewLedger(cfg.ID, len(cfg.Genesis), cfg.Keys),
 		changes: map[step.ID]Change{}, lotteries: map[int]Lottery{0: cfg.Lottery},
 	}
+	c.UpgradeSlot = math.MaxInt // stored blocks have passed the rules of their time
+	c.replay(written)
+	c.UpgradeSlot = cfg.UpgradeSlot
+	return c
+}
+
+// replay restores the tree and the latest vote.
+func (c *core) replay(written []Record) {
 	var done step.Output[Record] // it has all happened before
 	for _, r := range written {
 		if r.Block != nil {
+			id := r.Block.Digest()
 			c.slot = max(c.slot, r.Block.Slot)
-			c.accept(r.Block, r.Block.Digest(), &done)
+			if c.accept(r.Block, id, &done); c.nodes[id] == nil && c.replayErr == nil {
+				c.replayErr = fmt.Errorf("%w: the stored block of slot %d is invalid with this "+
+					"genesis and these keys", step.ErrIdentity, r.Block.Slot)
+			}
 		}
 		if r.Vote != nil {
 			c.last = r.Vote.Link
 		}
 	}
-	return c
 }
 
 // Deadline implements [step.Core].

@@ -17,7 +17,8 @@ import (
 // but the numbers revealed before.
 //
 // Halfway through its numbers, a validator commits itself to as many new ones. That is too long
-// before their use to tell which ones would suit it.
+// before their use to tell which ones would suit it. If it commits itself late, as on a chain from
+// before renewals, its first new numbers are left out of the draw.
 type Lottery []auth.Digest
 
 // tickets is how many blocks a validator can make with the numbers of [NewLottery].
@@ -47,25 +48,44 @@ func (c *core) draw(v *Validator) (reveal auth.Digest, renewal *auth.Digest) {
 		return c.lotteries[round]
 	}
 	round := v.Drawn / v.Tickets
-	if v.renews() {
+	if v.spent() {
+		renewal = &lottery(round)[0]
+	} else if v.renews() {
 		renewal = &lottery(round + 1)[0]
 	}
 	return lottery(round)[v.Drawn%v.Tickets+1], renewal
 }
 
-// renews reports whether the validator's next block may have a new commitment. It has one chance
-// per lottery, from halfway until a 64th of the numbers is left.
+// left returns how many numbers of the present lottery are not revealed.
+func (v *Validator) left() int { return v.Tickets - v.Drawn%v.Tickets }
+
+// spent reports whether the validator has used up a lottery without committing itself to the next.
+func (v *Validator) spent() bool { return v.Drawn > 0 && v.Number == auth.Digest{} }
+
+// renews reports whether the validator's next block may have a new commitment. It has one per
+// lottery, from halfway on.
 func (v *Validator) renews() bool {
-	left := v.Tickets - v.Drawn%v.Tickets
-	return v.Renewal == auth.Digest{} && left <= (v.Tickets+1)/2 && left > v.Tickets/64
+	return v.spent() || v.Renewal == auth.Digest{} && v.left() <= (v.Tickets+1)/2
 }
 
-// use uses up the number that a block of the validator reveals.
-func (v *Validator) use(b *Block) {
-	if b.Renewal != nil {
-		v.Renewal = *b.Renewal
+// notice returns how many of its blocks must lie between a commitment and a number that counts.
+func (v *Validator) notice() int { return v.Tickets / 64 }
+
+// renew takes a new commitment.
+func (v *Validator) renew(commitment auth.Digest) {
+	if v.spent() {
+		v.Number, v.Late = commitment, true
+	} else {
+		v.Renewal, v.Late = commitment, v.left() <= v.notice()
 	}
-	v.Number = b.Reveal
+}
+
+// impartial reports whether the validator's next number counts for the draw.
+func (v *Validator) impartial() bool { return !v.Late || v.Drawn%v.Tickets > v.notice() }
+
+// use uses up a number.
+func (v *Validator) use(reveal auth.Digest) {
+	v.Number = reveal
 	if v.Drawn++; v.Drawn%v.Tickets == 0 {
 		v.Number, v.Renewal = v.Renewal, auth.Digest{}
 	}

@@ -18,6 +18,9 @@ type Config struct {
 	// SlotTime must leave room for a message and half a slot more, clocks that differ included.
 	SlotTime time.Duration
 	Trusted  Checkpoint // for one that joins late: a recent checkpoint from a friend
+	// UpgradeSlot is for a chain that began with release 4ec09759, which let deposits exceed funds
+	// and the last validator leave. Blocks before this slot may do so; stored blocks always may.
+	UpgradeSlot int
 }
 
 // Replica is a validator on the network.
@@ -41,6 +44,9 @@ func (r *Replica) Blocks(m *Blocks)     { r.Receive(m.From, m) }
 
 // Envelope takes any message of a named cluster.
 func (r *Replica) Envelope(e *step.Envelope) { r.Open(e, r) }
+
+// ReplayErr implements [step.Replayer].
+func (c *core) ReplayErr() error { return c.replayErr }
 
 // Membership implements [step.Member].
 func (c *core) Membership() step.Membership {

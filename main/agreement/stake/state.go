@@ -3,6 +3,7 @@ package stake
 import (
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"slices"
 
 	"6.824/main/agreement/auth"
@@ -56,8 +57,8 @@ var (
 )
 
 // apply returns the state after a block called id that follows a chain with the state s. All
-// signatures in it must be genuine.
-func (s state) apply(b *Block, id auth.Digest) (state, error) {
+// signatures in it must be genuine. For upgradeSlot, see [Config].
+func (s state) apply(b *Block, id auth.Digest, upgradeSlot int) (state, error) {
 	if b.Slot <= s.slot {
 		return s, errSlot
 	}
@@ -73,14 +74,19 @@ func (s state) apply(b *Block, id auth.Digest) (state, error) {
 		s.link.Target.Block, s.targetDynasty = id, s.dynasty
 	}
 	proposer := &s.validators[b.Proposer]
+	if b.Renewal != nil {
+		if !proposer.renews() {
+			return s, errRenewal
+		}
+		proposer.renew(*b.Renewal)
+	}
 	if sha256.Sum256(b.Reveal[:]) != proposer.Number {
 		return s, errLottery
 	}
-	if b.Renewal != nil && !proposer.renews() {
-		return s, errRenewal
+	if proposer.impartial() {
+		s.randomness = mix(s.randomness, b.Reveal)
 	}
-	proposer.use(b)
-	s.randomness = mix(s.randomness, b.Reveal)
+	proposer.use(b.Reveal)
 
 	for _, e := range b.Evidence {
 		if !e.holds() || !s.validators[e.A.Validator].punishable(s.dynasty) {
@@ -89,8 +95,12 @@ func (s state) apply(b *Block, id auth.Digest) (state, error) {
 		s.validators[e.A.Validator].Slashed = true
 	}
 	for _, c := range b.Changes {
-		if c.check(s.validators) != nil {
-			return s, errChange
+		check := c.check
+		if b.Slot < upgradeSlot {
+			check = c.checkForm
+		}
+		if err := check(s.validators); err != nil {
+			return s, fmt.Errorf("%w: %w", errChange, err)
 		}
 		c.apply(&s.validators[c.Validator], s.dynasty)
 	}

@@ -30,7 +30,7 @@ func (c *core) accept(b *Block, id auth.Digest, out *step.Output[Record]) {
 	if c.nodes[id] != nil || parent == nil || b.Slot > c.slot+1 || !c.signed(b, id) {
 		return
 	}
-	s, err := parent.state.apply(b, id)
+	s, err := parent.state.apply(b, id, c.UpgradeSlot)
 	justifies := s.justified != parent.state.justified
 	if err == nil && len(b.Uncles) > 0 {
 		err = c.adopt(b, &s, out)

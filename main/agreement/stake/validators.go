@@ -31,6 +31,7 @@ type Validator struct {
 	Drawn      int         // how many it has revealed
 	Tickets    int         // how many numbers each of its lotteries has
 	Renewal    auth.Digest // its commitment to the next lottery
+	Late       bool        // it made its latest commitment shortly before its use
 	// Funds are what a participant without a stake owns, and so the most that it can deposit. In
 	// the genesis, a negative number means nothing, and 0 an equal share of a grant that is too
 	// small to stop finality: less than half of the initial stake.

@@ -40,6 +40,9 @@ func (s *synchronized[R]) Membership() Membership {
 	return Membership{}
 }
 
+// ReplayErr implements [Replayer].
+func (s *synchronized[R]) ReplayErr() error { return replayErr(s.core) }
+
 // Deadline implements [Core].
 func (s *synchronized[R]) Deadline() time.Duration {
 	if at := s.core.Deadline(); at != loop.Never {

@@ -28,6 +28,17 @@ type Membership struct {
 // cluster, against each message.
 type Member interface{ Membership() Membership }
 
+// A Replayer is a [Core] that may be unable to use its records. [Start] then fails, and leaves the
+// disk as it is.
+type Replayer interface{ ReplayErr() error }
+
+func replayErr(core any) error {
+	if r, ok := core.(Replayer); ok {
+		return r.ReplayErr()
+	}
+	return nil
+}
+
 // Identity says whose a disk is, or whom a message is for. Fields of the Membership are zero if
 // they are unknown.
 type Identity struct {
@@ -75,7 +86,7 @@ func Format(disk Disk, cluster string, id ID, replicas int) error {
 		return err
 	}
 	j, _, err := openJournal[struct{}](disk)
-	if err == nil && j.found > 0 {
+	if err == nil && j.kept > 0 {
 		err = errors.New("it has a log")
 	}
 	if err != nil {

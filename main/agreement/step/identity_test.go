@@ -146,3 +146,17 @@ func TestHungDiskBoundsMailbox(t *testing.T) {
 		require.Len(t, sent, 2)
 	})
 }
+
+// plainDisk states no sizes, and has no empty files.
+type plainDisk struct{ Disk }
+
+func (d plainDisk) Read(file string) ([]byte, bool) {
+	b, _ := d.Disk.Read(file)
+	return b, len(b) > 0
+}
+
+func TestFormatWithoutEmptyFiles(t *testing.T) {
+	d := plainDisk{newDisk().Open()}
+	require.NoError(t, Format(d, "a", 0, 3))
+	require.ErrorContains(t, Format(d, "b", 0, 3), "it has a log")
+}

@@ -1,6 +1,7 @@
 package streamlet
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -43,6 +44,8 @@ type core struct {
 	proposal *node // the first of this epoch
 	resumed  int   // the length of the chain after which it has last asked for more
 	voted    int   // the epoch of its latest vote
+
+	replayErr error
 }
 
 // New returns a player that has written these records.
@@ -55,6 +58,10 @@ func New(cfg Config, written []Record) step.Core[Record] {
 	var done step.Output[Record] // it has all happened before
 	for _, r := range written {
 		c.learn(r, &done)
+		if r.Block != nil && c.nodes[r.Block.Digest()] == nil && c.replayErr == nil {
+			c.replayErr = fmt.Errorf("%w: the stored block of epoch %d is invalid with these "+
+				"players and keys", step.ErrIdentity, r.Block.Epoch)
+		}
 	}
 	return c
 }

@@ -30,3 +30,13 @@ func TestSameBlocksAgain(t *testing.T) {
 	more := step.Message{To: 1, Body: &Fetch{Have: []auth.Digest{parent}}}
 	require.Equal(t, []step.Message{more}, out.Messages)
 }
+
+func TestStoredChainRefusesOtherKeys(t *testing.T) {
+	ours, theirs := auth.NewKeys(1, 1)[0], auth.NewKeys(1, 2)[0]
+	b := &Block{Parent: (&Block{}).Digest(), Epoch: 1}
+	b.Signature = ours.Sign(b.Digest())
+	for keys, want := range map[*auth.Keys]error{ours: nil, theirs: step.ErrIdentity} {
+		c := New(Config{Players: 1, Keys: keys}, []Record{{Block: b}})
+		require.ErrorIs(t, c.(step.Replayer).ReplayErr(), want)
+	}
+}

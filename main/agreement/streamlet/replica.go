@@ -39,6 +39,9 @@ func (r *Replica) Blocks(m *Blocks)     { r.Receive(m.From, m) }
 // Envelope takes any message of a named cluster.
 func (r *Replica) Envelope(e *step.Envelope) { r.Open(e, r) }
 
+// ReplayErr implements [step.Replayer].
+func (c *core) ReplayErr() error { return c.replayErr }
+
 // Membership implements [step.Member].
 func (c *core) Membership() step.Membership {
 	return step.Membership{Replicas: c.Players, Byzantine: true, Protocol: fmt.Sprintf(
