@@ -28,6 +28,7 @@
 // Mistakes and broken disks: a worker serves one job. If its disk hangs or replies don't reach it,
 // another worker gets its task, too, after a lease. A coordinator refuses a damaged journal, or
 // one of a job with other input, and stops with the reason if a write to it hangs for a minute.
+// With an outdated journal or none, it repeats the forgotten tasks, and keeps its workers.
 //
 // Map tasks: one per file. If there are many files, small ones share a task; large files are cut
 // if the app allows it. See [Splits].

@@ -1,6 +1,7 @@
 package mr
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"slices"
@@ -62,4 +63,14 @@ func (h header) checkFiles(now map[string]Checksum, entries []entry) error {
 		}
 	}
 	return nil
+}
+
+// spec returns the job's [Job.Spec], which does not depend on how files are cut into tasks.
+func (h header) spec() string {
+	var files []string
+	for _, p := range slices.Concat(h.Input...) {
+		files = append(files, p.File)
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%d %q", h.Reduces, slices.Compact(files)))
+	return fmt.Sprintf("%x", sum[:8])
 }

@@ -108,6 +108,25 @@ func (j *memoryJournal) Load() ([]byte, error) { return j.b, j.err }
 func (j *memoryJournal) Reset(b []byte) error  { j.b = b; return nil }
 func (j *memoryJournal) Append(b []byte) error { j.b = append(j.b, b...); return nil }
 
+func TestOutdatedJournalRepeatsNoAttempt(t *testing.T) {
+	s := newSite(t, "a")
+	var backup []byte
+	var attempts []tasks.Attempt
+	for range 3 {
+		journal := &memoryJournal{b: backup}
+		s.cfg.Journal = journal
+		c, err := NewCoordinator(s.cfg)
+		require.NoError(t, err)
+		var reply AskReply
+		c.Ask(&AskArgs{Version: Version, Worker: "w", N: 1}, &reply)
+		require.NoError(t, c.Close())
+		require.NotContains(t, attempts, reply.Order.Attempt)
+		if attempts = append(attempts, reply.Order.Attempt); backup == nil {
+			backup = journal.b
+		}
+	}
+}
+
 func TestJournalTellsTornFromDamaged(t *testing.T) {
 	open := func(j Journal) (records int, err error) {
 		h, entries, err := loadJournal(j, header{Job: "j", Reduces: 1, Input: []Split{{}}},

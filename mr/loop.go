@@ -143,9 +143,9 @@ func (c *Coordinator) order(a *AskArgs) AskReply {
 	case a.Version != Version:
 		reply.Err = fmt.Sprintf("this worker speaks version %d, the coordinator version %d",
 			a.Version, Version)
-	case a.Job != "" && a.Job != c.job.ID: // it may have other functions, or another folder
-		reply.Err = fmt.Sprintf("this worker serves the job %q, but the coordinator at its "+
-			"address now has the job %q; start a new worker for that", a.Job, c.job.ID)
+	case a.Spec != "" && a.Spec != c.job.Spec: // it may have other functions, or another folder
+		reply.Err = "the coordinator at this worker's address now has another job, with other " +
+			"input files or reduce tasks; start a new worker for that"
 	case c.job.App != "" && a.App != c.job.App:
 		reply.Err = fmt.Sprintf("this worker has the app %q, the job needs %q", a.App, c.job.App)
 	}

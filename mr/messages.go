@@ -19,6 +19,7 @@ type Job struct {
 	Reduces   int
 	Heartbeat time.Duration // the interval at which busy workers say that they are alive
 	Durable   bool          // map output must survive a power failure: there is a journal
+	Spec      string        // a hash of input files and Reduces; unlike ID, it survives any restart
 }
 
 // AskArgs is a worker's request for work.
@@ -28,7 +29,7 @@ type AskArgs struct {
 	Host    string
 	App     string
 	N       uint64 // numbers the requests, from 1; a retransmission keeps its number
-	Job     string // that the worker serves; "" until a coordinator has answered it
+	Spec    string // of the job that the worker serves; "" until a coordinator has answered it
 }
 
 // AskReply answers it. If not Known, the coordinator is shutting down.

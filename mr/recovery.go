@@ -3,6 +3,7 @@ package mr
 import (
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"regexp"
 	"slices"
 
@@ -22,10 +23,14 @@ func (c *Coordinator) restore() error {
 	if !slices.EqualFunc(head.Input, c.cfg.Splits, slices.Equal) { // see header.hasInput
 		c.cfg.Splits, c.cfg.Hosts = head.Input, nil // the hosts are those of other tasks
 	}
-	c.job.ID = head.Job
+	c.job.ID, c.job.Spec = head.Job, head.spec()
 	t := c.cfg.Tasks
 	t.Maps, t.Reduces, t.Incarnation = len(c.cfg.Splits), c.cfg.Reduces, head.Incarnation
 	t.Hosts, t.Name = c.cfg.Hosts, c.nameOf
+	if t.Incarnation > 1 {
+		// An outdated journal repeats an incarnation, whose workers and files may still exist.
+		t.CountFrom = crc32.ChecksumIEEE(fmt.Append(nil, c.cfg.ID, c.started.UnixNano())) >> 1
+	}
 	c.table, c.inPlace, c.sums = tasks.New(t), map[int]tasks.Attempt{}, map[int]Checksum{}
 	if err := c.removeLeftovers(); err != nil {
 		return err

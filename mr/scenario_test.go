@@ -52,5 +52,6 @@ func TestHungWorker(t *testing.T)    { suite.Test(t) }
 func TestOneFullDisk(t *testing.T)   { suite.Test(t) }
 func TestHungJournal(t *testing.T)   { suite.Test(t) }
 func TestRottenJournal(t *testing.T) { suite.Test(t) }
+func TestJobRestarted(t *testing.T)  { suite.Test(t) }
 func TestJobReplaced(t *testing.T)   { suite.Test(t) }
 func TestMishaps(t *testing.T)       { suite.Test(t) }

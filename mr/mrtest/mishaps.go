@@ -1,6 +1,7 @@
 package mrtest
 
 import (
+	"slices"
 	"time"
 
 	"6.824/labrpc/labtest"
@@ -26,6 +27,10 @@ func mishaps() []scenario {
 		{
 			Name: "TestRottenJournal", Run: rottenJournal,
 			Doc: "a bit of the journal flips: the coordinator does not start",
+		},
+		{
+			Name: "TestJobRestarted", Run: jobRestarted,
+			Doc: "the same job begins again without its journal: the workers go on",
 		},
 		{
 			Name: "TestJobReplaced", Run: jobReplaced,
@@ -101,11 +106,26 @@ func rottenJournal(c *cluster) {
 	c.main.Disk().Restore(good)
 }
 
-func jobReplaced(c *cluster) {
+// loseJournal starts the job, crashes the coordinator and wipes its disk.
+func (c *cluster) loseJournal() {
 	empty := c.main.Disk().Image()
 	c.startMapping()
 	c.main.Crash(disk.Keep)
 	c.main.Disk().Restore(empty)
+}
+
+func jobRestarted(c *cluster) {
+	c.loseJournal()
+	c.main.Start()
+	c.AwaitDone()
+	if n := c.Counter("workers that gave up"); n > 0 {
+		c.Violate("workers stay until the job is over", "", "%d left when it began again", n)
+	}
+}
+
+func jobReplaced(c *cluster) {
+	c.loseJournal()
+	c.files = slices.Concat(c.files[1:], c.files[:1]) // other tasks, with the same output
 	c.main.Start()
 	c.AwaitDone()
 	if n := c.Counter("workers that gave up"); n < int64(len(c.workers)) {

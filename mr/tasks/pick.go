@@ -79,10 +79,10 @@ func (t *Table) take(p Phase, q *queue, name string) (int, bool) {
 	return 0, false
 }
 
-// othersThan reports whether any worker that gets on is not among names.
+// othersThan reports whether any worker that gets on and can write is not among names.
 func (t *Table) othersThan(names []string) bool {
 	for name, w := range t.workers {
-		if !slices.Contains(names, name) && !t.stalled(w) {
+		if !slices.Contains(names, name) && !t.stalled(w) && !w.cantWrite {
 			return true
 		}
 	}

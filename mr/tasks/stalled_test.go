@@ -38,3 +38,12 @@ func TestFailedTaskDoesNotWaitForStalledWorker(t *testing.T) {
 	tab.Heartbeat(10, "a", a.ID, a.Attempt, 0)
 	require.Equal(t, Run, tab.Ask(10, "b", "", 3).Action)
 }
+
+func TestFailedTaskDoesNotWaitForFullDisk(t *testing.T) {
+	tab := New(Config{Maps: 1, Reduces: 1})
+	a := tab.Ask(0, "a", "", 1)
+	tab.Fail(1, a.ID, a.Attempt, Failure{Record: -1})
+	b := tab.Ask(2, "b", "", 1)
+	tab.Fail(3, b.ID, b.Attempt, Failure{Kind: Storage})
+	require.Equal(t, Run, tab.Ask(4, "a", "", 2).Action)
+}

@@ -176,7 +176,7 @@ func (t *Table) begin(now time.Duration, id ID, name string, backup bool) Order 
 	if backup {
 		t.stats.Backups++
 	}
-	a := newAttempt(t.cfg.Incarnation, t.count)
+	a := newAttempt(t.cfg.Incarnation, t.cfg.CountFrom+t.count)
 	k.runs = append(k.runs, run{attempt: a, worker: name, since: now, backup: backup})
 	ph.active[id.N] = struct{}{}
 	o := Order{Action: Run, ID: id, Attempt: a, Skip: slices.Clone(k.skip), Backup: backup,

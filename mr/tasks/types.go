@@ -56,6 +56,8 @@ type Config struct {
 	Hosts func(m int) []string
 	// Name describes a task in errors. The default is its ID.
 	Name func(id ID) string
+	// CountFrom is the value of the counter of attempts before the first one.
+	CountFrom uint32
 }
 
 func (c *Config) setDefaults() {
