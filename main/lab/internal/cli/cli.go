@@ -64,8 +64,10 @@ var (
 func Main(ctx context.Context, args []string, stdout, stderr screen.Screen) int {
 	out := &checked{Writer: stdout.Writer}
 	stdout.Writer = out
-	if len(args) > 0 && args[0] != "grade" { // a grade is read on another machine
-		stdout.Writer = pasteable{out, program.Invocation("lab")}
+	// A grade may be read on another machine, so it names no path of lab.
+	if lab := program.Invocation("lab"); len(args) > 0 &&
+		(args[0] != "grade" || strings.HasPrefix(lab, "go ")) {
+		stdout.Writer = pasteable{out, lab}
 	}
 	status := statusOf(ctx, dispatch(ctx, args, stdout), stderr)
 	if out.err != nil && !errors.Is(out.err, syscall.EPIPE) {
