@@ -24,16 +24,17 @@ var (
 // that is committed. Only the leader can do it. Any number of servers can be added, removed or
 // replaced at once; until the new voters have the log, they do not count. If one of them can't
 // catch up, Change undoes what it has done, and returns [ErrBehind]. It does the same, with
-// [ErrNoQuorum], unless a majority of the resulting voters answers after the call. If the leader is
-// removed, it steps down at the end. Removed servers are told: see [Status].Removed.
+// [ErrNoQuorum], unless a majority of the resulting voters answers after the call. If the leader
+// is removed, it steps down at the end. Removed servers are told: see [Status].Removed.
 //
 // A new server must run already: see [Config].Join. The others reach it by [Config].Dial. It may
 // be one that was a member before, with its old disk. A server that has lost its disk needs a new
 // ID: it has forgotten whom it voted for.
 //
 // The end of ctx undoes a change whose voters do not count yet; a call that follows at once
-// continues where they have got to. Later it is too late. So if Change returns the error of ctx, or
-// ErrNotLeader, the members may still change. After ErrNotLeader, new servers may remain learners.
+// continues where they have got to. Later it is too late. So if Change returns the error of ctx,
+// or ErrNotLeader, the members may still change. After ErrNotLeader, new servers may remain
+// learners.
 func (rf *Raft) Change(ctx context.Context, to Members) error {
 	id := rf.lastChange.Add(1)
 	w, err := rf.askUntil(ctx, consensus.ChangeMembers{ID: id, Members: to.Sorted()}) // a copy

@@ -78,8 +78,8 @@ func (n *Node) conflictAt(prevLogIndex int) (index, term int) {
 	return n.log.firstOf(prevLogIndex), n.log.term(prevLogIndex)
 }
 
-// stopIfAcked stops a voter that lacks an entry which it has acknowledged. Sending that again would
-// not make it safe: its disk may have lost a vote, too.
+// stopIfAcked stops a voter that lacks an entry which it has acknowledged. Sending that again
+// would not make it safe: its disk may have lost a vote, too.
 func (n *Node) stopIfAcked(m *AppendEntriesArgs) {
 	if m.Acked {
 		n.out.Err = fmt.Errorf("entry %d was acknowledged to server %d, but is not in the log",

@@ -88,7 +88,8 @@ func TestRemovedServerWithLaterTerm(t *testing.T) {
 	require.True(t, c.hosts[0].node.leadsIn(1))
 }
 
-// TestOutdatedNewsOfRemoval: a server that was added again does not believe one that has missed it.
+// TestOutdatedNewsOfRemoval: a server that was added again does not believe one that has missed
+// it.
 func TestOutdatedNewsOfRemoval(t *testing.T) {
 	c := running(4, 4, Config{})
 	require.NoError(t, c.change(t, []int{0, 1, 2}))

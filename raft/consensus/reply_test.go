@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestRefusalOfEarlierTerm: a leader does not take the refusal of a request of its earlier term for
-// the answer to a present one with the same number.
+// TestRefusalOfEarlierTerm: a leader does not take the refusal of a request of its earlier term
+// for the answer to a present one with the same number.
 func TestRefusalOfEarlierTerm(t *testing.T) {
 	c := running(3, 3, Config{LeaseDrift: 0.1})
 	c.step(0, Transfer{1})

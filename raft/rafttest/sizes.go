@@ -3,6 +3,7 @@ package rafttest
 import (
 	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 )
@@ -117,5 +118,8 @@ func manyCandidates(c *Cluster) {
 		c.One(c.command(), c.N, true)
 		c.Reboot(c.All()...)
 	}
+	// With equal delays, only random timeouts break the tie (§5.2).
+	c.Inject(fault.Fault{Kind: "link", From: c.Names(), To: c.Names(),
+		Link: &labrpc.Conditions{Delay: labrpc.Constant(2 * time.Millisecond)}})
 	c.One(c.command(), c.N, true)
 }

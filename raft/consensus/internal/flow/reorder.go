@@ -25,7 +25,8 @@ type heldAppend[M any] struct {
 
 // Log is a follower's log.
 type Log interface {
-	// Has reports whether the log has an entry of a term at an index, or a snapshot that covers it.
+	// Has reports whether the log has an entry of a term at an index, or a snapshot that covers
+	// it.
 	Has(index, term int) bool
 }
 
