@@ -28,7 +28,7 @@
 // The servers keep 65,536 sessions and drop the least recently used one. If a write finds its
 // session gone, which takes that many other clients within seconds, Client returns [ErrMaybe].
 // Clerk, whose API has no errors, writes again if the servers know that the write was not
-// executed. Otherwise it panics.
+// executed. Otherwise it logs the error and goes on.
 //
 // # The way of a Put
 //

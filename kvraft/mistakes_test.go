@@ -36,7 +36,7 @@ func init() {
 	add("TestDifferentLimits", differentLimits, "a replay does not depend on MaxSessions")
 	add("TestRepeatedSeed", repeatedSeed, "an earlier incarnation's entry answers no request")
 	add("TestOversized", oversized, "an operation that the log can't hold is refused at once")
-	add("TestClerkLosesSession", clerkLosesSession, "a Clerk's write returns only if executed")
+	add("TestClerkLosesSession", clerkLosesSession, "a Clerk repeats only what was not executed")
 	add("TestUniqueIDs", uniqueIDs, "unique IDs cost no client its session")
 	add("TestRemovedServers", removedServers, "removed servers that stay up strand no client")
 	add("TestRemovedReader", removedReader, "a removed server releases the reads that wait at it")
@@ -127,12 +127,6 @@ func (s *site) interrupted(client string, write, meanwhile func()) {
 	meanwhile()
 	reconnect()
 	require.True(w, w.Eventually(time.Minute, ended))
-}
-
-func panicOf(f func()) (err error) {
-	defer func() { err, _ = recover().(error) }()
-	f()
-	return nil
 }
 
 func recreatedCluster(w *sim.World) {
@@ -230,8 +224,7 @@ func oversized(w *sim.World) {
 	_, err := c.Put(soon(), "k", large)
 	require.ErrorIs(w, err, kvraft.ErrTooLarge)
 	require.NotErrorIs(w, err, kvraft.ErrMaybe)
-	err = panicOf(func() { kvraft.MakeClerk(s.ends()).Put("k", large) })
-	require.ErrorIs(w, err, kvraft.ErrTooLarge)
+	kvraft.MakeClerk(s.ends()).Put("k", large) // logs the refusal, and returns
 	s.append(c, "a")
 	s.expect(c, "a")
 	require.Empty(w, kvraft.MakeClerk(s.ends()).Get(strings.Repeat("k", kvraft.MaxKey+1)))
@@ -253,11 +246,9 @@ func clerkLosesSession(w *sim.World) {
 	ck := kvraft.MakeClerk(s.Dialer("client/1").Ends)
 	ck.Append("k", "a")
 	s.append(s.client(), "b")
-	require.NoError(w, panicOf(func() { ck.Append("k", "c") }), "dropped between two writes")
-	var err error
-	s.interrupted("client/1", func() { err = panicOf(func() { ck.Append("k", "d") }) },
+	ck.Append("k", "c") // dropped between two writes
+	s.interrupted("client/1", func() { ck.Append("k", "d") }, // dropped during a write
 		func() { s.append(s.client(), "e") })
-	require.ErrorIs(w, err, kvraft.ErrMaybe, "dropped during a write")
 	s.expect(s.client(), "abcde")
 }
 

@@ -7,18 +7,14 @@ import (
 	"6.824/raft/rsm/clerk"
 )
 
-// Clerk is the course's client of a key/value store: its methods block until they succeed. They
-// panic if that can't happen: if a write is too large, or if its session has expired
-// and nobody knows whether it was executed. See [clerk.Must].
+// Clerk is the course's client of a key/value store: its methods block until they succeed.
 type Clerk struct{ Client Client }
 
 // Get returns the value of a key, or "" if the key does not exist.
 func (ck Clerk) Get(key string) string {
 	value, _, err := ck.Client.Get(clerk.WaitForDisks(context.Background()), key)
-	if errors.Is(err, ErrTooLarge) { // no such key exists, so the result is right
-		clerk.Complain(err, "operation failed", "operation", "Get")
-	} else if !errors.Is(err, ErrNotFound) {
-		clerk.Must(err, "Get")
+	if !errors.Is(err, ErrNotFound) {
+		complain("Get", key, err)
 	}
 	return value
 }
@@ -26,11 +22,17 @@ func (ck Clerk) Get(key string) string {
 // Put sets the value of a key.
 func (ck Clerk) Put(key, value string) {
 	_, err := ck.Client.Put(clerk.WaitForDisks(context.Background()), key, value)
-	clerk.Must(err, "Put")
+	complain("Put", key, err)
 }
 
 // Append appends to the value of a key.
 func (ck Clerk) Append(key, value string) {
 	_, err := ck.Client.Append(clerk.WaitForDisks(context.Background()), key, value)
-	clerk.Must(err, "Append")
+	complain("Append", key, err)
+}
+
+// complain logs the errors that the course's API can't return: the key or value was too large, or
+// the session expired and nobody knows whether the write was executed.
+func complain(operation, key string, err error) {
+	clerk.Complain(err, "operation failed", "operation", operation, "key", key)
 }

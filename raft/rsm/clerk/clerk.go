@@ -52,17 +52,6 @@ func errorOf(r Refusal) error {
 // errDropped means that the session has expired before it executed the request.
 var errDropped = fmt.Errorf("%w before the request", ErrExpired)
 
-// Must ends an operation of the course's API, which has no errors. To return would mean that the
-// operation was executed, so Must panics with an error that wraps err. It only calls [Complain] if
-// there is no service to speak of: the list of servers is empty, or the network was closed.
-func Must(err error, operation string) {
-	if err != nil && !errors.Is(err, ErrNoServers) && !errors.Is(err, labrpc.ErrClosed) {
-		panic(fmt.Errorf("a Clerk's %s has failed (a Client returns such errors): %w",
-			operation, err))
-	}
-	Complain(err, "operation failed", "operation", operation)
-}
-
 // Complain logs an error that the course's API can't return, unless the network was closed and the
 // error is expected.
 func Complain(err error, what string, about ...any) {
