@@ -135,7 +135,10 @@ func (s *source) library(lab string) (bundle.Files, error) {
 			files[book] = s.files[book]
 		}
 	}
-	// Package suites knows a lab by a test that imports the suite below it.
+	// Package suites knows a lab by a test that imports the suite below it, and a suite by its
+	// import of the kit, which that of mr loses.
+	files[folderOf(a.suite)+"/handout.go"] = fmt.Appendf(nil,
+		"package %s\n\nimport _ \"6.824/labrpc/labtest\"\n", path.Base(a.suite))
 	reference := path.Dir(a.suite)
 	name := strings.TrimSuffix(path.Base(reference), "1")
 	files[folderOf(reference)+"/doc.go"] = fmt.Appendf(nil,

@@ -61,6 +61,13 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 		require.NoError(t, err, lab)
 		require.NotEmpty(t, files[folderOf(assignments[lab].suite)+"/hints.txt"], lab)
 		require.NotContains(t, Given(lab), strings.TrimSuffix(lab, "1"))
+		var suite string
+		for name, text := range files {
+			if path.Dir(name) == folderOf(assignments[lab].suite) {
+				suite += string(text)
+			}
+		}
+		require.Contains(t, importsOf(suite), "6.824/labrpc/labtest", "lab won't find %s", lab)
 		var folders, leaks []string
 		for other, pattern := range solved {
 			if !slices.Contains(Given(lab), other) {
