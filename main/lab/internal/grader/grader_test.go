@@ -197,7 +197,7 @@ func TestSolutionsOfAllLabs(t *testing.T) {
 	}
 	chain := func(lab string, imported ...string) []string {
 		imports["mine"] = imported
-		return chainTo(solutions[lab], "mine", imports, map[string]bool{})
+		return chainTo(lab, "mine", imports, map[string]bool{})
 	}
 	ours := regexp.MustCompile(`6\.\d+/[\w/]+"`)
 	importsOf := func(text []byte) []string {

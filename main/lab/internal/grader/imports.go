@@ -42,6 +42,9 @@ var solutions = map[string][]string{
 var given = []string{"6.5840/tester1", "6.5840/raftapi", "6.824/pow/powtest",
 	"6.824/raft/rafttest/adapt"}
 
+// builtOn is an earlier lab that is given for one lab, although it shares code with its solution.
+var builtOn = map[string]string{"kvraft1": "6.5840/kvraft1/rsm"}
+
 // checkImports refuses code that is not all the student's own. Otherwise it returns the error of
 // the build, which may be nil.
 func (a *attempt) checkImports(ctx context.Context, t Target, buildErr error) error {
@@ -82,7 +85,7 @@ func (a *attempt) audit(packages []gotool.Package) error {
 	}
 	seen := map[string]bool{}
 	for _, start := range own {
-		if chain := chainTo(solutions[a.lab], start, imports, seen); chain != nil {
+		if chain := chainTo(a.lab, start, imports, seen); chain != nil {
 			return handin.Refuse("it imports our solution of %s: %s", a.lab, strings.ReplaceAll(
 				strings.Join(chain, " → "), strings.TrimSuffix(course.Copies, "..."), ""))
 		}
@@ -90,18 +93,17 @@ func (a *attempt) audit(packages []gotool.Package) error {
 	return other
 }
 
-// chainTo returns the shortest chain of imports from a package to one that matches a pattern, nil
+// chainTo returns the shortest chain of imports from a package to a solution of a lab, nil
 // if there is none. It avoids the packages in seen, and adds those that it visits.
-func chainTo(patterns []string, start string, imports map[string][]string,
-	seen map[string]bool) []string {
+func chainTo(lab, start string, imports map[string][]string, seen map[string]bool) []string {
 	for queue := [][]string{{start}}; len(queue) > 0; queue = queue[1:] {
 		chain := queue[0]
 		last := chain[len(chain)-1]
-		if seen[last] || slices.Contains(given, last) {
+		if seen[last] || slices.Contains(given, last) || last == builtOn[lab] {
 			continue
 		}
 		seen[last] = true
-		for _, pattern := range patterns {
+		for _, pattern := range solutions[lab] {
 			if match, _ := path.Match(pattern, last); match && len(chain) > 1 {
 				return chain
 			}
