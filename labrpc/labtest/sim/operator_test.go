@@ -135,3 +135,15 @@ func TestOnlyTheQuorumHeals(t *testing.T) {
 	})
 	requireOK(t, res)
 }
+
+func TestRoundsGoOnUntilTheRunHasItsShare(t *testing.T) {
+	for need, want := range map[int64]int64{1: 2, 5: 5, 100: 8} {
+		_, w := runOnce(t, func(w *World) {
+			w.AtLeastOverall("rounds", need*int64(max(w.seeds, 1)))
+			for range w.Rounds(2) {
+				w.Count("rounds")
+			}
+		})
+		require.Equal(t, want, w.Counter("rounds"))
+	}
+}

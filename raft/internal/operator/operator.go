@@ -64,6 +64,8 @@ type server struct {
 type loss struct {
 	disk   disk.Image // nil if the server has since promised more, or has got it back
 	status raft.Status
+
+	incarnation int
 }
 
 const (

@@ -30,7 +30,7 @@ func (o *Operator) permits(f fault.Fault, node string) bool {
 	if !c.knowsItself() || !c.canForget(id) {
 		return false
 	}
-	s.loss = &loss{s.Disk().Image(), s.status}
+	s.loss = &loss{s.Disk().Image(), s.status, s.Incarnation()}
 	return true
 }
 

@@ -15,6 +15,7 @@ func (o *Operator) repair(a *sim.Actor) {
 		for _, c := range o.clusters {
 			c.look()
 			for id, s := range c.servers {
+				c.checkWiped(id)
 				if rf := c.raft(id); rf == nil || rf.Err() == nil {
 					s.stopped = 0
 				} else if s.stopped++; s.stopped == 1 {
@@ -24,6 +25,18 @@ func (o *Operator) repair(a *sim.Actor) {
 				}
 			}
 		}
+	}
+}
+
+// checkWiped checks that a voter does not rejoin on an empty disk. Faults are permitted only when
+// that does no harm, but the server can't know that.
+func (c *cluster) checkWiped(id int) {
+	s := c.servers[id]
+	if s.Mistake() == "wipe" && s.Incarnation() > s.loss.incarnation && c.runs(id) &&
+		s.status.LastIndex > 0 {
+		c.w.Violate("a wiped voter stops", "Ongaro's dissertation, §3.8",
+			"%s has forgotten its votes and %d entries, and takes part again.", s.Name(),
+			s.loss.status.LastIndex)
 	}
 }
 

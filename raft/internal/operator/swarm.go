@@ -11,8 +11,8 @@ import (
 	"6.824/raft"
 )
 
-// Span is how long faults are drawn for.
-const Span = 6 * time.Second
+// span is how long faults are drawn for.
+const span = 6 * time.Second
 
 // Swarm is the scenario: a safety phase with random faults, a liveness phase in which only a
 // quorum is healed, and the end of all faults. load starts the clients of the first phase, and
@@ -27,11 +27,15 @@ func (o *Operator) Swarm(generators []string, load func() (stop func())) {
 	var admins []func() bool
 	for _, c := range o.clusters {
 		if len(o.clusters) == 1 || r.IntN(3) > 0 {
-			w.Inject(c.drawFaults(r, generators))
-			admins = append(admins, w.Go("admin of "+c.Servers[0], c.administer))
+			strike := max(noStrikes, r.IntN(6)-2)
+			if strike == noStrikes || r.IntN(2) == 0 {
+				w.Inject(c.drawFaults(r, generators))
+			}
+			admins = append(admins,
+				w.Go("admin of "+c.Servers[0], func(a *sim.Actor) { c.administer(a, strike) }))
 		}
 	}
-	w.Sleep(Span)
+	w.Sleep(span)
 	if r.IntN(2) == 0 { // traffic hides some bugs, and shows others
 		stop()
 	}
@@ -43,7 +47,7 @@ func (o *Operator) Swarm(generators []string, load func() (stop func())) {
 
 // drawFaults draws the faults of the safety phase. Some are still active at its end.
 func (c *cluster) drawFaults(r *rand.Rand, generators []string) fault.Schedule {
-	const longer = Span * 3 / 2
+	const longer = span * 3 / 2
 	nodes := c.Servers[:c.Founders]
 	s := fault.Swarm(r, nodes, longer, "stragglers", "zeroed-tails", "hung-disks", "bit-rot",
 		"lost-disks")
@@ -60,18 +64,18 @@ func (c *cluster) drawFaults(r *rand.Rand, generators []string) fault.Schedule {
 			s = append(s, f)
 		}
 	}
-	return slices.DeleteFunc(s, func(f fault.Fault) bool { return f.At >= Span })
+	return slices.DeleteFunc(s, func(f fault.Fault) bool { return f.At >= span })
 }
 
 // administer moves the leadership around, and in some runs strikes or changes the members.
-func (c *cluster) administer(a *sim.Actor) {
+func (c *cluster) administer(a *sim.Actor, strike int) {
 	r := a.Rand(a.Name())
 	changes, gap := r.IntN(3) == 0, time.Duration(200+r.IntN(2000))*time.Millisecond
-	strikes, favorite := r.IntN(2) == 0, r.IntN(c.Founders)
+	strikes, favorite := strike != noStrikes, r.IntN(c.Founders)
 	if strikes {
 		gap /= 3
 	}
-	for end := a.Now() + Span; ; {
+	for end := a.Now() + span; ; {
 		a.Sleep(min(time.Duration(r.Int64N(int64(gap))), max(0, end-a.Now())))
 		switch {
 		case a.Now() >= end:
@@ -80,8 +84,9 @@ func (c *cluster) administer(a *sim.Actor) {
 			c.change(a, drawMembers(r, c.all()))
 		case strikes && r.IntN(2) == 0:
 			if leader := c.look(); leader >= 0 {
-				a.Inject(c.drawStrike(r, leader))
+				a.Inject(c.drawStrike(r, strike, leader))
 			}
+		case strike == oldBackups: // a new leader would not know what was lost
 		case strikes && c.look() != favorite: // so that it meets messages of its earlier terms
 			c.transfer(a, favorite)
 		default:
@@ -90,23 +95,34 @@ func (c *cluster) administer(a *sim.Actor) {
 	}
 }
 
+// The kinds of strikes. A run has one, since they would hide each other's effects.
+const (
+	noStrikes = iota
+	dyingDisks
+	oldBackups
+	lateRequests
+)
+
 // drawStrike draws faults that depend on who leads.
-func (c *cluster) drawStrike(r *rand.Rand, leader int) fault.Schedule {
+func (c *cluster) drawStrike(r *rand.Rand, strike, leader int) fault.Schedule {
 	ms := func(lo, hi int) time.Duration {
 		return time.Duration(lo+r.IntN(hi-lo)) * time.Millisecond
 	}
 	one := []string{c.Servers[leader]}
 	follower := []string{c.Servers[(leader+1+r.IntN(max(c.Founders-1, 1)))%c.Founders]}
 	f := fault.Fault{At: time.Microsecond, For: ms(500, 1500), Kind: "link"}
-	switch r.IntN(6) {
-	case 0:
-		f.Kind, f.Nodes = "hangdisk", one
-	case 1: // too recent for anybody but the leader to know
+	switch {
+	case strike == dyingDisks:
+		slow := f // a dying disk is slow first
+		slow.Kind, slow.Nodes, slow.Latency = "slowdisk", one, labrpc.Constant(ms(2, 20))
+		f.Kind, f.Nodes, f.At = "hangdisk", one, ms(50, 400)
+		return fault.Schedule{slow, f}
+	case strike == oldBackups: // too recent for anybody but the leader to know
 		f.Kind, f.Nodes, f.At = "olddisk", follower, ms(5, 60)
 		return fault.Schedule{{At: time.Microsecond, Kind: "backup", Nodes: follower}, f}
-	case 2, 3:
+	case strike == lateRequests && r.IntN(2) == 0:
 		f.From, f.To = one, c.Servers
-		f.Link = &labrpc.Conditions{Reorder: 0.3, ReorderBy: labrpc.Uniform(time.Second, Span/2)}
+		f.Link = &labrpc.Conditions{Reorder: 0.3, ReorderBy: labrpc.Uniform(time.Second, span/2)}
 	default: // only replies get through
 		f.From, f.To, f.Link = one, c.Servers, &labrpc.Conditions{DropRequest: 1}
 		back := f
@@ -135,7 +151,8 @@ func (o *Operator) onlyQuorum(r *rand.Rand, admins []func() bool) {
 	}
 	o.waitForProbe(2 * time.Second)
 	for _, c := range o.clusters {
-		if c.changed && c.Change == nil { // a change that needs dead servers must be refused
+		// A change that needs dead servers must be refused.
+		for n := 0; n < 4 && c.changed && c.Change == nil; n++ {
 			c.change(o.w.Self(), drawMembers(r, slices.DeleteFunc(c.all(), func(id int) bool {
 				return c.servers[id].Up() && !slices.Contains(quorum, c.Servers[id])
 			})))
