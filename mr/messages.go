@@ -19,7 +19,7 @@ type Job struct {
 	Reduces   int
 	Heartbeat time.Duration // the interval at which busy workers say that they are alive
 	Durable   bool          // map output must survive a power failure: there is a journal
-	Spec      string        // a hash of input files and Reduces; unlike ID, it survives any restart
+	Spec      string        // a hash of input files and Reduces; unlike ID, it survives restarts
 }
 
 // AskArgs is a worker's request for work.

@@ -116,8 +116,8 @@ func (f Framing) checksum(body []byte) (sum, polynomial uint32) {
 	return crc32.Update(sum, castagnoli, body), crc32.Castagnoli
 }
 
-// maxTornPlain bounds the length of a torn first record. Nothing else tells one from garbage, which
-// must not pass for an empty log.
+// maxTornPlain bounds the length of a torn first record. Nothing else tells one from garbage,
+// which must not pass for an empty log.
 const maxTornPlain = 1 << 20
 
 // tornPlain reports whether log is a torn first record of [Plain]. A [Binary] log whose first

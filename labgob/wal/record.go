@@ -67,8 +67,8 @@ func AppendLine(b, body []byte) []byte {
 	return fmt.Appendf(b, "%08x %s\n", crc32.ChecksumIEEE(body), body)
 }
 
-// Detect returns older if log begins with a whole record of that framing, or is a torn first record
-// of [Plain], and [Binary] otherwise. It can't tell [Raft2] from Binary.
+// Detect returns older if log begins with a whole record of that framing, or is a torn first
+// record of [Plain], and [Binary] otherwise. It can't tell [Raft2] from Binary.
 func Detect(log []byte, older Framing) Framing {
 	if _, err := afterHeader(log); err == nil {
 		return Binary

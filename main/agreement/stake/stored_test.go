@@ -87,7 +87,7 @@ func TestLateRenewal(t *testing.T) {
 	}
 }
 
-// A log of 4ec09759 does not name its keys. It must neither open empty nor be labelled with others.
+// A log of 4ec09759 does not name its keys. It must neither open empty nor be relabelled.
 func TestStoredChainRefusesOtherKeys(t *testing.T) {
 	log, err := os.ReadFile("testdata/stored/4ec09759.wal")
 	require.NoError(t, err)
