@@ -20,6 +20,7 @@ const (
 	replace
 	relocate
 	locate // read-only
+	claim
 )
 
 // op is a request, as it is sent and as it is logged.
@@ -28,8 +29,10 @@ type op struct {
 	Groups map[int][]string // the groups that join, or whose servers are replaced
 	GIDs   []int            // the groups that leave
 	Shard  int              // the shard that moves
-	GID    int              // the group that it moves to, or that is located or relocated
+	GID    int              // the group that it moves to, or that is located, relocated or claimed
 	Num    int              // the configuration that is queried
+
+	Cluster uint64 // that claims the group; version 1 lacks only this field
 }
 
 // result is the result of a request.
@@ -45,10 +48,11 @@ type machine struct {
 	configs []Config // configs[i].Num == i; configurations and their maps are immutable
 	// servers has the latest servers of each group that has ever joined.
 	servers map[int][]string
+	claims  map[int]uint64 // by gid: see Client.Claim
 }
 
 func newMachine() *machine {
-	return &machine{[]Config{{Groups: map[int][]string{}}}, map[int][]string{}}
+	return &machine{[]Config{{Groups: map[int][]string{}}}, map[int][]string{}, map[int]uint64{}}
 }
 
 // at returns the configuration numbered num, or the latest if there is none.
@@ -87,6 +91,8 @@ func (m *machine) Apply(o op) result {
 		r = next.replace(o.Groups)
 	case relocate:
 		return m.relocate(o.GID, o.Groups[o.GID])
+	case claim:
+		return m.claim(o.GID, o.Cluster)
 	default:
 		r = result{Err: "ErrBadOp"}
 	}
@@ -108,6 +114,19 @@ func (m *machine) relocate(gid int, servers []string) result {
 		return m.Apply(op{Kind: replace, Groups: map[int][]string{gid: servers}})
 	}
 	m.servers[gid] = servers
+	return result{}
+}
+
+func (m *machine) claim(gid int, cluster uint64) result {
+	if first := m.claims[gid]; first != 0 && first != cluster {
+		for shard := range NShards {
+			elsewhere := func(c Config) bool { return c.Shards[shard] != gid }
+			if !slices.ContainsFunc(m.configs[1:], elsewhere) {
+				return result{Err: "ErrClaimed", About: gid}
+			}
+		}
+	}
+	m.claims[gid] = cluster
 	return result{}
 }
 
@@ -180,6 +199,7 @@ func (c *Config) rebalance() { copy(c.Shards[:], balance(c.Shards[:], c.GIDs()))
 type stored struct {
 	Configs []Config
 	Servers map[int][]string
+	Claims  map[int]uint64
 }
 
 var (
@@ -194,7 +214,7 @@ func (m *machine) Formats() (int, map[int]rsm.Format[result]) {
 
 // Capture implements rsm.Machine.
 func (m *machine) Capture() func() ([]byte, error) {
-	s := stored{slices.Clip(m.configs), maps.Clone(m.servers)}
+	s := stored{slices.Clip(m.configs), maps.Clone(m.servers), maps.Clone(m.claims)}
 	return func() ([]byte, error) { return storedCodec.Append(nil, s) }
 }
 
@@ -226,4 +246,6 @@ func (m *machine) load(s stored) {
 		maps.Copy(m.servers, m.configs[i].Groups)
 	}
 	maps.Copy(m.servers, s.Servers)
+	m.claims = map[int]uint64{}
+	maps.Copy(m.claims, s.Claims)
 }

@@ -1,6 +1,8 @@
 package shardctrler
 
 import (
+	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -10,6 +12,8 @@ import (
 )
 
 func TestStoredLayout(t *testing.T) {
-	require.NoError(t, format.CheckLayout(1, op{}, result{}, []Config{}))
+	fields := slices.Collect(reflect.TypeFor[op]().Fields())
+	opV1 := reflect.New(reflect.StructOf(fields[:len(fields)-1])).Interface()
+	require.NoError(t, format.CheckLayout(1, opV1, result{}, []Config{}))
 	require.NoError(t, format.CheckLayout(rsm.VersionOf(newMachine()), op{}, result{}, stored{}))
 }

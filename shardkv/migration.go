@@ -52,11 +52,15 @@ func (kv *ShardKV) adopt(v *view) bool {
 	}
 	next, err := kv.ctrler.Query(kv.ctx, num)
 	if err == nil && next.Num < num && next.Num == v.config.Num {
+		kv.polls.Add(1)
 		return false
 	}
 	ctrler := kv.ctrler.Cluster()
 	if err == nil {
 		err = kv.checkHistory(v.config)
+	}
+	if err == nil && v.ctrler == 0 {
+		err = kv.checkFounder(next)
 	}
 	if err == nil {
 		_, err = kv.rsm.Propose(kv.ctx, op{Kind: configure, Config: next, Ctrler: ctrler})

@@ -31,7 +31,7 @@ func init() {
 	add("TestWrongController", wrongController, "a group restarts with another store's controller")
 	add("TestOutdatedController", outdatedController, "the controller is restored from a backup")
 	add("TestDiskOfAnotherGroup", anotherGroup, "a server restarts with another gid")
-	add("TestRecreatedGroup", recreatedGroup, "a group that lost all disks reuses no session")
+	add("TestRecreatedGroup", recreatedGroup, "a wiped group hides no loss, and reuses no session")
 	add("TestReplacedRecipient", replacedRecipient, "all shards follow a group's new servers")
 	add("TestDepartedRecipient", departedRecipient, "they do so after the group has left, too")
 	add("TestReplacedController", replacedController, "all follow the controller's new servers")
@@ -222,10 +222,17 @@ func anotherGroup(s *site) {
 
 func recreatedGroup(s *site) {
 	g, young := s.groups[1], s.newClient()
+	s.ctrler.restart(func() {}) // from a snapshot
 	g.restart(func() { g.disks[0] = raft.MakePersister() })
+	ctx, cancel := context.WithTimeout(soon(), time.Second)
+	defer cancel()
+	_, _, err := young.Get(ctx, "0")
+	require.ErrorIs(s, err, context.DeadlineExceeded, "a lost key is not just missing")
+	s.must(s.admin.Leave(soon(), []int{1})) // the operator accepts the loss
+	s.join(1, "g1/0")
 	s.fill(young, "a")
 	s.fill(young, "b")
-	_, err := s.client.Put(soon(), "0", "its second write, too")
+	_, err = s.client.Put(soon(), "0", "its second write, too")
 	require.ErrorIs(s, err, shardkv.ErrMaybe)
 	s.expect("ab")
 }
