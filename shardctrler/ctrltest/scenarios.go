@@ -61,7 +61,7 @@ func scenarios() []scenario {
 		}, {
 			Name: "TestOperatorSwarm", Seeds: 5, Crowd: true, Operated: true, Run: operatorSwarm,
 			Needs: []labtest.Ability{rafttest.Operators},
-			Doc:   "a random mix of an operator's mistakes and bad disks; then only a quorum heals",
+			Doc:   "random mistakes of an operator and bad disks; then only a quorum heals",
 		}, {
 			Name: "TestStalls", Seeds: 20, Crowd: true, Stalls: sim.LongStalls, Run: stalled,
 			Doc: "goroutines stall while leaders are deposed and servers restart",

@@ -14,7 +14,7 @@ import (
 func OptionalGenerators() []Generator {
 	return []Generator{
 		{"stragglers", "some messages arrive seconds later, after several elections", stragglers},
-		{"zeroed-tails", "the power fails when a file has grown, but has no data yet", zeroedTails},
+		{"zeroed-tails", "the power fails when a file has grown without its data", zeroedTails},
 		{"hung-disks", "disks stop answering, without an error", hungDisks},
 		{"bit-rot", "a bit on a disk flips", bitRot},
 		{"lost-disks", "a machine comes back with an empty disk, or an old backup", lostDisks},

@@ -208,7 +208,8 @@ func TestEveryKindIsDocumented(t *testing.T) {
 	for _, name := range Kinds() {
 		require.NotEmpty(t, kinds[name].doc, name)
 		require.NotContains(t, KindDoc(name), "\n", name)
-		require.True(t, kinds[name].link != nil || kinds[name].begin != nil || kinds[name].routes ||
+		require.True(t, kinds[name].link != nil || kinds[name].begin != nil ||
+			kinds[name].routes ||
 			kinds[name].switches || kinds[name].byzantine || IsStall(Fault{Kind: name}), name)
 	}
 	require.Empty(t, KindDoc("meteor"))
