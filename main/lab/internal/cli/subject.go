@@ -55,6 +55,14 @@ func (s *subject) find() (err error) {
 	if s.repo, err = course.Open(s.code); err != nil {
 		return fmt.Errorf("-code %s: %w", s.code, err)
 	}
+	named := s.code
+	if s.place.Kind == here.Course {
+		named = s.cwd
+	}
+	if twin := s.repo.Twin(named); twin != "" && !s.own {
+		return fmt.Errorf("the suites test %s, not %s: swap their names, or use lab grade %s",
+			twin, named, shell.Path(named))
+	}
 	if s.arg != "" || s.place.Kind == here.Course { // -code alone means all labs
 		s.arg = s.repo.Meant(s.cwd, s.arg, s.own)
 	}

@@ -47,6 +47,7 @@ func TestImports(t *testing.T) {
 				"raft/raft.go": "package raft\n\nimport \"" + prefix + "labrpc\"\nimport u \"" +
 					prefix + "util\"\nimport \"math/rand\"" + written,
 				"util/util.go": "package util\n",
+				"rand/rand.go": "package rand\n",
 			}
 			if c.mod != "" {
 				files["go.mod"] = c.mod
@@ -68,6 +69,24 @@ import "math/rand"
 			require.Contains(t, string(mod), "module your.code\n")
 		})
 	}
+}
+
+// What builds must still build after our edits.
+func TestEditsKeepCodeValid(t *testing.T) {
+	dir, err := write(t, map[string]string{
+		"raft/a.go": "package raft" + written + "func (p *Persister) Save() {}",
+		"raft/b.go": "package raft\nfunc (p *Persister) SaveState() {}",
+		"raft/c.go": `package raft; import "6.5840/raftapi"; func masterSock() string {}`}, "raft")
+	require.NoError(t, err)
+	read := func(name string) string {
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		require.NoError(t, err)
+		return string(text)
+	}
+	require.Contains(t, read(theirs+"/raft/a.go"), "TellsSaved")
+	require.NotContains(t, read(theirs+"/raft/b.go"), "TellsSaved")
+	require.Contains(t, read(theirs+"/raft/c.go"), `"os"`)
+	require.Contains(t, read("go.mod"), "require 6.5840 ")
 }
 
 func TestStubs(t *testing.T) {

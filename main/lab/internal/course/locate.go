@@ -1,6 +1,7 @@
 package course
 
 import (
+	"cmp"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -37,6 +38,16 @@ func (r *Repo) LabAt(dir string) (name string) {
 		}
 	}
 	return name
+}
+
+// Twin returns the folder that is tested in place of dir if dir is a second copy of a lab's
+// package in the repository, such as src/raft-old. Otherwise it returns "".
+func (r *Repo) Twin(dir string) string {
+	dir, err := filepath.Abs(dir)
+	if name := PackageIn(dir); err == nil && name != "" && dir != r.dir && r.LabAt(dir) == "" {
+		return cmp.Or(r.Dir(name), r.Dir(name+"1"))
+	}
+	return ""
 }
 
 // Meant turns what a user in the directory cwd has typed into lab or lab/scenario; "" means all

@@ -3,6 +3,7 @@ package course
 import (
 	"errors"
 	"fmt"
+	"go/token"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -186,12 +187,29 @@ func hasLab(dir string) bool {
 
 // Dir returns the directory of a lab's package, "" if there is none.
 func (r *Repo) Dir(lab string) string {
-	for _, name := range []string{lab, otherwise[lab]} {
+	names := []string{lab, otherwise[lab]}
+	if r.superseded(lab) {
+		slices.Reverse(names)
+	}
+	for _, name := range names {
 		if dir := filepath.Join(r.dir, name); name != "" && len(sources(dir)) > 0 {
 			return dir
 		}
 	}
 	return ""
+}
+
+// superseded reports whether a folder such as raft is left over from an earlier year: the
+// repository is of 2025 or later, and its raft1 has been begun.
+func (r *Repo) superseded(name string) bool {
+	if otherwise[name] != name+"1" || len(sources(filepath.Join(r.dir, name))) == 0 ||
+		!r.HasTester() {
+		return false
+	}
+	pkg := source{fset: token.NewFileSet(), files: parse(sources(filepath.Join(r.dir, name+"1")))}
+	i := slices.IndexFunc(labs, func(l lab) bool { return l.name == name })
+	_, stub := pkg.stubs()[labs[i].begun]
+	return !stub
 }
 
 // String returns the directory.

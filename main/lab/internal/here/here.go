@@ -3,6 +3,7 @@ package here
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -39,13 +40,16 @@ func Find(dir string) (Place, error) {
 		switch {
 		case isModule && isKit(at):
 			return Place{Kit, at}, nil
-		case requiresKit.Match(mod):
+		case requiresKit.Match(mod) && !(exists(at, "labrpc") && course.Holds(at, dir)):
 			return Place{Module, at}, nil
 		case labs != "":
 		case course.Holds(at, dir):
 			labs = at
 		case at == dir && course.Holds(filepath.Join(at, "src"), ""):
 			labs = filepath.Join(at, "src")
+		}
+		if labs != "" && exists(labs, "labrpc") && !isKit(labs) { // whatever is around it
+			return Place{Course, labs}, nil
 		}
 		if isModule || isClone || at == filepath.Dir(at) {
 			if labs != "" {
@@ -101,18 +105,23 @@ func exists(dir, name string) bool {
 	return err == nil
 }
 
-// Implements reports whether a module has, in or right below its root, a package with the name of
-// a lab; "" means any lab.
-func Implements(root, lab string) bool {
-	dirs := []string{root}
-	entries, _ := os.ReadDir(root) // what can't be read can't be tested either
-	for _, e := range entries {
-		dirs = append(dirs, filepath.Join(root, e.Name()))
-	}
-	for _, dir := range dirs {
-		if name := course.PackageIn(dir); name != "" && (lab == "" || lab == name) {
-			return true
+// Implements reports whether a module has a package with the name of a lab; "" means any lab.
+func Implements(root, lab string) (found bool) {
+	_ = filepath.WalkDir(root+"/.", func(dir string, d fs.DirEntry, err error) error {
+		if err != nil || !d.IsDir() { // what can't be read can't be tested either
+			return nil
 		}
-	}
-	return false
+		if filepath.Clean(dir) != root && (exists(dir, "go.mod") || foreign.MatchString(d.Name())) {
+			return fs.SkipDir
+		}
+		name := course.PackageIn(dir)
+		if found = name != "" && (lab == "" || lab == name || lab == name+"1"); found {
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return found
 }
+
+// foreign matches the folders that have no packages of the module around them.
+var foreign = regexp.MustCompile(`^[._]|^(vendor|testdata)$`)

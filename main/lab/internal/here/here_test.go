@@ -25,7 +25,11 @@ func tree(t *testing.T) string {
 		"new/src/shardkv1/shardgrp/a.go": "",
 		"old/src/raft/a.go":              "", "old/src/shardmaster/a.go": "",
 		"twice/.git/HEAD": "", "twice/lab2/raft/a.go": "", "twice/lab3/raft/a.go": "",
-		"loose/raft.go": "package raft", "stray/raft/a.go": "", "stray/notes/a.txt": "",
+		"kit/2020/src/raft/a.go": "", "kit/2020/src/labrpc/a.go": "",
+		"tool/go.mod": "module 6.5840\nrequire 6.824 v0.0.0", "tool/labrpc/a.go": "",
+		"tool/raft1/a.go": "", "kit/mine/internal/mr/a.go": "package mr",
+		"new/src/raft/a.go": "package raft",
+		"loose/raft.go":     "package raft", "stray/raft/a.go": "", "stray/notes/a.txt": "",
 	} {
 		files[name] = &fstest.MapFile{Data: []byte(text)}
 	}
@@ -46,6 +50,8 @@ func TestFind(t *testing.T) {
 		"kit/main/6.5840":     at(here.Kit, "kit/main/6.5840"),
 		"kit/mine/raft":       at(here.Module, "kit/mine"),
 		"new":                 at(here.Course, "new/src"),
+		"kit/2020/src/raft":   at(here.Course, "kit/2020/src"),
+		"tool/raft1":          at(here.Course, "tool"),
 		"new/docs":            at(here.Course, "new/src"),
 		"new/src/kvraft1/rsm": at(here.Course, "new/src"),
 		"old/src/shardmaster": at(here.Course, "old/src"),
@@ -59,8 +65,18 @@ func TestFind(t *testing.T) {
 		_, err := here.Find(filepath.Join(root, dir))
 		require.ErrorContains(t, err, want)
 	}
-	require.True(t, here.Implements(filepath.Join(root, "kit/mine"), "raft"))
+	for _, lab := range []string{"raft", "raft1", "mr"} {
+		require.True(t, here.Implements(filepath.Join(root, "kit/mine"), lab), lab)
+	}
 	require.False(t, here.Implements(filepath.Join(root, "kit/mine"), "kvraft"))
+}
+
+func TestSecondCopyOfAPackage(t *testing.T) {
+	src := filepath.Join(tree(t), "new/src")
+	repo, err := course.Open(src)
+	require.NoError(t, err)
+	require.Equal(t, filepath.Join(src, "raft1"), repo.Twin(filepath.Join(src, "raft")))
+	require.Empty(t, repo.Twin(filepath.Join(src, "raft1")))
 }
 
 func TestWhatIsMeant(t *testing.T) {
