@@ -18,7 +18,7 @@ import (
 )
 
 const codeUsage = "test the code in `DIR`, a repository of the course's labs " +
-	"such as ~/6.824/src; nothing in it is changed"
+	"such as ~/6.824/src; lab changes nothing in it"
 
 // openCode is [openHouse] for the labs in a repository of the course, if code names one.
 func openCode(ctx context.Context, code string, args []string, opt gotool.BuildOptions,
