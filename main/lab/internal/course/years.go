@@ -97,7 +97,7 @@ func (r *Repo) ApparentYear() int {
 	switch {
 	case r.Daemons():
 		return 2026
-	case r.HasTester() || has("raft1"):
+	case r.HasTester() || has("raft1") || r.LacksTester("raft"):
 		return 2025
 	case has("kvsrv") || slices.Contains(tests, "TestInitialElection3A"):
 		return 2024

@@ -111,7 +111,8 @@ func Implements(root, lab string) (found bool) {
 		if err != nil || !d.IsDir() { // what can't be read can't be tested either
 			return nil
 		}
-		if filepath.Clean(dir) != root && (exists(dir, "go.mod") || foreign.MatchString(d.Name())) {
+		if filepath.Clean(dir) != root &&
+			(exists(dir, "go.mod") || foreign.MatchString(d.Name())) {
 			return fs.SkipDir
 		}
 		name := course.PackageIn(dir)
