@@ -1,6 +1,7 @@
 package grader
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"go/scanner"
@@ -42,6 +43,8 @@ var mistake = regexp.MustCompile(`import cycle not allowed|found packages \w+ \(
 	`case-insensitive (file name|import) collision|use of internal package|` +
 	`errors parsing .*go.mod`)
 
+var hiddenEmbed = regexp.MustCompile(`: pattern (\S*[/:])?\.\w\S*: no matching files`)
+
 // blame returns a [problem] if an error of a build in dir is clearly the student's fault. In doubt
 // it is ours.
 func (a *attempt) blame(err error, dir string) error {
@@ -78,6 +81,8 @@ func (a *attempt) blameBuild(output, dir string) error {
 	switch text := firstLines(output, 10); {
 	case strings.Contains(output, "replacement directory"):
 		return handin.Refuse("its go.mod needs a directory that was not handed in\n%s", text)
+	case hiddenEmbed.MatchString(output):
+		return handin.Refuse("it embeds a hidden file, and those are left out\n%s", text)
 	case theirs && !ours && !machineTrouble.MatchString(output) &&
 		!strings.Contains(output, "could not import") && // a damaged build cache
 		(compiled || !moduleTrouble.MatchString(output)):
@@ -85,6 +90,27 @@ func (a *attempt) blameBuild(output, dir string) error {
 	default:
 		return errors.New("the go command failed:\n" + text)
 	}
+}
+
+// doubt turns the verdict on a failed build into a refusal if the cause may be that we build an
+// edited copy, with our tester.
+func (a *attempt) doubt(ctx context.Context, err, verdict error) error {
+	broken, _ := errors.AsType[*gotool.BuildError](err)
+	if _, zero := errors.AsType[problem](verdict); !zero || broken == nil || a.repo == nil {
+		return verdict
+	}
+	if a.repo.LacksTester(a.lab) {
+		return handin.Refuse("it may need its tester1: hand in the course's whole src\n%v",
+			verdict)
+	}
+	if a.repo.Edited() != "" || strings.Contains(broken.Output, "lab_test.go:") {
+		return verdict // it has left the course's API
+	}
+	plain := a.Tool.In(a.repo.Dir(a.lab), "GOPROXY=off", "GOTOOLCHAIN=local")
+	if _, err := plain.Output(ctx, "build", "."); err != nil {
+		return verdict
+	}
+	return handin.Refuse("go build accepts it, but with lab's changes %v", verdict)
 }
 
 // unfair returns an error if the machine, not the code, may have failed a test.

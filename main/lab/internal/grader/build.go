@@ -1,6 +1,7 @@
 package grader
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,7 +45,7 @@ func (a *attempt) build(ctx context.Context) (*Built, error) {
 		return nil, a.blame(err, "")
 	}
 	built, err := a.Host.Build(ctx, target)
-	if err = a.blame(err, target.Dir); ctx.Err() != nil {
+	if err = a.doubt(ctx, err, a.blame(err, target.Dir)); ctx.Err() != nil {
 		return nil, fmt.Errorf("its build did not end in time: %w", ctx.Err())
 	}
 	if err := a.checkImports(ctx, target, err); err != nil {
@@ -65,14 +66,18 @@ func (a *attempt) target() (t Target, err error) {
 	if a.refusal != nil {
 		return t, a.refusal
 	}
+	if a.lab != "" && a.Has != nil && !a.Has(a.lab) {
+		return t, fmt.Errorf("this installation of lab has no suite for %s", a.lab)
+	}
 	code, err := a.copy.Find(a.lab)
 	switch {
 	case err != nil:
 		return t, err
 	case code == nil && a.lab == "":
-		return t, problem(course.ErrNoRepo.Error())
+		return t, cmp.Or[error](a.copy.Misplaced(a.Labs()), problem(course.ErrNoRepo.Error()))
 	case code == nil:
-		return t, problem("it has no package " + a.lab)
+		return t, cmp.Or[error](a.copy.Misplaced([]string{a.lab}),
+			problem("it has no package "+a.lab))
 	case code.Others != nil:
 		a.notes = append(a.notes, fmt.Sprintf("graded the code in %q, not that in %q", code.Dir,
 			code.Others))

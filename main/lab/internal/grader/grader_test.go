@@ -138,6 +138,32 @@ func TestOnlyOwnCodeIsGraded(t *testing.T) {
 	}
 }
 
+func TestNoZeroForCodeThatMayBeRight(t *testing.T) {
+	c := newClassroom(t)
+	c.broken = "# raft\nraft.go:1:1: x redeclared"
+	for student, code := range map[string]string{"a": "", "b": `import _ "6.5840/tester1"`,
+		"c": "var x, x int"} {
+		c.write(student+"/go.mod", "module 6.5840\n")
+		c.write(student+"/raft/raft.go", "package raft\n"+code)
+	}
+	c.write("d/raft1/mine/raft.go", "package raft")
+	book := c.run()
+	require.Empty(t, book.Missing)
+	for i, want := range []string{"go build accepts", "tester1", "does not build", "whole src"} {
+		require.Contains(t, book.Reports[i].Problem, want)
+		require.Equal(t, want != "does not build", book.Reports[i].Refused, want)
+	}
+}
+
+func TestNoGradeWithoutTheSuite(t *testing.T) {
+	c := newClassroom(t)
+	c.Lab, c.Has = "", func(string) bool { return false }
+	c.submit("ann", "")
+	book := c.run()
+	require.Empty(t, book.Reports)
+	require.Contains(t, book.Missing[0].Why, "no suite for raft")
+}
+
 func TestMissingSnapshotsCount(t *testing.T) {
 	c := newClassroom(t)
 	c.submit("ann", "")

@@ -35,9 +35,11 @@ func (s *submission) labs() []string {
 			return true
 		}
 		code, err := s.copy.Find(lab)
-		return code == nil && err == nil || s.Lab == "" && !s.Has(lab)
+		return code == nil && err == nil
 	})
 	switch {
+	case s.Lab == "" && slices.ContainsFunc(labs, s.Has):
+		return slices.DeleteFunc(labs, func(lab string) bool { return !s.Has(lab) })
 	case len(labs) > 0:
 		return labs
 	case len(s.Labs()) == 1:

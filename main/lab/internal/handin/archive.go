@@ -57,6 +57,9 @@ func (c *Copy) addArchive(ctx context.Context, file, under string) error {
 func localName(raw string) (string, error) {
 	// Decode first: the second byte of a Chinese character may look like a backslash.
 	name := path.Clean(strings.ReplaceAll(readable(raw), `\`, "/"))
+	if name == "/" { // some zip files have an entry for their root
+		return ".", nil
+	}
 	if !filepath.IsLocal(name) {
 		return "", Refuse("the name %.200q leads out of the submission", name)
 	}

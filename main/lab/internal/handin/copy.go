@@ -64,8 +64,9 @@ func Unpack(ctx context.Context, from, dir string, labs, outputs []string) (*Cop
 		if err := c.copyLinks(); err != nil {
 			return nil, err
 		}
+		found, err := c.arrange(labs)
 		archives := slices.DeleteFunc(c.names(), func(n string) bool { return !IsArchive(n) })
-		if found, err := c.arrange(labs); err != nil || found || len(archives) == 0 {
+		if err != nil || found || len(archives) == 0 {
 			return c, err
 		}
 		if level == maxNesting {

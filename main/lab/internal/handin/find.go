@@ -116,16 +116,42 @@ func (c *Copy) arrange(labs []string) (bool, error) {
 		if !slices.Contains(labs, lab) || newer || path.Base(dir) == lab {
 			continue
 		}
-		for _, name := range c.names() {
-			if path.Dir(name) != dir {
-				continue
-			}
-			if err := c.move(name, path.Join(dir, "src", lab, path.Base(name))); err != nil {
-				return false, blameName(name, err)
-			}
+		if err := c.movePackage(dir, path.Join(dir, "src", lab)); err != nil {
+			return false, err
 		}
 	}
 	return slices.ContainsFunc(labs, has), nil
+}
+
+// movePackage moves the files of a directory and copies its subdirectories, which the package may
+// embed, or import by either path.
+func (c *Copy) movePackage(from, to string) (err error) {
+	for _, name := range c.names() {
+		switch rest, inside := below(from, name); {
+		case !inside || IsArchive(name):
+		case path.Dir(name) == from:
+			err = c.move(name, path.Join(to, rest))
+		default:
+			err = c.copyLink(path.Join(to, rest), name, []string{name})
+		}
+		if err != nil {
+			return blameName(name, err)
+		}
+	}
+	return nil
+}
+
+// Misplaced returns a refusal if the copy has a package with the name of one of the labs. It is
+// for a copy in which [Copy.Find] finds none of them.
+func (c *Copy) Misplaced(labs []string) error {
+	for _, dir := range c.folders() {
+		name := course.PackageName(c.path(dir))
+		if slices.Contains(labs, name) || slices.Contains(labs, name+"1") {
+			return Refuse("its package %s is of another year or can't be tested alone: hand in "+
+				"the course's whole src", name)
+		}
+	}
+	return nil
 }
 
 func (c *Copy) move(from, to string) error {
@@ -144,8 +170,16 @@ func Enclosing(dir string) string {
 	if err != nil || course.ModulePath(abs) != "" {
 		return dir
 	}
-	if course.PackageName(abs) != "" && course.Holds(filepath.Dir(abs), abs) {
-		abs = filepath.Dir(abs)
+	parent := filepath.Dir(abs)
+	for _, src := range []string{parent, filepath.Dir(parent)} { // src/raft, src/kvraft1/rsm
+		if course.PackageName(abs) == "" || !course.Holds(src, abs) {
+			continue
+		}
+		repo, err := course.OpenAt(src, src) // grading reports the error
+		if err != nil || repo.LabAt(abs) != "" || src == parent && repo.Twin(abs) == "" {
+			abs = src
+		}
+		break
 	}
 	if above := filepath.Dir(abs); filepath.Base(abs) == "src" && course.ModulePath(abs) == "" &&
 		course.ModulePath(above) != "" {

@@ -131,10 +131,25 @@ func TestCodeIsFoundInEveryForm(t *testing.T) {
 	}
 }
 
-func TestDirectoriesOfPowerShell(t *testing.T) {
-	c, err := unpack(t, saved(t, files{`raft\`: "", `raft\raft.go`: code}.zip(t)))
+func TestDirectoriesOfOtherZipPrograms(t *testing.T) {
+	c, err := unpack(t, saved(t, files{"/": "", `raft\`: "", `raft\raft.go`: code}.zip(t)))
 	require.NoError(t, err)
 	require.Equal(t, []string{"raft/raft.go"}, c.names())
+}
+
+func TestLooseFilesKeepTheirFolders(t *testing.T) {
+	c, err := unpack(t, files{"raft.go": code, "log/log.go": "package log"}.folder(t))
+	require.NoError(t, err)
+	require.FileExists(t, c.path("src/raft/log/log.go"))
+}
+
+func TestEnclosing(t *testing.T) {
+	src := files{"labrpc/a.go": "package labrpc", "raft1/a.go": code, "raft-old/a.go": other,
+		"kvraft1/rsm/a.go": "package rsm"}.folder(t)
+	for dir, want := range map[string]string{"raft1": ".", "kvraft1/rsm": ".",
+		"raft-old": "raft-old"} {
+		require.Equal(t, filepath.Join(src, want), Enclosing(filepath.Join(src, dir)))
+	}
 }
 
 func TestRefusals(t *testing.T) {
