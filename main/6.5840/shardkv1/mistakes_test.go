@@ -54,17 +54,22 @@ func wrongAddress(w *sim.World) {
 	}
 	require.EqualValues(w, "ErrTooLarge", ck.Put("a", strings.Repeat("x", 2000), 1))
 
-	join := func(admin string, servers ...string) (ended func() bool) {
+	change := (*shardctrler.ShardCtrler).ChangeConfigTo
+	correct := (*shardctrler.ShardCtrler).Correct
+	join := func(admin string, how func(*shardctrler.ShardCtrler, *shardcfg.ShardConfig),
+		servers ...string) (ended func() bool) {
 		next := first.Copy()
 		next.JoinBalance(map[tester.Tgid][]string{2: servers})
 		return w.Go(admin, func(*sim.Actor) {
-			shardctrler.MakeShardCtrler(connect(admin)).ChangeConfigTo(next)
+			how(shardctrler.MakeShardCtrler(connect(admin)), next)
 		})
 	}
-	wrong := join("client/1", "g3/0")
+	wrong := join("client/1", change, "g3/0")
 	require.False(w, w.Eventually(2*time.Second, wrong), "group 3 has taken group 2's shards")
-	require.True(w, w.Eventually(time.Minute, join("client/2", "g3/0", "g2/0")))
-	require.True(w, w.Eventually(time.Minute, wrong))
+	rival := join("client/3", change, "g2/0")
+	require.False(w, w.Eventually(2*time.Second, rival), "a rival has replaced the change")
+	require.True(w, w.Eventually(time.Minute, join("client/2", correct, "g3/0", "g2/0")))
+	require.True(w, w.Eventually(time.Minute, func() bool { return wrong() && rival() }))
 	for _, key := range keys {
 		value, _, _ := ck.Get(key)
 		require.Equal(w, "v", value, key)

@@ -55,20 +55,16 @@ func (sck *ShardCtrler) InitController() {
 // When it returns, configuration new.Num or a later one is in force, whichever controller
 // made it.
 //
-// A change can't end while it has a wrong address. To correct that, pass the same configuration
-// with the right addresses of the same groups.
+// A change can't end while it has a wrong address: see [ShardCtrler.Correct].
 func (sck *ShardCtrler) ChangeConfigTo(new *shardcfg.ShardConfig) {
 	if err := check(new); err != nil {
 		slog.Error("shardctrler: refused a configuration", "num", new.Num, "err", err)
 		return
 	}
-	for first := true; ; first = false {
+	for {
 		switch r, version := sck.read(); {
 		case r.Current.Num >= new.Num:
 			return
-		case first && r.corrects(new): // later, it is ours that was corrected
-			r.Next = new
-			sck.store.Put(key, r.String(), version)
 		case r.Next != nil: // ours or another controller's
 			sck.complete(r, version)
 		case r.Current.Num+1 < new.Num:
@@ -111,6 +107,17 @@ func (sck *ShardCtrler) read() (record, rpc.Tversion) {
 		return record{Current: shardcfg.MakeShardConfig()}, 0
 	}
 	return parse(s), version
+}
+
+// Correct is ChangeConfigTo for a change in progress that has a wrong address. new is the same
+// configuration with the right addresses. They must be those of the same groups: shards that have
+// moved already stay where they are.
+func (sck *ShardCtrler) Correct(new *shardcfg.ShardConfig) {
+	for r, version := sck.read(); check(new) == nil && r.corrects(new); r, version = sck.read() {
+		r.Next = new
+		sck.store.Put(key, r.String(), version)
+	}
+	sck.ChangeConfigTo(new)
 }
 
 // complete puts r.Next into force. When it returns, that was done, perhaps by another controller,

@@ -51,8 +51,8 @@ func (r *Repo) Twin(dir string) string {
 }
 
 // Meant turns what a user in the directory cwd has typed into lab or lab/scenario; "" means all
-// labs. Besides these, users may name a folder (raft1, ./raft1), only a test, or nothing. With own,
-// the result names a package, not a lab.
+// labs. Besides these, users may name a folder (raft1, ./raft1), only a test, or nothing. With
+// own, the result names a package, not a lab.
 func (r *Repo) Meant(cwd, arg string, own bool) string {
 	nameAt := r.LabAt
 	if own {
