@@ -1,11 +1,13 @@
 package raft
 
 import (
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"math/bits"
 	"time"
 
+	"6.824/labgob/wal"
 	"6.824/raft/consensus"
 )
 
@@ -22,6 +24,7 @@ type journal struct {
 	buf    []byte
 	label  []byte // for the next write; nil if unchanged
 
+	unsynced bool   // the state that was recovered may not be durable
 	outdated bool   // the state has a format that can't be appended to
 	migrated []byte // if not nil, the next write must replace the snapshot with it
 
@@ -49,6 +52,7 @@ func openJournal(ps *Persister) (*journal, recovered, error) {
 	}
 	j.hard, j.base, j.size = got.HardState, got.base, got.size
 	j.outdated = got.version < formatVersion
+	j.unsynced = ps.disk != nil && !wal.DurableState(ps.disk, got.size)
 	j.sizes.reset(got.base.index + 1)
 	for _, e := range got.Entries {
 		j.sizes.push(entrySize(e))
@@ -56,6 +60,16 @@ func openJournal(ps *Persister) (*journal, recovered, error) {
 	// A torn record must be removed before another one follows it.
 	j.rebase = got.size == 0 || got.torn
 	return j, got, nil
+}
+
+// syncRecovered makes the state that openJournal has read durable.
+func (j *journal) syncRecovered() error {
+	if err := j.ps.hold(j.owner); err != nil {
+		return err
+	}
+	defer j.ps.release()
+	j.unsynced = false // if this fails, the peer stops
+	return errors.Join(j.ps.disk.Append([]byte{}), j.ps.disk.Sync())
 }
 
 // relabel sets the label that the next write saves. nil keeps the present one. A peer's first
@@ -89,6 +103,7 @@ func (j *journal) saveLabel(label []byte) error {
 // again. log returns the entry at an index, up to last, after the change.
 func (j *journal) begin(out *consensus.Output, last int,
 	log func(index int) consensus.Entry) error {
+	j.unsynced = false // any write syncs or replaces all of the state
 	if out.HardState != nil {
 		j.hard = *out.HardState
 	}

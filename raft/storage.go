@@ -16,6 +16,10 @@ var ErrDead = errors.New("the server has crashed")
 // Methods that write are called by one goroutine at a time, the others concurrently. No method may
 // modify or retain its arguments. Returned slices belong to the caller. A Storage whose reads can
 // fail should be a [6.824/labgob/wal.Fallible].
+//
+// A killed process may leave appends that are not durable, so a peer appends zero bytes and syncs
+// before it acts on the state that it has read. A Storage that knows how many bytes are durable
+// can spare it that with a method DurableStateSize() int.
 type Storage interface {
 	// Append appends b to the state. If a crash occurs before the next Sync returns, any prefix of
 	// b may survive, perhaps followed by zeros.

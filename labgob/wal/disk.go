@@ -57,7 +57,8 @@ func Read(d Disk, file string) ([]byte, error) {
 		return log, CheckRead(d, file, log, 0)
 	}
 	for _, probe := range [][]byte{{}, {0}} { // some disks have no empty files; zeros are cut
-		if err := errors.Join(d.Append(file, probe), d.Sync()); err != nil {
+		err := Await(0, func() error { return errors.Join(d.Append(file, probe), d.Sync()) })
+		if err != nil {
 			return nil, fmt.Errorf("creating %s: %w", file, err)
 		}
 		if log, ok = d.Read(file); ok {

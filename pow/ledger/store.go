@@ -179,9 +179,13 @@ func (s store) load(p *consensus.Params, header func(*consensus.Header) error,
 }
 
 // repair creates the log, cuts its torn tail, or converts it to today's version, if need be.
+// Afterwards, all that was loaded is durable.
 func (s store) repair(l loaded) error {
 	if l.repaired == nil {
-		return nil
+		if wal.Durable(s.disk, logFile, l.kept) {
+			return nil
+		}
+		return wal.SyncFile(s.disk, logFile)
 	}
 	wal.LogCut(s.logger, logFile, l.kept, l.found)
 	return s.replace(logFile, l.repaired)

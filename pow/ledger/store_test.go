@@ -263,3 +263,21 @@ func FuzzOpen(f *testing.F) {
 		}
 	})
 }
+
+// The process is killed in each write, the next one shows a tip, and then the power fails.
+func TestRecoveredTipSurvivesPowerFailure(t *testing.T) {
+	s := tell(t)
+	for at := 4; at <= 40; at++ { // the first three create the log
+		d := newDisk()
+		d.crashAt, d.torn = at, 1000
+		c, err := s.open(d)
+		require.NoError(t, err)
+		s.run(c)
+		d.down = false
+		shown, err := s.open(d)
+		require.NoError(t, err)
+		c, err = s.open(d.restart(0))
+		require.NoError(t, err)
+		require.Equal(t, shown.Tip().Hash, c.Tip().Hash, "killed in write %d", at)
+	}
+}

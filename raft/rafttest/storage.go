@@ -81,6 +81,8 @@ func (s storage) StateSize() int {
 	return s.v.Size(stateFile)
 }
 
+func (s storage) DurableStateSize() int { return s.v.DurableSize(stateFile) }
+
 func (s storage) SnapshotSize() int {
 	if m, ok := adapt.On(s.v); ok {
 		return len(m.Snapshot())

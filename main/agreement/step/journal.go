@@ -26,7 +26,8 @@ type journal[R any] struct {
 	whole   []R
 	buf     []byte
 
-	found, kept int // size of the file when it was opened, with and without a torn tail
+	found, kept int  // size of the file when it was opened, with and without a torn tail
+	unsynced    bool // what was read then may not be durable
 
 	owner   *Identity // nil if the log has no header
 	written uint64    // how many records were ever written, replaced ones included
@@ -76,6 +77,7 @@ func openJournal[R any](disk Disk) (j *journal[R], written []R, err error) {
 		return nil, nil, fmt.Errorf("corrupt log: %w", err)
 	}
 	j.found, j.kept = len(log), size
+	j.unsynced = !wal.Durable(disk, file, size)
 	j.written += uint64(len(written))
 	unlabelled := j.owner == nil || len(written) == 0 // Format does not know the protocol
 	if size < len(log) || unlabelled {
@@ -96,6 +98,15 @@ func (j *journal[R]) readHeader(text []byte) error {
 
 // label sets the owner for the headers that the journal writes from now on.
 func (j *journal[R]) label(owner Identity) { j.owner = &owner }
+
+// syncRecovered makes the records that openJournal has returned durable, if they may not be.
+func (j *journal[R]) syncRecovered() error {
+	if !j.unsynced {
+		return nil
+	}
+	j.unsynced = false // if this fails, the node stops
+	return wal.SyncFile(j.disk, file)
+}
 
 // write makes records durable, at the end of the file or instead of it.
 func (j *journal[R]) write(records []R, replace bool) error {
@@ -130,8 +141,13 @@ func (j *journal[R]) write(records []R, replace bool) error {
 			return err
 		}
 	}
+	j.rewrite, j.whole = false, nil // if this fails, the node stops
+	return wal.Await(len(j.buf), func() error { return j.store(replace) })
+}
+
+// store writes the buffer to the disk, and may hang.
+func (j *journal[R]) store(replace bool) error {
 	if replace {
-		j.rewrite, j.whole = false, nil // if this fails, the node stops
 		return j.disk.Replace(map[string][]byte{file: j.buf})
 	}
 	if err := j.disk.Append(file, j.buf); err != nil {

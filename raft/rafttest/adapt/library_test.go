@@ -145,3 +145,20 @@ func TestCommands(t *testing.T) {
 	_, err := Encode(make(chan int))
 	require.Error(t, err)
 }
+
+// syncRecorder remembers the state at its last Sync.
+type syncRecorder struct {
+	*slowpoke
+	synced []byte
+}
+
+func (s *syncRecorder) Sync() error { s.synced = s.State(); return nil }
+
+func TestRecoveredStoreSurvivesPowerFailure(t *testing.T) {
+	unsynced, err := record(map[string][]byte{"vote": {2}})
+	require.NoError(t, err)
+	disk := &syncRecorder{slowpoke: &slowpoke{state: unsynced}}
+	_, err = OpenStore(disk)
+	require.NoError(t, err)
+	require.Equal(t, unsynced, disk.synced)
+}

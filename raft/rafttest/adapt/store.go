@@ -38,8 +38,8 @@ func codecFor[T any]() *labgob.Codec {
 	return c
 }
 
-// OpenStore reads what earlier processes have written. It cuts a torn tail, with a warning to the
-// default logger, and returns an error for other damage.
+// OpenStore reads what earlier processes have written, and makes it durable. It cuts a torn tail,
+// with a warning to the default logger, and returns an error for other damage.
 func OpenStore(disk raft.Storage) (*Store, error) {
 	s := &Store{disk: disk, values: map[string][]byte{}}
 	state := disk.State()
@@ -59,6 +59,9 @@ func OpenStore(disk raft.Storage) (*Store, error) {
 	wal.LogCut(nil, "the store", size, len(state))
 	if size < len(state) || framing != wal.Binary {
 		return s, s.rewrite(nil)
+	}
+	if !wal.DurableState(disk, size) {
+		return s, alive(errors.Join(disk.Append([]byte{}), disk.Sync()))
 	}
 	return s, nil
 }
