@@ -97,8 +97,11 @@ func labNames(ctx context.Context, tests bool) (names []string) {
 	labs, _, _ := h.choose(ctx, nil) // a shell has no place for an error
 	for _, lab := range labs {
 		names = append(names, lab.Name)
-		for i := 0; tests && i < len(lab.Tests); i++ {
-			names = append(names, lab.Name+"/"+lab.Tests[i])
+		if !tests {
+			continue
+		}
+		for _, test := range lab.TestFunctions() {
+			names = append(names, lab.Name+"/"+test)
 		}
 	}
 	return names

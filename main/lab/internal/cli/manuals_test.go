@@ -73,7 +73,7 @@ func TestManuals(t *testing.T) {
 			}
 			named, scenario, err := h.catalog.Match(t.Context(), args[1])
 			require.NoError(t, err, "%s: lab %s", path, line)
-			require.True(t, scenario == "" || slices.ContainsFunc(named[0].Tests,
+			require.True(t, scenario == "" || slices.ContainsFunc(named[0].TestFunctions(),
 				func(test string) bool {
 					is, _ := filepath.Match(scenario, test)
 					short, _ := filepath.Match(scenario, strings.TrimPrefix(test, "Test"))

@@ -196,7 +196,7 @@ func (h *house) build(ctx context.Context, i int, s suites.Suite,
 	if opt.Race && s.Conformance == "" { // our own implementations report their state
 		b.WithoutRace = h.withoutRace(ctx, s, b.Path, opt)
 	}
-	scenarios, err := b.List(ctx, s.Tests)
+	scenarios, err := b.List(ctx, s.TestFunctions())
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // ErrNoToolchain means that there is no go command.
@@ -133,6 +134,9 @@ type BuildOptions struct {
 	// without and tells OnNoStalls why, unless that is nil.
 	Instrumented, StallReferences bool
 	OnNoStalls                    func(why error)
+
+	// editables lists the packages once per build: instrumenting adds only imports of the kit.
+	editables func() ([]dependency, error)
 }
 
 func (opt BuildOptions) flags() (args []string) {
@@ -149,6 +153,9 @@ func (opt BuildOptions) flags() (args []string) {
 // files in the same directory, where it may leave them if it is interrupted. If the package does
 // not build, the error is a *BuildError.
 func (t Tool) BuildTest(ctx context.Context, pkg, out string, opt BuildOptions) error {
+	opt.editables = sync.OnceValues(func() ([]dependency, error) {
+		return t.editables(ctx, pkg, opt)
+	})
 	if opt.Instrumented {
 		return t.buildInstrumented(ctx, pkg, out, opt)
 	}

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"6.824/main/lab/internal/seeded"
 )
@@ -44,10 +45,11 @@ func (t Tool) buildSeeded(ctx context.Context, pkg, out string, opt BuildOptions
 	if err != nil {
 		return err
 	}
-	files, err := t.variables(ctx, pkg, opt, base)
+	packages, err := opt.editables()
 	if err != nil {
 		return stockError{err}
 	}
+	files := variables(packages, base)
 	maps.Copy(files, library)
 	if opt.Overlay, err = base.write(dir, files); err != nil {
 		return err
@@ -89,9 +91,18 @@ func (t Tool) seededRuntime(ctx context.Context, scratch string) (Tool, map[stri
 		t.path = filepath.Join(env.GOROOT, "bin", filepath.Base(t.path))
 		t.env = append(slices.Clone(t.env), "GOROOT="+env.GOROOT, "GOTOOLCHAIN=local")
 	}
+	if files, ok := runtimes.Load(env); ok {
+		return t, files.(map[string]string), nil
+	}
 	files, err := seeded.Runtime(env.GOROOT, env.GOVERSION)
+	if err == nil {
+		runtimes.Store(env, files)
+	}
 	return t, files, err
 }
+
+// runtimes caches the files of the seeded runtime by toolchain. Nobody may change them.
+var runtimes sync.Map
 
 // CacheDir returns lab's folder in the user's cache, or the one that LAB_CACHE names.
 func CacheDir() (string, error) {
@@ -119,14 +130,9 @@ func linkTo(goroot, scratch string) (string, error) {
 	return link, os.Symlink(goroot, link)
 }
 
-// variables returns the files that register the variables of the code under test: of pkg, and of
-// all that its tests import from directories of the user.
-func (t Tool) variables(ctx context.Context, pkg string, opt BuildOptions,
-	base overlay) (map[string]string, error) {
-	packages, err := t.editables(ctx, pkg, opt)
-	if err != nil {
-		return nil, err
-	}
+// variables returns the files that register the variables of the code under test: of the test's
+// package, and of all that it imports from directories of the user.
+func variables(packages []dependency, base overlay) map[string]string {
 	files := map[string]string{}
 	for _, p := range packages {
 		if p.DepOnly && slices.Contains(kitModules, p.Module.Path) {
@@ -142,7 +148,7 @@ func (t Tool) variables(ctx context.Context, pkg string, opt BuildOptions,
 			files[filepath.Join(p.Dir, seeded.VariablesFile)] = text
 		}
 	}
-	return files, nil
+	return files
 }
 
 // A dependency is a package that a test is built from.

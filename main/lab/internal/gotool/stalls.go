@@ -22,7 +22,7 @@ func (t Tool) buildInstrumented(ctx context.Context, pkg, out string, opt BuildO
 	defer os.RemoveAll(dir)
 	with := opt
 	var why error
-	if with.Overlay, why = t.instrument(ctx, pkg, dir, opt); why == nil {
+	if with.Overlay, why = t.instrument(dir, opt); why == nil {
 		why = t.buildOnRuntime(ctx, pkg, out, with)
 		broken, ok := errors.AsType[*BuildError](why)
 		if !ok {
@@ -37,12 +37,12 @@ func (t Tool) buildInstrumented(ctx context.Context, pkg, out string, opt BuildO
 }
 
 // instrument writes an overlay with the instrumented code into dir, and returns its file.
-func (t Tool) instrument(ctx context.Context, pkg, dir string, opt BuildOptions) (string, error) {
+func (t Tool) instrument(dir string, opt BuildOptions) (string, error) {
 	base, err := t.readOverlay(opt.Overlay)
 	if err != nil {
 		return "", err
 	}
-	packages, err := t.editables(ctx, pkg, opt)
+	packages, err := opt.editables()
 	if err != nil {
 		return "", err
 	}

@@ -17,7 +17,7 @@ func TestSkeletons(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{"kvraft", "kvraft1", "kvsrv", "lock", "mr", "pow", "raft", "raft1",
 		"rsm", "shardctrler", "shardkv", "shardkv1"}, Labs())
-	flags := "-mod=mod"
+	flags := os.Getenv("GOFLAGS") + " -mod=mod" // other compiler flags would miss the build cache
 	if info, _ := debug.ReadBuildInfo(); slices.Contains(info.Settings,
 		debug.BuildSetting{Key: "-race", Value: "true"}) {
 		flags += " -race" // since go test has just compiled this module so

@@ -39,7 +39,8 @@ type Suite struct {
 	Within string
 	// directory of the conformance suite; "" if the package is not one of the labs
 	Conformance string
-	Tests       []string // test functions that may run scenarios; none means all
+	Tests       []string // if set, the result of [Suite.TestFunctions]
+	testFiles   []string // relative to Dir
 }
 
 // Mutants returns the directory of the suite's mutants. A lab has it beside its conformance suite,
@@ -147,7 +148,7 @@ func runs(p gotool.Package, conformance map[string]gotool.Package) (from gotool.
 
 func newSuite(name string, p gotool.Package) Suite {
 	s := Suite{Name: name, ImportPath: p.ImportPath, Doc: gist(p), Dir: p.Dir,
-		Tests: scenarioTests(p)}
+		testFiles: slices.Concat(p.TestGoFiles, p.XTestGoFiles)}
 	if p.Module != nil {
 		s.Root = p.Module.Dir
 	}

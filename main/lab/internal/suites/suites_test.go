@@ -100,7 +100,7 @@ func TestLoad(t *testing.T) {
 	require.Equal(t, "6.824/raft", raft.ImportPath)
 	require.Equal(t, "rafttest", filepath.Base(raft.Conformance))
 	require.Equal(t, filepath.Dir(raft.Dir), raft.Root)
-	require.Equal(t, []string{"TestElection2A", "TestThroughAHelper"}, raft.Tests)
+	require.Equal(t, []string{"TestElection2A", "TestThroughAHelper"}, raft.TestFunctions())
 	require.Len(t, c.Also, 1)
 	require.Equal(t, "./raft/rafttest/tiny", c.Also[0].Name)
 }

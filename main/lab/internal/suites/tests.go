@@ -7,20 +7,22 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"6.824/main/lab/internal/gotool"
 )
 
-// scenarioTests returns the test functions of p that may run scenarios: those that pass their
+// TestFunctions returns the test functions that may run scenarios: those that pass their
 // *testing.T to a function or method Test or Run (suite.Test(t), rafttest.Run(t, newRaft)), or to
 // a helper in the same test files that does. This way, listing the scenarios need not run the
 // package's ordinary tests. It looks at the source only, and includes doubtful cases.
-func scenarioTests(p gotool.Package) []string {
+// An empty result means all tests.
+func (s Suite) TestFunctions() []string {
+	if s.Tests != nil {
+		return s.Tests
+	}
 	leads := map[string]bool{}     // functions that pass a parameter to Test or Run
 	calls := map[string][]string{} // functions that pass a parameter to another function
 	var tests []string
-	for _, name := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
-		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(p.Dir, name), nil,
+	for _, name := range s.testFiles {
+		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(s.Dir, name), nil,
 			parser.SkipObjectResolution)
 		if err != nil {
 			continue // the compiler will report it
