@@ -24,6 +24,12 @@ var (
 	allHandouts = flag.Bool("handouts", false, "try the handout of each lab")
 )
 
+// quickCompiles turns off optimization and debug information. Each way to install puts our sources
+// at another path, where they miss the build cache, so compiling them is most of this test's cost.
+// The standard library keeps its flags, and with them its place in the cache.
+var quickCompiles = "'-gcflags=all=-N -l -dwarf=false' -gcflags=std= " +
+	strings.ReplaceAll(os.Getenv("GOFLAGS"), "-gcflags=all=", "-gcflags=std=")
+
 // A user types commands in a directory.
 type user struct {
 	dir string
@@ -54,13 +60,13 @@ func newUser(t *testing.T) user {
 	require.NoError(t, os.Mkdir(top, 0o700))
 	t.Cleanup(func() { os.RemoveAll(top) })
 	return user{top, []string{"TOP=" + top, "SOURCE=" + source, "LAB_CACHE=" + top + "/cache",
-		"GOBIN=" + top + "/bin", "MAKEFLAGS="}}
+		"GOBIN=" + top + "/bin", "MAKEFLAGS=", "GOFLAGS=-modcacherw " + quickCompiles}}
 }
 
 // offline returns a user without a network, whose module cache is empty.
 func (u user) offline(t *testing.T, bin string) user {
 	u.run(t, 0, "rm -rf modules cache")
-	return u.with("GOPROXY=off", "GOMODCACHE="+u.dir+"/modules", "GOFLAGS=-modcacherw",
+	return u.with("GOPROXY=off", "GOMODCACHE="+u.dir+"/modules",
 		"PATH="+strings.Join([]string{filepath.Join(u.dir, bin), os.Getenv("PATH")}, ":"))
 }
 
