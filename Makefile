@@ -60,6 +60,9 @@ cover: ## coverage of all packages by all tests, in cover.out and cover.html
 	$(GO) tool cover -html=cover.out -o cover.html
 	$(GO) tool cover -func=cover.out | tail -n 1
 
+# The linters take a quarter less time if they collect less garbage.
+lint lint-modules: export GOGC ?= 400
+lint lint-modules: export GOMEMLIMIT ?= 3GiB
 lint: lint-race ## gofmt; go vet and staticcheck for the root module
 	@files=$$(gofmt -l */); test -z "$$files" || { echo "needs gofmt:"; echo "$$files"; exit 1; }
 	$(GO) vet $(PKG)
