@@ -111,6 +111,8 @@ func TestCtrlCAfterFailure(t *testing.T) {
 	cmd, out, _ := start(t, "run", "./mine", forever)
 	lines := bufio.NewScanner(out)
 	require.True(t, lines.Scan())
+	require.Equal(t, "testing the code in ./mine", lines.Text())
+	require.True(t, lines.Scan())
 	require.True(t, strings.HasPrefix(lines.Text(), "FAIL raft/TestQuorum2A seed="), lines.Text())
 	require.NoError(t, cmd.Process.Signal(syscall.SIGTERM))
 	text, err := io.ReadAll(out)
