@@ -246,7 +246,7 @@ func clerkLosesSession(w *sim.World) {
 	ck := kvraft.MakeClerk(s.Dialer("client/1").Ends)
 	ck.Append("k", "a")
 	s.append(s.client(), "b")
-	ck.Append("k", "c") // dropped between two writes
+	ck.Append("k", "c")                                       // dropped between two writes
 	s.interrupted("client/1", func() { ck.Append("k", "d") }, // dropped during a write
 		func() { s.append(s.client(), "e") })
 	s.expect(s.client(), "abcde")

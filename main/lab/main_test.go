@@ -123,7 +123,8 @@ func TestCtrlCAfterFailure(t *testing.T) {
 
 func TestClosedPipeCleansUp(t *testing.T) {
 	cmd, out, tmp := start(t, "run", "./mine", forever)
-	require.True(t, bufio.NewScanner(out).Scan())
+	lines := bufio.NewScanner(out)
+	require.True(t, lines.Scan() && lines.Scan(), "whose code, and a failure")
 	require.NoError(t, out.Close())
 	require.NoError(t, cmd.Process.Signal(syscall.SIGPIPE)) // as its next line would
 	cmd.Wait()
