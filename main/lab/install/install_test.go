@@ -26,9 +26,8 @@ var (
 
 // quickCompiles turns off optimization and debug information. Each way to install puts our sources
 // at another path, where they miss the build cache, so compiling them is most of this test's cost.
-// The standard library keeps its flags, and with them its place in the cache.
-var quickCompiles = "'-gcflags=all=-N -l -dwarf=false' -gcflags=std= " +
-	strings.ReplaceAll(os.Getenv("GOFLAGS"), "-gcflags=all=", "-gcflags=std=")
+const quickCompiles = "'-gcflags=6.824/...=-N -l -dwarf=false' " +
+	"'-gcflags=6.5840/...=-N -l -dwarf=false'"
 
 // A user types commands in a directory.
 type user struct {
@@ -60,7 +59,8 @@ func newUser(t *testing.T) user {
 	require.NoError(t, os.Mkdir(top, 0o700))
 	t.Cleanup(func() { os.RemoveAll(top) })
 	return user{top, []string{"TOP=" + top, "SOURCE=" + source, "LAB_CACHE=" + top + "/cache",
-		"GOBIN=" + top + "/bin", "MAKEFLAGS=", "GOFLAGS=-modcacherw " + quickCompiles}}
+		"GOBIN=" + top + "/bin", "MAKEFLAGS=", "GOGC=400",
+		"GOFLAGS=-modcacherw " + quickCompiles}}
 }
 
 // offline returns a user without a network, whose module cache is empty.
@@ -168,7 +168,8 @@ func tryLibrary(t *testing.T, u user) {
 func tryHandout(t *testing.T, u user, lab string) {
 	u.run(t, 0, "rm -rf kit && bin/lab handout "+lab+" written && mv written kit")
 	u = u.offline(t, "kit/bin").with("GOBIN=" + u.dir + "/kit/bin").in("kit")
-	u.run(t, 0, "go -C 6.824 run ./main/lab/install")
+	// go tool ignores quickCompiles. Without them here, it finds lab's packages compiled.
+	u.with("GOFLAGS=-modcacherw").run(t, 0, "go -C 6.824 run ./main/lab/install")
 	u.run(t, 0, `diff -r 6.824 "$(lab version -source)"`) // it carries nothing else
 	u = u.in("work")
 	require.Contains(t, u.run(t, 2, "lab tour "+lab), "this is the handout of "+lab)
