@@ -150,13 +150,16 @@ func tryOverlays(t *testing.T, u user, lab string) {
 // tryLibrary lets the go command download the module. Git reads the made-up host from a folder.
 func tryLibrary(t *testing.T, u user) {
 	u.run(t, 0, "lab version -source && mkdir library") // for the dependencies
+	// The go command caches the imports of a download by its path, so other files need another.
+	tree := u.run(t, 0, "git -C origin log -1 --format=%t")
+	repo := "git.invalid/Our/labs-" + strings.TrimSpace(tree)
 	redirect := "url.file://" + u.dir + "/origin.insteadOf"
 	u = u.in("library").with("GOPRIVATE=git.invalid", "GOSUMDB=off", "GIT_CONFIG_COUNT=2",
-		"GIT_CONFIG_KEY_0="+redirect, "GIT_CONFIG_VALUE_0=https://git.invalid/Our/labs",
-		"GIT_CONFIG_KEY_1="+redirect, "GIT_CONFIG_VALUE_1=https://git.invalid/Our/labs.git",
-		"GIT_ALLOW_PROTOCOL=file", "GOINSECURE=git.invalid")
+		"GIT_CONFIG_KEY_0="+redirect, "GIT_CONFIG_VALUE_0=https://"+repo,
+		"GIT_CONFIG_KEY_1="+redirect, "GIT_CONFIG_VALUE_1=https://"+repo+".git",
+		"GIT_ALLOW_PROTOCOL=file", "GOINSECURE=git.invalid", "REPO="+repo)
 	u.run(t, 0, `go mod init my
-		go mod edit -require=6.824@v0.0.0 -replace=6.824=git.invalid/Our/labs.git@v0.1.0 \
+		go mod edit -require=6.824@v0.0.0 -replace=6.824=$REPO.git@v0.1.0 \
 			-tool=6.824/main/lab
 		go mod tidy`)
 	require.Contains(t, u.run(t, 0, "go tool lab version"), "lab v0.1.0 ")
