@@ -53,6 +53,7 @@ func run(ctx context.Context, dist string, platforms []string) error {
 	if dist != "" {
 		return bundle.Dist(ctx, root, targets, dist, os.Stdout)
 	}
+	fmt.Println("building lab and the other commands; the first time may take a few minutes")
 	lab, err := bundle.Install(ctx, root)
 	if err != nil {
 		return err

@@ -40,13 +40,9 @@ func printCourse(out screen.Screen, tallies []*runner.Tally, notes []string) {
 
 // checkEdited returns a note if the repository in code has edited labrpc or labgob. If then even
 // the first scenario of a lab fails, the others are skipped: they would repeat that failure.
-func checkEdited(ctx context.Context, code string, all []*opened) (notes []string, err error) {
-	if code == "" {
+func checkEdited(ctx context.Context, repo *course.Repo, all []*opened) ([]string, error) {
+	if repo == nil {
 		return nil, nil
-	}
-	repo, err := course.Open(code)
-	if err != nil {
-		return nil, err
 	}
 	note := repo.Edited()
 	if note == "" {

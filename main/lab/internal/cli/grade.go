@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/main/internal/outfile"
@@ -38,7 +39,7 @@ func gradeCommand(ctx context.Context, args []string, out screen.Screen) error {
 	defaults := f.Bool("print-parts", false, "print the default of -parts")
 	var o gradeOptions
 	o.register(f)
-	const use = "grade [lab] DIR | grade [lab] -code DIR | grade [lab] -class DIR [flags]"
+	const use = "grade [lab] [DIR] | grade [lab] -code DIR | grade [lab] -class DIR [flags]"
 	args, err := parse(f, use, args, 2, out)
 	if *defaults {
 		_, err := out.Write(grade.Default)
@@ -92,7 +93,7 @@ func (o *gradeOptions) choose(args []string) error {
 		func(dir string) bool { return dir == "" })
 	switch {
 	case len(dirs) == 0:
-		return errors.New("which code? lab grade ./mine, or lab grade raft -code ~/6.824/src")
+		return o.chooseHere()
 	case len(dirs) > 1:
 		return fmt.Errorf("%s: there is already a directory to grade; known labs: %v", dirs[0],
 			known)
@@ -108,6 +109,22 @@ func (o *gradeOptions) choose(args []string) error {
 			Near: suites.Near(o.code, known), Known: known}
 	}
 	return fmt.Errorf("no directory %s", o.code)
+}
+
+// chooseHere sets the code, and perhaps the lab, from the current directory.
+func (o *gradeOptions) chooseHere() error {
+	const which = "which code? lab grade ./mine, or lab grade raft -code ~/6.824/src"
+	var what subject
+	switch err := what.find(); {
+	case err != nil:
+		return fmt.Errorf("%w; %s", cmp.Or(errors.Unwrap(err), err), which)
+	case !what.isUsers():
+		return errors.New(which)
+	}
+	if o.code = what.place.Root; o.terms.Lab == "" && o.terms.part == "" {
+		o.terms.Lab = strings.TrimSuffix(what.arg, "2024")
+	}
+	return nil
 }
 
 // prepare completes the grader, and fails now if the grades could not be saved later.
@@ -127,10 +144,16 @@ func (o *gradeOptions) prepare() error {
 	}
 	g.Terms, g.Portable = o.terms.Terms, o.gradescope != ""
 	g.Uniform = o.class != "" || o.gradescope != ""
+	g.Latest, g.Hints = o.gradescope != "", *o.terms.hints
 	g.Outputs = append(o.exports.files(), g.Feedback, o.result, o.gradescope)
 	if g.Contained {
 		if err := testbin.CanContain(); err != nil {
 			return fmt.Errorf("-contain: %w", err)
+		}
+	}
+	if g.Feedback != "" && o.class != "" {
+		if err := handin.CheckFeedback(o.class, g.Feedback); err != nil {
+			return fmt.Errorf("-o: %w", err)
 		}
 	}
 	if g.Feedback != "" {
@@ -204,6 +227,11 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 
 // print prints the reports. cut are those of a submission that was interrupted.
 func (o *gradeOptions) print(book grade.Gradebook, cut []*grade.Report, out screen.Screen) error {
+	for _, sheet := range book.Sheets() { // without -json, the table has the warning
+		if warning := sheet.MixedYears(); warning != "" && o.exports.json {
+			fmt.Fprintf(os.Stderr, "lab: %s: %s\n", sheet.Lab, warning)
+		}
+	}
 	if o.exports.json || o.class != "" || book.Missing != nil {
 		return o.exports.printClass(book, out)
 	}

@@ -19,6 +19,7 @@ import (
 func list(ctx context.Context, args []string, out screen.Screen) error {
 	f := flag.NewFlagSet("list", flag.ContinueOnError)
 	code := f.String("code", "", codeUsage)
+	reference := f.Bool("reference", false, "list ours, even from a folder of your code")
 	args, err := parse(f, "list [suite] [flags]", args, 1, out)
 	if err != nil {
 		return err
@@ -26,7 +27,8 @@ func list(ctx context.Context, args []string, out screen.Screen) error {
 	if len(args) == 0 {
 		return listLabs(ctx, *code, out)
 	}
-	h, all, err := openCode(ctx, *code, args, gotool.BuildOptions{}, out)
+	h, all, err := openListed(ctx, subject{arg: args[0], code: *code, reference: *reference,
+		quiet: true}, out)
 	if err != nil {
 		return err
 	}
@@ -38,6 +40,24 @@ func list(ctx context.Context, args []string, out screen.Screen) error {
 		o.describe(out)
 	}
 	return nil
+}
+
+// openListed builds the code that lab run would test. A user's mr has no scenarios, so that name
+// alone means ours.
+func openListed(ctx context.Context, what subject, out screen.Screen) (*house, []*opened, error) {
+	if what.arg != "mr" {
+		if err := what.find(); err != nil {
+			return nil, nil, err
+		}
+		if what.isUsers() {
+			h, all, err := what.open(ctx, gotool.BuildOptions{}, out)
+			if err != nil && what.place.Root != "" {
+				err = fmt.Errorf("%w\n-reference lists the scenarios without your code", err)
+			}
+			return h, all, err
+		}
+	}
+	return openCode(ctx, what.code, what.args(), gotool.BuildOptions{}, out)
 }
 
 // listLabs prints the labs, or those that a repository has, and builds none.

@@ -23,7 +23,7 @@ import (
 // hunt runs suites against their mutants.
 func hunt(ctx context.Context, args []string, out screen.Screen) error {
 	f := flag.NewFlagSet("mutants", flag.ContinueOnError)
-	seeds := f.Int("seeds", 200,
+	seeds := f.Int("seeds", mutants.DefaultBudget,
 		"run up to `N` seeds of the scenarios that should kill a mutant, and N/10 of the others")
 	others := f.Bool("foreign", false,
 		"hunt the mutants of all implementations that are not the labs' own, by default with as "+

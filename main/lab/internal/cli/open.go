@@ -181,13 +181,17 @@ func (h *house) build(ctx context.Context, i int, s suites.Suite,
 		b.Module = s.Within
 	}
 	// go test has the stock runtime, and its command works only at the root of the module.
-	if opt = h.options(s, opt); opt.Seeded || !suites.SameDir(s.Root, ".") {
+	reference := s.Conformance != "" && !suites.IsPackage(s.Name)
+	if opt = h.options(s, opt); opt.Seeded || reference || !suites.SameDir(s.Root, ".") {
 		b.Again = fmt.Sprintf("lab run %s/{scenario} -seed {seed}", shell.Quote(s.Name))
 		if opt.Race {
 			b.Again += " -race"
 		}
 		if b.Stalls = opt.StallReferences; b.Stalls {
 			b.Again += " -stalls"
+		}
+		if reference { // in a student's folder, the name alone means the student's code
+			b.Again += " -reference"
 		}
 	}
 	if err := h.toolOf(s).BuildTest(ctx, s.ImportPath, b.Path, opt); err != nil {

@@ -41,7 +41,12 @@ func runProcesses(ctx context.Context, code string, race bool, out screen.Screen
 	if err != nil {
 		return fmt.Errorf("-code %s: %w", code, err)
 	}
-	err = p.run(ctx, func(line string) { fmt.Fprintln(out, line) })
+	return p.show(ctx, out)
+}
+
+// show runs the test and prints its output.
+func (p *processes) show(ctx context.Context, out screen.Screen) error {
+	err := p.run(ctx, func(line string) { fmt.Fprintln(out, line) })
 	if ctx.Err() != nil {
 		return errInterrupted
 	} else if err != nil {

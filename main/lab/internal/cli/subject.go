@@ -21,10 +21,13 @@ type subject struct {
 	arg, code      string // the argument and -code
 	own, reference bool   // the flags
 	year           int
+	quiet          bool // it is not announced
 
 	cwd   string
 	place here.Place
 	repo  *course.Repo // nil unless it is code for the course
+
+	handedIn bool // the code is an archive, loose files or a module; see handedin.go
 }
 
 // find completes what the command line leaves open, from the current directory.
@@ -53,7 +56,7 @@ func (s *subject) find() (err error) {
 		return nil
 	}
 	if s.repo, err = course.Open(s.code); err != nil {
-		return fmt.Errorf("-code %s: %w", s.code, err)
+		return s.findHandedIn(err)
 	}
 	named := s.code
 	if s.place.Kind == here.Course {
@@ -69,6 +72,9 @@ func (s *subject) find() (err error) {
 	return s.repo.SetYear(s.year)
 }
 
+// isUsers reports whether the subject is a user's code, or may be.
+func (s *subject) isUsers() bool { return s.code != "" || s.place.Kind == here.Module }
+
 func (s *subject) args() []string {
 	if s.arg == "" {
 		return nil
@@ -80,6 +86,9 @@ func (s *subject) args() []string {
 func (s *subject) announce(out screen.Screen) {
 	what := cmp.Or(s.arg, "all labs")
 	switch {
+	case s.quiet:
+	case s.handedIn:
+		fmt.Fprintf(out, "testing your code in %s: %s\n", s.code, what)
 	case s.repo != nil:
 		fmt.Fprintf(out, "testing your code in %s (the course of %d): %s\n", s.repo,
 			s.repo.Year(), what)
@@ -100,9 +109,14 @@ func (s *subject) open(ctx context.Context, opt gotool.BuildOptions,
 		if s.own {
 			return openOwn(ctx, s.code, s.args(), opt, out)
 		}
-		return openYear(ctx, s.code, s.year, s.args(), opt, out)
+		h, all, err := openYear(ctx, s.code, s.year, s.args(), opt, out)
+		return h, all, s.suggestOwn(err)
 	}
-	h, err := newHouse(ctx, "", out)
+	dir := ""
+	if s.handedIn {
+		dir = sourceTree()
+	}
+	h, err := newHouse(ctx, dir, out)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -114,9 +128,26 @@ func (s *subject) open(ctx context.Context, opt gotool.BuildOptions,
 	return h, all, nil
 }
 
-// build builds a subject that is not code for the course.
+// suggestOwn adds to the error of an unknown scenario how to run the repository's test of that
+// name, if it has one.
+func (s *subject) suggestOwn(err error) error {
+	unknown, ok := errors.AsType[*suites.UnknownError](err)
+	if !ok || unknown.What != "scenario" {
+		return err
+	}
+	for _, test := range withTest(s.repo, "Test"+strings.TrimPrefix(unknown.Name, "Test")) {
+		err = fmt.Errorf("%w\nyour repository has that test: lab run -own %s -code %s", err,
+			shell.Quote(test), quoted(s.code))
+	}
+	return err
+}
+
+// build builds a subject that is not a repository of the course.
 func (s *subject) build(ctx context.Context, h *house, opt gotool.BuildOptions) ([]*opened,
 	error) {
+	if s.handedIn {
+		return s.buildHandedIn(ctx, h, opt.Race)
+	}
 	args := s.args()
 	chosen, scenario, err := s.choose(ctx, h)
 	if err != nil {
@@ -137,9 +168,6 @@ func (s *subject) build(ctx context.Context, h *house, opt gotool.BuildOptions) 
 		o, err := h.build(ctx, i, suite, opt)
 		if err != nil {
 			return nil, err
-		}
-		if s.reference && o.binary.Again != "" {
-			o.binary.Again += " -reference"
 		}
 		all = append(all, o)
 	}

@@ -25,7 +25,7 @@ func (t *termFlags) register(f *flag.FlagSet, memory int64) {
 	f.StringVar(&t.part, "part", "", "grade only this `PART`: 2B, say")
 	f.StringVar(&t.parts, "parts", "", "read parts, points and tests from `FILE`")
 	f.IntVar(&t.Year, "year", 0, "use the tests of the course's `YEAR` "+
-		"(default: the latest for a class and Gradescope, else the code's own)")
+		"(default: the latest for Gradescope, else the code's own)")
 	f.IntVar(&t.Seeds, "seeds", 0, "run `N` seeds per test (default: as the parts say)")
 	f.DurationVar(&t.Limit, "limit", 5*time.Minute,
 		"stop a test whose processes have run for `TIME`")

@@ -2,6 +2,7 @@ package grade
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"6.824/labgob/format"
 	"6.824/labrpc/labtest/textfile"
@@ -126,7 +128,8 @@ func Open(path string, h Header) (*Class, error) {
 			return nil, fmt.Errorf("won't overwrite %w", err)
 		}
 		if o := old.Header; o.Terms != h.Terms || o.Share != h.Share || o.folder() != h.folder() {
-			return nil, fmt.Errorf("%s has other results; remove it or choose another name", path)
+			return nil, fmt.Errorf("%s has other results (%s); remove it or choose another name",
+				path, difference(o, h))
 		}
 		old.Header = h
 		return old, old.rewrite()
@@ -136,6 +139,18 @@ func Open(path string, h Header) (*Class, error) {
 	}
 	c := &Class{Path: path, Header: h}
 	return c, c.rewrite()
+}
+
+// difference names the settings in which two runs differ.
+func difference(old, now Header) string {
+	settings := func(h Header) []string {
+		return append(strings.Fields(h.Terms), "shard="+h.Share.String(), "class="+h.folder())
+	}
+	only := func(a, b Header) string {
+		shared := func(s string) bool { return slices.Contains(settings(b), s) }
+		return cmp.Or(strings.Join(slices.DeleteFunc(settings(a), shared), " "), "the default")
+	}
+	return fmt.Sprintf("it has %s, this run %s", only(old, now), only(now, old))
 }
 
 // rewrite replaces the file, if there is one.

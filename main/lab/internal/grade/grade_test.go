@@ -151,9 +151,16 @@ func TestSharesOfAClass(t *testing.T) {
 	require.Len(t, c.Reports, 2)
 
 	_, err = Open(path, header(1))
-	require.ErrorContains(t, err, "has other results")
+	require.ErrorContains(t, err, "has other results (it has shard=2/2, this run shard=1/2)")
 	other := filepath.Join(dir, "notes.txt")
 	require.NoError(t, os.WriteFile(other, []byte("dear diary\n"), 0o644))
 	_, err = Open(other, header(1))
 	require.ErrorContains(t, err, "won't overwrite")
+}
+
+func TestMixedYears(t *testing.T) {
+	s := Sheet{Reports: []*Report{{Year: 2020}, {Year: 2020}, {}}}
+	require.Empty(t, s.YearNote())
+	s.Reports[2].Year = 2018
+	require.Contains(t, s.YearNote(), "2018 (1), 2020 (2). Pass -year")
 }

@@ -69,8 +69,27 @@ func (s Sheet) Remark(r *Report) string {
 	return strings.Join(facts, "; ")
 }
 
-// YearNote says which other years the submissions that lost points look like, "" if none.
+// MixedYears returns a warning if the submissions had the tests of different years, else "".
+func (s Sheet) MixedYears() string {
+	counts := map[int]int{}
+	for _, r := range s.Graded() {
+		if r.Year != 0 {
+			counts[r.Year]++
+		}
+	}
+	if len(counts) < 2 {
+		return ""
+	}
+	return fmt.Sprintf("Warning: the submissions had the tests of different years: %s. "+
+		"Pass -year to grade all alike.", listYears(counts))
+}
+
+// YearNote is [Sheet.MixedYears], or says which other years the submissions that lost points look
+// like, "" if none.
 func (s Sheet) YearNote() string {
+	if warning := s.MixedYears(); warning != "" {
+		return warning
+	}
 	year, counts := 0, map[int]int{}
 	for _, r := range s.Graded() {
 		if r.LooksLike != 0 && r.Problem == "" && !r.Full() {
@@ -81,12 +100,16 @@ func (s Sheet) YearNote() string {
 	if year == 0 {
 		return ""
 	}
-	var others []string
-	for _, other := range slices.Sorted(maps.Keys(counts)) {
-		others = append(others, fmt.Sprintf("%d (%d)", other, counts[other]))
-	}
 	return fmt.Sprintf("The tests are those of %d (see -year). Some code that lost points looks "+
-		"like %s.", year, strings.Join(others, ", "))
+		"like %s.", year, listYears(counts))
+}
+
+func listYears(counts map[int]int) string {
+	var years []string
+	for _, year := range slices.Sorted(maps.Keys(counts)) {
+		years = append(years, fmt.Sprintf("%d (%d)", year, counts[year]))
+	}
+	return strings.Join(years, ", ")
 }
 
 // Graded returns the reports that are not refusals.

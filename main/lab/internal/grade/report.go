@@ -26,6 +26,7 @@ type Report struct {
 	Digest  string `json:"digest,omitempty"` // of the submission's files
 	// the year that its files suggest, if that is not Year
 	LooksLike int `json:"looks_like,omitempty"`
+	Hints     int `json:"hints,omitempty"` // the flag -hints
 }
 
 // PartReport is the result of one part.

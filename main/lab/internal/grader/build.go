@@ -82,7 +82,7 @@ func (a *attempt) target() (t Target, err error) {
 		a.notes = append(a.notes, fmt.Sprintf("graded the code in %q, not that in %q", code.Dir,
 			code.Others))
 	}
-	a.code = *code
+	a.code, a.notes = *code, append(a.notes, a.copy.Unread...)
 	t = Target{Lab: a.lab, Dir: filepath.Join(a.top(), code.Dir), Scratch: a.scratch,
 		Traces: a.evidence()}
 	if code.Module {

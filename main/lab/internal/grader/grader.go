@@ -34,7 +34,7 @@ type Host interface {
 type Terms struct {
 	Scheme grade.Scheme
 	Lab    string        // "" means all that a submission has
-	Year   int           // of the labs; for 0, see [Grader.Uniform]
+	Year   int           // of the labs; for 0, see [Grader.Latest]
 	Seeds  int           // per test; 0 means what the part says
 	Limit  time.Duration // processor time per test
 	Memory int64         // per process, in MB
@@ -61,9 +61,11 @@ func (t Terms) Labs() []string {
 // A Grader grades submissions, one at a time.
 type Grader struct {
 	Terms
-	// Uniform makes the latest year the default, so that no file of a student chooses the tests.
+	// Latest makes the latest year the default, so that no file of a student chooses the tests.
 	// Otherwise the default is the year that the files suggest.
-	Uniform   bool
+	Latest    bool
+	Uniform   bool // the lab of 2024 does not stand in for that of a later Year
+	Hints     int  // how many steps of hints the Host gives
 	Jobs      int
 	Contained bool
 	Deadline  time.Time // tests that have not ended by then earn nothing; zero means never
@@ -150,7 +152,7 @@ func (g *Grader) entry(ctx context.Context, e handin.Entry, done *grade.Class) (
 		if err := done.Set(e.Name); err != nil {
 			return nil, outputError{fmt.Errorf("-result: %w", err)}
 		}
-	case s.hasFeedback(old):
+	case old[0].Hints == g.Hints && s.hasFeedback(old):
 		return old, nil
 	}
 	for _, lab := range append(g.Labs(), "") {
@@ -204,7 +206,7 @@ func (g *Grader) unpack(ctx context.Context, e handin.Entry, labs []string) (*su
 
 // year returns the year that is imposed on a repository of the course, 0 if none is.
 func (g *Grader) year() int {
-	if g.Year == 0 && g.Uniform {
+	if g.Year == 0 && g.Latest {
 		return course.LatestYear()
 	}
 	return g.Year
@@ -216,6 +218,9 @@ func (g *Grader) Open(ctx context.Context, code, lab string) (*Built, func(strin
 	s, err := g.unpack(ctx, handin.Single(handin.Enclosing(code)), []string{lab})
 	if err != nil {
 		return nil, nil, err
+	}
+	if s.refusal == nil && !s.copy.HasCode() {
+		return nil, nil, course.ErrNoRepo
 	}
 	a := &attempt{submission: s, lab: lab}
 	built, err := a.build(ctx)

@@ -107,6 +107,9 @@ func TestResultsAreKeyedByContent(t *testing.T) {
 	c.Feedback = t.TempDir()
 	check(2, 10, 10)
 	check(0, 10, 10)
+	c.Hints = 2
+	check(2, 10, 10)
+	check(0, 10, 10)
 
 	c.submit("bob", "// again")
 	c.broken = "go: write: no space left on device"
@@ -255,4 +258,10 @@ func TestSolutionsOfAllLabs(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestYearThatIsImposed(t *testing.T) {
+	require.Zero(t, (&Grader{Uniform: true}).year())
+	require.GreaterOrEqual(t, (&Grader{Latest: true}).year(), 2026)
+	require.Equal(t, 2020, (&Grader{Latest: true, Terms: Terms{Year: 2020}}).year())
 }

@@ -70,6 +70,8 @@ func (a *attempt) local(text string) string {
 	if a.copy != nil && !a.copy.Moved {
 		dir := shell.Path(filepath.Join(a.original(), a.code.Dir))
 		pairs = append(pairs, " -code DIR", " -code "+dir, "cd DIR &&", "cd "+dir+" &&")
+	} else {
+		pairs = append(pairs, " -code DIR", " -code "+shell.Path(a.original()))
 	}
 	return strings.NewReplacer(append(pairs, a.top(), a.original(), a.scratch+separator, "")...).
 		Replace(text)

@@ -50,7 +50,8 @@ func (c *Copy) addArchive(ctx context.Context, file, under string) error {
 		ctx.Err() != nil {
 		return err
 	}
-	return Refuse("%s can't be unpacked: %v", readable(filepath.Base(file)), err)
+	return &Refusal{Why: readable(filepath.Base(file)) + " can't be unpacked: " + err.Error(),
+		unreadable: true}
 }
 
 // localName returns the name of an archive's member with slashes, unless it leads outside.

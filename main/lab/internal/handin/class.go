@@ -18,12 +18,17 @@ import (
 )
 
 // A Refusal says why a submission gets no grade until somebody has looked at it.
-type Refusal struct{ Why string }
+type Refusal struct {
+	Why        string
+	unreadable bool // an archive is damaged or of another format
+}
 
 func (r *Refusal) Error() string { return r.Why }
 
 // Refuse returns a [Refusal].
-func Refuse(format string, args ...any) error { return &Refusal{fmt.Sprintf(format, args...)} }
+func Refuse(format string, args ...any) error {
+	return &Refusal{Why: fmt.Sprintf(format, args...)}
+}
 
 // An Entry is a folder or a file that may be a submission.
 type Entry struct {
@@ -54,7 +59,7 @@ func List(class string, outputs []string) ([]Entry, error) {
 		e := Single(filepath.Join(class, file.Name()))
 		info, err := os.Stat(e.Path) // Unpack reports the error
 		switch {
-		case isOneOf(e.Path, outputs):
+		case isForOutputs(e.Path, outputs):
 			e.Ignored = "it is lab's own output"
 		case hidden(file.Name()):
 			e.Ignored = "it is hidden"

@@ -22,6 +22,7 @@ const (
 	maxBytes   = 1 << 30
 	maxFile    = 16 << 20 // larger files, such as logs and binaries, are left out
 	maxNesting = 3        // archives in archives
+	maxUnread  = 10       // archives in it that can't be read
 )
 
 // A Copy is a submission in a directory of its own. It has only regular files and directories, so
@@ -30,6 +31,7 @@ type Copy struct {
 	Dir     string
 	Moved   bool     // the code has another place than in the original, such as an archive
 	LeftOut []string // files that the code may miss, each with the reason
+	Unread  []string // why archives in it were left out
 
 	sums    map[string][sha256.Size]byte // of the files, by name; names have slashes
 	links   map[string]string            // targets of links that are still to be copied
@@ -66,6 +68,9 @@ func Unpack(ctx context.Context, from, dir string, labs, outputs []string) (*Cop
 		}
 		found, err := c.arrange(labs)
 		archives := slices.DeleteFunc(c.names(), func(n string) bool { return !IsArchive(n) })
+		if err == nil && !found && len(archives) == 0 && c.Unread != nil {
+			return nil, Refuse("%s", c.Unread[0])
+		}
 		if err != nil || found || len(archives) == 0 {
 			return c, err
 		}
@@ -73,12 +78,27 @@ func Unpack(ctx context.Context, from, dir string, labs, outputs []string) (*Cop
 			return nil, Refuse("it has archives in archives, more than %d deep", maxNesting)
 		}
 		for _, name := range archives {
-			delete(c.sums, name)
-			if err := c.addArchive(ctx, c.path(name), name+".d"); err != nil {
+			if err := c.addNested(ctx, name); err != nil {
 				return nil, err
 			}
 		}
 	}
+}
+
+// addNested replaces an archive of the copy by its content, or by nothing if it can't be read.
+func (c *Copy) addNested(ctx context.Context, name string) error {
+	delete(c.sums, name)
+	dir := name + ".d"
+	err := c.addArchive(ctx, c.path(name), dir)
+	if r, ok := errors.AsType[*Refusal](err); !ok || !r.unreadable || len(c.Unread) == maxUnread {
+		return err
+	}
+	c.Unread = append(c.Unread, err.Error())
+	c.LeftOut = append(c.LeftOut, name+" (can't be unpacked)")
+	partial := func(name string) bool { return strings.HasPrefix(name, dir+"/") }
+	maps.DeleteFunc(c.sums, func(name string, _ [sha256.Size]byte) bool { return partial(name) })
+	maps.DeleteFunc(c.links, func(name, _ string) bool { return partial(name) })
+	return os.RemoveAll(c.path(dir))
 }
 
 // Digest identifies the names and contents of the copy's files.

@@ -69,6 +69,9 @@ func isModule(dir, lab string) bool {
 		course.PackageName(dir) == lab
 }
 
+// HasCode reports whether the copy has Go code that may be the student's.
+func (c *Copy) HasCode() bool { return len(c.folders()) > 0 }
+
 // folders lists the directories in or below which there is Go code that may be the student's.
 func (c *Copy) folders() []string {
 	var all, kits []string

@@ -207,3 +207,26 @@ func TestEveryEntryIsListed(t *testing.T) {
 	require.Equal(t, []string{".DS_Store:it is hidden", "Li:", "fb:it is lab's own output",
 		"li~2:", "notes.txt:it is neither a folder nor an archive", "王:"}, got)
 }
+
+func TestOutputsInAClass(t *testing.T) {
+	class := files{"li/raft.go": code, "out/fb/li/raft.txt": ""}.folder(t)
+	for dir, ok := range map[string]bool{".": false, "li": false, "li/fb": false, "out/fb": true} {
+		require.Equal(t, ok, CheckFeedback(class, filepath.Join(class, dir)) == nil, dir)
+	}
+	entries, err := List(class, []string{class + "/out/fb", class + "/li/grades.csv"})
+	require.NoError(t, err)
+	require.Empty(t, entries[0].Ignored)
+	require.Equal(t, "it is lab's own output", entries[1].Ignored)
+}
+
+func TestUnreadableArchiveBesideTheCode(t *testing.T) {
+	old := files{"raft/raft.go": other}.tar(t)
+	all := files{"a.tgz": old[:len(old)-4], "report.rar": "Rar!"}
+	_, err := unpack(t, all.folder(t))
+	require.ErrorContains(t, err, "a.tgz can't be unpacked")
+	all["lab.zip"] = files{"raft/raft.go": code}.zip(t)
+	c, err := unpack(t, all.folder(t))
+	require.NoError(t, err)
+	require.Equal(t, []string{"lab.zip.d/raft/raft.go"}, c.names())
+	require.Len(t, c.Unread, 2)
+}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -138,6 +139,9 @@ func (h *Hunter) try(ctx context.Context, v *Verdict) error {
 	return nil
 }
 
+// DefaultBudget is the default of -seeds for lab mutants.
+const DefaultBudget = 200
+
 // binary returns the test binary of a mutant, and builds it in the directory scratch if need be.
 func (h *Hunter) binary(ctx context.Context, m *Mutant, scratch string) (testbin.Binary, error) {
 	b := h.Reference
@@ -145,8 +149,9 @@ func (h *Hunter) binary(ctx context.Context, m *Mutant, scratch string) (testbin
 	if b.Traces != "" && b.Traces != os.DevNull { // two mutants may fail the same seed
 		b.Traces = filepath.Join(b.Traces, strings.TrimSuffix(filepath.Base(m.File), ".patch"))
 	}
-	// without the flag, reports would give the command for the reference
-	b.Flags = append(slices.Clone(b.Flags), "-lab.again="+m.Again(h.Suite.Name))
+	if b.Again = m.Again(h.Suite.Name); h.Budget > DefaultBudget {
+		b.Again += " -seeds " + strconv.Itoa(h.Budget)
+	}
 	if h.Built != nil && h.Built.chosen[m.File] != "" {
 		b.Path, b.Env = h.Built.Path, []string{h.Built.chosen[m.File]}
 		return b, nil

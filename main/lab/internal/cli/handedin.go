@@ -1,0 +1,80 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/grader"
+	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/suites"
+)
+
+// findHandedIn accepts code that is no repository of the course, for the reason why, if it may be
+// in another form that lab grade takes.
+func (s *subject) findHandedIn(why error) error {
+	info, err := os.Stat(s.code)
+	archive := err == nil && !info.IsDir() && handin.IsArchive(s.code)
+	if s.own || !archive && !errors.Is(why, course.ErrNoRepo) {
+		return fmt.Errorf("-code %s: %w", s.code, why)
+	}
+	s.arg = course.Today(s.arg)
+	if lab, _, _ := strings.Cut(s.arg, "/"); !course.Has(lab) {
+		return fmt.Errorf("-code %s: %w; for an archive or loose files, name the lab: raft, say",
+			s.code, why)
+	}
+	s.handedIn = true
+	return course.CheckYear(s.year)
+}
+
+// buildHandedIn builds a copy of the code as lab grade does. From then on, the house's screen
+// names the original in place of the copy.
+func (s *subject) buildHandedIn(ctx context.Context, h *house, race bool) ([]*opened, error) {
+	s.announce(h.out)
+	lab, scenario, _ := strings.Cut(s.arg, "/")
+	g := &grader.Grader{Terms: grader.Terms{Year: s.year, Race: race}}
+	h.host(g)
+	built, paths, err := g.Open(ctx, s.code, strings.TrimSuffix(lab, "2024"))
+	if err != nil {
+		return nil, fmt.Errorf("-code %s: %w", s.code, err)
+	}
+	h.out.Writer = rewriter{h.out.Writer, paths}
+	o := &opened{Suite: suites.Suite{Name: lab}, binary: built.Binary, scenarios: built.Scenarios}
+	if o.binary.Again = again(lab, o.binary.Code, race); s.year != 0 {
+		o.binary.Again += fmt.Sprint(" -year ", s.year)
+	}
+	return keep([]*opened{o}, scenario, s.args())
+}
+
+// runHandedInProcesses is [runProcesses] for code that is built as lab grade does.
+func (s *subject) runHandedInProcesses(ctx context.Context, race bool, out screen.Screen) error {
+	h, err := newHouse(ctx, sourceTree(), out)
+	if err != nil {
+		return err
+	}
+	defer h.close()
+	all, err := s.buildHandedIn(ctx, h, race)
+	if err != nil {
+		return err
+	}
+	p := processes{all[0].binary, all[0].scenarios[0].Test}
+	return p.show(ctx, h.out)
+}
+
+// A rewriter changes each text that is written.
+type rewriter struct {
+	io.Writer
+	change func(string) string
+}
+
+func (w rewriter) Write(p []byte) (int, error) {
+	if _, err := io.WriteString(w.Writer, w.change(string(p))); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}

@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"archive/zip"
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/gotool"
+)
+
+func TestRunArchiveOfLooseFiles(t *testing.T) {
+	dir := repository(t, "2022", "raft/raft.go", "return rf\n}", "panic(rf.me)\n}")
+	var data bytes.Buffer
+	w := zip.NewWriter(&data)
+	require.NoError(t, w.AddFS(os.DirFS(filepath.Join(dir, "src", "raft"))))
+	require.NoError(t, w.Close())
+	file := filepath.Join(dir, "li.zip")
+	require.NoError(t, os.WriteFile(file, data.Bytes(), 0o644))
+	status, out, errOut := onCode(t, file, "run", "raft/Initial*", "-seed=1", "-shrink=false")
+	require.Equal(t, 1, status, out+errOut)
+	require.Contains(t, out, "lab run raft/TestInitialElection2A -seed 1 -code "+quoted(file))
+	require.NotContains(t, out, "/handin/")
+}
+
+func TestCommandsInALabsFolder(t *testing.T) {
+	dir := repository(t, "2022", "")
+	change(t, dir, "raft/mine_test.go", "",
+		"package raft\nimport \"testing\"\nfunc TestMine(t *testing.T) {}")
+	t.Chdir(filepath.Join(dir, "src", "raft"))
+	var o gradeOptions
+	require.NoError(t, o.choose(nil))
+	require.Equal(t, filepath.Join(dir, "src"), o.code)
+	require.Equal(t, "raft", o.terms.Lab)
+	for args, want := range map[string]string{
+		"list raft":      "raft  " + o.code,
+		"run ./TestMine": "lab run -own raft/TestMine",
+	} {
+		var out bytes.Buffer
+		Main(t.Context(), strings.Fields(args), screen.Plain(&out), screen.Plain(&out))
+		require.Contains(t, out.String(), want)
+	}
+}
+
+func TestAgainNamesTheReference(t *testing.T) {
+	t.Chdir(houseDir)
+	h, all, err := openHouse(t.Context(), []string{"raft"}, gotool.BuildOptions{},
+		screen.Plain(t.Output()))
+	require.NoError(t, err)
+	defer h.close()
+	require.Equal(t, "lab run raft/TestA -seed 3 -reference", all[0].binary.Command("TestA", 3))
+}
