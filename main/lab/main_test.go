@@ -124,7 +124,8 @@ func TestCtrlCAfterFailure(t *testing.T) {
 func TestClosedPipeCleansUp(t *testing.T) {
 	cmd, out, tmp := start(t, "run", "./mine", forever)
 	lines := bufio.NewScanner(out)
-	require.True(t, lines.Scan() && lines.Scan(), "whose code, and a failure")
+	require.True(t, lines.Scan(), "whose code it tests")
+	require.True(t, lines.Scan(), "a failure")
 	require.NoError(t, out.Close())
 	require.NoError(t, cmd.Process.Signal(syscall.SIGPIPE)) // as its next line would
 	cmd.Wait()
