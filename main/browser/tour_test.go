@@ -28,7 +28,7 @@ func ready(t *testing.T, tab context.Context) {
 	t.Helper()
 	require.Eventually(t, func() bool {
 		return eval[bool](t, tab, "document.querySelector('.run iframe')?.contentDocument"+
-			"?.documentElement.dataset.ready === 'true'")
+			"?.documentElement?.dataset.ready === 'true'")
 	}, 20*time.Second, 50*time.Millisecond)
 }
 
