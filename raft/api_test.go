@@ -205,6 +205,8 @@ func TestMakeWhileOldPeerWrites(t *testing.T) {
 		require.Equal(t, 7, second.Status().Term)
 		require.Equal(t, 1, second.Status().VotedFor)
 		second.Kill()
+		// Its election timeout has passed during Make, so it may have begun a sync of its own.
+		time.Sleep(2 * disk.latency)
 	})
 }
 
