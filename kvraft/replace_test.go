@@ -27,9 +27,9 @@ import (
 // that before.
 func BenchmarkReplace(b *testing.B) {
 	const keys, size, clients = 1_000_000, 45, 64
-	disk := filledDisk(b, keys, size)
+	disks := filledDisks(b, keys, size)
 	for b.Loop() {
-		s := startReplicas(disk)
+		s := startReplicas(disks)
 		before, during := s.replaceUnder(b, clients, func(r *rand.Rand, c *kvraft.Client) error {
 			ctx, key := context.Background(), keyOf(r.IntN(keys))
 			if r.IntN(2) == 0 {
@@ -40,7 +40,7 @@ func BenchmarkReplace(b *testing.B) {
 			return err
 		})
 		s.stop()
-		b.ReportMetric(float64(disk.SnapshotSize())/(1<<20), "snapshot-MiB")
+		b.ReportMetric(float64(disks[0].SnapshotSize())/(1<<20), "snapshot-MiB")
 		b.ReportMetric(before.rate, "ops/s-before")
 		b.ReportMetric(100*during.rate/before.rate, "%-throughput")
 		b.ReportMetric(before.pause.Seconds()*1000, "ms-pause-before")
@@ -54,27 +54,33 @@ func keyOf(i int) string { return fmt.Sprintf("key/%08d", i) }
 
 var silent = slog.New(slog.DiscardHandler)
 
-// filledDisk returns the disk of a server whose snapshot has many keys.
-func filledDisk(b *testing.B, keys, size int) *raft.Persister {
-	m := &store.Map{}
-	for i := range keys {
-		require.NoError(b, m.Load(store.Pair{Key: keyOf(i), Value: string(make([]byte, size)),
-			Version: 1}))
+// filledDisks returns the disks of three servers whose snapshots have many keys.
+func filledDisks(b *testing.B, keys, size int) []*raft.Persister {
+	s := &replicas{net: labrpc.MakeNetwork()}
+	defer s.stop()
+	disks := make([]*raft.Persister, 3)
+	for id := range disks {
+		m := &store.Map{}
+		for i := range keys {
+			require.NoError(b, m.Load(store.Pair{Key: keyOf(i), Value: string(make([]byte, size)),
+				Version: 1}))
+		}
+		disks[id] = raft.MakePersister()
+		server := &kvraft.KVServer{Service: clerk.NewService(m, rsm.Config{Me: id,
+			Servers: s.dial(id, 3), Persister: disks[id], MaxRaftState: 1, Logger: silent})}
+		s.servers = append(s.servers, server)
+		srv := labrpc.MakeServer()
+		srv.AddService(labrpc.MakeService(server))
+		srv.AddService(labrpc.MakeService(server.Raft()))
+		s.net.AddServer(id, srv)
 	}
-	net := labrpc.MakeNetwork()
-	defer net.Cleanup()
-	disk := raft.MakePersister()
-	server := &kvraft.KVServer{Service: clerk.NewService(m, rsm.Config{
-		Servers: make([]*labrpc.ClientEnd, 1), Persister: disk, MaxRaftState: 1, Logger: silent})}
-	defer server.Kill()
-	s := labrpc.MakeServer()
-	s.AddService(labrpc.MakeService(server))
-	net.AddServer("server", s)
-	kvraft.MakeClerk([]*labrpc.ClientEnd{net.Dial("client", "server")}).Put("the last", "")
-	for disk.SnapshotSize() == 0 {
-		time.Sleep(time.Millisecond)
+	kvraft.MakeClerk(s.dial("client", 3)).Put("the last", "")
+	for _, disk := range disks {
+		for disk.SnapshotSize() == 0 {
+			time.Sleep(time.Millisecond)
+		}
 	}
-	return disk
+	return disks
 }
 
 // replicas are three servers of a store, and a fourth that joins.
@@ -83,15 +89,15 @@ type replicas struct {
 	servers []*kvraft.KVServer
 }
 
-// startReplicas starts servers whose disks are copies of one.
-func startReplicas(disk *raft.Persister) *replicas {
+// startReplicas starts servers on copies of their disks.
+func startReplicas(disks []*raft.Persister) *replicas {
 	const founders, all = 3, 4
 	s := &replicas{net: labrpc.MakeNetwork()}
 	for i := range all {
 		joins, ps := i >= founders, raft.MakePersister()
 		var ends []*labrpc.ClientEnd
 		if !joins {
-			ps, ends = disk.Copy(), s.dial(i, founders)
+			ps, ends = disks[i].Copy(), s.dial(i, founders)
 		}
 		server := kvraft.StartKVServer(ends, i, ps, 64<<20, func(c *rsm.Config) {
 			c.Logger, c.Raft.Join = silent, joins
