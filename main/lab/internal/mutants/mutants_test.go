@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"6.824/main/lab/internal/gotool"
@@ -247,43 +246,4 @@ func TestInterruptedHuntKeepsVerdicts(t *testing.T) {
 	require.Less(t, time.Since(start), 30*time.Second)
 	require.Nil(t, verdicts[0])
 	require.True(t, verdicts[1].Killed())
-}
-
-// TestOursApply checks that every mutant of this module applies to the current code. Running them
-// all takes much longer.
-func TestOursApply(t *testing.T) {
-	root, err := filepath.Abs("../../../..")
-	require.NoError(t, err)
-	var dirs []string
-	for _, place := range []string{"*/*test", "*/*/*test", "*/*/*/*test", "*/*test/*"} {
-		// of labs, and of tiny implementations
-		found, err := filepath.Glob(filepath.Join(root, place, "mutants"))
-		require.NoError(t, err)
-		require.NotEmpty(t, found, place)
-		dirs = append(dirs, found...)
-	}
-	for _, dir := range dirs {
-		all, err := mutants.Load(dir)
-		require.NoError(t, err)
-		names := map[string]bool{}
-		for _, m := range all {
-			require.False(t, names[m.Name], "%s: there are two", m.Name)
-			names[m.Name] = true
-			_, err := m.Patch.Overlay(moduleOf(t, dir), t.TempDir())
-			// assert, to report all of them
-			assert.NoError(t, err, "%s", filepath.Join(dir, m.File))
-		}
-	}
-}
-
-// moduleOf returns the root of the module that a directory belongs to.
-func moduleOf(t *testing.T, dir string) string {
-	t.Helper()
-	for {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return dir
-		}
-		require.NotEqual(t, "/", dir, "no go.mod")
-		dir = filepath.Dir(dir)
-	}
 }

@@ -9,72 +9,126 @@ import (
 	"github.com/bluekeyes/go-gitdiff/gitdiff"
 )
 
-// apply applies hunks to a file's lines, which include their newlines. A hunk belongs at its line
-// number, shifted by the hunks before it. If the file has changed and its lines are elsewhere,
+// target is a file that a patch changes.
+type target struct {
+	lines []string // with their newlines
+	isGo  bool
+}
+
+// edit replaces the lines from, up to but excluding to.
+type edit struct {
+	from, to int
+	fresh    []string
+}
+
+// apply returns the file's text after the hunks.
+func (t target) apply(hunks []*gitdiff.TextFragment) (string, error) {
+	edits, err := t.edits(hunks)
+	if err != nil {
+		return "", err
+	}
+	var out []string
+	done := 0
+	for _, e := range edits {
+		out = append(append(out, t.lines[done:e.from]...), e.fresh...)
+		done = e.to
+	}
+	return strings.Join(append(out, t.lines[done:]...), ""), nil
+}
+
+// edits returns what the hunks change, in order. A hunk belongs at its line number, shifted by the
+// hunks before it. If the file has changed and its lines are elsewhere, or differ in comments,
 // that place must be unique.
-func apply(lines []string, hunks []*gitdiff.TextFragment) (string, error) {
-	var out strings.Builder
+func (t target) edits(hunks []*gitdiff.TextFragment) ([]edit, error) {
+	var edits []edit
 	done := 0    // lines consumed
 	shifted := 0 // distance of the last hunk from its line number
 	for i, hunk := range hunks {
-		var old, fresh []string
-		for _, line := range hunk.Lines {
-			if line.Old() {
-				old = append(old, line.Line)
-			}
-			if line.New() {
-				fresh = append(fresh, line.Line)
-			}
-		}
+		old := oldLines(hunk)
 		expected := max(0, int(hunk.OldPosition)-1)
 		if len(old) == 0 && hunk.OldPosition > 0 {
 			expected++ // an insertion without context follows the given line
 		}
-		at, err := locate(lines, old, done, expected+shifted)
+		at, places, err := t.locate(old, done, expected+shifted)
 		if err != nil {
-			return "", fmt.Errorf("hunk %d (line %d, %q): %w", i+1, hunk.OldPosition, gist(hunk),
-				err)
+			return nil, hunkError(i, hunk, err)
 		}
-		shifted = at - expected
-		out.WriteString(strings.Join(lines[done:at], ""))
-		out.WriteString(strings.Join(fresh, ""))
-		done = at + len(old)
+		shifted, done = at-expected, at
+		add := func(e edit, extend bool) {
+			if last := len(edits) - 1; extend {
+				edits[last].to, edits[last].fresh = e.to, append(edits[last].fresh, e.fresh...)
+			} else {
+				edits = append(edits, e)
+			}
+		}
+		changing := false // there was no context since the last change
+		for _, line := range hunk.Lines {
+			e := edit{from: done, to: done}
+			if line.Old() {
+				place := places[0]
+				if places = places[1:]; place == ignored {
+					continue
+				}
+				e.from, e.to = place, place+1
+			} else {
+				e.fresh = []string{line.Line}
+			}
+			if line.Op != gitdiff.OpContext {
+				add(e, changing)
+			}
+			done, changing = e.to, line.Op != gitdiff.OpContext
+		}
 	}
-	out.WriteString(strings.Join(lines[done:], ""))
-	return out.String(), nil
+	return edits, nil
 }
 
-// locate finds the old lines in lines, at or after from.
-func locate(lines, old []string, from, expected int) (int, error) {
-	here := func(at int) bool {
-		return at >= from && at+len(old) <= len(lines) && slices.Equal(lines[at:at+len(old)], old)
+// locate finds the old lines at or after from. It returns where they begin, and the index of each.
+func (t target) locate(old []string, from, expected int) (at int, places []int, err error) {
+	exact := find(t.lines, old, from)
+	if len(old) > 0 && len(exact) == 1 {
+		expected = exact[0]
 	}
-	if here(expected) {
-		return expected, nil
+	if slices.Contains(exact, expected) {
+		for i := range old {
+			places = append(places, expected+i)
+		}
+		return expected, places, nil
 	}
-	var found []int
-	for at := from; len(old) > 0 && at+len(old) <= len(lines); at++ {
-		if here(at) {
+	found := t.index().find(old, from)
+	switch n := max(len(found), len(exact)); {
+	case len(found) == 1:
+		first := slices.IndexFunc(found[0], func(place int) bool { return place != ignored })
+		return found[0][first], found[0], nil
+	case n == 0 || len(old) == 0:
+		return 0, nil, errors.New("does not apply: the file lacks the lines that it changes")
+	default:
+		return 0, nil, fmt.Errorf("does not apply: the lines that it changes occur %d times, "+
+			"none at the given line", n)
+	}
+}
+
+// find returns the indexes at or after from at which lines contains part.
+func find(lines, part []string, from int) (found []int) {
+	for at := from; at+len(part) <= len(lines); at++ {
+		if slices.Equal(lines[at:at+len(part)], part) {
 			found = append(found, at)
 		}
 	}
-	switch len(found) {
-	case 1:
-		return found[0], nil
-	case 0:
-		return 0, errors.New("does not apply: the file lacks the lines that it changes")
-	}
-	return 0,
-		fmt.Errorf("does not apply: the lines that it changes occur %d times, "+
-			"none at the given line", len(found))
+	return found
 }
 
-// gist returns the first line that a hunk changes.
-func gist(hunk *gitdiff.TextFragment) string {
+// oldLines returns a hunk's context and the lines that it removes.
+func oldLines(hunk *gitdiff.TextFragment) (old []string) {
 	for _, line := range hunk.Lines {
-		if line.Op != gitdiff.OpContext {
-			return strings.TrimSpace(line.Line)
+		if line.Old() {
+			old = append(old, line.Line)
 		}
 	}
-	return ""
+	return old
+}
+
+// hunkError adds to err the hunk's number, its line number and the first line that it changes.
+func hunkError(i int, hunk *gitdiff.TextFragment, err error) error {
+	gist := strings.TrimSpace(hunk.Lines[hunk.LeadingContext].Line)
+	return fmt.Errorf("hunk %d (line %d, %q): %w", i+1, hunk.OldPosition, gist, err)
 }

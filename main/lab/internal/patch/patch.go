@@ -62,26 +62,42 @@ func (p *Patch) Overlay(root, scratch string) (string, error) {
 
 // texts returns the patched files by their absolute paths. The text of a deleted file is "".
 func (p *Patch) texts(root string) (map[string]string, error) {
+	texts := map[string]string{}
+	err := p.each(root, func(path string, f *gitdiff.File, t target) (err error) {
+		if texts[path] = ""; !f.IsDelete {
+			texts[path], err = t.apply(f.TextFragments)
+		}
+		return err
+	})
+	return texts, err
+}
+
+// each calls do for each file of the patch, with its absolute path, until that fails. A file that
+// the patch adds or deletes is not read.
+func (p *Patch) each(root string, do func(path string, f *gitdiff.File, t target) error) error {
 	root, err := filepath.Abs(root)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	texts := map[string]string{}
 	for _, f := range p.files {
 		name := stripPrefix(f)
 		if !filepath.IsLocal(name) {
-			return nil, fmt.Errorf("%s is not a file of the module", name)
+			return fmt.Errorf("%s is not a file of the module", name)
 		}
 		path := filepath.Join(root, name)
-		if f.IsDelete {
-			texts[path] = ""
-			continue
+		t := target{isGo: filepath.Ext(name) == ".go"}
+		if !f.IsNew && !f.IsDelete {
+			text, err := textfile.ReadFile(path) // with the line endings of a patch
+			if err != nil {
+				return fmt.Errorf("%s: %w", name, err)
+			}
+			t.lines = slices.Collect(strings.Lines(string(text)))
 		}
-		if texts[path], err = patched(path, f); err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
+		if err := do(path, f, t); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	return texts, nil
+	return nil
 }
 
 // writeOverlay writes an overlay with the given files, and returns the name of its JSON file.
@@ -120,17 +136,4 @@ func stripPrefix(f *gitdiff.File) string {
 		name = name[2:]
 	}
 	return filepath.FromSlash(name)
-}
-
-// patched returns the file's text after the patch.
-func patched(path string, f *gitdiff.File) (string, error) {
-	var lines []string
-	if !f.IsNew {
-		text, err := textfile.ReadFile(path) // with the line endings of a patch
-		if err != nil {
-			return "", err
-		}
-		lines = strings.SplitAfter(string(text), "\n")
-	}
-	return apply(lines, f.TextFragments)
 }
