@@ -33,6 +33,7 @@
 //   - [6.824/labrpc/labtest/shrink]: makes a failure smaller.
 //   - [6.824/labrpc/labtest/trace] and [6.824/labrpc/labtest/view]: recorded runs, and pictures of
 //     them.
+//   - [6.824/labrpc/labtest/tier]: the tests and seeds that a plain go test leaves for later.
 //   - [6.824/labrpc/labtest/contract]: what test binaries and the lab command tell each other.
 //
 // The flags of test binaries, such as -lab.seed, are in flags.go and in main/lab/README.md.

@@ -1,0 +1,48 @@
+package tier
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"6.824/labrpc/labtest/textfile"
+)
+
+// SeedsFile is the file with the seeds that belong to the quick tier because a known bug needs
+// them, relative to the folder of a package's tests. `lab mutants -save` writes it.
+const SeedsFile = "testdata/seeds.txt"
+
+// A Seed is a line of [SeedsFile].
+type Seed struct {
+	Test string // the full name of the test that runs the scenario
+	Seed int64
+	Why  string // the name of the mutant that needs it, or any other text
+}
+
+// String returns the line, without its end.
+func (s Seed) String() string { return fmt.Sprintf("%s %d %s", s.Test, s.Seed, s.Why) }
+
+// ReadSeeds reads a [SeedsFile]. It skips blank lines, and comments, which begin with #.
+func ReadSeeds(path string) ([]Seed, error) {
+	text, err := textfile.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	var seeds []Seed
+	for i, line := range strings.Split(string(text), "\n") {
+		fields := strings.Fields(line)
+		if len(fields) == 0 || strings.HasPrefix(fields[0], "#") {
+			continue
+		}
+		var seed int64
+		if len(fields) > 1 {
+			seed, err = strconv.ParseInt(fields[1], 10, 64)
+		}
+		if err != nil || seed < 1 {
+			return nil, fmt.Errorf("%s:%d: %q: want a test's name, and then a seed of 1 or more",
+				path, i+1, line)
+		}
+		seeds = append(seeds, Seed{fields[0], seed, strings.Join(fields[2:], " ")})
+	}
+	return seeds, nil
+}

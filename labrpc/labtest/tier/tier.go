@@ -1,0 +1,62 @@
+// Package tier divides tests into two tiers: a quick one, which a plain go test runs, and a long
+// one. The environment variable LAB_TIER chooses between them:
+//
+//	quick  the quick tier; this is the default
+//	full   both tiers
+//	long   the long tier, for a run that follows one of the quick tier: it leaves out the quick
+//	       tier's seeds, but not the tests that belong to no tier
+//
+// A test joins the long tier by calling [Long]. The option labtest.Tiered divides a suite's seeds.
+package tier
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// Variable is the environment variable that chooses the tiers.
+const Variable = "LAB_TIER"
+
+// Chosen reports which tiers run. It fails the test if [Variable] has an unknown value.
+func Chosen(t testing.TB) (quick, long bool) {
+	t.Helper()
+	// go test notes the variables that a running test reads, and uses no cached result for another
+	// value. So this must not be read once, at start-up.
+	switch value := os.Getenv(Variable); value {
+	case "", "quick":
+		return true, false
+	case "long":
+		return false, true
+	case "full":
+		return true, true
+	default:
+		t.Fatalf("%s=%s: want quick, long or full", Variable, value)
+		return false, false
+	}
+}
+
+// Long skips the test unless the long tier runs. The message has the reason, such as "it builds
+// six programs", and says how to run the test.
+func Long(t testing.TB, why string) {
+	t.Helper()
+	if _, long := Chosen(t); !long {
+		levels := strings.Split(t.Name(), "/")
+		for i, name := range levels {
+			levels[i] = "^" + regexp.QuoteMeta(name) + "$"
+		}
+		t.Skipf("in the long tier, since %s; to run it, in this package's folder: "+
+			"%s=full go test -run '%s'", why, Variable, strings.Join(levels, "/"))
+	}
+}
+
+// Pick returns the first value in the quick tier, and the second if the long tier runs. It is for
+// the number of rounds of a random test, or for a list of cases.
+func Pick[T any](t testing.TB, quick, long T) T {
+	t.Helper()
+	if _, isLong := Chosen(t); isLong {
+		return long
+	}
+	return quick
+}

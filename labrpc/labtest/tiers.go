@@ -1,0 +1,87 @@
+package labtest
+
+import (
+	"errors"
+	"io/fs"
+	"slices"
+	"testing"
+
+	"6.824/labrpc/labtest/tier"
+)
+
+// Tiered divides each scenario's default seeds into the tiers of package [tier]. The quick tier has
+// the first tenth of them, the saved cases, and the seeds recorded in [tier.SeedsFile]. The long
+// tier has the other seeds. Without this option, all seeds run in every tier.
+//
+// Tiers do not change the history of a seed, the seeds of the lab command, or the meaning of
+// -lab.seed and -lab.seeds.
+func Tiered() Option { return func(s *Suite) { s.tiered = true } }
+
+// quickShare is the inverse of the quick tier's share of the default seeds.
+const quickShare = 10
+
+// A trial is a seed to run.
+type trial struct {
+	seed  int64
+	twice bool // to compare the two histories
+}
+
+// trials returns the seeds of a scenario that must run. It also returns the spare ones: default
+// seeds of the other tier, which run only as long as the scenario would otherwise be vacuous.
+func (s *Suite) trials(t *testing.T, sc Scenario) (run, spare []trial) {
+	t.Helper()
+	var all []trial
+	for i, seed := range seedsToRun(sc.Seeds) {
+		all = append(all, trial{seed, s.checksItself(sc, i)})
+	}
+	if !s.tiered || chosenSeeds() {
+		return all, nil
+	}
+	recorded, err := tier.ReadSeeds(tier.SeedsFile)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		t.Fatal(err)
+	}
+	var ours []int64
+	for _, r := range recorded {
+		if r.Test == t.Name() {
+			ours = append(ours, r.Seed)
+		}
+	}
+	quick, long := s.divide(all, ours)
+	switch runQuick, runLong := tier.Chosen(t); {
+	case !runLong:
+		if len(long) > 0 {
+			t.Logf("%d more seeds are in the long tier; %s=full runs them, too", len(long),
+				tier.Variable)
+		}
+		return quick, long
+	case !runQuick:
+		if len(long) == 0 {
+			t.Skipf("all its seeds are in the quick tier; %s=full runs them", tier.Variable)
+		}
+		return long, quick
+	}
+	return append(quick, long...), nil
+}
+
+// divide divides a scenario's default seeds into the tiers, and adds the recorded seeds to the
+// quick one. The first seed and the recorded ones run twice: so every scenario checks that one seed
+// has one history, and a recorded seed finds a bug that only this check shows.
+func (s *Suite) divide(all []trial, recorded []int64) (quick, long []trial) {
+	for i, tr := range all {
+		switch {
+		case i == 0 || slices.Contains(recorded, tr.seed):
+			quick = append(quick, trial{tr.seed, !s.MayDiffer})
+		case i*quickShare < len(all):
+			quick = append(quick, tr)
+		default:
+			long = append(long, tr)
+		}
+	}
+	for _, seed := range slices.Compact(slices.Sorted(slices.Values(recorded))) {
+		if seed > int64(len(all)) {
+			quick = append(quick, trial{seed, !s.MayDiffer})
+		}
+	}
+	return quick, long
+}
