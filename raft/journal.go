@@ -31,7 +31,7 @@ type journal struct {
 	staging staging       // the next snapshot
 	spooled *spooled      // the same on a Spooler, once the node has taken it
 	took    time.Duration // by the last write
-	plain   time.Duration // by the last append without a chunk of a snapshot
+	plain   time.Duration // by the last append without a chunk, or a faster one since
 
 	// The write in progress:
 	rec       []byte
@@ -153,6 +153,8 @@ func (j *journal) end() (err error) {
 	switch j.took = time.Since(began); {
 	case j.replacing:
 	case j.staging.snapshot != nil:
+		// An append that was large or stalled must not excuse slow chunks.
+		j.plain = min(j.plain, j.took)
 		j.staging.adapt(j.took, j.plain)
 	default:
 		j.plain = j.took

@@ -82,6 +82,9 @@ func (j *journal) mustStage() bool { return j.staging.written < len(j.staging.sn
 // stageChunk writes the next chunk.
 func (j *journal) stageChunk() error {
 	s := &j.staging
+	if s.written == 0 && j.plain > chunkTime {
+		s.chunk = least // only a small write shows how much of that time is the disk's latency
+	}
 	chunk := s.snapshot[s.written:min(s.written+s.chunk, len(s.snapshot))]
 	if err := j.ps.storage().Stage(s.written, chunk); err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -61,6 +62,72 @@ func TestChunksFitTheDisk(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// ratedStorage takes a latency for each Sync, and time for each byte since the last one.
+type ratedStorage struct {
+	memory
+	latency  time.Duration
+	rate     int // bytes per second
+	unsynced int
+}
+
+func (s *ratedStorage) takes(bytes int) time.Duration {
+	return time.Duration(bytes) * time.Second / time.Duration(s.rate)
+}
+
+func (s *ratedStorage) Append(b []byte) error {
+	s.unsynced += len(b)
+	return s.memory.Append(b)
+}
+
+func (s *ratedStorage) Stage(offset int, b []byte) error {
+	s.unsynced += len(b)
+	return s.memory.Stage(offset, b)
+}
+
+func (s *ratedStorage) Sync() error {
+	time.Sleep(s.latency + s.takes(s.unsynced))
+	s.unsynced = 0
+	return nil
+}
+
+// The last write before a snapshot may be slow for reasons of its own, which later ones don't have.
+func TestChunksFitTheDiskAfterASlowWrite(t *testing.T) {
+	for name, c := range map[string]struct {
+		entry          int // bytes
+		stall, latency time.Duration
+	}{
+		"LargeEntry":         {entry: 256 << 10},
+		"LargeEntryLongSync": {entry: 256 << 10, latency: 100 * time.Millisecond},
+		"EntryLikeAChunk":    {entry: firstChunk},
+		"Stall":              {stall: time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				storage := &ratedStorage{latency: c.latency + c.stall, rate: 2 << 20}
+				d := openDisk(t, NewPersister(storage))
+				write := func(size int) {
+					require.NoError(t, d.change(consensus.Output{First: len(d.Entries) + 1,
+						Entries: []consensus.Entry{{Term: 1, Data: make([]byte, size)}}}))
+				}
+				require.NoError(t, d.change(consensus.Output{
+					HardState: &consensus.HardState{Term: 1}}))
+				write(c.entry)
+				storage.latency = c.latency
+				snapshot := make([]byte, 2<<20)
+				for i := 0; !d.stage(snapshot); i++ {
+					before := d.staging.written
+					write(10)
+					takes := storage.takes(d.staging.written - before)
+					require.LessOrEqual(t, takes, 2*chunkTime, "chunk %d delays the log", i)
+					if i > 5 && d.mustStage() {
+						require.GreaterOrEqual(t, takes, chunkTime/2, "chunk %d is tiny", i)
+					}
+				}
+			})
+		})
 	}
 }
 
