@@ -93,7 +93,7 @@ func (s *ratedStorage) Sync() error {
 	return nil
 }
 
-// The last write before a snapshot may be slow for reasons of its own, which later ones don't have.
+// The last write before a snapshot may be slow for a reason that later ones don't share.
 func TestChunksFitTheDiskAfterASlowWrite(t *testing.T) {
 	for name, c := range map[string]struct {
 		entry          int // bytes
