@@ -170,8 +170,8 @@ func anyBytes(c *Cluster) {
 
 // largeSnapshots is about a store of 64 MiB on disks with 64 MB/s, at a smaller scale.
 func largeSnapshots(c *Cluster) {
-	const size, values, long = 2 << 20, 8, 5 * time.Second
-	c.AtLeast("operations", 1000)
+	const size, values, operations, long = 2 << 20, 8, 1000, 5 * time.Second
+	c.AtLeast("operations", operations)
 	c.AtLeast("snapshots saved", 6)
 	k := c.Clerk()
 	k.expect("nothing is wrong", func() {
@@ -185,8 +185,20 @@ func largeSnapshots(c *Cluster) {
 		}
 	})
 	_, before, _ := c.LeaderNow()
-	c.Inject(fault.Fault{Kind: "slowdisk", For: long, Nodes: c.Names(), Rate: size})
+	slowDisks := fault.Fault{Kind: "slowdisk", For: long, Nodes: c.Names(), Rate: size}
+	c.Inject(slowDisks)
 	l := c.Load(Load{Clients: 10, Gap: 10 * time.Millisecond, Keys: 10})
+	keepServing(c, l, before, long)
+	if c.Counter("operations") < operations { // how many fit into the time depends on the seed
+		c.Inject(slowDisks)
+		keepServing(c, l, before, long)
+	}
+	c.Recover(l)
+}
+
+// keepServing lets time pass, and checks that the leader of a term stays, and that no
+// client waits for as long as an election takes.
+func keepServing(c *Cluster, l *Load, before int, long time.Duration) {
 	for end := c.Now() + long; c.Now() < end; c.Sleep(20 * time.Millisecond) {
 		if leader, term, _ := c.LeaderNow(); term != before {
 			c.Violate("a leader leads while it saves a snapshot", "Raft extended, §7",
@@ -202,5 +214,4 @@ func largeSnapshots(c *Cluster) {
 			}
 		}
 	}
-	c.Recover(l)
 }
