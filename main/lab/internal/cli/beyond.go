@@ -26,7 +26,7 @@ func printCourse(out screen.Screen, tallies []*runner.Tally, notes []string) {
 		case t.Failed > 0:
 			s.FailsCourse = append(s.FailsCourse, sc.Name)
 		}
-		if sc.Course && t.Done > t.Untried {
+		if sc.Course && t.Done > t.Untried && !t.Cut {
 			s.CourseTests++
 		}
 	}

@@ -29,6 +29,8 @@ type shard struct {
 	file   *sweep.File // the zero File if there is no -result
 	path   string      // -result
 	before int         // seeds that an earlier process finished
+
+	stopped bool // by -failfast, with seeds left
 }
 
 // openShard reduces the plan to a share. With a path, it creates the result file, or continues it.
@@ -75,9 +77,9 @@ func (sh *shard) record(job int, p runner.Part) error {
 	return sh.file.Record(job, p)
 }
 
-// finish completes the result file.
+// finish completes the result file, unless -failfast has left seeds out.
 func (sh *shard) finish(tallies []*runner.Tally) error {
-	if sh.path == "" {
+	if sh.path == "" || sh.stopped {
 		return nil
 	}
 	var stopped []int
@@ -102,6 +104,8 @@ func (sh *shard) tell(out screen.Screen) {
 	case sh.path == "":
 	case sh.file.Complete:
 		text += "; results in " + sh.path
+	case sh.stopped:
+		text += "; the same command without -failfast continues " + sh.path + sweep.Unfinished
 	default:
 		text += "; the same command continues " + sh.path + sweep.Unfinished
 	}

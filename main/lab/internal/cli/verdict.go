@@ -20,6 +20,7 @@ type verdict struct {
 	skipped     []string
 	took        time.Duration // 0 if the seeds did not run in one session
 	interrupted bool
+	stopped     bool // by -failfast, with seeds left
 	partial     bool // shares are missing
 	race        bool
 	tip         string   // printed below failures
@@ -120,10 +121,10 @@ func (v *verdict) notTried() (all []string) {
 
 func nameOf(t *runner.Tally) string { return t.Job.Scenario.Suite + "/" + t.Job.Scenario.Name }
 
-// notRun returns the scenarios that an interrupted run did not get to.
+// notRun returns the scenarios that an interrupted or stopped run did not get to.
 func (v *verdict) notRun() (all []*runner.Tally) {
 	for _, t := range v.tallies {
-		if v.interrupted && t.Done == 0 && t.Job.Seeds > 0 {
+		if (v.interrupted || t.Cut) && t.Done == 0 && t.Job.Seeds > 0 {
 			all = append(all, t)
 		}
 	}
@@ -172,6 +173,8 @@ func verdictOn(t *runner.Tally) table.Cell {
 		return table.Cell{Text: "other share", Style: screen.Faint}
 	case t.Done == 0:
 		return table.Cell{Text: "not run", Style: screen.Faint}
+	case t.Cut:
+		return table.Cell{Text: "cut short", Style: screen.Faint}
 	case t.Untried == t.Done:
 		return table.Cell{Text: "not tried", Style: screen.Faint}
 	case t.Done < t.Job.Seeds:
@@ -204,6 +207,8 @@ func (v *verdict) summary(out screen.Screen) string {
 			scenarios, plural(len(v.tallies), "scenario"))
 	}
 	switch {
+	case v.stopped:
+		word = strings.TrimSuffix(word, ":") + ", stopped by -failfast:"
 	case v.partial:
 		word = strings.TrimSuffix(word, ":") + " so far:"
 	case v.interrupted:

@@ -58,6 +58,7 @@ func (s *Search) Run(ctx context.Context, plan []runner.Job,
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = ctx.Err()
 	}
+	failedFast := opt.FailFast && (runner.AnyFailed(retried) || runner.AnyFailed(tallies))
 	for i, t := range tallies {
 		r := load(t.Job)
 		r.Next = max(r.Next, next[i], t.Job.First+int64(t.Done))
@@ -66,7 +67,7 @@ func (s *Search) Run(ctx context.Context, plan []runner.Job,
 		} else if retried[i].Done > 0 {
 			r.Failed = 0
 		}
-		t.Job.Seeds = max(t.Done, 1)
+		t.Job.Seeds, t.Cut = max(t.Done, 1), failedFast && t.Failed == 0
 		s.Unsaved = cmp.Or(s.Unsaved, save(t.Job, r))
 	}
 	return tallies, err

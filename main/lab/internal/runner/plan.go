@@ -50,6 +50,14 @@ func (w *work) putBack(s span) {
 	}
 }
 
+// stop drops the seeds that are left and ends the running batches.
+func (w *work) stop() {
+	w.tally.Stopped, w.todo = true, nil
+	for _, cancel := range w.cancels {
+		cancel()
+	}
+}
+
 // batchSize returns how many seeds the next process should run: enough for targetBatch, but at
 // most a worker's fair share of what is left of all jobs. The first batch is a single seed, to
 // measure.

@@ -17,6 +17,8 @@ import (
 type Options struct {
 	Workers     int // concurrent processes; less than 1 means 1
 	MaxFailures int // stop a job after this many failures; 0 means never
+	// FailFast stops all jobs at the first failure, which may be one in [Job.Before].
+	FailFast bool
 	// OneProcess runs all seeds of a job in one process, if it doesn't crash.
 	OneProcess bool
 	// Limit, if positive, is the processor time of all processes of a job. A job that needs more
@@ -64,11 +66,20 @@ func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
 		w.tally.Stopped = r.enough(w.tally)
 		r.all = append(r.all, w)
 	}
+	if opt.FailFast && AnyFailed(tallies) {
+		r.stopAll()
+	}
 	workers, ctx := errgroup.WithContext(ctx)
 	for range max(opt.Workers, 1) {
 		workers.Go(func() error { return r.worker(ctx) })
 	}
-	return tallies, workers.Wait()
+	err := workers.Wait()
+	if opt.FailFast && AnyFailed(tallies) {
+		for _, t := range tallies {
+			t.Cut = t.Failed == 0 && t.Done < t.Job.Seeds
+		}
+	}
+	return tallies, err
 }
 
 // run is the state shared by the workers.
@@ -236,14 +247,18 @@ func (r *run) update(w *work, change func(*Tally)) {
 	defer r.mu.Unlock()
 	before := w.tally.snapshot()
 	change(w.tally)
-	if r.enough(w.tally) && !w.tally.Stopped {
-		w.tally.Stopped = true
-		w.todo = nil
-		for _, cancel := range w.cancels {
-			cancel()
-		}
+	if r.opt.FailFast && w.tally.Failed > 0 {
+		r.stopAll()
+	} else if r.enough(w.tally) {
+		w.stop()
 	}
 	if r.opt.Notify != nil {
 		r.opt.Notify(w.index, before, w.tally.snapshot())
+	}
+}
+
+func (r *run) stopAll() {
+	for _, w := range r.all {
+		w.stop()
 	}
 }

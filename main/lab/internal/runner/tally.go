@@ -9,7 +9,8 @@ import (
 // Tally is the state of a job.
 type Tally struct {
 	Job     Job
-	Stopped bool // early, because of its failures
+	Stopped bool // early, because of its failures or by [Options.FailFast]
+	Cut     bool // another job's failure has left it without a verdict
 	Sums
 }
 
@@ -22,10 +23,15 @@ func NewTally(job Job) *Tally {
 	return t
 }
 
+// AnyFailed reports whether a seed of some job has failed.
+func AnyFailed(all []*Tally) bool {
+	return slices.ContainsFunc(all, func(t *Tally) bool { return t.Failed > 0 })
+}
+
 // Vacuous explains which event was too rare over all seeds for the scenario to have tested what it
 // claims. It returns "" if none was, or if fewer seeds ran than the scenario asks for.
 func (t *Tally) Vacuous() string {
-	if t.Done < t.Job.Seeds || t.Done < t.Job.Scenario.Seeds {
+	if t.Cut || t.Done < t.Job.Seeds || t.Done < t.Job.Scenario.Seeds {
 		return ""
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.Overall)) {
@@ -38,7 +44,9 @@ func (t *Tally) Vacuous() string {
 }
 
 // OK reports whether all seeds have run and none failed.
-func (t *Tally) OK() bool { return t.Failed == 0 && t.Done >= t.Job.Seeds && t.Vacuous() == "" }
+func (t *Tally) OK() bool {
+	return t.Failed == 0 && !t.Cut && t.Done >= t.Job.Seeds && t.Vacuous() == ""
+}
 
 // Beyond reports whether there are failures, and all of them go beyond what the course asks.
 func (t *Tally) Beyond() bool {

@@ -1,0 +1,48 @@
+package cli
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
+)
+
+// In ./mine, the even seeds of TestQuorum2A fail.
+func TestFailFast(t *testing.T) {
+	tier.Long(t, "builds a test binary four times")
+	t.Setenv("LAB_CACHE", t.TempDir())
+	dir := t.TempDir()
+	run := func(flags string, more ...string) string {
+		args := append(strings.Fields("run ./mine -jobs 1 "+flags), more...)
+		status, out, errOut := lab(t, t.Context(), args...)
+		require.Equal(t, failed, status, out+errOut)
+		return out
+	}
+	out := run("-seeds 500 -failfast -result", filepath.Join(dir, "1.jsonl"))
+	require.Regexp(t, `(?m)^  TestVotes +cut short +1/500 `, out)
+	require.Contains(t, out, "  again   lab run ./mine/TestQuorum2A -seed 2\n")
+	require.Contains(t, out, "\nFAIL, stopped by -failfast: ")
+	require.Contains(t, out, "the same command without -failfast continues ")
+
+	_, out, _ = lab(t, t.Context(), "merge", dir)
+	require.Contains(t, out, "share 1/1 is incomplete")
+
+	out = run("-seeds 500 -result", filepath.Join(dir, "1.jsonl"))
+	require.Regexp(t, `(?m)^  TestVotes +ok +500 `, out)
+
+	out = run("-for 1h -failfast") // seed 2 has failed last time
+	require.Contains(t, out, "\n1 scenario did not run\n")
+	require.Contains(t, out, "\nFAIL, stopped by -failfast: 1 of 1 seed failed")
+
+	t.Setenv("LAB_CACHE", t.TempDir())
+	require.Regexp(t, `(?m)^  TestVotes +cut short `, run("-for 1h -failfast"))
+}
+
+func TestProcessesRefuseFailFast(t *testing.T) {
+	status, _, errOut := onCode(t, repository(t, "2022", ""), "run", "mr", "-failfast")
+	require.Equal(t, unable, status)
+	require.Contains(t, errOut, "those take no -failfast")
+}
