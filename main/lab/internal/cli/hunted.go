@@ -3,10 +3,13 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/gotool"
@@ -23,6 +26,7 @@ type hunted struct {
 	hinted   int      // mutants whose mistake they do name
 	first    int      // mutants whose mistake comes first, without knowledge of the mutant
 	later    []string // the others
+	saved    string   // the file that the missing seeds have been saved in; "" if they have not
 }
 
 // failed reports whether a mutant survived or could not run, or the reference failed.
@@ -32,7 +36,44 @@ func (h *hunted) failed() bool {
 			return true
 		}
 	}
-	return len(h.alarms()) > 0 || len(h.misled) > 0
+	return len(h.alarms()) > 0 || len(h.misled) > 0 || len(h.missing()) > 0 && h.saved == ""
+}
+
+// missing returns the seeds that the quick tier lacks to kill the mutants.
+func (h *hunted) missing() (seeds []tier.Seed) {
+	for _, v := range h.verdicts {
+		if v != nil && v.Missing != nil {
+			seeds = append(seeds, *v.Missing)
+		}
+	}
+	return seeds
+}
+
+// saveSeeds adds the missing seeds to the quick tier of the package in dir.
+func (h *hunted) saveSeeds(dir string) error {
+	if len(h.missing()) == 0 {
+		return nil
+	}
+	h.saved = filepath.Join(dir, tier.SeedsFile)
+	return mutants.SaveSeeds(h.saved, h.missing())
+}
+
+// printMissing prints the seeds that the quick tier lacks, or lacked before they were saved.
+func (h *hunted) printMissing(out screen.Screen) {
+	missing := h.missing()
+	if len(missing) == 0 {
+		return
+	}
+	fmt.Fprintln(out)
+	if h.saved != "" {
+		fmt.Fprintf(out, "recorded %s in %s\n", plural(len(missing), "seed"), h.saved)
+		return
+	}
+	for _, s := range missing {
+		fmt.Fprintf(out, "%s %s: a plain go test does not run seed %d of %s\n",
+			out.Paint(screen.Bad, "MISSED"), s.Why, s.Seed, s.Test)
+	}
+	fmt.Fprintf(out, "  record  %s\n", shell.Join("lab", "mutants", h.suite, "-save"))
 }
 
 // alarms returns the seeds that the reference itself failed, as commands.
@@ -115,6 +156,7 @@ func (h *hunted) print(out screen.Screen, failures bool) {
 		}
 	}
 	h.printShrunk(out)
+	h.printMissing(out)
 	for _, command := range h.alarms() {
 		fmt.Fprintf(out,
 			"\n%s the reference fails here as well, so this kills no mutant:\n  again   %s\n",

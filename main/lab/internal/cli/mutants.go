@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
@@ -27,7 +28,7 @@ func hunt(ctx context.Context, args []string, out screen.Screen) error {
 		"run up to `N` seeds of the scenarios that should kill a mutant, and N/10 of the others")
 	others := f.Bool("foreign", false,
 		"hunt the mutants of all implementations that are not the labs' own, by default with as "+
-			"many seeds as go test runs")
+			"many seeds as lab run")
 	pattern := f.String("run", "", "run only mutants whose file or name matches this `regexp`")
 	jobs := f.Int("jobs", cores(), "run `N` mutants at a time, on one core each")
 	shrink := f.Bool("shrink", false,
@@ -36,6 +37,10 @@ func hunt(ctx context.Context, args []string, out screen.Screen) error {
 		"spend at most this wall time on shrinking a failure")
 	guided := f.Bool("hints", false,
 		"check that the hints name each mutant's mistake, and count how often it comes first")
+	quick := f.Bool("quick", false,
+		"also check that a plain go test, which runs only the quick tier, kills each mutant")
+	save := f.Bool("save", false,
+		"like -quick, but record the seeds that go test lacks, in "+tier.SeedsFile)
 	verbose := f.Bool("v", false, "print the failure that killed each mutant")
 	args, err := parse(f, "mutants [suite] [flags]", args, 1, out)
 	if err != nil {
@@ -96,9 +101,14 @@ func hunt(ctx context.Context, args []string, out screen.Screen) error {
 				}
 			}
 		}
-		report, err := o.hunt(ctx, h, found, *seeds, *jobs, opt)
+		report, err := o.hunt(ctx, h, found, *seeds, *jobs, opt, *quick || *save)
 		if err != nil && ctx.Err() == nil {
 			return err
+		}
+		if *save {
+			if err := report.saveSeeds(o.Dir); err != nil {
+				return err
+			}
 		}
 		if *guided {
 			if err := report.guide(h.catalog, o.scenarios[0].Suite); err != nil {
@@ -142,7 +152,7 @@ const mutantPatience = "-lab.patience=10s"
 
 // hunt runs the suite against mutants and shows the progress.
 func (o *opened) hunt(ctx context.Context, h *house, all []*mutants.Mutant, seeds, jobs int,
-	shrink *testbin.ShrinkOptions) (*hunted, error) {
+	shrink *testbin.ShrinkOptions, quick bool) (*hunted, error) {
 	start := time.Now()
 	var done, killed atomic.Int64
 	meter := progress.Start(h.out, func(int) string {
@@ -151,6 +161,9 @@ func (o *opened) hunt(ctx context.Context, h *house, all []*mutants.Mutant, seed
 	})
 	hunter := o.hunter(h)
 	hunter.Budget, hunter.Others, hunter.Jobs, hunter.Shrink = seeds, (seeds+9)/10, jobs, shrink
+	if quick {
+		hunter.Quick = o.scenarios
+	}
 	hunter.Done = func(v *mutants.Verdict) {
 		done.Add(1)
 		if v.Killed() {

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
@@ -31,6 +32,7 @@ type Verdict struct {
 	Unsound  bool            // the reference fails in the shrunk case, too
 	Unsteady bool            // two runs of the shrunk case differ
 	Alarms   []string        // commands of seeds in which the reference fails as well
+	Missing  *tier.Seed      // the seed that the quick tier lacks to kill it; see [Hunter.Quick]
 	Err      error           // the patch does not apply, or the mutant does not build
 }
 
@@ -51,8 +53,12 @@ type Hunter struct {
 	Shrink *testbin.ShrinkOptions // nil does not shrink failures
 	Done   func(*Verdict)         // if not nil, called for each verdict, one call at a time
 	Built  *Bundle                // mutants in it need no build; may be nil
+	// Quick has the scenarios of all the package's tests. If it is not nil, the hunt also checks
+	// that a plain go test kills each mutant.
+	Quick []testbin.Scenario
 
-	passed sync.Map // whether the reference passes, by scenario and seed
+	passed      sync.Map // whether the reference passes, by scenario and seed
+	passedQuick sync.Map // the tests whose quick tier the reference passes
 }
 
 // Hunt returns a verdict per mutant. If ctx ends, the verdicts of unfinished mutants are nil.
@@ -131,6 +137,9 @@ func (h *Hunter) try(ctx context.Context, v *Verdict) error {
 		}
 		v.Killer, v.Failure, v.Seeds = found.scenario.Name, found.Failure, int(found.Seed)
 		v.Expected = len(v.Mutant.KilledBy) == 0 || slices.Contains(v.Mutant.KilledBy, v.Killer)
+		if err := h.checkQuick(ctx, b, found, v); err != nil {
+			return err
+		}
 		if h.Shrink != nil {
 			return h.shrink(ctx, b, found.scenario.Test, v)
 		}

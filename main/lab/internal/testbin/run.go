@@ -20,7 +20,7 @@ import (
 type Batch struct {
 	Tests []string // full test names of scenarios with the same parent test
 	First int64
-	Seeds int // per test
+	Seeds int // per test; 0 means those that go test runs
 	// CPU, if positive, is the processor time that the process may use; see [MeasuresCPU].
 	CPU time.Duration
 }
@@ -50,11 +50,12 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	defer os.Remove(file.Name())
 	defer file.Close()
 
-	args := append([]string{
-		"-test.run", RunPattern(batch.Tests...),
-		fmt.Sprintf("-lab.seed=%d", batch.First), fmt.Sprintf("-lab.seeds=%d", batch.Seeds),
-		"-lab.results=" + file.Name(),
-	}, b.Flags...)
+	args := []string{"-test.run", RunPattern(batch.Tests...), "-lab.results=" + file.Name()}
+	if batch.Seeds > 0 {
+		args = append(args, fmt.Sprintf("-lab.seed=%d", batch.First),
+			fmt.Sprintf("-lab.seeds=%d", batch.Seeds))
+	}
+	args = append(args, b.Flags...)
 	if b.Again != "" {
 		args = append(args, "-lab.again="+b.Again)
 	}

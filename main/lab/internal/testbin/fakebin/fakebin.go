@@ -84,7 +84,7 @@ func Main(m *testing.M) {
 func (p Plan) act() int {
 	flags := flag.NewFlagSet("fake", flag.ContinueOnError)
 	run := flags.String("test.run", "", "")
-	seed := flags.Int64("lab.seed", 0, "")
+	seed := flags.Int64("lab.seed", 1, "")
 	seeds := flags.Int("lab.seeds", 1, "")
 	results := flags.String("lab.results", "", "")
 	flags.String("lab.again", "", "")

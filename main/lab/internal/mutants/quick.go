@@ -1,0 +1,102 @@
+package mutants
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/tier"
+	"6.824/main/lab/internal/testbin"
+)
+
+// checkQuick runs the scenario that has killed a mutant as a plain go test would, and notes in v
+// which seed is missing if the mutant survives that. go test skips the scenarios about stalls, so
+// it can't be asked to kill their mutants.
+func (h *Hunter) checkQuick(ctx context.Context, b testbin.Binary, killed *failure,
+	v *Verdict) error {
+	if h.Quick == nil || AboutStalls(killed.scenario) {
+		return nil
+	}
+	for _, sc := range h.Quick {
+		if sc.Name != killed.scenario.Name {
+			continue
+		}
+		dies, err := failsQuickTier(ctx, b, sc.Test)
+		if err != nil {
+			return err
+		}
+		if dies {
+			return h.requireQuickPass(ctx, sc.Test)
+		}
+	}
+	v.Missing = &tier.Seed{Test: killed.scenario.Test, Seed: killed.Seed, Why: v.Mutant.Name}
+	return nil
+}
+
+// requireQuickPass returns an error if the reference fails the quick tier of a test. A mutant's
+// failure there would say nothing about the mutant.
+func (h *Hunter) requireQuickPass(ctx context.Context, test string) error {
+	if _, passed := h.passedQuick.Load(test); passed {
+		return nil
+	}
+	fails, err := failsQuickTier(ctx, h.Reference, test)
+	if err != nil {
+		return err
+	}
+	if fails {
+		return fmt.Errorf("the reference fails as well: go test %s -run '%s'",
+			h.Reference.Package, testbin.RunPattern(test))
+	}
+	h.passedQuick.Store(test, true)
+	return nil
+}
+
+// failsQuickTier runs the quick tier of a test up to its first failure, and reports whether there
+// was one.
+func failsQuickTier(ctx context.Context, b testbin.Binary, test string) (bool, error) {
+	b.Env = append(slices.Clone(b.Env), tier.Variable+"=quick")
+	b.Traces = os.DevNull
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	failed := false
+	out, err := b.Run(running, testbin.Batch{Tests: []string{test}}, func(r testbin.Result) {
+		if !r.OK {
+			failed = true
+			stop()
+		}
+	})
+	if failed {
+		return true, nil
+	}
+	return out.Exit != nil, err
+}
+
+const seedsHeader = `# Seeds that a plain go test runs in addition to the first ones, because a mutant needs them.
+# Each line has a test, a seed and the mutant. lab mutants -save writes this file.
+`
+
+// SaveSeeds adds seeds to the [tier.SeedsFile] at path. Each replaces the seed that was recorded
+// for the same mutant before.
+func SaveSeeds(path string, seeds []tier.Seed) error {
+	all, err := tier.ReadSeeds(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	for _, s := range seeds {
+		all = slices.DeleteFunc(all, func(old tier.Seed) bool { return old.Why == s.Why })
+	}
+	var lines []string
+	for _, s := range append(all, seeds...) {
+		lines = append(lines, s.String()+"\n")
+	}
+	slices.Sort(lines)
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(path, []byte(seedsHeader+strings.Join(lines, "")), 0o644)
+}
