@@ -3,11 +3,15 @@
 
 GO          ?= go
 STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
+DEADCODE    ?= golang.org/x/tools/cmd/deadcode@v0.54.0
 PKG         ?= ./...
 TIMEOUT     ?= 60m
 
-# TIMEOUT is for the tests of a package. They take a minute or two, and many times that on a busy
-# machine.
+# TIMEOUT is for the tests of a package, which take minutes in the long tier on a busy machine.
+
+# The packages of PKG without those of EXCEPT. Both are patterns, as go test takes them.
+list     = $(shell $(GO) list $(1))
+PACKAGES = $(if $(EXCEPT),$(filter-out $(call list,$(EXCEPT)),$(call list,$(PKG))),$(PKG))
 
 # One scenario per lab, whose history must be the same on every processor. Those that are not this
 # machine's own need qemu-user; without it they are skipped.
@@ -24,7 +28,7 @@ MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*'
 
 .PHONY: all test race bench cover lint lint-race lint-modules lint-js compat fmt mutants peers \
         stalls foreign today browser beam anywhere install dist check-install have-go help \
-        kv versus crash torture
+        kv versus crash torture smoke full lint-windows
 
 all: lint test
 
@@ -40,18 +44,27 @@ check-install: ## each way to install, and a handout (all: TESTFLAGS=-handouts)
 have-go:
 	$(if $(shell command -v $(GO) 2>/dev/null),,$(error no Go on PATH: see https://go.dev/dl))
 
-test: ## the tests of the root module
-	$(GO) test $(PKG) -timeout $(TIMEOUT) $(TESTFLAGS)
+# Compilers are faster if they collect less garbage, but tests are not. go vet is in make lint.
+GOTEST = $(GO) test -toolexec='env GOGC=400' -vet=off -timeout $(TIMEOUT)
+
+test: ## the quick tier of the root module's tests; with LAB_TIER=full, both tiers
+	@echo "$(GO) test $(PKG) $(if $(EXCEPT),(except $(EXCEPT)))"
+	@$(GOTEST) $(PACKAGES) $(TESTFLAGS)
+
+full: ## every check that there is; continues where it was; only some: STEPS='beam kv'
+	$(GO) run ./main/internal/checks full $(STEPS)
+
+smoke: ## installs the commands into a temporary folder, and runs the main job of each
+	.ci/smoke
 
 # By default, the detector sleeps for a second at the end of each package, and maps new shadow
 # memory for each allocation of more than 64 KiB.
 race: export GORACE ?= atexit_sleep_ms=0 clear_shadow_mmap_threshold=16777216
-# Compilers are faster if they collect less garbage, but tests are not.
-race: export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) "-toolexec=env GOGC=400"
 # Planted races run only here. Three tests run only in `make test`: TestFloods and
 # TestRunDoesNotAllocate measure what the detector distorts, and TestTours runs other programs.
-race: ## the tests of the root module with the race detector, on the same seeds
-	$(GO) test $(PKG) -race -timeout $(TIMEOUT) $(TESTFLAGS)
+race: ## make test with the race detector
+	@echo "$(GO) test -race $(PKG) $(if $(EXCEPT),(except $(EXCEPT)))"
+	@$(GOTEST) -race $(PACKAGES) $(TESTFLAGS)
 
 bench: ## every benchmark, without the tests: make bench PKG=./raft
 	$(GO) test $(PKG) -run '^$$' -bench . -benchmem
@@ -78,6 +91,11 @@ lint-modules: ## go vet and staticcheck for every nested module
 	  (cd $$m && $(GO) vet ./... && $(GO) run $(STATICCHECK) ./...) || failed=1; \
 	done; test -z "$$failed"
 
+# deadcode loads all code from source, in a fifth of the time of go vet for another platform.
+lint-windows: ## the root module type-checks for Windows and for 32 bits
+	$(GO) run -exec 'env GOGC=400 GOMEMLIMIT=3GiB GOOS=windows GOARCH=386 CGO_ENABLED=0' \
+	  $(DEADCODE) -test ./... >/dev/null
+
 lint-js: ## ESLint and tsc, which it installs with npm
 	.ci/js/lint
 
@@ -100,23 +118,23 @@ peers: ## our Raft and other libraries' side by side
 	cd main/peers && $(GO) test -run '^$$' -bench . -benchmem
 
 foreign: ## other libraries' Rafts in our suite, and the bugs that it must find in them
-	cd main/foreign && $(GO) vet ./... && $(GO) test -timeout 60m ./...
-	cd main/foreign/dragonboat && $(GO) vet . && $(GO) test -timeout 60m .
+	cd main/foreign && $(GOTEST) ./... $(TESTFLAGS)
+	cd main/foreign/dragonboat && $(GOTEST) . $(TESTFLAGS)
 
 today: ## the labs under the names that the course has for them today
-	cd main/6.5840 && $(GO) vet ./... && $(GO) test ./...
+	cd main/6.5840 && $(GOTEST) ./... $(TESTFLAGS)
 
 browser: ## the viewer, the playground and the site in a real Chromium, which has to be on the path
-	cd main/browser && CHROMIUM=required $(GO) test -count=1 -timeout $(TIMEOUT)
+	cd main/browser && CHROMIUM=required $(GOTEST) -count=1 $(TESTFLAGS)
 
 kv: ## the stores as real processes
-	cd main/kv && $(GO) test -count=1 -timeout $(TIMEOUT) ./... $(TESTFLAGS)
+	cd main/kv && $(GOTEST) -count=1 ./... $(TESTFLAGS)
 
 versus: ## the same requests to kv and to etcd, whose answers must be the same
-	cd main/kv/versus && $(GO) test -count=1 -timeout $(TIMEOUT) .
+	cd main/kv/versus && $(GOTEST) -count=1 . $(TESTFLAGS)
 
 crash: ## the real files, with a crash at every operation
-	cd main/crash && $(GO) test -count=1 -timeout $(TIMEOUT) .
+	cd main/crash && $(GOTEST) -count=1 . $(TESTFLAGS)
 
 FOR ?= 1s
 
@@ -125,7 +143,7 @@ torture: ## real processes under each kind of fault; for longer: FOR=5m
 	  $(GO) run ./main/lab torture $$system -for $(FOR) || exit 1; done
 
 beam: ## MapReduce as a pipeline of Apache Beam's, on its runner Prism
-	cd main/mrbeam && $(GO) vet . && $(GO) test .
+	cd main/mrbeam && $(GOTEST) . $(TESTFLAGS)
 
 anywhere: ## go vet for other platforms, and the same histories on other processors
 	@for p in $(PLATFORMS); do echo "vet $$p"; \

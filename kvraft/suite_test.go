@@ -22,7 +22,7 @@ var suite = kvtest.Suite(kvtest.Implementation{
 		c.Follow(d.DialID)
 		return c
 	},
-}, labtest.Strict(), labtest.Can(rafttest.Operators),
+}, labtest.Strict(), labtest.Tiered(), labtest.Can(rafttest.Operators),
 	labtest.Can(kvtest.Expiry, kvtest.Ordered, kvtest.Large, kvtest.Prompt, kvtest.Members,
 		kvtest.FollowerReads, kvtest.Leases, kvtest.Background, labtest.Machines))
 

@@ -21,6 +21,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/mr/mrtest"
 	"6.824/mr/store"
 )
@@ -274,6 +275,7 @@ func TestKilledCoordinator(t *testing.T) {
 
 // The course's own applications can be built as plugins.
 func TestPlugin(t *testing.T) {
+	tier.Long(t, "a plugin needs the standard library compiled once more")
 	t.Parallel()
 	cgo, _ := exec.Command("go", "env", "CGO_ENABLED").Output()
 	if strings.TrimSpace(string(cgo)) != "1" || runtime.GOOS == "windows" {

@@ -31,4 +31,4 @@ var suite = mrtest.Suite(mrtest.Implementation{
 }, labtest.Can(mrtest.Heartbeats, mrtest.Journal, mrtest.Reexecution, mrtest.Backups,
 	mrtest.Skipping, mrtest.Locality, mrtest.Durability, mrtest.Sorting, mrtest.Results,
 	mrtest.Mishaps),
-	labtest.Strict())
+	labtest.Strict(), labtest.Tiered())

@@ -8,7 +8,7 @@ import (
 	"6.824/pow/powtest"
 )
 
-var suite = powtest.Suite(powtest.Adapt(pow.Make), labtest.Strict(),
+var suite = powtest.Suite(powtest.Adapt(pow.Make), labtest.Strict(), labtest.Tiered(),
 	labtest.Can(powtest.Mishaps, powtest.Operation))
 
 func TestConverge(t *testing.T)      { suite.Test(t) }

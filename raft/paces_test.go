@@ -12,9 +12,6 @@ import (
 // TestPaces runs the suite with shorter and longer timeouts than the default. It does not pass on
 // its own t, and so lab does not list the scenarios once more for each pace.
 func TestPaces(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a while")
-	}
 	const ms = time.Millisecond
 	for name, pace := range map[string]struct{ heartbeat, election time.Duration }{
 		"Fast": {50 * ms, 150 * ms},
@@ -28,7 +25,7 @@ func TestPaces(t *testing.T) {
 							c.Heartbeat, c.ElectionTimeout = pace.heartbeat, pace.election
 						})
 				},
-			}, abilities, labtest.Seeds(1))
+			}, abilities, labtest.Seeds(1), labtest.OnlyQuick("TestReElection2A"))
 		})
 	}
 }

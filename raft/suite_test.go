@@ -13,7 +13,8 @@ var suite = rafttest.Suite(rafttest.Implementation[*raft.Raft]{
 	Make: func(p rafttest.Peer) *raft.Raft {
 		return raft.Make(p.Ends, p.Me, p.Persister, p.ApplyCh, p.Simulated)
 	},
-}, abilities, labtest.Can(rafttest.Operators, rafttest.Spools), labtest.Strict())
+}, abilities, labtest.Can(rafttest.Operators, rafttest.Spools), labtest.Strict(),
+	labtest.Tiered())
 
 var abilities = labtest.Can(labtest.Machines, rafttest.PreVotes, rafttest.FlowControl,
 	rafttest.Background, rafttest.Leases)

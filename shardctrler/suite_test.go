@@ -19,7 +19,8 @@ var suite = ctrltest.Suite(ctrltest.Implementation[shardctrler.Config]{
 		return shardctrler.MakeClerk(d.Ends)
 	},
 	Client: func(d ctrltest.Dialer) ctrltest.Client { return shardctrler.NewClient(d.Ends) },
-}, labtest.Can(ctrltest.Refuses, labtest.Machines, rafttest.Operators), labtest.Strict())
+}, labtest.Can(ctrltest.Refuses, labtest.Machines, rafttest.Operators), labtest.Strict(),
+	labtest.Tiered())
 
 func TestBasic(t *testing.T)         { suite.Test(t) }
 func TestMulti(t *testing.T)         { suite.Test(t) }

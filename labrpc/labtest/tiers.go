@@ -17,6 +17,12 @@ import (
 // -lab.seed and -lab.seeds.
 func Tiered() Option { return func(s *Suite) { s.tiered = true } }
 
+// OnlyQuick is [Tiered] for a test that repeats a suite with other settings. Only the named
+// scenarios have their first seeds in the quick tier.
+func OnlyQuick(scenarios ...string) Option {
+	return func(s *Suite) { s.tiered, s.onlyQuick = true, append([]string{}, scenarios...) }
+}
+
 // quickShare is the inverse of the quick tier's share of the default seeds.
 const quickShare = 10
 
@@ -47,7 +53,14 @@ func (s *Suite) trials(t *testing.T, sc Scenario) (run, spare []trial) {
 			ours = append(ours, r.Seed)
 		}
 	}
-	quick, long := s.divide(all, ours)
+	first := (len(all) + quickShare - 1) / quickShare
+	if s.onlyQuick != nil && !slices.Contains(s.onlyQuick, sc.Name) {
+		first = 0
+	}
+	quick, long := s.divide(all, first, ours)
+	if len(quick) == 0 {
+		tier.Long(t, "it repeats the suite with other settings")
+	}
 	switch runQuick, runLong := tier.Chosen(t); {
 	case !runLong:
 		if len(long) > 0 {
@@ -64,15 +77,15 @@ func (s *Suite) trials(t *testing.T, sc Scenario) (run, spare []trial) {
 	return append(quick, long...), nil
 }
 
-// divide divides a scenario's default seeds into the tiers, and adds the recorded seeds to the
-// quick one. The first seed and the recorded ones run twice: so every scenario checks that one seed
-// has one history, and a recorded seed finds a bug that only this check shows.
-func (s *Suite) divide(all []trial, recorded []int64) (quick, long []trial) {
+// divide puts the first n default seeds and the recorded seeds into the quick tier, and the rest
+// into the long one. Seed 1 and the recorded seeds run twice: so every scenario checks that one
+// seed has one history, and a recorded seed finds a bug that only this check shows.
+func (s *Suite) divide(all []trial, n int, recorded []int64) (quick, long []trial) {
 	for i, tr := range all {
 		switch {
-		case i == 0 || slices.Contains(recorded, tr.seed):
+		case i == 0 && n > 0, slices.Contains(recorded, tr.seed):
 			quick = append(quick, trial{tr.seed, !s.MayDiffer})
-		case i*quickShare < len(all):
+		case i < n:
 			quick = append(quick, tr)
 		default:
 			long = append(long, tr)

@@ -95,3 +95,15 @@ func TestFailureNeedsNoFurtherSeeds(t *testing.T) {
 	})
 	require.Len(t, results, 2)
 }
+
+func TestRepeatedSuiteHasOnlyItsNamedScenariosInTheQuickTier(t *testing.T) {
+	_, results := runTier(t, NewSuite("kit", nil, OnlyQuick("TestIt")), "", idle)
+	require.Len(t, results, 2)
+	others := NewSuite("kit", nil, OnlyQuick("TestOther"))
+	_, results = runTier(t, others, "long", idle)
+	require.Len(t, results, 20)
+	t.Run("quick", func(t *testing.T) {
+		runTier(t, others, "", idle)
+		t.Error("it was not skipped")
+	})
+}

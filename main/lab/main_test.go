@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
 )
 
 // start runs lab as a process with fake suites and a temporary directory of its own.
@@ -139,6 +141,7 @@ func TestClosedPipeCleansUp(t *testing.T) {
 }
 
 func TestKilledShareResumes(t *testing.T) {
+	tier.Long(t, "it runs 240,000 seeds of a fake suite")
 	dir := t.TempDir()
 	share := func(i string) []string {
 		return []string{"run", "raft", "-seeds=60000", "-jobs=2", "-shard=" + i + "/2",

@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
 )
 
 // The output goes to a device of 256 kB.
@@ -41,6 +43,7 @@ func TestNoSpaceLeft(t *testing.T) {
 
 // The input is one line of 100 MB. A worker's memory is bounded by one input and its buffer.
 func TestOneLine(t *testing.T) {
+	tier.Long(t, "it counts the words of 100 MB or more")
 	text := strings.Repeat("some words in one long line ", 1<<15)
 	countRepeated(t, nil, text, 100<<20, 1, map[string]int{
 		"in": 1 << 15, "line": 1 << 15, "long": 1 << 15, "one": 1 << 15, "some": 1 << 15,
@@ -50,6 +53,7 @@ func TestOneLine(t *testing.T) {
 
 // The input is one large file. Both workers share it, and no process holds more than a few pieces.
 func TestOneLargeFile(t *testing.T) {
+	tier.Long(t, "it counts the words of 100 MB or more")
 	text := strings.Repeat("a line of a very large file, and\nthe next one of it\n", 1<<10)
 	said := countRepeated(t, nil, text, 300<<20, 2, map[string]int{
 		"a": 2 << 10, "and": 1 << 10, "file": 1 << 10, "it": 1 << 10, "large": 1 << 10,
@@ -85,9 +89,6 @@ func TestFileLargerThanMemory(t *testing.T) {
 func countRepeated(t *testing.T, env []string, text string, size, workers int, per map[string]int,
 	maxKB int64) (said string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	t.Parallel()
 	dir := t.TempDir()
 	f, err := os.Create(filepath.Join(dir, "all.txt"))

@@ -4,19 +4,19 @@ import (
 	"testing"
 	"time"
 
+	"6.824/labrpc/labtest"
 	"6.824/raft/rafttest/tinyraft"
 )
 
 // TestPaces runs the suite with other timeouts than those that it was made with.
 func TestPaces(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a while")
-	}
 	const ms = time.Millisecond
 	for name, pace := range map[string]tinyraft.Pace{
 		"Fast": {Heartbeat: 50 * ms, Election: 150 * ms, Loop: true},
 		"Slow": {Heartbeat: 100 * ms, Election: 1000 * ms, Loop: true},
 	} {
-		t.Run(name, func(t *testing.T) { run(t, 1, pace) })
+		t.Run(name, func(t *testing.T) {
+			run(t, 1, labtest.OnlyQuick("TestOnePartition3A"), pace)
+		})
 	}
 }

@@ -15,7 +15,7 @@ var suite = kvrafttest.Suite(kvrafttest.Implementation{
 			p.Simulated)
 	},
 	Clerk: kvraft.MakeClerk,
-}, labtest.Strict(), labtest.Can(labtest.Machines))
+}, labtest.Strict(), labtest.Tiered(), labtest.Can(labtest.Machines))
 
 func TestBasic4B(t *testing.T)                                                    { suite.Test(t) }
 func TestSpeed4B(t *testing.T)                                                    { suite.Test(t) }

@@ -14,7 +14,7 @@ var suite = srvtest.Suite(srvtest.Implementation{
 	Clerk: func(server *labrpc.ClientEnd, id int64) srvtest.Clerk {
 		return kvsrv.MakeClerk(server, id)
 	},
-}, labtest.Strict())
+}, labtest.Strict(), labtest.Tiered())
 
 func TestBasic2(t *testing.T)            { suite.Test(t) }
 func TestConcurrent2(t *testing.T)       { suite.Test(t) }

@@ -10,7 +10,7 @@ import (
 
 var suite = srvtest.Suite(srvtest.Implementation{
 	Start: kvsrv.StartKVServer, Clerk: kvsrv.MakeClerk,
-}, labtest.Strict())
+}, labtest.Strict(), labtest.Tiered())
 
 func TestReliablePut(t *testing.T)               { suite.Test(t) }
 func TestPutConcurrentReliable(t *testing.T)     { suite.Test(t) }

@@ -31,7 +31,7 @@ var suite = shardtest.Suite(shardtest.Implementation[*shardctrler.ShardCtrler]{
 		return shardkv.MakeClerk(clnt, sck)
 	},
 }, labtest.Can(labtest.Machines, shardtest.Frees, shardtest.Early,
-	shardtest.Retires), labtest.Strict())
+	shardtest.Retires), labtest.Strict(), labtest.Tiered())
 
 func TestInitQuery5A(t *testing.T)                         { suite.Test(t) }
 func TestStaticOneShardGroup5A(t *testing.T)               { suite.Test(t) }

@@ -27,7 +27,7 @@ var suite = generalstest.Suite(generalstest.Implementation{
 		p.Serve(r)
 		return r.Close, nil
 	},
-}, labtest.Strict())
+}, labtest.Strict(), labtest.Tiered())
 
 func TestOral(t *testing.T)           { suite.Test(t) }
 func TestSigned(t *testing.T)         { suite.Test(t) }

@@ -8,8 +8,8 @@ import (
 	"6.824/main/agreement/paxos/paxostest"
 )
 
-var suite = paxostest.Suite(paxostest.Reference, labtest.Strict(), labtest.Seeds(4),
-	labtest.Can(agreetest.AnyQuorum, agreetest.Named))
+var suite = paxostest.Suite(paxostest.Reference, labtest.Strict(), labtest.Tiered(),
+	labtest.Seeds(4), labtest.Can(agreetest.AnyQuorum, agreetest.Named))
 
 func TestAgreement(t *testing.T)      { suite.Test(t) }
 func TestLostMessages(t *testing.T)   { suite.Test(t) }

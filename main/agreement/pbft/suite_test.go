@@ -10,7 +10,7 @@ import (
 )
 
 // suite tests the reference.
-var suite = pbfttest.Suite(pbfttest.Reference, labtest.Strict(),
+var suite = pbfttest.Suite(pbfttest.Reference, labtest.Strict(), labtest.Tiered(),
 	labtest.Can(agreetest.AnyQuorum, agreetest.Named))
 
 func TestAgreement(t *testing.T)        { suite.Test(t) }

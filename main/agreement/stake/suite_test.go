@@ -8,8 +8,8 @@ import (
 	"6.824/main/agreement/stake/staketest"
 )
 
-var suite = staketest.Suite(staketest.Reference, labtest.Strict(), labtest.Seeds(3),
-	labtest.Can(agreetest.AnyQuorum, agreetest.Named))
+var suite = staketest.Suite(staketest.Reference, labtest.Strict(), labtest.Tiered(),
+	labtest.Seeds(3), labtest.Can(agreetest.AnyQuorum, agreetest.Named))
 
 func TestAgreement(t *testing.T)       { suite.Test(t) }
 func TestLostMessages(t *testing.T)    { suite.Test(t) }

@@ -8,8 +8,8 @@ import (
 	"6.824/main/agreement/zab/zabtest"
 )
 
-var suite = zabtest.Suite(zabtest.Reference, labtest.Strict(), labtest.Seeds(8),
-	labtest.Can(agreetest.AnyQuorum, agreetest.Named))
+var suite = zabtest.Suite(zabtest.Reference, labtest.Strict(), labtest.Tiered(),
+	labtest.Seeds(8), labtest.Can(agreetest.AnyQuorum, agreetest.Named))
 
 func TestAgreement(t *testing.T)       { suite.Test(t) }
 func TestLostMessages(t *testing.T)    { suite.Test(t) }

@@ -35,18 +35,20 @@ func run(t *testing.T, p pace, opts ...labtest.Option) {
 }
 
 func TestTinyMR(t *testing.T) {
-	run(t, pace{10 * time.Second, 500 * time.Millisecond, 30 * time.Second})
+	run(t, pace{10 * time.Second, 500 * time.Millisecond, 30 * time.Second}, labtest.Tiered())
 }
 
 // TestHasty gives up on workers as early as the course allows, and its workers give up on the
 // coordinator at once.
 func TestHasty(t *testing.T) {
-	run(t, pace{8 * time.Second, 50 * time.Millisecond, 0}, labtest.FewSeeds(2))
+	run(t, pace{8 * time.Second, 50 * time.Millisecond, 0}, labtest.FewSeeds(2),
+		labtest.OnlyQuick("TestWordCount"))
 }
 
 // TestPatient waits long for everything.
 func TestPatient(t *testing.T) {
-	run(t, pace{40 * time.Second, time.Second, 2 * time.Minute}, labtest.FewSeeds(2))
+	run(t, pace{40 * time.Second, time.Second, 2 * time.Minute}, labtest.FewSeeds(2),
+		labtest.OnlyQuick("TestWordCount"))
 }
 
 func read(f store.Source, err error) (string, error) {

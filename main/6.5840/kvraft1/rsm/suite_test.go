@@ -12,7 +12,7 @@ var suite = rsmtest.Suite(rsmtest.Implementation{
 	Make: func(p rsmtest.Peer, sm rsmtest.StateMachine) rsmtest.RSM {
 		return rsm.MakeRSM(p.Ends, p.Me, p.Persister, p.MaxRaftState, sm, p.Simulated)
 	},
-}, labtest.Strict(), labtest.Can(labtest.Machines, rsmtest.Stops))
+}, labtest.Strict(), labtest.Tiered(), labtest.Can(labtest.Machines, rsmtest.Stops))
 
 func TestBasic4A(t *testing.T)           { suite.Test(t) }
 func TestConcurrent4A(t *testing.T)      { suite.Test(t) }

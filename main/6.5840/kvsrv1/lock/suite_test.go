@@ -13,7 +13,7 @@ var suite = locktest.Suite(locktest.Implementation{
 	Make: func(ck kvtest.IKVClerk, name, owner string) locktest.Lock {
 		return lock.MakeLock(ck, name, owner)
 	},
-}, labtest.Strict())
+}, labtest.Strict(), labtest.Tiered())
 
 func TestOneClientReliable(t *testing.T)     { suite.Test(t) }
 func TestManyClientsReliable(t *testing.T)   { suite.Test(t) }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
@@ -46,6 +47,7 @@ func TestHintsComeStepByStep(t *testing.T) {
 
 // These mutants fail one check, so only their traces can tell them apart.
 func TestFirstHints(t *testing.T) {
+	tier.Long(t, "it builds two labs with their mutants")
 	for suite, mutants := range map[string][]string{
 		"./raft/rafttest/tinyraft": {"conflicts-kept", "previous-term-not-checked",
 			"command-not-persisted", "old-terms-committed", "snapshot-drops-acknowledged-tail",

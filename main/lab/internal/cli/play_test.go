@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/play"
 	"6.824/main/lab/internal/site"
 )
@@ -39,6 +40,7 @@ func TestReplayOfThePlayground(t *testing.T) {
 
 // TestReplayOfOwnRaft runs the program of lab play -code, natively.
 func TestReplayOfOwnRaft(t *testing.T) {
+	tier.Long(t, buildsCode)
 	file := filepath.Join(t.TempDir(), "mine.case")
 	text := `{"case":"play/raft/own","package":"./main/internal/play","test":"play","seed":1,` +
 		`"check":"all","played":true,"until":"5s"}` + "\n"

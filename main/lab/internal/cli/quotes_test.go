@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/doctest"
 )
 
@@ -36,6 +37,7 @@ func TestManualQuotesFigure8(t *testing.T) {
 
 // Package twophase has the files of the guide, and the guide's bug as a mutant.
 func TestGuideQuotesItsRuns(t *testing.T) {
+	tier.Long(t, "it builds a lab and its mutant, and shrinks a failure")
 	const page, pkg = "labrpc/labtest/GUIDE.md", "./labrpc/labtest/twophase"
 	doctest.Check(t, page, "go tool lab run .", outputOf(t, "lab run "+pkg))
 	doctest.Check(t, page, "go tool lab run ./TestCrashes",

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/doctest"
 	"6.824/main/lab/internal/patch"
 )
@@ -35,6 +36,7 @@ func withBug(t *testing.T, name, bug string) string {
 }
 
 func TestCorrectCodeSurvivesStalls(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "interleavings", "")
 	for _, lab := range []string{"raft", "kvraft"} {
 		status, out, errOut := onCode(t, dir, "run", lab+"/Stalls*", "-seeds=10")
@@ -61,6 +63,9 @@ func TestDefaultSeedsFindInterleavings(t *testing.T) {
 			`it took in Start\n +raft.go:\d+  rf.logMu.Lock\(\).*\n +and waits for goroutine`},
 	} {
 		t.Run(c.bug, func(t *testing.T) {
+			if c.bug != "append-relocks" {
+				tier.Long(t, buildsCode)
+			}
 			status, out, errOut := onCode(t, withBug(t, c.code, c.bug), "run", c.scenario,
 				"-failures=1", "-shrink=false", "-jobs=1")
 			require.Equal(t, 1, status, out+errOut)
@@ -81,6 +86,7 @@ func replayed(t *testing.T, report string) string {
 }
 
 func TestReportNamesTheTwoLines(t *testing.T) {
+	tier.Long(t, buildsCode)
 	status, out, errOut := onCode(t, withBug(t, "interleavings", "start-relocks"), "run",
 		"raft/Stalls", "-failures=1", "-jobs=1", "-budget=10m")
 	require.Equal(t, 1, status, out+errOut)
@@ -90,6 +96,7 @@ func TestReportNamesTheTwoLines(t *testing.T) {
 }
 
 func TestGradeSaysThatThereWereNoStalls(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "raft/raft.go", "func Make(", "var labstall int\nfunc Make(")
 	r := graded(t, dir, "raft", "-part=2A")
 	require.Positive(t, r.Points, r.Problem)
@@ -97,6 +104,7 @@ func TestGradeSaysThatThereWereNoStalls(t *testing.T) {
 }
 
 func TestOwnTestsStallOnRequest(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "")
 	change(t, dir, "count/count.go", "", `package count
 		import "sync/atomic"

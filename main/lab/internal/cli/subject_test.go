@@ -10,11 +10,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
 )
 
 func TestRunArchiveOfLooseFiles(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "raft/raft.go", "return rf\n}", "panic(rf.me)\n}")
 	var data bytes.Buffer
 	w := zip.NewWriter(&data)
@@ -29,6 +31,7 @@ func TestRunArchiveOfLooseFiles(t *testing.T) {
 }
 
 func TestCommandsInALabsFolder(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "")
 	change(t, dir, "raft/mine_test.go", "",
 		"package raft\nimport \"testing\"\nfunc TestMine(t *testing.T) {}")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/frontpage"
 	"6.824/main/lab/internal/home"
@@ -26,9 +27,6 @@ var update = flag.Bool("update", false, "write the stories of today's runs into 
 // TestTours runs the recipes of all tours. Each must end as its text says, and its story must be
 // the one in the text.
 func TestTours(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds each lab, and six mutants of each")
-	}
 	root, err := home.Find(t.Context())
 	require.NoError(t, err)
 	h, err := newHouse(t.Context(), root, screen.Plain(io.Discard))
@@ -38,6 +36,9 @@ func TestTours(t *testing.T) {
 	require.NoError(t, err)
 	for _, lab := range labs {
 		t.Run(lab.Name, func(t *testing.T) {
+			if lab.Name != "kvsrv" && !*update {
+				tier.Long(t, "it builds a lab, and six mutants of it")
+			}
 			read, err := readTour(root, lab)
 			require.NoError(t, err)
 			require.NoError(t, h.play(t.Context(), lab, read))

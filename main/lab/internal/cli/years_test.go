@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/doctest"
 	"6.824/main/lab/internal/grade"
 )
@@ -41,6 +42,7 @@ const sendInMake = "if len(rf.log) > 1 { applyCh <- ApplyMsg{} }; go rf.ticker()
 
 // One Raft has many habits that the tester of its year accepts.
 func TestHabitsOfRafts(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "go.mod", "go 1.15",
 		"go 1.15\n\nrequire github.com/sasha-s/go-deadlock v0.3.5")
 	change(t, dir, "raft/raft.go",
@@ -77,6 +79,7 @@ func TestHabitsOfRafts(t *testing.T) {
 // This Raft of 2018 counts terms from 0, repeats a vote without comparing logs, and waits long
 // after a vote, so that the center of a star never stands for election.
 func TestHabitsInElections(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "")
 	change(t, dir, "mapreduce/master.go", "", "package mapreduce")
 	change(t, dir, "raft/raft.go", "rf.news = sync", "rf.term = -1; rf.news = sync",
@@ -99,6 +102,7 @@ func TestHabitsInElections(t *testing.T) {
 }
 
 func TestSendInMakeOfLaterYear(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "raft/raft.go", "go rf.ticker()", sendInMake,
 		"CommandTerm  int", "CommandTerm int; SnapshotValid bool",
 		"i, rf.log[i].Term}", "i, rf.log[i].Term, false}")
@@ -109,6 +113,7 @@ func TestSendInMakeOfLaterYear(t *testing.T) {
 }
 
 func TestHabitsOfStores(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "kvraft/client.go", `"math/rand"`, "",
 		"rand.Int63()", "time.Now().UnixNano()")
 	change(t, dir, "kvraft/server.go", "case m := <-", "default:\ncase m := <-")
@@ -117,6 +122,7 @@ func TestHabitsOfStores(t *testing.T) {
 }
 
 func TestAppliedIndexThatSurvives(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "raft/raft.go", "commit   int", "commit, applied int",
 		"e.Encode(rf.log)", "e.Encode(rf.log); e.Encode(rf.applied)",
 		"d.Decode(&rf.log)", "d.Decode(&rf.log); d.Decode(&rf.applied)",
@@ -137,6 +143,7 @@ func TestAppliedIndexThatSurvives(t *testing.T) {
 
 // The course accepts a command that is applied twice, but not another one in its place.
 func TestRepeatedCommands(t *testing.T) {
+	tier.Long(t, buildsCode)
 	for again, want := range map[string]string{
 		"":                "its tests that ran\nfails beyond the course: TestBasicAgree2B\n",
 		"m.Command = -1;": "\nfails what the course asks: TestBasicAgree2B\n",
@@ -163,6 +170,7 @@ func TestShardmaster(t *testing.T) {
 }
 
 func TestEditedLabrpcIsSaidOnce(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := repository(t, "2022", "raft/raft.go", `"Raft.RequestVote"`, `"RequestVote"`)
 	change(t, dir, "labrpc/labrpc.go", "", "package labrpc\nfunc (*Server) dispatch() {}")
 	status, out, errOut := onCode(t, dir, "run", "raft", "-seeds=1", "-shrink=false")

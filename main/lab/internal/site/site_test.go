@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/play"
 	"6.824/main/internal/play/catalog"
@@ -28,6 +29,7 @@ func builder(t *testing.T) Builder {
 // TestChallenges runs the solution of every challenge. It must win, and only thanks to the mutant.
 // To wait for longer than the solution takes must not win.
 func TestChallenges(t *testing.T) {
+	tier.Long(t, "it builds all labs with their mutants")
 	require.Equal(t, patch.Chosen, catalog.Chosen)
 	b := builder(t)
 	program, err := b.Native(t.Context())

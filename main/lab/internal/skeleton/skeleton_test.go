@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
 )
 
 // Every skeleton compiles with its test, and its README.md names tests that there are.
@@ -24,6 +26,9 @@ func TestSkeletons(t *testing.T) {
 	}
 	for _, lab := range Labs() {
 		t.Run(lab, func(t *testing.T) {
+			if lab != "raft" {
+				tier.Long(t, "it compiles a module")
+			}
 			dir := filepath.Join(t.TempDir(), "mine")
 			require.NoError(t, Write(lab, dir, kit))
 			for _, args := range [][]string{{"mod", "tidy"}, {"vet", "."}} {
