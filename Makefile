@@ -4,6 +4,7 @@
 GO          ?= go
 STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
 DEADCODE    ?= golang.org/x/tools/cmd/deadcode@v0.54.0
+ACTIONLINT  ?= github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 PKG         ?= ./...
 TIMEOUT     ?= 60m
 
@@ -28,7 +29,7 @@ MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*'
 
 .PHONY: all test race bench cover lint lint-race lint-modules lint-js compat fmt mutants peers \
         stalls foreign today browser beam anywhere install dist check-install have-go help \
-        kv versus crash torture smoke full lint-windows
+        kv versus crash torture smoke full lint-windows lint-ci
 
 all: lint test
 
@@ -52,6 +53,7 @@ test: ## the quick tier of the root module's tests; with LAB_TIER=full, both tie
 	@$(GOTEST) $(PACKAGES) $(TESTFLAGS)
 
 full: ## every check that there is; continues where it was; only some: STEPS='beam kv'
+	.ci/install
 	$(GO) run ./main/internal/checks full $(STEPS)
 
 smoke: ## installs the commands into a temporary folder, and runs the main job of each
@@ -98,6 +100,10 @@ lint-windows: ## the root module type-checks for Windows and for 32 bits
 
 lint-js: ## ESLint and tsc, which it installs with npm
 	.ci/js/lint
+
+lint-ci: ## ShellCheck for the scripts of CI, and actionlint for the workflow
+	shellcheck .ci/run .ci/install .ci/smoke
+	$(GO) run $(ACTIONLINT)
 
 compat: ## programs written against a release still work
 	cd main/compat && $(GO) test -count=1 -timeout $(TIMEOUT) ./...

@@ -1,0 +1,63 @@
+# Linux runs what must pass before a merge, and once a week every check. macOS and Windows run the
+# quick tier. See main/docs/contributing.md.
+name: checks
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 3 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  linux:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    env:
+      FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # make compat builds the releases
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+      # The image has Chromium, npm and ShellCheck. Chromium's sandbox needs user namespaces.
+      - name: Prepare the machine
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y --no-install-recommends qemu-user
+          sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - if: env.FULL == 'false'
+        run: .ci/run
+        timeout-minutes: 40
+      - if: env.FULL == 'true'
+        run: make full
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: .checks
+          include-hidden-files: true
+
+  quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 40
+    steps:
+      - name: Keep the line ends as they are
+        run: git config --global core.autocrlf false
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+      - run: go test ./raft -race
+      - if: ${{ !cancelled() }}
+        run: go test ./... -timeout 30m

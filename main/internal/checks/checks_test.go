@@ -1,0 +1,160 @@
+//go:build unix
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/internal/screen"
+)
+
+// A clone is a repository whose steps note their names in the file ran, which git ignores.
+type clone struct {
+	t    *testing.T
+	root string
+	out  bytes.Buffer
+}
+
+func newClone(t *testing.T) *clone {
+	c := &clone{t: t, root: t.TempDir()}
+	c.sh("git init -q && printf 'ran\\nmended\\n.checks\\n' >.gitignore")
+	c.commit("2026-01-01", "old/file")
+	return c
+}
+
+func (c *clone) sh(script string) {
+	cmd := exec.Command("sh", "-ec", script)
+	cmd.Dir = c.root
+	out, err := cmd.CombinedOutput()
+	require.NoError(c.t, err, "%s", out)
+}
+
+func (c *clone) commit(day, file string) {
+	c.sh("mkdir -p " + filepath.Dir(file) + "; echo " + day + " >" + file + "; git add .\n" +
+		"GIT_COMMITTER_DATE=" + day + "T12:00:00Z git -c user.name=test " +
+		"-c user.email=test@example.com -c commit.gpgsign=false commit -qm test")
+}
+
+// check calls f with a new runner. It returns the steps that have run, and whether one has failed.
+func (c *clone) check(f func(*runner) error) (ran string, failed bool) {
+	c.sh(": >ran")
+	c.out.Reset()
+	r := &runner{root: c.root, out: screen.Plain(&c.out)}
+	require.NoError(c.t, f(r))
+	text, err := os.ReadFile(filepath.Join(c.root, "ran"))
+	require.NoError(c.t, err)
+	return strings.Join(strings.Fields(string(text)), " "), r.failed()
+}
+
+func noting(name string, seconds int, inputs ...string) step {
+	return command(name, seconds, "echo "+name+" >>ran", inputs...)
+}
+
+func TestFullGoesOnAfterAFailureAndResumes(t *testing.T) {
+	c := newClone(t)
+	steps := []step{noting("a", 1), command("b", 1, "echo b >>ran; cat mended"),
+		command("c", 1, longTier+`sh -c 'echo c-$LAB_TIER >>ran'`)}
+	full := func(args ...string) (string, bool) {
+		return c.check(func(r *runner) error { return r.full(t.Context(), steps, args) })
+	}
+	ran, failed := full()
+	require.Equal(t, "a b c-full", ran)
+	require.True(t, failed)
+	require.Regexp(t, `(?m)^b +FAIL +0:\d\d  echo b`, c.out.String())
+	require.Contains(t, c.out.String(), "2 passed, 1 failed, 0 left")
+	log, err := os.ReadFile(filepath.Join(c.root, stateDir, "b.log"))
+	require.NoError(t, err)
+	require.Contains(t, string(log), "mended")
+
+	c.sh("touch mended")
+	ran, failed = full()
+	require.Equal(t, "b", ran)
+	require.False(t, failed)
+	require.Regexp(t, `(?m)^a +ok earlier `, c.out.String())
+
+	c.sh("rm mended")
+	ran, failed = full("b", "a")
+	require.Equal(t, "b a", ran, "named steps always run")
+	require.True(t, failed)
+	ran, _ = full()
+	require.Equal(t, "b", ran, "its failure counts, though it has passed before")
+
+	for _, change := range []string{"echo x >old/file", "touch new", "rm old/file",
+		"echo { >.checks/progress.json"} {
+		c.sh(change)
+		ran, _ = full()
+		require.Equal(t, "a b c-full", ran, change)
+	}
+	_, err = named(steps, []string{"d"})
+	require.EqualError(t, err, `unknown step "d"; known: a, b, c`)
+}
+
+func TestInterruptedFullLeavesTheRest(t *testing.T) {
+	c := newClone(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	steps := []step{noting("a", 1), command("b", 1, "echo stop; exec sleep 60"), noting("c", 1)}
+	ran, failed := c.check(func(r *runner) error {
+		r.out = screen.Plain(writerFunc(func(p []byte) (int, error) {
+			if string(p) == "stop\n" {
+				cancel()
+			}
+			return c.out.Write(p)
+		}))
+		return r.full(ctx, steps, nil)
+	})
+	require.Equal(t, "a", ran)
+	require.False(t, failed)
+	require.Contains(t, c.out.String(), "1 passed, 0 failed, 2 left")
+
+	steps[1] = noting("b", 1)
+	ran, _ = c.check(func(r *runner) error { return r.full(t.Context(), steps, nil) })
+	require.Equal(t, "b c", ran)
+}
+
+type writerFunc func([]byte) (int, error)
+
+func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
+
+func TestCIRunsTheGateThenWhatIsTouchedThenARotation(t *testing.T) {
+	c := newClone(t)
+	c.commit("2026-02-01", "a/file")
+	c.commit("2026-03-01", "c/x/file")
+	c.commit("2026-03-01", "d/x/TOUR.md")
+	gate := []step{noting("gate", 60)}
+	long := []step{noting("a", 1, "a"), noting("b", 1, "c/xy"), noting("c", 1, "c"),
+		noting("huge", 3600, "c"), noting("tour", 1, "TOUR.md"), noting("large", 1000, "c")}
+	ci := func(args ...string) (string, bool) {
+		return c.check(func(r *runner) error { return r.ci(t.Context(), gate, long, args) })
+	}
+	ran, failed := ci()
+	require.Equal(t, "gate c tour a b large", ran, "large must leave time for the rotation")
+	require.False(t, failed)
+	require.Regexp(t, `(?m)^huge +left +echo`, c.out.String())
+	_, again, _ := strings.Cut(strings.Split(c.out.String(), "\n")[0], ".ci/run ")
+
+	ran, _ = ci("-rotation", "1")
+	require.Equal(t, "gate tour c b a large", ran)
+	ran, _ = ci("-budget", "1ns")
+	require.Equal(t, "gate", ran)
+	c.commit("2026-04-01", "other")
+	ran, _ = ci(strings.Fields(again)...)
+	require.Equal(t, "gate c tour a b large", ran, again)
+
+	gate = []step{noting("lint-a", 1, "a"), noting("lint-other", 3600, "other"), noting("gate", 60)}
+	long = long[:1]
+	ran, _ = ci("-rotation", "0")
+	require.Equal(t, "lint-other gate lint-a a", ran, "only what is touched is required")
+
+	gate = []step{command("broken", 60, "false"), noting("gate", 60)}
+	ran, failed = ci()
+	require.Equal(t, "gate", ran)
+	require.True(t, failed)
+}

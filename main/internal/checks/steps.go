@@ -1,0 +1,154 @@
+package main
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/labrpc/labtest/tier"
+)
+
+// gate has the steps that every change must pass. Their times are with empty caches, in this order.
+// The quick tier of ./raft runs once, with the race detector. A step with inputs must pass if the
+// change touches them; otherwise CI takes it for one of the long steps.
+var gate = []step{
+	command("test", 240, "make test EXCEPT=./raft"),
+	command("raft", 60, "go test ./raft -race"),
+	command("today", 20, "make today"),
+	command("smoke", 60, "make smoke"),
+	command("lint", 90, "make lint lint-windows"),
+	command("lint-js", 30, "make lint-js"),
+	command("lint-ci", 20, "make lint-ci", ".ci", ".github"),
+	lint("6.5840", 20),
+	lint("browser", 30),
+	lint("compat", 30),
+	lint("crash", 30),
+	lint("foreign", 30),
+	lint("foreign/dragonboat", 30),
+	lint("kv", 30),
+	lint("kv/versus", 30),
+	lint("mrbeam", 30),
+	lint("peers", 30),
+}
+
+// long has all other steps.
+var long = []step{
+	race("raft", 120, "./raft", ""),
+	race("raft-parts", 120, "./raft/...", "./raft"),
+	race("kvraft", 120, "./kvraft/...", ""),
+	race("shardctrler", 120, "./shardctrler/...", ""),
+	race("shardkv", 120, "./shardkv/...", ""),
+	race("mr", 120, "./mr/...", ""),
+	race("pow", 120, "./pow/...", ""),
+	race("kit", 120, "./labgob/... ./labrpc/...", ""),
+	race("agreement", 120, "./main/agreement/...", ""),
+	race("cli", 120, "./main/lab/internal/cli", ""),
+	race("lab", 120, "./main/lab/...", "./main/lab/internal/cli"),
+	race("commands", 120, "./main/...", "./main/agreement/... ./main/lab/..."),
+	command("race-today", 120, longTier+"make today TESTFLAGS=-race", "main/6.5840"),
+	// These tests can't run with the race detector.
+	command("tours", 120, longTier+"go test ./main/lab/internal/cli -run Tours",
+		"main/lab/internal/tour", "TOUR.md"),
+	command("floods", 15, longTier+"go test ./pow -run Floods", "pow"),
+	// The seeded runtime patches the source of Go, which differs between versions.
+	command("next-go", 60,
+		longTier+"GOTOOLCHAIN=go1.27.3 go test -vet=off ./main/lab/internal/seeded",
+		"main/lab/internal/seeded"),
+
+	mutants("raft", 60, "raft"),
+	mutants("raft/rsm", 60, "raft/rsm"),
+	mutants("kvraft", 60, "kvraft", "raft/rsm"),
+	mutants("shardctrler", 60, "shardctrler"),
+	mutants("shardkv", 60, "shardkv"),
+	mutants("mr", 60, "mr"),
+	mutants("pow", 60, "pow"),
+	mutants("generals", 60, "main/agreement/generals"),
+	mutants("paxos", 60, "main/agreement/paxos"),
+	mutants("pbft", 60, "main/agreement/pbft"),
+	mutants("stake", 60, "main/agreement/stake"),
+	mutants("streamlet", 60, "main/agreement/streamlet"),
+	mutants("zab", 60, "main/agreement/zab"),
+	mutants("kvsrv2024", 60, "main/6.5840/kvsrv"),
+	mutants("kvsrv", 60, "main/6.5840/kvsrv1"),
+	mutants("lock", 60, "main/6.5840/kvsrv1/lock"),
+	mutants("rsm", 60, "main/6.5840/kvraft1/rsm"),
+	mutants("kvraft1", 60, "main/6.5840/kvraft1"),
+	mutants("shardkv1", 60, "main/6.5840/shardkv1"),
+	mutants("./labrpc/labtest/twophase", 60, "labrpc/labtest"),
+	mutants("-foreign", 60, "raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest",
+		"shardkv/shardtest", "mr/mrtest", "pow/powtest", "main/lab/internal/instrument"),
+
+	command("stalls", 120, "make stalls", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
+		"labrpc/loop", "main/lab/internal/instrument"),
+	command("compat", 120, "make compat", "main/compat", "main/docs/upgrading.md", "deprecated.go"),
+	command("install", 120, "make check-install TESTFLAGS=-handouts", "main/lab/install",
+		"main/lab/internal/bundle", "main/lab/internal/handout", "main/lab/internal/home"),
+	module("browser", 120, "main/browser", "labrpc/labtest/view", "main/internal/play",
+		"main/lab/internal/frontpage", "main/lab/internal/playpage", "main/lab/internal/site"),
+	module("crash", 120, "main/crash", "labgob/wal", "raft/raftfiles"),
+	module("kv", 120, "main/kv", "labrpc/tcp", "main/internal/kvhost"),
+	module("versus", 120, "main/kv"),
+	command("torture", 60, "make torture", "main/kv", "main/pow", "main/internal/torture"),
+	module("foreign", 120, "main/foreign", "raft/rafttest"),
+	module("beam", 120, "main/mrbeam", "mr/apps"),
+	command("peers", 60, "cd main/peers && go test -race .", "main/peers"),
+	command("anywhere", 120, "make anywhere", "labgob", "labrpc"),
+}
+
+// A step is a command that must succeed.
+type step struct {
+	name    string
+	command string        // for sh, in the root of the clone
+	takes   time.Duration // on two cores; CI plans with it
+	inputs  []string      // the folders that it is most about, and names of files in any folder
+}
+
+// longTier begins the command of a step whose quick tier is in the gate.
+const longTier = tier.Variable + "=long "
+
+// inTier returns the step with another value for its [longTier].
+func (s step) inTier(name string) step {
+	s.command = strings.Replace(s.command, longTier, tier.Variable+"="+name+" ", 1)
+	return s
+}
+
+// covers reports whether a file is one of the step's inputs.
+func (s step) covers(file string) bool {
+	return slices.ContainsFunc(s.inputs, func(input string) bool {
+		return strings.HasPrefix(file+"/", input+"/") || path.Base(file) == input
+	})
+}
+
+func command(name string, seconds int, command string, inputs ...string) step {
+	return step{name, command, time.Duration(seconds) * time.Second, inputs}
+}
+
+// lint returns the step that lints a nested module, whose dependencies take long to compile.
+func lint(module string, seconds int) step {
+	return command("lint-"+path.Base(module), seconds, "make lint-modules MODULES=main/"+module,
+		"main/"+module)
+}
+
+// race returns the step that tests packages of the root module with the race detector.
+func race(name string, seconds int, packages, except string) step {
+	s := command("race-"+name, seconds, longTier+"make race PKG='"+packages+"'")
+	if except != "" {
+		s.command += " EXCEPT='" + except + "'"
+	}
+	for pattern := range strings.FieldsSeq(packages) {
+		s.inputs = append(s.inputs, path.Clean(strings.TrimSuffix(pattern, "...")))
+	}
+	return s
+}
+
+// mutants returns the step that runs a suite against its mutants.
+func mutants(suite string, seconds int, inputs ...string) step {
+	name := strings.Trim(strings.NewReplacer("./labrpc/labtest/", "", "/", "-").Replace(suite), "-")
+	return command("mutants-"+name, seconds, "go run ./main/lab mutants "+suite+" -quick", inputs...)
+}
+
+// module returns the step that tests a nested module, by its target in the Makefile.
+func module(target string, seconds int, inputs ...string) step {
+	return command(target, seconds, tier.Variable+"=full make "+target+" TESTFLAGS=-race", inputs...)
+}
