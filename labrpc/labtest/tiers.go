@@ -78,13 +78,16 @@ func (s *Suite) trials(t *testing.T, sc Scenario) (run, spare []trial) {
 }
 
 // divide puts the first n default seeds and the recorded seeds into the quick tier, and the rest
-// into the long one. Seed 1 and the recorded seeds run twice: so every scenario checks that one
-// seed has one history, and a recorded seed finds a bug that only this check shows.
+// into the long one. If any default seed runs twice, to check that one seed has one history, then so
+// does the first. So do the recorded seeds, since a bug may show only in that check.
 func (s *Suite) divide(all []trial, n int, recorded []int64) (quick, long []trial) {
+	anyTwice := slices.ContainsFunc(all, func(tr trial) bool { return tr.twice })
 	for i, tr := range all {
 		switch {
-		case i == 0 && n > 0, slices.Contains(recorded, tr.seed):
+		case slices.Contains(recorded, tr.seed):
 			quick = append(quick, trial{tr.seed, !s.MayDiffer})
+		case i == 0 && n > 0:
+			quick = append(quick, trial{tr.seed, anyTwice})
 		case i < n:
 			quick = append(quick, tr)
 		default:

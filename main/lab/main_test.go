@@ -25,7 +25,8 @@ func start(t *testing.T, args ...string) (cmd *exec.Cmd, out io.ReadCloser, tmp 
 	tmp = t.TempDir()
 	cmd = exec.Command(binary(t), args...)
 	cmd.Dir = "internal/cli/testdata/house"
-	cmd.Env = append(os.Environ(), "TMPDIR="+tmp)
+	cmd.Env = append(os.Environ(), "TMPDIR="+tmp,
+		"LAB_RUNTIME=stock") // the seeded one would be compiled first
 	out, err := cmd.StdoutPipe()
 	require.NoError(t, err)
 	require.NoError(t, cmd.Start())

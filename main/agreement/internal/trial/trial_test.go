@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/internal/contender"
 )
@@ -101,6 +102,7 @@ func TestGenerals(t *testing.T) {
 
 // The experiment finds the bounds of the literature, from above and from below.
 func TestLies(t *testing.T) {
+	tier.Long(t, "it runs each protocol with each number of liars")
 	for _, c := range contender.All {
 		t.Run(c.Name, func(t *testing.T) {
 			literature := c.Lies

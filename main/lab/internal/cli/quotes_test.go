@@ -21,6 +21,7 @@ func outputOf(t *testing.T, command string) string {
 }
 
 func TestManualQuotesFigure8(t *testing.T) {
+	tier.Long(t, "it builds a lab and its mutant, and shrinks a failure")
 	const page, command = "main/docs/failures.md", "lab mutants raft -v -run old-term"
 	out := outputOf(t, command)
 	doctest.Check(t, "README.md", command, out)

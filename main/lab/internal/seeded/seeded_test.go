@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/seeded"
 )
@@ -53,6 +54,7 @@ func (r results) add(t *testing.T, binary, env, args string) {
 }
 
 func TestOneResultPerSeed(t *testing.T) {
+	tier.Long(t, "it compiles much of the standard library once more")
 	binary, r := build(t, false), results{}
 	r.add(t, binary, "", "-lab.look=false 1 2 3 1")
 	r.add(t, binary, "GOGC=5 GOMAXPROCS=8", "-lab.look=false 3 2")

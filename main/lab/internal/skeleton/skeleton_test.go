@@ -15,6 +15,7 @@ import (
 
 // Every skeleton compiles with its test, and its README.md names tests that there are.
 func TestSkeletons(t *testing.T) {
+	tier.Long(t, "it runs go vet on twelve new modules")
 	kit, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
 	require.Equal(t, []string{"kvraft", "kvraft1", "kvsrv", "lock", "mr", "pow", "raft", "raft1",
@@ -26,9 +27,6 @@ func TestSkeletons(t *testing.T) {
 	}
 	for _, lab := range Labs() {
 		t.Run(lab, func(t *testing.T) {
-			if lab != "raft" {
-				tier.Long(t, "it compiles a module")
-			}
 			dir := filepath.Join(t.TempDir(), "mine")
 			require.NoError(t, Write(lab, dir, kit))
 			for _, args := range [][]string{{"mod", "tidy"}, {"vet", "."}} {

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"hash/crc32"
+	"runtime"
 	"strconv"
 	"testing"
 	"time"
@@ -43,6 +44,23 @@ func TestSpin(t *testing.T) { run(t, 1, Spin) }
 
 // TestRace has a data race between goroutines that take turns.
 func TestRace(t *testing.T) { run(t, 1, func() { order(func() { dice.Int() }) }) }
+
+// TestFreezeByYielding has goroutines that yield to each other for ever. They must not starve the watch.
+func TestFreezeByYielding(t *testing.T) {
+	o := sim.Run(t, sim.Config{Limit: time.Hour, Patience: 100 * time.Millisecond},
+		func(*sim.World) {
+			for range 3 {
+				go func() {
+					for {
+						runtime.Gosched()
+					}
+				}()
+			}
+		})
+	if o.Frozen == "" {
+		t.Fatal("the run has ended")
+	}
+}
 
 // TestAfterFreeze leaves a run behind that spins for ever.
 func TestAfterFreeze(t *testing.T) {
