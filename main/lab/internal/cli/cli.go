@@ -24,6 +24,7 @@ const usage = `lab runs the test suites of 6.824.
 
   lab list [suite]                    list the labs, or the scenarios of one with their papers
   lab run [suite[/scenario]] [flags]  run many seeds on all cores
+  lab run 2A                          run one part of a lab, as your year numbers it
   lab run raft -code ~/6.824/src      run them on your code for the course, as it is
   lab run … -shard I/N -result FILE   run a share of the seeds, as a task of a job array
   lab merge FILE|DIRECTORY …          merge the result files of all shares

@@ -59,7 +59,7 @@ func openYear(ctx context.Context, code string, year int, args []string, opt got
 // openCourse opens the labs that args name, or all that the repository has.
 func (h *house) openCourse(ctx context.Context, repo *course.Repo, args []string,
 	opt gotool.BuildOptions) ([]*opened, error) {
-	if len(args) > 0 {
+	if len(args) == 1 {
 		args = []string{course.Today(args[0])}
 	}
 	chosen, scenario, err := h.choose(ctx, args)

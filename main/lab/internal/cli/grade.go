@@ -52,6 +52,11 @@ func gradeCommand(ctx context.Context, args []string, out screen.Screen) error {
 	if err := o.choose(args); err != nil {
 		return fmt.Errorf("grade: %w", err)
 	}
+	if o.code != "" && o.terms.part != "" {
+		if repo, err := course.Open(o.code); err == nil {
+			o.terms.codeYear = repo.Year()
+		}
+	}
 	if err := o.terms.check(f); err != nil {
 		return err
 	}

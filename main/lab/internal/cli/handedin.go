@@ -23,6 +23,13 @@ func (s *subject) findHandedIn(why error) error {
 	if s.own || !archive && !errors.Is(why, course.ErrNoRepo) {
 		return fmt.Errorf("-code %s: %w", s.code, why)
 	}
+	if err := s.findPart(); err != nil {
+		return err
+	}
+	if s.part != nil && (len(s.args()) > 1 || s.year == 0 && len(s.part.meanings) > 1) {
+		return fmt.Errorf("-code %s: several labs have a part %s; name one: %s/%[2]s, say", s.code,
+			s.part.name, s.arg)
+	}
 	s.arg = course.Today(s.arg)
 	if lab, _, _ := strings.Cut(s.arg, "/"); !course.Has(lab) {
 		return fmt.Errorf("-code %s: %w; for an archive or loose files, name the lab: raft, say",

@@ -49,9 +49,12 @@ func openListed(ctx context.Context, what subject, out screen.Screen) (*house, [
 		if err := what.find(); err != nil {
 			return nil, nil, err
 		}
-		if what.isUsers() {
+		if what.arg == "mr" && what.part != nil {
+			return openListed(ctx, subject{arg: "mr"}, out)
+		}
+		if what.isUsers() || what.part != nil {
 			h, all, err := what.open(ctx, gotool.BuildOptions{}, out)
-			if err != nil && what.place.Root != "" {
+			if err != nil && what.isUsers() && what.place.Root != "" {
 				err = fmt.Errorf("%w\n-reference lists the scenarios without your code", err)
 			}
 			return h, all, err

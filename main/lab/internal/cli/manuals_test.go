@@ -71,7 +71,9 @@ func TestManuals(t *testing.T) {
 				strings.ContainsAny(args[1][:1], "-.") || slices.Contains(args, "-own") {
 				continue // flags, a directory, or a repository's own test
 			}
-			named, scenario, err := h.catalog.Match(t.Context(), args[1])
+			what := subject{arg: args[1]}
+			require.NoError(t, what.findPart(), "%s: lab %s", path, line)
+			named, scenario, err := h.catalog.Match(t.Context(), what.arg)
 			require.NoError(t, err, "%s: lab %s", path, line)
 			require.True(t, scenario == "" || slices.ContainsFunc(named[0].TestFunctions(),
 				func(test string) bool {

@@ -113,7 +113,8 @@ func (h *house) open(ctx context.Context, args []string, opt gotool.BuildOptions
 	return keep(all, scenario, args)
 }
 
-// choose returns the suites that args name, or all labs, and the scenario that they name.
+// choose returns the suites that args name, or all labs, and the scenario that they name. Several
+// args are names of labs.
 func (h *house) choose(ctx context.Context, args []string) (chosen []suites.Suite, scenario string,
 	err error) {
 	if len(args) == 0 || args[0] == foreign {
@@ -129,8 +130,13 @@ func (h *house) choose(ctx context.Context, args []string) (chosen []suites.Suit
 			return nil, "", errors.New("mutants: there are none of other implementations")
 		}
 	default:
-		if chosen, scenario, err = h.catalog.Match(ctx, args[0]); err != nil {
-			return nil, "", err
+		chosen = nil
+		for _, arg := range args {
+			var named []suites.Suite
+			if named, scenario, err = h.catalog.Match(ctx, arg); err != nil {
+				return nil, "", err
+			}
+			chosen = append(chosen, named...)
 		}
 	}
 	if len(chosen) == 0 {

@@ -53,6 +53,12 @@ func ownPackages(repo *course.Repo, args []string) (packages []string, test stri
 	if len(args) == 0 {
 		return packages, "", nil
 	}
+	if len(args) > 1 { // the packages of a part
+		other := func(name string) bool { return !slices.Contains(args, name) }
+		if named := slices.DeleteFunc(slices.Clone(packages), other); len(named) > 0 {
+			return named, "", nil
+		}
+	}
 	arg := strings.Trim(args[0], "/")
 	if slices.Contains(packages, arg) {
 		return []string{arg}, "", nil

@@ -26,6 +26,7 @@ type subject struct {
 	cwd   string
 	place here.Place
 	repo  *course.Repo // nil unless it is code for the course
+	part  *part        // nil unless the argument names one; see part.go
 
 	handedIn bool // the code is an archive, loose files or a module; see handedin.go
 }
@@ -46,7 +47,12 @@ func (s *subject) find() (err error) {
 			s.code = s.place.Root
 		}
 	}
-	if s.year != 0 && (s.code == "" || s.own) {
+	if s.code == "" {
+		if err := cmp.Or(course.CheckYear(s.year), s.findPart()); err != nil {
+			return err
+		}
+	}
+	if s.year != 0 && (s.code == "" && s.part == nil || s.own) {
 		return errors.New("-year needs a repository of the course, and does not go with -own")
 	}
 	if s.code == "" {
@@ -66,17 +72,26 @@ func (s *subject) find() (err error) {
 		return fmt.Errorf("the suites test %s, not %s: swap their names, or use lab grade %s",
 			twin, named, shell.Path(named))
 	}
+	if err := s.repo.SetYear(s.year); err != nil {
+		return err
+	}
+	if err := s.findPart(); err != nil || s.part != nil {
+		return err
+	}
 	if s.arg != "" || s.place.Kind == here.Course { // -code alone means all labs
 		s.arg = s.repo.Meant(s.cwd, s.arg, s.own)
 	}
-	return s.repo.SetYear(s.year)
+	return nil
 }
 
 // isUsers reports whether the subject is a user's code, or may be.
 func (s *subject) isUsers() bool { return s.code != "" || s.place.Kind == here.Module }
 
 func (s *subject) args() []string {
-	if s.arg == "" {
+	switch {
+	case s.part != nil && s.part.meanings != nil:
+		return s.partArgs()
+	case s.arg == "":
 		return nil
 	}
 	return []string{s.arg}
@@ -85,6 +100,9 @@ func (s *subject) args() []string {
 // announce says whose code is tested.
 func (s *subject) announce(out screen.Screen) {
 	what := cmp.Or(s.arg, "all labs")
+	if s.part != nil {
+		what = s.part.String()
+	}
 	switch {
 	case s.quiet:
 	case s.handedIn:
@@ -94,6 +112,8 @@ func (s *subject) announce(out screen.Screen) {
 			s.repo.Year(), what)
 	case s.place.Kind == here.Module:
 		fmt.Fprintf(out, "testing your code in %s: %s\n", s.place.Root, what)
+	case suites.IsPackage(s.arg) && s.part != nil:
+		fmt.Fprintf(out, "testing the code in %s: %s\n", s.arg, what)
 	case suites.IsPackage(s.arg):
 		fmt.Fprintf(out, "testing the code in %s\n", s.arg)
 	default:
@@ -103,6 +123,20 @@ func (s *subject) announce(out screen.Screen) {
 
 // open announces the subject and builds it.
 func (s *subject) open(ctx context.Context, opt gotool.BuildOptions,
+	out screen.Screen) (*house, []*opened, error) {
+	h, all, err := s.openLabs(ctx, opt, out)
+	if err != nil {
+		return nil, nil, err
+	}
+	if all, err = s.keepPart(all); err != nil {
+		h.close()
+		return nil, nil, err
+	}
+	return h, all, nil
+}
+
+// openLabs is [subject.open], but keeps the scenarios of other parts.
+func (s *subject) openLabs(ctx context.Context, opt gotool.BuildOptions,
 	out screen.Screen) (*house, []*opened, error) {
 	if s.repo != nil {
 		s.announce(out)
@@ -178,6 +212,11 @@ func (s *subject) build(ctx context.Context, h *house, opt gotool.BuildOptions) 
 func (s *subject) choose(ctx context.Context, h *house) ([]suites.Suite, string, error) {
 	if s.place.Kind != here.Module || suites.IsPackage(s.arg) {
 		return h.choose(ctx, s.args())
+	}
+	if s.part != nil {
+		if chosen, err := s.partOfUser(ctx, h); err != nil || chosen != nil {
+			return chosen, "", err
+		}
 	}
 	chosen, scenario, err := h.catalog.OfUser(ctx, s.place.Root, s.cwd, s.arg)
 	if err != nil {

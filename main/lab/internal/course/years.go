@@ -155,6 +155,25 @@ func startsReaderFirst(config []*ast.File) bool {
 // decoration is what surrounds the name of a test: the prefix, and the part, which years renumber.
 var decoration = regexp.MustCompile(`^Test|_?\d[A-D]$`)
 
+// PartOf returns the part that a test of the course is named for, "" if there is none.
+func PartOf(test string) string { return partSuffix.FindString(test) }
+
+var partSuffix = regexp.MustCompile(`\d[A-D]$`)
+
+// Renumbered is the year in which a new lab 2 moved Raft and the later labs up by one.
+const Renumbered = 2024
+
+// Had reports whether the course of a year had a lab.
+func Had(year int, lab string) bool {
+	switch lab {
+	case "kvsrv":
+		return year >= Renumbered
+	case "kvraft", "shardctrler", "shardkv":
+		return year < 2025
+	}
+	return Has(lab) && (year >= 2025 || !Newer(lab))
+}
+
 // Asks reports whether a test that the course had in some year was one of the repository's year.
 func (r *Repo) Asks(lab, test string) bool {
 	name := decoration.ReplaceAllString(test, "")

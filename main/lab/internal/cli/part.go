@@ -1,0 +1,215 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/testbin"
+)
+
+// A part is an argument such as 2A or raft/2A: the tests that lab grade gives points for together.
+type part struct {
+	scheme   grade.Scheme
+	name     string          // as it was typed
+	year     int             // whose names apply; 0 if that is not known
+	meanings [][]grade.Named // the first applies; nil for a package that is not built yet
+}
+
+// resolve finds the meanings of the part in a lab, or in any for "".
+func (p *part) resolve(lab string) error {
+	if p.meanings = p.scheme.Meanings(p.name, lab, p.year); len(p.meanings) > 0 {
+		return nil
+	}
+	known := describeParts(p.scheme.Names(lab, p.year))
+	switch {
+	case known == "":
+		return fmt.Errorf("unknown part %q: %s has no parts", p.name, lab)
+	case p.year != 0:
+		return fmt.Errorf("unknown part %q; known in the course of %d: %s", p.name, p.year, known)
+	}
+	return fmt.Errorf("unknown part %q; known: %s", p.name, known)
+}
+
+// describeParts lists parts by lab: "raft 2A 2B, kvraft 3A".
+func describeParts(all []grade.Named) string {
+	var labs []string
+	for i, n := range all {
+		if i == 0 || n.Lab != all[i-1].Lab {
+			labs = append(labs, n.Lab)
+		}
+		labs[len(labs)-1] += " " + n.As
+	}
+	slices.SortStableFunc(labs, func(a, b string) int {
+		return cmp.Compare(strings.Fields(a)[1], strings.Fields(b)[1])
+	})
+	return strings.Join(labs, ", ")
+}
+
+// has reports whether a test of a lab belongs to the part. If it is one of the repository's own
+// and is named for a part, that decides.
+func (p *part) has(lab, test string, own bool) bool {
+	return slices.ContainsFunc(p.meanings[0], func(n grade.Named) bool {
+		if named := course.PartOf(test); own && named != "" && grade.Numbered(n.As) {
+			return named == n.As || n.Lab == lab && named == n.Part
+		}
+		belongs, _ := p.scheme.Of(lab, test)
+		return n.Lab == lab && belongs.Name == n.Part
+	})
+}
+
+// String returns the labs and the part: "raft, part 2A".
+func (p *part) String() string {
+	if p.meanings == nil {
+		return "part " + strings.ToUpper(p.name)
+	}
+	var labs []string
+	for _, n := range p.meanings[0] {
+		labs = append(labs, n.Lab)
+	}
+	name := p.meanings[0][0].As
+	if !strings.EqualFold(name, p.name) {
+		name += fmt.Sprintf(" (%s in other years)", strings.ToUpper(p.name))
+	}
+	return strings.Join(labs, " and ") + ", part " + name
+}
+
+// findPart takes a part off the end of the argument, if there is one, and leaves its first lab.
+func (s *subject) findPart() (err error) {
+	where, name := path.Split(filepath.ToSlash(s.arg))
+	if _, err := os.Stat(s.arg); err == nil && suites.IsPackage(s.arg) {
+		return nil
+	}
+	p := &part{name: name, year: s.year}
+	if p.scheme, err = grade.Parse(grade.Default); err != nil {
+		return err
+	}
+	if where = strings.TrimSuffix(where, "/"); where == "*" {
+		where = ""
+	}
+	lab := course.Today(where)
+	if s.repo != nil {
+		if p.year = s.repo.Year(); where != "" {
+			lab = course.Today(s.repo.Meant(s.cwd, where, false))
+		}
+	} else if lab == "raft1" {
+		lab = "raft"
+	}
+	lab = strings.TrimSuffix(lab, "2024")
+	// Words must match exactly: pow has a part payments and a scenario Payments.
+	if !grade.Numbered(name) && !slices.ContainsFunc(p.scheme[lab],
+		func(known grade.Part) bool { return known.Name == name }) {
+		return nil
+	}
+	if s.part = p; s.repo == nil && suites.IsPackage(where) {
+		s.arg = where
+		return nil
+	}
+	if err := p.resolve(lab); err != nil {
+		return err
+	}
+	if s.own && lab == "" {
+		s.widenPart()
+	}
+	s.arg = s.partArgs()[0]
+	return nil
+}
+
+// widenPart adds the labs in which the repository's own tests are named for the part: in 2024, 5A
+// also has tests of shardkv.
+func (s *subject) widenPart() {
+	meaning := &s.part.meanings[0]
+	as := (*meaning)[0].As
+	for _, n := range s.part.scheme.Names("", s.part.year) {
+		if !slices.ContainsFunc(*meaning, func(m grade.Named) bool { return m.Lab == n.Lab }) &&
+			slices.ContainsFunc(s.repo.OwnTests(s.ownPackage(n.Lab)),
+				func(test string) bool { return course.PartOf(test) == as }) {
+			*meaning = append(*meaning, grade.Named{Lab: n.Lab, As: as})
+		}
+	}
+}
+
+// ownPackage returns the name that -own has for a lab's package.
+func (s *subject) ownPackage(lab string) string {
+	rel, err := filepath.Rel(s.repo.String(), s.repo.Dir(lab))
+	if err != nil {
+		return lab
+	}
+	return filepath.ToSlash(rel)
+}
+
+// partArgs returns the arguments that open the labs of the part.
+func (s *subject) partArgs() (args []string) {
+	for _, n := range s.part.meanings[0] {
+		if s.own {
+			n.Lab = s.ownPackage(n.Lab)
+		}
+		args = append(args, n.Lab)
+	}
+	return args
+}
+
+// partOfUser returns the packages of the user's module that run the part, and drops the meanings
+// that the module has no code for. Packages in and below the current directory come first.
+func (s *subject) partOfUser(ctx context.Context, h *house) (chosen []suites.Suite, err error) {
+	var best []grade.Named
+	for _, meaning := range s.part.meanings {
+		var has []grade.Named
+		var found []suites.Suite
+		for _, n := range meaning {
+			of, _, err := h.catalog.OfUser(ctx, s.place.Root, s.cwd, n.Lab)
+			if err != nil {
+				return nil, err
+			}
+			if len(of) > 0 {
+				has, found = append(has, n), append(found, of...)
+			}
+		}
+		if len(found) > 0 && (chosen == nil || !isNear(chosen) && isNear(found)) {
+			best, chosen = has, found
+		}
+	}
+	if best != nil {
+		s.part.meanings = [][]grade.Named{best}
+	}
+	return chosen, nil
+}
+
+func isNear(packages []suites.Suite) bool { return filepath.IsLocal(packages[0].Name) }
+
+// keepPart returns the suites with only the scenarios of the part, if the subject is one.
+func (s *subject) keepPart(all []*opened) (kept []*opened, err error) {
+	p := s.part
+	if p == nil {
+		return all, nil
+	}
+	for _, o := range all {
+		lab := o.scenarios[0].Suite
+		if s.own {
+			lab = s.repo.LabAt(filepath.Join(s.repo.String(), o.Name))
+		}
+		if lab = strings.TrimSuffix(lab, "2024"); p.meanings == nil {
+			if err := p.resolve(lab); err != nil {
+				return nil, err
+			}
+		}
+		o.scenarios = slices.DeleteFunc(o.scenarios, func(sc testbin.Scenario) bool {
+			return !p.has(lab, sc.Name, s.own)
+		})
+		if len(o.scenarios) > 0 {
+			kept = append(kept, o)
+		}
+	}
+	if kept == nil {
+		return nil, fmt.Errorf("no test belongs to %s", p)
+	}
+	return kept, nil
+}
