@@ -157,7 +157,9 @@ func (m *Machine) start() {
 	if m.w.learners {
 		m.apart()
 	}
+	m.w.booting.Store(p, m.w.Now())
 	stop := p.boot()
+	m.w.booting.Delete(p)
 	if stop == nil {
 		stop = func() {}
 	}

@@ -43,6 +43,7 @@ func (w *World) Violate(check, paper, format string, args ...any) {
 	if w.overlooks(check, text) {
 		return
 	}
+	text += w.stuckBoots()
 	last, under := w.rec.last(), w.faults.List()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -57,6 +58,17 @@ func (w *World) Violate(check, paper, format string, args ...any) {
 	}
 	w.ended = true
 	close(w.done)
+}
+
+// stuckBoots says where the processes are that have been booting for long, a line each.
+func (w *World) stuckBoots() string {
+	const long = 10 * time.Second
+	for p, began := range w.booting.Range {
+		if p.(*Process).Alive() && w.Now()-began.(time.Duration) >= long {
+			return w.bubble.Starting("sim.(*Machine).start")
+		}
+	}
+	return ""
 }
 
 // Failed reports whether there is a violation.

@@ -95,6 +95,8 @@ type World struct {
 	histories []*History
 	endedAt   time.Duration
 
+	booting sync.Map // for each *Process whose boot function runs, when that began
+
 	alarm alarm // the latest; only the engine writes it, with mu held
 }
 

@@ -19,12 +19,15 @@ import (
 // Bubble is a bubble that has not run yet.
 type Bubble struct {
 	Label    string        // put on all goroutines, so that the traceback of a crash names the run
-	Patience time.Duration // without a Step before the bubble counts as frozen; see watch
+	Patience time.Duration // without progress before the bubble counts as frozen; see watch
 	MayLeak  bool          // don't report goroutines that are left at the end
 
 	id    atomic.Value // the bubble's name in a traceback; none until it runs
 	steps atomic.Int64
 	held  atomic.Bool // see Hold
+
+	began   int64        // by the bubble's clock, in nanoseconds
+	virtual atomic.Int64 // from then to the last step
 }
 
 // Outcome says what was wrong with a bubble. At most one field is set.
@@ -34,7 +37,10 @@ type Outcome struct {
 }
 
 // Step notes progress: what runs in the bubble calls it from time to time.
-func (b *Bubble) Step() { b.steps.Add(1) }
+func (b *Bubble) Step() {
+	b.virtual.Store(time.Now().UnixNano() - b.began)
+	b.steps.Add(1)
+}
 
 // Hold calls f, which may wait for something outside of the bubble. That is no freeze.
 func (b *Bubble) Hold(f func()) {
@@ -56,6 +62,7 @@ func (b *Bubble) Run(t *testing.T, f func()) Outcome {
 			if p := recover(); p != nil && !b.MayLeak {
 				out.Leaked = b.leftBehind()
 			}
+			endedTime.Add(b.virtual.Load())
 			running.Delete(b)
 			ended <- out
 		}()
@@ -63,6 +70,7 @@ func (b *Bubble) Run(t *testing.T, f func()) Outcome {
 			pprof.WithLabels(context.Background(), pprof.Labels("lab", b.Label)))
 		synctest.Test(t, func(*testing.T) {
 			b.id.Store(currentBubble())
+			b.began = time.Now().UnixNano()
 			f()
 		})
 	}()
@@ -102,11 +110,21 @@ func (b *Bubble) leftBehind() string {
 
 // Actors says where in the code under test each actor is, a line each.
 func (b *Bubble) Actors() string {
+	return b.places("is in", func(g goroutine) bool { return g.actor != "" })
+}
+
+// Starting is like Actors, for the goroutines within a function that starts processes.
+func (b *Bubble) Starting(function string) string {
+	return b.places("is still starting, in",
+		func(g goroutine) bool { return strings.Contains(g.stack, function+"(") })
+}
+
+func (b *Bubble) places(verb string, chosen func(goroutine) bool) string {
 	all, _ := goroutines()
 	var lines []string
 	for _, g := range b.members(all) {
-		if f, ok := g.caller(); ok && g.actor != "" {
-			lines = append(lines, fmt.Sprintf("\n%q is in %s", g.actor, f.place()))
+		if f, ok := g.caller(); ok && chosen(g) {
+			lines = append(lines, fmt.Sprintf("\n%s %s %s", g.whose(), verb, f.place()))
 		}
 	}
 	slices.Sort(lines)

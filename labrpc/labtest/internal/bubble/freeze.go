@@ -22,7 +22,8 @@ import (
 // for a freeze.
 //
 // Other causes, such as a spinning loop, can't be proven. They count as frozen after Patience of
-// processor time that the bubble can have had, so a step may take longer on a busy machine.
+// processor time that the bubble can have had, so a step may take longer on a busy machine. Steps
+// renew the patience, unless virtual time only creeps: see pace.go.
 
 // running holds all bubbles of the process that run.
 var running sync.Map
@@ -38,49 +39,104 @@ const (
 // watch waits until the bubble has ended or is frozen.
 func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 	every := min(lookEvery, b.Patience/100)
-	pause := every
-	tick := time.NewTicker(pause)
+	tick := time.NewTicker(every)
 	defer tick.Stop()
-	seen, ticks := int64(-1), 0
-	still := time.Duration(0) // counted in ticks, so that a stopped process loses no patience
-	var s suspicion
-	for used := cpuTime(); ; {
+	seen := int64(-1)
+	var h halt
+	for used, at := cpuTime(), time.Now(); ; used, at = cpuTime(), time.Now() {
 		select {
 		case out := <-ended:
 			return out
 		case <-tick.C:
 		}
-		last := used
-		used = cpuTime()
-		if p := b.steps.Load(); p != seen || b.held.Load() {
-			seen, ticks, still, s = p, 0, 0, suspicion{}
+		// A loop may keep the watch from its ticks, so more than one may have passed.
+		had, passed, before := cpuTime()-used, time.Since(at), seen
+		seen = b.steps.Load()
+		now, stepped := read(), seen != before
+		if before < 0 || b.held.Load() || stepped && !now.since(h.from).creeps() {
+			h = halt{from: now}
 			continue
 		}
-		if ticks++; ticks < 2 {
+		if stepped {
+			h.still, h.suspicion, h.worlds = 0, suspicion{}, max(h.worlds, 1)
+		}
+		if h.ticks++; h.ticks < 2 {
 			continue
 		}
-		steps := stepsOfAll() // first: a world that is only in the traceback has just begun
-		all, complete := goroutines()
-		if complete && s.look(b, all, steps) {
-			return Outcome{Frozen: explainFreeze(b.members(all))}
+		spent := every
+		if h.pause -= passed; h.pause <= 0 && h.look(b, stepped) {
+			return Outcome{Frozen: explainFreeze(h.members)}
 		}
-		if worlds := atWork(all); len(worlds) > 0 || !complete { // it may lack who is at work
-			still += min(pause, (used-last)/time.Duration(max(len(worlds), 1)))
-		} else {
-			still += pause
+		if h.worlds > 0 {
+			spent = min(passed, had/time.Duration(h.worlds))
 		}
-		if still >= b.Patience {
-			return Outcome{Frozen: fmt.Sprintf("virtual time has stood still for more than %v. "+
-				"It moves only when every goroutine waits on a channel, a "+
-				"condition or a timer. %s",
-				b.Patience, explainFreeze(b.members(all)))}
+		if h.spent += spent; !stepped {
+			h.still += spent
 		}
-		// Looks stop the whole process, so they take at most a tenth of its time. That is
-		// processor time: on a busy machine they take long, but cost no more. Enough of them for
-		// a proof fit into any patience.
-		pause = min(max(every, 10*(cpuTime()-used)), b.Patience/(2*looksAlike))
-		tick.Reset(pause)
+		if why := h.tooLong(b.Patience, now); why != "" {
+			return Outcome{Frozen: why + h.explain()}
+		}
 	}
+}
+
+// A halt is a period in which virtual time stands still or creeps.
+type halt struct {
+	from  reading
+	ticks int
+	// in processor time or, while nothing runs, in ticks: a stopped process loses no patience
+	spent time.Duration
+	still time.Duration // the part of spent since the last step
+
+	pause     time.Duration // until the next look
+	members   []goroutine   // of the bubble, at the last look
+	worlds    int           // that were at work then
+	suspicion suspicion
+	profile   profile
+}
+
+// look looks at the goroutines, and reports whether b is certainly frozen.
+func (h *halt) look(b *Bubble, stepped bool) bool {
+	began := cpuTime()
+	steps := stepsOfAll() // first: a world that is only in the traceback has just begun
+	all, complete := goroutines()
+	h.members, h.worlds = b.members(all), len(atWork(all))
+	if !complete || stepped { // the traceback may lack who is at work
+		h.worlds = max(h.worlds, 1)
+	}
+	h.profile.look(h.members)
+	// Looks stop the whole process, so they take at most a tenth of its time. That is processor
+	// time: on a busy machine they take long, but cost no more. Enough of them for a proof fit
+	// into any patience.
+	frozen := complete && h.suspicion.look(b, all, steps)
+	if h.pause = 10 * (cpuTime() - began); h.suspicion.picture != "" {
+		h.pause = min(h.pause, b.Patience/(2*looksAlike))
+	}
+	return frozen
+}
+
+// tooLong returns a sentence if the halt has used up the patience, and otherwise "".
+func (h *halt) tooLong(patience time.Duration, now reading) string {
+	change := now.since(h.from)
+	switch {
+	case h.still >= patience:
+		return fmt.Sprintf("virtual time has stood still for more than %v. ", patience)
+	case h.spent >= patience && change.wakeUps >= int64(patience/slowestWakeUp):
+		return fmt.Sprintf("virtual time has moved by only %v in more than %v of processor time. ",
+			max(change.virtual, 0), patience)
+	case h.spent >= patience/growthHaste && change.memory > maxGrowth*int64(max(h.worlds, 1)):
+		return fmt.Sprintf("virtual time has hardly moved while memory grew by %d MB. ",
+			change.memory>>20)
+	}
+	return ""
+}
+
+// explain names the loop that has caused the halt, or else the goroutines that stop the clock.
+func (h *halt) explain() string {
+	if loop := h.profile.explain(); loop != "" {
+		return loop
+	}
+	return "It moves only when every goroutine waits on a channel, a condition or a timer. " +
+		explainFreeze(h.members)
 }
 
 // atWork returns the bubbles that compete for the processors. A bubble that waits for another one

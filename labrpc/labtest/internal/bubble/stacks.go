@@ -27,7 +27,7 @@ var maxTraceback = 1 << 26
 // goroutines returns all goroutines of the process, the caller first. With tens of thousands the
 // list may be incomplete. The process stops while the runtime writes the traceback.
 func goroutines() (all []goroutine, complete bool) {
-	buf := make([]byte, min(1<<20, maxTraceback))
+	buf := make([]byte, min(max(1<<20, runtime.NumGoroutine()<<11), maxTraceback))
 	for {
 		n := runtime.Stack(buf, true)
 		if complete = n < len(buf); complete || len(buf) >= maxTraceback {
@@ -122,9 +122,13 @@ func (f *frame) ours() bool {
 		return !strings.Contains(f.at, "_test.go:")
 	}
 	top := f.function[:strings.IndexAny(f.function+".", "./")]
-	std := []string{"context", "internal", "reflect", "runtime", "sync", "testing", "time"}
-	return slices.Contains(std, top)
+	return slices.Contains(standard, top)
 }
+
+// standard has the top-level packages of the standard library that code under test often calls.
+var standard = strings.Fields(`bufio bytes container context crypto encoding errors fmt hash
+	internal io log maps math os reflect runtime slices sort strconv strings sync syscall testing
+	time unicode`)
 
 // Panicked returns the calls of the code under test in a traceback that was taken after a panic.
 // It leaves out those that caught the panic, and those by which the harness called the code.

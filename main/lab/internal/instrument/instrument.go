@@ -94,6 +94,7 @@ func (f *file) instrument() {
 	if isTester(f.path) {
 		return
 	}
+	f.emptyLoops()
 	for _, decl := range f.Decls {
 		if fn, ok := decl.(*ast.FuncDecl); ok && fn.Body != nil && !exempt(fn) {
 			for _, body := range mergedBodies(fn) { // a mutant has the same keys in any binary

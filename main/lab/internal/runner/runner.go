@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/testbin"
 )
 
@@ -160,18 +161,26 @@ func (r *run) wake() {
 	}
 }
 
+var errFrozen = errors.New("a run of the process is frozen")
+
 // batch runs one batch and puts back what its process did not finish.
 func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Duration) error {
 	job := w.tally.Job
 	part := Part{From: s.first, Sums: newSums()}
 	lane := r.opt.Clock.start(job, s.first)
 	defer lane.stop()
+	// A frozen run can't be ended. It may spin and allocate beside all later ones of its process.
+	batchCtx, abandon := context.WithCancelCause(batchCtx)
+	defer abandon(nil)
 	out, err := job.Binary.Run(batchCtx,
 		testbin.Batch{Tests: []string{job.Scenario.Test}, First: s.first, Seeds: s.n, CPU: cpu},
 		func(res testbin.Result) {
 			lane.next()
 			part.add(job, res)
 			r.update(w, func(t *Tally) { t.add(job, res) })
+			if res.Class == contract.Freeze {
+				abandon(errFrozen)
+			}
 		})
 	r.mu.Lock()
 	w.tally.Wall += out.Wall
@@ -183,6 +192,11 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	switch {
 	case stopped && ctx.Err() == nil:
 		return r.record(w, part) // we stopped it
+	case context.Cause(batchCtx) == errFrozen && ctx.Err() == nil:
+		r.mu.Lock()
+		w.putBack(span{s.first + int64(out.Reported), s.n - out.Reported})
+		r.mu.Unlock()
+		return r.record(w, part)
 	case errors.Is(err, testbin.ErrCPULimit),
 		errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil:
 		f := Failure{Seed: s.first + int64(out.Reported), Class: Late, Check: "time limit",

@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 )
 
 // Binary is a built test binary.
@@ -63,9 +62,6 @@ type StartError struct{ error }
 
 func (e StartError) Unwrap() error { return e.error }
 
-// listLimit is the time that a binary may take to list its scenarios.
-const listLimit = 2 * time.Minute
-
 // List returns the scenarios that the named tests run; no names means all tests.
 func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 	pattern := "."
@@ -76,20 +72,16 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 		}
 		pattern = "^(" + strings.Join(quoted, "|") + ")$"
 	}
-	limited, cancel := context.WithTimeout(ctx, listLimit)
-	defer cancel()
-	cmd := b.command(limited, "-test.run", pattern, "-lab.list")
-	cmd.WaitDelay = stopTimeout
+	cmd := b.command(ctx, "-test.run", pattern, "-lab.list")
 	var stdout beginning
 	var all output
-	cmd.Stdout, cmd.Stderr = &stdout, &all
-	runErr := cmd.Run()
+	cmd.Stdout = &stdout
+	runErr := b.runBrief(cmd, &all)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	if limited.Err() != nil {
-		return nil, StartError{fmt.Errorf(
-			"%s does not list its tests within %v: does an init not end?", b.Package, listLimit)}
+	if errors.Is(runErr, errStuck) {
+		return nil, StartError{fmt.Errorf("%s %w", b.Package, runErr)}
 	}
 	if strings.Contains(all.String(), "flag provided but not defined: -lab.list") {
 		return nil, fmt.Errorf("%s is not built on 6.824/labrpc/labtest, so it has no scenarios",

@@ -15,3 +15,9 @@ func detach(*exec.Cmd) {}
 func stop(p *os.Process) error { return p.Kill() }
 
 func kill(p *os.Process) error { return p.Kill() }
+
+func quit(pid int) {
+	if p, err := os.FindProcess(pid); err == nil {
+		_ = p.Kill() // it may have ended
+	}
+}

@@ -27,6 +27,9 @@ func detach(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: tru
 // stop asks the process and its children to exit.
 func stop(p *os.Process) error { return signalGroup(p, syscall.SIGTERM) }
 
+// quit makes a Go program print its goroutines and exit.
+func quit(pid int) { _ = syscall.Kill(pid, syscall.SIGQUIT) } // it may have ended
+
 // kill ends the process and its children at once.
 func kill(p *os.Process) error { return signalGroup(p, syscall.SIGKILL) }
 

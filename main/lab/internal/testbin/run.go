@@ -82,6 +82,7 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	go func() { exited <- cmd.Wait() }()
 
 	o, spent := Outcome{}, false
+	late := time.After(b.patience())
 	lines := tail{r: file}
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -89,6 +90,15 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 		select {
 		case o.Exit = <-exited:
 			running = false
+		case <-late:
+			if o.Reported > 0 {
+				break
+			}
+			if r, stuck := b.stuckAtStart(ctx, batch); stuck {
+				kill(cmd.Process)
+				each(r)
+				o.Reported++
+			}
 		case <-ticker.C:
 			if batch.CPU > 0 {
 				o.CPU = max(o.CPU, CPUTime(cmd.Process.Pid))

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"runtime"
 	"slices"
 	"testing"
 	"time"
@@ -26,6 +27,7 @@ type Plan struct {
 	Class     contract.Class     // … and its class
 	Crash     map[string][]int64 // the seeds in which the process dies before it says anything
 	Hang      map[string][]int64 // the seeds that do not end
+	Spin      bool               // it never gets as far as reading its flags
 	Mute      bool               // no results at all
 	Exit      int                // the process ends with this status instead of 0
 	// per test: how often "election" has to happen overall; it happens once per seed
@@ -82,6 +84,9 @@ func Main(m *testing.M) {
 }
 
 func (p Plan) act() int {
+	for p.Spin {
+		runtime.Gosched()
+	}
 	flags := flag.NewFlagSet("fake", flag.ContinueOnError)
 	run := flags.String("test.run", "", "")
 	seed := flags.Int64("lab.seed", 1, "")

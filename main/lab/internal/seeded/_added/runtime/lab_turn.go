@@ -44,8 +44,16 @@ func (t *labTurns) pass() {
 	if gp := t.holder.ptr(); gp != nil {
 		t.clock = gp.lab.due
 		t.merge(gp.lab.left.ptr(), gp.lab.right.ptr())
-		// In the same time slice, or a busy goroutine outside would get one every few turns.
-		runqput(getg().m.p.ptr(), gp, true)
+		if !labSliceOver.Load() {
+			// In the same time slice, or a busy goroutine outside would get one every few turns.
+			runqput(getg().m.p.ptr(), gp, true)
+			return
+		}
+		// As after a preemption, which goroutines that yield to each other would always escape.
+		labSliceOver.Store(false)
+		lock(&sched.lock)
+		globrunqput(gp)
+		unlock(&sched.lock)
 	}
 }
 
@@ -138,6 +146,7 @@ func labYield(gp *g, preempted bool) bool {
 		t.spun = true
 	}
 	t.add(gp, labSpread) // after all that are ready now
+	labSliceOver.Store(over)
 	t.pass()
 	return true
 }

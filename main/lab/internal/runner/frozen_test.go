@@ -1,0 +1,27 @@
+package runner_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin/fakebin"
+)
+
+func TestSeedsAfterFreezeGetNewProcess(t *testing.T) {
+	starts := filepath.Join(t.TempDir(), "starts")
+	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Starts: starts, Class: contract.Freeze,
+		Fail: map[string][]int64{"TestCalm": {1}}, Took: 150 * time.Millisecond})
+	tallies, err := runner.Run(t.Context(), jobs(b, 8)[:1], runner.Options{OneProcess: true})
+	require.NoError(t, err)
+	require.Equal(t, [2]int{8, 1}, [2]int{tallies[0].Done, tallies[0].Failed})
+	text, err := os.ReadFile(starts)
+	require.NoError(t, err)
+	require.Equal(t, 2, strings.Count(string(text), "\n"), "processes")
+}
