@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/words"
@@ -51,11 +50,6 @@ func gradeCommand(ctx context.Context, args []string, out screen.Screen) error {
 	}
 	if err := o.choose(args); err != nil {
 		return fmt.Errorf("grade: %w", err)
-	}
-	if o.code != "" && o.terms.part != "" {
-		if repo, err := course.Open(o.code); err == nil {
-			o.terms.codeYear = repo.Year()
-		}
 	}
 	if err := o.terms.check(f); err != nil {
 		return err
@@ -128,7 +122,7 @@ func (o *gradeOptions) chooseHere() error {
 		return errors.New(which)
 	}
 	if o.code = what.place.Root; o.terms.Lab == "" && o.terms.part == "" {
-		o.terms.Lab = strings.TrimSuffix(what.arg, "2024")
+		o.terms.Lab = gradedAs(what.arg)
 	}
 	return nil
 }

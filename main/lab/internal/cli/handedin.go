@@ -46,7 +46,7 @@ func (s *subject) buildHandedIn(ctx context.Context, h *house, race bool) ([]*op
 	lab, scenario, _ := strings.Cut(s.arg, "/")
 	g := &grader.Grader{Terms: grader.Terms{Year: s.year, Race: race}}
 	h.host(g)
-	built, paths, err := g.Open(ctx, s.code, strings.TrimSuffix(lab, "2024"))
+	built, paths, err := g.Open(ctx, s.code, gradedAs(lab))
 	if err != nil {
 		return nil, fmt.Errorf("-code %s: %w", s.code, err)
 	}

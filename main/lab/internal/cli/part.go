@@ -24,6 +24,9 @@ type part struct {
 	meanings [][]grade.Named // the first applies; nil for a package that is not built yet
 }
 
+// gradedAs returns the lab whose parts apply to a suite: kvsrv2024 has those of kvsrv.
+func gradedAs(suite string) string { return strings.TrimSuffix(suite, "2024") }
+
 // resolve finds the meanings of the part in a lab, or in any for "".
 func (p *part) resolve(lab string) error {
 	if p.meanings = p.scheme.Meanings(p.name, lab, p.year); len(p.meanings) > 0 {
@@ -103,7 +106,7 @@ func (s *subject) findPart() (err error) {
 	} else if lab == "raft1" {
 		lab = "raft"
 	}
-	lab = strings.TrimSuffix(lab, "2024")
+	lab = gradedAs(lab)
 	// Words must match exactly: pow has a part payments and a scenario Payments.
 	if !grade.Numbered(name) && !slices.ContainsFunc(p.scheme[lab],
 		func(known grade.Part) bool { return known.Name == name }) {
@@ -196,7 +199,7 @@ func (s *subject) keepPart(all []*opened) (kept []*opened, err error) {
 		if s.own {
 			lab = s.repo.LabAt(filepath.Join(s.repo.String(), o.Name))
 		}
-		if lab = strings.TrimSuffix(lab, "2024"); p.meanings == nil {
+		if lab = gradedAs(lab); p.meanings == nil {
 			if err := p.resolve(lab); err != nil {
 				return nil, err
 			}

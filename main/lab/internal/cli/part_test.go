@@ -121,25 +121,26 @@ func TestPartsOfOwnTests(t *testing.T) {
 	}
 }
 
-func TestGradeTakesPartsAsRunDoes(t *testing.T) {
+func TestPartsHaveTheTestsOfTheirYear(t *testing.T) {
 	for _, c := range []struct {
-		year                 int
-		part, lab, firstTest string
+		year            int
+		part, lab, test string
 	}{
 		{2022, "3A", "kvraft", "TestBasic3A"}, {2024, "3A", "raft", "TestReElection2A"},
 		{2024, "4B", "kvraft", "TestSnapshotRPC3B"}, {2024, "5A", "shardctrler", "TestBasic"},
 	} {
-		terms := termFlags{part: c.part, codeYear: c.year}
-		require.NoError(t, terms.readParts())
-		require.Equal(t, []string{c.lab}, terms.Labs(), c)
-		_, graded := terms.Scheme.Of(c.lab, c.firstTest)
-		require.True(t, graded, c)
-
 		p := part{name: c.part, year: c.year}
 		p.scheme, _ = grade.Parse(grade.Default)
 		require.NoError(t, p.resolve(""))
-		require.True(t, p.has(c.lab, c.firstTest, false), c)
+		require.True(t, p.has(c.lab, c.test, false), c)
 	}
+}
+
+// lab grade continues and merges only result files with the same terms. These are of 184a5fc5.
+func TestDefaultTermsAreThoseOfTheRelease(t *testing.T) {
+	var terms termFlags
+	require.NoError(t, terms.readParts())
+	require.Contains(t, terms.Terms.String(), " parts=6fd7d7d7 ")
 }
 
 func TestRunPart(t *testing.T) {

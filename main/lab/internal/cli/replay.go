@@ -161,7 +161,7 @@ func openGraded(ctx context.Context, c *testbin.Case, race bool, out screen.Scre
 	}
 	g := &grader.Grader{Terms: grader.Terms{Year: c.Year, Race: race}}
 	h.host(g)
-	built, paths, err := g.Open(ctx, c.Code, strings.TrimSuffix(path.Dir(c.Case), "2024"))
+	built, paths, err := g.Open(ctx, c.Code, gradedAs(path.Dir(c.Case)))
 	if err != nil {
 		h.close()
 		return nil, nil, nil, fmt.Errorf("replay: the code in %q (see -code): %w", c.Code, err)

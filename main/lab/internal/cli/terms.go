@@ -18,7 +18,6 @@ type termFlags struct {
 	grader.Terms
 	part, parts string
 	text        []byte // of the parts
-	codeYear    int    // of the only submission, if that is a repository of the course
 	hints       *hintFlags
 }
 
@@ -58,15 +57,10 @@ func (t *termFlags) readParts() (err error) {
 	if t.Scheme, err = grade.Parse(t.text); err != nil {
 		return fmt.Errorf("-parts %s: %w", t.parts, err)
 	}
-	switch year := cmp.Or(t.Year, t.codeYear); {
-	case t.part == "":
-	case t.Lab == "" && year != 0:
-		err = t.Scheme.OnlyIn(year, t.part)
-	default:
-		err = t.Scheme.Only(t.part)
-	}
-	if err != nil {
-		return err
+	if t.part != "" {
+		if err := t.Scheme.Only(t.part); err != nil {
+			return err
+		}
 	}
 	if len(t.Labs()) == 0 {
 		return errors.New("-part and -parts leave no part of " + cmp.Or(t.Lab, "any lab"))

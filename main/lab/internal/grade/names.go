@@ -1,6 +1,7 @@
 package grade
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -21,12 +22,17 @@ var numbered = regexp.MustCompile(`^\d[A-Za-z]?$`)
 // Numbered reports whether a name looks like one of the course's parts: 2A, or 2a.
 func Numbered(name string) bool { return numbered.MatchString(name) }
 
-// nameIn returns the name that a part has in a year.
-func (p Part) nameIn(year int) string {
-	if year >= course.Renumbered && p.Also != "" {
-		return p.Also
+// renumbered has the names of the older labs' parts since [course.Renumbered]. They are not in
+// parts.yaml, since result files of lab grade are tied to its checksum.
+var renumbered = map[string]string{"2A": "3A", "2B": "3B", "2C": "3C", "2D": "3D",
+	"3A": "4A", "3B": "4B", "4A": "5A", "4B": "5B"}
+
+// nameIn returns the name that a part of a lab has in a year.
+func nameIn(year int, lab, part string) string {
+	if year >= course.Renumbered && !course.Newer(lab) {
+		return cmp.Or(renumbered[part], part)
 	}
-	return p.Name
+	return part
 }
 
 // Names returns the parts that students of a year have, or all for the year 0. With a lab, it
@@ -35,7 +41,7 @@ func (s Scheme) Names(lab string, year int) (all []Named) {
 	for _, l := range slices.Sorted(maps.Keys(s)) {
 		for _, p := range s[l] {
 			if l == lab || lab == "" && Numbered(p.Name) && (year == 0 || course.Had(year, l)) {
-				all = append(all, Named{l, p.Name, p.nameIn(year)})
+				all = append(all, Named{l, p.Name, nameIn(year, l, p.Name)})
 			}
 		}
 	}
@@ -48,10 +54,11 @@ func (s Scheme) Names(lab string, year int) (all []Named) {
 func (s Scheme) Meanings(name, lab string, year int) [][]Named {
 	ranked := map[int][]Named{}
 	for _, n := range s.Names(lab, year) {
-		p, rank := s.part(n), 0
+		rank := 0
 		switch {
 		case strings.EqualFold(n.As, name):
-		case strings.EqualFold(p.Name, name) || p.Also != "" && strings.EqualFold(p.Also, name):
+		case strings.EqualFold(n.Part, name),
+			strings.EqualFold(nameIn(course.Renumbered, n.Lab, n.Part), name):
 			rank = 2
 		default:
 			continue
@@ -66,24 +73,4 @@ func (s Scheme) Meanings(name, lab string, year int) [][]Named {
 		meanings = append(meanings, ranked[rank])
 	}
 	return meanings
-}
-
-func (s Scheme) part(n Named) Part {
-	return s[n.Lab][slices.IndexFunc(s[n.Lab], func(p Part) bool { return p.Name == n.Part })]
-}
-
-// OnlyIn is [Scheme.Only] for students of a year, to whom a name such as 3A means one thing.
-func (s Scheme) OnlyIn(year int, name string) error {
-	if err := s.Only(name); err != nil {
-		return err
-	}
-	if meanings := s.Meanings(name, "", year); len(meanings) > 0 {
-		for lab, parts := range s {
-			for i, p := range parts {
-				named := Named{lab, p.Name, p.nameIn(year)}
-				parts[i].dropped = !slices.Contains(meanings[0], named)
-			}
-		}
-	}
-	return nil
 }
