@@ -106,7 +106,7 @@ lint-ci: ## ShellCheck for the scripts of CI, and actionlint for the workflow
 	$(GO) run $(ACTIONLINT)
 
 compat: ## programs written against a release still work
-	cd main/compat && $(GO) test -count=1 -timeout $(TIMEOUT) ./...
+	cd main/compat && $(GO) test -count=1 -timeout $(TIMEOUT) ./... $(TESTFLAGS)
 
 fmt: ## gofmt in place
 	gofmt -w */

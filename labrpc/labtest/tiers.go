@@ -9,9 +9,9 @@ import (
 	"6.824/labrpc/labtest/tier"
 )
 
-// Tiered divides each scenario's default seeds into the tiers of package [tier]. The quick tier has
-// the first tenth of them, the saved cases, and the seeds recorded in [tier.SeedsFile]. The long
-// tier has the other seeds. Without this option, all seeds run in every tier.
+// Tiered divides each scenario's default seeds into the tiers of package [tier]. The quick tier
+// has the first tenth of them, the saved cases, and the seeds recorded in [tier.SeedsFile]. The
+// long tier has the other seeds. Without this option, all seeds run in every tier.
 //
 // Tiers do not change the history of a seed, the seeds of the lab command, or the meaning of
 // -lab.seed and -lab.seeds.
@@ -78,8 +78,8 @@ func (s *Suite) trials(t *testing.T, sc Scenario) (run, spare []trial) {
 }
 
 // divide puts the first n default seeds and the recorded seeds into the quick tier, and the rest
-// into the long one. If any default seed runs twice, to check that one seed has one history, then so
-// does the first. So do the recorded seeds, since a bug may show only in that check.
+// into the long one. If any default seed runs twice, to check that one seed has one history, then
+// so does the first. So do the recorded seeds, since a bug may show only in that check.
 func (s *Suite) divide(all []trial, n int, recorded []int64) (quick, long []trial) {
 	anyTwice := slices.ContainsFunc(all, func(tr trial) bool { return tr.twice })
 	for i, tr := range all {

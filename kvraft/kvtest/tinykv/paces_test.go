@@ -16,7 +16,8 @@ func TestPaces(t *testing.T) {
 		"Slow": {Heartbeat: 100 * ms, Election: 1000 * ms, Loop: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			run(t, 1, labtest.OnlyQuick("TestOnePartition3A"), pace)
+			run(t, []tinyraft.Pace{pace}, labtest.FewSeeds(1),
+				labtest.OnlyQuick("TestOnePartition3A"))
 		})
 	}
 }

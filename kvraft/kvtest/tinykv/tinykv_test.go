@@ -9,7 +9,7 @@ import (
 	"6.824/raft/rafttest/tinyraft"
 )
 
-func run(t *testing.T, seeds int, tiers labtest.Option, pace ...tinyraft.Pace) {
+func run(t *testing.T, pace []tinyraft.Pace, opts ...labtest.Option) {
 	kvtest.Run(t, kvtest.Implementation{
 		Server: func(p kvtest.Peer) kvtest.Server {
 			kv := tinykv.StartServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Rand(),
@@ -18,7 +18,7 @@ func run(t *testing.T, seeds int, tiers labtest.Option, pace ...tinyraft.Pace) {
 			return kv
 		},
 		Clerk: func(d kvtest.Dialer) kvtest.Clerk { return tinykv.MakeClerk(d.Ends, d.Rand) },
-	}, labtest.FewSeeds(seeds), tiers)
+	}, opts...)
 }
 
-func TestTinyKV(t *testing.T) { run(t, 2, labtest.Tiered()) }
+func TestTinyKV(t *testing.T) { run(t, nil, labtest.FewSeeds(2)) }

@@ -20,7 +20,8 @@ func (s *spy) Skipf(format string, args ...any)  { s.skipped = fmt.Sprintf(forma
 func (s *spy) Fatalf(format string, args ...any) { s.failed = fmt.Sprintf(format, args...) }
 
 func TestOnlyTheQuickTierSkipsLongTests(t *testing.T) {
-	for value, long := range map[string]bool{"": false, "quick": false, "long": true, "full": true} {
+	runsLong := map[string]bool{"": false, "quick": false, "long": true, "full": true}
+	for value, long := range runsLong {
 		t.Setenv(Variable, value)
 		s := &spy{TB: t}
 		Long(s, "it is slow")

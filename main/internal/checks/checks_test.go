@@ -60,7 +60,8 @@ func noting(name string, seconds int, inputs ...string) step {
 
 func TestFullGoesOnAfterAFailureAndResumes(t *testing.T) {
 	c := newClone(t)
-	steps := []step{noting("a", 1), command("b", 1, "echo b >>ran; cat mended"),
+	t.Setenv("PKG", "./raft") // which no step may see
+	steps := []step{noting("a", 1), command("b", 1, "echo b $PKG >>ran; cat mended"),
 		command("c", 1, longTier+`sh -c 'echo c-$LAB_TIER >>ran'`)}
 	full := func(args ...string) (string, bool) {
 		return c.check(func(r *runner) error { return r.full(t.Context(), steps, args) })
@@ -148,7 +149,8 @@ func TestCIRunsTheGateThenWhatIsTouchedThenARotation(t *testing.T) {
 	ran, _ = ci(strings.Fields(again)...)
 	require.Equal(t, "gate c tour a b large", ran, again)
 
-	gate = []step{noting("lint-a", 1, "a"), noting("lint-other", 3600, "other"), noting("gate", 60)}
+	gate = []step{noting("lint-a", 1, "a"), noting("lint-other", 3600, "other"),
+		noting("gate", 60)}
 	long = long[:1]
 	ran, _ = ci("-rotation", "0")
 	require.Equal(t, "lint-other gate lint-a a", ran, "only what is touched is required")

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/tier"
@@ -59,8 +60,7 @@ func (r *runner) run(ctx context.Context, s step) (outcome, error) {
 	fmt.Fprintf(r.out, "\n%s\n", r.out.Paint(screen.Bold, "== "+s.name+": "+s.command))
 	cmd := exec.CommandContext(ctx, "sh", "-c", s.command)
 	cmd.Dir = r.root
-	// A step must do what its command does in a shell, whatever make full was called with.
-	cmd.Env = append(os.Environ(), tier.Variable+"=", "MAKEFLAGS=", "MAKELEVEL=")
+	cmd.Env = slices.DeleteFunc(os.Environ(), narrows)
 	cmd.Stdout = io.MultiWriter(log, r.out)
 	cmd.Stderr = cmd.Stdout
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
@@ -77,6 +77,14 @@ func (r *runner) run(ctx context.Context, s step) (outcome, error) {
 	}
 	fmt.Fprintf(r.out, "== %s: %s after %s\n", s.name, o.verdict, clock(o.took))
 	return r.note(o), log.Close()
+}
+
+// narrows reports whether an entry of the environment could make a step check less than it says.
+// make exports the variables of its command line, as in make full PKG=./raft.
+func narrows(entry string) bool {
+	name, _, _ := strings.Cut(entry, "=")
+	return slices.Contains([]string{tier.Variable, "MAKEFLAGS", "MAKELEVEL", "PKG", "EXCEPT",
+		"TESTFLAGS", "MODULES", "STALLED", "PLATFORMS", "HISTORIES"}, name)
 }
 
 // log returns the file with the step's output, relative to the root.

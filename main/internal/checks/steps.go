@@ -9,27 +9,27 @@ import (
 	"6.824/labrpc/labtest/tier"
 )
 
-// gate has the steps that every change must pass. Their times are with empty caches, in this order.
-// The quick tier of ./raft runs once, with the race detector. A step with inputs must pass if the
-// change touches them; otherwise CI takes it for one of the long steps.
+// gate has the steps that every change must pass. Their times are with empty caches, in this
+// order. The quick tier of ./raft runs once, with the race detector. A step with inputs must pass
+// if the change touches them; otherwise CI takes it for one of the long steps.
 var gate = []step{
 	command("test", 240, "make test EXCEPT=./raft"),
 	command("raft", 60, "go test ./raft -race"),
 	command("today", 20, "make today"),
 	command("smoke", 60, "make smoke"),
 	command("lint", 90, "make lint lint-windows"),
-	command("lint-js", 30, "make lint-js"),
-	command("lint-ci", 20, "make lint-ci", ".ci", ".github"),
-	lint("6.5840", 20),
-	lint("browser", 30),
-	lint("compat", 30),
-	lint("crash", 30),
-	lint("foreign", 30),
-	lint("foreign/dragonboat", 30),
-	lint("kv", 30),
-	lint("kv/versus", 30),
-	lint("mrbeam", 30),
-	lint("peers", 30),
+	command("lint-scripts", 20, "make lint-js lint-ci"),
+	command("api", 30, "make compat TESTFLAGS=-run=API"),
+	lint("6.5840", 5),
+	lint("browser", 10),
+	lint("compat", 5),
+	lint("crash", 12),
+	lint("foreign", 15),
+	lint("kv", 12),
+	lint("kv/versus", 10),
+	lint("peers", 3),
+	lint("foreign/dragonboat", 55, "main/foreign/dragonboat"),
+	lint("mrbeam", 190, "main/mrbeam"),
 }
 
 // long has all other steps.
@@ -48,12 +48,13 @@ var long = []step{
 	race("commands", 120, "./main/...", "./main/agreement/... ./main/lab/..."),
 	command("race-today", 120, longTier+"make today TESTFLAGS=-race", "main/6.5840"),
 	// These tests can't run with the race detector.
-	command("tours", 120, longTier+"go test ./main/lab/internal/cli -run Tours",
+	command("tours", 120,
+		longTier+"make test PKG=./main/lab/internal/cli TESTFLAGS=-run=Tours",
 		"main/lab/internal/tour", "TOUR.md"),
-	command("floods", 15, longTier+"go test ./pow -run Floods", "pow"),
+	command("floods", 15, longTier+"make test PKG=./pow TESTFLAGS=-run=Floods", "pow"),
 	// The seeded runtime patches the source of Go, which differs between versions.
 	command("next-go", 60,
-		longTier+"GOTOOLCHAIN=go1.27.3 go test -vet=off ./main/lab/internal/seeded",
+		longTier+"GOTOOLCHAIN=go1.27.3 make test PKG=./main/lab/internal/seeded",
 		"main/lab/internal/seeded"),
 
 	mutants("raft", 60, "raft"),
@@ -81,7 +82,8 @@ var long = []step{
 
 	command("stalls", 120, "make stalls", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"labrpc/loop", "main/lab/internal/instrument"),
-	command("compat", 120, "make compat", "main/compat", "main/docs/upgrading.md", "deprecated.go"),
+	command("compat", 120, "make compat", "main/compat", "main/docs/upgrading.md",
+		"deprecated.go"),
 	command("install", 120, "make check-install TESTFLAGS=-handouts", "main/lab/install",
 		"main/lab/internal/bundle", "main/lab/internal/handout", "main/lab/internal/home"),
 	module("browser", 120, "main/browser", "labrpc/labtest/view", "main/internal/play",
@@ -124,10 +126,10 @@ func command(name string, seconds int, command string, inputs ...string) step {
 	return step{name, command, time.Duration(seconds) * time.Second, inputs}
 }
 
-// lint returns the step that lints a nested module, whose dependencies take long to compile.
-func lint(module string, seconds int) step {
+// lint returns the step that lints a nested module.
+func lint(module string, seconds int, inputs ...string) step {
 	return command("lint-"+path.Base(module), seconds, "make lint-modules MODULES=main/"+module,
-		"main/"+module)
+		inputs...)
 }
 
 // race returns the step that tests packages of the root module with the race detector.
@@ -144,11 +146,16 @@ func race(name string, seconds int, packages, except string) step {
 
 // mutants returns the step that runs a suite against its mutants.
 func mutants(suite string, seconds int, inputs ...string) step {
-	name := strings.Trim(strings.NewReplacer("./labrpc/labtest/", "", "/", "-").Replace(suite), "-")
-	return command("mutants-"+name, seconds, "go run ./main/lab mutants "+suite+" -quick", inputs...)
+	name := strings.NewReplacer("./labrpc/labtest/", "", "-", "", "/", "-").Replace(suite)
+	s := command("mutants-"+name, seconds, "go run ./main/lab mutants "+suite, inputs...)
+	if isLab := !strings.HasPrefix(suite, "./") && suite != "-foreign"; isLab {
+		s.command += " -quick"
+	}
+	return s
 }
 
 // module returns the step that tests a nested module, by its target in the Makefile.
 func module(target string, seconds int, inputs ...string) step {
-	return command(target, seconds, tier.Variable+"=full make "+target+" TESTFLAGS=-race", inputs...)
+	line := tier.Variable + "=full make " + target + " TESTFLAGS=-race"
+	return command(target, seconds, line, inputs...)
 }

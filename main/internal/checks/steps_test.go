@@ -18,7 +18,7 @@ const root = "../../.."
 
 // find returns the folders that have an entry with the name, outside of test data.
 func find(t *testing.T, name string) (dirs []string) {
-	require.NoError(t, fs.WalkDir(os.DirFS(root), ".", func(p string, e fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(root), ".", func(p string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
@@ -28,7 +28,8 @@ func find(t *testing.T, name string) (dirs []string) {
 			dirs = append(dirs, path.Dir(p))
 		}
 		return nil
-	}))
+	})
+	require.NoError(t, err)
 	require.NotEmpty(t, dirs)
 	return dirs
 }
@@ -48,7 +49,8 @@ func TestEachPackageIsInOneRaceStep(t *testing.T) {
 		}
 		var in []string
 		for _, s := range long {
-			if m := flags.FindStringSubmatch(s.command); m != nil && matches(m[1]) && !matches(m[2]) {
+			m := flags.FindStringSubmatch(s.command)
+			if m != nil && matches(m[1]) && !matches(m[2]) {
 				in = append(in, s.name)
 			}
 		}

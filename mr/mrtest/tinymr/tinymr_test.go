@@ -35,7 +35,7 @@ func run(t *testing.T, p pace, opts ...labtest.Option) {
 }
 
 func TestTinyMR(t *testing.T) {
-	run(t, pace{10 * time.Second, 500 * time.Millisecond, 30 * time.Second}, labtest.Tiered())
+	run(t, pace{10 * time.Second, 500 * time.Millisecond, 30 * time.Second})
 }
 
 // TestHasty gives up on workers as early as the course allows, and its workers give up on the

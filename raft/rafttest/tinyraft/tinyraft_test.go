@@ -10,12 +10,12 @@ import (
 
 // run runs the suite with a few seeds. With its whole log in every write and the race detector,
 // tinyraft takes seconds for a seed of Figure 8.
-func run(t *testing.T, seeds int, tiers labtest.Option, pace ...tinyraft.Pace) {
+func run(t *testing.T, pace []tinyraft.Pace, opts ...labtest.Option) {
 	rafttest.Run(t, rafttest.Implementation[*tinyraft.Raft]{
 		Make: func(p rafttest.Peer) *tinyraft.Raft {
 			return tinyraft.Make(p.Ends, p.Me, p.Persister, p.ApplyCh, p.Rand(), pace...)
 		},
-	}, labtest.FewSeeds(seeds), tiers)
+	}, opts...)
 }
 
-func TestTinyRaft(t *testing.T) { run(t, 2, labtest.Tiered()) }
+func TestTinyRaft(t *testing.T) { run(t, nil, labtest.FewSeeds(2)) }

@@ -85,6 +85,10 @@ func hunt(ctx context.Context, args []string, out screen.Screen) error {
 		if len(found) == 0 {
 			continue
 		}
+		if (*quick || *save) && o.Conformance == "" {
+			return fmt.Errorf("mutants: -quick and -save are only for the labs' references: lab "+
+				"builds %s with stalls and a seeded runtime, unlike go test", o.Name)
+		}
 		var opt *testbin.ShrinkOptions
 		if *shrink {
 			opt = &testbin.ShrinkOptions{Budget: *budget,
@@ -146,8 +150,8 @@ func (o *opened) mutants(chosen *regexp.Regexp) ([]*mutants.Mutant, error) {
 	}), nil
 }
 
-// mutantPatience shortens the wall time without progress after which a run counts as frozen. Some
-// mutants freeze every run, and each costs this long.
+// mutantPatience shortens the processor time without progress after which a run counts as frozen.
+// Some mutants freeze every run, and each costs this long.
 const mutantPatience = "-lab.patience=10s"
 
 // hunt runs the suite against mutants and shows the progress.

@@ -76,7 +76,7 @@ func failsQuickTier(ctx context.Context, b testbin.Binary, test string) (bool, e
 	return out.Exit != nil, err
 }
 
-const seedsHeader = `# Seeds that a plain go test runs in addition to the first ones, because a mutant needs them.
+const seedsHeader = `# Seeds that belong to the quick tier because a mutant needs them.
 # Each line has a test, a seed and the mutant. lab mutants -save writes this file.
 `
 

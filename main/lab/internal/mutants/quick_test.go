@@ -36,7 +36,8 @@ func TestHuntNamesTheSeedsThatTheQuickTierLacks(t *testing.T) {
 func TestSavedSeedReplacesThatOfTheSameMutant(t *testing.T) {
 	path := filepath.Join(t.TempDir(), tier.SeedsFile)
 	kept := tier.Seed{Test: "TestB/TestC", Seed: 3, Why: "a name with spaces"}
-	require.NoError(t, mutants.SaveSeeds(path, []tier.Seed{kept, {Test: "TestA", Seed: 2, Why: "m"}}))
+	stale := tier.Seed{Test: "TestA", Seed: 2, Why: "m"}
+	require.NoError(t, mutants.SaveSeeds(path, []tier.Seed{kept, stale}))
 	fresh := tier.Seed{Test: "TestA", Seed: 9, Why: "m"}
 	require.NoError(t, mutants.SaveSeeds(path, []tier.Seed{fresh}))
 	seeds, err := tier.ReadSeeds(path)

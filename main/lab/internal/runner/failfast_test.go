@@ -14,7 +14,8 @@ func TestFailFastEndsRunningProcesses(t *testing.T) {
 	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both,
 		Hang: map[string][]int64{"TestCalm": {1}}, Fail: map[string][]int64{"TestStorm": {1}}})
 	began := time.Now()
-	tallies, err := runner.Run(t.Context(), jobs(b, 20), runner.Options{Workers: 2, FailFast: true})
+	tallies, err := runner.Run(t.Context(), jobs(b, 20),
+		runner.Options{Workers: 2, FailFast: true})
 	require.NoError(t, err)
 	require.Less(t, time.Since(began), 50*time.Second, "the seed that hangs has run to its end")
 	require.True(t, tallies[0].Cut)

@@ -23,11 +23,10 @@ func TestTinyKV(t *testing.T) {
 			})
 		},
 		Clerk: tinykv.MakeClerk,
-	}, labtest.FewSeeds(2), labtest.Tiered())
+	}, labtest.FewSeeds(2))
 }
 
 // With the course's signatures, on our Raft.
 func TestCourse(t *testing.T) {
-	kvrafttest.RunCourse(t, tinykv.StartKVServer, tinykv.MakeClerk, labtest.FewSeeds(1),
-		labtest.Tiered())
+	kvrafttest.RunCourse(t, tinykv.StartKVServer, tinykv.MakeClerk, labtest.FewSeeds(1))
 }

@@ -18,10 +18,8 @@ func TestTinyRSM(t *testing.T) {
 				return anyraft.Make(p.Peer, ch)
 			}, p.Me, p.Persister, p.MaxRaftState, sm, p.Gate)
 		},
-	}, labtest.Can(rsmtest.Stops), labtest.Tiered())
+	}, labtest.Can(rsmtest.Stops))
 }
 
 // With the course's signatures, on our Raft.
-func TestCourse(t *testing.T) {
-	rsmtest.RunCourse(t, tinyrsm.MakeRSM, labtest.FewSeeds(1), labtest.Tiered())
-}
+func TestCourse(t *testing.T) { rsmtest.RunCourse(t, tinyrsm.MakeRSM, labtest.FewSeeds(1)) }

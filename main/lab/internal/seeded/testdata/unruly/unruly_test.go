@@ -45,7 +45,8 @@ func TestSpin(t *testing.T) { run(t, 1, Spin) }
 // TestRace has a data race between goroutines that take turns.
 func TestRace(t *testing.T) { run(t, 1, func() { order(func() { dice.Int() }) }) }
 
-// TestFreezeByYielding has goroutines that yield to each other for ever. They must not starve the watch.
+// TestFreezeByYielding has goroutines that yield to each other for ever. They must not starve
+// the watch.
 func TestFreezeByYielding(t *testing.T) {
 	o := sim.Run(t, sim.Config{Limit: time.Hour, Patience: 100 * time.Millisecond},
 		func(*sim.World) {
