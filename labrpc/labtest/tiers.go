@@ -3,6 +3,7 @@ package labtest
 import (
 	"errors"
 	"io/fs"
+	"maps"
 	"slices"
 	"testing"
 
@@ -47,17 +48,17 @@ func (s *Suite) trials(t *testing.T, sc Scenario) (run, spare []trial) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		t.Fatal(err)
 	}
-	var ours []int64
+	ours := map[int64]bool{}
 	for _, r := range recorded {
 		if r.Test == t.Name() {
-			ours = append(ours, r.Seed)
+			ours[r.Seed] = ours[r.Seed] || r.Twice
 		}
 	}
 	first := (len(all) + quickShare - 1) / quickShare
 	if s.onlyQuick != nil && !slices.Contains(s.onlyQuick, sc.Name) {
 		first = 0
 	}
-	quick, long := s.divide(all, first, ours)
+	quick, long := divide(all, first, ours)
 	if len(quick) == 0 {
 		tier.Long(t, "it repeats the suite with other settings")
 	}
@@ -78,25 +79,21 @@ func (s *Suite) trials(t *testing.T, sc Scenario) (run, spare []trial) {
 }
 
 // divide puts the first n default seeds and the recorded seeds into the quick tier, and the rest
-// into the long one. If any default seed runs twice, to check that one seed has one history, then
-// so does the first. So do the recorded seeds, since a bug may show only in that check.
-func (s *Suite) divide(all []trial, n int, recorded []int64) (quick, long []trial) {
+// into the long one. recorded says of each such seed whether it must run twice. If any default seed
+// runs twice, to check that one seed has one history, then so does the first.
+func divide(all []trial, n int, recorded map[int64]bool) (quick, long []trial) {
 	anyTwice := slices.ContainsFunc(all, func(tr trial) bool { return tr.twice })
 	for i, tr := range all {
-		switch {
-		case slices.Contains(recorded, tr.seed):
-			quick = append(quick, trial{tr.seed, !s.MayDiffer})
-		case i == 0 && n > 0:
-			quick = append(quick, trial{tr.seed, anyTwice})
-		case i < n:
-			quick = append(quick, tr)
-		default:
+		twice, isRecorded := recorded[tr.seed]
+		if i < n || isRecorded {
+			quick = append(quick, trial{tr.seed, tr.twice || twice || i == 0 && anyTwice})
+		} else {
 			long = append(long, tr)
 		}
 	}
-	for _, seed := range slices.Compact(slices.Sorted(slices.Values(recorded))) {
+	for _, seed := range slices.Sorted(maps.Keys(recorded)) {
 		if seed > int64(len(all)) {
-			quick = append(quick, trial{seed, !s.MayDiffer})
+			quick = append(quick, trial{seed, recorded[seed]})
 		}
 	}
 	return quick, long

@@ -39,12 +39,12 @@ func TestTiersDivideTheSeeds(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.Mkdir(filepath.Dir(tier.SeedsFile), 0o755))
 	require.NoError(t, os.WriteFile(tier.SeedsFile, []byte("# recorded\r\n"+
-		t.Name()+" 7 a mutant\r\n"+t.Name()+" 90 b\r\n"+
+		t.Name()+" 7 a mutant\r\n"+t.Name()+" 90* b\r\n"+
 		t.Name()+" 90 c\r\nTestOther 5 d\r\n"), 0o644))
 	s := NewSuite("kit", nil, Strict(), Tiered())
 
 	quick, _ := runTier(t, s, "", idle)
-	require.Equal(t, []int64{1, 1, 2, 7, 7, 90, 90}, quick, "some run twice, as a self-check")
+	require.Equal(t, []int64{1, 1, 2, 7, 90, 90}, quick, "some run twice, as a self-check")
 	long, _ := runTier(t, s, "long", idle)
 	require.Equal(t, []int64{3, 4, 5, 6, 8, 9, 10, 11, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20},
 		long)

@@ -16,11 +16,20 @@ const SeedsFile = "testdata/seeds.txt"
 type Seed struct {
 	Test string // the full name of the test that runs the scenario
 	Seed int64
-	Why  string // the name of the mutant that needs it, or any other text
+	// Twice runs the seed twice, for a bug that shows only when the two histories are compared. The
+	// file has a star behind such a seed.
+	Twice bool
+	Why   string // the name of the mutant that needs it, or any other text
 }
 
 // String returns the line, without its end.
-func (s Seed) String() string { return fmt.Sprintf("%s %d %s", s.Test, s.Seed, s.Why) }
+func (s Seed) String() string {
+	star := ""
+	if s.Twice {
+		star = "*"
+	}
+	return fmt.Sprintf("%s %d%s %s", s.Test, s.Seed, star, s.Why)
+}
 
 // ReadSeeds reads a [SeedsFile]. It skips blank lines, and comments, which begin with #.
 func ReadSeeds(path string) ([]Seed, error) {
@@ -34,15 +43,18 @@ func ReadSeeds(path string) ([]Seed, error) {
 		if len(fields) == 0 || strings.HasPrefix(fields[0], "#") {
 			continue
 		}
-		var seed int64
+		s := Seed{Test: fields[0]}
 		if len(fields) > 1 {
-			seed, err = strconv.ParseInt(fields[1], 10, 64)
+			var number string
+			number, s.Twice = strings.CutSuffix(fields[1], "*")
+			s.Seed, err = strconv.ParseInt(number, 10, 64)
+			s.Why = strings.Join(fields[2:], " ")
 		}
-		if err != nil || seed < 1 {
+		if err != nil || s.Seed < 1 {
 			return nil, fmt.Errorf("%s:%d: %q: want a test's name, and then a seed of 1 or more",
 				path, i+1, line)
 		}
-		seeds = append(seeds, Seed{fields[0], seed, strings.Join(fields[2:], " ")})
+		seeds = append(seeds, s)
 	}
 	return seeds, nil
 }

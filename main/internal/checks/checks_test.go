@@ -101,7 +101,8 @@ func TestFullGoesOnAfterAFailureAndResumes(t *testing.T) {
 func TestInterruptedFullLeavesTheRest(t *testing.T) {
 	c := newClone(t)
 	ctx, cancel := context.WithCancel(t.Context())
-	steps := []step{noting("a", 1), command("b", 1, "echo stop; exec sleep 60"), noting("c", 1)}
+	steps := []step{noting("a", 1), noting("b", 1), noting("c", 1)}
+	steps[1].command = "(echo stop; sleep 3; echo orphan >>ran); true"
 	ran, failed := c.check(func(r *runner) error {
 		r.out = screen.Plain(writerFunc(func(p []byte) (int, error) {
 			if string(p) == "stop\n" {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/tier"
+	"6.824/main/internal/procgroup"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 )
@@ -63,7 +64,8 @@ func (r *runner) run(ctx context.Context, s step) (outcome, error) {
 	cmd.Env = slices.DeleteFunc(os.Environ(), narrows)
 	cmd.Stdout = io.MultiWriter(log, r.out)
 	cmd.Stderr = cmd.Stdout
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
+	procgroup.Detach(cmd)
+	cmd.Cancel = func() error { return procgroup.Stop(cmd.Process) }
 	cmd.WaitDelay = 10 * time.Second
 	start := time.Now()
 	err = cmd.Run()

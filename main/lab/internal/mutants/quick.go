@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/lab/internal/testbin"
 )
@@ -34,7 +35,8 @@ func (h *Hunter) checkQuick(ctx context.Context, b testbin.Binary, killed *failu
 			return h.requireQuickPass(ctx, sc.Test)
 		}
 	}
-	v.Missing = &tier.Seed{Test: killed.scenario.Test, Seed: killed.Seed, Why: v.Mutant.Name}
+	v.Missing = &tier.Seed{Test: killed.scenario.Test, Seed: killed.Seed, Why: v.Mutant.Name,
+		Twice: killed.Class == contract.Differs}
 	return nil
 }
 

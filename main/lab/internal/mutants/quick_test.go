@@ -35,7 +35,7 @@ func TestHuntNamesTheSeedsThatTheQuickTierLacks(t *testing.T) {
 
 func TestSavedSeedReplacesThatOfTheSameMutant(t *testing.T) {
 	path := filepath.Join(t.TempDir(), tier.SeedsFile)
-	kept := tier.Seed{Test: "TestB/TestC", Seed: 3, Why: "a name with spaces"}
+	kept := tier.Seed{Test: "TestB/TestC", Seed: 3, Twice: true, Why: "a name with spaces"}
 	stale := tier.Seed{Test: "TestA", Seed: 2, Why: "m"}
 	require.NoError(t, mutants.SaveSeeds(path, []tier.Seed{kept, stale}))
 	fresh := tier.Seed{Test: "TestA", Seed: 9, Why: "m"}

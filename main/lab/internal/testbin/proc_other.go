@@ -2,19 +2,10 @@
 
 package testbin
 
-import (
-	"os"
-	"os/exec"
-)
+import "os"
 
 // limited returns the command as it is: limits need Unix.
 func limited(path string, args []string, _ int64) (string, []string) { return path, args }
-
-func detach(*exec.Cmd) {}
-
-func stop(p *os.Process) error { return p.Kill() }
-
-func kill(p *os.Process) error { return p.Kill() }
 
 func quit(pid int) {
 	if p, err := os.FindProcess(pid); err == nil {

@@ -3,10 +3,7 @@
 package testbin
 
 import (
-	"errors"
 	"fmt"
-	"os"
-	"os/exec"
 	"syscall"
 )
 
@@ -21,21 +18,5 @@ func limited(path string, args []string, memory int64) (string, []string) {
 // fileLimit is the largest file in bytes, well above that of any trace.
 const fileLimit = 1 << 30
 
-// detach gives the process a group of its own, so that the terminal's signals don't reach it.
-func detach(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }
-
-// stop asks the process and its children to exit.
-func stop(p *os.Process) error { return signalGroup(p, syscall.SIGTERM) }
-
 // quit makes a Go program print its goroutines and exit.
 func quit(pid int) { _ = syscall.Kill(pid, syscall.SIGQUIT) } // it may have ended
-
-// kill ends the process and its children at once.
-func kill(p *os.Process) error { return signalGroup(p, syscall.SIGKILL) }
-
-func signalGroup(p *os.Process, s syscall.Signal) error {
-	if err := syscall.Kill(-p.Pid, s); !errors.Is(err, syscall.ESRCH) {
-		return err
-	}
-	return os.ErrProcessDone
-}

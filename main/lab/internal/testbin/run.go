@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"6.824/main/internal/interrupt"
+	"6.824/main/internal/procgroup"
 )
 
 // Batch is a range of seeds for one process to run.
@@ -67,9 +68,9 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	if b.Traces != "" {
 		cmd.Env = append(cmd.Env, "LAB_TRACES="+b.Traces)
 	}
-	cmd.Cancel = func() error { return stop(cmd.Process) }
+	cmd.Cancel = func() error { return procgroup.Stop(cmd.Process) }
 	cmd.WaitDelay = stopTimeout
-	detach(cmd) // Ctrl-C reaches lab only, which stops its workers
+	procgroup.Detach(cmd) // Ctrl-C reaches lab only, which stops its workers
 	var out output
 	cmd.Stdout, cmd.Stderr = &out, &out
 
@@ -77,7 +78,7 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	if err := cmd.Start(); err != nil {
 		return Outcome{}, fmt.Errorf("%s: %w", b.Package, err)
 	}
-	defer interrupt.OnExit(func() { kill(cmd.Process) })()
+	defer interrupt.OnExit(func() { procgroup.Kill(cmd.Process) })()
 	exited := make(chan error, 1)
 	go func() { exited <- cmd.Wait() }()
 
@@ -95,7 +96,7 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 				break
 			}
 			if r, stuck := b.stuckAtStart(ctx, batch); stuck {
-				kill(cmd.Process)
+				procgroup.Kill(cmd.Process)
 				each(r)
 				o.Reported++
 			}
@@ -103,21 +104,21 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 			if batch.CPU > 0 {
 				o.CPU = max(o.CPU, CPUTime(cmd.Process.Pid))
 				if spent = o.CPU > batch.CPU; spent {
-					kill(cmd.Process)
+					procgroup.Kill(cmd.Process)
 				}
 			}
 		}
 		n, err := lines.results(each)
 		o.Reported += n
 		if err != nil {
-			kill(cmd.Process)
+			procgroup.Kill(cmd.Process)
 			if running {
 				<-exited
 			}
 			return o, fmt.Errorf("%s: -lab.results: %w", b.Package, err)
 		}
 	}
-	kill(cmd.Process) // processes that it has left behind
+	procgroup.Kill(cmd.Process) // processes that it has left behind
 	o.Wall = time.Since(start)
 	if s := cmd.ProcessState; s != nil {
 		o.CPU = max(o.CPU, s.UserTime()+s.SystemTime())

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"6.824/main/internal/interrupt"
+	"6.824/main/internal/procgroup"
 )
 
 // Verbose runs one ordinary test, without seeds, and calls each with every line that it prints. It
@@ -13,19 +14,19 @@ import (
 func (b Binary) Verbose(ctx context.Context, test string, each func(line string)) error {
 	args := append([]string{"-test.v", "-test.run", "^" + test + "$"}, b.Flags...)
 	cmd := b.command(ctx, args...)
-	cmd.Cancel = func() error { return stop(cmd.Process) }
+	cmd.Cancel = func() error { return procgroup.Stop(cmd.Process) }
 	cmd.WaitDelay = stopTimeout
-	detach(cmd)
+	procgroup.Detach(cmd)
 	text, printed := io.Pipe()
 	cmd.Stdout, cmd.Stderr = printed, printed
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	defer interrupt.OnExit(func() { kill(cmd.Process) })()
+	defer interrupt.OnExit(func() { procgroup.Kill(cmd.Process) })()
 	ended := make(chan error, 1)
 	go func() {
 		err := cmd.Wait()
-		kill(cmd.Process)
+		procgroup.Kill(cmd.Process)
 		printed.Close()
 		ended <- err
 	}()
