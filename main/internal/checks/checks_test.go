@@ -137,18 +137,18 @@ func TestCIRunsTheGateThenWhatIsTouchedThenARotation(t *testing.T) {
 		return c.check(func(r *runner) error { return r.ci(t.Context(), gate, long, args) })
 	}
 	ran, failed := ci()
-	require.Equal(t, "gate c tour a b large", ran, "large must leave time for the rotation")
+	require.Equal(t, "gate c tour large a b", ran)
 	require.False(t, failed)
 	require.Regexp(t, `(?m)^huge +left +echo`, c.out.String())
 	_, again, _ := strings.Cut(strings.Split(c.out.String(), "\n")[0], ".ci/run ")
 
-	ran, _ = ci("-rotation", "1")
-	require.Equal(t, "gate tour c b a large", ran)
+	ran, _ = ci("-rotation", "5")
+	require.Equal(t, "gate tour large b a c", ran, "after large, the rotation has its turn")
 	ran, _ = ci("-budget", "1ns")
 	require.Equal(t, "gate", ran)
 	c.commit("2026-04-01", "other")
 	ran, _ = ci(strings.Fields(again)...)
-	require.Equal(t, "gate c tour a b large", ran, again)
+	require.Equal(t, "gate c tour large a b", ran, again)
 
 	gate = []step{noting("lint-a", 1, "a"), noting("lint-other", 3600, "other"),
 		noting("gate", 60)}

@@ -14,7 +14,7 @@ import (
 const (
 	// defaultBudget leaves a margin to CI's limit of 25 minutes for a step that takes longer than
 	// expected.
-	defaultBudget = 20 * time.Minute
+	defaultBudget = 22 * time.Minute
 	// recent is how much older than HEAD a commit may be and count as one of the latest.
 	recent = 24 * time.Hour
 )
@@ -53,34 +53,26 @@ func (r *runner) ci(ctx context.Context, gate, long []step, args []string) error
 	if r.failed() {
 		spare = 0 // the verdict is in
 	}
-	// A large change touches everything, so a third of the time is kept for the rotation.
-	used, skipped, err := r.runWithin(ctx, p.touched, spare*2/3, slowness)
-	if err != nil {
-		return err
-	}
-	_, skipped, err = r.runWithin(ctx, append(p.others, skipped...), spare-used, slowness)
-	for _, s := range skipped {
-		r.note(outcome{step: s.inTier("long"), verdict: left})
-	}
-	return err
-}
-
-// runWithin runs each step that is expected to end within the time. It returns the time that it
-// has used, and the steps that it has skipped.
-func (r *runner) runWithin(ctx context.Context, steps []step, limit time.Duration,
-	slowness float64) (used time.Duration, skipped []step, err error) {
-	for _, s := range steps {
-		if used+time.Duration(slowness*float64(s.takes)) > limit {
-			skipped = append(skipped, s)
-			continue
+	// A large change touches everything. Once the touched steps have had two thirds of the time,
+	// the rest of them go behind the rotation.
+	queue, planned := slices.Concat(p.touched, p.others), time.Duration(0)
+	for i, share := 0, spare*2/3; i < len(queue); i++ {
+		s := queue[i]
+		expected := time.Duration(slowness * float64(s.takes))
+		switch {
+		case expected > spare:
+			r.note(outcome{step: s, verdict: left})
+		case i < len(p.touched) && planned >= share:
+			queue = append(queue, s)
+		default:
+			o, err := r.run(ctx, s)
+			if err != nil {
+				return err
+			}
+			spare, planned = spare-o.took, planned+expected
 		}
-		o, err := r.run(ctx, s.inTier("long"))
-		if err != nil {
-			return used, nil, err
-		}
-		used += o.took
 	}
-	return used, skipped, nil
+	return nil
 }
 
 // A plan is the order of CI's steps.
