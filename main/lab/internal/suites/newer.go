@@ -40,13 +40,14 @@ func (c *Catalog) LoadNewer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	older := slices.Clone(c.Labs)
+	// Their names must not depend on the catalog: a handout has only one lab.
+	older := []string{"raft", "kvraft", "shardkv"}
 	c.add(packages, Newer, c.newer, func(name string) string {
 		if name == "kvsrv" { // that of 2025, kvsrv1, has this short name
 			return "kvsrv2024"
 		}
 		short := strings.TrimSuffix(path.Base(name), "1")
-		if slices.ContainsFunc(older, func(s Suite) bool { return s.Name == short }) {
+		if slices.Contains(older, short) {
 			return name // kvraft1, since kvraft is another lab
 		}
 		return short
