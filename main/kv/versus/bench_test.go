@@ -106,14 +106,17 @@ type workload struct {
 	spread        bool // over all servers, instead of only to the leader
 }
 
-// measure reports requests per second, their p99, and the CPU time of all servers per request.
+// measure reports requests per second, their p99, and the CPU time of all servers per request. The
+// ratio of the two systems' rates is taken within each round, and reported as a median and a range.
 func (w workload) measure(b *testing.B, systems []*cluster) {
 	var totals [2]struct {
 		latencies  []time.Duration
 		took       time.Duration
 		cpuSeconds float64
 	}
+	var ratios []float64
 	for b.Loop() {
+		var rates [2]float64
 		for i, c := range systems {
 			c, total := c.reportingTo(b), &totals[i]
 			servers := []*server{c.leader()}
@@ -126,17 +129,20 @@ func (w workload) measure(b *testing.B, systems []*cluster) {
 			c.awaitAll() // the followers' work is not left for the other system's turn
 			total.cpuSeconds += c.sum("process_cpu_seconds_total")
 			total.latencies, total.took = append(total.latencies, latencies...), total.took+took
+			rates[i] = float64(len(latencies)) / took.Seconds()
 		}
+		ratios = append(ratios, rates[0]/rates[1])
 	}
-	var rates [2]float64
 	for i, c := range systems {
 		total, n := totals[i], float64(len(totals[i].latencies))
-		rates[i] = n / total.took.Seconds()
-		b.ReportMetric(rates[i], c.name+"-ops/s")
+		b.ReportMetric(n/total.took.Seconds(), c.name+"-ops/s")
 		b.ReportMetric(quantile(total.latencies, 0.99).Seconds()*1e3, c.name+"-p99-ms")
 		b.ReportMetric(total.cpuSeconds/n*1e6, c.name+"-cpu-µs/op")
 	}
-	b.ReportMetric(rates[0]/rates[1], "ratio")
+	slices.Sort(ratios)
+	b.ReportMetric(ratios[len(ratios)/2], "ratio")
+	b.ReportMetric(ratios[0], "ratio-min")
+	b.ReportMetric(ratios[len(ratios)-1], "ratio-max")
 	b.ReportMetric(0, "ns/op")
 }
 
