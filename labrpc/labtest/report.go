@@ -33,6 +33,7 @@ func report(run string, v *sim.Violation, ev evidence) string {
 	}
 	field("check", v.Check)
 	field("what", v.Text)
+	field("code", v.Code)
 	field("locks", v.Locks)
 	field("stall", v.Stalls)
 	field("error", strings.Join(v.Mistakes, "\n"))

@@ -167,7 +167,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Scenario: r.sc.Name, Seed: r.seed, Seeds: r.sc.Seeds, Limit: r.sc.Limit,
 		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: r.sc.Play, Sink: sink, Shown: r.shown,
-		Stalls: r.sc.Stalls,
+		Stalls: r.sc.Stalls, Course: r.sc.Course && r.suite.Foreign,
 	}
 	var tr *traceFile
 	var untraced error

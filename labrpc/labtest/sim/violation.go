@@ -24,6 +24,11 @@ type Violation struct {
 
 	Stalls string // between which lines goroutines stalled, "" if none did
 	Locks  string // why a goroutine has long been waiting for a lock, "" if none is known to
+	Code   string // the lines of the code under test that broke the check, "" if none are known
+
+	// Earlier is a check beyond the course that failed before this one, or nil: see
+	// [World.ViolateBeyond]. This violation probably follows from that one.
+	Earlier *Violation
 }
 
 // Checks of the kit's own, beside [NoPanic] and [NotVacuous].
@@ -40,25 +45,38 @@ func (v *Violation) Error() string { return fmt.Sprintf("%s: %s", v.Check, v.Tex
 // the code on a machine may call it. The scenario and its actors end at their next Sleep. Code
 // that can't go on until then calls [World.Abort] or [World.Require] instead.
 func (w *World) Violate(check, paper, format string, args ...any) {
-	text, mistakes := fmt.Sprintf(format, args...), w.mistakesBehind(check)
-	if w.overlooks(check, text) {
+	w.violate(&Violation{Check: check, Paper: paper, Text: fmt.Sprintf(format, args...)}, false)
+}
+
+// ViolateBeyond is [World.Violate] for a check that the course's tests do not make. In a run with
+// [Config.Course], it does not end the run, since the rest decides whether the code does what the
+// course asks. If nothing else fails, the run then fails this check, and has the counter
+// [contract.BeyondCourse].
+func (w *World) ViolateBeyond(check, paper, format string, args ...any) {
+	w.violate(&Violation{Check: check, Paper: paper, Text: fmt.Sprintf(format, args...)}, w.course)
+}
+
+// violate completes a violation, and makes it the run's failure unless that has one. If postpone
+// is true, the run goes on.
+func (w *World) violate(v *Violation, postpone bool) {
+	if w.overlooks(v.Check, v.Text) {
 		return
 	}
-	text += w.stuckBoots()
-	last, under := w.rec.last(), w.faults.List()
+	v.Text += w.stuckBoots()
+	v.At, v.Last, v.Under = w.Now(), w.rec.last(), w.faults.List()
+	if v.Mistakes = w.mistakesBehind(v.Check); len(v.Last) > 0 {
+		v.Seq = v.Last[len(v.Last)-1].Seq
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.failure != nil || w.ended {
-		return
+	switch {
+	case w.failure != nil || w.ended:
+	case !postpone:
+		w.failure, w.ended = w.explain(v), true
+		close(w.done)
+	case w.postponed == nil:
+		w.postponed = w.explain(v)
 	}
-	w.failure = &Violation{Check: check, Paper: paper, Text: text, At: w.Now(), Last: last,
-		Under: under, Mistakes: mistakes}
-	w.explain(w.failure)
-	if len(last) > 0 {
-		w.failure.Seq = last[len(last)-1].Seq
-	}
-	w.ended = true
-	close(w.done)
 }
 
 // Abort is [World.Violate], and then ends the calling goroutine: it does not return, even if

@@ -53,6 +53,7 @@ type World struct {
 	seed     int64
 	seeds    int  // how many run by default
 	learners bool // see Config
+	course   bool // see Config; false if a plan is played
 	start    time.Time
 	net      *labrpc.Network
 	rec      *recorder
@@ -87,6 +88,8 @@ type World struct {
 	verdicts []func() (check, text string)
 	mistakes []string // see Violation
 
+	postponed *Violation // the first of ViolateBeyond that did not end the run
+
 	steered    bool            // see Steer
 	overlooked map[string]bool // see Overlook; true once the check has failed
 
@@ -109,6 +112,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		links: links{now: map[link]labrpc.Conditions{}, delay: c.Delay}, counters: newCounters(),
 		script: script{injectors: map[string]int{}, sizes: map[string]int{}},
 	}
+	w.course = c.Course && (c.Plan == nil || !c.Plan.Played)
 	if c.Plan != nil {
 		// Sorted, as they would be in a file. And no faults are not nil.
 		w.override = append(fault.Schedule{}, onceSetUp(c.Plan.Faults.Sorted())...)
