@@ -27,7 +27,10 @@ const (
 	timers   = "runtime/time.go"
 	mapsDir  = "internal/runtime/maps/"
 	pool     = "sync/pool.go"
+	sema     = "runtime/sema.go"
 	linkname = " runtime.rand\n"
+
+	mutexWait = "labMutexWait(addr, $0)"
 )
 
 // hooksOf has the versions of Go that the hooks are tested with, and the hooks that differ: those
@@ -62,8 +65,12 @@ var hooks = []hook{
 	{"runtime/coro.go", "coroswitch_m", first, "labFrom := gp"},
 	{"runtime/coro.go", "coroswitch_m", "gogo(", "labSwitch(labFrom, gnext); $0"},
 	// A mutex changes its policy when somebody has waited for a millisecond.
-	{"runtime/sema.go", "internal_sync_nanotime", first,
-		"if LabRun() != 0 { return getg().bubble.now }"},
+	{sema, "internal_sync_nanotime", first, "if LabRun() != 0 { return getg().bubble.now }"},
+
+	// The locks of libraries.
+	{sema, "internal_sync_runtime_SemacquireMutex", "waitReasonSyncMutexLock", mutexWait},
+	{sema, "sync_runtime_SemacquireRWMutex", "waitReasonSyncRWMutexLock", mutexWait},
+	{sema, "sync_runtime_SemacquireRWMutexR", "waitReasonSyncRWMutexRLock", mutexWait},
 
 	// Select and timers.
 	{"runtime/select.go", "selectgo", "cheaprandn(", "labSelect("},
