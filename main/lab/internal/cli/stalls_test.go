@@ -19,7 +19,14 @@ import (
 func withBug(t *testing.T, name, bug string) string {
 	t.Helper()
 	dir := repository(t, name, "")
-	f, err := os.Open(filepath.Join(dir, bug+".patch"))
+	applyPatch(t, dir, bug)
+	return dir
+}
+
+// applyPatch applies one of the patches in a copy of a repository.
+func applyPatch(t *testing.T, dir, name string) {
+	t.Helper()
+	f, err := os.Open(filepath.Join(dir, name+".patch"))
 	require.NoError(t, err)
 	defer f.Close()
 	p, err := patch.Parse(f)
@@ -33,7 +40,6 @@ func withBug(t *testing.T, name, bug string) string {
 	for path, patched := range overlay.Replace {
 		require.NoError(t, os.Rename(patched, path))
 	}
-	return dir
 }
 
 func TestCorrectCodeSurvivesStalls(t *testing.T) {

@@ -1,0 +1,141 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
+	"6.824/main/internal/command"
+)
+
+// These tests run correct code that differs from the reference in legal ways. A scenario that fails
+// it is wrong. The variants are the patches in course/testdata/interleavings/correct.
+
+// variant returns a repository of 2022 with a Raft and a store, changed by some patches.
+func variant(t *testing.T, patches ...string) string {
+	dir := repository(t, "interleavings", "")
+	for _, name := range patches {
+		applyPatch(t, dir, "correct/"+name)
+	}
+	change(t, dir, "go.mod", "go 1.15", "go 1.26")
+	return dir
+}
+
+// adopt copies files of this module into a package of a repository.
+func adopt(t *testing.T, dir, pkg, from string, files ...string) {
+	for _, file := range files {
+		change(t, dir, pkg+"/"+file, "", readFile(t, filepath.Join(moduleDir, from, file)))
+	}
+}
+
+// addShards puts the tiny controller and the tiny sharded store on the Raft of a [variant].
+func addShards(t *testing.T, dir string) string {
+	adopt(t, dir, "shardctrler", "shardctrler/ctrltest/tinyctrler", "server.go", "clerk.go")
+	change(t, dir, "shardctrler/server.go", "package tinyctrler", "package shardctrler",
+		`"math/rand/v2"`, "", `"6.824/raft/rafttest/tinyraft"`, "",
+		", r *rand.Rand,\n\tgate func(), pace ...tinyraft.Pace", "", "applier(applyCh, gate)",
+		"applier(applyCh, func() {})", "tinyraft.Make(", "raft.Make(", ", r, pace...", "",
+		"*tinyraft.Raft", "*raft.Raft", "*tinyraft.Raft", "*raft.Raft")
+	change(t, dir, "shardctrler/clerk.go", "package tinyctrler", "package shardctrler")
+
+	adopt(t, dir, "shardkv", "shardkv/shardtest/tinyshard", "server.go", "clerk.go")
+	change(t, dir, "shardkv/server.go", "func Start(", "func StartServer(",
+		", gate func(), change ...func(*raft.Config)", "", ", change...", "",
+		"applier(applyCh, gate)", "applier(applyCh, func() {})")
+	change(t, dir, "shardkv/clerk.go", `"context"`, `"math/rand"`,
+		"shardctrler.Client", "shardctrler.Clerk", "NewClient", "MakeClerk",
+		"ck.ctrler.UniqueID(context.Background())", "rand.Int63(), nil",
+		"ck.ctrler.Query(context.Background(), -1)", "ck.ctrler.Query(-1), nil")
+	return dir
+}
+
+// in2025 turns a [variant] into a repository of 2025, with the tiny services on its Raft.
+func in2025(t *testing.T, dir string) string {
+	src := filepath.Join(dir, "src")
+	require.NoError(t, os.RemoveAll(filepath.Join(src, "kvraft")))
+	require.NoError(t, os.Remove(filepath.Join(src, "raft", "persister.go")))
+	require.NoError(t, os.Rename(filepath.Join(src, "raft"), filepath.Join(src, "raft1")))
+	change(t, dir, "go.mod", "6.824", "6.5840")
+	change(t, dir, "tester1/tester.go", "", "package tester")
+	change(t, dir, "raft1/raft.go", "6.824/labgob", "6.5840/labgob",
+		`"6.824/labrpc"`, `"6.5840/labrpc"; "6.5840/raftapi"; tester "6.5840/tester1"`,
+		"type ApplyMsg struct", `type ApplyMsg = raftapi.ApplyMsg
+		type Persister = tester.Persister
+		func (rf *Raft) PersistBytes() int { return rf.persister.RaftStateSize() }
+		type _ struct`,
+		"applier() {", "applier() { defer close(rf.applyCh)")
+
+	const ours = "main/6.5840/"
+	adopt(t, dir, "kvsrv1/rpc", ours+"kvsrv1/rpc", "rpc.go")
+	adopt(t, dir, "kvsrv1", ours+"kvsrv1/srvtest/tinysrv", "tinysrv.go")
+	change(t, dir, "kvsrv1/tinysrv.go", "package tinysrv", "package kvsrv")
+	adopt(t, dir, "kvraft1/rsm", ours+"kvraft1/rsm/rsmtest/tinyrsm", "tinyrsm.go")
+	change(t, dir, "kvraft1/rsm/tinyrsm.go", `labgob.RegisterName("tinyrsm.Op",`,
+		"labgob.Register(")
+	adopt(t, dir, "kvraft1", ours+"kvraft1/kvrafttest/tinykv", "tinykv.go")
+	change(t, dir, "kvraft1/tinykv.go", "/rsmtest/tinyrsm", "")
+
+	const tiny = "shardkv1/shardctrler"
+	adopt(t, dir, "shardkv1/shardgrp/shardrpc", ours+"shardkv1/shardgrp/shardrpc", "shardrpc.go")
+	adopt(t, dir, tiny, ours+"shardkv1/shardtest/tinyshard", "clerk.go", "ctrler.go",
+		"handlers.go", "server.go")
+	for pkg, name := range map[string]string{"shardkv1": "MakeClerk",
+		"shardkv1/shardgrp": "StartServerShardGrp"} {
+		change(t, dir, pkg+"/forward.go", "",
+			`package forward; import "6.5840/`+tiny+`"; var `+name+" = tinyshard."+name)
+	}
+	return dir
+}
+
+// failing runs a lab with one seed, and returns the scenarios that fail and the output.
+func failing(t *testing.T, dir, lab string) (scenarios []string, out string) {
+	status, out, errOut := labIn(t, t.Context(), moduleDir, "run", lab, "-code", dir, "-seeds=1",
+		"-failures=0", "-shrink=false")
+	rows := regexp.MustCompile(`(?m)^\s*(Test\w+) +FAIL`)
+	for _, row := range rows.FindAllStringSubmatch(out, -1) {
+		scenarios = append(scenarios, row[1])
+	}
+	require.Equal(t, len(scenarios) == 0, status == command.Success, "%s%s", out, errOut)
+	require.Regexp(t, `Test\w+ +ok `, out)
+	return scenarios, out
+}
+
+func TestCorrectRaftsPass(t *testing.T) {
+	tier.Long(t, buildsCode)
+	patches, err := filepath.Glob(filepath.Join(variant(t), "correct", "*.patch"))
+	require.NoError(t, err)
+	require.NotEmpty(t, patches)
+	for _, path := range patches {
+		name := strings.TrimSuffix(filepath.Base(path), ".patch")
+		t.Run(name, func(t *testing.T) {
+			failed, out := failing(t, variant(t, name), "raft")
+			require.Empty(t, failed, out)
+		})
+	}
+}
+
+// To save builds, each service runs on Rafts with several patches.
+func TestServicesPassOnCorrectRafts(t *testing.T) {
+	tier.Long(t, buildsCode)
+	for name, patches := range map[string][]string{
+		"heartbeats": {"heartbeat-only", "other-mutex", "zero-based"},
+		"late":       {"late-save", "pre-vote", "slow-reader"},
+	} {
+		before, since := addShards(t, variant(t, patches...)), in2025(t, variant(t, patches...))
+		for lab, dir := range map[string]string{"kvraft": before, "shardctrler": before,
+			"shardkv": before, "rsm": since, "kvraft1": since, "shardkv1": since} {
+			t.Run(name+"/"+lab, func(t *testing.T) {
+				failed, out := failing(t, dir, lab)
+				require.Empty(t, slices.DeleteFunc(failed, func(scenario string) bool {
+					return name == "heartbeats" && strings.HasPrefix(scenario, "TestSpeed")
+				}), out)
+			})
+		}
+	}
+}
