@@ -153,4 +153,4 @@ func (c *Cluster) snapshotSize() int { return slices.Max(c.SnapshotSizes()) }
 
 // checkSizes checks that snapshots keep the Raft state small, or that there are none if there
 // should be none.
-func (c *Cluster) checkSizes() { c.CheckSizes(c.setup.MaxRaftState) }
+func (c *Cluster) checkSizes() { c.CheckSizesOfYear(c.suite, c.setup.MaxRaftState) }

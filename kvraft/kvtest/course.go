@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
@@ -133,7 +134,7 @@ func (m mix) run(c *Cluster) {
 		c.checkSizes()
 	}
 	if c.setup.MaxRaftState > 0 && c.snapshotSize() == 0 && m.clients > 1 {
-		c.Violate("snapshots keep the Raft state small", "Raft extended, §7",
+		c.ViolateBeyond("snapshots keep the Raft state small", "Raft extended, §7",
 			"There is no snapshot on any server.")
 	}
 }
@@ -210,6 +211,9 @@ func speed(c *Cluster) {
 	// The course makes a thousand appends. In virtual time, fewer give the same average.
 	const appends, bound = 300, 33 * time.Millisecond
 	c.AtLeast("operations", appends)
+	if c.suite.OnlyCourse(c.World) {
+		labtest.LocalLinks(c.World)
+	}
 	k := c.Clerk()
 	k.expect("nothing is wrong", func() { k.Put("x", "") })
 	var took time.Duration
@@ -228,7 +232,7 @@ func speed(c *Cluster) {
 				"Does the leader wait for its next heartbeat?",
 			took/appends, bound)
 	}
-	c.checkSizes()
+	c.CheckSizesBeyond(c.setup.MaxRaftState)
 }
 
 func unreliableOneKey(c *Cluster) {
@@ -254,7 +258,7 @@ func unreliableOneKey(c *Cluster) {
 	value := ""
 	k.expect(when, func() { value = k.Get("k") })
 	c.checkAppends(value, wrote[:]...)
-	c.checkSizes()
+	c.CheckSizesBeyond(c.setup.MaxRaftState)
 }
 
 // checkAppends checks that a value consists of what some clients appended, each once, and in the
@@ -343,7 +347,7 @@ func snapshotRPC(c *Cluster) {
 	two.expect(when, func() { two.Put("b", "B") })
 	c.checkSizes()
 	if c.snapshotSize() == 0 {
-		c.Violate("snapshots keep the Raft state small", "Raft extended, §7",
+		c.ViolateBeyond("snapshots keep the Raft state small", "Raft extended, §7",
 			"After 50 puts there is no snapshot on any server.")
 	}
 	// Now a majority needs the server that was away.
@@ -380,7 +384,11 @@ func snapshotSize(c *Cluster) {
 	})
 	c.checkSizes()
 	if size := c.snapshotSize(); size > most || size == 0 {
-		c.Violate("snapshots are no larger than the state", "Raft extended, §7",
+		violate := c.Violate
+		if size == 0 {
+			violate = c.ViolateBeyond
+		}
+		violate("snapshots are no larger than the state", "Raft extended, §7",
 			"There is one key and one client. After 800 small operations, the snapshot has %d "+
 				"bytes instead of 1 to %d.", size, most)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -132,10 +133,10 @@ func (l *Load) replaceClerk(number int) {
 // await waits until the clients of a workload have ended. All servers must be up and connected, so
 // it is a violation if that takes long.
 func (c *Cluster) await(workload *sim.Workload) {
-	if !c.Eventually(c.patience(), workload.Ended) {
-		c.Abort("liveness after the faults", "Ongaro's dissertation, §10",
+	for began := c.Now(); !c.Eventually(c.patience(), workload.Ended); {
+		labtest.Overdue(c.World, "liveness after the faults", "Ongaro's dissertation, §10",
 			"All servers have been up and connected for %v, and clients still wait for answers: "+
-				"%v.", c.patience(), c.waiting())
+				"%v.", c.Now()-began, c.waiting())
 	}
 }
 

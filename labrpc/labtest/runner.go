@@ -46,6 +46,7 @@ func (r *runner) run(selfCheck bool) *result {
 		res.Counters[broken]++
 	case res.violation != nil:
 		res.fail(r, res.violation, r.record(res))
+		r.excuseStalls(res)
 	case selfCheck:
 		d := &divergence{first: &events}
 		again := r.once("", d.sink)

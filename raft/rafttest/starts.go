@@ -9,12 +9,13 @@ type promises struct {
 	indices map[int]bool
 }
 
-// sawStart checks what Start has returned for an accepted command.
+// sawStart checks what Start has returned for an accepted command. The course's tests notice only
+// the consequences.
 func (c *Cluster) sawStart(i, index, term int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if index < 1 || term < c.firstTerm() {
-		c.Violate("Start", "the course's Start",
+		c.ViolateBeyond("Start", "the course's Start",
 			"%s accepted a command at index %d in term %d. Both count from 1.", c.Servers[i],
 			index, term)
 		return
@@ -25,12 +26,12 @@ func (c *Cluster) sawStart(i, index, term int) {
 		c.starts[term] = p
 	}
 	if p.server != i {
-		c.Violate("Election Safety", "Raft extended, Figure 3",
+		c.ViolateBeyond("Election Safety", "Raft extended, Figure 3",
 			"%s accepted a command as the leader of term %d, and so did %s.", c.Servers[i], term,
 			c.Servers[p.server])
 	}
 	if p.indices[index] {
-		c.Violate("Start", "the course's Start",
+		c.ViolateBeyond("Start", "the course's Start",
 			"%s returned index %d for two commands in term %d. It must reject commands when it "+
 				"no longer leads, or while it transfers its leadership.",
 			c.Servers[i], index, term)

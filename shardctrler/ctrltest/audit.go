@@ -2,19 +2,24 @@ package ctrltest
 
 import "slices"
 
+// A reporter reports a failed check: it is World.Abort or World.ViolateBeyond.
+type reporter func(check, paper, format string, args ...any)
+
 // audit checks a configuration that a client has received: it must be valid, the same as whenever
 // it was received before, and follow from the previous one, if some client has received that, too.
+// The course's tests look only at some configurations, so all of this is beyond the course.
 func (c *Controller) audit(config Config) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	before, known := c.seen[config.Num]
-	c.Require(!known || equal(before, config), "configurations never change", "",
-		"number %d was %v and is now %v", config.Num, before, config)
-	if known {
+	if before, known := c.seen[config.Num]; known {
+		if !equal(before, config) {
+			c.ViolateBeyond("configurations never change", "", "number %d was %v and is now %v",
+				config.Num, before, config)
+		}
 		return
 	}
 	c.seen[config.Num] = config
-	c.valid(config)
+	checkValid(c.ViolateBeyond, config)
 	if previous, ok := c.seen[config.Num-1]; ok {
 		c.follows(previous, config)
 	}
@@ -23,20 +28,35 @@ func (c *Controller) audit(config Config) {
 	}
 }
 
-// valid checks that a configuration makes sense by itself.
-func (c *Controller) valid(config Config) {
+// checkValid checks that a configuration makes sense by itself.
+func checkValid(violate reporter, config Config) {
 	for _, gid := range config.GIDs() {
-		c.Require(slices.Equal(config.Groups[gid], serversOf(gid)),
-			"a group has the servers that it joined with", "", "%v", config)
+		if !slices.Equal(config.Groups[gid], serversOf(gid)) {
+			violate("a group has the servers that it joined with", "", "%v", config)
+		}
 	}
 	for shard, gid := range config.Shards {
 		ok := config.Groups[gid] != nil
 		if len(config.Groups) == 0 {
 			ok = gid == 0
 		}
-		c.Require(ok,
-			"each shard belongs to a group of its configuration, or to 0 if there is none", "",
-			"shard %d belongs to %d in %v", shard, gid, config)
+		if !ok {
+			violate("each shard belongs to a group of its configuration, or to 0 if there is none",
+				"", "shard %d belongs to %d in %v", shard, gid, config)
+		}
+	}
+}
+
+// checkGroups checks that a configuration has these groups, and divides the shards evenly among
+// them.
+func checkGroups(violate reporter, config Config, gids []int) {
+	if gids = slices.Sorted(slices.Values(gids)); !slices.Equal(config.GIDs(), gids) {
+		violate("a configuration has the groups that joined and have not left", "",
+			"the groups should be %v: %v", gids, config)
+	}
+	if len(gids) > 0 { // the course leaves open whose the shards are otherwise
+		checkValid(violate, config)
+		checkBalanced(violate, config)
 	}
 }
 
@@ -49,22 +69,25 @@ func counts(config Config) map[int]int {
 	return n
 }
 
-func (c *Controller) balanced(config Config) {
+func checkBalanced(violate reporter, config Config) {
 	n := counts(config)
 	least, most := len(config.Shards), 0
 	for gid := range config.Groups {
 		least, most = min(least, n[gid]), max(most, n[gid])
 	}
-	c.Require(len(config.Groups) == 0 || most-least <= 1,
-		"no group has over one shard more than another", "", "%v", config)
+	if most-least > 1 {
+		violate("no group has over one shard more than another", "", "%v", config)
+	}
 }
+
+const fewMoves = "as few shards as possible move"
 
 // minimal checks that after is balanced, and that as few shards as possible have moved since
 // before. In a balanced configuration each group has either the smaller share of the shards or one
 // more. So each group can keep up to the smaller share, and those groups that get the larger share
 // can keep one more shard each.
 func (c *Controller) minimal(before, after Config) {
-	c.balanced(after)
+	checkBalanced(c.ViolateBeyond, after)
 	if len(after.Groups) == 0 {
 		return
 	}
@@ -83,9 +106,11 @@ func (c *Controller) minimal(before, after Config) {
 			stayed++
 		}
 	}
-	c.Require(stayed == possible, "as few shards as possible move", "",
-		"from %v to %v only %d shards stayed where they were, but %d could have", before, after,
-		stayed, possible)
+	if stayed != possible {
+		c.ViolateBeyond(fewMoves, "",
+			"from %v to %v only %d shards stayed where they were, but %d could have", before,
+			after, stayed, possible)
+	}
 	c.Count("rebalanced")
 }
 
@@ -101,5 +126,7 @@ func (c *Controller) follows(before, after Config) {
 			changed++
 		}
 	}
-	c.Require(changed <= 1, "a move moves one shard", "", "%v follows %v", after, before)
+	if changed > 1 {
+		c.ViolateBeyond("a move moves one shard", "", "%v follows %v", after, before)
+	}
 }

@@ -1,7 +1,6 @@
 package ctrltest
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -20,9 +19,16 @@ func scenarios() []scenario {
 			Doc: "groups join and leave, one by one and all at once; past configurations; moves",
 		}, {
 			Name: "TestMulti", Course: true, Run: multi,
-			Doc: "many groups join or leave in one request, and all servers agree",
+			Doc: "several groups join or leave in one request, and the next leader agrees",
 		}, {
 			Name: "TestMinimalAgain", Course: true, Run: minimalAgain,
+			Doc: "a third group joins and the first leaves: no shard moves between the others",
+		}, {
+			Name: "TestManyAtOnce", Run: manyAtOnce,
+			Doc: "more groups than there are shards join at once, most leave at once, " +
+				"and all servers agree",
+		}, {
+			Name: "TestRandomRequests", Run: randomRequests,
 			Doc: "after each of many random requests, shards are balanced, and few have moved",
 		}, {
 			Name: "TestMoveHolds", Run: moveHolds,
@@ -74,81 +80,10 @@ func scenarios() []scenario {
 	}
 }
 
-func basic(c *Controller) {
-	c.AtLeast("rebalanced", 2)
-	ck := c.Clerk(0)
-	const g1, g2 = 1, 2
-	first := c.expect(ck)
-	c.Require(first.Num == 0, "the first configuration has number 0", "", "%v", first)
-	history := []Config{first}
-	note := func(config Config) { history = append(history, config) }
-	ck.Join(groups(g1))
-	note(c.expect(ck, g1))
-	ck.Join(groups(g2))
-	note(c.expect(ck, g1, g2))
-	ck.Leave([]int{g1})
-	note(c.expect(ck, g2))
-	ck.Leave([]int{g2})
-	note(c.expect(ck))
-	c.same(ck, history)
-
-	// Moves.
-	const g3, g4 = 503, 504
-	ck.Join(groups(g3))
-	ck.Join(groups(g4))
-	c.expect(ck, g3, g4)
-	for shard := range first.Shards {
-		to := g3
-		if shard >= len(first.Shards)/2 {
-			to = g4
-		}
-		before := ck.Query(-1)
-		ck.Move(shard, to)
-		after := ck.Query(-1)
-		c.Require(before.Shards[shard] == to || after.Num > before.Num,
-			"a move makes a configuration", "", "%v is still the latest", after)
-	}
-	moved := ck.Query(-1)
-	for shard, gid := range moved.Shards {
-		c.Require(gid == g3 == (shard < len(first.Shards)/2), "a shard is where it was moved to",
-			"", "%v", moved)
-	}
-	ck.Leave([]int{g3})
-	ck.Leave([]int{g4})
-
-	// Many clients at once.
-	const clients = 10
-	var stay []int
-	for i := range clients {
-		gid := i*10 + 100
-		stay = append(stay, gid)
-		own := c.Clerk(1 + i)
-		c.Go(fmt.Sprint("client ", i), func(c *Controller) {
-			own.Join(groups(gid + 1000))
-			own.Join(groups(gid))
-			own.Leave([]int{gid + 1000})
-		})
-	}
-	c.Wait()
-	c.expect(ck, stay...)
-
-	// The course checks gids here that don't exist.
-	all := slices.Clone(stay)
-	for i := range 5 {
-		ck.Join(groups(5000 + i))
-		all = append(all, 5000+i)
-		c.expect(ck, all...)
-	}
-	for i := range 5 {
-		ck.Leave([]int{5000 + i})
-		all = slices.DeleteFunc(all, func(gid int) bool { return gid == 5000+i })
-		c.expect(ck, all...)
-	}
-}
-
 // same checks that past configurations have not changed, and that -1 and numbers that are too
 // large mean the latest.
 func (c *Controller) same(ck Clerk[Config], history []Config) {
+	c.Require(history[0].Num == 0, firstIsZero, "", "%v", history[0])
 	for num, was := range history {
 		is := ck.Query(num)
 		c.Require(equal(is, was) && is.Num == num, "configurations never change", "",
@@ -168,7 +103,7 @@ func equal(a, b Config) bool {
 		maps.EqualFunc(a.Groups, b.Groups, slices.Equal)
 }
 
-func multi(c *Controller) {
+func manyAtOnce(c *Controller) {
 	c.AtLeast("rebalanced", 6)
 	ck := c.Clerk(0)
 	before := c.expect(ck)
@@ -245,7 +180,7 @@ func (s *script) step() (regrouped bool) {
 	return true
 }
 
-func minimalAgain(c *Controller) {
+func randomRequests(c *Controller) {
 	c.AtLeast("rebalanced", 25)
 	s := &script{c: c, ck: c.Clerk(0), stream: "script", from: 1}
 	history := []Config{s.ck.Query(-1)}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -59,9 +60,12 @@ func (l *Load) newClient(int) sim.Client {
 // become so soon.
 func (l *Load) Stop() {
 	l.workload.Stop()
-	healthy := l.st.healthy()
-	l.st.Require(l.st.Eventually(healthy, l.workload.Ended), "every operation is answered", "",
-		"%v after the last fault, clients still wait for an answer: %s", healthy, l.st.moves)
+	st := l.st
+	for began := st.Now(); !st.Eventually(st.healthy(), l.workload.Ended); {
+		labtest.Overdue(st.World, "every operation is answered", "",
+			"%v after the last fault, clients still wait for an answer: %s", st.Now()-began,
+			st.moves)
+	}
 }
 
 // Worst returns the duration of the slowest operation that has ended since the last call of Worst.

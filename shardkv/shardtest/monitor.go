@@ -43,7 +43,7 @@ func (m *monitor) observe(e sim.Event) {
 	defer m.mu.Unlock()
 	key := [2]int64{int64(t.GID), t.Moves}
 	if was, seen := m.before[key]; seen && was != t {
-		m.w.Violate("the servers of a group go through the same states", "",
+		m.w.ViolateBeyond("the servers of a group go through the same states", "",
 			"%s reports what follows +, and another server what follows -:\n%s", e.Node,
 			cmp.Diff(was, t))
 	}
@@ -55,10 +55,10 @@ func (m *monitor) observe(e sim.Event) {
 	m.latest[t.GID] = t
 	switch {
 	case t.Moves == old.Moves+1 && t.Num > old.Num+1:
-		m.w.Violate("configurations are adopted one at a time", "", "%s: %s follows %s", e.Node,
-			describe(t), describe(old))
+		m.w.ViolateBeyond("configurations are adopted one at a time", "", "%s: %s follows %s",
+			e.Node, describe(t), describe(old))
 	case t.Num < old.Num:
-		m.w.Violate("configurations are adopted in order", "", "%s: %s follows %s", e.Node,
+		m.w.ViolateBeyond("configurations are adopted in order", "", "%s: %s follows %s", e.Node,
 			describe(t), describe(old))
 	}
 	m.serves(e.Node, t)
@@ -77,14 +77,14 @@ func (m *monitor) serves(node string, t shardkv.Transition) {
 		}
 		span := [2]int{t.Num, i}
 		if gid, served := m.owners[span]; served && gid != t.GID {
-			m.w.Violate("one group serves a shard under a configuration", "",
+			m.w.ViolateBeyond("one group serves a shard under a configuration", "",
 				"%s serves shard %d under configuration %d, as group %d has done", node, i,
 				t.Num, gid)
 		}
 		m.owners[span] = t.GID
 		for gid, other := range m.latest {
 			if gid != t.GID && other.States[i] == shardkv.Serving {
-				m.w.Violate("no two groups serve one shard", "",
+				m.w.ViolateBeyond("no two groups serve one shard", "",
 					"shard %d: %s reports %s, and the last report of group %d was %s", i, node,
 					describe(t),
 					gid, describe(other))

@@ -13,6 +13,8 @@ type certain struct {
 	latest  rpc.Tversion              // the highest version that exists
 	values  map[rpc.Tversion]string   // by version, as they were read or written
 	refused map[rpc.Tversion][]string // by the version that they would have
+
+	acknowledged rpc.Tversion // how many puts returned OK
 }
 
 // Rules that an answer can break.
@@ -53,6 +55,7 @@ func (c *certain) checkPut(o Op, a Answer, latest rpc.Tversion, by seen) (rule, 
 	next := o.Version + 1
 	switch {
 	case a.Err == rpc.OK:
+		c.acknowledged++
 		return c.has(next, o.Value)
 	case a.Err == rpc.ErrMaybe && by.sent < 2:
 		return maybeOnly, "the clerk has sent one request, and the answer to that is certain"

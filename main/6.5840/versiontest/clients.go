@@ -2,6 +2,7 @@ package versiontest
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"6.5840/kvsrv1/rpc"
 	kvtest "6.5840/kvtest1"
 	"6.824/labrpc"
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -168,8 +170,26 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		if a.Err == rpc.ErrMaybe {
 			c.Count("maybe")
 		}
+		violate := c.Abort
+		if rule == fromStore || rule == maybeOnly { // the course's tests don't see the network
+			violate = c.ViolateBeyond
+		}
 		if rule != "" {
-			c.Abort(rule, "", "%s: %v returned %v, but %s.", k.Name, o, a, how)
+			violate(rule, "", "%s: %v returned %v, but %s.", k.Name, o, a, how)
+		}
+	}
+}
+
+// CheckAllAcknowledged checks that each version of each key was made by a put that returned OK.
+// That holds if no message was lost, and no client waits for an answer.
+func (c *Clients) CheckAllAcknowledged() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, name := range slices.Sorted(maps.Keys(c.keys)) {
+		if key := c.keys[name]; key.acknowledged != key.latest {
+			c.Violate("a put makes one version", "",
+				"%d puts to the key %q returned OK, and it has version %d.", key.acknowledged,
+				name, key.latest)
 		}
 	}
 }
@@ -195,13 +215,16 @@ func (c *Clients) await(patience time.Duration, when string, over func() bool) {
 			return k.doing != nil && c.Now()-max(k.began, began) > patience
 		})
 		var what string
+		var waited time.Duration
 		if late >= 0 {
-			what = fmt.Sprintf("%s waits for the answer to %v", c.all[late].Name,
-				c.all[late].doing)
+			k := c.all[late]
+			what = fmt.Sprintf("%s waits for the answer to %v", k.Name, k.doing)
+			waited = (c.Now() - max(k.began, began)).Truncate(time.Second)
 		}
 		c.mu.Unlock()
 		if late >= 0 {
-			c.Abort("operations are answered", "", "For %v, %s, and %s.", patience, when, what)
+			labtest.Overdue(c.World, "operations are answered", "", "For %v, %s, and %s.", waited,
+				when, what)
 		}
 	}
 }

@@ -19,6 +19,9 @@ type Load struct {
 	Reads   float64       // the share of gets: a third
 	Gap     time.Duration // the average time between two operations of a client: 20 ms
 	Prepare func(*Client) // is called with each client before it starts; may be nil
+
+	// PutFirst says that a client reads no key before it has put it, as in the course's tests.
+	PutFirst bool
 }
 
 // Running is a [Load] whose clients have been started.
@@ -52,7 +55,7 @@ func (c *Clients) Load(l Load) *Running {
 // request reads or writes a random key.
 func (l Load) request(k *Client, r *rand.Rand) {
 	key := fmt.Sprintf("key%d", r.IntN(l.Keys))
-	if r.Float64() < l.Reads {
+	if r.Float64() < l.Reads && (!l.PutFirst || k.Known(key) > 0) {
 		k.Get(key)
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
@@ -196,19 +197,34 @@ func (rs *Replicas) Stored() (total int) {
 
 // CheckSizes checks that snapshots keep the servers' Raft state small, or that there are none if
 // limit, the maxraftstate, is -1.
-func (rs *Replicas) CheckSizes(limit int) {
+func (rs *Replicas) CheckSizes(limit int) { rs.checkSizes(rs.World.Violate, limit, 8) }
+
+// CheckSizesBeyond is CheckSizes at a point where the course's test does not look.
+func (rs *Replicas) CheckSizesBeyond(limit int) { rs.checkSizes(rs.World.ViolateBeyond, limit, 8) }
+
+// CheckSizesOfYear is CheckSizes with the bound of the implementation's year.
+func (rs *Replicas) CheckSizesOfYear(suite *labtest.Suite, limit int) {
+	times := 8
+	if suite.Before(2020) && suite.OnlyCourse(rs.World) { // the bound rose during 2020
+		times = 2
+	}
+	rs.checkSizes(rs.World.Violate, limit, times)
+}
+
+func (rs *Replicas) checkSizes(violate func(check, paper, format string, args ...any), limit,
+	times int) {
 	if limit < 0 {
 		if size := slices.Max(rs.SnapshotSizes()); size > 0 {
-			rs.World.Violate("no snapshots when there should be none", "",
+			violate("no snapshots when there should be none", "",
 				"maxraftstate is -1, but there is a snapshot of %d bytes.", size)
 		}
 		return
 	}
 	for i, size := range rs.StateSizes() {
-		if size > 8*limit {
-			rs.World.Violate("snapshots keep the Raft state small", "Raft extended, §7",
-				"The Raft state of %s has %d bytes, more than 8 times maxraftstate, which is %d.",
-				rs.Servers[i], size, limit)
+		if size > times*limit {
+			violate("snapshots keep the Raft state small", "Raft extended, §7",
+				"The Raft state of %s has %d bytes, more than %d times maxraftstate, which is %d.",
+				rs.Servers[i], size, times, limit)
 		}
 	}
 }

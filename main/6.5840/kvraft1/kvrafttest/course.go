@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"6.5840/versiontest"
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -85,7 +86,8 @@ func course() []scenario {
 }
 
 // mix is the recipe of most of the course's scenarios. Twice, clients put and get for a while,
-// perhaps while partitions come and go; then all servers may crash and restart.
+// perhaps while partitions come and go; then all servers may crash and restart. In the course's
+// tests, the clients have their answers by then; our own store must also survive without that.
 type mix struct {
 	clients, keys                 int
 	unreliable, crash, partitions bool
@@ -93,6 +95,7 @@ type mix struct {
 
 func (m mix) run(s *Store) {
 	const rounds, span, pause = 2, time.Second, time.Second
+	onlyCourse := s.suite.OnlyCourse(s.Clients.World)
 	s.AtLeast("operations", int64(10*m.clients))
 	if m.unreliable {
 		s.AtLeast("dropped", 5)
@@ -104,7 +107,7 @@ func (m mix) run(s *Store) {
 		s.elected()
 		s.Unreliable(m.unreliable)
 		l := s.Load(versiontest.Load{Clients: m.clients, Keys: max(m.keys, 1),
-			Gap: time.Duration(20+5*m.clients) * time.Millisecond})
+			Gap: time.Duration(20+5*m.clients) * time.Millisecond, PutFirst: onlyCourse})
 		if m.partitions {
 			for range 2 {
 				var part []int
@@ -119,6 +122,9 @@ func (m mix) run(s *Store) {
 		}
 		s.Sleep(span)
 		if m.crash {
+			if onlyCourse {
+				s.recover(l)
+			}
 			s.Crash()
 			s.Sleep(200 * time.Millisecond)
 			s.Start()
@@ -126,11 +132,21 @@ func (m mix) run(s *Store) {
 		s.recover(l)
 		s.CheckSizes(s.limit)
 	}
+	if onlyCourse && m.crash { // nobody has asked since the last restart
+		k := s.Client()
+		s.Expect(versiontest.Patience, healthy, func() { k.Get("key0") })
+	}
+	if !m.unreliable && !m.crash && !m.partitions {
+		s.CheckAllAcknowledged()
+	}
 }
 
 func speed(s *Store) {
 	// The course puts a thousand times. In virtual time, fewer give the same average.
 	const puts, bound = 200, 33 * time.Millisecond
+	if s.suite.OnlyCourse(s.Clients.World) {
+		labtest.LocalLinks(s.Clients.World)
+	}
 	k := s.Client()
 	s.Expect(versiontest.Patience, healthy, func() { k.Put("x", k.Value(), 0) })
 	var took time.Duration
@@ -146,7 +162,7 @@ func speed(s *Store) {
 			"A put took %v on average, more than %v. Does the leader wait for its next heartbeat?",
 			took/puts, bound)
 	}
-	s.CheckSizes(s.limit)
+	s.CheckSizesBeyond(s.limit)
 }
 
 func onePartition(s *Store) {
@@ -223,14 +239,18 @@ func snapshotSize(s *Store) {
 	const rounds, most = 200, 500
 	k := s.Client()
 	s.Expect(versiontest.Patience, healthy, func() {
-		for range 2 * rounds {
-			k.Put("x", k.Value(), k.Known("x"))
+		for i := range 2 * rounds {
+			k.Put("x", fmt.Sprint(i%2), k.Known("x")) // one byte, as in the course
 			k.Get("x")
 		}
 	})
 	s.CheckSizes(s.limit)
 	if size := slices.Max(s.SnapshotSizes()); size > most || size == 0 {
-		s.Violate("snapshots are no larger than the state", "Raft extended, §7",
+		violate := s.Violate
+		if size == 0 {
+			violate = s.ViolateBeyond
+		}
+		violate("snapshots are no larger than the state", "Raft extended, §7",
 			"There is one key. After 800 small operations, a snapshot has %d bytes instead of "+
 				"1 to %d.",
 			size, most)

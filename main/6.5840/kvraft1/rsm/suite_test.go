@@ -23,12 +23,13 @@ func TestShutdown4A(t *testing.T)        { suite.Test(t) }
 func TestRestartSubmit4A(t *testing.T)   { suite.Test(t) }
 func TestSnapshot4C(t *testing.T)        { suite.Test(t) }
 
-func TestReplacedRequests(t *testing.T) { suite.Test(t) }
-func TestSkippedRequests(t *testing.T)  { suite.Test(t) }
-func TestLateCommit(t *testing.T)       { suite.Test(t) }
-func TestRestoredState(t *testing.T)    { suite.Test(t) }
-func TestLargeRequests(t *testing.T)    { suite.Test(t) }
-func TestSwarm(t *testing.T)            { suite.Test(t) }
+func TestReplacedRequests(t *testing.T)   { suite.Test(t) }
+func TestSkippedRequests(t *testing.T)    { suite.Test(t) }
+func TestKilledWhileWaiting(t *testing.T) { suite.Test(t) }
+func TestLateCommit(t *testing.T)         { suite.Test(t) }
+func TestRestoredState(t *testing.T)      { suite.Test(t) }
+func TestLargeRequests(t *testing.T)      { suite.Test(t) }
+func TestSwarm(t *testing.T)              { suite.Test(t) }
 
 func TestStalls(t *testing.T)              { suite.Test(t) }
 func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }

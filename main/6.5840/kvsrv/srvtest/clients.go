@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -13,14 +14,16 @@ const server = "kv/0"
 // clients are all clients of a server in one run.
 type clients struct {
 	*sim.World
+	suite   *labtest.Suite
 	im      Implementation
 	server  any
 	history *sim.History
 	made    int
 }
 
-func newClients(w *sim.World, im Implementation) *clients {
-	c := &clients{World: w, im: im, server: im.Start(), history: sim.NewHistory(w, model())}
+func newClients(w *sim.World, suite *labtest.Suite, im Implementation) *clients {
+	c := &clients{World: w, suite: suite, im: im, server: im.Start(),
+		history: sim.NewHistory(w, model())}
 	w.AddMachine(server, func(p *sim.Process) (stop func()) {
 		p.Serve(c.server)
 		return func() {}
@@ -58,14 +61,16 @@ func (k *client) value() string {
 func (k *client) get(key string) string { return k.do(op{"get", key, ""}) }
 func (k *client) put(key, value string) { k.do(op{"put", key, value}) }
 
-// append appends to a value, and checks that its own addition is not in the old one.
-func (k *client) append(key, value string) {
-	old := k.do(op{"append", key, value})
+// append appends to a value, and checks that its own addition is not in the old one, which it
+// returns.
+func (k *client) append(key, value string) (old string) {
+	old = k.do(op{"append", key, value})
 	if value != "" && strings.Contains(old, value) {
 		k.Abort("a write happens once", "",
 			"%s has appended %.20q to the key %q, and the old value already ended with that.",
 			k.name, value, key)
 	}
+	return old
 }
 
 func (k *client) do(o op) (value string) {

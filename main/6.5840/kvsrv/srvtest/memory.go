@@ -51,7 +51,7 @@ func memory() []scenario {
 		{Name: "TestMemManyAppends", Course: true,
 			Doc: "the server does not keep the replies to earlier appends",
 			Run: func(c *clients) {
-				const n, each = 500, 100
+				const n, each = 150, 1000 // as long as the course's, so the bound allows as much
 				k := c.client()
 				c.expect(func() {
 					for range n {

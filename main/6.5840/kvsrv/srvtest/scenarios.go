@@ -3,6 +3,7 @@ package srvtest
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -62,18 +63,48 @@ func (c *clients) load(n int, span time.Duration) {
 	c.await(workload.Ended)
 }
 
-// oneKey has clients append to one key.
+// oneKey has clients append to one key. The course's test hardly looks at the old values that they
+// get back, so checks of their own take the place of the history's.
 func (c *clients) oneKey(n, each int) {
+	if c.suite.OnlyCourse(c.World) {
+		c.history.Close()
+	}
 	first := c.client()
 	c.expect(func() { first.put("k", "") })
+	type appended struct{ old, value string }
+	byClient := make([][]appended, n)
 	workload := sim.NewWorkload(c.World)
-	workload.Start(n, func(int) sim.Client {
+	workload.Start(n, func(i int) sim.Client {
 		k := c.client()
-		request := func(*sim.Actor) { k.append("k", k.value()) }
+		request := func(*sim.Actor) {
+			value := k.value()
+			byClient[i] = append(byClient[i], appended{k.append("k", value), value})
+		}
 		return sim.Client{Name: k.name, Requests: each, Request: request}
 	})
 	c.await(workload.Ended)
-	c.expect(func() { first.get("k") })
+	final := ""
+	c.expect(func() { final = first.get("k") })
+	size := 0
+	for _, all := range byClient {
+		last := -1
+		for _, a := range all {
+			at := strings.Index(final, a.value)
+			c.Require(at > last && strings.Count(final, a.value) == 1, "a write happens once", "",
+				"%s must be in the value once, after its client's earlier appends: %s", a.value,
+				final)
+			last, size = at, size+len(a.value)
+			if a.old != final[:at] {
+				c.ViolateBeyond("linearizability", "",
+					"The append of %s returned %q, but the value before it was %q.", a.value,
+					a.old, final[:at])
+			}
+		}
+	}
+	if size != len(final) {
+		c.ViolateBeyond("linearizability", "", "Clients appended %d bytes, but the value is %q.",
+			size, final)
+	}
 }
 
 func lostReplies(c *clients) {

@@ -36,9 +36,9 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s.Tell = versiontest.TellUnanswered
 	labtest.Fixture[struct{}, *clients]{
 		Seeds: 5,
-		Start: func(w *sim.World, _ struct{}) *clients { return newClients(w, im) },
+		Start: func(w *sim.World, _ struct{}) *clients { return newClients(w, s, im) },
 		Play: func(w *sim.World, _ struct{}, _ int) func(*sim.Actor, sim.Operation) {
-			return newClients(w, im).player()
+			return newClients(w, s, im).player()
 		},
 	}.Add(s, append(scenarios(), memory()...)...)
 	return s

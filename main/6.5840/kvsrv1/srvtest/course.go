@@ -11,7 +11,7 @@ import (
 )
 
 // course returns the course's four scenarios.
-func course(im Implementation) []labtest.Scenario {
+func course(suite *labtest.Suite, im Implementation) []labtest.Scenario {
 	scenario := func(name, doc string, run func(*versiontest.Clients)) labtest.Scenario {
 		sc := labtest.Scenario{Name: name, Doc: doc, Course: true, Seeds: 3}
 		if strings.Contains(name, "Concurrent") {
@@ -25,11 +25,13 @@ func course(im Implementation) []labtest.Scenario {
 		scenario("TestPutConcurrentReliable", "ten clients put to one key as fast as they can",
 			func(c *versiontest.Clients) {
 				c.AtLeast("operations", 500)
-				l := c.Load(versiontest.Load{Clients: 10, Keys: 1, Gap: time.Microsecond})
+				l := c.Load(versiontest.Load{Clients: 10, Keys: 1, Gap: time.Microsecond,
+					PutFirst: suite.OnlyCourse(c.World)})
 				c.Sleep(time.Second / 2)
 				l.Finish(versiontest.Patience, healthy)
+				c.CheckAllAcknowledged()
 			}),
-		memory(im),
+		memory(suite, im),
 		scenario("TestUnreliableNet", "one client on an unreliable network: a put that returns "+
 			"ErrMaybe has happened, since nobody else writes", unreliableNet),
 	}
@@ -40,13 +42,16 @@ const healthy = versiontest.Healthy
 func reliablePut(c *versiontest.Clients) {
 	k := c.Client()
 	c.Expect(versiontest.Patience, healthy, func() {
-		k.Put("k", k.Value(), 0)
-		k.Get("k")
-		k.Put("k", k.Value(), 0)
-		if err := k.Put("y", k.Value(), 1); err != rpc.ErrNoKey {
-			c.Violate("errors are the course's", "",
-				"A put at version 1 to a key that does not exist returned %v.", err)
+		put := func(key string, version rpc.Tversion, want rpc.Err, which string) {
+			if err := k.Put(key, k.Value(), version); err != want {
+				c.Violate("errors are the course's", "",
+					"A put at version %d to a key that %s returned %v.", version, which, err)
+			}
 		}
+		put("k", 0, rpc.OK, "does not exist")
+		k.Get("k")
+		put("k", 0, rpc.ErrVersion, "has version 1")
+		put("y", 1, rpc.ErrNoKey, "does not exist")
 		k.Missing("y")
 	})
 }

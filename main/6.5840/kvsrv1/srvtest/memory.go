@@ -13,8 +13,12 @@ import (
 
 // memory returns the scenario of a server that must not remember much of its clients. The course
 // compares the heap before and after; we add up what the server holds, which is always the same.
-func memory(im Implementation) labtest.Scenario {
+func memory(suite *labtest.Suite, im Implementation) labtest.Scenario {
 	const clients, size, most = 200, 1000, 200
+	allowed := most // by the course
+	if suite.Since(2026) {
+		allowed = 10
+	}
 	sc := versiontest.Scenario(labtest.Scenario{Name: "TestMemPutManyClientsReliable",
 		Course: true,
 		Doc: "many clients put once each: the server keeps the last value, and at most 200 " +
@@ -28,9 +32,16 @@ func memory(im Implementation) labtest.Scenario {
 		}}
 		c := versiontest.New(w, watched.start(w, 0))
 		c.AtLeast("operations", clients)
-		held := 0
-		for i := range clients + 1 {
+		// The course measures after each client has made a put that fails.
+		var all []*versiontest.Client
+		empty := SizeOf(services)
+		for range clients + 1 {
 			k := c.Client()
+			all = append(all, k)
+			c.Expect(versiontest.Patience, healthy, func() { k.Put("k", "", 1) })
+		}
+		held := 0
+		for i, k := range all {
 			c.Expect(versiontest.Patience, healthy, func() {
 				k.Put("k", strings.Repeat("x", size)+k.Value(), rpc.Tversion(i))
 			})
@@ -38,11 +49,16 @@ func memory(im Implementation) labtest.Scenario {
 				held = SizeOf(services)
 			}
 		}
-		if each := (SizeOf(services) - held) / clients; each > most {
-			c.Violate("a server forgets its clients", "the course's TestMemPutManyClientsReliable",
-				"After %d clients have put %d bytes each to one key, the server holds %d bytes "+
-					"more for each of them.", clients, size, each)
+		grown := func(violate func(check, paper, format string, args ...any), since, most int) {
+			if each := (SizeOf(services) - since) / clients; each > most {
+				violate("a server forgets its clients",
+					"the course's TestMemPutManyClientsReliable",
+					"After %d clients have put %d bytes each to one key, the server holds %d "+
+						"bytes more for each of them.", clients, size, each)
+			}
 		}
+		grown(c.Violate, held, allowed)
+		grown(c.ViolateBeyond, empty+size, most)
 	}
 	return sc
 }

@@ -26,7 +26,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv", nil, opts...)
 	s.Tell = versiontest.TellUnanswered
-	for _, sc := range append(course(im), versiontest.Scenarios(im.start)...) {
+	for _, sc := range append(course(s, im), versiontest.Scenarios(im.start)...) {
 		s.Add(sc)
 	}
 	s.Add(versiontest.Scenario(labtest.Scenario{

@@ -8,6 +8,7 @@ import (
 
 	"6.5840/kvsrv1/rpc"
 	"6.5840/shardkv1/shardcfg"
+	tester "6.5840/tester1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
@@ -20,7 +21,7 @@ func fromCourse() []scenario {
 		return func(st *Store) { st.concurrentClerks(clients) }
 	}
 	partitions := func(rounds, clients int) func(*Store) {
-		return func(st *Store) { st.partitionRecovery(rounds, clients) }
+		return func(st *Store) { st.partitionRecovery(rounds, clients, true) }
 	}
 	all := []scenario{{
 		Name: "TestInitQuery5A", Run: initQuery, Setup: setup{Groups: 1},
@@ -73,7 +74,7 @@ func fromCourse() []scenario {
 		Name: "TestJoinLeave5B", Run: waitForGroups, Setup: setup{Groups: 2},
 		Doc: "a change waits for a group that is down",
 	}, {
-		Name: "TestRecoverCtrler5B", Run: partitions(3, 0),
+		Name: "TestRecoverCtrler5B", Run: recoverController,
 		Doc: "a controller loses its connection in the middle of a change, and the next one " +
 			"completes it",
 	}, {
@@ -99,6 +100,15 @@ func fromCourse() []scenario {
 		all[i].Course = true
 	}
 	return all
+}
+
+// onlyCourse reports whether the run takes only the steps of the course's test.
+func (st *Store) onlyCourse() bool { return st.suite.OnlyCourse(st.World) }
+
+// load starts clients that compete for two keys of each shard.
+func (st *Store) load(clients int) *versiontest.Running {
+	return st.Load(versiontest.Load{Clients: clients, Keys: 2 * shardcfg.NShards,
+		PutFirst: st.onlyCourse()})
 }
 
 // A keySet is a number of keys, five of each shard, that are written once.
@@ -139,15 +149,25 @@ func (st *Store) changed(change func(*Controller, int) *shardcfg.ShardConfig, gr
 			next = change(st.admin, g)
 			now = st.admin.Query()
 		})
-		st.Require(next != nil && now.String() == next.String(), "the only controller decides", "",
-			"After ChangeConfigTo(%v), configuration %v is in force.", next, now)
+		violate, gid := st.Abort, tester.Tgid(g)
+		if next != nil && now.IsMember(gid) == next.IsMember(gid) { // all that the course asks
+			violate = st.ViolateBeyond
+		}
+		if next == nil || now.String() != next.String() {
+			violate("the only controller decides", "",
+				"After ChangeConfigTo(%v), configuration %v is in force.", next, now)
+		}
 		st.Sleep(100 * time.Millisecond)
 	}
 }
 
 // sharded checks that each group serves its own shards, and no other group does: while some are
 // down, requests for their shards wait, and all others are answered.
-func (ks *keySet) sharded(down ...int) {
+func (ks *keySet) sharded(down ...int) { ks.shardedWith(nil, down...) }
+
+// shardedWith is sharded for a test of the course that expects answers from some groups. Apart
+// from that, the course only asks that some request waits.
+func (ks *keySet) shardedWith(answering []int, down ...int) {
 	st := ks.st
 	config := st.admin.Query()
 	st.crash(down...)
@@ -158,17 +178,24 @@ func (ks *keySet) sharded(down ...int) {
 	}
 	st.Sleep(2 * time.Second)
 	for i := range ended {
-		owner := int(config.Shards[i])
-		st.Require(ended[i]() != slices.Contains(down, owner), "each group serves its own shards",
-			"",
-			"The groups %v are down. Shard %d belongs to group %d, and after 2 s a request for "+
-				"it is answered: %v.", down, i, owner, ended[i]())
+		owner, violate := int(config.Shards[i]), st.ViolateBeyond
+		if sim.Ended(ended) || slices.Contains(answering, owner) {
+			violate = st.Abort
+		}
+		if ended[i]() == slices.Contains(down, owner) {
+			violate("each group serves its own shards", "",
+				"The groups %v are down. Shard %d belongs to group %d, and after 2 s a request "+
+					"for it is answered: %v.", down, i, owner, ended[i]())
+		}
 	}
 	st.start(down...)
 	ks.check()
 	for i := range ended {
-		st.Require(st.Eventually(patience, ended[i]), "operations are answered", "",
-			"The groups %v run again, and a request for shard %d is not answered.", down, i)
+		if !st.Eventually(patience, ended[i]) {
+			st.ViolateBeyond("operations are answered", "",
+				"The groups %v run again, and a request for shard %d is not answered.", down, i)
+			return
+		}
 	}
 }
 
@@ -243,7 +270,7 @@ func shutdown(st *Store) {
 func progressShutdown(st *Store) {
 	ks := st.write(20)
 	st.changed((*Controller).Join, 2, 3, 4, 5)
-	ks.sharded(2, 3)
+	ks.shardedWith([]int{4, 5}, 2, 3)
 }
 
 // progressJoin has a group join and leave, and others read the shards that never move.
@@ -278,7 +305,7 @@ func progressJoin(st *Store) {
 
 func (st *Store) concurrentClerks(clients int) {
 	st.AtLeast("operations", 50)
-	l := st.Load(versiontest.Load{Clients: clients, Keys: 2 * shardcfg.NShards})
+	l := st.load(clients)
 	others := st.all()[1:]
 	st.changed((*Controller).Join, others...)
 	st.changed((*Controller).Leave, others...)
@@ -302,14 +329,20 @@ func waitForGroups(st *Store) {
 	ks.check()
 }
 
+// recoverController is of part B, in which a controller that was replaced never comes back. But
+// it must, in order to end, unless it may be left behind.
+func recoverController(st *Store) {
+	st.partitionRecovery(3, 0, !st.onlyCourse() || !st.suite.MayLeak)
+}
+
 // partitionRecovery cuts controllers off while a group is down, so that they can't complete
-// their changes. The next one must do it. Then the old one comes back.
-func (st *Store) partitionRecovery(rounds, clients int) {
+// their changes. The next one must do it. Then the old one may come back.
+func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 	st.AtLeast("cut off", int64(rounds))
 	ks := st.write(20)
 	var l *versiontest.Running
 	if clients > 0 {
-		l = st.Load(versiontest.Load{Clients: clients, Keys: 2 * shardcfg.NShards})
+		l = st.load(clients)
 	}
 	for range rounds {
 		c := st.Controller()
@@ -335,9 +368,13 @@ func (st *Store) partitionRecovery(rounds, clients int) {
 		st.Require(config.Num > before, "a new controller completes every change", "",
 			"Configuration %d was in force before, and is still.", before)
 		over = true
-		st.Heal()
-		st.Require(st.Eventually(patience, ended), "a change ends", "",
-			"%s is connected again, and its change has not ended.", c.Name)
+		if comesBack {
+			st.Heal()
+			if !st.Eventually(patience, ended) { // the course does not wait for it
+				st.ViolateBeyond("a change ends", "",
+					"%s is connected again, and its change has not ended.", c.Name)
+			}
+		}
 		ks.check()
 	}
 	if l != nil {
@@ -369,8 +406,7 @@ func rivals(st *Store) {
 		}))
 	}
 	for i := range ended {
-		st.Require(st.Eventually(4*patience, ended[i]), "a change ends", "",
-			"Four controllers compete, and one of them waits for %v.", 4*patience)
+		st.await(4*patience, ended[i], "a change ends", "four controllers compete")
 	}
 	ks.check()
 }
@@ -391,7 +427,6 @@ func partitionedJoin(st *Store) {
 	st.Require(config.IsMember(2), "a new controller completes every change", "",
 		"Group 2 has no shard: %v.", config)
 	st.Heal()
-	st.Require(st.Eventually(patience, ended), "a change ends", "",
-		"%s is connected again, and its change has not ended.", c.Name)
+	st.await(patience, ended, "a change ends", c.Name+" is connected again")
 	ks.check()
 }

@@ -69,7 +69,7 @@ func (m *monitor) observe(node string, t Transition) {
 	defer m.mu.Unlock()
 	key := [2]int{int(t.GID), t.Moves}
 	if was, seen := m.seen[key]; seen && was != t {
-		m.w.Violate("the servers of a group go through the same states", "",
+		m.w.ViolateBeyond("the servers of a group go through the same states", "",
 			"%s reports %v, and another server has reported %v.", node, t, was)
 	}
 	m.seen[key] = t
@@ -80,14 +80,15 @@ func (m *monitor) observe(node string, t Transition) {
 	m.latest[t.GID] = t
 	for i, state := range t.States {
 		if t.Nums[i] < old.Nums[i] {
-			m.w.Violate("a group forgets no configuration", "", "%s: %v follows %v.", node, t, old)
+			m.w.ViolateBeyond("a group forgets no configuration", "", "%s: %v follows %v.", node, t,
+				old)
 		}
 		if state != Serving || old.States[i] == Serving {
 			continue
 		}
 		for gid, other := range m.latest {
 			if gid != t.GID && other.States[i] == Serving {
-				m.w.Violate("one group serves a shard", "",
+				m.w.ViolateBeyond("one group serves a shard", "",
 					"Shard %d: %s reports %v, and the last report of group %d was %v.", i, node, t,
 					gid, other)
 			}

@@ -136,12 +136,23 @@ func (st *Store) ms(lo, hi int) time.Duration {
 // within runs f, which must end within d while the store is healthy.
 func (st *Store) within(d time.Duration, check string, f func()) {
 	ended := st.Go("within", func(*sim.Actor) { f() })
-	st.Require(st.Eventually(d, ended), check, "", "%v have passed, and %s.", d, healthy)
+	st.await(d, ended, check, healthy)
+}
+
+// await checks that something ends within d. when says why that can be expected.
+func (st *Store) await(d time.Duration, ended func() bool, check, when string) {
+	for began := st.Now(); !st.Eventually(d, ended); {
+		labtest.Overdue(st.World, check, "", "%v have passed, and %s.", st.Now()-began, when)
+	}
 }
 
 // quiesce ends every scenario. Once the faults are over, a new controller completes what others
-// have left, every shard is served by the group that has it, and by no other.
+// have left, every shard is served by the group that has it, and by no other. The course's tests
+// have no such ending.
 func (st *Store) quiesce() {
+	if st.onlyCourse() {
+		return
+	}
 	st.Heal()
 	st.Unreliable(false)
 	st.start(st.all()...)

@@ -145,7 +145,7 @@ func (a *attempt) plan(built *Built, part grade.Part) (jobs []runner.Job, other 
 		case a.lacksSnapshots(sc):
 			other = append(other, grade.Test{Name: sc.Name, Result: grade.Unwritten,
 				Why: "snapshots are not written yet", Course: sc.Course})
-		case sc.Skip != "" && sc.Course:
+		case sc.Skip != "" && sc.Course && !strings.HasPrefix(sc.Skip, contract.Lacks):
 			other = append(other, grade.Test{Name: sc.Name, Result: grade.Unwritten, Why: sc.Skip,
 				Course: true})
 		case sc.Skip != "":

@@ -22,7 +22,8 @@ func checksOf(dir string) ([]string, error) {
 		return nil, err
 	}
 	s := &search{consts: map[string]string{},
-		takes: map[string]int{"Violate": 0, "Abort": 0, "Require": 1, "violate": 0, "late": 0}}
+		takes: map[string]int{"Violate": 0, "Abort": 0, "Require": 1, "violate": 0, "late": 0,
+			"ViolateBeyond": 0, "Overdue": 1}}
 	for _, file := range files {
 		s.constants(file)
 	}
@@ -130,6 +131,7 @@ func (s *search) name(e ast.Expr, function string, params []string) {
 		if text, ok := s.consts[e.Sel.Name]; ok {
 			s.found[text] = true
 		}
+	case *ast.UnaryExpr: // a whole violation, whose field Check is found by itself
 	default:
 		s.err = fmt.Errorf("%s: a check is no constant", function)
 	}

@@ -28,30 +28,19 @@ func course() []scenario {
 		}, {
 			Name: "TestRestartReplay4A", Paper: "§8", Course: true,
 			Doc: "all replicas restart, and execute their logs again",
-			Run: func(g *Group) {
-				g.all(1, time.Minute, healthy, func(a *sim.Actor, c *client) {
-					for range 100 {
-						c.do(a, 0)
-					}
-				})
-				g.restart()
-				g.all(1, Patience, healthy, one)
-				g.agree()
-			},
+			Run: func(g *Group) { restartAfter(g, 100); g.agree() },
 		}, {
 			Name: "TestShutdown4A", Course: true, Run: shutdown, Needs: []labtest.Ability{Stops},
-			Doc: "Submit returns when the server is killed",
+			Doc: "the servers are killed soon after their start, and no Submit goes on waiting",
 		}, {
 			Name: "TestRestartSubmit4A", Paper: "§8", Course: true,
 			Needs: []labtest.Ability{Stops},
-			Doc: "all replicas are killed with requests in flight: after the restart, nobody " +
-				"mistakes these for new ones",
+			Doc:   "all replicas restart, are killed 20 ms after many requests, and restart again",
 			Run: func(g *Group) {
-				for range 3 {
-					shutdown(g)
-					g.restart()
-					g.all(20, Patience, healthy, one)
-				}
+				restartAfter(g, 10)
+				shutdown(g)
+				g.Start()
+				g.all(1, Patience, healthy, one)
 				g.agree()
 			},
 		}, {
@@ -74,6 +63,17 @@ func (g *Group) restart() {
 	g.Start()
 }
 
+// restartAfter executes n requests, restarts all servers, and executes one more.
+func restartAfter(g *Group, n int) {
+	g.all(1, time.Minute, healthy, func(a *sim.Actor, c *client) {
+		for range n {
+			c.do(a, 0)
+		}
+	})
+	g.restart()
+	g.all(1, Patience, healthy, one)
+}
+
 func basic(g *Group) {
 	g.AtLeast("operations", 10)
 	for range 10 {
@@ -83,11 +83,15 @@ func basic(g *Group) {
 }
 
 func leaderFailure(g *Group) {
-	g.AtLeast("operations", 11)
+	rounds, clients := 2, 5
+	if g.suite.OnlyCourse(g.World) {
+		rounds, clients = 1, 1
+	}
+	g.AtLeast("operations", int64(1+rounds*clients))
 	g.all(1, Patience, healthy, one)
-	for range 2 {
+	for range rounds {
 		g.cut(g.elected())
-		g.all(5, Patience, "two of three servers are connected", one)
+		g.all(clients, Patience, "two of three servers are connected", one)
 		g.connect()
 		g.agree()
 	}
@@ -115,23 +119,22 @@ func leaderPartition(g *Group) {
 				"executed, and its clients could not ask anybody else. But Submit has returned.")
 	}
 	g.connect()
-	g.await(submitters, time.Second, "the partition has ended")
+	g.require(submitters, time.Second, "the partition has ended")
 	g.agree()
 }
 
+// afterKill is how long the course lets Submit go on after its server was killed.
+const afterKill = 11 * time.Second
+
+// shutdown submits requests to all servers and kills them 20 ms later. By then a fast group has
+// answered, and a new one has no leader yet: see killedWhileWaiting for the other cases.
 func shutdown(g *Group) {
-	const requests = 20
-	g.AtLeastInTen("in flight", 2*requests)
-	leader, before := g.elected(), g.Counter("operations")
-	submitters := g.start(requests, func(a *sim.Actor, c *client) { c.once(a, leader) })
-	g.Sleep(time.Duration(g.rand.IntN(2000)) * time.Microsecond)
-	if submitters.Ended() && g.Counter("operations") == before && g.elected() == leader {
-		g.Abort("requests are answered", "Raft extended, §8",
-			"Server %d leads, and has refused all requests.", leader)
-	}
-	g.Add("in flight", int64(len(submitters.Running())))
+	submitters := g.start(20*len(g.Servers), func(a *sim.Actor, c *client) {
+		c.once(a, c.number%len(g.Servers))
+	})
+	g.Sleep(20 * time.Millisecond)
 	g.Crash()
-	g.await(submitters, 11*time.Second, "the servers were killed") // as in the course
+	g.require(submitters, afterKill, "the servers were killed")
 }
 
 func snapshots(g *Group) {
@@ -161,7 +164,7 @@ func (g *Group) checkSizes(times int) {
 		}
 	}
 	if slices.Max(g.SnapshotSizes()) == 0 {
-		g.Abort("snapshots keep the Raft state small", "Raft extended, §7",
+		g.ViolateBeyond("snapshots keep the Raft state small", "Raft extended, §7",
 			"No server has a snapshot.")
 	}
 }

@@ -3,6 +3,7 @@ package rsmtest
 import (
 	"time"
 
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -20,6 +21,11 @@ func further() []scenario {
 			Doc: "a deposed leader gets a snapshot that covers the places of its requests: " +
 				"Submit returns",
 		}, {
+			Name: "TestKilledWhileWaiting", Paper: "§8", Needs: []labtest.Ability{Stops},
+			Run: killedWhileWaiting,
+			Doc: "all replicas are killed with requests in flight: Submit returns, and after " +
+				"the restart nobody mistakes these requests for new ones",
+		}, {
 			Name: "TestLateCommit", Paper: "§8", Run: lateCommit,
 			Doc: "requests are committed seconds after they were submitted, and executed once",
 		}, {
@@ -34,6 +40,31 @@ func further() []scenario {
 			Doc: "a random mix of all faults, with snapshots",
 		},
 	}
+}
+
+func killedWhileWaiting(g *Group) {
+	for range 3 {
+		killLeader(g)
+		g.restart()
+		g.all(20, Patience, healthy, one)
+	}
+	g.agree()
+}
+
+// killLeader kills all servers while requests wait at the leader.
+func killLeader(g *Group) {
+	const requests = 20
+	g.AtLeastInTen("in flight", 2*requests)
+	leader, before := g.elected(), g.Counter("operations")
+	submitters := g.start(requests, func(a *sim.Actor, c *client) { c.once(a, leader) })
+	g.Sleep(time.Duration(g.rand.IntN(2000)) * time.Microsecond)
+	if submitters.Ended() && g.Counter("operations") == before && g.elected() == leader {
+		g.Abort("requests are answered", "Raft extended, §8",
+			"Server %d leads, and has refused all requests.", leader)
+	}
+	g.Add("in flight", int64(len(submitters.Running())))
+	g.Crash()
+	g.await(submitters, afterKill, "the servers were killed")
 }
 
 func replaced(g *Group) {

@@ -218,12 +218,21 @@ func (g *Group) start(n int, f func(*sim.Actor, *client)) *sim.Workload {
 
 // await checks that clients end within patience. when says why that can be expected.
 func (g *Group) await(clients *sim.Workload, patience time.Duration, when string) {
-	if !g.Eventually(patience, clients.Ended) {
-		g.Abort("requests are answered", "Raft extended, §8",
-			"%d clients have waited %v for Submit to return, although %s.", len(clients.Running()),
-			patience, when)
+	for began := g.Now(); !g.Eventually(patience, clients.Ended); {
+		labtest.Overdue(g.World, "requests are answered", "Raft extended, §8", stillWaiting,
+			len(clients.Running()), g.Now()-began, when)
 	}
 }
+
+// require is await with a bound that the course's test has, too.
+func (g *Group) require(clients *sim.Workload, bound time.Duration, when string) {
+	if !g.Eventually(bound, clients.Ended) {
+		g.Abort("requests are answered", "Raft extended, §8", stillWaiting,
+			len(clients.Running()), bound, when)
+	}
+}
+
+const stillWaiting = "%d clients have waited %v for Submit to return, although %s."
 
 // agree waits until all replicas have executed the same requests, and at least those that clients
 // know of.

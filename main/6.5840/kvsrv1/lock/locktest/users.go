@@ -89,7 +89,7 @@ func (u *user) acquire() {
 	u.holds = true
 	u.mu.Unlock()
 	if !asked {
-		u.Abort("a lock is in the store", "",
+		u.ViolateBeyond("a lock is in the store", "",
 			"%s has acquired the lock %q without a request to the store.", u.name, u.lock)
 	}
 	if holder != "" && holder != u.name {

@@ -1,0 +1,68 @@
+package labtest
+
+import (
+	"slices"
+	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
+
+// A scenario with the name of one of the course's tests decides whether other people's code does
+// what that test asks. This file has what such scenarios need to tell the course's demands from
+// ours. See also [sim.World.ViolateBeyond].
+
+// Year says for which year of the course the implementation was written.
+func Year(year int) Option { return func(s *Suite) { s.year = year } }
+
+// Before reports whether the implementation is known to be for an earlier year: see [Year].
+func (s *Suite) Before(year int) bool { return s.year != 0 && s.year < year }
+
+// Since reports whether the implementation is known to be for this year or a later one.
+func (s *Suite) Since(year int) bool { return s.year >= year }
+
+// OnlyCourse reports whether a run decides about one of the course's tests. Its scenario must then
+// leave out the steps that the course's test does not take.
+func (s *Suite) OnlyCourse(w *sim.World) bool {
+	return s.Foreign && slices.ContainsFunc(s.Scenarios, func(sc Scenario) bool {
+		return sc.Course && sc.Name == w.Scenario()
+	})
+}
+
+// courseLimit is how long a test of the course may take. Most have no other bound on time.
+const courseLimit = 2 * time.Minute
+
+// Overdue reports that a wait has outlasted a bound that the course's tests do not have. The
+// caller must go on waiting, and call Overdue again from time to time. The failure is beyond the
+// course until the run has taken longer than any test of the course may; then Overdue does not
+// return.
+func Overdue(w *sim.World, check, paper, format string, args ...any) {
+	if w.Now() >= courseLimit {
+		w.Abort(check, paper, format, args...)
+	}
+	w.ViolateBeyond(check, paper, format, args...)
+}
+
+// LocalLinks makes healthy links as fast as the course's, whose messages never leave the process.
+// The course's bounds on speed assume that.
+func LocalLinks(w *sim.World) {
+	w.Net().SetDefault(labrpc.Conditions{
+		Delay: labrpc.Uniform(20*time.Microsecond, 100*time.Microsecond)})
+}
+
+// excuseStalls counts the failure of one of the course's scenarios as beyond the course if it
+// needs stalls, which the course's tests don't have. It runs the seed without them to find out.
+func (r *runner) excuseStalls(failed *result) {
+	if !r.sc.Course || !r.suite.Foreign || r.plan != nil || r.faults != nil ||
+		len(failed.run.Stalls) == 0 || failed.Counters[contract.BeyondCourse] > 0 {
+		return
+	}
+	calm := *r
+	calm.sc.Stalls = sim.NoStalls
+	again := calm.once("", nil)
+	if again.run.Frozen == "" &&
+		(again.violation == nil || again.Counters[contract.BeyondCourse] > 0) {
+		failed.Counters[contract.BeyondCourse] = 1
+	}
+}

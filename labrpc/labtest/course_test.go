@@ -1,0 +1,47 @@
+package labtest
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
+
+func TestOverdueFollowsTheCoursesLimit(t *testing.T) {
+	for _, c := range []struct {
+		course      bool
+		takes, ends time.Duration
+		beyond      int64
+	}{
+		{course: false, takes: time.Minute, ends: 10 * time.Second},
+		{course: true, takes: time.Minute, ends: time.Minute, beyond: 1},
+		{course: true, takes: time.Hour, ends: 2 * time.Minute},
+	} {
+		config := sim.Config{Limit: 2 * time.Hour, Patience: time.Minute, Course: c.course}
+		o := sim.Run(t, config, func(w *sim.World) {
+			for !w.Eventually(10*time.Second, func() bool { return w.Now() >= c.takes }) {
+				Overdue(w, "in time", "", "still waiting")
+			}
+		})
+		require.Equal(t, "in time", o.Violation.Check, c)
+		require.Equal(t, c.ends, o.Ended, c)
+		require.Equal(t, c.beyond, o.Counters[contract.BeyondCourse], c)
+	}
+}
+
+func TestOnlyCourseIsForOtherPeoplesCode(t *testing.T) {
+	only := func(scenario string, opts ...Option) (yes bool) {
+		s := NewSuite("lab", nil, opts...)
+		s.Add(Scenario{Name: "TestTheirs", Course: true})
+		s.Add(Scenario{Name: "TestOurs"})
+		sim.Run(t, sim.Config{Scenario: scenario, Limit: time.Second, Patience: time.Minute},
+			func(w *sim.World) { yes = s.OnlyCourse(w) })
+		return yes
+	}
+	require.True(t, only("TestTheirs"))
+	require.False(t, only("TestOurs"))
+	require.False(t, only("TestTheirs", Strict()))
+}

@@ -1,0 +1,166 @@
+package ctrltest
+
+import (
+	"fmt"
+	"slices"
+
+	"6.824/shardctrler"
+)
+
+// The scenarios in this file make the requests of the course's tests, with the same gids: whether
+// a controller moves too many shards often depends on their order.
+
+const firstIsZero = "the first configuration has number 0"
+
+// glance is expect at a point where the course's test does not look.
+func (c *Controller) glance(ck Clerk[Config], gids ...int) Config {
+	config := ck.Query(-1)
+	checkGroups(c.ViolateBeyond, config, gids)
+	return config
+}
+
+func basic(c *Controller) {
+	c.AtLeast("rebalanced", 2)
+	ck := c.Clerk(0)
+	history := []Config{c.expect(ck)}
+	if history[0].Num != 0 {
+		c.ViolateBeyond(firstIsZero, "", "%v", history[0])
+	}
+	ck.Join(groups(1))
+	history = append(history, c.expect(ck, 1))
+	ck.Join(groups(2))
+	history = append(history, c.expect(ck, 1, 2))
+	ck.Leave([]int{1})
+	history = append(history, c.expect(ck, 2))
+	ck.Leave([]int{2})
+	history = append(history, c.glance(ck))
+	for i := range servers {
+		c.Crash(i)
+		for _, was := range history {
+			is := ck.Query(was.Num)
+			c.Require(equal(is, was), "configurations never change", "",
+				"number %d was %v, and without server %d it is %v", was.Num, was, i, is)
+		}
+		c.Start(i)
+	}
+
+	c.moveAll(ck, 503, 504)
+
+	stay := c.together(100, 10, func(own Clerk[Config], gid int) {
+		own.Join(groups(gid + 1000))
+		own.Join(groups(gid))
+		own.Leave([]int{gid + 1000})
+	})
+	c.expect(ck, stay...)
+
+	// The course means to check here that few shards move, but looks at gids that have not joined.
+	for i, gid := range visitors {
+		ck.Join(groups(gid))
+		c.glance(ck, slices.Concat(stay, visitors[:i+1])...)
+	}
+	for i, gid := range visitors {
+		ck.Leave([]int{gid})
+		c.glance(ck, slices.Concat(stay, visitors[i+1:])...)
+	}
+}
+
+// visitors are the groups that join and leave when every shard has a group of its own.
+var visitors = []int{11, 12, 13, 14, 15}
+
+// moveAll lets two groups join, moves the lower half of the shards to one and the upper half to
+// the other, and lets both leave.
+func (c *Controller) moveAll(ck Clerk[Config], lower, upper int) {
+	ck.Join(groups(lower))
+	ck.Join(groups(upper))
+	c.glance(ck, lower, upper)
+	var want [shardctrler.NShards]int
+	for shard := range want {
+		if want[shard] = lower; shard >= len(want)/2 {
+			want[shard] = upper
+		}
+		before := ck.Query(-1)
+		ck.Move(shard, want[shard])
+		after := ck.Query(-1)
+		c.Require(before.Shards[shard] == want[shard] || after.Num > before.Num,
+			"a move makes a configuration", "", "%v is still the latest", after)
+	}
+	moved := ck.Query(-1)
+	c.Require(moved.Shards == want, "a shard is where it was moved to", "", "%v", moved)
+	ck.Leave([]int{lower})
+	ck.Leave([]int{upper})
+}
+
+// together runs ten clients at once, each with a gid of its own, and returns these gids.
+func (c *Controller) together(first, step int, f func(own Clerk[Config], gid int)) (gids []int) {
+	for i := range 10 {
+		own, gid := c.Clerk(1+i), first+i*step
+		gids = append(gids, gid)
+		c.Go(fmt.Sprint("client ", i), func(*Controller) { f(own, gid) })
+	}
+	c.Wait()
+	return gids
+}
+
+func multi(c *Controller) {
+	c.AtLeast("rebalanced", 5)
+	ck := c.Clerk(0)
+	c.expect(ck)
+	ck.Join(groups(1, 2))
+	c.expect(ck, 1, 2)
+	ck.Join(groups(3))
+	c.expect(ck, 1, 2, 3)
+	ck.Leave([]int{1, 3})
+	c.expect(ck, 2)
+	ck.Leave([]int{2})
+
+	stay := c.together(1000, 1, func(own Clerk[Config], gid int) {
+		own.Join(groups(gid, gid+1000, gid+2000))
+		own.Leave([]int{gid + 1000, gid + 2000})
+	})
+	c.expect(ck, stay...)
+
+	// As in basic, the course's check of how many shards move can't fail.
+	ck.Join(groups(visitors...))
+	c.glance(ck, slices.Concat(stay, visitors)...)
+	ck.Leave(slices.Clone(visitors))
+	want := c.glance(ck, stay...)
+
+	violate := c.Abort
+	if c.suite.Before(2021) { // the test ended here
+		violate = c.ViolateBeyond
+	}
+	leader, _, _ := c.LeaderNow() // any server will do if the Raft can't be asked
+	c.Crash(leader)
+	if is := ck.Query(-1); !equal(is, want) {
+		violate("all servers have the same configurations", "",
+			"without server %d the latest is %v, and with all it was %v", leader, is, want)
+	}
+}
+
+func minimalAgain(c *Controller) {
+	c.AtLeast("rebalanced", 2)
+	ck := c.Clerk(0)
+	ck.Join(groups(1))
+	ck.Join(groups(2))
+	two := c.glance(ck, 1, 2)
+	ck.Join(groups(3))
+	three := c.glance(ck, 1, 2, 3)
+	c.onlyMoves(two, three, 3)
+	ck.Leave([]int{1})
+	c.onlyMoves(three, c.glance(ck, 2, 3), 1)
+}
+
+// onlyMoves checks that shards have moved only to or from a group, and no more than one of three
+// groups may have.
+func (c *Controller) onlyMoves(before, after Config, gid int) {
+	moved := 0
+	for shard, from := range before.Shards {
+		if to := after.Shards[shard]; to != from {
+			moved++
+			c.Require(from == gid || to == gid, fewMoves, "",
+				"from %v to %v, shard %d moved between two groups that stay", before, after, shard)
+		}
+	}
+	c.Require(moved <= len(before.Shards)/3+1, fewMoves, "", "from %v to %v, %d shards moved",
+		before, after, moved)
+}
