@@ -13,10 +13,11 @@ import (
 )
 
 // printCourse says which failed scenarios are the course's own and which go beyond the course,
-// followed by notes on the code. It prints nothing if all is well, or if the run is not about the
-// course.
-func printCourse(out screen.Screen, tallies []*runner.Tally, notes []string) {
+// with what the repository's own tests say, followed by notes on the code. It prints nothing if
+// all is well, or if the run is not about the course.
+func printCourse(out screen.Screen, tallies []*runner.Tally, own opinions, notes []string) {
 	var s grade.Standing
+	var said []grade.Opinion
 	relevant := false
 	for _, t := range tallies {
 		sc := t.Job.Scenario
@@ -27,12 +28,16 @@ func printCourse(out screen.Screen, tallies []*runner.Tally, notes []string) {
 		case t.Failed > 0:
 			s.FailsCourse = append(s.FailsCourse, sc.Name)
 		}
+		if o, asked := own[t]; asked {
+			o.Test = sc.Name
+			said = append(said, o)
+		}
 		if sc.Course && t.Done > t.Untried && !t.Cut {
 			s.CourseTests++
 		}
 	}
 	if relevant && s.Fails() {
-		s.Print(out)
+		s.Print(out, said...)
 		for _, note := range notes {
 			fmt.Fprintln(out, "note:", note)
 		}

@@ -25,6 +25,7 @@ type verdict struct {
 	race        bool
 	tip         string   // printed below failures
 	notes       []string // on the code; see printCourse
+	own         opinions
 }
 
 func (v *verdict) failed() bool {
@@ -94,7 +95,7 @@ func (v *verdict) print(out screen.Screen) {
 	if v.failed() && v.tip != "" {
 		fmt.Fprintf(out, "\n%s\n", out.Paint(screen.Faint, v.tip))
 	}
-	printCourse(out, v.tallies, v.notes)
+	printCourse(out, v.tallies, v.own, v.notes)
 	fmt.Fprintf(out, "\n%s\n", v.summary(out))
 }
 

@@ -53,11 +53,25 @@ func (r *Report) Print(out screen.Screen) {
 		p.PrintLost(out)
 	}
 	if r.Fails() && (r.CourseTests > 0 || r.Year != 0) {
-		r.Standing.Print(out)
+		r.Standing.Print(out, r.unasked()...)
 	}
 	if r.Note != "" {
 		fmt.Fprintln(out, "note:", r.Note)
 	}
+}
+
+// unasked says of each failed test of the course that the repository's own test was not asked: a
+// student can edit it, so it must not decide a grade.
+func (r *Report) unasked() (all []Opinion) {
+	for _, p := range r.Parts {
+		for _, t := range p.Tests {
+			if r.Year != 0 && t.Course && t.Failed > 0 && !t.Beyond {
+				all = append(all, Opinion{t.Name, Unconfirmed,
+					"lab grade never runs a repository's own tests; lab run does"})
+			}
+		}
+	}
+	return all
 }
 
 // PrintLost prints the tests that earned nothing, and one failure.

@@ -2,6 +2,7 @@ package grade
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"6.824/main/internal/screen"
@@ -17,20 +18,69 @@ type Standing struct {
 // Fails reports whether any test failed.
 func (s Standing) Fails() bool { return len(s.FailsCourse)+len(s.FailsBeyond) > 0 }
 
-// Print prints a line for each of the two.
-func (s Standing) Print(out screen.Screen) {
+// An Opinion is what a repository's own test says about a failure of our scenario of that name.
+type Opinion struct {
+	Test string // the scenario
+	Kind OpinionKind
+	Text string
+}
+
+// OpinionKind says whether a repository's own test agrees with ours.
+type OpinionKind string
+
+// The kinds of opinions.
+const (
+	Confirmed    OpinionKind = "confirmed"    // it fails too
+	Contradicted OpinionKind = "contradicted" // it passes
+	Unconfirmed  OpinionKind = "unconfirmed"  // it did not run
+)
+
+// Print prints a line for each of the two, with the opinions on tests in FailsCourse. A test whose
+// failure is contradicted is not said to fail what the course asks.
+func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 	fmt.Fprintln(out)
+	fails := slices.Clone(s.FailsCourse)
+	var contradicted []Opinion
+	for _, o := range opinions {
+		if i := slices.Index(fails, o.Test); i >= 0 && o.Kind == Contradicted {
+			fails, contradicted = slices.Delete(fails, i, i+1), append(contradicted, o)
+		}
+	}
 	switch {
-	case len(s.FailsCourse) > 0:
+	case len(fails) > 0:
 		fmt.Fprintf(out, "%s: %s\n", out.Paint(screen.Bad, "fails what the course asks"),
-			firstFew(s.FailsCourse))
-	case s.CourseTests > 0:
+			firstFew(fails))
+		printOpinions(out, opinions, Confirmed)
+		printOpinions(out, opinions, Unconfirmed)
+	case s.CourseTests > 0 && len(contradicted) == 0:
 		fmt.Fprintf(out, "%s, in the %d of its tests that ran\n",
 			out.Paint(screen.Good, "passes what the course asks"), s.CourseTests)
+	}
+	for _, o := range contradicted {
+		fmt.Fprintf(out, "%s: %s (%s)\n",
+			out.Paint(screen.Bad, "fails our version of the course's test"), o.Test, o.Text)
 	}
 	if len(s.FailsBeyond) > 0 {
 		fmt.Fprintf(out, "%s: %s\n", out.Paint(screen.Bad, "fails beyond the course"),
 			firstFew(s.FailsBeyond))
+	}
+}
+
+// printOpinions prints the opinions of one kind, in a line for each text.
+func printOpinions(out screen.Screen, all []Opinion, kind OpinionKind) {
+	var texts []string
+	tests := map[string][]string{}
+	for _, o := range all {
+		if o.Kind != kind {
+			continue
+		}
+		if tests[o.Text] == nil {
+			texts = append(texts, o.Text)
+		}
+		tests[o.Text] = append(tests[o.Text], o.Test)
+	}
+	for _, text := range texts {
+		fmt.Fprintf(out, "  %s for %s: %s\n", kind, firstFew(tests[text]), text)
 	}
 }
 

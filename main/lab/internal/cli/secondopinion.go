@@ -1,0 +1,156 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"time"
+
+	"6.824/main/internal/progress"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin"
+)
+
+// Our scenarios only follow the course's tests. So before lab run says that code fails what the
+// course asks, it runs the repository's own test of the same name.
+
+// Bounds on the repository's own tests. Builds don't count.
+const (
+	ownSeeds   = 10
+	ownPerTest = 20 * time.Second
+	ownInAll   = time.Minute
+)
+
+// opinions are what the repository's own tests say about failed scenarios.
+type opinions map[*runner.Tally]grade.Opinion
+
+// askOwnTests runs the repository's own versions of the course's tests that have failed, the most
+// telling first, until one of them fails too.
+func (s *subject) askOwnTests(ctx context.Context, tallies []*runner.Tally, jobs int,
+	out screen.Screen) opinions {
+	if s.repo == nil || s.own {
+		return nil
+	}
+	own := ownTester{code: s.code, jobs: jobs, left: ownInAll, built: map[string]ownPackage{}}
+	defer own.close()
+	all, confirmed := opinions{}, false
+	for _, t := range runner.MostTelling(tallies) {
+		pkg := s.repo.Meant(t.Job.Binary.Dir, "", true)
+		if t.Beyond() || pkg == "" {
+			continue
+		}
+		switch test := namesake(t.Job.Scenario.Name, s.repo.OwnTests(pkg)); {
+		case test == "":
+		case confirmed:
+			all[t] = unconfirmed("lab stops at the first test that confirms a failure")
+		case ctx.Err() != nil || own.left <= 0:
+			all[t] = unconfirmed("no time was left for the repository's own test")
+		default:
+			meter := progress.Start(out, func(int) string {
+				return "running the repository's own " + test + " …"
+			})
+			all[t] = own.ask(ctx, t, pkg, test)
+			meter.Stop()
+			confirmed = all[t].Kind == grade.Confirmed
+		}
+	}
+	return all
+}
+
+// namesake returns the test that has the name of a scenario, "" if there is none. Years renumber
+// the labs, but the letter of a part still tells TestSpeed4A from TestSpeed4B.
+func namesake(scenario string, tests []string) string {
+	if slices.Contains(tests, scenario) {
+		return scenario
+	}
+	alike := slices.DeleteFunc(slices.Clone(tests),
+		func(test string) bool { return !course.SameTest(test, scenario) })
+	if len(alike) > 1 {
+		alike = slices.DeleteFunc(alike,
+			func(test string) bool { return test[len(test)-1] != scenario[len(scenario)-1] })
+	}
+	if len(alike) != 1 {
+		return ""
+	}
+	return alike[0]
+}
+
+func unconfirmed(why string) grade.Opinion {
+	return grade.Opinion{Kind: grade.Unconfirmed, Text: why}
+}
+
+// An ownTester builds and runs the tests of a repository.
+type ownTester struct {
+	code  string
+	jobs  int
+	left  time.Duration // of ownInAll
+	built map[string]ownPackage
+}
+
+// An ownPackage is a package whose tests have been built, or the reason why that failed.
+type ownPackage struct {
+	ws  *workspace
+	all []*opened
+	err error
+}
+
+func (o *ownTester) close() {
+	for _, p := range o.built {
+		if p.err == nil {
+			p.ws.close()
+		}
+	}
+}
+
+// ask runs a test of a package, beginning with the seed at which the scenario of ours has failed.
+func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test string) grade.Opinion {
+	p, known := o.built[pkg]
+	if !known {
+		p.ws, p.all, p.err = openOwn(ctx, o.code, []string{pkg},
+			gotool.BuildOptions{Race: ours.Job.Binary.Race}, screen.Plain(io.Discard))
+		o.built[pkg] = p
+	}
+	if broken, ok := errors.AsType[*gotool.BuildError](p.err); ok {
+		return unconfirmed("the repository's own tests don't build: " + broken.First())
+	} else if p.err != nil {
+		return unconfirmed("the repository's own tests can't run: " + p.err.Error())
+	}
+	scenarios := p.all[0].scenarios
+	i := slices.IndexFunc(scenarios, func(sc testbin.Scenario) bool { return sc.Name == test })
+	if i < 0 {
+		return unconfirmed("the repository's own test is not part of its package")
+	}
+	if why := scenarios[i].Skip; why != "" {
+		return unconfirmed("the repository's own test can't run: " + why)
+	}
+	job := runner.Job{Binary: p.all[0].binary, Scenario: scenarios[i], First: ours.First.Seed,
+		Seeds: ownSeeds}
+	job.Binary.Traces = os.DevNull
+
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(ctx, min(ownPerTest, o.left))
+	defer cancel()
+	theirs, err := runner.Run(ctx, []runner.Job{job},
+		runner.Options{Workers: o.jobs, FailFast: true})
+	o.left -= time.Since(began)
+	switch t := theirs[0]; {
+	case t.Failed > 0:
+		return grade.Opinion{Kind: grade.Confirmed,
+			Text: "the repository's own test fails too: " + t.First.Command}
+	case err != nil && ctx.Err() == nil:
+		return unconfirmed("the repository's own test can't run: " + err.Error())
+	case t.Done == 0:
+		return unconfirmed("no seed of the repository's own test ended in time")
+	default:
+		return grade.Opinion{Kind: grade.Contradicted,
+			Text: fmt.Sprintf("ours fails %s of %s; the repository's own passed %s",
+				count(ours.Counted()), plural(ours.Done, "seed"), plural(t.Done, "seed"))}
+	}
+}

@@ -1,0 +1,47 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
+	"6.824/main/internal/command"
+)
+
+func TestNamesakesOfOtherYears(t *testing.T) {
+	tests := []string{"TestSpeed4A", "TestSpeed4B", "TestConcurrent1_5B", "TestPersist13C"}
+	for scenario, want := range map[string]string{
+		"TestSpeed3A": "TestSpeed4A", "TestSpeed3B": "TestSpeed4B", "TestSpeed4C": "",
+		"TestConcurrent1": "TestConcurrent1_5B", "TestPersist12C": "TestPersist13C",
+		"TestPersist22C": "",
+	} {
+		require.Equal(t, want, namesake(scenario, tests), scenario)
+	}
+}
+
+// The repository's own test is asked before lab run gives its verdict, and never for a grade.
+func TestOwnTestsGiveASecondOpinion(t *testing.T) {
+	tier.Long(t, buildsCode)
+	const fails = "\nfails what the course asks: TestBasicAgree2B\n"
+	for body, want := range map[string]string{
+		"t.Fail()": fails + "  confirmed for TestBasicAgree2B: the repository's own test fails " +
+			"too: lab run raft/TestBasicAgree2B -seed 1 -code ",
+		"missing()": fails + "  unconfirmed for TestBasicAgree2B: the repository's own tests " +
+			"don't build: ",
+		"": "\n\nfails our version of the course's test: TestBasicAgree2B (ours fails 2 of 2 " +
+			"seeds; the repository's own passed 10 seeds)\n\n",
+	} {
+		dir := repository(t, "2022", "raft/raft.go", "rf.applyCh <- m",
+			"m.Command = -1; rf.applyCh <- m")
+		change(t, dir, "raft/test_test.go", "func TestOf",
+			"func TestBasicAgree2B(t *testing.T) { "+body+" }\n\nfunc TestOf")
+		out, _ := onCode(t, command.Failure, dir, "run", "raft/BasicAgree2B", "-seeds=2",
+			"-shrink=false", "-jobs=1")
+		require.Contains(t, out, want)
+		if body == "" {
+			r := graded(t, dir, "raft", "-part=2B")
+			require.Contains(t, r.FailsCourse, "TestBasicAgree2B")
+		}
+	}
+}
