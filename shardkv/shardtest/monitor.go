@@ -101,6 +101,9 @@ func describe(t shardkv.Transition) string {
 			fmt.Fprintf(&b, " %d %v", i, s)
 		}
 	}
+	if strings.HasSuffix(b.String(), ":") {
+		b.WriteString(" no shards")
+	}
 	return b.String()
 }
 
@@ -142,6 +145,9 @@ func (m *monitor) String() string {
 	var lines []string
 	for _, gid := range slices.Sorted(maps.Keys(m.latest)) {
 		lines = append(lines, describe(m.latest[gid]))
+	}
+	if lines == nil {
+		return "no group reports its state"
 	}
 	return strings.Join(lines, "; ")
 }

@@ -121,13 +121,16 @@ func (d *Director) Report(now time.Duration) string {
 	var parts []string
 	shown := d.stalls
 	if len(shown) > mostShown {
-		parts = append(parts, fmt.Sprintf(
-			"There were %d stalls. These ended last, and need not be the cause:", len(shown)))
 		shown = slices.DeleteFunc(slices.Clone(shown),
 			func(s *Stall) bool { return s.At+s.For > now })
 		slices.SortStableFunc(shown,
 			func(a, b *Stall) int { return cmp.Compare(a.At+a.For, b.At+b.For) })
+		if len(shown) == 0 {
+			return fmt.Sprintf("There were %d stalls, and none has ended.", len(d.stalls))
+		}
 		shown = shown[max(0, len(shown)-mostShown):]
+		parts = append(parts, fmt.Sprintf(
+			"There were %d stalls. These ended last, and need not be the cause:", len(d.stalls)))
 	}
 	for _, s := range shown {
 		when := fmt.Sprintf("\nat %s, for %v", trace.Stamp(s.At), rounded(s.For))

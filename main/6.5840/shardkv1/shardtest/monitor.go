@@ -41,6 +41,9 @@ func (t Transition) String() string {
 			fmt.Fprintf(&b, " %d %v since %d", i, s, t.Nums[i])
 		}
 	}
+	if strings.HasSuffix(b.String(), ":") {
+		b.WriteString(" no shards")
+	}
 	return b.String()
 }
 
@@ -118,6 +121,9 @@ func (m *monitor) String() string {
 	var all []string
 	for _, gid := range slices.Sorted(maps.Keys(m.latest)) {
 		all = append(all, m.latest[gid].String())
+	}
+	if all == nil {
+		return "no group reports its state"
 	}
 	return strings.Join(all, "; ")
 }
