@@ -3,7 +3,9 @@
 //
 // It sees only what any implementation shows: messages, clients' operations, crashes, and the
 // servers' fields. It knows fields by the names of the papers and their usual variations, and says
-// nothing where it can't read them. The hints of each suite map its facts to mistakes.
+// nothing where it can't read them. A finding says what the trace shows, never what a delay, a
+// missing field or the first value of a field suggests. The hints of each suite map its facts to
+// mistakes.
 package evidence
 
 import (
@@ -65,7 +67,6 @@ func Find(t *trace.Trace) []Finding {
 	r.shards()
 	r.replicas()
 	r.files()
-	r.stall(stalled, "%s %s; shrinking, with enough -budget, tells whether any stall matters")
 	slices.SortStableFunc(r.found, func(a, b Finding) int { return cmp.Compare(a.event, b.event) })
 	return r.found
 }

@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -10,6 +11,9 @@ var (
 	fileShared     = sign("file-continued-by-another-process")
 	writtenInPlace = sign("file-never-renamed")
 )
+
+// finalName matches the course's names of intermediate files and outputs, and no temporary one.
+var finalName = regexp.MustCompile(`^mr-(out|\d+)-\d{1,3}$`)
 
 // files examines how the workers of MapReduce write.
 func (r *run) files() {
@@ -37,7 +41,7 @@ func (r *run) files() {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(open)) {
-		if strings.HasPrefix(name, "mr-") && !renamed[isOutput(name)] {
+		if finalName.MatchString(name) && !renamed[isOutput(name)] {
 			r.note(writtenInPlace, r.end(), "%s was written under its final name", name)
 		}
 	}

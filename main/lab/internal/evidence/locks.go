@@ -1,6 +1,9 @@
 package evidence
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 var (
 	holderOverruled = sign("put-over-another-holder")
@@ -32,14 +35,24 @@ func (r *run) locks(served []*call) {
 			served = served[1:]
 		case e.Kind == "invoke":
 			u.acquiring[n], u.looks[n] = strings.Contains(string(e.State), "acquire"), 0
-		case e.Kind == "return" && u.acquiring[n] && !holds:
+		case e.Kind == "return" && u.acquiring[n] && !holds && n.putNothing(i):
 			r.note(neverTaken, i,
-				"Acquire of %s returned, though the store had accepted no put of it", n)
-		case e.Kind == "return" && !u.acquiring[n] && holds:
+				"Acquire of %s returned, though the store had accepted none of its puts", n)
+		case e.Kind == "return" && !u.acquiring[n] && holds && n.putNothing(i):
 			r.note(neverFreed, i,
-				"Release of %s returned, though the store had accepted no put of it", n)
+				"Release of %s returned, though the store had accepted none of its puts", n)
 		}
 	}
+}
+
+// putNothing reports whether the store has accepted no put of a client's latest operation up to an
+// event. A lock may be taken in ways that lockUsers does not follow.
+func (n *node) putNothing(event int) bool {
+	return !slices.ContainsFunc(n.out, func(c *call) bool {
+		err := c.reply.text(errName)
+		return c.sent < event && n.oneOperation(c, &call{sent: event}) && !c.reads() &&
+			c.delivered != never && err != "ErrVersion" && err != "ErrNoKey"
+	})
 }
 
 func (u lockUsers) request(c *call) {

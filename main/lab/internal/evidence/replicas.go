@@ -122,7 +122,8 @@ func (s *raft) applier() {
 		return v.applied == last.applied && v.commit > v.applied &&
 			s.life(v.event) == s.life(s.end())
 	})
-	if known(last.applied) && i >= 0 && s.between(s.views[i].event, s.end()) > patience {
+	if last.applied > 0 && i >= 0 && // a field that is still 0 may be unused
+		s.between(s.views[i].event, s.end()) > patience {
 		s.note(applierStuck, s.views[i].event,
 			"%s had committed up to %d, but applied only up to %d for %v",
 			s, last.commit, last.applied, s.between(s.views[i].event, s.end()))

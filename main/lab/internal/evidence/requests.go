@@ -3,7 +3,9 @@ package evidence
 import (
 	"maps"
 	"reflect"
+	"regexp"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 )
@@ -40,11 +42,53 @@ func (c *call) reads() bool {
 	return strings.Contains(what, "get") || strings.Contains(what, "query")
 }
 
-// served reports whether the reply is the service's answer, and no request to try elsewhere.
+// Values of a reply's field Err.
+var (
+	answerErrs = []string{"OK", "ErrNoKey", "ErrVersion"}
+	refusalErr = regexp.MustCompile(`(?i)leader|wrong|time.?out|not.?ready`)
+)
+
+// refused reports whether the reply says that the client must try again, or elsewhere.
+func (c *call) refused() bool {
+	return c.reply.get(successName) == false || c.reply.get(wrongLeaderName) == true ||
+		refusalErr.MatchString(c.reply.text(errName))
+}
+
+// served reports whether the reply is the service's answer. One that can't be read is neither
+// served nor refused.
 func (c *call) served() bool {
-	return c.reply != nil && c.reply.get(successName) != false &&
-		c.reply.get(wrongLeaderName) != true &&
-		slices.Contains([]string{"", "0", "OK", "ErrNoKey", "ErrVersion"}, c.reply.text(errName))
+	return c.reply != nil && !c.refused() &&
+		(slices.Contains(answerErrs, c.reply.text(errName)) || c.silent() && !c.doubted)
+}
+
+// silent reports whether the reply names no error, which most services mean as a success.
+func (c *call) silent() bool {
+	err := c.reply.text(errName)
+	return c.reply != nil && !c.refused() && (err == "" || err == "0")
+}
+
+// doubtSilence finds the methods whose silent replies are no sign of success, since a clerk has
+// repeated its request after one: the service tells refusals in a way of its own.
+func (r *run) doubtSilence() {
+	doubted := map[string]bool{}
+	for _, n := range r.nodes {
+		for i := 1; i < len(n.out) && n.isClient() && !n.isReplayer(); i++ {
+			c, next := n.out[i-1], n.out[i]
+			if c.silent() && c.returned != never && c.returned < next.sent && !c.repeated &&
+				next.to != c.to && next.to.group() == c.to.group() && n.oneOperation(c, next) &&
+				reflect.DeepEqual(c.args, next.args) {
+				doubted[c.method] = true
+			}
+		}
+	}
+	for _, c := range r.calls {
+		c.doubted = doubted[c.method]
+	}
+}
+
+// oneOperation reports whether a client has begun no operation between two of its requests.
+func (n *node) oneOperation(a, b *call) bool {
+	return sort.SearchInts(n.invokes, a.sent) == sort.SearchInts(n.invokes, b.sent)
 }
 
 // payload returns a request without its number.
@@ -167,7 +211,8 @@ func (r *run) retries(n *node) {
 		if c.reads() || c.repeated {
 			continue
 		}
-		if last != nil && (last.returned == never || !last.served()) && c.method == last.method &&
+		if last != nil && (last.returned == never || last.refused()) && c.method == last.method &&
+			n.oneOperation(last, c) &&
 			c.args.text(numberName) != last.args.text(numberName) &&
 			reflect.DeepEqual(c.payload(), last.payload()) {
 			r.note(renumbered, c.sent, "%s sent a write as request %s, and again as request %s", n,
@@ -191,7 +236,7 @@ func (r *run) waits(n *node) {
 	}
 	tries, alone := 0, true
 	for _, c := range slices.Backward(n.out) {
-		if c.served() && c.returned != never || !reflect.DeepEqual(c.args, last.args) {
+		if c.returned != never && !c.refused() || !reflect.DeepEqual(c.args, last.args) {
 			break
 		}
 		tries, alone = tries+1, alone && c.to == last.to
@@ -204,6 +249,8 @@ func (r *run) waits(n *node) {
 			r.note(repeatRefused, r.end(),
 				"the reply to a request of %s was lost, and none of its %d further tries was "+
 					"served", n, tries-1)
+			return
+		case c.reply != nil && !c.refused(): // so the tries before it were not all in vain
 			return
 		}
 	}
@@ -238,7 +285,7 @@ func (r *run) operations() (all []operation) {
 
 // returns examines on what grounds a clerk has returned.
 func (r *run) returns(op operation) {
-	answered := func(c *call) bool { return c.returned != never && (c.served() || c.repeated) }
+	answered := func(c *call) bool { return c.returned != never && (!c.refused() || c.repeated) }
 	switch last := op.calls[len(op.calls)-1]; {
 	case op.output.text(errName) == "ErrMaybe" || last.repeated:
 	case last.returned != never && last.served():

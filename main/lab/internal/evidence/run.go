@@ -30,6 +30,7 @@ type call struct {
 	args, reply                        object
 	sent, delivered, replied, returned int
 	repeated                           bool // the network has duplicated it, or its reply
+	doubted                            bool // see doubtSilence
 }
 
 // A node is a server or a client.
@@ -37,6 +38,7 @@ type node struct {
 	name            string
 	in, out         []*call // in the order in which they were delivered, and sent
 	starts, crashes []int
+	invokes         []int // of a client
 	states          []state
 	delays          [][2]time.Duration // when it was paused, or one of its goroutines stalled
 	raft            *raft              // nil if it has none
@@ -60,6 +62,7 @@ func newRun(t *trace.Trace) *run {
 			r.sampled = i
 		}
 	}
+	r.doubtSilence()
 	return r
 }
 
@@ -107,6 +110,8 @@ func (r *run) local(i int) {
 		n.starts = append(n.starts, i)
 	case e.Kind == "crash":
 		n.crashes = append(n.crashes, i)
+	case e.Kind == "invoke":
+		n.invokes = append(n.invokes, i)
 	case e.Kind == "pause":
 		n.delays = append(n.delays, [2]time.Duration{e.At, r.at(r.end())})
 	case e.Kind == trace.Shown && e.Text == trace.Stalled:

@@ -1,7 +1,9 @@
 package evidence
 
 import (
+	"cmp"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 )
@@ -47,21 +49,37 @@ func (r *run) shards() {
 
 func (n *node) inShardGroup() bool { return strings.HasPrefix(n.name, "g") }
 
+// The kinds of a client's write.
+const (
+	putKind    = "put"
+	appendKind = "append"
+)
+
+// kind returns putKind, appendKind, or anything else if the request does not tell.
+func (c *call) kind() string {
+	_, method, _ := strings.Cut(c.method, ".")
+	return strings.ToLower(cmp.Or(c.args.text(kindName), method))
+}
+
 // follow explains the first read of a key that lacks a write, or has one twice.
 func (r *run) follow(key string, calls, between []*call) {
 	var writes []*call // since the last put
 	for _, c := range calls {
 		value := c.reply.text(valueName)
 		switch {
+		case !c.reads() && c.kind() != putKind && c.kind() != appendKind:
+			return
 		case !c.served():
-		case !c.reads() && strings.EqualFold(c.args.text(kindName), "put"):
+		case c.kind() == putKind:
 			writes = []*call{c}
 		case !c.reads():
 			writes = append(writes, c)
-		case !strings.Contains(value, "…"): // or the trace lacks a part of it
+		// The trace may lack a part of the value, or have it under another name.
+		case !strings.Contains(value, "…") && c.reply.get(valueName) != nil:
 			for _, w := range writes {
-				if w.replied < c.sent && !strings.Contains(value, w.args.text(valueName)) {
-					r.lostWrite(w, c, handOvers(key, between))
+				if w.replied < c.sent && !strings.Contains(value, w.args.text(valueName)) &&
+					!mayBeReplaced(w, c, calls) {
+					r.lostWrite(w, c, between)
 					return
 				}
 			}
@@ -70,6 +88,21 @@ func (r *run) follow(key string, calls, between []*call) {
 			}
 		}
 	}
+}
+
+// mayBeReplaced reports whether a put may have been executed between a write and a read: one that
+// was sent before the read's reply, and not confirmed before the write's first try.
+func mayBeReplaced(w, read *call, calls []*call) bool {
+	same := func(a *call) func(*call) bool {
+		return func(b *call) bool { return reflect.DeepEqual(a.args, b.args) }
+	}
+	first := calls[slices.IndexFunc(calls, same(w))]
+	return slices.ContainsFunc(calls, func(put *call) bool {
+		return put.kind() == putKind && put.sent < read.replied && !same(w)(put) &&
+			!slices.ContainsFunc(calls, func(c *call) bool {
+				return c.served() && c.replied < first.sent && same(put)(c)
+			})
+	})
 }
 
 func handOvers(key string, between []*call) (all []handOver) {
@@ -91,8 +124,9 @@ func handOvers(key string, between []*call) (all []handOver) {
 	return all
 }
 
-func (r *run) lostWrite(w, read *call, moves []handOver) {
+func (r *run) lostWrite(w, read *call, between []*call) {
 	key, group := w.args.text(keyName), w.to.group()
+	moves := handOvers(key, between)
 	gone, back, came := never, never, false
 	for _, m := range moves {
 		arrives := m.arrived > w.replied && m.arrived < read.replied
@@ -120,7 +154,8 @@ func (r *run) lostWrite(w, read *call, moves []handOver) {
 	case gone != never:
 		r.note(servedUnowned, read.replied, "%s took a write of %.40q after its group had handed "+
 			"the key over", w.to, key)
-	case read.to.group() != group && !came:
+	// Without a move, the key may have travelled in a form that can't be read, such as bytes.
+	case read.to.group() != group && !came && len(moves) > 0:
 		r.note(servedUnowned, read.replied,
 			"%s answered a read of %.40q before the key had reached its group", read.to, key)
 	case back != never && !slices.ContainsFunc(moves, func(m handOver) bool {
@@ -186,6 +221,9 @@ func (r *run) unrepeatable(between []*call) {
 
 // configurations looks for a configuration that no server of a group ever had.
 func (r *run) configurations() {
+	if r.sampled < len(r.Events) {
+		return
+	}
 	had := map[string]map[int]int{} // the first event, by group and number
 	for _, n := range r.nodes {
 		if !n.inShardGroup() {
@@ -206,7 +244,7 @@ func (r *run) configurations() {
 		for _, num := range slices.Sorted(maps.Keys(nums)) {
 			if num > 1 && nums[num-1] == 0 {
 				r.note(configSkipped, nums[num],
-					"a server of %s had configuration %d, and none ever had %d",
+					"a server of %s had configuration %d, and none was seen with %d",
 					strings.TrimSuffix(group, "/"), num, num-1)
 			}
 		}

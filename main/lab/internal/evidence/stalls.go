@@ -7,29 +7,22 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-var (
-	stalled     = sign("goroutines-stalled")
-	stallNeeded = breach("needs-a-stall")
-)
+var stallNeeded = breach("needs-a-stall")
 
 // FindInShrunk is [Find] for a run that shrinking could make no smaller. A stall that is left is
-// one without which the check holds, and comes first: what else went wrong follows from it.
+// one without which the check holds, and comes first: what else went wrong follows from it. In any
+// other run, stalls are no evidence.
 func FindInShrunk(t *trace.Trace) []Finding {
-	r := &run{Trace: t}
-	r.stall(stallNeeded, "the shrunk run fails only if %s %s")
-	return slices.Concat(r.found, Find(t))
-}
-
-// stall notes the last stall of the run. The format takes its node and its description.
-func (r *run) stall(f fact, format string) {
-	if r.Footer != nil && r.Footer.Check == "no deadlock" { // its cycle says more
-		return
+	if t.Footer != nil && t.Footer.Check == "no deadlock" { // its cycle says more
+		return Find(t)
 	}
-	for i, e := range slices.Backward(r.Events) {
+	r := &run{Trace: t}
+	for i, e := range slices.Backward(t.Events) {
 		var text string
 		if e.Text == trace.Stalled && json.Unmarshal(e.State, &text) == nil {
-			r.note(f, i, format, e.Node, text)
-			return
+			r.note(stallNeeded, i, "the shrunk run fails only if %s %s", e.Node, text)
+			break
 		}
 	}
+	return slices.Concat(r.found, Find(t))
 }

@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 )
@@ -19,22 +20,45 @@ var (
 
 var versionName = named(`version`)
 
-// reports compares what a clerk has returned with the reply that it got last.
+// reports compares what a clerk has returned with the replies to its requests. That a refusal took
+// long does not show that the put was executed: ErrWrongGroup goes through the log, too.
 func (r *run) reports(op operation, last *call) {
 	told, heard := op.output.text(errName), last.reply.text(errName)
-	doubtful := slices.ContainsFunc(op.calls, func(c *call) bool {
-		return c != last && !c.reads() && c.delivered != never && (c.replied == never ||
-			c.reply.text(errName) == "OK" || !c.served() && !r.atOnce(c))
-	})
-	switch {
-	case told == "ErrVersion" && doubtful:
-		r.note(doubtHidden, op.returned,
-			"%s returned ErrVersion for a put whose earlier request may have been executed",
-			op.client)
-	case told == "OK" && heard == "ErrVersion":
+	accepted := func(c *call) bool { return !c.reads() && c.reply.text(errName) == "OK" }
+	if told == "OK" && heard == "ErrVersion" && !slices.ContainsFunc(op.calls, accepted) {
 		r.note(errorHidden, op.returned, "%s returned OK, though %s had answered ErrVersion",
 			op.client, last.to)
 	}
+	for _, c := range op.calls {
+		if told != "ErrVersion" || c == last || c.delivered == never || !samePut(c, last) {
+			continue
+		}
+		const text = "%s returned ErrVersion for a put, though %s %s"
+		switch {
+		case accepted(c):
+			r.note(doubtHidden, op.returned, text, op.client, c.to, "had accepted an earlier try")
+		case c.returned == never && !c.repeated:
+			r.note(doubtHidden, op.returned, text, op.client, c.to,
+				"had got an earlier try, to which no reply came")
+		case slices.ContainsFunc(r.calls, func(get *call) bool { return shows(get, c) }):
+			r.note(doubtHidden, op.returned, text, op.client, c.to,
+				"had got an earlier try, and a get returned the put's value")
+		}
+	}
+}
+
+// samePut reports whether two requests are for one put.
+func samePut(a, b *call) bool {
+	return !a.reads() && a.from == b.from && a.args.text(keyName) == b.args.text(keyName) &&
+		a.args.text(valueName) == b.args.text(valueName) &&
+		a.args.number(versionName) == b.args.number(versionName)
+}
+
+// shows reports whether a get has returned the value and version that a put makes.
+func shows(get, put *call) bool {
+	return get.reply.number(versionName) == put.args.number(versionName)+1 &&
+		get.args.text(keyName) == put.args.text(keyName) &&
+		get.reply.text(valueName) == put.args.text(valueName) && get.reads()
 }
 
 // A pair is what the replies have told about a key.
@@ -49,9 +73,14 @@ func (r *run) versions() {
 	var calls []*call
 	for _, n := range r.nodes {
 		for _, c := range n.in {
-			if c.served() && c.args.get(keyName) != nil &&
-				known(max(c.args.number(versionName), c.reply.number(versionName))) {
+			if c.reply == nil || c.refused() || c.args.get(keyName) == nil ||
+				!known(max(c.args.number(versionName), c.reply.number(versionName))) {
+				continue
+			}
+			if c.readable() {
 				calls = append(calls, c)
+			} else if !c.reads() && !r.hasReplicas(c.to) {
+				return // it may have made a version
 			}
 		}
 	}
@@ -65,13 +94,24 @@ func (r *run) versions() {
 		} else if len(c.to.delays) == 0 && len(c.to.crashes) == 0 && r.atOnce(c) {
 			r.single(c, p)
 		}
-		if !c.reads() && c.reply.text(errName) == "OK" {
-			pairs[key] = pair{c.args.number(versionName) + 1, c.args.text(valueName), c}
+		made := c.args.number(versionName) + 1
+		if !c.reads() && c.reply.text(errName) == "OK" && made > p.version { // or its reply is late
+			pairs[key] = pair{made, c.args.text(valueName), c}
 		}
 	}
 	if r.Header.Suite == "lock" {
 		r.locks(calls)
 	}
+}
+
+// readable reports whether a get or put and its reply have the course's fields and errors.
+func (c *call) readable() bool {
+	carrier := c.args
+	if c.reads() {
+		carrier = c.reply
+	}
+	return slices.Contains(answerErrs, c.reply.text(errName)) &&
+		known(carrier.number(versionName)) && carrier.get(valueName) != nil
 }
 
 // single examines a reply of a server without replicas, whose replies are in their true order.
@@ -94,10 +134,11 @@ func (r *run) single(c *call, p pair) {
 	}
 }
 
-// resent reports whether the server has had a request before, so that it may remember the reply.
+// resent reports whether a request has arrived before, so that servers may remember the reply.
 func (r *run) resent(c *call) bool {
-	return slices.ContainsFunc(c.to.in, func(x *call) bool {
-		return x.delivered < c.delivered && x.from == c.from && asText(x.args) == asText(c.args)
+	return slices.ContainsFunc(c.from.out, func(x *call) bool {
+		return x.delivered != never && x.delivered < c.delivered &&
+			reflect.DeepEqual(x.args, c.args)
 	})
 }
 
@@ -110,7 +151,13 @@ func (r *run) replicated(c *call, p pair) {
 	case err == "OK" && !c.reads():
 		saw = c.args.number(versionName)
 	}
-	if !known(saw) || saw >= p.version || p.put.replied > c.delivered && c.reads() {
+	if !known(saw) || saw >= p.version {
+		return
+	}
+	// A request that arrived before the put's reply may have come first in the log, unless both
+	// have made one version. A repeated one may be answered from memory.
+	put := !c.reads() && c.reply.text(errName) == "OK"
+	if p.put.replied > c.delivered && !(put && saw+1 == p.version) || put && r.resent(c) {
 		return
 	}
 	note := func(f fact, when string) {

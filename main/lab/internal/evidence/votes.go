@@ -227,26 +227,46 @@ func (s *raft) terms() {
 
 // roles examines whether a leader or candidate becomes a follower when it must.
 func (s *raft) roles() {
-	if len(s.views) == 0 {
-		return
-	}
-	follower := s.views[0].role
+	active := s.activeRoles()
 	for before, after := range s.changes {
-		if after = s.after(after.event); after.role == follower || after.role != before.role {
-			continue
-		}
-		if after.term > before.term && known(after.vote) && after.vote != s.id() &&
+		after = s.after(after.event)
+		if role := active[after.role]; role != "" && after.role == before.role &&
+			known(before.term, after.vote) && after.term > before.term && after.vote != s.id() &&
 			s.Header.Suite == "raft" { // elsewhere, peers have other numbers
-			s.note(roleKept, after.event, "%s learnt of term %d, and did not become a follower", s,
-				after.term)
+			s.note(roleKept, after.event, "%s learnt of term %d, and kept the role of a %s", s,
+				after.term, role)
 		}
 	}
 	for _, c := range s.heard {
-		if before, after := s.around(c); c.kind == appendEntries && c.yes &&
-			before.term == c.term &&
-			after.role != follower && after.role == before.role {
-			s.note(roleKept, c.replied, "%s heard the leader of term %d, and did not become a "+
-				"follower", s, c.term)
+		before, after := s.around(c)
+		if role := active[after.role]; role != "" && after.role == before.role &&
+			c.kind == appendEntries && c.yes && before.term == c.term {
+			s.note(roleKept, c.replied, "%s heard the leader of term %d, and kept the role of a %s",
+				s, c.term, role)
 		}
 	}
+}
+
+// activeRoles returns "candidate" and "leader" by the values that the server's field has when it
+// acts as one. A value counts only if it is that of one role alone, and not the server's first:
+// the field may mean something else.
+func (s *raft) activeRoles() map[string]string {
+	roles := map[string]string{}
+	for i, role := range []string{"candidate", "leader"} {
+		for _, c := range s.firsts(i == 1) {
+			v := s.after(c.sent)
+			if v.term != c.term || !s.undisturbed(s.node, c.sent, c.sent) {
+				continue
+			}
+			if other, seen := roles[v.role]; seen && other != role {
+				roles[v.role] = ""
+			} else {
+				roles[v.role] = role
+			}
+		}
+	}
+	if delete(roles, ""); len(s.views) > 0 {
+		delete(roles, s.views[0].role)
+	}
+	return roles
 }
