@@ -21,6 +21,7 @@ var flags = struct {
 	budget   *time.Duration
 	save     *bool
 	replay   *string
+	breakAt  *time.Duration
 	again    *string
 	apart    *bool
 }{
@@ -46,6 +47,8 @@ var flags = struct {
 			"so that every run of the tests repeats it"),
 	replay: flag.String("lab.replay", "",
 		"run only the case in this `file`, which -lab.shrink has made"),
+	breakAt: flag.Duration("lab.break", 0,
+		"in a debugger: stop just before this virtual `time`; without one, the process dies there"),
 	apart: flag.Bool("lab.apart", false, "run each scenario in a process of its own, "+
 		"so that a panic on any goroutine ends only that one"),
 	again: flag.String("lab.again", "",

@@ -209,27 +209,28 @@ func (s *Suite) replay(t *testing.T, sc Scenario) bool {
 
 // retell describes the result of a case.
 func (r *runner) retell(c *shrink.Case, path string, res *result) string {
-	var b strings.Builder
+	var b form
 	fmt.Fprintf(&b, "%s seed=%d: %s\n", c.Name(), c.Seed, c.Contents())
+	story := ""
 	switch v := res.violation; {
 	case res.run.Frozen != "":
 		fmt.Fprintf(&b, "  frozen  %s\n", res.run.Frozen)
 		return b.String()
 	case v == nil:
-		fmt.Fprintf(&b, "  check   %s holds\n", c.Check)
-	case v.Check != c.Check:
-		fmt.Fprintf(&b, "  check   %s (the file says %s)\n  what    %s\n", v.Check,
-			c.Check, v.Text)
+		b.field("check", c.Check+" holds")
 	default:
-		fmt.Fprintf(&b, "  check   %s\n  what    %s\n", v.Check, v.Text)
-	}
-	if v := res.violation; v != nil {
-		for _, f := range [][2]string{{"locks", v.Locks}, {"stall", v.Stalls},
-			{"paper", v.Paper}} {
-			if f[1] != "" {
-				fmt.Fprintf(&b, "  %s   %s\n", f[0], indent(f[1]))
+		if *flags.breakAt == 0 { // a second run would stop at the debugger's breakpoints again
+			var traced *result
+			if story, traced = r.story(c, ""); traced.Digest == res.Digest {
+				addTraced(v, traced.violation)
 			}
 		}
+		check := firstBroken(v).Check
+		if !fails(v, c.Check) {
+			check += fmt.Sprintf(" (the file says %s)", c.Check)
+		}
+		b.field("check", check)
+		b.cause(v)
 	}
 	switch {
 	case c.Digest == "":
@@ -241,9 +242,7 @@ func (r *runner) retell(c *shrink.Case, path string, res *result) string {
 			"  digest  %s, not %s as in the file: the file or the code has changed, "+
 				"and so has the history\n", res.Digest, c.Digest)
 	}
-	if res.violation != nil {
-		fmt.Fprintf(&b, "  story   %s\n", indent(r.story(c, "")))
-	}
+	b.field("story", story)
 	fmt.Fprintf(&b, "  again   %s", r.again)
 	return b.String()
 }

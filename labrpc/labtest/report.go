@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -21,30 +22,67 @@ type evidence struct {
 	faults string // a file with the schedule, for -lab.faults
 }
 
-// report says everything about a failed run: the check and its section of the paper, the event and
-// time, the events that led there, and the evidence.
+// firstBroken returns the first rule that a failed run broke, nil if v is nil.
+func firstBroken(v *sim.Violation) *sim.Violation {
+	if v != nil && v.Earlier != nil {
+		return v.Earlier
+	}
+	return v
+}
+
+// fails reports whether a run with the violation v, which may be nil, has failed a check.
+func fails(v *sim.Violation, check string) bool {
+	return v != nil && (v.Check == check || firstBroken(v).Check == check)
+}
+
+// addTraced adds to v what only a traced run of the same history knows.
+func addTraced(v, traced *sim.Violation) {
+	if v != nil && traced != nil {
+		v.Locks, v.Code = cmp.Or(traced.Locks, v.Locks), cmp.Or(traced.Code, v.Code)
+		addTraced(v.Earlier, traced.Earlier)
+	}
+}
+
+// A form is a report that is being written: a line per field, which may continue indented.
+type form struct{ strings.Builder }
+
+// field writes a field, unless it has no text.
+func (f *form) field(name, text string) {
+	if text != "" {
+		fmt.Fprintf(f, "  %-7s %s\n", name, indent(strings.TrimRight(text, "\n")))
+	}
+}
+
+// cause writes how the first rule broke, the lines that broke it, and the check that failed later.
+func (f *form) cause(v *sim.Violation) {
+	first := firstBroken(v)
+	f.field("what", first.Text)
+	f.field("code", first.Code)
+	if first != v {
+		f.field("then", strings.TrimSpace(v.Check+": "+v.Text+"\n"+v.Code))
+	}
+	f.field("locks", cmp.Or(first.Locks, v.Locks))
+	f.field("stall", first.Stalls)
+	f.field("error", strings.Join(v.Mistakes, "\n"))
+	f.field("paper", first.Paper)
+}
+
+// report says everything about a failed run: the first rule that broke and its section of the
+// paper, the event and time, the events that led there, and the evidence.
 func report(run string, v *sim.Violation, ev evidence) string {
-	var b strings.Builder
+	var b form
 	fmt.Fprintf(&b, "%s failed\n", run)
-	field := func(name, text string) {
-		if text != "" {
-			fmt.Fprintf(&b, "  %-7s %s\n", name, indent(strings.TrimRight(text, "\n")))
-		}
+	field, first := b.field, firstBroken(v)
+	field("check", first.Check)
+	b.cause(v)
+	if first.At > 0 {
+		field("when",
+			fmt.Sprintf("%s of virtual time, after event %d", trace.Stamp(first.At), first.Seq))
 	}
-	field("check", v.Check)
-	field("what", v.Text)
-	field("code", v.Code)
-	field("locks", v.Locks)
-	field("stall", v.Stalls)
-	field("error", strings.Join(v.Mistakes, "\n"))
-	field("paper", v.Paper)
-	if v.At > 0 {
-		field("when", fmt.Sprintf("%s of virtual time, after event %d", trace.Stamp(v.At), v.Seq))
-	}
-	for i, f := range v.Under {
+	for i, f := range first.Under {
 		field(map[bool]string{true: "under"}[i == 0], f.String())
 	}
-	for i, e := range v.Last {
+	for i, e := range first.Last {
 		field(map[bool]string{true: "events"}[i == 0], e.String())
 	}
 	field("again", ev.again)

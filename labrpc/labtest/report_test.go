@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
 )
@@ -51,10 +53,10 @@ func TestFailureThatDoesNotAlwaysComeBack(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(traced), "out of it")
 
-	story := r.story(&shrink.Case{Suite: "kit", Scenario: "TestSometimes", Seed: 1, Check: "luck"},
+	story, _ := r.story(&shrink.Case{Suite: "kit", Scenario: "TestSometimes", Seed: 1, Check: "luck"},
 		"")
 	require.Contains(t, story[strings.LastIndexByte(story, '\n')+1:], "BROKEN")
-	story = r.story(&shrink.Case{Suite: "kit", Scenario: "TestSometimes", Seed: 1,
+	story, _ = r.story(&shrink.Case{Suite: "kit", Scenario: "TestSometimes", Seed: 1,
 		Check: "another"}, "")
 	require.NotEmpty(t, story)
 }
@@ -80,6 +82,53 @@ func TestSecondRunThatFreezes(t *testing.T) {
 		require.Contains(t, res.Failure, told)
 		require.NotContains(t, res.Failure, "digests")
 	}
+}
+
+// A rule beyond the course breaks at the second of three faults, and a check of the course later.
+func TestReportBeginsWithTheFirstBrokenRule(t *testing.T) {
+	t.Setenv("LAB_TRACES", t.TempDir())
+	sc := Scenario{Name: "TestTwo", Course: true, Limit: time.Hour, Run: func(w *sim.World) {
+		newToy(w, 3)
+		w.OnEvent(func(e sim.Event) {
+			if e.Kind == "pause" && e.Node == "toy/1" {
+				w.ViolateBeyond("the rule", "§1", "it broke")
+			}
+		})
+		for i := range 3 {
+			w.Inject(fault.Schedule{{At: time.Duration(i+1) * time.Second, For: time.Second,
+				Kind: "pause", Nodes: []string{fmt.Sprint("toy/", i)}}})
+		}
+		w.Sleep(5 * time.Second)
+		w.Violate("the course's check", "§2", "it failed")
+	}}
+	s := &Suite{Name: "toy", Foreign: true}
+	r := &runner{t: t, suite: s, sc: sc, seed: 1}
+	res := r.run(false)
+	const beginning = "toy/TestTwo seed=1 failed\n  check   the rule\n  what    it broke\n" +
+		"  then    the course's check: "
+	require.Contains(t, res.Failure, beginning+"it failed\n  paper   §1\n  when    2.000000s")
+	story, _ := r.story(&shrink.Case{Plan: sim.Plan{Faults: res.run.Injected}}, "")
+	require.Regexp(t, `(?s)2.000000s  BROKEN +the rule, but.*3.000000s.*BROKEN +the course`, story)
+
+	shrunk := r.shrink(res)
+	require.NotNil(t, shrunk)
+	res.addShrunk(r, shrunk)
+	require.Contains(t, res.Failure, beginning+"(in the whole run) it failed\n")
+	require.Equal(t, "the course's check", res.Check, "which decides about the points")
+	require.Len(t, shrunk.Case.Faults, 1)
+	require.Contains(t, s.runCase(t, sc, shrunk.Case, "x").Failure, "\n  check   the rule\n")
+}
+
+func TestReportQuotesTheLinesThatATracedRunKnows(t *testing.T) {
+	v := &sim.Violation{Check: "b", Text: "later", Earlier: &sim.Violation{Check: "a", Text: "so"}}
+	addTraced(v, &sim.Violation{Code: "x.go:9  y()", Earlier: &sim.Violation{Code: "x.go:1  x()"}})
+	require.Equal(t, `run failed
+  check   a
+  what    so
+  code    x.go:1  x()
+  then    b: later
+          x.go:9  y()
+`, report("run", v, evidence{}))
 }
 
 func TestAgainIsOfTheRun(t *testing.T) {

@@ -1,7 +1,6 @@
 package labtest
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -11,8 +10,6 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/shell"
-	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/view"
@@ -23,8 +20,9 @@ type result struct {
 	contract.Result
 	run       *sim.Outcome
 	violation *sim.Violation
-	evidence  evidence // of the failed run
-	untraced  error    // why its trace could not be written
+	evidence  evidence      // of the failed run
+	untraced  error         // why its trace could not be written
+	tracing   time.Duration // the real time that it took to record that trace
 }
 
 func newResult(r *runner, o *sim.Outcome) *result {
@@ -99,60 +97,6 @@ func writePage(page, tracePath string) error {
 		err = e
 	}
 	return err
-}
-
-// shrink makes a failure smaller, within -lab.budget. It returns nil if it can't.
-func (r *runner) shrink(res *result) *shrink.Result {
-	told := time.Now()
-	return shrink.Shrink(&shrink.Failure{
-		Outcome: res.run, Playable: r.sc.Play != nil, Budget: *flags.budget,
-		MayDiffer: r.suite.MayDiffer,
-		Case: shrink.Case{Suite: r.suite.Name, Scenario: r.sc.Name, Package: packageDir(),
-			Test: r.t.Name(), Seed: r.seed},
-		Run: func(c *shrink.Case) (o *sim.Outcome) {
-			again := *r
-			again.plan = &c.Plan
-			r.suite.onACore(func() { o = again.once("", nil).run })
-			return o
-		},
-		Progress: func(best *shrink.Case, runs int) {
-			if testing.Verbose() && time.Since(told) > time.Second {
-				told = time.Now()
-				fmt.Fprintf(os.Stderr, "lab.shrink: %s seed=%d: %s after %d runs\n", best.Name(),
-					best.Seed,
-					best.Contents(), runs)
-			}
-		},
-	})
-}
-
-// addShrunk replaces the report of a failure by that of the smaller one: its text, trace and page
-// are of one run, which the case repeats.
-func (res *result) addShrunk(r *runner, s *shrink.Result) {
-	dir := traceDir()
-	file, err := saveCase(s.Case, dir)
-	if err != nil {
-		r.t.Errorf("-lab.shrink: %v", err)
-		return
-	}
-	small := *r
-	small.again = "lab replay " + shell.Path(file)
-	res.Shrunk = &contract.Shrunk{
-		Story: small.story(s.Case, dir), What: s.Outcome.Violation.Text, File: file,
-		Digest: s.Case.Digest, Played: s.Case.Played,
-		FaultsBefore: s.FaultsBefore, OpsBefore: s.OpsBefore, Faults: s.Faults, Ops: s.Ops,
-		Sizes: s.Sizes, Runs: s.Runs, Took: s.Took, Stopped: s.Stopped,
-	}
-	brief := *res.violation // the story tells the rest
-	brief.Text, brief.At, brief.Last, brief.Under = res.Shrunk.What, 0, nil, nil
-	brief.Stalls = s.Outcome.Violation.Stalls
-	brief.Locks = cmp.Or(s.Outcome.Violation.Locks, brief.Locks)
-	ev := evidence{again: small.again, whole: res.evidence.again, trace: res.evidence.trace}
-	if res.evidence.page != "" {
-		ev.page = show(ev.trace)
-	}
-	res.fail(r, &brief, ev)
-	res.Failure += fmt.Sprintf("  shrunk  %s\n  story   %s\n", s, indent(res.Shrunk.Story))
 }
 
 // saveSchedule writes the faults of the run beside its trace, for -lab.faults. It returns the

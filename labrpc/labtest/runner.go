@@ -45,7 +45,10 @@ func (r *runner) run(selfCheck bool) *result {
 	case r.breaks(res.violation):
 		res.Counters[broken]++
 	case res.violation != nil:
-		res.fail(r, res.violation, r.record(res))
+		began := time.Now()
+		ev := r.record(res)
+		res.tracing = time.Since(began)
+		res.fail(r, res.violation, ev)
 		r.excuseStalls(res)
 	case selfCheck:
 		d := &divergence{first: &events}
@@ -119,8 +122,8 @@ func frozen(res *result) *sim.Violation {
 func (r *runner) traceFailure(dir string, failed *result) (remark string) {
 	again := r.failing(failed.violation.Check, func() *result { return r.once(dir, nil) })
 	failed.untraced = again.untraced
-	if again.violation != nil && again.Digest == failed.Digest {
-		failed.violation.Locks = again.violation.Locks // a traced run follows them
+	if again.Digest == failed.Digest {
+		addTraced(failed.violation, again.violation)
 	}
 	switch {
 	case again.untraced != nil:
@@ -148,12 +151,12 @@ func (r *runner) label() string {
 // failing calls run until it fails the check again: once, or several times if two runs may differ.
 func (r *runner) failing(check string, run func() *result) (res *result) {
 	tries := 1
-	if r.suite.MayDiffer {
+	if r.suite.MayDiffer && *flags.breakAt == 0 {
 		tries = 10
 	}
 	for range tries {
 		res = run()
-		if res.run.Frozen != "" || res.violation != nil && res.violation.Check == check {
+		if res.run.Frozen != "" || fails(res.violation, check) {
 			break
 		}
 	}
@@ -169,6 +172,9 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: r.sc.Play, Sink: sink, Shown: r.shown,
 		Stalls: r.sc.Stalls, Course: r.sc.Course && r.suite.Foreign,
+	}
+	if *flags.breakAt > 0 {
+		c.BreakAt, c.Break = *flags.breakAt, breakpoint
 	}
 	var tr *traceFile
 	var untraced error

@@ -166,6 +166,7 @@ func TestShrink(t *testing.T) {
 
 func TestStoryOfAShrunkFailure(t *testing.T) {
 	r, shrunk := shrunkToy(t)
+	story, _ := r.story(shrunk.Case, "")
 	require.Equal(t, strings.TrimPrefix(`
    0.092000s  FAULT    link toy/0 → toy/1 dropRequest=1, for 16ms
    0.105000s  toy/0    is asked: put 22
@@ -173,7 +174,7 @@ func TestStoryOfAShrunkFailure(t *testing.T) {
    0.155000s  FAULT    crash toy/0 keep
    0.155000s  toy/0    crashes
    0.155000s           the step in which it broke: crash toy/0 keep
-   0.155000s  BROKEN   what was acknowledged survives`, "\n"), r.story(shrunk.Case, ""))
+   0.155000s  BROKEN   what was acknowledged survives`, "\n"), story)
 }
 
 // All that a report of a shrunk failure names is of the shrunk run.
@@ -212,7 +213,8 @@ func TestReplay(t *testing.T) {
 	require.False(t, res.OK)
 	require.Equal(t, shrunk.Case.Digest, res.Digest)
 	require.Contains(t, res.Failure, "as in the file: this is the same history")
-	require.Contains(t, res.Failure, r.story(shrunk.Case, "")[:20])
+	story, _ := r.story(shrunk.Case, "")
+	require.Contains(t, res.Failure, story[:20])
 
 	res = again(func(c *shrink.Case) { c.Digest = "0123" })
 	require.Contains(t, res.Failure, "not 0123 as in the file")
@@ -469,6 +471,40 @@ func TestShrinkStopsWhenTheTimeIsUp(t *testing.T) {
 	_, shrunk := shrunkToy(t)
 	require.True(t, shrunk.Stopped)
 	require.LessOrEqual(t, shrunk.Faults, 7)
+	require.Contains(t, shrunk.String(), "the time ran out")
+}
+
+// Only the first run of this scenario fails. The others would go on for a day of virtual time.
+func TestShrinkAbandonsASlowRun(t *testing.T) {
+	defer func(before time.Duration) { *flags.budget = before }(*flags.budget)
+	*flags.budget = time.Millisecond
+	t.Setenv("LAB_TRACES", os.DevNull)
+	runs := 0
+	sc := Scenario{Name: "TestSlow", Limit: 24 * time.Hour, Run: func(w *sim.World) {
+		if runs++; runs == 1 {
+			w.Sleep(23 * time.Hour)
+			w.Abort("luck", "", "out of it")
+		}
+		for {
+			w.Logf("busy")
+			w.Sleep(time.Millisecond)
+		}
+	}}
+	r := &runner{t: t, suite: &Suite{Name: "toy"}, sc: sc, seed: 1}
+	res, began := r.run(false), time.Now()
+	require.Nil(t, r.shrink(res))
+	require.Less(t, time.Since(began), 10*overtime)
+	require.Contains(t, res.Failure, "\n  shrunk  no: the time ran out")
+}
+
+// The toy fails with two nodes, too, but the course asks for no such cluster.
+func TestShrinkKeepsThreeServersOfCourseCode(t *testing.T) {
+	s := toySuite()
+	s.learners = true
+	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 3}
+	shrunk := r.shrink(r.once("", nil))
+	require.NotNil(t, shrunk)
+	require.Equal(t, []int{3, 2, 1}, []int{shrunk.Case.Nodes, shrunk.Faults, shrunk.Ops})
 }
 
 func TestAStoryFitsOnAScreen(t *testing.T) {

@@ -3,6 +3,7 @@ package labtest
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"6.824/labrpc/labtest/fault"
@@ -52,8 +53,9 @@ func Narrator(tell func(sim.Event) string) func(sim.Event) []trace.Told {
 	}
 }
 
-// story runs a case and tells what happens. It records a trace below traceDir, unless that is "".
-func (r *runner) story(c *shrink.Case, traceDir string) string {
+// story runs a case, tells what happens, and returns the result, too. It records a trace below
+// traceDir, unless that is "".
+func (r *runner) story(c *shrink.Case, traceDir string) (string, *result) {
 	var s *story
 	res := r.failing(c.Check, func() *result {
 		s = r.newStory(c.Played)
@@ -61,7 +63,7 @@ func (r *runner) story(c *shrink.Case, traceDir string) string {
 		again.plan, again.shown = &c.Plan, s.see
 		return again.once(traceDir, s.see)
 	})
-	return s.end(res)
+	return s.end(res), res
 }
 
 // see adds an event.
@@ -159,8 +161,14 @@ func (s *story) end(res *result) string {
 	return strings.TrimRight(b.String(), "\n")
 }
 
-// breaks ends the story with a violation, and the step in which the check failed.
+// breaks ends the story with a violation, and the step in which the check failed. A rule that
+// broke earlier gets a line at its time.
 func (s *story) breaks(v *sim.Violation) {
+	if e := v.Earlier; e != nil {
+		i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].At > e.At })
+		s.lines = slices.Insert(s.lines, i, trace.Told{At: e.At, Who: "BROKEN", Seq: e.Seq,
+			Text: e.Check + ", but the run goes on"})
+	}
 	for _, e := range slices.Backward(v.Last) {
 		if e.At < v.At {
 			break // what a check at the end finds missing was not broken by the last event

@@ -3,6 +3,7 @@ package shrink
 import (
 	"fmt"
 	"maps"
+	"path"
 	"runtime"
 	"slices"
 	"strings"
@@ -22,6 +23,9 @@ type Failure struct {
 	// MayDiffer says that two runs of one seed may have different histories. Then a case runs
 	// several times until it fails.
 	MayDiffer bool
+	// Learners says that the code is for the course, which asks for no cluster of fewer than three
+	// servers. Then a group of machines keeps three, or goes entirely.
+	Learners bool
 
 	// Run runs a case. It is called from several goroutines.
 	Run    func(*Case) *sim.Outcome
@@ -72,7 +76,7 @@ func Shrink(f *Failure) *Result {
 	began := time.Now()
 	smaller := *f // the search for fewer stalls replaces its outcome
 	s := &shrinker{Failure: &smaller, deadline: began.Add(f.Budget), spare: spare}
-	s.fewerStalls()
+	searched := s.fewerStalls()
 	if f.MayDiffer {
 		s.retries, s.spare = 19, max(s.Violation.At, time.Second)
 	}
@@ -91,8 +95,9 @@ func Shrink(f *Failure) *Result {
 	}
 	script := f.Script(true)
 	r := &Result{FaultsBefore: len(withStalls(script.Faults(), f.Stalls)),
-		OpsBefore: len(script.Ops), Stopped: s.late}
-	s.late, s.deadline = false, time.Now().Add(lastRuns)
+		OpsBefore: len(script.Ops), Stopped: s.late || time.Now().After(s.deadline) ||
+			!searched && len(s.outcome.Stalls) > 1}
+	s.late, s.deadline = false, s.deadline.Add(lastRuns)
 	s.tidy()
 	r.Case, r.Outcome, r.Runs = s.best, s.outcome, s.runs
 	r.Faults, r.Ops = len(s.best.Faults), len(s.best.Ops)
@@ -118,13 +123,16 @@ func (r *Result) String() string {
 	text := "from " + r.counts()
 	if r.Faults == r.FaultsBefore && r.Ops == r.OpsBefore {
 		text = "no fault or operation could be left out"
+		if r.Stopped {
+			text = "no fault or operation was left out"
+		}
 	}
 	text += fmt.Sprintf(", in %s and %.1f s", counted(r.Runs, "run"), r.Took.Seconds())
 	if r.Sizes != "" {
 		text += "; " + r.Sizes
 	}
 	if r.Stopped {
-		text += " (the time was up)"
+		text += "; the time ran out, and a larger budget may leave less"
 	}
 	return text
 }
@@ -233,8 +241,11 @@ func (s *shrinker) same(c *Case, o *sim.Outcome) bool {
 	if o.Violation == nil || o.Violation.Check != s.Violation.Check {
 		return false
 	}
-	if c.Played || s.best == nil {
+	if s.best == nil {
 		return true
+	}
+	if c.Played {
+		return !s.Learners || c.Nodes == s.best.Nodes || keepsGroups(s.Machines, o.Machines)
 	}
 	vacuous := slices.ContainsFunc(o.Quotas, func(q sim.Quota) bool {
 		return o.Counters[q.Counter] < min(q.N, s.Counters[q.Counter])
@@ -325,8 +336,31 @@ func (s *shrinker) fewerMachines() {
 			return true
 		}
 	}
-	for s.best.Played && (s.try(drop(2)) || s.try(drop(1))) {
+	for s.best.Played &&
+		(s.try(drop(2)) || s.try(drop(1)) || s.Learners && s.try(drop(smallestCluster))) {
 	}
+}
+
+// smallestCluster is the fewest servers that the course's tests give a replicated service.
+const smallestCluster = 3
+
+// keepsGroups reports whether no group of machines has shrunk to fewer than [smallestCluster]. The
+// names in a group differ only after their last slash.
+func keepsGroups(before, after []string) bool {
+	sizes := func(machines []string) map[string]int {
+		n := map[string]int{}
+		for _, name := range machines {
+			n[path.Dir(name)]++
+		}
+		return n
+	}
+	had := sizes(before)
+	for group, n := range sizes(after) {
+		if n < min(smallestCluster, had[group]) {
+			return false
+		}
+	}
+	return true
 }
 
 // withoutNames removes names from the faults of s, and faults that then hit nobody.

@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -8,6 +9,13 @@ import (
 
 	"6.824/labrpc/labtest/sim"
 )
+
+func TestGroupsKeepThreeServersOrGo(t *testing.T) {
+	before := strings.Fields("config/0 a/0 a/1 a/2 a/3 b/0 b/1 b/2")
+	for n, want := range []bool{true, true, false, false, true, true, false, false, true} {
+		require.Equal(t, want, keepsGroups(before, before[:n]), before[:n])
+	}
+}
 
 // A run that takes longer than what is left of the budget does not begin.
 func TestRunsEndWithinTheBudget(t *testing.T) {

@@ -38,18 +38,18 @@ type stallSearch struct {
 	onlyGaps bool // a run counts only if none of its stalls blocks another goroutine
 }
 
-// fewerStalls searches for up to half of the budget.
-func (s *shrinker) fewerStalls() {
+// fewerStalls searches for up to half of the budget, and reports whether that was enough.
+func (s *shrinker) fewerStalls() (inTime bool) {
 	x := stallSearch{shrinker: s, until: time.Now().Add(s.Budget / 2),
 		rand: rand.New(rand.NewPCG(uint64(s.Case.Seed), 0)), others: withStalls(s.Injected, nil)}
 	for _, f := range s.Injected {
 		x.longest = max(x.longest, f.Longest)
 	}
 	if len(s.Stalls) == 0 || x.longest == 0 || x.gains(nil) {
-		return
+		return true
 	}
 	if x.cutTail(); len(s.Stalls) == 0 {
-		return
+		return true
 	}
 	// A goroutine that stalls with a lock makes others queue for it. The bug is then usually in a
 	// gap of one of those, and that is the place to show.
@@ -65,6 +65,7 @@ func (s *shrinker) fewerStalls() {
 			tries = 0
 		}
 	}
+	return time.Now().Before(x.until)
 }
 
 func (x *stallSearch) goesOn() bool { return len(x.Stalls) > 1 && time.Now().Before(x.until) }

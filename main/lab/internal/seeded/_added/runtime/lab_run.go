@@ -89,6 +89,9 @@ func labInitialize(tasks []*initTask) {
 		if stringslite.HasPrefix(arg, "-lab.") {
 			labInit.g.set(getg())
 		}
+		if stringslite.HasPrefix(arg, "-lab.break") {
+			labDebugged = true
+		}
 	}
 	doInit(tasks)
 	labInit.g = 0

@@ -28,6 +28,10 @@ const (
 // labSliceOver tells the end of a time slice from a preemption by the collector. Sysmon sets it.
 var labSliceOver atomic.Bool
 
+// labDebugged says that a debugger steps through the process. A time slice is then over at each
+// step, which is no sign of a spin.
+var labDebugged bool
+
 // add queues a runnable goroutine.
 func (t *labTurns) add(gp *g, delay uint64) {
 	gp.lab.due = t.clock + delay + labDraw(gp, labForTurn)%labSpread
@@ -137,7 +141,7 @@ func labYield(gp *g, preempted bool) bool {
 		return false
 	}
 	if !asked {
-		if over {
+		if over && !labDebugged {
 			t.slices++
 		}
 		if t.slices < labNextSpin || t.slices < labFirstSpin && !t.spun {
