@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/trace"
-	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/evidence"
 	"6.824/main/lab/internal/runner"
 )
@@ -26,8 +25,10 @@ func findings(f *runner.Failure, maxSize int64) []evidence.Finding {
 	}
 	t, err := trace.Read(f.Trace())
 	switch {
-	case err != nil || t.Footer != nil && t.Footer.Check != f.Check: // another run's trace
+	case err != nil:
 		return nil
+	case t.Footer != nil && t.Footer.Check != f.Check && t.Footer.Check != f.Rule():
+		return nil // another run's trace
 	case f.Shrunk != nil && !f.Shrunk.Stopped:
 		return evidence.FindInShrunk(t)
 	}
@@ -50,39 +51,42 @@ func (h hinter) diagnose(ctx context.Context, tallies []*runner.Tally) {
 			}
 			guides[sc.Suite] = g
 		}
-		likely := guides[sc.Suite].likely(sc.Name, t.First, findings(t.First, maxGrouped), "")
+		likely := guides[sc.Suite].likely(t.First, findings(t.First, maxGrouped))
 		if len(likely) > 0 && likely[0].Seen != nil {
 			t.First.Cause = likely[0].Name
 		}
 	}
 }
 
-// reported returns a tally for each cause, the most telling first.
-func reported(tallies []*runner.Tally) (all []*runner.Tally) {
+// reported returns a tally for each of the n most telling causes, that one first.
+func reported(tallies []*runner.Tally, n int) (all []*runner.Tally) {
 	for _, g := range runner.Groups(tallies) {
 		all = append(all, g[0])
 	}
-	return all
+	return all[:min(n, len(all))]
 }
 
-// inFull returns the tallies whose failures are printed in full.
-func inFull(tallies []*runner.Tally) []*runner.Tally {
-	all := reported(tallies)
-	return all[:min(maxReports, len(all))]
-}
-
-// printAlike prints the other scenarios of a group, each with its first failing seed.
-func printAlike(out screen.Screen, g runner.Group) {
+// alike returns the lines about the other scenarios of a group, of which it names at most n.
+func alike(g runner.Group, n int) string {
 	if len(g) < 2 {
-		return
+		return ""
 	}
-	seeds, names := 0, []string{}
+	seeds := 0
 	for _, t := range g[1:] {
 		seeds += t.Failed
+	}
+	return wrappedField("also", fmt.Sprintf("%s of %s, probably for the same cause: %s",
+		plural(seeds, "seed"), plural(len(g)-1, "more scenario"), firstSeeds(g[1:], n)))
+}
+
+// firstSeeds names the first n of some failed scenarios, each with its first failing seed.
+func firstSeeds(failed []*runner.Tally, n int) string {
+	var names []string
+	for _, t := range failed[:min(n, len(failed))] {
 		names = append(names, fmt.Sprintf("%s(%d)", t.Job.Scenario.Name, t.First.Seed))
 	}
-	slices.Sort(names)
-	text := fmt.Sprintf("also    %s of %s, probably for the same cause: %s", plural(seeds, "seed"),
-		plural(len(names), "more scenario"), strings.Join(names, " "))
-	fmt.Fprintln(out, "  "+screen.Wrap(text, 96, "\n          "))
+	if slices.Sort(names); len(failed) > n {
+		names = append(names, "…")
+	}
+	return strings.Join(names, " ")
 }

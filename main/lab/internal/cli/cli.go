@@ -30,6 +30,7 @@ const usage = `lab runs the test suites of 6.824.
   lab grade DIRECTORY                 say what your code is worth, part by part; also a class's
   lab gradescope LAB [-o FILE.zip]    write an autograder for Gradescope
   lab replay FILE [-o PAGE.html]      run a shrunk failure again, or a playground's case or link
+  lab replay FILE -debug              … in Delve, just before the failing event
   lab view TRACE.jsonl [-o FILE]      make a page to step through a recorded run; or text,
                                       a ShiViz log, Chrome trace events
   lab diff A.jsonl B.jsonl [flags]    find where two traces of one seed diverge

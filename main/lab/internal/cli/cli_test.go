@@ -98,7 +98,7 @@ func TestHelpOfACommand(t *testing.T) {
 }
 
 func TestRunWithFailures(t *testing.T) {
-	out, _ := lab(t, command.Failure, "run", "./mine", "-seeds", "6", "-failures", "0",
+	out, _ := lab(t, command.Failure, "run", "./mine", "-seeds", "6", "-failures", "0", "-v",
 		"-jobs", "1") // so that seed 2 is the first to fail
 	require.Contains(t, out, "FAIL raft/TestQuorum2A seed=2: check election safety\n")
 	require.Regexp(t, `(?m)^  TestQuorum2A +FAIL +6 +3 `, out)
@@ -109,6 +109,13 @@ TestQuorum2A seed=2 failed
   again   lab run ./mine/TestQuorum2A -seed 2
 `)
 	require.Contains(t, out, "\nFAIL: 3 of 12 seeds failed, in 1 of 2 scenarios;")
+
+	out, _ = lab(t, command.Failure, "run", "./mine", "-seeds", "6", "-jobs", "1")
+	require.Contains(t, out, `FAIL raft/TestQuorum2A: 3 of 6 seeds failed, the first is 2
+  check   election safety
+  again   lab run ./mine/TestQuorum2A -seed 2
+`)
+	require.NotContains(t, out, "TestVotes")
 }
 
 func TestList(t *testing.T) {

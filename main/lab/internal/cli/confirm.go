@@ -14,10 +14,9 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
-// confirmAll checks that the commands in the report do reproduce the failures. It checks only one
-// frozen run, since the kit takes long to decide that a run is frozen.
-func confirmAll(ctx context.Context, tallies []*runner.Tally, jobs int, out screen.Screen) {
-	failed := reported(tallies)
+// confirmAll checks that the commands in the reports do reproduce these failures. It checks only
+// one frozen run, since the kit takes long to decide that a run is frozen.
+func confirmAll(ctx context.Context, failed []*runner.Tally, jobs int, out screen.Screen) {
 	if len(failed) == 0 {
 		return
 	}
@@ -76,7 +75,7 @@ func difference(f *runner.Failure, digest string, res testbin.Result, out testbi
 		return ""
 	case res.OK:
 		return "passed"
-	case res.Check != f.Check:
+	case res.Check != f.Check && res.Check != f.Rule(): // a shrunk case ends at the first rule
 		return fmt.Sprintf("failed the check %q", res.Check)
 	case digest != "" && res.Digest != digest: // a stored result may have none
 		return "failed the same check after other events"

@@ -17,7 +17,7 @@ func TestFailFast(t *testing.T) {
 	t.Setenv("LAB_CACHE", t.TempDir())
 	dir := t.TempDir()
 	run := func(flags string, more ...string) string {
-		args := append(strings.Fields("run ./mine -jobs 1 "+flags), more...)
+		args := append(strings.Fields("run ./mine -v -jobs 1 "+flags), more...)
 		out, _ := lab(t, command.Failure, args...)
 		return out
 	}

@@ -27,6 +27,7 @@ type gradeHost struct {
 	g      *grader.Grader
 	budget time.Duration // for shrinking a failure
 	hints  hinter
+	debug  bool                  // builds are for a debugger
 	watch  atomic.Pointer[watch] // of the tests that run
 }
 
@@ -66,7 +67,7 @@ func (host *gradeHost) Build(ctx context.Context, t grader.Target) (*grader.Buil
 	ws.out, ws.note, ws.tool = screen.Plain(io.Discard), &built.Note, within(ws.tool, t.Dir)
 	ws.scratch, ws.traces = t.Scratch, t.Traces
 	ws.memory, ws.contained = host.g.Memory<<20, host.g.Contained
-	o, err := ws.openTarget(ctx, t, gotool.BuildOptions{Race: host.g.Race})
+	o, err := ws.openTarget(ctx, t, gotool.BuildOptions{Race: host.g.Race, Debug: host.debug})
 	if err != nil {
 		return nil, err
 	}
@@ -122,5 +123,7 @@ func (host *gradeHost) Explain(ctx context.Context, t *runner.Tally) {
 			f.Text = strings.TrimSpace(f.Text) + "\n  note    " + f.Doubt
 		}
 	}
-	host.hints.explain(t)
+	sc, f := t.Job.Scenario, t.First
+	hint := host.hints.on(sc.Suite, sc.Name, f)
+	f.Text = strings.TrimRight(strings.TrimRight(f.Text, "\n")+"\n"+hint, "\n")
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
@@ -36,7 +35,7 @@ type hintFlags struct {
 func newHintFlags(f *flag.FlagSet) *hintFlags {
 	h := &hintFlags{chosen: words.Flag(f)}
 	f.IntVar(&h.steps, "hints", 0,
-		"explain failures up to step `N`: 1 what broke, 2 which rule, 3 the usual mistakes")
+		"explain failures up to step `N`: 1 what broke, 2 which rule, 3 the likely mistake")
 	return h
 }
 
@@ -59,25 +58,12 @@ func (h *hintFlags) hinter(ctx context.Context, catalog *suites.Catalog) hinter 
 // tip returns a line that tells the user about -hints.
 func (h *hintFlags) tip() string { return hints.Texts.Say(h.lang, "hint.tip") }
 
-// all explains the failures that are printed in full.
-func (h hinter) all(tallies []*runner.Tally) {
-	for _, t := range inFull(tallies) {
-		h.explain(t)
+// ruleOf returns the check that stands for a failure. A process that died failed none.
+func ruleOf(f *runner.Failure) string {
+	if rule := f.Rule(); rule != "" {
+		return rule
 	}
-}
-
-// explain adds a hint to the first failure of a scenario.
-func (h hinter) explain(t *runner.Tally) {
-	sc := t.Job.Scenario
-	t.First.Text = strings.TrimRight(t.First.Text, "\n") + h.on(sc.Suite, sc.Name, t.First)
-}
-
-// checkOf returns the check that stands for a failure. A process that died failed none.
-func checkOf(class contract.Class, check string) string {
-	if check != "" {
-		return check
-	}
-	switch class {
+	switch f.Class {
 	case runner.Exit:
 		return "the process lives"
 	case runner.Memory:
@@ -93,27 +79,31 @@ func (h hinter) on(suite, scenario string, f *runner.Failure) string {
 	}
 	g, err := loadGuideIn(h.lang, h.catalog, suite)
 	if err != nil {
-		return "\n  hint    " + err.Error()
+		return wrappedField("hint", err.Error())
 	}
-	hint := g.book.On(checkOf(f.Class, f.Check))
+	hint := g.book.On(ruleOf(f))
 	if hint == nil {
 		return ""
 	}
 	var text strings.Builder
 	field := func(key, value string) {
-		label := hints.Texts.Say(h.lang, key)
-		label += strings.Repeat(" ", max(1, 8-screen.Columns(label)))
-		text.WriteString("\n  " + screen.Wrap(label+value, 96, "\n          "))
+		text.WriteString(wrappedField(hints.Texts.Say(h.lang, key), value))
 	}
 	field("hint.broke", hint.What)
 	if h.steps > 1 {
 		field("hint.rule", hint.Rule)
 	}
 	if h.steps > 2 {
-		for i, m := range g.likely(scenario, f, findings(f, maxHinted), "") {
+		likely := g.likely(f, findings(f, maxHinted))
+		if len(likely) == 0 {
+			field("hint.hint", hints.Texts.Say(h.lang, "hint.none"))
+		}
+		for i, m := range likely {
 			field([]string{"hint.usually", "hint.or"}[min(i, 1)], m.Text)
 			if m.Seen != nil {
 				field("hint.seen", fmt.Sprintf("at %s: %s", trace.Stamp(m.Seen.At), m.Seen.Text))
+			} else {
+				field("hint.seen", hints.Texts.Say(h.lang, "hint.reported", "text", m.Reported))
 			}
 			if mutant := example(m.Mistake, g.mutants, scenario); i == 0 && mutant != nil {
 				field("hint.see", mutant.Again(suite))
@@ -165,16 +155,9 @@ func loadGuideIn(lang words.Language, catalog *suites.Catalog, suite string) (g 
 	return g, err
 }
 
-// likely ranks the mistakes behind a failure of a scenario. It ignores what is known about the
-// mutant whose name is except.
-func (g *guide) likely(scenario string, f *runner.Failure, seen []evidence.Finding,
-	except string) []hints.Guess {
-	return g.book.Likely(hints.Failure{Check: checkOf(f.Class, f.Check), What: f.What(),
-		Findings: seen, Finds: func(name string) bool {
-			return name != except && slices.ContainsFunc(g.mutants, func(m *mutants.Mutant) bool {
-				return m.Name == name && slices.Contains(m.KilledBy, scenario)
-			})
-		}})
+// likely returns the mistakes for which a failure has evidence, the likeliest first.
+func (g *guide) likely(f *runner.Failure, seen []evidence.Finding) []hints.Guess {
+	return g.book.Likely(hints.Failure{Check: ruleOf(f), What: f.What(), Findings: seen})
 }
 
 // example returns a mutant of the reference that makes a mistake, if possible one that the
@@ -190,8 +173,32 @@ func example(m *hints.Mistake, known []*mutants.Mutant, scenario string) (found 
 	return found
 }
 
-// guide looks up whether the hints on each failure name the mistake that the mutant makes, and
-// whether it would come first if the mutant were unknown.
+// A hintScore has the killed mutants by their first hint: it names the mistake that the mutant
+// makes, it names another one, or there is none.
+type hintScore struct{ right, wrong, none []string }
+
+func (s *hintScore) add(o hintScore) {
+	s.right, s.wrong = append(s.right, o.right...), append(s.wrong, o.wrong...)
+	s.none = append(s.none, o.none...)
+}
+
+// print prints the counts, unless no mutant was scored; with names also the wrong hints.
+func (s *hintScore) print(out screen.Screen, beginning string, names bool) {
+	n := len(s.right) + len(s.wrong) + len(s.none)
+	if n == 0 {
+		return
+	}
+	fmt.Fprintf(out, "\n%s %s, the first hint is right for %d and wrong for %d; %d get none.\n",
+		beginning, plural(n, "killed mutant"), len(s.right), len(s.wrong), len(s.none))
+	for i, list := range [][]string{s.wrong, s.none} {
+		if names && len(list) > 0 {
+			text := []string{"Wrong: ", "None: "}[i] + strings.Join(list, ", ")
+			fmt.Fprintln(out, screen.Wrap(text, 98, "\n  "))
+		}
+	}
+}
+
+// guide scores the hints on the failure that killed each mutant.
 func (r *mutantReport) guide(catalog *suites.Catalog, suite string) error {
 	g, err := loadGuide(catalog, suite)
 	if err != nil {
@@ -201,19 +208,15 @@ func (r *mutantReport) guide(catalog *suites.Catalog, suite string) error {
 		if v == nil || !v.Killed() {
 			continue
 		}
-		f, name := *v.Failure, v.Mutant.Name
+		f, name, s := *v.Failure, v.Mutant.Name, &r.hints
 		f.Shrunk = v.Shrunk
-		seen := findings(&f, maxHinted)
-		if hints.Rank(g.likely(v.Killer, &f, seen, name), name) == 0 {
-			r.first++
-		} else {
-			r.later = append(r.later, name)
-		}
-		if hints.Rank(g.likely(v.Killer, &f, seen, ""), name) >= 0 {
-			r.hinted++
-		} else {
-			r.misled = append(r.misled,
-				fmt.Sprintf("%s: %s, %q", name, v.Killer, checkOf(f.Class, f.Check)))
+		switch likely := g.likely(&f, findings(&f, maxHinted)); {
+		case len(likely) == 0:
+			s.none = append(s.none, name)
+		case slices.Contains(likely[0].Mutants, name):
+			s.right = append(s.right, name)
+		default:
+			s.wrong = append(s.wrong, fmt.Sprintf("%s (%s)", name, likely[0].Name))
 		}
 	}
 	return nil

@@ -16,7 +16,7 @@ import (
 	"6.824/main/lab/internal/suites"
 )
 
-// Each step says more, and the last one names the mistake that the scenario is known to find.
+// Each step says more, and the last one names a mistake only with evidence.
 func TestHintsComeStepByStep(t *testing.T) {
 	tool, err := gotool.Find()
 	require.NoError(t, err)
@@ -27,7 +27,7 @@ func TestHintsComeStepByStep(t *testing.T) {
 			&runner.Failure{Check: "leaders commit by their own term's entries"})
 	}
 	require.Empty(t, hint(0))
-	require.Regexp(t, `^\n  broke   A leader has committed an entry of an earlier term.*$`,
+	require.Regexp(t, `^  broke   A leader has committed an entry of an earlier term.*\n$`,
 		hint(1))
 	require.Contains(t, hint(2), "\n  rule    Only an entry of the current term is committed by")
 	require.NotContains(t, hint(2), "usually")
@@ -38,9 +38,14 @@ func TestHintsComeStepByStep(t *testing.T) {
 		require.Less(t, len([]rune(line)), 101)
 	}
 
+	none := hinter{steps: 3, catalog: catalog}.on("raft", "TestFigure82C",
+		&runner.Failure{Check: "agreement"})
+	require.Contains(t, none, "\n  hint    None: nothing in this run points to")
+	require.NotContains(t, none, "usually")
+
 	chinese := hinter{3, words.Chinese, catalog}.on("toy", "TestAgreement",
 		&runner.Failure{Check: "a connected quorum makes progress"})
-	require.Regexp(t, `^\n  现象    正常运行.*\n  规则    其余副本(.*\n)+  说明    .*模型生成`, chinese)
+	require.Regexp(t, `^  现象    正常运行.*\n  规则    其余副本(.*\n)+  说明    .*模型生成`, chinese)
 	for line := range strings.Lines(chinese) {
 		require.LessOrEqual(t, screen.Columns(line), 100)
 	}
@@ -58,6 +63,6 @@ func TestFirstHints(t *testing.T) {
 	} {
 		out, _ := onCode(t, command.Success, "", "mutants", suite, "-hints", "-run",
 			"^("+strings.Join(mutants, "|")+")$")
-		require.Contains(t, out, fmt.Sprintf("The first hint is right for %d.", len(mutants)))
+		require.Contains(t, out, fmt.Sprintf("the first hint is right for %d ", len(mutants)))
 	}
 }

@@ -22,11 +22,8 @@ type mutantReport struct {
 	mutants  []*mutants.Mutant
 	verdicts []*mutants.Verdict // nil for mutants that did not run
 	took     time.Duration
-	misled   []string // mutants whose mistake the hints don't name; nil without -hints
-	hinted   int      // mutants whose mistake they do name
-	first    int      // mutants whose mistake comes first, without knowledge of the mutant
-	later    []string // the others
-	saved    string   // the file that the missing seeds have been saved in; "" if they have not
+	hints    hintScore // empty without -hints
+	saved    string    // the file that the missing seeds have been saved in; "" if they have not
 }
 
 // failed reports whether a mutant survived or could not run, or the reference failed.
@@ -36,7 +33,7 @@ func (r *mutantReport) failed() bool {
 			return true
 		}
 	}
-	return len(r.alarms()) > 0 || len(r.misled) > 0 || len(r.missing()) > 0 && r.saved == ""
+	return len(r.alarms()) > 0 || len(r.missing()) > 0 && r.saved == ""
 }
 
 // missing returns the seeds that the quick tier lacks to kill the mutants.
@@ -162,18 +159,7 @@ func (r *mutantReport) print(out screen.Screen, failures bool) {
 			"\n%s the reference fails here as well, so this kills no mutant:\n  again   %s\n",
 			out.Paint(screen.Bad, "ERROR"), command)
 	}
-	if r.hinted+len(r.misled) > 0 {
-		fmt.Fprintf(out, "\nThe hints name the mistake of %d of %s.\n", r.hinted,
-			plural(r.hinted+len(r.misled), "killed mutant"))
-		fmt.Fprintf(out, "The first hint is right for %d.\n", r.first)
-	}
-	if len(r.later) > 0 {
-		fmt.Fprintln(out, screen.Wrap("It is wrong for "+strings.Join(r.later, ", ")+".", 98,
-			"\n"))
-	}
-	for _, m := range r.misled {
-		fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bad, "MISLED"), m)
-	}
+	r.hints.print(out, "Of", true)
 	word := out.Paint(screen.Good, "ok")
 	if r.failed() {
 		word = out.Paint(screen.Bad, "FAIL")

@@ -36,7 +36,7 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 	budget := f.Duration("budget", time.Minute,
 		"spend at most this wall time on shrinking a failure")
 	guided := f.Bool("hints", false,
-		"check that the hints name each mutant's mistake, and count how often it comes first")
+		"count the mutants whose first hint is right, is wrong, or is missing")
 	quick := f.Bool("quick", false,
 		"also check that a plain go test, which runs only the quick tier, kills each mutant")
 	save := f.Bool("save", false,
@@ -73,7 +73,7 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 	}
 	defer ws.close()
 	alive := false
-	first, ranked := 0, 0 // of the hints
+	var score hintScore
 	for _, o := range all {
 		found, err := o.mutants(chosen)
 		if err != nil {
@@ -120,15 +120,14 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 			}
 		}
 		report.print(out, *verbose)
-		first, ranked = first+report.first, ranked+report.first+len(report.later)
+		score.add(report.hints)
 		alive = alive || report.failed()
 		if ctx.Err() != nil {
 			break
 		}
 	}
-	if len(all) > 1 && ranked > 0 {
-		fmt.Fprintf(out, "\nIn all, the first hint is right for %d of %s (%d %%).\n", first,
-			plural(ranked, "mutant"), 100*first/ranked)
+	if len(all) > 1 {
+		score.print(out, "In all, of", false)
 	}
 	switch {
 	case alive:

@@ -17,6 +17,7 @@ import (
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/play"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/grader"
 	"6.824/main/lab/internal/here"
@@ -34,6 +35,10 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 	race := f.Bool("race", false, "enable the race detector")
 	page := f.String("o", "", "write a page to step through the run to `PAGE.html`")
 	code := f.String("code", "", "run the case on the code in `DIR`, not on that which it names")
+	verbose := f.Bool("v", false, "print the whole report, not one screen")
+	debug := f.Bool("debug", false,
+		"open Delve just before the failing event, and print a launch configuration for VS Code")
+	at := f.Int("at", -1, "with -debug: stop before event `N`, as lab view numbers them")
 	hint := newHintFlags(f)
 	const use = "replay FILE [flags]"
 	args, err := parse(f, use, args, 1, out)
@@ -46,9 +51,15 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if err := hint.check(f); err != nil {
 		return err
 	}
+	if *at != -1 && (!*debug || *at < 0) {
+		return errors.New("replay: -at needs -debug, and the number of an event")
+	}
 	played := func() error {
 		if *race {
 			return errors.New("replay: -race does not go with a case of the playground")
+		}
+		if *debug {
+			return errors.New("replay: -debug does not go with a case of the playground")
 		}
 		if hint.steps > 0 {
 			return errors.New("replay: -hints does not go with a case of the playground: " +
@@ -83,13 +94,18 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if *code != "" {
 		c.Code, c.Mutant, c.Graded = *code, "", !c.Own
 	}
-	ws, all, paths, err := openCase(ctx, &c, *race, out)
+	if *debug && c.Mutant != "" {
+		return fmt.Errorf("replay: -debug would show the source without the mutant: apply %s, "+
+			"and remove the line that names it from the case", c.Mutant)
+	}
+	ws, all, paths, err := openCase(ctx, &c, gotool.BuildOptions{Race: *race, Debug: *debug}, out)
 	if err != nil {
 		return err
 	}
 	defer ws.close()
 	traces := filepath.Join(ws.scratch, "traces")
-	if *page != "" || hint.steps == hints.Steps {
+	b := all[0].binary
+	if *page != "" || hint.steps == hints.Steps || *debug {
 		all[0].binary.Flags = append(all[0].binary.Flags, "-lab.trace="+traces)
 	}
 	result, outcome, err := all[0].replay(ctx, ws, c, file)
@@ -107,19 +123,33 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if again := "lab replay " + shell.Path(file); *code != "" {
 		text = strings.Replace(text, again, again+" -code "+shell.Path(*code), 1)
 	}
+	text, cut := text+"\n", false
 	if !result.OK {
 		failure := &runner.Failure{Class: result.Class, Check: result.Check, Text: text}
-		if found, _ := fs.Glob(os.DirFS(traces), "*.jsonl"); len(found) > 0 {
-			failure.Text += "\n  trace   " + filepath.Join(traces, found[0])
+		if first, _, _ := strings.Cut(text, "\n"); !*verbose && first+"\n" != text {
+			const others = 3 // rows: the first line, the page and the tip
+			text, cut = failure.Brief(screenful - others)
+			text = first + "\n" + text
+		}
+		if path, err := onlyTrace(traces); err == nil {
+			failure.Text += "  trace   " + path
 		}
 		text += hint.hinter(ctx, ws.catalog).on(result.Suite, result.Scenario, failure)
 	}
-	fmt.Fprintf(out, "%s %s\n", word, text)
+	fmt.Fprintf(out, "%s %s", word, text)
 	if *page != "" {
 		if err := writePage(*page, traces, hint.lang); err != nil {
 			return fmt.Errorf("replay: -o: %w", err)
 		}
 		fmt.Fprintf(out, "  page    %s\n", *page)
+	}
+	if *debug {
+		if err := ws.debug(ctx, b, c.Test, file, traces, *at); err != nil {
+			return fmt.Errorf("replay: -debug: %w", err)
+		}
+	} else if cut {
+		fmt.Fprintln(out, out.Paint(screen.Faint,
+			"-v prints the whole report, and -debug opens a debugger at the failing event."))
 	}
 	if !result.OK {
 		return errFailed
@@ -129,13 +159,18 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 
 // openCase builds the code that a case was recorded with. paths makes a report name that code, not
 // its copy.
-func openCase(ctx context.Context, c *testbin.Case, race bool, out screen.Screen) (ws *workspace,
-	all []*opened, paths func(string) string, err error) {
+func openCase(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
+	out screen.Screen) (ws *workspace, all []*opened, paths func(string) string, err error) {
 	suite, _, _ := strings.Cut(c.Case, "/")
-	opt := gotool.BuildOptions{Race: race, StallReferences: c.Stalls}
+	opt.StallReferences = c.Stalls
 	switch {
+	case c.Graded && opt.Debug && isRepo(c.Code): // no copy, or an editor's breakpoints would miss
+		ws, all, err = openYear(ctx, c.Code, c.Year, []string{suite}, opt, out)
+		if err == nil {
+			c.Test = path.Join(path.Dir(all[0].scenarios[0].Test), path.Base(c.Test))
+		}
 	case c.Graded:
-		return openGraded(ctx, c, race, out)
+		return openGraded(ctx, c, opt, out)
 	case c.Own:
 		ws, all, err = openOwn(ctx, c.Code, []string{path.Dir(c.Case)}, opt, out)
 	case c.Code != "":
@@ -151,8 +186,8 @@ func openCase(ctx context.Context, c *testbin.Case, race bool, out screen.Screen
 
 // openGraded is [openCase] for code in any form that lab grade takes. It sets the case's Test to
 // the name that the scenario has there.
-func openGraded(ctx context.Context, c *testbin.Case, race bool, out screen.Screen) (*workspace,
-	[]*opened, func(string) string, error) {
+func openGraded(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
+	out screen.Screen) (*workspace, []*opened, func(string) string, error) {
 	if _, err := os.Stat(c.Code); err != nil {
 		return nil, nil, nil, fmt.Errorf("replay: %w; -code DIR says where your code is", err)
 	}
@@ -160,8 +195,8 @@ func openGraded(ctx context.Context, c *testbin.Case, race bool, out screen.Scre
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	g := &grader.Grader{Terms: grader.Terms{Year: c.Year, Race: race}}
-	ws.host(g)
+	g := &grader.Grader{Terms: grader.Terms{Year: c.Year, Race: opt.Race}}
+	ws.host(g).debug = opt.Debug
 	built, paths, err := g.Open(ctx, c.Code, gradedAs(path.Dir(c.Case)))
 	if err != nil {
 		ws.close()
@@ -204,13 +239,27 @@ func (o *opened) replay(ctx context.Context, ws *workspace, c testbin.Case,
 	return tester.Replay(ctx, all[i], c.Test, file)
 }
 
-// writePage writes the page of the only trace in a directory.
-func writePage(path, dir string, lang words.Language) error {
+// onlyTrace returns the file of the only trace in a directory.
+func onlyTrace(dir string) (string, error) {
 	found, err := fs.Glob(os.DirFS(dir), "*.jsonl")
 	if err != nil || len(found) == 0 {
-		return errors.Join(err, errors.New("the run left no trace"))
+		return "", errors.Join(err, errors.New("the run left no trace"))
 	}
-	t, err := trace.Read(filepath.Join(dir, found[0]))
+	return filepath.Join(dir, found[0]), nil
+}
+
+// readOnlyTrace reads that trace.
+func readOnlyTrace(dir string) (*trace.Trace, error) {
+	path, err := onlyTrace(dir)
+	if err != nil {
+		return nil, err
+	}
+	return trace.Read(path)
+}
+
+// writePage writes the page of the only trace in a directory.
+func writePage(path, dir string, lang words.Language) error {
+	t, err := readOnlyTrace(dir)
 	if err != nil {
 		return err
 	}
@@ -233,6 +282,12 @@ func whyNotReplayed(output, file string, c testbin.Case) string {
 		return fmt.Sprintf("%s: %s has no test %s any more", file, c.Package, c.Test)
 	}
 	return fmt.Sprintf("%s did not run:\n%s", file, strings.TrimSpace(output))
+}
+
+// isRepo reports whether a path is a folder with a repository of the course.
+func isRepo(path string) bool {
+	_, err := course.Open(path)
+	return err == nil
 }
 
 func isDir(path string) bool {

@@ -22,16 +22,12 @@ func checkBudget(command string, budget time.Duration) error {
 	return nil
 }
 
-// shrinkAll shrinks the failures that will be printed in full. Some can't be shrunk, such as the
-// death of a process; they stay as they are.
-func shrinkAll(ctx context.Context, tallies []*runner.Tally, opt testbin.ShrinkOptions,
-	out screen.Screen) {
-	for _, t := range inFull(tallies) {
-		shrink(ctx, t, opt, out)
-	}
-}
+// shrinkGrace is how long a process that shrinks may outlive its budget. The kit ends its runs in
+// time, but not one whose virtual time stands still, nor a slow check of linearizability.
+const shrinkGrace = 10 * time.Second
 
-// shrink shrinks the first failure of a scenario.
+// shrink shrinks the first failure of a scenario. Some can't be shrunk, such as the death of a
+// process; they stay as they are.
 func shrink(ctx context.Context, t *runner.Tally, opt testbin.ShrinkOptions, out screen.Screen) {
 	if t.First.Frozen() || ctx.Err() != nil {
 		return
@@ -52,7 +48,13 @@ func shrink(ctx context.Context, t *runner.Tally, opt testbin.ShrinkOptions, out
 	if b.Code == "" { // in code for the course, runs share a source of random numbers
 		b.Cores = cores()
 	}
-	res, err := b.Shrink(ctx, t.Job.Scenario.Test, t.First.Seed, opt)
+	limited, cancel := context.WithTimeout(ctx, opt.Budget+shrinkGrace)
+	defer cancel()
+	res, err := b.Shrink(limited, t.Job.Scenario.Test, t.First.Seed, opt)
+	if limited.Err() != nil && ctx.Err() == nil {
+		t.First.Text = fmt.Sprintf("%s\n  shrunk  no: the time ran out (a budget of %v)",
+			strings.TrimSpace(t.First.Text), opt.Budget)
+	}
 	if err != nil || res.Failure == "" || res.Shrunk == nil && res.Check != t.First.Check {
 		return
 	}

@@ -11,7 +11,7 @@ import (
 	"6.824/main/lab/internal/runner"
 )
 
-// maxReports is the number of failures that are printed in full.
+// maxReports is the number of failures that are printed in full, unless the verdict is short.
 const maxReports = 3
 
 // verdict is the result of a run.
@@ -23,6 +23,7 @@ type verdict struct {
 	stopped     bool // by -failfast, with seeds left
 	partial     bool // shares are missing
 	race        bool
+	short       bool     // failures get one screen: see printShort
 	tip         string   // printed below failures
 	notes       []string // on the code; see printCourse
 	own         opinions
@@ -48,6 +49,10 @@ func (v *verdict) err() error {
 // print prints a row per scenario, a failure per cause (the most telling ones in full, the others
 // in a few lines), and a summary.
 func (v *verdict) print(out screen.Screen) {
+	if v.failed() && v.short {
+		v.printShort(out)
+		return
+	}
 	if v.failed() {
 		fmt.Fprintln(out) // separates the table from the headlines
 	}
@@ -69,34 +74,54 @@ func (v *verdict) print(out screen.Screen) {
 		fmt.Fprintln(out, out.Paint(screen.Faint, "skipped "+s))
 	}
 	for i, g := range runner.Groups(v.tallies) {
-		t := g[0]
+		f := g[0].First
 		if i <= maxReports {
 			fmt.Fprintln(out)
 		}
-		fmt.Fprintf(out, "%s %s: %s of %s failed, the first is %d\n",
-			out.Paint(screen.Bad, "FAIL"), nameOf(t), count(t.Failed), plural(t.Done, "seed"),
-			t.First.Seed)
+		fmt.Fprintln(out, title(out, g[0]))
 		if i < maxReports {
-			fmt.Fprintln(out, strings.TrimSpace(t.First.Text))
+			fmt.Fprintf(out, "%s\n%s", strings.TrimSpace(f.Text), f.Hint)
 		}
-		if i >= maxReports || !strings.Contains(t.First.Text, "\n  again ") {
-			fmt.Fprintf(out, "  again   %s\n", t.First.Command)
+		if i >= maxReports || !strings.Contains(f.Text, "\n  again ") {
+			fmt.Fprintf(out, "  again   %s\n", f.Command)
 		}
-		if t.First.Doubt != "" {
-			fmt.Fprintf(out, "  note    %s\n", t.First.Doubt)
-		}
-		printAlike(out, g)
+		fmt.Fprint(out, doubtOf(f), alike(g, len(g)))
 	}
-	for _, t := range v.tallies {
-		if reason := t.Vacuous(); reason != "" {
-			fmt.Fprintf(out, "\n%s %s\n%s\n", out.Paint(screen.Bad, "FAIL"), nameOf(t), reason)
-		}
-	}
+	v.printVacuous(out)
 	if v.failed() && v.tip != "" {
 		fmt.Fprintf(out, "\n%s\n", out.Paint(screen.Faint, v.tip))
 	}
 	printCourse(out, v.tallies, v.own, v.notes)
 	fmt.Fprintf(out, "\n%s\n", v.summary(out))
+}
+
+// title returns the line above the first failure of a scenario.
+func title(out screen.Screen, t *runner.Tally) string {
+	return fmt.Sprintf("%s %s: %s of %s failed, the first is %d", out.Paint(screen.Bad, "FAIL"),
+		nameOf(t), count(t.Failed), plural(t.Done, "seed"), t.First.Seed)
+}
+
+// doubtOf returns the lines that say why a failure may not come back, "" if it does.
+func doubtOf(f *runner.Failure) string {
+	if f.Doubt == "" {
+		return ""
+	}
+	return wrappedField("note", f.Doubt)
+}
+
+// wrappedField returns the lines of a field that lab adds to a report.
+func wrappedField(label, text string) string {
+	label += strings.Repeat(" ", max(1, 8-screen.Columns(label)))
+	return "  " + screen.Wrap(label+text, 96, "\n          ") + "\n"
+}
+
+// printVacuous prints the scenarios that have tested too little.
+func (v *verdict) printVacuous(out screen.Screen) {
+	for _, t := range v.tallies {
+		if reason := t.Vacuous(); reason != "" {
+			fmt.Fprintf(out, "\n%s %s\n%s\n", out.Paint(screen.Bad, "FAIL"), nameOf(t), reason)
+		}
+	}
 }
 
 // untried returns the number of seeds in which too little happened to test anything.
@@ -219,6 +244,9 @@ func (v *verdict) summary(out screen.Screen) string {
 	if v.took == 0 {
 		return fmt.Sprintf("%s %s; %s of virtual time in %s of one core%s", word, what,
 			seconds(virtual), seconds(wall), with)
+	}
+	if v.failed() && v.short {
+		return fmt.Sprintf("%s %s; the seeds took %s%s", word, what, seconds(v.took), with)
 	}
 	s := v.took.Seconds()
 	return fmt.Sprintf("%s %s; %s of virtual time in %s%s (%s seeds/s, %s virtual s/s)", word,

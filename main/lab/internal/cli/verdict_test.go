@@ -47,6 +47,33 @@ func TestEachFailureHasItsCommand(t *testing.T) {
 	require.Contains(t, out.String(), "FAIL: 10 of 60 seeds failed, in 5 of 6 scenarios")
 }
 
+func TestShortVerdictFitsOneScreen(t *testing.T) {
+	v := verdict{short: true, took: time.Second, tip: "a tip", skipped: []string{"TestX: no"},
+		tallies: []*runner.Tally{tally("TestGood", nil)}}
+	for i := range 30 {
+		check := fmt.Sprint("rule ", i%6)
+		text := "TestX seed=3 failed\n  check   " + check + "\n  what    " +
+			strings.Repeat("much ", 400) + "\n  again   lab replay x.case\n  story   " +
+			strings.Repeat("a step\n          ", 50) + "the end"
+		failed := tally(fmt.Sprintf("TestWithALongName%02d", i), &runner.Failure{Seed: 3,
+			Class: contract.Violation, Check: check, Text: text, Events: i})
+		failed.Job.Scenario.Course = i == 0
+		v.tallies = append(v.tallies, failed)
+	}
+	var out bytes.Buffer
+	v.print(screen.Plain(&out))
+	require.Equal(t, screenful, runner.Rows(out.String()), out.String())
+	require.Regexp(t, `^\nFAIL raft/TestWithALongName00: .*\n  check   rule 0\n`, out.String())
+	for _, want := range []string{"the end\n  also    8 seeds of 4 more scenarios",
+		"the first is 3; 4 more alike\n  check   rule 2: much much",
+		"\nFAIL 15 more scenarios, for 3 other causes: TestWithALongName03(3) ",
+		"\nfails what the course asks: TestWithALongName00\n",
+		"\nOther scenarios: 1 passed, 1 skipped. -v prints", "\nFAIL: 60 of 310 seeds failed",
+	} {
+		require.Contains(t, out.String(), want)
+	}
+}
+
 // Safety comes before liveness, and then the smallest first. A check is reported once.
 func TestMostTellingFailuresFirst(t *testing.T) {
 	failure := func(class contract.Class, check string, events, steps int) *runner.Failure {

@@ -134,6 +134,8 @@ type BuildOptions struct {
 	// without and tells OnNoStalls why, unless that is nil.
 	Instrumented, StallReferences bool
 	OnNoStalls                    func(why error)
+	// Debug keeps the debug information, and does not optimize the code under test.
+	Debug bool
 
 	// editables lists the packages once per build: instrumenting adds only imports of the kit.
 	editables func() ([]dependency, error)
@@ -147,6 +149,23 @@ func (opt BuildOptions) flags() (args []string) {
 		args = append(args, "-overlay", opt.Overlay)
 	}
 	return args
+}
+
+// debugFlags returns the flags that suit a build to a debugger, or to none. Most of the kit and the
+// standard library stay optimized, so they come from the build cache.
+func (opt BuildOptions) debugFlags() (args []string, err error) {
+	if !opt.Debug {
+		return []string{"-ldflags=-w"}, nil // without debug information, linking takes a third less
+	}
+	packages, err := opt.editables()
+	for _, p := range packages {
+		// The run stops in package labtest, and Delve warns of each stop in optimized code.
+		if underTest(p.ImportPath, !opt.Instrumented || opt.StallReferences) ||
+			strings.HasSuffix(p.ImportPath, "/labrpc/labtest") {
+			args = append(args, "-gcflags="+p.ImportPath+"=-N -l")
+		}
+	}
+	return args, err
 }
 
 // BuildTest builds a package's test binary as the file out. The go command keeps its temporary
@@ -177,11 +196,13 @@ func (t Tool) buildOnRuntime(ctx context.Context, pkg, out string, opt BuildOpti
 }
 
 func (t Tool) build(ctx context.Context, pkg, out string, opt BuildOptions) error {
-	args := []string{"test", "-c", "-o", out,
-		"-vet=off",    // the compiler's errors suffice
-		"-ldflags=-w", // without debug information, linking takes a third less
+	debug, err := opt.debugFlags()
+	if err != nil {
+		return err
 	}
-	args = append(args, opt.flags()...)
+	args := slices.Concat([]string{"test", "-c", "-o", out,
+		"-vet=off"}, // the compiler's errors suffice
+		debug, opt.flags())
 	stdout, stderr, err := t.run(ctx, []string{"GOTMPDIR=" + filepath.Dir(out)},
 		append(args, pkg)...)
 	switch {

@@ -1,5 +1,5 @@
 // Package hints explains the failures of the suites in three steps: what broke, which rule says
-// so, and the usual mistakes. Each suite has its texts in a file beside its checks.
+// so, and the likely mistake. Each suite has its texts in a file beside its checks.
 package hints
 
 import (
@@ -31,7 +31,7 @@ type Hint struct {
 	Checks []string
 	What   string   // broke
 	Rule   string   // with its place in the paper
-	From   []string // names of the mistakes that usually lead here, the most frequent first
+	From   []string // names of the mistakes that can lead here
 }
 
 // Mistake is a usual one.
@@ -98,8 +98,8 @@ func (b *Book) parse(text string) error {
 			m := b.mistake(get("Mistake"))
 			if m == nil {
 				m = &Mistake{Name: get("Mistake"), Text: prose("Text")}
-				if fields["Report"] != nil {
-					if m.Report, err = regexp.Compile(get("Report")); err != nil {
+				if pattern := strings.Join(fields["Report"], "|"); pattern != "" {
+					if m.Report, err = regexp.Compile(pattern); err != nil {
 						return fmt.Errorf("the mistake %s: %w", m.Name, err)
 					}
 				}

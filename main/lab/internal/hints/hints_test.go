@@ -137,21 +137,26 @@ func TestEveryFactHasAMistake(t *testing.T) {
 	require.Equal(t, evidence.Facts(), slices.Compact(named))
 }
 
-func TestEvidenceComesFirst(t *testing.T) {
+func TestHintsNeedEvidence(t *testing.T) {
 	b := &Book{}
-	require.NoError(t, b.parse("Check: c\nWhat: w\nRule: r\nFrom: usual, known, sign"))
-	for _, name := range []string{"unrelated", "usual", "known", "typical", "sign", "late",
-		"early"} {
+	require.NoError(t, b.parse("Check: c\nWhat: w\nRule: r\nFrom: usual, sign"))
+	for _, name := range []string{"unrelated", "usual", "typical", "sign", "late", "early"} {
 		require.NoError(t, b.parse(strings.ReplaceAll(
-			"Mistake: @\nText: t\nEvidence: @\nReport: ^c: @\nMutants: @", "@", name)))
+			"Mistake: @\nText: t\nEvidence: @\nReport: ^d\nReport: ^c: @\nMutants: @", "@", name)))
 	}
-	var order []string
-	for _, g := range b.Likely(Failure{Check: "c", What: "typical",
-		Finds: func(mutant string) bool { return mutant == "known" },
-		Findings: []evidence.Finding{{Fact: "unrelated"}, {Fact: "sign"},
-			{Fact: "early", Breach: true}, {Fact: "late", Breach: true}}}) {
-		order = append(order, g.Name)
+	likely := func(what string, seen ...evidence.Finding) (names []string) {
+		for _, g := range b.Likely(Failure{Check: "c", What: what, Findings: seen}) {
+			require.True(t, g.Seen != nil || g.Reported == "c: typical", g.Name)
+			names = append(names, g.Name)
+		}
+		return names
 	}
-	require.Equal(t, []string{"early", "late", "sign", "typical", "known", "usual"}, order)
+	sign := evidence.Finding{Fact: "sign"}
+	require.Empty(t, likely("something"))
+	require.Empty(t, likely("something", evidence.Finding{Fact: "unrelated"}))
+	require.Equal(t, []string{"typical"}, likely("typical"))
+	require.Equal(t, []string{"sign", "typical"}, likely("typical", sign))
+	require.Equal(t, []string{"early", "late"}, likely("typical", sign,
+		evidence.Finding{Fact: "early", Breach: true}, evidence.Finding{Fact: "late", Breach: true}))
 	require.ErrorContains(t, b.parse("Mistake: m\nText: t\nReport: (\nMutants:"), "the mistake m")
 }

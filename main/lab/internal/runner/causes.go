@@ -45,11 +45,11 @@ var (
 		`^6\.824/(labrpc|labgob|\w+/\w+test(\.|/adapt))`)
 )
 
-// Symptom returns what failures have in common if they look alike: the check and, where that says
-// little, the line of source or the message.
+// Symptom returns what failures have in common if they look alike: the first rule that broke and,
+// where that says little, the line of source or the message.
 func (f *Failure) Symptom() string {
 	what := f.What()
-	switch f.Check {
+	switch f.Rule() {
 	case "", "no panic":
 		for _, m := range frame.FindAllStringSubmatch(what, -1) {
 			if !plumbing.MatchString(m[1]) {
@@ -62,36 +62,7 @@ func (f *Failure) Symptom() string {
 		}
 		return what
 	case "the test passes", "the scenario's assertion":
-		return f.Check + " " + digits.ReplaceAllString(what, "0")
+		return f.Rule() + " " + digits.ReplaceAllString(what, "0")
 	}
-	return f.Check
-}
-
-// What returns what the check has observed, with the line "error", or else the whole report.
-func (f *Failure) What() string {
-	if what := f.field("what"); what != "" {
-		return strings.TrimSpace(what + "\n" + f.field("error"))
-	}
-	return f.Text
-}
-
-// Trace returns the file with the trace of the run that the report is about, "" if there is none.
-func (f *Failure) Trace() string {
-	text := f.field("trace")
-	if end := strings.LastIndex(text, ".jsonl"); end >= 0 {
-		return text[:end+len(".jsonl")]
-	}
-	return ""
-}
-
-var fieldLines = regexp.MustCompile(`(?m)^  (\w+) +(.*(?:\n(?:   .*|$))*)`)
-
-// field returns a field of the report. Results that were stored have only its text.
-func (f *Failure) field(name string) string {
-	for _, m := range fieldLines.FindAllStringSubmatch(f.Text, -1) {
-		if m[1] == name {
-			return strings.TrimSpace(m[2])
-		}
-	}
-	return ""
+	return f.Rule()
 }

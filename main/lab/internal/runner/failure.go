@@ -24,6 +24,7 @@ type Failure struct {
 	Shrunk *contract.Shrunk `json:"-"` // nil unless shrinking worked
 	Doubt  string           `json:"-"` // why the failure may not come back
 	Cause  string           `json:"-"` // the mistake that its trace shows; see [Groups]
+	Hint   string           `json:"-"` // the lines of -hints, which follow the report
 }
 
 // Died reports whether the process did, so that the kit wrote no report.
@@ -51,7 +52,7 @@ func (f *Failure) rank() int {
 	switch {
 	case f.Died():
 		return death
-	case f.Frozen(), liveness.MatchString(f.Check):
+	case f.Frozen(), liveness.MatchString(f.Rule()):
 		return noProgress
 	case f.Class != contract.Violation && f.Class != contract.Panic:
 		return noVerdict
@@ -66,17 +67,17 @@ func MostTelling(all []*Tally) []*Tally {
 	failed := slices.DeleteFunc(slices.Clone(all), func(t *Tally) bool { return t.First == nil })
 	slices.SortStableFunc(failed, func(a, b *Tally) int { return a.First.compareSize(b.First) })
 	before := map[*Tally]int{} // smaller failures of the same check
-	seen := map[string]int{}
+	seen, ranks := map[string]int{}, map[*Tally]int{}
 	for _, t := range failed {
-		before[t] = seen[t.First.Check]
-		seen[t.First.Check]++
+		rule := t.First.Rule()
+		before[t], ranks[t] = seen[rule], t.First.rank()
+		seen[rule]++
 	}
 	slices.SortStableFunc(failed, func(a, b *Tally) int {
 		if a.Beyond() != b.Beyond() {
 			return map[bool]int{true: 1, false: -1}[a.Beyond()]
 		}
-		return cmp.Or(cmp.Compare(a.First.rank(), b.First.rank()),
-			cmp.Compare(before[a], before[b]))
+		return cmp.Or(cmp.Compare(ranks[a], ranks[b]), cmp.Compare(before[a], before[b]))
 	})
 	return failed
 }

@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"6.824/labrpc/labtest/trace"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/debugger"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin"
+)
+
+// maxStopEvents is how many events of the debugger's stop are listed.
+const maxStopEvents = 6
+
+// debug runs a case again in Delve, up to the event with the number at, or else to the failure.
+// The directory traces has the trace of the case.
+func (ws *workspace) debug(ctx context.Context, b testbin.Binary, test, file, traces string,
+	at int) error {
+	t, err := readOnlyTrace(traces)
+	if err != nil {
+		return err
+	}
+	s := debugger.Session{Test: test, Case: file}
+	if s.Stop, err = debugger.AtFailure(t); at >= 0 {
+		s.Stop, err = debugger.AtEvent(t, at)
+	}
+	if err != nil {
+		return err
+	}
+	if s.Binary, err = ws.keepBinary(b); err != nil {
+		return err
+	}
+	out := ws.out
+	fmt.Fprintf(out, "\nFor VS Code, add this to the configurations in .vscode/launch.json:\n%s\n",
+		s.Launch())
+	fmt.Fprintf(out, "\nThe run stops just before %s.\n", trace.Stamp(s.Stop.At))
+	for _, e := range s.Stop.Events[:min(maxStopEvents, len(s.Stop.Events))] {
+		line := fmt.Sprintf("  event %d  %s", e.Seq, trace.Printable(e.What()))
+		fmt.Fprintln(out, screen.Cut(line, runner.Width))
+	}
+	if handler := s.Stop.Handler(); handler != "" {
+		fmt.Fprintf(out, "In Delve, continue then enters %s.\n\n", handler)
+	} else {
+		fmt.Fprint(out, "In Delve, type break FILE:LINE for a line of your code, and continue.\n\n")
+	}
+	var terminal io.Writer = out
+	if out.Live {
+		terminal = os.Stdout // Delve edits its line only on a terminal
+	}
+	return s.Run(ctx, os.Stdin, terminal)
+}
+
+// keepBinary moves a binary to the traces, where an editor finds it after lab has ended.
+func (ws *workspace) keepBinary(b testbin.Binary) (testbin.Binary, error) {
+	if err := os.MkdirAll(ws.traces, 0o755); err != nil {
+		return b, err
+	}
+	built := b.Path
+	if b.Path = filepath.Join(ws.traces, "debug.test"); strings.HasPrefix(b.Dir, ws.scratch) {
+		b.Dir = ws.traces
+	}
+	return b, os.Rename(built, b.Path) // both are in the temporary directory
+}
