@@ -1,6 +1,7 @@
 package patch
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -22,12 +23,30 @@ const Chosen = "LAB_PATCH"
 // and change nothing but the bodies of functions, and imports. For root, scratch and the overlay
 // see [Patch.Overlay].
 func Merge(root, scratch string, patches []*Patch) (overlay string, merged []bool, err error) {
-	files := map[string]*source{}
+	originals, versions := map[string]string{}, make([]map[string]string, len(patches))
 	for i, p := range patches {
-		texts, err := p.texts(root)
-		merged = append(merged, err == nil && merge(files, texts, i+1))
+		if texts, err := p.texts(root); err == nil {
+			versions[i] = texts
+		}
+		for path := range versions[i] {
+			original, _ := textfile.ReadFile(path) // there is none if the patch adds the file
+			originals[path] = string(original)
+		}
 	}
-	texts := map[string]string{}
+	texts, merged := MergeTexts(originals, versions)
+	overlay, err = writeOverlay(texts, scratch)
+	return overlay, merged, err
+}
+
+// MergeTexts is [Merge] for patches that have been applied: each version has the files that one
+// patch has changed, or is nil. It returns the files of the overlay. All maps go by path.
+func MergeTexts(originals map[string]string, versions []map[string]string) (
+	texts map[string]string, merged []bool) {
+	files := map[string]*source{}
+	for i, version := range versions {
+		merged = append(merged, version != nil && merge(files, originals, version, i+1))
+	}
+	texts = map[string]string{}
 	for path, s := range files {
 		texts[path] = s.merged(path)
 		texts[filepath.Join(filepath.Dir(path), "lab_patch.go")] = fmt.Sprintf(`package %s
@@ -40,18 +59,16 @@ import (
 var labPatch, _ = strconv.Atoi(os.Getenv(%q))
 `, s.pkg, Chosen)
 	}
-	overlay, err = writeOverlay(texts, scratch)
-	return overlay, merged, err
+	return texts, merged
 }
 
 // merge adds the n-th patch to files, unless it changes more than bodies and imports. texts are
 // the patched files. It reports whether it did.
-func merge(files map[string]*source, texts map[string]string, n int) bool {
+func merge(files map[string]*source, originals, texts map[string]string, n int) bool {
 	patched := map[string]*source{}
 	for path, text := range texts {
 		if files[path] == nil {
-			original, _ := textfile.ReadFile(path) // there is none if the patch adds the file
-			s := parse(string(original))
+			s := parse(originals[path])
 			if s == nil {
 				return false
 			}
@@ -81,10 +98,15 @@ type source struct {
 
 // body is the body of a function.
 type body struct {
-	from, to int // offsets of what is between its braces
-	line     int
-	results  bool   // the function has results
+	from, to int            // offsets of what is between its braces
+	begins   token.Position // as the compiler reports it, so perhaps by a //line directive
+	decl     *ast.FuncDecl
 	patched  string // statements that run a patch's body instead, if it is chosen
+}
+
+// directive returns the comment that gives a copy of the body its lines in the file at path.
+func (b body) directive(path string) string {
+	return fmt.Sprintf("/*line %s:%d*/", cmp.Or(b.begins.Filename, path), b.begins.Line)
 }
 
 // parse parses a Go file. It returns nil if that fails.
@@ -113,7 +135,7 @@ func parse(text string) *source {
 		case *ast.FuncDecl:
 			if d.Body != nil {
 				b := body{from: at(d.Body.Lbrace) + 1, to: at(d.Body.Rbrace),
-					line: fset.Position(d.Body.Lbrace).Line, results: d.Type.Results != nil}
+					begins: fset.Position(d.Body.Lbrace), decl: d}
 				skip(b.from, b.to)
 				s.bodies = append(s.bodies, b)
 			}
@@ -131,10 +153,10 @@ func (s *source) add(path string, patched *source, n int) {
 		if text == s.text[b.from:b.to] {
 			continue
 		}
-		if !p.results {
+		if text = p.nested(text, n); p.decl.Type.Results == nil {
 			text += "\nreturn\n"
 		}
-		b.patched += fmt.Sprintf("if labPatch == %d {/*line %s:%d*/%s}\n", n, path, p.line, text)
+		b.patched += fmt.Sprintf("if labPatch == %d {%s%s}\n", n, p.directive(path), text)
 	}
 	for _, spec := range patched.imports {
 		if !slices.Contains(s.imports, spec) {
@@ -151,7 +173,7 @@ func (s *source) merged(path string) string {
 	done := s.clause
 	for _, b := range s.bodies {
 		if b.patched != "" {
-			fmt.Fprintf(&out, "%s%s/*line %s:%d*/", s.text[done:b.from], b.patched, path, b.line)
+			fmt.Fprintf(&out, "%s%s%s", s.text[done:b.from], b.patched, b.directive(path))
 			done = b.from
 		}
 	}
