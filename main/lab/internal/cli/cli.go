@@ -35,6 +35,7 @@ const usage = `lab runs the test suites of 6.824.
                                       a ShiViz log, Chrome trace events
   lab diff A.jsonl B.jsonl [flags]    find where two traces of one seed diverge
   lab mutants [suite] [flags]         check that the suites find known bugs
+  lab mutants raft -generate          make mechanical bugs in any code, and list those not found
   lab torture kv|shards|pow [-for D]  run real processes under faults, and check what clients see
   lab tour LAB [-o FILE]              make a page that explains a lab by recorded runs
   lab play [LAB] [-code DIR]          serve the playground: crash servers, drop messages, rewind

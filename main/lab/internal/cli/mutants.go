@@ -25,7 +25,8 @@ import (
 func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 	f := flag.NewFlagSet("mutants", flag.ContinueOnError)
 	seeds := f.Int("seeds", mutants.DefaultBudget,
-		"run up to `N` seeds of the scenarios that should kill a mutant, and N/10 of the others")
+		"run up to `N` seeds of the scenarios that should kill a mutant, and N/10 of the "+
+			"others; with -generate, N of each (default: as many as lab run)")
 	others := f.Bool("foreign", false,
 		"test the mutants of all implementations that are not the labs' own, by default with as "+
 			"many seeds as lab run")
@@ -42,11 +43,12 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 	save := f.Bool("save", false,
 		"like -quick, but record the seeds that go test lacks, in "+tier.SeedsFile)
 	verbose := f.Bool("v", false, "print the failure that killed each mutant")
+	gen := newGenerateFlags(f)
 	args, err := parse(f, "mutants [suite] [flags]", args, 1, out)
 	if err != nil {
 		return err
 	}
-	if err := positive(f, "seeds", "jobs"); err != nil {
+	if err := positive(f, "seeds", "jobs", "sample"); err != nil {
 		return err
 	}
 	if err := checkBudget("mutants", *budget); err != nil {
@@ -55,6 +57,16 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 	chosen, err := regexp.Compile(*pattern)
 	if err != nil {
 		return fmt.Errorf("mutants: -run: %w", err)
+	}
+	if err := gen.check(f); err != nil {
+		return err
+	}
+	if gen.on {
+		gen.chosen, gen.jobs, gen.verbose = chosen, *jobs, *verbose
+		if *shrink {
+			gen.shrink = &testbin.ShrinkOptions{Budget: *budget}
+		}
+		return gen.run(ctx, strings.Join(args, ""), out)
 	}
 	if len(args) > 0 && strings.HasPrefix(path.Base(args[0]), "Test") {
 		return errors.New("mutants: needs a suite, not a scenario")

@@ -28,7 +28,8 @@ type opened struct {
 	suites.Suite
 	binary    testbin.Binary
 	scenarios []testbin.Scenario
-	built     *mutants.Bundle // see [mutants.Tester]
+	built     *mutants.Bundle     // see [mutants.Tester]
+	options   gotool.BuildOptions // with which binary was built
 }
 
 // A workspace is where a subcommand builds and runs suites: the catalog of suites, the go tool,
@@ -213,7 +214,7 @@ func (ws *workspace) build(ctx context.Context, i int, s suites.Suite,
 	if err != nil {
 		return nil, err
 	}
-	return &opened{Suite: s, binary: b, scenarios: scenarios}, nil
+	return &opened{Suite: s, binary: b, scenarios: scenarios, options: opt}, nil
 }
 
 // options completes the options for building a suite. The references are deterministic by design.

@@ -1,0 +1,227 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/labrpc/labtest/shell"
+	"6.824/main/internal/progress"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/here"
+	"6.824/main/lab/internal/mutants"
+	"6.824/main/lab/internal/mutate"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin"
+)
+
+// generateFlags are the settings of lab mutants -generate.
+type generateFlags struct {
+	on, diff    bool
+	code, half  string
+	sample      int
+	each, total time.Duration
+
+	// from the flags that other mutants have too
+	chosen      *regexp.Regexp
+	seeds, jobs int
+	verbose     bool
+	shrink      *testbin.ShrinkOptions
+}
+
+func newGenerateFlags(f *flag.FlagSet) *generateFlags {
+	g, with := &generateFlags{}, "with -generate, "
+	f.BoolVar(&g.on, "generate", false,
+		"make mechanical mutants of the code that lab run would test, and list the survivors")
+	f.StringVar(&g.code, "code", "", with+codeUsage)
+	f.StringVar(&g.half, "half", "", with+"take only this `half` of the mutants: tune or test")
+	f.IntVar(&g.sample, "sample", 0, with+"take only `N` mutants, always the same ones")
+	f.BoolVar(&g.diff, "diff", false, with+"print the mutants as patches, and run nothing")
+	f.DurationVar(&g.total, "cpu", 20*time.Minute, with+"stop after this CPU `time`")
+	f.DurationVar(&g.each, "cpu-each", 0, with+"give up on a mutant after this CPU `time` "+
+		"(default: about twice that of the unmutated code)")
+	return g
+}
+
+// check returns an error if the flags don't fit together. It also reads -seeds, whose default is
+// not meant for generated mutants.
+func (g *generateFlags) check(f *flag.FlagSet) (err error) {
+	f.Visit(func(given *flag.Flag) {
+		switch name := given.Name; name {
+		case "seeds":
+			g.seeds = given.Value.(flag.Getter).Get().(int)
+		case "code", "half", "sample", "diff", "cpu", "cpu-each":
+			if !g.on {
+				err = fmt.Errorf("mutants: -%s needs -generate", name)
+			}
+		case "foreign", "hints", "quick", "save":
+			if g.on {
+				err = fmt.Errorf("mutants: -%s does not go with -generate", name)
+			}
+		}
+	})
+	switch {
+	case g.half != "" && g.half != mutate.Tune && g.half != mutate.Test:
+		return fmt.Errorf("mutants: -half is %q, but must be tune or test", g.half)
+	case g.total <= 0 || g.each < 0:
+		return errors.New("mutants: -cpu and -cpu-each must be positive")
+	}
+	return err
+}
+
+// mutantMemory is what a generated mutant may allocate, in bytes. A loop that has lost its
+// condition would take all that the machine has.
+const mutantMemory = 2 << 30
+
+// run generates the mutants of the code that arg names, and runs its suite against them.
+func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) error {
+	what := subject{arg: arg, code: g.code, quiet: g.diff}
+	oneSuite := errors.New("mutants: -generate needs one suite, such as raft")
+	switch err := what.find(); {
+	case err != nil:
+		return err
+	case what.handedIn:
+		return fmt.Errorf("mutants: -code %s is no repository of the course; for a module of "+
+			"your own, run lab in it", g.code)
+	case what.arg == "" && what.part == nil && what.place.Kind != here.Module:
+		return oneSuite
+	case what.code != "" && what.arg == "mr":
+		return errors.New("mutants: mr runs as real processes, without seeds")
+	}
+	ws, all, err := what.open(ctx, gotool.BuildOptions{}, out)
+	if err != nil {
+		return err
+	}
+	defer ws.close()
+	if len(all) != 1 {
+		return oneSuite
+	}
+	o := all[0]
+	r := &generatedReport{flags: g, suite: o.Name, root: o.Root}
+	if what.repo != nil {
+		r.code, r.root = what.repo.String(), what.repo.String()
+	}
+	chosen, err := g.choose(ctx, ws, o)
+	if err != nil {
+		return err
+	}
+	if g.diff {
+		slices.SortFunc(chosen, mutate.Compare)
+		for _, m := range chosen {
+			fmt.Fprintln(out, m.Diff(r.root))
+		}
+		return nil
+	}
+	c := &mutants.Campaign{Jobs: g.jobs, Each: g.each, Total: g.total}
+	if c.Program, err = ws.buildMutants(ctx, o, chosen); err != nil {
+		return err
+	}
+	if c.Plan, _ = jobsOf(all, 0, g.seeds); len(c.Plan) == 0 {
+		return fmt.Errorf("mutants: no scenario of %s can run", o.Name)
+	}
+	if g.verbose || g.shrink != nil {
+		c.Traces = o.binary.Traces
+	}
+	if err := checkUnmutated(ctx, c, out); err != nil {
+		return err
+	}
+	if err := r.collect(ctx, c, out); err != nil && ctx.Err() == nil {
+		return err
+	}
+	if r.print(out, c); ctx.Err() != nil {
+		return errInterrupted
+	}
+	return nil
+}
+
+// choose returns the mutants that the flags ask for, in random order.
+func (g *generateFlags) choose(ctx context.Context, ws *workspace, o *opened) ([]*mutate.Mutant,
+	error) {
+	code, err := ws.toolOf(o.Suite).Code(ctx, o.ImportPath, o.options)
+	if err != nil {
+		return nil, err
+	}
+	all, err := mutate.Generate(code, o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	total := len(all)
+	all = slices.DeleteFunc(all, func(m *mutate.Mutant) bool {
+		return !g.chosen.MatchString(m.Name) || g.half != "" && m.Half() != g.half
+	})
+	if len(all) == 0 {
+		return nil, fmt.Errorf("mutants: %s has %s, and none matches", o.Name,
+			plural(total, "generated mutant"))
+	}
+	if mutate.Shuffle(all); g.sample > 0 {
+		all = all[:min(g.sample, len(all))]
+	}
+	if !g.diff {
+		fmt.Fprintf(ws.out, "trying %d of %s\n", len(all), plural(total, "generated mutant"))
+	}
+	return all, nil
+}
+
+// buildMutants replaces a suite's binary with one that contains the mutants.
+func (ws *workspace) buildMutants(ctx context.Context, o *opened,
+	all []*mutate.Mutant) (*mutate.Program, error) {
+	meter := progress.Start(ws.out, func(int) string { return "building the mutants …" })
+	defer meter.Stop()
+	o.binary.Path, o.binary.Memory = filepath.Join(ws.scratch, "mutants.test"), mutantMemory
+	return mutate.Build(all, func(texts map[string]string) error {
+		return ws.toolOf(o.Suite).BuildTestWith(ctx, o.ImportPath, o.binary.Path, o.options, texts)
+	})
+}
+
+// checkUnmutated returns an error unless the code passes without a mutant.
+func checkUnmutated(ctx context.Context, c *mutants.Campaign, out screen.Screen) error {
+	meter := progress.Start(out, func(int) string {
+		return "running the unmutated code · " + seconds(c.Spent())
+	})
+	tallies, err := c.Check(ctx)
+	meter.Stop()
+	if errors.Is(err, mutants.ErrTooSlow) {
+		return fmt.Errorf("mutants: %w than -cpu %v; raise it, or lower -seeds", err, c.Total)
+	} else if err != nil {
+		return err
+	}
+	for _, t := range tallies {
+		if t.Failed > 0 || t.Vacuous() != "" {
+			fmt.Fprintf(out, "%s\n%s the unmutated code fails, so no mutant was tried\n",
+				reportOn(t), out.Paint(screen.Bad, "FAIL:"))
+			return errFailed
+		}
+	}
+	fmt.Fprintf(out, "the unmutated code passes in %s of CPU time\n", seconds(c.Spent()))
+	return nil
+}
+
+// firstFailure matches a failure in a verdict: its title and the lines up to the next paragraph.
+var firstFailure = regexp.MustCompile(`\nFAIL .*\n(.+\n|\n\s.*\n)*`)
+
+// reportOn returns what a plain lab run prints about the failure of a scenario.
+func reportOn(t *runner.Tally) string {
+	var text strings.Builder
+	(&verdict{tallies: []*runner.Tally{t}, short: true}).print(screen.Plain(&text))
+	return firstFailure.FindString(text.String())
+}
+
+// again returns the command that tries a mutant again, with a scenario if that is not "".
+func (r *generatedReport) again(name, scenario string) string {
+	command := shell.Join("lab", "mutants", strings.TrimSuffix(r.suite+"/"+scenario, "/"),
+		"-generate", "-v", "-run", "^"+name+"$")
+	if r.flags.seeds > 0 {
+		command += fmt.Sprint(" -seeds ", r.flags.seeds)
+	}
+	if r.code != "" {
+		command += " -code " + shell.Path(r.code)
+	}
+	return command
+}

@@ -1,0 +1,174 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"6.824/main/internal/progress"
+	"6.824/main/internal/screen"
+	"6.824/main/internal/table"
+	"6.824/main/lab/internal/mutants"
+	"6.824/main/lab/internal/mutate"
+)
+
+// generatedReport is the result of running a suite against generated mutants.
+type generatedReport struct {
+	flags       *generateFlags
+	suite, code string // as in a command
+	root        string // the directory that diffs apply to
+
+	trials   []*mutants.Trial
+	failures map[*mutants.Trial]string // with -v or -shrink
+}
+
+// collect runs the campaign and shows its progress.
+func (r *generatedReport) collect(ctx context.Context, c *mutants.Campaign,
+	out screen.Screen) (err error) {
+	var mu sync.Mutex
+	r.failures = map[*mutants.Trial]string{}
+	meter := progress.Start(out, func(int) string {
+		mu.Lock()
+		defer mu.Unlock()
+		return fmt.Sprintf("%s: %d/%d mutants tried · %s of at most %s of CPU time", r.suite,
+			len(r.failures), len(c.Program.Mutants), clock(c.Spent()), clock(c.Total))
+	})
+	defer meter.Stop()
+	c.Done = func(t *mutants.Trial) {
+		word, how, failure := out.Paint(screen.Bad, "alive"), survival(t), ""
+		if t.Fate == mutants.Killed {
+			word, how = out.Paint(screen.Good, "killed"), "by "+t.Killer.Job.Scenario.Name
+			if f := t.Killer.First; f != nil {
+				how += fmt.Sprint(", seed ", f.Seed)
+			}
+		}
+		how += ", " + seconds(t.CPU)
+		if t.Fate == mutants.Killed && c.Traces != "" {
+			failure = r.failure(ctx, t)
+		}
+		if t.Fate == mutants.Killed && r.flags.shrink != nil {
+			how += "; the report " + quotes[t.QuotedIn(failure)]
+		}
+		meter.Say("%s %s: %s", word, t.Name, how)
+		mu.Lock()
+		defer mu.Unlock()
+		r.failures[t] = failure
+	}
+	r.trials, err = c.Run(ctx)
+	slices.SortFunc(r.trials,
+		func(a, b *mutants.Trial) int { return mutate.Compare(a.Mutant, b.Mutant) })
+	return err
+}
+
+var quotes = map[mutate.Quote]string{mutate.Nothing: "misses the function",
+	mutate.ItsName: "names the function", mutate.ItsLine: "quotes the function"}
+
+// commands matches the lines of a report with commands, which would run the unmutated code.
+var commands = regexp.MustCompile(`(?m)^  \w+ +(lab (run|replay)|go test) .*\n`)
+
+// failure returns the report that lab run would print on a killed mutant.
+func (r *generatedReport) failure(ctx context.Context, t *mutants.Trial) string {
+	if t.Killer.First != nil {
+		start := time.Now()
+		if r.flags.shrink != nil {
+			shrink(ctx, t.Killer, *r.flags.shrink, screen.Plain(io.Discard))
+		}
+		traceDeath(ctx, t.Killer)
+		t.CPU += time.Since(start)
+	}
+	return commands.ReplaceAllString(reportOn(t.Killer), "")
+}
+
+// survival says what a mutant that was not killed has been through.
+func survival(t *mutants.Trial) string {
+	switch t.Fate {
+	case mutants.Unreached:
+		return "not reached"
+	case mutants.CutShort:
+		return fmt.Sprintf("cut short at %s of %s", count(t.Seeds), plural(t.Of, "seed"))
+	}
+	return "passed " + plural(t.Seeds, "seed")
+}
+
+// print prints the survivors, the fates by operator, and a summary; with -v also each mutant's
+// diff and failure.
+func (r *generatedReport) print(out screen.Screen, c *mutants.Campaign) {
+	survivors := table.New(table.Column{Head: "alive"}, table.Column{Head: "line", Right: true},
+		table.Column{Head: "source", Gives: 24}, table.Column{Head: "change", Gives: 20},
+		table.Column{Head: "result"})
+	fates := map[string]map[mutants.Fate]int{"all": {}}
+	for _, operator := range mutate.Operators {
+		fates[operator] = map[mutants.Fate]int{}
+	}
+	quoted, alive := map[mutate.Quote]int{}, 0
+	for _, t := range r.trials {
+		fates[t.Operator][t.Fate]++
+		fates["all"][t.Fate]++
+		scenario := ""
+		switch t.Fate {
+		case mutants.Untried:
+			continue
+		case mutants.Killed:
+			quoted[t.QuotedIn(r.failures[t])]++
+			scenario = t.Killer.Job.Scenario.Name
+		default:
+			alive++
+			survivors.Row(t.Name, t.Line, screen.Cut(t.Source(), 60), screen.Cut(t.Change, 50),
+				survival(t))
+		}
+		if r.flags.verbose {
+			fmt.Fprintf(out, "\n%s%s  again   %s\n", t.Diff(r.root), r.failures[t],
+				r.again(t.Name, scenario))
+		}
+	}
+	if alive > 0 {
+		fmt.Fprintln(out)
+		survivors.Print(out)
+		fmt.Fprintf(out, "\nA survivor is a harmless change, or a bug that the suite misses.\n"+
+			"  again   %s\n", r.again("NAME", ""))
+	}
+	columns := []table.Column{{Head: "operator"}}
+	for head := range strings.SplitSeq("killed,survived,cut short,not reached", ",") {
+		columns = append(columns, table.Column{Head: head, Right: true})
+	}
+	sums := table.New(columns...)
+	for _, operator := range append(slices.Clone(mutate.Operators), "all") {
+		if n := fates[operator]; len(n) > 0 {
+			sums.Row(operator, n[mutants.Killed], n[mutants.Survived], n[mutants.CutShort],
+				n[mutants.Unreached])
+		}
+	}
+	fmt.Fprintln(out)
+	sums.Print(out)
+	fmt.Fprintln(out)
+	r.printSummary(out, c, fates["all"], quoted)
+}
+
+func (r *generatedReport) printSummary(out screen.Screen, c *mutants.Campaign,
+	all map[mutants.Fate]int, quoted map[mutate.Quote]int) {
+	for _, m := range c.Program.Broken {
+		fmt.Fprintf(out, "left out %s: it does not compile\n", m.Name)
+	}
+	if n := all[mutants.CutShort]; n > 0 {
+		fmt.Fprintf(out, "%s had less than a lab run: see -cpu-each (%v) and -cpu.\n",
+			plural(n, "mutant"), c.Each.Round(time.Second/10))
+	}
+	if n := all[mutants.Untried]; n > 0 && c.Spent() >= c.Total {
+		fmt.Fprintf(out, "-cpu %v was over before the last %s.\n", c.Total, plural(n, "mutant"))
+	} else if n > 0 {
+		fmt.Fprintf(out, "Interrupted before the last %s.\n", plural(n, "mutant"))
+	}
+	killed, tried := all[mutants.Killed], len(r.trials)-all[mutants.Untried]
+	if killed > 0 && r.flags.shrink != nil {
+		fmt.Fprintf(out, "The report quotes a line of the changed function for %d of %d (%d %%), "+
+			"and only names it for %d more.\n", quoted[mutate.ItsLine], killed,
+			100*quoted[mutate.ItsLine]/killed, quoted[mutate.ItsName])
+	}
+	fmt.Fprintf(out, "%s: %d of %s killed (%d %%) in %s of CPU time\n", r.suite, killed,
+		plural(tried, "mutant"), 100*killed/max(1, tried), seconds(c.Spent()))
+}

@@ -1,0 +1,228 @@
+package mutants
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"6.824/main/lab/internal/mutate"
+	"6.824/main/lab/internal/runner"
+)
+
+// Fate is what became of a generated mutant.
+type Fate int
+
+// The fates.
+const (
+	Untried   Fate = iota // the campaign ended first
+	Killed                // lab run would be red
+	Survived              // it would be green
+	CutShort              // it passed the seeds that fitted into its processor time
+	Unreached             // no run gets to its statement
+)
+
+// Trial is the result for a generated mutant.
+type Trial struct {
+	*mutate.Mutant
+	Fate   Fate
+	Killer *runner.Tally // the scenario that failed
+	Seeds  int           // that it ran
+	Of     int           // seeds of the scenarios that reach it
+	CPU    time.Duration
+}
+
+// Campaign runs the seeds of a lab run against generated mutants.
+type Campaign struct {
+	Program *mutate.Program
+	Plan    []runner.Job // with the program's binary
+	Jobs    int          // concurrent processes
+	// Each and Total are the processor time for a mutant, and for all runs. If Each is 0,
+	// [Campaign.Check] sets it.
+	Each, Total time.Duration
+	Traces      string // the directory for the mutants' traces; "" means none
+	// Done is called for each mutant that was tried, also concurrently. It may add to the CPU.
+	Done func(*Trial)
+
+	unmutated []*runner.Tally // by job
+	reached   [][]bool        // by job and mutant
+
+	mu    sync.Mutex
+	spent time.Duration
+	kills map[kill]int
+}
+
+// kill is a job that has killed a mutant of an operator.
+type kill struct {
+	job      int
+	operator string
+}
+
+// patience is the processor time without progress after which a mutant counts as frozen. Many
+// mechanical mutants spin.
+const patience = 3 * time.Second
+
+// ErrTooSlow means that the unmutated code alone uses up a campaign's time.
+var ErrTooSlow = errors.New("the unmutated code alone needs more processor time")
+
+// Check runs the unmutated code up to its first failure, and learns which scenarios reach which
+// mutants. [Campaign.Run] makes sense only if all tallies are OK.
+func (c *Campaign) Check(ctx context.Context) ([]*runner.Tally, error) {
+	jobs := slices.Clone(c.Plan)
+	notes := func(job int) string {
+		return filepath.Join(jobs[job].Binary.Scratch, fmt.Sprint("reached-", job))
+	}
+	for i := range jobs {
+		jobs[i].Binary.Env = c.Program.Unmutated(notes(i))
+	}
+	tallies, err := runner.Run(ctx, jobs, runner.Options{Workers: c.Jobs, FailFast: true,
+		Limit: c.Total, Record: func(_ int, p runner.Part) error {
+			if c.spend(p.CPU) <= 0 || p.Late {
+				return ErrTooSlow
+			}
+			return nil
+		}})
+	if err != nil || runner.AnyFailed(tallies) {
+		return tallies, err
+	}
+	c.unmutated, c.kills = tallies, map[kill]int{}
+	c.Each = cmp.Or(c.Each, 2*c.spent+4*patience)
+	for i := range jobs {
+		reached, err := c.Program.Reached(notes(i))
+		if err != nil {
+			return nil, err
+		}
+		c.reached = append(c.reached, reached)
+	}
+	return tallies, nil
+}
+
+// spend adds to the processor time that was used, and returns what is left.
+func (c *Campaign) spend(cpu time.Duration) time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.spent += cpu
+	return c.Total - c.spent
+}
+
+// Spent returns the processor time that was used.
+func (c *Campaign) Spent() time.Duration { return c.Total - c.spend(0) }
+
+// Run tries the program's mutants in order. It returns a trial for each, also with an error.
+func (c *Campaign) Run(ctx context.Context) ([]*Trial, error) {
+	workers, ctx := errgroup.WithContext(ctx)
+	workers.SetLimit(max(1, c.Jobs))
+	var trials []*Trial
+	for i, m := range c.Program.Mutants {
+		t := &Trial{Mutant: m}
+		trials = append(trials, t)
+		workers.Go(func() (err error) {
+			if c.spend(0) <= 0 || ctx.Err() != nil {
+				return nil
+			}
+			if t.Fate, err = c.try(ctx, i, t); err == nil {
+				before := t.CPU
+				c.Done(t)
+				c.spend(t.CPU - before)
+			}
+			return err
+		})
+	}
+	return trials, workers.Wait()
+}
+
+// try runs the i-th mutant in three rounds: the first seed of each scenario, an eighth of its
+// seeds, and the rest.
+func (c *Campaign) try(ctx context.Context, i int, t *Trial) (Fate, error) {
+	order, tallies := c.order(i), map[int]*runner.Tally{}
+	if len(order) == 0 {
+		return Unreached, nil
+	}
+	for _, j := range order {
+		tallies[j] = runner.NewTally(c.job(j, i))
+		t.Of += c.Plan[j].Seeds
+	}
+	for _, share := range []float64{0, 1.0 / 8, 1} {
+		for _, j := range order {
+			sum := tallies[j]
+			step := sum.Job
+			step.First += int64(sum.Done)
+			step.Seeds = max(1, int(share*float64(step.Seeds))) - sum.Done
+			if step.Seeds <= 0 {
+				continue
+			}
+			limit := min(c.Each-t.CPU, c.spend(0))
+			if limit <= 0 {
+				return CutShort, nil
+			}
+			if share < 1 { // a scenario that has become slow waits: another may fail at once
+				usual := c.unmutated[j].CPU * time.Duration(step.Seeds) /
+					time.Duration(sum.Job.Seeds)
+				limit = min(limit, 4*usual+2*patience, c.Each/2)
+			}
+			ran, err := runner.Run(ctx, []runner.Job{step},
+				runner.Options{MaxFailures: 1, OneProcess: true, Limit: limit})
+			t.CPU += ran[0].CPU
+			if c.spend(ran[0].CPU); err != nil {
+				return Untried, err
+			}
+			more := ran[0].Sums
+			if more.Late { // the seed that was running has neither passed nor failed
+				more.Done, more.Failed, more.First = more.Done-1, 0, nil
+			}
+			sum.Add(more)
+			if t.Seeds += more.Done; sum.Failed > 0 || sum.Vacuous() != "" {
+				c.mu.Lock()
+				defer c.mu.Unlock()
+				c.kills[kill{j, t.Operator}]++
+				t.Killer = sum
+				return Killed, nil
+			}
+		}
+	}
+	if t.Seeds < t.Of {
+		return CutShort, nil
+	}
+	return Survived, nil
+}
+
+// job returns the j-th job of the plan for the i-th mutant.
+func (c *Campaign) job(j, i int) runner.Job {
+	job := c.Plan[j]
+	b := &job.Binary
+	b.Env, b.Traces = c.Program.Env(i), os.DevNull
+	b.Flags = append(slices.Clone(b.Flags), fmt.Sprint("-lab.patience=", patience))
+	if c.Traces != "" {
+		b.Traces = filepath.Join(c.Traces, fmt.Sprint(i+1))
+	}
+	return job
+}
+
+// order returns the jobs that reach the i-th mutant. Those come first whose seeds are cheap, and
+// which have killed others, above all of the same operator.
+func (c *Campaign) order(i int) (jobs []int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	promise := map[int]float64{}
+	for j, usual := range c.unmutated {
+		if !c.reached[j][i] {
+			continue
+		}
+		kills := 1 + 8*c.kills[kill{j, c.Program.Mutants[i].Operator}]
+		for _, operator := range mutate.Operators {
+			kills += 2 * c.kills[kill{j, operator}]
+		}
+		const start = 500 // what a process costs, in messages; unlike time, these repeat
+		promise[j] = float64(kills) / float64(start+usual.Messages/int64(usual.Done))
+		jobs = append(jobs, j)
+	}
+	slices.SortStableFunc(jobs, func(a, b int) int { return cmp.Compare(promise[b], promise[a]) })
+	return jobs
+}
