@@ -121,7 +121,9 @@ func (c *cluster) bootCoordinator(p *sim.Process) (stop func()) {
 	}
 	p.Serve(co)
 	c.mu.Lock()
-	c.coord = co
+	if p.Alive() { // otherwise its successor may have started meanwhile
+		c.coord = co
+	}
 	c.mu.Unlock()
 	return func() {
 		c.mu.Lock()

@@ -199,7 +199,9 @@ func (n *network) boot(i int, p *sim.Process) (stop func()) {
 			"Implementation.Make has not called Peer.Serve, so nobody can reach %s", p.Name())
 	}
 	n.mu.Lock()
-	n.running[i] = made
+	if p.Alive() { // otherwise its successor may have started meanwhile
+		n.running[i] = made
+	}
 	n.mu.Unlock()
 	return func() {
 		n.mu.Lock()

@@ -121,7 +121,9 @@ func newGroup(w *sim.World, change func(*rsm.Config)) *group {
 		p.Serve(r.Raft())
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.replicas[p.Me] = r
+		if p.Process.Alive() { // otherwise its successor may have started meanwhile
+			g.replicas[p.Me] = r
+		}
 		return r
 	})
 	g.Start()

@@ -28,6 +28,7 @@ type Replicas struct {
 
 // host is an incarnation of a server.
 type host struct {
+	process   *sim.Process
 	server    Server // nil until it has started
 	raft      Raft   // nil if it was not given to Peer.Serve
 	persister *raft.Persister
@@ -40,7 +41,8 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 	for i, name := range rs.Servers {
 		rs.hosts = append(rs.hosts, &host{persister: raft.MakePersister()})
 		rs.machines = append(rs.machines, w.AddMachine(name, func(process *sim.Process) func() {
-			h := &host{persister: raft.NewPersister(rafttest.NewStorage(process.Open()))}
+			h := &host{process: process,
+				persister: raft.NewPersister(rafttest.NewStorage(process.Open()))}
 			p := Peer{Me: i, Persister: h.persister, Process: process, Join: i >= rs.Founders,
 				Node: w.Machine(name), replicas: rs, host: h}
 			peers := process.Peers(rs.founders())
@@ -53,7 +55,9 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 				}
 			}
 			rs.mu.Lock()
-			rs.hosts[i] = h
+			if process.Alive() { // otherwise its successor may have started already
+				rs.hosts[i] = h
+			}
 			rs.mu.Unlock()
 			server := start(p)
 			rs.mu.Lock()
@@ -71,7 +75,7 @@ func (rs *Replicas) founders() []string { return rs.Servers[:min(rs.Founders, le
 func (rs *Replicas) host(i int) host {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
-	if !rs.machines[i].Up() {
+	if p := rs.hosts[i].process; p == nil || !p.Alive() {
 		return host{}
 	}
 	return *rs.hosts[i]
