@@ -39,7 +39,7 @@ type counter struct {
 // DoOp executes a request.
 func (c *counter) DoOp(req any) any {
 	r, ok := req.(request)
-	if !ok {
+	if !ok && c.process.Alive() {
 		c.history.Violate("requests are executed as they were submitted", "",
 			"%s is to execute a %T.", c.process.Name(), req)
 		return nil
@@ -60,7 +60,7 @@ func (c *counter) Snapshot() []byte { return binary.AppendUvarint(nil, uint64(c.
 // Restore replaces the state.
 func (c *counter) Restore(state []byte) {
 	n, size := binary.Uvarint(state)
-	if size != len(state) || size <= 0 {
+	if (size != len(state) || size <= 0) && c.process.Alive() {
 		c.history.Violate("a snapshot is restored as it was taken", "Raft extended, §7",
 			"%s restores %d bytes: %x.", c.process.Name(), len(state), state)
 	}

@@ -31,6 +31,7 @@ type Group struct {
 
 	mu       sync.Mutex
 	replicas []*replica // each server's last incarnation
+	term     int        // a request of this term or a later one was committed
 }
 
 // replica is an incarnation of a server.
@@ -54,7 +55,9 @@ func newGroup(w *sim.World, suite *labtest.Suite, im Implementation, s setup, n 
 		p.Serve(r.Raft())
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.replicas[p.Me] = r
+		if p.Process.Alive() || g.replicas[p.Me] == nil { // or its successor may have started
+			g.replicas[p.Me] = r
+		}
 		return r
 	})
 	g.Start()
@@ -125,11 +128,7 @@ func (c *client) submit(a *sim.Actor, server, size int) (n int, ok bool) {
 	h.mu.Lock()
 	seen := h.seen
 	h.mu.Unlock()
-	process := c.g.replica(server).counter.process
 	err, got := c.g.ask(a, server, r)
-	if c.g.Stalling() && !process.Alive() {
-		err = rpc.ErrWrongLeader // its stalled goroutines go on, but history ignores what they do
-	}
 	c.g.ExitIfOver()
 	a.Yield() // a server may answer several clients at once, who then go on in order
 	if err != rpc.OK {
@@ -143,9 +142,8 @@ func (c *client) submit(a *sim.Actor, server, size int) (n int, ok bool) {
 // when the next incarnation has started.
 func (g *Group) ask(a *sim.Actor, server int, r request) (rpc.Err, any) {
 	asked := g.replica(server)
-	asked.counter.process.Enter() // a client has no code of its own
 	if g.suite.Has(Stops) {
-		return asked.Submit(r)
+		return g.submit(asked, r)
 	}
 	type answer struct {
 		err rpc.Err
@@ -153,7 +151,7 @@ func (g *Group) ask(a *sim.Actor, server int, r request) (rpc.Err, any) {
 	}
 	answers := make(chan answer, 1)
 	go func() {
-		err, got := asked.Submit(r)
+		err, got := g.submit(asked, r)
 		answers <- answer{err, got}
 	}()
 	for {
@@ -167,6 +165,25 @@ func (g *Group) ask(a *sim.Actor, server int, r request) (rpc.Err, any) {
 		}
 		a.Sleep(time.Millisecond)
 	}
+}
+
+// submit calls Submit of an incarnation. The goroutines of one that was killed may go on, but
+// history ignores what they execute, and no client hears what they answer.
+func (g *Group) submit(asked *replica, r request) (rpc.Err, any) {
+	process := asked.counter.process
+	process.Enter() // a client has no code of its own
+	term, _ := asked.Raft().GetState()
+	process.Enter() // and no past, which reports of stalls would quote
+	err, got := asked.Submit(r)
+	if !process.Alive() {
+		return rpc.ErrWrongLeader, nil
+	}
+	if err == rpc.OK {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		g.term = max(g.term, term)
+	}
+	return err, got
 }
 
 // once submits a request to one server.
@@ -235,10 +252,12 @@ func (g *Group) require(clients *sim.Workload, bound time.Duration, when string)
 const stillWaiting = "%d clients have waited %v for Submit to return, although %s."
 
 // agree waits until all replicas have executed the same requests, and at least those that clients
-// know of.
+// know of. A leader commits entries of earlier terms only together with one of its own (Raft
+// extended, §5.4.2), and need not append that by itself. So a new leader is given a request.
 func (g *Group) agree() {
+	const mostLeaders = 3
 	var counts []int
-	if !g.Eventually(Patience, func() bool {
+	agreed := func() bool {
 		counts = counts[:0]
 		for i := range g.Servers {
 			counts = append(counts, g.replica(i).counter.count())
@@ -251,11 +270,23 @@ func (g *Group) agree() {
 			}
 		}
 		return true
-	}) {
-		g.Abort("all replicas catch up", "Raft extended, §5.3",
-			"%v after all servers were connected, they have executed %v requests.", Patience,
-			counts)
 	}
+	for leaders := 0; !g.Eventually(Patience, agreed); leaders++ {
+		if leaders == mostLeaders || !g.leaderIsNew() {
+			g.Abort("all replicas catch up", "Raft extended, §5.3",
+				"%v after all servers were connected, they have executed %v requests.", Patience,
+				counts)
+		}
+		g.all(1, Patience, healthy, one)
+	}
+}
+
+// leaderIsNew reports whether there is a leader that may have committed no request of its term.
+func (g *Group) leaderIsNew() bool {
+	_, term, found := g.LeaderNow()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return found && term > g.term
 }
 
 // player returns the function that replays the requests of a recorded run: see [sim.Player].

@@ -30,9 +30,9 @@ func stalled(g *Group) {
 		Groups: []*replicas.Replicas{g.Replicas}, Clients: clients,
 		Client: newClient, Verify: newClient(clients, nil),
 	}.Run(g.World)
+	g.clients = clients + 1
 	g.agree()
 	if g.limit > 0 {
-		g.clients = clients + 1
 		restoreOften(g)
 	}
 }
