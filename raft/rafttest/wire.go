@@ -36,10 +36,14 @@ func fieldOf(message reflect.Value, names []string, kinds ...reflect.Kind) refle
 		return reflect.Value{}
 	}
 	for _, name := range names {
-		f := message.FieldByNameFunc(func(s string) bool {
+		field, ok := message.Type().FieldByNameFunc(func(s string) bool {
 			return strings.ToLower(strings.ReplaceAll(s, "_", "")) == name
 		})
-		if f.IsValid() && f.CanSet() && slices.Contains(kinds, f.Kind()) {
+		if !ok {
+			continue
+		}
+		f, err := message.FieldByIndexErr(field.Index) // an embedded pointer may be nil
+		if err == nil && f.CanSet() && slices.Contains(kinds, f.Kind()) {
 			return f
 		}
 	}

@@ -8,6 +8,12 @@ import (
 	"6.824/labrpc"
 )
 
+func TestEmbeddedPointerMayBeNil(t *testing.T) {
+	type Header struct{ Term int }
+	_, ok := asksForVote(&labrpc.Message{Body: &struct{ *Header }{}})
+	require.False(t, ok)
+}
+
 // The suite asks for votes itself, so it must read other people's requests.
 func TestRequestsForVotesAreRead(t *testing.T) {
 	for _, body := range []any{

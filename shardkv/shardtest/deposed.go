@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/fault"
-	"6.824/raft/rsm/rsmtest"
 )
 
 // deposedLeader cuts the leader of a group off from the group's other servers until they have
@@ -29,9 +28,8 @@ func deposedLeader(st *Store) {
 		reader.Get(key) // now both clients know the owner
 		stuck.Get(other)
 		config := st.Config()
-		servers := config.Groups[config.Shards[shardOf(key)]]
-		group := slices.IndexFunc(st.Groups,
-			func(g *rsmtest.Replicas) bool { return g.Servers[0] == servers[0] })
+		group := slices.Index(gidsOf(st.all()), config.Shards[shardOf(key)])
+		st.Require(group >= 0, "shards are balanced", "", "no group has key %q: %v", key, config)
 		replicas := st.Groups[group]
 		old, _, ok := replicas.LeaderNow()
 		if !ok {

@@ -58,8 +58,13 @@ func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 			return v
 		}
 		// By name, since a learner's rpc.PutReply may be another type than ours.
-		if err := body.FieldByName("Err"); err.Kind() == reflect.String {
-			c.see(m.From, func(s *seen) { s.last = err.String() })
+		field, ok := body.Type().FieldByName("Err")
+		if !ok || field.Type.Kind() != reflect.String {
+			return v
+		}
+		// An embedded pointer may be nil.
+		if answer, err := body.FieldByIndexErr(field.Index); err == nil {
+			c.see(m.From, func(s *seen) { s.last = answer.String() })
 		}
 		return v
 	})

@@ -151,7 +151,7 @@ func (r *run) replicated(c *call, p pair) {
 	case err == "OK" && !c.reads():
 		saw = c.args.number(versionName)
 	}
-	if !known(saw) || saw >= p.version {
+	if !known(saw) || p.put == nil || saw >= p.version {
 		return
 	}
 	// A request that arrived before the put's reply may have come first in the log, unless both
