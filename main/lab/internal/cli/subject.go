@@ -122,9 +122,28 @@ func (s *subject) announce(out screen.Screen) {
 	}
 }
 
+// checkFolder returns an error if the command line names nothing, so that the user means the
+// current directory, and that has code for which there is no suite.
+func (s *subject) checkFolder() error {
+	switch name := course.PackageName(s.cwd); {
+	case s.arg != "" || s.part != nil || s.own || s.reference:
+	case s.place.Kind == here.Course:
+		if err := course.UnknownAt(s.cwd); err != nil {
+			return fmt.Errorf("%w; name the lab that you mean", err)
+		}
+	case !s.isUsers() && s.place.Kind == here.Elsewhere && name != "":
+		return fmt.Errorf("lab has no tests for the package %s here; -code DIR says where your "+
+			"code is, -reference tests ours", name)
+	}
+	return nil
+}
+
 // open announces the subject and builds it.
 func (s *subject) open(ctx context.Context, opt gotool.BuildOptions,
 	out screen.Screen) (*workspace, []*opened, error) {
+	if err := s.checkFolder(); err != nil {
+		return nil, nil, err
+	}
 	ws, all, err := s.openLabs(ctx, opt, out)
 	if err != nil {
 		return nil, nil, err

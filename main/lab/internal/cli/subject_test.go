@@ -51,6 +51,20 @@ func TestCommandsInALabsFolder(t *testing.T) {
 	}
 }
 
+func TestPlainRunInAFolderWithoutASuite(t *testing.T) {
+	labs := repositoryOf(t, map[string]string{"raft": "", "labrpc": "", "kvpaxos": ""})
+	for dir, want := range map[string]string{
+		filepath.Join(labs, "kvpaxos"):                                      "the lab kvpaxos",
+		filepath.Join(repositoryOf(t, map[string]string{"zab": ""}), "zab"): "the package p",
+	} {
+		t.Chdir(dir)
+		var out bytes.Buffer
+		status := Main(t.Context(), []string{"run"}, screen.Plain(&out), screen.Plain(&out))
+		require.NotEqual(t, command.Success, status)
+		require.Contains(t, out.String(), "lab has no tests for "+want)
+	}
+}
+
 func TestAgainNamesTheReference(t *testing.T) {
 	t.Chdir(fakeTree)
 	ws, all, err := openWorkspace(t.Context(), []string{"raft"}, gotool.BuildOptions{},

@@ -125,9 +125,13 @@ func Open(dir string) (*Repo, error) {
 		}
 	}
 	for _, candidate := range candidates {
-		if hasLab(candidate) {
-			return OpenAt(candidate, "")
+		if !hasLab(candidate) {
+			continue
 		}
+		if err := otherCourse(candidate); err != nil {
+			return nil, err
+		}
+		return OpenAt(candidate, "")
 	}
 	return nil, ErrNoRepo
 }

@@ -31,7 +31,7 @@ type Place struct {
 var requiresKit = regexp.MustCompile(`(?m)^\s*(require\s+)?"?6\.(824|5840)"?\s+v\d`)
 
 // Find returns the place that an absolute directory is in. It fails where there is code for a lab,
-// but no telling which is meant.
+// but no telling which is meant, and where there are only labs without a suite.
 func Find(dir string) (Place, error) {
 	var labs string // the nearest directory with packages that are named as the course's
 	for at := dir; ; at = filepath.Dir(at) {
@@ -91,7 +91,7 @@ func elsewhere(dir string) (Place, error) {
 		return Place{}, errors.New("package " + name + " is here, but not in a folder src/" +
 			name + " as in the course's repository")
 	}
-	return Place{}, nil
+	return Place{}, course.UnknownAround(dir)
 }
 
 // isKit reports whether a directory is the root of one of this library's two modules.

@@ -28,8 +28,11 @@ func tree(t *testing.T) string {
 		"kit/2020/src/raft/a.go": "", "kit/2020/src/labrpc/a.go": "",
 		"tool/go.mod": "module 6.5840\nrequire 6.824 v0.0.0", "tool/labrpc/a.go": "",
 		"tool/raft1/a.go": "", "kit/mine/internal/mr/a.go": "package mr",
-		"new/src/raft/a.go": "package raft",
-		"loose/raft.go":     "package raft", "stray/raft/a.go": "", "stray/notes/a.txt": "",
+		"new/src/raft/a.go":   "package raft",
+		"2014/src/paxos/a.go": "", "2014/src/main/a.go": "", "2015/src/paxos/a.go": "",
+		"2015/src/shardkv/a.go": "", "tinykv/go.mod": "module tinykv", "tinykv/kv/a.go": "",
+		"tinykv/raft/a.go": "package raft\nfunc NewRawNode() {}",
+		"loose/raft.go":    "package raft", "stray/raft/a.go": "", "stray/notes/a.txt": "",
 	} {
 		files[name] = &fstest.MapFile{Data: []byte(text)}
 	}
@@ -69,6 +72,22 @@ func TestFind(t *testing.T) {
 		require.True(t, here.Implements(filepath.Join(root, "kit/mine"), lab), lab)
 	}
 	require.False(t, here.Implements(filepath.Join(root, "kit/mine"), "kvraft"))
+}
+
+func TestLabsWithoutASuiteAreRefused(t *testing.T) {
+	root := tree(t)
+	for dir, want := range map[string]string{
+		"2014": "paxos", "2014/src": "paxos", "2014/src/paxos": "paxos", "2014/src/main": "paxos",
+		"2015": "paxos", "2015/src/paxos": "paxos", "2015/src/shardkv": "paxos",
+		"tinykv": "TinyKV", "tinykv/raft": "TinyKV", "tinykv/kv": "TinyKV",
+	} {
+		place, err := here.Find(filepath.Join(root, dir))
+		if place.Kind == here.Course {
+			_, err = course.Open(place.Root)
+		}
+		require.ErrorContains(t, err, "lab has no tests for", dir)
+		require.ErrorContains(t, err, want, dir)
+	}
 }
 
 func TestSecondCopyOfAPackage(t *testing.T) {
