@@ -139,3 +139,50 @@ func TestServicesPassOnCorrectRafts(t *testing.T) {
 		}
 	}
 }
+
+func TestStorePassesWithNoOps(t *testing.T) {
+	tier.Long(t, buildsCode)
+	failed, out := failing(t, variant(t, "no-op"), "kvraft")
+	require.Empty(t, failed, out)
+}
+
+// In March 2025 the course's controller had other signatures, and held a lock until it exited.
+func TestControllersOfEarly2025Pass(t *testing.T) {
+	tier.Long(t, buildsCode)
+	const file = "shardkv1/shardctrler/ctrler.go"
+	for _, locks := range []bool{false, true} {
+		dir := in2025(t, variant(t))
+		change(t, dir, file, "ChangeConfigTo(new *shardcfg.ShardConfig) {",
+			`ChangeConfigTo(new *shardcfg.ShardConfig) rpc.Err { sck.change(new); return rpc.OK }
+			func (sck *ShardCtrler) change(new *shardcfg.ShardConfig) {`)
+		if locks {
+			change(t, dir, "shardkv1/shardctrler/clerk.go", "sck.Query()", "sck.read(current)",
+				"sck.Query()", "sck.read(current)")
+			change(t, dir, file, "(clnt *tester.Clnt)", "(clnt *tester.Clnt, leases bool)",
+				"Query() *shardcfg.ShardConfig { return sck.read(current) }",
+				"Query() (*shardcfg.ShardConfig, rpc.Tversion) { return sck.read(current), 0 }",
+				"sck.Query()", "sck.read(current)", "sck.Query()", "sck.read(current)",
+				"sck.Query()", "sck.read(current)",
+				"sck.change(new)", `if _, v, _ := sck.Get("lock"); v%2 == 0 { panic("no lock") }
+					sck.change(new)`,
+				"InitController() {", `InitController() rpc.Err {
+					for {
+						_, v, _ := sck.Get("lock")
+						if v%2 == 0 && sck.Put("lock", "", v) == rpc.OK {
+							sck.recover()
+							return rpc.OK
+						}
+						time.Sleep(20 * time.Millisecond)
+					}
+				}
+				func (sck *ShardCtrler) ExitController() {
+					_, v, _ := sck.Get("lock")
+					sck.Put("lock", "", v)
+				}
+				func (sck *ShardCtrler) recover() {`)
+		}
+		out, _ := onCode(t, command.Success, dir, "run", "shardkv1/TestConcurrentReliable5C",
+			"-seeds=1")
+		require.Contains(t, out, "ok: 1 seed of 1 scenario")
+	}
+}
