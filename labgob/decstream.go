@@ -54,6 +54,11 @@ func (s *decStream) engineFor(w *wireType, t *typeInfo) (*engine, error) {
 // is of type r. If r is nil, it skips the value. It leaves the variable alone until the value
 // arrives.
 func (s *decStream) decode(r *typeRef, p unsafe.Pointer) error {
+	return s.read(func(d *decoder, w *wireType) error { return d.decode(w, r, p) })
+}
+
+// read reads type definitions up to the next value, and calls value to read that.
+func (s *decStream) read(value func(*decoder, *wireType) error) error {
 	for first := true; ; first = false {
 		msg, err := s.next()
 		if err != nil {
@@ -68,7 +73,7 @@ func (s *decStream) decode(r *typeRef, p unsafe.Pointer) error {
 			return err
 		}
 		if id >= 0 {
-			if err := d.decode(s.typeByID(id), r, p); err != nil {
+			if err := value(&d, s.typeByID(id)); err != nil {
 				return err
 			}
 			return d.end()

@@ -172,6 +172,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: r.sc.Play, Sink: sink, Shown: r.shown,
 		Stalls: r.sc.Stalls, Course: r.sc.Course && r.suite.Foreign,
+		Inspect: r.suite.inspectable(),
 	}
 	if *flags.breakAt > 0 {
 		c.BreakAt, c.Break = *flags.breakAt, breakpoint
@@ -184,7 +185,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 				Paper: r.sc.Paper, Again: reproCommand(r)},
 			r.newStory(r.plan != nil && r.plan.Played))
 		if tr != nil {
-			c.Recording, c.Inspect = tr, r.suite.inspectable()
+			c.Recording = tr
 		}
 	}
 	res := newResult(r, sim.Run(r.t, c, r.sc.Run))

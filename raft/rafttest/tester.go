@@ -5,9 +5,7 @@ import (
 	"time"
 
 	"6.824/labgob"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
-	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
 	"6.824/raft/rafttest/adapt"
 )
@@ -188,24 +186,8 @@ func (c *Cluster) report(v violation) {
 	c.Violate(check, v.Paper, "%s", v.Text)
 }
 
-// overlook reports a violation that the course's tester does not notice. If the scenario is one of
-// the course's, it first runs to its end, to find out whether the code does what the course asks.
+// overlook reports a violation that the course's tester does not notice.
 func (c *Cluster) overlook(v violation) {
-	v.Text += " The course accepts this: the Raft tester of this code's year does not check it."
-	if !c.setup.course || c.setup.played {
-		c.report(v)
-		return
-	}
-	v.Text = fmt.Sprintf("At %s, %s", trace.Stamp(c.Now()), v.Text)
-	c.overlooked.CompareAndSwap(nil, &v)
-}
-
-// reportOverlooked reports the first overlooked violation, at the end of a scenario that has
-// passed otherwise.
-func (c *Cluster) reportOverlooked() {
-	if v := c.overlooked.Load(); v != nil {
-		c.Yield() // the checks see the last events
-		c.Count(contract.BeyondCourse)
-		c.report(*v)
-	}
+	c.ViolateBeyond(v.Check, v.Paper,
+		"%s The course accepts this: the Raft tester of this code's year does not check it.", v.Text)
 }

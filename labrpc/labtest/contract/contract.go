@@ -23,6 +23,10 @@ const Lacks = "the implementation is not known to have the ability "
 // that the course checks, and fails only a check that goes further.
 const BeyondCourse = "beyond the course"
 
+// Unread begins the name of a counter. The rest of the name is a part of the code under test that
+// some rules could not read, so that they were not checked in the run.
+const Unread = "unread: "
+
 // Class is a kind of failure.
 type Class string
 

@@ -30,6 +30,9 @@ func (p *Process) Enter() {
 // own makes the calling goroutine the first of a process or, if p is nil, of an actor.
 func (w *World) own(name string, p *Process) *stalls.Owner {
 	o := &stalls.Owner{Name: name, Director: w.director, Print: w.printerOf(name)}
+	if w.Traced() && p != nil {
+		o.Notes = &stalls.Notes{Now: w.Now}
+	}
 	kind := "actor"
 	if p != nil {
 		o.Process, kind, name = p, "process", fmt.Sprintf("%s.%d", name, p.incarnation)

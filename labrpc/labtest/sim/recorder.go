@@ -234,6 +234,10 @@ func (w *World) observe(e labrpc.Event) {
 	if w.stalling {
 		w.director.Observe(&e)
 	}
+	for _, see := range w.watchers {
+		w.watched = e // or e would have to be on the heap, also in runs without a watcher
+		see(&w.watched)
+	}
 	w.counters.network[e.Kind]++
 	var message *labrpc.Event
 	if w.Traced() && (e.Kind == labrpc.Sent || e.Kind == labrpc.Replied ||

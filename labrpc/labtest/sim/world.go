@@ -93,6 +93,10 @@ type World struct {
 	steered    bool            // see Steer
 	overlooked map[string]bool // see Overlook; true once the check has failed
 
+	watchers    []func(*labrpc.Event) // see OnMessage
+	watched     labrpc.Event          // the one that they see
+	inspectable bool
+
 	inspector inspector
 	printer   printer
 	histories []*History
@@ -123,7 +127,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		Undeliverable: func(err error) {
 			w.Violate("one-way messages have handlers", "", "%v", err)
 		}})
-	w.inspector.on = c.Inspect && c.Recording != nil
+	w.inspectable, w.inspector.on = c.Inspect, c.Inspect && c.Recording != nil
 	w.net.SetDefault(fault.Healthy)
 	w.net.Observe(w.observe)
 	w.faults = fault.NewActive(stage{w})

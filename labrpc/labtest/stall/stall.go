@@ -15,6 +15,8 @@ type (
 	Site = stalls.Site
 	// A Place is a line of the source.
 	Place = stalls.Place
+	// A Note is a line that a report may quote.
+	Note = stalls.Note
 	// A Lock records who holds a mutex, so that a deadlock can be reported as a cycle.
 	Lock = stalls.Lock
 )
@@ -26,6 +28,13 @@ func Enable() { stalls.Instrumented.Store(true) }
 func At(site *Site) {
 	if o := stalls.Calling(); o != nil {
 		o.Visit(site)
+	}
+}
+
+// Pass records that the calling goroutine is at a note, if its run is traced.
+func Pass(note *Note) {
+	if o := stalls.Calling(); o != nil && o.Notes != nil {
+		o.Notes.Pass(note)
 	}
 }
 

@@ -14,6 +14,10 @@ const (
 // Guessed begins the text of a [Shown] event whose State was inferred from a message.
 const Guessed = "guessed from "
 
+// Found begins the text of a [Shown] event for a rule that a server has broken. The rest of the
+// text names the behaviour, and the State describes it.
+const Found = "found "
+
 // Inside reports whether the event is one of [Fields], [Printed] and [Sampled].
 func (e *Event) Inside() bool {
 	return e.Kind == Shown && (e.Text == Fields || e.Text == Printed || e.Text == Sampled)

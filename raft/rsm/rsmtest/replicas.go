@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
+	"6.824/raft/internal/rules"
 	"6.824/raft/rafttest"
 )
 
@@ -38,11 +39,12 @@ type host struct {
 // before it calls Start.
 func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Replicas {
 	rs := &Replicas{Servers: rafttest.MakeServers(name, n), Name: name, Founders: n, World: w}
+	monitor := rules.Watch(w, rs.Servers, rules.Options{})
 	for i, name := range rs.Servers {
 		rs.hosts = append(rs.hosts, &host{persister: raft.MakePersister()})
 		rs.machines = append(rs.machines, w.AddMachine(name, func(process *sim.Process) func() {
-			h := &host{process: process,
-				persister: raft.NewPersister(rafttest.NewStorage(process.Open()))}
+			storage := monitor.Storage(process, rafttest.NewStorage(process.Open()))
+			h := &host{process: process, persister: raft.NewPersister(storage)}
 			p := Peer{Me: i, Persister: h.persister, Process: process, Join: i >= rs.Founders,
 				Node: w.Machine(name), replicas: rs, host: h}
 			peers := process.Peers(rs.founders())

@@ -62,6 +62,7 @@ func Find(t *trace.Trace) []Finding {
 			examine()
 		}
 	}
+	r.breaches()
 	r.requests()
 	r.versions()
 	r.shards()

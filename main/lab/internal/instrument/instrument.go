@@ -67,6 +67,7 @@ type file struct {
 	edits []edit
 	table string   // the variable that holds the sites
 	sites []string // its elements
+	notes []string // those of a second table: see notes.go
 
 	fn    *ast.FuncDecl // the function at hand
 	body  *ast.BlockStmt
@@ -101,10 +102,17 @@ func (f *file) instrument() {
 				f.fn, f.body, f.first = fn, body, len(f.sites)
 				ast.Inspect(body, f.visit)
 			}
+			f.noteHandler(fn)
 		}
 	}
-	if len(f.sites) > 0 {
+	if len(f.sites)+len(f.notes) > 0 {
 		f.insert(f.Name.End(), fmt.Sprintf("; import labstall %q", stallPackage))
+	}
+	if len(f.notes) > 0 {
+		f.insert(f.FileEnd, fmt.Sprintf("\nvar %sNotes = [...]labstall.Note{\n%s}\n", f.table,
+			strings.Join(f.notes, "")))
+	}
+	if len(f.sites) > 0 {
 		f.insert(f.FileEnd, fmt.Sprintf(
 			"\nfunc init() { labstall.Enable() }\nvar %s = [...]labstall.Site{\n%s}\n", f.table,
 			strings.Join(f.sites, "")))

@@ -40,6 +40,24 @@ func TestSites(t *testing.T) {
 	}
 }
 
+func TestNotes(t *testing.T) {
+	text := instrumented(t, `package p
+func (r *R) Vote(args *A, reply *B) {
+	r.term++; n := 1
+	r.log.entries[n], reply.Yes = e, true
+	delete(r.waiters, n)
+	r.persist()
+}
+func (r *R) persist() { r.disk.Save(nil) }`)
+	var noted []string
+	for _, m := range regexp.MustCompile(`Place: .*?What: "(\w+)".*Line: (\d)`).
+		FindAllStringSubmatch(text, -1) {
+		noted = append(noted, m[1]+":"+m[2])
+	}
+	require.ElementsMatch(t,
+		[]string{"Vote:2", "term:3", "entries:4", "Yes:4", "waiters:5", "persist:6"}, noted)
+}
+
 func TestKeysSurviveNewLinesAndOtherMutants(t *testing.T) {
 	const want = `Key: "p.R.f#1", Func: "f", ` +
 		`Op: labstall.Place{What: "Lock", File: "a.go", Line: 3`

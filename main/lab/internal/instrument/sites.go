@@ -63,6 +63,7 @@ func (f *file) statements(list []ast.Stmt, begin, end token.Pos) {
 	previous := place{"the start of the block", begin}
 	for i, s := range list {
 		f.statement(s, previous, next(list[i+1:], end))
+		f.noteStatement(s)
 		previous = place{"the statement before", s.Pos()}
 	}
 }

@@ -1,0 +1,27 @@
+package evidence
+
+import (
+	"encoding/json"
+	"strings"
+
+	"6.824/labrpc/labtest/trace"
+)
+
+// Rules that are checked during a run record what broke them: see sim.Breach. These facts come only
+// from there. Most are from package raft/internal/rules.
+var _ = []fact{
+	breach("vote-not-saved"),
+	breach("entries-not-saved"),
+	breach("snapshot-saved-apart"),
+}
+
+// breaches notes what the run's own rules have found.
+func (r *run) breaches() {
+	for i, e := range r.Events {
+		var text string
+		name, ok := strings.CutPrefix(e.Text, trace.Found)
+		if ok && e.Kind == trace.Shown && json.Unmarshal(e.State, &text) == nil {
+			r.note(fact{name, true}, i, "%s", strings.TrimSuffix(text, "."))
+		}
+	}
+}

@@ -1,0 +1,63 @@
+package rules
+
+import (
+	"reflect"
+
+	"6.824/labrpc/labtest/sim"
+)
+
+// memory has a server's Raft.
+type memory struct {
+	process *sim.Process
+	raft    reflect.Value
+	checked bool // the entries that it must keep have been found there
+}
+
+// Inspect lets the monitor read the log in the fields of a process's Raft, which has been made.
+func (m *Monitor) Inspect(p *sim.Process, rf any) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if s := m.servers[p.Name()]; p.Alive() {
+		s.process, s.raft = p, reflect.ValueOf(rf)
+		if !m.saves { // then a restart loses everything, which the tests of lab 2C find
+			s.kept = entry{}
+		}
+	}
+}
+
+// inMemory counts the entries in a server's fields, or returns nil if it can't. It goes by their
+// type, which is that of the entries in messages, so that no name matters. The servers must be at
+// rest.
+func (m *Monitor) inMemory(s *server) census {
+	if !m.w.Inspectable() || s.process == nil || !s.process.Alive() || m.entryType == nil {
+		return nil
+	}
+	termOf, _ := termReader(m.entryType)
+	root := reflect.Indirect(s.raft)
+	stored := census{}
+	var search func(v reflect.Value, depth int)
+	search = func(v reflect.Value, depth int) {
+		switch v.Kind() {
+		case reflect.Slice:
+			for i := 0; v.Type().Elem() == m.entryType && i < v.Len(); i++ {
+				stored[termOf(v.Index(i))]++
+			}
+		case reflect.Pointer, reflect.Interface:
+			search(v.Elem(), depth)
+		case reflect.Struct:
+			// Neither into other packages, nor back to the Raft.
+			own := v.Type().PkgPath() == root.Type().PkgPath()
+			if !own || depth > deepest || depth > 0 && v.Type() == root.Type() {
+				return
+			}
+			for i := range v.NumField() {
+				search(v.Field(i), depth+1)
+			}
+		}
+	}
+	search(root, 0)
+	return stored
+}
+
+// deepest is how many structs may lie between a Raft and its log.
+const deepest = 3

@@ -1,0 +1,259 @@
+package rules
+
+import (
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"6.824/labrpc"
+)
+
+// This file reads messages of unknown types, by the names of Figure 2 and their usual variations.
+
+// The kinds of requests.
+type kind int
+
+const (
+	otherRPC kind = iota // such as a pre-vote, which promises nothing
+	requestVote
+	appendEntries
+	installSnapshot
+)
+
+// A request is what could be read of one.
+type request struct {
+	kind   kind
+	method string
+	term   int
+	// The candidate's last entry, or the entry before the new ones.
+	prev entry
+	// For each stretch of new entries with one term, its last entry.
+	runs      []entry
+	commit    int
+	hasCommit bool
+
+	ours      bool // it is from package raft
+	noCommand bool // an entry has none, so the log may have more entries than there are commands
+	entryType reflect.Type
+	unread    []part
+}
+
+// last returns the last entry that an AppendEntries covers.
+func (r *request) last() entry {
+	if len(r.runs) == 0 {
+		return r.prev
+	}
+	return r.runs[len(r.runs)-1]
+}
+
+// A reply is what could be read of one. If nothing could, it is neither yes nor no.
+type reply struct {
+	yes, no bool
+	term    int
+	// The numbers whose meaning is unknown. One may say how much of the request was accepted.
+	numbers []int
+	unread  part
+}
+
+// A reader decodes each distinct message once: most are heartbeats and their replies.
+type reader struct {
+	requests map[payload]*request
+	replies  map[payload]reply
+}
+
+type payload struct {
+	method string
+	sum    uint64
+}
+
+// mostCached bounds the memory of a reader.
+const mostCached = 1 << 12
+
+func newReader() reader { return reader{map[payload]*request{}, map[payload]reply{}} }
+
+func (r reader) request(e *labrpc.Event) *request {
+	return cached(r.requests, e, func(body any) *request { return readRequest(e.Method, body) })
+}
+
+func (r reader) reply(e *labrpc.Event, k kind) reply {
+	return cached(r.replies, e, func(body any) reply { return readReply(k, body) })
+}
+
+func cached[T any](cache map[payload]T, e *labrpc.Event, read func(body any) T) T {
+	key := payload{e.Method, e.Sum}
+	v, ok := cache[key]
+	if !ok {
+		if len(cache) >= mostCached {
+			clear(cache)
+		}
+		v = read(e.Body())
+		cache[key] = v
+	}
+	return v
+}
+
+func isRaft(method string) bool { return strings.HasPrefix(method, "Raft") }
+
+// methodName returns the name of an RPC without its service.
+func methodName(method string) string { return method[strings.IndexByte(method, '.')+1:] }
+
+// Names of methods, and of the fields of messages.
+var (
+	voteMethod     = handlerOf(`votes?`)
+	preVoteMethod  = named(`.*prevote.*`)
+	appendMethod   = handlerOf(`append(entr(y|ies)|logs?)?|heartbeat`)
+	snapshotMethod = handlerOf(`(install)?snapshot`)
+
+	termName      = named(`(cur|curr|current|leader|candidate|follower|reply|response|peer)?term`)
+	entryTermName = named(`(log|entry|command|received?)?term(received)?`)
+	lastIndexName = named(`(candidate)?last(log)?(entry)?(index|idx)`)
+	lastTermName  = named(`(candidate)?last(log)?(entry)?term`)
+	prevIndexName = named(`prev?(log)?(entry)?(index|idx)`)
+	prevTermName  = named(`prev?(log)?(entry)?term`)
+	commitName    = named(`(leader)?commit(ted)?(index|idx)?`)
+	indexName     = named(`(log)?(index|idx)`)
+	answerName    = named(`(is)?(vote)?grant(ed)?|voted?|(is)?success|succ|ok|accept(ed)?`)
+	preVoteName   = named(`(is)?pre(vote)?`)
+	// A field of RequestVote that may mark a pre-vote in another way.
+	phaseName = named(`.*(pre|type|kind|phase|stage|mode|state|role|round).*`)
+	// A number in a reply that does not say how much was accepted.
+	harmlessName = named(`.*(conflict|term|first|backup|rewind).*|.*id|x.*|from|to|me|server|peer`)
+)
+
+// A name is a pattern for names in lower case and without underscores.
+type name struct{ *regexp.Regexp }
+
+func named(pattern string) name { return name{regexp.MustCompile("^(" + pattern + ")$")} }
+
+func handlerOf(rpc string) name {
+	return named(`(handle|on|process)?(req(uest)?)?(` + rpc + `)(rpc|handler?)?`)
+}
+
+func (n name) matches(s string) bool {
+	key := match{n, s}
+	yes, ok := matches.Load(key)
+	if !ok {
+		yes = n.MatchString(strings.ToLower(strings.ReplaceAll(s, "_", "")))
+		matches.Store(key, yes)
+	}
+	return yes.(bool)
+}
+
+// ourPackages define the messages of our own Raft.
+var ourPackages = []string{"6.824/raft", "6.824/raft/consensus"}
+
+func readRequest(method string, body any) *request {
+	r, v := &request{method: method}, viewOf(body)
+	method = methodName(method)
+	if v.IsValid() {
+		r.ours = slices.Contains(ourPackages, v.Type().PkgPath())
+	}
+	var hasTerm bool
+	r.term, hasTerm = v.number(termName)
+	switch {
+	case preVoteMethod.matches(method):
+	case hasTerm && voteMethod.matches(method):
+		r.readVote(v)
+	case hasTerm && appendMethod.matches(method):
+		r.readAppend(v, strings.Contains(strings.ToLower(method), "heartbeat"))
+	case hasTerm && snapshotMethod.matches(method):
+		r.kind = installSnapshot
+	default: // it may carry anything
+		r.unread = []part{voteRequests, entries}
+	}
+	return r
+}
+
+func (r *request) readVote(v view) {
+	for _, f := range v.fields {
+		switch value := v.field(f); {
+		case f.Type.Kind() == reflect.Bool && preVoteName.matches(f.Name):
+			if value.Bool() {
+				return
+			}
+		case f.Type.Kind() == reflect.Bool, phaseName.matches(f.Name):
+			r.unread = []part{voteRequests}
+			return
+		}
+	}
+	r.kind = requestVote
+	if !v.entry(&r.prev, lastIndexName, lastTermName) {
+		r.unread = []part{voteLogs}
+	}
+}
+
+func (r *request) readAppend(v view, mayBeEmpty bool) {
+	r.kind = appendEntries
+	r.commit, r.hasCommit = v.number(commitName)
+	if !r.hasCommit && !mayBeEmpty {
+		r.unread = append(r.unread, commits)
+	}
+	hasPrev := v.entry(&r.prev, prevIndexName, prevTermName)
+	// Whatever is no plain value may hold entries or a snapshot.
+	others := slices.DeleteFunc(slices.Clone(v.fields), func(f reflect.StructField) bool {
+		return f.Type.Kind() <= reflect.Float64 || f.Type.Kind() == reflect.String
+	})
+	if len(others) == 0 && mayBeEmpty {
+		return
+	}
+	if len(others) != 1 || others[0].Type.Kind() != reflect.Slice || !hasPrev ||
+		!r.readEntries(v.field(others[0])) {
+		r.runs, r.unread = nil, append(r.unread, entries)
+	}
+}
+
+// readEntries reports whether a list holds the entries that follow r.prev, in order.
+func (r *request) readEntries(list reflect.Value) bool {
+	r.entryType = list.Type().Elem()
+	termOf, ok := termReader(r.entryType)
+	if !ok {
+		return false
+	}
+	for i := range list.Len() {
+		e := entry{r.prev.index + 1 + i, termOf(list.Index(i))}
+		switch n := len(r.runs); {
+		case e.term <= 0: // the log's placeholder, which is no entry
+			return false
+		case n > 0 && r.runs[n-1].term == e.term:
+			r.runs[n-1] = e
+			continue
+		}
+		r.runs = append(r.runs, e)
+		r.noCommand = r.noCommand || viewOfValue(list.Index(i)).hasNil()
+	}
+	if n := list.Len(); n > 0 {
+		first, last := viewOfValue(list.Index(0)), viewOfValue(list.Index(n-1))
+		r.noCommand = r.noCommand || last.hasNil()
+		from, _ := first.number(indexName)
+		to, _ := last.number(indexName)
+		return from <= to
+	}
+	return true
+}
+
+func readReply(k kind, body any) (r reply) {
+	v := viewOf(body)
+	if !v.IsValid() || k != requestVote && k != appendEntries {
+		return r // the handler has failed, or no rule needs the reply
+	}
+	answer, ok := v.only(answerName, func(t reflect.Type) bool { return t.Kind() == reflect.Bool })
+	if !ok && k == requestVote {
+		return reply{unread: voteReplies}
+	} else if !ok {
+		return reply{unread: appendReplies}
+	}
+	r.term, _ = v.number(termName)
+	r.yes = v.field(answer).Bool()
+	r.no = !r.yes
+	for _, f := range v.fields {
+		switch value := v.field(f); {
+		case f.Name == answer.Name:
+		case f.Type.Kind() == reflect.Bool && value.Bool(): // it may qualify the answer
+			r.yes, r.no = false, false
+		case isInteger(f.Type) && !harmlessName.matches(f.Name):
+			r.numbers = append(r.numbers, integer(value))
+		}
+	}
+	return r
+}

@@ -1,0 +1,164 @@
+package rules
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/sim"
+)
+
+// The rules for what a server has acknowledged. A leader counts on it, so a crash at any moment
+// must leave it there, until the leader of a later term replaces what is not committed.
+var (
+	storedFirst = rule{"an entry is stored before it is acknowledged",
+		"Raft extended, Figure 2 and §5.3", fields(logField, answerField, saveCall)}
+	staysStored = rule{"an acknowledged entry stays stored",
+		"Raft extended, §5.3, §7 and Figures 2 and 13", fields(logField, saveCall)}
+)
+
+// A keeper has what a server has been sent, has promised to keep, and has stored.
+type keeper struct {
+	leaderTerm int   // the latest term of which it has heard a leader
+	kept       entry // it must keep this entry and those before
+
+	offered entry // the highest index that it has got from that leader, with the leader's term
+	mayHave entry // offered, as it was at the latest write
+	disk
+	memory
+}
+
+// offered takes a leader's request that has arrived.
+func (m *Monitor) offered(c *call) {
+	s := c.to
+	if c.term < s.leaderTerm {
+		return
+	}
+	if c.term > s.leaderTerm {
+		s.leaderTerm, s.offered = c.term, entry{m.origin, c.term}
+		switch {
+		case m.tree.includes(s.kept, m.committed):
+			s.kept = m.committed
+		case !m.tree.includes(m.committed, s.kept):
+			s.kept = entry{}
+		}
+	}
+	if c.kind == installSnapshot {
+		s.offered.index = max(s.offered.index, m.highest)
+	} else if len(c.runs) > 0 {
+		s.offered.index = max(s.offered.index, c.last().index)
+	}
+}
+
+// acknowledged checks a follower that has accepted entries: Figure 2, AppendEntries RPC.
+func (m *Monitor) acknowledged(c *call, r reply) {
+	s, last := c.to, c.last()
+	if c.term < c.promisedTerm {
+		m.broke(s, oldTermsAreRefused, "replied", "old-leader-obeyed",
+			"%s accepts entries from the leader of term %d, after it has been in term %d.",
+			s, c.term, c.promisedTerm)
+	}
+	s.promisedTerm = max(s.promisedTerm, c.term)
+	partly := slices.ContainsFunc(r.numbers, func(n int) bool { return n < last.index })
+	if partly || m.unread[entries] || !m.hasOrigin || c.term < s.leaderTerm {
+		return
+	}
+	// Only this leader has entries of its term to give. This needs no reading of the disk.
+	if m.saves && last.term == c.term && (s.mayHave.term < c.term || s.mayHave.index < last.index) {
+		m.broke(s, storedFirst, "replied", "", "%s acknowledges %v, but has saved nothing new "+
+			"since it first got that entry.", s, last).explain = m.unsaved(s, last)
+	}
+	m.promise(s, c.term, last, "replied", "acknowledges")
+}
+
+// promise takes a server's word, in a term, that it has the log up to an entry.
+func (m *Monitor) promise(s *server, term int, last entry, event, verb string) {
+	if term < s.leaderTerm || s.kept.term > 0 && last.index <= s.kept.index {
+		return
+	}
+	s.kept = last
+	if lost, ok := m.missingOnDisk(s); ok {
+		m.broke(s, storedFirst, event, "", "%s %s %v, but its disk lacks %s.", s, verb, last,
+			describe(lost, last)).explain = m.unsaved(s, last)
+	}
+	s.checked = false
+}
+
+// describe names the entries of which a stored log lacks one, given the result of [tree.missing].
+func describe(lost, last entry) string {
+	if lost == last {
+		return "that entry, or an earlier one of its term"
+	}
+	return lost.String() + ", or an earlier one of that term"
+}
+
+// unsaved returns a function that tells entries which were not saved from those which the server
+// does not have at all.
+func (m *Monitor) unsaved(s *server, last entry) func(*sim.Breach) {
+	return func(b *sim.Breach) {
+		covered, known := m.covered(s)
+		if !known {
+			covered = m.origin
+		}
+		if _, lacks := m.tree.missing(m.inMemory(s), covered, last); !lacks {
+			b.Finding = "entries-not-saved"
+		}
+	}
+}
+
+// checkWrite checks what a server has just written to its disk. A crash can come after any write.
+func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
+	lost, ok := m.missingOnDisk(s)
+	if !ok {
+		return
+	}
+	b := m.broke(s, staysStored, "replace", "cut-without-conflict",
+		"%s has acknowledged %v, and now saves a state that lacks %s.", s, s.kept,
+		describe(lost, s.kept))
+	if m.options.NoSnapshots {
+		return
+	}
+	b.explain = func(b *sim.Breach) {
+		// If all is well at the end of the step, only the writes were in the wrong order.
+		_, stillLost := m.missingOnDisk(s)
+		installing := snapshotMethod.matches(methodName(b.Method))
+		switch {
+		case !stillLost || s.snapshotIndex < s.highestSnapshot || !newSnapshot && b.Method == "":
+			b.Finding = "snapshot-saved-apart"
+			b.Text += " The snapshot that it saves with that state does not cover them."
+		case installing && newSnapshot:
+			b.Finding = "matching-tail-dropped"
+		case installing:
+			b.Finding = "snapshot-saved-apart"
+		case newSnapshot:
+			b.Finding = ""
+		}
+	}
+}
+
+// checkMemory is the check of the disk for a Raft that saves nothing yet, or nothing readable. It
+// applies only where no snapshot can stand for the entries, and no goroutine stalls in the middle
+// of a change.
+func (m *Monitor) checkMemory(s *server) {
+	if m.readsDisks || !m.options.NoSnapshots || m.w.Stalling() || s.kept.term == 0 ||
+		m.unread[entries] {
+		return
+	}
+	stored := m.inMemory(s)
+	if stored == nil {
+		return
+	}
+	lost, lacks := m.tree.missing(stored, m.origin, s.kept)
+	switch {
+	case !lacks:
+		// A list of committed entries might be no more than a queue for the service.
+		m.readsMemory = m.readsMemory || s.kept.index > m.announced
+		s.checked = true
+	case !m.readsMemory:
+	case s.checked:
+		m.broke(s, staysStored, "", "cut-without-conflict",
+			"%s has acknowledged %v, and now its log lacks %s.", s, s.kept,
+			describe(lost, s.kept))
+	default:
+		m.broke(s, storedFirst, "", "", "%s acknowledges %v, but its log lacks %s.", s, s.kept,
+			describe(lost, s.kept))
+	}
+}

@@ -1,0 +1,274 @@
+// Package rules checks the rules of Raft's Figures 2 and 3 on code that reports nothing about
+// itself, at every step of every scenario. A broken rule rarely does harm: a vote that was not
+// saved matters only after a crash and a second candidate in the same term. But the rule breaks in
+// almost every run, and there the report can quote the lines that broke it.
+//
+// The evidence is what any Raft shows: its messages, what it writes to its disk, and the entries in
+// its memory. votes.go has the rules for elections, leader.go those for a leader's log and commit
+// index, and promises.go those for what a server has acknowledged.
+//
+// No rule may fail a correct Raft. So each one asks only for what safety needs, not for the paper's
+// way of getting there, and every doubt counts in favor of the code. Pre-votes, no-ops, indices
+// from 0, and a leader that saves its entries after sending them are all legal. If a rule can't
+// read the code, it is not checked, and a counter says so: see [contract.Unread].
+package rules
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
+
+// Options has what a suite knows about the snapshots of its service.
+type Options struct {
+	NoSnapshots bool // the service takes none
+	// SnapshotIndex returns the last index that a snapshot covers, or false if the service has not
+	// made these bytes. If it is nil, any entry may be in a snapshot.
+	SnapshotIndex func(snapshot []byte) (int, bool)
+}
+
+// A Monitor watches one cluster with fixed members.
+type Monitor struct {
+	w       *sim.World
+	options Options
+	servers map[string]*server
+	off     atomic.Bool // no rule applies to this run, or one has been broken
+
+	mu sync.Mutex // guards the rest, and the servers
+	reader
+	unread  map[part]bool
+	open    map[callID]*call // the requests that servers are handling
+	pending *breach          // found in the present step
+
+	elections
+	logs
+	disks
+}
+
+// A server has what is known about one server, over all its incarnations.
+type server struct {
+	name string
+	voter
+	keeper
+
+	handling   string // the RPC that it got last
+	handlingAt time.Duration
+}
+
+// A call is one delivery of a request.
+type call struct {
+	*request
+	from, to *server
+	// What the receiver had promised when the request arrived.
+	promisedTerm int
+	kept         entry
+}
+
+type callID struct {
+	from, to string
+	n        uint64
+	copy     int
+}
+
+// Watch returns a monitor of the machines with these names, which must not have started yet.
+func Watch(w *sim.World, names []string, options Options) *Monitor {
+	m := &Monitor{w: w, options: options, servers: map[string]*server{},
+		reader: newReader(), unread: map[part]bool{}, open: map[callID]*call{},
+		elections: newElections(), logs: newLogs()}
+	for _, name := range names {
+		m.servers[name] = &server{name: name, voter: newVoter()}
+	}
+	w.OnMessage(m.onMessage)
+	w.OnEvent(m.onEvent)
+	return m
+}
+
+// onMessage takes the network's events.
+func (m *Monitor) onMessage(e *labrpc.Event) {
+	if m.off.Load() || e.Kind != labrpc.Sent && e.Kind != labrpc.Delivered &&
+		e.Kind != labrpc.Replied && e.Kind != labrpc.Tampered {
+		return
+	}
+	to := m.servers[e.To]
+	if to == nil || !isRaft(e.Method) {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	id := callID{e.From, e.To, e.N, e.Copy}
+	if e.Kind == labrpc.Replied {
+		if c := m.open[id]; c != nil {
+			delete(m.open, id)
+			m.replied(c, m.reply(e, c.kind))
+		}
+		return
+	}
+	r := m.request(e)
+	from, replayed := m.sender(e.From)
+	switch {
+	case r.ours, e.Kind == labrpc.Tampered, from == nil:
+		// Our Raft reports its state to package invariant. And the rules assume honest members.
+		m.off.Store(true)
+	case e.Kind == labrpc.Delivered:
+		c := &call{request: r, from: from, to: to, promisedTerm: to.promisedTerm, kept: to.kept}
+		to.handling, to.handlingAt = e.Method, m.w.Now()
+		if m.delivered(c); e.OneWay {
+			m.replied(c, reply{})
+		} else {
+			m.open[id] = c
+		}
+	case !replayed:
+		m.sent(from, r)
+	}
+}
+
+// sender returns the server in whose name a request is sent. replayed says that it comes from the
+// scenario, whose clients have names such as "client as raft/1".
+func (m *Monitor) sender(name string) (s *server, replayed bool) {
+	if s := m.servers[name]; s != nil {
+		return s, false
+	}
+	for word := range strings.FieldsSeq(name) {
+		if s := m.servers[word]; s != nil {
+			return s, true
+		}
+	}
+	return nil, false
+}
+
+func (m *Monitor) sent(from *server, r *request) {
+	for _, p := range r.unread {
+		m.cannotRead(p)
+	}
+	switch r.kind {
+	case requestVote:
+		m.stands(from, r)
+	case appendEntries, installSnapshot:
+		m.leads(from, r)
+	}
+}
+
+func (m *Monitor) delivered(c *call) {
+	switch c.kind {
+	case requestVote:
+		c.to.isAsked(c)
+	case appendEntries, installSnapshot:
+		m.offered(c)
+	}
+}
+
+func (m *Monitor) replied(c *call, r reply) {
+	if r.unread != "" {
+		m.cannotRead(r.unread)
+	}
+	yes := r.yes && r.term <= c.term // a sender may ignore whatever comes with a later term
+	switch {
+	case r.no:
+	case c.kind == requestVote:
+		m.election(c.from, c.term).voters[c.to] = true
+		if yes {
+			m.granted(c)
+		}
+	case c.kind == appendEntries:
+		m.mayHave(c)
+		if yes && len(c.runs) > 0 {
+			m.acknowledged(c, r)
+		}
+	}
+}
+
+// onEvent runs at the end of a step, when the servers are at rest and the step's events are known.
+func (m *Monitor) onEvent(e sim.Event) {
+	if m.off.Load() {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	switch s := m.servers[e.To]; {
+	case e.Kind == "disk": // an operator has exchanged one, which excuses anything
+		m.off.Store(true)
+		return
+	case s != nil && (e.Kind == "delivered" || e.Kind == "replied"):
+		m.checkMemory(s)
+	}
+	if b := m.pending; b != nil && (b.event == e.Kind || b.event == "") {
+		m.off.Store(true) // what follows would be its consequences
+		if b.explain != nil {
+			b.explain(&b.Breach)
+		}
+		m.w.Breach(b.Breach)
+	}
+}
+
+// A rule is a check, with what a report on it needs.
+type rule struct {
+	check, paper string
+	fields       []*regexp.Regexp // see [sim.Breach]
+}
+
+// The names that people give to the variables of Figure 2, and to the functions that save them.
+var (
+	termField   = regexp.MustCompile(`(?i)^(cur(r|rent)?_?)?term$`)
+	voteField   = regexp.MustCompile(`(?i)^vote(d?_?(for|to))?$`)
+	roleField   = regexp.MustCompile(`(?i)(role|state|status|isleader)$`)
+	logField    = regexp.MustCompile(`(?i)(^logs?|entries)$`)
+	commitField = regexp.MustCompile(`(?i)commit(ted)?_?(index|idx)?$`)
+	matchField  = regexp.MustCompile(`(?i)^match`)
+	answerField = regexp.MustCompile(`(?i)^(success|.*grant(ed)?|voted)$`)
+	saveCall    = regexp.MustCompile(`(?i)^(persist|save)`)
+)
+
+func fields(names ...*regexp.Regexp) []*regexp.Regexp { return names }
+
+// A breach waits for the end of its step.
+type breach struct {
+	sim.Breach
+	event   string            // the kind of the event that has shown it; "" means any
+	explain func(*sim.Breach) // completes it when the servers are at rest; may be nil
+}
+
+// broke notes that a server has broken a rule, unless one is broken already. event is the kind of
+// the event that shows it.
+func (m *Monitor) broke(s *server, r rule, event, finding, format string, args ...any) *breach {
+	b := &breach{event: event, Breach: sim.Breach{Check: r.check, Paper: r.paper,
+		Text: fmt.Sprintf(format, args...), Finding: finding, Server: s.name, Fields: r.fields}}
+	if event != "sent" && s.handlingAt == m.w.Now() {
+		b.Method = s.handling
+	}
+	if m.pending == nil {
+		m.pending = b
+	}
+	return b
+}
+
+// A part is something that rules read. Its value tells the author of the code what is missing.
+type part string
+
+const (
+	voteRequests  part = "requests for votes (RequestVote with Term, and no flag but PreVote)"
+	voteLogs      part = "candidates' logs (LastLogIndex, LastLogTerm)"
+	voteReplies   part = "replies to RequestVote (VoteGranted)"
+	entries       part = "entries in AppendEntries (PrevLogIndex, PrevLogTerm, Entries with Term)"
+	commits       part = "commit indices in messages (LeaderCommit)"
+	appendReplies part = "replies to AppendEntries (Success)"
+	savedLogs     part = "the saved log (a slice of entries, encoded by labgob)"
+)
+
+// cannotRead turns off the rules that need p, and says so.
+func (m *Monitor) cannotRead(p part) {
+	if !m.unread[p] {
+		m.unread[p] = true
+		m.w.Count(contract.Unread + string(p))
+	}
+}
+
+func (m *Monitor) majority() int { return len(m.servers)/2 + 1 }
+
+func (s *server) String() string { return s.name }

@@ -1,0 +1,202 @@
+package rules
+
+import (
+	"math"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
+
+// Each script is legal up to a step that it takes in one of two ways. Only the wrong way may fail,
+// and however the messages count indices.
+func TestRules(t *testing.T) {
+	either := func(wrong bool, bad, good func(*Raft) bool) func(*Raft) bool {
+		if wrong {
+			return bad
+		}
+		return good
+	}
+	for name, tc := range map[string]struct {
+		rule              rule
+		snapshots, memory bool
+		script            func(c *cluster, wrong bool)
+	}{
+		"second vote": {rule: oneVote, script: func(c *cluster, wrong bool) {
+			c.elect(0, 1, 1)
+			c.ask(0, 1, 1, yes) // the same vote again
+			c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
+		}},
+		"unsaved vote": {rule: voteIsSaved, script: func(c *cluster, wrong bool) {
+			c.elect(0, 1, 1)
+			c.call(0, 2, "RequestVote", &voteArgs{Term: 2, PreVote: true}, &voteReply{}, yes)
+			c.ask(0, 2, 1, either(wrong, yes, savesAndSaysYes))
+		}},
+		"vote in an old term": {rule: oldTermsAreRefused, script: func(c *cluster, wrong bool) {
+			c.elect(0, 1, 2)
+			c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
+		}},
+		"old leader": {rule: oldTermsAreRefused, script: func(c *cluster, wrong bool) {
+			old := c.elect(0, 1, 1)
+			c.elect(2, 1, 2)
+			old.send(1, 0, 0, either(wrong, stores(1), no), 1)
+		}},
+		"vote for a short log": {rule: voteNeedsALog, script: func(c *cluster, wrong bool) {
+			c.elect(0, 1, 1).replicate(1, 1, 1, 1)
+			c.ask(2, 1, 2, either(wrong, savesAndSaysYes, no), 1)
+		}},
+		"leader without votes": {rule: electedByMajority, script: func(c *cluster, wrong bool) {
+			c.ask(0, 1, 1, either(wrong, no, savesAndSaysYes))
+			sender{c, 0, 1}.send(1, 0, 0, yes)
+		}},
+		"leader changes its log": {rule: ownLog, script: func(c *cluster, wrong bool) {
+			c.elect(0, 1, 1).replicate(1, 1, 1)
+			l := c.elect(0, 1, 2, 1, 1)
+			l.send(2, 0, 0, no, 1, 1, 2)
+			if wrong {
+				l.send(2, 0, 0, no, 1, 2)
+			}
+		}},
+		"leader without a committed entry": {rule: completeness,
+			script: func(c *cluster, wrong bool) {
+				l := c.elect(0, 1, 1)
+				l.replicate(1, 1, 1)
+				l.send(1, 2, 2, yes, 1, 1)
+				if wrong {
+					c.elect(2, 1, 2, 1, 1).send(1, 0, 0, no, 1, 2)
+				}
+			}},
+		"commit without a majority": {rule: commitByMajority, script: func(c *cluster, wrong bool) {
+			l := c.elect(0, 1, 1)
+			stores(1)(c.servers[0])
+			l.send(1, 0, 0, either(wrong, no, stores(1)), 1)
+			l.send(2, 1, 1, no, 1)
+		}},
+		"Figure 8": {rule: commitByOwnTerm, script: func(c *cluster, wrong bool) {
+			c.elect(0, 1, 1).send(1, 0, 0, no, 1)
+			l := c.elect(0, 1, 2, 1)
+			if l.replicate(1, 1); !wrong {
+				l.replicate(1, 1, 2)
+			}
+			l.send(2, 1, 1, no, 1)
+		}},
+		"leader counts an unsaved entry": {rule: storedFirst, script: func(c *cluster, wrong bool) {
+			l := c.elect(0, 1, 1)
+			l.replicate(1, 1)
+			l.send(1, 1, 0, stores(1, 1), 1, 1) // it may send before it saves
+			if !wrong {
+				stores(1, 1)(c.servers[0])
+			}
+			l.send(2, 2, 2, no, 1, 1)
+		}},
+		"no write": {rule: storedFirst, script: func(c *cluster, wrong bool) {
+			c.elect(0, 1, 1).send(1, 0, 0, either(wrong, yes, stores(1)), 1)
+		}},
+		"conflict kept": {rule: storedFirst, script: func(c *cluster, wrong bool) {
+			c.elect(0, 1, 1).replicate(1, 1, 1)
+			c.elect(2, 0, 2, 1).send(1, 1, 0, either(wrong, stores(1, 1), stores(1, 2)), 1, 2)
+		}},
+		"late request cuts the log": {rule: staysStored, script: func(c *cluster, wrong bool) {
+			l := c.elect(0, 1, 1)
+			l.replicate(1, 1, 1)
+			l.send(1, 0, 0, either(wrong, stores(1), yes), 1)
+		}},
+		"the same without a disk": {rule: staysStored, memory: true,
+			script: func(c *cluster, wrong bool) {
+				c.volatile = true
+				l := c.elect(0, 1, 1)
+				l.replicate(1, 1, 1)
+				l.send(1, 0, 0, either(wrong, stores(1), yes), 1)
+			}},
+		"log saved before its snapshot": {rule: staysStored, snapshots: true,
+			script: func(c *cluster, wrong bool) {
+				log := []int{1, 1, 1, 1, 1, 1, 1, 1}
+				l := c.elect(0, 1, 1)
+				c.servers[0].save(1)
+				l.replicate(1, log...)
+				rf := c.servers[1]
+				if rf.log = rf.log[5:]; wrong {
+					rf.save(0)
+				}
+				rf.save(5)
+			}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if tc.memory && raceEnabled {
+				t.Skip("fields are not read under the race detector")
+			}
+			for _, origin := range []int{0, -1} {
+				run := func(wrong bool) *sim.Violation {
+					return play(t, tc.snapshots, func(c *cluster) {
+						c.origin = origin
+						tc.script(c, wrong)
+					}).Violation
+				}
+				require.Nil(t, run(false), "origin %d", origin)
+				v := run(true)
+				require.NotNil(t, v, "origin %d", origin)
+				require.Equal(t, tc.rule.check, v.Check, v.Text)
+			}
+		})
+	}
+}
+
+// An unknown RPC may have carried the votes or the entries.
+func TestUnreadableCodePassesAndSaysSo(t *testing.T) {
+	o := play(t, false, func(c *cluster) {
+		c.ask(0, 1, 1, no)
+		c.call(0, 1, "Gossip", &voteArgs{Term: 1}, &voteReply{}, yes)
+		l := sender{c, 0, 1}
+		l.send(1, 0, 0, no, 1)
+		l.send(1, 1, 1, no, 1)
+	})
+	require.Nil(t, o.Violation)
+	require.EqualValues(t, 1, o.Counters[contract.Unread+string(voteRequests)])
+	require.EqualValues(t, 1, o.Counters[contract.Unread+string(entries)])
+}
+
+func TestReadsOtherShapes(t *testing.T) {
+	type Header struct{ Leader_Term uint64 }
+	type item struct{ Index, LogTerm int32 }
+	type args struct {
+		Header
+		PreLogIdx, PreLogTerm, CommittedIndex int
+		Logs                                  []*item
+	}
+	r := readRequest("Raft.HandleAppendEntry",
+		&args{Header{4}, 2, 1, 2, []*item{{3, 1}, {4, 4}, {5, 4}}})
+	require.Empty(t, r.unread)
+	require.Equal(t, []any{4, entry{2, 1}, 2, []entry{{3, 1}, {5, 4}}},
+		[]any{r.term, r.prev, r.commit, r.runs})
+
+	for _, odd := range [][]*item{{{4, 1}, {3, 1}}, {{0, 0}, {1, 1}}, {nil}} {
+		require.Equal(t, []part{entries}, readRequest("Raft.AppendEntries", &args{Logs: odd}).unread)
+	}
+	require.Equal(t, []part{voteRequests},
+		readRequest("Raft.RequestVote", &struct{ Term, Phase int }{}).unread)
+	require.Equal(t, appendReplies, readReply(appendEntries, &struct{ Err string }{}).unread)
+	require.Equal(t, []int{7}, readReply(appendEntries, &struct {
+		Success            bool
+		XLen, Term, Stored int
+	}{true, 1, 2, 7}).numbers)
+}
+
+// Code under test may send any numbers. They may break a rule, but not the monitor.
+func TestAnyNumbers(t *testing.T) {
+	for seed := range uint64(200) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		n := func() int { return []int{-1, 0, 1, 1, 2, 3, math.MaxInt, math.MinInt}[r.IntN(8)] }
+		o := play(t, seed%2 == 0, func(c *cluster) {
+			for range 8 {
+				c.call(0, 1+r.IntN(2), "AppendEntries", &appendArgs{1, n(), n(), n(),
+					logOf([]int{n(), n()}[:r.IntN(3)]...)}, &appendReply{}, stores(n(), 1))
+			}
+		})
+		if v := o.Violation; v != nil {
+			require.NotEqual(t, sim.NoPanic, v.Check, v.Text)
+		}
+	}
+}
