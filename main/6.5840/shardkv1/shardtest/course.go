@@ -304,7 +304,11 @@ func progressJoin(st *Store) {
 }
 
 func (st *Store) concurrentClerks(clients int) {
-	st.AtLeast("operations", 50)
+	least := int64(50)
+	if st.onlyCourse() { // without those of quiesce
+		least /= 2
+	}
+	st.AtLeast("operations", least)
 	l := st.load(clients)
 	others := st.all()[1:]
 	st.changed((*Controller).Join, others...)

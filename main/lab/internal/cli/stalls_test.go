@@ -65,7 +65,7 @@ func TestDefaultSeedsFindInterleavings(t *testing.T) {
 		{"interleavings", "snapshot-from-goroutine", snapshots, "in order|service back"},
 		{"interleavings", "waiter-after-start", "kvraft/Stalls", "stalled between"},
 		{"2022", "concurrent-starts", "raft/ConcurrentStarts2B", // only with stalls
-			`(?s)for two commands.*fails beyond the course: TestConcurrentStarts2B`},
+			`(?s)(for two|accepted) commands.*fails beyond the course: TestConcurrentStarts2B`},
 		{"2022", "lock-order", "raft/ReliableChurn2C",
 			`it took in Start\n +raft.go:\d+  rf.logMu.Lock\(\).*\n +and waits for goroutine`},
 	} {
