@@ -133,10 +133,10 @@ func (l *Load) replaceClerk(number int) {
 // await waits until the clients of a workload have ended. All servers must be up and connected, so
 // it is a violation if that takes long.
 func (c *Cluster) await(workload *sim.Workload) {
-	for began := c.Now(); !c.Eventually(c.patience(), workload.Ended); {
-		labtest.Overdue(c.World, "liveness after the faults", "Ongaro's dissertation, §10",
+	for wait := labtest.BeginWait(c.World); !c.Eventually(c.patience(), workload.Ended); {
+		wait.Overdue("liveness after the faults", "Ongaro's dissertation, §10",
 			"All servers have been up and connected for %v, and clients still wait for answers: "+
-				"%v.", c.Now()-began, c.waiting())
+				"%v.", wait.Lasted(), c.waiting())
 	}
 }
 

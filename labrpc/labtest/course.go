@@ -33,15 +33,33 @@ func (s *Suite) OnlyCourse(w *sim.World) bool {
 // courseLimit is how long a test of the course may take. Most have no other bound on time.
 const courseLimit = 2 * time.Minute
 
-// Overdue reports that a wait has outlasted a bound that the course's tests do not have. The
-// caller must go on waiting, and call Overdue again from time to time. The failure is beyond the
-// course until the run has taken longer than any test of the course may; then Overdue does not
-// return.
-func Overdue(w *sim.World, check, paper, format string, args ...any) {
-	if w.Now() >= courseLimit {
-		w.Abort(check, paper, format, args...)
+// mostFutileCalls is how many calls may be made during a [Wait] that is overdue. Servers that wait
+// for a long timeout make few. Clients that retry in vain make many, and two minutes of their
+// retries can take hours to simulate, since each makes the log longer.
+const mostFutileCalls = 5000
+
+// A Wait is a scenario's wait for something on which the course's tests set no bound.
+type Wait struct {
+	w     *sim.World
+	began time.Duration
+	calls int // before it began
+}
+
+// BeginWait returns a wait that begins now.
+func BeginWait(w *sim.World) Wait { return Wait{w, w.Now(), w.Net().GetTotalCount()} }
+
+// Lasted returns the time since the wait began.
+func (t Wait) Lasted() time.Duration { return t.w.Now() - t.began }
+
+// Overdue reports that the wait has outlasted our bound, which is a failure beyond the course. The
+// caller must go on waiting, and call Overdue again from time to time. Once the run has taken
+// longer than a test of the course may, or thousands of calls have not ended the wait, the failure
+// is the course's too, and Overdue does not return.
+func (t Wait) Overdue(check, paper, format string, args ...any) {
+	if t.w.Now() >= courseLimit || t.w.Net().GetTotalCount()-t.calls > mostFutileCalls {
+		t.w.Abort(check, paper, format, args...)
 	}
-	w.ViolateBeyond(check, paper, format, args...)
+	t.w.ViolateBeyond(check, paper, format, args...)
 }
 
 // LocalLinks makes healthy links as fast as the course's, whose messages never leave the process.

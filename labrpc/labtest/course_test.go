@@ -14,16 +14,24 @@ func TestOverdueFollowsTheCoursesLimit(t *testing.T) {
 	for _, c := range []struct {
 		course      bool
 		takes, ends time.Duration
+		calls       int // every 10 s
 		beyond      int64
 	}{
 		{course: false, takes: time.Minute, ends: 10 * time.Second},
 		{course: true, takes: time.Minute, ends: time.Minute, beyond: 1},
 		{course: true, takes: time.Hour, ends: 2 * time.Minute},
+		{course: true, takes: time.Hour, ends: 30 * time.Second, calls: 2000},
 	} {
 		config := sim.Config{Limit: 2 * time.Hour, Patience: time.Minute, Course: c.course}
 		o := sim.Run(t, config, func(w *sim.World) {
-			for !w.Eventually(10*time.Second, func() bool { return w.Now() >= c.takes }) {
-				Overdue(w, "in time", "", "still waiting")
+			end := w.Dial("client/0", "nobody")
+			for wait := BeginWait(w); w.Now() < c.takes; {
+				for range c.calls {
+					go end.Call("Nobody.Answers", 0, new(int))
+				}
+				if w.Sleep(10 * time.Second); w.Now() < c.takes {
+					wait.Overdue("in time", "", "still waiting")
+				}
 			}
 		})
 		require.Equal(t, "in time", o.Violation.Check, c)

@@ -61,9 +61,9 @@ func (l *Load) newClient(int) sim.Client {
 func (l *Load) Stop() {
 	l.workload.Stop()
 	st := l.st
-	for began := st.Now(); !st.Eventually(st.healthy(), l.workload.Ended); {
-		labtest.Overdue(st.World, "every operation is answered", "",
-			"%v after the last fault, clients still wait for an answer: %s", st.Now()-began,
+	for wait := labtest.BeginWait(st.World); !st.Eventually(st.healthy(), l.workload.Ended); {
+		wait.Overdue("every operation is answered", "",
+			"%v after the last fault, clients still wait for an answer: %s", wait.Lasted(),
 			st.moves)
 	}
 }

@@ -209,7 +209,7 @@ func (c *Clients) Expect(patience time.Duration, when string, f func()) {
 // from now on.
 func (c *Clients) await(patience time.Duration, when string, over func() bool) {
 	const shortest, longest = 2 * time.Millisecond, 100 * time.Millisecond
-	for began := c.Now(); ; {
+	for began, wait := c.Now(), labtest.BeginWait(c.World); ; {
 		// Poll less often as time goes by: each poll costs as much as a message.
 		c.Sleep(min(shortest+(c.Now()-began)/16, longest))
 		if over() {
@@ -228,8 +228,9 @@ func (c *Clients) await(patience time.Duration, when string, over func() bool) {
 		}
 		c.mu.Unlock()
 		if late >= 0 {
-			labtest.Overdue(c.World, "operations are answered", "", "For %v, %s, and %s.", waited,
-				when, what)
+			wait.Overdue("operations are answered", "", "For %v, %s, and %s.", waited, when, what)
+		} else {
+			wait = labtest.BeginWait(c.World)
 		}
 	}
 }

@@ -141,8 +141,8 @@ func (st *Store) within(d time.Duration, check string, f func()) {
 
 // await checks that something ends within d. when says why that can be expected.
 func (st *Store) await(d time.Duration, ended func() bool, check, when string) {
-	for began := st.Now(); !st.Eventually(d, ended); {
-		labtest.Overdue(st.World, check, "", "%v have passed, and %s.", st.Now()-began, when)
+	for wait := labtest.BeginWait(st.World); !st.Eventually(d, ended); {
+		wait.Overdue(check, "", "%v have passed, and %s.", wait.Lasted(), when)
 	}
 }
 

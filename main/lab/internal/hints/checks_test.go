@@ -23,7 +23,7 @@ func checksOf(dir string) ([]string, error) {
 	}
 	s := &search{consts: map[string]string{},
 		takes: map[string]int{"Violate": 0, "Abort": 0, "Require": 1, "violate": 0, "late": 0,
-			"ViolateBeyond": 0, "Overdue": 1}}
+			"ViolateBeyond": 0, "Overdue": 0}}
 	for _, file := range files {
 		s.constants(file)
 	}

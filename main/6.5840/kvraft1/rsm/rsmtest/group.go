@@ -235,9 +235,9 @@ func (g *Group) start(n int, f func(*sim.Actor, *client)) *sim.Workload {
 
 // await checks that clients end within patience. when says why that can be expected.
 func (g *Group) await(clients *sim.Workload, patience time.Duration, when string) {
-	for began := g.Now(); !g.Eventually(patience, clients.Ended); {
-		labtest.Overdue(g.World, "requests are answered", "Raft extended, §8", stillWaiting,
-			len(clients.Running()), g.Now()-began, when)
+	for wait := labtest.BeginWait(g.World); !g.Eventually(patience, clients.Ended); {
+		wait.Overdue("requests are answered", "Raft extended, §8", stillWaiting,
+			len(clients.Running()), wait.Lasted(), when)
 	}
 }
 
