@@ -14,8 +14,8 @@ import (
 	"6.824/main/internal/command"
 )
 
-// These tests run correct code that differs from the reference in legal ways. A scenario that fails
-// it is wrong. The variants are the patches in course/testdata/interleavings/correct.
+// These tests run correct code that differs from the reference in legal ways. A scenario that
+// fails it is wrong. The variants are the patches in course/testdata/interleavings/correct.
 
 // variant returns a repository of 2022 with a Raft and a store, changed by some patches.
 func variant(t *testing.T, patches ...string) string {
