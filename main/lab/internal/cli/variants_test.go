@@ -96,7 +96,7 @@ func in2025(t *testing.T, dir string) string {
 // failing runs a lab with one seed, and returns the scenarios that fail and the output.
 func failing(t *testing.T, dir, lab string) (scenarios []string, out string) {
 	status, out, errOut := labIn(t, t.Context(), moduleDir, "run", lab, "-code", dir, "-seeds=1",
-		"-failures=0", "-shrink=false")
+		"-failures=0", "-shrink=false", "-v")
 	rows := regexp.MustCompile(`(?m)^\s*(Test\w+) +FAIL`)
 	for _, row := range rows.FindAllStringSubmatch(out, -1) {
 		scenarios = append(scenarios, row[1])
