@@ -154,8 +154,8 @@ func (r *run) lostWrite(w, read *call, between []*call) {
 	case gone != never:
 		r.note(servedUnowned, read.replied, "%s took a write of %.40q after its group had handed "+
 			"the key over", w.to, key)
-	// Without a move, the key may have travelled in a form that can't be read, such as bytes.
-	case read.to.group() != group && !came && len(moves) > 0:
+	// Without a known move, any message may have had the key in a form that can't be read.
+	case read.to.group() != group && !came && (len(moves) > 0 || !mayHaveMoved(w, read, between)):
 		r.note(servedUnowned, read.replied,
 			"%s answered a read of %.40q before the key had reached its group", read.to, key)
 	case back != never && !slices.ContainsFunc(moves, func(m handOver) bool {
@@ -165,6 +165,20 @@ func (r *run) lostWrite(w, read *call, between []*call) {
 			"a write of %.40q at %s was lost when a copy of the shard arrived after it",
 			key, w.to)
 	}
+}
+
+// mayHaveMoved reports whether a request or an answer of another group has reached the group of a
+// read, after a write.
+func mayHaveMoved(w, read *call, between []*call) bool {
+	return slices.ContainsFunc(between, func(c *call) bool {
+		arrived := never
+		if c.to.group() == read.to.group() {
+			arrived = c.delivered
+		} else if c.from.group() == read.to.group() && !c.refused() {
+			arrived = c.returned
+		}
+		return arrived > w.replied && arrived < read.replied
+	})
 }
 
 // doubled reports whether a read has a write twice, and notes which groups had got that write.

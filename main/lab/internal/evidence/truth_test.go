@@ -75,6 +75,17 @@ func TestSlowRefusalIsNoExecution(t *testing.T) {
 	}
 }
 
+func TestRememberedReplyTakesNoSecondVersion(t *testing.T) {
+	const put = `{"Key":"k","Value":"v","Version":0}`
+	for client, want := range map[string][]string{"client/0": nil, "client/1": {putTwice.name}} {
+		s := newScript("kvraft1", "kv/0", "kv/1")
+		s.call("client/0", "kv/0", "KVServer.Put", put, `{"Err":"OK"}`)
+		s.call(client, "kv/1", "KVServer.Put", put, `{"Err":"ErrWrongLeader"}`)
+		s.call(client, "kv/0", "KVServer.Put", put, `{"Err":"OK"}`)
+		require.Equal(t, want, s.facts(), client)
+	}
+}
+
 func TestUnknownErrorIsNoRefusal(t *testing.T) {
 	for err, want := range map[string][]string{
 		"Success": nil, "ErrWrongLeader": {refusalTaken.name},

@@ -68,6 +68,12 @@ type pair struct {
 	put     *call
 }
 
+// A keyVersion is one version of a key.
+type keyVersion struct {
+	key     string
+	version int
+}
+
 // versions follows the version of each key through the servers' replies.
 func (r *run) versions() {
 	var calls []*call
@@ -85,18 +91,20 @@ func (r *run) versions() {
 		}
 	}
 	slices.SortFunc(calls, func(a, b *call) int { return a.replied - b.replied })
-	pairs := map[string]pair{}
+	pairs, makers := map[string]pair{}, map[keyVersion]*call{}
 	for _, c := range calls {
 		key := c.args.text(keyName)
-		p := pairs[key]
+		p, made := pairs[key], keyVersion{key, c.args.number(versionName) + 1}
 		if r.hasReplicas(c.to) {
-			r.replicated(c, p)
+			r.replicated(c, p, makers[made])
 		} else if len(c.to.delays) == 0 && len(c.to.crashes) == 0 && r.atOnce(c) {
 			r.single(c, p)
 		}
-		made := c.args.number(versionName) + 1
-		if !c.reads() && c.reply.text(errName) == "OK" && made > p.version { // or its reply is late
-			pairs[key] = pair{made, c.args.text(valueName), c}
+		if c.reads() || c.reply.text(errName) != "OK" {
+			continue
+		}
+		if makers[made] = c; made.version > p.version { // otherwise its reply is late
+			pairs[key] = pair{made.version, c.args.text(valueName), c}
 		}
 	}
 	if r.Header.Suite == "lock" {
@@ -142,8 +150,9 @@ func (r *run) resent(c *call) bool {
 	})
 }
 
-// replicated examines a reply that shows an older version than a put has made before.
-func (r *run) replicated(c *call, p pair) {
+// replicated examines a reply that shows an older version than a put has made before. maker is
+// the accepted put with the request's version, or nil.
+func (r *run) replicated(c *call, p pair, maker *call) {
 	saw := c.reply.number(versionName)
 	switch err := c.reply.text(errName); {
 	case err == "ErrNoKey":
@@ -154,10 +163,11 @@ func (r *run) replicated(c *call, p pair) {
 	if !known(saw) || p.put == nil || saw >= p.version {
 		return
 	}
-	// A request that arrived before the put's reply may have come first in the log, unless both
-	// have made one version. A repeated one may be answered from memory.
+	// Two puts never make one version. Otherwise, a request that arrived before the put's reply may
+	// have come first in the log, and a repeated put may be answered from memory.
 	put := !c.reads() && c.reply.text(errName) == "OK"
-	if p.put.replied > c.delivered && !(put && saw+1 == p.version) || put && r.resent(c) {
+	twice := put && maker != nil && !samePut(maker, c)
+	if !twice && (p.put.replied > c.delivered || put && r.resent(c)) {
 		return
 	}
 	note := func(f fact, when string) {
