@@ -53,8 +53,8 @@ func TestFailureThatDoesNotAlwaysComeBack(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(traced), "out of it")
 
-	story, _ := r.story(&shrink.Case{Suite: "kit", Scenario: "TestSometimes", Seed: 1, Check: "luck"},
-		"")
+	story, _ := r.story(&shrink.Case{Suite: "kit", Scenario: "TestSometimes", Seed: 1,
+		Check: "luck"}, "")
 	require.Contains(t, story[strings.LastIndexByte(story, '\n')+1:], "BROKEN")
 	story, _ = r.story(&shrink.Case{Suite: "kit", Scenario: "TestSometimes", Seed: 1,
 		Check: "another"}, "")

@@ -147,9 +147,10 @@ func (w *World) settle() {
 	}
 }
 
-// idling is called before the engine lets time pass.
+// idling is called before the engine lets time pass. Messages that were just sent otherwise wait
+// for the next step to be checked, unless the network has a hook, as traced runs of course code do.
 func (w *World) idling() {
-	if w.steered && w.rec.hasPending() {
+	if (w.steered || w.learners) && w.rec.hasPending() {
 		w.publish()
 	}
 }

@@ -25,9 +25,8 @@ func TestDebuggerStopsBeforeTheFailure(t *testing.T) {
 	again := regexp.MustCompile(`again +lab replay (\S+)`).FindStringSubmatch(out)
 	require.NotNil(t, again, out)
 
-	source := filepath.Join(dir, "src", "raft", "raft.go")
 	commands := filepath.Join(t.TempDir(), "commands")
-	require.NoError(t, os.WriteFile(commands, []byte(`break "`+source+`":344
+	require.NoError(t, os.WriteFile(commands, []byte(`break src/raft/raft.go:344
 continue
 print rf.role == leader
 args

@@ -100,7 +100,7 @@ func (f *Failure) condensed() (all []field) {
 		switch x.label {
 		case "":
 			continue
-		case "story", "events":
+		case "code", "story", "events":
 			for i, line := range x.lines {
 				x.lines[i] = screen.Cut(line, Width-len(margin))
 			}

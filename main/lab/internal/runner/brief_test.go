@@ -35,8 +35,8 @@ func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
 		require.Equal(t, rows > 12, strings.Contains(text, "step 39"), text)
 		require.NotContains(t, text, "step 0")
 	}
-	require.Regexp(t, `^  check   a rule: observation 0 long.{60,}…\n  again   lab replay x.case\n$`,
-		f.Gist())
+	require.Regexp(t,
+		`^  check   a rule: observation 0 long.{60,}…\n  again   lab replay x.case\n$`, f.Gist())
 
 	const small = "  check   a rule\n  what    it broke\n  again   lab replay x.case\n"
 	text, cut := (&Failure{Text: "raft/TestX seed=1 failed\n" + small}).Brief(10)
