@@ -35,6 +35,8 @@ type cluster struct {
 	operator  *rsmtest.Operator // nil unless setup.Operated
 	history   *sim.History
 	sequences rsmtest.Sequences
+	writes    rsmtest.Writes
+	calls     *rsmtest.Calls
 	clients   int // how many clients the scenario has created
 
 	mu     sync.Mutex // guards what actors and the scenario share
@@ -51,6 +53,9 @@ func (c *Cluster) Go(name string, f func(*Cluster)) (ended func() bool) {
 
 func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) *Cluster {
 	s.FollowerReads = s.FollowerReads || w.Seed()%2 == 0
+	if s.Varied {
+		_, s.MaxRaftState = rsmtest.Vary(w, s.MaxRaftState)
+	}
 	if s.Operated && suite.Has(Leases) && w.Rand("setup").IntN(2) == 0 {
 		s.LeaseDrift = 0.01
 	}
@@ -63,6 +68,7 @@ func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) 
 		pause: coursePause, history: sim.NewHistory(w, s.model()),
 		Replicas: rsmtest.NewReplicas(w, "kv", s.Servers, start),
 	}}
+	c.calls = rsmtest.NewCalls(w, c.Replicas)
 	if s.Founders > 0 {
 		c.Founders = s.Founders
 	}

@@ -130,12 +130,12 @@ func (l *Load) replaceClerk(number int) {
 	l.clerks[number] = k
 }
 
-// await waits until the clients of a workload have ended. All servers must be up and connected, so
+// await waits until the clients of a workload have ended. A majority must be up and connected, so
 // it is a violation if that takes long.
 func (c *Cluster) await(workload *sim.Workload) {
 	for wait := labtest.BeginWait(c.World); !c.Eventually(c.patience(), workload.Ended); {
 		wait.Overdue("liveness after the faults", "Ongaro's dissertation, §10",
-			"All servers have been up and connected for %v, and clients still wait for answers: "+
+			"A majority has been up and connected for %v, and clients still wait for answers: "+
 				"%v.", wait.Lasted(), c.waiting())
 	}
 }

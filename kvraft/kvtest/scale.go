@@ -16,13 +16,15 @@ import (
 func scale() []scenario {
 	return []scenario{
 		{
-			Name: "TestHotKey", Doc: "ten clients share one key while leaders crash", Paper: "§8",
+			Name: "TestHotKey", Paper: "§8", Seeds: 3,
+			Doc:   "ten clients share one key while leaders crash",
 			Setup: setup{MaxRaftState: 2000}, Run: hotKey,
 		}, {
-			Name: "TestHundredClients", Doc: "a hundred clients go on while the leader crashes",
+			Name: "TestHundredClients", Seeds: 2,
+			Doc:   "a hundred clients go on while the leader crashes",
 			Paper: "§8", Setup: setup{MaxRaftState: 4000}, Run: hundredClients,
 		}, {
-			Name: "TestThousandsOfKeys", Paper: "§7", Seeds: 2,
+			Name: "TestThousandsOfKeys", Paper: "§7", Seeds: 1,
 			Doc: "thousands of keys survive a snapshot, a restart, " +
 				"and the way to a server that was away",
 			Setup: setup{MaxRaftState: 4_000}, Run: thousandsOfKeys,

@@ -124,6 +124,7 @@ type setup struct {
 	FollowerReads bool
 	LeaseDrift    float64 // see Peer
 	Operated      bool    // there is an operator, and a second store
+	Varied        bool    // MaxRaftState depends on the seed: see rsmtest.Vary
 	AnyValues     bool    // clients may write values that are not unique
 }
 
@@ -147,7 +148,7 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Cl
 				s.Servers = max(nodes-otherServers, 1)
 			}
 			c := newCluster(w, suite, im, s)
-			return c.operator.Player(c.player())
+			return rsmtest.NewReplayer(w, c.Replicas).Player(c.operator.Player(c.player()))
 		},
 	}
 }

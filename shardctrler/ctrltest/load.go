@@ -39,17 +39,27 @@ func (c *Controller) load(clients, requests int) *load {
 	return l
 }
 
-// finish waits until the clients have ended, and then for the time late, in which delayed messages
-// arrive. It checks that each change has made one configuration, that each configuration is valid,
-// and that each follows from the previous one.
+// finish is count, and then checks that each configuration is valid, and follows from the previous
+// one.
 func (l *load) finish(late time.Duration) {
+	ck, last := l.count(late)
+	var history []Config
+	for num := range last.Num + 1 {
+		history = append(history, l.c.numbered(ck, num))
+	}
+	l.c.same(ck, history)
+}
+
+// count waits until the clients have ended, and then for the time late, in which delayed messages
+// arrive. It checks that each change has made one configuration, and returns a new client and the
+// latest configuration.
+func (l *load) count(late time.Duration) (Clerk[Config], Config) {
 	c := l.c
 	c.Wait()
 	c.history.Close()
 	c.Sleep(late)
 	ck := c.Clerk(len(l.changes))
-	var history []Config
-	sum := 0
+	sum := int(c.Counter("changes")) // of other clients
 	for i, n := range l.changes {
 		sum += n
 		c.Logf("client %d has made %d changes", i, n)
@@ -57,13 +67,14 @@ func (l *load) finish(late time.Duration) {
 	last := ck.Query(-1)
 	c.Require(last.Num == sum, oncePerRequest, "", "there were %d requests, and the latest is %v",
 		sum, last)
-	for num := range last.Num + 1 {
-		config := ck.Query(num)
-		c.Require(config.Num == num, "configurations are numbered", "", "number %d is %v", num,
-			config)
-		history = append(history, config)
-	}
-	c.same(ck, history)
+	return ck, last
+}
+
+// numbered returns a configuration that exists.
+func (c *Controller) numbered(ck Clerk[Config], num int) Config {
+	config := ck.Query(num)
+	c.Require(config.Num == num, "configurations are numbered", "", "number %d is %v", num, config)
+	return config
 }
 
 // oncePerRequest is the check of exactly-once semantics.
@@ -105,21 +116,5 @@ func leaderCrash(c *Controller) {
 		c.Sleep(time.Duration(c.rand.IntN(1500)) * time.Millisecond)
 		c.Start(i)
 	}
-	l.finish(0)
-}
-
-const swarmSpan = 5 * time.Second
-
-func linearizable(c *Controller) {
-	c.AtLeast("operations", 30)
-	c.AtLeastInTen("crash", 3)
-	c.AtLeastInTen("faults", 10)
-	l := c.load(3, 15)
-	schedule := fault.Swarm(c.Rand("swarm"), c.Servers, swarmSpan, c.suite.Generators()...)
-	c.Add("faults", int64(len(schedule)))
-	c.Inject(schedule)
-	c.Sleep(swarmSpan)
-	c.Heal()
-	c.Start()
 	l.finish(0)
 }

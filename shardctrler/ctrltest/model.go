@@ -3,6 +3,7 @@ package ctrltest
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/anishathalye/porcupine"
@@ -58,8 +59,7 @@ func setOf(gids []int) string {
 
 func parse(set string) (gids []int) {
 	for _, f := range strings.Fields(strings.Trim(set, "[]")) {
-		var gid int
-		fmt.Sscan(f, &gid)
+		gid, _ := strconv.Atoi(f)
 		gids = append(gids, gid)
 	}
 	return gids

@@ -43,14 +43,18 @@ func (r *recorded) Join(servers map[int][]string) {
 	}
 	slices.Sort(gids)
 	done := r.invoke("join", asked{Groups: gids})
+	finished := r.c.progress.join(servers)
 	r.clerk.Join(servers)
 	done(nil)
+	finished()
 }
 
 func (r *recorded) Leave(gids []int) {
 	done := r.invoke("leave", asked{Groups: slices.Clone(gids)})
+	finished := r.c.progress.leave(gids)
 	r.clerk.Leave(gids)
 	done(nil)
+	finished()
 }
 
 func (r *recorded) Move(shard, gid int) {
@@ -61,9 +65,11 @@ func (r *recorded) Move(shard, gid int) {
 
 func (r *recorded) Query(num int) Config {
 	done := r.invoke("query", asked{Num: num})
+	known, by := r.c.progress.known(), r.c.calls.Begin(r.name)
 	config := r.clerk.Query(num)
 	done(latest{config.Num, setOf(config.GIDs())})
 	r.tell(config)
+	r.fresh(num, config, known, by())
 	r.c.audit(config)
 	return config
 }

@@ -122,6 +122,7 @@ type scenario = labtest.Spec[setup, *Controller]
 type setup struct {
 	History  bool // the clients' requests are recorded in a history, which must be linearizable
 	Sessions int  // how many sessions the servers keep; 0 means the implementation's default
+	Varied   bool // there are five servers with some seeds: see rsmtest.Vary
 	Operated bool // there is an operator, and a second controller
 }
 
@@ -130,6 +131,9 @@ func fixture(suite *labtest.Suite, im implementation) labtest.Fixture[setup, *Co
 	return labtest.Fixture[setup, *Controller]{
 		Seeds: 10, Limit: 2 * time.Minute,
 		Start: func(w *sim.World, s setup) *Controller {
+			if n, _ := rsmtest.Vary(w, -1); s.Varied {
+				return newController(w, suite, im, s, n)
+			}
 			return newController(w, suite, im, s, servers)
 		},
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
@@ -137,7 +141,7 @@ func fixture(suite *labtest.Suite, im implementation) labtest.Fixture[setup, *Co
 				nodes = max(nodes-servers, 1)
 			}
 			c := newController(w, suite, im, s, nodes)
-			return c.operator.Player(c.player())
+			return rsmtest.NewReplayer(w, c.Replicas).Player(c.operator.Player(c.player()))
 		},
 	}
 }

@@ -51,6 +51,7 @@ func (r *recorded) Get(key string) string {
 		r.st.Require(got == want, "a client reads what was written", "",
 			"the value of %q is %q, and %q was written", key, shorten(got), shorten(want))
 	}
+	r.st.writes.Check(r.st.World, r.name(), key, got)
 	return got
 }
 
@@ -75,8 +76,13 @@ func (r *recorded) invoke(q request) (answered func(any)) {
 	r.st.Asks(q.Kind, r.name(), asked{Key: q.Key, Value: q.Value})()
 	done, began := r.st.history.Invoke(r.client, q), r.st.Now()
 	r.st.pace.asks(began)
+	by, written := r.st.calls.Begin(r.name()), r.st.writes.Begin(q.Key, q.Value)
+	served := r.st.owners.begin(r.name(), q)
 	return func(output any) {
 		done(output)
+		answer := by()
+		written(answer)
+		served(answer)
 		r.st.pace.answered(began, r.st.Now())
 	}
 }

@@ -60,8 +60,12 @@ func (l *Load) newClient(int) sim.Client {
 // become so soon.
 func (l *Load) Stop() {
 	l.workload.Stop()
-	st := l.st
-	for wait := labtest.BeginWait(st.World); !st.Eventually(st.healthy(), l.workload.Ended); {
+	l.st.await(l.workload)
+}
+
+// await waits until clients have ended. All groups must be healthy, or become so soon.
+func (st *Store) await(clients *sim.Workload) {
+	for wait := labtest.BeginWait(st.World); !st.Eventually(st.healthy(), clients.Ended); {
 		wait.Overdue("every operation is answered", "",
 			"%v after the last fault, clients still wait for an answer: %s", wait.Lasted(),
 			st.moves)
@@ -75,23 +79,6 @@ func (l *Load) Worst() time.Duration {
 	worst := l.worst
 	l.worst = 0
 	return worst
-}
-
-// swarm injects a random mix of faults into the groups and the controller.
-func (st *Store) swarm(span time.Duration) {
-	r := st.Rand("swarm")
-	for _, g := range st.Groups {
-		if r.IntN(2) == 0 {
-			st.inject(fault.Swarm(r, g.Servers, span, st.suite.Generators()...))
-		}
-	}
-	if r.IntN(3) == 0 {
-		st.inject(fault.Swarm(r, st.Ctrler.Servers, span, st.suite.Generators()...))
-	}
-	if r.IntN(2) == 0 { // between the groups
-		st.inject(fault.Swarm(r, st.names(), span, "random-partitions", "one-way-cuts",
-			"flaky-links", "duplicates", "reorder", "swizzle-clog"))
-	}
 }
 
 func (st *Store) inject(s fault.Schedule) {

@@ -201,16 +201,21 @@ func (rs *Replicas) Stored() (total int) {
 	return total
 }
 
+// largest is how many times maxraftstate the course allows the Raft state to be.
+const largest = 8
+
 // CheckSizes checks that snapshots keep the servers' Raft state small, or that there are none if
 // limit, the maxraftstate, is -1.
-func (rs *Replicas) CheckSizes(limit int) { rs.checkSizes(rs.World.Violate, limit, 8) }
+func (rs *Replicas) CheckSizes(limit int) { rs.checkSizes(rs.World.Violate, limit, largest) }
 
 // CheckSizesBeyond is CheckSizes at a point where the course's test does not look.
-func (rs *Replicas) CheckSizesBeyond(limit int) { rs.checkSizes(rs.World.ViolateBeyond, limit, 8) }
+func (rs *Replicas) CheckSizesBeyond(limit int) {
+	rs.checkSizes(rs.World.ViolateBeyond, limit, largest)
+}
 
 // CheckSizesOfYear is CheckSizes with the bound of the implementation's year.
 func (rs *Replicas) CheckSizesOfYear(suite *labtest.Suite, limit int) {
-	times := 8
+	times := largest
 	if suite.Before(2020) && suite.OnlyCourse(rs.World) { // the bound rose during 2020
 		times = 2
 	}

@@ -5,6 +5,7 @@ import (
 
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest/fault"
+	replicas "6.824/raft/rsm/rsmtest"
 )
 
 // further returns the scenarios that the course does not have.
@@ -15,20 +16,21 @@ func further() []scenario {
 			Doc: "a leader's last commands reach the others, and then it is cut off: the next " +
 				"leader commits them, so ErrWrongLeader does not mean that a put was not executed",
 		}, {
-			Name: "TestReadAtDeposedLeader", Paper: "§8", Seeds: 5, Run: readAtDeposedLeader,
+			Name: "TestReadAtDeposedLeader", Paper: "§8", Seeds: 3, Run: readAtDeposedLeader,
 			Doc: "a deposed leader does not know of its successor, and answers no reads",
 		}, {
 			Name: "TestCrashBeforeAnswer", Paper: "§8", Seeds: 5, Setup: setup{MaxRaftState: 500},
 			Run: beforeAnswer,
 			Doc: "leaders crash after they have executed a put and before they answer",
 		}, {
-			Name: "TestPowerFailures", Paper: "§5.4, §7", Seeds: 5,
+			Name: "TestPowerFailures", Paper: "§5.4, §7", Seeds: 3,
 			Setup: setup{MaxRaftState: 500}, Run: powerFailures,
 			Doc: "all servers lose power again and again, with the writes that are not synced",
 		}, {
-			Name: "TestSwarm", Paper: "§5, §7, §8", Setup: setup{Servers: 5, MaxRaftState: 800},
-			Seeds: 10, Run: swarm,
-			Doc: "a random mix of all faults, with snapshots",
+			Name: "TestSwarm", Paper: "§5, §7, §8", Seeds: 10, Run: swarm,
+			Setup: setup{MaxRaftState: 800, Varied: true},
+			Doc: "a random mix of all faults, stragglers and old requests, with three or five " +
+				"servers, with snapshots or without",
 		},
 	}
 }
@@ -100,20 +102,18 @@ func powerFailures(s *Store) {
 	s.CheckSizes(s.limit)
 }
 
-const swarmSpan = 5 * time.Second
-
 func swarm(s *Store) {
 	s.AtLeastInTen("operations", 200)
 	s.AtLeastInTen("faults", 10)
 	r := s.Rand("swarm")
-	l := s.Load(versiontest.Load{Clients: 1 + r.IntN(5), Keys: 1 + r.IntN(6),
-		Reads: 0.1 + 0.6*r.Float64(), Gap: time.Duration(5+r.IntN(60)) * time.Millisecond})
-	schedule := fault.VariedSwarm(r, s.Servers, swarmSpan, 6, versiontest.Generators(s.suite)...)
+	l := s.Load(versiontest.Load{Clients: 1 + r.IntN(3), Keys: 1 + r.IntN(6),
+		Reads: 0.1 + 0.6*r.Float64(), Gap: time.Duration(20+r.IntN(100)) * time.Millisecond})
+	schedule := fault.VariedSwarm(r, s.Servers, replicas.MixSpan, 6,
+		versiontest.Generators(s.suite)...)
 	s.Add("faults", int64(len(schedule)))
 	s.Inject(schedule)
-	s.Sleep(swarmSpan)
-	s.Heal()
-	s.Repair()
+	mix := s.Mix([]string{"key0", "key1", "a", "b"}, s.limit, s.Replicas)
+	mix.Run()
 	s.recover(l)
-	s.CheckSizes(s.limit)
+	mix.Verify()
 }

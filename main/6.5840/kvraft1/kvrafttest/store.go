@@ -20,12 +20,17 @@ type scenario = labtest.Spec[setup, *Store]
 type setup struct {
 	Servers      int // 0 means 3
 	MaxRaftState int // 0 means no snapshots
+	// Servers and MaxRaftState depend on the seed: see replicas.Vary.
+	Varied bool
 }
 
 // fixture starts a store for each scenario.
 func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Store] {
 	newStore := func(w *sim.World, s setup) *Store {
 		limit := cmp.Or(s.MaxRaftState, -1)
+		if n, varied := replicas.Vary(w, limit); s.Varied {
+			s.Servers, limit = cmp.Or(s.Servers, n), varied
+		}
 		servers, clerk := start(w, im, s.Servers, limit)
 		return &Store{versiontest.New(w, clerk), servers, suite, w.Rand("scenario"), limit}
 	}
@@ -33,7 +38,8 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *St
 		Seeds: 3, Start: newStore,
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
 			s.Servers = nodes
-			return newStore(w, s).Player()
+			store := newStore(w, s)
+			return replicas.NewReplayer(w, store.Replicas).Player(store.Player())
 		},
 	}
 }

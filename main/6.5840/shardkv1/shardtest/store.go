@@ -21,6 +21,8 @@ import (
 const (
 	// perGroup is the number of servers of each group.
 	perGroup = 3
+	// mostPerGroup is the number of servers that the last group may have if setup.Varied is true.
+	mostPerGroup = 5
 	// configServer is the machine that keeps the configurations. It never crashes, as it has no
 	// disk.
 	configServer = "kvsrv/0"
@@ -47,16 +49,24 @@ type Store struct {
 
 // newStore starts groups with this total of servers, and stores the first configuration.
 func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers int) *Store {
+	if setup.Varied {
+		_, setup.MaxRaftState = rsmtest.Vary(w, setup.MaxRaftState)
+	}
+	watchOwners(w)
 	st := &Store{suite: suite, im: im, setup: setup, rand: w.Rand("scenario"),
 		groups: make([]*rsmtest.Replicas, 1), moves: watch(w)}
 	versiontest.StartSingle(w, configServer, kvsrv.StartKVServer)
 	for gid := tester.Tgid(1); servers > 0; gid++ {
+		n := perGroup
+		if setup.Varied && int(gid) == setup.Groups && servers <= mostPerGroup {
+			n = mostPerGroup
+		}
 		st.groups = append(st.groups, rsmtest.NewReplicas(w, fmt.Sprint("g", gid),
-			min(servers, perGroup), func(p rsmtest.Peer) rsmtest.Server {
+			min(servers, n), func(p rsmtest.Peer) rsmtest.Server {
 				return versiontest.Serve(p,
 					im.start(Peer{Peer: p, GID: gid, MaxRaftState: setup.MaxRaftState}))
 			}))
-		servers -= perGroup
+		servers -= n
 	}
 	for _, g := range st.groups[1:] {
 		g.Start()
@@ -210,11 +220,14 @@ func (st *Store) finds(group int, key string) bool {
 func oneOfEach() []string { return keys(1) }
 
 // keys returns n keys of each shard: first one of each, in order, and then the others.
-func keys(n int) []string {
+func keys(n int) []string { return named("key", n) }
+
+// named is keys for keys that begin with a prefix.
+func named(prefix string, n int) []string {
 	all := make([]string, n*shardcfg.NShards)
 	var found [shardcfg.NShards]int
 	for i := 0; slices.Contains(all, ""); i++ {
-		key := fmt.Sprint("key", i)
+		key := fmt.Sprint(prefix, i)
 		if s := shardcfg.Key2Shard(key); found[s] < n {
 			all[found[s]*shardcfg.NShards+int(s)] = key
 			found[s]++

@@ -93,6 +93,8 @@ type setup struct {
 	Groups       int  // 0 means 3
 	MaxRaftState int  // 0 means no snapshots
 	Unreliable   bool // the network is the course's unreliable one
+	// MaxRaftState and the size of the last group depend on the seed: see rsmtest.Vary.
+	Varied bool
 }
 
 func (s setup) withDefaults() setup {
@@ -106,13 +108,18 @@ func fixture(suite *labtest.Suite, im code) labtest.Fixture[setup, *Store] {
 		Seeds: 3, Limit: 5 * time.Minute,
 		Start: func(w *sim.World, s setup) *Store {
 			s = s.withDefaults()
-			st := newStore(w, suite, im, s, perGroup*s.Groups)
+			servers := perGroup * s.Groups
+			if n, _ := rsmtest.Vary(w, s.MaxRaftState); s.Varied {
+				servers += n - perGroup
+			}
+			st := newStore(w, suite, im, s, servers)
 			w.Unreliable(s.Unreliable)
 			return st
 		},
 		Finish: (*Store).quiesce,
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
-			return newStore(w, suite, im, s.withDefaults(), nodes).player()
+			st := newStore(w, suite, im, s.withDefaults(), nodes)
+			return rsmtest.NewReplayer(w, st.groups[1:]...).Player(st.player())
 		},
 	}
 }

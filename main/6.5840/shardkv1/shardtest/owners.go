@@ -1,0 +1,140 @@
+package shardtest
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+
+	"6.5840/kvsrv1/rpc"
+	"6.5840/shardkv1/shardcfg"
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/sim"
+)
+
+// owners check that no group serves a shard that it has handed over, in any implementation with
+// the course's messages. Unlike the monitor they need no reports. Only the engine uses them.
+//
+// A group has handed a shard over if it has confirmed a freeze or a delete with a higher number
+// than any install that was sent to it. After a freeze it may execute no put. After a delete it
+// may return no value either; until then, the course allows that.
+type owners struct {
+	w      *sim.World
+	shards map[holding]*tenure
+	calls  map[call]request // without a reply so far
+	// The requests that a server may recognize and answer from its memory, by content. They are
+	// judged by the time at which they were first sent.
+	first map[uint64]tenure
+	// A group has got a request that owners can't read. Then they say nothing.
+	unknown bool
+}
+
+// A holding is a shard at a group.
+type holding struct{ gid, shard int }
+
+// A tenure has the highest numbers of the installs that were sent to a group for a shard, and of
+// the freezes and deletes that the group has confirmed.
+type tenure struct{ installed, frozen, deleted int }
+
+// A call is identified by its link and number.
+type call struct {
+	from, to string
+	n        uint64
+}
+
+// A request is what owners know of one.
+type request struct {
+	holding
+	kind   string // Get, Put, Freeze, Install or Delete
+	key    string // of a get or put
+	num    int    // of the others
+	before tenure // when it was sent
+}
+
+func watchOwners(w *sim.World) {
+	o := &owners{w: w, shards: map[holding]*tenure{}, calls: map[call]request{},
+		first: map[uint64]tenure{}}
+	w.OnMessage(func(e *labrpc.Event) {
+		method, ok := strings.CutPrefix(e.Method, "KVServer.")
+		if !ok || e.Kind != labrpc.Sent && e.Kind != labrpc.Replied || group(e.To) == 0 {
+			return
+		}
+		body := reflect.Indirect(reflect.ValueOf(e.Body()))
+		switch {
+		case body.Kind() != reflect.Struct:
+		case e.Reply:
+			o.replied(e, body)
+		default:
+			o.sent(e, strings.TrimSuffix(method, "Shard"), body)
+		}
+	})
+}
+
+func (o *owners) tenure(h holding) *tenure {
+	if o.shards[h] == nil {
+		o.shards[h] = &tenure{}
+		if h.gid == int(shardcfg.Gid1) {
+			o.shards[h].installed = int(shardcfg.NumFirst)
+		}
+	}
+	return o.shards[h]
+}
+
+// sent notes a request. It reads fields by name, since a learner's types may not be ours.
+func (o *owners) sent(e *labrpc.Event, kind string, args reflect.Value) {
+	q := request{holding: holding{gid: group(e.To)}, kind: kind}
+	key, shard, num := args.FieldByName("Key"), args.FieldByName("Shard"), args.FieldByName("Num")
+	switch {
+	case (kind == "Get" || kind == "Put") && key.Kind() == reflect.String:
+		q.key, q.shard = key.String(), int(shardcfg.Key2Shard(key.String()))
+		q.before = *o.tenure(q.holding)
+		if id := e.Sum + uint64(q.gid); args.NumField() > 1 {
+			if _, repeated := o.first[id]; !repeated {
+				o.first[id] = q.before
+			}
+			q.before = o.first[id]
+		}
+	case (kind == "Freeze" || kind == "Install" || kind == "Delete") && shard.CanInt() &&
+		num.CanInt():
+		q.shard, q.num = int(shard.Int()), int(num.Int())
+		if t := o.tenure(q.holding); kind == "Install" {
+			t.installed = max(t.installed, q.num)
+		}
+	default: // it may be a way to install a shard
+		o.unknown = true
+		o.w.Count("one owner: can't tell")
+		return
+	}
+	o.calls[call{e.From, e.To, e.N}] = q
+}
+
+// replied notes what a group has confirmed, and checks what it has served.
+func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
+	id := call{e.From, e.To, e.N}
+	q, ok := o.calls[id]
+	delete(o.calls, id)
+	if err := reply.FieldByName("Err"); !ok || err.Kind() != reflect.String ||
+		err.String() != rpc.OK {
+		return
+	}
+	t, gone, verb := o.tenure(q.holding), max(q.before.frozen, q.before.deleted), "frozen"
+	switch q.kind {
+	case "Freeze":
+		t.frozen = max(t.frozen, q.num)
+	case "Delete":
+		t.deleted = max(t.deleted, q.num)
+	case "Get":
+		if version := reply.FieldByName("Version"); !version.IsValid() || version.IsZero() {
+			return // there is no such key
+		}
+		gone, verb = q.before.deleted, "deleted"
+		fallthrough
+	case "Put":
+		o.w.Count("owners checked")
+		if gone > t.installed && !o.unknown {
+			o.w.Breach(sim.Breach{Check: "one group serves a shard", Server: e.To,
+				Method: e.Method, Text: fmt.Sprintf("%s answered %s of %.40q with OK. But its "+
+					"group had %s shard %d for configuration %d before, and has not been given "+
+					"that shard since.", e.To, e.Method, q.key, verb, q.shard, gone)})
+		}
+	}
+}

@@ -1,0 +1,85 @@
+package rsmtest
+
+import (
+	"sync"
+	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+)
+
+// Calls follow the calls that clients make for their operations. They tell which server has
+// answered an operation, without reading a message, and so for any implementation.
+type Calls struct {
+	w *sim.World
+
+	mu   sync.Mutex
+	open map[string]*operation // by client
+}
+
+// An Answer is the reply with which an operation has ended.
+type Answer struct {
+	Server, Method string    // "" if the clerk did not return when a reply came
+	Group          *Replicas // the server's; nil unless the clerk has asked that group alone
+}
+
+// operation is what the network has seen of an operation.
+type operation struct {
+	first   *Replicas // the first group that the clerk has asked
+	several bool      // it has asked another one, too
+	last    labrpc.Event
+	lastAt  time.Duration
+}
+
+// NewCalls follows the calls to these groups from now on.
+func NewCalls(w *sim.World, groups ...*Replicas) *Calls {
+	c := &Calls{w: w, open: map[string]*operation{}}
+	w.OnMessage(func(e *labrpc.Event) {
+		if e.Kind != labrpc.Sent && e.Kind != labrpc.Returned || !fault.IsClient(e.From) {
+			return
+		}
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		op, g := c.open[e.From], groupOf(groups, e.To)
+		if op == nil || g == nil {
+			return
+		}
+		if op.first == nil {
+			op.first = g
+		}
+		op.several = op.several || g != op.first
+		if e.Reply {
+			op.last, op.lastAt = *e, w.Now()
+		}
+	})
+	return c
+}
+
+// Begin notes that a client begins an operation. Call answered as soon as its clerk has returned.
+func (c *Calls) Begin(client string) (answered func() Answer) {
+	op := &operation{}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.open[client] = op
+	return func() (a Answer) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		delete(c.open, client)
+		if !op.last.Reply || op.lastAt != c.w.Now() {
+			return a
+		}
+		if a.Server, a.Method = op.last.To, op.last.Method; !op.several {
+			a.Group = op.first
+		}
+		return a
+	}
+}
+
+// String returns the server and the method, or says that they are unknown.
+func (a Answer) String() string {
+	if a.Server == "" {
+		return "some server"
+	}
+	return a.Server + " in " + a.Method
+}

@@ -1,0 +1,104 @@
+package rsmtest
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+
+	"6.824/labrpc/labtest/sim"
+)
+
+// Writes find a write that was executed twice, at the first read that shows it, however many
+// writes overlap. The zero value is for an empty store.
+//
+// A value can be split into its writes if they all end in the same byte, and have that byte
+// nowhere else. Writes say nothing about other keys.
+type Writes struct {
+	mu   sync.Mutex
+	keys map[string]*written
+}
+
+// written is what clients have written to one key.
+type written struct {
+	end      byte // of each write
+	unsplit  bool // the writes don't have such an end
+	times    map[string]int
+	answered map[string]Answer
+
+	// The longest prefix that reads have had in common so far, and how often it has each write. So
+	// the next read costs only as much as it adds.
+	prefix string
+	counts map[string]int
+}
+
+// Begin notes that a client begins to put or append a text. Call done with the answer.
+func (ws *Writes) Begin(key, text string) (done func(Answer)) {
+	if text == "" {
+		return func(Answer) {}
+	}
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	if ws.keys == nil {
+		ws.keys = map[string]*written{}
+	}
+	k := ws.keys[key]
+	if k == nil {
+		k = &written{end: text[len(text)-1], times: map[string]int{},
+			answered: map[string]Answer{}, counts: map[string]int{}}
+		ws.keys[key] = k
+	}
+	if k.unsplit = k.unsplit || strings.IndexByte(text, k.end) != len(text)-1; k.unsplit {
+		return func(Answer) {}
+	}
+	k.times[text]++
+	return func(a Answer) {
+		ws.mu.Lock()
+		defer ws.mu.Unlock()
+		k.answered[text] = a
+	}
+}
+
+// Check checks a value that a client has read: it has no text more often than clients have written
+// it. The counter "executed once: can't tell" has the number of reads that it could not check.
+func (ws *Writes) Check(w *sim.World, client, key, value string) {
+	text, by, known := ws.twice(key, value)
+	if !known {
+		w.Count("executed once: can't tell")
+	}
+	if text == "" {
+		return
+	}
+	what := fmt.Sprintf("The write of %.40q to %.40q was executed twice: %s has read %.200q.",
+		text, key, client, value)
+	if by.Server != "" {
+		what += fmt.Sprintf(" The write was answered by %v.", by)
+	}
+	w.Breach(sim.Breach{Check: "a write happens once", Paper: "Ongaro's dissertation, §6.3",
+		Server: by.Server, Method: by.Method, Text: what})
+}
+
+// twice returns a text that a value has too often, "" if there is none, and the answer to its
+// write.
+func (ws *Writes) twice(key, value string) (text string, by Answer, known bool) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	k := ws.keys[key]
+	if k == nil || k.unsplit {
+		return "", by, value == ""
+	}
+	if !strings.HasPrefix(value, k.prefix) {
+		k.prefix = ""
+		clear(k.counts)
+	}
+	for rest := value[len(k.prefix):]; ; {
+		n := strings.IndexByte(rest, k.end) + 1
+		if n == 0 {
+			return "", by, true
+		}
+		text, rest = rest[:n], rest[n:]
+		k.prefix = value[:len(value)-len(rest)]
+		if k.counts[text]++; k.times[text] > 0 && k.counts[text] > k.times[text] {
+			return text, k.answered[text], true
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package ctrltest
+
+import (
+	"time"
+
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
+)
+
+// linearizable is the swarm of this suite.
+func linearizable(c *Controller) {
+	c.AtLeast("operations", 30)
+	c.AtLeastInTen("crash", 3)
+	c.AtLeastInTen("faults", 10)
+	const clients = 2
+	l := c.load(clients, 10)
+	schedule := fault.VariedSwarm(c.Rand("swarm"), c.Servers, rsmtest.MixSpan, 3,
+		c.suite.Generators()...)
+	c.Add("faults", int64(len(schedule)))
+	c.Inject(schedule)
+	number := clients // of the client that finishes the load
+	mix := rsmtest.Mix{World: c.World, Groups: []*rsmtest.Replicas{c.Replicas}, Keys: 2,
+		Await: c.await, Election: time.Second,
+		NewUser: func() rsmtest.User {
+			number++
+			return c.newUser(number)
+		}}
+	mix.Run()
+	c.Heal()
+	c.Start()
+	mix.Verify()
+	// Only a sample: each query makes the log longer, and all later ones slower.
+	ck, last := l.count(0)
+	for first, i := c.rand.IntN(last.Num+1), 0; i < 15 && first+i <= last.Num; i++ {
+		c.numbered(ck, first+i)
+	}
+}
+
+// newUser returns a client of a mix. A controller has no keys: a write is any change, and a read
+// asks for the latest configuration, or by number for one that is about as new.
+func (c *Controller) newUser(number int) rsmtest.User {
+	name := clientName(number)
+	s := &script{c: c, ck: c.Clerk(number), stream: name, from: 1 + number<<20}
+	return rsmtest.User{Name: name,
+		Read: func(int) {
+			if r := c.Rand(name); r.IntN(2) == 0 {
+				s.ck.Query(-1)
+			} else {
+				s.ck.Query(max(0, c.progress.known()+1-r.IntN(4)))
+			}
+		},
+		Write: func(int) {
+			s.step()
+			c.Count("changes")
+		}}
+}
+
+// await waits until clients have ended. A majority is up and connected.
+func (c *Controller) await(clients *sim.Workload) {
+	const patience = 30 * time.Second
+	c.Require(c.Eventually(patience, clients.Ended), "every request is answered", "",
+		"%v after the last fault, these clients still wait: %v", patience, clients.Running())
+}
