@@ -31,7 +31,7 @@ type logs struct {
 	entryType    reflect.Type
 	extraEntries bool // some entries have no command
 
-	announced   int   // the highest commit index that was sent
+	announced   int   // the highest commit index that a leader has shown
 	committed   entry // the last entry that is known to be committed
 	committedBy int   // the term of the leader that announced it
 }
@@ -124,36 +124,51 @@ func (m *Monitor) mayHave(c *call) {
 	}
 }
 
-// announces checks a leader's commit index: Figure 2, Rules for Servers, Leaders. It goes by what
-// the followers may have, since a leader can learn of that in more than one way.
+// announces takes the commit index in a leader's request.
 func (m *Monitor) announces(l *leadership, commit int) {
 	if !m.hasNoCommit {
 		m.noCommit, m.hasNoCommit = commit, true
 	}
-	index := commit - max(0, m.noCommit-m.origin)
+	m.commits(l, commit-max(0, m.noCommit-m.origin), "sent")
+}
+
+// applied takes the index of a command that a server has given to the service of the Raft suite.
+// That shows what a leader has committed even if it crashes before its next request. No-ops may
+// make the index in the log higher than the service's, but never lower.
+func (m *Monitor) applied(s *server, index int) {
+	l := m.leaders[s.promisedTerm]
+	if l != nil && l.leader == s && s.leaderTerm <= l.term && !m.unread[entries] &&
+		!m.unread[commits] {
+		m.commits(l, m.origin+index, "report")
+	}
+}
+
+// commits checks a leader's commit index: Figure 2, Rules for Servers, Leaders. It goes by what the
+// followers may have, since a leader can learn of that in more than one way.
+func (m *Monitor) commits(l *leadership, index int, event string) {
 	if !m.hasOrigin || index <= m.announced {
 		return
 	}
 	m.announced = index
 	s, copies := l.leader, m.copies(l, index)
-	term, known := m.tree.termAt(l.last, index)
 	switch {
 	case copies == len(m.servers) || m.isCommitted(index):
 	case copies < m.majority():
-		m.broke(s, commitByMajority, "sent", "", "%s, leader of term %d, has committed up to "+
+		m.broke(s, commitByMajority, event, "", "%s, leader of term %d, has committed up to "+
 			"index %d, which at most %d of %d servers have accepted in that term.",
-			s, l.term, commit, copies, len(m.servers))
+			s, l.term, index, copies, len(m.servers))
 	default:
-		m.broke(s, commitByOwnTerm, "sent", "old-term-committed", "%s, leader of term %d, has "+
+		m.broke(s, commitByOwnTerm, event, "old-term-committed", "%s, leader of term %d, has "+
 			"committed up to index %d, although no entry of its own term is on a majority. A "+
-			"server without that entry can still be elected.", s, l.term, commit)
+			"server without that entry can still be elected.", s, l.term, index)
 	}
+	term, known := m.tree.termAt(l.last, index)
 	if !known {
 		return
 	}
 	m.committed, m.committedBy = entry{index, term}, l.term
 	if term == l.term && copies == m.majority() { // so the leader has counted its own copy
-		m.promise(s, l.term, m.committed, "sent", "counts its own copy of")
+		m.promise(s, l.term, m.committed, event, "counts its own copy of")
 	}
 }
 

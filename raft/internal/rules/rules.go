@@ -24,6 +24,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rafttest/invariant"
 )
 
 // Options has what a suite knows about the snapshots of its service.
@@ -198,6 +199,9 @@ func (m *Monitor) onEvent(e sim.Event) {
 	case s != nil && (e.Kind == "delivered" || e.Kind == "replied"):
 		m.checkMemory(s)
 	}
+	if a, ok := e.State.(invariant.Applied); ok && !a.Snapshot && m.servers[a.Server] != nil {
+		m.applied(m.servers[a.Server], a.Index)
+	}
 	if b := m.pending; b != nil && (b.event == e.Kind || b.event == "") {
 		m.off.Store(true) // what follows would be its consequences
 		if b.explain != nil {
@@ -239,7 +243,7 @@ type breach struct {
 func (m *Monitor) broke(s *server, r rule, event, finding, format string, args ...any) *breach {
 	b := &breach{event: event, Breach: sim.Breach{Check: r.check, Paper: r.paper,
 		Text: fmt.Sprintf(format, args...), Finding: finding, Server: s.name, Fields: r.fields}}
-	if event != "sent" && s.handlingAt == m.w.Now() {
+	if event != "sent" && event != "report" && s.handlingAt == m.w.Now() {
 		b.Method = s.handling
 	}
 	if m.pending == nil {

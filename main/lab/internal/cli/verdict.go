@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/runner"
@@ -73,6 +74,9 @@ func (v *verdict) print(out screen.Screen) {
 	for _, s := range byReason(v.skipped) {
 		fmt.Fprintln(out, out.Paint(screen.Faint, "skipped "+s))
 	}
+	for _, part := range v.unread() {
+		fmt.Fprintln(out, out.Paint(screen.Faint, "not checked: the rules can't read "+part))
+	}
 	for i, g := range runner.Groups(v.tallies) {
 		f := g[0].First
 		if i <= maxReports {
@@ -130,6 +134,19 @@ func (v *verdict) untried() (seeds int) {
 		seeds += t.Untried
 	}
 	return seeds
+}
+
+// unread returns the parts of the code that some rules could not read.
+func (v *verdict) unread() (parts []string) {
+	for _, t := range v.tallies {
+		for counter := range t.Happened {
+			if part, ok := strings.CutPrefix(counter, contract.Unread); ok {
+				parts = append(parts, part)
+			}
+		}
+	}
+	slices.Sort(parts)
+	return slices.Compact(parts)
 }
 
 // notTried returns the scenarios of which no seed tested anything, with the reason.

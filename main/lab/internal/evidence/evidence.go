@@ -1,6 +1,9 @@
 // Package evidence looks in the trace of a failed run for behaviour that points to a usual
 // mistake.
 //
+// It decides no verdict: the suites' rules do that during the run. This package takes their
+// findings, and adds what tells the causes of one broken rule apart, or explains a lack of progress.
+//
 // It sees only what any implementation shows: messages, clients' operations, crashes, and the
 // servers' fields. It knows fields by the names of the papers and their usual variations, and says
 // nothing where it can't read them. A finding says what the trace shows, never what a delay, a

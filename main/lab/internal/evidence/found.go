@@ -10,7 +10,11 @@ import (
 // Rules that are checked during a run record what broke them: see sim.Breach. These facts come only
 // from there. Most are from package raft/internal/rules.
 var _ = []fact{
+	breach("voted-twice"),
 	breach("vote-not-saved"),
+	breach("vote-for-an-old-term"),
+	breach("vote-for-a-worse-log"),
+	breach("old-term-committed"),
 	breach("entries-not-saved"),
 	breach("snapshot-saved-apart"),
 }

@@ -7,7 +7,6 @@ import (
 )
 
 var (
-	oldTermCommitted  = breach("old-term-committed")
 	minorityCommitted = breach("committed-by-a-minority")
 	matchTooHigh      = sign("match-beyond-the-replies")
 	oldReplyCounted   = breach("old-reply-counted")
@@ -114,7 +113,7 @@ func (r *leadership) commits(before, after view) {
 		}
 		return n
 	}
-	switch n, term := copies(after.commit), after.termAt(after.commit); {
+	switch n := copies(after.commit); {
 	case after.commit <= max(before.commit, after.base):
 		if n := copies(after.last); n > r.size/2 && after.termAt(after.last) == r.term &&
 			r.after(r.end()).term == r.term && r.after(r.end()).commit < after.last &&
@@ -126,9 +125,6 @@ func (r *leadership) commits(before, after view) {
 	case n <= r.size/2:
 		r.note(minorityCommitted, after.event, "%s committed entry %d when it knew of %d of %d "+
 			"servers that had it", r, after.commit, n, r.size)
-	case known(term) && term < r.term && n < r.size:
-		r.note(oldTermCommitted, after.event, "%s, leader of term %d, committed up to entry %d, "+
-			"which is of term %d", r, r.term, after.commit, term)
 	}
 }
 

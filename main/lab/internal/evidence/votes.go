@@ -8,14 +8,11 @@ import (
 )
 
 var (
-	votedTwice       = breach("voted-twice")
 	voteCleared      = sign("vote-cleared-in-its-term")
 	noOwnVote        = breach("stood-without-its-own-vote")
 	voteLost         = breach("vote-lost-in-a-crash")
-	oldTermVote      = breach("vote-for-an-old-term")
 	voteKept         = breach("vote-kept-in-a-new-term")
 	freeVoteRefused  = sign("free-vote-refused")
-	worseLogElected  = breach("vote-for-a-worse-log")
 	betterLogRefused = sign("no-vote-for-a-good-log")
 	wrongLastTerm    = breach("last-term-misstated")
 	oldVotesCounted  = breach("elected-by-old-votes")
@@ -29,46 +26,15 @@ var (
 
 // votes examines the server as a voter.
 func (s *raft) votes() {
-	type vote struct {
-		candidate string
-		event     int
-	}
-	given := map[int]vote{} // by term
+	voted := map[int]bool{} // by term
 	for _, c := range s.firsts(false) {
-		given[c.term] = vote{s.name, c.sent}
+		voted[c.term] = true
 	}
 	for _, c := range s.heard {
-		if c.kind != requestVote {
-			continue
+		if c.kind == requestVote && c.no && !voted[c.term] {
+			s.refusal(c, strings.TrimPrefix(c.from.name, "client as "))
 		}
-		candidate := strings.TrimPrefix(c.from.name, "client as ")
-		first, voted := given[c.term]
-		before, _ := s.around(c)
-		switch {
-		case c.no && !voted:
-			s.refusal(c, candidate)
-		case !c.yes:
-		case c.term < max(before.term, c.replyTerm):
-			s.note(oldTermVote, c.delivered, "%s, in term %d, voted for a candidate of term %d", s,
-				max(before.term, c.replyTerm), c.term)
-		case voted && first.candidate != candidate && s.life(first.event) != s.life(c.replied) &&
-			(before.term != c.term || before.vote < 0):
-			s.note(voteLost, max(first.event, c.replied),
-				"%s voted for both %s and %s in term %d, with a restart in between",
-				s, first.candidate, candidate, c.term)
-		case voted && first.candidate != candidate:
-			s.note(votedTwice, max(first.event, c.replied),
-				"%s voted for both %s and %s in term %d",
-				s, first.candidate, candidate, c.term)
-		default:
-			given[c.term] = vote{candidate, c.replied}
-			if order := compareLogs(c, before); known(order) && order < 0 {
-				s.note(worseLogElected, c.replied,
-					"%s, whose log ends at %d in term %d, voted for %s, whose log ends at %d "+
-						"in term %d",
-					s, before.last, before.termAt(before.last), candidate, c.index, c.indexTerm)
-			}
-		}
+		voted[c.term] = voted[c.term] || c.kind == requestVote && c.yes
 	}
 	for before, after := range s.changes {
 		if known(before.term) && before.term == after.term && before.vote >= 0 && after.vote < 0 {
