@@ -29,7 +29,7 @@ type GetHeadersArgs struct {
 	Locator []consensus.Hash // see headers.Entry.Locator
 	From    string
 	Pass    consensus.Hash
-	Give    consensus.Hash // the pass that the receiver shall show in its messages to From
+	Give    consensus.Hash // the pass that the receiver must put into its messages to From
 }
 
 // HeadersReply is headers of 80 bytes, each building on the one before; none if the server has no

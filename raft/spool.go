@@ -40,8 +40,8 @@ type spoolWriter struct {
 	sum   journal.Checksum
 	err   error // the first error of the disk
 
-	// The spool must be promoted or discarded exactly once. Whoever sets claimed is responsible
-	// for that: the driver, or the writing goroutine if it stops waiting for the driver.
+	// The spool must be promoted or discarded exactly once. The first goroutine to call claim must
+	// do that. Normally this is the driver; it is the writing goroutine if that stops waiting.
 	claimed atomic.Bool
 }
 
