@@ -100,10 +100,10 @@ func methodName(method string) string { return method[strings.IndexByte(method, 
 
 // Names of methods, and of the fields of messages.
 var (
-	voteMethod     = handlerOf(`votes?`)
-	preVoteMethod  = named(`.*prevote.*`)
-	appendMethod   = handlerOf(`append(entr(y|ies)|logs?)?|heartbeat`)
-	snapshotMethod = handlerOf(`(install)?snapshot`)
+	voteMethod      = named(`(handle|on|process|accept)?req(uest)?votes?(rpc|handler?)?`)
+	preVoteMethod   = named(`.*prevote.*`)
+	heartbeatMethod = named(`(handle|on|process|accept|send)?heartbeats?(rpc|handler?)?`)
+	snapshotMethod  = named(`.*snap.*`)
 
 	termName      = named(`(cur|curr|current|leader|candidate|follower|reply|response|peer)?term`)
 	entryTermName = named(`(log|entry|command|received?)?term(received)?`)
@@ -126,10 +126,6 @@ type name struct{ *regexp.Regexp }
 
 func named(pattern string) name { return name{regexp.MustCompile("^(" + pattern + ")$")} }
 
-func handlerOf(rpc string) name {
-	return named(`(handle|on|process)?(req(uest)?)?(` + rpc + `)(rpc|handler?)?`)
-}
-
 func (n name) matches(s string) bool {
 	key := match{n, s}
 	yes, ok := matches.Load(key)
@@ -151,14 +147,18 @@ func readRequest(method string, body any) *request {
 	}
 	var hasTerm bool
 	r.term, hasTerm = v.number(termName)
-	switch {
+	_, hasPrevTerm := v.number(prevTermName)
+	// A request with data comes from a leader, whatever its name. One that asks for data does not.
+	switch hasData := len(v.data()) > 0; {
 	case preVoteMethod.matches(method):
 	case hasTerm && voteMethod.matches(method):
 		r.readVote(v)
-	case hasTerm && appendMethod.matches(method):
-		r.readAppend(v, strings.Contains(strings.ToLower(method), "heartbeat"))
-	case hasTerm && snapshotMethod.matches(method):
+	case hasTerm && hasData && snapshotMethod.matches(method):
 		r.kind = installSnapshot
+	case hasTerm && heartbeatMethod.matches(method):
+		r.readAppend(v, true)
+	case hasTerm && hasData && (hasPrevTerm || strings.Contains(method, "Append")):
+		r.readAppend(v, false)
 	default: // it may carry anything
 		r.unread = []part{voteRequests, entries}
 	}
@@ -190,10 +190,7 @@ func (r *request) readAppend(v view, mayBeEmpty bool) {
 		r.unread = append(r.unread, commits)
 	}
 	hasPrev := v.entry(&r.prev, prevIndexName, prevTermName)
-	// Whatever is no plain value may hold entries or a snapshot.
-	others := slices.DeleteFunc(slices.Clone(v.fields), func(f reflect.StructField) bool {
-		return f.Type.Kind() <= reflect.Float64 || f.Type.Kind() == reflect.String
-	})
+	others := v.data()
 	if len(others) == 0 && mayBeEmpty {
 		return
 	}

@@ -33,6 +33,7 @@ func TestRules(t *testing.T) {
 		"unsaved vote": {rule: voteIsSaved, script: func(c *cluster, wrong bool) {
 			c.elect(0, 1, 1)
 			c.call(0, 2, "RequestVote", &voteArgs{Term: 2, PreVote: true}, &voteReply{}, yes)
+			c.ask(0, 1, 2, yes) // its disk may still name that candidate
 			c.ask(0, 2, 1, either(wrong, yes, savesAndSaysYes))
 		}},
 		"vote in an old term": {rule: oldTermsAreRefused, script: func(c *cluster, wrong bool) {
@@ -166,7 +167,7 @@ func TestReadsOtherShapes(t *testing.T) {
 		PreLogIdx, PreLogTerm, CommittedIndex int
 		Logs                                  []*item
 	}
-	r := readRequest("Raft.HandleAppendEntry",
+	r := readRequest("Raft.AE",
 		&args{Header{4}, 2, 1, 2, []*item{{3, 1}, {4, 4}, {5, 4}}})
 	require.Empty(t, r.unread)
 	require.Equal(t, []any{4, entry{2, 1}, 2, []entry{{3, 1}, {5, 4}}},

@@ -77,6 +77,13 @@ func (v view) entry(e *entry, index, term name) bool {
 	return hasIndex && hasTerm
 }
 
+// data returns the fields that are no plain values, and so may hold entries or a snapshot.
+func (v view) data() []reflect.StructField {
+	return slices.DeleteFunc(slices.Clone(v.fields), func(f reflect.StructField) bool {
+		return f.Type.Kind() <= reflect.Float64 || f.Type.Kind() == reflect.String
+	})
+}
+
 // hasNil reports whether a field is an empty interface value, as the command of a no-op often is.
 func (v view) hasNil() bool {
 	return slices.ContainsFunc(v.fields, func(f reflect.StructField) bool {

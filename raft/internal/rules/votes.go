@@ -40,6 +40,7 @@ type election struct {
 type voter struct {
 	promisedTerm int               // the latest in which it has voted, led or acknowledged entries
 	votes        map[int]*server   // by term
+	votedFor     *server           // in the latest vote
 	votedIn      int               // its incarnation at the latest vote
 	askedAt      map[candidacy]int // how many writes it had made when the first request arrived
 }
@@ -96,7 +97,7 @@ func (m *Monitor) granted(c *call) {
 			s, c.from, c.term, c.promisedTerm)
 	case earlier != nil:
 		m.votedTwice(s, "replied", c.term, c.from)
-	case m.saves && s.writes == s.askedAt[candidacy{c.from, c.term}]:
+	case m.saves && s.writes == s.askedAt[candidacy{c.from, c.term}] && !m.mayName(s, c.from):
 		m.broke(s, voteIsSaved, "replied", "vote-not-saved",
 			"%s grants %s its vote in term %d, but has saved nothing new since it was asked. "+
 				"After a crash it could vote again in that term.", s, c.from, c.term)
@@ -109,9 +110,16 @@ func (m *Monitor) granted(c *call) {
 	s.vote(c.term, c.from, m.incarnation(s))
 }
 
+// mayName reports whether votedFor on a server's disk may name a candidate already. That is so if
+// the server fails to clear it in a new term, which can cost elections, but not safety.
+func (m *Monitor) mayName(s, candidate *server) bool {
+	l := m.leaders[s.leaderTerm]
+	return s.votedFor == candidate || l != nil && l.leader == candidate
+}
+
 func (s *server) vote(term int, candidate *server, incarnation int) {
 	s.votes[term], s.promisedTerm = candidate, max(s.promisedTerm, term)
-	s.votedIn = incarnation
+	s.votedFor, s.votedIn = candidate, incarnation
 }
 
 func (m *Monitor) incarnation(s *server) int { return m.w.Machine(s.name).Incarnation() }

@@ -1,0 +1,52 @@
+package course
+
+import (
+	"fmt"
+	"go/ast"
+	"regexp"
+	"strings"
+)
+
+// withoutOptions handles constructors such as Make that take optional arguments after the course's.
+// The course's tests compile with them, but a suite asks for the exact signature. It returns start
+// with each such function of a package wrapped, and the declarations of the wrappers.
+func withoutOptions(start, name string, pkg *source) (wrapped, declarations string) {
+	for _, file := range pkg.files {
+		for _, decl := range file.Decls {
+			f, ok := decl.(*ast.FuncDecl)
+			if !ok || f.Recv != nil || !isVariadic(f) || f.Type.Results.NumFields() != 1 {
+				continue
+			}
+			use := regexp.MustCompile(`\b` + name + `\.` + f.Name.Name + `\b`)
+			if !use.MatchString(start) {
+				continue
+			}
+			wrapper := name + f.Name.Name
+			start = use.ReplaceAllString(start, wrapper+"($0)")
+			var types, params, args strings.Builder
+			for i := range f.Type.Params.NumFields() - 1 {
+				fmt.Fprintf(&types, "P%d, ", i)
+				fmt.Fprintf(&params, "p%d P%[1]d, ", i)
+				fmt.Fprintf(&args, "p%d, ", i)
+			}
+			declarations += fmt.Sprintf(wrapperSource, wrapper, &types, &params, &args)
+		}
+	}
+	return start, declarations
+}
+
+// wrapperSource takes a name, and lists of the course's parameters: as types, declarations and names.
+const wrapperSource = `
+func %s[%s O, R any](f func(%[2]s ...O) R) func(%[2]s) R {
+	return func(%s) R { return f(%s) }
+}
+`
+
+func isVariadic(f *ast.FuncDecl) bool {
+	params := f.Type.Params.List
+	if len(params) == 0 {
+		return false
+	}
+	_, ok := params[len(params)-1].Type.(*ast.Ellipsis)
+	return ok
+}
