@@ -59,11 +59,7 @@ func compactAndFail(c *Cluster, what failure) {
 		c.flood(sender, SnapshotInterval/2+c.rand.IntN(SnapshotInterval))
 		c.One(c.command(), expected, true)
 
-		if size := c.LogSize(); size >= MaxLogSize {
-			c.Violate("the log is compacted", "Raft extended, §7",
-				"A server's persistent state has %d bytes. With a snapshot every %d commands it "+
-					"should stay below %d.", size, SnapshotInterval, MaxLogSize)
-		}
+		c.checkLogSize()
 		switch what {
 		case isCutOff:
 			c.Connect(target) // which may need a snapshot
@@ -72,6 +68,15 @@ func compactAndFail(c *Cluster, what failure) {
 			c.Restart(target)
 			c.One(c.command(), c.N, true)
 		}
+	}
+}
+
+// checkLogSize checks that snapshots keep the logs short.
+func (c *Cluster) checkLogSize() {
+	if size := c.LogSize(); size >= MaxLogSize {
+		c.Violate("the log is compacted", "Raft extended, §7",
+			"A server's persistent state has %d bytes. With a snapshot every %d commands it "+
+				"should stay below %d.", size, SnapshotInterval, MaxLogSize)
 	}
 }
 

@@ -31,7 +31,8 @@ const (
 	longStall  = 820 * time.Millisecond
 )
 
-// NoDeadlock is the check that fails when goroutines wait for each other's locks.
+// NoDeadlock is the check that fails when goroutines wait for each other's locks, or for the lock of
+// one whose send nobody receives.
 const NoDeadlock = "no deadlock"
 
 // Stall lets goroutines stall during the next span of time, and returns at once. All stalls are
@@ -65,6 +66,27 @@ func (w *World) StallAtOneSite(span time.Duration, nodes ...string) {
 	f := fault.Fault{At: 1, For: span - 1, Kind: fault.Stall, Nodes: nodes,
 		Site: seams[pick%uint64(len(seams))]}
 	w.Inject(slices.Repeat(fault.Schedule{f}, held))
+}
+
+// StallInTurn is like [World.StallAtOneSite], but the span begins after a delay, and the site
+// follows from turn. Consecutive turns go through the sites that the run has passed so far, among
+// them a goroutine's first Lock. Two in three go to the few between two critical sections.
+func (w *World) StallInTurn(turn int, delay, span time.Duration, nodes ...string) {
+	if !w.stalling {
+		return
+	}
+	w.director.Allow(w.Now() + delay + span)
+	n := uint(turn)
+	sites, index := w.director.Seams(), n-n/3
+	if n%3 == 0 || len(sites) == 0 {
+		sites, index = w.director.Openings(), n/3
+	}
+	if len(sites) == 0 {
+		return
+	}
+	f := fault.Fault{At: delay + 1, For: span - 1, Kind: fault.Stall, Nodes: nodes,
+		Site: sites[index%uint(len(sites))]}
+	w.Inject(slices.Repeat(fault.Schedule{f}, 1+w.Rand("stalls in turn").IntN(3)))
 }
 
 // Stalling reports whether goroutines may stall in this run, so that a call may take time.

@@ -1,6 +1,7 @@
 package stall_test
 
 import (
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -121,6 +122,55 @@ func TestDeadlockIsACycle(t *testing.T) {
 	require.Equal(t, sim.NoDeadlock, v.Check)
 	require.Regexp(t, `(?s)goroutine 1 holds.*a.go:10.*for goroutine 2.*a.go:11.*`+
 		`goroutine 2 holds.*a.go:20.*for goroutine 1.*a.go:21`, v.Text)
+}
+
+func TestSendThatBlocksUnderAWantedLockIsADeadlock(t *testing.T) {
+	send := site("ch <- m", "a send", 11)
+	send.After = false
+	for receiver, want := range map[time.Duration]string{
+		7 * time.Second: "the end", // it was in a call that was lost
+		time.Hour:       sim.NoDeadlock,
+	} {
+		var mu sync.Mutex
+		v := onMachine(t, sim.Config{Stalls: sim.LongStalls},
+			func() { lock(&mu, 10); stall.At(send); time.Sleep(receiver); mu.Unlock() },
+			func() { time.Sleep(ms); lock(&mu, 20) })
+		require.Equal(t, want, v.Check)
+		if want == sim.NoDeadlock {
+			require.Regexp(t, `(?s)a.go:10.*nobody has received.*a.go:11.*waits.*a.go:20`, v.Text)
+		}
+	}
+}
+
+func TestSitesTakeTurns(t *testing.T) {
+	o := run(t, sim.Config{Stalls: sim.LongStalls}, func(w *sim.World) {
+		w.AddMachine("s", func(p *sim.Process) func() {
+			go func() {
+				var mu sync.Mutex
+				for ; p.Alive(); time.Sleep(ms) {
+					go stall.Go(site("start", "go", 1), func() {
+						for _, key := range []string{"first", "second", "third"} {
+							stall.At(site(key, "Lock", 2))
+							mu.Lock()
+							mu.Unlock() //lint:ignore SA2001 only the sites matter
+						}
+					})()
+				}
+			}()
+			return nil
+		}).Start()
+		for turn := range 6 {
+			w.Sleep(20 * ms)
+			w.StallInTurn(turn, ms, 10*ms, "s")
+		}
+		w.Sleep(20 * ms)
+	})
+	var sites []string
+	for _, f := range o.Stalls {
+		sites = append(sites, f.Site)
+	}
+	require.Equal(t, []string{"first", "third", "second", "start", "third", "second"},
+		slices.Compact(sites))
 }
 
 func TestRunEndsThoughKillIsDeadlocked(t *testing.T) {

@@ -31,6 +31,10 @@ type (
 		Term, PrevLogIndex, PrevLogTerm, LeaderCommit int
 		Entries                                       []logEntry
 	}
+	snapshotArgs struct {
+		Term int
+		Data []byte
+	}
 	appendReply struct {
 		Term    int
 		Success bool
@@ -46,9 +50,10 @@ type Raft struct {
 	saves   int
 }
 
-func (rf *Raft) RequestVote(_ *voteArgs, r *voteReply)       { r.VoteGranted = rf.c.handle(rf) }
-func (rf *Raft) AppendEntries(_ *appendArgs, r *appendReply) { r.Success = rf.c.handle(rf) }
-func (rf *Raft) Gossip(_ *voteArgs, _ *voteReply)            {}
+func (rf *Raft) RequestVote(_ *voteArgs, r *voteReply)           { r.VoteGranted = rf.c.handle(rf) }
+func (rf *Raft) AppendEntries(_ *appendArgs, r *appendReply)     { r.Success = rf.c.handle(rf) }
+func (rf *Raft) InstallSnapshot(_ *snapshotArgs, _ *appendReply) { rf.c.handle(rf) }
+func (rf *Raft) Gossip(_ *voteArgs, _ *voteReply)                {}
 
 // save saves the log, and a snapshot up to an index if that is not 0.
 func (rf *Raft) save(snapshotIndex int) {

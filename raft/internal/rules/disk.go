@@ -21,7 +21,9 @@ type disks struct {
 type disk struct {
 	writes int    // how many have changed the state
 	state  []byte // empty if unknown
+	grew   bool   // the state is larger than the one before
 	stored census // of state; nil until a rule needs it
+	ending int    // the term of the last entry in stored; 0 if that may be a placeholder
 
 	snapshotIndex   int // as the service counts; 0 if there is no snapshot
 	highestSnapshot int // of all that it has saved
@@ -80,7 +82,7 @@ func (t tapped) write(state, snapshot []byte, do func() error) error {
 // wrote takes a write that has succeeded.
 func (m *Monitor) wrote(s *server, state, snapshot []byte) {
 	if !bytes.Equal(state, s.state) {
-		s.writes++
+		s.writes, s.grew = s.writes+1, len(state) > len(s.state)
 		s.state, s.stored, s.mayHave = append(s.state[:0], state...), nil, s.offered
 		m.saves = true
 	}
@@ -95,15 +97,32 @@ func (m *Monitor) wrote(s *server, state, snapshot []byte) {
 		s.foreignSnapshot, m.savesSnapshots = !ok, m.savesSnapshots || ok
 		s.highestSnapshot = max(s.highestSnapshot, s.snapshotIndex)
 	}
-	m.checkWrite(s, s.snapshotIndex != before)
+	if newSnapshot := s.snapshotIndex != before; newSnapshot || !s.onlyGrew() {
+		m.checkWrite(s, newSnapshot)
+	}
+	if s.snapshotIndex > before && !s.foreignSnapshot {
+		m.checkSuffix(s)
+	}
 }
 
-// readLog counts the entries in a saved state, or returns nil if it can't.
-func (m *Monitor) readLog(state []byte) census {
+// onlyGrew reports whether the latest write has made a large state larger. Reading such a state each
+// time would take as long as the code needs to write it, and short logs show the same mistakes.
+func (s *server) onlyGrew() bool { return s.grew && len(s.state) > largeState }
+
+const largeState = 1024 // bytes
+
+// readLog counts the entries on a server's disk, unless that is done, and reports whether it could.
+func (m *Monitor) readLog(s *server) bool {
+	if s.stored != nil {
+		return true
+	} else if len(s.state) == 0 || m.entryType == nil || m.unread[entries] || m.unread[savedLogs] {
+		return false
+	}
 	field, _ := termFieldOf(m.entryType)
 	stored := census{}
 	term, n := 0, 0 // of the present stretch of entries
-	err := labgob.Integers(state, func(i labgob.Integer) {
+	total := 0
+	err := labgob.Integers(s.state, func(i labgob.Integer) {
 		if !i.InList || i.Field != field.Name {
 			return
 		}
@@ -111,14 +130,17 @@ func (m *Monitor) readLog(state []byte) census {
 			stored[term] += n
 			term, n = int(i.N), 0
 		}
-		n++
+		n, total = n+1, total+1
 	})
 	if err != nil {
 		m.cannotRead(savedLogs)
-		return nil
+		return false
 	}
 	stored[term] += n
-	return stored
+	if s.stored, s.ending = stored, term; total < 2 {
+		s.ending = 0
+	}
+	return true
 }
 
 // covered returns the highest index that the snapshot on a server's disk may cover, if it is known.
@@ -138,19 +160,18 @@ func (m *Monitor) covered(s *server) (index int, known bool) {
 // missingOnDisk returns an entry that a server must keep, and that is not on its disk.
 func (m *Monitor) missingOnDisk(s *server) (entry, bool) {
 	covered, known := m.covered(s)
-	if !known || len(s.state) == 0 || s.kept.term == 0 || s.kept.index <= covered ||
-		m.unread[entries] || m.unread[savedLogs] {
+	if !known && !m.readsDisks && m.options.SnapshotIndex != nil {
+		covered = m.origin // a whole log still shows that the disk can be read
+	} else if !known {
 		return entry{}, false
 	}
-	if s.stored == nil {
-		if s.stored = m.readLog(s.state); s.stored == nil {
-			return entry{}, false
-		}
+	if s.kept.term == 0 || s.kept.index <= covered || !m.readLog(s) {
+		return entry{}, false
 	}
 	lost, lacks := m.tree.missing(s.stored, covered, s.kept)
 	if !lacks {
 		m.readsDisks = true
-	} else if !m.readsDisks && s.writes > unreadAfter {
+	} else if known && !m.readsDisks && s.writes > unreadAfter {
 		m.cannotRead(savedLogs)
 	}
 	return lost, lacks && m.readsDisks

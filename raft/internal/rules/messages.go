@@ -33,6 +33,7 @@ type request struct {
 	commit    int
 	hasCommit bool
 
+	checked   bool // the rules for its sender have seen it
 	ours      bool // it is from package raft
 	noCommand bool // an entry has none, so the log may have more entries than there are commands
 	entryType reflect.Type

@@ -13,6 +13,8 @@ var (
 		"Raft extended, Figure 2 and §5.3", fields(logField, answerField, saveCall)}
 	staysStored = rule{"an acknowledged entry stays stored",
 		"Raft extended, §5.3, §7 and Figures 2 and 13", fields(logField, saveCall)}
+	suffixFits = rule{"a snapshot replaces what conflicts with it",
+		"Raft extended, §7 and Figure 13, 7", fields(logField, saveCall)}
 )
 
 // A keeper has what a server has been sent, has promised to keep, and has stored.
@@ -74,12 +76,15 @@ func (m *Monitor) promise(s *server, term int, last entry, event, verb string) {
 	if term < s.leaderTerm || s.kept.term > 0 && last.index <= s.kept.index {
 		return
 	}
-	s.kept = last
+	extends := s.kept.term == last.term
+	s.kept, s.checked = last, false
+	if extends && s.onlyGrew() {
+		return
+	}
 	if lost, ok := m.missingOnDisk(s); ok {
 		m.broke(s, storedFirst, event, "", "%s %s %v, but its disk lacks %s.", s, verb, last,
 			describe(lost, last)).explain = m.unsaved(s, last)
 	}
-	s.checked = false
 }
 
 // describe names the entries of which a stored log lacks one, given the result of [tree.missing].
@@ -131,6 +136,17 @@ func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 		case newSnapshot:
 			b.Finding = ""
 		}
+	}
+}
+
+// checkSuffix checks the log that a server saves with a new snapshot. If that log ends with an
+// earlier term than the snapshot, the server would vote for candidates that lack committed entries.
+func (m *Monitor) checkSuffix(s *server) {
+	term, known := m.tree.termAt(m.committed, m.origin+s.snapshotIndex)
+	if known && m.readsDisks && snapshotMethod.matches(methodName(s.handling)) && m.readLog(s) &&
+		s.ending > 0 && s.ending < term {
+		m.broke(s, suffixFits, "replace", "conflicting-tail-kept", "%s saves a snapshot that ends "+
+			"in term %d, and keeps entries of term %d behind it.", s, term, s.ending)
 	}
 }
 

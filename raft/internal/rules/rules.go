@@ -101,6 +101,9 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 	if to == nil || !isRaft(e.Method) {
 		return
 	}
+	if e.Kind == labrpc.Sent && e.Due.IsZero() && e.Bytes > largeRequest {
+		return // it is probably lost; otherwise it is read when it arrives
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	id := callID{e.From, e.To, e.N, e.Copy}
@@ -118,6 +121,11 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 		// Our Raft reports its state to package invariant. And the rules assume honest members.
 		m.off.Store(true)
 	case e.Kind == labrpc.Delivered:
+		// A scenario may also make up a candidate or a leader.
+		l := m.leaders[r.term]
+		if !r.checked && (!replayed || r.kind == appendEntries && l != nil && l.leader == from) {
+			m.sent(from, r)
+		}
 		c := &call{request: r, from: from, to: to, promisedTerm: to.promisedTerm, kept: to.kept}
 		to.handling, to.handlingAt = e.Method, m.w.Now()
 		if m.delivered(c); e.OneWay {
@@ -144,7 +152,12 @@ func (m *Monitor) sender(name string) (s *server, replayed bool) {
 	return nil, false
 }
 
+// largeRequest is the size in bytes above which a request is not read unless it arrives. Many
+// leaders send their whole log again and again to servers that are cut off.
+const largeRequest = 256
+
 func (m *Monitor) sent(from *server, r *request) {
+	r.checked = true
 	for _, p := range r.unread {
 		m.cannotRead(p)
 	}

@@ -112,6 +112,21 @@ func TestRules(t *testing.T) {
 				l.replicate(1, 1, 1)
 				l.send(1, 0, 0, either(wrong, stores(1), yes), 1)
 			}},
+		"old entries behind a snapshot": {rule: suffixFits, snapshots: true,
+			script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 1).replicate(1, 1, 1, 1, 1)
+				l := c.elect(2, 0, 2, 1)
+				l.replicate(0, 1, 2)
+				l.send(0, 2, 2, yes, 1, 2)
+				c.call(2, 1, "InstallSnapshot", &snapshotArgs{Term: 2}, &appendReply{},
+					func(rf *Raft) bool {
+						if rf.log = rf.log[2:]; !wrong {
+							rf.log = nil
+						}
+						rf.save(2)
+						return true
+					})
+			}},
 		"log saved before its snapshot": {rule: staysStored, snapshots: true,
 			script: func(c *cluster, wrong bool) {
 				log := []int{1, 1, 1, 1, 1, 1, 1, 1}

@@ -5,11 +5,15 @@ import (
 	"slices"
 )
 
-// noteSeam notes whether the site that a goroutine has come to is a seam. d.mu is held.
+// noteSeam notes the site that a goroutine has come to, if others can get ahead of it there. d.mu
+// is held.
 func (d *Director) noteSeam(t *task, site *Site) {
 	locks := site.Op.What == "Lock" || site.Op.What == "RLock"
-	if !site.After && t.locked && (locks || site.Op.What == "a send") {
+	switch {
+	case !site.After && t.locked && (locks || site.Op.What == "a send"):
 		d.seams[site.Key] = true
+	case t.holds == 0 && t.owner.Process != nil && (!site.After || t.prior == nil):
+		d.openings[site.Key] = true
 	}
 	t.locked = t.locked || locks
 }
@@ -20,4 +24,14 @@ func (d *Director) Seams() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.Sorted(maps.Keys(d.seams))
+}
+
+// Openings returns the other sites so far at which a goroutine of a server began, or was about to
+// do something without holding a lock, such as its first Lock or an RPC. There it may act on what
+// another goroutine has told it.
+func (d *Director) Openings() []string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.openings)),
+		func(key string) bool { return d.seams[key] })
 }

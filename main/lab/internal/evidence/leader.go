@@ -10,6 +10,7 @@ var (
 	minorityCommitted = breach("committed-by-a-minority")
 	matchTooHigh      = sign("match-beyond-the-replies")
 	oldReplyCounted   = breach("old-reply-counted")
+	snapshotWithheld  = sign("snapshot-never-sent")
 	neverBackedUp     = sign("refused-request-repeated")
 )
 
@@ -142,9 +143,24 @@ func (s *raft) backsUp() {
 			c.index != before.index || c.term != before.term {
 			times[c.to] = 0
 		} else if times[c.to]++; times[c.to] == 8 {
-			s.note(neverBackedUp, c.sent,
-				"%s kept sending %s the previous index %d, which it refused",
-				s, c.to, c.index)
+			s.stuck(c)
 		}
+	}
+}
+
+// stuck examines why a leader repeats a request that its follower refuses.
+func (s *raft) stuck(c *rpc) {
+	v, id := s.after(c.sent), c.to.id()
+	switch {
+	case s.Header.Suite == "raft" && id >= 0 && id < len(v.match) && c.index > 0 &&
+		asNumber(v.match[id]) >= c.index:
+		s.note(matchTooHigh, c.sent, "%s had matchIndex[%d] = %v, while that server kept refusing "+
+			"the previous index %d", s, id, v.match[id], c.index)
+	case c.index > 0 && c.index <= v.base:
+		s.note(snapshotWithheld, c.sent, "%s kept sending %s the previous index %d, which it "+
+			"refused. Only a snapshot has the entries before that", s, c.to, c.index)
+	default:
+		s.note(neverBackedUp, c.sent, "%s kept sending %s the previous index %d, which it refused",
+			s, c.to, c.index)
 	}
 }

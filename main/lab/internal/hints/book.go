@@ -142,12 +142,20 @@ func list(text string) []string {
 	return slices.Clip(names)
 }
 
-// Borrow adds the mistakes of a layer below, such as a store's Raft. Only findings lead to them.
+// Borrow adds the hints and mistakes of a layer below, such as a store's Raft. Only findings lead
+// to these mistakes.
 func (b *Book) Borrow(layer string, below *Book) {
 	for _, m := range below.Mistakes {
 		b.Mistakes = append(b.Mistakes, &Mistake{Name: layer + " " + m.Name,
 			Text:     Texts.Say(b.lang, "hint.below", "layer", layer, "mistake", m.Text),
 			Evidence: m.Evidence})
+	}
+	for _, h := range below.Hints { // the layer's rules are checked in this suite, too
+		borrowed := &Hint{Checks: h.Checks, What: h.What, Rule: h.Rule}
+		for _, name := range h.From {
+			borrowed.From = append(borrowed.From, layer+" "+name)
+		}
+		b.Hints = append(b.Hints, borrowed)
 	}
 }
 

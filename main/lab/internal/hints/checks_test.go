@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"maps"
 	"path/filepath"
@@ -64,6 +65,12 @@ type search struct {
 }
 
 func (s *search) file(file *ast.File) {
+	for n := range ast.Preorder(file) { // a type rule has the name of its check first
+		if lit, ok := n.(*ast.CompositeLit); ok && lit.Type != nil && len(lit.Elts) > 0 &&
+			types.ExprString(lit.Type) == "rule" {
+			s.name(lit.Elts[0], "", nil)
+		}
+	}
 	for _, decl := range file.Decls {
 		f, ok := decl.(*ast.FuncDecl)
 		if !ok || f.Body == nil {

@@ -61,6 +61,12 @@ func TestEveryCheckHasAHint(t *testing.T) {
 			checks, err := checksOf(dir)
 			require.NoError(t, err)
 			require.NotEmpty(t, checks)
+			if dir == root+"/raft/rafttest" { // the services borrow the hints for these
+				rules, err := checksOf(root + "/raft/internal/rules")
+				require.NoError(t, err)
+				require.Contains(t, rules, "one vote per term")
+				checks = append(checks, rules...)
+			}
 			book := load(t, dir)
 			for _, check := range checks {
 				h := book.On(check)

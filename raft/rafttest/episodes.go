@@ -1,0 +1,145 @@
+package rafttest
+
+import (
+	"math/bits"
+	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/fault"
+)
+
+// An episode is a short piece of a cluster's life that takes servers through the less common paths
+// of their code. Scenarios string episodes together at random. Each is about one server, and ends
+// by the deadline, although faults of the links that it has begun may last longer.
+type episode func(c *Cluster, server int, deadline time.Duration)
+
+// episodes has the more productive ones twice.
+var episodes = []episode{
+	(*Cluster).burst, (*Cluster).burst, (*Cluster).absence, (*Cluster).absence,
+	(*Cluster).lag, (*Cluster).succession, (*Cluster).comeback, (*Cluster).rivals,
+	(*Cluster).straggler, (*Cluster).echoes, (*Cluster).restartOther,
+}
+
+// episode runs a random episode.
+func (c *Cluster) episode(server int, deadline time.Duration) {
+	episodes[c.rand.IntN(len(episodes))](c, server, deadline)
+	c.sleepUntil(deadline, c.between(time.Millisecond, 150*time.Millisecond))
+}
+
+// between draws a duration, with each order of magnitude about equally likely.
+func (c *Cluster) between(least, most time.Duration) time.Duration {
+	octaves := max(1, bits.Len64(uint64(most/least))-1)
+	from := least << c.rand.IntN(octaves)
+	return from + c.upTo(from)
+}
+
+// sleepUntil sleeps for d, but not beyond the deadline.
+func (c *Cluster) sleepUntil(deadline, d time.Duration) {
+	c.Sleep(max(0, min(d, deadline-c.Now())))
+}
+
+// burst offers commands to all servers. Most bursts are short, so that rival leaders often have
+// logs of the same length. Some are long enough for a snapshot or two.
+func (c *Cluster) burst(_ int, deadline time.Duration) {
+	n := []int{1, 1, 2, 4}[c.rand.IntN(4)]
+	if c.setup.Snapshots && c.rand.IntN(2) == 0 {
+		n = 1 + c.rand.IntN(2*SnapshotInterval)
+	}
+	c.offerMany(n, deadline)
+}
+
+// offerMany offers n commands to each server.
+func (c *Cluster) offerMany(n int, deadline time.Duration) {
+	gap := c.between(100*time.Microsecond, 20*time.Millisecond)
+	for ; n > 0 && c.Now() < deadline; n-- {
+		for i := range c.N {
+			c.Start(i, c.command())
+		}
+		c.sleepUntil(deadline, c.upTo(gap))
+	}
+}
+
+// absence cuts a server off while the others go on. If it leads, it takes commands that it can't
+// commit, and comes back to a new term.
+func (c *Cluster) absence(server int, deadline time.Duration) {
+	leader, _, led := c.LeaderNow()
+	c.Disconnect(server)
+	defer c.Connect(server)
+	if led && leader == server {
+		c.Start(server, c.command())
+		c.until(min(c.electionPause(), deadline-c.Now()),
+			func() bool { _, _, ok := c.LeaderNow(); return ok })
+	}
+	c.burst(server, deadline)
+	c.sleepUntil(deadline, c.between(time.Millisecond, c.electionPause()/4))
+}
+
+// lag has a follower miss commands, with snapshots more than the leader keeps. It is back too soon
+// for an election. If the server leads, another one lags.
+func (c *Cluster) lag(server int, deadline time.Duration) {
+	if leader, _, ok := c.LeaderNow(); ok && leader == server {
+		server = c.another(server)
+	}
+	n := 1 + c.rand.IntN(3)
+	if c.setup.Snapshots {
+		n = SnapshotInterval + c.rand.IntN(SnapshotInterval)
+	}
+	c.Disconnect(server)
+	c.offerMany(n, deadline)
+	c.sleepUntil(deadline, 10*time.Millisecond)
+	c.Connect(server)
+	c.sleepUntil(deadline, c.electionPause()/8)
+}
+
+// comeback helps a follower to become the leader, by restarting the others before their election
+// timeouts end. What it still has from an earlier time as the leader then counts again.
+func (c *Cluster) comeback(server int, deadline time.Duration) {
+	deadline = min(deadline, c.Now()+c.electionPause())
+	for leader, _, ok := c.LeaderNow(); c.Now() < deadline && (!ok || leader != server); {
+		c.Reboot(c.Others(server)...)
+		c.sleepUntil(deadline, c.electionPause()/5)
+		leader, _, ok = c.LeaderNow()
+	}
+	c.burst(server, deadline)
+}
+
+// succession is the absence of the leader, so that the server votes or is elected.
+func (c *Cluster) succession(server int, deadline time.Duration) {
+	if leader, _, ok := c.LeaderNow(); ok {
+		server = leader
+	}
+	c.absence(server, deadline)
+}
+
+// rivals holds all messages for about an election timeout. Several followers stand for election in
+// the same term, and their requests arrive at once, mixed with those of the old leader.
+func (c *Cluster) rivals(server int, deadline time.Duration) {
+	long := c.electionPause()/4 + c.upTo(c.electionPause()/2)
+	c.Inject(fault.Fault{At: 1, For: long, Kind: "hold", Nodes: c.Names()})
+	c.Count("rivals")
+	c.burst(server, deadline)
+	c.sleepUntil(deadline, long)
+}
+
+// straggler holds the messages on one link of a server, while the next episodes go on.
+func (c *Cluster) straggler(server int, _ time.Duration) {
+	ends := [][]string{c.Names(server), c.Names(c.another(server))}
+	way := c.rand.IntN(2)
+	c.Inject(fault.Fault{At: 1, For: c.between(c.electionPause()/16, 2*c.electionPause()),
+		Kind: "hold", From: ends[way], To: ends[1-way]})
+	c.Count("stragglers")
+}
+
+// echoes has a random subset of a server's next messages arrive again, or only, up to several terms
+// later.
+func (c *Cluster) echoes(server int, _ time.Duration) {
+	late := labrpc.Uniform(time.Millisecond, c.between(c.electionPause()/16, 2*c.electionPause()))
+	c.Inject(fault.Fault{At: 1, For: c.electionPause() / 2, Kind: "link", Nodes: c.Names(server),
+		Link: &labrpc.Conditions{Duplicate: 0.5, Reorder: 0.3, ReorderBy: late}})
+}
+
+// restartOther restarts another server than the one that the episodes are about.
+func (c *Cluster) restartOther(server int, _ time.Duration) { c.Reboot(c.another(server)) }
+
+// another returns a random server other than the given one.
+func (c *Cluster) another(server int) int { return (server + 1 + c.rand.IntN(c.N-1)) % c.N }
