@@ -107,16 +107,15 @@ func (r *generatedReport) print(out screen.Screen, c *mutants.Campaign) {
 	}
 	quoted, alive := map[mutate.Quote]int{}, 0
 	for _, t := range r.trials {
-		fates[t.Operator][t.Fate]++
-		fates["all"][t.Fate]++
-		scenario := ""
-		switch t.Fate {
-		case mutants.Untried:
+		if fates["all"][t.Fate]++; t.Fate == mutants.Untried {
 			continue
-		case mutants.Killed:
+		}
+		fates[t.Operator][t.Fate]++
+		scenario := ""
+		if t.Fate == mutants.Killed {
 			quoted[t.QuotedIn(r.failures[t])]++
 			scenario = t.Killer.Job.Scenario.Name
-		default:
+		} else {
 			alive++
 			survivors.Row(t.Name, t.Line, screen.Cut(t.Source(), 60), screen.Cut(t.Change, 50),
 				survival(t))
