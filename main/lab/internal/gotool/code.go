@@ -36,6 +36,9 @@ func (t Tool) Code(ctx context.Context, pkg string, opt BuildOptions) (map[strin
 				return nil, err
 			}
 			c.Texts[path] = string(text)
+			if !opt.Instrumented && strings.Contains(string(text), `"6.824/labrpc/labtest`) {
+				c.UnderTest = false // no reference imports the kit, so this is part of its suite
+			}
 		}
 		all[p.ImportPath] = c
 	}

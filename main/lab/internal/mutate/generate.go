@@ -182,12 +182,19 @@ func (fn *function) has(folder, file string, line int) bool {
 
 // exempt matches the titles of what the course hands out, of what only prints, and of what is not
 // unique.
-var exempt = regexp.MustCompile(`^(Persister|config|rfsrv)\.|\.(String|Error)$|^(init|_)$`)
+var exempt = regexp.MustCompile(
+	`(?i)^(Persister|rfsrv|Rfproxy|TesterProxy)\.|^newRfsrv|\.(String|Error)$|^(init|_)$`)
 
 func (fn *function) isExempt() bool {
 	name := fn.decl.Name.Name
 	return exempt.MatchString(fn.title()) || diagnostic.MatchString(name) ||
-		locking.MatchString(name) || filepath.Base(fn.original) == "test.go"
+		locking.MatchString(name) || fn.isTester()
+}
+
+// isTester reports whether a file is part of the tests, as the course's config.go and test.go are.
+func (f *file) isTester() bool {
+	return slices.ContainsFunc(f.tree.Imports,
+		func(spec *ast.ImportSpec) bool { return spec.Path.Value == `"testing"` })
 }
 
 func (fn *function) add(operator, change string, edits ...edit) {

@@ -72,6 +72,14 @@ func TestOperators(t *testing.T) {
 	}
 }
 
+func TestWhatTheCourseHandsOutHasNoMutants(t *testing.T) {
+	for _, text := range []string{"import \"testing\"\nfunc make_config(*testing.T) { f() }",
+		"func (p *Persister) Save() { f() }", "func DPrintf() { f() }"} {
+		_, all := generate(t, "package p\n"+text, nil)
+		require.Empty(t, all, text)
+	}
+}
+
 func TestSplitsOnlyWhereTheLockIsHeld(t *testing.T) {
 	const text = `package p
 func (r *R) handle() {
