@@ -145,7 +145,7 @@ func (a *attempt) plan(built *Built, part grade.Part) (jobs []runner.Job, other 
 		case a.lacksSnapshots(sc):
 			other = append(other, grade.Test{Name: sc.Name, Result: grade.Unwritten,
 				Why: "snapshots are not written yet", Course: sc.Course})
-		case sc.Skip != "" && sc.Course && !strings.HasPrefix(sc.Skip, contract.Lacks):
+		case sc.Skip != "" && sc.Course && !a.needNotStop(sc):
 			other = append(other, grade.Test{Name: sc.Name, Result: grade.Unwritten, Why: sc.Skip,
 				Course: true})
 		case sc.Skip != "":
@@ -169,6 +169,13 @@ func (a *attempt) plan(built *Built, part grade.Part) (jobs []runner.Job, other 
 func (a *attempt) lacksSnapshots(sc testbin.Scenario) bool {
 	return a.lab == "raft" && strings.HasPrefix(sc.Skip, contract.Lacks+`"snapshots":`) &&
 		(a.repo == nil || a.repo.Asks(a.lab, "SnapshotBasic"))
+}
+
+// needNotStop reports whether a test of rsm can't run because, since 2026, Submit need not return
+// when its server is killed. The year decides, or making tester1 look like that of 2026 would pay.
+func (a *attempt) needNotStop(sc testbin.Scenario) bool {
+	return a.lab == "rsm" && strings.HasPrefix(sc.Skip, contract.Lacks) && a.repo != nil &&
+		a.repo.Year() >= 2026
 }
 
 // otherYear is why a test of the course may not count.
