@@ -79,10 +79,19 @@ func (o *owners) tenure(h holding) *tenure {
 	return o.shards[h]
 }
 
-// sent notes a request. It reads fields by name, since a learner's types may not be ours.
+// field returns a field of a message by name, since a learner's types may not be ours. It returns
+// the zero Value if there is none, or if the field is behind an embedded pointer that is nil.
+func field(message reflect.Value, name string) (v reflect.Value) {
+	if f, ok := message.Type().FieldByName(name); ok {
+		v, _ = message.FieldByIndexErr(f.Index)
+	}
+	return v
+}
+
+// sent notes a request.
 func (o *owners) sent(e *labrpc.Event, kind string, args reflect.Value) {
 	q := request{holding: holding{gid: group(e.To)}, kind: kind}
-	key, shard, num := args.FieldByName("Key"), args.FieldByName("Shard"), args.FieldByName("Num")
+	key, shard, num := field(args, "Key"), field(args, "Shard"), field(args, "Num")
 	switch {
 	case (kind == "Get" || kind == "Put") && key.Kind() == reflect.String:
 		q.key, q.shard = key.String(), int(shardcfg.Key2Shard(key.String()))
@@ -112,8 +121,7 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 	id := call{e.From, e.To, e.N}
 	q, ok := o.calls[id]
 	delete(o.calls, id)
-	if err := reply.FieldByName("Err"); !ok || err.Kind() != reflect.String ||
-		err.String() != rpc.OK {
+	if err := field(reply, "Err"); !ok || err.Kind() != reflect.String || err.String() != rpc.OK {
 		return
 	}
 	t, gone, verb := o.tenure(q.holding), max(q.before.frozen, q.before.deleted), "frozen"
@@ -123,7 +131,7 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 	case "Delete":
 		t.deleted = max(t.deleted, q.num)
 	case "Get":
-		if version := reply.FieldByName("Version"); !version.IsValid() || version.IsZero() {
+		if version := field(reply, "Version"); !version.IsValid() || version.IsZero() {
 			return // there is no such key
 		}
 		gone, verb = q.before.deleted, "deleted"
