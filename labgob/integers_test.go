@@ -26,7 +26,8 @@ type (
 func TestIntegers(t *testing.T) {
 	Register(scannedCommand{})
 	var ours, theirs bytes.Buffer
-	for _, e := range []interface{ Encode(any) error }{NewEncoder(&ours), gob.NewEncoder(&theirs)} {
+	type encoder interface{ Encode(any) error }
+	for _, e := range []encoder{NewEncoder(&ours), gob.NewEncoder(&theirs)} {
 		for _, v := range []any{-1, "text", scannedState{Name: "n", Sizes: map[int]int{1: 2},
 			Base: 9, Log: []*scannedEntry{{}, {scannedCommand{5}, 3}}}, uint8(7)} {
 			require.NoError(t, e.Encode(v))

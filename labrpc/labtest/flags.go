@@ -48,7 +48,7 @@ var flags = struct {
 	replay: flag.String("lab.replay", "",
 		"run only the case in this `file`, which -lab.shrink has made"),
 	breakAt: flag.Duration("lab.break", 0,
-		"in a debugger: stop just before this virtual `time`; without one, the process dies there"),
+		"stop in the debugger just before this virtual `time`; without one, the process dies"),
 	apart: flag.Bool("lab.apart", false, "run each scenario in a process of its own, "+
 		"so that a panic on any goroutine ends only that one"),
 	again: flag.String("lab.again", "",

@@ -67,9 +67,9 @@ func CourseSuite[P, M any, R Raft](start func([]*labrpc.ClientEnd, int, *P, chan
 }
 
 // courseSeeds returns the most seeds that a scenario has by default for code of the course, whose
-// authors wait for the verdict after each change. A scenario that follows a script finds nearly all
-// that it can in its first seeds, since the rules are checked at every step. So the time goes to the
-// scenarios that draw their script.
+// authors wait for the verdict after each change. A scenario that follows a script finds nearly
+// all that it can in its first seeds, since the rules are checked at every step. So the time goes
+// to the scenarios that draw their script.
 func courseSeeds(sc *labtest.Scenario) int {
 	switch sc.Name {
 	case "TestMix", "TestStallsInTurn", "TestSwarm":

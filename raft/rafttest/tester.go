@@ -192,6 +192,6 @@ func (c *Cluster) report(v violation) {
 
 // overlook reports a violation that the course's tester does not notice.
 func (c *Cluster) overlook(v violation) {
-	c.ViolateBeyond(v.Check, v.Paper,
-		"%s The course accepts this: the Raft tester of this code's year does not check it.", v.Text)
+	c.ViolateBeyond(v.Check, v.Paper, "%s The course accepts this: the Raft tester of this "+
+		"code's year does not check it.", v.Text)
 }

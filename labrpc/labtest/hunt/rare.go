@@ -14,13 +14,13 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// Rare is a nemesis that strikes at rare kinds of message. Most messages are heartbeats, so a fault
-// at a random time seldom falls next to a granted vote or the last step of a hand-over. Rare
-// strikes each kind about equally often, however many messages it has.
+// Rare is a nemesis that strikes at rare kinds of message. Most messages are heartbeats, so a
+// fault at a random time seldom falls next to a granted vote or the last step of a hand-over.
+// Rare strikes each kind about equally often, however many messages it has.
 //
-// It needs no knowledge of the protocol. A message's kind is its method, its flags and error codes,
-// and which of its lists are empty. The kind of a reply includes that of its request, and that of
-// the server's previous reply.
+// It needs no knowledge of the protocol. A message's kind is its method, its flags and error
+// codes, and which of its lists are empty. The kind of a reply includes that of its request, and
+// that of the server's previous reply.
 //
 // A strike delays or loses the message, or hits its sender or receiver: with a crash, a crash in
 // one of its next writes, or a cut from its group. There is one strike at a time. Strikes are

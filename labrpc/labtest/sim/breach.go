@@ -53,8 +53,8 @@ func (w *World) quote(b Breach) string {
 
 // OnMessage calls see for each event of the network as it happens, and so before the handler runs
 // for a request that is delivered. Unlike a hook of the network it can't change the message, and
-// decodes it only on demand. Only the scenario and its actors may call OnMessage. see must not block,
-// nor keep the event.
+// decodes it only on demand. Only the scenario and its actors may call OnMessage. see must not
+// block, nor keep the event.
 func (w *World) OnMessage(see func(*labrpc.Event)) { w.watchers = append(w.watchers, see) }
 
 // Inspectable reports whether the checks of [World.OnEvent] may read the fields of the servers

@@ -31,8 +31,8 @@ const (
 	longStall  = 820 * time.Millisecond
 )
 
-// NoDeadlock is the check that fails when goroutines wait for each other's locks, or for the lock of
-// one whose send nobody receives.
+// NoDeadlock is the check that fails when goroutines wait for each other's locks, or for the lock
+// of a goroutine whose send nobody receives.
 const NoDeadlock = "no deadlock"
 
 // Stall lets goroutines stall during the next span of time, and returns at once. All stalls are

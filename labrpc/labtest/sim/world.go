@@ -147,8 +147,8 @@ func (w *World) settle() {
 	}
 }
 
-// idling is called before the engine lets time pass. Messages that were just sent otherwise wait
-// for the next step to be checked, unless the network has a hook, as traced runs of course code do.
+// idling is called before the engine lets time pass. It has the messages that were just sent
+// checked now, as a hook does, so that course code fails at the same event traced or not.
 func (w *World) idling() {
 	if (w.steered || w.learners) && w.rec.hasPending() {
 		w.publish()

@@ -107,7 +107,7 @@ type workload struct {
 }
 
 // measure reports requests per second, their p99, and the CPU time of all servers per request. The
-// ratio of the two systems' rates is taken within each round, and reported as a median and a range.
+// ratio of the two systems' rates is taken within each round, and reported as median and range.
 func (w workload) measure(b *testing.B, systems []*cluster) {
 	var totals [2]struct {
 		latencies  []time.Duration

@@ -333,8 +333,8 @@ func waitForGroups(st *Store) {
 	ks.check()
 }
 
-// recoverController is of part B, in which a controller that was replaced never comes back. But
-// it must, in order to end, unless it may be left behind.
+// recoverController is a test of part B, in which the course never reconnects a controller that
+// was replaced. Unless the suite allows leaked goroutines, it is reconnected so that it can end.
 func recoverController(st *Store) {
 	st.partitionRecovery(3, 0, !st.onlyCourse() || !st.suite.MayLeak)
 }

@@ -83,8 +83,8 @@ func (m *monitor) observe(node string, t Transition) {
 	m.latest[t.GID] = t
 	for i, state := range t.States {
 		if t.Nums[i] < old.Nums[i] {
-			m.w.ViolateBeyond("a group forgets no configuration", "", "%s: %v follows %v.", node, t,
-				old)
+			m.w.ViolateBeyond("a group forgets no configuration", "", "%s: %v follows %v.", node,
+				t, old)
 		}
 		if state != Serving || old.States[i] == Serving {
 			continue

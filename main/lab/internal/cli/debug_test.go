@@ -42,7 +42,8 @@ exit
 
 	out, _ = onCode(t, command.Failure, "", "replay", again[1], "-debug")
 	require.Contains(t, out, `"mode": "exec"`)
-	require.Regexp(t, `(?s)Breakpoint 1\] your.code/raft.\(\*Raft\).Start.*false\n.*command = `, out)
+	require.Regexp(t,
+		`(?s)Breakpoint 1\] your.code/raft.\(\*Raft\).Start.*false\n.*command = `, out)
 	require.Equal(t, 2, strings.Count(out, "this is the same history"), out)
 }
 

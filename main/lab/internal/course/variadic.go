@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// withoutOptions handles constructors such as Make that take optional arguments after the course's.
+// withoutOptions handles constructors such as Make with optional arguments after the course's.
 // The course's tests compile with them, but a suite asks for the exact signature. It returns start
 // with each such function of a package wrapped, and the declarations of the wrappers.
 func withoutOptions(start, name string, pkg *source) (wrapped, declarations string) {
@@ -35,7 +35,7 @@ func withoutOptions(start, name string, pkg *source) (wrapped, declarations stri
 	return start, declarations
 }
 
-// wrapperSource takes a name, and lists of the course's parameters: as types, declarations and names.
+// wrapperSource takes a name, and the types, declarations and names of the course's parameters.
 const wrapperSource = `
 func %s[%s O, R any](f func(%[2]s ...O) R) func(%[2]s) R {
 	return func(%s) R { return f(%s) }

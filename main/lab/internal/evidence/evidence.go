@@ -2,7 +2,8 @@
 // mistake.
 //
 // It decides no verdict: the suites' rules do that during the run. This package takes their
-// findings, and adds what tells the causes of one broken rule apart, or explains a lack of progress.
+// findings, and adds what tells the causes of one broken rule apart, or explains a lack of
+// progress.
 //
 // It sees only what any implementation shows: messages, clients' operations, crashes, and the
 // servers' fields. It knows fields by the names of the papers and their usual variations, and says

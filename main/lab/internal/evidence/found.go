@@ -7,8 +7,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Rules that are checked during a run record what broke them: see sim.Breach. These facts come only
-// from there. Most are from package raft/internal/rules.
+// Rules that are checked during a run record what broke them: see sim.Breach. These facts come
+// only from there. Most are from package raft/internal/rules.
 var _ = []fact{
 	breach("voted-twice"),
 	breach("vote-not-saved"),

@@ -154,8 +154,8 @@ func (s *raft) stuck(c *rpc) {
 	switch {
 	case s.Header.Suite == "raft" && id >= 0 && id < len(v.match) && c.index > 0 &&
 		asNumber(v.match[id]) >= c.index:
-		s.note(matchTooHigh, c.sent, "%s had matchIndex[%d] = %v, while that server kept refusing "+
-			"the previous index %d", s, id, v.match[id], c.index)
+		s.note(matchTooHigh, c.sent, "%s had matchIndex[%d] = %v, while that server kept "+
+			"refusing the previous index %d", s, id, v.match[id], c.index)
 	case c.index > 0 && c.index <= v.base:
 		s.note(snapshotWithheld, c.sent, "%s kept sending %s the previous index %d, which it "+
 			"refused. Only a snapshot has the entries before that", s, c.to, c.index)

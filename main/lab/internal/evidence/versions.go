@@ -163,8 +163,8 @@ func (r *run) replicated(c *call, p pair, maker *call) {
 	if !known(saw) || p.put == nil || saw >= p.version {
 		return
 	}
-	// Two puts never make one version. Otherwise, a request that arrived before the put's reply may
-	// have come first in the log, and a repeated put may be answered from memory.
+	// Two puts never make one version. Otherwise, a request that arrived before the put's reply
+	// may have come first in the log, and a repeated put may be answered from memory.
 	put := !c.reads() && c.reply.text(errName) == "OK"
 	twice := put && maker != nil && !samePut(maker, c)
 	if !twice && (p.put.replied > c.delivered || put && r.resent(c)) {

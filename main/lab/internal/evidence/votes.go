@@ -207,8 +207,8 @@ func (s *raft) roles() {
 		before, after := s.around(c)
 		if role := active[after.role]; role != "" && after.role == before.role &&
 			c.kind == appendEntries && c.yes && before.term == c.term {
-			s.note(roleKept, c.replied, "%s heard the leader of term %d, and kept the role of a %s",
-				s, c.term, role)
+			s.note(roleKept, c.replied,
+				"%s heard the leader of term %d, and kept the role of a %s", s, c.term, role)
 		}
 	}
 }

@@ -151,11 +151,11 @@ func (opt BuildOptions) flags() (args []string) {
 	return args
 }
 
-// debugFlags returns the flags that suit a build to a debugger, or to none. Most of the kit and the
-// standard library stay optimized, so they come from the build cache.
+// debugFlags returns the flags that suit a build to a debugger, or to none. Most of the kit and
+// the standard library stay optimized, so they come from the build cache.
 func (opt BuildOptions) debugFlags() (args []string, err error) {
 	if !opt.Debug {
-		return []string{"-ldflags=-w"}, nil // without debug information, linking takes a third less
+		return []string{"-ldflags=-w"}, nil // without debug information, links take a third less
 	}
 	packages, err := opt.editables()
 	for _, p := range packages {

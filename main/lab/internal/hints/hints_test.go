@@ -163,6 +163,7 @@ func TestHintsNeedEvidence(t *testing.T) {
 	require.Equal(t, []string{"typical"}, likely("typical"))
 	require.Equal(t, []string{"sign", "typical"}, likely("typical", sign))
 	require.Equal(t, []string{"early", "late"}, likely("typical", sign,
-		evidence.Finding{Fact: "early", Breach: true}, evidence.Finding{Fact: "late", Breach: true}))
+		evidence.Finding{Fact: "early", Breach: true},
+		evidence.Finding{Fact: "late", Breach: true}))
 	require.ErrorContains(t, b.parse("Mistake: m\nText: t\nReport: (\nMutants:"), "the mistake m")
 }

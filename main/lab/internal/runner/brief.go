@@ -57,7 +57,8 @@ func (f *Failure) Brief(rows int) (text string, cut bool) {
 	}
 	for _, s := range optional {
 		before, most := shown[s.label], 0
-		if i := slices.IndexFunc(fields, func(x field) bool { return x.label == s.label }); i >= 0 {
+		i := slices.IndexFunc(fields, func(x field) bool { return x.label == s.label })
+		if i >= 0 {
 			most = min(s.lines, len(fields[i].lines), rows)
 		}
 		for shown[s.label] = most; shown[s.label] > before && Rows(write()) > rows; {
