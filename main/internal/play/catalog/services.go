@@ -17,7 +17,8 @@ var (
 const storeMutants = "kvraft/kvtest/mutants/"
 
 // wrongValue are the checks that find a wrong value: at once, or if writes overlap.
-var wrongValue = []string{"a client reads what was written", "linearizability"}
+var wrongValue = []string{"a client reads what was written", "a write happens once",
+	"linearizability"}
 
 // Store is the playground of the key/value store.
 var Store = &Lab{
