@@ -13,7 +13,7 @@ import (
 // by the deadline, although faults of the links that it has begun may last longer.
 type episode func(c *Cluster, server int, deadline time.Duration)
 
-// episodes has the more productive ones twice.
+// episodes lists twice those that find the most bugs.
 var episodes = []episode{
 	(*Cluster).burst, (*Cluster).burst, (*Cluster).absence, (*Cluster).absence,
 	(*Cluster).lag, (*Cluster).succession, (*Cluster).comeback, (*Cluster).rivals,
@@ -74,8 +74,8 @@ func (c *Cluster) absence(server int, deadline time.Duration) {
 	c.sleepUntil(deadline, c.between(time.Millisecond, c.electionPause()/4))
 }
 
-// lag has a follower miss commands, with snapshots more than the leader keeps. It is back too soon
-// for an election. If the server leads, another one lags.
+// lag has a follower miss commands: with snapshots, so many that it needs one. It is usually back
+// before its election timeout ends. If the server leads, another one lags.
 func (c *Cluster) lag(server int, deadline time.Duration) {
 	if leader, _, ok := c.LeaderNow(); ok && leader == server {
 		server = c.another(server)
@@ -103,7 +103,7 @@ func (c *Cluster) comeback(server int, deadline time.Duration) {
 	c.burst(server, deadline)
 }
 
-// succession is the absence of the leader, so that the server votes or is elected.
+// succession cuts the leader off for a while, so that the server votes or is elected.
 func (c *Cluster) succession(server int, deadline time.Duration) {
 	if leader, _, ok := c.LeaderNow(); ok {
 		server = leader
@@ -130,8 +130,8 @@ func (c *Cluster) straggler(server int, _ time.Duration) {
 	c.Count("stragglers")
 }
 
-// echoes has a random subset of a server's next messages arrive again, or only, up to several terms
-// later.
+// echoes duplicates some of a server's next messages, and delays some by up to several election
+// timeouts.
 func (c *Cluster) echoes(server int, _ time.Duration) {
 	late := labrpc.Uniform(time.Millisecond, c.between(c.electionPause()/16, 2*c.electionPause()))
 	c.Inject(fault.Fault{At: 1, For: c.electionPause() / 2, Kind: "link", Nodes: c.Names(server),

@@ -27,8 +27,8 @@ func mixes() []scenario {
 }
 
 // vary completes a setup that is Varied: three or five servers, with or without snapshots.
-// Snapshots hide bugs, too, since they replace a server's state. Any six seeds in a row have each
-// combination.
+// Runs without them matter, since a snapshot can repair what a bug has done to a log. Any six
+// seeds in a row have each combination.
 func (s setup) vary(w *sim.World, suite *labtest.Suite) setup {
 	if s.Varied {
 		n := uint64(w.Seed()) % 6
@@ -62,7 +62,7 @@ func mix(c *Cluster) {
 }
 
 // checkCatchUp checks that a follower gets what it has missed although no command follows, which
-// would make up for a lost wakeup. With snapshots, the last command is one that ends a snapshot.
+// would make up for a lost wakeup. With snapshots, it misses commands until one is taken.
 func (c *Cluster) checkCatchUp() {
 	behind, taken := c.anyFollower(), c.Counter("snapshots taken")
 	c.Disconnect(behind)
@@ -89,8 +89,8 @@ func (c *Cluster) checkEndState() {
 }
 
 // stallInTurn holds goroutines at one site per round, and has the network deliver into the gap:
-// once a goroutine is held, the episodes are about its server. Successive rounds and seeds take the
-// sites in turn.
+// once a goroutine is held, the episodes are about its server. Successive rounds and seeds take
+// the sites in turn.
 func stallInTurn(c *Cluster) {
 	const rounds = 6
 	c.AtLeastInTen("terms", 30)

@@ -39,6 +39,11 @@ type (
 		Term    int
 		Success bool
 	}
+	// A progressReply says how far the follower's log matches.
+	progressReply struct {
+		Success   bool
+		NextIndex int
+	}
 )
 
 // Raft is a puppet: its handlers do what the test says.
@@ -50,10 +55,16 @@ type Raft struct {
 	saves   int
 }
 
-func (rf *Raft) RequestVote(_ *voteArgs, r *voteReply)           { r.VoteGranted = rf.c.handle(rf) }
-func (rf *Raft) AppendEntries(_ *appendArgs, r *appendReply)     { r.Success = rf.c.handle(rf) }
+func (rf *Raft) RequestVote(_ *voteArgs, r *voteReply)       { r.VoteGranted = rf.c.handle(rf) }
+func (rf *Raft) AppendEntries(_ *appendArgs, r *appendReply) { r.Success = rf.c.handle(rf) }
+func (rf *Raft) Gossip(_ *voteArgs, _ *voteReply)            {}
+
 func (rf *Raft) InstallSnapshot(_ *snapshotArgs, _ *appendReply) { rf.c.handle(rf) }
-func (rf *Raft) Gossip(_ *voteArgs, _ *voteReply)                {}
+
+func (rf *Raft) AppendSome(_ *appendArgs, r *progressReply) {
+	r.Success = rf.c.handle(rf)
+	r.NextIndex = len(rf.log) + 1
+}
 
 // save saves the log, and a snapshot up to an index if that is not 0.
 func (rf *Raft) save(snapshotIndex int) {
@@ -91,9 +102,13 @@ type cluster struct {
 
 // play runs a script on three puppets.
 func play(t *testing.T, snapshots bool, script func(*cluster)) *sim.Outcome {
+	return playOn(t, 3, snapshots, script)
+}
+
+func playOn(t *testing.T, servers int, snapshots bool, script func(*cluster)) *sim.Outcome {
 	o := sim.Run(t, sim.Config{Seed: 1, Limit: time.Minute, Patience: time.Minute,
 		Inspect: !raceEnabled}, func(w *sim.World) {
-		names := []string{"raft/0", "raft/1", "raft/2"}
+		names := []string{"raft/0", "raft/1", "raft/2", "raft/3", "raft/4"}[:servers]
 		m := Watch(w, names, Options{NoSnapshots: !snapshots,
 			SnapshotIndex: func(b []byte) (int, bool) {
 				index, err := strconv.Atoi(string(b))

@@ -19,19 +19,19 @@ type disks struct {
 
 // A disk has what a server has written last.
 type disk struct {
-	writes int    // how many have changed the state
-	state  []byte // empty if unknown
-	grew   bool   // the state is larger than the one before
-	stored census // of state; nil until a rule needs it
-	ending int    // the term of the last entry in stored; 0 if that may be a placeholder
+	writes   int    // how many have changed the state
+	state    []byte // empty if unknown
+	grew     bool   // the state is larger than the one before
+	stored   census // of state; nil until a rule needs it
+	lastTerm int    // of the last entry in stored; 0 if that may be a placeholder
 
-	snapshotIndex   int // as the service counts; 0 if there is no snapshot
-	highestSnapshot int // of all that it has saved
-	foreignSnapshot bool
+	snapshotIndex   int  // as the service counts; 0 if there is no snapshot
+	highestSnapshot int  // of all that it has saved
+	foreignSnapshot bool // the service has not made it, or it is unknown after a failed write
 }
 
-// Storage returns s with a tap that shows the monitor what a process writes. s must be a storage of
-// package rafttest.
+// Storage returns s with a tap that shows the monitor what a process writes. s must be a storage
+// of package rafttest.
 func (m *Monitor) Storage(p *sim.Process, s raft.Storage) raft.Storage {
 	return tapped{s, m, p}
 }
@@ -58,8 +58,8 @@ func (t tapped) Replace(state, snapshot []byte) error {
 	return t.write(state, snapshot, func() error { return t.Storage.Replace(state, snapshot) })
 }
 
-// write calls do, which leaves state on the disk, and snapshot unless that is nil. A nil state means
-// that the disk's content is unknown.
+// write calls do, which leaves state on the disk, and snapshot unless that is nil. A nil state
+// means that the disk's content is unknown.
 func (t tapped) write(state, snapshot []byte, do func() error) error {
 	m := t.monitor
 	if m.off.Load() || !t.process.Alive() {
@@ -71,7 +71,7 @@ func (t tapped) write(state, snapshot []byte, do func() error) error {
 	s := m.servers[t.process.Name()]
 	if err != nil || state == nil { // a write that fails may still take effect
 		s.writes++
-		s.state, s.stored, s.mayHave = nil, nil, s.offered
+		s.state, s.stored, s.mayStore = nil, nil, s.offered
 		s.foreignSnapshot = s.foreignSnapshot || !m.options.NoSnapshots
 		return err
 	}
@@ -83,7 +83,7 @@ func (t tapped) write(state, snapshot []byte, do func() error) error {
 func (m *Monitor) wrote(s *server, state, snapshot []byte) {
 	if !bytes.Equal(state, s.state) {
 		s.writes, s.grew = s.writes+1, len(state) > len(s.state)
-		s.state, s.stored, s.mayHave = append(s.state[:0], state...), nil, s.offered
+		s.state, s.stored, s.mayStore = append(s.state[:0], state...), nil, s.offered
 		m.saves = true
 	}
 	before := s.snapshotIndex
@@ -105,13 +105,13 @@ func (m *Monitor) wrote(s *server, state, snapshot []byte) {
 	}
 }
 
-// onlyGrew reports whether the latest write has made a large state larger. Reading such a state each
-// time would take as long as the code needs to write it, and short logs show the same mistakes.
+// onlyGrew reports whether the latest write has made a large state larger. Such a state is not
+// read: that would take as long as writing it, and short logs show the same mistakes.
 func (s *server) onlyGrew() bool { return s.grew && len(s.state) > largeState }
 
 const largeState = 1024 // bytes
 
-// readLog counts the entries on a server's disk, unless that is done, and reports whether it could.
+// readLog sets s.stored to the census of a server's disk, and reports whether it could.
 func (m *Monitor) readLog(s *server) bool {
 	if s.stored != nil {
 		return true
@@ -137,13 +137,13 @@ func (m *Monitor) readLog(s *server) bool {
 		return false
 	}
 	stored[term] += n
-	if s.stored, s.ending = stored, term; total < 2 {
-		s.ending = 0
+	if s.stored, s.lastTerm = stored, term; total < 2 {
+		s.lastTerm = 0
 	}
 	return true
 }
 
-// covered returns the highest index that the snapshot on a server's disk may cover, if it is known.
+// covered returns the highest index that the snapshot on a server's disk may cover, if known.
 func (m *Monitor) covered(s *server) (index int, known bool) {
 	switch {
 	case m.options.NoSnapshots:

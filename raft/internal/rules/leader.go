@@ -29,7 +29,7 @@ type logs struct {
 	noCommit     int // the commit index that stands for none
 	hasNoCommit  bool
 	entryType    reflect.Type
-	extraEntries bool // some entries have no command
+	extraEntries bool // some entries have no command, so the service's indices may differ
 
 	announced   int   // the highest commit index that a leader has shown
 	committed   entry // the last entry that is known to be committed
@@ -41,7 +41,7 @@ type leadership struct {
 	leader *server
 	term   int
 	last   entry           // the last entry that it has sent
-	match  map[*server]int // for each follower, the last index in a request that it did not refuse
+	match  map[*server]int // for each follower, the last index that it may have accepted
 }
 
 func newLogs() logs { return logs{leaders: map[int]*leadership{}, tree: tree{}} }
@@ -50,7 +50,7 @@ func newLogs() logs { return logs{leaders: map[int]*leadership{}, tree: tree{}} 
 func (m *Monitor) leads(s *server, r *request) {
 	l := m.leaders[r.term]
 	switch {
-	case r.term <= 0: // a Raft of 2018 may begin there
+	case r.term <= 0: // some Rafts have a leader in term 0, which the rules can't tell from none
 		return
 	case l == nil:
 		l = &leadership{leader: s, term: r.term, match: map[*server]int{}}
@@ -86,14 +86,15 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 		known, ok := m.tree[run.term]
 		switch {
 		case run.term > l.term:
-			m.broke(s, ownLog, "sent", "", "%s sends %v as the leader of term %d, whose log can't "+
-				"have had it.", s, run, l.term)
+			m.broke(s, ownLog, "sent", "", "%s sends %v as the leader of term %d, whose log "+
+				"can't have had it.", s, run, l.term)
+		case i == 0 && before.term <= 0 && before.index != m.origin:
+			// Some leave PrevLogTerm unset where a snapshot ends, without harm.
 		case !ok && before.term < run.term:
 			m.tree[run.term] = before
 		case i > 0 && before != known:
-			// Not for PrevLogTerm, which some get wrong, without harm, where a snapshot ends.
-			m.broke(s, ownLog, "sent", "", "%s sends a log in which the entries of term %d follow "+
-				"%v. The leader of that term had another log.", s, run.term, before)
+			m.broke(s, ownLog, "sent", "", "%s sends a log in which the entries of term %d "+
+				"follow %v. The leader of that term had another log.", s, run.term, before)
 		}
 		before = run
 	}
@@ -102,8 +103,8 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 		shorter, longer = longer, shorter
 	}
 	if l.last.term > 0 && m.tree.excludes(longer, shorter) {
-		m.broke(s, ownLog, "sent", "", "%s, leader of term %d, has sent both %v and %v, which are "+
-			"not in one log. A leader only appends.", s, l.term, l.last, last)
+		m.broke(s, ownLog, "sent", "", "%s, leader of term %d, has sent both %v and %v, which "+
+			"are not in one log. A leader only appends.", s, l.term, l.last, last)
 	}
 	if l.last.term == 0 || last.index > l.last.index {
 		l.last = last
@@ -115,12 +116,18 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 	}
 }
 
-// mayHave takes an AppendEntries that the follower has not refused.
-func (m *Monitor) mayHave(c *call) {
-	if l := m.leaders[c.term]; l != nil {
-		if match, ok := l.match[c.to]; !ok || c.last().index > match {
-			l.match[c.to] = c.last().index
-		}
+// notRefused takes an AppendEntries that the follower may have accepted.
+func (m *Monitor) notRefused(c *call, r reply) {
+	l := m.leaders[c.term]
+	if l == nil {
+		return
+	}
+	index := c.last().index
+	for _, n := range r.numbers { // it may have kept entries that came too early, and say so
+		index = max(index, min(n, c.to.offered.index))
+	}
+	if match, ok := l.match[c.to]; !ok || index > match {
+		l.match[c.to] = index
 	}
 }
 
@@ -143,8 +150,8 @@ func (m *Monitor) applied(s *server, index int) {
 	}
 }
 
-// commits checks a leader's commit index: Figure 2, Rules for Servers, Leaders. It goes by what the
-// followers may have, since a leader can learn of that in more than one way.
+// commits checks a leader's commit index: Figure 2, Rules for Servers, Leaders. It goes by what
+// the followers may have, since a leader can learn of that in more than one way.
 func (m *Monitor) commits(l *leadership, index int, event string) {
 	if !m.hasOrigin || index <= m.announced {
 		return
@@ -200,6 +207,10 @@ func (m *Monitor) copies(l *leadership, index int) int {
 // isCommitted reports whether some leader may have had the right to commit an index.
 func (m *Monitor) isCommitted(index int) bool {
 	for _, l := range m.leaders {
+		// If all servers have the entry, its term does not matter.
+		if l.last.index >= index && m.copies(l, index) == len(m.servers) {
+			return true
+		}
 		if l.last.term != l.term || l.last.index < index {
 			continue
 		}

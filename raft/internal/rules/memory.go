@@ -10,7 +10,8 @@ import (
 type memory struct {
 	process *sim.Process
 	raft    reflect.Value
-	checked bool // the entries that it must keep have been found there
+	// The entries that it must keep have been found in its fields, since it last promised any.
+	foundInMemory bool
 }
 
 // Inspect lets the monitor read the log in the fields of a process's Raft, which has been made.
@@ -19,7 +20,7 @@ func (m *Monitor) Inspect(p *sim.Process, rf any) {
 	defer m.mu.Unlock()
 	if s := m.servers[p.Name()]; p.Alive() {
 		s.process, s.raft = p, reflect.ValueOf(rf)
-		if !m.saves { // then a restart loses everything, which the tests of lab 2C find
+		if !m.saves { // a restart may then lose the log, which is for the tests of lab 2C to find
 			s.kept = entry{}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"6.824/labrpc"
 )
@@ -52,7 +53,7 @@ func (r *request) last() entry {
 type reply struct {
 	yes, no bool
 	term    int
-	// The numbers whose meaning is unknown. One may say how much of the request was accepted.
+	// The numbers that may be the last index that the follower has accepted.
 	numbers []int
 	unread  part
 }
@@ -66,6 +67,7 @@ type reader struct {
 type payload struct {
 	method string
 	sum    uint64
+	to     kind // of a reply's request: a vote and a pre-vote may have the same method
 }
 
 // mostCached bounds the memory of a reader.
@@ -74,21 +76,22 @@ const mostCached = 1 << 12
 func newReader() reader { return reader{map[payload]*request{}, map[payload]reply{}} }
 
 func (r reader) request(e *labrpc.Event) *request {
-	return cached(r.requests, e, func(body any) *request { return readRequest(e.Method, body) })
+	return cached(r.requests, payload{method: e.Method, sum: e.Sum},
+		func() *request { return readRequest(e.Method, e.Body()) })
 }
 
 func (r reader) reply(e *labrpc.Event, k kind) reply {
-	return cached(r.replies, e, func(body any) reply { return readReply(k, body) })
+	return cached(r.replies, payload{e.Method, e.Sum, k},
+		func() reply { return readReply(k, e.Body()) })
 }
 
-func cached[T any](cache map[payload]T, e *labrpc.Event, read func(body any) T) T {
-	key := payload{e.Method, e.Sum}
+func cached[T any](cache map[payload]T, key payload, read func() T) T {
 	v, ok := cache[key]
 	if !ok {
 		if len(cache) >= mostCached {
 			clear(cache)
 		}
-		v = read(e.Body())
+		v = read()
 		cache[key] = v
 	}
 	return v
@@ -120,19 +123,28 @@ var (
 	phaseName = named(`.*(pre|type|kind|phase|stage|mode|state|role|round).*`)
 	// A number in a reply that does not say how much was accepted.
 	harmlessName = named(`.*(conflict|term|first|backup|rewind).*|.*id|x.*|from|to|me|server|peer`)
+	// A number in a reply that may be one more than the last index.
+	nextName = named(`.*(next|len).*`)
+	// A flag in a reply that takes nothing from a yes while it is false.
+	objectionName = named(`.*(conflict|mismatch|inconsist|stale|old|outdate|expire|reject|deny|` +
+		`fail|err|wrong|need|kill|dead|snap|heartbeat).*|(is)?pre(vote)?|x.*`)
 )
 
 // A name is a pattern for names in lower case and without underscores.
-type name struct{ *regexp.Regexp }
+type name struct {
+	pattern *regexp.Regexp
+	results *sync.Map // by name, a bool; for all runs of the process
+}
 
-func named(pattern string) name { return name{regexp.MustCompile("^(" + pattern + ")$")} }
+func named(pattern string) name {
+	return name{regexp.MustCompile("^(" + pattern + ")$"), &sync.Map{}}
+}
 
 func (n name) matches(s string) bool {
-	key := match{n, s}
-	yes, ok := matches.Load(key)
+	yes, ok := n.results.Load(s)
 	if !ok {
-		yes = n.MatchString(strings.ToLower(strings.ReplaceAll(s, "_", "")))
-		matches.Store(key, yes)
+		yes = n.pattern.MatchString(strings.ToLower(strings.ReplaceAll(s, "_", "")))
+		n.results.Store(s, yes)
 	}
 	return yes.(bool)
 }
@@ -235,11 +247,13 @@ func readReply(k kind, body any) (r reply) {
 	if !v.IsValid() || k != requestVote && k != appendEntries {
 		return r // the handler has failed, or no rule needs the reply
 	}
+	unreadable := reply{unread: appendReplies}
+	if k == requestVote {
+		unreadable.unread = voteReplies
+	}
 	answer, ok := v.only(answerName, func(t reflect.Type) bool { return t.Kind() == reflect.Bool })
-	if !ok && k == requestVote {
-		return reply{unread: voteReplies}
-	} else if !ok {
-		return reply{unread: appendReplies}
+	if !ok {
+		return unreadable
 	}
 	r.term, _ = v.number(termName)
 	r.yes = v.field(answer).Bool()
@@ -249,7 +263,12 @@ func readReply(k kind, body any) (r reply) {
 		case f.Name == answer.Name:
 		case f.Type.Kind() == reflect.Bool && value.Bool(): // it may qualify the answer
 			r.yes, r.no = false, false
-		case isInteger(f.Type) && !harmlessName.matches(f.Name):
+		case f.Type.Kind() == reflect.Bool && r.yes && !objectionName.matches(f.Name):
+			return unreadable // a yes may need this flag, too
+		case !isInteger(f.Type) || harmlessName.matches(f.Name):
+		case nextName.matches(f.Name):
+			r.numbers = append(r.numbers, integer(value)-1)
+		default:
 			r.numbers = append(r.numbers, integer(value))
 		}
 	}

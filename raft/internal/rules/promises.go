@@ -19,11 +19,12 @@ var (
 
 // A keeper has what a server has been sent, has promised to keep, and has stored.
 type keeper struct {
-	leaderTerm int   // the latest term of which it has heard a leader
+	leader     *server // the leader of the latest term that it has heard from
+	leaderTerm int
 	kept       entry // it must keep this entry and those before
 
-	offered entry // the highest index that it has got from that leader, with the leader's term
-	mayHave entry // offered, as it was at the latest write
+	offered  entry // the highest index that it has got from that leader, with the leader's term
+	mayStore entry // offered, as it was at the latest write or InstallSnapshot
 	disk
 	memory
 }
@@ -34,20 +35,30 @@ func (m *Monitor) offered(c *call) {
 	if c.term < s.leaderTerm {
 		return
 	}
+	s.leader = c.from
 	if c.term > s.leaderTerm {
 		s.leaderTerm, s.offered = c.term, entry{m.origin, c.term}
-		switch {
-		case m.tree.includes(s.kept, m.committed):
-			s.kept = m.committed
-		case !m.tree.includes(m.committed, s.kept):
-			s.kept = entry{}
-		}
+		s.kept = m.irreplaceable(s.kept, c.term)
 	}
 	if c.kind == installSnapshot {
 		s.offered.index = max(s.offered.index, m.highest)
+		s.mayStore = s.offered // saving a snapshot need not change the state
 	} else if len(c.runs) > 0 {
 		s.offered.index = max(s.offered.index, c.last().index)
 	}
+}
+
+// irreplaceable returns how much of the log that ends with last the leader of a term must leave.
+func (m *Monitor) irreplaceable(last entry, term int) entry {
+	switch {
+	case m.committedBy > term: // Leader Completeness says nothing about earlier leaders
+		return entry{}
+	case m.tree.includes(last, m.committed):
+		return m.committed
+	case m.tree.includes(m.committed, last):
+		return last
+	}
+	return entry{}
 }
 
 // acknowledged checks a follower that has accepted entries: Figure 2, AppendEntries RPC.
@@ -63,21 +74,23 @@ func (m *Monitor) acknowledged(c *call, r reply) {
 	if partly || m.unread[entries] || !m.hasOrigin || c.term < s.leaderTerm {
 		return
 	}
-	// Only this leader has entries of its term to give. This needs no reading of the disk.
-	if m.saves && last.term == c.term && (s.mayHave.term < c.term || s.mayHave.index < last.index) {
+	// An entry of the leader's own term can only have come from that leader. So a write must have
+	// followed, whether or not the disk can be read.
+	if m.saves && last.term == c.term && s.mayStore.olderThan(last) {
 		m.broke(s, storedFirst, "replied", "", "%s acknowledges %v, but has saved nothing new "+
 			"since it first got that entry.", s, last).explain = m.unsaved(s, last)
 	}
 	m.promise(s, c.term, last, "replied", "acknowledges")
 }
 
-// promise takes a server's word, in a term, that it has the log up to an entry.
+// promise takes a server's word, in a term, that it has the log up to an entry. verb says in a
+// report how it gave its word.
 func (m *Monitor) promise(s *server, term int, last entry, event, verb string) {
 	if term < s.leaderTerm || s.kept.term > 0 && last.index <= s.kept.index {
 		return
 	}
 	extends := s.kept.term == last.term
-	s.kept, s.checked = last, false
+	s.kept, s.foundInMemory = last, false
 	if extends && s.onlyGrew() {
 		return
 	}
@@ -95,8 +108,8 @@ func describe(lost, last entry) string {
 	return lost.String() + ", or an earlier one of that term"
 }
 
-// unsaved returns a function that tells entries which were not saved from those which the server
-// does not have at all.
+// unsaved returns a function that gives a breach the finding "entries-not-saved" if the server has
+// the entries in its memory.
 func (m *Monitor) unsaved(s *server, last entry) func(*sim.Breach) {
 	return func(b *sim.Breach) {
 		covered, known := m.covered(s)
@@ -140,19 +153,20 @@ func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 }
 
 // checkSuffix checks the log that a server saves with a new snapshot. If that log ends with an
-// earlier term than the snapshot, the server would vote for candidates that lack committed entries.
+// earlier term than the snapshot, the server would vote for candidates that lack committed
+// entries.
 func (m *Monitor) checkSuffix(s *server) {
 	term, known := m.tree.termAt(m.committed, m.origin+s.snapshotIndex)
 	if known && m.readsDisks && snapshotMethod.matches(methodName(s.handling)) && m.readLog(s) &&
-		s.ending > 0 && s.ending < term {
-		m.broke(s, suffixFits, "replace", "conflicting-tail-kept", "%s saves a snapshot that ends "+
-			"in term %d, and keeps entries of term %d behind it.", s, term, s.ending)
+		s.lastTerm > 0 && s.lastTerm < term {
+		m.broke(s, suffixFits, "replace", "conflicting-tail-kept", "%s saves a snapshot that "+
+			"ends in term %d, and keeps entries of term %d behind it.", s, term, s.lastTerm)
 	}
 }
 
-// checkMemory is the check of the disk for a Raft that saves nothing yet, or nothing readable. It
-// applies only where no snapshot can stand for the entries, and no goroutine stalls in the middle
-// of a change.
+// checkMemory looks for acknowledged entries in the fields of a Raft that saves nothing yet, or
+// nothing readable. It applies only where no snapshot can stand for the entries, and no goroutine
+// stalls in the middle of a change.
 func (m *Monitor) checkMemory(s *server) {
 	if m.readsDisks || !m.options.NoSnapshots || m.w.Stalling() || s.kept.term == 0 ||
 		m.unread[entries] {
@@ -165,11 +179,12 @@ func (m *Monitor) checkMemory(s *server) {
 	lost, lacks := m.tree.missing(stored, m.origin, s.kept)
 	switch {
 	case !lacks:
-		// A list of committed entries might be no more than a queue for the service.
+		// Only an entry that is not committed shows that this is the log, and not a queue for the
+		// service.
 		m.readsMemory = m.readsMemory || s.kept.index > m.announced
-		s.checked = true
+		s.foundInMemory = true
 	case !m.readsMemory:
-	case s.checked:
+	case s.foundInMemory:
 		m.broke(s, staysStored, "", "cut-without-conflict",
 			"%s has acknowledged %v, and now its log lacks %s.", s, s.kept,
 			describe(lost, s.kept))

@@ -3,14 +3,14 @@
 // saved matters only after a crash and a second candidate in the same term. But the rule breaks in
 // almost every run, and there the report can quote the lines that broke it.
 //
-// The evidence is what any Raft shows: its messages, what it writes to its disk, and the entries in
-// its memory. votes.go has the rules for elections, leader.go those for a leader's log and commit
-// index, and promises.go those for what a server has acknowledged.
+// The evidence is what any Raft shows: its messages, what it writes to its disk, and the entries
+// in its memory. votes.go has the rules for elections, leader.go those for a leader's log and
+// commit index, and promises.go those for what a server has acknowledged.
 //
-// No rule may fail a correct Raft. So each one asks only for what safety needs, not for the paper's
-// way of getting there, and every doubt counts in favor of the code. Pre-votes, no-ops, indices
-// from 0, and a leader that saves its entries after sending them are all legal. If a rule can't
-// read the code, it is not checked, and a counter says so: see [contract.Unread].
+// No rule may fail a correct Raft. So each one asks only for what safety needs, not for the
+// paper's way of getting there, and every doubt counts in favor of the code. Pre-votes, no-ops,
+// indices from 0, and a leader that saves its entries after sending them are all legal. If a rule
+// can't read the code, it is not checked, and a counter says so: see [contract.Unread].
 package rules
 
 import (
@@ -45,7 +45,7 @@ type Monitor struct {
 	mu sync.Mutex // guards the rest, and the servers
 	reader
 	unread  map[part]bool
-	open    map[callID]*call // the requests that servers are handling
+	open    map[callID]*call // the requests that have arrived, and have had no reply
 	pending *breach          // found in the present step
 
 	elections
@@ -91,6 +91,9 @@ func Watch(w *sim.World, names []string, options Options) *Monitor {
 	return m
 }
 
+// Stop turns all rules off for the rest of the run.
+func (m *Monitor) Stop() { m.off.Store(true) }
+
 // onMessage takes the network's events.
 func (m *Monitor) onMessage(e *labrpc.Event) {
 	if m.off.Load() || e.Kind != labrpc.Sent && e.Kind != labrpc.Delivered &&
@@ -119,9 +122,10 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 	switch {
 	case r.ours, e.Kind == labrpc.Tampered, from == nil:
 		// Our Raft reports its state to package invariant. And the rules assume honest members.
-		m.off.Store(true)
+		m.Stop()
+	case from == to: // what a server tells itself is no promise to another
 	case e.Kind == labrpc.Delivered:
-		// A scenario may also make up a candidate or a leader.
+		// Check the sender of a large request now, unless the scenario has forged it.
 		l := m.leaders[r.term]
 		if !r.checked && (!replayed || r.kind == appendEntries && l != nil && l.leader == from) {
 			m.sent(from, r)
@@ -191,7 +195,7 @@ func (m *Monitor) replied(c *call, r reply) {
 			m.granted(c)
 		}
 	case c.kind == appendEntries:
-		m.mayHave(c)
+		m.notRefused(c, r)
 		if yes && len(c.runs) > 0 {
 			m.acknowledged(c, r)
 		}
@@ -206,8 +210,8 @@ func (m *Monitor) onEvent(e sim.Event) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch s := m.servers[e.To]; {
-	case e.Kind == "disk": // an operator has exchanged one, which excuses anything
-		m.off.Store(true)
+	case e.Kind == "disk": // an operator has wiped or swapped a disk, which excuses anything
+		m.Stop()
 		return
 	case s != nil && (e.Kind == "delivered" || e.Kind == "replied"):
 		m.checkMemory(s)
@@ -216,7 +220,7 @@ func (m *Monitor) onEvent(e sim.Event) {
 		m.applied(m.servers[a.Server], a.Index)
 	}
 	if b := m.pending; b != nil && (b.event == e.Kind || b.event == "") {
-		m.off.Store(true) // what follows would be its consequences
+		m.Stop() // what follows would be its consequences
 		if b.explain != nil {
 			b.explain(&b.Breach)
 		}
@@ -251,8 +255,8 @@ type breach struct {
 	explain func(*sim.Breach) // completes it when the servers are at rest; may be nil
 }
 
-// broke notes that a server has broken a rule, unless one is broken already. event is the kind of
-// the event that shows it.
+// broke notes that a server has broken a rule. Only the run's first breach is reported. event is
+// the kind of the event that shows it, and finding is as in [sim.Breach].
 func (m *Monitor) broke(s *server, r rule, event, finding, format string, args ...any) *breach {
 	b := &breach{event: event, Breach: sim.Breach{Check: r.check, Paper: r.paper,
 		Text: fmt.Sprintf(format, args...), Finding: finding, Server: s.name, Fields: r.fields}}

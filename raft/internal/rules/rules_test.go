@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 	"testing"
@@ -36,6 +37,11 @@ func TestRules(t *testing.T) {
 			c.ask(0, 1, 2, yes) // its disk may still name that candidate
 			c.ask(0, 2, 1, either(wrong, yes, savesAndSaysYes))
 		}},
+		"vote after a pre-vote": {rule: voteIsSaved, script: func(c *cluster, wrong bool) {
+			stores()(c.servers[0])
+			c.call(0, 1, "RequestVote", &voteArgs{Term: 1, PreVote: true}, &voteReply{}, yes)
+			c.ask(0, 1, 1, either(wrong, yes, savesAndSaysYes)) // the reply has the same bytes
+		}},
 		"vote in an old term": {rule: oldTermsAreRefused, script: func(c *cluster, wrong bool) {
 			c.elect(0, 1, 2)
 			c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
@@ -70,7 +76,7 @@ func TestRules(t *testing.T) {
 					c.elect(2, 1, 2, 1, 1).send(1, 0, 0, no, 1, 2)
 				}
 			}},
-		"commit without a majority": {rule: commitByMajority, script: func(c *cluster, wrong bool) {
+		"commit by a minority": {rule: commitByMajority, script: func(c *cluster, wrong bool) {
 			l := c.elect(0, 1, 1)
 			stores(1)(c.servers[0])
 			l.send(1, 0, 0, either(wrong, no, stores(1)), 1)
@@ -84,7 +90,7 @@ func TestRules(t *testing.T) {
 			}
 			l.send(2, 1, 1, no, 1)
 		}},
-		"leader counts an unsaved entry": {rule: storedFirst, script: func(c *cluster, wrong bool) {
+		"unsaved own copy": {rule: storedFirst, script: func(c *cluster, wrong bool) {
 			l := c.elect(0, 1, 1)
 			l.replicate(1, 1)
 			l.send(1, 1, 0, stores(1, 1), 1, 1) // it may send before it saves
@@ -160,6 +166,87 @@ func TestRules(t *testing.T) {
 	}
 }
 
+// These scripts look like mistakes, but a safe Raft can play them.
+func TestSafeVariationsPass(t *testing.T) {
+	for name, tc := range map[string]struct {
+		servers   int // 0 means 3
+		snapshots bool
+		script    func(c *cluster)
+	}{
+		"an earlier leader replaces what a later one has committed elsewhere": {servers: 5,
+			script: func(c *cluster) {
+				first := c.elect(0, 1, 1)
+				c.ask(0, 2, 1, savesAndSaysYes)
+				first.replicate(1, 1)
+				second := c.elect(4, 3, 2)
+				c.ask(4, 2, 2, savesAndSaysYes)
+				third := c.elect(0, 2, 3, 1)
+				c.ask(0, 3, 3, savesAndSaysYes, 1)
+				third.replicate(2, 1, 3)
+				third.replicate(3, 1, 3)
+				third.send(2, 2, 2, yes, 1, 3)
+				second.replicate(1, 2)
+			}},
+		"a server calls itself": {script: func(c *cluster) {
+			l := c.elect(0, 1, 1)
+			c.ask(0, 0, 1, yes)
+			stores(1)(c.servers[0])
+			l.send(0, 0, 0, yes, 1)
+		}},
+		"PrevLogTerm is unset where a snapshot ends": {script: func(c *cluster) {
+			l := c.elect(0, 1, 1)
+			l.replicate(1, 1)
+			l.send(1, 1, 1, yes, 1)
+			c.elect(0, 1, 2, 1).send(1, 1, 1, stores(1, 2), 0, 2)
+			c.elect(1, 2, 3, 1, 2).replicate(2, 1, 2)
+		}},
+		"a leader commits what all have, and says so in its next term": {script: func(c *cluster) {
+			c.elect(0, 1, 1).send(1, 0, 0, no, 1)
+			l := c.elect(0, 1, 2, 1)
+			l.replicate(1, 1)
+			l.replicate(2, 1)
+			c.elect(0, 1, 3, 1).send(1, 1, 1, yes, 1)
+		}},
+		"a candidate installs a snapshot, and asks again": {script: func(c *cluster) {
+			l := c.elect(0, 1, 1)
+			l.replicate(1, 1, 1)
+			l.send(1, 2, 2, yes, 1, 1)
+			c.ask(2, 1, 2, no)
+			c.elect(2, 1, 2, 1, 1).send(1, 2, 2, yes, 1, 1)
+		}},
+		"the first leader needs no election": {script: func(c *cluster) {
+			sender{c, 0, 1}.replicate(1, 1, 1, 1)
+			c.elect(0, 1, 2, 1, 1, 1)
+		}},
+		"a snapshot leaves the saved state as it was": {snapshots: true, script: func(c *cluster) {
+			l := c.elect(0, 1, 1)
+			l.replicate(2, 1)
+			c.call(0, 1, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{},
+				func(rf *Raft) bool { rf.saves--; rf.save(1); return true })
+			l.send(1, 0, 1, yes, 1)
+		}},
+		"a follower takes all but the last entry, and says so": {script: func(c *cluster) {
+			c.elect(0, 1, 1).replicate(2, 1, 1)
+			c.call(0, 1, "AppendSome", &appendArgs{Term: 1, Entries: logOf(1, 1)},
+				&progressReply{}, stores(1))
+			c.elect(0, 2, 2, 1, 1)
+			c.ask(2, 1, 3, savesAndSaysYes, 1)
+		}},
+		"a follower keeps entries that came early": {script: func(c *cluster) {
+			l := c.elect(0, 1, 1)
+			stores(1, 1)(c.servers[0])
+			l.send(1, 1, 0, no, 1, 1)
+			c.call(0, 1, "AppendSome", &appendArgs{Term: 1, Entries: logOf(1)},
+				&progressReply{}, stores(1, 1))
+			l.send(2, 2, 2, no, 1, 1)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.Nil(t, playOn(t, cmp.Or(tc.servers, 3), tc.snapshots, tc.script).Violation)
+		})
+	}
+}
+
 // An unknown RPC may have carried the votes or the entries.
 func TestUnreadableCodePassesAndSaysSo(t *testing.T) {
 	o := play(t, false, func(c *cluster) {
@@ -189,7 +276,8 @@ func TestReadsOtherShapes(t *testing.T) {
 		[]any{r.term, r.prev, r.commit, r.runs})
 
 	for _, odd := range [][]*item{{{4, 1}, {3, 1}}, {{0, 0}, {1, 1}}, {nil}} {
-		require.Equal(t, []part{entries}, readRequest("Raft.AppendEntries", &args{Logs: odd}).unread)
+		r := readRequest("Raft.AppendEntries", &args{Logs: odd})
+		require.Equal(t, []part{entries}, r.unread)
 	}
 	require.Equal(t, []part{voteRequests},
 		readRequest("Raft.RequestVote", &struct{ Term, Phase int }{}).unread)
@@ -198,6 +286,11 @@ func TestReadsOtherShapes(t *testing.T) {
 		Success            bool
 		XLen, Term, Stored int
 	}{true, 1, 2, 7}).numbers)
+
+	// Success may mean no more than that the term is current.
+	require.Equal(t, reply{unread: appendReplies},
+		readReply(appendEntries, &struct{ Success, Matched bool }{Success: true}))
+	require.True(t, readReply(appendEntries, &struct{ Success, Conflict bool }{Success: true}).yes)
 }
 
 // Code under test may send any numbers. They may break a rule, but not the monitor.

@@ -8,9 +8,15 @@ type entry struct{ index, term int }
 
 func (e entry) String() string { return fmt.Sprintf("entry %d of term %d", e.index, e.term) }
 
-// A tree holds all logs of a run. A term has one leader, who appends that term's entries to the log
-// that it was elected with. So the entry before the first one of each term, which is what the tree
-// maps the term to, tells the whole log from its last entry (Log Matching, §5.3).
+// olderThan reports whether a log that ends with e is less up to date than one that ends with
+// other (§5.4.1).
+func (e entry) olderThan(other entry) bool {
+	return e.term < other.term || e.term == other.term && e.index < other.index
+}
+
+// A tree holds all logs of a run. It maps each term to the entry before that term's first one.
+// That is enough to tell a whole log from its last entry, since a term has one leader, who appends
+// to the log that it was elected with (Log Matching, §5.3).
 type tree map[int]entry
 
 // termAt returns the term at an index of the log that ends with last. It returns false if that log
@@ -44,8 +50,8 @@ func (t tree) excludes(last, e entry) bool {
 // log begins, or of whether it has a placeholder there.
 type census map[int]int
 
-// missing returns an entry that a stored log lacks, if that should have all entries after the index
-// covered up to last. Of each term's entries, it names the last.
+// missing checks a stored log that should have the entries after the index covered, up to last. If
+// it has too few of some term, missing returns the last of those that it should have.
 func (t tree) missing(stored census, covered int, last entry) (entry, bool) {
 	for last.index > covered && last.term > 0 {
 		before, known := t[last.term]

@@ -12,16 +12,8 @@ type view struct {
 	fields []reflect.StructField // the exported ones, with those of embedded structs
 }
 
-// Caches for all runs of the process.
-var (
-	matches sync.Map // by match, a bool
-	layouts sync.Map // by reflect.Type, the fields of a view
-)
-
-type match struct {
-	pattern name
-	name    string
-}
+// layouts has the fields of a view by its reflect.Type, for all runs of the process.
+var layouts sync.Map
 
 // viewOf returns a view of the struct that body points to, or the zero view.
 func viewOf(body any) view { return viewOfValue(reflect.ValueOf(body)) }
@@ -113,7 +105,9 @@ func termReader(entryType reflect.Type) (termOf func(reflect.Value) int, ok bool
 	}, ok
 }
 
-func isInteger(t reflect.Type) bool { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64 }
+func isInteger(t reflect.Type) bool {
+	return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64
+}
 
 func integer(v reflect.Value) int {
 	if v.CanUint() {

@@ -19,9 +19,9 @@ var (
 // elections has what is known about the elections of a cluster.
 type elections struct {
 	candidacies map[candidacy]*election
+	anyStood    bool // there has been a request for a vote
 	// The last index of an empty log, as the run's first request for a vote has it.
-	emptyLog    int
-	hasEmptyLog bool
+	emptyLog int
 }
 
 type candidacy struct {
@@ -32,7 +32,7 @@ type candidacy struct {
 // An election is one candidate's, in one term.
 type election struct {
 	stood  bool             // the candidate has sent a request
-	last   entry            // of its log, as that request says
+	last   entry            // of its log, as the most up-to-date request says
 	voters map[*server]bool // those that have not refused it
 }
 
@@ -58,8 +58,12 @@ func (m *Monitor) election(candidate *server, term int) *election {
 }
 
 // PromisedTerm returns the latest term in which a server has voted, led or acknowledged entries.
-// Others rely on it, so the server must never be in an earlier term again.
+// Others rely on it, so the server must never be in an earlier term again. It returns 0 once the
+// rules are off.
 func (m *Monitor) PromisedTerm(name string) int {
+	if m.off.Load() {
+		return 0
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.servers[name].promisedTerm
@@ -68,10 +72,12 @@ func (m *Monitor) PromisedTerm(name string) int {
 // stands takes a request for a vote that a server sends. The request promises nothing yet: a
 // candidate may save its term later, or give up and vote for another.
 func (m *Monitor) stands(candidate *server, r *request) {
-	if !m.hasEmptyLog {
-		m.emptyLog, m.hasEmptyLog = r.prev.index, true
+	if !m.anyStood && r.prev.term <= 0 {
+		m.emptyLog = r.prev.index
 	}
-	if e := m.election(candidate, r.term); !e.stood {
+	m.anyStood = true
+	// A candidate's log can still grow, by a snapshot that waited for CondInstallSnapshot.
+	if e := m.election(candidate, r.term); !e.stood || e.last.olderThan(r.prev) {
 		e.stood, e.last = true, r.prev
 	}
 }
@@ -97,7 +103,7 @@ func (m *Monitor) granted(c *call) {
 			s, c.from, c.term, c.promisedTerm)
 	case earlier != nil:
 		m.votedTwice(s, "replied", c.term, c.from)
-	case m.saves && s.writes == s.askedAt[candidacy{c.from, c.term}] && !m.mayName(s, c.from):
+	case m.saves && s.writes == s.askedAt[candidacy{c.from, c.term}] && !s.mayName(c.from):
 		m.broke(s, voteIsSaved, "replied", "vote-not-saved",
 			"%s grants %s its vote in term %d, but has saved nothing new since it was asked. "+
 				"After a crash it could vote again in that term.", s, c.from, c.term)
@@ -111,10 +117,10 @@ func (m *Monitor) granted(c *call) {
 }
 
 // mayName reports whether votedFor on a server's disk may name a candidate already. That is so if
-// the server fails to clear it in a new term, which can cost elections, but not safety.
-func (m *Monitor) mayName(s, candidate *server) bool {
-	l := m.leaders[s.leaderTerm]
-	return s.votedFor == candidate || l != nil && l.leader == candidate
+// the server stores its leader there, or fails to clear it in a new term, which can cost
+// elections, but not safety.
+func (s *server) mayName(candidate *server) bool {
+	return s.votedFor == candidate || s.leader == candidate
 }
 
 func (s *server) vote(term int, candidate *server, incarnation int) {
@@ -133,8 +139,8 @@ func (m *Monitor) votedTwice(s *server, event string, term int, candidate *serve
 		s, s.votes[term], candidate, term, between)
 }
 
-// isBehind reports whether a candidate's log, by the last entry that it names, is certainly less up
-// to date than any log that has the entry e (§5.4.1).
+// isBehind reports whether a candidate's log, by the last entry that it names, is certainly less
+// up to date than any log that has the entry e.
 func (m *Monitor) isBehind(last, e entry) bool {
 	if m.unread[voteLogs] || m.unread[entries] || e.term == 0 {
 		return false
@@ -143,12 +149,12 @@ func (m *Monitor) isBehind(last, e entry) bool {
 	if m.emptyLog != m.origin {
 		last.index += m.origin - m.emptyLog + 1
 	}
-	return last.term < e.term || last.term == e.term && last.index < e.index
+	return last.olderThan(e)
 }
 
 // elected checks a server that sends its first request as the leader of a term.
 func (m *Monitor) elected(s *server, r *request) {
-	if m.unread[voteRequests] || !m.hasEmptyLog || r.term <= 0 {
+	if m.unread[voteRequests] || !m.anyStood {
 		return
 	}
 	e := m.election(s, r.term)

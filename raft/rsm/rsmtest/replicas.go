@@ -62,6 +62,9 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 			}
 			rs.mu.Unlock()
 			server := start(p)
+			if _, changes := server.(rafttest.Changer); changes || rs.Founders < n {
+				monitor.Stop() // the rules count majorities among fixed members
+			}
 			rs.mu.Lock()
 			defer rs.mu.Unlock()
 			h.server = server

@@ -7,9 +7,10 @@ import (
 	"strings"
 )
 
-// withoutOptions handles constructors such as Make with optional arguments after the course's.
-// The course's tests compile with them, but a suite asks for the exact signature. It returns start
-// with each such function of a package wrapped, and the declarations of the wrappers.
+// withoutOptions handles constructors such as Make that take optional arguments after those of the
+// course. The course's tests compile with them, but a suite asks for the exact signature. start is
+// Go source that refers to pkg by name. withoutOptions returns it with each such constructor
+// wrapped, and the declarations of the wrappers.
 func withoutOptions(start, name string, pkg *source) (wrapped, declarations string) {
 	for _, file := range pkg.files {
 		for _, decl := range file.Decls {
@@ -35,7 +36,8 @@ func withoutOptions(start, name string, pkg *source) (wrapped, declarations stri
 	return start, declarations
 }
 
-// wrapperSource takes a name, and the types, declarations and names of the course's parameters.
+// wrapperSource is the format of a wrapper. It takes the wrapper's name, and the course's
+// parameters three times: their types, their declarations and their names.
 const wrapperSource = `
 func %s[%s O, R any](f func(%[2]s ...O) R) func(%[2]s) R {
 	return func(%s) R { return f(%s) }
