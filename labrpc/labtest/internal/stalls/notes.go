@@ -11,9 +11,9 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// A Note is a line that a report may have to quote: the first line of an RPC handler, an assignment
-// to a field, or a call that saves state. Place.What is the name of the handler, the field or the
-// function that is called.
+// A Note is a line that a report may have to quote: the first line of an RPC handler, an
+// assignment to a field, or a call that saves state. Place.What is the name of the handler, the
+// field or the function that is called.
 type Note struct {
 	Place
 	Func    string
@@ -47,8 +47,8 @@ func (n *Notes) Pass(note *Note) {
 	n.last[note] = pass{note, n.passes, now}
 }
 
-// Quote returns the first line of a handler, and for each of the filters the lines that were passed
-// last among those whose name it accepts, in the order in which they were passed.
+// Quote returns the first line of a handler, and for each filter the lines that were passed last
+// among those whose name it accepts, in the order in which they were passed.
 func (n *Notes) Quote(handler string, filters ...func(name string) bool) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
