@@ -194,6 +194,7 @@ func (m *Monitor) replied(c *call, r reply) {
 		if yes {
 			m.granted(c)
 		}
+		c.to.votedFor = c.from
 	case c.kind == appendEntries:
 		m.notRefused(c, r)
 		if yes && len(c.runs) > 0 {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -187,6 +188,19 @@ func TestSafeVariationsPass(t *testing.T) {
 				third.send(2, 2, 2, yes, 1, 3)
 				second.replicate(1, 2)
 			}},
+		"votedFor is not cleared after a vote that came too late": {script: func(c *cluster) {
+			c.elect(0, 1, 1).send(1, 0, 0, yes)
+			c.ask(0, 2, 1, savesAndSaysYes)
+			c.ask(0, 2, 2, yes) // it has entered that term before
+		}},
+		"votedFor is not cleared after a vote without a reply": {script: func(c *cluster) {
+			c.ask(0, 1, 1, func(rf *Raft) bool {
+				rf.save(0)
+				time.Sleep(time.Second / 2)
+				return true
+			})
+			c.ask(0, 1, 2, yes)
+		}},
 		"a server calls itself": {script: func(c *cluster) {
 			l := c.elect(0, 1, 1)
 			c.ask(0, 0, 1, yes)

@@ -40,7 +40,7 @@ type election struct {
 type voter struct {
 	promisedTerm int               // the latest in which it has voted, led or acknowledged entries
 	votes        map[int]*server   // by term
-	votedFor     *server           // in the latest vote
+	votedFor     *server           // the latest candidate that it has not refused
 	votedIn      int               // its incarnation at the latest vote
 	askedAt      map[candidacy]int // how many writes it had made when the first request arrived
 }
@@ -103,7 +103,7 @@ func (m *Monitor) granted(c *call) {
 			s, c.from, c.term, c.promisedTerm)
 	case earlier != nil:
 		m.votedTwice(s, "replied", c.term, c.from)
-	case m.saves && s.writes == s.askedAt[candidacy{c.from, c.term}] && !s.mayName(c.from):
+	case m.saves && s.writes == s.askedAt[candidacy{c.from, c.term}] && !m.mayName(c):
 		m.broke(s, voteIsSaved, "replied", "vote-not-saved",
 			"%s grants %s its vote in term %d, but has saved nothing new since it was asked. "+
 				"After a crash it could vote again in that term.", s, c.from, c.term)
@@ -116,11 +116,16 @@ func (m *Monitor) granted(c *call) {
 	s.vote(c.term, c.from, m.incarnation(s))
 }
 
-// mayName reports whether votedFor on a server's disk may name a candidate already. That is so if
-// the server stores its leader there, or fails to clear it in a new term, which can cost
+// mayName reports whether votedFor on a voter's disk may name the candidate already. That is so if
+// the voter stores its leader there, or fails to clear it in a new term, which can cost
 // elections, but not safety.
-func (s *server) mayName(candidate *server) bool {
-	return s.votedFor == candidate || s.leader == candidate
+func (m *Monitor) mayName(c *call) bool {
+	for _, o := range m.open { // the voter may have crashed before its reply
+		if o.kind == requestVote && o.from == c.from && o.to == c.to && o.term < c.term {
+			return true
+		}
+	}
+	return c.to.votedFor == c.from || c.to.leader == c.from
 }
 
 func (s *server) vote(term int, candidate *server, incarnation int) {
