@@ -25,7 +25,7 @@ func crashes() []scenario {
 			Doc:   "all servers crash at once, again and again, under load",
 			Setup: setup{Servers: 5, MaxRaftState: 600}, Run: powerFailures,
 		}, {
-			Name: "TestFarBehindFollower", Seeds: 3, Paper: "§7, Figure 13",
+			Name: "TestFarBehindFollower", ForeignSeeds: 3, Paper: "§7, Figure 13",
 			Doc: "a server that was away gets a snapshot under load, " +
 				"and then a majority needs it",
 			Setup: small, Run: farBehindFollower,

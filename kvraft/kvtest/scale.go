@@ -16,15 +16,16 @@ import (
 func scale() []scenario {
 	return []scenario{
 		{
-			Name: "TestHotKey", Paper: "§8", Seeds: 3,
+			Name: "TestHotKey", ForeignSeeds: 3, Paper: "§8",
 			Doc:   "ten clients share one key while leaders crash",
 			Setup: setup{MaxRaftState: 2000}, Run: hotKey,
 		}, {
-			Name: "TestHundredClients", Seeds: 2,
+			Name: "TestHundredClients", ForeignSeeds: 2,
 			Doc:   "a hundred clients go on while the leader crashes",
 			Paper: "§8", Setup: setup{MaxRaftState: 4000}, Run: hundredClients,
 		}, {
-			Name: "TestThousandsOfKeys", Paper: "§7", Seeds: 1,
+			Name: "TestThousandsOfKeys", Paper: "§7",
+			Seeds: 2, ForeignSeeds: 1,
 			Doc: "thousands of keys survive a snapshot, a restart, " +
 				"and the way to a server that was away",
 			Setup: setup{MaxRaftState: 4_000}, Run: thousandsOfKeys,

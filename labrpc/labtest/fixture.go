@@ -21,6 +21,10 @@ type Spec[S, C any] struct {
 	Skip   string
 	Stalls sim.Stalls
 
+	// ForeignSeeds replaces Seeds for all implementations but the suite's own, unless it is 0. Their
+	// authors wait for the verdict, so a scenario that finds little after its first seeds has fewer.
+	ForeignSeeds int
+
 	Setup S
 	Run   func(C)
 }
@@ -48,6 +52,9 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 			Name: spec.Name, Doc: spec.Doc, Paper: spec.Paper, Course: spec.Course,
 			Needs: spec.Needs, Skip: spec.Skip, Stalls: spec.Stalls,
 			Seeds: cmp.Or(spec.Seeds, f.Seeds), Limit: cmp.Or(spec.Limit, f.Limit),
+		}
+		if s.Foreign {
+			sc.Seeds = cmp.Or(spec.ForeignSeeds, sc.Seeds)
 		}
 		sc.Run = func(w *sim.World) {
 			system := f.Start(w, spec.Setup)

@@ -2,11 +2,13 @@ package rafttest
 
 import (
 	"fmt"
+	"regexp"
 	"time"
 
 	"6.824/labgob"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
+	"6.824/raft/internal/rules"
 	"6.824/raft/rafttest/adapt"
 )
 
@@ -178,20 +180,23 @@ func (c *Cluster) violate(check, paper, format string, args ...any) {
 		c.overlook(v)
 		return
 	}
-	if check == "Election Safety" { // the course looks only now and then: see LeaderNow
-		c.ViolateBeyond(check, paper, "%s", v.Text)
-		return
-	}
-	c.report(v)
+	// The course looks for two leaders only now and then: see LeaderNow.
+	c.breach(v, check != "Election Safety")
 }
 
-func (c *Cluster) report(v violation) {
-	check := v.Check
-	c.Violate(check, v.Paper, "%s", v.Text)
-}
+func (c *Cluster) report(v violation) { c.breach(v, true) }
 
 // overlook reports a violation that the course's tester does not notice.
 func (c *Cluster) overlook(v violation) {
-	c.ViolateBeyond(v.Check, v.Paper, "%s The course accepts this: the Raft tester of this "+
-		"code's year does not check it.", v.Text)
+	v.Text += " The course accepts this: the Raft tester of this code's year does not check it."
+	c.breach(v, false)
 }
+
+// breach reports a violation with the lines of the server that its text names first. ofCourse says
+// that the course's tests make this check.
+func (c *Cluster) breach(v violation, ofCourse bool) {
+	c.Breach(sim.Breach{Check: v.Check, Paper: v.Paper, Text: v.Text, Course: ofCourse,
+		Server: serverName.FindString(v.Text), Fields: rules.FieldsOf(v.Check)})
+}
+
+var serverName = regexp.MustCompile(`raft/\d+`)

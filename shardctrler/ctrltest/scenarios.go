@@ -31,16 +31,17 @@ func scenarios() []scenario {
 			Name: "TestRandomRequests", Run: randomRequests,
 			Doc: "after each of many random requests, shards are balanced, and few have moved",
 		}, {
-			Name: "TestMoveHolds", Seeds: 3, Run: moveHolds,
+			Name: "TestMoveHolds", ForeignSeeds: 3, Run: moveHolds,
 			Doc: "a move holds until the next join or leave, and past configurations never change",
 		}, {
 			Name: "TestRefusals", Needs: []labtest.Ability{Refuses}, Run: refusals,
 			Doc: "invalid requests make no configuration and break nothing",
 		}, {
-			Name: "TestRetriesOnce", Seeds: 5, Setup: setup{History: true}, Run: retriesOnce,
+			Name: "TestRetriesOnce", ForeignSeeds: 5,
+			Setup: setup{History: true}, Run: retriesOnce,
 			Doc: "replies are lost, and still each request makes one configuration",
 		}, {
-			Name: "TestDuplicates", Seeds: 5, Setup: setup{History: true}, Run: duplicates,
+			Name: "TestDuplicates", ForeignSeeds: 5, Setup: setup{History: true}, Run: duplicates,
 			Doc: "requests arrive twice, at once or after later ones, " +
 				"and each makes one configuration",
 		}, {
@@ -60,13 +61,15 @@ func scenarios() []scenario {
 			Needs: []labtest.Ability{Clients}, Limit: lateLimit,
 			Doc: "a request that arrives after its client's next one makes no configuration",
 		}, {
-			Name: "TestLeaderCrash", Seeds: 5, Setup: setup{History: true}, Run: leaderCrash,
+			Name: "TestLeaderCrash", ForeignSeeds: 5,
+			Setup: setup{History: true}, Run: leaderCrash,
 			Doc: "the leader crashes again and again while groups come and go",
 		}, {
-			Name: "TestRestart", Seeds: 5, Run: restart,
+			Name: "TestRestart", ForeignSeeds: 5, Run: restart,
 			Doc: "all servers crash, and come back with every configuration",
 		}, {
-			Name: "TestLinearizable", Seeds: 5, Setup: setup{History: true, Varied: true},
+			Name: "TestLinearizable", Setup: setup{History: true, Varied: true},
+			Seeds: 20, ForeignSeeds: 5,
 			Run: linearizable,
 			Doc: "clients join, leave, move and query under a random mix of faults, stragglers " +
 				"and old requests",

@@ -17,6 +17,8 @@ type Breach struct {
 	// be "".
 	Finding string
 
+	Course bool // the course's tests make this check, too
+
 	Server string // the machine
 	Method string // the RPC that the server was handling, such as "Raft.RequestVote"; or ""
 	// Fields match the names of the fields that the rule is about, or of the functions that save
@@ -24,14 +26,15 @@ type Breach struct {
 	Fields []*regexp.Regexp
 }
 
-// Breach is [World.ViolateBeyond] with the lines of the code under test. These are known only in a
-// traced run of code that the lab command has instrumented.
+// Breach is [World.ViolateBeyond], or for a check of the course [World.Violate], with the lines of
+// the code under test. These are known only in a traced run of code that lab has instrumented.
 func (w *World) Breach(b Breach) {
 	if b.Finding != "" && w.Traced() {
 		w.Record(Event{Kind: trace.Shown, Node: b.Server, Text: trace.Found + b.Finding,
 			State: b.Text})
 	}
-	w.violate(&Violation{Check: b.Check, Paper: b.Paper, Text: b.Text, Code: w.quote(b)}, w.course)
+	w.violate(&Violation{Check: b.Check, Paper: b.Paper, Text: b.Text, Code: w.quote(b)},
+		w.course && !b.Course)
 }
 
 // quote returns the lines behind a breach, "" if none are known.

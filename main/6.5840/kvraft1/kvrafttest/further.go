@@ -16,14 +16,16 @@ func further() []scenario {
 			Doc: "a leader's last commands reach the others, and then it is cut off: the next " +
 				"leader commits them, so ErrWrongLeader does not mean that a put was not executed",
 		}, {
-			Name: "TestReadAtDeposedLeader", Paper: "§8", Seeds: 3, Run: readAtDeposedLeader,
+			Name: "TestReadAtDeposedLeader", Paper: "§8", Run: readAtDeposedLeader,
+			Seeds: 5, ForeignSeeds: 3,
 			Doc: "a deposed leader does not know of its successor, and answers no reads",
 		}, {
 			Name: "TestCrashBeforeAnswer", Paper: "§8", Seeds: 5, Setup: setup{MaxRaftState: 500},
 			Run: beforeAnswer,
 			Doc: "leaders crash after they have executed a put and before they answer",
 		}, {
-			Name: "TestPowerFailures", Paper: "§5.4, §7", Seeds: 3,
+			Name: "TestPowerFailures", Paper: "§5.4, §7",
+			Seeds: 5, ForeignSeeds: 3,
 			Setup: setup{MaxRaftState: 500}, Run: powerFailures,
 			Doc: "all servers lose power again and again, with the writes that are not synced",
 		}, {
