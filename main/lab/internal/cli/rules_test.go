@@ -1,0 +1,46 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
+)
+
+// A mistake that does harm only after a crash at the right moment fails the first seed of a
+// scenario without any crash. The report quotes the lines, and the course's points stay.
+func TestRulesQuoteTheLines(t *testing.T) {
+	tier.Long(t, "it builds two programs")
+	for name, tc := range map[string]struct {
+		scenario, old, new string
+		want               []string
+	}{
+		"an overwrite of equal length is not saved": {"TestBackup2B",
+			"rf.log = append(rf.log[:i-rf.base], args.Entries[k:]...)\n\t\t\trf.persist()",
+			"n := len(rf.log)\nrf.log = append(rf.log[:i-rf.base], args.Entries[k:]...)\n" +
+				"if len(rf.log) != n { rf.persist() }",
+			[]string{"an entry is stored before it is acknowledged",
+				"func (rf *Raft) AppendEntries(", "args.Entries[k:]...)  // in AppendEntries",
+				"The log is not saved"}},
+		"a snapshot is saved after its log": {"TestSnapshotInstall2D",
+			"rf.trim(args.LastIncludedIndex, args.LastIncludedTerm, args.Data)",
+			"rf.trim(args.LastIncludedIndex, args.LastIncludedTerm, rf.snapshot)\n" +
+				"rf.snapshot = args.Data\nrf.persist()",
+			[]string{"an acknowledged entry stays stored", "func (rf *Raft) InstallSnapshot(",
+				"saved in two steps"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := repository(t, "interleavings", "")
+			// Make may have options, too: the course's tests compile with them.
+			change(t, dir, "raft/raft.go", tc.old, tc.new,
+				"applyCh chan ApplyMsg) *Raft", "applyCh chan ApplyMsg, _ ...func()) *Raft")
+			status, out, errOut := labIn(t, t.Context(), moduleDir, "run", "raft/"+tc.scenario,
+				"-code", dir, "-seeds=1", "-shrink=false", "-hints=3", "-v")
+			require.Equal(t, 1, status, "%s%s", out, errOut)
+			for _, want := range append(tc.want, "fails beyond the course: "+tc.scenario) {
+				require.Contains(t, out, want)
+			}
+		})
+	}
+}
