@@ -13,7 +13,7 @@ import (
 // by the deadline, although faults of the links that it has begun may last longer.
 type episode func(c *Cluster, server int, deadline time.Duration)
 
-// episodes lists twice those that find the most bugs.
+// episodes are drawn with equal odds, so those that are listed twice come twice as often.
 var episodes = []episode{
 	(*Cluster).burst, (*Cluster).burst, (*Cluster).absence, (*Cluster).absence,
 	(*Cluster).lag, (*Cluster).succession, (*Cluster).comeback, (*Cluster).rivals,
