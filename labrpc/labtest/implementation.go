@@ -92,10 +92,8 @@ func (s *Suite) Generators() []string {
 // skipped.
 func (s *Suite) Add(sc Scenario) {
 	var lacks []string
-	for _, a := range sc.Needs {
-		if !s.Has(a) {
-			lacks = append(lacks, fmt.Sprintf("%q", a))
-		}
+	for _, a := range s.lacks(sc) {
+		lacks = append(lacks, fmt.Sprintf("%q", a))
 	}
 	if lacks != nil && sc.Skip == "" {
 		sc.Skip = contract.Lacks + strings.Join(lacks, " or ") + ": see labtest.Can"
@@ -104,4 +102,23 @@ func (s *Suite) Add(sc Scenario) {
 		sc.Seeds = min(max(sc.Seeds, 1), s.mostSeeds)
 	}
 	s.Scenarios = append(s.Scenarios, sc)
+}
+
+// lacks returns the abilities that a scenario needs and the implementation does not have.
+func (s *Suite) lacks(sc Scenario) []Ability {
+	return slices.DeleteFunc(slices.Clone(sc.Needs), s.Has)
+}
+
+// cause returns the kind of reason why a scenario is skipped: see [contract.Scenario].
+func (s *Suite) cause(sc Scenario) (cause contract.Cause, ability string) {
+	switch lacks := s.lacks(sc); {
+	case sc.Skip == "":
+	case len(lacks) == 1:
+		return contract.NoAbility, string(lacks[0])
+	case len(lacks) > 1:
+		return contract.NoAbility, ""
+	case sc.cannotStall():
+		return contract.NoStalls, ""
+	}
+	return "", ""
 }

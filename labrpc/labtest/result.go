@@ -167,8 +167,10 @@ func listDeclared(s *Suite) {
 
 // listed returns the JSON of a scenario that a test runs.
 func listed(s *Suite, sc Scenario, test string) string {
+	cause, ability := s.cause(sc)
 	line, err := json.Marshal(contract.Scenario{Suite: s.Name, Test: test, Name: sc.Name,
-		Course: sc.Course, Doc: sc.Doc, Paper: sc.Paper, Seeds: sc.Seeds, Skip: sc.Skip})
+		Course: sc.Course, Doc: sc.Doc, Paper: sc.Paper, Seeds: sc.Seeds, Skip: sc.Skip,
+		Cause: cause, Ability: ability})
 	if err != nil {
 		panic(err) // strings and an int
 	}

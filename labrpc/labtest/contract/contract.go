@@ -14,7 +14,21 @@ type Scenario struct {
 	Paper  string `json:"paper"`
 	Seeds  int    `json:"seeds"`          // how many run by default
 	Skip   string `json:"skip,omitempty"` // why it can't run, "" if it can
+	// Cause is the kind of reason in Skip, "" for any other.
+	Cause Cause `json:"cause,omitempty"`
+	// Ability is what the implementation lacks for [NoAbility], "" if it lacks several.
+	Ability string `json:"ability,omitempty"`
 }
+
+// A Cause is a kind of reason why a scenario can't run.
+type Cause string
+
+// The causes that programs tell apart.
+const (
+	NoAbility Cause = "ability"   // the implementation lacks an ability that the scenario needs
+	NoStalls  Cause = "stalls"    // the code is not instrumented, so its goroutines can't stall
+	Unwritten Cause = "unwritten" // lab has found that a part which it needs is not written yet
+)
 
 // Declared begins a further line of -lab.list, whose rest is a [Scenario] without a test. A suite
 // that has a test per scenario prints one for each of its scenarios, so that a forgotten test

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
@@ -99,7 +100,10 @@ func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 			if course.SameTest(sc.Name, scenario) {
 				renamed = append(renamed, sc.Name)
 			}
-			sc.Skip = cmp.Or(sc.Skip, ready.Skip(sc.Name), repo.Spares(s.Name, sc.Name))
+			if why := ready.Skip(sc.Name); why != "" && sc.Skip == "" {
+				sc.Skip, sc.Cause = why, contract.Unwritten
+			}
+			sc.Skip = cmp.Or(sc.Skip, repo.Spares(s.Name, sc.Name))
 			sc.Course = sc.Course && repo.Asks(s.Name, sc.Name)
 		}
 		all = append(all, o)

@@ -11,6 +11,7 @@ import (
 
 	"6.824/labrpc/labtest/shell"
 	"6.824/main/lab/internal/bundle"
+	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/skeleton"
@@ -30,7 +31,7 @@ type lender struct {
 
 // modFile returns the go.mod to build with in a directory, "" for the module's own.
 func (l *lender) modFile(ctx context.Context, dir string) string {
-	module := moduleAround(dir)
+	module := course.ModuleAround(dir)
 	if module == "" {
 		return ""
 	}
@@ -97,18 +98,4 @@ func versionOf(root string) string {
 	text, _ := os.ReadFile(filepath.Join(root, bundle.VersionFile))
 	version, _, _ := strings.Cut(strings.TrimSpace(string(text)), "+handout.")
 	return version
-}
-
-// moduleAround returns the root of the module in or above a directory, "" if there is none.
-func moduleAround(dir string) string {
-	at, err := filepath.Abs(dir)
-	for ; err == nil; at = filepath.Dir(at) {
-		if _, err := os.Stat(filepath.Join(at, "go.mod")); err == nil {
-			return at
-		}
-		if at == filepath.Dir(at) {
-			break
-		}
-	}
-	return ""
 }

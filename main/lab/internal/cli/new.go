@@ -15,6 +15,7 @@ import (
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
+	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/handout"
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/skeleton"
@@ -72,7 +73,7 @@ func updateModule(ctx context.Context, args []string, lang words.Language,
 		return errors.New("new: -update takes only the directory of the module")
 	}
 	dir := cmp.Or(strings.Join(args, ""), ".")
-	module, lab := moduleAround(dir), ""
+	module, lab := course.ModuleAround(dir), ""
 	if module != "" && isDir(dir) {
 		lab = skeleton.LabOf(module)
 	}

@@ -43,6 +43,15 @@ func ModulePath(dir string) string {
 	return ""
 }
 
+// ModuleAround returns the root of the module in or above a directory, "" if there is none.
+func ModuleAround(dir string) string {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return ""
+	}
+	return nearest("go.mod", dir, "")
+}
+
 // modules lists the kit's modules and those that it requires.
 func (k Kit) modules() []string {
 	all := []string{k.Path, today}

@@ -109,9 +109,6 @@ func mentions(body ast.Node, name string) bool {
 	return found
 }
 
-// DoesNothingYet is a part of every reason that [Written.Skip] gives.
-const DoesNothingYet = "does nothing yet"
-
 // Skip returns why a scenario of raft can't pass yet, "" if it can: students write the lab in
 // parts, 2A to 2D, and each has methods that are stubs before.
 func (w *Written) Skip(scenario string) string {
@@ -125,7 +122,7 @@ func (w *Written) Skip(scenario string) string {
 		}
 		name, last := scenario[:max(0, len(scenario)-1)], scenario[max(0, len(scenario)-1):]
 		if !strings.HasSuffix(name, "2") || !strings.Contains(part.passes, last) {
-			return fmt.Sprintf("%s %s (%v), so %s", part.method, DoesNothingYet, at, part.what)
+			return fmt.Sprintf("%s does nothing yet (%v), so %s", part.method, at, part.what)
 		}
 	}
 	return ""

@@ -12,7 +12,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
@@ -185,9 +184,9 @@ func TestNoGradeWithoutTheSuite(t *testing.T) {
 func TestMissingSnapshotsCount(t *testing.T) {
 	c := newClassroom(t)
 	c.submit("ann", "")
-	c.plan.Scenarios = append(c.plan.Scenarios,
-		testbin.Scenario{Name: "TestB", Skip: contract.Lacks + `"snapshots": see`},
-		testbin.Scenario{Name: "TestC", Skip: contract.Lacks + `"snapshots" or "members": see`})
+	several := lacking("")
+	several.Name = "TestC"
+	c.plan.Scenarios = append(c.plan.Scenarios, lacking("snapshots"), several)
 	require.Equal(t, 5.0, c.run().Reports[0].Points)
 }
 

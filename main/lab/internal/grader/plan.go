@@ -55,23 +55,22 @@ func ofOtherYear(test string) grade.Test {
 // a test out of the grade. Otherwise deleting a faulty Snapshot, say, would pay.
 func (a *attempt) notRun(sc testbin.Scenario) grade.Test {
 	t := grade.Test{Name: sc.Name, Result: grade.Unwritten, Why: sc.Skip, Course: sc.Course}
-	ability, lacks := strings.CutPrefix(sc.Skip, contract.Lacks)
-	beyondAPI := lacks || sc.Name == "TestOneServer" || strings.Contains(sc.Skip, "powtest.Adapt")
+	beyondAPI := sc.Cause == contract.NoAbility || sc.Name == "TestOneServer"
 	named := a.Scheme.SinglesOut(a.lab, sc.Name)
 	switch {
-	case strings.Contains(sc.Skip, course.DoesNothingYet):
-	case a.lab == "raft" && lacks && strings.HasPrefix(ability, `"snapshots":`):
+	case sc.Cause == contract.Unwritten:
+	case a.lab == "raft" && sc.Ability == "snapshots":
 		if !named && !course.Asks(a.year, a.lab, "SnapshotBasic") {
 			return ofOtherYear(sc.Name)
 		}
 		t.Why = "snapshots are not written yet"
-	case a.lab == "raft" && lacks && strings.HasPrefix(ability, `"disk":`):
+	case a.lab == "raft" && sc.Ability == "disk":
 		t.Result, t.Why = grade.Unchecked, "lab can't see the writes of its Persister"
-	case a.lab == "rsm" && lacks && strings.HasPrefix(ability, `"stops"`):
+	case a.lab == "rsm" && sc.Ability == "stops":
 		if !named && a.year >= 2026 { // since then, Submit need not return after a kill
 			return ofOtherYear(sc.Name)
 		}
-	case strings.Contains(sc.Skip, "only in instrumented code"):
+	case sc.Cause == contract.NoStalls:
 		t.Result, t.Why = grade.Unchecked, "lab can't make the code's goroutines stall"
 	case !beyondAPI:
 		t.Result = grade.Unchecked

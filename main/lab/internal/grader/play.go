@@ -38,7 +38,7 @@ func (a *attempt) play(ctx context.Context, built *Built) error {
 		}
 		tallies, err := a.seedsOf(ctx, plan)
 		if err == nil {
-			err = a.topUp(ctx, tallies)
+			err = refill.Run(ctx, tallies, a.options())
 		}
 		if err != nil && ctx.Err() == nil {
 			return err
@@ -125,13 +125,13 @@ func (a *attempt) seedsOf(ctx context.Context, plan []runner.Job) (all []*runner
 		first[i].Seeds = 1
 	}
 	works := map[string]bool{} // by part
-	opt := runner.Options{Workers: a.Jobs, MaxFailures: maxFailures, Limit: a.Limit,
-		Record: func(job int, p runner.Part) error {
-			part := a.partOf(plan[job])
-			works[part] = works[part] || !p.Idle()
-			plan[job].Before = append(plan[job].Before, p)
-			return nil
-		}}
+	opt := a.options()
+	opt.Record = func(job int, p runner.Part) error {
+		part := a.partOf(plan[job])
+		works[part] = works[part] || !p.Idle()
+		plan[job].Before = append(plan[job].Before, p)
+		return nil
+	}
 	a.Host.Watch(a.partsOf(plan), plan, &opt)
 	if _, err := runner.Run(ctx, first, opt); err != nil {
 		for _, job := range plan {
@@ -157,22 +157,14 @@ func (a *attempt) seedsOf(ctx context.Context, plan []runner.Job) (all []*runner
 	return all, err
 }
 
-// topUp runs further seeds of the tests in which too little has happened so far to test anything.
-func (a *attempt) topUp(ctx context.Context, all []*runner.Tally) error {
-	const rounds, seeds = 5, 10
-	for _, t := range all {
-		for n := 0; n < rounds && t.Counted() == 0 && t.Done >= t.Job.Seeds && t.Idle(); n++ {
-			more := t.Job
-			more.First, more.Seeds, more.Before = more.First+int64(more.Seeds), seeds, nil
-			added, err := runner.Run(ctx, []runner.Job{more},
-				runner.Options{Workers: a.Jobs, MaxFailures: maxFailures, Limit: a.Limit})
-			t.Add(added[0].Sums)
-			if t.Job.Seeds += seeds; err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+// refill gives further seeds to the tests in which too little has happened to test anything.
+var refill = runner.Refill{Rounds: 5, Seeds: 10, Needed: func(t *runner.Tally) bool {
+	return t.Counted() == 0 && t.Done >= t.Job.Seeds && t.Idle()
+}}
+
+// options returns how the seeds of a submission run.
+func (a *attempt) options() runner.Options {
+	return runner.Options{Workers: a.Jobs, MaxFailures: maxFailures, Limit: a.Limit}
 }
 
 func (a *attempt) partOf(job runner.Job) string {

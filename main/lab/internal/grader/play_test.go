@@ -14,11 +14,18 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
+// lacking returns a TestB that needs an ability, or several for "".
+func lacking(ability string) testbin.Scenario {
+	return testbin.Scenario{Name: "TestB", Skip: "it can't", Cause: contract.NoAbility,
+		Ability: ability}
+}
+
 // A student's tester1 decides whether TestShutdown4A can run, but the year whether it counts.
 func TestShutdownCountsUntil2025(t *testing.T) {
 	scheme, err := grade.Parse(grade.Default)
 	require.NoError(t, err)
-	sc := testbin.Scenario{Name: "TestShutdown4A", Course: true, Skip: contract.Lacks + `"stops"`}
+	sc := lacking("stops")
+	sc.Name, sc.Course = "TestShutdown4A", true
 	part, _ := scheme.Of("rsm", sc.Name)
 	for year, want := range map[int]grade.Result{2025: grade.Unwritten, 2026: grade.Skipped} {
 		a := &attempt{submission: &submission{Grader: &Grader{}}, lab: "rsm", year: year}
@@ -32,16 +39,16 @@ func TestShutdownCountsUntil2025(t *testing.T) {
 
 // Without -year, a student's files decide the year. They must not drop what a teacher has named.
 func TestNamedTestCountsInEveryYear(t *testing.T) {
-	for _, skip := range []string{"", contract.Lacks + `"snapshots": see`} {
+	for _, sc := range []testbin.Scenario{{}, lacking("snapshots")} {
+		sc.Name, sc.Course = "TestSnapshotBasic2D", true
 		for tests, counts := range map[string]bool{"SnapshotBasic2D": true, `"*2D"`: false} {
 			scheme, err := grade.Parse([]byte("raft: [{part: A, tests: [" + tests + "]}]"))
 			require.NoError(t, err)
 			a := &attempt{submission: &submission{Grader: &Grader{}}, lab: "raft", year: 2020,
 				repo: &course.Repo{}}
 			a.Scheme = scheme
-			jobs, other := a.plan(&Built{Scenarios: []testbin.Scenario{
-				{Name: "TestSnapshotBasic2D", Course: true, Skip: skip}}}, scheme["raft"][0])
-			require.Equal(t, counts, jobs != nil || other[0].Result != grade.Skipped, tests+skip)
+			jobs, other := a.plan(&Built{Scenarios: []testbin.Scenario{sc}}, scheme["raft"][0])
+			require.Equal(t, counts, jobs != nil || other[0].Result != grade.Skipped, tests+sc.Skip)
 		}
 	}
 }
@@ -49,30 +56,34 @@ func TestNamedTestCountsInEveryYear(t *testing.T) {
 // Beside a test that passes, one that did not run must leave the points at half, unless it runs
 // for nobody.
 func TestWhatDidNotRunRaisesNoGrade(t *testing.T) {
-	const members = contract.Lacks + `"members": see`
+	members := lacking("members")
+	skipped := func(cause contract.Cause) testbin.Scenario {
+		return testbin.Scenario{Name: "TestB", Skip: "a reason", Cause: cause}
+	}
 	for _, test := range []struct {
-		parts, skip       string
+		parts             string
+		sc                testbin.Scenario
 		points, undecided float64
 		remark            string
 	}{
 		{`"*"`, members, 10, 0, ""},
 		{"A, B", members, 5, 0, "TestB did not run and earned nothing (-parts names it"},
-		{`"*"`, "persist does nothing yet", 5, 0, "TestB did not run and earned nothing"},
-		{`"*"`, contract.Lacks + `"disk": see`, 5, 5, "no grade, you decide: between 5 and 10"},
-		{`"*"`, "a new reason", 5, 5, "TestB could not check the code (a new reason)"},
+		{`"*"`, skipped(contract.Unwritten), 5, 0, "TestB did not run and earned nothing"},
+		{`"*"`, lacking("disk"), 5, 5, "no grade, you decide: between 5 and 10"},
+		{`"*"`, skipped(""), 5, 5, "TestB could not check the code (a reason)"},
+		{`"*"`, skipped(contract.NoStalls), 5, 5, "can't make the code's goroutines stall"},
 	} {
 		c := newClassroom(t)
 		c.useParts(test.parts)
 		c.submit("ann", "")
-		c.plan.Scenarios = append(c.plan.Scenarios,
-			testbin.Scenario{Name: "TestB", Skip: test.skip})
+		c.plan.Scenarios = append(c.plan.Scenarios, test.sc)
 		sheet := c.run().Sheets()[0]
 		r := sheet.Reports[0]
 		require.Equal(t, [2]float64{test.points, test.undecided},
 			[2]float64{r.Points, r.Undecided})
 		require.Contains(t, sheet.Remark(r), test.remark)
-		require.Equal(t, test.undecided > 0, r.Total() == "", test.skip)
-		require.Equal(t, test.points == 10, r.Uncounted() != "", test.skip)
+		require.Equal(t, test.undecided > 0, r.Total() == "", test.sc)
+		require.Equal(t, test.points == 10, r.Uncounted() != "", test.sc)
 	}
 }
 

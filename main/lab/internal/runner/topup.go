@@ -1,22 +1,36 @@
 package runner
 
-import "context"
+import (
+	"cmp"
+	"context"
+)
 
-// mostTopUps is how often [TopUp] adds a scenario's default number of seeds.
-const mostTopUps = 10
+// A Refill says which scenarios get further seeds, and how many.
+type Refill struct {
+	Needed func(*Tally) bool // reports whether too little has happened in the seeds so far
+	Rounds int               // how often seeds are added at most
+	Seeds  int               // per round; 0 means the scenario's default number
+}
 
 // TopUp runs further seeds of the scenarios that have passed but are vacuous, and adds them to
 // their tallies. What a scenario leaves to chance may be missing in any few seeds. Of the options
 // it uses Workers and FailFast.
 func TopUp(ctx context.Context, tallies []*Tally, opt Options) error {
-	opt = Options{Workers: opt.Workers, FailFast: opt.FailFast}
+	vacuous := func(t *Tally) bool { return t.Failed == 0 && t.Vacuous() != "" }
+	return Refill{Needed: vacuous, Rounds: 10}.Run(ctx, tallies,
+		Options{Workers: opt.Workers, FailFast: opt.FailFast})
+}
+
+// Run runs the further seeds, and adds them to the tallies.
+func (r Refill) Run(ctx context.Context, tallies []*Tally, opt Options) error {
 	for _, t := range tallies {
-		for n := 0; n < mostTopUps && t.Failed == 0 && t.Vacuous() != ""; n++ {
+		for n := 0; n < r.Rounds && r.Needed(t); n++ {
 			if t.Cut = opt.FailFast && AnyFailed(tallies); t.Cut {
 				break
 			}
 			more := Job{Binary: t.Job.Binary, Scenario: t.Job.Scenario,
-				First: t.Job.First + int64(t.Job.Seeds), Seeds: max(t.Job.Scenario.Seeds, 1)}
+				First: t.Job.First + int64(t.Job.Seeds),
+				Seeds: cmp.Or(r.Seeds, max(t.Job.Scenario.Seeds, 1))}
 			added, err := Run(ctx, []Job{more}, opt)
 			t.Add(added[0].Sums)
 			t.Job.Seeds += more.Seeds
