@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -56,12 +57,17 @@ func apiBreaks(before, after *apidiff.Module) (breaks []string) {
 // libraries lists the modules that users import, by their folders.
 var libraries = []string{".", "main/6.5840", "main/foreign"}
 
-// The latest release has all of the second one's API, so this test covers that release too.
+// The latest release has all of the API since the second, so this test covers those too.
 func TestAPIOfLatestRelease(t *testing.T) {
+	// The one constant whose meaning is to change with every release.
+	counted := fmt.Sprintf("./labrpc/labtest/contract.Release: value changed from %d to %d",
+		len(releases), len(releases)+1)
 	for _, module := range libraries {
 		before := loadAPI(t, filepath.Join(checkout(t, latest), module))
 		for _, b := range apiBreaks(before, loadAPI(t, filepath.Join(workTree, module))) {
-			t.Errorf("%s: %s", before.Path, b)
+			if b != counted {
+				t.Errorf("%s: %s", before.Path, b)
+			}
 		}
 	}
 }

@@ -162,14 +162,7 @@ func (in installation) output(t *testing.T, o outcome, pattern string) string {
 
 // The script cannot make every optional field appear, so this compares the declarations.
 func TestDeclaredJSONFields(t *testing.T) {
-	// Internal packages and types that have another name than in the release.
-	renamed := strings.NewReplacer("ledgerground.benchView.", "ledgerplay.view.",
-		"ledgerground.", "ledgerplay.", "victim.", "target.",
-		"mr.header.", "journal.Header.", "mr.entry.", "journal.Entry.")
-	var before []string
-	for _, tag := range jsonTags(t, os.DirFS(checkout(t, latest))) {
-		before = append(before, renamed.Replace(tag))
-	}
+	before := jsonTags(t, os.DirFS(checkout(t, latest)))
 	assertKept(t, before, jsonTags(t, os.DirFS(workTree)), "JSON tags")
 }
 

@@ -20,11 +20,12 @@ const (
 	first  = "b045d1c"
 	second = "4ec09759"
 	third  = "184a5fc5"
-	latest = third
+	fourth = "599c6425"
+	latest = fourth
 )
 
 // releases lists them, the oldest first.
-var releases = []string{first, second, third}
+var releases = []string{first, second, third, fourth}
 
 // Saved cases tell releases apart by this number.
 func TestReleaseIsCounted(t *testing.T) {

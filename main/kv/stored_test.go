@@ -14,13 +14,15 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The archive has the folders that kv up of a release left after a put and an append for each of
+// Each archive has the folders that kv up of a release left after a put and an append for each of
 // 40 keys, without and with -groups 2 -hash.
 func TestFoldersOfReleasesOpen(t *testing.T) {
-	for _, name := range []string{"plain", "sharded"} {
+	for _, name := range []string{"184a5fc5/plain", "184a5fc5/sharded", "599c6425/plain",
+		"599c6425/sharded"} {
 		t.Run(name, func(t *testing.T) {
+			release, name, _ := strings.Cut(name, "/")
 			u := newUser(t)
-			archive, err := zip.OpenReader("testdata/stored/184a5fc5.zip")
+			archive, err := zip.OpenReader("testdata/stored/" + release + ".zip")
 			require.NoError(t, err)
 			defer archive.Close()
 			folder, err := fs.Sub(archive, name)

@@ -14,8 +14,14 @@ import (
 
 // The folder is that of a release's node, which has mined 12 blocks for its own wallet.
 func TestFolderOfReleaseOpens(t *testing.T) {
+	for _, release := range []string{"184a5fc5", "599c6425"} {
+		t.Run(release, func(t *testing.T) { openFolderOf(t, release) })
+	}
+}
+
+func openFolderOf(t *testing.T, release string) {
 	s := newSandbox(t)
-	require.NoError(t, os.CopyFS(s.path("node"), os.DirFS("testdata/stored/184a5fc5")))
+	require.NoError(t, os.CopyFS(s.path("node"), os.DirFS("testdata/stored/"+release)))
 	s.node("node")
 	require.Equal(t, "12", s.cli("node", "getblockcount"))
 	require.Equal(t, "150.00000000", s.cli("node", "getbalance"))

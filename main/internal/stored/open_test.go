@@ -29,7 +29,8 @@ type release struct {
 	kvSession, shardSession int64
 }
 
-var releases = []release{{"b045d1c", 1, 3}, {"4ec09759", 1, 1}, {"184a5fc5", 8034371, 7322155}}
+var releases = []release{{"b045d1c", 1, 3}, {"4ec09759", 1, 1}, {"184a5fc5", 8034371, 7322155},
+	{"599c6425", 10630696, 4391135}}
 
 func eachRelease(t *testing.T, f func(context.Context, *cluster, release)) {
 	for _, r := range releases {

@@ -12,9 +12,15 @@ import (
 	"6.824/shardctrler"
 )
 
-// testdata/single has the disks of services of one server, which 184a5fc5 wrote through the
+// testdata/single has the disks of services of one server, which releases wrote through the
 // course's API: a put and an append for each of 100 keys, and the joins of five groups.
 func TestSingleServersOpen(t *testing.T) {
+	for _, release := range []string{"184a5fc5", "599c6425"} {
+		t.Run(release, func(t *testing.T) { openSingleServers(t, "testdata/single/"+release) })
+	}
+}
+
+func openSingleServers(t *testing.T, dir string) {
 	serve := func(c *cluster, name string, s server) []*labrpc.ClientEnd {
 		c.servers[name] = s
 		rpcs := labrpc.MakeServer()
@@ -22,7 +28,7 @@ func TestSingleServersOpen(t *testing.T) {
 		c.net.AddServer(name, rpcs)
 		return []*labrpc.ClientEnd{c.end(name)}
 	}
-	withCluster(t, "testdata/single", func(t *testing.T, c *cluster) {
+	withCluster(t, dir, func(t *testing.T, c *cluster) {
 		// A clerk waits for ever for a server that refuses its disk.
 		timeout := time.AfterFunc(time.Minute, func() { panic("no answer in a virtual minute") })
 		defer timeout.Stop()
