@@ -8,6 +8,13 @@ ACTIONLINT  ?= github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 PKG         ?= ./...
 TIMEOUT     ?= 60m
 
+export GO111MODULE = on
+
+# The installer runs here and is built by go.mod alone, whatever the user's Go settings say.
+goenv     = $(shell $(GO) env -json=false $(1))
+INSTALLER = GOOS=$(call goenv,GOHOSTOS) GOARCH=$(call goenv,GOHOSTARCH) GOWORK=off \
+            $(GO) run -mod=readonly -modfile= ./main/lab/install
+
 # TIMEOUT is for the tests of a package, which take minutes in the long tier on a busy machine.
 
 # The packages of PKG without those of EXCEPT. Both are patterns, as go test takes them.
@@ -34,10 +41,10 @@ MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*'
 all: lint test
 
 install: have-go ## the commands, into GOBIN; they keep working without this folder
-	$(GO) run ./main/lab/install
+	$(INSTALLER)
 
 dist: have-go ## archives of the commands for TARGETS, with checksums
-	$(GO) run ./main/lab/install -dist "$(DIST)" $(TARGETS)
+	$(INSTALLER) -dist "$(DIST)" $(TARGETS)
 
 check-install: ## each way to install, and a handout (all: TESTFLAGS=-handouts)
 	$(GO) test -count=1 -timeout $(TIMEOUT) ./main/lab/install -install $(TESTFLAGS)

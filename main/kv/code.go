@@ -19,6 +19,7 @@ import (
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/tcp"
 	"6.824/main/internal/children"
+	"6.824/main/internal/goenv"
 	"6.824/main/internal/kvproto"
 	"6.824/main/kv/internal/cluster"
 	"6.824/main/kv/internal/server"
@@ -63,13 +64,18 @@ func buildServer(ctx context.Context, code string) ([]byte, error) {
 	}
 	defer os.RemoveAll(scratch)
 	out := filepath.Join(scratch, "server")
-	cmd := exec.CommandContext(ctx, "go", "run", "-buildvcs=false", builder, code, out)
-	cmd.Dir = tree
-	cmd.Env = append(cmd.Environ(), "GOWORK=off")
-	if text, err := cmd.CombinedOutput(); len(text) > 0 && err != nil {
-		return nil, errors.New(strings.TrimSuffix(string(text), "\nexit status 1\n"))
-	} else if err != nil {
-		return nil, err
+	program := filepath.Join(scratch, "kvbuild.exe")
+	// Not go run, which would give the builder our directory and settings in place of the user's.
+	build := exec.CommandContext(ctx, "go", "build", "-race=false", "-ldflags=-w", "-o", program,
+		builder)
+	build.Dir = tree
+	build.Env = append(build.Environ(), goenv.Read().Env(goenv.Ours)...)
+	for _, cmd := range []*exec.Cmd{build, exec.CommandContext(ctx, program, code, out, tree)} {
+		if text, err := cmd.CombinedOutput(); len(text) > 0 && err != nil {
+			return nil, errors.New(strings.TrimSpace(string(text)))
+		} else if err != nil {
+			return nil, err
+		}
 	}
 	return os.ReadFile(out)
 }

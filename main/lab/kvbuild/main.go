@@ -1,7 +1,7 @@
 // Command kvbuild builds the server that kv up -code runs, from a student's Raft and key/value
-// store. kv starts it in the source tree of this module:
+// store. TREE is the source tree of this module, by default the current directory:
 //
-//	go run ./main/lab/kvbuild REPOSITORY EXECUTABLE
+//	go run ./main/lab/kvbuild REPOSITORY EXECUTABLE [TREE]
 package main
 
 import (
@@ -20,9 +20,9 @@ import (
 )
 
 func main() {
-	err := errors.New("usage: kvbuild REPOSITORY EXECUTABLE")
-	if len(os.Args) == 3 {
-		err = build(interrupt.Context(), os.Args[1], os.Args[2])
+	err := errors.New("usage: kvbuild REPOSITORY EXECUTABLE [TREE]")
+	if args := append(os.Args[1:], "."); len(args) == 3 || len(args) == 4 {
+		err = build(interrupt.Context(), args[0], args[1], args[2])
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -30,12 +30,12 @@ func main() {
 	}
 }
 
-func build(ctx context.Context, code, out string) error {
+func build(ctx context.Context, code, out, tree string) error {
 	repo, err := course.OpenStore(code)
 	if err != nil {
 		return err
 	}
-	root, err := os.Getwd()
+	root, err := filepath.Abs(tree)
 	if err != nil {
 		return err
 	}
@@ -51,8 +51,7 @@ func build(ctx context.Context, code, out string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	tool = tool.In(dir, "GOWORK=off",
-		"GOFLAGS="+strings.TrimSpace(os.Getenv("GOFLAGS")+" -mod=mod"))
+	tool = tool.InWritten(dir)
 	var first error
 	for _, tester := range repo.StoreTesters() {
 		overlay, err := repo.WriteServer(dir,
@@ -60,7 +59,7 @@ func build(ctx context.Context, code, out string) error {
 		if err != nil {
 			return err
 		}
-		_, err = tool.Output(ctx, "build", "-buildvcs=false", "-overlay="+overlay, "-o", out, ".")
+		_, err = tool.Output(ctx, "build", "-overlay", overlay, "-o", out, ".")
 		if err == nil {
 			return nil
 		}

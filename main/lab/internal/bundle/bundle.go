@@ -108,7 +108,7 @@ func (b *builder) compile(ctx context.Context, dir string, env []string, verb st
 	args ...string) error {
 	stamp := suites.Module + "/main/internal/program.version=" + b.version()
 	flags := []string{verb, "-overlay", b.overlay(), "-buildvcs=false", "-ldflags=-w -X " + stamp}
-	tool := b.tool.In(filepath.Join(b.root, dir), append(env, "GOWORK=off")...)
+	tool := b.tool.InOurs(filepath.Join(b.root, dir), env...)
 	_, err := tool.Output(ctx, append(flags, args...)...)
 	return err
 }
@@ -154,7 +154,7 @@ func Install(ctx context.Context, root string) (lab string, err error) {
 					"modules from the network: %w", err)
 			}
 		}
-		lab, err = b.tool.In(root, "GOWORK=off").Output(ctx, "list", "-buildvcs=false",
+		lab, err = b.tool.InOurs(root).Output(ctx, "list", "-buildvcs=false",
 			"-f={{.Target}}", "./main/lab")
 		return err
 	})

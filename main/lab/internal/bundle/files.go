@@ -105,14 +105,14 @@ func dependencies(ctx context.Context, root string) ([]gotool.Download, error) {
 	if err != nil {
 		return nil, err
 	}
-	return tool.In(root, "GOWORK=off").Download(ctx)
+	return tool.InOurs(root).Download(ctx)
 }
 
 // addLinkedIntoKV adds the other modules that kv's executable contains.
 func (b *builder) addLinkedIntoKV(ctx context.Context, t Target, modules []gotool.Download) (
 	[]gotool.Download, error,
 ) {
-	tool := b.tool.In(filepath.Join(b.root, kvDir), append(t.env(), "GOWORK=off")...)
+	tool := b.tool.InOurs(filepath.Join(b.root, kvDir), t.env()...)
 	out, err := tool.Output(ctx, "list", "-deps", "-buildvcs=false",
 		"-f={{with .Module}}{{if not (or .Main .Replace)}}{{.Path}} {{.Dir}}{{end}}{{end}}", ".")
 	for line := range strings.Lines(out) {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -68,7 +67,7 @@ func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 		return nil, err
 	}
 	dir := filepath.Join(ws.scratch, "code")
-	ws.tool = within(ws.tool, dir)
+	ws.tool = ws.tool.InWritten(dir)
 	var all []*opened
 	var renamed []string     // the scenario's names in this year: 3B of one year is 2B of another
 	var first, missing error // the errors of a lab that the repository has, and of one it lacks
@@ -187,13 +186,6 @@ func (ws *workspace) tryTesters(ctx context.Context, repo *course.Repo, testers 
 const otherShape = `
 lab_test.go is written by lab, and calls the code as the course's tests do. Give the function above
 the course's parameters and results, or see "Code of another shape" in main/docs/your-code.md.`
-
-// within returns a tool for the module that package course has written into a directory. The go
-// command completes its go.mod.
-func within(t gotool.Tool, dir string, env ...string) gotool.Tool {
-	return t.In(dir, append([]string{"GOWORK=off",
-		"GOFLAGS=" + strings.TrimSpace(os.Getenv("GOFLAGS")+" -mod=mod")}, env...)...)
-}
 
 // sourceTree returns the directory of the module that lab was built from, "" if that is not known
 // or gone. So lab finds its suites when it runs in the repository under test.

@@ -14,6 +14,7 @@ import (
 
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
+	"6.824/main/internal/goenv"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
@@ -76,7 +77,7 @@ func (o *gradeOptions) register(f *flag.FlagSet) {
 	f.DurationVar(&o.budget, "budget", 30*time.Second,
 		"spend at most this wall time on shrinking a failure, one per part; 0 shrinks none")
 	f.StringVar(&g.Feedback, "o", "", "write reports, shrunk failures and their pages to `DIR`")
-	f.BoolVar(&o.terms.Race, "race", false, "enable the race detector")
+	f.BoolVar(&o.terms.Race, "race", goenv.Read().Race(), "enable the race detector")
 	f.BoolVar(&g.Contained, "contain", false,
 		"run submissions without network and without your files, by bubblewrap")
 	f.StringVar(&o.gradescope, "gradescope", "",

@@ -81,7 +81,7 @@ func (host *gradeHost) beginBuild() {
 func (host *gradeHost) Build(ctx context.Context, t grader.Target) (*grader.Built, error) {
 	host.beginBuild()
 	built, ws := &grader.Built{}, *host.ws
-	ws.out, ws.note, ws.tool = screen.Plain(io.Discard), &built.Note, within(ws.tool, t.Dir)
+	ws.out, ws.note, ws.tool = screen.Plain(io.Discard), &built.Note, ws.tool.InWritten(t.Dir)
 	ws.scratch, ws.traces = t.Scratch, t.Traces
 	ws.memory, ws.contained = host.g.Memory<<20, host.g.Contained
 	opt := gotool.BuildOptions{Race: host.g.Race, Debug: host.debug}

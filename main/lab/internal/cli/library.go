@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"6.824/labrpc/labtest/shell"
+	"6.824/main/internal/goenv"
 	"6.824/main/lab/internal/bundle"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
@@ -53,6 +54,9 @@ func (l *lender) lend(ctx context.Context, module string) (string, error) {
 	named, found := home.Named(module)
 	if named == "" || suites.SameDir(named, l.root) ||
 		found && !(home.IsCarried(named) && home.Covers(l.root, named)) {
+		return "", nil
+	}
+	if goenv.Read().Flag("modfile") != "" { // the user has chosen another go.mod
 		return "", nil
 	}
 	// In a workspace, the go command takes no other go.mod.

@@ -241,7 +241,7 @@ func (ws *workspace) ownProgram(ctx context.Context, code string, env ...string)
 	}
 	build := func(ready *course.Written) error {
 		opt := ws.options(suites.Suite{Name: "raft"}, gotool.BuildOptions{Overlay: ready.Overlay})
-		return within(ws.tool, dir, env...).BuildTest(ctx, ready.ImportPath, program, opt)
+		return ws.tool.InWritten(dir, env...).BuildTest(ctx, ready.ImportPath, program, opt)
 	}
 	if _, err := ws.tryTesters(ctx, repo, repo.Testers("raft"), write, build); err != nil {
 		return "", fmt.Errorf("-code %s: %w", code, err)

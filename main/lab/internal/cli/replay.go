@@ -16,6 +16,7 @@ import (
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/view"
 	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/goenv"
 	"6.824/main/internal/play"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
@@ -33,7 +34,7 @@ import (
 // replayCmd runs a case, which is a shrunk failure or was saved in the playground.
 func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 	f := flag.NewFlagSet("replay", flag.ContinueOnError)
-	race := f.Bool("race", false, "enable the race detector")
+	race := f.Bool("race", goenv.Read().Race(), "enable the race detector")
 	page := f.String("o", "", "write a page to step through the run to `PAGE.html`")
 	code := f.String("code", "", "run the case on the code in `DIR`, not on that which it names")
 	verbose := f.Bool("v", false, "print the whole report, not one screen")

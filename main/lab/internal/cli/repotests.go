@@ -102,7 +102,7 @@ func withTest(repo *course.Repo, test string) (args []string) {
 func (ws *workspace) openOwn(ctx context.Context, repo *course.Repo, packages []string,
 	opt gotool.BuildOptions) (all []*opened, err error) {
 	dir := filepath.Join(ws.scratch, "code")
-	ws.tool = within(ws.tool, dir)
+	ws.tool = ws.tool.InWritten(dir)
 	for i, name := range packages {
 		o, _, err := ws.buildCourse(ctx, i, suites.Suite{Name: name}, opt, repo, repo.Testers(""),
 			func(kit course.Kit) (*course.Written, error) { return repo.WriteOwn(dir, kit, name) })

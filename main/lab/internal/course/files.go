@@ -3,34 +3,57 @@ package course
 import (
 	"bytes"
 	"go/build"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"6.824/main/internal/goenv"
 )
 
-// buildContext returns the go command's rules for choosing files, with the tags of GOFLAGS.
+// buildContext returns the go command's rules for choosing files, with further tags.
 func buildContext(tags ...string) *build.Context {
-	c := build.Default
-	c.BuildTags = tags
-	for flag := range strings.FieldsSeq(os.Getenv("GOFLAGS")) {
-		if list, ok := strings.CutPrefix(strings.TrimLeft(flag, "-"), "tags="); ok {
-			c.BuildTags = append(c.BuildTags, strings.Split(list, ",")...)
+	c := goenv.Read().Context()
+	c.BuildTags = slices.Concat(c.BuildTags, tags)
+	c.OpenFile = func(name string) (io.ReadCloser, error) { return os.Open(actual(name)) }
+	return &c
+}
+
+// actual returns the file that the go command reads for a name, "" if an overlay deletes it.
+func actual(name string) string {
+	overlay, _ := goenv.Read().Overlay() // the build reports the error
+	if other, ok := overlay[name]; ok {
+		return other
+	}
+	return name
+}
+
+// filesIn returns the sorted names of the files that the go command sees in a directory.
+func filesIn(dir string) (names []string) {
+	entries, _ := os.ReadDir(dir) // a missing package has no files
+	overlay, _ := goenv.Read().Overlay()
+	for _, e := range entries {
+		if _, replaced := overlay[filepath.Join(dir, e.Name())]; !e.IsDir() && !replaced {
+			names = append(names, e.Name())
 		}
 	}
-	return &c
+	for name, other := range overlay {
+		if filepath.Dir(name) == dir && other != "" {
+			names = append(names, filepath.Base(name))
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // goFiles lists either the tests of a package or its other Go files, as far as the go command
 // builds them with or without -race.
 func goFiles(dir string, tests bool) (files []string) {
-	entries, _ := os.ReadDir(dir) // a missing package has no files
 	contexts := []*build.Context{buildContext(), buildContext("race")}
-	for _, e := range entries {
-		name := e.Name()
-		if e.IsDir() || filepath.Ext(name) != ".go" ||
-			strings.HasSuffix(name, "_test.go") != tests {
+	for _, name := range filesIn(dir) {
+		if filepath.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") != tests {
 			continue
 		}
 		if slices.ContainsFunc(contexts, func(c *build.Context) bool {
@@ -71,7 +94,7 @@ func (r *Repo) Texts(lab string) (map[string]string, error) {
 
 // readText reads a file without its byte order mark, which is legal only at the very beginning.
 func readText(name string) ([]byte, error) {
-	text, err := os.ReadFile(name)
+	text, err := os.ReadFile(actual(name))
 	return bytes.TrimPrefix(text, []byte("\uFEFF")), err
 }
 

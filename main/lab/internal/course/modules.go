@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"6.824/main/internal/goenv"
 )
 
 var modToken = regexp.MustCompile(`//.*|"[^"]*"|[()]|[^\s()]+`)
@@ -64,20 +66,22 @@ func (k Kit) modules() []string {
 // Replacements returns replace directives with which any main module finds the dependencies that
 // the module in root gets from its own replace directives, from a go.work up to the directory top,
 // or from its vendor directory. Vendored modules are copied to scratch. The kit and its
-// dependencies are never replaced.
+// dependencies are never replaced. If top is "", the code is the user's own and no submission, so
+// GOWORK, -mod and -modfile choose among those.
 func (k Kit) Replacements(root, top, scratch string) (string, error) {
 	ours := append(k.modules(), ModulePath(root), "")
 	targets := map[string]string{}
-	readReplaces(targets, root, "go.mod")
-	if work := nearest("go.work", root, top); work != "" {
-		readReplaces(targets, work, "go.work")
-		for _, words := range directives(filepath.Join(work, "go.work"), "use") {
-			dir := resolve(work, words[0])
+	readReplaces(targets, root, modFile(root, top))
+	if work := workFile(root, top); work != "" {
+		readReplaces(targets, filepath.Dir(work), work)
+		for _, words := range directives(work, "use") {
+			dir := resolve(filepath.Dir(work), words[0])
 			targets[ModulePath(dir)] = fmt.Sprintf("%q", dir)
 		}
 	}
+	mode := goenv.Read().Flag("mod")
 	for module, version := range vendored(root) {
-		if slices.Contains(ours, module) {
+		if slices.Contains(ours, module) || top == "" && mode != "" && mode != "vendor" {
 			continue
 		}
 		from := filepath.Join(root, "vendor", module)
@@ -100,9 +104,32 @@ func (k Kit) Replacements(root, top, scratch string) (string, error) {
 	return text.String(), nil
 }
 
+// modFile returns the go.mod of the module in root; see [Kit.Replacements] for top.
+func modFile(root, top string) string {
+	if file := goenv.Read().Flag("modfile"); file != "" && top == "" {
+		return file
+	}
+	return filepath.Join(root, "go.mod")
+}
+
+// workFile returns the go.work of the module in root, "" if it has none.
+func workFile(root, top string) string {
+	switch file := goenv.Read().WorkFile(); {
+	case top == "" && file == "off":
+		return ""
+	case top == "" && file != "":
+		return file
+	}
+	if dir := nearest("go.work", root, top); dir != "" {
+		return filepath.Join(dir, "go.work")
+	}
+	return ""
+}
+
 // readReplaces adds the right-hand sides of a file's replace directives to targets, by module.
+// Their paths are relative to dir.
 func readReplaces(targets map[string]string, dir, file string) {
-	for _, words := range directives(filepath.Join(dir, file), "replace") {
+	for _, words := range directives(file, "replace") {
 		switch right := words[slices.Index(words, "=>")+1:]; len(right) {
 		case 1:
 			targets[words[0]] = fmt.Sprintf("%q", resolve(dir, right[0]))

@@ -5,7 +5,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -250,7 +249,7 @@ func Today(arg string) string {
 // parse parses the files that exist, as far as it can. The compiler reports their errors.
 func parse(names []string) (files []*ast.File) {
 	for _, name := range names {
-		if text, err := os.ReadFile(name); err == nil {
+		if text, err := readText(name); err == nil {
 			file, _ := parser.ParseFile(token.NewFileSet(), name, text,
 				parser.SkipObjectResolution)
 			files = append(files, file)

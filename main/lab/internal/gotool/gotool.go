@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 
+	"6.824/main/internal/goenv"
 	"6.824/main/internal/procgroup"
 )
 
@@ -73,10 +74,11 @@ func (p Package) HasTests() bool { return len(p.TestGoFiles)+len(p.XTestGoFiles)
 
 // Tool is a go command.
 type Tool struct {
-	path string
-	dir  string   // "" means the current directory
-	env  []string // beside our own
-	tree string   // see [Tool.InTree]
+	path   string
+	dir    string       // "" means the current directory
+	env    []string     // beside our own
+	tree   string       // see [Tool.InTree]
+	module goenv.Module // whose module dir is in
 
 	modFile func(dir string) string // see [Tool.WithModFiles]
 }
@@ -90,12 +92,24 @@ func (t Tool) WithModFiles(modFile func(dir string) string) Tool {
 
 // In returns a tool that works in another directory, with further environment variables.
 func (t Tool) In(dir string, env ...string) Tool {
-	t.dir, t.env = dir, env
+	t.dir, t.env, t.module = dir, env, goenv.Users
+	return t
+}
+
+// InOurs is [Tool.In] for a module to which the user's go.work, -mod and -modfile don't apply.
+func (t Tool) InOurs(dir string, env ...string) Tool {
+	t.dir, t.env, t.module = dir, env, goenv.Ours
+	return t
+}
+
+// InWritten is [Tool.InOurs] for a temporary module, whose go.mod the go command completes.
+func (t Tool) InWritten(dir string, env ...string) Tool {
+	t.dir, t.env, t.module = dir, env, goenv.Written
 	return t
 }
 
 // InTree returns a tool that works in our source tree. Whenever it works there or below, it
-// ignores a go.work above the tree, which would not list it.
+// is [Tool.InOurs], unless the tree has a go.work: one above the tree would not list it.
 func (t Tool) InTree(root string) Tool {
 	if _, err := os.Stat(filepath.Join(root, "go.work")); err != nil {
 		t.tree = root
@@ -159,9 +173,7 @@ type BuildOptions struct {
 }
 
 func (opt BuildOptions) flags() (args []string) {
-	if opt.Race {
-		args = append(args, "-race")
-	}
+	args = []string{fmt.Sprint("-race=", opt.Race)} // whatever GOFLAGS says
 	if opt.Overlay != "" {
 		args = append(args, "-overlay", opt.Overlay)
 	}
@@ -172,6 +184,9 @@ func (opt BuildOptions) flags() (args []string) {
 // the standard library stay optimized, so they come from the build cache.
 func (opt BuildOptions) debugFlags() (args []string, err error) {
 	if !opt.Debug {
+		if goenv.Read().Flag("ldflags") != "" { // ours would replace the user's
+			return nil, nil
+		}
 		return []string{"-ldflags=-w"}, nil // without debug information, links take a third less
 	}
 	packages, err := opt.editables()
@@ -250,6 +265,16 @@ func (t Tool) Output(ctx context.Context, args ...string) (string, error) {
 
 func (t Tool) run(ctx context.Context, env []string, args ...string) (stdout, stderr []byte,
 	err error) {
+	settings, module := goenv.Read(), t.module
+	if rel, err := filepath.Rel(t.tree, t.dir); t.tree != "" && err == nil &&
+		filepath.IsLocal(rel) {
+		module = max(module, goenv.Ours)
+	}
+	args, remove, err := t.withUsersOverlay(args)
+	if err != nil {
+		return nil, []byte(err.Error()), err
+	}
+	defer remove()
 	if t.modFile != nil && slices.Contains([]string{"list", "build", "test"}, args[0]) {
 		if file := t.modFile(t.dir); file != "" {
 			args = slices.Concat(args[:1], []string{"-modfile=" + file, "-mod=mod"}, args[1:])
@@ -257,14 +282,11 @@ func (t Tool) run(ctx context.Context, env []string, args ...string) (stdout, st
 	}
 	cmd := exec.CommandContext(ctx, t.path, args...)
 	// The compiler takes a tenth less time if it collects less garbage. A GOGC of the user's wins.
-	cmd.Env = slices.Concat([]string{"GOGC=400"}, os.Environ(), env, t.env)
+	cmd.Env = slices.Concat([]string{"GOGC=400"}, os.Environ(), env,
+		settings.Env(module, t.env...))
 	if t.dir != "" {
 		cmd.Dir = t.dir
 		cmd.Env = append(cmd.Env, "PWD="+t.dir)
-	}
-	rel, err := filepath.Rel(t.tree, t.dir)
-	if t.tree != "" && err == nil && filepath.IsLocal(rel) {
-		cmd.Env = append(cmd.Env, "GOWORK=off")
 	}
 	// Unlike a kill, an interrupt lets it remove its work directory. Windows can't send one.
 	cmd.Cancel = func() error {

@@ -7,36 +7,47 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+
+	"6.824/main/internal/goenv"
 )
 
 // An overlay is the content of a file for go build -overlay.
 type overlay struct{ Replace map[string]string }
 
-// readOverlay reads an overlay and makes its paths absolute. The file "" is an empty overlay.
+// readOverlay returns the overlay of GOFLAGS with that of a file on top; "" adds nothing.
 func (t Tool) readOverlay(file string) (overlay, error) {
-	o := overlay{map[string]string{}}
 	dir, err := filepath.Abs(t.dir)
-	if file == "" || err != nil {
-		return o, err
+	users, usersErr := goenv.Read().Overlay()
+	ours, oursErr := goenv.ReadOverlay(file, dir)
+	maps.Copy(users, ours)
+	return overlay{users}, cmp.Or(err, usersErr, oursErr)
+}
+
+// withUsersOverlay returns the arguments of a go command, with the overlay of GOFLAGS added to
+// their own, and a function that removes the file of both.
+func (t Tool) withUsersOverlay(args []string) (with []string, remove func(), err error) {
+	if goenv.Read().Flag("overlay") == "" ||
+		!slices.Contains([]string{"list", "build", "test", "run", "install"}, args[0]) {
+		return args, func() {}, nil
 	}
-	abs := func(path string) string {
-		if path == "" || filepath.IsAbs(path) { // "" deletes a file
-			return path
-		}
-		return filepath.Join(dir, path)
+	with, i := slices.Clone(args), slices.Index(args, "-overlay")
+	if i < 0 {
+		with, i = slices.Insert(with, 1, "-overlay", ""), 1
 	}
-	text, err := os.ReadFile(abs(file))
+	both, err := t.readOverlay(with[i+1])
 	if err != nil {
-		return o, err
+		return nil, nil, err
 	}
-	var read overlay
-	if err := json.Unmarshal(text, &read); err != nil {
-		return o, fmt.Errorf("%s: %w", file, err)
+	dir, err := os.MkdirTemp("", "lab-overlay-")
+	if err != nil {
+		return nil, nil, err
 	}
-	for from, to := range read.Replace {
-		o.Replace[abs(from)] = abs(to)
+	if with[i+1], err = both.write(dir, nil); err != nil {
+		os.RemoveAll(dir)
+		return nil, nil, err
 	}
-	return o, nil
+	return with, func() { os.RemoveAll(dir) }, nil
 }
 
 // actual returns the file that the go command reads for a path.

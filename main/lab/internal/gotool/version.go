@@ -18,7 +18,7 @@ var release = regexp.MustCompile(`go1\.\d+(\.\d+)?`)
 func (t Tool) CheckVersion(ctx context.Context) error {
 	out, err := t.Output(ctx, "version")
 	if err != nil { // it may have failed to download a toolchain
-		if out, err = t.In(t.dir, "GOTOOLCHAIN=local").Output(ctx, "version"); err != nil {
+		if out, err = t.InOurs(t.dir, "GOTOOLCHAIN=local").Output(ctx, "version"); err != nil {
 			return err
 		}
 	}

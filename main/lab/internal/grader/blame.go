@@ -113,7 +113,7 @@ func (a *attempt) doubt(ctx context.Context, err, verdict error) error {
 		if err := a.adopt(a.repo.Dir(a.lab)); err != nil {
 			return err
 		}
-		plain = plain.In(a.repo.Dir(a.lab), "GOWORK=off", "GOFLAGS=-mod=mod")
+		plain = plain.InWritten(a.repo.Dir(a.lab))
 	}
 	if _, err := plain.Output(ctx, "build", "."); err != nil {
 		return verdict

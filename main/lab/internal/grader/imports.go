@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path"
 	"path/filepath"
@@ -51,14 +52,11 @@ func (a *attempt) checkImports(ctx context.Context, t Target, buildErr error) er
 	if _, ok := errors.AsType[problem](buildErr); ok {
 		return buildErr
 	}
-	args := []string{"-mod=mod", "-deps", "."}
+	args := []string{fmt.Sprint("-race=", a.Race), "-deps", "."}
 	if t.Repo != nil {
 		args[2] = course.Copies
 	}
-	if a.Race {
-		args = append([]string{"-race"}, args...)
-	}
-	packages, err := a.Tool.In(t.Dir, "GOWORK=off", "GOPROXY=off").List(ctx, args...)
+	packages, err := a.Tool.InWritten(t.Dir, "GOPROXY=off").List(ctx, args...)
 	if err != nil {
 		return cmp.Or(buildErr, err)
 	}

@@ -75,7 +75,7 @@ func Update(ctx context.Context, root, lab, module string) error {
 		return err
 	}
 	// This adds what the library now requires. Unlike go mod tidy, it works on unfinished code.
-	_, err = tool.In(module, "GOWORK=off").Output(ctx, "list", "-mod=mod", "-e", "-test", "-deps",
+	_, err = tool.InOurs(module).Output(ctx, "list", "-mod=mod", "-e", "-test", "-deps",
 		"./...", "tool")
 	return err
 }

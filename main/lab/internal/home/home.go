@@ -52,7 +52,7 @@ func From(ctx context.Context, dir string) (string, error) {
 			root = own
 		}
 	}
-	tool = tool.In(root, "GOWORK=off")
+	tool = tool.InOurs(root)
 	if err := tool.CheckVersion(ctx); err != nil {
 		return "", err
 	}
@@ -116,7 +116,7 @@ func fillModuleCache(ctx context.Context, tool gotool.Tool, root string) error {
 		return nil
 	}
 	proxy := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(dir), "/")}
-	_, err := tool.In(root, "GOWORK=off", "GONOPROXY=none",
+	_, err := tool.InOurs(root, "GONOPROXY=none",
 		"GOPROXY="+strings.ReplaceAll(proxy.String(), ",", "%2C")).Download(ctx)
 	if err != nil {
 		return cmp.Or(ctx.Err(), fmt.Errorf("can't fill Go's module cache: %w", err))
