@@ -38,7 +38,8 @@ var flags = struct {
 	results: flag.String("lab.results", "", "append one JSON line per run to this `file`"),
 	list:    flag.Bool("lab.list", false, "print one JSON line per scenario and run nothing"),
 	patience: flag.Duration("lab.patience", 30*time.Second,
-		"processor time without virtual progress after which a run counts as frozen"),
+		"processor time without virtual progress after which a run counts as frozen; "+
+			"the bound on a whole run is a multiple of it"),
 	shrink: flag.Bool("lab.shrink", false, "shrink the first failure of each scenario"),
 	budget: flag.Duration("lab.budget", time.Minute,
 		"wall time that -lab.shrink may take for a failure"),

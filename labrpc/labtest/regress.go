@@ -15,7 +15,6 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/shrink"
-	"6.824/labrpc/labtest/sim"
 )
 
 // regressionsDir holds the saved cases that each `go test` of a suite runs first, below the
@@ -145,7 +144,7 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 		res.Failure = res.Replayed
 		switch v := res.violation; {
 		case res.run.Frozen != "":
-			res.Class, res.Check = contract.Freeze, sim.TimeGoesOn
+			res.Class, res.Check = contract.Freeze, frozen(res).Check
 		case v != nil:
 			res.Class, res.Check = classOf(v.Check), v.Check
 		}

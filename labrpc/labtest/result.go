@@ -62,7 +62,7 @@ func classOf(check string) contract.Class {
 	switch check {
 	case sim.NoPanic:
 		return contract.Panic
-	case sim.TimeGoesOn:
+	case sim.TimeGoesOn, contract.WithinBudget:
 		return contract.Freeze
 	case sim.NothingLeft:
 		return contract.Leak

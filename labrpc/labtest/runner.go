@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/repeat"
 	"6.824/labrpc/labtest/sim"
@@ -114,7 +115,26 @@ func traceDir() string {
 var ownTraces = sync.OnceValue(trace.NewDir)
 
 func frozen(res *result) *sim.Violation {
+	if res.run.OverBudget {
+		return &sim.Violation{Check: contract.WithinBudget, Text: res.run.Frozen}
+	}
 	return &sim.Violation{Check: sim.TimeGoesOn, Text: res.run.Frozen}
+}
+
+// budget returns the processor time and the bytes of memory that a run may use. The labs' scenarios
+// are known to need little, but other suites may simulate anything.
+func (r *runner) budget(traced bool) (cpu time.Duration, memory int64) {
+	cpu, memory = 20**flags.patience, 4<<30
+	if r.suite.learners {
+		cpu, memory = 3**flags.patience, 1<<30
+	}
+	if raceEnabled {
+		cpu *= 4
+	}
+	if traced {
+		cpu *= 3
+	}
+	return cpu, memory
 }
 
 // traceFailure runs a failed seed again to record its trace below dir. It returns a remark for the
@@ -128,6 +148,8 @@ func (r *runner) traceFailure(dir string, failed *result) (remark string) {
 	switch {
 	case again.untraced != nil:
 		return ""
+	case again.run.OverBudget:
+		return "\n(The trace is of a second run, which was cut off.)"
 	case again.run.Frozen != "":
 		return "\n(The trace is of a second run, in which virtual time stopped.)"
 	case again.violation == nil:
@@ -172,8 +194,9 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: r.sc.Play, Sink: sink, Shown: r.shown,
 		Stalls: r.sc.Stalls, Course: r.sc.Course && r.suite.Foreign,
-		Inspect: r.suite.inspectable(),
+		Inspect: r.suite.inspectable(), Daemons: r.suite.Since(2026),
 	}
+	c.MaxCPU, c.MaxMemory = r.budget(traceDir != "")
 	if *flags.breakAt > 0 {
 		c.BreakAt, c.Break = *flags.breakAt, breakpoint
 	}

@@ -46,6 +46,10 @@ const BeyondCourse = "beyond the course"
 // some rules could not read, so that they were not checked in the run.
 const Unread = "unread: "
 
+// WithinBudget is the check that fails when a seed has used too much processor time or memory. Its
+// class is [Freeze].
+const WithinBudget = "bounded CPU time and memory"
+
 // Class is a kind of failure.
 type Class string
 
@@ -53,7 +57,7 @@ type Class string
 const (
 	Violation Class = "violation" // an invariant or a condition does not hold
 	Panic     Class = "panic"     // in code under test
-	Freeze    Class = "freeze"    // virtual time stands still
+	Freeze    Class = "freeze"    // virtual time stands still, or the run was cut off
 	Leak      Class = "leak"      // goroutines are left behind
 	Differs   Class = "differs"   // two runs of one seed have different histories
 	Untried   Class = "untried"   // too little happened to test anything

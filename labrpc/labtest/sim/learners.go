@@ -5,6 +5,8 @@ import (
 	"math/rand"
 	"sync/atomic"
 	"time"
+
+	"6.824/labrpc/labtest/internal/stalls"
 )
 
 // Code of the course knows no [Process]: it draws random numbers from package math/rand, and
@@ -35,3 +37,23 @@ func (m *Machine) apart() {
 	own, now := int64(name.Sum32()%slots), time.Now().UnixNano()%slots
 	time.Sleep(time.Duration((own - now + slots) % slots))
 }
+
+// thenStopGoroutines extends the stop function of a process in the course's code. Afterwards, those
+// of its goroutines that ignore Kill stop at their next site: see package stall.
+func (w *World) thenStopGoroutines(p *Process, stop func()) func() {
+	if !w.learners {
+		return stop
+	}
+	return func() {
+		stop()
+		if w.daemons {
+			p.owner.Load().Stop(0)
+		} else if !w.observesKilled.Load() {
+			p.owner.Load().Stop(stalls.Grace)
+		}
+	}
+}
+
+// ObserveKilled lets the goroutines of the course's code run on after Kill for as long as they
+// want, for a scenario that checks what they do then.
+func (w *World) ObserveKilled() { w.observesKilled.Store(true) }

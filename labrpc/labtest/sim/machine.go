@@ -160,9 +160,12 @@ func (m *Machine) start() {
 	m.w.booting.Store(p, m.w.Now())
 	stop := p.boot()
 	m.w.booting.Delete(p)
+	p.owner.Load().Booted()
 	if stop == nil {
 		stop = func() {}
 	}
+
+	stop = m.w.thenStopGoroutines(p, stop)
 
 	m.mu.Lock()
 	alive := p.Alive()

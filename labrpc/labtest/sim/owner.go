@@ -11,7 +11,7 @@ import (
 // to the process that it boots or whose request it handles, or else to that of the goroutine that
 // started it.
 func Calling() *Process {
-	o, _ := goroutine.Value().(*stalls.Owner)
+	o := stalls.Current()
 	if o == nil {
 		return nil
 	}
@@ -30,6 +30,7 @@ func (p *Process) Enter() {
 // own makes the calling goroutine the first of a process or, if p is nil, of an actor.
 func (w *World) own(name string, p *Process) *stalls.Owner {
 	o := &stalls.Owner{Name: name, Director: w.director, Print: w.printerOf(name)}
+	o.Sibling = func() *stalls.Owner { return w.own(o.Name, nil) }
 	kind := "actor"
 	if p != nil {
 		o.Process, kind, name = p, "process", fmt.Sprintf("%s.%d", name, p.incarnation)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
@@ -34,6 +35,26 @@ const (
 // NoDeadlock is the check that fails when goroutines wait for each other's locks, or for the lock
 // of a goroutine whose send nobody receives.
 const NoDeadlock = "no deadlock"
+
+// NoPossibleDeadlock is the check that fails when goroutines take locks and use channels in an
+// order that deadlocks in another schedule. It is made in runs with stalls.
+const NoPossibleDeadlock = "no possible deadlock"
+
+// possibleDeadlock returns the violation of that check in a run that has ended, or nil. The
+// course's tests don't ask for it.
+func (w *World) possibleDeadlock() *Violation {
+	if !w.stalling {
+		return nil
+	}
+	text := w.director.PossibleDeadlock()
+	if text == "" {
+		return nil
+	}
+	if w.course {
+		w.Count(contract.BeyondCourse)
+	}
+	return &Violation{Check: NoPossibleDeadlock, Text: text, At: w.endedAt, Seq: w.rec.seq - 1}
+}
 
 // Stall lets goroutines stall during the next span of time, and returns at once. All stalls are
 // over by its end. Until then, only safety can be judged: no call need return. With nodes, only

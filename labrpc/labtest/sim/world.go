@@ -35,6 +35,7 @@ import (
 	"hash/fnv"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"testing/synctest"
 	"time"
 
@@ -54,6 +55,7 @@ type World struct {
 	seed     int64
 	seeds    int  // how many run by default
 	learners bool // see Config
+	daemons  bool // see Config
 	course   bool // see Config; false if a plan is played
 	start    time.Time
 	net      *labrpc.Network
@@ -108,13 +110,15 @@ type World struct {
 
 	booting sync.Map // for each *Process whose boot function runs, when that began
 
+	observesKilled atomic.Bool // see ObserveKilled
+
 	alarm alarm // the latest; only the engine writes it, with mu held
 }
 
 func newWorld(c *Config, b *bubble.Bubble) *World {
 	w := &World{
 		scenario: c.Scenario, seed: c.Seed, seeds: c.Seeds, learners: c.Learners,
-		start: time.Now(), bubble: b, rec: newRecorder(c),
+		daemons: c.Daemons, start: time.Now(), bubble: b, rec: newRecorder(c),
 		plan: c.Plan, override: onceSetUp(c.Faults), done: make(chan struct{}),
 		streams: map[string]*rand.Rand{}, machines: map[string]*Machine{},
 		links: links{now: map[link]labrpc.Conditions{}, delay: c.Delay}, counters: newCounters(),

@@ -24,8 +24,9 @@ type (
 // Enable declares that the binary has sites. Without that, scenarios about stalls are skipped.
 func Enable() { stalls.Instrumented.Store(true) }
 
-// At may stall the calling goroutine.
+// At may stall the calling goroutine. It does not return in a process that has been stopped.
 func At(site *Site) {
+	stalls.Proceed()
 	if o := stalls.Calling(); o != nil {
 		o.Visit(site)
 	}
@@ -59,13 +60,15 @@ func Go[F any](site *Site, f F) F {
 	if o == nil {
 		return f
 	}
-	v := reflect.ValueOf(f)
+	v, begin := reflect.ValueOf(f), stalls.Fork()
 	return reflect.MakeFunc(v.Type(), func(args []reflect.Value) (results []reflect.Value) {
 		for i := range v.Type().NumOut() { // in case of a panic
 			results = append(results, reflect.Zero(v.Type().Out(i)))
 		}
 		o.Enter()
+		defer o.Enter() // the next goroutine with this one's ID must not inherit its past
 		defer o.Catch()
+		begin()
 		o.Visit(site)
 		if v.Type().IsVariadic() {
 			return v.CallSlice(args)
@@ -73,3 +76,7 @@ func Go[F any](site *Site, f F) F {
 		return v.Call(args)
 	}).Interface().(F)
 }
+
+// Daemon calls start, which starts a server in a test that has no simulated machines. The server's
+// goroutines stop when kill is called, as if they were a process.
+func Daemon(start func()) (kill func()) { return stalls.Current().Spawn(start) }

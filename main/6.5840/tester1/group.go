@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"6.5840/labrpc"
+	"6.824/labrpc/labtest/stall"
 )
 
 // A ServerGrp is a group of servers that can call each other. Its methods are safe for concurrent
@@ -91,13 +92,14 @@ func (sg *ServerGrp) StartServer(i int) {
 	persister := s.persister
 	sg.mu.Unlock()
 
-	services := sg.start(ends, sg.gid, i, persister)
+	var services []any
+	stop := stall.Daemon(func() { services = sg.start(ends, sg.gid, i, persister) })
 	host := labrpc.MakeServer()
 	for _, service := range services {
 		host.AddService(labrpc.MakeService(service))
 	}
 	sg.mu.Lock()
-	s.services = &local{services: services}
+	s.services = &local{services: services, stop: stop}
 	sg.mu.Unlock()
 	sg.net.AddServer(s.name, host)
 }
@@ -137,6 +139,9 @@ func (l *local) kill() {
 		if service, ok := service.(IService); ok {
 			service.Kill()
 		}
+	}
+	if services != nil {
+		l.stop()
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 type local struct {
 	mu       sync.Mutex
 	services []any
+	stop     func() // the goroutines of a server, in a simulation
 }
 
 func (l *local) get() []any {

@@ -21,23 +21,34 @@ type Bubble struct {
 	Label    string        // put on all goroutines, so that the traceback of a crash names the run
 	Patience time.Duration // without progress before the bubble counts as frozen; see watch
 	MayLeak  bool          // don't report goroutines that are left at the end
+	Budget   Budget
 
 	id    atomic.Value // the bubble's name in a traceback; none until it runs
 	steps atomic.Int64
 	held  atomic.Bool // see Hold
 
+	// Unless it is nil, Step waits until this channel is closed. It belongs to no bubble, so
+	// virtual time stands still meanwhile.
+	pause atomic.Pointer[chan struct{}]
+
 	began   int64        // by the bubble's clock, in nanoseconds
 	virtual atomic.Int64 // from then to the last step
 }
 
-// Outcome says what was wrong with a bubble. At most one field is set.
+// Outcome says what was wrong with a bubble. At most one of the texts is set.
 type Outcome struct {
 	Frozen string // virtual time stopped for good: the goroutines that stop it
 	Leaked string // the goroutines that were still blocked at the end
+
+	OverBudget bool // the watch has stopped virtual time, and Frozen says why
 }
 
-// Step notes progress: what runs in the bubble calls it from time to time.
+// Step notes progress: what runs in the bubble calls it from time to time. Once the bubble has
+// exceeded its budget, Step does not return.
 func (b *Bubble) Step() {
+	if pause := b.pause.Load(); pause != nil {
+		<-*pause
+	}
 	b.virtual.Store(time.Now().UnixNano() - b.began)
 	b.steps.Add(1)
 }

@@ -43,6 +43,7 @@ func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 	defer tick.Stop()
 	seen := int64(-1)
 	var h halt
+	account := account{memory: read().memory}
 	for used, at := cpuTime(), time.Now(); ; used, at = cpuTime(), time.Now() {
 		select {
 		case out := <-ended:
@@ -53,6 +54,11 @@ func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 		had, passed, before := cpuTime()-used, time.Since(at), seen
 		seen = b.steps.Load()
 		now, stepped := read(), seen != before
+		if !b.held.Load() {
+			if why := account.charge(b, had, passed, now); why != "" {
+				return Outcome{Frozen: why, OverBudget: true}
+			}
+		}
 		if before < 0 || b.held.Load() || stepped && !now.since(h.from).creeps() {
 			h = halt{from: now}
 			continue

@@ -32,6 +32,7 @@ type reading struct {
 	virtual time.Duration // of all bubbles, up to their last steps
 	wakeUps int64         // an estimate
 	memory  int64         // bytes of heap and stacks
+	stacks  int64         // bytes of stacks alone
 }
 
 // read returns the current reading. It is a variable for a test.
@@ -43,7 +44,8 @@ var read = func() (r reading) {
 	for _, n := range values[0].Value.Float64Histogram().Counts {
 		r.wakeUps += sampled * int64(n)
 	}
-	r.memory = int64(values[1].Value.Uint64() + values[2].Value.Uint64())
+	r.stacks = int64(values[2].Value.Uint64())
+	r.memory = int64(values[1].Value.Uint64()) + r.stacks
 	r.virtual = time.Duration(endedTime.Load())
 	for b := range running.Range {
 		r.virtual += time.Duration(b.(*Bubble).virtual.Load())
@@ -54,7 +56,7 @@ var read = func() (r reading) {
 // since returns the change from an earlier reading.
 func (r reading) since(earlier reading) reading {
 	return reading{r.virtual - earlier.virtual, r.wakeUps - earlier.wakeUps,
-		r.memory - earlier.memory}
+		r.memory - earlier.memory, r.stacks - earlier.stacks}
 }
 
 // creeps reports whether virtual time has hardly moved for the wake-ups of a change.

@@ -6,12 +6,15 @@ import (
 	"sync"
 	"time"
 
+	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/sim"
 )
 
 // Late returns how long a sleep of d takes: a little longer, so that time.Since(before) > d holds
 // afterwards, and at least a millisecond, so that polling stays cheap. A sleep of 0 stays one.
+// Late does not return in a process that has been stopped after a crash.
 func Late(d time.Duration) time.Duration {
+	stalls.Proceed()
 	if d <= 0 {
 		return d
 	}

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"time"
 
+	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
@@ -32,7 +33,11 @@ func (l *Loop) Turn() {
 }
 
 func (l *Loop) look() {
-	if now := time.Now().UnixNano(); now != l.now {
+	stalls.Proceed()
+	switch now := time.Now().UnixNano(); {
+	case stalls.HasJustSpun(): // a lock has let that time pass, and each turn costs real time
+		l.turns = max(l.turns, patience)
+	case now != l.now:
 		*l = Loop{now: now}
 		return
 	}

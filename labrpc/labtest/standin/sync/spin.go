@@ -3,6 +3,8 @@ package sync
 import (
 	"sync"
 	"time"
+
+	"6.824/labrpc/labtest/internal/stalls"
 )
 
 // A spin notices that somebody asks for a lock again and again: until this server is the leader,
@@ -33,5 +35,6 @@ func (s *spin) lock() {
 	s.mu.Unlock()
 	if spins {
 		time.Sleep(pause)
+		stalls.Spun()
 	}
 }

@@ -10,6 +10,7 @@ package sync
 import (
 	"sync"
 
+	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/stall"
 )
 
@@ -79,7 +80,7 @@ type RWMutex struct {
 	mu      sync.Mutex // never held while blocking
 	readers int        // that hold the lock
 	writing bool       // a writer holds it
-	holder  place      // where the last of them took it
+	holder  waiter     // the last of them
 	told    bool       // that it has been held for long
 	waiting []waiter
 	spin    spin
@@ -90,6 +91,7 @@ type RWMutex struct {
 type waiter struct {
 	writer bool
 	at     place
+	owner  *stalls.Owner // of its goroutine; may be nil
 	turn   chan struct{}
 }
 
@@ -101,7 +103,7 @@ func (m *RWMutex) RLock() { m.lock(false) }
 
 func (m *RWMutex) lock(writer bool) {
 	m.spin.lock()
-	w := waiter{writer: writer, at: here()}
+	w := waiter{writer: writer, at: here(), owner: stalls.Current()}
 	m.mu.Lock()
 	if m.take(w) {
 		m.mu.Unlock()
@@ -109,11 +111,32 @@ func (m *RWMutex) lock(writer bool) {
 		return
 	}
 	w.turn = make(chan struct{})
+	defer m.keepAheadRunning(w)()
 	m.waiting = append(m.waiting, w)
 	m.mu.Unlock()
 	m.owners.Wanted()
 	m.wait(w)
 	m.owners.Taken()
+}
+
+// keepAheadRunning keeps the other processes that hold m or wait for it from being stopped after a
+// crash, until done is called. m.mu is held.
+func (m *RWMutex) keepAheadRunning(w waiter) (done func()) {
+	var all []func()
+	keep := func(ahead waiter) {
+		if ahead.owner != nil && ahead.owner != w.owner {
+			all = append(all, ahead.owner.KeepRunning())
+		}
+	}
+	keep(m.holder)
+	for _, ahead := range m.waiting {
+		keep(ahead)
+	}
+	return func() {
+		for _, done := range all {
+			done()
+		}
+	}
 }
 
 // TryLock locks m for writing if that is possible at once, and reports whether it did.
@@ -124,7 +147,7 @@ func (m *RWMutex) TryRLock() bool { return m.try(false) }
 
 func (m *RWMutex) try(writer bool) bool {
 	m.spin.lock()
-	w := waiter{writer: writer, at: here()}
+	w := waiter{writer: writer, at: here(), owner: stalls.Current()}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !m.take(w) {
@@ -142,7 +165,7 @@ func (m *RWMutex) grant(w waiter) bool {
 	if m.writing || w.writer && m.readers > 0 {
 		return false
 	}
-	m.holder, m.told = w.at, false
+	m.holder, m.told = w, false
 	if w.writer {
 		m.writing = true
 	} else {

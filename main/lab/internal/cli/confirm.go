@@ -40,7 +40,7 @@ func confirmAll(ctx context.Context, failed []*runner.Tally, jobs int, out scree
 // of them does not repeat, it sets the failure's Doubt.
 func confirm(ctx context.Context, t *runner.Tally) {
 	f, b, test := t.First, t.Job.Binary, t.Job.Scenario.Test
-	if f.Class == runner.Late { // a limit in real time was exceeded, which no seed reproduces
+	if f.Class == runner.Late || f.OverBudget() { // no seed reproduces a limit of the machine
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute+10*t.Wall) // another history may not end

@@ -44,7 +44,7 @@ func (s *subject) askOwnTests(ctx context.Context, tallies []*runner.Tally, jobs
 	for _, t := range runner.MostTelling(tallies) {
 		pkg := s.repo.Meant(t.Job.Binary.Dir, "", true)
 		// The own tests of mr start programs, which no simulation can.
-		if t.Beyond() || pkg == "" || t.Job.Scenario.Suite == "mr" {
+		if t.Beyond() || t.First.OverBudget() || pkg == "" || t.Job.Scenario.Suite == "mr" {
 			continue
 		}
 		switch test := namesake(t.Job.Scenario.Name, s.repo.OwnTests(pkg)); {

@@ -31,6 +31,7 @@ type shard struct {
 	before int         // seeds that an earlier process finished
 
 	stopped bool // by -failfast, with seeds left
+	hung    bool // likewise, by seeds that hang
 }
 
 // openShard reduces the plan to a share. With a path, it creates the result file, or continues it.
@@ -79,7 +80,7 @@ func (sh *shard) record(job int, p runner.Part) error {
 
 // finish completes the result file, unless -failfast has left seeds out.
 func (sh *shard) finish(tallies []*runner.Tally) error {
-	if sh.path == "" || sh.stopped {
+	if sh.path == "" || sh.stopped || sh.hung {
 		return nil
 	}
 	var stopped []int

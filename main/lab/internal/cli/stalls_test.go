@@ -63,6 +63,8 @@ func TestDefaultSeedsFindInterleavings(t *testing.T) {
 		{"interleavings", "lost-wakeup", "raft/Stalls", "check +agreement"},
 		{"interleavings", "persist-in-go", "raft/Stalls", "has saved nothing new"},
 		{"interleavings", "snapshot-from-goroutine", snapshots, "in order|service back"},
+		{"interleavings", "snapshot-sent-under-lock", "kvraft/StallsWithSnapshots",
+			`(?s)no possible deadlock.*rf.applyCh <- \*msg.*<-kv.applyCh.*kv.mu.Lock`},
 		{"interleavings", "waiter-after-start", "kvraft/Stalls", "stalled between"},
 		{"2022", "concurrent-starts", "raft/ConcurrentStarts2B", // only with stalls
 			`(?s)(for two|accepted) commands.*fails beyond the course: TestConcurrentStarts2B`},
@@ -97,6 +99,14 @@ func TestReportNamesTheTwoLines(t *testing.T) {
 	const lines = "stalled between Unlock (raft.go:68) and Lock (raft.go:342)"
 	doctest.Check(t, "main/docs/failures.md", "lab run raft/Stalls -code DIR", out)
 	require.Contains(t, replayed(t, out), lines)
+}
+
+func TestDeadlockIsFoundBeforeItHappens(t *testing.T) {
+	tier.Long(t, buildsCode)
+	out, _ := onCode(t, command.Failure, withBug(t, "interleavings", "snapshot-sent-under-lock"),
+		"run", "raft/StallsWithSnapshots", "-failures=1", "-jobs=1")
+	doctest.Check(t, "main/docs/failures.md", "lab run raft/StallsWithSnapshots -code DIR", out)
+	require.Contains(t, replayed(t, out), "rf.applyCh <- *msg")
 }
 
 func TestGradeSaysThatThereWereNoStalls(t *testing.T) {

@@ -26,6 +26,7 @@ type verdict struct {
 	took        time.Duration // 0 if the seeds did not run in one session
 	interrupted bool
 	stopped     bool // by -failfast, with seeds left
+	hung        bool // seeds are left, since others have hung for too long
 	partial     bool // shares are missing
 	race        bool
 	users       bool     // the code is not one of our references
@@ -312,6 +313,8 @@ func (v *verdict) summary(out screen.Screen) string {
 			scenarios, plural(len(v.tallies), "scenario"))
 	}
 	switch {
+	case v.hung:
+		word = strings.TrimSuffix(word, ":") + ", stopped since seeds hang (-failures 0 goes on):"
 	case v.stopped:
 		word = strings.TrimSuffix(word, ":") + ", stopped by -failfast:"
 	case v.partial:

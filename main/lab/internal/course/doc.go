@@ -30,9 +30,9 @@
 // they take the places of the repository's. Only raft is tested with the repository's own tester
 // if possible, because students change the Persister there.
 //
-// In 2026 each server is a process behind a socket. Here all are in one process. This has two
-// limits: a server that is killed goes on, cut off from everything, as it has no Kill; and the
-// memory of one server can't be measured.
+// In 2026 each server is a process behind a socket. Here all are in one process. So the memory of
+// one server can't be measured, and the goroutines of a server that is killed do not end, but block
+// for good: see package labrpc/labtest/stall.
 //
 // # Their own tests
 //

@@ -13,10 +13,12 @@ type Standing struct {
 	CourseTests int      `json:"course_tests,omitempty"` // how many of the course's tests ran
 	FailsCourse []string `json:"fails_course,omitempty"`
 	FailsBeyond []string `json:"fails_beyond,omitempty"`
+	// CutOff has the course's tests that lab run has not finished, for their CPU time or memory.
+	CutOff []string `json:"-"`
 }
 
 // Fails reports whether any test failed.
-func (s Standing) Fails() bool { return len(s.FailsCourse)+len(s.FailsBeyond) > 0 }
+func (s Standing) Fails() bool { return len(s.FailsCourse)+len(s.FailsBeyond)+len(s.CutOff) > 0 }
 
 // An Opinion is what a repository's own test says about a failure of our scenario of that name.
 type Opinion struct {
@@ -52,13 +54,17 @@ func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 			firstFew(fails))
 		printOpinions(out, opinions, Confirmed)
 		printOpinions(out, opinions, Unconfirmed)
-	case s.CourseTests > 0 && len(contradicted) == 0:
+	case s.CourseTests > 0 && len(contradicted)+len(s.CutOff) == 0:
 		fmt.Fprintf(out, "%s, in the %d of its tests that ran\n",
 			out.Paint(screen.Good, "passes what the course asks"), s.CourseTests)
 	}
 	for _, o := range contradicted {
 		fmt.Fprintf(out, "%s: %s (%s)\n",
 			out.Paint(screen.Bad, "fails our version of the course's test"), o.Test, o.Text)
+	}
+	if len(s.CutOff) > 0 {
+		fmt.Fprintf(out, "%s: %s\n", out.Paint(screen.Bad, "too costly to finish the course's test"),
+			firstFew(s.CutOff))
 	}
 	if len(s.FailsBeyond) > 0 {
 		fmt.Fprintf(out, "%s: %s\n", out.Paint(screen.Bad, "fails beyond the course"),

@@ -41,7 +41,8 @@ func Package(sources map[string][]byte) (map[string][]byte, error) {
 			}
 		}
 		files = append(files, &file{File: syntax, fset: fset, path: path, text: sources[path],
-			generic: generic, table: fmt.Sprint("labSites", i), imports: map[string]string{}})
+			generic: generic, table: fmt.Sprint("labSites", i), imports: map[string]string{},
+			offers: map[*ast.SendStmt]bool{}})
 	}
 	changed, own := map[string][]byte{}, ownPrints(files)
 	for _, f := range files {
@@ -68,6 +69,9 @@ type file struct {
 	table string   // the variable that holds the sites
 	sites []string // its elements
 	notes []string // those of a second table: see notes.go
+
+	receives []string               // those of a third table: see channels.go
+	offers   map[*ast.SendStmt]bool // the sends that a select need not wait for
 
 	fn     *ast.FuncDecl // the function at hand
 	body   *ast.BlockStmt
@@ -97,6 +101,7 @@ func (f *file) instrument() {
 		return
 	}
 	f.emptyLoops()
+	uninstrumented := len(f.edits)
 	for _, decl := range f.Decls {
 		if fn, ok := decl.(*ast.FuncDecl); ok && fn.Body != nil && !exempt(fn) {
 			f.noteHandler(fn)
@@ -106,12 +111,16 @@ func (f *file) instrument() {
 			}
 		}
 	}
-	if len(f.sites)+len(f.notes) > 0 {
+	if len(f.edits) > uninstrumented {
 		f.insert(f.Name.End(), fmt.Sprintf("; import labstall %q", stallPackage))
 	}
 	if len(f.notes) > 0 {
 		f.insert(f.FileEnd, fmt.Sprintf("\nvar %sNotes = [...]labstall.Note{\n%s}\n", f.table,
 			strings.Join(f.notes, "")))
+	}
+	if len(f.receives) > 0 {
+		f.insert(f.FileEnd, fmt.Sprintf("\nvar %sReceives = [...]labstall.Site{\n%s}\n", f.table,
+			strings.Join(f.receives, "")))
 	}
 	if len(f.sites) > 0 {
 		f.insert(f.FileEnd, fmt.Sprintf(

@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -12,6 +11,7 @@ import (
 // visit adds the sites that belong to a node.
 func (f *file) visit(n ast.Node) bool {
 	f.noteBranch(n)
+	f.channels(n)
 	switch n := n.(type) {
 	case *ast.BlockStmt:
 		f.statements(n.List, n.Lbrace, n.Rbrace)
@@ -35,7 +35,7 @@ func (f *file) visit(n ast.Node) bool {
 			f.after(n.Body.Lbrace+1, op.place, next(n.Body.List, n.Body.Rbrace))
 		}
 	case *ast.RangeStmt:
-		if n.Value == nil && channelName.MatchString(types.ExprString(n.X)) {
+		if rangesOverChannel(n) {
 			f.after(n.Body.Lbrace+1, place{"a receive", n.For}, next(n.Body.List, n.Body.Rbrace))
 		}
 	case *ast.BinaryExpr: // n.Store(n.Load() + 1)
@@ -55,9 +55,6 @@ func (f *file) visit(n ast.Node) bool {
 	}
 	return true
 }
-
-// channelName matches what people call a channel.
-var channelName = regexp.MustCompile(`(\bch|Ch|[cC]han(nel)?|\.C)$`)
 
 // statements adds the sites around the statements of a block.
 func (f *file) statements(list []ast.Stmt, begin, end token.Pos) {
@@ -118,7 +115,12 @@ func (f *file) after(at token.Pos, op, following place) {
 }
 
 func (f *file) wrap(x ast.Expr, with, site string) {
-	f.insert(x.Pos(), "labstall."+with+"("+site+", ")
+	f.enclose(x, "labstall."+with+"("+site+", ")
+}
+
+// enclose makes x the last argument of a call that begins with opening.
+func (f *file) enclose(x ast.Expr, opening string) {
+	f.insert(x.Pos(), opening)
 	// Before what follows the statement, which may end at the same place.
 	f.edits = slices.Insert(f.edits, 0, edit{x.End(), 0, ")"})
 }

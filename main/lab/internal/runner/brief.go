@@ -57,7 +57,8 @@ func (f *Failure) Brief(rows int) (text string, cut bool) {
 	for _, s := range essential {
 		shown[s.label] = s.lines
 	}
-	if f.Rule() == sim.NoDeadlock { // its text quotes the code, and half a cycle is of no use
+	// These texts quote the code, and half a cycle is of no use.
+	if rule := f.Rule(); rule == sim.NoDeadlock || rule == sim.NoPossibleDeadlock {
 		shown["what"] = whole
 	}
 	for _, s := range optional {
@@ -78,7 +79,12 @@ func (f *Failure) Brief(rows int) (text string, cut bool) {
 
 // Gist returns two lines: the first broken rule with the beginning of what was seen, and the
 // command that repeats the failure.
-func (f *Failure) Gist() string {
+func (f *Failure) Gist() string { return f.gist(f.Rule()) }
+
+// Preview is [Failure.Gist] without the rule, to follow a line that names it.
+func (f *Failure) Preview() string { return f.gist("") }
+
+func (f *Failure) gist(rule string) string {
 	var words []string
 	for _, x := range f.condensed() {
 		if x.label == "what" {
@@ -86,7 +92,7 @@ func (f *Failure) Gist() string {
 		}
 	}
 	label, text := "what", strings.Join(words, " ")
-	if rule := f.Rule(); rule != "" {
+	if rule != "" {
 		label, text = "check", strings.TrimSuffix(rule+": "+text, ": ")
 	}
 	return field{label, []string{screen.Cut(text, Width-len(margin))}}.format(1) +

@@ -35,6 +35,10 @@ func (f *Failure) Died() bool { return f.Check == "" }
 // seed, and there is nothing to shrink.
 func (f *Failure) Frozen() bool { return f.Class == contract.Freeze }
 
+// OverBudget reports whether the run was cut off for its processor time or memory. That depends on
+// the machine, so another run may be cut off elsewhere, or not at all.
+func (f *Failure) OverBudget() bool { return f.Check == contract.WithinBudget }
+
 // Undecided reports whether the check of a history ran out of real time, as it may on a busy
 // machine. That shows no bug.
 func (f *Failure) Undecided() bool { return strings.Contains(f.Text, "undecided after") }

@@ -25,3 +25,13 @@ func TestSeedsAfterFreezeGetNewProcess(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 2, strings.Count(string(text), "\n"), "processes")
 }
+
+func TestBinaryThatHangsIsGivenUp(t *testing.T) {
+	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Class: contract.Freeze,
+		Fail: map[string][]int64{"TestCalm": {1}}})
+	tallies, err := runner.Run(t.Context(), jobs(b, 2), runner.Options{MaxHung: time.Nanosecond})
+	require.NoError(t, err)
+	require.Equal(t, 1, tallies[0].Failed)
+	require.True(t, tallies[1].Cut)
+	require.Zero(t, tallies[1].Done)
+}

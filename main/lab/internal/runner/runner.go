@@ -25,6 +25,9 @@ type Options struct {
 	// Limit, if positive, is the processor time of all processes of a job. A job that needs more
 	// ends with a failure of class [Late]. So does one that hardly gets a core: see [Sums.CPU].
 	Limit time.Duration
+	// MaxHung, if positive, is the processor time that a binary may spend in processes that end
+	// with a frozen run. Then all its jobs stop: most of them would hang, too.
+	MaxHung time.Duration
 	// Clock, if not nil, follows the seeds that are running.
 	Clock *Clock
 
@@ -55,7 +58,7 @@ func (t *Tally) snapshot() Snapshot {
 // Run runs the jobs and returns their tallies in the same order. It returns them with an error,
 // too: when ctx ends, or when a process can't be started.
 func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
-	r := &run{opt: opt, changed: make(chan struct{}, 1)}
+	r := &run{opt: opt, changed: make(chan struct{}, 1), hung: map[string]time.Duration{}}
 	tallies := make([]*Tally, len(jobs))
 	for i, job := range jobs {
 		tallies[i] = NewTally(job)
@@ -75,8 +78,9 @@ func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
 		workers.Go(func() error { return r.worker(ctx) })
 	}
 	err := workers.Wait()
-	if opt.FailFast && AnyFailed(tallies) {
-		for _, t := range tallies {
+	failedFast := opt.FailFast && AnyFailed(tallies)
+	for _, t := range tallies {
+		if failedFast || r.hangs(t.Job) {
 			t.Cut = t.Failed == 0 && t.Done < t.Job.Seeds
 		}
 	}
@@ -90,6 +94,22 @@ type run struct {
 	all     []*work
 	running int
 	changed chan struct{}
+	hung    map[string]time.Duration // by the path of a binary: see Options.MaxHung
+}
+
+// hangs reports whether the binary of a job has used up [Options.MaxHung].
+func (r *run) hangs(job Job) bool {
+	return r.opt.MaxHung > 0 && r.hung[job.Binary.Path] >= r.opt.MaxHung
+}
+
+// addHung charges a job's binary for a process that has ended with a frozen run. r.mu is held.
+func (r *run) addHung(job Job, cpu time.Duration) {
+	r.hung[job.Binary.Path] += cpu
+	for _, w := range r.all {
+		if r.hangs(w.tally.Job) {
+			w.stop()
+		}
+	}
 }
 
 // worker runs batches until no seeds are left.
@@ -172,6 +192,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	// A frozen run can't be ended. It may spin and allocate beside all later ones of its process.
 	batchCtx, abandon := context.WithCancelCause(batchCtx)
 	defer abandon(nil)
+	froze := false
 	out, err := job.Binary.Run(batchCtx,
 		testbin.Batch{Tests: []string{job.Scenario.Test}, First: s.first, Seeds: s.n, CPU: cpu},
 		func(res testbin.Result) {
@@ -179,6 +200,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 			part.add(job, res)
 			r.update(w, func(t *Tally) { t.add(job, res) })
 			if res.Class == contract.Freeze {
+				froze = true
 				abandon(errFrozen)
 			}
 		})
@@ -187,6 +209,9 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	w.tally.CPU += out.CPU
 	part.Wall, part.CPU = out.Wall, out.CPU
 	w.took(s.n, out.Wall)
+	if froze {
+		r.addHung(job, out.CPU)
+	}
 	stopped := w.tally.Stopped
 	r.mu.Unlock()
 	switch {

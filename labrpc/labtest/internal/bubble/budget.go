@@ -1,0 +1,153 @@
+package bubble
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A Budget bounds what a whole run may use, whether or not its virtual time moves. A zero field
+// means no bound.
+type Budget struct {
+	CPU    time.Duration
+	Memory int64 // bytes of live heap and stacks, beyond those that the process had before
+}
+
+// An account is what a bubble has used. Go measures only the whole process, so the bubbles that
+// run at one time are charged equal shares.
+type account struct {
+	cpu    time.Duration
+	memory int64 // of the process, when the bubble began
+}
+
+// charge adds a period in which the process has had some processor time. If the bubble has then
+// exceeded its budget, charge returns the explanation, and otherwise "".
+func (a *account) charge(b *Bubble, had, passed time.Duration, now reading) string {
+	worlds := int64(max(1, len(stepsOfAll())))
+	a.cpu += min(passed, had/time.Duration(worlds))
+	virtual := time.Duration(b.virtual.Load()).Round(time.Millisecond)
+	if b.Budget.CPU > 0 && a.cpu > b.Budget.CPU {
+		defer b.stopTime()
+		return fmt.Sprintf("the run was cut off: it had used more than %v of processor time, "+
+			"for %v of virtual time.\n", b.Budget.CPU, virtual) + b.busiest(manyLooks)
+	}
+	most := b.Budget.Memory * worlds
+	if most == 0 || now.memory-a.memory <= most {
+		return ""
+	}
+	resume := b.stopTime()
+	runtime.GC() // garbage does not count
+	if now = read(); now.memory-a.memory <= most {
+		resume()
+		return ""
+	}
+	return fmt.Sprintf("the run was cut off: memory had grown by more than %d MB, "+
+		"in %v of virtual time.\n", most>>20, virtual) + b.largest(now) + b.busiest(fewLooks)
+}
+
+// stopTime holds the bubble at its next step, until resume is called.
+func (b *Bubble) stopTime() (resume func()) {
+	pause := make(chan struct{})
+	b.pause.Store(&pause)
+	return func() {
+		b.pause.Store(nil)
+		close(pause)
+	}
+}
+
+// How often a run that is over its budget is sampled. One that fills the memory goes on meanwhile.
+const manyLooks, fewLooks = 40, 3
+
+// busiest samples the goroutines, and names the loop in which most of them were at work. Those that
+// began in the same function count as one. It returns "" if none was in the code under test.
+func (b *Bubble) busiest(looks int) string {
+	const pause, mostTime = 5 * time.Millisecond, 2 * time.Second
+	byStart, samples := map[string]*suspect{}, 0
+	for began := cpuTime(); looks > 0 && cpuTime()-began < mostTime; looks-- {
+		all, _ := goroutines()
+		var p profile
+		p.look(b.members(all))
+		for _, one := range p.suspects {
+			start := one.samples[0][0].function
+			s := cmp.Or(byStart[start], &suspect{last: one.last})
+			s.samples, byStart[start] = append(s.samples, one.samples[0]), s
+			samples++
+		}
+		time.Sleep(pause)
+	}
+	if samples == 0 {
+		return ""
+	}
+	s := byStart[mostCommon(byStart, func(s *suspect) int64 { return int64(len(s.samples)) })]
+	count := len(s.samples)
+	s.samples = s.samples[max(0, count-keptSamples):]
+	loop := s.loop()
+	return fmt.Sprintf("The busiest code is %s, in %d of %d samples.\n\n%s\n",
+		loop.place(), count, samples, s.last.text)
+}
+
+// largest names the line of the code under test that has most of the memory, in objects or in
+// goroutines. It returns "" if no line has a tenth of it.
+func (b *Bubble) largest(now reading) string {
+	if now.stacks > now.memory/2 {
+		return b.mostGoroutines()
+	}
+	n, _ := runtime.MemProfile(nil, false)
+	records := make([]runtime.MemProfileRecord, 2*n)
+	n, complete := runtime.MemProfile(records, false)
+	if !complete {
+		return ""
+	}
+	bytes := map[string]int64{}
+	for _, r := range records[:n] {
+		// The runtime samples one allocation per MemProfileRate bytes.
+		bytes[ownCalls(r.Stack())] += max(r.InUseBytes(),
+			r.InUseObjects()*int64(runtime.MemProfileRate))
+	}
+	delete(bytes, "")
+	where := mostCommon(bytes, func(n int64) int64 { return n })
+	if bytes[where] < now.memory/10 {
+		return ""
+	}
+	return fmt.Sprintf("About %d MB were allocated in %s.\n", bytes[where]>>20, where)
+}
+
+// ownCalls describes the innermost calls of the code under test in a stack, "" if it has none.
+func ownCalls(stack []uintptr) string {
+	const most = 3
+	var places []string
+	for frames, more := runtime.CallersFrames(stack), true; more && len(places) < most; {
+		var call runtime.Frame
+		call, more = frames.Next()
+		f := frame{function: call.Function, at: fmt.Sprintf("%s:%d", call.File, call.Line)}
+		if f.function != "" && !f.ours() {
+			places = append(places, f.place())
+		}
+	}
+	return strings.Join(places, ",\ncalled by ")
+}
+
+// mostGoroutines names the line at which most of the bubble's goroutines are.
+func (b *Bubble) mostGoroutines() string {
+	const sampled = 2000 // parsing all of them would take minutes
+	all, _ := goroutines()
+	members, at := b.members(all), map[string]int64{}
+	for _, g := range members[max(0, len(members)-sampled):] {
+		at[g.place()]++
+	}
+	return fmt.Sprintf("There are %d goroutines. The most common place in a sample of them is %s.\n",
+		runtime.NumGoroutine(), mostCommon(at, func(n int64) int64 { return n }))
+}
+
+// mostCommon returns the key with the greatest weight, "" if there is none.
+func mostCommon[V any](m map[string]V, weight func(V) int64) string {
+	if len(m) == 0 {
+		return ""
+	}
+	return slices.MaxFunc(slices.Sorted(maps.Keys(m)),
+		func(a, b string) int { return cmp.Compare(weight(m[a]), weight(m[b])) })
+}

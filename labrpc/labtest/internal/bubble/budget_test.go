@@ -1,0 +1,59 @@
+package bubble
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// overBudget runs a loop in which virtual time moves fast, until the watch stops it.
+func overBudget(t *testing.T, budget Budget, turn func()) Outcome {
+	b := &Bubble{Label: t.Name(), Patience: time.Second, Budget: budget}
+	var over atomic.Bool
+	defer over.Store(true)
+	return b.Run(t, func() {
+		for began := processTime(); !over.Load() && processTime()-began < 10*time.Second; b.Step() {
+			turn()
+			time.Sleep(time.Second)
+		}
+	})
+}
+
+//go:noinline
+func compute() {
+	for began := processTime(); processTime()-began < time.Millisecond; {
+	}
+}
+
+func TestCPUIsBoundedWhileTimeMoves(t *testing.T) {
+	out := overBudget(t, Budget{CPU: 50 * time.Millisecond}, compute)
+	require.True(t, out.OverBudget)
+	require.Contains(t, out.Frozen, "more than 50ms of processor time")
+	require.Regexp(t, `The busiest code is bubble\.\w+\S* \(\S+/budget_test.go:\d+\)`, out.Frozen)
+}
+
+//go:noinline
+func allocate() []byte { return make([]byte, 64<<10) }
+
+func TestMemoryIsBoundedWhileTimeMoves(t *testing.T) {
+	var kept [][]byte
+	out := overBudget(t, Budget{Memory: 32 << 20}, func() { kept = append(kept, allocate()) })
+	require.True(t, out.OverBudget)
+	require.Regexp(t, `MB were allocated in bubble\.allocate \(\S+/budget_test.go:\d+\),\ncalled by`,
+		out.Frozen)
+}
+
+func TestGarbageIsWithinBudget(t *testing.T) {
+	b := &Bubble{Label: t.Name(), Patience: time.Second, Budget: Budget{Memory: 8 << 20}}
+	ballast := make([]byte, 64<<20) // so that garbage piles up
+	require.Zero(t, b.Run(t, func() {
+		for range 5000 {
+			allocate()
+			time.Sleep(time.Second)
+			b.Step()
+		}
+	}))
+	require.NotEmpty(t, ballast)
+}

@@ -1,0 +1,146 @@
+package stalls
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A dependency is an edge of the lock graph: a request, and one of the resources that its
+// goroutine held. See order.go.
+type dependency struct {
+	held claim
+	*request
+}
+
+// sameLines reports whether two dependencies come from the same lines of the code.
+func (a dependency) sameLines(b dependency) bool {
+	return a.held.site == b.held.site && a.wants.site == b.wants.site
+}
+
+// coincides reports whether nothing keeps two goroutines from making their requests at once.
+func (a dependency) coincides(b dependency) bool {
+	if a.task == b.task || a.before(b.request) || b.before(a.request) {
+		return false
+	}
+	return !slices.ContainsFunc(a.holds,
+		func(c claim) bool { return slices.ContainsFunc(b.holds, c.excludes) })
+}
+
+// A cycle has dependencies of which each wants what the next one holds, and the last what the
+// first holds.
+type cycle []dependency
+
+// depend adds a dependency to the graph of its process, and looks for the cycles that it closes.
+func (d *Director) depend(newest dependency) {
+	o := newest.task.owner
+	// Along a chain of channels, each goroutine may be a message behind the one before it.
+	if i := slices.IndexFunc(o.requests, newest.sameLines); i >= 0 &&
+		slices.ContainsFunc(o.requests[i+1:], newest.sameLines) {
+		o.requests = slices.Delete(o.requests, i, i+1)
+	}
+	o.requests = append(o.requests, newest)
+	if newest.held.resource != newest.wants.resource {
+		d.extend(cycle{newest}, o.requests)
+		return
+	}
+	// A writer that asks between two RLocks of one goroutine keeps it from the second.
+	l := newest.held.lock
+	if l != nil && newest.held.shared && l.writer.task != nil && l.writer.task != newest.task {
+		writer := claim{resource: newest.held.resource, site: l.writer.took}
+		d.found(cycle{newest, {request: &request{task: l.writer.task, wants: writer}}})
+	}
+}
+
+// longestCycle bounds the search, in goroutines.
+const longestCycle = 4
+
+// extend searches for the cycles that begin with path.
+func (d *Director) extend(path cycle, graph []dependency) {
+	for _, next := range graph {
+		if !path[len(path)-1].wants.excludes(next.held) ||
+			slices.ContainsFunc(path, func(e dependency) bool { return !e.coincides(next) }) {
+			continue
+		}
+		if longer := append(slices.Clip(path), next); next.wants.excludes(path[0].held) {
+			d.found(longer)
+		} else if len(longer) < longestCycle {
+			d.extend(longer, graph)
+		}
+	}
+}
+
+// found keeps a cycle, unless one with the same lines is known of its process.
+func (d *Director) found(c cycle) {
+	// It begins at a goroutine that holds a lock while it sends, if there is one: that is the usual
+	// mistake.
+	first := max(0, slices.IndexFunc(c,
+		func(e dependency) bool { return e.held.lock != nil && e.wants.channel != nil }))
+	c = slices.Concat(c[first:], c[:first])
+	if !c.refuted() && !slices.ContainsFunc(d.cycles, func(known cycle) bool {
+		return known[0].task.owner == c[0].task.owner &&
+			slices.EqualFunc(known, c, dependency.sameLines)
+	}) {
+		d.cycles = append(d.cycles, c)
+	}
+}
+
+// refuted reports whether another goroutine could release what one of the cycle waits for.
+func (c cycle) refuted() bool {
+	return slices.ContainsFunc(c, func(e dependency) bool {
+		if l := e.wants.lock; l != nil {
+			return l.handedOver
+		}
+		return e.wants.channel.receivers > 1
+	})
+}
+
+// guarded reports whether a send of the cycle may happen only when its receiver has said that it is
+// ready: see channel.guards.
+func (c cycle) guarded() bool {
+	return slices.ContainsFunc(c, func(e dependency) bool {
+		ch := e.wants.channel
+		return ch != nil && slices.ContainsFunc(e.holds, func(held claim) bool {
+			return held.lock != nil && (ch.sends < 2 || slices.Contains(ch.guards, held.lock))
+		})
+	})
+}
+
+// PossibleDeadlock describes goroutines that would wait for each other in another schedule of the
+// run that has ended. It returns "" if it knows of none.
+func (d *Director) PossibleDeadlock() string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, c := range d.cycles {
+		if !c.refuted() && !c.guarded() {
+			return c.String()
+		}
+	}
+	return ""
+}
+
+func (c cycle) String() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s deadlocks if these steps coincide, which they did not in this run:",
+		c[0].task.owner.Name)
+	for i, e := range c {
+		next := (i+1)%len(c) + 1
+		switch {
+		case e.held.lock != nil:
+			fmt.Fprintf(&b, "\ngoroutine %d holds the lock that it took %s\nand", i+1,
+				where(e.held.site))
+		case e.held.channel != nil:
+			fmt.Fprintf(&b, "\ngoroutine %d is the only receiver, %s\nbut first", i+1,
+				where(e.held.site))
+		default:
+			fmt.Fprintf(&b, "\ngoroutine %d, a writer, keeps new readers out\nand", i+1)
+		}
+		if e.wants.lock != nil {
+			fmt.Fprintf(&b, " waits for goroutine %d's lock, %s", next, where(e.wants.site))
+		} else {
+			fmt.Fprintf(&b, " waits for goroutine %d to receive what it sends %s", next,
+				where(e.wants.site))
+		}
+	}
+	return b.String()
+}
