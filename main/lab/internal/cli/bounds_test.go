@@ -21,7 +21,7 @@ func TestLoopThatAllocatesIsNamed(t *testing.T) {
 	tier.Long(t, buildsCode)
 	out, _ := onCode(t, command.Failure, withLoop(t, "all = append(all, make([]byte, 1<<20))"),
 		"run", "raft/ReElection2A", "-jobs=1")
-	require.Regexp(t, `MB were allocated in raft\.\(\*Raft\)\.extra\s+\(\S*raft.go:\d+\)`, out)
+	require.Regexp(t, `MB were allocated in raft\.\(\*Raft\)\.extra\s+\(.*raft.go:\d+\)`, out)
 	require.NotContains(t, out, "what the course asks")
 }
 
