@@ -15,6 +15,9 @@ type output struct {
 	attempt tasks.Attempt
 }
 
+// otherDirectory ends the reason why an output's file is missing.
+const otherDirectory = "; do all workers use the coordinator's directory?"
+
 // commit renames the output of an accepted reduce attempt to its final name, atomically (§3.3). In
 // the paper the worker does that. Here only the coordinator does, so that a late worker can never
 // replace an output. worker names the sender of the report, if any, in the [Change].
@@ -41,8 +44,7 @@ func (c *Coordinator) commit(o output, worker string) bool {
 	ch.What, ch.Text = "not committed", err.Error()
 	c.observe(ch)
 	if errors.Is(err, store.ErrNotExist) {
-		c.table.Redo(o.id, o.attempt,
-			err.Error()+"; do all workers use the coordinator's directory?")
+		c.table.Redo(o.id, o.attempt, err.Error()+otherDirectory)
 		return false
 	}
 	c.table.Hold(c.now, o.id, err.Error())

@@ -154,7 +154,7 @@ func TestLeftovers(t *testing.T) {
 	ours := []string{"mr-01234567-m0-1.1", "mr-01234567-m0-1.1.spill3", "mr-01234567-r12-2.7.tmp",
 		"mr-out-17"}
 	others := []string{"mr-0-1", "mr-correct-wc.txt", "mr-out-x", "mr-tmp", "mr-worker-map-12",
-		"mr-worker-jobcount-1-1"}
+		"mr-worker-jobcount-1-1", "mr-tool-r1-2.0.tar.gz", "mr-" + s.cfg.ID + "-notes"}
 	for _, name := range slices.Concat(ours, others) {
 		require.NoError(t, os.WriteFile(s.dir.Path(name), nil, 0o644))
 	}

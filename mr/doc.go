@@ -56,6 +56,8 @@
 // Security: over TCP a coordinator and its workers share a token ([Token]). They trust each other;
 // access to the files is up to the file system.
 //
-// The folder: a coordinator that begins a job removes an earlier job's output, mr-out-*, and the
-// intermediate files of killed jobs. Two jobs can't use one folder at the same time.
+// The folder: the output of an earlier job, mr-out-*, stays until all output of the new job is
+// there, and is then replaced as a whole. A coordinator removes the intermediate files of killed
+// jobs, and refuses a job whose input is one of the files that it would remove or replace. Two jobs
+// can't use one folder at the same time.
 package mr

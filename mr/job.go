@@ -41,7 +41,7 @@ type Config struct {
 }
 
 // NewCoordinator starts a coordinator. It resumes the job in the journal, if there is one. The
-// error lists everything that is wrong with the configuration.
+// error lists everything that is wrong with the configuration, or is a [store.InputError].
 func NewCoordinator(cfg Config) (*Coordinator, error) {
 	cfg.upgrade()
 	if err := cfg.check(); err != nil {
@@ -49,6 +49,9 @@ func NewCoordinator(cfg Config) (*Coordinator, error) {
 	}
 	for _, file := range cfg.Files {
 		cfg.Splits = append(cfg.Splits, Split{{File: file}})
+	}
+	if err := cfg.checkFolder(); err != nil {
+		return nil, err
 	}
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
@@ -107,8 +110,8 @@ func (c *Coordinator) Idle() bool {
 func (c *Coordinator) Kill() { c.loop.Close() }
 
 // Close stops the coordinator and removes the job's intermediate files. If the job has failed or
-// is unfinished, Close removes its partial output as well. But with a journal, all files of such a
-// job stay, so that another coordinator can resume it.
+// is unfinished, Close removes its partial output as well; an earlier job's output stays. But with
+// a journal, all files of such a job stay, so that another coordinator can resume it.
 func (c *Coordinator) Close() error {
 	if c.loop == nil {
 		return nil
@@ -121,10 +124,12 @@ func (c *Coordinator) Close() error {
 	}
 	names, err := c.cfg.Store.List("mr-" + c.job.ID + "-")
 	for _, name := range names {
-		err = errors.Join(err, c.cfg.Store.Remove(name))
+		if temporaryName.MatchString(name) { // with a short ID, other files may have the prefix
+			err = errors.Join(err, c.cfg.Store.Remove(name))
+		}
 	}
 	if !succeeded {
-		err = errors.Join(err, c.removeOutputs(nil)) // partial output could pass for the whole
+		err = errors.Join(err, c.removePartialOutput())
 	}
 	if c.release != nil {
 		err = errors.Join(err, c.release())

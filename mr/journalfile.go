@@ -14,19 +14,24 @@ import (
 // JournalFile is a [Journal] in a file of this machine. It is locked while it is open: two
 // coordinators can't use one journal.
 type JournalFile struct {
-	path   string
-	unlock func()
+	path    string
+	created bool // by OpenJournal
+	unlock  func()
 }
 
 // OpenJournal opens the journal at path, which it creates if need be. The error is
 // [store.ErrLocked] if another coordinator has it open.
 func OpenJournal(path string) (*JournalFile, error) {
+	_, missing := os.Lstat(path)
 	unlock, err := store.LockFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("journal: %w", err)
 	}
-	return &JournalFile{path, unlock}, nil
+	return &JournalFile{path, missing != nil, unlock}, nil
 }
+
+// tempPath returns the path at which Reset writes the new file.
+func (j *JournalFile) tempPath() string { return j.path + ".new" }
 
 // Load implements [Journal]. A file that does not exist is empty.
 func (j *JournalFile) Load() ([]byte, error) {
@@ -42,7 +47,7 @@ func (j *JournalFile) Load() ([]byte, error) {
 
 // Reset implements [Journal]. The new file is locked before it takes the old one's place.
 func (j *JournalFile) Reset(b []byte) error {
-	temp := j.path + ".new"
+	temp := j.tempPath()
 	if err := writeSynced(temp, os.O_TRUNC, b); err != nil {
 		return err
 	}
@@ -71,10 +76,10 @@ func (j *JournalFile) Remove() error {
 	return errors.Join(os.Remove(j.path), store.SyncDir(filepath.Dir(j.path)))
 }
 
-// Close unlocks the journal. It removes the file if nothing was written.
+// Close unlocks the journal. It removes the file if that is new and nothing was written.
 func (j *JournalFile) Close() error {
 	defer j.unlock()
-	if info, err := os.Stat(j.path); err == nil && info.Size() == 0 {
+	if info, err := os.Stat(j.path); err == nil && info.Size() == 0 && j.created {
 		return os.Remove(j.path)
 	}
 	return nil

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-	"regexp"
 	"slices"
 
 	"6.824/mr/internal/journal"
@@ -71,17 +70,22 @@ func (c *Coordinator) restore() error {
 			return fmt.Errorf("journal: %w", err)
 		}
 	}
-	ours := map[string]bool{}
-	for r := range c.cfg.Reduces {
-		id := tasks.ID{Phase: tasks.Reduce, N: r}
-		if a := c.table.Done(id); a != 0 {
-			ours[OutputFile(r)] = true
-			c.restoreOutput(output{id, a})
-		}
-	}
-	if err := c.removeOutputs(ours); err != nil {
+	if c.earlier, err = c.listOutputs(); err != nil {
 		return err
 	}
+	var waiting []output
+	for r := range c.cfg.Reduces {
+		id := tasks.ID{Phase: tasks.Reduce, N: r}
+		if o := (output{id, c.table.Done(id)}); o.attempt != 0 && c.restoreOutput(o) {
+			waiting = append(waiting, o)
+		}
+	}
+	if len(c.earlier) == 0 {
+		for _, o := range waiting {
+			c.commit(o, "")
+		}
+	}
+	c.replaceEarlier()
 	if incarnation > 1 {
 		c.observe(Change{What: "resumed",
 			Text: fmt.Sprintf("incarnation %d, %v", incarnation, c.table.Stats().Done)})
@@ -147,25 +151,32 @@ func (c *Coordinator) replay(e journal.Entry) error {
 	return nil
 }
 
-// restoreOutput completes the commit of an output that an earlier coordinator has accepted, since
-// that coordinator may have died before the rename. If the file is missing, or its checksum is not
-// the journal's, the task is re-executed.
-func (c *Coordinator) restoreOutput(o output) {
+// restoreOutput looks for an output that an earlier coordinator has accepted, and reports whether
+// it has yet to be committed: that coordinator may have died before the rename. If the file is
+// missing, or its checksum is not the journal's, the task is re-executed.
+func (c *Coordinator) restoreOutput(o output) (waiting bool) {
 	name := ReduceFile(c.job.ID, o.id.N, o.attempt)
 	sum, err := checksumOf(c.cfg.Store, name)
-	if errors.Is(err, store.ErrNotExist) {
+	if waiting = !errors.Is(err, store.ErrNotExist); !waiting {
 		name = OutputFile(o.id.N)
 		sum, err = checksumOf(c.cfg.Store, name)
 	}
 	// A journal of version 1 has no checksums.
 	if want, known := c.checksums[o.id.N]; err == nil && known && sum != want {
-		err = errors.Join(fmt.Errorf("%s is corrupt", name), c.cfg.Store.Remove(name))
+		// A file with the final name stays among the earlier ones: it may be another job's.
+		if err = fmt.Errorf("%s is corrupt", name); waiting {
+			err = errors.Join(err, c.cfg.Store.Remove(name))
+		}
 	}
 	if err != nil {
 		c.table.Redo(o.id, o.attempt, err.Error())
-		return
+		return false
 	}
-	c.commit(o, "")
+	if !waiting {
+		c.earlier = slices.DeleteFunc(c.earlier, func(other string) bool { return other == name })
+		c.commit(o, "") // its name may not be durable yet
+	}
+	return waiting
 }
 
 // checksumOf returns the checksum of a file.
@@ -179,30 +190,16 @@ func checksumOf(s store.Store, name string) (c Checksum, err error) {
 	return c, err
 }
 
-var outputName = regexp.MustCompile(`^mr-out-[0-9]+$`)
-
-// removeOutputs removes all output files but those in keep. Otherwise the output of an earlier job
-// could be mistaken for this job's.
-func (c *Coordinator) removeOutputs(keep map[string]bool) error {
-	names, err := c.cfg.Store.List("mr-out-")
-	for _, name := range names {
-		if outputName.MatchString(name) && !keep[name] {
-			err = errors.Join(err, c.cfg.Store.Remove(name))
-		}
-	}
-	return err
-}
-
-var temporaryName = regexp.MustCompile(
-	`^mr-([A-Za-z0-9]+)-[mr][0-9]+-[0-9]+\.[0-9]+(\..*)?$`)
-
 // removeLeftovers removes the intermediate and temporary files of other jobs. Those jobs must have
-// been killed, because two jobs can't use one folder at the same time.
+// been killed, because two jobs can't use one folder at the same time. Earlier output
+// that a killed job has set aside stays until this job has succeeded.
 func (c *Coordinator) removeLeftovers() error {
 	names, err := c.cfg.Store.List("mr-")
 	for _, name := range names {
 		if m := temporaryName.FindStringSubmatch(name); m != nil && m[1] != c.job.ID {
 			err = errors.Join(err, c.cfg.Store.Remove(name))
+		} else if asideName.MatchString(name) {
+			c.aside = append(c.aside, name)
 		}
 	}
 	return err

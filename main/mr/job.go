@@ -3,12 +3,12 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"time"
 
+	"6.824/main/internal/mrinput"
 	"6.824/main/internal/mrtext"
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
@@ -45,6 +45,9 @@ func (j *job) run(ctx context.Context) (err error) {
 		return mrcmd.Usage(err)
 	}
 	defer unlock()
+	if err := j.checkMarkers(dir); err != nil {
+		return mrcmd.Usage(err)
+	}
 	id := mr.NewID()
 	socket, remove, err := newSocket(dir, id)
 	if err != nil {
@@ -61,7 +64,7 @@ func (j *job) run(ctx context.Context) (err error) {
 	})
 	if err != nil {
 		l.Close()
-		return mrcmd.Usage(err)
+		return mrcmd.Usage(mrinput.Explain(err))
 	}
 	server := mr.Serve(l, c)
 	workers := newPool(ctx, j, socket, c.WorkerDied)
@@ -73,9 +76,14 @@ func (j *job) run(ctx context.Context) (err error) {
 	c.Kill()
 	server.Close()
 	closed := c.Close()
-	if err != nil { // even if the job has succeeded since
-		return errors.Join(err, closed, removeOutput(dir, j.reduces))
+	// A job that has succeeded since an interrupt has replaced the earlier output, so it counts.
+	if succeeded := c.Done() && c.Err() == nil; !succeeded {
+		return errors.Join(err, closed)
 	}
+	if mapped.IsZero() {
+		mapped = time.Now()
+	}
+	j.out = dir.Path(".")
 	remove() // before printing: "| head" may kill this process
 	if closed == nil {
 		counters := mrtext.Warn(os.Stderr, c.Counters())
@@ -85,6 +93,15 @@ func (j *job) run(ctx context.Context) (err error) {
 }
 
 var running = regexp.MustCompile(`^mr-([0-9a-f]{8})-running$`)
+
+// checkMarkers returns an error if an input is one of the marker files that newSocket removes.
+func (j *job) checkMarkers(out *store.Dir) error {
+	var names []string
+	for _, f := range j.files {
+		names = append(names, f.Name)
+	}
+	return mrinput.Explain(out.CheckInputs(names, running.MatchString))
+}
 
 // newSocket creates a directory for the job's socket. It is not in the output directory, since the
 // path must be short. A marker file in the output directory names the socket's directory, so that
@@ -142,15 +159,4 @@ func (j *job) watch(ctx context.Context, c *mr.Coordinator, workers *pool,
 		case <-poll.C:
 		}
 	}
-}
-
-// removeOutput removes the output of an unfinished job, which could be mistaken for a result.
-func removeOutput(dir *store.Dir, reduces int) error {
-	for r := range reduces {
-		if err := os.Remove(dir.Path(mr.OutputFile(r))); err != nil &&
-			!errors.Is(err, os.ErrNotExist) {
-			return fmt.Errorf("partial output remains: %w", err)
-		}
-	}
-	return nil
 }

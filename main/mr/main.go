@@ -6,7 +6,8 @@
 //
 // APP is words, an application in mr/apps, or the path of a plugin, *.so, that exports Map
 // and Reduce. A directory stands for all files below it. The output is in DIR, as mr-out-0 and so
-// on, with a line per key.
+// on, with a line per key. It replaces an earlier job's output once it is whole, so a job that
+// reads another one's output needs another DIR.
 //
 // With -streaming, mr is a mapper or reducer for Hadoop Streaming and compatible engines: it reads
 // standard input and writes lines of a key, a tab and a value.
@@ -16,10 +17,12 @@
 package main
 
 import (
+	"context"
 	"os"
 	"runtime"
 	"time"
 
+	"6.824/main/internal/mrinput"
 	"6.824/main/internal/mrtext"
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
@@ -76,7 +79,14 @@ func run(args []string) error {
 	case len(rest) == 0:
 		return mrcmd.Usagef("no input files")
 	}
-	files, err := inputs(rest, *out)
+	names, err := mrinput.Find(context.Background(), rest, *out, os.Stderr)
+	if err != nil {
+		return mrcmd.Usage(err)
+	}
+	if len(names) == 0 {
+		return mrcmd.Usagef("no files in %v", rest)
+	}
+	files, err := mr.Stat(names)
 	if err != nil {
 		return mrcmd.Usage(err)
 	}

@@ -131,10 +131,37 @@ func TestOutputAmongTheInput(t *testing.T) {
 	}
 }
 
+// A job may read another one's output, but not replace it.
+func TestChain(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "a.txt"), []byte("red green red"), 0o644))
+	for _, c := range []struct {
+		args   string
+		status int
+		says   string
+	}{
+		{"-nreduce 3 wc a.txt", 0, ""},
+		{"indexer mr-out-0 mr-out-1", 2, "mr-out-0: give it another output directory, as with -o"},
+		{"-nreduce 2 wc " + dir, 0, "not read (output of an earlier job"},
+		{"-nreduce 1 -o next wc mr-out-0 mr-out-1", 0, ""},
+		{"-o next/. wc next", 2, "no files in [next] but the output of an earlier job"},
+	} {
+		_, stderr, status := mrIn(t, dir, strings.Fields(c.args)...)
+		require.Equal(t, c.status, status, "%s: %s", c.args, stderr)
+		require.Contains(t, stderr, c.says, c.args)
+		require.Equal(t, "green 1\nred 2\n", lines(t, filepath.Join(dir, "mr-*")), c.args)
+	}
+	require.Equal(t, "green 1\nred 1\n", lines(t, filepath.Join(dir, "next", "*")))
+}
+
 func TestInterrupt(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	write(t, dir)
+	earlier := filepath.Join(dir, "out", "mr-out-0")
+	require.NoError(t, errors.Join(os.Mkdir(filepath.Dir(earlier), 0o755),
+		os.WriteFile(earlier, []byte("old 1\n"), 0o644)))
 	cmd := exec.Command(command, "-workers", "2", "-o", "out", "mtiming", "in")
 	cmd.Dir = dir
 	var errs bytes.Buffer
@@ -150,7 +177,8 @@ func TestInterrupt(t *testing.T) {
 	require.Equal(t, 130, cmd.ProcessState.ExitCode(), "%v: %s", err, errs.String())
 	left, err := filepath.Glob(filepath.Join(dir, "out", "*"))
 	require.NoError(t, err)
-	require.Empty(t, left)
+	require.Equal(t, []string{earlier}, left)
+	require.Equal(t, "old 1\n", lines(t, earlier))
 }
 
 // The workers of a killed job end by themselves. The next job removes the files that are left.

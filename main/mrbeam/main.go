@@ -25,6 +25,7 @@ import (
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/options/jobopts"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/runners"
 
+	"6.824/main/internal/mrinput"
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
 
@@ -88,6 +89,9 @@ func run(ctx context.Context, args []string) error {
 	if embedded && !*verbose {
 		slog.SetDefault(slog.New(slog.DiscardHandler)) // errors are returned
 	}
+	if !remote(*out) {
+		*out = mrinput.Clean(*out)
+	}
 	files, err := inputs(ctx, rest, *out)
 	if err != nil {
 		return err
@@ -96,9 +100,9 @@ func run(ctx context.Context, args []string) error {
 	if err := o.probe(ctx); err != nil {
 		return mrcmd.Usage(err)
 	}
-	unlock, err := o.lock()
+	unlock, err := o.claim(files)
 	if err != nil {
-		return mrcmd.Usage(err)
+		return mrcmd.Usage(mrinput.Explain(err))
 	}
 	defer unlock()
 	j := job{app: app.Name, path: name, files: files, out: o, reduces: *reduces,

@@ -198,6 +198,9 @@ func TestOutputAmongTheInput(t *testing.T) {
 		_, stderr, status := mrbeam(t, dir, "-nreduce", "2", "-o", "in/[*?]", "wc", "in")
 		require.Zero(t, status, stderr)
 	}
+	_, stderr, status := mrbeam(t, dir, "-o", "in/[*?]/.", "wc", "in/[*?]/mr-out-1")
+	require.Equal(t, 2, status)
+	require.Contains(t, stderr, "would replace a file that it reads")
 	left, err := os.ReadDir(filepath.Join(dir, "in", "[*?]"))
 	require.NoError(t, err)
 	require.Len(t, left, 2, "leftover files")
@@ -336,6 +339,7 @@ func TestCommitAgain(t *testing.T) {
 	}
 	late := o.path("mr-01234567-out-1-bb")
 	require.NoError(t, filesystem.Write(t.Context(), fs, late, []byte("of another attempt")))
+	require.NoError(t, filesystem.Write(t.Context(), fs, o.path("mr-out-2"), []byte("earlier")))
 	// the first attempt renamed one file, then failed
 	require.NoError(t, rename(t.Context(), fs, parts[0].Temp, o.path("mr-out-0")))
 	for range 2 {

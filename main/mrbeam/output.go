@@ -98,7 +98,7 @@ func write(ctx context.Context, name string, lines []Line) error {
 }
 
 // commitFn gives the files of all partitions their final names, and removes the files of other
-// attempts.
+// attempts and the rest of an earlier job's output.
 type commitFn struct{ Out output }
 
 func (f *commitFn) ProcessElement(ctx context.Context, _ int64, parts func(*Part) bool) error {
@@ -107,13 +107,16 @@ func (f *commitFn) ProcessElement(ctx context.Context, _ int64, parts func(*Part
 		return err
 	}
 	defer fs.Close()
+	written := map[string]bool{}
 	for part := (Part{}); parts(&part); {
+		written[mr.OutputFile(int(part.Partition))] = true
 		name := f.Out.path(mr.OutputFile(int(part.Partition)))
 		if err := rename(ctx, fs, part.Temp, name); err != nil {
 			return fmt.Errorf("can't create the output %s: %w", name, err)
 		}
 	}
-	return f.Out.clean(ctx)
+	surplus := func(name string) bool { return mr.IsOutputFile(name) && !written[name] }
+	return errors.Join(f.Out.remove(ctx, "mr-out-*", surplus), f.Out.clean(ctx))
 }
 
 // rename renames a file, unless an earlier attempt has done it.
@@ -133,15 +136,22 @@ func rename(ctx context.Context, fs filesystem.Interface, from, to string) error
 
 // clean removes the job's temporary files.
 func (o output) clean(ctx context.Context) error {
+	return o.remove(ctx, "mr-"+o.Job+"-*", func(string) bool { return true })
+}
+
+// remove removes the chosen files among those whose names match a pattern.
+func (o output) remove(ctx context.Context, pattern string, chosen func(name string) bool) error {
 	fs, err := filesystem.New(ctx, o.Dir)
 	if err != nil {
 		return err
 	}
 	defer fs.Close()
-	names, err := fs.List(ctx, o.pattern("mr-"+o.Job+"-*"))
+	names, err := fs.List(ctx, o.pattern(pattern))
 	if r, ok := fs.(filesystem.Remover); ok {
 		for _, name := range names {
-			err = errors.Join(err, r.Remove(ctx, name))
+			if chosen(filepath.Base(name)) {
+				err = errors.Join(err, r.Remove(ctx, name))
+			}
 		}
 	}
 	return err
@@ -155,12 +165,21 @@ func (o output) probe(ctx context.Context) error {
 	return o.clean(ctx)
 }
 
-// lock keeps other jobs out of the directory, if it is a local one.
-func (o output) lock() (unlock func(), err error) {
+// claim keeps other jobs out of the directory, if it is a local one. It returns an error if the
+// output would replace one of the inputs.
+func (o output) claim(inputs []string) (unlock func(), err error) {
 	if remote(o.Dir) {
+		for _, input := range inputs {
+			if name, ok := strings.CutPrefix(input, o.path("")); ok && mr.IsOutputFile(name) {
+				return nil, &store.InputError{Input: input, File: input}
+			}
+		}
 		return func() {}, nil
 	}
 	dir, err := store.NewDir(o.Dir)
+	if err == nil {
+		err = dir.CheckInputs(inputs, mr.IsOutputFile)
+	}
 	if err != nil {
 		return nil, err
 	}

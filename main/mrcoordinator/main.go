@@ -16,6 +16,7 @@ import (
 	"os"
 	"time"
 
+	"6.824/main/internal/mrinput"
 	"6.824/main/internal/mrtext"
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
@@ -104,7 +105,7 @@ func coordinate(ctx context.Context, cfg mr.Config, out, journal, listen,
 	}
 	c, err := mr.NewCoordinator(cfg)
 	if err != nil {
-		return errors.Join(err, l.Close())
+		return errors.Join(mrinput.Explain(err), l.Close())
 	}
 	server := mr.Serve(l, c)
 	defer func() {

@@ -9,9 +9,12 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/signal"
 	"runtime"
+	"slices"
+	"strings"
 	"syscall"
 
 	"6.824/main/internal/command"
@@ -42,8 +45,13 @@ func run(args []string) error {
 		return err
 	}
 	defer unlock()
-	temp, out := "mr-out-0.tmp", mr.OutputFile(0)
-	f, err := os.Create(temp)
+	out := mr.OutputFile(0)
+	if err := dir.CheckInputs(files, func(name string) bool { return name == out }); err != nil {
+		return mrcmd.Usagef("%w; mrsequential writes to the working directory", err)
+	}
+	// If this process is killed, the next coordinator in the folder removes a file of this name.
+	temp := mr.ReduceFile(mr.NewID(), 0, 0) + ".tmp"
+	f, err := dir.Create(temp)
 	if err != nil {
 		return err
 	}
@@ -59,11 +67,26 @@ func run(args []string) error {
 	}()
 	counters, err := mr.Sequential(app, files, store.OpenFile, f)
 	mrtext.Warn(os.Stderr, counters)
-	if err = errors.Join(err, f.Close()); err != nil {
+	if err = errors.Join(err, f.Close()); err == nil {
+		err = store.SyncFile(temp) // or a power failure could lose both this and the earlier output
+	}
+	if err == nil {
+		err = os.Rename(temp, out)
+	}
+	if err != nil {
 		return errors.Join(err, os.Remove(temp))
 	}
-	if err := os.Rename(temp, out); err != nil {
-		return err
-	}
+	warnOfOtherOutputs(dir)
 	return store.SyncFile(out)
+}
+
+// warnOfOtherOutputs names the rest of an earlier job's output, which mr-out-* would match too.
+func warnOfOtherOutputs(dir *store.Dir) {
+	names, _ := dir.List("mr-out-") // it is only a warning
+	names = slices.DeleteFunc(names,
+		func(name string) bool { return !mr.IsOutputFile(name) || name == mr.OutputFile(0) })
+	if len(names) > 0 {
+		fmt.Fprintf(os.Stderr, "warning: the output is only mr-out-0; an earlier job has left %s\n",
+			strings.Join(names, ", "))
+	}
 }

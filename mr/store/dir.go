@@ -21,6 +21,16 @@ func NewDir(path string) (*Dir, error) {
 	if err := os.MkdirAll(path, 0o755); err != nil {
 		return nil, fmt.Errorf("can't make the output directory: %w", err)
 	}
+	if strings.Contains(path, "..") {
+		// Path cleans its result, which then names another folder if ".." follows a symbolic link.
+		real, err := filepath.EvalSymlinks(path)
+		if err != nil {
+			return nil, fmt.Errorf("output directory: %w", err)
+		}
+		if cleaned, _ := filepath.EvalSymlinks(filepath.Clean(path)); cleaned != real {
+			path = real
+		}
+	}
 	return &Dir{path: path}, nil
 }
 

@@ -80,7 +80,9 @@ func lockSocket(path string) (unlock func(), err error) {
 		return nil, err
 	}
 	return func() {
-		os.Remove(lock)
+		if info, err := os.Lstat(lock); err == nil && info.Size() == 0 { // else it is the user's
+			os.Remove(lock)
+		}
 		release()
 	}, nil
 }

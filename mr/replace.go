@@ -1,0 +1,148 @@
+package mr
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"6.824/labgob/wal"
+	"6.824/mr/store"
+	"6.824/mr/tasks"
+)
+
+// The output of an earlier job stays until this job's is whole. While the store has such output,
+// accepted reduce attempts are not committed. After the last one, the coordinator renames the
+// earlier files aside, commits all outputs, and removes the earlier files once the job has
+// succeeded. So the files mr-out-* are never a mix of two jobs, and no crash loses both results.
+
+// asideFile returns the name that an earlier output file has while this job replaces it.
+func (c *Coordinator) asideFile(name string) string {
+	return "mr-" + c.job.ID + ".earlier-" + strings.TrimPrefix(name, "mr-out-")
+}
+
+// listOutputs returns the names of the output files in the store.
+func (c *Coordinator) listOutputs() ([]string, error) {
+	names, err := c.cfg.Store.List("mr-out-")
+	return slices.DeleteFunc(names, func(name string) bool { return !IsOutputFile(name) }), err
+}
+
+// replaceEarlier puts this job's output in the place of an earlier job's, if all of it is there.
+// After an error the earlier output is in place, and the next call tries again.
+func (c *Coordinator) replaceEarlier() {
+	if len(c.earlier) > 0 && c.table.Over() && c.table.Err() == nil || c.replaceFailed {
+		c.tryToReplace()
+	}
+	if len(c.aside) > 0 && c.table.Over() && c.table.Err() == nil {
+		for _, name := range c.aside {
+			if err := wal.Await(0, func() error { return c.cfg.Store.Remove(name) }); err != nil {
+				c.cfg.Log.Warn("can't remove an earlier output", "err", err)
+			}
+		}
+		c.aside, c.replaced = nil, nil
+	}
+}
+
+func (c *Coordinator) tryToReplace() {
+	first := tasks.ID{Phase: tasks.Reduce} // stands for all tasks in the table's holds
+	c.replaceFailed = false
+	outputs, err := c.waitingOutputs()
+	if errors.Is(err, store.ErrNotExist) { // tasks are re-executed
+		c.table.Release(first)
+		return
+	}
+	if err == nil {
+		err = c.setAside()
+	}
+	if err != nil {
+		c.cfg.Log.Warn("can't replace the earlier output", "err", err)
+		c.table.Hold(c.now, first, err.Error())
+		c.replaceFailed = c.table.Err() == nil
+		return
+	}
+	c.table.Release(first)
+	// Rename all files before the first sync, which is slow. commit repeats a rename that fails.
+	for _, o := range outputs {
+		c.rename(ReduceFile(c.job.ID, o.id.N, o.attempt), OutputFile(o.id.N))
+	}
+	for _, o := range outputs {
+		c.commit(o, "")
+	}
+}
+
+// waitingOutputs returns the accepted outputs that are not committed. If files of theirs are gone,
+// it has their tasks re-executed, and the error is [store.ErrNotExist].
+func (c *Coordinator) waitingOutputs() (outputs []output, err error) {
+	for r := range c.cfg.Reduces {
+		id := tasks.ID{Phase: tasks.Reduce, N: r}
+		o := output{id, c.table.Done(id)}
+		if c.committed[r] == o.attempt || slices.Contains(c.uncommitted, o) {
+			continue
+		}
+		outputs = append(outputs, o)
+		missing := wal.Await(0, func() error {
+			f, err := c.cfg.Store.Open(ReduceFile(c.job.ID, r, o.attempt))
+			if err != nil {
+				return err
+			}
+			return f.Close()
+		})
+		if errors.Is(missing, store.ErrNotExist) {
+			c.table.Redo(id, o.attempt, missing.Error()+otherDirectory)
+			err = missing
+		} else if missing != nil {
+			return nil, errors.Join(err, missing)
+		}
+	}
+	return outputs, err
+}
+
+// setAside renames all earlier output files, or after an error none.
+func (c *Coordinator) setAside() error {
+	for _, name := range c.earlier {
+		switch err := c.rename(name, c.asideFile(name)); {
+		case err == nil:
+			c.replaced = append(c.replaced, name)
+		case !errors.Is(err, store.ErrNotExist): // the user may have moved it meanwhile
+			return errors.Join(err, c.putBack())
+		}
+	}
+	for _, name := range c.replaced {
+		c.aside = append(c.aside, c.asideFile(name))
+	}
+	c.earlier = nil
+	return nil
+}
+
+// putBack undoes setAside.
+func (c *Coordinator) putBack() error {
+	var errs error
+	c.replaced = slices.DeleteFunc(c.replaced, func(name string) bool {
+		err := c.rename(c.asideFile(name), name)
+		if err != nil {
+			errs = errors.Join(errs,
+				fmt.Errorf("the earlier %s is now %s: %w", name, c.asideFile(name), err))
+		} else if !slices.Contains(c.earlier, name) {
+			c.earlier = append(c.earlier, name)
+		}
+		return err == nil
+	})
+	return errs
+}
+
+// removePartialOutput removes the output of a job that has not succeeded, which could pass for the
+// whole, and leaves the earlier output in place.
+func (c *Coordinator) removePartialOutput() error {
+	names, err := c.listOutputs()
+	for _, name := range names {
+		if !slices.Contains(c.earlier, name) {
+			err = errors.Join(err, c.cfg.Store.Remove(name))
+		}
+	}
+	return errors.Join(err, c.putBack())
+}
+
+// rename renames a file. It gives up if the disk hangs.
+func (c *Coordinator) rename(from, to string) error {
+	return wal.Await(0, func() error { return c.cfg.Store.Rename(from, to) })
+}

@@ -1,0 +1,87 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// CheckInputs returns an error if a job would lose a file that it reads when it removes or replaces
+// the folder's files with certain names, which are in lower case. The paths may be spelled in any
+// way, and lead through symbolic links. A hard link under another name is safe, since a job never
+// writes into an existing file. It is also an error if a directory has one of those names.
+func (d *Dir) CheckInputs(paths []string, replaced func(name string) bool) error {
+	names, err := d.List("")
+	folder, statErr := os.Stat(d.Path("."))
+	if err := errors.Join(err, statErr); err != nil {
+		return err
+	}
+	lost := map[string]os.FileInfo{}
+	for _, name := range names {
+		if !replaced(name) {
+			continue
+		}
+		if info, err := os.Stat(d.Path(name)); err == nil && info.IsDir() {
+			return fmt.Errorf("%s is a directory, and the job needs its name", d.Path(name))
+		}
+		if info, err := os.Lstat(d.Path(name)); err == nil {
+			lost[name] = info
+		}
+	}
+	if len(lost) == 0 {
+		return nil
+	}
+	for _, path := range paths {
+		for _, step := range followLinks(path) {
+			dir, name := filepath.Split(step)
+			name = strings.ToLower(name) // the file system may ignore case
+			if lost[name] == nil {
+				continue
+			}
+			file, fileErr := os.Lstat(step)
+			parent, parentErr := os.Stat(dir + ".")
+			if fileErr == nil && parentErr == nil && os.SameFile(file, lost[name]) &&
+				os.SameFile(parent, folder) {
+				return &InputError{Input: path, File: d.Path(name)}
+			}
+		}
+	}
+	return nil
+}
+
+// InputError says that a job would remove or replace a file that it reads.
+type InputError struct {
+	Input string // as the job names it
+	File  string // the same file in the job's folder
+}
+
+func (e *InputError) Error() string {
+	what := e.Input
+	if e.File != e.Input {
+		what += ", which is " + e.File
+	}
+	return "the job would replace a file that it reads, " + what +
+		": give it another output directory"
+}
+
+// followLinks returns a path, the symbolic links that it leads to, and the file at their end.
+func followLinks(path string) []string {
+	steps := []string{path}
+	end, err := filepath.EvalSymlinks(path) // on Windows, this also expands short names
+	if err != nil {
+		return steps
+	}
+	for range 255 { // more than any system follows
+		target, err := os.Readlink(path)
+		if err != nil {
+			break
+		}
+		if dir, _ := filepath.Split(path); !filepath.IsAbs(target) {
+			target = dir + target // not cleaned: "link/.." is not "."
+		}
+		path, steps = target, append(steps, target)
+	}
+	return append(steps, end)
+}
