@@ -58,6 +58,6 @@
 //
 // The folder: the output of an earlier job, mr-out-*, stays until all output of the new job is
 // there, and is then replaced as a whole. A coordinator removes the intermediate files of killed
-// jobs, and refuses a job whose input is one of the files that it would remove or replace. Two jobs
-// can't use one folder at the same time.
+// jobs, and refuses a job whose input is one of the files that it would remove or replace. Two
+// jobs can't use one folder at the same time.
 package mr

@@ -17,8 +17,8 @@ var (
 	asideName = regexp.MustCompile(`^mr-[A-Za-z0-9]+\.earlier-[0-9]+$`)
 )
 
-// IsOutputFile reports whether a file's name is that of a job's output, as from [OutputFile]. A job
-// that succeeds replaces all such files in its folder.
+// IsOutputFile reports whether a file's name is that of a job's output, as from [OutputFile]. A
+// job that succeeds replaces all such files in its folder.
 func IsOutputFile(name string) bool { return outputName.MatchString(name) }
 
 // IsWorkFile reports whether a file's name is that of an intermediate or temporary file of a job.

@@ -106,6 +106,10 @@ func (res *result) saveSchedule(tracePath string) string {
 		return ""
 	}
 	path := strings.TrimSuffix(tracePath, ".jsonl") + ".faults.jsonl"
+	old, _ := os.Stat(path)
+	if given, _ := os.Stat(*flags.faults); os.SameFile(old, given) {
+		return path // it is this run's input, which the user may have edited
+	}
 	f, err := os.Create(path)
 	if err != nil {
 		return ""

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"runtime"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"6.824/main/agreement/internal/protocol"
 	"6.824/main/agreement/internal/report"
 	"6.824/main/agreement/internal/trial"
+	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/command"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/progress"
@@ -32,11 +34,11 @@ func inVirtualTime(ctx context.Context, o options, stdout, stderr screen.Screen)
 
 // run makes the experiments, prints the results and returns the exit status.
 func run(ctx context.Context, t *testing.T, o options, stdout, stderr screen.Screen) int {
-	if o.breaks != "" {
-		return show(t, o, stdout, stderr)
-	}
 	if err := outfile.Check(o.csv, o.page); err != nil {
 		return command.Report(stderr, "agreement", err)
+	}
+	if o.breaks != "" {
+		return show(t, o, stdout, stderr)
 	}
 	results, total := measure(ctx, t, o, stderr)
 	r := report.Report{Language: o.language, Columns: o.columns, Seeds: o.seeds, Results: results}
@@ -59,34 +61,23 @@ func run(ctx context.Context, t *testing.T, o options, stdout, stderr screen.Scr
 			status = command.Report(stderr, "agreement", err)
 		}
 	}
-	for name, write := range map[string]func(*os.File) error{
-		o.csv:  func(f *os.File) error { return r.CSV(f) },
-		o.page: func(f *os.File) error { return r.Page(f) },
-	} {
+	save := func(name string, write func(io.Writer) error) {
 		if name == "" {
-			continue
+			return
 		}
-		if err := save(name, write); err != nil {
-			status = command.Report(stderr, "agreement", err)
+		if old, err := os.Stat(name); ctx.Err() != nil && err == nil && old.Mode().IsRegular() &&
+			old.Size() > 0 {
+			fmt.Fprintf(stderr, "agreement: %s still has the earlier results\n", name)
+		} else if err := atomicfile.Replace(name, write); err != nil {
+			status = command.Report(stderr, "agreement", fmt.Errorf("%s: %w", name, err))
 		}
 	}
+	save(o.csv, r.CSV)
+	save(o.page, r.Page)
 	if ctx.Err() != nil {
 		return command.Interrupted
 	}
 	return status
-}
-
-// save writes a file.
-func save(name string, write func(*os.File) error) error {
-	f, err := os.Create(name)
-	if err != nil {
-		return err
-	}
-	if err := write(f); err != nil {
-		f.Close()
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	return f.Close()
 }
 
 // measure measures all protocols with all numbers of replicas, until ctx ends. It returns the

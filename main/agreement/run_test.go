@@ -2,6 +2,8 @@ package main
 
 import (
 	"bytes"
+	"context"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -30,6 +32,24 @@ func runCommand(t *testing.T, flags string, protocols ...protocol.Protocol) (sta
 	var out, errs bytes.Buffer
 	status = run(t.Context(), t, o, screen.Plain(&out), screen.Plain(&errs))
 	return status, out.String(), errs.String()
+}
+
+func TestEarlierResultsStay(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("old", []byte("results"), 0o644))
+	status, _, stderr := runCommand(t, "-protocols raft -n 3 -csv old -o ./old")
+	require.NotEqual(t, command.Success, status)
+	require.Contains(t, stderr, "named twice")
+
+	o, err := parse([]string{"-csv", "old"}, nil)
+	require.NoError(t, err)
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	quiet := screen.Plain(io.Discard)
+	require.Equal(t, command.Interrupted, run(ctx, t, o, quiet, quiet))
+	text, err := os.ReadFile("old")
+	require.NoError(t, err)
+	require.Equal(t, "results", string(text))
 }
 
 func TestManualsQuoteTheOutput(t *testing.T) {

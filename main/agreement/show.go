@@ -13,6 +13,7 @@ import (
 	"6.824/main/agreement/internal/protocol"
 	"6.824/main/agreement/internal/report"
 	"6.824/main/agreement/internal/trial"
+	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
 )
@@ -25,7 +26,7 @@ func show(t *testing.T, o options, stdout, stderr screen.Screen) int {
 	if err == nil {
 		fmt.Fprintf(stdout, "%s, %d replicas: %s\n", c.Name, n, what)
 		if o.page != "" {
-			err = os.WriteFile(o.page, page, 0o666)
+			err = atomicfile.Save(o.page, page)
 		}
 	}
 	return command.Report(stderr, "agreement", err)

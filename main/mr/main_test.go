@@ -142,7 +142,7 @@ func TestChain(t *testing.T) {
 		says   string
 	}{
 		{"-nreduce 3 wc a.txt", 0, ""},
-		{"indexer mr-out-0 mr-out-1", 2, "mr-out-0: give it another output directory, as with -o"},
+		{"indexer mr-out-0 mr-out-1", 2, "give the job another output directory, as with -o next"},
 		{"-nreduce 2 wc " + dir, 0, "not read (output of an earlier job"},
 		{"-nreduce 1 -o next wc mr-out-0 mr-out-1", 0, ""},
 		{"-o next/. wc next", 2, "no files in [next] but the output of an earlier job"},

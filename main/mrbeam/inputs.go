@@ -16,8 +16,8 @@ import (
 // remote reports whether a path is a URL, and so accessible only through Beam.
 func remote(path string) bool { return strings.Contains(path, "://") }
 
-// inputs lists the local files that [mrinput.Find] finds and the files that match the URLs in args,
-// each once. Local files are opened once as a check.
+// inputs lists the local files that [mrinput.Find] finds and the files that match the URLs in
+// args, each once. Local files are opened once as a check.
 func inputs(ctx context.Context, args []string, out string) ([]string, error) {
 	files, err := mrinput.Find(ctx, slices.DeleteFunc(slices.Clone(args), remote), out, os.Stderr)
 	if err == nil {

@@ -68,7 +68,7 @@ func run(args []string) error {
 	counters, err := mr.Sequential(app, files, store.OpenFile, f)
 	mrtext.Warn(os.Stderr, counters)
 	if err = errors.Join(err, f.Close()); err == nil {
-		err = store.SyncFile(temp) // or a power failure could lose both this and the earlier output
+		err = store.SyncFile(temp) // or a power failure could lose the earlier output too
 	}
 	if err == nil {
 		err = os.Rename(temp, out)
@@ -86,7 +86,7 @@ func warnOfOtherOutputs(dir *store.Dir) {
 	names = slices.DeleteFunc(names,
 		func(name string) bool { return !mr.IsOutputFile(name) || name == mr.OutputFile(0) })
 	if len(names) > 0 {
-		fmt.Fprintf(os.Stderr, "warning: the output is only mr-out-0; an earlier job has left %s\n",
+		fmt.Fprintf(os.Stderr, "warning: the output is only mr-out-0; an earlier job left %s\n",
 			strings.Join(names, ", "))
 	}
 }

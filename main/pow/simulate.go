@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/command"
 	"6.824/main/internal/outfile"
 )
@@ -145,7 +146,7 @@ func (c simulation) report(t *testing.T, stdout io.Writer) error {
 		if err := writeCSV(&b, points); err != nil {
 			return err
 		}
-		if err := os.WriteFile(c.csv, b.Bytes(), 0o644); err != nil {
+		if err := atomicfile.Save(c.csv, b.Bytes()); err != nil {
 			return err
 		}
 	}
@@ -156,7 +157,7 @@ func (c simulation) report(t *testing.T, stdout io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(c.page, page, 0o644); err != nil {
+	if err := atomicfile.Save(c.page, page); err != nil {
 		return err
 	}
 	fmt.Fprintf(stdout, "\npicture: %s\n", c.page)

@@ -8,10 +8,11 @@ import (
 	"strings"
 )
 
-// CheckInputs returns an error if a job would lose a file that it reads when it removes or replaces
-// the folder's files with certain names, which are in lower case. The paths may be spelled in any
-// way, and lead through symbolic links. A hard link under another name is safe, since a job never
-// writes into an existing file. It is also an error if a directory has one of those names.
+// CheckInputs returns an error if a job would lose a file that it reads when it removes or
+// replaces the folder's files with certain names, which are in lower case. The paths may be
+// spelled in any way, and lead through symbolic links. A hard link under another name is safe,
+// since a job never writes into an existing file. It is also an error if a directory has one of
+// those names.
 func (d *Dir) CheckInputs(paths []string, replaced func(name string) bool) error {
 	names, err := d.List("")
 	folder, statErr := os.Stat(d.Path("."))
@@ -63,7 +64,7 @@ func (e *InputError) Error() string {
 		what += ", which is " + e.File
 	}
 	return "the job would replace a file that it reads, " + what +
-		": give it another output directory"
+		": leave that out, or give the job another output directory"
 }
 
 // followLinks returns a path, the symbolic links that it leads to, and the file at their end.

@@ -4,12 +4,15 @@ package atomicfile
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 )
 
@@ -37,28 +40,78 @@ func Write(name string, data []byte, opt Options) error {
 }
 
 // Replace writes and syncs a file that a user has named. An existing file keeps its permissions,
-// less the umask, and a symbolic link is followed. A device or a pipe is written to directly.
+// less the umask, and a symbolic link is followed. A device or a pipe is written to directly, and
+// so is a file that can't be replaced, as in a read-only folder, once write has succeeded.
+// write may be called twice.
 func Replace(name string, write func(io.Writer) error) error {
+	if f := Stream(name); f != nil {
+		return buffered(f, write)
+	}
 	mode := os.FileMode(0o666)
-	if info, err := os.Stat(name); err == nil {
-		if !info.Mode().IsRegular() {
-			f, err := os.OpenFile(name, os.O_WRONLY, 0)
-			if err != nil {
-				return err
-			}
-			return errors.Join(buffered(f, write), f.Close())
-		}
-		if name, err = filepath.EvalSymlinks(name); err != nil {
+	info, err := os.Stat(name)
+	exists := err == nil
+	if exists && !info.Mode().IsRegular() {
+		f, err := os.OpenFile(name, os.O_WRONLY, 0)
+		if err != nil {
 			return err
 		}
+		return errors.Join(buffered(f, write), f.Close())
+	} else if exists {
 		mode = info.Mode().Perm()
 	}
-	return viaTemp(name, name, mode, time.Time{}, func(f *os.File) error {
-		if err := buffered(f, write); err != nil {
-			return err
+	name = linkTarget(name)
+	var unwritten error
+	err = viaTemp(name, name, mode, time.Time{}, func(f *os.File) error {
+		if unwritten = buffered(f, write); unwritten != nil {
+			return unwritten
 		}
 		return f.Sync()
 	})
+	// A file that is mounted into a container is busy.
+	if !exists || unwritten != nil ||
+		!errors.Is(err, fs.ErrPermission) && !errors.Is(err, syscall.EBUSY) {
+		return err
+	}
+	var whole bytes.Buffer
+	if err := write(&whole); err != nil {
+		return err
+	}
+	return os.WriteFile(name, whole.Bytes(), mode)
+}
+
+// Stream returns standard output or standard error if name is a path for it, and otherwise nil.
+// The shell may have opened a file for it, which must not be replaced.
+func Stream(name string) *os.File {
+	switch name {
+	case "/dev/stdout", "/dev/fd/1":
+		return os.Stdout
+	case "/dev/stderr", "/dev/fd/2":
+		return os.Stderr
+	}
+	return nil
+}
+
+// Save is [Replace] for contents that are in memory.
+func Save(name string, data []byte) error {
+	return Replace(name, func(w io.Writer) error {
+		_, err := w.Write(data)
+		return err
+	})
+}
+
+// linkTarget follows symbolic links to the name of a file, which need not exist.
+func linkTarget(name string) string {
+	for range 255 { // more than any system follows
+		target, err := os.Readlink(name)
+		if err != nil {
+			break
+		}
+		if dir, _ := filepath.Split(name); !filepath.IsAbs(target) {
+			target = dir + target
+		}
+		name = target
+	}
+	return name
 }
 
 // viaTemp lets fill write a temporary file whose path begins with prefix, and renames that file to

@@ -63,3 +63,24 @@ func TestReplaceWritesWhereSymbolicLinksLead(t *testing.T) {
 		require.Equal(t, name, string(text))
 	}
 }
+
+func TestSaveKeepsADanglingLink(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.Symlink("file", "link"); err != nil {
+		t.Skip(err)
+	}
+	require.NoError(t, atomicfile.Save("link", []byte("new")))
+	require.FileExists(t, "file")
+}
+
+func TestSaveInAReadOnlyFolder(t *testing.T) {
+	dir := t.TempDir()
+	name := filepath.Join(dir, "file")
+	require.NoError(t, os.WriteFile(name, []byte("older"), 0o644))
+	require.NoError(t, os.Chmod(dir, 0o500))
+	defer os.Chmod(dir, 0o700)
+	require.NoError(t, atomicfile.Save(name, []byte("new")))
+	text, err := os.ReadFile(name)
+	require.NoError(t, err)
+	require.Equal(t, "new", string(text))
+}

@@ -30,6 +30,12 @@ var litter = []string{"LOCK", "lost+found", ".snapshot", ".zfs", ".gitignore", "
 
 // Check returns an error unless a folder is of the kind, is as good as empty, or does not exist.
 func (k Kind) Check(path string) error {
+	// The paths of its files are cleaned, and "none/.." or "link/.." is then another folder.
+	if cleaned := filepath.Clean(path); cleaned != path && strings.Contains(path, "..") {
+		if err := k.Check(cleaned); err != nil {
+			return err
+		}
+	}
 	entries, err := os.ReadDir(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -66,8 +66,8 @@ func Find(ctx context.Context, args []string, out string, notes io.Writer) ([]st
 	return files, nil
 }
 
-// Clean returns the shortest spelling of a directory's path. That of [filepath.Clean] names another
-// directory if ".." follows a symbolic link.
+// Clean returns the shortest spelling of a directory's path. That of [filepath.Clean] names
+// another directory if ".." follows a symbolic link.
 func Clean(dir string) string {
 	cleaned := filepath.Clean(dir)
 	if _, err := os.Stat(dir); err != nil || !strings.Contains(dir, "..") ||

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/textfile"
+	"6.824/main/internal/atomicfile"
 	"6.824/main/lab/internal/translation"
 )
 
@@ -98,7 +99,7 @@ func take(d *translation.Document, name string) error {
 	before := d.File()
 	refused := d.Put(string(sheet))
 	if d.File() != before {
-		err = os.WriteFile(translation.Name(name), []byte(d.File()), 0o644)
+		err = atomicfile.Save(translation.Name(name), []byte(d.File()))
 	}
 	return errors.Join(refused, err, d.Check())
 }
@@ -114,7 +115,7 @@ func refresh(name string) error {
 		if refused != nil {
 			refused = fmt.Errorf("%s: %w", name, refused)
 		}
-		return errors.Join(refused, os.WriteFile(name, []byte(stamped), 0o644))
+		return errors.Join(refused, atomicfile.Save(name, []byte(stamped)))
 	}
 	d, err := translation.Read(tree, name)
 	if err != nil || !d.Begun() {
@@ -123,5 +124,5 @@ func refresh(name string) error {
 	if err := d.Check(); err != nil { // the outdated passages stay, for the translator to see
 		return err
 	}
-	return os.WriteFile(translation.Name(name), []byte(d.File()), 0o644)
+	return atomicfile.Save(translation.Name(name), []byte(d.File()))
 }

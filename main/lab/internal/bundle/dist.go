@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"6.824/main/internal/atomicfile"
 	"6.824/main/lab/internal/suites"
 )
 
@@ -26,13 +27,13 @@ func Dist(ctx context.Context, root string, targets []Target, dir string,
 			if err != nil {
 				return err
 			}
-			if err := os.WriteFile(filepath.Join(dir, name), archive, 0o644); err != nil {
+			if err := atomicfile.Save(filepath.Join(dir, name), archive); err != nil {
 				return err
 			}
 			sums = fmt.Appendf(sums, "%x  %s\n", sha256.Sum256(archive), name)
 			fmt.Fprintln(progress, filepath.Join(dir, name))
 		}
-		return os.WriteFile(filepath.Join(dir, "SHA256SUMS"), sums, 0o644)
+		return atomicfile.Save(filepath.Join(dir, "SHA256SUMS"), sums)
 	})
 }
 

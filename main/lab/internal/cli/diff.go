@@ -7,11 +7,11 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"strings"
 	"unicode/utf8"
 
 	"6.824/labrpc/labtest/trace"
+	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/tracediff"
@@ -60,7 +60,9 @@ func diffCmd(_ context.Context, args []string, out screen.Screen) error {
 		if err := tracediff.Page(&html, a, b, max(*around, 40)); err != nil {
 			return fmt.Errorf("diff: -o: %w", err)
 		}
-		if err := os.WriteFile(*page, html.Bytes(), 0o644); err != nil {
+		err := save(*page, html.Bytes(), outfile.Input{Path: args[0], What: "the first trace"},
+			outfile.Input{Path: args[1], What: "the second trace"})
+		if err != nil {
 			return fmt.Errorf("diff: -o: %w", err)
 		}
 	}

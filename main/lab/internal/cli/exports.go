@@ -1,13 +1,12 @@
 package cli
 
 import (
+	"bytes"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
-	"slices"
 	"syscall"
 
 	"6.824/main/internal/atomicfile"
@@ -42,25 +41,29 @@ func (e *exports) register(f *flag.FlagSet) {
 
 func (e *exports) files() []string { return []string{e.csv, e.junit, e.html, e.upload} }
 
-// check reads the roster. It returns an error if a file can't be written, or would overwrite one
-// of the other files.
-func (e *exports) check(others ...string) error {
+// check reads the roster. It returns an error if one of the exports or the command's other outputs
+// can't be written, or would overwrite another one or an input.
+func (e *exports) check(inputs []outfile.Input, others ...outfile.Output) error {
 	if err := e.readRoster(); err != nil {
 		return err
 	}
-	others = append(others, e.rosterFile)
-	for _, file := range e.files() {
-		if file == "" {
-			continue
-		}
-		if slices.ContainsFunc(others, func(other string) bool {
-			return filepath.Clean(other) == filepath.Clean(file) || same(other, file)
-		}) {
-			return fmt.Errorf("%s is named twice", file)
-		}
-		others = append(others, file)
+	return outfile.CheckAgainst(
+		append(inputs, outfile.Input{Path: e.rosterFile, What: "the roster"}),
+		append(others,
+			outfile.Output{Path: e.csv, Mark: export.CSVMark},
+			outfile.Output{Path: e.junit, Mark: export.JUnitMark},
+			outfile.Output{Path: e.html, Mark: export.PageMark},
+			outfile.Output{Path: e.upload, Mark: e.uploadMark()})...)
+}
+
+// uploadMark returns the beginning of the roster, which an upload made from it has too.
+func (e *exports) uploadMark() string {
+	text, _ := os.ReadFile(e.rosterFile) // readRoster has reported errors
+	text = bytes.TrimLeft(text, "\ufeff\"")
+	if end := bytes.IndexAny(text, "\",;\t\r\n"); end >= 0 {
+		text = text[:end]
 	}
-	return outfile.Check(e.files()...)
+	return string(text)
 }
 
 func (e *exports) readRoster() (err error) {

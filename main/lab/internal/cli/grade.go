@@ -174,8 +174,20 @@ func (o *gradeOptions) prepare() error {
 			return fmt.Errorf("-o: %w", err)
 		}
 	}
-	return cmp.Or(o.exports.check(o.result, o.code, o.class, o.terms.parts, o.gradescope),
-		outfile.Check(o.gradescope))
+	return o.checkFiles()
+}
+
+// checkFiles returns an error if a file can't be written, or would overwrite another or an input.
+func (o *gradeOptions) checkFiles() error {
+	inputs := []outfile.Input{{Path: o.class, What: "the class"},
+		{Path: o.terms.parts, What: "the file of -parts"},
+		{Path: o.result, What: "the file of -result"}} // which is continued, never overwritten
+	outputs := []outfile.Output{{Path: o.gradescope, Mark: `{"score":`}}
+	if o.class == "" {
+		inputs = append(inputs, outfile.Input{Path: handin.Enclosing(o.code), What: "the code"})
+		outputs = append(outputs, o.grader.ReportFiles(handin.Single(o.code))...)
+	}
+	return o.exports.check(inputs, outputs...)
 }
 
 // entries returns the submissions of this process, and the reports of earlier runs.

@@ -40,7 +40,9 @@ func gradescopeCmd(ctx context.Context, args []string, out screen.Screen) error 
 		return fmt.Errorf("gradescope: -timeout must be %v or more", gradescope.MinTimeout)
 	}
 	terms.Lab = course.Today(args[0])
-	if err := errors.Join(terms.check(f), outfile.Check(*to)); err != nil {
+	parts := []outfile.Input{{Path: terms.parts, What: "the file of -parts"}}
+	err = errors.Join(terms.check(f), outfile.CheckAgainst(parts, outfile.Output{Path: *to}))
+	if err != nil {
 		return err
 	}
 	if err := terms.checkTests(ctx, out); err != nil {

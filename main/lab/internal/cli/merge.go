@@ -9,6 +9,7 @@ import (
 	"io"
 	"strings"
 
+	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/runner"
@@ -133,7 +134,11 @@ func printTallies(w io.Writer, tallies []*runner.Tally) error {
 
 // mergeGrades prints and exports the points of a class, from the files of its shares.
 func mergeGrades(paths []string, e exports, out screen.Screen) error {
-	if err := e.check(paths...); err != nil {
+	var inputs []outfile.Input
+	for _, path := range paths {
+		inputs = append(inputs, outfile.Input{Path: path, What: "a result file"})
+	}
+	if err := e.check(inputs); err != nil {
 		return err
 	}
 	var all []*grade.Class

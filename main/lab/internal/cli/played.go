@@ -13,6 +13,7 @@ import (
 	"6.824/labrpc/labtest/textfile"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/play"
 	"6.824/main/internal/play/catalog"
 	"6.824/main/internal/screen"
@@ -90,7 +91,7 @@ func replayPlayed(ctx context.Context, arg, code, page string, lang words.Langua
 	run := replies[0].Frame
 	printPlayed(out, run, setup, text, replies[1].Digest)
 	if page != "" {
-		if err := os.WriteFile(page, []byte(replies[2].Page), 0o644); err != nil {
+		if err := atomicfile.Save(page, []byte(replies[2].Page)); err != nil {
 			return fmt.Errorf("-o: %w", err)
 		}
 		fmt.Fprintf(out, "  page    %s\n", shell.Path(page))

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -16,7 +17,9 @@ import (
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/view"
 	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/goenv"
+	"6.824/main/internal/outfile"
 	"6.824/main/internal/play"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
@@ -77,6 +80,9 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 		return nil
 	}
 	if isLink(args[0]) {
+		if err := checkPage(*page, "", *code); err != nil {
+			return err
+		}
 		return played()
 	}
 	file, err := filepath.Abs(args[0])
@@ -87,8 +93,8 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if err != nil {
 		return fmt.Errorf("replay: %w", err)
 	}
-	if *page != "" && same(*page, file) {
-		return fmt.Errorf("replay: -o: %s is the case itself", *page)
+	if err := checkPage(*page, file, cmp.Or(*code, c.Code, c.Module)); err != nil {
+		return err
 	}
 	if strings.HasPrefix(c.Case, play.Area) && c.Package == play.Package {
 		return played()
@@ -158,6 +164,16 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 	}
 	if !result.OK {
 		return errFailed
+	}
+	return nil
+}
+
+// checkPage returns an error if the page of a replay can't be written, or would destroy an input.
+func checkPage(page, caseFile, code string) error {
+	inputs := []outfile.Input{{Path: caseFile, What: "the case"}, {Path: code, What: "the code"}}
+	err := outfile.CheckAgainst(inputs, outfile.Output{Path: page, Mark: outfile.PageMark})
+	if err != nil {
+		return fmt.Errorf("replay: -o: %w", err)
 	}
 	return nil
 }
@@ -272,11 +288,8 @@ func writePage(path, dir string, lang words.Language) error {
 	if err != nil {
 		return err
 	}
-	file, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(view.Formats[0].In(lang).Write(file, t, 0), file.Close())
+	return atomicfile.Replace(path,
+		func(w io.Writer) error { return view.Formats[0].In(lang).Write(w, t, 0) })
 }
 
 // whyNotReplayed returns the reason why a process did not run a case: the line of its output that

@@ -16,6 +16,8 @@ import (
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/atomicfile"
+	"6.824/main/internal/outfile"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
@@ -65,14 +67,14 @@ func tourCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if *to == "" {
 		*to = lab.Name + ".html"
 	}
-	if _, err := os.Stat(filepath.Dir(*to)); err != nil { // before a minute of work
+	if err := outfile.Check(*to); err != nil { // before a minute of work
 		return fmt.Errorf("tour: -o: %w", err)
 	}
 	page, err := ws.tourPage(ctx, lab, lang)
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(*to, page, 0o644); err != nil {
+	if err := atomicfile.Save(*to, page); err != nil {
 		return fmt.Errorf("tour: -o: %w", err)
 	}
 	fmt.Fprintln(out, *to)

@@ -6,12 +6,13 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"strings"
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/view"
 	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/atomicfile"
+	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 )
 
@@ -64,19 +65,18 @@ func viewCmd(_ context.Context, args []string, out screen.Screen) error {
 		_, err := out.Write(shown.Bytes())
 		return err
 	}
-	if same(*to, args[0]) {
-		return fmt.Errorf("view: -o: %s is the trace itself", *to)
-	}
-	if err := os.WriteFile(*to, shown.Bytes(), 0o644); err != nil {
+	err = save(*to, shown.Bytes(), outfile.Input{Path: args[0], What: "the trace"})
+	if err != nil {
 		return fmt.Errorf("view: -o: %w", err)
 	}
 	fmt.Fprintln(out, *to)
 	return nil
 }
 
-// same reports whether two paths name the same file.
-func same(a, b string) bool {
-	x, errX := os.Stat(a)
-	y, errY := os.Stat(b)
-	return errX == nil && errY == nil && os.SameFile(x, y)
+// save writes the result of a quick command, unless that would destroy one of its inputs.
+func save(path string, data []byte, inputs ...outfile.Input) error {
+	if err := outfile.CheckAgainst(inputs, outfile.Output{Path: path}); err != nil {
+		return err
+	}
+	return atomicfile.Save(path, data)
 }

@@ -2,8 +2,10 @@ package grader
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -13,6 +15,7 @@ import (
 	"strings"
 
 	"6.824/main/internal/atomicfile"
+	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/handin"
@@ -26,12 +29,64 @@ func (s *submission) reportFile(lab, extension string) string {
 	return filepath.Join(s.folder(), lab+extension)
 }
 
+// ReportFiles returns the reports that an entry's feedback may get.
+func (g *Grader) ReportFiles(e handin.Entry) (files []outfile.Output) {
+	s := submission{Grader: g, entry: e}
+	for _, lab := range g.Labs() {
+		if g.Feedback != "" && exists(s.folder()) {
+			files = append(files, outfile.Output{Path: s.reportFile(lab, ".txt"), Mark: lab + " "},
+				outfile.Output{Path: s.reportFile(lab, ".json"), Mark: `"lab"`})
+		}
+	}
+	return files
+}
+
+// earlierReport returns the report of a lab that is in the feedback, nil if there is none.
+func (s *submission) earlierReport(lab string) *grade.Report {
+	var r grade.Report
+	text, err := os.ReadFile(s.reportFile(lab, ".json"))
+	if s.Feedback == "" || err != nil || json.Unmarshal(text, &r) != nil || r.Lab != lab ||
+		r.Submission == "" {
+		return nil
+	}
+	return &r
+}
+
+// checkFeedback returns an error if a lab's report would overwrite a file that is no report.
+func (s *submission) checkFeedback(lab string) error {
+	if s.Feedback == "" || s.earlierReport(lab) != nil {
+		return nil
+	}
+	// A killed run may have left one of the two files, or a part of it.
+	for _, kind := range [][2]string{{".txt", lab + " " + filepath.Base(s.entry.Name)},
+		{".json", "{\n\t\"submission\":"}} {
+		extension, beginning := kind[0], kind[1]
+		text, _ := os.ReadFile(s.reportFile(lab, extension)) // there may be none
+		if len(text) > 0 && !bytes.HasPrefix(text, []byte(beginning)) {
+			return fmt.Errorf("won't overwrite %s: it is no report", s.reportFile(lab, extension))
+		}
+	}
+	return nil
+}
+
+// clearOtherFeedback removes the feedback of the labs that have none of the given reports, unless
+// grading has failed and that feedback is of the same content.
+func (s *submission) clearOtherFeedback(reports []*grade.Report, failed bool) (err error) {
+	for _, lab := range append(s.Labs(), "") {
+		old := s.earlierReport(lab)
+		fresh := slices.ContainsFunc(reports, func(r *grade.Report) bool { return r.Lab == lab })
+		if old != nil && !fresh && !(failed && old.Digest == s.digest) {
+			err = errors.Join(err, s.clearFeedback(lab))
+		}
+	}
+	return err
+}
+
 // hasFeedback reports whether the feedback that is asked for exists, and is of these reports.
 func (s *submission) hasFeedback(reports []*grade.Report) bool {
 	return s.Feedback == "" || !slices.ContainsFunc(reports, func(r *grade.Report) bool {
-		var written grade.Report
-		text, err := os.ReadFile(s.reportFile(r.Lab, ".json"))
-		return err != nil || json.Unmarshal(text, &written) != nil || written.Hints != r.Hints ||
+		written := s.earlierReport(r.Lab)
+		return written == nil || written.Hints != r.Hints ||
 			written.Lang != r.Lang || written.Digest != r.Digest ||
 			written.Points != r.Points || written.Of != r.Of
 	})
@@ -61,7 +116,7 @@ var evidenceName = regexp.MustCompile(`-seed\d+\.(case|html|jsonl|faults\.jsonl)
 
 // clearFeedback removes what an earlier grade of a lab has left, and nothing else.
 func (s *submission) clearFeedback(lab string) error {
-	if _, err := os.Stat(s.reportFile(lab, ".json")); s.Feedback == "" || err != nil {
+	if s.earlierReport(lab) == nil {
 		return nil
 	}
 	err := errors.Join(os.Remove(s.reportFile(lab, ".json")),
@@ -75,12 +130,12 @@ func (s *submission) clearFeedback(lab string) error {
 	return err
 }
 
-// writeFeedback writes the evidence, and the report as text and as JSON.
+// writeFeedback writes the evidence, and the report as text and as JSON, in place of earlier ones.
 func (a *attempt) writeFeedback(r *grade.Report) error {
 	if a.Feedback == "" {
 		return nil
 	}
-	if err := os.MkdirAll(a.folder(), 0o755); err != nil {
+	if err := errors.Join(a.clearFeedback(a.lab), os.MkdirAll(a.folder(), 0o755)); err != nil {
 		return err
 	}
 	var text strings.Builder
@@ -89,10 +144,10 @@ func (a *attempt) writeFeedback(r *grade.Report) error {
 	}
 	data, err := json.MarshalIndent(r, "", "\t")
 	if err := errors.Join(err, a.copyEvidence(),
-		os.WriteFile(a.reportFile(a.lab, ".txt"), []byte(text.String()), 0o644)); err != nil {
+		atomicfile.Save(a.reportFile(a.lab, ".txt"), []byte(text.String()))); err != nil {
 		return err
 	}
-	return os.WriteFile(a.reportFile(a.lab, ".json"), append(data, '\n'), 0o644) // so it is whole
+	return atomicfile.Save(a.reportFile(a.lab, ".json"), append(data, '\n')) // so it is whole
 }
 
 // copyEvidence moves traces, cases and pages to the feedback, without this machine's paths.

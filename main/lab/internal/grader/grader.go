@@ -167,8 +167,8 @@ func (g *Grader) entry(ctx context.Context, e handin.Entry, done *grade.Class) (
 	case old[0].Hints == g.Hints && old[0].Lang == g.Lang && s.hasFeedback(old):
 		return old, nil
 	}
-	for _, lab := range append(g.Labs(), "") {
-		if err := s.clearFeedback(lab); err != nil {
+	for _, lab := range s.labs() {
+		if err := s.checkFeedback(lab); err != nil {
 			return nil, fatalError{fmt.Errorf("-o: %w", err)}
 		}
 	}
@@ -177,9 +177,15 @@ func (g *Grader) entry(ctx context.Context, e handin.Entry, done *grade.Class) (
 		if r != nil {
 			all = append(all, r)
 		}
+		if err != nil && ctx.Err() == nil {
+			err = errors.Join(err, s.clearOtherFeedback(all, true))
+		}
 		if err != nil {
 			return all, err
 		}
+	}
+	if err := s.clearOtherFeedback(all, false); err != nil {
+		return nil, fatalError{fmt.Errorf("-o: %w", err)}
 	}
 	if err := done.Set(e.Name, all...); err != nil {
 		return nil, fatalError{fmt.Errorf("-result: %w", err)}

@@ -17,6 +17,7 @@ import (
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/export"
+	"6.824/main/lab/internal/handin"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/skeleton"
 	"6.824/main/lab/internal/suites"
@@ -278,6 +279,31 @@ func TestYearThatIsImposed(t *testing.T) {
 	require.Zero(t, (&Grader{Uniform: true}).imposedYear())
 	require.GreaterOrEqual(t, (&Grader{Latest: true}).imposedYear(), 2026)
 	require.Equal(t, 2020, (&Grader{Latest: true, Terms: Terms{Year: 2020}}).imposedYear())
+}
+
+func TestFeedbackStaysUntilThereIsNew(t *testing.T) {
+	c := newClassroom(t)
+	c.Feedback = t.TempDir()
+	c.submit("bob", "")
+	c.run()
+	c.Hints, c.broken = 2, "go: write: no space left on device"
+	require.Len(t, c.run().Missing, 1)
+	require.FileExists(t, filepath.Join(c.Feedback, "bob", "raft.txt"))
+}
+
+func TestFeedbackOverwritesOnlyReports(t *testing.T) {
+	c := newClassroom(t)
+	c.submit("bob", "")
+	for _, name := range []string{"raft.txt", "raft.json"} {
+		c.Feedback = t.TempDir()
+		notes := filepath.Join(c.Feedback, "bob", name)
+		require.NoError(t, os.Mkdir(filepath.Dir(notes), 0o755))
+		require.NoError(t, os.WriteFile(notes, []byte(`{"my":"notes"}`), 0o644))
+		entries := []handin.Entry{handin.Single(filepath.Join(c.dir, "class", "bob"))}
+		_, _, err := c.Class(t.Context(), entries, &grade.Class{}, func(int) {})
+		require.ErrorContains(t, err, "won't overwrite "+notes)
+		require.Zero(t, c.builds)
+	}
 }
 
 func TestResubmissionLeavesNoOldGradeUnnamed(t *testing.T) {

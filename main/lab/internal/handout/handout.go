@@ -74,6 +74,7 @@ func Write(ctx context.Context, root, lab, dir string) (err error) {
 }
 
 func requireEmpty(dir string) error {
+	dir = filepath.Clean(dir) // as for the files in it: "" and "none/.." are the working directory
 	old, err := os.ReadDir(dir)
 	if len(old) > 0 {
 		return fmt.Errorf("%s is not empty", dir)

@@ -1,6 +1,7 @@
 package handout
 
 import (
+	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -109,5 +110,12 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 }
 
 func TestWriteRefusesAFolderInUse(t *testing.T) {
-	require.EqualError(t, Write(t.Context(), "../../../..", "raft", "."), ". is not empty")
+	root, err := filepath.Abs("../../../..")
+	require.NoError(t, err)
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.Mkdir("work", 0o755))
+	for _, dir := range []string{".", "", "none/.."} {
+		require.EqualError(t, Write(t.Context(), root, "raft", dir), ". is not empty", dir)
+		require.EqualError(t, Begin(t.Context(), root, "raft", dir), ". is not empty", dir)
+	}
 }

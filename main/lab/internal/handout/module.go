@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"6.824/main/internal/atomicfile"
 	"6.824/main/lab/internal/bundle"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/home"
@@ -89,21 +90,39 @@ func carry(module string, library bundle.Files) error {
 	})
 	library[attributesFile] = []byte(attributes)
 	root := filepath.Join(module, home.Carried)
-	// The mark comes first, so that an interrupted update can be repeated.
-	mark := bundle.Files{home.HandoutFile: library[home.HandoutFile]}
-	if err := errors.Join(os.RemoveAll(root), writeFiles(root, mark)); err != nil {
-		return err
-	}
-	if err := writeFiles(root, library); err != nil {
+	if err := replaceFolder(root, library); err != nil {
 		return err
 	}
 	mod, sum, err := home.Redirect(module, root, "./"+home.Carried)
 	if err != nil {
 		return err
 	}
-	files := bundle.Files{"go.mod": mod, "go.sum": sum}
-	if _, err := os.Stat(filepath.Join(module, workflowFile)); errors.Is(err, fs.ErrNotExist) {
-		files[workflowFile] = workflowIn(".")
+	err = errors.Join(atomicfile.Save(filepath.Join(module, "go.sum"), sum),
+		atomicfile.Save(filepath.Join(module, "go.mod"), mod))
+	_, missing := os.Stat(filepath.Join(module, workflowFile))
+	if errors.Is(missing, fs.ErrNotExist) {
+		err = errors.Join(err, writeFiles(module, bundle.Files{workflowFile: workflowIn(".")}))
 	}
-	return writeFiles(module, files)
+	return err
+}
+
+// replaceFolder replaces a folder with one that has the files. The earlier one stays until they
+// are all written: it may have the only lab that can repeat an update.
+func replaceFolder(dir string, files bundle.Files) error {
+	temp := dir + "-update.tmp"
+	fresh, old := filepath.Join(temp, "new"), filepath.Join(temp, "old")
+	if err := os.RemoveAll(temp); err != nil { // of a killed update
+		return err
+	}
+	defer os.RemoveAll(temp)
+	if err := writeFiles(fresh, files); err != nil {
+		return err
+	}
+	if err := os.Rename(dir, old); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := os.Rename(fresh, dir); err != nil {
+		return errors.Join(err, os.Rename(old, dir))
+	}
+	return nil
 }
