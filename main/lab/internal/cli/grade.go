@@ -151,7 +151,7 @@ func (o *gradeOptions) prepare() error {
 		g.Deadline = time.Now().Add(o.deadline)
 	}
 	g.Terms, g.Portable = o.terms.Terms, o.gradescope != ""
-	g.Uniform, g.Roster = o.class != "" || o.gradescope != "", o.exports.rosterFile != ""
+	g.Uniform = o.class != "" || o.gradescope != ""
 	g.Latest, g.Hints = o.gradescope != "", o.terms.hints.steps
 	if o.terms.hints.lang == words.Chinese && g.Hints > 0 {
 		g.Lang = string(words.Chinese)
@@ -200,6 +200,9 @@ func (o *gradeOptions) entries(ctx context.Context) ([]handin.Entry, *grade.Clas
 	share, err := shareOf(o.shard)
 	if err != nil {
 		return nil, nil, err
+	}
+	if o.exports.roster != nil {
+		o.grader.Roster = o.exports.roster.Knows
 	}
 	return o.grader.OpenClass(ctx, o.class, share, o.result)
 }

@@ -159,7 +159,8 @@ func (ws *workspace) buildProcesses(ctx context.Context, repo *course.Repo, dir 
 		return nil, err
 	}
 	return &processes{testbin.Binary{Path: test, Dir: ws.scratch, Race: race}, ready.Test},
-		ws.tool.InWritten(dir).BuildTest(ctx, ready.ImportPath, test, gotool.BuildOptions{Race: race})
+		ws.tool.InWritten(dir).BuildTest(ctx, ready.ImportPath, test,
+			gotool.BuildOptions{Race: race})
 }
 
 // run runs the test and calls each with the lines that it prints. It returns an error if the test

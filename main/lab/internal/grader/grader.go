@@ -74,10 +74,10 @@ type Grader struct {
 	Contained bool
 	Deadline  time.Time // tests that have not ended by then earn nothing; zero means never
 
-	Feedback string   // directory for the students' files; "" means none
-	Portable bool     // return reports as they are in those files
-	Outputs  []string // what lab writes, which is no part of a submission
-	Roster   bool     // the class has one; see [handin.List]
+	Feedback string        // directory for the students' files; "" means none
+	Portable bool          // return reports as they are in those files
+	Outputs  []string      // what lab writes, which is no part of a submission
+	Roster   handin.Roster // nil if the class has none
 	// Outdated is set by [Grader.OpenClass]: the folders in Feedback whose submissions are gone.
 	Outdated []string
 

@@ -308,7 +308,8 @@ func TestFeedbackOverwritesOnlyReports(t *testing.T) {
 
 func TestResubmissionLeavesNoOldGradeUnnamed(t *testing.T) {
 	c := newClassroom(t)
-	c.Feedback, c.Roster = filepath.Join(c.dir, "feedback"), true
+	c.Feedback = filepath.Join(c.dir, "feedback")
+	c.Roster = func(string, handin.Sender) handin.Fit { return handin.Unknown }
 	c.write("doe_101_9_notes.pdf", "")
 	c.write("gone/notes.pdf", "")
 	c.run()

@@ -45,6 +45,11 @@ func (c *Copy) addArchive(ctx context.Context, file, under string) error {
 	default:
 		err = errors.New("it is not a .zip, .tar, .tar.gz or .tar.bz2")
 	}
+	return blameArchive(ctx, file, err)
+}
+
+// blameArchive turns an error of unpacking into a refusal, unless this machine has caused it.
+func blameArchive(ctx context.Context, file string, err error) error {
 	_, ours := errors.AsType[*fs.PathError](err)
 	if _, refused := errors.AsType[*Refusal](err); err == nil || ours || refused ||
 		ctx.Err() != nil {
@@ -71,11 +76,13 @@ func localName(raw string) (string, error) {
 func (c *Copy) member(ctx context.Context, under, raw string) (string, error) {
 	name, err := localName(raw)
 	err = errors.Join(err, ctx.Err(), c.count(1, 0))
-	if err != nil || slices.ContainsFunc(strings.Split(name, "/"), hidden) {
+	if err != nil || isHiddenPath(name) {
 		return "", err
 	}
 	return path.Join(under, name), nil
 }
+
+func isHiddenPath(name string) bool { return slices.ContainsFunc(strings.Split(name, "/"), hidden) }
 
 func (c *Copy) addSymlink(name, target string) {
 	if c.links[name] = target; !path.IsAbs(target) {
@@ -84,7 +91,16 @@ func (c *Copy) addSymlink(name, target string) {
 }
 
 func (c *Copy) addTar(ctx context.Context, r io.Reader, under string) error {
-	r = io.LimitReader(r, 2*maxBytes) // headers, too, could go on for ever
+	// Headers and padding, too, could go on for ever, and in any number of archives.
+	limited := &io.LimitedReader{R: r, N: 2*maxBytes - c.tarred}
+	err := c.addTarMembers(ctx, limited, under)
+	if c.tarred = 2*maxBytes - limited.N; limited.N == 0 {
+		return errTooLarge
+	}
+	return err
+}
+
+func (c *Copy) addTarMembers(ctx context.Context, r io.Reader, under string) error {
 	members := tar.NewReader(r)
 	for {
 		h, err := members.Next()
@@ -130,11 +146,30 @@ func (c *Copy) addZip(ctx context.Context, f *os.File, under string) error {
 	if err != nil {
 		return err
 	}
-	if len(members.File) > maxEntries {
-		return c.count(len(members.File), 0)
+	decodeNames(members.File, nil)
+	return c.addMembers(ctx, members.File, under)
+}
+
+// isZipDir reports whether a member is a directory, also one by Windows PowerShell.
+func isZipDir(m *zip.File) bool { return m.Mode().IsDir() || strings.HasSuffix(m.Name, `\`) }
+
+// addMembers adds the members of a zip file, whose names are decoded.
+func (c *Copy) addMembers(ctx context.Context, members []*zip.File, under string) error {
+	if len(members) > maxEntries {
+		return c.count(len(members), 0)
 	}
-	for _, m := range members.File {
-		if strings.HasSuffix(readable(m.Name), `\`) { // a directory, by Windows PowerShell
+	size := c.bytes // is known beforehand, since package zip reads no more than a header says
+	for _, m := range members {
+		name, _ := localName(m.Name) // refused below
+		if !isHiddenPath(name) && (m.UncompressedSize64 <= maxFile || IsArchive(name)) {
+			size += int64(min(m.UncompressedSize64, maxBytes+1))
+		}
+	}
+	if size > maxBytes {
+		return errTooLarge
+	}
+	for _, m := range members {
+		if isZipDir(m) {
 			m.Name += "/"
 		}
 		name, err := c.member(ctx, under, m.Name)

@@ -13,9 +13,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
-	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/encoding"
 	"golang.org/x/text/unicode/norm"
 )
 
@@ -45,7 +44,8 @@ type Entry struct {
 	// Transient means that no command can name it later: it has Files, or is from a zipped class.
 	Transient bool
 
-	isDir bool
+	isDir  bool
+	zipped *zipped // its class, unless that is a folder
 }
 
 // A File is one of several uploads.
@@ -66,45 +66,68 @@ func Single(path string) Entry {
 	return e
 }
 
-// List returns all entries of a class, sorted. The class is a folder, or a zip file, which List
-// unpacks to the new folder scratch. outputs are the paths that lab writes or reads.
+// A Roster says how well it knows the author of a submission. It decides between the ways to read a
+// name.
+type Roster func(submission string, from Sender) Fit
+
+// A Fit is the evidence that a submission is from somebody on a roster.
+type Fit int
+
+// The fits, the weakest first.
+const (
+	Unknown Fit = iota
+	ByID
+	ByName // of the student or the group, and perhaps by the ID too
+)
+
+// List returns all entries of a class, sorted. The class is a folder, or a zip file, for which
+// scratch is a temporary folder. outputs are the paths that lab writes or reads. roster may be nil.
 //
 // The students of an export are named by their senders. But in a folder, a student's only archive
 // keeps its own name, which scripts for release 184a5fc5 expect, unless there is a roster.
-func List(ctx context.Context, class, scratch string, outputs []string, roster bool) (
+func List(ctx context.Context, class, scratch string, outputs []string, roster Roster) (
 	[]Entry, error) {
-	top := class
+	top, readDir := class, os.ReadDir
+	var z *zipped
 	if info, err := os.Stat(class); err == nil && info.Mode().IsRegular() {
-		top = scratch
-		if err := cmp.Or(os.Mkdir(top, 0o755), unzipClass(ctx, class, top)); err != nil {
+		if z, err = openZipped(ctx, class, scratch, roster); err != nil {
 			return nil, err
 		}
+		top, readDir = scratch, z.readDir
 	}
-	dir := unwrapped(top, class)
-	files, err := os.ReadDir(dir)
+	dir := unwrapped(top, class, readDir)
+	files, err := readDir(dir)
 	if err != nil {
 		return nil, err
+	}
+	var page encoding.Encoding
+	if z == nil { // some programs unzip names as they are
+		var names []string
+		for _, file := range files {
+			names = append(names, file.Name())
+		}
+		page = codePageOf(names, roster)
 	}
 	var all []Entry
 	for _, file := range files {
 		path := filepath.Join(dir, file.Name())
-		rel, _ := filepath.Rel(top, path) // it is below top
-		e := Single(filepath.Join(class, rel))
+		rel, _ := filepath.Rel(top, dir) // it is below top
+		e := Single(filepath.Join(class, rel, decode(file.Name(), page)))
 		info, err := os.Stat(path) // Unpack reports the error
-		e.Path, e.isDir = path, err == nil && info.IsDir()
+		e.Path, e.isDir, e.zipped = path, file.IsDir() || err == nil && info.IsDir(), z
 		switch {
 		case isForOutputs(path, outputs):
 			e.Ignored = "it is lab's own output or input"
-		case hidden(file.Name()) || systemFile.MatchString(file.Name()):
+		case hiddenEntry(file.Name()) || systemFile.MatchString(file.Name()):
 			e.Ignored = "it is hidden"
 		}
 		all = append(all, e)
 	}
-	all = bySender(all)
+	all = bySender(all, roster)
 	names, folders := map[string]bool{}, map[string]bool{}
 	for i := range all {
 		if e := &all[i]; e.Ignored == "" {
-			if e.Transient = e.Files != nil || top != class; e.Transient || roster {
+			if e.Transient = e.Files != nil || top != class; e.Transient || roster != nil {
 				e.Sender.Student = e.Sender.label()
 			}
 			e.Name = unique(e.Name, names, strings.Clone)
@@ -143,30 +166,24 @@ func Student(submission string) string {
 // Fold returns one string for all names that macOS or Windows take for the same.
 func Fold(name string) string { return strings.ToLower(norm.NFC.String(name)) }
 
-// decoded returns a file name in UTF-8. Any other is taken to be from Chinese Windows.
-func decoded(name string) string {
-	if !utf8.ValidString(name) {
-		name, _ = simplifiedchinese.GB18030.NewDecoder().String(name) // replaces what is invalid
-	}
-	return name
-}
-
 // readable returns a path in UTF-8 and without control characters.
 func readable(path string) string {
-	parts := strings.Split(path, "/")
-	for i, part := range parts {
-		parts[i] = decoded(part)
-	}
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || r == '\uFEFF' {
 			return '_'
 		}
 		return r
-	}, strings.Join(parts, "/"))
+	}, decode(path, nil))
 }
 
 // hidden reports whether a name is of what version control, editors and macOS leave behind.
 func hidden(name string) bool { return strings.HasPrefix(name, ".") || name == "__MACOSX" }
+
+// hiddenEntry is [hidden] for an entry of a class, where a group of Moodle may be called .NET.
+func hiddenEntry(name string) bool {
+	m := moodleName.FindStringSubmatch(name)
+	return hidden(name) && (m == nil || m[3] == "" || strings.HasPrefix(name, "._"))
+}
 
 // isOneOf reports whether a path names the same file as one of the others.
 func isOneOf(path string, others []string) bool {

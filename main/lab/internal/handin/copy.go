@@ -25,6 +25,8 @@ const (
 	maxUnread  = 10       // archives in it that can't be read
 )
 
+var errTooLarge = Refuse("it has more than %d MB", maxBytes>>20)
+
 // A Copy is a submission in a directory of its own. It has only regular files and directories, so
 // nothing in it leads outside.
 type Copy struct {
@@ -39,6 +41,7 @@ type Copy struct {
 	links   map[string]string            // targets of links that are still to be copied
 	entries int
 	bytes   int64
+	tarred  int64 // bytes of tar files that were read, with headers and padding
 }
 
 // Unpack copies an entry to dir, an absolute path, without the paths in outputs. Archives in it
@@ -55,7 +58,13 @@ func Unpack(ctx context.Context, e Entry, dir string, labs, outputs []string) (*
 		files = []File{{e.Path, "."}}
 	}
 	for _, f := range files {
-		if err := c.addFile(ctx, f, append(slices.Clone(outputs), dir)); err != nil {
+		var err error
+		if e.zipped != nil {
+			err = c.addZipped(ctx, e.zipped, f)
+		} else {
+			err = c.addFile(ctx, f, append(slices.Clone(outputs), dir))
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -99,15 +108,21 @@ func (c *Copy) addFile(ctx context.Context, f File, outputs []string) error {
 		return Refuse("it is neither a folder nor a regular file")
 	case f.As == "." && IsArchive(f.Path):
 		return c.addArchive(ctx, f.Path, ".")
-	case f.As == ".":
-		f.As, c.Moved = readable(filepath.Base(f.Path)), true
-		c.LeftOut = append(c.LeftOut, "its author's other files, if there are any")
 	}
-	name, err := localName(f.As)
+	name, err := localName(c.nameOfLoose(f))
 	if err != nil {
 		return err
 	}
 	return c.add(name, info, func() (io.ReadCloser, error) { return os.Open(f.Path) })
+}
+
+// nameOfLoose returns the name in the copy of a file that is not unpacked.
+func (c *Copy) nameOfLoose(f File) string {
+	if f.As != "." {
+		return f.As
+	}
+	c.Moved, c.LeftOut = true, append(c.LeftOut, "its author's other files, if there are any")
+	return readable(filepath.Base(f.Path))
 }
 
 // addNested replaces an archive of the copy by its content, or by nothing if it can't be read.
@@ -160,7 +175,7 @@ func (c *Copy) count(entries int, size int64) error {
 		return Refuse("it has more than %d files", maxEntries)
 	}
 	if size < 0 || size > maxBytes-c.bytes {
-		return Refuse("it has more than %d MB", maxBytes>>20)
+		return errTooLarge
 	}
 	c.bytes += size
 	return nil

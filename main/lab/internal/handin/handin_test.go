@@ -199,7 +199,7 @@ func TestLinksLeadNowhereElse(t *testing.T) {
 func TestEveryEntryIsListed(t *testing.T) {
 	class := files{".DS_Store": "", "Li.ZIP": "", "fb/x": "", "li/x": "", "notes.txt": "",
 		"\xcd\xf5.tar.gz": ""}.folder(t)
-	entries, err := List(t.Context(), class, "", []string{filepath.Join(class, "fb"), ""}, false)
+	entries, err := List(t.Context(), class, "", []string{filepath.Join(class, "fb"), ""}, nil)
 	require.NoError(t, err)
 	var got []string
 	for _, e := range entries {
@@ -215,7 +215,7 @@ func TestOutputsInAClass(t *testing.T) {
 		require.Equal(t, ok, CheckFeedback(class, filepath.Join(class, dir)) == nil, dir)
 	}
 	entries, err := List(t.Context(), class, "",
-		[]string{class + "/out/fb", class + "/li/grades.csv"}, false)
+		[]string{class + "/out/fb", class + "/li/grades.csv"}, nil)
 	require.NoError(t, err)
 	require.Empty(t, entries[0].Ignored)
 	require.Equal(t, "it is lab's own output or input", entries[1].Ignored)

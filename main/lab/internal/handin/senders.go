@@ -8,8 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"6.824/main/lab/internal/course"
 )
 
 // A Sender is who an upload is from, as the export of a learning management system names them.
@@ -40,9 +38,11 @@ const (
 // The names in an export. Canvas's are from lib/content_zipper.rb of instructure/canvas-lms, and
 // Moodle's from mod/assign/classes/downloader.php of moodle/moodle and its predecessors.
 var (
-	// doejane_LATE_101_9001_raft.go, anon_x7Ab2_9001_raft.go, doejane_101_link.html
-	canvasName = regexp.MustCompile(`^((?:([\pL\pM\pN_]*?)_)??(?:(LATE|late)_)?` +
-		`(\d+|anon_[[:alnum:]]{5}))_(?:(\d+)_(.+)|((?:text|link)\.html))$`)
+	// What follows the name in doejane_LATE_101_9001_raft.go and doejane_101_link.html, and all of
+	// anon_x7Ab2_9001_raft.go
+	canvasRest = regexp.MustCompile(
+		`^(?:(LATE|late)_)?(\d+|anon_[[:alnum:]]{5})_(?:(\d+)_(.+)|((?:text|link)\.html))$`)
+	canvasName = regexp.MustCompile(`^[\pL\pM\pN_]*$`)
 	// Jane Doe_7_assignsubmission_file, perhaps with _ or _raft.go; the default group has no ID
 	moodleName = regexp.MustCompile(`^((.*?)(?:_(\d+))?)_assignsubmission_([a-z0-9]+)(?:_(.*))?$`)
 	// What Canvas or a browser puts before the extension if a name is taken.
@@ -58,17 +58,59 @@ type upload struct {
 }
 
 // parseUpload reads the name of an entry, and reports whether it is from an export.
-func parseUpload(e Entry) (upload, bool) {
+func parseUpload(e Entry, roster Roster) (upload, bool) {
 	name := filepath.Base(e.Name)
 	if m := moodleName.FindStringSubmatch(name); m != nil {
 		e.Sender = Sender{System: Moodle, ID: m[3], Name: m[2]}
 		return upload{Entry: e, as: cmp.Or(m[5], m[4])}, true
 	}
-	if m := canvasName.FindStringSubmatch(name); m != nil {
-		e.Sender = Sender{System: Canvas, ID: m[4], Name: m[2], Late: m[3] != ""}
-		return upload{Entry: e, number: m[5], as: m[6] + m[7]}, true
+	all := canvasReadings(e, name)
+	if all == nil {
+		return upload{}, false
 	}
-	return upload{}, false
+	if roster == nil || len(all) == 1 {
+		return all[0], true
+	}
+	return slices.MaxFunc(all, func(a, b upload) int { // the first of equals
+		return cmp.Compare(roster(a.Name, a.Sender), roster(b.Name, b.Sender))
+	}), true
+}
+
+// canvasReadings returns the ways to read a name as Canvas's, the likeliest first. A group's name
+// may end in a number and a file's may begin with one: team_3_101_9001_x.go is x.go of team_3, or
+// 9001_x.go of team.
+func canvasReadings(e Entry, name string) (all []upload) {
+	read := func(sender, rest string) {
+		m := canvasRest.FindStringSubmatch(rest)
+		if m == nil || !canvasName.MatchString(sender) {
+			return
+		}
+		e.Sender = Sender{System: Canvas, ID: m[2], Name: sender, Late: m[1] != ""}
+		u := upload{Entry: e, number: m[3], as: m[4] + m[5]}
+		same := func(o upload) bool { return o.as == u.as && o.number == u.number }
+		if !slices.ContainsFunc(all, same) { // or else LATE has become a part of the name
+			all = append(all, u)
+		}
+	}
+	if read("", name); all != nil && !strings.HasPrefix(all[0].Sender.ID, "anon_") {
+		all = nil // only anonymous students have no name
+	}
+	for i, r := range name {
+		if r == '_' {
+			read(name[:i], name[i+1:])
+		}
+	}
+	if all == nil {
+		read("", name)
+	}
+	// Groups are counted from 1, while Canvas has counted its users and files for years.
+	small := func(number string) bool { return len(number) == 1 || len(number) == 2 }
+	i := slices.IndexFunc(all,
+		func(u upload) bool { return !small(u.Sender.ID) && !small(u.number) })
+	if i > 0 {
+		all[0], all[i] = all[i], all[0]
+	}
+	return all
 }
 
 // key is the same for all uploads of a sender. In Moodle, a group and a student may share an ID.
@@ -80,19 +122,19 @@ func (u upload) key() string {
 }
 
 // bySender joins the entries of each sender into one, in the place of the first.
-func bySender(entries []Entry) (joined []Entry) {
+func bySender(entries []Entry, roster Roster) (joined []Entry) {
 	uploads := map[string][]upload{}
-	for _, e := range entries {
-		if u, ok := parseUpload(e); ok && e.Ignored == "" {
-			uploads[u.key()] = append(uploads[u.key()], u)
+	keys := make([]string, len(entries)) // "" for what is no upload
+	for i, e := range entries {
+		if u, ok := parseUpload(e, roster); ok && e.Ignored == "" {
+			keys[i], uploads[u.key()] = u.key(), append(uploads[u.key()], u)
 		}
 	}
 	senders := len(uploads)
 	maps.DeleteFunc(uploads, func(_ string, all []upload) bool { return byChance(all, senders) })
-	for _, e := range entries {
-		u, ok := parseUpload(e)
-		switch all := uploads[u.key()]; {
-		case !ok || all == nil || e.Ignored != "":
+	for i, e := range entries {
+		switch all := uploads[keys[i]]; {
+		case all == nil:
 			joined = append(joined, e)
 		case all[0].Path == e.Path:
 			joined = append(joined, join(all))
@@ -137,7 +179,7 @@ func join(all []upload) Entry {
 		return cmp.Or(len(b.number)-len(a.number), strings.Compare(b.number, a.number))
 	})
 	e := Single(filepath.Join(filepath.Dir(all[0].Name), all[0].Sender.label()))
-	e.Path, e.Sender = "", all[0].Sender
+	e.Path, e.Sender, e.zipped = "", all[0].Sender, all[0].zipped
 	for _, u := range all {
 		name := u.as
 		if u.Sender.System == Canvas && !u.isDir {
@@ -148,7 +190,7 @@ func join(all []upload) Entry {
 		case i < 0 && name != "" && !hidden(name):
 			e.Files = append(e.Files, File{u.Path, name})
 		case i >= 0 && u.number != "" && !u.isDir &&
-			(filepath.Ext(name) != ".go" || course.Overlap(u.Path, e.Files[i].Path)):
+			(filepath.Ext(name) != ".go" || u.zipped.overlap(u.Path, e.Files[i].Path)):
 			e.Remarks = append(e.Remarks, fmt.Sprintf("a newer upload replaces %s", u.as))
 		default: // part-1.go beside part-2.go
 			e.Files = append(e.Files, File{u.Path, fmt.Sprint(len(e.Files), "-", name)})

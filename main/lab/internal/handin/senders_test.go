@@ -9,9 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+func nobody(string, Sender) Fit { return Unknown }
+
 // describe returns a line for each submission of a class: its name, its sender and its files.
 func describe(t *testing.T, class string) (lines []string) {
-	entries, err := List(t.Context(), class, filepath.Join(t.TempDir(), "class"), nil, true)
+	entries, err := List(t.Context(), class, filepath.Join(t.TempDir(), "class"), nil, nobody)
 	require.NoError(t, err)
 	for _, e := range entries {
 		if e.Ignored != "" {
@@ -93,7 +95,7 @@ func TestExportsAreReadBySender(t *testing.T) {
 }
 
 func TestStudentKeepsOneName(t *testing.T) {
-	name := func(class string, roster bool) [2]string {
+	name := func(class string, roster Roster) [2]string {
 		entries, err := List(t.Context(), class, filepath.Join(t.TempDir(), "class"), nil, roster)
 		require.NoError(t, err)
 		require.Len(t, entries, 1)
@@ -109,11 +111,11 @@ func TestStudentKeepsOneName(t *testing.T) {
 		{"doe_101_assignsubmission_file/raft.go": "", "doe_101_assignsubmission_onlinetext/a": ""},
 	} {
 		want := [2]string{"doe_101", "doe_101"}
-		require.Equal(t, want, name(saved(t, export.zip(t)), false), export)
-		require.Equal(t, want, name(export.folder(t), true), export)
+		require.Equal(t, want, name(saved(t, export.zip(t)), nil), export)
+		require.Equal(t, want, name(export.folder(t), nobody), export)
 	}
 	require.Equal(t, [2]string{"doe_101_9_lab", ""},
-		name(files{"doe_101_9_lab.zip": ""}.folder(t), false), "the name in release 184a5fc5")
+		name(files{"doe_101_9_lab.zip": ""}.folder(t), nil), "the name in release 184a5fc5")
 }
 
 func TestStudentsWithLikeNamesKeepTheirRows(t *testing.T) {
@@ -138,7 +140,7 @@ func TestDamagedExportIsNotGradedInPart(t *testing.T) {
 		files{"../ann.go": code}.zip(t):                  "leads out",
 	} {
 		_, err := List(t.Context(), saved(t, text), filepath.Join(t.TempDir(), "class"),
-			nil, false)
+			nil, nil)
 		require.ErrorContains(t, err, want)
 	}
 }

@@ -44,6 +44,9 @@ func (s *student) spellings() (all []string) {
 	return all
 }
 
+// isNamedIn reports whether a text has the student's name.
+func (s *student) isNamedIn(text string) bool { return longest(s.spellings(), runs(text)) != "" }
+
 // runs returns the [key] of every sequence of words in a text.
 func runs(text string) map[string]bool {
 	all, parts := map[string]bool{}, words(text)
@@ -123,8 +126,8 @@ func (r *Roster) where(holds func(*student) bool) (found []*student) {
 }
 
 // find returns whose a submission is. The IDs in an export mean nothing outside of its system.
-func (r *Roster) find(submission string, from handin.Sender) match {
-	named := func(s *student) bool { return longest(s.spellings(), runs(from.Name)) != "" }
+func (r *Roster) find(submission string, from handin.Sender, a assignment) match {
+	named := func(s *student) bool { return s.isNamedIn(from.Name) }
 	switch {
 	case from.System == "":
 		return r.search(handin.Student(submission))
@@ -135,18 +138,7 @@ func (r *Roster) find(submission string, from handin.Sender) match {
 		}
 		return m
 	case from.System == handin.Moodle && r.system == handin.Moodle:
-		// The number of a group's upload is the group's, and may also be some student's.
-		found := r.where(func(s *student) bool {
-			return s.group != "" && plain(s.group) == plain(from.Name)
-		})
-		if found == nil {
-			found = r.where(func(s *student) bool {
-				anonymous := strings.HasSuffix(plain(from.Name+from.ID),
-					plain(r.identifier(s.row)))
-				return s.systemID == from.ID && (named(s) || anonymous)
-			})
-		}
-		return match{students: found, sure: found != nil}
+		return r.inWorksheet(from, a)
 	case from.System == handin.Canvas && r.system == "":
 		found := r.where(func(s *student) bool {
 			return slices.Contains(s.keys, from.ID) && (s.name == "" || named(s))
@@ -168,11 +160,26 @@ func (r *Roster) find(submission string, from handin.Sender) match {
 	return m
 }
 
+// Knows is a [handin.Roster].
+func (r *Roster) Knows(submission string, from handin.Sender) handin.Fit {
+	switch m := r.find(submission, from, assignment{}); {
+	case m.students == nil:
+		return handin.Unknown
+	case from.System == handin.Moodle && r.system == handin.Moodle, // which takes no ID alone
+		m.students[0].isNamedIn(cmp.Or(from.Name, handin.Student(submission))):
+		return handin.ByName
+	case m.sure:
+		return handin.ByID
+	}
+	return handin.Unknown
+}
+
 // match returns whose each submission of a gradebook is.
 func (r *Roster) match(b grade.Gradebook) map[string]match {
 	all, uploads := map[string]match{}, map[*student]int{}
+	a := r.assignmentOf(b.Senders)
 	for _, name := range b.Submissions() {
-		m := r.find(name, b.Senders[name])
+		m := r.find(name, b.Senders[name], a)
 		for _, s := range m.students {
 			uploads[s]++
 		}

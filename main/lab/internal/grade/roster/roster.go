@@ -21,7 +21,9 @@ import (
 type Roster struct {
 	system   string // [handin.Canvas], [handin.Moodle], or "" for a plain table
 	header   row
-	possible row // Canvas's "Points Possible"
+	possible row       // Canvas's "Points Possible"
+	sheet    worksheet // of Moodle
+	rows     []row     // below the header
 	students []*student
 }
 
@@ -30,7 +32,7 @@ type student struct {
 	id, name string
 	systemID string   // in the names of the system's export
 	keys     []string // IDs and user names, as [plain] returns them
-	group    string
+	again    []int    // the lines of further rows that list the student
 }
 
 // The headers of columns, as [plain] returns them. Of IDs, the first is the one that is shown.
@@ -80,7 +82,8 @@ func Read(path string) (*Roster, error) {
 	if bestErr != nil {
 		return nil, bestErr
 	}
-	r := &Roster{header: best[0], system: systemOf(best)}
+	r := &Roster{header: best[0], rows: best[1:], system: systemOf(best)}
+	r.sheet, _ = worksheetOf(best)
 	return r, r.addStudents(best[1:])
 }
 
@@ -96,22 +99,16 @@ func headerCells(rows []row) int {
 	return n
 }
 
-// participant matches the identifier in a row of Moodle's worksheet, in any language.
-var participant = regexp.MustCompile(`^(\pL{5,}|\P{Latin}\pL+)\pZ?(\d+)$`)
-
 // systemOf returns the system that has exported a table. Canvas's headers are always English, but
 // Moodle's worksheet may be known only by its form.
 func systemOf(rows []row) string {
-	const leastColumns = 7 // of Moodle's worksheet
 	has := func(headers ...string) bool { return rows[0].column(headers...) >= 0 }
-	other := func(r row) bool { return !participant.MatchString(r.cell(0)) }
+	_, isWorksheet := worksheetOf(rows)
 	switch {
 	case has("student", "lastname") && has("id") && has("section") &&
 		(has("sisloginid") || slices.ContainsFunc(rows, row.hasPointsPossible)):
 		return handin.Canvas
-	case has("identifier") && has("grade"),
-		len(rows) > 1 && other(rows[0]) && !slices.ContainsFunc(rows[1:], other) &&
-			rows[0].cell(leastColumns-1) != "" && slices.Contains(rows[1].cells, "-"):
+	case isWorksheet:
 		return handin.Moodle
 	}
 	return ""
@@ -120,9 +117,7 @@ func systemOf(rows []row) string {
 func (r row) hasPointsPossible() bool { return r.column("pointspossible") >= 0 }
 
 // identifier returns the cell by which Moodle knows the student in a row.
-func (r *Roster) identifier(row row) string {
-	return row.cell(max(0, r.header.column("identifier")))
-}
+func (r *Roster) identifier(row row) string { return row.cell(r.sheet.identifier) }
 
 // rounded matches a long number that a spreadsheet has saved in scientific notation.
 var rounded = regexp.MustCompile(`^\d([.,]\d+)?E\+\d+$`)
@@ -130,6 +125,9 @@ var rounded = regexp.MustCompile(`^\d([.,]\d+)?E\+\d+$`)
 func (r *Roster) addStudents(rows []row) error {
 	byID := map[string]*student{}
 	for _, row := range rows {
+		if slices.Equal(row.cells, r.header.cells) {
+			continue
+		}
 		if r.system == handin.Canvas && row.cell(r.header.column("id")) == "" {
 			if row.hasPointsPossible() {
 				r.possible = row
@@ -150,13 +148,15 @@ func (r *Roster) addStudents(rows []row) error {
 		s := r.studentIn(row)
 		id := cmp.Or(s.systemID, key(s.id))
 		switch other := byID[id]; {
-		case s.id == "" && s.name == "" || slices.Equal(row.cells, r.header.cells):
+		case s.id == "" && s.name == "":
 		case rounded.MatchString(cmp.Or(s.systemID, s.id)):
 			return fmt.Errorf("line %d: a spreadsheet has rounded the ID %s; export the roster "+
 				"again", row.line, cmp.Or(s.systemID, s.id))
 		case other != nil && other.name != s.name:
 			return fmt.Errorf("lines %d and %d have the same ID %s", other.line, row.line, s.id)
-		case other == nil: // a student of two sections is listed twice
+		case other != nil: // a student of two sections is listed twice
+			other.again = append(other.again, row.line)
+		default:
 			if r.students = append(r.students, s); id != "" {
 				byID[id] = s
 			}
@@ -170,8 +170,7 @@ func (r *Roster) addStudents(rows []row) error {
 
 func (r *Roster) studentIn(row row) *student {
 	h := r.header
-	s := &student{row: row, name: row.cell(h.column(nameHeaders...)),
-		group: row.cell(h.column(groupHeaders...))}
+	s := &student{row: row, name: row.cell(h.column(nameHeaders...))}
 	if first := h.column(firstHeaders...); first >= 0 {
 		last := cmp.Or(row.cell(h.column(lastHeaders...)), row.cell(h.column("name")))
 		s.name = strings.TrimSpace(row.cell(first) + " " + last)
@@ -190,8 +189,13 @@ func (r *Roster) studentIn(row row) *student {
 		s.systemID = row.cell(h.column("id"))
 	case handin.Moodle:
 		s.systemID = participant.FindStringSubmatch(r.identifier(row))[2]
-		if s.id = cmp.Or(s.id, r.identifier(row)); s.name == "" && h.column("identifier") < 0 {
-			s.name = row.cell(1) // under a header in another language
+		if s.id = cmp.Or(s.id, r.identifier(row)); s.name == "" {
+			s.name = row.cell(r.sheet.name) // under a header in another language
+		}
+		for _, cell := range row.cells[:max(0, min(r.sheet.grade, len(row.cells)))] {
+			if user, _, isAddress := strings.Cut(cell, "@"); isAddress {
+				s.keys = append(s.keys, key(user))
+			}
 		}
 	}
 	return s

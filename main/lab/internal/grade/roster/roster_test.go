@@ -144,7 +144,7 @@ Li, Wei;103;009;lw2;B;;80,00;
 		return handin.Sender{System: handin.Canvas, ID: id, Name: "liwei"}
 	}
 	b := book(map[string]handin.Sender{"a": canvas("101"), "b": canvas("102"), "c": canvas("999")})
-	require.Equal(t, "Student,ID,Section,Lab 3 (8)\n\"'=Doe, Jane\",101,A,500\n",
+	require.Equal(t, "Student,ID,Section,Lab 3 (8)\n\"=Doe, Jane\",101,A,500\n",
 		uploaded(t, r, b, "lab 3"))
 	require.Contains(t, uploaded(t, r, b, ""), "Section,raft\nPoints Possible,,,20\n")
 	r.Assign(&b)
@@ -182,9 +182,19 @@ Participant 10,Tom O'Hara,,,100.00,-,
 	require.NotContains(t, uploaded(t, r, b, "成绩"), "张三")
 }
 
-func TestUploadOfAPlainRoster(t *testing.T) {
-	require.Equal(t, "\uFEFFid,name,raft\n007,Ann,10\n008,'@Bob,\n", uploaded(t,
-		mustRead(t, "id,name\n007,Ann\n008,@Bob"), book(map[string]handin.Sender{"ann": {}}), ""))
+func TestUploadOfAPlainRosterChangesNoOtherCell(t *testing.T) {
+	rows := []string{"id,name,penalty,note", "007,Ann,-5,+49 30 1234", "'008,@Bob,2.0,a;-b",
+		`9,Eve ,=1+1," two` + "\n" + `lines"`, "007,Ann,,Friday", ",,-5,in all"}
+	u, err := mustRead(t, strings.Join(rows, "\n")).Upload(
+		book(map[string]handin.Sender{"ann": {}}), "=lab")
+	require.NoError(t, err)
+	want := "\uFEFF"
+	for i, added := range []string{"'=lab", "10", "", "", "10", ""} {
+		want += rows[i] + "," + added + "\r\n"
+	}
+	var got strings.Builder
+	require.NoError(t, u.Write(&got))
+	require.Equal(t, want, got.String())
 }
 
 func TestOnlyColumnsForPointsAreOffered(t *testing.T) {

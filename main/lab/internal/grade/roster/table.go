@@ -12,10 +12,12 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"6.824/labrpc/labtest/textfile"
+	"6.824/main/lab/internal/handin"
 )
 
 const maxBytes = 64 << 20
@@ -23,7 +25,8 @@ const maxBytes = 64 << 20
 // A row is a record of a table that is not blank.
 type row struct {
 	line  int
-	cells []string
+	cells []string // without spaces around them, and without what marks them as text
+	given []string // as the file has them
 }
 
 // cell returns a cell, "" if the row is shorter or the column is -1.
@@ -33,6 +36,9 @@ func (r row) cell(column int) string {
 	}
 	return r.cells[column]
 }
+
+// asGiven is [row.cell] for a cell as the file has it.
+func (r row) asGiven(column int) string { return row{cells: r.given}.cell(column) }
 
 // readText returns the text of a file in any encoding in which Excel saves tables.
 func readText(path string) (string, error) {
@@ -55,21 +61,13 @@ func readText(path string) (string, error) {
 	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(data)), nil
 }
 
-// fromLegacy decodes GBK or Windows-1252. Most Chinese characters are two bytes above ASCII, while
-// most accented letters stand alone.
+// fromLegacy decodes GBK or Windows-1252.
 func fromLegacy(data []byte) []byte {
-	high, paired := 0, 0
-	for i, b := range data {
-		if b >= utf8.RuneSelf {
-			if high++; i > 0 && data[i-1] >= utf8.RuneSelf {
-				paired++
-			}
-		}
+	var page encoding.Encoding = charmap.Windows1252
+	if handin.IsGBK(string(data)) {
+		page = simplifiedchinese.GB18030
 	}
-	text, _ := simplifiedchinese.GB18030.NewDecoder().Bytes(data) // replaces what is invalid
-	if 3*paired <= high || bytes.ContainsRune(text, utf8.RuneError) {
-		text, _ = charmap.Windows1252.NewDecoder().Bytes(data)
-	}
+	text, _ := page.NewDecoder().Bytes(data) // replaces what is invalid
 	return text
 }
 
@@ -92,21 +90,31 @@ func split(text string, separator rune) ([]row, error) {
 }
 
 func splitQuoted(text string, separator rune, lazily bool) (rows []row, err error) {
-	r := csv.NewReader(strings.NewReader(text))
-	r.Comma, r.FieldsPerRecord, r.LazyQuotes = separator, -1, lazily
-	r.TrimLeadingSpace = separator != '\t'
-	for {
+	reader := func(text string, trim bool) *csv.Reader {
+		r := csv.NewReader(strings.NewReader(text))
+		r.Comma, r.FieldsPerRecord, r.LazyQuotes, r.TrimLeadingSpace = separator, -1, lazily, trim
+		return r
+	}
+	for r := reader(text, separator != '\t'); ; {
+		start := r.InputOffset()
 		cells, err := r.Read()
 		if err == io.EOF {
 			return rows, nil
 		} else if err != nil {
 			return rows, err
 		}
+		// A space that begins a cell is part of it, unless a quoted cell follows one.
+		given, err := reader(text[start:r.InputOffset()], false).Read()
+		if err != nil || !slices.EqualFunc(given, cells, func(a, b string) bool {
+			return strings.TrimSpace(a) == strings.TrimSpace(b)
+		}) {
+			given = slices.Clone(cells)
+		}
 		for i, cell := range cells {
 			cells[i] = asText.ReplaceAllString(strings.TrimSpace(cell), "$1$2$3")
 		}
 		if line, _ := r.FieldPos(0); strings.Join(cells, "") != "" {
-			rows = append(rows, row{line, cells})
+			rows = append(rows, row{line, cells, given})
 		}
 	}
 }

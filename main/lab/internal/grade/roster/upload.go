@@ -25,6 +25,9 @@ func (r *Roster) Column(title string) (int, error) {
 	if title == "" && r.system != handin.Moodle {
 		return -1, nil
 	}
+	if title == "" && r.sheet.grade >= 0 {
+		return r.sheet.grade, r.checkColumn(r.sheet.grade)
+	}
 	title = cmp.Or(title, "Grade")
 	var found []int
 	var choices []string
@@ -67,16 +70,11 @@ func (r *Roster) checkColumn(column int) error {
 	}
 	possible, err := r.pointsPossible(column)
 	forPoints := true
-	switch graded := r.header.column("grade"); {
-	case r.system == handin.Canvas: // not Notes, Integration ID or a total
+	switch r.system {
+	case handin.Canvas: // not Notes, Integration ID or a total
 		forPoints = possible > 0 || assignmentID.MatchString(title)
-	case r.system == handin.Moodle && graded >= 0:
-		forPoints = column == graded
-	case r.system == handin.Moodle: // in any language, all students' one maximum follows the grade
-		forPoints = column > 1 && !slices.ContainsFunc(r.students, func(s *student) bool {
-			return s.cell(column) != "" && !decimal.MatchString(s.cell(column)) ||
-				s.cell(column+1) != r.students[0].cell(column+1)
-		})
+	case handin.Moodle:
+		forPoints = column == r.sheet.grade
 	}
 	if err == nil && !forPoints {
 		err = fmt.Errorf("the column %q takes no points: it has no assignment's grades", title)
@@ -126,7 +124,8 @@ func (r *Roster) Upload(b grade.Gradebook, title string) (*Upload, error) {
 	}
 	u := &Upload{Summary: fmt.Sprintf("the grades of %d of %d students%s", len(points),
 		len(r.students), scaled)}
-	title = cmp.Or(r.header.cell(column), title, sheets[0].Lab)
+	// Besides the points, a new column's title is the only cell that we write.
+	title = cmp.Or(r.header.asGiven(column), export.NoFormula(cmp.Or(title, sheets[0].Lab)))
 	if leftOut := sheets[0].Reports[0].LeftOut; leftOut != nil {
 		u.Summary += fmt.Sprintf(".\nWarning: part %s alone makes the whole grade in %q, since "+
 			"-part has left out %s", strings.Join(sheets[0].PartNames(), ", "), title,
@@ -170,19 +169,21 @@ func (r *Roster) forCanvas(title string, isNew bool, of float64,
 		rows = append(rows, []string{"Points Possible", "", "", grade.Number(of)})
 	}
 	for _, s := range r.where(func(s *student) bool { return points[s] != "" }) {
-		rows = append(rows,
-			[]string{s.name, s.systemID, s.cell(r.header.column("section")), points[s]})
+		rows = append(rows, []string{cmp.Or(s.asGiven(r.header.column("student")), s.name),
+			s.systemID, s.asGiven(r.header.column("section")), points[s]})
 	}
 	return rows
 }
 
 // forMoodle leaves out the columns of feedback, so that the import keeps what Moodle has.
 func (r *Roster) forMoodle(column int, points map[*student]string) (rows [][]string) {
-	width := cmp.Or(r.header.column("lastmodifiedgrade")+1, len(r.header.cells))
-	width = max(width, column+1, r.header.column("identifier")+1)
-	rows = append(rows, r.header.cells[:width])
+	width := cmp.Or(r.sheet.timeGraded+1, len(r.header.cells))
+	width = max(width, column+1, r.sheet.identifier+1)
+	rows = append(rows, r.header.given[:width])
 	for _, s := range r.where(func(s *student) bool { return points[s] != "" }) {
-		rows = append(rows, s.with(width, column, points[s]))
+		cells := s.with(width, column, points[s])
+		cells[r.sheet.identifier] = r.identifier(s.row) // the import allows no space around it
+		rows = append(rows, cells)
 	}
 	return rows
 }
@@ -194,8 +195,14 @@ func (r *Roster) withColumn(column int, title string, points map[*student]string
 		column, width = width, width+1
 	}
 	rows := [][]string{r.header.with(width, column, title)}
+	byLine := map[int]string{}
 	for _, s := range r.students {
-		rows = append(rows, s.with(width, column, cmp.Or(points[s], s.cell(column))))
+		for _, line := range append([]int{s.line}, s.again...) {
+			byLine[line] = points[s]
+		}
+	}
+	for _, row := range r.rows {
+		rows = append(rows, row.with(width, column, cmp.Or(byLine[row.line], row.asGiven(column))))
 	}
 	return rows
 }
@@ -203,31 +210,26 @@ func (r *Roster) withColumn(column int, title string, points map[*student]string
 // with returns some cells of a row, with another text in a column.
 func (r row) with(width, column int, text string) []string {
 	cells := make([]string, width)
-	copy(cells, r.cells)
+	copy(cells, r.given)
 	cells[column] = text
 	return cells
 }
 
-// Write writes the upload as CSV in UTF-8.
+// Write writes the upload as CSV in UTF-8. It changes no cell: what a spreadsheet would compute in
+// one was in the roster already.
 func (u *Upload) Write(w io.Writer) error {
 	if u.bom { // for Excel
 		if _, err := io.WriteString(w, "\uFEFF"); err != nil {
 			return err
 		}
 	}
-	out := csv.NewWriter(w)
-	out.UseCRLF = true
 	for _, row := range u.rows {
-		cells := slices.Clone(row)
-		for i, cell := range cells {
-			if cell != "-" { // Moodle's word for no date
-				cells[i] = export.NoFormula(cell)
-			}
-		}
-		if err := out.Write(cells); err != nil {
+		// UseCRLF would also change the line breaks within cells.
+		var line strings.Builder
+		_ = csv.NewWriter(&line).WriteAll([][]string{row}) // a builder does not fail
+		if _, err := io.WriteString(w, strings.TrimSuffix(line.String(), "\n")+"\r\n"); err != nil {
 			return err
 		}
 	}
-	out.Flush()
-	return out.Error()
+	return nil
 }
