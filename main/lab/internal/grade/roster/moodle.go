@@ -28,8 +28,10 @@ type worksheet struct {
 var (
 	// participant matches an identifier: a word such as Teilnehmer/in, and a number.
 	participant = regexp.MustCompile(`^(\D*\pL\D*?)\pZ?(\d+)$`)
-	// moment matches a time in any calendar and digits, and Moodle's sign for none.
-	moment = regexp.MustCompile(`^-$|^\P{Nd}*(\p{Nd}+\P{Nd}+){3,6}\p{Nd}+\P{Nd}*$`)
+	// moment matches Moodle's sign for no time, a spreadsheet's count of days, and a time in any
+	// calendar and digits.
+	moment = regexp.MustCompile(
+		`^-$|^[45]\d{4}[.,]\d+$|^\P{Nd}*(\p{Nd}+\P{Nd}+){3,6}\p{Nd}+\P{Nd}*$`)
 )
 
 // worksheetOf returns the columns of a table, and reports whether it is a worksheet.
@@ -49,23 +51,24 @@ func worksheetOf(rows []row) (w worksheet, ok bool) {
 	if 2*len(students) < len(rows[1:]) || students == nil {
 		return w, false
 	}
-	all := func(column int, holds func(string) bool) bool {
-		return !slices.ContainsFunc(students, func(r row) bool { return !holds(r.cell(column)) })
+	// A teacher may have typed into some cells.
+	most := func(column int, holds func(string) bool) bool {
+		others := slices.DeleteFunc(slices.Clone(students),
+			func(r row) bool { return holds(r.cell(column)) })
+		return 2*len(others) < len(students)
 	}
 	var times []int // behind the grade
 	w.grade = -1
 	for i := 2; i < len(header.cells); i++ {
-		maximum := students[0].cell(i + 1)
 		switch {
-		case all(i, moment.MatchString):
+		case most(i, moment.MatchString):
 			times = append(times, i)
-		case decimal.MatchString(maximum) &&
-			all(i, func(s string) bool { return s == "" || decimal.MatchString(s) }) &&
-			all(i+1, func(s string) bool { return s == maximum }) &&
-			all(i+2, func(s string) bool { return !strings.ContainsFunc(s, unicode.IsDigit) }):
-			if slices.ContainsFunc(students[0].cells[i+1:], moment.MatchString) { // not in feedback
-				w.grade, times = i, nil // an earlier pair was of a user's numbers
-			}
+		case most(i, func(s string) bool { return s == "" || decimal.MatchString(s) }) &&
+			most(i+1, decimal.MatchString) && 2*len(distinct(students, i+1)) <= len(students)+1 &&
+			most(i+2, func(s string) bool { return !strings.ContainsFunc(s, unicode.IsDigit) }) &&
+			slices.ContainsFunc(students[0].cells[min(i, len(students[0].cells)):],
+				moment.MatchString): // so this is not feedback
+			w.grade, times = i, nil // an earlier pair of numbers was of a user's profile
 		}
 	}
 	if len(times) >= 2 {

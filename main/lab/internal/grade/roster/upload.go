@@ -20,15 +20,18 @@ import (
 var assignmentID = regexp.MustCompile(` \(\d+\)$`)
 
 // Column returns the index of the column that is to get the points, -1 for a new one. The title ""
-// means Moodle's Grade, and otherwise a new column.
+// means Moodle's grade, and otherwise a new column.
 func (r *Roster) Column(title string) (int, error) {
 	if title == "" && r.system != handin.Moodle {
 		return -1, nil
 	}
-	if title == "" && r.sheet.grade >= 0 {
+	if r.system == handin.Moodle && r.sheet.grade < 0 {
+		return 0, errors.New("it is Moodle's worksheet, but no column of grades is followed by " +
+			"their maximum; the assignment must be graded by points")
+	}
+	if title == "" {
 		return r.sheet.grade, r.checkColumn(r.sheet.grade)
 	}
-	title = cmp.Or(title, "Grade")
 	var found []int
 	var choices []string
 	var refusal error
