@@ -13,7 +13,7 @@ export GO111MODULE = on
 # The installer runs here and is built by go.mod alone, whatever the user's Go settings say.
 goenv     = $(shell $(GO) env -json=false $(1))
 INSTALLER = GOOS=$(call goenv,GOHOSTOS) GOARCH=$(call goenv,GOHOSTARCH) GOWORK=off \
-            $(GO) run -mod=readonly -modfile= ./main/lab/install
+            $(GO) run -mod=readonly -modfile= -cover=false -json=false ./main/lab/install
 
 # TIMEOUT is for the tests of a package, which take minutes in the long tier on a busy machine.
 
