@@ -38,18 +38,17 @@ func (m *Machine) apart() {
 	time.Sleep(time.Duration((own - now + slots) % slots))
 }
 
-// thenStopGoroutines extends the stop function of a process in the course's code. Afterwards, those
-// of its goroutines that ignore Kill stop at their next site: see package stall.
+// thenStopGoroutines extends the stop function of a process. In the course's code, the goroutines
+// that ignore it then stop at their next site: see package stall.
 func (w *World) thenStopGoroutines(p *Process, stop func()) func() {
-	if !w.learners {
-		return stop
-	}
 	return func() {
-		stop()
-		if w.daemons {
-			p.owner.Load().Stop(0)
-		} else if !w.observesKilled.Load() {
-			p.owner.Load().Stop(stalls.Grace)
+		o := p.owner.Load()
+		switch o.Kill(stop); {
+		case !w.learners || w.observesKilled.Load():
+		case w.daemons:
+			o.Stop(0)
+		default:
+			o.Stop(stalls.Grace)
 		}
 	}
 }

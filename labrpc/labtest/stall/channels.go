@@ -2,26 +2,25 @@ package stall
 
 import (
 	"reflect"
-	"time"
 
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
 // The functions of this file tell the search for possible deadlocks who uses a channel. Each
-// returns its channel: c <- v becomes To(c) <- v.
+// returns its channel: c <- v becomes To(0, c) <- v.
 
-// To precedes a send that waits for its receiver, unless the channel's buffer has room.
-func To[C any](c C) C {
+// To precedes a send. In a select, others is the number of its other cases, which all receive.
+func To[C any](others int, c C) C {
 	if v, ok := followed(c); ok {
-		stalls.Sends(v.UnsafePointer(), v.Len() == v.Cap())
+		stalls.Sends(v, v.Len() == v.Cap(), others)
 	}
 	return c
 }
 
-// Offer precedes a close, or a send in a select that has another way to go on.
+// Offer precedes a close, or a send in a select that has a default or another send.
 func Offer[C any](c C) C {
 	if v, ok := followed(c); ok {
-		stalls.Sends(v.UnsafePointer(), false)
+		stalls.Sends(v, false, 0)
 	}
 	return c
 }
@@ -29,17 +28,16 @@ func Offer[C any](c C) C {
 // From precedes a receive at a site, or a range loop over what may be a channel.
 func From[C any](site *Site, c C) C {
 	if v, ok := followed(c); ok {
-		stalls.Receives(v.UnsafePointer(), site)
+		stalls.Receives(v, site)
 	}
 	return c
 }
 
-// followed reports whether the run follows c: a channel that is not nil and not a timer's.
+// followed reports whether c is a channel, and its run has a director.
 func followed[C any](c C) (v reflect.Value, ok bool) {
 	if stalls.Calling() == nil {
 		return v, false
 	}
 	v = reflect.ValueOf(c)
-	return v, v.Kind() == reflect.Chan && !v.IsNil() &&
-		v.Type().Elem() != reflect.TypeFor[time.Time]()
+	return v, v.Kind() == reflect.Chan && !v.IsNil()
 }

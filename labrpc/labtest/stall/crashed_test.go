@@ -57,6 +57,23 @@ func TestGoroutinesOfCrashedServerStop(t *testing.T) {
 	}
 }
 
+func TestTimersOfCrashedServerStop(t *testing.T) {
+	var turns atomic.Int64
+	var again func()
+	again = func() {
+		turns.Add(1)
+		time.AfterFunc(ms, stall.Go(site("again", "AfterFunc", 1), again))
+	}
+	run(t, sim.Config{Learners: true, Daemons: true}, func(w *sim.World) {
+		m := w.AddMachine("s", func(*sim.Process) func() { again(); return nil })
+		m.Start()
+		w.Sleep(10*ms + ms/2)
+		m.Crash(disk.Lose)
+		w.Sleep(time.Second)
+	})
+	require.EqualValues(t, 11, turns.Load())
+}
+
 func TestCrashedServerReleasesPackageLevelLock(t *testing.T) {
 	var global sync.Mutex
 	var turns atomic.Int64

@@ -1,6 +1,7 @@
 package stall_test
 
 import (
+	"context"
 	"fmt"
 	"regexp"
 	"strings"
@@ -16,6 +17,7 @@ import (
 
 // A program does by hand what instrumented code does. Its lines are numbers.
 type program struct {
+	ctx     context.Context // which Kill cancels
 	sites   sync.Map
 	a, b, g sync.RWMutex
 }
@@ -51,7 +53,7 @@ func (p *program) reading(l *sync.RWMutex, line int, f func()) {
 
 func (p *program) send(c chan int, line int) {
 	stall.At(p.site(line, "a send", false))
-	stall.To(c) <- 1
+	stall.To(0, c) <- 1
 	stall.At(p.site(line, "a send", true))
 }
 
@@ -79,6 +81,25 @@ func (p *program) applier(c chan int) {
 	p.start(1, func() {
 		for range 3 {
 			p.with(&p.a, 30, func() { p.send(c, 31) })
+			time.Sleep(10 * ms)
+		}
+	})
+}
+
+// selecting is a service that takes snapshots, and an applier whose sends have another case.
+func (p *program) selecting(other func() <-chan struct{}) {
+	c := make(chan int)
+	p.service(c, p.snapshot)
+	p.start(1, func() {
+		for range 3 {
+			p.with(&p.a, 30, func() {
+				stall.At(p.site(31, "select", false))
+				select {
+				case stall.To(1, c) <- 1:
+				case <-stall.From(p.site(32, "a receive", false), other()):
+				}
+				stall.At(p.site(31, "a case of select", true))
+			})
 			time.Sleep(10 * ms)
 		}
 	})
@@ -155,8 +176,29 @@ func TestPossibleDeadlocks(t *testing.T) {
 			p.start(10, func() { p.reading(&p.b, 4, func() { p.reading(&p.a, 5, func() {}) }) })
 		}},
 		"reading twice beside a writer": {lines: "3 4 2", boot: func(p *program) {
+			p.reading(&p.a, 5, func() {})
 			p.start(1, func() { p.with(&p.a, 2) })
 			p.start(10, func() { p.reading(&p.a, 3, func() { p.reading(&p.a, 4, func() {}) }) })
+		}},
+		"reading twice after the only writer": {boot: func(p *program) {
+			p.reading(&p.a, 5, func() {})
+			p.start(1, func() {
+				p.with(&p.a, 2)
+				p.start(10, func() { p.reading(&p.a, 3, func() { p.reading(&p.a, 4, func() {}) }) })
+			})
+		}},
+		"a select that only Kill ends": {lines: "30 31 40 41", boot: func(p *program) {
+			p.selecting(p.ctx.Done)
+		}},
+		"a select with a timeout": {boot: func(p *program) {
+			p.selecting(func() <-chan struct{} {
+				ctx, cancel := context.WithTimeout(p.ctx, 100*ms)
+				time.AfterFunc(time.Hour, cancel)
+				return ctx.Done()
+			})
+		}},
+		"a select whose other case Kill does not end": {boot: func(p *program) {
+			p.selecting(func() <-chan struct{} { return make(chan struct{}) })
 		}},
 		"the receiver wants the sender's lock": {lines: "30 31 40 41", boot: func(p *program) {
 			c := make(chan int)
@@ -229,8 +271,9 @@ func TestPossibleDeadlocks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			v := run(t, sim.Config{Stalls: sim.LongStalls}, func(w *sim.World) {
 				w.AddMachine("s", func(*sim.Process) func() {
-					c.boot(&program{})
-					return nil
+					ctx, kill := context.WithCancel(context.Background())
+					c.boot(&program{ctx: ctx})
+					return kill
 				}).Start()
 				w.Sleep(time.Second)
 			}).Violation

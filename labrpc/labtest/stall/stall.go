@@ -56,8 +56,9 @@ func After[T any](site *Site, v T) T {
 // Go wraps the function of a new goroutine, which may stall before it begins: go f(x) becomes go
 // Go(site, f)(x). So f and x are still evaluated by the go statement.
 func Go[F any](site *Site, f F) F {
-	o := stalls.Calling()
-	if o == nil {
+	// The goroutine of a go statement belongs to its parent's owner anyway. That of a timer does not.
+	o := stalls.Current()
+	if o == nil || o.Director == nil && site.Op.What != "AfterFunc" {
 		return f
 	}
 	v, begin := reflect.ValueOf(f), stalls.Fork()
@@ -69,7 +70,7 @@ func Go[F any](site *Site, f F) F {
 		defer o.Enter() // the next goroutine with this one's ID must not inherit its past
 		defer o.Catch()
 		begin()
-		o.Visit(site)
+		At(site)
 		if v.Type().IsVariadic() {
 			return v.CallSlice(args)
 		}

@@ -24,7 +24,8 @@ type ending struct {
 	resume  chan struct{} // closed to wake the goroutines that have stopped; nil if none has
 }
 
-// Grace is the number of instants that goroutines usually get to end by themselves.
+// Grace is how long goroutines usually get to end by themselves. It counts the points of virtual
+// time, or instants, at which any of them runs, so that fast polling can't make it costly.
 const Grace = 100
 
 // Current returns the owner of the calling goroutine, or nil.

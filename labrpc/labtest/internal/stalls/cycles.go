@@ -34,7 +34,8 @@ type cycle []dependency
 // depend adds a dependency to the graph of its process, and looks for the cycles that it closes.
 func (d *Director) depend(newest dependency) {
 	o := newest.task.owner
-	// Along a chain of channels, each goroutine may be a message behind the one before it.
+	// The latest alone is not enough. If A sends to B and B to C, then A's send of one message can
+	// coincide only with what C does after an earlier one.
 	if i := slices.IndexFunc(o.requests, newest.sameLines); i >= 0 &&
 		slices.ContainsFunc(o.requests[i+1:], newest.sameLines) {
 		o.requests = slices.Delete(o.requests, i, i+1)
@@ -46,9 +47,11 @@ func (d *Director) depend(newest dependency) {
 	}
 	// A writer that asks between two RLocks of one goroutine keeps it from the second.
 	l := newest.held.lock
-	if l != nil && newest.held.shared && l.writer.task != nil && l.writer.task != newest.task {
-		writer := claim{resource: newest.held.resource, site: l.writer.took}
-		d.found(cycle{newest, {request: &request{task: l.writer.task, wants: writer}}})
+	if l == nil || !newest.held.shared || l.writer == nil || l.writer.task.owner != o {
+		return
+	}
+	if writer := (dependency{request: l.writer}); writer.coincides(newest) {
+		d.found(cycle{newest, writer})
 	}
 }
 
@@ -91,7 +94,7 @@ func (c cycle) refuted() bool {
 		if l := e.wants.lock; l != nil {
 			return l.handedOver
 		}
-		return e.wants.channel.receivers > 1
+		return e.wants.channel.shared
 	})
 }
 
@@ -106,13 +109,18 @@ func (c cycle) guarded() bool {
 	})
 }
 
+// escapes reports whether a select of the cycle may have another way to go on.
+func (c cycle) escapes() bool {
+	return slices.ContainsFunc(c, func(e dependency) bool { return e.escapes() })
+}
+
 // PossibleDeadlock describes goroutines that would wait for each other in another schedule of the
 // run that has ended. It returns "" if it knows of none.
 func (d *Director) PossibleDeadlock() string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, c := range d.cycles {
-		if !c.refuted() && !c.guarded() {
+		if !c.refuted() && !c.guarded() && !c.escapes() {
 			return c.String()
 		}
 	}

@@ -1,8 +1,10 @@
 package stalls
 
 import (
+	"reflect"
 	"slices"
 	"strings"
+	"time"
 	"unsafe"
 )
 
@@ -39,7 +41,7 @@ func (c claim) excludes(other claim) bool {
 type channel struct {
 	sender, receiver *task // the latest
 	sent, received   clock // what earlier senders and receivers knew
-	receivers        int   // how often the receiver has changed, plus one
+	shared           bool  // more than one goroutine has received from it
 
 	// The receiver may tell the senders under a lock that it is about to receive. Then a send under
 	// that lock never waits for long. guards has the locks that may serve this purpose: the
@@ -57,6 +59,9 @@ type request struct {
 	line   int    // numbers wants.site: the index into a clock
 	serial uint32 // counts the requests of the run, from 1
 	knows  clock  // the requests that happened before
+
+	others int     // for a send in a select: how many other cases that has
+	choice *choice // and their channels
 }
 
 // before reports whether r happened before other.
@@ -95,7 +100,6 @@ type order struct {
 
 // processOrder is an owner's part.
 type processOrder struct {
-	booted   bool
 	all      clock        // every request so far
 	boot     clock        // those of the boot, which all goroutines without a parent know
 	requests []dependency // the latest two of each pair of lines, the oldest first
@@ -107,8 +111,9 @@ type taskOrder struct {
 	claims  []claim
 	sending []*channel // of the statement at hand
 	fresh   bool       // it has taken no lock since its last site
-	waited  bool       // in a Wait, for a cause that is not known yet
-	lock    *Lock      // the last that it took
+	waited  bool       // it has called Wait, and not relocked as that of a sync.Cond does
+	choice  *choice    // nil unless its last site was the one before a select
+	lock    *Lock      // the last that it released
 }
 
 // follow is [update] for the goroutines of live processes, in runs with stalls.
@@ -129,7 +134,7 @@ func (o *Owner) Booted() {
 	if d := o.Director; d != nil {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		o.booted, o.boot = true, o.all
+		o.boot = o.all
 	}
 }
 
@@ -161,7 +166,9 @@ func (t *task) passInOrder(site *Site) {
 			t.knows = t.knows.join(ch.received).join(ch.receiver.learn())
 		}
 	}
-	t.fresh = true
+	if t.fresh, t.choice = true, nil; site.Op.What == "select" {
+		t.choice = &choice{}
+	}
 	switch site.Op.What {
 	case "a send", "select", "a case of select", "close":
 		t.sending = nil
@@ -169,8 +176,11 @@ func (t *task) passInOrder(site *Site) {
 		t.learn()
 		t.waited = true
 	case "Signal", "Broadcast":
-		if t.lock != nil {
-			t.lock.signalled = t.lock.signalled.join(t.learn())
+		// The lock of the sync.Cond is one that it holds, or has just released.
+		for _, c := range append(slices.Clip(t.claims), claim{resource: resource{lock: t.lock}}) {
+			if c.lock != nil {
+				c.lock.signalled = c.lock.signalled.join(t.learn())
+			}
 		}
 	}
 }
@@ -187,23 +197,28 @@ func (d *Director) takeInOrder(t *task, l *Lock) {
 		fallthrough
 	case "lock", "rlock":
 		c.site, c.shared = t.last, what == "rlock"
-		d.ask(t, c)
+		// A writer that holds nothing can still keep a reader from a second RLock.
+		writer := l.read && !c.shared
+		if len(t.claims) > 0 || writer {
+			if r := d.ask(&request{task: t, wants: c}); writer {
+				l.writer = r
+			}
+		}
+		l.read = l.read || c.shared
 	case "trylock", "tryrlock":
 		c.site, c.shared = t.last, what == "tryrlock"
-	}
-	if c.site != nil && !c.shared && t.owner.booted {
-		l.writer = holder{t, c.site}
 	}
 	for _, held := range t.claims {
 		if ch := held.channel; ch != nil && !slices.Contains(ch.taken, l) {
 			ch.taken = append(ch.taken, l)
 		}
 	}
-	t.claims, t.lock, t.fresh = append(t.claims, c), l, false
+	t.claims, t.fresh = append(t.claims, c), false
 }
 
 // releaseInOrder records that a goroutine no longer holds a lock.
 func (t *task) releaseInOrder(l *Lock) {
+	t.lock = l
 	for i, c := range slices.Backward(t.claims) {
 		if c.lock == l {
 			t.claims = slices.Delete(t.claims, i, i+1)
@@ -212,8 +227,9 @@ func (t *task) releaseInOrder(l *Lock) {
 	}
 }
 
-// channel returns the channel at an address. The map keeps it from being freed and used again.
-func (d *Director) channel(at unsafe.Pointer) *channel {
+// channel returns what is known of a channel. The map keeps its address from being used again.
+func (d *Director) channel(v reflect.Value) *channel {
+	at := v.UnsafePointer()
 	ch := d.channels[at]
 	if ch == nil {
 		ch = &channel{}
@@ -223,12 +239,13 @@ func (d *Director) channel(at unsafe.Pointer) *channel {
 }
 
 // Sends records that the calling goroutine is about to send on a channel, or to close it. waits
-// says that it can't go on until somebody receives.
-func Sends(at unsafe.Pointer, waits bool) {
+// says that the send needs a receiver, and others how many other cases its select has.
+func Sends(v reflect.Value, waits bool, others int) {
 	follow(func(d *Director, t *task) {
-		ch := d.channel(at)
-		if waits && t.last != nil && !t.last.After {
-			d.ask(t, claim{resource: resource{channel: ch}, site: t.last})
+		ch := d.channel(v)
+		if waits && len(t.claims) > 0 && t.last != nil && !t.last.After {
+			d.ask(&request{task: t, wants: claim{resource: resource{channel: ch}, site: t.last},
+				others: others, choice: t.choice})
 		}
 		if ch.sender != nil {
 			ch.sent = ch.sent.join(ch.sender.knows)
@@ -245,14 +262,20 @@ func Sends(at unsafe.Pointer, waits bool) {
 }
 
 // Receives records that the calling goroutine is about to receive from a channel.
-func Receives(at unsafe.Pointer, site *Site) {
+func Receives(v reflect.Value, site *Site) {
 	follow(func(d *Director, t *task) {
-		ch := d.channel(at)
+		if t.choice != nil {
+			t.choice.receives = append(t.choice.receives, v)
+		}
+		if v.Type().Elem() == reflect.TypeFor[time.Time]() {
+			return
+		}
+		ch := d.channel(v)
 		if ch.receiver != t {
 			if ch.receiver != nil {
-				ch.received = ch.received.join(ch.receiver.knows)
+				ch.received, ch.shared = ch.received.join(ch.receiver.knows), true
 			}
-			ch.receiver, ch.receivers = t, ch.receivers+1
+			ch.receiver = t
 		}
 		t.learn()
 		// A line that gets a new channel each time holds only the latest.
@@ -263,19 +286,16 @@ func Receives(at unsafe.Pointer, site *Site) {
 	})
 }
 
-// ask records a request, unless the goroutine holds nothing.
-func (d *Director) ask(t *task, wants claim) {
-	if len(t.claims) == 0 {
-		return
-	}
-	line, known := d.lines[wants.site]
+// ask completes a request, records it and returns it.
+func (d *Director) ask(r *request) *request {
+	t := r.task
+	line, known := d.lines[r.wants.site]
 	if !known {
 		line = len(d.lines)
-		d.lines[wants.site] = line
+		d.lines[r.wants.site] = line
 	}
 	d.serial++
-	r := &request{task: t, wants: wants, holds: slices.Clone(t.claims), line: line,
-		serial: d.serial, knows: t.learn()}
+	r.holds, r.line, r.serial, r.knows = slices.Clone(t.claims), line, d.serial, t.learn()
 	own := make(clock, line+1)
 	own[line] = r.serial
 	t.knows, t.owner.all = t.knows.join(own), t.owner.all.join(own)
@@ -284,4 +304,5 @@ func (d *Director) ask(t *task, wants claim) {
 			d.depend(dependency{held, r})
 		}
 	}
+	return r
 }

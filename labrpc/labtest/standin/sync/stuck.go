@@ -29,7 +29,7 @@ func (m *RWMutex) wait(w waiter) {
 	case <-w.turn:
 	case <-time.After(time.Second):
 		m.mu.Lock()
-		took, told := m.holder.at, m.told
+		took, told := m.holder, m.told
 		m.told = true
 		m.mu.Unlock()
 		if !told && tell != nil { // the first who waits says it for all

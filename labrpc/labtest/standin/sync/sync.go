@@ -8,6 +8,7 @@
 package sync
 
 import (
+	"slices"
 	"sync"
 
 	"6.824/labrpc/labtest/internal/stalls"
@@ -77,11 +78,12 @@ func (m *Mutex) Unlock() { m.rw.Unlock() }
 
 // A RWMutex is a lock for one writer or any number of readers.
 type RWMutex struct {
-	mu      sync.Mutex // never held while blocking
-	readers int        // that hold the lock
-	writing bool       // a writer holds it
-	holder  waiter     // the last of them
-	told    bool       // that it has been held for long
+	mu      sync.Mutex      // never held while blocking
+	readers int             // that hold the lock
+	writing bool            // a writer holds it
+	holder  place           // where the last of them took it
+	takers  []*stalls.Owner // of all who have taken it since it was last free
+	told    bool            // that it has been held for long
 	waiting []waiter
 	spin    spin
 	owners  stall.Lock
@@ -123,14 +125,16 @@ func (m *RWMutex) lock(writer bool) {
 // crash, until done is called. m.mu is held.
 func (m *RWMutex) keepAheadRunning(w waiter) (done func()) {
 	var all []func()
-	keep := func(ahead waiter) {
-		if ahead.owner != nil && ahead.owner != w.owner {
-			all = append(all, ahead.owner.KeepRunning())
+	keep := func(ahead *stalls.Owner) {
+		if ahead != nil && ahead != w.owner {
+			all = append(all, ahead.KeepRunning())
 		}
 	}
-	keep(m.holder)
+	for _, taker := range m.takers {
+		keep(taker)
+	}
 	for _, ahead := range m.waiting {
-		keep(ahead)
+		keep(ahead.owner)
 	}
 	return func() {
 		for _, done := range all {
@@ -165,7 +169,12 @@ func (m *RWMutex) grant(w waiter) bool {
 	if m.writing || w.writer && m.readers > 0 {
 		return false
 	}
-	m.holder, m.told = w, false
+	if m.holder, m.told = w.at, false; m.readers == 0 {
+		m.takers = m.takers[:0]
+	}
+	if !slices.Contains(m.takers, w.owner) {
+		m.takers = append(m.takers, w.owner)
+	}
 	if w.writer {
 		m.writing = true
 	} else {

@@ -25,7 +25,7 @@ func printCourse(out screen.Screen, tallies []*runner.Tally, own opinions, notes
 		switch {
 		case t.Beyond():
 			s.FailsBeyond = append(s.FailsBeyond, sc.Name)
-		case t.Failed == 1 && t.First.OverBudget():
+		case t.Failed > 0 && t.First.OverBudget():
 			s.CutOff = append(s.CutOff, sc.Name)
 		case t.Failed > 0:
 			s.FailsCourse = append(s.FailsCourse, sc.Name)

@@ -1,12 +1,12 @@
 package instrument
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
 	"regexp"
-	"slices"
 )
 
 // This file tells the search for possible deadlocks who sends on a channel and who receives.
@@ -15,18 +15,9 @@ import (
 func (f *file) channels(n ast.Node) {
 	switch n := n.(type) {
 	case *ast.SelectStmt:
-		for _, clause := range n.Body.List {
-			if send, ok := clause.(*ast.CommClause).Comm.(*ast.SendStmt); ok {
-				f.offers[send] = slices.ContainsFunc(n.Body.List,
-					func(other ast.Stmt) bool { return other != clause && !awaitsShutdown(other) })
-			}
-		}
+		f.sendsOf(n)
 	case *ast.SendStmt:
-		if f.offers[n] {
-			f.enclose(n.Chan, "labstall.Offer(")
-		} else {
-			f.enclose(n.Chan, "labstall.To(")
-		}
+		f.enclose(n.Chan, cmp.Or(f.selected[n], "labstall.To(0, "))
 	case *ast.CallExpr:
 		if types.ExprString(n.Fun) == "close" && len(n.Args) == 1 &&
 			types.ExprString(n.Args[0]) != "nil" { // the function may be the package's own
@@ -37,8 +28,27 @@ func (f *file) channels(n ast.Node) {
 			f.receive(n.X, n.Pos())
 		}
 	case *ast.RangeStmt:
-		if rangesOverChannel(n) {
+		if rangesOverChannel(n) || n.Value == nil && f.channelNames[lastName(n.X)] {
 			f.receive(n.X, n.For)
+		}
+	}
+}
+
+// sendsOf chooses the wrappers for the sends of a select.
+func (f *file) sendsOf(s *ast.SelectStmt) {
+	var sends []*ast.SendStmt
+	hasDefault := false
+	for _, clause := range s.Body.List {
+		comm := clause.(*ast.CommClause).Comm
+		if send, ok := comm.(*ast.SendStmt); ok {
+			sends = append(sends, send)
+		}
+		hasDefault = hasDefault || comm == nil
+	}
+	for _, send := range sends {
+		f.selected[send] = fmt.Sprintf("labstall.To(%d, ", len(s.Body.List)-1)
+		if hasDefault || len(sends) > 1 {
+			f.selected[send] = "labstall.Offer("
 		}
 	}
 }
@@ -58,21 +68,37 @@ func rangesOverChannel(loop *ast.RangeStmt) bool {
 	return loop.Value == nil && channelName.MatchString(types.ExprString(loop.X))
 }
 
-// shutdownName matches what people call the field with the channel that Kill closes.
-var shutdownName = regexp.MustCompile(
-	`(?i)^(kill(ed)?|dead|done|quit|exit|stop(ped)?|shutdown|close[d]?)_?(c|ch|chan|channel)?$`)
+// channelsOf returns the names that a package declares with a channel type, or gives to a new
+// channel.
+func channelsOf(files []*file) map[string]bool {
+	names := map[string]bool{}
+	isChannel := func(t ast.Expr) bool { _, ok := t.(*ast.ChanType); return ok }
+	for _, f := range files {
+		for n := range ast.Preorder(f.File) {
+			switch n := n.(type) {
+			case *ast.Field:
+				for _, name := range n.Names {
+					names[name.Name] = names[name.Name] || isChannel(n.Type)
+				}
+			case *ast.AssignStmt:
+				call, ok := n.Rhs[0].(*ast.CallExpr)
+				if ok && len(call.Args) > 0 && isChannel(call.Args[0]) {
+					names[lastName(n.Lhs[0])] = true
+				}
+			}
+		}
+	}
+	delete(names, "")
+	return names
+}
 
-// awaitsShutdown reports whether a case of a select receives from such a field. It ends a deadlock
-// only with the server.
-func awaitsShutdown(clause ast.Stmt) bool {
-	s, ok := clause.(*ast.CommClause).Comm.(*ast.ExprStmt)
-	if !ok {
-		return false
+// lastName returns b of b and of a.b, and "" of any other expression.
+func lastName(x ast.Expr) string {
+	switch x := x.(type) {
+	case *ast.Ident:
+		return x.Name
+	case *ast.SelectorExpr:
+		return x.Sel.Name
 	}
-	receive, ok := s.X.(*ast.UnaryExpr)
-	if !ok {
-		return false
-	}
-	field, ok := receive.X.(*ast.SelectorExpr)
-	return ok && shutdownName.MatchString(field.Sel.Name)
+	return ""
 }

@@ -42,10 +42,12 @@ func Package(sources map[string][]byte) (map[string][]byte, error) {
 		}
 		files = append(files, &file{File: syntax, fset: fset, path: path, text: sources[path],
 			generic: generic, table: fmt.Sprint("labSites", i), imports: map[string]string{},
-			offers: map[*ast.SendStmt]bool{}})
+			selected: map[*ast.SendStmt]string{}})
 	}
 	changed, own := map[string][]byte{}, ownPrints(files)
+	channels := channelsOf(files)
 	for _, f := range files {
+		f.channelNames = channels
 		f.instrument()
 		if f.prints(own); len(f.edits) > 0 {
 			changed[f.path] = f.result()
@@ -70,8 +72,9 @@ type file struct {
 	sites []string // its elements
 	notes []string // those of a second table: see notes.go
 
-	receives []string               // those of a third table: see channels.go
-	offers   map[*ast.SendStmt]bool // the sends that a select need not wait for
+	receives     []string                 // those of a third table: see channels.go
+	selected     map[*ast.SendStmt]string // the wrappers of the sends in selects
+	channelNames map[string]bool          // of the package
 
 	fn     *ast.FuncDecl // the function at hand
 	body   *ast.BlockStmt

@@ -135,7 +135,6 @@ const afterKill = 11 * time.Second
 // shutdown submits requests to all servers and kills them 20 ms later, as the course does. By then
 // a fast group has answered, and a new one has no leader yet: killLeader covers the other cases.
 func shutdown(g *Group) {
-	g.ObserveKilled()
 	submitters := g.start(20*len(g.Servers), func(a *sim.Actor, c *client) {
 		c.once(a, c.number%len(g.Servers))
 	})

@@ -55,7 +55,6 @@ func killedWhileWaiting(g *Group) {
 // if the code is slow enough.
 func killLeader(g *Group) {
 	const requests = 20
-	g.ObserveKilled()
 	g.AtLeastInTen("in flight", 2*requests)
 	leader, before := g.elected(), g.Counter("operations")
 	submitters := g.start(requests, func(a *sim.Actor, c *client) { c.once(a, leader) })

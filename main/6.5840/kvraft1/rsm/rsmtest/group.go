@@ -54,6 +54,9 @@ func newGroup(w *sim.World, suite *labtest.Suite, im Implementation, s setup, n 
 	g := &Group{World: w, suite: suite, rand: w.Rand("scenario"), limit: limit, away: -1,
 		history:  &history{World: w, at: map[[2]int]int{}},
 		replicas: make([]*replica, n)}
+	if suite.Has(Stops) { // clients wait in Submit of servers that were killed
+		w.ObserveKilled()
+	}
 	g.Replicas = replicas.NewReplicas(w, "rsm", n, func(p replicas.Peer) replicas.Server {
 		r := &replica{counter: &counter{process: p.Process, history: g.history}}
 		r.RSM = im.Make(Peer{p, limit}, r.counter)
