@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -69,18 +70,25 @@ func LocalLinks(w *sim.World) {
 		Delay: labrpc.Uniform(20*time.Microsecond, 100*time.Microsecond)})
 }
 
-// excuseStalls counts the failure of one of the course's scenarios as beyond the course if it
-// needs stalls, which the course's tests don't have. It runs the seed without them to find out.
-func (r *runner) excuseStalls(failed *result) {
+// excuse counts the failure of one of the course's scenarios as beyond the course if it needs what
+// the course's test does not have: stalls, or else the inputs and speeds of our version. It runs
+// the seed without them to find out.
+func (r *runner) excuse(failed *result) {
 	if !r.sc.Course || !r.suite.Foreign || r.plan != nil || r.faults != nil ||
-		len(failed.run.Stalls) == 0 || failed.Counters[contract.BeyondCourse] > 0 {
+		failed.Counters[contract.BeyondCourse] > 0 || failed.Unmodelled != "" {
 		return
 	}
-	calm := *r
-	calm.sc.Stalls = sim.NoStalls
-	again := calm.once("", nil)
-	if again.run.Frozen == "" &&
-		(again.violation == nil || again.Counters[contract.BeyondCourse] > 0) {
+	passes := func(run func(*sim.World)) bool {
+		calm := *r
+		calm.sc.Stalls, calm.sc.Run = sim.NoStalls, run
+		again := calm.once("", nil)
+		failed.Unmodelled = cmp.Or(failed.Unmodelled, again.Unmodelled)
+		return again.run.Frozen == "" &&
+			(again.violation == nil || again.Counters[contract.BeyondCourse] > 0)
+	}
+	if len(failed.run.Stalls) > 0 && passes(r.sc.Run) {
 		failed.Counters[contract.BeyondCourse] = 1
+	} else if r.sc.Confirm != nil && passes(r.sc.Confirm) {
+		failed.Counters[contract.BeyondCourse], failed.Counters[contract.OurVersion] = 1, 1
 	}
 }

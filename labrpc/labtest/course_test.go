@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"os"
 	"testing"
 	"time"
 
@@ -37,6 +38,31 @@ func TestOverdueFollowsTheCoursesLimit(t *testing.T) {
 		require.Equal(t, "in time", o.Violation.Check, c)
 		require.Equal(t, c.ends, o.Ended, c)
 		require.Equal(t, c.beyond, o.Counters[contract.BeyondCourse], c)
+	}
+}
+
+func TestFailureIsTheCoursesOnlyIfConfirmed(t *testing.T) {
+	t.Setenv("LAB_TRACES", os.DevNull)
+	fails := func(check string) func(*sim.World) {
+		return func(w *sim.World) { w.Violate(check, "", "so") }
+	}
+	for name, c := range map[string]struct {
+		run, confirm func(*sim.World)
+		ours         int64
+		unmodelled   string
+	}{
+		"confirmed":     {run: fails("a"), confirm: fails("b")},
+		"not confirmed": {run: fails("a"), confirm: func(*sim.World) {}, ours: 1},
+		"unmodelled":    {run: fails(contract.Modelled), unmodelled: "so"},
+		"only later":    {run: fails("a"), confirm: fails(contract.Modelled), unmodelled: "so"},
+	} {
+		s := NewSuite("lab", nil)
+		res := (&runner{t: t, suite: s, seed: 1, sc: Scenario{Name: "TestTheirs", Course: true,
+			Limit: time.Second, Run: c.run, Confirm: c.confirm}}).run(false)
+		require.False(t, res.OK, name)
+		require.Equal(t, []any{c.ours, c.ours, c.unmodelled}, []any{
+			res.Counters[contract.OurVersion], res.Counters[contract.BeyondCourse], res.Unmodelled},
+			name)
 	}
 }
 

@@ -38,6 +38,9 @@ func newResult(r *runner, o *sim.Outcome) *result {
 	if r.sc.Breaks { // runs end as soon as they can, so other conditions say nothing
 		res.Overall = map[string]int64{broken: 1}
 	}
+	if v := o.Violation; v != nil && v.Check == contract.Modelled {
+		res.Unmodelled = v.Text
+	}
 	if r.suite.Foreign {
 		res.Overall = nil
 		if v := o.Violation; v != nil && v.Check == sim.NotVacuous {

@@ -50,7 +50,7 @@ func (r *runner) run(selfCheck bool) *result {
 		ev := r.record(res)
 		res.tracing = time.Since(began)
 		res.fail(r, res.violation, ev)
-		r.excuseStalls(res)
+		r.excuse(res)
 	case selfCheck:
 		d := &divergence{first: &events}
 		again := r.once("", d.sink)

@@ -261,6 +261,9 @@ func (c *cluster) finish() {
 	c.AwaitDone()
 	c.Sleep(lingerTime)
 	c.keptOutput("nothing happens when the job is over")
+	if c.main.Up() {
+		c.Add("own:crash", -1) // the next one is no fault
+	}
 	c.main.Crash(disk.Keep) // as the course's coordinator exits
 	c.awaitWorkers()
 	if !c.setup.LocalDisks {

@@ -44,16 +44,43 @@ const checkWithin = 100 * time.Second
 // Check runs the checks of the course's test-mr.sh, each as a subtest.
 func (c Commands) Check(t *testing.T) {
 	t.Helper()
+	(&checker{Commands: c}).check(t)
+}
+
+// A checker runs the jobs of the checks.
+type checker struct {
+	Commands
+	// inTurn says that the coordinator ignores MR_SOCKET, so that only one job can run at a time.
+	inTurn bool
+	hung   bool // with inTurn: a job has not ended
+}
+
+// startWithin is how long a coordinator that may ignore MR_SOCKET gets to listen.
+const startWithin = 3 * time.Second
+
+// checkAnySocket is [Commands.Check] for a coordinator that may have an address of its own.
+func (c Commands) checkAnySocket(t *testing.T) {
+	t.Helper()
+	all := &checker{Commands: c}
+	s := all.newStage(t)
+	ctx, cancel := context.WithCancel(s.ctx)
+	coordinator := s.run(s.Coordinator(ctx, s.files...))
+	all.inTurn = !s.listens(startWithin)
+	cancel()
+	_ = coordinator.Wait() // it has been killed
+	all.check(t)
+}
+
+func (c *checker) check(t *testing.T) {
+	t.Helper()
 	for _, app := range []string{"wc", "indexer"} {
 		t.Run(app, func(t *testing.T) {
-			t.Parallel()
 			s := c.stage(t)
 			s.job(app, 3)
 			require.Equal(t, s.sequential(app), s.output(), "the output is not the sequential one")
 		})
 	}
 	t.Run("map parallelism", func(t *testing.T) {
-		t.Parallel()
 		s := c.stage(t)
 		s.job("mtiming", 2)
 		out := s.output()
@@ -62,7 +89,6 @@ func (c Commands) Check(t *testing.T) {
 		require.Regexp(t, `(?m)^parallel-.* 2`, out, "map tasks did not run in parallel")
 	})
 	t.Run("reduce parallelism", func(t *testing.T) {
-		t.Parallel()
 		s := c.stage(t)
 		s.job("rtiming", 2)
 		out := s.output()
@@ -70,13 +96,11 @@ func (c Commands) Check(t *testing.T) {
 			2, "reduce tasks did not run in parallel:\n%s", out)
 	})
 	t.Run("job count", func(t *testing.T) {
-		t.Parallel()
 		s := c.stage(t)
 		s.job("jobcount", 4)
 		require.Equal(t, "a 8\n", s.output(), "map tasks were not run once each")
 	})
 	t.Run("early exit", func(t *testing.T) {
-		t.Parallel()
 		s := c.stage(t)
 		coordinator, workers := s.start("early_exit", 3)
 		exited := make(chan string, 4)
@@ -94,7 +118,6 @@ func (c Commands) Check(t *testing.T) {
 		require.Equal(t, s.sequential("early_exit"), then)
 	})
 	t.Run("crash", func(t *testing.T) {
-		t.Parallel()
 		s := c.stage(t)
 		s.crash()
 		require.Equal(t, s.sequential("nocrash"), s.output(),
@@ -104,24 +127,38 @@ func (c Commands) Check(t *testing.T) {
 
 // stage is the directory of a job.
 type stage struct {
-	Commands
+	*checker
 	t     *testing.T
 	ctx   context.Context
 	dir   string
 	files []string
 }
 
-func (c Commands) stage(t *testing.T) *stage {
+// stage returns the stage of a check, which runs beside the others if it can.
+func (c *checker) stage(t *testing.T) *stage {
+	if !c.inTurn {
+		t.Parallel()
+		return c.newStage(t)
+	}
+	require.False(t, c.hung, "not run, since an earlier job has not ended")
+	s := c.newStage(t)
+	t.Cleanup(func() { c.hung = s.ctx.Err() == context.DeadlineExceeded })
+	return s
+}
+
+// newStage puts the inputs into the directory above the job's, as the course does.
+func (c *checker) newStage(t *testing.T) *stage {
 	dir, err := os.MkdirTemp("", "mr") // not t.TempDir: the path of a socket must be short
 	require.NoError(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	ctx, cancel := context.WithTimeout(context.Background(), checkWithin)
 	t.Cleanup(cancel)
-	s := &stage{Commands: c, t: t, ctx: ctx, dir: dir}
+	s := &stage{checker: c, t: t, ctx: ctx, dir: filepath.Join(dir, "mr-tmp")}
+	require.NoError(t, os.Mkdir(s.dir, 0o755))
 	for i, name := range []string{"being_ernest", "dorian_gray", "frankenstein", "grimm",
 		"huckleberry_finn", "metamorphosis", "sherlock_holmes", "tom_sawyer"} {
-		s.files = append(s.files, "pg-"+name+".txt")
-		require.NoError(t, os.WriteFile(filepath.Join(dir, s.files[i]), []byte(Text(i, 20_000)),
+		s.files = append(s.files, "../pg-"+name+".txt")
+		require.NoError(t, os.WriteFile(filepath.Join(s.dir, s.files[i]), []byte(Text(i, 20_000)),
 			0o644))
 	}
 	return s
@@ -187,10 +224,20 @@ func (s *stage) start(app string, workers int) (coordinator *exec.Cmd, others []
 
 // awaitSocket waits until the coordinator listens.
 func (s *stage) awaitSocket() {
-	require.Eventually(s.t, func() bool {
-		_, err := os.Lstat(filepath.Join(s.dir, "sock"))
-		return err == nil
-	}, 20*time.Second, 5*time.Millisecond, "the coordinator does not listen at MR_SOCKET")
+	if s.inTurn {
+		time.Sleep(time.Second) // as the course does
+	} else {
+		require.True(s.t, s.listens(20*time.Second), "the coordinator does not listen at MR_SOCKET")
+	}
+}
+
+// listens reports whether the socket of MR_SOCKET appears in time.
+func (s *stage) listens(within time.Duration) bool {
+	for end := time.Now().Add(within); ; time.Sleep(5 * time.Millisecond) {
+		if _, err := os.Lstat(filepath.Join(s.dir, "sock")); err == nil || time.Now().After(end) {
+			return err == nil
+		}
+	}
 }
 
 // job runs a job.

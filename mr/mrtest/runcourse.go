@@ -33,9 +33,9 @@ type KeyValue interface {
 //
 //	func TestMR(t *testing.T) { mrtest.RunCourse(t, MakeCoordinator, Worker) }
 //
-// Coordinator and workers are processes: the test binary starts itself again. As several jobs run
-// at a time, the function that returns the path of the coordinator's socket must return the value
-// of the environment variable MR_SOCKET.
+// Coordinator and workers are processes: the test binary starts itself again. If the coordinator's
+// socket is the value of the environment variable MR_SOCKET, several jobs run at a time. Otherwise
+// they take turns.
 func RunCourse[C Finisher, KV KeyValue](t *testing.T,
 	coordinator func(files []string, nReduce int) C,
 	worker func(mapf func(string, string) []KV, reducef func(string, []string) string)) {
@@ -65,7 +65,7 @@ func RunCourse[C Finisher, KV KeyValue](t *testing.T,
 			return again(ctx, "sequential", append([]string{app}, files...)...)
 		},
 		AnyExit: true,
-	}.Check(t)
+	}.checkAnySocket(t)
 }
 
 // What a process that RunCourse has started is, and its arguments, by line.

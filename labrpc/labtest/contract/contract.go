@@ -42,6 +42,14 @@ const Lacks = "the implementation is not known to have the ability "
 // that the course checks, and fails only a check that goes further.
 const BeyondCourse = "beyond the course"
 
+// OurVersion is a counter beside [BeyondCourse]. It is 1 in a run that fails a check which the
+// course makes, too, but only with inputs or speeds that the course's test does not have.
+const OurVersion = "only our version of the test"
+
+// Modelled is the check that ends a run whose code does something that the simulator does not
+// model. That run says nothing about the code: see [Result.Unmodelled].
+const Modelled = "the simulator models what the code does"
+
 // Unread begins the name of a counter. The rest of the name is a part of the code under test that
 // some rules could not read, so that they were not checked in the run.
 const Unread = "unread: "
@@ -86,6 +94,8 @@ type Result struct {
 	Failure string `json:"failure,omitempty"` // the report of a failed run
 	Page    string `json:"page,omitempty"`    // the file that shows it, with -lab.trace
 	Repro   string `json:"repro"`             // the command that runs it again
+	// what the code has done that the simulator does not model; the run then is not OK
+	Unmodelled string `json:"unmodelled,omitempty"`
 	// a smaller failure, if it was asked for
 	Shrunk   *Shrunk `json:"shrunk,omitempty"`
 	Replayed string  `json:"replayed,omitempty"` // the result of the case of -lab.replay

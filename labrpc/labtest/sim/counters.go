@@ -30,7 +30,8 @@ type Quota struct {
 
 // Count adds one to a counter. The kit counts network events by their kind, "start", "crash",
 // "restart", "pause", and per kind of fault "fault:KIND" (begun) and "hit:KIND" (messages and
-// writes that it really affected).
+// writes that it really affected). "own:crash" and "own:pause" count [Machine.Crash] and
+// [Machine.Pause] of a machine that is up.
 func (w *World) Count(name string) { w.Add(name, 1) }
 
 // Add adds n to a counter.
@@ -104,13 +105,14 @@ func (w *World) lacksShare() bool {
 	return false
 }
 
-// hits returns per kind of fault how many messages and writes it affected.
+// hits returns per kind of fault how many messages, writes and processes it affected.
 func (c *counters) hits() map[string]int64 {
 	hits := map[string]int64{}
 	for name, n := range c.n {
 		// Not also what link faults did, such as "hit:drop".
-		if kind, ok := strings.CutPrefix(name, "hit:"); ok && fault.KindDoc(kind) != "" {
-			hits[kind] = n
+		how, kind, _ := strings.Cut(name, ":")
+		if (how == "hit" || how == "own") && fault.KindDoc(kind) != "" && n > 0 {
+			hits[kind] += n
 		}
 	}
 	return hits

@@ -132,6 +132,9 @@ func (m *Machine) Resume() {
 
 // noteFault notes what the scenario does to the machine.
 func (m *Machine) noteFault(on bool, kind string, mode disk.CrashMode) {
+	if on {
+		m.w.Count("own:" + kind)
+	}
 	m.w.NoteFault(on, fault.Fault{Kind: kind, Nodes: []string{m.name}, Mode: mode})
 }
 

@@ -23,6 +23,9 @@ type app struct {
 	reducef func(c call, key string, values []string) string
 	// varies says that the output depends on the run, so that no sequential run predicts it.
 	varies bool
+	// byteTime is how long a byte of its files must take to read or write, so that they take as
+	// long as with the course's books. It is 0 if they are as small there as here.
+	byteTime time.Duration
 }
 
 // A call is one of Map or Reduce.
@@ -65,7 +68,7 @@ func join(_ call, _ string, values []string) string {
 	return strings.Join(slices.Sorted(slices.Values(values)), " ")
 }
 
-var wordCount = app{
+var wordCount = app{byteTime: 50 * time.Microsecond,
 	mapf: func(c call, _, contents string) (all []pair) {
 		c.work(0, c.workTime)
 		for _, word := range words(contents) {
@@ -79,7 +82,7 @@ var wordCount = app{
 	},
 }
 
-var indexer = app{
+var indexer = app{byteTime: 5 * time.Microsecond,
 	mapf: func(c call, file, contents string) (all []pair) {
 		c.work(0, c.workTime)
 		for _, word := range slices.Compact(slices.Sorted(slices.Values(words(contents)))) {
@@ -157,7 +160,7 @@ func (c call) dawdle() {
 func (j *job) sequential() (lines []string, counts map[string]int) {
 	values, counts := map[string][]string{}, map[string]int{}
 	for i, file := range j.files {
-		for _, p := range j.app.mapf(call{job: j}, file, texts[i]) {
+		for _, p := range j.app.mapf(call{job: j}, file, j.texts[i]) {
 			values[p.Key] = append(values[p.Key], p.Value)
 			counts[p.Key]++
 		}

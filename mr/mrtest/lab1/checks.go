@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"time"
 
-	"6.824/mr/mrtest/internal/memfs"
 	"6.824/mr/mrtest/internal/system"
 )
 
@@ -44,15 +44,18 @@ func (j *job) checkOutput(o output, course bool, when string) {
 	if difference == "" {
 		return
 	}
+	if o.unreadable != "" {
+		j.blame(rightOutput, course, when+difference, j.writer(o, o.unreadable)...)
+		return
+	}
 	if j.outputOf(finalName.MatchString).difference(j.want) != "" {
 		j.blame(rightOutput, course, when+difference, j.suspects(o)...)
 		return
 	}
 	stray := j.outputOf(func(name string) bool { return !finalName.MatchString(name) })
 	name := stray.from[stray.lines[0]]
-	stray.files = map[string]*memfs.Node{name: stray.files[name]}
 	j.blame(onlyOutput, course, fmt.Sprintf("%s%s lies beside the output, and the course's test "+
-		"reads all of mr-out*", when, name), j.writers(stray, "has written")...)
+		"reads all of mr-out*", when, name), j.writer(stray, name)...)
 }
 
 // changed checks that a process has not spoilt the output of a job that is over. A temporary file
@@ -66,7 +69,10 @@ func (j *job) changed(p *system.Process) {
 	})
 	if difference := o.difference(j.want); difference != "" {
 		j.noteAwake(p.Name)
-		clues := j.suspects(o)
+		var clues []clue
+		if o.unreadable == "" {
+			clues = j.suspects(o)
+		}
 		step, _ := p.Last()
 		named := slices.ContainsFunc(clues, func(c clue) bool { return c.place == step.Place })
 		if !named && step.File != "" { // without a file it is the step of another goroutine
@@ -88,8 +94,12 @@ type exit struct {
 func (j *job) exited(p *system.Process) {
 	_, status, _ := p.Exited()
 	c := j.exitOf(p)
-	if j.firstExit.Load() == nil {
-		j.firstExit.CompareAndSwap(nil, &exit{c, j.output()})
+	if j.firstExit.Load() == nil && j.firstExit.CompareAndSwap(nil, &exit{c, j.output()}) &&
+		j.faithful {
+		time.AfterFunc(noticeExit, func() { j.firstExit.Store(&exit{c, j.output()}) })
+	}
+	if j.readsOutputAfter(p) && j.hasOutput() {
+		j.rightOnce.Store(true)
 	}
 	switch {
 	case p.Name != j.coordinator.Name():
@@ -102,15 +112,32 @@ func (j *job) exited(p *system.Process) {
 	}
 }
 
-// endless reports a job that has run out of time. The course's tests have asked that it ends, and
-// that the coordinator survives, only since 2026. Before, they ended the coordinator after a
-// while, ignored its status, and looked at the output.
-func (j *job) endless(wait string) {
+// endless notes a job that has run out of time, and reports whether to give it up. calm is the
+// time since the last fault. The course's tests have asked that a job ends, and that the
+// coordinator survives, only since 2026, and they wait longer than we do. Before, they ended the
+// coordinator after a while, ignored its status, and looked at the output.
+func (j *job) endless(wait string, calm time.Duration) (giveUp bool) {
+	waits := j.verdict != nil && j.suite.Since(2026)
+	stuck := min(calm, j.Now()-time.Duration(j.progress.Load())) >= patience
+	course := waits && (stuck || j.Now() >= goTestLimit)
+	if waits && !course && j.overdue != nil {
+		return false
+	}
+	j.mu.Lock()
+	made := j.finisher != nil
+	j.mu.Unlock()
 	state := "Done is still false"
+	if since := time.Duration(j.asked.Load()); !made {
+		state = "the function that makes the coordinator has not returned"
+	} else if since >= 0 && j.Now()-since >= timeout {
+		state = fmt.Sprintf("the call of Done at %.0f s has not returned", since.Seconds())
+	}
 	if !j.app.varies && j.hasOutput() {
 		state += ", though the output is complete"
 	}
-	j.blame(jobEnds, j.suite.Since(2026), wait+", and "+state+j.whereabouts(), j.obstacles()...)
+	text, clues := wait+", and "+state+j.whereabouts(), j.obstacles()
+	j.overdue = func() { j.blame(jobEnds, course, text, clues...) }
+	return course || !waits
 }
 
 // hasOutput reports whether the output is complete, as far as that is known.
@@ -118,5 +145,5 @@ func (j *job) hasOutput() bool {
 	if j.app.varies {
 		return len(j.output().lines) > 0
 	}
-	return slices.Equal(j.output().lines, j.want)
+	return j.output().difference(j.want) == ""
 }

@@ -29,7 +29,8 @@ func courseTests(s *labtest.Suite) []scenario {
 		Setup: setup{app: wordCount, workers: 3, verdict: (*job).requireOutput},
 	}, {
 		Name: "TestIndexer", Doc: "two workers list the files that have each word",
-		Setup: setup{app: indexer, workers: 2, verdict: (*job).requireOutput},
+		Setup: setup{app: indexer, workers: 2, foreground: !s.Since(2026),
+			verdict: (*job).requireOutput},
 	}, {
 		Name: "TestMapParallel", Doc: "two workers run map tasks at the same time",
 		Setup: setup{app: mapTiming, workers: 2, verdict: mapsInParallel},
@@ -78,7 +79,19 @@ func crashes(j *job) {
 	}
 }
 
-func (j *job) requireOutput() { j.checkOutput(j.output(), true, "in the end, ") }
+func (j *job) requireOutput() { j.checkOutput(j.output(), !j.rightOnce.Load(), "in the end, ") }
+
+// readsOutputAfter reports whether the course's test reads the output as soon as a process has
+// ended. Until 2025, its test of crashes waits for all.
+func (j *job) readsOutputAfter(p *system.Process) bool {
+	switch {
+	case j.verdict == nil || j.app.varies:
+		return false
+	case j.foreground:
+		return p.Name == j.machines[len(j.machines)-1].Name()
+	}
+	return p.Name == j.coordinator.Name() && (!j.replaced || j.suite.Since(2026))
+}
 
 // checkLimit checks that the output is there when the course's test would end the job.
 func (j *job) checkLimit() {
@@ -103,7 +116,11 @@ func (j *job) matching(pattern string) (n int) {
 // requireAnyOutput ends a run whose output says nothing about what the test asks.
 func (j *job) requireAnyOutput() {
 	if o := j.output(); len(o.lines) == 0 {
-		j.blame(rightOutput, true, "in the end, there is no output", j.writers(o, "has made")...)
+		why := "there is no output"
+		if o.unreadable != "" {
+			why = o.difference(nil)
+		}
+		j.blame(rightOutput, true, "in the end, "+why, j.writers(o)...)
 		runtime.Goexit()
 	}
 }
@@ -113,7 +130,8 @@ const parallel = "tasks run in parallel"
 func mapsInParallel(j *job) {
 	j.requireAnyOutput()
 	workers := j.matching(`^times-`)
-	j.Require(workers == 2, parallel, lab, "the output has pairs from %d workers, not 2", workers)
+	j.Require(workers == 2, parallel, lab,
+		"the output must have a key times-PID for each of the 2 workers, but has %d", workers)
 	// Since 2026 the course does not look at the number.
 	j.Require(j.matching(`^parallel.* 2`) > 0 || j.suite.Since(2026), parallel, lab,
 		"the output shows no two calls of Map at a time")
@@ -123,7 +141,7 @@ func reducesInParallel(j *job) {
 	j.requireAnyOutput()
 	n := j.matching(`^[a-z] 2`)
 	j.Require(n >= 2, parallel, lab,
-		"%d of 10 calls of Reduce began while another ran; at least 2 must", n)
+		"the output shows that %d calls of Reduce began while another ran; at least 2 must", n)
 }
 
 func mapsOnce(j *job) {
@@ -132,7 +150,8 @@ func mapsOnce(j *job) {
 		return
 	}
 	j.Require(calls <= int64(len(j.files)), "no task is repeated without need", lab,
-		"nothing has failed, but Map was called %d times for %d files", calls, len(j.files))
+		"no worker was killed or frozen, but Map was called %d times for %d files", calls,
+		len(j.files))
 	j.Violate(rightOutput, lab, "in the end, %s", j.output().difference([]string{"a 8"}))
 }
 
@@ -145,7 +164,7 @@ func noEarlyExit(j *job) {
 			c.finding = workerLeft
 		}
 		j.blame("workers stay until the job is over", true,
-			fmt.Sprintf("a process exited at %.1f s, before the output was complete: %s",
+			fmt.Sprintf("a process exited at %.1f s, and the output was not final then: %s",
 				first.at.Seconds(), first.output.difference(last.lines)), c)
 	}
 	// Since 2026 the test waits for all workers. Before, it ended them.

@@ -26,6 +26,10 @@ type setup struct {
 	// varied draws the speeds of the disk and of Map and Reduce from the seed.
 	varied bool
 	late   bool // workers start at any time, not a second after the coordinator
+	// foreground says that the course's script waits for the last worker, not the coordinator.
+	foreground bool
+	// faithful gives the job the proportions of the course's: see confirm.go.
+	faithful bool
 	// verdict is what the course's test checks in the end; nil for a scenario of ours.
 	verdict func(*job)
 }
@@ -40,11 +44,15 @@ type job struct {
 	dir      *memfs.Node // of the workers
 	workDir  string      // its name
 	files    []string
+	texts    []string       // of the files
 	want     []string       // the output, unless it varies
 	values   map[string]int // how many values each key has, likewise
 	workTime time.Duration  // the longest that Map takes
 	// fault is called as a step begins, and may kill or freeze the process. It is nil in a replay.
 	fault func(*system.Process, system.Step)
+
+	// overdue reports that the job has run out of time; nil if it has not.
+	overdue func()
 
 	coordinator *sim.Machine
 	machines    []*sim.Machine // of the workers
@@ -53,8 +61,12 @@ type job struct {
 	result    map[string]*memfs.Node // the files of the output at that time
 	firstExit atomic.Pointer[exit]   // nil until a process has ended by itself
 	lastFault atomic.Int64           // its time
-	lastWork  atomic.Int64           // the time of the last call of Map or Reduce
-	blamed    atomic.Bool            // a check has failed
+	lastWork  atomic.Int64           // when a worker last called Map or Reduce, or used a file
+	progress  atomic.Int64           // when Map or Reduce last returned for something new
+	asked     atomic.Int64           // when the present call of Done began; -1 without one
+	// rightOnce says that the output was right when the course's test would have read it.
+	rightOnce atomic.Bool
+	blamed    atomic.Bool // a check has failed
 
 	// mu is never held while time passes, nor for a call of the system.
 	mu        sync.Mutex
@@ -83,9 +95,14 @@ func newJob(w *sim.World, s *labtest.Suite, code program, how setup) *job {
 	}
 	j.dir, j.workDir = j.system.Directory(work), work
 	main := j.system.Directory(src + "/main")
+	j.system.Directory(src + "/mr")
+	j.system.Directory(src + "/mrapps")
+	if j.texts = texts; how.faithful {
+		j.texts = likeBooks(texts)
+	}
 	for i, name := range books {
-		file, _ := main.Make(name, 0o644) // the directory is new
-		file.Data, j.files = []byte(texts[i]), append(j.files, path.Join(input, name))
+		main.Put(name, 0o644).Data = []byte(j.texts[i])
+		j.files = append(j.files, path.Join(input, name))
 	}
 	if !how.app.varies {
 		j.want, j.values = j.sequential()
@@ -117,7 +134,7 @@ func (j *job) process(name string) *system.Process {
 }
 
 func (j *job) stepped(p *system.Process, step system.Step) {
-	if step.Kind == system.Compute {
+	if step.Kind == system.Compute || step.Kind == system.Use && p.Name != j.coordinator.Name() {
 		j.lastWork.Store(int64(j.Now()))
 	}
 	if step.Kind != system.Message {
@@ -138,7 +155,12 @@ func (j *job) coordinate(p *system.Process) {
 	j.mu.Lock()
 	j.finisher = c
 	j.mu.Unlock()
-	for !c.Done() {
+	done := func() bool {
+		j.asked.Store(int64(j.Now()))
+		defer j.asked.Store(-1)
+		return c.Done()
+	}
+	for !done() {
 		p.Sleep(time.Second)
 	}
 	j.declareDone("says Done")
@@ -150,21 +172,16 @@ func (j *job) work(p *system.Process) {
 	c := call{j, p}
 	j.code.worker(func(file, contents string) []pair {
 		p.Step(system.Compute, "Map", "")
+		p.During() // until the next step
 		pairs := j.app.mapf(c, file, contents)
 		p.Step(system.Compute, "the return of Map", "")
-		j.mu.Lock()
-		defer j.mu.Unlock()
-		if _, ok := j.mapped[path.Base(file)]; !ok {
-			j.mapped[path.Base(file)] = j.Now()
-		}
+		j.noteMapped(file, contents)
 		return pairs
 	}, func(key string, values []string) string {
 		step, began := p.Step(system.Compute, "Reduce", ""), j.Now()
+		defer p.During()()
 		result := j.app.reducef(c, key, values)
-		j.mu.Lock()
-		defer j.mu.Unlock()
-		j.reduced = append(j.reduced,
-			reduction{p.Name, step.Place, began, key, key + " " + result, len(values)})
+		j.noteReduced(reduction{p.Name, step.Place, began, key, key + " " + result, len(values)})
 		return result
 	})
 }
@@ -180,7 +197,9 @@ func (j *job) run() {
 		}
 		j.Go("the shell of "+m.Name(), func(a *sim.Actor) { j.supervise(a, m, delay) })
 	}
-	j.awaitCoordinator()
+	if j.awaitCoordinator(); j.overdue != nil {
+		j.overdue()
+	}
 	j.awaitWorkers(15 * time.Second)
 	if j.verdict != nil {
 		j.verdict(j)
@@ -198,12 +217,14 @@ func (j *job) supervise(a *sim.Actor, m *sim.Machine, delay time.Duration) {
 }
 
 const (
-	// patience is how long a job may take after its last fault. The course allows a whole job
-	// three minutes at most.
+	// patience is how long a job may take after its last fault. Until 2025 the course allows a
+	// whole job three minutes at most.
 	patience = 3 * time.Minute
-	// longestLull is how long no task may run meanwhile: six of the lab's timeouts. Workers that
+	// longestLull is how long no worker may work meanwhile: six of the lab's timeouts. Workers that
 	// only poll are most of the cost of a job that never ends.
 	longestLull = time.Minute
+	// goTestLimit is the only limit of the course's tests since 2026, that of go test.
+	goTestLimit = 10 * time.Minute
 )
 
 // awaitCoordinator waits until the coordinator has ended, or has run out of time.
@@ -211,13 +232,16 @@ func (j *job) awaitCoordinator() {
 	for j.coordinator.Up() {
 		calm := j.Now() - time.Duration(j.lastFault.Load())
 		lull := min(calm, j.Now()-time.Duration(j.lastWork.Load()))
+		overdue := ""
 		switch {
-		case j.anyWorker((*sim.Machine).Paused):
+		case j.anyWorker((*sim.Machine).Paused), j.isDone():
 		case calm >= patience:
-			j.endless(fmt.Sprint("nothing has failed for ", patience))
-			return
+			overdue = fmt.Sprint("no worker has been killed or frozen for ", patience)
 		case lull >= longestLull && (j.verdict == nil || j.hasOutput()): // the course would wait
-			j.endless(fmt.Sprint("nothing has failed and no task has run for ", longestLull))
+			overdue = fmt.Sprintf("for %v no worker has been killed or frozen, nor has called "+
+				"Map or Reduce, or read or changed a file", longestLull)
+		}
+		if overdue != "" && j.endless(overdue, calm) {
 			return
 		}
 		if j.Sleep(time.Second); j.limit > 0 && j.Now() >= j.limit {

@@ -61,6 +61,7 @@ type scenario = labtest.Spec[setup, *job]
 func suite(code program, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("mr", nil, append([]labtest.Option{labtest.Learners()}, opts...)...)
 	s.TellsFaults = true
+	course := courseTests(s)
 	labtest.Fixture[setup, *job]{
 		Seeds: 2, Limit: time.Hour,
 		Start:  func(w *sim.World, how setup) *job { return newJob(w, s, code, how) },
@@ -76,6 +77,9 @@ func suite(code program, opts ...labtest.Option) *labtest.Suite {
 			})
 			return func(*sim.Actor, sim.Operation) {}
 		},
-	}.Add(s, slices.Concat(courseTests(s), faultTests())...)
+	}.Add(s, slices.Concat(course, faultTests())...)
+	for i, test := range course {
+		s.Scenarios[i].Confirm = confirmation(s, code, test)
+	}
 	return s
 }

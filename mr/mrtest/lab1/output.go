@@ -1,6 +1,7 @@
 package lab1
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -14,6 +15,10 @@ type output struct {
 	lines []string          // of all files, sorted, without the empty ones
 	from  map[string]string // the file of each line
 	files map[string]*memfs.Node
+	// pattern matches the names of the files.
+	pattern string
+	// unreadable is the first file that the user may not read, "" if there is none.
+	unreadable string
 }
 
 // output reads the output. Until 2025 the course takes every file whose name begins with mr-out,
@@ -26,11 +31,11 @@ func (j *job) outputOf(accepts func(name string) bool) output {
 	if j.suite.Since(2026) && !j.app.varies {
 		pattern = "mr-out-[0-9]"
 	}
-	o := output{from: map[string]string{}, files: map[string]*memfs.Node{}}
+	o := output{from: map[string]string{}, files: map[string]*memfs.Node{}, pattern: pattern}
 	var read func(dir *memfs.Node, above string)
 	read = func(dir *memfs.Node, above string) {
 		for _, name := range dir.Names() {
-			node, _ := dir.Lookup(name)
+			node := dir.Child(name)
 			if node.IsDir() && j.suite.Since(2026) { // its test uses find
 				read(node, above+name+"/")
 			} else if ok, _ := path.Match(pattern, name); ok && accepts(above+name) {
@@ -44,7 +49,10 @@ func (j *job) outputOf(accepts func(name string) bool) output {
 }
 
 func (o *output) add(name string, file *memfs.Node) {
-	o.files[name] = file
+	if o.files[name] = file; file.Allows(memfs.Read) != nil {
+		o.unreadable = cmp.Or(o.unreadable, name)
+		return
+	}
 	for line := range strings.SplitSeq(string(file.Data), "\n") {
 		if line != "" {
 			o.lines, o.from[line] = append(o.lines, line), name
@@ -55,10 +63,12 @@ func (o *output) add(name string, file *memfs.Node) {
 // difference says how the output differs from the lines that are wanted, "" if it does not.
 func (o output) difference(want []string) string {
 	switch {
+	case o.unreadable != "":
+		return o.unreadable + " can't be read by its owner: permission denied"
 	case slices.Equal(o.lines, want):
 		return ""
 	case len(o.files) == 0:
-		return "there is no file mr-out-*"
+		return "the workers' directory has no file " + o.pattern
 	}
 	all := o.differences(want)
 	if len(all) == 1 {

@@ -2,6 +2,7 @@ package lab1
 
 import (
 	"fmt"
+	"path"
 	"reflect"
 	"runtime"
 	"slices"
@@ -48,7 +49,9 @@ type diary struct {
 	exits       []clue // those before the job was over
 	incidents   []system.Incident
 	mapped      map[string]time.Duration // when Map first returned, by file
+	chunked     bool                     // Map has returned for something that is no whole file
 	reduced     []reduction
+	keys        map[string]bool // those of reduced
 }
 
 // A reduction is a call of Reduce that has returned.
@@ -63,10 +66,35 @@ type reduction struct {
 // keepDiary makes the job take notes, and tell its story.
 func (j *job) keepDiary() {
 	j.diary = diary{frozenAt: map[string]time.Duration{},
-		woken: map[string]bool{}, working: map[string]bool{}, mapped: map[string]time.Duration{}}
+		woken: map[string]bool{}, working: map[string]bool{}, mapped: map[string]time.Duration{},
+		keys: map[string]bool{}}
 	j.OnEvent(j.noteFault)
 	j.OnMessage(j.noteCall)
 	j.system.OnIncident = j.noteIncident
+}
+
+// noteMapped notes that Map has returned. The code may call a file what it likes.
+func (j *job) noteMapped(file, contents string) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if file = path.Base(file); slices.Contains(j.texts, contents) {
+		file = books[slices.Index(j.texts, contents)]
+	} else if !slices.Contains(books, file) {
+		j.chunked = true
+	}
+	if _, ok := j.mapped[file]; !ok {
+		j.mapped[file] = j.Now()
+		j.progress.Store(int64(j.Now()))
+	}
+}
+
+func (j *job) noteReduced(r reduction) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.reduced = append(j.reduced, r); !j.keys[r.key] {
+		j.keys[r.key] = true
+		j.progress.Store(int64(j.Now()))
+	}
 }
 
 // noteFault tells where a fault has hit a worker, and notes when the last fault was.
@@ -112,7 +140,7 @@ func (j *job) noteAwake(name string) {
 	}
 }
 
-// noteCall tells of the first call of a worker that was frozen at work. That is its late report.
+// noteCall tells of the first call of a worker that was frozen at work. That may be a late report.
 func (j *job) noteCall(e *labrpc.Event) {
 	if e.Kind != labrpc.Delivered {
 		return
@@ -125,7 +153,8 @@ func (j *job) noteCall(e *labrpc.Event) {
 			return
 		}
 		c := clue{finding: lateReport, who: e.From, place: j.handler(e.Method), at: j.Now(),
-			text: fmt.Sprintf("reports late: %s(%.80s)", e.Method, request.Value), told: true}
+			text: fmt.Sprintf("calls after its freeze: %s(%.80s)", e.Method, request.Value),
+			told: true}
 		j.lateReports = append(j.lateReports, c)
 		j.Steer(c.who, "%s", c.text)
 	}

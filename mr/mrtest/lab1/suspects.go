@@ -107,7 +107,7 @@ func (j *job) suspects(o output) []clue {
 	for _, name := range slices.Sorted(maps.Keys(o.files)) {
 		if by, step := j.system.Unfinished(o.files[name]); by != nil {
 			clues = append(clues, clue{finding: unfinishedOutput, who: by.Name,
-				text: "has not finished " + name, place: step.Place})
+				text: "has not closed " + name + ", and is dead or frozen", place: step.Place})
 			break
 		}
 	}
@@ -170,7 +170,7 @@ func mentions(text, key string) bool {
 // callClues returns what the calls of Map and Reduce say about a key whose line is wrong.
 func (j *job) callClues(d diary, o output, key string) []clue {
 	for _, file := range books {
-		if _, ok := d.mapped[file]; !ok {
+		if _, ok := d.mapped[file]; !ok && !d.chunked {
 			return []clue{{finding: neverMapped, who: "no call of Map",
 				text: "has returned for " + file}}
 		}
@@ -205,17 +205,24 @@ func (j *job) callClues(d diary, o output, key string) []clue {
 	}
 	r := calls[len(calls)-1]
 	return []clue{{finding: lineLost, who: r.who, place: r.place, at: r.began,
-		text: fmt.Sprintf("calls Reduce for %.60q, but no output file has the result", key)}}
+		text: fmt.Sprintf("calls Reduce for %.60q, but no line of the output has that key", key)}}
 }
 
-// writers returns who has last changed the files of an output. did words that.
-func (j *job) writers(o output, did string) (clues []clue) {
+// writers returns who has last changed the files of an output.
+func (j *job) writers(o output) (clues []clue) {
 	for _, name := range slices.Sorted(maps.Keys(o.files)) {
-		if by, step := j.system.Writer(o.files[name]); by != nil {
-			clues = append(clues, clue{who: by.Name, text: did + " " + name, place: step.Place})
-		}
+		clues = append(clues, j.writer(o, name)...)
 	}
 	return clues
+}
+
+// writer returns who has last changed one file of an output, if that is known.
+func (j *job) writer(o output, name string) []clue {
+	by, step := j.system.Writer(o.files[name])
+	if by == nil {
+		return nil
+	}
+	return []clue{{who: by.Name, text: "is the last to have changed " + name, place: step.Place}}
 }
 
 // obstacles returns what may keep the job from ending, the most telling first.
@@ -230,7 +237,7 @@ func (j *job) obstacles() (clues []clue) {
 	clues = slices.Concat(clues, latest(d.lateReports), latest(d.exits))
 	if last := latest(d.faults); len(clues) == 0 && len(last) > 0 && !j.hasOutput() {
 		return []clue{{finding: taskKept, who: last[0].who, at: last[0].at, told: true,
-			text: "has failed, and perhaps its task was never given to another worker"}}
+			text: "is the last worker that was killed or frozen"}}
 	}
 	return clues
 }
@@ -254,8 +261,7 @@ func (j *job) whereabouts() (lines string) {
 		doing := "last seen " + where
 		if exited, _, why := p.Exited(); exited {
 			doing = "ended: " + why
-		} else if call != "" && step.Kind == system.Message &&
-			!strings.HasPrefix(where, "during") {
+		} else if call != "" && step.Kind == system.Message && !p.Busy() {
 			doing = fmt.Sprintf("last heard: %.200s", call)
 		}
 		if who[doing] == nil {

@@ -71,7 +71,7 @@ func TestCallEndsWithItsConnection(t *testing.T) {
 			pending := c.Go("Hook.Run", 1, &reply, nil)
 			process.Sleep(time.Second)
 			require.NoError(h, c.Close())
-			require.Error(h, (<-pending.Done).Error)
+			require.ErrorIs(h, (<-pending.Done).Error, net.ErrClosed)
 			require.Less(h, h.Now(), 3*time.Second)
 			process.Sleep(2 * time.Minute)
 			require.Zero(h, reply)
@@ -82,6 +82,19 @@ func TestCallEndsWithItsConnection(t *testing.T) {
 			before := h.Now()
 			require.Equal(h, io.ErrUnexpectedEOF, (<-pending.Done).Error)
 			require.Less(h, h.Now()-before, time.Second)
+		})
+	})
+}
+
+func TestGoDoesNotWaitForTheServer(t *testing.T) {
+	simulate(t, 1, func(h host) {
+		h.run("a", func() {
+			l, _ := net.Listen("unix", "socket")
+			c, _ := rpc.Dial("unix", "socket")
+			pending := c.Go("Hook.Run", 1, new(int), nil)
+			require.NoError(h, rpc.Register(Hook(func() {})))
+			go rpc.Accept(l)
+			require.NoError(h, (<-pending.Done).Error)
 		})
 	})
 }

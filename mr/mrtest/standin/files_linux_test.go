@@ -51,6 +51,9 @@ var operations = map[string]operation{
 	"ReadDir":   {"name", [2]any{realos.ReadDir, os.ReadDir}},
 	"Infos":     {"name", [2]any{realioutil.ReadDir, ioutil.ReadDir}},
 	"List":      {"name", [2]any{lister(realos.Open), lister(os.Open)}},
+	"Entries":   {"name", [2]any{describer(realos.Open), describer(os.Open)}},
+	"LateInfo": {"name", [2]any{lateInfo(realos.ReadDir, realos.Remove),
+		lateInfo(os.ReadDir, os.Remove)}},
 	"Chdir": {"name", [2]any{visitor(realos.Chdir, realfilepath.Abs),
 		visitor(os.Chdir, filepath.Abs)}},
 	"Glob":    {"pattern", [2]any{realfilepath.Glob, filepath.Glob}},
@@ -84,6 +87,36 @@ func lister[F interface {
 	}
 }
 
+// describer returns a function that describes the entries of an open directory.
+func describer[F interface {
+	Readdir(int) ([]fs.FileInfo, error)
+	Close() error
+}](open func(string) (F, error)) any {
+	return func(name string) ([]fs.FileInfo, error) {
+		f, _ := open(name)
+		defer f.Close() // it may be nil
+		infos, err := f.Readdir(0)
+		slices.SortFunc(infos,
+			func(a, b fs.FileInfo) int { return strings.Compare(a.Name(), b.Name()) })
+		return infos, err
+	}
+}
+
+// lateInfo returns a function that describes the entries of a directory after removing one.
+func lateInfo(list func(string) ([]fs.DirEntry, error), remove func(string) error) any {
+	return func(name string) (all []any) {
+		entries, _ := list(name)
+		for i, entry := range entries {
+			if i == 0 {
+				all = append(all, remove(name+"/"+entry.Name()))
+			}
+			info, err := entry.Info()
+			all = append(all, info, err)
+		}
+		return all
+	}
+}
+
 // visitor returns a function that changes the working directory for a moment.
 func visitor(chdir func(string) error, abs func(string) (string, error)) any {
 	return func(name string) (there string, err, back error) {
@@ -111,6 +144,7 @@ func walker[E any, F ~func(string, E, error) error](walk func(string, F) error) 
 type fileUser struct {
 	*rand.Rand
 	side  int              // 0 for the real packages
+	home  string           // the working directory
 	files [3]reflect.Value // may be closed or nil
 }
 
@@ -120,7 +154,8 @@ func (u *fileUser) draw(kind string) any {
 	switch kind {
 	case "odd": // not for RemoveAll, nor beside another name whose error may come first
 		if r.IntN(4) == 0 {
-			return pick(r, "a/..", "a\x00", strings.Repeat("n", 256))
+			return pick(r, "a/..", "a\x00", strings.Repeat("n", 256),
+				strings.Repeat("a/", 2048))
 		}
 		fallthrough
 	case "name":
@@ -136,12 +171,16 @@ func (u *fileUser) draw(kind string) any {
 		return pick(r, "*", "?", "a", "a/", "[ab]", "*/*", "./*", "a/*", "*/b", "*/*/?", "*/",
 			"[", "a/[", `\a`, "a/../*", "a//*", "")
 	case "flags":
-		flags := pick(r, os.O_RDONLY, os.O_WRONLY, os.O_RDWR)
+		flags := pick(r, os.O_RDONLY, os.O_WRONLY, os.O_RDWR, os.O_RDWR, os.O_WRONLY|os.O_RDWR)
 		for _, flag := range []int{os.O_CREATE, os.O_APPEND, os.O_EXCL, os.O_TRUNC, os.O_SYNC} {
 			flags |= flag * r.IntN(2)
 		}
 		return flags
-	case "mode": // the owner may do anything, as root may
+	case "mode":
+		if r.IntN(3) == 0 {
+			return pick(r, fs.FileMode(r.IntN(0o1000)), fs.FileMode(r.IntN(8)<<6), 0o644, 644,
+				fs.ModeAppend, fs.ModeDir, 0o777|fs.ModeSticky)
+		}
 		return pick[fs.FileMode](r, 0o700, 0o755, 0o777, 0o744|fs.ModeAppend)
 	case "data":
 		return []byte(strings.Repeat(pick(r, "x", "y", "z"), r.IntN(7)))
@@ -177,16 +216,24 @@ func (u *fileUser) step() string {
 		file.MethodByName("Close").Call(nil)
 		u.files[slot] = results[0]
 	}
+	if strings.HasSuffix(name, "Chmod") { // no name could undo the loss of the working directory
+		text += show(operations["Chmod"].functions[u.side].(func(string, fs.FileMode) error)(u.home,
+			pick[fs.FileMode](u.Rand, 0o755, 0o755, 0o755, 0o755, 0o555, 0o311)))
+	}
 	if strings.HasPrefix(name, "Temp") && results[1].IsNil() {
 		text += u.publish(results[0].Interface())
 	}
 	if name == "RemoveAll" && !results[0].IsNil() { // its errors name the calls that it is made of
 		text = fmt.Sprintf("%s%s fails", name, show(arguments))
 	}
-	return temporaryName.ReplaceAllString(text, "t#")
+	return temporaryName.ReplaceAllString(firstEntry.ReplaceAllString(text, "fstatat"), "t#")
 }
 
-var temporaryName = regexp.MustCompile(`t\d+`)
+var (
+	temporaryName = regexp.MustCompile(`t\d+`)
+	// firstEntry matches the name in an error that depends on the order of a directory.
+	firstEntry = regexp.MustCompile(`fstatat [^:]*`)
+)
 
 func isDirectory(file reflect.Value) bool {
 	info, err := file.Interface().(fs.File).Stat()
@@ -219,8 +266,12 @@ func show(value any) string {
 	case *error:
 		return show(*v)
 	case error:
-		return fmt.Sprintf("%T %q %t %t %t", v, v, os.IsNotExist(v), os.IsExist(v),
-			errors.Is(v, os.ErrClosed))
+		is := []bool{os.IsNotExist(v), os.IsExist(v), os.IsPermission(v)}
+		for _, kind := range []error{os.ErrClosed, os.ErrNotExist, os.ErrExist, os.ErrPermission,
+			os.ErrInvalid, io.EOF} {
+			is = append(is, errors.Is(v, kind))
+		}
+		return fmt.Sprintf("%T %q %t", v, v, is)
 	case fs.FileInfo:
 		if v.IsDir() { // its size depends on the file system
 			return fmt.Sprint(v.Name(), " ", v.Mode())
@@ -237,8 +288,8 @@ func show(value any) string {
 }
 
 // useFiles returns the transcript of a sequence of operations in the working directory.
-func useFiles(seed int64, side int, noFile any) (transcript []string) {
-	u := &fileUser{Rand: dice(seed), side: side}
+func useFiles(seed int64, side int, home string, noFile any) (transcript []string) {
+	u := &fileUser{Rand: dice(seed), side: side, home: home}
 	for i := range u.files {
 		u.files[i] = reflect.ValueOf(noFile)
 	}
@@ -252,19 +303,22 @@ func useFiles(seed int64, side int, noFile any) (transcript []string) {
 }
 
 func TestFilesBehaveAsRealOnes(t *testing.T) {
+	if !unprivileged(t) {
+		return
+	}
 	defer syscall.Umask(syscall.Umask(0o022))
-	base := t.TempDir()
-	t.Chdir(base)
+	base := enterTempDir(t)
 	var all []string
 	for seed := range seeds(t, 40) {
 		dir := fmt.Sprint(base, "/", seed)
 		require.NoError(t, errors.Join(realos.Mkdir(dir, 0o755), realos.Chdir(dir)))
-		want := useFiles(seed, 0, (*realos.File)(nil))
+		want := useFiles(seed, 0, dir, (*realos.File)(nil))
 		var got []string
 		simulate(t, seed, func(h host) {
+			h.Directory(dir)
 			h.run("user", func() {
-				require.NoError(h, errors.Join(os.MkdirAll(dir, 0o755), os.Chdir(dir)))
-				got = useFiles(seed, 1, (*os.File)(nil))
+				require.NoError(h, os.Chdir(dir))
+				got = useFiles(seed, 1, dir, (*os.File)(nil))
 			})
 		})
 		requireSame(t, seed, want, got)
@@ -272,5 +326,77 @@ func TestFilesBehaveAsRealOnes(t *testing.T) {
 	}
 	requireSeen(t, all, "file exists", "not a directory", "is a directory", "directory not empty",
 		"file already closed", "bad file descriptor", "invalid argument", "name too long",
-		"operation not permitted", "syntax error in pattern", "O_APPEND", `\x00x`, "t#.x", "EOF")
+		"operation not permitted", "syntax error in pattern", "O_APPEND", `\x00x`, "t#.x", "EOF",
+		"open a: permission denied", "mkdir a/b: permission denied", "chdir a: permission denied",
+		"stat a/b: permission denied", "fstatat: permission denied",
+		"= ((nil, nil, *fs.PathError \"lstat")
+}
+
+// outsiders returns a transcript of operations outside of the working directory. It changes only
+// what it has made, which has the name own.
+func outsiders(seed int64, side int, own string) (transcript []string) {
+	r := dice(seed)
+	call := func(name string, arguments ...any) []reflect.Value {
+		var values []reflect.Value
+		for _, a := range arguments {
+			values = append(values, reflect.ValueOf(a))
+		}
+		results := reflect.ValueOf(operations[name].functions[side]).Call(values)
+		transcript = append(transcript, fmt.Sprint(name, arguments, show(results)))
+		return results
+	}
+	for range 10 {
+		device := "/dev/" + pick(r, "null", "zero", "random", "urandom")
+		call("Stat", pick(r, device, device+"/x", "/dev/../"+device, "/dev/shm", "/"+own))
+		flags := pick(r, os.O_RDONLY, os.O_RDWR|os.O_CREATE|os.O_TRUNC, os.O_WRONLY|os.O_APPEND,
+			os.O_CREATE|os.O_EXCL)
+		f := call("OpenFile", device, flags, fs.FileMode(0o644))[0].Interface().(interface {
+			io.ReadWriteCloser
+			Sync() error
+		})
+		b := []byte("0123456789abcdef")
+		n, err := f.Read(b)
+		transcript = append(transcript, show([]any{n, err, slices.Max(b) == 0}))
+		if device == os.DevNull { // what is written to the others would reach the kernel
+			n, err = f.Write(b)
+			transcript = append(transcript, show([]any{n, err, f.Sync()}))
+		}
+		transcript = append(transcript, show([]any{f.Close(), f.Close()}))
+
+		dir := pick(r, "/tmp", "/var/tmp", "/dev/shm", "/dev/shm", "", "/etc", "/usr", "/var")
+		name := dir + "/" + own
+		if r.IntN(2) == 0 {
+			err, _ = call("Mkdir", name, fs.FileMode(0o700))[0].Interface().(error)
+		} else {
+			err, _ = call("WriteFile", name, b[:0], fs.FileMode(0o600))[0].Interface().(error)
+		}
+		if err == nil && dir == "/dev/shm" { // the others may be on one file system
+			call(pick(r, "Rename", "Link"), name, own)
+		}
+		if err == nil {
+			call("Remove", name)
+		}
+	}
+	return transcript
+}
+
+func TestFilesElsewhereBehaveAsRealOnes(t *testing.T) {
+	if !unprivileged(t) {
+		return
+	}
+	own := fmt.Sprint("standin-", realos.Getpid())
+	enterTempDir(t)
+	var all []string
+	for seed := range seeds(t, 10) {
+		want := outsiders(seed, 0, own)
+		if strings.Contains(strings.Join(want, "\n"), "read-only file system") {
+			t.Skip("a directory of this machine is mounted read-only")
+		}
+		var got []string
+		simulate(t, seed, func(h host) { h.run("user", func() { got = outsiders(seed, 1, own) }) })
+		requireSame(t, seed, want, got)
+		all = append(all, want...)
+	}
+	requireSeen(t, all, "urandom Dcrw-rw-rw- 0", "shm dtrwxrwxrwx", "cross-device",
+		"Remove[/var/tmp", "/etc/"+own+": permission denied", "bad file descriptor")
 }

@@ -48,7 +48,7 @@ func TestEachProcessBeginsAfresh(t *testing.T) {
 			}
 			require.Equal(h, fmt.Sprintln(10, system.Home, "", ""), state())
 			*process.Var(&counter) = pid
-			name := fmt.Sprint("/", pid)
+			name := fmt.Sprint("/tmp/", pid)
 			require.NoError(h, os.Mkdir(name, 0o755))
 			require.NoError(h, os.Chdir(name))
 			require.NoError(h, os.Setenv("OWN", name))
@@ -280,6 +280,7 @@ func TestNoRealFileIsTouched(t *testing.T) {
 	simulate(t, 1, func(h host) {
 		h.run("a", func() {
 			same := strings.ReplaceAll(dir, `\`, "/")
+			h.Directory(same)
 			require.NoError(h, os.MkdirAll(same+"/sub", 0o755))
 			require.NoError(h, os.Chdir(same))
 			require.ErrorIs(h, os.Remove("real"), os.ErrNotExist)

@@ -11,14 +11,18 @@ import (
 	realhttp "net/http"
 	realrpc "net/rpc"
 	realos "os"
+	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/freeport"
 	"6.824/mr/mrtest/standin/http"
 	"6.824/mr/mrtest/standin/net"
 	"6.824/mr/mrtest/standin/os"
+	"6.824/mr/mrtest/standin/process"
 	"6.824/mr/mrtest/standin/rpc"
 )
 
@@ -90,6 +94,19 @@ func TestRegistrationHasTheRealRules(t *testing.T) {
 // socket is in the working directory.
 const socket = "socket"
 
+// An endpoint has the arguments of net.Listen and net.Dial.
+type endpoint struct{ network, address string }
+
+// A protocol is what a server speaks.
+type protocol int
+
+const (
+	plainRPC protocol = iota
+	byMux             // HTTP, with the server at its usual path
+	byServer          // HTTP, with the server at every path
+	silent            // it listens, but accepts nothing
+)
+
 type client interface {
 	Call(method string, args, reply any) error
 	Close() error
@@ -97,24 +114,27 @@ type client interface {
 
 // A transport is the real packages, or their stand-ins.
 type transport interface {
-	start(overHTTP bool) error // a server, when there is none
+	start(at endpoint, how protocol) error // a server, when there is none
+	probe(at endpoint) []error             // listens, dials, and closes all twice
 	stopListening() error
 	kill()
 	removeSocket() error
-	dial(overHTTP bool, path string) (client, error)
+	dial(at endpoint, overHTTP bool, path string) (client, error)
+	// abandon runs f, which may wait for the server, and kills that meanwhile.
+	abandon(f func() error) error
 	callByGo(c client, method string, args, reply any) error
 }
 
 // realTransport has its server in this process.
 type realTransport struct {
-	*realnet.UnixListener
+	realnet.Listener
 	mu       sync.Mutex
 	accepted []realnet.Conn
 	served   chan struct{} // closed when the server accepts no more
 }
 
 func (r *realTransport) Accept() (realnet.Conn, error) {
-	c, err := r.UnixListener.Accept()
+	c, err := r.Listener.Accept()
 	if err == nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -123,24 +143,55 @@ func (r *realTransport) Accept() (realnet.Conn, error) {
 	return c, err
 }
 
-func (r *realTransport) start(overHTTP bool) error {
-	l, err := realnet.Listen("unix", socket)
+func (r *realTransport) start(at endpoint, how protocol) error {
+	l, err := realnet.Listen(at.network, at.address)
 	if err != nil {
 		return err
 	}
-	r.UnixListener, r.served = l.(*realnet.UnixListener), make(chan struct{})
+	r.Listener, r.served = l, make(chan struct{})
 	server, mux := realrpc.NewServer(), realhttp.NewServeMux()
 	mux.Handle(rpc.DefaultRPCPath, server)
 	err = server.Register(&Service{})
 	go func() {
 		defer close(r.served)
-		if overHTTP {
+		switch how {
+		case byMux:
 			_ = realhttp.Serve(r, mux) // it ends with the listener
-		} else {
+		case byServer:
+			_ = realhttp.Serve(r, server)
+		case plainRPC:
 			server.Accept(r)
 		}
 	}()
 	return err
+}
+
+func (r *realTransport) probe(at endpoint) []error {
+	return probe(at, realnet.Listen, realnet.Dial)
+}
+
+// probe dials only where it listens itself, or where listening has failed.
+func probe[L, C io.Closer](at endpoint, listen func(string, string) (L, error),
+	dial func(string, string) (C, error)) []error {
+	l, refused := listen(at.network, at.address)
+	c, err := dial(at.network, at.address)
+	all := []error{refused, err}
+	if err == nil {
+		all = append(all, c.Close(), errors.Unwrap(c.Close())) // its text has the client's port
+	}
+	if refused == nil {
+		_, err = listen(at.network, at.address)
+		all = append(all, err, l.Close(), l.Close())
+	}
+	return all
+}
+
+func (r *realTransport) abandon(f func() error) error {
+	result := make(chan error)
+	go func() { result <- f() }()
+	time.Sleep(2 * time.Millisecond) // for an answer that must not come
+	r.kill()
+	return <-result
 }
 
 func (r *realTransport) stopListening() error {
@@ -149,7 +200,9 @@ func (r *realTransport) stopListening() error {
 }
 
 func (r *realTransport) kill() {
-	r.SetUnlinkOnClose(false)
+	if l, ok := r.Listener.(*realnet.UnixListener); ok {
+		l.SetUnlinkOnClose(false)
+	}
 	_ = r.stopListening() // it may have stopped before
 	for _, c := range r.accepted {
 		_ = c.Close()
@@ -159,11 +212,11 @@ func (r *realTransport) kill() {
 
 func (r *realTransport) removeSocket() error { return realos.Remove(socket) }
 
-func (r *realTransport) dial(overHTTP bool, path string) (client, error) {
+func (r *realTransport) dial(at endpoint, overHTTP bool, path string) (client, error) {
 	if overHTTP {
-		return realrpc.DialHTTPPath("unix", socket, path)
+		return realrpc.DialHTTPPath(at.network, at.address, path)
 	}
-	return realrpc.Dial("unix", socket)
+	return realrpc.Dial(at.network, at.address)
 }
 
 func (r *realTransport) callByGo(c client, method string, args, reply any) error {
@@ -179,18 +232,21 @@ type simulatedTransport struct {
 	result  chan error
 }
 
-func (s *simulatedTransport) start(overHTTP bool) error {
+func (s *simulatedTransport) start(at endpoint, how protocol) error {
 	s.servers++
 	s.stop, s.result = make(chan bool), make(chan error)
 	s.server = s.host.start(fmt.Sprint("server/", s.servers), func() {
-		l, err := net.Listen("unix", socket)
+		l, err := net.Listen(at.network, at.address)
 		if err != nil {
 			s.result <- err
 			return
 		}
-		if rpc.HandleHTTP(); overHTTP {
+		switch rpc.HandleHTTP(); how {
+		case byMux:
 			go http.Serve(l, nil)
-		} else {
+		case byServer:
+			go http.Serve(l, *process.Var(&rpc.DefaultServer))
+		case plainRPC:
 			go rpc.Accept(l)
 		}
 		for s.result <- rpc.Register(&Service{}); <-s.stop; {
@@ -204,11 +260,21 @@ func (s *simulatedTransport) stopListening() error { s.stop <- true; return <-s.
 func (s *simulatedTransport) kill()                { s.stop <- false; s.server.wait() }
 func (s *simulatedTransport) removeSocket() error  { return os.Remove(socket) }
 
-func (s *simulatedTransport) dial(overHTTP bool, path string) (client, error) {
+func (s *simulatedTransport) probe(at endpoint) []error { return probe(at, net.Listen, net.Dial) }
+
+func (s *simulatedTransport) abandon(f func() error) error {
+	result := make(chan error)
+	go func() { result <- f() }()
+	process.Sleep(time.Minute)
+	s.kill()
+	return <-result
+}
+
+func (s *simulatedTransport) dial(at endpoint, overHTTP bool, path string) (client, error) {
 	if overHTTP {
-		return rpc.DialHTTPPath("unix", socket, path)
+		return rpc.DialHTTPPath(at.network, at.address, path)
 	}
-	return rpc.Dial("unix", socket)
+	return rpc.Dial(at.network, at.address)
 }
 
 func (s *simulatedTransport) callByGo(c client, method string, args, reply any) error {
@@ -251,14 +317,54 @@ func drawCall(r *rand.Rand) (method string, args, reply any) {
 type caller struct {
 	*rand.Rand
 	transport
-	overHTTP, running bool
-	client            client // nil if there is none
-	broken            bool   // the next error of a real client depends on timing
-	transcript        []string
+	at         endpoint
+	ports      [2]string // that are reserved for the test: of at, and of probes
+	how        protocol
+	running    bool
+	client     client // nil if there is none
+	broken     bool   // the next error of a real client depends on timing
+	transcript []string
 }
 
 func (c *caller) note(what string, err error) {
-	c.transcript = append(c.transcript, fmt.Sprintf("%s: %v", what, err))
+	var real *realnet.OpError
+	var ours *net.OpError
+	c.transcript = append(c.transcript, fmt.Sprintf("%s: %v %t", what, err, []bool{
+		errors.As(err, &real) || errors.As(err, &ours), errors.Is(err, os.ErrNotExist),
+		errors.Is(err, os.ErrPermission), err == realrpc.ErrShutdown || err == rpc.ErrShutdown,
+		errors.Is(err, realnet.ErrClosed) || errors.Is(err, net.ErrClosed)}))
+}
+
+// drawEndpoint returns an address on this host that is odd or wrong.
+func (c *caller) drawEndpoint() endpoint {
+	port := c.ports[1]
+	long := strings.Repeat("s", 106+c.IntN(4))
+	return pick(c.Rand, endpoint{"unix", long}, endpoint{"unix", ("@" + port + long)[:len(long)]},
+		endpoint{"unix", pick(c.Rand, "none/socket", "locked/socket", "locked", "file", "file/s",
+			"unwritable", "socket2/")},
+		endpoint{pick(c.Rand, "tcp", "tcp4"), pick(c.Rand, "127.0.0.1:", "localhost:") + port},
+		endpoint{"tcp", pick(c.Rand, port, "/tmp/socket", "127.0.0.1:65536", "127.0.0.1:-1",
+			"127.0.0.1:1:"+port)},
+		endpoint{pick(c.Rand, "", "Unix", "http"), "socket2"})
+}
+
+// mismatch starts a server that does not speak the client's protocol, or none at all.
+func (c *caller) mismatch() {
+	how := pick(c.Rand, plainRPC, byMux, byServer, silent)
+	overHTTP := how == plainRPC || how == silent && c.IntN(2) == 0
+	err := c.start(c.at, how)
+	if c.note("start", err); err != nil {
+		return
+	}
+	err = c.abandon(func() error {
+		client, err := c.dial(c.at, overHTTP, rpc.DefaultRPCPath)
+		if err != nil {
+			return err
+		}
+		defer client.Close()
+		return c.callByGo(client, "Service.Count", struct{}{}, nil)
+	})
+	c.note(fmt.Sprintf("protocol %d, HTTP %t, is answered: %t", how, overHTTP, err == nil), nil)
 }
 
 func (c *caller) step() {
@@ -270,8 +376,15 @@ func (c *caller) step() {
 		c.note("stop listening", c.stopListening())
 	case n < 8 && !c.running:
 		c.note("remove", c.removeSocket())
-	case n < 20 && !c.running:
-		err := c.start(c.overHTTP)
+	case n < 12 && !c.running:
+		c.mismatch()
+	case n == 39:
+		at := c.drawEndpoint()
+		for _, err := range c.probe(at) {
+			c.note(fmt.Sprint("probe ", at), err)
+		}
+	case n < 24 && !c.running:
+		err := c.start(c.at, c.how)
 		c.running = err == nil
 		c.note("start", err)
 	case n == 2 && c.client != nil:
@@ -284,7 +397,8 @@ func (c *caller) step() {
 }
 
 func (c *caller) redial() {
-	next, err := c.dial(c.overHTTP, pick(c.Rand, rpc.DefaultRPCPath, rpc.DefaultRPCPath, "/other"))
+	next, err := c.dial(c.at, c.how != plainRPC,
+		pick(c.Rand, rpc.DefaultRPCPath, rpc.DefaultRPCPath, "/other"))
 	if c.note("dial", err); err == nil {
 		c.hangUp()
 		c.client, c.broken = next, false
@@ -318,14 +432,21 @@ func (c *caller) call() {
 	_, fromOurs := err.(rpc.ServerError)
 	c.note(fmt.Sprintf("%s %T %T %s %t", method, args, reply, text, fromReal || fromOurs), err)
 	c.broken = err != nil && !fromReal && !fromOurs
-	if _, closed := args.(*Closed); closed || args == nil {
-		c.hangUp() // the real client has a header left in its buffer, which garbles the next call
+	if _, closed := args.(*Closed); (closed || args == nil) && c.running {
+		// The real client has a header left in its buffer, so this may fail or wait for ever.
+		err := c.abandon(func() error { return c.client.Call("Service.Echo", &Task{}, &Task{}) })
+		c.note(fmt.Sprint("the call after a refused one fails: ", err != nil), nil)
+		c.running = false
+		c.hangUp()
 	}
 }
 
 // makeCalls returns the transcript of a sequence of operations.
-func makeCalls(seed int64, t transport) []string {
-	c := &caller{Rand: dice(seed), transport: t, overHTTP: seed%3 > 0}
+func makeCalls(seed int64, t transport, port int) []string {
+	c := &caller{Rand: dice(seed), transport: t, how: protocol(seed % 3),
+		ports: [2]string{fmt.Sprint(port), fmt.Sprint(port + 1)}}
+	c.at = pick(c.Rand, endpoint{"unix", socket}, endpoint{"unix", socket},
+		endpoint{"unix", "@standin-" + c.ports[0]}, endpoint{"tcp", "127.0.0.1:" + c.ports[0]})
 	for range 200 {
 		c.step()
 	}
@@ -337,14 +458,28 @@ func makeCalls(seed int64, t transport) []string {
 }
 
 func TestCallsBehaveAsRealOnes(t *testing.T) {
+	if !unprivileged(t) {
+		return
+	}
 	quiet(t)
-	t.Chdir(t.TempDir())
+	enterTempDir(t)
+	port, err := freeport.Reserve(2)
+	require.NoError(t, err)
+	furnish := func(mkdir func(string, os.FileMode) error,
+		write func(string, []byte, os.FileMode) error) error {
+		return errors.Join(mkdir("locked", 0o500), write("file", nil, 0o600),
+			write("unwritable", nil, 0o400))
+	}
+	require.NoError(t, furnish(realos.Mkdir, realos.WriteFile))
 	var all []string
 	for seed := range seeds(t, 20) {
-		want := makeCalls(seed, &realTransport{})
+		want := makeCalls(seed, &realTransport{}, port)
 		var got []string
 		simulate(t, seed, func(h host) {
-			h.run("client", func() { got = makeCalls(seed, &simulatedTransport{host: h}) })
+			h.run("client", func() {
+				require.NoError(h, furnish(os.Mkdir, os.WriteFile))
+				got = makeCalls(seed, &simulatedTransport{host: h}, port)
+			})
 		})
 		requireSame(t, seed, want, got)
 		all = append(all, want...)
@@ -352,5 +487,8 @@ func TestCallsBehaveAsRealOnes(t *testing.T) {
 	requireSeen(t, all, "can't find method", "can't find service", "ill-formed", "404",
 		"connection refused", "no such file", "address already in use", "connection is shut down",
 		"reading body gob", "reading body unexpected EOF", "no exported fields",
-		"broken connection", "true: a")
+		"broken connection", "true: a", "bind: invalid argument", "bind: permission denied",
+		"connect: permission denied", "missing port", "invalid port", "unknown network",
+		"protocol 0, HTTP true, is answered: false", "protocol 2, HTTP false, is answered: false",
+		"protocol 3,", "after a refused one fails: true")
 }

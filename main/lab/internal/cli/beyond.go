@@ -22,15 +22,19 @@ func printCourse(out screen.Screen, tallies []*runner.Tally, own opinions, notes
 	for _, t := range tallies {
 		sc := t.Job.Scenario
 		relevant = relevant || sc.Course || t.Job.Binary.Code != ""
+		o, asked := opinionOnMapReduce(t)
+		if !asked {
+			o, asked = own[t]
+		}
 		switch {
-		case t.Beyond():
+		case t.Beyond() && o.Kind != grade.Contradicted:
 			s.FailsBeyond = append(s.FailsBeyond, sc.Name)
 		case t.Failed > 0 && t.First.OverBudget():
 			s.CutOff = append(s.CutOff, sc.Name)
 		case t.Failed > 0:
 			s.FailsCourse = append(s.FailsCourse, sc.Name)
 		}
-		if o, asked := own[t]; asked {
+		if asked {
 			o.Test = sc.Name
 			said = append(said, o)
 		}

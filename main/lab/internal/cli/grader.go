@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -86,8 +87,8 @@ func (host *gradeHost) Build(ctx context.Context, t grader.Target) (*grader.Buil
 	ws.memory, ws.contained = host.g.Memory<<20, host.g.Contained
 	opt := gotool.BuildOptions{Race: host.g.Race, Debug: host.debug}
 	var o *opened
-	err := error(&needsProcesses{why: "-processes asks for that"})
-	if !host.processes {
+	err := error(&needsProcesses{why: cmp.Or(t.Processes, "-processes asks for that")})
+	if !host.processes && t.Processes == "" {
 		o, err = ws.openTarget(ctx, t, opt)
 	}
 	if real, ok := errors.AsType[*needsProcesses](err); ok {

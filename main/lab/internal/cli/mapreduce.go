@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
 )
 
@@ -21,6 +24,21 @@ func (ws *workspace) simulate(ctx context.Context, i int, s suites.Suite,
 			"as real processes: go test -v %s", s.ImportPath, shell.Path(s.Name))
 	}
 	return ws.openMapReduce(ctx, repo, fmt.Sprint("mr", i), opt)
+}
+
+// opinionOnMapReduce returns what must be said beside a failure of one of the course's tests of
+// lab 1, if anything. The repository's own tests start programs, so they can't be asked.
+func opinionOnMapReduce(t *runner.Tally) (o grade.Opinion, ok bool) {
+	switch ours := t.Happened[contract.OurVersion]; {
+	case t.Job.Scenario.Suite != "mr" || !t.Job.Scenario.Course || t.Job.Binary.Code == "":
+	case t.Counted() == 0 && ours > 0:
+		return grade.Opinion{Kind: grade.Contradicted, Text: fmt.Sprintf("ours fails %s of %s, "+
+			"but none with inputs and speeds like the course's", count(ours),
+			plural(t.Done, "seed"))}, true
+	case t.Counted() > 0 && t.Counted() < t.Done:
+		return unconfirmed("only some seeds fail, so the course's own test may pass"), true
+	}
+	return o, false
 }
 
 // openMapReduce builds a repository's mr for the simulator in a folder of the scratch directory,

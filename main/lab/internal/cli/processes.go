@@ -16,6 +16,7 @@ import (
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/here"
+	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 )
@@ -60,6 +61,27 @@ type needsProcesses struct{ code, why string }
 func (e *needsProcesses) Error() string {
 	return fmt.Sprintf("mr: %s; so it has no seeds, and runs only with lab run mr -processes "+
 		"-code %s", e.why, shell.Path(e.code))
+}
+
+// unmodelled takes the result of running seeds. If the simulator could not follow a MapReduce, it
+// returns the reason, and the tallies of other code.
+func (s *subject) unmodelled(err error, all []*runner.Tally) (*needsProcesses, []*runner.Tally) {
+	beyond, ok := errors.AsType[*runner.UnmodelledError](err)
+	if !ok {
+		return nil, all
+	}
+	code := s.code
+	if i := slices.IndexFunc(all, beyond.Voids); !s.handedIn && i >= 0 {
+		code = all[i].Job.Binary.Code
+	}
+	return &needsProcesses{code, beyond.What}, slices.DeleteFunc(slices.Clone(all), beyond.Voids)
+}
+
+// fallBack runs a MapReduce as real processes, and says why.
+func (s *subject) fallBack(ctx context.Context, real *needsProcesses, race bool,
+	out screen.Screen) error {
+	fmt.Fprintln(out, "mr runs as real processes, without seeds:", real.why)
+	return s.runProcesses(ctx, real.code, race, out)
 }
 
 // whyNotSimulated takes the error of building a MapReduce for the simulator. If the code does not

@@ -21,6 +21,7 @@ import (
 //	var x = f(), func init()        also functions that each process calls as it starts
 //	go f(y), time.AfterFunc(d, f)   labprocess.Go(f) in place of f
 //	time.Sleep                      labprocess.Sleep
+//	gob.Register(x)                 labprocess.Registered(x) in place of x
 
 // startFile is the file in which a package registers what each process must run of it.
 const startFile = "lab_start.go"
@@ -201,6 +202,8 @@ func (r *rewriter) visit(n ast.Node) bool {
 	case *ast.CallExpr:
 		if f := r.started(n); f != nil && r.isValue(f) {
 			r.wrap(f, "labprocess.Go(", ")")
+		} else if r.registers(n) {
+			r.wrap(n.Args[len(n.Args)-1], "labprocess.Registered(", ")")
 		}
 	case *ast.KeyValueExpr: // a key that the checker has not resolved is a field of a foreign type
 		if key, ok := n.Key.(*ast.Ident); ok && r.info.Uses[key] == nil {
@@ -230,6 +233,16 @@ func (r *rewriter) started(call *ast.CallExpr) ast.Expr {
 		return call.Args[0]
 	}
 	return nil
+}
+
+// registers reports whether a call registers its last argument with gob.
+func (r *rewriter) registers(call *ast.CallExpr) bool {
+	f, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok || !strings.HasPrefix(f.Sel.Name, "Register") || len(call.Args) == 0 {
+		return false
+	}
+	pkg := r.packageOf(f)
+	return pkg != nil && (pkg.Path() == "encoding/gob" || pkg.Name() == "labgob")
 }
 
 func (r *rewriter) selector(x *ast.SelectorExpr) {

@@ -24,6 +24,8 @@ type Target struct {
 	Dir     string       // where the go command runs; for a Repo, "code" in Scratch
 	Scratch string
 	Traces  string
+	// Processes says why a MapReduce must run as real processes; "" leaves that to the build.
+	Processes string
 }
 
 // Built are the tests of a target.
@@ -110,7 +112,7 @@ func (a *attempt) target() (t Target, err error) {
 	}
 	a.code, a.notes = *code, append(a.notes, a.copy.Unread...)
 	t = Target{Lab: a.lab, Dir: filepath.Join(a.top(), code.Dir), Scratch: a.scratch,
-		Traces: a.evidence()}
+		Traces: a.evidence(), Processes: a.unmodelled}
 	switch {
 	case !course.Has(a.lab):
 		return t, a.adopt(t.Dir)

@@ -12,6 +12,7 @@ import (
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/runner"
 )
 
 // A submission is an entry that is being graded. It is built and run in a copy, so it can't use
@@ -61,6 +62,8 @@ type attempt struct {
 	tests    []grade.Test
 	failures map[string]*grade.Failure // by part
 	cases    []string                  // files of shrunk failures
+	// unmodelled is what the code has done in the simulator that only real processes can.
+	unmodelled string
 }
 
 // grade returns the report of a lab and writes its feedback. If ctx ends, the error may come with
@@ -107,6 +110,7 @@ func (a *attempt) run(ctx context.Context) error {
 		ctx, cancel = context.WithDeadline(ctx, a.Deadline)
 		defer cancel()
 	}
+	fresh := *a
 	built, err := a.build(ctx)
 	if err != nil {
 		return err
@@ -114,7 +118,13 @@ func (a *attempt) run(ctx context.Context) error {
 	if built.Processes != "" {
 		return a.processes(ctx, built)
 	}
-	return a.play(ctx, built)
+	err = a.play(ctx, built)
+	if beyond, ok := errors.AsType[*runner.UnmodelledError](err); ok {
+		*a = fresh // no simulated result counts
+		a.unmodelled = beyond.What
+		return a.run(ctx)
+	}
+	return err
 }
 
 // namingYear returns the year whose names of parts the reader knows, 0 if neither -year nor the

@@ -56,7 +56,7 @@ func (t *Tally) snapshot() Snapshot {
 }
 
 // Run runs the jobs and returns their tallies in the same order. It returns them with an error,
-// too: when ctx ends, or when a process can't be started.
+// too: when ctx ends, when a process can't be started, or an [UnmodelledError].
 func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
 	r := &run{opt: opt, changed: make(chan struct{}, 1), hung: map[string]time.Duration{}}
 	tallies := make([]*Tally, len(jobs))
@@ -78,6 +78,9 @@ func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
 		workers.Go(func() error { return r.worker(ctx) })
 	}
 	err := workers.Wait()
+	if err == nil && r.unmodelled != nil {
+		err = r.unmodelled
+	}
 	failedFast := opt.FailFast && AnyFailed(tallies)
 	for _, t := range tallies {
 		if failedFast || r.hangs(t.Job) {
@@ -95,6 +98,8 @@ type run struct {
 	running int
 	changed chan struct{}
 	hung    map[string]time.Duration // by the path of a binary: see Options.MaxHung
+
+	unmodelled *UnmodelledError // nil unless a seed has had one
 }
 
 // hangs reports whether the binary of a job has used up [Options.MaxHung].
@@ -196,7 +201,9 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	out, err := job.Binary.Run(batchCtx,
 		testbin.Batch{Tests: []string{job.Scenario.Test}, First: s.first, Seeds: s.n, CPU: cpu},
 		func(res testbin.Result) {
-			lane.next()
+			if lane.next(); r.voided(w, res.Unmodelled) {
+				return
+			}
 			part.add(job, res)
 			r.update(w, func(t *Tally) { t.add(job, res) })
 			if res.Class == contract.Freeze {

@@ -1,11 +1,12 @@
 // Package memfs is a file system in memory that behaves as one of Unix: a file that is open
-// outlives its name, and a rename is atomic. It has no symbolic links, and enforces no
-// permissions. Its errors are Linux's error numbers. It is not safe for concurrent use.
+// outlives its name, and a rename is atomic. It has one user, who is not root, and no symbolic
+// links. Its errors are Linux's error numbers, or [ErrUnknown]. It is not safe for concurrent use.
 //
 // The kit's disk can't take its place: that belongs to one machine, and knows files only by name.
 package memfs
 
 import (
+	"cmp"
 	"io/fs"
 	"maps"
 	"os"
@@ -21,6 +22,10 @@ type Node struct {
 	Mode     fs.FileMode
 	Data     []byte
 	Modified time.Time
+
+	Foreign bool // it belongs to root
+	Partial bool // of a directory: a real one has further entries, which are not known
+	Mount   bool // of a directory: it is the top of another file system
 
 	parent   *Node            // of a directory; the root is its own
 	children map[string]*Node // nil unless it is a directory
@@ -39,6 +44,27 @@ func (n *Node) IsDir() bool { return n.children != nil }
 
 // Names returns the names in a directory, sorted.
 func (n *Node) Names() []string { return slices.Sorted(maps.Keys(n.children)) }
+
+// Child returns an entry of a directory whatever the permissions, nil if there is none.
+func (n *Node) Child(name string) *Node { return n.children[name] }
+
+// Put creates or replaces an entry of a directory whatever the permissions, with exactly a mode.
+func (n *Node) Put(name string, mode fs.FileMode) *Node {
+	node := newNode(mode)
+	entry{dir: n, name: name}.set(node)
+	return node
+}
+
+func newNode(mode fs.FileMode) *Node {
+	node := &Node{Mode: mode, Modified: time.Now()}
+	if mode.IsDir() {
+		node.children = map[string]*Node{}
+	}
+	return node
+}
+
+// Removed reports whether a directory has been removed.
+func (n *Node) Removed() bool { return n.removed }
 
 // Path returns the absolute name of a directory.
 func (n *Node) Path() string {
@@ -61,14 +87,46 @@ type entry struct {
 // isDots reports whether the entry is ".", ".." or the root, which can't be removed or renamed.
 func (e entry) isDots() bool { return e.name == "." || e.name == ".." || e.name == "" }
 
+// set gives the name to a node, or frees it for nil.
+func (e entry) set(node *Node) {
+	if e.dir.Modified = time.Now(); node == nil {
+		delete(e.dir.children, e.name)
+	} else {
+		e.dir.children[e.name], node.parent = node, e.dir
+	}
+}
+
+// absent returns the error for a name that has no node.
+func (e entry) absent() error {
+	if e.dir.Partial {
+		return ErrUnknown
+	}
+	return ENOENT
+}
+
+// free returns an error unless a node could get the name, given the permission.
+func (e entry) free(isDir bool) error {
+	switch {
+	case e.node != nil:
+		return syscall.EEXIST
+	case e.dir.Partial && e.dir.Mount: // such as /dev, where anybody may write to some files
+		return ErrUnknown
+	case e.dir.removed, e.slash && !isDir:
+		return ENOENT
+	}
+	return nil
+}
+
 // find follows a path to its last element, which need not exist.
 func (n *Node) find(path string) (entry, error) {
-	const longestName = 255
+	const longestName, longestPath = 255, 4095
 	switch {
 	case path == "":
 		return entry{}, ENOENT
 	case strings.ContainsRune(path, 0):
 		return entry{}, syscall.EINVAL
+	case len(path) > longestPath:
+		return entry{}, syscall.ENAMETOOLONG
 	}
 	for path[0] == '/' && n != n.parent {
 		n = n.parent
@@ -79,9 +137,11 @@ func (n *Node) find(path string) (entry, error) {
 		case name == "":
 			continue
 		case e.node == nil:
-			return e, ENOENT
+			return e, e.absent()
 		case !e.node.IsDir():
 			return e, ENOTDIR
+		case e.node.Allows(Search) != nil:
+			return e, syscall.EACCES
 		case len(name) > longestName:
 			return e, syscall.ENAMETOOLONG
 		}
@@ -102,7 +162,7 @@ func (n *Node) existing(path string) (entry, error) {
 	switch {
 	case err != nil:
 	case e.node == nil:
-		err = ENOENT
+		err = e.absent()
 	case e.slash && !e.node.IsDir():
 		err = ENOTDIR
 	}
@@ -118,48 +178,44 @@ func (n *Node) Lookup(path string) (*Node, error) {
 	return e.node, nil
 }
 
-// Make creates a node of the type that mode has, unless the name is taken.
-func (n *Node) Make(path string, mode fs.FileMode) (*Node, error) {
-	node := &Node{Mode: mode &^ 0o022, Modified: time.Now()} // the usual umask
-	if mode.IsDir() {
-		node.children = map[string]*Node{}
-	}
-	return node, n.add(path, node)
-}
-
-// add gives a node a new name.
-func (n *Node) add(path string, node *Node) error {
+// Make creates a node of a type, unless the name is taken.
+func (n *Node) Make(path string, kind, perm fs.FileMode) (*Node, error) {
+	const umask = 0o022
 	e, err := n.find(path)
-	switch {
-	case err != nil:
-		return err
-	case e.node != nil:
-		return syscall.EEXIST
-	case e.dir.removed, e.slash && !node.IsDir():
-		return ENOENT
+	if err != nil {
+		return nil, err
 	}
-	e.dir.children[e.name], node.parent = node, e.dir
-	return nil
+	perm, err = permissions(perm)
+	if err = cmp.Or(e.free(kind.IsDir()), e.dir.Allows(Write), err); err != nil {
+		return nil, err
+	}
+	return e.dir.Put(e.name, kind|perm&^umask), nil
 }
 
 // Open returns the node that open(2) would open with the flags of package os. It may create a
 // file, but leaves truncation to the caller.
 func (n *Node) Open(path string, flag int, perm fs.FileMode) (*Node, error) {
+	const known = os.O_WRONLY | os.O_RDWR | os.O_APPEND | os.O_CREATE | os.O_EXCL | os.O_SYNC |
+		os.O_TRUNC
 	e, err := n.find(path)
-	creates := flag&os.O_CREATE != 0
+	creates, access := flag&os.O_CREATE != 0, accessOf(flag)
 	switch {
+	case flag&^known != 0:
+		return nil, ErrUnknown
 	case err != nil:
 		return nil, err
 	case creates && e.slash && !e.isDots():
 		return nil, syscall.EISDIR
 	case creates && (e.node == nil || flag&os.O_EXCL != 0):
-		return n.Make(path, perm.Perm())
+		return n.Make(path, 0, perm)
 	case e.node == nil:
-		return nil, ENOENT
-	case e.node.IsDir() && flag&(os.O_WRONLY|os.O_RDWR|os.O_CREATE|os.O_TRUNC) != 0:
+		return nil, e.absent()
+	case e.node.IsDir() && (creates || access&Write != 0):
 		return nil, syscall.EISDIR
 	case e.slash && !e.node.IsDir():
 		return nil, ENOTDIR
+	case e.node.Allows(access) != nil:
+		return nil, syscall.EACCES
 	case e.node.Mode&fs.ModeSocket != 0:
 		return nil, syscall.ENXIO
 	}
@@ -168,38 +224,51 @@ func (n *Node) Open(path string, flag int, perm fs.FileMode) (*Node, error) {
 
 // Link gives a file a second name.
 func (n *Node) Link(from, to string) error {
-	node, err := n.Lookup(from)
+	source, err := n.existing(from)
 	if err != nil {
 		return err
 	}
-	if !node.IsDir() {
-		return n.add(to, node)
+	target, err := n.find(to)
+	if err != nil {
+		return err
 	}
-	e, err := n.find(to)
-	switch {
+	switch err := target.free(false); {
 	case err != nil:
 		return err
-	case e.node != nil:
-		return syscall.EEXIST
-	case e.slash:
-		return ENOENT
+	case source.dir.volume() != target.dir.volume():
+		return syscall.EXDEV
+	case target.dir.Allows(Write) != nil:
+		return syscall.EACCES
+	case source.node.IsDir():
+		return syscall.EPERM
 	}
-	return syscall.EPERM
+	target.set(source.node)
+	return nil
 }
 
 // Remove removes a file or an empty directory.
 func (n *Node) Remove(path string) error {
-	e, err := n.existing(path)
+	e, err := n.find(path)
 	switch {
 	case err != nil:
 		return err
+	case e.node == nil:
+		return e.absent()
 	case e.name == ".":
 		return syscall.EINVAL
-	case e.isDots() || len(e.node.children) > 0:
+	case e.name == "":
+		return syscall.EBUSY
+	case e.name == "..":
+		return syscall.ENOTEMPTY
+	case e.dir.Allows(Write) != nil:
+		return syscall.EACCES
+	case e.slash && !e.node.IsDir():
+		return ENOTDIR
+	case len(e.node.children) > 0:
 		return syscall.ENOTEMPTY
 	}
-	delete(e.dir.children, e.name)
-	e.node.removed = true
+	e.set(nil)
+	e.node.removed = e.node.IsDir()
 	return nil
 }
 
@@ -221,9 +290,13 @@ func (n *Node) Rename(from, to string) error {
 	switch {
 	case err != nil:
 		return err
+	case source.dir.volume() != target.dir.volume():
+		return syscall.EXDEV
 	case source.isDots() || target.isDots():
 		return syscall.EBUSY
-	case source.node == nil || target.dir.removed:
+	case source.node == nil:
+		return source.absent()
+	case target.dir.removed:
 		return ENOENT
 	case !source.node.IsDir() && (source.slash || target.slash):
 		return ENOTDIR
@@ -231,11 +304,15 @@ func (n *Node) Rename(from, to string) error {
 		return syscall.EINVAL
 	case source.node == target.node:
 		return nil
+	case source.dir.Allows(Write) != nil || target.dir.Allows(Write) != nil:
+		return syscall.EACCES
 	case source.node.IsDir() && target.node != nil:
 		return ENOTDIR
+	case source.node.IsDir() && source.dir != target.dir && source.node.Allows(Write) != nil:
+		return syscall.EACCES // its entry ".." changes
 	}
-	delete(source.dir.children, source.name)
-	target.dir.children[target.name], source.node.parent = source.node, target.dir
+	source.set(nil)
+	target.set(source.node)
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"path"
 	"strings"
 	"syscall"
+	"time"
 
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr/mrtest/internal/memfs"
@@ -23,12 +24,12 @@ type file struct {
 	name   string
 	flag   int
 	isLog  bool      // by its name: see File.logs
-	sink   io.Writer // takes the place of node, unless nil
+	sink   io.Writer // gets what is written to a console; nil for other files
 
 	// Guarded by system.mu.
 	node    *memfs.Node
 	offset  int
-	unread  []fs.FileInfo // of a directory; nil before the first look
+	unread  []entry // of a directory; nil before the first look
 	closed  bool
 	tearing bool // a fault has hit a write, which is not finished
 }
@@ -40,7 +41,7 @@ const largest = 64 << 20
 // Console returns a file whose lines appear in the trace of a run.
 func Console(name string) *File {
 	return &File{&file{system: Current().system, name: name, flag: os.O_RDWR, isLog: true,
-		node: &memfs.Node{Mode: fs.ModeDevice | fs.ModeCharDevice}, sink: sim.Printing(nowhere{})}}
+		node: &memfs.Node{Mode: device}, sink: sim.Printing(nowhere{})}}
 }
 
 // nowhere is like io.Discard, which the simulator would not show.
@@ -50,20 +51,20 @@ func (nowhere) Write(b []byte) (int, error) { return len(b), nil }
 
 // Open is os.OpenFile.
 func (p *Process) Open(op, name string, flag int, perm fs.FileMode) (*File, error) {
-	switch name {
-	case "/dev/stdout", "/dev/stderr":
+	if name == "/dev/stdout" || name == "/dev/stderr" {
 		return Console(name), nil
-	case "/dev/null":
-		f := Console(name)
-		f.sink = io.Discard
-		return f, nil
 	}
 	f := &File{&file{system: p.system, name: name, flag: flag, isLog: isLog(name)}}
 	kind := Look
 	if f.writes() {
 		kind = Use
 	}
-	step := p.Step(kind, op, name)
+	var step Step
+	if name == Null { // where logs go that nobody wants
+		f.isLog = true
+	} else {
+		step = p.Step(kind, op, name)
+	}
 	p.system.mu.Lock()
 	before, _ := p.dir.Lookup(name)
 	node, err := p.dir.Open(name, flag, perm)
@@ -78,7 +79,7 @@ func (p *Process) Open(op, name string, flag int, perm fs.FileMode) (*File, erro
 	}
 	p.system.mu.Unlock()
 	if err != nil {
-		return nil, pathError("open", name, err)
+		return nil, pathError("open", name, p.checked(op, name, err))
 	}
 	if f.node = node; emptied {
 		p.changed("replace", name, 0)
@@ -92,8 +93,11 @@ func isLog(name string) bool { return strings.Contains(strings.ToLower(path.Base
 // steps: the logger may hold a lock for which virtual time can't wait.
 func (f *File) logs(from origin) bool { return f.isLog || from.logger }
 
-func (f *File) writes() bool { return f.flag&(os.O_WRONLY|os.O_RDWR) != 0 }
+// A file that is opened with both O_WRONLY and O_RDWR can be neither read nor written.
+func (f *File) writes() bool { return (f.flag&os.O_WRONLY != 0) != (f.flag&os.O_RDWR != 0) }
 func (f *File) reads() bool  { return f.flag&os.O_WRONLY == 0 }
+
+func (f *File) isDevice() bool { return f.node.Mode&fs.ModeDevice != 0 }
 
 // truncate gives a file another size. system.mu is held.
 func (p *Process) truncate(node *memfs.Node, name string, size int64, step Step) error {
@@ -121,12 +125,17 @@ func (f *File) use(call, op string, do func(*Process, Step) error) error {
 }
 
 func (f *File) locked(call string, do func() error) error {
-	f.system.mu.Lock()
-	defer f.system.mu.Unlock()
-	if f.closed {
-		return pathError(call, f.name, fs.ErrClosed)
+	var err error
+	f.system.Inspect(func() {
+		if err = pathError(call, f.name, fs.ErrClosed); !f.closed {
+			err = do()
+		}
+	})
+	if err != nil && err != io.EOF {
+		if p := calling(); p != nil {
+			err = p.checked(call, f.name, err)
+		}
 	}
-	err := do()
 	switch err.(type) {
 	case syscall.Errno, memfs.Errno:
 		return pathError(call, f.name, err)
@@ -144,6 +153,7 @@ func (f *File) Read(b []byte) (n int, err error) {
 		f.offset += n
 		return err
 	})
+	f.transfer(n)
 	return n, err
 }
 
@@ -160,7 +170,15 @@ func (f *File) ReadAt(b []byte, offset int64) (n int, err error) {
 		}
 		return err
 	})
+	f.transfer(n)
 	return n, err
+}
+
+// transfer takes the time for some bytes: see [System.ByteTime].
+func (f *File) transfer(bytes int) {
+	if bytes > 0 && f.system.ByteTime > 0 && !f.isDevice() && !f.logs(caller()) {
+		Current().Sleep(time.Duration(bytes) * f.system.ByteTime)
+	}
 }
 
 func (f *File) readAt(p *Process, step Step, b []byte, offset int) (int, error) {
@@ -171,6 +189,8 @@ func (f *File) readAt(p *Process, step Step, b []byte, offset int) (int, error) 
 		return 0, syscall.EBADF
 	case f.node.IsDir():
 		return 0, syscall.EISDIR
+	case f.isDevice():
+		return p.readDevice(f.node, b)
 	case offset >= len(f.node.Data):
 		f.noteReadToEnd(p, step)
 		return 0, io.EOF
@@ -207,14 +227,15 @@ func (f *File) WriteAt(b []byte, offset int64) (int, error) {
 
 // write is atomic, unless a fault hits the process: then a part is written first.
 func (f *File) write(b []byte, offset *int) (int, error) {
-	if f.sink != nil {
-		return f.sink.Write(b)
+	if f.isDevice() {
+		return f.writeDevice(b)
 	}
 	from := caller()
 	if f.logs(from) {
 		return f.log(b, offset)
 	}
 	p, step := Current(), Step{Use, "Write", f.name, from.place}
+	f.transfer(len(b))
 	p.begin(step)
 	torn := f.tear(p, step, b, offset)
 	if torn.written > 0 {
@@ -229,6 +250,23 @@ func (f *File) write(b []byte, offset *int) (int, error) {
 		return torn.written, err
 	}
 	p.changed("append", f.name, len(b)-torn.written)
+	return len(b), nil
+}
+
+// writeDevice is write for a device, which takes no step.
+func (f *File) writeDevice(b []byte) (int, error) {
+	err := f.locked("write", func() error {
+		if !f.writes() {
+			return syscall.EBADF
+		}
+		return nil
+	})
+	switch {
+	case err != nil:
+		return 0, err
+	case f.sink != nil:
+		return f.sink.Write(b)
+	}
 	return len(b), nil
 }
 
@@ -297,6 +335,9 @@ func (f *File) Seek(offset int64, whence int) (int64, error) {
 		return 0, fs.ErrInvalid
 	}
 	err := f.locked("seek", func() error {
+		if f.isDevice() {
+			return memfs.ErrUnknown
+		}
 		from := []int{0, f.offset, len(f.node.Data)}
 		if whence < 0 || whence >= len(from) || offset+int64(from[whence]) < 0 {
 			return syscall.EINVAL
@@ -314,7 +355,7 @@ func (f *File) Seek(offset int64, whence int) (int64, error) {
 // Truncate changes the size of the file.
 func (f *File) Truncate(size int64) error {
 	err := f.use("truncate", "Truncate", func(p *Process, step Step) error {
-		if size < 0 || !f.writes() || f.sink != nil {
+		if size < 0 || !f.writes() || f.isDevice() {
 			return syscall.EINVAL
 		}
 		return p.truncate(f.node, f.name, size, step)
@@ -327,7 +368,12 @@ func (f *File) Truncate(size int64) error {
 
 // Sync does nothing: a process may die, but the file system never does.
 func (f *File) Sync() error {
-	return f.use("sync", "Sync", func(*Process, Step) error { return nil })
+	return f.use("sync", "Sync", func(*Process, Step) error {
+		if f.isDevice() {
+			return syscall.EINVAL
+		}
+		return nil
+	})
 }
 
 // Close closes the file.
@@ -348,57 +394,11 @@ func (f *File) Stat() (info fs.FileInfo, err error) {
 	return info, err
 }
 
-// Chmod changes the permissions, which nothing enforces.
+// Chmod changes the permissions.
 func (f *File) Chmod(mode fs.FileMode) error {
-	return f.use("chmod", "Chmod", func(*Process, Step) error {
-		f.node.Mode = f.node.Mode.Type() | mode.Perm()
-		return nil
-	})
-}
-
-// Readdir returns the next n entries of a directory, or all the rest if n is not above 0.
-func (f *File) Readdir(n int) (next []fs.FileInfo, err error) {
-	next = []fs.FileInfo{}
-	err = f.use("readdirent", "Readdir", func(*Process, Step) error {
-		if !f.node.IsDir() {
-			return memfs.ENOTDIR
-		}
-		if f.unread == nil {
-			f.unread = entries(f.node)
-		}
-		if n > 0 && len(f.unread) == 0 {
-			return io.EOF
-		}
-		if n <= 0 || n > len(f.unread) {
-			n = len(f.unread)
-		}
-		next, f.unread = f.unread[:n:n], f.unread[n:]
-		return nil
-	})
-	return next, err
-}
-
-// ReadDir is Readdir with another type of entries.
-func (f *File) ReadDir(n int) ([]fs.DirEntry, error) {
-	infos, err := f.Readdir(n)
-	return DirEntries(infos), err
-}
-
-// DirEntries converts the entries of a directory.
-func DirEntries(infos []fs.FileInfo) []fs.DirEntry {
-	all := make([]fs.DirEntry, len(infos))
-	for i, info := range infos {
-		all[i] = fs.FileInfoToDirEntry(info)
+	err := f.use("chmod", "Chmod", func(*Process, Step) error { return f.node.Chmod(mode) })
+	if p := calling(); err == nil && p != nil {
+		p.system.OnChange(p)
 	}
-	return all
-}
-
-// Readdirnames is Readdir for the names only.
-func (f *File) Readdirnames(n int) ([]string, error) {
-	infos, err := f.Readdir(n)
-	names := make([]string, len(infos))
-	for i, info := range infos {
-		names[i] = info.Name()
-	}
-	return names, err
+	return err
 }

@@ -113,7 +113,11 @@ func (p *Process) other(q *Process) string {
 func (p *Process) noteTruncated(node *memfs.Node, name string, size int, step Step) {
 	h, d := p.system.historyOf(node), p.does(step)
 	if by := h.changed.by; by != nil && by != p && size < len(node.Data) && !isLog(name) {
-		d.note(Emptied, node, "empties %s, which %s has written", name, p.other(by))
+		verb := "empties"
+		if size > 0 {
+			verb = "shortens"
+		}
+		d.note(Emptied, node, "%s %s, which %s has written", verb, name, p.other(by))
 	}
 	if *h = (history{changed: d, longest: h.longest}); len(node.Data) > len(h.longest) {
 		h.longest = slices.Clone(node.Data)
@@ -126,7 +130,7 @@ func (f *File) noteWrite(p *Process, step Step) {
 	}
 	h, d := f.system.historyOf(f.node), p.does(step)
 	if by := h.changed.by; by != nil && by != p {
-		d.note(Shared, f.node, "writes into %s, as %s has done", f.name, p.other(by))
+		d.note(Shared, f.node, "writes into %s, which %s has made or changed", f.name, p.other(by))
 	}
 	if by := h.read.by; by != nil && by != p {
 		h.read.note(ReadEarly, f.node, "reads %s before %s has finished it", f.name, by.other(p))
@@ -144,7 +148,8 @@ func (f *File) noteReadToEnd(p *Process, step Step) {
 	h, d := f.system.historyOf(f.node), p.does(step)
 	if by := h.changed.by; by != nil && by != p && !h.finished &&
 		len(f.node.Data) < len(h.longest) {
-		d.note(ReadEarly, f.node, "reads %s while %s writes it again", f.name, p.other(by))
+		d.note(ReadEarly, f.node, "reads %s, which has been cut, and which %s has not closed",
+			f.name, p.other(by))
 	} else {
 		h.read = d
 	}
@@ -163,7 +168,7 @@ func (p *Process) noteRemoved(name string, node *memfs.Node, step Step) {
 	p.system.missed[p.absolute(name)] = missed{removed: d, file: node}
 	// A process that copies its own temporary file and then removes it harms nobody.
 	if h.read.by != nil && (h.read.by != p || h.changed.by != p) {
-		d.note(Removed, node, "removes %s, which a second attempt would need", name)
+		d.note(Removed, node, "removes %s, which has been read", name)
 	}
 }
 

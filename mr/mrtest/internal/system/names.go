@@ -21,6 +21,21 @@ func pathError(call, name string, err error) error {
 	return &fs.PathError{Op: call, Path: name, Err: err}
 }
 
+// checked returns the error of a system call, and tells the run of those that a report must know
+// of, even if the code ignores them. system.mu is not held.
+func (p *Process) checked(op, name string, err error) error {
+	switch err {
+	case memfs.ErrUnknown:
+		return p.Unmodelled(op + " of " + name)
+	case syscall.EACCES, syscall.EXDEV:
+		p.Mistaken("%s%s: %v", op, caller().place.at(), err)
+	case syscall.ENOSPC:
+		p.Mistaken("%s%s: a simulated file holds at most %d MB", op, caller().place.at(),
+			largest>>20)
+	}
+	return err
+}
+
 // change takes a step and then calls f, which changes names or files. If f succeeds, the history
 // gets an event with text.
 func (p *Process) change(op, name, text string, f func(Step) error) error {
@@ -31,7 +46,7 @@ func (p *Process) change(op, name, text string, f func(Step) error) error {
 	if err == nil {
 		p.changed("replace", text, 0)
 	}
-	return err
+	return p.checked(op, name, err)
 }
 
 // changed records a change as the kit's disk would, and lets the scenario look.
@@ -45,7 +60,7 @@ func (p *Process) changed(kind, text string, bytes int) {
 // Mkdir is os.Mkdir.
 func (p *Process) Mkdir(op, name string, perm fs.FileMode) error {
 	return pathError("mkdir", name, p.change(op, name, name, func(Step) error {
-		_, err := p.dir.Make(name, fs.ModeDir|perm.Perm())
+		_, err := p.dir.Make(name, fs.ModeDir, perm)
 		return err
 	}))
 }
@@ -94,6 +109,9 @@ func (p *Process) Truncate(name string, size int64) error {
 		if size < 0 {
 			return syscall.EINVAL
 		}
+		if node, err := p.dir.Lookup(name); err == nil && !node.IsDir() && !node.Mode.IsRegular() {
+			return syscall.EINVAL
+		}
 		node, err := p.dir.Open(name, os.O_WRONLY, 0)
 		if err == nil {
 			err = p.truncate(node, name, size, step)
@@ -106,12 +124,12 @@ func (p *Process) Truncate(name string, size int64) error {
 func (p *Process) look(op, name string, f func(*memfs.Node) error) error {
 	p.Step(Look, op, name)
 	p.system.mu.Lock()
-	defer p.system.mu.Unlock()
 	node, err := p.dir.Lookup(name)
-	if err != nil {
-		return err
+	if err == nil {
+		err = f(node)
 	}
-	return f(node)
+	p.system.mu.Unlock()
+	return p.checked(op, name, err)
 }
 
 // Stat is os.Stat; call is "stat" or "lstat".
@@ -123,34 +141,13 @@ func (p *Process) Stat(op, call, name string) (info fs.FileInfo, err error) {
 	return info, pathError(call, name, err)
 }
 
-// List returns what a directory has, sorted by name. call is the system call that refuses a file.
-func (p *Process) List(op, call, name string) (all []fs.FileInfo, err error) {
-	failed := "open"
-	err = p.look(op, name, func(dir *memfs.Node) error {
-		if failed = call; !dir.IsDir() {
-			return memfs.ENOTDIR
-		}
-		all = entries(dir)
-		return nil
-	})
-	return all, pathError(failed, name, err)
-}
-
-func entries(dir *memfs.Node) []fs.FileInfo {
-	all := []fs.FileInfo{}
-	for _, name := range dir.Names() {
-		node, _ := dir.Lookup(name)
-		all = append(all, node.Info(name))
-	}
-	return all
-}
-
 // Chmod is os.Chmod.
 func (p *Process) Chmod(name string, mode fs.FileMode) error {
-	return pathError("chmod", name, p.look("os.Chmod", name, func(node *memfs.Node) error {
-		node.Mode = node.Mode.Type() | mode.Perm()
-		return nil
-	}))
+	err := p.look("os.Chmod", name, func(node *memfs.Node) error { return node.Chmod(mode) })
+	if err == nil {
+		p.system.OnChange(p)
+	}
+	return pathError("chmod", name, err)
 }
 
 // Chdir is os.Chdir.
@@ -159,14 +156,20 @@ func (p *Process) Chdir(name string) error {
 		if !dir.IsDir() {
 			return memfs.ENOTDIR
 		}
+		if err := dir.Allows(memfs.Search); err != nil {
+			return err
+		}
 		p.dir = dir
 		return nil
 	}))
 }
 
-// Dir returns the absolute name of the working directory.
-func (p *Process) Dir() string {
+// Dir is os.Getwd.
+func (p *Process) Dir() (string, error) {
 	p.system.mu.Lock()
 	defer p.system.mu.Unlock()
-	return p.dir.Path()
+	if p.dir.Removed() {
+		return "", os.NewSyscallError("getwd", memfs.ENOENT)
+	}
+	return p.dir.Path(), nil
 }

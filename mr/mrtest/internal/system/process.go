@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"reflect"
 	"runtime"
 	"sync"
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/standin/clock"
 	"6.824/mr/mrtest/internal/memfs"
@@ -27,10 +29,12 @@ type Process struct {
 	rand      *rand.Rand
 	variables map[any]any
 	ends      map[string]*labrpc.ClientEnd
+	gobTypes  map[reflect.Type]bool // see NoteRegistered
 	last      Step
 	answer    string
 	polling   polling
 	within    bool // the last step has yet to take effect
+	lasting   *int // not nil while what the last step has begun goes on: see During
 	exited    bool
 	status    int
 	why       string
@@ -41,7 +45,8 @@ func (s *System) newProcess(name string, dir *memfs.Node, r *rand.Rand) *Process
 	defer s.mu.Unlock()
 	s.pids++
 	return &Process{Name: name, Pid: 4000 + s.pids, system: s, dir: dir, rand: r,
-		variables: map[any]any{}, ends: map[string]*labrpc.ClientEnd{}}
+		variables: map[any]any{}, ends: map[string]*labrpc.ClientEnd{},
+		gobTypes: map[reflect.Type]bool{}}
 }
 
 // processes has the *Process of each *sim.Process that lives.
@@ -109,6 +114,16 @@ func (p *Process) Mistaken(format string, args ...any) {
 	if p.machine != nil {
 		p.system.world.Mistaken(fmt.Errorf(format, args...))
 	}
+}
+
+// Unmodelled ends the run without a verdict, since the code has done what the system can't
+// simulate. It returns an error for the code, which may go on for a moment. system.mu is not held.
+func (p *Process) Unmodelled(what string) error {
+	err := fmt.Errorf("%.200s%s is not simulated", what, caller().place.at())
+	if p.machine != nil {
+		p.system.world.Violate(contract.Modelled, "", "%v", err)
+	}
+	return err
 }
 
 // Enter makes the calling goroutine one of the process's.

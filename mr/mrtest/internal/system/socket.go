@@ -1,64 +1,12 @@
 package system
 
 import (
-	"errors"
-	"fmt"
-	"io/fs"
-	"os"
-	"strconv"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 
 	"6.824/labrpc"
 )
-
-// ErrClosed is net.ErrClosed.
-var ErrClosed = errors.New("use of closed network connection")
-
-// Addr is net.Addr.
-type Addr interface {
-	Network() string
-	String() string
-}
-
-type address struct{ network, name string }
-
-func (a address) Network() string { return a.network }
-func (a address) String() string  { return a.name }
-
-// OpError is net.OpError.
-type OpError struct {
-	Op, Net string
-	Addr    Addr
-	Err     error
-}
-
-func (e *OpError) Error() string { return fmt.Sprintf("%s %s %v: %v", e.Op, e.Net, e.Addr, e.Err) }
-func (e *OpError) Unwrap() error { return e.Err }
-
-// Timeout reports false: no operation has a deadline.
-func (e *OpError) Timeout() bool { return false }
-
-// Temporary reports false.
-func (e *OpError) Temporary() bool { return false }
-
-func (a address) fail(op string, err error) error { return &OpError{op, a.network, a, err} }
-
-// port returns the port of a TCP address. All processes are on one host.
-func (a address) port() (int, error) {
-	if !strings.HasPrefix(a.network, "tcp") {
-		return 0, errors.New("unknown network " + a.network)
-	}
-	colon := strings.LastIndexByte(a.name, ':')
-	if colon < 0 {
-		return 0, errors.New("missing port in address")
-	} else if colon == len(a.name)-1 {
-		return 0, nil
-	}
-	n, err := strconv.ParseUint(a.name[colon+1:], 10, 16)
-	return int(n), err
-}
 
 // A Listener is a net.Listener.
 type Listener struct {
@@ -96,36 +44,23 @@ func (l *Listener) open() bool { return l != nil && l.process.alive() && !l.clos
 
 // Listen is net.Listen.
 func (p *Process) Listen(network, name string) (*Listener, error) {
-	const backlog, firstFreePort = 4096, 32768
+	const backlog = 4096
 	p.Step(Message, "net.Listen", "")
-	s := p.system
-	l := &Listener{process: p, address: address{network, name},
-		backlog: make(chan *Conn, backlog), closed: latch{c: make(chan struct{})}}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if network == "unix" {
-		node, err := p.dir.Make(name, fs.ModeSocket|0o777)
-		if err == syscall.EEXIST {
-			err = syscall.EADDRINUSE
-		}
-		if err != nil {
-			return nil, l.address.fail("listen", os.NewSyscallError("bind", err))
-		}
-		s.sockets[node] = l
-		return l, nil
+	a, err := p.resolve("listen", network, name)
+	if err != nil {
+		return nil, err
 	}
-	port, err := l.address.port()
-	switch {
-	case err != nil:
-		return nil, l.address.fail("listen", err)
-	case port == 0:
-		for port = firstFreePort; s.sockets[port] != nil; port++ {
+	l := &Listener{process: p, address: a, backlog: make(chan *Conn, backlog),
+		closed: latch{c: make(chan struct{})}}
+	p.Locked(func() {
+		var key any
+		if key, err = p.bind(&l.address); err == nil {
+			p.system.sockets[key] = l
 		}
-		l.address.name = fmt.Sprint("127.0.0.1:", port)
-	case s.sockets[port].open():
-		return nil, l.address.fail("listen", os.NewSyscallError("bind", syscall.EADDRINUSE))
+	})
+	if err != nil {
+		return nil, a.refuse("listen", "bind", p.checked("net.Listen", name, err))
 	}
-	s.sockets[port] = l
 	return l, nil
 }
 
@@ -162,14 +97,19 @@ func (l *Listener) Close() error {
 			waiting = false
 		}
 	}
-	if l.address.network == "unix" {
+	if l.address.isUnix() && !l.address.isAbstract() {
 		p.system.Inspect(func() { _ = p.dir.Remove(l.address.name) }) // it may be gone
 	}
 	return nil
 }
 
-// A Conn is both ends of a connection. It carries no bytes, only the calls of package rpc.
+// A Conn is one end of a connection. It carries no bytes, only the calls of package rpc.
 type Conn struct {
+	*connection
+	closedHere atomic.Bool
+}
+
+type connection struct {
 	client, server *Process
 	address        address
 	path           string // see Path
@@ -183,38 +123,24 @@ func Path(c *Conn) string { return c.path }
 // Dial is net.Dial: see also [Path].
 func (p *Process) Dial(op, network, name, path string) (*Conn, error) {
 	p.Step(Message, op, "")
-	c := &Conn{client: p, address: address{network, name}, path: path,
-		closed: latch{c: make(chan struct{})}, served: latch{c: make(chan struct{})}}
-	l, err := p.listener(c.address)
+	a, err := p.resolve("dial", network, name)
+	if err != nil {
+		p.Poll(op + name)
+		return nil, err
+	}
+	l, err := p.listener(a)
 	if err == nil {
-		c.server = l.process
+		c := &connection{client: p, server: l.process, address: a, path: path,
+			closed: latch{c: make(chan struct{})}, served: latch{c: make(chan struct{})}}
 		select {
-		case l.backlog <- c:
-			return c, nil
+		case l.backlog <- &Conn{connection: c}:
+			return &Conn{connection: c}, nil
 		default:
-			err = os.NewSyscallError("connect", syscall.EAGAIN)
+			err = syscall.EAGAIN
 		}
 	}
 	p.Poll(op + name)
-	return nil, c.address.fail("dial", err)
-}
-
-// listener returns who listens at an address.
-func (p *Process) listener(a address) (*Listener, error) {
-	p.system.mu.Lock()
-	defer p.system.mu.Unlock()
-	var key any
-	var err error
-	if a.network != "unix" {
-		key, err = a.port()
-	} else if key, err = p.dir.Lookup(a.name); err != nil {
-		err = os.NewSyscallError("connect", err)
-	}
-	l := p.system.sockets[key]
-	if err == nil && !l.open() {
-		err = os.NewSyscallError("connect", syscall.ECONNREFUSED)
-	}
-	return l, err
+	return nil, a.refuse("dial", "connect", p.checked(op, name, err))
 }
 
 // RemoteAddr returns the address that was dialed.
@@ -223,12 +149,32 @@ func (c *Conn) RemoteAddr() Addr { return c.address }
 // LocalAddr returns the address that was dialed.
 func (c *Conn) LocalAddr() Addr { return c.address }
 
-// Close closes both ends.
+// Close ends the connection.
 func (c *Conn) Close() error {
 	Current() // a dead process does nothing
-	c.closed.release()
+	if Hangup(c); c.closedHere.Swap(true) {
+		return c.address.fail("close", ErrClosed)
+	}
 	return nil
 }
+
+// Hangup ends a connection, but leaves it to the code to close its ends.
+func Hangup(c *Conn) { c.closed.release() }
+
+// Ended reports whether one side has closed a connection, or has ended.
+func Ended(c *Conn) bool { return c.closed.released() || !c.server.alive() || !c.client.alive() }
+
+// Interrupted returns the error of a read that was waiting when the connection ended, nil if the
+// other side has ended it.
+func Interrupted(c *Conn) error {
+	if c.closedHere.Load() {
+		return c.address.fail("read", ErrClosed)
+	}
+	return nil
+}
+
+// Served reports whether [Serve] has been called.
+func Served(c *Conn) bool { return c.served.released() }
 
 // Serve says what answers at the server's end of a connection.
 func Serve(c *Conn, handler any) {
@@ -247,7 +193,7 @@ func Handler(c *Conn) (*Process, any) {
 	case <-c.server.done():
 	case <-c.client.done():
 	}
-	if Current().Proceed(); c.closed.released() || !c.server.alive() || !c.client.alive() {
+	if Current().Proceed(); Ended(c) {
 		return nil, nil
 	}
 	return c.server, c.handler

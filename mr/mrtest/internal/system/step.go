@@ -116,7 +116,7 @@ func (p *Process) begin(step Step) {
 		p.Poll(step.Op + step.File)
 	}
 	s.mu.Lock()
-	if p.last, p.within = step, true; kind == Use || kind == Compute {
+	if p.last, p.within, p.lasting = step, true, nil; kind == Use || kind == Compute {
 		p.polling = polling{}
 	}
 	s.mu.Unlock()
@@ -134,11 +134,30 @@ func (p *Process) finish() {
 	p.Locked(func() { p.within = false })
 }
 
+// During notes that what the latest step has begun, a call say, goes on until end is called.
+func (p *Process) During() (end func()) {
+	token := new(int)
+	p.Locked(func() { p.lasting = token })
+	return func() {
+		p.Locked(func() {
+			if p.lasting == token {
+				p.lasting = nil
+			}
+		})
+	}
+}
+
+// Busy reports whether what the latest step has begun still goes on: see [Process.During].
+func (p *Process) Busy() (yes bool) {
+	p.Locked(func() { yes = p.lasting != nil })
+	return yes
+}
+
 // Where says how far the process has come, "before os.Create of mr-7-4 at worker.go:60" say, and
 // returns that step.
 func (p *Process) Where() (text string, step Step) {
-	var within bool
-	p.Locked(func() { step, within = p.last, p.within })
+	var within, lasts bool
+	p.Locked(func() { step, within, lasts = p.last, p.within, p.lasting != nil })
 	switch {
 	case step.Op == "":
 		return "at its start", step
@@ -146,7 +165,7 @@ func (p *Process) Where() (text string, step Step) {
 		return "during " + step.String(), step
 	case within:
 		return "before " + step.String(), step
-	case step.Op == "Map" || step.Op == "Reduce" || strings.HasPrefix(step.Op, "the call"):
+	case lasts:
 		return "during " + step.String(), step
 	}
 	return "after " + step.String(), step

@@ -8,8 +8,6 @@
 package system
 
 import (
-	"io/fs"
-	"strings"
 	"sync"
 	"time"
 
@@ -17,13 +15,11 @@ import (
 	"6.824/mr/mrtest/internal/memfs"
 )
 
-// Home is the home directory of the user.
-const Home = "/home/student"
-
 // A System has the processes of one run.
 type System struct {
 	// These are set before the first process starts.
 	DiskTime time.Duration        // the longest that a file operation takes
+	ByteTime time.Duration        // is added to that for each byte that is read or written
 	OnStep   func(*Process, Step) // is called as a step begins, and may cause a fault
 	OnChange func(*Process)       // is called when a process has changed a file or a name
 	OnExit   func(*Process)       // is called when a process has ended by itself
@@ -37,36 +33,24 @@ type System struct {
 	root    *memfs.Node
 	files   map[*memfs.Node]*history
 	missed  map[string]missed
-	sockets map[any]*Listener // by the node of a Unix socket, or by the number of a port
+	sockets map[any]*Listener // by the node or abstract name of a Unix socket, or by a port
 	pids    int
 	calls   int // of package rpc
 }
 
-// New returns a system without processes. It has the usual directories for temporary files.
+// New returns a system without processes. Its files are those of [newTree].
 func New(w *sim.World) *System {
-	s := &System{world: w, root: memfs.New(), files: map[*memfs.Node]*history{},
+	return &System{world: w, root: newTree(), files: map[*memfs.Node]*history{},
 		missed: map[string]missed{}, sockets: map[any]*Listener{},
 		DiskTime: 100 * time.Microsecond, OnStep: func(*Process, Step) {},
 		OnChange: func(*Process) {}, OnExit: func(*Process) {}, OnIncident: func(Incident) {}}
-	for _, dir := range []string{"/tmp", "/var/tmp", Home} {
-		s.Directory(dir)
-	}
-	return s
 }
 
 // Directory returns the directory with an absolute name, and creates it if necessary.
 func (s *System) Directory(path string) *memfs.Node {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	dir := s.root
-	for name := range strings.SplitSeq(strings.Trim(path, "/"), "/") {
-		next, err := dir.Lookup(name)
-		if err != nil {
-			next, _ = dir.Make(name, fs.ModeDir|0o755)
-		}
-		dir = next
-	}
-	return dir
+	return directory(s.root, path, false)
 }
 
 // Inspect calls f, which may read and write the file system without being a process.

@@ -45,7 +45,11 @@ func Abs(name string) (string, error) {
 	if IsAbs(name) {
 		return Clean(name), nil
 	}
-	return Join(system.Current().Dir(), name), nil
+	dir, err := os.Getwd()
+	if err != nil {
+		return "", err
+	}
+	return Join(dir, name), nil
 }
 
 // Rel returns the path that leads from base to target.
@@ -77,7 +81,7 @@ func Glob(pattern string) (matches []string, err error) {
 		}
 	}
 	for _, dir := range dirs {
-		infos, _ := p.List("filepath.Glob", "open", dir) // Glob ignores such errors
+		infos, _ := p.List("filepath.Glob", dir) // Glob ignores such errors
 		for _, info := range infos {
 			if ok, err := Match(last, info.Name()); err != nil {
 				return matches, err
@@ -92,17 +96,31 @@ func Glob(pattern string) (matches []string, err error) {
 // WalkDir calls visit for root and all below it, in the order of their names.
 func WalkDir(root string, visit fs.WalkDirFunc) error { return fs.WalkDir(tree{}, root, visit) }
 
-// Walk is [WalkDir] with another type of entries.
+// Walk is [WalkDir] with another type of entries. It reads a directory before it visits it.
 func Walk(root string, visit WalkFunc) error {
-	return WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
-		var info fs.FileInfo
-		if err == nil { // the file may be gone by now
-			info, err = os.Lstat(name)
-		} else if entry != nil {
-			info, _ = entry.Info()
-		}
-		return visit(name, info, err)
-	})
+	if err := walk(root, visit); err != SkipDir && err != SkipAll {
+		return err
+	}
+	return nil
+}
+
+// walk returns SkipDir if the rest of the directory above name is to be skipped.
+func walk(name string, visit WalkFunc) error {
+	info, err := os.Lstat(name)
+	if err == nil && !info.IsDir() {
+		return visit(name, info, nil)
+	}
+	var inside []fs.DirEntry
+	if err == nil {
+		inside, err = os.ReadDir(name)
+	}
+	for err = visit(name, info, err); err == nil && len(inside) > 0; inside = inside[1:] {
+		err = walk(Join(name, inside[0].Name()), visit)
+	}
+	if err == SkipDir {
+		return nil
+	}
+	return err
 }
 
 // tree is the file system for fs.WalkDir, which passes any path on as it is.

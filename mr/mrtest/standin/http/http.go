@@ -4,6 +4,8 @@ package http
 
 import (
 	"cmp"
+	"fmt"
+	"regexp"
 	"sync"
 
 	"6.824/mr/mrtest/internal/system"
@@ -30,8 +32,19 @@ func defaultMux() *ServeMux { return *system.Variable(&DefaultServeMux) }
 // NewServeMux returns one without handlers.
 func NewServeMux() *ServeMux { return new(ServeMux) }
 
+// plain matches the patterns that are modelled: "/", and a path without wildcards.
+var plain = regexp.MustCompile(`^/$|^(/\w[\w.-]*)+$`)
+
 // Handle registers the handler of a path.
 func (m *ServeMux) Handle(path string, handler Handler) {
+	switch {
+	case path == "":
+		panic("http: invalid pattern")
+	case handler == nil:
+		panic("http: nil handler")
+	case !plain.MatchString(path):
+		_ = system.Current().Unmodelled(fmt.Sprintf("the HTTP pattern %q", path))
+	}
 	if _, taken := m.handlers.LoadOrStore(path, handler); taken {
 		panic("http: multiple registrations for " + path)
 	}
@@ -52,19 +65,23 @@ func Handle(path string, handler Handler) { defaultMux().Handle(path, handler) }
 
 // Serve serves the connections of a listener until that is closed.
 func Serve(l net.Listener, handler Handler) error {
-	handler = cmp.Or(handler, Handler(defaultMux()))
 	for {
 		c, err := l.Accept()
 		if err != nil {
 			return err
 		}
-		system.Serve(c, handler.Route(system.Path(c)))
+		if path := system.Path(c); path != "" {
+			system.Serve(c, cmp.Or(handler, Handler(defaultMux())).Route(path))
+		} else { // it waits for the end of a line of HTTP
+			system.Current().Mistaken("a client that speaks no HTTP connects to http.Serve: " +
+				"that needs rpc.DialHTTP")
+		}
 	}
 }
 
 // ListenAndServe is [Serve] at a TCP port.
 func ListenAndServe(address string, handler Handler) error {
-	l, err := net.Listen("tcp", address)
+	l, err := net.Listen("tcp", cmp.Or(address, ":80"))
 	if err != nil {
 		return err
 	}

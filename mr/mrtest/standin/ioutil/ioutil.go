@@ -22,5 +22,5 @@ var (
 
 // ReadDir returns the entries of a directory, sorted by name.
 func ReadDir(name string) ([]fs.FileInfo, error) {
-	return system.Current().List("ioutil.ReadDir", "readdirent", name)
+	return system.Current().ListInfos("ioutil.ReadDir", name)
 }

@@ -136,16 +136,26 @@ func RemoveAll(name string) error {
 		return nil
 	}
 	name = cmp.Or(strings.TrimRight(name, "/"), "/")
-	inside, _ := p.List("os.RemoveAll", "open", name) // the removal below reports the error
-	for _, info := range inside {
-		if err := RemoveAll(name + "/" + info.Name()); err != nil {
-			return err
+	if err := p.Readable("os.RemoveAll", path.Dir(name)); err != nil { // package os opens it
+		return err
+	}
+	return removeTree(p, name)
+}
+
+// removeTree removes as much as it can, and returns the first error.
+func removeTree(p *system.Process, name string) (first error) {
+	inside, _ := p.List("os.RemoveAll", name) // the removal below reports the error
+	for _, entry := range inside {
+		child := name + "/" + entry.Name()
+		if err := p.Remove("os.RemoveAll", child); err != nil && !IsNotExist(err) {
+			first = cmp.Or(first, removeTree(p, child))
 		}
 	}
-	if err = p.Remove("os.RemoveAll", name); IsNotExist(err) { // another process was faster
+	err := p.Remove("os.RemoveAll", name)
+	if err == nil || IsNotExist(err) { // another process was faster
 		return nil
 	}
-	return err
+	return cmp.Or(first, err)
 }
 
 // Rename renames a file or a directory atomically.
@@ -157,7 +167,7 @@ func Link(from, to string) error { return system.Current().Link(from, to) }
 // Truncate changes the size of a file.
 func Truncate(name string, size int64) error { return system.Current().Truncate(name, size) }
 
-// Chmod changes the permissions of a file, which nothing enforces.
+// Chmod changes the permissions of a file.
 func Chmod(name string, mode FileMode) error { return system.Current().Chmod(name, mode) }
 
 // Chdir changes the working directory of the calling process.
@@ -173,9 +183,5 @@ func Lstat(name string) (FileInfo, error) {
 
 // ReadDir returns the entries of a directory, sorted by name.
 func ReadDir(name string) ([]DirEntry, error) {
-	infos, err := system.Current().List("os.ReadDir", "open", name)
-	if err != nil {
-		return nil, err
-	}
-	return system.DirEntries(infos), nil
+	return system.Current().List("os.ReadDir", name)
 }

@@ -2,9 +2,12 @@
 package os
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
+	"strings"
+	"syscall"
 
 	"6.824/mr/mrtest/internal/memfs"
 	"6.824/mr/mrtest/internal/system"
@@ -40,7 +43,7 @@ const (
 	ModePerm      = fs.ModePerm
 	ModeTemporary = fs.ModeTemporary
 
-	DevNull       = "/dev/null"
+	DevNull       = system.Null
 	PathSeparator = '/'
 )
 
@@ -94,13 +97,18 @@ func Getgid() int { return Getuid() }
 func Hostname() (string, error) { return "localhost", nil }
 
 // Getwd returns the process's working directory.
-func Getwd() (string, error) { return system.Current().Dir(), nil }
+func Getwd() (string, error) { return system.Current().Dir() }
 
-// TempDir returns /tmp.
-func TempDir() string { return "/tmp" }
+// TempDir returns /tmp, unless the process has set TMPDIR.
+func TempDir() string { return cmp.Or(Getenv("TMPDIR"), "/tmp") }
 
 // UserHomeDir returns a directory of the simulated file system.
-func UserHomeDir() (string, error) { return system.Home, nil }
+func UserHomeDir() (string, error) {
+	if home := Getenv("HOME"); home != "" {
+		return home, nil
+	}
+	return "", errors.New("$HOME is not defined")
+}
 
 // environment has the variables that a process has set.
 var environment map[string]string
@@ -116,7 +124,8 @@ func LookupEnv(key string) (value string, ok bool) {
 	case key == "HOME":
 		return system.Home, true
 	case key == "PWD":
-		return system.Current().Dir(), true
+		value, _ = Getwd() // a directory that is gone has no name
+		return value, true
 	case key == "TMPDIR":
 		return "", false
 	}
@@ -131,6 +140,9 @@ func Getenv(key string) string {
 
 // Setenv sets a variable for the calling process.
 func Setenv(key, value string) error {
+	if key == "" || strings.ContainsAny(key, "=\x00") || strings.ContainsRune(value, 0) {
+		return os.NewSyscallError("setenv", syscall.EINVAL)
+	}
 	own := system.Variable(&environment)
 	system.Current().Locked(func() {
 		if *own == nil {

@@ -15,6 +15,13 @@ func OnStart(initializers ...func()) { system.OnStart(initializers...) }
 // Var returns the calling process's own instance of a package-level variable.
 func Var[T any](shared *T) *T { return system.Variable(shared) }
 
+// Registered wraps the value that gob.Register gets, whose registry all processes share:
+// gob.Register(x) becomes gob.Register(Registered(x)).
+func Registered(value any) any {
+	system.Current().NoteRegistered(value)
+	return value
+}
+
 // Sleep is time.Sleep. It does not return in a process that has died.
 func Sleep(d time.Duration) { system.Current().Sleep(d) }
 

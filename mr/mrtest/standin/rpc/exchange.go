@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"encoding/gob"
 	"encoding/json"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 
@@ -46,9 +48,24 @@ type inbox struct {
 	mu      sync.Mutex
 	pending map[int]*exchange
 	idle    map[reflect.Type][]*stream
+	offered map[string][]string // the methods by service
 }
 
 var processInbox inbox // see system.Variable
+
+// offer returns the methods of all services of the process that have a name, with those of a new
+// one. Each [Server] may have such a service.
+func (in *inbox) offer(service string, handlers map[string]reflect.Value) []string {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if in.offered == nil {
+		in.offered = map[string][]string{}
+	}
+	all := slices.AppendSeq(slices.Clone(in.offered[service]), maps.Keys(handlers))
+	slices.Sort(all)
+	in.offered[service] = slices.Compact(all)
+	return in.offered[service]
+}
 
 // post adds a call.
 func (in *inbox) post(call int, x *exchange) {

@@ -22,7 +22,9 @@ func (x *exchange) encode(in *inbox, value any) (*stream, error) {
 	s, err := in.encode(value)
 	if err != nil {
 		system.Current().Mistaken("%s: %v", x.method, err)
-	} else if !raceEnabled { // gob does not read these fields, so they may lack a lock
+		return nil, err
+	}
+	if system.Current().CheckRegistered(value); !raceEnabled { // these fields may lack a lock
 		if lost := lowerCase(nil, reflect.ValueOf(value), 0); lost != nil {
 			system.Current().Mistaken("%s: lower-case field is not sent, and arrives as zero",
 				strings.Join(lost, ", "))
@@ -36,6 +38,8 @@ func (x *exchange) decode(in *inbox, s *stream, into any) error {
 	err := in.decode(s, into)
 	if err != nil {
 		system.Current().Mistaken("%s: %v", x.method, err)
+	} else {
+		system.Current().CheckRegistered(into)
 	}
 	return err
 }
