@@ -13,7 +13,8 @@ type spin struct {
 	mu        sync.Mutex
 	asked     int       // since the last look at the clock
 	since     time.Time // the last look
-	impatient bool      // nothing had happened since the one before
+	impatient bool      // a goroutine had spun just before that
+	spun      time.Time // when one last did
 }
 
 // lock notes that somebody asks for the lock, and lets time pass if it has stood still for long. A
@@ -28,10 +29,12 @@ func (s *spin) lock() {
 	}
 	now := time.Now()
 	spins := now.Equal(s.since)
-	s.asked, s.since, s.impatient = 0, now, spins
+	s.asked, s.since = 0, now
 	if spins {
-		s.since = now.Add(pause)
+		s.since, s.spun = now.Add(pause), now
 	}
+	// Several goroutines that spin wake at different instants, so time moves between two looks.
+	s.impatient = now.Sub(s.spun) <= pause
 	s.mu.Unlock()
 	if spins {
 		time.Sleep(pause)
