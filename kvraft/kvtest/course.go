@@ -20,6 +20,12 @@ func course() []scenario {
 		if strings.Contains(name, "Concurrent") {
 			sc.Stalls = sim.BriefStalls
 		}
+		if m.crash {
+			sc.Parts = rsmtest.AboutRestarts
+		}
+		if s.MaxRaftState > 0 {
+			sc.Parts = rsmtest.AboutSnapshots
+		}
 		return sc
 	}
 	five, unreliable := setup{Servers: 5}, setup{Servers: 5, Unreliable: true}
@@ -66,17 +72,20 @@ func course() []scenario {
 			setup{Servers: 7, Unreliable: true},
 			mix{clients: 15, crash: true, partitions: true, shared: true}),
 		{
-			Name: "TestSnapshotRPC3B", Paper: "§7", Course: true,
+			Name: "TestSnapshotRPC3B", Parts: rsmtest.AboutSnapshots,
+			Paper: "§7", Course: true,
 			Doc: "a server that was cut off gets a snapshot, since the log is gone, " +
 				"and then serves as well as the others",
 			Setup: setup{Servers: 3, MaxRaftState: limit}, Run: snapshotRPC,
 		}, {
-			Name: "TestSnapshotSize3B", Paper: "§7", Course: true,
+			Name: "TestSnapshotSize3B", Parts: rsmtest.AboutSnapshots,
+			Paper: "§7", Course: true,
 			Doc: "after 800 small operations the snapshot has at most 500 bytes, " +
 				"and the Raft state at most 8 times maxraftstate",
 			Setup: setup{Servers: 3, MaxRaftState: limit}, Run: snapshotSize,
 		}, {
-			Name: "TestSpeed3B", Doc: "the same speed with snapshots", Paper: "§8",
+			Name: "TestSpeed3B", Parts: rsmtest.AboutSnapshots,
+			Doc: "the same speed with snapshots", Paper: "§8",
 			Course: true, Setup: setup{Servers: 3, MaxRaftState: limit}, Run: speed,
 		},
 		mixed("TestSnapshotRecover3B", "all servers restart from snapshots, one client", snapshots,

@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // crashes returns the scenarios of servers that crash or fall behind.
@@ -17,15 +18,18 @@ func crashes() []scenario {
 	small := setup{MaxRaftState: 600}
 	return []scenario{
 		{
-			Name: "TestCrashAtEveryWrite", Paper: "§7, §8",
+			Name: "TestCrashAtEveryWrite", Parts: rsmtest.AboutRestarts,
+			Paper: "§7, §8",
 			Doc:   "servers crash in the middle of their k-th write, for each small k",
 			Needs: []labtest.Ability{Disk}, Setup: small, Run: crashAtEveryWrite,
 		}, {
-			Name: "TestPowerFailures", Paper: "§5.1, §8",
+			Name: "TestPowerFailures", Parts: rsmtest.AboutRestarts,
+			Paper: "§5.1, §8",
 			Doc:   "all servers crash at once, again and again, under load",
 			Setup: setup{Servers: 5, MaxRaftState: 600}, Run: powerFailures,
 		}, {
-			Name: "TestFarBehindFollower", ForeignSeeds: 3, Paper: "§7, Figure 13",
+			Name: "TestFarBehindFollower", Parts: rsmtest.AboutSnapshots,
+			ForeignSeeds: 3, Paper: "§7, Figure 13",
 			Doc: "a server that was away gets a snapshot under load, " +
 				"and then a majority needs it",
 			Setup: small, Run: farBehindFollower,

@@ -33,7 +33,8 @@ func retries() []scenario {
 				"it does not tell its clients that they were executed",
 			Run: lostCommands,
 		}, {
-			Name: "TestSkippedCommands", Paper: "§7, §8",
+			Name: "TestSkippedCommands", Parts: rsmtest.AboutSnapshots,
+			Paper: "§7, §8",
 			Doc: "a leader loses commands because it gets a snapshot that covers their places: " +
 				"its clients do not wait for ever",
 			Setup: setup{MaxRaftState: 400}, Run: lostCommands,

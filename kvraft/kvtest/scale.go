@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // scale returns the scenarios of large numbers and unusual data.
@@ -24,7 +25,8 @@ func scale() []scenario {
 			Doc:   "a hundred clients go on while the leader crashes",
 			Paper: "§8", Setup: setup{MaxRaftState: 4000}, Run: hundredClients,
 		}, {
-			Name: "TestThousandsOfKeys", Paper: "§7",
+			Name: "TestThousandsOfKeys", Parts: rsmtest.AboutSnapshots,
+			Paper: "§7",
 			Seeds: 2, ForeignSeeds: 1,
 			Doc: "thousands of keys survive a snapshot, a restart, " +
 				"and the way to a server that was away",

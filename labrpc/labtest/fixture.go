@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -16,6 +17,7 @@ type Spec[S, C any] struct {
 
 	Course bool
 	Needs  []Ability
+	Parts  []contract.Part
 	Seeds  int           // 0 means [Fixture.Seeds]
 	Limit  time.Duration // 0 means [Fixture.Limit]
 	Skip   string
@@ -50,7 +52,7 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 	for _, spec := range specs {
 		sc := Scenario{
 			Name: spec.Name, Doc: spec.Doc, Paper: spec.Paper, Course: spec.Course,
-			Needs: spec.Needs, Skip: spec.Skip, Stalls: spec.Stalls,
+			Needs: spec.Needs, Parts: spec.Parts, Skip: spec.Skip, Stalls: spec.Stalls,
 			Seeds: cmp.Or(spec.Seeds, f.Seeds), Limit: cmp.Or(spec.Limit, f.Limit),
 		}
 		if s.Foreign {

@@ -3,7 +3,10 @@ package labtest
 import (
 	"flag"
 	"fmt"
+	"slices"
 	"time"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // The flags of every test binary that uses the kit. `go test` passes them on
@@ -55,6 +58,20 @@ var flags = struct {
 	again: flag.String("lab.again", "",
 		"`command` that reports and traces show for running it again, instead of go test; "+
 			"{scenario} and {seed} stand for the run's"),
+}
+
+// unwritten has the parts of -lab.unwritten.
+var unwritten []contract.Part
+
+func init() {
+	flag.Func("lab.unwritten", "do without this `part` of the lab, which is not written yet",
+		func(name string) error {
+			if !slices.Contains(contract.Parts(), contract.Part(name)) {
+				return fmt.Errorf("the parts are %q", contract.Parts())
+			}
+			unwritten = append(unwritten, contract.Part(name))
+			return nil
+		})
 }
 
 // seedsToRun returns the seeds that the flags ask for; byDefault is the scenario's own number of

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -175,9 +176,12 @@ func listDeclared(s *Suite) {
 // listed returns the JSON of a scenario that a test runs.
 func listed(s *Suite, sc Scenario, test string) string {
 	cause, ability := s.cause(sc)
+	about := contract.PartSet{Log: slices.Contains(sc.Parts, contract.Log),
+		Persistence: slices.Contains(sc.Parts, contract.Persistence),
+		Snapshots:   slices.Contains(sc.Parts, contract.Snapshots)}
 	line, err := json.Marshal(contract.Scenario{Suite: s.Name, Test: test, Name: sc.Name,
 		Course: sc.Course, Doc: sc.Doc, Paper: sc.Paper, Seeds: sc.Seeds, Skip: sc.Skip,
-		Cause: cause, Ability: ability})
+		Cause: cause, Ability: ability, About: about})
 	if err != nil {
 		panic(err) // strings and an int
 	}

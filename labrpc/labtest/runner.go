@@ -194,7 +194,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: r.sc.Play, Sink: sink, Shown: r.shown,
 		Stalls: r.sc.Stalls, Course: r.sc.Course && r.suite.Foreign,
-		Inspect: r.suite.inspectable(), Daemons: r.suite.Since(2026),
+		Inspect: r.suite.inspectable(), Daemons: r.suite.Since(2026), Unwritten: unwritten,
 	}
 	c.MaxCPU, c.MaxMemory = r.budget(traceDir != "")
 	if *flags.breakAt > 0 {

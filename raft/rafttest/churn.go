@@ -17,17 +17,18 @@ func churn() []scenario {
 			Course: true, Setup: setup{Servers: 5, Unreliable: true}, Run: unreliableAgree,
 			Stalls: sim.BriefStalls,
 		}, {
-			Name: "TestReliableChurn2C",
-			Doc:  "servers are isolated, crash and come back all the time", Paper: "§5.5",
+			Name: "TestReliableChurn2C", Parts: aboutCrashes,
+			Doc: "servers are isolated, crash and come back all the time", Paper: "§5.5",
 			Course: true, Setup: setup{Servers: 5}, Run: churnServers, Stalls: sim.BriefStalls,
 			ForeignSeeds: longLogSeeds,
 		}, {
-			Name: "TestUnreliableChurn2C", Doc: "the same over a network that loses messages",
+			Name: "TestUnreliableChurn2C", Parts: aboutCrashes,
+			Doc:    "the same over a network that loses messages",
 			Paper:  "§5.5",
 			Course: true, Setup: setup{Servers: 5, Unreliable: true}, Run: churnServers,
 			Stalls: sim.BriefStalls, ForeignSeeds: longLogSeeds,
 		}, {
-			Name:  "TestLongChurn",
+			Name: "TestLongChurn", Parts: aboutCrashes,
 			Doc:   "for 20 s servers crash and come back all the time, under a light load",
 			Paper: "§5",
 			Setup: setup{Servers: 5, Snapshots: true}, Run: longChurn,

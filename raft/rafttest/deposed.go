@@ -40,7 +40,7 @@ func commandAtDeposedLeader(c *Cluster) {
 		c.Sleep(c.electionPause() / 4) // so that heartbeats are sent; slow ones take longer
 		c.until(c.electionPause(), func() bool { return len(heard.requests) > 0 })
 		stop()
-		if !c.elect(leader) {
+		if !c.elect(leader, c.electionBound()) {
 			continue
 		}
 		c.One(c.command(), c.N, true)

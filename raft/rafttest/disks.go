@@ -13,18 +13,18 @@ import (
 func disks() []scenario {
 	return []scenario{
 		{
-			Name: "TestCrashAtEveryWrite",
+			Name: "TestCrashAtEveryWrite", Parts: aboutCrashes,
 			Doc: "servers crash in the middle of their kth write, for each k; " +
 				"unsynced writes are kept, lost or torn",
 			Paper: "§5.1, Figure 2", Needs: []labtest.Ability{Disk},
 			Setup: setup{Snapshots: true}, Run: crashAtEveryWrite,
 		}, {
-			Name:  "TestCrashAtEveryChunk",
+			Name: "TestCrashAtEveryChunk", Parts: aboutAll,
 			Doc:   "the same with snapshots that are large enough to be written in several pieces",
 			Paper: "§7", Needs: []labtest.Ability{Disk}, Seeds: 3,
 			Setup: setup{Snapshots: true, Pad: 200_000}, Run: crashAtEveryWrite,
 		}, {
-			Name:  "TestPowerFailures",
+			Name: "TestPowerFailures", Parts: aboutCrashes,
 			Doc:   "the power fails for all servers at once, again and again, under load",
 			Paper: "§5.1, Figure 2",
 			Setup: setup{Servers: 5, Snapshots: true}, Run: powerFailures,
@@ -38,12 +38,12 @@ func disks() []scenario {
 				powerFailures(c)
 			},
 		}, {
-			Name:  "TestVotesAreOnDisk",
+			Name: "TestVotesAreOnDisk", Parts: aboutCrashes,
 			Doc:   "servers crash in the middle of elections and vote again",
 			Paper: "§5.2, Figure 2",
 			Setup: setup{Servers: 3}, Run: votesAreOnDisk,
 		}, {
-			Name: "TestCrashWhileVoting",
+			Name: "TestCrashWhileVoting", Parts: aboutCrashes,
 			Doc: "a server crashes while it saves a vote, and then a candidate with an old log " +
 				"asks for it",
 			Paper: "§5.2, §5.4.1, Figure 2", Needs: []labtest.Ability{Disk}, Seeds: 5,

@@ -6,6 +6,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -270,8 +271,11 @@ func refusedVotes(c *Cluster) {
 	c.expectLeadersVotes(b)
 	for i := range c.N {
 		c.One(c.command(), c.N, true)
+		if leader, _, _ := c.LeaderNow(); leader == i && c.Without(contract.Persistence) {
+			continue // only a restart would end its leadership
+		}
 		c.Disconnect(i)
-		c.Reboot(i)
+		c.rebootIfSaved(i)
 		stood := "elections of " + c.Servers[i]
 		c.onEvents(stood, func(e sim.Event) bool {
 			return e.Kind == "sent" && e.Node == c.Servers[i] && strings.Contains(e.Method, "Vote")

@@ -6,18 +6,18 @@ import "time"
 func elections() []scenario {
 	return []scenario{
 		{
-			Name:   "TestInitialElection2A",
+			Name: "TestInitialElection2A", Parts: aboutElections,
 			Doc:    "a leader is elected and keeps its leadership while nothing fails",
 			Paper:  "§5.2",
 			Course: true, Run: initialElection,
 		}, {
-			Name:   "TestReElection2A",
+			Name: "TestReElection2A", Parts: aboutElections,
 			Doc:    "the leader is isolated and returns; a majority is isolated and returns",
 			Paper:  "§5.2",
 			Course: true, Run: reElection,
 		}, {
-			Name: "TestManyElections2A",
-			Doc:  "three of seven servers are isolated, again and again", Paper: "§5.2",
+			Name: "TestManyElections2A", Parts: aboutElections,
+			Doc: "three of seven servers are isolated, again and again", Paper: "§5.2",
 			Course: true, Setup: setup{Servers: 7}, Run: manyElections,
 		},
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -98,7 +99,7 @@ func (c *Cluster) relapse(_ int, deadline time.Duration) {
 	c.offerMany(c.drawLag(), deadline)
 	c.sleepUntil(deadline, c.electionPause()/8)
 	stop()
-	c.Reboot(follower)
+	c.rebootIfSaved(follower)
 	requests.sample(c.rand).replay(c, 5)
 }
 
@@ -111,8 +112,12 @@ func (c *Cluster) comeback(server int, deadline time.Duration) {
 }
 
 // promote helps a server to become the leader, by restarting the others before their election
-// timeouts end.
+// timeouts end, or by dropping their requests for votes if they would forget everything.
 func (c *Cluster) promote(server int, deadline time.Duration) {
+	if c.Without(contract.Persistence) {
+		c.elect(server, deadline-c.Now())
+		return
+	}
 	for leader, _, ok := c.LeaderNow(); c.Now() < deadline && (!ok || leader != server); {
 		c.Reboot(c.Others(server)...)
 		c.sleepUntil(deadline, c.electionPause()/5)
@@ -172,7 +177,7 @@ func (c *Cluster) echoes(server int, _ time.Duration) {
 }
 
 // restartOther restarts another server than the one that the episodes are about.
-func (c *Cluster) restartOther(server int, _ time.Duration) { c.Reboot(c.another(server)) }
+func (c *Cluster) restartOther(server int, _ time.Duration) { c.rebootIfSaved(c.another(server)) }
 
 // another returns a random server other than the given one.
 func (c *Cluster) another(server int) int { return (server + 1 + c.rand.IntN(c.N-1)) % c.N }

@@ -19,12 +19,12 @@ func installs() []scenario {
 	big := setup{Snapshots: true, Pad: 30 << 10}
 	return []scenario{
 		{
-			Name:  "TestCrashDuringInstall",
+			Name: "TestCrashDuringInstall", Parts: aboutAll,
 			Doc:   "a follower crashes at every step of installing a snapshot",
 			Paper: "§7, Figure 13",
 			Setup: big, Run: func(c *Cluster) { crashDuringInstall(c, false) },
 		}, {
-			Name:  "TestLeaderCrashDuringInstall",
+			Name: "TestLeaderCrashDuringInstall", Parts: aboutAll,
 			Doc:   "the leader crashes at every step of sending a snapshot",
 			Paper: "§7, Figure 13",
 			Setup: big, Run: func(c *Cluster) { crashDuringInstall(c, true) },
@@ -43,7 +43,7 @@ func installs() []scenario {
 			Paper: "§7, Figure 13",
 			Seeds: 5, Setup: setup{Snapshots: true}, Run: snapshotWhileApplying,
 		}, {
-			Name:  "TestSnapshotAfterRestart",
+			Name: "TestSnapshotAfterRestart", Parts: aboutAll,
 			Doc:   "a server that needs a snapshot returns after all others have restarted",
 			Paper: "§7, Figure 13",
 			Seeds: 5, Setup: setup{Snapshots: true}, Run: snapshotAfterRestart,

@@ -14,7 +14,7 @@ import (
 func messages() []scenario {
 	return []scenario{
 		{
-			Name:  "TestDuplicatesAndReordering",
+			Name: "TestDuplicatesAndReordering", Parts: aboutLog,
 			Doc:   "messages of every kind are duplicated and reordered",
 			Paper: "§5.5",
 			Setup: setup{Servers: 5, Snapshots: true}, Run: duplicatesAndReordering,
@@ -23,13 +23,14 @@ func messages() []scenario {
 			Paper: "§5.1, §5.6",
 			Setup: setup{Servers: 5}, Run: lateMessages,
 		}, {
-			Name: "TestLateVotes",
+			Name: "TestLateVotes", Parts: aboutElections,
 			Doc: "votes and requests for votes are so late that they arrive " +
 				"during other elections",
 			Paper: "§5.2, §5.4.1",
 			Setup: setup{Servers: 5}, Run: lateVotes,
 		}, {
-			Name: "TestLostReplies", Doc: "requests arrive, but most replies are lost",
+			Name: "TestLostReplies", Parts: aboutLog,
+			Doc:   "requests arrive, but most replies are lost",
 			Paper: "§5.5",
 			Setup: setup{Servers: 5, Snapshots: true}, Run: lostReplies,
 		}, {
@@ -133,7 +134,7 @@ func lateVotes(c *Cluster) {
 		return v
 	})
 	for range 12 {
-		c.Reboot(c.All()...) // so that no server knows a leader
+		c.forgetLeader()
 		c.Sleep(time.Duration(1000+c.rand.IntN(2000)) * time.Millisecond)
 	}
 	remove()

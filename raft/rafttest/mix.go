@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/hunt"
 	"6.824/labrpc/labtest/sim"
@@ -14,12 +15,12 @@ import (
 // for no particular bug, and rely on the rules that are checked at every step.
 func mixes() []scenario {
 	return []scenario{{
-		Name: "TestMix",
+		Name: "TestMix", Parts: aboutElections,
 		Doc: "rival candidates, stragglers, old requests and crashes at rare messages, " +
 			"in a random order",
 		Paper: "§5, §7", Seeds: 40, Setup: setup{Varied: true}, Run: mix,
 	}, {
-		Name:  "TestStallsInTurn",
+		Name: "TestStallsInTurn", Parts: aboutElections,
 		Doc:   "goroutines stand still at each site in turn, while the cluster goes through much",
 		Paper: "§5, §7", Seeds: 90, Stalls: sim.LongStalls, Setup: setup{Varied: true},
 		Run: stallInTurn,
@@ -28,14 +29,15 @@ func mixes() []scenario {
 
 // vary completes a setup that is Varied: three or five servers, with or without snapshots.
 // Runs without them matter, since a snapshot can repair what a bug has done to a log. Any six
-// seeds in a row have each combination.
+// seeds in a row have each combination. No setup has snapshots if the Raft has none.
 func (s setup) vary(w *sim.World, suite *labtest.Suite) setup {
 	if s.Varied && w.Varies() {
 		n := uint64(w.Seed()) % 6
 		s.Servers = []int{3, 3, 3, 3, 5, 5}[n]
-		s.Snapshots = n%2 == 1 && suite.Has(Snapshots)
+		s.Snapshots = n%2 == 1
 		s.Staggered = n == 3
 	}
+	s.Snapshots = s.Snapshots && !w.Without(contract.Snapshots) && suite.Has(Snapshots)
 	return s
 }
 
@@ -84,7 +86,7 @@ func (c *Cluster) checkEndState() {
 		c.until(c.electionPause(), func() bool { return c.LogSize() < MaxLogSize })
 		c.checkLogSize()
 	}
-	c.Reboot(c.All()...)
+	c.rebootIfSaved(c.All()...)
 	c.Recover(c.agreementBound())
 }
 
@@ -125,7 +127,7 @@ func stallInTurn(c *Cluster) {
 			c.episode(server, end)
 		}
 		if c.Sleep(time.Millisecond); c.rand.IntN(4) == 0 {
-			c.Reboot(c.All()...) // before a heartbeat repairs what the goroutines did
+			c.rebootIfSaved(c.All()...) // before a heartbeat repairs what the goroutines did
 		}
 		// A restart would hide a deadlock, or a lost wakeup.
 		c.Recover(c.agreementBound())

@@ -6,17 +6,17 @@ import "6.824/labrpc/labtest/disk"
 func persistence() []scenario {
 	return []scenario{
 		{
-			Name:   "TestPersist12C",
+			Name: "TestPersist12C", Parts: aboutCrashes,
 			Doc:    "servers crash and restart, all at once and one at a time",
 			Paper:  "§5.1, Figure 2",
 			Course: true, Run: persistAllAndOne,
 		}, {
-			Name:   "TestPersist22C",
+			Name: "TestPersist22C", Parts: aboutCrashes,
 			Doc:    "the majority changes, and servers bring back its entries after restarts",
 			Paper:  "§5.1, Figure 2",
 			Course: true, Setup: setup{Servers: 5}, Run: persistChangingMajorities,
 		}, {
-			Name:   "TestPersist32C",
+			Name: "TestPersist32C", Parts: aboutCrashes,
 			Doc:    "the leader and a follower crash, and another follower is behind",
 			Paper:  "§5.1, Figure 2",
 			Course: true, Run: persistPartitioned,

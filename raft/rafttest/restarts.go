@@ -12,37 +12,37 @@ import (
 func restarts() []scenario {
 	return []scenario{
 		{
-			Name: "TestVoteSurvivesCrash",
+			Name: "TestVoteSurvivesCrash", Parts: aboutCrashes,
 			Doc: "a server votes, crashes, " +
 				"and another candidate of the same term asks for its vote",
 			Paper: "§5.2, Figure 2",
 			Seeds: 5, Run: func(c *Cluster) { votesSurvive(c, 0, 3) },
 		}, {
-			Name: "TestVoteSurvivesCrash2D",
+			Name: "TestVoteSurvivesCrash2D", Parts: aboutAll,
 			Doc: "the same, with a snapshot and an empty log behind it, " +
 				"and with a log that is not empty",
 			Paper: "§5.2, §7, Figure 2",
 			Seeds: 5, Setup: setup{Snapshots: true},
 			Run: func(c *Cluster) { votesSurvive(c, SnapshotInterval, SnapshotInterval+1) },
 		}, {
-			Name:  "TestTermSurvivesCrash",
+			Name: "TestTermSurvivesCrash", Parts: aboutCrashes,
 			Doc:   "a server learns of a new term, or begins one, and crashes",
 			Paper: "§5.1, Figure 2",
 			Seeds: 5, Run: func(c *Cluster) { termsSurvive(c, 0) },
 		}, {
-			Name:  "TestTermSurvivesCrash2D",
+			Name: "TestTermSurvivesCrash2D", Parts: aboutAll,
 			Doc:   "the same, when the leader learns of the term by sending a snapshot",
 			Paper: "§5.1, §7, Figure 13",
 			Seeds: 5, Setup: setup{Snapshots: true},
 			Run: func(c *Cluster) { termsSurvive(c, SnapshotInterval+2) },
 		}, {
-			Name: "TestLastCopy",
+			Name: "TestLastCopy", Parts: aboutCrashes,
 			Doc: "one of the two servers with a committed entry dies, the other restarts or " +
 				"gets old messages: it must still have the entry",
 			Paper: "§5.3, §5.4.1, Figure 2",
 			Seeds: 5, Run: func(c *Cluster) { lastCopy(c, 5) },
 		}, {
-			Name:  "TestLastCopy2D",
+			Name: "TestLastCopy2D", Parts: aboutAll,
 			Doc:   "the same, when the leader had to send that server a snapshot first",
 			Paper: "§7, Figure 13",
 			Seeds: 5, Setup: setup{Snapshots: true},
@@ -288,7 +288,7 @@ func leaderReturns(c *Cluster) {
 		c.One(c.command(), len(rest)+1, true)
 		c.Connect(first)
 		last := c.One(c.command(), c.N, true)
-		if !c.elect(first) {
+		if !c.elect(first, c.electionBound()) {
 			continue
 		}
 		c.Count("returned")
@@ -310,8 +310,8 @@ func leaderReturns(c *Cluster) {
 }
 
 // elect makes a server win the next election, if its log allows that, by dropping the requests of
-// other candidates. It reports whether that worked.
-func (c *Cluster) elect(server int) bool {
+// other candidates. It reports whether that worked in time.
+func (c *Cluster) elect(server int, within time.Duration) bool {
 	remove := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		v.Drop = !m.Reply && m.From != c.Servers[server] && strings.Contains(m.Method, "Vote")
 		return v
@@ -325,5 +325,5 @@ func (c *Cluster) elect(server int) bool {
 		c.Disconnect(old)
 		defer c.Connect(old)
 	}
-	return c.until(c.electionBound(), leads)
+	return c.until(within, leads)
 }

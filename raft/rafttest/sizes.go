@@ -21,7 +21,7 @@ func sizes() []scenario {
 			Paper: "§5", Setup: setup{Servers: 7}, Run: minorityFails},
 		{Name: "TestNineServers", Doc: "four of nine servers fail, again and again, under load",
 			Paper: "§5", Setup: setup{Servers: 9}, Run: minorityFails},
-		{Name: "TestManyCandidates",
+		{Name: "TestManyCandidates", Parts: aboutElections,
 			Doc: "nine servers that start at the same time settle on a leader", Paper: "§5.2",
 			Setup: setup{Servers: 9}, Run: manyCandidates},
 	}
@@ -116,7 +116,7 @@ func manyCandidates(c *Cluster) {
 				c.Servers[leader], term, now, ok, t)
 		}
 		c.One(c.command(), c.N, true)
-		c.Reboot(c.All()...)
+		c.forgetLeader()
 	}
 	// With equal delays, only random timeouts break the tie (§5.2).
 	c.Inject(fault.Fault{Kind: "link", From: c.Names(), To: c.Names(),

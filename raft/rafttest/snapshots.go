@@ -1,12 +1,21 @@
 package rafttest
 
-import "6.824/labrpc/labtest/sim"
+import (
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"strings"
+)
 
 // snapshots returns the scenarios of the course's part 2D.
 func snapshots() []scenario {
 	with := func(name, doc string, servers setup, run func(*Cluster)) scenario {
 		servers.Snapshots = true
-		return scenario{Name: name, Doc: doc, Paper: "§7", Course: true, Setup: servers, Run: run}
+		parts := aboutSnapshots
+		if strings.Contains(name, "Crash") || name == "TestSnapshotBasic2D" { // reads the disk
+			parts = aboutAll
+		}
+		return scenario{Name: name, Doc: doc, Paper: "§7", Course: true, Parts: parts,
+			Setup: servers, Run: run}
 	}
 	return []scenario{
 		with("TestSnapshotBasic2D", "the log stays short", setup{},
@@ -89,7 +98,7 @@ func (c *Cluster) usesSnapshots() bool {
 
 // checkLogSize checks that snapshots keep the logs short.
 func (c *Cluster) checkLogSize() {
-	if size := c.LogSize(); size >= MaxLogSize {
+	if size := c.LogSize(); !c.Without(contract.Persistence) && size >= MaxLogSize {
 		c.Violate("the log is compacted", "Raft extended, §7",
 			"A server's persistent state has %d bytes. With a snapshot every %d commands it "+
 				"should stay below %d.", size, SnapshotInterval, MaxLogSize)

@@ -1,8 +1,10 @@
 package rafttest
 
 import (
+	"bytes"
 	"fmt"
 	"regexp"
+	"slices"
 	"time"
 
 	"6.824/labgob"
@@ -76,6 +78,7 @@ func readDuringMake[M any](s *service, applyCh <-chan M,
 type deliveries struct {
 	sums    map[int]uint64 // the fingerprints of the commands, by index
 	rewound int            // after an old snapshot, the index that must come next; else 0
+	opaque  bool           // the service began with a saved snapshot that it could not read
 }
 
 // A violation is a failed check that has not been reported yet.
@@ -122,6 +125,8 @@ func (s *service) admitCommand(m raft.ApplyMsg) bool {
 	case index <= applied && lax:
 		c.overlook(outOfOrder("%s has applied index %d (%v) after index %d. A server must apply "+
 			"every entry once, in log order, from index 1.", s.name, index, m.Command, applied))
+	case first && d.opaque && index > applied+1 && index <= covered+1:
+		s.catchUp(applied, index)
 	case first && index > applied+1 && index <= reached+1:
 		why := "the applied index survived a restart. lastApplied is volatile, because the " +
 			"service loses its state in a crash and needs the entries again."
@@ -137,13 +142,57 @@ func (s *service) admitCommand(m raft.ApplyMsg) bool {
 			return false
 		}
 		c.overlook(v)
-		for i := applied + 1; i < index; i++ {
-			s.apply(raft.ApplyMsg{CommandIndex: i, Command: c.checks.Command(i)})
-		}
+		s.catchUp(applied, index)
 	default:
 		return true
 	}
 	return index > applied
+}
+
+// catchUp applies the commands between two indices, which Raft has left out.
+func (s *service) catchUp(applied, next int) {
+	for i := applied + 1; i < next; i++ {
+		s.apply(raft.ApplyMsg{CommandIndex: i, Command: s.c.checks.Command(i)})
+	}
+}
+
+// noteTaken keeps a snapshot for loadForeign, and returns it.
+func (c *Cluster) noteTaken(snapshot []byte) []byte {
+	if c.suite.Has(adapt.LaxSnapshots) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.taken = append(c.taken, slices.Clone(snapshot))
+	}
+	return snapshot
+}
+
+// loadForeign starts the service from a saved snapshot that is not as any service took it. If the
+// tester allows that, a real service would know Raft's format. This one looks for a snapshot
+// within the bytes, and else learns from the first command where the snapshot ended.
+func (s *service) loadForeign(saved []byte) {
+	c := s.c
+	if !c.suite.Has(adapt.LaxSnapshots) {
+		year := ""
+		if c.suite.Has(courseCode) {
+			year = " The course's tester does so since 2022; for code of 2021, pass -year 2021."
+		}
+		c.Violate("snapshots come back as they were taken", "Raft extended, §7 and Figure 13",
+			"%s restarts with a saved snapshot of %d bytes that no service has taken. Raft must "+
+				"save exactly the bytes that it was given, and their index and term with its own "+
+				"state, because a service that restarts reads them with ReadSnapshot.%s",
+			s.name, len(saved), year)
+		return
+	}
+	c.mu.Lock()
+	taken := c.taken
+	c.mu.Unlock()
+	for _, snapshot := range slices.Backward(taken) {
+		if bytes.Contains(saved, snapshot) {
+			s.load(snapshot, -1)
+			return
+		}
+	}
+	s.deliveries.opaque = true
 }
 
 // noteSnapshot notes the last index of a snapshot that the server has, and so must save.

@@ -11,11 +11,11 @@ import (
 func oldVotes() []scenario {
 	return []scenario{
 		{
-			Name:  "TestVotesOfEarlierTerm",
+			Name: "TestVotesOfEarlierTerm", Parts: aboutElections,
 			Doc:   "a candidate gets the votes of an election when it has begun the next one",
 			Paper: "§5.2", Seeds: 5, Run: votesOfEarlierTerm,
 		}, {
-			Name: "TestVotesAfterHeartbeat",
+			Name: "TestVotesAfterHeartbeat", Parts: aboutElections,
 			Doc: "a candidate hears from the leader of a later term, and then gets the votes " +
 				"that it had asked for",
 			Paper: "§5.2", Seeds: 5, Run: votesAfterHeartbeat,
@@ -48,7 +48,7 @@ func votesAfterHeartbeat(c *Cluster) {
 	c.Recover(c.electionBound())
 }
 
-// oneElection crashes the leader and delivers no requests for votes but those of a candidate's
+// oneElection removes the leader and delivers no requests for votes but those of a candidate's
 // first election. It calls asked with the term of that, and delays the votes. The candidate may
 // win that term, but no later one.
 func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(term int)) {
@@ -69,7 +69,7 @@ func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(ter
 		}
 		return v
 	})
-	c.Crash(old)
+	back := c.takeDown(old)
 	for end := c.Now() + 3*c.electionPause(); c.Now() < end; c.Sleep(electionPoll) {
 		if first == 0 { // or the requests can't be read
 			continue
@@ -86,5 +86,5 @@ func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(ter
 		}
 	}
 	remove()
-	c.Restart(old)
+	back()
 }

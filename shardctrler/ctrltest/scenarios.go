@@ -8,6 +8,7 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // scenarios returns the whole suite.
@@ -69,7 +70,8 @@ func scenarios() []scenario {
 			Setup: setup{History: true}, Run: leaderCrash,
 			Doc: "the leader crashes again and again while groups come and go",
 		}, {
-			Name: "TestRestart", ForeignSeeds: 5, Run: restart,
+			Name: "TestRestart", Parts: rsmtest.AboutRestarts,
+			ForeignSeeds: 5, Run: restart,
 			Doc: "all servers crash, and come back with every configuration",
 		}, {
 			Name: "TestLinearizable", Setup: setup{History: true, Varied: true},

@@ -16,7 +16,8 @@ func stalls() []scenario {
 		Run: stalled,
 		Doc: "goroutines stall while shards move, leaders are deposed and servers restart",
 	}, {
-		Name: "TestStallsWithSnapshots", Seeds: 20, Stalls: sim.LongStalls,
+		Name: "TestStallsWithSnapshots", Parts: rsmtest.AboutSnapshots,
+		Seeds: 20, Stalls: sim.LongStalls,
 		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 1000, Groups: 2}, Run: stalled,
 	}}
 }

@@ -18,7 +18,41 @@ type Scenario struct {
 	Cause Cause `json:"cause,omitempty"`
 	// Ability is what the implementation lacks for [NoAbility], "" if it lacks several.
 	Ability string `json:"ability,omitempty"`
+	// About has the parts that it is about: it can't run while one of them is not written.
+	About PartSet `json:"about,omitzero"`
 }
+
+// A PartSet is a set of parts. Unlike a slice, it leaves a [Scenario] comparable.
+type PartSet struct {
+	Log         bool `json:"log,omitempty"`
+	Persistence bool `json:"persistence,omitempty"`
+	Snapshots   bool `json:"snapshots,omitempty"`
+}
+
+// Has reports whether a part is in the set.
+func (s PartSet) Has(p Part) bool {
+	return p == Log && s.Log || p == Persistence && s.Persistence || p == Snapshots && s.Snapshots
+}
+
+// A Part is a piece of a lab that its author may not have written yet. -lab.unwritten names those
+// that runs must do without.
+type Part string
+
+// The parts of a Raft, in the order in which they are written. Services have the last two.
+const (
+	Log         Part = "log"
+	Persistence Part = "persistence"
+	Snapshots   Part = "snapshots"
+)
+
+// Seen returns the name of a counter: how often the code was seen to do the part's work.
+func (p Part) Seen() string { return "seen: " + string(p) }
+
+// Missed returns the name of a counter: how often a run left something out for lack of the part.
+func (p Part) Missed() string { return "without: " + string(p) }
+
+// Parts returns all parts.
+func Parts() []Part { return []Part{Log, Persistence, Snapshots} }
 
 // A Cause is a kind of reason why a scenario can't run.
 type Cause string

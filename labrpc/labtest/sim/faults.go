@@ -26,6 +26,7 @@ func (w *World) inject(by string, s fault.Schedule) {
 	s = slices.Clone(s)
 	for i := range s {
 		s[i].At += w.Now()
+		s[i] = w.survivable(s[i])
 	}
 	w.schedule(s, by, w.moment())
 }

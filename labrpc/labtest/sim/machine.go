@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 )
@@ -144,6 +145,11 @@ func (m *Machine) start() {
 	m.mu.Lock()
 	if m.process.Alive() {
 		m.mu.Unlock()
+		return
+	}
+	if m.process.incarnation > 0 && m.w.Without(contract.Persistence) {
+		m.mu.Unlock()
+		m.w.cutShort()
 		return
 	}
 	p := newProcess(m, m.process.incarnation+1)

@@ -99,6 +99,15 @@ func (w *World) StallAtOneSite(span time.Duration, nodes ...string) {
 // Stalling reports whether goroutines may stall in this run, so that a call may take time.
 func (w *World) Stalling() bool { return w.stalling }
 
+// Stalled reports whether a goroutine stands still right now, perhaps in the middle of a change.
+func (w *World) Stalled() bool {
+	if !w.stalling {
+		return false
+	}
+	_, some := w.director.NextEnd()
+	return some
+}
+
 // direct prepares a new world for stalls. A traced run follows the locks in any case, and
 // keeps a journal of the lines that it passes.
 func (w *World) direct(mode Stalls) {

@@ -40,6 +40,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/bubble"
 	"6.824/labrpc/labtest/internal/goroutine"
@@ -64,6 +65,8 @@ type World struct {
 	faults   *fault.Active
 	plan     *Plan          // runs instead of the scenario as it is; nil if there is none
 	override fault.Schedule // replaces everything that the scenario injects, unless nil
+
+	unwritten []contract.Part // see Without
 
 	director *stalls.Director // nil unless goroutines stall or their locks are followed
 	stalling bool
@@ -124,6 +127,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		links: links{now: map[link]labrpc.Conditions{}, delay: c.Delay}, counters: newCounters(),
 		script: script{injectors: map[string]int{}, sizes: map[string]int{}},
 	}
+	w.unwritten = c.Unwritten
 	w.course = c.Course && (c.Plan == nil || !c.Plan.Played)
 	if c.Plan != nil {
 		// Sorted, as they would be in a file. And no faults are not nil.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"6.824/labgob"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
 )
@@ -63,6 +64,10 @@ func (t tapped) Replace(state, snapshot []byte) error {
 // means that the disk's content is unknown.
 func (t tapped) write(state, snapshot []byte, do func() error) error {
 	m := t.monitor
+	m.w.Count(contract.Persistence.Seen())
+	if len(snapshot) > 0 {
+		m.w.Count(contract.Snapshots.Seen())
+	}
 	if m.off.Load() || !t.process.Alive() {
 		return do()
 	}

@@ -171,10 +171,10 @@ func (m *Monitor) checkSuffix(s *server) {
 }
 
 // checkMemory looks for acknowledged entries in the fields of a Raft that saves nothing yet, or
-// nothing readable. It applies only where no snapshot can stand for the entries, and no goroutine
-// stalls in the middle of a change.
+// nothing readable. It applies only where no snapshot can stand for the entries, and while no
+// goroutine stalls in the middle of a change.
 func (m *Monitor) checkMemory(s *server) {
-	if m.readsDisks || !m.options.NoSnapshots || m.w.Stalling() || s.kept.term == 0 ||
+	if m.readsDisks || !m.options.NoSnapshots || m.w.Stalled() || s.kept.term == 0 ||
 		m.unread[entries] {
 		return
 	}

@@ -17,6 +17,7 @@ const (
 	AcceptsResuming labtest.Ability = "tester remembers commands across restarts"
 	// AcceptsTermZero means that the first leader may have term 0.
 	AcceptsTermZero labtest.Ability = "tester accepts term 0"
-	// LaxSnapshots extends AcceptsRepeats and AcceptsResuming to the tests with snapshots.
+	// LaxSnapshots extends AcceptsRepeats and AcceptsResuming to the tests with snapshots. Such a
+	// tester never reads the saved snapshot either, so Raft may save it in a format of its own.
 	LaxSnapshots labtest.Ability = "tester does not count applied commands"
 )

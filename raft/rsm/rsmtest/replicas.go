@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
@@ -232,6 +233,9 @@ func (rs *Replicas) checkSizes(violate func(check, paper, format string, args ..
 			violate("no snapshots when there should be none", "",
 				"maxraftstate is -1, but there is a snapshot of %d bytes.", size)
 		}
+		return
+	}
+	if rs.World.Without(contract.Persistence) || rs.World.Without(contract.Snapshots) {
 		return
 	}
 	for i, size := range rs.StateSizes() {

@@ -9,6 +9,7 @@ import (
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	replicas "6.824/raft/rsm/rsmtest"
 )
 
 // course returns the course's scenarios. Most follow one recipe: see mix.
@@ -23,6 +24,12 @@ func course() []scenario {
 			Setup: setup{Servers: servers, MaxRaftState: snapshots}, Run: m.run}
 		if strings.Contains(name, "Concurrent") {
 			sc.Stalls = sim.BriefStalls
+		}
+		if m.crash {
+			sc.Parts = replicas.AboutRestarts
+		}
+		if snapshots > 0 {
+			sc.Parts = replicas.AboutSnapshots
 		}
 		return sc
 	}
@@ -56,15 +63,18 @@ func course() []scenario {
 		mixed("TestPersistPartitionUnreliableLinearizable4B",
 			"the same with 7 servers, 15 clients and many keys", 0,
 			mix{clients: 15, keys: 15, crash: true, partitions: true, unreliable: true}),
-		{Name: "TestSnapshotRPC4C", Paper: "§7", Course: true, Setup: setup{MaxRaftState: limit},
+		{Name: "TestSnapshotRPC4C", Parts: replicas.AboutSnapshots,
+			Paper: "§7", Course: true, Setup: setup{MaxRaftState: limit},
 			Run: snapshotRPC,
 			Doc: "a server that was cut off gets a snapshot, since the log is gone, and then " +
 				"serves as well as the others"},
-		{Name: "TestSnapshotSize4C", Paper: "§7", Course: true, Setup: setup{MaxRaftState: limit},
+		{Name: "TestSnapshotSize4C", Parts: replicas.AboutSnapshots,
+			Paper: "§7", Course: true, Setup: setup{MaxRaftState: limit},
 			Run: snapshotSize,
 			Doc: "after 800 small operations the snapshot has at most 500 bytes, and the Raft " +
 				"state at most 8 times maxraftstate"},
-		{Name: "TestSpeed4C", Paper: "§8", Course: true, Setup: setup{MaxRaftState: limit},
+		{Name: "TestSpeed4C", Parts: replicas.AboutSnapshots,
+			Paper: "§8", Course: true, Setup: setup{MaxRaftState: limit},
 			Run: speed,
 			Doc: "the same speed with snapshots"},
 		mixed("TestSnapshotRecover4C", "all servers restart from snapshots, one client", limit,

@@ -24,7 +24,8 @@ func further() []scenario {
 			Run: beforeAnswer,
 			Doc: "leaders crash after they have executed a put and before they answer",
 		}, {
-			Name: "TestPowerFailures", Paper: "§5.4, §7",
+			Name: "TestPowerFailures", Parts: replicas.AboutRestarts,
+			Paper: "§5.4, §7",
 			Seeds: 5, ForeignSeeds: 3,
 			Setup: setup{MaxRaftState: 500}, Run: powerFailures,
 			Doc: "all servers lose power again and again, with the writes that are not synced",

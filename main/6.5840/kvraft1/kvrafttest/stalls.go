@@ -1,6 +1,9 @@
 package kvrafttest
 
-import "6.824/labrpc/labtest/sim"
+import (
+	"6.824/labrpc/labtest/sim"
+	replicas "6.824/raft/rsm/rsmtest"
+)
 
 // stalls returns the scenarios in which goroutines stall between their critical sections.
 func stalls() []scenario {
@@ -8,7 +11,8 @@ func stalls() []scenario {
 		Name: "TestStalls", Paper: "§8", Seeds: 24, Stalls: sim.LongStalls, Run: stalled,
 		Doc: "goroutines stall while leaders are deposed and servers restart",
 	}, {
-		Name: "TestStallsWithSnapshots", Paper: "§7, §8", Seeds: 24, Stalls: sim.LongStalls,
+		Name: "TestStallsWithSnapshots", Parts: replicas.AboutSnapshots,
+		Paper: "§7, §8", Seeds: 24, Stalls: sim.LongStalls,
 		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 400}, Run: stalled,
 	}}
 }

@@ -12,6 +12,7 @@ import (
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // fromCourse returns the course's scenarios. They are shorter than there, since a minute in which
@@ -33,7 +34,8 @@ func fromCourse() []scenario {
 		Name: "TestJoinBasic5A", Run: join, Setup: setup{Groups: 2},
 		Doc: "a group joins, and each of the two serves some of the keys",
 	}, {
-		Name: "TestDeleteBasic5A", Run: deletes, Setup: setup{Groups: 2, MaxRaftState: 1000},
+		Name: "TestDeleteBasic5A", Parts: rsmtest.AboutSnapshots,
+		Run: deletes, Setup: setup{Groups: 2, MaxRaftState: 1000},
 		Doc: "a group deletes the shards that have left",
 	}, {
 		Name: "TestJoinLeaveBasic5A", Run: joinLeave, Setup: setup{Groups: 2},
@@ -46,7 +48,8 @@ func fromCourse() []scenario {
 		Setup: setup{Groups: 9, Unreliable: true},
 		Doc:   "the same on an unreliable network",
 	}, {
-		Name: "TestShutdown5A", Run: shutdown,
+		Name: "TestShutdown5A", Parts: rsmtest.AboutRestarts,
+		Run: shutdown,
 		Doc: "all groups restart",
 	}, {
 		Name: "TestProgressShutdown5A", Run: progressShutdown, Setup: setup{Groups: 5},

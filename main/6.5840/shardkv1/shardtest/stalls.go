@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // stalls returns the scenarios in which goroutines stall between their critical sections.
@@ -14,7 +15,8 @@ func stalls() []scenario {
 		Run: stalled,
 		Doc: "goroutines stall while shards move, leaders are deposed and servers restart",
 	}, {
-		Name: "TestStallsWithSnapshots", Seeds: 12, Stalls: sim.LongStalls,
+		Name: "TestStallsWithSnapshots", Parts: rsmtest.AboutSnapshots,
+		Seeds: 12, Stalls: sim.LongStalls,
 		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 1000, Groups: 2}, Run: stalled,
 	}}
 }

@@ -1,9 +1,7 @@
 package raftplay
 
 import (
-	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -62,7 +60,6 @@ type server struct {
 	rf      reflect.Value
 	guess   State
 	shown   State // as the events have it
-	fresh   bool  // shown is of an earlier process
 
 	asked   *sim.Process  // whose GetState has not returned; nil if there is none
 	askedAt time.Duration // since when it has been due
@@ -85,7 +82,7 @@ func watch(g *play.Playground, roles Roles) *onlooker {
 func (o *onlooker) made(p *sim.Process, rf any) {
 	if p != nil && p.Alive() {
 		s := o.servers[p.Name()]
-		s.process, s.rf, s.guess.Role, s.fresh = p, reflect.ValueOf(rf), raft.Follower, true
+		s.process, s.rf, s.guess.Role = p, reflect.ValueOf(rf), raft.Follower
 	}
 }
 
@@ -138,10 +135,6 @@ func (o *onlooker) show(name string) {
 	o.reader.meet(s.rf)
 	now := o.state(s)
 	t, changed := now.since(s.shown, slices.Index(o.names, name))
-	if !o.saves && !s.fresh {
-		o.checkKept(name, s, now)
-	}
-	s.fresh = false
 	if s.shown, o.led = now, o.led || now.Role == raft.Leader; !changed {
 		return
 	}
@@ -150,36 +143,6 @@ func (o *onlooker) show(name string) {
 		text = trace.Guessed + "messages: " + strings.Join(now.Guessed, ", ")
 	}
 	o.g.Show(name, text, t)
-}
-
-// logField matches the name of a log, for the lines that a report quotes.
-var logField = regexp.MustCompile(`(?i)log|entr`)
-
-// checkKept checks that a server's log still has what it has acknowledged in its present term, and
-// what it knows to be committed. The suite has that rule for a Raft that saves nothing, but leaves
-// it out in a world where goroutines could stall.
-func (o *onlooker) checkKept(name string, s *server, now State) {
-	// A guess lags behind the fields, so a later leader's entries could pass for a loss.
-	known := func(part string) bool { return !slices.Contains(now.Guessed, part) }
-	if !known("log") {
-		return
-	}
-	for i, term := range slices.Backward(s.shown.Log) {
-		if i < len(now.Log) && now.Log[i] == term {
-			return
-		}
-		acknowledged := i < len(s.guess.Log) && s.guess.Log[i] == term
-		present := known("term") && term == now.Term
-		committed := known("commit") && i < s.shown.Commit
-		if acknowledged && (present || committed) {
-			o.g.Breach(sim.Breach{Check: "an acknowledged entry stays stored",
-				Paper: "Raft extended, §5.3 and Figure 2", Server: name,
-				Fields: []*regexp.Regexp{logField}, Text: fmt.Sprintf(
-					"%s has acknowledged entry %d of term %d, and now its log lacks it.",
-					name, i+1, term)})
-			return
-		}
-	}
 }
 
 // extend makes a lab say what is known of the servers, and what is not.

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
@@ -89,7 +88,7 @@ func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 			continue
 		default:
 			first = cmp.Or(first, err)
-			ws.skipped = append(ws.skipped, skipReason(s.Name, err))
+			ws.skip(s.Name, err)
 			continue
 		}
 		o.repo, o.Root = repo, repo.String()
@@ -99,11 +98,11 @@ func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 			if course.SameTest(sc.Name, scenario) {
 				renamed = append(renamed, sc.Name)
 			}
-			if why := ready.Skip(sc.Name); why != "" && sc.Skip == "" {
-				sc.Skip, sc.Cause = why, contract.Unwritten
-			}
 			sc.Skip = cmp.Or(sc.Skip, repo.Spares(s.Name, sc.Name))
 			sc.Course = sc.Course && repo.Asks(s.Name, sc.Name)
+		}
+		if err := o.findUnwritten(ctx, ready.Unattempted); err != nil {
+			return nil, err
 		}
 		all = append(all, o)
 	}
@@ -114,6 +113,11 @@ func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 		return keep(all, scenario, args)
 	}
 	return nil, cmp.Or(first, missing)
+}
+
+// skip notes that a lab can't be tested.
+func (ws *workspace) skip(lab string, err error) {
+	ws.skipped, ws.untested = append(ws.skipped, skipReason(lab, err)), append(ws.untested, lab)
 }
 
 // skipReason returns one line that says why a lab can't be tested.

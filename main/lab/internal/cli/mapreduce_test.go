@@ -48,7 +48,7 @@ func TestCorrectMapReducePasses(t *testing.T) {
 	tier.Long(t, buildsCode)
 	src := filepath.Join(mapReduce(t, ""), "src")
 	out := runIn(t, command.Success, filepath.Join(src, "mr"), "run")
-	require.Contains(t, out, "(the course of 2022): mr\n")
+	require.Contains(t, out, "so the tests of 2022 apply): mr\n")
 	require.Regexp(t, `(?s)TestCrashWorker +ok .*TestFreezes +ok `, out)
 	require.Regexp(t, `TestWc +ok +1 `, runIn(t, command.Success, src, "run", "-seeds=1"))
 	require.Contains(t, runIn(t, command.Success, src, "list", "mr"), "7 scenarios from the")

@@ -57,7 +57,7 @@ func mergeCmd(_ context.Context, args []string, out screen.Screen) error {
 	}
 	lack := missing(m)
 	v := verdict{tallies: m.Tallies, skipped: m.Header.Skipped, partial: lack != "",
-		race: m.Header.Race}
+		race: m.Header.Race, gaps: m.Header.Gaps}
 	if e.json {
 		if err := printTallies(out, m.Tallies); err != nil {
 			return err

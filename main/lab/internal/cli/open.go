@@ -20,6 +20,7 @@ import (
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/mutants"
+	"6.824/main/lab/internal/skeleton"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 )
@@ -37,11 +38,12 @@ type opened struct {
 // A workspace is where a subcommand builds and runs suites: the catalog of suites, the go tool,
 // and a temporary directory, which close removes.
 type workspace struct {
-	tool    gotool.Tool
-	catalog *suites.Catalog
-	scratch string   // directory for binaries and results
-	traces  string   // directory for the traces of this run
-	skipped []string // suites that can't run, with the reason
+	tool     gotool.Tool
+	catalog  *suites.Catalog
+	scratch  string   // directory for binaries and results
+	traces   string   // directory for the traces of this run
+	skipped  []string // suites that can't run, with the reason
+	untested []string // their names
 	// see [testbin.Binary]
 	memory    int64
 	contained bool
@@ -222,7 +224,12 @@ func (ws *workspace) build(ctx context.Context, i int, s suites.Suite,
 	if err != nil {
 		return nil, err
 	}
-	return &opened{Suite: s, binary: b, scenarios: scenarios, options: opt}, nil
+	o := &opened{Suite: s, binary: b, scenarios: scenarios, options: opt}
+	if b.Module == "" || skeleton.LabOf(b.Module) == "" {
+		return o, nil
+	}
+	// lab new has begun the module, so its author writes it in parts.
+	return o, o.findUnwritten(ctx, course.Unattempted(scenarios[0].Suite, b.Module))
 }
 
 // options completes the options for building a suite. The references are deterministic by design.

@@ -102,7 +102,7 @@ func TestPackagingChangesNoResult(t *testing.T) {
 	require.Equal(t, "Student,ID,Section,Lab (9)\r\nModule,1,,32\r\nTree,2,,32\r\nLoose,3,,32\r\n"+
 		"Alone,4,,32\r\n", readFile(t, dir, "upload.csv"))
 	for _, remark := range []string{"persister.go was not handed in, so lab supplied it",
-		"TestSnapshotBasic2D did not run and earned nothing (snapshots are not written yet)",
+		"TestSnapshotBasic2D did not run and earned nothing (snapshots are not written yet",
 		"TestBridge did not run and did not count", "handed in after the due date, says Canvas",
 		"refused: it has no Go code, only report.pdf", "Absent,,,,,no submission,,6,Absent"} {
 		require.Contains(t, readFile(t, dir, "all.csv"), remark)
@@ -153,7 +153,7 @@ func TestUncalledMethodIsNamed(t *testing.T) {
 // The state of a Raft that saves nothing stays short, although its Snapshot compacts nothing.
 func TestIdleSnapshotEarnsNothing(t *testing.T) {
 	tier.Long(t, buildsCode)
-	dir := repository(t, "2022", "raft/raft.go", "// Your code here (2D).", "_ = rf",
+	dir := repository(t, "2022", "raft/raft.go", "// Your code here (2D).", "rf.term += 0",
 		"CommandTerm  int", snapshotFields, "i, rf.log[i].Term}", snapshotValues,
 		"e.Encode(rf.log)", "")
 	change(t, dir, "parts.yaml", "", "raft: [{part: A, points: 3, tests: [SnapshotBasic2D]}]")

@@ -48,7 +48,7 @@ func TestPartsFollowTheYear(t *testing.T) {
 		year              int
 		folder, arg, want string
 	}{
-		{2022, ".", "2A", "(the course of 2022): raft, part 2A"},
+		{2022, ".", "2A", "of 2022 apply): raft, part 2A"},
 		{2022, "kvraft", "2a", ": raft, part 2A"},
 		{2022, "raft", "3A", ": kvraft, part 3A"},
 		{2022, "raft", "./2B", ": raft, part 2B"},

@@ -38,7 +38,8 @@ type shard struct {
 func (ws *workspace) openShard(ctx context.Context, share sweep.Share, path string, all []*opened,
 	plan []runner.Job, skipped []string, race bool) (*shard, error) {
 	sh := &shard{share: share, path: path, file: &sweep.File{}}
-	header := sweep.Header{Share: share, Race: race, Skipped: skipped}
+	header := sweep.Header{Share: share, Race: race, Skipped: skipped,
+		Gaps: gapsOf(all, ws.untested)}
 	binaries := map[string]testbin.Binary{}
 	for _, o := range all {
 		binaries[o.binary.Package] = o.binary

@@ -140,8 +140,7 @@ func (s *subject) announce(out screen.Screen) {
 	case s.handedIn, s.repo != nil && s.repo.Alone():
 		fmt.Fprintf(out, "testing your code in %s: %s\n", s.code, what)
 	case s.repo != nil:
-		fmt.Fprintf(out, "testing your code in %s (the course of %d): %s\n", s.repo,
-			s.repo.Year(), what)
+		fmt.Fprintf(out, "testing your code in %s (%s): %s\n", s.repo, s.repo.Edition(), what)
 	case s.owner == ofUser:
 		fmt.Fprintf(out, "testing your code in %s: %s\n", s.place.Root, what)
 	case s.owner == ofLibrary && suites.IsPackage(s.arg):
@@ -253,7 +252,7 @@ func (s *subject) build(ctx context.Context, ws *workspace, opt gotool.BuildOpti
 		if suite.RunsProcesses() {
 			o, err = ws.simulate(ctx, i, suite, opt)
 			if err != nil && len(chosen) > 1 && ctx.Err() == nil {
-				ws.skipped = append(ws.skipped, skipReason(suite.ImportPath, err))
+				ws.skip(suite.ImportPath, err)
 				continue
 			}
 		} else {

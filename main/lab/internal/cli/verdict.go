@@ -23,6 +23,7 @@ const racesUnseen = "Data races were not looked for: -race finds them."
 type verdict struct {
 	tallies     []*runner.Tally
 	skipped     []string
+	gaps        []string      // see gapsOf
 	took        time.Duration // 0 if the seeds did not run in one session
 	interrupted bool
 	stopped     bool // by -failfast, with seeds left
@@ -40,6 +41,14 @@ func (v *verdict) failed() bool {
 	return slices.ContainsFunc(v.tallies, func(t *runner.Tally) bool {
 		return t.Failed > 0 || t.Vacuous() != ""
 	})
+}
+
+// incomplete returns what the run has left out of the course, nil if nothing.
+func (v *verdict) incomplete() []string {
+	if text := reduced(v.tallies); text != "" {
+		return append(slices.Clone(v.gaps), text)
+	}
+	return v.gaps
 }
 
 // err returns the error that sets the exit status.
@@ -275,6 +284,8 @@ func verdictOn(t *runner.Tally) table.Cell {
 		return table.Cell{Text: "not tried", Style: screen.Faint}
 	case t.Done < t.Job.Seeds:
 		return table.Cell{Text: "ok so far"}
+	case len(t.Missed()) > 0:
+		return table.Cell{Text: "in part"}
 	}
 	return table.Cell{Text: "ok", Style: screen.Good}
 }
@@ -297,6 +308,10 @@ func (v *verdict) summary(out screen.Screen) string {
 	}
 	word := out.Paint(screen.Good, "ok") + ":"
 	what := fmt.Sprintf("%s of %s", plural(done, "seed"), plural(len(v.tallies), "scenario"))
+	gaps := v.incomplete()
+	if gaps != nil {
+		word = "incomplete:"
+	}
 	if untried := v.untried(); untried > 0 {
 		what = fmt.Sprintf("%s of %s, and %s not tried", plural(done-untried, "seed"),
 			plural(len(v.tallies), "scenario"), count(untried))
@@ -312,6 +327,10 @@ func (v *verdict) summary(out screen.Screen) string {
 		what = fmt.Sprintf("%s of %s failed, in %d of %s", count(failures), plural(done, "seed"),
 			scenarios, plural(len(v.tallies), "scenario"))
 	}
+	if gaps != nil && !v.failed() {
+		what = "no failure in " + what
+	}
+	what = strings.Join(append([]string{what}, gaps...), "; ")
 	switch {
 	case v.hung:
 		word = strings.TrimSuffix(word, ":") + ", stopped since seeds hang (-failures 0 goes on):"

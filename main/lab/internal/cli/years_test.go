@@ -174,3 +174,23 @@ func TestEditedLabrpcIsSaidOnce(t *testing.T) {
 	require.Equal(t, 1, strings.Count(out, "labrpc is edited (Server.dispatch)"), out)
 	require.Contains(t, out, "1 of 1 seed failed, in 1 of 1 scenario")
 }
+
+// The tester of 2021 never reads the saved snapshot. Later ones do.
+func TestSnapshotInAFormatOfItsOwn(t *testing.T) {
+	tier.Long(t, buildsCode)
+	for _, wrap := range []string{
+		"if saving { return append([]byte{7}, b...) }; return b[1:]",
+		"b = append([]byte{}, b...); for i := range b { b[i] ^= 255 }; return b",
+	} {
+		dir := variant(t)
+		change(t, dir, "raft/raft.go",
+			"w.Bytes(), rf.snapshot", "w.Bytes(), wrap(rf.snapshot, true)",
+			"rf.persister.ReadSnapshot()", "wrap(rf.persister.ReadSnapshot(), false)")
+		change(t, dir, "raft/wrap.go", "", "package raft\n"+
+			"func wrap(b []byte, saving bool) []byte { if len(b) == 0 { return b }; "+wrap+" }")
+		args := []string{"run", "raft/SnapshotAllCrash2D", "-seeds=2", "-shrink=false"}
+		onCode(t, command.Success, dir, append(args, "-year=2021")...)
+		out, _ := onCode(t, command.Failure, dir, args...)
+		require.Regexp(t, `save\s+exactly\s+the\s+bytes(?s:.*)-year\s+2021`, out)
+	}
+}

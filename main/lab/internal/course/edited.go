@@ -22,6 +22,10 @@ var handouts string
 // Ours replace them, so code that depends on the change fails.
 func (r *Repo) Edited() string {
 	var changed []string
+	how := "is edited"
+	if r.foreign() { // its teachers may have handed it out like that
+		how = "is no version that lab knows"
+	}
 	for _, pkg := range []string{"labrpc", "labgob"} {
 		all := fingerprints(filepath.Join(r.dir, pkg))
 		maps.DeleteFunc(all, func(_, sum string) bool { return strings.Contains(handouts, sum) })
@@ -31,7 +35,7 @@ func (r *Repo) Edited() string {
 		}
 		if len(names) > 0 {
 			changed = append(changed,
-				fmt.Sprintf("%s is edited (%s)", pkg, strings.Join(names, ", ")))
+				fmt.Sprintf("%s %s (%s)", pkg, how, strings.Join(names, ", ")))
 		}
 	}
 	if len(changed) == 0 {

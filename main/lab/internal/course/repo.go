@@ -50,7 +50,7 @@ var labs = []lab{
 	{name: "kvraft1", newer: true, begun: "Get", suite: "kvraft1/kvrafttest",
 		start:  "kvraft.StartKVServer, kvraft.MakeClerk",
 		daemon: "tester.FstartDaemon(kvraft.NewServer).Replica, kvraft.MakeClerk"},
-	{name: "shardkv1", newer: true, begun: "ChangeConfigTo", suite: "shardkv1/shardtest",
+	{name: "shardkv1", newer: true, begun: "InitConfig", suite: "shardkv1/shardtest",
 		start: "shardctrler.MakeShardCtrler, shardgrp.StartServerShardGrp, shardkv.MakeClerk",
 		daemon: "shardctrler.MakeShardCtrler, tester.FstartDaemon(shardgrp.NewServer).Replica, " +
 			"shardkv.MakeClerk",

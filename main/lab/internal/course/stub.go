@@ -1,32 +1,43 @@
 package course
 
 import (
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"maps"
 	"slices"
-	"strings"
 )
 
-// stubs returns the methods that do nothing with their receiver, by name: the course hands them
-// out like that. Those of clients are left out, as they may have the names of the servers'.
+// stubs returns the methods that are as the course hands them out, by name: every method of that
+// name uses neither its receiver, nor a variable or function of the program. Those of
+// clients are left out, as they may have the names of the servers'.
 func (s *source) stubs() map[string]token.Position {
-	found := map[string]token.Position{}
-	for _, file := range s.files {
-		for _, decl := range file.Decls {
-			f, ok := decl.(*ast.FuncDecl)
-			if !ok || f.Recv.NumFields() == 0 || f.Body == nil ||
-				typeOf(f.Recv.List[0].Type) == "Clerk" {
-				continue
-			}
-			if names := f.Recv.List[0].Names; len(names) == 0 || !mentions(f.Body, names[0].Name) {
-				found[f.Name.Name] = s.fset.Position(f.Pos())
-			}
+	found, p := map[string]token.Position{}, newIndex(s.files)
+	for name, all := range p.functions {
+		all = slices.DeleteFunc(slices.Clone(all), func(f *ast.FuncDecl) bool {
+			return f.Recv.NumFields() == 0 || typeOf(f.Recv.List[0].Type) == "Clerk"
+		})
+		if len(all) > 0 && !slices.ContainsFunc(all, p.isBegun) {
+			found[name] = s.fset.Position(all[0].Pos())
 		}
 	}
 	return found
+}
+
+// isBegun reports whether a method is more than a stub.
+func (p *index) isBegun(f *ast.FuncDecl) bool {
+	if f.Body == nil {
+		return true
+	}
+	receiver := f.Recv.List[0].Names
+	return hasNode(f.Body, func(n ast.Node) bool {
+		id, ok := n.(*ast.Ident)
+		return ok && (p.variables[id.Name] || len(receiver) > 0 && id.Name == receiver[0].Name)
+	}) || hasNode(f.Body, func(n ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		return ok && !quiet.MatchString(types.ExprString(call.Fun))
+	})
 }
 
 // Unbegun returns an [ErrMissing] if a lab still has a stub without which nothing can work.
@@ -65,12 +76,13 @@ func parseSource(dir string) *source {
 // handlers are the names of the RPC handlers that the course hands out for services.
 var handlers = []string{"Get", "Put", "Append", "PutAppend", "Join", "Leave", "Move", "Query"}
 
-// ownHandler reports whether a handler of another name may have taken the place of a stub: some
+// ownHandler reports whether another handler may have taken the place of a stub: some
 // students send all requests of clients to one handler, and leave the stubs where they are.
 func (s *source) ownHandler(stub string) bool {
 	if !slices.Contains(handlers, stub) {
 		return false
 	}
+	p := newIndex(s.files)
 	for _, file := range s.files {
 		for _, decl := range file.Decls {
 			f, ok := decl.(*ast.FuncDecl)
@@ -80,7 +92,7 @@ func (s *source) ownHandler(stub string) bool {
 			of := typeOf(f.Recv.List[0].Type) // a config is in the course's tests
 			if of != "Clerk" && ast.IsExported(of) && f.Name.IsExported() &&
 				f.Type.Params.NumFields() == 2 && f.Type.Results == nil &&
-				!slices.Contains(handlers, f.Name.Name) {
+				(!slices.Contains(handlers, f.Name.Name) || p.isBegun(f)) {
 				return true
 			}
 		}
@@ -100,30 +112,8 @@ func typeOf(receiver ast.Expr) string {
 }
 
 func mentions(body ast.Node, name string) bool {
-	found := false
-	ast.Inspect(body, func(n ast.Node) bool {
+	return hasNode(body, func(n ast.Node) bool {
 		id, ok := n.(*ast.Ident)
-		found = found || ok && id.Name == name
-		return !found
+		return ok && id.Name == name
 	})
-	return found
-}
-
-// Skip returns why a scenario of raft can't pass yet, "" if it can: students write the lab in
-// parts, 2A to 2D, and each has methods that are stubs before.
-func (w *Written) Skip(scenario string) string {
-	for _, part := range []struct{ method, passes, what string }{
-		{"Start", "A", "only elections can work"},
-		{"persist", "AB", "servers forget everything in a crash"},
-	} {
-		at, stub := w.stubs[part.method]
-		if !stub || w.ImportPath != module+"/raft" {
-			continue
-		}
-		name, last := scenario[:max(0, len(scenario)-1)], scenario[max(0, len(scenario)-1):]
-		if !strings.HasSuffix(name, "2") || !strings.Contains(part.passes, last) {
-			return fmt.Sprintf("%s does nothing yet (%v), so %s", part.method, at, part.what)
-		}
-	}
-	return ""
 }

@@ -51,7 +51,8 @@ var editions = []edition{
 	{year: 2024, tester: []string{repeats, resuming, noCondInstall},
 		adds: []string{"shardctrler/MinimalAgain"}},
 	{year: 2025, tester: []string{repeats, noCondInstall}},
-	{year: 2026, tester: []string{repeats, resuming, noCondInstall}},
+	{year: 2026, tester: []string{repeats, resuming, noCondInstall},
+		drops: []string{"rsm/Shutdown", "rsm/RestartSubmit"}},
 }
 
 // Year returns the year of the labs that the repository was written for. The tests and packages
@@ -94,6 +95,10 @@ func (r *Repo) SetYear(year int) error {
 func (r *Repo) ApparentYear() int {
 	has := func(pkg string) bool { return len(sources(filepath.Join(r.dir, pkg))) > 0 }
 	tests, code := r.OwnTests("raft"), parse(sources(r.Dir("raft")))
+	tested := func(name string) bool { // other universities have other suffixes
+		return slices.ContainsFunc(tests,
+			func(test string) bool { return strings.HasPrefix(test, "Test"+name) })
+	}
 	lacksTester := func(l lab) bool { return r.LacksTester(l.name) }
 	var mapReduce []*ast.File // decides only if there is no Raft
 	if dir := r.Dir("mr"); dir != "" && r.Dir("raft") == "" {
@@ -107,13 +112,14 @@ func (r *Repo) ApparentYear() int {
 		return 2025
 	case r.Dir("kvsrv") != "" || slices.Contains(tests, "TestInitialElection3A"):
 		return 2024
-	case r.module == today || slices.Contains(tests, "TestSnapshotInit2D"):
+	case r.module == today || tested("SnapshotInit"):
 		return 2023
-	case slices.Contains(tests, "TestSnapshotAllCrash2D"):
+	case tested("SnapshotAllCrash"):
 		return 2022
-	case slices.Contains(tests, "TestSnapshotBasic2D"):
+	case tested("SnapshotBasic"):
 		return 2021
-	case has("mapreduce") || has("linearizability"):
+	case has("mapreduce") || has("linearizability") ||
+		tested("BasicAgree") && !tested("RPCBytes") && !uses(code, "SnapshotValid"):
 		return 2018
 	case has("shardmaster") || len(code) > 0 && !uses(code, "SnapshotValid") ||
 		declares(mapReduce, "MakeMaster"):
@@ -128,6 +134,44 @@ func (r *Repo) Dated() bool {
 	year := r.ApparentYear()
 	return year < 2022 || year > 2023 || slices.ContainsFunc(r.OwnTests("raft"),
 		func(test string) bool { return PartOf(test) != "" })
+}
+
+// Edition says which year's labs the repository has, as far as its files show that.
+func (r *Repo) Edition() string {
+	switch year := r.Year(); {
+	case !r.pinned && !r.recognized():
+		return fmt.Sprintf("year not recognized, so the tests of %d apply", year)
+	case !r.pinned && r.foreign():
+		return fmt.Sprintf("based on the course of %d", year)
+	default:
+		return fmt.Sprintf("the course of %d", year)
+	}
+}
+
+// recognized reports whether the repository has something that the course handed out only in its
+// apparent year. Otherwise that year is just the one whose tests fit best.
+func (r *Repo) recognized() bool {
+	tests := r.OwnTests("raft")
+	switch r.ApparentYear() {
+	case 2018: // the labs of 2016 and 2017 lack this package
+		return len(sources(filepath.Join(r.dir, "linearizability"))) > 0
+	case 2020:
+		return slices.Contains(tests, "TestRPCBytes2B") ||
+			declares(parse(sources(r.Dir("mr"))), "MakeMaster")
+	case 2021:
+		return slices.Contains(tests, "TestSnapshotBasic2D")
+	case 2022:
+		return slices.Contains(tests, "TestSnapshotAllCrash2D")
+	}
+	return r.Dated()
+}
+
+// foreign reports whether the repository may be of another university: its module, or its tests of
+// Raft, are not named as the course's have been since 2017.
+func (r *Repo) foreign() bool {
+	tests := r.OwnTests("raft")
+	return !slices.Contains([]string{"", "6.824", today}, r.module) || len(tests) > 0 &&
+		!slices.ContainsFunc(tests, func(test string) bool { return PartOf(test) != "" })
 }
 
 // GradedYear returns the year whose tests count in a grade. Code that is not [Repo.Dated] gets

@@ -83,3 +83,27 @@ func TestEdited(t *testing.T) {
 	require.Contains(t, edited("const LONGDELAY = 70"), "labrpc is edited (LONGDELAY)")
 	require.Contains(t, edited("func (n *Network) Cleanup() {}"), "(Network.Cleanup)")
 }
+
+func TestEditionSaysOnlyWhatWasRecognized(t *testing.T) {
+	const unknown = "year not recognized, so the tests of "
+	for _, c := range []struct{ file, text, want string }{
+		{"raft/test_test.go", "func TestSnapshotBasic2D(t *T) {}", "the course of 2021"},
+		{"raft/test_test.go", "func TestSnapshotBasicPartD(t *T) {}", unknown + "2021 apply"},
+		{"raft/util.go", "", unknown + "2022 apply"},
+		{"mapreduce/master.go", "", unknown + "2018 apply"},
+		{"linearizability/model.go", "", "the course of 2018"},
+	} {
+		require.Equal(t, c.want, repoWith(t, c.file, c.text).Edition(), c.text)
+	}
+
+	// Princeton's COS 418 has the labs of 2016, and an edit of labrpc may be its teachers'.
+	r := repoWith(t, "labrpc/labrpc.go", "const LONGDELAY = 70")
+	for name, text := range map[string]string{"raft.go": "package p",
+		"test_test.go": "package p; func TestBasicAgree(t *T) {}"} {
+		require.NoError(t, os.WriteFile(filepath.Join(r.Dir("raft"), name), []byte(text), 0o644))
+	}
+	require.Equal(t, unknown+"2018 apply", r.Edition())
+	require.Contains(t, r.Edited(), "labrpc is no version that lab knows (LONGDELAY)")
+	require.NoError(t, r.SetYear(2020))
+	require.Equal(t, "the course of 2020", r.Edition())
+}

@@ -62,6 +62,7 @@ func (r *Report) Uncounted() string {
 func (r *Report) byReason(what string, results ...Result) (phrases []string) {
 	var reasons []string
 	tests, parts := map[string][]string{}, map[string][]string{}
+	ran := map[string]bool{} // by reason
 	for _, p := range r.Parts {
 		for _, t := range p.Tests {
 			if !slices.Contains(results, t.Result) {
@@ -71,6 +72,7 @@ func (r *Report) byReason(what string, results ...Result) (phrases []string) {
 			if tests[why] == nil {
 				reasons = append(reasons, why)
 			}
+			ran[why] = ran[why] || t.Seeds > 0
 			tests[why], parts[why] = append(tests[why], t.Name), append(parts[why], p.Title())
 		}
 	}
@@ -80,7 +82,11 @@ func (r *Report) byReason(what string, results ...Result) (phrases []string) {
 			which = fmt.Sprintf("%d tests of %s", n,
 				strings.Join(slices.Compact(parts[why]), ", "))
 		}
-		phrases = append(phrases, fmt.Sprintf("%s %s (%s)", which, what, why))
+		said := what
+		if ran[why] {
+			said = strings.TrimPrefix(what, "did not run and ")
+		}
+		phrases = append(phrases, fmt.Sprintf("%s %s (%s)", which, said, why))
 	}
 	return phrases
 }

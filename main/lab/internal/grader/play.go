@@ -224,6 +224,9 @@ func testOf(t *runner.Tally, cut string) grade.Test {
 		r.Result = grade.Failed
 	case t.Done < t.Job.Seeds:
 		r.Result, r.Why = grade.Unfinished, cut
+	case len(t.Missed()) > 0: // or deleting a faulty part would pay
+		r.Result = grade.Unwritten
+		r.Why = fmt.Sprintf("it ran only in part, without the unwritten %s", t.Missed()[0])
 	case t.Idle():
 		r.Result, r.Class = grade.Unchecked, contract.Untried
 		r.Why = "too little happens with this code to test anything"

@@ -36,6 +36,7 @@ type Header struct {
 	Suites    []Suite    `json:"suites"`
 	Scenarios []Scenario `json:"scenarios"`
 	Skipped   []string   `json:"skipped,omitempty"`
+	Gaps      []string   `json:"gaps,omitempty"` // what the run leaves out of the course
 }
 
 // Suite is a package whose scenarios run.

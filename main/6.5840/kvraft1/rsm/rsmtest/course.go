@@ -6,6 +6,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	replicas "6.824/raft/rsm/rsmtest"
 )
 
 // course returns the course's scenarios.
@@ -26,7 +27,8 @@ func course() []scenario {
 			Doc: "requests at a leader that was cut off are not executed: Submit waits, and " +
 				"returns soon after the partition",
 		}, {
-			Name: "TestRestartReplay4A", Paper: "§8", Course: true,
+			Name: "TestRestartReplay4A", Parts: replicas.AboutRestarts,
+			Paper: "§8", Course: true,
 			Doc: "all replicas restart, and execute their logs again",
 			Run: func(g *Group) { restartAfter(g, 100); g.agree() },
 		}, {
@@ -39,7 +41,8 @@ func course() []scenario {
 				killLeader(g)
 			},
 		}, {
-			Name: "TestRestartSubmit4A", Paper: "§8", Course: true,
+			Name: "TestRestartSubmit4A", Parts: replicas.AboutRestarts,
+			Paper: "§8", Course: true,
 			Needs: []labtest.Ability{Stops},
 			Doc:   "all replicas restart, are killed 20 ms after many requests, and restart again",
 			Run: func(g *Group) {
@@ -50,7 +53,8 @@ func course() []scenario {
 				g.agree()
 			},
 		}, {
-			Name: "TestSnapshot4C", Paper: "§7", Course: true, Setup: setup{MaxRaftState: 1000},
+			Name: "TestSnapshot4C", Parts: replicas.AboutSnapshots,
+			Paper: "§7", Course: true, Setup: setup{MaxRaftState: 1000},
 			Run: snapshots,
 			Doc: "snapshots keep the Raft state small, and replicas restart from them",
 		},

@@ -6,6 +6,7 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	replicas "6.824/raft/rsm/rsmtest"
 )
 
 // further returns the scenarios that the course does not have.
@@ -16,7 +17,8 @@ func further() []scenario {
 			Doc: "another leader's requests take the places of those at a deposed leader: " +
 				"each client gets the result of its own",
 		}, {
-			Name: "TestSkippedRequests", Paper: "§7, §8", Setup: setup{MaxRaftState: 300},
+			Name: "TestSkippedRequests", Parts: replicas.AboutSnapshots,
+			Paper: "§7, §8", Setup: setup{MaxRaftState: 300},
 			Run: replaced,
 			Doc: "a deposed leader gets a snapshot that covers the places of its requests: " +
 				"Submit returns",
@@ -29,10 +31,12 @@ func further() []scenario {
 			Name: "TestLateCommit", Paper: "§8", Run: lateCommit,
 			Doc: "requests are committed seconds after they were submitted, and executed once",
 		}, {
-			Name: "TestRestoredState", Paper: "§7", Setup: setup{MaxRaftState: 300}, Run: restored,
+			Name: "TestRestoredState", Parts: replicas.AboutSnapshots,
+			Paper: "§7", Setup: setup{MaxRaftState: 300}, Run: restored,
 			Doc: "a replica that is far behind gets a snapshot in place of its state, and goes on",
 		}, {
-			Name: "TestLargeRequests", Paper: "§7", Setup: setup{MaxRaftState: 3000}, Run: large,
+			Name: "TestLargeRequests", Parts: replicas.AboutSnapshots,
+			Paper: "§7", Setup: setup{MaxRaftState: 3000}, Run: large,
 			Doc: "requests are larger than maxraftstate: there is a snapshot after each",
 		}, {
 			Name: "TestSwarm", Paper: "§5, §7, §8", Setup: setup{MaxRaftState: 500}, Seeds: 10,

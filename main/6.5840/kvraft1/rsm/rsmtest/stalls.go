@@ -14,7 +14,8 @@ func stalls() []scenario {
 		Name: "TestStalls", Paper: "§8", Seeds: 4, Stalls: sim.LongStalls, Run: stalled,
 		Doc: "goroutines stall while leaders are deposed and servers restart",
 	}, {
-		Name: "TestStallsWithSnapshots", Paper: "§7, §8", Seeds: 16, Stalls: sim.LongStalls,
+		Name: "TestStallsWithSnapshots", Parts: replicas.AboutSnapshots,
+		Paper: "§7, §8", Seeds: 16, Stalls: sim.LongStalls,
 		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 500}, Run: stalled,
 	}}
 }

@@ -1,0 +1,83 @@
+package course
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func parseTexts(t *testing.T, texts ...string) *source {
+	s := &source{fset: token.NewFileSet()}
+	for _, text := range texts {
+		file, err := parser.ParseFile(s.fset, "a.go", text, parser.SkipObjectResolution)
+		require.NoError(t, err)
+		s.files = append(s.files, file)
+	}
+	return s
+}
+
+// raftWith returns a Raft with the bodies of Start and Snapshot, a tester, and one more file.
+func raftWith(t *testing.T, start, snapshot, more string) []*ast.File {
+	return parseTexts(t, `package raft
+		type Persister struct{ state []byte }
+		func (p *Persister) Keep(b []byte) { p.state = b }
+		func (rf *Raft) Start(c any) (int, int, bool) { `+start+` }
+		func (rf *Raft) Snapshot(i int, b []byte) { `+snapshot+` }
+		func (rf *Raft) persist() {}
+		func (rf *Raft) trim(i int) { rf.log = rf.log[i:] }
+		func (rf *Raft) later(i int) { rf.mu.Lock(); DPrintf("%d", i); rf.later(i) }`,
+		`package raft; type rfsrv struct{}
+		func (s *rfsrv) Start(c any) (int, int, bool) { s.p.Save(nil, nil) }`, more).files
+}
+
+func TestAnyAttemptMakesAPartWritten(t *testing.T) {
+	const all, others = "[log persistence snapshots]", "[log snapshots]"
+	for _, c := range []struct{ start, snapshot, more, want string }{
+		{"", "", "", all},
+		{"n := 0; n = rf.term; return -1, n, true", "rf.later(i)", "", all},
+		{"rf.log = append(rf.log, c)", "", "", "[persistence snapshots]"},
+		{"rf.requests <- c", "go rf.trim(i)", "", "[persistence]"},
+		{"", "other.Compact(i)", "", "[log persistence]"},
+		{"", "last = i", "var last int", "[log persistence]"},
+		{"", "", "func save(s Saver) { s.SaveRaftState(nil) }", others},
+		{"", "", "var save = (*Persister).Keep", others},
+		{"", "", "func (rf *Raft) save() { rf.persister.state = nil }", others},
+		{"", "", "func (rf *Raft) lead() { rf.state = leader }", all},
+	} {
+		files := raftWith(t, c.start, c.snapshot, "package other\n"+c.more)
+		require.Equal(t, c.want, fmt.Sprint(unattempted("raft", files)), c)
+	}
+}
+
+func TestAttemptsOfAStore(t *testing.T) {
+	const call, compare = "kv.rf.Snapshot(1, nil)", "if size > kv.maxraftstate { kv.rf.Cut() }"
+	for _, c := range []struct{ snapshot, apply, want string }{
+		{"rf.trim(i)", "kv.maxraftstate = maxraftstate", "[snapshots]"},
+		{"rf.trim(i)", call, "[]"},
+		{"", compare + "; " + call, "[snapshots]"},
+		{"", compare, "[]"},
+	} {
+		files := raftWith(t, "rf.persister.Keep(nil)", c.snapshot,
+			"package kvraft; func (kv *KVServer) apply() { "+c.apply+" }")
+		require.Equal(t, c.want, fmt.Sprint(unattempted("kvraft", files)), c)
+	}
+}
+
+func TestStubsDoNothing(t *testing.T) {
+	for text, stub := range map[string]bool{
+		`func (kv *KV) Get(a *A, r *R) { log.Print("todo") }`:                        true,
+		"func (kv *KV) Get(a *A, r *R) {}; func (ck *Clerk) Get() { ck.ask() }":      true,
+		"func (*KV) Get(a *A, r *R) { handle(a, r) }":                                false,
+		"var data string; func (*KV) Get(a *A, r *R) { r.Value = data }":             false,
+		"func (kv *KV) Get(a *A, r *R) { kv.do() }; func (noCache) Get() {}":         false,
+		"func (kv *KV) Get(a *A, r *R) {}; func (kv *KV) Put(a *A, r *R) { kv.f() }": false,
+	} {
+		pkg := parseTexts(t, "package p\n"+text)
+		_, found := pkg.stubs()["Get"]
+		require.Equal(t, stub, found && !pkg.ownHandler("Get"), text)
+	}
+}
