@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bytes"
 	"errors"
 	"flag"
 	"fmt"
@@ -47,23 +46,17 @@ func (e *exports) check(inputs []outfile.Input, others ...outfile.Output) error 
 	if err := e.readRoster(); err != nil {
 		return err
 	}
+	upload := outfile.Output{Path: e.upload}
+	if e.roster != nil {
+		upload.Mark = e.roster.UploadMark()
+	}
 	return outfile.CheckAgainst(
 		append(inputs, outfile.Input{Path: e.rosterFile, What: "the roster"}),
 		append(others,
 			outfile.Output{Path: e.csv, Mark: export.CSVMark},
 			outfile.Output{Path: e.junit, Mark: export.JUnitMark},
 			outfile.Output{Path: e.html, Mark: export.PageMark},
-			outfile.Output{Path: e.upload, Mark: e.uploadMark()})...)
-}
-
-// uploadMark returns the beginning of the roster, which an upload made from it has too.
-func (e *exports) uploadMark() string {
-	text, _ := os.ReadFile(e.rosterFile) // readRoster has reported errors
-	text = bytes.TrimLeft(text, "\ufeff\"")
-	if end := bytes.IndexAny(text, "\",;\t\r\n"); end >= 0 {
-		text = text[:end]
-	}
-	return string(text)
+			upload)...)
 }
 
 func (e *exports) readRoster() (err error) {

@@ -48,14 +48,29 @@ func TestNoOutputOverwritesAnInput(t *testing.T) {
 }
 
 func TestEarlierExportsInTheClassAreReplaced(t *testing.T) {
-	t.Chdir(t.TempDir())
-	require.NoError(t, os.WriteFile("roster", []byte("\ufeff\"name\",id\nAnn,1\n"), 0o644))
-	o := gradeOptions{class: ".", gradescope: "e", exports: exports{csv: "a", junit: "b",
-		html: "c", upload: "d", rosterFile: "roster"}}
-	require.NoError(t, o.checkFiles())
-	book := grade.Gradebook{Reports: []*grade.Report{{Submission: "ann", Lab: "raft", Of: 1}}}
-	o.exports.assign(&book)
-	require.NoError(t, o.exports.write(book, io.Discard))
-	require.NoError(t, atomicfile.Replace("e", gradescope.ResultsOf(book, "").Write))
-	require.NoError(t, o.checkFiles())
+	for name, roster := range map[string]string{
+		"quoted":     "\ufeff\"name\",id\nAnn,1\n",
+		"GBK":        "\xd0\xd5\xc3\xfb,\xd1\xa7\xba\xc5\nAnn,1\n",
+		"UTF-16":     "\xff\xfei\x00d\x00\n\x001\x00\n\x00",
+		"a title":    "Spring term\nname;id\nAnn;1\n",
+		"empty cell": ",name,id\n1,Ann,1\n",
+		"Canvas":     "LastName,FirstName,ID,SIS Login ID,Section\nLi,Ann,1,ann,A\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			require.NoError(t, os.WriteFile("roster", []byte(roster), 0o644))
+			o := gradeOptions{class: ".", gradescope: "e", exports: exports{csv: "a", junit: "b",
+				html: "c", upload: "d", rosterFile: "roster"}}
+			require.NoError(t, o.checkFiles())
+			book := grade.Gradebook{
+				Reports: []*grade.Report{{Submission: "ann", Lab: "raft", Of: 1}}}
+			o.exports.assign(&book)
+			require.NoError(t, o.exports.write(book, io.Discard))
+			require.NoError(t, atomicfile.Replace("e", gradescope.ResultsOf(book, "").Write))
+			require.NoError(t, o.checkFiles())
+
+			require.NoError(t, os.WriteFile("d", []byte("My name is Ann."), 0o644))
+			require.ErrorContains(t, o.checkFiles(), "it is part of the class")
+		})
+	}
 }

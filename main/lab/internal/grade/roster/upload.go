@@ -163,11 +163,24 @@ func (r *Roster) pointsPossible(column int) (float64, error) {
 	return strconv.ParseFloat(strings.NewReplacer(".", "", ",", "").Replace(m[1])+"."+m[2], 64)
 }
 
+// canvasHeader is the beginning of the header of an upload for Canvas.
+var canvasHeader = []string{"Student", "ID", "Section"}
+
+// UploadMark returns the beginning of the header of the roster's uploads, by which an earlier one
+// is recognized.
+func (r *Roster) UploadMark() string {
+	cells := r.header.given[:min(2, len(r.header.given))]
+	if r.system == handin.Canvas {
+		cells = canvasHeader
+	}
+	return csvLine(cells)
+}
+
 // forCanvas leaves out other assignments, and students without a grade: an empty cell would erase
 // the grade that they have.
 func (r *Roster) forCanvas(title string, isNew bool, of float64,
 	points map[*student]string) [][]string {
-	rows := [][]string{{"Student", "ID", "Section", title}}
+	rows := [][]string{append(slices.Clone(canvasHeader), title)}
 	if isNew {
 		rows = append(rows, []string{"Points Possible", "", "", grade.Number(of)})
 	}
@@ -228,11 +241,16 @@ func (u *Upload) Write(w io.Writer) error {
 	}
 	for _, row := range u.rows {
 		// UseCRLF would also change the line breaks within cells.
-		var line strings.Builder
-		_ = csv.NewWriter(&line).WriteAll([][]string{row}) // a builder does not fail
-		if _, err := io.WriteString(w, strings.TrimSuffix(line.String(), "\n")+"\r\n"); err != nil {
+		if _, err := io.WriteString(w, csvLine(row)+"\r\n"); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// csvLine returns a row as CSV, without a line ending.
+func csvLine(row []string) string {
+	var line strings.Builder
+	_ = csv.NewWriter(&line).WriteAll([][]string{row}) // a builder does not fail
+	return strings.TrimSuffix(line.String(), "\n")
 }
