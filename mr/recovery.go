@@ -191,8 +191,8 @@ func checksumOf(s store.Store, name string) (c Checksum, err error) {
 }
 
 // removeLeftovers removes the intermediate and temporary files of other jobs. Those jobs must have
-// been killed, because two jobs can't use one folder at the same time. Earlier output
-// that a killed job has set aside stays until this job has succeeded.
+// been killed, because two jobs can't use one folder at the same time. Earlier output that a
+// killed job has set aside stays until this job has succeeded.
 func (c *Coordinator) removeLeftovers() error {
 	names, err := c.cfg.Store.List("mr-")
 	for _, name := range names {

@@ -43,8 +43,10 @@ func (c *Coordinator) replaceEarlier() {
 	}
 }
 
+// tryToReplace sets the earlier files aside and commits this job's outputs. If it can't, it keeps
+// the job from ending by a hold on the first reduce task.
 func (c *Coordinator) tryToReplace() {
-	first := tasks.ID{Phase: tasks.Reduce} // stands for all tasks in the table's holds
+	first := tasks.ID{Phase: tasks.Reduce}
 	c.replaceFailed = false
 	outputs, err := c.waitingOutputs()
 	if errors.Is(err, store.ErrNotExist) { // tasks are re-executed

@@ -56,6 +56,7 @@ func run(args []string) error {
 	if err != nil {
 		return mrcmd.Usage(err)
 	}
+	mrinput.WarnOfUnfinishedJobs(os.Stderr, f.Args(), *out)
 	var app mr.App
 	if *name != "" {
 		if app, err = mrcmd.Lookup(*name, ""); err != nil {

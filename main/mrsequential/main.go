@@ -18,6 +18,7 @@ import (
 	"syscall"
 
 	"6.824/main/internal/command"
+	"6.824/main/internal/mrinput"
 	"6.824/main/internal/mrtext"
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
@@ -49,6 +50,7 @@ func run(args []string) error {
 	if err := dir.CheckInputs(files, func(name string) bool { return name == out }); err != nil {
 		return mrcmd.Usagef("%w; mrsequential writes to the working directory", err)
 	}
+	mrinput.WarnOfUnfinishedJobs(os.Stderr, files, "")
 	// If this process is killed, the next coordinator in the folder removes a file of this name.
 	temp := mr.ReduceFile(mr.NewID(), 0, 0) + ".tmp"
 	f, err := dir.Create(temp)

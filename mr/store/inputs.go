@@ -8,11 +8,11 @@ import (
 	"strings"
 )
 
-// CheckInputs returns an error if a job would lose a file that it reads when it removes or
-// replaces the folder's files with certain names, which are in lower case. The paths may be
-// spelled in any way, and lead through symbolic links. A hard link under another name is safe,
-// since a job never writes into an existing file. It is also an error if a directory has one of
-// those names.
+// CheckInputs returns an [InputError] if one of the paths leads to a file of the folder that a job
+// will remove or replace. replaced reports whether a file's name is one of those; such names must
+// be in lower case. The paths may be spelled in any way, and lead through symbolic links. A hard
+// link under another name is safe, since a job never writes into an existing file. It is also an
+// error if a directory has one of those names.
 func (d *Dir) CheckInputs(paths []string, replaced func(name string) bool) error {
 	names, err := d.List("")
 	folder, statErr := os.Stat(d.Path("."))

@@ -32,6 +32,8 @@ const (
 var commandFile = regexp.MustCompile(
 	`^mr-([0-9a-f]{8}-(running|probe|out-[0-9]+-[0-9a-f]{8})|probe-[0-9]+)$`)
 
+func isWorkFile(name string) bool { return mr.IsWorkFile(name) || commandFile.MatchString(name) }
+
 // A finder collects the input of a job.
 type finder struct {
 	out     fs.FileInfo // the output directory; nil if there is none yet
@@ -41,7 +43,8 @@ type finder struct {
 
 // Find returns the files in args and below the directories in args, sorted, and each once however
 // its directory is spelled. It prints to notes what it leaves out of those directories: links,
-// special files, work files of jobs, and earlier output in the directory out.
+// special files, work files of jobs, and earlier output in the directory out. It also prints the
+// warnings of [WarnOfUnfinishedJobs].
 func Find(ctx context.Context, args []string, out string, notes io.Writer) ([]string, error) {
 	f := finder{skipped: map[string][]string{}}
 	f.out, _ = os.Stat(out)
@@ -59,6 +62,7 @@ func Find(ctx context.Context, args []string, out string, notes io.Writer) ([]st
 	}
 	files := distinct(f.files)
 	f.print(notes, files)
+	WarnOfUnfinishedJobs(notes, files, out)
 	if len(files) == 0 && f.skipped[ownOutput] != nil {
 		return nil, fmt.Errorf("no files in %v but the output of an earlier job: "+
 			"to read that, give this job another output directory with -o", args)
@@ -110,7 +114,7 @@ func (f *finder) walk(ctx context.Context, dir string) error {
 			continue
 		case mr.IsOutputFile(e.Name()) && os.SameFile(info, f.out):
 			why = ownOutput
-		case mr.IsWorkFile(e.Name()) || commandFile.MatchString(e.Name()):
+		case isWorkFile(e.Name()):
 			why = workFile
 		case e.Type()&fs.ModeSymlink != 0:
 			why = link

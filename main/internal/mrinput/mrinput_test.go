@@ -54,3 +54,34 @@ func TestFind(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, files, 2, "deep/../a is in/a")
 }
+
+func TestOutputOfAKilledJobGetsAWarning(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, name := range strings.Fields(`whole/mr-out-0 early/a early/mr-01234567-running
+		part/mr-out-0 part/mr-out-1 part/mr-01234567-r2-1.1 moved/mr-01234567.earlier-0`) {
+		require.NoError(t, os.MkdirAll(filepath.Dir(name), 0o755))
+		require.NoError(t, os.WriteFile(name, nil, 0o644))
+	}
+	const part = "warning: part/mr-out-* may be incomplete: a job that writes there is running " +
+		"or was killed\n"
+	for _, c := range []struct{ args, out, want string }{
+		{"whole early", "early", ""},
+		{"part", "new", part},
+		{"part/mr-out-0 part/mr-out-1", "new", part},
+		{"part/mr-out-0", "./part/", part},
+		{"whole", "part", part},
+		{"whole", "moved", "warning: moved/mr-out-* may be incomplete: a job was killed while it " +
+			"replaced them; the earlier files that it had moved are moved/mr-*.earlier-*\n"},
+	} {
+		var notes strings.Builder
+		_, err := mrinput.Find(t.Context(), strings.Fields(c.args), c.out, &notes)
+		require.NoError(t, err, c)
+		warnings := ""
+		for line := range strings.Lines(notes.String()) {
+			if strings.HasPrefix(line, "warning") {
+				warnings += filepath.ToSlash(line)
+			}
+		}
+		require.Equal(t, c.want, warnings, c)
+	}
+}
