@@ -119,35 +119,58 @@ func (s *submission) clearFeedback(lab string) error {
 	if s.earlierReport(lab) == nil {
 		return nil
 	}
-	err := errors.Join(os.Remove(s.reportFile(lab, ".json")),
-		os.RemoveAll(s.reportFile(lab, ".txt")))
+	evidence := s.earlierEvidence(lab)
+	return errors.Join(os.Remove(s.reportFile(lab, ".json")),
+		os.RemoveAll(s.reportFile(lab, ".txt")), s.removeEvidence(evidence))
+}
+
+// earlierEvidence returns the evidence of a lab's report in the feedback, relative to its folder.
+func (s *submission) earlierEvidence(lab string) (paths []string) {
+	if s.earlierReport(lab) == nil {
+		return nil
+	}
 	files, _ := os.ReadDir(filepath.Join(s.folder(), lab)) // there may be none
 	for _, f := range files {
 		if evidenceName.MatchString(f.Name()) {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(s.folder(), lab, f.Name())))
+			paths = append(paths, filepath.Join(lab, f.Name()))
 		}
+	}
+	return paths
+}
+
+func (s *submission) removeEvidence(paths []string) (err error) {
+	for _, path := range paths {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(s.folder(), path)))
 	}
 	return err
 }
 
 // writeFeedback writes the evidence, and the report as text and as JSON, in place of earlier ones.
+// It removes nothing until the new report is whole.
 func (a *attempt) writeFeedback(r *grade.Report) error {
 	if a.Feedback == "" {
 		return nil
 	}
-	if err := errors.Join(a.clearFeedback(a.lab), os.MkdirAll(a.folder(), 0o755)); err != nil {
+	if err := os.MkdirAll(a.folder(), 0o755); err != nil {
 		return err
 	}
+	outdated := slices.DeleteFunc(a.earlierEvidence(a.lab),
+		func(path string) bool { return exists(filepath.Join(a.evidence(), path)) })
 	var text strings.Builder
 	if r.Print(screen.Plain(&text)); strings.Contains(text.String(), " DIR") {
 		text.WriteString("\nRun the commands in this folder, with that of your code for DIR.\n")
 	}
 	data, err := json.MarshalIndent(r, "", "\t")
-	if err := errors.Join(err, a.copyEvidence(),
-		atomicfile.Save(a.reportFile(a.lab, ".txt"), []byte(text.String()))); err != nil {
+	if err := errors.Join(err, a.copyEvidence()); err != nil {
 		return err
 	}
-	return atomicfile.Save(a.reportFile(a.lab, ".json"), append(data, '\n')) // so it is whole
+	if err := atomicfile.Save(a.reportFile(a.lab, ".txt"), []byte(text.String())); err != nil {
+		return err
+	}
+	if err := atomicfile.Save(a.reportFile(a.lab, ".json"), append(data, '\n')); err != nil {
+		return err
+	}
+	return a.removeEvidence(outdated)
 }
 
 // copyEvidence moves traces, cases and pages to the feedback, without this machine's paths.
