@@ -115,7 +115,7 @@ type Result struct {
 	VirtualNS int64  `json:"virtual_ns"`
 	WallNS    int64  `json:"wall_ns"`
 	Events    int    `json:"events"`
-	// per kind, the messages and writes that it affected
+	// per kind, the messages, writes and processes that it affected
 	Faults map[string]int64 `json:"faults"`
 	// among them one per kind of network event
 	Counters map[string]int64 `json:"counters"`
@@ -163,7 +163,7 @@ func (r *Result) Messages() int64 { return r.Counters["sent"] + r.Counters["repl
 // Lost returns how many messages the network lost.
 func (r *Result) Lost() int64 { return r.Counters["dropped"] + r.Counters["reply-dropped"] }
 
-// Hits returns how many messages and writes injected faults affected.
+// Hits returns how many messages, writes and processes faults affected.
 func (r *Result) Hits() (n int64) {
 	for _, hits := range r.Faults {
 		n += hits

@@ -21,7 +21,7 @@ type Sums struct {
 	Late     bool             `json:"-"`       // a failure has the class [Late]
 	Messages int64            `json:"messages"`
 	Lost     int64            `json:"lost"`           // messages
-	Faults   int64            `json:"faults"`         // messages and writes hit by injected faults
+	Faults   int64            `json:"faults"`         // messages, writes and processes hit
 	Hits     map[string]int64 `json:"hits,omitempty"` // the same per kind of fault
 	Happened map[string]int64 `json:"happened"`       // the scenario's counters
 	// the least that some counters must reach over all seeds of the scenario
