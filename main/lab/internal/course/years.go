@@ -169,9 +169,10 @@ func (r *Repo) recognized() bool {
 // foreign reports whether the repository may be of another university: its module, or its tests of
 // Raft, are not named as the course's have been since 2017.
 func (r *Repo) foreign() bool {
-	tests := r.OwnTests("raft")
-	return !slices.Contains([]string{"", "6.824", today}, r.module) || len(tests) > 0 &&
-		!slices.ContainsFunc(tests, func(test string) bool { return PartOf(test) != "" })
+	return !slices.Contains([]string{"", "6.824", today}, r.module) ||
+		slices.ContainsFunc(r.OwnTests("raft"), func(test string) bool {
+			return strings.HasPrefix(test, "TestBasicAgree") && PartOf(test) == ""
+		})
 }
 
 // GradedYear returns the year whose tests count in a grade. Code that is not [Repo.Dated] gets
