@@ -60,12 +60,15 @@ var libraries = []string{".", "main/6.5840", "main/foreign"}
 // The latest release has all of the API since the second, so this test covers those too.
 func TestAPIOfLatestRelease(t *testing.T) {
 	// The one constant whose meaning is to change with every release.
-	counted := fmt.Sprintf("./labrpc/labtest/contract.Release: value changed from %d to %d",
-		len(releases), len(releases)+1)
+	counted := []string{
+		fmt.Sprintf("./labrpc/labtest/contract.Release: value changed from %d to %d",
+			len(releases), len(releases)+1),
+		fmt.Sprintf("labrpc/labtest/contract.Release: changed from const untyped int = %d to "+
+			"const untyped int = %d", len(releases), len(releases)+1)}
 	for _, module := range libraries {
 		before := loadAPI(t, filepath.Join(checkout(t, latest), module))
 		for _, b := range apiBreaks(before, loadAPI(t, filepath.Join(workTree, module))) {
-			if b != counted {
+			if !slices.Contains(counted, b) {
 				t.Errorf("%s: %s", before.Path, b)
 			}
 		}
