@@ -109,8 +109,8 @@ func (s *Settings) Env(m Module, more ...string) []string {
 func (s *Settings) Context() build.Context { return s.context() }
 
 func (s *Settings) askContext() build.Context {
-	const format = `{{with context}}{{.GOOS}};{{.GOARCH}};{{.CgoEnabled}};{{join .BuildTags " "}};` +
-		`{{join .ToolTags " "}};{{join .ReleaseTags " "}}{{end}}`
+	const format = `{{with context}}{{.GOOS}};{{.GOARCH}};{{.CgoEnabled}};` +
+		`{{join .BuildTags " "}};{{join .ToolTags " "}};{{join .ReleaseTags " "}}{{end}}`
 	c := build.Default
 	facts := strings.Split(string(ask(s.Env(Ours), "list", "-race=false", "-f", format, "unsafe")),
 		";")

@@ -65,7 +65,8 @@ func (r *Repo) Unbegun(name string) error {
 func parseSource(dir string) *source {
 	s := &source{fset: token.NewFileSet()}
 	for _, name := range sources(dir) {
-		file, _ := parser.ParseFile(s.fset, name, nil, parser.SkipObjectResolution)
+		text, _ := readText(name) // the build reports the error
+		file, _ := parser.ParseFile(s.fset, name, text, parser.SkipObjectResolution)
 		if file != nil {
 			s.files = append(s.files, file)
 		}
