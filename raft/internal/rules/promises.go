@@ -25,6 +25,11 @@ type keeper struct {
 
 	offered  entry // the highest index that it has got from that leader, with the leader's term
 	mayStore entry // offered, as it was at the latest write or InstallSnapshot
+
+	// It has just accepted this entry in a term, with an index 0 in its reply. That field is only
+	// unset if the entry turns out to be in its memory.
+	doubtful   entry
+	doubtfulIn int
 	disk
 	memory
 }
@@ -71,7 +76,13 @@ func (m *Monitor) acknowledged(c *call, r reply) {
 	}
 	s.promisedTerm = max(s.promisedTerm, c.term)
 	partly := slices.ContainsFunc(r.numbers, func(n int) bool { return n < last.index })
-	if partly || m.unread[entries] || !m.hasOrigin || c.term < s.leaderTerm {
+	if m.unread[entries] || !m.hasOrigin || c.term < s.leaderTerm {
+		return
+	} else if partly {
+		lower := func(n int) bool { return n > 0 && n < last.index }
+		if !m.saves && !slices.ContainsFunc(r.numbers, lower) {
+			s.doubtful, s.doubtfulIn = last, c.term
+		}
 		return
 	}
 	// An entry of the leader's own term can only have come from that leader. So a write must have
@@ -174,12 +185,20 @@ func (m *Monitor) checkSuffix(s *server) {
 // nothing readable. It applies only where no snapshot can stand for the entries, and while no
 // goroutine stalls in the middle of a change.
 func (m *Monitor) checkMemory(s *server) {
-	if m.readsDisks || !m.options.NoSnapshots || m.w.Stalled() || s.kept.term == 0 ||
-		m.unread[entries] {
+	doubtful := s.doubtful
+	s.doubtful = entry{}
+	if m.readsDisks || !m.options.NoSnapshots || m.w.Stalled() || m.unread[entries] ||
+		s.kept.term == 0 && doubtful.term == 0 {
 		return
 	}
 	stored := m.inMemory(s)
 	if stored == nil {
+		return
+	}
+	if _, lacks := m.tree.missing(stored, m.origin, doubtful); doubtful.term > 0 && !lacks {
+		m.promise(s, s.doubtfulIn, doubtful, "", "acknowledges")
+	}
+	if s.kept.term == 0 {
 		return
 	}
 	lost, lacks := m.tree.missing(stored, m.origin, s.kept)

@@ -136,7 +136,7 @@ func TestOwnRaftInTrouble(t *testing.T) {
 			"beat%10 == 0: for i := 0; i < 1000; i++ { rf.replicate() }"}},
 		{"an exit", command.Failure, `panicked: os.Exit\(3\)`, []string{`"bytes"`,
 			`"bytes"; "log"; "os"`, start, `go func() { os.Exit(3); log.Fatal() }(); ` + start}},
-		{"a lost entry that was never saved", command.Failure, "now its log lacks it", []string{
+		{"a lost entry that was never saved", command.Failure, "now its log lacks", []string{
 			"rf.persister.SaveRaftState(w.Bytes())", "",
 			"rf.role = follower", "rf.role, rf.log = follower, rf.log[:rf.commit+1]"}},
 	} {

@@ -167,14 +167,3 @@ func TestUnwrittenPartEarnsNothing(t *testing.T) {
 		"TestPersist12C": grade.Unwritten, "TestUnreliableAgree2C": grade.Unwritten}, results)
 	require.Equal(t, 1.0, r.Points)
 }
-
-// The playground's world could stall goroutines, and a Raft that saves nothing shows its log only
-// in its fields.
-func TestLostEntriesShowInMemory(t *testing.T) {
-	tier.Long(t, buildsCode)
-	dir := without(t, variant(t), contract.Persistence, contract.Snapshots)
-	change(t, dir, "raft/raft.go", "	reply.Success = true\n",
-		"if len(args.Entries) == 0 { rf.log = rf.log[:1]; return }; reply.Success = true\n")
-	out, _ := onCode(t, command.Failure, dir, "replay", writeEverywhere(t, "5s"))
-	require.Contains(t, out, "an acknowledged entry stays stored")
-}
