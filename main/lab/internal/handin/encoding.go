@@ -148,7 +148,12 @@ func decode(path string, page encoding.Encoding) string {
 // besideLetter matches a character above ASCII next to a letter of ASCII.
 var besideLetter = regexp.MustCompile(`[A-Za-z][^[:ascii:]]|[^[:ascii:]][A-Za-z]`)
 
-// mayBeGBK reports whether valid UTF-8 is neither Chinese nor a name such as José as it is.
+// alphabeticWord matches four letters of one alphabet, which a Chinese name in GBK hardly ever is.
+var alphabeticWord = regexp.MustCompile(
+	`\p{Cyrillic}{4}|\p{Greek}{4}|\p{Armenian}{4}|\p{Hebrew}{4}|\p{Arabic}{4}`)
+
+// mayBeGBK reports whether a name that is valid UTF-8 may be GBK instead. It may not if, as UTF-8,
+// it is Chinese, or a name such as José or Иван.
 func mayBeGBK(name string) bool {
 	chinese, _ := gbk.NewDecoder().String(name)
 	all := func(is func(rune) bool) bool {
@@ -158,7 +163,7 @@ func mayBeGBK(name string) bool {
 	han := func(r rune) bool { return unicode.Is(unicode.Han, r) }
 	latin := func(r rune) bool { return unicode.In(r, unicode.Latin, unicode.Inherited) }
 	return !strings.ContainsRune(chinese, utf8.RuneError) && !all(han) &&
-		!(all(latin) && besideLetter.MatchString(name))
+		!(all(latin) && besideLetter.MatchString(name)) && !alphabeticWord.MatchString(name)
 }
 
 // decodeNames turns the names of a zip file's members into UTF-8.

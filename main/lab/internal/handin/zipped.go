@@ -11,6 +11,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"6.824/main/lab/internal/course"
 )
@@ -55,7 +56,13 @@ func openZipped(ctx context.Context, file, top string, roster Roster) (*zipped, 
 			m.Name += "/"
 		}
 	}
-	r.File = slices.DeleteFunc(r.File, func(m *zip.File) bool { return m.Name == "./" })
+	// Package zip can't read a folder that is listed twice, or an entry for the root.
+	listed := map[string]bool{"./": true}
+	r.File = slices.DeleteFunc(r.File, func(m *zip.File) bool {
+		again := listed[m.Name]
+		listed[m.Name] = strings.HasSuffix(m.Name, "/")
+		return again
+	})
 	return &zipped{&r.Reader, top}, nil
 }
 

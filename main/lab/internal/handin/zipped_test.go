@@ -92,3 +92,25 @@ func TestUnicodePathNamesAMember(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, name, filepath.Base(entries[0].Name))
 }
+
+func TestZippedClassMayListAFolderTwice(t *testing.T) {
+	var b bytes.Buffer
+	w := zip.NewWriter(&b)
+	for _, name := range []string{"li/", "./li/", "li/raft.go"} {
+		_, err := w.Create(name)
+		require.NoError(t, err)
+	}
+	require.NoError(t, w.Close())
+	entries, err := List(t.Context(), saved(t, b.String()), t.TempDir(), nil, nil)
+	require.NoError(t, err)
+	require.Len(t, entries, 1)
+}
+
+func TestWordsInUTF8AreNotTakenForGBK(t *testing.T) {
+	const chinese = "\xd5\xc5\xc8\xfd" // 张三
+	for _, name := range []string{"Иван", "Γιώργος", "Хетæгкаты", "Олексíй"} {
+		for _, names := range [][]string{{name}, {name, chinese}} {
+			require.Equal(t, name, decode(name, codePageOf(names, nil)))
+		}
+	}
+}
