@@ -51,23 +51,13 @@ func worksheetOf(rows []row) (w worksheet, ok bool) {
 	if 2*len(students) < len(rows[1:]) || students == nil {
 		return w, false
 	}
-	// A teacher may have typed into some cells.
-	most := func(column int, holds func(string) bool) bool {
-		others := slices.DeleteFunc(slices.Clone(students),
-			func(r row) bool { return holds(r.cell(column)) })
-		return 2*len(others) < len(students)
-	}
-	var times []int // behind the grade
+	var times []int // the columns of times behind the grade
 	w.grade = -1
 	for i := 2; i < len(header.cells); i++ {
 		switch {
-		case most(i, moment.MatchString):
+		case mostHave(students, i, moment.MatchString):
 			times = append(times, i)
-		case most(i, func(s string) bool { return s == "" || decimal.MatchString(s) }) &&
-			most(i+1, decimal.MatchString) && 2*len(distinct(students, i+1)) <= len(students)+1 &&
-			most(i+2, func(s string) bool { return !strings.ContainsFunc(s, unicode.IsDigit) }) &&
-			slices.ContainsFunc(students[0].cells[min(i, len(students[0].cells)):],
-				moment.MatchString): // so this is not feedback
+		case mayBeGrade(students, i):
 			w.grade, times = i, nil // an earlier pair of numbers was of a user's profile
 		}
 	}
@@ -79,6 +69,27 @@ func worksheetOf(rows []row) (w worksheet, ok bool) {
 		w.name = 1
 	}
 	return w, w.grade >= 0 && times != nil || len(times) >= 2
+}
+
+// mostHave reports whether a condition holds for most cells of a column. It need not hold for all,
+// since a teacher may have typed into some.
+func mostHave(rows []row, column int, holds func(string) bool) bool {
+	others := slices.DeleteFunc(slices.Clone(rows),
+		func(r row) bool { return holds(r.cell(column)) })
+	return 2*len(others) < len(rows)
+}
+
+// mayBeGrade reports whether a column has numbers or nothing, and is followed by a maximum, by a
+// word such as Yes, and later by a time.
+func mayBeGrade(students []row, column int) bool {
+	isGrade := func(s string) bool { return s == "" || decimal.MatchString(s) }
+	isMaximum := func(s string) bool { return decimal.MatchString(s) && !moment.MatchString(s) }
+	isWord := func(s string) bool { return !strings.ContainsFunc(s, unicode.IsDigit) }
+	maximumRepeats := 2*len(distinct(students, column+1)) <= len(students)+1
+	rest := students[0].cells[min(column, len(students[0].cells)):]
+	return mostHave(students, column, isGrade) && mostHave(students, column+1, isMaximum) &&
+		maximumRepeats && mostHave(students, column+2, isWord) &&
+		slices.ContainsFunc(rest, moment.MatchString)
 }
 
 // participants returns the rows whose identifiers have the word that most have.

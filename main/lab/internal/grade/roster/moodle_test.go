@@ -92,3 +92,18 @@ func TestAnonymousStudentsOfMoodle(t *testing.T) {
 	require.Equal(t, []string{"Teilnehmer/in1", "Teilnehmer/in2", "Teilnehmer/in3"},
 		authors(r, "Person_1", "Person_2", "Person_3"))
 }
+
+func TestMaximumOfMoodleHasAnyNumberOfDecimals(t *testing.T) {
+	for maximum, want := range map[string]float64{"20": 20, "20,0": 20, "20,000": 20, "7.500": 7.5,
+		"20.00000": 20, "1000,00": 1000, "1.000,00": 1000} {
+		got, err := mustRead(t, sheet("Elev%d;Ann;ok;;%s;Ja;-;-", maximum)).pointsPossible(3)
+		require.NoError(t, err)
+		require.Equal(t, want, got, maximum)
+	}
+}
+
+// A spreadsheet may save a time as a count of days, here behind an empty online text.
+func TestTimeIsNoMaximum(t *testing.T) {
+	r := mustRead(t, sheet("Elev%d;%s;ok;;20;Ja;45628,44;;45630,5;", "Ann", "Bob"))
+	require.Equal(t, 3, r.sheet.grade)
+}

@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"6.824/main/lab/internal/handin"
 )
@@ -148,7 +149,7 @@ func (r *Roster) addStudents(rows []row) error {
 		s := r.studentIn(row)
 		id := cmp.Or(s.systemID, key(s.id))
 		switch other := byID[id]; {
-		case s.id == "" && s.name == "":
+		case s.id == "" && s.name == "", r.system == "" && s.isTotal():
 		case rounded.MatchString(cmp.Or(s.systemID, s.id)):
 			return fmt.Errorf("line %d: a spreadsheet has rounded the ID %s; export the roster "+
 				"again", row.line, cmp.Or(s.systemID, s.id))
@@ -199,6 +200,17 @@ func (r *Roster) studentIn(row row) *student {
 		}
 	}
 	return s
+}
+
+// totals are the labels of rows that sum up a table, as [plain] returns them. Sum and Mean are
+// left out, since they are also people's names.
+var totals = []string{"total", "totals", "grandtotal", "average", "classaverage", "median",
+	"summe", "gesamt", "合计", "总计", "平均", "平均分"}
+
+// isTotal reports whether the row has such a label, and no ID or name beside it.
+func (s *student) isTotal() bool {
+	return slices.Contains(totals, plain(cmp.Or(s.id, s.name))) &&
+		(s.id == "" || !strings.ContainsFunc(s.name, unicode.IsLetter))
 }
 
 // String returns the name and the ID.

@@ -66,6 +66,15 @@ func TestRostersAsExcelSavesThem(t *testing.T) {
 	}
 }
 
+func TestTotalsAreNoStudents(t *testing.T) {
+	const text = "id,name,quiz\n1001,Total,3\nTotal:,1,3\n,Average,3\n合计,,3\n"
+	r := mustRead(t, text)
+	require.Len(t, r.students, 1)
+	b := book(map[string]handin.Sender{"1001": {}})
+	require.Equal(t, "id,name,quiz,raft\n1001,Total,3,10\nTotal:,1,3,\n,Average,3,\n合计,,3,\n",
+		strings.TrimPrefix(uploaded(t, r, b, ""), "\uFEFF"))
+}
+
 // book returns 10 of 20 points for each submission.
 func book(senders map[string]handin.Sender) grade.Gradebook {
 	b := grade.Gradebook{Senders: senders}

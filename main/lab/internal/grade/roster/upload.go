@@ -145,6 +145,7 @@ func (r *Roster) Upload(b grade.Gradebook, title string) (*Upload, error) {
 	return u, nil
 }
 
+// decimal matches a number with points or commas. A last group of three digits is no fraction.
 var decimal = regexp.MustCompile(`^(\d[\d.,]*?)(?:[.,](\d{1,2}|\d{4,}))?$`)
 
 // pointsPossible returns what the roster says that a column is worth, 0 if it does not say.
@@ -152,6 +153,11 @@ func (r *Roster) pointsPossible(column int) (float64, error) {
 	text := r.possible.cell(column)
 	if r.system == handin.Moodle {
 		text = r.students[0].cell(append(r.header.columns("maximumgrade"), column+1)[0])
+		// Moodle shows up to five decimals and never groups thousands, so 20,000 is 20.
+		n, err := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64)
+		if err == nil && decimal.MatchString(text) {
+			return n, nil
+		}
 	} else if text == "" {
 		return 0, nil
 	}
