@@ -2,6 +2,7 @@ package suites
 
 import (
 	"context"
+	"fmt"
 	"io/fs"
 	"os"
 	"path"
@@ -34,6 +35,10 @@ func (c *Catalog) OfUser(ctx context.Context, root, cwd, arg string) (all []Suit
 	packages, err := c.tool.In(root).List(ctx, "./...")
 	if err != nil {
 		return nil, "", err
+	}
+	// The go command can't look into the module, as below a go.work that does not list it.
+	if len(packages) == 1 && packages[0].Dir == "" && packages[0].Error != nil {
+		return nil, "", fmt.Errorf("go list in %s: %s", root, packages[0].Error.Err)
 	}
 	var near []Suite
 	for _, p := range packages {
