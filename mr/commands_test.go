@@ -62,6 +62,9 @@ func commands(t *testing.T) mrtest.Commands {
 	dir := binDir(t)
 	return mrtest.Commands{
 		Coordinator: func(ctx context.Context, files ...string) *exec.Cmd {
+			if !filepath.IsLocal(files[0]) {
+				t.Errorf("the input %s is outside of the job's directory", files[0])
+			}
 			return exec.CommandContext(ctx, filepath.Join(dir, "mrcoordinator"),
 				append([]string{"-lease", "1s"}, files...)...)
 		},

@@ -47,25 +47,35 @@ func (c Commands) Check(t *testing.T) {
 	(&checker{Commands: c}).check(t)
 }
 
+// coordinatorWithin bounds the wait for a coordinator.
+const coordinatorWithin = 20 * time.Second
+
 // A checker runs the jobs of the checks.
 type checker struct {
 	Commands
+	// inputsAbove puts the inputs into the directory above the job's, as the course does.
+	inputsAbove bool
 	// inTurn says that the coordinator ignores MR_SOCKET, so that only one job can run at a time.
 	inTurn bool
 	hung   bool // with inTurn: a job has not ended
 }
 
-// startWithin is how long a coordinator that may ignore MR_SOCKET gets to listen.
+// startWithin is how long a coordinator that may ignore MR_SOCKET gets to listen, once its process
+// has started. On a busy machine, that start alone may take longer.
 const startWithin = 3 * time.Second
 
-// checkAnySocket is [Commands.Check] for a coordinator that may have an address of its own.
+// Files of a job: the socket that MR_SOCKET names, and the sign that the coordinator has started.
+const socketFile, startedFile = "sock", "../started"
+
+// checkAnySocket is [Commands.Check] for a coordinator that may have an address of its own. Its
+// process must begin by creating [startedFile].
 func (c Commands) checkAnySocket(t *testing.T) {
 	t.Helper()
-	all := &checker{Commands: c}
+	all := &checker{Commands: c, inputsAbove: true}
 	s := all.newStage(t)
 	ctx, cancel := context.WithCancel(s.ctx)
 	coordinator := s.run(s.Coordinator(ctx, s.files...))
-	all.inTurn = !s.listens(startWithin)
+	all.inTurn = !s.appears(startedFile, coordinatorWithin) || !s.appears(socketFile, startWithin)
 	cancel()
 	_ = coordinator.Wait() // it has been killed
 	all.check(t)
@@ -77,7 +87,7 @@ func (c *checker) check(t *testing.T) {
 		t.Run(app, func(t *testing.T) {
 			s := c.stage(t)
 			s.job(app, 3)
-			require.Equal(t, s.sequential(app), s.output(), "the output is not the sequential one")
+			s.requireSame(s.sequential(app), s.output(), notSequential)
 		})
 	}
 	t.Run("map parallelism", func(t *testing.T) {
@@ -114,14 +124,13 @@ func (c *checker) check(t *testing.T) {
 		}
 		who, then := <-exited, s.output()
 		processes.Wait()
-		require.Equal(t, then, s.output(), "the output has changed after %s had exited", who)
-		require.Equal(t, s.sequential("early_exit"), then)
+		s.requireSame(then, s.output(), "the output has changed after "+who+" had exited")
+		s.requireSame(s.sequential("early_exit"), then, notSequential)
 	})
 	t.Run("crash", func(t *testing.T) {
 		s := c.stage(t)
 		s.crash()
-		require.Equal(t, s.sequential("nocrash"), s.output(),
-			"the output is not the sequential one")
+		s.requireSame(s.sequential("nocrash"), s.output(), notSequential)
 	})
 }
 
@@ -146,7 +155,7 @@ func (c *checker) stage(t *testing.T) *stage {
 	return s
 }
 
-// newStage puts the inputs into the directory above the job's, as the course does.
+// newStage makes the directory of a job, and its inputs.
 func (c *checker) newStage(t *testing.T) *stage {
 	dir, err := os.MkdirTemp("", "mr") // not t.TempDir: the path of a socket must be short
 	require.NoError(t, err)
@@ -157,7 +166,10 @@ func (c *checker) newStage(t *testing.T) *stage {
 	require.NoError(t, os.Mkdir(s.dir, 0o755))
 	for i, name := range []string{"being_ernest", "dorian_gray", "frankenstein", "grimm",
 		"huckleberry_finn", "metamorphosis", "sherlock_holmes", "tom_sawyer"} {
-		s.files = append(s.files, "../pg-"+name+".txt")
+		if name = "pg-" + name + ".txt"; c.inputsAbove {
+			name = "../" + name
+		}
+		s.files = append(s.files, name)
 		require.NoError(t, os.WriteFile(filepath.Join(s.dir, s.files[i]), []byte(Text(i, 20_000)),
 			0o644))
 	}
@@ -196,7 +208,7 @@ func Text(number, size int) string {
 // run starts a command in the stage.
 func (s *stage) run(cmd *exec.Cmd) *exec.Cmd {
 	cmd.Dir = s.dir
-	cmd.Env = append(cmd.Environ(), "MR_SOCKET="+filepath.Join(s.dir, "sock"))
+	cmd.Env = append(cmd.Environ(), "MR_SOCKET="+filepath.Join(s.dir, socketFile))
 	if s.Timescale != 0 {
 		cmd.Env = append(cmd.Env, fmt.Sprintf("MR_TIMESCALE=%g", s.Timescale))
 	}
@@ -225,16 +237,19 @@ func (s *stage) start(app string, workers int) (coordinator *exec.Cmd, others []
 // awaitSocket waits until the coordinator listens.
 func (s *stage) awaitSocket() {
 	if s.inTurn {
+		require.True(s.t, s.appears(startedFile, coordinatorWithin),
+			"the coordinator does not start")
 		time.Sleep(time.Second) // as the course does
 	} else {
-		require.True(s.t, s.listens(20*time.Second), "the coordinator does not listen at MR_SOCKET")
+		require.True(s.t, s.appears(socketFile, coordinatorWithin),
+			"the coordinator does not listen at MR_SOCKET")
 	}
 }
 
-// listens reports whether the socket of MR_SOCKET appears in time.
-func (s *stage) listens(within time.Duration) bool {
+// appears reports whether a file of the job appears in time.
+func (s *stage) appears(file string, within time.Duration) bool {
 	for end := time.Now().Add(within); ; time.Sleep(5 * time.Millisecond) {
-		if _, err := os.Lstat(filepath.Join(s.dir, "sock")); err == nil || time.Now().After(end) {
+		if _, err := os.Lstat(filepath.Join(s.dir, file)); err == nil || time.Now().After(end) {
 			return err == nil
 		}
 	}
@@ -262,7 +277,7 @@ func (s *stage) crash() {
 			for over.Err() == nil {
 				cmd := s.Worker(s.ctx, "crash")
 				cmd.Dir = s.dir
-				cmd.Env = append(cmd.Environ(), "MR_SOCKET="+filepath.Join(s.dir, "sock"),
+				cmd.Env = append(cmd.Environ(), "MR_SOCKET="+filepath.Join(s.dir, socketFile),
 					fmt.Sprintf("MR_TIMESCALE=%g", s.crashScale()))
 				cmd.Run() // it may fail
 				time.Sleep(20 * time.Millisecond)
@@ -297,6 +312,24 @@ func (s *stage) output() string {
 	}
 	slices.Sort(lines)
 	return strings.Join(lines, "")
+}
+
+const notSequential = "the output is not the sequential one"
+
+// requireSame fails unless two outputs are the same. It quotes only the first line that differs,
+// since they have hundreds.
+func (s *stage) requireSame(want, got, complaint string) {
+	s.t.Helper()
+	if want == got {
+		return
+	}
+	// The last line of each is the only one without a newline, so the loop stays within both.
+	a, b, i := strings.SplitAfter(want, "\n"), strings.SplitAfter(got, "\n"), 0
+	for a[i] == b[i] {
+		i++
+	}
+	s.t.Fatalf("%s: it has %d lines, want %d; sorted, line %d is %.200q, want %.200q", complaint,
+		len(b)-1, len(a)-1, i+1, b[i], a[i])
 }
 
 // sequential returns the sorted output of the sequential program for the same input.

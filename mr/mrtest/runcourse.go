@@ -75,6 +75,9 @@ const roleKey, argsKey = "MRTEST_ROLE", "MRTEST_ARGS"
 func play[C Finisher, KV KeyValue](role string, args []string, coordinator func([]string, int) C,
 	worker func(func(string, string) []KV, func(string, []string) string)) error {
 	if role == "coordinator" {
+		if err := os.WriteFile(startedFile, nil, 0o644); err != nil {
+			return err
+		}
 		c := coordinator(args, 10)
 		for !c.Done() {
 			time.Sleep(100 * time.Millisecond)

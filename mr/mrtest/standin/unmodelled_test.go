@@ -102,3 +102,15 @@ func TestLowPortsAreRoots(t *testing.T) {
 		h.run("a", func() { require.ErrorIs(h, http.ListenAndServe("", nil), os.ErrPermission) })
 	})
 }
+
+// The course's skeleton removes its socket first. Real processes get a socket of our choice, so
+// falling back to them would pass code that can't listen.
+func TestSocketInRootsDirectoryIsDenied(t *testing.T) {
+	simulate(t, 1, func(h host) {
+		h.run("a", func() {
+			require.Error(h, os.Remove("/var/run/mr"))
+			_, err := net.Listen("unix", "/var/run/mr")
+			require.ErrorIs(h, err, os.ErrPermission)
+		})
+	})
+}

@@ -136,10 +136,11 @@ func TestMapReduceFallsBackToProcesses(t *testing.T) {
 	change(t, dir, "mr/coordinator.go", `"os"`, `"os"; _ "os/exec"`,
 		"c.begin(Map, len(files))", "c.begin(Exit, 0)")
 	const why = "coordinator.go:10 imports os/exec, which has no stand-in"
-	out, _ := onCode(t, command.Failure, dir, "run", "mr")
+	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-jobs=1", "-seeds=2")
 	require.Contains(t, out, ": mr\nmr runs as real processes, without seeds: "+why+"\n")
 	require.Contains(t, out, "--- FAIL: wc ")
-	for _, args := range [][]string{{"run"}, {"run", "mr", "-seeds=5"}} {
+	require.Regexp(t, `not the sequential one: it has 0 lines, want \d+; sorted, line 1 is ""`, out)
+	for _, args := range [][]string{{"run"}, {"run", "mr", "-seed=5"}} {
 		_, errOut := onCode(t, command.CannotRun, dir, args...)
 		require.Regexp(t, regexp.QuoteMeta(why)+".* lab run mr -processes -code ", errOut)
 	}

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -85,7 +87,7 @@ func TestWhatOnlyARunShowsFallsBackToProcesses(t *testing.T) {
 			os.WriteFile("mr-out-0", []byte("a 8\n"), 0o644)
 		}`, `"unix", socket)`, fmt.Sprintf(`"tcp", %q)`, address))
 	const why = "os.Stat of /proc/self at coordinator.go:38 is not simulated"
-	out, _ := onCode(t, command.Failure, dir, "run", "mr")
+	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-jobs=1", "-seeds=2")
 	require.Contains(t, out, ": mr\nmr runs as real processes, without seeds: "+why+"\n")
 	require.Contains(t, out, "--- PASS: job_count ")
 	_, errOut := onCode(t, command.CannotRun, dir, "run", "mr/TestKills")
@@ -106,4 +108,19 @@ func TestTypeThatOneProcessRegistersIsNotSimulated(t *testing.T) {
 		"c.serve()", "gob.Register(KeyValue{}); c.serve()", "Maps: ", "Extra: KeyValue{}, Maps: ")
 	_, errOut := onCode(t, command.CannotRun, dir, "run", "mr/TestWc")
 	require.Contains(t, errOut, "a mr.KeyValue that only another process has registered with gob")
+}
+
+func TestRunOfAllLabsSkipsWhatOnlyARunShows(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := repository(t, "2024", "")
+	require.NoError(t, os.CopyFS(filepath.Join(dir, "src/mr"),
+		os.DirFS(filepath.Join(mapReduce(t, ""), "src/mr"))))
+	change(t, dir, "mr/coordinator.go", "c.serve()", `os.Stat("/proc/self"); c.serve()`)
+	for _, flag := range []string{"-jobs=1", "-for=1h"} {
+		_, out, errOut := labIn(t, t.Context(), moduleDir, "run", "-code", dir, "-seeds=1", flag)
+		require.Contains(t, strings.Join(strings.Fields(out), " "), "mr: os.Stat of /proc/self",
+			errOut)
+		require.NotContains(t, out, "TestWc", flag)
+		require.Regexp(t, `skipped all of .*mr`, out, flag)
+	}
 }

@@ -21,14 +21,21 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
-// checkProcesses returns an error if a flag is given that applies only to simulated runs.
-func checkProcesses(f *flag.FlagSet) (err error) {
+// The flags of lab run that go with real processes. If lab itself chooses those, it also ignores
+// the flags that only say how much to simulate, and what to make of a failed seed.
+const (
+	processFlags  = "code race processes v"
+	fallBackFlags = processFlags + " jobs seeds failures failfast patience shrink budget hints lang"
+)
+
+// flagBeyond returns a flag that is given but not among some names, "" if there is none.
+func flagBeyond(f *flag.FlagSet, names string) (other string) {
 	f.Visit(func(given *flag.Flag) {
-		if !slices.Contains([]string{"code", "race", "processes", "v"}, given.Name) {
-			err = fmt.Errorf("run: -processes does not go with -%s", given.Name)
+		if !slices.Contains(strings.Fields(names), given.Name) {
+			other = given.Name
 		}
 	})
-	return err
+	return other
 }
 
 // runAsProcesses is lab run -processes.

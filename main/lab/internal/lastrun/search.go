@@ -42,11 +42,12 @@ func (s *Search) Run(ctx context.Context, plan []runner.Job,
 	}
 	opt.Record = nil
 	retried, err := runner.Run(ctx, failed, opt)
-	if err != nil && ctx.Err() == nil {
+	unmodelled, voided := errors.AsType[*runner.UnmodelledError](err)
+	if err != nil && ctx.Err() == nil && !voided {
 		return retried, err
 	}
 	for i, t := range retried {
-		if t.Stopped {
+		if t.Stopped || voided && unmodelled.Voids(t) {
 			fresh[i].Seeds = 0
 		}
 	}
@@ -57,6 +58,9 @@ func (s *Search) Run(ctx context.Context, plan []runner.Job,
 	tallies, err := runner.Run(timed, fresh, opt)
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = ctx.Err()
+	}
+	if voided && (err == nil || ctx.Err() != nil) {
+		err = unmodelled
 	}
 	failedFast := opt.FailFast && (runner.AnyFailed(retried) || runner.AnyFailed(tallies))
 	for i, t := range tallies {

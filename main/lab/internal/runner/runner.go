@@ -56,7 +56,8 @@ func (t *Tally) snapshot() Snapshot {
 }
 
 // Run runs the jobs and returns their tallies in the same order. It returns them with an error,
-// too: when ctx ends, when a process can't be started, or an [UnmodelledError].
+// too: when ctx ends, when a process can't be started, or an [UnmodelledError], which it
+// prefers to the error of ctx.
 func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
 	r := &run{opt: opt, changed: make(chan struct{}, 1), hung: map[string]time.Duration{}}
 	tallies := make([]*Tally, len(jobs))
@@ -73,12 +74,12 @@ func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
 	if opt.FailFast && AnyFailed(tallies) {
 		r.stopAll()
 	}
-	workers, ctx := errgroup.WithContext(ctx)
+	workers, working := errgroup.WithContext(ctx)
 	for range max(opt.Workers, 1) {
-		workers.Go(func() error { return r.worker(ctx) })
+		workers.Go(func() error { return r.worker(working) })
 	}
 	err := workers.Wait()
-	if err == nil && r.unmodelled != nil {
+	if r.unmodelled != nil && (err == nil || ctx.Err() != nil) {
 		err = r.unmodelled
 	}
 	failedFast := opt.FailFast && AnyFailed(tallies)

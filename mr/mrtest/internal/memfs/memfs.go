@@ -252,6 +252,8 @@ func (n *Node) Remove(path string) error {
 	switch {
 	case err != nil:
 		return err
+	case e.node == nil && e.free(true) == nil && e.dir.Allows(Write) != nil:
+		return ENOENT // also in a Partial directory, where it fails whether the name exists or not
 	case e.node == nil:
 		return e.absent()
 	case e.name == ".":

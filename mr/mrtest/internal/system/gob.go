@@ -74,8 +74,10 @@ func (p *Process) borrowed(v reflect.Value) (t reflect.Type) {
 			t = p.borrowed(v.Index(i))
 		}
 	case reflect.Map:
-		for entry := v.MapRange(); t == nil && entry.Next(); {
-			t = p.borrowed(entry.Value())
+		for _, value := range v.Seq2() { // the first type by name, whatever the map's order
+			if u := p.borrowed(value); u != nil && (t == nil || u.String() < t.String()) {
+				t = u
+			}
 		}
 	case reflect.Struct:
 		for i := 0; i < v.NumField() && t == nil; i++ {

@@ -27,6 +27,7 @@ type Plan struct {
 	Class     contract.Class     // … and its class
 	Crash     map[string][]int64 // the seeds in which the process dies before it says anything
 	Hang      map[string][]int64 // the seeds that do not end
+	Void      map[string][]int64 // the seeds that do what the simulator does not model
 	Spin      bool               // it never gets as far as reading its flags
 	Mute      bool               // no results at all
 	Exit      int                // the process ends with this status instead of 0
@@ -151,6 +152,9 @@ func (p Plan) one(sc testbin.Scenario, seed int64, results string) bool {
 		Faults: map[string]int64{"cut": 2},
 		Counters: map[string]int64{"sent": 5, "dropped": 1, "reply-dropped": 2, "replied": 3,
 			"election": 1},
+	}
+	if slices.Contains(p.Void[sc.Test], seed) {
+		r.OK, r.Unmodelled = false, "this is not simulated"
 	}
 	if n, ok := p.Vacuous[sc.Test]; ok {
 		r.Overall = map[string]int64{"election": n}
