@@ -56,7 +56,7 @@ func After[T any](site *Site, v T) T {
 // Go wraps the function of a new goroutine, which may stall before it begins: go f(x) becomes go
 // Go(site, f)(x). So f and x are still evaluated by the go statement.
 func Go[F any](site *Site, f F) F {
-	// The goroutine of a go statement belongs to its parent's owner anyway. That of a timer does not.
+	// The goroutine of a go statement inherits its owner anyway, but that of a timer does not.
 	o := stalls.Current()
 	if o == nil || o.Director == nil && site.Op.What != "AfterFunc" {
 		return f

@@ -139,7 +139,7 @@ func (b *Bubble) mostGoroutines() string {
 	for _, g := range members[max(0, len(members)-sampled):] {
 		at[g.place()]++
 	}
-	return fmt.Sprintf("There are %d goroutines. The most common place in a sample of them is %s.\n",
+	return fmt.Sprintf("There are %d goroutines. In a sample, their most common place is %s.\n",
 		runtime.NumGoroutine(), mostCommon(at, func(n int64) int64 { return n }))
 }
 

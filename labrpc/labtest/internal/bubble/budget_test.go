@@ -41,8 +41,8 @@ func TestMemoryIsBoundedWhileTimeMoves(t *testing.T) {
 	var kept [][]byte
 	out := overBudget(t, Budget{Memory: 32 << 20}, func() { kept = append(kept, allocate()) })
 	require.True(t, out.OverBudget)
-	require.Regexp(t, `MB were allocated in bubble\.allocate \(\S+/budget_test.go:\d+\),\ncalled by`,
-		out.Frozen)
+	require.Regexp(t,
+		`MB were allocated in bubble\.allocate \(\S+/budget_test.go:\d+\),\ncalled by`, out.Frozen)
 }
 
 func TestGarbageIsWithinBudget(t *testing.T) {

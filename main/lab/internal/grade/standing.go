@@ -63,8 +63,8 @@ func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 			out.Paint(screen.Bad, "fails our version of the course's test"), o.Test, o.Text)
 	}
 	if len(s.CutOff) > 0 {
-		fmt.Fprintf(out, "%s: %s\n", out.Paint(screen.Bad, "too costly to finish the course's test"),
-			firstFew(s.CutOff))
+		fmt.Fprintf(out, "%s: %s\n",
+			out.Paint(screen.Bad, "too costly to finish the course's test"), firstFew(s.CutOff))
 	}
 	if len(s.FailsBeyond) > 0 {
 		fmt.Fprintf(out, "%s: %s\n", out.Paint(screen.Bad, "fails beyond the course"),
