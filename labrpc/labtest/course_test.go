@@ -61,7 +61,8 @@ func TestFailureIsTheCoursesOnlyIfConfirmed(t *testing.T) {
 			Limit: time.Second, Run: c.run, Confirm: c.confirm}}).run(false)
 		require.False(t, res.OK, name)
 		require.Equal(t, []any{c.ours, c.ours, c.unmodelled}, []any{
-			res.Counters[contract.OurVersion], res.Counters[contract.BeyondCourse], res.Unmodelled},
+			res.Counters[contract.OurVersion], res.Counters[contract.BeyondCourse],
+			res.Unmodelled},
 			name)
 	}
 }

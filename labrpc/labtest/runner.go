@@ -121,8 +121,8 @@ func frozen(res *result) *sim.Violation {
 	return &sim.Violation{Check: sim.TimeGoesOn, Text: res.run.Frozen}
 }
 
-// budget returns the processor time and the bytes of memory that a run may use. The labs' scenarios
-// are known to need little, but other suites may simulate anything.
+// budget returns the processor time and the bytes of memory that a run may use. The labs'
+// scenarios are known to need little, but other suites may simulate anything.
 func (r *runner) budget(traced bool) (cpu time.Duration, memory int64) {
 	cpu, memory = 20**flags.patience, 4<<30
 	if r.suite.learners {

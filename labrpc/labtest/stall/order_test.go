@@ -184,7 +184,9 @@ func TestPossibleDeadlocks(t *testing.T) {
 			p.reading(&p.a, 5, func() {})
 			p.start(1, func() {
 				p.with(&p.a, 2)
-				p.start(10, func() { p.reading(&p.a, 3, func() { p.reading(&p.a, 4, func() {}) }) })
+				p.start(10, func() {
+					p.reading(&p.a, 3, func() { p.reading(&p.a, 4, func() {}) })
+				})
 			})
 		}},
 		"a select that only Kill ends": {lines: "30 31 40 41", boot: func(p *program) {

@@ -2,8 +2,8 @@
 // run. The settings are those that the go command sees: the environment, and go env -w.
 //
 // What chooses or compiles code applies as it does to go test. What concerns the user's module
-// applies only there. Flags that run tests or change the output never apply, and programs are built
-// for this machine, in module mode.
+// applies only there. Flags that run tests or change the output never apply, and programs are
+// built for this machine, in module mode.
 package goenv
 
 import (

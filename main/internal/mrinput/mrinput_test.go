@@ -70,8 +70,9 @@ func TestOutputOfAKilledJobGetsAWarning(t *testing.T) {
 		{"part/mr-out-0 part/mr-out-1", "new", part},
 		{"part/mr-out-0", "./part/", part},
 		{"whole", "part", part},
-		{"whole", "moved", "warning: moved/mr-out-* may be incomplete: a job was killed while it " +
-			"replaced them; the earlier files that it had moved are moved/mr-*.earlier-*\n"},
+		{"whole", "moved",
+			"warning: moved/mr-out-* may be incomplete: a job was killed while it " +
+				"replaced them; the earlier files that it had moved are moved/mr-*.earlier-*\n"},
 	} {
 		var notes strings.Builder
 		_, err := mrinput.Find(t.Context(), strings.Fields(c.args), c.out, &notes)

@@ -220,8 +220,8 @@ const (
 	// patience is how long a job may take after its last fault. Until 2025 the course allows a
 	// whole job three minutes at most.
 	patience = 3 * time.Minute
-	// longestLull is how long no worker may work meanwhile: six of the lab's timeouts. Workers that
-	// only poll are most of the cost of a job that never ends.
+	// longestLull is how long no worker may work meanwhile: six of the lab's timeouts. Workers
+	// that only poll are most of the cost of a job that never ends.
 	longestLull = time.Minute
 	// goTestLimit is the only limit of the course's tests since 2026, that of go test.
 	goTestLimit = 10 * time.Minute

@@ -8,5 +8,6 @@
 //
 // Each has the names of the standard package that solutions of the lab use, with the same
 // meanings. Code that uses another name does not build with them, and lab then runs it as real
-// processes. So it does if a run calls for something that is not modelled, such as a file in /proc.
+// processes. So it does if a run calls for something that is not modelled, such as a file in
+// /proc.
 package standin

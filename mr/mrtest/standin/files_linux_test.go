@@ -217,7 +217,8 @@ func (u *fileUser) step() string {
 		u.files[slot] = results[0]
 	}
 	if strings.HasSuffix(name, "Chmod") { // no name could undo the loss of the working directory
-		text += show(operations["Chmod"].functions[u.side].(func(string, fs.FileMode) error)(u.home,
+		chmod := operations["Chmod"].functions[u.side].(func(string, fs.FileMode) error)
+		text += show(chmod(u.home,
 			pick[fs.FileMode](u.Rand, 0o755, 0o755, 0o755, 0o755, 0o555, 0o311)))
 	}
 	if strings.HasPrefix(name, "Temp") && results[1].IsNil() {

@@ -62,8 +62,8 @@ func (b *Bubble) stopTime() (resume func()) {
 // How often a run that is over its budget is sampled. One that fills the memory goes on meanwhile.
 const manyLooks, fewLooks = 40, 3
 
-// busiest samples the goroutines, and names the loop in which most of them were at work. Those that
-// began in the same function count as one. It returns "" if none was in the code under test.
+// busiest samples the goroutines, and names the loop in which most of them were at work. Those
+// that began in the same function count as one. It returns "" if none was in the code under test.
 func (b *Bubble) busiest(looks int) string {
 	const pause, mostTime = 5 * time.Millisecond, 2 * time.Second
 	byStart, samples := map[string]*suspect{}, 0

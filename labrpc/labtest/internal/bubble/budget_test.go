@@ -14,8 +14,9 @@ func overBudget(t *testing.T, budget Budget, turn func()) Outcome {
 	var over atomic.Bool
 	defer over.Store(true)
 	return b.Run(t, func() {
-		for began := processTime(); !over.Load() && processTime()-began < 10*time.Second; b.Step() {
+		for began := processTime(); !over.Load() && processTime()-began < 10*time.Second; {
 			turn()
+			b.Step()
 			time.Sleep(time.Second)
 		}
 	})

@@ -75,8 +75,8 @@ func (d *Director) extend(path cycle, graph []dependency) {
 
 // found keeps a cycle, unless one with the same lines is known of its process.
 func (d *Director) found(c cycle) {
-	// It begins at a goroutine that holds a lock while it sends, if there is one: that is the usual
-	// mistake.
+	// It begins at a goroutine that holds a lock while it sends, if there is one: that is the
+	// usual mistake.
 	first := max(0, slices.IndexFunc(c,
 		func(e dependency) bool { return e.held.lock != nil && e.wants.channel != nil }))
 	c = slices.Concat(c[first:], c[:first])
@@ -98,8 +98,8 @@ func (c cycle) refuted() bool {
 	})
 }
 
-// guarded reports whether a send of the cycle may happen only when its receiver has said that it is
-// ready: see channel.guards.
+// guarded reports whether a send of the cycle may happen only when its receiver has said that it
+// is ready: see channel.guards.
 func (c cycle) guarded() bool {
 	return slices.ContainsFunc(c, func(e dependency) bool {
 		ch := e.wants.channel

@@ -43,8 +43,8 @@ type channel struct {
 	sent, received   clock // what earlier senders and receivers knew
 	shared           bool  // more than one goroutine has received from it
 
-	// The receiver may tell the senders under a lock that it is about to receive. Then a send under
-	// that lock never waits for long. guards has the locks that may serve this purpose: the
+	// The receiver may tell the senders under a lock that it is about to receive. Then a send
+	// under that lock never waits for long. guards has the locks that may serve this purpose: the
 	// receiver has taken each of them between every two sends.
 	guards []*Lock
 	taken  []*Lock // by the receiver, since the last send began

@@ -58,7 +58,8 @@ func (d *Director) unusedChoices(o *Owner) (unused []*choice) {
 	return unused
 }
 
-// closed reports whether a channel is closed. It may take a value, which a dead process won't miss.
+// closed reports whether a channel is closed. It may take a value, which a dead process won't
+// miss.
 func closed(channel reflect.Value) bool {
 	value, sent := channel.TryRecv()
 	return value.IsValid() && !sent

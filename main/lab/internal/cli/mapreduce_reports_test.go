@@ -20,7 +20,8 @@ func TestMapReduceReportLeadsToTheLine(t *testing.T) {
 			`usually A file is written under its final name`},
 		"report-taken-for-present-phase": {
 			`code +coordinator\.go:\d+  func \(c \*Coordinator\) Report\(`,
-			`(?s)story .* freezes .* wakes .* calls after its freeze: Coordinator\.Report.* BROKEN`,
+			`(?s)story .* freezes .* wakes .* calls after its freeze: ` +
+				`Coordinator\.Report.* BROKEN`,
 			`usually A report that comes late`},
 		"intermediates-removed": {
 			`code +worker\.go:\d+ .*os\.Remove\(`,

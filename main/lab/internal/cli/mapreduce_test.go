@@ -139,7 +139,8 @@ func TestMapReduceFallsBackToProcesses(t *testing.T) {
 	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-jobs=1", "-seeds=2")
 	require.Contains(t, out, ": mr\nmr runs as real processes, without seeds: "+why+"\n")
 	require.Contains(t, out, "--- FAIL: wc ")
-	require.Regexp(t, `not the sequential one: it has 0 lines, want \d+; sorted, line 1 is ""`, out)
+	require.Regexp(t,
+		`not the sequential one: it has 0 lines, want \d+; sorted, line 1 is ""`, out)
 	for _, args := range [][]string{{"run"}, {"run", "mr", "-seed=5"}} {
 		_, errOut := onCode(t, command.CannotRun, dir, args...)
 		require.Regexp(t, regexp.QuoteMeta(why)+".* lab run mr -processes -code ", errOut)

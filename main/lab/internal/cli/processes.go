@@ -25,7 +25,8 @@ import (
 // the flags that only say how much to simulate, and what to make of a failed seed.
 const (
 	processFlags  = "code race processes v"
-	fallBackFlags = processFlags + " jobs seeds failures failfast patience shrink budget hints lang"
+	fallBackFlags = processFlags +
+		" jobs seeds failures failfast patience shrink budget hints lang"
 )
 
 // flagBeyond returns a flag that is given but not among some names, "" if there is none.

@@ -57,7 +57,8 @@ func TestLastLineSaysWhatWasLeftOut(t *testing.T) {
 		want     string
 	}{
 		{tally("TestGood", nil), beyond, nil, "^ok: 10 seeds of 1 scenario; 0"},
-		{tally("TestGood", nil), ofCourse, nil, "^incomplete: .*; skipped 1 scenario of the course"},
+		{tally("TestGood", nil), ofCourse, nil,
+			"^incomplete: .*; skipped 1 scenario of the course"},
 		{tally("TestGood", nil), beyond, []string{"kvraft"}, "^incomplete: .*all of kvraft"},
 		{reduced, beyond, nil, "^incomplete: .*; 1 scenario ran without persistence"},
 		{tally("TestBad", &runner.Failure{}), ofCourse, nil, "^FAIL: .*; skipped 1 scenario of"},

@@ -31,8 +31,8 @@
 // if possible, because students change the Persister there.
 //
 // In 2026 each server is a process behind a socket. Here all are in one process. So the memory of
-// one server can't be measured, and the goroutines of a server that is killed do not end, but block
-// for good: see package labrpc/labtest/stall.
+// one server can't be measured, and the goroutines of a server that is killed do not end, but
+// block for good: see package labrpc/labtest/stall.
 //
 // # Their own tests
 //

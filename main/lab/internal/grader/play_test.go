@@ -48,7 +48,8 @@ func TestNamedTestCountsInEveryYear(t *testing.T) {
 				repo: &course.Repo{}}
 			a.Scheme = scheme
 			jobs, other := a.plan(&Built{Scenarios: []testbin.Scenario{sc}}, scheme["raft"][0])
-			require.Equal(t, counts, jobs != nil || other[0].Result != grade.Skipped, tests+sc.Skip)
+			require.Equal(t, counts, jobs != nil || other[0].Result != grade.Skipped,
+				tests+sc.Skip)
 		}
 	}
 }

@@ -82,7 +82,9 @@ func (c *Copy) member(ctx context.Context, under, raw string) (string, error) {
 	return path.Join(under, name), nil
 }
 
-func isHiddenPath(name string) bool { return slices.ContainsFunc(strings.Split(name, "/"), hidden) }
+func isHiddenPath(name string) bool {
+	return slices.ContainsFunc(strings.Split(name, "/"), hidden)
+}
 
 func (c *Copy) addSymlink(name, target string) {
 	if c.links[name] = target; !path.IsAbs(target) {

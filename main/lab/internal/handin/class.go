@@ -66,8 +66,8 @@ func Single(path string) Entry {
 	return e
 }
 
-// A Roster says how well it knows the author of a submission. It decides between the ways to read a
-// name.
+// A Roster says how well it knows the author of a submission. It decides between the ways to read
+// a name.
 type Roster func(submission string, from Sender) Fit
 
 // A Fit is the evidence that a submission is from somebody on a roster.
@@ -81,7 +81,8 @@ const (
 )
 
 // List returns all entries of a class, sorted. The class is a folder, or a zip file, for which
-// scratch is a temporary folder. outputs are the paths that lab writes or reads. roster may be nil.
+// scratch is a temporary folder. outputs are the paths that lab writes or reads. roster may be
+// nil.
 //
 // The students of an export are named by their senders. But in a folder, a student's only archive
 // keeps its own name, which scripts for release 184a5fc5 expect, unless there is a roster.

@@ -128,8 +128,8 @@ func mixesAlphabets(name string) bool {
 	return false
 }
 
-// decode returns a path in UTF-8. It keeps those of its names that are plainly UTF-8 already, since
-// files may have been added on another machine.
+// decode returns a path in UTF-8. It keeps those of its names that are plainly UTF-8 already,
+// since files may have been added on another machine.
 func decode(path string, page encoding.Encoding) string {
 	names := strings.Split(path, "/")
 	for i, name := range names {
@@ -191,7 +191,8 @@ func unicodePath(m *zip.File) string {
 	for rest := m.Extra; len(rest) >= 4; {
 		field := rest[4:min(len(rest), 4+int(order.Uint16(rest[2:])))]
 		if order.Uint16(rest) == tag && len(field) > 5 && field[0] == version &&
-			order.Uint32(field[1:]) == crc32.ChecksumIEEE([]byte(m.Name)) && utf8.Valid(field[5:]) {
+			order.Uint32(field[1:]) == crc32.ChecksumIEEE([]byte(m.Name)) &&
+			utf8.Valid(field[5:]) {
 			return string(field[5:])
 		}
 		rest = rest[4+len(field):]

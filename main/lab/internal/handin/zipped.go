@@ -16,9 +16,9 @@ import (
 	"6.824/main/lab/internal/course"
 )
 
-// A zipped is a class in a zip file. It is never unpacked as a whole: each submission goes from the
-// file to its copy, within the limits of a submission. The file stays open while entries refer to
-// it.
+// A zipped is a class in a zip file. It is never unpacked as a whole: each submission goes from
+// the file to its copy, within the limits of a submission. The file stays open while entries refer
+// to it.
 type zipped struct {
 	*zip.Reader        // whose members have their [localName]
 	top         string // the folder in which the entries seem to be

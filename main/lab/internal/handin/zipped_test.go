@@ -38,7 +38,8 @@ func sized(name string, size uint64) zip.FileHeader {
 func TestHugeMemberAffectsOnlyItsSubmission(t *testing.T) {
 	const right = uint64(len(code))
 	headers := []zip.FileHeader{sized("log/raft.go", right), sized("log/out.log", 100<<30),
-		sized("good/raft.go", right), sized("source/raft.go", maxFile+1), sized("whole.zip", 2<<30),
+		sized("good/raft.go", right), sized("source/raft.go", maxFile+1),
+		sized("whole.zip", 2<<30),
 		sized("nested/lab.zip", 2<<30), sized("lies/raft.go", 3), sized("overflow/a", 1<<63),
 		sized("doe_101_8_a.zip", maxBytes+1), sized("doe_101_9_raft.go", right)}
 	for i := range maxBytes/maxFile + 1 {

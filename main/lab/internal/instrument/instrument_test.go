@@ -20,24 +20,25 @@ func instrumented(t *testing.T, text string) string {
 func TestSites(t *testing.T) {
 	site := regexp.MustCompile(`(; )?labstall\.At\(&labSites0\[\d+\]\); |labstall\.|&lab.*?, `)
 	for body, want := range map[string]string{
-		"mu.Lock()":                              "•mu.Lock()",
-		`rf.unlock("why")`:                       `rf.unlock("why")•`,
-		"defer mu.RUnlock()":                     "defer •defer mu.RUnlock()",
-		"cond.Wait()":                            "•cond.Wait()",
-		"c <- 1":                                 "••To(0, c) <- 1•",
-		"return <-c":                             "•return <-•From(•c)",
-		"select { case <-c: g() }":               "•select { case <-•From(•c):• g() }",
-		"for m := range applyCh { m }":           "for m := range •From(•applyCh) {• m }",
-		"q := make(chan int); for range q {}":    "q := make(chan int); for range •From(•q) {}",
-		"close(c)":                               "•close(•Offer(c))•",
-		"select { case c <- 1: default: }":       "•select { case •Offer(c) <- 1: default: }",
-		"select { case c <- 1: case <-r.done: }": "•select { case •To(1, c) <- 1: case <-•From(•r.done): }",
-		"if !done.Load() { g() }":                "•if !done.Load() {• g() }",
-		"wg.Go(func() {})":                       "wg.Go(•Go(•func() {}))",
-		"go g(x)":                                "go •Go(•g)(x)•",
-		"atomic.AddInt32(&n, 2)":                 "•atomic.AddInt32(&n, 2)•",
-		"n.Store(n.Load() + 1)":                  "•n.Store(•After(•n.Load()) + 1)•",
-		"if end.Call(m) { now.Add(d) }":          "•if end.Call(m) { now.Add(d) }",
+		"mu.Lock()":                           "•mu.Lock()",
+		`rf.unlock("why")`:                    `rf.unlock("why")•`,
+		"defer mu.RUnlock()":                  "defer •defer mu.RUnlock()",
+		"cond.Wait()":                         "•cond.Wait()",
+		"c <- 1":                              "••To(0, c) <- 1•",
+		"return <-c":                          "•return <-•From(•c)",
+		"select { case <-c: g() }":            "•select { case <-•From(•c):• g() }",
+		"for m := range applyCh { m }":        "for m := range •From(•applyCh) {• m }",
+		"q := make(chan int); for range q {}": "q := make(chan int); for range •From(•q) {}",
+		"close(c)":                            "•close(•Offer(c))•",
+		"select { case c <- 1: default: }":    "•select { case •Offer(c) <- 1: default: }",
+		"select { case c <- 1: case <-d: }": "•select { case •To(1, c) <- 1: " +
+			"case <-•From(•d): }",
+		"if !done.Load() { g() }":       "•if !done.Load() {• g() }",
+		"wg.Go(func() {})":              "wg.Go(•Go(•func() {}))",
+		"go g(x)":                       "go •Go(•g)(x)•",
+		"atomic.AddInt32(&n, 2)":        "•atomic.AddInt32(&n, 2)•",
+		"n.Store(n.Load() + 1)":         "•n.Store(•After(•n.Load()) + 1)•",
+		"if end.Call(m) { now.Add(d) }": "•if end.Call(m) { now.Add(d) }",
 	} {
 		// A function with this name gets no notes.
 		text := instrumented(t, "package p\nimport \"sync/atomic\"\nfunc debug() {\n"+body+"\n}")

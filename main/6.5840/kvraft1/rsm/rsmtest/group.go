@@ -148,7 +148,7 @@ func (c *client) submit(a *sim.Actor, server, size int) (n int, ok bool) {
 }
 
 // ask calls a server's Submit. If Submit may block forever once the server is killed, ask returns
-// when the next incarnation has started.
+// when it has died, as an RPC would.
 func (g *Group) ask(a *sim.Actor, server int, r request) (rpc.Err, any) {
 	asked := g.replica(server)
 	if g.suite.Has(Stops) {
@@ -169,10 +169,9 @@ func (g *Group) ask(a *sim.Actor, server int, r request) (rpc.Err, any) {
 			return x.err, x.got
 		default:
 		}
-		if g.replica(server) != asked {
+		if a.Sleep(time.Millisecond); !asked.counter.process.Alive() {
 			return rpc.ErrWrongLeader, nil
 		}
-		a.Sleep(time.Millisecond)
 	}
 }
 

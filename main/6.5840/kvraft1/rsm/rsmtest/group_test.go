@@ -101,3 +101,18 @@ func TestOnlyANewLeaderGetsARequestToCatchUp(t *testing.T) {
 		}
 	}
 }
+
+// In 2026 a crash stops the goroutine in Submit, and the server may never start again.
+func TestClientLeavesADaemonThatHasDied(t *testing.T) {
+	im := Implementation{func(p Peer, _ StateMachine) RSM {
+		return stubRSM{&stub{me: p.Me, term: new(int)}, func(any) any { select {} }}
+	}}
+	c := sim.Config{Seed: 1, Limit: time.Hour, Patience: time.Minute, MayLeak: true}
+	require.Nil(t, sim.Run(t, c, func(w *sim.World) {
+		g := newGroup(w, labtest.NewSuite("rsm", nil), im, setup{}, 2)
+		clients := g.start(1, func(a *sim.Actor, c *client) { assert.False(t, c.once(a, 0)) })
+		g.Sleep(time.Millisecond)
+		g.Crash(0)
+		g.await(clients, Patience, "the server has crashed")
+	}).Violation)
+}

@@ -74,7 +74,8 @@ func TestGroupsOfCanvas(t *testing.T) {
 		"doejane_108"}
 	require.ElementsMatch(t, want, listed(t, "", encoding.Nop, files...))
 
-	const roster = "Student,ID,SIS Login ID,Section\nA,101\nB,105\nC,109\nJane Doe,108\nLi Wei,42\n"
+	const roster = "Student,ID,SIS Login ID,Section\n" +
+		"A,101\nB,105\nC,109\nJane Doe,108\nLi Wei,42\n"
 	require.ElementsMatch(t, slices.Concat(want, []string{"cs_2024_109", "liwei_42"}),
 		listed(t, roster, encoding.Nop,
 			append(files, "cs_2024_109_9009_x.go", "liwei_42_101_2021001_lab.zip")...))
