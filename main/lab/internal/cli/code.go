@@ -88,7 +88,9 @@ func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 			continue
 		default:
 			first = cmp.Or(first, err)
-			ws.skip(s.Name, err)
+			unbegun := errors.Is(err, course.ErrMissing) &&
+				(!course.Has(s.Name) || repo.Unbegun(s.Name) != nil)
+			ws.skip(s.Name, err, !unbegun)
 			continue
 		}
 		o.repo, o.Root = repo, repo.String()
@@ -116,8 +118,11 @@ func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 }
 
 // skip notes that a lab can't be tested.
-func (ws *workspace) skip(lab string, err error) {
+func (ws *workspace) skip(lab string, err error, begun bool) {
 	ws.skipped, ws.untested = append(ws.skipped, skipReason(lab, err)), append(ws.untested, lab)
+	if _, builds := errors.AsType[*needsProcesses](err); begun && !builds {
+		ws.broken = append(ws.broken, lab)
+	}
 }
 
 // skipReason returns one line that says why a lab can't be tested.

@@ -57,15 +57,21 @@ func mergeCmd(_ context.Context, args []string, out screen.Screen) error {
 	}
 	lack := missing(m)
 	v := verdict{tallies: m.Tallies, skipped: m.Header.Skipped, partial: lack != "",
-		race: m.Header.Race, gaps: m.Header.Gaps}
+		race: m.Header.Race, gaps: m.Header.Gaps, broken: m.Header.Broken}
 	if e.json {
 		if err := printTallies(out, m.Tallies); err != nil {
 			return err
 		}
 		out = screen.Plain(io.Discard)
 	}
-	v.print(out)
-	fmt.Fprintf(out, "merged from %s of %d\n", plural(len(all), "share"), m.Header.N)
+	source := fmt.Sprintf("merged from %s of %d", plural(len(all), "share"), m.Header.N)
+	if v.incomplete() != nil { // which the last line must say
+		fmt.Fprintln(out, source)
+		v.print(out)
+	} else {
+		v.print(out)
+		fmt.Fprintln(out, source)
+	}
 	switch {
 	case v.failed():
 		if lack != "" {
@@ -75,7 +81,7 @@ func mergeCmd(_ context.Context, args []string, out screen.Screen) error {
 	case lack != "":
 		return errors.New("merge: " + lack)
 	}
-	return nil
+	return v.err()
 }
 
 // missing describes what has not run yet; "" if nothing.

@@ -44,6 +44,7 @@ type workspace struct {
 	traces   string   // directory for the traces of this run
 	skipped  []string // suites that can't run, with the reason
 	untested []string // their names
+	broken   []string // the names of those that are begun, but do not build
 	// see [testbin.Binary]
 	memory    int64
 	contained bool

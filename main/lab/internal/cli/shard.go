@@ -39,7 +39,7 @@ func (ws *workspace) openShard(ctx context.Context, share sweep.Share, path stri
 	plan []runner.Job, skipped []string, race bool) (*shard, error) {
 	sh := &shard{share: share, path: path, file: &sweep.File{}}
 	header := sweep.Header{Share: share, Race: race, Skipped: skipped,
-		Gaps: gapsOf(all, ws.untested)}
+		Gaps: gapsOf(all, ws.untested), Broken: ws.broken}
 	binaries := map[string]testbin.Binary{}
 	for _, o := range all {
 		binaries[o.binary.Package] = o.binary

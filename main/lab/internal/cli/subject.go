@@ -252,7 +252,7 @@ func (s *subject) build(ctx context.Context, ws *workspace, opt gotool.BuildOpti
 		if suite.RunsProcesses() {
 			o, err = ws.simulate(ctx, i, suite, opt)
 			if err != nil && len(chosen) > 1 && ctx.Err() == nil {
-				ws.skip(suite.ImportPath, err)
+				ws.skip(suite.ImportPath, err, !errors.Is(err, course.ErrMissing))
 				continue
 			}
 		} else {

@@ -24,6 +24,7 @@ type verdict struct {
 	tallies     []*runner.Tally
 	skipped     []string
 	gaps        []string      // see gapsOf
+	broken      []string      // labs that are begun, but do not build
 	took        time.Duration // 0 if the seeds did not run in one session
 	interrupted bool
 	stopped     bool // by -failfast, with seeds left
@@ -58,6 +59,9 @@ func (v *verdict) err() error {
 		return errFailed
 	case v.interrupted:
 		return errInterrupted
+	case v.broken != nil:
+		return fmt.Errorf("not tested, since the code does not build: %s",
+			strings.Join(v.broken, ", "))
 	}
 	return nil
 }

@@ -42,7 +42,8 @@ func unattempted(lab string, files []*ast.File) (parts []contract.Part) {
 	if lab == "raft" && starts != nil && !slices.ContainsFunc(starts, p.hasEffect) {
 		parts = append(parts, contract.Log)
 	}
-	if starts != nil && !p.saves() { // otherwise the Raft is a library's
+	encodes := slices.ContainsFunc(p.functions["persist"], p.hasEffect) // but may forget to save
+	if starts != nil && !p.saves() && !encodes {                        // without a Start, the Raft is a library's
 		parts = append(parts, contract.Persistence)
 	}
 	switch {
@@ -136,7 +137,7 @@ func (p *index) methods(name string, fits func(*ast.FuncType) bool) (found []*as
 
 // quiet matches the callees that change nothing of a server: locks, reads and debugging output.
 var quiet = regexp.MustCompile(`^(len|cap|int|int64|min|max|panic)$|^(fmt|log|slog|time)\.|` +
-	`^atomic\.Load|\.(R?Lock|R?Unlock|Load)$|(?i:(print|debug|logf)\w*$)`)
+	`^atomic\.Load|\.(R?Lock|R?Unlock|Load)$|(?i:((print|debug)\w*|logf)$)`)
 
 // hasEffect reports whether a function may change anything but its own variables.
 func (p *index) hasEffect(f *ast.FuncDecl) bool {

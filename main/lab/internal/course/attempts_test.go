@@ -46,6 +46,9 @@ func TestAnyAttemptMakesAPartWritten(t *testing.T) {
 		{"", "", "func save(s Saver) { s.SaveRaftState(nil) }", others},
 		{"", "", "var save = (*Persister).Keep", others},
 		{"", "", "func (rf *Raft) save() { rf.persister.state = nil }", others},
+		{"", "", "func (l *Log) persist() { e.Encode(l) }", others},
+		{"", "rf.trimLogFrom(i)", "", "[log persistence]"},
+		{"", "rf.logf(i); rf.debugState()", "", all},
 		{"", "", "func (rf *Raft) lead() { rf.state = leader }", all},
 	} {
 		files := raftWith(t, c.start, c.snapshot, "package other\n"+c.more)

@@ -36,7 +36,8 @@ type Header struct {
 	Suites    []Suite    `json:"suites"`
 	Scenarios []Scenario `json:"scenarios"`
 	Skipped   []string   `json:"skipped,omitempty"`
-	Gaps      []string   `json:"gaps,omitempty"` // what the run leaves out of the course
+	Gaps      []string   `json:"gaps,omitempty"`   // what the run leaves out of the course
+	Broken    []string   `json:"broken,omitempty"` // labs that are begun, but do not build
 }
 
 // Suite is a package whose scenarios run.
