@@ -1,9 +1,10 @@
 package rafttest
 
 import (
+	"strings"
+
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
-	"strings"
 )
 
 // snapshots returns the scenarios of the course's part 2D.

@@ -42,8 +42,8 @@ func unattempted(lab string, files []*ast.File) (parts []contract.Part) {
 	if lab == "raft" && starts != nil && !slices.ContainsFunc(starts, p.hasEffect) {
 		parts = append(parts, contract.Log)
 	}
-	encodes := slices.ContainsFunc(p.functions["persist"], p.hasEffect) // but may forget to save
-	if starts != nil && !p.saves() && !encodes {                        // without a Start, the Raft is a library's
+	// A persist that only encodes has forgotten to save. Without a Start, the Raft is a library's.
+	if starts != nil && !p.saves() && !slices.ContainsFunc(p.functions["persist"], p.hasEffect) {
 		parts = append(parts, contract.Persistence)
 	}
 	switch {

@@ -9,9 +9,9 @@ import (
 	"slices"
 )
 
-// stubs returns the methods that are as the course hands them out, by name: every method of that
-// name uses neither its receiver, nor a variable or function of the program. Those of
-// clients are left out, as they may have the names of the servers'.
+// stubs returns, by name, the methods that are still as the course hands them out. A name counts
+// only if no method with it uses its receiver, or a variable or function of the program. Methods
+// of clients are left out, as they may have the names of the servers'.
 func (s *source) stubs() map[string]token.Position {
 	found, p := map[string]token.Position{}, newIndex(s.files)
 	for name, all := range p.functions {
