@@ -120,7 +120,9 @@ func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 // skip notes that a lab can't be tested.
 func (ws *workspace) skip(lab string, err error, begun bool) {
 	ws.skipped, ws.untested = append(ws.skipped, skipReason(lab, err)), append(ws.untested, lab)
-	if _, builds := errors.AsType[*needsProcesses](err); begun && !builds {
+	if real, builds := errors.AsType[*needsProcesses](err); builds {
+		ws.real = real
+	} else if begun {
 		ws.broken = append(ws.broken, lab)
 	}
 }

@@ -110,17 +110,18 @@ func TestTypeThatOneProcessRegistersIsNotSimulated(t *testing.T) {
 	require.Contains(t, errOut, "a mr.KeyValue that only another process has registered with gob")
 }
 
-func TestRunOfAllLabsSkipsWhatOnlyARunShows(t *testing.T) {
+func TestRunOfAllLabsNoticesWhatOnlyARunShows(t *testing.T) {
 	tier.Long(t, buildsCode)
 	dir := repository(t, "2024", "")
 	require.NoError(t, os.CopyFS(filepath.Join(dir, "src/mr"),
 		os.DirFS(filepath.Join(mapReduce(t, ""), "src/mr"))))
 	change(t, dir, "mr/coordinator.go", "c.serve()", `os.Stat("/proc/self"); c.serve()`)
-	for _, flag := range []string{"-jobs=1", "-for=1h"} {
+	for flag, want := range map[string]string{
+		"-jobs=1": `; mr passes as real processes; .*\n$`, "-for=1h": `skipped all of .*mr`} {
 		_, out, errOut := labIn(t, t.Context(), moduleDir, "run", "-code", dir, "-seeds=1", flag)
-		require.Contains(t, strings.Join(strings.Fields(out), " "), "mr: os.Stat of /proc/self",
+		require.Contains(t, strings.Join(strings.Fields(out), " "), ": os.Stat of /proc/self",
 			errOut)
-		require.NotContains(t, out, "TestWc", flag)
-		require.Regexp(t, `skipped all of .*mr`, out, flag)
+		require.NotRegexp(t, `TestWc +ok`, out, flag)
+		require.Regexp(t, want, out, flag)
 	}
 }

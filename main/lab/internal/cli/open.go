@@ -40,11 +40,12 @@ type opened struct {
 type workspace struct {
 	tool     gotool.Tool
 	catalog  *suites.Catalog
-	scratch  string   // directory for binaries and results
-	traces   string   // directory for the traces of this run
-	skipped  []string // suites that can't run, with the reason
-	untested []string // their names
-	broken   []string // the names of those that are begun, but do not build
+	scratch  string          // directory for binaries and results
+	traces   string          // directory for the traces of this run
+	skipped  []string        // suites that can't run, with the reason
+	untested []string        // their names
+	real     *needsProcesses // why mr is among them, if it needs real processes
+	broken   []string        // the names of those that are begun, but do not build
 	// see [testbin.Binary]
 	memory    int64
 	contained bool

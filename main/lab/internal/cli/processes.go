@@ -92,6 +92,28 @@ func (s *subject) fallBack(ctx context.Context, real *needsProcesses, race bool,
 	return s.runProcesses(ctx, real.code, race, out)
 }
 
+// A processVerdict says how a MapReduce has done as real processes; "" if it has not run so.
+type processVerdict string
+
+const processesPass, processesFail processVerdict = "passes", "fails"
+
+// catchUp runs the MapReduce that a run of several labs has skipped, if real processes can.
+func (s *subject) catchUp(ctx context.Context, ws *workspace, race bool) processVerdict {
+	if ws.real == nil {
+		return ""
+	}
+	result := processesPass
+	if err := s.fallBack(ctx, ws.real, race, ws.out); errors.Is(err, errFailed) {
+		result = processesFail
+	} else if err != nil { // so it stays skipped
+		fmt.Fprintln(ws.out, "mr:", err)
+		return ""
+	}
+	i := slices.Index(ws.untested, "mr")
+	ws.untested, ws.skipped = slices.Delete(ws.untested, i, i+1), slices.Delete(ws.skipped, i, i+1)
+	return result
+}
+
 // whyNotSimulated takes the error of building a MapReduce for the simulator. If the code does not
 // build as it is either, it returns that error, which is the one to show.
 func (ws *workspace) whyNotSimulated(ctx context.Context, repo *course.Repo, race bool,

@@ -85,7 +85,7 @@ func gapsOf(all []*opened, untested []string) (gaps []string) {
 	} else if others > 0 {
 		gaps = append(gaps, "skipped "+plural(others, "scenario")+" of unwritten parts")
 	}
-	if untested != nil {
+	if len(untested) > 0 {
 		gaps = append(gaps, "skipped all of "+strings.Join(untested, ", "))
 	}
 	return gaps

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -36,6 +37,7 @@ type verdict struct {
 	tip         string   // printed below failures
 	notes       []string // on the code; see printCourse
 	own         opinions
+	processes   processVerdict
 }
 
 func (v *verdict) failed() bool {
@@ -55,13 +57,16 @@ func (v *verdict) incomplete() []string {
 // err returns the error that sets the exit status.
 func (v *verdict) err() error {
 	switch {
-	case v.failed():
+	case v.failed() || v.processes == processesFail:
 		return errFailed
 	case v.interrupted:
 		return errInterrupted
 	case v.broken != nil:
 		return fmt.Errorf("not tested, since the code does not build: %s",
 			strings.Join(v.broken, ", "))
+	case v.untried() > 0 && !slices.ContainsFunc(v.tallies,
+		func(t *runner.Tally) bool { return t.Done > t.Untried }):
+		return errors.New("no seed could be tried")
 	}
 	return nil
 }
@@ -335,6 +340,12 @@ func (v *verdict) summary(out screen.Screen) string {
 		what = "no failure in " + what
 	}
 	what = strings.Join(append([]string{what}, gaps...), "; ")
+	if v.processes != "" {
+		what += fmt.Sprintf("; mr %s as real processes", v.processes)
+	}
+	if v.processes == processesFail {
+		word = out.Paint(screen.Bad, "FAIL") + ":"
+	}
 	switch {
 	case v.hung:
 		word = strings.TrimSuffix(word, ":") + ", stopped since seeds hang (-failures 0 goes on):"

@@ -118,6 +118,11 @@ func TestSeedsThatCouldNotBeTried(t *testing.T) {
 	require.NoError(t, v.err())
 	v.tallies = v.tallies[1:]
 	require.Regexp(t, "^no verdict: 0 seeds", v.summary(screen.Plain(&out)))
+	require.Error(t, v.err())
+
+	v = verdict{tallies: []*runner.Tally{some}, processes: processesFail}
+	require.Regexp(t, "^FAIL: .*; mr fails as real processes; ", v.summary(screen.Plain(&out)))
+	require.ErrorIs(t, v.err(), errFailed)
 }
 
 func TestPassWithoutTheRaceDetectorSaysSo(t *testing.T) {

@@ -13,12 +13,16 @@ type Standing struct {
 	CourseTests int      `json:"course_tests,omitempty"` // how many of the course's tests ran
 	FailsCourse []string `json:"fails_course,omitempty"`
 	FailsBeyond []string `json:"fails_beyond,omitempty"`
+	// InPart has the course's tests that have left out a step, for a part that is not written.
+	InPart []string `json:"in_part,omitempty"`
 	// CutOff has the course's tests that lab run has not finished, for their CPU time or memory.
 	CutOff []string `json:"-"`
 }
 
-// Fails reports whether any test failed.
-func (s Standing) Fails() bool { return len(s.FailsCourse)+len(s.FailsBeyond)+len(s.CutOff) > 0 }
+// Fails reports whether any test failed, or was not finished.
+func (s Standing) Fails() bool {
+	return len(s.FailsCourse)+len(s.FailsBeyond)+len(s.CutOff)+len(s.InPart) > 0
+}
 
 // An Opinion is what a repository's own test says about a failure of our scenario of that name.
 type Opinion struct {
@@ -54,13 +58,16 @@ func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 			firstFew(fails))
 		printOpinions(out, opinions, Confirmed)
 		printOpinions(out, opinions, Unconfirmed)
-	case s.CourseTests > 0 && len(contradicted)+len(s.CutOff) == 0:
+	case s.CourseTests > 0 && len(contradicted)+len(s.CutOff)+len(s.InPart) == 0:
 		fmt.Fprintf(out, "%s, in the %d of its tests that ran\n",
 			out.Paint(screen.Good, "passes what the course asks"), s.CourseTests)
 	}
 	for _, o := range contradicted {
 		fmt.Fprintf(out, "%s: %s (%s)\n",
 			out.Paint(screen.Bad, "fails our version of the course's test"), o.Test, o.Text)
+	}
+	if len(s.InPart) > 0 {
+		fmt.Fprintf(out, "ran only in part: %s\n", firstFew(s.InPart))
 	}
 	if len(s.CutOff) > 0 {
 		fmt.Fprintf(out, "%s: %s\n",
@@ -106,6 +113,8 @@ func (s *Standing) add(t Test) {
 	switch {
 	case t.Beyond:
 		s.FailsBeyond = append(s.FailsBeyond, t.Name)
+	case t.Course && t.Failed == 0 && t.Result == Unwritten && t.Seeds > 0:
+		s.InPart = append(s.InPart, t.Name)
 	case t.Course && (t.Failed > 0 || t.Result == Unwritten):
 		s.FailsCourse = append(s.FailsCourse, t.Name)
 	}

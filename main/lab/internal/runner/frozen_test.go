@@ -35,3 +35,14 @@ func TestBinaryThatHangsIsGivenUp(t *testing.T) {
 	require.True(t, tallies[1].Cut)
 	require.Zero(t, tallies[1].Done)
 }
+
+func TestSlowFailureStopsItsScenario(t *testing.T) {
+	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Took: time.Millisecond,
+		Fail: map[string][]int64{"TestCalm": {1, 2, 3, 4, 5, 6, 7, 8}}})
+	for slow, want := range map[time.Duration]int{time.Nanosecond: 1, time.Hour: 8} {
+		tallies, err := runner.Run(t.Context(), jobs(b, 8), runner.Options{Slow: slow})
+		require.NoError(t, err)
+		require.Equal(t, want, tallies[0].Failed)
+		require.True(t, tallies[1].OK())
+	}
+}

@@ -28,6 +28,9 @@ type Options struct {
 	// MaxHung, if positive, is the processor time that a binary may spend in processes that end
 	// with a frozen run. Then all its jobs stop: most of them would hang, too.
 	MaxHung time.Duration
+	// Slow, if positive, is the processor time per seed above which a failure counts as one that
+	// hangs: its job stops, and it is charged to MaxHung. Futile retries can be that costly.
+	Slow time.Duration
 	// Clock, if not nil, follows the seeds that are running.
 	Clock *Clock
 
@@ -108,7 +111,7 @@ func (r *run) hangs(job Job) bool {
 	return r.opt.MaxHung > 0 && r.hung[job.Binary.Path] >= r.opt.MaxHung
 }
 
-// addHung charges a job's binary for a process that has ended with a frozen run. r.mu is held.
+// addHung charges a job's binary for a process whose last run has hung. r.mu is held.
 func (r *run) addHung(job Job, cpu time.Duration) {
 	r.hung[job.Binary.Path] += cpu
 	for _, w := range r.all {
@@ -187,7 +190,7 @@ func (r *run) wake() {
 	}
 }
 
-var errFrozen = errors.New("a run of the process is frozen")
+var errFrozen = errors.New("a run of the process is frozen, or has failed slowly")
 
 // batch runs one batch and puts back what its process did not finish.
 func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Duration) error {
@@ -198,7 +201,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	// A frozen run can't be ended. It may spin and allocate beside all later ones of its process.
 	batchCtx, abandon := context.WithCancelCause(batchCtx)
 	defer abandon(nil)
-	froze := false
+	froze, slow := false, false
 	out, err := job.Binary.Run(batchCtx,
 		testbin.Batch{Tests: []string{job.Scenario.Test}, First: s.first, Seeds: s.n, CPU: cpu},
 		func(res testbin.Result) {
@@ -207,8 +210,10 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 			}
 			part.add(job, res)
 			r.update(w, func(t *Tally) { t.add(job, res) })
-			if res.Class == contract.Freeze {
-				froze = true
+			// Only at the end of a process is its processor time known on every system.
+			froze = froze || res.Class == contract.Freeze
+			slow = slow || !res.OK && r.opt.Slow > 0 && time.Duration(res.WallNS) > r.opt.Slow
+			if froze || slow {
 				abandon(errFrozen)
 			}
 		})
@@ -217,7 +222,10 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	w.tally.CPU += out.CPU
 	part.Wall, part.CPU = out.Wall, out.CPU
 	w.took(s.n, out.Wall)
-	if froze {
+	if slow = slow && out.CPU > time.Duration(out.Reported)*r.opt.Slow; slow {
+		w.stop()
+	}
+	if froze || slow {
 		r.addHung(job, out.CPU)
 	}
 	stopped := w.tally.Stopped
