@@ -27,6 +27,37 @@ func (a dependency) coincides(b dependency) bool {
 		func(c claim) bool { return slices.ContainsFunc(b.holds, c.excludes) })
 }
 
+// A graph has the latest two dependencies of each pair of lines in a process. The latest alone is
+// not enough: if A sends to B and B to C, then A's send of one message can coincide only with what
+// C does after an earlier one.
+type graph struct {
+	byLines map[[2]*Site]*[2]dependency // the later one first
+	byHeld  map[resource][]*dependency  // point into byLines
+}
+
+func (g *graph) add(newest dependency) {
+	if g.byLines == nil {
+		*g = graph{map[[2]*Site]*[2]dependency{}, map[resource][]*dependency{}}
+	}
+	lines := [2]*Site{newest.held.site, newest.wants.site}
+	if g.byLines[lines] == nil {
+		g.byLines[lines] = new([2]dependency)
+	}
+	kept := g.byLines[lines]
+	g.replace(&kept[1], kept[0])
+	g.replace(&kept[0], newest)
+}
+
+// replace overwrites a dependency, and keeps byHeld up to date.
+func (g *graph) replace(old *dependency, with dependency) {
+	if from, to := old.held.resource, with.held.resource; from != to {
+		g.byHeld[from] = slices.DeleteFunc(g.byHeld[from],
+			func(e *dependency) bool { return e == old })
+		g.byHeld[to] = append(g.byHeld[to], old)
+	}
+	*old = with
+}
+
 // A cycle has dependencies of which each wants what the next one holds, and the last what the
 // first holds.
 type cycle []dependency
@@ -34,15 +65,9 @@ type cycle []dependency
 // depend adds a dependency to the graph of its process, and looks for the cycles that it closes.
 func (d *Director) depend(newest dependency) {
 	o := newest.task.owner
-	// The latest alone is not enough. If A sends to B and B to C, then A's send of one message can
-	// coincide only with what C does after an earlier one.
-	if i := slices.IndexFunc(o.requests, newest.sameLines); i >= 0 &&
-		slices.ContainsFunc(o.requests[i+1:], newest.sameLines) {
-		o.requests = slices.Delete(o.requests, i, i+1)
-	}
-	o.requests = append(o.requests, newest)
+	o.graph.add(newest)
 	if newest.held.resource != newest.wants.resource {
-		d.extend(cycle{newest}, o.requests)
+		d.extend(cycle{newest}, &o.graph)
 		return
 	}
 	// A writer that asks between two RLocks of one goroutine keeps it from the second.
@@ -59,16 +84,17 @@ func (d *Director) depend(newest dependency) {
 const longestCycle = 4
 
 // extend searches for the cycles that begin with path.
-func (d *Director) extend(path cycle, graph []dependency) {
-	for _, next := range graph {
-		if !path[len(path)-1].wants.excludes(next.held) ||
-			slices.ContainsFunc(path, func(e dependency) bool { return !e.coincides(next) }) {
+func (d *Director) extend(path cycle, g *graph) {
+	wants := path[len(path)-1].wants
+	for _, next := range g.byHeld[wants.resource] {
+		if !wants.excludes(next.held) ||
+			slices.ContainsFunc(path, func(e dependency) bool { return !e.coincides(*next) }) {
 			continue
 		}
-		if longer := append(slices.Clip(path), next); next.wants.excludes(path[0].held) {
+		if longer := append(slices.Clip(path), *next); next.wants.excludes(path[0].held) {
 			d.found(longer)
 		} else if len(longer) < longestCycle {
-			d.extend(longer, graph)
+			d.extend(longer, g)
 		}
 	}
 }

@@ -100,9 +100,9 @@ type order struct {
 
 // processOrder is an owner's part.
 type processOrder struct {
-	all      clock        // every request so far
-	boot     clock        // those of the boot, which all goroutines without a parent know
-	requests []dependency // the latest two of each pair of lines, the oldest first
+	all   clock // every request so far
+	boot  clock // those of the boot, which all goroutines without a parent know
+	graph graph
 }
 
 // taskOrder is a task's part.
