@@ -29,7 +29,8 @@ func (p *Process) Enter() {
 
 // own makes the calling goroutine the first of a process or, if p is nil, of an actor.
 func (w *World) own(name string, p *Process) *stalls.Owner {
-	o := &stalls.Owner{Name: name, Director: w.director, Print: w.printerOf(name)}
+	o := &stalls.Owner{Name: name, Director: w.director, Print: w.printerOf(name),
+		NoteTime: w.bubble.NoteTime}
 	o.Sibling = func() *stalls.Owner { return w.own(o.Name, nil) }
 	kind := "actor"
 	if p != nil {

@@ -29,9 +29,9 @@ func (p *program) site(line int, what string, after bool) *stall.Site {
 	return site.(*stall.Site)
 }
 
-// start starts a goroutine that begins with f after some milliseconds.
+// start starts a goroutine that begins with f some milliseconds after the boot.
 func (p *program) start(at time.Duration, f func()) {
-	go stall.Go(p.site(1, "go", true), func() { time.Sleep(at * ms); f() })()
+	go stall.Go(p.site(1, "go", true), func() { time.Sleep((1 + at) * ms); f() })()
 }
 
 // with calls the functions under a lock.

@@ -32,7 +32,7 @@ type Bubble struct {
 	pause atomic.Pointer[chan struct{}]
 
 	began   int64        // by the bubble's clock, in nanoseconds
-	virtual atomic.Int64 // from then to the last step
+	virtual atomic.Int64 // from then to the last call of NoteTime
 }
 
 // Outcome says what was wrong with a bubble. At most one of the texts is set.
@@ -49,9 +49,13 @@ func (b *Bubble) Step() {
 	if pause := b.pause.Load(); pause != nil {
 		<-*pause
 	}
-	b.virtual.Store(time.Now().UnixNano() - b.began)
+	b.NoteTime()
 	b.steps.Add(1)
 }
+
+// NoteTime tells the watch the virtual time, which also moves between steps while goroutines
+// sleep.
+func (b *Bubble) NoteTime() { b.virtual.Store(time.Now().UnixNano() - b.began) }
 
 // Hold calls f, which may wait for something outside of the bubble. That is no freeze.
 func (b *Bubble) Hold(f func()) {

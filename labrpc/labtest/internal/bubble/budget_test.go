@@ -58,3 +58,14 @@ func TestGarbageIsWithinBudget(t *testing.T) {
 	}))
 	require.NotEmpty(t, ballast)
 }
+
+func TestTimeThatMovesWithoutStepsDoesNotStandStill(t *testing.T) {
+	b := &Bubble{Label: t.Name(), Patience: 100 * time.Millisecond}
+	require.Zero(t, b.Run(t, func() {
+		for range 300 {
+			compute()
+			time.Sleep(time.Millisecond)
+			b.NoteTime()
+		}
+	}))
+}

@@ -52,7 +52,7 @@ func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 		}
 		// A loop may keep the watch from its ticks, so more than one may have passed.
 		had, passed, before := cpuTime()-used, time.Since(at), seen
-		seen = b.steps.Load()
+		seen = b.steps.Load() + b.virtual.Load() // either is progress
 		now, stepped := read(), seen != before
 		if !b.held.Load() {
 			if why := account.charge(b, had, passed, now); why != "" {

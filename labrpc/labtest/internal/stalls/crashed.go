@@ -44,9 +44,14 @@ func (o *Owner) Stop(grace int) {
 	e.begun.Store(true)
 }
 
-// Proceed does not return if the process of the calling goroutine has been stopped.
+// Proceed does not return if the process of the calling goroutine has been stopped. It also notes
+// the virtual time, so that a costly loop that sleeps is not taken for one that stops the clock.
 func Proceed() {
-	if o := Current(); o != nil && o.ending.begun.Load() {
+	o := Current()
+	if o == nil {
+		return
+	}
+	if o.NoteTime(); o.ending.begun.Load() {
 		for resume := o.ending.stopped(); resume != nil; resume = o.ending.stopped() {
 			<-resume
 		}
