@@ -178,8 +178,9 @@ func (u *fileUser) draw(kind string) any {
 		return flags
 	case "mode":
 		if r.IntN(3) == 0 {
-			return pick(r, fs.FileMode(r.IntN(0o1000)), fs.FileMode(r.IntN(8)<<6), 0o644, 644,
-				fs.ModeAppend, fs.ModeDir, 0o777|fs.ModeSticky)
+			const decimal644 = 0o1204 // what students get who leave out the 0 of 0644
+			return pick(r, fs.FileMode(r.IntN(0o1000)), fs.FileMode(r.IntN(8)<<6), 0o644,
+				decimal644, fs.ModeAppend, fs.ModeDir, 0o777|fs.ModeSticky)
 		}
 		return pick[fs.FileMode](r, 0o700, 0o755, 0o777, 0o744|fs.ModeAppend)
 	case "data":

@@ -31,9 +31,10 @@ func (a *account) charge(b *Bubble, had, passed time.Duration, now reading) stri
 	a.cpu += min(passed, had/time.Duration(worlds))
 	virtual := time.Duration(b.virtual.Load()).Round(time.Millisecond)
 	if b.Budget.CPU > 0 && a.cpu > b.Budget.CPU {
-		defer b.stopTime()
+		loop := b.busiest(manyLooks) // which needs the bubble running
+		b.stopTime()
 		return fmt.Sprintf("the run was cut off: it had used more than %v of processor time, "+
-			"for %v of virtual time.\n", b.Budget.CPU, virtual) + b.busiest(manyLooks)
+			"for %v of virtual time.\n", b.Budget.CPU, virtual) + loop
 	}
 	most := b.Budget.Memory * worlds
 	if most == 0 || now.memory-a.memory <= most {
