@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,24 +19,6 @@ import (
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 )
-
-// The flags of lab run that go with real processes. If lab itself chooses those, it also ignores
-// the flags that only say how much to simulate, and what to make of a failed seed.
-const (
-	processFlags  = "code race processes v"
-	fallBackFlags = processFlags +
-		" jobs seeds failures failfast patience shrink budget hints lang"
-)
-
-// flagBeyond returns a flag that is given but not among some names, "" if there is none.
-func flagBeyond(f *flag.FlagSet, names string) (other string) {
-	f.Visit(func(given *flag.Flag) {
-		if !slices.Contains(strings.Fields(names), given.Name) {
-			other = given.Name
-		}
-	})
-	return other
-}
 
 // runAsProcesses is lab run -processes.
 func (s *subject) runAsProcesses(ctx context.Context, race bool, out screen.Screen) error {

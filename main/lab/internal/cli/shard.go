@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
@@ -77,6 +78,14 @@ func (sh *shard) record(job int, p runner.Part) error {
 		return nil
 	}
 	return sh.file.Record(job, p)
+}
+
+// noteEnd notes whether -failfast, or seeds that hang, have ended the run early.
+func (sh *shard) noteEnd(tallies []*runner.Tally, failFast bool) {
+	sh.stopped = failFast && runner.AnyFailed(tallies) && slices.ContainsFunc(tallies,
+		func(t *runner.Tally) bool { return t.Cut || t.Done < t.Job.Seeds })
+	sh.hung = !sh.stopped &&
+		slices.ContainsFunc(tallies, func(t *runner.Tally) bool { return t.Cut })
 }
 
 // finish completes the result file, unless -failfast has left seeds out.

@@ -1,0 +1,145 @@
+package cli
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/main/internal/goenv"
+	"6.824/main/lab/internal/sweep"
+)
+
+// runOptions are the flags of lab run.
+type runOptions struct {
+	what            subject // -code, -year, -own and -reference
+	race, stalls    bool
+	processes       bool
+	seed            int64
+	seeds           int
+	limit           time.Duration // -for
+	jobs, failures  int
+	failFast        bool
+	patience        time.Duration
+	shardOf, result string
+	shrink, save    bool
+	budget          time.Duration
+	verbose         bool
+	hint            *hintFlags
+
+	// These are set by check.
+	share           sweep.Share
+	allowsProcesses bool // no flag prevents lab from choosing real processes for a MapReduce
+}
+
+// The flags of lab run that go with real processes. If lab itself chooses real processes, it also
+// ignores the flags that only say how much to simulate and how to report a failed seed.
+const (
+	processFlags  = "code race processes v"
+	fallBackFlags = processFlags +
+		" jobs seeds failures failfast patience shrink budget hints lang"
+)
+
+// declare declares the flags.
+func (o *runOptions) declare(f *flag.FlagSet) {
+	f.IntVar(&o.seeds, "seeds", 0,
+		"run `N` seeds of each scenario (default: the scenario's own number)")
+	f.Int64Var(&o.seed, "seed", 0,
+		"start with seed `S`; without -seeds, run only this one (default 1)")
+	f.DurationVar(&o.limit, "for", 0,
+		"run what failed last time, then new seeds, until `TIME` is over: 10m, say")
+	f.BoolVar(&o.race, "race", goenv.Read().Race(), "enable the race detector")
+	f.IntVar(&o.jobs, "jobs", cores(), "run `N` processes at a time, on one core each")
+	f.IntVar(&o.failures, "failures", 10, "stop a scenario after `K` failures; 0 means never")
+	f.BoolVar(&o.failFast, "failfast", false, "stop all scenarios at the first failure")
+	f.DurationVar(&o.patience, "patience", 0,
+		"cut off a seed whose virtual time stands still for this CPU time, and scale the bound "+
+			"on a whole seed with it (default 10s for the course's code, else 30s)")
+	f.StringVar(&o.shardOf, "shard", "",
+		"run only share `I/N` of the seeds, 1/4 to 4/4 say; "+
+			"env takes the share from the job array")
+	f.StringVar(&o.result, "result", "",
+		"write the results to `FILE`, for lab merge; a second start continues an interrupted run")
+	f.BoolVar(&o.shrink, "shrink", true, "shrink the failures that are printed in full")
+	f.DurationVar(&o.budget, "budget", time.Minute,
+		"spend at most this wall time on shrinking a failure")
+	f.BoolVar(&o.save, "save", false,
+		"save shrunk failures in the suite's testdata/regressions, which go test runs first")
+	f.BoolVar(&o.verbose, "v", false,
+		"if a seed fails, print all scenarios and up to three whole reports, not one screen")
+	o.hint = newHintFlags(f)
+	f.StringVar(&o.what.code, "code", "", codeUsage)
+	f.IntVar(&o.what.year, "year", 0,
+		"use the tests and parts of the course's `YEAR` (default: the code's own)")
+	f.BoolVar(&o.what.own, "own", false,
+		"run the tests of your repository of the course instead of our suites")
+	f.BoolVar(&o.processes, "processes", false,
+		"run your MapReduce as real processes, not in the simulator")
+	f.BoolVar(&o.what.reference, "reference", false,
+		"test our reference, even from a folder of your code")
+	f.BoolVar(&o.stalls, "stalls", false,
+		"let goroutines stall also in our references, and in the tests of -own")
+}
+
+// check returns an error if a parsed flag has a bad value, or does not go with another.
+func (o *runOptions) check(f *flag.FlagSet) (err error) {
+	if err := positive(f, "seeds", "seed", "jobs"); err != nil {
+		return err
+	}
+	if o.failures < 0 {
+		return errors.New("run: -failures must be 0 or more")
+	}
+	if o.patience < 0 || o.patience > 0 && o.patience < time.Second {
+		return errors.New("run: -patience must be 1s or more")
+	}
+	if err := o.hint.check(f); err != nil {
+		return err
+	}
+	if o.share, err = shareOf(o.shardOf); err != nil {
+		return fmt.Errorf("run: %w", err)
+	}
+	if err := checkBudget("run", o.budget); err != nil {
+		return err
+	}
+	if o.result != "" {
+		if err := sweep.Check(o.result); err != nil {
+			return fmt.Errorf("run: -result: %w", err)
+		}
+	}
+	if err := checkFor(f, o.limit); err != nil {
+		return err
+	}
+	if other := flagBeyond(f, processFlags); other != "" && o.processes {
+		return fmt.Errorf("run: -processes does not go with -%s", other)
+	}
+	o.allowsProcesses = flagBeyond(f, fallBackFlags) == ""
+	return nil
+}
+
+// fixedSeeds reports whether the run must keep to its plan, so that its results can be merged.
+func (o *runOptions) fixedSeeds() bool { return o.shardOf != "" || o.result != "" }
+
+// checkFor returns an error if -for is given, and is not positive or does not fit the other flags.
+func checkFor(f *flag.FlagSet, limit time.Duration) (err error) {
+	f.Visit(func(given *flag.Flag) {
+		switch name := given.Name; {
+		case name == "for" && limit <= 0:
+			err = errors.New("run: -for must be a time above 0, such as 10m")
+		case limit > 0 && (name == "shard" || name == "result"):
+			err = fmt.Errorf("run: -%s needs a fixed set of seeds: use -seeds, not -for", name)
+		}
+	})
+	return err
+}
+
+// flagBeyond returns a flag that is given but not among some names, "" if there is none.
+func flagBeyond(f *flag.FlagSet, names string) (other string) {
+	f.Visit(func(given *flag.Flag) {
+		if !slices.Contains(strings.Fields(names), given.Name) {
+			other = given.Name
+		}
+	})
+	return other
+}
