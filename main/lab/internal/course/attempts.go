@@ -13,11 +13,11 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// A part of a lab is unwritten if a trial run shows that the code does none of its work. But so
-// may a part with a bug, such as a persist that nobody calls. This file tells the two apart: any
-// attempt in the source makes a part count as written, and its tests run.
+// A part of a lab looks unwritten if a trial run shows none of its work. But a part with a bug can
+// look the same, such as a persist that nobody calls. This file tells the two apart: if the source
+// shows any attempt at a part, the part counts as written, and its tests run.
 
-// Unattempted returns the parts of a lab at which the packages in and below dir show no attempt.
+// Unattempted returns the parts of a lab that the packages in and below dir make no attempt at.
 func Unattempted(lab, dir string) []contract.Part {
 	var files []*ast.File
 	_ = filepath.WalkDir(dir, func(name string, d fs.DirEntry, err error) error {
@@ -42,7 +42,8 @@ func unattempted(lab string, files []*ast.File) (parts []contract.Part) {
 	if lab == "raft" && starts != nil && !slices.ContainsFunc(starts, p.hasEffect) {
 		parts = append(parts, contract.Log)
 	}
-	// A persist that only encodes has forgotten to save. Without a Start, the Raft is a library's.
+	// A persist that encodes but never saves is an attempt. If there is no Start, the Raft comes
+	// from a library.
 	if starts != nil && !p.saves() && !slices.ContainsFunc(p.functions["persist"], p.hasEffect) {
 		parts = append(parts, contract.Persistence)
 	}
@@ -59,12 +60,13 @@ func unattempted(lab string, files []*ast.File) (parts []contract.Part) {
 	return parts
 }
 
-// An index has the names of some code: a call may mean any function of that name.
+// An index lists the declarations of some code by name. It has no type information, so a call may
+// refer to any function with that name.
 type index struct {
 	own       []*ast.File // without the course's testers
 	functions map[string][]*ast.FuncDecl
-	variables map[string]bool // of packages
-	persister map[string]bool // its fields
+	variables map[string]bool // the package-level ones
+	persister map[string]bool // the fields of the Persister
 }
 
 func newIndex(files []*ast.File) *index {
@@ -89,10 +91,11 @@ func newIndex(files []*ast.File) *index {
 	return p
 }
 
-// testerType matches the types by which the testers since 2025 drive a server.
+// testerType matches the types through which the testers since 2025 control a server.
 var testerType = regexp.MustCompile(`^(?i:(rf|rsm)(srv|proxy))$`)
 
-// ofTester reports whether a file is a part of the course's tests, although it is no _test.go.
+// ofTester reports whether a file belongs to the course's tests, although it is not a _test.go
+// file.
 func ofTester(file *ast.File) bool {
 	return file.Name.Name == "tester" || hasNode(file, func(n ast.Node) bool {
 		t, isType := n.(*ast.TypeSpec)
@@ -135,9 +138,10 @@ func (p *index) methods(name string, fits func(*ast.FuncType) bool) (found []*as
 	return found
 }
 
-// quiet matches the callees that change nothing of a server: locks, reads and debugging output.
-var quiet = regexp.MustCompile(`^(len|cap|int|int64|min|max|panic)$|^(fmt|log|slog|time)\.|` +
-	`^atomic\.Load|\.(R?Lock|R?Unlock|Load)$|(?i:((print|debug)\w*|logf)$)`)
+// readOnlyCall matches the calls that leave a server's state alone: locks, reads and debug output.
+var readOnlyCall = regexp.MustCompile(
+	`^(len|cap|int|int64|min|max|panic)$|^(fmt|log|slog|time)\.|` +
+		`^atomic\.Load|\.(R?Lock|R?Unlock|Load)$|(?i:((print|debug)\w*|logf)$)`)
 
 // hasEffect reports whether a function may change anything but its own variables.
 func (p *index) hasEffect(f *ast.FuncDecl) bool {
@@ -155,7 +159,7 @@ func (p *index) reachesEffect(f *ast.FuncDecl, seen map[*ast.FuncDecl]bool) bool
 			return true
 		case *ast.CallExpr:
 			if _, literal := n.Fun.(*ast.FuncLit); literal ||
-				quiet.MatchString(types.ExprString(n.Fun)) {
+				readOnlyCall.MatchString(types.ExprString(n.Fun)) {
 				return false
 			}
 			callees := p.functions[lastName(n.Fun)]
@@ -169,7 +173,8 @@ func (p *index) reachesEffect(f *ast.FuncDecl, seen map[*ast.FuncDecl]bool) bool
 	})
 }
 
-// saves reports whether anything but the Persister itself names a way to write to it.
+// saves reports whether any code outside the Persister writes to it, or refers to a method that
+// does.
 func (p *index) saves() bool {
 	writes := func(f *ast.FuncDecl) bool {
 		return ofPersister(f) && f.Name.Name != "Copy" && f.Body != nil &&
@@ -206,7 +211,7 @@ func (p *index) isPersisted(e ast.Expr) bool {
 	return ok && p.persister[s.Sel.Name]
 }
 
-// inService reports whether a node outside the package of Raft matches.
+// inService reports whether a syntax node outside package raft matches.
 func (p *index) inService(match func(ast.Node) bool) bool {
 	return slices.ContainsFunc(p.own,
 		func(file *ast.File) bool { return file.Name.Name != "raft" && hasNode(file, match) })
@@ -217,8 +222,9 @@ func callsSnapshot(n ast.Node) bool {
 	return ok && lastName(call.Fun) == "Snapshot" && len(call.Args) > 1
 }
 
-// comparesLimit reports whether n computes with maxraftstate or with the size that it limits.
-// Until 2020, each student had a method of their own in place of Snapshot.
+// comparesLimit reports whether n is a binary expression with maxraftstate or the size of Raft's
+// state. That shows an attempt at snapshots in code of 2020 or earlier, when students chose their
+// own name for the method Snapshot.
 func comparesLimit(n ast.Node) bool {
 	e, ok := n.(*ast.BinaryExpr)
 	return ok && limit.MatchString(types.ExprString(e))

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// clocks returns the edits for code that relies on a clock that moves while it runs: see package
-// labrpc/labtest/standin/clock.
+// clocks returns the edits for code that expects time to pass while it computes, which virtual
+// time does not. See package labrpc/labtest/standin/clock.
 func (w *writer) clocks(file *ast.File) []edit {
 	if w.real() {
 		return nil
@@ -39,14 +39,14 @@ func sleeps(file *ast.File) (edits []edit) {
 	return edits
 }
 
-// units are the methods that turn a time into a number that is fine enough for an ID.
+// units maps the methods of time.Time that are precise enough for an ID to their resolution.
 var units = map[string]time.Duration{"UnixNano": time.Nanosecond, "Nanosecond": time.Nanosecond,
 	"UnixMicro": time.Microsecond}
 
-// stamps returns the edits that make readings of the clock differ if they may become IDs: those
-// that are only turned into numbers, and all that a clerk or a lock is made with.
+// stamps returns the edits that make results of time.Now distinct where they may be used as IDs:
+// where they are only converted to numbers, and in the constructors of clerks and locks.
 func stamps(file *ast.File) (edits []edit) {
-	unit := map[ast.Node]time.Duration{} // of the number that an expression is turned into
+	unit := map[ast.Node]time.Duration{} // the resolution to which a time is converted
 	for n := range ast.Preorder(file) {
 		switch n := n.(type) {
 		case *ast.SelectorExpr:
@@ -80,8 +80,8 @@ func stamps(file *ast.File) (edits []edit) {
 	return edits
 }
 
-// unitOfUses returns the unit of the numbers that a variable is turned into, or 0 if it has
-// other uses.
+// unitOfUses returns the coarsest resolution to which a variable is converted, or 0 if it is also
+// used in other ways.
 func unitOfUses(scope ast.Node, variable ast.Expr,
 	unit map[ast.Node]time.Duration) (coarsest time.Duration) {
 	v, ok := variable.(*ast.Ident)

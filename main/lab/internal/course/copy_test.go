@@ -109,7 +109,7 @@ func TestStubs(t *testing.T) {
 	require.NoError(t, err, "one handler for all requests")
 }
 
-// A repository may be anywhere below a directory, but only one can be meant.
+// Open finds a repository at some depth below a directory, but only if there is just one.
 func TestOpenBelow(t *testing.T) {
 	dir := t.TempDir()
 	add := func(path string) {
@@ -129,8 +129,8 @@ func TestOpenBelow(t *testing.T) {
 	require.ErrorContains(t, err, "lab3/6.5840/src")
 }
 
-// Since 2025 the course's tests are in files of their own names, and need a tester, which ours
-// replaces unless the repository has changed its own.
+// Since 2025 the course's test files have other names, and need a tester. Ours replaces that
+// tester unless the repository has changed it.
 func TestTester(t *testing.T) {
 	const imports = "\n\nimport tester \"6.5840/tester1\"\n\n"
 	files := map[string]string{

@@ -11,8 +11,8 @@ import (
 	"strconv"
 )
 
-// Daemons reports whether servers are processes of their own, as in the labs of 2026. Here they
-// run in that of the test, with our tester.
+// Daemons reports whether the repository runs each server as a process, as the labs of 2026 do.
+// Our tester runs them inside the test's process instead.
 func (r *Repo) Daemons() bool {
 	return slices.ContainsFunc(sources(filepath.Join(r.dir, tester)), func(name string) bool {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
@@ -20,8 +20,8 @@ func (r *Repo) Daemons() bool {
 	})
 }
 
-// inProcess returns the edits that let a file do without processes: functions of our tester that
-// start daemons have names of their own, and a Raft can be killed.
+// inProcess returns the edits that make code of 2026 run in one process: it renames the calls that
+// start daemons, and adds missing Kill methods.
 func (w *writer) inProcess(dir string, file *ast.File) (edits []edit) {
 	if !w.repo.Daemons() {
 		return nil
@@ -51,7 +51,7 @@ func (w *writer) inProcess(dir string, file *ast.File) (edits []edit) {
 				edits = append(edits, edit{file.FileEnd, 0,
 					fmt.Sprintf("\nfunc (*%s) Kill() {}\n", name)})
 			}
-		case *ast.CompositeLit: // of 2026 is the third field of a TestClerk
+		case *ast.CompositeLit: // only the TestClerk of 2026 has a third field
 			t, ok := n.Type.(*ast.SelectorExpr)
 			if ok && t.Sel.Name == "TestClerk" && len(n.Elts) == 3 && !w.own {
 				end := n.Elts[1].End()
@@ -75,11 +75,12 @@ func (w *writer) hasMethod(dir, name, method string) bool {
 	})
 }
 
-// A program is what main has for a daemon: tester.InitDaemon(os.Args[1:], raft.NewRfsrv).
+// A program describes a daemon in the folder main, whose main function has a call such as
+// tester.InitDaemon(os.Args[1:], raft.NewRfsrv).
 type program struct {
-	Name    string // raft1d
-	Package string // its server's
-	Func    string // which starts it
+	Name    string // such as raft1d
+	Package string // the import path of its server
+	Func    string // the function that starts the server
 }
 
 // programs lists the daemons that the copied tests start, and copies their servers.

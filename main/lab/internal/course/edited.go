@@ -18,12 +18,12 @@ import (
 //go:embed handouts.txt
 var handouts string
 
-// Edited returns a remark if the repository's labrpc or labgob is not the course's, and else "".
-// Ours replace them, so code that depends on the change fails.
+// Edited returns a warning if the repository's labrpc or labgob differs from the course's, and
+// otherwise "". Our packages replace both, so code that depends on the difference fails.
 func (r *Repo) Edited() string {
 	var changed []string
 	how := "is edited"
-	if r.foreign() { // its teachers may have handed it out like that
+	if r.foreign() { // another university may have handed out this version
 		how = "is no version that lab knows"
 	}
 	for _, pkg := range []string{"labrpc", "labgob"} {
@@ -45,9 +45,9 @@ func (r *Repo) Edited() string {
 		"behaves as the course's does: code that depends on the change fails here."
 }
 
-// fingerprints returns a checksum for each function and constant of a package, by name. It covers
-// the fields, methods, numbers and comparisons with numbers, in order. So comments, added log
-// lines and what formatters and linters rewrite do not change it.
+// fingerprints returns a checksum for each function and constant of a package, by name. A checksum
+// covers only the selected fields and methods, the numbers, and the comparisons with numbers, in
+// order. So comments, added logging and reformatting do not change it.
 func fingerprints(dir string) map[string]string {
 	all := map[string]string{}
 	add := func(name string, n ast.Node) {

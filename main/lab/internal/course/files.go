@@ -48,8 +48,8 @@ func filesIn(dir string) (names []string) {
 	return names
 }
 
-// goFiles lists either the tests of a package or its other Go files, as far as the go command
-// builds them with or without -race.
+// goFiles lists either a package's test files or its other Go files. It includes those that the go
+// command builds with -race, and those that it builds without.
 func goFiles(dir string, tests bool) (files []string) {
 	contexts := []*build.Context{buildContext(), buildContext("race")}
 	for _, name := range filesIn(dir) {
@@ -79,7 +79,7 @@ func PackageName(dir string) string {
 	return ""
 }
 
-// Texts returns the Go files of a lab, by their paths as tracebacks have them.
+// Texts returns the contents of a lab's Go files, keyed by the paths that stack traces show.
 func (r *Repo) Texts(lab string) (map[string]string, error) {
 	texts := map[string]string{}
 	for _, name := range sources(r.Dir(lab)) {
@@ -98,7 +98,7 @@ func readText(name string) ([]byte, error) {
 	return bytes.TrimPrefix(text, []byte("\uFEFF")), err
 }
 
-// copyAssets copies what a package is built from besides Go: embedded files, assembly and C.
+// copyAssets copies a package's other inputs: embedded files, assembly and C.
 func copyAssets(from, to string) error {
 	pkg, _ := buildContext().ImportDir(from, 0) // the build reports the error
 	names, tree := slices.Concat(pkg.SFiles, pkg.CFiles, pkg.HFiles), os.DirFS(from)
@@ -114,7 +114,7 @@ func copyAssets(from, to string) error {
 	return nil
 }
 
-// copyMissing copies the files at or below name into the directory to, unless it has them.
+// copyMissing copies the files at or below name into the directory to. It skips existing files.
 func copyMissing(tree fs.FS, name, to string) error {
 	return fs.WalkDir(tree, name, func(name string, d fs.DirEntry, err error) error {
 		target := filepath.Join(to, name)

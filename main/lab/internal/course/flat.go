@@ -9,17 +9,17 @@ import (
 	"strings"
 )
 
-// A lab's package may come without a repository around it: as a module that lab new has begun, or
-// as loose files. It is built as if it were in one, so that its packaging changes no result.
+// A lab's package may come without a repository around it: as a module from lab new, or as loose
+// files. We build it as if it were in a repository, so that the packaging changes no result.
 
-// IsModule reports whether dir is a module whose root is the package of a lab. Some students give
-// each package of the course a go.mod, which leads to the labrpc beside it.
+// IsModule reports whether dir is a standalone module whose root is a lab's package. A go.mod that
+// refers to ../labrpc does not count: some students give each package of a repository one.
 func IsModule(dir, lab string) bool {
 	mod, err := os.ReadFile(filepath.Join(dir, "go.mod"))
 	return err == nil && !strings.Contains(string(mod), "../labrpc") && LabOf(dir) == lab
 }
 
-// OpenModule is [OpenAt] for a directory of which [IsModule] holds.
+// OpenModule is [OpenAt] for a directory for which [IsModule] is true.
 func OpenModule(dir, top, lab string) (*Repo, error) {
 	r, err := OpenAt(dir, top)
 	if err == nil {
@@ -28,7 +28,7 @@ func OpenModule(dir, top, lab string) (*Repo, error) {
 	return r, err
 }
 
-// LabOf returns the name of the package in dir, or that of its lab if it is another: the package
+// LabOf returns the lab of the package in dir. That is the package's name, except that the package
 // of kvraft1 is called kvraft.
 func LabOf(dir string) string {
 	name := PackageName(dir)
@@ -38,10 +38,10 @@ func LabOf(dir string) string {
 	return name
 }
 
-// Place returns the folder of a repository, with slashes, to which loose files of a lab belong.
+// Place returns the slash-separated folder in which a repository keeps a lab's files.
 func Place(lab string) string {
-	if strings.Contains(otherwise[lab], "/") {
-		return otherwise[lab]
+	if strings.Contains(otherFolders[lab], "/") {
+		return otherFolders[lab]
 	}
 	return lab
 }
@@ -60,8 +60,8 @@ func hasImport(dir string, match func(path string) bool) bool {
 	})
 }
 
-// borrows reports whether the lab takes a package of an earlier lab from the kit, as the skeleton
-// of shardkv does with shardctrler and raft.
+// borrows reports whether the lab imports our solution of an earlier lab, as the skeleton of
+// shardkv does with shardctrler and raft.
 func (w *writer) borrows(pkg string) bool {
 	return !w.lab.newer && w.repo.Dir(pkg) == "" && w.repo.Dir("raft") == "" &&
 		hasImport(w.repo.Dir(w.lab.name),

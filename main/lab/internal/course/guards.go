@@ -11,9 +11,9 @@ import (
 // playgroundPackage is the path of the playground's package within the kit.
 const playgroundPackage = "/main/lab/playground"
 
-// guards returns the edits that turn exits and endless loops into panics, which a playground
-// survives and shows with their lines. A browser can't interrupt a loop, and its one process has
-// the whole run.
+// guards returns the edits that turn exits and endless loops into panics, which the playground
+// recovers from and shows with their source lines. A browser can't interrupt a loop, and an exit
+// would end the whole playground.
 func (w *writer) guards(file *ast.File) []edit {
 	if !w.kit.Playground {
 		return nil

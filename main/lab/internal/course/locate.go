@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// Holds reports whether dir has the packages of the course's labs, for a user in the directory
-// from, which is dir, below it, or "". A stray folder raft above the user does not count.
+// Holds reports whether dir is the repository that a user in the directory from is working in.
+// from is dir, a directory below it, or "". An unrelated folder called raft above the user does
+// not make a repository.
 func Holds(dir, from string) bool {
 	return hasLab(dir) && (from == "" || from == dir || (&Repo{dir: dir}).LabAt(from) != "" ||
 		len(sources(filepath.Join(dir, "labrpc"))) > 0)
@@ -37,8 +38,8 @@ func (r *Repo) LabAt(dir string) (name string) {
 	return name
 }
 
-// Twin returns the folder that is tested in place of dir if dir is a second copy of a lab's
-// package in the repository, such as src/raft-old. Otherwise it returns "".
+// Twin handles a second copy of a lab's package, such as src/raft-old. If dir is such a copy, Twin
+// returns the folder that is tested instead, and otherwise "".
 func (r *Repo) Twin(dir string) string {
 	dir, err := filepath.Abs(dir)
 	if name := PackageIn(dir); err == nil && name != "" && dir != r.dir && r.LabAt(dir) == "" {
@@ -47,9 +48,9 @@ func (r *Repo) Twin(dir string) string {
 	return ""
 }
 
-// Meant turns what a user in the directory cwd has typed into lab or lab/scenario; "" means all
-// labs. Besides these, users may name a folder (raft1, ./raft1), only a test, or nothing. With
-// own, the result names a package, not a lab.
+// Meant resolves the argument of a user in the directory cwd to "lab", "lab/scenario", or "" for
+// all labs. The argument may also be a folder (raft1, ./raft1), only a test, or empty. If own is
+// set, the result names a package instead of a lab.
 func (r *Repo) Meant(cwd, arg string, own bool) string {
 	nameAt := r.LabAt
 	if own {
@@ -92,7 +93,7 @@ func (r *Repo) folder(cwd, name string) string {
 	return ""
 }
 
-// ownAt returns the package with tests in a directory, "" if there is none.
+// ownAt returns the name that [Repo.Own] has for dir, or "" if dir has no tests.
 func (r *Repo) ownAt(dir string) string {
 	rel, _ := filepath.Rel(r.dir, dir)
 	if rel = filepath.ToSlash(rel); slices.Contains(r.Own(), rel) {
@@ -101,7 +102,8 @@ func (r *Repo) ownAt(dir string) string {
 	return ""
 }
 
-// SameTest reports whether two names differ at most in the part, which years renumber.
+// SameTest reports whether two test names are equal apart from a suffix such as 2A, which changes
+// between years.
 func SameTest(a, b string) bool {
 	return decoration.ReplaceAllString(a, "") == decoration.ReplaceAllString(b, "")
 }

@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// Alone reports whether the repository is only the package of a MapReduce, as lab new begins it.
+// Alone reports whether the repository is just a MapReduce package, as lab new creates it.
 func (r *Repo) Alone() bool { return declares(parse(sources(r.dir)), "MakeCoordinator") }
 
-// standsAlone reports whether a directory has a MapReduce with the course's API whose tests are
-// ours. Such a package is in a module of the user's, not in a repository of the course.
+// standsAlone reports whether dir has a MapReduce with the course's API and our tests. Such a
+// package is part of the user's own module, not of a repository of the course.
 func standsAlone(dir string) bool {
 	ours := func(spec *ast.ImportSpec) bool { return spec.Path.Value == `"6.824/mr/mrtest"` }
 	return (&Repo{dir: dir}).Alone() && slices.ContainsFunc(parse(goFiles(dir, true)),
@@ -31,8 +31,8 @@ func takesSocket(files []*ast.File) bool {
 	})
 }
 
-// yearOfMapReduce returns the year whose tests a MapReduce gets. Those of 2026 run the coordinator
-// in another directory than the workers, which earlier code need not expect.
+// yearOfMapReduce returns the year whose tests apply to a MapReduce. The tests of 2026 run the
+// coordinator and the workers in different directories, which earlier code need not support.
 func (r *Repo) yearOfMapReduce(files []*ast.File) int {
 	if takesSocket(files) {
 		return r.Year()

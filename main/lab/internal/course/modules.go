@@ -14,7 +14,7 @@ import (
 
 var modToken = regexp.MustCompile(`//.*|"[^"]*"|[()]|[^\s()]+`)
 
-// directives returns the arguments of each directive with a verb in a go.mod or go.work.
+// directives returns the arguments of each directive such as "require" in a go.mod or go.work.
 func directives(file, verb string) (all [][]string) {
 	text, _ := readText(file) // a missing file has none
 	var block []string
@@ -63,11 +63,11 @@ func (k Kit) modules() []string {
 	return all
 }
 
-// Replacements returns replace directives with which any main module finds the dependencies that
-// the module in root gets from its own replace directives, from a go.work up to the directory top,
-// or from its vendor directory. Vendored modules are copied to scratch. The kit and its
-// dependencies are never replaced. If top is "", the code is the user's own and no submission, so
-// GOWORK, -mod and -modfile choose among those.
+// Replacements returns the replace directives that let another main module find the dependencies
+// of the module in root. It collects them from that module's go.mod, from a go.work at or below
+// the directory top, and from the vendor directory, whose modules it copies to scratch. It never
+// replaces the kit or the kit's dependencies. If top is "", the code is the user's own rather than
+// a submission, so GOWORK, -mod and -modfile apply.
 func (k Kit) Replacements(root, top, scratch string) (string, error) {
 	ours := append(k.modules(), ModulePath(root), "")
 	targets := map[string]string{}
@@ -139,7 +139,8 @@ func readReplaces(targets map[string]string, dir, file string) {
 	}
 }
 
-// resolve returns the directory that a go.mod or go.work in dir means, also one from Windows.
+// resolve returns the absolute form of a path in a go.mod or go.work in dir. It accepts
+// backslashes.
 func resolve(dir, name string) string {
 	if filepath.IsAbs(name) {
 		return name
@@ -174,9 +175,9 @@ func withGenerics(mod []byte) []byte {
 	return append(goLine.ReplaceAll(mod, nil), "\ngo 1.18\n"...)
 }
 
-// Standalone returns the go.mod of the module in dir with only its name, its language version and
-// its requirements: the rest may depend on its author's machine. What the kit requires takes the
-// place of the kit, so that the go command has nothing to look up.
+// Standalone returns the go.mod of the module in dir with only its name, its Go version and its
+// requirements, since the rest may depend on its author's machine. It lists the kit's requirements
+// instead of the kit, so that the go command has nothing to look up.
 func (k Kit) Standalone(dir string) []byte {
 	var mod []byte
 	ours := k.modules()

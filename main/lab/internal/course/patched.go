@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Patched copies the repository into dir, with the changes of a file for go build -overlay. The go
-// command itself can't apply those, since it builds a rewritten copy.
+// Patched copies the repository into dir, and applies a file for go build -overlay to the copy.
+// The go command can't apply the overlay itself, since it builds rewritten files at other paths.
 func (r *Repo) Patched(dir, overlay string) (*Repo, error) {
 	text, err := os.ReadFile(overlay)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"strings"
 )
 
-// This file rewrites the packages of a MapReduce, so that several processes of it can run in one:
-// see package mr/mrtest/standin/process. No line changes its number.
+// This file rewrites the packages of a MapReduce, so that several simulated processes can run in
+// one real process: see package mr/mrtest/standin/process. Line numbers stay the same.
 //
 //	x, a package-level variable     (*labprocess.Var(&x))
 //	var x = f(), func init()        also functions that each process calls as it starts
@@ -23,14 +23,14 @@ import (
 //	time.Sleep                      labprocess.Sleep
 //	gob.Register(x)                 labprocess.Registered(x) in place of x
 
-// startFile is the file in which a package registers what each process must run of it.
+// startFile is the generated file that registers a package's initializers for each new process.
 const startFile = "lab_start.go"
 
-// standInVariables are the variables of stand-ins of which each process has its own.
+// standInVariables are the variables of the standard library that each process needs a copy of.
 var standInVariables = []string{"net/http.DefaultServeMux", "net/rpc.DefaultServer", "os.Stderr",
 	"os.Stdout"}
 
-// A rewritten is a package that is ready to run as processes.
+// A rewritten is a package that has been rewritten to run as simulated processes.
 type rewritten struct {
 	types *types.Package
 	texts map[string][]byte // by the paths of the originals
@@ -114,7 +114,7 @@ func (w *writer) writeStart(dir, to string) error {
 type importer struct {
 	*writer
 	dir string
-	err error // the first of a package of the repository
+	err error // the first error in one of the repository's packages
 }
 
 func (im *importer) Import(name string) (*types.Package, error) {
@@ -134,13 +134,14 @@ type rewriter struct {
 	fset  *token.FileSet
 	info  types.Info
 	pkg   *types.Package
-	inits []string // the new names of its functions init
-	// imported says that another package of the repository uses it. Go initializes the variables
-	// of the importer once outside of any process, and they may rely on this one's functions init.
+	inits []string // the new names of its init functions
+	// imported says that another package of the repository imports this one. Go initializes the
+	// importer's variables once, outside any simulated process, and they may rely on this
+	// package's init functions.
 	imported bool
 
-	edits []edit // of the file at hand
-	tail  string // is added to its end
+	edits []edit // for the current file
+	tail  string // text to append to the current file
 }
 
 // rewrite returns the new text of a file.
@@ -151,7 +152,7 @@ func (r *rewriter) rewrite(file *ast.File, text []byte, processPackage string) [
 		ast.Inspect(decl, r.visit)
 	}
 	between := func(from, to token.Pos) []byte { return applyEdits(r.edits, file, text, from, to) }
-	// A variable keeps its expression, from which it may have its type.
+	// The declaration keeps its initializer, which may determine the variable's type.
 	for i, initializer := range r.info.InitOrder {
 		value := initializer.Rhs
 		if value.Pos() < file.FileStart || value.Pos() > file.FileEnd {
@@ -174,8 +175,8 @@ func (r *rewriter) rewrite(file *ast.File, text []byte, processPackage string) [
 	return append(between(file.FileStart, file.FileEnd), r.tail...)
 }
 
-// wrap puts texts around a node. All texts that follow nodes are closing parentheses, so their
-// order at one position does not matter.
+// wrap inserts text before and after a node. after is always closing parentheses, so the order of
+// several at one position does not matter.
 func (r *rewriter) wrap(x ast.Node, before, after string) {
 	r.edits = append(r.edits, edit{x.Pos(), 0, before}, edit{x.End(), 0, after})
 }
@@ -221,8 +222,8 @@ func (r *rewriter) visit(n ast.Node) bool {
 	return true
 }
 
-// started returns the function that a call runs on a new goroutine, nil if there is none: that of
-// time.AfterFunc, or of the method Go of a WaitGroup or an errgroup.
+// started returns the function that a call runs on a new goroutine, or nil. It knows
+// time.AfterFunc, and the method Go of a WaitGroup or an errgroup.
 func (r *rewriter) started(call *ast.CallExpr) ast.Expr {
 	f, ok := call.Fun.(*ast.SelectorExpr)
 	switch {
@@ -283,8 +284,9 @@ func (r *rewriter) packageOf(x *ast.SelectorExpr) *types.Package {
 	return nil
 }
 
-// isValue reports whether a function can be passed on. Built-in ones can't, nor generic ones with
-// type arguments that come from the call. A panic in those ends the whole test.
+// isValue reports whether fn can be passed as a value. A built-in function can't, nor can a
+// generic one whose type arguments are inferred. Their goroutines are not wrapped, so a panic in
+// one ends the whole test.
 func (r *rewriter) isValue(fn ast.Expr) bool {
 	given := 0 // type arguments
 	switch x := ast.Unparen(fn).(type) {

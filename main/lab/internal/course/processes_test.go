@@ -14,8 +14,8 @@ import (
 	"6.824/main/lab/internal/gotool"
 )
 
-// asProcesses takes the place of the suite. It prints what mr.Run returns in three processes, of
-// which one follows another, and then how two more have ended.
+// asProcesses replaces the suite. It prints what mr.Run returns in three processes, one of which
+// starts after another, and then how two more processes ended.
 const asProcesses = `package lab
 
 import (

@@ -11,8 +11,8 @@ import (
 	"strconv"
 )
 
-// A ReachError says that a MapReduce may touch real files or sockets in spite of the stand-ins, so
-// that it can only run as real processes.
+// A ReachError says that a MapReduce may access real files or sockets despite the stand-ins, so it
+// can only run as real processes.
 type ReachError struct {
 	At   token.Position
 	What string
@@ -31,20 +31,21 @@ var systemPackages = []string{"io/ioutil", "log", "net", "net/http", "net/rpc", 
 	"path/filepath"}
 
 var (
-	// reaching matches the other standard packages that can touch the world outside.
+	// reaching matches the other standard packages that can access real files or sockets.
 	reaching = regexp.MustCompile(`^(C|archive/zip|crypto/(tls|x509)|database|debug|embed|` +
 		`expvar|flag|go|html/template|log/syslog|mime|net|os|plugin|` +
 		`runtime/(coverage|pprof|trace)|syscall|testing|text/template)(/|$)`)
-	// harmless matches the exceptions, and the libraries that open nothing unless they are told to
-	// by something that opening matches. Their other packages may: logrus has one for syslog.
+	// harmless matches the exceptions to reaching, and the libraries that do I/O only through the
+	// names in opening. It leaves out their subpackages, such as the syslog hook of logrus.
 	harmless = regexp.MustCompile(`^(net/(url|netip)|` +
 		`golang\.org/x/(exp/(constraints|maps|rand|slices|slog)|sync/\w+|text/(cases|language))|` +
 		`go\.uber\.org/(atomic|multierr|zap|zap/zapcore)|github\.com/(` +
 		`(google|gofrs|pborman)/uuid|satori/go\.uuid|rs/zerolog(/log)?|sirupsen/logrus|` +
 		`pkg/errors|samber/lo|fatih/color|davecgh/go-spew/spew|emirpasic/gods/.*|` +
 		`deckarep/golang-set|avast/retry-go))(/v\d+)?$`)
-	// opening has the names by which a library reaches out, also within a configuration in JSON:
-	// zap opens files, and UUIDs of some versions have the address of a network interface.
+	// opening matches, by library, the names that make it do I/O, also within a JSON
+	// configuration. zap opens files, and some UUID versions read the address of a network
+	// interface.
 	opening = map[string]*regexp.Regexp{
 		"zap":  regexp.MustCompile(`(?i:\b(Error)?OutputPaths\b)|^zap\.Open$`),
 		"uuid": regexp.MustCompile(`^uuid\.(NewUUID|NewV[126]|NewDCE\w+|Node\w+)$`),
@@ -53,9 +54,9 @@ var (
 	downloaded = regexp.MustCompile(`^[^/]*\.`)
 )
 
-// checkReach returns a [ReachError] if the files of a package can touch the world outside.
+// checkReach returns a [ReachError] if a package's files can access real files or sockets.
 func (w *writer) checkReach(dir string, fset *token.FileSet, files []*ast.File) error {
-	var patterns []*regexp.Regexp // of opening
+	var patterns []*regexp.Regexp // those of opening for the imported libraries
 	for _, file := range files {
 		for _, spec := range file.Imports {
 			name, _ := strconv.Unquote(spec.Path.Value)
@@ -77,7 +78,7 @@ func (w *writer) checkReach(dir string, fset *token.FileSet, files []*ast.File) 
 	return nil
 }
 
-// reaches reports whether a package that dir imports can touch the world outside.
+// reaches reports whether a package that dir imports can access real files or sockets.
 func (w *writer) reaches(dir, name string) bool {
 	renamed, local := w.imported(dir, name)
 	if local != "" || simulated[name] != "" || slices.Contains(systemPackages, name) ||

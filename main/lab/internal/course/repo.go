@@ -11,15 +11,15 @@ import (
 	"strings"
 )
 
-// A lab is one that can be tested.
+// A lab describes a lab of the course that has a suite.
 type lab struct {
 	name    string
-	begun   string   // a method without which the lab has not been begun
+	begun   string   // the lab has not been started while this method is a stub
 	suite   string   // the package of the suite
-	start   string   // what its RunCourse takes, beside t and options
-	besides []string // packages that start names, beside the lab's own
-	newer   bool     // the course has it since 2024, and its suite is in our module today
-	daemon  string   // start in 2026, if that differs
+	start   string   // Go source for the arguments of RunCourse, except t and the options
+	besides []string // the other packages that start refers to
+	newer   bool     // added in 2024 or later, so its suite is in our module 6.5840
+	daemon  string   // replaces start for code of 2026, unless it is ""
 }
 
 var labs = []lab{
@@ -57,10 +57,10 @@ var labs = []lab{
 		besides: []string{"shardkv1/shardctrler", "shardkv1/shardgrp"}},
 }
 
-// kvsrv2024 is the lab that was called kvsrv in 2024. The kvsrv of today came a year later.
+// kvsrv2024 is our name for the kvsrv of 2024. In 2025 a different lab took over that name.
 const kvsrv2024 = "kvsrv2024"
 
-// Lab returns the name that a lab of the repository has here.
+// Lab returns our name for a lab of the repository.
 func (r *Repo) Lab(name string) string {
 	if name == "kvsrv" && !r.HasTester() && !r.LacksTester(name) {
 		return kvsrv2024
@@ -81,13 +81,13 @@ func Has(name string) bool {
 	return slices.ContainsFunc(labs, func(l lab) bool { return l.name == name })
 }
 
-// Newer reports whether the course has a lab only since 2024.
+// Newer reports whether a lab was added to the course in 2024 or later.
 func Newer(name string) bool {
 	return slices.ContainsFunc(labs, func(l lab) bool { return l.name == name && l.newer })
 }
 
-// otherwise are the names that packages had in other years: before 2021, and from 2025 on.
-var otherwise = map[string]string{"shardctrler": "shardmaster", "raft": "raft1",
+// otherFolders maps a lab to its folder in other years: before 2021, or from 2025 on.
+var otherFolders = map[string]string{"shardctrler": "shardmaster", "raft": "raft1",
 	"kvsrv": "kvsrv1", kvsrv2024: "kvsrv", "lock": "kvsrv1/lock", "rsm": "kvraft1/rsm"}
 
 // Repo is a repository of the course's labs.
@@ -107,8 +107,8 @@ type Repo struct {
 
 var moduleLine = regexp.MustCompile(`(?m)^module[ \t]+"?([^\s"]+)"?.*$`)
 
-// Open finds the repository in a directory, its src, or above one of its packages. It also takes
-// a MapReduce that stands alone: see [Repo.Alone].
+// Open finds the repository that dir is, contains, or is a package of. It also accepts a
+// standalone MapReduce: see [Repo.Alone].
 func Open(dir string) (*Repo, error) {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
@@ -124,7 +124,7 @@ func Open(dir string) (*Repo, error) {
 	}
 	if lab := LabOf(abs); Has(lab) && IsModule(abs, lab) &&
 		!strings.HasPrefix(filepath.Base(abs), lab) {
-		return nil, ErrNoRepo // the labs in or beside it are other code
+		return nil, ErrNoRepo // a standalone module is not part of the labs around it
 	}
 	candidates := []string{abs, filepath.Join(abs, "src")}
 	if len(sources(abs)) > 0 {
@@ -164,8 +164,8 @@ func OpenAt(dir, top string) (*Repo, error) {
 	return r, nil
 }
 
-// PackageDir returns the directory of a lab's package if dir has the packages of a repository,
-// and else "".
+// PackageDir returns the directory of a lab's package if dir holds a repository's packages, and
+// otherwise "".
 func PackageDir(dir, lab string) string {
 	pkg := (&Repo{dir: dir}).Dir(lab)
 	if !Has(lab) || !hasLab(dir) && lab != "shardctrler" &&
@@ -175,8 +175,8 @@ func PackageDir(dir, lab string) string {
 	return pkg
 }
 
-// Below returns the directories with labs some levels below a directory: people keep the course
-// beside other things, or a copy of it for each lab.
+// Below returns the directories with labs up to four levels below dir. People keep the course
+// among other projects, or keep one copy of it for each lab.
 func Below(dir string) (found []string) {
 	const levels = 4
 	_ = filepath.WalkDir(dir, func(name string, d fs.DirEntry, err error) error {
@@ -211,7 +211,7 @@ func (r *Repo) Dir(lab string) string {
 	if strings.HasPrefix(lab, "shardkv1/") && PackageName(r.Dir("shardkv1")) == "shardkv1" {
 		return r.Dir("shardkv1") // lab new puts the course's three packages into one
 	}
-	names := []string{lab, otherwise[lab]}
+	names := []string{lab, otherFolders[lab]}
 	if r.superseded(lab) {
 		slices.Reverse(names)
 	}
@@ -224,9 +224,9 @@ func (r *Repo) Dir(lab string) string {
 }
 
 // superseded reports whether a folder such as raft is left over from an earlier year: the
-// repository is of 2025 or later, and its raft1 has been begun.
+// repository is of 2025 or later, and its raft1 is no longer a stub.
 func (r *Repo) superseded(name string) bool {
-	if otherwise[name] != name+"1" || len(sources(filepath.Join(r.dir, name))) == 0 ||
+	if otherFolders[name] != name+"1" || len(sources(filepath.Join(r.dir, name))) == 0 ||
 		!r.HasTester() {
 		return false
 	}

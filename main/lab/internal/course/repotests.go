@@ -16,8 +16,8 @@ import (
 	"text/template"
 )
 
-// Own lists the packages of the repository that have tests, as paths below [Repo.String]. The
-// tests of labrpc, labgob and the tester are about code that ours replaces.
+// Own lists the repository's packages that have tests, as paths below [Repo.String]. It leaves out
+// labrpc, labgob and the tester, since ours replace them.
 func (r *Repo) Own() (packages []string) {
 	_ = filepath.WalkDir(r.dir, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || !d.IsDir() {
@@ -51,7 +51,7 @@ type testFunc struct {
 	Skip string // why it can't run in a simulation, "" if it can
 }
 
-// tests lists the tests in a package's own files of tests.
+// tests lists the test functions in the [testFiles] of a package.
 func tests(dir string) (found []testFunc) {
 	for _, name := range testFiles(dir) {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil,
@@ -76,7 +76,7 @@ func tests(dir string) (found []testFunc) {
 	return found
 }
 
-// testFiles lists the files of tests that belong to the package itself.
+// testFiles lists the test files of a package, without those of its external _test package.
 func testFiles(dir string) []string {
 	return slices.DeleteFunc(goFiles(dir, true), func(name string) bool {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly)
@@ -138,8 +138,8 @@ func TestCourse(t *testing.T) {
 }
 `))
 
-// ours returns what an import becomes if one of our packages replaces it in a repository's own
-// tests.
+// ours returns the new path of an import in the repository's own tests if one of our packages
+// replaces it, and otherwise "".
 func (w *writer) ours(by, name string) (renamed, dir string) {
 	switch name {
 	case "testing", "github.com/anishathalye/porcupine", w.repo.module + "/labrpc",
@@ -149,8 +149,8 @@ func (w *writer) ours(by, name string) (renamed, dir string) {
 	if !strings.HasPrefix(by, w.kit.today()) {
 		return "", ""
 	}
-	// Our tester is written for a module 6.5840. It finds the repository's packages there, and
-	// ours if it has none of that name.
+	// Our tester imports packages of the module 6.5840. Use the repository's package of that name,
+	// or ours if it has none.
 	rest, inside := strings.CutPrefix(name, today+"/")
 	if !inside {
 		return name, ""
@@ -172,16 +172,16 @@ func (w *writer) sources(dir string) []string {
 	return sources(dir)
 }
 
-// copied returns the name of a file's copy, in which tests are ordinary code: another package
-// calls them.
+// copied returns the file name of a copy. Test files become ordinary files, so that another
+// package can call the tests.
 func copied(name string) string {
 	return strings.Replace(filepath.Base(name), "_test.go", "_test_.go", 1)
 }
 
-// ends returns the edits for code that would end the process, as the course's tests do when a
-// server applies something wrong: it ends the run instead. It also leaves random numbers and the
-// number of processors alone, which belong to the run.
-func (w *writer) ends(file *ast.File) (edits []edit) {
+// exits returns the edits that make log.Fatal and os.Exit end only the run. The course's tests
+// call them when a server applies a wrong command. The edits also disable rand.Seed and
+// runtime.GOMAXPROCS, since the simulation controls both.
+func (w *writer) exits(file *ast.File) (edits []edit) {
 	const own = "labown."
 	used := map[string]bool{}
 	replace := func(call *ast.SelectorExpr, pkg, text string) {

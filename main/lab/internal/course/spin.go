@@ -17,7 +17,7 @@ import (
 //		}
 //	}
 //
-// Whether a loop does so shows only when it runs: each one that might gets a clock.Loop.
+// Only running a loop shows whether it busy-waits, so each loop that might gets a clock.Loop.
 func spins(file *ast.File) (edits []edit) {
 	loops := 0
 	for body := range functions(file) {
@@ -51,8 +51,8 @@ func mayWait(loop *ast.ForStmt) bool {
 	return !counts(loop) && (loop.Cond != nil || len(loop.Body.List) > 0)
 }
 
-// counts reports whether each iteration of a loop steps a variable of its condition. Such a loop
-// ends by itself, and must take no time however long it is.
+// counts reports whether each iteration of a loop advances a variable in its condition. Such a
+// loop ends by itself, so it must take no virtual time, however long it runs.
 func counts(loop *ast.ForStmt) bool {
 	if loop.Cond == nil {
 		return false

@@ -9,9 +9,9 @@ import (
 	"slices"
 )
 
-// stubs returns, by name, the methods that are still as the course hands them out. A name counts
-// only if no method with it uses its receiver, or a variable or function of the program. Methods
-// of clients are left out, as they may have the names of the servers'.
+// stubs returns the positions of the methods that are still stubs, by name. A name counts only if
+// all methods with that name are stubs. It ignores the Clerk, whose methods may have the same
+// names as the server's.
 func (s *source) stubs() map[string]token.Position {
 	found, p := map[string]token.Position{}, newIndex(s.files)
 	for name, all := range p.functions {
@@ -25,7 +25,8 @@ func (s *source) stubs() map[string]token.Position {
 	return found
 }
 
-// isBegun reports whether a method is more than a stub.
+// isBegun reports whether a method is more than a stub: it uses its receiver or a package-level
+// variable, or makes a call that is not a [readOnlyCall].
 func (p *index) isBegun(f *ast.FuncDecl) bool {
 	if f.Body == nil {
 		return true
@@ -36,11 +37,11 @@ func (p *index) isBegun(f *ast.FuncDecl) bool {
 		return ok && (p.variables[id.Name] || len(receiver) > 0 && id.Name == receiver[0].Name)
 	}) || hasNode(f.Body, func(n ast.Node) bool {
 		call, ok := n.(*ast.CallExpr)
-		return ok && !quiet.MatchString(types.ExprString(call.Fun))
+		return ok && !readOnlyCall.MatchString(types.ExprString(call.Fun))
 	})
 }
 
-// Unbegun returns an [ErrMissing] if a lab still has a stub without which nothing can work.
+// Unbegun returns an [ErrMissing] if the method that all of a lab's tests need is still a stub.
 func (r *Repo) Unbegun(name string) error {
 	i := slices.IndexFunc(labs, func(l lab) bool { return l.name == r.Lab(name) })
 	if i < 0 {
@@ -77,8 +78,8 @@ func parseSource(dir string) *source {
 // handlers are the names of the RPC handlers that the course hands out for services.
 var handlers = []string{"Get", "Put", "Append", "PutAppend", "Join", "Leave", "Move", "Query"}
 
-// ownHandler reports whether another handler may have taken the place of a stub: some
-// students send all requests of clients to one handler, and leave the stubs where they are.
+// ownHandler reports whether another RPC handler may have replaced a stub. Some students send all
+// client requests to one handler, and leave the stubs in place.
 func (s *source) ownHandler(stub string) bool {
 	if !slices.Contains(handlers, stub) {
 		return false
@@ -90,7 +91,7 @@ func (s *source) ownHandler(stub string) bool {
 			if !ok || f.Recv.NumFields() == 0 || f.Body == nil {
 				continue
 			}
-			of := typeOf(f.Recv.List[0].Type) // a config is in the course's tests
+			of := typeOf(f.Recv.List[0].Type) // unexported types belong to the course's tests
 			if of != "Clerk" && ast.IsExported(of) && f.Name.IsExported() &&
 				f.Type.Params.NumFields() == 2 && f.Type.Results == nil &&
 				(!slices.Contains(handlers, f.Name.Name) || p.isBegun(f)) {

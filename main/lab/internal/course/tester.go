@@ -13,9 +13,9 @@ import (
 	"strings"
 )
 
-// withoutTester blanks out what is only the tester's in the files of a package, by path. In 2026
-// the package mr has a file that is no test by its name, but imports testing and starts programs.
-// What the other files use of it stays: its RandString, say.
+// withoutTester blanks out the tester's functions in a package's files, which texts holds by path.
+// In 2026, package mr has a file that is not named _test.go, but imports testing and starts
+// programs. Functions that the other files use, such as RandString, are kept.
 func withoutTester(texts map[string][]byte) {
 	fset, testers := token.NewFileSet(), map[string]*ast.File{}
 	var files []*ast.File
@@ -37,7 +37,7 @@ func withoutTester(texts map[string][]byte) {
 			}
 		}
 	}
-	// A method or a variable of the student's may have the name of a function: cleanup, say.
+	// Resolve the names: a student's method or variable may share one with a tester's function.
 	info := types.Info{Uses: map[*ast.Ident]types.Object{}}
 	_, _ = (&types.Config{Error: func(error) {}}).Check("", fset, files, &info) // without imports
 	var keep func(ast.Node)
@@ -63,10 +63,10 @@ func withoutTester(texts map[string][]byte) {
 	}
 }
 
-// semicolon matches the written semicolon after a declaration, which must go with it.
+// semicolon matches an explicit semicolon after a declaration, which must be blanked with it.
 var semicolon = regexp.MustCompile(`^([ \t]|/\*[^*]*\*/)*;`)
 
-// blankUnused replaces functions with spaces, and then the imports that only they have needed.
+// blankUnused replaces the unused functions with spaces, and then the imports that only they used.
 func blankUnused(text []byte, file *ast.File, unused map[token.Pos]*ast.FuncDecl) {
 	blank := func(n ast.Node) {
 		end := int(n.End() - file.FileStart)
@@ -116,7 +116,7 @@ func importedAs(spec *ast.ImportSpec) string {
 	return likelyName(name)
 }
 
-// likelyName returns the name of a package, as far as its path tells.
+// likelyName guesses the name of a package from its import path.
 func likelyName(importPath string) string {
 	return strings.TrimPrefix(path.Base(majorVersion.ReplaceAllString(importPath, "")), "go.")
 }

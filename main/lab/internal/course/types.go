@@ -6,12 +6,12 @@ import (
 	"path/filepath"
 )
 
-// extended are packages of the course to which students add types and methods: another field of an
-// ApplyMsg, a function that compares two configurations.
+// extended are the course's packages that students add to, such as a field of ApplyMsg or a
+// function that compares two configurations.
 var extended = []string{"raftapi", "shardkv1/shardcfg"}
 
-// theirTypes writes the file for go build -overlay that puts the repository's copies of these
-// packages in the places of ours. So the suite uses them, too.
+// theirTypes writes a file for go build -overlay that replaces our versions of the [extended]
+// packages with the repository's, so that the suite uses the same types.
 func (w *writer) theirTypes() (overlay string, err error) {
 	replace := map[string]string{}
 	for _, name := range extended {
@@ -24,7 +24,7 @@ func (w *writer) theirTypes() (overlay string, err error) {
 			return "", err
 		}
 		for _, file := range sources(our) {
-			replace[file] = "" // there is none
+			replace[file] = "" // deletes the file
 		}
 		for _, file := range files {
 			replace[filepath.Join(our, filepath.Base(file))] = filepath.Join(w.dir, theirs,

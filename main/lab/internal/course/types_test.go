@@ -9,8 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Students add to the types that they share with the tester. Then theirs are built in the places
-// of ours.
+// If students add to the types that they share with the tester, their packages replace ours.
 func TestTheirTypes(t *testing.T) {
 	src, kit, dir := t.TempDir(), t.TempDir(), t.TempDir()
 	for path, text := range map[string]string{

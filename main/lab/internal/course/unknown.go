@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// unknownLabs are the folders of labs that have no suite: those of the course until 2015, which
-// other courses still use, and its MapReduce until 2019.
+// unknownLabs are the folders of labs that have no suite: the labs of 2015 and earlier, which
+// other universities still use, and the MapReduce of 2019 and earlier.
 var unknownLabs = []string{"paxos", "kvpaxos", "viewservice", "pbservice", "lockservice", "diskv",
 	"mapreduce"}
 
@@ -39,7 +39,8 @@ func UnknownAround(dir string) error {
 	return nil
 }
 
-// otherCourse returns an error if the packages in dir only have the names of labs with a suite.
+// otherCourse returns an error if the packages in dir are named like labs that have a suite, but
+// belong to another course.
 func otherCourse(dir string) error {
 	r := &Repo{dir: dir}
 	if raft := parse(sources(filepath.Join(dir, "raft"))); declares(raft, "NewRawNode") &&

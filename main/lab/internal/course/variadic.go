@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// withoutOptions handles constructors such as Make that take optional arguments after those of the
-// course. The course's tests compile with them, but a suite asks for the exact signature. start is
-// Go source that refers to pkg by name. withoutOptions returns it with each such constructor
-// wrapped, and the declarations of the wrappers.
+// withoutOptions wraps constructors such as Make to which a student has added variadic parameters.
+// The course's tests compile with those, but a suite needs the exact signature. start is Go source
+// that refers to pkg as name. The results are start with each such constructor wrapped, and the
+// declarations of the wrappers.
 func withoutOptions(start, name string, pkg *source) (wrapped, declarations string) {
 	for _, file := range pkg.files {
 		for _, decl := range file.Decls {

@@ -11,12 +11,12 @@ import (
 	"strings"
 )
 
-// An edition is the tester of one year.
+// An edition describes the course's tests in one year.
 type edition struct {
 	year int
-	// what its Raft tester does: see the constants of these names in raft/rafttest/adapt
+	// How its Raft tester behaves: see the constants with these names in raft/rafttest/adapt.
 	tester []string
-	// tests that the year before did not have, and those that it had last, as suite/name
+	// The tests that this year added and removed, as suite/name.
 	adds, drops []string
 }
 
@@ -32,8 +32,9 @@ const (
 // editions are the differences between the course's testers, from the files that it handed out:
 // raft/config.go, raft1/server.go, raft1/test.go and the tests. Code of 2019 has the labs of 2018.
 //
-// Two things need no column. Every Raft tester has long delays, and no other one does. Whether a
-// missing snapshot is nil (until 2020) or empty is up to the Persister, which is the code's own.
+// Two differences need no entry. Every Raft tester has long delays, and no other tester does. A
+// missing snapshot is nil until 2020 and empty later, but the repository's own Persister decides
+// that.
 var editions = []edition{
 	{year: 2018, tester: []string{readsDuringMake, repeats, resuming, termZero}},
 	{year: 2020, tester: []string{readsDuringMake, repeats, resuming},
@@ -55,8 +56,8 @@ var editions = []edition{
 		drops: []string{"rsm/Shutdown", "rsm/RestartSubmit"}},
 }
 
-// Year returns the year of the labs that the repository was written for. The tests and packages
-// that the course handed out decide; without them, the API of the Raft does.
+// Year returns the year of the labs that the repository was written for. It goes by the course's
+// tests and packages, or by the Raft's API if those are missing.
 func (r *Repo) Year() int {
 	if r.year == 0 {
 		r.year = r.ApparentYear()
@@ -76,8 +77,8 @@ func CheckYear(year int) error {
 	return nil
 }
 
-// SetYear chooses the year whose tests and tester apply, whatever files the repository has.
-// The year 0 leaves that to the files.
+// SetYear chooses the year whose tests and tester apply, whatever files the repository has. With
+// the year 0, the files decide.
 func (r *Repo) SetYear(year int) error {
 	if err := CheckYear(year); err != nil {
 		return err
@@ -108,7 +109,7 @@ func (r *Repo) ApparentYear() int {
 	case r.Daemons() || takesSocket(mapReduce):
 		return 2026
 	case r.HasTester() || has("raft1") || slices.ContainsFunc(labs, lacksTester) ||
-		r.flat == "lock" || has(otherwise["lock"]):
+		r.flat == "lock" || has(otherFolders["lock"]):
 		return 2025
 	case r.Dir("kvsrv") != "" || slices.Contains(tests, "TestInitialElection3A"):
 		return 2024
@@ -148,8 +149,8 @@ func (r *Repo) Edition() string {
 	}
 }
 
-// recognized reports whether the repository has something that the course handed out only in its
-// apparent year. Otherwise that year is just the one whose tests fit best.
+// recognized reports whether the repository has a file or test that is unique to its apparent
+// year. Otherwise that year is only the best fit.
 func (r *Repo) recognized() bool {
 	tests := r.OwnTests("raft")
 	switch r.ApparentYear() {
@@ -166,8 +167,8 @@ func (r *Repo) recognized() bool {
 	return r.Dated()
 }
 
-// foreign reports whether the repository may be of another university: its module, or its tests of
-// Raft, are not named as the course's have been since 2017.
+// foreign reports whether the repository may come from another university: its module or its Raft
+// tests are not named as the course has named them since 2017.
 func (r *Repo) foreign() bool {
 	return !slices.Contains([]string{"", "6.824", today}, r.module) ||
 		slices.ContainsFunc(r.OwnTests("raft"), func(test string) bool {
@@ -175,8 +176,8 @@ func (r *Repo) foreign() bool {
 		})
 }
 
-// GradedYear returns the year whose tests count in a grade. Code that is not [Repo.Dated] gets
-// those of 2024, which include the others, so that leaving out files spares it none.
+// GradedYear returns the year whose tests count in a grade. Code that is not [Repo.Dated] gets the
+// tests of 2024, which include the earlier ones, so that deleting files avoids no test.
 func (r *Repo) GradedYear() int {
 	if r.pinned || r.Dated() {
 		return r.Year()
@@ -184,8 +185,9 @@ func (r *Repo) GradedYear() int {
 	return 2024
 }
 
-// raftTester returns what the repository's Raft tester does. Unless the year is set, its file
-// decides two things: the course changed one in the middle of 2021, and students change the other.
+// raftTester returns how the repository's Raft tester behaves. Unless the year was set, config.go
+// decides two things: whether the tester reads applyCh during Make, which the course changed in
+// the middle of 2021, and whether it calls CondInstallSnapshot, which students change.
 func (r *Repo) raftTester() []string {
 	i := slices.IndexFunc(editions, func(e edition) bool { return e.year == r.Year() })
 	does := slices.Clone(editions[i].tester)
@@ -235,10 +237,10 @@ func startsReaderFirst(config []*ast.File) bool {
 	return false
 }
 
-// decoration is what surrounds the name of a test: the prefix, and the part, which years renumber.
+// decoration matches the prefix of a test's name, and a suffix such as 2A, which varies by year.
 var decoration = regexp.MustCompile(`^Test|_?\d[A-D]$`)
 
-// PartOf returns the part that a test of the course is named for, "" if there is none.
+// PartOf returns the suffix such as 2A in the name of a course's test, or "" if there is none.
 func PartOf(test string) string { return partSuffix.FindString(test) }
 
 var partSuffix = regexp.MustCompile(`\d[A-D]$`)
@@ -257,10 +259,10 @@ func Had(year int, lab string) bool {
 	return Has(lab) && (year >= 2025 || !Newer(lab))
 }
 
-// Asks reports whether a test that the course had in some year was one of the repository's year.
+// Asks is [Asks] for the repository's year.
 func (r *Repo) Asks(lab, test string) bool { return Asks(r.Year(), lab, test) }
 
-// Asks reports whether a test that the course had in some year was one of the given year.
+// Asks reports whether a year's tests included a test. The course must have had it in some year.
 func Asks(year int, lab, test string) bool {
 	name := decoration.ReplaceAllString(test, "")
 	for _, e := range editions {
@@ -272,8 +274,8 @@ func Asks(year int, lab, test string) bool {
 	return true
 }
 
-// Spares returns why a test does not run, "" if it does. Tests of other years run, because they
-// find bugs, but not those that only set a bound on speed, bytes or work.
+// Spares returns the reason to skip a test, or "" to run it. Tests of other years still run,
+// because they find bugs, unless they only set a limit on time, bytes or work.
 func (r *Repo) Spares(lab, test string) string {
 	name := decoration.ReplaceAllString(test, "")
 	if slices.Contains([]string{"Speed", "RPCBytes", "JobCount"}, name) && !r.Asks(lab, test) {
@@ -282,10 +284,10 @@ func (r *Repo) Spares(lab, test string) string {
 	return ""
 }
 
-// Today returns a lab, or lab/scenario, with the name that the lab has here.
+// Today replaces the old name shardmaster in "lab" or "lab/scenario" with shardctrler.
 func Today(arg string) string {
 	lab, _, _ := strings.Cut(arg, "/")
-	if lab == otherwise["shardctrler"] {
+	if lab == otherFolders["shardctrler"] {
 		return "shardctrler" + arg[len(lab):]
 	}
 	return arg
