@@ -109,7 +109,6 @@ var (
 	heartbeatMethod = names.Of(`(handle|on|process|accept|send)?heartbeats?(rpc|handler?)?`)
 	snapshotMethod  = names.Of(`.*snap.*`)
 
-	indexName = names.Of(`(log)?(index|idx)`)
 	// A field of RequestVote that may mark a pre-vote in another way.
 	phaseName = names.Of(`.*(pre|type|kind|phase|stage|mode|state|role|round).*`)
 	// A number in a reply that does not say how much was accepted.
@@ -212,8 +211,8 @@ func (r *request) readEntries(list reflect.Value) bool {
 	if n := list.Len(); n > 0 {
 		first, last := viewOfValue(list.Index(0)), viewOfValue(list.Index(n-1))
 		r.noCommand = r.noCommand || last.hasNil()
-		from, _ := first.number(indexName)
-		to, _ := last.number(indexName)
+		from, _ := first.number(names.EntryIndex)
+		to, _ := last.number(names.EntryIndex)
 		return from <= to
 	}
 	return true

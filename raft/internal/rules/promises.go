@@ -10,7 +10,7 @@ import (
 // must leave it there, until the leader of a later term replaces what is not committed.
 var (
 	storedFirst = rule{"an entry is stored before it is acknowledged",
-		"Raft extended, Figure 2 and §5.3", fields(logField, answerField, saveCall)}
+		"Raft extended, Figure 2 and §5.3", fields(logField, successField, saveCall)}
 	staysStored = rule{"an acknowledged entry stays stored",
 		"Raft extended, §5.3, §7 and Figures 2 and 13", fields(logField, saveCall)}
 	suffixFits = rule{"a snapshot replaces what conflicts with it",

@@ -1,6 +1,33 @@
 package rules
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+
+	"6.824/raft/rafttest/names"
+)
+
+// The fields whose last writes a report may quote, and the functions that save them.
+var (
+	termField    = inSource(names.CurrentTerm)
+	voteField    = inSource(names.VotedFor)
+	roleField    = inSource(names.Role)
+	logField     = inSource(names.Log)
+	commitField  = inSource(names.CommitIndex)
+	appliedField = inSource(names.LastApplied)
+	matchField   = inSource(names.MatchIndex)
+	answerField  = inSource(names.Answer)
+	successField = inSource(names.Success)
+	saveCall     = regexp.MustCompile(`(?i)^(persist|save)`)
+)
+
+// inSource returns a regular expression for the names of p in any case, and with underscores.
+func inSource(p *names.Pattern) *regexp.Regexp {
+	plain, letter := strings.Join(p.Choices(), "|"), regexp.MustCompile(`[a-z]`)
+	return regexp.MustCompile("(?i)" + letter.ReplaceAllString(plain, "(?:${0}_*)"))
+}
+
+func fields(all ...*regexp.Regexp) []*regexp.Regexp { return all }
 
 // FieldsOf returns the fields whose last writes a report quotes for a check of package invariant.
 // It returns nil if the check is about no fields in particular.
@@ -17,5 +44,3 @@ func FieldsOf(check string) []*regexp.Regexp {
 	}
 	return nil
 }
-
-var appliedField = regexp.MustCompile(`(?i)applied_?(index|idx)?$`)

@@ -250,20 +250,6 @@ type rule struct {
 	fields       []*regexp.Regexp // see [sim.Breach]
 }
 
-// The names that people give to the variables of Figure 2, and to the functions that save them.
-var (
-	termField   = regexp.MustCompile(`(?i)^(cur(r|rent)?_?)?term$`)
-	voteField   = regexp.MustCompile(`(?i)^vote(d?_?(for|to))?$`)
-	roleField   = regexp.MustCompile(`(?i)(role|state|status|isleader)$`)
-	logField    = regexp.MustCompile(`(?i)(^logs?|entries)$`)
-	commitField = regexp.MustCompile(`(?i)commit(ted)?_?(index|idx)?$`)
-	matchField  = regexp.MustCompile(`(?i)^match`)
-	answerField = regexp.MustCompile(`(?i)^(success|.*grant(ed)?|voted)$`)
-	saveCall    = regexp.MustCompile(`(?i)^(persist|save)`)
-)
-
-func fields(names ...*regexp.Regexp) []*regexp.Regexp { return names }
-
 // A breach waits for the end of its step.
 type breach struct {
 	sim.Breach

@@ -408,3 +408,8 @@ func TestAnyNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestQuotedFieldsMatchNamesAsTheyAreWritten(t *testing.T) {
+	require.True(t, voteField.MatchString("Voted_For_ID"))
+	require.False(t, voteField.MatchString("voteCount"))
+}

@@ -1,6 +1,7 @@
-// Package names knows what people call the fields of Raft's messages: the names of the paper's
-// Figures 2 and 13, and their usual variations. The suites read messages of unknown types by them,
-// and the lab command reads traces; the package is exported only for that.
+// Package names is the one table of what people call the fields of Raft's messages and servers:
+// the names of the paper's Figures 2 and 13, and their usual variations. The suites, the lab
+// command and the playground use it to read other people's code, and it is exported only for that.
+// The page of a run has a generated copy: after a change, run this package's tests with -update.
 package names
 
 import (
@@ -24,8 +25,6 @@ var (
 		`(previous|preceding)(log)?(entry)?(index|idx)|(index|idx)before.*`)
 	PrevTerm = Of(`prev?(log)?(entry)?term`,
 		`(previous|preceding)(log)?(entry)?term|termbefore.*`)
-	EntryTerm = Of(`(log|entry|command|received?)?term(received)?`,
-		`(election|leader|cur|current|created?)term|term(id|num|number)|team`)
 	Commit = Of(`(leader)?commit(ted)?(index|idx)?`,
 		`(leader)?(last|highest|max)?commit(ted)?(log)?(index|idx)`)
 	PreVote = Of(`(is)?pre(vote)?`)
@@ -36,7 +35,37 @@ var (
 	Answer  = Of(granted+"|"+success, rarelyGranted+"|"+rarelySuccess)
 )
 
+// The fields of a log entry.
+var (
+	EntryIndex = Of(`(log)?(index|idx)`, `command(index|idx)`)
+	EntryTerm  = Of(entryTerm, rareEntryTerm)
+	// LikelyEntryTerm also guesses, so it is only for displays. No check may rely on it.
+	LikelyEntryTerm = Of(`term`, entryTerm, rareEntryTerm, `.*term.*`)
+)
+
+// The fields of a server. InstallSnapshot has SnapshotIndex and SnapshotTerm, too.
+var (
+	CurrentTerm = Of(`cur(r|rent)?term`, `term`)
+	VotedFor    = Of(`voted?(for|to)(id)?`, `voted?`)
+	Role        = Of(whose+`(role|identity)`, whose+`state`, whose+`status`, `isleader`)
+	Log         = Of(`(raft)?(logs?|(log)?entries)`, `(raft)?(log)?entry`)
+	CommitIndex = Of(`(last|highest|max)?commit(t?ed)?(log)?(index|idx)`, `(last)?commit(t?ed)?`)
+	LastApplied = Of(`(last|highest|max)?applied(log)?(index|idx)?`)
+	NextIndex   = Of(`next(log)?`+indices+`(tosend)?`, `next`)
+	MatchIndex  = Of(`(match(ed)?|highestreplicated)(log)?`+indices, `match(ed|es)?`)
+
+	SnapshotIndex = Of(snapshotEnd + `(index|idx)|base|index0`)
+	SnapshotTerm  = Of(snapshotEnd + `term`)
+)
+
 const (
+	entryTerm     = `(log|entry|command|received?)?term(received)?`
+	rareEntryTerm = `(election|leader|cur|current|created?)term|term(id|num|number)|team`
+
+	whose       = `(cur(r|rent)?|raft|server|node|peer|my)?`
+	indices     = `(index|idx|indexe?s|indices)`
+	snapshotEnd = `(lastincluded?|(last)?snap(shot)?(last(included)?|end)?)`
+
 	granted = `(is)?(vote)?grant(ed)?|voted?`
 	success = `(is)?success|succ|ok|accept(ed)?`
 
@@ -58,6 +87,14 @@ func Of(choices ...string) *Pattern {
 		p.choices = append(p.choices, regexp.MustCompile("^("+choice+")$"))
 	}
 	return p
+}
+
+// Choices returns the regular expressions, the preferred one first. See [Of] for what they match.
+func (p *Pattern) Choices() (all []string) {
+	for _, choice := range p.choices {
+		all = append(all, choice.String())
+	}
+	return all
 }
 
 // Matches reports whether any choice matches a name.

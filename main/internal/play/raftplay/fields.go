@@ -10,21 +10,10 @@ import (
 // This file finds the state of Figure 2 in a Raft of an unknown type, by reflection. It takes no
 // lock and calls no method, so the server's goroutines must be at rest.
 
-// The names that people give to that state.
 var (
-	termName      = names.Of(`cur(r|rent)?term`, `term`)
-	voteName      = names.Of(`voted?(for|to)(id)?`, `voted?`)
-	roleName      = names.Of(whose+`(role|identity)`, whose+`state`, whose+`status`)
-	logName       = names.Of(`(raft)?(logs?|(log)?entr(y|ies))`)
-	holderName    = names.Of(`.*log.*`) // of a struct around the log
-	anyName       = names.Of(`.*`)
-	entryTermName = names.Of(`term`, `(command|entry|log)term`, `.*term.*`)
-	commitName    = names.Of(`(last|highest|max)?commit(t?ed)?(index|idx)`, `commit(t?ed)?`)
-	nextName      = names.Of(`next(index|idx|indexe?s|indices)`, `next`)
-	matchName     = names.Of(`match(ed)?(index|idx|indexe?s|indices)`, `match(ed)?`)
+	holderName = names.Of(`.*log.*`) // of a struct around the log
+	anyName    = names.Of(`.*`)
 )
-
-const whose = `(cur(r|rent)?|raft|server|node|peer|my)?`
 
 // deepest is how many structs may lie between a Raft and its state.
 const deepest = 3
@@ -59,7 +48,7 @@ func fieldsOf(rf reflect.Value) (all fields) {
 				if isPart(v) {
 					inLog := s.inLog || holderName.Matches(f.Name)
 					below = append(below, field{value: v, inLog: inLog})
-				} else if v.Kind() == reflect.Slice && !logName.Matches(f.Name) {
+				} else if v.Kind() == reflect.Slice && !names.Log.Matches(f.Name) {
 					level = append(level, columns(v, isPart)...)
 				}
 			}
@@ -126,7 +115,7 @@ func find[T any](all fields, name *names.Pattern, read func(field) (T, bool)) (v
 // log returns the terms of the log: the entries with its name, or else the only ones in a struct
 // with its name.
 func (all fields) log() ([]int, bool) {
-	if terms, ok := find(all, logName, field.terms); ok {
+	if terms, ok := find(all, names.Log, field.terms); ok {
 		return terms, true
 	}
 	return find(all, anyName, func(f field) ([]int, bool) {
@@ -208,7 +197,7 @@ func (f field) terms() ([]int, bool) {
 	if entry.Kind() != reflect.Struct {
 		return nil, false
 	}
-	at, ok := names.Pick(entryTermName, func(yield func(string, int) bool) {
+	at, ok := names.Pick(names.LikelyEntryTerm, func(yield func(string, int) bool) {
 		for i := range entry.NumField() {
 			t := entry.Field(i)
 			if _, fits := integer(reflect.Zero(t.Type)); fits && !yield(t.Name, i) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"6.824/raft"
+	"6.824/raft/rafttest/names"
 )
 
 // State is what the page knows of a server that was written for the course. Indices count from 1,
@@ -65,7 +66,7 @@ func (r *reader) meet(rf reflect.Value) {
 	}
 	all := fieldsOf(rf)
 	log, _ := all.log()
-	commit, _ := find(all, commitName, field.number)
+	commit, _ := find(all, names.CommitIndex, field.number)
 	r.met, r.placeholders, r.origin = true, len(log), commit
 }
 
@@ -73,7 +74,7 @@ func (r *reader) meet(rf reflect.Value) {
 func (r *reader) read(rf reflect.Value, guess State) State {
 	s, all := guess, fieldsOf(rf)
 	guessed := func(part string) { s.Guessed = append(s.Guessed, part) }
-	f, _ := find(all, roleName, func(f field) (field, bool) {
+	f, _ := find(all, names.Role, func(f field) (field, bool) {
 		_, ok := f.constant()
 		return f, ok
 	})
@@ -82,12 +83,12 @@ func (r *reader) read(rf reflect.Value, guess State) State {
 	} else {
 		guessed("role")
 	}
-	if term, ok := find(all, termName, field.number); ok {
+	if term, ok := find(all, names.CurrentTerm, field.number); ok {
 		s.Term = term
 	} else {
 		guessed("term")
 	}
-	if vote, ok := find(all, voteName, field.vote); !ok {
+	if vote, ok := find(all, names.VotedFor, field.vote); !ok {
 		guessed("votedFor")
 	} else if s.VotedFor = vote; vote < 0 || vote >= r.servers || s.Term <= 0 {
 		s.VotedFor = -1
@@ -101,15 +102,15 @@ func (r *reader) read(rf reflect.Value, guess State) State {
 	} else {
 		guessed("log")
 	}
-	if commit, ok := find(all, commitName, field.number); ok {
+	if commit, ok := find(all, names.CommitIndex, field.number); ok {
 		s.Commit = max(commit-r.origin, 0)
 	} else {
 		guessed("commit")
 	}
 	// Code whose commit index begins at 1 counts in a way of its own.
 	if s.Role == raft.Leader && !slices.Contains(s.Guessed, "commit") && r.origin <= 0 {
-		s.Next = r.indices(find(all, nextName, perPeer(r.servers)))
-		s.Match = r.indices(find(all, matchName, perPeer(r.servers)))
+		s.Next = r.indices(find(all, names.NextIndex, perPeer(r.servers)))
+		s.Match = r.indices(find(all, names.MatchIndex, perPeer(r.servers)))
 	}
 	return s
 }

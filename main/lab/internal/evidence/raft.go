@@ -10,18 +10,6 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// The names of a server's fields, beside those that messages have, too.
-var (
-	roleName     = names.Of(`(cur|current|server)?(role|state|status)`)
-	voteName     = names.Of(`voted?for`)
-	logName      = names.Of(`logs?|(log)?entries`)
-	indexName    = names.Of(`(log|command)?(index|idx)`)
-	appliedName  = names.Of(`(last)?applied(index)?`)
-	matchName    = names.Of(`match(index|idx)?`)
-	baseName     = names.Of(`(lastincluded?|(last)?snap(shot)?(last)?)(index|idx)|base|index0`)
-	baseTermName = names.Of(`(lastincluded?|(last)?snap(shot)?(last)?)term`)
-)
-
 // A raft is a server that speaks Raft.
 type raft struct {
 	*run
@@ -136,7 +124,7 @@ func rpcOf(c *call) *rpc {
 	case strings.Contains(method, "vote"):
 		x.kind, index, term, answer = requestVote, names.LastIndex, names.LastTerm, names.Granted
 	case strings.Contains(method, "snap"):
-		x.kind, index, term = installSnapshot, baseName, baseTermName
+		x.kind, index, term = installSnapshot, names.SnapshotIndex, names.SnapshotTerm
 	}
 	x.index, x.indexTerm = c.args.number(index), c.args.number(term)
 	x.yes, x.no = c.reply.get(answer) == true, c.reply.get(answer) == false
@@ -169,24 +157,24 @@ func viewOf(s state) view {
 			o[name] = value
 		}
 	}
-	v := view{event: s.event, term: o.number(names.Term), vote: o.number(voteName), last: unknown,
-		commit: o.number(names.Commit), applied: o.number(appliedName), base: o.number(baseName)}
-	v.role = o.text(roleName)
-	v.match, _ = o.get(matchName).([]any)
-	entries, length := lastItems(o.get(logName))
-	if log := asObject(o.get(logName)); !known(length) {
-		entries, length = lastItems(log.get(logName))
-		v.base = max(v.base, log.number(baseName))
+	v := view{event: s.event, term: o.number(names.CurrentTerm), vote: o.number(names.VotedFor),
+		commit: o.number(names.CommitIndex), applied: o.number(names.LastApplied),
+		base: o.number(names.SnapshotIndex), last: unknown, role: o.text(names.Role)}
+	v.match, _ = o.get(names.MatchIndex).([]any)
+	entries, length := lastItems(o.get(names.Log))
+	if log := asObject(o.get(names.Log)); !known(length) {
+		entries, length = lastItems(log.get(names.Log))
+		v.base = max(v.base, log.number(names.SnapshotIndex))
 	}
 	if v.tail = termsOf(entries); known(length) {
 		v.last = max(0, v.base) + length
 	}
 	if len(entries) > 1 && !known(v.base) { // the first entry may stand for the snapshot
-		if last := asObject(entries[len(entries)-1]).number(indexName); last > 0 {
+		if last := asObject(entries[len(entries)-1]).number(names.EntryIndex); last > 0 {
 			v.last, v.base = last+1, last+1-length
 		}
 	} else if len(entries) == 1 && !known(v.base) {
-		v.base = asObject(entries[0]).number(indexName)
+		v.base = asObject(entries[0]).number(names.EntryIndex)
 		v.last += max(0, v.base)
 	}
 	return v
