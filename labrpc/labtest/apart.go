@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // A panic on a goroutine that the code under test started can't be recovered: it ends the process,
@@ -42,8 +44,8 @@ func runApart(ctx context.Context, test string) (failure string) {
 	n, _ := strconv.ParseInt(seed, 10, 64)
 	path := tracePath(dir, suite, test, scenario, n)
 	if _, missing := os.Stat(path); err != nil && missing == nil {
-		failure += fmt.Sprintf("\n  trace   %s  (up to the step in which the process died; "+
-			"lab view shows it)", path)
+		failure += "\n" + contract.NewField(contract.TraceField, contract.Say(
+			"%s  (up to the step in which the process died; lab view shows it)", path)).In(nil)
 	}
 	return failure
 }

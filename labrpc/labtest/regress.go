@@ -134,7 +134,7 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 	s.onACore(func() {
 		res = r.failing(c.Check, func() *result { return r.once(*flags.trace, nil) })
 	})
-	res.Replayed, res.Unabridged = r.retell(c, res)
+	r.retell(c, res)
 	if sc.Breaks {
 		res.OK = r.breaks(res.violation) && res.violation.Check == c.Check
 	} else {
@@ -206,57 +206,55 @@ func (s *Suite) replay(t *testing.T, sc Scenario) bool {
 	return true
 }
 
-// retell describes the result of a case. If the story in that text leaves lines out, unabridged is
-// the text with all of them.
-func (r *runner) retell(c *shrink.Case, res *result) (text, unabridged string) {
-	var b form
-	fmt.Fprintf(&b, "%s seed=%d: %s\n", c.Name(), c.Seed, c.Contents())
-	var story, wholeStory string
+// retell adds to the result of a case its report, and that report's text.
+func (r *runner) retell(c *shrink.Case, res *result) {
+	title := contract.Say("%s seed=%d: %s", c.Name(), c.Seed, c.Contents())
+	report := &contract.Report{Title: title}
+	defer func() { res.Report, res.Replayed = report, strings.TrimSuffix(report.In(nil), "\n") }()
+	var story, wholeStory contract.Field
 	switch v := res.violation; {
 	case res.run.Frozen != "":
-		fmt.Fprintf(&b, "  frozen  %s\n", res.run.Frozen)
-		return b.String(), ""
+		report.Add(contract.FrozenField, contract.Verbatim(res.run.Frozen))
+		return
 	case v == nil:
-		b.field("check", c.Check+" holds")
+		report.Check, report.Remark = c.Check, contract.Say("holds")
 	default:
 		if *flags.breakAt == 0 { // a second run would stop at the debugger's breakpoints again
 			s, traced := r.follow(c, "")
 			story = s.end(traced)
-			wholeStory = s.text(traced, len(s.lines))
+			wholeStory = s.field(traced, len(s.lines))
 			if traced.Digest == res.Digest {
 				addTraced(v, traced.violation)
 			}
 		}
-		check := firstBroken(v).Check
-		if !fails(v, c.Check) {
-			check += fmt.Sprintf(" (the file says %s)", c.Check)
+		if report = newReport(title, v); !fails(v, c.Check) {
+			report.Remark = contract.Say("(the file says %s)", c.Check)
 		}
-		b.field("check", check)
-		b.cause(v)
 	}
+	report.Add(contract.DigestField, compareDigests(c, res.Digest))
+	before := slices.Clip(report.More)
+	again := contract.NewField(contract.AgainField, contract.Verbatim(r.again))
+	if wholeStory.Text(nil) != story.Text(nil) {
+		report.More = append(before, wholeStory, again)
+		res.WholeStory, res.Unabridged = wholeStory.Lines, strings.TrimSuffix(report.In(nil), "\n")
+	}
+	report.More = append(before, story, again)
+}
+
+// compareDigests says whether a run with a digest has the history that a case has recorded.
+func compareDigests(c *shrink.Case, digest string) contract.Message {
 	switch {
 	case c.Digest == "":
-		fmt.Fprintf(&b, "  digest  %s (the file has none)\n", res.Digest)
-	case c.Digest == res.Digest:
-		fmt.Fprintf(&b, "  digest  %s, as in the file: this is the same history\n", res.Digest)
+		return contract.Say("%s (the file has none)", digest)
+	case c.Digest == digest:
+		return contract.Say("%s, as in the file: this is the same history", digest)
 	case c.Release != contract.Release:
-		fmt.Fprintf(&b, "  digest  %s, not %s as in the file:\n"+
-			"          the library has changed since another release of it saved the case.\n"+
-			"          Run the scenario again to look for the failure.\n", res.Digest, c.Digest)
-	default:
-		fmt.Fprintf(&b,
-			"  digest  %s, not %s as in the file: the file or the code has changed, "+
-				"and so has the history\n", res.Digest, c.Digest)
+		return contract.Say("%s, not %s as in the file:\n"+
+			"the library has changed since another release of it saved the case.\n"+
+			"Run the scenario again to look for the failure.", digest, c.Digest)
 	}
-	with := func(story string) string {
-		var end form
-		end.field("story", story)
-		return b.String() + end.String() + "  again   " + r.again
-	}
-	if wholeStory == story {
-		return with(story), ""
-	}
-	return with(story), with(wholeStory)
+	return contract.Say("%s, not %s as in the file: the file or the code has changed, "+
+		"and so has the history", digest, c.Digest)
 }
 
 // fromRoot turns a path relative to the package's directory into one relative to the module's
@@ -267,5 +265,3 @@ func fromRoot(path string) string {
 	}
 	return "./" + filepath.ToSlash(filepath.Join(packageDir(), path))
 }
-
-func indent(text string) string { return strings.ReplaceAll(text, "\n", "\n          ") }

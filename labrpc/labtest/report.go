@@ -1,13 +1,13 @@
 package labtest
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -35,67 +35,70 @@ func fails(v *sim.Violation, check string) bool {
 	return v != nil && (v.Check == check || firstBroken(v).Check == check)
 }
 
+// newViolation returns a violation that the runner has found, outside of the world.
+func newViolation(check string, kind contract.Kind, what contract.Message) *sim.Violation {
+	return &sim.Violation{Check: check, Text: what.String(),
+		Failure: contract.Failure{Check: check, Kind: kind, What: what}}
+}
+
 // addTraced adds to v what only a traced run of the same history knows.
 func addTraced(v, traced *sim.Violation) {
-	if v != nil && traced != nil {
-		v.Locks, v.Code = cmp.Or(traced.Locks, v.Locks), cmp.Or(traced.Code, v.Code)
-		addTraced(v.Earlier, traced.Earlier)
+	if v == nil || traced == nil {
+		return
 	}
+	if !traced.Failure.Locks.IsZero() {
+		v.Failure.Locks = traced.Failure.Locks
+	}
+	if traced.Failure.Code != nil {
+		v.Failure.Code = traced.Failure.Code
+	}
+	addTraced(v.Earlier, traced.Earlier)
 }
 
-// A form is a report that is being written: a line per field, which may continue indented.
-type form struct{ strings.Builder }
-
-// field writes a field, unless it has no text.
-func (f *form) field(name, text string) {
-	if text != "" {
-		fmt.Fprintf(f, "  %-7s %s\n", name, indent(strings.TrimRight(text, "\n")))
+// newReport returns a report with the first rule that broke, and the check that failed later.
+func newReport(title contract.Message, v *sim.Violation) *contract.Report {
+	r := &contract.Report{Title: title, Failure: firstBroken(v).Failure}
+	if v.Earlier != nil {
+		r.Then = &contract.Failure{Check: v.Check, Kind: v.Failure.Kind, What: v.Failure.What,
+			Undecided: v.Failure.Undecided}
+		if r.Errors = v.Failure.Errors; r.Locks.IsZero() {
+			r.Locks = v.Failure.Locks
+		}
 	}
+	return r
 }
 
-// cause writes how the first rule broke, the lines that broke it, and the check that failed later.
-func (f *form) cause(v *sim.Violation) {
-	first := firstBroken(v)
-	f.field("what", first.Text)
-	f.field("code", first.Code)
-	if first != v {
-		f.field("then", v.Check+": "+v.Text)
-	}
-	f.field("locks", cmp.Or(first.Locks, v.Locks))
-	f.field("stall", first.Stalls)
-	f.field("error", strings.Join(v.Mistakes, "\n"))
-	f.field("paper", first.Paper)
-}
-
-// report says everything about a failed run: the first rule that broke and its section of the
-// paper, the event and time, the events that led there, and the evidence.
-func report(run string, v *sim.Violation, ev evidence) string {
-	var b form
-	fmt.Fprintf(&b, "%s failed\n", run)
-	field, first := b.field, firstBroken(v)
-	field("check", first.Check)
-	b.cause(v)
+// report says everything about a failed run: its cause, the event and time, the events that led
+// there, and the evidence.
+func report(run string, v *sim.Violation, ev evidence) *contract.Report {
+	r, first := newReport(contract.Say("%s failed", run), v), firstBroken(v)
 	if first.At > 0 {
-		field("when",
-			fmt.Sprintf("%s of virtual time, after event %d", trace.Stamp(first.At), first.Seq))
+		r.Add(contract.WhenField, contract.Say("%s of virtual time, after event %d",
+			trace.Stamp(first.At), first.Seq))
 	}
-	for i, f := range first.Under {
-		field(map[bool]string{true: "under"}[i == 0], f.String())
+	r.Add(contract.UnderField, verbatim(first.Under)...)
+	r.Add(contract.EventsField, verbatim(first.Last)...)
+	r.Add(contract.AgainField, contract.Verbatim(ev.again))
+	r.Add(contract.WholeField, contract.Verbatim(ev.whole))
+	if r.Trace = ev.trace; ev.trace != "" && ev.page == "" {
+		r.Add(contract.TraceField, contract.Say("%s  (lab view shows it)", ev.trace))
+	} else {
+		r.Add(contract.TraceField, contract.Verbatim(ev.trace))
 	}
-	for i, e := range first.Last {
-		field(map[bool]string{true: "events"}[i == 0], e.String())
-	}
-	field("again", ev.again)
-	field("whole", ev.whole)
-	if ev.trace != "" && ev.page == "" {
-		ev.trace += "  (lab view shows it)"
-	}
-	field("trace", ev.trace)
-	field("page", ev.page)
+	r.Add(contract.PageField, contract.Verbatim(ev.page))
 	if ev.faults != "" {
-		field("faults", ev.faults+"  (edit it, and give it back with -lab.faults=FILE)")
+		r.Add(contract.FaultsField,
+			contract.Say("%s  (edit it, and give it back with -lab.faults=FILE)", ev.faults))
 	}
-	return b.String()
+	return r
+}
+
+// verbatim returns a message for each item.
+func verbatim[T fmt.Stringer](items []T) (lines []contract.Message) {
+	for _, item := range items {
+		lines = append(lines, contract.Verbatim(item.String()))
+	}
+	return lines
 }
 
 // reproCommand is the command that repeats exactly this run, from the module's root.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/shrink"
@@ -122,14 +123,19 @@ func TestReportBeginsWithTheFirstBrokenRule(t *testing.T) {
 }
 
 func TestReportQuotesTheLinesThatATracedRunKnows(t *testing.T) {
-	v := &sim.Violation{Check: "b", Text: "later", Earlier: &sim.Violation{Check: "a", Text: "so"}}
-	addTraced(v, &sim.Violation{Code: "x.go:9  y()", Earlier: &sim.Violation{Code: "x.go:1  x()"}})
+	v := newViolation("b", contract.Safety, contract.Say("later"))
+	v.Earlier = newViolation("a", contract.Safety, contract.Say("so"))
+	quoting := func(code string, earlier *sim.Violation) *sim.Violation {
+		return &sim.Violation{Earlier: earlier,
+			Failure: contract.Failure{Code: []contract.Quote{{Heading: contract.Verbatim(code)}}}}
+	}
+	addTraced(v, quoting("x.go:9  y()", quoting("x.go:1  x()", nil)))
 	require.Equal(t, `run failed
   check   a
   what    so
   code    x.go:1  x()
   then    b: later
-`, report("run", v, evidence{}))
+`, report("run", v, evidence{}).In(nil))
 }
 
 func TestAgainIsOfTheRun(t *testing.T) {
@@ -152,7 +158,7 @@ func TestASuiteThatTellsOfFaultsItself(t *testing.T) {
 	} {
 		s.see(e)
 	}
-	story := s.end(&result{violation: &sim.Violation{At: 4e9, Check: "rule"}})
+	story := s.end(&result{violation: &sim.Violation{At: 4e9, Check: "rule"}}).Text(nil)
 	require.Equal(t, "1.000000s a freezes 3.000000s a empties 4.000000s b says Done "+
 		"4.000000s BROKEN rule", strings.Join(strings.Fields(story), " "))
 }
@@ -172,8 +178,8 @@ func TestStoryKeepsTheBlamedOperation(t *testing.T) {
 			Blamed: []*linear.Operation{{Client: 1, N: 3}}}}
 		require.Regexp(t, `^ +\(6 lines left out\)\n`+
 			`>  3.000000s  client/1 \S+ put 3\n>  3.000000s  client/1 is answered 3\n`+
-			` +\(63 lines left out\)\n[^>]+$`, s.end(res))
-		require.NotContains(t, s.text(res, len(s.lines)), "left out")
+			` +\(63 lines left out\)\n[^>]+$`, s.end(res).Text(nil))
+		require.NotContains(t, s.field(res, len(s.lines)).Text(nil), "left out")
 	}
 }
 
@@ -190,4 +196,10 @@ func TestReplayHasAnUnabridgedStory(t *testing.T) {
 	require.Contains(t, res.Replayed, "lines left out")
 	require.NotContains(t, res.Unabridged, "left out")
 	require.Regexp(t, `(?s)it broke.*step 0\..*BROKEN.*again`, res.Unabridged)
+}
+
+// story runs a case, and returns its story and its result.
+func (r *runner) story(c *shrink.Case, traceDir string) (string, *result) {
+	s, res := r.follow(c, traceDir)
+	return s.end(res).Text(nil), res
 }

@@ -57,8 +57,15 @@ func (res *result) fail(r *runner, v *sim.Violation, ev evidence) {
 		ev.again = reproCommand(r)
 	}
 	res.OK, res.violation, res.evidence = false, v, ev
-	res.Failure = report(r.label(), v, ev)
 	res.Class, res.Check, res.Page = classOf(v.Check), v.Check, ev.page
+	res.Report = report(r.label(), v, ev)
+	res.Failure = res.Report.In(nil)
+}
+
+// add adds fields to the report of a failed run.
+func (res *result) add(fields ...contract.Field) {
+	res.Report.More = append(res.Report.More, fields...)
+	res.Failure = res.Report.In(nil)
 }
 
 // classOf returns the class of a failed check.

@@ -63,10 +63,9 @@ func (r *runner) run(selfCheck bool) *result {
 		if d.found {
 			res.fail(r, d.violation(), evidence{})
 		} else if again.Digest != res.Digest {
-			res.fail(r, &sim.Violation{Check: sim.OneHistory,
-				Text: fmt.Sprintf("the digests of two runs differ, "+
-					"though no event does: %s and %s",
-					res.Digest, again.Digest)}, evidence{})
+			res.fail(r, newViolation(sim.OneHistory, contract.Setup, contract.Say(
+				"the digests of two runs differ, though no event does: %s and %s",
+				res.Digest, again.Digest)), evidence{})
 		}
 	}
 	return res
@@ -86,12 +85,13 @@ func (r *runner) record(failed *result) evidence {
 	if dir == os.DevNull {
 		return evidence{}
 	}
+	what := &failed.violation.Failure.What
 	if *flags.trace == "" {
-		failed.violation.Text += r.traceFailure(dir, failed)
+		*what = contract.Join("\n", *what, r.traceFailure(dir, failed))
 	}
 	if failed.untraced != nil {
 		if failed.run.Violation != nil { // otherwise it is the failure itself
-			failed.violation.Text += fmt.Sprintf("\n(There is no trace: %v.)", failed.untraced)
+			*what = contract.Say("%s\n(There is no trace: %v.)", *what, failed.untraced)
 		}
 		return evidence{}
 	}
@@ -115,10 +115,11 @@ func traceDir() string {
 var ownTraces = sync.OnceValue(trace.NewDir)
 
 func frozen(res *result) *sim.Violation {
+	why := contract.Verbatim(res.run.Frozen)
 	if res.run.OverBudget {
-		return &sim.Violation{Check: contract.WithinBudget, Text: res.run.Frozen}
+		return newViolation(contract.WithinBudget, contract.Cost, why)
 	}
-	return &sim.Violation{Check: sim.TimeGoesOn, Text: res.run.Frozen}
+	return newViolation(sim.TimeGoesOn, contract.Liveness, why)
 }
 
 // budget returns the processor time and the bytes of memory that a run may use. The labs'
@@ -139,7 +140,7 @@ func (r *runner) budget(traced bool) (cpu time.Duration, memory int64) {
 
 // traceFailure runs a failed seed again to record its trace below dir. It returns a remark for the
 // reader of the trace if that shows another history.
-func (r *runner) traceFailure(dir string, failed *result) (remark string) {
+func (r *runner) traceFailure(dir string, failed *result) (remark contract.Message) {
 	again := r.failing(failed.violation.Check, func() *result { return r.once(dir, nil) })
 	failed.untraced = again.untraced
 	if again.Digest == failed.Digest {
@@ -147,22 +148,21 @@ func (r *runner) traceFailure(dir string, failed *result) (remark string) {
 	}
 	switch {
 	case again.untraced != nil:
-		return ""
 	case again.run.OverBudget:
-		return "\n(The trace is of a second run, which was cut off.)"
+		return contract.Say("(The trace is of a second run, which was cut off.)")
 	case again.run.Frozen != "":
-		return "\n(The trace is of a second run, in which virtual time stopped.)"
+		return contract.Say("(The trace is of a second run, in which virtual time stopped.)")
 	case again.violation == nil:
-		return "\n(The trace is of a second run of this seed, which did not fail.)"
+		return contract.Say("(The trace is of a second run of this seed, which did not fail.)")
 	case again.violation.Check != failed.violation.Check:
-		return fmt.Sprintf("\n(The trace is of a second run of this seed, "+
+		return contract.Say("(The trace is of a second run of this seed, "+
 			"which failed another check: %s.)",
 			again.violation.Check)
 	case again.Digest != failed.Digest && (!r.suite.MayDiffer || repeat.Seeded()):
-		return fmt.Sprintf("\n(The trace is of a second run of this seed with another history: "+
+		return contract.Say("(The trace is of a second run of this seed with another history: "+
 			"digests %s and %s.)", failed.Digest, again.Digest)
 	}
-	return ""
+	return remark
 }
 
 // label names the run.
@@ -223,7 +223,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		untraced = tr.close(last)
 	}
 	if res.untraced = untraced; untraced != nil && res.violation == nil {
-		res.violation = &sim.Violation{Check: "trace", Text: untraced.Error()}
+		res.violation = newViolation("trace", contract.Setup, contract.Verbatim(untraced.Error()))
 	}
 	return res
 }

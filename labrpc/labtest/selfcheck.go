@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
@@ -103,22 +104,21 @@ goroutine an end of its own, dialed before it starts, or different arguments.`,
 
 // violation says where two runs of one seed diverged.
 func (d *divergence) violation() *sim.Violation {
-	one := func(line string) string {
+	one := func(line string) contract.Message {
 		if line == "" {
-			return "(it had ended)"
+			return contract.Say("(it had ended)")
 		}
-		return line
+		return contract.Verbatim(line)
 	}
-	return &sim.Violation{
-		Check: sim.OneHistory, At: d.at,
-		Seq: d.seen,
-		Text: fmt.Sprintf(`two runs of this seed differ, first in this event:
+	v := newViolation(sim.OneHistory, contract.Setup,
+		contract.Say(`two runs of this seed differ, first in this event:
 first run:  %s
 second run: %s%s
 Usual causes in a node: the global math/rand or crypto/rand, map order that reaches a message or a
 log, a select over several channels that are ready, goroutines that race for one lock at one
 instant, real time. labrpc/labtest/GUIDE.md says what to write instead. Or
 use the option labtest.MayDiffer(), but then a failure may not come back.%s`,
-			one(d.a), one(d.b), d.diff, d.alike()),
-	}
+			one(d.a), one(d.b), d.diff, d.alike()))
+	v.At, v.Seq, v.Failure.Event = d.at, d.seen, d.seen
+	return v
 }

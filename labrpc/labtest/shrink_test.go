@@ -525,7 +525,7 @@ func TestAStoryFitsOnAScreen(t *testing.T) {
 			s.see(sim.Event{At: time.Duration(i), Kind: "began", Text: "0.0s for 1s pause n"})
 		}
 	}
-	text := s.end(&result{})
+	text := s.end(&result{}).Text(nil)
 	require.LessOrEqual(t, strings.Count(text, "\n"), trace.Screenful+12)
 	require.Equal(t, 10, strings.Count(text, "FAULT    pause n, for 1s"),
 		"causes are never left out in favour of effects")

@@ -1,7 +1,6 @@
 package labtest
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"sync/atomic"
@@ -46,8 +45,8 @@ func (r *runner) shrink(res *result) *shrink.Result {
 		},
 	})
 	if s == nil && late.Load() && res.Failure != "" {
-		res.Failure += fmt.Sprintf("  shrunk  no: the time ran out (a budget of %v)\n",
-			*flags.budget)
+		res.add(contract.NewField(contract.ShrunkField,
+			contract.Say("no: the time ran out (a budget of %v)", *flags.budget)))
 	}
 	return s
 }
@@ -93,22 +92,26 @@ func (res *result) addShrunk(r *runner, s *shrink.Result) {
 	}
 	small := *r
 	small.again = "lab replay " + shell.Path(file)
-	story, traced := small.story(s.Case, dir)
+	told, traced := small.follow(s.Case, dir)
+	story := told.end(traced)
 	res.Shrunk = &contract.Shrunk{
-		Story: story, What: s.Outcome.Violation.Text, File: file,
+		Story: story.Text(nil), What: s.Outcome.Violation.Text, File: file,
 		Digest: s.Case.Digest, Played: s.Case.Played,
 		FaultsBefore: s.FaultsBefore, OpsBefore: s.OpsBefore, Faults: s.Faults, Ops: s.Ops,
 		Sizes: s.Sizes, Runs: s.Runs, Took: s.Took, Stopped: s.Stopped,
 	}
 	first, whole := *s.Outcome.Violation, *res.violation
 	first.At, first.Last, first.Under = 0, nil, nil // the story tells these
-	first.Locks, first.Mistakes = cmp.Or(first.Locks, whole.Locks), whole.Mistakes
+	if first.Failure.Errors = whole.Failure.Errors; first.Failure.Locks.IsZero() {
+		first.Failure.Locks = whole.Failure.Locks
+	}
 	if traced.Digest == s.Case.Digest {
 		addTraced(&first, firstBroken(traced.violation))
 	}
 	brief := &first
 	if whole.Earlier != nil {
-		whole.Earlier, whole.Text = &first, "(in the whole run) "+whole.Text
+		whole.Earlier = &first
+		whole.Failure.What = contract.Say("(in the whole run) %s", whole.Failure.What)
 		brief = &whole
 	}
 	ev := evidence{again: small.again, whole: res.evidence.again, trace: res.evidence.trace}
@@ -116,5 +119,5 @@ func (res *result) addShrunk(r *runner, s *shrink.Result) {
 		ev.page = show(ev.trace)
 	}
 	res.fail(r, brief, ev)
-	res.Failure += fmt.Sprintf("  shrunk  %s\n  story   %s\n", s, indent(story))
+	res.add(contract.NewField(contract.ShrunkField, contract.Say("%s", s)), story)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/shrink"
@@ -71,14 +72,8 @@ func Narrator(tell func(sim.Event) string) func(sim.Event) []trace.Told {
 	}
 }
 
-// story runs a case, tells what happens, and returns the result, too. It records a trace below
+// follow runs a case, and returns its story, which the caller must end. It records a trace below
 // traceDir, unless that is "".
-func (r *runner) story(c *shrink.Case, traceDir string) (string, *result) {
-	s, res := r.follow(c, traceDir)
-	return s.end(res), res
-}
-
-// follow is [runner.story], but leaves it to the caller to end the story.
 func (r *runner) follow(c *shrink.Case, traceDir string) (s *story, res *result) {
 	res = r.failing(c.Check, func() *result {
 		s = r.newStory(c.Played)
@@ -195,7 +190,7 @@ func faultInWords(text string) string {
 }
 
 // end returns the story, with the step in which the check failed, as far as it fits on a screen.
-func (s *story) end(res *result) string {
+func (s *story) end(res *result) contract.Field {
 	if v := res.violation; v != nil {
 		for _, op := range firstBroken(v).Blamed {
 			for _, i := range s.linesOf[operation{linear.ClientName(op.Client), op.N}] {
@@ -209,18 +204,17 @@ func (s *story) end(res *result) string {
 		slices.SortStableFunc(s.lines,
 			func(a, b trace.Told) int { return cmp.Compare(a.At, b.At) })
 	}
-	return s.text(res, trace.Screenful)
+	return s.field(res, trace.Screenful)
 }
 
-// text returns at most so many lines of a story that has ended.
-func (s *story) text(res *result, most int) string {
-	var b strings.Builder
-	trace.Tell(&b, s.lines, most)
+// field returns at most so many lines of a story that has ended.
+func (s *story) field(res *result, most int) contract.Field {
+	f := contract.Field{Label: contract.StoryField, Lines: trace.Lines(s.lines, most)}
 	if res.violation == nil {
-		fmt.Fprintf(&b, "%12s  (this time the check held: runs of this implementation differ)\n",
-			"")
+		f.Lines = append(f.Lines, contract.Line{Message: contract.Say(
+			"%12s  (this time the check held: runs of this implementation differ)", "")})
 	}
-	return strings.TrimRight(b.String(), "\n")
+	return f
 }
 
 // breaks ends the story with a violation, and the step in which the check failed. A rule that

@@ -135,6 +135,10 @@ type Result struct {
 	Replayed string  `json:"replayed,omitempty"` // the result of the case of -lab.replay
 	// Replayed with every line of the story, if Replayed lacks some
 	Unabridged string `json:"unabridged,omitempty"`
+	// Report is the value from which Failure or Replayed was made. Earlier releases write none.
+	Report *Report `json:"report,omitempty"`
+	// WholeStory replaces the report's story in Unabridged.
+	WholeStory []Line `json:"whole_story,omitempty"`
 }
 
 // Shrunk is a failure after shrinking.

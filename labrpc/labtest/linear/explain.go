@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"slices"
 	"sort"
-	"strings"
 	"time"
 
 	"github.com/anishathalye/porcupine"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -28,23 +28,22 @@ func asCalled(part, ops []porcupine.Operation) []porcupine.Operation {
 }
 
 // explain shows why a history is not linearizable: the smallest partition that is not, up to the
-// first answer that fits no order, and the operations around it. wrong has that answer.
-func (c *checker) explain(ops []porcupine.Operation) (text string, wrong *Operation) {
+// first answer that fits no order, and the operations around it.
+func (c *checker) explain(ops []porcupine.Operation) (v Verdict) {
 	c.deadline = time.Now().Add(explainPatience)
 	parts := c.parts(ops)
 	which := c.illegal(parts)
 	if which < 0 {
-		return fmt.Sprintf("no order of the %d operations explains what the clients saw",
-			len(ops)), nil
+		return Verdict{What: contract.Say(
+			"no order of the %d operations explains what the clients saw", len(ops))}
 	}
 	part := asCalled(parts[which], ops)
 	until := c.breaks(part)
 	begun := upTo(part, until)
 
-	var b strings.Builder
-	fmt.Fprintf(&b,
-		"no order explains what the clients saw in partition %d of %d (%d of %d operations).\n",
-		which+1, len(parts), len(part), len(ops))
+	lines := []contract.Message{contract.Say(
+		"no order explains what the clients saw in partition %d of %d (%d of %d operations).",
+		which+1, len(parts), len(part), len(ops))}
 	var last []porcupine.Operation // those that return when it goes wrong
 	for _, op := range begun {
 		if op.Return == until {
@@ -52,22 +51,19 @@ func (c *checker) explain(ops []porcupine.Operation) (text string, wrong *Operat
 		}
 	}
 	if len(last) > 0 {
-		b.WriteString("All is well until this returns:\n")
-		c.list(&b, last)
-		wrong, _ = last[0].Metadata.(*Operation)
+		lines = append(lines, contract.Say("All is well until this returns:"), c.list(last))
+		v.Wrong, _ = last[0].Metadata.(*Operation)
 	}
-	fmt.Fprintf(&b, "By then %d had been called%s.\nThe last of them:\n", len(begun),
-		c.longest(begun))
-	slices.SortStableFunc(begun, func(a,
-		b porcupine.Operation) int {
-		return int(a.Call - b.Call)
-	})
+	lines = append(lines, contract.Say("By then %d had been called%s.\nThe last of them:",
+		len(begun), c.longest(begun)))
+	slices.SortStableFunc(begun,
+		func(a, b porcupine.Operation) int { return int(a.Call - b.Call) })
 	if more := len(begun) - shownOperations; more > 0 {
-		fmt.Fprintf(&b, "  (%d earlier ones)\n", more)
+		lines = append(lines, contract.Say("  (%d earlier ones)", more))
 		begun = begun[more:]
 	}
-	c.list(&b, begun)
-	return strings.TrimRight(b.String(), "\n"), wrong
+	v.What = contract.Join("\n", append(lines, c.list(begun))...)
+	return v
 }
 
 // longestOrder returns the longest partial linearization.
@@ -122,16 +118,16 @@ func upTo(ops []porcupine.Operation, t int64) (begun []porcupine.Operation) {
 }
 
 // longest describes the longest partial linearization of a history that is not linearizable.
-func (c *checker) longest(ops []porcupine.Operation) string {
+func (c *checker) longest(ops []porcupine.Operation) (m contract.Message) {
 	parts := c.parts(ops)
 	which, left := c.illegal(parts), time.Until(c.deadline)
 	if which < 0 || left <= 0 {
-		return ""
+		return m
 	}
 	_, info := porcupine.CheckOperationsVerbose(c.model, parts[which], left)
 	longest := longestOrder(info)
 	if len(longest) == 0 {
-		return ""
+		return m
 	}
 	state := c.model.Init()
 	for _, op := range longest {
@@ -141,14 +137,15 @@ func (c *checker) longest(ops []porcupine.Operation) string {
 	if c.model.DescribeState != nil {
 		text = c.model.DescribeState(state)
 	}
-	return fmt.Sprintf("; the longest order that fits has %d of them and leaves the state %s",
+	return contract.Say("; the longest order that fits has %d of them and leaves the state %s",
 		len(longest), text)
 }
 
-// list writes operations, one per line.
-func (c *checker) list(b *strings.Builder, ops []porcupine.Operation) {
+// list returns operations, one per line.
+func (c *checker) list(ops []porcupine.Operation) contract.Message {
+	var lines []contract.Message
 	for _, op := range ops {
-		call, back, what := "", "…", ""
+		call, back := "", "…"
 		_, open := op.Output.(Unknown)
 		if was, ok := op.Metadata.(*Operation); ok { // a Partition may have dropped it
 			call = trace.Stamp(was.Call.At)
@@ -156,11 +153,17 @@ func (c *checker) list(b *strings.Builder, ops []porcupine.Operation) {
 				back = trace.Stamp(was.Return.At)
 			}
 		}
-		if c.model.DescribeOperation != nil && !open {
-			what = c.model.DescribeOperation(op.Input, op.Output)
-		} else if what = fmt.Sprintf("%+v → %+v", op.Input, op.Output); open {
-			what = fmt.Sprintf("%+v, no answer yet", op.Input)
+		var what contract.Message
+		switch {
+		case open:
+			what = contract.Say("%+v, no answer yet", op.Input)
+		case c.model.DescribeOperation != nil:
+			what = contract.Verbatim(c.model.DescribeOperation(op.Input, op.Output))
+		default:
+			what = contract.Say("%+v → %+v", op.Input, op.Output)
 		}
-		fmt.Fprintf(b, "  client %-3d %12s – %-12s  %s\n", op.ClientId, call, back, what)
+		lines = append(lines,
+			contract.Say("  client %-3d %12s – %-12s  %s", op.ClientId, call, back, what))
 	}
+	return contract.Join("\n", lines...)
 }

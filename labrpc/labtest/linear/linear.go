@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // Unknown is the output of an operation without an answer: it may have taken effect at any time
@@ -61,22 +63,38 @@ func Check(model porcupine.Model, history []*Operation, patience time.Duration) 
 // or nil if that is unknown.
 func Blame(model porcupine.Model, history []*Operation, patience time.Duration) (failure string,
 	wrong *Operation) {
+	v := Judge(model, history, patience)
+	return v.What.String(), v.Wrong
+}
+
+// A Verdict is the result of [Judge]. It is zero if the history is linearizable.
+type Verdict struct {
+	What      contract.Message // is wrong with the history
+	Wrong     *Operation       // its answer is the first that fits no order; may be nil
+	Undecided bool             // the time ran out
+}
+
+// Judge is [Check] with a value for its result.
+func Judge(model porcupine.Model, history []*Operation, patience time.Duration) (v Verdict) {
+	panicked := func(p any) Verdict {
+		return Verdict{What: contract.Say("the model panicked: %v", p)}
+	}
 	defer func() {
 		if p := recover(); p != nil { // in Partition, say
-			failure = fmt.Sprintf("the model panicked: %v", p)
+			v = panicked(p)
 		}
 	}()
 	ops := operations(history)
 	if len(ops) == 0 {
-		return "", nil
+		return Verdict{}
 	}
 	c := newChecker(model, patience)
 	result := c.run(ops)
 	switch {
 	case c.panicked() != nil:
-		return fmt.Sprintf("the model panicked: %v", c.panicked()), nil
+		return panicked(c.panicked())
 	case result == porcupine.Ok:
-		return "", nil
+		return Verdict{}
 	case result == porcupine.Unknown:
 		open := 0
 		for _, op := range ops {
@@ -84,9 +102,10 @@ func Blame(model porcupine.Model, history []*Operation, patience time.Duration) 
 				open++
 			}
 		}
-		return fmt.Sprintf("undecided after %v, which counts as a failure: %d operations, %d "+
-			"without an answer, in %d partitions. Fewer clients, fewer clients per key, or more "+
-			"answers make it easier to decide.", patience, len(ops), open, len(c.parts(ops))), nil
+		return Verdict{Undecided: true, What: contract.Say("undecided after %v, which counts as "+
+			"a failure: %d operations, %d without an answer, in %d partitions. Fewer clients, "+
+			"fewer clients per key, or more answers make it easier to decide.",
+			patience, len(ops), open, len(c.parts(ops)))}
 	}
 	return c.explain(ops)
 }

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -9,6 +8,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/bubble"
 )
 
@@ -232,6 +232,6 @@ func (w *World) panicked(where string, value any, stack []byte) {
 	w.Violate(NoPanic, "", "%s", panicText(where, value, stack))
 }
 
-func panicText(where string, value any, stack []byte) string {
-	return fmt.Sprintf("%s panicked: %v\n%s", where, value, bubble.Panicked(string(stack)))
+func panicText(where string, value any, stack []byte) contract.Message {
+	return contract.Say("%s panicked: %v\n%s", where, value, bubble.Panicked(string(stack)))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/quote"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
@@ -29,17 +30,28 @@ type Breach struct {
 
 	// Code has the lines to quote, if the suite knows them itself.
 	Code string
+
+	// What and Quotes are Text and Code as values, which can be translated. They take the place of
+	// those unless they are empty.
+	What   contract.Message
+	Quotes []contract.Quote
 }
 
 // Breach is [World.ViolateBeyond], or for a check of the course [World.Violate], and tells the
 // report where to look for lines to quote. These are known only in a traced run of code that lab
 // has instrumented.
 func (w *World) Breach(b Breach) {
+	if b.What.IsZero() {
+		b.What = contract.Verbatim(b.Text)
+	}
+	if b.Quotes == nil && b.Code != "" {
+		b.Quotes = []contract.Quote{{Heading: contract.Verbatim(b.Code)}}
+	}
 	if b.Finding != "" && w.Traced() {
 		w.Record(Event{Kind: trace.Shown, Node: b.Server, Text: trace.Found + b.Finding,
-			State: b.Text})
+			State: b.What.String()})
 	}
-	w.violate(&Violation{Check: b.Check, Paper: b.Paper, Text: b.Text}, b, w.course && !b.Course)
+	w.violate(b, w.course && !b.Course)
 }
 
 // mark returns the present moment of the run's journal, as the calling goroutine sees it.
@@ -52,18 +64,20 @@ func (w *World) mark() (m stalls.Mark) {
 
 // unquoted are the checks whose text has the lines already, or that are not about the code.
 var unquoted = []string{NoDeadlock, NotVacuous, OneHistory, TimeGoesOn, NothingLeft,
-	"the case makes sense", "the fault schedule makes sense"}
+	saneCase, saneSchedule}
 
-// quote returns the lines behind a violation at a moment, "" if none are known. b has
-// what else is known about it.
-func (w *World) quote(v *Violation, m stalls.Mark, b Breach) string {
-	if w.director == nil || b.Code != "" || slices.Contains(unquoted, v.Check) {
-		return b.Code
+// quote adds to a violation the lines behind it at a moment, if any are known. b has what else is
+// known about it. w.mu is held, or the run is over.
+func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
+	c := &v.Failure
+	c.Code = b.Quotes
+	if w.director == nil || c.Code != nil || slices.Contains(unquoted, v.Check) {
+		return
 	}
 	steps, task := w.director.Steps(m)
-	return quote.Lines(steps, quote.Failure{Check: v.Check, Text: v.Text, At: v.At, Task: task,
-		Panic: v.Check == NoPanic, Server: b.Server, Method: b.Method, Fields: b.Fields,
-		OnlyWaits: w.quotesWaits})
+	c.Code = quote.Lines(steps, quote.Failure{Check: v.Check, Kind: w.kindOf(v.Check),
+		Text: c.What.String(), At: v.At, Task: task, Panic: v.Check == NoPanic, Server: b.Server,
+		Method: b.Method, Fields: b.Fields, OnlyWaits: w.quotesWaits})
 }
 
 // QuoteOnlyWaits is for code that is no replicated service, so that its last decisions say nothing

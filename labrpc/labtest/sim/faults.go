@@ -149,7 +149,7 @@ func (s stage) Began(f fault.Fault) { s.w.cause("began", f.String()) }
 func (s stage) Ended(f fault.Fault) { s.w.cause("ended", f.String()) }
 func (s stage) Count(c string)      { s.w.Count(c) }
 func (s stage) Complain(format string, args ...any) {
-	s.w.Violate("the fault schedule makes sense", "", format, args...)
+	s.w.Violate(saneSchedule, "", format, args...)
 }
 
 // showFault makes a trace tell of a fault that the scenario causes itself, in the same words when

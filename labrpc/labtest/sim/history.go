@@ -106,19 +106,22 @@ func (h *History) Close() {
 	h.mu.Unlock()
 }
 
-// failure returns why the history is not linearizable, without a text if it is. It must be called
+// failure returns why the history is not linearizable, nil if it is. It must be called
 // outside of the bubble.
-func (h *History) failure() Violation {
+func (h *History) failure() *Violation {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	text, wrong := linear.Blame(h.model, h.ops, h.patience)
-	v := Violation{Check: "linearizability", Text: text}
-	if wrong != nil {
-		v.Blamed = []*linear.Operation{wrong}
+	verdict := linear.Judge(h.model, h.ops, h.patience)
+	if verdict.What.IsZero() {
+		return nil
 	}
-	if returned, traced := h.returns[wrong]; traced {
-		v.At = wrong.Return.At
-		v.Code = h.w.quote(&v, returned, Breach{})
+	v := newViolation("linearizability", "", verdict.What)
+	if v.Failure.Undecided = verdict.Undecided; verdict.Wrong != nil {
+		v.Blamed = []*linear.Operation{verdict.Wrong}
+	}
+	if returned, traced := h.returns[verdict.Wrong]; traced {
+		v.At = verdict.Wrong.Return.At
+		h.w.quote(v, returned, Breach{})
 	}
 	return v
 }

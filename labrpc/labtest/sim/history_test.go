@@ -395,7 +395,10 @@ func TestCheckAgreesWithBruteForce(t *testing.T) {
 		if !answered {
 			continue
 		}
-		text := h.failure().Text
+		text := ""
+		if v := h.failure(); v != nil {
+			text = v.Failure.What.String()
+		}
 		want := fits(calls, 0)
 		require.Equal(t, want, text == "", "seed %d: %+v\n%s", seed, calls, text)
 		if !want {

@@ -257,7 +257,7 @@ func (m *Machine) end(stop func()) {
 		if v := recover(); v != nil {
 			text := panicText("the stop of "+m.name, v, debug.Stack())
 			m.w.Violate(NoPanic, "", "%s", text)
-			m.w.afterwards(func() Violation { return Violation{Check: NoPanic, Text: text} })
+			m.w.afterwards(func() *Violation { return newViolation(NoPanic, "", text) })
 		}
 	}()
 	stop()

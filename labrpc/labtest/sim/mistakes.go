@@ -31,7 +31,7 @@ func (w *World) Mistaken(err error) {
 // mistakesBehind returns the mistakes that can make a check fail.
 func (w *World) mistakesBehind(check string) []string {
 	switch check {
-	case NothingLeft, "the case makes sense", "the fault schedule makes sense",
+	case NothingLeft, saneCase, saneSchedule,
 		"a client does one operation at a time": // whatever the messages say
 		return nil
 	case "linearizability": // a call that fails is a lost message, which excuses no wrong answer

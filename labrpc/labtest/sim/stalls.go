@@ -53,7 +53,9 @@ func (w *World) possibleDeadlock() *Violation {
 	if w.course {
 		w.Count(contract.BeyondCourse)
 	}
-	return &Violation{Check: NoPossibleDeadlock, Text: text, At: w.endedAt, Seq: w.rec.seq - 1}
+	v := newViolation(NoPossibleDeadlock, "", contract.Verbatim(text))
+	v.At, v.Seq = w.endedAt, w.rec.seq-1
+	return w.complete(v)
 }
 
 // Stall lets goroutines stall during the next span of time, and returns at once. All stalls are
@@ -154,14 +156,15 @@ func (a *Actor) outwait(done func() bool) {
 	}
 }
 
-// explain adds to a violation what the goroutines have to do with it.
+// explain adds to a violation what the goroutines have to do with it, and completes it.
 func (w *World) explain(v *Violation) *Violation {
 	if w.director != nil {
-		if v.Stalls = w.director.Report(v.At); v.Check != NoDeadlock {
-			v.Locks = w.director.Stuck(v.At)
+		v.Failure.Stalled = len(w.director.Faults())
+		if v.Failure.Stalls = contract.Verbatim(w.director.Report(v.At)); v.Check != NoDeadlock {
+			v.Failure.Locks = contract.Verbatim(w.director.Stuck(v.At))
 		}
 	}
-	return v
+	return w.complete(v)
 }
 
 // directed is the World as its director sees it.

@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/linear"
 )
@@ -32,6 +33,25 @@ type Violation struct {
 	// Earlier is a check beyond the course that failed before this one, or nil: see
 	// [World.ViolateBeyond]. This violation probably follows from that one.
 	Earlier *Violation
+
+	// Failure is the violation as a value. Text, Stalls, Locks and Code are its parts in English.
+	Failure contract.Failure
+}
+
+// newViolation returns a violation that has only what was observed.
+func newViolation(check, paper string, what contract.Message) *Violation {
+	return &Violation{Check: check, Paper: paper, Failure: contract.Failure{What: what}}
+}
+
+// complete fills in the rest of a violation's Failure, and its texts. w.mu is held, or the run is
+// over.
+func (w *World) complete(v *Violation) *Violation {
+	c := &v.Failure
+	c.Check, c.Kind, c.Paper = v.Check, w.kindOf(v.Check), v.Paper
+	c.Event, c.Errors = v.Seq, v.Mistakes
+	v.Text, v.Code = c.What.String(), c.CodeIn(nil)
+	v.Stalls, v.Locks = c.Stalls.String(), c.Locks.String()
+	return v
 }
 
 // Checks of the kit's own, beside [NoPanic] and [NotVacuous].
@@ -48,8 +68,7 @@ func (v *Violation) Error() string { return fmt.Sprintf("%s: %s", v.Check, v.Tex
 // the code on a machine may call it. The scenario and its actors end at their next Sleep. Code
 // that can't go on until then calls [World.Abort] or [World.Require] instead.
 func (w *World) Violate(check, paper, format string, args ...any) {
-	w.violate(&Violation{Check: check, Paper: paper, Text: fmt.Sprintf(format, args...)},
-		Breach{}, false)
+	w.violate(Breach{Check: check, Paper: paper, What: contract.Say(format, args...)}, false)
 }
 
 // ViolateBeyond is [World.Violate] for a check that the course's tests do not make. In a run with
@@ -57,17 +76,19 @@ func (w *World) Violate(check, paper, format string, args ...any) {
 // course asks. If nothing else fails, the run then fails this check, and has the counter
 // [contract.BeyondCourse].
 func (w *World) ViolateBeyond(check, paper, format string, args ...any) {
-	w.violate(&Violation{Check: check, Paper: paper, Text: fmt.Sprintf(format, args...)},
-		Breach{}, w.course)
+	w.violate(Breach{Check: check, Paper: paper, What: contract.Say(format, args...)}, w.course)
 }
 
-// violate completes a violation, and makes it the run's failure unless that has one. If postpone
-// is true, the run goes on. b may say which server has broken the check.
-func (w *World) violate(v *Violation, b Breach, postpone bool) {
-	if v.Blamed = w.takeBlamed(); w.overlooks(v.Check, v.Text) {
+// violate makes a breach the run's failure, unless that has one. If postpone is true, the run goes
+// on.
+func (w *World) violate(b Breach, postpone bool) {
+	v := newViolation(b.Check, b.Paper, contract.Join("", b.What, w.stuckBoots()))
+	if v.Blamed = w.takeBlamed(); w.overlooks(v.Check, b.What.String()) {
 		return
 	}
-	v.Text += w.stuckBoots()
+	if v.Failure.Finding = b.Finding; b.Server != "" {
+		v.Failure.Nodes = []string{b.Server}
+	}
 	v.At, v.Last, v.Under = w.Now(), w.rec.last(), w.faults.List()
 	if v.Mistakes = w.mistakesBehind(v.Check); len(v.Last) > 0 {
 		v.Seq = v.Last[len(v.Last)-1].Seq
@@ -77,11 +98,11 @@ func (w *World) violate(v *Violation, b Breach, postpone bool) {
 	switch {
 	case w.failure != nil || w.ended:
 	case !postpone:
-		v.Code = w.quote(v, w.mark(), b)
+		w.quote(v, w.mark(), b)
 		w.failure, w.ended = w.explain(v), true
 		close(w.done)
 	case w.postponed == nil:
-		v.Code = w.quote(v, w.mark(), b)
+		w.quote(v, w.mark(), b)
 		w.postponed = w.explain(v)
 	}
 }
@@ -103,14 +124,14 @@ func (w *World) Require(ok bool, check, paper, format string, args ...any) {
 
 // stuckBoots returns a line for each process that has been booting for a long time, with the place
 // in the code where the process waits.
-func (w *World) stuckBoots() string {
+func (w *World) stuckBoots() contract.Message {
 	const long = 10 * time.Second
 	for p, began := range w.booting.Range {
 		if p.(*Process).Alive() && w.Now()-began.(time.Duration) >= long {
-			return w.bubble.Starting("sim.(*Machine).start")
+			return contract.Verbatim(w.bubble.Starting("sim.(*Machine).start"))
 		}
 	}
-	return ""
+	return contract.Message{}
 }
 
 // Failed reports whether there is a violation.

@@ -91,11 +91,12 @@ type World struct {
 	idle     chan struct{} // closed when the last actor has returned; nil while nobody waits
 	counters counters
 	script   script
-	verdicts []func() Violation
+	verdicts []func() *Violation
 	mistakes []string // see Violation
 
 	blamed      []*linear.Operation // for the next violation: see Blame
 	quotesWaits bool                // see QuoteOnlyWaits
+	kinds       []Kinds             // see Declare
 
 	postponed *Violation // the first of ViolateBeyond that did not end the run
 

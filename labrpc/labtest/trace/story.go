@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // Told is a line of a run's story: something that happened, in the words of its suite.
@@ -31,9 +33,17 @@ const Screenful = 32
 // matter, then the latest of the minor ones. It says how many it leaves out. The latest printed
 // lines get a third of the room, and what the others don't need.
 func Tell(w io.Writer, lines []Told, most int) {
+	for _, l := range Lines(lines, most) {
+		fmt.Fprintln(w, l.Message)
+	}
+}
+
+// Lines returns what [Tell] writes.
+func Lines(lines []Told, most int) (all []contract.Line) {
 	lines, earlier := latestPrinted(lines, most)
 	if earlier > 0 {
-		fmt.Fprintf(w, "%12s  (earlier printed lines are in the trace: %d)\n", "", earlier)
+		all = append(all, contract.Line{Message: contract.Say(
+			"%12s  (earlier printed lines are in the trace: %d)", "", earlier)})
 	}
 	keep := fitting(lines, most)
 	wide := len("BROKEN  ")
@@ -43,11 +53,13 @@ func Tell(w io.Writer, lines []Told, most int) {
 		}
 	}
 	out := 0
-	left := func() {
+	gap := func() {
+		m := contract.Say("%12s  (%d lines left out)", "", out)
 		if out == 1 {
-			fmt.Fprintf(w, "%12s  (1 line left out)\n", "")
-		} else if out > 0 {
-			fmt.Fprintf(w, "%12s  (%d lines left out)\n", "", out)
+			m = contract.Say("%12s  (1 line left out)", "")
+		}
+		if out > 0 {
+			all = append(all, contract.Line{Message: m, Gap: true})
 		}
 		out = 0
 	}
@@ -56,14 +68,17 @@ func Tell(w io.Writer, lines []Told, most int) {
 			out++
 			continue
 		}
-		left()
+		gap()
 		stamp := Stamp(l.At)
 		if l.Blamed {
 			stamp = fmt.Sprintf("%s%11s", BlameMark, stamp)
 		}
-		fmt.Fprintf(w, "%12s  %-*s %s\n", stamp, wide, l.Who, middleOut(strings.TrimSpace(l.Text)))
+		text := fmt.Sprintf("%12s  %-*s %s", stamp, wide, l.Who,
+			middleOut(strings.TrimSpace(l.Text)))
+		all = append(all, contract.Line{Message: contract.Verbatim(text), Blamed: l.Blamed})
 	}
-	left()
+	gap()
+	return all
 }
 
 // latestPrinted returns the lines without the printed ones that don't fit, and their number. Those

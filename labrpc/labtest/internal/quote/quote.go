@@ -7,12 +7,11 @@
 package quote
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
 )
@@ -20,6 +19,7 @@ import (
 // A Failure has what is known about a check that has failed.
 type Failure struct {
 	Check, Text string
+	Kind        contract.Kind
 	At          time.Duration
 	Task        int32 // the goroutine that has noticed it; 0 if that is unknown
 	Panic       bool
@@ -30,9 +30,9 @@ type Failure struct {
 	Fields         []*regexp.Regexp
 }
 
-// Lines returns the lines behind a failure under headings, "" if it finds none. steps end with
+// Lines returns the lines behind a failure under headings, nil if it finds none. steps end with
 // the failure.
-func Lines(steps []stalls.Step, f Failure) string {
+func Lines(steps []stalls.Step, f Failure) []contract.Quote {
 	q := &quoter{journal: newJournal(steps, f.Fields != nil || f.Panic), Failure: f}
 	switch answered := q.answered(); {
 	case f.OnlyWaits:
@@ -57,7 +57,7 @@ func Lines(steps []stalls.Step, f Failure) string {
 	default:
 		q.standstill()
 	}
-	return strings.Join(q.rows, "\n")
+	return q.quotes
 }
 
 // awaited matches the report that something has not happened, as opposed to a wrong result.
@@ -71,8 +71,8 @@ const mostLines = 6
 type quoter struct {
 	*journal
 	Failure
-	rows  []string
-	shown []step
+	quotes []contract.Quote
+	shown  []step
 }
 
 // add adds steps under a heading, as far as there is room. It leaves out those that are none, and
@@ -93,33 +93,27 @@ func (q *quoter) add(heading string, steps ...step) {
 	if q.At-last > moment {
 		heading += ", at " + trace.Stamp(last)
 	}
-	q.rows = append(q.rows, heading+":")
+	quote := contract.Quote{Node: steps[0].Owner.Name, Heading: contract.Verbatim(heading + ":")}
 	for _, s := range steps {
-		q.rows = append(q.rows, s.row(last-s.At > moment))
+		quote.Lines = append(quote.Lines, s.line(last-s.At > moment))
 	}
+	q.quotes = append(q.quotes, quote)
 }
 
 // moment is the time within which steps count as simultaneous for a reader.
 const moment = 10 * time.Millisecond
 
-// width is the number of columns that a short report has for a row.
-const width = 90
-
-// row returns the line of a step with a remark, for which it cuts the code if necessary.
-func (s step) row(timed bool) string {
-	remark := "in " + s.Func
-	if s.decides() {
-		remark = fmt.Sprintf("%t, %s", s.True, remark)
+// line returns the line of a step, with a remark on it.
+func (s step) line(timed bool) contract.SourceLine {
+	l := contract.SourceLine{File: s.File, Line: s.Line, Func: s.Func, Code: s.Code}
+	if s.Handler {
+		return l
+	}
+	if l.Remark = contract.Say("in %s", s.Func); s.decides() {
+		l.Remark = contract.Say("%t, %s", s.True, l.Remark)
 	}
 	if timed {
-		remark += ", at " + trace.Stamp(s.At)
+		l.Remark = contract.Say("%s, at %s", l.Remark, trace.Stamp(s.At))
 	}
-	place, code := fmt.Sprintf("  %s:%d  ", s.File, s.Line), []rune(s.Code)
-	if remark = "  // " + remark; s.Handler {
-		remark = ""
-	}
-	if room := max(width/3, width-len(place)-len(remark)); len(code) > room {
-		code = append(code[:room-1], '…')
-	}
-	return place + string(code) + remark
+	return l
 }

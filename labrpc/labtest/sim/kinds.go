@@ -1,0 +1,45 @@
+package sim
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+)
+
+// Kinds lists names of checks by their kind.
+type Kinds map[contract.Kind][]string
+
+// Declare says which of a suite's checks are not about safety. A report on one of liveness, say,
+// quotes the goroutines that wait. Call it before one of these checks can fail.
+func (w *World) Declare(kinds Kinds) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.kinds = append(w.kinds, kinds)
+}
+
+// Names of the kit's checks that suites don't make.
+const (
+	saneCase     = "the case makes sense"
+	saneSchedule = "the fault schedule makes sense"
+)
+
+// kitKinds has the kinds of the kit's own checks, and of the usual name for liveness.
+var kitKinds = Kinds{
+	contract.Liveness: {TimeLimit, TimeGoesOn, NoDeadlock, NoPossibleDeadlock, "liveness",
+		"no request is left waiting"},
+	contract.Cost: {NothingLeft},
+	contract.Setup: {NotVacuous, OneHistory, saneCase, saneSchedule, contract.Modelled,
+		"a client does one operation at a time"},
+}
+
+// kindOf returns the kind of a check. w.mu is held, or the run is over.
+func (w *World) kindOf(check string) contract.Kind {
+	for _, kinds := range append(slices.Clip(w.kinds), kitKinds) {
+		for kind, checks := range kinds {
+			if slices.Contains(checks, check) {
+				return kind
+			}
+		}
+	}
+	return contract.Safety
+}
