@@ -12,12 +12,20 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr/store"
 )
 
 const coordinator = "mr/coordinator"
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"the job ends", "workers exit when the job is over"},
+	contract.Cost: {"tasks run in parallel", "no task is repeated without need",
+		"stragglers get backups", "bad records are skipped"},
+}
 
 // cluster is a coordinator, its workers and their job, in a world of their own.
 type cluster struct {
@@ -82,6 +90,7 @@ func withoutMachines(w *sim.World, suite *labtest.Suite, im Implementation, s se
 		working:    map[int]*sim.Process{}, failed: map[string]bool{}, seen: map[string]string{},
 		calls: [2]calls{newCalls(), newCalls()},
 	}
+	w.Declare(kinds)
 	c.share.changed = c.checkFile
 	c.checkReports()
 	c.OnEvent(func(e sim.Event) {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/mr/mrtest/internal/system"
 )
 
@@ -20,6 +22,12 @@ const (
 
 	faultTolerance = "MapReduce §3.3"
 )
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {jobEnds, workersExit},
+	contract.Cost:     {parallel, noRepeats},
+}
 
 // declareDone checks the output when the coordinator says that the job is over, in some way.
 func (j *job) declareDone(how string) {

@@ -14,6 +14,14 @@ import (
 
 const lab = "course lab 1"
 
+// The checks that only one or two of the course's tests make.
+const (
+	parallel    = "tasks run in parallel"
+	noRepeats   = "no task is repeated without need"
+	workersStay = "workers stay until the job is over"
+	workersExit = "workers exit when the job is over"
+)
+
 // courseTests returns the course's tests, with the names that they have had since 2026. Each
 // verdict looks at the output when all processes have had time to end, which asks no more than the
 // course does.
@@ -125,8 +133,6 @@ func (j *job) requireAnyOutput() {
 	}
 }
 
-const parallel = "tasks run in parallel"
-
 func mapsInParallel(j *job) {
 	j.requireAnyOutput()
 	workers := j.matching(`^times-`)
@@ -149,7 +155,7 @@ func mapsOnce(j *job) {
 	if j.matching(`^\S+ +8\b`) == 1 {
 		return
 	}
-	j.Require(calls <= int64(len(j.files)), "no task is repeated without need", lab,
+	j.Require(calls <= int64(len(j.files)), noRepeats, lab,
 		"no worker was killed or frozen, but Map was called %d times for %d files", calls,
 		len(j.files))
 	j.Violate(rightOutput, lab, "in the end, %s", j.output().difference([]string{"a 8"}))
@@ -163,7 +169,7 @@ func noEarlyExit(j *job) {
 		if c.who != j.coordinator.Name() {
 			c.finding = workerLeft
 		}
-		j.blame("workers stay until the job is over", true,
+		j.blame(workersStay, true,
 			fmt.Sprintf("a process exited at %.1f s, and the output was not final then: %s",
 				first.at.Seconds(), first.output.difference(last.lines)), c)
 	}
@@ -172,7 +178,7 @@ func noEarlyExit(j *job) {
 		return
 	}
 	if j.awaitWorkers(patience); j.anyWorker((*sim.Machine).Up) {
-		j.blame("workers exit when the job is over", j.suite.Since(2026),
+		j.blame(workersExit, j.suite.Since(2026),
 			fmt.Sprintf("the coordinator has been gone for %v, and a worker still runs%s",
 				patience, j.whereabouts()))
 	}

@@ -109,6 +109,7 @@ func newJob(w *sim.World, s *labtest.Suite, code program, how setup) *job {
 	}
 	j.system.OnStep, j.system.OnChange, j.system.OnExit = j.stepped, j.changed, j.exited
 	j.keepDiary()
+	w.Declare(kinds)
 	w.QuoteOnlyWaits()
 	j.coordinator = j.add("coordinator", j.system.Directory(home), j.coordinate)
 	for i := range how.workers {
