@@ -113,3 +113,18 @@ func unbreakable(text string) (part, rest string) {
 
 // Columns returns how many columns a terminal needs for text.
 func Columns(text string) int { return uniseg.StringWidth(text) }
+
+// Rewriter returns a writer that passes the text of each write through change.
+func Rewriter(w io.Writer, change func(string) string) io.Writer { return rewriter{w, change} }
+
+type rewriter struct {
+	to     io.Writer
+	change func(string) string
+}
+
+func (w rewriter) Write(p []byte) (int, error) {
+	if _, err := io.WriteString(w.to, w.change(string(p))); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/trace"
+	"6.824/main/internal/number"
 	"6.824/main/lab/internal/evidence"
 	"6.824/main/lab/internal/runner"
 )
@@ -82,7 +83,8 @@ func alike(g runner.Group, n int) string {
 		}
 	}
 	return wrappedField("also", fmt.Sprintf("%s of %s, probably for the same cause: %s%s",
-		plural(seeds, "seed"), plural(len(g)-1, "more scenario"), firstSeeds(g[1:], n), others))
+		number.Plural(seeds, "seed"), number.Plural(len(g)-1, "more scenario"),
+		firstSeeds(g[1:], n), others))
 }
 
 // firstSeeds names the first n of some failed scenarios, each with its first failing seed.

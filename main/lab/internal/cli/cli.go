@@ -154,3 +154,6 @@ func positive(f *flag.FlagSet, names ...string) error {
 
 // cores returns the default number of concurrent processes.
 func cores() int { return runtime.GOMAXPROCS(0) }
+
+const codeUsage = "test the code in `DIR`, a repository of the course's labs " +
+	"such as ~/6.824/src; lab changes nothing in it"

@@ -248,21 +248,3 @@ func TestMutants(t *testing.T) {
 	})
 	require.Equal(t, before, tree(t), "the tree is never touched")
 }
-
-func TestFormats(t *testing.T) {
-	require.Equal(t, "0", count(0))
-	require.Equal(t, "999", count(999))
-	require.Equal(t, "1,000", count(1000))
-	require.Equal(t, "-1,234,567", count(-1234567))
-	require.Equal(t, "-123", count(-123))
-	require.Equal(t, "1 seed", plural(1, "seed"))
-	require.Equal(t, "1,200 seeds", plural(1200, "seed"))
-	require.Equal(t, "0.12 s", seconds(120e6))
-	require.Equal(t, "12.3 s", seconds(12345e6))
-	require.Equal(t, "1,235 s", seconds(1234567e6))
-	require.Equal(t, "-", rate(0))
-	require.Equal(t, "9.9", rate(9.94))
-	require.Equal(t, "1,500", rate(1500))
-	require.Equal(t, "0:07", clock(7e9))
-	require.Equal(t, "1:02:03", clock(3723e9))
-}

@@ -15,6 +15,7 @@ import (
 
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/workspace"
 )
 
 //go:embed completion
@@ -90,12 +91,12 @@ func candidates(ctx context.Context, before []string, last string) (words []stri
 
 // labNames returns the labs, and on request their tests as lab/test. It builds nothing.
 func labNames(ctx context.Context, tests bool) (names []string) {
-	ws, err := newWorkspace(ctx, "", screen.Plain(io.Discard))
+	ws, err := workspace.New(ctx, "", screen.Plain(io.Discard))
 	if err != nil {
 		return nil
 	}
-	defer ws.close()
-	labs, _, _ := ws.choose(ctx, nil) // a shell has no place for an error
+	defer ws.Close()
+	labs, _, _ := ws.Choose(ctx, nil) // a shell has no place for an error
 	for _, lab := range labs {
 		names = append(names, lab.Name)
 		if !tests {

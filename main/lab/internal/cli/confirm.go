@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
@@ -21,7 +22,7 @@ func confirmAll(ctx context.Context, failed []*runner.Tally, jobs int, out scree
 		return
 	}
 	meter := progress.Start(out, func(int) string {
-		return "running " + plural(len(failed), "failure") + " again …"
+		return "running " + number.Plural(len(failed), "failure") + " again …"
 	})
 	defer meter.Stop()
 	var workers errgroup.Group

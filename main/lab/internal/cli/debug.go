@@ -13,15 +13,16 @@ import (
 	"6.824/main/lab/internal/debugger"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // maxStopEvents is how many events of the debugger's stop are listed.
 const maxStopEvents = 6
 
-// debug runs a case again in Delve, up to the event with the number at, or else to the failure.
+// debugCase runs a case again in Delve, up to the event with the number at, or else to the failure.
 // The directory traces has the trace of the case.
-func (ws *workspace) debug(ctx context.Context, b testbin.Binary, test, file, traces string,
-	at int) error {
+func debugCase(ctx context.Context, ws *workspace.Workspace, b testbin.Binary, test, file,
+	traces string, at int) error {
 	t, err := readOnlyTrace(traces)
 	if err != nil {
 		return err
@@ -33,10 +34,10 @@ func (ws *workspace) debug(ctx context.Context, b testbin.Binary, test, file, tr
 	if err != nil {
 		return err
 	}
-	if s.Binary, err = ws.keepBinary(b); err != nil {
+	if s.Binary, err = keepBinary(ws, b); err != nil {
 		return err
 	}
-	out := ws.out
+	out := ws.Out
 	fmt.Fprintf(out, "\nFor VS Code, add this to the configurations in .vscode/launch.json:\n%s\n",
 		s.Launch())
 	fmt.Fprintf(out, "\nThe run stops just before %s.\n", trace.Stamp(s.Stop.At))
@@ -57,13 +58,13 @@ func (ws *workspace) debug(ctx context.Context, b testbin.Binary, test, file, tr
 }
 
 // keepBinary moves a binary to the traces, where an editor finds it after lab has ended.
-func (ws *workspace) keepBinary(b testbin.Binary) (testbin.Binary, error) {
-	if err := os.MkdirAll(ws.traces, 0o755); err != nil {
+func keepBinary(ws *workspace.Workspace, b testbin.Binary) (testbin.Binary, error) {
+	if err := os.MkdirAll(ws.Traces, 0o755); err != nil {
 		return b, err
 	}
 	built := b.Path
-	if b.Path = filepath.Join(ws.traces, "debug.test"); strings.HasPrefix(b.Dir, ws.scratch) {
-		b.Dir = ws.traces
+	if b.Path = filepath.Join(ws.Traces, "debug.test"); strings.HasPrefix(b.Dir, ws.Scratch) {
+		b.Dir = ws.Traces
 	}
 	return b, os.Rename(built, b.Path) // both are in the temporary directory
 }

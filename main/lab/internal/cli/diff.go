@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"6.824/labrpc/labtest/trace"
+	"6.824/main/internal/number"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
@@ -75,8 +76,8 @@ func printComparison(out screen.Screen, a, b *trace.Trace, level tracediff.Level
 	sides := table.New(table.Column{}, table.Column{Head: "trace", Gives: 20},
 		table.Column{Head: "seed", Right: true},
 		table.Column{Head: "events", Right: true}, table.Column{Head: "end", Gives: 20})
-	sides.Row("A", a.Path, a.Header.Seed, count(len(a.Events)), a.End())
-	sides.Row("B", b.Path, b.Header.Seed, count(len(b.Events)), b.End())
+	sides.Row("A", a.Path, a.Header.Seed, number.Count(len(a.Events)), a.End())
+	sides.Row("B", b.Path, b.Header.Seed, number.Count(len(b.Events)), b.End())
 	sides.Print(out)
 	mismatch := tracediff.Mismatch(a, b)
 	if mismatch != "" {
@@ -121,7 +122,7 @@ func where(p *tracediff.Divergence) any {
 	if p.Lane != "" {
 		text += " " + p.Lane
 	}
-	return text + ", after " + plural(p.Index, "event")
+	return text + ", after " + number.Plural(p.Index, "event")
 }
 
 // printDivergence prints the events around a difference.

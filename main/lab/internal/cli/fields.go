@@ -5,25 +5,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
-	"sync"
 
-	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 )
-
-// withoutRace returns a function that builds a suite without the race detector when it is first
-// called, beside the binary at path.
-func (ws *workspace) withoutRace(ctx context.Context, s suites.Suite, path string,
-	opt gotool.BuildOptions) func() (string, error) {
-	tool := ws.toolOf(s)
-	opt.Race, path = false, strings.TrimSuffix(path, ".test")+"-plain.test"
-	return sync.OnceValues(func() (string, error) {
-		return path, tool.BuildTest(ctx, s.ImportPath, path, opt)
-	})
-}
 
 // addFields adds the servers' fields to the trace and the page of a failure that was found with
 // -race. The race detector would report reading the fields as a race, so a binary without the

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/shell"
+	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
@@ -20,6 +21,7 @@ import (
 	"6.824/main/lab/internal/mutate"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // generateFlags are the settings of lab mutants -generate.
@@ -82,29 +84,29 @@ const mutantMemory = 2 << 30
 
 // run generates the mutants of the code that arg names, and runs its suite against them.
 func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) error {
-	what := subject{arg: arg, code: g.code, quiet: g.diff}
+	what := workspace.Subject{Arg: arg, Code: g.code, Quiet: g.diff}
 	oneSuite := errors.New("mutants: -generate needs one suite, such as raft")
-	switch err := what.find(); {
+	switch err := what.Find(); {
 	case err != nil:
 		return err
-	case what.handedIn:
+	case what.HandedIn:
 		return fmt.Errorf("mutants: -code %s is no repository of the course; for a module of "+
 			"your own, run lab in it", g.code)
-	case what.arg == "" && what.part == nil && what.place.Kind != here.Module:
+	case what.Arg == "" && what.Place.Kind != here.Module:
 		return oneSuite
 	}
-	ws, all, err := what.open(ctx, gotool.BuildOptions{}, out)
+	ws, all, err := what.Open(ctx, gotool.BuildOptions{}, out)
 	if err != nil {
 		return err
 	}
-	defer ws.close()
+	defer ws.Close()
 	if len(all) != 1 {
 		return oneSuite
 	}
 	o := all[0]
 	r := &generatedReport{flags: g, suite: o.Name, root: o.Root}
-	if what.repo != nil {
-		r.code = what.repo.String()
+	if what.Repo != nil {
+		r.code = what.Repo.String()
 	}
 	chosen, err := g.choose(ctx, ws, o)
 	if err != nil {
@@ -118,14 +120,14 @@ func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) 
 		return nil
 	}
 	c := &mutants.Campaign{Jobs: g.jobs, TopUp: g.seeds > 0, Each: g.each, Total: g.total}
-	if c.Program, err = ws.buildMutants(ctx, o, chosen); err != nil {
+	if c.Program, err = buildMutants(ctx, ws, o, chosen); err != nil {
 		return err
 	}
 	if c.Plan, _ = jobsOf(all, 0, g.seeds); len(c.Plan) == 0 {
 		return fmt.Errorf("mutants: no scenario of %s can run", o.Name)
 	}
 	if g.verbose || g.shrink != nil {
-		c.Traces = o.binary.Traces
+		c.Traces = o.Binary.Traces
 	}
 	if err := checkUnmutated(ctx, c, out); err != nil {
 		return err
@@ -140,9 +142,9 @@ func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) 
 }
 
 // choose returns the mutants that the flags ask for, in random order.
-func (g *generateFlags) choose(ctx context.Context, ws *workspace, o *opened) ([]*mutate.Mutant,
-	error) {
-	code, err := ws.toolOf(o.Suite).Code(ctx, o.ImportPath, o.options)
+func (g *generateFlags) choose(ctx context.Context, ws *workspace.Workspace,
+	o *workspace.Built) ([]*mutate.Mutant, error) {
+	code, err := ws.ToolOf(o.Suite).Code(ctx, o.ImportPath, o.Options)
 	if err != nil {
 		return nil, err
 	}
@@ -156,32 +158,32 @@ func (g *generateFlags) choose(ctx context.Context, ws *workspace, o *opened) ([
 	})
 	if len(all) == 0 {
 		return nil, fmt.Errorf("mutants: %s has %s, and none matches", o.Name,
-			plural(total, "generated mutant"))
+			number.Plural(total, "generated mutant"))
 	}
 	if mutate.Shuffle(all); g.sample > 0 {
 		all = all[:min(g.sample, len(all))]
 	}
 	if !g.diff {
-		fmt.Fprintf(ws.out, "trying %d of %s\n", len(all), plural(total, "generated mutant"))
+		fmt.Fprintf(ws.Out, "trying %d of %s\n", len(all), number.Plural(total, "generated mutant"))
 	}
 	return all, nil
 }
 
 // buildMutants replaces a suite's binary with one that contains the mutants.
-func (ws *workspace) buildMutants(ctx context.Context, o *opened,
+func buildMutants(ctx context.Context, ws *workspace.Workspace, o *workspace.Built,
 	all []*mutate.Mutant) (*mutate.Program, error) {
-	meter := progress.Start(ws.out, func(int) string { return "building the mutants …" })
+	meter := progress.Start(ws.Out, func(int) string { return "building the mutants …" })
 	defer meter.Stop()
-	o.binary.Path, o.binary.Memory = filepath.Join(ws.scratch, "mutants.test"), mutantMemory
+	o.Binary.Path, o.Binary.Memory = filepath.Join(ws.Scratch, "mutants.test"), mutantMemory
 	return mutate.Build(all, func(texts map[string]string) error {
-		return ws.toolOf(o.Suite).BuildTestWith(ctx, o.ImportPath, o.binary.Path, o.options, texts)
+		return ws.ToolOf(o.Suite).BuildTestWith(ctx, o.ImportPath, o.Binary.Path, o.Options, texts)
 	})
 }
 
 // checkUnmutated returns an error unless the code passes without a mutant.
 func checkUnmutated(ctx context.Context, c *mutants.Campaign, out screen.Screen) error {
 	meter := progress.Start(out, func(int) string {
-		return "running the unmutated code · " + seconds(c.Spent())
+		return "running the unmutated code · " + number.Seconds(c.Spent())
 	})
 	tallies, err := c.Check(ctx)
 	meter.Stop()
@@ -197,7 +199,7 @@ func checkUnmutated(ctx context.Context, c *mutants.Campaign, out screen.Screen)
 			return errFailed
 		}
 	}
-	fmt.Fprintf(out, "the unmutated code passes in %s of CPU time\n", seconds(c.Spent()))
+	fmt.Fprintf(out, "the unmutated code passes in %s of CPU time\n", number.Seconds(c.Spent()))
 	return nil
 }
 

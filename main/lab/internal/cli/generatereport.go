@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
@@ -36,7 +37,7 @@ func (r *generatedReport) collect(ctx context.Context, c *mutants.Campaign,
 		mu.Lock()
 		defer mu.Unlock()
 		return fmt.Sprintf("%s: %d/%d mutants tried · %s of at most %s of CPU time", r.suite,
-			len(r.failures), len(c.Program.Mutants), clock(c.Spent()), clock(c.Total))
+			len(r.failures), len(c.Program.Mutants), number.Clock(c.Spent()), number.Clock(c.Total))
 	})
 	defer meter.Stop()
 	c.Done = func(t *mutants.Trial) {
@@ -47,7 +48,7 @@ func (r *generatedReport) collect(ctx context.Context, c *mutants.Campaign,
 				how += fmt.Sprint(", seed ", f.Seed)
 			}
 		}
-		how += ", " + seconds(t.CPU)
+		how += ", " + number.Seconds(t.CPU)
 		if t.Fate == mutants.Killed && c.Traces != "" {
 			failure = r.failure(ctx, t)
 		}
@@ -90,9 +91,10 @@ func survival(t *mutants.Trial) string {
 	case mutants.Unreached:
 		return "not reached"
 	case mutants.CutShort:
-		return fmt.Sprintf("cut short at %s of %s", count(t.Seeds), plural(t.Of, "seed"))
+		return fmt.Sprintf("cut short at %s of %s", number.Count(t.Seeds),
+			number.Plural(t.Of, "seed"))
 	}
-	return "passed " + plural(t.Seeds, "seed")
+	return "passed " + number.Plural(t.Seeds, "seed")
 }
 
 // print prints the survivors, the fates by operator, and a summary; with -v also each mutant's
@@ -155,12 +157,13 @@ func (r *generatedReport) printSummary(out screen.Screen, c *mutants.Campaign,
 	}
 	if n := all[mutants.CutShort]; n > 0 {
 		fmt.Fprintf(out, "%s had less than a lab run: see -cpu-each (%v) and -cpu.\n",
-			plural(n, "mutant"), c.Each.Round(time.Second/10))
+			number.Plural(n, "mutant"), c.Each.Round(time.Second/10))
 	}
 	if n := all[mutants.Untried]; n > 0 && c.Spent() >= c.Total {
-		fmt.Fprintf(out, "-cpu %v was over before the last %s.\n", c.Total, plural(n, "mutant"))
+		fmt.Fprintf(out, "-cpu %v was over before the last %s.\n", c.Total,
+			number.Plural(n, "mutant"))
 	} else if n > 0 {
-		fmt.Fprintf(out, "Interrupted before the last %s.\n", plural(n, "mutant"))
+		fmt.Fprintf(out, "Interrupted before the last %s.\n", number.Plural(n, "mutant"))
 	}
 	killed, tried := all[mutants.Killed], len(r.trials)-all[mutants.Untried]
 	if killed > 0 && r.flags.shrink != nil {
@@ -169,5 +172,5 @@ func (r *generatedReport) printSummary(out screen.Screen, c *mutants.Campaign,
 			100*quoted[mutate.ItsLine]/killed, quoted[mutate.ItsName])
 	}
 	fmt.Fprintf(out, "%s: %d of %s killed (%d %%) in %s of CPU time\n", r.suite, killed,
-		plural(tried, "mutant"), 100*killed/max(1, tried), seconds(c.Spent()))
+		number.Plural(tried, "mutant"), 100*killed/max(1, tried), number.Seconds(c.Spent()))
 }

@@ -24,6 +24,7 @@ import (
 	"6.824/main/lab/internal/gradescope"
 	"6.824/main/lab/internal/handin"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // gradeOptions are the flags of lab grade.
@@ -116,15 +117,15 @@ func (o *gradeOptions) choose(args []string) error {
 // chooseHere sets the code, and perhaps the lab, from the current directory.
 func (o *gradeOptions) chooseHere() error {
 	const which = "which code? lab grade ./mine, or lab grade raft -code ~/6.824/src"
-	var what subject
-	switch err := what.find(); {
+	var what workspace.Subject
+	switch err := what.Find(); {
 	case err != nil:
 		return fmt.Errorf("%w; %s", cmp.Or(errors.Unwrap(err), err), which)
-	case !what.isUsers():
+	case !what.IsUsers():
 		return errors.New(which)
 	}
-	if o.code = what.place.Root; o.terms.Lab == "" && o.terms.part == "" {
-		o.terms.Lab = gradedAs(what.arg)
+	if o.code = what.Place.Root; o.terms.Lab == "" && o.terms.part == "" {
+		o.terms.Lab = workspace.GradedAs(what.Arg)
 	}
 	return nil
 }
@@ -215,22 +216,22 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 	if o.exports.json { // nothing else may be printed
 		progress = screen.Plain(io.Discard)
 	}
-	ws, err := newWorkspace(ctx, sourceTree(), progress)
+	ws, err := workspace.InSourceTree(ctx, progress)
 	if err != nil {
 		return err
 	}
-	defer ws.close()
-	host := ws.host(&o.grader)
+	defer ws.Close()
+	host := newGradeHost(ws, &o.grader)
 	entries, done, err := o.entries(ctx)
 	if err != nil {
 		return err
 	}
 	o.grader.Has = func(lab string) bool {
-		_, _, err := ws.catalog.Resolve(ctx, lab)
+		_, _, err := ws.Catalog.Resolve(ctx, lab)
 		_, unknown := errors.AsType[*suggest.UnknownError](err)
 		return !unknown
 	}
-	host.budget, host.hints = o.budget, o.terms.hints.hinter(ctx, ws.catalog)
+	host.budget, host.hints = o.budget, o.terms.hints.hinter(ctx, ws.Catalog)
 	host.hints.elsewhere = o.grader.Feedback != "" || o.grader.Portable
 	book, cut, err := host.grade(ctx, entries, done)
 	if err != nil {

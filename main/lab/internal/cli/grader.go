@@ -1,45 +1,39 @@
 package cli
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
 	"sync/atomic"
 	"time"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/course"
-	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grader"
 	"6.824/main/lab/internal/handin"
 	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // gradeHost is the [grader.Host] that builds, shows progress and explains as lab run does.
 type gradeHost struct {
-	ws     *workspace
-	g      *grader.Grader
-	budget time.Duration // for shrinking a failure
-	hints  hinter
-	debug  bool                  // builds are for a debugger
-	watch  atomic.Pointer[watch] // of the tests that run
-	real   atomic.Bool           // these are real processes, which have no watch
-
-	processes bool // a MapReduce is built as real processes, even if it could be simulated
+	builder *workspace.Host
+	ws      *workspace.Workspace
+	g       *grader.Grader
+	budget  time.Duration // for shrinking a failure
+	hints   hinter
+	watch   atomic.Pointer[watch] // of the tests that run
+	real    atomic.Bool           // these are real processes, which have no watch
 }
 
-// host returns the host through which a grader builds and runs in the workspace.
-func (ws *workspace) host(g *grader.Grader) *gradeHost {
-	host := &gradeHost{ws: ws, g: g}
-	g.Host, g.Tool, g.Kit = host, ws.tool, ws.catalog.Root
-	g.Scratch, g.Traces = ws.scratch, ws.traces
+// newGradeHost makes a grader build and run in the workspace, and returns the grader's new host.
+func newGradeHost(ws *workspace.Workspace, g *grader.Grader) *gradeHost {
+	host := &gradeHost{builder: ws.Host(g), ws: ws, g: g}
+	g.Host = host
 	return host
 }
 
@@ -48,8 +42,8 @@ func (host *gradeHost) grade(ctx context.Context, entries []handin.Entry, done *
 	grade.Gradebook, []*grade.Report, error) {
 	var current atomic.Int64
 	start := time.Now()
-	meter := progress.Start(host.ws.out, func(int) string {
-		facts := []string{clock(time.Since(start))}
+	meter := progress.Start(host.ws.Out, func(int) string {
+		facts := []string{number.Clock(time.Since(start))}
 		if i := current.Load(); len(entries) > 1 {
 			facts = append(facts, fmt.Sprintf("%d/%d submissions", i, len(entries)),
 				entries[i].Name)
@@ -81,52 +75,9 @@ func (host *gradeHost) beginBuild() {
 
 func (host *gradeHost) Build(ctx context.Context, t grader.Target) (*grader.Built, error) {
 	host.beginBuild()
-	built, ws := &grader.Built{}, *host.ws
-	ws.out, ws.note, ws.tool = screen.Plain(io.Discard), &built.Note, ws.tool.InWritten(t.Dir)
-	ws.scratch, ws.traces = t.Scratch, t.Traces
-	ws.memory, ws.contained = host.g.Memory<<20, host.g.Contained
-	opt := gotool.BuildOptions{Race: host.g.Race, Debug: host.debug}
-	var o *opened
-	err := error(&needsProcesses{why: cmp.Or(t.Processes, "-processes asks for that")})
-	if !host.processes && t.Processes == "" {
-		o, err = ws.openTarget(ctx, t, opt)
-	}
-	if real, ok := errors.AsType[*needsProcesses](err); ok {
-		built.Processes, built.Note = real.why, ""
-		o, err = ws.openProcesses(ctx, t, opt)
-	}
-	if err != nil {
-		return nil, err
-	}
-	host.real.Store(built.Processes != "")
-	built.Binary, built.Scenarios = o.binary, o.scenarios
-	built.Binary.Flags = append(o.binary.Flags, mutantPatience)
-	return built, nil
-}
-
-func (ws *workspace) openTarget(ctx context.Context, t grader.Target, opt gotool.BuildOptions) (
-	*opened, error) {
-	if t.Repo != nil {
-		all, err := ws.openCourse(ctx, t.Repo, []string{t.Lab}, opt)
-		if err != nil {
-			return nil, err
-		}
-		return all[0], nil
-	}
-	return ws.build(ctx, 0,
-		suites.Suite{Name: t.Lab, ImportPath: course.ModulePath(t.Dir), Dir: t.Dir}, opt)
-}
-
-// openProcesses builds a target's MapReduce as real processes, where the grader checks its
-// imports.
-func (ws *workspace) openProcesses(ctx context.Context, t grader.Target, opt gotool.BuildOptions) (
-	*opened, error) {
-	p, err := ws.buildProcesses(ctx, t.Repo, t.Dir, opt.Race)
-	if err != nil {
-		return nil, err
-	}
-	p.binary.Memory, p.binary.Contained, p.binary.Scratch = ws.memory, ws.contained, ws.scratch
-	return &opened{binary: p.binary, scenarios: []testbin.Scenario{{Test: p.test}}}, nil
+	built, err := host.builder.Build(ctx, t)
+	host.real.Store(err == nil && built.Processes != "")
+	return built, err
 }
 
 func (host *gradeHost) Watch(parts string, plan []runner.Job, opt *runner.Options) {

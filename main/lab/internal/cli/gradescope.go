@@ -19,6 +19,7 @@ import (
 	"6.824/main/lab/internal/grader"
 	"6.824/main/lab/internal/gradescope"
 	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/workspace"
 )
 
 // gradescopeCmd writes the autograder of a lab.
@@ -73,13 +74,13 @@ func (t *termFlags) checkTests(ctx context.Context, out screen.Screen) error {
 	if t.parts == "" || t.Lab == "kvsrv" && t.Year == 2024 { // there is no skeleton of that kvsrv
 		return nil
 	}
-	ws, err := newWorkspace(ctx, sourceTree(), out)
+	ws, err := workspace.InSourceTree(ctx, out)
 	if err != nil {
 		return err
 	}
-	defer ws.close()
-	g, dir := &grader.Grader{}, filepath.Join(ws.scratch, "skeleton")
-	ws.host(g)
+	defer ws.Close()
+	g, dir := &grader.Grader{}, filepath.Join(ws.Scratch, "skeleton")
+	ws.Host(g)
 	if err := skeleton.Write(t.Lab, dir, g.Kit); err != nil {
 		return err
 	}
@@ -92,17 +93,17 @@ func (t *termFlags) checkTests(ctx context.Context, out screen.Screen) error {
 
 // linuxLab returns a self-contained lab for Gradescope's machines, and the version of its Go.
 func linuxLab(ctx context.Context, out screen.Screen) (program []byte, version string, err error) {
-	ws, err := newWorkspace(ctx, sourceTree(), out)
+	ws, err := workspace.InSourceTree(ctx, out)
 	if err != nil {
 		return nil, "", err
 	}
-	defer ws.close()
-	if version, err = ws.tool.Output(ctx, "env", "GOVERSION"); err != nil {
+	defer ws.Close()
+	if version, err = ws.Tool.Output(ctx, "env", "GOVERSION"); err != nil {
 		return nil, "", err
 	}
-	file := filepath.Join(ws.scratch, "lab")
+	file := filepath.Join(ws.Scratch, "lab")
 	target := bundle.Target{OS: "linux", Arch: "amd64"}
-	if err := bundle.Build(ctx, ws.catalog.Root, target, file); err != nil {
+	if err := bundle.Build(ctx, ws.Catalog.Root, target, file); err != nil {
 		return nil, "", err
 	}
 	program, err = os.ReadFile(file)

@@ -11,12 +11,15 @@ import (
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/evidence"
 	"6.824/main/lab/internal/hints"
+	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/workspace"
 )
 
 // hinter explains failures, up to a step; the zero value does not.
@@ -157,7 +160,7 @@ func loadGuideIn(lang words.Language, catalog *suites.Catalog, suite string) (g 
 		return &guide{book: &hints.Book{}}, nil
 	}
 	root := catalog.Root
-	if dir := filepath.Join(root, courseMapReduce); suite == "mr" && isDir(dir) {
+	if dir := filepath.Join(root, workspace.CourseMapReduce); suite == "mr" && home.IsDir(dir) {
 		g.courseDir = dir
 		if g.courseMutants, err = mutants.Load(filepath.Join(dir, "src", "mr")); err != nil {
 			return nil, err
@@ -223,7 +226,7 @@ func (s *hintScore) print(out screen.Screen, beginning string, names bool) {
 		return
 	}
 	fmt.Fprintf(out, "\n%s %s, the first hint is right for %d and wrong for %d; %d get none.\n",
-		beginning, plural(n, "killed mutant"), len(s.right), len(s.wrong), len(s.none))
+		beginning, number.Plural(n, "killed mutant"), len(s.right), len(s.wrong), len(s.none))
 	for i, list := range [][]string{s.wrong, s.none} {
 		if names && len(list) > 0 {
 			text := []string{"Wrong: ", "None: "}[i] + strings.Join(list, ", ")

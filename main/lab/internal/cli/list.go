@@ -7,12 +7,13 @@ import (
 	"fmt"
 	"strings"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/course"
-	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // listCmd prints the labs, or the scenarios of some.
@@ -27,56 +28,44 @@ func listCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if len(args) == 0 {
 		return listLabs(ctx, *code, out)
 	}
-	ws, all, err := openListed(ctx, subject{arg: args[0], code: *code, reference: *reference,
-		quiet: true}, out)
+	what := workspace.Subject{Arg: args[0], Code: *code, Reference: *reference, Quiet: true}
+	if err := what.Find(); err != nil {
+		return err
+	}
+	ws, all, err := what.OpenToList(ctx, out)
 	if err != nil {
 		return err
 	}
-	defer ws.close()
+	defer ws.Close()
 	for i, o := range all {
 		if i > 0 {
 			fmt.Fprintln(out)
 		}
-		o.describe(out)
+		describe(out, o)
 	}
 	return nil
 }
 
-// openListed builds the code that lab run would test.
-func openListed(ctx context.Context, what subject,
-	out screen.Screen) (*workspace, []*opened, error) {
-	if err := what.find(); err != nil {
-		return nil, nil, err
-	}
-	if what.isUsers() || what.part != nil {
-		ws, all, err := what.open(ctx, gotool.BuildOptions{}, out)
-		if err != nil && what.isUsers() && what.place.Root != "" {
-			err = fmt.Errorf("%w\n-reference lists the scenarios without your code", err)
-		}
-		return ws, all, err
-	}
-	return openCode(ctx, what.code, what.args(), gotool.BuildOptions{}, out)
-}
-
 // listLabs prints the labs, or those that a repository has, and builds none.
-func listLabs(ctx context.Context, code string, out screen.Screen) error {
-	dir, has := "", func(suites.Suite) bool { return true }
+func listLabs(ctx context.Context, code string, out screen.Screen) (err error) {
+	var ws *workspace.Workspace
+	has := func(suites.Suite) bool { return true }
 	if code != "" {
 		repo, err := course.Open(code)
 		if err != nil {
 			return fmt.Errorf("-code %s: %w", code, err)
 		}
-		dir = sourceTree()
+		if ws, err = workspace.InSourceTree(ctx, out); err != nil {
+			return err
+		}
 		has = func(s suites.Suite) bool {
 			return repo.Lab(s.Name) == s.Name && repo.Dir(s.Name) != ""
 		}
-	}
-	ws, err := newWorkspace(ctx, dir, out)
-	if err != nil {
+	} else if ws, err = workspace.New(ctx, "", out); err != nil {
 		return err
 	}
-	defer ws.close()
-	labs, _, err := ws.choose(ctx, nil)
+	defer ws.Close()
+	labs, _, err := ws.Choose(ctx, nil)
 	if err != nil {
 		return err
 	}
@@ -88,9 +77,9 @@ func listLabs(ctx context.Context, code string, out screen.Screen) error {
 	}
 	t.Print(out)
 	fmt.Fprintln(out, "\nlab list LAB lists the scenarios of one.")
-	if code == "" && len(ws.catalog.Also) > 0 {
+	if code == "" && len(ws.Catalog.Also) > 0 {
 		fmt.Fprintln(out, "\nOther implementations that run the same suites:")
-		for _, s := range ws.catalog.Also {
+		for _, s := range ws.Catalog.Also {
 			fmt.Fprintf(out, "  lab run %s\n", s.Name)
 		}
 	}
@@ -98,9 +87,9 @@ func listLabs(ctx context.Context, code string, out screen.Screen) error {
 }
 
 // describe prints the scenarios of a suite, those of the course first.
-func (o *opened) describe(out screen.Screen) {
+func describe(out screen.Screen, o *workspace.Built) {
 	var course, further []testbin.Scenario
-	for _, sc := range o.scenarios {
+	for _, sc := range o.Scenarios {
 		if sc.Course {
 			course = append(course, sc)
 		} else {
@@ -108,8 +97,8 @@ func (o *opened) describe(out screen.Screen) {
 		}
 	}
 	fmt.Fprintf(out, "%s  %s: %s from the course, %d more\n",
-		out.Paint(screen.Bold, o.Name), cmp.Or(o.binary.Code, o.ImportPath),
-		plural(len(course), "scenario"),
+		out.Paint(screen.Bold, o.Name), cmp.Or(o.Binary.Code, o.ImportPath),
+		number.Plural(len(course), "scenario"),
 		len(further))
 	t := table.New(
 		table.Column{Head: "  scenario", Gives: 24},
@@ -122,7 +111,7 @@ func (o *opened) describe(out screen.Screen) {
 		t.Row(table.Cell{Text: head, Style: screen.Bold})
 		for _, sc := range scenarios {
 			doc := sc.Doc
-			if reason := o.skips(sc); reason != "" {
+			if reason := o.Skips(sc); reason != "" {
 				doc = "skipped: " + reason
 			}
 			t.Row("  "+sc.Name, strings.TrimSpace(doc), sc.Paper, sc.Seeds)

@@ -16,6 +16,7 @@ import (
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/workspace"
 )
 
 // manuals returns the texts of the repository, by path.
@@ -50,9 +51,9 @@ var (
 func TestManuals(t *testing.T) {
 	root, err := home.Find(t.Context())
 	require.NoError(t, err)
-	ws, err := newWorkspace(t.Context(), root, screen.Plain(io.Discard))
+	ws, err := workspace.New(t.Context(), root, screen.Plain(io.Discard))
 	require.NoError(t, err)
-	defer ws.close()
+	defer ws.Close()
 	commands := 0
 	for path, text := range manuals(t, root) {
 		for _, m := range printed.FindAllStringSubmatch(text, -1) {
@@ -72,9 +73,9 @@ func TestManuals(t *testing.T) {
 				strings.ContainsAny(args[1][:1], "-.") || slices.Contains(args, "-own") {
 				continue // flags, a directory, or a repository's own test
 			}
-			what := subject{arg: args[1]}
-			require.NoError(t, what.findPart(), "%s: lab %s", path, line)
-			named, scenario, err := ws.catalog.Match(t.Context(), what.arg)
+			what := workspace.Subject{Arg: args[1], Reference: true}
+			require.NoError(t, what.Find(), "%s: lab %s", path, line)
+			named, scenario, err := ws.Catalog.Match(t.Context(), what.Arg)
 			require.NoError(t, err, "%s: lab %s", path, line)
 			require.True(t, scenario == "" || slices.ContainsFunc(named[0].TestFunctions(),
 				func(test string) bool {

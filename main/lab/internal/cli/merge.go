@@ -9,6 +9,7 @@ import (
 	"io"
 	"strings"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/grade"
@@ -64,7 +65,7 @@ func mergeCmd(_ context.Context, args []string, out screen.Screen) error {
 		}
 		out = screen.Plain(io.Discard)
 	}
-	source := fmt.Sprintf("merged from %s of %d", plural(len(all), "share"), m.Header.N)
+	source := fmt.Sprintf("merged from %s of %d", number.Plural(len(all), "share"), m.Header.N)
 	if v.incomplete() != nil { // which the last line must say
 		fmt.Fprintln(out, source)
 		v.print(out)
@@ -92,7 +93,7 @@ func missing(m *sweep.Merged) string {
 		if n > 1 {
 			verb = "are"
 		}
-		facts = append(facts, fmt.Sprintf("%s of %d %s missing: %s", plural(n, "share"),
+		facts = append(facts, fmt.Sprintf("%s of %d %s missing: %s", number.Plural(n, "share"),
 			m.Header.N, verb, ranges(m.Missing)))
 	}
 	for _, r := range m.Partial {

@@ -10,6 +10,7 @@ import (
 
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/tier"
+	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/gotool"
@@ -65,7 +66,7 @@ func (r *mutantReport) printMissing(out screen.Screen) {
 	}
 	fmt.Fprintln(out)
 	if r.saved != "" {
-		fmt.Fprintf(out, "recorded %s in %s\n", plural(len(missing), "seed"), r.saved)
+		fmt.Fprintf(out, "recorded %s in %s\n", number.Plural(len(missing), "seed"), r.saved)
 		return
 	}
 	for _, s := range missing {
@@ -100,7 +101,7 @@ func statusOf(v *mutants.Verdict) mutantStatus {
 		return mutantStatus{"error", table.Cell{Text: line, Style: screen.Bad}}
 	case v.Killer == "":
 		return mutantStatus{"alive", table.Cell{Text: fmt.Sprintf("survived %s",
-			plural(v.Runs, "seed")), Style: screen.Bad}}
+			number.Plural(v.Runs, "seed")), Style: screen.Bad}}
 	case !v.Expected:
 		return mutantStatus{"killed", table.Cell{Text: fmt.Sprintf("by %s, seed %d (not by %s)",
 			v.Killer, v.Seeds, strings.Join(v.Mutant.KilledBy, ", ")), Style: screen.Good}}
@@ -125,13 +126,13 @@ func (r *mutantReport) print(out screen.Screen, failures bool) {
 			untried++
 		case v.Err != nil:
 			t.Row(m.Name, m.Breaks, table.Cell{Text: "ERROR", Style: screen.Bad}, "",
-				seconds(v.Took))
+				number.Seconds(v.Took))
 		case v.Killer == "":
-			t.Row(m.Name, m.Breaks, table.Cell{Text: "ALIVE", Style: screen.Bad}, count(v.Runs),
-				seconds(v.Took))
+			t.Row(m.Name, m.Breaks, table.Cell{Text: "ALIVE", Style: screen.Bad},
+				number.Count(v.Runs), number.Seconds(v.Took))
 		default:
 			killed = append(killed, v.Seeds)
-			t.Row(m.Name, m.Breaks, v.Killer, count(v.Seeds), seconds(v.Took))
+			t.Row(m.Name, m.Breaks, v.Killer, number.Count(v.Seeds), number.Seconds(v.Took))
 		}
 	}
 	t.Print(out)
@@ -148,7 +149,7 @@ func (r *mutantReport) print(out screen.Screen, failures bool) {
 		case v.Killer == "":
 			fmt.Fprintf(out, "\n%s %s (%s): survived %s; %s\n",
 				out.Paint(screen.Bad, "ALIVE"), v.Mutant.Name, v.Mutant.File,
-				plural(v.Runs, "seed"), expectation(v.Mutant))
+				number.Plural(v.Runs, "seed"), expectation(v.Mutant))
 		case failures:
 			fmt.Fprintf(out, "\n%s (%s), seed %d\n%s\n", out.Paint(screen.Bold, v.Mutant.Name),
 				v.Mutant.File, v.Failure.Seed, strings.TrimSpace(v.Failure.Text))
@@ -171,7 +172,7 @@ func (r *mutantReport) print(out screen.Screen, failures bool) {
 		word = out.Paint(screen.Bad, "FAIL")
 	}
 	fmt.Fprintf(out, "\n%s %s: %d of %s killed in %s", word, r.suite, len(killed),
-		plural(len(r.mutants), "mutant"), seconds(r.took))
+		number.Plural(len(r.mutants), "mutant"), number.Seconds(r.took))
 	if len(killed) > 0 {
 		slices.Sort(killed)
 		fmt.Fprintf(out, ", half of them by seed %d", killed[(len(killed)-1)/2])

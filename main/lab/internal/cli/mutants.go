@@ -15,11 +15,13 @@ import (
 
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/tier"
+	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // mutantsCmd runs suites against their mutants.
@@ -79,17 +81,17 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 		return errors.New("mutants: -code needs a suite, such as mr")
 	}
 	if *others {
-		args = []string{foreign}
+		args = []string{workspace.Foreign}
 	}
 	asGoTest := *others
 	f.Visit(func(set *flag.Flag) { asGoTest = asGoTest && set.Name != "seeds" })
-	ws, all, err := openCode(ctx, gen.code, args, gotool.BuildOptions{}, out)
+	ws, all, err := workspace.OpenCode(ctx, gen.code, args, gotool.BuildOptions{}, out)
 	if err != nil {
 		return err
 	}
-	defer ws.close()
+	defer ws.Close()
 	if *others {
-		more, err := ws.openCourseMapReduce(ctx)
+		more, err := ws.OpenCourseMapReduce(ctx)
 		if err != nil {
 			return err
 		}
@@ -98,12 +100,12 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 	alive, matched := false, false
 	var score hintScore
 	for _, o := range all {
-		found, err := o.mutants(chosen)
+		found, err := matchingMutants(o, chosen)
 		if err != nil {
 			return err
 		}
 		if len(found) == 0 && len(args) > 0 && !*others {
-			if o.repo != nil {
+			if o.Repo != nil {
 				return fmt.Errorf("mutants: no patch in %s matches; -generate makes mutants",
 					o.Mutants())
 			}
@@ -120,20 +122,20 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 		var opt *testbin.ShrinkOptions
 		if *shrink {
 			opt = &testbin.ShrinkOptions{Budget: *budget,
-				Dir: o.binary.Traces}
+				Dir: o.Binary.Traces}
 		}
 		if !*shrink && !*verbose && !*guided { // nobody will look at a failure, so record no traces
-			o.binary.Traces = os.DevNull
+			o.Binary.Traces = os.DevNull
 		}
 		if asGoTest {
 			*seeds = 1
-			for _, sc := range o.scenarios {
+			for _, sc := range o.Scenarios {
 				if !mutants.AboutStalls(sc) { // which go test skips
 					*seeds = max(*seeds, sc.Seeds)
 				}
 			}
 		}
-		report, err := o.testMutants(ctx, ws, found, *seeds, *jobs, opt, *quick || *save)
+		report, err := testMutants(ctx, ws, o, found, *seeds, *jobs, opt, *quick || *save)
 		if err != nil && ctx.Err() == nil {
 			return err
 		}
@@ -143,7 +145,7 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 			}
 		}
 		if *guided {
-			if err := report.guide(ws.catalog, o.scenarios[0].Suite); err != nil {
+			if err := report.guide(ws.Catalog, o.Scenarios[0].Suite); err != nil {
 				return err
 			}
 		}
@@ -168,8 +170,8 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 	return nil
 }
 
-// mutants returns the suite's mutants whose file or name matches.
-func (o *opened) mutants(chosen *regexp.Regexp) ([]*mutants.Mutant, error) {
+// matchingMutants returns the suite's mutants whose file or name matches.
+func matchingMutants(o *workspace.Built, chosen *regexp.Regexp) ([]*mutants.Mutant, error) {
 	all, err := mutants.Load(o.Mutants())
 	if err != nil {
 		return nil, err
@@ -179,23 +181,20 @@ func (o *opened) mutants(chosen *regexp.Regexp) ([]*mutants.Mutant, error) {
 	}), nil
 }
 
-// mutantPatience shortens the processor time without progress after which a run counts as frozen.
-// Some mutants freeze every run, and each costs this long.
-const mutantPatience = "-lab.patience=10s"
-
 // testMutants runs the suite against mutants and shows the progress.
-func (o *opened) testMutants(ctx context.Context, ws *workspace, all []*mutants.Mutant,
-	seeds, jobs int, shrink *testbin.ShrinkOptions, quick bool) (*mutantReport, error) {
+func testMutants(ctx context.Context, ws *workspace.Workspace, o *workspace.Built,
+	all []*mutants.Mutant, seeds, jobs int, shrink *testbin.ShrinkOptions, quick bool) (
+	*mutantReport, error) {
 	start := time.Now()
 	var done, killed atomic.Int64
-	meter := progress.Start(ws.out, func(int) string {
+	meter := progress.Start(ws.Out, func(int) string {
 		return fmt.Sprintf("%s: %d/%d mutants tried, %d killed · %s", o.Name, done.Load(),
-			len(all), killed.Load(), clock(time.Since(start)))
+			len(all), killed.Load(), number.Clock(time.Since(start)))
 	})
-	tester := o.tester(ws)
+	tester := o.Tester(ws)
 	tester.Budget, tester.Others, tester.Jobs, tester.Shrink = seeds, (seeds+9)/10, jobs, shrink
 	if quick {
-		tester.Quick = o.scenarios
+		tester.Quick = o.Scenarios
 	}
 	tester.Done = func(v *mutants.Verdict) {
 		done.Add(1)
@@ -203,56 +202,11 @@ func (o *opened) testMutants(ctx context.Context, ws *workspace, all []*mutants.
 			killed.Add(1)
 		}
 		status := statusOf(v)
-		meter.Say("%s %s: %s, %s", ws.out.Paint(status.Style, status.word), v.Mutant.Name,
-			status.Text, seconds(v.Took))
+		meter.Say("%s %s: %s, %s", ws.Out.Paint(status.Style, status.word), v.Mutant.Name,
+			status.Text, number.Seconds(v.Took))
 	}
 	verdicts, err := tester.Test(ctx, all)
 	meter.Stop()
 	return &mutantReport{suite: o.Name, mutants: all, verdicts: verdicts,
 		took: time.Since(start)}, err
-}
-
-// tester returns a tester of the suite's mutants.
-func (o *opened) tester(ws *workspace) mutants.Tester {
-	reference := o.binary
-	reference.Flags = append(slices.Clone(reference.Flags), mutantPatience)
-	return mutants.Tester{Suite: o.Suite, Scenarios: o.once(), Reference: reference,
-		Built: o.built,
-		Build: func(ctx context.Context, overlay, out string) error {
-			if o.repo != nil {
-				return ws.buildPatched(ctx, o, overlay, out)
-			}
-			return ws.toolOf(o.Suite).BuildTest(ctx, o.ImportPath, out,
-				ws.options(o.Suite, gotool.BuildOptions{Overlay: overlay, Race: reference.Race}))
-		}}
-}
-
-// once returns each scenario once, although the package may run it with several variants of its
-// implementation. It chooses the main variant, which is the one with the most seeds.
-func (o *opened) once() (scenarios []testbin.Scenario) {
-	at, seeds := map[string]int{}, map[string]int{}
-	for _, sc := range o.scenarios {
-		seeds[path.Dir(sc.Test)] += sc.Seeds
-	}
-	for _, sc := range o.scenarios {
-		i, known := at[sc.Name]
-		switch {
-		case !known:
-			at[sc.Name] = len(scenarios)
-			scenarios = append(scenarios, sc)
-		case sc.Seeds > scenarios[i].Seeds, mutants.AboutStalls(sc) &&
-			seeds[path.Dir(sc.Test)] > seeds[path.Dir(scenarios[i].Test)]:
-			scenarios[i] = sc
-		case sc.Seeds == scenarios[i].Seeds && earlierSubtest(sc.Test, scenarios[i].Test):
-			scenarios[i] = sc
-		}
-	}
-	return scenarios
-}
-
-// earlierSubtest reports whether a and b are subtests of one test, and a is the first by name.
-// Their order in a list says nothing: a test may take them from a map.
-func earlierSubtest(a, b string) bool {
-	parent, _, _ := strings.Cut(a, "/")
-	return strings.HasPrefix(b, parent+"/") && a < b
 }

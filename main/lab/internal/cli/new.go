@@ -74,7 +74,7 @@ func updateModule(ctx context.Context, args []string, lang words.Language,
 	}
 	dir := cmp.Or(strings.Join(args, ""), ".")
 	module, lab := course.ModuleAround(dir), ""
-	if module != "" && isDir(dir) {
+	if module != "" && home.IsDir(dir) {
 		lab = skeleton.LabOf(module)
 	}
 	if lab == "" {

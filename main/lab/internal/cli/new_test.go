@@ -11,7 +11,6 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
-	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/skeleton"
 )
 
@@ -75,25 +74,6 @@ func earlierModule(t *testing.T) string {
 		"replace 6.824 => \"C:/Users/li/6.824\"\r\n\r\ntool 6.824/main/lab\r\n"
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte(mod), 0o644))
 	return dir
-}
-
-func TestModuleOfAnotherMachineGetsALibrary(t *testing.T) {
-	dir := earlierModule(t)
-	before := readFile(t, dir, "go.mod")
-	tool, err := gotool.Find()
-	require.NoError(t, err)
-	var warnings []string
-	l := &lender{tool: tool, root: moduleDir, scratch: t.TempDir(), files: map[string]string{},
-		warn: func(text string) { warnings = append(warnings, text) }}
-	tool = tool.WithModFiles(func(dir string) string { return l.modFile(t.Context(), dir) })
-	for range 2 {
-		found, err := tool.In(dir).List(t.Context(), "6.824/raft/rafttest")
-		require.NoError(t, err)
-		require.Equal(t, filepath.Join(moduleDir, "raft", "rafttest"), found[0].Dir)
-	}
-	require.Len(t, warnings, 1)
-	require.Contains(t, warnings[0], "lab new -update ")
-	require.Equal(t, before, readFile(t, dir, "go.mod"))
 }
 
 func TestUpdateMakesAnEarlierModuleSelfContained(t *testing.T) {

@@ -15,11 +15,12 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/frontpage"
 	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/workspace"
 )
 
 // sitePages returns the site's pages around the playground, by path. Without tours it records
 // nothing, and is quick.
-func (ws *workspace) sitePages(ctx context.Context, tours bool,
+func sitePages(ctx context.Context, ws *workspace.Workspace, tours bool,
 	lang words.Language) (map[string][]byte, error) {
 	front, err := frontpage.Front(lang, tours)
 	pages := map[string][]byte{"index.html": front}
@@ -27,7 +28,7 @@ func (ws *workspace) sitePages(ctx context.Context, tours bool,
 		return pages, err
 	}
 	for _, path := range slices.Sorted(maps.Keys(frontpage.Recorded())) {
-		if pages[path], err = ws.recordPage(ctx, path, lang); err != nil {
+		if pages[path], err = recordPage(ctx, ws, path, lang); err != nil {
 			return nil, err
 		}
 	}
@@ -37,24 +38,24 @@ func (ws *workspace) sitePages(ctx context.Context, tours bool,
 // withTours adds the tours and the table to a site. It records each when a reader asks for it.
 func withTours(ctx context.Context, rest http.Handler, lang words.Language) http.Handler {
 	return frontpage.OnDemand(rest, lang, func(path string) ([]byte, error) {
-		ws, err := newWorkspace(ctx, sourceTree(), screen.Plain(io.Discard))
+		ws, err := workspace.InSourceTree(ctx, screen.Plain(io.Discard))
 		if err != nil {
 			return nil, err
 		}
-		defer ws.close()
-		return ws.recordPage(ctx, path, lang)
+		defer ws.Close()
+		return recordPage(ctx, ws, path, lang)
 	})
 }
 
 // recordPage makes one of the site's recorded pages.
-func (ws *workspace) recordPage(ctx context.Context, path string, lang words.Language) (page []byte,
-	err error) {
+func recordPage(ctx context.Context, ws *workspace.Workspace, path string,
+	lang words.Language) (page []byte, err error) {
 	if path == frontpage.Table {
-		page, err = ws.tablePage(ctx, lang)
+		page, err = tablePage(ctx, ws, lang)
 	} else {
 		var lab suites.Suite
-		if lab, err = ws.tourNamed(ctx, frontpage.Recorded()[path]); err == nil {
-			page, err = ws.tourPage(ctx, lab, lang)
+		if lab, err = tourNamed(ctx, ws, frontpage.Recorded()[path]); err == nil {
+			page, err = tourPage(ctx, ws, lab, lang)
 		}
 	}
 	if err != nil {
@@ -65,10 +66,10 @@ func (ws *workspace) recordPage(ctx context.Context, path string, lang words.Lan
 
 // tablePage measures the protocols with four replicas, the fewest with which all of them run, and
 // with seven, where tolerating a third differs from tolerating a minority.
-func (ws *workspace) tablePage(ctx context.Context, lang words.Language) ([]byte, error) {
-	defer progress.Start(ws.out, func(int) string { return "measuring the protocols …" }).Stop()
-	file := filepath.Join(ws.scratch, "table.html")
-	_, err := ws.tool.In(ws.catalog.Root).Output(ctx, "run", "./"+agreementDir, "-n", "4,7",
+func tablePage(ctx context.Context, ws *workspace.Workspace, lang words.Language) ([]byte, error) {
+	defer progress.Start(ws.Out, func(int) string { return "measuring the protocols …" }).Stop()
+	file := filepath.Join(ws.Scratch, "table.html")
+	_, err := ws.Tool.In(ws.Catalog.Root).Output(ctx, "run", "./"+agreementDir, "-n", "4,7",
 		"-lang", string(lang), "-o", file)
 	if err != nil {
 		return nil, err

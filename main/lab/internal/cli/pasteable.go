@@ -4,6 +4,8 @@ import (
 	"io"
 	"regexp"
 	"strings"
+
+	"6.824/main/internal/screen"
 )
 
 // suggestion matches the beginning of a line that offers a command of lab.
@@ -13,7 +15,7 @@ var suggestion = regexp.MustCompile(`(?m)^( +(?:again|whole|see) +)lab `)
 // say, or go tool lab. Stored reports keep the plain name, since they travel to other machines.
 func pasteable(out io.Writer, lab string) io.Writer {
 	command := "${1}" + strings.ReplaceAll(lab, "$", "$$") + " "
-	return rewriter{out, func(text string) string {
+	return screen.Rewriter(out, func(text string) string {
 		return suggestion.ReplaceAllString(text, command)
-	}}
+	})
 }

@@ -21,11 +21,9 @@ import (
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/course"
-	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/site"
-	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/workspace"
 )
 
 // usualPort is tried first, so that links still work the next time.
@@ -145,18 +143,18 @@ func siteCmd(ctx context.Context, args []string, out screen.Screen) error {
 // buildSite returns the site of the references, or only the playground of the Raft in code.
 func buildSite(ctx context.Context, code string, tours bool, lang words.Language,
 	out screen.Screen) (site.Files, error) {
-	ws, err := newWorkspace(ctx, sourceTree(), out)
+	ws, err := workspace.InSourceTree(ctx, out)
 	if err != nil {
 		return nil, err
 	}
-	defer ws.close()
-	wasm, err := ws.wasm(ctx, code)
+	defer ws.Close()
+	wasm, err := buildWasm(ctx, ws, code)
 	if err != nil {
 		return nil, err
 	}
-	builder := ws.builder()
+	builder := siteBuilder(ws)
 	if code != "" {
-		if builder.Code, err = raftTexts(code); err != nil {
+		if builder.Code, err = workspace.RaftTexts(code); err != nil {
 			return nil, err
 		}
 	}
@@ -168,7 +166,7 @@ func buildSite(ctx context.Context, code string, tours bool, lang words.Language
 		files["index.html"] = []byte(toPlayground)
 		return files, nil
 	}
-	pages, err := ws.sitePages(ctx, tours, lang)
+	pages, err := sitePages(ctx, ws, tours, lang)
 	maps.Copy(files, pages)
 	return files, err
 }
@@ -177,20 +175,21 @@ func buildSite(ctx context.Context, code string, tours bool, lang words.Language
 const toPlayground = `<!doctype html><meta charset="utf-8"><title>6.824</title>` +
 	`<meta http-equiv="refresh" content="0; url=` + site.Page + `">`
 
-func (ws *workspace) builder() site.Builder {
-	return site.Builder{Tool: ws.tool, Root: ws.catalog.Root, Scratch: ws.scratch}
+func siteBuilder(ws *workspace.Workspace) site.Builder {
+	return site.Builder{Tool: ws.Tool, Root: ws.Catalog.Root, Scratch: ws.Scratch}
 }
 
-// wasm builds the programs for the browser: of the references, or of the Raft in code.
-func (ws *workspace) wasm(ctx context.Context, code string) (map[string][]byte, error) {
-	defer progress.Start(ws.out, func(int) string { return "building the playground …" }).Stop()
+// buildWasm builds the programs for the browser: of the references, or of the Raft in code.
+func buildWasm(ctx context.Context, ws *workspace.Workspace,
+	code string) (map[string][]byte, error) {
+	defer progress.Start(ws.Out, func(int) string { return "building the playground …" }).Stop()
 	if code == "" {
-		if err := ws.requireReferences(); err != nil {
+		if err := requireReferences(ws); err != nil {
 			return nil, err
 		}
-		return ws.builder().Wasm(ctx)
+		return siteBuilder(ws).Wasm(ctx)
 	}
-	path, err := ws.ownProgram(ctx, code, site.Browser...)
+	path, err := ws.OwnProgram(ctx, code, site.Browser...)
 	if err != nil {
 		return nil, err
 	}
@@ -198,53 +197,10 @@ func (ws *workspace) wasm(ctx context.Context, code string) (map[string][]byte, 
 	return map[string][]byte{site.Own: site.Compress(program)}, err
 }
 
-func (ws *workspace) requireReferences() error {
-	err := home.RequireSolutions(ws.catalog.Root)
-	if lab := home.Handout(ws.catalog.Root); lab == "raft" || lab == "raft1" {
+func requireReferences(ws *workspace.Workspace) error {
+	err := home.RequireSolutions(ws.Catalog.Root)
+	if lab := home.Handout(ws.Catalog.Root); lab == "raft" || lab == "raft1" {
 		return fmt.Errorf("%w; lab play -code . plays with your Raft", err)
 	}
 	return err
-}
-
-// openRaft opens a repository of the course, or a module whose root is a Raft, as from lab new.
-func openRaft(code string) (*course.Repo, error) {
-	repo, err := course.Open(code)
-	if !errors.Is(err, course.ErrNoRepo) || !course.IsModule(code, "raft") {
-		return repo, err
-	}
-	dir, err := filepath.Abs(code)
-	if err != nil {
-		return nil, err
-	}
-	return course.OpenModule(dir, dir, "raft")
-}
-
-// raftTexts returns the files of the Raft in code, from which the page quotes.
-func raftTexts(code string) (map[string]string, error) {
-	repo, err := openRaft(code)
-	if err != nil {
-		return nil, err
-	}
-	return repo.Texts("raft")
-}
-
-// ownProgram builds the playground's program around the Raft in code, as lab run builds its test.
-func (ws *workspace) ownProgram(ctx context.Context, code string, env ...string) (string, error) {
-	repo, err := openRaft(code)
-	if err != nil {
-		return "", fmt.Errorf("-code %s: %w", code, err)
-	}
-	dir, program := filepath.Join(ws.scratch, "code"), filepath.Join(ws.scratch, "own.test")
-	write := func(kit course.Kit) (*course.Written, error) {
-		kit.Playground = true
-		return repo.Write(dir, kit, "raft")
-	}
-	build := func(ready *course.Written) error {
-		opt := ws.options(suites.Suite{Name: "raft"}, gotool.BuildOptions{Overlay: ready.Overlay})
-		return ws.tool.InWritten(dir, env...).BuildTest(ctx, ready.ImportPath, program, opt)
-	}
-	if _, err := ws.tryTesters(ctx, repo, repo.Testers("raft"), write, build); err != nil {
-		return "", fmt.Errorf("-code %s: %w", code, err)
-	}
-	return program, nil
 }

@@ -16,6 +16,7 @@ import (
 	"6.824/main/internal/command"
 	"6.824/main/internal/play"
 	"6.824/main/lab/internal/site"
+	"6.824/main/lab/internal/workspace"
 )
 
 func TestReplayOfThePlayground(t *testing.T) {
@@ -68,7 +69,7 @@ func TestReplayOfANewModule(t *testing.T) {
 	onCode(t, command.Success, "", "new", "raft", module)
 	out, _ := onCode(t, command.Success, module, "replay", file)
 	require.Contains(t, out, "No leader for")
-	texts, err := raftTexts(module)
+	texts, err := workspace.RaftTexts(module)
 	require.NoError(t, err)
 	require.Contains(t, texts, filepath.ToSlash(filepath.Join(module, "raft.go")))
 

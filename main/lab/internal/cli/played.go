@@ -18,6 +18,7 @@ import (
 	"6.824/main/internal/play/catalog"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/site"
+	"6.824/main/lab/internal/workspace"
 )
 
 // isLink reports whether the argument of lab replay is a link to the playground, and no file.
@@ -61,16 +62,16 @@ func replayPlayed(ctx context.Context, arg, code, page string, lang words.Langua
 	} else if !own && code != "" {
 		return errors.New("-code goes only with a case that was saved in lab play -code")
 	}
-	ws, err := newWorkspace(ctx, sourceTree(), out)
+	ws, err := workspace.InSourceTree(ctx, out)
 	if err != nil {
 		return err
 	}
-	defer ws.close()
+	defer ws.Close()
 	var program string
 	if code != "" {
-		program, err = ws.ownProgram(ctx, code)
-	} else if err = ws.requireReferences(); err == nil {
-		program, err = ws.builder().Native(ctx)
+		program, err = ws.OwnProgram(ctx, code)
+	} else if err = requireReferences(ws); err == nil {
+		program, err = siteBuilder(ws).Native(ctx)
 	}
 	if err != nil {
 		return err

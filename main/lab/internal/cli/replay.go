@@ -9,7 +9,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"strings"
 
@@ -22,16 +21,12 @@ import (
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/play"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
-	"6.824/main/lab/internal/grader"
-	"6.824/main/lab/internal/here"
 	"6.824/main/lab/internal/hints"
-	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // replayCmd runs a case, which is a shrunk failure or was saved in the playground.
@@ -106,17 +101,18 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 		return fmt.Errorf("replay: -debug would show the source without the mutant: apply %s, "+
 			"and remove the line that names it from the case", c.Mutant)
 	}
-	ws, all, paths, err := openCase(ctx, &c, gotool.BuildOptions{Race: *race, Debug: *debug}, out)
+	ws, all, paths, err := workspace.OpenCase(ctx, &c,
+		gotool.BuildOptions{Race: *race, Debug: *debug}, out)
 	if err != nil {
 		return err
 	}
-	defer ws.close()
-	traces := filepath.Join(ws.scratch, "traces")
-	b := all[0].binary
+	defer ws.Close()
+	traces := filepath.Join(ws.Scratch, "traces")
+	b := all[0].Binary
 	if *page != "" || hint.steps == hints.Steps || *debug {
-		all[0].binary.Flags = append(all[0].binary.Flags, "-lab.trace="+traces)
+		all[0].Binary.Flags = append(all[0].Binary.Flags, "-lab.trace="+traces)
 	}
-	result, outcome, err := all[0].replay(ctx, ws, c, file)
+	result, outcome, err := replay(ctx, ws, all[0], c, file)
 	switch {
 	case err != nil:
 		return err
@@ -145,7 +141,7 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 		if path, err := onlyTrace(traces); err == nil {
 			failure.Text += "  trace   " + path
 		}
-		text += hint.hinter(ctx, ws.catalog).on(result.Suite, result.Scenario, failure)
+		text += hint.hinter(ctx, ws.Catalog).on(result.Suite, result.Scenario, failure)
 	}
 	fmt.Fprintf(out, "%s %s", word, text)
 	if *page != "" {
@@ -155,7 +151,7 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 		fmt.Fprintf(out, "  page    %s\n", *page)
 	}
 	if *debug {
-		if err := ws.debug(ctx, b, c.Test, file, traces, *at); err != nil {
+		if err := debugCase(ctx, ws, b, c.Test, file, traces, *at); err != nil {
 			return fmt.Errorf("replay: -debug: %w", err)
 		}
 	} else if cut {
@@ -178,77 +174,11 @@ func checkPage(page, caseFile, code string) error {
 	return nil
 }
 
-// openCase builds the code that a case was recorded with. paths makes a report name that code, not
-// its copy.
-func openCase(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
-	out screen.Screen) (ws *workspace, all []*opened, paths func(string) string, err error) {
-	suite, _, _ := strings.Cut(c.Case, "/")
-	opt.StallReferences = c.Stalls
-	switch {
-	case c.Graded && opt.Debug && isRepo(c.Code): // no copy, or an editor's breakpoints would miss
-		ws, all, err = openYear(ctx, c.Code, c.Year, []string{suite}, opt, out)
-		if err == nil {
-			c.Test = path.Join(path.Dir(all[0].scenarios[0].Test), path.Base(c.Test))
-		}
-	case c.Graded:
-		return openGraded(ctx, c, opt, out)
-	case c.Own:
-		ws, all, err = openOwn(ctx, c.Code, []string{path.Dir(c.Case)}, opt, out)
-	case c.Code != "":
-		ws, all, err = openYear(ctx, c.Code, c.Year, []string{suite}, opt, out)
-	default:
-		var root string
-		if root, err = moduleOf(ctx, *c); err == nil {
-			ws, all, err = openWorkspace(ctx, []string{suiteOf(*c, root)}, opt, out)
-		}
-	}
-	return ws, all, strings.Clone, err
-}
-
-// openGraded is [openCase] for code in any form that lab grade takes. It sets the case's Test to
-// the name that the scenario has there.
-func openGraded(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
-	out screen.Screen) (*workspace, []*opened, func(string) string, error) {
-	if _, err := os.Stat(c.Code); err != nil {
-		return nil, nil, nil, fmt.Errorf("replay: %w; -code DIR says where your code is", err)
-	}
-	ws, err := newWorkspace(ctx, sourceTree(), out)
-	if err != nil {
-		return nil, nil, nil, err
-	}
-	g := &grader.Grader{Terms: grader.Terms{Year: c.Year, Race: opt.Race}}
-	ws.host(g).debug = opt.Debug
-	built, paths, err := g.Open(ctx, c.Code, gradedAs(path.Dir(c.Case)))
-	if err != nil {
-		ws.close()
-		return nil, nil, nil, fmt.Errorf("replay: the code in %q (see -code): %w", c.Code, err)
-	}
-	if built.Processes != "" {
-		ws.close()
-		return nil, nil, nil, &needsProcesses{c.Code, built.Processes}
-	}
-	c.Test = path.Join(path.Dir(built.Scenarios[0].Test), path.Base(c.Test))
-	return ws, []*opened{{binary: built.Binary}}, paths, nil
-}
-
-// suiteOf returns the suite of a case: the case's package, in the module at root or in the module
-// of the newer labs.
-func suiteOf(c testbin.Case, root string) string {
-	for _, module := range []string{root, filepath.Join(root, suites.NewerDir)} {
-		if dir := filepath.Join(module, c.Package); isDir(dir) {
-			return dir
-		}
-	}
-	suite, _, _ := strings.Cut(c.Case, "/") // root belongs to a user's module
-	return suite
-}
-
 // replay runs a case with the suite's implementation, or with the mutant that the case names.
-func (o *opened) replay(ctx context.Context, ws *workspace, c testbin.Case,
-	file string) (testbin.Result,
-	testbin.Outcome, error) {
+func replay(ctx context.Context, ws *workspace.Workspace, o *workspace.Built, c testbin.Case,
+	file string) (testbin.Result, testbin.Outcome, error) {
 	if c.Mutant == "" {
-		return o.binary.Replay(ctx, c.Test, file)
+		return o.Binary.Replay(ctx, c.Test, file)
 	}
 	all, err := mutants.Load(o.Mutants())
 	if err != nil {
@@ -259,8 +189,8 @@ func (o *opened) replay(ctx context.Context, ws *workspace, c testbin.Case,
 		return testbin.Result{}, testbin.Outcome{},
 			fmt.Errorf("replay: %s: %s has no mutant %s any more", file, o.Name, c.Mutant)
 	}
-	fmt.Fprintf(ws.out, "with the mutant %s, which breaks: %s\n", all[i].Name, all[i].Breaks)
-	tester := o.tester(ws)
+	fmt.Fprintf(ws.Out, "with the mutant %s, which breaks: %s\n", all[i].Name, all[i].Breaks)
+	tester := o.Tester(ws)
 	return tester.Replay(ctx, all[i], c.Test, file)
 }
 
@@ -304,37 +234,4 @@ func whyNotReplayed(output, file string, c testbin.Case) string {
 		return fmt.Sprintf("%s: %s has no test %s any more", file, c.Package, c.Test)
 	}
 	return fmt.Sprintf("%s did not run:\n%s", file, strings.TrimSpace(output))
-}
-
-// isRepo reports whether a path is a folder with a repository of the course.
-func isRepo(path string) bool {
-	_, err := course.Open(path)
-	return err == nil
-}
-
-func isDir(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
-}
-
-// moduleOf returns the module with the package of a case: the one that the case names, else the
-// user's current one, else ours.
-func moduleOf(ctx context.Context, c testbin.Case) (string, error) {
-	if isDir(c.Module) {
-		return c.Module, nil
-	}
-	dir, err := os.Getwd()
-	if err != nil {
-		return "", err
-	}
-	place, _ := here.Find(dir) // its errors are about code for the course
-	if (place.Kind == here.Module || place.Kind == here.Kit) &&
-		isDir(filepath.Join(place.Root, c.Package)) {
-		return place.Root, nil
-	}
-	if c.Module != "" && filepath.Base(c.Module) != suites.Newer {
-		return "", fmt.Errorf("replay: the case is of the code in %s, which is gone: "+
-			"run this in the folder of that code", c.Module)
-	}
-	return home.From(ctx, dir)
 }

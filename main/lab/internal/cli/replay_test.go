@@ -8,9 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/main/internal/command"
-	"6.824/main/lab/internal/home"
-	"6.824/main/lab/internal/suites"
-	"6.824/main/lab/internal/testbin"
 )
 
 // A case is replayed by the code that failed: the lab's own, or a mutant.
@@ -36,15 +33,4 @@ func TestReplay(t *testing.T) {
 	require.NoError(t, os.WriteFile(mutant, []byte("# mutant gone.patch\n"+text), 0o644))
 	_, errOut = lab(t, command.CannotRun, "replay", mutant)
 	require.Contains(t, errOut, "raft has no mutant gone.patch any more")
-}
-
-// The newer labs are in a module of their own, and their cases name packages from there.
-func TestSuiteOfACase(t *testing.T) {
-	root, err := home.Find(t.Context())
-	require.NoError(t, err)
-	c := testbin.Case{Case: "raft/TestFigure82C", Package: "./raft"}
-	require.Equal(t, filepath.Join(root, "raft"), suiteOf(c, root))
-	require.Equal(t, "raft", suiteOf(c, t.TempDir()))
-	c = testbin.Case{Case: "lock/TestTwoLocks", Package: "./kvsrv1/lock/locktest/tinylock"}
-	require.Equal(t, filepath.Join(root, suites.NewerDir, c.Package), suiteOf(c, root))
 }

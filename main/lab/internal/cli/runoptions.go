@@ -10,11 +10,12 @@ import (
 
 	"6.824/main/internal/goenv"
 	"6.824/main/lab/internal/sweep"
+	"6.824/main/lab/internal/workspace"
 )
 
 // runOptions are the flags of lab run.
 type runOptions struct {
-	what            subject // -code, -year, -own and -reference
+	what            workspace.Subject // -code, -year, -own and -reference
 	race, stalls    bool
 	processes       bool
 	seed            int64
@@ -70,14 +71,14 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 	f.BoolVar(&o.verbose, "v", false,
 		"if a seed fails, print all scenarios and up to three whole reports, not one screen")
 	o.hint = newHintFlags(f)
-	f.StringVar(&o.what.code, "code", "", codeUsage)
-	f.IntVar(&o.what.year, "year", 0,
+	f.StringVar(&o.what.Code, "code", "", codeUsage)
+	f.IntVar(&o.what.Year, "year", 0,
 		"use the tests and parts of the course's `YEAR` (default: the code's own)")
-	f.BoolVar(&o.what.own, "own", false,
+	f.BoolVar(&o.what.Own, "own", false,
 		"run the tests of your repository of the course instead of our suites")
 	f.BoolVar(&o.processes, "processes", false,
 		"run your MapReduce as real processes, not in the simulator")
-	f.BoolVar(&o.what.reference, "reference", false,
+	f.BoolVar(&o.what.Reference, "reference", false,
 		"test our reference, even from a folder of your code")
 	f.BoolVar(&o.stalls, "stalls", false,
 		"let goroutines stall also in our references, and in the tests of -own")

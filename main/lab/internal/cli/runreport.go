@@ -7,6 +7,7 @@ import (
 
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // report investigates the failures of a run whose seeds have ended, and prints the verdict.
@@ -16,7 +17,7 @@ func (r *seedRun) report(ctx context.Context) error {
 	if r.verbose {
 		inFull, named = maxReports, len(tallies)
 	}
-	hinter := r.hint.hinter(ctx, ws.catalog)
+	hinter := r.hint.hinter(ctx, ws.Catalog)
 	hinter.diagnose(ctx, tallies)
 	if r.shrink {
 		n := inFull
@@ -39,15 +40,15 @@ func (r *seedRun) report(ctx context.Context) error {
 	}
 	var asProcesses processVerdict
 	if r.allowsProcesses && !sh.stopped && ctx.Err() == nil {
-		asProcesses = r.what.catchUp(ctx, ws, r.race)
+		asProcesses = r.catchUp(ctx)
 	}
 	notRun := func(t *runner.Tally) bool { return t.Done == 0 }
-	v := verdict{tallies: tallies, skipped: slices.Concat(r.skipped, ws.skipped), took: r.took,
+	v := verdict{tallies: tallies, skipped: slices.Concat(r.skipped, ws.Skipped), took: r.took,
 		interrupted: ctx.Err() != nil, race: r.race, notes: r.notes, stopped: sh.stopped,
 		hung: sh.hung, partial: r.limit > 0 && slices.ContainsFunc(tallies, notRun),
-		short: !r.verbose, users: !areReferences(r.all), gaps: gapsOf(r.all, ws.untested),
-		broken: ws.broken, processes: asProcesses}
-	v.own = r.what.askOwnTests(ctx, tallies, r.jobs, out)
+		short: !r.verbose, users: !areReferences(r.all), gaps: workspace.Gaps(r.all, ws.Untested),
+		broken: ws.Broken, processes: asProcesses}
+	v.own = askOwnTests(ctx, &r.what, tallies, r.jobs, out)
 	if sh.before > 0 {
 		v.took = 0 // a part ran earlier
 	}
@@ -62,10 +63,10 @@ func (r *seedRun) report(ctx context.Context) error {
 		sh.print(out)
 	}
 	switch {
-	case r.what.meansOurs():
+	case r.what.MeansOurs():
 	case !v.users:
 		fmt.Fprintln(out, "That was our reference, not your code: -code DIR tests yours.")
-	case r.what.owner == ofLibrary:
+	case r.what.IsLibraryCode():
 		fmt.Fprintln(out, "That was the library's code, not yours.")
 	}
 	return v.err()

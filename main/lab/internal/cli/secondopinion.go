@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
@@ -16,6 +17,7 @@ import (
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // Our scenarios only follow the course's tests. So before lab run says that code fails what the
@@ -33,21 +35,21 @@ type opinions map[*runner.Tally]grade.Opinion
 
 // askOwnTests runs the repository's own versions of the course's tests that have failed, the most
 // telling first, until one of them fails too.
-func (s *subject) askOwnTests(ctx context.Context, tallies []*runner.Tally, jobs int,
+func askOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Tally, jobs int,
 	out screen.Screen) opinions {
-	if s.repo == nil || s.own {
+	if s.Repo == nil || s.Own {
 		return nil
 	}
-	own := ownTester{code: s.code, jobs: jobs, left: ownInAll, built: map[string]ownPackage{}}
+	own := ownTester{code: s.Code, jobs: jobs, left: ownInAll, built: map[string]ownPackage{}}
 	defer own.close()
 	all, confirmed := opinions{}, false
 	for _, t := range runner.MostTelling(tallies) {
-		pkg := s.repo.Meant(t.Job.Binary.Dir, "", true)
+		pkg := s.Repo.Meant(t.Job.Binary.Dir, "", true)
 		// The own tests of mr start programs, which no simulation can.
 		if t.Beyond() || t.First.OverBudget() || pkg == "" || t.Job.Scenario.Suite == "mr" {
 			continue
 		}
-		switch test := namesake(t.Job.Scenario.Name, s.repo.OwnTests(pkg)); {
+		switch test := namesake(t.Job.Scenario.Name, s.Repo.OwnTests(pkg)); {
 		case test == "":
 		case confirmed:
 			all[t] = unconfirmed("lab stops at the first test that confirms a failure")
@@ -97,15 +99,15 @@ type ownTester struct {
 
 // An ownPackage is a package whose tests have been built, or the reason why that failed.
 type ownPackage struct {
-	ws  *workspace
-	all []*opened
+	ws  *workspace.Workspace
+	all []*workspace.Built
 	err error
 }
 
 func (o *ownTester) close() {
 	for _, p := range o.built {
 		if p.err == nil {
-			p.ws.close()
+			p.ws.Close()
 		}
 	}
 }
@@ -114,7 +116,7 @@ func (o *ownTester) close() {
 func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test string) grade.Opinion {
 	p, known := o.built[pkg]
 	if !known {
-		p.ws, p.all, p.err = openOwn(ctx, o.code, []string{pkg},
+		p.ws, p.all, p.err = workspace.OpenOwn(ctx, o.code, []string{pkg},
 			gotool.BuildOptions{Race: ours.Job.Binary.Race}, screen.Plain(io.Discard))
 		o.built[pkg] = p
 	}
@@ -123,7 +125,7 @@ func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test strin
 	} else if p.err != nil {
 		return unconfirmed("the repository's own tests can't run: " + p.err.Error())
 	}
-	scenarios := p.all[0].scenarios
+	scenarios := p.all[0].Scenarios
 	i := slices.IndexFunc(scenarios, func(sc testbin.Scenario) bool { return sc.Name == test })
 	if i < 0 {
 		return unconfirmed("the repository's own test is not part of its package")
@@ -131,7 +133,7 @@ func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test strin
 	if why := scenarios[i].Skip; why != "" {
 		return unconfirmed("the repository's own test can't run: " + why)
 	}
-	job := runner.Job{Binary: p.all[0].binary, Scenario: scenarios[i], First: ours.First.Seed,
+	job := runner.Job{Binary: p.all[0].Binary, Scenario: scenarios[i], First: ours.First.Seed,
 		Seeds: ownSeeds}
 	job.Binary.Traces = os.DevNull
 
@@ -152,6 +154,7 @@ func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test strin
 	default:
 		return grade.Opinion{Kind: grade.Contradicted,
 			Text: fmt.Sprintf("ours fails %s of %s; the repository's own passed %s",
-				count(ours.Counted()), plural(ours.Done, "seed"), plural(t.Done, "seed"))}
+				number.Count(ours.Counted()), number.Plural(ours.Done, "seed"),
+				number.Plural(t.Done, "seed"))}
 	}
 }

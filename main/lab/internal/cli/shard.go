@@ -6,10 +6,12 @@ import (
 	"os"
 	"slices"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/sweep"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // shareOf parses -shard. The default is everything.
@@ -36,18 +38,18 @@ type shard struct {
 }
 
 // openShard reduces the plan to a share. With a path, it creates the result file, or continues it.
-func (ws *workspace) openShard(ctx context.Context, share sweep.Share, path string, all []*opened,
-	plan []runner.Job, skipped []string, race bool) (*shard, error) {
+func openShard(ctx context.Context, ws *workspace.Workspace, share sweep.Share, path string,
+	all []*workspace.Built, plan []runner.Job, skipped []string, race bool) (*shard, error) {
 	sh := &shard{share: share, path: path, file: &sweep.File{}}
 	header := sweep.Header{Share: share, Race: race, Skipped: skipped,
-		Gaps: gapsOf(all, ws.untested), Broken: ws.broken}
+		Gaps: workspace.Gaps(all, ws.Untested), Broken: ws.Broken}
 	binaries := map[string]testbin.Binary{}
 	for _, o := range all {
-		binaries[o.binary.Package] = o.binary
-		s := sweep.Suite{Package: o.binary.Package}
+		binaries[o.Binary.Package] = o.Binary
+		s := sweep.Suite{Package: o.Binary.Package}
 		if path != "" {
 			var err error
-			if s.Code, err = ws.toolOf(o.Suite).SourceSum(ctx, o.ImportPath); err != nil {
+			if s.Code, err = ws.ToolOf(o.Suite).SourceSum(ctx, o.ImportPath); err != nil {
 				return nil, err
 			}
 		}
@@ -109,7 +111,7 @@ func (sh *shard) print(out screen.Screen) {
 	}
 	text := "share " + sh.share.String()
 	if sh.before > 0 {
-		text += fmt.Sprintf(", of which %s ran earlier", plural(sh.before, "seed"))
+		text += fmt.Sprintf(", of which %s ran earlier", number.Plural(sh.before, "seed"))
 	}
 	switch {
 	case sh.path == "":

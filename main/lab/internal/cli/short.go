@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
 )
@@ -54,14 +55,14 @@ func (v *verdict) printOtherCauses(out screen.Screen, groups []runner.Group) {
 	for _, g := range groups[:told] {
 		more := ""
 		if len(g) > 1 {
-			more = "; " + count(len(g)-1) + " more alike"
+			more = "; " + number.Count(len(g)-1) + " more alike"
 		}
 		f := g[0].First
 		fmt.Fprintf(out, "%s%s\n%s%s", title(out, g[0]), more, f.Gist(), doubtOf(f))
 	}
 	if untold := slices.Concat(groups[told:]...); len(untold) > 0 {
-		text := fmt.Sprintf("%s, for %s: %s", plural(len(untold), "more scenario"),
-			plural(len(groups)-told, "other cause"), firstSeeds(untold, maxNamed))
+		text := fmt.Sprintf("%s, for %s: %s", number.Plural(len(untold), "more scenario"),
+			number.Plural(len(groups)-told, "other cause"), firstSeeds(untold, maxNamed))
 		fmt.Fprintln(out, out.Paint(screen.Bad, "FAIL"),
 			screen.Wrap(text, runner.Width-len("FAIL "), "\n     "))
 	}
@@ -82,7 +83,7 @@ func (v *verdict) others() string {
 	var facts []string
 	for i, n := range []int{passed, open, len(v.skipped)} {
 		if n > 0 {
-			facts = append(facts, count(n)+[]string{" passed", " undecided", " skipped"}[i])
+			facts = append(facts, number.Count(n)+[]string{" passed", " undecided", " skipped"}[i])
 		}
 	}
 	const tip = "-v prints all scenarios and whole reports."

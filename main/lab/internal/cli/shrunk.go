@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
@@ -41,7 +42,7 @@ func shrink(ctx context.Context, t *runner.Tally, opt testbin.ShrinkOptions, out
 	meter := progress.Start(out, func(int) string {
 		return fmt.Sprintf("shrinking %s/%s seed=%d · %s of at most %s",
 			t.Job.Scenario.Suite, t.Job.Scenario.Name, t.First.Seed,
-			clock(time.Since(start)), clock(opt.Budget))
+			number.Clock(time.Since(start)), number.Clock(opt.Budget))
 	})
 	defer meter.Stop()
 	b := t.Job.Binary
@@ -91,8 +92,9 @@ func (r *mutantReport) printShrunk(out screen.Screen) {
 		case !s.Played:
 			what.Text = "faults only"
 		}
-		t.Row(v.Mutant.Name, what, count(s.FaultsBefore), count(s.Faults), count(s.OpsBefore),
-			count(s.Ops), count(s.Runs), seconds(s.Took))
+		t.Row(v.Mutant.Name, what, number.Count(s.FaultsBefore), number.Count(s.Faults),
+			number.Count(s.OpsBefore), number.Count(s.Ops), number.Count(s.Runs),
+			number.Seconds(s.Took))
 		faults, ops, took = append(faults, s.Faults), append(ops, s.Ops), append(took, s.Took)
 	}
 	if len(faults) == 0 {
@@ -100,8 +102,9 @@ func (r *mutantReport) printShrunk(out screen.Screen) {
 	}
 	fmt.Fprintln(out)
 	t.Print(out)
-	fmt.Fprintf(out, "\nshrunk %s; median: %s, %s, %s\n", plural(len(faults), "failure"),
-		plural(median(faults), "fault"), plural(median(ops), "operation"), seconds(median(took)))
+	fmt.Fprintf(out, "\nshrunk %s; median: %s, %s, %s\n", number.Plural(len(faults), "failure"),
+		number.Plural(median(faults), "fault"), number.Plural(median(ops), "operation"),
+		number.Seconds(median(took)))
 }
 
 // median returns the upper median.

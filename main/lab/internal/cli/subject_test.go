@@ -15,6 +15,7 @@ import (
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/workspace"
 )
 
 func TestRunArchiveOfLooseFiles(t *testing.T) {
@@ -52,10 +53,14 @@ func TestCommandsInALabsFolder(t *testing.T) {
 }
 
 func TestPlainRunInAFolderWithoutASuite(t *testing.T) {
-	labs := repositoryOf(t, map[string]string{"raft": "", "labrpc": "", "kvpaxos": ""})
+	labs, other := t.TempDir(), t.TempDir()
+	for _, name := range []string{"raft", "labrpc", "kvpaxos"} {
+		change(t, labs, name+"/code.go", "", "package p\n")
+	}
+	change(t, other, "zab/code.go", "", "package p\n")
 	for dir, want := range map[string]string{
-		filepath.Join(labs, "kvpaxos"):                                      "the lab kvpaxos",
-		filepath.Join(repositoryOf(t, map[string]string{"zab": ""}), "zab"): "the package p",
+		filepath.Join(labs, "src", "kvpaxos"): "the lab kvpaxos",
+		filepath.Join(other, "src", "zab"):    "the package p",
 	} {
 		t.Chdir(dir)
 		var out bytes.Buffer
@@ -98,9 +103,24 @@ func TestLastLineNamesTheReference(t *testing.T) {
 
 func TestAgainNamesTheReference(t *testing.T) {
 	t.Chdir(fakeTree)
-	ws, all, err := openWorkspace(t.Context(), []string{"raft"}, gotool.BuildOptions{},
+	ws, all, err := workspace.OpenCode(t.Context(), "", []string{"raft"}, gotool.BuildOptions{},
 		screen.Plain(t.Output()))
 	require.NoError(t, err)
-	defer ws.close()
-	require.Equal(t, "lab run raft/TestA -seed 3 -reference", all[0].binary.Command("TestA", 3))
+	defer ws.Close()
+	require.Equal(t, "lab run raft/TestA -seed 3 -reference", all[0].Binary.Command("TestA", 3))
+}
+
+func TestRunPart(t *testing.T) {
+	tier.Long(t, "it builds a test binary four times")
+	for args, want := range map[string]string{
+		"run 2a":                "testing our reference: raft, part 2A (",
+		"run 3A -year 2024":     "testing our reference: raft, part 3A (",
+		"run ./mine/2A -seed 1": "testing the code in ./mine: part 2A\n",
+		"list 2A":               "raft  6.824/raft: 1 scenario from the course, 0 more",
+	} {
+		out, _ := lab(t, command.Success, strings.Fields(args)...)
+		require.True(t, strings.HasPrefix(out, want), out)
+		require.Contains(t, out, "TestQuorum2A")
+		require.NotContains(t, out, "TestVotes")
+	}
 }

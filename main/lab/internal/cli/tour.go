@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,12 +20,11 @@ import (
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/home"
-	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/tour"
+	"6.824/main/lab/internal/workspace"
 )
 
 // tourCmd writes the tour of a lab as a page. The runs in it are recorded now.
@@ -43,23 +41,23 @@ func tourCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if err != nil {
 		return err
 	}
-	ws, err := newWorkspace(ctx, "", out)
+	ws, err := workspace.New(ctx, "", out)
 	if err != nil {
 		return err
 	}
-	defer ws.close()
-	if err := home.RequireSolutions(ws.catalog.Root); err != nil {
+	defer ws.Close()
+	if err := home.RequireSolutions(ws.Catalog.Root); err != nil {
 		return err
 	}
 	if len(args) == 0 {
-		labs, err := ws.toured(ctx)
+		labs, err := toured(ctx, ws)
 		if err != nil {
 			return err
 		}
 		return fmt.Errorf("tour: needs a lab: %s; usage: lab %s",
 			strings.Join(tourNames(labs), ", "), use)
 	}
-	lab, err := ws.tourNamed(ctx,
+	lab, err := tourNamed(ctx, ws,
 		strings.TrimPrefix(filepath.ToSlash(filepath.Clean(args[0])), "./"))
 	if err != nil {
 		return err
@@ -70,7 +68,7 @@ func tourCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if err := outfile.Check(*to); err != nil { // before a minute of work
 		return fmt.Errorf("tour: -o: %w", err)
 	}
-	page, err := ws.tourPage(ctx, lab, lang)
+	page, err := tourPage(ctx, ws, lab, lang)
 	if err != nil {
 		return err
 	}
@@ -82,13 +80,13 @@ func tourCmd(ctx context.Context, args []string, out screen.Screen) error {
 }
 
 // tourPage records the tour of a lab, and returns its page.
-func (ws *workspace) tourPage(ctx context.Context, lab suites.Suite, lang words.Language) ([]byte,
-	error) {
-	t, err := readTour(ws.catalog.Root, lab)
+func tourPage(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
+	lang words.Language) ([]byte, error) {
+	t, err := readTour(ws.Catalog.Root, lab)
 	if err != nil {
 		return nil, err
 	}
-	if err := ws.play(ctx, lab, t); err != nil {
+	if err := recordTour(ctx, ws, lab, t); err != nil {
 		return nil, err
 	}
 	t.Lang = lang
@@ -99,21 +97,21 @@ func (ws *workspace) tourPage(ctx context.Context, lab suites.Suite, lang words.
 const agreementDir = "main/agreement"
 
 // toured returns the labs that have a tour, and [agreementDir] as if it were one.
-func (ws *workspace) toured(ctx context.Context) ([]suites.Suite, error) {
-	if err := ws.catalog.LoadNewer(ctx); err != nil {
+func toured(ctx context.Context, ws *workspace.Workspace) ([]suites.Suite, error) {
+	if err := ws.Catalog.LoadNewer(ctx); err != nil {
 		return nil, err
 	}
-	all := append(slices.Clone(ws.catalog.Labs), suites.Suite{Name: "agreement",
-		Root: ws.catalog.Root, Dir: filepath.Join(ws.catalog.Root, agreementDir)})
+	all := append(slices.Clone(ws.Catalog.Labs), suites.Suite{Name: "agreement",
+		Root: ws.Catalog.Root, Dir: filepath.Join(ws.Catalog.Root, agreementDir)})
 	return slices.DeleteFunc(all, func(s suites.Suite) bool {
 		_, err := os.Stat(filepath.Join(s.Dir, tour.File))
 		return err != nil
 	}), nil
 }
 
-// tourNamed returns the lab of [workspace.toured] with this name.
-func (ws *workspace) tourNamed(ctx context.Context, name string) (suites.Suite, error) {
-	labs, err := ws.toured(ctx)
+// tourNamed returns the lab of [toured] with this name.
+func tourNamed(ctx context.Context, ws *workspace.Workspace, name string) (suites.Suite, error) {
+	labs, err := toured(ctx, ws)
 	if err != nil {
 		return suites.Suite{}, err
 	}
@@ -141,29 +139,30 @@ func readTour(root string, lab suites.Suite) (*tour.Tour, error) {
 	return tour.Read(root, filepath.ToSlash(dir), lab.Name)
 }
 
-// play records the runs of a lab's tour, and adds the hints on its exercises.
-func (ws *workspace) play(ctx context.Context, lab suites.Suite, t *tour.Tour) error {
-	if err := ws.hint(t); err != nil {
+// recordTour records the runs of a lab's tour, and adds the hints on its exercises.
+func recordTour(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
+	t *tour.Tour) error {
+	if err := addHints(ws, t); err != nil {
 		return err
 	}
 	var done atomic.Int64
-	meter := progress.Start(ws.out, func(int) string {
+	meter := progress.Start(ws.Out, func(int) string {
 		return fmt.Sprintf("%s: %d/%d runs recorded …", t.Lab, done.Load(), len(t.Runs))
 	})
 	defer meter.Stop()
 	quiet := *ws
-	quiet.out = screen.Plain(io.Discard)
+	quiet.Out = screen.Plain(io.Discard)
 	shown := map[string][]string{} // mutants, by package
 	for _, r := range t.Runs {
 		shown[r.Package] = append(shown[r.Package], r.Mutant)
 	}
 	var mu sync.Mutex
-	built := map[string]*opened{} // by package
-	open := func(pkg string) (*opened, error) {
+	built := map[string]*workspace.Built{} // by package
+	open := func(pkg string) (*workspace.Built, error) {
 		mu.Lock()
 		defer mu.Unlock()
 		if built[pkg] == nil {
-			o, err := quiet.openWith(ctx, filepath.Join(lab.Root, pkg), shown[pkg])
+			o, err := quiet.OpenWithMutants(ctx, filepath.Join(lab.Root, pkg), shown[pkg])
 			if err != nil {
 				return nil, err
 			}
@@ -173,44 +172,12 @@ func (ws *workspace) play(ctx context.Context, lab suites.Suite, t *tour.Tour) e
 	}
 	return t.Play(cores(), func(recipe []byte) (*trace.Trace, error) {
 		defer done.Add(1)
-		return quiet.record(ctx, recipe, open)
+		return recordCase(ctx, &quiet, recipe, open)
 	})
 }
 
-// openWith opens the suite in a directory, with those of its mutants that are in shown. It builds
-// one binary for the reference and for them all.
-func (ws *workspace) openWith(ctx context.Context, dir string, shown []string) (*opened, error) {
-	apart := *ws // build names binaries by their place in a directory
-	var err error
-	if apart.scratch, err = os.MkdirTemp(ws.scratch, "suite-"); err != nil {
-		return nil, err
-	}
-	chosen, _, err := ws.choose(ctx, []string{dir})
-	if err != nil {
-		return nil, err
-	}
-	suite := chosen[0]
-	all, err := mutants.Load(suite.Mutants())
-	if err != nil {
-		return nil, err
-	}
-	all = slices.DeleteFunc(all, func(m *mutants.Mutant) bool {
-		return !slices.Contains(shown, m.File)
-	})
-	bundle, overlay, err := mutants.Merge(suite.Root, apart.scratch, all)
-	if err != nil {
-		return nil, err
-	}
-	o, err := apart.build(ctx, 0, suite, gotool.BuildOptions{Overlay: overlay})
-	if err != nil {
-		return nil, err
-	}
-	bundle.Path, o.built = o.binary.Path, bundle
-	return o, nil
-}
-
-// hint adds the first two steps of the hint on each exercise: what broke, and which rule.
-func (ws *workspace) hint(t *tour.Tour) error {
+// addHints adds the first two steps of the hint on each exercise: what broke, and which rule.
+func addHints(ws *workspace.Workspace, t *tour.Tour) error {
 	guides := map[string]*guide{} // by suite
 	for _, r := range t.Runs {
 		if r.Mutant == "" || guides[r.Suite] != nil {
@@ -221,7 +188,7 @@ func (ws *workspace) hint(t *tour.Tour) error {
 			name = r.Suite
 		}
 		var err error
-		if guides[r.Suite], err = loadGuide(ws.catalog, name); err != nil {
+		if guides[r.Suite], err = loadGuide(ws.Catalog, name); err != nil {
 			return err
 		}
 	}
@@ -235,10 +202,11 @@ func (ws *workspace) hint(t *tour.Tour) error {
 	return nil
 }
 
-// record runs a case and returns its trace. open returns the suite in a directory of the module.
-func (ws *workspace) record(ctx context.Context, recipe []byte,
-	open func(pkg string) (*opened, error)) (*trace.Trace, error) {
-	dir, err := os.MkdirTemp(ws.scratch, "run-")
+// recordCase runs a case and returns its trace. open returns the suite in a directory of the
+// module.
+func recordCase(ctx context.Context, ws *workspace.Workspace, recipe []byte,
+	open func(pkg string) (*workspace.Built, error)) (*trace.Trace, error) {
+	dir, err := os.MkdirTemp(ws.Scratch, "run-")
 	if err != nil {
 		return nil, err
 	}
@@ -256,17 +224,13 @@ func (ws *workspace) record(ctx context.Context, recipe []byte,
 		return nil, err
 	}
 	traced := *o
-	traced.binary.Flags = append(slices.Clone(o.binary.Flags), "-lab.trace="+dir)
-	result, outcome, err := traced.replay(ctx, ws, c, file)
+	traced.Binary.Flags = append(slices.Clone(o.Binary.Flags), "-lab.trace="+dir)
+	result, outcome, err := replay(ctx, ws, &traced, c, file)
 	if err != nil {
 		return nil, err
 	}
 	if result.Replayed == "" {
 		return nil, errors.New(whyNotReplayed(outcome.Output, file, c))
 	}
-	found, err := fs.Glob(os.DirFS(dir), "*.jsonl")
-	if err != nil || len(found) == 0 {
-		return nil, errors.Join(err, errors.New("the run left no trace"))
-	}
-	return trace.Read(filepath.Join(dir, found[0]))
+	return readOnlyTrace(dir)
 }

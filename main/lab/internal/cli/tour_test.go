@@ -20,6 +20,7 @@ import (
 	"6.824/main/lab/internal/frontpage"
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/tour"
+	"6.824/main/lab/internal/workspace"
 )
 
 var update = flag.Bool("update", false, "write the stories of today's runs into the tours")
@@ -29,10 +30,10 @@ var update = flag.Bool("update", false, "write the stories of today's runs into 
 func TestTours(t *testing.T) {
 	root, err := home.Find(t.Context())
 	require.NoError(t, err)
-	ws, err := newWorkspace(t.Context(), root, screen.Plain(io.Discard))
+	ws, err := workspace.New(t.Context(), root, screen.Plain(io.Discard))
 	require.NoError(t, err)
-	defer ws.close()
-	labs, err := ws.toured(t.Context())
+	defer ws.Close()
+	labs, err := toured(t.Context(), ws)
 	require.NoError(t, err)
 	for _, lab := range labs {
 		t.Run(lab.Name, func(t *testing.T) {
@@ -41,7 +42,7 @@ func TestTours(t *testing.T) {
 			}
 			read, err := readTour(root, lab)
 			require.NoError(t, err)
-			require.NoError(t, ws.play(t.Context(), lab, read))
+			require.NoError(t, recordTour(t.Context(), ws, lab, read))
 			file := filepath.Join(lab.Dir, tour.File)
 			if *update {
 				require.NoError(t, os.WriteFile(file, read.Markdown(), 0o644))

@@ -18,6 +18,7 @@ import (
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // later are the parts that follow the log.
@@ -63,8 +64,8 @@ func TestLastLineSaysWhatWasLeftOut(t *testing.T) {
 		{reduced, beyond, nil, "^incomplete: .*; 1 scenario ran without persistence"},
 		{tally("TestBad", &runner.Failure{}), ofCourse, nil, "^FAIL: .*; skipped 1 scenario of"},
 	} {
-		all := []*opened{{scenarios: []testbin.Scenario{c.skipped}}}
-		v := verdict{tallies: []*runner.Tally{c.tally}, gaps: gapsOf(all, c.untested)}
+		all := []*workspace.Built{{Scenarios: []testbin.Scenario{c.skipped}}}
+		v := verdict{tallies: []*runner.Tally{c.tally}, gaps: workspace.Gaps(all, c.untested)}
 		var out bytes.Buffer
 		v.print(screen.Plain(&out))
 		require.Regexp(t, c.want, finalLine(out.String()))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/runner"
@@ -24,7 +25,7 @@ const racesUnseen = "Data races were not looked for: -race finds them."
 type verdict struct {
 	tallies     []*runner.Tally
 	skipped     []string
-	gaps        []string      // see gapsOf
+	gaps        []string      // see workspace.Gaps
 	broken      []string      // labs that are begun, but do not build
 	took        time.Duration // 0 if the seeds did not run in one session
 	interrupted bool
@@ -86,11 +87,11 @@ func (v *verdict) print(out screen.Screen) {
 		v.table().Print(out)
 	}
 	if n > 0 {
-		fmt.Fprintln(out, out.Paint(screen.Faint, plural(n, "scenario")+" did not run"))
+		fmt.Fprintln(out, out.Paint(screen.Faint, number.Plural(n, "scenario")+" did not run"))
 	}
 	if seeds := v.untried(); seeds > 0 {
-		fmt.Fprintln(out, out.Paint(screen.Faint, plural(seeds, "seed")+" could not be tried: "+
-			"too little happened with this implementation to test anything"))
+		fmt.Fprintln(out, out.Paint(screen.Faint, number.Plural(seeds, "seed")+
+			" could not be tried: too little happened with this implementation to test anything"))
 		for _, s := range byReason(v.notTried()) {
 			fmt.Fprintln(out, out.Paint(screen.Faint, "not tried "+s))
 		}
@@ -155,7 +156,7 @@ func notRunText(untested []string) string {
 // title returns the line above the first failure of a scenario.
 func title(out screen.Screen, t *runner.Tally) string {
 	return fmt.Sprintf("%s %s: %s of %s failed, the first is %d", out.Paint(screen.Bad, "FAIL"),
-		nameOf(t), count(t.Failed), plural(t.Done, "seed"), t.First.Seed)
+		nameOf(t), number.Count(t.Failed), number.Plural(t.Done, "seed"), t.First.Seed)
 }
 
 // doubtOf returns the lines that say why a failure may not come back, "" if it does.
@@ -265,13 +266,13 @@ func (v *verdict) table() *table.Table {
 			suite = sc.Suite
 			t.Row(table.Cell{Text: suite, Style: screen.Bold})
 		}
-		seeds := count(tally.Done)
+		seeds := number.Count(tally.Done)
 		if tally.Done < tally.Job.Seeds {
-			seeds += "/" + count(tally.Job.Seeds)
+			seeds += "/" + number.Count(tally.Job.Seeds)
 		}
-		t.Row("  "+sc.Name, verdictOn(tally), seeds, count(tally.Failed), seconds(tally.Virtual),
-			seconds(tally.Wall), rate(tally.Rate()), count(tally.Messages), count(tally.Lost),
-			count(tally.Faults))
+		t.Row("  "+sc.Name, verdictOn(tally), seeds, number.Count(tally.Failed),
+			number.Seconds(tally.Virtual), number.Seconds(tally.Wall), number.Rate(tally.Rate()),
+			number.Count(tally.Messages), number.Count(tally.Lost), number.Count(tally.Faults))
 	}
 	return t
 }
@@ -316,25 +317,26 @@ func (v *verdict) summary(out screen.Screen) string {
 		return "interrupted before the first seed ended"
 	}
 	word := out.Paint(screen.Good, "ok") + ":"
-	what := fmt.Sprintf("%s of %s", plural(done, "seed"), plural(len(v.tallies), "scenario"))
+	what := fmt.Sprintf("%s of %s", number.Plural(done, "seed"),
+		number.Plural(len(v.tallies), "scenario"))
 	gaps := v.incomplete()
 	if gaps != nil {
 		word = "incomplete:"
 	}
 	if untried := v.untried(); untried > 0 {
-		what = fmt.Sprintf("%s of %s, and %s not tried", plural(done-untried, "seed"),
-			plural(len(v.tallies), "scenario"), count(untried))
+		what = fmt.Sprintf("%s of %s, and %s not tried", number.Plural(done-untried, "seed"),
+			number.Plural(len(v.tallies), "scenario"), number.Count(untried))
 		if untried == done {
 			word = "no verdict:"
 		}
 	}
 	if _, untested := splitSkipped(v.skipped); untested != nil {
-		what += ", and " + plural(len(untested), "scenario") + " not run"
+		what += ", and " + number.Plural(len(untested), "scenario") + " not run"
 	}
 	if v.failed() {
 		word = out.Paint(screen.Bad, "FAIL") + ":"
-		what = fmt.Sprintf("%s of %s failed, in %d of %s", count(failures), plural(done, "seed"),
-			scenarios, plural(len(v.tallies), "scenario"))
+		what = fmt.Sprintf("%s of %s failed, in %d of %s", number.Count(failures),
+			number.Plural(done, "seed"), scenarios, number.Plural(len(v.tallies), "scenario"))
 	}
 	if gaps != nil && !v.failed() {
 		what = "no failure in " + what
@@ -362,15 +364,15 @@ func (v *verdict) summary(out screen.Screen) string {
 	}
 	if v.took == 0 {
 		return fmt.Sprintf("%s %s; %s of virtual time in %s of one core%s", word, what,
-			seconds(virtual), seconds(wall), with)
+			number.Seconds(virtual), number.Seconds(wall), with)
 	}
 	if v.failed() && v.short {
-		return fmt.Sprintf("%s %s; the seeds took %s%s", word, what, seconds(v.took), with)
+		return fmt.Sprintf("%s %s; the seeds took %s%s", word, what, number.Seconds(v.took), with)
 	}
 	s := v.took.Seconds()
 	return fmt.Sprintf("%s %s; %s of virtual time in %s%s (%s seeds/s, %s virtual s/s)", word,
-		what, seconds(virtual), seconds(v.took), with, rate(float64(done)/s),
-		rate(virtual.Seconds()/s))
+		what, number.Seconds(virtual), number.Seconds(v.took), with, number.Rate(float64(done)/s),
+		number.Rate(virtual.Seconds()/s))
 }
 
 // byReason puts scenarios that were skipped for one reason on one line, if they are many: code
@@ -396,4 +398,25 @@ func byReason(skipped []string) (lines []string) {
 		}
 	}
 	return lines
+}
+
+// reduced says how many scenarios have done without a part, "" if none has.
+func reduced(tallies []*runner.Tally) string {
+	n, missed := 0, map[contract.Part]bool{}
+	for _, t := range tallies {
+		for _, part := range t.Missed() {
+			missed[part] = true
+		}
+		n += min(1, len(t.Missed()))
+	}
+	var names []string
+	for _, part := range contract.Parts() {
+		if missed[part] {
+			names = append(names, string(part))
+		}
+	}
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s ran without %s", number.Plural(n, "scenario"), strings.Join(names, ", "))
 }

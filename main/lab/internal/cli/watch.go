@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/lab/internal/runner"
 )
@@ -58,12 +59,12 @@ func (w *watch) longest() string {
 		return ""
 	}
 	return fmt.Sprintf("%s/%s seed=%d has run for %s", job.Scenario.Suite, job.Scenario.Name, seed,
-		clock(took))
+		number.Clock(took))
 }
 
 // line returns the progress line. A width of 0 means that the output is no terminal.
 func (w *watch) line(width int) string {
-	text := clock(w.elapsed()) + " · " + w.facts()
+	text := number.Clock(w.elapsed()) + " · " + w.facts()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if room := width - len([]rune(text)) - 3; room >= 8 {
@@ -80,19 +81,19 @@ func (w *watch) line(width int) string {
 func (w *watch) facts() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	seeds := fmt.Sprintf("%s/%s seeds", count(w.done), count(w.done+w.left))
+	seeds := fmt.Sprintf("%s/%s seeds", number.Count(w.done), number.Count(w.done+w.left))
 	if w.limit > 0 {
-		seeds = plural(w.done, "seed")
+		seeds = number.Plural(w.done, "seed")
 	}
 	facts := []string{ // the most important first: a narrow terminal cuts the rest
 		w.parts,
 		seeds,
-		plural(w.failed, "failure"),
+		number.Plural(w.failed, "failure"),
 		w.longest(),
-		rate(float64(w.done)/w.elapsed().Seconds()) + " seeds/s",
-		count(int64(w.virtual.Seconds())) + " virtual s",
-		count(w.lost) + " messages lost",
-		count(w.faults) + " hit by faults",
+		number.Rate(float64(w.done)/w.elapsed().Seconds()) + " seeds/s",
+		number.Count(int64(w.virtual.Seconds())) + " virtual s",
+		number.Count(w.lost) + " messages lost",
+		number.Count(w.faults) + " hit by faults",
 	}
 	facts = slices.DeleteFunc(facts, func(s string) bool { return s == "" })
 	return strings.Join(facts, " · ")

@@ -123,3 +123,9 @@ func fillModuleCache(ctx context.Context, tool gotool.Tool, root string) error {
 	}
 	return nil
 }
+
+// IsDir reports whether a path names a directory that exists.
+func IsDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}

@@ -1,15 +1,15 @@
-package cli
+package workspace
 
 import (
 	"bytes"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/labrpc/labtest/tier"
-	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/suites"
@@ -18,16 +18,19 @@ import (
 
 // repositoryOf returns a repository with packages, which have tests of these names and no code.
 func repositoryOf(t *testing.T, packages map[string]string) string {
-	dir := t.TempDir()
+	files := fstest.MapFS{}
+	code := &fstest.MapFile{Data: []byte("package p\nvar SnapshotValid bool\n")}
 	for name, tests := range packages {
-		change(t, dir, name+"/code.go", "", "package p\nvar SnapshotValid bool\n")
 		text := "package p\n"
 		for test := range strings.FieldsSeq(tests) {
 			text += "func Test" + test + "(t *T) {}\n"
 		}
-		change(t, dir, name+"/test_test.go", "", text)
+		files[name+"/test_test.go"] = &fstest.MapFile{Data: []byte(text)}
+		files[name+"/code.go"] = code
 	}
-	return filepath.Join(dir, "src")
+	dir := filepath.Join(t.TempDir(), "src")
+	require.NoError(t, os.CopyFS(dir, files))
+	return dir
 }
 
 func repositoriesByYear(t *testing.T) map[int]string {
@@ -73,8 +76,8 @@ func TestPartsFollowTheYear(t *testing.T) {
 	} {
 		t.Chdir(filepath.Join(repos[c.year], c.folder))
 		var out bytes.Buffer
-		s := subject{arg: c.arg}
-		if err := s.find(); err != nil {
+		s := Subject{Arg: c.arg}
+		if err := s.Find(); err != nil {
 			out.WriteString(err.Error() + "\n")
 		} else {
 			s.announce(screen.Plain(&out))
@@ -98,15 +101,15 @@ func TestPartsOfOwnTests(t *testing.T) {
 		{2025, "raft/2A", "raft1/TestElection3A"},
 		{2025, "4C", "kvraft1/TestSnapshot4C kvraft1/rsm/TestSnapshot4C"},
 	} {
-		s := subject{arg: c.arg, code: repos[c.year], own: true}
-		require.NoError(t, s.find(), c)
-		packages, _, err := ownPackages(s.repo, s.args())
+		s := Subject{Arg: c.arg, Code: repos[c.year], Own: true}
+		require.NoError(t, s.Find(), c)
+		packages, _, err := ownPackages(s.Repo, s.args())
 		require.NoError(t, err, c)
-		var all []*opened
+		var all []*Built
 		for _, name := range packages {
-			o := &opened{Suite: suites.Suite{Name: name}}
-			for _, test := range s.repo.OwnTests(name) {
-				o.scenarios = append(o.scenarios, testbin.Scenario{Suite: name, Name: test})
+			o := &Built{Suite: suites.Suite{Name: name}}
+			for _, test := range s.Repo.OwnTests(name) {
+				o.Scenarios = append(o.Scenarios, testbin.Scenario{Suite: name, Name: test})
 			}
 			all = append(all, o)
 		}
@@ -114,7 +117,7 @@ func TestPartsOfOwnTests(t *testing.T) {
 		require.NoError(t, err, c)
 		var got []string
 		for _, o := range all {
-			for _, sc := range o.scenarios {
+			for _, sc := range o.Scenarios {
 				got = append(got, o.Name+"/"+sc.Name)
 			}
 		}
@@ -134,27 +137,5 @@ func TestPartsHaveTheTestsOfTheirYear(t *testing.T) {
 		p.scheme, _ = grade.Parse(grade.Default)
 		require.NoError(t, p.resolve(""))
 		require.True(t, p.has(c.lab, c.test, false), c)
-	}
-}
-
-// lab grade continues and merges only result files with the same terms. These are of 184a5fc5.
-func TestDefaultTermsAreThoseOfTheRelease(t *testing.T) {
-	var terms termFlags
-	require.NoError(t, terms.readParts())
-	require.Contains(t, terms.Terms.String(), " parts=6fd7d7d7 ")
-}
-
-func TestRunPart(t *testing.T) {
-	tier.Long(t, "it builds a test binary four times")
-	for args, want := range map[string]string{
-		"run 2a":                "testing our reference: raft, part 2A (",
-		"run 3A -year 2024":     "testing our reference: raft, part 3A (",
-		"run ./mine/2A -seed 1": "testing the code in ./mine: part 2A\n",
-		"list 2A":               "raft  6.824/raft: 1 scenario from the course, 0 more",
-	} {
-		out, _ := lab(t, command.Success, strings.Fields(args)...)
-		require.True(t, strings.HasPrefix(out, want), out)
-		require.Contains(t, out, "TestQuorum2A")
-		require.NotContains(t, out, "TestVotes")
 	}
 }

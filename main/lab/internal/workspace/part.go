@@ -1,4 +1,4 @@
-package cli
+package workspace
 
 import (
 	"cmp"
@@ -17,15 +17,16 @@ import (
 )
 
 // A part is an argument such as 2A or raft/2A: the tests that lab grade gives points for together.
+// If the argument names a directory, the meanings stay nil until its build has shown its lab.
 type part struct {
 	scheme   grade.Scheme
 	name     string          // as it was typed
 	year     int             // whose names apply; 0 if that is not known
-	meanings [][]grade.Named // the first applies; nil for a package that is not built yet
+	meanings [][]grade.Named // the parts that name may stand for; the first is used
 }
 
-// gradedAs returns the lab whose parts apply to a suite: kvsrv2024 has those of kvsrv.
-func gradedAs(suite string) string { return strings.TrimSuffix(suite, "2024") }
+// GradedAs returns the lab whose grading parts apply to a suite: kvsrv for kvsrv2024, say.
+func GradedAs(suite string) string { return strings.TrimSuffix(suite, "2024") }
 
 // resolve finds the meanings of the part in a lab, or in any for "".
 func (p *part) resolve(lab string) error {
@@ -85,13 +86,14 @@ func (p *part) String() string {
 	return strings.Join(labs, " and ") + ", part " + name
 }
 
-// findPart takes a part off the end of the argument, if there is one, and leaves its first lab.
-func (s *subject) findPart() (err error) {
-	where, name := path.Split(filepath.ToSlash(s.arg))
-	if _, err := os.Stat(s.arg); err == nil && suites.IsPackage(s.arg) {
+// findPart checks whether Arg ends with a part. If so, it sets the part, and changes Arg to the
+// part's first lab, or to the directory that Arg names.
+func (s *Subject) findPart() (err error) {
+	where, name := path.Split(filepath.ToSlash(s.Arg))
+	if _, err := os.Stat(s.Arg); err == nil && suites.IsPackage(s.Arg) {
 		return nil
 	}
-	p := &part{name: name, year: s.year}
+	p := &part{name: name, year: s.Year}
 	if p.scheme, err = grade.Parse(grade.Default); err != nil {
 		return err
 	}
@@ -99,41 +101,41 @@ func (s *subject) findPart() (err error) {
 		where = ""
 	}
 	lab := course.Today(where)
-	if s.repo != nil {
-		if p.year = s.repo.Year(); where != "" {
-			lab = course.Today(s.repo.Meant(s.cwd, where, false))
+	if s.Repo != nil {
+		if p.year = s.Repo.Year(); where != "" {
+			lab = course.Today(s.Repo.Meant(s.cwd, where, false))
 		}
 	} else if lab == "raft1" {
 		lab = "raft"
 	}
-	lab = gradedAs(lab)
+	lab = GradedAs(lab)
 	// Words must match exactly: pow has a part payments and a scenario Payments.
 	if !grade.Numbered(name) && !slices.ContainsFunc(p.scheme[lab],
 		func(known grade.Part) bool { return known.Name == name }) {
 		return nil
 	}
-	if s.part = p; s.repo == nil && suites.IsPackage(where) {
-		s.arg = where
+	if s.part = p; s.Repo == nil && suites.IsPackage(where) {
+		s.Arg = where
 		return nil
 	}
 	if err := p.resolve(lab); err != nil {
 		return err
 	}
-	if s.own && lab == "" {
+	if s.Own && lab == "" {
 		s.widenPart()
 	}
-	s.arg = s.partArgs()[0]
+	s.Arg = s.partArgs()[0]
 	return nil
 }
 
 // widenPart adds the labs in which the repository's own tests are named for the part: in 2024, 5A
 // also has tests of shardkv.
-func (s *subject) widenPart() {
+func (s *Subject) widenPart() {
 	meaning := &s.part.meanings[0]
 	as := (*meaning)[0].As
 	for _, n := range s.part.scheme.Names("", s.part.year) {
 		if !slices.ContainsFunc(*meaning, func(m grade.Named) bool { return m.Lab == n.Lab }) &&
-			slices.ContainsFunc(s.repo.OwnTests(s.ownPackage(n.Lab)),
+			slices.ContainsFunc(s.Repo.OwnTests(s.ownPackage(n.Lab)),
 				func(test string) bool { return course.PartOf(test) == as }) {
 			*meaning = append(*meaning, grade.Named{Lab: n.Lab, As: as})
 		}
@@ -141,8 +143,8 @@ func (s *subject) widenPart() {
 }
 
 // ownPackage returns the name that -own has for a lab's package.
-func (s *subject) ownPackage(lab string) string {
-	rel, err := filepath.Rel(s.repo.String(), s.repo.Dir(lab))
+func (s *Subject) ownPackage(lab string) string {
+	rel, err := filepath.Rel(s.Repo.String(), s.Repo.Dir(lab))
 	if err != nil {
 		return lab
 	}
@@ -150,9 +152,9 @@ func (s *subject) ownPackage(lab string) string {
 }
 
 // partArgs returns the arguments that open the labs of the part.
-func (s *subject) partArgs() (args []string) {
+func (s *Subject) partArgs() (args []string) {
 	for _, n := range s.part.meanings[0] {
-		if s.own {
+		if s.Own {
 			n.Lab = s.ownPackage(n.Lab)
 		}
 		args = append(args, n.Lab)
@@ -160,16 +162,16 @@ func (s *subject) partArgs() (args []string) {
 	return args
 }
 
-// partOfUser returns the packages of the user's module that run the part, and drops the meanings
-// that the module has no code for. Packages in and below the current directory come first.
-func (s *subject) partOfUser(ctx context.Context, ws *workspace) (chosen []suites.Suite,
+// partOfUser returns the packages of the user's module that run the part, and keeps only the
+// meaning that they have code for. It prefers packages in and below the current directory.
+func (s *Subject) partOfUser(ctx context.Context, ws *Workspace) (chosen []suites.Suite,
 	err error) {
 	var best []grade.Named
 	for _, meaning := range s.part.meanings {
 		var has []grade.Named
 		var found []suites.Suite
 		for _, n := range meaning {
-			of, _, err := ws.catalog.OfUser(ctx, s.place.Root, s.cwd, n.Lab)
+			of, _, err := ws.Catalog.OfUser(ctx, s.Place.Root, s.cwd, n.Lab)
 			if err != nil {
 				return nil, err
 			}
@@ -190,29 +192,29 @@ func (s *subject) partOfUser(ctx context.Context, ws *workspace) (chosen []suite
 func isNear(packages []suites.Suite) bool { return filepath.IsLocal(packages[0].Name) }
 
 // keepPart returns the suites with only the scenarios of the part, if the subject is one.
-func (s *subject) keepPart(all []*opened) (kept []*opened, err error) {
+func (s *Subject) keepPart(all []*Built) (kept []*Built, err error) {
 	p := s.part
 	if p == nil {
 		return all, nil
 	}
 	for _, o := range all {
-		lab := o.scenarios[0].Suite
-		if s.own {
-			lab = s.repo.LabAt(filepath.Join(s.repo.String(), o.Name))
+		lab := o.Scenarios[0].Suite
+		if s.Own {
+			lab = s.Repo.LabAt(filepath.Join(s.Repo.String(), o.Name))
 		}
-		if lab = gradedAs(lab); p.meanings == nil {
+		if lab = GradedAs(lab); p.meanings == nil {
 			if err := p.resolve(lab); err != nil {
 				return nil, err
 			}
 		}
-		o.scenarios = slices.DeleteFunc(o.scenarios, func(sc testbin.Scenario) bool {
+		o.Scenarios = slices.DeleteFunc(o.Scenarios, func(sc testbin.Scenario) bool {
 			// The parts of mr name neither a repository's own tests nor those of our reference.
-			if lab == "mr" && (s.own || o.binary.Code == "") {
+			if lab == "mr" && (s.Own || o.Binary.Code == "") {
 				return !p.has(lab, "TestWc", false)
 			}
-			return !p.has(lab, sc.Name, s.own)
+			return !p.has(lab, sc.Name, s.Own)
 		})
-		if len(o.scenarios) > 0 {
+		if len(o.Scenarios) > 0 {
 			kept = append(kept, o)
 		}
 	}

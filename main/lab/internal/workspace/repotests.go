@@ -1,4 +1,4 @@
-package cli
+package workspace
 
 import (
 	"context"
@@ -15,10 +15,10 @@ import (
 	"6.824/main/lab/internal/suites"
 )
 
-// openOwn is [openCode] for the tests that come with a repository of the course. args name one of
+// OpenOwn is [OpenCode] for the tests that come with a repository of the course. args name one of
 // its packages, raft1 say, and perhaps a test in it.
-func openOwn(ctx context.Context, code string, args []string, opt gotool.BuildOptions,
-	out screen.Screen) (*workspace, []*opened, error) {
+func OpenOwn(ctx context.Context, code string, args []string, opt gotool.BuildOptions,
+	out screen.Screen) (*Workspace, []*Built, error) {
 	repo, err := course.Open(code)
 	if err != nil {
 		return nil, nil, fmt.Errorf("-code %s: %w", code, err)
@@ -30,19 +30,16 @@ func openOwn(ctx context.Context, code string, args []string, opt gotool.BuildOp
 	if err := checkOwn(repo, packages[0], test); err != nil {
 		return nil, nil, fmt.Errorf("-code %s -own: %w", code, err)
 	}
-	ws, err := newWorkspace(ctx, sourceTree(), out)
-	if err != nil {
-		return nil, nil, err
-	}
-	all, err := ws.openOwn(ctx, repo, packages, opt)
-	if err == nil {
-		all, err = keep(all, test, args)
-	}
-	if err != nil {
-		ws.close()
-		return nil, nil, fmt.Errorf("-code %s -own: %w", code, err)
-	}
-	return ws, all, nil
+	return openIn(ctx, sourceTree(), out, func(ws *Workspace) ([]*Built, error) {
+		all, err := ws.openOwn(ctx, repo, packages, opt)
+		if err == nil {
+			all, err = keep(all, test, args)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("-code %s -own: %w", code, err)
+		}
+		return all, nil
+	})
 }
 
 // ownPackages returns the packages with tests that args name, and the test or pattern of tests.
@@ -99,20 +96,21 @@ func withTest(repo *course.Repo, test string) (args []string) {
 	return args
 }
 
-func (ws *workspace) openOwn(ctx context.Context, repo *course.Repo, packages []string,
-	opt gotool.BuildOptions) (all []*opened, err error) {
-	dir := filepath.Join(ws.scratch, "code")
-	ws.tool = ws.tool.InWritten(dir)
+// openOwn builds the repository's own tests of some packages.
+func (ws *Workspace) openOwn(ctx context.Context, repo *course.Repo, packages []string,
+	opt gotool.BuildOptions) (all []*Built, err error) {
+	dir := filepath.Join(ws.Scratch, "code")
+	ws.Tool = ws.Tool.InWritten(dir)
 	for i, name := range packages {
 		o, _, err := ws.buildCourse(ctx, i, suites.Suite{Name: name}, opt, repo, repo.Testers(""),
 			func(kit course.Kit) (*course.Written, error) { return repo.WriteOwn(dir, kit, name) })
 		if err != nil {
 			return nil, err
 		}
-		o.binary.Again = again(name, repo.String(), opt.Race) + " -own"
-		if o.binary.Own = true; opt.StallReferences { // which is what -stalls sets
-			o.binary.Stalls, o.binary.Again = true, o.binary.Again+" -stalls"
-			o.binary.Env = append(o.binary.Env, "LAB_STALLS=1")
+		o.Binary.Again = again(name, repo.String(), opt.Race) + " -own"
+		if o.Binary.Own = true; opt.StallReferences { // which is what -stalls sets
+			o.Binary.Stalls, o.Binary.Again = true, o.Binary.Again+" -stalls"
+			o.Binary.Env = append(o.Binary.Env, "LAB_STALLS=1")
 		}
 		all = append(all, o)
 	}

@@ -1,4 +1,4 @@
-package cli
+package workspace
 
 import (
 	"context"
@@ -19,8 +19,10 @@ import (
 	"6.824/main/lab/internal/suites"
 )
 
-// A lender lends a workspace's library to the modules whose own is not on this machine, or is only
-// the part that they carry. It changes none of their files.
+// A lender lets a user's module build with lab's own copy of this library. A module needs that if
+// its go.mod names a copy that is not on this machine, or the partial copy from lab new. The
+// lender writes a replacement go.mod to the scratch directory, and changes none of the module's
+// files.
 type lender struct {
 	tool          gotool.Tool
 	root, scratch string
@@ -59,7 +61,7 @@ func (l *lender) lend(ctx context.Context, module string) (string, error) {
 	if goenv.Read().Flag("modfile") != "" { // the user has chosen another go.mod
 		return "", nil
 	}
-	// In a workspace, the go command takes no other go.mod.
+	// With a go.work file, the go command refuses -modfile.
 	if work, _ := l.tool.In(module).Output(ctx, "env", "GOWORK"); work != "" && work != "off" {
 		return "", nil
 	}
@@ -82,7 +84,7 @@ func (l *lender) lend(ctx context.Context, module string) (string, error) {
 	return base + ".mod", nil
 }
 
-// remedy returns the command that gives a module the library for good.
+// remedy returns the command that makes a module use lab's library permanently.
 func (l *lender) remedy(module string) string {
 	if lab := skeleton.LabOf(module); lab != "" && home.RequireLab(l.root, lab) == nil {
 		return "lab new -update " + shell.Path(module)

@@ -1,4 +1,4 @@
-package cli
+package workspace
 
 import (
 	"cmp"
@@ -12,25 +12,22 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
-	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/suites"
 )
 
-const codeUsage = "test the code in `DIR`, a repository of the course's labs " +
-	"such as ~/6.824/src; lab changes nothing in it"
-
-// openCode is [openWorkspace] for the labs in a repository of the course, if code names one.
-func openCode(ctx context.Context, code string, args []string, opt gotool.BuildOptions,
-	out screen.Screen) (*workspace, []*opened, error) {
+// OpenCode builds the suites that args name (see [Workspace.Choose]) around the repository of the
+// course in the directory code. If code is "", it builds the suites as they are.
+func OpenCode(ctx context.Context, code string, args []string, opt gotool.BuildOptions,
+	out screen.Screen) (*Workspace, []*Built, error) {
 	if code == "" {
-		return openWorkspace(ctx, args, opt, out)
+		return openSuites(ctx, args, opt, out)
 	}
 	return openYear(ctx, code, 0, args, opt, out)
 }
 
-// openYear is [openCode] with the tests of a year; 0 means the repository's own.
+// openYear is [OpenCode] with the tests of a year; 0 means the repository's own.
 func openYear(ctx context.Context, code string, year int, args []string, opt gotool.BuildOptions,
-	out screen.Screen) (*workspace, []*opened, error) {
+	out screen.Screen) (*Workspace, []*Built, error) {
 	repo, err := course.Open(code)
 	if err == nil {
 		err = repo.SetYear(year)
@@ -38,36 +35,33 @@ func openYear(ctx context.Context, code string, year int, args []string, opt got
 	if err != nil {
 		return nil, nil, fmt.Errorf("-code %s: %w", code, err)
 	}
-	ws, err := newWorkspace(ctx, sourceTree(), out)
-	if err != nil {
-		return nil, nil, err
-	}
-	all, err := ws.openCourse(ctx, repo, args, opt)
-	if err != nil {
-		ws.close()
-		return nil, nil, fmt.Errorf("-code %s: %w", code, err)
-	}
-	for _, o := range all {
-		if o.binary.Year = year; year != 0 {
-			o.binary.Again += fmt.Sprint(" -year ", year)
+	return openIn(ctx, sourceTree(), out, func(ws *Workspace) ([]*Built, error) {
+		all, err := ws.openCourse(ctx, repo, args, opt)
+		if err != nil {
+			return nil, fmt.Errorf("-code %s: %w", code, err)
 		}
-	}
-	return ws, all, nil
+		for _, o := range all {
+			if o.Binary.Year = year; year != 0 {
+				o.Binary.Again += fmt.Sprint(" -year ", year)
+			}
+		}
+		return all, nil
+	})
 }
 
 // openCourse opens the labs that args name, or all that the repository has.
-func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []string,
-	opt gotool.BuildOptions) ([]*opened, error) {
+func (ws *Workspace) openCourse(ctx context.Context, repo *course.Repo, args []string,
+	opt gotool.BuildOptions) ([]*Built, error) {
 	if len(args) == 1 {
 		args = []string{course.Today(args[0])}
 	}
-	chosen, scenario, err := ws.choose(ctx, args)
+	chosen, scenario, err := ws.Choose(ctx, args)
 	if err != nil {
 		return nil, err
 	}
-	dir := filepath.Join(ws.scratch, "code")
-	ws.tool = ws.tool.InWritten(dir)
-	var all []*opened
+	dir := filepath.Join(ws.Scratch, "code")
+	ws.Tool = ws.Tool.InWritten(dir)
+	var all []*Built
 	var renamed []string     // the scenario's names in this year: 3B of one year is 2B of another
 	var first, missing error // the errors of a lab that the repository has, and of one it lacks
 	for i, s := range chosen {
@@ -90,13 +84,13 @@ func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 			first = cmp.Or(first, err)
 			unbegun := errors.Is(err, course.ErrMissing) &&
 				(!course.Has(s.Name) || repo.Unbegun(s.Name) != nil)
-			ws.skip(s.Name, err, !unbegun)
+			ws.Skip(s.Name, err, !unbegun)
 			continue
 		}
-		o.repo, o.Root = repo, repo.String()
-		o.binary.Again = again(s.Name, repo.String(), opt.Race)
-		for i := range o.scenarios {
-			sc := &o.scenarios[i]
+		o.Repo, o.Root = repo, repo.String()
+		o.Binary.Again = again(s.Name, repo.String(), opt.Race)
+		for i := range o.Scenarios {
+			sc := &o.Scenarios[i]
 			if course.SameTest(sc.Name, scenario) {
 				renamed = append(renamed, sc.Name)
 			}
@@ -117,35 +111,11 @@ func (ws *workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 	return nil, cmp.Or(first, missing)
 }
 
-// skip notes that a lab can't be tested.
-func (ws *workspace) skip(lab string, err error, begun bool) {
-	ws.skipped, ws.untested = append(ws.skipped, skipReason(lab, err)), append(ws.untested, lab)
-	if real, builds := errors.AsType[*needsProcesses](err); builds {
-		ws.real = real
-	} else if begun {
-		ws.broken = append(ws.broken, lab)
-	}
-}
-
-// skipReason returns one line that says why a lab can't be tested.
-func skipReason(lab string, err error) string {
-	reason := err.Error()
-	var broken *gotool.BuildError
-	var real *needsProcesses
-	switch {
-	case errors.Is(err, course.ErrMissing), errors.As(err, &real):
-		return reason
-	case errors.As(err, &broken):
-		reason = broken.First()
-	}
-	return lab + " does not build: " + reason
-}
-
 // buildCourse builds a suite around the repository's code. write generates the module to build.
-func (ws *workspace) buildCourse(ctx context.Context, i int, s suites.Suite,
+func (ws *Workspace) buildCourse(ctx context.Context, i int, s suites.Suite,
 	opt gotool.BuildOptions, repo *course.Repo, testers []course.Tester,
-	write func(course.Kit) (*course.Written, error)) (*opened, *course.Written, error) {
-	var o *opened
+	write func(course.Kit) (*course.Written, error)) (*Built, *course.Written, error) {
+	var o *Built
 	build := func(ready *course.Written) (err error) {
 		s.ImportPath, s.Dir, s.Tests, s.Conformance, s.Within = ready.ImportPath, ready.Dir,
 			[]string{ready.Test}, "", ""
@@ -157,18 +127,18 @@ func (ws *workspace) buildCourse(ctx context.Context, i int, s suites.Suite,
 	if err != nil {
 		return nil, nil, err
 	}
-	o.binary.Code = repo.String()
+	o.Binary.Code = repo.String()
 	return o, ready, nil
 }
 
-// tryTesters writes a module around the repository's code, and builds it. The code may depend on
-// its own tester package or on ours, so tryTesters tries them in order until one builds.
-func (ws *workspace) tryTesters(ctx context.Context, repo *course.Repo, testers []course.Tester,
+// tryTesters writes a module around the repository's code, and builds it. The code may need the
+// repository's tester package or ours, so tryTesters tries the testers in order until one builds.
+func (ws *Workspace) tryTesters(ctx context.Context, repo *course.Repo, testers []course.Tester,
 	write func(course.Kit) (*course.Written, error),
 	build func(*course.Written) error) (*course.Written, error) {
 	var first error
 	for _, tester := range testers {
-		ready, err := write(course.Kit{Path: suites.Module, Dir: ws.catalog.Root,
+		ready, err := write(course.Kit{Path: suites.Module, Dir: ws.Catalog.Root,
 			Tester: tester})
 		if err != nil {
 			return nil, err
@@ -179,7 +149,7 @@ func (ws *workspace) tryTesters(ctx context.Context, repo *course.Repo, testers 
 		if first = cmp.Or(first, err); ctx.Err() != nil {
 			break
 		}
-		if tester == course.TheirTypes { // with our types, what students have added is an error
+		if tester == course.TheirTypes { // the other testers lack what students have added
 			first = err
 		}
 	}
@@ -197,14 +167,6 @@ func (ws *workspace) tryTesters(ctx context.Context, repo *course.Repo, testers 
 const otherShape = `
 lab_test.go is written by lab, and calls the code as the course's tests do. Give the function above
 the course's parameters and results, or see "Code of another shape" in main/docs/your-code.md.`
-
-// sourceTree returns the directory of the module that lab was built from, "" if that is not known
-// or gone. So lab finds its suites when it runs in the repository under test.
-func sourceTree() string {
-	// newWorkspace reports the error, unless the current module has the sources.
-	dir, _ := home.Own()
-	return dir
-}
 
 // again returns the command that runs a seed again, in which the kit fills in {scenario} and
 // {seed}.

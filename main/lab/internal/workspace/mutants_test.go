@@ -1,4 +1,4 @@
-package cli
+package workspace
 
 import (
 	"testing"
@@ -13,7 +13,7 @@ func TestMutantsMeetOneVariantInAnyOrderOfSubtests(t *testing.T) {
 		return testbin.Scenario{Name: "TestSwarm", Test: test + "/TestSwarm", Seeds: seeds}
 	}
 	chosen := func(all ...testbin.Scenario) []testbin.Scenario {
-		return (&opened{scenarios: all}).once()
+		return (&Built{Scenarios: all}).once()
 	}
 	fast, slow := variant("TestPaces/Fast", 1), variant("TestPaces/Slow", 1)
 	usual := variant("TestUsual", 9)

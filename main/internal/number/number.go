@@ -1,4 +1,5 @@
-package cli
+// Package number formats counts, rates and durations for people to read.
+package number
 
 import (
 	"fmt"
@@ -6,8 +7,8 @@ import (
 	"time"
 )
 
-// count formats a number with thousands separators: 1,234,567.
-func count[T int | int64](n T) string {
+// Count formats a number with thousands separators: 1,234,567.
+func Count[T int | int64](n T) string {
 	digits := fmt.Sprint(n)
 	var b strings.Builder
 	for i, d := range digits {
@@ -19,40 +20,40 @@ func count[T int | int64](n T) string {
 	return b.String()
 }
 
-// plural formats a count with its noun: 1 seed, 2 seeds.
-func plural[T int | int64](n T, noun string) string {
+// Plural formats a count with its noun: 1 seed, 2 seeds.
+func Plural[T int | int64](n T, noun string) string {
 	if n == 1 {
 		return "1 " + noun
 	}
-	return count(n) + " " + noun + "s"
+	return Count(n) + " " + noun + "s"
 }
 
-// seconds formats a duration: 0.12 s, 12.3 s, 1,234 s.
-func seconds(d time.Duration) string {
+// Seconds formats a duration: 0.12 s, 12.3 s, 1,234 s.
+func Seconds(d time.Duration) string {
 	switch s := d.Seconds(); {
 	case s < 10:
 		return fmt.Sprintf("%.2f s", s)
 	case s < 100:
 		return fmt.Sprintf("%.1f s", s)
 	default:
-		return count(int64(s+0.5)) + " s"
+		return Count(int64(s+0.5)) + " s"
 	}
 }
 
-// rate formats a number per second.
-func rate(perSecond float64) string {
+// Rate formats a number per second.
+func Rate(perSecond float64) string {
 	switch {
 	case perSecond <= 0:
 		return "-"
 	case perSecond < 10:
 		return fmt.Sprintf("%.1f", perSecond)
 	default:
-		return count(int64(perSecond + 0.5))
+		return Count(int64(perSecond + 0.5))
 	}
 }
 
-// clock formats an elapsed time: 0:07, 12:05, 1:02:03.
-func clock(d time.Duration) string {
+// Clock formats an elapsed time: 0:07, 12:05, 1:02:03.
+func Clock(d time.Duration) string {
 	s := int(d.Seconds())
 	if s < 3600 {
 		return fmt.Sprintf("%d:%02d", s/60, s%60)
