@@ -24,6 +24,7 @@ import (
 
 	"6.824/kvraft"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
 	"6.824/raft/rafttest"
@@ -96,6 +97,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		abilities = append(abilities, Clients)
 	}
 	s := labtest.NewSuite("kvraft", abilities, opts...)
+	s.Kinds = kinds
 	s.Tell = rafttest.TellLeaders
 	fixture(s, im).Add(s, scenarios()...)
 	return s
@@ -151,4 +153,18 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Cl
 			return rsmtest.NewReplayer(w, c.Replicas).Player(c.operator.Player(c.player()))
 		},
 	}
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"operations are answered",
+		"waiting operations are completed when the network heals", "liveness after the faults",
+		"a leader is elected", "a leader change is noticed", "a context ends an operation",
+		"a lock can be acquired and released", "servers can be replaced"},
+	contract.Cost: {"operations are fast", "a leader leads while it saves a snapshot",
+		"clients don't wait for snapshots", "large values are sent once",
+		"large values take as long as their links need"},
+	contract.Space: {"snapshots keep the Raft state small",
+		"no snapshots when there should be none", "snapshots are no larger than the state",
+		"old sessions are dropped"},
 }

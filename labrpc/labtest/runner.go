@@ -195,6 +195,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Faults: r.faults, Plan: r.plan, Play: r.sc.Play, Sink: sink, Shown: r.shown,
 		Stalls: r.sc.Stalls, Course: r.sc.Course && r.suite.Foreign,
 		Inspect: r.suite.inspectable(), Daemons: r.suite.Since(2026), Unwritten: unwritten,
+		Kinds: r.suite.Kinds,
 	}
 	c.MaxCPU, c.MaxMemory = r.budget(traceDir != "")
 	if *flags.breakAt > 0 {

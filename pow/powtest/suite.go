@@ -36,6 +36,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -53,6 +54,7 @@ type Implementation[N Node] struct {
 // handle payments; opts declare the other abilities.
 func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("pow", abilitiesOf[N](), opts...)
+	s.Kinds = kinds
 	s.Tell = storyteller
 	erased := implementation{
 		make:   func(p Peer) (Node, error) { return im.Make(p) },
@@ -111,4 +113,30 @@ func protocolScenarios() []scenario {
 		powOnly[i].Needs = append(powOnly[i].Needs, Protocol)
 	}
 	return powOnly
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"honest nodes that can talk converge", "one chain remains",
+		"blocks reach all nodes", "nodes follow a peer that was behind and has caught up",
+		"a node catches up from any one honest peer", "a node downloads a chain to its end",
+		"a block reaches all who lack it", "chain growth",
+		"a block from the future is accepted when its time has come",
+		"an honest payment confirms", "a payment with a fee gets through a flood",
+		"all nodes hear of payments and blocks",
+		"nodes request a payment from the next peer that has it",
+		"nobody can silence another node", "nobody can hold back blocks that others have",
+		"the chain overtakes a header without a body"},
+	contract.Cost: {"a refused payment is not requested again",
+		"an answer without news is not followed up",
+		"a flood does not cause a flood of requests",
+		"false announcements cause a bounded number of requests",
+		"a header without work is not worth a request",
+		"a chain with too little work is not requested for ever",
+		"orphaned payments that wait are not requested again"},
+	contract.Space: {"the pool is bounded", "a chain with too little work is not stored",
+		"only headers that have shown their work are stored", "orphaned headers are bounded",
+		"orphaned payments are bounded"},
+	contract.Setup: {"the network was split", "the scenario's own blocks are valid",
+		"the scenario's own ledger opens"},
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
 	"6.824/shardctrler"
@@ -75,6 +76,7 @@ func Suite[C Configuration](im Implementation[C], opts ...labtest.Option) *labte
 		abilities = append(abilities, Clients)
 	}
 	s := labtest.NewSuite("shardctrler", abilities, opts...)
+	s.Kinds = kinds
 	s.Tell = storyteller
 	ours := implementation{Server: im.Server, Client: im.Client,
 		Clerk: func(d Dialer) Clerk[Config] { return converted[C]{im.Clerk(d)} }}
@@ -144,4 +146,10 @@ func fixture(suite *labtest.Suite, im implementation) labtest.Fixture[setup, *Co
 			return rsmtest.NewReplayer(w, c.Replicas).Player(c.operator.Player(c.player()))
 		},
 	}
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"every request is answered", "a leader is elected"},
+	contract.Cost:     {"as few shards as possible move"},
 }

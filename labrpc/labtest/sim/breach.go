@@ -51,7 +51,7 @@ func (w *World) Breach(b Breach) {
 		w.Record(Event{Kind: trace.Shown, Node: b.Server, Text: trace.Found + b.Finding,
 			State: b.What.String()})
 	}
-	w.violate(b, w.course && !b.Course)
+	w.breached(b, w.course && !b.Course)
 }
 
 // mark returns the present moment of the run's journal, as the calling goroutine sees it.

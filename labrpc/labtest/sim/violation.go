@@ -68,7 +68,7 @@ func (v *Violation) Error() string { return fmt.Sprintf("%s: %s", v.Check, v.Tex
 // the code on a machine may call it. The scenario and its actors end at their next Sleep. Code
 // that can't go on until then calls [World.Abort] or [World.Require] instead.
 func (w *World) Violate(check, paper, format string, args ...any) {
-	w.violate(Breach{Check: check, Paper: paper, What: contract.Say(format, args...)}, false)
+	w.breached(Breach{Check: check, Paper: paper, What: contract.Say(format, args...)}, false)
 }
 
 // ViolateBeyond is [World.Violate] for a check that the course's tests do not make. In a run with
@@ -76,12 +76,12 @@ func (w *World) Violate(check, paper, format string, args ...any) {
 // course asks. If nothing else fails, the run then fails this check, and has the counter
 // [contract.BeyondCourse].
 func (w *World) ViolateBeyond(check, paper, format string, args ...any) {
-	w.violate(Breach{Check: check, Paper: paper, What: contract.Say(format, args...)}, w.course)
+	w.breached(Breach{Check: check, Paper: paper, What: contract.Say(format, args...)}, w.course)
 }
 
-// violate makes a breach the run's failure, unless that has one. If postpone is true, the run goes
+// breached makes b the failure of the run, unless that has one. If postpone is true, the run goes
 // on.
-func (w *World) violate(b Breach, postpone bool) {
+func (w *World) breached(b Breach, postpone bool) {
 	v := newViolation(b.Check, b.Paper, contract.Join("", b.What, w.stuckBoots()))
 	if v.Blamed = w.takeBlamed(); w.overlooks(v.Check, b.What.String()) {
 		return

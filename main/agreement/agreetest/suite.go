@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/service"
 	"6.824/main/agreement/step"
@@ -77,6 +78,7 @@ const AnySize = -1
 // Suite returns the common scenarios and the protocol's own for an implementation.
 func (p Protocol) Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite(p.Name, []labtest.Ability{labtest.Machines}, opts...)
+	s.Kinds = kinds
 	for _, sc := range slices.Concat(common(), p.quorumScenarios(), p.Scenarios) {
 		s.Add(sc.scenario(s, p, im))
 	}
@@ -122,4 +124,16 @@ func (sc Scenario) player(s *labtest.Suite, p Protocol, im Implementation) sim.P
 		}
 		return newCluster(w, s, p, im, nodes, sc.Breaks).player()
 	}
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"liveness after the faults", "a connected quorum makes progress",
+		"replicas get the blocks that they missed", "leaders leave no gaps",
+		"every server learns what is chosen", "a majority decides",
+		"somebody tries to lead until somebody leads", "all replicas catch up",
+		"a leader with a quorum stays", "a majority is enough",
+		"a primary can't let one client wait for ever", "finality goes on",
+		"the chain grows without finality"},
+	contract.Cost: {"a change is passed on once"},
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm"
@@ -18,7 +19,7 @@ import (
 // Suite returns the suite of package rsm itself. It covers slow state machines, which the services
 // don't have.
 func Suite() *labtest.Suite {
-	return &labtest.Suite{Name: "raft/rsm", Scenarios: []labtest.Scenario{
+	return &labtest.Suite{Name: "raft/rsm", Kinds: kinds, Scenarios: []labtest.Scenario{
 		{
 			Name: "TestSlowApply", Paper: "Raft extended, §5.2", Run: slowApply,
 			Doc: "a server whose service takes seconds to apply an operation still votes, follows and " +
@@ -255,4 +256,13 @@ func sessionOrderRestored(w *sim.World) {
 			"The lines are %q.", lines)
 	}
 	g.agree(lines...)
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"Kill ends all waiting calls", "a server stops with its Raft",
+		"a leader is elected", "a read that was confirmed is answered",
+		"a snapshot brings a slow service up to date"},
+	contract.Space: {"snapshots keep the Raft state small",
+		"no snapshots when there should be none", "a snapshot that is due is taken"},
 }

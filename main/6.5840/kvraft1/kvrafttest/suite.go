@@ -15,6 +15,7 @@ import (
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest"
 	replicas "6.824/raft/rsm/rsmtest"
@@ -35,6 +36,7 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvraft1", nil, opts...)
+	s.Kinds = kinds
 	s.Tell = versiontest.Together(rafttest.TellLeaders, versiontest.TellUnanswered)
 	fixture(s, im).Add(s, slices.Concat(course(), further(), stalls())...)
 	for _, sc := range versiontest.Scenarios(func(w *sim.World, servers int) func(
@@ -61,4 +63,13 @@ func RunCourse(t *testing.T, start func(servers []*labrpc.ClientEnd, gid tester.
 	Run(t, Implementation{Clerk: clerk, Start: func(p Peer) []tester.IService {
 		return start(p.Ends, tester.GRP0, p.Me, p.Persister, p.MaxRaftState)
 	}}, append([]labtest.Option{labtest.Learners()}, opts...)...)
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"a leader is elected",
+		"waiting operations are completed when the network heals", "operations are answered"},
+	contract.Cost: {"operations are fast"},
+	contract.Space: {"snapshots keep the Raft state small",
+		"no snapshots when there should be none", "snapshots are no larger than the state"},
 }

@@ -12,6 +12,7 @@ import (
 	"6.5840/labrpc"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -33,6 +34,7 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv2024", nil, opts...)
+	s.Kinds = kinds
 	s.Tell = versiontest.TellUnanswered
 	labtest.Fixture[struct{}, *clients]{
 		Seeds: 5,
@@ -58,4 +60,10 @@ func RunCourse[S any, C Clerk](t *testing.T, start func() S, clerk func(*labrpc.
 		Start: func() any { return start() },
 		Clerk: func(server *labrpc.ClientEnd, _ int64) Clerk { return clerk(server) },
 	}, append([]labtest.Option{labtest.Learners()}, opts...)...)
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"operations are answered"},
+	contract.Space:    {"a server forgets what nobody asks for again"},
 }

@@ -13,6 +13,7 @@ import (
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -25,6 +26,7 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv", nil, opts...)
+	s.Kinds = kinds
 	s.Tell = versiontest.TellUnanswered
 	for _, sc := range append(course(s, im), versiontest.Scenarios(im.start)...) {
 		s.Add(sc)
@@ -59,4 +61,10 @@ func (im Implementation) start(w *sim.World, _ int) func(client string) versiont
 	return func(client string) versiontest.Clerk {
 		return im.Clerk(versiontest.Connect(w, client), server)
 	}
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"operations are answered"},
+	contract.Space:    {"a server forgets its clients"},
 }

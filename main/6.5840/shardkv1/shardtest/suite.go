@@ -19,6 +19,7 @@ import (
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
 )
@@ -59,6 +60,7 @@ const (
 // Suite returns the suite for an implementation.
 func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("shardkv1", nil, opts...)
+	s.Kinds = kinds
 	s.Tell = storyteller
 	code := code{im.Start, func(controller *tester.Clnt) Ctrler { return im.Ctrler(controller) },
 		func(clnt, controller *tester.Clnt) versiontest.Clerk {
@@ -122,4 +124,11 @@ func fixture(suite *labtest.Suite, im code) labtest.Fixture[setup, *Store] {
 			return rsmtest.NewReplayer(w, st.groups[1:]...).Player(st.player())
 		},
 	}
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"a new controller completes every change", "a change ends",
+		"a group has a leader", "operations are answered"},
+	contract.Space: {"groups delete what they have given away"},
 }

@@ -23,8 +23,8 @@ func checksOf(dir string) ([]string, error) {
 		return nil, err
 	}
 	s := &search{consts: map[string]string{},
-		takes: map[string]int{"Violate": 0, "Abort": 0, "Require": 1, "violate": 0, "late": 0,
-			"ViolateBeyond": 0, "Overdue": 0}}
+		takes: map[string]int{"Violate": 0, "Abort": 0, "Require": 1, "newViolation": 0,
+			"violate": 0, "late": 0, "ViolateBeyond": 0, "Overdue": 0}}
 	for _, file := range files {
 		s.constants(file)
 	}
@@ -36,6 +36,25 @@ func checksOf(dir string) ([]string, error) {
 		}
 	}
 	return slices.Sorted(maps.Keys(s.found)), s.err
+}
+
+// declaredIn lists the checks that the values of sim.Kinds in and below a directory name.
+func declaredIn(dir string) (checks []string, err error) {
+	files, err := parse(dir)
+	for _, file := range files {
+		for n := range ast.Preorder(file) {
+			lit, ok := n.(*ast.CompositeLit)
+			if !ok || lit.Type == nil || !strings.HasSuffix(types.ExprString(lit.Type), "Kinds") {
+				continue
+			}
+			for n := range ast.Preorder(lit) {
+				if name, ok := n.(*ast.BasicLit); ok {
+					checks = append(checks, strings.Trim(name.Value, `"`))
+				}
+			}
+		}
+	}
+	return checks, err
 }
 
 // parse parses the files below a directory, without tests and their data.

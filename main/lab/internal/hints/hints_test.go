@@ -97,6 +97,22 @@ func TestEveryCheckHasAHint(t *testing.T) {
 	}
 }
 
+// A misspelled name would leave its check one of safety.
+func TestEveryDeclaredCheckExists(t *testing.T) {
+	var hinted, declared []string
+	for _, dir := range conformance(t) {
+		for _, h := range load(t, dir).Hints {
+			hinted = append(hinted, h.Checks...)
+		}
+		checks, err := declaredIn(dir)
+		require.NoError(t, err)
+		declared = append(declared, checks...)
+	}
+	require.Contains(t, declared, "a leader is elected")
+	require.Empty(t, slices.DeleteFunc(declared,
+		func(check string) bool { return slices.Contains(hinted, check) }))
+}
+
 // Each mutant of a lab makes a mistake that the hints explain.
 func TestEveryMutantHasAMistake(t *testing.T) {
 	for _, dir := range conformance(t) {

@@ -21,6 +21,7 @@ import (
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest"
 	replicas "6.824/raft/rsm/rsmtest"
@@ -57,6 +58,7 @@ const Stops labtest.Ability = "stops"
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("rsm", nil, opts...)
+	s.Kinds = kinds
 	s.Tell = versiontest.Together(rafttest.TellLeaders, tellRequests)
 	fixture(s, im).Add(s, slices.Concat(course(), further(), stalls())...)
 	return s
@@ -100,4 +102,11 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Gr
 			return newGroup(w, suite, im, s, nodes).player()
 		},
 	}
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"a leader is elected", "requests are answered",
+		"all replicas catch up"},
+	contract.Space: {"snapshots keep the Raft state small"},
 }

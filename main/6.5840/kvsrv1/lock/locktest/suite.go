@@ -16,6 +16,7 @@ import (
 	kvtest "6.5840/kvtest1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -34,6 +35,7 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("lock", nil, opts...)
+	s.Kinds = kinds
 	s.Tell = versiontest.TellUnanswered
 	labtest.Fixture[struct{}, *users]{
 		Seeds: 5,
@@ -67,4 +69,9 @@ func store(w *sim.World) (clerk func(client string) kvtest.IKVClerk) {
 	return func(client string) kvtest.IKVClerk {
 		return tinysrv.MakeClerk(versiontest.Connect(w, client), server)
 	}
+}
+
+// kinds has the checks that are not about safety.
+var kinds = sim.Kinds{
+	contract.Liveness: {"a free lock can be acquired", "operations are answered"},
 }
