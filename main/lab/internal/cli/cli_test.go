@@ -96,6 +96,11 @@ func TestHelpOfACommand(t *testing.T) {
 	long, _ := lab(t, command.Success, "run", "-h")
 	out, _ := lab(t, command.Success, "help", "run")
 	require.Equal(t, long, out)
+	out, _ = lab(t, command.Success, "help")
+	require.Contains(t, out, `
+  lab view TRACE.jsonl [-o FILE]      make a page to step through a recorded run; or text,
+                                      a ShiViz log, Chrome trace events
+`)
 }
 
 func TestRunWithFailures(t *testing.T) {

@@ -4,12 +4,10 @@ import (
 	"bytes"
 	"context"
 	"embed"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -22,84 +20,77 @@ import (
 var scripts embed.FS
 
 // completionCmd prints the script for a shell. The script calls lab completion with "--" and the
-// words typed so far, which prints the candidates for the last word.
-func completionCmd(ctx context.Context, args []string, out screen.Screen) error {
-	if len(args) > 1 && args[0] == "--" {
-		last := args[len(args)-1]
-		for _, word := range candidates(ctx, args[1:len(args)-1], last) {
-			if strings.HasPrefix(word, last) {
-				fmt.Fprintln(out, word)
-			}
-		}
-		return nil
-	}
-	const use = "completion bash|zsh|fish"
-	args, err := parse(flag.NewFlagSet("completion", flag.ContinueOnError), use, args, 1, out)
-	if err != nil {
-		return err
-	}
+// words typed so far, which [dispatch] passes to [complete].
+func completionCmd(_ context.Context, args []string, out screen.Screen) error {
 	script, err := scripts.ReadFile("completion/" + strings.Join(args, ""))
 	if err != nil {
-		return errors.New("completion: needs one of three shells; usage: lab " + use)
+		return needs("one of three shells")
 	}
 	_, err = out.Write(bytes.ReplaceAll(script, []byte("\r"), nil)) // shells refuse CRLF
 	return err
 }
 
-// Completion reads the help texts, so it knows every command and flag that they do.
-var (
-	commandLine = regexp.MustCompile(`(?m)^  lab ([a-z]+)`)
-	flagLine    = regexp.MustCompile(`(?m)^  (-[\w-]+)( \S)?`)
-)
-
-// candidates returns what may follow the words before. If there is nothing, shells offer files.
-func candidates(ctx context.Context, before []string, last string) (words []string) {
-	if len(before) == 0 || before[0] == "help" {
-		for _, m := range commandLine.FindAllStringSubmatch(usage, -1) {
-			words = append(words, m[1])
+// complete prints the words that begin with last and may follow the words before. If there are
+// none, shells offer files.
+func complete(ctx context.Context, before []string, last string, out screen.Screen) {
+	for _, word := range candidates(ctx, before, last) {
+		if strings.HasPrefix(word, last) {
+			fmt.Fprintln(out, word)
 		}
-		slices.Sort(words)
-		return slices.Compact(words)
 	}
-	var help strings.Builder
-	_ = dispatch(ctx, []string{"help", before[0]}, screen.Plain(&help)) // the error is flag.ErrHelp
-	takesValue := map[string]bool{}
-	for _, m := range flagLine.FindAllStringSubmatch(help.String(), -1) {
-		takesValue[m[1]] = m[2] != ""
+}
+
+// candidates returns the commands, flags or operands that may follow the words before.
+func candidates(ctx context.Context, before []string, last string) []string {
+	if len(before) == 0 || before[0] == "help" {
+		return slices.Sorted(maps.Keys(commandsByName()))
 	}
-	if takesValue[before[len(before)-1]] {
+	c := commandsByName()[before[0]]
+	if c == nil {
 		return nil
 	}
-	if strings.HasPrefix(last, "-") {
+	takesValue := map[string]bool{}
+	flags, _ := c.declare()
+	flags.VisitAll(func(f *flag.Flag) {
+		value, _ := flag.UnquoteUsage(f) // the name of the value, which a boolean flag lacks
+		takesValue["-"+f.Name] = value != ""
+	})
+	switch {
+	case takesValue[before[len(before)-1]]:
+		return nil
+	case strings.HasPrefix(last, "-"):
 		return slices.Sorted(maps.Keys(takesValue))
+	case c.complete == nil:
+		return nil
 	}
 	for i, word := range before[1:] {
 		if !strings.HasPrefix(word, "-") && !takesValue[before[i]] {
-			return nil // only the first argument is a name
+			return nil // only the first operand is completed
 		}
 	}
-	switch before[0] {
-	case "completion":
-		return []string{"bash", "fish", "zsh"}
-	case "new", "handout", "gradescope":
-		return skeleton.Labs()
-	case "run", "list", "mutants", "tour":
-		return labNames(ctx, before[0] == "run" && strings.Contains(last, "/"))
-	}
-	return nil
+	return c.complete(ctx, last)
 }
 
-// labNames returns the labs, and on request their tests as lab/test. It builds nothing.
-func labNames(ctx context.Context, tests bool) (names []string) {
+// A completer returns the values of an operand, of which the user has typed the beginning.
+type completer func(ctx context.Context, typed string) []string
+
+func shells(context.Context, string) []string { return []string{"bash", "fish", "zsh"} }
+
+func skeletons(context.Context, string) []string { return skeleton.Labs() }
+
+func labs(ctx context.Context, _ string) []string { return labsAndTests(ctx, "") }
+
+// labsAndTests returns the labs, and after a slash also their tests as lab/test. It builds nothing.
+func labsAndTests(ctx context.Context, typed string) (names []string) {
 	ws, err := workspace.New(ctx, "", screen.Plain(io.Discard))
 	if err != nil {
 		return nil
 	}
 	defer ws.Close()
-	labs, _, _ := ws.Choose(ctx, nil) // a shell has no place for an error
-	for _, lab := range labs {
+	all, _, _ := ws.Choose(ctx, nil) // a shell has no place for an error
+	for _, lab := range all {
 		names = append(names, lab.Name)
-		if !tests {
+		if !strings.Contains(typed, "/") {
 			continue
 		}
 		for _, test := range lab.TestFunctions() {

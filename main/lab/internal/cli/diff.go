@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"strings"
@@ -22,8 +21,7 @@ import (
 const wide = 140
 
 // diffCmd shows where two traces diverge.
-func diffCmd(_ context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("diff", flag.ContinueOnError)
+func diffCmd(f *flag.FlagSet) action {
 	var names []string
 	for _, l := range tracediff.Levels {
 		names = append(names, l.Name+" ("+l.Doc+")")
@@ -32,42 +30,38 @@ func diffCmd(_ context.Context, args []string, out screen.Screen) error {
 	around := f.Int("context", 8,
 		"show `N` events before the first difference, and N after it")
 	page := f.String("o", "", "write a page with all levels to `FILE.html`, too")
-	const use = "diff A.jsonl B.jsonl [flags]"
-	args, err := parse(f, use, args, 2, out)
-	if err != nil {
-		return err
-	}
-	if err := positive(f, "context"); err != nil {
-		return err
-	}
-	if len(args) != 2 {
-		return errors.New("diff: needs two traces, " +
-			"as go test … -lab.trace=DIR writes them; usage: lab " + use)
-	}
-	level, err := tracediff.LevelNamed(*levelName)
-	if err != nil {
-		return fmt.Errorf("diff: -level: %w", err)
-	}
-	a, err := trace.Read(args[0])
-	if err != nil {
-		return fmt.Errorf("diff: %w", err)
-	}
-	b, err := trace.Read(args[1])
-	if err != nil {
-		return fmt.Errorf("diff: %w", err)
-	}
-	if *page != "" {
-		var html bytes.Buffer
-		if err := tracediff.Page(&html, a, b, max(*around, 40)); err != nil {
-			return fmt.Errorf("diff: -o: %w", err)
+	return func(_ context.Context, args []string, out screen.Screen) error {
+		if err := positive(f, "context"); err != nil {
+			return err
 		}
-		err := save(*page, html.Bytes(), outfile.Input{Path: args[0], What: "the first trace"},
-			outfile.Input{Path: args[1], What: "the second trace"})
+		if len(args) != 2 {
+			return needs("two traces, as go test … -lab.trace=DIR writes them")
+		}
+		level, err := tracediff.LevelNamed(*levelName)
 		if err != nil {
-			return fmt.Errorf("diff: -o: %w", err)
+			return fmt.Errorf("diff: -level: %w", err)
 		}
+		a, err := trace.Read(args[0])
+		if err != nil {
+			return fmt.Errorf("diff: %w", err)
+		}
+		b, err := trace.Read(args[1])
+		if err != nil {
+			return fmt.Errorf("diff: %w", err)
+		}
+		if *page != "" {
+			var html bytes.Buffer
+			if err := tracediff.Page(&html, a, b, max(*around, 40)); err != nil {
+				return fmt.Errorf("diff: -o: %w", err)
+			}
+			err := save(*page, html.Bytes(), outfile.Input{Path: args[0], What: "the first trace"},
+				outfile.Input{Path: args[1], What: "the second trace"})
+			if err != nil {
+				return fmt.Errorf("diff: -o: %w", err)
+			}
+		}
+		return printComparison(out, a, b, level, *around)
 	}
-	return printComparison(out, a, b, level, *around)
 }
 
 // printComparison prints the comparison of two traces. It returns errFailed if they differ.

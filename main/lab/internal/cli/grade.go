@@ -37,30 +37,26 @@ type gradeOptions struct {
 }
 
 // gradeCmd grades one submission, or those of a class.
-func gradeCmd(ctx context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("grade", flag.ContinueOnError)
+func gradeCmd(f *flag.FlagSet) action {
 	defaults := f.Bool("print-parts", false, "print the default of -parts")
 	var o gradeOptions
 	o.register(f)
-	const use = "grade [lab] [DIR] | grade [lab] -code DIR | grade [lab] -class DIR [flags]"
-	args, err := parse(f, use, args, 2, out)
-	if *defaults {
-		_, err := out.Write(grade.Default)
-		return err
+	return func(ctx context.Context, args []string, out screen.Screen) error {
+		if *defaults {
+			_, err := out.Write(grade.Default)
+			return err
+		}
+		if err := o.choose(args); err != nil {
+			return fmt.Errorf("grade: %w", err)
+		}
+		if err := o.terms.check(f); err != nil {
+			return err
+		}
+		if err := o.run(ctx, out); err != nil {
+			return fmt.Errorf("grade: %w", err)
+		}
+		return nil
 	}
-	if err != nil {
-		return err
-	}
-	if err := o.choose(args); err != nil {
-		return fmt.Errorf("grade: %w", err)
-	}
-	if err := o.terms.check(f); err != nil {
-		return err
-	}
-	if err := o.run(ctx, out); err != nil {
-		return fmt.Errorf("grade: %w", err)
-	}
-	return nil
 }
 
 func (o *gradeOptions) register(f *flag.FlagSet) {

@@ -23,49 +23,46 @@ import (
 )
 
 // gradescopeCmd writes the autograder of a lab.
-func gradescopeCmd(ctx context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("gradescope", flag.ContinueOnError)
+func gradescopeCmd(f *flag.FlagSet) action {
 	var terms termFlags
 	terms.register(f, 512)
 	to := f.String("o", "autograder.zip", "write the autograder to `FILE`")
 	timeout := f.Duration("timeout", 10*time.Minute, "the assignment's timeout on Gradescope")
-	const use = "gradescope LAB [flags]"
-	args, err := parse(f, use, args, 1, out)
-	if err != nil {
-		return err
-	}
-	if len(args) == 0 || !slices.Contains(grade.Labs(), course.Today(args[0])) {
-		return fmt.Errorf("gradescope: needs one of the labs %v; usage: lab %s", grade.Labs(), use)
-	}
-	if *timeout < gradescope.MinTimeout {
-		return fmt.Errorf("gradescope: -timeout must be %v or more", gradescope.MinTimeout)
-	}
-	terms.Lab = course.Today(args[0])
-	parts := []outfile.Input{{Path: terms.parts, What: "the file of -parts"}}
-	err = errors.Join(terms.check(f), outfile.CheckAgainst(parts, outfile.Output{Path: *to}))
-	if err != nil {
-		return err
-	}
-	if err := terms.checkTests(ctx, out); err != nil {
-		return fmt.Errorf("gradescope: -parts: %w", err)
-	}
-	a := gradescope.Autograder{Lab: terms.Lab, Parts: terms.text, Timeout: *timeout}
-	f.VisitAll(func(given *flag.Flag) {
-		if value := given.Value.String(); value != "" && (value != "0" || given.Name == "seed") &&
-			!slices.Contains([]string{"o", "timeout", "parts"}, given.Name) {
-			a.Flags = append(a.Flags, "-"+given.Name+"="+value)
+	return func(ctx context.Context, args []string, out screen.Screen) error {
+		if len(args) == 0 || !slices.Contains(grade.Labs(), course.Today(args[0])) {
+			return needs(fmt.Sprint("one of the labs ", grade.Labs()))
 		}
-	})
-	fmt.Fprintln(out, "building lab for Linux …")
-	if a.Program, a.Go, err = linuxLab(ctx, out); err != nil {
-		return fmt.Errorf("gradescope: %w", err)
+		if *timeout < gradescope.MinTimeout {
+			return fmt.Errorf("gradescope: -timeout must be %v or more", gradescope.MinTimeout)
+		}
+		terms.Lab = course.Today(args[0])
+		parts := []outfile.Input{{Path: terms.parts, What: "the file of -parts"}}
+		err := errors.Join(terms.check(f), outfile.CheckAgainst(parts, outfile.Output{Path: *to}))
+		if err != nil {
+			return err
+		}
+		if err := terms.checkTests(ctx, out); err != nil {
+			return fmt.Errorf("gradescope: -parts: %w", err)
+		}
+		a := gradescope.Autograder{Lab: terms.Lab, Parts: terms.text, Timeout: *timeout}
+		f.VisitAll(func(given *flag.Flag) {
+			value := given.Value.String()
+			if value != "" && (value != "0" || given.Name == "seed") &&
+				!slices.Contains([]string{"o", "timeout", "parts"}, given.Name) {
+				a.Flags = append(a.Flags, "-"+given.Name+"="+value)
+			}
+		})
+		fmt.Fprintln(out, "building lab for Linux …")
+		if a.Program, a.Go, err = linuxLab(ctx, out); err != nil {
+			return fmt.Errorf("gradescope: %w", err)
+		}
+		if err := atomicfile.Replace(*to, a.Write); err != nil {
+			return fmt.Errorf("gradescope: -o: %w", err)
+		}
+		fmt.Fprintf(out, "Upload %s under Configure Autograder. Keep it from students: it has our "+
+			"solutions.\n", *to)
+		return nil
 	}
-	if err := atomicfile.Replace(*to, a.Write); err != nil {
-		return fmt.Errorf("gradescope: -o: %w", err)
-	}
-	fmt.Fprintf(out, "Upload %s under Configure Autograder. Keep it from students: it has our "+
-		"solutions.\n", *to)
-	return nil
 }
 
 // checkTests returns an error if the parts name a test that the lab does not have. Otherwise the

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,15 +14,9 @@ import (
 
 // handoutCmd writes a kit for students.
 func handoutCmd(ctx context.Context, args []string, out screen.Screen) error {
-	const use = "handout LAB DIRECTORY"
-	args, err := parse(flag.NewFlagSet("handout", flag.ContinueOnError), use, args, 2, out)
-	if err != nil {
-		return err
-	}
 	known := handout.Labs()
 	if len(args) != 2 {
-		return fmt.Errorf("handout: needs a lab (%s) and a new directory; usage: lab %s",
-			strings.Join(known, ", "), use)
+		return needs("a lab (" + strings.Join(known, ", ") + ") and a new directory")
 	}
 	lab, dir := args[0], args[1]
 	if !slices.Contains(known, lab) {

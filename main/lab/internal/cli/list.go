@@ -17,33 +17,30 @@ import (
 )
 
 // listCmd prints the labs, or the scenarios of some.
-func listCmd(ctx context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("list", flag.ContinueOnError)
+func listCmd(f *flag.FlagSet) action {
 	code := f.String("code", "", codeUsage)
 	reference := f.Bool("reference", false, "list ours, even from a folder of your code")
-	args, err := parse(f, "list [suite] [flags]", args, 1, out)
-	if err != nil {
-		return err
-	}
-	if len(args) == 0 {
-		return listLabs(ctx, *code, out)
-	}
-	what := workspace.Subject{Arg: args[0], Code: *code, Reference: *reference, Quiet: true}
-	if err := what.Find(); err != nil {
-		return err
-	}
-	ws, all, err := what.OpenToList(ctx, out)
-	if err != nil {
-		return err
-	}
-	defer ws.Close()
-	for i, o := range all {
-		if i > 0 {
-			fmt.Fprintln(out)
+	return func(ctx context.Context, args []string, out screen.Screen) error {
+		if len(args) == 0 {
+			return listLabs(ctx, *code, out)
 		}
-		describe(out, o)
+		what := workspace.Subject{Arg: args[0], Code: *code, Reference: *reference, Quiet: true}
+		if err := what.Find(); err != nil {
+			return err
+		}
+		ws, all, err := what.OpenToList(ctx, out)
+		if err != nil {
+			return err
+		}
+		defer ws.Close()
+		for i, o := range all {
+			if i > 0 {
+				fmt.Fprintln(out)
+			}
+			describe(out, o)
+		}
+		return nil
 	}
-	return nil
 }
 
 // listLabs prints the labs, or those that a repository has, and builds none.

@@ -18,17 +18,15 @@ import (
 )
 
 // mergeCmd prints the verdict of several result files.
-func mergeCmd(_ context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("merge", flag.ContinueOnError)
+func mergeCmd(f *flag.FlagSet) action {
 	var e exports
 	e.register(f)
-	args, err := parse(f, "merge FILE|DIRECTORY …", args, len(args), out)
-	if err != nil {
-		return err
-	}
+	return e.merge
+}
+
+func (e *exports) merge(_ context.Context, args []string, out screen.Screen) error {
 	if len(args) == 0 {
-		return errors.New("merge: needs result files or their directory; usage: " +
-			"lab merge FILE|DIRECTORY …")
+		return needs("result files or their directory")
 	}
 	paths, err := sweep.Files(args)
 	if err != nil {
@@ -140,7 +138,7 @@ func printTallies(w io.Writer, tallies []*runner.Tally) error {
 }
 
 // mergeGrades prints and exports the points of a class, from the files of its shares.
-func mergeGrades(paths []string, e exports, out screen.Screen) error {
+func mergeGrades(paths []string, e *exports, out screen.Screen) error {
 	var inputs []outfile.Input
 	for _, path := range paths {
 		inputs = append(inputs, outfile.Input{Path: path, What: "a result file"})

@@ -24,40 +24,51 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
+// mutantsOptions are the flags of lab mutants.
+type mutantsOptions struct {
+	flags                        *flag.FlagSet
+	seeds, jobs                  int
+	pattern                      string // -run
+	budget                       time.Duration
+	others, guided               bool // -foreign, -hints
+	shrink, quick, save, verbose bool
+	gen                          *generateFlags
+}
+
 // mutantsCmd runs suites against their mutants.
-func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("mutants", flag.ContinueOnError)
-	seeds := f.Int("seeds", mutants.DefaultBudget,
+func mutantsCmd(f *flag.FlagSet) action {
+	o := &mutantsOptions{flags: f, gen: newGenerateFlags(f)}
+	f.IntVar(&o.seeds, "seeds", mutants.DefaultBudget,
 		"run up to `N` seeds of the scenarios that should kill a mutant, and N/10 of the "+
 			"others; with -generate, N of each (default: as many as lab run)")
-	others := f.Bool("foreign", false,
+	f.BoolVar(&o.others, "foreign", false,
 		"test the mutants of all implementations that are not the labs' own, by default with as "+
 			"many seeds as lab run")
-	pattern := f.String("run", "", "run only mutants whose file or name matches this `regexp`")
-	jobs := f.Int("jobs", cores(), "run `N` mutants at a time, on one core each")
-	shrink := f.Bool("shrink", false,
+	f.StringVar(&o.pattern, "run", "", "run only mutants whose file or name matches this `regexp`")
+	f.IntVar(&o.jobs, "jobs", cores(), "run `N` mutants at a time, on one core each")
+	f.BoolVar(&o.shrink, "shrink", false,
 		"shrink the failure that killed each mutant")
-	budget := f.Duration("budget", time.Minute,
+	f.DurationVar(&o.budget, "budget", time.Minute,
 		"spend at most this wall time on shrinking a failure")
-	guided := f.Bool("hints", false,
+	f.BoolVar(&o.guided, "hints", false,
 		"check that the hints know each mutant's mistake, and count how often it comes first")
-	quick := f.Bool("quick", false,
+	f.BoolVar(&o.quick, "quick", false,
 		"also check that a plain go test, which runs only the quick tier, kills each mutant")
-	save := f.Bool("save", false,
+	f.BoolVar(&o.save, "save", false,
 		"like -quick, but record the seeds that go test lacks, in "+tier.SeedsFile)
-	verbose := f.Bool("v", false, "print the failure that killed each mutant")
-	gen := newGenerateFlags(f)
-	args, err := parse(f, "mutants [suite] [flags]", args, 1, out)
-	if err != nil {
-		return err
-	}
+	f.BoolVar(&o.verbose, "v", false, "print the failure that killed each mutant")
+	return o.run
+}
+
+func (o *mutantsOptions) run(ctx context.Context, args []string, out screen.Screen) error {
+	f, gen := o.flags, o.gen
 	if err := positive(f, "seeds", "jobs", "sample"); err != nil {
 		return err
 	}
-	if err := checkBudget("mutants", *budget); err != nil {
+	if err := checkBudget("mutants", o.budget); err != nil {
 		return err
 	}
-	chosen, err := regexp.Compile(*pattern)
+	chosen, err := regexp.Compile(o.pattern)
 	if err != nil {
 		return fmt.Errorf("mutants: -run: %w", err)
 	}
@@ -65,32 +76,32 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 		return err
 	}
 	if gen.on {
-		gen.chosen, gen.jobs, gen.verbose = chosen, *jobs, *verbose
-		if *shrink {
-			gen.shrink = &testbin.ShrinkOptions{Budget: *budget}
+		gen.chosen, gen.jobs, gen.verbose = chosen, o.jobs, o.verbose
+		if o.shrink {
+			gen.shrink = &testbin.ShrinkOptions{Budget: o.budget}
 		}
 		return gen.run(ctx, strings.Join(args, ""), out)
 	}
 	if len(args) > 0 && strings.HasPrefix(path.Base(args[0]), "Test") {
 		return errors.New("mutants: needs a suite, not a scenario")
 	}
-	if *others && len(args) > 0 {
+	if o.others && len(args) > 0 {
 		return errors.New("mutants: -foreign takes no suite")
 	}
 	if gen.code != "" && len(args) == 0 {
 		return errors.New("mutants: -code needs a suite, such as mr")
 	}
-	if *others {
+	if o.others {
 		args = []string{workspace.Foreign}
 	}
-	asGoTest := *others
+	asGoTest := o.others
 	f.Visit(func(set *flag.Flag) { asGoTest = asGoTest && set.Name != "seeds" })
 	ws, all, err := workspace.OpenCode(ctx, gen.code, args, gotool.BuildOptions{}, out)
 	if err != nil {
 		return err
 	}
 	defer ws.Close()
-	if *others {
+	if o.others {
 		more, err := ws.OpenCourseMapReduce(ctx)
 		if err != nil {
 			return err
@@ -99,57 +110,57 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 	}
 	alive, matched := false, false
 	var score hintScore
-	for _, o := range all {
-		found, err := matchingMutants(o, chosen)
+	for _, suite := range all {
+		found, err := matchingMutants(suite, chosen)
 		if err != nil {
 			return err
 		}
-		if len(found) == 0 && len(args) > 0 && !*others {
-			if o.Repo != nil {
+		if len(found) == 0 && len(args) > 0 && !o.others {
+			if suite.Repo != nil {
 				return fmt.Errorf("mutants: no patch in %s matches; -generate makes mutants",
-					o.Mutants())
+					suite.Mutants())
 			}
-			return fmt.Errorf("mutants: no mutant of %s matches", o.Name)
+			return fmt.Errorf("mutants: no mutant of %s matches", suite.Name)
 		}
 		if len(found) == 0 {
 			continue
 		}
 		matched = true
-		if (*quick || *save) && o.Conformance == "" {
+		if (o.quick || o.save) && suite.Conformance == "" {
 			return fmt.Errorf("mutants: -quick and -save are only for the labs' references: lab "+
-				"builds %s with stalls and a seeded runtime, unlike go test", o.Name)
+				"builds %s with stalls and a seeded runtime, unlike go test", suite.Name)
 		}
 		var opt *testbin.ShrinkOptions
-		if *shrink {
-			opt = &testbin.ShrinkOptions{Budget: *budget,
-				Dir: o.Binary.Traces}
+		if o.shrink {
+			opt = &testbin.ShrinkOptions{Budget: o.budget,
+				Dir: suite.Binary.Traces}
 		}
-		if !*shrink && !*verbose && !*guided { // nobody will look at a failure, so record no traces
-			o.Binary.Traces = os.DevNull
+		if !o.shrink && !o.verbose && !o.guided { // nobody will look at a failure
+			suite.Binary.Traces = os.DevNull
 		}
 		if asGoTest {
-			*seeds = 1
-			for _, sc := range o.Scenarios {
+			o.seeds = 1
+			for _, sc := range suite.Scenarios {
 				if !mutants.AboutStalls(sc) { // which go test skips
-					*seeds = max(*seeds, sc.Seeds)
+					o.seeds = max(o.seeds, sc.Seeds)
 				}
 			}
 		}
-		report, err := testMutants(ctx, ws, o, found, *seeds, *jobs, opt, *quick || *save)
+		report, err := testMutants(ctx, ws, suite, found, o.seeds, o.jobs, opt, o.quick || o.save)
 		if err != nil && ctx.Err() == nil {
 			return err
 		}
-		if *save {
-			if err := report.saveSeeds(o.Dir); err != nil {
+		if o.save {
+			if err := report.saveSeeds(suite.Dir); err != nil {
 				return err
 			}
 		}
-		if *guided {
-			if err := report.guide(ws.Catalog, o.Scenarios[0].Suite); err != nil {
+		if o.guided {
+			if err := report.guide(ws.Catalog, suite.Scenarios[0].Suite); err != nil {
 				return err
 			}
 		}
-		report.print(out, *verbose)
+		report.print(out, o.verbose)
 		score.add(report.hints)
 		alive = alive || report.failed()
 		if ctx.Err() != nil {
@@ -164,8 +175,8 @@ func mutantsCmd(ctx context.Context, args []string, out screen.Screen) error {
 		return errFailed
 	case ctx.Err() != nil:
 		return errInterrupted
-	case !matched && *pattern != "":
-		return fmt.Errorf("mutants: no mutant matches -run %s", shell.Quote(*pattern))
+	case !matched && o.pattern != "":
+		return fmt.Errorf("mutants: no mutant matches -run %s", shell.Quote(o.pattern))
 	}
 	return nil
 }

@@ -23,47 +23,45 @@ import (
 )
 
 // newCmd starts a module for a lab of one's own.
-func newCmd(ctx context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("lab new", flag.ContinueOnError)
+func newCmd(f *flag.FlagSet) action {
+	f.Init("lab new", flag.ContinueOnError) // the name that its errors begin with
 	chosen := words.Flag(f)
 	update := f.Bool("update", false,
 		"give a module that lab new has begun the library of this lab, and leave its code alone")
-	rest, err := parse(f, "new LAB DIRECTORY [-lang zh], or new -update [DIRECTORY]", args, 2, out)
-	if err != nil {
-		return err
+	return func(ctx context.Context, args []string, out screen.Screen) error {
+		lang, err := chosen()
+		if err != nil {
+			return err
+		}
+		if *update {
+			return updateModule(ctx, args, lang, out)
+		}
+		if len(args) != 2 {
+			return fmt.Errorf("lab new needs a lab (%s) and a new directory, as in: "+
+				"lab new raft ./mine",
+				strings.Join(skeleton.Labs(), ", "))
+		}
+		lab, dir := args[0], args[1]
+		if known := skeleton.Labs(); !slices.Contains(known, lab) {
+			return suggest.Unknown("lab", lab, known)
+		}
+		kit, err := home.Find(ctx)
+		if err != nil {
+			return err
+		}
+		if err := handout.Begin(ctx, kit, lab, dir); err != nil {
+			return err
+		}
+		page := skeleton.Page
+		_, err = os.Stat(filepath.Join(dir, translation.Name(page)))
+		if err == nil && lang == words.Chinese {
+			page = translation.Name(page)
+		}
+		readme, _ := os.ReadFile(filepath.Join(dir, page))
+		fmt.Fprintf(out, "%s\n%s\n\n    cd %s\n", readme,
+			skeleton.Texts.Say(lang, "skeleton.go", "file", page), shell.Path(dir))
+		return nil
 	}
-	lang, err := chosen()
-	if err != nil {
-		return err
-	}
-	if *update {
-		return updateModule(ctx, rest, lang, out)
-	}
-	if len(rest) != 2 {
-		return fmt.Errorf("lab new needs a lab (%s) and a new directory, as in: "+
-			"lab new raft ./mine",
-			strings.Join(skeleton.Labs(), ", "))
-	}
-	lab, dir := rest[0], rest[1]
-	if known := skeleton.Labs(); !slices.Contains(known, lab) {
-		return suggest.Unknown("lab", lab, known)
-	}
-	kit, err := home.Find(ctx)
-	if err != nil {
-		return err
-	}
-	if err := handout.Begin(ctx, kit, lab, dir); err != nil {
-		return err
-	}
-	page := skeleton.Page
-	_, err = os.Stat(filepath.Join(dir, translation.Name(page)))
-	if err == nil && lang == words.Chinese {
-		page = translation.Name(page)
-	}
-	readme, _ := os.ReadFile(filepath.Join(dir, page))
-	fmt.Fprintf(out, "%s\n%s\n\n    cd %s\n", readme,
-		skeleton.Texts.Say(lang, "skeleton.go", "file", page), shell.Path(dir))
-	return nil
 }
 
 // updateModule is lab new -update.

@@ -30,42 +30,39 @@ import (
 const usualPort = 6824
 
 // playCmd serves the playground on loopback until it is interrupted.
-func playCmd(ctx context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("play", flag.ContinueOnError)
+func playCmd(f *flag.FlagSet) action {
 	port := f.Int("port", usualPort, "listen on this `PORT` of 127.0.0.1; 0 means any")
 	code := f.String("code", "", "play with the Raft in `DIR`: the course's labs, or from lab new")
 	language := words.Flag(f)
-	args, err := parse(f, "play [LAB] [flags]", args, 1, out)
-	if err != nil {
-		return err
+	return func(ctx context.Context, args []string, out screen.Screen) error {
+		lang, err := language()
+		if err != nil {
+			return err
+		}
+		page, err := firstPage(args, *code != "")
+		if err != nil {
+			return err
+		}
+		listener, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(*port)))
+		if err != nil && *port == usualPort {
+			listener, err = net.Listen("tcp", "127.0.0.1:0")
+		}
+		if err != nil {
+			return fmt.Errorf("play: -port: %w", err)
+		}
+		defer listener.Close()
+		files, err := buildSite(ctx, *code, false, lang, out)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(out, "http://%s/%s\n", listener.Addr(), page)
+		fmt.Fprintln(out, catalog.Texts().Say(lang, "play.serving"))
+		interrupt.SpareSockets()
+		if *code != "" {
+			return serveLocally(ctx, listener, files)
+		}
+		return serveLocally(ctx, listener, withTours(ctx, files, lang))
 	}
-	lang, err := language()
-	if err != nil {
-		return err
-	}
-	page, err := firstPage(args, *code != "")
-	if err != nil {
-		return err
-	}
-	listener, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(*port)))
-	if err != nil && *port == usualPort {
-		listener, err = net.Listen("tcp", "127.0.0.1:0")
-	}
-	if err != nil {
-		return fmt.Errorf("play: -port: %w", err)
-	}
-	defer listener.Close()
-	files, err := buildSite(ctx, *code, false, lang, out)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(out, "http://%s/%s\n", listener.Addr(), page)
-	fmt.Fprintln(out, catalog.Texts().Say(lang, "play.serving"))
-	interrupt.SpareSockets()
-	if *code != "" {
-		return serveLocally(ctx, listener, files)
-	}
-	return serveLocally(ctx, listener, withTours(ctx, files, lang))
 }
 
 // serveLocally serves until ctx ends. It refuses a request for a host other than loopback: a
@@ -107,37 +104,34 @@ func firstPage(args []string, own bool) (string, error) {
 }
 
 // siteCmd writes the playground and the tours as static files.
-func siteCmd(ctx context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("site", flag.ContinueOnError)
+func siteCmd(f *flag.FlagSet) action {
 	dir := f.String("o", "", "write the files to `DIR`")
 	tours := f.Bool("tours", true, "record the tours and the table, which takes minutes")
 	language := words.Flag(f)
-	const use = "site -o DIR [flags]"
-	if _, err := parse(f, use, args, 0, out); err != nil {
-		return err
+	return func(ctx context.Context, _ []string, out screen.Screen) error {
+		lang, err := language()
+		if err != nil {
+			return err
+		}
+		if *dir == "" {
+			return needs("a directory")
+		}
+		if err = site.CheckDir(*dir); err == nil { // before minutes of work
+			err = os.MkdirAll(*dir, 0o755)
+		}
+		if err != nil {
+			return fmt.Errorf("site: -o: %w", err)
+		}
+		files, err := buildSite(ctx, "", *tours, lang, out)
+		if err != nil {
+			return err
+		}
+		if err := files.Write(*dir); err != nil {
+			return fmt.Errorf("site: -o: %w", err)
+		}
+		fmt.Fprintln(out, filepath.Join(*dir, "index.html"))
+		return nil
 	}
-	lang, err := language()
-	if err != nil {
-		return err
-	}
-	if *dir == "" {
-		return errors.New("site: needs a directory; usage: lab " + use)
-	}
-	if err = site.CheckDir(*dir); err == nil { // before minutes of work
-		err = os.MkdirAll(*dir, 0o755)
-	}
-	if err != nil {
-		return fmt.Errorf("site: -o: %w", err)
-	}
-	files, err := buildSite(ctx, "", *tours, lang, out)
-	if err != nil {
-		return err
-	}
-	if err := files.Write(*dir); err != nil {
-		return fmt.Errorf("site: -o: %w", err)
-	}
-	fmt.Fprintln(out, filepath.Join(*dir, "index.html"))
-	return nil
 }
 
 // buildSite returns the site of the references, or only the playground of the Raft in code.

@@ -29,45 +29,53 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
+// replayOptions are the flags of lab replay.
+type replayOptions struct {
+	flags                *flag.FlagSet
+	race, verbose, debug bool
+	page, code           string
+	at                   int
+	hint                 *hintFlags
+}
+
 // replayCmd runs a case, which is a shrunk failure or was saved in the playground.
-func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("replay", flag.ContinueOnError)
-	race := f.Bool("race", goenv.Read().Race(), "enable the race detector")
-	page := f.String("o", "", "write a page to step through the run to `PAGE.html`")
-	code := f.String("code", "", "run the case on the code in `DIR`, not on that which it names")
-	verbose := f.Bool("v", false, "print the whole report, not one screen")
-	debug := f.Bool("debug", false,
+func replayCmd(f *flag.FlagSet) action {
+	o := &replayOptions{flags: f, hint: newHintFlags(f)}
+	f.BoolVar(&o.race, "race", goenv.Read().Race(), "enable the race detector")
+	f.StringVar(&o.page, "o", "", "write a page to step through the run to `PAGE.html`")
+	f.StringVar(&o.code, "code", "",
+		"run the case on the code in `DIR`, not on that which it names")
+	f.BoolVar(&o.verbose, "v", false, "print the whole report, not one screen")
+	f.BoolVar(&o.debug, "debug", false,
 		"open Delve just before the failing event, and print a launch configuration for VS Code")
-	at := f.Int("at", -1, "with -debug: stop before event `N`, as lab view numbers them")
-	hint := newHintFlags(f)
-	const use = "replay FILE [flags]"
-	args, err := parse(f, use, args, 1, out)
-	if err != nil {
-		return err
-	}
+	f.IntVar(&o.at, "at", -1, "with -debug: stop before event `N`, as lab view numbers them")
+	return o.run
+}
+
+func (o *replayOptions) run(ctx context.Context, args []string, out screen.Screen) error {
 	if len(args) == 0 {
-		return errors.New("replay: needs a file; usage: lab " + use)
+		return needs("a file")
 	}
-	if err := hint.check(f); err != nil {
+	if err := o.hint.check(o.flags); err != nil {
 		return err
 	}
-	if *at != -1 && (!*debug || *at < 0) {
+	if o.at != -1 && (!o.debug || o.at < 0) {
 		return errors.New("replay: -at needs -debug, and the number of an event")
 	}
 	played := func() error {
-		if *race {
+		if o.race {
 			return errors.New("replay: -race does not go with a case of the playground")
 		}
-		if *debug {
+		if o.debug {
 			return errors.New("replay: -debug does not go with a case of the playground")
 		}
-		if hint.steps > 0 {
+		if o.hint.steps > 0 {
 			return errors.New("replay: -hints does not go with a case of the playground: " +
 				"open it in lab play, which has the hints")
 		}
-		err := replayPlayed(ctx, args[0], *code, *page, hint.lang, out)
+		err := replayPlayed(ctx, args[0], o.code, o.page, o.hint.lang, out)
 		if wrong, ok := errors.AsType[*play.Text](err); ok {
-			err = errors.New(wrong.In(hint.lang))
+			err = errors.New(wrong.In(o.hint.lang))
 		}
 		if err != nil {
 			return fmt.Errorf("replay: %w", err)
@@ -75,7 +83,7 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 		return nil
 	}
 	if isLink(args[0]) {
-		if err := checkPage(*page, "", *code); err != nil {
+		if err := checkPage(o.page, "", o.code); err != nil {
 			return err
 		}
 		return played()
@@ -88,28 +96,28 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if err != nil {
 		return fmt.Errorf("replay: %w", err)
 	}
-	if err := checkPage(*page, file, cmp.Or(*code, c.Code, c.Module)); err != nil {
+	if err := checkPage(o.page, file, cmp.Or(o.code, c.Code, c.Module)); err != nil {
 		return err
 	}
 	if strings.HasPrefix(c.Case, play.Area) && c.Package == play.Package {
 		return played()
 	}
-	if *code != "" {
-		c.Code, c.Mutant, c.Graded = *code, "", !c.Own
+	if o.code != "" {
+		c.Code, c.Mutant, c.Graded = o.code, "", !c.Own
 	}
-	if *debug && c.Mutant != "" {
+	if o.debug && c.Mutant != "" {
 		return fmt.Errorf("replay: -debug would show the source without the mutant: apply %s, "+
 			"and remove the line that names it from the case", c.Mutant)
 	}
 	ws, all, paths, err := workspace.OpenCase(ctx, &c,
-		gotool.BuildOptions{Race: *race, Debug: *debug}, out)
+		gotool.BuildOptions{Race: o.race, Debug: o.debug}, out)
 	if err != nil {
 		return err
 	}
 	defer ws.Close()
 	traces := filepath.Join(ws.Scratch, "traces")
 	b := all[0].Binary
-	if *page != "" || hint.steps == hints.Steps || *debug {
+	if o.page != "" || o.hint.steps == hints.Steps || o.debug {
 		all[0].Binary.Flags = append(all[0].Binary.Flags, "-lab.trace="+traces)
 	}
 	result, outcome, err := replay(ctx, ws, all[0], c, file)
@@ -123,17 +131,17 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if result.OK {
 		word = out.Paint(screen.Good, "ok")
 	}
-	if *verbose {
+	if o.verbose {
 		result.Replayed = cmp.Or(result.Unabridged, result.Replayed)
 	}
 	text := paths(strings.TrimSpace(result.Replayed))
-	if again := "lab replay " + shell.Path(file); *code != "" {
-		text = strings.Replace(text, again, again+" -code "+shell.Path(*code), 1)
+	if again := "lab replay " + shell.Path(file); o.code != "" {
+		text = strings.Replace(text, again, again+" -code "+shell.Path(o.code), 1)
 	}
 	text, cut := text+"\n", false
 	if !result.OK {
 		failure := &runner.Failure{Class: result.Class, Check: result.Check, Text: text}
-		if first, _, _ := strings.Cut(text, "\n"); !*verbose && first+"\n" != text {
+		if first, _, _ := strings.Cut(text, "\n"); !o.verbose && first+"\n" != text {
 			const others = 3 // rows: the first line, the page and the tip
 			text, cut = failure.Brief(screenful - others)
 			text, cut = first+"\n"+text, cut || result.Unabridged != ""
@@ -141,17 +149,17 @@ func replayCmd(ctx context.Context, args []string, out screen.Screen) error {
 		if path, err := onlyTrace(traces); err == nil {
 			failure.Text += "  trace   " + path
 		}
-		text += hint.hinter(ctx, ws.Catalog).on(result.Suite, result.Scenario, failure)
+		text += o.hint.hinter(ctx, ws.Catalog).on(result.Suite, result.Scenario, failure)
 	}
 	fmt.Fprintf(out, "%s %s", word, text)
-	if *page != "" {
-		if err := writePage(*page, traces, hint.lang); err != nil {
+	if o.page != "" {
+		if err := writePage(o.page, traces, o.hint.lang); err != nil {
 			return fmt.Errorf("replay: -o: %w", err)
 		}
-		fmt.Fprintf(out, "  page    %s\n", *page)
+		fmt.Fprintf(out, "  page    %s\n", o.page)
 	}
-	if *debug {
-		if err := debugCase(ctx, ws, b, c.Test, file, traces, *at); err != nil {
+	if o.debug {
+		if err := debugCase(ctx, ws, b, c.Test, file, traces, o.at); err != nil {
 			return fmt.Errorf("replay: -debug: %w", err)
 		}
 	} else if cut {

@@ -30,6 +30,7 @@ func TestCompletion(t *testing.T) {
 	for line, want := range map[string]string{
 		"r": "replay\nrun\n", "run -see": "-seed\n-seeds\n", "run -race ra": "raft\n",
 		"run -seeds 5 ra": "raft\n", "run -code ": "", "new kvs": "kvsrv\n", "new raft ": "",
+		"run raft/TestV": "raft/TestVotes\n", "list raft/": "", "torture -f": "-faults\n-for\n",
 	} {
 		out, _ := lab(t, command.Success, strings.Split("completion -- "+line, " ")...)
 		require.Equal(t, want, out, line)

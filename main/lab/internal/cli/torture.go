@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -18,20 +19,22 @@ import (
 	"6.824/main/lab/internal/home"
 )
 
+const tortureSynopsis = "kv|shards|pow [flags]"
+
 // tortured maps each system to the command that runs it as processes.
 var tortured = map[string]string{"kv": "kv", "shards": "kv", "pow": "pow"}
 
 // tortureCmd passes its arguments to the subcommand torture of kv or pow.
-func tortureCmd(ctx context.Context, args []string, out screen.Screen) error {
-	const synopsis = "torture kv|shards|pow [flags]"
-	rest, err := parse(new(torture.Options).Flags(), synopsis, args, 1, out)
-	if err != nil {
-		return err
+func tortureCmd(f *flag.FlagSet) action {
+	new(torture.Options).Flags().VisitAll(func(d *flag.Flag) { f.Var(d.Value, d.Name, d.Usage) })
+	return runTorture
+}
+
+func runTorture(ctx context.Context, args []string, out screen.Screen) error {
+	if len(args) == 0 || tortured[args[0]] == "" {
+		return errors.New("usage: lab torture " + tortureSynopsis)
 	}
-	if len(rest) == 0 || tortured[rest[0]] == "" || rest[0] != args[0] {
-		return errors.New("usage: lab " + synopsis)
-	}
-	program, err := findCommand(ctx, tortured[rest[0]])
+	program, err := findCommand(ctx, tortured[args[0]])
 	if err != nil {
 		return err
 	}
@@ -49,7 +52,7 @@ func tortureCmd(ctx context.Context, args []string, out screen.Screen) error {
 		return errInterrupted
 	}
 	if err != nil {
-		return fmt.Errorf("%s torture: %w", tortured[rest[0]], err)
+		return fmt.Errorf("%s torture: %w", tortured[args[0]], err)
 	}
 	return nil
 }

@@ -28,55 +28,50 @@ import (
 )
 
 // tourCmd writes the tour of a lab as a page. The runs in it are recorded now.
-func tourCmd(ctx context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("tour", flag.ContinueOnError)
+func tourCmd(f *flag.FlagSet) action {
 	to := f.String("o", "", "write to `FILE` (default: LAB.html)")
 	chosen := words.Flag(f)
-	const use = "tour LAB [-o FILE] [-lang zh]"
-	args, err := parse(f, use, args, 1, out)
-	if err != nil {
-		return err
-	}
-	lang, err := chosen()
-	if err != nil {
-		return err
-	}
-	ws, err := workspace.New(ctx, "", out)
-	if err != nil {
-		return err
-	}
-	defer ws.Close()
-	if err := home.RequireSolutions(ws.Catalog.Root); err != nil {
-		return err
-	}
-	if len(args) == 0 {
-		labs, err := toured(ctx, ws)
+	return func(ctx context.Context, args []string, out screen.Screen) error {
+		lang, err := chosen()
 		if err != nil {
 			return err
 		}
-		return fmt.Errorf("tour: needs a lab: %s; usage: lab %s",
-			strings.Join(tourNames(labs), ", "), use)
+		ws, err := workspace.New(ctx, "", out)
+		if err != nil {
+			return err
+		}
+		defer ws.Close()
+		if err := home.RequireSolutions(ws.Catalog.Root); err != nil {
+			return err
+		}
+		if len(args) == 0 {
+			labs, err := toured(ctx, ws)
+			if err != nil {
+				return err
+			}
+			return needs("a lab: " + strings.Join(tourNames(labs), ", "))
+		}
+		lab, err := tourNamed(ctx, ws,
+			strings.TrimPrefix(filepath.ToSlash(filepath.Clean(args[0])), "./"))
+		if err != nil {
+			return err
+		}
+		if *to == "" {
+			*to = lab.Name + ".html"
+		}
+		if err := outfile.Check(*to); err != nil { // before a minute of work
+			return fmt.Errorf("tour: -o: %w", err)
+		}
+		page, err := tourPage(ctx, ws, lab, lang)
+		if err != nil {
+			return err
+		}
+		if err := atomicfile.Save(*to, page); err != nil {
+			return fmt.Errorf("tour: -o: %w", err)
+		}
+		fmt.Fprintln(out, *to)
+		return nil
 	}
-	lab, err := tourNamed(ctx, ws,
-		strings.TrimPrefix(filepath.ToSlash(filepath.Clean(args[0])), "./"))
-	if err != nil {
-		return err
-	}
-	if *to == "" {
-		*to = lab.Name + ".html"
-	}
-	if err := outfile.Check(*to); err != nil { // before a minute of work
-		return fmt.Errorf("tour: -o: %w", err)
-	}
-	page, err := tourPage(ctx, ws, lab, lang)
-	if err != nil {
-		return err
-	}
-	if err := atomicfile.Save(*to, page); err != nil {
-		return fmt.Errorf("tour: -o: %w", err)
-	}
-	fmt.Fprintln(out, *to)
-	return nil
 }
 
 // tourPage records the tour of a lab, and returns its page.

@@ -11,19 +11,17 @@ import (
 )
 
 // versionCmd prints lab's version, or where its sources are.
-func versionCmd(ctx context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("version", flag.ContinueOnError)
+func versionCmd(f *flag.FlagSet) action {
 	source := f.Bool("source", false, "print the folder with lab's sources and manual instead")
-	if _, err := parse(f, "version [-source]", args, 0, out); err != nil {
+	return func(ctx context.Context, _ []string, out screen.Screen) error {
+		if !*source {
+			program.PrintVersion(out, "lab")
+			return nil
+		}
+		root, err := home.Find(ctx)
+		if err == nil {
+			fmt.Fprintln(out, root)
+		}
 		return err
 	}
-	if !*source {
-		program.PrintVersion(out, "lab")
-		return nil
-	}
-	root, err := home.Find(ctx)
-	if err == nil {
-		fmt.Fprintln(out, root)
-	}
-	return err
 }

@@ -3,7 +3,6 @@ package cli
 import (
 	"bytes"
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"strings"
@@ -17,8 +16,7 @@ import (
 )
 
 // viewCmd converts a recorded run to a page or another format.
-func viewCmd(_ context.Context, args []string, out screen.Screen) error {
-	f := flag.NewFlagSet("view", flag.ContinueOnError)
+func viewCmd(f *flag.FlagSet) action {
 	var formats []string
 	for _, x := range view.Formats {
 		formats = append(formats, x.Name+" ("+x.Doc+")")
@@ -30,47 +28,43 @@ func viewCmd(_ context.Context, args []string, out screen.Screen) error {
 			"text goes to standard output)")
 	most := f.Int("events", view.MostEvents, "show the last `N` events at most")
 	chosen := words.Flag(f)
-	const use = "view TRACE.jsonl [-o FILE] [flags]"
-	args, err := parse(f, use, args, 1, out)
-	if err != nil {
-		return err
+	return func(_ context.Context, args []string, out screen.Screen) error {
+		if err := positive(f, "events"); err != nil {
+			return err
+		}
+		if len(args) != 1 {
+			return needs("a trace, as go test … -lab.trace=DIR writes it")
+		}
+		lang, err := chosen()
+		if err != nil {
+			return err
+		}
+		format, err := view.FormatNamed(*name)
+		if err != nil {
+			return fmt.Errorf("view: -format: %w", err)
+		}
+		t, err := trace.Read(args[0])
+		if err != nil {
+			return fmt.Errorf("view: %w", err)
+		}
+		var shown bytes.Buffer
+		if err := format.In(lang).Write(&shown, t, *most); err != nil {
+			return fmt.Errorf("view: %w", err)
+		}
+		if *to == "" && format.Name != "text" {
+			*to = strings.TrimSuffix(args[0], ".jsonl") + format.Ext
+		}
+		if *to == "" || *to == "-" {
+			_, err := out.Write(shown.Bytes())
+			return err
+		}
+		err = save(*to, shown.Bytes(), outfile.Input{Path: args[0], What: "the trace"})
+		if err != nil {
+			return fmt.Errorf("view: -o: %w", err)
+		}
+		fmt.Fprintln(out, *to)
+		return nil
 	}
-	if err := positive(f, "events"); err != nil {
-		return err
-	}
-	if len(args) != 1 {
-		return errors.New("view: needs a trace, " +
-			"as go test … -lab.trace=DIR writes it; usage: lab " + use)
-	}
-	lang, err := chosen()
-	if err != nil {
-		return err
-	}
-	format, err := view.FormatNamed(*name)
-	if err != nil {
-		return fmt.Errorf("view: -format: %w", err)
-	}
-	t, err := trace.Read(args[0])
-	if err != nil {
-		return fmt.Errorf("view: %w", err)
-	}
-	var shown bytes.Buffer
-	if err := format.In(lang).Write(&shown, t, *most); err != nil {
-		return fmt.Errorf("view: %w", err)
-	}
-	if *to == "" && format.Name != "text" {
-		*to = strings.TrimSuffix(args[0], ".jsonl") + format.Ext
-	}
-	if *to == "" || *to == "-" {
-		_, err := out.Write(shown.Bytes())
-		return err
-	}
-	err = save(*to, shown.Bytes(), outfile.Input{Path: args[0], What: "the trace"})
-	if err != nil {
-		return fmt.Errorf("view: -o: %w", err)
-	}
-	fmt.Fprintln(out, *to)
-	return nil
 }
 
 // save writes the result of a quick command, unless that would destroy one of its inputs.

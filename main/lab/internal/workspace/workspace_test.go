@@ -10,6 +10,8 @@ import (
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/testbin"
 )
 
 func TestModuleOfAnotherMachineGetsALibrary(t *testing.T) {
@@ -38,4 +40,29 @@ func TestModuleOfAnotherMachineGetsALibrary(t *testing.T) {
 	after, err := os.ReadFile(filepath.Join(dir, "go.mod"))
 	require.NoError(t, err)
 	require.Equal(t, mod, string(after))
+}
+
+// The newer labs are in a module of their own, and their cases name packages from there.
+func TestSuiteOfACase(t *testing.T) {
+	root, err := home.Find(t.Context())
+	require.NoError(t, err)
+	c := testbin.Case{Case: "raft/TestFigure82C", Package: "./raft"}
+	require.Equal(t, filepath.Join(root, "raft"), suiteOf(c, root))
+	require.Equal(t, "raft", suiteOf(c, t.TempDir()))
+	c = testbin.Case{Case: "lock/TestTwoLocks", Package: "./kvsrv1/lock/locktest/tinylock"}
+	require.Equal(t, filepath.Join(root, suites.NewerDir, c.Package), suiteOf(c, root))
+}
+
+func TestMutantsMeetOneVariantInAnyOrderOfSubtests(t *testing.T) {
+	variant := func(test string, seeds int) testbin.Scenario {
+		return testbin.Scenario{Name: "TestSwarm", Test: test + "/TestSwarm", Seeds: seeds}
+	}
+	chosen := func(all ...testbin.Scenario) []testbin.Scenario {
+		return (&Built{Scenarios: all}).once()
+	}
+	fast, slow := variant("TestPaces/Fast", 1), variant("TestPaces/Slow", 1)
+	usual := variant("TestUsual", 9)
+	require.Equal(t, []testbin.Scenario{fast}, chosen(fast, slow))
+	require.Equal(t, []testbin.Scenario{fast}, chosen(slow, fast))
+	require.Equal(t, []testbin.Scenario{usual}, chosen(slow, usual, fast))
 }
