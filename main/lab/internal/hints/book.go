@@ -29,10 +29,12 @@ var Texts = words.MustLoad(textFile, "hints.words")
 
 // Hint explains the failure of some checks.
 type Hint struct {
-	Checks []string
-	What   string   // broke
-	Rule   string   // with its place in the paper
-	From   []string // names of the mistakes that can lead here
+	Checks    []string
+	Headlines []string // for each check, what went wrong; "" if the file does not say
+	What      string   // broke
+	Harm      string   // what could go wrong for a user; may be ""
+	Rule      string   // with its place in the paper
+	From      []string // names of the mistakes that can lead here
 }
 
 // Mistake is a usual one.
@@ -81,7 +83,8 @@ func LoadIn(lang words.Language, dirs ...string) (*Book, error) {
 }
 
 // parse adds the hints of a file. Blank lines separate them. Each consists of fields `Name: text`,
-// which continue on indented lines; lines that begin with # are comments.
+// which continue on indented lines; lines that begin with # are comments. The name of a check may
+// be followed by " | " and its headline.
 func (b *Book) parse(text string) error {
 	for _, part := range strings.Split(text, "\n\n") {
 		fields, err := fieldsOf(part)
@@ -93,8 +96,14 @@ func (b *Book) parse(text string) error {
 		switch {
 		case len(fields) == 0:
 		case fields["Check"] != nil && get("What") != "" && get("Rule") != "" && get("From") != "":
-			b.Hints = append(b.Hints, &Hint{Checks: fields["Check"], What: prose("What"),
-				Rule: prose("Rule"), From: list(get("From"))})
+			h := &Hint{What: prose("What"), Harm: prose("Harm"), Rule: prose("Rule"),
+				From: list(get("From"))}
+			for _, line := range fields["Check"] {
+				check, headline, _ := strings.Cut(line, " | ")
+				h.Checks = append(h.Checks, check)
+				h.Headlines = append(h.Headlines, b.translated.Of(headline))
+			}
+			b.Hints = append(b.Hints, h)
 		case fields["Mistake"] != nil && get("Text") != "" && fields["Mutants"] != nil:
 			m := b.mistake(get("Mistake"))
 			if m == nil {
@@ -152,11 +161,12 @@ func (b *Book) Borrow(layer string, below *Book) {
 			Evidence: m.Evidence})
 	}
 	for _, h := range below.Hints { // the layer's rules are checked in this suite, too
-		borrowed := &Hint{Checks: h.Checks, What: h.What, Rule: h.Rule}
+		borrowed := *h
+		borrowed.From = nil
 		for _, name := range h.From {
 			borrowed.From = append(borrowed.From, layer+" "+name)
 		}
-		b.Hints = append(b.Hints, borrowed)
+		b.Hints = append(b.Hints, &borrowed)
 	}
 }
 
@@ -168,6 +178,24 @@ func (b *Book) On(check string) *Hint {
 		}
 	}
 	return nil
+}
+
+// Headline says in a lower-case clause what went wrong if a check has failed, as in "no leader was
+// elected". It is "" if the book does not know.
+func (b *Book) Headline(check string) string {
+	if h := b.On(check); h != nil {
+		return h.Headlines[slices.Index(h.Checks, check)]
+	}
+	return ""
+}
+
+// Harm says in a sentence what could go wrong for a user of a system that fails a check. It is ""
+// if the book does not know.
+func (b *Book) Harm(check string) string {
+	if h := b.On(check); h != nil {
+		return h.Harm
+	}
+	return ""
 }
 
 // mistake returns the mistake of a name, nil if there is none.

@@ -29,8 +29,8 @@ type part struct {
 	line  int
 }
 
-// hintText matches the fields of package hints that people read.
-var hintText = regexp.MustCompile(`(?m)^(?:What|Rule|Text):(.*(?:\n +.*)*)`)
+// hintText matches the fields of package hints that people read, and the headlines of checks.
+var hintText = regexp.MustCompile(`(?m)^(?:(?:What|Harm|Rule|Text):|Check:.*? \|)(.*(?:\n +.*)*)`)
 
 // Read reads a document and its translation.
 func Read(tree fs.FS, name string) (*Document, error) {
