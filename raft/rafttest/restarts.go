@@ -1,10 +1,14 @@
 package rafttest
 
 import (
+	"runtime"
 	"strings"
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft/internal/rules"
 )
 
 // restarts returns the scenarios that crash a server just when the cluster depends on its promise.
@@ -95,19 +99,47 @@ func (c *Cluster) voteTwice(b *ballot, voter int) {
 	c.Restart(voter)
 	c.Count("voted and crashed")
 	second := request{candidate: other, term: term}
-	c.expectNoVote(b, voter, second, "it had voted for "+c.Servers[one])
+	expectNoVote := func() {
+		if b.ask(c, voter, second) {
+			c.votedTwice(b, voter, contract.Say(
+				"%s has voted for both %s and %s in term %d, with a restart in between.",
+				c.Servers[voter], c.Servers[one], c.Servers[other], term))
+		}
+	}
+	expectNoVote()
 	b.ask(c, voter, request{candidate: one, term: term + 1, emptyLog: true}) // a new term begins
-	c.expectNoVote(b, voter, second, "it had voted for "+c.Servers[one])
+	expectNoVote()
 }
 
-// expectNoVote checks that a server refuses its vote in a term in which it has voted before.
-func (c *Cluster) expectNoVote(b *ballot, voter int, r request, why string) {
-	if b.ask(c, voter, r) {
-		c.Abort("one vote per term", "Raft extended, §5.2 and Figure 2",
-			"%s voted for %s in term %d, but %s in that term before it crashed. So two leaders "+
-				"can be elected. A vote must be on disk before the reply is sent.",
-			c.Servers[voter], c.Servers[r.candidate], r.term, why)
+// expectOwnVote crashes an isolated server when it stands for election in a term, and checks that
+// it then refuses a rival in that term.
+func (c *Cluster) expectOwnVote(b *ballot, server, term int) {
+	rival := (server + 1) % c.N
+	grants := func(t int) bool { return b.ask(c, server, request{candidate: rival, term: t}) }
+	if !c.crashInTerm(server, term) || !grants(term) {
+		return
 	}
+	// The check has failed. The next terms show whether that needs the crash, and end the run
+	// with the step that the report is to quote.
+	if c.awaitTerm(server, term+1) && grants(term+1) {
+		c.votedTwice(b, server, contract.Say("%s stood for election in term %d, and then voted "+
+			"for %s in that term. A candidate's one vote goes to itself.",
+			c.Servers[server], term+1, c.Servers[rival]))
+	}
+	if c.crashInTerm(server, term+2) && grants(term+2) {
+		term += 2
+	}
+	c.votedTwice(b, server, contract.Say("%s stood for election in term %d, restarted, and then "+
+		"voted for %s in that term. A candidate's one vote goes to itself, and must survive a "+
+		"restart.", c.Servers[server], term, c.Servers[rival]))
+}
+
+// votedTwice ends the run, since a server has just granted its second vote in a term.
+func (c *Cluster) votedTwice(b *ballot, voter int, what contract.Message) {
+	const check = "one vote per term"
+	c.Breach(sim.Breach{Check: check, Paper: "Raft extended, §5.2 and Figure 2", What: what,
+		Course: true, Server: c.Servers[voter], Method: b.method, Fields: rules.FieldsOf(check)})
+	runtime.Goexit()
 }
 
 // termOf returns a server's term by its GetState, 0 if it does not answer.
@@ -144,9 +176,8 @@ func termsSurvive(c *Cluster, missed int) {
 		}
 
 		// The server enters a new term by itself: it stands for election, and so votes for itself.
-		if term++; !c.suite.Has(PreVotes) && c.crashInTerm(i, term) {
-			c.expectNoVote(b, i, request{candidate: (i + 1) % c.N, term: term},
-				"it had been a candidate")
+		if !c.suite.Has(PreVotes) {
+			c.expectOwnVote(b, i, term+1)
 		}
 
 		// A leader or a candidate learns a new term from a reply.
@@ -185,10 +216,15 @@ func (c *Cluster) learnFromReplies(asks, ahead int) {
 	c.crashInTerm(asks, term)
 }
 
+// awaitTerm reports whether a server enters a term, or a later one, within two election pauses.
+func (c *Cluster) awaitTerm(server, term int) bool {
+	return c.until(2*c.electionPause(), func() bool { return c.termOf(server) >= term })
+}
+
 // crashInTerm crashes a server when it has entered a term, and reports whether it is still in that
 // term after the restart.
 func (c *Cluster) crashInTerm(server, term int) bool {
-	if !c.until(2*c.electionPause(), func() bool { return c.termOf(server) >= term }) {
+	if !c.awaitTerm(server, term) {
 		return false
 	}
 	c.nodes[server].Crash(c.anyCrash())

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labgob"
+	simdisk "6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
 )
@@ -46,7 +47,7 @@ type (
 	}
 )
 
-// Raft is a puppet: its handlers do what the test says.
+// Raft is a fake server: its handlers do what the test says.
 type Raft struct {
 	c       *cluster
 	process *sim.Process
@@ -55,8 +56,11 @@ type Raft struct {
 	saves   int
 }
 
-func (rf *Raft) RequestVote(_ *voteArgs, r *voteReply) { r.VoteGranted = rf.c.handle(rf) }
-func (rf *Raft) Gossip(_ *voteArgs, _ *voteReply)      {}
+func (rf *Raft) Gossip(_ *voteArgs, _ *voteReply) {}
+
+func (rf *Raft) RequestVote(a *voteArgs, r *voteReply) {
+	r.Term, r.VoteGranted = a.Term, rf.c.handle(rf)
+}
 
 func (rf *Raft) AppendEntries(a *appendArgs, r *appendReply) {
 	r.Term, r.Success = a.Term, rf.c.handle(rf)
@@ -104,7 +108,7 @@ type cluster struct {
 	origin   int  // the index before the first entry, in AppendEntries
 }
 
-// play runs a script on three puppets.
+// play runs a script on three fake servers.
 func play(t *testing.T, snapshots bool, script func(*cluster)) *sim.Outcome {
 	return playOn(t, 3, snapshots, script)
 }
@@ -132,6 +136,15 @@ func playOn(t *testing.T, servers int, snapshots bool, script func(*cluster)) *s
 	})
 	require.Empty(t, o.Frozen)
 	return o
+}
+
+// restart restarts a server, which then has an empty log.
+func (c *cluster) restart(i int) {
+	old := c.servers[i]
+	c.Machine(old.process.Name()).Crash(simdisk.Keep)
+	c.Machine(old.process.Name()).Start()
+	c.Sleep(time.Millisecond)
+	c.servers[i].saves = old.saves
 }
 
 // call sends a request, which the receiver answers with handle.
@@ -169,7 +182,7 @@ func (c *cluster) ask(from, to, term int, handle func(*Raft) bool, log ...int) {
 	c.call(from, to, "RequestVote", args, &voteReply{}, handle)
 }
 
-// A sender is a leader.
+// A sender is a leader whose requests the test sends.
 type sender struct {
 	*cluster
 	id, term int

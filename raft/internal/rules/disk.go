@@ -9,32 +9,46 @@ import (
 	"6.824/raft"
 )
 
-// disks has what is known about how an implementation stores its state.
-type disks struct {
-	saves          bool // it has written something; before lab 2C, a Raft does not
-	savesSnapshots bool // it has saved a snapshot as the service made it
-	// A promised log has once been found there. Until then, an entry that is not found may only be
-	// stored in an unknown way.
-	readsDisks, readsMemory bool
-	lookedForMap            bool
+// The monitor does not know how a Raft encodes its state, or whether it saves any yet. It learns
+// that during the run. All servers run the same code, so these flags are per cluster. Each begins
+// false, never goes back, and enables more checks:
+//
+//	flag           is set once a server         and then
+//	sawSave        saves any state              a vote or a new entry needs a write first
+//	sawSnapshot    saves the service's bytes    a saved snapshot's index is known
+//	canReadDisks   has its promises on disk     an entry that a disk lacks is a breach
+//	canReadMemory  has its promises in a slice  an entry that the fields lack is a breach
+//
+// Until the last two are set, a missing entry may just be stored in a way that the monitor can't
+// read. Memory is checked only while disks can't be, and only in runs without snapshots.
+type storageKnowledge struct {
+	sawSave, sawSnapshot        bool
+	canReadDisks, canReadMemory bool
+	lookedForMap                bool // see lookForMap
 }
 
-// A disk has what a server has written last.
+// A disk holds what a server has written last.
 type disk struct {
-	writes   int    // how many have changed the state
-	state    []byte // empty if unknown
-	grew     bool   // the state is larger than the one before
-	stored   census // of state; nil until a rule needs it
-	lastTerm int    // of the last entry in stored; 0 if that may be a placeholder
+	writes   int        // the number of writes that changed the state
+	state    []byte     // empty if unknown
+	grew     bool       // the state is larger than the one before
+	stored   termCounts // the entries in state; nil until a rule needs them
+	lastTerm int        // of the last entry in stored; 0 if that may be a placeholder
 
-	snapshotIndex   int  // as the service counts; 0 if there is no snapshot
-	highestSnapshot int  // of all that it has saved
-	foreignSnapshot bool // the service has not made it, or it is unknown after a failed write
+	snapshotIndex   int  // by the service's indices; 0 if there is no snapshot
+	highestSnapshot int  // the highest snapshotIndex so far
+	foreignSnapshot bool // the snapshot is not the service's, or is unknown after a failed write
 }
 
-// Storage returns s with a tap that shows the monitor what a process writes. s must be a storage
-// of package rafttest.
+// Storage wraps s, so that the monitor sees what a process writes. Call it once for each process,
+// as it starts. s must be a storage of package rafttest.
 func (m *Monitor) Storage(p *sim.Process, s raft.Storage) raft.Storage {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if started := m.servers[p.Name()]; p.Alive() {
+		started.incarnation++
+		started.repliedTerm = 0
+	}
 	return tapped{s, m, p}
 }
 
@@ -60,8 +74,8 @@ func (t tapped) Replace(state, snapshot []byte) error {
 	return t.write(state, snapshot, func() error { return t.Storage.Replace(state, snapshot) })
 }
 
-// write calls do, which leaves state on the disk, and snapshot unless that is nil. A nil state
-// means that the disk's content is unknown.
+// write calls do, which saves state, and snapshot unless that is nil. A nil state means that the
+// monitor can't tell what the disk holds afterwards.
 func (t tapped) write(state, snapshot []byte, do func() error) error {
 	m := t.monitor
 	m.w.Count(contract.Persistence.Seen())
@@ -77,7 +91,7 @@ func (t tapped) write(state, snapshot []byte, do func() error) error {
 	s := m.servers[t.process.Name()]
 	if err != nil || state == nil { // a write that fails may still take effect
 		s.writes++
-		s.state, s.stored, s.mayStore = nil, nil, s.offered
+		s.state, s.stored, s.offeredAtWrite = nil, nil, s.offered
 		s.foreignSnapshot = s.foreignSnapshot || !m.options.NoSnapshots
 		return err
 	}
@@ -85,12 +99,12 @@ func (t tapped) write(state, snapshot []byte, do func() error) error {
 	return nil
 }
 
-// wrote takes a write that has succeeded.
+// wrote records and checks a successful write.
 func (m *Monitor) wrote(s *server, state, snapshot []byte) {
 	if !bytes.Equal(state, s.state) {
 		s.writes, s.grew = s.writes+1, len(state) > len(s.state)
-		s.state, s.stored, s.mayStore = append(s.state[:0], state...), nil, s.offered
-		m.saves = true
+		s.state, s.stored, s.offeredAtWrite = append(s.state[:0], state...), nil, s.offered
+		m.sawSave = true
 	}
 	before := s.snapshotIndex
 	switch index := m.options.SnapshotIndex; {
@@ -100,7 +114,7 @@ func (m *Monitor) wrote(s *server, state, snapshot []byte) {
 	default:
 		var ok bool
 		s.snapshotIndex, ok = index(snapshot)
-		s.foreignSnapshot, m.savesSnapshots = !ok, m.savesSnapshots || ok
+		s.foreignSnapshot, m.sawSnapshot = !ok, m.sawSnapshot || ok
 		s.highestSnapshot = max(s.highestSnapshot, s.snapshotIndex)
 	}
 	if newSnapshot := s.snapshotIndex != before; newSnapshot || !s.onlyGrew() {
@@ -112,12 +126,12 @@ func (m *Monitor) wrote(s *server, state, snapshot []byte) {
 }
 
 // onlyGrew reports whether the latest write has made a large state larger. Such a state is not
-// read: that would take as long as writing it, and short logs show the same mistakes.
+// decoded: that would take as long as encoding it, and short logs show the same mistakes.
 func (s *server) onlyGrew() bool { return s.grew && len(s.state) > largeState }
 
 const largeState = 1024 // bytes
 
-// readLog sets s.stored to the census of a server's disk, and reports whether it could.
+// readLog counts the entries on a server's disk into s.stored, and reports whether it could.
 func (m *Monitor) readLog(s *server) bool {
 	if s.stored != nil {
 		return true
@@ -126,8 +140,8 @@ func (m *Monitor) readLog(s *server) bool {
 		return false
 	}
 	field, _ := termFieldOf(m.entryType)
-	stored := census{}
-	term, n := 0, 0 // of the present stretch of entries
+	stored := termCounts{}
+	term, n := 0, 0 // the term and length of the current run of entries
 	total := 0
 	err := labgob.Integers(s.state, func(i labgob.Integer) {
 		if !i.InList || i.Field != field.Name {
@@ -150,40 +164,43 @@ func (m *Monitor) readLog(s *server) bool {
 	return true
 }
 
-// covered returns the highest index that the snapshot on a server's disk may cover, if known.
+// covered returns an upper bound for the last log index in the snapshot on a server's disk. Only
+// the entries after that index must be in the saved log.
 func (m *Monitor) covered(s *server) (index int, known bool) {
 	switch {
 	case m.options.NoSnapshots:
 		return m.origin, true
-	case !m.savesSnapshots || s.foreignSnapshot || m.extraEntries:
+	case !m.sawSnapshot || s.foreignSnapshot || m.extraEntries:
 		return 0, false
 	case s.snapshotIndex == 0:
 		return m.origin, true
 	}
-	// Each leader may have added a no-op that the service's indices do not count.
-	return m.origin + s.snapshotIndex + len(m.tree), true
+	// Each term may have begun with a no-op that the service's indices do not count.
+	mostNoOps := len(m.tree)
+	return m.origin + s.snapshotIndex + mostNoOps, true
 }
 
-// missingOnDisk returns an entry that a server must keep, and that is not on its disk.
+// missingOnDisk returns an entry that a server must keep and that its disk certainly lacks. It
+// also sets canReadDisks, or gives up on reading disks.
 func (m *Monitor) missingOnDisk(s *server) (entry, bool) {
 	covered, known := m.covered(s)
-	if !known && !m.readsDisks && m.options.SnapshotIndex != nil {
-		covered = m.origin // a whole log still shows that the disk can be read
+	if !known && !m.canReadDisks && m.options.SnapshotIndex != nil {
+		covered = m.origin // finding the whole log would still show that disks can be read
 	} else if !known {
 		return entry{}, false
 	}
-	if s.kept.term == 0 || s.kept.index <= covered || !m.readLog(s) {
+	if s.mustKeep.term == 0 || s.mustKeep.index <= covered || !m.readLog(s) {
 		return entry{}, false
 	}
-	lost, lacks := m.tree.missing(s.stored, covered, s.kept)
+	lost, lacks := m.tree.missing(s.stored, covered, s.mustKeep)
 	if !lacks {
-		m.readsDisks = true
-	} else if known && !m.readsDisks && s.writes > unreadAfter {
+		m.canReadDisks = true
+	} else if known && !m.canReadDisks && s.writes > unreadAfter {
 		m.cannotRead(savedLogs)
 	}
-	return lost, lacks && m.readsDisks
+	return lost, lacks && m.canReadDisks
 }
 
-// unreadAfter is the number of writes after which a disk counts as unreadable, if no promised log
-// was found on any.
+// unreadAfter is the number of writes by one server after which the monitor gives up on reading
+// disks, if it has never found the promised entries on one.
 const unreadAfter = 20

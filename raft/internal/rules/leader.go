@@ -17,7 +17,7 @@ var (
 		"Raft extended, §5.4.2 and Figure 8", fields(commitField)}
 )
 
-// logs has what the leaders' requests have shown of their logs.
+// logs holds what the leaders' requests have shown of their logs.
 type logs struct {
 	leaders map[int]*leadership // by term
 	tree    tree
@@ -25,10 +25,10 @@ type logs struct {
 
 	ledInTermZero bool // a leader of term 0 has sent entries, as the tests of 2018 allow
 
-	// Implementations count from 0 or from 1, and not always alike in all fields.
+	// Implementations count from 0 or from 1, and not always in the same way in all fields.
 	origin       int // the index before the first entry
 	hasOrigin    bool
-	noCommit     int // the commit index that stands for none
+	noCommit     int // the commit index before anything is committed
 	hasNoCommit  bool
 	entryType    reflect.Type
 	extraEntries bool // some entries have no command, so the service's indices may differ
@@ -48,21 +48,29 @@ type leadership struct {
 
 func newLogs() logs { return logs{leaders: map[int]*leadership{}, tree: tree{}} }
 
-// leads checks a request that only a leader may send.
-func (m *Monitor) leads(s *server, r *request) {
+// leaderOf returns the server that has acted as the leader of a term, or nil.
+func (m *Monitor) leaderOf(term int) *server {
+	if l := m.leaders[term]; l != nil {
+		return l.leader
+	}
+	return nil
+}
+
+// sentAsLeader checks a request that only a leader may send.
+func (m *Monitor) sentAsLeader(s *server, r *request) {
 	l := m.leaders[r.term]
 	switch {
 	case r.term < 0:
 		return
 	case r.term == 0:
-		m.leadsTermZero(r)
+		m.sentInTermZero(r)
 		return
 	case l == nil:
 		l = &leadership{leader: s, term: r.term, match: map[*server]int{}}
 		m.leaders[r.term] = l
 		m.elected(s, r)
 	case l.leader != s:
-		m.elected(s, r) // which says more, if this server was never elected
+		m.elected(s, r) // its report is more precise if this server was never elected
 		m.broke(s, oneLeader, "sent", "", "%s sends %s of term %d, and so has %s. At most one of "+
 			"them leads that term.", s, r.method, r.term, l.leader)
 	}
@@ -73,13 +81,13 @@ func (m *Monitor) leads(s *server, r *request) {
 		m.sendsEntries(l, r)
 	}
 	if r.hasCommit {
-		m.announces(l, r.commit)
+		m.sentCommitIndex(l, r.commit)
 	}
 }
 
-// leadsTermZero takes a request of term 0. Other rules can't tell that term's entries from none,
-// so all of them may be committed, and none is promised.
-func (m *Monitor) leadsTermZero(r *request) {
+// sentInTermZero records a leader's request of term 0. The other rules use the term 0 to mean no
+// entry, so they treat that term's entries as possibly committed, and never as promised.
+func (m *Monitor) sentInTermZero(r *request) {
 	if r.hasCommit && !m.hasNoCommit {
 		m.noCommit, m.hasNoCommit = r.commit, true
 	}
@@ -91,8 +99,8 @@ func (m *Monitor) leadsTermZero(r *request) {
 	}
 }
 
-// findOrigin takes a request whose entries may be the first of the log. If entries have the term
-// 0, only the lowest index tells.
+// findOrigin learns the origin from a request whose entries may be the first of the log. If
+// entries have the term 0, the origin is the lowest previous index of any request.
 func (m *Monitor) findOrigin(r *request) {
 	if !m.hasOrigin {
 		m.origin, m.announced, m.hasOrigin = r.prev.index, r.prev.index, true
@@ -118,14 +126,14 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 		known, ok := m.tree[run.term]
 		switch {
 		case run.term > l.term:
-			m.broke(s, ownLog, "sent", "", "%s sends %v as the leader of term %d, whose log "+
-				"can't have had it.", s, run, l.term)
+			m.broke(s, ownLog, "sent", "", "%s sends %v in a request of the earlier term %d.",
+				s, run, l.term)
 		case i == 0 && !m.trustsPrev(l, before):
 		case !ok && before.term < run.term:
 			m.tree[run.term] = before
 		case i > 0 && before != known:
 			m.broke(s, ownLog, "sent", "", "%s sends a log in which the entries of term %d "+
-				"follow %v. The leader of that term had another log.", s, run.term, before)
+				"follow %v. In an earlier request they followed %v.", s, run.term, before, known)
 		}
 		before = run
 	}
@@ -148,9 +156,9 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 }
 
 // trustsPrev reports whether the entry that a leader names before its new ones is certainly in its
-// log. Where a snapshot ends, some Rafts send a wrong PrevLogTerm or none. That does no harm,
-// since the entry is committed. So there the leader's request for votes must have named the same
-// entry.
+// log. At the end of a snapshot, some Rafts send a wrong PrevLogTerm or none, which does no harm
+// since that entry is committed. So in a run with snapshots, prev is trusted only if the leader's
+// request for votes named the same entry.
 func (m *Monitor) trustsPrev(l *leadership, prev entry) bool {
 	if prev.term <= 0 || m.options.NoSnapshots {
 		return prev.term > 0 || prev.index == m.origin
@@ -159,14 +167,14 @@ func (m *Monitor) trustsPrev(l *leadership, prev entry) bool {
 	return prev.term == last.term && prev.index-m.origin == last.index-m.emptyLog
 }
 
-// notRefused takes an AppendEntries that the follower may have accepted.
+// notRefused raises a follower's match index after an AppendEntries that it may have accepted.
 func (m *Monitor) notRefused(c *call, r reply) {
 	l := m.leaders[c.term]
 	if l == nil {
 		return
 	}
 	index := c.last().index
-	for _, n := range r.numbers { // it may have kept entries that came too early, and say so
+	for _, n := range r.numbers { // it may also confirm entries that arrived out of order
 		index = max(index, min(n, c.to.offered.index))
 	}
 	if match, ok := l.match[c.to]; !ok || index > match {
@@ -174,17 +182,17 @@ func (m *Monitor) notRefused(c *call, r reply) {
 	}
 }
 
-// announces takes the commit index in a leader's request.
-func (m *Monitor) announces(l *leadership, commit int) {
+// sentCommitIndex checks the commit index in a leader's request.
+func (m *Monitor) sentCommitIndex(l *leadership, commit int) {
 	if !m.hasNoCommit {
 		m.noCommit, m.hasNoCommit = commit, true
 	}
 	m.commits(l, commit-max(0, m.noCommit-m.origin), "sent")
 }
 
-// applied takes the index of a command that a server has given to the service of the Raft suite.
-// That shows what a leader has committed even if it crashes before its next request. No-ops may
-// make the index in the log higher than the service's, but never lower.
+// applied checks the index of a command that a server has applied in the Raft suite. That shows
+// what a leader has committed even if it crashes before its next request. No-ops may make the
+// index in the log higher than the service's, but never lower.
 func (m *Monitor) applied(s *server, index int) {
 	l := m.leaders[s.promisedTerm]
 	if l != nil && l.leader == s && s.leaderTerm <= l.term && !m.unread[entries] &&
@@ -193,8 +201,9 @@ func (m *Monitor) applied(s *server, index int) {
 	}
 }
 
-// commits checks a leader's commit index: Figure 2, Rules for Servers, Leaders. It goes by what
-// the followers may have, since a leader can learn of that in more than one way.
+// commits checks a leader's commit index: Figure 2, Rules for Servers, Leaders. It counts the
+// followers that may have the entry, not the replies, since a leader can learn of them in more
+// than one way.
 func (m *Monitor) commits(l *leadership, index int, event string) {
 	if !m.hasOrigin || index <= m.announced {
 		return
@@ -204,13 +213,13 @@ func (m *Monitor) commits(l *leadership, index int, event string) {
 	switch {
 	case copies == len(m.servers) || m.isCommitted(index):
 	case copies < m.majority():
-		m.broke(s, commitByMajority, event, "", "%s, leader of term %d, has committed up to "+
-			"index %d, which at most %d of %d servers have accepted in that term.",
-			s, l.term, index, copies, len(m.servers))
+		m.broke(s, commitByMajority, event, "committed-by-a-minority", "%s, leader of term %d, "+
+			"has committed up to index %d, which at most %d of %d servers have accepted in that "+
+			"term.", s, l.term, index, copies, len(m.servers))
 	default:
 		m.broke(s, commitByOwnTerm, event, "old-term-committed", "%s, leader of term %d, has "+
-			"committed up to index %d, although no entry of its own term is on a majority. A "+
-			"server without that entry can still be elected.", s, l.term, index)
+			"committed up to index %d, although no entry of its own term is on a majority. "+
+			"Until then, a majority does not make earlier entries safe.", s, l.term, index)
 	}
 	term, known := m.tree.termAt(l.last, index)
 	if !known {
@@ -218,7 +227,7 @@ func (m *Monitor) commits(l *leadership, index int, event string) {
 	}
 	m.committed, m.committedBy = entry{index, term}, l.term
 	if term == l.term && copies == m.majority() { // so the leader has counted its own copy
-		m.promise(s, l.term, m.committed, event, "counts its own copy of")
+		m.promise(s, l.term, m.committed, event)
 	}
 }
 
@@ -247,7 +256,7 @@ func (m *Monitor) copies(l *leadership, index int) int {
 	return 1 + len(slices.DeleteFunc(m.matches(l), below))
 }
 
-// isCommitted reports whether some leader may have had the right to commit an index.
+// isCommitted reports whether any leader so far may have been entitled to commit an index.
 func (m *Monitor) isCommitted(index int) bool {
 	for _, l := range m.leaders {
 		// If all servers have the entry, its term does not matter.

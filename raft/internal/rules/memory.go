@@ -6,28 +6,29 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// memory has a server's Raft.
+// memory gives access to the fields of a server's Raft.
 type memory struct {
 	process *sim.Process
 	raft    reflect.Value
-	// The entries that it must keep have been found in its fields, since it last promised any.
+	// foundInMemory says that the entries up to mustKeep have been found in the fields.
 	foundInMemory bool
 }
 
-// Inspect lets the monitor read the log in the fields of a process's Raft, which has been made.
+// Inspect lets the monitor read the log in the fields of rf, the Raft that a process has just
+// made.
 func (m *Monitor) Inspect(p *sim.Process, rf any) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if s := m.servers[p.Name()]; p.Alive() {
 		s.process, s.raft = p, reflect.ValueOf(rf)
-		if !m.saves { // a restart may then lose the log, which is for the tests of lab 2C to find
-			s.kept = entry{}
+		if !m.sawSave { // the restart has lost the log; the tests of lab 2C report that
+			s.mustKeep = entry{}
 		}
 	}
 }
 
 // lookForMap turns off the rules for stored logs if a Raft has a map of entries. A slice in its
-// fields or on its disk may then be only a part of its log, and in any order.
+// fields or on its disk may then hold only a part of its log, in any order.
 func (m *Monitor) lookForMap(s *server) {
 	if m.lookedForMap || !s.raft.IsValid() {
 		return
@@ -50,17 +51,17 @@ func (m *Monitor) lookForMap(s *server) {
 	search(s.raft.Type())
 }
 
-// inMemory counts the entries in a server's fields, or returns nil if it can't. It goes by their
-// type, which is that of the entries in messages, so that no name matters. The servers must be at
-// rest.
-func (m *Monitor) inMemory(s *server) census {
+// inMemory counts the entries in a server's fields, or returns nil if it can't. It finds them by
+// the type that entries have in messages, so field names don't matter. All goroutines of the
+// servers must be blocked.
+func (m *Monitor) inMemory(s *server) termCounts {
 	if !m.w.Inspectable() || s.process == nil || !s.process.Alive() || m.entryType == nil ||
 		m.unread[mappedLogs] {
 		return nil
 	}
 	termOf, _ := termReader(m.entryType)
 	root := reflect.Indirect(s.raft)
-	stored := census{}
+	stored := termCounts{}
 	var search func(v reflect.Value, depth int)
 	search = func(v reflect.Value, depth int) {
 		switch v.Kind() {
@@ -71,7 +72,7 @@ func (m *Monitor) inMemory(s *server) census {
 		case reflect.Pointer, reflect.Interface:
 			search(v.Elem(), depth)
 		case reflect.Struct:
-			// Neither into other packages, nor back to the Raft.
+			// Don't descend into other packages' types, or follow a pointer back to the Raft.
 			own := v.Type().PkgPath() == root.Type().PkgPath()
 			if !own || depth > deepest || depth > 0 && v.Type() == root.Type() {
 				return

@@ -21,21 +21,21 @@ const (
 	installSnapshot
 )
 
-// A request is what could be read of one.
+// A request holds the fields that the monitor could read from a request.
 type request struct {
 	kind   kind
 	method string
 	term   int
 	// The candidate's last entry, or the entry before the new ones.
 	prev entry
-	// For each stretch of new entries with one term, its last entry.
+	// The last entry of each run of new entries with the same term.
 	runs      []entry
 	commit    int
 	hasCommit bool
 
-	checked   bool // the rules for its sender have seen it
-	ours      bool // it is from package raft
-	noCommand bool // an entry has none, so the log may have more entries than there are commands
+	checked   bool // the rules for its sender have been checked
+	ours      bool // it is from our own Raft
+	noCommand bool // an entry has no command, so log indices may be ahead of the service's
 	termZero  bool // an entry has the term 0
 	entryType reflect.Type
 	unread    []part
@@ -49,11 +49,12 @@ func (r *request) last() entry {
 	return r.runs[len(r.runs)-1]
 }
 
-// A reply is what could be read of one. If nothing could, it is neither yes nor no.
+// A reply holds the fields that the monitor could read from a reply. If the answer is unclear,
+// both yes and no are false.
 type reply struct {
 	yes, no bool
 	term    int
-	// The numbers that may be the last index that the follower has accepted.
+	// The numbers in the reply that may mean the last index that the follower has accepted.
 	numbers []int
 	unread  part
 }
@@ -67,7 +68,7 @@ type reader struct {
 type payload struct {
 	method string
 	sum    uint64
-	to     kind // of a reply's request: a vote and a pre-vote may have the same method
+	to     kind // for a reply, its request's kind: votes and pre-votes may share a method
 }
 
 // mostCached bounds the memory of a reader.
@@ -116,7 +117,7 @@ var (
 		`from|to|me|server|peer`)
 	// A number in a reply that may be one more than the last index.
 	nextName = names.Of(`.*(next|len).*`)
-	// A flag in a reply that takes nothing from a yes while it is false.
+	// A flag in a reply that reports a problem, so that false does not weaken a yes.
 	objectionName = names.Of(`.*(conflict|mismatch|inconsist|stale|old|outdate|expire|reject|` +
 		`deny|fail|err|wrong|need|kill|dead|snap|heartbeat).*|(is)?pre(vote)?|x.*`)
 )
@@ -133,7 +134,7 @@ func readRequest(method string, body any) *request {
 	var hasTerm bool
 	r.term, hasTerm = v.number(names.Term)
 	_, hasPrevTerm := v.number(names.PrevTerm)
-	// A request with data comes from a leader, whatever its name. One that asks for data does not.
+	// Only a leader sends entries or a snapshot. A follower's request for them has no such field.
 	switch hasData := len(v.data()) > 0; {
 	case preVoteMethod.Matches(method):
 	case hasTerm && voteMethod.Matches(method):
@@ -144,7 +145,7 @@ func readRequest(method string, body any) *request {
 		r.readAppend(v, true)
 	case hasTerm && hasData && (hasPrevTerm || strings.Contains(method, "Append")):
 		r.readAppend(v, false)
-	default: // it may carry anything
+	default: // an unknown RPC may carry votes or entries
 		r.unread = []part{voteRequests, entries}
 	}
 	return r
@@ -199,7 +200,8 @@ func (r *request) readEntries(list reflect.Value) bool {
 		case e.term < 0: // the log's placeholder, which is no entry
 			return false
 		case n > 0 && r.runs[n-1].term > e.term && r.runs[n-1].term <= r.term:
-			// The list may be in reverse order. But no order explains a term above the sender's.
+			// The list may be in reverse order. But a term above the sender's is wrong in any
+			// order.
 			return false
 		case n > 0 && r.runs[n-1].term == e.term:
 			r.runs[n-1] = e

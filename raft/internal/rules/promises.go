@@ -3,11 +3,13 @@ package rules
 import (
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
-// The rules for what a server has acknowledged. A leader counts on it, so a crash at any moment
-// must leave it there, until the leader of a later term replaces what is not committed.
+// The rules for the entries that a server has acknowledged. A leader relies on them, so they must
+// survive a crash at any moment. Only the leader of a later term may replace them, and only if
+// they are not committed.
 var (
 	storedFirst = rule{"an entry is stored before it is acknowledged",
 		"Raft extended, Figure 2 and §5.3", fields(logField, successField, saveCall)}
@@ -17,25 +19,25 @@ var (
 		"Raft extended, §7 and Figure 13, 7", fields(logField, saveCall)}
 )
 
-// A keeper has what a server has been sent, has promised to keep, and has stored.
-type keeper struct {
+// logPromises holds the entries that a server has been sent, and those that it must keep.
+type logPromises struct {
 	leader     *server // the leader of the latest term that it has heard from
 	leaderTerm int
-	kept       entry // it must keep this entry and those before
+	mustKeep   entry // it must keep this entry and those before
+	keptIn     int   // its incarnation when it promised those entries, or last saved them
 
-	offered  entry // the highest index that it has got from that leader, with the leader's term
-	mayStore entry // offered, as it was at the latest write or InstallSnapshot
+	offered        entry // the highest index that it has got from that leader, and leaderTerm
+	offeredAtWrite entry // the value of offered at its latest write or InstallSnapshot
 
-	// It has just accepted this entry in a term, with an index 0 in its reply. That field is only
-	// unset if the entry turns out to be in its memory.
+	// The server has just accepted this entry in this term, but its reply had an index of 0. That
+	// may mean "nothing accepted", or be an unused field. It counts as a promise if the entry
+	// turns out to be in the server's memory.
 	doubtful   entry
 	doubtfulIn int
-	disk
-	memory
 }
 
-// offered takes a leader's request that has arrived.
-func (m *Monitor) offered(c *call) {
+// leaderRequestArrived records that a server has received a leader's request.
+func (m *Monitor) leaderRequestArrived(c *call) {
 	s := c.to
 	if c.term < s.leaderTerm {
 		return
@@ -43,17 +45,18 @@ func (m *Monitor) offered(c *call) {
 	s.leader = c.from
 	if c.term > s.leaderTerm {
 		s.leaderTerm, s.offered = c.term, entry{m.origin, c.term}
-		s.kept = m.irreplaceable(s.kept, c.term)
+		s.mustKeep = m.irreplaceable(s.mustKeep, c.term)
 	}
 	if c.kind == installSnapshot {
 		s.offered.index = max(s.offered.index, m.highest)
-		s.mayStore = s.offered // saving a snapshot need not change the state
+		s.offeredAtWrite = s.offered // saving a snapshot need not change the state
 	} else if len(c.runs) > 0 {
 		s.offered.index = max(s.offered.index, c.last().index)
 	}
 }
 
-// irreplaceable returns how much of the log that ends with last the leader of a term must leave.
+// irreplaceable returns the last entry, of the log that ends with last, that the leader of a term
+// must not replace: the known committed part of that log.
 func (m *Monitor) irreplaceable(last entry, term int) entry {
 	switch {
 	case m.committedBy > term: // Leader Completeness says nothing about earlier leaders
@@ -80,43 +83,49 @@ func (m *Monitor) acknowledged(c *call, r reply) {
 		return
 	} else if partly {
 		lower := func(n int) bool { return n > 0 && n < last.index }
-		if !m.saves && !slices.ContainsFunc(r.numbers, lower) {
+		if !m.sawSave && !slices.ContainsFunc(r.numbers, lower) {
 			s.doubtful, s.doubtfulIn = last, c.term
 		}
 		return
 	}
-	// An entry of the leader's own term can only have come from that leader. So a write must have
-	// followed, whether or not the disk can be read.
-	if m.saves && last.term == c.term && s.mayStore.olderThan(last) {
+	// An entry of the leader's own term can only have come from that leader. So the server must
+	// have written since it first received the entry, whether or not its disk can be read.
+	if m.sawSave && last.term == c.term && s.offeredAtWrite.olderThan(last) {
 		m.broke(s, storedFirst, "replied", "", "%s acknowledges %v, but has saved nothing new "+
 			"since it first got that entry.", s, last).explain = m.unsaved(s, last)
 	}
-	m.promise(s, c.term, last, "replied", "acknowledges")
+	m.promise(s, c.term, last, "replied")
 }
 
-// promise takes a server's word, in a term, that it has the log up to an entry. verb says in a
-// report how it gave its word.
-func (m *Monitor) promise(s *server, term int, last entry, event, verb string) {
-	if term < s.leaderTerm || s.kept.term > 0 && last.index <= s.kept.index {
+// promise records that a server has, in a term, vouched for its log up to an entry, and checks its
+// disk. A follower does so by acknowledging the entry, and a leader by counting its own copy.
+func (m *Monitor) promise(s *server, term int, last entry, event string) {
+	if term < s.leaderTerm || s.mustKeep.term > 0 && last.index <= s.mustKeep.index {
 		return
 	}
-	extends := s.kept.term == last.term
-	s.kept, s.foundInMemory = last, false
+	extends := s.mustKeep.term == last.term
+	s.mustKeep, s.keptIn, s.foundInMemory = last, s.incarnation, false
 	if extends && s.onlyGrew() {
 		return
 	}
-	if lost, ok := m.missingOnDisk(s); ok {
-		m.broke(s, storedFirst, event, "", "%s %s %v, but its disk lacks %s.", s, verb, last,
-			describe(lost, last)).explain = m.unsaved(s, last)
+	switch lost, ok := m.missingOnDisk(s); {
+	case !ok:
+	case m.leaderOf(term) == s:
+		m.broke(s, storedFirst, event, "", "%s counts its own copy of %v, but its disk lacks %s.",
+			s, last, describe(lost, last)).explain = m.unsaved(s, last)
+	default:
+		m.broke(s, storedFirst, event, "", "%s acknowledges %v, but its disk lacks %s.",
+			s, last, describe(lost, last)).explain = m.unsaved(s, last)
 	}
 }
 
-// describe names the entries of which a stored log lacks one, given the result of [tree.missing].
-func describe(lost, last entry) string {
+// describe says what a stored log lacks, given the result of [tree.missing]. Counting can't tell
+// which entry of a term is missing.
+func describe(lost, last entry) contract.Message {
 	if lost == last {
-		return "that entry, or an earlier one of its term"
+		return contract.Say("that entry, or an earlier one of its term")
 	}
-	return lost.String() + ", or an earlier one of that term"
+	return contract.Say("%v, or an earlier one of that term", lost)
 }
 
 // unsaved returns a function that gives a breach the finding "entries-not-saved" if the server has
@@ -137,11 +146,16 @@ func (m *Monitor) unsaved(s *server, last entry) func(*sim.Breach) {
 func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 	lost, ok := m.missingOnDisk(s)
 	if !ok {
+		s.keptIn = s.incarnation
 		return
 	}
 	b := m.broke(s, staysStored, "replace", "cut-without-conflict",
-		"%s has acknowledged %v, and now saves a state that lacks %s.", s, s.kept,
-		describe(lost, s.kept))
+		"%s has acknowledged or committed %v, and now saves a state that lacks %s.", s, s.mustKeep,
+		describe(lost, s.mustKeep))
+	if s.keptIn != s.incarnation { // it may not have read its log back
+		b.Finding = ""
+		b.What = contract.Join(" ", b.What, contract.Say("It has restarted in between."))
+	}
 	for _, c := range m.open {
 		if c.to == s && c.kind == appendEntries && c.term < c.promisedTerm {
 			b.Finding = "old-leader-obeyed"
@@ -152,13 +166,14 @@ func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 		return
 	}
 	b.explain = func(b *sim.Breach) {
-		// If all is well at the end of the step, only the writes were in the wrong order.
+		// If the entry is on disk by the end of the step, the writes were only in the wrong order.
 		_, stillLost := m.missingOnDisk(s)
 		installing := snapshotMethod.Matches(methodName(b.Method))
 		switch {
 		case !stillLost || s.snapshotIndex < s.highestSnapshot || !newSnapshot && b.Method == "":
 			b.Finding = "snapshot-saved-apart"
-			b.Text += " The snapshot that it saves with that state does not cover them."
+			b.What = contract.Join(" ", b.What,
+				contract.Say("No snapshot on its disk covers that entry after this write."))
 		case installing && newSnapshot:
 			b.Finding = "matching-tail-dropped"
 		case installing:
@@ -174,21 +189,21 @@ func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 // leader's next entries usually repair it.
 func (m *Monitor) checkSuffix(s *server) {
 	term, known := m.tree.termAt(m.committed, m.origin+s.snapshotIndex)
-	if known && m.readsDisks && snapshotMethod.Matches(methodName(s.handling)) && m.readLog(s) &&
+	if known && m.canReadDisks && snapshotMethod.Matches(methodName(s.handling)) && m.readLog(s) &&
 		s.lastTerm > 0 && s.lastTerm < term {
 		m.broke(s, suffixFits, "replace", "conflicting-tail-kept", "%s saves a snapshot that "+
-			"ends in term %d, and keeps entries of term %d behind it.", s, term, s.lastTerm)
+			"ends in term %d, and keeps entries of term %d after it.", s, term, s.lastTerm)
 	}
 }
 
 // checkMemory looks for acknowledged entries in the fields of a Raft that saves nothing yet, or
-// nothing readable. It applies only where no snapshot can stand for the entries, and while no
-// goroutine stalls in the middle of a change.
+// nothing readable. It applies only in runs without snapshots, which might hold the entries
+// instead, and not while a goroutine is stalled, perhaps in the middle of a change.
 func (m *Monitor) checkMemory(s *server) {
 	doubtful := s.doubtful
 	s.doubtful = entry{}
-	if m.readsDisks || !m.options.NoSnapshots || m.w.Stalled() || m.unread[entries] ||
-		s.kept.term == 0 && doubtful.term == 0 {
+	if m.canReadDisks || !m.options.NoSnapshots || m.w.Stalled() || m.unread[entries] ||
+		s.mustKeep.term == 0 && doubtful.term == 0 {
 		return
 	}
 	stored := m.inMemory(s)
@@ -196,25 +211,25 @@ func (m *Monitor) checkMemory(s *server) {
 		return
 	}
 	if _, lacks := m.tree.missing(stored, m.origin, doubtful); doubtful.term > 0 && !lacks {
-		m.promise(s, s.doubtfulIn, doubtful, "", "acknowledges")
+		m.promise(s, s.doubtfulIn, doubtful, "")
 	}
-	if s.kept.term == 0 {
+	if s.mustKeep.term == 0 {
 		return
 	}
-	lost, lacks := m.tree.missing(stored, m.origin, s.kept)
+	lost, lacks := m.tree.missing(stored, m.origin, s.mustKeep)
 	switch {
 	case !lacks:
-		// Only an entry that is not committed shows that this is the log, and not a queue for the
-		// service.
-		m.readsMemory = m.readsMemory || s.kept.index > m.announced
+		// A slice with only committed entries may be a queue for the service. An uncommitted entry
+		// shows that it is the log.
+		m.canReadMemory = m.canReadMemory || s.mustKeep.index > m.announced
 		s.foundInMemory = true
-	case !m.readsMemory:
+	case !m.canReadMemory:
 	case s.foundInMemory:
 		m.broke(s, staysStored, "", "cut-without-conflict",
-			"%s has acknowledged %v, and now its log lacks %s.", s, s.kept,
-			describe(lost, s.kept))
+			"%s has acknowledged or committed %v, and now its log lacks %s.", s, s.mustKeep,
+			describe(lost, s.mustKeep))
 	default:
-		m.broke(s, storedFirst, "", "", "%s acknowledges %v, but its log lacks %s.", s, s.kept,
-			describe(lost, s.kept))
+		m.broke(s, storedFirst, "", "", "%s acknowledges %v, but its log lacks %s.", s, s.mustKeep,
+			describe(lost, s.mustKeep))
 	}
 }

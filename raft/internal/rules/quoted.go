@@ -29,12 +29,14 @@ func inSource(p *names.Pattern) *regexp.Regexp {
 
 func fields(all ...*regexp.Regexp) []*regexp.Regexp { return all }
 
-// FieldsOf returns the fields whose last writes a report quotes for a check of package invariant.
+// FieldsOf returns the fields whose last writes a report quotes for a check of the Raft suite.
 // It returns nil if the check is about no fields in particular.
 func FieldsOf(check string) []*regexp.Regexp {
 	switch check {
 	case "Election Safety":
 		return fields(termField, roleField)
+	case oneVote.check:
+		return oneVote.fields
 	case "terms never fall":
 		return fields(termField)
 	case "State Machine Safety":

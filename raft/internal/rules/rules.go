@@ -3,18 +3,18 @@
 // saved matters only after a crash and a second candidate in the same term. But the rule breaks in
 // almost every run, and there the report can quote the lines that broke it.
 //
-// The evidence is what any Raft shows: its messages, what it writes to its disk, and the entries
-// in its memory. votes.go has the rules for elections, leader.go those for a leader's log and
-// commit index, and promises.go those for what a server has acknowledged.
+// The rules use only what any Raft shows: its messages, its writes to disk, and the entries in its
+// memory. votes.go has the rules for elections, leader.go those for a leader's log and commit
+// index, and promises.go those for the entries that a server has acknowledged.
 //
-// No rule may fail a correct Raft. So each one asks only for what safety needs, not for the
-// paper's way of getting there, and every doubt counts in favor of the code. Pre-votes, no-ops,
+// No rule may fail a correct Raft. So each rule asks only for what safety needs, not for the
+// paper's way of achieving it, and every doubt counts in favor of the code. Pre-votes, no-ops,
 // indices from 0, and a leader that saves its entries after sending them are all legal. If a rule
-// can't read the code, it is not checked, and a counter says so: see [contract.Unread].
+// can't read the code, it is not checked, and a counter says so: see [contract.Unread]. A report
+// states what was observed, and names no cause that was not.
 package rules
 
 import (
-	"fmt"
 	"regexp"
 	"strings"
 	"sync"
@@ -28,12 +28,13 @@ import (
 	"6.824/raft/rafttest/invariant"
 )
 
-// Options has what a suite knows about the snapshots of its service.
+// Options describes the service that runs on the Raft.
 type Options struct {
-	NoSnapshots bool // the service takes none
+	NoSnapshots bool // the service takes no snapshots
 	OnlyRaft    bool // its servers send each other no messages but Raft's
-	// SnapshotIndex returns the last index that a snapshot covers, or false if the service has not
-	// made these bytes. If it is nil, any entry may be in a snapshot.
+	// SnapshotIndex returns the last index that a snapshot covers, or false if the service did not
+	// create these bytes. If SnapshotIndex is nil, the rules assume that any entry may be in a
+	// snapshot.
 	SnapshotIndex func(snapshot []byte) (int, bool)
 }
 
@@ -47,32 +48,37 @@ type Monitor struct {
 	mu sync.Mutex // guards the rest, and the servers
 	reader
 	unread  map[part]bool
-	open    map[callID]*call // the requests that have arrived, and have had no reply
-	pending *breach          // found in the present step
+	open    map[callID]*call // the requests that have arrived and are not yet answered
+	pending *breach          // found in the current step, and not yet reported
 
 	elections
 	logs
-	disks
+	storageKnowledge
 }
 
-// A server has what is known about one server, over all its incarnations.
+// A server holds what the monitor knows about one server, across restarts.
 type server struct {
-	name string
+	name        string
+	incarnation int // how often it has started
 	voter
-	keeper
+	logPromises
+	disk
+	memory
 
-	handling   string // the RPC that it got last
+	handling   string // the method of the last request that it received
 	handlingAt time.Duration
 }
 
 // A call is one delivery of a request.
 type call struct {
 	*request
+	id       callID
 	from, to *server
-	// What the receiver had promised when the request arrived.
+	// The receiver's state when the request arrived.
 	promisedTerm int
-	kept         entry
-	writes       int // how many it had made then
+	repliedTerm  int
+	mustKeep     entry
+	writes       int // how many writes it had made by then
 }
 
 type callID struct {
@@ -97,10 +103,11 @@ func Watch(w *sim.World, names []string, options Options) *Monitor {
 // Stop turns all rules off for the rest of the run.
 func (m *Monitor) Stop() { m.off.Store(true) }
 
-// onMessage takes the network's events.
+// onMessage handles an event of the network.
 func (m *Monitor) onMessage(e *labrpc.Event) {
 	if m.off.Load() || e.Kind != labrpc.Sent && e.Kind != labrpc.Delivered &&
-		e.Kind != labrpc.Replied && e.Kind != labrpc.Tampered {
+		e.Kind != labrpc.Replied && e.Kind != labrpc.Tampered &&
+		(e.Kind != labrpc.Returned || !voteMethod.Matches(methodName(e.Method))) {
 		return
 	}
 	to := m.servers[e.To]
@@ -118,7 +125,10 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	id := callID{e.From, e.To, e.N, e.Copy}
-	if e.Kind == labrpc.Replied {
+	if e.Kind == labrpc.Returned {
+		m.voteReturned(id)
+		return
+	} else if e.Kind == labrpc.Replied {
 		if c := m.open[id]; c != nil {
 			delete(m.open, id)
 			m.replied(c, m.reply(e, c.kind))
@@ -129,17 +139,19 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 	from, replayed := m.sender(e.From)
 	switch {
 	case r.ours, e.Kind == labrpc.Tampered, from == nil:
-		// Our Raft reports its state to package invariant. And the rules assume honest members.
+		// Our own Raft reports its state to package invariant instead. And the rules assume that
+		// all requests come unchanged from members.
 		m.Stop()
-	case from == to: // what a server tells itself is no promise to another
+	case from == to: // a server's reply to itself promises nothing
 	case e.Kind == labrpc.Delivered:
-		// Check the sender of a large request now, unless the scenario has forged it.
+		// A large request was not checked when it was sent, so check it now. Skip requests that
+		// the scenario has made up.
 		l := m.leaders[r.term]
 		if !r.checked && (!replayed || r.kind == appendEntries && l != nil && l.leader == from) {
 			m.sent(from, r)
 		}
-		c := &call{request: r, from: from, to: to, promisedTerm: to.promisedTerm, kept: to.kept,
-			writes: to.writes}
+		c := &call{request: r, id: id, from: from, to: to, promisedTerm: to.promisedTerm,
+			repliedTerm: to.repliedTerm, mustKeep: to.mustKeep, writes: to.writes}
 		to.handling, to.handlingAt = e.Method, m.w.Now()
 		if m.delivered(c); e.OneWay {
 			m.replied(c, reply{})
@@ -151,8 +163,8 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 	}
 }
 
-// sender returns the server in whose name a request is sent. replayed says that it comes from the
-// scenario, whose clients have names such as "client as raft/1".
+// sender returns the server in whose name a request is sent. replayed reports that the scenario
+// sent it, from a client with a name such as "client as raft/1".
 func (m *Monitor) sender(name string) (s *server, replayed bool) {
 	if s := m.servers[name]; s != nil {
 		return s, false
@@ -165,8 +177,8 @@ func (m *Monitor) sender(name string) (s *server, replayed bool) {
 	return nil, false
 }
 
-// largeRequest is the size in bytes above which a request is not read unless it arrives. Many
-// leaders send their whole log again and again to servers that are cut off.
+// largeRequest is the size in bytes above which a request is decoded only if it arrives. Many
+// leaders keep sending their whole log to servers that are cut off.
 const largeRequest = 256
 
 func (m *Monitor) sent(from *server, r *request) {
@@ -174,23 +186,23 @@ func (m *Monitor) sent(from *server, r *request) {
 	for _, p := range r.unread {
 		m.cannotRead(p)
 	}
-	if r.termZero && r.term != 0 && !m.ledInTermZero { // so it is the log's placeholder
+	if r.termZero && r.term != 0 && !m.ledInTermZero { // the entry is the log's placeholder
 		m.cannotRead(entries)
 	}
 	switch r.kind {
 	case requestVote:
-		m.stands(from, r)
+		m.sentVoteRequest(from, r)
 	case appendEntries, installSnapshot:
-		m.leads(from, r)
+		m.sentAsLeader(from, r)
 	}
 }
 
 func (m *Monitor) delivered(c *call) {
 	switch c.kind {
 	case requestVote:
-		c.to.isAsked(c)
+		c.to.voteRequestArrived(c)
 	case appendEntries, installSnapshot:
-		m.offered(c)
+		m.leaderRequestArrived(c)
 	}
 }
 
@@ -198,12 +210,14 @@ func (m *Monitor) replied(c *call, r reply) {
 	if r.unread != "" {
 		m.cannotRead(r.unread)
 	}
-	yes := r.yes && r.term <= c.term // a sender may ignore whatever comes with a later term
+	yes := r.yes && r.term <= c.term // the sender may ignore a reply with a later term
+	c.to.repliedTerm = max(c.to.repliedTerm, r.term)
 	switch {
 	case r.no:
 	case c.kind == requestVote:
 		m.election(c.from, c.term).voters[c.to] = true
 		if yes {
+			m.votesInFlight[callID{c.id.from, c.id.to, c.id.n, 0}] = c
 			m.granted(c)
 		}
 		c.to.votedFor = c.from
@@ -218,7 +232,7 @@ func (m *Monitor) replied(c *call, r reply) {
 	}
 }
 
-// onEvent runs at the end of a step, when the servers are at rest and the step's events are known.
+// onEvent runs at the end of a step, when all goroutines of the servers are blocked.
 func (m *Monitor) onEvent(e sim.Event) {
 	if m.off.Load() {
 		return
@@ -226,7 +240,7 @@ func (m *Monitor) onEvent(e sim.Event) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch s := m.servers[e.To]; {
-	case e.Kind == "disk": // an operator has wiped or swapped a disk, which excuses anything
+	case e.Kind == "disk": // no rule holds after an operator has wiped or swapped a disk
 		m.Stop()
 		return
 	case s != nil && (e.Kind == "delivered" || e.Kind == "replied"):
@@ -236,7 +250,7 @@ func (m *Monitor) onEvent(e sim.Event) {
 		m.applied(m.servers[a.Server], a.Index)
 	}
 	if b := m.pending; b != nil && (b.event == e.Kind || b.event == "") {
-		m.Stop() // what follows would be its consequences
+		m.Stop() // later breaches may only be consequences of this one
 		if b.explain != nil {
 			b.explain(&b.Breach)
 		}
@@ -244,24 +258,24 @@ func (m *Monitor) onEvent(e sim.Event) {
 	}
 }
 
-// A rule is a check, with what a report on it needs.
+// A rule names a check, its place in the paper, and the fields that a report quotes for it.
 type rule struct {
 	check, paper string
 	fields       []*regexp.Regexp // see [sim.Breach]
 }
 
-// A breach waits for the end of its step.
+// A breach is a broken rule. It is reported at the end of its step.
 type breach struct {
 	sim.Breach
-	event   string            // the kind of the event that has shown it; "" means any
-	explain func(*sim.Breach) // completes it when the servers are at rest; may be nil
+	event   string            // the kind of event at which to report it; "" means any
+	explain func(*sim.Breach) // adds details at the end of the step; may be nil
 }
 
-// broke notes that a server has broken a rule. Only the run's first breach is reported. event is
-// the kind of the event that shows it, and finding is as in [sim.Breach].
+// broke records that a server has broken a rule. Only the run's first breach is reported. event is
+// the kind of the event that shows the breach, and finding is as in [sim.Breach].
 func (m *Monitor) broke(s *server, r rule, event, finding, format string, args ...any) *breach {
 	b := &breach{event: event, Breach: sim.Breach{Check: r.check, Paper: r.paper,
-		Text: fmt.Sprintf(format, args...), Finding: finding, Server: s.name, Fields: r.fields}}
+		What: contract.Say(format, args...), Finding: finding, Server: s.name, Fields: r.fields}}
 	if event != "sent" && event != "report" && s.handlingAt == m.w.Now() {
 		b.Method = s.handling
 	}
@@ -271,7 +285,8 @@ func (m *Monitor) broke(s *server, r rule, event, finding, format string, args .
 	return b
 }
 
-// A part is something that rules read. Its value tells the author of the code what is missing.
+// A part is a piece of the code's messages or state that the rules read. Its value tells the
+// author of the code what the rules looked for.
 type part string
 
 const (
@@ -286,7 +301,7 @@ const (
 	mappedLogs    part = "a log in a map (they need a slice of entries)"
 )
 
-// cannotRead turns off the rules that need p, and says so.
+// cannotRead turns off the rules that need p, and records that in a counter and in the trace.
 func (m *Monitor) cannotRead(p part) {
 	if !m.unread[p] {
 		m.unread[p] = true

@@ -13,8 +13,8 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// Each script is legal up to a step that it takes in one of two ways. Only the wrong way may fail,
-// and however the messages count indices.
+// Each script is legal except for one step, which it takes in a right or a wrong way. Only the
+// wrong way may fail, whether the messages count indices from 0 or from 1.
 func TestRules(t *testing.T) {
 	either := func(wrong bool, bad, good func(*Raft) bool) func(*Raft) bool {
 		if wrong {
@@ -24,6 +24,7 @@ func TestRules(t *testing.T) {
 	}
 	for name, tc := range map[string]struct {
 		rule              rule
+		says              string // a part of the report
 		snapshots, memory bool
 		script            func(c *cluster, wrong bool)
 	}{
@@ -32,6 +33,32 @@ func TestRules(t *testing.T) {
 			c.ask(0, 1, 1, yes) // the same vote again
 			c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
 		}},
+		"second vote after a restart": {rule: oneVote, says: "with a restart in between",
+			script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 1)
+				c.restart(1)
+				c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
+			}},
+		"second vote after a refusal in a later term": {rule: oldTermsAreRefused,
+			says: "a reply of term 2", script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 1)
+				c.restart(1)
+				c.ask(0, 1, 2, no)
+				c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
+			}},
+		"leader by a late vote": {rule: electedByMajority, says: "received a vote for term 1",
+			script: func(c *cluster, wrong bool) {
+				c.ask(0, 1, 1, func(*Raft) bool { time.Sleep(time.Second / 2); return true })
+				c.ask(0, 2, 2, either(wrong, no, yes))
+				c.Sleep(time.Second)
+				sender{c, 0, 2}.send(2, 0, 0, yes)
+			}},
+		"log lost in a restart": {rule: staysStored, says: "It has restarted in between.",
+			script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 1).replicate(1, 1, 1)
+				c.restart(1)
+				either(wrong, stores(), stores(1, 1))(c.servers[1])
+			}},
 		"unsaved vote": {rule: voteIsSaved, script: func(c *cluster, wrong bool) {
 			c.elect(0, 1, 1)
 			c.call(0, 2, "RequestVote", &voteArgs{Term: 2, PreVote: true}, &voteReply{}, yes)
@@ -120,7 +147,7 @@ func TestRules(t *testing.T) {
 				l.send(1, 2, 2, either(wrong, no, stores(0, 0, 1)), 0, 0, 1)
 				l.send(2, 3, 3, no, 0, 0, 1)
 			}},
-		"unsaved own copy": {rule: storedFirst, script: func(c *cluster, wrong bool) {
+		"unsaved own copy": {rule: storedFirst, says: "own", script: func(c *cluster, wrong bool) {
 			l := c.elect(0, 1, 1)
 			l.replicate(1, 1)
 			l.send(1, 1, 0, stores(1, 1), 1, 1) // it may send before it saves
@@ -191,6 +218,7 @@ func TestRules(t *testing.T) {
 				v := run(true)
 				require.NotNil(t, v, "origin %d", origin)
 				require.Equal(t, tc.rule.check, v.Check, v.Text)
+				require.Contains(t, v.Text, tc.says)
 			}
 		})
 	}

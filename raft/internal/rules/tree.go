@@ -1,12 +1,16 @@
 package rules
 
-import "fmt"
+import "6.824/labrpc/labtest/contract"
 
-// An entry is known by its index and term. The index is as AppendEntries counts it. Terms begin
-// with 1, so the zero entry stands for none.
+// An entry identifies a log entry by its index, as AppendEntries counts it, and its term. Terms
+// begin with 1, so the zero entry means none.
 type entry struct{ index, term int }
 
-func (e entry) String() string { return fmt.Sprintf("entry %d of term %d", e.index, e.term) }
+func (e entry) String() string { return e.Message().String() }
+
+func (e entry) Message() contract.Message {
+	return contract.Say("entry %d of term %d", e.index, e.term)
+}
 
 // olderThan reports whether a log that ends with e is less up to date than one that ends with
 // other (§5.4.1).
@@ -15,8 +19,8 @@ func (e entry) olderThan(other entry) bool {
 }
 
 // A tree holds all logs of a run. It maps each term to the entry before that term's first one.
-// That is enough to tell a whole log from its last entry, since a term has one leader, who appends
-// to the log that it was elected with (Log Matching, §5.3).
+// That is enough to reconstruct a whole log from its last entry, since a term has one leader,
+// which appends to the log that it was elected with (Log Matching, §5.3).
 type tree map[int]entry
 
 // termAt returns the term at an index of the log that ends with last. It returns false if that log
@@ -46,13 +50,13 @@ func (t tree) excludes(last, e entry) bool {
 	return last.index < e.index || known && term != e.term
 }
 
-// A census counts the entries of a stored log by their terms. That needs no knowledge of where the
-// log begins, or of whether it has a placeholder there.
-type census map[int]int
+// A termCounts has the number of entries of each term in a stored log. Counting needs no knowledge
+// of the log's first index, or of whether the log begins with a placeholder.
+type termCounts map[int]int
 
-// missing checks a stored log that should have the entries after the index covered, up to last. If
-// it has too few of some term, missing returns the last of those that it should have.
-func (t tree) missing(stored census, covered int, last entry) (entry, bool) {
+// missing checks that a stored log has the entries after the index covered, up to last. If it has
+// too few entries of some term, missing returns the last entry that it should have of that term.
+func (t tree) missing(stored termCounts, covered int, last entry) (entry, bool) {
 	for last.index > covered && last.term > 0 {
 		before, known := t[last.term]
 		if !known {

@@ -14,7 +14,7 @@ type view struct {
 	fields []reflect.StructField // the exported ones, with those of embedded structs
 }
 
-// layouts has the fields of a view by its reflect.Type, for all runs of the process.
+// layouts caches the fields of a view by reflect.Type, for all runs of the process.
 var layouts sync.Map
 
 // viewOf returns a view of the struct that body points to, or the zero view.
@@ -109,7 +109,8 @@ func (v view) entry(e *entry, index, term *names.Pattern) bool {
 	return hasIndex && hasTerm
 }
 
-// data returns the fields that are no plain values, and so may hold entries or a snapshot.
+// data returns the fields that are not numbers, bools or strings, and so may hold entries or a
+// snapshot.
 func (v view) data() []reflect.StructField {
 	return slices.DeleteFunc(slices.Clone(v.fields), func(f reflect.StructField) bool {
 		return f.Type.Kind() <= reflect.Float64 || f.Type.Kind() == reflect.String

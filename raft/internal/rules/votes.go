@@ -1,5 +1,7 @@
 package rules
 
+import "cmp"
+
 // The rules for elections.
 var (
 	oneVote = rule{"one vote per term", "Raft extended, §5.2 and Figure 2",
@@ -16,10 +18,12 @@ var (
 		fields(termField, roleField)}
 )
 
-// elections has what is known about the elections of a cluster.
+// elections holds what the monitor knows about the elections of a cluster.
 type elections struct {
 	candidacies map[candidacy]*election
-	anyStood    bool // there has been a request for a vote
+	// The requests that have been granted, until the reply arrives.
+	votesInFlight map[callID]*call
+	anyStood      bool // there has been a request for a vote
 	// The last index of an empty log, as the run's first request for a vote has it.
 	emptyLog int
 }
@@ -29,28 +33,36 @@ type candidacy struct {
 	term      int
 }
 
-// An election is one candidate's, in one term.
+// An election is the campaign of one candidate in one term.
 type election struct {
 	stood  bool             // the candidate has sent a request
-	last   entry            // of its log, as the most up-to-date request says
-	voters map[*server]bool // those that have not refused it
+	last   entry            // the last entry of its log, by its most up-to-date request
+	voters map[*server]bool // the servers that have replied with anything but a clear no
 }
 
-// A voter has what a server has been asked for, and has promised.
+// A voter holds a server's part in elections: the requests that it has received, and its votes.
 type voter struct {
-	promisedTerm int               // the latest in which it has voted, led or acknowledged entries
+	promisedTerm int               // see [Monitor.PromisedTerm]
 	votes        map[int]*server   // by term
 	votedFor     *server           // the latest candidate that it has not refused
-	votedIn      int               // its incarnation at the latest vote
+	votedIn      map[int]int       // by term, its incarnation when it voted
 	askedAt      map[candidacy]int // how many writes it had made when the first request arrived
 
-	// The latest AppendEntries that it has accepted. When that arrived, it was in no later term.
-	followed *call
+	// The latest AppendEntries that it has accepted. When that request arrived, the server was not
+	// in a later term.
+	followed    *call
+	repliedTerm int // the highest term in a reply since its last start
+	// The earliest term of a vote that has reached it since it last stood for election; 0 if none.
+	oldestVoteReceived int
 }
 
-func newElections() elections { return elections{candidacies: map[candidacy]*election{}} }
+func newElections() elections {
+	return elections{candidacies: map[candidacy]*election{}, votesInFlight: map[callID]*call{}}
+}
 
-func newVoter() voter { return voter{votes: map[int]*server{}, askedAt: map[candidacy]int{}} }
+func newVoter() voter {
+	return voter{votes: map[int]*server{}, votedIn: map[int]int{}, askedAt: map[candidacy]int{}}
+}
 
 func (m *Monitor) election(candidate *server, term int) *election {
 	key := candidacy{candidate, term}
@@ -72,20 +84,31 @@ func (m *Monitor) PromisedTerm(name string) int {
 	return m.servers[name].promisedTerm
 }
 
-// stands takes a request for a vote that a server sends. The request promises nothing yet: a
+// sentVoteRequest records that a server asks for votes. The request promises nothing yet: a
 // candidate may save its term later, or give up and vote for another.
-func (m *Monitor) stands(candidate *server, r *request) {
+func (m *Monitor) sentVoteRequest(candidate *server, r *request) {
 	if !m.anyStood && r.prev.term <= 0 {
 		m.emptyLog = r.prev.index
 	}
 	m.anyStood = true
 	// A candidate's log can still grow, by a snapshot that waited for CondInstallSnapshot.
-	if e := m.election(candidate, r.term); !e.stood || e.last.olderThan(r.prev) {
-		e.stood, e.last = true, r.prev
+	if e := m.election(candidate, r.term); !e.stood {
+		e.stood, e.last, candidate.oldestVoteReceived = true, r.prev, 0
+	} else if e.last.olderThan(r.prev) {
+		e.last = r.prev
 	}
 }
 
-func (s *server) isAsked(c *call) {
+// voteReturned records that a reply to a request for a vote has reached the candidate.
+func (m *Monitor) voteReturned(id callID) {
+	id.copy = 0
+	if c := m.votesInFlight[id]; c != nil && id.from == c.from.name {
+		c.from.oldestVoteReceived = min(cmp.Or(c.from.oldestVoteReceived, c.term), c.term)
+	}
+	delete(m.votesInFlight, id)
+}
+
+func (s *server) voteRequestArrived(c *call) {
 	key := candidacy{c.from, c.term}
 	if _, ok := s.askedAt[key]; !ok {
 		s.askedAt[key] = s.writes
@@ -95,8 +118,7 @@ func (s *server) isAsked(c *call) {
 // granted checks a vote: Figure 2, RequestVote RPC.
 func (m *Monitor) granted(c *call) {
 	s, earlier := c.to, c.to.votes[c.term]
-	if l := m.leaders[c.term]; m.unread[voteRequests] || earlier == c.from ||
-		l != nil && l.leader == c.from {
+	if m.unread[voteRequests] || earlier == c.from || m.leaderOf(c.term) == c.from {
 		return // this vote changes nothing
 	}
 	switch {
@@ -104,25 +126,30 @@ func (m *Monitor) granted(c *call) {
 		m.broke(s, oldTermsAreRefused, "replied", "vote-for-an-old-term",
 			"%s grants %s its vote in term %d, after it has been in term %d.",
 			s, c.from, c.term, c.promisedTerm)
+	case earlier != nil && c.term < c.repliedTerm: // so votedFor is rightly that of another term
+		m.broke(s, oldTermsAreRefused, "replied", "vote-for-an-old-term",
+			"%s grants %s its vote in term %d, after it has sent a reply of term %d.",
+			s, c.from, c.term, c.repliedTerm)
 	case earlier != nil:
 		m.votedTwice(s, "replied", c.term, c.from)
-	case m.saves && s.writes == s.askedAt[candidacy{c.from, c.term}] && !m.mayName(c):
+	case m.sawSave && s.writes == s.askedAt[candidacy{c.from, c.term}] &&
+		!m.diskMayNameCandidate(c):
 		m.broke(s, voteIsSaved, "replied", "vote-not-saved",
 			"%s grants %s its vote in term %d, but has saved nothing new since it was asked. "+
 				"After a crash it could vote again in that term.", s, c.from, c.term)
-	case m.isBehind(c.prev, c.kept) && m.isBehind(c.prev, s.kept):
+	case m.isBehind(c.prev, c.mustKeep) && m.isBehind(c.prev, s.mustKeep):
 		m.broke(s, voteNeedsALog, "replied", "vote-for-a-worse-log",
-			"%s votes for %s, whose log ends with %v. But it has acknowledged %v itself, which "+
-				"may be committed, and which that candidate would overwrite.",
-			s, c.from, c.prev, s.kept)
+			"%s votes for %s, whose request says that its log ends with %v. But the voter has "+
+				"acknowledged or committed %v, so its own log should be more up to date.",
+			s, c.from, c.prev, s.mustKeep)
 	}
-	s.vote(c.term, c.from, m.incarnation(s))
+	s.vote(c.term, c.from)
 }
 
-// mayName reports whether votedFor on a voter's disk may name the candidate already. That is so if
-// the voter stores its leader there, or fails to clear it in a new term, which can cost
-// elections, but not safety.
-func (m *Monitor) mayName(c *call) bool {
+// diskMayNameCandidate reports whether votedFor on a voter's disk may name the candidate without a
+// new write. That happens if the voter stores its leader in votedFor, or does not clear it in a
+// new term. Both can cost elections, but are safe.
+func (m *Monitor) diskMayNameCandidate(c *call) bool {
 	for _, o := range m.open { // the voter may have crashed before its reply
 		if o.kind == requestVote && o.from == c.from && o.to == c.to && o.term < c.term {
 			return true
@@ -131,20 +158,22 @@ func (m *Monitor) mayName(c *call) bool {
 	return c.to.votedFor == c.from || c.to.leader == c.from
 }
 
-func (s *server) vote(term int, candidate *server, incarnation int) {
+func (s *server) vote(term int, candidate *server) {
 	s.votes[term], s.promisedTerm = candidate, max(s.promisedTerm, term)
-	s.votedFor, s.votedIn = candidate, incarnation
+	s.votedFor, s.votedIn[term] = candidate, s.incarnation
 }
 
-func (m *Monitor) incarnation(s *server) int { return m.w.Machine(s.name).Incarnation() }
-
+// votedTwice reports a second vote in a term. A restart in between need not be the cause, so its
+// finding is only a sign. Package evidence looks at votedFor to tell.
 func (m *Monitor) votedTwice(s *server, event string, term int, candidate *server) {
-	finding, between := "voted-twice", ""
-	if s.votedIn != m.incarnation(s) {
-		finding, between = "vote-lost-in-a-crash", ", with a restart in between"
+	if s.votedIn[term] == s.incarnation {
+		m.broke(s, oneVote, event, "voted-twice", "%s has voted for both %s and %s in term %d.",
+			s, s.votes[term], candidate, term)
+		return
 	}
-	m.broke(s, oneVote, event, finding, "%s has voted for both %s and %s in term %d%s.",
-		s, s.votes[term], candidate, term, between)
+	m.broke(s, oneVote, event, "vote-lost-in-a-crash",
+		"%s has voted for both %s and %s in term %d, with a restart in between.",
+		s, s.votes[term], candidate, term)
 }
 
 // isBehind reports whether a candidate's log, by the last entry that it names, is certainly less
@@ -153,7 +182,8 @@ func (m *Monitor) isBehind(last, e entry) bool {
 	if m.unread[voteLogs] || m.unread[entries] || e.term == 0 {
 		return false
 	}
-	// Requests for votes may count differently from AppendEntries. Then allow for one more.
+	// Requests for votes may count indices differently from AppendEntries. Then convert the index,
+	// and add one for the benefit of the doubt.
 	if m.emptyLog != m.origin {
 		last.index += m.origin - m.emptyLog + 1
 	}
@@ -167,30 +197,35 @@ func (m *Monitor) elected(s *server, r *request) {
 	}
 	e := m.election(s, r.term)
 	e.voters[s] = true
-	switch n := len(e.voters); {
+	switch n, old := len(e.voters), s.oldestVoteReceived; {
 	case n >= m.majority():
+	case old != 0 && old < r.term && (e.stood || m.leaderOf(old) != s):
+		m.broke(s, electedByMajority, "sent", "elected-by-old-votes",
+			"%s sends %s as the leader of term %d, but has at most %d of %d votes in that term. "+
+				"Since it last stood for election, it has received a vote for term %d.",
+			s, r.method, r.term, n, len(m.servers), old)
 	case !e.stood:
 		m.broke(s, electedByMajority, "sent", "led-without-an-election",
 			"%s sends %s as the leader of term %d, in which it has not stood for election.",
 			s, r.method, r.term)
 	default:
-		m.broke(s, electedByMajority, "sent", "",
+		m.broke(s, electedByMajority, "sent", "elected-by-a-minority",
 			"%s sends %s as the leader of term %d, but has at most %d of %d votes in that term.",
 			s, r.method, r.term, n, len(m.servers))
 	}
 	if other := s.votes[r.term]; other != nil && other != s {
 		m.votedTwice(s, "sent", r.term, s)
 	}
-	if c := s.followed; m.saves && c != nil && c.term < r.term && c.writes == s.writes {
+	if c := s.followed; m.sawSave && c != nil && c.term < r.term && c.writes == s.writes {
 		m.broke(s, voteIsSaved, "sent", "vote-not-saved",
 			"%s leads term %d with its own vote, but has saved nothing new since term %d. After "+
 				"a crash it could vote again in term %d.", s, r.term, c.term, r.term)
 	}
-	s.vote(r.term, s, m.incarnation(s))
+	s.vote(r.term, s)
 	if e.stood && m.committedBy < r.term && m.lacksCommitted(e.last) {
 		m.broke(s, completeness, "sent", "",
-			"%s leads term %d with a log that ended with %v when it stood for election. So it "+
-				"lacks %v, which the leader of term %d has committed.",
+			"%s leads term %d, and its requests for votes said that its log ends with %v. Such "+
+				"a log lacks %v, which the leader of term %d has committed.",
 			s, r.term, e.last, m.committed, m.committedBy)
 	}
 }
@@ -200,7 +235,8 @@ func (m *Monitor) lacksCommitted(last entry) bool {
 	if m.unread[voteLogs] || m.unread[entries] || m.committed.term == 0 {
 		return false
 	}
-	// A log whose last term is later branches off where that term's entries begin.
+	// If the log's last term is later than the committed entry's, the log has that entry only if
+	// the part before that term does.
 	before, known := m.tree[last.term]
 	return m.isBehind(last, m.committed) ||
 		last.term > m.committed.term && known && m.tree.excludes(before, m.committed)
