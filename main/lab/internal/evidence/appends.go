@@ -29,7 +29,7 @@ func (s *raft) appends() {
 		}
 	}
 	for before, after := range s.changes {
-		if after.commit < before.commit {
+		if known(after.commit) && after.commit < before.commit {
 			s.note(commitFell, after.event, "the commit index of %s fell from %d to %d", s,
 				before.commit, after.commit)
 		}
@@ -61,7 +61,7 @@ func (s *raft) accepted(c *rpc, before, after view) {
 		}
 		return
 	case c.index > before.last || known(had) && had != c.indexTerm:
-		if len(c.entries) > 0 || after.commit > before.commit { // else it has had no effect
+		if len(c.entries) > 0 || after.commit > before.commit { // otherwise it had no effect
 			s.note(mismatchAccepted, c.delivered,
 				"%s accepted %s though it had no entry %d of term %d",
 				s, c.method, c.index, c.indexTerm)
@@ -73,7 +73,7 @@ func (s *raft) accepted(c *rpc, before, after view) {
 			"that conflicted with none", s, before.last, after.last)
 	case conflict && after.last > want:
 		s.note(conflictKept, c.delivered,
-			"%s got conflicting entries up to %d, and kept its log up to %d",
+			"%s received conflicting entries up to %d, and kept its log up to %d",
 			s, c.reach, after.last)
 	}
 	for i, term := range c.entries {

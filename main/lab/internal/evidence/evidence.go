@@ -1,40 +1,39 @@
-// Package evidence looks in the trace of a failed run for behaviour that points to a usual
+// Package evidence searches the trace of a failed run for behavior that points to a common
 // mistake.
 //
-// It decides no verdict: the suites' rules do that during the run. This package takes their
-// findings, and adds what tells the causes of one broken rule apart, or explains a lack of
-// progress.
+// It decides no verdict: the suites' rules do that during the run. This package collects the
+// rules' findings from the trace. It adds only what the rules don't know: facts that distinguish
+// the causes of one broken rule, or explain a lack of progress.
 //
-// It sees only what any implementation shows: messages, clients' operations, crashes, and the
-// servers' fields. It knows fields by the names of the papers and their usual variations, and says
-// nothing where it can't read them. A finding says what the trace shows, never what a delay, a
-// missing field or the first value of a field suggests. The hints of each suite map its facts to
-// mistakes.
+// It uses only what any implementation shows: messages, clients' operations, crashes, and the
+// servers' fields. It finds fields by their usual names, and reports nothing about those that it
+// can't read. A finding states what the trace shows. It never draws a conclusion from a delay, a
+// missing field or a field's initial value. Each suite's hints map the facts to mistakes.
 package evidence
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
 
-// A Finding is the first time that a run has shown a fact.
+// A Finding is the first occurrence of a fact in a run.
 type Finding struct {
-	Fact string // names the behaviour, such as "voted-twice"
-	Text string // says who did what
+	Fact string           // names the behavior, such as "voted-twice"
+	Text contract.Message // says who did what
 	At   time.Duration
-	// Breach says that the behaviour breaks a rule. Otherwise it is only a sign, which correct
-	// code may show, too.
+	// Breach says that the behavior breaks a rule. Otherwise it is only a sign of a mistake, which
+	// correct code may show, too.
 	Breach bool
 
 	event int
 }
 
-// A fact is a kind of behaviour.
+// A fact is a kind of behavior.
 type fact struct {
 	name   string
 	breach bool
@@ -53,11 +52,11 @@ func declare(f fact) fact {
 // Facts returns the names of all facts.
 func Facts() []string { return slices.Sorted(maps.Keys(facts)) }
 
-// Find returns what a run has shown, the earliest first.
+// Find returns the findings of a run, the earliest first.
 func Find(t *trace.Trace) []Finding {
 	first := slices.IndexFunc(t.Events, func(e trace.Event) bool { return e.Kind == "sent" })
 	if first >= 0 && len(t.Contents) > 0 && t.Contents[t.Events[first].Seq] == nil {
-		return nil // the trace of a very long run lacks what the early messages said
+		return nil // the trace of a very long run lacks the contents of its early messages
 	}
 	r := newRun(t)
 	for _, s := range r.rafts() {
@@ -86,6 +85,14 @@ func (r *run) note(f fact, event int, format string, args ...any) {
 		r.found = slices.Delete(r.found, i, i+1)
 	}
 	r.found = append(r.found, Finding{Fact: f.name, Breach: f.breach, At: r.at(event),
-		event: event,
-		Text:  trace.Printable(fmt.Sprintf(format, args...))})
+		event: event, Text: printable(contract.Say(format, args...))})
+}
+
+// printable applies [trace.Printable] to the texts in m, which come from the code under test.
+func printable(m contract.Message) contract.Message {
+	m.Text = trace.Printable(m.Text)
+	for i, arg := range m.Args {
+		m.Args[i] = printable(arg)
+	}
+	return m
 }

@@ -11,8 +11,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Correct code breaks no rule, whatever the network and the crashes do. That wrong code is found
-// out is for lab mutants -hints to show: see TestFirstHints in package cli.
+// Correct code breaks no rule, whatever the network and the crashes do. TestFirstHints in package
+// cli checks the findings on wrong code.
 func TestCorrectCodeShowsNoBreach(t *testing.T) {
 	dir := t.TempDir()
 	cmd := exec.CommandContext(t.Context(), "go", "test", "6.824/raft/rafttest/tinyraft",

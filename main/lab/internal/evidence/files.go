@@ -22,11 +22,11 @@ var _ = []fact{
 	sign("values-repeated"), sign("result-in-no-file"), sign("standstill-after-a-failure"),
 }
 
-// finalName matches the course's names of intermediate files and outputs, and no temporary one.
+// finalName matches the course's names for intermediate and output files, but no temporary name.
 var finalName = regexp.MustCompile(`^mr-(out|\d+)-\d{1,3}$`)
 
-// files examines how the workers of MapReduce write, unless the suite has recorded findings. Those
-// are about the very lines that are wrong.
+// files examines how the workers of a MapReduce write. It does nothing if the suite has recorded
+// findings, which are more precise.
 func (r *run) files() {
 	if r.Header.Suite != "mr" || len(r.found) > 0 {
 		return
@@ -45,7 +45,7 @@ func (r *run) files() {
 		case e.Kind == "append":
 			if at, ok := open[e.Text]; ok &&
 				(r.Events[at].Node != e.Node || n.life(at) != n.life(i)) {
-				r.note(fileShared, i, "%s appended to %s, which an earlier attempt had begun", n,
+				r.note(fileShared, i, "%s appended to %s, to which another process had written", n,
 					e.Text)
 			}
 			open[e.Text] = i

@@ -8,24 +8,24 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Rules that are checked during a run record what broke them: see sim.Breach. These facts come
-// only from there, all from package raft/internal/rules.
+// Package raft/internal/rules records these facts in the trace: see sim.Breach.
 var _ = []fact{
-	breach("voted-twice"),
 	breach("vote-not-saved"),
 	breach("vote-for-an-old-term"),
 	breach("vote-for-a-worse-log"),
 	breach("old-term-committed"),
 	breach("entries-not-saved"),
 	breach("snapshot-saved-apart"),
-	breach("vote-lost-in-a-crash"),
+	breach("elected-by-old-votes"),
+	breach("elected-by-a-minority"),
+	sign("committed-by-a-minority"), // a wrong matchIndex has the same effect
 	breach("led-without-an-election"),
 	breach("old-leader-obeyed"),
 	breach("cut-without-conflict"),
 	breach("conflicting-tail-kept"),
 }
 
-// breaches notes what the run's own rules have found.
+// breaches adds the findings that the rules have recorded.
 func (r *run) breaches() {
 	for i, e := range r.Events {
 		var text string

@@ -3,23 +3,22 @@ package evidence
 import (
 	"math"
 	"slices"
-	"time"
 )
 
 var (
-	minorityCommitted = breach("committed-by-a-minority")
-	matchTooHigh      = sign("match-beyond-the-replies")
-	oldReplyCounted   = breach("old-reply-counted")
-	snapshotWithheld  = sign("snapshot-never-sent")
-	neverBackedUp     = sign("refused-request-repeated")
+	matchTooHigh     = sign("match-beyond-the-replies")
+	oldReplyCounted  = breach("old-reply-counted")
+	snapshotWithheld = sign("snapshot-never-sent")
+	neverBackedUp    = sign("refused-request-repeated")
 )
 
-// A leadership is what a leader has learnt in its term.
+// A leadership holds the replies that a leader has received in its term.
 type leadership struct {
 	*raft
-	term  int
-	acked map[int]int // the last index, by follower
-	last  arrival
+	term   int
+	acked  map[int]int // by follower, the last index that it may have confirmed
+	unsure bool        // acked includes a reply that can't be read for certain
+	last   arrival
 }
 
 // leads examines the server as a leader.
@@ -41,9 +40,10 @@ func (s *raft) leads() {
 			r.change(before, after)
 		} else if after.last > before.last && after.termAt(after.last) == after.term &&
 			!s.followed(after) {
-			if votes, _ := s.tally(first, after.event); votes <= s.size/2 {
+			if _, votes := s.votesReceived(first, after.event); votes <= s.size/2 {
 				s.note(followerAppended, after.event,
-					"%s took a command in term %d, which it did not lead", s, after.term)
+					"%s appended an entry of term %d without a majority of that term's votes",
+					s, after.term)
 			}
 		}
 	}
@@ -58,23 +58,24 @@ func (s *raft) followed(v view) bool {
 		func(a arrival) bool { return s.fromLeader(a) && a.term == v.term })
 }
 
-// change examines a change that the leader has made by itself.
+// change examines a change of the leader's variables that no other leader's request has caused.
 func (r *leadership) change(before, after view) {
 	for _, a := range r.arrived(r.last.event+1, after.event) {
 		r.last = a
 		if a.from != r.node || a.kind == requestVote || a.term != r.term || a.no && !a.repeated {
 			continue
 		}
+		r.unsure = r.unsure || !a.yes || !known(a.reach)
 		if r.acked[a.to.id()] = max(r.acked[a.to.id()], a.reach); !known(a.reach) {
 			r.acked[a.to.id()] = math.MaxInt
 		}
 	}
-	if r.matches(before, after) && known(before.commit) {
-		r.commits(before, after)
+	if r.matches(before, after) && after.commit <= max(before.commit, after.base) {
+		r.neverCommits(after)
 	}
 }
 
-// matches reports whether matchIndex follows from the replies.
+// matches reports whether the replies justify matchIndex, and adds a finding if they don't.
 func (r *leadership) matches(before, after view) bool {
 	if len(r.acked) == 0 && after.commit == before.commit && r.last.rpc != nil &&
 		r.last.kind == requestVote || len(after.match) != len(before.match) {
@@ -87,7 +88,7 @@ func (r *leadership) matches(before, after view) bool {
 		case now > max(was, r.acked[id]) && r.last.rpc != nil && r.last.term < r.term &&
 			r.last.to.id() == id && r.last.kind != requestVote:
 			r.note(oldReplyCounted, after.event,
-				"%s, leader of term %d, raised matchIndex[%d] to %d for a reply to its "+
+				"%s, leader of term %d, raised matchIndex[%d] to %d after a reply to its "+
 					"request of term %d", r, r.term, id, now, r.last.term)
 			return false
 		case now > max(r.acked[id], before.commit) && len(r.acked) > 0:
@@ -100,30 +101,23 @@ func (r *leadership) matches(before, after view) bool {
 	return true
 }
 
-func (r *leadership) commits(before, after view) {
-	copies := func(index int) int {
-		n := 1
-		for _, acked := range r.acked {
-			if acked >= index {
-				n++
-			}
+// neverCommits looks for an entry that the leader could have committed until the end of the run.
+func (r *leadership) neverCommits(v view) {
+	copies, last := 1, r.after(r.end())
+	for _, acked := range r.acked {
+		if acked >= v.last {
+			copies++
 		}
-		return n
 	}
-	switch n := copies(after.commit); {
-	case after.commit <= max(before.commit, after.base):
-		if n := copies(after.last); n > r.size/2 && after.termAt(after.last) == r.term &&
-			r.after(r.end()).term == r.term && r.after(r.end()).commit < after.last &&
-			r.between(after.event, r.end()) > time.Second {
-			r.note(majorityIgnored, after.event,
-				"%s knew that %d of %d servers had entry %d of its term, and never committed it",
-				r, n, r.size, after.last)
-		}
-	case n <= r.size/2:
-		r.note(minorityCommitted, after.event, "%s committed entry %d when it knew of %d of %d "+
-			"servers that had it", r, after.commit, n, r.size)
+	if copies > r.size/2 && !r.unsure && v.termAt(v.last) == r.term && last.term == r.term &&
+		known(last.commit) && last.commit < v.last && r.between(v.event, r.end()) > overdue {
+		r.note(majorityIgnored, v.event, "%s had replies by which %d of %d servers had entry %d "+
+			"of its term, and did not commit it", r, copies, r.size, v.last)
 	}
 }
+
+// repeatedRefusals is how often in a row a leader must repeat a refused request for a finding.
+const repeatedRefusals = 8
 
 // backsUp examines what the leader sends after refusals.
 func (s *raft) backsUp() {
@@ -138,7 +132,7 @@ func (s *raft) backsUp() {
 		if before == nil || !c.no || c.replyTerm > c.term || !known(c.index) ||
 			c.index != before.index || c.term != before.term {
 			times[c.to] = 0
-		} else if times[c.to]++; times[c.to] == 8 {
+		} else if times[c.to]++; times[c.to] == repeatedRefusals {
 			s.stuck(c)
 		}
 	}

@@ -13,14 +13,14 @@ var (
 	neverFreed      = sign("released-without-a-put")
 )
 
-// lockUsers is what the store has seen of those who use locks.
+// lockUsers tracks the clients of locks, by the requests that the store has served.
 type lockUsers struct {
 	*run
 	acquiring map[*node]bool
 	key       map[*node]string // of its latest request
 	holders   map[string]*node // by key
 	names     map[string]*node
-	looks     map[*node]int // at a lock that it holds
+	looks     map[*node]int // how often it has read a lock that it holds
 }
 
 // locks compares what Acquire and Release claim with the puts that the store has accepted.
@@ -37,16 +37,16 @@ func (r *run) locks(served []*call) {
 			u.acquiring[n], u.looks[n] = strings.Contains(string(e.State), "acquire"), 0
 		case e.Kind == "return" && u.acquiring[n] && !holds && n.putNothing(i):
 			r.note(neverTaken, i,
-				"Acquire of %s returned, though the store had accepted none of its puts", n)
+				"Acquire of %s returned, though the store had accepted no put of that call", n)
 		case e.Kind == "return" && !u.acquiring[n] && holds && n.putNothing(i):
 			r.note(neverFreed, i,
-				"Release of %s returned, though the store had accepted none of its puts", n)
+				"Release of %s returned, though the store had accepted no put of that call", n)
 		}
 	}
 }
 
-// putNothing reports whether the store has accepted no put of a client's latest operation up to an
-// event. A lock may be taken in ways that lockUsers does not follow.
+// putNothing reports whether the store has accepted no put of a client's current operation before
+// an event. It double-checks lockUsers, which does not recognize every way to take a lock.
 func (n *node) putNothing(event int) bool {
 	return !slices.ContainsFunc(n.out, func(c *call) bool {
 		err := c.reply.text(errName)
@@ -55,12 +55,15 @@ func (n *node) putNothing(event int) bool {
 	})
 }
 
+// manyLooks is how often a client must read a lock that it holds, in one Acquire, for a finding.
+const manyLooks = 50
+
 func (u lockUsers) request(c *call) {
 	n, key, value := c.from, c.args.text(keyName), c.args.text(valueName)
 	u.key[n] = key
 	switch holder, done := u.holders[key], c.reply.text(errName) == "OK"; {
 	case c.reads() && holder == n && u.acquiring[n]:
-		if u.looks[n]++; u.looks[n] == 50 {
+		if u.looks[n]++; u.looks[n] == manyLooks {
 			u.note(ownLockAwaited, c.replied,
 				"%s kept reading the lock, which had the value that it had put itself", n)
 		}

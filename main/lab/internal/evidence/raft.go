@@ -10,13 +10,13 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// A raft is a server that speaks Raft.
+// A raft is a server that runs Raft.
 type raft struct {
 	*run
 	*node
 	size     int    // of its cluster
-	heard    []*rpc // the requests that it got, in order
-	asked    []*rpc // and those that it sent
+	heard    []*rpc // the requests that it received, in order
+	asked    []*rpc // the requests that it sent, in order
 	arrivals []arrival
 	views    []view
 }
@@ -40,25 +40,25 @@ type rpc struct {
 	yes, no          bool  // the answer
 }
 
-// An arrival is that of a request or a reply.
+// An arrival is the arrival of an RPC's request or reply at a server.
 type arrival struct {
 	event int
 	*rpc
 }
 
-// A view has the variables of Figure 2 after an event, each of which may be unknown.
+// A view holds a server's variables of Figure 2 after an event. Any of them may be unknown.
 type view struct {
 	event                       int
 	term, vote, commit, applied int
 	base, last                  int   // the last indices of the snapshot and the log
 	tail                        []int // the terms of the last entries
 	match                       []any
-	role                        string // in the server's own terms
+	role                        string // the value of its field, such as "2" or "leader"
 }
 
 var noView = view{never, unknown, unknown, unknown, unknown, unknown, unknown, nil, nil, ""}
 
-// termAt returns the term of an entry behind the snapshot.
+// termAt returns the term of an entry after the snapshot, or unknown.
 func (v view) termAt(index int) int {
 	if !known(v.last) || index <= max(0, v.base, v.last-len(v.tail)) || index > v.last {
 		return unknown
@@ -66,8 +66,8 @@ func (v view) termAt(index int) int {
 	return v.tail[len(v.tail)-1-(v.last-index)]
 }
 
-// rafts returns the servers whose Raft is of the course's kind. One with leases, pipelines or
-// changing members, such as ours, keeps other rules.
+// rafts returns the servers whose Raft works as in the course. A Raft with leases, pipelining or
+// membership changes, such as ours, follows other rules.
 func (r *run) rafts() (all []*raft) {
 	guessed := slices.ContainsFunc(r.Events,
 		func(e trace.Event) bool { return strings.HasPrefix(e.Text, trace.Guessed) })
@@ -180,8 +180,9 @@ func viewOf(s state) view {
 	return v
 }
 
-// calibrate finds out whether logs begin with a dummy entry, by comparing them with the requests
-// that their servers send. If neither reading fits, logs count as unknown.
+// calibrate finds out whether logs begin with a dummy entry, by comparing their lengths with the
+// requests for votes, and corrects each view's last index. If neither assumption fits all
+// requests, the last indices become unknown.
 func calibrate(all []*raft) {
 	offsets, samples, misread := map[int]int{}, 0, false
 	for _, s := range all {
@@ -230,7 +231,7 @@ func (s *raft) after(event int) view {
 	return s.before(end + 1)
 }
 
-// arrived returns what has arrived from one event up to another.
+// arrived returns the arrivals between two events, both included.
 func (s *raft) arrived(from, to int) []arrival {
 	position := func(event int) int {
 		return sort.Search(len(s.arrivals),
@@ -254,7 +255,8 @@ func (s *raft) around(c *rpc) (before, after view) {
 	return s.before(c.delivered), s.after(done)
 }
 
-// changes yields the variables before and after each change within one life of the server.
+// changes yields the variables before and after each change that no crash, pause or stall
+// disturbs.
 func (s *raft) changes(yield func(before, after view) bool) {
 	for i := 1; i < len(s.views); i++ {
 		a, b := s.views[i-1], s.views[i]
@@ -264,7 +266,8 @@ func (s *raft) changes(yield func(before, after view) bool) {
 	}
 }
 
-// firsts returns the first request of each term in which the server stood, or led.
+// firsts returns the server's first request of each term: as a leader if leading is set, and
+// otherwise as a candidate.
 func (s *raft) firsts(leading bool) (all []*rpc) {
 	seen := map[int]bool{}
 	for _, c := range s.asked {

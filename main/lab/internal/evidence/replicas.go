@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/raft/rafttest/names"
 )
 
@@ -18,14 +19,21 @@ var (
 	followersKeepLog = sign("only-leaders-compact")
 )
 
-// A replica is the state of a service that has applied everything that is committed.
+const (
+	// applyTime is how long a service may need to execute what its Raft has applied.
+	applyTime = time.Millisecond
+	// snapshotLag is by how many entries a server's snapshot must trail another's for a finding.
+	snapshotLag = 30
+)
+
+// A replica is a server's state at a moment when it has applied all that it has committed.
 type replica struct {
 	*node
 	state
 	applied int
 }
 
-// replicas compares the services on the servers of a group where they have applied the same log.
+// replicas compares the states of a group's servers at equal values of lastApplied.
 func (r *run) replicas() {
 	type position struct {
 		group   string
@@ -57,15 +65,14 @@ func (r *run) replicas() {
 	}
 }
 
-// caughtUp returns a state for each index at which the server has rested. Its service may need a
-// moment to take what Raft has sent.
+// caughtUp returns a replica for each index at which lastApplied has stayed for applyTime.
 func (s *raft) caughtUp() (all []replica) {
 	first, taken := noView, false
 	for i, v := range s.views {
 		if v.applied != first.applied || s.life(v.event) != s.life(first.event) {
 			first, taken = v, false
 		} else if !taken && v.applied > 0 && v.applied == v.commit &&
-			s.between(first.event, v.event) > time.Millisecond &&
+			s.between(first.event, v.event) > applyTime &&
 			s.undisturbed(s.node, first.event, v.event) {
 			all, taken = append(all, replica{s.node, s.states[i], v.applied}), true
 		}
@@ -73,10 +80,11 @@ func (s *raft) caughtUp() (all []replica) {
 	return all
 }
 
-// waitersName matches the fields in which a server keeps what its own callers wait for.
+// waitersName matches the fields with a server's waiting requests, which differ between replicas.
 var waitersName = names.Of(`.*\..*(wait|notif|pending|chan|chs|applied|result).*`)
 
-// differ compares the fields with the clients' keys, and then those with their ids.
+// differ reports whether two replicas differ in what they store under the clients' keys, or else
+// under the clients' ids. It adds a finding if so.
 func (r *run) differ(a, b replica, index int, keys, clients map[string]bool) bool {
 	for i, words := range []map[string]bool{keys, clients} {
 		for _, name := range slices.Sorted(maps.Keys(a.fields)) {
@@ -85,22 +93,23 @@ func (r *run) differ(a, b replica, index int, keys, clients map[string]bool) boo
 				reflect.DeepEqual(within(x, words), within(y, words)) {
 				continue
 			}
-			f, remark := replicasDiffer, ""
+			f, text := replicasDiffer, contract.Say(
+				"with the log applied up to %d, %s had another %s than %s had",
+				index, b.node, name, a.node)
 			if r.restoredBefore(a.node, a.event) || r.restoredBefore(b.node, b.event) {
-				f, remark = restoredDiffers, ", after a restart or a snapshot"
+				f, text = restoredDiffers, contract.Say("%s, after a restart or a snapshot", text)
 			}
 			if i == 1 {
 				f = sessionsDiffer
 			}
-			r.note(f, b.event, "with the log applied up to %d, %s had another %s than %s had%s",
-				index, b.node, name, a.node, remark)
+			r.note(f, b.event, "%s", text)
 			return true
 		}
 	}
 	return false
 }
 
-// within returns what a value has under some keys, at any depth.
+// within returns the given keys that occur in v at any depth, each followed by its value.
 func within(v any, keys map[string]bool) (found []any) {
 	list, _ := v.([]any)
 	for _, item := range list {
@@ -117,7 +126,7 @@ func within(v any, keys map[string]bool) (found []any) {
 	return found
 }
 
-// applier examines how far the server's service has got at the end of the run.
+// applier examines how much the server has applied and compacted by the end of the run.
 func (s *raft) applier() {
 	last := s.after(s.end())
 	i := slices.IndexFunc(s.views, func(v view) bool {
@@ -127,15 +136,15 @@ func (s *raft) applier() {
 	if last.applied > 0 && i >= 0 && // a field that is still 0 may be unused
 		s.between(s.views[i].event, s.end()) > patience {
 		s.note(applierStuck, s.views[i].event,
-			"%s had committed up to %d, but applied only up to %d for %v",
-			s, last.commit, last.applied, s.between(s.views[i].event, s.end()))
+			"lastApplied of %s stayed at %d for %v, while its commit index reached %d",
+			s, last.applied, s.between(s.views[i].event, s.end()), last.commit)
 	}
 	if !known(last.base) {
 		return
 	}
 	for _, n := range s.nodes {
 		if n.raft != nil && n.group() == s.group() {
-			if v := n.raft.after(s.end()); min(v.base, last.applied)-last.base > 30 {
+			if v := n.raft.after(s.end()); min(v.base, last.applied)-last.base > snapshotLag {
 				s.note(followersKeepLog, s.end(),
 					"%s had a snapshot up to %d, and %s only up to %d",
 					n, v.base, s, last.base)

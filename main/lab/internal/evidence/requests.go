@@ -56,7 +56,7 @@ func (c *call) refused() bool {
 		refusalErr.MatchString(c.reply.text(errName))
 }
 
-// served reports whether the reply is the service's answer. One that can't be read is neither
+// served reports whether the reply has the service's answer. A reply that can't be read is neither
 // served nor refused.
 func (c *call) served() bool {
 	return c.reply != nil && !c.refused() &&
@@ -69,8 +69,9 @@ func (c *call) silent() bool {
 	return c.reply != nil && !c.refused() && (err == "" || err == "0")
 }
 
-// doubtSilence finds the methods whose silent replies are no sign of success, since a clerk has
-// repeated its request after one: the service tells refusals in a way of its own.
+// doubtSilence marks the methods for which a reply without an error does not mean success. It
+// recognizes them by a clerk that has repeated its request after such a reply, so the service must
+// signal refusals in some other way.
 func (r *run) doubtSilence() {
 	doubted := map[string]bool{}
 	for _, n := range r.nodes {
@@ -136,9 +137,9 @@ func (r *run) identities(calls []*call) {
 	}
 }
 
-// answers examines the replies that clients take for the service's.
+// answers examines the replies that clients accept as the service's answers.
 func (r *run) answers(calls []*call) {
-	answered, taken := map[string]*call{}, map[string]*call{} // first, by numbered request
+	answered, taken := map[string]*call{}, map[string]*call{} // the first call of each request
 	for _, c := range calls {
 		request := c.method + asText(c.args)
 		if first := taken[request]; c.served() {
@@ -158,7 +159,8 @@ func (r *run) answers(calls []*call) {
 	}
 }
 
-// repeat compares two answers to one request. A read may simply be done again.
+// repeat compares two answers to one request. A read may be executed again, so its answers may
+// differ unless the second is empty.
 func (r *run) repeat(first, c *call) {
 	was, now := first.reply.text(valueName), c.reply.text(valueName)
 	if was != now && (c.reads() && now == "" || !c.reads() && !r.hasReplicas(c.to)) {
@@ -171,8 +173,8 @@ func (r *run) hasReplicas(n *node) bool { return r.byName[n.group()+"1"] != nil 
 
 func (r *run) atOnce(c *call) bool { return r.at(c.replied) == r.at(c.delivered) }
 
-// answer examines on what grounds a replicated server has answered. A request that the service has
-// seen before may be answered from its memory.
+// answer examines whether a replicated server had committed a request when it answered. seen says
+// that the service has received the request before, and so may have a stored reply.
 func (r *run) answer(c *call, seen bool) {
 	if !r.hasReplicas(c.to) {
 		return
@@ -189,8 +191,8 @@ func (r *run) answer(c *call, seen bool) {
 	before, entry, then := s.before(c.delivered), s.after(c.delivered), s.after(c.replied)
 	switch term := then.termAt(entry.last); {
 	case entry.last != before.last+1 || !known(then.commit) || c.reads() && r.atOnce(c):
-	case seen && (r.atOnce(c) || then.commit > entry.commit): // for an earlier try
-	case then.commit < entry.last && c.repeated: // for the other copy
+	case seen && (r.atOnce(c) || then.commit > entry.commit): // the answer is for an earlier try
+	case then.commit < entry.last && c.repeated: // the answer is for the other copy
 	case then.commit < entry.last && then.commit > entry.commit:
 		r.note(answeredByOther, c.replied,
 			"%s put a request of %s at index %d, and reported success when index %d was committed",
@@ -224,8 +226,11 @@ func (r *run) retries(n *node) {
 	}
 }
 
-// patience is how long a client waits before that is worth a remark.
-const patience = 5 * time.Second
+// A client must wait this long, and retry more often than this, for a finding.
+const (
+	patience = 5 * time.Second
+	fewTries = 3
+)
 
 // waits examines a client that is still without an answer at the end of the run.
 func (r *run) waits(n *node) {
@@ -242,7 +247,7 @@ func (r *run) waits(n *node) {
 			break
 		}
 		tries, alone = tries+1, alone && c.to == last.to
-		switch long := tries > 3 && r.between(c.sent, last.sent) > patience; {
+		switch long := tries > fewTries && r.between(c.sent, last.sent) > patience; {
 		case long && alone && r.hasReplicas(c.to):
 			r.note(oneServerAsked, r.end(), "%s asked %s %d times in vain, and no other server", n,
 				c.to, tries)
@@ -258,7 +263,7 @@ func (r *run) waits(n *node) {
 	}
 }
 
-// An operation is one of a clerk, with the calls that it made for it.
+// An operation is a clerk's Get, Put or Append, with the RPCs that the clerk sent for it.
 type operation struct {
 	client   *node
 	output   object
@@ -266,7 +271,7 @@ type operation struct {
 	calls    []*call
 }
 
-// operations returns those that have returned.
+// operations returns the operations that have returned.
 func (r *run) operations() (all []operation) {
 	open, next := map[string][]*call{}, 0
 	for i, e := range r.Events {
@@ -285,7 +290,7 @@ func (r *run) operations() (all []operation) {
 	return all
 }
 
-// returns examines on what grounds a clerk has returned.
+// returns examines whether a clerk had an answer when it returned.
 func (r *run) returns(op operation) {
 	answered := func(c *call) bool { return c.returned != never && (!c.refused() || c.repeated) }
 	switch last := op.calls[len(op.calls)-1]; {

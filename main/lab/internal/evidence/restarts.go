@@ -30,7 +30,7 @@ func (s *raft) restarts() {
 				was.term, now.term)
 		}
 		switch last := min(was.last, max(entries, was.commit)); {
-		case now.base < was.base:
+		case known(now.base) && now.base < was.base:
 			s.note(snapshotLost, now.event,
 				"%s crashed with a snapshot up to %d and restarted with one up to %d",
 				s, was.base, now.base)
@@ -47,8 +47,8 @@ func (s *raft) restarts() {
 	}
 }
 
-// promised returns what the server has told others before an event: its latest term, and up to
-// which index it has confirmed entries in the current one.
+// promised returns the latest term that the server has shown to others before an event, and the
+// last index that it has acknowledged in the term current.
 func (s *raft) promised(event, current int) (term, entries int) {
 	for _, c := range s.heard {
 		if c.replied == never || c.replied > event || !c.yes {
@@ -77,6 +77,6 @@ func (s *raft) restored(now view) {
 	}
 	if s.Header.Suite == "raft" && now.base > index {
 		s.note(snapshotLost, now.event, "%s restarted with a log that begins after %d, but its "+
-			"saved snapshot ends at %d", s, now.base, index)
+			"service got a snapshot only up to %d", s, now.base, index)
 	}
 }

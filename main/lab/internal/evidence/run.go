@@ -10,17 +10,22 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// A run is a trace, arranged by calls and nodes. An event is an index into its Events.
+// A run is a trace, indexed by calls and nodes. This package identifies an event by its index in
+// Events.
 type run struct {
 	*trace.Trace
 	calls   []*call // in the order in which they were sent
 	nodes   []*node // in the order in which they appear
 	byName  map[string]*node
-	sampled int // the event from which the trace lacks changes of fields
+	sampled int // from this event on, the trace lacks some changes of fields
 	found   []Finding
 }
 
-// never is the event of what did not happen.
+// overdue is how long a server has to finish a step before the end of the run, if a finding is to
+// say that it never did.
+const overdue = time.Second
+
+// never is the index of an event that did not happen.
 const never = -1
 
 // A call is one copy of a request, with its reply.
@@ -72,7 +77,7 @@ type callID struct {
 	copy     int
 }
 
-// message takes an event of the network.
+// message adds an event of the network.
 func (r *run) message(i int, calls map[callID]*call) {
 	e := &r.Events[i]
 	id := callID{e.Node, e.To, e.N, e.Copy}
@@ -101,7 +106,7 @@ func (r *run) message(i int, calls map[callID]*call) {
 	}
 }
 
-// local takes an event at a node.
+// local adds an event at a node.
 func (r *run) local(i int) {
 	e := &r.Events[i]
 	name, _, _ := strings.Cut(e.Node, " ")
@@ -151,13 +156,13 @@ func (r *run) settled(event int) int {
 }
 
 // undisturbed reports whether a node ran without a crash, pause or stall between two events. Only
-// then does what it did show what it had heard.
+// then can we assume that it had processed the messages that it had received.
 func (r *run) undisturbed(n *node, a, b int) bool {
 	return n.life(a) == n.life(b) && !slices.ContainsFunc(n.delays,
 		func(d [2]time.Duration) bool { return d[0] <= r.at(b) && d[1] >= r.at(a) })
 }
 
-// life numbers the periods in which a node is up or down.
+// life returns a number that changes whenever the node starts or crashes.
 func (n *node) life(event int) int {
 	return sort.SearchInts(n.starts, event+1) + sort.SearchInts(n.crashes, event+1)
 }
@@ -165,8 +170,8 @@ func (n *node) life(event int) int {
 func (n *node) String() string { return n.name }
 func (n *node) isClient() bool { return strings.HasPrefix(n.name, "client") }
 
-// isReplayer reports whether the node is a scenario that speaks in the name of another.
+// isReplayer reports whether the node is the scenario, sending requests in another node's name.
 func (n *node) isReplayer() bool { return strings.Contains(n.name, " ") }
 
-// group returns what the names of a node and its replicas begin with.
+// group returns the prefix that the names of a node and its replicas share, such as "raft/".
 func (n *node) group() string { return n.name[:strings.LastIndexByte(n.name, '/')+1] }

@@ -19,8 +19,8 @@ import (
 	"6.824/main/lab/internal/tracediff"
 )
 
-// Wrong code may have any value in its messages and fields. Nothing that reads a trace may panic
-// on one, or count up to it.
+// Wrong code may have any value in its messages and fields. No reader of a trace may panic on such
+// a value, or loop up to it.
 func TestScrambledTracesCanBeRead(t *testing.T) {
 	tier.Long(t, "it builds the tests of four labs")
 	dir := t.TempDir()

@@ -61,7 +61,7 @@ func (c *call) kind() string {
 	return strings.ToLower(cmp.Or(c.args.text(kindName), method))
 }
 
-// follow explains the first read of a key that lacks a write, or has one twice.
+// follow explains the first read of a key that lacks a write, or contains one twice.
 func (r *run) follow(key string, calls, between []*call) {
 	var writes []*call // since the last put
 	for _, c := range calls {
@@ -142,8 +142,8 @@ func (r *run) lostWrite(w, read *call, between []*call) {
 	}
 	switch {
 	case gone > w.delivered:
-		r.note(servedLate, read.replied, "%s got a write of %.40q, handed the key over, and then "+
-			"confirmed the write, which was lost", w.to, key)
+		r.note(servedLate, read.replied, "%s got a write of %.40q, and confirmed it after its "+
+			"group had handed the key over; a later read lacked the write", w.to, key)
 	case slices.ContainsFunc(moves, func(m handOver) bool {
 		return m.from == group && m.left > w.replied && (back == never || m.left < back) &&
 			!strings.Contains(m.value, w.args.text(valueName))
@@ -151,16 +151,18 @@ func (r *run) lostWrite(w, read *call, between []*call) {
 		r.note(servedUnowned, read.replied,
 			"%s confirmed a write of %.40q that was not in the copy which its group handed over",
 			w.to, key)
-	case gone != never: // the suite's rule reports a group that serves what it has handed over
-	// Without a known move, any message may have had the key in a form that can't be read.
+	case gone != never: // the suite reports a group that serves a shard after handing it over
+	// If no move of the key is known, any message may have carried it in a form that can't be
+	// read.
 	case read.to.group() != group && !came && (len(moves) > 0 || !mayHaveMoved(w, read, between)):
 		r.note(servedUnowned, read.replied,
-			"%s answered a read of %.40q before the key had reached its group", read.to, key)
+			"%s answered a read of %.40q before the key was seen to reach its group",
+			read.to, key)
 	case back != never && !slices.ContainsFunc(moves, func(m handOver) bool {
 		return m.from == group && m.left > w.replied && m.left < back
 	}):
 		r.note(overwritten, read.replied,
-			"a write of %.40q at %s was lost when a copy of the shard arrived after it",
+			"a read lacked a write of %.40q at %s, after which a copy of the shard had arrived",
 			key, w.to)
 	}
 }
@@ -179,7 +181,8 @@ func mayHaveMoved(w, read *call, between []*call) bool {
 	})
 }
 
-// doubled reports whether a read has a write twice, and notes which groups had got that write.
+// doubled reports whether a read contains an append twice. Its finding says whether one group or
+// several had received that append.
 func (r *run) doubled(writes []*call, read *call, calls []*call) bool {
 	var values []string
 	requests := map[string]bool{}
@@ -206,10 +209,13 @@ func (r *run) doubled(writes []*call, read *call, calls []*call) bool {
 	}
 	if moved != "" {
 		r.note(twiceInTwo, read.replied,
-			"%.40q was appended twice, and two groups had got it", moved)
+			"%.40q was appended twice, and more than one group had received it", moved)
 	}
 	return moved != ""
 }
+
+// manyRepeats is how often a request between groups must be repeated in vain for a finding.
+const manyRepeats = 100
 
 // unrepeatable looks for a request between groups whose reply was lost, and that then kept
 // failing.
@@ -222,10 +228,10 @@ func (r *run) unrepeatable(between []*call) {
 		case c.served():
 			delete(lost, request)
 		case lost[request] != nil && c.reply != nil:
-			if tries[request]++; tries[request] == 100 {
+			if tries[request]++; tries[request] == manyRepeats {
 				r.note(shardGone, c.sent,
-					"a reply of %s to %s was lost, and its group refused the same request "+
-						"from then on", lost[request].to, c.method)
+					"a reply of %s to %s was lost, and its group then served none of %d "+
+						"repeats of the request", lost[request].to, c.method, manyRepeats)
 			}
 		}
 	}

@@ -1,9 +1,7 @@
 package evidence
 
-import "time"
-
 var (
-	tailDropped      = breach("matching-tail-dropped") // the rules notice only a long tail's loss
+	tailDropped      = breach("matching-tail-dropped") // the rules notice only a large loss
 	olderInstalled   = breach("older-snapshot-installed")
 	snapshotMislabel = breach("snapshot-mislabelled")
 	snapshotSkipped  = sign("snapshot-never-applied")
@@ -62,22 +60,23 @@ func (s *raft) installed(c *rpc, before, after view) {
 	} else if before.termAt(c.index) == c.indexTerm && after.last < before.last {
 		s.note(tailDropped, c.delivered,
 			"%s installed a snapshot up to %d, which matched its log, and dropped the "+
-				"entries behind it up to %d", s, c.index, before.last)
+				"entries after it up to %d", s, c.index, before.last)
 	}
 	if s.Header.Suite != "raft" || c.index <= before.commit {
 		return
 	}
-	overdue := s.between(c.delivered, s.end()) > time.Second
+	late := s.between(c.delivered, s.end()) > overdue
 	for i := c.delivered; i <= s.end(); i++ {
 		a, ok := s.applies(i)
 		if ok && (a.snapshot || a.index <= c.index) || s.life(i) != s.life(c.delivered) {
 			return
 		}
-		overdue = overdue || ok
+		late = late || ok
 	}
-	if !overdue {
+	if !late {
 		return
 	}
 	s.note(snapshotSkipped, c.delivered,
-		"%s installed a snapshot up to %d, and its service never got it", s, c.index)
+		"%s installed a snapshot up to %d, and its service had not got it when the run ended",
+		s, c.index)
 }

@@ -9,14 +9,15 @@ import (
 
 var stallNeeded = breach("needs-a-stall")
 
-// FindInShrunk is [Find] for a run that shrinking could make no smaller. A stall that is left is
-// one without which the check holds, and comes first: what else went wrong follows from it. In any
-// other run, stalls are no evidence.
+// FindInShrunk is [Find] for a run that has been shrunk completely. If a stall remains, the
+// failure needs it, so its finding comes first: the others are its consequences. In other runs,
+// stalls are no evidence.
 func FindInShrunk(t *trace.Trace) []Finding {
-	if t.Footer != nil && t.Footer.Check == "no deadlock" { // its cycle says more
+	if t.Footer != nil && t.Footer.Check == "no deadlock" { // the cycle of locks explains more
 		return Find(t)
 	}
-	// A MapReduce's freeze must hit one step, so a stall may be left only to keep the timing.
+	// A pause of a MapReduce worker must hit one exact step, so a stall may remain only because it
+	// preserves the timing.
 	if t.Header.Suite == "mr" &&
 		slices.ContainsFunc(t.Events, func(e trace.Event) bool { return e.Kind == "pause" }) {
 		return Find(t)

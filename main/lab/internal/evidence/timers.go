@@ -14,9 +14,12 @@ var (
 )
 
 const (
-	// No sensible election timeout lies outside of these.
+	// Any sensible election timeout lies between these.
 	shortestTimeout = 110 * time.Millisecond
 	longestTimeout  = 2 * time.Second
+
+	equalTimeouts = 5 // so many equal timeouts in a row are no coincidence
+	manyRefusals  = 4 // so many refused requests may be what keeps a server from standing
 )
 
 // timers examines when the server stands for election.
@@ -30,12 +33,13 @@ func (s *raft) timers() {
 				timeouts = append(timeouts, s.between(since, c.sent))
 			}
 		}
-		if n := len(timeouts); n == 5 && slices.Min(timeouts) == slices.Max(timeouts) {
-			s.note(timeoutsEqual, c.sent, "%s stood for election every %v", s, timeouts[0])
+		if n := len(timeouts); n == equalTimeouts && slices.Min(timeouts) == slices.Max(timeouts) {
+			s.note(timeoutsEqual, c.sent, "%s stood for election again after exactly %v, %d times",
+				s, timeouts[0], n)
 		}
 		for _, a := range slices.Backward(s.arrived(since, c.sent)) {
 			if a.to == s.node && a.kind != requestVote && a.term == c.term-1 {
-				s.despite(a.rpc, c)
+				s.candidacyAfter(a.rpc, c)
 				break
 			}
 		}
@@ -43,14 +47,15 @@ func (s *raft) timers() {
 	s.silence()
 }
 
-// despite examines a candidacy after the last heartbeat of the term before.
-func (s *raft) despite(heartbeat, stood *rpc) {
+// candidacyAfter examines the time between the last heartbeat of a term and the server's candidacy
+// in the next.
+func (s *raft) candidacyAfter(heartbeat, stood *rpc) {
 	leader, gap := heartbeat.from.raft, s.between(heartbeat.delivered, stood.sent)
 	if leader == nil || !s.undisturbed(s.node, heartbeat.delivered, stood.sent) {
 		return
 	}
 	if gap < shortestTimeout {
-		s.note(heartbeatIgnored, stood.sent, "%s stood for election %v after a heartbeat of its "+
+		s.note(heartbeatIgnored, stood.sent, "%s stood for election %v after a request of its "+
 			"leader %s", s, gap, leader)
 		return
 	}
@@ -84,12 +89,12 @@ func (s *raft) silence() {
 	}
 	switch long := s.between(since, s.end()); {
 	case long < longestTimeout || !s.undisturbed(s.node, since, s.end()):
-	case refused >= 4:
+	case refused >= manyRefusals:
 		s.note(keptFromStanding, s.end(),
-			"%s refused %d requests in %v without a leader, and never stood for election",
+			"%s refused %d requests in %v, accepted none, and did not stand for election",
 			s, refused, long)
 	case candidate:
 		s.note(neverStoodAgain, s.end(),
-			"%s did not win its election, and began no other in %v", s, long)
+			"%s asked for votes, and then neither led nor asked again for %v", s, long)
 	}
 }

@@ -125,6 +125,49 @@ func TestRolesAreKnownByWhatServersDo(t *testing.T) {
 	}
 }
 
+// A restart between two votes is blamed only if votedFor has changed with it.
+func TestSecondVoteAfterARestart(t *testing.T) {
+	const state = `{"Raft.currentTerm":1,"Raft.votedFor":%d}`
+	for restored, want := range map[int]string{0: votedTwice.name, -1: voteLost.name} {
+		s := newScript("raft", "raft/0", "raft/1", "raft/2")
+		s.fields("raft/0", state, 0)
+		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":1}`, "")
+		s.add(trace.Event{Kind: "crash", Node: "raft/0"}, "")
+		s.add(trace.Event{Kind: "restart", Node: "raft/0"}, "")
+		s.fields("raft/0", state, restored)
+		s.call("raft/2", "raft/0", "Raft.RequestVote", `{"Term":1}`, `{"VoteGranted":true}`)
+		s.fields("raft/0", state, 2)
+		handled := s.Events[len(s.Events)-4:]
+		for i := range handled {
+			handled[i].At = handled[0].At
+		}
+		require.Equal(t, []string{want}, s.facts())
+	}
+}
+
+func TestRefusalAfterARestartMayFollowAnUnsentCandidacy(t *testing.T) {
+	for restarts, want := range [][]string{{freeVoteRefused.name}, nil} {
+		s := newScript("raft", "raft/0", "raft/1", "raft/2")
+		s.fields("raft/0", `{"Raft.currentTerm":0}`)
+		for range restarts {
+			s.add(trace.Event{Kind: "restart", Node: "raft/0"}, "")
+		}
+		s.call("raft/1", "raft/0", "Raft.RequestVote", `{"Term":1,"LastLogIndex":0}`,
+			`{"Term":1,"VoteGranted":false}`)
+		require.Equal(t, want, s.facts())
+	}
+}
+
+func TestUnreadableReplyIsNoVote(t *testing.T) {
+	for field, want := range map[string][]string{"Granted": {majorityIgnored.name}, "Odd": nil} {
+		s := newScript("raft", "raft/0", "raft/1", "raft/2")
+		s.fields("raft/0", `{"Raft.currentTerm":1}`)
+		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":1}`, `{"`+field+`":true}`)
+		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":2}`, "")
+		require.Equal(t, want, s.facts(), field)
+	}
+}
+
 func TestReplacedWriteIsNotLost(t *testing.T) {
 	const write = `{"Key":"k","Op":%q,"Value":%q}`
 	for _, replaced := range []bool{false, true} {

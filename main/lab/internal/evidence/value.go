@@ -11,15 +11,15 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// An object is a message or a struct, as a trace has it.
+// An object is a message or a struct, decoded from a trace's JSON.
 type object map[string]any
 
-// unknown stands for a number that the trace does not tell.
+// unknown stands for a number that is missing from the trace.
 const unknown = math.MinInt32
 
 func known(numbers ...int) bool { return !slices.Contains(numbers, unknown) }
 
-// decode returns nil for what is no object.
+// decode returns nil if text is not a JSON object.
 func decode(text json.RawMessage) (o object) {
 	_ = json.Unmarshal(text, &o)
 	return o
@@ -60,7 +60,8 @@ func asText(v any) string {
 	return fmt.Sprint(v)
 }
 
-// lastItems returns the items of a server's list that the trace has, and the length of the list.
+// lastItems returns the last items of a list, since a trace shortens long ones, and its full
+// length.
 func lastItems(v any) (items []any, length int) {
 	if items, ok := v.([]any); ok {
 		return items, len(items)

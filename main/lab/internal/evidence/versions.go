@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/raft/rafttest/names"
 )
 
@@ -21,8 +22,8 @@ var (
 
 var versionName = names.Of(`version`)
 
-// reports compares what a clerk has returned with the replies to its requests. That a refusal took
-// long does not show that the put was executed: ErrWrongGroup goes through the log, too.
+// reports compares a clerk's result with the replies to its requests. A slow refusal is no sign
+// that the put was executed, since ErrWrongGroup also goes through the log.
 func (r *run) reports(op operation, last *call) {
 	told, heard := op.output.text(errName), last.reply.text(errName)
 	accepted := func(c *call) bool { return !c.reads() && c.reply.text(errName) == "OK" }
@@ -34,16 +35,16 @@ func (r *run) reports(op operation, last *call) {
 		if told != "ErrVersion" || c == last || c.delivered == never || !samePut(c, last) {
 			continue
 		}
-		const text = "%s returned ErrVersion for a put, though %s %s"
 		switch {
 		case accepted(c):
-			r.note(doubtHidden, op.returned, text, op.client, c.to, "had accepted an earlier try")
+			r.note(doubtHidden, op.returned, "%s returned ErrVersion for a put, though %s had "+
+				"accepted an earlier try", op.client, c.to)
 		case c.returned == never && !c.repeated:
-			r.note(doubtHidden, op.returned, text, op.client, c.to,
-				"had got an earlier try, to which no reply came")
+			r.note(doubtHidden, op.returned, "%s returned ErrVersion for a put, though %s had "+
+				"received an earlier try, to which no reply came", op.client, c.to)
 		case slices.ContainsFunc(r.calls, func(get *call) bool { return shows(get, c) }):
-			r.note(doubtHidden, op.returned, text, op.client, c.to,
-				"had got an earlier try, and a get returned the put's value")
+			r.note(doubtHidden, op.returned, "%s returned ErrVersion for a put, though %s had "+
+				"received an earlier try, and a get returned the put's value", op.client, c.to)
 		}
 	}
 }
@@ -62,7 +63,7 @@ func shows(get, put *call) bool {
 		get.reply.text(valueName) == put.args.text(valueName) && get.reads()
 }
 
-// A pair is what the replies have told about a key.
+// A pair is the latest version and value of a key, according to the replies.
 type pair struct {
 	version int
 	value   string
@@ -123,7 +124,7 @@ func (c *call) readable() bool {
 		known(carrier.number(versionName)) && carrier.get(valueName) != nil
 }
 
-// single examines a reply of a server without replicas, whose replies are in their true order.
+// single examines a reply of an unreplicated server, which replies in the order of execution.
 func (r *run) single(c *call, p pair) {
 	err, version, key := c.reply.text(errName), c.args.number(versionName), c.args.text(keyName)
 	switch {
@@ -151,8 +152,8 @@ func (r *run) resent(c *call) bool {
 	})
 }
 
-// replicated examines a reply that shows an older version than a put has made before. maker is
-// the accepted put with the request's version, or nil.
+// replicated examines a reply that shows an older version than an earlier put has created. maker
+// is the accepted put that had the same version as the request, or nil.
 func (r *run) replicated(c *call, p pair, maker *call) {
 	saw := c.reply.number(versionName)
 	switch err := c.reply.text(errName); {
@@ -164,30 +165,30 @@ func (r *run) replicated(c *call, p pair, maker *call) {
 	if !known(saw) || p.put == nil || saw >= p.version {
 		return
 	}
-	// Two puts never make one version. Otherwise, a request that arrived before the put's reply
-	// may have come first in the log, and a repeated put may be answered from memory.
+	// Two puts never create the same version. Other cases may be legal: a request that arrived
+	// before the put's reply may be earlier in the log, and a repeated put may get a stored reply.
 	put := !c.reads() && c.reply.text(errName) == "OK"
 	twice := put && maker != nil && !samePut(maker, c)
 	if !twice && (p.put.replied > c.delivered || put && r.resent(c)) {
 		return
 	}
-	note := func(f fact, when string) {
+	note := func(f fact, when contract.Message) {
 		r.note(f, c.replied,
 			"%s had version %d of %.40q %s, though %s had made version %d",
 			c.to, saw, c.args.text(keyName), when, p.put.to, p.version)
 	}
 	switch {
 	case c.to.group() == p.put.to.group() && r.oldMove(c, p.put):
-		note(oldMoveObeyed, "after a request of an old configuration")
+		note(oldMoveObeyed, contract.Say("after a request of an old configuration"))
 	case r.restoredBefore(c.to, c.replied):
-		note(lostInRestore, "after a restart or a snapshot")
+		note(lostInRestore, contract.Say("after a restart or a snapshot"))
 	case c.to.group() == p.put.to.group() && !c.reads():
-		note(putTwice, "when it took a put")
+		note(putTwice, contract.Say("when it answered a put"))
 	}
 }
 
 // oldMove reports whether, between a put and a later call, the group has accepted a controller's
-// request for a shard that was not newer than one before.
+// request for a shard whose configuration number was no higher than an earlier request's.
 func (r *run) oldMove(c, put *call) bool {
 	latest, first := map[string]int{}, map[string]int{} // number and event, by method and shard
 	var moves []*call

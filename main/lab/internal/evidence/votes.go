@@ -5,17 +5,19 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 var (
+	votedTwice       = breach("voted-twice") // the rules record these two as well
+	voteLost         = sign("vote-lost-in-a-crash")
 	voteCleared      = sign("vote-cleared-in-its-term")
 	noOwnVote        = breach("stood-without-its-own-vote")
 	voteKept         = breach("vote-kept-in-a-new-term")
 	freeVoteRefused  = sign("free-vote-refused")
 	betterLogRefused = sign("no-vote-for-a-good-log")
 	wrongLastTerm    = breach("last-term-misstated")
-	oldVotesCounted  = breach("elected-by-old-votes")
-	minorityElected  = breach("elected-by-a-minority")
 	majorityIgnored  = sign("majority-not-enough")
 	laterTermIgnored = breach("later-term-ignored")
 	roleKept         = sign("role-kept")
@@ -23,21 +25,48 @@ var (
 
 // votes examines the server as a voter.
 func (s *raft) votes() {
-	voted := map[int]bool{} // by term
+	voted := map[int]*rpc{} // by term, its first vote or its own first request
 	for _, c := range s.firsts(false) {
-		voted[c.term] = true
+		voted[c.term] = c
 	}
 	for _, c := range s.heard {
-		if c.kind == requestVote && c.no && !voted[c.term] {
+		if c.kind == requestVote && c.no && voted[c.term] == nil {
 			s.refusal(c, strings.TrimPrefix(c.from.name, "client as "))
 		}
-		voted[c.term] = voted[c.term] || c.kind == requestVote && c.yes
+		if c.kind == requestVote && c.yes {
+			s.overwritten(c, voted[c.term])
+			if voted[c.term] == nil {
+				voted[c.term] = c
+			}
+		}
 	}
 	for before, after := range s.changes {
 		if known(before.term) && before.term == after.term && before.vote >= 0 && after.vote < 0 {
-			s.note(voteCleared, after.event, "%s forgot its vote while it stayed in term %d", s,
+			s.note(voteCleared, after.event, "%s cleared votedFor while it stayed in term %d", s,
 				after.term)
 		}
+	}
+}
+
+// overwritten examines a vote in a term in which the server has voted or stood before, by the RPC
+// first. The value of votedFor shows whether the server has ignored or lost its first vote.
+func (s *raft) overwritten(c, first *rpc) {
+	if first == nil || first.from == s.node && first.sent > c.delivered {
+		return
+	}
+	at := first.replied
+	if first.from == s.node {
+		at = first.sent
+	}
+	was := s.after(at)
+	switch before, after := s.around(c); {
+	case was.term != c.term || was.vote < 0 || !known(before.vote) || after.vote == was.vote:
+	case before.term == c.term && before.vote == was.vote:
+		s.note(votedTwice, c.delivered, "%s granted a vote in term %d, although votedFor was "+
+			"still %d from its earlier vote in that term", s, c.term, was.vote)
+	case s.life(at) != s.life(c.delivered) && before.term == c.term:
+		s.note(voteLost, c.delivered, "%s had votedFor = %d in term %d, and %d in the same term "+
+			"after a restart", s, was.vote, c.term, before.vote)
 	}
 }
 
@@ -61,26 +90,30 @@ func (s *raft) refusal(c *rpc, candidate string) {
 		order < 0 {
 		return
 	}
-	hasEntries := func(x *rpc) bool { return x.sent < c.replied && x.reach > 0 }
+	hasEntries := func(x *rpc) bool {
+		return x.sent < c.replied && (x.reach > 0 || !known(x.reach))
+	}
 	switch {
 	case after.term == c.term && after.vote >= 0 && after.vote == before.vote:
 		s.note(voteKept, c.replied, "%s refused %s its vote in the new term %d, and votedFor was "+
 			"still %d, from term %d", s, candidate, c.term, after.vote, before.term)
 	case after.term == c.term && known(order, after.vote):
 		s.note(betterLogRefused, c.replied,
-			"%s refused %s its vote in the new term %d, though the candidate's log was as up "+
-				"to date as its own", s, candidate, c.term)
+			"%s refused %s its vote in the new term %d, though the candidate's log was at least "+
+				"as up to date as its own", s, candidate, c.term)
+	case len(s.starts) == 0 || !s.undisturbed(s.node, s.starts[0], c.replied):
+		// It may have voted for itself, and not have sent its requests.
 	case !slices.ContainsFunc(s.heard, hasEntries) && !slices.ContainsFunc(s.asked, hasEntries):
-		s.note(freeVoteRefused, c.replied, "%s refused %s its vote in the new term %d, though it "+
-			"had given none and its log was empty", s, candidate, c.term)
+		s.note(freeVoteRefused, c.replied, "%s refused %s its vote in term %d, though it "+
+			"had given none, and no message had shown it an entry", s, candidate, c.term)
 	}
 }
 
 // elections examines the server as a candidate.
 func (s *raft) elections() {
-	led := map[int]*rpc{}
+	led := map[int]bool{}
 	for _, c := range s.firsts(true) {
-		led[c.term] = c
+		led[c.term] = true
 	}
 	stood := s.firsts(false)
 	for i, c := range stood {
@@ -92,63 +125,45 @@ func (s *raft) elections() {
 		if t := v.termAt(c.index); known(t, c.indexTerm) && t != c.indexTerm && v.term == c.term &&
 			s.undisturbed(s.node, c.sent, c.sent) {
 			s.note(wrongLastTerm, c.sent, "%s asked for votes with the last log term %d, but its "+
-				"last entry is of term %d", s, c.indexTerm, t)
+				"entry %d is of term %d", s, c.indexTerm, c.index, t)
 		}
-		if lead := led[c.term]; lead != nil {
-			s.won(c, lead)
-		} else if i+1 < len(stood) {
+		if !led[c.term] && i+1 < len(stood) {
 			s.lost(c, stood[i+1])
 		}
-		delete(led, c.term)
-	}
-	for _, c := range led {
-		arrived := s.arrived(0, c.sent)
-		if len(stood) == 0 || len(arrived) == 0 {
-			continue // its requests for votes can't be read
-		}
-		if a := arrived[len(arrived)-1]; a.from == s.node && a.kind == requestVote && a.yes {
-			s.note(oldVotesCounted, c.sent,
-				"%s led term %d after a vote for its term %d", s, c.term, a.term)
-		}
 	}
 }
 
-// tally counts the votes that a candidate has got from its first request up to an event, its own
-// included, and those for its earlier terms. A reply that can't be read counts as a vote.
-func (s *raft) tally(first *rpc, until int) (votes, old int) {
-	voters := map[*node]bool{s.node: true}
+// votesReceived counts the votes that have reached a candidate between its first request and an
+// event, its own included. The upper bound includes the replies that can't be read for certain.
+func (s *raft) votesReceived(first *rpc, until int) (atLeast, atMost int) {
+	certain, possible := map[*node]bool{s.node: true}, map[*node]bool{s.node: true}
 	for _, a := range s.arrived(first.sent, until) {
-		switch {
-		case a.from != s.node || a.kind != requestVote || a.no && !a.repeated:
-		case a.term == first.term:
-			voters[a.to] = true
-		default:
-			old++
+		if a.from == s.node && a.kind == requestVote && a.term == first.term &&
+			(!a.no || a.repeated) {
+			if possible[a.to] = true; a.yes {
+				certain[a.to] = true
+			}
 		}
 	}
-	return len(voters), old
+	return len(certain), len(possible)
 }
 
-func (s *raft) won(first, lead *rpc) {
-	switch votes, old := s.tally(first, lead.sent); {
-	case votes > s.size/2:
-	case old > 0:
-		s.note(oldVotesCounted, lead.sent, "%s led term %d with %d of %d votes, after late votes "+
-			"for an earlier term", s, lead.term, votes, s.size)
-	case s.undisturbed(s.node, first.sent, lead.sent):
-		s.note(minorityElected, lead.sent,
-			"%s led term %d with %d of %d votes", s, lead.term, votes, s.size)
-	}
-}
-
+// lost examines an election after which the server has stood again without leading.
 func (s *raft) lost(first, next *rpc) {
-	votes, _ := s.tally(first, next.sent)
+	votes, _ := s.votesReceived(first, next.sent)
 	if votes > s.size/2 && next.term == first.term+1 &&
 		s.undisturbed(s.node, first.sent, next.sent) {
-		s.note(majorityIgnored, next.sent, "%s got %d of %d votes in term %d, and did not lead", s,
-			votes, s.size, first.term)
+		s.note(majorityIgnored, next.sent, "%s received %d of %d votes in term %d, and sent "+
+			"nothing as its leader", s, votes, s.size, first.term)
 	}
 }
+
+const (
+	// promptly is the time within which a reply counts as fast, and a server must react to it.
+	promptly = 20 * time.Millisecond
+	// ignoredReplies is how many later terms in a row a server must ignore for a finding.
+	ignoredReplies = 3
+)
 
 // terms examines what the server does with replies of later terms.
 func (s *raft) terms() {
@@ -156,11 +171,11 @@ func (s *raft) terms() {
 	for i, c := range s.asked {
 		// A reply may be dropped unread if it is slow, or if the election is already won.
 		if c.returned == never || c.replyTerm <= c.term || c.repeated ||
-			s.between(c.sent, c.returned) > 20*time.Millisecond {
+			s.between(c.sent, c.returned) > promptly {
 			continue
 		}
 		k := slices.IndexFunc(s.asked[i:], func(next *rpc) bool {
-			return s.between(c.returned, next.sent) > 20*time.Millisecond
+			return s.between(c.returned, next.sent) > promptly
 		})
 		if k < 0 {
 			break
@@ -169,9 +184,9 @@ func (s *raft) terms() {
 		if next.term >= c.replyTerm || (next.kind == requestVote) != (c.kind == requestVote) ||
 			!s.undisturbed(s.node, c.sent, next.sent) {
 			ignored = 0
-		} else if ignored++; ignored == 3 {
+		} else if ignored++; ignored == ignoredReplies {
 			s.note(laterTermIgnored, c.returned,
-				"%s got a reply of term %d to %s, and went on in term %d",
+				"%s received a reply of term %d to %s, and then still sent a request of term %d",
 				s, c.replyTerm, c.method, next.term)
 		}
 	}
@@ -182,16 +197,16 @@ func (s *raft) roles() {
 	active := s.activeRoles()
 	for before, after := range s.changes {
 		after = s.after(after.event)
-		if role := active[after.role]; role != "" && after.role == before.role &&
+		if role := active[after.role]; !role.IsZero() && after.role == before.role &&
 			known(before.term, after.vote) && after.term > before.term && after.vote != s.id() &&
-			s.Header.Suite == "raft" { // elsewhere, peers have other numbers
-			s.note(roleKept, after.event, "%s learnt of term %d, and kept the role of a %s", s,
+			s.Header.Suite == "raft" { // other suites may number the peers differently
+			s.note(roleKept, after.event, "%s entered term %d, and kept the role of a %s", s,
 				after.term, role)
 		}
 	}
 	for _, c := range s.heard {
 		before, after := s.around(c)
-		if role := active[after.role]; role != "" && after.role == before.role &&
+		if role := active[after.role]; !role.IsZero() && after.role == before.role &&
 			c.kind == appendEntries && c.yes && before.term == c.term {
 			s.note(roleKept, c.replied,
 				"%s heard the leader of term %d, and kept the role of a %s", s, c.term, role)
@@ -199,19 +214,19 @@ func (s *raft) roles() {
 	}
 }
 
-// activeRoles returns "candidate" and "leader" by the values that the server's field has when it
-// acts as one. A value counts only if it is that of one role alone, and not the server's first:
-// the field may mean something else.
-func (s *raft) activeRoles() map[string]string {
-	roles := map[string]string{}
-	for i, role := range []string{"candidate", "leader"} {
+// activeRoles maps values of the server's role field to "candidate" or "leader", by what the
+// server sent while the field had them. It leaves out a value seen in both roles, and the initial
+// value, since the field may mean something else.
+func (s *raft) activeRoles() map[string]contract.Message {
+	roles := map[string]contract.Message{}
+	for i, role := range []contract.Message{contract.Say("candidate"), contract.Say("leader")} {
 		for _, c := range s.firsts(i == 1) {
 			v := s.after(c.sent)
 			if v.term != c.term || !s.undisturbed(s.node, c.sent, c.sent) {
 				continue
 			}
-			if other, seen := roles[v.role]; seen && other != role {
-				roles[v.role] = ""
+			if other, seen := roles[v.role]; seen && other.Key != role.Key {
+				roles[v.role] = contract.Message{}
 			} else {
 				roles[v.role] = role
 			}
