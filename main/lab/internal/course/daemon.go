@@ -14,10 +14,7 @@ import (
 // Daemons reports whether the repository runs each server as a process, as the labs of 2026 do.
 // Our tester runs them inside the test's process instead.
 func (r *Repo) Daemons() bool {
-	return slices.ContainsFunc(sources(filepath.Join(r.dir, tester)), func(name string) bool {
-		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
-		return err == nil && declares([]*ast.File{file}, "InitDaemon")
-	})
+	return declares(parse(sources(filepath.Join(r.dir, tester))), "InitDaemon")
 }
 
 // inProcess returns the edits that make code of 2026 run in one process: it renames the calls that
@@ -47,7 +44,7 @@ func (w *writer) inProcess(dir string, file *ast.File) (edits []edit) {
 		case *ast.TypeSpec:
 			_, ok := n.Type.(*ast.StructType)
 			if name := n.Name.Name; ok && (name == "Raft" || name == "KVServer") &&
-				!w.hasMethod(dir, name, "Kill") {
+				!declared(parse(w.sources(dir)))[name+".Kill"] {
 				edits = append(edits, edit{file.FileEnd, 0,
 					fmt.Sprintf("\nfunc (*%s) Kill() {}\n", name)})
 			}
@@ -61,18 +58,6 @@ func (w *writer) inProcess(dir string, file *ast.File) (edits []edit) {
 		return true
 	})
 	return edits
-}
-
-// hasMethod reports whether a type of a package has a method.
-func (w *writer) hasMethod(dir, name, method string) bool {
-	return slices.ContainsFunc(w.sources(dir), func(path string) bool {
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
-		return err == nil && slices.ContainsFunc(file.Decls, func(decl ast.Decl) bool {
-			f, ok := decl.(*ast.FuncDecl)
-			return ok && f.Recv != nil && typeOf(f.Recv.List[0].Type) == name &&
-				f.Name.Name == method
-		})
-	})
 }
 
 // A program describes a daemon in the folder main, whose main function has a call such as

@@ -57,11 +57,7 @@ func fingerprints(dir string) map[string]string {
 		for _, decl := range file.Decls {
 			switch d := decl.(type) {
 			case *ast.FuncDecl:
-				name := d.Name.Name
-				if d.Recv.NumFields() > 0 {
-					name = typeOf(d.Recv.List[0].Type) + "." + name
-				}
-				add(name, d)
+				add(qualifiedName(d), d)
 			case *ast.GenDecl:
 				for _, spec := range d.Specs {
 					if v, ok := spec.(*ast.ValueSpec); ok && d.Tok == token.CONST {

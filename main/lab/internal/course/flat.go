@@ -70,40 +70,11 @@ func (w *writer) borrows(pkg string) bool {
 
 // Overlap reports whether two Go files declare a common name, as two versions of one file do.
 func Overlap(a, b string) bool {
-	second := declaredIn(b)
-	for name := range declaredIn(a) {
+	second := declared(parse([]string{b}))
+	for name := range declared(parse([]string{a})) {
 		if second[name] && name != "init" && name != "_" {
 			return true
 		}
 	}
 	return false
-}
-
-// declaredIn returns the names that a file declares, those of methods as Type.Method.
-func declaredIn(name string) map[string]bool {
-	declared := map[string]bool{}
-	for _, file := range parse([]string{name}) {
-		for _, decl := range file.Decls {
-			switch d := decl.(type) {
-			case *ast.FuncDecl:
-				if d.Recv.NumFields() > 0 {
-					declared[typeOf(d.Recv.List[0].Type)+"."+d.Name.Name] = true
-				} else {
-					declared[d.Name.Name] = true
-				}
-			case *ast.GenDecl:
-				for _, spec := range d.Specs {
-					switch s := spec.(type) {
-					case *ast.TypeSpec:
-						declared[s.Name.Name] = true
-					case *ast.ValueSpec:
-						for _, name := range s.Names {
-							declared[name.Name] = true
-						}
-					}
-				}
-			}
-		}
-	}
-	return declared
 }

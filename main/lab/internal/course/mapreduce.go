@@ -2,6 +2,7 @@ package course
 
 import (
 	"go/ast"
+	"go/types"
 	"slices"
 )
 
@@ -18,17 +19,13 @@ func standsAlone(dir string) bool {
 
 // takesSocket reports whether MakeCoordinator takes the name of the socket, as it does since 2026.
 func takesSocket(files []*ast.File) bool {
-	return slices.ContainsFunc(files, func(file *ast.File) bool {
-		return slices.ContainsFunc(file.Decls, func(decl ast.Decl) bool {
-			f, ok := decl.(*ast.FuncDecl)
-			if !ok || f.Recv != nil || f.Name.Name != "MakeCoordinator" ||
-				f.Type.Params.NumFields() == 0 {
-				return false
-			}
-			first, ok := f.Type.Params.List[0].Type.(*ast.Ident)
-			return ok && first.Name == "string"
-		})
-	})
+	for f := range funcDecls(files...) {
+		if f.Recv == nil && f.Name.Name == "MakeCoordinator" && f.Type.Params.NumFields() > 0 &&
+			types.ExprString(f.Type.Params.List[0].Type) == "string" {
+			return true
+		}
+	}
+	return false
 }
 
 // yearOfMapReduce returns the year whose tests apply to a MapReduce. The tests of 2026 run the

@@ -59,9 +59,8 @@ func tests(dir string) (found []testFunc) {
 		if err != nil {
 			continue // the compiler will report it
 		}
-		for _, decl := range file.Decls {
-			f, ok := decl.(*ast.FuncDecl)
-			if ok && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") &&
+		for f := range funcDecls(file) {
+			if f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") &&
 				f.Name.Name != "TestMain" && len(f.Type.Params.List) == 1 {
 				test := testFunc{Name: f.Name.Name}
 				test.Doc, _, _ = strings.Cut(strings.TrimSpace(f.Doc.Text()), "\n")

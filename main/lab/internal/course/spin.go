@@ -73,11 +73,8 @@ func counts(loop *ast.ForStmt) bool {
 
 // contains reports whether an expression is part of another.
 func contains(whole, part ast.Expr) bool {
-	text := types.ExprString(part)
-	for n := range ast.Preorder(whole) {
-		if e, ok := n.(ast.Expr); ok && types.ExprString(e) == text {
-			return true
-		}
-	}
-	return false
+	return hasNode(whole, func(n ast.Node) bool {
+		e, ok := n.(ast.Expr)
+		return ok && types.ExprString(e) == types.ExprString(part)
+	})
 }

@@ -2,7 +2,6 @@ package course
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"maps"
@@ -62,19 +61,6 @@ func (r *Repo) Unbegun(name string) error {
 	return nil
 }
 
-// parseSource parses the package in dir, as far as it can.
-func parseSource(dir string) *source {
-	s := &source{fset: token.NewFileSet()}
-	for _, name := range sources(dir) {
-		text, _ := readText(name) // the build reports the error
-		file, _ := parser.ParseFile(s.fset, name, text, parser.SkipObjectResolution)
-		if file != nil {
-			s.files = append(s.files, file)
-		}
-	}
-	return s
-}
-
 // handlers are the names of the RPC handlers that the course hands out for services.
 var handlers = []string{"Get", "Put", "Append", "PutAppend", "Join", "Leave", "Move", "Query"}
 
@@ -85,18 +71,15 @@ func (s *source) ownHandler(stub string) bool {
 		return false
 	}
 	p := newIndex(s.files)
-	for _, file := range s.files {
-		for _, decl := range file.Decls {
-			f, ok := decl.(*ast.FuncDecl)
-			if !ok || f.Recv.NumFields() == 0 || f.Body == nil {
-				continue
-			}
-			of := typeOf(f.Recv.List[0].Type) // unexported types belong to the course's tests
-			if of != "Clerk" && ast.IsExported(of) && f.Name.IsExported() &&
-				f.Type.Params.NumFields() == 2 && f.Type.Results == nil &&
-				(!slices.Contains(handlers, f.Name.Name) || p.isBegun(f)) {
-				return true
-			}
+	for f := range funcDecls(s.files...) {
+		if f.Recv.NumFields() == 0 || f.Body == nil {
+			continue
+		}
+		of := typeOf(f.Recv.List[0].Type) // unexported types belong to the course's tests
+		if of != "Clerk" && ast.IsExported(of) && f.Name.IsExported() &&
+			f.Type.Params.NumFields() == 2 && f.Type.Results == nil &&
+			(!slices.Contains(handlers, f.Name.Name) || p.isBegun(f)) {
+			return true
 		}
 	}
 	return false

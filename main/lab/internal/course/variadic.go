@@ -12,26 +12,23 @@ import (
 // that refers to pkg as name. The results are start with each such constructor wrapped, and the
 // declarations of the wrappers.
 func withoutOptions(start, name string, pkg *source) (wrapped, declarations string) {
-	for _, file := range pkg.files {
-		for _, decl := range file.Decls {
-			f, ok := decl.(*ast.FuncDecl)
-			if !ok || f.Recv != nil || !isVariadic(f) || f.Type.Results.NumFields() != 1 {
-				continue
-			}
-			use := regexp.MustCompile(`\b` + name + `\.` + f.Name.Name + `\b`)
-			if !use.MatchString(start) {
-				continue
-			}
-			wrapper := name + f.Name.Name
-			start = use.ReplaceAllString(start, wrapper+"($0)")
-			var types, params, args strings.Builder
-			for i := range f.Type.Params.NumFields() - 1 {
-				fmt.Fprintf(&types, "P%d, ", i)
-				fmt.Fprintf(&params, "p%d P%[1]d, ", i)
-				fmt.Fprintf(&args, "p%d, ", i)
-			}
-			declarations += fmt.Sprintf(wrapperSource, wrapper, &types, &params, &args)
+	for f := range funcDecls(pkg.files...) {
+		if f.Recv != nil || !isVariadic(f) || f.Type.Results.NumFields() != 1 {
+			continue
 		}
+		use := regexp.MustCompile(`\b` + name + `\.` + f.Name.Name + `\b`)
+		if !use.MatchString(start) {
+			continue
+		}
+		wrapper := name + f.Name.Name
+		start = use.ReplaceAllString(start, wrapper+"($0)")
+		var types, params, args strings.Builder
+		for i := range f.Type.Params.NumFields() - 1 {
+			fmt.Fprintf(&types, "P%d, ", i)
+			fmt.Fprintf(&params, "p%d P%[1]d, ", i)
+			fmt.Fprintf(&args, "p%d, ", i)
+		}
+		declarations += fmt.Sprintf(wrapperSource, wrapper, &types, &params, &args)
 	}
 	return start, declarations
 }

@@ -3,8 +3,6 @@ package course
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
-	"go/token"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -221,16 +219,13 @@ func (r *Repo) Uncalled() string {
 
 // startsReaderFirst reports whether the tester's start1 starts a goroutine before it calls Make.
 func startsReaderFirst(config []*ast.File) bool {
-	for _, file := range config {
-		for _, decl := range file.Decls {
-			f, ok := decl.(*ast.FuncDecl)
-			if !ok || f.Name.Name != "start1" || f.Body == nil {
-				continue
-			}
-			for _, statement := range f.Body.List {
-				if _, starts := statement.(*ast.GoStmt); starts || mentions(statement, "Make") {
-					return starts
-				}
+	for f := range funcDecls(config...) {
+		if f.Name.Name != "start1" || f.Body == nil {
+			continue
+		}
+		for _, statement := range f.Body.List {
+			if _, starts := statement.(*ast.GoStmt); starts || mentions(statement, "Make") {
+				return starts
 			}
 		}
 	}
@@ -291,18 +286,6 @@ func Today(arg string) string {
 		return "shardctrler" + arg[len(lab):]
 	}
 	return arg
-}
-
-// parse parses the files that exist, as far as it can. The compiler reports their errors.
-func parse(names []string) (files []*ast.File) {
-	for _, name := range names {
-		if text, err := readText(name); err == nil {
-			file, _ := parser.ParseFile(token.NewFileSet(), name, text,
-				parser.SkipObjectResolution)
-			files = append(files, file)
-		}
-	}
-	return files
 }
 
 // uses reports whether an identifier occurs in the files.

@@ -1,0 +1,80 @@
+package course
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"iter"
+)
+
+// parseFiles parses the files that exist, as far as it can. The compiler reports their errors.
+func parseFiles(names []string) *source {
+	s := &source{fset: token.NewFileSet()}
+	for _, name := range names {
+		if text, err := readText(name); err == nil {
+			file, _ := parser.ParseFile(s.fset, name, text, parser.SkipObjectResolution)
+			s.files = append(s.files, file)
+		}
+	}
+	return s
+}
+
+func parse(names []string) []*ast.File { return parseFiles(names).files }
+func parseSource(dir string) *source   { return parseFiles(sources(dir)) }
+
+// funcDecls yields the functions and methods that the files declare.
+func funcDecls(files ...*ast.File) iter.Seq[*ast.FuncDecl] {
+	return func(yield func(*ast.FuncDecl) bool) {
+		for _, file := range files {
+			for _, decl := range file.Decls {
+				if f, ok := decl.(*ast.FuncDecl); ok && !yield(f) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// qualifiedName returns the name of a function, or Type.Method.
+func qualifiedName(f *ast.FuncDecl) string {
+	if f.Recv.NumFields() > 0 {
+		return typeOf(f.Recv.List[0].Type) + "." + f.Name.Name
+	}
+	return f.Name.Name
+}
+
+// declared returns the package-level names that the files declare, and their methods as
+// Type.Method.
+func declared(files []*ast.File) map[string]bool {
+	names := map[string]bool{}
+	for _, file := range files {
+		for _, decl := range file.Decls {
+			switch d := decl.(type) {
+			case *ast.FuncDecl:
+				names[qualifiedName(d)] = true
+			case *ast.GenDecl:
+				for _, spec := range d.Specs {
+					switch s := spec.(type) {
+					case *ast.TypeSpec:
+						names[s.Name.Name] = true
+					case *ast.ValueSpec:
+						for _, id := range s.Names {
+							names[id.Name] = true
+						}
+					}
+				}
+			}
+		}
+	}
+	return names
+}
+
+// declares reports whether the files have a function with a name.
+func declares(files []*ast.File, name string) bool {
+	for f := range funcDecls(files...) {
+		if qualifiedName(f) == name {
+			return true
+		}
+	}
+	return false
+}
