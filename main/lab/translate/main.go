@@ -15,12 +15,15 @@ import (
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/internal/atomicfile"
 	"6.824/main/lab/internal/translation"
+	"6.824/main/lab/internal/zh"
 )
 
 const usage = `usage: go run ./main/lab/translate
   [FILE …]              stamp short texts and copy code blocks, in these files or in all
   -todo [DOCUMENT]      print the passages to translate, or list the documents that have some
   -put DOCUMENT <SHEET  take translated passages
+  -todo AREA.po         print the entries that a catalog of messages lacks
+  AREA.po               sort it, drop its stale entries, and say what is still wrong
 `
 
 var (
@@ -48,6 +51,8 @@ func main() {
 
 func run(names []string) error {
 	switch {
+	case !*put && len(names) == 1 && path.Ext(names[0]) == zh.Ext:
+		return messages(names[0])
 	case *todo && !*put && len(names) == 0:
 		return listWork()
 	case *todo != *put && len(names) == 1:
@@ -74,6 +79,24 @@ func run(names []string) error {
 		errs = append(errs, refresh(name))
 	}
 	return errors.Join(errs...)
+}
+
+// messages prints the entries that a catalog of messages lacks, or tidies it.
+func messages(name string) error {
+	p, err := zh.Open(tree)
+	if err != nil {
+		return err
+	}
+	if *todo {
+		missing, err := p.Missing(name)
+		fmt.Print(missing)
+		return err
+	}
+	tidy, err := p.Tidy(name)
+	if tidy == "" {
+		return err
+	}
+	return errors.Join(err, atomicfile.Save(path.Join(zh.Dir, path.Base(name)), []byte(tidy)))
 }
 
 // listWork lists the documents with the size of their sheets.
