@@ -6,8 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/evidence"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/mutants"
@@ -94,6 +97,39 @@ func TestEveryCheckHasAHint(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A headline and a harm each fit into one row of a report, in both languages.
+func TestEveryCheckHasAHeadlineAndAHarm(t *testing.T) {
+	dirs := conformance(t)
+	english, err := Load(dirs...)
+	require.NoError(t, err)
+	chinese, err := LoadIn(words.Chinese, dirs...)
+	require.NoError(t, err)
+	for i, h := range english.Hints {
+		zh := chinese.Hints[i]
+		assert.Regexp(t, `^[A-Z].* (can|could) .*\.$`, h.Harm, "the harm of %q", h.Checks)
+		assert.NotEqual(t, h.Harm, zh.Harm)
+		assert.LessOrEqual(t, max(screen.Columns(h.Harm), screen.Columns(zh.Harm)), 85, h.Harm)
+		for j, headline := range h.Headlines {
+			assert.Regexp(t, `[^.]$`, headline, "the headline of %q", h.Checks[j])
+			assert.NotEqual(t, headline, zh.Headlines[j])
+			widest := max(screen.Columns(headline), screen.Columns(zh.Headlines[j]))
+			assert.LessOrEqual(t, widest, 55, headline)
+		}
+	}
+}
+
+func TestHeadlineAndHarm(t *testing.T) {
+	below, b := &Book{}, &Book{}
+	require.NoError(t, below.parse("Check: a | no a\nCheck: b |\n  no b\n"+
+		"What: w\nHarm: It can hurt.\nRule: r\nFrom: m"))
+	require.NoError(t, b.parse("Check: old\nWhat: w\nRule: r\nFrom: m")) // of an earlier release
+	b.Borrow("Raft", below)
+	for check, want := range map[string][2]string{"a": {"no a", "It can hurt."},
+		"b": {"no b", "It can hurt."}, "old": {}, "unknown": {}} {
+		require.Equal(t, want, [2]string{b.Headline(check), b.Harm(check)}, check)
 	}
 }
 
