@@ -55,7 +55,7 @@ type Report struct {
 	Remark  Message  `json:"remark,omitzero"` // follows the name of its check
 	Then    *Failure `json:"then,omitempty"`  // a later one, if the run went on
 	Trace   string   `json:"trace,omitempty"` // the file with the run's events
-	More    []Field  `json:"more,omitempty"`  // what follows the cause: the time, commands, a story
+	More    []Field  `json:"more,omitempty"`  // the time, commands, a story
 }
 
 // A Label names a field of a report. It is its own key in a [Translation].

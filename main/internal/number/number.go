@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // Count formats a number with thousands separators: 1,234,567.
@@ -59,4 +61,20 @@ func Clock(d time.Duration) string {
 		return fmt.Sprintf("%d:%02d", s/60, s%60)
 	}
 	return fmt.Sprintf("%d:%02d:%02d", s/3600, s/60%60, s%60)
+}
+
+// Seeds is [Plural] for seeds, as a message that can be translated.
+func Seeds[T int | int64](n T) contract.Message {
+	if n == 1 {
+		return contract.Say("1 seed")
+	}
+	return contract.Say("%s seeds", Count(n))
+}
+
+// Scenarios is like [Seeds].
+func Scenarios(n int) contract.Message {
+	if n == 1 {
+		return contract.Say("1 scenario")
+	}
+	return contract.Say("%s scenarios", Count(n))
 }

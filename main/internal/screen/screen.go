@@ -10,6 +10,8 @@ import (
 
 	"github.com/rivo/uniseg"
 	"golang.org/x/term"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // Screen is a writer with its abilities. For a file or a pipe, Live and Colour are false.
@@ -18,6 +20,9 @@ type Screen struct {
 	Live   bool // lines can be redrawn
 	Colour bool
 	Width  func() int // in columns; 0 means no limit
+
+	Words contract.Translation // of the reader's language
+	Lab   string               // how the reader starts lab, such as "./lab"; "" means "lab"
 }
 
 // Of returns the screen for a file. NO_COLOR (see no-color.org) disables colours; TERM=dumb

@@ -40,6 +40,9 @@ type host struct {
 // before it calls Start.
 func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Replicas {
 	rs := &Replicas{Servers: rafttest.MakeServers(name, n), Name: name, Founders: n, World: w}
+	if n == 1 || n%2 == 0 {
+		w.Count(contract.OddSize)
+	}
 	monitor := rules.Watch(w, rs.Servers, rules.Options{})
 	for i, name := range rs.Servers {
 		rs.hosts = append(rs.hosts, &host{persister: raft.MakePersister()})

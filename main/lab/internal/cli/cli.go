@@ -33,7 +33,7 @@ func Main(ctx context.Context, args []string, stdout, stderr screen.Screen) int 
 	// so they don't name the path of lab's executable.
 	if lab := program.Invocation("lab"); len(args) > 0 &&
 		(args[0] != "grade" || strings.HasPrefix(lab, "go ")) {
-		stdout.Writer = pasteable(out, lab)
+		stdout.Lab = lab
 	}
 	status := command.Report(stderr, "lab", withStatus(ctx, dispatch(ctx, args, stdout)))
 	if out.err != nil && !errors.Is(out.err, syscall.EPIPE) {

@@ -56,7 +56,8 @@ var subcommands = []*subcommand{
 		help: []helpLine{{"TRACE.jsonl [-o FILE]", "make a page to step through a recorded run; " +
 			"or text,\na ShiViz log, Chrome trace events"}}},
 	{name: "diff", synopsis: "A.jsonl B.jsonl [flags]", operands: 2, flags: diffCmd,
-		help: []helpLine{{"A.jsonl B.jsonl [flags]", "find where two traces of one seed diverge"}}},
+		help: []helpLine{{"A.jsonl B.jsonl [flags]",
+			"find where two traces of one seed diverge"}}},
 	{name: "mutants", synopsis: "[suite] [flags]", operands: 1, flags: mutantsCmd, complete: labs,
 		help: []helpLine{{"[suite] [flags]", "check that the suites find known bugs"},
 			{"raft -generate", "make mechanical bugs in any code, and list those not found"}}},

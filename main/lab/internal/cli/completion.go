@@ -80,7 +80,8 @@ func skeletons(context.Context, string) []string { return skeleton.Labs() }
 
 func labs(ctx context.Context, _ string) []string { return labsAndTests(ctx, "") }
 
-// labsAndTests returns the labs, and after a slash also their tests as lab/test. It builds nothing.
+// labsAndTests returns the labs, and after a slash also their tests as lab/test. It builds
+// nothing.
 func labsAndTests(ctx context.Context, typed string) (names []string) {
 	ws, err := workspace.New(ctx, "", screen.Plain(io.Discard))
 	if err != nil {

@@ -11,19 +11,20 @@ import (
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/debugger"
-	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/triage"
 	"6.824/main/lab/internal/workspace"
 )
 
 // maxStopEvents is how many events of the debugger's stop are listed.
 const maxStopEvents = 6
 
-// debugCase runs a case again in Delve, up to the event with the number at, or else to the failure.
-// The directory traces has the trace of the case.
+// debugCase runs a case again in Delve, up to the event with the number at, or else to the
+// failure. The directory traces has the trace of the case.
 func debugCase(ctx context.Context, ws *workspace.Workspace, b testbin.Binary, test, file,
 	traces string, at int) error {
-	t, err := readOnlyTrace(traces)
+	t, err := triage.ReadOnlyTrace(traces)
 	if err != nil {
 		return err
 	}
@@ -43,7 +44,7 @@ func debugCase(ctx context.Context, ws *workspace.Workspace, b testbin.Binary, t
 	fmt.Fprintf(out, "\nThe run stops just before %s.\n", trace.Stamp(s.Stop.At))
 	for _, e := range s.Stop.Events[:min(maxStopEvents, len(s.Stop.Events))] {
 		line := fmt.Sprintf("  event %d  %s", e.Seq, trace.Printable(e.What()))
-		fmt.Fprintln(out, screen.Cut(line, runner.Width))
+		fmt.Fprintln(out, screen.Cut(line, report.Width))
 	}
 	if handler := s.Stop.Handler(); handler != "" {
 		fmt.Fprintf(out, "In Delve, continue then enters %s.\n\n", handler)

@@ -19,7 +19,7 @@ import (
 	"6.824/main/lab/internal/here"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/mutate"
-	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/workspace"
 )
@@ -164,7 +164,8 @@ func (g *generateFlags) choose(ctx context.Context, ws *workspace.Workspace,
 		all = all[:min(g.sample, len(all))]
 	}
 	if !g.diff {
-		fmt.Fprintf(ws.Out, "trying %d of %s\n", len(all), number.Plural(total, "generated mutant"))
+		fmt.Fprintf(ws.Out, "trying %d of %s\n", len(all),
+			number.Plural(total, "generated mutant"))
 	}
 	return all, nil
 }
@@ -195,22 +196,12 @@ func checkUnmutated(ctx context.Context, c *mutants.Campaign, out screen.Screen)
 	for _, t := range tallies {
 		if t.Failed > 0 || t.Vacuous() != "" {
 			fmt.Fprintf(out, "%s\n%s the unmutated code fails, so no mutant was tried\n",
-				reportOn(t), out.Paint(screen.Bad, "FAIL:"))
+				report.Alone(t), out.Paint(screen.Bad, "FAIL:"))
 			return errFailed
 		}
 	}
 	fmt.Fprintf(out, "the unmutated code passes in %s of CPU time\n", number.Seconds(c.Spent()))
 	return nil
-}
-
-// firstFailure matches a failure in a verdict: its title and the lines up to the next paragraph.
-var firstFailure = regexp.MustCompile(`\nFAIL .*\n(.+\n|\n\s.*\n)*`)
-
-// reportOn returns what a plain lab run prints about the failure of a scenario.
-func reportOn(t *runner.Tally) string {
-	var text strings.Builder
-	(&verdict{tallies: []*runner.Tally{t}, short: true}).print(screen.Plain(&text))
-	return firstFailure.FindString(text.String())
 }
 
 // again returns the command that tries a mutant again, with a scenario if that is not "".

@@ -4,18 +4,21 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/mutate"
+	"6.824/main/lab/internal/report"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/triage"
 )
 
 // generatedReport is the result of running a suite against generated mutants.
@@ -37,7 +40,8 @@ func (r *generatedReport) collect(ctx context.Context, c *mutants.Campaign,
 		mu.Lock()
 		defer mu.Unlock()
 		return fmt.Sprintf("%s: %d/%d mutants tried · %s of at most %s of CPU time", r.suite,
-			len(r.failures), len(c.Program.Mutants), number.Clock(c.Spent()), number.Clock(c.Total))
+			len(r.failures), len(c.Program.Mutants), number.Clock(c.Spent()),
+			number.Clock(c.Total))
 	})
 	defer meter.Stop()
 	c.Done = func(t *mutants.Trial) {
@@ -69,20 +73,18 @@ func (r *generatedReport) collect(ctx context.Context, c *mutants.Campaign,
 var quotes = map[mutate.Quote]string{mutate.Nothing: "misses the function",
 	mutate.ItsName: "names the function", mutate.ItsLine: "quotes the function"}
 
-// commands matches the lines of a report with commands, which would run the unmutated code.
-var commands = regexp.MustCompile(`(?m)^  \w+ +(lab (run|replay)|go test) .*\n`)
-
-// failure returns the report that lab run would print on a killed mutant.
+// failure returns the report that lab run would print on a killed mutant, without the commands,
+// which would run the unmutated code.
 func (r *generatedReport) failure(ctx context.Context, t *mutants.Trial) string {
 	if t.Killer.First != nil {
-		start := time.Now()
+		start, f := time.Now(), runner.FailedSeed{Tally: t.Killer, Failure: t.Killer.First}
 		if r.flags.shrink != nil {
-			shrink(ctx, t.Killer, *r.flags.shrink, screen.Plain(io.Discard))
+			triage.Shrink(ctx, f, *r.flags.shrink, screen.Plain(io.Discard))
 		}
-		traceDeath(ctx, t.Killer)
+		triage.TraceDeath(ctx, f)
 		t.CPU += time.Since(start)
 	}
-	return commands.ReplaceAllString(reportOn(t.Killer), "")
+	return report.Alone(t.Killer)
 }
 
 // survival says what a mutant that was not killed has been through.
@@ -123,15 +125,15 @@ func (r *generatedReport) print(out screen.Screen, c *mutants.Campaign) {
 				survival(t))
 		}
 		if r.flags.verbose {
-			fmt.Fprintf(out, "\n%s%s  again   %s\n", t.Diff(r.root), r.failures[t],
-				r.again(t.Name, scenario))
+			fmt.Fprintf(out, "\n%s%s%s", t.Diff(r.root), r.failures[t],
+				out.Command(contract.AgainField, r.again(t.Name, scenario)))
 		}
 	}
 	if alive > 0 {
 		fmt.Fprintln(out)
 		survivors.Print(out)
-		fmt.Fprintf(out, "\nA survivor is a harmless change, or a bug that the suite misses.\n"+
-			"  again   %s\n", r.again("NAME", ""))
+		fmt.Fprintf(out, "\nA survivor is a harmless change, or a bug that the suite misses.\n%s",
+			out.Command(contract.AgainField, r.again("NAME", "")))
 	}
 	columns := []table.Column{{Head: "operator"}}
 	for head := range strings.SplitSeq("killed,survived,cut short,not reached", ",") {

@@ -23,6 +23,7 @@ import (
 	"6.824/main/lab/internal/grader"
 	"6.824/main/lab/internal/gradescope"
 	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/workspace"
 )
@@ -227,8 +228,9 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 		_, unknown := errors.AsType[*suggest.UnknownError](err)
 		return !unknown
 	}
-	host.budget, host.hints = o.budget, o.terms.hints.hinter(ctx, ws.Catalog)
-	host.hints.elsewhere = o.grader.Feedback != "" || o.grader.Portable
+	host.budget, host.hints = o.budget, o.terms.hints.explainer(ws.Catalog)
+	host.reader = o.terms.hints.screen(out)
+	host.hints.Elsewhere = o.grader.Feedback != "" || o.grader.Portable
 	book, cut, err := host.grade(ctx, entries, done)
 	if err != nil {
 		return err
@@ -279,7 +281,7 @@ func (o *gradeOptions) print(book grade.Gradebook, cut []*grade.Report, out scre
 		}
 		fmt.Fprintln(out, ".")
 		if !o.terms.Race && slices.ContainsFunc(book.Reports, (*grade.Report).Full) {
-			fmt.Fprintln(out, racesUnseen)
+			fmt.Fprintln(out, report.RacesUnseen(out))
 		}
 		if cut != nil {
 			fmt.Fprintln(out, "Interrupted: these are the results so far.")

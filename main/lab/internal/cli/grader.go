@@ -14,8 +14,10 @@ import (
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grader"
 	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/triage"
 	"6.824/main/lab/internal/workspace"
 )
 
@@ -25,7 +27,8 @@ type gradeHost struct {
 	ws      *workspace.Workspace
 	g       *grader.Grader
 	budget  time.Duration // for shrinking a failure
-	hints   hinter
+	hints   *triage.Explainer
+	reader  screen.Screen         // has the language of the reports
 	watch   atomic.Pointer[watch] // of the tests that run
 	real    atomic.Bool           // these are real processes, which have no watch
 }
@@ -87,23 +90,24 @@ func (host *gradeHost) Watch(parts string, plan []runner.Job, opt *runner.Option
 	host.watch.Store(w)
 }
 
-func (host *gradeHost) Explain(ctx context.Context, t *runner.Tally) {
-	if f := t.First; f.Class != runner.Late { // a rerun would exceed the time limit again
+func (host *gradeHost) Explain(ctx context.Context, f runner.FailedSeed) {
+	if f.Class != runner.Late { // a rerun would exceed the time limit again
 		ctx, cancel := context.WithTimeout(ctx, host.g.Limit+host.budget)
 		defer cancel()
 		if host.budget > 0 {
-			shrink(ctx, t, testbin.ShrinkOptions{Budget: host.budget}, screen.Plain(io.Discard))
+			triage.Shrink(ctx, f, testbin.ShrinkOptions{Budget: host.budget},
+				screen.Plain(io.Discard))
 		}
-		addFields(ctx, t)
-		if f.Shrunk == nil { // a story has its own bound, and its end matters most
-			f.Text = grader.Beginning(f.Text)
-		}
-		traceDeath(ctx, t)
-		if confirm(ctx, t); f.Doubt != "" {
-			f.Text = strings.TrimSpace(f.Text) + "\n  note    " + f.Doubt
-		}
+		triage.AddFields(ctx, f)
+		triage.TraceDeath(ctx, f)
+		triage.Confirm(ctx, f)
 	}
-	sc, f := t.Job.Scenario, t.First
-	hint := host.hints.on(sc.Suite, sc.Name, f)
-	f.Text = strings.TrimRight(strings.TrimRight(f.Text, "\n")+"\n"+hint, "\n")
+	host.hints.AddHints(ctx, f.Tally.Job.Scenario, f.Failure)
+	out := host.reader
+	text := report.Whole(out, f.Failure)
+	if f.Shrunk == nil && report.Rows(text) > grader.MostLines { // a shrunk story is short
+		text, _ = report.Brief(out, f.Failure, grader.MostLines)
+		text = f.Report().Title.In(out.Words) + "\n" + text
+	}
+	f.Text = strings.TrimRight(text+report.Notes(out, f.Failure), "\n")
 }

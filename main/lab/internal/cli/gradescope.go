@@ -59,8 +59,9 @@ func gradescopeCmd(f *flag.FlagSet) action {
 		if err := atomicfile.Replace(*to, a.Write); err != nil {
 			return fmt.Errorf("gradescope: -o: %w", err)
 		}
-		fmt.Fprintf(out, "Upload %s under Configure Autograder. Keep it from students: it has our "+
-			"solutions.\n", *to)
+		fmt.Fprintf(out,
+			"Upload %s under Configure Autograder. Keep it from students: it has our "+
+				"solutions.\n", *to)
 		return nil
 	}
 }

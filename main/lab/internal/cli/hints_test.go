@@ -8,55 +8,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/tier"
-	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/command"
-	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
 )
-
-// Each step says more, and the last one names a mistake only with evidence.
-func TestHintsComeStepByStep(t *testing.T) {
-	tool, err := gotool.Find()
-	require.NoError(t, err)
-	catalog, err := suites.Load(t.Context(), tool.In(moduleDir))
-	require.NoError(t, err)
-	hint := func(steps int) string {
-		return hinter{steps: steps, catalog: catalog}.on("raft", "TestFigure8Exactly",
-			&runner.Failure{Check: "leaders commit by their own term's entries"})
-	}
-	require.Empty(t, hint(0))
-	require.Regexp(t, `^  broke   A leader has committed an entry of an earlier term.*\n$`,
-		hint(1))
-	require.Contains(t, hint(2), "\n  rule    Only an entry of the current term is committed by")
-	require.NotContains(t, hint(2), "usually")
-	require.Contains(t, hint(3), "\n  usually A leader commits an entry of an earlier term")
-	require.Contains(t, hint(3),
-		"\n  see     lab mutants raft -v -run '^old-term-committed-by-counting$'\n")
-	for line := range strings.Lines(hint(3)) {
-		require.Less(t, len([]rune(line)), 101)
-	}
-
-	none := hinter{steps: 3, catalog: catalog}.on("raft", "TestFigure82C",
-		&runner.Failure{Check: "agreement"})
-	require.Contains(t, none, "\n  hint    None: nothing in this run points to")
-	require.NotContains(t, none, "usually")
-
-	race := hinter{steps: 3, catalog: catalog}.on("mr", "TestWc",
-		&runner.Failure{Class: runner.Race, Text: "WARNING: DATA RACE"})
-	require.Regexp(t, `(?s)^  broke   Two goroutines .*usually One of the two lines`, race)
-	require.NotRegexp(t, `panic|Try -race`, race)
-
-	chinese := hinter{steps: 3, lang: words.Chinese,
-		catalog: catalog}.on("toy", "TestAgreement",
-		&runner.Failure{Check: "a connected quorum makes progress"})
-	require.Regexp(t, `^  现象    正常运行.*\n  规则    其余副本(.*\n)+  说明    .*模型生成`, chinese)
-	for line := range strings.Lines(chinese) {
-		require.LessOrEqual(t, screen.Columns(line), 100)
-	}
-}
 
 func TestMutantThatTheHintsDoNotListFails(t *testing.T) {
 	tool, err := gotool.Find()

@@ -13,6 +13,7 @@ import (
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/sweep"
 )
@@ -55,8 +56,8 @@ func (e *exports) merge(_ context.Context, args []string, out screen.Screen) err
 		return fmt.Errorf("merge: %w", err)
 	}
 	lack := missing(m)
-	v := verdict{tallies: m.Tallies, skipped: m.Header.Skipped, partial: lack != "",
-		race: m.Header.Race, gaps: m.Header.Gaps, broken: m.Header.Broken}
+	v := report.Verdict{Tallies: m.Tallies, Skipped: m.Header.Skipped, Partial: lack != "",
+		Race: m.Header.Race, Gaps: m.Header.Gaps, Broken: m.Header.Broken}
 	if e.json {
 		if err := printTallies(out, m.Tallies); err != nil {
 			return err
@@ -64,15 +65,15 @@ func (e *exports) merge(_ context.Context, args []string, out screen.Screen) err
 		out = screen.Plain(io.Discard)
 	}
 	source := fmt.Sprintf("merged from %s of %d", number.Plural(len(all), "share"), m.Header.N)
-	if v.incomplete() != nil { // which the last line must say
+	if v.Incomplete() != nil { // which the last line must say
 		fmt.Fprintln(out, source)
-		v.print(out)
+		v.Print(out)
 	} else {
-		v.print(out)
+		v.Print(out)
 		fmt.Fprintln(out, source)
 	}
 	switch {
-	case v.failed():
+	case v.Failed():
 		if lack != "" {
 			fmt.Fprintln(out, lack)
 		}
@@ -80,7 +81,7 @@ func (e *exports) merge(_ context.Context, args []string, out screen.Screen) err
 	case lack != "":
 		return errors.New("merge: " + lack)
 	}
-	return v.err()
+	return v.Err()
 }
 
 // missing describes what has not run yet; "" if nothing.
@@ -128,7 +129,8 @@ func printTallies(w io.Writer, tallies []*runner.Tally) error {
 			Verdict  string `json:"verdict"`
 			Seeds    int    `json:"seeds"`
 			runner.Sums
-		}{t.Job.Scenario.Suite, t.Job.Scenario.Name, strings.ToLower(verdictOn(t).Text),
+		}{t.Job.Scenario.Suite, t.Job.Scenario.Name,
+			strings.ToLower(report.VerdictOn(screen.Plain(w), t).Text),
 			t.Job.Seeds, t.Sums}
 		if err := lines.Encode(line); err != nil {
 			return err

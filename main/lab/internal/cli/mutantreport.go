@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/number"
@@ -15,6 +16,7 @@ import (
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/mutants"
+	"6.824/main/lab/internal/report"
 )
 
 // mutantReport is the result of running a suite against its mutants.
@@ -73,7 +75,7 @@ func (r *mutantReport) printMissing(out screen.Screen) {
 		fmt.Fprintf(out, "%s %s: a plain go test does not run seed %d of %s\n",
 			out.Paint(screen.Bad, "MISSED"), s.Why, s.Seed, s.Test)
 	}
-	fmt.Fprintf(out, "  record  %s\n", shell.Join("lab", "mutants", r.suite, "-save"))
+	fmt.Fprint(out, out.Command("record", shell.Join("lab", "mutants", r.suite, "-save")))
 }
 
 // alarms returns the seeds that the reference itself failed, as commands.
@@ -151,16 +153,16 @@ func (r *mutantReport) print(out screen.Screen, failures bool) {
 				out.Paint(screen.Bad, "ALIVE"), v.Mutant.Name, v.Mutant.File,
 				number.Plural(v.Runs, "seed"), expectation(v.Mutant))
 		case failures:
-			fmt.Fprintf(out, "\n%s (%s), seed %d\n%s\n", out.Paint(screen.Bold, v.Mutant.Name),
-				v.Mutant.File, v.Failure.Seed, strings.TrimSpace(v.Failure.Text))
+			fmt.Fprintf(out, "\n%s (%s), seed %d\n%s", out.Paint(screen.Bold, v.Mutant.Name),
+				v.Mutant.File, v.Failure.Seed, report.Whole(out, v.Failure))
 		}
 	}
 	r.printShrunk(out)
 	r.printMissing(out)
 	for _, command := range r.alarms() {
 		fmt.Fprintf(out,
-			"\n%s the reference fails here as well, so this kills no mutant:\n  again   %s\n",
-			out.Paint(screen.Bad, "ERROR"), command)
+			"\n%s the reference fails here as well, so this kills no mutant:\n%s",
+			out.Paint(screen.Bad, "ERROR"), out.Command(contract.AgainField, command))
 	}
 	r.hints.print(out, "Of", true)
 	for _, name := range r.unlisted {

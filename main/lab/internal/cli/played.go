@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/textfile"
 	"6.824/labrpc/labtest/trace"
@@ -95,7 +96,7 @@ func replayPlayed(ctx context.Context, arg, code, page string, lang words.Langua
 		if err := atomicfile.Save(page, []byte(replies[2].Page)); err != nil {
 			return fmt.Errorf("-o: %w", err)
 		}
-		fmt.Fprintf(out, "  page    %s\n", shell.Path(page))
+		fmt.Fprint(out, out.Field(contract.PageField, shell.Path(page)))
 	}
 	if run.Verdict.Check != "" {
 		return errFailed
@@ -105,14 +106,12 @@ func replayPlayed(ctx context.Context, arg, code, page string, lang words.Langua
 
 // printPlayed prints the result of a playground's case.
 func printPlayed(out screen.Screen, run *play.Frame, setup *catalog.Setup, text, digest string) {
-	field := func(name, value string) {
+	field := func(label contract.Label, value string) {
 		var lines []string
 		for line := range strings.Lines(strings.TrimRight(value, "\n")) {
 			lines = append(lines, strings.Map(printable, line))
 		}
-		if lines != nil {
-			fmt.Fprintf(out, "  %-7s %s\n", name, strings.Join(lines, "\n          "))
-		}
+		fmt.Fprint(out, out.Field(label, strings.Join(lines, "\n")))
 	}
 	v, word := run.Verdict, out.Paint(screen.Good, "ok")
 	if v.Check != "" {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/workspace"
 )
 
@@ -15,22 +16,17 @@ func (r *seedRun) fallBack(ctx context.Context, real *workspace.NeedsProcessesEr
 	return r.runProcesses(ctx, real.Code)
 }
 
-// A processVerdict says how a MapReduce has done as real processes; "" if it has not run so.
-type processVerdict string
-
-const processesPass, processesFail processVerdict = "passes", "fails"
-
 // catchUp runs the MapReduce that a run of several labs has skipped, if real processes can.
-func (r *seedRun) catchUp(ctx context.Context) processVerdict {
+func (r *seedRun) catchUp(ctx context.Context) report.Processes {
 	if r.ws.Unsimulated == nil {
-		return ""
+		return 0
 	}
-	result := processesPass
+	result := report.ProcessesPass
 	if err := r.fallBack(ctx, r.ws.Unsimulated); errors.Is(err, errFailed) {
-		result = processesFail
+		result = report.ProcessesFail
 	} else if err != nil { // so it stays skipped
 		fmt.Fprintln(r.out, "mr:", err)
-		return ""
+		return 0
 	}
 	r.ws.Unskip("mr")
 	return result
@@ -60,7 +56,7 @@ func (r *seedRun) runProcesses(ctx context.Context, code string) error {
 		return errFailed
 	}
 	if !o.Binary.Race {
-		fmt.Fprintln(ws.Out, racesUnseen)
+		fmt.Fprintln(ws.Out, report.RacesUnseen(r.out))
 	}
 	return nil
 }

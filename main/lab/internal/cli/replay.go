@@ -6,17 +6,11 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
-	"6.824/labrpc/labtest/trace"
-	"6.824/labrpc/labtest/view"
-	"6.824/labrpc/labtest/words"
-	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/goenv"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/play"
@@ -24,8 +18,10 @@ import (
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/mutants"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/triage"
 	"6.824/main/lab/internal/workspace"
 )
 
@@ -59,6 +55,7 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 	if err := o.hint.check(o.flags); err != nil {
 		return err
 	}
+	out = o.hint.screen(out)
 	if o.at != -1 && (!o.debug || o.at < 0) {
 		return errors.New("replay: -at needs -debug, and the number of an event")
 	}
@@ -127,44 +124,46 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 	case result.Replayed == "":
 		return fmt.Errorf("replay: %s", whyNotReplayed(outcome.Output, file, c))
 	}
-	word := out.Paint(screen.Bad, "FAIL")
-	if result.OK {
-		word = out.Paint(screen.Good, "ok")
+	failure := runner.FailureOf(result)
+	if failure.Stored == nil && o.verbose { // of a library of an earlier release
+		failure.Text = cmp.Or(result.Unabridged, failure.Text)
 	}
-	if o.verbose {
-		result.Replayed = cmp.Or(result.Unabridged, result.Replayed)
+	for i, field := range failure.Report().More {
+		switch more := failure.Report().More; {
+		case field.Label == contract.StoryField && o.verbose && result.WholeStory != nil:
+			more[i].Lines = result.WholeStory
+		case field.Label == contract.AgainField && o.code != "":
+			more[i] = contract.NewField(field.Label,
+				contract.Verbatim(field.Text(nil)+" -code "+shell.Path(o.code)))
+		}
 	}
-	text := paths(strings.TrimSpace(result.Replayed))
-	if again := "lab replay " + shell.Path(file); o.code != "" {
-		text = strings.Replace(text, again, again+" -code "+shell.Path(o.code), 1)
-	}
-	text, cut := text+"\n", false
+	word, text, cut := out.Paint(screen.Good, out.Say("ok")), report.Whole(out, failure), false
 	if !result.OK {
-		failure := &runner.Failure{Class: result.Class, Check: result.Check, Text: text}
-		if first, _, _ := strings.Cut(text, "\n"); !o.verbose && first+"\n" != text {
+		word = out.Paint(screen.Bad, out.Say("FAIL"))
+		if !o.verbose {
 			const others = 3 // rows: the first line, the page and the tip
-			text, cut = failure.Brief(screenful - others)
-			text, cut = first+"\n"+text, cut || result.Unabridged != ""
+			text, cut = report.Brief(out, failure, report.Screenful-others)
+			text = failure.Report().Title.In(out.Words) + "\n" + text
+			cut = cut || result.Unabridged != ""
 		}
-		if path, err := onlyTrace(traces); err == nil {
-			failure.Text += "  trace   " + path
-		}
-		text += o.hint.hinter(ctx, ws.Catalog).on(result.Suite, result.Scenario, failure)
+		failure.Report().Trace, _ = triage.OnlyTrace(traces)
+		o.hint.explainer(ws.Catalog).AddHints(ctx,
+			testbin.Scenario{Suite: result.Suite, Name: result.Scenario}, failure)
 	}
-	fmt.Fprintf(out, "%s %s", word, text)
+	fmt.Fprintf(out, "%s %s%s", word, paths(text), report.Notes(out, failure))
 	if o.page != "" {
-		if err := writePage(o.page, traces, o.hint.lang); err != nil {
+		if err := triage.WritePage(o.page, traces, o.hint.lang); err != nil {
 			return fmt.Errorf("replay: -o: %w", err)
 		}
-		fmt.Fprintf(out, "  page    %s\n", o.page)
+		fmt.Fprint(out, out.Field(contract.PageField, o.page))
 	}
 	if o.debug {
 		if err := debugCase(ctx, ws, b, c.Test, file, traces, o.at); err != nil {
 			return fmt.Errorf("replay: -debug: %w", err)
 		}
 	} else if cut {
-		fmt.Fprintln(out, out.Paint(screen.Faint,
-			"-v prints the whole report, and -debug opens a debugger at the failing event."))
+		fmt.Fprintln(out, out.Paint(screen.Faint, out.Say(
+			"-v prints the whole report, and -debug opens a debugger at the failing event.")))
 	}
 	if !result.OK {
 		return errFailed
@@ -200,34 +199,6 @@ func replay(ctx context.Context, ws *workspace.Workspace, o *workspace.Built, c 
 	fmt.Fprintf(ws.Out, "with the mutant %s, which breaks: %s\n", all[i].Name, all[i].Breaks)
 	tester := o.Tester(ws)
 	return tester.Replay(ctx, all[i], c.Test, file)
-}
-
-// onlyTrace returns the file of the only trace in a directory.
-func onlyTrace(dir string) (string, error) {
-	found, err := fs.Glob(os.DirFS(dir), "*.jsonl")
-	if err != nil || len(found) == 0 {
-		return "", errors.Join(err, errors.New("the run left no trace"))
-	}
-	return filepath.Join(dir, found[0]), nil
-}
-
-// readOnlyTrace reads that trace.
-func readOnlyTrace(dir string) (*trace.Trace, error) {
-	path, err := onlyTrace(dir)
-	if err != nil {
-		return nil, err
-	}
-	return trace.Read(path)
-}
-
-// writePage writes the page of the only trace in a directory.
-func writePage(path, dir string, lang words.Language) error {
-	t, err := readOnlyTrace(dir)
-	if err != nil {
-		return err
-	}
-	return atomicfile.Replace(path,
-		func(w io.Writer) error { return view.Formats[0].In(lang).Write(w, t, 0) })
 }
 
 // whyNotReplayed returns the reason why a process did not run a case: the line of its output that

@@ -1,73 +1,105 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
+	"6.824/main/lab/internal/lastrun"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/triage"
 	"6.824/main/lab/internal/workspace"
 )
 
 // report investigates the failures of a run whose seeds have ended, and prints the verdict.
 func (r *seedRun) report(ctx context.Context) error {
 	tallies, ws, sh, out := r.tallies, r.ws, r.shard, r.out
-	inFull, named := 1, 1+maxGists
-	if r.verbose {
-		inFull, named = maxReports, len(tallies)
-	}
-	hinter := r.hint.hinter(ctx, ws.Catalog)
-	hinter.diagnose(ctx, tallies)
-	if r.shrink {
-		n := inFull
-		if r.save {
-			n = maxReports
-		}
-		for _, t := range reported(tallies, n) {
-			shrink(ctx, t, testbin.ShrinkOptions{Budget: r.budget, Save: r.save}, out)
-		}
-	}
-	if ctx.Err() == nil {
-		for _, t := range reported(tallies, inFull) {
-			traceDeath(ctx, t)
-			addFields(ctx, t)
-		}
-		confirmAll(ctx, reported(tallies, named), r.jobs, out)
-	}
-	for _, t := range reported(tallies, inFull) {
-		t.First.Hint = hinter.on(t.Job.Scenario.Suite, t.Job.Scenario.Name, t.First)
-	}
-	var asProcesses processVerdict
+	groups := r.investigate(ctx)
+	var asProcesses report.Processes
 	if r.allowsProcesses && !sh.stopped && ctx.Err() == nil {
 		asProcesses = r.catchUp(ctx)
 	}
 	notRun := func(t *runner.Tally) bool { return t.Done == 0 }
-	v := verdict{tallies: tallies, skipped: slices.Concat(r.skipped, ws.Skipped), took: r.took,
-		interrupted: ctx.Err() != nil, race: r.race, notes: r.notes, stopped: sh.stopped,
-		hung: sh.hung, partial: r.limit > 0 && slices.ContainsFunc(tallies, notRun),
-		short: !r.verbose, users: !areReferences(r.all), gaps: workspace.Gaps(r.all, ws.Untested),
-		broken: ws.Broken, processes: asProcesses}
-	v.own = askOwnTests(ctx, &r.what, tallies, r.jobs, out)
+	v := report.Verdict{Tallies: tallies, Groups: groups, Took: r.took,
+		Skipped: slices.Concat(r.skipped, ws.Skipped), Gaps: workspace.Gaps(r.all, ws.Untested),
+		Interrupted: ctx.Err() != nil, Stopped: sh.stopped, Hung: sh.hung,
+		Partial: r.limit > 0 && slices.ContainsFunc(tallies, notRun),
+		Race:    r.race, Notes: r.notes, Short: !r.verbose, Users: !areReferences(r.all),
+		Broken: ws.Broken, Processes: asProcesses, Changes: r.headlines(ctx, r.changes)}
+	v.Own = triage.AskOwnTests(ctx, &r.what, tallies, r.jobs, out)
 	if sh.before > 0 {
-		v.took = 0 // a part ran earlier
+		v.Took = 0 // a part ran earlier
 	}
 	if r.hint.steps == 0 {
-		v.tip = r.hint.tip()
+		v.Tip = r.hint.tip()
 	}
-	if v.incomplete() != nil { // which the last line must say
+	if v.Incomplete() != nil { // which the last line must say
 		sh.print(out)
-		v.print(out)
+		v.Print(out)
 	} else {
-		v.print(out)
+		v.Print(out)
 		sh.print(out)
 	}
 	switch {
 	case r.what.MeansOurs():
-	case !v.users:
-		fmt.Fprintln(out, "That was our reference, not your code: -code DIR tests yours.")
+	case !v.Users:
+		fmt.Fprintln(out, out.Say("That was our reference, not your code: -code DIR tests yours."))
 	case r.what.IsLibraryCode():
-		fmt.Fprintln(out, "That was the library's code, not yours.")
+		fmt.Fprintln(out, out.Say("That was the library's code, not yours."))
 	}
-	return v.err()
+	return v.Err()
+}
+
+// investigate groups the failures, and completes the reports of those that the verdict will show.
+func (r *seedRun) investigate(ctx context.Context) []runner.Group {
+	groups := r.explainer.Diagnose(ctx, r.tallies)
+	first := func(n int) (all []runner.FailedSeed) {
+		for _, g := range groups[:min(n, len(groups))] {
+			all = append(all, g[0])
+		}
+		return all
+	}
+	inFull, named := first(1), first(1+report.MaxGists)
+	if r.verbose {
+		inFull, named = first(report.MaxReports), first(len(groups))
+	}
+	if toShrink := inFull; r.shrink {
+		if r.save {
+			toShrink = first(report.MaxReports)
+		}
+		for _, f := range toShrink {
+			triage.Shrink(ctx, f, testbin.ShrinkOptions{Budget: r.budget, Save: r.save}, r.out)
+		}
+	}
+	if ctx.Err() == nil {
+		for _, f := range inFull {
+			triage.TraceDeath(ctx, f)
+			triage.AddFields(ctx, f)
+			r.explainer.AddEvidence(ctx, f)
+		}
+		triage.ConfirmAll(ctx, named, r.jobs, r.out)
+	}
+	for _, f := range inFull {
+		r.explainer.AddHints(ctx, f.Tally.Job.Scenario, f.Failure)
+	}
+	return groups
+}
+
+// headlines puts the changes since the last run into words.
+func (r *seedRun) headlines(ctx context.Context, c lastrun.Changes) report.Changes {
+	inWords := func(rules []lastrun.Rule) (all []string) {
+		for _, rule := range rules {
+			text := cmp.Or(r.explainer.Headline(ctx, rule.Suite, rule.Check),
+				r.out.Say("check %s", r.out.Words.Of(rule.Check)))
+			if !slices.Contains(all, text) {
+				all = append(all, text)
+			}
+		}
+		return all
+	}
+	return report.Changes{Fixed: inWords(c.Fixed), Gone: inWords(c.Gone), Still: inWords(c.Still),
+		New: inWords(c.New)}
 }

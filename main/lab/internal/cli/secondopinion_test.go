@@ -9,17 +9,6 @@ import (
 	"6.824/main/internal/command"
 )
 
-func TestNamesakesOfOtherYears(t *testing.T) {
-	tests := []string{"TestSpeed4A", "TestSpeed4B", "TestConcurrent1_5B", "TestPersist13C"}
-	for scenario, want := range map[string]string{
-		"TestSpeed3A": "TestSpeed4A", "TestSpeed3B": "TestSpeed4B", "TestSpeed4C": "",
-		"TestConcurrent1": "TestConcurrent1_5B", "TestPersist12C": "TestPersist13C",
-		"TestPersist22C": "",
-	} {
-		require.Equal(t, want, namesake(scenario, tests), scenario)
-	}
-}
-
 // The repository's own test is asked before lab run gives its verdict, and never for a grade.
 func TestOwnTestsGiveASecondOpinion(t *testing.T) {
 	tier.Long(t, buildsCode)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -37,6 +38,13 @@ func TestFilesOfReleasesOpen(t *testing.T) {
 		out, _ := lab(t, command.Failure, "merge", path)
 		require.Regexp(t, `TestFigure8Exactly +FAIL +2 +2 +2.82 s`, out)
 		require.Contains(t, out, check)
+		var old struct {
+			Part struct{ First struct{ Text string } }
+		}
+		require.NoError(t, json.Unmarshal([]byte(strings.Split(readFile(t, path), "\n")[1]), &old))
+		require.NotEmpty(t, old.Part.First.Text)
+		require.Contains(t, out, old.Part.First.Text,
+			"a report that was stored as text reads as before")
 		out, _ = lab(t, command.Failure, "merge", "-json", path)
 		require.Regexp(t, `^{.*"TestFigure8Exactly","verdict":"fail","seeds":2,.*}\n$`, out)
 

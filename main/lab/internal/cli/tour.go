@@ -24,6 +24,7 @@ import (
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/tour"
+	"6.824/main/lab/internal/triage"
 	"6.824/main/lab/internal/workspace"
 )
 
@@ -173,7 +174,7 @@ func recordTour(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
 
 // addHints adds the first two steps of the hint on each exercise: what broke, and which rule.
 func addHints(ws *workspace.Workspace, t *tour.Tour) error {
-	guides := map[string]*guide{} // by suite
+	guides := map[string]*triage.Guide{} // by suite
 	for _, r := range t.Runs {
 		if r.Mutant == "" || guides[r.Suite] != nil {
 			continue
@@ -183,12 +184,12 @@ func addHints(ws *workspace.Workspace, t *tour.Tour) error {
 			name = r.Suite
 		}
 		var err error
-		if guides[r.Suite], err = loadGuide(ws.Catalog, name); err != nil {
+		if guides[r.Suite], err = triage.LoadGuide(words.English, ws.Catalog, name); err != nil {
 			return err
 		}
 	}
 	t.Hint(func(r *tour.Run) string {
-		hint := guides[r.Suite].book.On(r.Check)
+		hint := guides[r.Suite].Book.On(r.Check)
 		if hint == nil {
 			return "The check is: " + r.Check + "."
 		}
@@ -227,5 +228,5 @@ func recordCase(ctx context.Context, ws *workspace.Workspace, recipe []byte,
 	if result.Replayed == "" {
 		return nil, errors.New(whyNotReplayed(outcome.Output, file, c))
 	}
-	return readOnlyTrace(dir)
+	return triage.ReadOnlyTrace(dir)
 }

@@ -16,6 +16,7 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/workspace"
@@ -49,6 +50,12 @@ func finalLine(out string) string {
 func TestLastLineSaysWhatWasLeftOut(t *testing.T) {
 	ofCourse := testbin.Scenario{Name: "TestA", Course: true, Skip: "a reason"}
 	beyond := testbin.Scenario{Name: "TestB", Skip: "a reason", Cause: contract.NoAbility}
+	tally := func(name string, first *runner.Failure) *runner.Tally {
+		t := &runner.Tally{Job: runner.Job{Scenario: testbin.Scenario{Name: name}, Seeds: 10},
+			Sums: runner.Sums{Done: 10, First: first}}
+		t.Failed = len(t.Failures())
+		return t
+	}
 	reduced := tally("TestMix", nil)
 	reduced.Happened = map[string]int64{contract.Persistence.Missed(): 1}
 	for _, c := range []struct {
@@ -65,9 +72,10 @@ func TestLastLineSaysWhatWasLeftOut(t *testing.T) {
 		{tally("TestBad", &runner.Failure{}), ofCourse, nil, "^FAIL: .*; skipped 1 scenario of"},
 	} {
 		all := []*workspace.Built{{Scenarios: []testbin.Scenario{c.skipped}}}
-		v := verdict{tallies: []*runner.Tally{c.tally}, gaps: workspace.Gaps(all, c.untested)}
+		v := report.Verdict{Tallies: []*runner.Tally{c.tally},
+			Gaps: workspace.Gaps(all, c.untested)}
 		var out bytes.Buffer
-		v.print(screen.Plain(&out))
+		v.Print(screen.Plain(&out))
 		require.Regexp(t, c.want, finalLine(out.String()))
 	}
 }

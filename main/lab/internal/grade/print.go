@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 )
@@ -105,11 +106,12 @@ func (p *PartReport) PrintLost(out screen.Screen) {
 	}
 	if f := p.Failure; f != nil {
 		fmt.Fprintln(out, strings.TrimSpace(f.Text))
-		if !strings.Contains(f.Text, "\n  again ") {
-			fmt.Fprintf(out, "  again   %s\n", f.Again)
+		// The text of real processes has neither, nor has every text of an earlier release.
+		if !strings.Contains(f.Text, f.Again) {
+			fmt.Fprint(out, out.Command(contract.AgainField, f.Again))
 		}
-		if f.Page != "" && !strings.Contains(f.Text, "\n  page ") {
-			fmt.Fprintf(out, "  page    %s\n", f.Page)
+		if !strings.Contains(f.Text, f.Page) {
+			fmt.Fprint(out, out.Field(contract.PageField, f.Page))
 		}
 	}
 }

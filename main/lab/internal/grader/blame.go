@@ -61,7 +61,7 @@ func (a *attempt) blame(err error, dir string) error {
 		return problem(err.Error())
 	case start && !machineTrouble.MatchString(err.Error()) &&
 		!startTrouble.MatchString(err.Error()):
-		return problem("it fails before the first test\n" + Beginning(err.Error()))
+		return problem("it fails before the first test\n" + firstLines(err.Error(), MostLines))
 	}
 	return err
 }
@@ -154,11 +154,8 @@ func within(dir, path string) bool {
 	return err == nil && filepath.IsLocal(rel)
 }
 
-// mostLines is the length of a report. The output of a process that died may be very long.
-const mostLines = 60
-
-// Beginning cuts a text to the length of a report.
-func Beginning(text string) string { return firstLines(text, mostLines) }
+// MostLines is the length of a report. The output of a process that died may be very long.
+const MostLines = 60
 
 func firstLines(text string, n int) string {
 	lines := strings.Split(strings.TrimSpace(text), "\n")

@@ -25,8 +25,8 @@ type Host interface {
 	Build(context.Context, Target) (*Built, error)
 	// Watch may add to the options what it needs to show the progress of some parts.
 	Watch(parts string, plan []runner.Job, opt *runner.Options)
-	// Explain shrinks the first failure of a test, and completes its report.
-	Explain(context.Context, *runner.Tally)
+	// Explain shrinks a failure, and sets its Text to the whole report.
+	Explain(context.Context, runner.FailedSeed)
 }
 
 // Terms decide what a submission is worth.

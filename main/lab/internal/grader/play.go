@@ -108,8 +108,8 @@ func (a *attempt) explain(ctx context.Context, part string, all []*runner.Tally)
 	if len(telling) == 0 {
 		return
 	}
-	t, f := telling[0], telling[0].First
-	if a.Host.Explain(ctx, t); f.Shrunk != nil {
+	t, f := telling[0].Tally, telling[0]
+	if a.Host.Explain(ctx, f); f.Shrunk != nil {
 		a.cases = append(a.cases, f.Shrunk.File)
 	}
 	a.failures[part] = &grade.Failure{Test: t.Job.Scenario.Name, Seed: f.Seed, Class: f.Class,
@@ -217,7 +217,7 @@ func testOf(t *runner.Tally, cut string) grade.Test {
 		Failed: t.Failed, Course: t.Job.Scenario.Course, Beyond: t.Beyond()}
 	switch {
 	case t.First != nil && t.First.Class == runner.Late:
-		r.Result, r.Why = grade.Unfinished, strings.TrimPrefix(t.First.Text, r.Name+": ")
+		r.Result, r.Why = grade.Unfinished, t.First.Report().What.String()
 	case t.Counted() > 0 && t.Counted() < t.Done:
 		r.Result = grade.Flaky
 	case t.Counted() > 0:

@@ -45,7 +45,7 @@ func (a *attempt) processes(ctx context.Context, built *Built) error {
 		}
 		if !noise.MatchString(line) {
 			text := temporary.ReplaceAllString(paths.Replace(line), "TMPDIR")
-			last = append(last[max(0, len(last)-mostLines+1):],
+			last = append(last[max(0, len(last)-MostLines+1):],
 				fmt.Sprintf("%.200s", strings.Replace(text, parent+"/", "", 1)))
 		}
 		if m := subtest.FindStringSubmatch(line); m != nil {

@@ -1,5 +1,6 @@
 // Package lastrun remembers, in the user's cache, which seeds of a scenario have failed and which
-// have been tried, so that lab run -for can begin with the former and go on behind the latter.
+// have been tried, so that lab run -for can begin with the former and go on behind the latter. It
+// also remembers which rules have broken, so that a run can say what has changed.
 package lastrun
 
 import (
@@ -10,6 +11,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
+	"slices"
 
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/runner"
@@ -19,6 +22,12 @@ import (
 type record struct {
 	Failed int64 `json:"failed,omitempty"` // a seed that failed when it last ran; 0 if none did
 	Next   int64 `json:"next,omitempty"`   // the first seed that For has not tried
+
+	// Broken has a seed for each rule that broke when that seed last ran.
+	Broken map[string]int64 `json:"broken,omitempty"`
+	// From and To are the seeds of the last run that finished all of its seeds, without To.
+	From int64 `json:"from,omitempty"`
+	To   int64 `json:"to,omitempty"`
 }
 
 // fileOf returns the file of a job's record. It stays the same when the code is edited.
@@ -44,7 +53,7 @@ func load(job runner.Job) (r record) {
 }
 
 func save(job runner.Job, r record) error {
-	if r == load(job) {
+	if reflect.DeepEqual(r, load(job)) {
 		return nil
 	}
 	file, err := fileOf(job)
@@ -64,9 +73,20 @@ func Note(tallies []*runner.Tally) error {
 		r := load(t.Job)
 		if t.First != nil {
 			r.Failed = t.First.Seed
-		} else if t.Done >= t.Job.Seeds && r.Failed >= t.Job.First &&
-			r.Failed-t.Job.First < int64(t.Job.Seeds) {
+		} else if ran(t, r.Failed) {
 			r.Failed = 0
+		}
+		broken := map[string]int64{}
+		for check, seed := range r.Broken {
+			if !ran(t, seed) {
+				broken[check] = seed
+			}
+		}
+		for _, f := range slices.Backward(t.Failures()) {
+			broken[f.Rule()] = f.Seed
+		}
+		if r.Broken = broken; ran(t, t.Job.First) {
+			r.From, r.To = t.Job.First, t.Job.First+int64(t.Job.Seeds)
 		}
 		if err := save(t.Job, r); err != nil {
 			return err

@@ -49,9 +49,8 @@ func (b batch) run(ctx context.Context, bin testbin.Binary, runs *int) (*failure
 			done[i]++
 			if !r.OK {
 				sc := b.scenarios[i]
-				found = &failure{&runner.Failure{Seed: r.Seed, Class: r.Class, Check: r.Check,
-					Text: r.Failure, Events: r.Events,
-					Command: bin.Command(sc.Test, r.Seed)}, sc}
+				found = &failure{runner.FailureOf(r), sc}
+				found.Command = bin.Command(sc.Test, r.Seed)
 				stop()
 			}
 		})

@@ -210,7 +210,8 @@ func (c *Campaign) advance(ctx context.Context, t *Trial, sum, usual *runner.Tal
 		repeat := f != nil && f.Died() && f.Seed != repeated &&
 			(f.Class == runner.Exit || f.Class == runner.Memory)
 		if repeat || more.Late || f != nil && f.Undecided() { // neither passed nor failed
-			more.Done, more.Failed, more.First = int(f.Seed-step.First), 0, nil
+			more.Done, more.Failed = int(f.Seed-step.First), 0
+			more.First, more.Others = nil, nil
 		}
 		sum.Add(more)
 		if t.Seeds += more.Done; !repeat {

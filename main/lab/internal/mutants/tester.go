@@ -204,7 +204,8 @@ func (t *Tester) shrink(ctx context.Context, b testbin.Binary, test string, v *V
 	if err := testbin.MarkCase(res.Shrunk.File, v.Mutant.File); err != nil {
 		return err
 	}
-	v.Shrunk, v.Failure.Text = res.Shrunk, res.Failure
+	v.Shrunk = res.Shrunk
+	v.Failure.Rewrite(res)
 	replay := func(b testbin.Binary) (testbin.Result, error) {
 		again, out, err := b.Replay(ctx, test, res.Shrunk.File)
 		if err == nil && again.Digest == "" {

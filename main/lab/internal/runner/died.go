@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -39,7 +38,7 @@ func classOfDeath(output string) contract.Class {
 
 // lastWords returns the part of a dead process's output that says why it died, the reason first.
 // Students print much before that.
-func lastWords(output string) string {
+func lastWords(output string) contract.Message {
 	const reason, before = 60, 10 // lines
 	lines := strings.Split(strings.TrimSpace(output), "\n")
 	for _, sign := range signs {
@@ -48,14 +47,15 @@ func lastWords(output string) string {
 			continue
 		}
 		if end := i + reason; end < len(lines) {
-			lines = append(lines[:end:end], fmt.Sprintf("… %d more lines", len(lines)-end))
+			return contract.Say("%s\n… %d more lines", strings.Join(lines[i:end], "\n"),
+				len(lines)-end)
 		}
-		return strings.Join(lines[i:], "\n")
+		return contract.Verbatim(strings.Join(lines[i:], "\n"))
 	}
 	last := len(lines) - 1 // of log.Fatal
-	text := lines[last]
-	if last > 0 {
-		text += "\nBefore that it wrote:\n" + strings.Join(lines[max(0, last-before):last], "\n")
+	if last == 0 {
+		return contract.Verbatim(lines[last])
 	}
-	return text
+	return contract.Say("%s\nBefore that it wrote:\n%s", lines[last],
+		strings.Join(lines[max(0, last-before):last], "\n"))
 }

@@ -2,34 +2,99 @@ package runner
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
-	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/main/lab/internal/testbin"
 )
 
 // Failure is a seed that failed.
 type Failure struct {
 	Seed    int64          `json:"seed"`
 	Class   contract.Class `json:"class,omitempty"`
-	Check   string         `json:"check,omitempty"`  // that failed; "" if the process died
-	Text    string         `json:"text"`             // the report
+	Check   string         `json:"check,omitempty"`  // that ended the run; "" if the process died
+	Text    string         `json:"text"`             // the report, for programs that print it
 	Command string         `json:"command"`          // runs the seed again
 	Events  int            `json:"events,omitempty"` // length of the run
 	Digest  string         `json:"digest,omitempty"` // of its history
-	// faults and operations left after shrinking, if it worked
-	Steps int    `json:"-"`
-	Page  string `json:"-"` // the file that shows it, after shrinking
 
-	Shrunk *contract.Shrunk `json:"-"` // nil unless shrinking worked
-	Doubt  string           `json:"-"` // why the failure may not come back
-	Cause  string           `json:"-"` // the mistake that its trace shows; see [Groups]
-	Hint   string           `json:"-"` // the lines of -hints, which follow the report
+	// Stored is nil in the results of earlier releases: use [Failure.Report].
+	Stored *contract.Report `json:"report,omitempty"`
+	parsed *contract.Report
+
+	Alike   int  `json:"alike,omitempty"`    // further seeds of the scenario with its symptom
+	Excused bool `json:"excused,omitempty"`  // the course's version of the test would not fail
+	OddSize bool `json:"odd_size,omitempty"` // see [contract.OddSize]
+
+	Triaged `json:"-"`
+}
+
+// Triaged is what lab finds out about a failure after the seeds have run.
+type Triaged struct {
+	Shrunk  *contract.Shrunk // nil unless shrinking worked
+	Page    string           // the file that shows the shrunk run
+	Doubt   contract.Message // why the failure may not come back
+	Mistake string           // the name of the one that its trace shows: see [Groups]
+
+	Headline string           // what went wrong, in a few words; "" if the check has none
+	Harm     string           // what could go wrong for a user; "" likewise
+	Seen     contract.Message // what its trace shows beyond the report
+	Hints    []contract.Field // of -hints
+}
+
+// FailureOf returns the failure in the result of a seed.
+func FailureOf(r testbin.Result) *Failure {
+	return &Failure{Seed: r.Seed, Class: r.Class, Check: r.Check, Stored: r.Report,
+		Text: cmp.Or(r.Failure, r.Replayed), Events: r.Events, Digest: r.Digest,
+		OddSize: r.Counters[contract.OddSize] > 0}
+}
+
+// Report returns the failure's report. The caller may add to it.
+func (f *Failure) Report() *contract.Report {
+	if f.Stored == nil && f.parsed == nil {
+		f.parsed = parseText(f.Text)
+	}
+	return cmp.Or(f.Stored, f.parsed)
+}
+
+// Rewrite replaces the report by that of another run of the same failure.
+func (f *Failure) Rewrite(r testbin.Result) {
+	f.Text, f.Stored, f.parsed = r.Failure, r.Report,
+		nil
+}
+
+// Rule returns the first rule that broke. That is Check, unless the run went on after a rule
+// beyond the course had broken, or the process died.
+func (f *Failure) Rule() string {
+	switch {
+	case f.Report().Then != nil, f.Check == "" && !f.Died(): // b045d1c stored no Check
+		return f.Report().Check
+	case !f.Died():
+		return f.Check
+	case f.Class == Exit:
+		return "the process lives"
+	case f.Class == Memory:
+		return "memory has a limit"
+	case f.Class == Race:
+		return "no data race"
+	}
+	return sim.NoPanic
+}
+
+// Again returns the command that repeats the run that the report is about.
+func (f *Failure) Again() string {
+	more := f.Report().More
+	i := slices.IndexFunc(more,
+		func(x contract.Field) bool { return x.Label == contract.AgainField })
+	if i < 0 {
+		return f.Command
+	}
+	return more[i].Text(nil)
 }
 
 // Died reports whether the process did, so that the kit wrote no report.
-func (f *Failure) Died() bool { return f.Check == "" }
+func (f *Failure) Died() bool { return f.Check == "" && f.Report().Check == "" }
 
 // Frozen reports whether virtual time stood still. That costs the kit's whole patience for each
 // seed, and there is nothing to shrink.
@@ -41,60 +106,22 @@ func (f *Failure) OverBudget() bool { return f.Check == contract.WithinBudget }
 
 // Undecided reports whether the check of a history ran out of real time, as it may on a busy
 // machine. That shows no bug.
-func (f *Failure) Undecided() bool { return strings.Contains(f.Text, "undecided after") }
+func (f *Failure) Undecided() bool {
+	r := f.Report()
+	return r.Undecided || r.Then != nil && r.Then.Undecided
+}
 
 // Hangs reports whether the run came to no end: virtual time stood still, or its limit was over.
-func (f *Failure) Hangs() bool { return f.Frozen() || f.Check == "time limit" }
+func (f *Failure) Hangs() bool { return f.Frozen() || f.Check == sim.TimeLimit }
 
-var liveness = regexp.MustCompile(`liveness|is elected|get an answer|comes? to an end|\bends$|` +
-	`time limit|makes? progress|succeeds`)
-
-// How telling failures are, the most telling first.
-const (
-	safety = iota
-	death
-	noProgress
-	noVerdict // about the run rather than the code
-)
-
-func (f *Failure) rank() int {
-	switch {
-	case f.Died():
-		return death
-	case f.Frozen(), liveness.MatchString(f.Rule()):
-		return noProgress
-	case f.Class != contract.Violation && f.Class != contract.Panic:
-		return noVerdict
+// processFailure returns the failure of a seed for which its process has written no report. check
+// is "" if the process has died.
+func processFailure(job Job, seed int64, class contract.Class, check string,
+	what contract.Message) Failure {
+	r := &contract.Report{Title: contract.Say("%s seed=%d failed", job.Scenario.Name, seed),
+		Failure: contract.Failure{Check: check, Kind: contract.Safety, What: what}}
+	if class == Late {
+		r.Kind = contract.Cost
 	}
-	return safety
-}
-
-// MostTelling sorts the tallies that have failures: what the course asks before the rest, safety
-// before liveness, then one failure of each check before further ones, and then the smallest
-// first.
-func MostTelling(all []*Tally) []*Tally {
-	failed := slices.DeleteFunc(slices.Clone(all), func(t *Tally) bool { return t.First == nil })
-	slices.SortStableFunc(failed, func(a, b *Tally) int { return a.First.compareSize(b.First) })
-	before := map[*Tally]int{} // smaller failures of the same check
-	seen, ranks := map[string]int{}, map[*Tally]int{}
-	for _, t := range failed {
-		rule := t.First.Rule()
-		before[t], ranks[t] = seen[rule], t.First.rank()
-		seen[rule]++
-	}
-	slices.SortStableFunc(failed, func(a, b *Tally) int {
-		if a.Beyond() != b.Beyond() {
-			return map[bool]int{true: 1, false: -1}[a.Beyond()]
-		}
-		return cmp.Or(cmp.Compare(ranks[a], ranks[b]), cmp.Compare(before[a], before[b]))
-	})
-	return failed
-}
-
-// compareSize compares failures by what is left after shrinking, or else by the length of the run.
-func (f *Failure) compareSize(o *Failure) int {
-	if (f.Steps > 0) != (o.Steps > 0) {
-		return cmp.Compare(o.Steps, f.Steps) // the shrunk one first
-	}
-	return cmp.Or(cmp.Compare(f.Steps, o.Steps), cmp.Compare(f.Events, o.Events))
+	return Failure{Seed: seed, Class: class, Check: check, Stored: r, Text: r.In(nil)}
 }

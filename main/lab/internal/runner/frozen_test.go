@@ -46,3 +46,16 @@ func TestSlowFailureStopsItsScenario(t *testing.T) {
 		require.True(t, tallies[1].OK())
 	}
 }
+
+func TestOnlyCodeWithAFailureIsStoppedToSaveTime(t *testing.T) {
+	for _, fail := range [][]int64{nil, {1}} {
+		b := fakebin.Binary(t, fakebin.Plan{Scenarios: both,
+			Fail: map[string][]int64{"TestCalm": fail}})
+		tallies, err := runner.Run(t.Context(), jobs(b, 8),
+			runner.Options{Enough: time.Nanosecond})
+		require.NoError(t, err)
+		require.Positive(t, tallies[1].Done, "each scenario gets a seed")
+		require.Equal(t, fail == nil, tallies[1].OK())
+		require.Equal(t, fail != nil, tallies[1].Cut && tallies[1].Overtime)
+	}
+}

@@ -4,13 +4,14 @@ package runner
 import (
 	"context"
 	"errors"
-	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/main/lab/internal/testbin"
 )
 
@@ -31,6 +32,9 @@ type Options struct {
 	// Slow, if positive, is the processor time per seed above which a failure counts as one that
 	// hangs: its job stops, and it is charged to MaxHung. Futile retries can be that costly.
 	Slow time.Duration
+	// Enough, if positive, is the processor time after which a binary that has a failure gets no
+	// further seeds of the scenarios that have had one. Code without a failure gets all seeds.
+	Enough time.Duration
 	// Clock, if not nil, follows the seeds that are running.
 	Clock *Clock
 
@@ -87,7 +91,8 @@ func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
 	}
 	failedFast := opt.FailFast && AnyFailed(tallies)
 	for _, t := range tallies {
-		if failedFast || r.hangs(t.Job) {
+		t.Overtime = t.Overtime && !r.hangs(t.Job)
+		if failedFast || r.hangs(t.Job) || t.Overtime {
 			t.Cut = t.Failed == 0 && t.Done < t.Job.Seeds
 		}
 	}
@@ -116,6 +121,26 @@ func (r *run) addHung(job Job, cpu time.Duration) {
 	r.hung[job.Binary.Path] += cpu
 	for _, w := range r.all {
 		if r.hangs(w.tally.Job) {
+			w.stop()
+		}
+	}
+}
+
+// stopOvertime applies [Options.Enough] to the binary of a job. r.mu is held.
+func (r *run) stopOvertime(job Job) {
+	others := func(w *work) bool { return w.tally.Job.Binary.Path != job.Binary.Path }
+	own := slices.DeleteFunc(slices.Clone(r.all), others)
+	var cpu time.Duration
+	failed := false
+	for _, w := range own {
+		cpu, failed = cpu+w.tally.CPU, failed || w.tally.Failed > 0
+	}
+	if r.opt.Enough <= 0 || cpu < r.opt.Enough || !failed {
+		return
+	}
+	for _, w := range own {
+		if t := w.tally; t.Done > 0 && t.Done < t.Job.Seeds && !t.Stopped {
+			t.Overtime = true
 			w.stop()
 		}
 	}
@@ -229,6 +254,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 		r.addHung(job, out.CPU)
 	}
 	stopped := w.tally.Stopped
+	r.stopOvertime(job)
 	r.mu.Unlock()
 	switch {
 	case stopped && ctx.Err() == nil:
@@ -240,9 +266,8 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 		return r.record(w, part)
 	case errors.Is(err, testbin.ErrCPULimit),
 		errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil:
-		f := Failure{Seed: s.first + int64(out.Reported), Class: Late, Check: "time limit",
-			Text: fmt.Sprintf("%s: its seeds have run for longer than %v", job.Scenario.Name,
-				r.opt.Limit)}
+		f := processFailure(job, s.first+int64(out.Reported), Late, sim.TimeLimit,
+			contract.Say("its seeds have run for longer than %v", r.opt.Limit))
 		part.crash(job, f)
 		part.Late = true
 		r.update(w, func(t *Tally) { t.crash(job, f); t.Late = true })
@@ -252,24 +277,21 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	case out.Reported >= s.n && (out.Exit == nil || part.Failed > 0):
 		return r.record(w, part)
 	case out.Reported >= s.n:
-		seed := s.first + int64(s.n) - 1
-		text := fmt.Sprintf("%s seed=%d: every run passed, but the test failed (%v)",
-			job.Scenario.Name, seed, out.Exit)
-		text += "\n" + lastWords(out.Output)
-		f := Failure{Seed: seed, Class: Exit, Check: "the process ends with status 0", Text: text}
+		f := processFailure(job, s.first+int64(s.n)-1, Exit, "the process ends with status 0",
+			contract.Say("every run passed, but the test failed (%v)\n%s", out.Exit,
+				lastWords(out.Output)))
 		part.fail(job, f)
 		r.update(w, func(t *Tally) { t.fail(job, f) })
 		return r.record(w, part)
 	}
 	// The process exited early: blame the seed that it was running.
 	seed := s.first + int64(out.Reported)
-	text := fmt.Sprintf("%s seed=%d: the process exited without a result for this seed",
-		job.Scenario.Name, seed)
+	how := contract.Say("the process exited without a result for this seed")
 	if out.Exit != nil {
-		text = fmt.Sprintf("%s seed=%d: the process died (%v)", job.Scenario.Name, seed, out.Exit)
+		how = contract.Say("the process died (%v)", out.Exit)
 	}
-	text += "\n" + lastWords(out.Output)
-	f := Failure{Seed: seed, Class: classOfDeath(out.Output), Text: text}
+	f := processFailure(job, seed, classOfDeath(out.Output), "",
+		contract.Join("\n", how, lastWords(out.Output)))
 	part.crash(job, f)
 	r.update(w, func(t *Tally) { t.crash(job, f) })
 	r.mu.Lock()

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -15,6 +16,7 @@ type Sums struct {
 	Untried  int              `json:"untried,omitempty"` // passed, but tested too little
 	Why      string           `json:"why,omitempty"`     // the first of these tested too little
 	First    *Failure         `json:"first,omitempty"`   // see precedes
+	Others   []*Failure       `json:"others,omitempty"`  // the first with each other symptom
 	Virtual  time.Duration    `json:"virtual_ns"`
 	Wall     time.Duration    `json:"wall_ns"` // summed over processes of one core each
 	CPU      time.Duration    `json:"-"`       // the part of Wall in which they had the core
@@ -46,8 +48,9 @@ func (s *Sums) add(job Job, r testbin.Result) {
 		Hits: r.Faults, Happened: r.Counters, Overall: r.Overall,
 	})
 	if !r.OK {
-		one.fail(job, Failure{Seed: r.Seed, Class: r.Class, Check: r.Check, Text: r.Failure,
-			Events: r.Events, Digest: r.Digest})
+		f := FailureOf(r)
+		f.Excused = r.Counters[contract.BeyondCourse] > 0
+		one.fail(job, *f)
 	}
 	s.Add(one)
 }
@@ -65,8 +68,10 @@ func (s *Sums) fail(job Job, f Failure) {
 
 // Add adds the sums over other seeds of the same job.
 func (s *Sums) Add(o Sums) {
-	if o.First != nil && (s.First == nil || o.precedes(s)) {
-		s.First = o.First
+	for _, f := range o.Failures() {
+		own := *f
+		own.Excused = f.Excused || o.Counted() == 0 // earlier releases stored only the count
+		s.addFailure(&own)
 	}
 	s.Done += o.Done
 	s.Failed += o.Failed
@@ -90,13 +95,38 @@ func (s *Sums) Add(o Sums) {
 // would not notice.
 func (s *Sums) Counted() int { return s.Failed - int(s.Happened[contract.BeyondCourse]) }
 
-// precedes reports whether the first failure of s is shown rather than that of o: one that the
-// course would notice, and then the lower seed.
-func (s *Sums) precedes(o *Sums) bool {
-	if counts := s.Counted() > 0; counts != (o.Counted() > 0) {
-		return counts
+// Failures returns the first failure with each symptom, in the order of [Failure.precedes].
+func (s *Sums) Failures() []*Failure {
+	if s.First == nil {
+		return nil
 	}
-	return s.First.Seed < o.First.Seed
+	return append([]*Failure{s.First}, s.Others...)
+}
+
+// mostSymptoms is the number of failures that the sums of one job keep.
+const mostSymptoms = 16
+
+// addFailure keeps a failure, or counts it if one with its symptom precedes it. It changes none of
+// those that it has, since a [Snapshot] may share them.
+func (s *Sums) addFailure(f *Failure) {
+	all, symptom := s.Failures(), f.Symptom()
+	if i := slices.IndexFunc(all, func(o *Failure) bool { return o.Symptom() == symptom }); i < 0 {
+		all = append(all, f)
+	} else {
+		both := *slices.MinFunc([]*Failure{all[i], f}, (*Failure).precedes)
+		both.Alike = all[i].Alike + f.Alike + 1
+		all[i] = &both
+	}
+	slices.SortFunc(all, (*Failure).precedes)
+	s.First, s.Others = all[0], nil
+	s.Others = append(s.Others, all[1:min(mostSymptoms, len(all))]...)
+}
+
+// precedes orders the failures of one job: those that the course would notice come first, then
+// those with a usual cluster, and then the lower seeds.
+func (f *Failure) precedes(o *Failure) int {
+	return cmp.Or(asInt(f.Excused)-asInt(o.Excused), asInt(f.OddSize)-asInt(o.OddSize),
+		cmp.Compare(f.Seed, o.Seed))
 }
 
 // Idle reports whether the seeds that passed have tested nothing: what the scenario is about has

@@ -1,16 +1,18 @@
 package runner
 
 import (
-	"fmt"
 	"maps"
 	"slices"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // Tally is the state of a job.
 type Tally struct {
-	Job     Job
-	Stopped bool // early, because of its failures or by [Options.FailFast]
-	Cut     bool // another job's failure has left it without a verdict
+	Job      Job
+	Stopped  bool // early, because of its failures or by [Options.FailFast]
+	Cut      bool // another job's failure has left it without a verdict
+	Overtime bool // it was stopped by [Options.Enough]
 	Sums
 }
 
@@ -30,17 +32,20 @@ func AnyFailed(all []*Tally) bool {
 
 // Vacuous explains which event was too rare over all seeds for the scenario to have tested what it
 // claims. It returns "" if none was, or if fewer seeds ran than the scenario asks for.
-func (t *Tally) Vacuous() string {
+func (t *Tally) Vacuous() string { return t.WhyVacuous().String() }
+
+// WhyVacuous is [Tally.Vacuous] as a message.
+func (t *Tally) WhyVacuous() (why contract.Message) {
 	if t.Cut || t.Done < t.Job.Seeds || t.Done < t.Job.Scenario.Seeds {
-		return ""
+		return why
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.Overall)) {
 		if need := t.Overall[name]; t.Happened[name] < need {
-			return fmt.Sprintf("vacuous: %d seeds had %[3]d %[2]q, and the scenario needs at least %[4]d to test what it claims",
-				t.Done, name, t.Happened[name], need)
+			return contract.Say("vacuous: %d seeds had %d %q, and the scenario needs at least %d "+
+				"to test what it claims", t.Done, t.Happened[name], name, need)
 		}
 	}
-	return ""
+	return why
 }
 
 // OK reports whether all seeds have run and none failed.

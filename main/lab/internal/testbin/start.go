@@ -111,7 +111,9 @@ func (b Binary) stuckAtStart(ctx context.Context, batch Batch) (Result, bool) {
 	const check = "the tests begin"
 	r := Result{Scenario: path.Base(batch.Tests[0]), Seed: max(batch.First, 1),
 		Class: contract.Freeze, Check: check}
-	r.Failure = fmt.Sprintf("%s seed=%d failed\n  check   %s\n  what    the process %v",
-		r.Scenario, r.Seed, check, err)
+	r.Report = &contract.Report{Title: contract.Say("%s seed=%d failed", r.Scenario, r.Seed),
+		Failure: contract.Failure{Check: check, Kind: contract.Liveness,
+			What: contract.Say("the process %v", err)}}
+	r.Failure = r.Report.In(nil)
 	return r, true
 }

@@ -34,7 +34,7 @@ func (ws *Workspace) Host(g *grader.Grader) *Host {
 func (*Host) Watch(string, []runner.Job, *runner.Options) {}
 
 // Explain does nothing.
-func (*Host) Explain(context.Context, *runner.Tally) {}
+func (*Host) Explain(context.Context, runner.FailedSeed) {}
 
 // Build builds the tests of a target. A MapReduce that can't be simulated is built as real
 // processes.

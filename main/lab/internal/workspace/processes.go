@@ -21,7 +21,8 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
-// ChooseProcesses checks that lab run -processes fits the subject, and prints whose code is tested.
+// ChooseProcesses checks that lab run -processes fits the subject, and prints whose code is
+// tested.
 func (s *Subject) ChooseProcesses(out screen.Screen) error {
 	switch {
 	case s.Code == "" && s.Place.Kind == here.Module:

@@ -300,7 +300,8 @@ func (s *Subject) choose(ctx context.Context, ws *Workspace) ([]suites.Suite, st
 }
 
 // OpenToList is [Subject.Open] for a caller that only lists the scenarios.
-func (s *Subject) OpenToList(ctx context.Context, out screen.Screen) (*Workspace, []*Built, error) {
+func (s *Subject) OpenToList(ctx context.Context, out screen.Screen) (*Workspace, []*Built,
+	error) {
 	if !s.IsUsers() && s.part == nil {
 		return openSuites(ctx, s.args(), gotool.BuildOptions{}, out)
 	}

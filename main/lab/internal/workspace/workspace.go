@@ -1,8 +1,8 @@
 // Package workspace finds the code that a command of lab is about, and builds its test binaries.
 //
 // A [Subject] says which code the command line and the current directory name: our references, a
-// user's module, a repository of the course, or an archive. Opening it returns a [Workspace], which
-// owns the temporary files, and a [Built] for each suite.
+// user's module, a repository of the course, or an archive. Opening it returns a [Workspace],
+// which owns the temporary files, and a [Built] for each suite.
 package workspace
 
 import (

@@ -257,7 +257,8 @@ func (s *source) callees(in *scope, e ast.Expr) (all []*function) {
 	return nil
 }
 
-// stringNames returns the names of parameters, results or fields, "" for those that are no strings.
+// stringNames returns the names of parameters, results or fields, "" for those that are no
+// strings.
 func stringNames(fields *ast.FieldList) (all []string) {
 	if fields == nil {
 		return nil

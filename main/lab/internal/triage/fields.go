@@ -1,4 +1,4 @@
-package cli
+package triage
 
 import (
 	"context"
@@ -10,16 +10,16 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
-// addFields adds the servers' fields to the trace and the page of a failure that was found with
+// AddFields adds the servers' fields to the trace and the page of a failure that was found with
 // -race. The race detector would report reading the fields as a race, so a binary without the
 // detector records the run again. The new trace replaces the first only if both have the same
 // history.
-func addFields(ctx context.Context, t *runner.Tally) {
-	f, b := t.First, t.Job.Binary
-	if b.WithoutRace == nil || f.Died() || f.Trace() == "" {
+func AddFields(ctx context.Context, f runner.FailedSeed) {
+	b, traced := f.Tally.Job.Binary, f.Report().Trace
+	if b.WithoutRace == nil || f.Died() || traced == "" {
 		return
 	}
-	dir, err := os.MkdirTemp(filepath.Dir(f.Trace()), "fields-")
+	dir, err := os.MkdirTemp(filepath.Dir(traced), "fields-")
 	if err != nil {
 		return
 	}
@@ -29,7 +29,7 @@ func addFields(ctx context.Context, t *runner.Tally) {
 	}
 	b.Race, b.Flags = false, append(slices.Clone(b.Flags), "-lab.trace="+dir)
 	var res testbin.Result
-	want, test := f.Digest, t.Job.Scenario.Test
+	want, test := f.Digest, f.Tally.Job.Scenario.Test
 	if f.Shrunk != nil {
 		want = f.Shrunk.Digest
 		res, _, err = b.Replay(ctx, test, f.Shrunk.File)
@@ -41,9 +41,9 @@ func addFields(ctx context.Context, t *runner.Tally) {
 		return
 	}
 	if f.Shrunk != nil && f.Page != "" {
-		_ = writePage(f.Page, dir, "") // without a page, the trace still has everything
+		_ = WritePage(f.Page, dir, "") // without a page, the trace still has everything
 	} else if f.Page != "" {
 		_ = os.Rename(res.Page, f.Page)
 	}
-	_ = os.Rename(filepath.Join(dir, filepath.Base(f.Trace())), f.Trace())
+	_ = os.Rename(filepath.Join(dir, filepath.Base(traced)), traced)
 }

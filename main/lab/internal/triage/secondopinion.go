@@ -1,9 +1,8 @@
-package cli
+package triage
 
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"slices"
@@ -30,20 +29,22 @@ const (
 	ownInAll   = time.Minute
 )
 
-// opinions are what the repository's own tests say about failed scenarios.
-type opinions map[*runner.Tally]grade.Opinion
-
-// askOwnTests runs the repository's own versions of the course's tests that have failed, the most
+// AskOwnTests runs the repository's own versions of the course's tests that have failed, the most
 // telling first, until one of them fails too.
-func askOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Tally, jobs int,
-	out screen.Screen) opinions {
+func AskOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Tally, jobs int,
+	out screen.Screen) map[*runner.Tally]grade.Opinion {
 	if s.Repo == nil || s.Own {
 		return nil
 	}
-	own := ownTester{code: s.Code, jobs: jobs, left: ownInAll, built: map[string]ownPackage{}}
+	own := ownTester{code: s.Code, jobs: jobs, out: out,
+		left: ownInAll, built: map[string]ownPackage{}}
 	defer own.close()
-	all, confirmed := opinions{}, false
-	for _, t := range runner.MostTelling(tallies) {
+	all, confirmed := map[*runner.Tally]grade.Opinion{}, false
+	for _, f := range runner.MostTelling(tallies) {
+		t := f.Tally
+		if f.Failure != t.First {
+			continue
+		}
 		pkg := s.Repo.Meant(t.Job.Binary.Dir, "", true)
 		// The own tests of mr start programs, which no simulation can.
 		if t.Beyond() || t.First.OverBudget() || pkg == "" || t.Job.Scenario.Suite == "mr" {
@@ -52,9 +53,9 @@ func askOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Ta
 		switch test := namesake(t.Job.Scenario.Name, s.Repo.OwnTests(pkg)); {
 		case test == "":
 		case confirmed:
-			all[t] = unconfirmed("lab stops at the first test that confirms a failure")
+			all[t] = own.unconfirmed("lab stops at the first test that confirms a failure")
 		case ctx.Err() != nil || own.left <= 0:
-			all[t] = unconfirmed("no time was left for the repository's own test")
+			all[t] = own.unconfirmed("no time was left for the repository's own test")
 		default:
 			meter := progress.Start(out, func(int) string {
 				return "running the repository's own " + test + " …"
@@ -85,14 +86,15 @@ func namesake(scenario string, tests []string) string {
 	return alike[0]
 }
 
-func unconfirmed(why string) grade.Opinion {
-	return grade.Opinion{Kind: grade.Unconfirmed, Text: why}
+func (o *ownTester) unconfirmed(format string, args ...any) grade.Opinion {
+	return grade.Opinion{Kind: grade.Unconfirmed, Text: o.out.Say(format, args...)}
 }
 
 // An ownTester builds and runs the tests of a repository.
 type ownTester struct {
 	code  string
 	jobs  int
+	out   screen.Screen
 	left  time.Duration // of ownInAll
 	built map[string]ownPackage
 }
@@ -121,17 +123,17 @@ func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test strin
 		o.built[pkg] = p
 	}
 	if broken, ok := errors.AsType[*gotool.BuildError](p.err); ok {
-		return unconfirmed("the repository's own tests don't build: " + broken.First())
+		return o.unconfirmed("the repository's own tests don't build: %s", broken.First())
 	} else if p.err != nil {
-		return unconfirmed("the repository's own tests can't run: " + p.err.Error())
+		return o.unconfirmed("the repository's own tests can't run: %s", p.err)
 	}
 	scenarios := p.all[0].Scenarios
 	i := slices.IndexFunc(scenarios, func(sc testbin.Scenario) bool { return sc.Name == test })
 	if i < 0 {
-		return unconfirmed("the repository's own test is not part of its package")
+		return o.unconfirmed("the repository's own test is not part of its package")
 	}
 	if why := scenarios[i].Skip; why != "" {
-		return unconfirmed("the repository's own test can't run: " + why)
+		return o.unconfirmed("the repository's own test can't run: %s", why)
 	}
 	job := runner.Job{Binary: p.all[0].Binary, Scenario: scenarios[i], First: ours.First.Seed,
 		Seeds: ownSeeds}
@@ -146,15 +148,15 @@ func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test strin
 	switch t := theirs[0]; {
 	case t.Failed > 0:
 		return grade.Opinion{Kind: grade.Confirmed,
-			Text: "the repository's own test fails too: " + t.First.Command}
+			Text: o.out.Say("the repository's own test fails too: %s", t.First.Command)}
 	case err != nil && ctx.Err() == nil:
-		return unconfirmed("the repository's own test can't run: " + err.Error())
+		return o.unconfirmed("the repository's own test can't run: %s", err)
 	case t.Done == 0:
-		return unconfirmed("no seed of the repository's own test ended in time")
+		return o.unconfirmed("no seed of the repository's own test ended in time")
 	default:
 		return grade.Opinion{Kind: grade.Contradicted,
-			Text: fmt.Sprintf("ours fails %s of %s; the repository's own passed %s",
-				number.Count(ours.Counted()), number.Plural(ours.Done, "seed"),
-				number.Plural(t.Done, "seed"))}
+			Text: o.out.Say("ours fails %s of %s; the repository's own passed %s",
+				number.Count(ours.Counted()), number.Seeds(ours.Done),
+				number.Seeds(t.Done))}
 	}
 }

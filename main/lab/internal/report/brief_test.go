@@ -1,4 +1,4 @@
-package runner
+package report
 
 import (
 	"fmt"
@@ -6,18 +6,24 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/runner"
 )
+
+var out = screen.Plain(nil)
 
 func numbered(label, format string, n int) string {
 	var lines []string
 	for i := range n {
 		lines = append(lines, fmt.Sprintf(format, i))
 	}
-	return field{label, lines}.format(n)
+	return out.Field(contract.Label(label), strings.Join(lines, "\n"))
 }
 
 func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
-	f := &Failure{Check: "agreement", Text: "raft/TestX seed=1 failed\n  check   a rule\n" +
+	f := &runner.Failure{Check: "agreement", Text: "raft/TestX seed=1 failed\n  check   a rule\n" +
 		numbered("what", "observation %d "+strings.Repeat("long ", 30), 20) +
 		numbered("code", "raft.go:%d  x++", 2) + "  then    agreement: none\n" +
 		numbered("stall", "stall %d", 30) + "  again   lab replay x.case\n" +
@@ -25,7 +31,7 @@ func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
 		numbered("story", "   step %d "+strings.Repeat("x", 200), 40)}
 	require.Equal(t, "a rule", f.Rule())
 	for _, rows := range []int{12, 24, 37} {
-		text, cut := f.Brief(rows)
+		text, cut := Brief(out, f, rows)
 		require.True(t, cut)
 		require.Equal(t, rows, Rows(text), text)
 		require.Equal(t, rows, strings.Count(text, "\n"), "no line is too wide")
@@ -36,16 +42,17 @@ func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
 		require.NotContains(t, text, "step 0")
 	}
 	require.Regexp(t,
-		`^  check   a rule: observation 0 long.{60,}…\n  again   lab replay x.case\n$`, f.Gist())
+		`^  check   a rule: observation 0 long.{60,}…\n  again   lab replay x.case\n$`, Gist(out,
+			f))
 
 	const small = "  check   a rule\n  what    it broke\n  again   lab replay x.case\n"
-	text, cut := (&Failure{Text: "raft/TestX seed=1 failed\n" + small}).Brief(10)
+	text, cut := Brief(out, &runner.Failure{Text: "raft/TestX seed=1 failed\n" + small}, 10)
 	require.Equal(t, small, text)
 	require.False(t, cut)
 }
 
 func TestBriefOfADeathHasTheCallsOfTheCode(t *testing.T) {
-	f := &Failure{Command: "lab run raft/TestX -seed 3",
+	f := &runner.Failure{Command: "lab run raft/TestX -seed 3",
 		Text: `TestX seed=3: the process died (exit status 66)
 WARNING: DATA RACE
 Write at 0x00c0 by goroutine 9:
@@ -66,7 +73,7 @@ your.code/raft.(*Raft).ticker(0xc000, {0x1, 0x2})
 created by your.code/raft.Make in goroutine 6
 	/my labs/raft/raft.go:99 +0x2
   trace   x.jsonl`}
-	text, _ := f.Brief(20)
+	text, _ := Brief(out, f, 20)
 	require.Equal(t, `  what    the process died (exit status 66)
           WARNING: DATA RACE
           Write at 0x00c0 by goroutine 9:
@@ -80,13 +87,17 @@ created by your.code/raft.Make in goroutine 6
 }
 
 func TestShortStoryKeepsTheBlamedLines(t *testing.T) {
-	story := []string{" a", "> call", " b", "> answer", " c", " d", " e", " BROKEN"}
+	var story []contract.Line
+	for _, text := range []string{" a", "> call", " b", "> answer", " c", " d", " e", " BROKEN"} {
+		story = append(story, contract.Line{Message: contract.Verbatim(text),
+			Blamed: text[0] == '>'})
+	}
 	for n, want := range map[int]string{
 		3: "… e BROKEN",
 		5: "… > call > answer … BROKEN",
 		6: "… > call > answer … e BROKEN",
 	} {
-		got := strings.Join(ending(story, n), " ")
+		got := contract.Field{Lines: ending(story, n)}.Text(nil)
 		require.Equal(t, strings.Fields(want), strings.Fields(got))
 	}
 }

@@ -1,13 +1,13 @@
-package cli
+package triage
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
@@ -15,9 +15,9 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
-// confirmAll checks that the commands in the reports do reproduce these failures. It checks only
+// ConfirmAll checks that the commands in the reports do reproduce these failures. It checks only
 // one frozen run, since the kit takes long to decide that a run is frozen.
-func confirmAll(ctx context.Context, failed []*runner.Tally, jobs int, out screen.Screen) {
+func ConfirmAll(ctx context.Context, failed []runner.FailedSeed, jobs int, out screen.Screen) {
 	if len(failed) == 0 {
 		return
 	}
@@ -28,19 +28,20 @@ func confirmAll(ctx context.Context, failed []*runner.Tally, jobs int, out scree
 	var workers errgroup.Group
 	workers.SetLimit(jobs)
 	froze := false
-	for _, t := range failed {
-		if !froze || !t.First.Frozen() {
-			workers.Go(func() error { confirm(ctx, t); return nil })
+	for _, f := range failed {
+		if !froze || !f.Frozen() {
+			workers.Go(func() error { Confirm(ctx, f); return nil })
 		}
-		froze = froze || t.First.Frozen()
+		froze = froze || f.Frozen()
 	}
 	_ = workers.Wait()
 }
 
-// confirm runs a scenario's first failure in a new process, and its shrunk case in another. If one
-// of them does not repeat, it sets the failure's Doubt.
-func confirm(ctx context.Context, t *runner.Tally) {
-	f, b, test := t.First, t.Job.Binary, t.Job.Scenario.Test
+// Confirm runs a failure in a new process, and its shrunk case in another. If one of them does not
+// repeat, it sets the failure's Doubt.
+func Confirm(ctx context.Context, failed runner.FailedSeed) {
+	f, t := failed.Failure, failed.Tally
+	b, test := t.Job.Binary, t.Job.Scenario.Test
 	if f.Class == runner.Late || f.OverBudget() { // no seed reproduces a limit of the machine
 		return
 	}
@@ -50,36 +51,35 @@ func confirm(ctx context.Context, t *runner.Tally) {
 	var res testbin.Result
 	out, err := b.Run(ctx, testbin.Batch{Tests: []string{test}, First: f.Seed, Seeds: 1},
 		func(r testbin.Result) { res = r })
-	what, how := "seed", difference(f, f.Digest, res, out)
-	if err == nil && how == "" && f.Shrunk != nil {
+	what, how := contract.Say("the seed"), difference(f, f.Digest, res, out)
+	if err == nil && how.IsZero() && f.Shrunk != nil {
 		res, out, err = b.Replay(ctx, test, f.Shrunk.File)
-		what, how = "shrunk case", difference(f, f.Shrunk.Digest, res, out)
+		what, how = contract.Say("the shrunk case"), difference(f, f.Shrunk.Digest, res, out)
 	}
 	switch {
 	case err != nil:
-		f.Doubt = fmt.Sprintf("lab could not check that this failure comes back: %v", err)
-	case how != "":
-		f.Doubt = fmt.Sprintf("the history differs: in a new process, the %s %s. "+
+		f.Doubt = contract.Say("lab could not check that this failure comes back: %v", err)
+	case !how.IsZero():
+		f.Doubt = contract.Say("the history differs: in a new process, %s %s. "+
 			"See \"Limits\" in main/docs/reference/determinism.md", what, how)
 	}
 }
 
-// difference says how a second run differs from a failure with a digest, "" if it does not.
-func difference(f *runner.Failure, digest string, res testbin.Result, out testbin.Outcome) string {
+// difference says how a second run differs from a failure with a digest, if it does.
+func difference(f *runner.Failure, digest string, res testbin.Result,
+	out testbin.Outcome) (how contract.Message) {
 	died := out.Reported == 0
 	switch {
 	case died && f.Died():
-		return ""
 	case died:
-		return "ended the process"
+		return contract.Say("ended the process")
 	case res.OK && f.Class == runner.Exit && out.Exit != nil: // the test failed after its runs
-		return ""
 	case res.OK:
-		return "passed"
+		return contract.Say("passed")
 	case res.Check != f.Check && res.Check != f.Rule(): // a shrunk case ends at the first rule
-		return fmt.Sprintf("failed the check %q", res.Check)
+		return contract.Say("failed the check %q", res.Check)
 	case digest != "" && res.Digest != digest: // a stored result may have none
-		return "failed the same check after other events"
+		return contract.Say("failed the same check after other events")
 	}
-	return ""
+	return how
 }

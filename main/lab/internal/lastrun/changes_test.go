@@ -1,0 +1,37 @@
+package lastrun
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin"
+)
+
+func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
+	t.Setenv("LAB_CACHE", t.TempDir())
+	// tally has the seeds from 1 of a scenario. The last one breaks a rule, unless that is "".
+	tally := func(name string, seeds int, rule string) *runner.Tally {
+		all := runner.NewTally(runner.Job{Scenario: testbin.Scenario{Test: name}, First: 1,
+			Seeds: seeds})
+		if all.Done = seeds; rule != "" {
+			all.Failed, all.First = 1, &runner.Failure{Seed: int64(seeds), Check: rule}
+		}
+		return all
+	}
+	run := func(tallies ...*runner.Tally) Changes {
+		c := Compare(tallies)
+		require.NoError(t, Note(tallies))
+		return c
+	}
+	rule := func(check string) []Rule { return []Rule{{Check: check}} }
+
+	require.Zero(t, run(tally("A", 3, "a"), tally("B", 3, "b"), tally("C", 3, "c"),
+		tally("D", 3, "d"), tally("E", 3, "")), "the first run")
+	require.Equal(t, Changes{Fixed: rule("a"), Gone: rule("b"), Still: rule("c"), New: rule("x")},
+		run(tally("A", 3, ""), tally("B", 3, "x"), tally("C", 3, "c"),
+			tally("D", 2, ""),   // without the seed that failed
+			tally("E", 4, "e"))) // in a seed that has never run
+	require.Equal(t, Changes{Fixed: rule("d")}, run(tally("A", 3, ""), tally("D", 3, "")))
+}

@@ -1,0 +1,179 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/number"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/runner"
+)
+
+// The labels of the fields that lab adds to a report.
+const (
+	alsoField contract.Label = "also"
+	harmField contract.Label = "harm"
+	seenField contract.Label = "seen"
+	// SeeField has a command among the hints.
+	SeeField contract.Label = "see"
+)
+
+// Width is the number of columns that short reports are made for.
+const Width = 100
+
+// textWidth is what is left of them beside a label.
+const textWidth = Width - contract.Margin
+
+// Rows returns how many rows of that width a text takes.
+func Rows(text string) (n int) {
+	for line := range strings.Lines(text) {
+		n += max(1, (screen.Columns(strings.TrimSuffix(line, "\n"))+Width-1)/Width)
+	}
+	return n
+}
+
+// fieldsOf returns the fields of a failure's report, with those that triage has found. There is
+// always a field "again" if the failure has a command.
+func fieldsOf(out screen.Screen, f *runner.Failure) []contract.Field {
+	r := *f.Report()
+	r.More = slices.Concat([]contract.Field{prose(out, seenField, f.Seen),
+		prose(out, harmField, contract.Verbatim(f.Harm))}, r.More)
+	if !slices.ContainsFunc(r.More, has(contract.AgainField)) {
+		r.Add(contract.AgainField, contract.Verbatim(f.Command))
+	}
+	all := r.Fields(out.Words)
+	for i, x := range all {
+		if x.Label == contract.AgainField || x.Label == contract.WholeField {
+			all[i] = contract.NewField(x.Label, contract.Verbatim(out.Pasteable(x.Text(nil))))
+		}
+	}
+	return all
+}
+
+func has(label contract.Label) func(contract.Field) bool {
+	return func(x contract.Field) bool { return x.Label == label }
+}
+
+// prose returns a field whose text is broken into lines.
+func prose(out screen.Screen, label contract.Label, text contract.Message) contract.Field {
+	const width = textWidth - 2
+	return contract.NewField(label,
+		contract.Verbatim(screen.Wrap(text.In(out.Words), width, "\n")))
+}
+
+// Whole returns all of a failure's report, without its hints.
+func Whole(out screen.Screen, f *runner.Failure) string {
+	text := f.Report().Title.In(out.Words) + "\n"
+	for _, x := range fieldsOf(out, f) {
+		text += x.In(out.Words)
+	}
+	return text
+}
+
+// Notes returns the fields that follow a report: why the failure may not come back, and the hints.
+func Notes(out screen.Screen, f *runner.Failure) string {
+	text := prose(out, contract.NoteField, f.Doubt).In(out.Words)
+	for _, x := range f.Hints {
+		if x.Label == SeeField { // a command is to be copied, so it is not wrapped
+			text += out.Command(x.Label, x.Text(nil))
+		} else {
+			text += prose(out, x.Label, contract.Verbatim(x.Text(out.Words))).In(out.Words)
+		}
+	}
+	return text
+}
+
+func nameOf(t *runner.Tally) string { return t.Job.Scenario.Suite + "/" + t.Job.Scenario.Name }
+
+// fail returns the word with which a failure begins.
+func fail(out screen.Screen) string { return out.Paint(screen.Bad, out.Say("FAIL")) }
+
+// title returns the line above a failure.
+func title(out screen.Screen, f runner.FailedSeed) string {
+	t := f.Tally
+	what := out.Say("%s (%s of %s)", f.Headline, number.Count(1+f.Alike), number.Seeds(t.Done))
+	switch {
+	case f.Headline != "":
+	case t.Others == nil:
+		what = out.Say("%s of %s failed, the first is %d", number.Count(t.Failed),
+			number.Seeds(t.Done), f.Seed)
+	default:
+		what = out.Say("%s of %s failed like seed %d", number.Count(1+f.Alike),
+			number.Seeds(t.Done), f.Seed)
+	}
+	return fail(out) + " " + nameOf(t) + ": " + what
+}
+
+// Announce returns a failure in one line, for the moment at which it is found.
+func Announce(out screen.Screen, job runner.Job, f *runner.Failure) string {
+	what := f.Headline
+	if what == "" && f.Died() {
+		what = screen.Cut(oneLine(out, f, contract.WhatField), textWidth)
+	} else if what == "" {
+		what = out.Say("check %s", out.Words.Of(f.Rule()))
+	}
+	return out.Say("%s %s/%s seed=%d: %s", fail(out), job.Scenario.Suite, job.Scenario.Name,
+		f.Seed, what)
+}
+
+// alike returns the lines about the other failures of a group. It says what each has in common
+// with the first, and names at most n scenarios for each such fact.
+func alike(out screen.Screen, g runner.Group, n int) string {
+	first, symptom := g[0], g[0].Symptom()
+	var mistake, place, check, other runner.Group
+	rules := []string{first.Rule()}
+	var otherRules []contract.Message
+	for _, f := range g[1:] {
+		switch {
+		case f.Mistake != "" && f.Mistake == first.Mistake:
+			mistake = append(mistake, f)
+		case f.Symptom() == symptom && symptom.Place != "":
+			place = append(place, f)
+		case f.Rule() == first.Rule():
+			check = append(check, f)
+		default:
+			other = append(other, f)
+		}
+		// Another rule may have broken for another bug, which the shared evidence must not hide.
+		if !slices.Contains(rules, f.Rule()) && len(rules) <= n {
+			rules = append(rules, f.Rule())
+			otherRules = append(otherRules, contract.Say("%s breaks another rule: %s",
+				f.Tally.Job.Scenario.Name, out.Words.Of(f.Rule())))
+		}
+	}
+	var facts []contract.Message
+	add := func(some runner.Group, fact contract.Message) {
+		if some != nil {
+			facts = append(facts, contract.Say("%s %s: %s", seedsIn(some), fact, named(some, n)))
+		}
+	}
+	add(mistake, contract.Say("with the same mistake in the trace"))
+	add(place, contract.Say("with the same check and place in the code"))
+	add(check, contract.Say("with the same check, but perhaps another cause"))
+	add(other, contract.Say("like one of these, but perhaps with another cause"))
+	return prose(out, alsoField, contract.Join("; ",
+		append(facts, otherRules...)...)).In(out.Words)
+}
+
+// seedsIn returns the number of seeds that some failures stand for.
+func seedsIn(g runner.Group) contract.Message {
+	n := 0
+	for _, f := range g {
+		n += 1 + f.Alike
+	}
+	return number.Seeds(n)
+}
+
+// named names the scenarios of the first n of some failures, each with its seed.
+func named(g runner.Group, n int) string {
+	var names []string
+	for _, f := range g[:min(n, len(g))] {
+		names = append(names, fmt.Sprintf("%s(%d)", f.Tally.Job.Scenario.Name, f.Seed))
+	}
+	if slices.Sort(names); len(g) > n {
+		names = append(names, "…")
+	}
+	return strings.Join(names, " ")
+}

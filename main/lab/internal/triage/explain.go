@@ -1,0 +1,141 @@
+// Package triage investigates the failures of a run: it shrinks them, checks that they come back,
+// and looks for their mistakes. It fills in fields of the failures, which package report prints.
+package triage
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/trace"
+	"6.824/labrpc/labtest/words"
+	"6.824/main/lab/internal/hints"
+	"6.824/main/lab/internal/report"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/testbin"
+)
+
+// An Explainer adds to failures what the hints of their suites say. It is not safe for concurrent
+// use.
+type Explainer struct {
+	Catalog *suites.Catalog
+	Lang    words.Language
+	Steps   int // of -hints
+	// Elsewhere means that the hints are read on another machine, which lacks our folders.
+	Elsewhere bool
+
+	guides map[string]*Guide // by suite
+}
+
+// guide returns the guide of a suite. With an error, that is empty.
+func (e *Explainer) guide(ctx context.Context, suite string) (*Guide, error) {
+	if g := e.guides[suite]; g != nil {
+		return g, nil
+	}
+	if !slices.ContainsFunc(e.Catalog.Labs, func(s suites.Suite) bool { return s.Name == suite }) {
+		_ = e.Catalog.LoadNewer(ctx) // if that fails, hints on the newer labs are missing
+	}
+	g, err := LoadGuide(e.Lang, e.Catalog, suite)
+	if err != nil {
+		return &Guide{Book: &hints.Book{}}, err
+	}
+	if e.Elsewhere {
+		g.courseMutants = nil
+	}
+	if e.guides == nil {
+		e.guides = map[string]*Guide{}
+	}
+	e.guides[suite] = g
+	return g, nil
+}
+
+// Headline says in a few words what has gone wrong if a rule of a suite breaks; "" if the rule has
+// no headline.
+func (e *Explainer) Headline(ctx context.Context, suite, rule string) string {
+	g, _ := e.guide(ctx, suite)
+	return g.Book.Headline(rule)
+}
+
+// Diagnose sets the headline and the harm of each failure, and its mistake if its trace shows one.
+// It returns the failures in groups.
+func (e *Explainer) Diagnose(ctx context.Context, tallies []*runner.Tally) []runner.Group {
+	failed := runner.MostTelling(tallies)
+	for _, f := range failed {
+		g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
+		f.Headline, f.Harm = g.Book.Headline(f.Rule()), g.Book.Harm(f.Rule())
+		// A panic has its own line. An earlier mistake in its trace must not hide that.
+		if len(failed) < 2 || f.Crashed() || ctx.Err() != nil {
+			continue
+		}
+		if likely := g.likely(f.Failure, maxGrouped); len(likely) > 0 && likely[0].Seen != nil {
+			f.Mistake = likely[0].Name
+		}
+	}
+	return runner.Groups(tallies)
+}
+
+// AddEvidence sets what a failure's trace shows beyond its report, unless the hints will say that.
+func (e *Explainer) AddEvidence(ctx context.Context, f runner.FailedSeed) {
+	if e.Steps == hints.Steps || f.Crashed() {
+		return
+	}
+	g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
+	for _, m := range g.Likely(f.Failure) {
+		// The finding of a rule is what the report says already.
+		if m.Seen != nil && m.Seen.Fact != f.Report().Finding &&
+			!strings.Contains(f.Report().What.String(), fmt.Sprint(m.Seen.Text)) {
+			f.Seen = seen(m)
+			return
+		}
+	}
+}
+
+func seen(m hints.Guess) contract.Message {
+	return contract.Say("at %s: %s", trace.Stamp(m.Seen.At), m.Seen.Text)
+}
+
+// AddHints adds the steps of -hints to a failure of a scenario.
+func (e *Explainer) AddHints(ctx context.Context, sc testbin.Scenario, f *runner.Failure) {
+	if e.Steps == 0 {
+		return
+	}
+	say := func(key string, pairs ...any) string { return hints.Texts.Say(e.Lang, key, pairs...) }
+	add := func(key string, text any) {
+		f.Hints = append(f.Hints,
+			contract.NewField(contract.Label(say(key)), contract.Say("%s", text)))
+	}
+	g, err := e.guide(ctx, sc.Suite)
+	if err != nil {
+		add("hint.hint", err)
+	}
+	hint := g.Book.On(f.Rule())
+	if hint == nil {
+		return
+	}
+	if add("hint.broke", hint.What); e.Steps > 1 {
+		add("hint.rule", hint.Rule)
+	}
+	if e.Steps > 2 {
+		likely := g.Likely(f)
+		if len(likely) == 0 {
+			add("hint.hint", say("hint.none"))
+		}
+		for i, m := range likely {
+			if add([]string{"hint.usually", "hint.or"}[min(i, 1)], m.Text); m.Seen != nil {
+				add("hint.seen", seen(m))
+			} else {
+				add("hint.seen", say("hint.reported", "text", m.Reported))
+			}
+			if command := g.example(m.Mistake, sc.Suite, sc.Name); i == 0 && command != "" {
+				f.Hints = append(f.Hints,
+					contract.NewField(report.SeeField, contract.Verbatim(command)))
+			}
+		}
+	}
+	if e.Lang == words.Chinese {
+		add("hint.note", words.ModelMade(e.Lang))
+	}
+}
