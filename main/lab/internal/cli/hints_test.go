@@ -44,3 +44,12 @@ func TestFirstHints(t *testing.T) {
 		require.Contains(t, out, fmt.Sprintf("the first hint is right for %d ", len(names)))
 	}
 }
+
+// A second vote is blamed on a restart only if the server refuses it without one.
+func TestSecondVoteOfACandidate(t *testing.T) {
+	tier.Long(t, "it builds two mutants")
+	out, _ := onCode(t, command.Success, "", "mutants", "./raft/rafttest/tinyraft", "-hints", "-v",
+		"-run", "^candidate-(votes-for-a-rival|persisted-too-early)$")
+	require.Contains(t, out, "the first hint is right for 2 ")
+	require.Regexp(t, `(?s)too-early.patch.*, restarted, and then.*rival.patch.*\d, and then`, out)
+}
