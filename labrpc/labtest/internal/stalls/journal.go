@@ -14,6 +14,15 @@ type Note struct {
 	Package, Func string
 	Handler       bool // it is the first line of the RPC handler What, and has no Kind
 	Kind          Kind
+
+	Helper bool   // Func only computes a value in a few lines
+	Until  int    // the last line of the statement that a condition belongs to
+	Origin string // the assignment to the variable that is the whole condition, as ok may be
+
+	// These list names, with spaces between them.
+	Reads string // the fields of state from which a value comes that is written, saved or sent
+	Calls string // the functions of the package that have computed that value, or the condition
+	On    string // the condition variables or channels of a Wait or a Signal
 }
 
 // A Kind is what a noted line does. Package instrument writes these values into the code.
@@ -21,14 +30,19 @@ type Kind string
 
 // The kinds of notes.
 const (
-	Condition Kind = "if"     // a branch; What lists the fields of state that it reads
-	Exit      Kind = "exit"   // a Condition whose body ends in a return
-	Write     Kind = "write"  // assigns to the field What of some state
-	Fill      Kind = "fill"   // assigns to the field What of a message
-	Call      Kind = "call"   // calls What, which saves state or reads it back
-	Return    Kind = "return" // leaves an exported method with results
-	Wait      Kind = "wait"   // a site before What, at which the goroutine may block
-	Resume    Kind = "resume" // a site after a send or a receive, or the end of a Call
+	Condition Kind = "if"      // a branch; What lists the fields of state that it reads
+	Exit      Kind = "exit"    // a Condition whose body ends in a return
+	Verdict   Kind = "verdict" // returns the value of a condition; What is as for a Condition
+	Write     Kind = "write"   // assigns to the field What of some state
+	Local     Kind = "local"   // assigns to a part What of a variable that Func has made
+	Fill      Kind = "fill"    // assigns to the field What of a message
+	Call      Kind = "call"    // calls What, which saves state or reads it back
+	Enter     Kind = "enter"   // calls What, a function of the package that has effects
+	Return    Kind = "return"  // leaves an exported method with results
+	Range     Kind = "range"   // a loop over a map whose result may depend on the map's order
+	Signal    Kind = "signal"  // wakes a goroutine if one is waiting, and does not block
+	Wait      Kind = "wait"    // precedes What, at which the goroutine may block
+	Resume    Kind = "resume"  // a site after a send or a receive, or the end of a Call
 )
 
 // A Step is a goroutine passing a note, or else an event of the network.
@@ -39,6 +53,7 @@ type Step struct {
 	At      time.Duration
 	Task    int32 // numbers the goroutine, from 1
 	True    bool  // the value of a condition
+	Dead    bool  // the goroutine's process has died
 }
 
 // A Mark is a moment of a journal, as one goroutine saw it.
@@ -91,9 +106,13 @@ func (o *Owner) Pass(note *Note, value bool) {
 
 // pass is [Owner.Pass] with d.mu held.
 func (d *Director) pass(t *task, note *Note, value bool) {
-	if d.journal != nil && note != nil && t.owner.Alive() {
+	if d.journal == nil || note == nil {
+		return
+	}
+	// Of a dead process, a report only asks where its goroutines still wait.
+	if dead := !t.owner.Alive(); !dead || note.Kind == Wait || note.Kind == Resume {
 		d.journal.add(Step{Note: note, Owner: t.owner, At: d.world.Now(), Task: t.number,
-			True: value})
+			True: value, Dead: dead})
 	}
 }
 

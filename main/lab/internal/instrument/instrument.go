@@ -47,6 +47,10 @@ func Package(sources map[string][]byte) (map[string][]byte, error) {
 	changed, own := map[string][]byte{}, ownPrints(files)
 	channels := channelsOf(files)
 	for _, f := range files {
+		f.durableLocks()
+	}
+	analyze(files)
+	for _, f := range files {
 		f.channelNames = channels
 		f.instrument()
 		if f.prints(own); len(f.edits) > 0 {
@@ -59,6 +63,7 @@ func Package(sources map[string][]byte) (map[string][]byte, error) {
 // A file is one that is being instrumented.
 type file struct {
 	*ast.File
+	*program
 	fset    *token.FileSet
 	path    string
 	text    []byte
@@ -78,8 +83,10 @@ type file struct {
 
 	fn     *ast.FuncDecl // the function at hand
 	body   *ast.BlockStmt
-	first  int  // the index of its first site
-	helper bool // its lines get no notes
+	locals map[string]ast.Expr // its variables: see declaredIn
+	first  int                 // the index of its first site
+	logger bool                // it only logs, so its lines get no notes
+	helper bool                // see isHelper
 }
 
 // An edit replaces a number of bytes with a text.
@@ -99,7 +106,6 @@ func (f *file) instrument() {
 		}
 	}
 	f.lines = strings.Split(string(original), "\n")
-	f.durableLocks()
 	if isTester(f.path) {
 		return
 	}
@@ -109,7 +115,9 @@ func (f *file) instrument() {
 		if fn, ok := decl.(*ast.FuncDecl); ok && fn.Body != nil && !exempt(fn) {
 			f.noteHandler(fn)
 			for _, body := range mergedBodies(fn) { // a mutant has the same keys in any binary
-				f.fn, f.body, f.first, f.helper = fn, body, len(f.sites), f.isHelper(fn, body)
+				f.fn, f.body, f.locals, f.first = fn, body, declaredIn(fn), len(f.sites)
+				f.logger, f.helper = f.loggers[fn], function{fn, f}.isHelper(body)
+				f.noteVerdicts()
 				ast.Inspect(body, f.visit)
 			}
 		}
@@ -224,12 +232,9 @@ func (f *file) site(op place, after bool, other place) string {
 }
 
 func (f *file) literal(p place) string {
-	at, code := f.fset.Position(p.pos), ""
-	if line := f.fset.PositionFor(p.pos, f.copied).Line; line <= len(f.lines) {
-		code = strings.TrimSpace(f.lines[line-1])
-	}
+	at := f.fset.Position(p.pos)
 	return fmt.Sprintf("labstall.Place{What: %q, File: %q, Line: %d, Code: %.120q}", p.what,
-		filepath.Base(at.Filename), at.Line, code)
+		filepath.Base(at.Filename), at.Line, f.code(p.pos, p.pos))
 }
 
 // result returns the text with its edits.

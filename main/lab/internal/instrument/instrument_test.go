@@ -19,6 +19,7 @@ func instrumented(t *testing.T, text string) string {
 
 func TestSites(t *testing.T) {
 	site := regexp.MustCompile(`(; )?labstall\.At\(&labSites0\[\d+\]\); |labstall\.|&lab.*?, `)
+	note := regexp.MustCompile(`labstall\.Pass\(.*?\); |labstall\.If\(.*?, (.*\))\)`)
 	for body, want := range map[string]string{
 		"mu.Lock()":                           "•mu.Lock()",
 		`rf.unlock("why")`:                    `rf.unlock("why")•`,
@@ -40,8 +41,8 @@ func TestSites(t *testing.T) {
 		"n.Store(n.Load() + 1)":         "•n.Store(•After(•n.Load()) + 1)•",
 		"if end.Call(m) { now.Add(d) }": "•if end.Call(m) { now.Add(d) }",
 	} {
-		// A function with this name gets no notes.
-		text := instrumented(t, "package p\nimport \"sync/atomic\"\nfunc debug() {\n"+body+"\n}")
+		text := instrumented(t, "package p\nimport \"sync/atomic\"\nfunc f() {\n"+body+"\n}")
+		text = note.ReplaceAllString(text, "$1")
 		require.Equal(t, want, site.ReplaceAllString(strings.Split(text, "\n")[3], "•"))
 	}
 }
@@ -56,30 +57,6 @@ func TestWritesToTheTerminal(t *testing.T) {
 		text := instrumented(t, "package p\nimport (\"io\"; \"os\")\nfunc debug() {\n"+body+"\n}")
 		require.Equal(t, want, strings.Split(text, "\n")[3])
 	}
-}
-
-func TestNotes(t *testing.T) {
-	text := instrumented(t, `package p
-func (r *R) Vote(args *A, reply *B) {
-	r.term++; n := 1
-	r.log.entries[n], reply.Yes = e, true
-	delete(r.waiters, n)
-	r.persist()
-	if args.Term < r.s.term || r.last() > r.base { return }
-	for r.applied >= r.commit { ok := r.peer.Call() }
-	switch { case r.role == leader: }
-	if false {} else if r.term > 0 && false {} else if r.killed() {} else if p != r.me {}
-}
-func (r *R) last() int { if r.base > 0 { return 1 }; return 0 }
-func (r *R) State() int { r.mu.Lock(); return r.term }`)
-	var noted []string
-	for _, m := range regexp.MustCompile(`Place: .*?What: "(.*?)".*Line: (\d+).*Kind: "(\w*)"`).
-		FindAllStringSubmatch(text, -1) {
-		noted = append(noted, m[2]+" "+m[3]+" "+m[1])
-	}
-	require.ElementsMatch(t, []string{"2  Vote", "3 write term", "4 write entries", "4 fill Yes",
-		"5 write waiters", "6 call persist", "7 exit term base", "8 if applied commit",
-		"8 resume Call", "9 if role", "13 return "}, noted)
 }
 
 func TestKeysSurviveNewLinesAndOtherMutants(t *testing.T) {

@@ -1,10 +1,12 @@
 package instrument
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
+	"go/scanner"
 	"go/token"
-	"go/types"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,134 +14,288 @@ import (
 
 // This file marks the lines that a report may quote: see stall.Note, which explains the kinds.
 
-// noteHandler marks the first line of a method that has the form of an RPC handler.
+// A note is a stall.Note in the making.
+type note struct {
+	place
+	end  token.Pos // of the code to quote, if that may take several lines
+	kind string    // that of a handler is ""
+	inputs
+	on     []string
+	until  token.Pos
+	origin ast.Node
+}
+
+// isHandler reports whether a method has the form of an RPC handler.
+func isHandler(fn *ast.FuncDecl) bool {
+	if fn.Recv == nil || !fn.Name.IsExported() || fn.Type.Results != nil ||
+		fn.Type.Params.NumFields() != 2 {
+		return false
+	}
+	_, pointer := fn.Type.Params.List[len(fn.Type.Params.List)-1].Type.(*ast.StarExpr)
+	return pointer
+}
+
+// noteHandler marks the first line of an RPC handler.
 func (f *file) noteHandler(fn *ast.FuncDecl) {
-	if fn.Recv != nil && fn.Name.IsExported() && fn.Type.Results == nil &&
-		fn.Type.Params.NumFields() == 2 {
-		f.fn = fn
-		f.pass(fn.Body.Lbrace+1, place{fn.Name.Name, fn.Pos()}, "")
+	if isHandler(fn) {
+		f.fn, f.helper = fn, false
+		f.pass(fn.Body.Lbrace+1, note{place: place{fn.Name.Name, fn.Pos()}})
 	}
 }
 
-// Names that people give to functions, variables and conditions.
+// The names of the functions that save state, and of those that read it back.
 var (
-	storing     = regexp.MustCompile(`(?i)^(persist|save|snapshot$|encode|marshal)`)
-	loading     = regexp.MustCompile(`(?i)^(read(persist|snap|raft)|restore|decode|unmarshal)`)
-	printing    = regexp.MustCompile(`(?i)print|debug|assert|^d?logf?$`)
-	messageName = regexp.MustCompile(`(?i)arg|reply|resp|req|msg|^op$`)
-	stopping    = regexp.MustCompile(`(?i)kill|\bdead\b|debug`)
+	storing = regexp.MustCompile(`(?i)^(persist|save|snapshot$|encode|marshal)`)
+	loading = regexp.MustCompile(`(?i)^(read(persist|snap|raft)|restore|decode|unmarshal)`)
 )
 
-// isHelper reports whether a function only prints, or only computes a value in a few lines. Its
-// caller's decisions say more than its own.
-func (f *file) isHelper(fn *ast.FuncDecl, body *ast.BlockStmt) bool {
+// isHelper reports whether a function only computes a value in a few lines, not counting those
+// that log. Its decisions matter only as a part of its caller's.
+func (fn function) isHelper(body *ast.BlockStmt) bool {
 	const few = 6 // statements
-	statements, acts := 0, false
-	for n := range ast.Preorder(body) {
-		if s, ok := n.(ast.Stmt); ok {
-			if _, block := s.(*ast.BlockStmt); !block {
-				statements++
-			}
-			acts = acts || len(changedBy(s)) > 0
+	statements, locks := 0, false
+	ast.Inspect(body, func(n ast.Node) bool {
+		if call, ok := n.(*ast.CallExpr); ok && isLocking(lastName(call.Fun)) {
+			locks = true
 		}
-		_, operates := f.operation(n)
-		acts = acts || operates || storageCall(n) != ""
-	}
-	return printing.MatchString(fn.Name.Name) ||
-		fn.Type.Results != nil && !acts && statements <= few
+		s, ok := n.(ast.Stmt)
+		if _, block := s.(*ast.BlockStmt); !ok || block {
+			return true
+		} else if fn.file.onlyLogs(s) {
+			return false
+		}
+		statements++
+		return true
+	})
+	own := *fn.FuncDecl
+	own.Body = body
+	isAPI := locks && fn.Name.IsExported() // as GetState is
+	return fn.Type.Results != nil && statements <= few && !isAPI && !fn.file.effectOf(&own).acts
 }
 
-// noteStatement marks a statement that assigns to fields, saves state or reads it back, makes an
-// RPC, or returns from an exported method.
-func (f *file) noteStatement(s ast.Stmt) {
-	if f.helper {
+// noteVerdicts marks where a predicate returns the value of an expression.
+func (f *file) noteVerdicts() {
+	if f.logger || !returnsOnly(f.fn, "bool") || stopping.MatchString(f.fn.Name.Name) {
 		return
 	}
-	if name := storageCallIn(s); name != "" {
-		f.pass(s.Pos(), place{name, s.Pos()}, "call")
-	}
-	for _, x := range changedBy(s) {
-		kind := "write"
-		if inMessage(x) {
-			kind = "fill"
+	ast.Inspect(f.body, func(n ast.Node) bool {
+		if r, ok := n.(*ast.ReturnStmt); ok && len(r.Results) == 1 {
+			_, plain := r.Results[0].(*ast.Ident)
+			if x := r.Results[0]; !plain && !f.isRoutine(x) {
+				f.wrap(x, "If", f.note(f.decision("verdict", x, r)))
+			}
 		}
-		f.pass(s.Pos(), place{fieldName(x), s.Pos()}, kind)
+		_, closure := n.(*ast.FuncLit)
+		return !closure
+	})
+}
+
+// noteStatement marks a statement that assigns to fields, saves state or reads it back, calls a
+// function that acts, waits, signals, makes an RPC, or returns from an exported method.
+func (f *file) noteStatement(s ast.Stmt) {
+	if f.logger || f.helper {
+		return
+	}
+	mark := func(kind, what string, in inputs, on ...string) {
+		f.pass(s.Pos(), note{place: place{what, s.Pos()}, kind: kind, inputs: in, on: on})
+	}
+	calls := callsIn(s)
+	if i := slices.IndexFunc(calls, func(c *ast.CallExpr) bool {
+		return storageCall(c) != ""
+	}); i >= 0 {
+		mark("call", storageCall(calls[i]), f.inputsOf(asNodes(calls[i].Args)...))
+	}
+	for _, call := range calls {
+		if slices.ContainsFunc(f.callees(call), func(fn function) bool {
+			return fn.effect().acts && !exempt(fn.FuncDecl)
+		}) {
+			mark("enter", lastName(call.Fun), inputs{})
+		}
+	}
+	for _, x := range targetsOf(s) {
+		if kind, what := f.target(x); kind != "" {
+			mark(kind, what, f.inputsOf(valuesOf(s)...))
+		}
+	}
+	if waits, signals := rendezvous(s); signals != nil {
+		mark("signal", "", inputs{}, signals...)
+	} else if op, _ := f.operationIn(s); waits != nil {
+		mark("wait", op.what, inputs{}, waits...)
 	}
 	// The first note after a reply shows which goroutine has made the call.
 	if op, ok := f.operationIn(s); ok && op.what == "Call" && goesOn(s) {
-		f.insert(s.End(), "; labstall.Pass("+f.note(op.place, "resume")+")")
+		f.insert(s.End(), "; labstall.Pass("+f.note(note{place: op.place, kind: "resume"})+")")
 	}
-	if r, ok := s.(*ast.ReturnStmt); ok && len(r.Results) > 0 && f.fn.Name.IsExported() {
-		f.pass(s.Pos(), place{"", s.Pos()}, "return")
-	}
-}
-
-// changedBy returns the fields that a statement changes, or their elements.
-func changedBy(s ast.Stmt) (changed []ast.Expr) {
 	switch s := s.(type) {
-	case *ast.AssignStmt:
-		changed = slices.Clone(s.Lhs)
-	case *ast.IncDecStmt:
-		changed = []ast.Expr{s.X}
-	case *ast.ExprStmt:
-		if call, ok := s.X.(*ast.CallExpr); ok && len(call.Args) > 0 &&
-			types.ExprString(call.Fun) == "delete" {
-			changed = []ast.Expr{call.Args[0]}
+	case *ast.ReturnStmt:
+		if len(s.Results) > 0 && f.fn.Name.IsExported() {
+			mark("return", "", inputs{})
+		}
+	case *ast.SendStmt:
+		mark("wait", "a send", f.inputsOf(s.Value))
+	case *ast.RangeStmt:
+		if f.isMap(s.X) && f.dependsOnOrder(s) {
+			mark("range", "", inputs{})
 		}
 	}
-	return slices.DeleteFunc(changed, func(x ast.Expr) bool { return fieldName(x) == "" })
 }
 
-// storageCall returns the name of the method that n calls, if that saves state or reads it back.
-func storageCall(n ast.Node) string {
-	if call, ok := n.(*ast.CallExpr); ok {
-		name := fieldName(call.Fun)
-		if storing.MatchString(name) && name != "PersistBytes" || loading.MatchString(name) {
-			return name
+// inputsOf is [function.inputsOf] for the function at hand.
+func (f *file) inputsOf(nodes ...ast.Node) inputs {
+	return function{f.fn, f}.inputsOf(f.locals, nodes...)
+}
+
+// valuesOf returns the right-hand side of an assignment.
+func valuesOf(s ast.Stmt) []ast.Node {
+	if s, ok := s.(*ast.AssignStmt); ok {
+		return asNodes(s.Rhs)
+	}
+	return nil
+}
+
+// target returns the kind of the note for an assignment to x, and the name of what changes. The
+// kind is "" for a plain variable.
+func (f *file) target(x ast.Expr) (kind, what string) {
+	_, element := x.(*ast.IndexExpr)
+	root := rootName(x)
+	if what = fieldName(x); what == "" && !element {
+		return "", ""
+	}
+	what = cmp.Or(what, fieldName(f.locals[root]), root) // the variable may stand for a field
+	switch {
+	case f.inMessage(x, f.locals):
+		return "fill", what
+	case isFresh(f.locals[root]) && !constructor.MatchString(f.fn.Name.Name):
+		return "local", what
+	}
+	return "write", what
+}
+
+var constructor = regexp.MustCompile(`^(Start|Make|New)`)
+
+// rendezvous returns the names of the condition variable or the channels on which a statement
+// waits, and of those that it signals without waiting for a receiver.
+func rendezvous(s ast.Stmt) (waits, signals []string) {
+	switch s := s.(type) {
+	case *ast.ExprStmt:
+		switch x := s.X.(type) {
+		case *ast.UnaryExpr:
+			return []string{lastName(x.X)}, nil
+		case *ast.CallExpr:
+			switch method, _ := x.Fun.(*ast.SelectorExpr); lastName(x.Fun) {
+			case "Wait":
+				if method != nil {
+					return []string{lastName(method.X)}, nil
+				}
+			case "Signal", "Broadcast":
+				if method != nil && len(x.Args) == 0 {
+					return nil, []string{lastName(method.X)}
+				}
+			}
 		}
+	case *ast.SelectStmt:
+		var sends []string
+		blocks := true
+		for _, clause := range s.Body.List {
+			switch comm := clause.(*ast.CommClause).Comm.(type) {
+			case nil:
+				blocks = false
+			case *ast.SendStmt:
+				sends = append(sends, lastName(comm.Chan))
+			default:
+				receives, _ := rendezvous(comm)
+				waits = append(waits, receives...)
+			}
+		}
+		if !blocks {
+			return nil, sends
+		}
+	}
+	return waits, nil
+}
+
+// storageCall returns the name of the method that is called, if that saves state or reads it back.
+func storageCall(call *ast.CallExpr) string {
+	name := fieldName(call.Fun)
+	if storing.MatchString(name) && name != "PersistBytes" || loading.MatchString(name) {
+		return name
 	}
 	return ""
 }
 
-// storageCallIn returns the first storageCall of a statement, outside of its blocks.
-func storageCallIn(s ast.Stmt) (name string) {
+// callsIn returns the calls that a statement makes at once, outside of its blocks.
+func callsIn(s ast.Stmt) (calls []*ast.CallExpr) {
 	ast.Inspect(s, func(n ast.Node) bool {
-		switch n.(type) {
+		switch n := n.(type) {
 		case *ast.BlockStmt, *ast.CaseClause, *ast.CommClause, *ast.DeferStmt, *ast.GoStmt:
 			return false
+		case *ast.IfStmt:
+			return n == s // the condition of an else branch may not be reached
+		case *ast.CallExpr:
+			calls = append(calls, n)
 		}
-		if name == "" {
-			name = storageCall(n)
-		}
-		return name == ""
+		return true
 	})
-	return name
+	return calls
 }
 
-// noteBranch marks the condition of an if or a loop, or a case of a switch.
+// noteBranch marks the condition of an if or a loop, or the cases of a switch.
 func (f *file) noteBranch(n ast.Node) {
-	var cond ast.Expr
-	read, kind := []ast.Node{}, "if"
+	if f.logger {
+		return
+	}
 	switch n := n.(type) {
 	case *ast.IfStmt:
-		if cond, read = n.Cond, append(read, n.Init); exits(n.Body.List) {
+		kind := "if"
+		if exits(n.Body.List) {
 			kind = "exit"
 		}
+		branches := &ast.BlockStmt{List: []ast.Stmt{n.Body}}
+		if n.Else != nil {
+			branches.List = append(branches.List, n.Else)
+		}
+		// Branches may be empty because the author has commented out what they logged.
+		if f.effectOf(branches).acts && !f.isRoutine(n.Cond) {
+			f.wrap(n.Cond, "If", f.note(f.decision(kind, n.Cond, n)))
+		}
 	case *ast.ForStmt:
-		if n.Post == nil { // otherwise it counts
-			cond = n.Cond
+		if n.Post == nil && n.Cond != nil && !f.isRoutine(n.Cond) { // with Post, it counts
+			f.wrap(n.Cond, "If", f.note(f.decision("if", n.Cond, n)))
 		}
-	case *ast.CaseClause:
-		for _, x := range n.List {
-			read = append(read, x)
-		}
-		if !f.helper {
-			f.pass(n.Colon+1, place{fieldsIn(read), n.Pos()}, kind)
+	case *ast.SwitchStmt:
+		f.noteCases(n.Body)
+	case *ast.TypeSwitchStmt:
+		f.noteCases(n.Body)
+	}
+}
+
+func (f *file) noteCases(body *ast.BlockStmt) {
+	if !f.effectOf(body).acts {
+		return
+	}
+	for _, s := range body.List {
+		clause := s.(*ast.CaseClause)
+		in := f.inputsOf(asNodes(clause.List)...)
+		f.pass(clause.Colon+1, note{place: place{strings.Join(in.fields, " "), clause.Pos()},
+			end: clause.Colon, kind: "if", inputs: inputs{calls: in.calls}, until: clause.End()})
+	}
+}
+
+// decision returns the note of a condition. One such as !ok says nothing by itself, so it comes
+// with the assignment to that variable.
+func (f *file) decision(kind string, cond ast.Expr, of ast.Stmt) note {
+	in := f.inputsOf(cond)
+	n := note{place: place{strings.Join(in.fields, " "), cond.Pos()}, end: cond.End(), kind: kind,
+		inputs: inputs{calls: in.calls}, until: of.End()}
+	if not, ok := cond.(*ast.UnaryExpr); ok && not.Op == token.NOT {
+		cond = not.X
+	}
+	if id, ok := cond.(*ast.Ident); ok {
+		if s := definition(f.body, id.Name, id.Pos()); s != nil && f.line(s.End()) < f.line(n.pos) {
+			n.origin = s
 		}
 	}
-	if cond != nil && !f.helper && !isRoutine(cond) {
-		f.wrap(cond, "If", f.note(place{fieldsIn(append(read, cond)), cond.Pos()}, kind))
-	}
+	return n
 }
 
 // exits reports whether a block ends in a return.
@@ -150,82 +306,58 @@ func exits(list []ast.Stmt) (returns bool) {
 	return returns
 }
 
-// isRoutine reports whether a condition decides nothing of interest: it is constant, asks whether
-// the server was killed, or skips the server itself among its peers.
-func isRoutine(cond ast.Expr) bool {
-	cond = ast.Unparen(cond)
-	text := types.ExprString(cond)
-	if x, ok := cond.(*ast.BinaryExpr); ok {
-		switch last := types.ExprString(x.Y); x.Op {
-		case token.LAND:
-			return last == "false"
-		case token.LOR:
-			return last == "true"
-		case token.EQL, token.NEQ:
-			if _, plain := x.X.(*ast.Ident); plain && fieldName(x.Y) == "me" {
-				return true
-			}
+// pass inserts a statement at a position that records that a note was reached.
+func (f *file) pass(at token.Pos, n note) { f.insert(at, "labstall.Pass("+f.note(n)+"); ") }
+
+// note adds a note, and returns an expression for it.
+func (f *file) note(n note) string {
+	at, origin := f.fset.Position(n.pos), ""
+	if n.origin != nil {
+		origin = f.code(n.origin.Pos(), n.origin.Pos())
+	}
+	text := fmt.Sprintf("{Place: labstall.Place{What: %q, File: %q, Line: %d, Code: %.1000q}, "+
+		"Package: %q, Func: %q, Handler: %t, Kind: %q, Helper: %t, Until: %d", n.what,
+		filepath.Base(at.Filename), at.Line, f.code(n.pos, max(n.pos, n.end)), f.Name.Name,
+		f.fn.Name.Name, n.kind == "", n.kind, f.helper, f.fset.Position(n.until).Line)
+	for _, field := range [][2]string{{"Reads", strings.Join(n.fields, " ")},
+		{"Calls", strings.Join(n.calls, " ")}, {"On", strings.Join(n.on, " ")},
+		{"Origin", origin}} {
+		if field[1] != "" {
+			text += fmt.Sprintf(", %s: %q", field[0], field[1])
 		}
 	}
-	return text == "true" || text == "false" || stopping.MatchString(text)
-}
-
-// fieldsIn lists the fields of state that the nodes read.
-func fieldsIn(nodes []ast.Node) string {
-	var names []string
-	skipped := map[ast.Node]bool{} // methods, and the structs that contain a field
-	for _, root := range nodes {
-		if root == nil {
-			continue
-		}
-		for n := range ast.Preorder(root) {
-			switch n := n.(type) {
-			case *ast.CallExpr:
-				skipped[n.Fun] = true
-			case *ast.SelectorExpr:
-				if skipped[n.X] = true; !skipped[n] && !inMessage(n) {
-					names = append(names, n.Sel.Name)
-				}
-			}
-		}
-	}
-	return strings.Join(names, " ")
-}
-
-// fieldName returns the name of the field or method that x selects, or of which x is an element.
-// It returns "" for any other expression.
-func fieldName(x ast.Expr) string {
-	switch x := ast.Unparen(x).(type) {
-	case *ast.SelectorExpr:
-		return x.Sel.Name
-	case *ast.IndexExpr:
-		return fieldName(x.X)
-	}
-	return ""
-}
-
-// inMessage reports whether x is a part of a variable with the name of a request or a reply.
-func inMessage(x ast.Expr) bool {
-	switch x := ast.Unparen(x).(type) {
-	case *ast.SelectorExpr:
-		return inMessage(x.X)
-	case *ast.IndexExpr:
-		return inMessage(x.X)
-	case *ast.Ident:
-		return messageName.MatchString(x.Name)
-	}
-	return false
-}
-
-// pass inserts a statement at a position that records that p was reached.
-func (f *file) pass(at token.Pos, p place, kind string) {
-	f.insert(at, "labstall.Pass("+f.note(p, kind)+"); ")
-}
-
-// note adds a note, and returns an expression for it. That of a handler has no kind.
-func (f *file) note(p place, kind string) string {
-	f.notes = append(f.notes, fmt.Sprintf(
-		"{Place: %s, Package: %q, Func: %q, Handler: %t, Kind: %q},\n",
-		f.literal(p), f.Name.Name, f.fn.Name.Name, kind == "", kind))
+	f.notes = append(f.notes, text+"},\n")
 	return fmt.Sprintf("&%sNotes[%d]", f.table, len(f.notes)-1)
+}
+
+// line returns the number of a position's line in f.lines.
+func (f *file) line(pos token.Pos) int { return f.fset.PositionFor(pos, f.copied).Line }
+
+// code returns the lines from one position to another as one line, without their comments.
+func (f *file) code(from, to token.Pos) string {
+	var parts []string
+	for n := f.line(from); n <= min(f.line(to), len(f.lines)); n++ {
+		if part := strings.TrimSpace(withoutComment(f.lines[n-1])); part != "" {
+			parts = append(parts, part)
+		}
+	}
+	return strings.Join(parts, " ")
+}
+
+// withoutComment returns a line up to its //.
+func withoutComment(line string) string {
+	if !strings.Contains(line, "//") {
+		return line
+	}
+	var s scanner.Scanner
+	file := token.NewFileSet().AddFile("", -1, len(line))
+	s.Init(file, []byte(line), nil, scanner.ScanComments)
+	for {
+		switch pos, kind, text := s.Scan(); {
+		case kind == token.EOF:
+			return line
+		case kind == token.COMMENT && strings.HasPrefix(text, "//"):
+			return line[:file.Offset(pos)]
+		}
+	}
 }
