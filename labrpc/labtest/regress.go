@@ -214,6 +214,7 @@ func (r *runner) retell(c *shrink.Case, res *result) {
 	var story, wholeStory contract.Field
 	switch v := res.violation; {
 	case res.run.Frozen != "":
+		report.Code = res.run.FrozenAt
 		report.Add(contract.FrozenField, contract.Verbatim(res.run.Frozen))
 		return
 	case v == nil:

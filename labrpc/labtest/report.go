@@ -50,7 +50,8 @@ func addTraced(v, traced *sim.Violation) {
 		v.Failure.Locks = traced.Failure.Locks
 	}
 	if traced.Failure.Code != nil {
-		v.Failure.Code = traced.Failure.Code
+		v.Failure.Code, v.Failure.Nodes = traced.Failure.Code, traced.Failure.Nodes
+		v.Failure.Stalls = traced.Failure.Stalls // which leaves out the quoted lines
 	}
 	addTraced(v.Earlier, traced.Earlier)
 }

@@ -119,7 +119,9 @@ func frozen(res *result) *sim.Violation {
 	if res.run.OverBudget {
 		return newViolation(contract.WithinBudget, contract.Cost, why)
 	}
-	return newViolation(sim.TimeGoesOn, contract.Liveness, why)
+	v := newViolation(sim.TimeGoesOn, contract.Liveness, why)
+	v.Failure.Code = res.run.FrozenAt
+	return v
 }
 
 // budget returns the processor time and the bytes of memory that a run may use. The labs'

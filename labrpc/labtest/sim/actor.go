@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"6.824/labrpc"
-	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/internal/bubble"
 )
 
 // Actor is somebody who acts in a world: the scenario itself, or a client, say. What it does
@@ -229,9 +227,5 @@ func (w *World) catch(where string) {
 const NoPanic = "no panic"
 
 func (w *World) panicked(where string, value any, stack []byte) {
-	w.Violate(NoPanic, "", "%s", panicText(where, value, stack))
-}
-
-func panicText(where string, value any, stack []byte) contract.Message {
-	return contract.Say("%s panicked: %v\n%s", where, value, bubble.Panicked(string(stack)))
+	w.breached(panicBreach(where, value, stack), false)
 }

@@ -6,6 +6,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/bubble"
 	"6.824/labrpc/labtest/internal/quote"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
@@ -62,22 +63,39 @@ func (w *World) mark() (m stalls.Mark) {
 	return m
 }
 
-// unquoted are the checks whose text has the lines already, or that are not about the code.
-var unquoted = []string{NoDeadlock, NotVacuous, OneHistory, TimeGoesOn, NothingLeft,
-	saneCase, saneSchedule}
+// unquoted are the checks about which the last steps of the code say nothing.
+var unquoted = []string{NoDeadlock, TimeGoesOn, NothingLeft}
 
-// quote adds to a violation the lines behind it at a moment, if any are known. b has what else is
-// known about it. w.mu is held, or the run is over.
+// quote adds to a violation the lines behind it at a moment, if any are known, and the node at
+// fault if they show it. b has what else is known about it. w.mu is held, or the run is over.
 func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
-	c := &v.Failure
+	c, kind, panicked := &v.Failure, w.kindOf(v.Check), v.Check == NoPanic
 	c.Code = b.Quotes
-	if w.director == nil || c.Code != nil || slices.Contains(unquoted, v.Check) {
+	if w.director == nil || c.Code != nil && !panicked || kind == contract.Setup ||
+		slices.Contains(unquoted, v.Check) {
 		return
 	}
 	steps, task := w.director.Steps(m)
-	c.Code = quote.Lines(steps, quote.Failure{Check: v.Check, Kind: w.kindOf(v.Check),
-		Text: c.What.String(), At: v.At, Task: task, Panic: v.Check == NoPanic, Server: b.Server,
-		Method: b.Method, Fields: b.Fields, OnlyWaits: w.quotesWaits})
+	f := quote.Failure{Kind: kind, At: v.At, Task: task, Panic: panicked, Known: b.Quotes,
+		Server: b.Server, Method: b.Method, Fields: b.Fields, OnlyWaits: w.quotesWaits}
+	if len(v.Blamed) > 0 && v.Blamed[0].Answered {
+		f.Blamed = v.Blamed[0].Return.At
+	}
+	var culprit string
+	if c.Code, culprit = quote.Lines(steps, f); culprit != "" && c.Nodes == nil {
+		c.Nodes = []string{culprit}
+	}
+}
+
+// panicBreach describes a panic of the calling goroutine. stack was taken after it.
+func panicBreach(where string, value any, stack []byte) Breach {
+	b := Breach{Check: NoPanic,
+		What: contract.Say("%s panicked: %v\n%s", where, value, bubble.Panicked(string(stack)))}
+	if o := stalls.Current(); o != nil && o.Process != nil {
+		b.Server = o.Name
+	}
+	b.Quotes = quote.Panic(b.Server, string(stack))
+	return b
 }
 
 // QuoteOnlyWaits is for code that is no replicated service, so that its last decisions say nothing

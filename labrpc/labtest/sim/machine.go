@@ -255,9 +255,13 @@ func (m *Machine) bury() {
 func (m *Machine) end(stop func()) {
 	defer func() {
 		if v := recover(); v != nil {
-			text := panicText("the stop of "+m.name, v, debug.Stack())
-			m.w.Violate(NoPanic, "", "%s", text)
-			m.w.afterwards(func() *Violation { return newViolation(NoPanic, "", text) })
+			b := panicBreach("the stop of "+m.name, v, debug.Stack())
+			m.w.breached(b, false)
+			m.w.afterwards(func() *Violation {
+				late := newViolation(NoPanic, "", b.What)
+				late.Failure.Code = b.Quotes
+				return late
+			})
 		}
 	}()
 	stop()

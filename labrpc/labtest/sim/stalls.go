@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/quote"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
 )
@@ -46,14 +47,15 @@ func (w *World) possibleDeadlock() *Violation {
 	if !w.stalling {
 		return nil
 	}
-	text := w.director.PossibleDeadlock()
-	if text == "" {
+	e := w.director.PossibleDeadlock()
+	if e.IsZero() {
 		return nil
 	}
 	if w.course {
 		w.Count(contract.BeyondCourse)
 	}
-	v := newViolation(NoPossibleDeadlock, "", contract.Verbatim(text))
+	v := newViolation(NoPossibleDeadlock, "", e.Text)
+	v.Failure.Code, v.Failure.Nodes = []contract.Quote{e.Quote}, []string{e.Quote.Node}
 	v.At, v.Seq = w.endedAt, w.rec.seq-1
 	return w.complete(v)
 }
@@ -158,11 +160,11 @@ func (a *Actor) outwait(done func() bool) {
 
 // explain adds to a violation what the goroutines have to do with it, and completes it.
 func (w *World) explain(v *Violation) *Violation {
-	if w.director != nil {
-		v.Failure.Stalled = len(w.director.Faults())
-		if v.Failure.Stalls = contract.Verbatim(w.director.Report(v.At)); v.Check != NoDeadlock {
-			v.Failure.Locks = contract.Verbatim(w.director.Stuck(v.At))
+	if c := &v.Failure; w.director != nil {
+		if e := w.director.Stuck(v.At); v.Check != NoDeadlock && !e.IsZero() {
+			c.Locks, c.Code = e.Text, quote.WithLocks(c.Code, e.Quote, w.kindOf(v.Check))
 		}
+		c.Stalled, c.Stalls = len(w.director.Faults()), w.director.Report(v.At, c.Code)
 	}
 	return w.complete(v)
 }
@@ -173,7 +175,11 @@ type directed struct{ *World }
 func (w directed) At(at time.Duration, key string, f func()) { w.after(at, key, f) }
 func (w directed) Done() <-chan struct{}                     { return w.done }
 
-func (w directed) Deadlocked(cycle string)        { w.Violate(NoDeadlock, "", "%s", cycle) }
+func (w directed) Deadlocked(e stalls.Explanation) {
+	w.breached(Breach{Check: NoDeadlock, What: e.Text, Server: e.Quote.Node,
+		Quotes: []contract.Quote{e.Quote}}, false)
+}
+
 func (w directed) Panicked(who string, value any) { w.panicked(who, value, debug.Stack()) }
 
 func (w directed) Stalled(s *stalls.Stall) {
@@ -183,6 +189,6 @@ func (w directed) Stalled(s *stalls.Stall) {
 		Text: fmt.Sprintf("at %s for %v", s.Site.Key, s.For)})
 	if w.Traced() {
 		w.Record(Event{Kind: trace.Shown, Node: s.Node, Text: trace.Stalled, N: uint64(s.For),
-			State: s.Brief()})
+			State: s.Brief().String()})
 	}
 }

@@ -122,6 +122,10 @@ func TestDeadlockIsACycle(t *testing.T) {
 	require.Equal(t, sim.NoDeadlock, v.Check)
 	require.Regexp(t, `(?s)goroutine 1 holds.*a.go:10.*for goroutine 2.*a.go:11.*`+
 		`goroutine 2 holds.*a.go:20.*for goroutine 1.*a.go:21`, v.Text)
+	require.Equal(t, []string{"s"}, v.Failure.Nodes)
+	require.Len(t, v.Failure.Code[0].Lines, 4)
+	require.Equal(t, "f", v.Failure.Code[0].Lines[0].Func)
+	require.Empty(t, v.Code, "the report shows the lines twice")
 }
 
 func TestSendThatBlocksUnderAWantedLockIsADeadlock(t *testing.T) {
@@ -277,6 +281,8 @@ func TestTracedRunSaysWhereTheHolderIs(t *testing.T) {
 		func() { time.Sleep(ms); lock(&mu, 20) })
 	require.Equal(t, "the end", v.Check)
 	require.Regexp(t, `(?s)s has waited.*a.go:20.*took it.*a.go:10.*a.go:11  ch <- m`, v.Locks)
+	require.Equal(t, 11, v.Failure.Code[0].Lines[0].Line)
+	require.Empty(t, v.Code, "the report shows the lines twice")
 }
 
 func TestPanicOfAGoroutineIsAViolation(t *testing.T) {

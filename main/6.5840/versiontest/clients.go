@@ -179,6 +179,9 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		if rule == fromStore || rule == maybeOnly { // the course's tests don't see the network
 			violate = c.ViolateBeyond
 		}
+		if rule == notDone {
+			c.Blame(a.Value) // the put, if this is a get
+		}
 		if rule != "" {
 			violate(rule, "", "%s: %v returned %v, but %s.", k.Name, o, a, how)
 		}

@@ -41,6 +41,8 @@ type Outcome struct {
 	Leaked string // the goroutines that were still blocked at the end
 
 	OverBudget bool // the watch has stopped virtual time, and Frozen says why
+
+	Culprits []Culprit // the lines that Frozen blames, if it names any
 }
 
 // Step notes progress: what runs in the bubble calls it from time to time. Once the bubble has

@@ -71,7 +71,7 @@ func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 		}
 		spent := every
 		if h.pause -= passed; h.pause <= 0 && h.look(b, stepped) {
-			return Outcome{Frozen: explainFreeze(h.members)}
+			return Outcome{Frozen: explainFreeze(h.members), Culprits: lockCulprits(h.members)}
 		}
 		if h.worlds > 0 {
 			spent = min(passed, had/time.Duration(h.worlds))
@@ -80,7 +80,7 @@ func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 			h.still += spent
 		}
 		if why := h.tooLong(b.Patience, now); why != "" {
-			return Outcome{Frozen: why + h.explain()}
+			return Outcome{Frozen: why + h.explain(), Culprits: h.profile.culprits()}
 		}
 	}
 }

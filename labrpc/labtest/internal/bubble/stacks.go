@@ -133,17 +133,26 @@ var standard = strings.Fields(`bufio bytes container context crypto encoding err
 // Panicked returns the calls of the code under test in a traceback that was taken after a panic.
 // It leaves out those that caught the panic, and those by which the harness called the code.
 func Panicked(stack string) string {
+	if lines, _ := sincePanic(stack); lines != nil {
+		return strings.Join(lines, "\n")
+	}
+	return stack
+}
+
+// sincePanic returns the lines of [Panicked], and its calls in the code under test. It returns nil
+// if there are none.
+func sincePanic(stack string) ([]string, []frame) {
 	lines := strings.Split(strings.TrimSpace(stack), "\n")
 	panics := func(line string) bool { return strings.HasPrefix(line, "panic(") }
 	from := slices.IndexFunc(lines, panics) + 2
 	if from < 2 || from > len(lines) {
-		return stack
+		return nil, nil
 	}
 	g := goroutine{stack: strings.Join(lines[from:], "\n")}
 	frames := g.frames()
 	begin := slices.IndexFunc(frames, func(f frame) bool { return !f.ours() })
 	if begin < 0 {
-		return stack
+		return nil, nil
 	}
 	end := begin + 1
 	for end < len(frames) && !harness.MatchString(frames[end].function) {
@@ -152,7 +161,8 @@ func Panicked(stack string) string {
 	for end > begin+1 && strings.HasPrefix(frames[end-1].function, "reflect.") {
 		end--
 	}
-	return strings.Join(lines[from:from+2*end], "\n")
+	return lines[from : from+2*end],
+		slices.DeleteFunc(frames[:end], func(f frame) bool { return f.ours() })
 }
 
 // caller returns the innermost call in the code under test.

@@ -1,11 +1,13 @@
 package quote
 
 import (
-	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 )
@@ -26,10 +28,10 @@ func (q *quoter) answered() *call {
 	return q.lastCall(q.Server, q.Method)
 }
 
-// lastReturned returns the call whose reply a client has got last, nil if there is none.
-func (q *quoter) lastReturned() (last *call) {
+// lastReturned returns the call whose reply a client has got last by a time, or nil.
+func (q *quoter) lastReturned(by time.Duration) (last *call) {
 	for _, c := range q.calls {
-		if fault.IsClient(c.From) && c.returned > 0 &&
+		if fault.IsClient(c.From) && c.returned > 0 && q.steps[c.returned].At <= by &&
 			(last == nil || c.returned > last.returned) {
 			last = c
 		}
@@ -40,16 +42,53 @@ func (q *quoter) lastReturned() (last *call) {
 // answer quotes how a wrong answer came about: in the handler, in the goroutine that executed the
 // request, in the server's data, and in the clerk.
 func (q *quoter) answer(c *call) {
+	blamed := c
+	if b := q.lastReturned(q.Blamed); b != nil && q.steps[b.returned].At == q.Blamed {
+		blamed = b
+	}
+	q.retried(blamed)
 	if h := c.handler; !h.none() {
-		ending := q.ending(c)
+		ending, executed := q.ending(c), q.executed(c)
 		filled := q.last(c.delivered, c.replied, func(s step) bool { // by a function that it calls
 			return s.Task == h.Task && s.Kind == stalls.Fill && s.Func != h.Func
 		})
-		q.add(fmt.Sprintf("%s answered %s of %s", c.To, c.name(), c.From), ending, filled,
-			q.executed(c))
+		q.add(c.answered(), ending, executed, q.guard(filled))
 		q.data(h.Owner, max(c.replied, c.delivered))
+		q.add(contract.Say("%s computed a condition above", c.To), q.inner(executed),
+			q.inner(ending))
 	}
-	q.add("the caller took the reply", q.reaction(c))
+	if c.returned > 0 && q.steps[c.returned].At == q.At { // otherwise it has not used this reply
+		q.add(contract.Say("%s took the reply", c.From), q.reaction(c))
+	}
+}
+
+// answered returns the heading for the lines of a call's handler.
+func (c *call) answered() contract.Message {
+	return contract.Say("%s answered %s of %s", c.To, c.name(), c.From)
+}
+
+// retried quotes how a clerk has decided on the replies to a request that it has sent more than
+// once. Only the clerk knows that an earlier attempt may have had an effect.
+func (q *quoter) retried(c *call) {
+	if !fault.IsClient(c.From) {
+		return
+	}
+	last, request := q.reaction(c), c.Body()
+	for _, o := range slices.Backward(q.calls) {
+		if last.none() || o.From != c.From || o.delivered >= c.delivered {
+			continue
+		} else if o.Method != c.Method || !reflect.DeepEqual(o.Body(), request) {
+			return
+		}
+		// A follower that refuses at once has done nothing.
+		earlier := q.reaction(o)
+		if !earlier.none() && !earlier.sameLine(last) && o.replied > 0 &&
+			q.steps[o.replied].At > q.steps[o.delivered].At {
+			q.add(contract.Say("%s sent %s more than once, and decided on the replies", c.From,
+				c.name()), last, earlier)
+			return
+		}
+	}
 }
 
 // executed returns the decision with which another goroutine of the server, such as its applier,
@@ -109,27 +148,47 @@ func (q *quoter) data(o *stalls.Owner, before int) {
 	guard := q.guard(w)
 	// Another function may have computed the value since, as a controller's rebalancing does.
 	computed := q.last(guard.index, w.index, func(s step) bool {
-		return !guard.none() && s.Task == w.Task && s.Func != w.Func && (s.decides() || s.writes())
+		return !guard.none() && s.Task == w.Task && s.Func != w.Func &&
+			(s.decides() || s.writes() || s.Kind == stalls.Local)
 	})
-	q.add("its last write to its data", w, guard, computed)
+	q.unordered(w)
+	q.add(contract.Say("%s wrote its data", o.Name), w, guard, q.inner(w).or(computed))
 	q.restored(o, before)
+}
+
+// unordered quotes the loops over maps with which a goroutine may have computed what it wrote.
+// Each replica may run them in another order.
+func (q *quoter) unordered(w step) {
+	if w.none() {
+		return
+	}
+	var loops []step
+	for i := q.ended(w.index) - 1; i >= q.round(w); i-- {
+		if s := q.at(i); !s.none() && s.Task == w.Task && s.Kind == stalls.Range &&
+			!slices.ContainsFunc(loops, func(l step) bool { return l.Func == s.Func }) {
+			loops = append(loops, s)
+		}
+	}
+	q.add(contract.Say("%s ranged over a map, in an order that may differ by server", w.node()),
+		loops[:min(2, len(loops))]...)
 }
 
 // running quotes what the goroutine that has noticed the failure has just done in the code under
 // test, which called the suite or returned to it. It reports whether there is any such step.
 func (q *quoter) running() bool {
 	own := func(s step) bool { return s.Task == q.Task }
-	last := q.last(0, q.end(), own)
-	if last.none() || last.At != q.At {
+	last := q.last(0, q.end(), func(s step) bool { return own(s) && s.quotable() && !s.Helper })
+	// A clerk that ends without a reply has given up, and the servers' lines say why.
+	if last.none() || last.At != q.At || q.ofClerk(last) && q.lastReturned(q.At) != nil {
 		return false
 	}
 	from := q.began(last.index)
-	q.add(last.Owner.Name+" has just run", last,
+	q.add(contract.Say("%s has just run", last.node()), last,
 		q.last(from, q.end(), func(s step) bool { return own(s) && s.decides() }))
 	woke := q.last(from, q.end(), func(s step) bool {
 		return !own(s) && s.Owner == last.Owner && s.Kind == stalls.Wait && s.What == "a send"
 	})
-	q.add("after another goroutine had sent", q.guard(woke), woke)
+	q.add(contract.Say("another goroutine of %s had sent", last.node()), q.guard(woke), woke)
 	q.restored(last.Owner, q.end())
 	return true
 }

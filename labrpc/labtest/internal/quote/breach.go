@@ -4,24 +4,26 @@ import (
 	"regexp"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
 // breach quotes how a server decided to break a rule, and its last writes to the rule's fields.
-func (q *quoter) breach() {
-	last := q.lastOf(q.Server)
+func (q *quoter) breach(server string) {
+	last := q.lastOf(server)
 	if last.none() {
 		return
 	}
-	o, c := last.Owner, q.lastCall(q.Server, q.Method)
-	var decision step
+	o, c := last.Owner, q.lastCall(server, q.Method)
+	var deed step // the change that has broken the rule
 	var writes, more []step
 	unwritten := false
 	for _, field := range q.Fields {
 		changes := func(s step) bool {
-			return s.Owner == o && field.MatchString(s.What) && (s.writes() ||
+			return s.Owner == o && (s.writes() ||
 				s.Kind == stalls.Fill && c != nil && s.index > c.delivered ||
-				s.Kind == stalls.Call && !field.MatchString(s.Func)) // the outermost call
+				s.Kind == stalls.Call && !field.MatchString(s.Func)) && // the outermost call
+				field.MatchString(s.What)
 		}
 		w := q.last(0, q.end(), changes)
 		switch {
@@ -34,31 +36,81 @@ func (q *quoter) breach() {
 			more = append(more, q.last(q.began(w.index), w.index, changes))
 		}
 		if writes = append(writes, w); w.At == last.At && w.Kind != stalls.Call {
-			decision = decision.or(q.guard(w))
+			deed = deed.or(w)
 		}
 	}
-	heading := q.Server + " has just decided"
+	decision := q.guard(deed)
 	if c != nil {
-		decision, heading = decision.or(q.ending(c)), q.Server+" decided in "+c.name()
+		decision = decision.or(q.ending(c))
 	} else if last.At == q.At {
 		decision = decision.or(q.last(q.began(last.index), q.end(), func(s step) bool {
 			return s.Owner == o && (s.decides() || s.Kind == stalls.Return)
 		}))
 	}
-	q.add(heading, decision)
+	q.decided(decision, q.outerGuard(deed.or(decision)), q.inner(decision).or(q.inner(deed)))
 
 	// A restart may be the cause if it was recent, or if nothing has written a field since.
 	restarted := o.Restarted && q.Fields != nil && (unwritten ||
 		q.last(0, q.end(), func(s step) bool { return s.Owner == o && q.At-s.At > recent }).none())
-	room := mostLines - len(q.shown)
+	room := q.room()
 	if restarted {
-		room -= 2
+		room = max(1, room-2)
 	}
-	writes = append(writes, slices.DeleteFunc(more, step.none)...)
-	q.add("its last writes that the rule is about", writes[:min(room, len(writes))]...)
+	writes = slices.DeleteFunc(append(writes, more...), func(s step) bool { return !s.quotable() })
+	q.add(contract.Say("%s last wrote what the rule is about", server),
+		writes[:min(room, len(writes))]...)
 	if restarted {
 		q.restored(o, q.end())
 	}
+	q.sender(q.handled(decision))
+}
+
+// decided quotes a decision, with more steps of the same goroutine.
+func (q *quoter) decided(decision step, more ...step) {
+	if decision.none() {
+		return
+	}
+	heading := contract.Say("%s decided", decision.node())
+	if c := q.handled(decision); c != nil {
+		heading = contract.Say("%s decided in %s", c.To, c.name())
+	}
+	q.add(heading, append([]step{decision}, more...)...)
+}
+
+// delivered quotes where a server has just sent something on a channel, as Raft does to its
+// service, and follows the value back: to the last write of a field that it came from, and to the
+// restart of that server or of the one whose request it was. It reports whether there is a send.
+func (q *quoter) delivered() bool {
+	send := q.last(0, q.end(), func(s step) bool {
+		return s.Kind == stalls.Wait && s.What == "a send" && s.At == q.At &&
+			s.Owner.Process != nil && q.concerns(s)
+	})
+	if send.none() {
+		return false
+	}
+	q.add(contract.Say("%s has just sent", send.node()), send, q.guard(send))
+	w := q.source(send, send.index)
+	q.wrote(w)
+	if !q.sender(q.handled(w)) && send.Owner.Restarted {
+		q.restored(send.Owner, q.end())
+	}
+	q.decided(q.guard(w), q.outerGuard(w))
+	return true
+}
+
+// sender quotes how the server that has made a call read its state back, and reports whether it
+// has restarted at all. What it has lost then is missing from its requests. c may be nil.
+func (q *quoter) sender(c *call) bool {
+	if c == nil {
+		return false
+	}
+	s := q.last(0, c.delivered, func(s step) bool { return s.node() == c.From })
+	if s.none() || !s.Owner.Restarted {
+		return false
+	}
+	q.add(contract.Say("%s, which sent %s, read this back after a restart", c.From, c.name()),
+		q.loaded(s.Owner, c.delivered))
+	return true
 }
 
 // lastCall returns the last call of a method that a server has got, nil if there is none.
@@ -87,18 +139,48 @@ func calls(o *stalls.Owner, names *regexp.Regexp) func(step) bool {
 }
 
 // restored quotes where a process has last read state back before an index, and where such state
-// was saved before that. All servers run the same code, and a snapshot may come from any of them.
+// was saved before that.
 func (q *quoter) restored(o *stalls.Owner, before int) {
 	if read := q.loaded(o, before); !read.none() {
-		saved := q.last(0, read.index, func(s step) bool {
-			return calls(nil, encoding)(s) && q.inLayer(s)
-		}).or(q.last(0, read.index, calls(nil, saving)))
-		if !saved.none() || o.Restarted { // otherwise it has found its disk empty
-			q.add(o.Name+" has read back what was saved", saved, read)
+		if o.Restarted || !q.lastSave(read).none() { // otherwise it has found its disk empty
+			q.readBack(read)
+			q.saved(read)
 		}
 	} else if o.Restarted && !q.last(0, before, calls(nil, encoding)).none() {
-		q.add(o.Name+" has restarted, and was not seen to read anything back", q.last(0, before,
-			func(s step) bool { return s.Owner == o && constructor.MatchString(s.Func) }))
+		q.add(contract.Say("%s has restarted, and was not seen to read anything back", o.Name),
+			q.last(0, before, func(s step) bool {
+				return s.Owner == o && s.quotable() && constructor.MatchString(s.Func)
+			}))
+	}
+}
+
+// readBack quotes a step of [quoter.loaded]. After the boot, it may have decoded a message.
+func (q *quoter) readBack(read step) {
+	if read.none() {
+		return
+	}
+	if q.last(0, q.began(read.index), func(s step) bool { return s.Owner == read.Owner }).none() {
+		q.add(contract.Say("%s read saved state back", read.node()), read)
+	} else {
+		q.add(contract.Say("%s decoded state", read.node()), read)
+	}
+}
+
+// lastSave returns where state was saved before a step reads it back, if possible by that machine.
+// All servers run the same code, and a snapshot may come from any of them.
+func (q *quoter) lastSave(read step) step {
+	encodes := func(s step) bool { return calls(nil, encoding)(s) && s.Package == read.Package }
+	own := q.last(0, read.index, func(s step) bool { return encodes(s) && s.node() == read.node() })
+	return own.or(q.last(0, read.index, encodes), q.last(0, read.index, calls(nil, saving)))
+}
+
+// saved quotes [quoter.lastSave].
+func (q *quoter) saved(read step) {
+	s := q.lastSave(read)
+	if !s.none() && encoding.MatchString(s.What) {
+		q.add(contract.Say("%s had encoded state", s.node()), s)
+	} else {
+		q.add(contract.Say("%s had saved state", s.node()), s)
 	}
 }
 
@@ -117,39 +199,28 @@ func (q *quoter) loaded(o *stalls.Owner, before int) step {
 	return read
 }
 
-// unreadable quotes where state was saved, if a goroutine has panicked while it read that back.
-// Otherwise the traceback has the lines.
-func (q *quoter) unreadable() {
-	read := q.last(0, q.end(), func(s step) bool { return s.Task == q.Task && !s.decides() })
-	if !read.none() && calls(nil, decoding)(read) {
-		q.add("what it read back was saved", q.last(0, read.index, func(s step) bool {
-			return calls(nil, encoding)(s) && s.Package == read.Package
-		}))
-	}
-}
-
 // inLayer reports whether a step is in the layer of the failure. A service's steps are in the
 // journal even if a rule of its Raft has broken.
 func (q *quoter) inLayer(s step) bool {
 	return q.service || !servicePackage.MatchString(s.Package)
 }
 
-// sizeCheck matches the checks of the size of Raft's state, and sizeCode the lines that read it.
-var (
-	sizeCheck = regexp.MustCompile(`state small$|is compacted$|^no snapshots`)
-	sizeCode  = regexp.MustCompile(`(?i)raftstate|persistbytes`)
-)
+// sizeCode matches the lines that read the size of Raft's state.
+var sizeCode = regexp.MustCompile(`(?i)raftstate|persistbytes`)
 
 // compaction quotes the last decision about a snapshot, and where the last one was saved.
 func (q *quoter) compaction() {
 	decision := q.last(0, q.end(), func(s step) bool {
-		return s.decides() && (sizeCode.MatchString(s.Code) || s.Func == "Snapshot")
+		return q.concerns(s) && s.tests() && (sizeCode.MatchString(s.Code) || s.Func == "Snapshot")
 	})
-	q.add("the last decision about a snapshot", decision)
+	q.add(contract.Say("%s last decided about a snapshot", decision.node()), decision)
 	saved := q.last(0, q.end(), func(s step) bool {
-		return calls(nil, saving)(s) && snapshotName.MatchString(s.What)
+		return q.concerns(s) && calls(nil, saving)(s) && snapshotName.MatchString(s.What)
 	})
-	q.add("the last snapshot was saved", saved)
+	q.add(contract.Say("%s last saved a snapshot", saved.node()), saved)
 }
+
+// concerns reports whether a step is of the server that the check names, or else of any.
+func (q *quoter) concerns(s step) bool { return q.Server == "" || s.node() == q.Server }
 
 var snapshotName = regexp.MustCompile(`(?i)snap`)

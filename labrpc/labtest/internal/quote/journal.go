@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
@@ -13,6 +14,7 @@ import (
 type journal struct {
 	steps []stalls.Step
 	calls []*call // in the order of their arrival
+	final []step  // the last step of each goroutine, even after its process has died; no indices
 
 	service bool // the layer is a service, so that Raft's steps are left out
 }
@@ -23,10 +25,28 @@ type step struct {
 	index int
 }
 
-func (s step) none() bool    { return s.Note == nil }
-func (s step) decides() bool { return s.Kind == stalls.Condition || s.Kind == stalls.Exit }
-func (s step) exits() bool   { return s.Kind == stalls.Exit && s.True }
-func (s step) writes() bool  { return s.Kind == stalls.Write }
+func (s step) none() bool   { return s.Note == nil }
+func (s step) exits() bool  { return s.decides() && s.Kind == stalls.Exit && s.True }
+func (s step) writes() bool { return s.Kind == stalls.Write }
+
+// tests reports whether a step has computed a condition.
+func (s step) tests() bool {
+	return s.Kind == stalls.Condition || s.Kind == stalls.Exit || s.Kind == stalls.Verdict
+}
+
+// decides reports whether a step is a branch, and not just a part of how a value is computed.
+func (s step) decides() bool { return s.tests() && s.Kind != stalls.Verdict && !s.Helper }
+
+// quotable reports whether a report may show a step. A write to a reply only repeats the result.
+func (s step) quotable() bool { return !s.none() && s.Kind != stalls.Fill }
+
+// node returns the name of the machine or the actor that has taken a step, "" for no step.
+func (s step) node() string {
+	if s.none() {
+		return ""
+	}
+	return s.Owner.Name
+}
 
 func (s step) sameLine(o step) bool {
 	return s.Package == o.Package && s.File == o.File && s.Line == o.Line
@@ -72,6 +92,13 @@ func newJournal(all []stalls.Step, ofRaft bool) *journal {
 	j.steps = slices.DeleteFunc(slices.Clone(all), func(s stalls.Step) bool {
 		return j.service && s.Note != nil && below[s.Package]
 	})
+	seen := map[int32]bool{}
+	for _, s := range slices.Backward(j.steps) {
+		if s.Note != nil && !seen[s.Task] {
+			seen[s.Task], j.final = true, append(j.final, step{Step: s})
+		}
+	}
+	j.steps = slices.DeleteFunc(j.steps, func(s stalls.Step) bool { return s.Dead })
 	j.findCalls()
 	return j
 }
@@ -114,6 +141,11 @@ func (j *journal) findCalls() {
 	}
 }
 
+// ofClerk reports whether a step is a client's. The scenario itself may call a service's clerk.
+func (j *journal) ofClerk(s step) bool {
+	return fault.IsClient(s.node()) || j.service && s.Owner.Process == nil
+}
+
 func (j *journal) at(i int) step { return step{j.steps[i], i} }
 func (j *journal) end() int      { return len(j.steps) }
 
@@ -149,8 +181,8 @@ func (j *journal) ended(i int) int {
 }
 
 // ending returns the decision on which a handler returned, or else its first line. If it has
-// decided nothing since it got a result from another goroutine, ending returns where it filled in
-// its reply.
+// decided nothing since it got a result from another goroutine, ending returns where it got that
+// result.
 func (j *journal) ending(c *call) step {
 	if c.handler.none() {
 		return step{}
@@ -161,16 +193,13 @@ func (j *journal) ending(c *call) step {
 	}
 	own := func(from int, kinds ...stalls.Kind) step {
 		return j.last(from, to, func(s step) bool {
-			return s.Task == c.handler.Task && slices.Contains(kinds, s.Kind)
+			return s.Task == c.handler.Task && !s.Helper && slices.Contains(kinds, s.Kind)
 		})
 	}
 	decision := j.last(c.delivered, to, func(s step) bool {
 		return s.Task == c.handler.Task && s.Func == c.handler.Func && s.exits()
 	}).or(own(c.delivered, stalls.Condition, stalls.Exit), c.handler)
-	if resumed := own(decision.index, stalls.Resume); !resumed.none() {
-		return own(resumed.index, stalls.Fill).or(resumed)
-	}
-	return decision
+	return own(decision.index, stalls.Resume).or(decision)
 }
 
 // reaction returns the last decision that a caller makes about a reply, before it waits again.
@@ -190,15 +219,6 @@ func (j *journal) reaction(c *call) (last step) {
 	return last
 }
 
-// effect returns the last write that a goroutine makes in the instant of a decision, after it.
-func (j *journal) effect(decision step) step {
-	if decision.none() {
-		return decision
-	}
-	return j.last(decision.index, j.ended(decision.index),
-		func(s step) bool { return s.Task == decision.Task && s.writes() })
-}
-
 // request returns the decision with which a caller has chosen to send its request.
 func (j *journal) request(c *call) step {
 	if c.caller.none() {
@@ -207,35 +227,6 @@ func (j *journal) request(c *call) step {
 	return j.guard(j.last(0, c.delivered, func(s step) bool {
 		return s.Task == c.caller.Task && s.What == "Call"
 	}))
-}
-
-// guard returns the decision that has led a goroutine to a step: the last one in that function
-// that reads state, or else the last one.
-func (j *journal) guard(to step) step {
-	if to.none() {
-		return to
-	}
-	from := j.began(to.index)
-	if resumed := j.last(from, to.index, func(s step) bool {
-		return s.Task == to.Task && s.Kind == stalls.Resume
-	}); !resumed.none() {
-		from = resumed.index
-	}
-	decision := func(s step) bool { return s.Task == to.Task && s.decides() }
-	return j.last(from, to.index, func(s step) bool {
-		return decision(s) && s.Func == to.Func && s.What != ""
-	}).or(j.last(from, to.index, decision))
-}
-
-// source returns the last write, before an index, to a field that a decision reads.
-func (j *journal) source(decision step, before int) step {
-	if decision.none() || !decision.decides() {
-		return step{}
-	}
-	fields := strings.Fields(decision.What)
-	return j.last(0, before, func(s step) bool {
-		return s.Owner == decision.Owner && s.writes() && slices.Contains(fields, s.What)
-	})
 }
 
 // name returns a call's method without its service.

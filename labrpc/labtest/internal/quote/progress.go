@@ -2,13 +2,13 @@ package quote
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 )
@@ -23,62 +23,108 @@ const (
 // standstill quotes why something has not happened: goroutines that are stuck, the calls that
 // repeat in vain, and the timers that should start something.
 func (q *quoter) standstill() {
-	q.stuck()
+	if q.stuck(); q.culprit != "" { // all else only waits for it
+		return
+	}
 	for i, c := range q.futile() {
-		ending, heading := q.ending(c), fmt.Sprintf("%s answered %s of %s", c.To, c.name(), c.From)
+		ending, executed := q.ending(c), q.executed(c)
 		switch {
 		case c.replied == 0:
-			waits := q.last(0, q.end(), func(s step) bool { return s.Task == c.handler.Task })
-			q.add(fmt.Sprintf("%s leaves %s of %s unanswered", c.To, c.name(), c.From), waits,
-				q.executed(c))
+			waits := q.last(0, q.end(), func(s step) bool {
+				return s.Task == c.handler.Task && s.quotable() && !s.Helper
+			})
+			q.add(contract.Say("%s has not answered %s of %s, and got this far", c.To, c.name(),
+				c.From), waits, executed)
 		case i > 0 && q.service:
 			// A client's call that nobody executed may just have reached a follower.
-			if !fault.IsClient(c.From) || !q.executed(c).none() {
-				q.add(heading, q.executed(c).or(ending))
-				q.missing(q.executed(c).or(ending))
+			if !fault.IsClient(c.From) || !executed.none() {
+				q.add(c.answered(), executed.or(ending))
+				q.missing(executed.or(ending))
 			}
 		case i > 0:
-			q.add(heading, ending, q.reaction(c))
+			q.add(c.answered(), ending)
+			q.reacted(c)
 		case q.service:
-			q.add(heading, ending, q.executed(c), q.reaction(c).or(q.request(c)))
-			q.missing(q.executed(c).or(ending))
+			q.add(c.answered(), ending, executed)
+			if !fault.IsClient(c.From) || !executed.none() || q.insists(c) {
+				q.reacted(c)
+			}
+			q.missing(executed.or(ending))
 		default:
-			q.exchange(heading, c)
+			q.exchange(c)
 		}
 	}
 	q.timers()
 }
 
-// exchange quotes a call of Raft that brings nothing. If the handler returns early, that follows
+// insists reports whether a client has lately sent all its requests to one server. Otherwise a
+// clerk that is refused can only try the next server, or give up, and its lines say nothing.
+func (q *quoter) insists(c *call) bool {
+	n := 0
+	for _, o := range q.calls {
+		if o.From == c.From && q.At-q.steps[o.delivered].At < recent {
+			if n++; o.To != c.To {
+				return false
+			}
+		}
+	}
+	return n > 1
+}
+
+// reacted quotes what a caller has made of a reply, or else why it has sent the request.
+func (q *quoter) reacted(c *call) {
+	if reaction := q.reaction(c); !reaction.none() {
+		q.add(contract.Say("%s took the reply", c.From), reaction, q.effect(reaction))
+	} else {
+		q.requested(c)
+	}
+}
+
+// requested quotes why a caller has sent a request.
+func (q *quoter) requested(c *call) {
+	q.add(contract.Say("%s decided to send that %s", c.From, c.name()), q.request(c))
+}
+
+// exchange quotes a call of Raft that makes no progress. If the handler returns early, that follows
 // from the state of either side. Otherwise the request or the use of the reply may be wrong.
-func (q *quoter) exchange(heading string, c *call) {
-	ending, reaction := q.ending(c), q.reaction(c)
+func (q *quoter) exchange(c *call) {
+	ending := q.ending(c)
+	q.add(c.answered(), ending, q.inner(ending))
+	q.reacted(c)
 	if !ending.exits() {
-		q.add(heading, q.request(c), ending, reaction, q.effect(reaction))
-		if !ending.True {
-			q.add(c.To+" last changed what it decides on", q.source(ending, ending.index))
+		q.requested(c)
+		if !ending.True && ending.decides() {
+			q.wrote(q.source(ending, ending.index))
 		}
 		return
 	}
-	caller := reaction.or(q.request(c))
-	q.add(heading, ending, caller)
-	q.repeated(c, caller)
-	q.add(c.To+" last changed what it decides on", q.source(ending, ending.index))
+	q.repeated(c, q.reaction(c).or(q.request(c)))
+	q.wrote(q.source(ending, ending.index))
 	if ending.Owner.Restarted {
-		q.add(c.To+" read back after its restart", q.loaded(ending.Owner, ending.index))
+		q.readBack(q.loaded(ending.Owner, ending.index))
 	}
 }
 
 // missing quotes the last write to the state on which a service has decided, and the last removal
-// from it.
+// from it. A later write to a field that the same function tests may have left that state behind.
 func (q *quoter) missing(decision step) {
+	if decision.none() || !decision.decides() {
+		return
+	}
 	w := q.source(decision, decision.index)
 	if w.none() || bookkeeping.MatchString(w.What) {
 		return
 	}
-	q.add("its last changes of "+w.What, w, q.last(0, w.index, func(s step) bool {
+	q.wrote(w, q.last(0, w.index, func(s step) bool {
 		return s.Owner == w.Owner && s.What == w.What && strings.HasPrefix(s.Code, "delete(")
 	}))
+	passed := q.last(q.round(decision), decision.index, func(s step) bool {
+		return s.Task == decision.Task && s.Func == decision.Func && s.decides() && s.What != ""
+	})
+	if later := q.source(passed, decision.index); later.index > w.index &&
+		!bookkeeping.MatchString(later.What) {
+		q.wrote(later)
+	}
 }
 
 // repeated quotes why a caller repeats a request that is refused: its last write to each field on
@@ -88,12 +134,12 @@ func (q *quoter) repeated(c *call, decision step) {
 	if decision.none() {
 		return
 	}
-	var steps []step
 	for field := range strings.FieldsSeq(decision.What) {
 		writes := func(s step) bool {
 			return s.Owner == decision.Owner && s.writes() && s.What == field
 		}
 		w := q.last(0, decision.index, writes)
+		var took step
 		for _, o := range slices.Backward(q.calls) {
 			if o.To != c.To || o.caller.none() || o.caller.Owner != decision.Owner {
 				continue
@@ -101,40 +147,14 @@ func (q *quoter) repeated(c *call, decision step) {
 			from, to := o.returned, q.ended(o.returned)
 			own := func(s step) bool { return s.Task == o.caller.Task }
 			if x := q.last(from, to, func(s step) bool { return own(s) && writes(s) }); !x.none() {
-				w, steps = x, append(steps, q.last(from, x.index, func(s step) bool {
+				w, took = x, q.last(from, x.index, func(s step) bool {
 					return own(s) && s.decides() && s.Func == o.caller.Func
-				}))
+				})
 				break
 			}
 		}
-		steps = append(steps, w)
-	}
-	q.add(c.From+" last changed what it decides on", steps...)
-}
-
-// stuck quotes a goroutine that has long been blocked in a send, and one that still waits on a
-// condition variable although a field of its condition has been written since.
-func (q *quoter) stuck() {
-	seen := map[int32]bool{}
-	var sends, sleeps bool
-	for i := q.end() - 1; i >= 0; i-- {
-		s := q.at(i)
-		if s.none() || seen[s.Task] {
-			continue
-		}
-		seen[s.Task] = true
-		if s.Kind != stalls.Wait || q.At-s.At < long || !s.Owner.Alive() {
-			continue
-		}
-		if s.What == "a send" && !sends {
-			sends = true
-			q.add("nobody has received what "+s.Owner.Name+" began to send", s)
-		} else if s.What == "Wait" && !sleeps {
-			if w := q.source(q.guard(s), q.end()); !w.none() && w.index > i && q.At-w.At > long {
-				sleeps = true
-				q.add("nothing woke a goroutine of "+s.Owner.Name+" when its condition changed",
-					s, w)
-			}
+		if !w.none() && field != "me" && field != "peers" {
+			q.add(contract.Say("%s changed %s, on which it decides", c.From, field), w, took)
 		}
 	}
 }
@@ -153,7 +173,7 @@ func (q *quoter) futile() (chosen []*call) {
 	for i, c := range q.calls {
 		open := c.replied == 0 && !c.OneWay
 		if c.handler.none() || open && (q.At-c.handler.At < long || !c.handler.Owner.Alive()) ||
-			!open && c.returned == 0 {
+			!open && c.returned == 0 || q.Server != "" && c.To != q.Server && c.From != q.Server {
 			continue
 		}
 		key := outcome{open: true}
@@ -171,7 +191,7 @@ func (q *quoter) futile() (chosen []*call) {
 	rank := map[*call]int{}
 	for key, calls := range latest {
 		c := lastInChain(calls)
-		if rank[c], chosen = first[key], append(chosen, c); key.open {
+		if rank[c], chosen = first[key], append(chosen, c); key.open && !q.abandoned(c) {
 			rank[c] = len(q.calls)
 		}
 	}
@@ -182,6 +202,13 @@ func (q *quoter) futile() (chosen []*call) {
 			func(c *call) bool { return c != top && c.Method == top.Method })
 	}
 	return chosen[:min(2, len(chosen))]
+}
+
+// abandoned reports whether a clerk has given up a call, and has had a reply to another since.
+func (q *quoter) abandoned(c *call) bool {
+	return fault.IsClient(c.From) && slices.ContainsFunc(q.calls, func(o *call) bool {
+		return o.From == c.From && o.delivered > c.delivered && o.returned > 0
+	})
 }
 
 // lastInChain returns the last of some calls with one outcome, if possible one to a group that
@@ -223,7 +250,8 @@ func (q *quoter) timers() {
 			t.round, t.timed = 0, s.At != message && t.last.What != "Call" &&
 				(s.Kind != stalls.Resume || timer.MatchString(s.Code))
 		}
-		if t.last = s; t.timed && s.decides() && s.Owner.Process != nil {
+		if t.last = s; t.timed && s.decides() && s.Owner.Process != nil &&
+			!q.ofClerk(s) && q.concerns(s) {
 			if t.round == 0 {
 				decisions = append(decisions, s)
 				t.round = len(decisions)
@@ -238,6 +266,10 @@ func (q *quoter) timers() {
 	last := decisions[len(decisions)-1]
 	decisions = slices.DeleteFunc(decisions,
 		func(s step) bool { return s.sameLine(last) || last.At-s.At > recent })
-	q.add("the last decisions after a timer",
-		append(decisions[max(0, len(decisions)-1):], last)...)
+	steps := append(decisions[max(0, len(decisions)-1):], last)
+	if other := steps[0]; other.Owner != last.Owner {
+		defer q.add(contract.Say("%s decided after a timer", other.node()), other)
+		steps = steps[1:]
+	}
+	q.add(contract.Say("%s decided after a timer", last.node()), steps...)
 }

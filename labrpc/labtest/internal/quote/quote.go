@@ -1,9 +1,9 @@
 // Package quote picks the few lines of the code under test that a report shows, from the journal
 // of a traced run. It picks lines that decided or wrote something on the way to the failure, and
-// says of each what it did. They lead to the mistake, which need not be among them.
+// says which node ran them. They lead to the mistake, which need not be among them.
 //
-// There are three cases: a server has broken a rule (breach.go), a client has got a wrong answer
-// (answer.go), or something has not happened (progress.go).
+// A server has broken a rule (breach.go), a client has got a wrong answer (answer.go), something
+// has not happened (progress.go and waits.go), or a traceback has the lines (traceback.go).
 package quote
 
 import (
@@ -18,102 +18,153 @@ import (
 
 // A Failure has what is known about a check that has failed.
 type Failure struct {
-	Check, Text string
-	Kind        contract.Kind
-	At          time.Duration
-	Task        int32 // the goroutine that has noticed it; 0 if that is unknown
-	Panic       bool
-	OnlyWaits   bool // see sim.World.QuoteOnlyWaits
+	Kind      contract.Kind
+	At        time.Duration
+	Task      int32         // the goroutine that has noticed it; 0 if that is unknown
+	Blamed    time.Duration // when the operation ended that it is about; 0 if that is unknown
+	Panic     bool
+	OnlyWaits bool // see sim.World.QuoteOnlyWaits
+
+	Known []contract.Quote // come first, and are not repeated
 
 	// These are as in sim.Breach, and may be empty.
 	Server, Method string
 	Fields         []*regexp.Regexp
 }
 
-// Lines returns the lines behind a failure under headings, nil if it finds none. steps end with
-// the failure.
-func Lines(steps []stalls.Step, f Failure) []contract.Quote {
-	q := &quoter{journal: newJournal(steps, f.Fields != nil || f.Panic), Failure: f}
-	switch answered := q.answered(); {
+// Lines returns the lines behind a failure under headings, the most telling first. culprit is the
+// node at fault, if they show it. steps end with the failure.
+func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote, culprit string) {
+	q := &quoter{journal: newJournal(steps, f.Fields != nil || f.Panic), Failure: f,
+		quotes: slices.Clip(f.Known)}
+	switch {
+	case f.Panic:
+		q.beforePanic()
 	case f.OnlyWaits:
-		if awaited.MatchString(f.Check + ": " + f.Text) {
+		if f.Kind == contract.Liveness {
 			q.stuck()
 		}
-	case f.Panic:
-		q.unreadable()
 	case f.Fields != nil:
-		q.breach()
-	case sizeCheck.MatchString(f.Check):
+		q.breach(f.Server)
+	case f.Kind == contract.Space:
 		q.compaction()
-	case awaited.MatchString(f.Check + ": " + f.Text):
+	case f.Kind == contract.Liveness, f.Kind == contract.Cost:
 		q.standstill()
+	default:
+		q.wrongResult()
+	}
+	return q.quotes, q.culprit
+}
+
+// WithLocks adds the quote of goroutines that wait for a lock, and removes those that repeat one of
+// its lines. It comes first if the failure is a lack of progress.
+func WithLocks(quotes []contract.Quote, locks contract.Quote, k contract.Kind) []contract.Quote {
+	repeated := func(l contract.SourceLine) bool {
+		return stalls.Quotes(locks.Lines, stalls.Place{File: l.File, Line: l.Line, Code: l.Code})
+	}
+	quotes = slices.DeleteFunc(slices.Clone(quotes),
+		func(q contract.Quote) bool { return slices.ContainsFunc(q.Lines, repeated) })
+	if k == contract.Liveness {
+		return slices.Insert(quotes, 0, locks)
+	}
+	return append(quotes, locks)
+}
+
+// wrongResult quotes how a result came about that a check of safety has refused.
+func (q *quoter) wrongResult() {
+	switch answered, last := q.answered(), q.lastReturned(q.At); {
 	case answered != nil:
 		q.answer(answered)
 	case q.running():
-	case q.service && q.lastReturned() != nil:
-		q.answer(q.lastReturned())
-	case f.Server != "" && q.lastOf(f.Server).At == f.At:
-		q.breach()
-	default:
+	case q.service && last != nil:
+		q.answer(last)
+	case q.delivered():
+	case q.Server != "" && q.lastOf(q.Server).At == q.At:
+		q.breach(q.Server)
+	default: // a suite need not declare its checks of liveness
 		q.standstill()
 	}
-	return q.quotes
 }
-
-// awaited matches the report that something has not happened, as opposed to a wrong result.
-var awaited = regexp.MustCompile(`^([^:]*(answered|liveness|elected|\bends?|agreement|progress|` +
-	`time limit|are fast|catch(es)? up)[^:]*:|.*\b(wait(s|ed)?|within)\b)`)
 
 // mostLines is how many lines of code a report quotes at most.
 const mostLines = 6
 
-// A quoter collects the rows of a report, the most telling first.
+// A quoter collects the quotes of a report.
 type quoter struct {
 	*journal
 	Failure
-	quotes []contract.Quote
-	shown  []step
+	quotes  []contract.Quote
+	culprit string
 }
 
-// add adds steps under a heading, as far as there is room. It leaves out those that are none, and
-// lines that the report has already.
-func (q *quoter) add(heading string, steps ...step) {
-	steps = slices.DeleteFunc(steps, func(s step) bool {
-		skip := s.none() || len(q.shown) == mostLines || slices.ContainsFunc(q.shown, s.sameLine)
-		if !skip {
-			q.shown = append(q.shown, s)
+// room returns how many more lines may be quoted.
+func (q *quoter) room() int {
+	room := mostLines
+	for _, quote := range q.quotes {
+		room -= len(quote.Lines)
+	}
+	return room
+}
+
+// has reports whether a step's line is quoted already.
+func (q *quoter) has(s step) bool {
+	return slices.ContainsFunc(q.quotes,
+		func(quote contract.Quote) bool { return stalls.Quotes(quote.Lines, s.Place) })
+}
+
+// add adds steps of one node under a heading. If there is no room for all, the first ones stay. It
+// leaves out those that can't be quoted, and lines that the report has already.
+func (q *quoter) add(heading contract.Message, steps ...step) {
+	var kept []step
+	for _, s := range steps {
+		if s.quotable() && len(kept) < q.room() && !q.has(s) &&
+			!slices.ContainsFunc(kept, s.sameLine) {
+			kept = append(kept, s)
 		}
-		return skip
-	})
-	if len(steps) == 0 {
+	}
+	if len(kept) == 0 {
 		return
 	}
-	slices.SortFunc(steps, func(a, b step) int { return a.index - b.index })
-	last := steps[len(steps)-1].At
+	slices.SortFunc(kept, func(a, b step) int { return a.index - b.index })
+	last := kept[len(kept)-1].At
 	if q.At-last > moment {
-		heading += ", at " + trace.Stamp(last)
+		heading = contract.Say("%s, at %s", heading, trace.Stamp(last))
 	}
-	quote := contract.Quote{Node: steps[0].Owner.Name, Heading: contract.Verbatim(heading + ":")}
-	for _, s := range steps {
-		quote.Lines = append(quote.Lines, s.line(last-s.At > moment))
+	quote := contract.Quote{Node: kept[0].node(), Heading: contract.Say("%s:", heading)}
+	for i, s := range kept {
+		quote.Lines = append(quote.Lines,
+			s.line(i == 0 || kept[i-1].Func != s.Func, last-s.At > moment))
 	}
 	q.quotes = append(q.quotes, quote)
+}
+
+// wrote adds a write that is the last one to its field, with more steps that led to it.
+func (q *quoter) wrote(w step, more ...step) {
+	if !w.none() && !q.has(w) {
+		q.add(contract.Say("%s last changed %s", w.node(), w.What), append([]step{w}, more...)...)
+	}
 }
 
 // moment is the time within which steps count as simultaneous for a reader.
 const moment = 10 * time.Millisecond
 
-// line returns the line of a step, with a remark on it.
-func (s step) line(timed bool) contract.SourceLine {
+// line returns the line of a step. Its remark has the value of a condition, and the function and
+// the time if they are asked for.
+func (s step) line(named, timed bool) contract.SourceLine {
 	l := contract.SourceLine{File: s.File, Line: s.Line, Func: s.Func, Code: s.Code}
-	if s.Handler {
-		return l
+	var remarks []contract.Message
+	if s.tests() {
+		remarks = append(remarks, contract.Say("%t", s.True))
 	}
-	if l.Remark = contract.Say("in %s", s.Func); s.decides() {
-		l.Remark = contract.Say("%t, %s", s.True, l.Remark)
+	if named && !s.Handler {
+		remarks = append(remarks, contract.Say("in %s", s.Func))
 	}
 	if timed {
-		l.Remark = contract.Say("%s, at %s", l.Remark, trace.Stamp(s.At))
+		remarks = append(remarks, contract.Say("at %s", trace.Stamp(s.At)))
 	}
+	if s.Origin != "" {
+		remarks = append(remarks, contract.Say("after %s", s.Origin))
+	}
+	l.Remark = contract.Join(", ", remarks...)
 	return l
 }

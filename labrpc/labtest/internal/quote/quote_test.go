@@ -2,6 +2,7 @@ package quote_test
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/sim"
@@ -49,9 +51,19 @@ func (s *Store) Do(n int, reply *int) {
 	s.pass(11, stalls.Write, "lastSeq")
 }
 
-// quoted runs a scenario with a Store on a machine, and returns the lines that its failure quotes,
-// without their code and times.
+// quoted returns the outline of a scenario's failure.
 func quoted(t *testing.T, scenario func(w *sim.World, c code, do func(int))) string {
+	return outline(failure(t, scenario))
+}
+
+// outline returns the headings of a failure's quotes and their line numbers, without times.
+func outline(f contract.Failure) string {
+	noise := regexp.MustCompile(`, at [\d.]+s|(?m)^  a.go:(\d+) .*`)
+	return strings.ReplaceAll(noise.ReplaceAllString(f.CodeIn(nil), "$1"), "\n", " ")
+}
+
+// failure runs a scenario that fails, with a Store on a machine.
+func failure(t *testing.T, scenario func(w *sim.World, c code, do func(int))) contract.Failure {
 	config := sim.Config{Limit: time.Hour, Patience: time.Minute, MayLeak: true,
 		Shown: func(sim.Event) {}}
 	o := sim.Run(t, config, func(w *sim.World) {
@@ -67,8 +79,7 @@ func quoted(t *testing.T, scenario func(w *sim.World, c code, do func(int))) str
 		scenario(w, c, func(n int) { c.decide(7, "", end.Call("Store.Do", n, new(int))) })
 	})
 	require.NotNil(t, o.Violation)
-	noise := regexp.MustCompile(`, at [\d.]+s|(?m)^  a.go:(\d+) .*`)
-	return strings.ReplaceAll(noise.ReplaceAllString(o.Violation.Code, "$1"), "\n", " ")
+	return o.Violation.Failure
 }
 
 // onServer runs f on a new goroutine of the server.
@@ -81,7 +92,7 @@ func onServer(w *sim.World, f func()) {
 }
 
 func TestBreachQuotesTheLastWriteAndItsCondition(t *testing.T) {
-	require.Equal(t, "a decided in Do: 2 its last writes that the rule is about: 4",
+	require.Equal(t, "a decided in Do: 2 a last wrote what the rule is about: 4",
 		quoted(t, func(w *sim.World, _ code, do func(int)) {
 			w.OnEvent(func(e sim.Event) {
 				if e.Kind == "replied" {
@@ -94,8 +105,8 @@ func TestBreachQuotesTheLastWriteAndItsCondition(t *testing.T) {
 }
 
 func TestWrongAnswerQuotesTheHandlerTheDataAndTheClerk(t *testing.T) {
-	require.Equal(t, "a answered Do of client/0: 3 its last write to its data: 2 4 "+
-		"the caller took the reply: 7",
+	require.Equal(t, "a answered Do of client/0: 3 a wrote its data: 2 4 "+
+		"client/0 took the reply: 7",
 		quoted(t, func(w *sim.World, _ code, do func(int)) {
 			do(1)
 			do(0)
@@ -110,12 +121,12 @@ func TestWrongAnswerAfterARestartQuotesTheSaveAndTheLoad(t *testing.T) {
 		w.Machine("a").Start()
 		do(0)
 		w.Violate("values", "", "wrong")
-	}), "a has read back what was saved: 8 6")
+	}), "a read saved state back: 6 a had encoded state: 8")
 }
 
 // The history is judged after the run, and later requests take other paths.
 func TestLinearizabilityQuotesTheFirstWrongAnswer(t *testing.T) {
-	require.Equal(t, "a answered Do of client/0: 3 the caller took the reply: 7",
+	require.Equal(t, "a answered Do of client/0: 3 client/0 took the reply: 7",
 		quoted(t, func(w *sim.World, _ code, do func(int)) {
 			h := sim.NewHistory(w, porcupine.Model{Init: func() any { return 0 },
 				Step: func(state, in, out any) (bool, any) { return in != 0 || out != 0, state }})
@@ -128,7 +139,8 @@ func TestLinearizabilityQuotesTheFirstWrongAnswer(t *testing.T) {
 }
 
 func TestStandstillQuotesTheCallsThatEndInANewWay(t *testing.T) {
-	require.Equal(t, "a answered Do of client/0: 2 7 its last changes of data: 4",
+	require.Equal(t, "a answered Do of client/0: 2 client/0 took the reply: 7 "+
+		"a last changed data: 4",
 		quoted(t, func(w *sim.World, _ code, do func(int)) {
 			for _, n := range []int{1, 0, -1, 0, -1, 0} {
 				do(n)
@@ -180,4 +192,155 @@ func TestAtMostSixLinesAreQuoted(t *testing.T) {
 			w.Breach(sim.Breach{Check: "rule", Server: "a", Fields: fields})
 		}), -1)
 	require.Len(t, lines, 6)
+}
+
+// breach fails a rule about the field log of the server.
+func breach(w *sim.World) {
+	w.Breach(sim.Breach{Check: "rule", Server: "a",
+		Fields: []*regexp.Regexp{regexp.MustCompile("log|Granted")}})
+}
+
+func TestBreachQuotesTheCallerAndThePredicate(t *testing.T) {
+	require.Equal(t, "a decided: 8 30 20 a last wrote what the rule is about: 22",
+		quoted(t, func(w *sim.World, c code, _ func(int)) {
+			onServer(w, func() {
+				c.decide(8, "term", false)
+				c.pass(9, stalls.Enter, "trim")
+				c.note(30, stalls.Verdict, "base").Func = "isStale"
+				stall.If(c[30], true)
+				c.note(20, stalls.Condition, "base").Calls = "isStale"
+				c[20].Func, c[20].Until = "trim", 23
+				stall.If(c[20], true)
+				c.note(21, stalls.Condition, "role").Func = "trim" // the write is not in its branch
+				stall.If(c[21], true)
+				c.note(22, stalls.Write, "log").Func = "trim"
+				stall.Pass(c[22])
+			})
+			breach(w)
+		}))
+}
+
+func (s *Store) Vote(_ int, _ *int) {
+	s.pass(1, "", "Vote")
+	s.decide(2, "vote", false)
+	s.pass(3, stalls.Fill, "Granted")
+}
+
+func TestWriteToTheReplyIsNotQuoted(t *testing.T) {
+	require.Equal(t, "a decided in Vote: 2", quoted(t, func(w *sim.World, _ code, _ func(int)) {
+		w.Dial("b", "a").Call("Store.Vote", 0, new(int))
+		w.Breach(sim.Breach{Check: "rule", Server: "a", Method: "Store.Vote",
+			Fields: []*regexp.Regexp{regexp.MustCompile("Granted")}})
+	}))
+}
+
+func TestStandstillQuotesAWaitThatHasMissedItsSignal(t *testing.T) {
+	for name, tc := range map[string]struct {
+		lines []int
+		want  string
+	}{
+		"missed": {[]int{10, 9},
+			"a still waits here, and was last signalled before the wait: 9 a gave that signal: 10"},
+		"tested afterwards": {[]int{10, 8, 9}, ""},
+		"woken":             {[]int{9, 10, 9}, ""},
+	} {
+		f := failure(t, func(w *sim.World, c code, _ func(int)) {
+			c.note(8, stalls.Condition, "").Until = 9
+			c.note(9, stalls.Wait, "Wait").On = "cond"
+			c.note(10, stalls.Signal, "").On = "cond"
+			turn := make(chan int)
+			defer close(turn)
+			onServer(w, func() {
+				for line := range turn {
+					stall.Pass(c[line])
+				}
+			})
+			for _, line := range tc.lines {
+				if line == 10 {
+					onServer(w, func() { stall.Pass(c[line]) })
+				} else {
+					turn <- line
+					w.Yield()
+				}
+			}
+			w.Sleep(time.Minute)
+			w.Violate("liveness", "", "no answer")
+		})
+		require.Equal(t, tc.want, outline(f), name)
+		require.Equal(t, tc.want != "", slices.Equal(f.Nodes, []string{"a"}), name)
+	}
+}
+
+func TestKindDecidesWhatIsQuoted(t *testing.T) {
+	for kind, want := range map[contract.Kind]string{
+		contract.Safety:   "client/0 took the reply",
+		contract.Liveness: "a last changed data",
+		contract.Space:    "a last saved a snapshot",
+	} {
+		require.Contains(t, quoted(t, func(w *sim.World, c code, do func(int)) {
+			w.Declare(sim.Kinds{kind: {"a leader is elected"}})
+			onServer(w, func() { c.pass(8, stalls.Call, "Snapshot") })
+			do(1)
+			do(-1)
+			w.Violate("a leader is elected", "", "it has waited")
+		}), want)
+	}
+}
+
+func TestClerkThatHasGivenUpIsNotQuoted(t *testing.T) {
+	for _, check := range []string{"liveness", "values"} {
+		lines := quoted(t, func(w *sim.World, c code, do func(int)) {
+			do(-1)
+			w.Go("client/1", func(*sim.Actor) { c.pass(12, stalls.Wait, "a send") })
+			w.Sleep(1500 * time.Millisecond)
+			c.decide(13, "", true)
+			w.Violate(check, "", "no answer")
+		})
+		require.Equal(t, "a answered Do of client/0: 2", lines, check)
+	}
+}
+
+func TestCallsThatOutliveTheirServerAreQuoted(t *testing.T) {
+	require.Equal(t, "a was killed, and 2 of its goroutines were last seen here: 9",
+		quoted(t, func(w *sim.World, c code, _ func(int)) {
+			killed := w.Machine("a").Process().Done()
+			for range 2 {
+				onServer(w, func() {
+					c.pass(8, stalls.Wait, "select")
+					<-killed
+					c.pass(9, stalls.Wait, "a send")
+				})
+			}
+			c.note(9, stalls.Wait, "a send")
+			w.Machine("a").Crash(disk.Keep)
+			w.Sleep(time.Minute)
+			w.Violate("liveness", "", "no answer")
+		}))
+}
+
+func TestWrongAnswerQuotesALoopOverAMap(t *testing.T) {
+	require.Contains(t, quoted(t, func(w *sim.World, c code, do func(int)) {
+		onServer(w, func() {
+			c.pass(8, stalls.Range, "")
+			c.pass(9, stalls.Write, "configs")
+		})
+		do(0)
+		w.Violate("values", "", "wrong")
+	}), "a ranged over a map, in an order that may differ by server: 8")
+}
+
+// Retry times out at first, although the request may have had its effect.
+func (s *Store) Retry(_ int, _ *int) {
+	s.pass(1, "", "Retry")
+	time.Sleep(time.Second)
+}
+
+func TestWrongAnswerQuotesHowTheClerkRetried(t *testing.T) {
+	require.Contains(t, quoted(t, func(w *sim.World, c code, _ func(int)) {
+		end := w.Dial("client/1", "a")
+		for _, line := range []int{8, 9} {
+			c.decide(line, "", end.Call("Store.Retry", 1, new(int)))
+		}
+		w.Violate("values", "", "wrong")
+	}), "client/1 sent Retry more than once, and decided on the replies: 8 9")
 }

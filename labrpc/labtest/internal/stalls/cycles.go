@@ -1,9 +1,9 @@
 package stalls
 
 import (
-	"fmt"
 	"slices"
-	"strings"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // A dependency is an edge of the lock graph: a request, and one of the resources that its
@@ -141,40 +141,45 @@ func (c cycle) escapes() bool {
 }
 
 // PossibleDeadlock describes goroutines that would wait for each other in another schedule of the
-// run that has ended. It returns "" if it knows of none.
-func (d *Director) PossibleDeadlock() string {
+// run that has ended, if it knows of any.
+func (d *Director) PossibleDeadlock() Explanation {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, c := range d.cycles {
 		if !c.refuted() && !c.guarded() && !c.escapes() {
-			return c.String()
+			return c.explain()
 		}
 	}
-	return ""
+	return Explanation{}
 }
 
-func (c cycle) String() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s deadlocks if these steps coincide, which they did not in this run:",
-		c[0].task.owner.Name)
+func (c cycle) explain() Explanation {
+	node := c[0].task.owner.Name
+	x := newExplanation(node)
+	x.say(contract.Say("%s deadlocks if these steps coincide, which they did not in this run:",
+		node))
 	for i, e := range c {
-		next := (i+1)%len(c) + 1
 		switch {
 		case e.held.lock != nil:
-			fmt.Fprintf(&b, "\ngoroutine %d holds the lock that it took %s\nand", i+1,
-				where(e.held.site))
+			x.say(contract.Say("goroutine %d holds the lock that it took %s", i+1,
+				x.where(e.held.site)))
 		case e.held.channel != nil:
-			fmt.Fprintf(&b, "\ngoroutine %d is the only receiver, %s\nbut first", i+1,
-				where(e.held.site))
+			x.say(contract.Say("goroutine %d is the only receiver, %s", i+1, x.where(e.held.site)))
 		default:
-			fmt.Fprintf(&b, "\ngoroutine %d, a writer, keeps new readers out\nand", i+1)
+			x.say(contract.Say("goroutine %d, a writer, keeps new readers out", i+1))
 		}
-		if e.wants.lock != nil {
-			fmt.Fprintf(&b, " waits for goroutine %d's lock, %s", next, where(e.wants.site))
-		} else {
-			fmt.Fprintf(&b, " waits for goroutine %d to receive what it sends %s", next,
-				where(e.wants.site))
+		next, at := (i+1)%len(c)+1, x.where(e.wants.site)
+		switch receiver, locks := e.held.channel != nil, e.wants.lock != nil; {
+		case receiver && locks:
+			x.say(contract.Say("but first waits for goroutine %d's lock, %s", next, at))
+		case receiver:
+			x.say(contract.Say("but first waits for goroutine %d to receive what it sends %s",
+				next, at))
+		case locks:
+			x.say(contract.Say("and waits for goroutine %d's lock, %s", next, at))
+		default:
+			x.say(contract.Say("and waits for goroutine %d to receive what it sends %s", next, at))
 		}
 	}
-	return b.String()
+	return x
 }

@@ -2,13 +2,13 @@ package stalls
 
 import (
 	"cmp"
-	"fmt"
 	"reflect"
 	"slices"
 	"strings"
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -61,51 +61,55 @@ func (d *Director) Observe(e *labrpc.Event) {
 	}
 }
 
-func (r *received) String() string {
-	text := "received "
-	if r.handled {
-		text = "handled "
-	} else if r.Reply {
-		text = "got a reply to "
-	}
-	text += r.Method[strings.LastIndexByte(r.Method, '.')+1:]
+// message says what the node did, as a predicate.
+func (r *received) message() contract.Message {
+	what := contract.Verbatim(r.Method[strings.LastIndexByte(r.Method, '.')+1:])
 	if body := reflect.Indirect(reflect.ValueOf(r.Body())); body.Kind() == reflect.Struct {
 		if field, ok := body.Type().FieldByName("Term"); ok {
 			if term, err := body.FieldByIndexErr(field.Index); err == nil {
-				text += fmt.Sprint(" of term ", term)
+				what = contract.Say("%s of term %v", what, term)
 			}
 		}
+	}
+	switch {
+	case r.handled:
+		return contract.Say("handled %s", what)
+	case r.Reply:
+		return contract.Say("got a reply to %s", what)
+	}
+	return contract.Say("received %s", what)
+}
+
+// message returns nothing if nothing happened.
+func (m *meanwhile) message() (text contract.Message) {
+	var did []contract.Message
+	for i := range m.received {
+		one := m.received[i].message()
+		if !slices.ContainsFunc(did,
+			func(known contract.Message) bool { return known.String() == one.String() }) {
+			did = append(did, one)
+		}
+	}
+	last := contract.Join(", ", did[max(0, len(did)-mostShown):]...)
+	switch funcs := strings.Join(m.funcs, ", "); {
+	case len(did) > 0 && funcs != "":
+		return contract.Say("meanwhile it %s;\nits other goroutines ran %s", last, funcs)
+	case len(did) > 0:
+		return contract.Say("meanwhile it %s", last)
+	case funcs != "":
+		return contract.Say("meanwhile its other goroutines ran %s", funcs)
 	}
 	return text
 }
 
-func (m *meanwhile) inWords() string {
-	var did []string
-	for i := range m.received {
-		if text := m.received[i].String(); !slices.Contains(did, text) {
-			did = append(did, text)
-		}
-	}
-	var parts []string
-	if len(did) > 0 {
-		parts = append(parts, "it "+strings.Join(did[max(0, len(did)-mostShown):], ", "))
-	}
-	if len(m.funcs) > 0 {
-		parts = append(parts, "its other goroutines ran "+strings.Join(m.funcs, ", "))
-	}
-	if len(parts) == 0 {
-		return ""
-	}
-	return ";\nmeanwhile " + strings.Join(parts, ";\n")
-}
-
 // Brief describes a stall that begins.
-func (s *Stall) Brief() string {
-	side := "before"
+func (s *Stall) Brief() contract.Message {
 	if s.Site.After {
-		side = "after"
+		return contract.Say("stalls in %s after %s, for %v", s.Site.Func, s.Site.Op.message(),
+			rounded(s.For))
 	}
-	return fmt.Sprintf("stalls in %s %s %v, for %v", s.Site.Func, side, s.Site.Op, rounded(s.For))
+	return contract.Say("stalls in %s before %s, for %v", s.Site.Func, s.Site.Op.message(),
+		rounded(s.For))
 }
 
 // rounded returns d with three digits.
@@ -118,11 +122,12 @@ func rounded(d time.Duration) time.Duration {
 }
 
 // Report describes the stalls so far, or the last few of them: between which lines, and what
-// happened meanwhile. It returns "" if there were none.
-func (d *Director) Report(now time.Duration) string {
+// happened meanwhile. It returns nothing if there were none. It shows the code of each line once,
+// and not at all if the report has it among its quotes.
+func (d *Director) Report(now time.Duration, quotes []contract.Quote) contract.Message {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	var parts []string
+	var rows []contract.Message
 	shown := d.stalls
 	if len(shown) > mostShown {
 		shown = slices.DeleteFunc(slices.Clone(shown),
@@ -130,20 +135,31 @@ func (d *Director) Report(now time.Duration) string {
 		slices.SortStableFunc(shown,
 			func(a, b *Stall) int { return cmp.Compare(a.At+a.For, b.At+b.For) })
 		if len(shown) == 0 {
-			return fmt.Sprintf("There were %d stalls, and none has ended.", len(d.stalls))
+			return contract.Say("There were %d stalls, and none has ended.", len(d.stalls))
 		}
 		shown = shown[max(0, len(shown)-mostShown):]
-		parts = append(parts, fmt.Sprintf(
+		rows = append(rows, contract.Say(
 			"There were %d stalls. These ended last, and need not be the cause:", len(d.stalls)))
 	}
-	for _, s := range shown {
-		when := fmt.Sprintf("\nat %s, for %v", trace.Stamp(s.At), rounded(s.For))
-		if s.blocks {
-			when += ", holding a lock that others wanted"
-		}
-		lines := slices.Compact([]string{s.from.quoted(), s.to.quoted()})
-		parts = append(parts, fmt.Sprintf("%s stalled between %v and %v%s%s%s", s.Node, s.from,
-			s.to, s.inWords(), strings.Join(lines, ""), when))
+	var quoted []contract.SourceLine
+	for _, q := range quotes {
+		quoted = append(quoted, q.Lines...)
 	}
-	return strings.Join(parts, "\n")
+	for _, s := range shown {
+		rows = append(rows, contract.Join(";\n", contract.Say("%s stalled between %s and %s",
+			s.Node, s.from.message(), s.to.message()), s.meanwhile.message()))
+		for _, p := range []Place{s.from, s.to} {
+			if !Quotes(quoted, p) {
+				rows = append(rows, p.quoted())
+				quoted = append(quoted,
+					contract.SourceLine{File: p.File, Line: p.Line, Code: p.Code})
+			}
+		}
+		when := contract.Say("at %s, for %v", trace.Stamp(s.At), rounded(s.For))
+		if s.blocks {
+			when = contract.Say("%s, holding a lock that others wanted", when)
+		}
+		rows = append(rows, when)
+	}
+	return contract.Join("\n", rows...)
 }

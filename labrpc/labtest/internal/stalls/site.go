@@ -2,8 +2,11 @@ package stalls
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // A Site is a point in the source at which a goroutine may stall.
@@ -33,9 +36,46 @@ type Place struct {
 	Code string
 }
 
-func (p Place) String() string { return fmt.Sprintf("%s (%s:%d)", p.What, p.File, p.Line) }
+func (p Place) String() string { return p.message().String() }
 
-func (p Place) quoted() string { return fmt.Sprintf("\n  %s:%d  %s", p.File, p.Line, p.Code) }
+// operations has the values of Place.What that are words, and not names in the code.
+var operations = map[string]contract.Message{
+	"a send":                     contract.Say("a send"),
+	"a receive":                  contract.Say("a receive"),
+	"a case of select":           contract.Say("a case of select"),
+	"its use":                    contract.Say("its use"),
+	"the return":                 contract.Say("the return"),
+	"the next statement":         contract.Say("the next statement"),
+	"the statement before":       contract.Say("the statement before"),
+	"the start of the block":     contract.Say("the start of the block"),
+	"the end of the block":       contract.Say("the end of the block"),
+	"the start of the goroutine": contract.Say("the start of the goroutine"),
+}
+
+// message says what happens at the place, and where that is.
+func (p Place) message() contract.Message {
+	what, worded := operations[p.What]
+	if name, deferred := strings.CutPrefix(p.What, "the deferred "); deferred {
+		what = contract.Say("the deferred %s", name)
+	} else if !worded {
+		what = contract.Verbatim(p.What)
+	}
+	return contract.Say("%s (%s:%d)", what, p.File, p.Line)
+}
+
+// quoted returns a row with the place and its code.
+func (p Place) quoted() contract.Message {
+	return contract.Verbatim(fmt.Sprintf("  %s:%d  %s", p.File, p.Line, p.Code))
+}
+
+// Quotes reports whether one of the lines is that of a place. It compares the code, too, because
+// packages may have files of one name.
+func Quotes(lines []contract.SourceLine, p Place) bool {
+	return slices.ContainsFunc(lines, func(l contract.SourceLine) bool {
+		return p.File == l.File && p.Line == l.Line &&
+			(strings.HasPrefix(l.Code, p.Code) || strings.HasPrefix(p.Code, l.Code))
+	})
+}
 
 // Instrumented says that the binary has code with sites.
 var Instrumented atomic.Bool

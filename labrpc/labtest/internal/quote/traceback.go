@@ -1,0 +1,107 @@
+package quote
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/bubble"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// fromTraceback returns a quote of lines that a traceback names. It has their code only if lab has
+// instrumented it. Other binaries may have been built from other files than those on the disk, as
+// a mutant's is.
+func fromTraceback(node string, heading contract.Message, at ...bubble.Line) contract.Quote {
+	q := contract.Quote{Node: node, Heading: contract.Say("%s:", heading)}
+	for _, place := range at {
+		l := contract.SourceLine{File: filepath.Base(place.Path), Line: place.Number,
+			Func: place.Func, Remark: contract.Say("in %s", place.Func)}
+		if stalls.Instrumented.Load() {
+			l.Code = sourceOf(place)
+		}
+		q.Lines, q.InText = append(q.Lines, l), q.InText || l.Code == ""
+	}
+	return q
+}
+
+// sourceOf returns a line of a file, "" if it can't be read.
+func sourceOf(l bubble.Line) string {
+	text, _ := os.ReadFile(l.Path)
+	if lines := strings.Split(string(text), "\n"); 0 < l.Number && l.Number <= len(lines) {
+		return strings.TrimSpace(lines[l.Number-1])
+	}
+	return ""
+}
+
+// asserting matches the names of the functions that panic on behalf of their callers.
+var asserting = regexp.MustCompile(`(?i)assert|panic|fatal|^must|printf?$|debug|^d?logf?$`)
+
+// Panic returns the line of the code under test at which a goroutine has panicked, and the line
+// that called its function. node may be "".
+func Panic(node, stack string) []contract.Quote {
+	lines := slices.Compact(bubble.PanicLines(stack))
+	for len(lines) > 1 && asserting.MatchString(lines[0].Func) {
+		lines = lines[1:]
+	}
+	if len(lines) == 0 {
+		return nil
+	}
+	return []contract.Quote{fromTraceback(node, contract.Say("%s panicked here", subject(node)),
+		lines[:min(2, len(lines))]...)}
+}
+
+// Freeze returns the lines of the goroutines that have stopped the clock.
+func Freeze(culprits []bubble.Culprit) (quotes []contract.Quote) {
+	for _, c := range culprits {
+		heading := contract.Say("%s spins here", subject(c.Node))
+		switch c.Role {
+		case bubble.Holds:
+			heading = contract.Say("%s waits here, and seems to hold the mutex", subject(c.Node))
+		case bubble.Wants:
+			heading = contract.Say("%s wants the mutex here", subject(c.Node))
+		}
+		quotes = append(quotes, fromTraceback(c.Node, heading, c.Line))
+	}
+	return quotes
+}
+
+func subject(node string) contract.Message {
+	if node == "" {
+		return contract.Say("a goroutine")
+	}
+	return contract.Verbatim(node)
+}
+
+// selector matches a field in a line of code.
+var selector = regexp.MustCompile(`\.(\w+)`)
+
+// beforePanic quotes what has led a goroutine to the line of its panic: where state was saved if it
+// was reading that back, and otherwise its last decision and the last write to a field of the line.
+func (q *quoter) beforePanic() {
+	own := func(s step) bool { return s.Task == q.Task }
+	last := q.last(0, q.end(), func(s step) bool { return own(s) && s.quotable() && !s.decides() })
+	if !last.none() && calls(nil, decoding)(last) {
+		q.saved(last)
+		return
+	}
+	if len(q.Known) == 0 || len(q.Known[0].Lines) == 0 {
+		return
+	}
+	line := q.Known[0].Lines[0]
+	decision := q.last(0, q.end(), func(s step) bool {
+		return own(s) && s.decides() && s.Func == line.Func && s.At == q.At
+	})
+	q.add(contract.Say("%s had decided", decision.node()), decision)
+	var fields []string
+	for _, m := range selector.FindAllStringSubmatch(line.Code, -1) {
+		fields = append(fields, m[1])
+	}
+	if last = q.last(0, q.end(), own); !last.none() {
+		w := q.written(last.Owner, strings.Join(fields, " "), q.end())
+		q.wrote(w.or(q.source(decision, q.end())))
+	}
+}

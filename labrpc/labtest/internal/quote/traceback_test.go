@@ -1,0 +1,60 @@
+package quote_test
+
+import (
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/internal/quote"
+	"6.824/labrpc/labtest/sim"
+)
+
+func (s *Store) Break(n int, _ *int) {
+	s.pass(4, "write", "code")
+	panic(s.code)
+}
+
+func TestPanicIsQuotedWithTheLastWriteToItsField(t *testing.T) {
+	f := failure(t, func(w *sim.World, _ code, _ func(int)) {
+		w.Dial("client/1", "a").Call("Store.Break", 1, new(int))
+	})
+	require.Equal(t, []string{"a"}, f.Nodes)
+	line := f.Code[0].Lines[0]
+	require.Equal(t, []string{"traceback_test.go", "Break", "panic(s.code)"},
+		[]string{line.File, line.Func, line.Code})
+	require.Contains(t, f.CodeIn(nil), "a last changed code:\n  a.go:4")
+}
+
+func TestPanicOfAnAssertionIsQuotedAtItsCaller(t *testing.T) {
+	quotes := quote.Panic("a", `goroutine 7 [running]:
+panic({0x1, 0x2})
+	/go/src/runtime/panic.go:1 +0x1
+course/raft.assertf(0x0)
+	/src/raft/util.go:9 +0x1
+course/raft.(*Raft).trim.func1()
+	/src/raft/raft.go:30 +0x1`)
+	line := quotes[0].Lines[0]
+	require.Equal(t, []any{"raft.go", 30, "trim"}, []any{line.File, line.Line, line.Func})
+	require.True(t, quotes[0].InText, "without the source, the traceback says as much")
+}
+
+func spin(stop *sync.Mutex) {
+	for !stop.TryLock() {
+	}
+}
+
+func TestEndlessLoopIsQuoted(t *testing.T) {
+	var stop sync.Mutex
+	stop.Lock()
+	defer stop.Unlock()
+	o := sim.Run(t, sim.Config{Limit: time.Hour, Patience: 50 * time.Millisecond},
+		func(w *sim.World) {
+			w.AddMachine("a", func(*sim.Process) func() { go spin(&stop); return nil }).Start()
+			w.Sleep(time.Second)
+		})
+	require.Len(t, o.FrozenAt, 1, o.Frozen)
+	require.Equal(t, "spin", o.FrozenAt[0].Lines[0].Func)
+	require.Equal(t, "a spins here:", o.FrozenAt[0].Heading.String())
+}
