@@ -12,11 +12,11 @@ import (
 const (
 	Exit   contract.Class = "exit"   // it called os.Exit, or was killed
 	Race   contract.Class = "race"   // the race detector ended it
-	Memory contract.Class = "memory" // it had no more
-	Late   contract.Class = "late"   // its time was over
+	Memory contract.Class = "memory" // it ran out of memory
+	Late   contract.Class = "late"   // it exceeded its time limit
 )
 
-// signs are what the runtime writes before it ends a process.
+// signs are the texts with which the Go runtime announces that it ends a process.
 var signs = []struct {
 	text  string
 	class contract.Class

@@ -13,9 +13,9 @@ import (
 // negligible, short enough that no core idles for long at the end.
 const targetBatch = 1500 * time.Millisecond
 
-// fewSeeds is the size up to which a job starts as one batch, without a first seed to measure its
-// speed. More batches would cost more: each process takes time to start, and runs its first seed
-// twice unless it has all seeds of its scenario.
+// A job with at most fewSeeds seeds runs as one batch. Splitting it would not pay: each process
+// takes time to start, and one with only some of a scenario's seeds runs its first seed twice, to
+// check determinism.
 const fewSeeds = 3
 
 // span is a range of seeds.
@@ -93,8 +93,8 @@ func (w *work) took(n int, wall time.Duration) {
 	}
 }
 
-// pick returns the job with the smallest share of its seeds taken, so that an early stop has seen
-// some of each.
+// pick returns the job that has started the smallest share of its seeds. A run that is stopped
+// early has then tried some seeds of every job.
 func pick(all []*work) *work {
 	var best *work
 	for _, w := range all {

@@ -23,14 +23,14 @@ type Options struct {
 	FailFast bool
 	// OneProcess runs all seeds of a job in one process, if it doesn't crash.
 	OneProcess bool
-	// Limit, if positive, is the processor time of all processes of a job. A job that needs more
-	// ends with a failure of class [Late]. So does one that hardly gets a core: see [Sums.CPU].
+	// Limit, if positive, bounds the processor time of a job. A job that exceeds it, or takes 20
+	// times as long in real time, ends with a failure of class [Late].
 	Limit time.Duration
-	// MaxHung, if positive, is the processor time that a binary may spend in processes that end
-	// with a frozen run. Then all its jobs stop: most of them would hang, too.
+	// MaxHung, if positive, limits the processor time that a binary spends on seeds that hang.
+	// When it is used up, all jobs of the binary stop, since most of them would hang, too.
 	MaxHung time.Duration
-	// Slow, if positive, is the processor time per seed above which a failure counts as one that
-	// hangs: its job stops, and it is charged to MaxHung. Futile retries can be that costly.
+	// Slow, if positive, is the processor time after which a failing seed counts as hanging: its
+	// job stops, and the time counts toward MaxHung. Clients that retry in vain can be that slow.
 	Slow time.Duration
 	// Enough, if positive, is the processor time after which a binary that has a failure gets no
 	// further seeds of the scenarios that have had one. Code without a failure gets all seeds.
@@ -62,9 +62,9 @@ func (t *Tally) snapshot() Snapshot {
 	return Snapshot{t.Done, t.Failed, t.Virtual, t.Lost, t.Faults, t.First, left}
 }
 
-// Run runs the jobs and returns their tallies in the same order. It returns them with an error,
-// too: when ctx ends, when a process can't be started, or an [UnmodelledError], which it
-// prefers to the error of ctx.
+// Run runs the jobs and returns their tallies in the same order, even if there is an error. The
+// error is an [UnmodelledError] if a seed had one, or says that a process could not be started, or
+// else is that of ctx.
 func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
 	r := &run{opt: opt, changed: make(chan struct{}, 1), hung: map[string]time.Duration{}}
 	tallies := make([]*Tally, len(jobs))
@@ -187,7 +187,7 @@ func (r *run) worker(ctx context.Context) error {
 	}
 }
 
-// slowest is by how much a busy machine may stretch [Options.Limit] in real time.
+// slowest is the factor by which a job's real time may exceed [Options.Limit] on a busy machine.
 const slowest = 20
 
 // limited returns the context of a process that runs a batch of a job, and the processor time that
@@ -223,7 +223,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	part := Part{From: s.first, Sums: newSums()}
 	lane := r.opt.Clock.start(job, s.first)
 	defer lane.stop()
-	// A frozen run can't be ended. It may spin and allocate beside all later ones of its process.
+	// The kit can't stop a frozen run, which would slow down the later seeds. So end the process.
 	batchCtx, abandon := context.WithCancelCause(batchCtx)
 	defer abandon(nil)
 	froze, slow := false, false
@@ -310,8 +310,8 @@ func (r *run) record(w *work, p Part) error {
 	return r.opt.Record(w.index, p)
 }
 
-// enough reports whether a job's failures are reason to stop it. A scenario that hangs would do
-// so for every seed.
+// enough reports whether a job has failed often enough to stop it. One hanging seed is enough,
+// since the other seeds would probably hang, too.
 func (r *run) enough(t *Tally) bool {
 	return r.opt.MaxFailures > 0 &&
 		(t.Counted() >= r.opt.MaxFailures || t.First != nil && t.First.Hangs()) ||

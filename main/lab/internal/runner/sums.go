@@ -14,19 +14,19 @@ type Sums struct {
 	Done     int              `json:"done"` // seeds that ended, including failed ones
 	Failed   int              `json:"failed,omitempty"`
 	Untried  int              `json:"untried,omitempty"` // passed, but tested too little
-	Why      string           `json:"why,omitempty"`     // the first of these tested too little
+	Why      string           `json:"why,omitempty"`     // why the first of these did
 	First    *Failure         `json:"first,omitempty"`   // see precedes
 	Others   []*Failure       `json:"others,omitempty"`  // the first with each other symptom
 	Virtual  time.Duration    `json:"virtual_ns"`
 	Wall     time.Duration    `json:"wall_ns"` // summed over processes of one core each
-	CPU      time.Duration    `json:"-"`       // the part of Wall in which they had the core
+	CPU      time.Duration    `json:"-"`       // processor time of these processes
 	Late     bool             `json:"-"`       // a failure has the class [Late]
 	Messages int64            `json:"messages"`
 	Lost     int64            `json:"lost"`           // messages
 	Faults   int64            `json:"faults"`         // messages, writes and processes hit
 	Hits     map[string]int64 `json:"hits,omitempty"` // the same per kind of fault
 	Happened map[string]int64 `json:"happened"`       // the scenario's counters
-	// the least that some counters must reach over all seeds of the scenario
+	// minimum totals of some counters over all seeds; below them the scenario is vacuous
 	Overall map[string]int64 `json:"overall,omitempty"`
 }
 

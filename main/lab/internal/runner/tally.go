@@ -11,7 +11,7 @@ import (
 type Tally struct {
 	Job      Job
 	Stopped  bool // early, because of its failures or by [Options.FailFast]
-	Cut      bool // another job's failure has left it without a verdict
+	Cut      bool // it was stopped for another job's failure, and has no verdict
 	Overtime bool // it was stopped by [Options.Enough]
 	Sums
 }

@@ -13,8 +13,8 @@ type Refill struct {
 }
 
 // TopUp runs further seeds of the scenarios that have passed but are vacuous, and adds them to
-// their tallies. What a scenario leaves to chance may be missing in any few seeds. Of the options
-// it uses Workers and FailFast.
+// their tallies. An event that a scenario needs may just not have happened in a few seeds. It
+// uses only the options Workers and FailFast.
 func TopUp(ctx context.Context, tallies []*Tally, opt Options) error {
 	vacuous := func(t *Tally) bool { return t.Failed == 0 && t.Vacuous() != "" }
 	return Refill{Needed: vacuous, Rounds: 10}.Run(ctx, tallies,
