@@ -208,7 +208,7 @@ func (s *Suite) replay(t *testing.T, sc Scenario) bool {
 
 // retell adds to the result of a case its report, and that report's text.
 func (r *runner) retell(c *shrink.Case, res *result) {
-	title := contract.Say("%s seed=%d: %s", c.Name(), c.Seed, c.Contents())
+	title := contract.Say("%s seed=%d: %s", c.Name(), c.Seed, c.Summary())
 	report := &contract.Report{Title: title}
 	defer func() { res.Report, res.Replayed = report, strings.TrimSuffix(report.In(nil), "\n") }()
 	var story, wholeStory contract.Field
@@ -229,7 +229,7 @@ func (r *runner) retell(c *shrink.Case, res *result) {
 			}
 		}
 		if report = newReport(title, v); !fails(v, c.Check) {
-			report.Remark = contract.Say("(the file says %s)", c.Check)
+			report.Remark = contract.Say("(the file says %s)", contract.Term(c.Check))
 		}
 	}
 	report.Add(contract.DigestField, compareDigests(c, res.Digest))

@@ -77,8 +77,8 @@ func report(run string, v *sim.Violation, ev evidence) *contract.Report {
 		r.Add(contract.WhenField, contract.Say("%s of virtual time, after event %d",
 			trace.Stamp(first.At), first.Seq))
 	}
-	r.Add(contract.UnderField, verbatim(first.Under)...)
-	r.Add(contract.EventsField, verbatim(first.Last)...)
+	r.Add(contract.UnderField, messages(first.Under)...)
+	r.Add(contract.EventsField, messages(first.Last)...)
 	r.Add(contract.AgainField, contract.Verbatim(ev.again))
 	r.Add(contract.WholeField, contract.Verbatim(ev.whole))
 	if r.Trace = ev.trace; ev.trace != "" && ev.page == "" {
@@ -94,10 +94,10 @@ func report(run string, v *sim.Violation, ev evidence) *contract.Report {
 	return r
 }
 
-// verbatim returns a message for each item.
-func verbatim[T fmt.Stringer](items []T) (lines []contract.Message) {
+// messages returns a message for each item.
+func messages[T interface{ Message() contract.Message }](items []T) (lines []contract.Message) {
 	for _, item := range items {
-		lines = append(lines, contract.Verbatim(item.String()))
+		lines = append(lines, item.Message())
 	}
 	return lines
 }

@@ -159,7 +159,7 @@ func (r *runner) traceFailure(dir string, failed *result) (remark contract.Messa
 	case again.violation.Check != failed.violation.Check:
 		return contract.Say("(The trace is of a second run of this seed, "+
 			"which failed another check: %s.)",
-			again.violation.Check)
+			contract.Term(again.violation.Check))
 	case again.Digest != failed.Digest && (!r.suite.MayDiffer || repeat.Seeded()):
 		return contract.Say("(The trace is of a second run of this seed with another history: "+
 			"digests %s and %s.)", failed.Digest, again.Digest)

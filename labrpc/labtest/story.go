@@ -18,9 +18,10 @@ import (
 
 // A story tells what happened in a run.
 type story struct {
-	tell   func(sim.Event) string // the suite's words
-	played bool                   // clients' requests come from the plan
-	terse  bool                   // see [Suite.TellsFaults]
+	tell   func(sim.Event) string           // the suite's words
+	words  func(sim.Event) contract.Message // those as messages; may be nil
+	played bool                             // clients' requests come from the plan
+	terse  bool                             // see [Suite.TellsFaults]
 	lines  []trace.Told
 	stalls int
 
@@ -39,6 +40,18 @@ type operation struct {
 
 // fewStalls is how many stalls a story tells in any case. A shrunk run has no more.
 const fewStalls = 5
+
+// Narrate sets [Suite.Tell] to a storyteller whose words can be translated. If Tell is changed
+// afterwards, the lines that it changes stay as it tells them.
+func (s *Suite) Narrate(storyteller func() func(sim.Event) contract.Message) {
+	s.words = storyteller
+	s.Tell = func() func(sim.Event) string { return InEnglish(storyteller()) }
+}
+
+// InEnglish returns a storyteller that tells in English what another one says.
+func InEnglish(say func(sim.Event) contract.Message) func(sim.Event) string {
+	return func(e sim.Event) string { return say(e).String() }
+}
 
 // newStory returns an empty story. Its sink is see.
 func (r *runner) newStory(played bool) *story {
@@ -76,7 +89,9 @@ func Narrator(tell func(sim.Event) string) func(sim.Event) []trace.Told {
 // traceDir, unless that is "".
 func (r *runner) follow(c *shrink.Case, traceDir string) (s *story, res *result) {
 	res = r.failing(c.Check, func() *result {
-		s = r.newStory(c.Played)
+		if s = r.newStory(c.Played); r.suite.words != nil {
+			s.words = r.suite.words() // a trace has only the English
+		}
 		again := *r
 		again.plan, again.shown = &c.Plan, s.see
 		return again.once(traceDir, s.see)
@@ -91,71 +106,78 @@ func (s *story) see(e sim.Event) {
 	}
 	who, _, _ := strings.Cut(e.Node, " ") // a process may report as several lanes
 	line := trace.Told{At: e.At, Who: who, Seq: e.Seq}
+	var m contract.Message
 	switch e.Kind {
 	case "began":
-		line.Who, line.Text = "FAULT", faultInWords(e.Text)
+		line.Who, m = "FAULT", faultInWords(e, e.Text)
 	case "ended":
-		line.Who, line.Text, line.Minor = "over", faultInWords(e.Text), true
-	case "crash", "restart", "pause": // not start, which all do at the beginning
-		line.Text = map[string]string{"crash": "crashes", "restart": "restarts",
-			"pause": "is paused"}[e.Kind]
-		if strings.HasPrefix(e.Text, trace.Exits) {
-			line.Text = e.Text
+		line.Who, m, line.Minor = "over", faultInWords(e, e.Text), true
+	case "crash":
+		if m = contract.Say("crashes"); strings.HasPrefix(e.Text, trace.Exits) {
+			m = wordsFor(e, e.Text)
 		}
+	case "restart": // not start, which all do at the beginning
+		m = contract.Say("restarts")
+	case "pause":
+		m = contract.Say("is paused")
 	case "resume":
-		line.Text, line.Minor = "resumes", true
+		m, line.Minor = contract.Say("resumes"), true
 	case "lie":
-		line.Text = "lies " + e.Text
+		m = contract.Say("lies %s", wordsFor(e, e.Text))
 	case sim.Overlooked:
-		line.Who, line.Text = "BROKEN", fmt.Sprintf("%s, but the run goes on: %s", e.Text, e.State)
+		line.Who = "BROKEN"
+		m = contract.Say("%s, but the run goes on: %s", contract.Term(e.Text), e.State)
 	case "disk":
-		line.Text = e.Text
+		m = wordsFor(e, e.Text)
 	case "asked":
-		if line.Text = "is asked: " + e.Text; fault.IsClient(e.Node) {
-			line.Text = "asks: " + e.Text
+		if m = contract.Say("is asked: %s", e.Text); fault.IsClient(e.Node) {
+			m = contract.Say("asks: %s", e.Text)
 		}
 		if s.busy[e.Node] {
-			s.waiting[e.Node] = append(s.waiting[e.Node], line)
+			s.waiting[e.Node] = append(s.waiting[e.Node], saying(line, m))
 			return
 		}
 		s.asked[e.Node] = len(s.lines)
 	case "invoke":
 		s.busy[e.Node] = true
 		if line.Minor = true; !s.played {
-			line.Text = fmt.Sprintf("calls %+v", e.State)
+			m = contract.Say("calls %+v", e.State)
 		} else if next := s.waiting[e.Node]; len(next) > 0 {
 			s.waiting[e.Node] = next[1:]
-			line.Text, line.Minor = next[0].Text, next[0].Minor
+			m, line.Minor = *next[0].Words, next[0].Minor
 		}
 	case "return":
 		s.busy[e.Node] = false
-		line.Text, line.Minor = "is answered", !s.played
+		m, line.Minor = contract.Say("is answered"), !s.played
 		if e.State != nil {
-			line.Text = fmt.Sprintf("is answered %+v", e.State)
+			m = contract.Say("is answered %+v", e.State)
 		}
 	case trace.Shown:
 		switch e.Text {
 		case trace.FaultBegan:
-			line.Who, line.Text = "FAULT", faultInWords(fmt.Sprint(e.State))
+			line.Who, m = "FAULT", faultInWords(e, fmt.Sprint(e.State))
 		case trace.FaultEnded:
-			line.Who, line.Text, line.Minor = "over", faultInWords(fmt.Sprint(e.State)), true
+			line.Who, m, line.Minor = "over", faultInWords(e, fmt.Sprint(e.State)), true
 		case trace.Fields, trace.Sampled:
 		case trace.Stalled:
 			s.stalls++
-			line.Text, line.Minor = fmt.Sprint(e.State), s.stalls > fewStalls
+			m, line.Minor = wordsFor(e, fmt.Sprint(e.State)), s.stalls > fewStalls
 		case trace.Printed:
-			line.Text, line.Minor, line.Printed = fmt.Sprint("» ", e.State), true, true
+			m, line.Minor, line.Printed = contract.Verbatim(fmt.Sprint("» ", e.State)), true, true
 		case trace.Steered:
-			line.Text, line.At = fmt.Sprint(e.State), cmp.Or(time.Duration(e.N), e.At)
+			m, line.At = wordsFor(e, fmt.Sprint(e.State)), cmp.Or(time.Duration(e.N), e.At)
 		default:
-			line.Text, line.Minor = s.tell(e), true
+			m, line.Minor = s.told(e), true
 		}
 	case "report":
-		line.Text, line.Minor = s.tell(e), true
+		m, line.Minor = s.told(e), true
 	case "failed":
 		if fault.IsClient(e.Node) {
-			line.Text, line.Minor = s.tell(e), true
+			m, line.Minor = s.told(e), true
 		}
+	}
+	if !m.IsZero() {
+		line = saying(line, m)
 	}
 	if e.Kind == "invoke" || e.Kind == "return" {
 		op := operation{e.Node, e.N}
@@ -170,6 +192,31 @@ func (s *story) see(e sim.Event) {
 	}
 }
 
+// saying returns a line with its text.
+func saying(line trace.Told, m contract.Message) trace.Told {
+	line.Text, line.Words = m.String(), &m
+	return line
+}
+
+// told returns what the suite tells of an event.
+func (s *story) told(e sim.Event) contract.Message {
+	text := s.tell(e)
+	if s.words != nil {
+		if m := s.words(e); m.String() == text {
+			return m
+		}
+	}
+	return wordsFor(e, text)
+}
+
+// wordsFor returns a text about an event, in the event's words if it has them.
+func wordsFor(e sim.Event, text string) contract.Message {
+	if e.Words != nil && e.Words.String() == text {
+		return *e.Words
+	}
+	return contract.Verbatim(text)
+}
+
 // isFault reports whether an event begins or ends a fault or a process.
 func isFault(e sim.Event) bool {
 	switch e.Kind {
@@ -179,14 +226,21 @@ func isFault(e sim.Event) bool {
 	return e.Kind == trace.Shown && (e.Text == trace.FaultBegan || e.Text == trace.FaultEnded)
 }
 
-// faultInWords rewrites a fault's String without its time.
-func faultInWords(text string) string {
-	_, rest, _ := strings.Cut(text, " ")
-	if long, ok := strings.CutPrefix(rest, "for "); ok {
+// faultInWords describes the fault of an event without its time. text is the fault's String.
+func faultInWords(e sim.Event, text string) contract.Message {
+	parts := wordsFor(e, text).Args // see [fault.Fault.Message]
+	if parts == nil {               // the scenario has recorded the event itself
+		_, rest, _ := strings.Cut(text, " ")
+		long, lasts := strings.CutPrefix(rest, "for ")
+		if !lasts {
+			return contract.Verbatim(rest)
+		}
 		long, what, _ := strings.Cut(long, " ")
-		return what + ", for " + long
+		return contract.Say("%s, for %s", what, long)
+	} else if len(parts) == 3 {
+		return contract.Say("%s, for %s", parts[2], parts[1])
 	}
-	return rest
+	return parts[len(parts)-1]
 }
 
 // end returns the story, with the step in which the check failed, as far as it fits on a screen.
@@ -222,17 +276,18 @@ func (s *story) field(res *result, most int) contract.Field {
 func (s *story) breaks(v *sim.Violation) {
 	if e := v.Earlier; e != nil {
 		i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].At > e.At })
-		s.lines = slices.Insert(s.lines, i, trace.Told{At: e.At, Who: "BROKEN", Seq: e.Seq,
-			Text: e.Check + ", but the run goes on"})
+		s.lines = slices.Insert(s.lines, i, saying(trace.Told{At: e.At, Who: "BROKEN", Seq: e.Seq},
+			contract.Say("%s, but the run goes on", contract.Term(e.Check))))
 	}
 	for _, e := range slices.Backward(v.Last) {
 		if e.At < v.At {
 			break // what a check at the end finds missing was not broken by the last event
 		} else if e.Kind != "report" && e.Kind != "violation" {
-			s.lines = append(s.lines, trace.Told{At: e.At, Seq: e.Seq,
-				Text: "the step in which it broke: " + e.Brief()})
+			s.lines = append(s.lines, saying(trace.Told{At: e.At, Seq: e.Seq},
+				contract.Say("the step in which it broke: %s", e.BriefMessage())))
 			break
 		}
 	}
-	s.lines = append(s.lines, trace.Told{At: v.At, Who: "BROKEN", Text: v.Check, Seq: v.Seq})
+	s.lines = append(s.lines,
+		saying(trace.Told{At: v.At, Who: "BROKEN", Seq: v.Seq}, contract.Term(v.Check)))
 }

@@ -1,18 +1,17 @@
 package rafttest
 
 import (
-	"fmt"
-	"strings"
-
+	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
 	"6.824/raft/rafttest/invariant"
 )
 
 // storyteller describes changes of a server's role, term, vote, log, commit index and snapshot.
-func storyteller() func(sim.Event) string {
+func storyteller() func(sim.Event) contract.Message {
 	last := map[string]raft.Transition{}
-	return func(e sim.Event) string {
+	return func(e sim.Event) contract.Message {
 		switch now := e.State.(type) {
 		case raft.Transition:
 			was, known := last[e.Node]
@@ -23,42 +22,45 @@ func storyteller() func(sim.Event) string {
 			return tell(was, now)
 		case invariant.Applied:
 			if now.Snapshot {
-				return fmt.Sprintf("restores a snapshot up to %d", now.Index)
+				return contract.Say("restores a snapshot up to %d", now.Index)
 			}
-			return fmt.Sprintf("applies %v at %d", now.Command, now.Index)
+			return contract.Say("applies %v at %d", now.Command, now.Index)
 		}
-		return ""
+		return contract.Message{}
 	}
 }
 
 // TellLeaders describes only changes of leadership. Services on this Raft use it, since more would
 // drown their own stories.
-func TellLeaders() func(sim.Event) string {
+func TellLeaders() func(sim.Event) string { return labtest.InEnglish(SayLeaders()) }
+
+// SayLeaders is [TellLeaders] for [labtest.Suite.Narrate].
+func SayLeaders() func(sim.Event) contract.Message {
 	leads := map[string]bool{}
-	return func(e sim.Event) string {
+	return func(e sim.Event) contract.Message {
 		now, ok := e.State.(raft.Transition)
 		if !ok {
-			return ""
+			return contract.Message{}
 		}
 		was := leads[e.Node]
 		switch leads[e.Node] = now.Role == raft.Leader; {
 		case leads[e.Node] && !was:
-			return fmt.Sprintf("leads term %d", now.Term)
+			return contract.Say("leads term %d", now.Term)
 		case was && !leads[e.Node]:
-			return fmt.Sprintf("no longer leads, in term %d", now.Term)
+			return contract.Say("no longer leads, in term %d", now.Term)
 		}
-		return ""
+		return contract.Message{}
 	}
 }
 
-func tell(was, now raft.Transition) string {
-	var news []string
-	say := func(format string, args ...any) { news = append(news, fmt.Sprintf(format, args...)) }
+func tell(was, now raft.Transition) contract.Message {
+	var news []contract.Message
+	say := func(format string, args ...any) { news = append(news, contract.Say(format, args...)) }
 	switch {
 	case now.Role != was.Role && now.Role == raft.Leader:
 		say("leads term %d", now.Term)
 	case now.Role != was.Role && now.Role != raft.Follower:
-		say("is a %v in term %d", now.Role, now.Term)
+		say("is a %v in term %d", contract.Term(now.Role.String()), now.Term)
 	case now.Role != was.Role:
 		say("is a follower again, in term %d", now.Term)
 	case now.Term != was.Term:
@@ -77,5 +79,5 @@ func tell(was, now raft.Transition) string {
 	if now.SnapshotIndex != was.SnapshotIndex {
 		say("has a snapshot up to %d", now.SnapshotIndex)
 	}
-	return strings.Join(news, ", ")
+	return contract.Join(", ", news...)
 }

@@ -70,6 +70,9 @@ func (c catcher) Format(f fmt.State, verb rune) {
 // Verbatim returns a message that is never translated.
 func Verbatim(text string) Message { return Message{Text: text} }
 
+// Term returns the message for a name that is its own key, such as that of a check.
+func Term(name string) Message { return Message{Key: strings.ReplaceAll(name, "%", "%%")} }
+
 // Join returns the messages that are not empty, with a separator between them.
 func Join(separator string, parts ...Message) Message {
 	parts = slices.DeleteFunc(slices.Clone(parts), Message.IsZero)
@@ -101,7 +104,18 @@ func (m Message) In(t Translation) string {
 	return fmt.Sprintf(t.Of(m.Key), args...)
 }
 
-// printed is an argument that has been printed already, so that it fits any verb.
+// printed is an argument that has been printed already, so that it fits any verb. A width counts
+// the columns of a terminal.
 type printed string
 
-func (p printed) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, string(p)) }
+func (p printed) Format(f fmt.State, _ rune) {
+	text := string(p)
+	if width, ok := f.Width(); ok {
+		if pad := strings.Repeat(" ", max(0, width-columns(text))); f.Flag('-') {
+			text += pad
+		} else {
+			text = pad + text
+		}
+	}
+	_, _ = io.WriteString(f, text)
+}

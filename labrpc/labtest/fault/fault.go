@@ -67,6 +67,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/trace"
 )
@@ -290,13 +291,23 @@ func Among(patterns []string, name string) bool {
 }
 
 // String returns f as one readable line.
-func (f Fault) String() string {
-	b := []byte(trace.Stamp(f.At))
+func (f Fault) String() string { return f.Message().String() }
+
+// Message is [Fault.String] in a form that can be translated. Its arguments are the time, the
+// duration if there is one, and what happens.
+func (f Fault) Message() contract.Message {
 	if f.For > 0 {
-		b = append(append(b, " for "...), f.For.String()...)
+		return contract.Say("%s for %v %s", trace.Stamp(f.At), f.For, f.what())
 	}
-	b = append(append(b, ' '), f.Kind...)
+	return contract.Say("%s %s", trace.Stamp(f.At), f.what())
+}
+
+// what returns the kind and its fields. Settings keep the names that they have in files.
+func (f *Fault) what() contract.Message {
+	var b []byte
+	m := contract.Term(f.Kind)
 	part := func(text string) { b = append(append(b, ' '), text...) }
+	say := func(words contract.Message) { m, b = contract.Say("%s%s %s", m, b, words), nil }
 	if len(f.Nodes) > 0 && f.Kind != "misroute" {
 		part(strings.Join(f.Nodes, " "))
 	}
@@ -308,11 +319,11 @@ func (f Fault) String() string {
 	}
 	switch from, to := strings.Join(f.From, ","), strings.Join(f.To, ","); {
 	case f.Kind == "wrongdisk":
-		part("from " + from)
+		say(contract.Say("from %v", from))
 	case f.Kind == "wrongpeers":
 		part("peers=" + to)
 	case f.Kind == "misroute":
-		part(from + " → " + to + " reaches " + strings.Join(f.Nodes, " "))
+		say(contract.Say("%s → %s reaches %s", from, to, strings.Join(f.Nodes, " ")))
 	case len(f.From)+len(f.To) > 0:
 		part(from + " → " + to)
 	}
@@ -320,7 +331,7 @@ func (f Fault) String() string {
 		b = describeConditions(b, f.Link)
 	}
 	if f.Mode != "" {
-		part(string(f.Mode))
+		say(contract.Term(string(f.Mode)))
 	}
 	if f.Pace != 0 {
 		part("pace=" + strconv.FormatFloat(f.Pace, 'g', -1, 64))
@@ -340,7 +351,7 @@ func (f Fault) String() string {
 	if f.Longest != 0 {
 		part("longest=" + f.Longest.String())
 	}
-	return string(b)
+	return contract.Join("", m, contract.Verbatim(string(b)))
 }
 
 // describeConditions appends the non-zero conditions of c.

@@ -69,24 +69,29 @@ func (c *Case) Name() string { return c.Suite + "/" + c.Scenario }
 
 // Contents says how much is in the case: "2 faults, 1 operation". If it is not played, its
 // scenario does more.
-func (c *Case) Contents() string {
-	const scenario = "what the scenario does"
-	text := counted(len(c.Faults), "fault") + ", " + counted(len(c.Ops), "operation")
-	switch {
+func (c *Case) Contents() string { return c.Summary().String() }
+
+// Summary is [Case.Contents] in a form that can be translated.
+func (c *Case) Summary() contract.Message {
+	switch f, o := faults(len(c.Faults)), operations(len(c.Ops)); {
 	case c.Played:
-		return text
+		return contract.Say("%s, %s", f, o)
 	case len(c.Faults)+len(c.Ops) == 0:
-		return scenario
+		return contract.Say("what the scenario does")
+	default:
+		return contract.Say("%s, %s, and what the scenario does", f, o)
 	}
-	return text + ", and " + scenario
 }
 
+func faults(n int) contract.Message     { return counted(n, "%d fault", "%d faults") }
+func operations(n int) contract.Message { return counted(n, "%d operation", "%d operations") }
+
 // counted returns a number with its noun.
-func counted(n int, noun string) string {
+func counted(n int, one, many string) contract.Message {
 	if n == 1 {
-		return "1 " + noun
+		return contract.Say(one, n)
 	}
-	return fmt.Sprintf("%d %ss", n, noun)
+	return contract.Say(many, n)
 }
 
 // WriteTo writes c: comments, the header, and then faults and operations in order of time, one per

@@ -6,7 +6,6 @@ import (
 	"path"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -45,6 +44,7 @@ type Result struct {
 	Faults       int // that happen in the case
 	Ops          int
 	Sizes        string // sizes that shrank: "files 8 to 1"
+	sizes        contract.Message
 	Runs         int
 	Took         time.Duration
 	Stopped      bool // the time was up: perhaps it can be smaller
@@ -106,7 +106,8 @@ func Shrink(f *Failure) *Result {
 		script := s.outcome.Script(true)
 		r.Faults, r.Ops = len(script.Faults()), len(script.Ops)
 	}
-	r.Sizes = smallerSizes(f.Sizes, s.best.Sizes)
+	r.sizes = smallerSizes(f.Sizes, s.best.Sizes)
+	r.Sizes = r.sizes.String()
 	s.best.Comments = []string{fmt.Sprintf("%s seed=%d, shrunk from %s. It may be edited.",
 		s.best.Name(), s.best.Seed, r.counts())}
 	s.best.Release = contract.Release
@@ -115,28 +116,33 @@ func Shrink(f *Failure) *Result {
 }
 
 // counts says how much smaller the failure is.
-func (r *Result) counts() string {
-	return fmt.Sprintf("%s and %s to %d and %d", counted(r.FaultsBefore, "fault"),
-		counted(r.OpsBefore, "operation"), r.Faults, r.Ops)
+func (r *Result) counts() contract.Message {
+	return contract.Say("%s and %s to %d and %d", faults(r.FaultsBefore), operations(r.OpsBefore),
+		r.Faults, r.Ops)
 }
 
 // String describes the result in a line.
-func (r *Result) String() string {
-	text := "from " + r.counts()
+func (r *Result) String() string { return r.Message().String() }
+
+// Message is [Result.String] in a form that can be translated.
+func (r *Result) Message() contract.Message {
+	m := contract.Say("from %s", r.counts())
 	if r.Faults == r.FaultsBefore && r.Ops == r.OpsBefore {
-		text = "no fault or operation could be left out"
+		m = contract.Say("no fault or operation could be left out")
 		if r.Stopped {
-			text = "no fault or operation was left out"
+			m = contract.Say("no fault or operation was left out")
 		}
 	}
-	text += fmt.Sprintf(", in %s and %.1f s", counted(r.Runs, "run"), r.Took.Seconds())
-	if r.Sizes != "" {
-		text += "; " + r.Sizes
+	m = contract.Say("%s, in %s and %.1f s", m, counted(r.Runs, "%d run", "%d runs"),
+		r.Took.Seconds())
+	sizes := r.sizes
+	if sizes.String() != r.Sizes {
+		sizes = contract.Verbatim(r.Sizes)
 	}
-	if r.Stopped {
-		text += "; the time ran out, and a larger budget may leave less"
+	if m = contract.Join("; ", m, sizes); r.Stopped {
+		m = contract.Say("%s; the time ran out, and a larger budget may leave less", m)
 	}
-	return text
+	return m
 }
 
 // begin finds a first case that fails: the whole script of the run as data, or only the faults
@@ -313,12 +319,13 @@ func (s *shrinker) smallerSizes() {
 }
 
 // smallerSizes says which sizes have shrunk.
-func smallerSizes(before, after map[string]int) string {
-	var texts []string
+func smallerSizes(before, after map[string]int) contract.Message {
+	var texts []contract.Message
 	for _, name := range slices.Sorted(maps.Keys(after)) {
-		texts = append(texts, fmt.Sprintf("%s %d to %d", name, before[name], after[name]))
+		texts = append(texts,
+			contract.Say("%s %d to %d", contract.Term(name), before[name], after[name]))
 	}
-	return strings.Join(texts, ", ")
+	return contract.Join(", ", texts...)
 }
 
 // fewerMachines removes machines, the last first, with what happened to them.

@@ -2,11 +2,11 @@ package sim
 
 import (
 	"encoding/binary"
-	"fmt"
 	"strings"
 	"time"
 
 	"6.824/labgob"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -31,33 +31,58 @@ type Event struct {
 	Sum    uint64 // fingerprint of the message, write or state
 	Text   string // the cause, or a description
 	State  any    // what was reported; an operation's input or output
+
+	// Words is the description in a form that can be translated, or nil. In English it reads as
+	// Text, or as State if Text only says what sort of event this is. It is not part of the history.
+	Words *contract.Message
+}
+
+// Described returns the event with a description as its Text and Words.
+func (e Event) Described(words contract.Message) Event {
+	e.Text, e.Words = words.String(), &words
+	return e
 }
 
 // String returns e as one readable line.
-func (e Event) String() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%6d %12s  %-10s", e.Seq, trace.Stamp(e.At), e.Kind)
-	switch {
-	case e.To != "":
-		fmt.Fprintf(&b, " %s→%s %s #%d", e.Node, e.To, e.Method, e.N)
-		if e.Copy > 0 {
-			fmt.Fprintf(&b, " copy %d", e.Copy)
-		}
-		fmt.Fprintf(&b, " %dB", e.Bytes)
-	case e.Node != "":
-		fmt.Fprintf(&b, " %s", e.Node)
-	}
-	if e.Text != "" {
-		b.WriteString("  " + e.Text)
-	}
-	if e.State != nil {
-		fmt.Fprintf(&b, "  %+v", e.State)
-	}
-	return b.String()
+func (e Event) String() string { return e.Message().String() }
+
+// Message is [Event.String] in a form that can be translated.
+func (e Event) Message() contract.Message {
+	return e.after(contract.Say("%6d %12s  %-10s", e.Seq, trace.Stamp(e.At), contract.Term(e.Kind)),
+		"  ")
 }
 
 // Brief returns e without its number and time.
 func (e Event) Brief() string { return strings.Join(strings.Fields(e.String())[2:], " ") }
+
+// BriefMessage is [Event.Brief] in a form that can be translated.
+func (e Event) BriefMessage() contract.Message {
+	if m := e.after(contract.Term(e.Kind), " "); m.String() == e.Brief() {
+		return m
+	}
+	return contract.Verbatim(e.Brief())
+}
+
+// after returns a beginning, followed by the place, the text and the state of e.
+func (e *Event) after(beginning contract.Message, gap string) contract.Message {
+	where, text := contract.Verbatim(e.Node), contract.Verbatim(e.Text)
+	if e.To != "" {
+		var copied contract.Message
+		if e.Copy > 0 {
+			copied = contract.Say(" copy %d", e.Copy)
+		}
+		where = contract.Say("%s→%s %s #%d%s %dB", e.Node, e.To, e.Method, e.N, copied, e.Bytes)
+		text = contract.Term(e.Text) // the network has few causes
+	}
+	if e.Words != nil && e.Words.String() == e.Text {
+		text = *e.Words
+	}
+	m := contract.Join(gap, contract.Join(" ", beginning, where), text)
+	if e.State != nil {
+		m = contract.Say("%s%s%+v", m, gap, e.State)
+	}
+	return m
+}
 
 // AppendDigest appends everything that the run's digest covers of e to b.
 func (e *Event) AppendDigest(b []byte) []byte {

@@ -145,8 +145,8 @@ func (s stage) SetCourse(unreliable, longReordering bool) {
 	s.w.net.LongReordering(longReordering)
 }
 
-func (s stage) Began(f fault.Fault) { s.w.cause("began", f.String()) }
-func (s stage) Ended(f fault.Fault) { s.w.cause("ended", f.String()) }
+func (s stage) Began(f fault.Fault) { s.w.cause("began", f.Message()) }
+func (s stage) Ended(f fault.Fault) { s.w.cause("ended", f.Message()) }
 func (s stage) Count(c string)      { s.w.Count(c) }
 func (s stage) Complain(format string, args ...any) {
 	s.w.Violate(saneSchedule, "", format, args...)
@@ -156,7 +156,7 @@ func (s stage) Complain(format string, args ...any) {
 // it begins and when it ends. Crashes and pauses have events of their own.
 func (w *World) showFault(what string, f fault.Fault) {
 	if w.Traced() && f.Kind != "crash" && f.Kind != "pause" {
-		w.Record(Event{Kind: trace.Shown, Text: what,
-			State: fault.Fault{Kind: f.Kind, Nodes: f.Nodes}.String()})
+		words := fault.Fault{Kind: f.Kind, Nodes: f.Nodes}.Message()
+		w.Record(Event{Kind: trace.Shown, Text: what, State: words.String(), Words: &words})
 	}
 }

@@ -1,10 +1,10 @@
 package sim
 
 import (
-	"fmt"
 	"slices"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 )
@@ -85,8 +85,9 @@ func (w *World) lie(m *labrpc.Message) (pass labrpc.Verdict) {
 	if forge != nil {
 		forge(from, to, m.Body)
 	}
-	w.rec.addCause(&Event{At: w.Now(), Kind: "lie", Node: from,
-		Text: fmt.Sprintf("to %s, %s: %s", to, m.Method, changed)}, nil)
+	e := Event{At: w.Now(), Kind: "lie", Node: from}.Described(
+		contract.Say("to %s, %s: %s", to, m.Method, changed))
+	w.rec.addCause(&e, nil)
 	return pass
 }
 

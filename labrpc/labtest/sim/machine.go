@@ -160,7 +160,7 @@ func (m *Machine) start() {
 	if p.incarnation > 1 {
 		kind = "restart"
 	}
-	m.note(kind, fmt.Sprintf("incarnation %d", p.incarnation))
+	m.note(kind, contract.Say("incarnation %d", p.incarnation))
 	p.owner.Store(m.w.own(m.name, p))
 	m.w.servers.Store(m.name, p.owner.Load())
 	if m.w.learners {
@@ -195,7 +195,7 @@ func (m *Machine) crash(mode disk.CrashMode) {
 		return
 	}
 	m.disk.Crash(mode)
-	m.note("crash", string(mode))
+	m.note("crash", contract.Term(string(mode)))
 	close(p.done)
 	stopped := make(chan struct{})
 	go func() {
@@ -217,13 +217,13 @@ func (m *Machine) releaseDead(p *Process) {
 
 // crashInWrite is crash called by a goroutine of the process, in the middle of a write.
 func (m *Machine) crashInWrite(mode disk.CrashMode) {
-	m.endFromWithin(mode, string(mode)+", in the middle of a write")
+	m.endFromWithin(mode, contract.Say("%s, in the middle of a write", contract.Term(string(mode))))
 }
 
 // endFromWithin ends the process on one of its own goroutines. That goroutine, and those that it
 // wakes, run until they rest before the process is stopped. Otherwise the scheduler would decide
 // how far they get.
-func (m *Machine) endFromWithin(mode disk.CrashMode, text string) {
+func (m *Machine) endFromWithin(mode disk.CrashMode, text contract.Message) {
 	p, stop := m.kill()
 	if stop == nil {
 		return
@@ -314,13 +314,14 @@ func (m *Machine) pause() {
 	gate := make(chan struct{})
 	p.gate.Store(&gate)
 	m.mu.Unlock()
-	m.note("pause", "")
+	m.note("pause", contract.Message{})
 	m.w.recompute()
 }
 
 func (m *Machine) resume() {
 	if p := m.Process(); p.Paused() {
-		m.note("resume", "") // before the gate opens, so that it precedes what the process does
+		// before the gate opens, so that it precedes what the process does
+		m.note("resume", contract.Message{})
 		m.release(p)
 	}
 }
@@ -343,7 +344,7 @@ func (m *Machine) wrote(dw disk.Write) {
 	m.w.Record(Event{Kind: dw.Op, Node: m.name, Bytes: dw.Bytes, Sum: dw.Sum, Text: text})
 }
 
-func (m *Machine) note(kind, text string) {
+func (m *Machine) note(kind string, text contract.Message) {
 	m.w.Count(kind)
-	m.w.Record(Event{Kind: kind, Node: m.name, Text: text})
+	m.w.Record(Event{Kind: kind, Node: m.name}.Described(text))
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
@@ -49,7 +50,7 @@ func (m *Machine) Repair(own disk.Image) {
 			return ""
 		}
 		m.disk.Restore(own)
-		return "gets its own disk back"
+		return contract.Say("gets its own disk back").String()
 	})
 }
 
@@ -59,7 +60,8 @@ func (s stage) Permits(f fault.Fault, node string) bool {
 	s.w.mu.Unlock()
 	for _, may := range permits {
 		if !may(f, node) {
-			s.w.Steer(node, "is spared: the protocol need not survive %s now", f.Kind)
+			s.w.Steer(node, "is spared: the protocol need not survive %s now",
+				contract.Term(f.Kind))
 			return false
 		}
 	}
@@ -79,7 +81,7 @@ func (s stage) Reboot(node string, change func() string) {
 			return
 		}
 		if text := change(); text != "" {
-			m.note("disk", text)
+			m.note("disk", contract.Term(text))
 		}
 		if up {
 			m.start()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
@@ -74,9 +75,13 @@ func (p *Process) Alive() bool { return !p.dead.Load() }
 
 // Exit ends the process of its own accord, and returns. That is no fault, so a replay does not
 // cause it. Only a goroutine of the process may call Exit.
-func (p *Process) Exit(why string) {
+func (p *Process) Exit(why string) { p.Exitf("%s", why) }
+
+// Exitf is [Process.Exit] with a reason that can be translated.
+func (p *Process) Exitf(format string, args ...any) {
 	if p.Alive() {
-		p.machine.endFromWithin(disk.Keep, trace.Exits+why)
+		p.machine.endFromWithin(disk.Keep,
+			contract.Say(trace.Exits+"%s", contract.Say(format, args...)))
 	}
 }
 

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"hash"
 	"slices"
 	"sort"
 	"sync"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -204,20 +204,22 @@ func (w *World) Record(e Event) {
 }
 
 // cause records an event of the engine.
-func (w *World) cause(kind, text string) {
-	w.rec.addCause(&Event{At: w.Now(), Kind: kind, Text: text}, nil)
+func (w *World) cause(kind string, words contract.Message) {
+	e := Event{At: w.Now(), Kind: kind}.Described(words)
+	w.rec.addCause(&e, nil)
 }
 
 // Logf records a note, which shows in the trace and in failure reports.
 func (w *World) Logf(format string, args ...any) {
-	w.Record(Event{Kind: "note", Text: fmt.Sprintf(format, args...)})
+	w.Record(Event{Kind: "note"}.Described(contract.Say(format, args...)))
 }
 
 // Steer says in the run's story what the scenario does with messages to or from a machine or
 // client. It is no part of the history.
 func (w *World) Steer(who, format string, args ...any) {
-	w.Record(Event{Kind: trace.Shown, Node: who, Text: trace.Steered,
-		State: fmt.Sprintf(format, args...)})
+	words := contract.Say(format, args...)
+	w.Record(Event{Kind: trace.Shown, Node: who, Text: trace.Steered, State: words.String(),
+		Words: &words})
 }
 
 // OnEvent calls check with every event from now on, in the one order, at the end of the event's

@@ -3,6 +3,7 @@ package trace
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -21,6 +22,8 @@ type Told struct {
 	Printed bool `json:"printed,omitempty"`
 	// Blamed says that the line has the call or the answer of an operation that a report is about.
 	Blamed bool `json:"-"`
+	// Words is Text in a form that can be translated, or nil. Files don't have it.
+	Words *contract.Message `json:"-"`
 }
 
 // BlameMark begins a line that is [Told.Blamed].
@@ -73,12 +76,45 @@ func Lines(lines []Told, most int) (all []contract.Line) {
 		if l.Blamed {
 			stamp = fmt.Sprintf("%s%11s", BlameMark, stamp)
 		}
-		text := fmt.Sprintf("%12s  %-*s %s", stamp, wide, l.Who,
-			middleOut(strings.TrimSpace(l.Text)))
-		all = append(all, contract.Line{Message: contract.Verbatim(text), Blamed: l.Blamed})
+		m := contract.Message{Key: fmt.Sprintf("%%12s  %%-%ds %%s", wide),
+			Args: []contract.Message{contract.Verbatim(stamp), l.who(wide), l.what()}}
+		all = append(all, contract.Line{Message: m, Blamed: l.Blamed})
 	}
 	gap()
 	return all
+}
+
+// who returns the first column after the time.
+func (l *Told) who(width int) contract.Message {
+	switch l.Who {
+	case "FAULT":
+		return contract.Say("FAULT")
+	case "over":
+		return contract.Say("over")
+	case "BROKEN":
+		return contract.Say("BROKEN")
+	}
+	return contract.Verbatim(fmt.Sprintf("%-*s", width, l.Who))
+}
+
+// what returns the text, shortened. If one argument is what makes it long, the rest can still be
+// translated.
+func (l *Told) what() contract.Message {
+	short := middleOut(strings.TrimSpace(l.Text))
+	if l.Words == nil {
+		return contract.Verbatim(short)
+	} else if l.Words.String() == short {
+		return *l.Words
+	}
+	for i, arg := range l.Words.Args {
+		before, after, _ := strings.Cut(l.Text, arg.String())
+		m := contract.Message{Key: l.Words.Key, Args: slices.Clone(l.Words.Args)}
+		m.Args[i] = contract.Verbatim(strings.TrimSuffix(strings.TrimPrefix(short, before), after))
+		if m.String() == short {
+			return m
+		}
+	}
+	return contract.Verbatim(short)
 }
 
 // latestPrinted returns the lines without the printed ones that don't fit, and their number. Those

@@ -1,11 +1,11 @@
 package clock
 
 import (
-	"fmt"
 	"path"
 	"runtime"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -48,8 +48,8 @@ func (l *Loop) look() {
 	if l.pauses++; l.pauses == int(time.Second/time.Millisecond) {
 		if w := sim.Current(); w != nil && w.Traced() {
 			_, file, line, _ := runtime.Caller(2)
-			w.Record(sim.Event{Kind: trace.Shown, Text: fmt.Sprintf(
-				"the loop at %s:%d has run for a second without blocking", path.Base(file), line)})
+			w.Record(sim.Event{Kind: trace.Shown}.Described(contract.Say(
+				"the loop at %s:%d has run for a second without blocking", path.Base(file), line)))
 		}
 	}
 	time.Sleep(time.Millisecond)

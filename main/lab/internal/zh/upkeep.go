@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -21,6 +22,10 @@ const (
 	sourcesMark    = "# Sources: "   // directories; a file belongs to the nearest one above it
 	incompleteMark = "# Incomplete." // keys may be missing or stale
 )
+
+// computedMark is the comment of an entry whose key is no constant of the source, but a value such
+// as the kind of a fault.
+const computedMark = "#, computed"
 
 // A Project has the catalogs of a repository and the keys in its source.
 type Project struct {
@@ -125,6 +130,11 @@ func (p *Project) Tidy(file string) (string, error) {
 			delete(left, k.Text)
 		}
 	}
+	for _, key := range slices.Sorted(maps.Keys(left)) {
+		if slices.Contains(left[key].comments, computedMark) {
+			c.entries = append(c.entries, left[key])
+		}
+	}
 	return c.String(), p.check(c, true)
 }
 
@@ -159,7 +169,7 @@ func (p *Project) check(c *catalog, complete bool) error {
 		err := fits(e)
 		if other := p.chinese[e.key]; other != e.chinese {
 			err = fmt.Errorf("has two translations, %q and %q", e.chinese, other)
-		} else if complete && !p.used[e.key] {
+		} else if complete && !p.used[e.key] && !slices.Contains(e.comments, computedMark) {
 			err = errors.New("is no longer in the source")
 		}
 		if err != nil {

@@ -22,7 +22,7 @@ const (
 	Format Role = iota + 1
 	Check
 	Paper
-	Label // also what Translation.Of is given
+	Label // also what contract.Term and Translation.Of are given
 )
 
 // A Key is a constant of the source, and the place where it is used.
@@ -40,7 +40,8 @@ func Find(tree fs.FS) ([]Key, error) {
 		return nil, err
 	}
 	s := &search{source: src, takes: map[param]Role{
-		{kit + "/contract.Say", 0}: Format, {kit + "/contract:Of", 0}: Label}}
+		{kit + "/contract.Say", 0}: Format, {kit + "/contract:Of", 0}: Label,
+		{kit + "/contract.Term", 0}: Label}}
 	for known := 0; known < len(s.takes); { // until no more functions pass a key on
 		known, s.found = len(s.takes), nil
 		for _, sc := range src.scopes {
