@@ -215,7 +215,7 @@ func (r *runner) retell(c *shrink.Case, res *result) {
 	switch v := res.violation; {
 	case res.run.Frozen != "":
 		report.Code = res.run.FrozenAt
-		report.Add(contract.FrozenField, contract.Verbatim(res.run.Frozen))
+		report.Add(contract.FrozenField, res.run.FrozenBy)
 		return
 	case v == nil:
 		report.Check, report.Remark = c.Check, contract.Say("holds")

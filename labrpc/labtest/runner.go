@@ -115,7 +115,7 @@ func traceDir() string {
 var ownTraces = sync.OnceValue(trace.NewDir)
 
 func frozen(res *result) *sim.Violation {
-	why := contract.Verbatim(res.run.Frozen)
+	why := res.run.FrozenBy
 	if res.run.OverBudget {
 		return newViolation(contract.WithinBudget, contract.Cost, why)
 	}

@@ -39,8 +39,8 @@ type divergence struct {
 	first *eventLog // of the earlier run
 	seen  int
 	found bool
-	a, b  string // the first pair that differs; "" where a run had ended
-	diff  string // of what they report
+	a, b  contract.Message // the first pair that differs; empty where a run had ended
+	diff  string           // of what they report
 	at    time.Duration
 
 	was, is []byte // scratch
@@ -51,20 +51,20 @@ func (d *divergence) sink(e sim.Event) {
 		return
 	}
 	if d.seen >= d.first.n {
-		d.found, d.b, d.at = true, e.String(), e.At
+		d.found, d.b, d.at = true, e.Message(), e.At
 		return
 	}
 	was := d.first.at(d.seen)
 	d.seen++
 	d.was, d.is = was.AppendDigest(d.was[:0]), e.AppendDigest(d.is[:0])
 	if !bytes.Equal(d.was, d.is) {
-		d.found, d.a, d.b, d.at = true, was.String(), e.String(), e.At
+		d.found, d.a, d.b, d.at = true, was.Message(), e.Message(), e.At
 		if was.State != nil && e.State != nil {
 			d.diff = "\n" + cmp.Diff(plain(was.State), plain(e.State))
 		}
-		if d.a == d.b { // the same but for its content
-			d.a += fmt.Sprintf("  (content %016x)", was.Sum)
-			d.b += fmt.Sprintf("  (content %016x)", e.Sum)
+		if d.a.String() == d.b.String() { // the same but for its content
+			d.a = contract.Say("%s  (content %016x)", d.a, was.Sum)
+			d.b = contract.Say("%s  (content %016x)", d.b, e.Sum)
 		}
 	}
 }
@@ -81,34 +81,34 @@ func plain(state any) (v any) {
 func (d *divergence) close() {
 	if !d.found && d.seen < d.first.n {
 		was := d.first.at(d.seen)
-		d.found, d.a, d.at = true, was.String(), was.At
+		d.found, d.a, d.at = true, was.Message(), was.At
 	}
 }
 
 // alike looks for a call that was made several times in one step with the same arguments before
 // the runs diverged. The scheduler decides which caller gets which answer.
-func (d *divergence) alike() string {
+func (d *divergence) alike() contract.Message {
 	for i := d.seen - 1; i > 0; i-- {
 		a, b := d.first.at(i-1), d.first.at(i)
 		if b.Kind == "sent" && a.Kind == "sent" && a.At == b.At && a.Node == b.Node &&
 			a.To == b.To && a.Method == b.Method && a.Sum == b.Sum {
-			return fmt.Sprintf(`
+			return contract.Say(`
 Before that, at %s, %s called %s of %s several times at one instant with the same arguments. If
 goroutines share an end, the scheduler decides which of them gets which answer. Give each
 goroutine an end of its own, dialed before it starts, or different arguments.`,
 				trace.Stamp(b.At), b.Node, b.Method, b.To)
 		}
 	}
-	return ""
+	return contract.Message{}
 }
 
 // violation says where two runs of one seed diverged.
 func (d *divergence) violation() *sim.Violation {
-	one := func(line string) contract.Message {
-		if line == "" {
+	one := func(line contract.Message) contract.Message {
+		if line.IsZero() {
 			return contract.Say("(it had ended)")
 		}
-		return contract.Verbatim(line)
+		return line
 	}
 	v := newViolation(sim.OneHistory, contract.Setup,
 		contract.Say(`two runs of this seed differ, first in this event:

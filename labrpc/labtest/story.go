@@ -163,7 +163,8 @@ func (s *story) see(e sim.Event) {
 			s.stalls++
 			m, line.Minor = wordsFor(e, fmt.Sprint(e.State)), s.stalls > fewStalls
 		case trace.Printed:
-			m, line.Minor, line.Printed = contract.Verbatim(fmt.Sprint("» ", e.State)), true, true
+			m = contract.Say("» %s", wordsFor(e, fmt.Sprint(e.State)))
+			line.Minor, line.Printed = true, true
 		case trace.Steered:
 			m, line.At = wordsFor(e, fmt.Sprint(e.State)), cmp.Or(time.Duration(e.N), e.At)
 		default:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -70,7 +71,8 @@ func (c *Cluster) expectIndex(got, want int) {
 func (c *Cluster) expectNobody(index int, why string) {
 	if n, command := c.Applied(index); n > 0 {
 		c.Violate("no commitment without a majority", "Raft extended, §5.3",
-			"%d servers have applied %v at index %d, though %s.", n, command, index, why)
+			"%d servers have applied %v at index %d, though %s.", n, command, index,
+			contract.Term(why))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/raft/internal/rules"
 	"6.824/raft/rafttest/names"
 )
@@ -62,7 +63,7 @@ func commandAtDeposedLeader(c *Cluster) {
 				"%s led an earlier term when it heard of term %d from another %s, and then took "+
 					"a command as entry %d of term %d. It must become a follower, and refuse. "+
 					"The leader of that term can have another entry there.",
-				c.Servers[leader], later, by, index, later)
+				c.Servers[leader], later, contract.Term(by), index, later)
 		}
 	}
 	c.Recover(c.electionBound())

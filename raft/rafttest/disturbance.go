@@ -79,11 +79,13 @@ func (c *Cluster) onEvents(counter string, match func(sim.Event) bool) {
 func (c *Cluster) expectTerm(leader, term int, why string) {
 	now, t, ok := c.LeaderNow()
 	if !ok || now != leader || t != term {
+		successor := contract.Say("nobody")
+		if ok {
+			successor = contract.Verbatim(c.Servers[now])
+		}
 		c.Violate("no election without need", "Ongaro's dissertation, §9.6",
 			"%s led in term %d and should still lead: %s. Now the leader is %s, in term %d.",
-			c.Servers[leader], term, why,
-			map[bool]string{true: c.Servers[now], false: "nobody"}[ok],
-			t)
+			c.Servers[leader], term, contract.Term(why), successor, t)
 	}
 }
 

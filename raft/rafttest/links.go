@@ -6,6 +6,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 )
 
@@ -59,7 +60,7 @@ func (c *Cluster) throttle(rate int, drop float64, from int, to ...int) {
 func (c *Cluster) expectBytes(before int64, needed int, why string) {
 	if sent := c.Net().GetTotalBytes() - before; float64(sent) > 1.2*float64(needed)+10_000 {
 		c.Violate("nothing is sent without need", "Ongaro's dissertation, §10.2",
-			"%d bytes were sent where %d are enough: %s.", sent, needed, why)
+			"%d bytes were sent where %d are enough: %s.", sent, needed, contract.Term(why))
 	}
 }
 

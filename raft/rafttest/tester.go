@@ -2,12 +2,12 @@ package rafttest
 
 import (
 	"bytes"
-	"fmt"
 	"regexp"
 	"slices"
 	"time"
 
 	"6.824/labgob"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
 	"6.824/raft/internal/rules"
@@ -82,11 +82,14 @@ type deliveries struct {
 }
 
 // A violation is a failed check that has not been reported yet.
-type violation struct{ Check, Paper, Text string }
+type violation struct {
+	Check, Paper string
+	What         contract.Message
+}
 
 func outOfOrder(format string, args ...any) violation {
 	return violation{Check: "entries are applied in order",
-		Paper: "Raft extended, §5.3 and Figure 2", Text: fmt.Sprintf(format, args...)}
+		Paper: "Raft extended, §5.3 and Figure 2", What: contract.Say(format, args...)}
 }
 
 // admitCommand deals with the commands out of order that some tester accepts, and reports whether
@@ -128,10 +131,10 @@ func (s *service) admitCommand(m raft.ApplyMsg) bool {
 	case first && d.opaque && index > applied+1 && index <= covered+1:
 		s.catchUp(applied, index)
 	case first && index > applied+1 && index <= reached+1:
-		why := "the applied index survived a restart. lastApplied is volatile, because the " +
-			"service loses its state in a crash and needs the entries again."
+		why := contract.Say("the applied index survived a restart. lastApplied is volatile, " +
+			"because the service loses its state in a crash and needs the entries again.")
 		if index <= covered+1 {
-			why = fmt.Sprintf("before its restart it had a snapshot up to index %d, which the "+
+			why = contract.Say("before its restart it had a snapshot up to index %d, which the "+
 				"service has not got back. A snapshot must be saved with Raft's state, and each "+
 				"later save must keep it.", covered)
 		}
@@ -172,9 +175,10 @@ func (c *Cluster) noteTaken(snapshot []byte) []byte {
 func (s *service) loadForeign(saved []byte) {
 	c := s.c
 	if !c.suite.Has(adapt.LaxSnapshots) {
-		year := ""
+		var year contract.Message
 		if c.suite.Has(courseCode) {
-			year = " The course's tester does so since 2022; for code of 2021, pass -year 2021."
+			year = contract.Say(
+				" The course's tester does so since 2022; for code of 2021, pass -year 2021.")
 		}
 		c.Violate("snapshots come back as they were taken", "Raft extended, §7 and Figure 13",
 			"%s restarts with a saved snapshot of %d bytes that no service has taken. Raft must "+
@@ -219,7 +223,8 @@ func (s *service) admitSnapshot(m raft.ApplyMsg) bool {
 	s.deliveries.rewound = m.SnapshotIndex + 1
 	c.overlook(violation{Check: "a snapshot does not take the service back",
 		Paper: "Raft extended, §7",
-		Text: fmt.Sprintf("%s had applied index %d and then got a snapshot that ends at index %d.",
+		What: contract.Say(
+			"%s had applied index %d and then got a snapshot that ends at index %d.",
 			s.name, applied, m.SnapshotIndex)})
 	return false
 }
@@ -236,7 +241,7 @@ func (c *Cluster) firstTerm() int {
 // course's testers compares the terms of one server over time, and they only warn of an election
 // without need.
 func (c *Cluster) violate(check, paper, format string, args ...any) {
-	v := violation{Check: check, Paper: paper, Text: fmt.Sprintf(format, args...)}
+	v := violation{Check: check, Paper: paper, What: contract.Say(format, args...)}
 	if c.suite.Has(courseCode) &&
 		(check == "terms never fall" || check == "no election without need") {
 		c.overlook(v)
@@ -250,15 +255,17 @@ func (c *Cluster) report(v violation) { c.breach(v, true) }
 
 // overlook reports a violation that the course's tester does not notice.
 func (c *Cluster) overlook(v violation) {
-	v.Text += " The course accepts this: the Raft tester of this code's year does not check it."
+	v.What = contract.Say(
+		"%s The course accepts this: the Raft tester of this code's year does not check it.",
+		v.What)
 	c.breach(v, false)
 }
 
 // breach reports a violation with the lines of the server that its text names first. ofCourse says
 // that the course's tests make this check.
 func (c *Cluster) breach(v violation, ofCourse bool) {
-	c.Breach(sim.Breach{Check: v.Check, Paper: v.Paper, Text: v.Text, Course: ofCourse,
-		Server: serverName.FindString(v.Text), Fields: rules.FieldsOf(v.Check)})
+	c.Breach(sim.Breach{Check: v.Check, Paper: v.Paper, What: v.What, Course: ofCourse,
+		Server: serverName.FindString(v.What.String()), Fields: rules.FieldsOf(v.Check)})
 }
 
 var serverName = regexp.MustCompile(`raft/\d+`)

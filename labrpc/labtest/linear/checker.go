@@ -2,11 +2,12 @@ package linear
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"time"
 
 	"github.com/anishathalye/porcupine"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // A checker runs porcupine over a history and its partitions.
@@ -61,7 +62,7 @@ func (c *checker) catch(where string, args ...any) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if c.panic == nil {
-			c.panic = fmt.Sprintf("%v, in %s", p, fmt.Sprintf(where, args...))
+			c.panic = contract.Say("%v, in %s", p, contract.Say(where, args...))
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 )
 
 // Actor is somebody who acts in a world: the scenario itself, or a client, say. What it does
@@ -152,7 +153,7 @@ func (a *Actor) Ask(calls ...func()) (answered []bool) {
 	returned := make([]atomic.Bool, len(calls))
 	for i, call := range calls {
 		go func() {
-			defer a.catch("a node that was asked")
+			defer a.catch(contract.Term("a node that was asked"))
 			call()
 			returned[i].Store(true)
 		}()
@@ -198,7 +199,7 @@ func (w *World) act(name string, f func()) {
 	w.net.At(time.Now(), "go "+name, func() {
 		go func() {
 			w.own(name, nil)
-			defer w.catch(name)
+			defer w.catch(inWords(name))
 			f()
 		}()
 	})
@@ -216,8 +217,19 @@ func (w *World) do(machine string, f func()) {
 	w.await(done)
 }
 
+// inWords returns the name of an actor. Only the kit's own are translated.
+func inWords(actor string) contract.Message {
+	switch actor {
+	case theScenario:
+		return contract.Term(theScenario)
+	case theFaults:
+		return contract.Term(theFaults)
+	}
+	return contract.Verbatim(actor)
+}
+
 // catch, deferred, turns a panic into a violation.
-func (w *World) catch(where string) {
+func (w *World) catch(where contract.Message) {
 	if p := recover(); p != nil {
 		w.panicked(where, p, debug.Stack())
 	}
@@ -226,6 +238,6 @@ func (w *World) catch(where string) {
 // NoPanic is the check that fails when code under test panics.
 const NoPanic = "no panic"
 
-func (w *World) panicked(where string, value any, stack []byte) {
+func (w *World) panicked(where contract.Message, value any, stack []byte) {
 	w.breached(panicBreach(where, value, stack), false)
 }

@@ -88,7 +88,7 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 }
 
 // panicBreach describes a panic of the calling goroutine. stack was taken after it.
-func panicBreach(where string, value any, stack []byte) Breach {
+func panicBreach(where contract.Message, value any, stack []byte) Breach {
 	b := Breach{Check: NoPanic,
 		What: contract.Say("%s panicked: %v\n%s", where, value, bubble.Panicked(string(stack)))}
 	if o := stalls.Current(); o != nil && o.Process != nil {

@@ -217,7 +217,8 @@ func (m *Machine) releaseDead(p *Process) {
 
 // crashInWrite is crash called by a goroutine of the process, in the middle of a write.
 func (m *Machine) crashInWrite(mode disk.CrashMode) {
-	m.endFromWithin(mode, contract.Say("%s, in the middle of a write", contract.Term(string(mode))))
+	m.endFromWithin(mode,
+		contract.Say("%s, in the middle of a write", contract.Term(string(mode))))
 }
 
 // endFromWithin ends the process on one of its own goroutines. That goroutine, and those that it
@@ -255,7 +256,7 @@ func (m *Machine) bury() {
 func (m *Machine) end(stop func()) {
 	defer func() {
 		if v := recover(); v != nil {
-			b := panicBreach("the stop of "+m.name, v, debug.Stack())
+			b := panicBreach(contract.Say("the stop of %s", m.name), v, debug.Stack())
 			m.w.breached(b, false)
 			m.w.afterwards(func() *Violation {
 				late := newViolation(NoPanic, "", b.What)

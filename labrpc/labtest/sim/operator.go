@@ -3,8 +3,8 @@ package sim
 import (
 	"slices"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 )
@@ -50,7 +50,7 @@ func (m *Machine) Repair(own disk.Image) {
 			return ""
 		}
 		m.disk.Restore(own)
-		return contract.Say("gets its own disk back").String()
+		return "gets its own disk back"
 	})
 }
 

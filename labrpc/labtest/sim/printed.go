@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/goroutine"
 	"6.824/labrpc/labtest/internal/stalls"
@@ -116,9 +117,11 @@ func (p *printer) endLine(w *World) {
 		line = strings.ToValidUTF8(line[:maxLineBytes], "") + "…"
 	}
 	line = trace.Printable(strings.ToValidUTF8(decoration.ReplaceAllString(line, ""), "\uFFFD"))
+	e := Event{At: p.at, Kind: trace.Shown, Node: p.lane, Text: trace.Printed, State: line}
 	if p.dropped > 0 {
-		line = fmt.Sprintf("(%d left out) %s", p.dropped, line)
+		words := contract.Say("(%d left out) %s", p.dropped, line)
+		e.State, e.Words = words.String(), &words
 	}
 	p.recorded, p.dropped = p.recorded+1, 0
-	w.rec.add(&Event{At: p.at, Kind: trace.Shown, Node: p.lane, Text: trace.Printed, State: line})
+	w.rec.add(&e)
 }

@@ -49,15 +49,15 @@ func newProcess(m *Machine, incarnation int) *Process {
 }
 
 func (p *Process) boot() (stop func()) {
-	defer p.catch("the boot")
+	defer p.catch("the boot of %s")
 	return p.machine.boot(p)
 }
 
 // catch, deferred, turns a panic in the process's code into a violation, unless the process is
 // dead: a real one would be gone, and this one may have tripped over what was taken from it.
-func (p *Process) catch(what string) {
+func (p *Process) catch(format string) {
 	if v := recover(); v != nil && p.Alive() {
-		p.machine.w.panicked(what+" of "+p.machine.name, v, debug.Stack())
+		p.machine.w.panicked(contract.Say(format, p.machine.name), v, debug.Stack())
 	}
 }
 
@@ -200,7 +200,7 @@ func (p *Process) AfterFunc(d time.Duration, f func()) (cancel func()) {
 	m.w.net.At(due, "timer "+m.name+" "+order, func() {
 		go func() {
 			p.Enter()
-			defer p.catch("a timer")
+			defer p.catch("a timer of %s")
 			p.GateOf("timer " + order)
 			if !cancelled.Load() && p.Alive() {
 				f()

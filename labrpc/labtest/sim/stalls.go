@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -180,15 +179,22 @@ func (w directed) Deadlocked(e stalls.Explanation) {
 		Quotes: []contract.Quote{e.Quote}}, false)
 }
 
-func (w directed) Panicked(who string, value any) { w.panicked(who, value, debug.Stack()) }
+func (w directed) Panicked(who string, value any) {
+	where := contract.Verbatim(who)
+	if o := stalls.Current(); o != nil {
+		where = contract.Say("a goroutine of %s", o.Name)
+	}
+	w.panicked(where, value, debug.Stack())
+}
 
 func (w directed) Stalled(s *stalls.Stall) {
 	w.Count("hit:" + fault.Stall)
 	// The history has no line numbers: see stalls.Site.
-	w.Record(Event{Kind: fault.Stall, Node: s.Node,
-		Text: fmt.Sprintf("at %s for %v", s.Site.Key, s.For)})
+	w.Record(Event{Kind: fault.Stall, Node: s.Node}.Described(
+		contract.Say("at %s for %v", s.Site.Key, s.For)))
 	if w.Traced() {
+		words := s.Brief()
 		w.Record(Event{Kind: trace.Shown, Node: s.Node, Text: trace.Stalled, N: uint64(s.For),
-			State: s.Brief().String()})
+			State: words.String(), Words: &words})
 	}
 }

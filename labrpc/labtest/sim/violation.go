@@ -128,7 +128,7 @@ func (w *World) stuckBoots() contract.Message {
 	const long = 10 * time.Second
 	for p, began := range w.booting.Range {
 		if p.(*Process).Alive() && w.Now()-began.(time.Duration) >= long {
-			return contract.Verbatim(w.bubble.Starting("sim.(*Machine).start"))
+			return w.bubble.Starting("sim.(*Machine).start")
 		}
 	}
 	return contract.Message{}

@@ -134,7 +134,10 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		// Sorted, as they would be in a file. And no faults are not nil.
 		w.override = append(fault.Schedule{}, onceSetUp(c.Plan.Faults.Sorted())...)
 	}
-	w.net = labrpc.NewNetwork(labrpc.Options{Seed: c.Seed, Settle: w.settle, Panicked: w.panicked,
+	w.net = labrpc.NewNetwork(labrpc.Options{Seed: c.Seed, Settle: w.settle,
+		Panicked: func(where string, value any, stack []byte) {
+			w.panicked(contract.Term(where), value, stack)
+		},
 		Serving: w.serving, Callback: w.callback, Mistaken: w.Mistaken,
 		Idle: w.idling,
 		Undeliverable: func(err error) {
@@ -170,7 +173,7 @@ func (w *World) idling() {
 
 // publish publishes the events of a step.
 func (w *World) publish() {
-	defer w.catch("a check")
+	defer w.catch(contract.Term("a check"))
 	w.rec.flush()
 }
 

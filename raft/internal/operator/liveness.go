@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
 )
@@ -74,26 +75,28 @@ func (o *Operator) settle(a *sim.Actor) {
 	a.Asks("settle", "", nil)()
 	a.Heal()
 	a.Sleep(poll)
-	expect := func(what string, ok bool) {
+	expect := func(ok bool, format string, args ...any) {
 		if !ok {
 			a.Abort("the cluster settles after the faults", "Raft extended, §5.6 and §6",
-				"All faults have ended, but after %v %s.%s", timeLimit, what, o)
+				"All faults have ended, but after %v %s.%s", timeLimit,
+				contract.Say(format, args...), o)
 		}
 	}
 	never := func() bool { return false }
 	become := func(c *cluster, voters []int) {
-		expect(fmt.Sprint("the voters could not be changed to ", voters), a.Eventually(timeLimit,
-			func() bool { return c.change(a, raft.Members{Voters: voters}) == nil }))
+		expect(a.Eventually(timeLimit,
+			func() bool { return c.change(a, raft.Members{Voters: voters}) == nil }),
+			"the voters could not be changed to %v", voters)
 	}
 	for _, c := range o.clusters {
 		if c.changed {
 			become(c, c.voters[len(c.voters)-1])
 		}
 	}
-	expect("no client is served", o.serves(a, never))
+	expect(o.serves(a, never), "no client is served")
 	for _, c := range o.clusters {
-		expect("a member has not caught up", a.Eventually(timeLimit, c.caughtUp()))
-		expect("a removed server has not learned of it", a.Eventually(timeLimit, c.removalsKnown))
+		expect(a.Eventually(timeLimit, c.caughtUp()), "a member has not caught up")
+		expect(a.Eventually(timeLimit, c.removalsKnown), "a removed server has not learned of it")
 	}
 }
 
@@ -157,23 +160,29 @@ func (c *cluster) watchTraffic() {
 }
 
 // String describes each server on a new line.
-func (o *Operator) String() (text string) {
+func (o *Operator) String() string { return o.Message().String() }
+
+// Message is String in a form that can be translated.
+func (o *Operator) Message() contract.Message {
+	var lines []contract.Message
 	for _, c := range o.clusters {
 		c.refresh()
 		for id, s := range c.servers {
-			text += "\n" + s.Name()
+			var line contract.Message
 			switch rf, st := c.raft(id), s.status; {
 			case rf == nil:
-				text += " is down"
+				line = contract.Say("\n%s is down", s.Name())
 			case rf.Err() != nil:
-				text += fmt.Sprint(" has stopped: ", rf.Err())
+				line = contract.Say("\n%s has stopped: %v", s.Name(), rf.Err())
 			default:
-				text += fmt.Sprintf(" is a %v in term %d, has committed %d of %d, voters %v",
-					st.Role, st.Term, st.CommitIndex, st.LastIndex, s.members.Voters)
+				line = contract.Say("\n%s is a %v in term %d, has committed %d of %d, voters %v",
+					s.Name(), contract.Term(st.Role.String()), st.Term, st.CommitIndex,
+					st.LastIndex, s.members.Voters)
 			}
+			lines = append(lines, line)
 		}
 	}
-	return text
+	return contract.Join("", lines...)
 }
 
 // waitForProbe waits until a probe that begins after d has been answered.

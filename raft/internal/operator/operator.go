@@ -4,6 +4,7 @@
 package operator
 
 import (
+	"fmt"
 	"context"
 	"slices"
 	"time"
@@ -118,7 +119,7 @@ func (c *cluster) raft(id int) Raft {
 	rf, ok := given.(Raft)
 	if !ok && given != nil {
 		c.w.Violate("the case makes sense", "",
-			"%T lacks a method that rafttest.Operators requires.", given)
+			"%s lacks a method that rafttest.Operators requires.", fmt.Sprintf("%T", given))
 	}
 	return rf
 }

@@ -1,6 +1,9 @@
 package invariant
 
-import "6.824/raft"
+import (
+	"6.824/labrpc/labtest/contract"
+	"6.824/raft"
+)
 
 // A commitment is a committed entry.
 type commitment struct {
@@ -40,8 +43,8 @@ func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 	if !leads(t) && !(s.reports && leads(s.last)) {
 		// a leader may commit and be deposed in one batch
 		m.violate("followers commit what a leader has committed", "Raft extended, §5.3",
-			"%s (%s) has commit index %d, but no leader has committed beyond %d.", s.name, t.Role,
-			n, known)
+			"%s (%s) has commit index %d, but no leader has committed beyond %d.", s.name,
+			contract.Term(t.Role.String()), n, known)
 	}
 	holds := func(o *server) bool {
 		unwritten := o.last.Unwritten

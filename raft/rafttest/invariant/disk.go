@@ -1,6 +1,9 @@
 package invariant
 
-import "6.824/raft"
+import (
+	"6.824/labrpc/labtest/contract"
+	"6.824/raft"
+)
 
 // restore adopts the log that a server has after a start and checks that nothing is missing that
 // was on disk (Figure 2, "persistent state", updated before responding to RPCs).
@@ -68,12 +71,12 @@ func (m *Monitor) checkTermAndVote(s *server, t raft.Transition) {
 // checkMonotonic checks what must never decrease while a server is up.
 func (m *Monitor) checkMonotonic(s *server, t raft.Transition) {
 	for _, x := range []struct {
-		what        string
+		what        contract.Message
 		before, now int
 	}{
-		{"commit index", s.last.CommitIndex, t.CommitIndex},
-		{"last applied index", s.last.Applied, t.Applied},
-		{"snapshot's index", s.last.SnapshotIndex, t.SnapshotIndex},
+		{contract.Term("commit index"), s.last.CommitIndex, t.CommitIndex},
+		{contract.Term("last applied index"), s.last.Applied, t.Applied},
+		{contract.Term("snapshot's index"), s.last.SnapshotIndex, t.SnapshotIndex},
 	} {
 		if x.now < x.before {
 			m.violate("commit indices never go back", "Raft extended, Figure 2 and §7",

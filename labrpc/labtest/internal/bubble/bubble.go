@@ -4,7 +4,6 @@ package bubble
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"runtime/pprof"
 	"slices"
@@ -14,6 +13,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // Bubble is a bubble that has not run yet.
@@ -37,8 +38,8 @@ type Bubble struct {
 
 // Outcome says what was wrong with a bubble. At most one of the texts is set.
 type Outcome struct {
-	Frozen string // virtual time stopped for good: the goroutines that stop it
-	Leaked string // the goroutines that were still blocked at the end
+	Frozen contract.Message // virtual time stopped for good: the goroutines that stop it
+	Leaked string           // the goroutines that were still blocked at the end
 
 	OverBudget bool // the watch has stopped virtual time, and Frozen says why
 
@@ -126,26 +127,28 @@ func (b *Bubble) leftBehind() string {
 }
 
 // Actors says where in the code under test each actor is, a line each.
-func (b *Bubble) Actors() string {
-	return b.places("is in", func(g goroutine) bool { return g.actor != "" })
+func (b *Bubble) Actors() contract.Message {
+	return b.places("\n%s is in %s", func(g goroutine) bool { return g.actor != "" })
 }
 
 // Starting is like Actors, for the goroutines within a function that starts processes.
-func (b *Bubble) Starting(function string) string {
-	return b.places("is still starting, in",
+func (b *Bubble) Starting(function string) contract.Message {
+	return b.places("\n%s is still starting, in %s",
 		func(g goroutine) bool { return strings.Contains(g.stack, function+"(") })
 }
 
-func (b *Bubble) places(verb string, chosen func(goroutine) bool) string {
+func (b *Bubble) places(format string, chosen func(goroutine) bool) contract.Message {
 	all, _ := goroutines()
-	var lines []string
+	var lines []contract.Message
 	for _, g := range b.members(all) {
 		if f, ok := g.caller(); ok && chosen(g) {
-			lines = append(lines, fmt.Sprintf("\n%s %s %s", g.whose(), verb, f.place()))
+			lines = append(lines, contract.Say(format, g.whose(), f.place()))
 		}
 	}
-	slices.Sort(lines)
-	return strings.Join(slices.Compact(lines), "")
+	order := func(a, b contract.Message) int { return strings.Compare(a.String(), b.String()) }
+	slices.SortFunc(lines, order)
+	return contract.Join("",
+		slices.CompactFunc(lines, func(a, b contract.Message) bool { return order(a, b) == 0 })...)
 }
 
 // members returns the goroutines that run in the bubble, without the kit's own.

@@ -22,7 +22,7 @@ func TestLeakIsNamed(t *testing.T) {
 	b := &Bubble{Label: "leak", Patience: time.Minute}
 	out := b.Run(t, func() { go waitForEver() })
 	require.Contains(t, out.Leaked, "waitForEver")
-	require.Empty(t, out.Frozen)
+	require.Empty(t, out.Frozen.String())
 }
 
 func waitForEver() { <-make(chan int) }
@@ -41,7 +41,7 @@ func TestSpinningBubbleIsFrozen(t *testing.T) {
 			mu.Unlock()
 		}
 	})
-	require.Contains(t, out.Frozen, "TestSpinningBubbleIsFrozen")
+	require.Contains(t, out.Frozen.String(), "TestSpinningBubbleIsFrozen")
 	mu.Lock()
 	stop = true
 	mu.Unlock()

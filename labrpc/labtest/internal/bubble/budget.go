@@ -6,8 +6,9 @@ import (
 	"maps"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // A Budget bounds what a whole run may use, whether or not its virtual time moves. A zero field
@@ -25,29 +26,30 @@ type account struct {
 }
 
 // charge adds a period in which the process has had some processor time. If the bubble has then
-// exceeded its budget, charge returns the explanation, and otherwise "".
-func (a *account) charge(b *Bubble, had, passed time.Duration, now reading) string {
+// exceeded its budget, charge returns the explanation, and otherwise nothing.
+func (a *account) charge(b *Bubble, had, passed time.Duration,
+	now reading) (none contract.Message) {
 	worlds := int64(max(1, len(stepsOfAll())))
 	a.cpu += min(passed, had/time.Duration(worlds))
 	virtual := time.Duration(b.virtual.Load()).Round(time.Millisecond)
 	if b.Budget.CPU > 0 && a.cpu > b.Budget.CPU {
 		loop := b.busiest(manyLooks) // which needs the bubble running
 		b.stopTime()
-		return fmt.Sprintf("the run was cut off: it had used more than %v of processor time, "+
-			"for %v of virtual time.\n", b.Budget.CPU, virtual) + loop
+		return contract.Say("the run was cut off: it had used more than %v of processor time, "+
+			"for %v of virtual time.\n%s", b.Budget.CPU, virtual, loop)
 	}
 	most := b.Budget.Memory * worlds
 	if most == 0 || now.memory-a.memory <= most {
-		return ""
+		return none
 	}
 	resume := b.stopTime()
 	runtime.GC() // garbage does not count
 	if now = read(); now.memory-a.memory <= most {
 		resume()
-		return ""
+		return none
 	}
-	return fmt.Sprintf("the run was cut off: memory had grown by more than %d MB, "+
-		"in %v of virtual time.\n", most>>20, virtual) + b.largest(now) + b.busiest(fewLooks)
+	return contract.Say("the run was cut off: memory had grown by more than %d MB, "+
+		"in %v of virtual time.\n%s%s", most>>20, virtual, b.largest(now), b.busiest(fewLooks))
 }
 
 // stopTime holds the bubble at its next step, until resume is called.
@@ -64,8 +66,8 @@ func (b *Bubble) stopTime() (resume func()) {
 const manyLooks, fewLooks = 40, 3
 
 // busiest samples the goroutines, and names the loop in which most of them were at work. Those
-// that began in the same function count as one. It returns "" if none was in the code under test.
-func (b *Bubble) busiest(looks int) string {
+// that began in the same function count as one. It is empty if none was in the code under test.
+func (b *Bubble) busiest(looks int) (none contract.Message) {
 	const pause, mostTime = 5 * time.Millisecond, 2 * time.Second
 	byStart, samples := map[string]*suspect{}, 0
 	for began := cpuTime(); looks > 0 && cpuTime()-began < mostTime; looks-- {
@@ -81,19 +83,19 @@ func (b *Bubble) busiest(looks int) string {
 		time.Sleep(pause)
 	}
 	if samples == 0 {
-		return ""
+		return none
 	}
 	s := byStart[mostCommon(byStart, func(s *suspect) int64 { return int64(len(s.samples)) })]
 	count := len(s.samples)
 	s.samples = s.samples[max(0, count-keptSamples):]
 	loop := s.loop()
-	return fmt.Sprintf("The busiest code is %s, in %d of %d samples.\n\n%s\n",
+	return contract.Say("The busiest code is %s, in %d of %d samples.\n\n%s\n",
 		loop.place(), count, samples, s.last.text)
 }
 
 // largest names the line of the code under test that has most of the memory, in objects or in
-// goroutines. It returns "" if no line has a tenth of it.
-func (b *Bubble) largest(now reading) string {
+// goroutines. It is empty if no line has a tenth of it.
+func (b *Bubble) largest(now reading) (none contract.Message) {
 	if now.stacks > now.memory/2 {
 		return b.mostGoroutines()
 	}
@@ -101,24 +103,26 @@ func (b *Bubble) largest(now reading) string {
 	records := make([]runtime.MemProfileRecord, 2*n)
 	n, complete := runtime.MemProfile(records, false)
 	if !complete {
-		return ""
+		return none
 	}
-	bytes := map[string]int64{}
+	bytes, places := map[string]int64{}, map[string]contract.Message{}
 	for _, r := range records[:n] {
+		calls := ownCalls(r.Stack())
+		where := calls.String()
+		places[where] = calls
 		// The runtime samples one allocation per MemProfileRate bytes.
-		bytes[ownCalls(r.Stack())] += max(r.InUseBytes(),
-			r.InUseObjects()*int64(runtime.MemProfileRate))
+		bytes[where] += max(r.InUseBytes(), r.InUseObjects()*int64(runtime.MemProfileRate))
 	}
 	delete(bytes, "")
 	where := mostCommon(bytes, func(n int64) int64 { return n })
 	if bytes[where] < now.memory/10 {
-		return ""
+		return none
 	}
-	return fmt.Sprintf("About %d MB were allocated in %s.\n", bytes[where]>>20, where)
+	return contract.Say("About %d MB were allocated in %s.\n", bytes[where]>>20, places[where])
 }
 
-// ownCalls describes the innermost calls of the code under test in a stack, "" if it has none.
-func ownCalls(stack []uintptr) string {
+// ownCalls describes the innermost calls of the code under test in a stack, if it has any.
+func ownCalls(stack []uintptr) (calls contract.Message) {
 	const most = 3
 	var places []string
 	for frames, more := runtime.CallersFrames(stack), true; more && len(places) < most; {
@@ -129,18 +133,25 @@ func ownCalls(stack []uintptr) string {
 			places = append(places, f.place())
 		}
 	}
-	return strings.Join(places, ",\ncalled by ")
+	for i, place := range places {
+		if i == 0 {
+			calls = contract.Verbatim(place)
+		} else {
+			calls = contract.Say("%s,\ncalled by %s", calls, place)
+		}
+	}
+	return calls
 }
 
 // mostGoroutines names the line at which most of the bubble's goroutines are.
-func (b *Bubble) mostGoroutines() string {
+func (b *Bubble) mostGoroutines() contract.Message {
 	const sampled = 2000 // parsing all of them would take minutes
 	all, _ := goroutines()
 	members, at := b.members(all), map[string]int64{}
 	for _, g := range members[max(0, len(members)-sampled):] {
-		at[g.place()]++
+		at[g.place().String()]++
 	}
-	return fmt.Sprintf("There are %d goroutines. In a sample, their most common place is %s.\n",
+	return contract.Say("There are %d goroutines. In a sample, their most common place is %s.\n",
 		runtime.NumGoroutine(), mostCommon(at, func(n int64) int64 { return n }))
 }
 

@@ -31,8 +31,9 @@ func compute() {
 func TestCPUIsBoundedWhileTimeMoves(t *testing.T) {
 	out := overBudget(t, Budget{CPU: 50 * time.Millisecond}, compute)
 	require.True(t, out.OverBudget)
-	require.Contains(t, out.Frozen, "more than 50ms of processor time")
-	require.Regexp(t, `The busiest code is bubble\.\w+\S* \(\S+/budget_test.go:\d+\)`, out.Frozen)
+	require.Contains(t, out.Frozen.String(), "more than 50ms of processor time")
+	require.Regexp(t, `The busiest code is bubble\.\w+\S* \(\S+/budget_test.go:\d+\)`,
+		out.Frozen.String())
 }
 
 //go:noinline
@@ -43,7 +44,8 @@ func TestMemoryIsBoundedWhileTimeMoves(t *testing.T) {
 	out := overBudget(t, Budget{Memory: 32 << 20}, func() { kept = append(kept, allocate()) })
 	require.True(t, out.OverBudget)
 	require.Regexp(t,
-		`MB were allocated in bubble\.allocate \(\S+/budget_test.go:\d+\),\ncalled by`, out.Frozen)
+		`MB were allocated in bubble\.allocate \(\S+/budget_test.go:\d+\),\ncalled by`,
+		out.Frozen.String())
 }
 
 func TestGarbageIsWithinBudget(t *testing.T) {

@@ -1,14 +1,15 @@
 package bubble
 
 import (
-	"fmt"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // explainFreeze says which goroutines of a bubble stop the clock: the one that wants a mutex, and
 // the one that holds it.
-func explainFreeze(members []goroutine) string {
+func explainFreeze(members []goroutine) contract.Message {
 	var busy, wanting, resting []goroutine
 	for _, g := range members {
 		switch {
@@ -20,41 +21,44 @@ func explainFreeze(members []goroutine) string {
 			busy = append(busy, g)
 		}
 	}
-	var text strings.Builder
-	show := func(what string, gs []goroutine) {
+	var parts []contract.Message
+	say := func(format string, args ...any) {
+		parts = append(parts, contract.Say(format, args...))
+	}
+	show := func(heading string, gs []goroutine) {
 		if len(gs) == 0 {
 			return
 		}
-		fmt.Fprintf(&text, "\n%s", what)
+		say("\n%s", contract.Term(heading))
 		for i, g := range gs {
 			if i == shownGoroutines {
-				fmt.Fprintf(&text, "\n\n(and %d more)", len(gs)-i)
+				say("\n\n(and %d more)", len(gs)-i)
 				break
 			}
-			text.WriteString("\n\n" + g.text)
+			say("\n\n%s", g.text)
 		}
-		text.WriteString("\n")
+		say("\n")
 	}
 	if len(wanting) == 0 {
-		text.WriteString("Some goroutine never does: it spins, " +
+		say("Some goroutine never does: it spins, " +
 			"or waits for something outside of the world.")
 		show("These hold up time:", busy)
 		show("These wait:", resting)
-		return text.String()
+		return contract.Join("", parts...)
 	}
 	waiter := wanting[0]
 	holders := holdersOf(&waiter, resting)
-	text.WriteString("Virtual time has stopped: a goroutine wants a mutex whose holder is " +
+	say("Virtual time has stopped: a goroutine wants a mutex whose holder is " +
 		"waiting, too. Don't hold a mutex across a sleep, an RPC, a channel operation or a disk " +
 		"write, or use loop.Mutex.\n")
-	fmt.Fprintf(&text, "%s wants the mutex in %s.\n", waiter.whose(), waiter.place())
+	say("%s wants the mutex in %s.\n", waiter.whose(), waiter.place())
 	if outer, ok := waiter.mayHoldItself(); ok && len(holders) != 1 {
-		fmt.Fprintf(&text, "Does it already hold it, in %s? A Go mutex can't be locked twice.\n",
+		say("Does it already hold it, in %s? A Go mutex can't be locked twice.\n",
 			outer)
 	}
 	if len(holders) == 1 {
 		holder := holders[0]
-		fmt.Fprintf(&text, "%s holds it in %s, and waits in %s.\n",
+		say("%s holds it in %s, and waits in %s.\n",
 			holder.whose(), holder.place(), holder.waitsIn())
 		show("The goroutine that wants the mutex:", wanting[:1])
 		show("The one that holds it:", holders)
@@ -64,7 +68,7 @@ func explainFreeze(members []goroutine) string {
 	}
 	show("These also want a mutex:", wanting[1:])
 	show("These are running:", busy)
-	return text.String()
+	return contract.Join("", parts...)
 }
 
 // shownGoroutines is how many goroutines an explanation shows under each heading.

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // Virtual time moves only when every goroutine of a bubble waits for something that the runtime
@@ -55,7 +57,7 @@ func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 		seen = b.steps.Load() + b.virtual.Load() // either is progress
 		now, stepped := read(), seen != before
 		if !b.held.Load() {
-			if why := account.charge(b, had, passed, now); why != "" {
+			if why := account.charge(b, had, passed, now); !why.IsZero() {
 				return Outcome{Frozen: why, OverBudget: true}
 			}
 		}
@@ -79,8 +81,9 @@ func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 		if h.spent += spent; !stepped {
 			h.still += spent
 		}
-		if why := h.tooLong(b.Patience, now); why != "" {
-			return Outcome{Frozen: why + h.explain(), Culprits: h.profile.culprits()}
+		if why := h.tooLong(b.Patience, now); !why.IsZero() {
+			return Outcome{Frozen: contract.Join("", why, h.explain()),
+				Culprits: h.profile.culprits()}
 		}
 	}
 }
@@ -120,29 +123,31 @@ func (h *halt) look(b *Bubble, stepped bool) bool {
 	return frozen
 }
 
-// tooLong returns a sentence if the halt has used up the patience, and otherwise "".
-func (h *halt) tooLong(patience time.Duration, now reading) string {
+// tooLong returns a sentence if the halt has used up the patience, and otherwise nothing.
+func (h *halt) tooLong(patience time.Duration, now reading) (none contract.Message) {
 	change := now.since(h.from)
 	switch {
 	case h.still >= patience:
-		return fmt.Sprintf("virtual time has stood still for more than %v. ", patience)
+		return contract.Say("virtual time has stood still for more than %v. ", patience)
 	case h.spent >= patience && change.wakeUps >= int64(patience/slowestWakeUp):
-		return fmt.Sprintf("virtual time has moved by only %v in more than %v of processor time. ",
+		return contract.Say(
+			"virtual time has moved by only %v in more than %v of processor time. ",
 			max(change.virtual, 0), patience)
 	case h.spent >= patience/growthHaste && change.memory > maxGrowth*int64(max(h.worlds, 1)):
-		return fmt.Sprintf("virtual time has hardly moved while memory grew by %d MB. ",
+		return contract.Say("virtual time has hardly moved while memory grew by %d MB. ",
 			change.memory>>20)
 	}
-	return ""
+	return none
 }
 
 // explain names the loop that has caused the halt, or else the goroutines that stop the clock.
-func (h *halt) explain() string {
-	if loop := h.profile.explain(); loop != "" {
+func (h *halt) explain() contract.Message {
+	if loop := h.profile.explain(); !loop.IsZero() {
 		return loop
 	}
-	return "It moves only when every goroutine waits on a channel, a condition or a timer. " +
-		explainFreeze(h.members)
+	return contract.Say(
+		"It moves only when every goroutine waits on a channel, a condition or a timer. %s",
+		explainFreeze(h.members))
 }
 
 // atWork returns the bubbles that compete for the processors. A bubble that waits for another one

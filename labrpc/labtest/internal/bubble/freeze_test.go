@@ -13,8 +13,9 @@ func TestFrozenClosureIsExplained(t *testing.T) {
 	t.Parallel()
 	b := &Bubble{Label: "frozen", Patience: time.Minute}
 	out := b.Run(t, holdAMutexAcrossASleep)
-	require.Contains(t, out.Frozen, "wants the mutex in bubble.holdAMutexAcrossASleep.func1 (")
-	require.Contains(t, out.Frozen, "holds it in bubble.holdAMutexAcrossASleep (")
+	require.Contains(t, out.Frozen.String(),
+		"wants the mutex in bubble.holdAMutexAcrossASleep.func1 (")
+	require.Contains(t, out.Frozen.String(), "holds it in bubble.holdAMutexAcrossASleep (")
 	require.Empty(t, out.Leaked)
 }
 
@@ -148,8 +149,9 @@ func TestMutexLockedTwiceIsExplained(t *testing.T) {
 	t.Parallel()
 	b := &Bubble{Label: "twice", Patience: time.Minute}
 	out := b.Run(t, func() { new(counter).addTwice() })
-	require.Contains(t, out.Frozen, "wants the mutex in bubble.(*counter).add (")
-	require.Contains(t, out.Frozen, "Does it already hold it, in bubble.(*counter).addTwice (")
+	require.Contains(t, out.Frozen.String(), "wants the mutex in bubble.(*counter).add (")
+	require.Contains(t, out.Frozen.String(),
+		"Does it already hold it, in bubble.(*counter).addTwice (")
 }
 
 type counter struct {

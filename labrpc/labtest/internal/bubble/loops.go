@@ -1,10 +1,11 @@
 package bubble
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // A profile finds the loop that keeps a bubble busy, from looks at its goroutines. A single look
@@ -121,14 +122,14 @@ func (s *suspect) loop() (loop frame) {
 	}
 }
 
-// explain names the loop and shows a goroutine that runs it, or returns "" if there is none.
-func (p *profile) explain() string {
+// explain names the loop and shows a goroutine that runs it, if there is one.
+func (p *profile) explain() contract.Message {
 	s := p.culprit()
 	if s == nil {
-		return ""
+		return contract.Message{}
 	}
 	loop := s.loop()
-	text := fmt.Sprintf("%s spins in %s.\n", s.last.whose(), loop.place())
+	text := contract.Say("%s spins in %s.\n", s.last.whose(), loop.place())
 	named := []string{loop.at}
 	for _, other := range p.suspects {
 		if other.looks < s.looks || len(named) == shownGoroutines {
@@ -136,11 +137,12 @@ func (p *profile) explain() string {
 		}
 		if f := other.loop(); !slices.Contains(named, f.at) {
 			named = append(named, f.at)
-			text += fmt.Sprintf("Just as often, a goroutine was ready to run in %s.\n", f.place())
+			text = contract.Say("%sJust as often, a goroutine was ready to run in %s.\n", text,
+				f.place())
 		}
 	}
-	return text + "A loop must wait on a channel or a sync.Cond, or sleep for some " +
-		"milliseconds.\n\n" + s.last.text + "\n"
+	return contract.Say("%sA loop must wait on a channel or a sync.Cond, or sleep for some "+
+		"milliseconds.\n\n%s\n", text, s.last.text)
 }
 
 // line returns the line of the call, 0 if it is not known.

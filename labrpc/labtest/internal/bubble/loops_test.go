@@ -62,7 +62,7 @@ func TestLoopsAreCutOffAndNamed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			out := new(spinner).run(t, 100*time.Millisecond, turn)
 			require.Regexp(t, `spins in bubble\.(\(\*spinner\)\.loop|TestLoops\S+) `+
-				`\(\S+/loops_test.go:[1-9]\d*\)`, out.Frozen)
+				`\(\S+/loops_test.go:[1-9]\d*\)`, out.Frozen.String())
 		})
 	}
 }
@@ -97,6 +97,6 @@ func TestLoopThatAllocatesIsCutOffEarly(t *testing.T) {
 	var memory atomic.Int64
 	read = func() reading { return reading{memory: memory.Add(maxGrowth)} }
 	out := new(spinner).run(t, 10*time.Second, func(*Bubble) {})
-	require.Contains(t, out.Frozen, "while memory grew by ")
-	require.Contains(t, out.Frozen, "spins in bubble.")
+	require.Contains(t, out.Frozen.String(), "while memory grew by ")
+	require.Contains(t, out.Frozen.String(), "spins in bubble.")
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // A goroutine is what a traceback says about one.
@@ -175,26 +177,26 @@ func (g *goroutine) caller() (frame, bool) {
 }
 
 // whose names g's owner, at the beginning of a sentence.
-func (g *goroutine) whose() string {
+func (g *goroutine) whose() contract.Message {
 	if g.actor != "" {
-		return strconv.Quote(g.actor)
+		return contract.Say("%q", g.actor)
 	}
 	if strings.Contains(g.stack, "6.824/labrpc.(*Network).serve(") {
-		return "An RPC handler (goroutine " + g.id + ")"
+		return contract.Say("An RPC handler (goroutine %s)", g.id)
 	}
 	if g.process != "" {
-		return "The process " + g.process
+		return contract.Say("The process %s", g.process)
 	}
-	return "Goroutine " + g.id
+	return contract.Say("Goroutine %s", g.id)
 }
 
 // place returns where in the code under test g is.
-func (g *goroutine) place() string {
+func (g *goroutine) place() contract.Message {
 	f, ok := g.caller()
 	if !ok {
-		return "the kit"
+		return contract.Say("the kit")
 	}
-	return f.place()
+	return contract.Verbatim(f.place())
 }
 
 func (f *frame) place() string { return fmt.Sprintf("%s (%s)", f.name(), f.at) }
@@ -203,13 +205,13 @@ func (f *frame) place() string { return fmt.Sprintf("%s (%s)", f.name(), f.at) }
 func (f *frame) name() string { return f.function[strings.LastIndexByte(f.function, '/')+1:] }
 
 // waitsIn returns the function that the code under test called and g waits in.
-func (g *goroutine) waitsIn() string {
-	inner := "a statement of its own"
+func (g *goroutine) waitsIn() contract.Message {
+	inner := contract.Say("a statement of its own")
 	for _, f := range g.frames() {
 		if !f.ours() {
 			break
 		}
-		inner = f.name()
+		inner = contract.Verbatim(f.name())
 	}
 	return inner
 }

@@ -28,8 +28,22 @@ var chinese = sync.OnceValue(func() contract.Translation {
 	if err != nil {
 		panic(err) // the tests read the same files
 	}
-	return merge(catalogs)
+	t := merge(catalogs)
+	addJoins(t)
+	return t
 })
+
+// addJoins adds full-width punctuation for what [contract.Join] makes.
+func addJoins(t contract.Translation) {
+	const most = 12
+	for english, wide := range map[string]string{", ": "，", "; ": "；", ": ": "：", ";\n": "；\n"} {
+		parts := []contract.Message{contract.Verbatim("first")}
+		for len(parts) < most {
+			parts = append(parts, parts[0])
+			t[contract.Join(english, parts...).Key] = contract.Join(wide, parts...).Key
+		}
+	}
+}
 
 // readAll reads the catalogs in a directory.
 func readAll(dir fs.FS) (all []*catalog, err error) {

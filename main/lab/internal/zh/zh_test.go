@@ -8,6 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/words"
 )
 
@@ -17,8 +20,22 @@ func TestTheCatalogsFitTheSource(t *testing.T) {
 	if err := p.Check(); err != nil {
 		t.Errorf("%v\nSee main/docs/dev/translating.md.", err)
 	}
-	require.Equal(t, p.chinese, For(words.Chinese))
-	require.Nil(t, For(words.English))
+}
+
+func TestFor(t *testing.T) {
+	m := contract.Join("; ", contract.Say("leads term %d", 2), contract.Say("crashes"))
+	require.Equal(t, "成为任期 2 的领导者；崩溃", m.In(For(words.Chinese)))
+	require.Equal(t, "leads term 2; crashes", m.In(For(words.English)))
+}
+
+func TestAllKindsHaveChinese(t *testing.T) {
+	kinds := fault.Kinds()
+	for k := labrpc.Sent; k <= labrpc.Failed; k++ {
+		kinds = append(kinds, k.String())
+	}
+	for _, kind := range kinds {
+		require.NotEmpty(t, For(words.Chinese)[kind], kind)
+	}
 }
 
 // project returns a project with a function that has this body, and two catalogs.

@@ -61,8 +61,9 @@ type param struct {
 type search struct {
 	*source
 	*scope
-	takes map[param]Role
-	found []Key
+	takes   map[param]Role
+	found   []Key
+	lenient bool // what is no constant may be no format either
 }
 
 // roleOf returns the role that the name of a parameter, result or field stands for, or 0.
@@ -109,7 +110,8 @@ func (s *search) call(call *ast.CallExpr) {
 	if len(call.Args) == 1 && s.isLabel(call.Fun) {
 		s.note(call.Args[0], Label)
 	}
-	for _, f := range s.callees(s.scope, call.Fun) {
+	callees := s.callees(s.scope, call.Fun)
+	for _, f := range callees {
 		if !f.accepts(call) {
 			continue
 		}
@@ -121,6 +123,10 @@ func (s *search) call(call *ast.CallExpr) {
 			} else if role == 0 {
 				role = roleOf(f.params[i])
 			}
+			// A method of the same name may take something else than a string there.
+			s.lenient = slices.ContainsFunc(callees, func(other *function) bool {
+				return other.accepts(call) && i < len(other.params) && other.params[i] == ""
+			})
 			s.note(arg, role)
 		}
 	}
@@ -184,7 +190,7 @@ func (s *search) note(e ast.Expr, role Role) {
 		}
 	}
 	texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
-	if !constant && role == Format {
+	if !constant && role == Format && !s.lenient {
 		texts = append(texts, "")
 	}
 	for _, text := range texts {

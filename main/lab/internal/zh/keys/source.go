@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"path"
 	"slices"
@@ -30,6 +31,7 @@ type source struct {
 	fields    map[string][]string    // of structs, as [stringNames] returns them
 	declared  map[string][]*function // also the types and fields that are functions
 	exported  map[string][]*function // methods, by their bare names
+	typed     map[string][]string    // the named types of fields
 }
 
 // A scope is a declaration of a file. Its blocks are not told apart.
@@ -74,7 +76,7 @@ func (f *function) accepts(call *ast.CallExpr) bool {
 func load(tree fs.FS) (*source, error) {
 	s := &source{positions: token.NewFileSet(), globals: map[string][]value{},
 		fields: map[string][]string{}, declared: map[string][]*function{},
-		exported: map[string][]*function{}}
+		exported: map[string][]*function{}, typed: map[string][]string{}}
 	var names []string
 	texts, uses := map[string][]byte{}, map[string]bool{}
 	err := fs.WalkDir(tree, ".", func(name string, e fs.DirEntry, err error) error {
@@ -167,12 +169,14 @@ func (s *source) index(sc *scope, n ast.Node) {
 			sc.kinds[name.Name] = n.Type
 			if t, ok := n.Type.(*ast.FuncType); ok {
 				s.declare(sc.dir+":"+name.Name, t, t)
+			} else if t := sc.qualified(n.Type); t != "" {
+				s.typed[sc.dir+":"+name.Name] = append(s.typed[sc.dir+":"+name.Name], t)
 			}
 		}
 		return
 	case *ast.ValueSpec:
 		for i, name := range n.Names {
-			if n.Values != nil {
+			if n.Values != nil && (n.Type == nil || types.ExprString(n.Type) == "string") {
 				sc.assign(name, n.Values, i, len(n.Names))
 			}
 		}
@@ -214,11 +218,28 @@ func (sc *scope) assigned(name string) bool { return sc.locals[name] != nil }
 // qualified returns DIR.Name for a name of this package or of an imported one, or else "".
 func (sc *scope) qualified(e ast.Expr) string {
 	switch e := e.(type) {
+	case *ast.StarExpr:
+		return sc.qualified(e.X)
 	case *ast.Ident:
 		return sc.dir + "." + e.Name
 	case *ast.SelectorExpr:
 		if x, ok := e.X.(*ast.Ident); ok && sc.imports[x.Name] != "" && !sc.assigned(x.Name) {
 			return sc.imports[x.Name] + "." + e.Sel.Name
+		}
+	}
+	return ""
+}
+
+// typeOf returns the named type of a parameter, or of a field that has a test, or else "".
+func (s *source) typeOf(in *scope, e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.Ident:
+		if !in.assigned(e.Name) {
+			return in.qualified(in.kinds[e.Name])
+		}
+	case *ast.SelectorExpr:
+		if slices.Contains(s.typed[in.dir+":"+e.Sel.Name], "testing.T") {
+			return "testing.T"
 		}
 	}
 	return ""
@@ -232,8 +253,18 @@ func (s *source) callees(in *scope, e ast.Expr) (all []*function) {
 	case *ast.SelectorExpr:
 		if name := in.qualified(e); name != "" {
 			return s.declared[name]
-		} else if own := s.declared[in.dir+":"+e.Sel.Name]; own != nil {
-			return own
+		}
+		if t := s.typeOf(in, e.X); strings.HasPrefix(t, "testing.") {
+			return nil
+		} else if dir, _, _ := strings.Cut(t, "."); s.declared[dir+":"+e.Sel.Name] != nil {
+			return s.declared[dir+":"+e.Sel.Name]
+		}
+		all = slices.Clone(s.declared[in.dir+":"+e.Sel.Name])
+		for _, t := range s.typed[in.dir+":"+e.Sel.Name] {
+			all = append(all, s.declared[t]...)
+		}
+		if all != nil {
+			return all
 		}
 		return s.exported[e.Sel.Name]
 	case *ast.Ident:
