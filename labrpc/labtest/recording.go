@@ -135,6 +135,9 @@ func (t *traceFile) Event(e *sim.Event, message *labrpc.Event) {
 		t.state = trace.AppendValue(t.state[:0], e.State, mostInState)
 		line.State = t.state
 	}
+	if e.Kind == trace.Shown && e.Text == trace.Stalled { // a report may cite it
+		line.Words = e.Words
+	}
 	t.buf = trace.AppendEvent(t.buf, &line)
 	if message == nil {
 		return

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // Version is the version of the format.
@@ -43,6 +45,9 @@ type Event struct {
 	Sum    uint64          `json:"sum,omitempty"`
 	Text   string          `json:"text,omitempty"`
 	State  json.RawMessage `json:"state,omitempty"` // see AppendValue
+
+	// Words is the State of an event [Stalled] in a form that can be translated, or nil.
+	Words *contract.Message `json:"words,omitempty"`
 }
 
 // Shown is the kind of events that are recorded for readers only.

@@ -25,6 +25,10 @@ func AppendEvent(dst []byte, e *Event) []byte {
 	if len(e.State) > 0 {
 		dst = append(append(dst, `,"state":`...), e.State...)
 	}
+	if e.Words != nil {
+		words, _ := json.Marshal(e.Words) // which has only strings
+		dst = append(append(dst, `,"words":`...), words...)
+	}
 	return append(dst, "}\n"...)
 }
 

@@ -9,6 +9,7 @@ import (
 	"io"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
@@ -57,7 +58,10 @@ func (e *exports) merge(_ context.Context, args []string, out screen.Screen) err
 	}
 	lack := missing(m)
 	v := report.Verdict{Tallies: m.Tallies, Skipped: m.Header.Skipped, Partial: lack != "",
-		Race: m.Header.Race, Gaps: m.Header.Gaps, Broken: m.Header.Broken}
+		Race: m.Header.Race, Broken: m.Header.Broken}
+	for _, gap := range m.Header.Gaps {
+		v.Gaps = append(v.Gaps, contract.Verbatim(gap))
+	}
 	if e.json {
 		if err := printTallies(out, m.Tallies); err != nil {
 			return err

@@ -41,8 +41,10 @@ type shard struct {
 func openShard(ctx context.Context, ws *workspace.Workspace, share sweep.Share, path string,
 	all []*workspace.Built, plan []runner.Job, skipped []string, race bool) (*shard, error) {
 	sh := &shard{share: share, path: path, file: &sweep.File{}}
-	header := sweep.Header{Share: share, Race: race, Skipped: skipped,
-		Gaps: workspace.Gaps(all, ws.Untested), Broken: ws.Broken}
+	header := sweep.Header{Share: share, Race: race, Skipped: skipped, Broken: ws.Broken}
+	for _, gap := range workspace.Gaps(all, ws.Untested) {
+		header.Gaps = append(header.Gaps, gap.String())
+	}
 	binaries := map[string]testbin.Binary{}
 	for _, o := range all {
 		binaries[o.Binary.Package] = o.Binary

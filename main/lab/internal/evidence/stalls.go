@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -26,7 +27,11 @@ func FindInShrunk(t *trace.Trace) []Finding {
 	for i, e := range slices.Backward(t.Events) {
 		var text string
 		if e.Text == trace.Stalled && json.Unmarshal(e.State, &text) == nil {
-			r.note(stallNeeded, i, "the shrunk run fails only if %s %s", e.Node, text)
+			words := contract.Verbatim(text)
+			if e.Words != nil {
+				words = *e.Words
+			}
+			r.note(stallNeeded, i, "the shrunk run fails only if %s %s", e.Node, words)
 			break
 		}
 	}

@@ -29,9 +29,9 @@ type Verdict struct {
 	Tallies     []*runner.Tally
 	Groups      []runner.Group // of their failures; nil means [runner.Groups]
 	Skipped     []string
-	Gaps        []string      // see workspace.Gaps
-	Broken      []string      // labs that are begun, but do not build
-	Took        time.Duration // 0 if the seeds did not run in one session
+	Gaps        []contract.Message // see workspace.Gaps
+	Broken      []string           // labs that are begun, but do not build
+	Took        time.Duration      // 0 if the seeds did not run in one session
 	Interrupted bool
 	Stopped     bool // by -failfast, with seeds left
 	Hung        bool // seeds are left, since others have hung for too long
@@ -74,9 +74,7 @@ func (v *Verdict) Failed() bool {
 
 // Incomplete returns what the run has left out of the course, nil if nothing.
 func (v *Verdict) Incomplete() (all []contract.Message) {
-	for _, gap := range v.Gaps {
-		all = append(all, contract.Verbatim(gap))
-	}
+	all = slices.Clone(v.Gaps)
 	if m := reduced(v.Tallies); !m.IsZero() {
 		all = append(all, m)
 	}

@@ -66,7 +66,7 @@ func (f *Failure) Rewrite(r testbin.Result) {
 
 // Rule returns the first rule that broke. That is Check, unless the run went on after a rule
 // beyond the course had broken, or the process died.
-func (f *Failure) Rule() string {
+func (f *Failure) Rule() (check string) {
 	switch {
 	case f.Report().Then != nil, f.Check == "" && !f.Died(): // b045d1c stored no Check
 		return f.Report().Check

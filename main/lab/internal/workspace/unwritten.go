@@ -68,7 +68,7 @@ func (o *Built) try(ctx context.Context, part contract.Part,
 
 // Gaps describes what a run of the suites leaves out of the course, for the verdict's last line.
 // untested are the labs that can't be built.
-func Gaps(all []*Built, untested []string) (gaps []string) {
+func Gaps(all []*Built, untested []string) (gaps []contract.Message) {
 	var ofCourse, others int
 	for _, o := range all {
 		for _, sc := range o.Scenarios {
@@ -82,12 +82,12 @@ func Gaps(all []*Built, untested []string) (gaps []string) {
 		}
 	}
 	if ofCourse > 0 {
-		gaps = append(gaps, "skipped "+number.Plural(ofCourse, "scenario")+" of the course")
+		gaps = append(gaps, contract.Say("skipped %s of the course", number.Scenarios(ofCourse)))
 	} else if others > 0 {
-		gaps = append(gaps, "skipped "+number.Plural(others, "scenario")+" of unwritten parts")
+		gaps = append(gaps, contract.Say("skipped %s of unwritten parts", number.Scenarios(others)))
 	}
 	if len(untested) > 0 {
-		gaps = append(gaps, "skipped all of "+strings.Join(untested, ", "))
+		gaps = append(gaps, contract.Say("skipped all of %s", strings.Join(untested, ", ")))
 	}
 	return gaps
 }
