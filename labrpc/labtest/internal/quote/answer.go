@@ -52,8 +52,12 @@ func (q *quoter) answer(c *call) {
 		filled := q.last(c.delivered, c.replied, func(s step) bool { // by a function that it calls
 			return s.Task == h.Task && s.Kind == stalls.Fill && s.Func != h.Func
 		})
-		q.add(c.answered(), ending, executed, q.guard(filled))
-		q.data(h.Owner, max(c.replied, c.delivered))
+		end, steps := max(c.replied, c.delivered), []step{ending, executed}
+		if executed.none() || !q.hasRestored(h.Owner, end) { // which needs room
+			steps = append(steps, q.guard(filled))
+		}
+		q.add(c.answered(), steps...)
+		q.data(h.Owner, end)
 		q.add(contract.Say("%s computed a condition above", c.To), q.inner(executed),
 			q.inner(ending))
 	}
@@ -152,7 +156,11 @@ func (q *quoter) data(o *stalls.Owner, before int) {
 			(s.decides() || s.writes() || s.Kind == stalls.Local)
 	})
 	q.unordered(w)
-	q.add(contract.Say("%s wrote its data", o.Name), w, guard, q.inner(w).or(computed))
+	steps := []step{w, guard}
+	if !q.hasRestored(o, before) {
+		steps = append(steps, q.inner(w).or(computed))
+	}
+	q.add(contract.Say("%s wrote its data", o.Name), steps...)
 	q.restored(o, before)
 }
 

@@ -141,17 +141,23 @@ func calls(o *stalls.Owner, names *regexp.Regexp) func(step) bool {
 // restored quotes where a process has last read state back before an index, and where such state
 // was saved before that.
 func (q *quoter) restored(o *stalls.Owner, before int) {
-	if read := q.loaded(o, before); !read.none() {
-		if o.Restarted || !q.lastSave(read).none() { // otherwise it has found its disk empty
-			q.readBack(read)
-			q.saved(read)
-		}
+	if q.hasRestored(o, before) {
+		read := q.loaded(o, before)
+		q.readBack(read)
+		q.saved(read)
 	} else if o.Restarted && !q.last(0, before, calls(nil, encoding)).none() {
 		q.add(contract.Say("%s has restarted, and was not seen to read anything back", o.Name),
 			q.last(0, before, func(s step) bool {
 				return s.Owner == o && s.quotable() && constructor.MatchString(s.Func)
 			}))
 	}
+}
+
+// hasRestored reports whether a process has read state back before an index. One that has only
+// found its disk empty has not.
+func (q *quoter) hasRestored(o *stalls.Owner, before int) bool {
+	read := q.loaded(o, before)
+	return !read.none() && (o.Restarted || !q.lastSave(read).none())
 }
 
 // readBack quotes a step of [quoter.loaded]. After the boot, it may have decoded a message.

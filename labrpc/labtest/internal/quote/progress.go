@@ -46,7 +46,8 @@ func (q *quoter) standstill() {
 			q.reacted(c)
 		case q.service:
 			q.add(c.answered(), ending, executed)
-			if !fault.IsClient(c.From) || !executed.none() || q.insists(c) {
+			served := !executed.none() && !executed.exits() // so the clerk may refuse a good reply
+			if !fault.IsClient(c.From) || served || q.insists(c) {
 				q.reacted(c)
 			}
 			q.missing(executed.or(ending))
@@ -74,7 +75,9 @@ func (q *quoter) insists(c *call) bool {
 // reacted quotes what a caller has made of a reply, or else why it has sent the request.
 func (q *quoter) reacted(c *call) {
 	if reaction := q.reaction(c); !reaction.none() {
-		q.add(contract.Say("%s took the reply", c.From), reaction, q.effect(reaction))
+		before := q.last(c.returned, reaction.index,
+			func(s step) bool { return s.Task == reaction.Task && s.writes() })
+		q.add(contract.Say("%s took the reply", c.From), reaction, q.effect(reaction).or(before))
 	} else {
 		q.requested(c)
 	}

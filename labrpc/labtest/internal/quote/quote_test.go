@@ -300,6 +300,41 @@ func TestClerkThatHasGivenUpIsNotQuoted(t *testing.T) {
 	}
 }
 
+func TestClerkThatTriesAllServersIsNotQuoted(t *testing.T) {
+	require.Equal(t, "a answered Do of client/0: 2",
+		quoted(t, func(w *sim.World, c code, do func(int)) {
+			w.AddMachine("b", func(p *sim.Process) func() {
+				p.Serve(&Store{c})
+				return nil
+			}).Start()
+			c.decide(7, "", w.Dial("client/0", "b").Call("Store.Do", -1, new(int)))
+			do(-1)
+			w.Violate("liveness", "", "no answer")
+		}))
+}
+
+func TestWrongDeliveryIsFollowedToItsSendersRestart(t *testing.T) {
+	require.Equal(t, "b has just sent: 9 b last changed data: 4 "+
+		"a, which sent Do, read this back after a restart: 6 b decided in Do: 2",
+		quoted(t, func(w *sim.World, c code, _ func(int)) {
+			w.Machine("a").Crash(disk.Keep)
+			w.Machine("a").Start()
+			b := w.AddMachine("b", func(p *sim.Process) func() {
+				p.Serve(&Store{c})
+				return nil
+			})
+			b.Start()
+			w.Dial("a", "b").Call("Store.Do", 1, new(int))
+			c.note(9, stalls.Wait, "a send").Reads = "data"
+			go func() {
+				b.Process().Enter()
+				stall.Pass(c[9])
+			}()
+			w.Yield()
+			w.Violate("values", "", "wrong")
+		}))
+}
+
 func TestCallsThatOutliveTheirServerAreQuoted(t *testing.T) {
 	require.Equal(t, "a was killed, and 2 of its goroutines were last seen here: 9",
 		quoted(t, func(w *sim.World, c code, _ func(int)) {
