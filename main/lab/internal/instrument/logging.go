@@ -151,7 +151,7 @@ func (f *file) effectOf(root ast.Node) (e effect) {
 func (f *file) effectOfCall(call *ast.CallExpr, forEffect bool) (e effect) {
 	name, pkg := lastName(call.Fun), ""
 	if x, ok := call.Fun.(*ast.SelectorExpr); ok {
-		pkg = f.imported(x.X)
+		pkg = f.packageOf(x.X)
 	}
 	if isLocking(name) {
 		return e
@@ -185,7 +185,7 @@ func (f *file) effectOfCall(call *ast.CallExpr, forEffect bool) (e effect) {
 // callees returns the functions of the package that a call may be of.
 func (f *file) callees(call *ast.CallExpr) (all []function) {
 	x, method := call.Fun.(*ast.SelectorExpr)
-	if method && f.imported(x.X) != "" {
+	if method && f.packageOf(x.X) != "" {
 		return nil
 	}
 	for _, fn := range f.functions[lastName(call.Fun)] {
@@ -269,7 +269,7 @@ func (f *file) isRoutine(cond ast.Expr) bool {
 			(x.Op == token.EQL || x.Op == token.NEQ) && plain && fieldName(x.Y) == "me" ||
 			f.isRoutine(x.X) && f.isRoutine(x.Y)
 	case *ast.SelectorExpr:
-		if f.imported(x.X) != "" { // a constant or a switch of another package
+		if f.packageOf(x.X) != "" { // a constant or a switch of another package
 			return true
 		}
 	}

@@ -65,6 +65,17 @@ func TestFunctionWithTheNameOfALoggerMayAct(t *testing.T) {
 		noted(t, "package p\nfunc (r *R) log(e E) { r.entries = append(r.entries, e) }"))
 }
 
+func TestVariableNamedLogIsNoLogger(t *testing.T) {
+	require.Equal(t, []string{"3 if base"}, noted(t,
+		"package p\nimport \"log\"\nfunc f(log *L) { if log.base > 0 { log.trim() } }"))
+}
+
+func TestConditionMayTouchItsKeyword(t *testing.T) {
+	text := instrumented(t, "package p\nfunc f(a bool) bool { if(a) { g() }; return!a }")
+	require.Contains(t, text, "if labstall.If(")
+	require.Contains(t, text, "return labstall.If(")
+}
+
 func TestRepliesAndLocalsAreNoState(t *testing.T) {
 	require.ElementsMatch(t, []string{"2  Get", "2 fill Value", "3 fill Err", "5 local next",
 		"6 write shards", "7 write target"}, noted(t, `package p

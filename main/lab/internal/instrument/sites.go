@@ -6,6 +6,7 @@ import (
 	"go/types"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // visit adds the sites that belong to a node.
@@ -120,6 +121,9 @@ func (f *file) wrap(x ast.Expr, with, site string) {
 
 // enclose makes x the last argument of a call that begins with opening.
 func (f *file) enclose(x ast.Expr, opening string) {
+	if at := f.fset.Position(x.Pos()).Offset; unicode.IsLetter(rune(f.text[at-1])) {
+		opening = " " + opening // as in if(ok) or return!ok
+	}
 	f.insert(x.Pos(), opening)
 	// Before what follows the statement, which may end at the same place.
 	f.edits = slices.Insert(f.edits, 0, edit{x.End(), 0, ")"})

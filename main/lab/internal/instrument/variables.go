@@ -52,6 +52,17 @@ func declaredIn(root ast.Node) map[string]ast.Expr {
 	return declared
 }
 
+// packageOf is [file.imported], but knows that a variable such as log may hide a package.
+func (f *file) packageOf(x ast.Expr) string {
+	path := f.imported(x)
+	if path != "" && slices.ContainsFunc(f.Decls, func(d ast.Decl) bool {
+		return d.Pos() <= x.Pos() && x.Pos() < d.End() && declaredIn(d)[rootName(x)] != nil
+	}) {
+		return ""
+	}
+	return path
+}
+
 // isFresh reports whether a variable's first value shares no memory with the server's state.
 func isFresh(value ast.Expr) bool {
 	switch x := value.(type) {
@@ -199,7 +210,7 @@ func (fn function) collect(in *inputs, locals map[string]ast.Expr, nodes []ast.N
 			}
 		case *ast.SelectorExpr:
 			skipped[n.X], skipped[n.Sel] = true, true
-			if !skipped[n] && f.imported(n.X) == "" && !f.inMessage(n, locals) {
+			if !skipped[n] && f.packageOf(n.X) == "" && !f.inMessage(n, locals) {
 				add(&in.fields, n.Sel.Name)
 			}
 		case *ast.Ident:
