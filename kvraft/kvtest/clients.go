@@ -10,6 +10,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
@@ -141,7 +142,8 @@ func (l *Load) expectAnswers(bound time.Duration, when string) {
 	if !ok {
 		c.Abort("a leader change is noticed", "Raft extended, §8",
 			"For %v, %s, and clients still wait for answers: %v. A leader that took their "+
-				"commands must find out that it was deposed.", bound, when, c.waiting())
+				"commands must find out that it was deposed.", bound, contract.Term(when),
+			c.waiting())
 	}
 }
 
@@ -156,7 +158,7 @@ func deposedLeaderAnswers(c *Cluster) {
 		leader := c.Leader()
 		c.Partition([]int{leader}, c.Others(leader))
 		leads := true
-		var before []string
+		var before []openCall
 		c.Eventually(c.patience(), func() bool {
 			if _, leads = c.Raft(leader).GetState(); leads {
 				before = waiting(leader)
@@ -178,12 +180,24 @@ func deposedLeaderAnswers(c *Cluster) {
 	c.Recover(l)
 }
 
+// An openCall is a call that a server has received and not answered.
+type openCall struct {
+	n              uint64
+	client, method string
+}
+
+func (o openCall) String() string { return o.Message().String() }
+
+func (o openCall) Message() contract.Message {
+	return contract.Say("call %d of %s, %s", o.n, o.client, o.method)
+}
+
 // watchCalls tracks the calls of clients. The returned function lists those that a server has
 // received and not answered.
-func (c *Cluster) watchCalls() (waiting func(server int) []string) {
-	open := map[string]map[string]bool{}
+func (c *Cluster) watchCalls() (waiting func(server int) []openCall) {
+	open := map[string]map[openCall]bool{}
 	for _, name := range c.Servers {
-		open[name] = map[string]bool{}
+		open[name] = map[openCall]bool{}
 	}
 	c.OnEvent(func(e sim.Event) {
 		calls := open[e.To]
@@ -192,7 +206,7 @@ func (c *Cluster) watchCalls() (waiting func(server int) []string) {
 		}
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		call := fmt.Sprintf("call %d of %s, %s", e.N, e.Node, e.Method)
+		call := openCall{e.N, e.Node, e.Method}
 		switch e.Kind {
 		case "delivered":
 			calls[call] = true
@@ -200,10 +214,11 @@ func (c *Cluster) watchCalls() (waiting func(server int) []string) {
 			delete(calls, call)
 		}
 	})
-	return func(server int) []string {
+	return func(server int) []openCall {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		return slices.Sorted(maps.Keys(open[c.Servers[server]]))
+		return slices.SortedFunc(maps.Keys(open[c.Servers[server]]),
+			func(a, b openCall) int { return strings.Compare(a.String(), b.String()) })
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -141,14 +142,15 @@ func (c *Cluster) await(workload *sim.Workload) {
 }
 
 // waiting describes the operations that have no answer yet.
-func (c *Cluster) waiting() (list []string) {
+func (c *Cluster) waiting() contract.Message {
+	var list []contract.Message
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	byID := func(a, b *clerk) int { return cmp.Compare(a.id, b.id) }
 	for _, k := range slices.SortedFunc(slices.Values(c.clerks), byID) {
 		if k.doing != nil {
-			list = append(list, fmt.Sprintf("%s since %v for %v", k.name, k.began, *k.doing))
+			list = append(list, contract.Say("%s since %v for %v", k.name, k.began, *k.doing))
 		}
 	}
-	return list
+	return contract.Say("[%s]", contract.Join(" ", list...))
 }

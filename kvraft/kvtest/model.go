@@ -7,6 +7,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/linear"
 )
 
@@ -23,16 +24,19 @@ type Op struct {
 // answer.
 func (o Op) ReadOnly() bool { return o.Kind == "get" }
 
-func (o Op) String() string {
+func (o Op) String() string { return o.Message().String() }
+
+// Message is [Op.String] in a form that can be translated.
+func (o Op) Message() contract.Message {
 	switch o.Kind {
 	case "get":
-		return fmt.Sprintf("get %q", o.Key)
+		return contract.Say("%s %q", o.Kind, o.Key)
 	case "putif":
-		return fmt.Sprintf("putif %q=%q at version %d", o.Key, o.Value, o.Version)
+		return contract.Say("putif %q=%q at version %d", o.Key, o.Value, o.Version)
 	case "delete":
-		return fmt.Sprintf("delete %q at version %d", o.Key, o.Version)
+		return contract.Say("delete %q at version %d", o.Key, o.Version)
 	}
-	return fmt.Sprintf("%s %q %q", o.Kind, o.Key, o.Value)
+	return contract.Say("%s %q %q", o.Kind, o.Key, o.Value)
 }
 
 // Answer is the result of an operation.
@@ -42,14 +46,17 @@ type Answer struct {
 	Refused string // "not found", "version", or "" if the operation was executed
 }
 
-func (a Answer) String() string {
+func (a Answer) String() string { return a.Message().String() }
+
+// Message is [Answer.String] in a form that can be translated.
+func (a Answer) Message() contract.Message {
 	switch {
 	case a.Refused != "":
-		return a.Refused
+		return contract.Verbatim(a.Refused)
 	case a.Version != 0:
-		return fmt.Sprintf("%q, version %d", a.Value, a.Version)
+		return contract.Say("%q, version %d", a.Value, a.Version)
 	}
-	return fmt.Sprintf("%q", a.Value)
+	return contract.Say("%q", a.Value)
 }
 
 // cell is the state of a key. Version 0 means that it does not exist.

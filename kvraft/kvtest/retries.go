@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
@@ -51,24 +52,26 @@ func unansweredRequests(c *Cluster) {
 	c.AtLeast("asked again", 12)
 	reader, away := c.Clerk(), 0
 	for round, step := range []struct {
-		where             string
+		where             contract.Message
 		before, meanwhile func()
 	}{
-		{where: "the same leader", meanwhile: func() { c.Sleep(200 * time.Millisecond) }},
-		{where: "the next leader", meanwhile: func() {
+		{where: contract.Say("the same leader"), meanwhile: func() {
+			c.Sleep(200 * time.Millisecond)
+		}},
+		{where: contract.Say("the next leader"), meanwhile: func() {
 			c.Crash(c.Leader())
 			c.Leader()
 		}},
-		{where: "servers that had restarted", meanwhile: func() {
+		{where: contract.Say("servers that had restarted"), meanwhile: func() {
 			c.Crash()
 			c.Start()
 		}},
-		{where: "servers that had restarted from snapshots", meanwhile: func() {
+		{where: contract.Say("servers that had restarted from snapshots"), meanwhile: func() {
 			c.fill(c.All(), 30)
 			c.Crash()
 			c.Start()
 		}},
-		{where: "a server that had got a snapshot", before: func() {
+		{where: contract.Say("a server that had got a snapshot"), before: func() {
 			away = (c.Leader() + 1) % c.N
 			c.Partition([]int{away}, c.Others(away))
 		}, meanwhile: func() {
@@ -90,7 +93,8 @@ func unansweredRequests(c *Cluster) {
 
 // unanswered has clients append, put and get without hearing the answers until meanwhile returns.
 // Then they ask again. It returns false if the operations were not executed before that.
-func (c *Cluster) unanswered(reader *clerk, round, where string, meanwhile func()) bool {
+func (c *Cluster) unanswered(reader *clerk, round string, where contract.Message,
+	meanwhile func()) bool {
 	const when = "a majority is up and connected"
 	appended, put, got := "append"+round, "put"+round, "get"+round
 	reader.expect(when, func() { reader.Put(got, reader.value()) })

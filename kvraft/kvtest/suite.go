@@ -98,7 +98,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	}
 	s := labtest.NewSuite("kvraft", abilities, opts...)
 	s.Kinds = kinds
-	s.Tell = rafttest.TellLeaders
+	s.Narrate(rafttest.SayLeaders)
 	fixture(s, im).Add(s, scenarios()...)
 	return s
 }

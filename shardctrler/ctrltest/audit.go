@@ -1,6 +1,10 @@
 package ctrltest
 
-import "slices"
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+)
 
 // A reporter reports a failed check: it is World.Abort or World.ViolateBeyond.
 type reporter func(check, paper, format string, args ...any)
@@ -13,8 +17,8 @@ func (c *Controller) audit(config Config) {
 	defer c.mu.Unlock()
 	if before, known := c.seen[config.Num]; known {
 		if !equal(before, config) {
-			c.ViolateBeyond("configurations never change", "", "number %d was %v and is now %v",
-				config.Num, before, config)
+			c.ViolateBeyond("configurations never change", "", "%snumber %d was %v and is now %v",
+				contract.Difference(config, before), config.Num, before, config)
 		}
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/shardctrler"
 )
 
@@ -39,7 +40,8 @@ func basic(c *Controller) {
 		for _, was := range history {
 			is := ck.Query(was.Num)
 			c.Require(equal(is, was), "configurations never change", "",
-				"number %d was %v, and without server %d it is %v", was.Num, was, i, is)
+				"%snumber %d was %v, and without server %d it is %v", contract.Difference(is, was),
+				was.Num, was, i, is)
 		}
 		c.Start(i)
 	}
@@ -133,7 +135,8 @@ func multi(c *Controller) {
 	c.Crash(leader)
 	if is := ck.Query(-1); !equal(is, want) {
 		violate("all servers have the same configurations", "",
-			"without server %d the latest is %v, and with all it was %v", leader, is, want)
+			"%swithout server %d the latest is %v, and with all it was %v",
+			contract.Difference(is, want), leader, is, want)
 	}
 }
 

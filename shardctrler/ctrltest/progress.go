@@ -1,11 +1,11 @@
 package ctrltest
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
 )
@@ -84,7 +84,7 @@ func (r *recorded) fresh(num int, config Config, known int, by rsmtest.Answer) {
 	if config.Num < least {
 		r.c.Breach(sim.Breach{Check: "a query sees every change that was made before",
 			Paper: "Raft extended, §8", Server: by.Server, Method: by.Method,
-			Text: fmt.Sprintf("%s asked for configuration %d when number %d had been made, and "+
+			What: contract.Say("%s asked for configuration %d when number %d had been made, and "+
 				"got number %d from %v.", r.name, num, known, config.Num, by)})
 	}
 	p := &r.c.progress

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest"
 	"6.824/raft/rsm/rsmtest"
@@ -98,14 +99,15 @@ func (c *Controller) same(ck Clerk[Config], history []Config) {
 	for num, was := range history {
 		is := ck.Query(num)
 		c.Require(equal(is, was) && is.Num == num, "configurations never change", "",
-			"number %d was %v and is now %v", num, was, is)
+			"%snumber %d was %v and is now %v", contract.Difference(is, was), num, was, is)
 	}
 	latest := history[len(history)-1]
 	for _, num := range []int{-1, latest.Num + 1, latest.Num + 1000} {
 		is := ck.Query(num)
 		c.Require(equal(is, latest),
 			"-1 and numbers that are too large mean the latest configuration", "",
-			"the answer for %d is %v, and the latest is %v", num, is, latest)
+			"%sthe answer for %d is %v, and the latest is %v", contract.Difference(is, latest),
+			num, is, latest)
 	}
 }
 
@@ -143,7 +145,8 @@ func (c *Controller) agree(ck Clerk[Config]) {
 		c.Sleep(100 * time.Millisecond)
 		is := ck.Query(-1)
 		c.Require(equal(is, want), "all servers have the same configurations", "",
-			"without server %d the latest is %v, and with all it was %v", i, is, want)
+			"%swithout server %d the latest is %v, and with all it was %v",
+			contract.Difference(is, want), i, is, want)
 		c.Start(i)
 		c.Sleep(500 * time.Millisecond)
 	}
@@ -255,7 +258,7 @@ func refusals(c *Controller) {
 		request()
 		is := ck.Query(-1)
 		c.Require(equal(is, want), "an invalid request makes no configuration", "",
-			"there is %v after %v", is, want)
+			"%sthere is %v after %v", contract.Difference(is, want), is, want)
 	}
 	ck.Join(groups(3))
 	c.expect(ck, 1, 2, 3)

@@ -3,21 +3,22 @@ package ctrltest
 import (
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rafttest"
 )
 
 // storyteller tells who leads, and which configurations clients get.
-func storyteller() func(sim.Event) string {
-	leaders := rafttest.TellLeaders()
-	return func(e sim.Event) string {
+func storyteller() func(sim.Event) contract.Message {
+	leaders := rafttest.SayLeaders()
+	return func(e sim.Event) contract.Message {
 		if c, ok := e.State.(Config); ok {
 			brief := Config{Num: c.Num, Shards: c.Shards, Groups: map[int][]string{}}
 			for gid := range c.Groups {
 				brief.Groups[gid] = nil // the servers' names say nothing new
 			}
-			return "gets " + strings.ReplaceAll(brief.String(), " on ", "")
+			return contract.Say("gets %s", strings.ReplaceAll(brief.String(), " on ", ""))
 		}
 		return leaders(e)
 	}

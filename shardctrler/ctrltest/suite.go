@@ -77,7 +77,7 @@ func Suite[C Configuration](im Implementation[C], opts ...labtest.Option) *labte
 	}
 	s := labtest.NewSuite("shardctrler", abilities, opts...)
 	s.Kinds = kinds
-	s.Tell = storyteller
+	s.Narrate(storyteller)
 	ours := implementation{Server: im.Server, Client: im.Client,
 		Clerk: func(d Dialer) Clerk[Config] { return converted[C]{im.Clerk(d)} }}
 	fixture(s, ours).Add(s, scenarios()...)

@@ -2,7 +2,10 @@ package shardtest
 
 import (
 	"fmt"
+	"strconv"
+	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/linear"
 )
 
@@ -48,8 +51,11 @@ func (r *recorded) Get(key string) string {
 	done(got)
 	if want, certain := known(); certain {
 		r.st.Count("values checked")
-		r.st.Require(got == want, "a client reads what was written", "",
-			"the value of %q is %q, and %q was written", key, shorten(got), shorten(want))
+		if got != want {
+			r.st.Abort("a client reads what was written", "",
+				"%sthe value of %q is %s, and %s was written", contract.Difference(got, want), key,
+				shorten(got), shorten(want))
+		}
 	}
 	r.st.writes.Check(r.st.World, r.name(), key, got)
 	return got
@@ -87,10 +93,11 @@ func (r *recorded) invoke(q request) (answered func(any)) {
 	}
 }
 
-// shorten truncates long values in reports.
-func shorten(s string) string {
+// shorten quotes a value for a report, and truncates a long one.
+func shorten(s string) contract.Message {
 	if len(s) > 60 {
-		return fmt.Sprintf("%s… (%d bytes)", s[:60], len(s))
+		begun := strings.TrimSuffix(strconv.Quote(s[:60]), `"`)
+		return contract.Say(`%s… (%d bytes)"`, begun, len(s))
 	}
-	return s
+	return contract.Say("%q", s)
 }

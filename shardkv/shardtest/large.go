@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
@@ -84,6 +85,6 @@ func largeShard(st *Store) {
 func (st *Store) arrives(within time.Duration, check, format string, args ...any) {
 	config := st.Config()
 	arrived := st.Eventually(within, func() bool { return st.moves.settled(config) })
-	st.Require(arrived, check, "", "%s: not there after %v: %s", fmt.Sprintf(format, args...),
+	st.Require(arrived, check, "", "%s: not there after %v: %s", contract.Say(format, args...),
 		within, st.moves)
 }

@@ -1,14 +1,13 @@
 package shardtest
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/google/go-cmp/cmp"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/shardctrler"
 	"6.824/shardkv"
@@ -93,18 +92,18 @@ func (m *monitor) serves(node string, t shardkv.Transition) {
 	}
 }
 
-func describe(t shardkv.Transition) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "group %d, transition %d, configuration %d:", t.GID, t.Moves, t.Num)
+func describe(t shardkv.Transition) contract.Message {
+	var shards []contract.Message
 	for i, s := range t.States {
 		if s != shardkv.Absent {
-			fmt.Fprintf(&b, " %d %v", i, s)
+			shards = append(shards, contract.Say("%d %v", i, contract.Term(s.String())))
 		}
 	}
-	if strings.HasSuffix(b.String(), ":") {
-		b.WriteString(" no shards")
+	if shards == nil {
+		shards = append(shards, contract.Say("no shards"))
 	}
-	return b.String()
+	return contract.Say("group %d, transition %d, configuration %d: %s", t.GID, t.Moves, t.Num,
+		contract.Join(" ", shards...))
 }
 
 // settled reports whether all groups that report anything have adopted a configuration, serve the
@@ -138,16 +137,18 @@ func (m *monitor) allAt(config shardctrler.Config) bool {
 	return len(m.latest) > 0
 }
 
-// String describes the latest reports of all groups.
-func (m *monitor) String() string {
+func (m *monitor) String() string { return m.Message().String() }
+
+// Message describes the latest reports of all groups.
+func (m *monitor) Message() contract.Message {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	var lines []string
+	var lines []contract.Message
 	for _, gid := range slices.Sorted(maps.Keys(m.latest)) {
 		lines = append(lines, describe(m.latest[gid]))
 	}
 	if lines == nil {
-		return "no group reports its state"
+		return contract.Say("no group reports its state")
 	}
-	return strings.Join(lines, "; ")
+	return contract.Join("; ", lines...)
 }

@@ -1,12 +1,12 @@
 package shardtest
 
 import (
-	"fmt"
 	"reflect"
 	"slices"
 	"sync"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
 	"6.824/shardctrler"
@@ -92,8 +92,9 @@ func (o *owners) note(e *labrpc.Event, num int, shards assignment) {
 	}
 	if was, seen := o.configs[num]; seen && was != shards {
 		o.w.Breach(sim.Breach{Check: "configurations never change", Server: e.To, Method: e.Method,
-			Text: fmt.Sprintf("%s told %s in %s that configuration %d assigns the shards to %v. "+
-				"An earlier reply had %v.", e.To, e.From, e.Method, num, shards, was)})
+			What: contract.Say("%s%s told %s in %s that configuration %d assigns the shards to "+
+				"%v. An earlier reply had %v.", contract.Difference(shards, was), e.To, e.From,
+				e.Method, num, shards, was)})
 	}
 	o.configs[num], o.latest = shards, max(o.latest, num)
 	for shard, gid := range shards {
@@ -127,14 +128,14 @@ func (o *owners) begin(client string, q request) (answered func(rsmtest.Answer))
 				return
 			}
 		}
-		why := fmt.Sprintf("no configuration gives that shard to group %d", gid)
+		why := contract.Say("no configuration gives that shard to group %d", gid)
 		if before.num > 0 {
-			why = fmt.Sprintf("%s had served that shard under configuration %d before, and from "+
+			why = contract.Say("%s had served that shard under configuration %d before, and from "+
 				"then on %s", before.server, before.num, why)
 		}
 		o.w.Breach(sim.Breach{Check: "no two groups serve one shard", Server: a.Server,
 			Method: a.Method, Finding: "served-without-the-shard",
-			Text: fmt.Sprintf("%v answered %.60v of %s, which is about shard "+
-				"%d. But %s.", a, q, client, shard, why)})
+			What: contract.Say("%v answered %.60v of %s, which is about shard %d. But %s.",
+				a, q, client, shard, why)})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest"
 	"6.824/shardkv"
@@ -11,17 +12,17 @@ import (
 
 // storyteller tells who leads, which configuration a group adopts, and how the states of its
 // shards change. The first server to report a change speaks for its group.
-func storyteller() func(sim.Event) string {
-	leaders := rafttest.TellLeaders()
+func storyteller() func(sim.Event) contract.Message {
+	leaders := rafttest.SayLeaders()
 	latest := map[int]shardkv.Transition{}
-	return func(e sim.Event) string {
+	return func(e sim.Event) contract.Message {
 		now, ok := e.State.(shardkv.Transition)
 		if !ok {
 			return leaders(e)
 		}
 		was := latest[now.GID]
 		if now.Moves <= was.Moves {
-			return ""
+			return contract.Message{}
 		}
 		latest[now.GID] = now
 		return tell(was, now)
@@ -29,12 +30,12 @@ func storyteller() func(sim.Event) string {
 }
 
 // tell describes what has changed.
-func tell(was, now shardkv.Transition) string {
-	var news []string
+func tell(was, now shardkv.Transition) contract.Message {
+	var news []contract.Message
 	if now.Num != was.Num {
-		news = append(news, fmt.Sprintf("group %d adopts configuration %d", now.GID, now.Num))
+		news = append(news, contract.Say("group %d adopts configuration %d", now.GID, now.Num))
 	} else {
-		news = append(news, fmt.Sprintf("group %d", now.GID))
+		news = append(news, contract.Say("group %d", now.GID))
 	}
 	shards := map[shardkv.State][]string{}
 	for i, state := range now.States {
@@ -44,8 +45,9 @@ func tell(was, now shardkv.Transition) string {
 	}
 	for state := shardkv.Absent; state <= shardkv.Kept; state++ {
 		if len(shards[state]) > 0 {
-			news = append(news, fmt.Sprintf("%v %s", state, strings.Join(shards[state], " ")))
+			news = append(news, contract.Say("%v %s", contract.Term(state.String()),
+				strings.Join(shards[state], " ")))
 		}
 	}
-	return strings.Join(news, ", ")
+	return contract.Join(", ", news...)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
@@ -41,7 +42,7 @@ func reconfigurations(st *Store) {
 	mix.Verify()
 	if server, shard := markers.Leftover(st.healthy()); server != "" {
 		st.Breach(sim.Breach{Check: "groups delete what they have handed over", Server: server,
-			Text: fmt.Sprintf("Long after the last change, a new snapshot of %s still has an old "+
+			What: contract.Say("Long after the last change, a new snapshot of %s still has an old "+
 				"copy of shard %d. Other copies were deleted.", server, shard)})
 	}
 }

@@ -1,10 +1,10 @@
 package versiontest
 
 import (
-	"fmt"
 	"slices"
 
 	"6.5840/kvsrv1/rpc"
+	"6.824/labrpc/labtest/contract"
 )
 
 // certain holds what clients know for certain about a key. It catches most mistakes as soon as a
@@ -36,69 +36,72 @@ const (
 
 // check returns the rule that an answer breaks and in what way, "" if it breaks none. began is
 // from when the operation began, and by is what the network saw of it.
-func (c *certain) check(o Op, a Answer, began floor, by seen) (rule, how string) {
+func (c *certain) check(o Op, a Answer, began floor, by seen) (
+	rule string, how contract.Message) {
 	latest := began.latest
 	if c.values == nil {
 		c.values, c.refused = map[rpc.Tversion]string{}, map[rpc.Tversion][]string{}
 	}
 	switch {
 	case by.sent == 0:
-		return fromStore, "the clerk has sent no request"
+		return fromStore, contract.Say("the clerk has sent no request")
 	case o.Put:
 		return c.checkPut(o, a, latest, by)
 	case a.Version >= latest && a.Version < began.due:
-		return inOrder, fmt.Sprintf("a put at version %d has returned ErrMaybe after a group had "+
+		return inOrder, contract.Say("a put at version %d has returned ErrMaybe after a group had "+
 			"answered ErrWrongGroup. In the course's tests, ErrMaybe means that a put was "+
 			"executed or met another version, so the clerk must ask the next group", began.due-1)
 	case a.Err == rpc.OK:
 		if a.Version < latest {
-			return notStale, fmt.Sprintf("the key had version %d before", latest)
+			return notStale, contract.Say("the key had version %d before", latest)
 		}
 		return c.has(a.Version, a.Value)
 	case a.Err != rpc.ErrNoKey:
-		return inOrder, "a get returns OK or ErrNoKey"
+		return inOrder, contract.Say("a get returns OK or ErrNoKey")
 	case latest > 0:
-		return notStale, fmt.Sprintf("the key had version %d before", latest)
+		return notStale, contract.Say("the key had version %d before", latest)
 	}
-	return "", ""
+	return "", how
 }
 
-func (c *certain) checkPut(o Op, a Answer, latest rpc.Tversion, by seen) (rule, how string) {
+func (c *certain) checkPut(o Op, a Answer, latest rpc.Tversion, by seen) (
+	rule string, how contract.Message) {
 	next := o.Version + 1
 	switch {
 	case a.Err == rpc.OK:
 		c.acknowledged++
 		return c.has(next, o.Value)
 	case a.Err == rpc.ErrMaybe && by.sent < 2:
-		return maybeOnly, "the clerk has sent one request, and the answer to that is certain"
+		return maybeOnly,
+			contract.Say("the clerk has sent one request, and the answer to that is certain")
 	case a.Err == rpc.ErrMaybe && by.last == rpc.OK:
-		return maybeOnly, "the last answer was OK"
+		return maybeOnly, contract.Say("the last answer was OK")
 	case a.Err == rpc.ErrMaybe:
 		if by.last == rpc.ErrWrongGroup && latest >= o.Version {
 			c.due = max(c.due, next)
 		}
-		return "", ""
+		return "", how
 	case a.Err == rpc.ErrNoKey && latest > 0:
-		return notStale, fmt.Sprintf("the key had version %d before", latest)
+		return notStale, contract.Say("the key had version %d before", latest)
 	case a.Err == rpc.ErrNoKey && o.Version == 0:
-		return inOrder, "a put at version 0 creates the key"
+		return inOrder, contract.Say("a put at version 0 creates the key")
 	case a.Err != rpc.ErrVersion && a.Err != rpc.ErrNoKey:
-		return inOrder, "a put returns OK, ErrVersion, ErrNoKey or ErrMaybe"
+		return inOrder, contract.Say("a put returns OK, ErrVersion, ErrNoKey or ErrMaybe")
 	case c.values[next] == o.Value && c.latest >= next:
-		return notDone, "a client has read that value"
+		return notDone, contract.Say("a client has read that value")
 	}
 	c.refused[next] = append(c.refused[next], o.Value)
-	return "", ""
+	return "", how
 }
 
 // has notes that a version exists and has this value.
-func (c *certain) has(version rpc.Tversion, value string) (rule, how string) {
+func (c *certain) has(version rpc.Tversion, value string) (rule string, how contract.Message) {
 	if old, known := c.values[version]; known && old != value {
-		return oneValue, fmt.Sprintf("version %d was %.99q", version, old)
+		return oneValue, contract.Say("version %d was %.99q", version, old)
 	}
 	if slices.Contains(c.refused[version], value) {
-		return notDone, "the client that put this value was told that it did not"
+		return notDone, contract.Say("the client that put this value was told that it did not")
 	}
 	c.values[version], c.latest = value, max(c.latest, version)
-	return "", ""
+	return "", how
 }

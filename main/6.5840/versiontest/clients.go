@@ -13,6 +13,7 @@ import (
 	kvtest "6.5840/kvtest1"
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -171,6 +172,12 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		now := c.seen[k.Name]
 		now.sent -= before
 		rule, how := key.check(o, a, floor, now)
+		var differs contract.Message
+		if rule == oneValue && o.Put {
+			differs = contract.Difference(o.Value, key.values[o.Version+1])
+		} else if rule == oneValue {
+			differs = contract.Difference(a.Value, key.values[a.Version])
+		}
 		c.mu.Unlock()
 		if a.Err == rpc.ErrMaybe {
 			c.Count("maybe")
@@ -183,7 +190,7 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 			c.Blame(a.Value) // the put, if this is a get
 		}
 		if rule != "" {
-			violate(rule, "", "%s: %v returned %v, but %s.", k.Name, o, a, how)
+			violate(rule, "", "%s%s: %v returned %v, but %s.", differs, k.Name, o, a, how)
 		}
 	}
 }
@@ -222,16 +229,17 @@ func (c *Clients) await(patience time.Duration, when string, over func() bool) {
 		late := slices.IndexFunc(c.all, func(k *Client) bool {
 			return k.doing != nil && c.Now()-max(k.began, began) > patience
 		})
-		var what string
+		var what contract.Message
 		var waited time.Duration
 		if late >= 0 {
 			k := c.all[late]
-			what = fmt.Sprintf("%s waits for the answer to %v", k.Name, k.doing)
+			what = contract.Say("%s waits for the answer to %v", k.Name, k.doing)
 			waited = (c.Now() - max(k.began, began)).Truncate(time.Second)
 		}
 		c.mu.Unlock()
 		if late >= 0 {
-			wait.Overdue("operations are answered", "", "For %v, %s, and %s.", waited, when, what)
+			wait.Overdue("operations are answered", "", "For %v, %s, and %s.", waited,
+				contract.Term(when), what)
 		} else {
 			wait = labtest.BeginWait(c.World)
 		}

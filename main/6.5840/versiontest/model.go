@@ -6,6 +6,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"6.5840/kvsrv1/rpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/linear"
 )
 
@@ -20,11 +21,14 @@ type Op struct {
 // ReadOnly reports whether the operation can be ignored if it has no answer.
 func (o Op) ReadOnly() bool { return !o.Put }
 
-func (o Op) String() string {
+func (o Op) String() string { return o.Message().String() }
+
+// Message is [Op.String] in a form that can be translated.
+func (o Op) Message() contract.Message {
 	if o.Put {
-		return fmt.Sprintf("put %q=%q at version %d", o.Key, o.Value, o.Version)
+		return contract.Say("put %q=%q at version %d", o.Key, o.Value, o.Version)
 	}
-	return fmt.Sprintf("get %q", o.Key)
+	return contract.Verbatim(fmt.Sprintf("get %q", o.Key))
 }
 
 // An Answer is what the clerk returned.
@@ -34,14 +38,17 @@ type Answer struct {
 	Version rpc.Tversion // of a get
 }
 
-func (a Answer) String() string {
+func (a Answer) String() string { return a.Message().String() }
+
+// Message is [Answer.String] in a form that can be translated.
+func (a Answer) Message() contract.Message {
 	switch {
 	case a.Err == "":
-		return "no Err"
+		return contract.Say("no Err")
 	case a.Err == rpc.OK && a.Version > 0:
-		return fmt.Sprintf("%q, version %d", a.Value, a.Version)
+		return contract.Say("%q, version %d", a.Value, a.Version)
 	}
-	return string(a.Err)
+	return contract.Verbatim(string(a.Err))
 }
 
 // nothing is what some stores return for a key that does not exist.
@@ -99,12 +106,14 @@ var Model = porcupine.Model{
 	DescribeOperation: func(input, output any) string {
 		return fmt.Sprintf("%v → %v", input, output)
 	},
-	DescribeState: func(state any) string {
-		if s := state.(cell); s.version > 0 {
-			return fmt.Sprintf("%q, version %d", s.value, s.version)
-		}
-		return "no key"
-	},
+	DescribeState: func(state any) string { return state.(cell).Message().String() },
+}
+
+func (s cell) Message() contract.Message {
+	if s.version > 0 {
+		return contract.Say("%q, version %d", s.value, s.version)
+	}
+	return contract.Say("no key")
 }
 
 // partition splits a history by key.

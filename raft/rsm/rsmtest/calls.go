@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -77,9 +78,12 @@ func (c *Calls) Begin(client string) (answered func() Answer) {
 }
 
 // String returns the server and the method, or says that they are unknown.
-func (a Answer) String() string {
+func (a Answer) String() string { return a.Message().String() }
+
+// Message is [Answer.String] in a form that can be translated.
+func (a Answer) Message() contract.Message {
 	if a.Server == "" {
-		return "some server"
+		return contract.Say("some server")
 	}
-	return a.Server + " in " + a.Method
+	return contract.Say("%s in %s", a.Server, a.Method)
 }

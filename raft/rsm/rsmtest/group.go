@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm"
 )
@@ -173,8 +174,10 @@ func (g *group) agree(lines ...string) {
 		})
 		return differs < 0
 	}) {
+		has := g.replica(differs).journal.read()
 		g.Abort("replicas apply the same operations", "Raft extended, §5.4.3",
-			"Server %d has %q instead of %q.", differs, g.replica(differs).journal.read(), lines)
+			"%sServer %d has %q instead of %q.", contract.Difference(has, lines), differs, has,
+			lines)
 	}
 }
 

@@ -1,10 +1,10 @@
 package rsmtest
 
 import (
-	"fmt"
 	"strings"
 	"sync"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -68,14 +68,14 @@ func (ws *Writes) Check(w *sim.World, client, key, value string) {
 	if text == "" {
 		return
 	}
-	what := fmt.Sprintf("The write of %.40q to %.40q was executed twice: %s has read %.200q.",
+	what := contract.Say("The write of %.40q to %.40q was executed twice: %s has read %.200q.",
 		text, key, client, value)
 	if by.Server != "" {
-		what += fmt.Sprintf(" The write was answered by %v.", by)
+		what = contract.Say("%s The write was answered by %v.", what, by)
 	}
 	w.Blame(text)
 	w.Breach(sim.Breach{Check: "a write happens once", Paper: "Ongaro's dissertation, §6.3",
-		Server: by.Server, Method: by.Method, Text: what})
+		Server: by.Server, Method: by.Method, What: what})
 }
 
 // twice returns a text that a value has too often, "" if there is none, and the answer to its

@@ -37,7 +37,12 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvraft1", nil, opts...)
 	s.Kinds = kinds
-	s.Tell = versiontest.Together(rafttest.TellLeaders, versiontest.TellUnanswered)
+	s.Narrate(func() func(sim.Event) contract.Message {
+		leaders, unanswered := rafttest.SayLeaders(), versiontest.SayUnanswered()
+		return func(e sim.Event) contract.Message {
+			return contract.Join("", leaders(e), unanswered(e))
+		}
+	})
 	fixture(s, im).Add(s, slices.Concat(course(), further(), stalls())...)
 	for _, sc := range versiontest.Scenarios(func(w *sim.World, servers int) func(
 		string) versiontest.Clerk {

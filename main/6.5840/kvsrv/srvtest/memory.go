@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	memory2025 "6.5840/kvsrv1/srvtest"
+	"6.824/labrpc/labtest/contract"
 )
 
 // memory returns the course's scenarios of a server that must not remember much. The course looks
@@ -24,7 +25,8 @@ func memory() []scenario {
 				k := c.client()
 				c.expect(func() { ask(k) })
 			}
-			c.holds(before+perClient*n, "after each of %d clients has %s", n, what)
+			c.holds(before+perClient*n, "after each of %d clients has %s", n,
+				contract.Term(what))
 		}
 	}
 	return []scenario{
@@ -76,6 +78,7 @@ func (c *clients) size() int { return memory2025.SizeOf(c.server) }
 func (c *clients) holds(most int, when string, args ...any) {
 	if now := c.size(); now > most {
 		c.Abort("a server forgets what nobody asks for again", "",
-			when+", the server holds %d bytes, and %d are enough.", append(args, now, most)...)
+			"%s, the server holds %d bytes, and %d are enough.", contract.Say(when, args...), now,
+			most)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
@@ -96,8 +97,8 @@ func (c *clients) oneKey(n, each int) {
 			last, size = at, size+len(a.value)
 			if a.old != final[:at] {
 				c.ViolateBeyond("linearizability", "",
-					"The append of %s returned %q, but the value before it was %q.", a.value,
-					a.old, final[:at])
+					"%sThe append of %s returned %q, but the value before it was %q.",
+					contract.Difference(a.old, final[:at]), a.value, a.old, final[:at])
 			}
 		}
 	}

@@ -35,7 +35,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv2024", nil, opts...)
 	s.Kinds = kinds
-	s.Tell = versiontest.TellUnanswered
+	s.Narrate(versiontest.SayUnanswered)
 	labtest.Fixture[struct{}, *clients]{
 		Seeds: 5,
 		Start: func(w *sim.World, _ struct{}) *clients { return newClients(w, s, im) },

@@ -7,6 +7,7 @@ import (
 	"6.5840/kvsrv1/rpc"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -45,7 +46,8 @@ func reliablePut(c *versiontest.Clients) {
 		put := func(key string, version rpc.Tversion, want rpc.Err, which string) {
 			if err := k.Put(key, k.Value(), version); err != want {
 				c.Violate("errors are the course's", "",
-					"A put at version %d to a key that %s returned %v.", version, which, err)
+					"A put at version %d to a key that %s returned %v.", version,
+					contract.Term(which), err)
 			}
 		}
 		put("k", 0, rpc.OK, "does not exist")

@@ -27,7 +27,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv", nil, opts...)
 	s.Kinds = kinds
-	s.Tell = versiontest.TellUnanswered
+	s.Narrate(versiontest.SayUnanswered)
 	for _, sc := range append(course(s, im), versiontest.Scenarios(im.start)...) {
 		s.Add(sc)
 	}

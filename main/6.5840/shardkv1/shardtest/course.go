@@ -10,6 +10,7 @@ import (
 	"6.5840/shardkv1/shardcfg"
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
@@ -158,7 +159,8 @@ func (st *Store) changed(change func(*Controller, int) *shardcfg.ShardConfig, gr
 		}
 		if next == nil || now.String() != next.String() {
 			violate("the only controller decides", "",
-				"After ChangeConfigTo(%v), configuration %v is in force.", next, now)
+				"%sAfter ChangeConfigTo(%v), configuration %v is in force.",
+				contract.Difference(now, next), next, now)
 		}
 		st.Sleep(100 * time.Millisecond)
 	}
@@ -413,7 +415,8 @@ func rivals(st *Store) {
 		}))
 	}
 	for i := range ended {
-		st.await(4*patience, ended[i], "a change ends", "four controllers compete")
+		st.await(4*patience, ended[i], "a change ends",
+			contract.Say("four controllers compete"))
 	}
 	ks.check()
 }
@@ -434,6 +437,6 @@ func partitionedJoin(st *Store) {
 	st.Require(config.IsMember(2), "a new controller completes every change", "",
 		"Group 2 has no shard: %v.", config)
 	st.Heal()
-	st.await(patience, ended, "a change ends", c.Name+" is connected again")
+	st.await(patience, ended, "a change ends", contract.Say("%s is connected again", c.Name))
 	ks.check()
 }

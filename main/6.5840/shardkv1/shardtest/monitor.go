@@ -1,14 +1,13 @@
 package shardtest
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"6.5840/shardkv1/shardcfg"
 	tester "6.5840/tester1"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -33,18 +32,22 @@ type Transition struct {
 	States [shardcfg.NShards]State
 }
 
-func (t Transition) String() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "group %d, transition %d:", t.GID, t.Moves)
+func (t Transition) String() string { return t.Message().String() }
+
+// Message is [Transition.String] in a form that can be translated.
+func (t Transition) Message() contract.Message {
+	var shards []contract.Message
 	for i, s := range t.States {
 		if s != Absent {
-			fmt.Fprintf(&b, " %d %v since %d", i, s, t.Nums[i])
+			shards = append(shards,
+				contract.Say("%d %v since %d", i, contract.Term(s.String()), t.Nums[i]))
 		}
 	}
-	if strings.HasSuffix(b.String(), ":") {
-		b.WriteString(" no shards")
+	if shards == nil {
+		shards = append(shards, contract.Say("no shards"))
 	}
-	return b.String()
+	return contract.Say("group %d, transition %d: %s", t.GID, t.Moves,
+		contract.Join(" ", shards...))
 }
 
 // A monitor follows the shards from group to group. The server that has applied the most entries
@@ -73,7 +76,8 @@ func (m *monitor) observe(node string, t Transition) {
 	key := [2]int{int(t.GID), t.Moves}
 	if was, seen := m.seen[key]; seen && was != t {
 		m.w.ViolateBeyond("the servers of a group go through the same states", "",
-			"%s reports %v, and another server has reported %v.", node, t, was)
+			"%s%s reports %v, and another server has reported %v.",
+			contract.Difference(t, was), node, t, was)
 	}
 	m.seen[key] = t
 	old, known := m.latest[t.GID]
@@ -114,16 +118,18 @@ func (m *monitor) settled(config *shardcfg.ShardConfig) bool {
 	return true
 }
 
-// String returns the latest reports of all groups.
-func (m *monitor) String() string {
+func (m *monitor) String() string { return m.Message().String() }
+
+// Message returns the latest reports of all groups.
+func (m *monitor) Message() contract.Message {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	var all []string
+	var all []contract.Message
 	for _, gid := range slices.Sorted(maps.Keys(m.latest)) {
-		all = append(all, m.latest[gid].String())
+		all = append(all, m.latest[gid].Message())
 	}
 	if all == nil {
-		return "no group reports its state"
+		return contract.Say("no group reports its state")
 	}
-	return strings.Join(all, "; ")
+	return contract.Join("; ", all...)
 }

@@ -1,7 +1,6 @@
 package shardtest
 
 import (
-	"fmt"
 	"reflect"
 	"strings"
 	"sync/atomic"
@@ -140,7 +139,7 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 	if err := field(reply, "Err"); !ok || err.Kind() != reflect.String || err.String() != rpc.OK {
 		return
 	}
-	t, gone, verb := o.tenure(q.holding), max(q.before.frozen, q.before.deleted), "frozen"
+	t, gone, lost := o.tenure(q.holding), max(q.before.frozen, q.before.deleted), "frozen shard %d"
 	switch q.kind {
 	case "Freeze":
 		t.frozen = max(t.frozen, q.num)
@@ -150,16 +149,16 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 		if version := field(reply, "Version"); !version.IsValid() || version.IsZero() {
 			return // there is no such key
 		}
-		gone, verb = q.before.deleted, "deleted"
+		gone, lost = q.before.deleted, "deleted shard %d"
 		fallthrough
 	case "Put":
 		o.w.Count("owners checked")
 		if gone > t.installed && !o.unknown {
 			o.w.Breach(sim.Breach{Check: "one group serves a shard", Server: e.To,
 				Method: e.Method, Finding: "served-without-the-shard",
-				Text: fmt.Sprintf("%s answered %s of %.40q with OK. But its "+
-					"group had %s shard %d for configuration %d before, and has not been given "+
-					"that shard since.", e.To, e.Method, q.key, verb, q.shard, gone)})
+				What: contract.Say("%s answered %s of %.40q with OK. But its group had %s for "+
+					"configuration %d before, and has not been given that shard since.",
+					e.To, e.Method, q.key, contract.Say(lost, q.shard), gone)})
 		}
 	}
 }

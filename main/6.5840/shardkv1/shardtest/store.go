@@ -14,6 +14,7 @@ import (
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
 )
@@ -148,11 +149,11 @@ func (st *Store) ms(lo, hi int) time.Duration {
 // within runs f, which must end within d while the store is healthy.
 func (st *Store) within(d time.Duration, check string, f func()) {
 	ended := st.Go("within", func(*sim.Actor) { f() })
-	st.await(d, ended, check, healthy)
+	st.await(d, ended, check, contract.Term(healthy))
 }
 
 // await checks that something ends within d. when says why that can be expected.
-func (st *Store) await(d time.Duration, ended func() bool, check, when string) {
+func (st *Store) await(d time.Duration, ended func() bool, check string, when contract.Message) {
 	for wait := labtest.BeginWait(st.World); !st.Eventually(d, ended); {
 		wait.Overdue(check, "", "%v have passed, and %s.", wait.Lasted(), when)
 	}

@@ -61,7 +61,7 @@ const (
 func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("shardkv1", nil, opts...)
 	s.Kinds = kinds
-	s.Tell = storyteller
+	s.Narrate(storyteller)
 	code := code{im.Start, func(controller *tester.Clnt) Ctrler { return im.Ctrler(controller) },
 		func(clnt, controller *tester.Clnt) versiontest.Clerk {
 			return im.Clerk(clnt, im.Ctrler(controller))

@@ -1,13 +1,13 @@
 package shardtest
 
 import (
-	"fmt"
 	"time"
 
 	"6.5840/kvsrv1/rpc"
 	"6.5840/shardkv1/shardcfg"
 	"6.5840/versiontest"
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
@@ -41,7 +41,7 @@ func reconfigurations(st *Store) {
 	mix.Verify()
 	if server, shard := markers.Leftover(patience); server != "" {
 		st.Breach(sim.Breach{Check: "groups delete what they have given away", Server: server,
-			Text: fmt.Sprintf("Long after the last change, a new snapshot of %s still has an old "+
+			What: contract.Say("Long after the last change, a new snapshot of %s still has an old "+
 				"copy of shard %d. Other copies were deleted.", server, shard)})
 	}
 }

@@ -2,6 +2,7 @@ package rsmtest
 
 import (
 	"encoding/binary"
+	"fmt"
 	"sync"
 
 	"6.5840/labgob"
@@ -41,7 +42,8 @@ func (c *counter) DoOp(req any) any {
 	r, ok := req.(request)
 	if !ok && c.process.Alive() {
 		c.history.Violate("requests are executed as they were submitted", "",
-			"%s is to execute a %T.", c.process.Name(), req)
+			"%s is to execute a %s.",
+			c.process.Name(), fmt.Sprintf("%T", req))
 		return nil
 	}
 	c.mu.Lock()

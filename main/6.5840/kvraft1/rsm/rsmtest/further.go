@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	replicas "6.824/raft/rsm/rsmtest"
@@ -71,7 +72,7 @@ func killLeader(g *Group) {
 	g.Crash()
 	if !g.Eventually(afterKill, submitters.Ended) {
 		g.ViolateBeyond("requests are answered", "Raft extended, §8", stillWaiting,
-			len(submitters.Running()), afterKill, "the servers were killed")
+			len(submitters.Running()), afterKill, contract.Say("the servers were killed"))
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"6.5840/kvsrv1/rpc"
 	tester "6.5840/tester1"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	replicas "6.824/raft/rsm/rsmtest"
@@ -245,7 +246,7 @@ func (g *Group) start(n int, f func(*sim.Actor, *client)) *sim.Workload {
 func (g *Group) await(clients *sim.Workload, patience time.Duration, when string) {
 	for wait := labtest.BeginWait(g.World); !g.Eventually(patience, clients.Ended); {
 		wait.Overdue("requests are answered", "Raft extended, §8", stillWaiting,
-			len(clients.Running()), wait.Lasted(), when)
+			len(clients.Running()), wait.Lasted(), contract.Term(when))
 	}
 }
 
@@ -253,7 +254,7 @@ func (g *Group) await(clients *sim.Workload, patience time.Duration, when string
 func (g *Group) require(clients *sim.Workload, bound time.Duration, when string) {
 	if !g.Eventually(bound, clients.Ended) {
 		g.Abort("requests are answered", "Raft extended, §8", stillWaiting,
-			len(clients.Running()), bound, when)
+			len(clients.Running()), bound, contract.Term(when))
 	}
 }
 

@@ -4,7 +4,9 @@ import (
 	"fmt"
 
 	"6.5840/kvsrv1/rpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rafttest"
 )
 
 // executed is what a replica reports when it executes a request as number Position.
@@ -20,17 +22,18 @@ func (c *counter) report(state any) {
 		Text: "state machine", State: state})
 }
 
-// tellRequests tells what the state machines do.
-func tellRequests() func(sim.Event) string {
-	return func(e sim.Event) string {
+// storyteller tells who leads, and what the state machines do.
+func storyteller() func(sim.Event) contract.Message {
+	leaders := rafttest.SayLeaders()
+	return func(e sim.Event) contract.Message {
 		switch s := e.State.(type) {
 		case executed:
-			return fmt.Sprintf("executes request %d of client/%d as number %d", s.Request,
+			return contract.Say("executes request %d of client/%d as number %d", s.Request,
 				s.Client, s.Position)
 		case loaded:
-			return fmt.Sprintf("restores the state after %d requests", s.Requests)
+			return contract.Say("restores the state after %d requests", s.Requests)
 		}
-		return ""
+		return leaders(e)
 	}
 }
 

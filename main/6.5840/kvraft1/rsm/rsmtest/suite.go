@@ -59,7 +59,7 @@ const Stops labtest.Ability = "stops"
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("rsm", nil, opts...)
 	s.Kinds = kinds
-	s.Tell = versiontest.Together(rafttest.TellLeaders, tellRequests)
+	s.Narrate(storyteller)
 	fixture(s, im).Add(s, slices.Concat(course(), further(), stalls())...)
 	return s
 }

@@ -36,7 +36,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("lock", nil, opts...)
 	s.Kinds = kinds
-	s.Tell = versiontest.TellUnanswered
+	s.Narrate(versiontest.SayUnanswered)
 	labtest.Fixture[struct{}, *users]{
 		Seeds: 5,
 		Start: func(w *sim.World, _ struct{}) *users { return newUsers(w, im) },

@@ -1,7 +1,6 @@
 package locktest
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -9,6 +8,7 @@ import (
 	"sync"
 
 	kvtest "6.5840/kvtest1"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -117,18 +117,21 @@ func (us *users) await(what string, cond func() bool) {
 		defer us.mu.Unlock()
 		return cond()
 	}) {
-		us.Abort("a free lock can be acquired", "", "%s has not happened within %v.%s", what,
-			patience, us.held())
+		us.Abort("a free lock can be acquired", "", "%s has not happened within %v.%s",
+			contract.Term(what), patience, us.held())
 	}
 }
 
 // held says who holds each lock.
-func (us *users) held() (text string) {
+func (us *users) held() (text contract.Message) {
 	us.mu.Lock()
 	defer us.mu.Unlock()
 	for _, lock := range slices.Sorted(maps.Keys(us.holders)) {
-		text += fmt.Sprintf(" The lock %q is held by %s.", lock,
-			cmp.Or(us.holders[lock], "nobody"))
+		if holder := us.holders[lock]; holder != "" {
+			text = contract.Say("%s The lock %q is held by %s.", text, lock, holder)
+		} else {
+			text = contract.Say("%s The lock %q is held by nobody.", text, lock)
+		}
 	}
 	return text
 }
