@@ -257,7 +257,7 @@ func lostCommands(c *Cluster) {
 		before := waiting(old)
 		c.Eventually(c.electionPause(), func() bool {
 			return slices.ContainsFunc(waiting(old),
-				func(call string) bool { return !slices.Contains(before, call) })
+				func(call openCall) bool { return !slices.Contains(before, call) })
 		})
 		c.Net().Heal()
 		c.Sleep(c.electionPause() / 2) // the clients still reach only the old leader

@@ -19,11 +19,9 @@ import (
 	"6.5840/labrpc"
 	"6.5840/raftapi"
 	tester "6.5840/tester1"
-	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
-	"6.824/raft/rafttest"
 	replicas "6.824/raft/rsm/rsmtest"
 )
 
