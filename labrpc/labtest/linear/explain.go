@@ -1,7 +1,6 @@
 package linear
 
 import (
-	"fmt"
 	"slices"
 	"sort"
 	"time"
@@ -133,12 +132,21 @@ func (c *checker) longest(ops []porcupine.Operation) (m contract.Message) {
 	for _, op := range longest {
 		_, state = c.model.Step(state, op.Input, op.Output)
 	}
-	text := fmt.Sprintf("%+v", state)
+	text := contract.Say("%+v", state)
 	if c.model.DescribeState != nil {
-		text = c.model.DescribeState(state)
+		text = described(text, c.model.DescribeState(state))
 	}
 	return contract.Say("; the longest order that fits has %d of them and leaves the state %s",
 		len(longest), text)
+}
+
+// described returns a model's text for a value, in a form that can be translated if the value's
+// own words read the same.
+func described(own contract.Message, text string) contract.Message {
+	if own.String() == text {
+		return own
+	}
+	return contract.Verbatim(text)
 }
 
 // list returns operations, one per line.
@@ -153,14 +161,12 @@ func (c *checker) list(ops []porcupine.Operation) contract.Message {
 				back = trace.Stamp(was.Return.At)
 			}
 		}
-		var what contract.Message
+		what := contract.Say("%+v → %+v", op.Input, op.Output)
 		switch {
 		case open:
 			what = contract.Say("%+v, no answer yet", op.Input)
 		case c.model.DescribeOperation != nil:
-			what = contract.Verbatim(c.model.DescribeOperation(op.Input, op.Output))
-		default:
-			what = contract.Say("%+v → %+v", op.Input, op.Output)
+			what = described(what, c.model.DescribeOperation(op.Input, op.Output))
 		}
 		lines = append(lines,
 			contract.Say("  client %-3d %12s – %-12s  %s", op.ClientId, call, back, what))

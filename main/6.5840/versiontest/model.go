@@ -106,8 +106,10 @@ var Model = porcupine.Model{
 	DescribeOperation: func(input, output any) string {
 		return fmt.Sprintf("%v → %v", input, output)
 	},
-	DescribeState: func(state any) string { return state.(cell).Message().String() },
+	DescribeState: func(state any) string { return state.(cell).String() },
 }
+
+func (s cell) String() string { return s.Message().String() }
 
 func (s cell) Message() contract.Message {
 	if s.version > 0 {
