@@ -151,7 +151,7 @@ func (o *gradeOptions) prepare() error {
 	g.Terms, g.Portable = o.terms.Terms, o.gradescope != ""
 	g.Uniform = o.class != "" || o.gradescope != ""
 	g.Latest, g.Hints = o.gradescope != "", o.terms.hints.steps
-	if o.terms.hints.lang == words.Chinese && g.Hints > 0 {
+	if o.terms.hints.lang == words.Chinese {
 		g.Lang = string(words.Chinese)
 	}
 	g.Outputs = append(o.exports.files(), g.Feedback, o.result, o.gradescope,
@@ -270,21 +270,21 @@ func (o *gradeOptions) print(book grade.Gradebook, cut []*grade.Report, out scre
 	if o.exports.json || o.class != "" || book.Missing != nil {
 		return o.exports.printClass(book, out)
 	}
-	return printChecked(out, func(out screen.Screen) {
+	return printChecked(o.terms.hints.screen(out), func(out screen.Screen) {
 		for _, r := range slices.Concat(book.Reports, cut) {
 			r.Print(out)
 		}
-		fmt.Fprintf(out, "\nA test earns points if all its seeds pass. Its processes may run "+
-			"for %v in all", o.terms.Limit)
+		limits := out.Say("Its processes may run for %v in all.", o.terms.Limit)
 		if !o.terms.Race && testbin.LimitsMemory(o.terms.Memory<<20) {
-			fmt.Fprintf(out, " and allocate %d MB each", o.terms.Memory)
+			limits = out.Say("Its processes may run for %v in all and allocate %d MB each.",
+				o.terms.Limit, o.terms.Memory)
 		}
-		fmt.Fprintln(out, ".")
+		fmt.Fprintf(out, "\n%s\n", out.Say("A test earns points if all its seeds pass. %s", limits))
 		if !o.terms.Race && slices.ContainsFunc(book.Reports, (*grade.Report).Full) {
 			fmt.Fprintln(out, report.RacesUnseen(out))
 		}
 		if cut != nil {
-			fmt.Fprintln(out, "Interrupted: these are the results so far.")
+			fmt.Fprintln(out, out.Say("Interrupted: these are the results so far."))
 		}
 	})
 }

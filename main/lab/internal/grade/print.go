@@ -17,18 +17,20 @@ import (
 func (r *Report) Print(out screen.Screen) {
 	fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bold, r.Lab), r.Submission)
 	if r.Year != 0 {
-		fmt.Fprintln(out, out.Paint(screen.Faint, fmt.Sprint("graded as the labs of ", r.Year)))
+		fmt.Fprintln(out, out.Paint(screen.Faint, out.Say("graded as the labs of %d", r.Year)))
 	}
 	if r.Refused {
-		fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bad, "refused, no grade:"), r.Problem)
+		fmt.Fprintln(out, out.Paint(screen.Bad, out.Say("refused, no grade:")), r.Problem)
 		return
 	}
 	if r.Problem != "" {
-		fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bad, "FAIL"), strings.TrimSpace(r.Problem))
+		fmt.Fprintln(out, out.Paint(screen.Bad, out.Say("FAIL")), strings.TrimSpace(r.Problem))
 	}
-	t := table.New(table.Column{Head: "part"}, table.Column{Head: "points", Right: true},
-		table.Column{Head: "of", Right: true}, table.Column{Head: "tests", Right: true},
-		table.Column{Head: "seeds", Right: true}, table.Column{Head: "", Gives: 20})
+	t := table.New(table.Column{Head: out.Say("part")},
+		table.Column{Head: out.Say("points"), Right: true},
+		table.Column{Head: out.Say("of"), Right: true},
+		table.Column{Head: out.Say("tests"), Right: true},
+		table.Column{Head: out.Say("seeds"), Right: true}, table.Column{Head: "", Gives: 20})
 	for _, p := range r.Parts {
 		passed, tests, seeds := 0, 0, 0
 		for _, test := range p.Tests {
@@ -45,34 +47,42 @@ func (r *Report) Print(out screen.Screen) {
 			style = screen.Bad
 		}
 		t.Row(p.Title(), table.Cell{Text: Number(p.Points), Style: style}, Number(p.Of),
-			fmt.Sprintf("%d/%d", passed, tests), seeds, p.What)
+			fmt.Sprintf("%d/%d", passed, tests), seeds, p.what(out))
 	}
-	t.Row(table.Cell{Text: "all", Style: screen.Bold}, Number(r.Points), Number(r.Of))
+	t.Row(table.Cell{Text: out.Say("all"), Style: screen.Bold}, Number(r.Points), Number(r.Of))
 	t.Print(out)
 	for _, p := range r.Parts {
 		p.PrintLost(out)
 	}
 	if r.Fails() && (r.CourseTests > 0 || r.Year != 0) {
-		r.Standing.Print(out, r.unasked()...)
+		r.Standing.Print(out, r.unasked(out)...)
 	}
-	for _, note := range slices.Concat(r.Remarks, []string{r.Uncounted(), r.Note}) {
+	for _, note := range slices.Concat(r.Remarks, []string{r.Uncounted(out.Words), r.Note}) {
 		if note != "" {
-			fmt.Fprintln(out, "note:", note)
+			fmt.Fprintln(out, out.Say("note: %s", note))
 		}
 	}
 	if r.Undecided > 0 {
-		fmt.Fprintln(out, out.Paint(screen.Bad, r.Range()))
+		fmt.Fprintln(out, out.Paint(screen.Bad, r.Range(out.Words)))
 	}
+}
+
+// what describes the part. A teacher's own description stays as it is.
+func (p *PartReport) what(out screen.Screen) string {
+	if what, ok := strings.CutSuffix(p.What, notThisYear); ok {
+		return out.Say("%s"+notThisYear, out.Words.Of(what))
+	}
+	return out.Words.Of(p.What)
 }
 
 // unasked says of each failed test of the course that the repository's own test was not asked: a
 // student can edit it, so it must not decide a grade. lab run does not ask those of mr either.
-func (r *Report) unasked() (all []Opinion) {
+func (r *Report) unasked(out screen.Screen) (all []Opinion) {
 	for _, p := range r.Parts {
 		for _, t := range p.Tests {
 			if r.Year != 0 && r.Lab != "mr" && t.Course && t.Failed > 0 && !t.Beyond {
 				all = append(all, Opinion{t.Name, Unconfirmed,
-					"lab grade never runs a repository's own tests; lab run does"})
+					out.Say("lab grade never runs a repository's own tests; lab run does")})
 			}
 		}
 	}
@@ -84,7 +94,7 @@ func (p *PartReport) PrintLost(out screen.Screen) {
 	var how []string
 	names := map[string][]string{}
 	for _, t := range p.Tests {
-		if why := t.lost(); why != "" {
+		if why := t.lost(out); why != "" {
 			if names[why] == nil {
 				how = append(how, why)
 			}
@@ -96,13 +106,13 @@ func (p *PartReport) PrintLost(out screen.Screen) {
 	if len(how)+len(flaky) == 0 {
 		return
 	}
-	fmt.Fprintf(out, "\n%s %s\n", out.Paint(screen.Bad, "part"), p.Title())
+	fmt.Fprintf(out, "\n%s %s\n", out.Paint(screen.Bad, out.Say("part")), p.Title())
 	for _, t := range flaky {
-		fmt.Fprintf(out, "  flaky: %s fails %d of %d seeds (%s): %s\n", t.Name, t.Failed, t.Seeds,
-			t.Class, t.Again)
+		fmt.Fprintln(out, " ", out.Say("flaky: %s fails %d of %d seeds (%s): %s", t.Name, t.Failed,
+			t.Seeds, contract.Term(string(t.Class)), t.Again))
 	}
 	for _, why := range how {
-		fmt.Fprintf(out, "  %s: %s\n", why, strings.Join(names[why], ", "))
+		fmt.Fprintln(out, " ", out.Say("%s: %s", why, strings.Join(names[why], ", ")))
 	}
 	if f := p.Failure; f != nil {
 		fmt.Fprintln(out, strings.TrimSpace(f.Text))
@@ -118,21 +128,21 @@ func (p *PartReport) PrintLost(out screen.Screen) {
 
 // lost says why a test that is not flaky earned nothing, or what it found all the same; "" if
 // there is nothing to say.
-func (t *Test) lost() string {
-	switch t.Result {
+func (t *Test) lost(out screen.Screen) string {
+	switch class := contract.Term(string(t.Class)); t.Result {
 	case Passed:
 		if t.Beyond {
-			return "fails only a check that the course does not have, and keeps its points"
+			return out.Say("fails only a check that the course does not have, and keeps its points")
 		}
 	case Failed:
 		if t.Seeds == 1 {
-			return fmt.Sprintf("fails (%s)", t.Class)
+			return out.Say("fails (%s)", class)
 		}
-		return fmt.Sprintf("fails with every seed (%s)", t.Class)
+		return out.Say("fails with every seed (%s)", class)
 	case Unfinished, Unwritten, Blocked:
-		return t.Why
+		return t.why(out.Words)
 	case Unchecked:
-		return "undecided, since " + t.Why
+		return out.Say("undecided, since %s", t.why(out.Words))
 	}
 	return ""
 }

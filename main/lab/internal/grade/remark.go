@@ -2,7 +2,6 @@ package grade
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -27,9 +26,9 @@ func (r *Report) remark() string {
 	}
 	var facts, flaky []string
 	if r.Undecided > 0 {
-		facts = append(facts, r.Range())
+		facts = append(facts, r.Range(nil))
 	}
-	facts = append(facts, r.byReason("could not check the code", Unchecked)...)
+	facts = append(facts, r.byReason(nil, "%s could not check the code (%s)", "", Unchecked)...)
 	for _, p := range r.Parts {
 		for _, t := range p.Tests {
 			switch how := meanings[t.Class]; {
@@ -43,23 +42,27 @@ func (r *Report) remark() string {
 	if len(flaky) > 0 {
 		facts = append(facts, "flaky: "+strings.Join(flaky, ", "))
 	}
-	facts = append(facts, r.byReason("did not run and earned nothing", Unwritten, Blocked)...)
+	facts = append(facts, r.byReason(nil, "%s did not run and earned nothing (%s)",
+		"%s earned nothing (%s)", Unwritten, Blocked)...)
 	return strings.Join(append(facts, r.Remarks...), "; ")
 }
 
 // Range says between which points a grade lies that is partly undecided.
-func (r *Report) Range() string {
-	return fmt.Sprintf("no grade, you decide: between %s and %s points", Number(r.Points),
-		Number(min(r.Points+r.Undecided, r.Of)))
+func (r *Report) Range(lang contract.Translation) string {
+	return contract.Say("no grade, you decide: between %s and %s points", Number(r.Points),
+		Number(min(r.Points+r.Undecided, r.Of))).In(lang)
 }
 
 // Uncounted says which tests are no part of the grade, "" if there are none.
-func (r *Report) Uncounted() string {
-	return strings.Join(r.byReason("did not run and did not count", Skipped), "; ")
+func (r *Report) Uncounted(lang contract.Translation) string {
+	return strings.Join(r.byReason(lang, "%s did not run and did not count (%s)",
+		"%s did not count (%s)", Skipped), "; ")
 }
 
-// byReason returns a phrase for each reason why tests have one of some results.
-func (r *Report) byReason(what string, results ...Result) (phrases []string) {
+// byReason returns a phrase for each reason why tests have one of some results. Its format
+// takes the tests and the reason; ifRan is the format for tests that have run some seeds.
+func (r *Report) byReason(lang contract.Translation, format, ifRan string, results ...Result) (
+	phrases []string) {
 	var reasons []string
 	tests, parts := map[string][]string{}, map[string][]string{}
 	ran := map[string]bool{} // by reason
@@ -68,7 +71,7 @@ func (r *Report) byReason(what string, results ...Result) (phrases []string) {
 			if !slices.Contains(results, t.Result) {
 				continue
 			}
-			why := cmp.Or(strings.TrimPrefix(t.Why, NotRun), string(t.Result))
+			why := cmp.Or(strings.TrimPrefix(t.why(lang), NotRun), string(t.Result))
 			if tests[why] == nil {
 				reasons = append(reasons, why)
 			}
@@ -79,14 +82,14 @@ func (r *Report) byReason(what string, results ...Result) (phrases []string) {
 	for _, why := range reasons {
 		which := strings.Join(tests[why], ", ")
 		if n := len(tests[why]); n > 3 {
-			which = fmt.Sprintf("%d tests of %s", n,
-				strings.Join(slices.Compact(parts[why]), ", "))
+			which = contract.Say("%d tests of %s", n,
+				strings.Join(slices.Compact(parts[why]), ", ")).In(lang)
 		}
-		said := what
-		if ran[why] {
-			said = strings.TrimPrefix(what, "did not run and ")
+		said := contract.Say(format, which, why)
+		if ran[why] && ifRan != "" {
+			said = contract.Say(ifRan, which, why)
 		}
-		phrases = append(phrases, fmt.Sprintf("%s %s (%s)", which, said, why))
+		phrases = append(phrases, said.In(lang))
 	}
 	return phrases
 }

@@ -28,7 +28,7 @@ type Report struct {
 	// the year that its files suggest, if that is not Year
 	LooksLike int    `json:"looks_like,omitempty"`
 	Hints     int    `json:"hints,omitempty"` // the flag -hints
-	Lang      string `json:"lang,omitempty"`  // of the hints; "" for English
+	Lang      string `json:"lang,omitempty"`  // of the failures' texts; "" for English
 	// Undecided are the points of [Unchecked] tests. They are not in Points, and if there are any,
 	// there is no grade until somebody has decided.
 	Undecided float64  `json:"undecided,omitempty"`
@@ -66,6 +66,22 @@ type Test struct {
 	Course    bool           `json:"course,omitempty"` // the code's year had this test
 	Beyond    bool           `json:"beyond,omitempty"` // it fails, but only beyond the course
 	OtherYear bool           `json:"-"`                // skipped: its year did not have it
+
+	reason *contract.Message // Why in a form that can be translated, or nil; it is not stored
+}
+
+// Set sets the result of a test that neither passed nor failed, and the reason for it.
+func (t *Test) Set(result Result, format string, args ...any) {
+	t.reason = new(contract.Say(format, args...))
+	t.Result, t.Why = result, t.reason.String()
+}
+
+// why returns Why in a language, if it has a translation.
+func (t *Test) why(lang contract.Translation) string {
+	if t.reason != nil && t.reason.String() == t.Why {
+		return t.reason.In(lang)
+	}
+	return lang.Of(t.Why)
 }
 
 // Result is the verdict on a test.
@@ -88,6 +104,9 @@ const NotRun = "not run, since "
 
 // PastDeadline is why a test is [Unfinished] if the time for the whole submission ran out.
 const PastDeadline = "not finished when the time for grading was over"
+
+// notThisYear follows the description of a part that has no tests in the year of the code.
+const notThisYear = " (not in this year's labs)"
 
 // Failure is a run that failed.
 type Failure struct {
@@ -132,7 +151,7 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 			}
 		}
 		if count == 0 && otherYear {
-			part.Of, part.What = 0, p.What+" (not in this year's labs)"
+			part.Of, part.What = 0, p.What+notThisYear
 		}
 		if count > 0 {
 			part.Points = math.Round(100*p.Points*float64(passed)/float64(count)) / 100

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/screen"
 )
 
@@ -52,30 +53,30 @@ func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 			fails, contradicted = slices.Delete(fails, i, i+1), append(contradicted, o)
 		}
 	}
+	bad := func(how string, tests contract.Message) {
+		fmt.Fprintln(out, out.Say("%s: %s", out.Paint(screen.Bad, how), tests))
+	}
 	switch {
 	case len(fails) > 0:
-		fmt.Fprintf(out, "%s: %s\n", out.Paint(screen.Bad, "fails what the course asks"),
-			firstFew(fails))
+		bad(out.Say("fails what the course asks"), firstFew(fails))
 		printOpinions(out, opinions, Confirmed)
 		printOpinions(out, opinions, Unconfirmed)
 	case s.CourseTests > 0 && len(contradicted)+len(s.CutOff)+len(s.InPart) == 0:
-		fmt.Fprintf(out, "%s, in the %d of its tests that ran\n",
-			out.Paint(screen.Good, "passes what the course asks"), s.CourseTests)
+		fmt.Fprintln(out, out.Say("%s, in the %d of its tests that ran",
+			out.Paint(screen.Good, out.Say("passes what the course asks")), s.CourseTests))
 	}
 	for _, o := range contradicted {
-		fmt.Fprintf(out, "%s: %s (%s)\n",
-			out.Paint(screen.Bad, "fails our version of the course's test"), o.Test, o.Text)
+		bad(out.Say("fails our version of the course's test"),
+			contract.Say("%s (%s)", o.Test, o.Text))
 	}
 	if len(s.InPart) > 0 {
-		fmt.Fprintf(out, "ran only in part: %s\n", firstFew(s.InPart))
+		fmt.Fprintln(out, out.Say("ran only in part: %s", firstFew(s.InPart)))
 	}
 	if len(s.CutOff) > 0 {
-		fmt.Fprintf(out, "%s: %s\n",
-			out.Paint(screen.Bad, "too costly to finish the course's test"), firstFew(s.CutOff))
+		bad(out.Say("too costly to finish the course's test"), firstFew(s.CutOff))
 	}
 	if len(s.FailsBeyond) > 0 {
-		fmt.Fprintf(out, "%s: %s\n", out.Paint(screen.Bad, "fails beyond the course"),
-			firstFew(s.FailsBeyond))
+		bad(out.Say("fails beyond the course"), firstFew(s.FailsBeyond))
 	}
 }
 
@@ -93,16 +94,17 @@ func printOpinions(out screen.Screen, all []Opinion, kind OpinionKind) {
 		tests[o.Text] = append(tests[o.Text], o.Test)
 	}
 	for _, text := range texts {
-		fmt.Fprintf(out, "  %s for %s: %s\n", kind, firstFew(tests[text]), text)
+		fmt.Fprintln(out, " ",
+			out.Say("%s for %s: %s", contract.Term(string(kind)), firstFew(tests[text]), text))
 	}
 }
 
-func firstFew(names []string) string {
+func firstFew(names []string) contract.Message {
 	const most = 5
 	if len(names) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+		return contract.Say("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 	}
-	return strings.Join(names, ", ")
+	return contract.Verbatim(strings.Join(names, ", "))
 }
 
 // add counts a test.

@@ -14,11 +14,13 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/zh"
 )
 
 // reportFile returns the file of a lab's report in the feedback.
@@ -157,8 +159,11 @@ func (a *attempt) writeFeedback(r *grade.Report) error {
 	outdated := slices.DeleteFunc(a.earlierEvidence(a.lab),
 		func(path string) bool { return exists(filepath.Join(a.evidence(), path)) })
 	var text strings.Builder
-	if r.Print(screen.Plain(&text)); strings.Contains(text.String(), " DIR") {
-		text.WriteString("\nRun the commands in this folder, with that of your code for DIR.\n")
+	out := screen.Plain(&text)
+	out.Words = zh.For(words.Language(r.Lang))
+	if r.Print(out); strings.Contains(text.String(), " DIR") {
+		fmt.Fprintf(out, "\n%s\n",
+			out.Say("Run the commands in this folder, with that of your code for DIR."))
 	}
 	data, err := json.MarshalIndent(r, "", "\t")
 	if err := errors.Join(err, a.copyEvidence()); err != nil {

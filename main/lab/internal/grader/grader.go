@@ -69,7 +69,7 @@ type Grader struct {
 	Latest    bool
 	Uniform   bool   // the lab of 2024 does not stand in for that of a later Year
 	Hints     int    // how many steps of hints the Host gives
-	Lang      string // of those hints; "" for English
+	Lang      string // of the failures' texts and of the feedback; "" for English
 	Jobs      int
 	Contained bool
 	Deadline  time.Time // tests that have not ended by then earn nothing; zero means never

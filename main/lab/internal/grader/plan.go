@@ -47,8 +47,9 @@ func (a *attempt) asks(test string) bool {
 }
 
 func ofOtherYear(test string) grade.Test {
-	return grade.Test{Name: test, Result: grade.Skipped, OtherYear: true,
-		Why: "the labs of the code's year did not have this test"}
+	t := grade.Test{Name: test, OtherYear: true}
+	t.Set(grade.Skipped, "the labs of the code's year did not have this test")
+	return t
 }
 
 // notRun returns the result of a test that can't run. Only a reason that holds for everybody takes
@@ -63,22 +64,22 @@ func (a *attempt) notRun(sc testbin.Scenario) grade.Test {
 		if !named && !course.Asks(a.year, a.lab, "SnapshotBasic") {
 			return ofOtherYear(sc.Name)
 		}
-		t.Why = "snapshots are not written yet"
+		t.Set(grade.Unwritten, "snapshots are not written yet")
 	case a.lab == "raft" && sc.Ability == "disk":
-		t.Result, t.Why = grade.Unchecked, "lab can't see the writes of its Persister"
+		t.Set(grade.Unchecked, "lab can't see the writes of its Persister")
 	case a.lab == "rsm" && sc.Ability == "stops":
 		if !named && a.year >= 2026 { // since then, Submit need not return after a kill
 			return ofOtherYear(sc.Name)
 		}
 	case sc.Cause == contract.NoStalls:
-		t.Result, t.Why = grade.Unchecked, "lab can't make the code's goroutines stall"
+		t.Set(grade.Unchecked, "lab can't make the code's goroutines stall")
 	case !beyondAPI:
 		t.Result = grade.Unchecked
 	case sc.Course:
 	case named:
-		t.Why = "-parts names it, but it needs more than the course's API"
+		t.Set(grade.Unwritten, "-parts names it, but it needs more than the course's API")
 	default:
-		t.Result, t.Why = grade.Skipped, "it needs more than the course's API"
+		t.Set(grade.Skipped, "it needs more than the course's API")
 	}
 	return t
 }

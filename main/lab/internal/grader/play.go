@@ -69,7 +69,7 @@ func blocked(needed string, jobs []runner.Job, other []grade.Test) []grade.Test 
 	}
 	for i := range other {
 		if t := &other[i]; t.Result == grade.Blocked || t.Result == grade.Unchecked {
-			t.Result, t.Why = grade.Blocked, grade.NotRun+"nothing of part "+needed+" works"
+			t.Set(grade.Blocked, grade.NotRun+"nothing of part %s works", needed)
 		}
 	}
 	return other
@@ -94,9 +94,9 @@ func (a *attempt) settle(tests []grade.Test) []grade.Test {
 	for i := range tests {
 		switch t := &tests[i]; {
 		case unbegun && (t.Result == grade.Passed || t.Result == grade.Unchecked):
-			t.Result, t.Why = grade.Unwritten, "the lab is not begun yet"
+			t.Set(grade.Unwritten, "the lab is not begun yet")
 		case t.Class == contract.Untried && nothingWorks(tests):
-			t.Result, t.Why = grade.Unwritten, "too little works for it to test anything"
+			t.Set(grade.Unwritten, "too little works for it to test anything")
 		}
 	}
 	return tests
@@ -201,9 +201,9 @@ func nothingWorks(tests []grade.Test) bool {
 }
 
 func testsOf(ctx context.Context, all []*runner.Tally) (tests []grade.Test) {
-	cut := "interrupted"
+	cut := contract.Say("interrupted")
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		cut = grade.PastDeadline
+		cut = contract.Say(grade.PastDeadline)
 	}
 	for _, t := range all {
 		tests = append(tests, testOf(t, cut))
@@ -212,29 +212,28 @@ func testsOf(ctx context.Context, all []*runner.Tally) (tests []grade.Test) {
 }
 
 // testOf returns the result of a test. cut says why seeds may be left.
-func testOf(t *runner.Tally, cut string) grade.Test {
+func testOf(t *runner.Tally, cut contract.Message) grade.Test {
 	r := grade.Test{Name: t.Job.Scenario.Name, Result: grade.Passed, Seeds: t.Done,
 		Failed: t.Failed, Course: t.Job.Scenario.Course, Beyond: t.Beyond()}
 	switch {
 	case t.First != nil && t.First.Class == runner.Late:
-		r.Result, r.Why = grade.Unfinished, t.First.Report().What.String()
+		r.Set(grade.Unfinished, "%s", t.First.Report().What)
 	case t.Counted() > 0 && t.Counted() < t.Done:
 		r.Result = grade.Flaky
 	case t.Counted() > 0:
 		r.Result = grade.Failed
 	case t.Done < t.Job.Seeds:
-		r.Result, r.Why = grade.Unfinished, cut
+		r.Set(grade.Unfinished, "%s", cut)
 	case len(t.Missed()) > 0: // or deleting a faulty part would pay
-		r.Result = grade.Unwritten
-		r.Why = fmt.Sprintf("it ran only in part, without the unwritten %s", t.Missed()[0])
+		r.Set(grade.Unwritten, "it ran only in part, without the unwritten %s", t.Missed()[0])
 	case t.Idle():
-		r.Result, r.Class = grade.Unchecked, contract.Untried
-		r.Why = "too little happens with this code to test anything"
-		if unread(t) != "" {
-			r.Why = "the rules can't read " + unread(t)
+		r.Class = contract.Untried
+		r.Set(grade.Unchecked, "too little happens with this code to test anything")
+		if !unread(t).IsZero() {
+			r.Set(grade.Unchecked, "the rules can't read %s", unread(t))
 		}
-	case !r.Course && unread(t) != "": // in the course's tests, a broken rule costs no points
-		r.Result, r.Why = grade.Unchecked, "the rules can't read "+unread(t)
+	case !r.Course && !unread(t).IsZero(): // in the course's tests, a broken rule costs no points
+		r.Set(grade.Unchecked, "the rules can't read %s", unread(t))
 	}
 	if t.First != nil {
 		r.Class, r.Check, r.Again = t.First.Class, t.First.Check, t.First.Command
@@ -242,14 +241,17 @@ func testOf(t *runner.Tally, cut string) grade.Test {
 	return r
 }
 
-// unread names the parts of the code that some rules could read in no seed, "" if there are none.
-func unread(t *runner.Tally) string {
-	var parts []string
+// unread names the parts of the code that some rules could read in no seed, if there are any.
+func unread(t *runner.Tally) (parts contract.Message) {
 	for _, counter := range slices.Sorted(maps.Keys(t.Happened)) {
 		if part, ok := strings.CutPrefix(counter, contract.Unread); ok &&
 			t.Happened[counter] >= int64(t.Done) {
-			parts = append(parts, part)
+			if parts.IsZero() {
+				parts = contract.Term(part)
+			} else {
+				parts = contract.Say("%s, nor %s", parts, contract.Term(part))
+			}
 		}
 	}
-	return strings.Join(parts, ", nor ")
+	return parts
 }

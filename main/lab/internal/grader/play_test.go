@@ -84,7 +84,7 @@ func TestWhatDidNotRunRaisesNoGrade(t *testing.T) {
 			[2]float64{r.Points, r.Undecided})
 		require.Contains(t, sheet.Remark(r), test.remark)
 		require.Equal(t, test.undecided > 0, r.Total() == "", test.sc)
-		require.Equal(t, test.points == 10, r.Uncounted() != "", test.sc)
+		require.Equal(t, test.points == 10, r.Uncounted(nil) != "", test.sc)
 	}
 }
 
@@ -92,7 +92,7 @@ func TestRunsThatCheckedTooLittle(t *testing.T) {
 	result := func(course bool, s runner.Sums) grade.Result {
 		s.Done = 2
 		job := runner.Job{Seeds: 2, Scenario: testbin.Scenario{Course: course}}
-		return testOf(&runner.Tally{Job: job, Sums: s}, "").Result
+		return testOf(&runner.Tally{Job: job, Sums: s}, contract.Message{}).Result
 	}
 	unread := runner.Sums{Happened: map[string]int64{contract.Unread + "votes": 2}}
 	require.Equal(t, grade.Unchecked, result(false, unread))

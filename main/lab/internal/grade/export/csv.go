@@ -44,7 +44,7 @@ func CSV(w io.Writer, b grade.Gradebook) error {
 			}
 			total := []string{text(r.Lab), r.Total(), grade.Number(r.Of)}
 			add(b.Student(r.Submission), append(total, points...), r.Submission,
-				b.AuthorOf(r.Submission), s.Remark(r), r.Uncounted())
+				b.AuthorOf(r.Submission), s.Remark(r), r.Uncounted(nil))
 			if names := r.Renamed(); names != "" {
 				renamed[len(rows)-1] = names
 			}
