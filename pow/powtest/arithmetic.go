@@ -3,6 +3,7 @@ package powtest
 import (
 	"fmt"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/pow/consensus"
 )
@@ -23,13 +24,14 @@ func arithmetic() []scenario {
 
 func vectors(w *sim.World) {
 	p := consensus.MainNet()
-	equal := func(what string, got, want any) {
+	equal := func(what contract.Message, got, want any) {
 		w.Count("vectors")
 		if g, v := fmt.Sprint(got), fmt.Sprint(want); g != v {
-			w.Violate("Bitcoin's arithmetic", "Bitcoin Core", "%s: %s, not %s", what, g, v)
+			w.Violate("Bitcoin's arithmetic", "Bitcoin Core", "%s%s: %s, not %s",
+				contract.Difference(g, v), what, g, v)
 		}
 	}
-	equal("genesis", p.Genesis.Hash(),
+	equal(contract.Say("genesis"), p.Genesis.Hash(),
 		"000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f")
 	for _, v := range []struct {
 		in       uint32
@@ -43,19 +45,20 @@ func vectors(w *sim.World) {
 		{0x04923456, "12345600", true, 0x04923456}, {0x05009234, "92340000", false, 0x05009234},
 	} {
 		n, negative, overflow := consensus.DecodeCompact(v.in)
-		equal(fmt.Sprintf("%08x decoded", v.in), fmt.Sprintln(n, negative, overflow),
+		equal(contract.Say("%08x decoded", v.in), fmt.Sprintln(n, negative, overflow),
 			fmt.Sprintln(v.value, v.negative, false))
-		equal(fmt.Sprintf("%08x encoded again", v.in), consensus.EncodeCompact(n, negative), v.out)
+		equal(contract.Say("%08x encoded again", v.in), consensus.EncodeCompact(n, negative), v.out)
 	}
-	equal("0x80 encoded", consensus.EncodeCompact(consensus.Uint256From(0x80), false), 0x02008000)
-	equal("truncated, not rounded",
+	equal(contract.Say("0x80 encoded"),
+		consensus.EncodeCompact(consensus.Uint256From(0x80), false), 0x02008000)
+	equal(contract.Say("truncated, not rounded"),
 		consensus.EncodeCompact(consensus.Uint256From(0x123456ffff), false), 0x05123456)
 	_, _, overflow := consensus.DecodeCompact(0xff123456)
-	equal("ff123456 overflows", overflow, true)
+	equal(contract.Say("ff123456 overflows"), overflow, true)
 	for bits, work := range map[uint32]string{0x1d00ffff: "100010001", 0x1b0404cb: "3fb3ab764c00",
 		0x207fffff: "2"} {
 		target, _, _ := consensus.DecodeCompact(bits)
-		equal(fmt.Sprintf("work of %08x", bits), consensus.Work(target), work)
+		equal(contract.Say("work of %08x", bits), consensus.Work(target), work)
 	}
 	for _, v := range []struct{ bits, first, last, want uint32 }{
 		{0x1d00ffff, 1261130161, 1262152739, 0x1d00d86a},
@@ -63,10 +66,10 @@ func vectors(w *sim.World) {
 		{0x1c05a3f4, 1279008237, 1279297671, 0x1c0168fd},
 		{0x1c387f6f, 1263163443, 1269211443, 0x1d00e1fd},
 	} {
-		equal(fmt.Sprintf("retarget of %08x", v.bits), p.NextBits(v.bits, v.first, v.last), v.want)
+		equal(contract.Say("retarget of %08x", v.bits), p.NextBits(v.bits, v.first, v.last), v.want)
 	}
-	equal("all the money", p.Supply(33*210_000), int64(2_099_999_997_690_000))
-	equal("era 33", p.Subsidy(33*210_000), 0)
+	equal(contract.Say("all the money"), p.Supply(33*210_000), int64(2_099_999_997_690_000))
+	equal(contract.Say("era 33"), p.Subsidy(33*210_000), 0)
 	w.AtLeast("vectors", 25)
 }
 

@@ -1,8 +1,9 @@
 package powtest
 
 import (
-	"fmt"
 	"time"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // pollEvery is how often a scenario looks at its nodes.
@@ -64,14 +65,15 @@ func (n *network) Agree(nodes ...int) Hash {
 			return tip.Hash
 		}
 	}
-	var tips []string
+	var tips []contract.Message
 	for _, i := range nodes {
 		tip, _ := n.Tip(i)
-		tips = append(tips, fmt.Sprintf("%s %s at height %d", n.names[i], short(tip.Hash),
+		tips = append(tips, contract.Say("%s %s at height %d", n.names[i], short(tip.Hash),
 			n.Height(i)))
 	}
 	n.Abort("honest nodes that can talk converge", "§5",
-		"%d nodes have not agreed on a tip within %v: %v", len(nodes), n.settleBound(), tips)
+		"%d nodes have not agreed on a tip within %v: [%v]", len(nodes), n.settleBound(),
+		contract.Join(" ", tips...))
 	return Hash{}
 }
 

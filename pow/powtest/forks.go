@@ -1,8 +1,10 @@
 package powtest
 
 import (
+	"fmt"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/pow/headers"
 	"6.824/pow/ledger"
 )
@@ -76,8 +78,9 @@ func fork(n *network) {
 			chain = append(chain, b.Hash)
 		}
 		if !slices.Equal(chain, want) {
-			n.Violate("one chain remains", "§5", "%s has the chain %x, not %x", n.names[i], chain,
-				want)
+			n.Violate("one chain remains", "§5", "%s%s has the chain %x, not %x",
+				contract.Difference(fmt.Sprintf("%x", chain), fmt.Sprintf("%x", want)), n.names[i],
+				chain, want)
 		}
 	}
 	n.AtLeast("reorgs", int64(n.N-1))

@@ -1,12 +1,12 @@
 package powtest
 
 import (
-	"fmt"
 	"maps"
 	"math/big"
 	"sync"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
@@ -128,7 +128,7 @@ func (o *oracle) check(e sim.Event, m move) {
 		ok = o.follow[e.Node] != nil && o.moved(e, m)
 	case pow.Mined:
 		if m.Err != "" {
-			o.violate(e, "a miner's own blocks are valid", "§5, step 3", m.Err)
+			o.violate(e, "a miner's own blocks are valid", "§5, step 3", contract.Verbatim(m.Err))
 		}
 	}
 	if ok {
@@ -143,13 +143,13 @@ func (o *oracle) started(e sim.Event, m move) (ok bool) {
 		coins: map[ledger.OutPoint]coin{}, most: new(big.Int)}
 	before := o.follow[e.Node]
 	o.follow[e.Node] = f
-	if err := o.connect(f, m.Connected, e.At); err != "" {
+	if err := o.connect(f, m.Connected, e.At); !err.IsZero() {
 		o.violate(e, "a node finds a valid chain on its disk", "§5", err)
 		return false
 	}
 	if before != nil && f.tip().work.Cmp(before.most) < 0 {
 		o.violate(e, "a crash takes nothing back", "§5",
-			fmt.Sprintf("it had a chain with work %v, and starts with work %v at height %d",
+			contract.Say("it had a chain with work %v, and starts with work %v at height %d",
 				before.most, f.tip().work, m.Height))
 		return false
 	}
@@ -163,18 +163,18 @@ func (o *oracle) moved(e sim.Event, m move) (ok bool) {
 	for _, hash := range m.Disconnected {
 		if f.tip().hash != hash {
 			o.violate(e, "a reorganization disconnects blocks from the tip down", "§5",
-				fmt.Sprintf("it disconnects %v, but its tip was %v", hash, f.tip().hash))
+				contract.Say("it disconnects %v, but its tip was %v", hash, f.tip().hash))
 			return false
 		}
 		f.disconnect()
 	}
-	if err := o.connect(f, m.Connected, e.At); err != "" {
+	if err := o.connect(f, m.Connected, e.At); !err.IsZero() {
 		o.violate(e, "only valid blocks are on a chain", "§5", err)
 		return false
 	}
 	if f.tip().work.Cmp(before) <= 0 {
 		o.violate(e, "the tip moves to more work, and to nothing else", "§5",
-			fmt.Sprintf("from work %v to work %v at height %d", before, f.tip().work, m.Height))
+			contract.Say("from work %v to work %v at height %d", before, f.tip().work, m.Height))
 		return false
 	}
 	return true
@@ -189,12 +189,12 @@ func (o *oracle) compare(e sim.Event, m move) {
 	}
 	if tip.hash != m.Tip || len(f.chain)-1 != m.Height {
 		o.violate(e, "a node knows its tip", "§5",
-			fmt.Sprintf("it reports %v at height %d, but its moves lead to %v at height %d", m.Tip,
+			contract.Say("it reports %v at height %d, but its moves lead to %v at height %d", m.Tip,
 				m.Height, tip.hash, len(f.chain)-1))
 	}
 	if f.total != m.Supply {
 		o.violate(e, "no money is made or lost", "§6",
-			fmt.Sprintf("it counts %d in coins, but the blocks of its chain add up to %d",
+			contract.Say("it counts %d in coins, but the blocks of its chain add up to %d",
 				m.Supply, f.total))
 	}
 	var schedule int64
@@ -203,26 +203,26 @@ func (o *oracle) compare(e sim.Event, m move) {
 	}
 	if f.total > schedule {
 		o.violate(e, "the supply stays within the schedule", "§6",
-			fmt.Sprintf("%d at height %d, where the schedule allows %d", f.total, m.Height,
+			contract.Say("%d at height %d, where the schedule allows %d", f.total, m.Height,
 				schedule))
 	}
 }
 
-func (o *oracle) violate(e sim.Event, check, paper, text string) {
+func (o *oracle) violate(e sim.Event, check, paper string, text contract.Message) {
 	o.net.Violate(check, paper, "%s: %s", e.Node, text)
 }
 
-// connect appends blocks to a chain and returns why one of them is invalid, "" if none is.
-func (o *oracle) connect(f *followed, hashes []consensus.Hash, at time.Duration) string {
+// connect appends blocks to a chain and returns why one of them is invalid, if one is.
+func (o *oracle) connect(f *followed, hashes []consensus.Hash, at time.Duration) contract.Message {
 	for _, hash := range hashes {
 		o.mu.Lock()
 		b := o.blocks[hash]
 		o.mu.Unlock()
-		if err := o.apply(f, b, hash, at); err != "" {
-			return fmt.Sprintf("block %v at height %d: %s", hash, len(f.chain), err)
+		if err := o.apply(f, b, hash, at); !err.IsZero() {
+			return contract.Say("block %v at height %d: %s", hash, len(f.chain), err)
 		}
 	}
-	return ""
+	return contract.Message{}
 }
 
 func (f *followed) tip() link { return f.chain[len(f.chain)-1] }

@@ -1,8 +1,7 @@
 package powtest
 
 import (
-	"fmt"
-
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
@@ -10,31 +9,31 @@ import (
 )
 
 // storyteller puts into words what nodes mine, where their tips move, and whom they ban.
-func storyteller() func(sim.Event) string {
-	return func(e sim.Event) string {
+func storyteller() func(sim.Event) contract.Message {
+	return func(e sim.Event) contract.Message {
 		if p, ok := e.State.(payment); ok {
-			return fmt.Sprintf("%s payment %s", p.What, short(p.ID))
+			return contract.Say("%s payment %s", contract.Term(p.What), short(p.ID))
 		}
 		m, ok := e.State.(move)
 		if !ok {
-			return ""
+			return contract.Message{}
 		}
 		switch pow.EventKind(m.Kind) {
 		case pow.Mined:
-			return fmt.Sprintf("mines block %s at height %d", short(m.Tip), m.Height)
+			return contract.Say("mines block %s at height %d", short(m.Tip), m.Height)
 		case pow.Banned:
-			return fmt.Sprintf("bans %s: %s", m.Peer, m.Err)
+			return contract.Say("bans %s: %s", m.Peer, m.Err)
 		case pow.Started:
-			return fmt.Sprintf("starts with tip %s at height %d", short(m.Tip), m.Height)
+			return contract.Say("starts with tip %s at height %d", short(m.Tip), m.Height)
 		case pow.Moved:
-			text := fmt.Sprintf("moves to tip %s at height %d", short(m.Tip), m.Height)
+			text := contract.Say("moves to tip %s at height %d", short(m.Tip), m.Height)
 			if n := len(m.Disconnected); n > 0 {
-				text += fmt.Sprintf(", a reorganization: disconnects %d blocks, connects %d", n,
-					len(m.Connected))
+				text = contract.Say("%s, a reorganization: disconnects %d blocks, connects %d",
+					text, n, len(m.Connected))
 			}
 			return text
 		}
-		return ""
+		return contract.Message{}
 	}
 }
 

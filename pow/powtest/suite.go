@@ -55,7 +55,7 @@ type Implementation[N Node] struct {
 func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("pow", abilitiesOf[N](), opts...)
 	s.Kinds = kinds
-	s.Tell = storyteller
+	s.Narrate(storyteller)
 	erased := implementation{
 		make:   func(p Peer) (Node, error) { return im.Make(p) },
 		supply: im.Supply,

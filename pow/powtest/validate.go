@@ -2,10 +2,10 @@ package powtest
 
 import (
 	"crypto/ed25519"
-	"fmt"
 	"math/big"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
 )
@@ -13,9 +13,9 @@ import (
 // apply validates a block on top of a chain and connects it. It returns why the block is invalid,
 // "" if it is valid.
 func (o *oracle) apply(f *followed, b *ledger.Block, hash consensus.Hash,
-	at time.Duration) string {
+	at time.Duration) contract.Message {
 	p, height := o.net.Params, len(f.chain)
-	if err := o.header(f, &b.Header, hash, at); err != "" {
+	if err := o.header(f, &b.Header, hash, at); !err.IsZero() {
 		return err
 	}
 	ids := make([]consensus.Hash, len(b.Txs))
@@ -23,16 +23,16 @@ func (o *oracle) apply(f *followed, b *ledger.Block, hash consensus.Hash,
 	for i, t := range b.Txs {
 		ids[i] = consensus.DoubleSHA256(t.Append(nil))
 		if seen[ids[i]] {
-			return "it contains a transaction twice (CVE-2012-2459)"
+			return contract.Say("it contains a transaction twice (CVE-2012-2459)")
 		}
 		seen[ids[i]] = true
 	}
 	if root := merkle(ids); root != b.Header.MerkleRoot {
-		return fmt.Sprintf("the Merkle root of its body is %v, its header says %v", root,
+		return contract.Say("the Merkle root of its body is %v, its header says %v", root,
 			b.Header.MerkleRoot)
 	}
 	if size := len(b.Append(nil)); size > p.MaxBlockBytes {
-		return fmt.Sprintf("it has %d bytes", size)
+		return contract.Say("it has %d bytes", size)
 	}
 	l := link{hash: hash, header: b.Header,
 		work:  new(big.Int).Add(f.tip().work, bigWork(b.Header.Bits)),
@@ -40,40 +40,40 @@ func (o *oracle) apply(f *followed, b *ledger.Block, hash consensus.Hash,
 	var fees, reward int64
 	for i, t := range b.Txs {
 		if (i == 0) != (len(t.Inputs) == 0) {
-			return fmt.Sprintf("transaction %d has %d inputs: the first one, and no other, is a "+
+			return contract.Say("transaction %d has %d inputs: the first one, and no other, is a "+
 				"coinbase", i, len(t.Inputs))
 		}
 		if i == 0 && int(t.Height) != height {
-			return fmt.Sprintf("its coinbase says height %d (BIP 34)", t.Height)
+			return contract.Say("its coinbase says height %d (BIP 34)", t.Height)
 		}
 		in, err := o.spend(f, &l, t, ids[i])
-		if err != "" {
+		if !err.IsZero() {
 			return err
 		}
 		out, err := f.pay(&l, t, ids[i], i == 0)
-		if err != "" {
+		if !err.IsZero() {
 			return err
 		}
 		switch {
 		case i == 0:
 			reward = out.Int64()
 		case in.Cmp(out) < 0:
-			return fmt.Sprintf("transaction %v spends %v and pays %v", ids[i], in, out)
+			return contract.Say("transaction %v spends %v and pays %v", ids[i], in, out)
 		default:
 			fees += new(big.Int).Sub(in, out).Int64()
 		}
 	}
 	if reward > o.subsidy(height)+fees {
-		return fmt.Sprintf("its coinbase pays %d, but the subsidy is %d and the fees are %d",
+		return contract.Say("its coinbase pays %d, but the subsidy is %d and the fees are %d",
 			reward, o.subsidy(height), fees)
 	}
 	f.chain = append(f.chain, l)
-	return ""
+	return contract.Message{}
 }
 
 // spend removes the inputs of a transaction from the coins and returns their sum.
 func (o *oracle) spend(f *followed, l *link, t *ledger.Tx, id consensus.Hash) (sum *big.Int,
-	err string) {
+	err contract.Message) {
 	p, height := o.net.Params, len(f.chain)
 	sum = new(big.Int)
 	for k := range t.Inputs {
@@ -81,16 +81,16 @@ func (o *oracle) spend(f *followed, l *link, t *ledger.Tx, id consensus.Hash) (s
 		c, ok := f.coins[prev]
 		if !ok {
 			return nil,
-				fmt.Sprintf("transaction %v spends %v:%d, which does not exist or is spent",
+				contract.Say("transaction %v spends %v:%d, which does not exist or is spent",
 					id, prev.Tx, prev.Index)
 		}
 		if c.coinbase && height-c.height < p.CoinbaseMaturity {
-			return nil, fmt.Sprintf("it spends a coinbase of height %d", c.height)
+			return nil, contract.Say("it spends a coinbase of height %d", c.height)
 		}
 		if !o.signed[id] {
 			hash := t.SigHash(p)
 			if !ed25519.Verify(c.owner[:], hash[:], t.Inputs[k].Signature[:]) {
-				return nil, fmt.Sprintf("transaction %v is not signed by the coin's owner", id)
+				return nil, contract.Say("transaction %v is not signed by the coin's owner", id)
 			}
 		}
 		sum.Add(sum, big.NewInt(c.value))
@@ -99,28 +99,28 @@ func (o *oracle) spend(f *followed, l *link, t *ledger.Tx, id consensus.Hash) (s
 		l.spent[prev] = c
 	}
 	o.signed[id] = true
-	return sum, ""
+	return sum, err
 }
 
 // pay adds the outputs of a transaction to the coins and returns their sum.
 func (f *followed) pay(l *link, t *ledger.Tx, id consensus.Hash, coinbase bool) (sum *big.Int,
-	err string) {
+	err contract.Message) {
 	sum = new(big.Int)
 	for k := range t.Outputs {
 		v := int64(t.Outputs[k].Value)
 		if v < 0 || v > consensus.MaxMoney {
-			return nil, fmt.Sprintf("transaction %v pays %d", id, v)
+			return nil, contract.Say("transaction %v pays %d", id, v)
 		}
 		sum.Add(sum, big.NewInt(v))
 		at := ledger.OutPoint{Tx: id, Index: uint32(k)}
 		if _, exists := f.coins[at]; exists {
-			return nil, fmt.Sprintf("transaction %v exists twice (BIP 30)", id)
+			return nil, contract.Say("transaction %v exists twice (BIP 30)", id)
 		}
 		f.coins[at] = coin{v, t.Outputs[k].Owner, len(f.chain), coinbase}
 		f.total += v
 		l.made = append(l.made, at)
 	}
-	return sum, ""
+	return sum, err
 }
 
 // maxAhead is how wrong a node's date may be: as wrong as the scenarios make it.
@@ -128,13 +128,13 @@ const maxAhead = 20 * time.Second
 
 // header validates a header on top of a chain.
 func (o *oracle) header(f *followed, h *consensus.Header, hash consensus.Hash,
-	at time.Duration) string {
+	at time.Duration) contract.Message {
 	p, tip, height := o.net.Params, f.tip(), len(f.chain)
 	if h.Prev != tip.hash {
-		return fmt.Sprintf("it builds on %v, but the tip was %v", h.Prev, tip.hash)
+		return contract.Say("it builds on %v, but the tip was %v", h.Prev, tip.hash)
 	}
 	if bits := o.bits(f); h.Bits != bits {
-		return fmt.Sprintf("its bits are %08x instead of %08x", h.Bits, bits)
+		return contract.Say("its bits are %08x instead of %08x", h.Bits, bits)
 	}
 	target := bigTarget(h.Bits)
 	num := new(big.Int)
@@ -142,7 +142,7 @@ func (o *oracle) header(f *followed, h *consensus.Header, hash consensus.Hash,
 		num.Lsh(num, 8).Or(num, big.NewInt(int64(hash[i])))
 	}
 	if raw := h.Bytes(); num.Cmp(target) > 0 || consensus.DoubleSHA256(raw[:]) != hash {
-		return "its hash is above the target: there is no work in it"
+		return contract.Say("its hash is above the target: there is no work in it")
 	}
 	var times []uint32
 	for i := max(0, height-11); i < height; i++ {
@@ -155,17 +155,17 @@ func (o *oracle) header(f *followed, h *consensus.Header, hash consensus.Hash,
 		}
 	}
 	if later > (len(times)-1)/2 {
-		return fmt.Sprintf("its time %d is not after the median of %v", h.Time, times)
+		return contract.Say("its time %d is not after the median of %v", h.Time, times)
 	}
 	if now := o.start.Add(at + maxAhead).Unix(); int64(h.Time) > now+p.MaxFutureTime {
-		return fmt.Sprintf("its time %d is %d s ahead", h.Time, int64(h.Time)-now)
+		return contract.Say("its time %d is %d s ahead", h.Time, int64(h.Time)-now)
 	}
 	if p.TimewarpRule && height%p.RetargetInterval == 0 &&
 		int64(h.Time) < int64(tip.header.Time)-p.TimewarpGrace {
-		return fmt.Sprintf("a period ends at %d, and the next one begins at %d (BIP 94)",
+		return contract.Say("a period ends at %d, and the next one begins at %d (BIP 94)",
 			tip.header.Time, h.Time)
 	}
-	return ""
+	return contract.Message{}
 }
 
 // bits returns the bits that the header after a chain must have (§4).

@@ -1,9 +1,9 @@
 package powtest
 
 import (
-	"fmt"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
@@ -67,52 +67,53 @@ func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
 
 // examine checks what holds for every longest-chain ledger, and returns the rule that a chain
 // breaks, "" if there is none.
-func (n *network) examine(i int, p *sim.Process, chain []Block) (check, paper, text string) {
+func (n *network) examine(i int, p *sim.Process, chain []Block) (check, paper string,
+	text contract.Message) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	w, tip := &n.watched, chain[len(chain)-1]
 	last := w.nodes[i]
 	before := last.chain
 	if last.process == p && before[len(before)-1] == tip {
-		return "", "", ""
+		return "", "", text
 	}
 	w.nodes[i] = lastSeen{p, chain}
 	if w.genesis == nil {
 		w.genesis = &chain[0]
 	}
 	if *w.genesis != chain[0] {
-		return "all chains begin with one genesis block", "§3", fmt.Sprintf(
+		return "all chains begin with one genesis block", "§3", contract.Say(
 			"its chain begins with %x, another node's with %x", chain[0].Hash, w.genesis.Hash)
 	}
 	for h := 1; h < len(chain); h++ {
 		b := chain[h]
 		if b.Prev != chain[h-1].Hash {
-			return "each block names the one before", "§3", fmt.Sprintf(
+			return "each block names the one before", "§3", contract.Say(
 				"the block at height %d names %x as its parent, which is %x", h, b.Prev,
 				chain[h-1].Hash)
 		}
 		if b.Work <= chain[h-1].Work {
-			return "each block adds work", "§4", fmt.Sprintf(
+			return "each block adds work", "§4", contract.Say(
 				"the chain has work %d up to height %d, and %d up to height %d", chain[h-1].Work,
 				h-1, b.Work, h)
 		}
 		if other, known := w.blocks[b.Hash]; known && other != b {
-			return "a hash identifies a block", "§3", fmt.Sprintf(
+			return "a hash identifies a block", "§3", contract.Say(
 				"block %x has parent %x and work %d here, and parent %x and work %d elsewhere",
 				b.Hash, b.Prev, b.Work, other.Prev, other.Work)
 		}
 		w.blocks[b.Hash] = b
 	}
 	if last.process != p {
-		return "", "", ""
+		return "", "", text
 	}
 	if old := before[len(before)-1]; tip.Work <= old.Work {
-		return "the tip moves to more work, and to nothing else", "§5", fmt.Sprintf(
+		return "the tip moves to more work, and to nothing else", "§5", contract.Say(
 			"it went from height %d with work %d to height %d with work %d", len(before)-1,
 			old.Work, len(chain)-1, tip.Work)
 	}
 	n.tellMove(p, before, chain)
-	return "", "", ""
+	return "", "", text
 }
 
 // tellMove counts a move that the node does not report, and shows it to those who look at the run.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/pow"
 	"6.824/pow/ledger"
 )
@@ -77,8 +78,8 @@ func wrongBodies(n *network) {
 		wrong := *good
 		kind.spoil(&wrong)
 		if wrong.Seal(); kind.txs != nil && wrong.Hash() != good.Hash() {
-			n.Violate("the wrong body has the same root", "§7", "%s: %v, not %v", kind.name,
-				wrong.Header.MerkleRoot, good.Header.MerkleRoot)
+			n.Violate("the wrong body has the same root", "§7", "%s: %v, not %v",
+				contract.Term(kind.name), wrong.Header.MerkleRoot, good.Header.MerkleRoot)
 		}
 		wrong.Header = good.Header
 		f.add(good)
@@ -95,7 +96,7 @@ func wrongBodies(n *network) {
 			return ok && tip.Hash == good.Hash()
 		}) {
 			n.Violate("a wrong body is not held against its header", "CVE-2012-2459",
-				"after one with %s the honest body is not accepted", kind.name)
+				"after one with %s the honest body is not accepted", contract.Term(kind.name))
 			return
 		}
 	}

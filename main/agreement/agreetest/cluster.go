@@ -11,6 +11,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/auth"
@@ -137,7 +138,7 @@ func (c *Cluster) Recover(l *Clients) {
 	waiting := func(what string, done func() bool) {
 		if !c.Eventually(patience, done) {
 			c.Abort("liveness after the faults", "", "All replicas have been up and connected "+
-				"for %v, and %s still waits for an answer.", patience, what)
+				"for %v, and %s still waits for an answer.", patience, contract.Term(what))
 		}
 	}
 	if l != nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -28,7 +29,9 @@ func (p Protocol) quorumScenarios() []Scenario {
 }
 
 // Progress checks that running clients complete some operations while the present faults last.
-func (c *Cluster) Progress(despite string) {
+func (c *Cluster) Progress(despite string) { c.progress(contract.Term(despite)) }
+
+func (c *Cluster) progress(despite contract.Message) {
 	goal := c.completed.Load() + 2 // the first may have been decided before
 	if !c.Eventually(patience, func() bool { return c.completed.Load() >= goal }) {
 		c.Abort("a connected quorum makes progress", "", "A client has waited for %v while %s.",
@@ -50,7 +53,7 @@ func oneWay(c *Cluster) {
 					{Kind: "cut", From: rest, To: one, For: 300 * time.Millisecond}},
 				"waiting for its disk": {{Kind: "hangdisk", Nodes: one}},
 			}[trouble])
-			c.Progress(name + " is " + trouble)
+			c.progress(contract.Say("%s is %s", name, contract.Term(trouble)))
 			c.Heal()
 		}
 	}

@@ -34,7 +34,7 @@ func Run(t *testing.T, im Implementation, opts ...labtest.Option) { Suite(im, op
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("generals", nil, opts...)
 	s.Kinds = kinds
-	s.Tell = func() func(sim.Event) string { return tell }
+	s.Narrate(func() func(sim.Event) contract.Message { return tell })
 	oral := []army{{n: 4, m: 1}, {n: 7, m: 2}}
 	written := []army{{n: 3, m: 1, signed: true}, {n: 4, m: 2, signed: true},
 		{n: 6, m: 3, signed: true}}
@@ -84,14 +84,14 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 }
 
 // tell tells the story of a run.
-func tell(e sim.Event) string {
+func tell(e sim.Event) contract.Message {
 	switch r := e.State.(type) {
 	case generals.Ordered:
-		return "orders " + r.Order.String()
+		return contract.Say("orders %v", r.Order)
 	case generals.Decided:
-		return "obeys " + r.Order.String()
+		return contract.Say("obeys %v", r.Order)
 	}
-	return ""
+	return contract.Message{}
 }
 
 // round is the length of a round: a healthy network takes at most 2 ms.

@@ -35,7 +35,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 			c.OnEvent(m.see)
 		},
 	}.Suite(im, opts...)
-	s.Tell = storyteller
+	s.Narrate(storyteller)
 	return s
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
@@ -190,7 +191,8 @@ func (m *monitor) majority(r stake.Justified, voters quorum.Set, set string,
 	}
 	if 3*voted < 2*total {
 		m.c.Violate("two thirds of the stake justify a checkpoint", "§2, §3",
-			"%v is justified with %d of %d in the %s set", r.Link.Target, voted, total, set)
+			"%v is justified with %d of %d in the %s set", r.Link.Target, voted, total,
+			contract.Term(set))
 	}
 }
 

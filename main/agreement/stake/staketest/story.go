@@ -1,30 +1,29 @@
 package staketest
 
 import (
-	"fmt"
-
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/stake"
 )
 
 // tell tells the story of a run in terms of checkpoints and votes.
-func tell() func(sim.Event) string {
-	return func(e sim.Event) string {
+func tell() func(sim.Event) contract.Message {
+	return func(e sim.Event) contract.Message {
 		switch s := e.State.(type) {
 		case stake.Added:
-			return "has " + s.Block.String()
+			return contract.Say("has %v", s.Block.String())
 		case stake.Refused:
-			return fmt.Sprintf("refuses %v: %s", s.Block, s.Reason)
+			return contract.Say("refuses %v: %s", s.Block, s.Reason)
 		case stake.Voted:
-			return fmt.Sprintf("votes for the link from %v to %v", s.Vote.Link.Source,
+			return contract.Say("votes for the link from %v to %v", s.Vote.Link.Source,
 				s.Vote.Link.Target)
 		case stake.Justified:
-			return fmt.Sprintf("takes checkpoint %v for justified", s.Link.Target)
+			return contract.Say("takes checkpoint %v for justified", s.Link.Target)
 		case stake.Finalized:
-			return fmt.Sprintf("takes checkpoint %v for final", s.Checkpoint)
+			return contract.Say("takes checkpoint %v for final", s.Checkpoint)
 		case stake.Guilty:
-			return fmt.Sprintf("can prove that validator %d has lied", s.Evidence.A.Validator)
+			return contract.Say("can prove that validator %d has lied", s.Evidence.A.Validator)
 		}
-		return ""
+		return contract.Message{}
 	}
 }

@@ -55,7 +55,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		Quorum:    quorum.Byzantine,
 		Scenarios: append(im.bounds(), agreetest.Liars(quorum.ByzantineFaults, nil)...),
 	}.Suite(im.Replicated(epoch), opts...)
-	s.Tell = tell
+	s.Narrate(tell)
 	return s
 }
 

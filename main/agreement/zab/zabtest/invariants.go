@@ -3,6 +3,7 @@ package zabtest
 import (
 	"reflect"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/service"
@@ -109,7 +110,8 @@ func (k *checker) snapshot(name string, r *replica, s zab.Snapshot) {
 	want := registers.State()
 	if len(want.Values)+len(s.State.Values) > 0 && !reflect.DeepEqual(want, s.State) {
 		k.Violate("a snapshot is the effect of its transactions", po+": integrity",
-			"%s has at %v: %v; the transactions make %v", name, s.Last, s.State, want)
+			"%s%s has at %v: %v; the transactions make %v", contract.Difference(s.State, want),
+			name, s.Last, s.State, want)
 	}
 }
 

@@ -20,7 +20,8 @@ const (
 )
 
 // skipped are the directories whose checks are in no report of lab's.
-var skipped = []string{"testdata", "mutants", "main/foreign", "main/kv", "main/internal/torture"}
+var skipped = []string{"testdata", "mutants", "main/foreign", "main/kv", "main/internal/torture",
+	"main/agreement/internal"}
 
 // A source is what the packages that use the kit declare. Its names are DIR.Name, and DIR:Name for
 // a method or a field.
