@@ -47,8 +47,8 @@ func watch(c *agreetest.Cluster) {
 	})
 }
 
-// Violate counts which checks fail, for scenarios in which some must.
-func (k *checker) Violate(check, paper, format string, args ...any) {
+// violate counts which checks fail, for scenarios in which some must.
+func (k *checker) violate(check, paper, format string, args ...any) {
 	k.Count("broken: " + check)
 	k.Cluster.Violate(check, paper, format, args...)
 }
@@ -61,7 +61,7 @@ func (k *checker) check(name string, r *replica, event any) {
 		k.snapshot(name, r, e.Snapshot)
 	case zab.Promised:
 		if e.Epoch == r.acceptedEpoch {
-			k.Violate("no epoch is promised twice", "step f.1.2", "%s promises epoch %d again",
+			k.violate("no epoch is promised twice", "step f.1.2", "%s promises epoch %d again",
 				name,
 				e.Epoch)
 		}
@@ -69,7 +69,7 @@ func (k *checker) check(name string, r *replica, event any) {
 	case zab.Established:
 		k.Count("established")
 		if p := k.primaries[e.Epoch]; p != nil {
-			k.Violate("an epoch has one established leader", "step ℓ.1.2",
+			k.violate("an epoch has one established leader", "step ℓ.1.2",
 				"epoch %d has %s and %s", e.Epoch, p.name, name)
 		}
 		k.primaries[e.Epoch] = &primary{name: name}
@@ -88,12 +88,12 @@ func (k *checker) check(name string, r *replica, event any) {
 // epochs checks that a replica's epochs never go back, whatever happens to it.
 func (k *checker) epochs(name string, r *replica, accepted, current uint64) {
 	if accepted < r.acceptedEpoch || current < r.currentEpoch {
-		k.Violate("epochs never go back", "steps f.1.2 and f.2.1",
+		k.violate("epochs never go back", "steps f.1.2 and f.2.1",
 			"%s had promised epoch %d and followed epoch %d; now these are %d and %d",
 			name, r.acceptedEpoch, r.currentEpoch, accepted, current)
 	}
 	if current > accepted {
-		k.Violate("a replica follows only whom it has promised to", "step f.2.1",
+		k.violate("a replica follows only whom it has promised to", "step f.2.1",
 			"%s follows epoch %d but has promised epoch %d", name, current, accepted)
 	}
 	r.acceptedEpoch, r.currentEpoch = accepted, current
@@ -109,7 +109,7 @@ func (k *checker) snapshot(name string, r *replica, s zab.Snapshot) {
 	}
 	want := registers.State()
 	if len(want.Values)+len(s.State.Values) > 0 && !reflect.DeepEqual(want, s.State) {
-		k.Violate("a snapshot is the effect of its transactions", po+": integrity",
+		k.violate("a snapshot is the effect of its transactions", po+": integrity",
 			"%s%s has at %v: %v; the transactions make %v", contract.Difference(s.State, want),
 			name, s.Last, s.State, want)
 	}
@@ -129,7 +129,7 @@ func (k *checker) unreported(name string, r *replica, written []zab.Txn) {
 func (k *checker) broadcast(name string, r *replica, t zab.Txn) {
 	p := k.primaries[t.Zxid.Epoch]
 	if p == nil || p.name != name {
-		k.Violate("only the established leader broadcasts", "step ℓ.3.1", "%s broadcasts %v", name,
+		k.violate("only the established leader broadcasts", "step ℓ.3.1", "%s broadcasts %v", name,
 			t)
 		return
 	}
@@ -145,7 +145,7 @@ func (k *checker) broadcast(name string, r *replica, t zab.Txn) {
 
 // integrity reports that a primary has missed a transaction.
 func (k *checker) integrity(epoch uint64, p *primary, missed zab.Txn) {
-	k.Violate("primary integrity", po+": primary integrity", "%s, the primary of epoch %d, "+
+	k.violate("primary integrity", po+": primary integrity", "%s, the primary of epoch %d, "+
 		"broadcasts without having delivered %v, which somebody delivers", p.name, epoch, missed)
 }
 
@@ -153,22 +153,22 @@ func (k *checker) deliver(name string, r *replica, t zab.Txn) {
 	p := k.primaries[t.Zxid.Epoch]
 	i := int(t.Zxid.Counter) - 1
 	if p == nil || i < 0 || i >= len(p.broadcast) || !p.broadcast[i].Request.Same(t.Request) {
-		k.Violate("integrity", po+": integrity", "%s delivers %v, which nobody has broadcast",
+		k.violate("integrity", po+": integrity", "%s delivers %v, which nobody has broadcast",
 			name, t)
 		return
 	}
 	if n := r.delivered; n > 0 && k.order[n-1].Zxid.Epoch > t.Zxid.Epoch {
-		k.Violate("global primary order", po+": global primary order",
+		k.violate("global primary order", po+": global primary order",
 			"%s delivers %v after %v, of a later primary", name, t, k.order[n-1])
 	}
 	if i > 0 && (r.delivered == 0 || k.order[r.delivered-1].Zxid != p.broadcast[i-1].Zxid) {
-		k.Violate("local primary order", po+": local primary order",
+		k.violate("local primary order", po+": local primary order",
 			"%s delivers %v, but not right after %v, as its primary has broadcast it", name, t,
 			p.broadcast[i-1])
 	}
 	if r.delivered < len(k.order) {
 		if other := k.order[r.delivered]; other.Zxid != t.Zxid {
-			k.Violate("total order and agreement", po+": total order, agreement",
+			k.violate("total order and agreement", po+": total order, agreement",
 				"%s delivers %v as number %d, and others deliver %v", name, t, r.delivered+1,
 				other)
 		}
