@@ -70,8 +70,8 @@ type Test struct {
 	reason *contract.Message // Why in a form that can be translated, or nil; it is not stored
 }
 
-// Set sets the result of a test that neither passed nor failed, and the reason for it.
-func (t *Test) Set(result Result, format string, args ...any) {
+// SetResult sets the result of a test that neither passed nor failed, and the reason for it.
+func (t *Test) SetResult(result Result, format string, args ...any) {
 	t.reason = new(contract.Say(format, args...))
 	t.Result, t.Why = result, t.reason.String()
 }

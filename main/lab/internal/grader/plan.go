@@ -48,7 +48,7 @@ func (a *attempt) asks(test string) bool {
 
 func ofOtherYear(test string) grade.Test {
 	t := grade.Test{Name: test, OtherYear: true}
-	t.Set(grade.Skipped, "the labs of the code's year did not have this test")
+	t.SetResult(grade.Skipped, "the labs of the code's year did not have this test")
 	return t
 }
 
@@ -64,22 +64,22 @@ func (a *attempt) notRun(sc testbin.Scenario) grade.Test {
 		if !named && !course.Asks(a.year, a.lab, "SnapshotBasic") {
 			return ofOtherYear(sc.Name)
 		}
-		t.Set(grade.Unwritten, "snapshots are not written yet")
+		t.SetResult(grade.Unwritten, "snapshots are not written yet")
 	case a.lab == "raft" && sc.Ability == "disk":
-		t.Set(grade.Unchecked, "lab can't see the writes of its Persister")
+		t.SetResult(grade.Unchecked, "lab can't see the writes of its Persister")
 	case a.lab == "rsm" && sc.Ability == "stops":
 		if !named && a.year >= 2026 { // since then, Submit need not return after a kill
 			return ofOtherYear(sc.Name)
 		}
 	case sc.Cause == contract.NoStalls:
-		t.Set(grade.Unchecked, "lab can't make the code's goroutines stall")
+		t.SetResult(grade.Unchecked, "lab can't make the code's goroutines stall")
 	case !beyondAPI:
 		t.Result = grade.Unchecked
 	case sc.Course:
 	case named:
-		t.Set(grade.Unwritten, "-parts names it, but it needs more than the course's API")
+		t.SetResult(grade.Unwritten, "-parts names it, but it needs more than the course's API")
 	default:
-		t.Set(grade.Skipped, "it needs more than the course's API")
+		t.SetResult(grade.Skipped, "it needs more than the course's API")
 	}
 	return t
 }

@@ -69,7 +69,7 @@ func blocked(needed string, jobs []runner.Job, other []grade.Test) []grade.Test 
 	}
 	for i := range other {
 		if t := &other[i]; t.Result == grade.Blocked || t.Result == grade.Unchecked {
-			t.Set(grade.Blocked, grade.NotRun+"nothing of part %s works", needed)
+			t.SetResult(grade.Blocked, grade.NotRun+"nothing of part %s works", needed)
 		}
 	}
 	return other
@@ -94,9 +94,9 @@ func (a *attempt) settle(tests []grade.Test) []grade.Test {
 	for i := range tests {
 		switch t := &tests[i]; {
 		case unbegun && (t.Result == grade.Passed || t.Result == grade.Unchecked):
-			t.Set(grade.Unwritten, "the lab is not begun yet")
+			t.SetResult(grade.Unwritten, "the lab is not begun yet")
 		case t.Class == contract.Untried && nothingWorks(tests):
-			t.Set(grade.Unwritten, "too little works for it to test anything")
+			t.SetResult(grade.Unwritten, "too little works for it to test anything")
 		}
 	}
 	return tests
@@ -217,23 +217,23 @@ func testOf(t *runner.Tally, cut contract.Message) grade.Test {
 		Failed: t.Failed, Course: t.Job.Scenario.Course, Beyond: t.Beyond()}
 	switch {
 	case t.First != nil && t.First.Class == runner.Late:
-		r.Set(grade.Unfinished, "%s", t.First.Report().What)
+		r.SetResult(grade.Unfinished, "%s", t.First.Report().What)
 	case t.Counted() > 0 && t.Counted() < t.Done:
 		r.Result = grade.Flaky
 	case t.Counted() > 0:
 		r.Result = grade.Failed
 	case t.Done < t.Job.Seeds:
-		r.Set(grade.Unfinished, "%s", cut)
+		r.SetResult(grade.Unfinished, "%s", cut)
 	case len(t.Missed()) > 0: // or deleting a faulty part would pay
-		r.Set(grade.Unwritten, "it ran only in part, without the unwritten %s", t.Missed()[0])
+		r.SetResult(grade.Unwritten, "it ran only in part, without the unwritten %s", t.Missed()[0])
 	case t.Idle():
 		r.Class = contract.Untried
-		r.Set(grade.Unchecked, "too little happens with this code to test anything")
+		r.SetResult(grade.Unchecked, "too little happens with this code to test anything")
 		if !unread(t).IsZero() {
-			r.Set(grade.Unchecked, "the rules can't read %s", unread(t))
+			r.SetResult(grade.Unchecked, "the rules can't read %s", unread(t))
 		}
 	case !r.Course && !unread(t).IsZero(): // in the course's tests, a broken rule costs no points
-		r.Set(grade.Unchecked, "the rules can't read %s", unread(t))
+		r.SetResult(grade.Unchecked, "the rules can't read %s", unread(t))
 	}
 	if t.First != nil {
 		r.Class, r.Check, r.Again = t.First.Class, t.First.Check, t.First.Command

@@ -95,7 +95,7 @@ func (a *attempt) allSeven(tests []grade.Test) []grade.Test {
 		i := slices.IndexFunc(tests, func(t grade.Test) bool { return t.Name == name })
 		if i < 0 {
 			i, tests = len(tests), append(tests, grade.Test{Name: name})
-			tests[i].Set(grade.Blocked, grade.NotRun+"the process of the tests ended early")
+			tests[i].SetResult(grade.Blocked, grade.NotRun+"the process of the tests ended early")
 		}
 		if !a.asks(simulated) {
 			tests[i] = ofOtherYear(name)
