@@ -19,7 +19,8 @@ func Difference(got, want any) Message {
 	for at < min(len(a), len(b)) && a[at] == b[at] {
 		at++
 	}
-	return Say("First difference (offset %d): %s instead of %s.\n", at, around(a, at), around(b, at))
+	return Say("First difference (offset %d): %s instead of %s.\n", at, around(a, at),
+		around(b, at))
 }
 
 // around quotes the part of a text around an offset, in whole characters.

@@ -15,7 +15,8 @@ func TestDifference(t *testing.T) {
 	}{
 		{"short", "other", ""},
 		{long, long, ""},
-		{long + "a" + long, long + "b", `50): "…0123456789a01234567890…" instead of "…0123456789b"`},
+		{long + "a" + long, long + "b",
+			`50): "…0123456789a01234567890…" instead of "…0123456789b"`},
 		{long, long + "lost", `50): "…0123456789" instead of "…0123456789lost"`},
 		{"", long, `0): "" instead of "012345678901…"`},
 		{wide + "值", wide + "倾", `62): "…值值值值" instead of "…值值值倾"`},
