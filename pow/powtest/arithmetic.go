@@ -47,7 +47,8 @@ func vectors(w *sim.World) {
 		n, negative, overflow := consensus.DecodeCompact(v.in)
 		equal(contract.Say("%08x decoded", v.in), fmt.Sprintln(n, negative, overflow),
 			fmt.Sprintln(v.value, v.negative, false))
-		equal(contract.Say("%08x encoded again", v.in), consensus.EncodeCompact(n, negative), v.out)
+		equal(contract.Say("%08x encoded again", v.in), consensus.EncodeCompact(n, negative),
+			v.out)
 	}
 	equal(contract.Say("0x80 encoded"),
 		consensus.EncodeCompact(consensus.Uint256From(0x80), false), 0x02008000)
@@ -66,7 +67,8 @@ func vectors(w *sim.World) {
 		{0x1c05a3f4, 1279008237, 1279297671, 0x1c0168fd},
 		{0x1c387f6f, 1263163443, 1269211443, 0x1d00e1fd},
 	} {
-		equal(contract.Say("retarget of %08x", v.bits), p.NextBits(v.bits, v.first, v.last), v.want)
+		equal(contract.Say("retarget of %08x", v.bits), p.NextBits(v.bits, v.first, v.last),
+			v.want)
 	}
 	equal(contract.Say("all the money"), p.Supply(33*210_000), int64(2_099_999_997_690_000))
 	equal(contract.Say("era 33"), p.Subsidy(33*210_000), 0)

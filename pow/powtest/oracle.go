@@ -189,8 +189,8 @@ func (o *oracle) compare(e sim.Event, m move) {
 	}
 	if tip.hash != m.Tip || len(f.chain)-1 != m.Height {
 		o.violate(e, "a node knows its tip", "§5",
-			contract.Say("it reports %v at height %d, but its moves lead to %v at height %d", m.Tip,
-				m.Height, tip.hash, len(f.chain)-1))
+			contract.Say("it reports %v at height %d, but its moves lead to %v at height %d",
+				m.Tip, m.Height, tip.hash, len(f.chain)-1))
 	}
 	if f.total != m.Supply {
 		o.violate(e, "no money is made or lost", "§6",

@@ -42,8 +42,8 @@ func reconfigurations(st *Store) {
 	mix.Verify()
 	if server, shard := markers.Leftover(st.healthy()); server != "" {
 		st.Breach(sim.Breach{Check: "groups delete what they have handed over", Server: server,
-			What: contract.Say("Long after the last change, a new snapshot of %s still has an old "+
-				"copy of shard %d. Other copies were deleted.", server, shard)})
+			What: contract.Say("Long after the last change, a new snapshot of %s still has an "+
+				"old copy of shard %d. Other copies were deleted.", server, shard)})
 	}
 }
 

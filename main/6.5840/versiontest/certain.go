@@ -48,8 +48,8 @@ func (c *certain) check(o Op, a Answer, began floor, by seen) (
 	case o.Put:
 		return c.checkPut(o, a, latest, by)
 	case a.Version >= latest && a.Version < began.due:
-		return inOrder, contract.Say("a put at version %d has returned ErrMaybe after a group had "+
-			"answered ErrWrongGroup. In the course's tests, ErrMaybe means that a put was "+
+		return inOrder, contract.Say("a put at version %d has returned ErrMaybe after a group "+
+			"had answered ErrWrongGroup. In the course's tests, ErrMaybe means that a put was "+
 			"executed or met another version, so the clerk must ask the next group", began.due-1)
 	case a.Err == rpc.OK:
 		if a.Version < latest {

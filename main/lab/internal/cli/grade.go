@@ -279,7 +279,8 @@ func (o *gradeOptions) print(book grade.Gradebook, cut []*grade.Report, out scre
 			limits = out.Say("Its processes may run for %v in all and allocate %d MB each.",
 				o.terms.Limit, o.terms.Memory)
 		}
-		fmt.Fprintf(out, "\n%s\n", out.Say("A test earns points if all its seeds pass. %s", limits))
+		fmt.Fprintf(out, "\n%s\n",
+			out.Say("A test earns points if all its seeds pass. %s", limits))
 		if !o.terms.Race && slices.ContainsFunc(book.Reports, (*grade.Report).Full) {
 			fmt.Fprintln(out, report.RacesUnseen(out))
 		}

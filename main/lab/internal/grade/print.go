@@ -132,7 +132,8 @@ func (t *Test) lost(out screen.Screen) string {
 	switch class := contract.Term(string(t.Class)); t.Result {
 	case Passed:
 		if t.Beyond {
-			return out.Say("fails only a check that the course does not have, and keeps its points")
+			return out.Say("fails only a check that the course does not have, " +
+				"and keeps its points")
 		}
 	case Failed:
 		if t.Seeds == 1 {

@@ -225,7 +225,8 @@ func testOf(t *runner.Tally, cut contract.Message) grade.Test {
 	case t.Done < t.Job.Seeds:
 		r.SetResult(grade.Unfinished, "%s", cut)
 	case len(t.Missed()) > 0: // or deleting a faulty part would pay
-		r.SetResult(grade.Unwritten, "it ran only in part, without the unwritten %s", t.Missed()[0])
+		r.SetResult(grade.Unwritten, "it ran only in part, without the unwritten %s",
+			t.Missed()[0])
 	case t.Idle():
 		r.Class = contract.Untried
 		r.SetResult(grade.Unchecked, "too little happens with this code to test anything")
