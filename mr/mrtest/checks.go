@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr"
 	"6.824/mr/tasks"
@@ -66,8 +67,8 @@ func (c *cluster) output() string {
 	return all.String()
 }
 
-// difference returns an error if the output is not that of a sequential run.
-func (c *cluster) difference() error {
+// difference says how the output differs from that of a sequential run, if it does.
+func (c *cluster) difference() contract.Message {
 	var lines []string
 	for _, name := range c.share.outputs() {
 		b, _ := c.share.read(name)
@@ -76,9 +77,9 @@ func (c *cluster) difference() error {
 		}
 	}
 	if c.setup.Nonces {
-		var err error
-		if lines, err = mixed(lines); err != nil {
-			return err
+		var flaw contract.Message
+		if lines, flaw = mixed(lines); !flaw.IsZero() {
+			return flaw
 		}
 	}
 	return c.job.difference(lines)
@@ -97,12 +98,12 @@ func (c *cluster) Done() bool {
 		c.Violate("the job succeeds", "MapReduce §3.3", "the coordinator says that it failed: %v",
 			f.Err())
 	}
-	if err := c.difference(); err != nil {
+	if flaw := c.difference(); !flaw.IsZero() {
 		c.Violate("the output is that of a sequential run", "MapReduce §3.3",
-			"the coordinator says that the job is over, but %v", err)
+			"the coordinator says that the job is over, but %v", flaw)
 	}
 	if k, ok := co.(Counter); ok {
-		c.checkCounters("the coordinator", k.Counters())
+		c.checkCounters(contract.Say("the coordinator"), k.Counters())
 	}
 	c.mu.Lock()
 	c.over, c.final = true, c.output()
@@ -120,7 +121,7 @@ func (c *cluster) keptOutput(check string) {
 	}
 }
 
-func (c *cluster) checkCounters(who string, counters map[string]int64) {
+func (c *cluster) checkCounters(who contract.Message, counters map[string]int64) {
 	if n := counters["words"]; n != c.words {
 		c.Violate("counters count each task once", "MapReduce §4.9",
 			`%s says that the counter "words" is %d; in a sequential run it is %d`, who, n,
@@ -136,7 +137,7 @@ func (c *cluster) checkResult(p *sim.Process, outputs []string, counters map[str
 			"%s was told that the outputs are %q; they are %q",
 			p.Name(), outputs, now)
 	}
-	c.checkCounters(p.Name(), counters)
+	c.checkCounters(contract.Verbatim(p.Name()), counters)
 }
 
 // checkReports checks what a coordinator reports about itself, if it reports values of mr.Change.

@@ -200,7 +200,7 @@ func (c *cluster) workerReturned(i int, err error, hasResult bool) {
 		c.Count("workers that gave up")
 		c.Logf("%s gave up: %v", m.Name(), err)
 		c.restart(m, restartAfter)
-	case c.difference() != nil && !over:
+	case !c.difference().IsZero() && !over:
 		c.Violate("workers stay until the job is over", "course lab 1",
 			"%s has exited, but the output is incomplete: %v", m.Name(), c.difference())
 	case c.suite.Has(Results) && !hasResult:
@@ -246,9 +246,9 @@ func (c *cluster) AwaitDone() {
 		if idle <= stall && c.Now()-start <= jobBound {
 			continue
 		}
-		state := "the output is complete"
-		if err := c.difference(); err != nil {
-			state = err.Error()
+		state := c.difference()
+		if state.IsZero() {
+			state = contract.Say("the output is complete")
 		}
 		c.Abort("the job ends", "MapReduce §3.3",
 			"Done is still false after %v, %v after the last call of a function; %s",

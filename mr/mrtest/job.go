@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/mr"
 )
 
@@ -91,25 +92,24 @@ func (j *job) reduce(key string, values []string) string {
 	return strings.Join(places, ",")
 }
 
-// difference returns an error if output, the lines of all output files, is not that of a
-// sequential run.
-func (j *job) difference(output []string) error {
+// difference says how output, the lines of all output files, differs from that of a sequential
+// run, if it does.
+func (j *job) difference(output []string) contract.Message {
 	slices.Sort(output)
 	for i, want := range j.lines {
 		if i >= len(output) {
-			return fmt.Errorf("the output lacks the line %q", want)
+			return contract.Say("the output lacks the line %q", want)
 		}
 		if output[i] != want {
-			return fmt.Errorf("the output has the line %q where a sequential run has %q",
-				output[i],
-				want)
+			return contract.Say("the output has the line %q where a sequential run has %q",
+				output[i], want)
 		}
 	}
 	if extra := output[len(j.lines):]; len(extra) > 0 {
-		return fmt.Errorf("the output has the line %q, which a sequential run does not have",
+		return contract.Say("the output has the line %q, which a sequential run does not have",
 			extra[0])
 	}
-	return nil
+	return contract.Message{}
 }
 
 // A job with nonces has some keys more, which reach different reduce tasks. For each of them,
@@ -122,9 +122,9 @@ const (
 // isNonce reports whether a line of the output is that of a nonce.
 func isNonce(line string) bool { return strings.HasPrefix(line, noncePrefix) }
 
-// mixed returns an error if different reduce tasks have read the output of different attempts at
+// mixed says so if different reduce tasks have read the output of different attempts at
 // one map task. It also returns the lines of output that are no nonces.
-func mixed(output []string) ([]string, error) {
+func mixed(output []string) ([]string, contract.Message) {
 	values := map[string]string{}
 	rest := slices.DeleteFunc(output, func(line string) bool {
 		if isNonce(line) {
@@ -136,10 +136,10 @@ func mixed(output []string) ([]string, error) {
 	for k := range nonces {
 		key, first := fmt.Sprint(noncePrefix, k), fmt.Sprint(noncePrefix, 0)
 		if values[key] != values[first] || values[key] == "" {
-			return rest, fmt.Errorf("reduce tasks have read different attempts at a map task: "+
+			return rest, contract.Say("reduce tasks have read different attempts at a map task: "+
 				"every call of Map emits one value for all nonces, but %s has %q and %s has %q",
 				first, values[first], key, values[key])
 		}
 	}
-	return rest, nil
+	return rest, contract.Message{}
 }

@@ -1,7 +1,6 @@
 package lab1
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"time"
@@ -30,40 +29,38 @@ var kinds = sim.Kinds{
 }
 
 // declareDone checks the output when the coordinator says that the job is over, in some way.
-func (j *job) declareDone(how string) {
+func (j *job) declareDone(how contract.Message) {
 	if j.isDone() {
 		return
 	}
 	o := j.output()
-	j.result = o.files
+	j.result, j.doneAt = o.files, j.Now()
 	close(j.done)
 	j.Steer(j.coordinator.Name(), "%s", how)
 	if !j.app.varies {
-		j.checkOutput(o, false, "the coordinator "+how+", but ")
+		j.checkOutput(o, false, func(flaw contract.Message) contract.Message {
+			return contract.Say("the coordinator %s, but %s", how, flaw)
+		})
 	}
 }
 
 // finalName matches the names that the lab gives to output files.
 var finalName = regexp.MustCompile(`(^|/)mr-out-\d\d?$`)
 
-// checkOutput compares an output with that of a sequential run. when begins the report.
-func (j *job) checkOutput(o output, course bool, when string) {
-	difference := o.difference(j.want)
-	if difference == "" {
-		return
+// checkOutput compares an output with that of a sequential run. when adds the occasion to a flaw.
+func (j *job) checkOutput(o output, course bool, when func(contract.Message) contract.Message) {
+	switch {
+	case o.is(j.want):
+	case o.unreadable != "":
+		j.blame(rightOutput, course, when(o.difference(j.want)), j.writer(o, o.unreadable)...)
+	case !j.outputOf(finalName.MatchString).is(j.want):
+		j.blame(rightOutput, course, when(o.difference(j.want)), j.suspects(o)...)
+	default:
+		stray := j.outputOf(func(name string) bool { return !finalName.MatchString(name) })
+		name := stray.from[stray.lines[0]]
+		j.blame(onlyOutput, course, when(contract.Say("%s lies beside the output, and the "+
+			"course's test reads all of mr-out*", name)), j.writer(stray, name)...)
 	}
-	if o.unreadable != "" {
-		j.blame(rightOutput, course, when+difference, j.writer(o, o.unreadable)...)
-		return
-	}
-	if j.outputOf(finalName.MatchString).difference(j.want) != "" {
-		j.blame(rightOutput, course, when+difference, j.suspects(o)...)
-		return
-	}
-	stray := j.outputOf(func(name string) bool { return !finalName.MatchString(name) })
-	name := stray.from[stray.lines[0]]
-	j.blame(onlyOutput, course, fmt.Sprintf("%s%s lies beside the output, and the course's test "+
-		"reads all of mr-out*", when, name), j.writer(stray, name)...)
 }
 
 // changed checks that a process has not spoilt the output of a job that is over. A temporary file
@@ -75,21 +72,23 @@ func (j *job) changed(p *system.Process) {
 	o := j.outputOf(func(name string) bool {
 		return finalName.MatchString(name) || j.result[name] != nil
 	})
-	if difference := o.difference(j.want); difference != "" {
-		j.noteAwake(p.Name)
-		var clues []clue
-		if o.unreadable == "" {
-			clues = j.suspects(o)
-		}
-		step, _ := p.Last()
-		named := slices.ContainsFunc(clues, func(c clue) bool { return c.place == step.Place })
-		if !named && step.File != "" { // without a file it is the step of another goroutine
-			clues = slices.Insert(clues, min(1, len(clues)),
-				clue{who: p.Name, text: "changes the output: " + step.Op + " of " + step.File,
-					place: step.Place, at: j.Now()})
-		}
-		j.blame(outputStays, false, "the job was over, but now "+difference, clues...)
+	if o.is(j.want) {
+		return
 	}
+	j.noteAwake(p.Name)
+	var clues []clue
+	if o.unreadable == "" {
+		clues = j.suspects(o)
+	}
+	step := p.Last()
+	named := slices.ContainsFunc(clues, func(c clue) bool { return c.Step.Place == step.Place })
+	if !named && step.File != "" { // without a file it is the step of another goroutine
+		clues = slices.Insert(clues, min(1, len(clues)),
+			clue{Deed: system.Deed{By: p, Step: step, At: j.Now()},
+				text: contract.Say("changes the output: %s of %s", step.Op, step.File)})
+	}
+	j.blame(outputStays, false,
+		contract.Say("the job was over, but now %s", o.difference(j.want)), clues...)
 }
 
 // An exit is the end of a process, and the output at that time.
@@ -113,10 +112,11 @@ func (j *job) exited(p *system.Process) {
 	case p.Name != j.coordinator.Name():
 		j.noteExit(c, status)
 	case status == 0:
-		j.declareDone("exits")
+		j.declareDone(contract.Say("exits"))
 	default:
-		j.blame(survives, j.suite.Since(2026), "the coordinator has ended with an error",
-			append([]clue{c}, latest(j.notes().lateReports)...)...)
+		j.blame(survives, j.suite.Since(2026),
+			contract.Say("the coordinator has ended with an error"),
+			append([]clue{c}, j.lastStraw()...)...)
 	}
 }
 
@@ -124,7 +124,7 @@ func (j *job) exited(p *system.Process) {
 // time since the last fault. The course's tests have asked that a job ends, and that the
 // coordinator survives, only since 2026, and they wait longer than we do. Before, they ended the
 // coordinator after a while, ignored its status, and looked at the output.
-func (j *job) endless(wait string, calm time.Duration) (giveUp bool) {
+func (j *job) endless(wait contract.Message, calm time.Duration) (giveUp bool) {
 	waits := j.verdict != nil && j.suite.Since(2026)
 	stuck := min(calm, j.Now()-time.Duration(j.progress.Load())) >= patience
 	course := waits && (stuck || j.Now() >= goTestLimit)
@@ -134,16 +134,16 @@ func (j *job) endless(wait string, calm time.Duration) (giveUp bool) {
 	j.mu.Lock()
 	made := j.finisher != nil
 	j.mu.Unlock()
-	state := "Done is still false"
+	state := contract.Say("Done is still false")
 	if since := time.Duration(j.asked.Load()); !made {
-		state = "the function that makes the coordinator has not returned"
+		state = contract.Say("the function that makes the coordinator has not returned")
 	} else if since >= 0 && j.Now()-since >= timeout {
-		state = fmt.Sprintf("the call of Done at %.0f s has not returned", since.Seconds())
+		state = contract.Say("the call of Done at %.0f s has not returned", since.Seconds())
 	}
 	if !j.app.varies && j.hasOutput() {
-		state += ", though the output is complete"
+		state = contract.Say("%s, though the output is complete", state)
 	}
-	text, clues := wait+", and "+state+j.whereabouts(), j.obstacles()
+	text, clues := contract.Say("%s, and %s", wait, state), j.obstacles()
 	j.overdue = func() { j.blame(jobEnds, course, text, clues...) }
 	return course || !waits
 }
@@ -153,5 +153,5 @@ func (j *job) hasOutput() bool {
 	if j.app.varies {
 		return len(j.output().lines) > 0
 	}
-	return j.output().difference(j.want) == ""
+	return j.output().is(j.want)
 }

@@ -1,13 +1,13 @@
 package lab1
 
 import (
-	"fmt"
 	"regexp"
 	"runtime"
 	"slices"
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr/mrtest/internal/system"
 )
@@ -87,7 +87,11 @@ func crashes(j *job) {
 	}
 }
 
-func (j *job) requireOutput() { j.checkOutput(j.output(), !j.rightOnce.Load(), "in the end, ") }
+func (j *job) requireOutput() { j.checkOutput(j.output(), !j.rightOnce.Load(), inTheEnd) }
+
+func inTheEnd(flaw contract.Message) contract.Message {
+	return contract.Say("in the end, %s", flaw)
+}
 
 // readsOutputAfter reports whether the course's test reads the output as soon as a process has
 // ended. Until 2025, its test of crashes waits for all.
@@ -106,8 +110,8 @@ func (j *job) checkLimit() {
 	if j.isDone() || j.hasOutput() {
 		return
 	}
-	j.blame(jobEnds, true, fmt.Sprintf("the course's test ends the job after %v, and the output "+
-		"is not complete by then%s", j.limit, j.whereabouts()), j.obstacles()...)
+	j.blame(jobEnds, true, contract.Say("the course's test ends the job after %v, and the output "+
+		"is not complete by then", j.limit), j.obstacles()...)
 }
 
 // matching counts the lines of the output that match a regular expression.
@@ -121,44 +125,54 @@ func (j *job) matching(pattern string) (n int) {
 	return n
 }
 
+// abort is [job.blame] for a check of the course, and ends the run's verdict.
+func (j *job) abort(check string, text contract.Message, clues ...clue) {
+	j.blame(check, true, text, clues...)
+	runtime.Goexit()
+}
+
 // requireAnyOutput ends a run whose output says nothing about what the test asks.
 func (j *job) requireAnyOutput() {
 	if o := j.output(); len(o.lines) == 0 {
-		why := "there is no output"
+		why := contract.Say("there is no output")
 		if o.unreadable != "" {
 			why = o.difference(nil)
 		}
-		j.blame(rightOutput, true, "in the end, "+why, j.writers(o)...)
-		runtime.Goexit()
+		j.abort(rightOutput, inTheEnd(why), j.withoutModel(o)...)
 	}
 }
 
 func mapsInParallel(j *job) {
 	j.requireAnyOutput()
-	workers := j.matching(`^times-`)
-	j.Require(workers == 2, parallel, lab,
-		"the output must have a key times-PID for each of the 2 workers, but has %d", workers)
+	if n := j.matching(`^times-`); n != 2 {
+		j.abort(parallel, contract.Say("the output must have a key times-PID for each of the 2 "+
+			"workers, but has %d", n), j.turns("Map")...)
+	}
 	// Since 2026 the course does not look at the number.
-	j.Require(j.matching(`^parallel.* 2`) > 0 || j.suite.Since(2026), parallel, lab,
-		"the output shows no two calls of Map at a time")
+	if j.matching(`^parallel.* 2`) == 0 && !j.suite.Since(2026) {
+		j.abort(parallel, contract.Say("the output shows no two calls of Map at a time"),
+			j.turns("Map")...)
+	}
 }
 
 func reducesInParallel(j *job) {
 	j.requireAnyOutput()
-	n := j.matching(`^[a-z] 2`)
-	j.Require(n >= 2, parallel, lab,
-		"the output shows that %d calls of Reduce began while another ran; at least 2 must", n)
+	if n := j.matching(`^[a-z] 2`); n < 2 {
+		j.abort(parallel, contract.Say("the output shows that %d calls of Reduce began while "+
+			"another ran; at least 2 must", n), j.turns("Reduce")...)
+	}
 }
 
 func mapsOnce(j *job) {
-	calls := j.Counter(slowMaps)
 	if j.matching(`^\S+ +8\b`) == 1 {
 		return
 	}
-	j.Require(calls <= int64(len(j.files)), noRepeats, lab,
-		"no worker was killed or frozen, but Map was called %d times for %d files", calls,
-		len(j.files))
-	j.Violate(rightOutput, lab, "in the end, %s", j.output().difference([]string{"a 8"}))
+	if calls := j.Counter(slowMaps); calls > int64(len(j.files)) {
+		j.abort(noRepeats, contract.Say("no worker was killed or frozen, but Map was called %d "+
+			"times for %d files", calls, len(j.files)), j.repetition()...)
+	}
+	o := j.output()
+	j.abort(rightOutput, inTheEnd(o.difference([]string{"a 8"})), j.withoutModel(o)...)
 }
 
 func noEarlyExit(j *job) {
@@ -166,12 +180,13 @@ func noEarlyExit(j *job) {
 	first, last := j.firstExit.Load(), j.output()
 	if first != nil && !slices.Equal(first.output.lines, last.lines) {
 		c := first.clue
-		if c.who != j.coordinator.Name() {
+		if j.isWorker(c.By) {
 			c.finding = workerLeft
 		}
 		j.blame(workersStay, true,
-			fmt.Sprintf("a process exited at %.1f s, and the output was not final then: %s",
-				first.at.Seconds(), first.output.difference(last.lines)), c)
+			contract.Say("a process exited at %.1f s, and the output was not final then: %s",
+				first.At.Seconds(), first.output.difference(last.lines)),
+			append([]clue{c}, j.unfinishedAt(first.At)...)...)
 	}
 	// Since 2026 the test waits for all workers. Before, it ended them.
 	if j.coordinator.Up() {
@@ -179,7 +194,7 @@ func noEarlyExit(j *job) {
 	}
 	if j.awaitWorkers(patience); j.anyWorker((*sim.Machine).Up) {
 		j.blame(workersExit, j.suite.Since(2026),
-			fmt.Sprintf("the coordinator has been gone for %v, and a worker still runs%s",
-				patience, j.whereabouts()))
+			contract.Say("the coordinator has been gone for %v, and a worker still runs", patience),
+			j.whereabouts()...)
 	}
 }

@@ -70,9 +70,9 @@ type striker struct {
 // A site is a step of the code in one phase, whatever file it is about. Both phases often share
 // the function that renames a file or calls the coordinator.
 type site struct {
-	op       string
-	place    system.Place
-	reducing bool
+	op, method string
+	place      system.Place
+	reducing   bool
 }
 
 // A sleeper is a frozen worker that waits for some steps of the others. So it wakes up while they
@@ -129,10 +129,10 @@ func (s *striker) hits(p *system.Process, step system.Step) bool {
 	if s.followUp[p]--; s.followUp[p] == 0 {
 		return true
 	}
-	if step.Op == "the return of Map" {
+	if step.Op == system.MapReturns {
 		s.maps++
 	}
-	at := site{step.Op, step.Place, s.reducing}
+	at := site{step.Op, step.Method, step.Place, s.reducing}
 	s.reducing = s.reducing || step.Op == "Reduce"
 	s.visits[at]++
 	// The map phase would use up most faults, so a third of the seeds spare it.

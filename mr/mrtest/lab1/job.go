@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr/mrtest/internal/memfs"
 	"6.824/mr/mrtest/internal/system"
@@ -37,6 +38,9 @@ type setup struct {
 // A job is one run of the coordinator and its workers.
 type job struct {
 	*sim.Actor
+	// These hide the actor's methods: a check must fail through [job.blame], which tells its story.
+	Violate, ViolateBeyond, Require, Abort struct{}
+
 	setup
 	suite    *labtest.Suite
 	code     program
@@ -59,11 +63,14 @@ type job struct {
 
 	done      chan struct{}          // closed when the coordinator has said so
 	result    map[string]*memfs.Node // the files of the output at that time
+	doneAt    time.Duration          // that time
 	firstExit atomic.Pointer[exit]   // nil until a process has ended by itself
 	lastFault atomic.Int64           // its time
 	lastWork  atomic.Int64           // when a worker last called Map or Reduce, or used a file
 	progress  atomic.Int64           // when Map or Reduce last returned for something new
 	asked     atomic.Int64           // when the present call of Done began; -1 without one
+	// mainGoroutine is the one that makes the coordinator and calls Done, in a traced run.
+	mainGoroutine atomic.Int64
 	// rightOnce says that the output was right when the course's test would have read it.
 	rightOnce atomic.Bool
 	blamed    atomic.Bool // a check has failed
@@ -152,6 +159,7 @@ func (j *job) stepped(p *system.Process, step system.Step) {
 
 // coordinate is the main function of the course's coordinator.
 func (j *job) coordinate(p *system.Process) {
+	j.mainGoroutine.Store(int64(j.Goroutine()))
 	c := j.code.coordinator(append([]string(nil), j.files...), reduces)
 	j.mu.Lock()
 	j.finisher = c
@@ -164,7 +172,7 @@ func (j *job) coordinate(p *system.Process) {
 	for !done() {
 		p.Sleep(time.Second)
 	}
-	j.declareDone("says Done")
+	j.declareDone(contract.Say("says Done"))
 	p.Sleep(time.Second)
 }
 
@@ -172,17 +180,17 @@ func (j *job) coordinate(p *system.Process) {
 func (j *job) work(p *system.Process) {
 	c := call{j, p}
 	j.code.worker(func(file, contents string) []pair {
-		p.Step(system.Compute, "Map", "")
+		n := j.noteBegun(p, p.Step(system.Compute, "Map", ""), j.inputOf(file, contents), 0)
 		p.During() // until the next step
 		pairs := j.app.mapf(c, file, contents)
-		p.Step(system.Compute, "the return of Map", "")
-		j.noteMapped(file, contents)
+		p.Step(system.Compute, system.MapReturns, "")
+		j.noteReturned(n, "")
 		return pairs
 	}, func(key string, values []string) string {
-		step, began := p.Step(system.Compute, "Reduce", ""), j.Now()
+		n := j.noteBegun(p, p.Step(system.Compute, "Reduce", ""), key, len(values))
 		defer p.During()()
 		result := j.app.reducef(c, key, values)
-		j.noteReduced(reduction{p.Name, step.Place, began, key, key + " " + result, len(values)})
+		j.noteReturned(n, key+" "+result)
 		return result
 	})
 }
@@ -233,16 +241,16 @@ func (j *job) awaitCoordinator() {
 	for j.coordinator.Up() {
 		calm := j.Now() - time.Duration(j.lastFault.Load())
 		lull := min(calm, j.Now()-time.Duration(j.lastWork.Load()))
-		overdue := ""
+		var overdue contract.Message
 		switch {
 		case j.anyWorker((*sim.Machine).Paused), j.isDone():
 		case calm >= patience:
-			overdue = fmt.Sprint("no worker has been killed or frozen for ", patience)
+			overdue = contract.Say("no worker has been killed or frozen for %v", patience)
 		case lull >= longestLull && (j.verdict == nil || j.hasOutput()): // the course would wait
-			overdue = fmt.Sprintf("for %v no worker has been killed or frozen, nor has called "+
+			overdue = contract.Say("for %v no worker has been killed or frozen, nor has called "+
 				"Map or Reduce, or read or changed a file", longestLull)
 		}
-		if overdue != "" && j.endless(overdue, calm) {
+		if !overdue.IsZero() && j.endless(overdue, calm) {
 			return
 		}
 		if j.Sleep(time.Second); j.limit > 0 && j.Now() >= j.limit {

@@ -2,11 +2,11 @@ package lab1
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/mr/mrtest/internal/memfs"
 )
 
@@ -60,31 +60,38 @@ func (o *output) add(name string, file *memfs.Node) {
 	}
 }
 
-// difference says how the output differs from the lines that are wanted, "" if it does not.
-func (o output) difference(want []string) string {
+// is reports whether the output can be read, and has the lines that are wanted.
+func (o output) is(want []string) bool { return o.unreadable == "" && slices.Equal(o.lines, want) }
+
+// difference says how the output differs from the lines that are wanted, if it does.
+func (o output) difference(want []string) contract.Message {
 	switch {
 	case o.unreadable != "":
-		return o.unreadable + " can't be read by its owner: permission denied"
+		return contract.Say("%s can't be read by its owner: permission denied", o.unreadable)
 	case slices.Equal(o.lines, want):
-		return ""
+		return contract.Message{}
 	case len(o.files) == 0:
-		return "the workers' directory has no file " + o.pattern
+		return contract.Say("the workers' directory has no file %s", o.pattern)
 	}
 	all := o.differences(want)
 	if len(all) == 1 {
 		return all[0].text
 	}
-	return fmt.Sprintf("%s (%d lines differ)", all[0].text, len(all))
+	return contract.Say("%s (%d lines differ)", all[0].text, len(all))
 }
 
 // A flaw is a line that is wrong or missing.
-type flaw struct{ key, text string }
+type flaw struct {
+	key  string
+	file string // that has it; "" if it is missing
+	text contract.Message
+}
 
 // differences returns the flaws of an output: first its wrong lines, then the missing ones.
 func (o output) differences(want []string) (all []flaw) {
 	add := func(line, format string, args ...any) {
 		key, _, _ := strings.Cut(line, " ")
-		all = append(all, flaw{key, fmt.Sprintf(format, args...)})
+		all = append(all, flaw{key, o.from[line], contract.Say(format, args...)})
 	}
 	missing := without(want, o.lines)
 	for _, line := range without(o.lines, want) {

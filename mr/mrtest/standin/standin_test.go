@@ -49,8 +49,11 @@ func (h host) start(name string, main func()) *program {
 // wait waits until the process has ended, and returns its status and the reason.
 func (p *program) wait() (status int, why string) {
 	<-p.Process().Done()
-	_, status, why = p.process.Exited()
-	return status, why
+	_, status, reason := p.process.Exited()
+	if step := p.process.Last(); step.Op == system.Exiting && step.Place.File != "" {
+		return status, reason.String() + " at " + step.Place.String()
+	}
+	return status, reason.String()
 }
 
 // run runs main as a process, which must end by returning.

@@ -117,7 +117,7 @@ func (f *File) use(call, op string, do func(*Process, Step) error) error {
 	}
 	p, step, from := calling(), Step{}, caller()
 	if !f.logs(from) {
-		step = Current().take(Step{Use, op, f.name, from.place})
+		step = Current().take(from.step(Use, op, f.name))
 	} else if p == nil {
 		return pathError(call, f.name, fs.ErrClosed)
 	}
@@ -234,7 +234,7 @@ func (f *File) write(b []byte, offset *int) (int, error) {
 	if f.logs(from) {
 		return f.log(b, offset)
 	}
-	p, step := Current(), Step{Use, "Write", f.name, from.place}
+	p, step := Current(), from.step(Use, "Write", f.name)
 	f.transfer(len(b))
 	p.begin(step)
 	torn := f.tear(p, step, b, offset)

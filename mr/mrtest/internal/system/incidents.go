@@ -1,22 +1,20 @@
 package system
 
 import (
-	"fmt"
 	"path"
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/mr/mrtest/internal/memfs"
 )
 
 // An Incident is a use of a file by one process that gets in the way of another. It need not do
 // harm, but it is where to look if the output is wrong.
 type Incident struct {
-	Finding string // its kind, for hints
-	Process string
-	Text    string // what the process did
-	Step    Step
-	At      time.Duration // when the step took effect
+	Deed
+	Finding string           // its kind, for hints
+	Text    contract.Message // what the process did
 	File    *memfs.Node
 }
 
@@ -31,32 +29,32 @@ const (
 	Replaced   = "file-replaced-by-a-shorter-one"
 )
 
-// A deed is a step of a process.
-type deed struct {
-	by   *Process // nil if there was none
-	step Step
-	at   time.Duration
+// A Deed is a step of a process.
+type Deed struct {
+	By   *Process // nil if there was none
+	Step Step
+	At   time.Duration // when the step took effect
 }
 
-func (p *Process) does(step Step) deed {
-	d := deed{by: p, step: step}
+func (p *Process) does(step Step) Deed {
+	d := Deed{By: p, Step: step}
 	if w := p.system.world; w != nil {
-		d.at = w.Now()
+		d.At = w.Now()
 	}
 	return d
 }
 
 // A history says who has used a file. The notes in this file are taken with system.mu held.
 type history struct {
-	changed  deed   // the last change of its contents
+	changed  Deed   // the last change of its contents
 	finished bool   // the process that changed it has closed it
 	longest  []byte // the most that it has held before it was cut
-	read     deed   // the last read at its end, since the last change
+	read     Deed   // the last read at its end, since the last change
 }
 
 // missed is a name that a process has removed, or has failed to open.
 type missed struct {
-	removed, opened deed
+	removed, opened Deed
 	file            *memfs.Node // that was removed
 }
 
@@ -67,10 +65,9 @@ func (s *System) historyOf(node *memfs.Node) *history {
 	return s.files[node]
 }
 
-func (d deed) note(finding string, file *memfs.Node, format string, args ...any) {
-	if d.step.Op != "" { // or it was no step
-		d.by.system.OnIncident(
-			Incident{finding, d.by.Name, fmt.Sprintf(format, args...), d.step, d.at, file})
+func (d Deed) note(finding string, file *memfs.Node, format string, args ...any) {
+	if d.Step.Op != "" { // or it was no step
+		d.By.system.OnIncident(Incident{d, finding, contract.Say(format, args...), file})
 	}
 }
 
@@ -81,43 +78,42 @@ func (s *System) Held(node *memfs.Node) string {
 	return string(node.Data) + "\n" + string(s.historyOf(node).longest)
 }
 
-// Unfinished returns the process that a fault has hit between its last change of a file and the
-// closing of it, and that change. The process is nil if there is none.
-func (s *System) Unfinished(node *memfs.Node) (*Process, Step) {
+// Unfinished returns the last change of a file, if a fault has hit its process before that could
+// close the file.
+func (s *System) Unfinished(node *memfs.Node) Deed {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	h := s.historyOf(node)
-	if by := h.changed.by; by == nil || h.finished || by.exited ||
+	if by := h.changed.By; by == nil || h.finished || by.exited ||
 		by.alive() && !by.machine.Paused() {
-		return nil, Step{}
+		return Deed{}
 	}
-	return h.changed.by, h.changed.step
+	return h.changed
 }
 
-// Writer returns the process that has last changed a file, nil if none has, and that change.
-func (s *System) Writer(node *memfs.Node) (*Process, Step) {
+// Writer returns the last change of a file, if there was one.
+func (s *System) Writer(node *memfs.Node) Deed {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	h := s.historyOf(node)
-	return h.changed.by, h.changed.step
+	return s.historyOf(node).changed
 }
 
 // other names a process from the view of p, which may be a later one on the same machine.
-func (p *Process) other(q *Process) string {
+func (p *Process) other(q *Process) contract.Message {
 	if p.Name == q.Name {
-		return "an earlier process of " + q.Name
+		return contract.Say("an earlier process of %s", q.Name)
 	}
-	return q.Name
+	return contract.Verbatim(q.Name)
 }
 
 func (p *Process) noteTruncated(node *memfs.Node, name string, size int, step Step) {
 	h, d := p.system.historyOf(node), p.does(step)
-	if by := h.changed.by; by != nil && by != p && size < len(node.Data) && !isLog(name) {
-		verb := "empties"
+	if by := h.changed.By; by != nil && by != p && size < len(node.Data) && !isLog(name) {
 		if size > 0 {
-			verb = "shortens"
+			d.note(Emptied, node, "shortens %s, which %s has written", name, p.other(by))
+		} else {
+			d.note(Emptied, node, "empties %s, which %s has written", name, p.other(by))
 		}
-		d.note(Emptied, node, "%s %s, which %s has written", verb, name, p.other(by))
 	}
 	if *h = (history{changed: d, longest: h.longest}); len(node.Data) > len(h.longest) {
 		h.longest = slices.Clone(node.Data)
@@ -129,24 +125,24 @@ func (f *File) noteWrite(p *Process, step Step) {
 		return
 	}
 	h, d := f.system.historyOf(f.node), p.does(step)
-	if by := h.changed.by; by != nil && by != p {
+	if by := h.changed.By; by != nil && by != p {
 		d.note(Shared, f.node, "writes into %s, which %s has made or changed", f.name, p.other(by))
 	}
-	if by := h.read.by; by != nil && by != p {
+	if by := h.read.By; by != nil && by != p {
 		h.read.note(ReadEarly, f.node, "reads %s before %s has finished it", f.name, by.other(p))
 	}
 	*h = history{changed: d, longest: h.longest}
 }
 
 func (f *File) noteClosed(p *Process) {
-	if h := f.system.files[f.node]; h != nil && h.changed.by == p && f.writes() {
+	if h := f.system.files[f.node]; h != nil && h.changed.By == p && f.writes() {
 		h.finished = true
 	}
 }
 
 func (f *File) noteReadToEnd(p *Process, step Step) {
 	h, d := f.system.historyOf(f.node), p.does(step)
-	if by := h.changed.by; by != nil && by != p && !h.finished &&
+	if by := h.changed.By; by != nil && by != p && !h.finished &&
 		len(f.node.Data) < len(h.longest) {
 		d.note(ReadEarly, f.node, "reads %s, which has been cut, and which %s has not closed",
 			f.name, p.other(by))
@@ -167,16 +163,16 @@ func (p *Process) noteRemoved(name string, node *memfs.Node, step Step) {
 	h, d := p.system.historyOf(node), p.does(step)
 	p.system.missed[p.absolute(name)] = missed{removed: d, file: node}
 	// A process that copies its own temporary file and then removes it harms nobody.
-	if h.read.by != nil && (h.read.by != p || h.changed.by != p) {
+	if h.read.By != nil && (h.read.By != p || h.changed.By != p) {
 		d.note(Removed, node, "removes %s, which has been read", name)
 	}
 }
 
 func (p *Process) noteMissed(name string, step Step) {
 	key, d := p.absolute(name), p.does(step)
-	if gone := p.system.missed[key]; gone.removed.by != nil && gone.removed.by != p {
+	if gone := p.system.missed[key]; gone.removed.By != nil && gone.removed.By != p {
 		d.note(ReadAfter, gone.file, "finds no %s, which %s has removed", name,
-			p.other(gone.removed.by))
+			p.other(gone.removed.By))
 		return
 	}
 	p.system.missed[key] = missed{opened: d}
@@ -189,7 +185,7 @@ func (p *Process) noteNamed(name string, replaced *memfs.Node, step Step) {
 	if node == nil || isLog(name) {
 		return
 	}
-	if h := s.historyOf(node); h.changed.by == nil {
+	if h := s.historyOf(node); h.changed.By == nil {
 		h.changed = d
 	}
 	if replaced != nil && len(node.Data) < len(replaced.Data) {
@@ -199,9 +195,9 @@ func (p *Process) noteNamed(name string, replaced *memfs.Node, step Step) {
 		return
 	}
 	key := p.absolute(name)
-	if early := s.missed[key].opened; early.by != nil && early.by != p {
+	if early := s.missed[key].opened; early.By != nil && early.By != p {
 		early.note(ReadBefore, node, "looks for %s before %s has made it", name,
-			early.by.other(p))
+			early.By.other(p))
 	}
 	delete(s.missed, key)
 }

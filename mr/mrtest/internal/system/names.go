@@ -6,6 +6,7 @@ import (
 	"path"
 	"syscall"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr/mrtest/internal/memfs"
 )
@@ -28,10 +29,10 @@ func (p *Process) checked(op, name string, err error) error {
 	case memfs.ErrUnknown:
 		return p.Unmodelled(op + " of " + name)
 	case syscall.EACCES, syscall.EXDEV:
-		p.Mistaken("%s%s: %v", op, caller().place.at(), err)
+		p.Mistaken("%s: %v", caller().place.locate(contract.Verbatim(op)), err)
 	case syscall.ENOSPC:
-		p.Mistaken("%s%s: a simulated file holds at most %d MB", op, caller().place.at(),
-			largest>>20)
+		p.Mistaken("%s: a simulated file holds at most %d MB",
+			caller().place.locate(contract.Verbatim(op)), largest>>20)
 	}
 	return err
 }
@@ -89,7 +90,7 @@ func (p *Process) Link(from, to string) error {
 
 func (p *Process) twoNames(call, op, from, to string,
 	f func(dir *memfs.Node, from, to string) error) error {
-	err := p.change(op, from+" to "+to, from+" "+to, func(step Step) error {
+	err := p.change(op, from+" → "+to, from+" "+to, func(step Step) error {
 		replaced, _ := p.dir.Lookup(to)
 		err := f(p.dir, from, to)
 		if err == nil {

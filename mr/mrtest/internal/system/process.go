@@ -31,13 +31,12 @@ type Process struct {
 	ends      map[string]*labrpc.ClientEnd
 	gobTypes  map[reflect.Type]bool // see NoteRegistered
 	last      Step
-	answer    string
 	polling   polling
 	within    bool // the last step has yet to take effect
 	lasting   *int // not nil while what the last step has begun goes on: see During
 	exited    bool
 	status    int
-	why       string
+	why       contract.Message
 }
 
 func (s *System) newProcess(name string, dir *memfs.Node, r *rand.Rand) *Process {
@@ -119,7 +118,7 @@ func (p *Process) Mistaken(format string, args ...any) {
 // Unmodelled ends the run without a verdict, since the code has done what the system can't
 // simulate. It returns an error for the code, which may go on for a moment. system.mu is not held.
 func (p *Process) Unmodelled(what string) error {
-	err := fmt.Errorf("%.200s%s is not simulated", what, caller().place.at())
+	err := fmt.Errorf("%s is not simulated", caller().place.locate(contract.Say("%.200s", what)))
 	if p.machine != nil {
 		p.system.world.Violate(contract.Modelled, "", "%v", err)
 	}
@@ -174,9 +173,11 @@ func (p *Process) Proceed() {
 
 // Exit ends the process and the calling goroutine. Deferred calls still run, but end at their
 // first use of the system, as do the process's other goroutines.
-func (p *Process) Exit(status int, why string) {
+func (p *Process) Exit(status int, why contract.Message) { p.exit(status, why, Place{}) }
+
+func (p *Process) exit(status int, why contract.Message, place Place) {
 	if p.machine == nil {
-		panic("the initialization of a package ends the program: " + why)
+		panic("the initialization of a package ends the program: " + place.locate(why).String())
 	}
 	p.Proceed()
 	p.system.mu.Lock()
@@ -186,20 +187,17 @@ func (p *Process) Exit(status int, why string) {
 	}
 	p.system.mu.Unlock()
 	if first {
-		p.machine.Exit(why)
+		p.machine.Exit(place.locate(why).String())
 		p.system.OnExit(p)
 	}
 	runtime.Goexit()
 }
 
-// Exiting is the Op of the last step of a process that has called [Process.ExitHere].
-const Exiting = "its exit"
-
-// ExitHere is [Process.Exit], and adds the line of the code under test to the reason.
+// ExitHere is [Process.Exit] at a line of the code under test, which becomes the last step.
 func (p *Process) ExitHere(status int, format string, args ...any) {
-	place := caller().place
-	p.Locked(func() { p.last = Step{Op: Exiting, Place: place} })
-	p.Exit(status, fmt.Sprintf(format, args...)+place.at())
+	step := caller().step(Look, Exiting, "")
+	p.Locked(func() { p.last = step })
+	p.exit(status, contract.Say(format, args...), step.Place)
 }
 
 // Recover, deferred, lets a panic end this process only.
@@ -210,7 +208,7 @@ func (p *Process) Recover() {
 }
 
 // Exited reports whether the process has ended by itself, with which status, and why.
-func (p *Process) Exited() (yes bool, status int, why string) {
+func (p *Process) Exited() (yes bool, status int, why contract.Message) {
 	p.system.mu.Lock()
 	defer p.system.mu.Unlock()
 	return p.exited, p.status, p.why

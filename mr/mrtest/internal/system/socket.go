@@ -86,7 +86,7 @@ func (l *Listener) Accept() (c *Conn, err error) {
 // Close stops listening, and removes the file of a Unix socket. Connections stay open.
 func (l *Listener) Close() error {
 	p := Current()
-	if p.Step(Message, "Close of the listener", ""); !l.closed.release() {
+	if p.Step(Message, StopListening, ""); !l.closed.release() {
 		return l.address.fail("close", ErrClosed)
 	}
 	for waiting := true; waiting; {
@@ -207,13 +207,6 @@ func AwaitEnd(c *Conn) {
 	case <-c.client.done():
 	}
 	Current().Proceed()
-}
-
-// NumberCall returns a number that no other call of the run has. A request may reach a later
-// process of the machine that it was sent to, which must not take it for one of its own.
-func (p *Process) NumberCall() (n int) {
-	p.Locked(func() { p.system.calls++; n = p.system.calls })
-	return n
 }
 
 // Send sends a request from the client of a connection to its server, over the simulated network.

@@ -8,15 +8,28 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // A Step is a point at which a process may be killed or frozen.
 type Step struct {
-	Kind  Kind
-	Op    string // "os.Create", "the call of Coordinator.Report"
-	File  string // what it is about, as the code names it; "" if no file
-	Place Place
+	Kind   Kind
+	Op     string // a function, such as "os.Create", or one of the constants below
+	File   string // what it is about, as the code names it; "" if no file
+	Method string // of a call or its reply
+	Place  Place
+	From   Place // the line that has called the function of Place
 }
+
+// The values of [Step.Op] that name no function.
+const (
+	Calling       = "call"
+	Replying      = "reply"
+	MapReturns    = "return"
+	StopListening = "unlisten"
+	Exiting       = "exit" // the last step of a process that has called [Process.ExitHere]
+)
 
 // Kind is a class of steps.
 type Kind int
@@ -29,31 +42,68 @@ const (
 	Compute             // begins or ends a call of Map or Reduce
 )
 
-func (s Step) String() string {
-	if s.File == "" {
-		return s.Op + s.Place.at()
+// Message describes the step.
+func (s Step) Message() contract.Message {
+	what := contract.Verbatim(s.Op)
+	switch {
+	case s.Op == Calling:
+		what = contract.Say("the call of %s", s.Method)
+	case s.Op == Replying:
+		what = contract.Say("the reply of %s", s.Method)
+	case s.Op == MapReturns:
+		what = contract.Say("the return of Map")
+	case s.Op == StopListening:
+		what = contract.Say("Close of the listener")
+	case s.Op == Exiting:
+		what = contract.Say("its exit")
+	case s.File != "":
+		what = contract.Say("%s of %s", s.Op, s.File)
 	}
-	return fmt.Sprintf("%s of %s%s", s.Op, s.File, s.Place.at())
+	return s.Line().locate(what)
+}
+
+// Line returns the line that says most about the step. All calls tend to share one function, so
+// for a message that is the line which has called it.
+func (s Step) Line() Place {
+	if s.Kind == Message && s.From.File != "" {
+		return s.From
+	}
+	return s.Place
 }
 
 // A Place is a line of the code under test. Its zero value means that none is known.
 type Place struct {
 	File string // the whole path
 	Line int
+	Func string // without its package and its receiver
 }
 
 func (p Place) String() string { return fmt.Sprintf("%s:%d", path.Base(p.File), p.Line) }
 
-func (p Place) at() string {
+// locate adds the place to a message, if it is known.
+func (p Place) locate(m contract.Message) contract.Message {
 	if p.File == "" {
-		return ""
+		return m
 	}
-	return " at " + p.String()
+	return contract.Say("%s at %v", m, p)
+}
+
+// declared matches the end of a function's name in the runtime, with the declared function that
+// is or contains it.
+var declared = regexp.MustCompile(`\.([^.]+?)(\.(func|gowrap|deferwrap)?\d+|-range\d+)*$`)
+
+func placeOf(f runtime.Frame) Place {
+	p := Place{File: f.File, Line: f.Line}
+	if m := declared.FindStringSubmatch(strings.ReplaceAll(f.Function, "[...]", "")); m != nil {
+		p.Func = m[1]
+	}
+	return p
 }
 
 // An origin says where a system call comes from.
 type origin struct {
 	place  Place // the innermost line of the code under test
+	from   Place // the next one, in the same directory
 	logger bool  // a logging library is among the callers
 }
 
@@ -76,8 +126,12 @@ func caller() origin {
 	var o origin
 	for frames, more := runtime.CallersFrames(calls[:n]), true; more; {
 		var f runtime.Frame
-		if f, more = frames.Next(); o.place.File == "" && underTest(f) {
-			o.place = Place{f.File, f.Line}
+		switch f, more = frames.Next(); {
+		case !underTest(f):
+		case o.place.File == "":
+			o.place = placeOf(f)
+		case o.from.File == "" && path.Dir(f.File) == path.Dir(o.place.File):
+			o.from = placeOf(f)
 		}
 		o.logger = o.logger || loggers.MatchString(f.Function)
 	}
@@ -95,7 +149,18 @@ func underTest(f runtime.Frame) bool {
 
 // Step takes a step, after which the caller does what the step is about.
 func (p *Process) Step(kind Kind, op, file string) Step {
-	return p.take(Step{kind, op, file, caller().place})
+	return p.take(caller().step(kind, op, file))
+}
+
+// CallStep is [Process.Step] for [Calling] or [Replying].
+func (p *Process) CallStep(op, method string) Step {
+	step := caller().step(Message, op, "")
+	step.Method = method
+	return p.take(step)
+}
+
+func (o origin) step(kind Kind, op, file string) Step {
+	return Step{Kind: kind, Op: op, File: file, Place: o.place, From: o.from}
 }
 
 func (p *Process) take(step Step) Step {
@@ -155,20 +220,20 @@ func (p *Process) Busy() (yes bool) {
 
 // Where says how far the process has come, "before os.Create of mr-7-4 at worker.go:60" say, and
 // returns that step.
-func (p *Process) Where() (text string, step Step) {
+func (p *Process) Where() (text contract.Message, step Step) {
 	var within, lasts bool
 	p.Locked(func() { step, within, lasts = p.last, p.within, p.lasting != nil })
 	switch {
 	case step.Op == "":
-		return "at its start", step
+		return contract.Say("at its start"), step
 	case within && step.Op == "Write": // a fault may tear it
-		return "during " + step.String(), step
+		return contract.Say("during %s", step.Message()), step
 	case within:
-		return "before " + step.String(), step
+		return contract.Say("before %s", step.Message()), step
 	case lasts:
-		return "during " + step.String(), step
+		return contract.Say("during %s", step.Message()), step
 	}
-	return "after " + step.String(), step
+	return contract.Say("after %s", step.Message()), step
 }
 
 // hit reports which fault has hit the process, if any.
@@ -183,13 +248,10 @@ func (p *Process) hit() (killed, frozen bool) {
 	return false, p.machine.Paused()
 }
 
-// Answered notes the latest call of the process that has ended, in words.
-func (p *Process) Answered(call string) { p.Locked(func() { p.answer = call }) }
-
-// Last returns the latest step that the process has begun, and what [Process.Answered] has noted.
-func (p *Process) Last() (step Step, call string) {
-	p.Locked(func() { step, call = p.last, p.answer })
-	return step, call
+// Last returns the latest step that the process has begun.
+func (p *Process) Last() (step Step) {
+	p.Locked(func() { step = p.last })
+	return step
 }
 
 // polling has the questions that a process has asked since it last did any work.

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr/mrtest/internal/memfs"
 )
@@ -35,7 +36,7 @@ type System struct {
 	missed  map[string]missed
 	sockets map[any]*Listener // by the node or abstract name of a Unix socket, or by a port
 	pids    int
-	calls   int // of package rpc
+	calls   []Call
 }
 
 // New returns a system without processes. Its files are those of [newTree].
@@ -72,7 +73,7 @@ func (s *System) Add(name string, dir *memfs.Node, main func(*Process)) *sim.Mac
 				initialize()
 			}
 			main(p)
-			p.Exit(0, "main has returned")
+			p.Exit(0, contract.Say("main has returned"))
 		}()
 		return func() { processes.Delete(incarnation) }
 	})

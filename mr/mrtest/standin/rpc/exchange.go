@@ -33,6 +33,7 @@ func describe(value any) string {
 // An exchange is a call on its way.
 type exchange struct {
 	method  string
+	step    system.Step // of the caller
 	handler reflect.Value
 	args    *stream
 
@@ -89,8 +90,9 @@ func (in *inbox) handle(request, reply *Message) {
 	answered := make(chan string, 1)
 	go func() {
 		defer close(answered)
-		defer system.Current().Recover()
-		answered <- in.answer(x)
+		p := system.Current()
+		defer p.Recover()
+		answered <- p.Handle(request.Call, func() string { return in.answer(x) })
 	}()
 	*reply = Message{request.Call, <-answered}
 }

@@ -1,0 +1,51 @@
+package sim
+
+import (
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// A Passed is a line of the code under test that a goroutine has run. A suite that knows best which
+// lines explain a failure picks its [Breach.Quotes] among them.
+type Passed struct {
+	contract.SourceLine
+	At        time.Duration
+	Goroutine int
+
+	Decides, True bool   // it is a condition, and had this value
+	Writes        string // the field of some state that it assigns to, if any
+}
+
+// Passed returns the conditions, assignments, waits and returns that a machine has run, in order.
+// They are known only in a traced run of code that lab has instrumented.
+func (w *World) Passed(machine string) (all []Passed) {
+	if w.director == nil {
+		return nil
+	}
+	steps, _ := w.director.Steps(w.mark())
+	for _, s := range steps {
+		if s.Note == nil || s.Owner.Name != machine {
+			continue
+		}
+		p := Passed{At: s.At, Goroutine: int(s.Task), True: s.True,
+			Decides:    s.Kind == stalls.Condition || s.Kind == stalls.Exit,
+			SourceLine: contract.SourceLine{File: s.File, Line: s.Line, Func: s.Func, Code: s.Code}}
+		if s.Kind == stalls.Write {
+			p.Writes = s.What
+		}
+		all = append(all, p)
+	}
+	return all
+}
+
+// Goroutine returns the number that the calling goroutine has in [World.Passed], or 0. A goroutine
+// that starts after its end may get the same number.
+func (w *World) Goroutine() int {
+	if w.director == nil {
+		return 0
+	}
+	_, task := w.director.Steps(w.mark())
+	return int(task)
+}

@@ -1,0 +1,143 @@
+package lab1
+
+import (
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/mr/mrtest/internal/system"
+)
+
+// obstacles returns what may keep the job from ending, the most telling first, and then where the
+// workers are.
+func (j *job) obstacles() (clues []clue) {
+	d := j.notes()
+	for _, in := range d.incidents {
+		if in.Finding == system.ReadAfter {
+			clues = append(d.removal(in), clueOf(in))
+			break
+		}
+	}
+	clues = slices.Concat(clues, latest(d.lateReports), latest(d.exits))
+	if len(clues) == 0 && len(d.faults) > 0 && !j.hasOutput() {
+		clues = j.abandoned(d)
+	}
+	return append(clues, j.whereabouts()...)
+}
+
+// removal returns the removal of the file that a process has missed, if that was an incident.
+func (d diary) removal(miss system.Incident) []clue {
+	for _, in := range d.incidents {
+		if in.Finding == system.Removed && in.File == miss.File {
+			return []clue{clueOf(in)}
+		}
+	}
+	return nil
+}
+
+// abandoned returns the first kill of a worker at a task that nobody has begun again, or else the
+// last fault.
+func (j *job) abandoned(d diary) []clue {
+	calls, fault := newCallLog(j.system.Calls()), d.faults[len(d.faults)-1]
+	var since []clue
+	for _, f := range d.faults {
+		if s, ok := d.subjectOf(f, calls); ok && f.fatal && !slices.ContainsFunc(d.uses,
+			func(u use) bool { return u.subject == s && u.At > f.At }) {
+			fault = f
+			since = []clue{{text: contract.Say("since then, no worker has called %s", s.Message())}}
+			break
+		}
+	}
+	fault.finding = taskKept
+	fault.quote = func(q *quoter) { q.keeps(calls.behind(fault)) }
+	return append([]clue{fault}, since...)
+}
+
+// subjectOf returns what a worker was working on when a fault hit it, if that is known. It is not
+// if the worker was in a call, since that may have been its report.
+func (d diary) subjectOf(fault clue, calls callLog) (s subject, ok bool) {
+	task := calls.behind(fault)
+	if task == nil || fault.Step.Kind == system.Message {
+		return s, false
+	}
+	for _, u := range slices.Backward(d.uses) {
+		if u.By == fault.By && u.At >= task.Answered {
+			return u.subject, true
+		}
+	}
+	s = subject{"Map", inputIn(task.Reply)}
+	return s, s.name != "" && d.firstReturn(s.name) == 0
+}
+
+// lastStraw returns the call that the coordinator was handling when it failed, or else the last
+// report that came late.
+func (j *job) lastStraw() []clue {
+	late := latest(j.notes().lateReports)
+	call := newCallLog(j.system.Calls()).last(
+		func(c system.Call) bool { return c.Began > 0 && c.Answered == 0 })
+	if call == nil || len(late) > 0 && late[0].By == call.By && late[0].At >= call.Sent {
+		return late
+	}
+	c := unanswered(*call)
+	c.answered = false // the report also shows the task that it had
+	return append([]clue{c}, late...)
+}
+
+// unanswered returns the clue of a call whose handler has not returned.
+func unanswered(call system.Call) clue {
+	return clue{Deed: system.Deed{By: call.By, Step: call.Step, At: call.Sent}, answered: true,
+		text:  contract.Say("calls %s(%.80s), which has not returned", call.Name(), call.Args),
+		quote: func(q *quoter) { q.answer(call, nil) }}
+}
+
+// longCall is the time after which a worker counts as waiting for its reply.
+const longCall = time.Second
+
+// whereabouts returns a clue for each state that workers are in: first those that are at work or
+// wait for a reply, then those that ask again and again, then those that have exited.
+func (j *job) whereabouts() []clue {
+	calls := newCallLog(j.system.Calls())
+	var working, asking, gone []clue
+	var seen []string
+	for _, m := range j.machines {
+		p := j.process(m.Name())
+		if p == nil {
+			continue
+		}
+		where, step := p.Where()
+		call := calls.last(func(c system.Call) bool { return c.By == p })
+		c, group := clue{Deed: system.Deed{By: p, Step: step, At: j.Now()}, located: true,
+			text: contract.Say("was last seen %s", where)}, &working
+		c.quote = func(q *quoter) {
+			q.choice(p, c.At)
+			q.step(c)
+		}
+		form := c.text
+		switch exited, _, _ := p.Exited(); {
+		case exited:
+			c, group = j.endOf(p), &gone
+			form = c.deed()
+		case !m.Up():
+			group = &gone
+		case call == nil || step.Kind != system.Message || !j.coordinator.Up():
+		case call.Answered == 0 && j.Now()-call.Sent >= longCall:
+			c = unanswered(*call)
+			form = contract.Verbatim(call.Name())
+		default:
+			if call = calls.last(answeredBy(p, j.Now())); call != nil {
+				c, group, form = heard(*call), &asking, contract.Verbatim(call.Reply)
+			}
+		}
+		if c.state = true; !slices.Contains(seen, form.String()) {
+			seen, *group = append(seen, form.String()), append(*group, c)
+		}
+	}
+	return slices.Concat(working, asking, gone)
+}
+
+// heard returns the clue of a worker's last call.
+func heard(call system.Call) clue {
+	return clue{Deed: system.Deed{By: call.By, At: call.Answered}, answered: true,
+		text:  contract.Say("last heard: %s returned %.200s", call.Name(), call.Reply),
+		quote: func(q *quoter) { q.refusal(call) }}
+}
