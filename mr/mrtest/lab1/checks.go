@@ -52,14 +52,14 @@ func (j *job) checkOutput(o output, course bool, when func(contract.Message) con
 	switch {
 	case o.is(j.want):
 	case o.unreadable != "":
-		j.blame(rightOutput, course, when(o.difference(j.want)), j.writer(o, o.unreadable)...)
+		j.blame(rightOutput, course, when(o.difference(j.want)), j.namer(o, o.unreadable)...)
 	case !j.outputOf(finalName.MatchString).is(j.want):
 		j.blame(rightOutput, course, when(o.difference(j.want)), j.suspects(o)...)
 	default:
 		stray := j.outputOf(func(name string) bool { return !finalName.MatchString(name) })
 		name := stray.from[stray.lines[0]]
 		j.blame(onlyOutput, course, when(contract.Say("%s lies beside the output, and the "+
-			"course's test reads all of mr-out*", name)), j.writer(stray, name)...)
+			"course's test reads all of mr-out*", name)), j.namer(stray, name)...)
 	}
 }
 

@@ -86,13 +86,17 @@ func (j *job) blame(check string, course bool, text contract.Message, clues ...c
 	j.Breach(b)
 }
 
-// choose returns the clues that a report has room for. If none of them is about a worker, it adds
-// where the workers are.
+// choose returns the clues that a report has room for. It leaves out repetitions, and adds where a
+// worker is if no clue is about one.
 func (j *job) choose(clues []clue) (chosen []clue) {
 	const most = 2 // beside those about the job, and the workers' states
 	room := most
 	for _, c := range clues {
-		if c.state || c.By == nil {
+		if c.By != nil && slices.ContainsFunc(chosen, func(o clue) bool {
+			return o.Deed == c.Deed || c.state && c.Step.Op == system.Exiting && o.Step == c.Step
+		}) {
+			continue
+		} else if c.state || c.By == nil {
 			chosen = append(chosen, c)
 		} else if room--; room >= 0 {
 			chosen = append(chosen, c)

@@ -244,11 +244,13 @@ func (j *job) awaitCoordinator() {
 		var overdue contract.Message
 		switch {
 		case j.anyWorker((*sim.Machine).Paused), j.isDone():
+		case calm >= patience && j.lastFault.Load() == 0:
+			overdue = contract.Say("the job has run for %v", patience)
 		case calm >= patience:
 			overdue = contract.Say("no worker has been killed or frozen for %v", patience)
 		case lull >= longestLull && (j.verdict == nil || j.hasOutput()): // the course would wait
-			overdue = contract.Say("for %v no worker has been killed or frozen, nor has called "+
-				"Map or Reduce, or read or changed a file", longestLull)
+			overdue = contract.Say("for %v no worker has called Map or Reduce, or read or changed "+
+				"a file", longestLull)
 		}
 		if !overdue.IsZero() && j.endless(overdue, calm) {
 			return

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/mr/mrtest/internal/memfs"
 	"6.824/mr/mrtest/internal/system"
 )
 
@@ -14,7 +15,7 @@ func (j *job) obstacles() (clues []clue) {
 	d := j.notes()
 	for _, in := range d.incidents {
 		if in.Finding == system.ReadAfter {
-			clues = append(d.removal(in), clueOf(in))
+			clues = append([]clue{clueOf(in)}, j.removal(in.File)...)
 			break
 		}
 	}
@@ -25,14 +26,13 @@ func (j *job) obstacles() (clues []clue) {
 	return append(clues, j.whereabouts()...)
 }
 
-// removal returns the removal of the file that a process has missed, if that was an incident.
-func (d diary) removal(miss system.Incident) []clue {
-	for _, in := range d.incidents {
-		if in.Finding == system.Removed && in.File == miss.File {
-			return []clue{clueOf(in)}
-		}
+// removal returns who has removed a file, if that is known.
+func (j *job) removal(file *memfs.Node) []clue {
+	d := j.system.Naming(file).Removed
+	if d.By == nil {
+		return nil
 	}
-	return nil
+	return []clue{{Deed: d, text: contract.Say("removes %s", d.Step.File)}}
 }
 
 // abandoned returns the first kill of a worker at a task that nobody has begun again, or else the
@@ -116,7 +116,7 @@ func (j *job) whereabouts() []clue {
 		switch exited, _, _ := p.Exited(); {
 		case exited:
 			c, group = j.endOf(p), &gone
-			form = c.deed()
+			form = c.Step.Message()
 		case !m.Up():
 			group = &gone
 		case call == nil || step.Kind != system.Message || !j.coordinator.Up():

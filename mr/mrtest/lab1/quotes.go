@@ -232,7 +232,7 @@ func distinct(lines []passage) (some []passage) {
 }
 
 // answer quotes how the coordinator has handled a call, above all where that differs from how it
-// has handled another one, which may be nil. It returns the handler's lines.
+// has handled another one, which may be nil. It returns the lines that it has picked.
 func (q *quoter) answer(call system.Call, unlike *system.Call) []passage {
 	lines := q.handling(call)
 	var usual []passage
@@ -252,7 +252,7 @@ func (q *quoter) answer(call system.Call, unlike *system.Call) []passage {
 	} else {
 		q.add(q.coordinator.Name(), heading, sources(quoted)...)
 	}
-	return lines
+	return quoted
 }
 
 // handler returns the first line of the coordinator's method for a call, if it has that method.
@@ -346,15 +346,6 @@ func (q *quoter) begins(u use) {
 	q.step(u.clue())
 }
 
-// reportAfter quotes the first call that a worker has made after Map or Reduce had returned.
-func (q *quoter) reportAfter(u use) {
-	c := q.first(func(c system.Call) bool { return c.By == u.By && c.Sent >= u.returned })
-	if c != nil {
-		q.step(clue{Deed: system.Deed{By: c.By, Step: c.Step},
-			text: contract.Say("then calls %s, at %s", c.Name(), trace.Stamp(c.Sent))})
-	}
-}
-
 // refusal quotes a reply that leaves a worker without work.
 func (q *quoter) refusal(call system.Call) {
 	read := named(where(q.answer(call, q.lastGiven(call.Sent)), decides))
@@ -396,13 +387,14 @@ func (q *quoter) done() {
 		return p.At == q.doneAt && p.Goroutine == int(q.mainGoroutine.Load())
 	})
 	read := named(lines)
-	_ = q.change(func(w passage) bool { return w.At <= q.doneAt && read(w) }) ||
-		q.change(func(w passage) bool {
-			return w.At <= q.doneAt && (w.call == nil || !q.handsOut[w.call.Step.Method])
-		})
 	if slices.ContainsFunc(lines, decides) {
 		lines = where(lines, decides)
 	}
 	q.add(q.coordinator.Name(), contract.Say("Done returned true, at %s", trace.Stamp(q.doneAt)),
 		sources(tail(lines, 1))...)
+	if !q.change(func(w passage) bool { return w.At <= q.doneAt && read(w) }) {
+		q.change(func(w passage) bool {
+			return w.At <= q.doneAt && (w.call == nil || !q.handsOut[w.call.Step.Method])
+		})
+	}
 }

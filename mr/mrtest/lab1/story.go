@@ -92,18 +92,24 @@ func (j *job) noteCall(e *labrpc.Event) {
 		return
 	}
 	j.mu.Lock()
-	defer j.mu.Unlock()
-	if j.woken[e.From] && j.working[e.From] {
-		request, ok := e.Body().(*rpc.Message)
-		if !ok || request.Value == "{}" { // a report names its task
-			return
-		}
-		c := clue{Deed: system.Deed{By: j.processes[e.From], At: j.Now()}, finding: lateReport,
-			text: contract.Say("calls after its freeze: %s(%.80s)", e.Method, request.Value),
-			told: true, quote: func(q *quoter) { q.answer(q.calls[request.Call-1], nil) }}
-		j.lateReports = append(j.lateReports, c)
-		j.Steer(e.From, "%s", c.text)
+	late := j.woken[e.From] && j.working[e.From]
+	j.woken[e.From], j.working[e.From] = late, late
+	j.mu.Unlock()
+	if !late {
+		return
 	}
+	request, ok := e.Body().(*rpc.Message)
+	if !ok || request.Value == "{}" { // a report names its task
+		return
+	}
+	call := j.system.Calls()[request.Call-1]
+	c := clue{Deed: system.Deed{By: call.By, At: call.Sent}, finding: lateReport, told: true,
+		text:  contract.Say("calls after its freeze: %s(%.80s)", call.Name(), call.Args),
+		quote: func(q *quoter) { q.answer(q.calls[call.Number-1], nil) }}
+	j.tell(e.From, c.At, c.text)
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.lateReports = append(j.lateReports, c)
 	j.woken[e.From], j.working[e.From] = false, false
 }
 

@@ -44,7 +44,7 @@ func (j *job) suspects(o output) []clue {
 	for _, c := range j.callClues(d, o, key) {
 		switch {
 		case len(clues) > 0 && c.finding == lineLost: // the other clues say where it went
-			continue
+			return clues
 		case len(clues) > 0 && c.finding == valuesLost:
 			c.finding = ""
 		case c.finding == valuesRepeated && (len(clues) == 0 || clues[0].finding != system.Shared):
@@ -62,7 +62,7 @@ func (j *job) suspects(o output) []clue {
 func (j *job) withoutModel(o output) []clue {
 	d := j.notes()
 	if o.unreadable != "" {
-		return j.writer(o, o.unreadable)
+		return j.namer(o, o.unreadable)
 	}
 	clues := slices.Concat(latest(d.exits), d.unmapped())
 	for _, name := range slices.Sorted(maps.Keys(o.files)) {
@@ -149,11 +149,17 @@ func (j *job) callClues(d diary, o output, key string) []clue {
 	c := clue{Deed: u.Deed, finding: lineLost,
 		text: contract.Say("calls Reduce for %.60q, but no line of the output has that key", key)}
 	c.quote = func(q *quoter) {
-		q.step(c)
-		q.reportAfter(u)
 		q.done()
+		q.step(u.clue())
 	}
-	return []clue{c}
+	next := newCallLog(j.system.Calls()).first(
+		func(call system.Call) bool { return call.By == u.By && call.Sent >= u.returned })
+	if next == nil {
+		return []clue{c}
+	}
+	c.quote = func(q *quoter) { q.step(u.clue()) }
+	return []clue{c, {Deed: system.Deed{By: u.By, Step: next.Step, At: next.Sent}, answered: true,
+		text: contract.Say("next calls %s(%.80s)", next.Name(), next.Args)}}
 }
 
 // writer returns who has last changed one file of an output, if that is known.
@@ -163,6 +169,15 @@ func (j *job) writer(o output, name string) []clue {
 		return nil
 	}
 	return []clue{{Deed: last, text: contract.Say("is the last to change %s", name)}}
+}
+
+// namer returns who has made one file of an output, or has given it its name.
+func (j *job) namer(o output, name string) []clue {
+	named := j.system.Naming(o.files[name]).Named
+	if named.By == nil {
+		return j.writer(o, name)
+	}
+	return []clue{{Deed: named, text: contract.Say("makes %s with %s", name, named.Step.Op)}}
 }
 
 func clueOf(in system.Incident) clue {

@@ -50,7 +50,11 @@ type history struct {
 	finished bool   // the process that changed it has closed it
 	longest  []byte // the most that it has held before it was cut
 	read     Deed   // the last read at its end, since the last change
+	Naming
 }
+
+// A Naming says how a file has last got a name and lost one, if it has.
+type Naming struct{ Named, Removed Deed }
 
 // missed is a name that a process has removed, or has failed to open.
 type missed struct {
@@ -76,6 +80,13 @@ func (s *System) Held(node *memfs.Node) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return string(node.Data) + "\n" + string(s.historyOf(node).longest)
+}
+
+// Naming returns what has last happened to the names of a file.
+func (s *System) Naming(node *memfs.Node) Naming {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.historyOf(node).Naming
 }
 
 // Unfinished returns the last change of a file, if a fault has hit its process before that could
@@ -115,7 +126,8 @@ func (p *Process) noteTruncated(node *memfs.Node, name string, size int, step St
 			d.note(Emptied, node, "empties %s, which %s has written", name, p.other(by))
 		}
 	}
-	if *h = (history{changed: d, longest: h.longest}); len(node.Data) > len(h.longest) {
+	*h = history{changed: d, longest: h.longest, Naming: h.Naming}
+	if len(node.Data) > len(h.longest) {
 		h.longest = slices.Clone(node.Data)
 	}
 }
@@ -131,7 +143,7 @@ func (f *File) noteWrite(p *Process, step Step) {
 	if by := h.read.By; by != nil && by != p {
 		h.read.note(ReadEarly, f.node, "reads %s before %s has finished it", f.name, by.other(p))
 	}
-	*h = history{changed: d, longest: h.longest}
+	*h = history{changed: d, longest: h.longest, Naming: h.Naming}
 }
 
 func (f *File) noteClosed(p *Process) {
@@ -161,7 +173,7 @@ func (p *Process) absolute(name string) string {
 
 func (p *Process) noteRemoved(name string, node *memfs.Node, step Step) {
 	h, d := p.system.historyOf(node), p.does(step)
-	p.system.missed[p.absolute(name)] = missed{removed: d, file: node}
+	h.Removed, p.system.missed[p.absolute(name)] = d, missed{removed: d, file: node}
 	// A process that copies its own temporary file and then removes it harms nobody.
 	if h.read.By != nil && (h.read.By != p || h.changed.By != p) {
 		d.note(Removed, node, "removes %s, which has been read", name)
@@ -185,7 +197,8 @@ func (p *Process) noteNamed(name string, replaced *memfs.Node, step Step) {
 	if node == nil || isLog(name) {
 		return
 	}
-	if h := s.historyOf(node); h.changed.By == nil {
+	h := s.historyOf(node)
+	if h.Named = d; h.changed.By == nil {
 		h.changed = d
 	}
 	if replaced != nil && len(node.Data) < len(replaced.Data) {
