@@ -23,7 +23,21 @@ func (j *job) obstacles() (clues []clue) {
 	if len(clues) == 0 && len(d.faults) > 0 && !j.hasOutput() {
 		clues = j.abandoned(d)
 	}
-	return append(clues, j.whereabouts()...)
+	return slices.Concat(clues, j.unreached(), j.whereabouts())
+}
+
+// unreached returns where the coordinator listens, if no call has ever been sent to it.
+func (j *job) unreached() []clue {
+	if len(j.system.Calls()) > 0 {
+		return nil
+	}
+	l := j.process(j.coordinator.Name()).Listening()
+	if l.By == nil {
+		return []clue{{text: contract.Say("the coordinator listens nowhere")}}
+	}
+	l.Step.From = system.Place{}
+	return []clue{{Deed: l.Deed, text: contract.Say("listens on %s %s, and no handler is ever "+
+		"called", l.Addr.Network(), l.Addr.String())}}
 }
 
 // removal returns who has removed a file, if that is known.

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"fmt"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -9,31 +11,112 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
+	"6.824/main/lab/internal/mutants"
 )
 
-func TestMapReduceReportLeadsToTheLine(t *testing.T) {
-	tier.Long(t, buildsCode)
-	for mutant, wants := range map[string][]string{
-		"output-written-in-place": {
-			`code +worker\.go:\d+  out, err := os\.Create\(name\)`,
-			`(?s)story .* freezes .* wakes .* empties mr-out-\d.* BROKEN`,
-			`usually A file is written under its final name`},
-		"report-taken-for-present-phase": {
-			`code +coordinator\.go:\d+  func \(c \*Coordinator\) Report\(`,
-			`(?s)story .* freezes .* wakes .* calls after its freeze: ` +
-				`Coordinator\.Report.* BROKEN`,
-			`usually A report that comes late`},
-		"intermediates-removed": {
-			`code +worker\.go:\d+ .*os\.Remove\(`,
-			`usually Intermediate files are removed`},
-	} {
-		out, _ := onCode(t, command.Failure, mapReduce(t, mutant), "run", "mr/TestFreezes",
-			"-failures=1", "-hints=3")
-		for _, want := range wants {
-			require.Regexp(t, want, out, mutant)
-		}
-		require.NotRegexp(t, `FAULT|restarts|exits`, out, mutant)
+// decidingLines has a line that the report on each mutant of our MapReduce must quote: that of the
+// mistake, or the decision that it leads to.
+var decidingLines = map[string]string{
+	"done-when-handed-out":             "return c.phase != Map &&",
+	"exit-when-nothing-is-idle":        "case Wait:",
+	"files-unreadable":                 "check(err)",
+	"intermediate-appended":            "@",
+	"intermediate-written-in-place":    "@",
+	"intermediates-removed":            "os.Remove(",
+	"intermediates-removed-and-needed": "os.Remove(",
+	"late-report-kills-coordinator":    "if c.tasks[args.Number] != running {",
+	"lock-held-while-waiting":          "c.mu.Lock()",
+	"no-timeout":                       "c.tasks[n] = running",
+	"one-task-at-a-time":               "c.first(running) >= 0",
+	"output-appended":                  "@",
+	"output-written-in-place":          "os.Create(name)",
+	"reduce-starts-early":              "in advance",
+	"reply-reused":                     "@",
+	"report-taken-for-present-phase":   "c.tasks[args.Number] = finished",
+	"reported-before-it-is-written":    `call("Coordinator.Report"`,
+	"reports-counted-twice":            "c.tasks[args.Number] = finished",
+	"task-marked-after-relock":         "@",
+	"temporary-file-among-outputs":     "@",
+	"temporary-file-shared":            "@",
+	"temporary-name-not-unique":        "@",
+	"timeout-of-finished-tasks":        "@",
+	"timeout-too-short":                "c.tasks[n] = idle",
+	"workers-never-exit":               "in Worker",
+}
+
+// requireStory requires that a report names a worker, a time and a call, tells of them in its
+// story, and quotes a line.
+func requireStory(t *testing.T, out, line string) {
+	t.Helper()
+	field := func(label string) string {
+		all := regexp.MustCompile(`(?m)^  `+label+` .*(\n {10}.*)*`).FindAllString(out, -1)
+		require.NotEmpty(t, all, "no %s in\n%s", label, out)
+		return all[len(all)-1]
 	}
+	require.Regexp(t, `at \d+\.\d+s, worker/\d `, field("what"), out)
+	require.Regexp(t, `\b(Ask|Report)\b`, field("what"), out)
+	require.Regexp(t, `\ds  worker/\d `, field("story"), out)
+	require.Regexp(t, `\b(Ask|Report)\b`, field("story"), out)
+	require.Regexp(t, `(coordinator|worker)\.go:\d+  \S`, field("code"), out)
+	require.Contains(t, out, line)
+}
+
+func TestEveryFailureOfMapReduceHasAStory(t *testing.T) {
+	tier.Long(t, buildsCode)
+	all, err := mutants.Load(filepath.Join(mapReduce(t, ""), "src/mr"))
+	require.NoError(t, err)
+	require.Len(t, all, len(decidingLines))
+	more := map[string]string{
+		"output-written-in-place": `(?s)story .* freezes .* wakes .* empties mr-out-\d.* BROKEN.*` +
+			`usually A file is written under its final name`,
+		"report-taken-for-present-phase": `(?s)story .* freezes .* wakes .* calls after its ` +
+			`freeze: Report.* BROKEN.*usually A report that comes late`,
+		"intermediates-removed": `usually Intermediate files are removed`,
+	}
+	for _, m := range all {
+		t.Run(m.Name, func(t *testing.T) {
+			out, _ := onCode(t, command.Failure, mapReduce(t, m.Name), "run", "mr/"+m.KilledBy[0],
+				"-failures=1", "-hints=3", "-v", fmt.Sprint("-shrink=", more[m.Name] != ""))
+			t.Log(out)
+			requireStory(t, out, decidingLines[m.Name])
+			require.Regexp(t, more[m.Name], out)
+			require.NotRegexp(t, `FAULT|restarts`, out)
+		})
+	}
+}
+
+// These checks fail in ways that no mutant shows.
+func TestStoriesOfTheCoursesChecks(t *testing.T) {
+	tier.Long(t, buildsCode)
+	for _, c := range []struct{ test, file, from, to, line, want string }{
+		{"TestJobCount", "coordinator", "n := c.first(idle)",
+			"n := c.first(idle)\nif n < 0 && c.phase == Map {\nn = c.first(running)\n}",
+			"if n < 0 && c.phase == Map {  // true", `calls Map for pg-\w+\.txt again`},
+		{"TestJobCount", "worker", "		doMap(task, mapf)", "doMap(task, mapf); doMap(task, mapf)",
+			"mapf(task.File", `calls Map for pg-\w+\.txt again`},
+		{"TestJobCount", "worker", `"%v %v\n"`, `"%v:%v\n"`, "Fprintf(", `last to change mr-out-`},
+		{"TestReduceParallel", "coordinator", "if n < 0 {",
+			"if n < 0 || c.phase == Reduce && c.first(running) >= 0 {",
+			"c.phase == Reduce &&", `while\s+worker/\d\s+is\s+in\s+Reduce`},
+		{"TestMapParallel", "worker", "commit(out, name)", "out.Close()", "reducef(", `no output`},
+	} {
+		dir := mapReduce(t, "")
+		change(t, dir, "mr/"+c.file+".go", c.from, c.to)
+		out, _ := onCode(t, command.Failure, dir, "run", "mr/"+c.test, "-seed=1", "-shrink=false",
+			"-v")
+		t.Log(out)
+		requireStory(t, out, c.line)
+		require.Regexp(t, c.want, out)
+	}
+}
+
+func TestReportSaysWhereAnUnreachedCoordinatorListens(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := mapReduce(t, "")
+	change(t, dir, "mr/worker.go", "coordinatorSock()", `"elsewhere"`)
+	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-seed=1", "-shrink=false")
+	t.Log(out)
+	require.Regexp(t, `(?s)listens on unix /var/tmp/824-mr-.*coordinator\.go:\d+  l, err := net`, out)
 }
 
 func TestMapReduceHasTheTimeLimitOfItsYear(t *testing.T) {
@@ -81,7 +164,7 @@ func TestHintOnAnEarlyExitHasItsTimeAndAnExampleThatRuns(t *testing.T) {
 	change(t, dir, "mr/worker.go", "time.Sleep(500 * time.Millisecond)", "time.Sleep(1); return")
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestEarlyExit", "-seed=1", "-hints=3")
 	require.Regexp(t, `(?s)a process exited at 1\.\d s.*seen +at 1\.\d+s: worker/\d exits`, out)
-	require.NotContains(t, out, "\n  code ")
+	require.Regexp(t, `worker\.go:\d+  case Wait:`, out)
 	example := regexp.MustCompile(`see +lab mutants mr -v -run '(.*)' -code (.*)`)
 	see := example.FindStringSubmatch(out)
 	require.NotNil(t, see, out)

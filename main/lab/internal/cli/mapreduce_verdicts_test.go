@@ -60,7 +60,7 @@ func TestReportSaysWhyAJobDoesNotEnd(t *testing.T) {
 		// The workers are never idle, but call neither Map nor Reduce.
 		{"mr/worker.go", "doReduce(task, reducef)",
 			`for { os.WriteFile("busy", nil, 0o644); time.Sleep(5 * time.Second) }`,
-			"no worker has been killed or frozen for 3m0s, and Done is still false"},
+			"the job has run for 3m0s, and Done is still false"},
 		{"mr/coordinator.go", "return c.phase == Exit", "time.Sleep(time.Hour); return true",
 			"or read or changed a file, and the call of Done at 0 s has not returned"},
 		{"mr/coordinator.go", "c.serve()", "c.serve(); time.Sleep(time.Hour)",

@@ -31,6 +31,7 @@ type Process struct {
 	ends      map[string]*labrpc.ClientEnd
 	gobTypes  map[reflect.Type]bool // see NoteRegistered
 	last      Step
+	listens   Listening
 	polling   polling
 	within    bool // the last step has yet to take effect
 	lasting   *int // not nil while what the last step has begun goes on: see During

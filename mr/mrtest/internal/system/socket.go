@@ -42,10 +42,22 @@ func (l *latch) released() bool {
 
 func (l *Listener) open() bool { return l != nil && l.process.alive() && !l.closed.released() }
 
+// A Listening is a call of net.Listen that has succeeded.
+type Listening struct {
+	Deed
+	Addr Addr
+}
+
+// Listening returns where the process has last begun to listen, if it has.
+func (p *Process) Listening() (l Listening) {
+	p.Locked(func() { l = p.listens })
+	return l
+}
+
 // Listen is net.Listen.
 func (p *Process) Listen(network, name string) (*Listener, error) {
 	const backlog = 4096
-	p.Step(Message, "net.Listen", "")
+	step := p.Step(Message, "net.Listen", "")
 	a, err := p.resolve("listen", network, name)
 	if err != nil {
 		return nil, err
@@ -55,7 +67,7 @@ func (p *Process) Listen(network, name string) (*Listener, error) {
 	p.Locked(func() {
 		var key any
 		if key, err = p.bind(&l.address); err == nil {
-			p.system.sockets[key] = l
+			p.system.sockets[key], p.listens = l, Listening{p.does(step), l.address}
 		}
 	})
 	if err != nil {
