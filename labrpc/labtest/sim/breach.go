@@ -71,8 +71,8 @@ var unquoted = []string{NoDeadlock, TimeGoesOn, NothingLeft}
 func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 	c, kind, panicked := &v.Failure, w.kindOf(v.Check), v.Check == NoPanic
 	c.Code = b.Quotes
-	if w.director == nil || c.Code != nil && !panicked || kind == contract.Setup ||
-		slices.Contains(unquoted, v.Check) {
+	if w.director == nil || c.Code != nil && !panicked && !w.quotesWaits ||
+		kind == contract.Setup || slices.Contains(unquoted, v.Check) {
 		return
 	}
 	steps, task := w.director.Steps(m)

@@ -14,11 +14,11 @@ type Passed struct {
 	At        time.Duration
 	Goroutine int
 
-	Decides, True bool   // it is a condition, and had this value
+	Decides, True bool   // it is a condition outside of small helpers, and had this value
 	Writes        string // the field of some state that it assigns to, if any
 }
 
-// Passed returns the conditions, assignments, waits and returns that a machine has run, in order.
+// Passed returns the conditions, assignments, waits and such that a machine has run, in order.
 // They are known only in a traced run of code that lab has instrumented.
 func (w *World) Passed(machine string) (all []Passed) {
 	if w.director == nil {
@@ -26,11 +26,11 @@ func (w *World) Passed(machine string) (all []Passed) {
 	}
 	steps, _ := w.director.Steps(w.mark())
 	for _, s := range steps {
-		if s.Note == nil || s.Owner.Name != machine {
+		if s.Note == nil || s.Dead || s.Owner.Name != machine {
 			continue
 		}
 		p := Passed{At: s.At, Goroutine: int(s.Task), True: s.True,
-			Decides:    s.Kind == stalls.Condition || s.Kind == stalls.Exit,
+			Decides:    !s.Helper && (s.Kind == stalls.Condition || s.Kind == stalls.Exit),
 			SourceLine: contract.SourceLine{File: s.File, Line: s.Line, Func: s.Func, Code: s.Code}}
 		if s.Kind == stalls.Write {
 			p.Writes = s.What

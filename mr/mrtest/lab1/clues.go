@@ -1,6 +1,7 @@
 package lab1
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -57,6 +58,7 @@ func (j *job) blame(check string, course bool, text contract.Message, clues ...c
 	calls, rows := newCallLog(j.system.Calls()), []contract.Message{text}
 	var replies []system.Call
 	for _, c := range clues {
+		b.Finding = cmp.Or(b.Finding, c.finding)
 		row := c.sentence()
 		if c.By != nil {
 			row = contract.Say("at %s, %s", trace.Stamp(c.At), row)
@@ -114,8 +116,9 @@ func (j *job) isWorker(p *system.Process) bool { return p != nil && p.Name != j.
 // show gives a clue to the hints and to the story.
 func (j *job) show(c clue) {
 	if c.finding != "" { // without a node, so that the findings keep their order
+		words := j.relative(c.sentence())
 		j.Record(sim.Event{Kind: trace.Shown, Text: trace.Found + c.finding, N: uint64(c.At),
-			State: j.relative(c.sentence()).String()})
+			State: words.String(), Words: &words})
 	}
 	if c.By != nil && !c.told {
 		j.tell(c.By.Name, c.At, c.deed())
@@ -124,8 +127,9 @@ func (j *job) show(c clue) {
 
 // tell adds something that has happened earlier to the story.
 func (j *job) tell(who string, at time.Duration, text contract.Message) {
+	text = j.relative(text)
 	j.Record(sim.Event{Kind: trace.Shown, Node: who, Text: trace.Steered, N: uint64(at),
-		State: j.relative(text).String()})
+		State: text.String(), Words: &text})
 }
 
 // relative shortens the names of the workers' files among the values of a message.

@@ -169,7 +169,7 @@ func mapsOnce(j *job) {
 	}
 	if calls := j.Counter(slowMaps); calls > int64(len(j.files)) {
 		j.abort(noRepeats, contract.Say("no worker was killed or frozen, but Map was called %d "+
-			"times for %d files", calls, len(j.files)), j.repetition()...)
+			"times for %d files", calls, len(j.files)), j.repetition("Map")...)
 	}
 	o := j.output()
 	j.abort(rightOutput, inTheEnd(o.difference([]string{"a 8"})), j.withoutModel(o)...)

@@ -52,8 +52,14 @@ func (j *job) suspects(o output) []clue {
 		}
 		clues = append(clues, c)
 	}
-	if len(clues) == 0 && flaw.file != "" {
+	switch {
+	case len(clues) == 0 && flaw.file != "":
 		return j.writer(o, flaw.file)
+	case len(clues) == 0:
+	case clues[0].finding == neverMapped: // another task may have been counted twice
+		return slices.Insert(clues, 1, j.repetition("Map")...)
+	case clues[0].finding == neverReduced, clues[0].finding == lineLost && len(clues) == 1:
+		return slices.Insert(clues, 1, j.repetition("Reduce")...)
 	}
 	return clues
 }
@@ -181,5 +187,13 @@ func (j *job) namer(o output, name string) []clue {
 }
 
 func clueOf(in system.Incident) clue {
-	return clue{Deed: in.Deed, finding: in.Finding, text: in.Text}
+	c := clue{Deed: in.Deed, finding: in.Finding, text: in.Text}
+	if in.Opened.Op != "" { // whose name and flags decide what is overwritten
+		c.quote = func(q *quoter) {
+			q.step(clue{Deed: system.Deed{By: in.By, Step: in.Opened},
+				text: contract.Say("has opened %s", in.Opened.File)})
+			q.step(c)
+		}
+	}
+	return c
 }

@@ -143,17 +143,20 @@ func (j *job) unfinishedAt(at time.Duration) []clue {
 	return nil
 }
 
-// repetition returns the first call of Map that repeats an earlier one, and that one.
-func (j *job) repetition() []clue {
-	maps := j.notes().usesOf("Map")
-	for i, u := range maps {
-		k := slices.IndexFunc(maps[:i], func(old use) bool { return old.name == u.name })
-		if k < 0 {
+// repetition returns the first call of a function that repeats one of a worker that no fault had
+// hit, and that one.
+func (j *job) repetition(function string) []clue {
+	d := j.notes()
+	uses := d.usesOf(function)
+	for i, u := range uses {
+		k := slices.IndexFunc(uses[:i], func(old use) bool { return old.name == u.name })
+		if k < 0 || slices.ContainsFunc(d.faults,
+			func(f clue) bool { return f.By == uses[k].By && f.At <= u.At }) {
 			continue
 		}
-		again, first := u.clue(), maps[k].clue()
+		again, first := u.clue(), uses[k].clue()
 		again.text = contract.Say("calls %s again", u.Message())
-		again.quote = func(q *quoter) { q.repeats(u, maps[k]) }
+		again.quote = func(q *quoter) { q.repeats(u, uses[k]) }
 		first.text = contract.Say("is the first to call %s", u.Message())
 		first.quote = func(*quoter) {}
 		return []clue{again, first}

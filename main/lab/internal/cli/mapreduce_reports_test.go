@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"fmt"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -11,38 +9,7 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
-	"6.824/main/lab/internal/mutants"
 )
-
-// decidingLines has a line that the report on each mutant of our MapReduce must quote: that of the
-// mistake, or the decision that it leads to.
-var decidingLines = map[string]string{
-	"done-when-handed-out":             "return c.phase != Map &&",
-	"exit-when-nothing-is-idle":        "case Wait:",
-	"files-unreadable":                 "check(err)",
-	"intermediate-appended":            "@",
-	"intermediate-written-in-place":    "@",
-	"intermediates-removed":            "os.Remove(",
-	"intermediates-removed-and-needed": "os.Remove(",
-	"late-report-kills-coordinator":    "if c.tasks[args.Number] != running {",
-	"lock-held-while-waiting":          "c.mu.Lock()",
-	"no-timeout":                       "c.tasks[n] = running",
-	"one-task-at-a-time":               "c.first(running) >= 0",
-	"output-appended":                  "@",
-	"output-written-in-place":          "os.Create(name)",
-	"reduce-starts-early":              "in advance",
-	"reply-reused":                     "@",
-	"report-taken-for-present-phase":   "c.tasks[args.Number] = finished",
-	"reported-before-it-is-written":    `call("Coordinator.Report"`,
-	"reports-counted-twice":            "c.tasks[args.Number] = finished",
-	"task-marked-after-relock":         "@",
-	"temporary-file-among-outputs":     "@",
-	"temporary-file-shared":            "@",
-	"temporary-name-not-unique":        "@",
-	"timeout-of-finished-tasks":        "@",
-	"timeout-too-short":                "c.tasks[n] = idle",
-	"workers-never-exit":               "in Worker",
-}
 
 // requireStory requires that a report names a worker, a time and a call, tells of them in its
 // story, and quotes a line.
@@ -61,52 +28,61 @@ func requireStory(t *testing.T, out, line string) {
 	require.Contains(t, out, line)
 }
 
-func TestEveryFailureOfMapReduceHasAStory(t *testing.T) {
+// Between them, these mutants and the changes of the tests below fail each check of the suite.
+func TestMapReduceReportLeadsToTheLine(t *testing.T) {
 	tier.Long(t, buildsCode)
-	all, err := mutants.Load(filepath.Join(mapReduce(t, ""), "src/mr"))
-	require.NoError(t, err)
-	require.Len(t, all, len(decidingLines))
-	more := map[string]string{
-		"output-written-in-place": `(?s)story .* freezes .* wakes .* empties mr-out-\d.* BROKEN.*` +
-			`usually A file is written under its final name`,
-		"report-taken-for-present-phase": `(?s)story .* freezes .* wakes .* calls after its ` +
-			`freeze: Report.* BROKEN.*usually A report that comes late`,
-		"intermediates-removed": `usually Intermediate files are removed`,
-	}
-	for _, m := range all {
-		t.Run(m.Name, func(t *testing.T) {
-			out, _ := onCode(t, command.Failure, mapReduce(t, m.Name), "run", "mr/"+m.KilledBy[0],
-				"-failures=1", "-hints=3", "-v", fmt.Sprint("-shrink=", more[m.Name] != ""))
+	for _, c := range []struct{ mutant, test, line, want string }{
+		{"done-when-handed-out", "TestEarlyExit", "return c.phase != Map &&", "says Done, but"},
+		{"intermediates-removed", "TestFreezes", "os.Remove(",
+			`usually Intermediate files are removed`},
+		{"late-report-kills-coordinator", "TestFreezes", "if c.tasks[args.Number] != running {",
+			`(?s)story .* after its freeze: Report.* coordinator +exits`},
+		{"no-timeout", "TestCrashWorker", "c.tasks[n] = running",
+			`since then, no worker has called`},
+		{"one-task-at-a-time", "TestMapParallel", "c.first(running) >= 0", "no two calls of Map"},
+		{"output-appended", "TestKills", "os.OpenFile(", `writes into mr-out-\d`},
+		{"output-written-in-place", "TestFreezes", "os.Create(name)",
+			`(?s)story .* freezes .* wakes .* empties mr-out-\d.* BROKEN.*` +
+				`usually A file is written under its final name`},
+		{"report-taken-for-present-phase", "TestFreezes", "c.tasks[args.Number] = finished",
+			`(?s)story .* freezes .* wakes .* calls after its freeze: Report.* BROKEN.*` +
+				`usually A report that comes late`},
+		{"temporary-file-among-outputs", "TestKills", "ioutil.TempFile(", "beside the output"},
+		{"timeout-of-finished-tasks", "TestKills", "c.tasks[n] = idle", `Reduce for "\w+" again`},
+	} {
+		t.Run(c.mutant, func(t *testing.T) {
+			out, _ := onCode(t, command.Failure, mapReduce(t, c.mutant), "run", "mr/"+c.test,
+				"-failures=1", "-hints=3", "-v")
 			t.Log(out)
-			requireStory(t, out, decidingLines[m.Name])
-			require.Regexp(t, more[m.Name], out)
+			requireStory(t, out, c.line)
+			require.Regexp(t, c.want, out)
 			require.NotRegexp(t, `FAULT|restarts`, out)
 		})
 	}
 }
 
-// These checks fail in ways that no mutant shows.
 func TestStoriesOfTheCoursesChecks(t *testing.T) {
 	tier.Long(t, buildsCode)
 	for _, c := range []struct{ test, file, from, to, line, want string }{
 		{"TestJobCount", "coordinator", "n := c.first(idle)",
 			"n := c.first(idle)\nif n < 0 && c.phase == Map {\nn = c.first(running)\n}",
 			"if n < 0 && c.phase == Map {  // true", `calls Map for pg-\w+\.txt again`},
-		{"TestJobCount", "worker", "		doMap(task, mapf)", "doMap(task, mapf); doMap(task, mapf)",
-			"mapf(task.File", `calls Map for pg-\w+\.txt again`},
 		{"TestJobCount", "worker", `"%v %v\n"`, `"%v:%v\n"`, "Fprintf(", `last to change mr-out-`},
 		{"TestReduceParallel", "coordinator", "if n < 0 {",
 			"if n < 0 || c.phase == Reduce && c.first(running) >= 0 {",
 			"c.phase == Reduce &&", `while\s+worker/\d\s+is\s+in\s+Reduce`},
+		{"TestEarlyExit", "worker", "time.Sleep(500 * time.Millisecond)", "time.Sleep(1); return",
+			"case Wait:", `a process exited at`},
 		{"TestMapParallel", "worker", "commit(out, name)", "out.Close()", "reducef(", `no output`},
 	} {
-		dir := mapReduce(t, "")
-		change(t, dir, "mr/"+c.file+".go", c.from, c.to)
-		out, _ := onCode(t, command.Failure, dir, "run", "mr/"+c.test, "-seed=1", "-shrink=false",
-			"-v")
-		t.Log(out)
-		requireStory(t, out, c.line)
-		require.Regexp(t, c.want, out)
+		t.Run(c.test, func(t *testing.T) {
+			dir := mapReduce(t, "")
+			change(t, dir, "mr/"+c.file+".go", c.from, c.to)
+			out, _ := onCode(t, command.Failure, dir, "run", "mr/"+c.test, "-seed=1", "-v")
+			t.Log(out)
+			requireStory(t, out, c.line)
+			require.Regexp(t, c.want, out)
+		})
 	}
 }
 
@@ -115,8 +91,7 @@ func TestReportSaysWhereAnUnreachedCoordinatorListens(t *testing.T) {
 	dir := mapReduce(t, "")
 	change(t, dir, "mr/worker.go", "coordinatorSock()", `"elsewhere"`)
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-seed=1", "-shrink=false")
-	t.Log(out)
-	require.Regexp(t, `(?s)listens on unix /var/tmp/824-mr-.*coordinator\.go:\d+  l, err := net`, out)
+	require.Regexp(t, `(?s)listens on unix /var/tmp/824-mr-.*\.go:\d+  l, err := net\.Listen`, out)
 }
 
 func TestMapReduceHasTheTimeLimitOfItsYear(t *testing.T) {
@@ -136,6 +111,7 @@ func TestWorkersThatStayPassTheCourseOf2022(t *testing.T) {
 		"mr/TestEarlyExit", "-seeds=1")
 	require.Contains(t, out, "workers exit when the job is over")
 	require.Contains(t, out, "fails beyond the course: TestEarlyExit")
+	requireStory(t, out, "in Worker")
 }
 
 func TestMapReduceReportNamesMistakesInRPCs(t *testing.T) {

@@ -20,6 +20,7 @@ type File struct {
 }
 
 type file struct {
+	opened Step
 	system *System
 	name   string
 	flag   int
@@ -81,7 +82,7 @@ func (p *Process) Open(op, name string, flag int, perm fs.FileMode) (*File, erro
 	if err != nil {
 		return nil, pathError("open", name, p.checked(op, name, err))
 	}
-	if f.node = node; emptied {
+	if f.node, f.opened = node, step; emptied {
 		p.changed("replace", name, 0)
 	}
 	return f, nil

@@ -16,6 +16,7 @@ type Incident struct {
 	Finding string           // its kind, for hints
 	Text    contract.Message // what the process did
 	File    *memfs.Node
+	Opened  Step // for [Shared]: with which the process has opened the file
 }
 
 // The kinds of incidents.
@@ -71,7 +72,8 @@ func (s *System) historyOf(node *memfs.Node) *history {
 
 func (d Deed) note(finding string, file *memfs.Node, format string, args ...any) {
 	if d.Step.Op != "" { // or it was no step
-		d.By.system.OnIncident(Incident{d, finding, contract.Say(format, args...), file})
+		d.By.system.OnIncident(
+			Incident{Deed: d, Finding: finding, Text: contract.Say(format, args...), File: file})
 	}
 }
 
@@ -137,8 +139,10 @@ func (f *File) noteWrite(p *Process, step Step) {
 		return
 	}
 	h, d := f.system.historyOf(f.node), p.does(step)
-	if by := h.changed.By; by != nil && by != p {
-		d.note(Shared, f.node, "writes into %s, which %s has made or changed", f.name, p.other(by))
+	if by := h.changed.By; by != nil && by != p && step.Op != "" {
+		f.system.OnIncident(Incident{Deed: d, Finding: Shared, File: f.node, Opened: f.opened,
+			Text: contract.Say("writes into %s, which %s has made or changed", f.name,
+				p.other(by))})
 	}
 	if by := h.read.By; by != nil && by != p {
 		h.read.note(ReadEarly, f.node, "reads %s before %s has finished it", f.name, by.other(p))
