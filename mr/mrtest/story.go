@@ -1,30 +1,22 @@
 package mrtest
 
 import (
-	"fmt"
-
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr"
 )
 
 // storyteller describes what happens to tasks, from the reports of the coordinator.
-func storyteller() func(sim.Event) string {
-	return func(e sim.Event) string {
+func storyteller() func(sim.Event) contract.Message {
+	return func(e sim.Event) contract.Message {
 		ch, ok := e.State.(mr.Change)
 		if !ok {
-			return ""
+			return contract.Message{}
 		}
-		if ch.What == "over" || ch.What == "resumed" {
-			return join(ch.What, ch.Text)
+		what := contract.Term(ch.What)
+		if ch.What != "over" && ch.What != "resumed" {
+			what = contract.Say("%v: %s, attempt %v of %s", ch.ID, what, ch.Attempt, ch.Worker)
 		}
-		return join(fmt.Sprintf("%v: %s, attempt %v of %s", ch.ID, ch.What, ch.Attempt, ch.Worker),
-			ch.Text)
+		return contract.Join(": ", what, contract.Verbatim(ch.Text))
 	}
-}
-
-func join(what, text string) string {
-	if text == "" {
-		return what
-	}
-	return what + ": " + text
 }

@@ -102,7 +102,7 @@ const (
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("mr", im.abilities(), opts...)
-	s.Tell = storyteller
+	s.Narrate(storyteller)
 	labtest.Fixture[setup, *cluster]{
 		Seeds: 10, Limit: 3 * time.Hour,
 		Start:  func(w *sim.World, job setup) *cluster { return newCluster(w, s, im, job) },

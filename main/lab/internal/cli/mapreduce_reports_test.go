@@ -48,12 +48,11 @@ func TestMapReduceReportLeadsToTheLine(t *testing.T) {
 			`(?s)story .* freezes .* wakes .* calls after its freeze: Report.* BROKEN.*` +
 				`usually A report that comes late`},
 		{"temporary-file-among-outputs", "TestKills", "ioutil.TempFile(", "beside the output"},
-		{"timeout-of-finished-tasks", "TestKills", "c.tasks[n] = idle", `Reduce for "\w+" again`},
+		{"timeout-of-finished-tasks", "TestKills", "c.tasks[n] = idle", `Reduce for ".+" again`},
 	} {
 		t.Run(c.mutant, func(t *testing.T) {
 			out, _ := onCode(t, command.Failure, mapReduce(t, c.mutant), "run", "mr/"+c.test,
 				"-failures=1", "-hints=3", "-v")
-			t.Log(out)
 			requireStory(t, out, c.line)
 			require.Regexp(t, c.want, out)
 			require.NotRegexp(t, `FAULT|restarts`, out)
@@ -79,7 +78,6 @@ func TestStoriesOfTheCoursesChecks(t *testing.T) {
 			dir := mapReduce(t, "")
 			change(t, dir, "mr/"+c.file+".go", c.from, c.to)
 			out, _ := onCode(t, command.Failure, dir, "run", "mr/"+c.test, "-seed=1", "-v")
-			t.Log(out)
 			requireStory(t, out, c.line)
 			require.Regexp(t, c.want, out)
 		})
