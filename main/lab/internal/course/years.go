@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // An edition describes the course's tests in one year.
@@ -136,14 +138,14 @@ func (r *Repo) Dated() bool {
 }
 
 // Edition says which year's labs the repository has, as far as its files show that.
-func (r *Repo) Edition() string {
+func (r *Repo) Edition() contract.Message {
 	switch year := r.Year(); {
 	case !r.pinned && !r.recognized():
-		return fmt.Sprintf("year not recognized, so the tests of %d apply", year)
+		return contract.Say("year not recognized, so the tests of %d apply", year)
 	case !r.pinned && r.foreign():
-		return fmt.Sprintf("based on the course of %d", year)
+		return contract.Say("based on the course of %d", year)
 	default:
-		return fmt.Sprintf("the course of %d", year)
+		return contract.Say("the course of %d", year)
 	}
 }
 

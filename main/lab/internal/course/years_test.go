@@ -93,7 +93,7 @@ func TestEditionSaysOnlyWhatWasRecognized(t *testing.T) {
 		{"mapreduce/master.go", "", unknown + "2018 apply"},
 		{"linearizability/model.go", "", "the course of 2018"},
 	} {
-		require.Equal(t, c.want, repoWith(t, c.file, c.text).Edition(), c.text)
+		require.Equal(t, c.want, repoWith(t, c.file, c.text).Edition().String(), c.text)
 	}
 
 	// Princeton's COS 418 has the labs of 2016, and an edit of labrpc may be its teachers'.
@@ -102,8 +102,8 @@ func TestEditionSaysOnlyWhatWasRecognized(t *testing.T) {
 		"test_test.go": "package p; func TestBasicAgree(t *T) {}"} {
 		require.NoError(t, os.WriteFile(filepath.Join(r.Dir("raft"), name), []byte(text), 0o644))
 	}
-	require.Equal(t, unknown+"2018 apply", r.Edition())
+	require.Equal(t, unknown+"2018 apply", r.Edition().String())
 	require.Contains(t, r.Edited(), "labrpc is no version that lab knows (LONGDELAY)")
 	require.NoError(t, r.SetYear(2020))
-	require.Equal(t, "the course of 2020", r.Edition())
+	require.Equal(t, "the course of 2020", r.Edition().String())
 }

@@ -103,7 +103,7 @@ func title(out screen.Screen, f runner.FailedSeed) string {
 		what = out.Say("%s of %s failed like seed %d", number.Count(1+f.Alike),
 			number.Seeds(t.Done), f.Seed)
 	}
-	return fail(out) + " " + nameOf(t) + ": " + what
+	return fail(out) + " " + out.Say("%s: %s", nameOf(t), what)
 }
 
 // Announce returns a failure in one line, for the moment at which it is found.

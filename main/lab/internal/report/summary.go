@@ -68,7 +68,8 @@ func (v *Verdict) counts(all runner.Sums, failedScenarios int) contract.Message 
 			number.Seeds(all.Done), failedScenarios, scenarios)
 	}
 	untried := v.untried()
-	m := contract.Say("%s of %s", number.Seeds(all.Done-untried), scenarios)
+	// The verbs tell this key from another "of".
+	m := contract.Say("%v of %v", number.Seeds(all.Done-untried), scenarios)
 	if untried > 0 {
 		m = contract.Say("%s, and %s not tried", m, number.Count(untried))
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
@@ -138,28 +139,31 @@ func (s *Subject) args() []string {
 
 // announce says whose code is tested.
 func (s *Subject) announce(out screen.Screen) {
-	what := cmp.Or(s.Arg, "all labs")
+	what := contract.Verbatim(s.Arg)
 	if s.part != nil {
-		what = s.part.String()
+		what = contract.Verbatim(s.part.String())
+	} else if s.Arg == "" {
+		what = contract.Say("all labs")
 	}
+	say := func(format string, args ...any) { fmt.Fprintln(out, out.Say(format, args...)) }
 	switch {
 	case s.Quiet:
 	case s.Code != "" && here.InLibrary(s.Code):
-		fmt.Fprintf(out, "testing the library's code in %s: %s\n", s.Code, what)
+		say("testing the library's code in %s: %s", s.Code, what)
 	case s.HandedIn, s.Repo != nil && s.Repo.Alone():
-		fmt.Fprintf(out, "testing your code in %s: %s\n", s.Code, what)
+		say("testing your code in %s: %s", s.Code, what)
 	case s.Repo != nil:
-		fmt.Fprintf(out, "testing your code in %s (%s): %s\n", s.Repo, s.Repo.Edition(), what)
+		say("testing your code in %s (%s): %s", s.Repo, s.Repo.Edition(), what)
 	case s.owner == ofUser:
-		fmt.Fprintf(out, "testing your code in %s: %s\n", s.Place.Root, what)
+		say("testing your code in %s: %s", s.Place.Root, what)
 	case s.owner == ofLibrary && suites.IsPackage(s.Arg):
-		fmt.Fprintf(out, "testing the library's code: %s\n", what)
+		say("testing the library's code: %s", what)
 	case suites.IsPackage(s.Arg) && s.part != nil:
-		fmt.Fprintf(out, "testing the code in %s: %s\n", s.Arg, what)
+		say("testing the code in %s: %s", s.Arg, what)
 	case suites.IsPackage(s.Arg):
-		fmt.Fprintf(out, "testing the code in %s\n", s.Arg)
+		say("testing the code in %s", s.Arg)
 	default:
-		fmt.Fprintf(out, "testing our reference: %s (-code DIR tests your code)\n", what)
+		say("testing our reference: %s (-code DIR tests your code)", what)
 	}
 }
 
