@@ -80,9 +80,9 @@ const BeyondCourse = "beyond the course"
 // course makes, too, but only with inputs or speeds that the course's test does not have.
 const OurVersion = "only our version of the test"
 
-// OddSize is a counter. It is not 0 in a run with a cluster of one server or of an even number,
-// which the course rarely has. A failure that needs such a size is reported last.
-const OddSize = "unusual cluster sizes"
+// UnusualSize is a counter. It is not 0 in a run with a cluster of one server or of an even
+// number, which the course rarely has. A failure that needs such a size is reported last.
+const UnusualSize = "unusual cluster sizes"
 
 // Modelled is the check that ends a run whose code does something that the simulator does not
 // model. That run says nothing about the code: see [Result.Unmodelled].

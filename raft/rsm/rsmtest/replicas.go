@@ -41,7 +41,7 @@ type host struct {
 func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Replicas {
 	rs := &Replicas{Servers: rafttest.MakeServers(name, n), Name: name, Founders: n, World: w}
 	if n == 1 || n%2 == 0 {
-		w.Count(contract.OddSize)
+		w.Count(contract.UnusualSize)
 	}
 	monitor := rules.Watch(w, rs.Servers, rules.Options{})
 	for i, name := range rs.Servers {

@@ -229,7 +229,7 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 		return !unknown
 	}
 	host.budget, host.hints = o.budget, o.terms.hints.explainer(ws.Catalog)
-	host.reader = o.terms.hints.screen(out)
+	host.reader = o.terms.hints.screen(screen.Plain(nil))
 	host.hints.Elsewhere = o.grader.Feedback != "" || o.grader.Portable
 	book, cut, err := host.grade(ctx, entries, done)
 	if err != nil {

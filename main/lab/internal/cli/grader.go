@@ -28,7 +28,7 @@ type gradeHost struct {
 	g       *grader.Grader
 	budget  time.Duration // for shrinking a failure
 	hints   *triage.Explainer
-	reader  screen.Screen         // has the language of the reports
+	reader  screen.Screen         // has the language of the reports, which name lab plainly
 	watch   atomic.Pointer[watch] // of the tests that run
 	real    atomic.Bool           // these are real processes, which have no watch
 }

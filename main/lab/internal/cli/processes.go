@@ -28,7 +28,7 @@ func (r *seedRun) catchUp(ctx context.Context) report.Processes {
 		fmt.Fprintln(r.out, "mr:", err)
 		return 0
 	}
-	r.ws.Unskip("mr")
+	r.ws.UnskipMapReduce()
 	return result
 }
 

@@ -115,7 +115,11 @@ func (p *PartReport) PrintLost(out screen.Screen) {
 		fmt.Fprintln(out, " ", out.Say("%s: %s", why, strings.Join(names[why], ", ")))
 	}
 	if f := p.Failure; f != nil {
-		fmt.Fprintln(out, strings.TrimSpace(f.Text))
+		var spelled []string
+		for _, command := range f.Commands {
+			spelled = append(spelled, command, out.Pasteable(command))
+		}
+		fmt.Fprintln(out, strings.NewReplacer(spelled...).Replace(strings.TrimSpace(f.Text)))
 		// The text of real processes has neither, nor has every text of an earlier release.
 		if !strings.Contains(f.Text, f.Again) {
 			fmt.Fprint(out, out.Command(contract.AgainField, f.Again))

@@ -117,6 +117,8 @@ type Failure struct {
 	Text  string         `json:"text"`           // the whole report
 	Again string         `json:"again"`          // the command that runs it again
 	Page  string         `json:"page,omitempty"` // the file that shows it
+
+	Commands []string `json:"-"` // in Text; the terminal spells them as lab was started
 }
 
 // Score returns the report of a submission. failures are by part.
@@ -179,6 +181,10 @@ func (r Report) Rewritten(change func(string) string) *Report {
 		if p.Failure != nil {
 			f := *p.Failure
 			f.Text, f.Again, f.Page = change(f.Text), change(f.Again), change(f.Page)
+			f.Commands = slices.Clone(f.Commands)
+			for j, command := range f.Commands {
+				f.Commands[j] = change(command)
+			}
 			p.Failure = &f
 		}
 	}

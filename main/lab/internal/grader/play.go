@@ -113,7 +113,7 @@ func (a *attempt) explain(ctx context.Context, part string, all []*runner.Tally)
 		a.cases = append(a.cases, f.Shrunk.File)
 	}
 	a.failures[part] = &grade.Failure{Test: t.Job.Scenario.Name, Seed: f.Seed, Class: f.Class,
-		Check: f.Check, Text: f.Text, Again: f.Command, Page: f.Page}
+		Check: f.Check, Text: f.Text, Again: f.Command, Page: f.Page, Commands: f.Commands()}
 }
 
 // seedsOf runs the seeds of tests. If all tests of a part fail with their first seed, it leaves it

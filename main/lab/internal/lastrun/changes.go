@@ -14,24 +14,60 @@ type Rule struct{ Suite, Check string }
 // in which it broke has not run again, or if it breaks only in seeds that run for the first time.
 type Changes struct{ Fixed, Gone, Still, New []Rule }
 
-// Compare returns what has changed since the runs that [Note] has recorded.
+// A history has what earlier runs of one suite have found in one body of code, by test.
+type history map[string]outcome
+
+type outcome struct {
+	Broken map[string]int64 `json:"broken"` // by rule, a seed in which it broke
+	From   int64            `json:"from"`   // the first seed of the last complete run
+	To     int64            `json:"to"`     // the one after its last
+}
+
+// Compare returns what has changed since the earlier runs, and records this one. Without a cache,
+// every run is the first.
 func Compare(tallies []*runner.Tally) (c Changes) {
-	var before []Rule
-	untried, masked, records := map[Rule]bool{}, map[Rule]bool{}, map[*runner.Tally]record{}
+	var files []string
+	suites := map[string][]*runner.Tally{}
 	for _, t := range tallies {
-		records[t] = load(t.Job)
-		for _, check := range slices.Sorted(maps.Keys(records[t].Broken)) {
-			rule := Rule{t.Job.Scenario.Suite, check}
+		// A run without the race detector can't show that a race is gone.
+		file, err := cacheFile(t.Job, t.Job.Binary.Race)
+		if err == nil {
+			files, suites[file] = appendNew(files, file), append(suites[file], t)
+		}
+	}
+	for _, file := range files {
+		h := history{}
+		if !read(file, &h) || h == nil {
+			h = history{}
+		}
+		h.compare(suites[file], &c)
+		h.record(suites[file])
+		_ = write(file, h)
+	}
+	return c
+}
+
+// compare adds the changes in the tallies of the history's suite.
+func (h history) compare(tallies []*runner.Tally, c *Changes) {
+	suite := tallies[0].Job.Scenario.Suite
+	var before []Rule
+	untried, masked := map[Rule]bool{}, map[Rule]bool{}
+	for _, test := range slices.Sorted(maps.Keys(h)) {
+		i := slices.IndexFunc(tallies,
+			func(t *runner.Tally) bool { return t.Job.Scenario.Test == test })
+		for _, check := range slices.Sorted(maps.Keys(h[test].Broken)) {
+			rule := Rule{suite, check}
 			before = appendNew(before, rule)
-			untried[rule] = untried[rule] || !ran(t, records[t].Broken[check])
-			masked[rule] = masked[rule] || t.Failed > 0
+			untried[rule] = untried[rule] || i < 0 || !ran(tallies[i], h[test].Broken[check])
+			masked[rule] = masked[rule] || i >= 0 && tallies[i].Failed > 0
 		}
 	}
 	for _, f := range runner.MostTelling(tallies) {
-		rule, r := Rule{f.Tally.Job.Scenario.Suite, f.Rule()}, records[f.Tally]
-		if slices.Contains(before, rule) {
+		switch rule, last := (Rule{suite, f.Rule()}), h[f.Tally.Job.Scenario.Test]; {
+		case dependsOnMachine(f.Failure):
+		case slices.Contains(before, rule):
 			c.Still = appendNew(c.Still, rule)
-		} else if r.From <= f.Seed && f.Seed < r.To {
+		case last.From <= f.Seed && f.Seed < last.To:
 			c.New = appendNew(c.New, rule)
 		}
 	}
@@ -44,14 +80,39 @@ func Compare(tallies []*runner.Tally) (c Changes) {
 			c.Fixed = append(c.Fixed, rule)
 		}
 	}
-	return c
 }
 
-func appendNew(rules []Rule, rule Rule) []Rule {
-	if slices.Contains(rules, rule) {
-		return rules
+// record replaces what is known of the seeds that have run.
+func (h history) record(tallies []*runner.Tally) {
+	for _, t := range tallies {
+		o, broken := h[t.Job.Scenario.Test], map[string]int64{}
+		for check, seed := range o.Broken {
+			if !ran(t, seed) {
+				broken[check] = seed
+			}
+		}
+		for _, f := range slices.Backward(t.Failures()) {
+			if !dependsOnMachine(f) {
+				broken[f.Rule()] = f.Seed
+			}
+		}
+		if o.Broken = broken; ran(t, t.Job.First) {
+			o.From, o.To = t.Job.First, t.Job.First+int64(t.Job.Seeds)
+		}
+		h[t.Job.Scenario.Test] = o
 	}
-	return append(rules, rule)
+}
+
+// dependsOnMachine reports whether a failure may come and go while the code stays the same.
+func dependsOnMachine(f *runner.Failure) bool {
+	return f.OverBudget() || f.Undecided() || f.Class == runner.Late
+}
+
+func appendNew[T comparable](all []T, item T) []T {
+	if slices.Contains(all, item) {
+		return all
+	}
+	return append(all, item)
 }
 
 // ran reports whether a seed has certainly run, and tested something.

@@ -20,11 +20,7 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 		}
 		return all
 	}
-	run := func(tallies ...*runner.Tally) Changes {
-		c := Compare(tallies)
-		require.NoError(t, Note(tallies))
-		return c
-	}
+	run := func(tallies ...*runner.Tally) Changes { return Compare(tallies) }
 	rule := func(check string) []Rule { return []Rule{{Check: check}} }
 
 	require.Zero(t, run(tally("A", 3, "a"), tally("B", 3, "b"), tally("C", 3, "c"),
@@ -34,4 +30,11 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 			tally("D", 2, ""),   // without the seed that failed
 			tally("E", 4, "e"))) // in a seed that has never run
 	require.Equal(t, Changes{Fixed: rule("d")}, run(tally("A", 3, ""), tally("D", 3, "")))
+
+	run(tally("F", 1, "f"), tally("G", 1, "f"))
+	require.Zero(t, run(tally("F", 1, "")), "G has not run again")
+	raced := tally("H", 1, "no data race")
+	raced.Job.Binary.Race = true
+	run(raced)
+	require.Zero(t, run(tally("H", 1, "")), "without the detector")
 }

@@ -11,8 +11,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
-	"slices"
 
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/runner"
@@ -22,49 +20,49 @@ import (
 type record struct {
 	Failed int64 `json:"failed,omitempty"` // a seed that failed when it last ran; 0 if none did
 	Next   int64 `json:"next,omitempty"`   // the first seed that For has not tried
-
-	// Broken has a seed for each rule that broke when that seed last ran.
-	Broken map[string]int64 `json:"broken,omitempty"`
-	// From and To are the seeds of the last run that finished all of its seeds, without To.
-	From int64 `json:"from,omitempty"`
-	To   int64 `json:"to,omitempty"`
 }
 
-// fileOf returns the file of a job's record. It stays the same when the code is edited.
-func fileOf(job runner.Job) (string, error) {
+// cacheFile returns a file for the suite and the code of a job, and a further key. It stays the
+// same when the code is edited.
+func cacheFile(job runner.Job, key any) (string, error) {
 	cache, err := gotool.CacheDir()
 	b := job.Binary
 	sum := sha256.Sum256(fmt.Appendln(nil, cmp.Or(b.Code, b.Dir), b.Own, b.Stalls,
-		job.Scenario.Suite, job.Scenario.Test))
+		job.Scenario.Suite, key))
 	return filepath.Join(cache, "seeds", fmt.Sprintf("%x.json", sum[:12])), err
+}
+
+// read reports whether it could decode a file into v.
+func read(file string, v any) bool {
+	text, err := os.ReadFile(file)
+	return err == nil && json.Unmarshal(text, v) == nil
+}
+
+func write(file string, v any) error {
+	text, err := json.Marshal(v)
+	if err = errors.Join(err, os.MkdirAll(filepath.Dir(file), 0o700)); err != nil {
+		return err
+	}
+	return os.WriteFile(file, text, 0o600)
 }
 
 // load returns a job's record. One that is missing or damaged is empty.
 func load(job runner.Job) (r record) {
-	file, err := fileOf(job)
-	if err != nil {
-		return record{}
-	}
-	text, err := os.ReadFile(file)
-	if err != nil || json.Unmarshal(text, &r) != nil {
+	if file, err := cacheFile(job, job.Scenario.Test); err != nil || !read(file, &r) {
 		return record{}
 	}
 	return r
 }
 
 func save(job runner.Job, r record) error {
-	if reflect.DeepEqual(r, load(job)) {
+	if r == load(job) {
 		return nil
 	}
-	file, err := fileOf(job)
+	file, err := cacheFile(job, job.Scenario.Test)
 	if err != nil {
 		return err
 	}
-	text, err := json.Marshal(r)
-	if err = errors.Join(err, os.MkdirAll(filepath.Dir(file), 0o700)); err != nil {
-		return err
-	}
-	return os.WriteFile(file, text, 0o600)
+	return write(file, r)
 }
 
 // Note remembers the seeds that have failed, and forgets those that pass now.
@@ -75,18 +73,6 @@ func Note(tallies []*runner.Tally) error {
 			r.Failed = t.First.Seed
 		} else if ran(t, r.Failed) {
 			r.Failed = 0
-		}
-		broken := map[string]int64{}
-		for check, seed := range r.Broken {
-			if !ran(t, seed) {
-				broken[check] = seed
-			}
-		}
-		for _, f := range slices.Backward(t.Failures()) {
-			broken[f.Rule()] = f.Seed
-		}
-		if r.Broken = broken; ran(t, t.Job.First) {
-			r.From, r.To = t.Job.First, t.Job.First+int64(t.Job.Seeds)
 		}
 		if err := save(t.Job, r); err != nil {
 			return err

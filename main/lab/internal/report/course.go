@@ -36,7 +36,7 @@ func (v *Verdict) printCourse(out screen.Screen) {
 			o.Test = sc.Name
 			said = append(said, o)
 		}
-		if sc.Course && t.Done > t.Untried && !t.Cut {
+		if sc.Course && t.Done > t.Untried && !t.Cut && !t.Overtime {
 			s.CourseTests++
 		}
 	}

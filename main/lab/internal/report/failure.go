@@ -16,8 +16,6 @@ const (
 	alsoField contract.Label = "also"
 	harmField contract.Label = "harm"
 	seenField contract.Label = "seen"
-	// SeeField has a command among the hints.
-	SeeField contract.Label = "see"
 )
 
 // Width is the number of columns that short reports are made for.
@@ -76,7 +74,7 @@ func Whole(out screen.Screen, f *runner.Failure) string {
 func Notes(out screen.Screen, f *runner.Failure) string {
 	text := prose(out, contract.NoteField, f.Doubt).In(out.Words)
 	for _, x := range f.Hints {
-		if x.Label == SeeField { // a command is to be copied, so it is not wrapped
+		if x.Label == runner.SeeField { // a command is to be copied, so it is not wrapped
 			text += out.Command(x.Label, x.Text(nil))
 		} else {
 			text += prose(out, x.Label, contract.Verbatim(x.Text(out.Words))).In(out.Words)
@@ -92,12 +90,18 @@ func fail(out screen.Screen) string { return out.Paint(screen.Bad, out.Say("FAIL
 
 // title returns the line above a failure.
 func title(out screen.Screen, f runner.FailedSeed) string {
-	t := f.Tally
+	t, known := f.Tally, 0
+	for _, o := range t.Failures() {
+		known += 1 + o.Alike
+	}
 	what := out.Say("%s (%s of %s)", f.Headline, number.Count(1+f.Alike), number.Seeds(t.Done))
 	switch {
 	case f.Headline != "":
-	case t.Others == nil:
+	case t.Others == nil && (t.Failed == 1 || t.Happened[contract.UnusualSize] == 0):
 		what = out.Say("%s of %s failed, the first is %d", number.Count(t.Failed),
+			number.Seeds(t.Done), f.Seed)
+	case known < t.Failed: // earlier releases stored only the first failure of each process
+		what = out.Say("%s of %s failed, among them %d", number.Count(t.Failed),
 			number.Seeds(t.Done), f.Seed)
 	default:
 		what = out.Say("%s of %s failed like seed %d", number.Count(1+f.Alike),
@@ -144,12 +148,15 @@ func alike(out screen.Screen, g runner.Group, n int) string {
 		}
 	}
 	var facts []contract.Message
+	if mistake != nil { // the traces of the seeds that are only counted have not been read
+		facts = append(facts, contract.Say("%s %s: %s", number.Seeds(len(mistake)),
+			contract.Say("with the same mistake in the trace"), named(mistake, n)))
+	}
 	add := func(some runner.Group, fact contract.Message) {
 		if some != nil {
 			facts = append(facts, contract.Say("%s %s: %s", seedsIn(some), fact, named(some, n)))
 		}
 	}
-	add(mistake, contract.Say("with the same mistake in the trace"))
 	add(place, contract.Say("with the same check and place in the code"))
 	add(check, contract.Say("with the same check, but perhaps another cause"))
 	add(other, contract.Say("like one of these, but perhaps with another cause"))

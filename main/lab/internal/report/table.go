@@ -43,7 +43,7 @@ func (v *Verdict) table(out screen.Screen) *table.Table {
 	return t
 }
 
-// verdictOn returns the verdict on one scenario.
+// VerdictOn returns the verdict on one scenario.
 func VerdictOn(out screen.Screen, t *runner.Tally) table.Cell {
 	switch {
 	case t.Failed > 0:

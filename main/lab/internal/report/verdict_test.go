@@ -87,7 +87,7 @@ func TestMostTellingFailuresFirst(t *testing.T) {
 	}
 	safety, code := contract.Safety, []contract.Quote{{}}
 	odd := failure("odd", contract.Failure{Kind: safety, Code: code})
-	odd.OddSize = true
+	odd.UnusualSize = true
 	course := tally("TestCourse", failure("calls", contract.Failure{Kind: contract.Cost}))
 	course.Job.Scenario.Course = true
 	v := Verdict{Tallies: []*runner.Tally{

@@ -26,7 +26,8 @@ func MostTelling(tallies []*Tally) (all []FailedSeed) {
 		for _, f := range t.Failures() {
 			failed := FailedSeed{t, f}
 			all = append(all, failed)
-			ranks[f] = []int{asInt(failed.Beyond()), asInt(f.OddSize), f.urgency(), -f.evidence(),
+			ranks[f] = []int{asInt(failed.Beyond()), asInt(f.UnusualSize), f.urgency(),
+				-f.evidence(),
 				f.Report().Stalled, f.Events}
 		}
 	}

@@ -23,9 +23,9 @@ type Failure struct {
 	Stored *contract.Report `json:"report,omitempty"`
 	parsed *contract.Report
 
-	Alike   int  `json:"alike,omitempty"`    // further seeds of the scenario with its symptom
-	Excused bool `json:"excused,omitempty"`  // the course's version of the test would not fail
-	OddSize bool `json:"odd_size,omitempty"` // see [contract.OddSize]
+	Alike       int  `json:"alike,omitempty"`        // further seeds with its symptom
+	Excused     bool `json:"excused,omitempty"`      // the course's test would not fail
+	UnusualSize bool `json:"unusual_size,omitempty"` // see [contract.UnusualSize]
 
 	Triaged `json:"-"`
 }
@@ -47,7 +47,7 @@ type Triaged struct {
 func FailureOf(r testbin.Result) *Failure {
 	return &Failure{Seed: r.Seed, Class: r.Class, Check: r.Check, Stored: r.Report,
 		Text: cmp.Or(r.Failure, r.Replayed), Events: r.Events, Digest: r.Digest,
-		OddSize: r.Counters[contract.OddSize] > 0}
+		UnusualSize: r.Counters[contract.UnusualSize] > 0}
 }
 
 // Report returns the failure's report. The caller may add to it.
@@ -92,6 +92,20 @@ func (f *Failure) Again() string {
 	}
 	return more[i].Text(nil)
 }
+
+// Commands returns the commands that a report with the failure's hints offers.
+func (f *Failure) Commands() (all []string) {
+	for _, x := range slices.Concat(f.Report().More, f.Hints) {
+		if x.Label == contract.AgainField || x.Label == contract.WholeField ||
+			x.Label == SeeField {
+			all = append(all, x.Text(nil))
+		}
+	}
+	return append(all, f.Command)
+}
+
+// SeeField is the label of a command among the hints.
+const SeeField contract.Label = "see"
 
 // Died reports whether the process did, so that the kit wrote no report.
 func (f *Failure) Died() bool { return f.Check == "" && f.Report().Check == "" }

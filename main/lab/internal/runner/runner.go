@@ -32,8 +32,8 @@ type Options struct {
 	// Slow, if positive, is the processor time after which a failing seed counts as hanging: its
 	// job stops, and the time counts toward MaxHung. Clients that retry in vain can be that slow.
 	Slow time.Duration
-	// Enough, if positive, is the processor time after which a binary that has a failure gets no
-	// further seeds of the scenarios that have had one. Code without a failure gets all seeds.
+	// Enough, if positive, is the processor time after which a binary that has a failure runs only
+	// the scenarios that have had no seed yet. Code without a failure gets all its seeds.
 	Enough time.Duration
 	// Clock, if not nil, follows the seeds that are running.
 	Clock *Clock

@@ -123,9 +123,11 @@ func (s *Sums) addFailure(f *Failure) {
 }
 
 // precedes orders the failures of one job: those that the course would notice come first, then
-// those with a usual cluster, and then the lower seeds.
+// those with a usual cluster, and then the lower seeds. A time limit comes after any verdict.
 func (f *Failure) precedes(o *Failure) int {
-	return cmp.Or(asInt(f.Excused)-asInt(o.Excused), asInt(f.OddSize)-asInt(o.OddSize),
+	return cmp.Or(asInt(f.Excused)-asInt(o.Excused),
+		asInt(f.Class == Late)-asInt(o.Class == Late),
+		asInt(f.UnusualSize)-asInt(o.UnusualSize),
 		cmp.Compare(f.Seed, o.Seed))
 }
 

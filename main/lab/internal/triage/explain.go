@@ -12,7 +12,6 @@ import (
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/hints"
-	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
@@ -131,7 +130,7 @@ func (e *Explainer) AddHints(ctx context.Context, sc testbin.Scenario, f *runner
 			}
 			if command := g.example(m.Mistake, sc.Suite, sc.Name); i == 0 && command != "" {
 				f.Hints = append(f.Hints,
-					contract.NewField(report.SeeField, contract.Verbatim(command)))
+					contract.NewField(runner.SeeField, contract.Verbatim(command)))
 			}
 		}
 	}

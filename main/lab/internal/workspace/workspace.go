@@ -34,6 +34,7 @@ type Workspace struct {
 	Skipped     []string             // for each of them, a line with the reason
 	Broken      []string             // the names of those that are begun, but do not build
 	Unsimulated *NeedsProcessesError // not nil if mr is untested since it needs real processes
+	unsimulated string               // its entry in Untested
 
 	// These are set for grading.
 	memory    int64   // see [testbin.Binary]
@@ -113,15 +114,15 @@ func (ws *Workspace) Close() {
 func (ws *Workspace) Skip(lab string, err error, begun bool) {
 	ws.Skipped, ws.Untested = append(ws.Skipped, skipReason(lab, err)), append(ws.Untested, lab)
 	if real, builds := errors.AsType[*NeedsProcessesError](err); builds {
-		ws.Unsimulated = real
+		ws.Unsimulated, ws.unsimulated = real, lab
 	} else if begun {
 		ws.Broken = append(ws.Broken, lab)
 	}
 }
 
-// Unskip undoes [Workspace.Skip] for a lab that has been tested in another way.
-func (ws *Workspace) Unskip(lab string) {
-	i := slices.Index(ws.Untested, lab)
+// UnskipMapReduce undoes [Workspace.Skip] for Unsimulated, once real processes have tested it.
+func (ws *Workspace) UnskipMapReduce() {
+	i := slices.Index(ws.Untested, ws.unsimulated)
 	ws.Untested, ws.Skipped = slices.Delete(ws.Untested, i, i+1), slices.Delete(ws.Skipped, i, i+1)
 }
 

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -65,4 +66,14 @@ func TestMutantsMeetOneVariantInAnyOrderOfSubtests(t *testing.T) {
 	require.Equal(t, []testbin.Scenario{fast}, chosen(fast, slow))
 	require.Equal(t, []testbin.Scenario{fast}, chosen(slow, fast))
 	require.Equal(t, []testbin.Scenario{usual}, chosen(slow, usual, fast))
+}
+
+// In a user's module, a MapReduce is skipped under its import path.
+func TestAMapReduceIsUnskippedUnderAnyName(t *testing.T) {
+	var ws Workspace
+	ws.Skip("my/raft", errors.New("no"), true)
+	ws.Skip("my/mr", &NeedsProcessesError{Why: "exec"}, true)
+	ws.UnskipMapReduce()
+	require.Equal(t, []string{"my/raft"}, ws.Untested)
+	require.Len(t, ws.Skipped, 1)
 }
