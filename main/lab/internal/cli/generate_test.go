@@ -146,8 +146,9 @@ func TestGeneratedSplitFailsLikeItsPatch(t *testing.T) {
 	byHand, _ := onCode(t, command.Failure,
 		repository(t, "interleavings", "raft/raft.go", line, gap+line), "run", scenario,
 		"-seeds=10", "-failures=1", "-shrink=false", "-jobs=1")
-	for _, fact := range []string{`the first is \d+`, `  what .*`,
-		`stalled between .*`, `at [\d.]+s, for`} {
+	seed := regexp.MustCompile(` seed=(\d+): `).FindStringSubmatch(byHand)
+	require.Contains(t, out, "the first is "+seed[1]+"\n")
+	for _, fact := range []string{`  what .*`, `stalled between .*`, `at [\d.]+s, for`} {
 		want := regexp.MustCompile(fact).FindString(byHand)
 		require.NotEmpty(t, want, byHand)
 		require.Contains(t, out, want)
