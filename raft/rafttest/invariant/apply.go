@@ -1,5 +1,7 @@
 package invariant
 
+import "6.824/labrpc/labtest/contract"
+
 // Applied is reported by a server's service when it has applied a command or a snapshot.
 type Applied struct {
 	Server  string
@@ -48,9 +50,10 @@ func (m *Monitor) apply(s *server, a Applied) {
 	}
 	if first := m.history[a.Index]; first.sum != a.Sum {
 		m.violate("State Machine Safety", "Raft extended, Figure 3 and §5.4.3",
-			"%s has applied %v at index %d, where %s has applied %v. "+
+			"%s%s", contract.Difference(a.Command, first.command),
+			contract.Say("%s has applied %v at index %d, where %s has applied %v. "+
 				"From here on their states differ.",
-			s.name, a.Command, a.Index, first.by, first.command)
+				s.name, a.Command, a.Index, first.by, first.command))
 	}
 }
 
