@@ -4,8 +4,8 @@
 package operator
 
 import (
-	"fmt"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
