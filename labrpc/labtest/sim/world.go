@@ -135,10 +135,8 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		w.override = append(fault.Schedule{}, onceSetUp(c.Plan.Faults.Sorted())...)
 	}
 	w.net = labrpc.NewNetwork(labrpc.Options{Seed: c.Seed, Settle: w.settle,
-		Panicked: func(where string, value any, stack []byte) {
-			w.panicked(contract.Term(where), value, stack)
-		},
-		Serving: w.serving, Callback: w.callback, Mistaken: w.Mistaken,
+		Panicked: w.networkPanicked,
+		Serving:  w.serving, Callback: w.callback, Mistaken: w.Mistaken,
 		Idle: w.idling,
 		Undeliverable: func(err error) {
 			w.Violate("one-way messages have handlers", "", "%v", err)
