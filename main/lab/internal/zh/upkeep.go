@@ -17,11 +17,9 @@ import (
 // Dir is the directory of the catalogs in the repository.
 const Dir = "main/lab/internal/zh"
 
-// The comments at the head of a catalog that mean something.
-const (
-	sourcesMark    = "# Sources: "   // directories; a file belongs to the nearest one above it
-	incompleteMark = "# Incomplete." // keys may be missing or stale
-)
+// sourcesMark begins the comment at the head of a catalog that names its directories. A file
+// belongs to the nearest one above it.
+const sourcesMark = "# Sources: "
 
 // computedMark is the comment of an entry whose key is no constant of the source, but a value such
 // as the kind of a fault.
@@ -109,7 +107,7 @@ func (p *Project) Missing(file string) (string, error) {
 
 // Tidy returns a catalog in the order of the source, without stale entries, the places that
 // [Project.Missing] gave, and repetitions. The error is what [Project.Check] would still find in
-// that area, if it were complete.
+// that area.
 func (p *Project) Tidy(file string) (string, error) {
 	c, err := p.named(file)
 	if err != nil {
@@ -135,23 +133,23 @@ func (p *Project) Tidy(file string) (string, error) {
 			c.entries = append(c.entries, left[key])
 		}
 	}
-	return c.String(), p.check(c, true)
+	return c.String(), p.check(c)
 }
 
 // Check returns what is wrong with the catalogs and with the source.
 func (p *Project) Check() error {
-	errs := []error{p.check(nil, true)}
+	errs := []error{p.check(nil)}
 	for _, c := range p.catalogs {
-		errs = append(errs, p.check(c, !slices.Contains(c.head, incompleteMark)))
+		errs = append(errs, p.check(c))
 	}
 	return errors.Join(errs...)
 }
 
 // check checks an area. Nil stands for the files that belong to none.
-func (p *Project) check(c *catalog, complete bool) error {
+func (p *Project) check(c *catalog) error {
 	var errs []error
 	for _, k := range p.keys {
-		if !complete || k.Text != "" && !p.lacks(k.Text) || p.catalogOf(k.File) != c {
+		if k.Text != "" && !p.lacks(k.Text) || p.catalogOf(k.File) != c {
 			continue
 		}
 		problem := fmt.Sprintf("%q has no Chinese", k.Text)
@@ -169,7 +167,7 @@ func (p *Project) check(c *catalog, complete bool) error {
 		err := fits(e)
 		if other := p.chinese[e.key]; other != e.chinese {
 			err = fmt.Errorf("has two translations, %q and %q", e.chinese, other)
-		} else if complete && !p.used[e.key] && !slices.Contains(e.comments, computedMark) {
+		} else if !p.used[e.key] && !slices.Contains(e.comments, computedMark) {
 			err = errors.New("is no longer in the source")
 		}
 		if err != nil {
