@@ -118,7 +118,7 @@ type Failure struct {
 	Again string         `json:"again"`          // the command that runs it again
 	Page  string         `json:"page,omitempty"` // the file that shows it
 
-	Commands []string `json:"-"` // in Text; the terminal spells them as lab was started
+	Commands []string `json:"commands,omitempty"` // in Text, to be spelled as lab was started
 }
 
 // Score returns the report of a submission. failures are by part.

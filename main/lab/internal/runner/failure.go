@@ -53,7 +53,7 @@ func FailureOf(r testbin.Result) *Failure {
 // Report returns the failure's report. The caller may add to it.
 func (f *Failure) Report() *contract.Report {
 	if f.Stored == nil && f.parsed == nil {
-		f.parsed = parseText(f.Text)
+		f.parsed = parseText(f.Text, f.Class)
 	}
 	return cmp.Or(f.Stored, f.parsed)
 }

@@ -14,14 +14,14 @@ import (
 var labelled = regexp.MustCompile(`^  [a-z]{3,7} +$`)
 
 // parseText returns the report that a text was made from, as far as the text shows it.
-func parseText(text string) *contract.Report {
+func parseText(text string, class contract.Class) *contract.Report {
 	title, rest, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	r := &contract.Report{Title: contract.Verbatim(title)}
 	r.Undecided = strings.Contains(text, "undecided after")
 	fields := splitFields(rest)
-	if run, reason, ok := strings.Cut(title, ": "); ok &&
-		(fields == nil || fields[0].Label == "") {
-		// A process has died, and its output follows.
+	// If a process has died or was ended, the title has the reason, and its output may follow.
+	ofProcess := fields != nil && fields[0].Label == "" || class == Exit || class == Late
+	if run, reason, ok := strings.Cut(title, ": "); ok && ofProcess {
 		r.Title, r.What = contract.Say("%s failed", run), contract.Verbatim(reason)
 	}
 	for _, f := range fields {
