@@ -33,7 +33,8 @@ type Event struct {
 	State  any    // what was reported; an operation's input or output
 
 	// Words is the description in a form that can be translated, or nil. In English it reads as
-	// Text, or as State if Text only says what sort of event this is. It is not part of the history.
+	// Text, or as State if Text only says what sort of event this is. It is not part of the
+	// history.
 	Words *contract.Message
 }
 
@@ -48,7 +49,8 @@ func (e Event) String() string { return e.Message().String() }
 
 // Message is [Event.String] in a form that can be translated.
 func (e Event) Message() contract.Message {
-	return e.after(contract.Say("%6d %12s  %-10s", e.Seq, trace.Stamp(e.At), contract.Term(e.Kind)),
+	return e.after(contract.Say("%6d %12s  %-10s", e.Seq, trace.Stamp(e.At),
+		contract.Term(e.Kind)),
 		"  ")
 }
 

@@ -7,8 +7,8 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// A Passed is a line of the code under test that a goroutine has run. A suite that knows best which
-// lines explain a failure picks its [Breach.Quotes] among them.
+// A Passed is a line of the code under test that a goroutine has run. A suite that knows best
+// which lines explain a failure picks its [Breach.Quotes] among them.
 type Passed struct {
 	contract.SourceLine
 	At        time.Duration
@@ -19,19 +19,22 @@ type Passed struct {
 }
 
 // Passed returns the conditions, assignments, waits and such that a machine has run, in order.
-// They are known only in a traced run of code that lab has instrumented.
+// They are known only in a traced run of code that lab has instrumented. Of a long run it
+// returns only the end, so that a report does not use up the run's memory.
 func (w *World) Passed(machine string) (all []Passed) {
 	if w.director == nil {
 		return nil
 	}
 	steps, _ := w.director.Steps(w.mark())
-	for _, s := range steps {
+	const most = 200_000
+	for _, s := range steps[max(0, len(steps)-most):] {
 		if s.Note == nil || s.Dead || s.Owner.Name != machine {
 			continue
 		}
 		p := Passed{At: s.At, Goroutine: int(s.Task), True: s.True,
-			Decides:    !s.Helper && (s.Kind == stalls.Condition || s.Kind == stalls.Exit),
-			SourceLine: contract.SourceLine{File: s.File, Line: s.Line, Func: s.Func, Code: s.Code}}
+			Decides: !s.Helper && (s.Kind == stalls.Condition || s.Kind == stalls.Exit),
+			SourceLine: contract.SourceLine{File: s.File, Line: s.Line, Func: s.Func,
+				Code: s.Code}}
 		if s.Kind == stalls.Write {
 			p.Writes = s.What
 		}

@@ -111,7 +111,10 @@ func (j *job) choose(clues []clue) (chosen []clue) {
 	return chosen
 }
 
-func (j *job) isWorker(p *system.Process) bool { return p != nil && p.Name != j.coordinator.Name() }
+func (j *job) isWorker(p *system.Process) bool {
+	return p != nil &&
+		p.Name != j.coordinator.Name()
+}
 
 // show gives a clue to the hints and to the story.
 func (j *job) show(c clue) {

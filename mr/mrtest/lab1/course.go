@@ -194,7 +194,8 @@ func noEarlyExit(j *job) {
 	}
 	if j.awaitWorkers(patience); j.anyWorker((*sim.Machine).Up) {
 		j.blame(workersExit, j.suite.Since(2026),
-			contract.Say("the coordinator has been gone for %v, and a worker still runs", patience),
+			contract.Say("the coordinator has been gone for %v, and a worker still runs",
+				patience),
 			j.whereabouts()...)
 	}
 }

@@ -38,7 +38,8 @@ type setup struct {
 // A job is one run of the coordinator and its workers.
 type job struct {
 	*sim.Actor
-	// These hide the actor's methods: a check must fail through [job.blame], which tells its story.
+	// These hide the actor's methods: a check must fail through [job.blame], which tells its
+	// story.
 	Violate, ViolateBeyond, Require, Abort struct{}
 
 	setup
@@ -249,8 +250,9 @@ func (j *job) awaitCoordinator() {
 		case calm >= patience:
 			overdue = contract.Say("no worker has been killed or frozen for %v", patience)
 		case lull >= longestLull && (j.verdict == nil || j.hasOutput()): // the course would wait
-			overdue = contract.Say("for %v no worker has called Map or Reduce, or read or changed "+
-				"a file", longestLull)
+			overdue = contract.Say(
+				"for %v no worker has called Map or Reduce, or read or changed "+
+					"a file", longestLull)
 		}
 		if !overdue.IsZero() && j.endless(overdue, calm) {
 			return

@@ -58,7 +58,8 @@ func (j *job) abandoned(d diary) []clue {
 		if s, ok := d.subjectOf(f, calls); ok && f.fatal && !slices.ContainsFunc(d.uses,
 			func(u use) bool { return u.subject == s && u.At > f.At }) {
 			fault = f
-			since = []clue{{text: contract.Say("since then, no worker has called %s", s.Message())}}
+			since = []clue{{text: contract.Say("since then, no worker has called %s",
+				s.Message())}}
 			break
 		}
 	}

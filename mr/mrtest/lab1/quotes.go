@@ -340,7 +340,10 @@ func (q *quoter) repeats(again, first use) {
 func (q *quoter) begins(u use) {
 	if call := q.given(u); call != nil {
 		read := named(where(q.handling(*call), decides))
-		q.change(func(w passage) bool { return read(w) && w.At <= call.Answered && w.call != call })
+		q.change(func(w passage) bool {
+			return read(w) && w.At <= call.Answered &&
+				w.call != call
+		})
 		q.answer(*call, q.lastGiven(call.Sent))
 	}
 	q.step(u.clue())

@@ -102,8 +102,8 @@ func (d diary) mappedAfter(at time.Duration) string {
 	return ""
 }
 
-// unmapped returns the clues about a file for which Map has not returned. It has none for code that
-// splits its input in a way of its own.
+// unmapped returns the clues about a file for which Map has not returned. It has none for code
+// that splits its input in a way of its own.
 func (d diary) unmapped() []clue {
 	for _, u := range d.usesOf("Map") {
 		if !slices.Contains(books, u.name) {

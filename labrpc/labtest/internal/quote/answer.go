@@ -171,7 +171,7 @@ func (q *quoter) unordered(w step) {
 		return
 	}
 	var loops []step
-	for i := q.ended(w.index) - 1; i >= q.round(w); i-- {
+	for i, from := q.ended(w.index)-1, q.round(w); i >= from; i-- {
 		if s := q.at(i); !s.none() && s.Task == w.Task && s.Kind == stalls.Range &&
 			!slices.ContainsFunc(loops, func(l step) bool { return l.Func == s.Func }) {
 			loops = append(loops, s)

@@ -176,7 +176,10 @@ func (q *quoter) readBack(read step) {
 // All servers run the same code, and a snapshot may come from any of them.
 func (q *quoter) lastSave(read step) step {
 	encodes := func(s step) bool { return calls(nil, encoding)(s) && s.Package == read.Package }
-	own := q.last(0, read.index, func(s step) bool { return encodes(s) && s.node() == read.node() })
+	own := q.last(0, read.index, func(s step) bool {
+		return encodes(s) &&
+			s.node() == read.node()
+	})
 	return own.or(q.last(0, read.index, encodes), q.last(0, read.index, calls(nil, saving)))
 }
 

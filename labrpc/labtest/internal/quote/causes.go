@@ -20,9 +20,15 @@ func (j *journal) round(of step) int {
 
 // guard returns the decision that has led a goroutine to a step. Best is one on which the step
 // depends, because it encloses the step or could have returned before it, and which reads state.
-func (j *journal) guard(to step) step {
-	if to.none() {
-		return to
+func (j *journal) guard(to step) step { return j.guardWithin(to, deepest) }
+
+// deepest is the number of callers that are examined. A recursion may be of any depth.
+const deepest = 8
+
+// guardWithin is [journal.guard], which looks at so many callers at most.
+func (j *journal) guardWithin(to step, callers int) step {
+	if to.none() || callers < 0 {
+		return step{}
 	}
 	from := j.round(to)
 	decision := func(s step) bool { return s.Task == to.Task && s.decides() }
@@ -40,9 +46,12 @@ func (j *journal) guard(to step) step {
 		}
 	}
 	// A stall or a wait may lie between a condition and its branch.
-	return j.last(0, from, encloses).or(
+	if s := j.last(0, from, encloses).or(
 		j.last(from, to.index, func(s step) bool { return beside(s) && s.What != "" }),
-		j.last(from, to.index, beside), j.guard(j.callSite(to)), j.last(from, to.index, decision))
+		j.last(from, to.index, beside)); !s.none() {
+		return s
+	}
+	return j.guardWithin(j.callSite(to), callers-1).or(j.last(from, to.index, decision))
 }
 
 // callSite returns the statement that has called the function of a step.
@@ -61,7 +70,6 @@ func (j *journal) outerGuard(of step) (outer step) {
 	if of.none() {
 		return of
 	}
-	const deepest = 8 // a recursion may be of any depth
 	site := j.callSite(of)
 	outer = site
 	for depth := 0; !site.none() && site.index >= j.round(of) && depth < deepest; depth++ {
@@ -81,7 +89,8 @@ func (j *journal) inner(of step) step {
 	}
 	names, from, to := strings.Fields(of.Calls), j.round(of), of.index
 	if !of.tests() {
-		for to++; to < j.ended(of.index); to++ {
+		end := j.ended(of.index)
+		for to++; to < end; to++ {
 			if s := j.at(to); !s.none() && s.Task == of.Task && s.Func == of.Func {
 				break
 			}

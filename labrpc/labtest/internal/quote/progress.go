@@ -88,8 +88,9 @@ func (q *quoter) requested(c *call) {
 	q.add(contract.Say("%s decided to send that %s", c.From, c.name()), q.request(c))
 }
 
-// exchange quotes a call of Raft that makes no progress. If the handler returns early, that follows
-// from the state of either side. Otherwise the request or the use of the reply may be wrong.
+// exchange quotes a call of Raft that makes no progress. If the handler returns early, that
+// follows from the state of either side. Otherwise the request or the use of the reply may be
+// wrong.
 func (q *quoter) exchange(c *call) {
 	ending := q.ending(c)
 	q.add(c.answered(), ending, q.inner(ending))

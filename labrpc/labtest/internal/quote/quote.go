@@ -56,8 +56,8 @@ func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote, culprit str
 	return q.quotes, q.culprit
 }
 
-// WithLocks adds the quote of goroutines that wait for a lock, and removes those that repeat one of
-// its lines. It comes first if the failure is a lack of progress.
+// WithLocks adds the quote of goroutines that wait for a lock, and removes those that repeat one
+// of its lines. It comes first if the failure is a lack of progress.
 func WithLocks(quotes []contract.Quote, locks contract.Quote, k contract.Kind) []contract.Quote {
 	repeated := func(l contract.SourceLine) bool {
 		return stalls.Quotes(locks.Lines, stalls.Place{File: l.File, Line: l.Line, Code: l.Code})

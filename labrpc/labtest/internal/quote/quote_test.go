@@ -211,7 +211,7 @@ func TestBreachQuotesTheCallerAndThePredicate(t *testing.T) {
 				c.note(20, stalls.Condition, "base").Calls = "isStale"
 				c[20].Func, c[20].Until = "trim", 23
 				stall.If(c[20], true)
-				c.note(21, stalls.Condition, "role").Func = "trim" // the write is not in its branch
+				c.note(21, stalls.Condition, "role").Func = "trim" // the write is outside it
 				stall.If(c[21], true)
 				c.note(22, stalls.Write, "log").Func = "trim"
 				stall.Pass(c[22])
@@ -240,7 +240,8 @@ func TestStandstillQuotesAWaitThatHasMissedItsSignal(t *testing.T) {
 		want  string
 	}{
 		"missed": {[]int{10, 9},
-			"a still waits here, and was last signalled before the wait: 9 a gave that signal: 10"},
+			"a still waits here, and was last signalled before the wait: 9 " +
+				"a gave that signal: 10"},
 		"tested afterwards": {[]int{10, 8, 9}, ""},
 		"woken":             {[]int{9, 10, 9}, ""},
 	} {

@@ -79,8 +79,9 @@ func subject(node string) contract.Message {
 // selector matches a field in a line of code.
 var selector = regexp.MustCompile(`\.(\w+)`)
 
-// beforePanic quotes what has led a goroutine to the line of its panic: where state was saved if it
-// was reading that back, and otherwise its last decision and the last write to a field of the line.
+// beforePanic quotes what has led a goroutine to the line of its panic: where state was saved if
+// it was reading that back, and otherwise its last decision and the last write to a field of the
+// line.
 func (q *quoter) beforePanic() {
 	own := func(s step) bool { return s.Task == q.Task }
 	last := q.last(0, q.end(), func(s step) bool { return own(s) && s.quotable() && !s.decides() })

@@ -12,15 +12,23 @@ import (
 // longWaits returns the steps at which goroutines of servers have long been waiting. Those of the
 // server that the check names come first, and otherwise the latest.
 func (q *quoter) longWaits() (waits []step) {
-	seen := map[int32]bool{}
+	// Each one costs a search of the journal, and leaked goroutines may be thousands.
+	const mostAlike = 4
+	type place struct {
+		owner *stalls.Owner
+		note  *stalls.Note
+	}
+	seen, alike := map[int32]bool{}, map[place]int{}
 	for i := q.end() - 1; i >= 0; i-- {
 		s := q.at(i)
 		if s.none() || seen[s.Task] {
 			continue
 		}
 		seen[s.Task] = true
-		if s.Kind == stalls.Wait && q.At-s.At >= long && s.Owner.Alive() && !q.ofClerk(s) {
+		if at := (place{s.Owner, s.Note}); s.Kind == stalls.Wait && q.At-s.At >= long &&
+			alike[at] < mostAlike && s.Owner.Alive() && !q.ofClerk(s) {
 			waits = append(waits, s)
+			alike[at]++
 		}
 	}
 	other := func(s step) bool { return s.node() != q.Server }
@@ -89,15 +97,18 @@ func (q *quoter) missedSignal(wait step) bool {
 	return true
 }
 
-// role matches the fields that say whether a server leads, or in which term. A goroutine that works
-// for a leader or for one election may wait for good whatever else changes.
+// role matches the fields that say whether a server leads, or in which term. A goroutine that
+// works for a leader or for one election may wait for good whatever else changes.
 var role = regexp.MustCompile(`(?i)role|state|status|identity|leader|term\b`)
 
 // neverWoken quotes a goroutine that still waits on a condition variable although a field of its
 // condition has been written since. It reports whether that is so.
 func (q *quoter) neverWoken(wait step) bool {
+	if wait.What != "Wait" {
+		return false
+	}
 	guard := q.guard(wait)
-	if wait.What != "Wait" || guard.none() || role.MatchString(guard.What) {
+	if guard.none() || role.MatchString(guard.What) {
 		return false
 	}
 	w := q.source(guard, q.end())

@@ -291,7 +291,8 @@ func (f *file) decision(kind string, cond ast.Expr, of ast.Stmt) note {
 		cond = not.X
 	}
 	if id, ok := cond.(*ast.Ident); ok {
-		if s := definition(f.body, id.Name, id.Pos()); s != nil && f.line(s.End()) < f.line(n.pos) {
+		if s := definition(f.body, id.Name, id.Pos()); s != nil &&
+			f.line(s.End()) < f.line(n.pos) {
 			n.origin = s
 		}
 	}

@@ -84,7 +84,8 @@ func Gaps(all []*Built, untested []string) (gaps []contract.Message) {
 	if ofCourse > 0 {
 		gaps = append(gaps, contract.Say("skipped %s of the course", number.Scenarios(ofCourse)))
 	} else if others > 0 {
-		gaps = append(gaps, contract.Say("skipped %s of unwritten parts", number.Scenarios(others)))
+		gaps = append(gaps, contract.Say("skipped %s of unwritten parts",
+			number.Scenarios(others)))
 	}
 	if len(untested) > 0 {
 		gaps = append(gaps, contract.Say("skipped all of %s", strings.Join(untested, ", ")))
