@@ -91,6 +91,7 @@ func replayPlayed(ctx context.Context, arg, code, page string, lang words.Langua
 		}
 	}
 	run := replies[0].Frame
+	out.Words = nil // the playground has recorded its verdict in English
 	printPlayed(out, run, setup, text, replies[1].Digest)
 	if page != "" {
 		if err := atomicfile.Save(page, []byte(replies[2].Page)); err != nil {

@@ -46,7 +46,7 @@ type Triaged struct {
 // FailureOf returns the failure in the result of a seed.
 func FailureOf(r testbin.Result) *Failure {
 	return &Failure{Seed: r.Seed, Class: r.Class, Check: r.Check, Stored: r.Report,
-		Text: cmp.Or(r.Failure, r.Replayed), Events: r.Events, Digest: r.Digest,
+		Text: cmp.Or(r.Replayed, r.Failure), Events: r.Events, Digest: r.Digest,
 		UnusualSize: r.Counters[contract.UnusualSize] > 0}
 }
 
