@@ -43,8 +43,8 @@ type Result struct {
 	OpsBefore    int
 	Faults       int // that happen in the case
 	Ops          int
-	Sizes        string // sizes that shrank: "files 8 to 1"
-	sizes        contract.Message
+	Sizes        string            // sizes that shrank: "files 8 to 1"
+	sizes        *contract.Message // a pointer keeps Result comparable
 	Runs         int
 	Took         time.Duration
 	Stopped      bool // the time was up: perhaps it can be smaller
@@ -106,7 +106,7 @@ func Shrink(f *Failure) *Result {
 		script := s.outcome.Script(true)
 		r.Faults, r.Ops = len(script.Faults()), len(script.Ops)
 	}
-	r.sizes = smallerSizes(f.Sizes, s.best.Sizes)
+	r.sizes = new(smallerSizes(f.Sizes, s.best.Sizes))
 	r.Sizes = r.sizes.String()
 	s.best.Comments = []string{fmt.Sprintf("%s seed=%d, shrunk from %s. It may be edited.",
 		s.best.Name(), s.best.Seed, r.counts())}
@@ -135,9 +135,9 @@ func (r *Result) Message() contract.Message {
 	}
 	m = contract.Say("%s, in %s and %.1f s", m, counted(r.Runs, "%d run", "%d runs"),
 		r.Took.Seconds())
-	sizes := r.sizes
-	if sizes.String() != r.Sizes {
-		sizes = contract.Verbatim(r.Sizes)
+	sizes := contract.Verbatim(r.Sizes)
+	if r.sizes != nil && r.sizes.String() == r.Sizes {
+		sizes = *r.sizes
 	}
 	if m = contract.Join("; ", m, sizes); r.Stopped {
 		m = contract.Say("%s; the time ran out, and a larger budget may leave less", m)
