@@ -139,7 +139,7 @@ func TestBugsAreFoundBeforeLaterPartsAreWritten(t *testing.T) {
 		t.Run(c.bug, func(t *testing.T) {
 			dir := without(t, withBug(t, "interleavings", c.bug), c.lacks...)
 			out, _ := onCode(t, command.Failure, dir, "run", c.scenario, "-failfast",
-				"-shrink=false")
+				"-shrink=false", "-jobs=1") // so that the lowest failing seed ends the run
 			require.Regexp(t, c.want, out)
 		})
 	}

@@ -44,7 +44,7 @@ func (b Builder) Wasm(ctx context.Context) (map[string][]byte, error) {
 	programs := map[string][]byte{}
 	for part := range catalog.Parts {
 		path, err := b.build(ctx, b.Tool.In(b.Root, Browser...), wasmSuffix,
-			[]string{"-trimpath", "-tags=part,part_" + part})
+			[]string{"-trimpath", smallKit, "-tags=part,part_" + part})
 		if err == nil {
 			programs[part], err = os.ReadFile(path)
 		}
@@ -56,6 +56,10 @@ func (b Builder) Wasm(ctx context.Context) (map[string][]byte, error) {
 }
 
 const wasmSuffix = ".wasm.gz"
+
+// smallKit turns off inlining in the kit, which makes a download about 2% smaller. The network and
+// the labs are compiled as usual.
+const smallKit = "-gcflags=6.824/labrpc/labtest/...=-l"
 
 // build returns the path of the program in the cache. The file's name is a hash of the build IDs of
 // all packages, so unchanged code is linked and compressed only once.
