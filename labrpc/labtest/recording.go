@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/internal/race"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
@@ -69,7 +70,7 @@ func Record(t *testing.T, path string, h trace.Header, tell func(sim.Event) stri
 // And the race detector does not know that a goroutine which wakes from a sleep comes after the
 // reading.
 func (s *Suite) inspectable() bool {
-	return s.Foreign && (s.learners || runtime.GOMAXPROCS(0) == 1) && !raceEnabled
+	return s.Foreign && (s.learners || runtime.GOMAXPROCS(0) == 1) && !race.Enabled
 }
 
 // footer returns the last line of a trace.

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/race"
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -111,11 +112,11 @@ func reproCommand(r *runner) string {
 		return strings.NewReplacer("{scenario}", shell.Quote(r.sc.Name),
 			"{seed}", fmt.Sprint(r.seed)).Replace(*flags.again)
 	}
-	race := ""
-	if raceEnabled {
-		race = " -race"
+	detector := ""
+	if race.Enabled {
+		detector = " -race"
 	}
-	cmd := fmt.Sprintf("go test %s%s %s", shell.Quote(packageDir()), race,
+	cmd := fmt.Sprintf("go test %s%s %s", shell.Quote(packageDir()), detector,
 		shell.Join("-run", runPattern(r.t.Name()), fmt.Sprint("-lab.seed=", r.seed)))
 	if *flags.faults != "" {
 		cmd += " " + shell.Quote("-lab.faults="+filepath.ToSlash(*flags.faults))

@@ -10,6 +10,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/race"
 	"6.824/labrpc/labtest/internal/repeat"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -131,7 +132,7 @@ func (r *runner) budget(traced bool) (cpu time.Duration, memory int64) {
 	if r.suite.learners {
 		cpu, memory = 3**flags.patience, 1<<30
 	}
-	if raceEnabled {
+	if race.Enabled {
 		cpu *= 4
 	}
 	if traced {

@@ -2,7 +2,9 @@ package sim
 
 import (
 	"fmt"
+	"runtime/debug"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/goroutine"
 	"6.824/labrpc/labtest/internal/stalls"
 )
@@ -32,6 +34,9 @@ func (w *World) own(name string, p *Process) *stalls.Owner {
 	o := &stalls.Owner{Name: name, Director: w.director, Print: w.printerOf(name),
 		NoteTime: w.bubble.NoteTime}
 	o.Sibling = func() *stalls.Owner { return w.own(o.Name, nil) }
+	o.Panicked = func(value any) {
+		w.panicked(contract.Say("a goroutine of %s", o.Name), value, debug.Stack())
+	}
 	kind := "actor"
 	if p != nil {
 		o.Process, kind, name = p, "process", fmt.Sprintf("%s.%d", name, p.incarnation)

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"runtime/debug"
 	"slices"
 	"time"
 
@@ -177,14 +176,6 @@ func (w directed) Done() <-chan struct{}                     { return w.done }
 func (w directed) Deadlocked(e stalls.Explanation) {
 	w.breached(Breach{Check: NoDeadlock, What: e.Text, Server: e.Quote.Node,
 		Quotes: []contract.Quote{e.Quote}}, false)
-}
-
-func (w directed) Panicked(who string, value any) {
-	where := contract.Verbatim(who)
-	if o := stalls.Current(); o != nil {
-		where = contract.Say("a goroutine of %s", o.Name)
-	}
-	w.panicked(where, value, debug.Stack())
 }
 
 func (w directed) Stalled(s *stalls.Stall) {

@@ -58,7 +58,7 @@ func After[T any](site *Site, v T) T {
 func Go[F any](site *Site, f F) F {
 	// The goroutine of a go statement inherits its owner anyway, but that of a timer does not.
 	o := stalls.Current()
-	if o == nil || o.Director == nil && site.Op.What != "AfterFunc" {
+	if o == nil || o.Director == nil && !o.Catches() && site.Op.What != "AfterFunc" {
 		return f
 	}
 	v, begin := reflect.ValueOf(f), stalls.Fork()

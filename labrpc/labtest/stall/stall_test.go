@@ -9,6 +9,7 @@ import (
 
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/race"
 	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/stall"
@@ -286,9 +287,16 @@ func TestTracedRunSaysWhereTheHolderIs(t *testing.T) {
 }
 
 func TestPanicOfAGoroutineIsAViolation(t *testing.T) {
-	v := onMachine(t, sim.Config{Stalls: sim.LongStalls}, func() { panic("index out of range") })
-	require.Equal(t, sim.NoPanic, v.Check)
-	require.Contains(t, v.Text, "a goroutine of s panicked: index out of range")
+	modes := []sim.Stalls{sim.LongStalls}
+	if !race.Enabled {
+		modes = append(modes, sim.NoStalls)
+	}
+	for _, mode := range modes {
+		v := onMachine(t, sim.Config{Stalls: mode}, func() { panic("index out of range") })
+		require.Equal(t, sim.NoPanic, v.Check)
+		require.Contains(t, v.Text, "a goroutine of s panicked: index out of range")
+		require.Equal(t, []string{"s"}, v.Failure.Nodes)
+	}
 }
 
 func TestAskOutwaitsBriefStallsAndHealEndsLongOnes(t *testing.T) {
