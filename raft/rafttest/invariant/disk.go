@@ -61,10 +61,12 @@ func (m *Monitor) checkTermAndVote(s *server, t raft.Transition) {
 			"%s was in term %d and is in term %d now.", s.name, s.last.Term, t.Term)
 	}
 	if t.Term == s.last.Term && s.last.VotedFor != -1 && t.VotedFor != s.last.VotedFor {
-		m.violate("one vote per term", "Raft extended, §5.2 and Figure 2",
-			"%s voted for %d in term %d, and now its vote in that term is %d (-1 means no "+
-				"vote). Term and vote must be on disk before the reply is sent.",
-			s.name, s.last.VotedFor, t.Term, t.VotedFor)
+		what := contract.Say("%s voted for %d in term %d, and now its vote in that term is %d "+
+			"(-1 means no vote).", s.name, s.last.VotedFor, t.Term, t.VotedFor)
+		if !s.reports {
+			what = contract.Join(" ", what, contract.Say("It has restarted in between."))
+		}
+		m.violate("one vote per term", "Raft extended, §5.2 and Figure 2", "%s", what)
 	}
 }
 

@@ -73,8 +73,7 @@ func (m *Monitor) State(name string, incarnation, term int, isLeader bool) {
 	if term < s.term {
 		m.violate("terms never fall", "Raft extended, §5.1 and Figure 2",
 			"GetState of %s returned term %d after it had returned %d. The current term never "+
-				"falls, even over crashes, so it must be on disk before anyone learns of it.",
-			name, term, s.term)
+				"falls, even over crashes.", name, term, s.term)
 	}
 	s.term = max(s.term, term)
 	if isLeader {

@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -284,6 +285,10 @@ func TestWhatIsNot(t *testing.T) {
 			require.Empty(t, p.failed, p.said)
 			c.play(p)
 			require.Contains(t, p.failed, c.check, p.said)
+			if c.check == "one vote per term" {
+				require.Equal(t, c.when == "forgotten in a crash",
+					strings.Contains(p.said[0], "restarted"), p.said)
+			}
 		})
 	}
 }
