@@ -24,7 +24,6 @@ import (
 
 // newCmd starts a module for a lab of one's own.
 func newCmd(f *flag.FlagSet) action {
-	f.Init("lab new", flag.ContinueOnError) // the name that its errors begin with
 	chosen := words.Flag(f)
 	update := f.Bool("update", false,
 		"give a module that lab new has begun the library of this lab, and leave its code alone")
