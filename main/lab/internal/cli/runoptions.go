@@ -32,6 +32,7 @@ type runOptions struct {
 
 	// These are set by check.
 	share           sweep.Share
+	hasBudget       bool // -budget is given
 	allowsProcesses bool // no flag prevents lab from choosing real processes for a MapReduce
 }
 
@@ -65,7 +66,8 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 		"write the results to `FILE`, for lab merge; a second start continues an interrupted run")
 	f.BoolVar(&o.shrink, "shrink", true, "shrink the failures that are printed in full")
 	f.DurationVar(&o.budget, "budget", time.Minute,
-		"spend at most this wall time on shrinking a failure")
+		"spend at most this wall time on shrinking a failure; "+
+			"the default is 20s if lab has stopped the run to save time")
 	f.BoolVar(&o.save, "save", false,
 		"save shrunk failures in the suite's testdata/regressions, which go test runs first")
 	f.BoolVar(&o.verbose, "v", false,
@@ -115,6 +117,7 @@ func (o *runOptions) check(f *flag.FlagSet) (err error) {
 	if other := flagBeyond(f, processFlags); other != "" && o.processes {
 		return fmt.Errorf("run: -processes does not go with -%s", other)
 	}
+	f.Visit(func(given *flag.Flag) { o.hasBudget = o.hasBudget || given.Name == "budget" })
 	o.allowsProcesses = flagBeyond(f, fallBackFlags) == ""
 	return nil
 }

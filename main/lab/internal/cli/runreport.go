@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"6.824/main/lab/internal/lastrun"
 	"6.824/main/lab/internal/report"
@@ -17,7 +18,8 @@ import (
 // report investigates the failures of a run whose seeds have ended, and prints the verdict.
 func (r *seedRun) report(ctx context.Context) error {
 	tallies, ws, sh, out := r.tallies, r.ws, r.shard, r.out
-	groups := r.investigate(ctx)
+	budget, jobs := r.effort()
+	groups := r.investigate(ctx, budget)
 	var asProcesses report.Processes
 	if r.allowsProcesses && !sh.stopped && ctx.Err() == nil {
 		asProcesses = r.catchUp(ctx)
@@ -29,7 +31,7 @@ func (r *seedRun) report(ctx context.Context) error {
 		Partial: r.limit > 0 && slices.ContainsFunc(tallies, notRun),
 		Race:    r.race, Notes: r.notes, Short: !r.verbose, Users: !areReferences(r.all),
 		Broken: ws.Broken, Processes: asProcesses, Changes: r.headlines(ctx, r.changes)}
-	v.Own = triage.AskOwnTests(ctx, &r.what, tallies, r.jobs, out)
+	v.Own = triage.AskOwnTests(ctx, &r.what, tallies, jobs, out)
 	if sh.before > 0 {
 		v.Took = 0 // a part ran earlier
 	}
@@ -53,8 +55,18 @@ func (r *seedRun) report(ctx context.Context) error {
 	return v.Err()
 }
 
+// effort returns the time for shrinking a failure, and the number of processes for the repository's
+// own tests. Both are smaller for code so slow that the run has been stopped to save time.
+func (r *seedRun) effort() (budget time.Duration, jobs int) {
+	overtime := func(t *runner.Tally) bool { return t.Overtime }
+	if r.hasBudget || !r.shard.hung && !slices.ContainsFunc(r.tallies, overtime) {
+		return r.budget, r.jobs
+	}
+	return 20 * time.Second, 1
+}
+
 // investigate groups the failures, and completes the reports of those that the verdict will show.
-func (r *seedRun) investigate(ctx context.Context) []runner.Group {
+func (r *seedRun) investigate(ctx context.Context, budget time.Duration) []runner.Group {
 	groups := r.explainer.Diagnose(ctx, r.tallies)
 	first := func(n int) (all []runner.FailedSeed) {
 		for _, g := range groups[:min(n, len(groups))] {
@@ -71,7 +83,7 @@ func (r *seedRun) investigate(ctx context.Context) []runner.Group {
 			toShrink = first(report.MaxReports)
 		}
 		for _, f := range toShrink {
-			triage.Shrink(ctx, f, testbin.ShrinkOptions{Budget: r.budget, Save: r.save}, r.out)
+			triage.Shrink(ctx, f, testbin.ShrinkOptions{Budget: budget, Save: r.save}, r.out)
 		}
 	}
 	if ctx.Err() == nil {
