@@ -78,7 +78,7 @@ func footer(digest string, v *sim.Violation) trace.Footer {
 	f := trace.Footer{Digest: digest, OK: v == nil}
 	if v != nil {
 		f.Check, f.Paper, f.Text, f.At, f.Seq = v.Check, v.Paper, v.Text, v.At, v.Seq
-		f.Stalls, f.Locks = v.Stalls, v.Locks
+		f.Stalls, f.Locks, f.Failure = v.Stalls, v.Locks, &firstBroken(v).Failure
 	}
 	return f
 }

@@ -113,6 +113,9 @@ type Footer struct {
 
 	Stalls string `json:"stalls,omitempty"` // between which lines goroutines stalled
 	Locks  string `json:"locks,omitempty"`  // why a goroutine has long been waiting for a lock
+
+	// Failure is the first rule that broke, or nil, as in the traces of earlier releases.
+	Failure *contract.Failure `json:"failure,omitempty"`
 }
 
 // Trace is a whole file.

@@ -127,5 +127,5 @@ const serverFields = (() => {
   };
 
   lenses.push({ name: 'Fields', sees: () => records.some(list => list.length > 0), panel, say });
-  return { ofRaft };
+  return { ofRaft, after };
 })();

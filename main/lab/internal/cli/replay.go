@@ -152,7 +152,12 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 	}
 	fmt.Fprintf(out, "%s %s%s", word, paths(text), report.Notes(out, failure))
 	if o.page != "" {
-		if err := triage.WritePage(o.page, traces, o.hint.lang); err != nil {
+		if result.OK || failure.Report().Trace == "" {
+			err = triage.WritePage(o.page, traces, o.hint.lang)
+		} else {
+			err = o.hint.explainer(ws.Catalog).SavePage(ctx, o.page, failure, b.Code, out)
+		}
+		if err != nil {
 			return fmt.Errorf("replay: -o: %w", err)
 		}
 		fmt.Fprint(out, out.Field(contract.PageField, o.page))

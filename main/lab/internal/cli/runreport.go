@@ -96,6 +96,9 @@ func (r *seedRun) investigate(ctx context.Context, budget time.Duration) []runne
 	}
 	for _, f := range inFull {
 		r.explainer.AddHints(ctx, f.Tally.Job.Scenario, f.Failure)
+		if f.Page != "" { // if this fails, the kit's page stays
+			_ = r.explainer.SavePage(ctx, f.Page, f.Failure, f.Tally.Job.Binary.Code, r.out)
+		}
 	}
 	return groups
 }

@@ -5,14 +5,19 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"io"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/view"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/triage"
+	"6.824/main/lab/internal/workspace"
 )
 
 // viewCmd converts a recorded run to a page or another format.
@@ -28,7 +33,7 @@ func viewCmd(f *flag.FlagSet) action {
 			"text goes to standard output)")
 	most := f.Int("events", view.MostEvents, "show the last `N` events at most")
 	chosen := words.Flag(f)
-	return func(_ context.Context, args []string, out screen.Screen) error {
+	return func(ctx context.Context, args []string, out screen.Screen) error {
 		if err := positive(f, "events"); err != nil {
 			return err
 		}
@@ -48,7 +53,12 @@ func viewCmd(f *flag.FlagSet) action {
 			return fmt.Errorf("view: %w", err)
 		}
 		var shown bytes.Buffer
-		if err := format.In(lang).Write(&shown, t, *most); err != nil {
+		if format.Name == view.Formats[0].Name && triage.OpensOnFailure(t) {
+			err = viewFailure(ctx, &shown, t, *most, lang)
+		} else {
+			err = format.In(lang).Write(&shown, t, *most)
+		}
+		if err != nil {
 			return fmt.Errorf("view: %w", err)
 		}
 		if *to == "" && format.Name != "text" {
@@ -65,6 +75,22 @@ func viewCmd(f *flag.FlagSet) action {
 		fmt.Fprintln(out, *to)
 		return nil
 	}
+}
+
+// viewFailure writes the page of a failure of which there is only the trace.
+func viewFailure(ctx context.Context, w io.Writer, t *trace.Trace, most int,
+	lang words.Language) error {
+	flags, out := hintFlags{lang: lang}, screen.Plain(io.Discard)
+	explainer := flags.explainer(nil)
+	if ws, err := workspace.InSourceTree(ctx, out); err == nil { // or the page has no headline
+		defer ws.Close()
+		explainer.Catalog = ws.Catalog
+	}
+	first := *t.Footer.Failure
+	f := &runner.Failure{Check: first.Check, Command: t.Header.Again,
+		Stored: &contract.Report{Failure: first}}
+	return explainer.Page(ctx, w, triage.Page{Trace: t, Failure: f, Events: most},
+		flags.screen(out))
 }
 
 // save writes the result of a quick command, unless that would destroy one of its inputs.

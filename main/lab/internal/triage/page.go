@@ -1,16 +1,22 @@
 package triage
 
 import (
+	"context"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/view"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/playpage"
+	"6.824/main/lab/internal/report"
+	"6.824/main/lab/internal/runner"
 )
 
 // OnlyTrace returns the file of the only trace in a directory.
@@ -31,7 +37,7 @@ func ReadOnlyTrace(dir string) (*trace.Trace, error) {
 	return trace.Read(path)
 }
 
-// WritePage writes the page of the only trace in a directory.
+// WritePage writes the viewer's page of the only trace in a directory.
 func WritePage(path, dir string, lang words.Language) error {
 	t, err := ReadOnlyTrace(dir)
 	if err != nil {
@@ -39,4 +45,80 @@ func WritePage(path, dir string, lang words.Language) error {
 	}
 	return atomicfile.Replace(path,
 		func(w io.Writer) error { return view.Formats[0].In(lang).Write(w, t, 0) })
+}
+
+// OpensOnFailure reports whether a trace has what [Explainer.Page] needs to open on a failure.
+// That of a run that has passed or died has not, nor that of an earlier release.
+func OpensOnFailure(t *trace.Trace) bool {
+	return t.Footer != nil && t.Footer.Failure != nil && len(t.Events) > 0
+}
+
+// A Page is the page of a run.
+type Page struct {
+	Trace   *trace.Trace
+	Failure *runner.Failure // whose report it shows
+	Code    string          // the directory of the code under test, if it is known
+	Events  int             // how many of the last ones it has; 0 means the viewer's default
+}
+
+// Page writes a page in the language of out: that of the failure, or else the viewer's.
+func (e *Explainer) Page(ctx context.Context, w io.Writer, p Page, out screen.Screen) error {
+	if !OpensOnFailure(p.Trace) {
+		return view.Formats[0].In(e.Lang).Write(w, p.Trace, p.Events)
+	}
+	f := *p.Failure
+	if f.Headline == "" && e.Catalog != nil {
+		g, _ := e.guide(ctx, p.Trace.Header.Suite)
+		f.Headline, f.Harm = g.Book.Headline(f.Rule()), g.Book.Harm(f.Rule())
+	}
+	shown := report.ForPage(out, &f, p.Trace)
+	if p.Code != "" {
+		addContext(shown.Code, os.DirFS(p.Code))
+	}
+	return shown.Write(w, p.Trace, e.Lang, p.Events)
+}
+
+// SavePage writes the page of a failure, whose report names the trace, to a file.
+func (e *Explainer) SavePage(ctx context.Context, path string, f *runner.Failure, code string,
+	out screen.Screen) error {
+	t, err := trace.Read(f.Report().Trace)
+	if err != nil {
+		return err
+	}
+	return atomicfile.Replace(path, func(w io.Writer) error {
+		return e.Page(ctx, w, Page{Trace: t, Failure: f, Code: code}, out)
+	})
+}
+
+// addContext gives quoted lines their neighbours. A quote has only the name of its file, so
+// exactly one file of that name must have its text in that line.
+func addContext(quotes []playpage.Quote, code fs.FS) {
+	const around = 1
+	paths := map[string][]string{} // by name
+	_ = fs.WalkDir(code, ".", func(path string, d fs.DirEntry, err error) error {
+		if err == nil && d.Type().IsRegular() {
+			paths[d.Name()] = append(paths[d.Name()], path)
+		}
+		return nil // the lines can do without
+	})
+	plain := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	for _, q := range quotes {
+		for i := range q.Lines {
+			l := &q.Lines[i]
+			var found [][]string
+			for _, path := range paths[l.File] {
+				text, _ := fs.ReadFile(code, path)
+				lines := strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n")
+				if l.Code != "" && l.Number > 0 && l.Number <= len(lines) &&
+					strings.HasPrefix(plain(lines[l.Number-1]), plain(l.Code)) {
+					found = append(found, lines)
+				}
+			}
+			if k := l.Number - 1; len(found) == 1 {
+				lines := found[0]
+				l.Before, l.Code = lines[max(0, k-around):k], lines[k]
+				l.After = lines[k+1 : min(len(lines), k+1+around)]
+			}
+		}
+	}
 }

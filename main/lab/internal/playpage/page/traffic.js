@@ -132,7 +132,7 @@ const traffic = (() => {
     const last = [frame.seq, session.moment(), events.at(-1)?.at, scene.began()];
     const plan = [message?.id, frame.lab, last, language.current()].join();
     if (captioned === (captioned = plan)) return;
-    const m = message ? { ...message, lost: false } : latest();
+    const m = message ? { lost: false, ...message } : latest();
     const fate = m?.lost ? 'missed' : message ? 'held' : '';
     const looks = [m?.reply ? 'reply' : '', fate, m ? mark(m).look : ''];
     update(byId('latest'), { class: looks.join(' ') });

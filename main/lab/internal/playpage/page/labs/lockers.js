@@ -62,5 +62,13 @@ const slips = (() => {
     return { id, element: h('div', { class: 'customer' }, stage.seat(id).element, tray), show };
   }
 
-  return { ending, words, stub, paper, counter };
+  /** @type {(c: Contents, fit?: typeof ending) => Child[]} */
+  const lockers = ({ lockers = [], more }, fit = ending) => [
+    ...lockers.map(([key, value]) =>
+      h('div', { class: 'locker', title: say('play.store.locker', { key, value }) },
+        h('span', {}, key), h('b', {}, fit(value)))),
+    more ? '+' + more : '',
+  ];
+
+  return { words, stub, paper, counter, lockers };
 })();

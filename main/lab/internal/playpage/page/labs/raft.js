@@ -9,6 +9,8 @@
  * @property {Set<string>} voters whose votes it has received in its term
  * @property {Map<string, {next?: number, match?: number}>} peers as it knows them, if it leads
  * @property {string[]} [guessed] the parts that its fields don't tell: see raftplay.State
+ * @property {string[]} [commands] those of its entries, by index, if they are known
+ * @property {number} [snapshot] the last index in its snapshot
  */
 
 (() => {
@@ -105,10 +107,10 @@
    * @param {any} facts a raftplay.State
    * @param {SceneNode[]} peers
    */
-  function believe(s, { term, log, commit, next, match, guessed = [] }, peers) {
+  function believe(s, { term, log, commit, next, match, guessed = [], commands, snapshot }, peers) {
     s.log = [0, ...(log ?? [])];
     s.status = { ...s.status, Term: term, LastIndex: s.log.length - 1, CommitIndex: commit };
-    s.guessed = guessed;
+    Object.assign(s, { guessed, commands, snapshot });
     for (const { id } of peers) {
       const k = Number(id.split('/')[1]);
       s.peers.set(id, { next: next?.[k], match: match?.[k] });
@@ -173,13 +175,15 @@
     /** @type {(s: RaftServer, index: number) => Child} */
     function entry(s, index) {
       const [term, last] = [termAt(s, index), s.status.LastIndex];
+      if (index <= (s.snapshot ?? 0))
+        return h('small', { title: say('play.store.covers', { index: s.snapshot }) }, '▪');
       if (term === undefined) {
         const behind = index === first && last > 0 && last < first - 1;
         return behind ? h('small', { title: say('play.raft.ends', { last }) }, '←' + last) : '';
       }
       const state = index <= s.status.CommitIndex ? 'committed' : 'pencil';
       const doubt = s.guessed?.some(part => part === 'log' || part === 'commit') ? '?' : '';
-      const value = (values.get(`${index}/${term}`) ?? '') + doubt || '·';
+      const value = (s.commands?.[index] ?? values.get(`${index}/${term}`) ?? '') + doubt || '·';
       return h('span', {
         class: `entry ${state} ${colourOf(term)} ${value.length > 2 ? 'long' : ''}`,
         title: say('play.raft.entry.' + state, { index, term }),

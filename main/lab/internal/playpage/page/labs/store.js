@@ -12,14 +12,6 @@
       svg('path', { d: 'M1 4h4l2-3h6l2 3h4v11H1Z' }), svg('circle', { cx: 10, cy: 9, r: 3.2 }));
 
   /** @type {(d: Desk) => Child[]} */
-  const lockers = ({ lockers = [], more }) => [
-    ...lockers.map(([key, value]) =>
-      h('div', { class: 'locker', title: say('play.store.locker', { key, value }) },
-        h('span', {}, key), h('b', {}, slips.ending(value)))),
-    more ? '+' + more : '',
-  ];
-
-  /** @type {(d: Desk) => Child[]} */
   const sessions = ({ done = [] }) =>
     done.toSorted((a, b) => String(a.client).localeCompare(String(b.client))).map(slips.stub);
 
@@ -56,7 +48,7 @@
     const wiped = () => [h('i', {}, say('play.store.wiped'))];
     return [
       ...servers.map(n => cast.label(n)),
-      ...section('lockers', (d, n) => (n.state === 'down' ? wiped() : lockers(d))),
+      ...section('lockers', (d, n) => (n.state === 'down' ? wiped() : slips.lockers(d))),
       ...section('sessions', (d, n) => (n.state === 'down' ? [] : sessions(d))),
       ...section('log', d => notebook(d, room)),
     ];

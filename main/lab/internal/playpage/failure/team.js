@@ -1,0 +1,51 @@
+// The picture of a run that is not of Raft alone: the nodes in their groups, the clients with their
+// latest requests, and as lockers each field of a server that maps texts to texts.
+
+(() => {
+  const mostLockers = 6;
+  /** @type {(value: string) => string} */
+  const fit = value => value.replace(/^.{2,}(.{18})$/su, '…$1');
+
+  /** @type {(id: string) => Slip | undefined} a client's latest request, if it is a store's */
+  function slipOf(id) {
+    const [i, lane] = [recorded.steps[session.step], recorded.run.laneNamed(id)];
+    const last = recorded.operations.findLast(op => op.lane === lane && op.from <= i);
+    const op = String(last?.input?.Kind).toLowerCase();
+    if (!['get', 'put', 'append'].includes(op)) return undefined;
+    const { input, output, to } = last;
+    const read = typeof output === 'string' ? output : output?.Value;
+    const done = to >= 0 && to <= i && (read !== undefined || output === null) && !output?.Refused;
+    return { op, key: input.Key, value: op === 'get' && done ? read : input.Value, done };
+  }
+
+  /** @type {(n: SceneNode) => HTMLElement[]} */
+  function lockers({ id, state }) {
+    if (state === 'down') return [];
+    return Object.entries(recorded.fields(id).all).flatMap(([name, value]) => {
+      const pairs = value?.constructor === Object ? Object.entries(value) : [];
+      if (!pairs.length || pairs.some(([, v]) => typeof v !== 'string')) return [];
+      const more = Math.max(0, pairs.length - mostLockers);
+      return [h('div', { class: 'lockers' }, h('small', {}, name),
+        slips.lockers({ lockers: pairs.slice(0, mostLockers), more }, fit))];
+    });
+  }
+
+  pictures.store = {
+    talks: () => false,
+    routine: method => method.startsWith('Raft.'),
+    mount(host) {
+      const { nodes } = session.frame;
+      const servers = nodes.filter(n => !n.client);
+      const desks = new Map(servers.map(n => [n.id, h('div')]));
+      const counters = nodes.filter(n => n.client).map(slips.counter);
+      const groups = [...new Set(servers.map(n => n.group))].map(group =>
+        h('div', { class: 'lineup' }, servers.filter(n => n.group === group).map(n =>
+          h('div', { class: 'customer server' }, stage.seat(n.id).element, desks.get(n.id)))));
+      host.append(...groups, h('div', { class: 'lineup' }, counters.map(c => c.element)));
+      return frame => {
+        for (const c of counters) c.show(slipOf(c.id));
+        for (const n of frame.nodes) desks.get(n.id)?.replaceChildren(...lockers(n));
+      };
+    },
+  };
+})();
