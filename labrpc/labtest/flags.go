@@ -1,12 +1,14 @@
 package labtest
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/quote"
 )
 
 // The flags of every test binary that uses the kit. `go test` passes them on
@@ -64,6 +66,8 @@ var flags = struct {
 var unwritten []contract.Part
 
 func init() {
+	flag.Func("lab.quote", "let a report quote what a node ran at this `moment`, given as JSON",
+		func(moment string) error { return json.Unmarshal([]byte(moment), &quote.Asked) })
 	flag.Func("lab.unwritten", "do without this `part` of the lab, which is not written yet",
 		func(name string) error {
 			if !slices.Contains(contract.Parts(), contract.Part(name)) {

@@ -3,6 +3,7 @@ package contract
 import (
 	"fmt"
 	"strings"
+	"time"
 )
 
 // A Quote has lines of the code under test that belong together.
@@ -14,6 +15,13 @@ type Quote struct {
 	// InText means that another field of the failure shows these lines, as the text of a deadlock
 	// does. The field "code" then leaves them out.
 	InText bool `json:"in_text,omitempty"`
+}
+
+// A Moment is an instant of one node in a run. The flag -lab.quote takes it as JSON.
+type Moment struct {
+	Node string        `json:"node"`
+	At   time.Duration `json:"at"`
+	Raft bool          `json:"raft,omitempty"` // it is about Raft's code, not the service's above it
 }
 
 // A SourceLine is a line of the code under test, or a condition that takes several.

@@ -15,6 +15,7 @@ var (
 	logField     = inSource(names.Log)
 	commitField  = inSource(names.CommitIndex)
 	appliedField = inSource(names.LastApplied)
+	baseField    = inSource(names.SnapshotIndex)
 	matchField   = inSource(names.MatchIndex)
 	answerField  = inSource(names.Answer)
 	successField = inSource(names.Success)
@@ -40,7 +41,7 @@ func FieldsOf(check string) []*regexp.Regexp {
 	case "terms never fall":
 		return fields(termField)
 	case "State Machine Safety":
-		return fields(logField, commitField)
+		return fields(logField, baseField, commitField)
 	case "entries are applied in order", "a snapshot does not take the service back":
 		return fields(commitField, appliedField)
 	}

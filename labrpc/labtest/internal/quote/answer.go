@@ -54,7 +54,7 @@ func (q *quoter) answer(c *call) {
 		})
 		end, steps := max(c.replied, c.delivered), []step{ending, executed}
 		if executed.none() || !q.hasRestored(h.Owner, end) { // which needs room
-			steps = append(steps, q.guard(filled))
+			steps = append(steps, q.guard(filled).or(q.woke(c)))
 		}
 		q.add(c.answered(), steps...)
 		q.data(h.Owner, end)
@@ -64,6 +64,15 @@ func (q *quoter) answer(c *call) {
 	if c.returned > 0 && q.steps[c.returned].At == q.At { // otherwise it has not used this reply
 		q.add(contract.Say("%s took the reply", c.From), q.reaction(c))
 	}
+}
+
+// woke returns where a handler last got a result from another goroutine. That is where it must
+// check that the result is its own.
+func (j *journal) woke(c *call) step {
+	return j.last(c.delivered, c.replied, func(s step) bool {
+		return s.Task == c.handler.Task && s.Kind == stalls.Resume && s.What != "Call" &&
+			s.What != "a send"
+	})
 }
 
 // answered returns the heading for the lines of a call's handler.

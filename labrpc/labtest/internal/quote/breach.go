@@ -3,6 +3,7 @@ package quote
 import (
 	"regexp"
 	"slices"
+	"time"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/stalls"
@@ -50,7 +51,7 @@ func (q *quoter) breach(server string) {
 	q.decided(decision, q.outerGuard(deed.or(decision)), q.inner(decision).or(q.inner(deed)))
 
 	// A restart may be the cause if it was recent, or if nothing has written a field since.
-	restarted := o.Restarted && q.Fields != nil && (unwritten ||
+	restarted := q.ranBefore(o) && q.Fields != nil && (unwritten ||
 		q.last(0, q.end(), func(s step) bool { return s.Owner == o && q.At-s.At > recent }).none())
 	room := q.room()
 	if restarted {
@@ -63,6 +64,24 @@ func (q *quoter) breach(server string) {
 		q.restored(o, q.end())
 	}
 	q.sender(q.handled(decision))
+}
+
+// ranBefore reports whether an earlier process on o's machine has done more than boot. Otherwise a
+// restart had nothing to lose.
+func (q *quoter) ranBefore(o *stalls.Owner) bool {
+	booted := map[*stalls.Owner]time.Duration{}
+	for i := range q.steps {
+		s := q.at(i)
+		if s.node() != o.Name || s.Owner == o {
+			continue
+		}
+		if at, ok := booted[s.Owner]; !ok {
+			booted[s.Owner] = s.At
+		} else if s.At > at && s.writes() {
+			return true
+		}
+	}
+	return o.Restarted && len(booted) == 0 // the journal has forgotten that process
 }
 
 // decided quotes a decision, with more steps of the same goroutine.
@@ -144,12 +163,28 @@ func (q *quoter) restored(o *stalls.Owner, before int) {
 	if q.hasRestored(o, before) {
 		read := q.loaded(o, before)
 		q.readBack(read)
+		q.overwritten(read)
 		q.saved(read)
 	} else if o.Restarted && !q.last(0, before, calls(nil, encoding)).none() {
 		q.add(contract.Say("%s has restarted, and was not seen to read anything back", o.Name),
 			q.last(0, before, func(s step) bool {
 				return s.Owner == o && s.quotable() && constructor.MatchString(s.Func)
 			}))
+	}
+}
+
+// overwritten quotes where a constructor has assigned to a field after it was read back.
+func (q *quoter) overwritten(read step) {
+	var fields []string
+	for i, to := read.index, q.ended(read.index); i < to; i++ {
+		switch s := q.at(i); {
+		case s.none() || s.Task != read.Task || !s.writes():
+		case s.Func == read.Func:
+			fields = append(fields, s.What)
+		case constructor.MatchString(s.Func) && slices.Contains(fields, s.What):
+			q.add(contract.Say("%s changed %s after reading it back", s.node(), s.What), s)
+			return
+		}
 	}
 }
 

@@ -4,6 +4,7 @@
 //
 // A server has broken a rule (breach.go), a client has got a wrong answer (answer.go), something
 // has not happened (progress.go and waits.go), or a traceback has the lines (traceback.go).
+// On request, it quotes any one moment of a node (moment.go).
 package quote
 
 import (
@@ -35,6 +36,9 @@ type Failure struct {
 // Lines returns the lines behind a failure under headings, the most telling first. culprit is the
 // node at fault, if they show it. steps end with the failure.
 func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote, culprit string) {
+	if Asked != nil {
+		return ofMoment(steps, *Asked), ""
+	}
 	q := &quoter{journal: newJournal(steps, f.Fields != nil || f.Panic), Failure: f,
 		quotes: slices.Clip(f.Known)}
 	switch {

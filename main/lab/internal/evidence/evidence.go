@@ -15,6 +15,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -29,6 +30,8 @@ type Finding struct {
 	// Breach says that the behavior breaks a rule. Otherwise it is only a sign of a mistake, which
 	// correct code may show, too.
 	Breach bool
+	// Moment is the step of the node that did it. It has no Node if no single step shows the fact.
+	Moment contract.Moment
 
 	event int
 }
@@ -66,6 +69,9 @@ func Find(t *trace.Trace) []Finding {
 		}
 	}
 	r.breaches()
+	for i, f := range r.found {
+		r.found[i].Moment = r.moment(f.event, true)
+	}
 	r.requests()
 	r.versions()
 	r.shards()
@@ -85,7 +91,22 @@ func (r *run) note(f fact, event int, format string, args ...any) {
 		r.found = slices.Delete(r.found, i, i+1)
 	}
 	r.found = append(r.found, Finding{Fact: f.name, Breach: f.breach, At: r.at(event),
-		event: event, Text: printable(contract.Say(format, args...))})
+		Moment: r.moment(event, false), event: event,
+		Text: printable(contract.Say(format, args...))})
+}
+
+// moment returns the node that acted in an event, and when. A service's fields show only what it
+// has done at some earlier time, and the last event only that something has not happened.
+func (r *run) moment(event int, ofRaft bool) contract.Moment {
+	e := &r.Events[event]
+	node, _, _ := strings.Cut(e.Node, " ")
+	switch {
+	case event == r.end(), e.Method == "" && !ofRaft:
+		return contract.Moment{}
+	case e.Kind == "delivered", e.Kind == "replied":
+		node = e.To
+	}
+	return contract.Moment{Node: node, At: e.At, Raft: ofRaft}
 }
 
 // printable applies [trace.Printable] to the texts in m, which come from the code under test.

@@ -233,6 +233,20 @@ func TestOneCauseIsReportedOnce(t *testing.T) {
 	require.Contains(t, out.String(), "FAIL: 14 of 70 seeds failed, in 7 of 7 scenarios")
 }
 
+func TestAKindThatRepeatsARuleComesLast(t *testing.T) {
+	var tallies []*runner.Tally
+	for i, check := range []string{"agreement", "agreement", "order"} {
+		name := fmt.Sprint("Test", i)
+		tallies = append(tallies, tally(name, &runner.Failure{Class: contract.Violation,
+			Check: check, Triaged: runner.Triaged{Mistake: name}}))
+	}
+	var order []string
+	for _, g := range runner.Groups(tallies) {
+		order = append(order, g[0].Mistake)
+	}
+	require.Equal(t, []string{"Test0", "Test2", "Test1"}, order)
+}
+
 // A scenario's seeds may fail for different bugs, and the best report need not be the first.
 func TestALaterSeedWithAnotherSymptomIsReported(t *testing.T) {
 	sums := func(seed int64, check, what string) runner.Sums {

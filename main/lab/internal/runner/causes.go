@@ -104,5 +104,21 @@ func Groups(tallies []*Tally) (groups []Group) {
 		}
 		groups[index[k]] = append(groups[index[k]], f)
 	}
-	return groups
+	return newRulesFirst(groups)
+}
+
+// newRulesFirst moves a group behind the others if an earlier one breaks the same rule. One fix
+// often mends both, and the screen has room for few. Panics in different lines stay in place.
+func newRulesFirst(groups []Group) []Group {
+	var fresh, repeated []Group
+	seen := map[[2]string]bool{}
+	for _, g := range groups {
+		rule := [2]string{g[0].Tally.Job.Scenario.Suite, g[0].Rule()}
+		if seen[rule] && !g[0].Crashed() {
+			repeated = append(repeated, g)
+		} else {
+			seen[rule], fresh = true, append(fresh, g)
+		}
+	}
+	return append(fresh, repeated...)
 }

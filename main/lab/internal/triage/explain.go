@@ -4,9 +4,7 @@ package triage
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
@@ -74,22 +72,6 @@ func (e *Explainer) Diagnose(ctx context.Context, tallies []*runner.Tally) []run
 		}
 	}
 	return runner.Groups(tallies)
-}
-
-// AddEvidence sets what a failure's trace shows beyond its report, unless the hints will say that.
-func (e *Explainer) AddEvidence(ctx context.Context, f runner.FailedSeed) {
-	if e.Steps == hints.Steps || f.Crashed() {
-		return
-	}
-	g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
-	for _, m := range g.Likely(f.Failure) {
-		// The finding of a rule is what the report says already.
-		if m.Seen != nil && m.Seen.Fact != f.Report().Finding &&
-			!strings.Contains(f.Report().What.String(), fmt.Sprint(m.Seen.Text)) {
-			f.Seen = seen(m)
-			return
-		}
-	}
 }
 
 func seen(m hints.Guess) contract.Message {

@@ -4,10 +4,8 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/testbin"
 )
 
 // AddFields adds the servers' fields to the trace and the page of a failure that was found with
@@ -27,17 +25,9 @@ func AddFields(ctx context.Context, f runner.FailedSeed) {
 	if b.Path, err = b.WithoutRace(); err != nil {
 		return
 	}
-	b.Race, b.Flags = false, append(slices.Clone(b.Flags), "-lab.trace="+dir)
-	var res testbin.Result
-	want, test := f.Digest, f.Tally.Job.Scenario.Test
-	if f.Shrunk != nil {
-		want = f.Shrunk.Digest
-		res, _, err = b.Replay(ctx, test, f.Shrunk.File)
-	} else {
-		_, err = b.Run(ctx, testbin.Batch{Tests: []string{test}, First: f.Seed, Seeds: 1},
-			func(r testbin.Result) { res = r })
-	}
-	if err != nil || res.Digest != want {
+	b.Race = false
+	res, same := record(ctx, b, f, dir)
+	if !same {
 		return
 	}
 	if f.Shrunk != nil && f.Page != "" {

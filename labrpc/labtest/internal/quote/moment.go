@@ -1,0 +1,47 @@
+package quote
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// Asked is the moment of the flag -lab.quote, or nil. If it is set, reports quote that moment in
+// place of the failure. It is set before the tests begin.
+var Asked *contract.Moment
+
+// ofMoment returns up to three lines that a node has run in one instant: how it finished a request,
+// what it wrote, and what it decided. It returns nil if the node has run no such line then.
+func ofMoment(steps []stalls.Step, m contract.Moment) []contract.Quote {
+	q := &quoter{journal: newJournal(steps, m.Raft), Failure: Failure{At: m.At}}
+	own := func(s step) bool {
+		return s.At == m.At && s.node() == m.Node && (!m.Raft || q.inLayer(s))
+	}
+	last := q.last(0, q.end(), own)
+	if last.none() {
+		return nil
+	}
+	from, to := q.began(last.index), last.index+1
+	w := q.last(from, to, func(s step) bool {
+		return own(s) && s.writes() && (m.Raft || !bookkeeping.MatchString(s.What))
+	})
+	chosen := []step{w, q.guard(w),
+		q.last(from, to, func(s step) bool { return own(s) && s.decides() })}
+	for _, c := range slices.Backward(q.calls) {
+		if c.To != m.Node || c.handler.none() || !q.inLayer(c.handler) || c.replied < from ||
+			q.steps[c.replied].At != m.At {
+			continue
+		}
+		chosen = append([]step{q.ending(c), q.woke(c), q.executed(c)}, chosen...)
+		break
+	}
+	var kept []step
+	for _, s := range chosen {
+		if s.quotable() && own(s) && len(kept) < 3 && !slices.ContainsFunc(kept, s.sameLine) {
+			kept = append(kept, s)
+		}
+	}
+	q.add(contract.Say("%s ran this in the step that \"seen\" describes", m.Node), kept...)
+	return q.quotes
+}
