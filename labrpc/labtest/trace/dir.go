@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -15,17 +17,32 @@ const keep = 7 * 24 * time.Hour
 var dirName = regexp.MustCompile(`^\d{4}-\d{6}-\d+$`)
 
 // NewDir returns a directory for the traces of this process, which it does not create: it is below
-// lab.trace-UID in [os.TempDir], so that no process overwrites another's. It removes old ones.
+// lab.trace-UID in [os.TempDir], so that no process overwrites another's. It removes old
+// ones, unless the process may have an input there.
 func NewDir() string {
 	all := userDir(os.Getuid())
 	dirs, _ := os.ReadDir(all) // there may be none yet
 	for _, dir := range dirs {
 		info, err := dir.Info()
-		if err == nil && dirName.MatchString(dir.Name()) && time.Since(info.ModTime()) > keep {
-			os.RemoveAll(filepath.Join(all, dir.Name()))
+		switch path := filepath.Join(all, dir.Name()); {
+		case err != nil || !dirName.MatchString(dir.Name()):
+		case inUse(dir.Name()): // and the processes that this one starts must keep it, too
+			_ = os.Chtimes(path, time.Time{}, time.Now())
+		case time.Since(info.ModTime()) > keep:
+			os.RemoveAll(path)
 		}
 	}
 	return filepath.Join(all, fmt.Sprintf("%s-%d", time.Now().Format("0102-150405"), os.Getpid()))
+}
+
+// inUse reports whether the working directory or an argument of the process is below a directory
+// of this name.
+func inUse(name string) bool {
+	return slices.ContainsFunc(append([]string{"."}, os.Args...), func(arg string) bool {
+		path, _ := filepath.Abs(arg)
+		real, _ := filepath.EvalSymlinks(path)
+		return strings.Contains(path, name) || strings.Contains(real, name)
+	})
 }
 
 // userDir returns the directory for all traces of a user. It avoids a name that somebody else has

@@ -29,3 +29,23 @@ func TestOldTracesAreRemoved(t *testing.T) {
 	require.Equal(t, "0203-040506-78", left[0].Name())
 	require.Equal(t, "mine", left[1].Name())
 }
+
+func TestAnOldDirectoryWithAnInputIsKept(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	all, old := userDir(os.Getuid()), time.Now().Add(-2*keep)
+	named, current := filepath.Join(all, "0102-030405-1"), filepath.Join(all, "0102-030405-2")
+	for _, dir := range []string{named, current} {
+		require.NoError(t, os.MkdirAll(dir, 0o777))
+		require.NoError(t, os.Chtimes(dir, old, old))
+	}
+	args := os.Args
+	t.Run("in use", func(t *testing.T) {
+		t.Cleanup(func() { os.Args = args })
+		os.Args = []string{"lab", "-lab.replay=" + filepath.Join(named, "a.case")}
+		t.Chdir(current)
+		NewDir()
+	})
+	NewDir() // as in a process that the first has started
+	require.DirExists(t, named)
+	require.DirExists(t, current)
+}
