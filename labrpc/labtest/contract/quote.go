@@ -21,7 +21,7 @@ type Quote struct {
 type Moment struct {
 	Node string        `json:"node"`
 	At   time.Duration `json:"at"`
-	Raft bool          `json:"raft,omitempty"` // it is about Raft's code, not the service's above it
+	Raft bool          `json:"raft,omitempty"` // about Raft's code, not the service's
 }
 
 // A SourceLine is a line of the code under test, or a condition that takes several.

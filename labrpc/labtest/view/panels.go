@@ -20,6 +20,7 @@ func Panels() string {
 	for _, name := range panelScripts {
 		script.WriteString(file(name))
 	}
-	script.WriteString("return { run, lenses, tree, what, brief, faultInWords, serverFields };\n}\n")
+	script.WriteString(
+		"return { run, lenses, tree, what, brief, faultInWords, serverFields };\n}\n")
 	return script.String()
 }

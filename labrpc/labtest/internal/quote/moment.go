@@ -11,8 +11,8 @@ import (
 // place of the failure. It is set before the tests begin.
 var Asked *contract.Moment
 
-// ofMoment returns up to three lines that a node has run in one instant: how it finished a request,
-// what it wrote, and what it decided. It returns nil if the node has run no such line then.
+// ofMoment returns up to three lines that a node has run in one instant: how it finished a
+// request, what it wrote, and what it decided. It returns nil if there is no such line.
 func ofMoment(steps []stalls.Step, m contract.Moment) []contract.Quote {
 	q := &quoter{journal: newJournal(steps, m.Raft), Failure: Failure{At: m.At}}
 	own := func(s step) bool {

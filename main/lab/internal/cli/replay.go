@@ -155,7 +155,11 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 		if result.OK || failure.Report().Trace == "" {
 			err = triage.WritePage(o.page, traces, o.hint.lang)
 		} else {
-			err = o.hint.explainer(ws.Catalog).SavePage(ctx, o.page, failure, b.Code, out)
+			page := triage.Page{Failure: failure, Paths: paths}
+			if c.Mutant == "" { // otherwise the files are not the code that ran
+				page.Code = b.Code
+			}
+			err = o.hint.explainer(ws.Catalog).SavePage(ctx, o.page, page, out)
 		}
 		if err != nil {
 			return fmt.Errorf("replay: -o: %w", err)

@@ -55,8 +55,8 @@ func (r *seedRun) report(ctx context.Context) error {
 	return v.Err()
 }
 
-// effort returns the time for shrinking a failure, and the number of processes for the repository's
-// own tests. Both are smaller for code so slow that the run has been stopped to save time.
+// effort returns the time for shrinking a failure, and the number of processes for the
+// repository's own tests. Both are smaller for code so slow that the run has been stopped.
 func (r *seedRun) effort() (budget time.Duration, jobs int) {
 	overtime := func(t *runner.Tally) bool { return t.Overtime }
 	if r.hasBudget || !r.shard.hung && !slices.ContainsFunc(r.tallies, overtime) {
@@ -97,7 +97,8 @@ func (r *seedRun) investigate(ctx context.Context, budget time.Duration) []runne
 	for _, f := range inFull {
 		r.explainer.AddHints(ctx, f.Tally.Job.Scenario, f.Failure)
 		if f.Page != "" { // if this fails, the kit's page stays
-			_ = r.explainer.SavePage(ctx, f.Page, f.Failure, f.Tally.Job.Binary.Code, r.out)
+			_ = r.explainer.SavePage(ctx, f.Page,
+				triage.Page{Failure: f.Failure, Code: f.Tally.Job.Binary.Code}, r.out)
 		}
 	}
 	return groups

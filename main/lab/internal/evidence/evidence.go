@@ -95,8 +95,8 @@ func (r *run) note(f fact, event int, format string, args ...any) {
 		Text: printable(contract.Say(format, args...))})
 }
 
-// moment returns the node that acted in an event, and when. A service's fields show only what it
-// has done at some earlier time, and the last event only that something has not happened.
+// moment returns the node that acted in an event, and when. There is none for the last event,
+// which stands for the whole run, nor for a reading of a service's fields, which changed earlier.
 func (r *run) moment(event int, ofRaft bool) contract.Moment {
 	e := &r.Events[event]
 	node, _, _ := strings.Cut(e.Node, " ")

@@ -35,8 +35,11 @@ func Rows(text string) (n int) {
 // fieldsOf returns the fields of a failure's report, with those that triage has found. There is
 // always a field "again" if the failure has a command.
 func fieldsOf(out screen.Screen, f *runner.Failure) []contract.Field {
-	r := *f.Report()
-	r.More = slices.Concat([]contract.Field{prose(out, seenField, f.Seen),
+	r, seen := *f.Report(), f.Seen
+	if f.HintsHaveSeen {
+		seen = contract.Message{}
+	}
+	r.More = slices.Concat([]contract.Field{prose(out, seenField, seen),
 		prose(out, harmField, contract.Verbatim(f.Harm))}, r.More)
 	if !slices.ContainsFunc(r.More, has(contract.AgainField)) {
 		r.Add(contract.AgainField, contract.Verbatim(f.Command))

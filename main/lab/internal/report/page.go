@@ -18,7 +18,9 @@ func ForPage(out screen.Screen, f *runner.Failure, t *trace.Trace) *playpage.Fai
 	p := &playpage.Failure{Headline: cmp.Or(f.Headline, out.Words.Of(f.Rule())), Nodes: r.Nodes,
 		Event: breakingEvent(r, t), Story: storyOf(out, r, t)}
 	unwrapped := map[contract.Label]string{seenField: f.Seen.In(out.Words), harmField: f.Harm}
-	for _, x := range fieldsOf(out, f) {
+	alone := *f
+	alone.HintsHaveSeen = false // the page has no hints
+	for _, x := range fieldsOf(out, &alone) {
 		field := playpage.Field{Label: out.Words.Of(string(x.Label)),
 			Text: cmp.Or(unwrapped[x.Label], x.Text(out.Words))}
 		switch x.Label {
@@ -46,6 +48,8 @@ func breakingEvent(r *contract.Report, t *trace.Trace) int {
 	first := t.Footer.Failure
 	if first == nil || first.Check != r.Check || r.Kind != "" && r.Kind != contract.Safety {
 		return -1
+	} else if first.Check != t.Footer.Check { // the run went on
+		return first.Event
 	}
 	for _, e := range t.Events {
 		// A wrong answer is noticed at once, or when the whole history is checked.
@@ -56,12 +60,10 @@ func breakingEvent(r *contract.Report, t *trace.Trace) int {
 			return e.Seq
 		}
 	}
-	if first.Check != t.Footer.Check { // the run went on
-		return first.Event
-	}
 	for _, e := range slices.Backward(t.Events) {
 		if e.Seq <= first.Event && e.Kind != trace.Shown && e.Kind != "violation" {
-			if e.At < t.Footer.At { // a later check has found it
+			// A check that follows an event, but blames no node or answer, may have found old damage.
+			if e.At < t.Footer.At || r.Nodes == nil && e.Kind != "return" {
 				break
 			}
 			return e.Seq

@@ -91,6 +91,7 @@ func Groups(tallies []*Tally) (groups []Group) {
 	}
 	mistakes := map[key]string{}
 	for _, f := range telling {
+		f.grouped = new(f.Symptom())
 		mistakes[bySymptom(f)] = cmp.Or(mistakes[bySymptom(f)], f.Mistake)
 	}
 	index := map[key]int{}

@@ -41,6 +41,10 @@ type Triaged struct {
 	Harm     string           // what could go wrong for a user; "" likewise
 	Seen     contract.Message // what its trace shows beyond the report
 	Hints    []contract.Field // of -hints
+	// HintsHaveSeen means that the hints say what Seen says.
+	HintsHaveSeen bool
+
+	grouped *Symptom // by which it was grouped
 }
 
 // FailureOf returns the failure in the result of a seed.

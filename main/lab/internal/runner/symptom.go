@@ -16,8 +16,11 @@ type Symptom struct {
 
 var digits = regexp.MustCompile(`\d+`)
 
-// Symptom returns the failure's symptom.
+// Symptom returns the failure's symptom. After [Groups], it stays the same when the report changes.
 func (f *Failure) Symptom() Symptom {
+	if f.grouped != nil {
+		return *f.grouped
+	}
 	r, s := f.Report(), Symptom{Rule: f.Rule()}
 	switch what := r.What.String(); {
 	case f.Crashed():

@@ -16,24 +16,19 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
-// AddEvidence adds what a failure's trace shows beyond its report, and the lines that ran then. It
-// leaves the text to the hints if they will show it.
+// AddEvidence adds what a failure's trace shows beyond its report, and the lines that ran then.
 func (e *Explainer) AddEvidence(ctx context.Context, f runner.FailedSeed) {
 	if f.Crashed() {
 		return
 	}
 	g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
-	for i, m := range g.Likely(f.Failure) {
+	for _, m := range g.Likely(f.Failure) {
 		// The finding of a rule is what the report says already.
 		if m.Seen == nil || m.Seen.Fact == f.Report().Finding ||
 			strings.Contains(f.Report().What.String(), fmt.Sprint(m.Seen.Text)) {
 			continue
 		}
-		if e.Steps < hints.Steps {
-			f.Seen = seen(m)
-		} else if i > 0 { // the hints begin with another finding
-			return
-		}
+		f.Seen, f.HintsHaveSeen = seen(m), e.Steps == hints.Steps
 		quoteFinding(ctx, f, *m.Seen)
 		return
 	}

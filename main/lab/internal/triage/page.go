@@ -56,9 +56,10 @@ func OpensOnFailure(t *trace.Trace) bool {
 // A Page is the page of a run.
 type Page struct {
 	Trace   *trace.Trace
-	Failure *runner.Failure // whose report it shows
-	Code    string          // the directory of the code under test, if it is known
-	Events  int             // how many of the last ones it has; 0 means the viewer's default
+	Failure *runner.Failure     // whose report it shows
+	Code    string              // the directory of the code under test, if it is known
+	Paths   func(string) string // rewrites the paths in a text; may be nil
+	Events  int                 // how many of the last ones it has; 0 means the viewer's default
 }
 
 // Page writes a page in the language of out: that of the failure, or else the viewer's.
@@ -72,22 +73,24 @@ func (e *Explainer) Page(ctx context.Context, w io.Writer, p Page, out screen.Sc
 		f.Headline, f.Harm = g.Book.Headline(f.Rule()), g.Book.Harm(f.Rule())
 	}
 	shown := report.ForPage(out, &f, p.Trace)
+	for _, fields := range [][]playpage.Field{shown.Fields, shown.Further} {
+		for i := 0; p.Paths != nil && i < len(fields); i++ {
+			fields[i].Text = p.Paths(fields[i].Text)
+		}
+	}
 	if p.Code != "" {
 		addContext(shown.Code, os.DirFS(p.Code))
 	}
 	return shown.Write(w, p.Trace, e.Lang, p.Events)
 }
 
-// SavePage writes the page of a failure, whose report names the trace, to a file.
-func (e *Explainer) SavePage(ctx context.Context, path string, f *runner.Failure, code string,
-	out screen.Screen) error {
-	t, err := trace.Read(f.Report().Trace)
-	if err != nil {
+// SavePage writes a page to a file. It reads the trace that the failure's report names.
+func (e *Explainer) SavePage(ctx context.Context, path string, p Page,
+	out screen.Screen) (err error) {
+	if p.Trace, err = trace.Read(p.Failure.Report().Trace); err != nil {
 		return err
 	}
-	return atomicfile.Replace(path, func(w io.Writer) error {
-		return e.Page(ctx, w, Page{Trace: t, Failure: f, Code: code}, out)
-	})
+	return atomicfile.Replace(path, func(w io.Writer) error { return e.Page(ctx, w, p, out) })
 }
 
 // addContext gives quoted lines their neighbours. A quote has only the name of its file, so

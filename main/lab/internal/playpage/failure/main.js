@@ -59,7 +59,8 @@
       return said.length === together.length ? said[together.indexOf(b)].text
         : recorded.faultInWords(b.Text);
     }));
-    const name = step !== opening ? '' : broke < 0 ? 'failure.end' : 'failure.broke';
+    const end = failure.event < 0 ? 'failure.end' : 'failure.earlier';
+    const name = step !== opening ? '' : broke < 0 ? end : 'failure.broke';
     refill(byId('moment'), h('time', {}, (now / 1e9).toFixed(6) + 's'),
       h('b', { class: step === broke ? 'broke' : null }, name && say(name)),
       ...[...faults].map(text => h('span', { class: 'fault' }, '⚡ ' + text)));
@@ -96,6 +97,7 @@
 
   const lines = story.map(({ at, who, text, fault }) => h('button', {
     type: 'button', class: fault ? 'fault' : null,
+    disabled: run.first > 0 && at < run.at[run.first] ? '' : null,
     onclick: () => go(steps.findLastIndex(i => run.at[i] <= at)),
   }, h('time', {}, inSeconds(at) + 's'), h('span', {}, h('b', {}, who), ' ', text)));
 

@@ -48,7 +48,8 @@ const recorded = (() => {
     if (named(serverFields.after(lane, first).all, 'log')?.length !== 1) return undefined;
     const { all } = serverFields.after(lane, i);
     const [entries, snapshot = 0] = [named(all, 'log'), named(all, 'snapshot')];
-    if (!entries || !Number.isInteger(snapshot) || snapshot < 0) return undefined;
+    if (!entries || !Number.isInteger(snapshot) || snapshot < 0 || snapshot > 1e6)
+      return undefined;
     /** @type {{log: number[], commands: string[], snapshot: number}} */
     const found = { log: Array(snapshot), commands: [], snapshot };
     for (const [k, entry] of Object.entries(entries)) {

@@ -1,5 +1,5 @@
-// The picture of a run that is not of Raft alone: the nodes in their groups, the clients with their
-// latest requests, and as lockers each field of a server that maps texts to texts.
+// The picture of a run that is not of Raft alone: the nodes in their groups, the clients with
+// their latest requests, and as lockers each field of a server that maps texts to texts.
 
 (() => {
   const mostLockers = 6;

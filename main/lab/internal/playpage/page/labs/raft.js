@@ -107,7 +107,8 @@
    * @param {any} facts a raftplay.State
    * @param {SceneNode[]} peers
    */
-  function believe(s, { term, log, commit, next, match, guessed = [], commands, snapshot }, peers) {
+  function believe(s, { term, log, commit, next, match, guessed = [], commands, snapshot },
+    peers) {
     s.log = [0, ...(log ?? [])];
     s.status = { ...s.status, Term: term, LastIndex: s.log.length - 1, CommitIndex: commit };
     Object.assign(s, { guessed, commands, snapshot });
