@@ -19,7 +19,7 @@ var (
 	matchField   = inSource(names.MatchIndex)
 	answerField  = inSource(names.Answer)
 	successField = inSource(names.Success)
-	saveCall     = regexp.MustCompile(`(?i)^(persist|save)`)
+	saveCall     = regexp.MustCompile(`(?i)^(persist($|[^e]|e[^r])|save)`) // not persister
 )
 
 // inSource returns a regular expression for the names of p in any case, and with underscores.

@@ -23,11 +23,17 @@ func ofMoment(steps []stalls.Step, m contract.Moment) []contract.Quote {
 		return nil
 	}
 	from, to := q.began(last.index), last.index+1
-	w := q.last(from, to, func(s step) bool {
-		return own(s) && s.writes() && (m.Raft || !bookkeeping.MatchString(s.What))
-	})
-	chosen := []step{w, q.guard(w),
-		q.last(from, to, func(s step) bool { return own(s) && s.decides() })}
+	// Of the goroutines that write, the first has taken the event. The others pass it on.
+	var w step
+	for i := from; i < to; i++ {
+		if s := q.at(i); own(s) && s.writes() && (m.Raft || !bookkeeping.MatchString(s.What)) &&
+			(w.none() || s.Task == w.Task) {
+			w = s
+		}
+	}
+	chosen := []step{w, q.guard(w), q.last(from, to, func(s step) bool {
+		return own(s) && s.decides() && (w.none() || s.Task == w.Task)
+	})}
 	for _, c := range slices.Backward(q.calls) {
 		if c.To != m.Node || c.handler.none() || !q.inLayer(c.handler) || c.replied < from ||
 			q.steps[c.replied].At != m.At {

@@ -28,6 +28,7 @@ func TestAMomentLongBeforeTheFailureCanBeQuoted(t *testing.T) {
 				c.pass(21, stalls.Write, "data")
 				c.pass(22, stalls.Write, "waiters")
 			})
+			onServer(w, func() { c.pass(23, stalls.Write, "copy") })
 			w.Sleep(5 * time.Second)
 			do(1)
 			w.Violate("values", "", "wrong")

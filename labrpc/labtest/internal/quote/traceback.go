@@ -80,8 +80,8 @@ func subject(node string) contract.Message {
 var selector = regexp.MustCompile(`\.(\w+)`)
 
 // beforePanic quotes what has led a goroutine to the line of its panic: where state was saved if
-// it was reading that back, and otherwise its last decision and the last write to a field of the
-// line.
+// it was reading that back, and otherwise its last decision and the last writes to two fields of
+// the line.
 func (q *quoter) beforePanic() {
 	own := func(s step) bool { return s.Task == q.Task }
 	last := q.last(0, q.end(), func(s step) bool { return own(s) && s.quotable() && !s.decides() })
@@ -104,5 +104,9 @@ func (q *quoter) beforePanic() {
 	if last = q.last(0, q.end(), own); !last.none() {
 		w := q.written(last.Owner, strings.Join(fields, " "), q.end())
 		q.wrote(w.or(q.source(decision, q.end())))
+		if !w.none() { // an index may be out of range because the list has shrunk
+			fields = slices.DeleteFunc(fields, func(field string) bool { return field == w.What })
+			q.wrote(q.written(last.Owner, strings.Join(fields, " "), q.end()))
+		}
 	}
 }

@@ -63,7 +63,7 @@ func (s *raft) accepted(c *rpc, before, after view) {
 	case c.index > before.last || known(had) && had != c.indexTerm:
 		if len(c.entries) > 0 || after.commit > before.commit { // otherwise it had no effect
 			s.note(mismatchAccepted, c.delivered,
-				"%s accepted %s though it had no entry %d of term %d",
+				"%s reported success to %s, though it had no entry %d of term %d",
 				s, c.method, c.index, c.indexTerm)
 		}
 		return

@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -68,7 +69,7 @@ func Brief(out screen.Screen, f *runner.Failure, rows int) (text string, cut boo
 // Gist returns the least that is of use below a failure's title: the beginning of what was
 // observed, the first quoted lines, the possible harm, and the command that repeats it.
 func Gist(out screen.Screen, f *runner.Failure) string {
-	label, what := contract.WhatField, oneLine(out, f, contract.WhatField)
+	label, what := contract.WhatField, observed(out, f)
 	if f.Headline == "" && !f.Died() {
 		label = contract.CheckField
 		what = strings.TrimSuffix(out.Words.Of(f.Rule())+": "+what, ": ")
@@ -97,13 +98,21 @@ func Preview(out screen.Screen, f *runner.Failure) string {
 	return Gist(out, &named)
 }
 
-// oneLine returns the words of a field in one line.
-func oneLine(out screen.Screen, f *runner.Failure, label contract.Label) string {
-	fields := condensed(out, f)
-	if i := slices.IndexFunc(fields, has(label)); i >= 0 {
-		return strings.Join(strings.Fields(fields[i].Text(nil)), " ")
+// observed returns the field "what" in one line. A semicolon ends each line that has no mark.
+func observed(out screen.Screen, f *runner.Failure) (text string) {
+	for _, line := range calls(strings.Split(f.Report().What.In(out.Words), "\n")) {
+		if line = strings.Join(strings.Fields(line), " "); line == "" {
+			continue
+		}
+		if last, _ := utf8.DecodeLastRuneInString(text); text == "" {
+			text = line
+		} else if strings.ContainsRune(".,:;。，：；", last) {
+			text += " " + line
+		} else {
+			text += "; " + line
+		}
 	}
-	return ""
+	return text
 }
 
 // condensed returns the fields of a report in words, with a line for each row.

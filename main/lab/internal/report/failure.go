@@ -117,7 +117,7 @@ func title(out screen.Screen, f runner.FailedSeed) string {
 func Announce(out screen.Screen, job runner.Job, f *runner.Failure) string {
 	what := f.Headline
 	if what == "" && f.Died() {
-		what = screen.Cut(oneLine(out, f, contract.WhatField), textWidth)
+		what = screen.Cut(observed(out, f), textWidth)
 	} else if what == "" {
 		what = out.Say("check %s", out.Words.Of(f.Rule()))
 	}
@@ -151,9 +151,16 @@ func alike(out screen.Screen, g runner.Group, n int) string {
 		}
 	}
 	var facts []contract.Message
-	if mistake != nil { // the traces of the seeds that are only counted have not been read
+	if mistake != nil {
 		facts = append(facts, contract.Say("%s %s: %s", number.Seeds(len(mistake)),
 			contract.Say("with the same mistake in the trace"), named(mistake, n)))
+	}
+	unread := 0 // seeds that are only counted, so that their traces are unknown
+	for _, f := range mistake {
+		unread += f.Alike
+	}
+	if unread > 0 {
+		facts = append(facts, contract.Say("%s more like these", number.Seeds(unread)))
 	}
 	add := func(some runner.Group, fact contract.Message) {
 		if some != nil {

@@ -233,6 +233,22 @@ func TestOneCauseIsReportedOnce(t *testing.T) {
 	require.Contains(t, out.String(), "FAIL: 14 of 70 seeds failed, in 7 of 7 scenarios")
 }
 
+func TestAlsoCountsEverySeedOfTheGroup(t *testing.T) {
+	seed := func(name string, alike int) runner.FailedSeed {
+		f := &runner.Failure{Check: "order", Alike: alike, Triaged: runner.Triaged{Mistake: "m"}}
+		return runner.FailedSeed{Tally: tally(name, f), Failure: f}
+	}
+	require.Equal(t, "  also    1 seed with the same mistake in the trace: TestB(0); "+
+		"7 seeds more like these\n",
+		alike(screen.Plain(nil), runner.Group{seed("TestA", 2), seed("TestB", 7)}, maxNamed))
+}
+
+func TestAGistKeepsTheLinesOfItsObservationApart(t *testing.T) {
+	f := &runner.Failure{Stored: &contract.Report{Failure: contract.Failure{
+		What: contract.Verbatim("Done is false\nat 1s, a exits:\n  boom")}}}
+	require.Equal(t, "Done is false; at 1s, a exits: boom", observed(screen.Plain(nil), f))
+}
+
 func TestAKindThatRepeatsARuleComesLast(t *testing.T) {
 	var tallies []*runner.Tally
 	for i, check := range []string{"agreement", "agreement", "order"} {
