@@ -59,7 +59,9 @@ func TestTraceOfAFailure(t *testing.T) {
 	require.Equal(t, trace.Header{Version: trace.Version, Suite: "kit", Scenario: "TestSpoken",
 		Seed: 7, Doc: "somebody speaks", Paper: "§0", Again: res.Repro}, got.Header)
 	require.Equal(t, &trace.Footer{Digest: res.Digest, Check: "silence", Paper: "§0",
-		Text: "somebody spoke", At: res.violation.At, Seq: res.violation.Seq}, got.Footer)
+		Text: "somebody spoke", At: res.violation.At, Seq: res.violation.Seq,
+		Failure: got.Footer.Failure}, got.Footer)
+	require.Equal(t, "somebody spoke", got.Footer.Failure.What.String())
 	said, shown := map[string]string{}, map[string]string{}
 	for _, e := range got.Events {
 		switch {

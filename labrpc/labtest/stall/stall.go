@@ -58,7 +58,9 @@ func After[T any](site *Site, v T) T {
 func Go[F any](site *Site, f F) F {
 	// The goroutine of a go statement inherits its owner anyway, but that of a timer does not.
 	o := stalls.Current()
-	if o == nil || o.Director == nil && !o.Catches() && site.Op.What != "AfterFunc" {
+	// A method named Go may be the user's own, and recover from the panics of f.
+	catches := o != nil && o.Catches() && site.Op.What != "Go"
+	if o == nil || o.Director == nil && !catches && site.Op.What != "AfterFunc" {
 		return f
 	}
 	v, begin := reflect.ValueOf(f), stalls.Fork()
@@ -68,7 +70,9 @@ func Go[F any](site *Site, f F) F {
 		}
 		o.Enter()
 		defer o.Enter() // the next goroutine with this one's ID must not inherit its past
-		defer o.Catch()
+		if catches {
+			defer o.Catch()
+		}
 		begin()
 		At(site)
 		if v.Type().IsVariadic() {

@@ -23,6 +23,11 @@ func ofMoment(steps []stalls.Step, m contract.Moment) []contract.Quote {
 		return nil
 	}
 	from, to := q.began(last.index), last.index+1
+	// What a boot has lost is quoted with the failure, and its other lines say nothing.
+	if last.Owner.Restarted &&
+		q.last(0, from, func(s step) bool { return s.Owner == last.Owner }).none() {
+		return nil
+	}
 	// Of the goroutines that write, the first has taken the event. The others pass it on.
 	var w step
 	for i := from; i < to; i++ {
