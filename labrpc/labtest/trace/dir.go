@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 )
@@ -22,11 +21,12 @@ var dirName = regexp.MustCompile(`^\d{4}-\d{6}-\d+$`)
 func NewDir() string {
 	all := userDir(os.Getuid())
 	dirs, _ := os.ReadDir(all) // there may be none yet
+	inputs := possibleInputs()
 	for _, dir := range dirs {
 		info, err := dir.Info()
 		switch path := filepath.Join(all, dir.Name()); {
 		case err != nil || !dirName.MatchString(dir.Name()):
-		case inUse(dir.Name()): // and the processes that this one starts must keep it, too
+		case strings.Contains(inputs, dir.Name()): // child processes must keep it, too
 			_ = os.Chtimes(path, time.Time{}, time.Now())
 		case time.Since(info.ModTime()) > keep:
 			os.RemoveAll(path)
@@ -35,14 +35,16 @@ func NewDir() string {
 	return filepath.Join(all, fmt.Sprintf("%s-%d", time.Now().Format("0102-150405"), os.Getpid()))
 }
 
-// inUse reports whether the working directory or an argument of the process is below a directory
-// of this name.
-func inUse(name string) bool {
-	return slices.ContainsFunc(append([]string{"."}, os.Args...), func(arg string) bool {
+// possibleInputs returns the working directory and the arguments of the process as absolute paths,
+// one on each line, with links both kept and resolved.
+func possibleInputs() string {
+	var paths []string
+	for _, arg := range append([]string{"."}, os.Args...) {
 		path, _ := filepath.Abs(arg)
 		real, _ := filepath.EvalSymlinks(path)
-		return strings.Contains(path, name) || strings.Contains(real, name)
-	})
+		paths = append(paths, path, real)
+	}
+	return strings.Join(paths, "\n")
 }
 
 // userDir returns the directory for all traces of a user. It avoids a name that somebody else has

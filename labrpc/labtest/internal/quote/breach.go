@@ -51,7 +51,7 @@ func (q *quoter) breach(server string) {
 	q.decided(decision, q.outerGuard(deed.or(decision)), q.inner(decision).or(q.inner(deed)))
 
 	// A restart may be the cause if it was recent, or if nothing has written a field since.
-	restarted := q.ranBefore(o) && q.Fields != nil && (unwritten ||
+	restarted := o.Restarted && q.Fields != nil && q.ranBefore(o) && (unwritten ||
 		q.last(0, q.end(), func(s step) bool { return s.Owner == o && q.At-s.At > recent }).none())
 	room := q.room()
 	if restarted {
@@ -66,8 +66,8 @@ func (q *quoter) breach(server string) {
 	q.sender(q.handled(decision))
 }
 
-// ranBefore reports whether an earlier process on o's machine has done more than boot. Otherwise a
-// restart had nothing to lose.
+// ranBefore reports whether a process before the restarted o has done more than boot. Otherwise
+// the restart had nothing to lose.
 func (q *quoter) ranBefore(o *stalls.Owner) bool {
 	booted := map[*stalls.Owner]time.Duration{}
 	for i := range q.steps {
@@ -81,7 +81,7 @@ func (q *quoter) ranBefore(o *stalls.Owner) bool {
 			return true
 		}
 	}
-	return o.Restarted && len(booted) == 0 // the journal has forgotten that process
+	return len(booted) == 0 // the journal has forgotten that process
 }
 
 // decided quotes a decision, with more steps of the same goroutine.
