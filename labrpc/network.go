@@ -30,7 +30,8 @@ type Options struct {
 
 	// Panicked is called when user code panics: a handler of a server that still exists or, in a
 	// simulation, a callback of At, Hook, Observe or Go. If Panicked is nil, the network logs the
-	// panic of a handler, and that of a callback ends the process.
+	// panic of a handler, and that of a callback ends the process. For a handler, where is
+	// "METHOD at SERVER".
 	Panicked func(where string, value any, stack []byte)
 
 	// Undeliverable is called with the error of a one-way message that can't be encoded or has no

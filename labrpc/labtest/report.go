@@ -62,7 +62,7 @@ func newReport(title contract.Message, v *sim.Violation) *contract.Report {
 	r := &contract.Report{Title: title, Failure: firstBroken(v).Failure}
 	if v.Earlier != nil {
 		r.Then = &contract.Failure{Check: v.Check, Kind: v.Failure.Kind, What: v.Failure.What,
-			Undecided: v.Failure.Undecided}
+			Undecided: v.Failure.Undecided, Nodes: v.Failure.Nodes, Code: v.Failure.Code}
 		if r.Errors = v.Failure.Errors; r.Locks.IsZero() {
 			r.Locks = v.Failure.Locks
 		}

@@ -135,6 +135,7 @@ func TestReportQuotesTheLinesThatATracedRunKnows(t *testing.T) {
   what    so
   code    x.go:1  x()
   then    b: later
+  later   x.go:9  y()
 `, report("run", v, evidence{}).In(nil))
 }
 
@@ -161,6 +162,19 @@ func TestASuiteThatTellsOfFaultsItself(t *testing.T) {
 	story := s.end(&result{violation: &sim.Violation{At: 4e9, Check: "rule"}}).Text(nil)
 	require.Equal(t, "1.000000s a freezes 3.000000s a empties 4.000000s b says Done "+
 		"4.000000s BROKEN rule", strings.Join(strings.Fields(story), " "))
+}
+
+func TestSuchASuiteHasAStoryWithoutShrinking(t *testing.T) {
+	t.Setenv("LAB_TRACES", t.TempDir())
+	sc := Scenario{Name: "TestTold", Limit: time.Hour, Run: func(w *sim.World) {
+		newToy(w, 1)
+		w.Sleep(time.Second)
+		w.Record(sim.Event{Kind: trace.Shown, Node: "a", Text: trace.Steered, State: "freezes"})
+		w.Violate("rule", "", "it broke")
+	}}
+	res := (&runner{t: t, suite: &Suite{Name: "toy", TellsFaults: true}, sc: sc}).run(false)
+	require.Regexp(t, `story +1.000000s +a +freezes\n.*BROKEN +rule`, res.Failure)
+	require.NotContains(t, res.Failure, "\n  events ")
 }
 
 func TestStoryKeepsTheBlamedOperation(t *testing.T) {

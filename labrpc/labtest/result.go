@@ -24,6 +24,10 @@ type result struct {
 	evidence  evidence      // of the failed run
 	untraced  error         // why its trace could not be written
 	tracing   time.Duration // the real time that it took to record that trace
+
+	// story is that of the whole run, if it was traced and its suite tells it briefly: see
+	// [Suite.TellsFaults].
+	story contract.Field
 }
 
 func newResult(r *runner, o *sim.Outcome) *result {
@@ -66,6 +70,16 @@ func (res *result) fail(r *runner, v *sim.Violation, ev evidence) {
 func (res *result) add(fields ...contract.Field) {
 	res.Report.More = append(res.Report.More, fields...)
 	res.Failure = res.Report.In(nil)
+}
+
+// tellStory puts the story of a failed run, if there is one, in place of its last events.
+func (res *result) tellStory() {
+	if res.story.Lines == nil {
+		return
+	}
+	res.Report.More = slices.DeleteFunc(res.Report.More,
+		func(f contract.Field) bool { return f.Label == contract.EventsField })
+	res.add(res.story)
 }
 
 // classOf returns the class of a failed check.

@@ -51,6 +51,7 @@ func (r *runner) run(selfCheck bool) *result {
 		ev := r.record(res)
 		res.tracing = time.Since(began)
 		res.fail(r, res.violation, ev)
+		res.tellStory()
 		r.excuse(res)
 	case selfCheck:
 		d := &divergence{first: &events}
@@ -148,6 +149,7 @@ func (r *runner) traceFailure(dir string, failed *result) (remark contract.Messa
 	failed.untraced = again.untraced
 	if again.Digest == failed.Digest {
 		addTraced(failed.violation, again.violation)
+		failed.story = again.story
 	}
 	switch {
 	case again.untraced != nil:
@@ -225,6 +227,9 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 			tr.explain(res.run.Orders())
 		}
 		untraced = tr.close(last)
+		if res.violation != nil && r.suite.TellsFaults {
+			res.story = tr.story.screenful(res)
+		}
 	}
 	if res.untraced = untraced; untraced != nil && res.violation == nil {
 		res.violation = newViolation("trace", contract.Setup, contract.Verbatim(untraced.Error()))

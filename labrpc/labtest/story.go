@@ -254,6 +254,11 @@ func (s *story) end(res *result) contract.Field {
 		}
 		s.breaks(v)
 	}
+	return s.screenful(res)
+}
+
+// screenful returns as much of a story that has ended as fits on a screen.
+func (s *story) screenful(res *result) contract.Field {
 	if s.terse {
 		s.lines = slices.DeleteFunc(s.lines, func(l trace.Told) bool { return l.Printed })
 		slices.SortStableFunc(s.lines,

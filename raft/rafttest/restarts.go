@@ -209,9 +209,10 @@ func (c *Cluster) learnFromReplies(asks, ahead int) {
 	c.Connect(ahead)
 	if !c.until(c.electionBound(), func() bool { return c.termOf(asks) >= term }) {
 		c.Abort("servers agree on the term", "Raft extended, §5.1 and Figure 2",
-			"%s is in term %d. For %v, %s has got replies from it, and is still in term %d. A "+
-				"server that sees a later term in a reply enters it and becomes a follower.",
-			c.Servers[ahead], term, c.electionBound(), c.Servers[asks], c.termOf(asks))
+			"%s was in term %d when it was reconnected. Its replies have got through for %v, but "+
+				"%s is only in term %d. A server that sees a later term in a reply enters it "+
+				"and becomes a follower.", c.Servers[ahead], term,
+			c.electionBound().Truncate(time.Millisecond), c.Servers[asks], c.termOf(asks))
 	}
 	c.crashInTerm(asks, term)
 }

@@ -4,6 +4,7 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
 	"6.824/raft/rafttest/invariant"
 )
@@ -18,6 +19,9 @@ func storyteller() func(sim.Event) contract.Message {
 			last[e.Node] = now
 			if !known {
 				was = raft.Transition{Status: raft.Status{VotedFor: -1, Leader: -1}}
+			}
+			if guessed(e, now) {
+				return tellMessage(was, now)
 			}
 			return tell(was, now)
 		case invariant.Applied:
@@ -44,6 +48,10 @@ func SayLeaders() func(sim.Event) contract.Message {
 		}
 		was := leads[e.Node]
 		switch leads[e.Node] = now.Role == raft.Leader; {
+		case leads[e.Node] && !was && guessed(e, now):
+			return contract.Say("acts as leader of term %d", now.Term)
+		case was && !leads[e.Node] && guessed(e, now):
+			return contract.Say("no longer acts as leader, in term %d", now.Term)
 		case leads[e.Node] && !was:
 			return contract.Say("leads term %d", now.Term)
 		case was && !leads[e.Node]:
@@ -78,6 +86,45 @@ func tell(was, now raft.Transition) contract.Message {
 	}
 	if now.SnapshotIndex != was.SnapshotIndex {
 		say("has a snapshot up to %d", now.SnapshotIndex)
+	}
+	return contract.Join(", ", news...)
+}
+
+// guessed reports whether a transition was concluded from one message: see adapt.Watch.
+func guessed(e sim.Event, t raft.Transition) bool { return e.Text == trace.Guessed+t.Event }
+
+// tellMessage describes a transition that is guessed. It says only what the message shows, since a
+// server with a bug need not be in the state that follows from Figure 2.
+func tellMessage(was, now raft.Transition) contract.Message {
+	var news []contract.Message
+	say := func(format string, args ...any) { news = append(news, contract.Say(format, args...)) }
+	leads := now.Role == raft.Leader
+	switch {
+	case now.Role == was.Role && now.Term == was.Term:
+	case leads:
+		say("acts as leader of term %d", now.Term)
+	case now.Role == raft.Candidate:
+		say("asks for votes in term %d", now.Term)
+	default:
+		say("answers in term %d", now.Term)
+	}
+	if now.VotedFor >= 0 && (now.VotedFor != was.VotedFor || now.Term != was.Term) &&
+		now.Role == raft.Follower {
+		say("votes for raft/%d", now.VotedFor)
+	}
+	switch {
+	case now.Log == nil:
+	case leads:
+		say("sends entries up to %d, of term %d", now.LastIndex, now.LastTerm)
+	default:
+		say("accepts entries up to %d, of term %d", now.LastIndex, now.LastTerm)
+	}
+	switch {
+	case now.CommitIndex == was.CommitIndex:
+	case leads:
+		say("says that index %d is committed", now.CommitIndex)
+	default:
+		say("is told that index %d is committed", now.CommitIndex)
 	}
 	return contract.Join(", ", news...)
 }

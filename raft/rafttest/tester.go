@@ -2,7 +2,6 @@ package rafttest
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 	"time"
 
@@ -261,11 +260,22 @@ func (c *Cluster) overlook(v violation) {
 	c.breach(v, false)
 }
 
-// breach reports a violation with the lines of the server that its text names first. ofCourse says
-// that the course's tests make this check.
+// breach reports a violation with the lines of the server that is the first argument of its
+// message. ofCourse says that the course's tests make this check.
 func (c *Cluster) breach(v violation, ofCourse bool) {
 	c.Breach(sim.Breach{Check: v.Check, Paper: v.Paper, What: v.What, Course: ofCourse,
-		Server: serverName.FindString(v.What.String()), Fields: rules.FieldsOf(v.Check)})
+		Server: c.serverIn(v.What), Fields: rules.FieldsOf(v.Check)})
 }
 
-var serverName = regexp.MustCompile(`raft/\d+`)
+// serverIn returns the first argument of a message that is a server, "" if there is none.
+func (c *Cluster) serverIn(m contract.Message) string {
+	if slices.Contains(c.Servers, m.Text) {
+		return m.Text
+	}
+	for _, arg := range m.Args {
+		if server := c.serverIn(arg); server != "" {
+			return server
+		}
+	}
+	return ""
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -67,8 +68,9 @@ func (l *Load) Stop() {
 func (st *Store) await(clients *sim.Workload) {
 	for wait := labtest.BeginWait(st.World); !st.Eventually(st.healthy(), clients.Ended); {
 		wait.Overdue("every operation is answered", "",
-			"%v after the last fault, clients still wait for an answer: %s", wait.Lasted(),
-			st.moves)
+			"%s", contract.Join(" ", contract.Say(
+				"There has been no fault for at least %v, and clients still wait for an answer.",
+				wait.Lasted()), st.moves.reports()))
 	}
 }
 

@@ -141,14 +141,19 @@ func (m *monitor) String() string { return m.Message().String() }
 
 // Message describes the latest reports of all groups.
 func (m *monitor) Message() contract.Message {
+	if reports := m.reports(); !reports.IsZero() {
+		return reports
+	}
+	return contract.Say("no group reports its state")
+}
+
+// reports is empty if no group reports its state, which code for the course does not.
+func (m *monitor) reports() contract.Message {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var lines []contract.Message
 	for _, gid := range slices.Sorted(maps.Keys(m.latest)) {
 		lines = append(lines, describe(m.latest[gid]))
-	}
-	if lines == nil {
-		return contract.Say("no group reports its state")
 	}
 	return contract.Join("; ", lines...)
 }

@@ -67,6 +67,7 @@ const (
 	WhatField   Label = "what"
 	CodeField   Label = "code"
 	ThenField   Label = "then"
+	LaterField  Label = "later" // the code behind the check of ThenField
 	LocksField  Label = "locks"
 	StallField  Label = "stall"
 	ErrorField  Label = "error"
@@ -119,15 +120,17 @@ func (r *Report) Add(label Label, lines ...Message) {
 
 // Fields returns all fields that are not empty, in their order.
 func (r *Report) Fields(t Translation) []Field {
-	var then Message
+	var then, later Message
 	if r.Then != nil {
 		then = Join(": ", Verbatim(t.Of(r.Then.Check)), r.Then.What)
+		later = Verbatim(r.Then.CodeIn(t))
 	}
 	all := append([]Field{
 		NewField(CheckField, Join(" ", Verbatim(t.Of(r.Check)), r.Remark)),
 		NewField(WhatField, r.What),
 		NewField(CodeField, Verbatim(r.CodeIn(t))),
 		NewField(ThenField, then),
+		NewField(LaterField, later),
 		NewField(LocksField, r.Locks),
 		NewField(StallField, r.Stalls),
 		NewField(ErrorField, Verbatim(strings.Join(r.Errors, "\n"))),

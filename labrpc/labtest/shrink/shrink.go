@@ -129,7 +129,8 @@ func (r *Result) Message() contract.Message {
 	m := contract.Say("from %s", r.counts())
 	if r.Faults == r.FaultsBefore && r.Ops == r.OpsBefore {
 		m = contract.Say("no fault or operation could be left out")
-		if r.Stopped {
+		// Only a case that plays the clients can leave out their operations.
+		if r.Stopped || r.Ops > 0 && !r.Case.Played {
 			m = contract.Say("no fault or operation was left out")
 		}
 	}
@@ -242,11 +243,28 @@ func (s *shrinker) attempt(c *Case) (o *sim.Outcome, runs int) {
 	return o, runs
 }
 
+// alike reports whether v, which may be nil, fails like the original: by the same check and
+// finding, and if it is a panic, in the same line. Code with several bugs often fails one check in
+// several ways, and shrinking must not change from one bug to another.
+func alike(v, original *sim.Violation) bool {
+	return v != nil && v.Check == original.Check &&
+		v.Failure.Finding == original.Failure.Finding && panicLine(v) == panicLine(original)
+}
+
+// panicLine returns the line at which a violation's panic happened, "" if none is known.
+func panicLine(v *sim.Violation) string {
+	code := v.Failure.Code
+	if v.Check != sim.NoPanic || len(code) == 0 || len(code[0].Lines) == 0 {
+		return ""
+	}
+	return fmt.Sprint(code[0].Lines[0].File, ":", code[0].Lines[0].Line)
+}
+
 // same reports whether a run of c shows the same failure. A scenario that drives its clients may
 // expect more of the world than is left of it: then the run counts only if everything that the
 // scenario needs happened as often as before, and the failure comes no later, unless runs differ.
 func (s *shrinker) same(c *Case, o *sim.Outcome) bool {
-	if o.Violation == nil || o.Violation.Check != s.Violation.Check {
+	if !alike(o.Violation, s.Violation) {
 		return false
 	}
 	if s.best == nil {

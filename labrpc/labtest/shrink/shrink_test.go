@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -27,4 +28,19 @@ func TestRunsEndWithinTheBudget(t *testing.T) {
 	s.took = 2 * time.Hour
 	require.Equal(t, -2, s.first([]*Case{{}}))
 	require.Equal(t, 2, s.runs)
+}
+
+func TestShrinkingDoesNotChangeToAnotherBug(t *testing.T) {
+	failure := func(check, finding string, line int) *sim.Outcome {
+		return &sim.Outcome{Violation: &sim.Violation{Check: check, Failure: contract.Failure{
+			Finding: finding,
+			Code:    []contract.Quote{{Lines: []contract.SourceLine{{Line: line}}}}}}}
+	}
+	same := func(original, smaller *sim.Outcome) bool {
+		return (&shrinker{Failure: &Failure{Outcome: original}}).same(&Case{}, smaller)
+	}
+	require.True(t, same(failure("rule", "a", 1), failure("rule", "a", 2)))
+	require.False(t, same(failure("rule", "a", 1), failure("rule", "b", 1)))
+	require.True(t, same(failure(sim.NoPanic, "", 1), failure(sim.NoPanic, "", 1)))
+	require.False(t, same(failure(sim.NoPanic, "", 1), failure(sim.NoPanic, "", 2)))
 }

@@ -79,7 +79,7 @@ func (x *stallSearch) attempt(stalls fault.Schedule) *sim.Outcome {
 	c.Plan = sim.Plan{Faults: slices.Concat(x.others, stalls), Varied: x.Varied}
 	x.runs++
 	o := x.Run(c)
-	if o.Violation == nil || o.Violation.Check != x.Violation.Check || x.onlyGaps && !onlyGaps(o) {
+	if !alike(o.Violation, x.Violation) || x.onlyGaps && !onlyGaps(o) {
 		return nil
 	}
 	return o

@@ -68,7 +68,8 @@ func (ws *Writes) Check(w *sim.World, client, key, value string) {
 	if text == "" {
 		return
 	}
-	what := contract.Say("The write of %.40q to %.40q was executed twice: %s has read %.200q.",
+	what := contract.Say(
+		"The write of %.40q to %.40q was executed more than once: %s has read %.200q.",
 		text, key, client, value)
 	if by.Server != "" {
 		what = contract.Say("%s The write was answered by %v.", what, by)

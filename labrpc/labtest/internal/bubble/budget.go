@@ -89,7 +89,8 @@ func (b *Bubble) busiest(looks int) (none contract.Message) {
 	count := len(s.samples)
 	s.samples = s.samples[max(0, count-keptSamples):]
 	loop := s.loop()
-	return contract.Say("The busiest code is %s, in %d of %d samples.\n\n%s\n",
+	return contract.Say(
+		"Running or ready to run most often was %s, in %d of %d samples.\n\n%s\n",
 		loop.place(), count, samples, s.last.text)
 }
 

@@ -32,7 +32,7 @@ func TestCPUIsBoundedWhileTimeMoves(t *testing.T) {
 	out := overBudget(t, Budget{CPU: 50 * time.Millisecond}, compute)
 	require.True(t, out.OverBudget)
 	require.Contains(t, out.Frozen.String(), "more than 50ms of processor time")
-	require.Regexp(t, `The busiest code is bubble\.\w+\S* \(\S+/budget_test.go:\d+\)`,
+	require.Regexp(t, `most often was bubble\.\w+\S* \(\S+/budget_test.go:\d+\)`,
 		out.Frozen.String())
 }
 

@@ -43,12 +43,19 @@ func (q *quoter) breach(server string) {
 	decision := q.guard(deed)
 	if c != nil {
 		decision = decision.or(q.ending(c))
-	} else if last.At == q.At {
-		decision = decision.or(q.last(q.began(last.index), q.end(), func(s step) bool {
-			return s.Owner == o && (s.decides() || s.Kind == stalls.Return)
-		}))
 	}
-	q.decided(decision, q.outerGuard(deed.or(decision)), q.inner(decision).or(q.inner(deed)))
+	guessed := c == nil && decision.none() && last.At == q.At
+	if guessed {
+		decision = q.last(q.began(last.index), q.end(), func(s step) bool {
+			return s.Owner == o && (s.decides() || s.Kind == stalls.Return)
+		})
+	}
+	around := []step{q.outerGuard(deed.or(decision)), q.inner(decision).or(q.inner(deed))}
+	if !guessed {
+		q.decided(decision, around...)
+	} else if !decision.none() { // nothing but the time connects it with the rule
+		q.add(contract.Say("%s has just run", server), append([]step{decision}, around...)...)
+	}
 
 	// A restart may be the cause if it was recent, or if nothing has written a field since.
 	restarted := o.Restarted && q.Fields != nil && q.ranBefore(o) && (unwritten ||

@@ -1,6 +1,7 @@
 package quote
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -130,8 +131,8 @@ func (j *journal) findCalls() {
 			}
 			open[key], j.calls = c, append(j.calls, c)
 		case c == nil:
-		case e.Kind == labrpc.Replied:
-			c.replied = i
+		case e.Kind == labrpc.Replied, e.Kind == labrpc.ReplyDropped:
+			c.replied = cmp.Or(c.replied, i) // a reply may be lost long after it was sent
 		default:
 			c.returned = i
 			if !next.none() && (next.Owner.Name == e.From || next.Owner.Process == nil) {

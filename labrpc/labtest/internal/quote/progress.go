@@ -251,7 +251,7 @@ func (q *quoter) timers() {
 		}
 		t := tasks[s.Task]
 		if !t.last.none() && t.last.At < s.At {
-			t.round, t.timed = 0, s.At != message && t.last.What != "Call" &&
+			t.round, t.timed = 0, s.At != message && t.last.What != "Call" && !s.Delayed &&
 				(s.Kind != stalls.Resume || timer.MatchString(s.Code))
 		}
 		if t.last = s; t.timed && s.decides() && s.Owner.Process != nil &&

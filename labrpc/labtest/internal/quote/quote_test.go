@@ -10,11 +10,13 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/stall"
+	"6.824/labrpc/labtest/standin/sync"
 )
 
 func init() { stall.Enable() }
@@ -105,7 +107,7 @@ func TestBreachQuotesTheLastWriteAndItsCondition(t *testing.T) {
 }
 
 func TestWrongAnswerQuotesTheHandlerTheDataAndTheClerk(t *testing.T) {
-	require.Equal(t, "a answered Do of client/0: 3 a wrote its data: 2 4 "+
+	require.Equal(t, "a answered Do of client/0: 3 a last wrote to its data: 2 4 "+
 		"client/0 took the reply: 7",
 		quoted(t, func(w *sim.World, _ code, do func(int)) {
 			do(1)
@@ -379,4 +381,63 @@ func TestWrongAnswerQuotesHowTheClerkRetried(t *testing.T) {
 		}
 		w.Violate("values", "", "wrong")
 	}), "client/1 sent Retry more than once, and decided on the replies: 8 9")
+}
+
+// Await gets its result from another goroutine, and decides once more before it answers.
+func (s *Store) Await(_ int, _ *int) {
+	s.pass(1, "", "Await")
+	s.pass(12, stalls.Resume, "a receive")
+	s.decide(3, "", true)
+}
+
+func TestWrongAnswerQuotesWhereTheHandlerGotItsResult(t *testing.T) {
+	require.Equal(t, "a answered Await of client/0: 12 3",
+		quoted(t, func(w *sim.World, _ code, _ func(int)) {
+			w.Dial("client/0", "a").Call("Store.Await", 1, new(int))
+			w.Violate("values", "", "wrong")
+		}))
+}
+
+func TestAHandlerWhoseReplyIsLostHasAnswered(t *testing.T) {
+	require.NotContains(t, quoted(t, func(w *sim.World, _ code, do func(int)) {
+		w.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+			return labrpc.Verdict{Drop: m.Reply}
+		})
+		do(1)
+		w.Sleep(time.Minute)
+		w.Violate("liveness", "", "no answer")
+	}), "has not answered")
+}
+
+func TestAWaitForALockIsNoTimer(t *testing.T) {
+	after := func(wait func(*sync.Mutex)) string {
+		return quoted(t, func(w *sim.World, c code, _ func(int)) {
+			var mu sync.Mutex
+			onServer(w, func() {
+				mu.Lock()
+				defer mu.Unlock()
+				time.Sleep(time.Millisecond)
+			})
+			onServer(w, func() {
+				c.pass(4, stalls.Write, "data")
+				wait(&mu)
+				c.decide(2, "", true)
+			})
+			w.Sleep(time.Second)
+			w.Violate("liveness", "", "no answer")
+		})
+	}
+	require.Equal(t, "a decided after a timer: 2",
+		after(func(*sync.Mutex) { time.Sleep(time.Millisecond) }))
+	require.Empty(t, after((*sync.Mutex).Lock))
+}
+
+func TestALastStepIsNotCalledTheDecisionThatBrokeARule(t *testing.T) {
+	require.Equal(t, "a has just run: 2", quoted(t, func(w *sim.World, c code, _ func(int)) {
+		onServer(w, func() {
+			c.decide(2, "", true)
+			w.Breach(sim.Breach{Check: "rule", Server: "a",
+				Fields: []*regexp.Regexp{regexp.MustCompile("unknown")}})
+		})
+	}))
 }

@@ -58,3 +58,27 @@ func TestEndlessLoopIsQuoted(t *testing.T) {
 	require.Equal(t, "spin", o.FrozenAt[0].Lines[0].Func)
 	require.Equal(t, "a spins here:", o.FrozenAt[0].Heading.String())
 }
+
+// A List is read at an index that it has kept for too long.
+type List struct {
+	code
+	items []int
+	next  int
+}
+
+func (l *List) Read(_ int, reply *int) {
+	l.pass(4, "write", "items")
+	l.pass(5, "write", "next")
+	*reply = l.items[l.next]
+}
+
+func TestPanicIsQuotedWithTheWritesToTheListAndItsIndex(t *testing.T) {
+	f := failure(t, func(w *sim.World, c code, _ func(int)) {
+		w.AddMachine("b", func(p *sim.Process) func() {
+			p.Serve(&List{code: c})
+			return nil
+		}).Start()
+		w.Dial("client/1", "b").Call("List.Read", 1, new(int))
+	})
+	require.Contains(t, outline(f), "b last changed next: 5 b last changed items: 4")
+}

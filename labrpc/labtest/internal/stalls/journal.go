@@ -54,6 +54,7 @@ type Step struct {
 	Task    int32 // numbers the goroutine, from 1
 	True    bool  // the value of a condition
 	Dead    bool  // the goroutine's process has died
+	Delayed bool  // since its last step, it has stalled or waited for a lock
 }
 
 // A Mark is a moment of a journal, as one goroutine saw it.
@@ -112,7 +113,8 @@ func (d *Director) pass(t *task, note *Note, value bool) {
 	// Of a dead process, a report only asks where its goroutines still wait.
 	if dead := !t.owner.Alive(); !dead || note.Kind == Wait || note.Kind == Resume {
 		d.journal.add(Step{Note: note, Owner: t.owner, At: d.world.Now(), Task: t.number,
-			True: value, Dead: dead})
+			True: value, Dead: dead, Delayed: t.delayed})
+		t.delayed = false
 	}
 }
 
@@ -139,7 +141,9 @@ func (d *Director) passSite(t *task, site *Site) {
 
 // Carry records an event of the network in the journal, if there is one.
 func (d *Director) Carry(e *labrpc.Event) {
-	if e.Kind != labrpc.Delivered && e.Kind != labrpc.Replied && e.Kind != labrpc.Returned {
+	switch e.Kind {
+	case labrpc.Delivered, labrpc.Replied, labrpc.ReplyDropped, labrpc.Returned:
+	default:
 		return
 	}
 	d.mu.Lock()

@@ -122,8 +122,9 @@ func rounded(d time.Duration) time.Duration {
 }
 
 // Report describes the stalls so far, or the last few of them: between which lines, and what
-// happened meanwhile. It returns nothing if there were none. It shows the code of each line once,
-// and not at all if the report has it among its quotes.
+// happened meanwhile. The latest comes first, since a short report has room for only one. It
+// returns nothing if there were none. It shows the code of each line once, and not at all if the
+// report has it among its quotes.
 func (d *Director) Report(now time.Duration, quotes []contract.Quote) contract.Message {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -145,7 +146,7 @@ func (d *Director) Report(now time.Duration, quotes []contract.Quote) contract.M
 	for _, q := range quotes {
 		quoted = append(quoted, q.Lines...)
 	}
-	for _, s := range shown {
+	for _, s := range slices.Backward(shown) {
 		rows = append(rows, contract.Join(";\n", contract.Say("%s stalled between %s and %s",
 			s.Node, s.from.message(), s.to.message()), s.meanwhile.message()))
 		for _, p := range []Place{s.from, s.to} {

@@ -30,7 +30,7 @@ func TestRunOfCostlyCodeEnds(t *testing.T) {
 	out, _ := onCode(t, command.Failure,
 		withLoop(t, "for i := 0; i < 1000; i++ { all = [][]byte{make([]byte, 1<<16)} }"),
 		"run", "raft", "-jobs=1", "-patience=1s")
-	require.Regexp(t, `The busiest code is raft\.\(\*Raft\)\.extra\s`, out)
+	require.Regexp(t, `most often was raft\.\(\*Raft\)\.extra\s`, out)
 	require.Contains(t, out, "\ntoo costly to finish the course's test: TestInitialElection2A")
 	require.Contains(t, out, "\nFAIL, stopped since seeds hang")
 }

@@ -62,7 +62,7 @@ func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 		printOpinions(out, opinions, Confirmed)
 		printOpinions(out, opinions, Unconfirmed)
 	case s.CourseTests > 0 && len(contradicted)+len(s.CutOff)+len(s.InPart) == 0:
-		fmt.Fprintln(out, out.Say("%s, in the %d of its tests that ran",
+		fmt.Fprintln(out, out.Say("%s, in the %d of its tests that ran to the end",
 			out.Paint(screen.Good, out.Say("passes what the course asks")), s.CourseTests))
 	}
 	for _, o := range contradicted {

@@ -26,12 +26,14 @@ const whole = math.MaxInt
 // as they fit.
 var (
 	essential = []share{{"check", whole}, {"what", 3}, {"frozen", 6}, {"code", 8}, {"then", 1},
-		{"seen", 2}, {"harm", whole}, {"digest", whole}, {"shrunk", whole}, {"again", whole}}
-	optional = []share{{"code", 14}, {"error", 3}, {"locks", 6}, {"stall", 7}, {"story", 5},
-		{"events", 5}, {"page", 1}, {"what", 6}, {"then", 2}, {"paper", 1}, {"story", 9},
-		{"when", 1}, {"under", 2}, {"trace", 1}, {"code", whole}, {"locks", whole},
-		{"error", whole}, {"seen", whole}, {"stall", 14}, {"what", 12}, {"story", 14},
-		{"whole", 1}, {"frozen", whole}, {"story", whole}, {"what", whole}, {"events", 10}}
+		{"later", 3}, {"seen", 2}, {"harm", whole}, {"digest", whole}, {"shrunk", whole},
+		{"again", whole}}
+	optional = []share{{"code", 14}, {"error", 3}, {"then", 2}, {"later", 7}, {"locks", 6},
+		{"stall", 7}, {"story", 5}, {"events", 5}, {"page", 1}, {"what", 6}, {"paper", 1},
+		{"story", 9}, {"when", 1}, {"under", 2}, {"trace", 1}, {"code", whole}, {"later", whole},
+		{"locks", whole}, {"error", whole}, {"seen", whole}, {"stall", 14}, {"what", 12},
+		{"story", 14}, {"whole", 1}, {"frozen", whole}, {"story", whole}, {"what", whole},
+		{"events", 10}}
 )
 
 // Brief returns the fields of a report in about so many rows, and whether any text is left out.
@@ -69,8 +71,15 @@ func Brief(out screen.Screen, f *runner.Failure, rows int) (text string, cut boo
 // Gist returns the least that is of use below a failure's title: the beginning of what was
 // observed, the first quoted lines, the possible harm, and the command that repeats it.
 func Gist(out screen.Screen, f *runner.Failure) string {
+	return gist(out, f, f.Headline == "" && !f.Died())
+}
+
+// Preview is [Gist] below a line of [Announce], which has named the check.
+func Preview(out screen.Screen, f *runner.Failure) string { return gist(out, f, false) }
+
+func gist(out screen.Screen, f *runner.Failure, namesCheck bool) string {
 	label, what := contract.WhatField, observed(out, f)
-	if f.Headline == "" && !f.Died() {
+	if namesCheck {
 		label = contract.CheckField
 		what = strings.TrimSuffix(out.Words.Of(f.Rule())+": "+what, ": ")
 	}
@@ -89,13 +98,6 @@ func Gist(out screen.Screen, f *runner.Failure) string {
 	return out.Field(label, screen.Cut(what, textWidth)) +
 		out.Field(contract.CodeField, strings.Join(code, "\n")) + out.Field(harmField, f.Harm) +
 		out.Command(contract.AgainField, f.Again())
-}
-
-// Preview is [Gist] below a line of [Announce], which has named the check.
-func Preview(out screen.Screen, f *runner.Failure) string {
-	named := *f
-	named.Headline = f.Rule()
-	return Gist(out, &named)
 }
 
 // observed returns the field "what" in one line. A semicolon ends each line that has no mark.
@@ -124,7 +126,7 @@ func condensed(out screen.Screen, f *runner.Failure) (all []contract.Field) {
 			short.Lines = append(short.Lines, like)
 		}
 		switch x.Label {
-		case "code", "story", "events":
+		case "code", "later", "story", "events":
 			for _, line := range x.Lines {
 				for row := range strings.SplitSeq(line.In(out.Words), "\n") {
 					add(line, screen.Cut(row, textWidth))

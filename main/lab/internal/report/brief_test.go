@@ -101,3 +101,15 @@ func TestShortStoryKeepsTheBlamedLines(t *testing.T) {
 		require.Equal(t, strings.Fields(want), strings.Fields(got))
 	}
 }
+
+// A rule beyond the course may break in every seed, and the course's failure have another cause.
+func TestBriefQuotesTheLinesOfTheLaterFailure(t *testing.T) {
+	quoting := func(check string, line int) contract.Failure {
+		return contract.Failure{Check: check, What: contract.Verbatim(strings.Repeat("so ", 500)),
+			Code: []contract.Quote{{Heading: contract.Verbatim("raft/0 decided:"),
+				Lines: []contract.SourceLine{{File: "raft.go", Line: line, Code: "x++"}}}}}
+	}
+	text, _ := Brief(out, &runner.Failure{Check: "agreement", Stored: &contract.Report{
+		Failure: quoting("a rule", 1), Then: new(quoting("agreement", 2))}}, 1)
+	require.Regexp(t, `raft.go:1 .*\n  then    agreement: .*\n  later   .*\n +raft.go:2 `, text)
+}

@@ -1,0 +1,36 @@
+package rafttest
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+	"6.824/raft"
+)
+
+func TestStoryTellsNoGuessAsAFact(t *testing.T) {
+	told := func(tell func(sim.Event) contract.Message, role raft.Role, text string) string {
+		return tell(sim.Event{Node: "raft/0", Text: text, State: raft.Transition{
+			Event: "AppendEntries", Log: []raft.EntryID{{Term: 4}},
+			Status: raft.Status{Role: role, Term: 4, VotedFor: -1, LastIndex: 2, LastTerm: 4,
+				CommitIndex: 1}}}).String()
+	}
+	const guess = trace.Guessed + "AppendEntries"
+	require.Equal(t, "leads term 4, has a log up to 2, of term 4, commits up to 1",
+		told(storyteller(), raft.Leader, ""))
+	require.Equal(t, "acts as leader of term 4, sends entries up to 2, of term 4, "+
+		"says that index 1 is committed", told(storyteller(), raft.Leader, guess))
+	require.Equal(t, "answers in term 4, accepts entries up to 2, of term 4, "+
+		"is told that index 1 is committed", told(storyteller(), raft.Follower, guess))
+	require.Equal(t, "acts as leader of term 4", told(SayLeaders(), raft.Leader, guess))
+}
+
+func TestACommandThatNamesAServerDoesNotBlameIt(t *testing.T) {
+	c := &Cluster{cluster: &cluster{}}
+	c.Servers = []string{"raft/0", "raft/1"}
+	require.Equal(t, "raft/1", c.serverIn(contract.Say("%s%s", "ask raft/0",
+		contract.Say("%s has applied %v", "raft/1", 7))))
+}
