@@ -10,7 +10,6 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
-	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/internal/stalls"
@@ -398,12 +397,21 @@ func TestWrongAnswerQuotesWhereTheHandlerGotItsResult(t *testing.T) {
 		}))
 }
 
-func TestAHandlerWhoseReplyIsLostHasAnswered(t *testing.T) {
-	require.NotContains(t, quoted(t, func(w *sim.World, _ code, do func(int)) {
-		w.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
-			return labrpc.Verdict{Drop: m.Reply}
+// Slow answers after a second.
+func (s *Store) Slow(_ int, _ *int) {
+	s.pass(1, "", "Slow")
+	time.Sleep(time.Second)
+}
+
+func TestAHandlerWhoseCallerHasCrashedHasStillAnswered(t *testing.T) {
+	require.NotContains(t, quoted(t, func(w *sim.World, _ code, _ func(int)) {
+		caller := w.AddMachine("b", func(p *sim.Process) func() {
+			go p.Dial("a").Call("Store.Slow", 1, new(int))
+			return nil
 		})
-		do(1)
+		caller.Start()
+		w.Sleep(time.Second / 2)
+		caller.Crash(disk.Keep)
 		w.Sleep(time.Minute)
 		w.Violate("liveness", "", "no answer")
 	}), "has not answered")
