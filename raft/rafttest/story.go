@@ -40,13 +40,17 @@ func TellLeaders() func(sim.Event) string { return labtest.InEnglish(SayLeaders(
 
 // SayLeaders is [TellLeaders] for [labtest.Suite.Narrate].
 func SayLeaders() func(sim.Event) contract.Message {
-	leads := map[string]bool{}
+	leads, terms := map[string]bool{}, map[string]int{}
 	return func(e sim.Event) contract.Message {
 		now, ok := e.State.(raft.Transition)
 		if !ok {
 			return contract.Message{}
 		}
 		was := leads[e.Node]
+		if was && guessed(e, now) && now.Role == raft.Candidate && now.Term == terms[e.Node] {
+			return contract.Message{} // a request for a vote may leave after the election
+		}
+		terms[e.Node] = now.Term
 		switch leads[e.Node] = now.Role == raft.Leader; {
 		case leads[e.Node] && !was && guessed(e, now):
 			return contract.Say("acts as leader of term %d", now.Term)

@@ -69,7 +69,7 @@ func (st *Store) await(clients *sim.Workload) {
 	for wait := labtest.BeginWait(st.World); !st.Eventually(st.healthy(), clients.Ended); {
 		wait.Overdue("every operation is answered", "",
 			"%s", contract.Join(" ", contract.Say(
-				"There has been no fault for at least %v, and clients still wait for an answer.",
+				"No fault has begun for at least %v, and clients still wait for an answer.",
 				wait.Lasted()), st.moves.reports()))
 	}
 }

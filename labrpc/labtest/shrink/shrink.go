@@ -50,7 +50,7 @@ type Result struct {
 	Stopped      bool // the time was up: perhaps it can be smaller
 }
 
-// shrinker makes a failure smaller while the same check fails.
+// shrinker makes a failure smaller while it stays [alike].
 type shrinker struct {
 	*Failure
 	deadline time.Time

@@ -70,7 +70,7 @@ func (s *shrinker) fewerStalls() (inTime bool) {
 
 func (x *stallSearch) goesOn() bool { return len(x.Stalls) > 1 && time.Now().Before(x.until) }
 
-// attempt runs the scenario with these stalls, and returns the outcome if the same check fails.
+// attempt runs the scenario with these stalls, and returns the outcome if it fails [alike].
 func (x *stallSearch) attempt(stalls fault.Schedule) *sim.Outcome {
 	if time.Now().After(x.until) {
 		return nil

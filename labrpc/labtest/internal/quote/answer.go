@@ -169,7 +169,7 @@ func (q *quoter) data(o *stalls.Owner, before int) {
 	if !q.hasRestored(o, before) {
 		steps = append(steps, q.inner(w).or(computed))
 	}
-	q.add(contract.Say("%s last wrote to its data", o.Name), steps...)
+	q.add(contract.Say("%s had written to its data", o.Name), steps...)
 	q.restored(o, before)
 }
 

@@ -250,8 +250,8 @@ func (q *quoter) timers() {
 			continue
 		}
 		t := tasks[s.Task]
-		if !t.last.none() && t.last.At < s.At {
-			t.round, t.timed = 0, s.At != message && t.last.What != "Call" && !s.Delayed &&
+		if !t.last.none() && t.last.At < s.At && !s.Delayed {
+			t.round, t.timed = 0, s.At != message && t.last.What != "Call" &&
 				(s.Kind != stalls.Resume || timer.MatchString(s.Code))
 		}
 		if t.last = s; t.timed && s.decides() && s.Owner.Process != nil &&

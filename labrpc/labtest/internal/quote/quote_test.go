@@ -106,7 +106,7 @@ func TestBreachQuotesTheLastWriteAndItsCondition(t *testing.T) {
 }
 
 func TestWrongAnswerQuotesTheHandlerTheDataAndTheClerk(t *testing.T) {
-	require.Equal(t, "a answered Do of client/0: 3 a last wrote to its data: 2 4 "+
+	require.Equal(t, "a answered Do of client/0: 3 a had written to its data: 2 4 "+
 		"client/0 took the reply: 7",
 		quoted(t, func(w *sim.World, _ code, do func(int)) {
 			do(1)

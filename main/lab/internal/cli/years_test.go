@@ -143,7 +143,7 @@ func TestAppliedIndexThatSurvives(t *testing.T) {
 func TestRepeatedCommands(t *testing.T) {
 	tier.Long(t, buildsCode)
 	for again, want := range map[string]string{
-		"":                "its tests that ran\nfails beyond the course: TestBasicAgree2B\n",
+		"":                "that ran to the end\nfails beyond the course: TestBasicAgree2B\n",
 		"m.Command = -1;": "\nfails what the course asks: TestBasicAgree2B\n",
 	} {
 		dir := repository(t, "2022", "raft/raft.go", "rf.applyCh <- m",
