@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/tier"
+	"6.824/main/lab/internal/skeleton"
 )
 
 // A mistake that does harm only after a crash at the right moment fails the first seed of a
@@ -43,4 +46,20 @@ func TestRulesQuoteTheLines(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRulesSeeTheSavesOfAModulesOwnPersister(t *testing.T) {
+	tier.Long(t, buildsCode)
+	repo, module := repository(t, "interleavings", ""), filepath.Join(t.TempDir(), "mine")
+	change(t, repo, "raft/raft.go", "Entry{rf.currentTerm, command})\n\trf.persist()",
+		"Entry{rf.currentTerm, command})")
+	require.NoError(t, skeleton.Write("raft", module, moduleDir))
+	for _, name := range []string{"raft.go", "persister.go"} {
+		require.NoError(t, os.WriteFile(filepath.Join(module, name),
+			[]byte(readFile(t, repo, "src", "raft", name)), 0o644))
+	}
+	status, out, errOut := labIn(t, t.Context(), module, "run", "./TestPersist12C", "-seeds=1",
+		"-shrink=false")
+	require.Equal(t, 1, status, "%s%s", out, errOut)
+	require.Contains(t, out, "an entry is stored before it is acknowledged")
 }

@@ -61,6 +61,11 @@ func (t Tool) instrument(dir string, opt BuildOptions) (string, error) {
 				return "", err
 			}
 		}
+		if underTest(p.ImportPath, false) {
+			for path, text := range instrument.TellSaves(sources) {
+				texts[path] = string(text)
+			}
+		}
 		changed, err := instrument.Package(sources)
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", p.ImportPath, err)
