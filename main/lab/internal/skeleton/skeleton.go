@@ -17,6 +17,7 @@ import (
 
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/translation"
 )
 
 // Each lab is a directory. Its files end in .txt, so that Go does not take them for this module's.
@@ -145,7 +146,7 @@ func read(lab string) (texts map[string][]byte, err error) {
 	}
 	for _, e := range entries {
 		name := strings.TrimSuffix(e.Name(), ".txt")
-		if path.Ext(name) == ".md" {
+		if path.Ext(name) == ".md" || translation.IsChinese(name) {
 			continue
 		}
 		if texts[name], err = fs.ReadFile(files, path.Join(from, e.Name())); err != nil {

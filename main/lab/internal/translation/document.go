@@ -17,7 +17,7 @@ import (
 type Document struct {
 	tree       fs.FS
 	name       string
-	hints      bool // its passages are plain text
+	plain      bool // its passages are plain text: hints, or the comments of Go code
 	parts      []part
 	translated Passages
 }
@@ -38,13 +38,20 @@ func Read(tree fs.FS, name string) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Document{tree: tree, name: name, hints: path.Base(name) == "hints.txt"}
-	if d.hints {
+	d := &Document{tree: tree, name: name}
+	switch {
+	case strings.HasSuffix(name, CodeExt):
+		d.plain = true
+		for _, c := range commentsOf(text) {
+			d.parts = append(d.parts, part{c.text, true, c.line})
+		}
+	case path.Base(name) == "hints.txt":
+		d.plain = true
 		for _, m := range hintText.FindAllStringSubmatchIndex(text, -1) {
 			d.parts = append(d.parts, part{strings.Join(strings.Fields(text[m[2]:m[3]]), " "), true,
 				1 + strings.Count(text[:m[0]], "\n")})
 		}
-	} else {
+	default:
 		for _, b := range Split([]byte(text)) {
 			if !strings.HasPrefix(b.Text, "<!--") { // a remark, or the recipe of a tour's run
 				d.parts = append(d.parts,
@@ -58,6 +65,9 @@ func Read(tree fs.FS, name string) (*Document, error) {
 
 // Begun reports whether any passage has been translated.
 func (d *Document) Begun() bool { return len(d.translated) > 0 }
+
+// Empty reports whether the document has nothing to translate.
+func (d *Document) Empty() bool { return len(d.parts) == 0 }
 
 // missing returns the passages without a translation, each once.
 func (d *Document) missing() (parts []part) {
@@ -91,7 +101,7 @@ var sentence = regexp.MustCompile(`\b[a-z]+ [a-z]+ [a-z]+\b`)
 // compare returns an error if a text can't be the translation of a passage.
 func (d *Document) compare(p part, chinese string) error {
 	want, got := shape(englishLinks(p.text, d.name)), shape(chinese)
-	if d.hints { // but the file must read back as it was written
+	if d.plain { // but the file must read back as it was written
 		want, got = []string{"Paragraph"}, nil
 		for _, b := range Split([]byte(chinese)) {
 			got = append(got, b.Node.Kind().String())
@@ -119,7 +129,7 @@ func (d *Document) File() string {
 		id := hash(p.text)
 		chinese := d.translated[id]
 		switch {
-		case d.hints && (chinese == "" || written[id]):
+		case d.plain && (chinese == "" || written[id]):
 		case !p.prose || chinese == "":
 			blocks = append(blocks, p.text)
 		default:

@@ -17,6 +17,9 @@ func TestDocumentsAreTranslated(t *testing.T) {
 	for _, name := range all {
 		d, err := Read(tree, name)
 		require.NoError(t, err)
+		if d.Empty() {
+			continue
+		}
 		file, err := readFile(tree, Name(name))
 		if !assert.NoError(t, err, "%s has no translation", name) {
 			continue

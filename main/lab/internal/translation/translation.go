@@ -1,9 +1,10 @@
 // Package translation keeps the Chinese texts in step with the English ones: the short texts of
 // package words, and documents.
 //
-// A document is Markdown, or a file of hints. Its translation lies beside it, as README.zh.md or
-// hints.zh.txt. There each passage follows a comment with the hash of its English source, so a
-// passage that has changed has no translation. Code blocks are copies of the English ones.
+// A document is Markdown, a file of hints, or the comments of a skeleton's Go file. Its translation
+// lies beside it, as README.zh.md, hints.zh.txt or raft.zh.go.txt. There each passage follows a
+// comment with the hash of its English source, so a passage that has changed has no translation.
+// The code blocks of Markdown are copies of the English ones.
 package translation
 
 import (
@@ -22,14 +23,14 @@ import (
 var Documents = []string{"README.md", "*/TOUR.md", "main/agreement/TOUR.md",
 	"*/*/hints.txt", "*/*/*/hints.txt", "*/*/*/*/hints.txt", "*/*/*/*/*/hints.txt",
 	"main/lab/internal/skeleton/*.md", "main/lab/internal/skeleton/labs/*/README.md.txt",
-	"main/lab/internal/handout/README.md.txt"}
+	"main/lab/internal/skeleton/labs/*/*" + CodeExt, "main/lab/internal/handout/README.md.txt"}
 
 // Find returns the documents that match patterns, without translations.
 func Find(tree fs.FS, patterns []string) (names []string) {
 	for _, pattern := range patterns {
 		found, _ := fs.Glob(tree, pattern) // only a malformed pattern fails
 		for _, name := range found {
-			if !strings.Contains(path.Base(name), infix) {
+			if !IsChinese(name) {
 				names = append(names, name)
 			}
 		}
@@ -44,6 +45,9 @@ func Name(document string) string {
 	dir, base := path.Split(document)
 	return dir + strings.Replace(base, ".", infix, 1)
 }
+
+// IsChinese reports whether a file is the translation of a document.
+func IsChinese(name string) bool { return strings.Contains(path.Base(name), infix) }
 
 // hash identifies a text, however its lines are broken.
 func hash(text string) string {
