@@ -74,7 +74,7 @@ var subcommands = []*subcommand{
 	{name: "new", synopsis: "LAB DIRECTORY [-lang zh], or new -update [DIRECTORY]", operands: 2,
 		flags: newCmd, complete: skeletons, help: []helpLine{
 			{"LAB DIRECTORY", "begin a lab of your own: what its tests need, to be filled in"}}},
-	{name: "handout", synopsis: "LAB DIRECTORY", operands: 2, flags: noFlags(handoutCmd),
+	{name: "handout", synopsis: "LAB DIRECTORY [-lang zh]", operands: 2, flags: handoutCmd,
 		complete: skeletons, help: []helpLine{
 			{"LAB DIRECTORY", "write a kit for students, without the solution of that lab"}}},
 	{name: "completion", synopsis: "bash|zsh|fish", operands: 1, flags: noFlags(completionCmd),

@@ -2,10 +2,12 @@ package cli
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/handout"
@@ -13,7 +15,19 @@ import (
 )
 
 // handoutCmd writes a kit for students.
-func handoutCmd(ctx context.Context, args []string, out screen.Screen) error {
+func handoutCmd(f *flag.FlagSet) action {
+	chosen := words.Flag(f)
+	return func(ctx context.Context, args []string, out screen.Screen) error {
+		lang, err := chosen()
+		if err != nil {
+			return err
+		}
+		return writeHandout(ctx, args, lang, out)
+	}
+}
+
+func writeHandout(ctx context.Context, args []string, lang words.Language,
+	out screen.Screen) error {
 	known := handout.Labs()
 	if len(args) != 2 {
 		return needs("a lab (" + strings.Join(known, ", ") + ") and a new directory")
@@ -29,7 +43,7 @@ func handoutCmd(ctx context.Context, args []string, out screen.Screen) error {
 	if err := home.RequireSolutions(root); err != nil {
 		return err
 	}
-	if err := handout.Write(ctx, root, lab, dir); err != nil {
+	if err := handout.Write(ctx, root, lab, dir, lang); err != nil {
 		return fmt.Errorf("handout: %w", err)
 	}
 	fmt.Fprintf(out, "wrote the handout of %s to %s; students begin with README.md\n", lab, dir)

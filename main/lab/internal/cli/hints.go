@@ -23,7 +23,7 @@ type hintFlags struct {
 }
 
 func newHintFlags(f *flag.FlagSet) *hintFlags {
-	h := &hintFlags{chosen: words.Flag(f)}
+	h := &hintFlags{chosen: languageFlag(f)}
 	f.IntVar(&h.steps, "hints", 0,
 		"explain failures up to step `N`: 1 what broke, 2 which rule, 3 the likely mistake")
 	return h

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,12 +18,11 @@ import (
 	"6.824/main/lab/internal/handout"
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/skeleton"
-	"6.824/main/lab/internal/translation"
 )
 
 // newCmd starts a module for a lab of one's own.
 func newCmd(f *flag.FlagSet) action {
-	chosen := words.Flag(f)
+	chosen := languageFlag(f)
 	update := f.Bool("update", false,
 		"give a module that lab new has begun the library of this lab, and leave its code alone")
 	return func(ctx context.Context, args []string, out screen.Screen) error {
@@ -48,19 +46,27 @@ func newCmd(f *flag.FlagSet) action {
 		if err != nil {
 			return err
 		}
-		if err := handout.Begin(ctx, kit, lab, dir); err != nil {
+		if err := handout.Begin(ctx, kit, lab, dir, lang); err != nil {
 			return err
 		}
-		page := skeleton.Page
-		_, err = os.Stat(filepath.Join(dir, translation.Name(page)))
-		if err == nil && lang == words.Chinese {
-			page = translation.Name(page)
-		}
-		readme, _ := os.ReadFile(filepath.Join(dir, page))
-		fmt.Fprintf(out, "%s\n%s\n\n    cd %s\n", readme,
-			skeleton.Texts.Say(lang, "skeleton.go", "file", page), shell.Path(dir))
+		welcome(out, lab, dir, lang)
 		return nil
 	}
+}
+
+// welcome says what a new module has, and what to type first.
+func welcome(out screen.Screen, lab, dir string, lang words.Language) {
+	fmt.Fprintf(out, "%s\n\n",
+		skeleton.Texts.Say(lang, "skeleton.written", "file", filepath.Join(dir, skeleton.Page)))
+	for _, part := range skeleton.Parts(lab, lang) {
+		fmt.Fprintf(out, "    %-11s %s\n", part.As, part.Title)
+	}
+	run := "lab run"
+	if out.Lab != "" && out.Lab != "lab" { // a path or go run, which may not work over there
+		run = "go tool lab run"
+	}
+	fmt.Fprintf(out, "\n%s\n%s\n\n    cd %s\n    %s\n", skeleton.Carried(lang, handout.Given(lab)),
+		skeleton.Texts.Say(lang, "skeleton.go"), shell.Path(dir), run)
 }
 
 // updateModule is lab new -update.

@@ -33,7 +33,7 @@ const usualPort = 6824
 func playCmd(f *flag.FlagSet) action {
 	port := f.Int("port", usualPort, "listen on this `PORT` of 127.0.0.1; 0 means any")
 	code := f.String("code", "", "play with the Raft in `DIR`: the course's labs, or from lab new")
-	language := words.Flag(f)
+	language := languageFlag(f)
 	return func(ctx context.Context, args []string, out screen.Screen) error {
 		lang, err := language()
 		if err != nil {

@@ -31,7 +31,7 @@ import (
 // tourCmd writes the tour of a lab as a page. The runs in it are recorded now.
 func tourCmd(f *flag.FlagSet) action {
 	to := f.String("o", "", "write to `FILE` (default: LAB.html)")
-	chosen := words.Flag(f)
+	chosen := languageFlag(f)
 	return func(ctx context.Context, args []string, out screen.Screen) error {
 		lang, err := chosen()
 		if err != nil {

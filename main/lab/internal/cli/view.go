@@ -32,7 +32,7 @@ func viewCmd(f *flag.FlagSet) action {
 		"write to `FILE`, or to standard output if it is - (default: next to the trace; "+
 			"text goes to standard output)")
 	most := f.Int("events", view.MostEvents, "show the last `N` events at most")
-	chosen := words.Flag(f)
+	chosen := languageFlag(f)
 	return func(ctx context.Context, args []string, out screen.Screen) error {
 		if err := positive(f, "events"); err != nil {
 			return err

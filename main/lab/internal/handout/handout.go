@@ -39,8 +39,8 @@ var pages embed.FS
 var books = []string{hints.File, translation.Name(hints.File)}
 
 // Write writes the handout of one of [Labs] from the source tree at root. The directory must be
-// new or empty.
-func Write(ctx context.Context, root, lab, dir string) (err error) {
+// new or empty. lang is that of the module for the student's code.
+func Write(ctx context.Context, root, lab, dir string, lang words.Language) (err error) {
 	if err := requireEmpty(dir); err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func Write(ctx context.Context, root, lab, dir string) (err error) {
 	if err := writeFiles(library, files); err != nil {
 		return err
 	}
-	if err := skeleton.Write(lab, work, library, Given(lab)...); err != nil {
+	if err := skeleton.WriteIn(lang, lab, work, library, Given(lab)...); err != nil {
 		return err
 	}
 	if err := carry(work, files); err != nil {

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
 	"6.824/main/lab/internal/bundle"
 	"6.824/main/lab/internal/gotool"
@@ -40,7 +41,7 @@ func workflowIn(folder string) []byte {
 // Begin writes the skeleton of a lab as a module that works wherever it is cloned. Our module's
 // path is no address from which Go could download it, so the new one carries the copy that the
 // lab's handout has. The directory must be new or empty.
-func Begin(ctx context.Context, root, lab, dir string) error {
+func Begin(ctx context.Context, root, lab, dir string, lang words.Language) error {
 	if err := requireEmpty(dir); err != nil {
 		return err
 	}
@@ -48,7 +49,7 @@ func Begin(ctx context.Context, root, lab, dir string) error {
 	if err != nil {
 		return err
 	}
-	if err := skeleton.Write(lab, dir, root, Given(lab)...); err != nil {
+	if err := skeleton.WriteIn(lang, lab, dir, root, Given(lab)...); err != nil {
 		return err
 	}
 	return carry(dir, files)

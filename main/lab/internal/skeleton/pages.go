@@ -1,15 +1,14 @@
 package skeleton
 
 import (
-	"io/fs"
-	"path"
+	"slices"
 	"strings"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/lab/internal/translation"
+	"6.824/main/internal/screen"
 )
 
-// Page says where to begin. Its translation lies beside it, if there is one.
+// Page is the assignment, in the language of its module.
 const Page = "README.md"
 
 // Texts are the short texts of a new lab.
@@ -24,36 +23,56 @@ func Carried(lang words.Language, given []string) string {
 	return text
 }
 
-// addPages adds [Page] and its translation to the files of a lab.
-func addPages(texts map[string][]byte, lab string, withTour bool, given []string) error {
-	sources := []string{path.Join("labs", tourOf(lab), Page+".txt")}
-	if lab != "mr" { // whose go test runs real processes, so it has its own words on failures
-		sources = append(sources, "failures.md")
+// text returns the assignment of a lab as blocks of Markdown, and the advice that all labs share.
+// A line below the title says how to type its commands.
+func text(lab, kit string, m medium, lang words.Language) ([]string, error) {
+	blocks, err := assignment(files, lab)
+	if err != nil {
+		return nil, err
 	}
-	english, chinese, translated := "", "> "+words.ModelMade(words.Chinese)+"\n", false
-	for _, name := range sources {
-		text, err := fs.ReadFile(files, name)
+	advice, err := readBlocks(files, "failures.md")
+	if err != nil {
+		return nil, err
+	}
+	e, err := newEdition(lab, kit, m, lang)
+	if err != nil {
+		return nil, err
+	}
+	first := e.say("skeleton.typing")
+	if m.site {
+		first = e.say("skeleton.begin", "lab", lab)
+	}
+	return slices.Insert(e.markdown(slices.Concat(blocks, advice)), 1, first), nil
+}
+
+// ForSite returns the assignment of a lab as blocks of Markdown, for the page labs/LAB.html of the
+// site. All languages have the same blocks. Without tours, the site lacks the recorded runs.
+func ForSite(lab, kit string, tours bool, lang words.Language) ([]string, error) {
+	return text(lab, kit, medium{site: true, tours: tours}, lang)
+}
+
+// addPages adds the assignment to the files of a lab: as [Page] in one language, and beside it in
+// the other.
+func addPages(texts map[string][]byte, lab, kit string, first words.Language,
+	given []string) error {
+	names := map[words.Language]string{words.English: Page, words.Chinese: otherPage(first)}
+	if first == words.Chinese {
+		names = map[words.Language]string{words.English: otherPage(first), words.Chinese: Page}
+	}
+	for lang, name := range names {
+		blocks, err := text(lab, kit, medium{}, lang)
 		if err != nil {
 			return err
 		}
-		d, err := translation.Read(files, name)
-		if err != nil {
-			return err
+		other := "[中文](" + names[words.Chinese] + ")"
+		if lang == words.Chinese {
+			other = "> " + words.ModelMade(lang) + " [English](" + names[words.English] + ")"
+		} else { // in Chinese, Markdown would show a line break as a space
+			blocks[1] = screen.Wrap(blocks[1], 99, "\n")
 		}
-		english, chinese = english+string(text), chinese+"\n"+d.Chinese()
-		translated = translated || d.Begun()
-	}
-	end := func(lang words.Language) string {
-		carried := "\n" + Carried(lang, given) + Texts.Say(lang, "skeleton.workflow") + "\n"
-		if !withTour {
-			return carried
-		}
-		return carried + "\n" + Texts.Say(lang, "skeleton.tour", "lab", tourOf(lab)) + "\n" +
-			Texts.Say(lang, "skeleton.spoiler") + "\n"
-	}
-	texts[Page] = []byte(english + end(words.English))
-	if translated {
-		texts[translation.Name(Page)] = []byte(chinese + end(words.Chinese))
+		blocks = append(slices.Insert(blocks, 1, other), Texts.Say(lang, "skeleton.folder"),
+			Carried(lang, given)+Texts.Say(lang, "skeleton.workflow"))
+		texts[name] = []byte(strings.Join(blocks, "\n\n") + "\n")
 	}
 	return nil
 }

@@ -1,5 +1,5 @@
 // Package skeleton starts a module for somebody who wants to do a lab: the types and signatures
-// that its tests need, without the solution, and a page that says where to begin.
+// that its tests need, without the solution, and the assignment, which is also a page of the site.
 package skeleton
 
 import (
@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/translation"
@@ -47,7 +48,7 @@ func File(lab, name string) []byte {
 
 // Code returns the text of all Go files of a lab.
 func Code(lab string) (code string) {
-	texts, _ := read(lab) // an unknown lab has none
+	texts, _ := read(lab, words.English) // an unknown lab has none
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		if path.Ext(name) == ".go" {
 			code += string(texts[name])
@@ -59,6 +60,12 @@ func Code(lab string) (code string) {
 // Write writes the skeleton of a lab to dir, which must be new or empty. Kit is the directory of
 // this module's source, and given is as for [Carried].
 func Write(lab, dir, kit string, given ...string) error {
+	return WriteIn(words.English, lab, dir, kit, given...)
+}
+
+// WriteIn is like [Write]. In Chinese, the comments and [Page] are Chinese, and the module
+// remembers it.
+func WriteIn(lang words.Language, lab, dir, kit string, given ...string) error {
 	if old, err := os.ReadDir(dir); err == nil && len(old) > 0 {
 		return fmt.Errorf("%s is not empty", dir)
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -68,15 +75,21 @@ func Write(lab, dir, kit string, given ...string) error {
 	if err != nil {
 		return err
 	}
-	texts, err := read(lab)
-	if err != nil {
+	if !slices.Contains(Labs(), lab) {
 		return fmt.Errorf("no skeleton for %q", lab)
+	}
+	texts, err := read(lab, lang)
+	if err != nil {
+		return err
+	}
+	if lang == words.Chinese {
+		texts[LanguageFile] = []byte(lang + "\n")
 	}
 	newer := false
 	for _, text := range texts {
 		newer = newer || usesNewer(text)
 	}
-	if err := addPages(texts, lab, home.Handout(kit) == "", given); err != nil {
+	if err := addPages(texts, lab, kit, lang, given); err != nil {
 		return err
 	}
 	if texts["go.mod"], err = goMod(lab, kit, newer); err != nil {
@@ -132,31 +145,33 @@ func goMod(lab, kit string, newer bool) ([]byte, error) {
 
 // read returns the files of a lab by name, without its pages. The Raft of 2025 has other types than
 // that of 2022, and the same pages and tests.
-func read(lab string) (texts map[string][]byte, err error) {
-	texts = map[string][]byte{}
-	if lab == "raft1" {
-		if texts["raft_test.go"], err = Test("raft"); err != nil {
-			return nil, err
-		}
-	}
-	from := path.Join("labs", lab)
-	entries, err := fs.ReadDir(files, from)
+func read(lab string, lang words.Language) (map[string][]byte, error) {
+	names, err := fs.Glob(files, path.Join("labs", lab, "*.txt"))
 	if err != nil {
 		return nil, err
 	}
-	for _, e := range entries {
-		name := strings.TrimSuffix(e.Name(), ".txt")
+	if lab == "raft1" {
+		names = append(names, "labs/raft/raft_test.go.txt")
+	}
+	texts := map[string][]byte{}
+	for _, from := range names {
+		name := strings.TrimSuffix(path.Base(from), ".txt")
 		if path.Ext(name) == ".md" || translation.IsChinese(name) {
 			continue
 		}
-		if texts[name], err = fs.ReadFile(files, path.Join(from, e.Name())); err != nil {
+		text, err := fs.ReadFile(files, from)
+		if err == nil && lang == words.Chinese && path.Ext(name) == ".go" {
+			text, err = translation.ChineseCode(files, from)
+		}
+		if err != nil {
 			return nil, err
 		}
+		texts[name] = []byte(Renumber(lab, string(text)))
 	}
 	return texts, nil
 }
 
-// tourOf returns the lab whose tour explains a lab.
+// tourOf returns the lab whose assignment and tour explain a lab.
 func tourOf(lab string) string {
 	if lab == "raft1" {
 		return "raft"

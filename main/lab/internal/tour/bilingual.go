@@ -3,6 +3,7 @@ package tour
 import (
 	"html/template"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
@@ -17,17 +18,25 @@ var titled = regexp.MustCompile(
 
 var notWord = regexp.MustCompile(`[^a-z0-9]+`)
 
-// bilingual adds a block to the body, with its translation if it has one. Runs and code are there
+// anchor returns the id of a heading.
+func anchor(heading string) string {
+	return strings.Trim(notWord.ReplaceAllString(strings.ToLower(heading), "-"), "-")
+}
+
+// bilingual adds a block to the body, with its translation if that differs. Runs and code are there
 // once, so they keep their state when the reader switches.
-func (p *page) bilingual(b translation.Block) {
+func (p *page) bilingual(b translation.Block, source string) {
 	heading, isHeading := b.Node.(*ast.Heading)
 	id := ""
 	if isHeading {
-		id = strings.Trim(notWord.ReplaceAllString(strings.ToLower(p.content(heading)), "-"), "-")
+		id = anchor(p.content(heading))
+		if p.anchors[id]++; p.anchors[id] > 1 {
+			id += "-" + strconv.Itoa(p.anchors[id])
+		}
 		heading.SetAttributeString("id", id)
 	}
 	out := p.html(p.text, b)
-	if source := p.tour.translated.Of(b.Text); source != b.Text {
+	if source != b.Text {
 		chinese := p.html([]byte(source), translation.Split([]byte(source))...)
 		en, zh := titled.FindStringSubmatch(out), titled.FindStringSubmatch(chinese)
 		if en != nil && zh != nil {

@@ -42,11 +42,12 @@ type page struct {
 	Style      template.CSS
 	Script     template.JS
 
-	tour *Tour
-	text []byte          // its Markdown
-	runs []*Run          // not rendered yet
-	out  strings.Builder // the block that is being rendered
-	err  error
+	tour    *Tour           // nil for a text without runs
+	text    []byte          // its Markdown
+	runs    []*Run          // not rendered yet
+	anchors map[string]int  // how many headings have asked for each id
+	out     strings.Builder // the block that is being rendered
+	err     error
 }
 
 // chapter is a heading in the table of contents.
@@ -58,20 +59,50 @@ type chapter struct {
 // Page returns the tour as one HTML file with the diagrams of its runs and the source files that
 // it links to. [Tour.Play] comes first.
 func (t *Tour) Page() ([]byte, error) {
-	p := &page{tour: t, text: t.Markdown(), runs: t.Runs,
-		Style:  template.CSS(asset("page.css")),
-		Script: template.JS(words.Program() + texts.Script() + asset("page.js")),
-		Lang:   t.Lang, Translated: len(t.translated) > 0,
-		Shared: map[string]string{view.StyleHere: view.Style(), view.ProgramHere: view.Program()}}
+	p := newPage(t.Lang)
+	p.tour, p.text, p.runs, p.Translated = t, t.Markdown(), t.Runs, len(t.translated) > 0
+	p.Shared = map[string]string{view.StyleHere: view.Style(), view.ProgramHere: view.Program()}
 	for _, b := range translation.Split(p.text) {
 		// not the command and the line above it
 		if !p.makesPage(b.Node) && !p.makesPage(b.Node.NextSibling()) {
-			p.bilingual(b)
+			p.bilingual(b, t.translated.Of(b.Text))
 		}
 	}
 	if p.err != nil {
 		return nil, fmt.Errorf("%s/%s: %w", t.Dir, File, p.err)
 	}
+	return p.whole()
+}
+
+// TextPage returns a page like a tour's for a text without runs, whose links stay as they are. Each
+// element of english is one block of Markdown, and chinese has their translations.
+func TextPage(english, chinese []string, lang words.Language) ([]byte, error) {
+	if len(english) != len(chinese) {
+		return nil, errors.New("the translation has other blocks than the text")
+	}
+	p := newPage(lang)
+	p.Translated = true
+	for i, text := range english {
+		p.text = []byte(text + "\n")
+		blocks := translation.Split(p.text)
+		if len(blocks) != 1 {
+			return nil, fmt.Errorf("%q is not one block", text)
+		}
+		p.bilingual(blocks[0], chinese[i]+"\n")
+	}
+	if p.err != nil {
+		return nil, p.err
+	}
+	return p.whole()
+}
+
+func newPage(lang words.Language) *page {
+	return &page{Lang: lang, anchors: map[string]int{}, Style: template.CSS(asset("page.css")),
+		Script: template.JS(words.Program() + texts.Script() + asset("page.js"))}
+}
+
+// whole returns the page around its body.
+func (p *page) whole() ([]byte, error) {
 	var b bytes.Buffer
 	err := pageTemplate.Execute(&b, p)
 	return b.Bytes(), err
@@ -101,7 +132,9 @@ func (p *page) printf(format string, args ...any) { fmt.Fprintf(&p.out, format, 
 
 // render renders a top-level block.
 func (p *page) render(n ast.Node) {
-	p.relink(n)
+	if p.tour != nil {
+		p.relink(n)
+	}
 	switch n := n.(type) {
 	case *ast.HTMLBlock:
 		if isComment(n) {

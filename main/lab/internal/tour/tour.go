@@ -100,6 +100,19 @@ func (t *Tour) Play(atATime int, record func(recipe []byte) (*trace.Trace, error
 	return runs.Wait()
 }
 
+// Recorded returns the ids that the page gives to the headings with a run below them.
+func (t *Tour) Recorded() (ids []string) {
+	heading := ""
+	for _, b := range t.blocks {
+		if b.kind == prose && strings.HasPrefix(b.text, "#") {
+			heading = b.text
+		} else if b.run != nil {
+			ids = append(ids, anchor(heading))
+		}
+	}
+	return ids
+}
+
 // Markdown returns the text of the tour's file.
 func (t *Tour) Markdown() []byte {
 	var out bytes.Buffer

@@ -4,6 +4,7 @@ import (
 	"go/format"
 	"go/scanner"
 	"go/token"
+	"io/fs"
 	"strings"
 
 	"6.824/main/internal/screen"
@@ -48,8 +49,16 @@ func commentsOf(code string) (all []comment) {
 	return all
 }
 
-// Code returns Go code with its comments in Chinese, as far as they are translated.
-func (p Passages) Code(code string) ([]byte, error) {
+// ChineseCode returns a Go file with its comments in Chinese, as far as they are translated.
+func ChineseCode(tree fs.FS, name string) ([]byte, error) {
+	code, err := readFile(tree, name)
+	if err != nil {
+		return nil, err
+	}
+	p, err := Load(tree, name)
+	if err != nil {
+		return nil, err
+	}
 	const width, tab = 100, 4
 	var out strings.Builder
 	done := 0
