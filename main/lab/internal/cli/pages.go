@@ -14,17 +14,30 @@ import (
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/frontpage"
+	"6.824/main/lab/internal/labpages"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/workspace"
 )
 
-// sitePages returns the site's pages around the playground, by path. Without tours it records
-// nothing, and is quick.
-func sitePages(ctx context.Context, ws *workspace.Workspace, tours bool,
+// A recording says when the tours of a site are recorded.
+type recording int
+
+const (
+	recordNever recording = iota
+	recordNow
+	recordOnDemand // see withTours
+)
+
+// sitePages returns the site's pages around the playground, by path. It is quick unless it records
+// the tours now.
+func sitePages(ctx context.Context, ws *workspace.Workspace, tours recording,
 	lang words.Language) (map[string][]byte, error) {
-	front, err := frontpage.Front(lang, tours)
-	pages := map[string][]byte{"index.html": front}
-	if err != nil || !tours {
+	pages, err := labpages.All(ws.Catalog.Root, tours != recordNever, lang)
+	if err != nil {
+		return nil, err
+	}
+	pages["index.html"], err = frontpage.Front(lang, tours != recordNever)
+	if err != nil || tours != recordNow {
 		return pages, err
 	}
 	for _, path := range slices.Sorted(maps.Keys(frontpage.Recorded())) {

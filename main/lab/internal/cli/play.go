@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -11,6 +12,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -22,6 +24,7 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/playpage"
 	"6.824/main/lab/internal/site"
 	"6.824/main/lab/internal/workspace"
 )
@@ -51,7 +54,7 @@ func playCmd(f *flag.FlagSet) action {
 			return fmt.Errorf("play: -port: %w", err)
 		}
 		defer listener.Close()
-		files, err := buildSite(ctx, *code, false, lang, out)
+		files, err := buildSite(ctx, *code, recordOnDemand, lang, out)
 		if err != nil {
 			return err
 		}
@@ -86,21 +89,40 @@ func serveLocally(ctx context.Context, listener net.Listener, pages http.Handler
 }
 
 // firstPage returns the path of the playground that the arguments name. Without any, that is the
-// front page, or the playground of the user's own Raft.
+// front page, or the playground of the user's own Raft. LAB/NAME is a scene or a challenge.
 func firstPage(args []string, own bool) (string, error) {
-	lab := catalog.Raft
-	if len(args) > 0 {
-		lab = catalog.Find(args[0])
-	} else if !own {
+	if len(args) == 0 && !own {
 		return "", nil
 	}
+	id, name, named := strings.Cut(cmp.Or(strings.Join(args, ""), catalog.Raft.ID), "/")
+	lab := catalog.Find(id)
 	switch {
 	case lab == nil:
-		return "", suggest.Unknown("playground", args[0], catalog.IDs())
-	case own && lab != catalog.Raft:
+		return "", suggest.Unknown("playground", id, catalog.IDs())
+	case own && (lab != catalog.Raft || named):
 		return "", errors.New("play: -code takes only a Raft: lab play raft -code DIR")
 	}
-	return site.Page + "#lab=" + lab.ID, nil
+	page := site.Page + "#lab=" + lab.ID
+	if !named {
+		return page, nil
+	}
+	scripts, err := playpage.Scripts()
+	if err != nil {
+		return "", err
+	}
+	kinds := map[string]string{} // by name
+	for _, scene := range scripts[lab.ID].Scenes {
+		kinds[scene.ID] = "scene"
+	}
+	for _, setup := range lab.Setups {
+		if setup.Challenge() {
+			kinds[setup.ID] = "setup"
+		}
+	}
+	if kinds[name] == "" {
+		return "", suggest.Unknown("scene or challenge", name, slices.Sorted(maps.Keys(kinds)))
+	}
+	return page + "&" + kinds[name] + "=" + name, nil
 }
 
 // siteCmd writes the playground and the tours as static files.
@@ -122,7 +144,11 @@ func siteCmd(f *flag.FlagSet) action {
 		if err != nil {
 			return fmt.Errorf("site: -o: %w", err)
 		}
-		files, err := buildSite(ctx, "", *tours, lang, out)
+		when := recordNever
+		if *tours {
+			when = recordNow
+		}
+		files, err := buildSite(ctx, "", when, lang, out)
 		if err != nil {
 			return err
 		}
@@ -135,7 +161,7 @@ func siteCmd(f *flag.FlagSet) action {
 }
 
 // buildSite returns the site of the references, or only the playground of the Raft in code.
-func buildSite(ctx context.Context, code string, tours bool, lang words.Language,
+func buildSite(ctx context.Context, code string, tours recording, lang words.Language,
 	out screen.Screen) (site.Files, error) {
 	ws, err := workspace.InSourceTree(ctx, out)
 	if err != nil {

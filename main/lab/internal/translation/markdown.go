@@ -128,7 +128,7 @@ func chineseLinks(passage, document string, tree fs.FS) string {
 			return base + target
 		}
 		if _, err := fs.Stat(tree, Name(path.Join(dir, target))); err == nil && target != base &&
-			path.Ext(target) == ".md" {
+			strings.HasSuffix(strings.TrimSuffix(target, ".txt"), ".md") {
 			return Name(target)
 		}
 		return target
