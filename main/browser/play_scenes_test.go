@@ -27,6 +27,7 @@ func TestPlayScenes(t *testing.T) {
 			lab, id, _ := strings.Cut(name, "/")
 			run(t, p.tab, fmt.Sprintf("location.hash = address.ofScene(%q, %q)", lab, id))
 			p.until(fmt.Sprintf("session.lab.id === %q && scene.current()?.id === %q", lab, id))
+			p.settle()
 			var digests []string
 			for _, reader := range []struct {
 				lang, next    string

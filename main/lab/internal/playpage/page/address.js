@@ -16,6 +16,7 @@ const address = (() => {
 
   /** @param {string} [link] */
   function show(link) {
+    if (session.opening) return; // it names the next run already
     const guided = scene.current();
     history.replaceState(null, '', guided ? ofScene(session.lab.id, guided.id) : ofRun(link));
   }

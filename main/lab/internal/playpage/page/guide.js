@@ -85,15 +85,17 @@ const guide = (() => {
     write(byId('title'), say(lab.title) + (site.own ? ' · ' + say('play.page.own') : ''));
     const title = guided ? scene.keyOf(guided, 'title') : setup.title;
     refill(byId('menu'), h('b', {}, byId('title').textContent), h('span', {}, say(title)));
-    document.title = [say(title), say(lab.title), say('play.page.title')].join(' · ');
+    document.title = [say(title), say(lab.title), byId('home').textContent].join(' · ');
   }
 
   /** Plays the stored solution. */
   async function watch() {
-    const path = session.setup.solution ?? '';
-    const response = await fetch(path).catch(() => undefined);
-    if (!response?.ok) return notice.show({ text: { key: 'play.page.load' }, details: path });
-    if (!(await session.open({ case: await response.text(), to: 0 }, session.setup.env))) return;
+    const { setup } = session;
+    const path = setup.solution ?? '';
+    const text = await fetch(path).then(r => (r.ok ? r.text() : '')).catch(() => '');
+    if (session.opening || session.setup !== setup) return; // the user has gone elsewhere
+    if (!text) return notice.show({ text: { key: 'play.page.load' }, details: path });
+    if (!(await session.open({ case: text, to: 0 }, setup.env))) return;
     session.watching = true;
     session.run(true);
   }

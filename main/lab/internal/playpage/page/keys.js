@@ -41,7 +41,8 @@
   };
 
   document.addEventListener('keydown', e => {
-    if (!session.opened || e.defaultPrevented || e.ctrlKey || e.altKey || e.metaKey) return;
+    if (!session.opened || session.opening) return;
+    if (e.defaultPrevented || e.ctrlKey || e.altKey || e.metaKey) return;
     const typing = 'input:not([type=range], [type=checkbox]), textarea, select, dialog';
     if (e.target instanceof Element && e.target.closest(typing)) return;
     if (e.key === ' ' && e.target !== document.body) return;

@@ -14,6 +14,8 @@ const session = {
   setup: /** @type {Setup} */ ({}),
   frame: /** @type {Frame} */ ({}),
   opened: false,
+  /** How many runs are being opened. Meanwhile the page shows a run that the engine has left. */
+  opening: 0,
   running: false,
   /** The latest time of this history, which the timeline reaches. */
   horizon: 0,
@@ -102,11 +104,20 @@ const session = {
   },
 
   /**
+   * Sends a command about the run that is shown. While another is being opened, the command would
+   * reach that one. So it is dropped, and has no reply.
+   * @param {object | (() => object)} command
+   * @param {(reply: any) => void} [take]
+   * @returns {Promise<any>}
+   */
+  ask: async (command, take) => (session.opening ? undefined : engine.send(command, take)),
+
+  /**
    * Sends a command that may change the run, and reports whether the engine did all of it.
    * @param {object | (() => object)} command
    */
   async command(command) {
-    const reply = await engine.send(command, session.take);
+    const reply = await session.ask(command, session.take);
     return Boolean(reply && !reply.error);
   },
 
@@ -120,15 +131,36 @@ const session = {
     session.pause();
     session.target = undefined;
     notice.clear();
+    const release = session.lock();
     /** @param {Frame} reply */
     function take(reply) {
+      release();
       if (reply.verdict) scene.begin(script);
       session.take(reply, true);
     }
-    const reply = await engine.send({ cmd: 'open', ...what }, take, env);
+    const reply = await engine.send({ cmd: 'open', ...what }, take, env).finally(release);
     if (!reply?.verdict) return false;
     if ((what.link || what.case) && what.to === undefined) await session.save();
     return true;
+  },
+
+  /** Turns the run's controls off, and returns the function that turns them on again. */
+  lock() {
+    const focused = document.activeElement;
+    /** @param {number} by */
+    function count(by) {
+      session.opening += by;
+      for (const id of ['front', 'beside', 'expert', 'share']) byId(id).inert = session.opening > 0;
+    }
+    let locked = true;
+    count(1);
+    return () => {
+      if (!locked) return;
+      locked = false;
+      count(-1);
+      if (focused instanceof HTMLElement && document.activeElement === document.body)
+        focused.focus({ preventScroll: true });
+    };
   },
 
   /** Opens the setup again, without the user's actions. */
@@ -148,7 +180,7 @@ const session = {
   /** Returns the case so far, and keeps it in the address for a reload. */
   async save() {
     /** @type {Exported & {error?: Phrase} | undefined} */
-    const reply = await engine.send({ cmd: 'export' });
+    const reply = await session.ask({ cmd: 'export' });
     if (reply?.error) notice.show({ text: reply.error });
     else if (reply) session.saved = reply;
     address.show(session.saved?.link);
@@ -178,14 +210,15 @@ const session = {
 
   /** @type {(action: Action) => Promise<Panel[]>} asks a question, which changes nothing */
   async query(action) {
-    const reply = await engine.send({ cmd: 'query', ...action });
+    const reply = await session.ask({ cmd: 'query', ...action });
     if (reply?.error) notice.show({ text: reply.error });
     return reply?.panels ?? [];
   },
 
   /** @param {boolean} on */
   run(on) {
-    session.running = on && engine.alive() && session.frame.verdict?.state === 'ok';
+    const ready = engine.alive() && !session.opening;
+    session.running = on && ready && session.frame.verdict?.state === 'ok';
     session.changed();
   },
 

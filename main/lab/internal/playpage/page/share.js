@@ -10,6 +10,7 @@
   async function open() {
     session.pause();
     const saved = await session.save();
+    if (session.opening) return;
     link.value = address.ofRun(saved?.link);
     byId('linked').hidden = !saved?.link;
     byId('export').hidden = !saved;
@@ -62,7 +63,7 @@
   }
 
   async function diagram() {
-    const reply = await engine.send({ cmd: 'page' });
+    const reply = await session.ask({ cmd: 'page' });
     sharing.close();
     if (reply?.error) notice.show({ text: reply.error });
     if (!reply?.page) return;
