@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 	"testing/synctest"
 
@@ -11,6 +12,7 @@ import (
 
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/play/catalog"
+	"6.824/main/lab/internal/playpage"
 )
 
 func TestPathTakesAnHourAndPassesEveryPlayground(t *testing.T) {
@@ -28,13 +30,31 @@ func TestFrontLinksOnlyToPagesThatExist(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(whole), ">比特币没有老板")
 	require.Contains(t, string(whole), "const faces =")
-	for path := range Recorded() {
-		require.Contains(t, string(whole), `href="`+path+`"`)
+	for path, name := range Recorded() {
+		if !slices.Contains(otherTours, name) {
+			require.Contains(t, string(whole), `href="`+path+`"`)
+		}
 	}
 	quick, err := Front("", false)
 	require.NoError(t, err)
 	require.NotContains(t, string(quick), "tours/")
 	require.Contains(t, string(quick), "lab tour raft")
+}
+
+func TestEveryPageHasTheSitesName(t *testing.T) {
+	play, err := playpage.Files(words.Catalog{})
+	require.NoError(t, err)
+	require.Contains(t, string(play["index.html"]), `"../index.html">`+playpage.SiteName+"</a>")
+	front, err := Front(words.Chinese, true)
+	require.NoError(t, err)
+	require.Contains(t, string(front), "<header><b>"+playpage.SiteName+"</b>")
+	waiting, err := page{}.render("waiting")
+	require.NoError(t, err)
+	tour, err := WayBack([]byte("<body>"))
+	require.NoError(t, err)
+	for _, other := range [][]byte{waiting, tour} {
+		require.Contains(t, string(other), `"../index.html">← `+playpage.SiteName+"</a>")
+	}
 }
 
 func TestOnDemand(t *testing.T) {

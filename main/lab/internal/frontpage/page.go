@@ -48,6 +48,7 @@ func (p page) render(name string) ([]byte, error) {
 		"text":    text,
 		"model":   words.ModelMade,
 		"tour":    tourPath,
+		"name":    func() string { return playpage.SiteName },
 		"table":   func() string { return Table },
 		"colors":  func() template.CSS { return template.CSS(playpage.Colors) },
 		"faces":   func() template.JS { return template.JS(playpage.Faces) },
@@ -61,16 +62,13 @@ func (p page) render(name string) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// WayBack returns a recorded page with a link to the front page at its top. The page's own switch
-// chooses the link's language.
+// WayBack returns a recorded page with a link to the front page at its top.
 func WayBack(page []byte) ([]byte, error) {
 	const body = "<body>"
 	if !bytes.Contains(page, []byte(body)) {
 		return nil, errors.New("the page has no body")
 	}
-	link := fmt.Appendf(nil, `%s<p class="home"><a href="../index.html">← `+
-		`<span data-only="en">%s</span><span data-only="zh" hidden>%s</span></a></p>`, body,
-		template.HTMLEscapeString(texts.Say(words.English, "site.back")),
-		template.HTMLEscapeString(texts.Say(words.Chinese, "site.back")))
+	link := fmt.Appendf(nil, `%s<p class="home"><a href="../index.html">← %s</a></p>`, body,
+		playpage.SiteName)
 	return bytes.Replace(page, []byte(body), link, 1), nil
 }

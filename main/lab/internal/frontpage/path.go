@@ -32,6 +32,9 @@ var stops = []stop{
 		Labs: []*catalog.Lab{catalog.Paxos, catalog.PBFT}, Tours: []string{"agreement"}},
 }
 
+// otherTours are on no stop. The assignments link to their runs.
+var otherTours = []string{"kvsrv", "lock", "rsm", "kvraft1", "shardkv1"}
+
 // Table is the path of the table of protocols in the site.
 const Table = "tours/table.html"
 
@@ -41,6 +44,9 @@ func tourPath(name string) string { return "tours/" + name + ".html" }
 // the [Table].
 func Recorded() map[string]string {
 	pages := map[string]string{Table: ""}
+	for _, name := range otherTours {
+		pages[tourPath(name)] = name
+	}
 	for _, s := range stops {
 		for _, name := range s.Tours {
 			pages[tourPath(name)] = name

@@ -2,6 +2,9 @@ package playpage
 
 import _ "embed"
 
+// SiteName heads every page of the site, in both languages. page/index.html has it, too.
+const SiteName = "6.824"
+
 // What other pages of the site share with this one.
 var (
 	// Colors is CSS that defines the variables for colors.
