@@ -1,0 +1,92 @@
+package skeleton
+
+import (
+	"bytes"
+	"go/scanner"
+	"go/token"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/words"
+)
+
+// tokens returns Go code without its layout and its comments, but with its directives.
+func tokens(code []byte) (all []string) {
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile("", -1, len(code)), code, nil, scanner.ScanComments)
+	for _, tok, lit := s.Scan(); tok != token.EOF; _, tok, lit = s.Scan() {
+		if tok != token.COMMENT || strings.HasPrefix(lit, "//go:") {
+			all = append(all, tok.String()+lit)
+		}
+	}
+	return all
+}
+
+func TestChineseSkeletonsHaveTheSameCode(t *testing.T) {
+	for _, lab := range Labs() {
+		english, err := read(lab, words.English)
+		require.NoError(t, err)
+		chinese, err := read(lab, words.Chinese)
+		require.NoError(t, err)
+		require.Len(t, chinese, len(english))
+		assert.False(t, maps.EqualFunc(english, chinese, bytes.Equal), "%s has no Chinese", lab)
+		for name := range english {
+			if path.Ext(name) == ".go" {
+				assert.Equal(t, tokens(english[name]), tokens(chinese[name]), "%s/%s", lab, name)
+			}
+		}
+	}
+}
+
+func TestReadmeIsInTheModulesLanguage(t *testing.T) {
+	headings := map[words.Language]string{words.English: "## Part 3A", words.Chinese: "## 3A 部分"}
+	for begun, remembered := range map[words.Language]words.Language{"": "",
+		words.Chinese: words.Chinese} {
+		dir := t.TempDir()
+		require.NoError(t, WriteIn(begun, "raft1", dir, root))
+		require.Equal(t, remembered, LanguageOf(dir))
+		require.Equal(t, Page, PageIn(dir, begun))
+		for lang, heading := range headings {
+			text, err := os.ReadFile(filepath.Join(dir, PageIn(dir, lang)))
+			require.NoError(t, err)
+			require.Contains(t, string(text), heading)
+			require.NotRegexp(t, `<!--|2[A-D]\b|\(lab:`, string(text))
+		}
+	}
+}
+
+func TestDirectives(t *testing.T) {
+	const owner = "<!-- passage: p -->\n\nShared.\n\n<!-- only: lock -->\n\nOf the lock.\n\n" +
+		"<!-- end -->\n<!-- end -->\n\n`a[i](j)`, [code](a.go), [next](lab:lock)\n"
+	expanded := func(lab, lock string, m medium) string {
+		blocks, err := assignment(fstest.MapFS{source("kvsrv"): {Data: []byte(owner)},
+			source("lock"): {Data: []byte(lock)}}, lab)
+		if err != nil {
+			return err.Error()
+		}
+		return strings.Join(edition{medium: m, lab: lab}.markdown(blocks), "|")
+	}
+	require.Equal(t, "Shared.|`a[i](j)`, [code](a.go), next", expanded("kvsrv", "", medium{}))
+	require.Equal(t, "Shared.|`a[i](j)`, code, [next](lock.html)",
+		expanded("kvsrv", "", medium{site: true}))
+	for text, want := range map[string]string{
+		"<!-- include: kvsrv/p -->":  "Shared.|Of the lock.",
+		"<!-- include: kvsrv/q -->":  `:1: kvsrv has no passage "q"`,
+		"<!-- only: lock -->":        "only has no end",
+		"<!-- end -->":               `unexpected "end"`,
+		"Text <!-- only: lock -->":   "must be one directive",
+		"<!-- see: scene raft/x -->": "`lab play raft/x`",
+
+		"<!-- passage: p -->\n<!-- include: lock/p -->\n<!-- end -->": "includes itself",
+	} {
+		assert.Contains(t, expanded("lock", text, medium{}), want)
+	}
+}
