@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,6 +29,7 @@ var headings = []string{"### The problem", "### What to read", "### The contract
 func TestAssignments(t *testing.T) {
 	rubric, err := grade.Parse(grade.Default)
 	require.NoError(t, err)
+	visible := sights(t)
 	for _, lab := range Labs() {
 		t.Run(lab, func(t *testing.T) {
 			blocks, err := assignment(files, lab)
@@ -52,7 +52,7 @@ func TestAssignments(t *testing.T) {
 					assert.NotEmpty(t, s.Title, "%s, step %d lacks ：in Chinese", p.Name, s.Number)
 				}
 			}
-			checkNames(t, lab, blocks)
+			checkNames(t, lab, blocks, visible)
 		})
 	}
 }
@@ -121,7 +121,7 @@ func folded(blocks []block) (all [][]block) {
 var testName = regexp.MustCompile(`\bTest[A-Z](?:\w|\[[\w-]+\]|\*)*`)
 
 // checkNames checks that the tests, checks, scenes, runs and links of a text exist.
-func checkNames(t *testing.T, lab string, blocks []block) {
+func checkNames(t *testing.T, lab string, blocks []block, visible []string) {
 	e, err := newEdition(lab, root, medium{}, words.English)
 	require.NoError(t, err)
 	scenarios := scenariosIn(t, suiteDir(lab), map[string]bool{})
@@ -132,7 +132,7 @@ func checkNames(t *testing.T, lab string, blocks []block) {
 		case "check":
 			expect(t, e.book.On(b.arg) != nil, b, "no hints.txt of this lab has that check")
 		case "see":
-			expect(t, canBeSeen(t, b.arg), b, "there is no %s", b.arg)
+			expect(t, slices.Contains(visible, b.arg), b, "there is no %s", b.arg)
 		}
 		if strings.Contains(b.english, "details>") {
 			expect(t, summary.MatchString(b.english) || b.english == "</details>", b,
@@ -180,26 +180,30 @@ func scenariosIn(t *testing.T, dir string, seen map[string]bool) (names []string
 	return names
 }
 
-// canBeSeen reports whether the argument of the directive see names something.
-func canBeSeen(t *testing.T, arg string) bool {
-	kind, id, _ := strings.Cut(arg, " ")
-	lab, name, _ := strings.Cut(id, "/")
-	switch kind {
-	case "scene":
-		scripts, err := playpage.Scripts()
-		require.NoError(t, err)
-		return slices.ContainsFunc(scripts[lab].Scenes,
-			func(s playpage.Scene) bool { return s.ID == name })
-	case "challenge":
-		l := catalog.Find(lab)
-		return l != nil && l.Setup(name) != nil && l.Setup(name).Challenge()
-	case "run":
-		dir := filepath.Dir(suiteDir(lab))
-		if lab == "agreement" {
-			dir = "main/agreement"
+// sights returns all arguments that the directive see may have.
+func sights(t *testing.T) (all []string) {
+	scripts, err := playpage.Scripts()
+	require.NoError(t, err)
+	for _, lab := range catalog.Labs {
+		for _, scene := range scripts[lab.ID].Scenes {
+			all = append(all, "scene "+lab.ID+"/"+scene.ID)
 		}
-		recorded, err := tour.Read(root, filepath.ToSlash(dir), lab)
-		return err == nil && lab != "raft1" && slices.Contains(recorded.Recorded(), name)
+		for _, setup := range lab.Setups {
+			if setup.Challenge() {
+				all = append(all, "challenge "+lab.ID+"/"+setup.ID)
+			}
+		}
 	}
-	return false
+	dirs := map[string]string{"agreement": "main/agreement"}
+	for _, lab := range Labs() {
+		dirs[tourOf(lab)] = path.Dir(suiteDir(lab))
+	}
+	for name, dir := range dirs {
+		text, err := tour.Read(root, dir, name)
+		require.NoError(t, err)
+		for _, id := range text.Recorded() {
+			all = append(all, "run "+name+"/"+id)
+		}
+	}
+	return all
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -57,8 +58,8 @@ func TestReadmeIsInTheModulesLanguage(t *testing.T) {
 		for lang, heading := range headings {
 			text, err := os.ReadFile(filepath.Join(dir, PageIn(dir, lang)))
 			require.NoError(t, err)
-			require.Contains(t, string(text), heading)
-			require.NotRegexp(t, `<!--|2[A-D]\b|\(lab:`, string(text))
+			require.True(t, strings.Contains(string(text), heading), heading)
+			require.Empty(t, regexp.MustCompile(`<!--|2[A-D]\b|\(lab:`).FindString(string(text)))
 		}
 	}
 }
