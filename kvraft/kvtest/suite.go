@@ -100,6 +100,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s.Kinds = kinds
 	s.Narrate(rafttest.SayLeaders)
 	fixture(s, im).Add(s, scenarios()...)
+	fixture(s, im).Measure(s, setup{MaxRaftState: 4000}, measure)
 	return s
 }
 

@@ -98,7 +98,7 @@ func runName(suite, test, scenario string) string {
 			return '_'
 		}
 		return r
-	}, suite+"-"+scenario)
+	}, suite+"-"+inYear(scenario))
 }
 
 func (r *runner) tracePath(dir string) string {

@@ -109,7 +109,7 @@ func reproCommand(r *runner) string {
 		return r.again
 	}
 	if *flags.again != "" {
-		return strings.NewReplacer("{scenario}", shell.Quote(r.sc.Name),
+		return strings.NewReplacer("{scenario}", shell.Quote(inYear(r.sc.Name)),
 			"{seed}", fmt.Sprint(r.seed)).Replace(*flags.again)
 	}
 	detector := ""

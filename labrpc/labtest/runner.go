@@ -170,7 +170,7 @@ func (r *runner) traceFailure(dir string, failed *result) (remark contract.Messa
 
 // label names the run.
 func (r *runner) label() string {
-	return fmt.Sprintf("%s/%s seed=%d", r.suite.Name, r.sc.Name, r.seed)
+	return fmt.Sprintf("%s/%s seed=%d", r.suite.Name, inYear(r.sc.Name), r.seed)
 }
 
 // failing calls run until it fails the check again: once, or several times if two runs may differ.

@@ -14,12 +14,15 @@ import (
 // place of an injected crash that ends by itself, and ends the run at any other restart. What has
 // happened until then is checked.
 func (w *World) Without(part contract.Part) bool {
-	if !slices.Contains(w.unwritten, part) {
+	if !w.Lacks(part) {
 		return false
 	}
 	w.Count(part.Missed())
 	return true
 }
+
+// Lacks is [World.Without] for a caller that leaves out nothing.
+func (w *World) Lacks(part contract.Part) bool { return slices.Contains(w.unwritten, part) }
 
 // reduced reports whether the run has left something out. Its conditions on counters are then
 // not the right ones.

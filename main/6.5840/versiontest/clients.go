@@ -151,6 +151,15 @@ func (k *Client) Put(key, value string, version rpc.Tversion) rpc.Err {
 	return err
 }
 
+// Overwrite writes a key that no other client writes, and returns when the key has the value.
+func (k *Client) Overwrite(key, value string) {
+	for k.Put(key, value, k.Known(key)) != rpc.OK {
+		if got, _, _ := k.Get(key); got == value {
+			return
+		}
+	}
+}
+
 // begin records that an operation begins. Call answered with the result.
 func (k *Client) begin(o Op) (answered func(Answer)) {
 	c := k.clients

@@ -304,7 +304,9 @@ const (
 // cannotRead turns off the rules that need p, and records that in a counter and in the trace.
 func (m *Monitor) cannotRead(p part) {
 	if !m.unread[p] {
-		m.unread[p] = true
+		if m.unread[p] = true; m.isUnwritten(p) {
+			return
+		}
 		m.w.Count(contract.Unread + string(p))
 		if m.w.Traced() {
 			m.w.Record(sim.Event{Kind: trace.Shown, Text: contract.Unread + string(p)})

@@ -44,6 +44,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		}
 	})
 	fixture(s, im).Add(s, slices.Concat(course(), further(), stalls())...)
+	fixture(s, im).Measure(s, setup{MaxRaftState: 4000}, measure)
 	for _, sc := range versiontest.Scenarios(func(w *sim.World, servers int) func(
 		string) versiontest.Clerk {
 		_, clerk := start(w, im, servers, 1000)

@@ -67,6 +67,7 @@ func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suit
 			return im.Clerk(clnt, im.Ctrler(controller))
 		}}
 	fixture(s, code).Add(s, scenarios()...)
+	fixture(s, code).Measure(s, setup{Groups: 2, MaxRaftState: 4000}, measure)
 	for _, sc := range versiontest.Scenarios(code.store) {
 		s.Add(sc)
 	}

@@ -39,6 +39,7 @@ var subcommands = []*subcommand{
 			{"[suite[/scenario]] [flags]", "run many seeds on all cores"},
 			{"2A", "run one part of a lab, as your year numbers it"},
 			{"raft -code ~/6.824/src", "run them on your code for the course, as it is"},
+			{"-compare", "put your code's times and costs beside those of our solutions"},
 			{"… -shard I/N -result FILE", "run a share of the seeds, as a task of a job array"}}},
 	{name: "merge", synopsis: "FILE|DIRECTORY …", operands: math.MaxInt, flags: mergeCmd,
 		help: []helpLine{{"FILE|DIRECTORY …", "merge the result files of all shares"}}},
@@ -110,6 +111,7 @@ func usage() string {
 A suite is a lab, such as raft, or the directory of a package whose tests run one, such
 as ./mypkg. Patterns work, too: lab run "raft/Snapshot*". In a folder of your own code,
 lab run tests that code, and the default is the folder's lab; elsewhere it is all labs.
+In a module from lab new, lab run follows the assignment's steps, and lab run . runs all.
 lab run -h, lab view -h and so on list the flags.
 `
 }

@@ -37,6 +37,7 @@ func listCmd(f *flag.FlagSet) action {
 			if i > 0 {
 				fmt.Fprintln(out)
 			}
+			o.Renumber()
 			describe(out, o)
 		}
 		return nil

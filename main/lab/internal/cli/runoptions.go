@@ -18,6 +18,7 @@ type runOptions struct {
 	what            workspace.Subject // -code, -year, -own and -reference
 	race, stalls    bool
 	processes       bool
+	comparing       bool
 	seed            int64
 	seeds           int
 	limit           time.Duration // -for
@@ -43,6 +44,9 @@ const (
 	fallBackFlags = processFlags +
 		" jobs seeds failures failfast patience shrink budget hints lang"
 )
+
+// compareFlags are the flags of lab run that go with -compare.
+const compareFlags = "compare code year seed seeds jobs patience lang"
 
 // declare declares the flags.
 func (o *runOptions) declare(f *flag.FlagSet) {
@@ -78,6 +82,8 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 		"use the tests and parts of the course's `YEAR` (default: the code's own)")
 	f.BoolVar(&o.what.Own, "own", false,
 		"run the tests of your repository of the course instead of our suites")
+	f.BoolVar(&o.comparing, "compare", false,
+		"measure your code beside our small and full solutions, on the same seeds")
 	f.BoolVar(&o.processes, "processes", false,
 		"run your MapReduce as real processes, not in the simulator")
 	f.BoolVar(&o.what.Reference, "reference", false,
@@ -116,6 +122,9 @@ func (o *runOptions) check(f *flag.FlagSet) (err error) {
 	}
 	if other := flagBeyond(f, processFlags); other != "" && o.processes {
 		return fmt.Errorf("run: -processes does not go with -%s", other)
+	}
+	if other := flagBeyond(f, compareFlags); other != "" && o.comparing {
+		return fmt.Errorf("run: -compare does not go with -%s", other)
 	}
 	f.Visit(func(given *flag.Flag) { o.hasBudget = o.hasBudget || given.Name == "budget" })
 	o.allowsProcesses = flagBeyond(f, fallBackFlags) == ""

@@ -31,6 +31,9 @@ func (r *seedRun) report(ctx context.Context) error {
 		Partial: r.limit > 0 && slices.ContainsFunc(tallies, notRun),
 		Race:    r.race, Notes: r.notes, Short: !r.verbose, Users: !areReferences(r.all),
 		Broken: ws.Broken, Processes: asProcesses, Changes: r.headlines(ctx, r.changes)}
+	if r.guide != nil {
+		v.Guide(r.guide.progress.Finished())
+	}
 	v.Own = triage.AskOwnTests(ctx, &r.what, tallies, jobs, out)
 	if sh.before > 0 {
 		v.Took = 0 // a part ran earlier

@@ -35,6 +35,21 @@ func nameIn(year int, lab, part string) string {
 	return part
 }
 
+// NumberIn returns the number that a lab has in a year, "" if it is the one in [Default].
+func NumberIn(year int, lab string) string {
+	parts := defaults()[lab]
+	if parts != nil && nameIn(year, lab, parts[0].Name) != parts[0].Name {
+		return nameIn(year, lab, parts[0].Name)[:1]
+	}
+	return ""
+}
+
+// PartOf returns the name of the part of [Default] that a test belongs to, "" if there is none.
+func PartOf(lab, test string) string {
+	p, _ := defaults().Of(lab, test)
+	return p.Name
+}
+
 // Names returns the parts that students of a year have, or all for the year 0. With a lab, it
 // returns that lab's, whatever the year; without, only the numbered ones.
 func (s Scheme) Names(lab string, year int) (all []Named) {
@@ -110,4 +125,26 @@ func (r *Report) Renamed() string {
 		}
 	}
 	return strings.Join(all, ", ")
+}
+
+// inYear returns the name that a test of the part has in the report's year.
+func (p *PartReport) inYear(test string) string {
+	if name, ok := strings.CutSuffix(test, p.Part); ok {
+		return name + p.Title()
+	}
+	return test
+}
+
+// standingInYear returns the standing with the names that its tests have in the report's year.
+func (r *Report) standingInYear() Standing {
+	s := r.Standing
+	for _, tests := range []*[]string{&s.FailsCourse, &s.FailsBeyond, &s.InPart} {
+		*tests = slices.Clone(*tests)
+		for i := range *tests {
+			for _, p := range r.Parts {
+				(*tests)[i] = p.inYear((*tests)[i])
+			}
+		}
+	}
+	return s
 }

@@ -55,7 +55,7 @@ func (r *Report) Print(out screen.Screen) {
 		p.PrintLost(out)
 	}
 	if r.Fails() && (r.CourseTests > 0 || r.Year != 0) {
-		r.Standing.Print(out, r.unasked(out)...)
+		r.standingInYear().Print(out, r.unasked(out)...)
 	}
 	for _, note := range slices.Concat(r.Remarks, []string{r.Uncounted(out.Words), r.Note}) {
 		if note != "" {
@@ -81,7 +81,7 @@ func (r *Report) unasked(out screen.Screen) (all []Opinion) {
 	for _, p := range r.Parts {
 		for _, t := range p.Tests {
 			if r.Year != 0 && r.Lab != "mr" && t.Course && t.Failed > 0 && !t.Beyond {
-				all = append(all, Opinion{t.Name, Unconfirmed,
+				all = append(all, Opinion{p.inYear(t.Name), Unconfirmed,
 					out.Say("lab grade never runs a repository's own tests; lab run does")})
 			}
 		}
@@ -98,7 +98,7 @@ func (p *PartReport) PrintLost(out screen.Screen) {
 			if names[why] == nil {
 				how = append(how, why)
 			}
-			names[why] = append(names[why], t.Name)
+			names[why] = append(names[why], p.inYear(t.Name))
 		}
 	}
 	flaky := slices.DeleteFunc(slices.Clone(p.Tests),
@@ -108,8 +108,8 @@ func (p *PartReport) PrintLost(out screen.Screen) {
 	}
 	fmt.Fprintf(out, "\n%s %s\n", out.Paint(screen.Bad, out.Say("part")), p.Title())
 	for _, t := range flaky {
-		fmt.Fprintln(out, " ", out.Say("flaky: %s fails %d of %d seeds (%s): %s", t.Name, t.Failed,
-			t.Seeds, contract.Term(string(t.Class)), t.Again))
+		fmt.Fprintln(out, " ", out.Say("flaky: %s fails %d of %d seeds (%s): %s", p.inYear(t.Name),
+			t.Failed, t.Seeds, contract.Term(string(t.Class)), t.Again))
 	}
 	for _, why := range how {
 		fmt.Fprintln(out, " ", out.Say("%s: %s", why, strings.Join(names[why], ", ")))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/skeleton"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
@@ -81,6 +82,7 @@ func (a *attempt) build(ctx context.Context) (*Built, error) {
 	}
 	b := &built.Binary
 	b.Again, b.Code, b.Graded, b.Year = a.again(built), ".", true, a.imposedYear()
+	b.Number = grade.NumberIn(a.namingYear(), a.lab)
 	if a.Feedback == "" && !a.Portable {
 		b.Again, b.Code = a.local(b.Again), a.original()
 	}

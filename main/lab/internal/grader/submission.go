@@ -13,6 +13,7 @@ import (
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/handin"
 	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/skeleton"
 )
 
 // A submission is an entry that is being graded. It is built and run in a copy, so it can't use
@@ -132,6 +133,9 @@ func (a *attempt) run(ctx context.Context) error {
 func (a *attempt) namingYear() int {
 	if a.imposedYear() == 0 && a.repo != nil && a.repo.Dated() {
 		return a.year
+	}
+	if a.imposedYear() == 0 && a.code.Module {
+		return skeleton.YearOf(filepath.Join(a.top(), a.code.Dir))
 	}
 	return a.Year
 }

@@ -46,6 +46,18 @@ type Verdict struct {
 	// Own has what the repository's own tests say about failed scenarios.
 	Own       map[*runner.Tally]grade.Opinion
 	Processes Processes
+
+	guided, midway bool // see [Verdict.Guide]
+}
+
+// Guide fits the verdict to a run that has followed the steps of an assignment. The progress comes
+// below it and says what has not run, so a short verdict leaves that out, and its table.
+// Until all steps are green, it is also silent on rules that had nothing to go by.
+func (v *Verdict) Guide(finished bool) {
+	v.guided, v.midway = true, !finished
+	if v.Gaps = nil; v.Short {
+		v.Skipped = nil
+	}
 }
 
 // Processes says how a MapReduce has done as real processes. The zero value means that it has not
@@ -75,7 +87,7 @@ func (v *Verdict) Failed() bool {
 // Incomplete returns what the run has left out of the course, nil if nothing.
 func (v *Verdict) Incomplete() (all []contract.Message) {
 	all = slices.Clone(v.Gaps)
-	if m := reduced(v.Tallies); !m.IsZero() {
+	if m := reduced(v.Tallies); !m.IsZero() && !v.guided {
 		all = append(all, m)
 	}
 	return all
@@ -109,7 +121,7 @@ func (v *Verdict) Print(out screen.Screen) {
 		fmt.Fprintln(out) // separates the table from the headlines
 	}
 	n := len(v.notRun())
-	if n < len(v.Tallies) {
+	if n < len(v.Tallies) && !(v.guided && v.Short) {
 		v.table(out).Print(out)
 	}
 	faint := func(format string, args ...any) {
@@ -224,7 +236,7 @@ func (v *Verdict) unchecked(out screen.Screen) (all []string) {
 		}
 	}
 	for _, rule := range blindSpots {
-		if times[rule.blind] > 0 && times[rule.checked] == 0 {
+		if times[rule.blind] > 0 && times[rule.checked] == 0 && !v.midway {
 			all = append(all, rule.text.In(out.Words))
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // bubblewrap is the program that contains processes, see [Binary.Contained].
@@ -43,7 +45,7 @@ func (b Binary) contained(path string, args []string) (string, []string) {
 // environ returns the environment for a process. A container gets none of ours, which may have
 // secrets.
 func (b Binary) environ(more ...string) []string {
-	more = append(more, b.Env...)
+	more = append(append(more, contract.NumberVariable+"="+b.Number), b.Env...)
 	if b.Contained {
 		return append([]string{"PATH=/usr/bin:/bin", "HOME=/tmp", "TMPDIR=/tmp"}, more...)
 	}

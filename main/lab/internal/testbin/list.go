@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // Binary is a built test binary.
@@ -32,6 +34,8 @@ type Binary struct {
 	Own, Stalls bool
 	Year        int  // the flag -year, which it needs too
 	Graded      bool // Code is a submission, which lab grade has built from a copy
+	// Number is the lab's number in the learner's year: see [contract.NumberVariable].
+	Number string
 	// Module is the directory of the user's module, so that a case replays from anywhere.
 	Module string
 	// Memory, if positive, limits what a process may allocate, in bytes, and the files that it
@@ -43,6 +47,9 @@ type Binary struct {
 	// WithoutRace returns the path of the same tests, built without -race. It may be nil.
 	WithoutRace func() (string, error)
 }
+
+// InYear returns the name that a scenario has in the learner's year.
+func (b Binary) InYear(name string) string { return contract.Renumbered(name, b.Number) }
 
 // command returns a command that runs the binary.
 func (b Binary) command(ctx context.Context, args ...string) *exec.Cmd {

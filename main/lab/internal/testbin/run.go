@@ -142,7 +142,7 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 // Command returns the shell command that runs one seed again, anywhere in the module.
 func (b Binary) Command(test string, seed int64) string {
 	if b.Again != "" {
-		return strings.NewReplacer("{scenario}", shell.Quote(path.Base(test)),
+		return strings.NewReplacer("{scenario}", shell.Quote(b.InYear(path.Base(test))),
 			"{seed}", fmt.Sprint(seed)).Replace(b.Again)
 	}
 	race := ""

@@ -12,6 +12,7 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/suites"
 )
 
@@ -89,6 +90,7 @@ func (ws *Workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 		}
 		o.Repo, o.Root = repo, repo.String()
 		o.Binary.Again = again(s.Name, repo.String(), opt.Race)
+		o.Binary.Number = grade.NumberIn(repo.Year(), o.Scenarios[0].Suite)
 		for i := range o.Scenarios {
 			sc := &o.Scenarios[i]
 			if course.SameTest(sc.Name, scenario) {

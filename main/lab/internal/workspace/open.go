@@ -17,6 +17,7 @@ import (
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/skeleton"
@@ -32,6 +33,7 @@ type Built struct {
 	Scenarios []testbin.Scenario
 	Options   gotool.BuildOptions // with which Binary was built
 	Repo      *course.Repo        // nil unless a suite of ours runs code for the course
+	Unwritten []contract.Part     // the parts of the lab that the code lacks so far
 
 	bundle *mutants.Bundle // the mutants that are compiled into Binary, if any
 }
@@ -161,6 +163,7 @@ func (ws *Workspace) build(ctx context.Context, i int, s suites.Suite,
 	if b.Module == "" || skeleton.LabOf(b.Module) == "" {
 		return o, nil
 	}
+	o.Binary.Number = grade.NumberIn(skeleton.YearOf(b.Module), scenarios[0].Suite)
 	// lab new has begun the module, so its author writes it in parts.
 	return o, o.findUnwritten(ctx, course.Unattempted(scenarios[0].Suite, b.Module))
 }
@@ -205,8 +208,10 @@ func (o *Built) only(name string) error {
 	var names []string
 	var chosen []testbin.Scenario
 	for _, sc := range o.Scenarios {
-		names = append(names, sc.Name)
-		for _, candidate := range []string{sc.Name, strings.TrimPrefix(sc.Name, "Test"), sc.Test} {
+		inYear := o.Binary.InYear(sc.Name)
+		names = append(names, inYear)
+		for _, candidate := range []string{sc.Name, strings.TrimPrefix(sc.Name, "Test"), sc.Test,
+			inYear, strings.TrimPrefix(inYear, "Test")} {
 			ok, err := path.Match(name, candidate)
 			if err != nil {
 				return fmt.Errorf("%q: %w", name, err)
@@ -229,6 +234,14 @@ func (o *Built) only(name string) error {
 	}
 	return &suggest.UnknownError{What: "scenario", Name: name, Near: suggest.Near(name, names),
 		Known: []string{"see lab list " + o.Name}}
+}
+
+// Renumber gives the scenarios the names of the learner's year, for printing them. Parts and
+// mutants know only the suite's own names, which [testbin.Scenario.Test] still ends with.
+func (o *Built) Renumber() {
+	for i := range o.Scenarios {
+		o.Scenarios[i].Name = o.Binary.InYear(o.Scenarios[i].Name)
+	}
 }
 
 // withoutRace returns a function that builds a suite without the race detector when it is first

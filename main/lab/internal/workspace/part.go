@@ -12,6 +12,8 @@ import (
 
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/here"
+	"6.824/main/lab/internal/skeleton"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 )
@@ -94,6 +96,9 @@ func (s *Subject) findPart() (err error) {
 		return nil
 	}
 	p := &part{name: name, year: s.Year}
+	if p.year == 0 && s.Place.Kind == here.Module {
+		p.year = skeleton.YearOf(s.Place.Root)
+	}
 	if p.scheme, err = grade.Parse(grade.Default); err != nil {
 		return err
 	}

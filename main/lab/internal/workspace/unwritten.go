@@ -33,6 +33,7 @@ func (o *Built) findUnwritten(ctx context.Context, suspects []contract.Part) err
 		} else if written {
 			continue
 		}
+		o.Unwritten = append(o.Unwritten, part)
 		o.Binary.Flags = append(o.Binary.Flags, "-lab.unwritten="+string(part))
 		for i := range o.Scenarios {
 			if sc := &o.Scenarios[i]; about(*sc) && (sc.Skip == "" || sc.Ability == string(part)) {

@@ -1,0 +1,83 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"6.824/main/lab/internal/here"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/steps"
+	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/workspace"
+)
+
+// A guide leads a plain lab run through the assignment of a module from lab new.
+type guide struct {
+	lab      string
+	parts    []skeleton.Part
+	progress *steps.Progress // nil until the suite is built
+}
+
+// moduleLab returns the lab that the module around the current directory was begun for, "" if the
+// run is not about such a module.
+func (r *seedRun) moduleLab() string {
+	if r.what.Place.Kind != here.Module {
+		return ""
+	}
+	return skeleton.LabOf(r.what.Place.Root)
+}
+
+// suiteOf returns the suite that tests a lab of lab new.
+func suiteOf(lab string) string {
+	if lab == "raft1" {
+		return "raft"
+	}
+	return lab
+}
+
+// findGuide returns the guide of a run in a module's own folder that names neither tests nor
+// seeds, and nil for any other.
+func (r *seedRun) findGuide() *guide {
+	lab := r.moduleLab()
+	if lab == "" || r.what.Arg != "" || !suites.SameDir(r.what.Place.Root, ".") ||
+		r.seed != 0 || r.seeds != 0 || r.limit != 0 || r.fixedSeeds() || r.processes {
+		return nil
+	}
+	if parts := skeleton.Parts(lab, r.hint.lang); parts != nil {
+		return &guide{lab: lab, parts: parts}
+	}
+	return nil
+}
+
+// begin says where to begin with an untouched skeleton. Its tests would fail, so the status is
+// that of a failure.
+func (r *seedRun) begin() error {
+	fmt.Fprintln(r.out, r.out.Say("Your code is still the skeleton, so no test has run."))
+	r.guide.progress = steps.New(r.guide.parts, nil)
+	r.printProgress()
+	return errFailed
+}
+
+// runSteps is [runner.Run] in the order of the assignment. A module whose own package does not run
+// the lab's suite gets no guide.
+func (r *seedRun) runSteps(ctx context.Context, plan []runner.Job,
+	opt runner.Options) ([]*runner.Tally, error) {
+	i := slices.IndexFunc(r.all,
+		func(o *workspace.Built) bool { return o.Scenarios[0].Suite == suiteOf(r.guide.lab) })
+	if i < 0 {
+		r.guide = nil
+		return runner.Run(ctx, plan, opt)
+	}
+	ours := func(j runner.Job) bool { return j.Binary.Path == r.all[i].Binary.Path }
+	r.guide.progress = steps.New(r.guide.parts, r.all[i].Scenarios)
+	return r.guide.progress.Run(ctx, plan, ours, opt)
+}
+
+// printProgress prints the progress and the next step.
+func (r *seedRun) printProgress() {
+	page := skeleton.PageIn(r.what.Place.Root, r.hint.lang)
+	r.guide.progress.Print(r.out, steps.Module{Lab: r.guide.lab, Page: page,
+		Comparable: hasComparison(r.guide.lab), Installed: hasSolutions()})
+}

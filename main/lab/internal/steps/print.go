@@ -1,0 +1,136 @@
+package steps
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/screen"
+)
+
+// A Module is where the learner works.
+type Module struct {
+	Lab        string // as lab new calls it
+	Page       string // the file with the assignment, as the learner would name it
+	Comparable bool   // the lab has a comparison
+	Installed  bool   // this lab has our solutions and the other labs
+}
+
+// nextLab has the lab that follows each in main/docs/labs.md.
+var nextLab = map[string]string{"mr": "kvsrv", "raft": "kvraft", "kvraft": "shardctrler",
+	"shardctrler": "shardkv", "shardkv": "pow", "kvsrv": "lock", "lock": "raft1", "raft1": "rsm",
+	"rsm": "kvraft1", "kvraft1": "shardkv1", "shardkv1": "pow"}
+
+// Print prints which steps are in which state, and what to do next.
+func (p *Progress) Print(out screen.Screen, m Module) {
+	line := func(format string, args ...any) { fmt.Fprintln(out, out.Say(format, args...)) }
+	list := func(style screen.Style, heading string, states ...state) {
+		if names := p.inState(states...); names != nil {
+			line("%s: %s", out.Paint(style, heading), contract.Join(", ", names...))
+		}
+	}
+	fmt.Fprintln(out)
+	list(screen.Good, out.Say("Green"), green)
+	list(screen.Bad, out.Say("Red"), red)
+	list("", out.Say("Could not be tested"), untested)
+	list("", out.Say("Still to come"), notRun, unwritten)
+	s := p.next()
+	if s == nil {
+		printEnd(out, m)
+		return
+	}
+	fmt.Fprintln(out, out.Paint(screen.Bold, out.Say("Next: part %s, step %d of %d: %s", s.part.As,
+		s.Number, len(s.part.Steps), s.Title)))
+	if n := lineOf(m.Page, s); n > 0 {
+		line("  read  %s", fmt.Sprintf("%s:%d", m.Page, n))
+	} else {
+		line("  read  the README of a new module (lab new %s DIR): %s lacks this step", m.Lab,
+			filepath.Base(m.Page))
+	}
+	if s.state == untested {
+		line("  why   %s", out.Pasteable("lab run -v"))
+	}
+	for _, command := range s.Commands {
+		line("  test  %s", out.Pasteable(command))
+	}
+	line("  then  %s", out.Pasteable("lab run"))
+}
+
+// printEnd says what is left to do when all parts are green.
+func printEnd(out screen.Screen, m Module) {
+	line := func(format string, args ...any) { fmt.Fprintln(out, out.Say(format, args...)) }
+	fmt.Fprintln(out, out.Paint(screen.Bold, out.Say("All parts are green. Next:")))
+	line("  your points: %s", out.Pasteable("lab grade"))
+	if !m.Installed {
+		out.Lab = ""
+	}
+	next := nextLab[m.Lab]
+	if m.Comparable {
+		line("  your code beside our solutions: %s", out.Pasteable("lab run -compare"))
+	}
+	if next != "" {
+		line("  the next lab: %s", out.Pasteable(fmt.Sprintf("lab new %s ../my%[1]s", next)))
+	}
+	if !m.Installed && (m.Comparable || next != "") {
+		line("A command that begins with plain lab needs one that make install has installed.")
+	}
+}
+
+// inState names the parts whose steps are all in one of some states, and such steps of the others.
+func (p *Progress) inState(states ...state) (names []contract.Message) {
+	for rest := p.steps; len(rest) > 0; {
+		part := rest[0].part
+		var numbers []int
+		for _, s := range rest[:len(part.Steps)] {
+			if slices.Contains(states, s.state) {
+				numbers = append(numbers, s.Number)
+			}
+		}
+		switch rest = rest[len(part.Steps):]; len(numbers) {
+		case 0:
+		case len(part.Steps):
+			names = append(names, contract.Verbatim(part.As))
+		case 1:
+			names = append(names, contract.Say("%s (step %d)", part.As, numbers[0]))
+		default:
+			names = append(names, contract.Say("%s (steps %s)", part.As, ranges(numbers)))
+		}
+	}
+	return names
+}
+
+// ranges formats ascending numbers: 1-3, 5.
+func ranges(numbers []int) string {
+	var all []string
+	for from, to := 0, 0; from < len(numbers); from = to + 1 {
+		for to = from; to+1 < len(numbers) && numbers[to+1] == numbers[to]+1; {
+			to++
+		}
+		text := strconv.Itoa(numbers[from])
+		if to > from {
+			text += "-" + strconv.Itoa(numbers[to])
+		}
+		all = append(all, text)
+	}
+	return strings.Join(all, ", ")
+}
+
+// lineOf returns the line of a step's heading in the learner's copy of the assignment. It is 0 if
+// there is none: the copy may be edited, or from an earlier release.
+func lineOf(page string, s *step) int {
+	text, _ := os.ReadFile(page)
+	inPart := false
+	for i, line := range strings.Split(strings.ReplaceAll(string(text), "`", ""), "\n") {
+		line = strings.TrimSpace(line)
+		if strings.HasPrefix(line, "## ") {
+			inPart = strings.HasSuffix(line, s.part.Title)
+		} else if inPart && strings.HasPrefix(line, "#### ") && strings.HasSuffix(line, s.Title) {
+			return i + 1
+		}
+	}
+	return 0
+}

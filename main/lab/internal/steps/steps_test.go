@@ -1,0 +1,131 @@
+package steps
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/testbin/fakebin"
+)
+
+func TestMain(m *testing.M) { fakebin.Main(m) }
+
+var assignment = []skeleton.Part{
+	{Name: "2A", As: "3A", Title: "Votes", Steps: []skeleton.Step{
+		{Number: 1, Title: "Elect", Tests: []string{"TestOne2A"}},
+		{Number: 2, Title: "Replace", Tests: []string{"TestTwo*"},
+			Commands: []string{"lab run x"}},
+		{Number: 3, Title: "Go on", Whole: true}}},
+	{Name: "2B", As: "3B", Title: "Log", Steps: []skeleton.Step{{Number: 1, Whole: true}}},
+	{Name: "networks", As: "networks", Steps: []skeleton.Step{{Number: 1, Whole: true}}},
+}
+
+// follow runs the assignment on a fake suite, in which change has altered the scenarios and some
+// fail. It returns the scenarios that the report gets, and the printed progress.
+func follow(t *testing.T, change func(*testbin.Scenario),
+	failing ...string) (reported, text string) {
+	var scenarios []testbin.Scenario
+	for name := range strings.FieldsSeq("TestStar TestLog2B TestThree2A TestTwo2A TestOne2A") {
+		sc := testbin.Scenario{Suite: "raft", Name: name, Test: name}
+		sc.About.Log = !strings.HasSuffix(name, "2A")
+		change(&sc)
+		scenarios = append(scenarios, sc)
+	}
+	fake := fakebin.Plan{Scenarios: scenarios, Fail: map[string][]int64{}}
+	for _, name := range failing {
+		fake.Fail[name] = []int64{1}
+	}
+	var plan []runner.Job
+	for _, sc := range scenarios {
+		if sc.Skip == "" {
+			plan = append(plan,
+				runner.Job{Binary: fakebin.Binary(t, fake), Scenario: sc, First: 1, Seeds: 1})
+		}
+	}
+	p := New(assignment, scenarios)
+	tallies, err := p.Run(t.Context(), plan, func(runner.Job) bool { return true },
+		runner.Options{})
+	require.NoError(t, err)
+	for _, tally := range tallies {
+		reported += " " + tally.Job.Scenario.Name
+	}
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("README.md",
+		[]byte("#### Step 2: Replace\n## Part 3A: Votes\r\n#### Step 2: `Replace`\r\n"), 0o644))
+	var out strings.Builder
+	p.Print(screen.Screen{Writer: &out, Lab: "go tool lab"},
+		Module{Lab: "raft1", Page: "README.md", Comparable: true})
+	return strings.TrimSpace(reported), out.String()
+}
+
+func written(*testbin.Scenario) {}
+
+func withoutLog(sc *testbin.Scenario) {
+	if sc.About.Log {
+		sc.Skip, sc.Cause = "no log", contract.Unwritten
+	}
+}
+
+func TestReportEndsWithTheEarliestRedStep(t *testing.T) {
+	reported, text := follow(t, written, "TestTwo2A", "TestThree2A", "TestLog2B")
+	require.Equal(t, "TestOne2A TestTwo2A", reported)
+	require.Equal(t, `
+Green: 3A (step 1)
+Red: 3A (step 2), 3B
+Still to come: 3A (step 3), networks
+Next: part 3A, step 2 of 3: Replace
+  read  README.md:3
+  test  go tool lab run x
+  then  go tool lab run
+`, text)
+}
+
+func TestGreenPartNamesTheNext(t *testing.T) {
+	reported, text := follow(t, withoutLog)
+	require.Equal(t, "TestOne2A TestTwo2A TestThree2A", reported)
+	require.Contains(t, text, "Green: 3A\nStill to come: 3B, networks\nNext: part 3B, step 1 of 1")
+	require.Contains(t, text, "README.md lacks this step")
+}
+
+func TestPartThatDidNotRunIsNotGreen(t *testing.T) {
+	_, text := follow(t, func(sc *testbin.Scenario) {
+		if sc.Name == "TestStar" || sc.Name == "TestThree2A" {
+			sc.Skip, sc.Cause, sc.Course = "unable", contract.NoAbility, sc.Name != "TestStar"
+		}
+	})
+	require.Contains(t, text,
+		"Green: 3A (steps 1-2), 3B\nCould not be tested: 3A (step 3), networks\nNext: part 3A")
+}
+
+func TestAllGreenNamesTheComparisonAndTheNextLab(t *testing.T) {
+	_, text := follow(t, written)
+	require.Contains(t, text, "Green: 3A, 3B, networks\nAll parts are green.")
+	require.Contains(t, text, ": lab run -compare\n", "go tool lab has no solutions")
+	require.Contains(t, text, ": lab new rsm ")
+}
+
+func TestUntouched(t *testing.T) {
+	for _, lab := range skeleton.Labs() {
+		dir := filepath.Join(t.TempDir(), lab)
+		require.NoError(t, skeleton.Write(lab, dir, "../../../.."))
+		require.True(t, Untouched(dir, lab), lab)
+		require.Equal(t, lab != "pow", slices.Contains(skeleton.Labs(), nextLab[lab]), lab)
+
+		files, _ := filepath.Glob(filepath.Join(dir, "*.go")) // the first is no test
+		text, err := os.ReadFile(files[0])
+		require.NoError(t, err)
+		for addition, untouched := range map[string]bool{"// A note.": true, "var x int": false} {
+			require.NoError(t, os.WriteFile(files[0], []byte(string(text)+addition), 0o644))
+			require.Equal(t, untouched, Untouched(dir, lab), lab)
+		}
+	}
+}

@@ -1,0 +1,47 @@
+package workspace
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/suites"
+)
+
+// Solutions builds our two solutions of a lab: the package small, whose test of that name runs the
+// suite, and the reference. The workspace must have no other builds.
+func (ws *Workspace) Solutions(ctx context.Context, lab, small, test string) ([]*Built, error) {
+	full, _, err := ws.Catalog.Resolve(ctx, lab)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(ws.Catalog.Also,
+		func(s suites.Suite) bool { return s.ImportPath == small })
+	if i < 0 {
+		return nil, fmt.Errorf("the library has no package %s", small)
+	}
+	both := []suites.Suite{ws.Catalog.Also[i], full}
+	both[0].Tests = []string{test}
+	all := make([]*Built, len(both))
+	for i, s := range both {
+		if all[i], err = ws.build(ctx, i, s, gotool.BuildOptions{}); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// SeeWrites builds a module's suite again if it has a Persister of its own, which is in memory, so
+// that the simulator sees what is saved.
+func (ws *Workspace) SeeWrites(ctx context.Context, o *Built) error {
+	if o.Binary.Module == "" {
+		return nil
+	}
+	texts, err := course.TellingPersister(o.Dir, suites.Module)
+	if err != nil || len(texts) == 0 {
+		return err
+	}
+	return ws.ToolOf(o.Suite).BuildTestWith(ctx, o.ImportPath, o.Binary.Path, o.Options, texts)
+}
