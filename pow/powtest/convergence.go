@@ -15,10 +15,10 @@ func convergence() []scenario {
 		{Name: "TestRetarget", Paper: "§4", Seeds: 3, Needs: []labtest.Ability{Retargeting},
 			Doc: "the hash rate falls to a quarter and rises again: after some periods, blocks " +
 				"come at the intended rate",
-			Run: retarget},
+			Setup: setup{Retargets: true}, Run: retarget},
 		{Name: "TestPartition", Paper: "§5", Run: partition,
 			Doc: "two halves mine apart; when the partition heals, the chain with more work wins"},
-		{Name: "TestWorkNotLength", Paper: "§5", Run: workNotLength,
+		{Name: "TestWorkNotLength", Paper: "§5", Setup: setup{Retargets: true}, Run: workNotLength,
 			Needs: []labtest.Ability{Retargeting, Persistence},
 			Doc: "one miner has found more blocks than three others, but with less work: the " +
 				"others' chain wins"},

@@ -21,7 +21,8 @@ func crashes() []scenario {
 			Doc: "a node crashes in every single write of a reorganization and finds the old " +
 				"tip or the new one"},
 		{Name: "TestDisks", Needs: append(stored, labtest.Machines), Run: disks,
-			Doc: "disks are slow, fail, and tear what is written; then the power fails"},
+			Setup: setup{Retargets: true},
+			Doc:   "disks are slow, fail, and tear what is written; then the power fails"},
 	}
 }
 
@@ -133,8 +134,8 @@ func disks(n *network) {
 // swarms lists the scenario that does everything at once.
 func swarms() []scenario {
 	return []scenario{{
-		Name: "TestSwarm", Paper: "§5", Seeds: 6, Setup: setup{Nodes: 5}, Run: swarm,
-		Doc: "a random mix of all faults of the kit, with payments",
+		Name: "TestSwarm", Paper: "§5", Seeds: 6, Setup: setup{Nodes: 5, Retargets: true},
+		Doc: "a random mix of all faults of the kit, with payments", Run: swarm,
 	}}
 }
 

@@ -25,6 +25,9 @@ type setup struct {
 	Miners int // how many nodes mine, the first ones; 0 means all
 	Degree int // peers per node, its neighbors on a ring; 0 means that all nodes know each other
 
+	Exactly   bool // shrinking may not take nodes away
+	Retargets bool // wired nodes change the difficulty: see [network.period]
+
 	// The rest is for nodes with pow's protocol.
 	Params *consensus.Params // nil means small()
 	Limits pow.Limits
@@ -70,6 +73,7 @@ type network struct {
 	extraPeers []string // further peers of nodes that start from now on
 	accounts   map[string]*pow.Wallet
 	watched    watched
+	audits     audits
 }
 
 func newNetwork(w *sim.World, im implementation, s setup) *network {
@@ -85,7 +89,9 @@ func newNetwork(w *sim.World, im implementation, s setup) *network {
 	if s.Miners == 0 {
 		s.Miners = s.Nodes
 	}
-	s.Nodes = w.Size("nodes", s.Nodes)
+	if !s.Exactly {
+		s.Nodes = w.Size("nodes", s.Nodes)
+	}
 	s.Miners = min(s.Miners, s.Nodes)
 	n := &network{
 		World: w, N: s.Nodes, Params: s.Params, setup: s, im: im, rand: w.Rand("scenario"),
@@ -93,7 +99,7 @@ func newNetwork(w *sim.World, im implementation, s setup) *network {
 		running: make([]Node, s.Nodes), mining: make([]bool, s.Nodes),
 		accounts: map[string]*pow.Wallet{}, watched: newWatched(s.Nodes),
 	}
-	n.oracle = newOracle(n)
+	n.oracle, n.audits = newOracle(n), n.newAudits()
 	for i := range n.N {
 		n.names = append(n.names, fmt.Sprintf("pow/%d", i))
 		n.mining[i] = i < s.Miners && s.Rate >= 0
@@ -166,8 +172,8 @@ func (n *network) boot(i int, p *sim.Process) (stop func()) {
 	served := false
 	peer := Peer{
 		Name: p.Name(), Disk: p.Open(), Rand: p.Rand("pow"), Process: p,
-		Difficulty: n.difficulty(), Spacing: n.spacing(), net: n, served: &served,
-		Me: i, Machine: n.Machine(p.Name()),
+		Difficulty: n.difficulty(), Spacing: n.spacing(), Period: n.period(),
+		net: n, served: &served, Me: i, Machine: n.Machine(p.Name()),
 	}
 	for _, name := range n.peersOf(i) {
 		peer.Peers = append(peer.Peers, Neighbor{name, p.Dial(name)})

@@ -152,6 +152,7 @@ func (n *network) checkMoney() {
 				n.names[i], height, total, n.im.supply(height))
 			return
 		}
+		n.checkBooks(i)
 	}
 	n.AtLeast("balances", 1)
 }

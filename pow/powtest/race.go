@@ -84,6 +84,23 @@ func races(r *rand.Rand, q float64, z, ahead, n int) (won int) {
 	}
 }
 
+// bestMoment draws one race of [Races]. It returns the lengths of the two branches when the
+// attacker first gets ahead of z confirmations or more, or else when it comes closest.
+func bestMoment(r *rand.Rand, q float64, z int) (honest, secret int) {
+	behind := hopeless(q)
+	for h, s := 0, 0; honest == 0 || secret <= honest && h-s < behind; {
+		if r.Float64() < q {
+			s++
+		} else {
+			h++
+		}
+		if h >= z && (honest == 0 || s-h > secret-honest) {
+			honest, secret = h, s
+		}
+	}
+	return honest, secret
+}
+
 // flips returns 64 independent bits, each of which is 1 with probability p.
 //
 // The first bits of the words that it draws are the digits of a random binary fraction, the second
@@ -203,6 +220,15 @@ func race(w *sim.World) {
 			}
 		}
 		within(w, "a race on a tree of headers", "§5, §11", hits, trials, strict(v.q, v.z))
+
+		const drawn = 20_000 // as for TestAttacker
+		hits = 0
+		for range drawn {
+			if honest, secret := bestMoment(r, v.q, v.z); secret > honest {
+				hits++
+			}
+		}
+		within(w, "a race with ties lost", "§11", hits, drawn, strict(v.q, v.z))
 	}
 	w.AtLeast("trials", 2_800_000)
 }

@@ -11,7 +11,8 @@ import (
 func stalls() []scenario {
 	return []scenario{{
 		Name: "TestStalls", Paper: "§5", Seeds: 10, Stalls: sim.LongStalls, Run: stalled,
-		Doc: "goroutines stall while blocks and payments arrive in quick succession",
+		Setup: setup{Retargets: true},
+		Doc:   "goroutines stall while blocks and payments arrive in quick succession",
 	}}
 }
 

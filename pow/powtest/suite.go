@@ -1,9 +1,9 @@
 // Package powtest is a conformance suite for proof-of-work ledgers.
 //
-// It has two parts. The first runs against any longest-chain ledger, whatever its blocks, messages
-// and accounts look like: nodes mine, split, crash, rejoin and pay each other, and the suite
-// checks that they converge on the chain with the most work and that no money appears or vanishes.
-// All it asks for is a [Node]; a node with money is also a [Payer].
+// It has three parts. The first runs against any longest-chain ledger, whatever its blocks,
+// messages and accounts look like: nodes mine, split, crash, rejoin and pay each other, and the
+// suite checks that they converge on the chain with the most work and that no money appears or
+// vanishes. All it asks for is a [Node]; a node with money is also a [Payer].
 //
 //	func TestLedger(t *testing.T) {
 //		powtest.Run(t, powtest.Implementation[*node]{
@@ -17,10 +17,19 @@
 //
 // The package tinypow below this one is a complete example.
 //
-// The second part needs nodes that speak the protocol of package pow: Byzantine peers, every
+// The second part is for the lab's skeleton. It needs a Payer that speaks the format of package
+// wire, and so has two more methods:
+//
+//	Blocks() []wire.Block // the active chain, as Chain has it
+//	Tell(*wire.News)      // the RPC handler "Node.Tell"
+//
+// The suite then checks every block of every chain itself, in the scenarios of the first part too,
+// and sends the node lies, each followed by an honest twin that it must accept.
+//
+// The third part needs nodes that speak the protocol of package pow: Byzantine peers, every
 // attack of the literature that the network can carry, blocks that break each rule once, and an
-// oracle that validates each block of each node a second time. [Adapt] runs both parts against
-// such a node:
+// oracle that validates each block of each node a second time. [Adapt] runs the first and the
+// third part against such a node:
 //
 //	var suite = powtest.Suite(powtest.Adapt(pow.Make))
 //
@@ -70,6 +79,12 @@ func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite 
 		if slices.Contains(sc.Needs, Protocol) && !s.Has(Protocol) {
 			sc.Skip = "it is for nodes that speak the protocol of package pow: see powtest.Adapt"
 		}
+		if slices.Contains(sc.Needs, wireFormat) && !s.Has(wireFormat) {
+			if s.Has(Protocol) { // which has liars of its own
+				continue
+			}
+			sc.Skip = notWired
+		}
 		fixture.Add(s, sc)
 	}
 	return s
@@ -99,10 +114,10 @@ func withoutNodes(run func(*sim.World), sc scenario) scenario {
 	return sc
 }
 
-// scenarios lists all scenarios: first those for any ledger, then those for pow's protocol.
+// scenarios lists all scenarios: those for any ledger, for package wire, and for pow's protocol.
 func scenarios() []scenario {
 	anyLedger := slices.Concat(convergence(), payments(), crashes(), swarms(), stalls())
-	return append(anyLedger, protocolScenarios()...)
+	return slices.Concat(anyLedger, wireScenarios(), protocolScenarios())
 }
 
 // protocolScenarios lists the scenarios for nodes that speak pow's protocol.
@@ -126,7 +141,7 @@ var kinds = sim.Kinds{
 		"all nodes hear of payments and blocks",
 		"nodes request a payment from the next peer that has it",
 		"nobody can silence another node", "nobody can hold back blocks that others have",
-		"the chain overtakes a header without a body"},
+		"the chain overtakes a header without a body", "a valid chain with more work is accepted"},
 	contract.Cost: {"a refused payment is not requested again",
 		"an answer without news is not followed up",
 		"a flood does not cause a flood of requests",

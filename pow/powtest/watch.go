@@ -7,6 +7,7 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
+	"6.824/pow/powtest/wire"
 )
 
 // watched is what the suite remembers of the chains that nodes have shown.
@@ -42,22 +43,36 @@ func (n *network) Chain(i int) []Block { return n.chains(n.Self(), i)[0] }
 func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
 	processes, calls := make([]*sim.Process, len(nodes)), make([]func(), len(nodes))
 	answers, chains := make([][]Block, len(nodes)), make([][]Block, len(nodes))
+	blocks := make([][]wire.Block, len(nodes))
 	for k, i := range nodes {
 		node := n.Node(i)
 		processes[k] = n.nodes[i].Process()
 		calls[k] = func() {
-			if node != nil {
-				processes[k].Enter()
+			if node == nil {
+				return
+			}
+			processes[k].Enter()
+			if n.can(wireFormat) { // the suite computes hashes and work itself
+				blocks[k] = node.(wired).Blocks()
+			} else {
 				answers[k] = node.Chain()
 			}
 		}
 	}
 	for k, answered := range a.Ask(calls...) {
-		if !answered || len(answers[k]) == 0 || !processes[k].Alive() {
+		if !answered || !processes[k].Alive() {
 			continue
 		}
 		i := nodes[k]
-		if check, paper, text := n.examine(i, processes[k], answers[k]); check != "" {
+		if len(blocks[k]) > 0 {
+			answers[k] = n.auditNode(i, blocks[k])
+		}
+		if len(answers[k]) == 0 {
+			continue
+		}
+		if breach, ok := n.believesLighter(i, answers[k]); ok {
+			n.Breach(breach)
+		} else if check, paper, text := n.examine(i, processes[k], answers[k]); check != "" {
 			n.Violate(check, paper, "%s: %s", n.names[i], text)
 		}
 		chains[k] = answers[k]

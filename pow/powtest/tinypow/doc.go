@@ -3,12 +3,12 @@
 //
 // It has accounts instead of coins, keeps the balances after each block beside it, sends blocks
 // whole, and handles everything on one loop. It shares no code and no message with package pow,
-// and that is its purpose: the suite has to work for it. Payments are not signed, and nobody is
-// expected to lie.
+// and that is its purpose: the suite has to work for it. It solves the lab of "lab new pow":
+// it speaks the format of package wire, and believes no block that it has not checked.
 //
 // The steps in the comments are those of §5 of Nakamoto's paper. Read the files in this order:
 //
-//	block.go    blocks, payments, balances and the difficulty
+//	block.go    what makes a block valid: work, difficulty, reward, signatures and balances
 //	node.go     mining, accepting blocks, and choosing the chain with the most work
 //	gossip.go   broadcasting blocks and payments, and catching up
 //	store.go    blocks on the disk
@@ -17,8 +17,9 @@
 // # Attaching the suite
 //
 // The suite wants a powtest.Node: something with a chain that can be killed. With four more
-// methods it is a powtest.Payer, and scenarios with payments run, too. A few lines turn the
-// ledger's own types into those of the suite:
+// methods it is a powtest.Payer, and scenarios with payments run, too. With Blocks and Tell, the
+// suite also checks its blocks and lies to it. A few lines turn the ledger's own types into those
+// of the suite:
 //
 //	type node struct{ *tinypow.Node }
 //

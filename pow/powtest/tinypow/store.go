@@ -37,7 +37,11 @@ func (n *Node) load() error {
 		if err := json.Unmarshal(raw, &b); err != nil {
 			return fmt.Errorf("tinypow: %s: %w", fileOf(n.saved), err)
 		}
-		l, err := n.blocks[b.Prev].extend(b, n.Spacing)
+		parent := n.blocks[b.Prev]
+		if parent == nil {
+			return fmt.Errorf("tinypow: %s: %w", fileOf(n.saved), errOrphan)
+		}
+		l, err := parent.extend(b, &n.Config)
 		if err != nil {
 			return fmt.Errorf("tinypow: %s: %w", fileOf(n.saved), err)
 		}

@@ -1,14 +1,17 @@
 package tinypow
 
 import (
+	"crypto/ed25519"
 	"errors"
 	"slices"
+
+	"6.824/pow/powtest/wire"
 )
 
 // ErrDead means that the node was killed.
 var ErrDead = errors.New("the node is dead")
 
-// Draft returns the next payment from the node's own account, without submitting it.
+// Draft returns the next payment from the node's own account, signed but not submitted.
 func (n *Node) Draft(to string, amount int64) (t Tx, err error) {
 	err = ErrDead
 	n.loop.Do(func() {
@@ -24,6 +27,7 @@ func (n *Node) Draft(to string, amount int64) (t Tx, err error) {
 		if amount > have {
 			err = errors.New("not enough money")
 		}
+		copy(t.Sig[:], ed25519.Sign(wire.PrivateKey(n.Name), t.Signed()))
 	})
 	return t, err
 }

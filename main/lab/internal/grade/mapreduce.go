@@ -52,5 +52,5 @@ func (s Scheme) Checksum() uint32 {
 		s["mr"] = slices.DeleteFunc(slices.Clone(s["mr"]),
 			func(p Part) bool { return p.Name == "beyond" && p.Points == 0 })
 	}
-	return crc32.ChecksumIEEE(fmt.Append(nil, s))
+	return crc32.ChecksumIEEE(fmt.Append(nil, s.withEarlierLedger()))
 }

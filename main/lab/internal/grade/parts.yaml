@@ -50,15 +50,19 @@ mr:
      tests: ["Test*"]}
 
 pow:
-  - {part: chain, what: one chain for all, points: 50, seeds: 10,
-     tests: [Converge, Partition, Ties, LateJoiner, Ring, Lossy, Crash]}
-  - {part: difficulty, needs: chain, what: blocks come in time, points: 10, seeds: 5,
-     tests: [Retarget, WorkNotLength]}
-  - {part: payments, needs: chain, what: money that is spent once, points: 25, seeds: 10,
-     tests: [Payments, DoubleSpend, Return, LostReward, Replay]}
+  - {part: chain, what: one chain for all, points: 20, seeds: 10,
+     tests: [Mine, Converge, Partition, Ties, LateJoiner, Ring, Lossy, Crash]}
+  - {part: work, needs: chain, what: only work counts, points: 20, seeds: 5,
+     tests: [NoWork, ChangedBlock, GreedyMiner, FresherChain, ThousandNames]}
   - {part: disk, needs: chain, what: power failures, points: 10, seeds: 5,
      tests: [PowerFailure, CrashInReorg]}
-  - {part: beyond, needs: chain, what: all at once, points: 5, seeds: 5, tests: ["*"]}
+  - {part: difficulty, needs: chain, what: blocks come in time, points: 16, seeds: 5,
+     tests: [Retarget, FalseDifficulty, LongerChain, WorkNotLength]}
+  - {part: payments, needs: chain, what: money that is spent once, points: 10, seeds: 10,
+     tests: [Payments, DoubleSpend, Return, LostReward, Replay]}
+  - {part: theft, needs: payments, what: money that can't be stolen, points: 15, seeds: 5,
+     tests: [ForgedSignature, Overdraft, SpentTwice]}
+  - {part: beyond, needs: chain, what: all at once, points: 9, seeds: 5, tests: ["*"]}
 
 # The labs since 2025, and kvsrv of 2024
 

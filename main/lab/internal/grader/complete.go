@@ -53,7 +53,16 @@ func (p *Persister) Copy() *Persister {
 		text: "package mr\nfunc masterSock() string { return \"/var/tmp/824-mr\" }"},
 	{pkg: "mr", file: "rpc.go", names: []string{"ExampleArgs", "ExampleReply"},
 		text: "package mr\ntype ExampleArgs struct{ X int }\ntype ExampleReply struct{ Y int }"},
-	{pkg: "pow", file: "block.go", names: []string{"Block", "Payment"}, skeleton: true},
+	// The skeleton had this file before it had a wire format.
+	{pkg: "pow", file: "block.go", names: []string{"Block", "Payment"}, text: `package pow
+type Hash = [32]byte
+type Block struct{ Prev Hash }
+type Payment struct {
+	From, To string
+	Amount   int64
+}
+const Reward = 50
+func Supply(height int) int64 { return Reward * int64(height) }`},
 }
 
 var undefined = regexp.MustCompile(`(?m)^(\S.*?\.go):\d+(?::\d+)?: undefined: (\w+)`)

@@ -48,6 +48,9 @@ func (t Terms) String() string {
 	if t.Year != 0 {
 		text += fmt.Sprint(" year=", t.Year)
 	}
+	if t.Lab == "pow" { // its earlier tests had no liars, which the checksum does not show
+		text += " liars=true"
+	}
 	if t.Secret != "" {
 		text += fmt.Sprintf(" seed=#%08x", uint32(t.hash("terms")))
 	}

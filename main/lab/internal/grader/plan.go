@@ -67,6 +67,9 @@ func (a *attempt) notRun(sc testbin.Scenario) grade.Test {
 		t.SetResult(grade.Unwritten, "snapshots are not written yet")
 	case a.lab == "raft" && sc.Ability == "disk":
 		t.SetResult(grade.Unchecked, "lab can't see the writes of its Persister")
+	case a.lab == "pow" && sc.Ability == "wire format":
+		t.SetResult(grade.Unwritten, "not tested for proof of work or against liars: the node "+
+			"lacks the wire format of today's lab new pow")
 	case a.lab == "rsm" && sc.Ability == "stops":
 		if !named && a.year >= 2026 { // since then, Submit need not return after a kill
 			return ofOtherYear(sc.Name)

@@ -1,0 +1,31 @@
+package compat
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// A ledger that an earlier release has begun has no wire format. The first one had no lab new.
+func TestEarlierLedgersAreGraded(t *testing.T) {
+	in := installation{bin: t.TempDir(), module: userModule(t, workTree)}
+	goTool(t, workTree, "build", "-o", in.bin, "./main/lab")
+	for _, release := range releases[1:] {
+		skeleton := filepath.Join(checkout(t, release), "main/lab/internal/skeleton/labs/pow")
+		require.NoError(t, os.Mkdir(filepath.Join(in.module, release), 0o777))
+		for _, name := range []string{"block.go", "node.go", "pow_test.go"} {
+			text, err := os.ReadFile(filepath.Join(skeleton, name+".txt"))
+			require.NoError(t, err)
+			require.NoError(t, os.WriteFile(filepath.Join(in.module, release, name), text, 0o666))
+		}
+		goTool(t, in.module, "vet", "./"+release)
+
+		o := in.run(t, "lab grade pow "+release+" -part work")
+		require.Equal(t, 1, o.exit, o.stdout+o.stderr)
+		require.Contains(t, strings.Join(strings.Fields(o.stdout), " "),
+			"not tested for proof of work or against liars", release)
+	}
+}

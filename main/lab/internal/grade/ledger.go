@@ -1,0 +1,41 @@
+package grade
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+)
+
+// ledgerWithoutLiars has the default parts of pow up to release 599c6425.
+var ledgerWithoutLiars = []Part{
+	{Name: "chain", What: "one chain for all", Points: 50, Seeds: 10,
+		Tests: []string{"Converge", "Partition", "Ties", "LateJoiner", "Ring", "Lossy", "Crash"}},
+	{Name: "difficulty", Needs: "chain", What: "blocks come in time", Points: 10, Seeds: 5,
+		Tests: []string{"Retarget", "WorkNotLength"}},
+	{Name: "payments", Needs: "chain", What: "money that is spent once", Points: 25, Seeds: 10,
+		Tests: []string{"Payments", "DoubleSpend", "Return", "LostReward", "Replay"}},
+	{Name: "disk", Needs: "chain", What: "power failures", Points: 10, Seeds: 5,
+		Tests: []string{"PowerFailure", "CrashInReorg"}},
+	{Name: "beyond", Needs: "chain", What: "all at once", Points: 5, Seeds: 5,
+		Tests: []string{"*"}},
+}
+
+// withEarlierLedger returns the scheme with [ledgerWithoutLiars] in place of today's default parts
+// of pow. The checksum covers all labs, and result files of the other labs must stay valid.
+func (s Scheme) withEarlierLedger() Scheme {
+	today, earlier := slices.Clone(s["pow"]), slices.Clone(ledgerWithoutLiars)
+	dropped := map[string]bool{}
+	for i := range today {
+		dropped[today[i].Name], today[i].dropped = today[i].dropped, false
+	}
+	choosesNewPart := dropped["work"] != dropped["theft"]
+	if choosesNewPart || !reflect.DeepEqual(today, defaults()["pow"]) {
+		return s
+	}
+	for i := range earlier {
+		earlier[i].dropped = dropped[earlier[i].Name]
+	}
+	s = maps.Clone(s)
+	s["pow"] = earlier
+	return s
+}

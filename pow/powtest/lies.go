@@ -1,0 +1,201 @@
+package powtest
+
+import (
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
+	"6.824/pow/powtest/wire"
+)
+
+// wireScenarios lists the scenarios for nodes that speak the format of package wire.
+func wireScenarios() []scenario {
+	all := slices.Concat([]scenario{
+		{Name: "TestMine", Paper: "§3, §4, §6", Setup: setup{Nodes: 1}, Run: mineAlone,
+			Doc: "one node mines alone: each block has its proof of work, and the reward halves"},
+	}, chainLies(), moneyLies(), experiment())
+	for i := range all {
+		all[i].Needs = append(all[i].Needs, wireFormat)
+	}
+	return all
+}
+
+func mineAlone(n *network) {
+	n.Start()
+	n.Grow(0, 2*wire.Halving+1)
+}
+
+// lying completes a scenario in which node 0 is told a lie. Afterwards node 1 joins, and mines.
+func lying(told lie, tell func(*liar), sc scenario) scenario {
+	sc.Paper, sc.Seeds = told.paper, 3
+	sc.Setup.Nodes, sc.Setup.Miners, sc.Setup.Exactly = 2, 1, true
+	if sc.Setup.Retargets {
+		sc.Needs = []labtest.Ability{Retargeting}
+	}
+	sc.Run = func(n *network) {
+		l := newLiar(n, &told)
+		tell(l)
+		l.goesOn()
+	}
+	return sc
+}
+
+// chainLies lists the lies that need no payments.
+func chainLies() []scenario {
+	return []scenario{
+		lying(lie{check: "a block without enough work is refused", paper: "§4",
+			what: contract.Say("a block without enough work")},
+			noWork, scenario{Name: "TestNoWork",
+				Doc: "a stranger sends blocks whose hashes are a little too large"}),
+		lying(lie{check: "a changed old block is refused", paper: "§3, §4",
+			what: contract.Say("a chain in which an old block was changed")},
+			changedBlock, scenario{Name: "TestChangedBlock",
+				Doc: "a stranger changes an old block, and does not redo the blocks after it"}),
+		lying(lie{check: "a miner's excess reward is refused", paper: "§6",
+			what: contract.Say("a miner who pays himself too much")},
+			greedyMiner, scenario{Name: "TestGreedyMiner",
+				Doc: "a miner takes one coin too many, or the old reward after it has halved"}),
+		lying(lie{check: "a fresher chain with less work is refused", paper: "§5", lighter: true,
+			what: contract.Say("a fresher chain with less work")},
+			fresherChain, scenario{Name: "TestFresherChain",
+				Doc: "a valid chain comes later and has later times, but less work"}),
+		lying(lie{check: "names without work count for nothing", paper: "§4", lighter: true,
+			what: contract.Say("a chain with less work that a thousand names have sent")},
+			thousandNames, scenario{Name: "TestThousandNames",
+				Doc: "a thousand names without hash rate vouch for a chain that has lost"}),
+		lying(lie{check: "a false difficulty is refused", paper: "§4",
+			what: contract.Say("a block with a false difficulty")},
+			falseDifficulty, scenario{Name: "TestFalseDifficulty", Setup: setup{Retargets: true},
+				Doc: "a miner does the work, but for a difficulty of his own choice"}),
+		lying(lie{check: "a longer chain with less work is refused", paper: "§4, §5", lighter: true,
+			what: contract.Say("a longer chain with less work")},
+			longerChain, scenario{Name: "TestLongerChain", Setup: setup{Retargets: true},
+				Doc: "a stranger lets the difficulty fall, and mines many cheap blocks"}),
+	}
+}
+
+func noWork(l *liar) {
+	l.grows(ann, 3)
+	l.tryEverywhere(workRule, func(parent []wire.Block) (good, bad wire.Block) {
+		good = l.next(parent, mallory)
+		limit := target(good.Difficulty)
+		for bad = good; hashValue(bad) <= limit || hashValue(bad) > limit+limit/4; {
+			bad.Nonce++
+		}
+		return good, bad
+	})
+}
+
+// changedBlock makes Mallory the miner of a block. The changed block has its proof of work, so all
+// that is wrong is that the next block names the original. The twin redoes the later blocks, too.
+func changedBlock(l *liar) {
+	change := func(chain []wire.Block, h int) []wire.Block {
+		b := chain[h]
+		b.Miner = mallory
+		return plus(chain[:h], solved(b, b.Difficulty))
+	}
+	for _, depth := range []int{3, 0, -2} { // below the node's tip
+		l.grows(ann, 5)
+		honest, h := l.extended(l.held, ann, 4), len(l.held)-1-depth
+		changed := change(honest, h)
+		l.refuses(plus(changed, honest[h+1:]...), parentRule)
+		// The node may have taken the blocks of the honest chain, which are valid.
+		l.acceptsTwin(l.overtaking(changed, honest))
+	}
+	// No amount of work changes the genesis block.
+	genesis := l.held[:1]
+	l.refuses(l.overtaking(change(genesis, 0), l.held), genesisRule)
+	l.acceptsTwin(l.overtaking(genesis, l.held))
+}
+
+func greedyMiner(l *liar) {
+	takes := func(reward int64) pair {
+		return func(parent []wire.Block) (good, bad wire.Block) {
+			good = l.next(parent, mallory)
+			bad = good
+			bad.Reward = reward
+			return good, solved(bad, bad.Difficulty)
+		}
+	}
+	l.grows(ann, 3)
+	l.tryEverywhere(rewardRule, takes(wire.Reward+1))
+	for _, height := range []int{wire.Halving, 2 * wire.Halving} {
+		l.grows(ann, height-len(l.held))
+		l.tryAfter(l.held, 0, rewardRule, takes(dueReward(height-1)))
+	}
+}
+
+func fresherChain(l *liar) {
+	l.grows(ann, 8+l.rand.IntN(4))
+	old := l.held
+	l.pace = 2 * l.spacing()
+	fresh := l.extended(old[:len(old)-4], mallory, 3)
+	l.refuses(fresh, noRule)
+	l.acceptsTwin(l.overtaking(fresh, old))
+	l.pace = time.Millisecond
+	l.accepts(l.overtaking(old, l.held), contract.Say("a chain with older times and more work"))
+}
+
+// thousandNames has the names repeat a fork that has lost. So they have done no work at all.
+func thousandNames(l *liar) {
+	l.grows(ann, 2+l.rand.IntN(3))
+	lost := l.held
+	l.accepts(l.overtaking(l.extended(lost[:len(lost)-1], mallory, 1), lost),
+		contract.Say("an honest fork with more work"))
+	l.mark(lost, noRule)
+	for range 1000 {
+		l.send(lost)
+	}
+	l.settle()
+	l.accepts(l.extended(l.held, ann, 1),
+		contract.Say("a chain that one name has sent, against a thousand"))
+	l.acceptsTwin(l.overtaking(lost, l.held))
+}
+
+func falseDifficulty(l *liar) {
+	// The hash of the bad block is small enough for both the true and the claimed difficulty.
+	claims := func(claim func(parent, due uint64) uint64) pair {
+		return func(parent []wire.Block) (good, bad wire.Block) {
+			good = l.next(parent, mallory)
+			bad = good
+			bad.Difficulty = claim(tipOf(parent).Difficulty, good.Difficulty)
+			return good, solved(bad, max(bad.Difficulty, good.Difficulty))
+		}
+	}
+	l.pace = l.spacing() * 7 / 10 // so that the next difficulty must be rounded
+	l.grows(ann, 3)
+	l.tryEverywhere(difficultyRule, claims(func(_, due uint64) uint64 { return due - 1 }))
+	l.tryEverywhere(difficultyRule, claims(func(_, due uint64) uint64 { return 2 * due }))
+
+	// At the end of a period, the miner keeps the old difficulty. These paces hit both limits.
+	period := l.period()
+	toEndOfPeriod := func() { l.grows(ann, period-(len(l.held)-1)%period) }
+	toEndOfPeriod()
+	for _, l.pace = range []time.Duration{l.spacing() / 10, 5 * l.spacing()} {
+		l.tryAfter(l.held, 0, difficultyRule, claims(func(old, _ uint64) uint64 { return old }))
+		toEndOfPeriod()
+	}
+	good, zero := claims(func(_, _ uint64) uint64 { return 0 })(l.held)
+	l.refuses(plus(l.held, zero), difficultyRule)
+	l.acceptsTwin(plus(l.held, good))
+}
+
+// longerChain has Mallory date his blocks far apart, so that the rule lowers his difficulty.
+func longerChain(l *liar) {
+	genesis, period := l.held, l.period()
+	l.pace = 4 * l.spacing()
+	long := l.extended(genesis, mallory, 3*period+1+l.rand.IntN(4))
+
+	l.pace = l.spacing()
+	heavy := l.extended(genesis, ann, 2*period+2)
+	// The honest tip is the fresher one, so that length is all that speaks for the lie.
+	l.pace = time.Duration(tipOf(long).Time-tipOf(heavy).Time)*time.Millisecond + time.Second
+	heavy = l.extended(heavy, ann, 1)
+	l.accepts(heavy, contract.Say("an honest chain that extends its own"))
+	l.refuses(long, noRule)
+
+	l.pace = time.Second
+	l.acceptsTwin(l.overtaking(long, heavy))
+	l.accepts(l.overtaking(heavy, l.held), contract.Say("a shorter chain with more work"))
+}

@@ -1,0 +1,168 @@
+package powtest
+
+import (
+	"maps"
+	"slices"
+
+	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/pow/powtest/wire"
+)
+
+// wired is a node that speaks the format of package wire.
+type wired interface {
+	Payer
+	Blocks() []wire.Block
+	Tell(*wire.News)
+}
+
+// wireFormat is the ability of wired nodes. The lab command knows it by this name.
+const wireFormat labtest.Ability = "wire format"
+
+// notWired says why a scenario is skipped for other nodes.
+const notWired = "not tested for proof of work or against liars: the node lacks the wire format " +
+	"of today's lab new pow"
+
+// audits is what the suite remembers of the blocks that wired nodes have shown or were sent.
+type audits struct {
+	auditor
+	valid []audited // by node, its latest chain without a flaw
+
+	lie      *lie          // that the scenario tells; nil if there is none
+	lies     map[Hash]bool // the blocks that a node has only if it believes the lie
+	falseTxs map[wire.Tx]bool
+}
+
+type audited struct {
+	blocks  []wire.Block
+	outline []Block
+}
+
+func (n *network) newAudits() audits {
+	return audits{
+		auditor: auditor{genesis: wire.Genesis(n.difficulty()), period: n.period(),
+			spacing: n.spacing(), genuine: map[wire.Tx]bool{}},
+		valid: make([]audited, n.N), lies: map[Hash]bool{}, falseTxs: map[wire.Tx]bool{},
+	}
+}
+
+// period returns the number of blocks after which a wired node changes the difficulty. Most
+// scenarios never get there, so that a learner can pass them before that rule is written.
+func (n *network) period() int {
+	if n.setup.Retargets && n.can(Retargeting) {
+		return 10
+	}
+	return 1_000_000
+}
+
+// audit returns the flaws and the books of a chain.
+func (n *network) audit(chain []wire.Block) ([]flaw, books) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.audits.audit(chain)
+}
+
+// auditNode checks the chain of a wired node, and returns its outline, nil if it has a flaw.
+func (n *network) auditNode(i int, chain []wire.Block) []Block {
+	n.mu.Lock()
+	last := n.audits.valid[i]
+	n.mu.Unlock()
+	if slices.EqualFunc(last.blocks, chain, sameBlock) {
+		return last.outline
+	}
+	if flaws, _ := n.audit(chain); flaws != nil {
+		n.Breach(n.blame(i, chain[flaws[0].height], flaws[0]))
+		return nil
+	}
+	now := audited{slices.Clone(chain), outline(chain)}
+	for h := range now.blocks { // the node may change its own
+		now.blocks[h].Txs = slices.Clone(now.blocks[h].Txs)
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.audits.valid[i] = now
+	return now.outline
+}
+
+// ownBlockChecks has the check that fails if a block that is no lie of the suite breaks a rule.
+var ownBlockChecks = map[rule]sim.Breach{
+	genesisRule:    {Check: "all chains begin with one genesis block", Paper: "§3"},
+	parentRule:     {Check: "each block names the one before", Paper: "§3"},
+	heightRule:     {Check: "a mined block has the right height", Paper: "§3"},
+	difficultyRule: {Check: "a mined block has the right difficulty", Paper: "§4"},
+	workRule:       {Check: "a mined block has its proof of work", Paper: "§4"},
+	rewardRule:     {Check: "a mined block has the right reward", Paper: "§6"},
+	signatureRule:  {Check: "a mined block has only valid payments", Paper: "§2"},
+	seqRule:        {Check: "a mined block has only valid payments", Paper: "§2"},
+	amountRule:     {Check: "a mined block has only valid payments", Paper: "§2"},
+}
+
+// blame describes the flaw of a block on a node's chain: the node has believed a lie, or a node has
+// made the block wrongly.
+func (n *network) blame(i int, b wire.Block, f flaw) sim.Breach {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if a := &n.audits; a.lies[b.Hash()] || a.falseTxs[f.tx] {
+		return a.lie.believed(n.names[i], contract.Say("Block %d of its chain is invalid: %s",
+			f.height, f.what))
+	}
+	breach := ownBlockChecks[f.rule]
+	breach.Server = n.names[i]
+	breach.What = contract.Say("block %d of the chain of %s is invalid: %s", f.height, n.names[i],
+		f.what)
+	if b.Miner != n.names[i] && slices.Contains(n.names, b.Miner) {
+		breach.Server = b.Miner
+		breach.What = contract.Say("%s. Its miner is %s", breach.What, b.Miner)
+	}
+	return breach
+}
+
+// believesLighter reports whether a node has just left its chain for a lie with less work.
+func (n *network) believesLighter(i int, chain []Block) (_ sim.Breach, ok bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	a, before, tip := &n.audits, n.watched.nodes[i].chain, chain[len(chain)-1]
+	if !a.lies[tip.Hash] || !a.lie.lighter || before == nil {
+		return sim.Breach{}, false
+	}
+	old := before[len(before)-1]
+	return a.lie.believed(n.names[i], contract.Say(
+		"It went from height %d with work %d to height %d with work %d", len(before)-1, old.Work,
+		len(chain)-1, tip.Work)), tip.Work < old.Work
+}
+
+// checkBooks compares the balances of a wired node with those that its chain gives: of the
+// accounts on the chain, and of others.
+func (n *network) checkBooks(i int, others ...string) {
+	var before, after []wire.Block
+	owned := map[string]int64{}
+	if !n.can(wireFormat) || !n.payer(i, func(p Payer) {
+		before = p.(wired).Blocks()
+		accounts := slices.Clone(others)
+		for _, b := range before {
+			accounts = append(accounts, b.Miner)
+			for _, t := range b.Txs {
+				accounts = append(accounts, t.From, t.To)
+			}
+		}
+		slices.Sort(accounts)
+		for _, account := range slices.Compact(accounts) {
+			owned[account] = p.Balance(account)
+		}
+		after = p.(wired).Blocks()
+	}) || len(before) == 0 || !slices.EqualFunc(before, after, sameBlock) ||
+		n.auditNode(i, before) == nil {
+		return
+	}
+	_, want := n.audit(before)
+	for _, account := range slices.Sorted(maps.Keys(owned)) {
+		if owned[account] != want.balance[account] {
+			n.Breach(sim.Breach{Check: "balances follow from the chain", Paper: "§2",
+				Server: n.names[i], What: contract.Say(
+					"%s says that %q owns %d; the %d blocks of its own chain give %d", n.names[i],
+					account, owned[account], len(before)-1, want.balance[account])})
+			return
+		}
+	}
+}
