@@ -144,7 +144,9 @@ func passage(tree fs.FS, include block) ([]block, error) {
 	if err != nil {
 		return nil, include.errorf("%v", err)
 	}
-	i := slices.IndexFunc(blocks, func(b block) bool { return b.verb == "passage" && b.arg == name })
+	i := slices.IndexFunc(blocks, func(b block) bool {
+		return b.verb == "passage" && b.arg == name
+	})
 	if i < 0 {
 		return nil, include.errorf("%s has no passage %q", owner, name)
 	}

@@ -132,7 +132,8 @@ func (e edition) see(arg string) string {
 var (
 	codeSpan = regexp.MustCompile("`([^`]*)`")
 	// link also matches code, in which brackets are no link. Then its groups are empty.
-	link = regexp.MustCompile("(?ms)\\A(?:    |\t|```).*|`[^`]*`|\\[([^\\[\\]]+)\\]\\(([^()\\s]+)\\)")
+	link = regexp.MustCompile("(?ms)\\A(?:    |\t|```).*|`[^`]*`|" +
+		"\\[([^\\[\\]]+)\\]\\(([^()\\s]+)\\)")
 )
 
 // relink leaves only the text of those links that lead nowhere in the medium.
