@@ -77,7 +77,11 @@ var store = []row{
 		""},
 }
 
-var shards = append(slices.Clone(store),
+// Both of our sharded stores run on our full Raft, which only appends to its disk.
+var shards = append(slices.Clone(store[:len(store)-1]),
+	row{figure.Written, contract.Say("bytes written per put"), contract.Say(
+		"a Raft that saves its whole log each time, as the course's does; ours here appends."),
+		""},
 	row{figure.Move, contract.Say("time to move shards to a new group"), contract.Say(
 		"long sleeps between polls or retries, or shards that move one after the other."),
 		figure.Commit})
