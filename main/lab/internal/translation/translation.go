@@ -21,7 +21,7 @@ import (
 
 // Documents are the patterns of the documents that readers of Chinese get.
 var Documents = []string{"README.md", "*/TOUR.md", "main/agreement/TOUR.md",
-	"main/docs/install.md", "main/docs/failures.md", "main/docs/labs.md",
+	"main/docs/install.md", "main/docs/run.md", "main/docs/failures.md", "main/docs/labs.md",
 	"*/*/hints.txt", "*/*/*/hints.txt", "*/*/*/*/hints.txt", "*/*/*/*/*/hints.txt",
 	"main/lab/internal/skeleton/*.md", "main/lab/internal/skeleton/labs/*/README.md.txt",
 	"main/lab/internal/skeleton/labs/*/*" + CodeExt, "main/lab/internal/handout/README.md.txt"}
