@@ -2,7 +2,9 @@ package browser
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,7 +22,10 @@ func TestPlayScenes(t *testing.T) {
 	p.prefer("prefers-reduced-motion", "reduce") // so that time leaps to the end of each step
 	scenes := eval[[]string](t, p.tab,
 		"session.site.labs.flatMap(l => scene.allOf(l).map(s => l.id + '/' + s.id))")
-	require.Contains(t, scenes, "raft/story")
+	steps := eval[[]string](t, p.tab, `session.site.labs.flatMap(l =>
+		scene.allOf(l).flatMap(s => s.steps.map(step => [l.id, s.id, step.id].join('/'))))`)
+	require.Subset(t, steps, slices.Collect(maps.Keys(claims)))
+	require.Subset(t, steps, slices.Collect(maps.Keys(eventClaims)))
 	for _, name := range scenes {
 		t.Run(name, func(t *testing.T) {
 			p := p.in(t)
@@ -45,7 +50,9 @@ func TestPlayScenes(t *testing.T) {
 					for _, part := range eval[[]string](t, p.tab, "scene.step().look ?? []") {
 						assert.True(t, p.has("#picture "+part), "%s lacks %s", view, part)
 					}
-					if eval[string](t, p.tab, "scene.step().id") == "outside" {
+					step := eval[string](t, p.tab, "scene.step().id")
+					p.checkClaims(name + "/" + step)
+					if step == "outside" {
 						assert.True(t, p.has("#latest.missed"), "the village's messages are lost")
 					}
 					if p.has("#leave") {

@@ -59,6 +59,9 @@
         if (overlap(a.box, b.box) && !b.e.contains(a.e) && layer(a.e) === layer(b.e))
           found.push(`“${a.text}” overlaps “${b.text}”`);
     });
+    for (const entry of visible('.notebooks .entry'))
+      if (!/^"\d+"$/.test(getComputedStyle(entry.parentElement ?? entry, '::before').content))
+        found.push('an entry lacks its term');
     for (const bubble of visible('.message:not(.beat) .dot'))
       for (const name of visible('.node .name'))
         if (overlap(bubble.getBoundingClientRect(), name.getBoundingClientRect()))

@@ -172,6 +172,9 @@ const scene = (() => {
     const now = step();
     byId('scene').hidden = !now;
     document.documentElement.toggleAttribute('data-guided', Boolean(now));
+    // A picture's style can hold a part back until the step that explains it.
+    const seen = script?.steps.slice(0, marks.length).map(s => s.id) ?? [];
+    update(byId('picture'), { 'data-seen': seen.join(' ') });
     const ring = 'outline: .18rem solid var(--marker); outline-offset: .08rem';
     write(spotlight, now?.look ? `#picture :is(${now.look}) { ${ring} }` : '');
     const state = [marks.length, Boolean(underway), session.running, language.current()];

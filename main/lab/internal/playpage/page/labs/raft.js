@@ -7,6 +7,7 @@
  * @property {{Role: string, Term: number, LastIndex: number, CommitIndex: number}} status
  * @property {number[]} log the terms of its entries, by index
  * @property {Set<string>} voters whose votes it has received in its term
+ * @property {Map<string, boolean>} [answers] to its request for votes, if it stood in its term
  * @property {Map<string, {next?: number, match?: number}>} peers as it knows them, if it leads
  * @property {string[]} [guessed] the parts that its fields don't tell: see raftplay.State
  * @property {string[]} [commands] those of its entries, by index, if they are known
@@ -42,10 +43,15 @@
     const said = new Map();
     /** @type {TraceEvent | undefined} */
     let invoked;
+    let led = 0; // the latest term that has had a leader
 
     /** @type {(s: RaftServer, e: TraceEvent, state: any) => void} */
     function change(s, e, state) {
-      if (state.Term !== s.status.Term) [s.voters, s.peers] = [new Set([e.node ?? '']), new Map()];
+      const id = e.node ?? '';
+      if (state.Term !== s.status.Term)
+        [s.voters, s.peers, s.answers] = [new Set([id]), new Map(), undefined];
+      if (state.Role === 'candidate') s.answers ??= new Map([[id, true]]);
+      if (state.Role === 'leader') led = Math.max(led, state.Term);
       s.status = state;
       if (!state.Log) return;
       s.log.length = state.From;
@@ -74,6 +80,12 @@
       s.peers.set(from, { next: match + 1, match });
     }
 
+    /** @type {typeof receive} is told of a reply when it is sent */
+    function answer(s, from, request, reply) {
+      if (request?.Term === s.status.Term && !request.PreVote && reply?.VoteGranted !== undefined)
+        s.answers?.set(from, reply.VoteGranted);
+    }
+
     for (const e of events) {
       const s = servers.get(e.node);
       const call = () => `${e.node} ${e.to} ${e.n}`;
@@ -84,8 +96,10 @@
       } else if (e.kind === 'sent') {
         said.set(call(), e.says);
         send(s, e.to, e.says ?? {});
-      } else if (e.kind === 'replied') said.set(e.seq, e.says);
-      else if (e.kind === 'returned') receive(s, e.to, said.get(call()), said.get(e.cause));
+      } else if (e.kind === 'replied') {
+        said.set(e.seq, e.says);
+        answer(s, e.to, said.get(call()), e.says);
+      } else if (e.kind === 'returned') receive(s, e.to, said.get(call()), said.get(e.cause));
     }
     for (const { id, facts } of nodes) {
       const s = servers.get(id);
@@ -94,7 +108,7 @@
       const voters = nodes.filter(n => n.facts?.term === facts.term && backs(n, id));
       s.voters = new Set(voters.map(n => n.id));
     }
-    return { servers, values };
+    return { servers, values, led };
   }
 
   /** @type {(voter: SceneNode, id: string) => boolean} whether its fields hold that vote */
@@ -151,12 +165,68 @@
     return [...all.values()].slice(-3).map(s => slips.paper(s, told('play.raft.slip.' + s.op, s)));
   }
 
+  /** @typedef {RaftServer & {node: SceneNode}} Colleague */
+  /**
+   * @typedef {object} Columns beside the notebooks
+   * @property {string} look a class for the table
+   * @property {string} title
+   * @property {Record<string, Child[]>} heads by the class of the cells
+   * @property {(s: Colleague) => Child[]} cells
+   */
+
+  /** @type {(leader: Colleague | undefined, all: number) => Columns} how far each has copied */
+  function progress(leader, all) {
+    // The page forgets old messages. If it has the election's, it has all that followed.
+    const unanswered = leader && !leader.guessed && leader.voters.size > all / 2 ? 0 : '?';
+    /** @type {(name: string) => Child[]} */
+    const head = name => [
+      h('b', { title: say('play.raft.means.' + name) }, say('play.raft.column.' + name)),
+      name + 'Index'];
+    return {
+      look: leader ? 'led' : 'idle',
+      title: leader ? told('play.raft.indexes', { node: leader.node.id }) : '',
+      heads: { 'next-index': head('next'), 'match-index': head('match') },
+      cells(s) {
+        const peer = leader?.peers.get(s.node.id);
+        return peer ? [String(peer.next ?? '?'), String(peer.match ?? unanswered)] : [];
+      },
+    };
+  }
+
+  /** @type {(candidate: Colleague) => Columns} what the voters compare (§5.4.1), and their votes */
+  function election(candidate) {
+    /** @type {(s: Colleague) => number[]} the term and the index of its last entry */
+    const end = ({ log, status }) => [log[status.LastIndex] ?? 0, status.LastIndex];
+    const [term, index] = end(candidate);
+    /** @type {(n: number, ahead: boolean) => HTMLElement} */
+    const number = (n, ahead) => ahead
+      ? h('mark', { title: told('play.raft.ahead', { node: candidate.node.id }) }, String(n))
+      : h('span', {}, String(n));
+    /** @type {(name: string) => Child[]} */
+    const head = name =>
+      [h('b', {}, say('play.raft.column.last')), say('play.raft.column.' + name)];
+    return {
+      look: 'election',
+      title: told('play.raft.stands', { node: candidate.node.id }),
+      heads: { 'last-term': head('term'), 'last-line': head('line'),
+        vote: [say('play.raft.column.vote')] },
+      cells(s) {
+        const [[ownTerm, ownIndex], granted] = [end(s), candidate.answers?.get(s.node.id)];
+        const vote = granted ? 'yes' : 'no';
+        const named = { class: vote, role: 'img', 'aria-label': say('play.raft.vote.' + vote) };
+        return [number(ownTerm, ownTerm > term),
+          number(ownIndex, ownTerm === term && ownIndex > index),
+          granted === undefined ? '' : h('b', named, granted ? '✓' : '✗')];
+      },
+    };
+  }
+
   /**
    * @param {ReturnType<typeof replay>} run
    * @param {SceneNode[]} nodes
    * @param {number} room how many lines fit
    */
-  function notebooks({ servers, values }, nodes, room) {
+  function notebooks({ servers, values, led }, nodes, room) {
     const all = nodes.flatMap(node => {
       const s = servers.get(node.id);
       return s ? [{ node, ...s }] : [];
@@ -166,6 +236,13 @@
     // A scene selects a deposed leader to act on it, and not to show how it sees the others.
     const asked = leaders.find(s => s.node.id === session.selected && !scene.current());
     const leader = asked ?? leaders.at(0);
+    // The events of the user's own Raft don't tell for sure how its logs end.
+    const [candidate] = all
+      .filter(s => s.answers && s.status.Term > led && !session.site.own && !asked)
+      .filter(s => s.node.state === 'up' && !cast.moods(s.node).includes('away'))
+      .sort((a, b) => b.status.Term - a.status.Term);
+    const columns = candidate ? election(candidate) : progress(leader, all.length);
+    const names = Object.keys(columns.heads);
     const first = Math.max(1, ...all.map(s => s.status.LastIndex + 2 - room));
     const indexes = Array.from({ length: room }, (_, k) => first + k);
 
@@ -196,41 +273,33 @@
       const term = termAt(s, index);
       const lost = s === culprit &&
         all.some(other => index <= other.status.CommitIndex && termAt(other, index) !== term);
-      const begins = term !== undefined && (index === first || term !== termAt(s, index - 1));
       return h('td', {
         class: `line ${colourOf(term ?? 0)} ${index === next ? 'next' : ''} ${lost ? 'lost' : ''}`,
-        'data-term': begins ? term : null,
+        'data-term': index > (s.snapshot ?? 0) ? term : null,
         title: lost ? say('play.raft.lacks', { index }) : null,
       }, entry(s, index) || (lost ? '✗' : ''));
     }
 
-    // The page forgets old messages. If it has the election's, it has all that followed.
-    const unanswered = leader && !leader.guessed && leader.voters.size > all.length / 2 ? 0 : '?';
     const rows = all.map(s => {
-      const peer = leader?.peers.get(s.node.id);
-      const numbers = peer
-        ? { next: peer.next ?? '?', match: peer.match ?? unanswered }
-        : { next: '', match: '' };
+      const peer = candidate ? undefined : leader?.peers.get(s.node.id);
+      const cells = columns.cells(s);
       return h(
         'tr',
         { class: s.node.state, 'data-key': s.node.id },
         h('th', { scope: 'row' }, cast.label(s.node, s.guessed?.includes('log') ? '?' : '')),
         indexes.map(index => line(s, index, peer?.next)),
-        Object.entries(numbers).map(([name, n]) =>
-          h('td', { class: 'index' }, h('span', { class: name + '-index' }, String(n)))),
+        names.map((name, k) => h('td', { class: 'index' }, h('span', { class: name }, cells[k]))),
       );
     });
     /** @type {(more: Attributes, ...children: Child[]) => HTMLElement} */
     const head = (more, ...children) => h('th', { scope: 'col', ...more }, children);
-    const whose = leader ? told('play.raft.indexes', { node: leader.node.id }) : '';
     return h(
       'table',
-      { class: leader ? 'led' : null },
+      { class: columns.look },
       h('tr', { class: 'over' }, head({ colspan: room + 1 }, say('play.raft.notebooks')),
-        head({ colspan: 2, class: 'index' }, whose)),
+        head({ colspan: names.length, class: 'index' }, columns.title)),
       h('tr', {}, h('td'), indexes.map(index => head({}, String(index))),
-        ['next', 'match'].map(name =>
-          head({ class: 'index' }, h('b', {}, say('play.raft.column.' + name)), name + 'Index'))),
+        names.map(name => head({ class: 'index', 'data-column': name }, ...columns.heads[name]))),
       rows,
     );
   }
@@ -238,6 +307,10 @@
   pictures.raft = {
     // The user's code knows its servers by number, and so do the lines that it prints.
     cast: node => (node.facts ? { name: node.id } : undefined),
+    reword(usual, { LastLogIndex: index, LastLogTerm: term }) {
+      if (usual.key !== 'chat.raft.vote' || !index || session.site.own) return usual;
+      return { key: 'play.raft.asks', args: { ...usual.args, index, term } };
+    },
     mount(host) {
       const books = h('div', { class: 'notebooks' });
       const orders = h('div', { class: 'orders' });
