@@ -164,7 +164,9 @@ func TestSiteOnDemand(t *testing.T) {
 		require.Contains(t, []int{http.StatusOK, http.StatusAccepted}, answer.StatusCode, link)
 	}
 
-	p.enter(`a[href="tours/table.html"]`)
+	const table = `a[href^="tours/table.html"]`
+	run(t, p.tab, find(table)+".hash = 'somewhere'") // as in the assignments' links to the tours
+	p.enter(table)
 	p.reach("How machines agree")
 	p.looks("table", "How machines agree", "机器如何达成一致")
 	require.Regexp(t, `pbft\s+4\s+24\s`, eval[string](t, p.tab, "document.body.innerText"),
