@@ -132,8 +132,12 @@ func workNotLength(n *network) {
 	if !n.await(n.Now()-t0, func() bool { return n.Height(0) > n.Height(1) }) {
 		return
 	}
-	n.Count("longer chains with less work")
 	best := n.Chain(1)
+	if len(best) > 0 && len(best) < 50 { // or any chain would be the longer one
+		n.Abort("a node keeps its chain on its disk", "§5",
+			"%s had more than 60 blocks; after a restart it has %d", n.names[1], len(best)-1)
+	}
+	n.Count("longer chains with less work")
 	n.Net().Heal()
 	n.Grow(0, 3) // so that all hear of the longer chain
 	n.Mining(true, 1, 2, 3)

@@ -3,6 +3,7 @@ package powtest
 import (
 	"crypto/ed25519"
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
@@ -22,10 +23,13 @@ type lie struct {
 // believed describes a node that has believed the lie. proof is a sentence that shows it.
 func (l *lie) believed(node string, proof contract.Message) sim.Breach {
 	return sim.Breach{Check: l.check, Paper: l.paper, Server: node, Method: tellMethod,
-		What: contract.Say("%s believed a lie: %s. %s", node, l.what, proof)}
+		Fields: chainFields, What: contract.Say("%s believed a lie: %s. %s", node, l.what, proof)}
 }
 
 const tellMethod = "Node.Tell"
+
+// chainFields matches the usual names of a node's chain, so that a report quotes where it changed.
+var chainFields = []*regexp.Regexp{regexp.MustCompile(`(?i)chain|tip|blocks`)}
 
 // The accounts in the liar's blocks.
 const (
@@ -115,6 +119,9 @@ func (l *liar) send(chain []wire.Block, txs ...wire.Tx) {
 
 func (l *liar) newName() string { return fmt.Sprintf("stranger %012x", l.rand.Uint64()>>16) }
 
+// show adds to the run's story what the node is sent.
+func (l *liar) show(what contract.Message) { l.nodes[0].Process().Show("hears", heard{what}) }
+
 // look checks the node's chain, and returns its tip.
 func (l *liar) look() Hash {
 	chain := l.Chain(0)
@@ -138,11 +145,14 @@ func (l *liar) accepts(chain []wire.Block, what contract.Message) {
 		panic(fmt.Sprint("powtest: the scenario's honest chain is invalid or too light: ", flaws))
 	}
 	l.send(chain)
+	l.show(contract.Say("is sent %s", what))
 	want := tipOf(chain).Hash()
 	l.Sleep(transit)
 	if !l.await(l.spacing(), func() bool { return l.look() == want }) {
 		l.Breach(sim.Breach{Check: "a valid chain with more work is accepted", Paper: "§5",
-			Server: l.names[0], Method: tellMethod, What: contract.Say(
+			Server: l.names[0], Method: tellMethod,
+			Fields: []*regexp.Regexp{}, // none has changed: quote only the handler's decisions
+			What: contract.Say(
 				"%s did not change to %s within %v. A stranger sent that chain; it is valid, and "+
 					"has height %d and work %d. The last chain that the node accepted had height "+
 					"%d and work %d", l.names[0], what, l.spacing(), len(chain)-1, workOf(chain),
@@ -197,6 +207,7 @@ func (l *liar) refuses(chain []wire.Block, broken rule) {
 }
 
 func (l *liar) settle() {
+	l.show(contract.Say("is told a lie: %s", l.audits.lie.what))
 	l.Sleep(transit)
 	l.look()
 	l.Sleep(l.spacing())

@@ -14,6 +14,9 @@ func storyteller() func(sim.Event) contract.Message {
 		if p, ok := e.State.(payment); ok {
 			return contract.Say("%s payment %s", contract.Term(p.What), short(p.ID))
 		}
+		if h, ok := e.State.(heard); ok {
+			return h.What
+		}
 		m, ok := e.State.(move)
 		if !ok {
 			return contract.Message{}
@@ -42,6 +45,9 @@ type payment struct {
 	What string // "accepts", "refuses", "confirms" or "takes back"
 	ID   consensus.Hash
 }
+
+// heard is what a liar has sent to a node. It is only shown, too.
+type heard struct{ What contract.Message }
 
 // tellSubmitted shows what a node has said to a payment.
 func (n *network) tellSubmitted(i int, p Payment, err error) {

@@ -14,7 +14,7 @@ func moneyLies() []scenario {
 			forgedSignature, scenario{Name: "TestForgedSignature",
 				Doc: "a stranger pays with another's money, in a block and outside of one"}),
 		lying(lie{check: "a payment of a wrong amount is refused", paper: "§2",
-			what: contract.Say("a payment of an amount that its payer can't pay")},
+			what: contract.Say("a payment of too much, or of less than nothing")},
 			overdraft, scenario{Name: "TestOverdraft",
 				Doc: "a stranger pays more than he owns, or less than nothing"}),
 		lying(lie{check: "a coin that is spent twice is refused", paper: "§2, §5",
@@ -76,15 +76,19 @@ func forgedSignature(l *liar) {
 	l.mu.Unlock()
 	l.goesOn()
 	miner := l.Self().Dial(l.names[1])
-	for _, t := range []wire.Tx{bad, good} {
+	tell := func(t wire.Tx) {
 		miner.Send(tellMethod, &wire.News{From: l.newName(), Blocks: l.held, Txs: []wire.Tx{t}})
-		l.Grow(1, 2)
 	}
+	tell(bad)
+	height := l.Height(1)
+	l.await(l.settleBound(), func() bool { return l.Height(1) >= height+2 }) // or it has choked
+	tell(good)
 	if !l.confirmedAt(1, good, 1) {
 		l.Breach(sim.Breach{Check: "an honest payment confirms", Paper: "§5", Server: l.names[1],
-			Method: tellMethod, What: contract.Say("%s mines, but has not confirmed a valid "+
+			Method: tellMethod, What: contract.Say("the miner %s has not confirmed a valid "+
 				"payment within %v. A stranger sent it in News.Txs, after a forged one with the "+
 				"same From and Seq", l.names[1], l.settleBound())})
+		l.FailNow()
 	}
 }
 
