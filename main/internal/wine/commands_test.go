@@ -168,7 +168,8 @@ func newLab(m machine) {
 	out := m.run(0, `lab new raft "my raft"`)
 	m.run(0, m.find(`^ +(cd .*)`, out)+" && type raft.go", "func Make")
 	m = m.in(m.T, "new/my raft").with("GOFLAGS=-vet=off")
-	m.requireAgain(m.run(1, m.find(`^ +(go test .*)`, out), "leader"))
+	m.run(1, m.find(`^ +(.*lab run)`, out), `README\.md:\d+`)
+	m.requireAgain(m.run(1, `go test . -run "TestRaft/.*2A"`, "leader"))
 }
 
 // tour also builds mutants, and replays their cases.

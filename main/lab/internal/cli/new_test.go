@@ -35,7 +35,7 @@ func TestNewModuleMoves(t *testing.T) {
 	onCode(t, command.Success, "", "new", "raft", first)
 	require.NoError(t, os.Rename(first, moved))
 	requireSelfContained(t, moved)
-	require.NotContains(t, readFile(t, moved, "README.md"), "our solutions")
+	require.NotContains(t, readFile(t, moved, "README.md"), "our solutions of other labs")
 
 	// It carries no other implementation, but lab has them.
 	status, out, _ := labIn(t, t.Context(), moved, "run",

@@ -1,6 +1,7 @@
 package skeleton
 
 import (
+	"bytes"
 	"fmt"
 	"io/fs"
 	"path"
@@ -54,7 +55,7 @@ func readBlocks(tree fs.FS, name string) (blocks []block, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, split := range translation.Split(text) {
+	for _, split := range translation.Split(bytes.ReplaceAll(text, []byte("\r"), nil)) {
 		english := strings.TrimRight(split.Text, "\n")
 		b := block{english: english, chinese: translated.Of(english), node: split.Node,
 			place: fmt.Sprintf("%s:%d", name, split.Line)}

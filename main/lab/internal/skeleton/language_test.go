@@ -79,12 +79,12 @@ func TestDirectives(t *testing.T) {
 	require.Equal(t, "Shared.|`a[i](j)`, code, [next](lock.html)",
 		expanded("kvsrv", "", medium{site: true}))
 	for text, want := range map[string]string{
-		"<!-- include: kvsrv/p -->":  "Shared.|Of the lock.",
-		"<!-- include: kvsrv/q -->":  `:1: kvsrv has no passage "q"`,
-		"<!-- only: lock -->":        "only has no end",
-		"<!-- end -->":               `unexpected "end"`,
-		"Text <!-- only: lock -->":   "must be one directive",
-		"<!-- see: scene raft/x -->": "`lab play raft/x`",
+		"<!-- include: kvsrv/p -->\r\n": "Shared.|Of the lock.",
+		"<!-- include: kvsrv/q -->":     `:1: kvsrv has no passage "q"`,
+		"<!-- only: lock -->":           "only has no end",
+		"<!-- end -->":                  `unexpected "end"`,
+		"Text <!-- only: lock -->":      "must be one directive",
+		"<!-- see: scene raft/x -->":    "`lab play raft/x`",
 
 		"<!-- passage: p -->\n<!-- include: lock/p -->\n<!-- end -->": "includes itself",
 	} {

@@ -13,7 +13,7 @@ import (
 	"6.824/labrpc/labtest/tier"
 )
 
-// Every skeleton compiles with its test, and its README.md names tests that there are.
+// Every skeleton compiles with its test.
 func TestSkeletons(t *testing.T) {
 	tier.Long(t, "it runs go vet on twelve new modules")
 	kit, err := filepath.Abs("../../../..")
