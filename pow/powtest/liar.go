@@ -15,14 +15,14 @@ import (
 
 // A lie is something that a stranger wants a node to believe.
 type lie struct {
-	check, paper string
+	Check, Paper string           // as in [sim.Breach]
 	what         contract.Message // a noun phrase
 	lighter      bool             // its chains are valid, but have less work than the node's
 }
 
 // believed describes a node that has believed the lie. proof is a sentence that shows it.
 func (l *lie) believed(node string, proof contract.Message) sim.Breach {
-	return sim.Breach{Check: l.check, Paper: l.paper, Server: node, Method: tellMethod,
+	return sim.Breach{Check: l.Check, Paper: l.Paper, Server: node, Method: tellMethod,
 		Fields: chainFields, What: contract.Say("%s believed a lie: %s. %s", node, l.what, proof)}
 }
 

@@ -28,7 +28,7 @@ func mineAlone(n *network) {
 
 // lying completes a scenario in which node 0 is told a lie. Afterwards node 1 joins, and mines.
 func lying(told lie, tell func(*liar), sc scenario) scenario {
-	sc.Paper, sc.Seeds = told.paper, 3
+	sc.Paper, sc.Seeds = told.Paper, 3
 	sc.Setup.Nodes, sc.Setup.Miners, sc.Setup.Exactly = 2, 1, true
 	if sc.Setup.Retargets {
 		sc.Needs = []labtest.Ability{Retargeting}
@@ -44,31 +44,31 @@ func lying(told lie, tell func(*liar), sc scenario) scenario {
 // chainLies lists the lies that need no payments.
 func chainLies() []scenario {
 	return []scenario{
-		lying(lie{check: "a block without enough work is refused", paper: "§4",
+		lying(lie{Check: "a block without enough work is refused", Paper: "§4",
 			what: contract.Say("a block without enough work")},
 			noWork, scenario{Name: "TestNoWork",
 				Doc: "a stranger sends blocks whose hashes are a little too large"}),
-		lying(lie{check: "a changed old block is refused", paper: "§3, §4",
+		lying(lie{Check: "a changed old block is refused", Paper: "§3, §4",
 			what: contract.Say("a chain in which an old block was changed")},
 			changedBlock, scenario{Name: "TestChangedBlock",
 				Doc: "a stranger changes an old block, and does not redo the blocks after it"}),
-		lying(lie{check: "a miner's excess reward is refused", paper: "§6",
+		lying(lie{Check: "a miner's excess reward is refused", Paper: "§6",
 			what: contract.Say("a miner who pays himself too much")},
 			greedyMiner, scenario{Name: "TestGreedyMiner",
 				Doc: "a miner takes one coin too many, or the old reward after it has halved"}),
-		lying(lie{check: "a fresher chain with less work is refused", paper: "§5", lighter: true,
+		lying(lie{Check: "a fresher chain with less work is refused", Paper: "§5", lighter: true,
 			what: contract.Say("a fresher chain with less work")},
 			fresherChain, scenario{Name: "TestFresherChain",
 				Doc: "a valid chain comes later and has later times, but less work"}),
-		lying(lie{check: "names without work count for nothing", paper: "§4", lighter: true,
+		lying(lie{Check: "names without work count for nothing", Paper: "§4", lighter: true,
 			what: contract.Say("a chain with less work that a thousand names have sent")},
 			thousandNames, scenario{Name: "TestThousandNames",
 				Doc: "a thousand names without hash rate vouch for a chain that has lost"}),
-		lying(lie{check: "a false difficulty is refused", paper: "§4",
+		lying(lie{Check: "a false difficulty is refused", Paper: "§4",
 			what: contract.Say("a block with a false difficulty")},
 			falseDifficulty, scenario{Name: "TestFalseDifficulty", Setup: setup{Retargets: true},
 				Doc: "a miner does the work, but for a difficulty of his own choice"}),
-		lying(lie{check: "a longer chain with less work is refused", paper: "§4, §5", lighter: true,
+		lying(lie{Check: "a longer chain with less work is refused", Paper: "§4, §5", lighter: true,
 			what: contract.Say("a longer chain with less work")},
 			longerChain, scenario{Name: "TestLongerChain", Setup: setup{Retargets: true},
 				Doc: "a stranger lets the difficulty fall, and mines many cheap blocks"}),

@@ -9,15 +9,15 @@ import (
 // moneyLies lists the lies about payments.
 func moneyLies() []scenario {
 	return []scenario{
-		lying(lie{check: "a forged signature is refused", paper: "§2",
+		lying(lie{Check: "a forged signature is refused", Paper: "§2",
 			what: contract.Say("a payment with a forged signature")},
 			forgedSignature, scenario{Name: "TestForgedSignature",
 				Doc: "a stranger pays with another's money, in a block and outside of one"}),
-		lying(lie{check: "a payment of a wrong amount is refused", paper: "§2",
+		lying(lie{Check: "a payment of a wrong amount is refused", Paper: "§2",
 			what: contract.Say("a payment of too much, or of less than nothing")},
 			overdraft, scenario{Name: "TestOverdraft",
 				Doc: "a stranger pays more than he owns, or less than nothing"}),
-		lying(lie{check: "a coin that is spent twice is refused", paper: "§2, §5",
+		lying(lie{Check: "a coin that is spent twice is refused", Paper: "§2, §5",
 			what: contract.Say("one coin spent twice across a fork")},
 			spentTwice, scenario{Name: "TestSpentTwice",
 				Doc: "a fork has a payment beside its rival, or again, or spends what only the " +

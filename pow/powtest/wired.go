@@ -85,17 +85,23 @@ func (n *network) auditNode(i int, chain []wire.Block) []Block {
 	return now.outline
 }
 
-// ownBlockChecks has the check that fails if a block that is no lie of the suite breaks a rule.
-var ownBlockChecks = map[rule]sim.Breach{
-	genesisRule:    {Check: "all chains begin with one genesis block", Paper: "§3"},
-	parentRule:     {Check: "each block names the one before", Paper: "§3"},
-	heightRule:     {Check: "a mined block has the right height", Paper: "§3"},
-	difficultyRule: {Check: "a mined block has the right difficulty", Paper: "§4"},
-	workRule:       {Check: "a mined block has its proof of work", Paper: "§4"},
-	rewardRule:     {Check: "a mined block has the right reward", Paper: "§6"},
-	signatureRule:  {Check: "a mined block has only valid payments", Paper: "§2"},
-	seqRule:        {Check: "a mined block has only valid payments", Paper: "§2"},
-	amountRule:     {Check: "a mined block has only valid payments", Paper: "§2"},
+// ownBlockCheck returns the check that fails if a block that is no lie of the suite breaks a rule.
+func ownBlockCheck(broken rule) (check, paper string) {
+	switch broken {
+	case genesisRule:
+		return "all chains begin with one genesis block", "§3"
+	case parentRule:
+		return "each block names the one before", "§3"
+	case heightRule:
+		return "a mined block has the right height", "§3"
+	case difficultyRule:
+		return "a mined block has the right difficulty", "§4"
+	case workRule:
+		return "a mined block has its proof of work", "§4"
+	case rewardRule:
+		return "a mined block has the right reward", "§6"
+	}
+	return "a mined block has only valid payments", "§2"
 }
 
 // blame describes the flaw of a block on a node's chain: the node has believed a lie, or a node has
@@ -107,8 +113,8 @@ func (n *network) blame(i int, b wire.Block, f flaw) sim.Breach {
 		return a.lie.believed(n.names[i], contract.Say("Block %d of its chain is invalid: %s",
 			f.height, f.what))
 	}
-	breach := ownBlockChecks[f.rule]
-	breach.Server = n.names[i]
+	check, paper := ownBlockCheck(f.rule)
+	breach := sim.Breach{Check: check, Paper: paper, Server: n.names[i]}
 	breach.What = contract.Say("block %d of the chain of %s is invalid: %s", f.height, n.names[i],
 		f.what)
 	if b.Miner != n.names[i] && slices.Contains(n.names, b.Miner) {
