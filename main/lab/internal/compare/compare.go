@@ -3,7 +3,6 @@ package compare
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -27,6 +26,9 @@ type Result struct {
 // twice our election timeouts, or a second round of messages for each command, get no remark.
 const largeGap = 2.5
 
+// alike is how many times another gap a gap may be, to be put down to the same cause.
+const alike = 1.5
+
 // gap returns the learner's figure as a multiple of the worse of ours, 0 if one is missing.
 func (r *Result) gap(f figure.Figure) float64 {
 	yours, _ := f.Mean(r.Yours)
@@ -45,15 +47,14 @@ func (r *Result) Print(out screen.Screen, width int) {
 		table.Column{Head: out.Say("our small"), Right: true},
 		table.Column{Head: out.Say("our full"), Right: true})
 	var causes []string
-	var large []figure.Figure
 	for _, row := range r.Lab.rows {
 		label, yours := row.label.In(out.Words), table.Cell{Text: format(out, row.figure, r.Yours)}
 		if gap := r.gap(row.figure); gap >= largeGap {
 			cause := row.cause
-			if slices.Contains(large, row.follows) {
+			if other := r.gap(row.follows); other >= largeGap && gap <= alike*other {
 				cause = contract.Say("that of the gap in “%s”.", r.Lab.label(row.follows))
 			}
-			large, yours.Style = append(large, row.figure), screen.Bold
+			yours.Style = screen.Bold
 			causes = append(causes, out.Say("%s: %s times the worse of ours. A usual cause: %s",
 				label, rounded(gap), cause))
 		}

@@ -47,4 +47,6 @@ func TestGapThatFollowsFromAnotherNamesIt(t *testing.T) {
 	require.Contains(t, printed(map[figure.Figure]int64{figure.Elect: 3, figure.Recover: 3}),
 		"that of the gap in “time to elect a leader”")
 	require.Contains(t, printed(map[figure.Figure]int64{figure.Recover: 3}), "the dead server")
+	require.Contains(t, printed(map[figure.Figure]int64{figure.Elect: 3, figure.Recover: 9}),
+		"the dead server")
 }

@@ -20,7 +20,7 @@ type Lab struct {
 type row struct {
 	figure       figure.Figure
 	label, cause contract.Message
-	follows      figure.Figure // an earlier row, a gap in which usually explains this one, too
+	follows      figure.Figure // an earlier row, whose gap usually explains a like one here
 }
 
 // Of returns the lab of a suite's name. ok is false if it has no comparison.
@@ -54,7 +54,8 @@ var raft = []row{
 		"long election timeouts, or a candidate that waits for the dead server's reply."),
 		figure.Elect},
 	{figure.Repair, contract.Say("time to repair a follower's log"), contract.Say(
-		"the leader backs up one entry at a time, or retries only with the next heartbeat."), ""},
+		"the leader backs up one entry at a time, or retries only with the next heartbeat."),
+		figure.Commit},
 	{figure.Messages, contract.Say("messages per command"), contract.Say(
 		"very frequent heartbeats, or several goroutines that send the same entries."), ""},
 	{figure.Sent, contract.Say("bytes sent per command"), contract.Say(

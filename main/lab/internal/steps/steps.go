@@ -160,8 +160,10 @@ func isUnwritten(sc testbin.Scenario) bool { return sc.Cause == contract.Unwritt
 // begun reports whether a part introduces a piece of the lab that the learner has written. For
 // other parts there is no telling, so they wait until all before them are green.
 func (p *Progress) begun(part *skeleton.Part) bool {
-	for _, i := range p.first {
-		if s := p.steps[i]; s.part == part && !slices.ContainsFunc(s.tests, isUnwritten) {
+	for piece, i := range p.first {
+		s := p.steps[i]
+		given := piece == contract.Persistence && s.tests[0].Suite != "raft" // by the Raft below
+		if s.part == part && !given && !slices.ContainsFunc(s.tests, isUnwritten) {
 			return true
 		}
 	}
