@@ -124,7 +124,14 @@ func TestPlayLedgerNotes(t *testing.T) {
 	p.operate("publish", nil)
 	p.goTo(3 * time.Second)
 	require.Contains(t, p.text(".tree p.bad"), "invalid from block 15 on")
+	require.Contains(t, p.text(".tree p.bad"), "Its hash is above the target.")
 	require.Equal(t, "14", p.text(`[data-node="pow/0"] .badge`))
+	for i := 0; i < 60 && !p.has(".rebuke.banned"); i++ {
+		p.pass(time.Second)
+	}
+	require.Regexp(t, `^\w.* banned you .* hash is above the target`, p.text(".rebuke.banned"))
+	require.True(t, p.has("[data-refuses]"))
+	require.Empty(t, eval[[]string](t, p.tab, flaws))
 }
 
 // TestPlayLedgerForgery types amounts into the first scene, and compares the hashes' colours.

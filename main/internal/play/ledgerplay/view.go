@@ -80,11 +80,13 @@ type tipView struct {
 	Work   uint64 `json:"work"`
 	Hash   string `json:"hash"`
 	Ban    string `json:"ban"` // the rule for which it has banned the user
+	// Declines says that it has checked the headers of the user's copy, and found too little work.
+	Declines bool `json:"declines,omitempty"`
 }
 
 func (n *network) view() any {
 	tip := func(name string, e *headers.Entry) tipView {
-		return tipView{name, e.Height, e.Work[0], e.Hash.String(), n.bans[name]}
+		return tipView{name, e.Height, e.Work[0], e.Hash.String(), n.bans[name], n.declines(name)}
 	}
 	w := n.bench
 	v := view{Blocks: w.view(), Yours: tip(you, w.ledger.Tip()), Tried: w.tried, Last: w.last,
@@ -93,6 +95,19 @@ func (n *network) view() any {
 		v.Nodes = append(v.Nodes, tip(nodeName(i), n.tip(nodeName(i))))
 	}
 	return v
+}
+
+// declines reports whether a node knows the tip of the user's copy, but follows another branch with
+// at least as much work. No event or message says so, hence it looks into the node. The mutant of a
+// challenge does not go by work.
+func (n *network) declines(name string) bool {
+	if n.running[name] == nil || !n.works(name) || n.Setup.Mutant != "" {
+		return false
+	}
+	chain := play.Peek[*ledger.Chain](n.running[name], "chain")
+	tip, yours := chain.Tip(), chain.Tree().Get(n.bench.ledger.Tip().Hash)
+	return yours != nil && yours.Work.Cmp(tip.Work) <= 0 &&
+		(yours.Height > tip.Height || tip.Ancestor(yours.Height) != yours)
 }
 
 // branches returns all blocks from a little below the height at which today's chains part.

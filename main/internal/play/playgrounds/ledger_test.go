@@ -39,6 +39,7 @@ type benchPayment struct {
 type benchTip struct {
 	Height    int
 	Hash, Ban string
+	Declines  bool
 }
 
 func (u *user) bench() (b bench) {
@@ -159,7 +160,22 @@ func TestNodesIgnoreAForgeryWithLessWork(t *testing.T) {
 		u.do("search", "", args{"height": height}, 0)
 	}
 	u.wait(10 * time.Second)
-	u.do("publish", "", nil, 4*time.Second)
+	u.do("isolate", "pow/3", nil, 0)
+	u.do("publish", "", nil, 0)
+	decliners := func() (all []int) {
+		for i, node := range u.bench().Nodes {
+			if node.Declines {
+				all = append(all, i)
+			}
+		}
+		return all
+	}
+	require.Empty(t, decliners(), "nobody has heard of it yet")
+	u.wait(time.Second)
+	require.Equal(t, []int{0, 1, 2}, decliners())
+	u.do("rejoin", "pow/3", nil, 0)
+	u.do("publish", "", nil, 3*time.Second)
+	require.Equal(t, []int{0, 1, 2, 3}, decliners())
 	var private []int
 	for _, b := range u.bench().Tree {
 		if b.Private {
@@ -171,6 +187,9 @@ func TestNodesIgnoreAForgeryWithLessWork(t *testing.T) {
 		require.Equal(t, 16, node.Height)
 		require.Empty(t, node.Ban)
 	}
+	u.do("copy", "", nil, 0)
+	u.do("truncate", "", args{"height": 13}, 0)
+	require.Empty(t, decliners(), "a part of their own chain has less work, too")
 }
 
 func TestTreeReachesBackToAnOldFork(t *testing.T) {

@@ -39,8 +39,8 @@ func followSlips(g *play.Playground, write string, read func(answer any) string)
 	g.OnAll(func(e sim.Event) {
 		switch q := s.latest[e.Node]; e.Kind {
 		case "invoke":
-			s.latest[e.Node] = &slip{Op: fmt.Sprint(peek[any](e.State, "Kind")),
-				Key: peek[string](e.State, "Key"), Value: peek[string](e.State, "Value")}
+			s.latest[e.Node] = &slip{Op: fmt.Sprint(play.Peek[any](e.State, "Kind")),
+				Key: play.Peek[string](e.State, "Key"), Value: play.Peek[string](e.State, "Value")}
 		case "return":
 			if q.Done = true; q.Op == "get" {
 				q.Value = shorten(read(e.State))
@@ -49,7 +49,7 @@ func followSlips(g *play.Playground, write string, read func(answer any) string)
 	})
 	g.OnSent(func(m *labrpc.Event) {
 		if q := s.latest[m.From]; q != nil && m.Method == write && !m.Reply && m.Copy == 0 {
-			r := peek[rsm.Request](m.Body(), "Request")
+			r := play.Peek[rsm.Request](m.Body(), "Request")
 			s.owners[r.Session], q.No = m.From, r.Seq
 			q.Sent++
 		}

@@ -55,7 +55,7 @@ func newShardsPicture(g *play.Playground, states rafts) *shardsPicture {
 		if m.Method != "ShardCtrler.Read" || !m.Reply {
 			return
 		}
-		config := peek[*shardctrler.Config](m.Body(), "Result", "Config")
+		config := play.Peek[*shardctrler.Config](m.Body(), "Result", "Config")
 		if config == nil {
 			return
 		}
@@ -82,15 +82,15 @@ func (p *shardsPicture) team(gid int) (t team) {
 			ahead = name
 		}
 	}
-	machine := peek[any](p.servers[ahead], "machine")
-	t.Plan = peek[int](machine, "config", "Num")
-	for i, state := range peek[[shardctrler.NShards]shardkv.State](machine, "states") {
+	machine := play.Peek[any](p.servers[ahead], "machine")
+	t.Plan = play.Peek[int](machine, "config", "Num")
+	for i, state := range play.Peek[[shardctrler.NShards]shardkv.State](machine, "states") {
 		if t.Boxes[i].State = state.String(); state == shardkv.Absent {
 			continue
 		}
-		shard := reflect.ValueOf(peek[any](machine, "shards")).Index(i).Interface()
-		t.Boxes[i].contents = p.contents(peek[*store.Map](shard, "pairs").From(""),
-			peek[*rsm.Sessions[store.Result]](shard, "sessions"))
+		shard := reflect.ValueOf(play.Peek[any](machine, "shards")).Index(i).Interface()
+		t.Boxes[i].contents = p.contents(play.Peek[*store.Map](shard, "pairs").From(""),
+			play.Peek[*rsm.Sessions[store.Result]](shard, "sessions"))
 	}
 	return t
 }

@@ -115,10 +115,10 @@ func (p *storePicture) extra() any {
 	const mostLines = 6
 	desks := map[string]desk{}
 	for name, kv := range p.servers {
-		pairs := peek[interface {
+		pairs := play.Peek[interface {
 			From(key string) iter.Seq[store.Pair]
 		}](kv.Server, "machine")
-		sessions := peek[*rsm.Sessions[store.Result]](kv.Server, "rsm", "sessions")
+		sessions := play.Peek[*rsm.Sessions[store.Result]](kv.Server, "rsm", "sessions")
 		s := p.rafts[name]
 		d := desk{p.contents(pairs.From(""), sessions), s.SnapshotIndex, []line{}}
 		for i := max(s.SnapshotIndex, s.LastIndex-mostLines) + 1; i <= s.LastIndex; i++ {

@@ -143,15 +143,32 @@ const mountTree = (() => {
         own.length ? h('ul', {}, own.map(receipt)) : h('p', {}, say('play.ledger.shop.rule')));
     });
 
-  /** @type {(state: LedgerState) => Child} says what has come of publishing invalid blocks */
-  function drawRebuke({ nodes, blocks, yours }) {
-    const { actions, done } = session.frame;
-    const bans = nodes.filter(n => n.ban);
-    const names = new Intl.ListFormat(language.current()).format(bans.map(n => cast.name(n.name)));
-    if (names)
-      return h('p', { class: 'bad', title: bans[0].ban }, say('play.ledger.banned', { names }));
-    if (actions[done - 1]?.op !== 'publish' || !blocks.at(-1)?.rule) return '';
-    return h('p', { class: 'bad' }, say('play.ledger.ignored', { height: yours.height + 1 }));
+  /** @type {(state: LedgerState) => HTMLElement[]} says who has refused the copy, and why */
+  function drawRebukes({ nodes, blocks, yours }) {
+    /** @type {(key: string, who: LedgerTip[], values: object) => HTMLElement} */
+    function rebuke(key, who, values) {
+      const names = new Intl.ListFormat(language.current()).format(who.map(n => cast.name(n.name)));
+      const text = say('play.ledger.' + key, { names, ...values });
+      return h('p', { class: 'bad rebuke ' + key }, text);
+    }
+    /** @type {(key: string, rule: string) => string} */
+    const why = (key, rule) =>
+      say(language.has(key + rule) ? key + rule : 'play.ledger.rule', { rule });
+    /** @type {(among: LedgerTip[], field: 'ban' | 'work') => LedgerTip[][]} those that agree */
+    const groups = (among, field) =>
+      [...new Set(among.map(n => n[field]))].map(value => among.filter(n => n[field] === value));
+
+    const bans = groups(nodes.filter(n => n.ban), 'ban').map(who =>
+      rebuke('banned', who, { why: why('play.ledger.ban.', who[0].ban) }));
+    if (bans.length || !ledger.published()) return bans;
+    const invalid = blocks.find(b => b.rule);
+    if (invalid) {
+      const height = yours.height + 1; // which may be older than the blocks that the page has
+      const reason = invalid.height === height ? why('play.ledger.why.', invalid.rule) : '';
+      return [rebuke('ignored', [], { height, why: reason })];
+    }
+    return groups(nodes.filter(n => n.declines), 'work').map(who =>
+      rebuke('lighter', who, { height: yours.height, yours: yours.work, theirs: who[0].work }));
   }
 
   /** @type {(host: HTMLElement) => () => void} */
@@ -167,7 +184,7 @@ const mountTree = (() => {
       const { done } = session.frame;
       const plan = JSON.stringify([tree.length, nodes, heard, yours, payments.rows, room, done]);
       if (drawn === (drawn = plan)) return;
-      refill(chains, drawTree(state, room), drawRebuke(state));
+      refill(chains, drawTree(state, room), ...drawRebukes(state));
       refill(shops, ...drawShops(payments));
     };
   };

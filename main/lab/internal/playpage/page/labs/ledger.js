@@ -2,7 +2,10 @@
 // validates; the page shows what it says. See the type view in package ledgerplay.
 
 /** @typedef {{from: string, shop: string, amount: number, coin?: number}} LedgerPayment */
-/** @typedef {{name: string, height: number, work: number, hash: string, ban: string}} LedgerTip */
+/**
+ * @typedef {{name: string, height: number, work: number, hash: string, ban: string,
+ *     declines?: boolean}} LedgerTip
+ */
 /**
  * @typedef {object} LedgerState
  * @property {BenchBlock[]} blocks the last ones of the user's copy
@@ -41,6 +44,9 @@ const ledger = {
         update(e, { style: `--tint:${given.get(e.getAttribute('data-hash')) ?? '#fff'}` });
     };
   })(),
+
+  /** Reports whether the user's latest action was to publish the copy. */
+  published: () => session.frame.actions[session.frame.done - 1]?.op === 'publish',
 
   /** @param {string} id of the user, a colleague or a shop */
   name(id) {
@@ -102,7 +108,8 @@ const ledger = {
     const { setup, frame } = session;
     const [script, step] = [scene.current(), scene.step()];
     const action = frame.actions[frame.done - 1];
-    if (script && step) {
+    if (script?.id === 'names') chosen = 'sybil';
+    else if (script && step) {
       const race = script.steps.findIndex(s => s.id === 'race'); // a scene without it has no cards
       chosen = script.steps.indexOf(step) < race ? 'copy' : 'tree';
     }
@@ -126,11 +133,12 @@ const ledger = {
   /** @type {(host: HTMLElement) => () => void} compares shares of the names and of the blocks */
   function mountSybil(host) {
     const control = controlOf('identities');
-    const shares = h('div', { class: 'shares' });
+    const [shares, crowd] = [h('div', { class: 'shares' }), h('div', { class: 'crowd' })];
+    const differs = watcher();
     if (!control) return () => {};
     const power = 100 / session.frame.nodes.length; // all machines are equally fast
     host.append(h('p', { class: 'question' }, say('play.ledger.sybil.question')),
-      h('div', { class: 'forms' }, forms.make(control, {})), shares,
+      h('div', { class: 'forms' }, forms.make(control, {})), crowd, shares,
       h('p', { class: 'faint' }, say('play.ledger.sybil.line')));
     /** @type {(name: string, share?: string, more?: string) => HTMLElement[]} */
     const bar = (name, share = '', more = '') => [
@@ -140,9 +148,16 @@ const ledger = {
     ];
     return () => {
       const { rows = [] } = session.frame.panels[1];
-      refill(shares, ...rows.flatMap(([n, names, , blocks, share]) => [
+      // A scene shows only the present number of identities, the greatest so far.
+      const shown = scene.current() ? rows.slice(-1) : rows;
+      const count = scene.current() ? Number(shown[0][0].text) : 0;
+      if (differs(count))
+        crowd.replaceChildren(...Array.from({ length: count }, () => h('i', { class: 'yours' })),
+          ...ledger.state().nodes.map(() => h('i')));
+      refill(shares, ...shown.flatMap(([n, names, , blocks, share]) => [
         h('h3', {}, say('play.ledger.sybil.with', { n: Number(n.text) })),
         ...bar('names', names.text),
+        ...(scene.current() ? bar('power', power.toFixed(1) + ' %') : []),
         ...bar('share', share.text, ` (${blocks.text})`),
       ]));
     };
@@ -232,8 +247,9 @@ const ledger = {
         if (step && step !== scene.step()) passFocus(host);
         step = scene.step();
         const { nodes, heard } = ledger.state();
-        for (const { name, height, hash } of [heard, ...nodes]) {
-          const { badge } = stage.seat(name);
+        for (const { name, height, hash, ban, declines } of [heard, ...nodes]) {
+          const { badge, element } = stage.seat(name);
+          element.toggleAttribute('data-refuses', Boolean(ban || (declines && ledger.published())));
           write(badge, String(height));
           update(badge, { 'data-hash': hash, title: say('play.ledger.tip', { height }) });
         }

@@ -1,13 +1,11 @@
-//go:build !part || part_stores
-
-package playgrounds
+package play
 
 import "reflect"
 
-// peek returns a field of v by the names on its path, or the zero value if the path leads through
+// Peek returns a field of v by the names on its path, or the zero value if the path leads through
 // nil. It also reads unexported fields, so that a picture shows a server's real state and the
 // references need no methods for that. Servers may be read only while the world stands still.
-func peek[T any](v any, path ...string) (field T) {
+func Peek[T any](v any, path ...string) (field T) {
 	at := reflect.ValueOf(v)
 	for _, name := range path {
 		for at.Kind() == reflect.Pointer || at.Kind() == reflect.Interface {
