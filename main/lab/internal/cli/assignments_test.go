@@ -28,9 +28,12 @@ func TestPlayOpensAScene(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, "play/index.html"+want, page)
 		_, err = firstPage([]string{arg}, true)
-		require.ErrorContains(t, err, "-code takes only")
+		require.ErrorContains(t, err, "leave out -code")
 	}
-	_, err := firstPage([]string{"raft/stroy"}, false)
+	page, err := firstPage([]string{"raft/"}, true) // as a shell completes the folder
+	require.NoError(t, err)
+	require.Equal(t, "play/index.html#lab=raft", page)
+	_, err = firstPage([]string{"raft/stroy"}, false)
 	require.ErrorContains(t, err, "story")
 }
 

@@ -24,6 +24,7 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/labpages"
 	"6.824/main/lab/internal/playpage"
 	"6.824/main/lab/internal/site"
 	"6.824/main/lab/internal/workspace"
@@ -94,16 +95,18 @@ func firstPage(args []string, own bool) (string, error) {
 	if len(args) == 0 && !own {
 		return "", nil
 	}
-	id, name, named := strings.Cut(cmp.Or(strings.Join(args, ""), catalog.Raft.ID), "/")
+	id, name, _ := strings.Cut(cmp.Or(strings.Join(args, ""), catalog.Raft.ID), "/")
 	lab := catalog.Find(id)
 	switch {
 	case lab == nil:
 		return "", suggest.Unknown("playground", id, catalog.IDs())
-	case own && (lab != catalog.Raft || named):
+	case own && lab != catalog.Raft:
 		return "", errors.New("play: -code takes only a Raft: lab play raft -code DIR")
+	case own && name != "":
+		return "", errors.New("play: scenes and challenges run our solution: leave out -code")
 	}
 	page := site.Page + "#lab=" + lab.ID
-	if !named {
+	if name == "" {
 		return page, nil
 	}
 	scripts, err := playpage.Scripts()
@@ -125,7 +128,7 @@ func firstPage(args []string, own bool) (string, error) {
 	return page + "&" + kinds[name] + "=" + name, nil
 }
 
-// siteCmd writes the playground and the tours as static files.
+// siteCmd writes the playground, the assignments and the tours as static files.
 func siteCmd(f *flag.FlagSet) action {
 	dir := f.String("o", "", "write the files to `DIR`")
 	tours := f.Bool("tours", true, "record the tours and the table, which takes minutes")
@@ -138,7 +141,8 @@ func siteCmd(f *flag.FlagSet) action {
 		if *dir == "" {
 			return needs("a directory")
 		}
-		if err = site.CheckDir(*dir); err == nil { // before minutes of work
+		err = cmp.Or(site.CheckDir(*dir), labpages.CheckDir(*dir)) // before minutes of work
+		if err == nil {
 			err = os.MkdirAll(*dir, 0o755)
 		}
 		if err != nil {

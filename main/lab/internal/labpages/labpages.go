@@ -3,9 +3,12 @@
 package labpages
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
-	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,11 +24,35 @@ import (
 // order is the page of the manual that orders the labs.
 const order = "main/docs/labs.md"
 
-// All returns the pages by their paths in the site. They open in lang. root is the source tree, and
-// tours says whether the site has the recorded tours.
+// mark ends each page, so that [CheckDir] can tell it from a teacher's own.
+const mark = "<!-- written by lab site -->"
+
+func names() []string { return append(skeleton.Labs(), "index") }
+
+func pathOf(name string) string { return "labs/" + name + ".html" }
+
+// CheckDir returns an error if writing the pages to dir would overwrite somebody's own. Those may
+// also lie beside the site of an earlier release, which had no folder labs.
+func CheckDir(dir string) error {
+	for _, name := range names() {
+		page, err := os.ReadFile(filepath.Join(dir, pathOf(name)))
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+		case err != nil:
+			return err
+		case !bytes.Contains(page, []byte(mark)):
+			return fmt.Errorf("%s has a %q that lab site did not write: choose a new folder", dir,
+				pathOf(name))
+		}
+	}
+	return nil
+}
+
+// All returns the pages by their paths in the site. They open in lang. root is the source tree,
+// and tours says whether the site has the recorded tours.
 func All(root string, tours bool, lang words.Language) (map[string][]byte, error) {
 	pages := map[string][]byte{}
-	for _, name := range append(skeleton.Labs(), "index") {
+	for _, name := range names() {
 		blocks := func(in words.Language) ([]string, error) {
 			if name == "index" {
 				return ordered(root, in)
@@ -36,13 +63,14 @@ func All(root string, tours bool, lang words.Language) (map[string][]byte, error
 		if err != nil {
 			return nil, fmt.Errorf("the page of the labs %q: %w", name, err)
 		}
-		pages["labs/"+name+".html"] = page
+		pages[pathOf(name)] = append(page, mark+"\n"...)
 	}
 	return pages, nil
 }
 
 // bilingual returns a page with the blocks of both languages.
-func bilingual(blocks func(words.Language) ([]string, error), lang words.Language) ([]byte, error) {
+func bilingual(blocks func(words.Language) ([]string, error),
+	lang words.Language) ([]byte, error) {
 	english, err := blocks(words.English)
 	if err != nil {
 		return nil, err
@@ -63,7 +91,7 @@ var link = regexp.MustCompile(`\[([^\[\]]+)\]\([^()\s]+\)`)
 // ordered returns the blocks of [order] for the site. A link whose text is the name of a lab leads
 // to its assignment. The site lacks the manual, so of other links only the text stays.
 func ordered(root string, lang words.Language) (blocks []string, err error) {
-	text, err := textfile.ReadFile(path.Join(root, order))
+	text, err := textfile.ReadFile(filepath.Join(root, order))
 	if err != nil {
 		return nil, err
 	}

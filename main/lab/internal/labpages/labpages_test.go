@@ -41,9 +41,21 @@ func TestLinksLeadToPagesOfTheSite(t *testing.T) {
 					tours && recorded, "%s links to %s", name, to)
 			}
 		}
+		dir := t.TempDir()
+		require.NoError(t, site.Files(pages).Write(dir))
+		require.NoError(t, CheckDir(dir), "a site may replace an earlier one")
 		for _, lab := range skeleton.Labs() {
 			assert.Regexp(t, `(?s)href="`+lab+`.html".*href="`+lab+`.html"`,
 				string(pages["labs/index.html"]), "both languages must list it")
 		}
 	}
+}
+
+func TestOwnPagesAreNotOverwritten(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, CheckDir(dir))
+	require.NoError(t, site.Files{"labs/lab1.html": []byte("mine")}.Write(dir))
+	require.NoError(t, CheckDir(dir), "no page has that name")
+	require.NoError(t, site.Files{"labs/raft.html": []byte("mine")}.Write(dir))
+	require.ErrorContains(t, CheckDir(dir), `"labs/raft.html" that lab site did not write`)
 }

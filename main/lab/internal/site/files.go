@@ -98,7 +98,7 @@ func CheckDir(dir string) error {
 	if _, err := os.Stat(filepath.Join(dir, manifest)); err == nil {
 		return nil
 	}
-	for _, name := range []string{"index.html", "labs", "play", "tours"} {
+	for _, name := range []string{"index.html", "play", "tours"} {
 		if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
 			return fmt.Errorf("%s has a %q that lab site did not write: choose a new folder", dir,
 				name)
