@@ -2,6 +2,8 @@ package cli
 
 import (
 	"flag"
+	"fmt"
+	"os"
 	"slices"
 
 	"6.824/labrpc/labtest/words"
@@ -9,7 +11,7 @@ import (
 	"6.824/main/lab/internal/skeleton"
 )
 
-// teachersFlags are the flags of lab grade that only a teacher has a use for.
+// teachersFlags are the flags of lab grade that mark a teacher's command line.
 var teachersFlags = []string{"class", "code", "contain", "gradescope", "parts", "seed"}
 
 // languageFlag is [words.Flag]. If neither the flag nor the variable names a language, it is that
@@ -24,7 +26,9 @@ func languageFlag(f *flag.FlagSet) func() (words.Language, error) {
 			return lang, err
 		}
 		if module := course.ModuleAround("."); module != "" {
-			lang = skeleton.LanguageOf(module)
+			if lang, err = skeleton.LanguageOf(module); err != nil { // no reason to stop a grade
+				fmt.Fprintf(os.Stderr, "lab: warning: %v\n", err)
+			}
 		}
 		return lang, nil
 	}

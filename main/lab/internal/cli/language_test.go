@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -19,6 +20,8 @@ func TestModuleRemembersItsLanguage(t *testing.T) {
 	module := filepath.Join(above, "mine")
 	require.NoError(t, skeleton.WriteIn(words.Chinese, "kvsrv", module, moduleDir))
 	require.NoError(t, os.Mkdir(filepath.Join(module, "below"), 0o755))
+	require.NoError(t, os.CopyFS(filepath.Join(above, "junk"),
+		fstest.MapFS{"go.mod": {}, skeleton.LanguageFile: {Data: []byte("?")}}))
 	for _, c := range []struct {
 		dir, variable, line string
 		want                words.Language
@@ -31,6 +34,7 @@ func TestModuleRemembersItsLanguage(t *testing.T) {
 		{".", "", "grade mine", ""},
 		{"mine", "", "grade -seed=secret", ""},
 		{"mine", "", "gradescope", ""},
+		{"junk", "", "grade", ""},
 	} {
 		t.Chdir(filepath.Join(above, c.dir))
 		t.Setenv(words.Variable, c.variable)

@@ -53,7 +53,9 @@ func TestReadmeIsInTheModulesLanguage(t *testing.T) {
 		words.Chinese: words.Chinese} {
 		dir := t.TempDir()
 		require.NoError(t, WriteIn(begun, "raft1", dir, root))
-		require.Equal(t, remembered, LanguageOf(dir))
+		got, err := LanguageOf(dir)
+		require.NoError(t, err)
+		require.Equal(t, remembered, got)
 		require.Equal(t, Page, PageIn(dir, begun))
 		for lang, heading := range headings {
 			text, err := os.ReadFile(filepath.Join(dir, PageIn(dir, lang)))
@@ -62,6 +64,30 @@ func TestReadmeIsInTheModulesLanguage(t *testing.T) {
 			require.Empty(t, regexp.MustCompile(`<!--|2[A-D]\b|\(lab:`).FindString(string(text)))
 		}
 	}
+}
+
+func TestLanguageFileAsEditorsSaveIt(t *testing.T) {
+	dir := t.TempDir()
+	file := filepath.Join(dir, LanguageFile)
+	for text, want := range map[string]words.Language{
+		"\ufeffzh\r\n":                   words.Chinese,
+		"\xff\xfez\x00h\x00\r\x00\n\x00": words.Chinese, // echo in Windows PowerShell
+		"chinese":                        "",
+		"\x00\x00\x00":                   "",
+	} {
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o644))
+		got, err := LanguageOf(dir)
+		assert.Equal(t, want, got, "%q", text)
+		if want == "" {
+			assert.ErrorContains(t, err, file, "%q", text)
+		} else {
+			assert.NoError(t, err, "%q", text)
+		}
+	}
+	require.NoError(t, os.Remove(file))
+	require.NoError(t, os.Mkdir(file, 0o755))
+	_, err := LanguageOf(dir)
+	require.ErrorContains(t, err, "must be a file")
 }
 
 func TestDirectives(t *testing.T) {

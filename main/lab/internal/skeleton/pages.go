@@ -1,6 +1,7 @@
 package skeleton
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -55,10 +56,9 @@ func ForSite(lab, kit string, tours bool, lang words.Language) ([]string, error)
 // the other.
 func addPages(texts map[string][]byte, lab, kit string, first words.Language,
 	given []string) error {
-	names := map[words.Language]string{words.English: Page, words.Chinese: otherPage(first)}
-	if first == words.Chinese {
-		names = map[words.Language]string{words.English: otherPage(first), words.Chinese: Page}
-	}
+	names := map[words.Language]string{words.English: otherPage(words.English),
+		words.Chinese: otherPage(words.Chinese)}
+	names[cmp.Or(first, words.English)] = Page
 	for lang, name := range names {
 		blocks, err := text(lab, kit, medium{}, lang)
 		if err != nil {
