@@ -95,7 +95,8 @@ func (e edition) say(key string, args ...any) string { return Texts.Say(e.lang, 
 // report returns a line by which the reader recognizes the report of a failed check.
 func (e edition) report(check string) string {
 	name := zh.For(e.lang).Of(check)
-	return e.say("skeleton.report", "headline", cmp.Or(e.book.Headline(check), name), "check", name)
+	headline := cmp.Or(e.book.Headline(check), name)
+	return e.say("skeleton.report", "headline", headline, "check", name)
 }
 
 // explained returns that line with the report's explanations folded below it.

@@ -44,8 +44,8 @@ func Renumber(lab, text string) string {
 	return raftsPart.ReplaceAllString(text, "3$1")
 }
 
-// Parts returns the parts of a lab's assignment with their titles in a language, nil for an unknown
-// lab.
+// Parts returns the parts of a lab's assignment with their titles in a language, nil for an
+// unknown lab.
 func Parts(lab string, lang words.Language) []Part {
 	blocks, _ := assignment(files, lab) // embedded, and a test reads them all
 	var parts []Part

@@ -23,8 +23,8 @@ func anchor(heading string) string {
 	return strings.Trim(notWord.ReplaceAllString(strings.ToLower(heading), "-"), "-")
 }
 
-// bilingual adds a block to the body, with its translation if that differs. Runs and code are there
-// once, so they keep their state when the reader switches.
+// bilingual adds a block to the body, with its translation if that differs. Runs and code are
+// there once, so they keep their state when the reader switches.
 func (p *page) bilingual(b translation.Block, source string) {
 	heading, isHeading := b.Node.(*ast.Heading)
 	id := ""

@@ -74,8 +74,8 @@ func (t *Tour) Page() ([]byte, error) {
 	return p.whole()
 }
 
-// TextPage returns a page like a tour's for a text without runs, whose links stay as they are. Each
-// element of english is one block of Markdown, and chinese has their translations.
+// TextPage returns a page like a tour's for a text without runs, whose links stay as they are.
+// Each element of english is one block of Markdown, and chinese has their translations.
 func TextPage(english, chinese []string, lang words.Language) ([]byte, error) {
 	if len(english) != len(chinese) {
 		return nil, errors.New("the translation has other blocks than the text")

@@ -39,8 +39,9 @@ func commentsOf(code string) (all []comment) {
 		c := comment{text: text, from: from, to: from + len(lit), line: file.Line(pos),
 			lead: strings.TrimSuffix(lit, text), indent: before,
 			trailing: strings.TrimSpace(before) != ""}
+		begins := isItem || strings.HasPrefix(text, "Part ")
 		if last := len(all) - 1; last >= 0 && !all[last].trailing && !c.trailing &&
-			code[all[last].to:from] == "\n"+before && !isItem && !strings.HasPrefix(text, "Part ") {
+			code[all[last].to:from] == "\n"+before && !begins {
 			all[last].text, all[last].to = all[last].text+" "+text, c.to
 			continue
 		}

@@ -32,8 +32,8 @@ func F(s string) {
 func TestCommentsAreTranslatedByParagraph(t *testing.T) {
 	tree := fstest.MapFS{"p.go.txt": {Data: []byte(commented)}}
 	long := strings.Repeat("长", 46)
-	d, err := translate(t, tree, "p.go.txt", "F 干活：", long+"项。", "调用：", "2A：一。", "2B：二。",
-		"旁边", "下面。")
+	d, err := translate(t, tree, "p.go.txt", "F 干活：", long+"项。", "调用：",
+		"2A：一。", "2B：二。", "旁边", "下面。")
 	require.NoError(t, err)
 	require.NotContains(t, d.File(), "func F", "the code exists once")
 	tree["p.zh.go.txt"] = &fstest.MapFile{Data: []byte(d.File())}
@@ -41,7 +41,7 @@ func TestCommentsAreTranslatedByParagraph(t *testing.T) {
 	code, err := ChineseCode(tree, "p.go.txt")
 	require.NoError(t, err)
 	require.Equal(t, strings.NewReplacer("F does\n// its work:", "F 干活：",
-		"An item", long, "of a list.", "项。", "Part 2A: one.", "2A：一。", "Part 2B: two.", "2B：二。",
-		"Call it:", "调用：", "beside", "旁边",
+		"An item", long, "of a list.", "项。", "Part 2A: one.", "2A：一。",
+		"Part 2B: two.", "2B：二。", "Call it:", "调用：", "beside", "旁边",
 		"Below", "Changed").Replace(commented), string(code))
 }

@@ -1,10 +1,10 @@
 // Package translation keeps the Chinese texts in step with the English ones: the short texts of
 // package words, and documents.
 //
-// A document is Markdown, a file of hints, or the comments of a skeleton's Go file. Its translation
-// lies beside it, as README.zh.md, hints.zh.txt or raft.zh.go.txt. There each passage follows a
-// comment with the hash of its English source, so a passage that has changed has no translation.
-// The code blocks of Markdown are copies of the English ones.
+// A document is Markdown, a file of hints, or the comments of a skeleton's Go file. Its
+// translation lies beside it, as README.zh.md, hints.zh.txt or raft.zh.go.txt. There each passage
+// follows a comment with the hash of its English source, so a passage that has changed has no
+// translation. The code blocks of Markdown are copies of the English ones.
 package translation
 
 import (
