@@ -68,10 +68,12 @@ var subcommands = []*subcommand{
 	{name: "tour", synopsis: "LAB [-o FILE] [-lang zh]", operands: 1, flags: tourCmd,
 		complete: labs, help: []helpLine{
 			{"LAB [-o FILE]", "make a page that explains a lab by recorded runs"}}},
-	{name: "play", synopsis: "[LAB] [flags]", operands: 1, flags: playCmd, help: []helpLine{
-		{"[LAB] [-code DIR]", "serve the playground: crash servers, drop messages, rewind"}}},
+	{name: "play", synopsis: "[LAB[/SCENE]] [flags]", operands: 1, flags: playCmd,
+		help: []helpLine{
+			{"[LAB] [-code DIR]", "serve the playground: crash servers, drop messages, rewind"},
+			{"LAB/SCENE", "… at one of its scenes or challenges"}}},
 	{name: "site", synopsis: "-o DIR [flags]", flags: siteCmd,
-		help: []helpLine{{"-o DIR", "write the playground and the tours as a static site"}}},
+		help: []helpLine{{"-o DIR", "write the assignments, playground and tours as a site"}}},
 	{name: "new", synopsis: "LAB DIRECTORY [-lang zh], or new -update [DIRECTORY]", operands: 2,
 		flags: newCmd, complete: skeletons, help: []helpLine{
 			{"LAB DIRECTORY", "begin a lab of your own: what its tests need, to be filled in"}}},

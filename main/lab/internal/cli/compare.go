@@ -129,9 +129,6 @@ func (r *seedRun) requireGreen(ctx context.Context, o *workspace.Built) error {
 
 // measureAll measures the user's code and our solutions, and prints their figures.
 func (r *seedRun) measureAll(ctx context.Context, lab compare.Lab, yours *workspace.Built) error {
-	if err := r.ws.SeeWrites(ctx, yours); err != nil {
-		return err
-	}
 	ws, err := workspace.InSourceTree(ctx, r.out)
 	if err != nil {
 		return err

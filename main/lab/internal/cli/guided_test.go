@@ -13,6 +13,8 @@ import (
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/command"
 	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // newModule returns a module with the skeleton of a lab, on the library itself.
@@ -121,4 +123,12 @@ func TestCompareStores(t *testing.T) {
 		require.Contains(t, out, "bytes written per put")
 		require.NotContains(t, out, "not seen")
 	}
+}
+
+func TestLedgerOfAnEarlierReleaseIsIncomplete(t *testing.T) {
+	o := &workspace.Built{Scenarios: []testbin.Scenario{
+		{Skip: "a reason", Cause: contract.NoAbility, Ability: "wire format"}}}
+	require.Empty(t, workspace.Gaps([]*workspace.Built{o}, nil), "as our reference")
+	o.Binary.Module = newModule(t, "pow")
+	require.Len(t, workspace.Gaps([]*workspace.Built{o}, nil), 1)
 }

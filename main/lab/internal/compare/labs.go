@@ -66,7 +66,7 @@ var raft = []row{
 
 var store = []row{
 	{figure.Commit, contract.Say("time for a put"), contract.Say(
-		"a handler or the clerk sleeps between tries, or Raft waits for its next heartbeat."), ""},
+		"a handler or the clerk sleeps between tries, or the Raft below is slow to commit."), ""},
 	{figure.Recover, contract.Say("time to recover from the leader's crash"), contract.Say(
 		"long timeouts or sleeps in the clerk or the handler, or long election timeouts."), ""},
 	{figure.Messages, contract.Say("messages per put"), contract.Say(

@@ -205,6 +205,9 @@ func (p *Progress) find(states ...state) *step {
 // Finished reports whether all steps are green.
 func (p *Progress) Finished() bool { return p.next() == nil }
 
+// Untested reports whether a step that the run has reached could not be tested.
+func (p *Progress) Untested() bool { return p.find(untested) != nil }
+
 // next returns the step to work on, nil if all are green.
 func (p *Progress) next() *step {
 	if s := p.find(red); s != nil {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/suites"
 )
@@ -31,17 +30,4 @@ func (ws *Workspace) Solutions(ctx context.Context, lab, small, test string) ([]
 		}
 	}
 	return all, nil
-}
-
-// SeeWrites builds a module's suite again if it has a Persister of its own, which is in memory, so
-// that the simulator sees what is saved.
-func (ws *Workspace) SeeWrites(ctx context.Context, o *Built) error {
-	if o.Binary.Module == "" {
-		return nil
-	}
-	texts, err := course.TellingPersister(o.Dir, suites.Module)
-	if err != nil || len(texts) == 0 {
-		return err
-	}
-	return ws.ToolOf(o.Suite).BuildTestWith(ctx, o.ImportPath, o.Binary.Path, o.Options, texts)
 }

@@ -9,6 +9,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
 	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/skeleton"
 	"6.824/main/lab/internal/testbin"
 )
 
@@ -70,7 +71,7 @@ func (o *Built) try(ctx context.Context, part contract.Part,
 // Gaps describes what a run of the suites leaves out of the course, for the verdict's last line.
 // untested are the labs that can't be built.
 func Gaps(all []*Built, untested []string) (gaps []contract.Message) {
-	var ofCourse, others int
+	var ofCourse, others, liars int
 	for _, o := range all {
 		for _, sc := range o.Scenarios {
 			switch {
@@ -79,6 +80,9 @@ func Gaps(all []*Built, untested []string) (gaps []contract.Message) {
 				ofCourse++
 			case sc.Cause == contract.Unwritten:
 				others++
+			case sc.Ability == "wire format" && o.Binary.Module != "" &&
+				skeleton.LabOf(o.Binary.Module) == "pow":
+				liars++
 			}
 		}
 	}
@@ -87,6 +91,10 @@ func Gaps(all []*Built, untested []string) (gaps []contract.Message) {
 	} else if others > 0 {
 		gaps = append(gaps, contract.Say("skipped %s of unwritten parts",
 			number.Scenarios(others)))
+	}
+	if liars > 0 { // the module is from a release whose skeleton had no wire format
+		gaps = append(gaps, contract.Say("skipped %s about proof of work and liars",
+			number.Scenarios(liars)))
 	}
 	if len(untested) > 0 {
 		gaps = append(gaps, contract.Say("skipped all of %s", strings.Join(untested, ", ")))
