@@ -65,10 +65,14 @@ func TestAPIOfLatestRelease(t *testing.T) {
 			len(releases), len(releases)+1),
 		fmt.Sprintf("labrpc/labtest/contract.Release: changed from const untyped int = %d to "+
 			"const untyped int = %d", len(releases), len(releases)+1)}
+	// tinypow's Block, Tx and News are now aliases, which apidiff does not follow. changedSymbols
+	// does, and its findings don't begin with a dot.
+	aliased := regexp.MustCompile(
+		`^\./pow/powtest/tinypow\.\S+: changed from .*\b(Block|Tx|News)\b`)
 	for _, module := range libraries {
 		before := loadAPI(t, filepath.Join(checkout(t, latest), module))
 		for _, b := range apiBreaks(before, loadAPI(t, filepath.Join(workTree, module))) {
-			if !slices.Contains(counted, b) {
+			if !slices.Contains(counted, b) && !aliased.MatchString(b) {
 				t.Errorf("%s: %s", before.Path, b)
 			}
 		}
