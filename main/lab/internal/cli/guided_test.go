@@ -102,7 +102,8 @@ func TestCompare(t *testing.T) {
 	require.Equal(t, first, table(inModule(t, command.Success, dir, "run -compare -seeds 2")))
 
 	change(t, repo, "raft/raft.go", "func (rf *Raft) persist() {",
-		"func (rf *Raft) persist() { rf.save(); rf.save(); rf.save(); rf.save() }\nfunc (rf *Raft) save() {")
+		"func (rf *Raft) persist() { rf.save(); rf.save(); rf.save(); rf.save() }\n"+
+			"func (rf *Raft) save() {")
 	require.Regexp(t, `bytes written per command: \S+ times`,
 		inModule(t, command.Success, raftModule(t, repo), "run -compare -seeds 2"))
 

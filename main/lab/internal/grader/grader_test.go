@@ -258,7 +258,7 @@ func TestSolutionsOfAllLabs(t *testing.T) {
 		for _, file := range files {
 			text, err := os.ReadFile(file)
 			require.NoError(t, err)
-			if !strings.Contains(file, "_test") {
+			if !strings.HasSuffix(file, "_test.go.txt") {
 				require.Nil(t, chain(lab, importsOf(text)...), file)
 				continue
 			}
