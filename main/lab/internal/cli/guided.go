@@ -2,10 +2,13 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/here"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/skeleton"
 	"6.824/main/lab/internal/steps"
@@ -17,7 +20,8 @@ import (
 type guide struct {
 	lab      string
 	parts    []skeleton.Part
-	progress *steps.Progress // nil until the suite is built
+	progress *steps.Progress    // nil until the suite is built
+	others   []*workspace.Built // the suites that the learner has added to the module
 }
 
 // moduleLab returns the lab that the module around the current directory was begun for, "" if the
@@ -70,14 +74,44 @@ func (r *seedRun) runSteps(ctx context.Context, plan []runner.Job,
 		r.guide = nil
 		return runner.Run(ctx, plan, opt)
 	}
+	r.guide.others = slices.Delete(slices.Clone(r.all), i, i+1)
 	ours := func(j runner.Job) bool { return j.Binary.Path == r.all[i].Binary.Path }
 	r.guide.progress = steps.New(r.guide.parts, r.all[i].Scenarios)
 	return r.guide.progress.Run(ctx, plan, ours, opt)
 }
 
+// guideVerdict takes out of a verdict what the progress says of the assignment's suite. That suite
+// makes the run incomplete only if a step that the run has reached is untested.
+func (r *seedRun) guideVerdict(v *report.Verdict) {
+	v.Guide(r.guide.progress.Finished())
+	if !r.guide.progress.Untested() {
+		v.Gaps = workspace.Gaps(r.guide.others, r.ws.Untested)
+	}
+	if v.Short {
+		_, skipped := jobsOf(r.guide.others, 0, 0)
+		v.Skipped = slices.Concat(skipped, r.ws.Skipped)
+	}
+}
+
+// printProgressOfProcesses ends a run that has fallen back to real processes, with their result.
+func (r *seedRun) printProgressOfProcesses(result error) {
+	switch {
+	case result == nil:
+		r.guide.progress = steps.New(r.guide.parts, nil)
+		r.guide.progress.PassedAsProcesses()
+		r.printProgress()
+	case errors.Is(result, errFailed):
+		fmt.Fprintln(r.out)
+		r.sayLine(contract.Say("Real processes run all tests of part %s at once. Next: the first "+
+			"step in %s that has a test that failed.", r.guide.parts[0].As, r.page()))
+	}
+}
+
+// page returns the module's file with the assignment.
+func (r *seedRun) page() string { return skeleton.PageIn(r.what.Place.Root, r.hint.lang) }
+
 // printProgress prints the progress and the next step.
 func (r *seedRun) printProgress() {
-	page := skeleton.PageIn(r.what.Place.Root, r.hint.lang)
-	r.guide.progress.Print(r.out, steps.Module{Lab: r.guide.lab, Page: page,
+	r.guide.progress.Print(r.out, steps.Module{Lab: r.guide.lab, Page: r.page(), Race: r.race,
 		Comparable: hasComparison(r.guide.lab), Installed: hasSolutions()})
 }

@@ -12,7 +12,10 @@ import (
 	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/command"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/steps"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/workspace"
 )
@@ -66,6 +69,32 @@ func TestPlainRunFollowsTheAssignment(t *testing.T) {
 	require.Regexp(t, `\nok: .*\n\nGreen: 2A\nStill to come: 2B, .*\nNext: part 2B, step 1 `, out)
 	require.NotRegexp(t, "not checked|skipped", out)
 	require.Contains(t, inModule(t, command.CannotRun, dir, "run -compare"), "nothing to compare")
+}
+
+func TestMapReduceAsProcessesEndsWithTheNextStep(t *testing.T) {
+	var out strings.Builder
+	r := seedRun{out: screen.Plain(&out),
+		guide: &guide{lab: "mr", parts: skeleton.Parts("mr", words.English)}}
+	r.hint, r.race = &hintFlags{lang: words.English}, true
+	r.printProgressOfProcesses(errInterrupted)
+	require.Empty(t, out.String())
+	r.printProgressOfProcesses(errFailed)
+	require.Regexp(t, `^\nReal processes run all tests of part 1 `, out.String())
+	r.printProgressOfProcesses(nil)
+	require.Contains(t, out.String(),
+		"Green: 1\nCould not be tested: beyond\nNext: part beyond, step 1 ")
+	require.Contains(t, out.String(), "then  lab run -race\n")
+}
+
+func TestGuidedVerdictKeepsWhatOtherSuitesSkip(t *testing.T) {
+	other := &workspace.Built{Scenarios: []testbin.Scenario{
+		{Name: "TestOther", Skip: "a reason", Course: true}}}
+	r := seedRun{ws: &workspace.Workspace{},
+		guide: &guide{progress: steps.New(nil, nil), others: []*workspace.Built{other}}}
+	v := report.Verdict{Short: true, Skipped: []string{"TestOurs: no log", "TestOther: a reason"}}
+	r.guideVerdict(&v)
+	require.Equal(t, []string{"TestOther: a reason"}, v.Skipped)
+	require.Len(t, v.Incomplete(), 1)
 }
 
 func TestRaft1HasTheNamesOfItsYear(t *testing.T) {
@@ -128,7 +157,7 @@ func TestCompareStores(t *testing.T) {
 
 func TestLedgerOfAnEarlierReleaseIsIncomplete(t *testing.T) {
 	o := &workspace.Built{Scenarios: []testbin.Scenario{
-		{Skip: "a reason", Cause: contract.NoAbility, Ability: "wire format"}}}
+		{Skip: "a reason", Cause: contract.NoAbility, Ability: testbin.WireFormat}}}
 	require.Empty(t, workspace.Gaps([]*workspace.Built{o}, nil), "as our reference")
 	o.Binary.Module = newModule(t, "pow")
 	require.Len(t, workspace.Gaps([]*workspace.Built{o}, nil), 1)

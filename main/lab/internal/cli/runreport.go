@@ -32,7 +32,7 @@ func (r *seedRun) report(ctx context.Context) error {
 		Race:    r.race, Notes: r.notes, Short: !r.verbose, Users: !areReferences(r.all),
 		Broken: ws.Broken, Processes: asProcesses, Changes: r.headlines(ctx, r.changes)}
 	if r.guide != nil {
-		v.Guide(r.guide.progress.Finished(), r.guide.progress.Untested())
+		r.guideVerdict(&v)
 	}
 	v.Own = triage.AskOwnTests(ctx, &r.what, tallies, jobs, out)
 	if sh.before > 0 {

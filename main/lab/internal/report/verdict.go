@@ -51,18 +51,9 @@ type Verdict struct {
 }
 
 // Guide fits the verdict to a run that has followed the steps of an assignment. The progress comes
-// below it and says what has not run, so a short verdict leaves that out, and its table.
-// Until all steps are green, it is also silent on rules that had nothing to go by.
-// The run is incomplete only if a step that it has reached is untested.
-func (v *Verdict) Guide(finished, untested bool) {
-	v.guided, v.midway = true, !finished
-	if !untested {
-		v.Gaps = nil
-	}
-	if v.Short {
-		v.Skipped = nil
-	}
-}
+// below it, so a short verdict leaves out its table. Until all steps are green, it is also silent
+// on rules that had nothing to go by.
+func (v *Verdict) Guide(finished bool) { v.guided, v.midway = true, !finished }
 
 // Processes says how a MapReduce has done as real processes. The zero value means that it has not
 // run so.

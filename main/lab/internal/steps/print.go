@@ -18,6 +18,7 @@ type Module struct {
 	Page       string // the file with the assignment, as the learner would name it
 	Comparable bool   // the lab has a comparison
 	Installed  bool   // this lab has our solutions and the other labs
+	Race       bool   // the run had the race detector
 }
 
 // nextLab has the lab that follows each in main/docs/labs.md.
@@ -57,7 +58,11 @@ func (p *Progress) Print(out screen.Screen, m Module) {
 	for _, command := range s.Commands {
 		line("  test  %s", out.Pasteable(command))
 	}
-	line("  then  %s", out.Pasteable("lab run"))
+	again := "lab run"
+	if m.Race { // without it, a step that is red for a data race would turn green
+		again += " -race"
+	}
+	line("  then  %s", out.Pasteable(again))
 }
 
 // printEnd says what is left to do when all parts are green.

@@ -72,17 +72,21 @@ func (s *step) has(sc testbin.Scenario) bool {
 		})
 }
 
+// insistsOn reports whether one of the step's scenarios is the course's, or is named in its text.
+func (s *step) insistsOn(sc testbin.Scenario) bool {
+	return sc.Course || slices.Contains(s.Tests, path.Base(sc.Test))
+}
+
 // misses reports whether a scenario is skipped although the step can't do without it. It can do
 // without those that need more than the assignment asks for.
 func (s *step) misses(sc testbin.Scenario) bool {
-	return sc.Skip != "" && (sc.Course || slices.Contains(s.Tests, path.Base(sc.Test)) ||
-		sc.Skip == testbin.NoTest || sc.Cause == contract.NoStalls ||
-		sc.Ability == "wire format") // which the ledgers of earlier releases lack
+	return sc.Skip != "" && (s.insistsOn(sc) || sc.Skip == testbin.NoTest ||
+		sc.Cause == contract.NoStalls || sc.Ability == testbin.WireFormat)
 }
 
 // Run is [runner.Run] for the jobs of one step after the other. At a step that is red or not
-// written it leaves the part, and goes on only with later parts that are begun. If it never has
-// to, it ends with the jobs that belong to no step. ours tells those of the assignment's suite.
+// written it leaves the part, and goes on only with later parts that are begun. ours tells the
+// jobs of the assignment's suite. Those of the module's other suites come last, if no step is red.
 //
 // The tallies end with the first red step, so that a report shows no failure of a later one.
 func (p *Progress) Run(ctx context.Context, plan []runner.Job, ours func(runner.Job) bool,
@@ -133,10 +137,20 @@ func (p *Progress) Run(ctx context.Context, plan []runner.Job, ours func(runner.
 			left = s.part
 		}
 	}
-	if left == nil {
-		run(func(runner.Job) bool { return true })
+	if p.find(red) == nil {
+		run(func(j runner.Job) bool { return left == nil || !ours(j) })
 	}
 	return reported, err
+}
+
+// PassedAsProcesses notes that a MapReduce has passed as real processes, which run all tests of
+// the first part and no others.
+func (p *Progress) PassedAsProcesses() {
+	for _, s := range p.steps {
+		if s.state = untested; s.part == p.steps[0].part {
+			s.state = green
+		}
+	}
 }
 
 // runSome runs the jobs with some indices. The callbacks of opt get indices of the plan.
@@ -174,6 +188,7 @@ func (p *Progress) begun(part *skeleton.Part) bool {
 // done without what only a later step is about.
 func (p *Progress) judge(i int, tallies []*runner.Tally) state {
 	some := func(is func(*runner.Tally) bool) bool { return slices.ContainsFunc(tallies, is) }
+	s := p.steps[i]
 	isDue := func(piece contract.Part) bool {
 		first, known := p.first[piece]
 		return known && first <= i
@@ -185,8 +200,9 @@ func (p *Progress) judge(i int, tallies []*runner.Tally) state {
 		return notRun
 	case some(func(t *runner.Tally) bool { return slices.ContainsFunc(t.Missed(), isDue) }):
 		return unwritten
-	case !some(func(t *runner.Tally) bool { return t.Done > t.Untried }),
-		slices.ContainsFunc(p.steps[i].tests, p.steps[i].misses):
+	case !some(func(t *runner.Tally) bool { return !t.Idle() }),
+		some(func(t *runner.Tally) bool { return t.Idle() && s.insistsOn(t.Job.Scenario) }),
+		slices.ContainsFunc(s.tests, s.misses):
 		return untested
 	}
 	return green

@@ -52,8 +52,8 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 		}
 	}
 	p := New(assignment, scenarios)
-	tallies, err := p.Run(t.Context(), plan, func(runner.Job) bool { return true },
-		runner.Options{})
+	ours := func(j runner.Job) bool { return j.Scenario.Suite == "raft" }
+	tallies, err := p.Run(t.Context(), plan, ours, runner.Options{})
 	require.NoError(t, err)
 	for _, tally := range tallies {
 		reported += " " + tally.Job.Scenario.Name
@@ -106,6 +106,32 @@ func TestPartThatDidNotRunIsNotGreen(t *testing.T) {
 		"Green: 3A (steps 1-2), 3B\nCould not be tested: 3A (step 3), networks\nNext: part 3A")
 }
 
+func TestOtherSuitesDoNotWaitForUnwrittenParts(t *testing.T) {
+	reported, _ := follow(t, func(sc *testbin.Scenario) {
+		if sc.Name == "TestStar" {
+			sc.Suite = "kvraft"
+		} else {
+			withoutLog(sc)
+		}
+	}, "TestStar")
+	require.Equal(t, "TestOne2A TestTwo2A TestThree2A TestStar", reported)
+}
+
+func TestStepWithATestThatTriedNothingIsNotGreen(t *testing.T) {
+	scenarios := []testbin.Scenario{{Test: "TestA"}, {Test: "TestB"}, {Test: "TestC"}}
+	p := New([]skeleton.Part{{Steps: []skeleton.Step{{Tests: []string{"TestA", "Test[BC]"}}}}},
+		scenarios)
+	for untried, want := range []state{untested, green} { // only TestA is named
+		var tallies []*runner.Tally
+		for _, sc := range scenarios {
+			tallies = append(tallies, &runner.Tally{Job: runner.Job{Scenario: sc, Seeds: 1},
+				Sums: runner.Sums{Done: 1}})
+		}
+		tallies[untried].Untried = 1
+		require.Equal(t, want, p.judge(0, tallies))
+	}
+}
+
 func TestAllGreenNamesTheComparisonAndTheNextLab(t *testing.T) {
 	_, text := follow(t, written)
 	require.Contains(t, text, "Green: 3A, 3B, networks\nAll parts are green.")
@@ -119,6 +145,12 @@ func TestUntouched(t *testing.T) {
 		require.NoError(t, skeleton.Write(lab, dir, "../../../.."))
 		require.True(t, Untouched(dir, lab), lab)
 		require.Equal(t, lab != "pow", slices.Contains(skeleton.Labs(), nextLab[lab]), lab)
+
+		more := filepath.Join(dir, "more")
+		require.NoError(t, os.Mkdir(more, 0o755))
+		require.NoError(t, os.WriteFile(filepath.Join(more, "a.go"), []byte("package a"), 0o644))
+		require.False(t, Untouched(dir, lab), lab)
+		require.NoError(t, os.RemoveAll(more))
 
 		files, _ := filepath.Glob(filepath.Join(dir, "*.go")) // the first is no test
 		text, err := os.ReadFile(files[0])

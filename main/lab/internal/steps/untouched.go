@@ -3,8 +3,8 @@ package steps
 import (
 	"go/scanner"
 	"go/token"
+	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -14,19 +14,22 @@ import (
 // Untouched reports whether the Go files of a module are still those of its skeleton, but for
 // comments and layout.
 func Untouched(dir, lab string) bool {
-	entries, _ := os.ReadDir(dir)
-	found := false
-	for _, e := range entries {
-		name := e.Name()
-		if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") {
-			text, err := os.ReadFile(filepath.Join(dir, name))
-			if err != nil || !slices.Equal(tokens(text), tokens(skeleton.File(lab, name))) {
-				return false
+	module, untouched := os.DirFS(dir), false
+	_ = fs.WalkDir(module, ".", func(name string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+		case e.IsDir() && name != "." && strings.HasPrefix(e.Name(), "."):
+			return fs.SkipDir
+		case strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go"):
+			text, err := fs.ReadFile(module, name)
+			untouched = err == nil && slices.Equal(tokens(text), tokens(skeleton.File(lab, name)))
+			if !untouched {
+				return fs.SkipAll
 			}
-			found = true
 		}
-	}
-	return found
+		return nil
+	})
+	return untouched
 }
 
 // tokens returns those of a Go file, without its comments.

@@ -11,6 +11,10 @@ import (
 // NoTest is the Skip of a scenario whose test is missing, misnamed, or skips itself.
 const NoTest = "the test is missing or skips itself"
 
+// WireFormat is the Ability of the ledger's scenarios with liars. Modules of earlier releases lack
+// it.
+const WireFormat = "wire format"
+
 // untested returns the scenarios that the output of -lab.list declares, but that are not among the
 // tested ones. A test that skips itself before it has named any scenario stands for its scenarios.
 func untested(output string, tested []Scenario) (missing []Scenario) {

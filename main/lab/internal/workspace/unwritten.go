@@ -80,7 +80,7 @@ func Gaps(all []*Built, untested []string) (gaps []contract.Message) {
 				ofCourse++
 			case sc.Cause == contract.Unwritten:
 				others++
-			case sc.Ability == "wire format" && o.Binary.Module != "" &&
+			case sc.Ability == testbin.WireFormat && o.Binary.Module != "" &&
 				skeleton.LabOf(o.Binary.Module) == "pow":
 				liars++
 			}
