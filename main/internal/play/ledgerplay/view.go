@@ -97,9 +97,9 @@ func (n *network) view() any {
 	return v
 }
 
-// declines reports whether a node knows the tip of the user's copy, but follows another branch with
-// at least as much work. No event or message says so, hence it looks into the node. The mutant of a
-// challenge does not go by work.
+// declines reports whether a node knows the tip of the user's copy, but follows another branch
+// with at least as much work. No event or message says so, hence it looks into the node. The
+// mutant of a challenge does not go by work.
 func (n *network) declines(name string) bool {
 	if n.running[name] == nil || !n.works(name) || n.Setup.Mutant != "" {
 		return false

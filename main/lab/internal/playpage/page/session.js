@@ -150,7 +150,8 @@ const session = {
     /** @param {number} by */
     function count(by) {
       session.opening += by;
-      for (const id of ['front', 'beside', 'expert', 'share']) byId(id).inert = session.opening > 0;
+      for (const id of ['front', 'beside', 'expert', 'share'])
+        byId(id).inert = session.opening > 0;
     }
     let locked = true;
     count(1);

@@ -147,7 +147,8 @@ const mountTree = (() => {
   function drawRebukes({ nodes, blocks, yours }) {
     /** @type {(key: string, who: LedgerTip[], values: object) => HTMLElement} */
     function rebuke(key, who, values) {
-      const names = new Intl.ListFormat(language.current()).format(who.map(n => cast.name(n.name)));
+      const names = new Intl.ListFormat(language.current())
+        .format(who.map(n => cast.name(n.name)));
       const text = say('play.ledger.' + key, { names, ...values });
       return h('p', { class: 'bad rebuke ' + key }, text);
     }

@@ -249,7 +249,8 @@ const ledger = {
         const { nodes, heard } = ledger.state();
         for (const { name, height, hash, ban, declines } of [heard, ...nodes]) {
           const { badge, element } = stage.seat(name);
-          element.toggleAttribute('data-refuses', Boolean(ban || (declines && ledger.published())));
+          const refuses = Boolean(ban || (declines && ledger.published()));
+          element.toggleAttribute('data-refuses', refuses);
           write(badge, String(height));
           update(badge, { 'data-hash': hash, title: say('play.ledger.tip', { height }) });
         }

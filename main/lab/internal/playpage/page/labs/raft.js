@@ -193,7 +193,7 @@
     };
   }
 
-  /** @type {(candidate: Colleague) => Columns} what the voters compare (§5.4.1), and their votes */
+  /** @type {(candidate: Colleague) => Columns} what the voters compare (§5.4.1), and the votes */
   function election(candidate) {
     /** @type {(s: Colleague) => number[]} the term and the index of its last entry */
     const end = ({ log, status }) => [log[status.LastIndex] ?? 0, status.LastIndex];
