@@ -209,11 +209,15 @@ func same(a, b Header) error {
 
 // Merge returns the reports of all shares, by submission, and the submissions without one.
 func Merge(all []*Class) (b Gradebook, err error) {
-	first := all[0]
+	first, ledger := all[0], map[string]float64{}
 	for i, c := range all {
 		if err := same(first.Header, c.Header); err != nil {
 			return b, fmt.Errorf("%s and %s are from different runs: %w", first.Path,
 				c.Path, err)
+		}
+		if !c.ledgersAgree(ledger) {
+			return b, fmt.Errorf("%s has grades of pow by other parts; run each share again",
+				c.Path)
 		}
 		for _, other := range all[:i] {
 			if other.Header.I == c.Header.I {

@@ -1,7 +1,9 @@
 package grade
 
 import (
+	"fmt"
 	"maps"
+	"math"
 	"reflect"
 	"slices"
 )
@@ -38,4 +40,38 @@ func (s Scheme) withEarlierLedger() Scheme {
 	s = maps.Clone(s)
 	s["pow"] = earlier
 	return s
+}
+
+// CheckLedger returns an error if the class has a grade of pow by other parts than the scheme's.
+// The checksum does not show that: see [Scheme.withEarlierLedger].
+func (c *Class) CheckLedger(s Scheme) error {
+	points := map[string]float64{}
+	for _, p := range s["pow"] {
+		points[p.Name] = math.Round(100*p.Points) / 100
+	}
+	if !c.ledgersAgree(points) {
+		return fmt.Errorf("%s has other results (grades of pow by other parts); remove it or "+
+			"choose another name", c.Path)
+	}
+	return nil
+}
+
+// ledgersAgree reports whether the parts of pow in all reports have the given points. It adds the
+// parts that the map lacks.
+func (c *Class) ledgersAgree(points map[string]float64) bool {
+	for _, r := range c.Reports {
+		if r.Lab != "pow" {
+			continue
+		}
+		for _, p := range r.Parts {
+			if p.Of == 0 { // none of its tests was asked
+				continue
+			}
+			if of, ok := points[p.Part]; ok && of != p.Of {
+				return false
+			}
+			points[p.Part] = p.Of
+		}
+	}
+	return true
 }

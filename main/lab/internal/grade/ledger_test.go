@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/main/lab/internal/sweep"
 )
 
 // The checksum stands in for the ledger's earlier parts, and must still tell all terms apart.
@@ -22,4 +24,27 @@ func TestChecksumTellsLedgersApart(t *testing.T) {
 		}
 	}
 	require.Len(t, seen, 2*len(parts))
+}
+
+// Grades of the earlier ledger would stand in the wrong columns of a table with today's.
+func TestLedgersAreNotMixed(t *testing.T) {
+	today := defaults()
+	earlier := today.withEarlierLedger()
+	share := func(i int, lab string, s Scheme) *Class {
+		h := Header{Share: sweep.Share{I: i, N: 2}, Submissions: []string{"ann", "ben"}}
+		r := &Report{Submission: h.Own()[0], Lab: lab}
+		for _, p := range s[lab] {
+			r.Parts = append(r.Parts, PartReport{Part: p.Name, Of: p.Points})
+		}
+		return &Class{Header: h, Reports: []*Report{r}}
+	}
+	require.ErrorContains(t, share(1, "pow", earlier).CheckLedger(today), "other parts")
+	require.NoError(t, share(1, "pow", earlier).CheckLedger(earlier))
+	require.NoError(t, share(1, "pow", today).CheckLedger(today))
+	require.NoError(t, share(1, "raft", earlier).CheckLedger(today))
+
+	_, err := Merge([]*Class{share(1, "pow", earlier), share(2, "pow", today)})
+	require.ErrorContains(t, err, "other parts")
+	_, err = Merge([]*Class{share(1, "pow", earlier), share(2, "pow", earlier)})
+	require.NoError(t, err)
 }

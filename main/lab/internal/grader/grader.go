@@ -122,7 +122,10 @@ func (g *Grader) OpenClass(ctx context.Context, class string, share sweep.Share,
 	}
 	done := &grade.Class{Header: h}
 	if result != "" {
-		if done, err = grade.Open(result, h); err != nil {
+		if done, err = grade.Open(result, h); err == nil {
+			err = done.CheckLedger(g.Scheme)
+		}
+		if err != nil {
 			return nil, nil, fmt.Errorf("-result: %w", err)
 		}
 	}
