@@ -49,7 +49,7 @@ type books struct {
 	seq     map[string]int
 }
 
-// audit returns all flaws of a chain, the lowest first, and its books without the invalid payments.
+// audit returns the flaws of a chain, the lowest first, and its books without invalid payments.
 func (a *auditor) audit(chain []wire.Block) (flaws []flaw, after books) {
 	after = books{map[string]int64{}, map[string]int{}}
 	if chain[0].Hash() != a.genesis.Hash() {

@@ -78,7 +78,7 @@ paper §11  the paper's approximation of that
 
 `
 
-// undoes gives a new node the honest branch, and then the attacker's, each with a number of blocks.
+// undoes gives a new node the honest branch, then the attacker's, each with a number of blocks.
 // It reports whether the node has taken the payment back.
 func (t *racetrack) undoes(honest, secret int) bool {
 	t.nodes[0].Crash(disk.Keep)

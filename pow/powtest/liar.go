@@ -38,7 +38,7 @@ const (
 	shop    = "shop"
 )
 
-// A liar makes chains in the format of package wire, and sends them to node 0, which does not mine.
+// A liar makes chains in the wire format, and sends them to node 0, which does not mine.
 // True and false ones come from the same address, each under a new name.
 type liar struct {
 	*network
@@ -132,14 +132,14 @@ func (l *liar) look() Hash {
 	if !l.made[tip] {
 		l.Breach(sim.Breach{Check: "a node without hash rate finds no block", Paper: "§4",
 			Server: l.names[0], What: contract.Say(
-				"the HashRate of %s is 0, but nobody has sent it block %d of its chain", l.names[0],
-				len(chain)-1)})
+				"the HashRate of %s is 0, but nobody has sent it block %d of its chain",
+				l.names[0], len(chain)-1)})
 	}
 	return tip
 }
 
-// accepts sends a valid chain with more work than the node's, and waits until the node has it. what
-// describes the chain.
+// accepts sends a valid chain with more work than the node's, and waits until the node has it.
+// what describes the chain.
 func (l *liar) accepts(chain []wire.Block, what contract.Message) {
 	if flaws, _ := l.audit(chain); flaws != nil || workOf(chain) <= workOf(l.held) {
 		panic(fmt.Sprint("powtest: the scenario's honest chain is invalid or too light: ", flaws))

@@ -68,8 +68,8 @@ func chainLies() []scenario {
 			what: contract.Say("a block with a false difficulty")},
 			falseDifficulty, scenario{Name: "TestFalseDifficulty", Setup: setup{Retargets: true},
 				Doc: "a miner does the work, but for a difficulty of his own choice"}),
-		lying(lie{Check: "a longer chain with less work is refused", Paper: "§4, §5", lighter: true,
-			what: contract.Say("a longer chain with less work")},
+		lying(lie{Check: "a longer chain with less work is refused", Paper: "§4, §5",
+			lighter: true, what: contract.Say("a longer chain with less work")},
 			longerChain, scenario{Name: "TestLongerChain", Setup: setup{Retargets: true},
 				Doc: "a stranger lets the difficulty fall, and mines many cheap blocks"}),
 	}
@@ -103,6 +103,15 @@ func changedBlock(l *liar) {
 		// The node may have taken the blocks of the honest chain, which are valid.
 		l.acceptsTwin(l.overtaking(changed, honest))
 	}
+	// With the later blocks redone, a changed height is the only flaw.
+	l.grows(ann, 2)
+	l.tryAfter(l.held[:len(l.held)-2], 0, heightRule,
+		func(parent []wire.Block) (good, bad wire.Block) {
+			good = tipOf(change(l.held, len(parent)))
+			bad = good
+			bad.Height++
+			return good, solved(bad, bad.Difficulty)
+		})
 	// No amount of work changes the genesis block.
 	genesis := l.held[:1]
 	l.refuses(l.overtaking(change(genesis, 0), l.held), genesisRule)

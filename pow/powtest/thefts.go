@@ -47,8 +47,8 @@ func (l *liar) checkDepth(t wire.Tx, k int) {
 	if got := l.depth(0, t); got != k {
 		l.Breach(sim.Breach{Check: "confirmations follow from the chain", Paper: "§11",
 			Server: l.names[0], What: contract.Say(
-				"%s says that the payment of %d from %q to %q has %d confirmations; its own chain "+
-					"gives %d", l.names[0], t.Amount, t.From, t.To, got, k)})
+				"%s says that the payment of %d from %q to %q has %d confirmations; its own "+
+					"chain gives %d", l.names[0], t.Amount, t.From, t.To, got, k)})
 	}
 }
 

@@ -104,8 +104,8 @@ func ownBlockCheck(broken rule) (check, paper string) {
 	return "a mined block has only valid payments", "§2"
 }
 
-// blame describes the flaw of a block on a node's chain: the node has believed a lie, or a node has
-// made the block wrongly.
+// blame describes the flaw of a block on a node's chain: the node has believed a lie, or a node
+// has made the block wrongly.
 func (n *network) blame(i int, b wire.Block, f flaw) sim.Breach {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -55,7 +55,8 @@ func Genesis(difficulty uint64) Block {
 // Hash returns the hash of all of the block's fields.
 func (b Block) Hash() Hash {
 	raw := append(make([]byte, 0, 256), b.Prev[:]...)
-	raw = appendNumbers(raw, int64(b.Height), b.Time, int64(b.Difficulty), b.Reward, int64(b.Nonce))
+	raw = appendNumbers(raw, int64(b.Height), b.Time, int64(b.Difficulty), b.Reward,
+		int64(b.Nonce))
 	raw = appendText(raw, b.Miner)
 	for _, t := range b.Txs {
 		raw = append(t.appendSigned(raw), t.Sig[:]...)
