@@ -29,3 +29,21 @@ func TestEarlierLedgersAreGraded(t *testing.T) {
 			"not tested for proof of work or against liars", release)
 	}
 }
+
+// One program, built with the release and with the working tree, must find the same hashes and
+// balances on a disk, whichever of the two has mined its blocks.
+func TestTinyPowKeepsItsProgramsAndDisks(t *testing.T) {
+	modules := []string{userModule(t, checkout(t, fourth)), userModule(t, workTree)}
+	disk := t.TempDir()
+	run := func(module, command string) string {
+		goTool(t, module, "run", "./tinypow", command, disk)
+		shown, err := os.ReadFile(filepath.Join(disk, "shown"))
+		require.NoError(t, err)
+		return string(shown)
+	}
+	for i, module := range modules {
+		mined := run(module, "mine")
+		require.Greater(t, strings.Count(mined, "\n"), 45*(i+1))
+		require.Equal(t, mined, run(modules[1-i], "show"))
+	}
+}

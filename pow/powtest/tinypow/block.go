@@ -28,8 +28,8 @@ func solves(h Hash, difficulty uint64) bool {
 }
 
 // solve finds a proof of work: it tries nonces until the block's hash is small enough.
-func solve(b *Block) {
-	for !solves(b.Hash(), b.Difficulty) {
+func (c *Config) solve(b *Block) {
+	for !solves(c.hash(*b), b.Difficulty) {
 		b.Nonce++
 	}
 }
@@ -39,14 +39,16 @@ const Reward = wire.Reward
 
 // reward returns the new money in the block at a height.
 func (c *Config) reward(height int) int64 {
-	if c.Halving == 0 {
+	if !c.Wire {
 		return Reward
 	}
-	return Reward >> (height / c.Halving)
+	return Reward >> (height / wire.Halving)
 }
 
-// genuine reports whether a payment has its payer's signature.
-func genuine(t Tx) bool { return ed25519.Verify(wire.PublicKey(t.From), t.Signed(), t.Sig[:]) }
+// genuine reports whether a payment has its payer's signature, if it needs one.
+func (c *Config) genuine(t Tx) bool {
+	return !c.Wire || ed25519.Verify(wire.PublicKey(t.From), t.Signed(), t.Sig[:])
+}
 
 // accounts has the balance of each account, and the number that its next payment must have.
 type accounts struct {
@@ -87,6 +89,9 @@ func (l *Link) nextDifficulty(c *Config) uint64 {
 	}
 	want := int64(c.Period) * c.Spacing.Milliseconds()
 	took := l.Time - l.ancestor(l.Height-c.Period).Time
+	if !c.Wire {
+		return earlierDifficulty(l.Difficulty, want, took)
+	}
 	took = min(max(took, want/4, 1), 4*want)
 	return max(l.Difficulty*uint64(want)/uint64(took), 1)
 }
@@ -102,7 +107,10 @@ func (l *Link) ancestor(height int) *Link {
 // extend checks a block whose parent is l. It believes nothing that it can compute itself. It
 // returns the block's link, with the accounts after the block.
 func (l *Link) extend(b Block, c *Config) (*Link, error) {
-	hash := b.Hash()
+	if !c.Wire {
+		b.Reward = Reward // which earlier blocks don't state
+	}
+	hash := c.hash(b)
 	switch {
 	case b.Prev != l.Hash || b.Height != l.Height+1:
 		return nil, errors.New("wrong parent")
@@ -116,7 +124,7 @@ func (l *Link) extend(b Block, c *Config) (*Link, error) {
 	after := l.after.clone()
 	after.balance[b.Miner] += b.Reward
 	for _, t := range b.Txs {
-		if !genuine(t) {
+		if !c.genuine(t) {
 			return nil, errForged
 		}
 		if err := after.pay(t); err != nil {

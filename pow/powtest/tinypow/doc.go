@@ -3,8 +3,8 @@
 //
 // It has accounts instead of coins, keeps the balances after each block beside it, sends blocks
 // whole, and handles everything on one loop. It shares no code and no message with package pow,
-// and that is its purpose: the suite has to work for it. It solves the lab of "lab new pow":
-// it speaks the format of package wire, and believes no block that it has not checked.
+// and that is its purpose: the suite has to work for it. With [Config.Wire] it solves the lab of
+// "lab new pow": it speaks the format of package wire, and believes no block unchecked.
 //
 // The steps in the comments are those of §5 of Nakamoto's paper. Read the files in this order:
 //
@@ -13,6 +13,7 @@
 //	gossip.go   broadcasting blocks and payments, and catching up
 //	store.go    blocks on the disk
 //	wallet.go   the methods for users: paying, and asking for balances
+//	earlier.go  the rules of earlier releases, which you can skip
 //
 // # Attaching the suite
 //
@@ -34,7 +35,7 @@
 // connections to its peers, a disk, random numbers, a clock, and the hash rate to mine with.
 //
 //	func start(p powtest.Peer) (node, error) {
-//		n, err := tinypow.Start(tinypow.Config{Name: p.Name, Disk: p.Disk, ...})
+//		n, err := tinypow.Start(tinypow.Config{Name: p.Name, Disk: p.Disk, Wire: true, ...})
 //		p.Serve(n) // the RPC handlers
 //		return node{n}, err
 //	}

@@ -24,7 +24,11 @@ type Config struct {
 	Difficulty uint64        // of the first block
 	Spacing    time.Duration // the intended time between blocks
 	Period     int           // blocks between changes of the difficulty; 0 means 10
-	Halving    int           // blocks between halvings of the reward; 0 means that it stays
+
+	// Wire selects the lab's rules, those of package wire. Without it, a node keeps the rules and
+	// opens the disks of earlier releases: no signatures, no halving, and other hashes than those
+	// of Block.Hash. A network or a disk can't change between the two.
+	Wire bool
 }
 
 // Peer is another node.
@@ -51,7 +55,10 @@ func Start(c Config) (*Node, error) {
 		Block: wire.Genesis(c.Difficulty),
 		after: accounts{map[string]int64{}, map[string]int{}},
 	}
-	genesis.Hash = genesis.Block.Hash()
+	if !c.Wire {
+		genesis.Time = 0
+	}
+	genesis.Hash = c.hash(genesis.Block)
 	n := &Node{Config: c, blocks: map[Hash]*Link{genesis.Hash: genesis}, tip: genesis}
 	if err := n.load(); err != nil {
 		return nil, err
@@ -83,7 +90,7 @@ func (n *Node) mine() {
 			b.Txs = append(b.Txs, t)
 		}
 	}
-	solve(&b)
+	n.solve(&b)
 	if err := n.add(b); err == nil {
 		n.broadcast(b)
 	}
@@ -94,7 +101,7 @@ var errOrphan = errors.New("unknown parent")
 
 // add accepts a block only if it is valid (step 5). It saves the block and inserts it.
 func (n *Node) add(b Block) error {
-	if n.blocks[b.Hash()] != nil {
+	if n.blocks[n.hash(b)] != nil {
 		return nil
 	}
 	parent := n.blocks[b.Prev]
@@ -151,7 +158,7 @@ func (n *Node) addToPool(t Tx) error {
 	if slices.ContainsFunc(n.pool, func(o Tx) bool { return o.From == t.From && o.Seq == t.Seq }) {
 		return errors.New("the payment waits already, or another one instead of it")
 	}
-	if !genuine(t) {
+	if !n.genuine(t) {
 		return errForged
 	}
 	n.pool = append(n.pool, t)

@@ -42,7 +42,7 @@ func config(p powtest.Peer) tinypow.Config {
 	c := tinypow.Config{
 		Name: p.Name, Disk: p.Disk, Rand: p.Rand, Host: p.Process,
 		HashRate: p.HashRate, Difficulty: p.Difficulty, Spacing: p.Spacing,
-		Period: p.Period, Halving: wire.Halving,
+		Period: p.Period, Wire: true,
 	}
 	for _, neighbor := range p.Peers {
 		c.Peers = append(c.Peers, tinypow.Peer(neighbor))

@@ -27,7 +27,9 @@ func (n *Node) Draft(to string, amount int64) (t Tx, err error) {
 		if amount > have {
 			err = errors.New("not enough money")
 		}
-		copy(t.Sig[:], ed25519.Sign(wire.PrivateKey(n.Name), t.Signed()))
+		if n.Wire {
+			copy(t.Sig[:], ed25519.Sign(wire.PrivateKey(n.Name), t.Signed()))
+		}
 	})
 	return t, err
 }
