@@ -58,7 +58,7 @@ func apiBreaks(before, after *apidiff.Module) (breaks []string) {
 // libraries lists the modules that users import, by their folders.
 var libraries = []string{".", "main/6.5840", "main/foreign"}
 
-// aliased has what apidiff says because tinypow's Block, Tx and News are now aliases, which it does
+// aliased has what apidiff says because tinypow's Block, Tx and News are aliases, which it does
 // not follow. changedSymbols does, and testdata/tinypow uses each of these names.
 var aliased = func() (findings []string) {
 	const wire = "6.824/pow/powtest/wire."
