@@ -28,8 +28,8 @@ var (
 	essential = []share{{"check", whole}, {"what", 3}, {"frozen", 6}, {"code", 8}, {"then", 1},
 		{"later", 3}, {"seen", 2}, {"harm", whole}, {"digest", whole}, {"shrunk", whole},
 		{"again", whole}}
-	optional = []share{{"code", 14}, {"error", 3}, {"then", 2}, {"later", 7}, {"locks", 6},
-		{"stall", 7}, {"story", 5}, {"events", 5}, {"page", 1}, {"what", 6}, {"paper", 1},
+	optional = []share{{"code", 14}, {"error", 3}, {"then", 2}, {"locks", 6}, {"stall", 7},
+		{"page", 1}, {"later", 5}, {"story", 5}, {"events", 5}, {"what", 6}, {"paper", 1},
 		{"story", 9}, {"when", 1}, {"under", 2}, {"trace", 1}, {"code", whole}, {"later", whole},
 		{"locks", whole}, {"error", whole}, {"seen", whole}, {"stall", 14}, {"what", 12},
 		{"story", 14}, {"whole", 1}, {"frozen", whole}, {"story", whole}, {"what", whole},
@@ -54,6 +54,9 @@ func Brief(out screen.Screen, f *runner.Failure, rows int) (text string, cut boo
 		shown[contract.WhatField] = whole
 	}
 	for _, s := range optional {
+		if s.label == contract.PageField && !slices.ContainsFunc(fields, has(s.label)) {
+			s.label = contract.TraceField // of which lab view makes the page
+		}
 		before, most := shown[s.label], 0
 		if i := slices.IndexFunc(fields, has(s.label)); i >= 0 {
 			most = min(s.lines, len(fields[i].Lines), rows)

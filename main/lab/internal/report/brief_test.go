@@ -113,3 +113,9 @@ func TestBriefQuotesTheLinesOfTheLaterFailure(t *testing.T) {
 		Failure: quoting("a rule", 1), Then: new(quoting("agreement", 2))}}, 1)
 	require.Regexp(t, `raft.go:1 .*\n  then    agreement: .*\n  later   .*\n +raft.go:2 `, text)
 }
+
+func TestBriefWithoutAPageKeepsTheTraceBeforeTheEvents(t *testing.T) {
+	text, _ := Brief(out, &runner.Failure{Text: "raft/TestX seed=1 failed\n  check   a rule\n" +
+		numbered("events", "event %d", 20) + "  trace   x.jsonl\n"}, 5)
+	require.Contains(t, text, "\n  trace   x.jsonl\n")
+}
