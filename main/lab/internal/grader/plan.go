@@ -67,7 +67,7 @@ func (a *attempt) notRun(sc testbin.Scenario) grade.Test {
 		t.SetResult(grade.Unwritten, "snapshots are not written yet")
 	case a.lab == "raft" && sc.Ability == "disk":
 		t.SetResult(grade.Unchecked, "lab can't see the writes of its Persister")
-	case a.lab == "pow" && sc.Ability == "wire format":
+	case a.lab == "pow" && sc.Ability == testbin.WireFormat:
 		t.SetResult(grade.Unwritten, "not tested for proof of work or against liars: the node "+
 			"lacks the wire format of today's lab new pow")
 	case a.lab == "rsm" && sc.Ability == "stops":
