@@ -156,12 +156,13 @@ func TestASuiteThatTellsOfFaultsItself(t *testing.T) {
 		{At: 2e9, Kind: trace.Shown, Node: "b", Text: trace.Printed, State: "debugging"},
 		{At: 4e9, Kind: trace.Shown, Node: "b", Text: trace.Steered, State: "says Done"},
 		{At: 4e9, N: 3e9, Kind: trace.Shown, Node: "a", Text: trace.Steered, State: "empties"},
+		{At: 4e9, N: 1e9, Kind: trace.Shown, Node: "a", Text: trace.Steered, State: "opens"},
 	} {
 		s.see(e)
 	}
 	story := s.end(&result{violation: &sim.Violation{At: 4e9, Check: "rule"}}).Text(nil)
-	require.Equal(t, "1.000000s a freezes 3.000000s a empties 4.000000s b says Done "+
-		"4.000000s BROKEN rule", strings.Join(strings.Fields(story), " "))
+	require.Equal(t, "1.000000s a opens 1.000000s a freezes 3.000000s a empties "+
+		"4.000000s b says Done 4.000000s BROKEN rule", strings.Join(strings.Fields(story), " "))
 }
 
 func TestSuchASuiteHasAStoryWithoutShrinking(t *testing.T) {

@@ -24,6 +24,7 @@ type story struct {
 	terse  bool                             // see [Suite.TellsFaults]
 	lines  []trace.Told
 	stalls int
+	dated  map[*contract.Message]bool // the words of the lines that [story.insert] has added
 
 	busy    map[string]bool         // clients that wait for an answer
 	waiting map[string][]trace.Told // what they are to ask next
@@ -70,7 +71,8 @@ func newStory(tell func(sim.Event) string, played bool) *story {
 	}
 	return &story{tell: tell, played: played,
 		busy: map[string]bool{}, waiting: map[string][]trace.Told{},
-		asked: map[string]int{}, linesOf: map[operation][]int{}}
+		asked: map[string]int{}, linesOf: map[operation][]int{},
+		dated: map[*contract.Message]bool{}}
 }
 
 // Narrator returns a function that takes the events of a played run, in order, and returns the
@@ -167,6 +169,10 @@ func (s *story) see(e sim.Event) {
 			line.Minor, line.Printed = true, true
 		case trace.Steered:
 			m, line.At = wordsFor(e, fmt.Sprint(e.State)), cmp.Or(time.Duration(e.N), e.At)
+			if s.terse && e.N != 0 {
+				s.insert(saying(line, m))
+				return
+			}
 		default:
 			m, line.Minor = s.told(e), true
 		}
@@ -191,6 +197,19 @@ func (s *story) see(e sim.Event) {
 	if line.Text != "" {
 		s.lines = append(s.lines, line)
 	}
+}
+
+// insert adds a line that has a time of its own. Among those of that instant, it comes after the
+// others that have one, and before the rest: what a process has done precedes the fault that
+// stops it.
+func (s *story) insert(line trace.Told) {
+	i := len(s.lines)
+	for ; i > 0; i-- {
+		if l := s.lines[i-1]; l.At < line.At || l.At == line.At && s.dated[l.Words] {
+			break
+		}
+	}
+	s.lines, s.dated[line.Words] = slices.Insert(s.lines, i, line), true
 }
 
 // saying returns a line with its text.
@@ -261,8 +280,6 @@ func (s *story) end(res *result) contract.Field {
 func (s *story) screenful(res *result) contract.Field {
 	if s.terse {
 		s.lines = slices.DeleteFunc(s.lines, func(l trace.Told) bool { return l.Printed })
-		slices.SortStableFunc(s.lines,
-			func(a, b trace.Told) int { return cmp.Compare(a.At, b.At) })
 	}
 	return s.field(res, trace.Screenful)
 }

@@ -128,7 +128,7 @@ func (j *job) show(c clue) {
 	}
 }
 
-// tell adds something that has happened earlier to the story.
+// tell adds something that has happened at a time to the story, before a fault of that instant.
 func (j *job) tell(who string, at time.Duration, text contract.Message) {
 	text = j.relative(text)
 	j.Record(sim.Event{Kind: trace.Shown, Node: who, Text: trace.Steered, N: uint64(at),

@@ -82,7 +82,7 @@ func (j *job) noteAwake(name string) {
 	if since, ok := j.frozenAt[name]; ok && !paused {
 		delete(j.frozenAt, name)
 		j.woken[name] = true
-		j.Steer(name, "wakes %.3g s later", (j.Now() - since).Seconds())
+		j.tell(name, j.Now(), contract.Say("wakes %.3g s later", (j.Now()-since).Seconds()))
 	}
 }
 

@@ -214,11 +214,11 @@ func (m *Monitor) commits(l *leadership, index int, event string) {
 	case copies == len(m.servers) || m.isCommitted(index):
 	case copies < m.majority():
 		m.broke(s, commitByMajority, event, "committed-by-a-minority", "%s, leader of term %d, "+
-			"has committed up to index %d, which at most %d of %d servers have accepted in that "+
+			"has committed index %d, which at most %d of %d servers have accepted in that "+
 			"term.", s, l.term, index, copies, len(m.servers))
 	default:
 		m.broke(s, commitByOwnTerm, event, "old-term-committed", "%s, leader of term %d, has "+
-			"committed up to index %d, although no entry of its own term is on a majority. "+
+			"committed index %d, although no entry of its own term is on a majority. "+
 			"Until then, a majority does not make earlier entries safe.", s, l.term, index)
 	}
 	term, known := m.tree.termAt(l.last, index)

@@ -117,6 +117,9 @@ func (g *goroutine) frames() (calls []frame) {
 // labs since 2025 call their servers through.
 var harness = regexp.MustCompile(`^6\.824/(labrpc|raft/rafttest/adapt)\b|/(labrpc|tester1)\.`)
 
+// suite matches calls in one of our suites, such as kvtest.
+var suite = regexp.MustCompile(`^6\.(824|5840)/[\w/]*[a-z]test\.`)
+
 // ours reports whether f is a call in the standard library or the harness, not in the code under
 // test.
 func (f *frame) ours() bool {
@@ -157,7 +160,9 @@ func sincePanic(stack string) ([]string, []frame) {
 		return nil, nil
 	}
 	end := begin + 1
-	for end < len(frames) && !harness.MatchString(frames[end].function) {
+	inSuite := suite.MatchString(frames[begin].function)
+	for end < len(frames) && !harness.MatchString(frames[end].function) &&
+		(inSuite || !suite.MatchString(frames[end].function)) {
 		end++
 	}
 	for end > begin+1 && strings.HasPrefix(frames[end-1].function, "reflect.") {

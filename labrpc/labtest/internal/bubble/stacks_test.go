@@ -30,6 +30,9 @@ func TestPanickedShowsTheCodeUnderTest(t *testing.T) {
 		"created by 6.824/labrpc/labtest/sim.(*World).act in goroutine 5\n\t/kit/actor.go:1 +0xa5"
 	require.Equal(t, code, Panicked(caught+code+called))
 	require.Equal(t, code, Panicked(caught+code))
+	const suite = "6.824/kvraft/kvtest.(*clerk).Get(0x1)\n\t/kit/client.go:145 +0x5e"
+	require.Equal(t, code, Panicked(caught+code+"\n"+suite+called))
+	require.Equal(t, suite, Panicked(caught+suite+called))
 	for _, other := range []string{"", "no traceback", caught, caught + called[1:]} {
 		require.Equal(t, other, Panicked(other))
 	}

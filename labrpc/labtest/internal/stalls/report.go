@@ -67,6 +67,9 @@ func (r *received) message() contract.Message {
 	if body := reflect.Indirect(reflect.ValueOf(r.Body())); body.Kind() == reflect.Struct {
 		if field, ok := body.Type().FieldByName("Term"); ok {
 			if term, err := body.FieldByIndexErr(field.Index); err == nil {
+				if r.Reply && !r.handled {
+					return contract.Say("got a reply of term %v to %s", term, what)
+				}
 				what = contract.Say("%s of term %v", what, term)
 			}
 		}

@@ -34,7 +34,7 @@ func (s *raft) timers() {
 			}
 		}
 		if n := len(timeouts); n == equalTimeouts && slices.Min(timeouts) == slices.Max(timeouts) {
-			s.note(timeoutsEqual, c.sent, "%s stood for election again after exactly %v, %d times",
+			s.note(timeoutsEqual, c.sent, "%s stood for election again after %v, %d times",
 				s, timeouts[0], n)
 		}
 		for _, a := range slices.Backward(s.arrived(since, c.sent)) {
