@@ -243,12 +243,11 @@ func (s *shrinker) attempt(c *Case) (o *sim.Outcome, runs int) {
 	return o, runs
 }
 
-// alike reports whether v, which may be nil, fails like the original: by the same check and
-// finding, and if it is a panic, in the same line. Code with several bugs often fails one check in
-// several ways, and shrinking must not change from one bug to another.
+// alike reports whether v, which may be nil, fails like the original: by the same check, and if it
+// is a panic, in the same line. Its finding may differ: one bug has several, and that of the
+// smaller run is often closer to it.
 func alike(v, original *sim.Violation) bool {
-	return v != nil && v.Check == original.Check &&
-		v.Failure.Finding == original.Failure.Finding && panicLine(v) == panicLine(original)
+	return v != nil && v.Check == original.Check && panicLine(v) == panicLine(original)
 }
 
 // panicLine returns the line at which a violation's panic happened, "" if none is known.

@@ -30,7 +30,7 @@ func TestRunsEndWithinTheBudget(t *testing.T) {
 	require.Equal(t, 2, s.runs)
 }
 
-func TestShrinkingDoesNotChangeToAnotherBug(t *testing.T) {
+func TestShrinkingDoesNotChangeToAnotherPanic(t *testing.T) {
 	failure := func(check, finding string, line int) *sim.Outcome {
 		return &sim.Outcome{Violation: &sim.Violation{Check: check, Failure: contract.Failure{
 			Finding: finding,
@@ -39,8 +39,7 @@ func TestShrinkingDoesNotChangeToAnotherBug(t *testing.T) {
 	same := func(original, smaller *sim.Outcome) bool {
 		return (&shrinker{Failure: &Failure{Outcome: original}}).same(&Case{}, smaller)
 	}
-	require.True(t, same(failure("rule", "a", 1), failure("rule", "a", 2)))
-	require.False(t, same(failure("rule", "a", 1), failure("rule", "b", 1)))
+	require.True(t, same(failure("rule", "a", 1), failure("rule", "b", 2)))
 	require.True(t, same(failure(sim.NoPanic, "", 1), failure(sim.NoPanic, "", 1)))
 	require.False(t, same(failure(sim.NoPanic, "", 1), failure(sim.NoPanic, "", 2)))
 }
