@@ -68,7 +68,7 @@ func looksRight(t *testing.T, tab context.Context, name string) {
 func TestFailurePageOfRaft(t *testing.T) {
 	const markup = "</script><img src=x>"
 	code := planted(t, "raft/raft.go", "&& fresh &&", `&& (fresh || "`+markup+`" != "") &&`)
-	report := labSays(t, "run", "raft/TestRejoin2B", "-seeds", "1", "-code", code)
+	report := labSays(t, "run", "raft/TestRejoin2B", "-seeds", "1", "-v", "-code", code)
 	tab := start(t, 1366, 900)
 	said := listen(t, tab)
 	opensOnTheVote := func(page string) {
