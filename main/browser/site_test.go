@@ -165,7 +165,8 @@ func TestSiteOnDemand(t *testing.T) {
 	}
 
 	const table = `a[href^="tours/table.html"]`
-	run(t, p.tab, find(table)+".hash = 'somewhere'") // as in the assignments' links to the tours
+	// With a fragment, as in the assignments' links to the tours.
+	run(t, p.tab, find(table)+".setAttribute('href', 'tours/table.html#somewhere')")
 	p.enter(table)
 	p.reach("How machines agree")
 	p.looks("table", "How machines agree", "机器如何达成一致")

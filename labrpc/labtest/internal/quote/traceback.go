@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -30,6 +31,10 @@ func fromTraceback(node string, heading contract.Message, at ...bubble.Line) con
 
 // sourceOf returns a line of a file, "" if it can't be read.
 func sourceOf(l bubble.Line) string {
+	if runtime.GOOS == "js" {
+		// A browser has no files. Its refusal would come from outside the bubble, which is fatal.
+		return ""
+	}
 	text, _ := os.ReadFile(l.Path)
 	if lines := strings.Split(string(text), "\n"); 0 < l.Number && l.Number <= len(lines) {
 		return strings.TrimSpace(lines[l.Number-1])
