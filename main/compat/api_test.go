@@ -1,7 +1,6 @@
 package compat
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -58,28 +57,6 @@ func apiBreaks(before, after *apidiff.Module) (breaks []string) {
 // libraries lists the modules that users import, by their folders.
 var libraries = []string{".", "main/6.5840", "main/foreign"}
 
-// aliased has what apidiff says because tinypow's Block, Tx and News are aliases, which it does
-// not follow. changedSymbols does, and testdata/tinypow uses each of these names.
-var aliased = func() (findings []string) {
-	const wire = "6.824/pow/powtest/wire."
-	for name, types := range map[string][2]string{
-		"Block":                 {"Block", wire + "Block"},
-		"Tx":                    {"Tx", wire + "Tx"},
-		"News":                  {"News", wire + "News"},
-		"Link.Block":            {"Block", wire + "Block"},
-		"Link.Txs":              {"[]Tx", "[]" + wire + "Tx"},
-		"(*Node).After":         {"func([]Hash, *News)"},
-		"(*Node).Confirmations": {"func(Tx) int"},
-		"(*Node).Draft":         {"func(string, int64) (Tx, error)"},
-		"(*Node).Submit":        {"func(Tx) error"},
-		"(*Node).Tell":          {"func(*News)"},
-	} {
-		findings = append(findings, fmt.Sprintf("./pow/powtest/tinypow.%s: changed from %s to %s",
-			name, types[0], cmp.Or(types[1], types[0])))
-	}
-	return findings
-}()
-
 // The latest release has all of the API since the second, so this test covers those too.
 func TestAPIOfLatestRelease(t *testing.T) {
 	// The one constant whose meaning is to change with every release.
@@ -91,7 +68,7 @@ func TestAPIOfLatestRelease(t *testing.T) {
 	for _, module := range libraries {
 		before := loadAPI(t, filepath.Join(checkout(t, latest), module))
 		for _, b := range apiBreaks(before, loadAPI(t, filepath.Join(workTree, module))) {
-			if !slices.Contains(counted, b) && !slices.Contains(aliased, b) {
+			if !slices.Contains(counted, b) {
 				t.Errorf("%s: %s", before.Path, b)
 			}
 		}

@@ -15,7 +15,7 @@
 //		})
 //	}
 //
-// The package tinypow below this one is a complete example.
+// Package tinypow below this one shows how to attach a ledger with messages of its own.
 //
 // The second part is for the lab's skeleton. It needs a Payer that speaks the format of package
 // wire, and so has two more methods:

@@ -14,9 +14,9 @@ func moneyLies() []scenario {
 			forgedSignature, scenario{Name: "TestForgedSignature",
 				Doc: "a stranger pays with another's money, in a block and outside of one"}),
 		lying(lie{Check: "a payment of a wrong amount is refused", Paper: "§2",
-			what: contract.Say("a payment of too much, or of less than nothing")},
+			what: contract.Say("a payment of too much, or of less than 1")},
 			overdraft, scenario{Name: "TestOverdraft",
-				Doc: "a stranger pays more than he owns, or less than nothing"}),
+				Doc: "a stranger pays more than he owns, or less than 1"}),
 		lying(lie{Check: "a coin that is spent twice is refused", Paper: "§2, §5",
 			what: contract.Say("one coin spent twice across a fork")},
 			spentTwice, scenario{Name: "TestSpentTwice",
@@ -95,9 +95,13 @@ func forgedSignature(l *liar) {
 func overdraft(l *liar) {
 	l.grows(ann, 2)
 	l.grows(mallory, 4)
-	l.tryEverywhere(amountRule, l.paying(func(parent []wire.Block) (good, bad wire.Tx) {
-		return l.payment(parent, mallory, ann, 5), l.payment(parent, mallory, ann, -5)
-	}))
+	pays := func(amount int64) pair {
+		return l.paying(func(parent []wire.Block) (good, bad wire.Tx) {
+			return l.payment(parent, mallory, ann, 5), l.payment(parent, mallory, ann, amount)
+		})
+	}
+	l.tryEverywhere(amountRule, pays(-5))
+	l.tryAfter(l.held, 0, amountRule, pays(0))
 	// Each of two payments in one block is covered, but together they are one coin too much.
 	l.tryAfter(l.held, 2, amountRule, func(parent []wire.Block) (good, bad wire.Block) {
 		_, has := l.audit(parent)
@@ -135,6 +139,14 @@ func spentTwice(l *liar) {
 		return paid, earlier
 	}))
 	l.checkAccounts()
+
+	// A payment skips a number, which would let it be made a second time.
+	l.tryAfter(l.held, 0, seqRule, l.paying(func(parent []wire.Block) (good, bad wire.Tx) {
+		good = l.payment(parent, mallory, shop, 1)
+		bad = good
+		bad.Seq++
+		return good, signed(bad, mallory)
+	}))
 
 	// The fork has both a rival of the payment, and the payment. With only the rival it is valid:
 	// the most work may take a payment back.

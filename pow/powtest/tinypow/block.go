@@ -1,25 +1,54 @@
 package tinypow
 
 import (
-	"crypto/ed25519"
+	"crypto/sha256"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"maps"
 	"math"
-
-	"6.824/pow/powtest/wire"
+	"time"
 )
 
-// The lab fixes how blocks and payments are written down.
-type (
-	// Hash identifies a block.
-	Hash = wire.Hash
-	// Block is a list of payments. It names the one before it by its hash, so blocks form a chain.
-	Block = wire.Block
-	// Tx is a payment. Seq numbers the payments of an account from 0, and a chain has each number
-	// only once. So a payment can't be replayed, and of two with the same number only one is made.
-	Tx = wire.Tx
-)
+// Hash identifies a block.
+type Hash = [32]byte
+
+// Tx is a payment. Seq numbers the payments of an account from 0, and a chain has each number only
+// once. So a payment can't be replayed, and of two payments with the same number only one is made.
+type Tx struct {
+	From, To string
+	Amount   int64
+	Seq      int
+}
+
+// Block is a list of payments. It names the block before it by its hash, so blocks form a chain.
+type Block struct {
+	Prev       Hash
+	Height     int
+	Time       int64  // in milliseconds
+	Difficulty uint64 // the expected number of tries to find the nonce
+	Miner      string // the account that gets the reward
+	Txs        []Tx
+	Nonce      uint64
+}
+
+// hash returns the block's hash. It first hashes the content, which is everything but the nonce,
+// and then the result together with the nonce. So a miner hashes the content only once.
+func (b *Block) hash() Hash { return withNonce(b.content(), b.Nonce) }
+
+func (b *Block) content() Hash {
+	rest := *b
+	rest.Nonce = 0
+	raw, err := json.Marshal(rest)
+	if err != nil {
+		panic(err) // it has no field that can't be encoded
+	}
+	return sha256.Sum256(raw)
+}
+
+func withNonce(content Hash, nonce uint64) Hash {
+	return sha256.Sum256(binary.BigEndian.AppendUint64(content[:], nonce))
+}
 
 // solves reports whether a hash is small enough to be a proof of work. A random hash is that small
 // with a probability of 1/difficulty.
@@ -28,27 +57,14 @@ func solves(h Hash, difficulty uint64) bool {
 }
 
 // solve finds a proof of work: it tries nonces until the block's hash is small enough.
-func (c *Config) solve(b *Block) {
-	for !solves(c.hash(*b), b.Difficulty) {
+func (b *Block) solve() {
+	for content := b.content(); !solves(withNonce(content, b.Nonce), b.Difficulty); {
 		b.Nonce++
 	}
 }
 
-// Reward is the new money in each of the first blocks.
-const Reward = wire.Reward
-
-// reward returns the new money in the block at a height.
-func (c *Config) reward(height int) int64 {
-	if !c.Wire {
-		return Reward
-	}
-	return Reward >> (height / wire.Halving)
-}
-
-// genuine reports whether a payment has its payer's signature, if it needs one.
-func (c *Config) genuine(t Tx) bool {
-	return !c.Wire || ed25519.Verify(wire.PublicKey(t.From), t.Signed(), t.Sig[:])
-}
+// Reward is the new money in each block.
+const Reward = 50
 
 // accounts has the balance of each account, and the number that its next payment must have.
 type accounts struct {
@@ -58,7 +74,7 @@ type accounts struct {
 
 func (a accounts) clone() accounts { return accounts{maps.Clone(a.balance), maps.Clone(a.seq)} }
 
-// pay makes a payment, if it is the payer's next one and is covered.
+// pay makes a payment, if it is valid.
 func (a accounts) pay(t Tx) error {
 	switch {
 	case t.Seq != a.seq[t.From]:
@@ -81,19 +97,18 @@ type Link struct {
 	after accounts // the accounts after this block; never modified
 }
 
+// period is the number of blocks after which the difficulty changes.
+const period = 10
+
 // nextDifficulty returns the difficulty of the next block. At the end of a period, it rises if the
-// period's blocks came faster than the intended spacing, and falls if they came more slowly.
-func (l *Link) nextDifficulty(c *Config) uint64 {
-	if l.Height%c.Period != 0 || l.Height == 0 {
+// period's blocks came faster than the given spacing, and falls if they came more slowly.
+func (l *Link) nextDifficulty(spacing time.Duration) uint64 {
+	if l.Height%period != 0 || l.Height == 0 {
 		return l.Difficulty
 	}
-	want := int64(c.Period) * c.Spacing.Milliseconds()
-	took := l.Time - l.ancestor(l.Height-c.Period).Time
-	if !c.Wire {
-		return earlierDifficulty(l.Difficulty, want, took)
-	}
-	took = min(max(took, want/4, 1), 4*want)
-	return max(l.Difficulty*uint64(want)/uint64(took), 1)
+	took := l.Time - l.ancestor(l.Height-period).Time
+	factor := float64(period*spacing.Milliseconds()) / float64(max(took, 1))
+	return max(uint64(float64(l.Difficulty)*min(max(factor, 0.25), 4)), 1)
 }
 
 // ancestor returns the block of l's chain at a height, or l itself if l is not higher.
@@ -104,34 +119,24 @@ func (l *Link) ancestor(height int) *Link {
 	return l
 }
 
-// extend checks a block whose parent is l. It believes nothing that it can compute itself. It
-// returns the block's link, with the accounts after the block.
-func (l *Link) extend(b Block, c *Config) (*Link, error) {
-	if !c.Wire {
-		b.Reward = Reward // which earlier blocks don't state
-	}
-	hash := c.hash(b)
+// extend checks a block whose parent is l: its proof of work, and that each payment is covered by
+// the payer's balance. It returns the block's link, with the accounts after the block.
+func (l *Link) extend(b Block, spacing time.Duration) (*Link, error) {
+	hash := b.hash()
 	switch {
 	case b.Prev != l.Hash || b.Height != l.Height+1:
 		return nil, errors.New("wrong parent")
-	case b.Difficulty != l.nextDifficulty(c):
+	case b.Difficulty != l.nextDifficulty(spacing):
 		return nil, errors.New("wrong difficulty")
 	case !solves(hash, b.Difficulty):
 		return nil, errors.New("no work")
-	case b.Reward != c.reward(b.Height):
-		return nil, errors.New("wrong reward")
 	}
 	after := l.after.clone()
-	after.balance[b.Miner] += b.Reward
+	after.balance[b.Miner] += Reward
 	for _, t := range b.Txs {
-		if !c.genuine(t) {
-			return nil, errForged
-		}
 		if err := after.pay(t); err != nil {
 			return nil, err
 		}
 	}
 	return &Link{b, hash, l.Work + b.Difficulty, l, after}, nil
 }
-
-var errForged = errors.New("wrong signature")

@@ -3,24 +3,23 @@
 //
 // It has accounts instead of coins, keeps the balances after each block beside it, sends blocks
 // whole, and handles everything on one loop. It shares no code and no message with package pow,
-// and that is its purpose: the suite has to work for it. With [Config.Wire] it solves the lab of
-// "lab new pow": it speaks the format of package wire, and believes no block unchecked.
+// and that is its purpose: the suite has to work for it. Payments are not signed, and nobody is
+// expected to lie. For a solution of "lab new pow", which meets liars, read
+// pow/powtest/internal/tinyledger.
 //
 // The steps in the comments are those of §5 of Nakamoto's paper. Read the files in this order:
 //
-//	block.go    what makes a block valid: work, difficulty, reward, signatures and balances
+//	block.go    blocks, payments, balances and the difficulty
 //	node.go     mining, accepting blocks, and choosing the chain with the most work
 //	gossip.go   broadcasting blocks and payments, and catching up
 //	store.go    blocks on the disk
 //	wallet.go   the methods for users: paying, and asking for balances
-//	earlier.go  the rules of earlier releases, which you can skip
 //
 // # Attaching the suite
 //
 // The suite wants a powtest.Node: something with a chain that can be killed. With four more
-// methods it is a powtest.Payer, and scenarios with payments run, too. With Blocks and Tell, the
-// suite also checks its blocks and lies to it. A few lines turn the ledger's own types into those
-// of the suite:
+// methods it is a powtest.Payer, and scenarios with payments run, too. A few lines turn the
+// ledger's own types into those of the suite:
 //
 //	type node struct{ *tinypow.Node }
 //
@@ -35,7 +34,7 @@
 // connections to its peers, a disk, random numbers, a clock, and the hash rate to mine with.
 //
 //	func start(p powtest.Peer) (node, error) {
-//		n, err := tinypow.Start(tinypow.Config{Name: p.Name, Disk: p.Disk, Wire: true, ...})
+//		n, err := tinypow.Start(tinypow.Config{Name: p.Name, Disk: p.Disk, ...})
 //		p.Serve(n) // the RPC handlers
 //		return node{n}, err
 //	}
@@ -47,7 +46,4 @@
 //		powtest.Run(t, powtest.Implementation[node]{Make: start},
 //			labtest.Can(powtest.Persistence, powtest.Retargeting, labtest.Machines))
 //	}
-//
-// The folder mutants has typical mistakes, a line each, as patches to this package. The suite
-// finds every one of them.
 package tinypow

@@ -3,18 +3,20 @@ package tinypow
 import (
 	"errors"
 	"slices"
-
-	"6.824/pow/powtest/wire"
 )
 
-// News is the only kind of message: blocks, parents first, and payments. It may come from anybody.
-type News = wire.News
+// News is the only kind of message: blocks, parents first, and payments.
+type News struct {
+	From   string
+	Blocks []Block
+	Txs    []Tx
+}
 
 // broadcast sends a block and payments to all peers (steps 4 and 1). Payments travel with the tip,
 // so that a peer that is behind notices.
 func (n *Node) broadcast(b Block, txs ...Tx) {
 	for _, p := range n.Peers {
-		p.End.Send("Node.Tell", &News{From: n.Name, Blocks: []Block{b}, Txs: txs})
+		p.End.Send("Node.Tell", &News{n.Name, []Block{b}, txs})
 	}
 }
 

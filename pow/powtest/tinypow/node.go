@@ -1,7 +1,6 @@
 package tinypow
 
 import (
-	"cmp"
 	"errors"
 	"math/rand/v2"
 	"slices"
@@ -9,7 +8,6 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/loop"
-	"6.824/pow/powtest/wire"
 )
 
 // Config describes a node.
@@ -23,12 +21,6 @@ type Config struct {
 	HashRate   float64       // hashes per second; 0 means that the node does not mine
 	Difficulty uint64        // of the first block
 	Spacing    time.Duration // the intended time between blocks
-	Period     int           // blocks between changes of the difficulty; 0 means 10
-
-	// Wire selects the lab's rules, those of package wire. Without it, a node keeps the rules and
-	// opens the disks of earlier releases: no signatures, no halving, and other hashes than those
-	// of Block.Hash. A network or a disk can't change between the two.
-	Wire bool
 }
 
 // Peer is another node.
@@ -50,15 +42,11 @@ type Node struct {
 
 // Start starts a node with the blocks on its disk.
 func Start(c Config) (*Node, error) {
-	c.Period = cmp.Or(c.Period, 10)
 	genesis := &Link{
-		Block: wire.Genesis(c.Difficulty),
+		Block: Block{Difficulty: c.Difficulty},
 		after: accounts{map[string]int64{}, map[string]int{}},
 	}
-	if !c.Wire {
-		genesis.Time = 0
-	}
-	genesis.Hash = c.hash(genesis.Block)
+	genesis.Hash = genesis.hash()
 	n := &Node{Config: c, blocks: map[Hash]*Link{genesis.Hash: genesis}, tip: genesis}
 	if err := n.load(); err != nil {
 		return nil, err
@@ -80,9 +68,8 @@ func (n *Node) Kill() { n.loop.Close() }
 func (n *Node) mine() {
 	b := Block{
 		Prev: n.tip.Hash, Height: n.tip.Height + 1, Time: time.Now().UnixMilli(),
-		Difficulty: n.tip.nextDifficulty(&n.Config), Miner: n.Name,
+		Difficulty: n.tip.nextDifficulty(n.Spacing), Miner: n.Name,
 	}
-	b.Reward = n.reward(b.Height)
 	after := n.tip.after.clone()
 	slices.SortStableFunc(n.pool, func(a, b Tx) int { return a.Seq - b.Seq })
 	for _, t := range n.pool {
@@ -90,7 +77,7 @@ func (n *Node) mine() {
 			b.Txs = append(b.Txs, t)
 		}
 	}
-	n.solve(&b)
+	b.solve()
 	if err := n.add(b); err == nil {
 		n.broadcast(b)
 	}
@@ -101,14 +88,14 @@ var errOrphan = errors.New("unknown parent")
 
 // add accepts a block only if it is valid (step 5). It saves the block and inserts it.
 func (n *Node) add(b Block) error {
-	if n.blocks[n.hash(b)] != nil {
+	if n.blocks[b.hash()] != nil {
 		return nil
 	}
 	parent := n.blocks[b.Prev]
 	if parent == nil {
 		return errOrphan
 	}
-	l, err := parent.extend(b, &n.Config)
+	l, err := parent.extend(b, n.Spacing)
 	if err != nil {
 		return err
 	}
@@ -144,22 +131,19 @@ func (n *Node) moveTo(l *Link) {
 func (n *Node) restartMining() {
 	n.mining.Stop()
 	if n.HashRate > 0 {
-		mean := float64(n.tip.nextDifficulty(&n.Config)) / n.HashRate * float64(time.Second)
+		mean := float64(n.tip.nextDifficulty(n.Spacing)) / n.HashRate * float64(time.Second)
 		n.mining.Reset(time.Duration(n.Rand.ExpFloat64() * mean))
 	}
 }
 
-// addToPool adds a genuine payment to the pool, unless the chain or the pool has a payment of the
-// same account with the same number.
+// addToPool adds a payment to the pool, unless the chain or the pool has a payment of the same
+// account with the same number.
 func (n *Node) addToPool(t Tx) error {
 	if t.Seq < n.tip.after.seq[t.From] {
 		return errors.New("the payment has been made, or another one instead of it")
 	}
 	if slices.ContainsFunc(n.pool, func(o Tx) bool { return o.From == t.From && o.Seq == t.Seq }) {
 		return errors.New("the payment waits already, or another one instead of it")
-	}
-	if !n.genuine(t) {
-		return errForged
 	}
 	n.pool = append(n.pool, t)
 	return nil

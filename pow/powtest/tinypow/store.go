@@ -41,7 +41,7 @@ func (n *Node) load() error {
 		if parent == nil {
 			return fmt.Errorf("tinypow: %s: %w", fileOf(n.saved), errOrphan)
 		}
-		l, err := parent.extend(b, &n.Config)
+		l, err := parent.extend(b, n.Spacing)
 		if err != nil {
 			return fmt.Errorf("tinypow: %s: %w", fileOf(n.saved), err)
 		}

@@ -6,7 +6,6 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/pow/powtest"
 	"6.824/pow/powtest/tinypow"
-	"6.824/pow/powtest/wire"
 )
 
 func TestTinyPow(t *testing.T) {
@@ -33,7 +32,7 @@ type noDisk struct{}
 func (noDisk) Read(string) ([]byte, bool)      { return nil, false }
 func (noDisk) Replace(map[string][]byte) error { return nil }
 
-// node is a tinypow.Node as the suite wants it: a powtest.Payer that shows its blocks.
+// node is a tinypow.Node as the suite wants it: a powtest.Payer.
 type node struct{ *tinypow.Node }
 
 func start(p powtest.Peer) (node, error) { return startWith(p, config(p)) }
@@ -42,7 +41,6 @@ func config(p powtest.Peer) tinypow.Config {
 	c := tinypow.Config{
 		Name: p.Name, Disk: p.Disk, Rand: p.Rand, Host: p.Process,
 		HashRate: p.HashRate, Difficulty: p.Difficulty, Spacing: p.Spacing,
-		Period: p.Period, Wire: true,
 	}
 	for _, neighbor := range p.Peers {
 		c.Peers = append(c.Peers, tinypow.Peer(neighbor))
@@ -58,21 +56,7 @@ func startWith(p powtest.Peer, c tinypow.Config) (node, error) {
 	return node{n}, err
 }
 
-func supply(height int) (total int64) {
-	for h := 1; h <= height; h++ {
-		total += wire.Reward >> (h / wire.Halving)
-	}
-	return total
-}
-
-func (n node) Blocks() []wire.Block {
-	links := n.Node.Chain()
-	blocks := make([]wire.Block, len(links))
-	for i, l := range links {
-		blocks[i] = l.Block
-	}
-	return blocks
-}
+func supply(height int) int64 { return int64(height) * tinypow.Reward }
 
 func (n node) Chain() []powtest.Block {
 	links := n.Node.Chain()

@@ -1,17 +1,14 @@
 package tinypow
 
 import (
-	"crypto/ed25519"
 	"errors"
 	"slices"
-
-	"6.824/pow/powtest/wire"
 )
 
 // ErrDead means that the node was killed.
 var ErrDead = errors.New("the node is dead")
 
-// Draft returns the next payment from the node's own account, signed but not submitted.
+// Draft returns the next payment from the node's own account, without submitting it.
 func (n *Node) Draft(to string, amount int64) (t Tx, err error) {
 	err = ErrDead
 	n.loop.Do(func() {
@@ -26,9 +23,6 @@ func (n *Node) Draft(to string, amount int64) (t Tx, err error) {
 		}
 		if amount > have {
 			err = errors.New("not enough money")
-		}
-		if n.Wire {
-			copy(t.Sig[:], ed25519.Sign(wire.PrivateKey(n.Name), t.Signed()))
 		}
 	})
 	return t, err

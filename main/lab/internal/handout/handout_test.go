@@ -26,7 +26,7 @@ var solved = map[string]string{
 	"kvsrv":       `main/6.5840/kvsrv1?|.*/tinysrv`,
 	"lock":        `.*/lock|.*/tinylock`,
 	"mr":          `mr(/tasks|/shuffle|/internal/.*)?|.*/tinymr`,
-	"pow":         `pow(/consensus|/headers|/internal/.*|/ledger|/mining)?|.*/tinypow`,
+	"pow":         `pow(/consensus|/headers|/internal/.*|/ledger|/mining)?|.*/tiny(pow|ledger)`,
 }
 
 // harmless matches the functions in those folders that a handout may have, as file:function. Read

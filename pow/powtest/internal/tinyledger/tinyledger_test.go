@@ -1,0 +1,92 @@
+package tinyledger_test
+
+import (
+	"testing"
+
+	"6.824/labrpc/labtest"
+	"6.824/pow/powtest"
+	"6.824/pow/powtest/internal/tinyledger"
+	"6.824/pow/powtest/wire"
+)
+
+func TestTinyLedger(t *testing.T) {
+	powtest.Run(t, powtest.Implementation[node]{Make: start, Supply: supply},
+		labtest.Can(powtest.Persistence, powtest.Retargeting, labtest.Machines),
+		labtest.FewSeeds(2))
+}
+
+// TestForgetful checks that the suite is fair to a ledger that keeps its chain in memory.
+func TestForgetful(t *testing.T) {
+	powtest.Run(t, powtest.Implementation[node]{
+		Make: func(p powtest.Peer) (node, error) {
+			c := config(p)
+			c.Disk = noDisk{}
+			return startWith(p, c)
+		},
+		Supply: supply,
+	}, labtest.Can(powtest.Retargeting, labtest.Machines), labtest.FewSeeds(1),
+		labtest.OnlyQuick("TestConverge"))
+}
+
+type noDisk struct{}
+
+func (noDisk) Read(string) ([]byte, bool)      { return nil, false }
+func (noDisk) Replace(map[string][]byte) error { return nil }
+
+// node is a tinyledger.Node as the suite wants it: a powtest.Payer that shows its blocks.
+type node struct{ *tinyledger.Node }
+
+func start(p powtest.Peer) (node, error) { return startWith(p, config(p)) }
+
+func config(p powtest.Peer) tinyledger.Config {
+	c := tinyledger.Config{
+		Name: p.Name, Disk: p.Disk, Rand: p.Rand, Host: p.Process,
+		HashRate: p.HashRate, Difficulty: p.Difficulty, Spacing: p.Spacing,
+		Period: p.Period,
+	}
+	for _, neighbor := range p.Peers {
+		c.Peers = append(c.Peers, tinyledger.Peer(neighbor))
+	}
+	return c
+}
+
+func startWith(p powtest.Peer, c tinyledger.Config) (node, error) {
+	n, err := tinyledger.Start(c)
+	if err == nil {
+		p.Serve(n)
+	}
+	return node{n}, err
+}
+
+func supply(height int) (total int64) {
+	for h := 1; h <= height; h++ {
+		total += wire.Reward >> (h / wire.Halving)
+	}
+	return total
+}
+
+func (n node) Blocks() []wire.Block {
+	links := n.Node.Chain()
+	blocks := make([]wire.Block, len(links))
+	for i, l := range links {
+		blocks[i] = l.Block
+	}
+	return blocks
+}
+
+func (n node) Chain() []powtest.Block {
+	links := n.Node.Chain()
+	chain := make([]powtest.Block, len(links))
+	for i, l := range links {
+		chain[i] = powtest.Block{Hash: l.Hash, Prev: l.Prev, Work: l.Work}
+	}
+	return chain
+}
+
+func (n node) Draft(to string, amount int64) (powtest.Payment, error) {
+	return n.Node.Draft(to, amount)
+}
+
+func (n node) Submit(p powtest.Payment) error { return n.Node.Submit(p.(tinyledger.Tx)) }
+
+func (n node) Confirmations(p powtest.Payment) int { return n.Node.Confirmations(p.(tinyledger.Tx)) }
