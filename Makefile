@@ -36,7 +36,8 @@ MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*'
 
 .PHONY: all test race bench cover lint lint-race lint-modules lint-js compat fmt mutants peers \
         stalls foreign today browser beam anywhere install dist check-install have-go help \
-        kv versus crash torture smoke full lint-windows lint-darwin lint-ci windows
+        kv versus crash torture smoke full lint-windows lint-darwin lint-ci windows \
+        foreign-libraries foreign-dragonboat
 
 all: lint test
 
@@ -136,8 +137,12 @@ stalls: ## the references of the labs in STALLED, while their goroutines stall
 peers: ## our Raft and other libraries' side by side
 	cd main/peers && $(GO) test -run '^$$' -bench . -benchtime 7x
 
-foreign: ## other libraries' Rafts in our suite, and the bugs that it must find in them
+foreign: foreign-libraries foreign-dragonboat ## other libraries' Rafts in our suite
+
+foreign-libraries: ## those of etcd and HashiCorp, and the bugs that the suite must find in them
 	cd main/foreign && $(GOTEST) ./... $(TESTFLAGS)
+
+foreign-dragonboat: ## Dragonboat, which takes minutes to compile
 	cd main/foreign/dragonboat && $(GOTEST) . $(TESTFLAGS)
 
 today: ## the labs under the names that the course has for them today

@@ -99,6 +99,28 @@ func TestFullGoesOnAfterAFailureAndResumes(t *testing.T) {
 	require.EqualError(t, err, `unknown step "d"; known: a, b, c`)
 }
 
+func TestPartsOfAStepRunEachTestOnce(t *testing.T) {
+	c := newClone(t)
+	code := `package p
+		import ("os"; "testing")
+		func note(t *testing.T) {
+			ran, _ := os.ReadFile("ran")
+			os.WriteFile("ran", append(ran, t.Name()+" "...), 0o666)
+		}
+		func TestA(t *testing.T) { note(t) }
+		func TestB(t *testing.T) { t.Run("x", note); t.Run("y", note) }
+		func TestC(t *testing.T) { note(t) }`
+	require.NoError(t, os.WriteFile(filepath.Join(c.root, "p_test.go"), []byte(code), 0o666))
+	c.sh(`echo 'module p' >go.mod; printf 'test:\n\tgo test -vet=off $(TESTFLAGS)\n' >Makefile`)
+	steps := inParts([]step{noting("other", 1),
+		command("tests", 3, "make test TESTFLAGS=-count=1").split("^TestC", "TestB/y")})
+	ran, failed := c.check(func(r *runner) error {
+		return r.full(t.Context(), steps, []string{"tests"})
+	})
+	require.False(t, failed, c.out.String())
+	require.Equal(t, "TestC TestB/y TestA TestB/x", ran)
+}
+
 func TestStepIsSkippedUntilItsProgramIsThere(t *testing.T) {
 	c := newClone(t)
 	missing := errors.New("needs a program")

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -62,25 +61,6 @@ func (r *runner) full(ctx context.Context, steps []step, args []string) error {
 		}
 	}
 	return nil
-}
-
-// named returns the steps with the given names; no names means all.
-func named(steps []step, names []string) (chosen []step, err error) {
-	if len(names) == 0 {
-		return steps, nil
-	}
-	var known []string
-	for _, s := range steps {
-		known = append(known, s.name)
-	}
-	for _, name := range names {
-		i := slices.Index(known, name)
-		if i < 0 {
-			return nil, fmt.Errorf("unknown step %q; known: %s", name, strings.Join(known, ", "))
-		}
-		chosen = append(chosen, steps[i])
-	}
-	return chosen, nil
 }
 
 // loadProgress returns the progress in a file. If that is missing, damaged or about another tree,

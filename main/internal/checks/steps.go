@@ -33,21 +33,23 @@ var gate = []step{
 	lint("mrbeam", 190, "main/mrbeam"),
 }
 
-// long has the other steps of CI.
-var long = []step{
+// long has the other steps of CI. Each must fit into the time that the gate leaves.
+var long = inParts([]step{
 	race("raft", 270, "./raft", ""),
 	race("raft-parts", 130, "./raft/...", "./raft"),
 	race("kvraft", 260, "./kvraft/...", ""),
 	race("shardctrler", 50, "./shardctrler/...", ""),
-	race("shardkv", 420, "./shardkv/...", ""),
+	race("shardkv", 420, "./shardkv/...", "").split("^Test[A-L]"),
 	race("mr", 140, "./mr/...", ""),
 	race("pow", 110, "./pow/...", ""),
 	race("kit", 100, "./labgob/... ./labrpc/...", ""),
 	race("agreement", 340, "./main/agreement/...", ""),
-	race("cli", 700, "./main/lab/internal/cli", ""),
+	race("cli", 1200, "./main/lab/internal/cli", "").
+		split("^Test[A-F]", "^Test[G-L]", "^Test[M-N]", "^Test[O-R]"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli"),
 	race("commands", 170, "./main/...", "./main/agreement/... ./main/lab/..."),
-	command("race-today", 450, longTier+"make today TESTFLAGS=-race", "main/6.5840"),
+	command("race-today", 450, longTier+"make today TESTFLAGS=-race", "main/6.5840").
+		split("^Test[A-L]"),
 	// These tests can't run with the race detector.
 	command("tours", 100,
 		longTier+"make test PKG=./main/lab/internal/cli TESTFLAGS=-run=Tours",
@@ -87,18 +89,22 @@ var long = []step{
 	command("compat", 200, "make compat", "main/compat", "main/docs/reference/upgrading.md",
 		"deprecated.go"),
 	command("install", 600, "make check-install TESTFLAGS=-handouts", "main/lab/install",
-		"main/lab/internal/bundle", "main/lab/internal/handout", "main/lab/internal/home"),
+		"main/lab/internal/bundle", "main/lab/internal/handout", "main/lab/internal/home").
+		split("TestInstall/^handout_of_[a-m]", "TestInstall/^handout_of_[n-z]"),
 	module("browser", 700, "main/browser", "labrpc/labtest/view", "main/internal/play",
-		"main/lab/internal/frontpage", "main/lab/internal/playpage", "main/lab/internal/site"),
+		"main/lab/internal/frontpage", "main/lab/internal/playpage", "main/lab/internal/site").
+		split("^TestPlay[A-H]", "^TestPlay[I-Z]"),
 	module("crash", 150, "main/crash", "labgob/wal", "raft/raftfiles"),
 	module("kv", 130, "main/kv", "labrpc/tcp", "main/internal/kvhost"),
 	module("versus", 140, "main/kv"),
 	command("torture", 70, "make torture", "main/kv", "main/pow", "main/internal/torture"),
-	module("foreign", 700, "main/foreign", "raft/rafttest"),
+	module("foreign-libraries", 350, "main/foreign", "raft/rafttest"),
+	module("foreign-dragonboat", 350, "main/foreign", "raft/rafttest"),
 	module("beam", 420, "main/mrbeam", "mr/apps"),
 	command("peers", 20, "cd main/peers && go test -race .", "main/peers"),
-	command("anywhere", 500, "make anywhere", "labgob", "labrpc"),
-}
+	command("anywhere-vet", 300, "make anywhere HISTORIES=", "labgob", "labrpc"),
+	command("anywhere-histories", 200, "make anywhere PLATFORMS=", "labgob", "labrpc"),
+})
 
 // optional has the steps that need a program which .ci/install can't get. CI leaves them out.
 var optional = []step{
@@ -115,6 +121,7 @@ type step struct {
 	takes   time.Duration // roughly, on two cores; CI plans with it
 	inputs  []string      // the folders that it is most about, and names of files in any folder
 	needs   func() error  // says why it must be skipped on this machine; may be nil
+	parts   []string      // see [step.split]
 }
 
 func (s step) needing(check func() error) step {

@@ -50,7 +50,8 @@ func TestEachPackageIsInOneRaceStep(t *testing.T) {
 		var in []string
 		for _, s := range long {
 			m := flags.FindStringSubmatch(s.command)
-			if m != nil && matches(m[1]) && !matches(m[2]) {
+			isEarlierPart := strings.Contains(s.command, "-run=")
+			if m != nil && matches(m[1]) && !matches(m[2]) && !isEarlierPart {
 				in = append(in, s.name)
 			}
 		}
@@ -103,5 +104,17 @@ func TestStepsHaveTheirOwnNamesAndInputsThatExist(t *testing.T) {
 				find(t, input)
 			}
 		}
+	}
+}
+
+func TestEachLongStepFitsBesideTheGate(t *testing.T) {
+	spare := defaultBudget
+	for _, s := range gate {
+		if len(s.inputs) == 0 {
+			spare -= s.takes
+		}
+	}
+	for _, s := range slices.Concat(gate, long) {
+		assert.LessOrEqual(t, s.takes, spare, "CI would never choose %s: split it", s.name)
 	}
 }
