@@ -137,7 +137,7 @@ func (c *Cluster) await(workload *sim.Workload) {
 	for wait := labtest.BeginWait(c.World); !c.Eventually(c.patience(), workload.Ended); {
 		wait.Overdue("liveness after the faults", "Ongaro's dissertation, §10",
 			"A majority has been up and connected for %v, and clients still wait for answers: "+
-				"%v.", wait.Lasted(), c.waiting())
+				"%v.", wait.Lasted().Truncate(time.Millisecond), c.waiting())
 	}
 }
 

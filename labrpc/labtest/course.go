@@ -49,8 +49,8 @@ type Wait struct {
 // BeginWait returns a wait that begins now.
 func BeginWait(w *sim.World) Wait { return Wait{w, w.Now(), w.Net().GetTotalCount()} }
 
-// Lasted returns the time since the wait began, in whole milliseconds.
-func (t Wait) Lasted() time.Duration { return (t.w.Now() - t.began).Truncate(time.Millisecond) }
+// Lasted returns the time since the wait began.
+func (t Wait) Lasted() time.Duration { return t.w.Now() - t.began }
 
 // Overdue reports that the wait has outlasted our bound, which is a failure beyond the course. The
 // caller must go on waiting, and call Overdue again from time to time. Once the run has taken

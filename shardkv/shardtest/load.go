@@ -70,7 +70,7 @@ func (st *Store) await(clients *sim.Workload) {
 		wait.Overdue("every operation is answered", "",
 			"%s", contract.Join(" ", contract.Say(
 				"No fault has begun for at least %v, and clients still wait for an answer.",
-				wait.Lasted()), st.moves.reports()))
+				wait.Lasted().Truncate(time.Millisecond)), st.moves.reports()))
 	}
 }
 

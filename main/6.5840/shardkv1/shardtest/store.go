@@ -155,7 +155,8 @@ func (st *Store) within(d time.Duration, check string, f func()) {
 // await checks that something ends within d. when says why that can be expected.
 func (st *Store) await(d time.Duration, ended func() bool, check string, when contract.Message) {
 	for wait := labtest.BeginWait(st.World); !st.Eventually(d, ended); {
-		wait.Overdue(check, "", "%v have passed, and %s.", wait.Lasted(), when)
+		wait.Overdue(check, "", "%v have passed, and %s.",
+			wait.Lasted().Truncate(time.Millisecond), when)
 	}
 }
 

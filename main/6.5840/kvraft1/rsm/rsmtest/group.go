@@ -246,7 +246,7 @@ func (g *Group) start(n int, f func(*sim.Actor, *client)) *sim.Workload {
 func (g *Group) await(clients *sim.Workload, patience time.Duration, when string) {
 	for wait := labtest.BeginWait(g.World); !g.Eventually(patience, clients.Ended); {
 		wait.Overdue("requests are answered", "Raft extended, §8", stillWaiting,
-			len(clients.Running()), wait.Lasted(), contract.Term(when))
+			len(clients.Running()), wait.Lasted().Truncate(time.Millisecond), contract.Term(when))
 	}
 }
 
