@@ -17,6 +17,7 @@ import (
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/skeleton"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/workspace"
@@ -72,7 +73,7 @@ func (r *seedRun) compare(ctx context.Context) (err error) {
 var needsOneLab = contract.Say("-compare takes one lab: name it, as in lab run raft -compare")
 
 func hasComparison(lab string) bool {
-	_, ok := compare.Of(suiteOf(lab))
+	_, ok := compare.Of(skeleton.SuiteOf(lab))
 	return ok
 }
 
@@ -90,7 +91,7 @@ func (r *seedRun) runQuietly(ctx context.Context, jobs []runner.Job) ([]*runner.
 	for i := range jobs {
 		jobs[i].Binary.Traces = os.DevNull
 	}
-	watch := newWatch(jobs)
+	watch := newWatch(jobs, r.out)
 	meter := progress.Start(r.out, watch.line)
 	defer meter.Stop()
 	opt := runner.Options{Workers: r.jobs, MaxFailures: 1, Clock: &watch.clock,

@@ -33,14 +33,6 @@ func (r *seedRun) moduleLab() string {
 	return skeleton.LabOf(r.what.Place.Root)
 }
 
-// suiteOf returns the suite that tests a lab of lab new.
-func suiteOf(lab string) string {
-	if lab == "raft1" {
-		return "raft"
-	}
-	return lab
-}
-
 // findGuide returns the guide of a run in a module's own folder that names neither tests nor
 // seeds, and nil for any other.
 func (r *seedRun) findGuide() *guide {
@@ -68,8 +60,9 @@ func (r *seedRun) begin() error {
 // the lab's suite gets no guide.
 func (r *seedRun) runSteps(ctx context.Context, plan []runner.Job,
 	opt runner.Options) ([]*runner.Tally, error) {
+	suite := skeleton.SuiteOf(r.guide.lab)
 	i := slices.IndexFunc(r.all,
-		func(o *workspace.Built) bool { return o.Scenarios[0].Suite == suiteOf(r.guide.lab) })
+		func(o *workspace.Built) bool { return o.Scenarios[0].Suite == suite })
 	if i < 0 {
 		r.guide = nil
 		return runner.Run(ctx, plan, opt)

@@ -70,7 +70,7 @@ func readBlocks(tree fs.FS, name string) (blocks []block, err error) {
 }
 
 // source returns the file with the assignment of a lab.
-func source(lab string) string { return path.Join("labs", tourOf(lab), Page+".txt") }
+func source(lab string) string { return path.Join("labs", SuiteOf(lab), Page+".txt") }
 
 // assignment returns the text of a lab. Only the directives check and see are left in it.
 func assignment(tree fs.FS, lab string) ([]block, error) {

@@ -36,7 +36,7 @@ func TestAssignments(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, 1, blocks[0].level(), "it begins with its title")
 			var want, got []string
-			for _, p := range rubric[tourOf(lab)] {
+			for _, p := range rubric[SuiteOf(lab)] {
 				want = append(want, p.Name)
 			}
 			for _, text := range sections(blocks, 2) {
@@ -196,7 +196,7 @@ func sights(t *testing.T) (all []string) {
 	}
 	dirs := map[string]string{"agreement": "main/agreement"}
 	for _, lab := range Labs() {
-		dirs[tourOf(lab)] = path.Dir(suiteDir(lab))
+		dirs[SuiteOf(lab)] = path.Dir(suiteDir(lab))
 	}
 	for name, dir := range dirs {
 		text, err := tour.Read(root, dir, name)

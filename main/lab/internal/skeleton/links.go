@@ -46,7 +46,7 @@ func suitesImported(code []byte) (dirs []string) {
 
 // suiteDir returns the folder of a lab's suite, "" for an unknown lab.
 func suiteDir(lab string) string {
-	test, _ := Test(tourOf(lab))
+	test, _ := Test(SuiteOf(lab))
 	for _, dir := range suitesImported(test) {
 		if dir != kitDir {
 			return dir

@@ -171,8 +171,8 @@ func read(lab string, lang words.Language) (map[string][]byte, error) {
 	return texts, nil
 }
 
-// tourOf returns the lab whose assignment and tour explain a lab.
-func tourOf(lab string) string {
+// SuiteOf returns the lab whose suite, assignment and tour a lab of lab new has.
+func SuiteOf(lab string) string {
 	if lab == "raft1" {
 		return "raft"
 	}
