@@ -19,7 +19,8 @@ func (t Tool) Code(ctx context.Context, pkg string, opt BuildOptions) (map[strin
 	if err != nil {
 		return nil, err
 	}
-	packages, err := t.editables(ctx, pkg, opt)
+	opt.packages = t.lister(ctx, pkg, opt)
+	packages, err := opt.editables()
 	if err != nil {
 		return nil, err
 	}

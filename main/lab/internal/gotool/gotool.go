@@ -15,7 +15,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
 
 	"6.824/main/internal/goenv"
 	"6.824/main/internal/procgroup"
@@ -78,7 +77,10 @@ type Tool struct {
 	dir    string       // "" means the current directory
 	env    []string     // beside our own
 	tree   string       // see [Tool.InTree]
+	frozen string       // see [Tool.Frozen]
 	module goenv.Module // whose module dir is in
+
+	progress *Progress // may be nil
 
 	modFile func(dir string) string // see [Tool.WithModFiles]
 }
@@ -131,17 +133,33 @@ func Find() (Tool, error) {
 func (t Tool) List(ctx context.Context, patterns ...string) ([]Package, error) {
 	const fields = "ImportPath,Dir,Name,Doc,Imports,TestImports,XTestImports,TestGoFiles," +
 		"XTestGoFiles,Module,Error"
-	out, errOut, err := t.run(ctx, nil,
-		append([]string{"list", "-e", "-json=" + fields}, patterns...)...)
+	args := append([]string{"list", "-e", "-json=" + fields}, patterns...)
+	lists, err := openCache()
+	key, keep := t.listKey(ctx, args)
+	if keep = keep && err == nil; keep {
+		if out, ok := lists.Get(key); ok {
+			return decodeAll[Package](out)
+		}
+	}
+	out, errOut, err := t.run(ctx, nil, args...)
 	if err != nil {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
 		return nil, fmt.Errorf("go list: %s", complaint(errOut, err))
 	}
-	var found []Package
+	found, err := decodeAll[Package](out)
+	broken := func(p Package) bool { return p.Error != nil }
+	if keep && err == nil && len(found) > 0 && !slices.ContainsFunc(found, broken) {
+		_ = lists.Put(key, out) // without a cache, lab only takes longer
+	}
+	return found, err
+}
+
+// decodeAll decodes the output of go list -json.
+func decodeAll[P any](out []byte) (found []P, err error) {
 	for dec := json.NewDecoder(bytes.NewReader(out)); ; {
-		var p Package
+		var p P
 		switch err := dec.Decode(&p); {
 		case err == io.EOF:
 			return found, nil
@@ -167,13 +185,19 @@ type BuildOptions struct {
 	OnNoStalls                    func(why error)
 	// Debug keeps the debug information, and does not optimize the code under test.
 	Debug bool
+	// Cached takes the binary from lab's cache if its inputs are the same, and otherwise leaves it
+	// there. It is ignored with Debug: a debugger needs the files where the binary says they are.
+	Cached bool
 
-	// editables lists the packages once per build: instrumenting adds only imports of the kit.
-	editables func() ([]dependency, error)
+	// packages lists the packages once per build: instrumenting adds only imports of the kit.
+	packages func() ([]dependency, error)
 }
 
+// raceFlag returns the flag that overrides the -race of GOFLAGS.
+func (opt BuildOptions) raceFlag() string { return fmt.Sprint("-race=", opt.Race) }
+
 func (opt BuildOptions) flags() (args []string) {
-	args = []string{fmt.Sprint("-race=", opt.Race)} // whatever GOFLAGS says
+	args = []string{opt.raceFlag()}
 	if opt.Overlay != "" {
 		args = append(args, "-overlay", opt.Overlay)
 	}
@@ -201,12 +225,9 @@ func (opt BuildOptions) debugFlags() (args []string, err error) {
 }
 
 // BuildTest builds a package's test binary as the file out. The go command keeps its temporary
-// files in the same directory, where it may leave them if it is interrupted. If the package does
-// not build, the error is a *BuildError.
+// files in the same directory. If the package does not build, the error is a *BuildError.
 func (t Tool) BuildTest(ctx context.Context, pkg, out string, opt BuildOptions) error {
-	opt.editables = sync.OnceValues(func() ([]dependency, error) {
-		return t.editables(ctx, pkg, opt)
-	})
+	opt.packages = t.lister(ctx, pkg, opt)
 	if opt.Instrumented {
 		return t.buildInstrumented(ctx, pkg, out, opt)
 	}
@@ -232,23 +253,43 @@ func (t Tool) build(ctx context.Context, pkg, out string, opt BuildOptions) erro
 	if err != nil {
 		return err
 	}
-	args := slices.Concat([]string{"test", "-c", "-o", out,
+	flags := append([]string{
 		"-vet=off", // the compiler's errors suffice
-		// Whatever GOFLAGS says: reports quote the source by its path, and the seeded runtime
-		// tells the standard library from other code by its directory.
-		"-trimpath=false"},
-		debug, opt.flags())
-	stdout, stderr, err := t.run(ctx, []string{"GOTMPDIR=" + filepath.Dir(out)},
-		append(args, pkg)...)
+		withPaths}, debug...)
+	build := func() error {
+		err := t.compile(ctx, pkg, filepath.Dir(out), opt,
+			slices.Concat([]string{"test", "-c", "-o", out}, flags, opt.flags(), []string{pkg}))
+		if _, missing := os.Stat(out); err == nil && missing != nil { // go test -c succeeds then
+			return fmt.Errorf("%s has no tests", pkg)
+		}
+		return err
+	}
+	if !opt.Cached || opt.Debug {
+		return build()
+	}
+	return t.buildCached(ctx, pkg, out, opt, append(flags, opt.raceFlag()), build)
+}
+
+// withPaths overrides GOFLAGS: reports quote the source by its path, and the seeded runtime tells
+// the standard library from other code by its directory.
+const withPaths = "-trimpath=false"
+
+// compile runs a go command that builds, with its temporary files below scratch.
+func (t Tool) compile(ctx context.Context, pkg, scratch string, opt BuildOptions,
+	args []string) error {
+	temp, err := os.MkdirTemp(scratch, "go-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(temp)
+	defer t.progress.follow(temp, opt.packages)()
+	stdout, stderr, err := t.run(ctx, []string{"GOTMPDIR=" + temp}, args...)
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case err != nil:
 		return &BuildError{Package: pkg,
 			Output: strings.TrimSpace(string(stderr) + string(stdout))}
-	}
-	if _, err := os.Stat(out); err != nil { // go test -c succeeds for a package without tests
-		return fmt.Errorf("%s has no tests", pkg)
 	}
 	return nil
 }
@@ -265,11 +306,6 @@ func (t Tool) Output(ctx context.Context, args ...string) (string, error) {
 
 func (t Tool) run(ctx context.Context, env []string, args ...string) (stdout, stderr []byte,
 	err error) {
-	settings, module := goenv.Read(), t.module
-	if rel, err := filepath.Rel(t.tree, t.dir); t.tree != "" && err == nil &&
-		filepath.IsLocal(rel) {
-		module = max(module, goenv.Ours)
-	}
 	args, remove, err := t.withUsersOverlay(args)
 	if err != nil {
 		return nil, []byte(err.Error()), err
@@ -281,9 +317,7 @@ func (t Tool) run(ctx context.Context, env []string, args ...string) (stdout, st
 		}
 	}
 	cmd := exec.CommandContext(ctx, t.path, args...)
-	// The compiler takes a tenth less time if it collects less garbage. A GOGC of the user's wins.
-	cmd.Env = slices.Concat([]string{"GOGC=400"}, os.Environ(), env,
-		settings.Env(module, t.env...))
+	cmd.Env = t.environ(env)
 	if t.dir != "" {
 		cmd.Dir = t.dir
 		cmd.Env = append(cmd.Env, "PWD="+t.dir)
@@ -299,6 +333,17 @@ func (t Tool) run(ctx context.Context, env []string, args ...string) (stdout, st
 	cmd.Stdout, cmd.Stderr = &out, &errOut
 	err = cmd.Run()
 	return out.Bytes(), errOut.Bytes(), err
+}
+
+// environ returns the environment of a go command, with further variables.
+func (t Tool) environ(more []string) []string {
+	module := t.module
+	if within(t.tree, t.dir) {
+		module = max(module, goenv.Ours)
+	}
+	// The compiler takes a tenth less time if it collects less garbage. A GOGC of the user's wins.
+	return slices.Concat([]string{"GOGC=400"}, os.Environ(), more,
+		goenv.Read().Env(module, t.env...))
 }
 
 // complaint returns all that the go command has said about a failure, since its advice comes last.

@@ -1,7 +1,6 @@
 package gotool
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -84,7 +83,7 @@ func (t Tool) seededRuntime(ctx context.Context, scratch string) (Tool, map[stri
 	if err != nil {
 		return t, nil, fmt.Errorf("go env: %s", complaint(errOut, err))
 	}
-	if rel, err := filepath.Rel(env.GOMODCACHE, env.GOROOT); err == nil && filepath.IsLocal(rel) {
+	if within(env.GOMODCACHE, env.GOROOT) {
 		if env.GOROOT, err = linkTo(env.GOROOT, scratch); err != nil {
 			return t, nil, err
 		}
@@ -103,15 +102,6 @@ func (t Tool) seededRuntime(ctx context.Context, scratch string) (Tool, map[stri
 
 // runtimes caches the files of the seeded runtime by toolchain. Nobody may change them.
 var runtimes sync.Map
-
-// CacheDir returns lab's folder in the user's cache, or the one that LAB_CACHE names.
-func CacheDir() (string, error) {
-	if dir := os.Getenv("LAB_CACHE"); dir != "" {
-		return filepath.Abs(dir)
-	}
-	dir, err := os.UserCacheDir()
-	return filepath.Join(dir, "6.824-lab"), err
-}
 
 // linkTo returns a link to a toolchain in the module cache, below which the go command takes no
 // overlay. The build cache and tracebacks know files by their paths, so the link stays in the
@@ -149,38 +139,4 @@ func variables(packages []dependency, base overlay) map[string]string {
 		}
 	}
 	return files
-}
-
-// A dependency is a package that a test is built from.
-type dependency struct {
-	source
-	DepOnly bool // it is not the package of the test
-}
-
-// editables lists the packages of a test that an overlay may change.
-func (t Tool) editables(ctx context.Context, pkg string, opt BuildOptions) ([]dependency, error) {
-	out, errOut, err := t.run(ctx, nil, slices.Concat([]string{"list", "-e", "-test", "-deps",
-		"-json=ImportPath,Dir,GoFiles,CgoFiles,Module,DepOnly"}, opt.flags(), []string{pkg})...)
-	if err != nil {
-		return nil, fmt.Errorf("go list: %s", complaint(errOut, err))
-	}
-	var packages []dependency
-	for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); {
-		var p dependency
-		if err := dec.Decode(&p); err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
-		if p.editable() {
-			p.ImportPath, _, _ = strings.Cut(p.ImportPath, " ") // a variant for a test names that
-			packages = append(packages, p)
-		}
-	}
-	return packages, nil
-}
-
-// editable reports whether a package is neither downloaded, standard nor generated.
-func (p source) editable() bool {
-	m := p.Module
-	return m != nil && !strings.HasSuffix(p.ImportPath, ".test") &&
-		(m.Version == "" || m.Replace != nil && m.Replace.Version == "")
 }

@@ -54,8 +54,8 @@ type source struct {
 	GoFiles, CgoFiles, SFiles, HFiles, CFiles, EmbedFiles []string
 	Standard                                              bool
 	Module                                                *struct {
-		Path, Version string
-		Replace       *struct{ Path, Version string }
+		Path, Version, GoVersion string
+		Replace                  *struct{ Path, Version string }
 	}
 }
 
