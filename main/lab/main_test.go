@@ -113,13 +113,13 @@ func TestSecondCtrlCKillsWorkers(t *testing.T) {
 func TestCtrlCAfterFailure(t *testing.T) {
 	cmd, out, _ := start(t, "run", "./mine", forever)
 	lines := bufio.NewScanner(out)
-	require.True(t, lines.Scan())
-	require.Equal(t, "testing the code in ./mine", lines.Text())
-	require.True(t, lines.Scan())
-	for strings.HasPrefix(lines.Text(), "building ") { // said only if the build is slow
-		require.True(t, lines.Scan())
+	next := func() string {
+		for lines.Scan() && strings.Contains(lines.Text(), " · ") { // progress, on a slow machine
+		}
+		return lines.Text()
 	}
-	require.True(t, strings.HasPrefix(lines.Text(), "FAIL raft/TestQuorum2A seed="), lines.Text())
+	require.Equal(t, "testing the code in ./mine", next())
+	require.Regexp(t, "^FAIL raft/TestQuorum2A seed=", next())
 	require.NoError(t, cmd.Process.Signal(syscall.SIGTERM))
 	text, err := io.ReadAll(out)
 	require.NoError(t, err)

@@ -78,3 +78,11 @@ func Scenarios(n int) contract.Message {
 	}
 	return contract.Say("%s scenarios", Count(n))
 }
+
+// Failures is like [Seeds].
+func Failures(n int) contract.Message {
+	if n == 1 {
+		return contract.Say("1 failure")
+	}
+	return contract.Say("%s failures", Count(n))
+}

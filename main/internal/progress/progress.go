@@ -1,13 +1,15 @@
 // Package progress shows the progress of a long run: on a terminal in a line that it redraws,
-// elsewhere in a few plain lines.
+// in a file or a pipe in a few plain lines.
 package progress
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 )
 
@@ -16,7 +18,7 @@ const drawInterval = 100 * time.Millisecond // on a terminal
 // In a file or a pipe, a line comes each time that the elapsed time has doubled, so that a log
 // stays short. CI services stop a job that is silent for ten minutes.
 const (
-	firstLine   = 10 * time.Second
+	firstLine   = 2 * time.Second
 	mostSilence = 5 * time.Minute
 )
 
@@ -34,6 +36,26 @@ type Meter struct {
 	done chan struct{}
 }
 
+// Timed is [Start] for a task whose end is not known. It shows the facts that are not empty, with
+// the elapsed time after the first.
+func Timed(s screen.Screen, facts func() []string) *Meter {
+	start := time.Now()
+	return Start(s, func(int) string {
+		return Join(slices.Insert(facts(), 1, number.Clock(time.Since(start)))...)
+	})
+}
+
+// Doing is [Timed] for a task of which nothing is known but its name.
+func Doing(s screen.Screen, what string) *Meter {
+	return Timed(s, func() []string { return []string{what} })
+}
+
+// Join returns a progress line with the facts that are not empty.
+func Join(facts ...string) string {
+	empty := func(fact string) bool { return fact == "" }
+	return strings.Join(slices.DeleteFunc(slices.Clone(facts), empty), " · ")
+}
+
 // Start shows the result of text until Stop. It calls text with the available width, or 0 for no
 // limit, one call at a time.
 func Start(s screen.Screen, text func(width int) string) *Meter {
@@ -47,6 +69,9 @@ func Start(s screen.Screen, text func(width int) string) *Meter {
 
 func (m *Meter) run() {
 	defer close(m.done)
+	if !m.s.Live && !m.s.Log {
+		return
+	}
 	for start := time.Now(); ; {
 		pause := drawInterval
 		if !m.s.Live {

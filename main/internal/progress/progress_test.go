@@ -32,16 +32,34 @@ func TestTerminalRedrawsLine(t *testing.T) {
 	})
 }
 
+func logOf(out *bytes.Buffer) screen.Screen {
+	s := screen.Plain(out)
+	s.Log = true
+	return s
+}
+
+func TestTimedTaskShowsItsClockButNotInAText(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log, text bytes.Buffer
+		defer Doing(screen.Plain(&text), "building").Stop()
+		m := Timed(logOf(&log), func() []string { return []string{"building", "", "half"} })
+		time.Sleep(5 * time.Second)
+		m.Stop()
+		require.Equal(t, "building · 0:02 · half\nbuilding · 0:04 · half\n", log.String())
+		require.Empty(t, text.String())
+	})
+}
+
 func TestPipeGetsFewPlainLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
 		start := time.Now()
-		m := Start(screen.Plain(&out), func(int) string { return time.Since(start).String() })
+		m := Start(logOf(&out), func(int) string { return time.Since(start).String() })
 		time.Sleep(time.Minute)
 		m.Say("a line")
 		time.Sleep(20 * time.Minute)
 		m.Stop()
-		require.Equal(t, "10s\n20s\n40s\na line\n1m20s\n2m40s\n5m20s\n10m20s\n15m20s\n20m20s\n",
+		require.Equal(t, "2s\n4s\n8s\n16s\n32s\na line\n1m4s\n2m8s\n4m16s\n8m32s\n13m32s\n18m32s\n",
 			out.String())
 	})
 }
@@ -49,7 +67,7 @@ func TestPipeGetsFewPlainLines(t *testing.T) {
 func TestPipeGetsNoLineTwice(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
-		m := Start(screen.Plain(&out), func(int) string { return "building …" })
+		m := Start(logOf(&out), func(int) string { return "building …" })
 		time.Sleep(time.Hour)
 		m.Stop()
 		require.Equal(t, "building …\n", out.String())

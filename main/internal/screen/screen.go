@@ -18,6 +18,7 @@ import (
 type Screen struct {
 	io.Writer
 	Live   bool // lines can be redrawn
+	Log    bool // it is a file or a pipe, which somebody may read as it grows
 	Colour bool
 	Width  func() int // in columns; 0 means no limit
 
@@ -30,7 +31,9 @@ type Screen struct {
 func Of(f *os.File) Screen {
 	fd := int(f.Fd())
 	if !term.IsTerminal(fd) || os.Getenv("TERM") == "dumb" || !enableEscapes(fd) {
-		return Plain(f)
+		log := Plain(f)
+		log.Log = true
+		return log
 	}
 	return Screen{Writer: f, Live: true, Colour: os.Getenv("NO_COLOR") == "", Width: func() int {
 		width, _, err := term.GetSize(fd)
@@ -41,7 +44,7 @@ func Of(f *os.File) Screen {
 	}}
 }
 
-// Plain returns a screen for plain text.
+// Plain returns a screen for plain text, without progress lines.
 func Plain(w io.Writer) Screen { return Screen{Writer: w, Width: func() int { return 0 }} }
 
 // Style is an escape sequence for a kind of text.

@@ -173,8 +173,7 @@ func (g *generateFlags) choose(ctx context.Context, ws *workspace.Workspace,
 // buildMutants replaces a suite's binary with one that contains the mutants.
 func buildMutants(ctx context.Context, ws *workspace.Workspace, o *workspace.Built,
 	all []*mutate.Mutant) (*mutate.Program, error) {
-	meter := progress.Start(ws.Out, func(int) string { return "building the mutants …" })
-	defer meter.Stop()
+	defer ws.ShowBuild("the mutants").Stop()
 	o.Binary.Path, o.Binary.Memory = filepath.Join(ws.Scratch, "mutants.test"), mutantMemory
 	return mutate.Build(all, func(texts map[string]string) error {
 		return ws.ToolOf(o.Suite).BuildTestWith(ctx, o.ImportPath, o.Binary.Path, o.Options, texts)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -210,10 +209,10 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 		return err
 	}
 	progress := out
-	if o.exports.json { // nothing else may be printed
-		progress = screen.Plain(io.Discard)
+	if o.exports.json { // nothing else may be printed there
+		progress = screen.Of(os.Stderr)
 	}
-	ws, err := workspace.InSourceTree(ctx, progress)
+	ws, err := workspace.InSourceTree(ctx, o.terms.hints.screen(progress))
 	if err != nil {
 		return err
 	}

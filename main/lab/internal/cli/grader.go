@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"strings"
 	"sync/atomic"
@@ -28,9 +27,10 @@ type gradeHost struct {
 	g       *grader.Grader
 	budget  time.Duration // for shrinking a failure
 	hints   *triage.Explainer
-	reader  screen.Screen         // has the language of the reports, which name lab plainly
-	watch   atomic.Pointer[watch] // of the tests that run
-	real    atomic.Bool           // these are real processes, which have no watch
+	reader  screen.Screen                     // has the language of the reports, which name lab plainly
+	watch   atomic.Pointer[watch]             // of the tests that run
+	real    atomic.Bool                       // these are real processes, which have no watch
+	failure atomic.Pointer[runner.FailedSeed] // that is being explained
 }
 
 // newGradeHost makes a grader build and run in the workspace, and returns the grader's new host.
@@ -48,10 +48,10 @@ func (host *gradeHost) grade(ctx context.Context, entries []handin.Entry, done *
 	meter := progress.Start(host.ws.Out, func(int) string {
 		facts := []string{number.Clock(time.Since(start))}
 		if i := current.Load(); len(entries) > 1 {
-			facts = append(facts, fmt.Sprintf("%d/%d submissions", i, len(entries)),
+			facts = append(facts, host.ws.Out.Say("%d/%d submissions", i, len(entries)),
 				entries[i].Name)
 		}
-		return strings.Join(append(facts, host.doing()), " · ")
+		return progress.Join(append(facts, host.doing())...)
 	})
 	defer meter.Stop()
 	return host.g.Class(ctx, entries, done, func(i int) {
@@ -62,12 +62,15 @@ func (host *gradeHost) grade(ctx context.Context, entries []handin.Entry, done *
 
 // doing returns the end of the progress line.
 func (host *gradeHost) doing() string {
-	if w := host.watch.Load(); w != nil {
+	out := host.ws.Out
+	if f := host.failure.Load(); f != nil {
+		return out.Say("examining the failure of %s", f.Tally.Job.Scenario.Name)
+	} else if w := host.watch.Load(); w != nil {
 		return w.facts()
 	} else if host.real.Load() {
-		return "running mr as real processes"
+		return out.Say("running mr as real processes")
 	}
-	return "building"
+	return progress.Join(out.Say("building"), host.ws.Compiling())
 }
 
 // beginBuild forgets the tests that ran last.
@@ -83,14 +86,19 @@ func (host *gradeHost) Build(ctx context.Context, t grader.Target) (*grader.Buil
 	return built, err
 }
 
-func (host *gradeHost) Watch(parts string, plan []runner.Job, opt *runner.Options) {
-	w := newWatch(plan)
-	w.parts, opt.Clock = parts, &w.clock
+func (host *gradeHost) Watch(parts []string, plan []runner.Job, opt *runner.Options) {
+	w := newWatch(plan, host.ws.Out)
+	w.parts, opt.Clock = w.out.Say("parts %s", strings.Join(parts, ", ")), &w.clock
+	if len(parts) == 1 {
+		w.parts = w.out.Say("part %s", parts[0])
+	}
 	opt.Notify = func(_ int, before, after runner.Snapshot) { w.update(before, after) }
 	host.watch.Store(w)
 }
 
 func (host *gradeHost) Explain(ctx context.Context, f runner.FailedSeed) {
+	host.failure.Store(&f)
+	defer host.failure.Store(nil)
 	if f.Class != runner.Late { // a rerun would exceed the time limit again
 		ctx, cancel := context.WithTimeout(ctx, host.g.Limit+host.budget)
 		defer cancel()

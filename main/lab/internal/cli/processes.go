@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"6.824/main/internal/progress"
 	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/workspace"
 )
@@ -45,12 +46,13 @@ func (r *seedRun) runProcesses(ctx context.Context, code string) error {
 		return err
 	}
 	test := o.Scenarios[0].Test
+	meter := progress.Doing(ws.Out, ws.Out.Say("running mr as real processes"))
 	err = o.Binary.Verbose(ctx, test, func(line string) {
 		if line = strings.TrimSpace(line); !strings.HasPrefix(line, "=== ") {
-			fmt.Fprintln(ws.Out, strings.Replace(line, test+"/", "", 1))
+			meter.Say("%s", strings.Replace(line, test+"/", "", 1))
 		}
 	})
-	if ctx.Err() != nil {
+	if meter.Stop(); ctx.Err() != nil {
 		return errInterrupted
 	} else if err != nil {
 		return errFailed

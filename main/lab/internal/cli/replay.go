@@ -14,6 +14,7 @@ import (
 	"6.824/main/internal/goenv"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/play"
+	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/hints"
@@ -193,7 +194,11 @@ func checkPage(page, caseFile, code string) error {
 // replay runs a case with the suite's implementation, or with the mutant that the case names.
 func replay(ctx context.Context, ws *workspace.Workspace, o *workspace.Built, c testbin.Case,
 	file string) (testbin.Result, testbin.Outcome, error) {
+	show := func() *progress.Meter {
+		return progress.Doing(ws.Out, ws.Out.Say("replaying %s", c.Case))
+	}
 	if c.Mutant == "" {
+		defer show().Stop()
 		return o.Binary.Replay(ctx, c.Test, file)
 	}
 	all, err := mutants.Load(o.Mutants())
@@ -206,6 +211,7 @@ func replay(ctx context.Context, ws *workspace.Workspace, o *workspace.Built, c 
 			fmt.Errorf("replay: %s: %s has no mutant %s any more", file, o.Name, c.Mutant)
 	}
 	fmt.Fprintf(ws.Out, "with the mutant %s, which breaks: %s\n", all[i].Name, all[i].Breaks)
+	defer show().Stop()
 	tester := o.Tester(ws)
 	return tester.Replay(ctx, all[i], c.Test, file)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/main/internal/progress"
 	"6.824/main/lab/internal/lastrun"
 	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
@@ -70,7 +71,9 @@ func (r *seedRun) effort() (budget time.Duration, jobs int) {
 
 // investigate groups the failures, and completes the reports of those that the verdict will show.
 func (r *seedRun) investigate(ctx context.Context, budget time.Duration) []runner.Group {
+	meter := progress.Doing(r.out, r.out.Say("examining the results"))
 	groups := r.explainer.Diagnose(ctx, r.tallies)
+	meter.Stop()
 	first := func(n int) (all []runner.FailedSeed) {
 		for _, g := range groups[:min(n, len(groups))] {
 			all = append(all, g[0])
@@ -91,9 +94,12 @@ func (r *seedRun) investigate(ctx context.Context, budget time.Duration) []runne
 	}
 	if ctx.Err() == nil {
 		for _, f := range inFull {
+			meter := progress.Doing(r.out,
+				r.out.Say("examining the failure of %s", f.Tally.Job.Scenario.Name))
 			triage.TraceDeath(ctx, f)
 			triage.AddFields(ctx, f)
 			r.explainer.AddEvidence(ctx, f)
+			meter.Stop()
 		}
 		triage.ConfirmAll(ctx, named, r.jobs, r.out)
 	}

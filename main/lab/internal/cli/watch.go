@@ -1,19 +1,18 @@
 package cli
 
 import (
-	"fmt"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
+	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
 )
 
 // watch follows a run, for the progress line.
 type watch struct {
+	out   screen.Screen // has the language
 	start time.Time
 	clock runner.Clock
 
@@ -27,8 +26,8 @@ type watch struct {
 	lost, faults int64
 }
 
-func newWatch(plan []runner.Job) *watch {
-	w := &watch{start: time.Now()}
+func newWatch(plan []runner.Job, out screen.Screen) *watch {
+	w := &watch{out: out, start: time.Now()}
 	for _, job := range plan {
 		w.left += job.Left()
 	}
@@ -58,7 +57,7 @@ func (w *watch) longest() string {
 	if took < patience {
 		return ""
 	}
-	return fmt.Sprintf("%s/%s seed=%d has run for %s", job.Scenario.Suite, job.Scenario.Name, seed,
+	return w.out.Say("%s/%s seed=%d has run for %s", job.Scenario.Suite, job.Scenario.Name, seed,
 		number.Clock(took))
 }
 
@@ -67,7 +66,7 @@ func (w *watch) line(width int) string {
 	text := number.Clock(w.elapsed()) + " · " + w.facts()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if room := width - len([]rune(text)) - 3; room >= 8 {
+	if room := width - screen.Columns(text) - 3; room >= 8 {
 		share := float64(w.done) / float64(max(w.done+w.left, 1))
 		if w.limit > 0 {
 			share = min(1, w.elapsed().Seconds()/w.limit.Seconds())
@@ -81,20 +80,17 @@ func (w *watch) line(width int) string {
 func (w *watch) facts() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	seeds := fmt.Sprintf("%s/%s seeds", number.Count(w.done), number.Count(w.done+w.left))
+	seeds := w.out.Say("%s/%s seeds", number.Count(w.done), number.Count(w.done+w.left))
 	if w.limit > 0 {
-		seeds = number.Plural(w.done, "seed")
+		seeds = number.Seeds(w.done).In(w.out.Words)
 	}
-	facts := []string{ // the most important first: a narrow terminal cuts the rest
+	return progress.Join( // the most important first: a narrow terminal cuts the rest
 		w.parts,
 		seeds,
-		number.Plural(w.failed, "failure"),
+		number.Failures(w.failed).In(w.out.Words),
 		w.longest(),
-		number.Rate(float64(w.done)/w.elapsed().Seconds()) + " seeds/s",
-		number.Count(int64(w.virtual.Seconds())) + " virtual s",
-		number.Count(w.lost) + " messages lost",
-		number.Count(w.faults) + " hit by faults",
-	}
-	facts = slices.DeleteFunc(facts, func(s string) bool { return s == "" })
-	return strings.Join(facts, " · ")
+		w.out.Say("%s seeds/s", number.Rate(float64(w.done)/w.elapsed().Seconds())),
+		w.out.Say("%s virtual s", number.Count(int64(w.virtual.Seconds()))),
+		w.out.Say("%s messages lost", number.Count(w.lost)),
+		w.out.Say("%s hit by faults", number.Count(w.faults)))
 }

@@ -7,12 +7,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/zh"
 )
 
 func TestWatchLine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWatch([]runner.Job{{Seeds: 1000}, {Seeds: 500}})
+		w := newWatch([]runner.Job{{Seeds: 1000}, {Seeds: 500}}, screen.Plain(nil))
 		time.Sleep(2 * time.Second)
 		w.update(runner.Snapshot{Left: 1000},
 			runner.Snapshot{Done: 300, Left: 700, Virtual: time.Hour, Lost: 12345, Faults: 678})
@@ -25,5 +27,8 @@ func TestWatchLine(t *testing.T) {
 		require.Contains(t, w.line(0), "0:02 · part 2C · 320/1,020 seeds")
 		w.parts = ""
 		require.Equal(t, "[██▌     ] "+facts, w.line(len([]rune(facts))+11))
+		w.out.Words = zh.For("zh")
+		require.NotRegexp(t, "[a-z]", w.line(0))
+		require.Equal(t, 120, screen.Columns(w.line(120)), "the bar fills the line")
 	})
 }

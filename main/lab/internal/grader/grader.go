@@ -24,7 +24,7 @@ type Host interface {
 	// Build builds the tests of a target.
 	Build(context.Context, Target) (*Built, error)
 	// Watch may add to the options what it needs to show the progress of some parts.
-	Watch(parts string, plan []runner.Job, opt *runner.Options)
+	Watch(parts []string, plan []runner.Job, opt *runner.Options)
 	// Explain shrinks a failure, and sets its Text to the whole report.
 	Explain(context.Context, runner.FailedSeed)
 }

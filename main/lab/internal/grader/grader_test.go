@@ -68,7 +68,7 @@ func (c *classroom) Build(_ context.Context, t Target) (*Built, error) {
 	return &Built{Binary: fakebin.Binary(c.t, c.plan), Scenarios: c.plan.Scenarios}, nil
 }
 
-func (*classroom) Watch(string, []runner.Job, *runner.Options) {}
+func (*classroom) Watch([]string, []runner.Job, *runner.Options) {}
 func (*classroom) Explain(context.Context, runner.FailedSeed)  {}
 
 func (c *classroom) write(name, text string) {

@@ -173,17 +173,13 @@ func (a *attempt) partOf(job runner.Job) string {
 }
 
 // partsOf names the parts that tests belong to: "part 2A", "parts 2D, beyond".
-func (a *attempt) partsOf(plan []runner.Job) string {
-	var names []string
+func (a *attempt) partsOf(plan []runner.Job) (names []string) {
 	for _, job := range plan {
 		if part := a.title(a.partOf(job)); !slices.Contains(names, part) {
 			names = append(names, part)
 		}
 	}
-	if len(names) == 1 {
-		return "part " + names[0]
-	}
-	return "parts " + strings.Join(names, ", ")
+	return names
 }
 
 // maxFailures ends a test: how often it fails is known well enough.

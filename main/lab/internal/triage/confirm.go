@@ -21,10 +21,7 @@ func ConfirmAll(ctx context.Context, failed []runner.FailedSeed, jobs int, out s
 	if len(failed) == 0 {
 		return
 	}
-	meter := progress.Start(out, func(int) string {
-		return "running " + number.Plural(len(failed), "failure") + " again …"
-	})
-	defer meter.Stop()
+	defer progress.Doing(out, out.Say("running %s again", number.Failures(len(failed)))).Stop()
 	var workers errgroup.Group
 	workers.SetLimit(jobs)
 	froze := false

@@ -57,9 +57,7 @@ func AskOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Ta
 		case ctx.Err() != nil || own.left <= 0:
 			all[t] = own.unconfirmed("no time was left for the repository's own test")
 		default:
-			meter := progress.Start(out, func(int) string {
-				return "running the repository's own " + test + " …"
-			})
+			meter := progress.Doing(out, out.Say("running the repository's own %s", test))
 			all[t] = own.ask(ctx, t, pkg, test)
 			meter.Stop()
 			confirmed = all[t].Kind == grade.Confirmed

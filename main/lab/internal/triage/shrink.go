@@ -2,7 +2,6 @@ package triage
 
 import (
 	"context"
-	"fmt"
 	"runtime"
 	"time"
 
@@ -33,7 +32,7 @@ func Shrink(ctx context.Context, f runner.FailedSeed, opt testbin.ShrinkOptions,
 	}
 	start := time.Now()
 	meter := progress.Start(out, func(int) string {
-		return fmt.Sprintf("shrinking %s/%s seed=%d · %s of at most %s",
+		return out.Say("shrinking %s/%s seed=%d · %s of at most %s",
 			t.Job.Scenario.Suite, t.Job.Scenario.Name, f.Seed,
 			number.Clock(time.Since(start)), number.Clock(opt.Budget))
 	})

@@ -58,7 +58,9 @@ func openGraded(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
 	}
 	g := &grader.Grader{Terms: grader.Terms{Year: c.Year, Race: opt.Race}}
 	ws.Host(g).debug = opt.Debug
+	meter := ws.ShowBuild(path.Dir(c.Case))
 	built, paths, err := g.Open(ctx, c.Code, GradedAs(path.Dir(c.Case)))
+	meter.Stop()
 	if err != nil {
 		ws.Close()
 		return nil, nil, nil, fmt.Errorf("replay: the code in %q (see -code): %w", c.Code, err)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/shell"
+	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
@@ -99,7 +100,9 @@ func (ws *Workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 			sc.Skip = cmp.Or(sc.Skip, repo.Spares(s.Name, sc.Name))
 			sc.Course = sc.Course && repo.Asks(s.Name, sc.Name)
 		}
-		if err := o.findUnwritten(ctx, ready.Unattempted); err != nil {
+		meter := progress.Doing(ws.Out, ws.Out.Say("finding out which parts are written"))
+		err = o.findUnwritten(ctx, ready.Unattempted)
+		if meter.Stop(); err != nil {
 			return nil, err
 		}
 		all = append(all, o)

@@ -63,7 +63,9 @@ func (s *Subject) openHandedIn(ctx context.Context, ws *Workspace, race, process
 	lab, _, _ := strings.Cut(s.Arg, "/")
 	g := &grader.Grader{Terms: grader.Terms{Year: s.Year, Race: race}}
 	ws.Host(g).processes = processes
+	meter := ws.ShowBuild(lab)
 	built, paths, err := g.Open(ctx, s.Code, GradedAs(lab))
+	meter.Stop()
 	if err != nil {
 		return nil, fmt.Errorf("-code %s: %w", s.Code, err)
 	}

@@ -31,7 +31,7 @@ func (ws *Workspace) Host(g *grader.Grader) *Host {
 }
 
 // Watch does nothing.
-func (*Host) Watch(string, []runner.Job, *runner.Options) {}
+func (*Host) Watch([]string, []runner.Job, *runner.Options) {}
 
 // Explain does nothing.
 func (*Host) Explain(context.Context, runner.FailedSeed) {}
@@ -41,7 +41,7 @@ func (*Host) Explain(context.Context, runner.FailedSeed) {}
 func (host *Host) Build(ctx context.Context, t grader.Target) (*grader.Built, error) {
 	built, ws := &grader.Built{}, *host.ws
 	ws.Out, ws.note, ws.Tool = screen.Plain(io.Discard), &built.Note, ws.Tool.InWritten(t.Dir)
-	ws.Scratch, ws.Traces = t.Scratch, t.Traces
+	ws.Scratch, ws.Traces, ws.uncached = t.Scratch, t.Traces, true
 	ws.memory, ws.contained = host.g.Memory<<20, host.g.Contained
 	opt := gotool.BuildOptions{Race: host.g.Race, Debug: host.debug}
 	var o *Built

@@ -40,6 +40,7 @@ func (ws *Workspace) OpenCourseMapReduce(ctx context.Context) ([]*Built, error) 
 func (ws *Workspace) buildPatched(ctx context.Context, o *Built, overlay, out string) error {
 	apart := *ws
 	apart.Scratch, apart.Out = filepath.Dir(out), screen.Plain(io.Discard)
+	apart.uncached = true
 	repo, err := o.Repo.Patched(filepath.Join(apart.Scratch, "patched"), overlay)
 	if err != nil {
 		return err

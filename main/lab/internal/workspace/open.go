@@ -12,7 +12,6 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
-	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/course"
@@ -122,8 +121,8 @@ func (ws *Workspace) build(ctx context.Context, i int, s suites.Suite,
 			return nil, err
 		}
 	}
-	meter := progress.Start(ws.Out, func(int) string { return "building " + s.ImportPath + " …" })
-	defer meter.Stop()
+	defer ws.ShowBuild(s.Name).Stop()
+	opt.Cached = !ws.uncached
 	b := testbin.Binary{
 		Path: filepath.Join(ws.Scratch, fmt.Sprintf("%d.test", i)), Dir: s.Dir,
 		Package: s.ImportPath,

@@ -149,6 +149,7 @@ func (ws *Workspace) buildProcesses(ctx context.Context, repo *course.Repo, dir 
 	}
 	o := &Built{Binary: testbin.Binary{Path: test, Dir: ws.Scratch, Race: race},
 		Scenarios: []testbin.Scenario{{Test: ready.Test}}}
+	defer ws.ShowBuild("mr").Stop()
 	return o, ws.Tool.InWritten(dir).BuildTest(ctx, ready.ImportPath, test,
-		gotool.BuildOptions{Race: race})
+		gotool.BuildOptions{Race: race, Cached: !ws.uncached})
 }

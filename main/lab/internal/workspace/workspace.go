@@ -14,6 +14,7 @@ import (
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/interrupt"
+	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
@@ -41,6 +42,11 @@ type Workspace struct {
 	contained bool    // likewise
 	note      *string // if not nil, receives a warning about the build
 
+	// uncached keeps builds away from the cache of binaries: those of a mutant, which would only
+	// fill it, and those of a submission, whose grade must not depend on what others have left.
+	uncached  bool
+	compiling *gotool.Progress
+
 	release func() // cancels the removal of Scratch on a signal
 }
 
@@ -51,11 +57,15 @@ func New(ctx context.Context, dir string, out screen.Screen) (*Workspace, error)
 	if err != nil {
 		return nil, err
 	}
+	defer progress.Doing(out, out.Say("preparing the library")).Stop()
 	root, err := home.From(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	tool = tool.InTree(root)
+	compiling := new(gotool.Progress)
+	if tool = tool.InTree(root).WithProgress(compiling); home.IsCached(root) {
+		tool = tool.Frozen(root)
+	}
 	catalog, err := suites.Load(ctx, tool)
 	if err != nil {
 		return nil, err
@@ -71,7 +81,7 @@ func New(ctx context.Context, dir string, out screen.Screen) (*Workspace, error)
 		catalog.Use(tool)
 	}
 	return &Workspace{Tool: tool, Catalog: catalog, Scratch: scratch, Out: out,
-		Traces:  trace.NewDir(),
+		Traces: trace.NewDir(), compiling: compiling,
 		release: interrupt.OnExit(func() { os.RemoveAll(scratch) })}, nil
 }
 
