@@ -82,7 +82,7 @@ func TestMapReduceAsProcessesEndsWithTheNextStep(t *testing.T) {
 	require.Regexp(t, `^\nReal processes run all tests of part 1 `, out.String())
 	r.printProgressOfProcesses(nil)
 	require.Contains(t, out.String(),
-		"Green: 1\nCould not be tested: beyond\nNext: part beyond, step 1 ")
+		"Green: part 1\nCould not be tested: beyond\nNext: part beyond, step 1 ")
 	require.Contains(t, out.String(), "then  lab run -race\n")
 }
 
@@ -110,6 +110,19 @@ func TestRaft1HasTheNamesOfItsYear(t *testing.T) {
 	require.NotRegexp(t, `2[A-D]\b`, inModule(t, command.Success, dir, "list ."))
 	require.Contains(t, inModule(t, command.Failure, dir, "grade -part 3A -seeds 1 -json"),
 		`"test":"TestInitialElection2A"`)
+}
+
+func TestAssignmentsHaveOneReportAndNoCourse(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := newModule(t, "kvsrv")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "more.go"), []byte("package kvsrv"), 0o644))
+	for _, args := range []string{"run", "run beyond -seed 1", "grade -part reliable -seeds 1"} {
+		out := inModule(t, command.Failure, dir, args)
+		require.NotContains(t, out, "the course", args)
+		if args == "run" {
+			require.Equal(t, 1, strings.Count(out, "\n  again "), out)
+		}
+	}
 }
 
 func TestCompareSaysWhyItCannot(t *testing.T) {

@@ -32,7 +32,9 @@ func (r *seedRun) report(ctx context.Context) error {
 		Partial: r.limit > 0 && slices.ContainsFunc(tallies, notRun),
 		Race:    r.race, Notes: r.notes, Short: !r.verbose, Users: !areReferences(r.all),
 		Broken: ws.Broken, Processes: asProcesses, Changes: r.headlines(ctx, r.changes)}
+	v.NoCourse = r.moduleLab() != ""
 	if r.guide != nil {
+		r.guide.progress.PrintLead(out)
 		r.guideVerdict(&v)
 	}
 	v.Own = triage.AskOwnTests(ctx, &r.what, tallies, jobs, out)

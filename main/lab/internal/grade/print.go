@@ -16,7 +16,7 @@ import (
 // Print prints the points of each part, and how each lost some.
 func (r *Report) Print(out screen.Screen) {
 	fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bold, r.Lab), r.Submission)
-	if r.Year != 0 {
+	if r.Year != 0 && !r.NoCourse {
 		fmt.Fprintln(out, out.Paint(screen.Faint, out.Say("graded as the labs of %d", r.Year)))
 	}
 	if r.Refused {
@@ -54,7 +54,7 @@ func (r *Report) Print(out screen.Screen) {
 	for _, p := range r.Parts {
 		p.PrintLost(out)
 	}
-	if r.Fails() && (r.CourseTests > 0 || r.Year != 0) {
+	if r.Fails() && !r.NoCourse && (r.CourseTests > 0 || r.Year != 0) {
 		r.standingInYear().Print(out, r.unasked(out)...)
 	}
 	for _, note := range slices.Concat(r.Remarks, []string{r.Uncounted(out.Words), r.Note}) {

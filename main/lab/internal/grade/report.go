@@ -35,6 +35,8 @@ type Report struct {
 	Remarks   []string `json:"remarks,omitempty"` // which files were graded, if that is not plain
 	// LeftOut has the titles of the parts that would earn points, but -part has not chosen.
 	LeftOut []string `json:"left_out,omitempty"`
+	// NoCourse means that the code is for one of our assignments, so the text omits the course.
+	NoCourse bool `json:"no_course,omitempty"`
 }
 
 // PartReport is the result of one part.

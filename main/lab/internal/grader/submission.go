@@ -146,6 +146,7 @@ func (a *attempt) title(part string) string { return a.Scheme.Title(a.lab, part,
 func (a *attempt) report() *grade.Report {
 	r := a.Scheme.Score(a.entry.Name, a.lab, a.tests, a.failures)
 	a.Scheme.Label(r, a.namingYear())
+	r.NoCourse = a.code.Module && a.Year == 0
 	notes := a.notes
 	if a.repo != nil {
 		if r.Year = a.year; a.repo.Year() != a.repo.ApparentYear() && a.repo.Dated() {

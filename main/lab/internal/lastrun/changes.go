@@ -62,18 +62,26 @@ func (h history) compare(tallies []*runner.Tally, c *Changes) {
 			masked[rule] = masked[rule] || i >= 0 && tallies[i].Failed > 0
 		}
 	}
+	broken := map[Rule]bool{}
 	for _, f := range runner.MostTelling(tallies) {
-		switch rule, last := (Rule{suite, f.Rule()}), h[f.Tally.Job.Scenario.Test]; {
-		case dependsOnMachine(f.Failure):
-		case slices.Contains(before, rule):
+		if dependsOnMachine(f.Failure) {
+			continue
+		}
+		rule, last := Rule{suite, f.Rule()}, h[f.Tally.Job.Scenario.Test]
+		broken[rule] = true
+		if _, again := last.Broken[rule.Check]; again {
 			c.Still = appendNew(c.Still, rule)
-		case last.From <= f.Seed && f.Seed < last.To:
+		} else if last.From <= f.Seed && f.Seed < last.To {
 			c.New = appendNew(c.New, rule)
 		}
 	}
+	c.New = slices.DeleteFunc(c.New, func(rule Rule) bool { return slices.Contains(c.Still, rule) })
+	if len(c.New) == 0 {
+		c.New = nil
+	}
 	for _, rule := range before {
 		switch {
-		case slices.Contains(c.Still, rule) || untried[rule]:
+		case broken[rule] || untried[rule]:
 		case masked[rule]:
 			c.Gone = append(c.Gone, rule)
 		default:

@@ -33,6 +33,10 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 
 	run(tally("F", 1, "f"), tally("G", 1, "f"))
 	require.Zero(t, run(tally("F", 1, "")), "G has not run again")
+	run(tally("I", 1, "i"), tally("J", 1, ""))
+	require.Equal(t, Changes{New: rule("i")}, run(tally("I", 1, ""), tally("J", 1, "i")),
+		"the same rule in a scenario that was green")
+	require.Equal(t, Changes{Still: rule("i")}, run(tally("I", 1, "i"), tally("J", 1, "i")))
 	raced := tally("H", 1, "no data race")
 	raced.Job.Binary.Race = true
 	run(raced)

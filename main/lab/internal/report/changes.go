@@ -12,7 +12,7 @@ import (
 type Changes struct {
 	Fixed []string // the scenarios in which they broke pass now
 	Gone  []string // they no longer break, but a scenario in which they did fails in another way
-	Still []string // they break again
+	Still []string // they break again in the same scenario
 	New   []string // they break in a seed that has run before without breaking them
 }
 

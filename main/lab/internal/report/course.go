@@ -40,7 +40,7 @@ func (v *Verdict) printCourse(out screen.Screen) {
 			s.CourseTests++
 		}
 	}
-	if relevant && s.Fails() {
+	if relevant && !v.NoCourse && s.Fails() {
 		s.Print(out, said...)
 		for _, note := range v.Notes {
 			fmt.Fprintln(out, out.Say("note: %s", note))

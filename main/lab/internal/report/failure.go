@@ -126,7 +126,7 @@ func Announce(out screen.Screen, job runner.Job, f *runner.Failure) string {
 }
 
 // alike returns the lines about the other failures of a group. It says what each has in common
-// with the first, and names at most n scenarios for each such fact.
+// with the first, a fact per line, and names at most n scenarios for each.
 func alike(out screen.Screen, g runner.Group, n int) string {
 	first, symptom := g[0], g[0].Symptom()
 	var mistake, place, check, other runner.Group
@@ -170,8 +170,11 @@ func alike(out screen.Screen, g runner.Group, n int) string {
 	add(place, contract.Say("with the same check and place in the code"))
 	add(check, contract.Say("with the same check, but perhaps another cause"))
 	add(other, contract.Say("like one of these, but perhaps with another cause"))
-	return prose(out, alsoField, contract.Join("; ",
-		append(facts, otherRules...)...)).In(out.Words)
+	field := contract.Field{Label: alsoField}
+	for _, fact := range append(facts, otherRules...) {
+		field.Lines = append(field.Lines, prose(out, alsoField, fact).Lines...)
+	}
+	return field.In(out.Words)
 }
 
 // seedsIn returns the number of seeds that some failures stand for.

@@ -40,7 +40,9 @@ func (v *Verdict) printShort(out screen.Screen) {
 		var others strings.Builder
 		rest(plain(out, &others))
 		f, also, above := groups[0][0], alike(out, groups[0], maxNamed), "\n"
-		if len(groups) > 1 {
+		if len(groups) > 1 && breakOneRule(groups) {
+			above += out.Say("One rule breaks in %d ways, which may have one cause:\n", len(groups))
+		} else if len(groups) > 1 {
 			above += out.Say("%d kinds of failure, in the order in which to fix them:\n",
 				len(groups))
 		}
@@ -50,6 +52,13 @@ func (v *Verdict) printShort(out screen.Screen) {
 		fmt.Fprintf(out, "%s%s\n%s%s%s", above, title(out, f), brief, Notes(out, f.Failure), also)
 	}
 	rest(out)
+}
+
+// breakOneRule reports whether all groups have the same headline. Panics in different lines don't.
+func breakOneRule(groups []runner.Group) bool {
+	return !slices.ContainsFunc(groups, func(g runner.Group) bool {
+		return g[0].Rule() != groups[0][0].Rule() || g[0].Crashed()
+	})
 }
 
 // plain returns a screen like out, but without colour, that writes to w.

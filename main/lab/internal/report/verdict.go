@@ -38,6 +38,7 @@ type Verdict struct {
 	Partial     bool // shares are missing
 	Race        bool
 	Users       bool     // the code is not one of our references
+	NoCourse    bool     // the code is for one of our assignments, not for the course
 	Short       bool     // failures get one screen: see printShort
 	Tip         string   // printed below failures
 	Notes       []string // on the code; see printCourse

@@ -225,12 +225,25 @@ func TestOneCauseIsReportedOnce(t *testing.T) {
 	require.ElementsMatch(t, []string{"FAIL raft/TestA", "FAIL raft/TestD", "FAIL raft/TestE",
 		"FAIL raft/TestG"}, regexp.MustCompile(`FAIL raft/\w+`).FindAllString(out.String(), -1))
 	require.Contains(t, out.String(),
-		"  also    1 seed with the same mistake in the trace: TestB(3); 1 seed like one of "+
-			"these, but\n          perhaps with another cause: TestC(3); TestB breaks "+
-			"another rule: a leader is elected\n")
+		"  also    1 seed with the same mistake in the trace: TestB(3)\n"+
+			"          1 seed like one of these, but perhaps with another cause: TestC(3)\n"+
+			"          TestB breaks another rule: a leader is elected\n")
 	require.Contains(t, out.String(),
 		"  also    1 seed with the same check and place in the code: TestF(3)\n")
 	require.Contains(t, out.String(), "FAIL: 14 of 70 seeds failed, in 7 of 7 scenarios")
+}
+
+func TestOneRuleIsNotCalledTwoKinds(t *testing.T) {
+	group := func(name, check string) runner.Group {
+		f := &runner.Failure{Seed: 3, Check: check, Text: "failed"}
+		return runner.Group{{Tally: tally(name, f), Failure: f}}
+	}
+	for second, want := range map[string]string{"a": "One rule breaks in 2 ways", "b": "2 kinds"} {
+		v := Verdict{Short: true, Groups: []runner.Group{group("A", "a"), group("B", second)}}
+		var out bytes.Buffer
+		v.printShort(screen.Plain(&out))
+		require.Contains(t, out.String(), want)
+	}
 }
 
 func TestAlsoCountsEverySeedOfTheGroup(t *testing.T) {
@@ -238,8 +251,8 @@ func TestAlsoCountsEverySeedOfTheGroup(t *testing.T) {
 		f := &runner.Failure{Check: "order", Alike: alike, Triaged: runner.Triaged{Mistake: "m"}}
 		return runner.FailedSeed{Tally: tally(name, f), Failure: f}
 	}
-	require.Equal(t, "  also    1 seed with the same mistake in the trace: TestB(0); "+
-		"7 seeds more like these\n",
+	require.Equal(t, "  also    1 seed with the same mistake in the trace: TestB(0)\n"+
+		"          7 seeds more like these\n",
 		alike(screen.Plain(nil), runner.Group{seed("TestA", 2), seed("TestB", 7)}, maxNamed))
 }
 

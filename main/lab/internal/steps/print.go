@@ -26,6 +26,19 @@ var nextLab = map[string]string{"mr": "kvsrv", "raft": "kvraft", "kvraft": "shar
 	"shardctrler": "shardkv", "shardkv": "pow", "kvsrv": "lock", "lock": "raft1", "raft1": "rsm",
 	"rsm": "kvraft1", "kvraft1": "shardkv1", "shardkv1": "pow"}
 
+// PrintLead says which step the report below is about, if an earlier one is green. A learner who
+// has just finished a step sees the next one fail.
+func (p *Progress) PrintLead(out screen.Screen) {
+	i := slices.Index(p.steps, p.find(red))
+	if i < 1 || p.steps[i-1].state != green {
+		return
+	}
+	done, s := p.steps[i-1], p.steps[i]
+	fmt.Fprintf(out, "\n%s\n%s\n", out.Paint(screen.Good,
+		out.Say("Step %d of part %s is green: %s", done.Number, done.part.As, done.Title)),
+		out.Say("The report below is about step %d of part %s: %s", s.Number, s.part.As, s.Title))
+}
+
 // Print prints which steps are in which state, and what to do next.
 func (p *Progress) Print(out screen.Screen, m Module) {
 	line := func(format string, args ...any) { fmt.Fprintln(out, out.Say(format, args...)) }
@@ -95,14 +108,18 @@ func (p *Progress) inState(states ...state) (names []contract.Message) {
 				numbers = append(numbers, s.Number)
 			}
 		}
+		name := contract.Verbatim(part.As)
+		if _, err := strconv.Atoi(part.As); err == nil { // which would read as a count
+			name = contract.Say("part %s", part.As)
+		}
 		switch rest = rest[len(part.Steps):]; len(numbers) {
 		case 0:
 		case len(part.Steps):
-			names = append(names, contract.Verbatim(part.As))
+			names = append(names, name)
 		case 1:
-			names = append(names, contract.Say("%s (step %d)", part.As, numbers[0]))
+			names = append(names, contract.Say("%s (step %d)", name, numbers[0]))
 		default:
-			names = append(names, contract.Say("%s (steps %s)", part.As, ranges(numbers)))
+			names = append(names, contract.Say("%s (steps %s)", name, ranges(numbers)))
 		}
 	}
 	return names

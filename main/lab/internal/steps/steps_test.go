@@ -62,6 +62,7 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 	require.NoError(t, os.WriteFile("README.md",
 		[]byte("#### Step 2: Replace\n## Part 3A: Votes\r\n#### Step 2: `Replace`\r\n"), 0o644))
 	var out strings.Builder
+	p.PrintLead(screen.Plain(&out))
 	p.Print(screen.Screen{Writer: &out, Lab: "go tool lab"},
 		Module{Lab: "raft1", Page: "README.md", Comparable: true})
 	return strings.TrimSpace(reported), out.String()
@@ -79,6 +80,9 @@ func TestReportEndsWithTheEarliestRedStep(t *testing.T) {
 	reported, text := follow(t, written, "TestTwo2A", "TestThree2A", "TestLog2B")
 	require.Equal(t, "TestOne2A TestTwo2A", reported)
 	require.Equal(t, `
+Step 1 of part 3A is green: Elect
+The report below is about step 2 of part 3A: Replace
+
 Green: 3A (step 1)
 Red: 3A (step 2), 3B
 Still to come: 3A (step 3), networks

@@ -110,8 +110,10 @@ func (s *Subject) findPart() (err error) {
 		if p.year = s.Repo.Year(); where != "" {
 			lab = course.Today(s.Repo.Meant(s.cwd, where, false))
 		}
-	} else if lab == "raft1" {
-		lab = "raft"
+	} else if lab == "" && s.Place.Kind == here.Module && !grade.Numbered(name) {
+		lab = skeleton.SuiteOf(skeleton.LabOf(s.Place.Root))
+	} else {
+		lab = skeleton.SuiteOf(lab)
 	}
 	lab = GradedAs(lab)
 	// Words must match exactly: pow has a part payments and a scenario Payments.
