@@ -11,20 +11,19 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/interrupt"
 	"6.824/main/internal/play/catalog"
-	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
+	"6.824/main/lab/internal/frontpage"
 	"6.824/main/lab/internal/home"
-	"6.824/main/lab/internal/labpages"
 	"6.824/main/lab/internal/playpage"
 	"6.824/main/lab/internal/site"
 	"6.824/main/lab/internal/workspace"
@@ -33,40 +32,65 @@ import (
 // usualPort is tried first, so that links still work the next time.
 const usualPort = 6824
 
-// playCmd serves the playground on loopback until it is interrupted.
+// playCmd serves the playground on loopback until it is interrupted. It builds the first lab
+// meanwhile, and whatever else takes long when a browser asks for it.
 func playCmd(f *flag.FlagSet) action {
 	port := f.Int("port", usualPort, "listen on this `PORT` of 127.0.0.1; 0 means any")
 	code := f.String("code", "", "play with the Raft in `DIR`: the course's labs, or from lab new")
+	build := f.Bool("build", false, "only build the playground, so that it opens at once later")
 	language := languageFlag(f)
 	return func(ctx context.Context, args []string, out screen.Screen) error {
 		lang, err := language()
 		if err != nil {
 			return err
 		}
-		page, err := firstPage(args, *code != "")
+		lab, page, err := firstPage(args, *code != "")
 		if err != nil {
 			return err
 		}
-		listener, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(*port)))
-		if err != nil && *port == usualPort {
-			listener, err = net.Listen("tcp", "127.0.0.1:0")
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		var server *site.Server
+		var first *site.Job
+		if *code != "" {
+			server, first, err = ownServer(ctx, *code, lang)
+		} else {
+			server, first, err = playServer(ctx, lab, lang)
 		}
+		if err != nil {
+			return err
+		}
+		if *build {
+			var p site.Progress
+			defer showProgress(out, first.Name, &p).Stop()
+			_, err := first.Make(&p)
+			return err
+		}
+		listener, err := listenLocally(*port)
 		if err != nil {
 			return fmt.Errorf("play: -port: %w", err)
 		}
 		defer listener.Close()
-		files, err := buildSite(ctx, *code, recordOnDemand, lang, out)
-		if err != nil {
-			return err
-		}
 		fmt.Fprintf(out, "http://%s/%s\n", listener.Addr(), page)
 		fmt.Fprintln(out, catalog.Texts().Say(lang, "play.serving"))
 		interrupt.SpareSockets()
-		if *code != "" {
-			return serveLocally(ctx, listener, files)
-		}
-		return serveLocally(ctx, listener, withTours(ctx, files, lang))
+		wait := showJobs(ctx, server.Jobs, out)
+		server.Begin(first)
+		err = serveLocally(ctx, listener, server)
+		cancel()
+		server.Close()
+		wait()
+		return err
 	}
+}
+
+// listenLocally listens on a port of loopback, or on any if that is the usual one and taken.
+func listenLocally(port int) (net.Listener, error) {
+	listener, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
+	if err != nil && port == usualPort {
+		return net.Listen("tcp", "127.0.0.1:0")
+	}
+	return listener, err
 }
 
 // serveLocally serves until ctx ends. It refuses a request for a host other than loopback: a
@@ -89,29 +113,30 @@ func serveLocally(ctx context.Context, listener net.Listener, pages http.Handler
 	return nil
 }
 
-// firstPage returns the path of the playground that the arguments name. Without any, that is the
-// front page, or the playground of the user's own Raft. LAB/NAME is a scene or a challenge.
-func firstPage(args []string, own bool) (string, error) {
+// firstPage returns the lab that the arguments name, and the path of its playground. Without any,
+// they are Raft, where the front page leads first, and the front page or the playground of the
+// user's own Raft. LAB/NAME is a scene or a challenge.
+func firstPage(args []string, own bool) (*catalog.Lab, string, error) {
 	if len(args) == 0 && !own {
-		return "", nil
+		return catalog.Raft, "", nil
 	}
 	id, name, _ := strings.Cut(cmp.Or(strings.Join(args, ""), catalog.Raft.ID), "/")
 	lab := catalog.Find(id)
 	switch {
 	case lab == nil:
-		return "", suggest.Unknown("playground", id, catalog.IDs())
+		return nil, "", suggest.Unknown("playground", id, catalog.IDs())
 	case own && lab != catalog.Raft:
-		return "", errors.New("play: -code takes only a Raft: lab play raft -code DIR")
+		return nil, "", errors.New("play: -code takes only a Raft: lab play raft -code DIR")
 	case own && name != "":
-		return "", errors.New("play: scenes and challenges run our solution: leave out -code")
+		return nil, "", errors.New("play: scenes and challenges run our solution: leave out -code")
 	}
 	page := site.Page + "#lab=" + lab.ID
 	if name == "" {
-		return page, nil
+		return lab, page, nil
 	}
 	scripts, err := playpage.Scripts()
 	if err != nil {
-		return "", err
+		return nil, "", err
 	}
 	kinds := map[string]string{} // by name
 	for _, scene := range scripts[lab.ID].Scenes {
@@ -123,108 +148,111 @@ func firstPage(args []string, own bool) (string, error) {
 		}
 	}
 	if kinds[name] == "" {
-		return "", suggest.Unknown("scene or challenge", name, slices.Sorted(maps.Keys(kinds)))
+		known := slices.Sorted(maps.Keys(kinds))
+		return nil, "", suggest.Unknown("scene or challenge", name, known)
 	}
-	return page + "&" + kinds[name] + "=" + name, nil
+	return lab, page + "&" + kinds[name] + "=" + name, nil
 }
 
-// siteCmd writes the playground, the assignments and the tours as static files.
-func siteCmd(f *flag.FlagSet) action {
-	dir := f.String("o", "", "write the files to `DIR`")
-	tours := f.Bool("tours", true, "record the tours and the table, which takes minutes")
-	language := words.Flag(f)
-	return func(ctx context.Context, _ []string, out screen.Screen) error {
-		lang, err := language()
-		if err != nil {
-			return err
-		}
-		if *dir == "" {
-			return needs("a directory")
-		}
-		err = cmp.Or(site.CheckDir(*dir), labpages.CheckDir(*dir)) // before minutes of work
-		if err == nil {
-			err = os.MkdirAll(*dir, 0o755)
-		}
-		if err != nil {
-			return fmt.Errorf("site: -o: %w", err)
-		}
-		when := recordNever
-		if *tours {
-			when = recordNow
-		}
-		files, err := buildSite(ctx, "", when, lang, out)
-		if err != nil {
-			return err
-		}
-		if err := files.Write(*dir); err != nil {
-			return fmt.Errorf("site: -o: %w", err)
-		}
-		fmt.Fprintln(out, filepath.Join(*dir, "index.html"))
-		return nil
+// playServer returns the server of the references' site, and the job that builds a lab's program.
+func playServer(ctx context.Context, lab *catalog.Lab, lang words.Language) (
+	*site.Server, *site.Job, error) {
+	m, err := newSiteMaker(ctx)
+	if err != nil {
+		return nil, nil, err
 	}
+	server := &site.Server{Waiting: func(s site.Status) ([]byte, error) {
+		return frontpage.Waiting(lang, s)
+	}}
+	if server.Ready, err = m.quickFiles(ctx, true, lang); err != nil {
+		return nil, nil, err
+	}
+	var first *site.Job
+	programs := map[string]string{}
+	for part, labs := range catalog.Parts {
+		job := m.program(ctx, part)
+		server.Jobs, programs[part] = append(server.Jobs, job), site.Program(part)
+		if slices.Contains(labs, lab.ID) {
+			first = job
+		}
+	}
+	for path := range frontpage.Recorded() {
+		server.Jobs = append(server.Jobs, m.recorded(ctx, path, lang))
+	}
+	server.Ready[site.Manifest], err = site.Describe(programs)
+	return server, first, err
 }
 
-// buildSite returns the site of the references, or only the playground of the Raft in code.
-func buildSite(ctx context.Context, code string, tours recording, lang words.Language,
-	out screen.Screen) (site.Files, error) {
-	ws, err := workspace.InSourceTree(ctx, out)
+// ownServer returns the server of only the playground of the Raft in code, and its only job.
+func ownServer(ctx context.Context, code string, lang words.Language) (
+	*site.Server, *site.Job, error) {
+	root, err := home.Find(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	defer ws.Close()
-	wasm, err := buildWasm(ctx, ws, code)
+	if _, err := workspace.RaftTexts(code); err != nil { // no edit will mend a wrong folder
+		return nil, nil, fmt.Errorf("-code %s: %w", code, err)
+	}
+	ready, err := site.Playground(root, []*catalog.Lab{catalog.OwnRaft}, lang)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	builder := siteBuilder(ws)
-	if code != "" {
-		if builder.Code, err = workspace.RaftTexts(code); err != nil {
-			return nil, err
-		}
-	}
-	files, err := builder.Playground(ctx, wasm, lang)
-	if err != nil {
-		return nil, err
-	}
-	if code != "" {
-		files["index.html"] = []byte(toPlayground)
-		return files, nil
-	}
-	pages, err := sitePages(ctx, ws, tours, lang)
-	maps.Copy(files, pages)
-	return files, err
+	ready["index.html"] = []byte(toPlayground)
+	job := &site.Job{Name: "your Raft", Paths: []string{site.Manifest, site.OwnProgram},
+		Make: func(p *site.Progress) (site.Files, error) { return buildOwn(ctx, code, p) }}
+	ready[site.Loader], err = site.ReadLoader(ctx, root)
+	return &site.Server{Ready: ready, Jobs: []*site.Job{job}}, job, err
 }
 
 // toPlayground is the front page of a site that has nothing else.
 const toPlayground = `<!doctype html><meta charset="utf-8"><title>6.824</title>` +
 	`<meta http-equiv="refresh" content="0; url=` + site.Page + `">`
 
-func siteBuilder(ws *workspace.Workspace) site.Builder {
-	return site.Builder{Tool: ws.Tool, Root: ws.Catalog.Root, Scratch: ws.Scratch}
-}
-
-// buildWasm builds the programs for the browser: of the references, or of the Raft in code.
-func buildWasm(ctx context.Context, ws *workspace.Workspace,
-	code string) (map[string][]byte, error) {
-	defer progress.Start(ws.Out, func(int) string { return "building the playground …" }).Stop()
-	if code == "" {
-		if err := requireReferences(ws); err != nil {
-			return nil, err
-		}
-		return siteBuilder(ws).Wasm(ctx)
+// buildOwn returns the program with the Raft in code, and the manifest with the same source.
+func buildOwn(ctx context.Context, code string, p *site.Progress) (site.Files, error) {
+	ws, err := quietWorkspace(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	defer ws.Close()
+	texts, err := workspace.RaftTexts(code)
+	if err != nil {
+		return nil, err
 	}
 	path, err := ws.OwnProgram(ctx, code, site.Browser...)
 	if err != nil {
 		return nil, err
 	}
 	program, err := os.ReadFile(path)
-	return map[string][]byte{site.Own: site.Compress(program)}, err
+	if err != nil {
+		return nil, err
+	}
+	manifest, err := site.DescribeOwn(texts)
+	return site.Files{site.OwnProgram: program, site.Manifest: manifest}, err
 }
 
-func requireReferences(ws *workspace.Workspace) error {
-	err := home.RequireSolutions(ws.Catalog.Root)
-	if lab := home.Handout(ws.Catalog.Root); lab == "raft" || lab == "raft1" {
-		return fmt.Errorf("%w; lab play -code . plays with your Raft", err)
+// showJobs makes jobs show their progress and their failures, one job at a time. Once all jobs
+// have ended, wait waits for the last of that output.
+func showJobs(ctx context.Context, jobs []*site.Job, out screen.Screen) (wait func()) {
+	var terminal sync.Mutex
+	var shown sync.WaitGroup
+	for _, job := range jobs {
+		build := job.Make
+		job.Make = func(p *site.Progress) (site.Files, error) {
+			ended := make(chan error, 1)
+			shown.Go(func() {
+				terminal.Lock()
+				defer terminal.Unlock()
+				meter := showProgress(out, job.Name, p)
+				err := <-ended
+				if meter.Stop(); err != nil && ctx.Err() == nil {
+					fmt.Fprintf(out, "%s: %s\n", job.Name, site.Explain(err))
+				}
+			})
+			files, err := build(p)
+			ended <- err
+			return files, err
+		}
 	}
-	return err
+	return shown.Wait
 }

@@ -151,7 +151,7 @@ func TestOwnRaftInTrouble(t *testing.T) {
 
 func TestPlainPlayOpensTheFrontPage(t *testing.T) {
 	for want, own := range map[string]bool{"": false, site.Page + "#lab=raft": true} {
-		page, err := firstPage(nil, own)
+		_, page, err := firstPage(nil, own)
 		require.NoError(t, err)
 		require.Equal(t, want, page)
 	}

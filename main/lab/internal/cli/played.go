@@ -69,12 +69,13 @@ func replayPlayed(ctx context.Context, arg, code, page string, lang words.Langua
 	}
 	defer ws.Close()
 	var program string
+	meter := ws.ShowBuild("the playground")
 	if code != "" {
 		program, err = ws.OwnProgram(ctx, code)
-	} else if err = requireReferences(ws); err == nil {
+	} else if err = requireReferences(ws.Catalog.Root); err == nil {
 		program, err = siteBuilder(ws).Native(ctx)
 	}
-	if err != nil {
+	if meter.Stop(); err != nil {
 		return err
 	}
 	commands := []play.Command{{Cmd: "open", Case: text}, {Cmd: "export"}}

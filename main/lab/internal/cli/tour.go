@@ -5,7 +5,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,10 +16,10 @@ import (
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/outfile"
-	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/site"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/tour"
@@ -63,8 +62,10 @@ func tourCmd(f *flag.FlagSet) action {
 		if err := outfile.Check(*to); err != nil { // before a minute of work
 			return fmt.Errorf("tour: -o: %w", err)
 		}
-		page, err := tourPage(ctx, ws, lab, lang)
-		if err != nil {
+		var p site.Progress
+		meter := showProgress(out, lab.Name, &p)
+		page, err := tourPage(ctx, reportingTo(ws, &p), lab, lang, &p)
+		if meter.Stop(); err != nil {
 			return err
 		}
 		if err := atomicfile.Save(*to, page); err != nil {
@@ -77,12 +78,12 @@ func tourCmd(f *flag.FlagSet) action {
 
 // tourPage records the tour of a lab, and returns its page.
 func tourPage(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
-	lang words.Language) ([]byte, error) {
+	lang words.Language, p *site.Progress) ([]byte, error) {
 	t, err := readTour(ws.Catalog.Root, lab)
 	if err != nil {
 		return nil, err
 	}
-	if err := recordTour(ctx, ws, lab, t); err != nil {
+	if err := recordTour(ctx, ws, lab, t, p); err != nil {
 		return nil, err
 	}
 	t.Lang = lang
@@ -137,17 +138,10 @@ func readTour(root string, lab suites.Suite) (*tour.Tour, error) {
 
 // recordTour records the runs of a lab's tour, and adds the hints on its exercises.
 func recordTour(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
-	t *tour.Tour) error {
+	t *tour.Tour, p *site.Progress) error {
 	if err := addHints(ws, t); err != nil {
 		return err
 	}
-	var done atomic.Int64
-	meter := progress.Start(ws.Out, func(int) string {
-		return fmt.Sprintf("%s: %d/%d runs recorded …", t.Lab, done.Load(), len(t.Runs))
-	})
-	defer meter.Stop()
-	quiet := *ws
-	quiet.Out = screen.Plain(io.Discard)
 	shown := map[string][]string{} // mutants, by package
 	for _, r := range t.Runs {
 		shown[r.Package] = append(shown[r.Package], r.Mutant)
@@ -158,7 +152,7 @@ func recordTour(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
 		mu.Lock()
 		defer mu.Unlock()
 		if built[pkg] == nil {
-			o, err := quiet.OpenWithMutants(ctx, filepath.Join(lab.Root, pkg), shown[pkg])
+			o, err := ws.OpenWithMutants(ctx, filepath.Join(lab.Root, pkg), shown[pkg])
 			if err != nil {
 				return nil, err
 			}
@@ -166,9 +160,14 @@ func recordTour(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
 		}
 		return built[pkg], nil
 	}
+	var done atomic.Int64
+	count := func(more int64) {
+		p.Set(site.Step{Doing: site.Recording, Done: int(done.Add(more)), Total: len(t.Runs)})
+	}
+	count(0)
 	return t.Play(cores(), func(recipe []byte) (*trace.Trace, error) {
-		defer done.Add(1)
-		return recordCase(ctx, &quiet, recipe, open)
+		defer count(1)
+		return recordCase(ctx, ws, recipe, open)
 	})
 }
 

@@ -19,6 +19,7 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/frontpage"
 	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/site"
 	"6.824/main/lab/internal/tour"
 	"6.824/main/lab/internal/workspace"
 )
@@ -42,7 +43,7 @@ func TestTours(t *testing.T) {
 			}
 			read, err := readTour(root, lab)
 			require.NoError(t, err)
-			require.NoError(t, recordTour(t.Context(), ws, lab, read))
+			require.NoError(t, recordTour(t.Context(), ws, lab, read, new(site.Progress)))
 			file := filepath.Join(lab.Dir, tour.File)
 			if *update {
 				require.NoError(t, os.WriteFile(file, read.Markdown(), 0o644))

@@ -1,18 +1,15 @@
 package frontpage
 
 import (
-	"errors"
-	"net/http"
-	"net/http/httptest"
 	"slices"
 	"testing"
-	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/play/catalog"
 	"6.824/main/lab/internal/playpage"
+	"6.824/main/lab/internal/site"
 )
 
 func TestPathTakesAnHourAndPassesEveryPlayground(t *testing.T) {
@@ -48,7 +45,7 @@ func TestEveryPageHasTheSitesName(t *testing.T) {
 	front, err := Front(words.Chinese, true)
 	require.NoError(t, err)
 	require.Contains(t, string(front), "<header><b>"+playpage.SiteName+"</b>")
-	waiting, err := page{}.render("waiting")
+	waiting, err := Waiting("", site.Status{})
 	require.NoError(t, err)
 	tour, err := WayBack([]byte("<body>"))
 	require.NoError(t, err)
@@ -57,37 +54,16 @@ func TestEveryPageHasTheSitesName(t *testing.T) {
 	}
 }
 
-func TestOnDemand(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		outcome, calls := make(chan error), 0
-		h := OnDemand(http.NotFoundHandler(), "", func(path string) ([]byte, error) {
-			calls++
-			return []byte("recorded " + path), <-outcome
-		})
-		ask := func(method, path string, status int) string {
-			t.Helper()
-			w := httptest.NewRecorder()
-			h.ServeHTTP(w, httptest.NewRequest(method, "/"+path, nil))
-			synctest.Wait()
-			require.Equal(t, status, w.Code)
-			require.Equal(t, status == http.StatusAccepted, w.Header().Get("Refresh") != "")
-			return w.Body.String()
-		}
-		require.Contains(t, ask("GET", "", http.StatusOK), Table)
-		ask("GET", "tours/other.html", http.StatusNotFound)
-		ask("HEAD", Table, http.StatusAccepted)
-		require.Zero(t, calls)
-
-		require.Contains(t, ask("GET", Table, http.StatusAccepted), "is being recorded")
-		ask("GET", Table, http.StatusAccepted)
-		outcome <- errors.New("<no disk>")
-		require.Contains(t, ask("GET", Table, http.StatusInternalServerError), "&lt;no disk&gt;")
-
-		ask("GET", Table, http.StatusAccepted)
-		outcome <- nil
-		for range 2 {
-			require.Equal(t, "recorded "+Table, ask("GET", Table, http.StatusOK))
-		}
-		require.Equal(t, 2, calls)
-	})
+func TestWaitingShowsProgressOrFailure(t *testing.T) {
+	page, err := Waiting(words.Chinese, site.Status{Seconds: 7,
+		Step: site.Step{Doing: site.Recording, Done: 3, Total: 9}})
+	require.NoError(t, err)
+	for _, want := range []string{`"en" hidden>3 of 9 runs recorded<`, `"zh">已录制 3/9 次运行<`,
+		"· 7 ", `value="3" max="9"`} {
+		require.Contains(t, string(page), want)
+	}
+	page, err = Waiting("", site.Status{Failure: "<no disk>"})
+	require.NoError(t, err)
+	require.Contains(t, string(page), "<pre>&lt;no disk&gt;</pre>")
+	require.NotContains(t, string(page), "<progress")
 }

@@ -11,6 +11,7 @@ import (
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/play/catalog"
 	"6.824/main/lab/internal/playpage"
+	"6.824/main/lab/internal/site"
 )
 
 //go:embed page
@@ -20,16 +21,22 @@ var texts = words.MustLoad(files, "page/*.words")
 
 // page is what the templates need.
 type page struct {
-	Lang    words.Language
-	Stops   []stop
-	Linked  bool   // the site has the recorded pages
-	Failure string // why a page could not be recorded
+	Lang   words.Language
+	Stops  []stop
+	Linked bool        // the site has the recorded pages
+	Status site.Status // of a page that is not recorded yet
 }
 
 // Front returns the front page, which opens in lang. If the site has no recorded pages, it names
 // the commands that make them.
 func Front(lang words.Language, recorded bool) ([]byte, error) {
 	return page{Lang: lang, Stops: stops, Linked: recorded}.render("front")
+}
+
+// Waiting returns the page that stands in for a recorded one. It says how far the recording is, or
+// why it has failed.
+func Waiting(lang words.Language, status site.Status) ([]byte, error) {
+	return page{Lang: lang, Status: status}.render("waiting")
 }
 
 // render executes a template. Its texts are filled in, for readers without JavaScript, and the

@@ -1,5 +1,5 @@
 // Package frontpage makes the front page of the site: one path through the playgrounds, the tours
-// and the table of protocols. For lab play it also serves pages that are recorded on demand.
+// and the table of protocols. For lab play it also makes the page that waits for a recording.
 package frontpage
 
 import "6.824/main/internal/play/catalog"

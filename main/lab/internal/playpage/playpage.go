@@ -22,10 +22,10 @@ import (
 var files embed.FS
 
 // scripts are the parts of the page's program in order. They share their top-level names.
-var scripts = []string{"dom.js", "notice.js", "engine.js", "record.js", "session.js",
-	"address.js", "transport.js", "faces.js", "cast.js", "stage.js", "pictures.js", "traffic.js",
-	"forms.js", "inspector.js", "tables.js", "lists.js", "views.js", "scene.js", "own.js",
-	"guide.js", "share.js", "keys.js", "labs/*.js", "main.js"}
+var scripts = []string{"dom.js", "notice.js", "download.js", "engine.js", "record.js",
+	"session.js", "address.js", "transport.js", "faces.js", "cast.js", "stage.js", "pictures.js",
+	"traffic.js", "forms.js", "inspector.js", "tables.js", "lists.js", "views.js", "scene.js",
+	"own.js", "guide.js", "share.js", "keys.js", "labs/*.js", "main.js"}
 
 // Files returns the page's files by name. It also needs labs.json, the program that this names,
 // Go's wasm_exec.js and the solutions beside them. checks explains failed checks, under the keys

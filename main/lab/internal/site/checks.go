@@ -15,10 +15,10 @@ var judges = []string{"labrpc/labtest", "raft/rafttest", "raft/rsm/rsmtest", "kv
 	"main/agreement/paxos/paxostest", "main/agreement/pbft/pbfttest"}
 
 // checks returns what the page says about a failed check: the texts of its hint.
-func (b Builder) checks() (words.Catalog, error) {
+func checks(root string) (words.Catalog, error) {
 	var dirs []string
 	for _, dir := range judges {
-		dirs = append(dirs, filepath.Join(b.Root, dir))
+		dirs = append(dirs, filepath.Join(root, dir))
 	}
 	english, err := hints.Load(dirs...)
 	if err != nil {

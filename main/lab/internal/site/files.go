@@ -2,8 +2,6 @@ package site
 
 import (
 	"bytes"
-	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"io/fs"
@@ -25,20 +23,29 @@ import (
 // Files are the contents of a site, by slash-separated path.
 type Files map[string][]byte
 
-// The playground's page and its description of the labs.
+// Files of the playground.
 const (
-	Page     = "play/index.html"
-	manifest = "play/labs.json"
+	Page       = "play/index.html"
+	Manifest   = "play/labs.json"     // describes the labs, and names their programs
+	Loader     = "play/wasm_exec.js"  // Go's script that runs them
+	OwnProgram = "play/labs-own.wasm" // with the user's Raft
 )
 
-// Own names the program with the user's Raft.
-const Own = "own"
+const wasmSuffix = ".wasm.gz"
 
-// Playground returns the files below play/, with the compressed programs: those of
-// [Builder.Wasm], or only [Own].
-func (b Builder) Playground(ctx context.Context, programs map[string][]byte,
-	lang words.Language) (Files, error) {
-	checks, err := b.checks()
+// Program returns the path of one of the [catalog.Parts].
+func Program(part string) string { return "play/labs-" + part + wasmSuffix }
+
+// Versioned returns the path of a [Program] with a hash of its content, so that no browser keeps
+// an old one from a web host.
+func Versioned(part string, program []byte) string {
+	return Program(part + "-" + sumOf(program)[:12])
+}
+
+// Playground returns the files below play/, without the manifest, the loader and the programs.
+// root is the source tree.
+func Playground(root string, labs []*catalog.Lab, lang words.Language) (Files, error) {
+	checks, err := checks(root)
 	if err != nil {
 		return nil, err
 	}
@@ -46,28 +53,10 @@ func (b Builder) Playground(ctx context.Context, programs map[string][]byte,
 	if err != nil {
 		return nil, err
 	}
-	labs := catalog.Labs
-	if programs[Own] != nil {
-		labs = []*catalog.Lab{catalog.OwnRaft}
-	}
-	m := catalog.NewManifest(labs)
-	m.Programs = map[string]string{}
-	for part, wasm := range programs {
-		sum := sha256.Sum256(wasm) // so that no browser keeps an old one
-		name := fmt.Sprintf("labs-%s-%x%s", part, sum[:6], wasmSuffix)
-		if page[name] = wasm; part == Own {
-			m.Wasm, m.Own, m.Code = name, true, b.Code
-		} else {
-			m.Programs[part] = name
-		}
-	}
-	if page["wasm_exec.js"], err = loader(ctx, b.Tool); err != nil {
-		return nil, err
-	}
 	for _, l := range labs {
 		for _, s := range l.Setups {
 			if file := l.Solution(&s); s.Challenge() {
-				if page[file], err = os.ReadFile(b.Solution(l, &s)); err != nil {
+				if page[file], err = os.ReadFile(solution(root, l, &s)); err != nil {
 					return nil, err
 				}
 			}
@@ -77,17 +66,39 @@ func (b Builder) Playground(ctx context.Context, programs map[string][]byte,
 	for name, content := range page {
 		files["play/"+name] = content
 	}
-	if lang != "" {
-		files[Page] = bytes.Replace(files[Page], []byte("<html"),
-			fmt.Appendf(nil, "<html data-lang=%q", lang), 1)
-	}
-	files[manifest], err = json.Marshal(m)
-	return files, err
+	files[Page] = InLanguage(files[Page], lang)
+	return files, nil
 }
 
-// Solution returns the path of the case that wins a challenge.
-func (b Builder) Solution(l *catalog.Lab, s *catalog.Setup) string {
-	return filepath.Join(b.Root, "main/internal/play/playgrounds", l.Solution(s))
+// InLanguage returns a page that has both languages, and now opens in lang unless that is "".
+func InLanguage(page []byte, lang words.Language) []byte {
+	if lang == "" {
+		return page
+	}
+	return bytes.Replace(page, []byte("<html"), fmt.Appendf(nil, "<html data-lang=%q", lang), 1)
+}
+
+// Describe returns the [Manifest] of the references. programs has the paths of their parts.
+func Describe(programs map[string]string) ([]byte, error) {
+	m := catalog.NewManifest(catalog.Labs)
+	m.Programs = map[string]string{}
+	for part, file := range programs {
+		m.Programs[part] = path.Base(file)
+	}
+	return json.Marshal(m)
+}
+
+// DescribeOwn returns the [Manifest] of the user's Raft. code has its files by path, from which the
+// page quotes.
+func DescribeOwn(code map[string]string) ([]byte, error) {
+	m := catalog.NewManifest([]*catalog.Lab{catalog.OwnRaft})
+	m.Wasm, m.Own, m.Code = path.Base(OwnProgram), true, code
+	return json.Marshal(m)
+}
+
+// solution returns the path of the case that wins a challenge.
+func solution(root string, l *catalog.Lab, s *catalog.Setup) string {
+	return filepath.Join(root, "main/internal/play/playgrounds", l.Solution(s))
 }
 
 // CheckDir returns an error if writing a site to dir would overwrite somebody's own pages.
@@ -95,7 +106,7 @@ func CheckDir(dir string) error {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return fmt.Errorf("%s is not a directory", dir)
 	}
-	if _, err := os.Stat(filepath.Join(dir, manifest)); err == nil {
+	if _, err := os.Stat(filepath.Join(dir, Manifest)); err == nil {
 		return nil
 	}
 	for _, name := range []string{"index.html", "play", "tours"} {
@@ -112,7 +123,7 @@ func (f Files) Write(dir string) error {
 	old, _ := fs.Glob(os.DirFS(dir), "play/labs-*"+wasmSuffix) // the pattern is valid
 	// The manifest marks the folder as a site. Write it first, so that the next attempt is allowed
 	// to replace a half-written site.
-	for _, name := range slices.Insert(slices.Sorted(maps.Keys(f)), 0, manifest) {
+	for _, name := range slices.Insert(slices.Sorted(maps.Keys(f)), 0, Manifest) {
 		file := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 			return err

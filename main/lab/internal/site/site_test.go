@@ -40,7 +40,7 @@ func TestChallenges(t *testing.T) {
 				continue
 			}
 			t.Run(lab.ID+"/"+s.ID, func(t *testing.T) {
-				text, err := os.ReadFile(b.Solution(lab, &s))
+				text, err := os.ReadFile(solution(b.Root, lab, &s))
 				require.NoError(t, err)
 				open := play.Command{Cmd: "open", Case: string(text)}
 				replies, err := Ask(t.Context(), program, &s, open)
@@ -86,17 +86,17 @@ func survive(t *testing.T, program string, s *catalog.Setup, open play.Command,
 func TestWrite(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "my site")
 	require.NoError(t, CheckDir(dir))
-	require.NoError(t, Files{manifest: nil, "play/labs-1.wasm.gz": {1}}.Write(dir))
+	require.NoError(t, Files{Manifest: nil, "play/labs-1.wasm.gz": {1}}.Write(dir))
 	mine := filepath.Join(dir, "notes.txt")
 	require.NoError(t, os.WriteFile(mine, nil, 0o644))
 	require.NoError(t, CheckDir(dir))
-	require.NoError(t, Files{manifest: nil, "play/labs-2.wasm.gz": {2}}.Write(dir))
+	require.NoError(t, Files{Manifest: nil, "play/labs-2.wasm.gz": {2}}.Write(dir))
 	require.NoFileExists(t, filepath.Join(dir, "play/labs-1.wasm.gz"))
 	require.FileExists(t, filepath.Join(dir, "play/labs-2.wasm.gz"))
 	require.FileExists(t, mine)
 
 	require.ErrorContains(t, CheckDir(mine), "not a directory")
-	require.NoError(t, os.Remove(filepath.Join(dir, manifest)))
+	require.NoError(t, os.Remove(filepath.Join(dir, Manifest)))
 	require.ErrorContains(t, CheckDir(dir), "did not write")
 }
 

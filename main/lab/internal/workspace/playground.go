@@ -46,7 +46,8 @@ func (ws *Workspace) OwnProgram(ctx context.Context, code string, env ...string)
 		return repo.Write(dir, kit, "raft")
 	}
 	build := func(ready *course.Written) error {
-		opt := ws.options(suites.Suite{Name: "raft"}, gotool.BuildOptions{Overlay: ready.Overlay})
+		opt := ws.options(suites.Suite{Name: "raft"},
+			gotool.BuildOptions{Overlay: ready.Overlay, Cached: true})
 		return ws.Tool.InWritten(dir, env...).BuildTest(ctx, ready.ImportPath, program, opt)
 	}
 	if _, err := ws.tryTesters(ctx, repo, repo.Testers("raft"), write, build); err != nil {

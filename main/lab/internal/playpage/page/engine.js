@@ -19,9 +19,7 @@ const engine = (() => {
 
   /** @param {string} address of the program, which may be gzipped */
   async function compile(address) {
-    const response = await fetch(address);
-    if (!response.ok) throw new Error(`${address}: ${response.status}`);
-    const file = await response.blob();
+    const file = await (await download.file(address)).blob();
     const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
     const zipped = first === 0x1f && second === 0x8b; // unless the host has had it unzipped
     const bytes = zipped ? file.stream().pipeThrough(new DecompressionStream('gzip')) : file;
@@ -50,7 +48,7 @@ const engine = (() => {
     try {
       if (!programs.has(address)) programs.set(address, await compile(address));
     } catch (error) {
-      return fail('play.page.load', String(error));
+      return fail(...download.trouble(error));
     }
     workerEnv = JSON.stringify(env);
     worker = new Worker('worker.js');

@@ -41,13 +41,11 @@
 
   try {
     if (location.protocol === 'file:') throw new Error(say('play.page.load.file'));
-    const response = await fetch('labs.json');
-    if (!response.ok) throw new Error(`labs.json: ${response.status}`);
-    session.site = await response.json();
+    session.site = await (await download.file('labs.json')).json();
   } catch (error) {
     byId('loading').hidden = true;
-    const details = error instanceof Error ? error.message : String(error);
-    return notice.show({ text: { key: 'play.page.load' }, details });
+    const [key, details] = download.trouble(error);
+    return notice.show({ text: { key }, details });
   }
   addEventListener('hashchange', address.open);
   await address.open();

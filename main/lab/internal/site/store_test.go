@@ -1,0 +1,74 @@
+package site
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func write(t *testing.T, dir, name, text string) {
+	t.Helper()
+	require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
+}
+
+func TestStoreBuildsOnceForTheSameInputs(t *testing.T) {
+	t.Setenv("LAB_CACHE", t.TempDir())
+	s := Store{Root: t.TempDir()}
+	write(t, s.Root, "raft/raft.go", "one")
+	// builds reports whether Get has to build a file, during which meanwhile happens.
+	builds := func(name string, meanwhile func()) (built bool) {
+		t.Helper()
+		data, err := s.Get(t.Context(), name, func() ([]byte, error) {
+			built = true
+			meanwhile()
+			return []byte(name), nil
+		})
+		require.NoError(t, err)
+		require.Equal(t, name, string(data))
+		return built
+	}
+	nothing := func() {}
+	_, err := s.Get(t.Context(), "a", func() ([]byte, error) { return nil, errors.New("no disk") })
+	require.EqualError(t, err, "no disk")
+	require.True(t, builds("a", nothing))
+	require.False(t, builds("a", nothing))
+	require.True(t, builds("b", nothing))
+
+	write(t, s.Root, "public/index.html", "what lab site has written")
+	require.False(t, builds("a", nothing))
+	write(t, s.Root, "raft/raft.go", "two")
+	require.True(t, builds("a", nothing), "an edit")
+	t.Setenv("GOFLAGS", "-tags=other")
+	require.True(t, builds("a", nothing), "other settings")
+
+	require.True(t, builds("c", func() {
+		require.NoError(t, os.Chtimes(filepath.Join(s.Root, "raft/raft.go"), time.Time{},
+			time.Now().Add(time.Hour)))
+	}))
+	require.True(t, builds("c", nothing), "a file was saved during the first build")
+
+	s.Carried = Files{"d": []byte("d")}
+	require.False(t, builds("d", nothing))
+}
+
+func TestCarriedSiteCountsOnlyIfAllOfItMatches(t *testing.T) {
+	dir, path := t.TempDir(), Versioned("raft", []byte("program"))
+	files := Files{Manifest: nil, Loader: []byte("loader"), path: []byte("program")}
+	files.Stamp("ours", map[string]string{Loader: Loader, Program("raft"): path})
+	require.NoError(t, files.Write(dir))
+	require.Equal(t, Files{Loader: []byte("loader"), Program("raft"): []byte("program")},
+		ReadCarried(dir, "ours"))
+	require.Nil(t, ReadCarried(dir, "others"))
+	require.Nil(t, ReadCarried(t.TempDir(), "ours"))
+
+	write(t, dir, Loader, "that of another Go")
+	require.Nil(t, ReadCarried(dir, "ours"))
+	require.NoError(t, files.Write(dir))
+	require.NoError(t, os.Remove(filepath.Join(dir, path)))
+	require.Nil(t, ReadCarried(dir, "ours"))
+}
