@@ -12,7 +12,8 @@ export GO111MODULE = on
 
 # The installer runs here and is built by go.mod alone, whatever the user's Go settings say.
 goenv     = $(shell $(GO) env -json=false $(1))
-INSTALLER = GOOS=$(call goenv,GOHOSTOS) GOARCH=$(call goenv,GOHOSTARCH) GOWORK=off \
+INSTALLER = echo "compiling the installer; with an empty Go cache, that takes 20 seconds" >&2; \
+            GOOS=$(call goenv,GOHOSTOS) GOARCH=$(call goenv,GOHOSTARCH) GOWORK=off \
             $(GO) run -mod=readonly -modfile= -cover=false -json=false ./main/lab/install
 
 # TIMEOUT is for the tests of a package, which take minutes in the long tier on a busy machine.
@@ -30,6 +31,8 @@ PLATFORMS = linux/386 windows/amd64 darwin/arm64 freebsd/amd64
 # Where `make dist` writes its archives, and for which platforms.
 DIST    ?= dist
 TARGETS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
+# Whether the site in the archives has the tours and the table, which take minutes to record.
+TOURS   ?= true
 
 # The nested modules, which have the heavy dependencies.
 MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*')))
@@ -42,10 +45,10 @@ MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*'
 all: lint test
 
 install: have-go ## the commands, into GOBIN; they keep working without this folder
-	$(INSTALLER)
+	@$(INSTALLER)
 
-dist: have-go ## archives of the commands for TARGETS, with checksums
-	$(INSTALLER) -dist "$(DIST)" $(TARGETS)
+dist: have-go ## archives of the commands and the site for TARGETS, with checksums
+	@$(INSTALLER) -dist "$(DIST)" -tours=$(TOURS) $(TARGETS)
 
 check-install: ## each way to install, and a handout (all: TESTFLAGS=-handouts)
 	$(GO) test -count=1 -timeout $(TIMEOUT) ./main/lab/install -install $(TESTFLAGS)

@@ -141,7 +141,7 @@ func installCommands(t *testing.T, clone, bin string) {
 		write(t, filepath.Join(clone, name), text)
 	}
 	name := onLinux(t, clone, nil, "go", "run", "./main/lab/install", "-dist", t.TempDir(),
-		"windows/amd64")
+		"-tours=false", "windows/amd64")
 	archive, err := zip.OpenReader(strings.TrimSpace(name))
 	require.NoError(t, err)
 	defer archive.Close()

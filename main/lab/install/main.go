@@ -23,16 +23,17 @@ import (
 
 func main() {
 	dist := flag.String("dist", "", "write archives into `DIR`, one for each argument OS/ARCH")
+	tours := flag.Bool("tours", true, "with -dist: record the site's tours, which takes minutes")
 	flag.Parse()
-	if err := run(interrupt.Context(), *dist, flag.Args()); err != nil {
+	if err := run(interrupt.Context(), *dist, *tours, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "install:", err)
 		os.Exit(2)
 	}
 }
 
-func run(ctx context.Context, dist string, platforms []string) error {
+func run(ctx context.Context, dist string, tours bool, platforms []string) error {
 	if (dist == "") != (len(platforms) == 0) {
-		return errors.New("usage: install [-dist DIR OS/ARCH...]")
+		return errors.New("usage: install [-dist DIR [-tours=false] OS/ARCH...]")
 	}
 	var targets []bundle.Target
 	for _, platform := range platforms {
@@ -50,11 +51,18 @@ func run(ctx context.Context, dist string, platforms []string) error {
 	if err != nil {
 		return err
 	}
+	hasSite := home.Handout(root) == ""
 	if dist != "" {
-		return bundle.Dist(ctx, root, targets, dist, os.Stdout)
+		opt := bundle.DistOptions{Watch: watch, Names: os.Stdout}
+		if hasSite {
+			opt.Site = func(lab, dir string) error {
+				return runLab(ctx, lab, "site", "-o", dir, fmt.Sprint("-tours=", tours))
+			}
+		}
+		return bundle.Dist(ctx, root, targets, dist, opt)
 	}
 	fmt.Println("building lab and the other commands; the first time may take a few minutes")
-	lab, err := bundle.Install(ctx, root)
+	lab, err := bundle.Install(ctx, root, watch)
 	if err != nil {
 		return err
 	}
@@ -63,6 +71,24 @@ func run(ctx context.Context, dist string, platforms []string) error {
 		fmt.Println("Add that folder to your PATH.")
 	} else if found != lab {
 		fmt.Printf("Your PATH leads to %s first.\n", found)
+	}
+	if hasSite {
+		fmt.Println("building the first lesson of lab play; Ctrl-C leaves that for later")
+		if err := runLab(ctx, lab, "play", "-build"); err != nil && ctx.Err() == nil {
+			fmt.Fprintf(os.Stderr, "install: %v; lab play will try again\n", err)
+		}
+	}
+	return nil
+}
+
+// runLab runs a lab that has just been built. It shows its own progress.
+func runLab(ctx context.Context, lab string, args ...string) error {
+	cmd := exec.CommandContext(ctx, lab, args...)
+	cmd.Env = append(cmd.Environ(), "LAB_LANG=") // a site for an archive follows the browser
+	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it cleans up
+	if err := cmd.Run(); err != nil {
+		return fmt.Errorf("lab %s: %w", args[0], err)
 	}
 	return nil
 }

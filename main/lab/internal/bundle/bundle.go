@@ -12,8 +12,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
-	"slices"
 
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/suites"
@@ -34,19 +34,25 @@ import _ "embed"
 //go:embed bundled.zip
 var bundled string
 
-func init() { archive, archiveID = bundled, "%.8x" }
+func init() { archive = bundled }
 `
+
+// A Watcher is told when a step begins, and done when it ends. p counts the compiled packages.
+type Watcher func(step string, p *gotool.Progress) (done func())
 
 // A builder builds commands from one source tree.
 type builder struct {
 	tool          gotool.Tool
 	root, scratch string
 	files         Files
+	sourceID      string // a hash of files
+	watch         Watcher
 }
 
 // withBuilder calls use with a builder for the tree at root.
-func withBuilder(ctx context.Context, root string, use func(*builder) error) (err error) {
-	b := &builder{root: root}
+func withBuilder(ctx context.Context, root string, watch Watcher,
+	use func(*builder) error) (err error) {
+	b := &builder{root: root, watch: watch}
 	if b.tool, err = gotool.Find(); err != nil {
 		return err
 	}
@@ -71,8 +77,8 @@ func (b *builder) writeOverlay() error {
 	if err != nil {
 		return err
 	}
-	added := Files{"bundled.zip": archive,
-		"bundled.go": fmt.Appendf(nil, embedding, sha256.Sum256(archive))}
+	b.sourceID = fmt.Sprintf("%.8x", sha256.Sum256(archive))
+	added := Files{"bundled.zip": archive, "bundled.go": []byte(embedding)}
 	replace := map[string]string{}
 	for name, data := range added {
 		file := filepath.Join(b.scratch, name)
@@ -103,24 +109,24 @@ const kvDir = "main/kv"
 // hasKV reports whether the tree has kv. A handout and a downloaded module don't.
 func (b *builder) hasKV() bool { return b.files[kvDir+"/main.go"] != nil }
 
-// compile runs go build or go install in a folder of the tree.
-func (b *builder) compile(ctx context.Context, dir string, env []string, verb string,
-	args ...string) error {
-	stamp := suites.Module + "/main/internal/program.version=" + b.version()
-	flags := []string{verb, "-overlay", b.overlay(), "-buildvcs=false", "-ldflags=-w -X " + stamp}
-	tool := b.tool.InOurs(filepath.Join(b.root, dir), env...)
-	_, err := tool.Output(ctx, append(flags, args...)...)
-	return err
-}
-
-// build builds executables. Unless they are native, they are static and contain no local path.
+// build builds executables in a folder of the tree, or installs them if out is "". Unless they are
+// native, they are static and contain no local path.
 func (b *builder) build(ctx context.Context, dir string, t Target, out string,
 	packages ...string) error {
-	args := append([]string{"-o", out}, packages...)
-	if !t.Native {
-		args = slices.Insert(args, 0, "-trimpath")
+	step := "building the commands"
+	if len(packages) == 1 {
+		step = "building " + path.Base(path.Join(dir, packages[0]))
 	}
-	return b.compile(ctx, dir, t.env(), "build", args...)
+	flags := []string{"-overlay", b.overlay(), "-buildvcs=false", fmt.Sprintf("-ldflags=-w "+
+		"-X %[1]s/main/internal/program.version=%[2]s "+
+		"-X %[1]s/main/lab/internal/home.archiveID=%[3]s", suites.Module, b.version(), b.sourceID)}
+	if !t.Native {
+		flags, step = append(flags, "-trimpath"), step+" for "+t.OS+"/"+t.Arch
+	}
+	var p gotool.Progress
+	defer b.watch(step, &p)()
+	tool := b.tool.InOurs(filepath.Join(b.root, dir), t.env()...).WithProgress(&p)
+	return tool.Build(ctx, out, append(flags, packages...)...)
 }
 
 // env returns the environment of the go command for a target.
@@ -137,19 +143,20 @@ func Build(ctx context.Context, root string, target Target, out string) error {
 	if err != nil {
 		return err
 	}
-	return withBuilder(ctx, root, func(b *builder) error {
+	unwatched := func(string, *gotool.Progress) func() { return func() {} }
+	return withBuilder(ctx, root, unwatched, func(b *builder) error {
 		return b.build(ctx, ".", target, out, "./main/lab")
 	})
 }
 
 // Install installs the commands where go install puts them, and returns the path of lab.
-func Install(ctx context.Context, root string) (lab string, err error) {
-	err = withBuilder(ctx, root, func(b *builder) error {
-		if err := b.compile(ctx, ".", nil, "install", b.commands()...); err != nil {
+func Install(ctx context.Context, root string, watch Watcher) (lab string, err error) {
+	err = withBuilder(ctx, root, watch, func(b *builder) error {
+		if err := b.build(ctx, ".", Target{Native: true}, "", b.commands()...); err != nil {
 			return err
 		}
 		if b.hasKV() {
-			if err := b.compile(ctx, kvDir, nil, "install", "."); err != nil {
+			if err := b.build(ctx, kvDir, Target{Native: true}, "", "."); err != nil {
 				return fmt.Errorf("all commands are installed but kv, which needs further "+
 					"modules from the network: %w", err)
 			}
