@@ -12,12 +12,14 @@ import (
 
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/handout"
 	"6.824/main/lab/internal/home"
 	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/zh"
 )
 
 // newCmd starts a module for a lab of one's own.
@@ -42,16 +44,26 @@ func newCmd(f *flag.FlagSet) action {
 		if known := skeleton.Labs(); !slices.Contains(known, lab) {
 			return suggest.Unknown("lab", lab, known)
 		}
-		kit, err := home.Find(ctx)
-		if err != nil {
-			return err
-		}
-		if err := handout.Begin(ctx, kit, lab, dir, lang); err != nil {
+		if err := withLibrary(ctx, lang, out, func(kit string) error {
+			return handout.Begin(ctx, kit, lab, dir, lang)
+		}); err != nil {
 			return err
 		}
 		welcome(out, lab, dir, lang)
 		return nil
 	}
+}
+
+// withLibrary calls write with the folder of the library, under a progress line.
+func withLibrary(ctx context.Context, lang words.Language, out screen.Screen,
+	write func(kit string) error) error {
+	out.Words = zh.For(lang)
+	defer progress.Doing(out, out.Say("copying what the lab needs of the library")).Stop()
+	kit, err := home.Find(ctx)
+	if err != nil {
+		return err
+	}
+	return write(kit)
 }
 
 // welcome says what a new module has, and what to type first.
@@ -83,11 +95,9 @@ func updateModule(ctx context.Context, args []string, lang words.Language,
 	if lab == "" {
 		return fmt.Errorf("new: %s is not in a module that lab new has begun", dir)
 	}
-	kit, err := home.Find(ctx)
-	if err != nil {
-		return err
-	}
-	if err := handout.Update(ctx, kit, lab, module); err != nil {
+	if err := withLibrary(ctx, lang, out, func(kit string) error {
+		return handout.Update(ctx, kit, lab, module)
+	}); err != nil {
 		return fmt.Errorf("new: %w", err)
 	}
 	fmt.Fprint(out, skeleton.Carried(lang, handout.Given(lab)))
