@@ -72,7 +72,11 @@ func run(ctx context.Context, dist string, tours bool, platforms []string) error
 	} else if found != lab {
 		fmt.Printf("Your PATH leads to %s first.\n", found)
 	}
-	if hasSite {
+	fmt.Println("compiling the simulator for the first lab run; Ctrl-C leaves that for later")
+	if err := precompile(ctx, lab); err != nil && ctx.Err() == nil {
+		fmt.Fprintf(os.Stderr, "install: %v; lab run will try again\n", err)
+	}
+	if hasSite && ctx.Err() == nil {
 		fmt.Println("building the first lesson of lab play; Ctrl-C leaves that for later")
 		if err := runLab(ctx, lab, "play", "-build"); err != nil && ctx.Err() == nil {
 			fmt.Fprintf(os.Stderr, "install: %v; lab play will try again\n", err)

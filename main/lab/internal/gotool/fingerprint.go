@@ -58,9 +58,9 @@ func (t Tool) fingerprint(ctx context.Context, pkg string, opt BuildOptions, fla
 	if err != nil {
 		return fingerprint{}, err
 	}
-	files := map[string]bool{} // by the paths that the go command knows
-	for path := range over.Replace {
-		files[path] = true
+	files := map[string]string{} // the files to read, by their stable paths
+	for path, actual := range over.Replace {
+		files[t.stable(path)] = actual
 	}
 	byPath := func(a, b dependency) int { return strings.Compare(a.ImportPath, b.ImportPath) }
 	for _, p := range slices.SortedFunc(slices.Values(packages), byPath) {
@@ -74,19 +74,19 @@ func (t Tool) fingerprint(ctx context.Context, pkg string, opt BuildOptions, fla
 		t.describePackage(key, p)
 		for _, name := range slices.Concat(p.GoFiles, p.CgoFiles, p.SFiles, p.HFiles, p.CFiles,
 			p.SysoFiles, p.EmbedFiles) {
-			if !filepath.IsAbs(name) { // the generated main follows from the test files
-				files[filepath.Join(p.Dir, name)] = true
+			// The generated main, which has an absolute path, follows from the test files.
+			path := filepath.Join(p.Dir, name)
+			if _, replaced := over.Replace[path]; !replaced && !filepath.IsAbs(name) {
+				files[t.stable(path)] = path
 			}
 		}
 	}
 	buffer := make([]byte, 64<<10)
-	for _, path := range slices.SortedFunc(maps.Keys(files), func(a, b string) int {
-		return strings.Compare(t.stable(a), t.stable(b))
-	}) {
-		fmt.Fprintf(key, "file %q\n", t.stable(path))
-		if actual, ok := over.Replace[path]; ok && actual == "" {
+	for _, path := range slices.Sorted(maps.Keys(files)) {
+		fmt.Fprintf(key, "file %q\n", path)
+		if files[path] == "" {
 			fmt.Fprintln(key, "deleted")
-		} else if err := hashFile(over.actual(path), key, times, buffer); err != nil {
+		} else if err := hashFile(files[path], key, times, buffer); err != nil {
 			return fingerprint{}, err
 		}
 	}

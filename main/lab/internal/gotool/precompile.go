@@ -6,12 +6,16 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"6.824/main/internal/goenv"
 )
 
 // Precompile leaves packages in Go's build cache as a test with the seeded runtime needs them.
 // Nearly all of the standard library depends on the runtime, so no other build has compiled them.
-// A pattern with "..." may match nothing.
 func (t Tool) Precompile(ctx context.Context, patterns ...string) error {
+	if os.Getenv("LAB_RUNTIME") == "stock" {
+		return nil
+	}
 	dir, err := os.MkdirTemp("", "lab-")
 	if err != nil {
 		return err
@@ -25,7 +29,7 @@ func (t Tool) Precompile(ctx context.Context, patterns ...string) error {
 	if err != nil {
 		return err
 	}
-	var opt BuildOptions
+	opt := BuildOptions{Race: goenv.Read().Race()}
 	if opt.Overlay, err = base.write(dir, library); err != nil {
 		return err
 	}
