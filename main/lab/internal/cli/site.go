@@ -84,8 +84,8 @@ func buildSite(ctx context.Context, tours bool, lang words.Language,
 		programs[part], paths[name], files[path] = path, path, files[name]
 		delete(files, name)
 	}
-	if sources := home.SourceID(); sources != "" && lang == "" { // as an archive carries it
-		files.Stamp(sources, paths)
+	if sources := home.SourceID(); sources != "" && home.IsCached(m.store.Root) && lang == "" {
+		files.Stamp(sources, paths) // as an archive carries it
 	}
 	files[site.Manifest], err = site.Describe(programs)
 	return files, err

@@ -152,7 +152,7 @@ func recordPage(ctx context.Context, ws *workspace.Workspace, path string,
 // with seven, where tolerating a third differs from tolerating a minority.
 func tablePage(ctx context.Context, ws *workspace.Workspace, p *site.Progress) ([]byte, error) {
 	agreement := home.Installed(ctx, ws.Tool, "agreement")
-	if agreement == "" {
+	if agreement == "" || !home.IsCached(ws.Catalog.Root) {
 		agreement = filepath.Join(ws.Scratch, "agreement.exe")
 		err := ws.Tool.In(ws.Catalog.Root).Build(ctx, agreement, "-ldflags=-w", "./"+agreementDir)
 		if err != nil {
