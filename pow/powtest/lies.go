@@ -185,9 +185,10 @@ func falseDifficulty(l *liar) {
 		l.tryAfter(l.held, 0, difficultyRule, claims(func(old, _ uint64) uint64 { return old }))
 		toEndOfPeriod()
 	}
-	good, zero := claims(func(_, _ uint64) uint64 { return 0 })(l.held)
-	l.refuses(plus(l.held, zero), difficultyRule)
-	l.acceptsTwin(plus(l.held, good))
+	// Only at the end of a period can blocks with work follow one of difficulty 0.
+	l.pace = l.spacing()
+	l.grows(ann, period-1)
+	l.tryAfter(l.held, 0, difficultyRule, claims(func(_, _ uint64) uint64 { return 0 }))
 }
 
 // longerChain has Mallory date his blocks far apart, so that the rule lowers his difficulty.

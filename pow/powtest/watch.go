@@ -1,6 +1,7 @@
 package powtest
 
 import (
+	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -21,6 +22,7 @@ type watched struct {
 type lastSeen struct {
 	process *sim.Process
 	chain   []Block
+	changes int // how many chains the node has shown
 }
 
 func newWatched(nodes int) watched {
@@ -59,6 +61,9 @@ func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
 			}
 		}
 	}
+	n.mu.Lock()
+	asked := slices.Clone(n.watched.nodes)
+	n.mu.Unlock()
 	for k, answered := range a.Ask(calls...) {
 		if !answered || !processes[k].Alive() {
 			continue
@@ -70,14 +75,26 @@ func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
 		if len(answers[k]) == 0 {
 			continue
 		}
+		if chains[k] = answers[k]; n.overtaken(i, asked[i], answers[k]) {
+			continue
+		}
 		if breach, ok := n.believesLighter(i, answers[k]); ok {
 			n.Breach(breach)
 		} else if check, paper, text := n.examine(i, processes[k], answers[k]); check != "" {
 			n.Violate(check, paper, "%s: %s", n.names[i], text)
 		}
-		chains[k] = answers[k]
 	}
 	return chains
+}
+
+// overtaken reports whether another actor has seen a chain with at least as much work at a node,
+// since the node was asked for this one. Then there is no telling which answer is the later one.
+func (n *network) overtaken(i int, whenAsked lastSeen, chain []Block) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	now := n.watched.nodes[i]
+	return now.changes != whenAsked.changes &&
+		chain[len(chain)-1].Work <= now.chain[len(now.chain)-1].Work
 }
 
 // examine checks what holds for every longest-chain ledger, and returns the rule that a chain
@@ -92,7 +109,7 @@ func (n *network) examine(i int, p *sim.Process, chain []Block) (check, paper st
 	if last.process == p && before[len(before)-1] == tip {
 		return "", "", text
 	}
-	w.nodes[i] = lastSeen{p, chain}
+	w.nodes[i] = lastSeen{p, chain, last.changes + 1}
 	if w.genesis == nil {
 		w.genesis = &chain[0]
 	}

@@ -118,7 +118,7 @@ func TestAssignmentsHaveOneReportAndNoCourse(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "more.go"), []byte("package kvsrv"), 0o644))
 	for _, args := range []string{"run", "run beyond -seed 1", "grade -part reliable -seeds 1"} {
 		out := inModule(t, command.Failure, dir, args)
-		require.NotContains(t, out, "the course", args)
+		require.NotRegexp(t, "(what|beyond|than) the course", out, args)
 		if args == "run" {
 			require.Equal(t, 1, strings.Count(out, "\n  again "), out)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/tier"
+	"6.824/main/internal/command"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/skeleton"
 )
@@ -84,4 +85,13 @@ func TestLedgerWithoutTheWireFormatEarnsNothingForWork(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The scenario and its watcher both ask for chains. If one node stalls, the others' answers may be
+// looked at after later ones, which is no step back.
+func TestLedgerWithALockSurvivesStalls(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := ledgerWithoutWork(t, "Blocks()", "hidden()", ") Draft(", ") draft(")
+	require.Contains(t, inModule(t, command.Success, dir, "run ./TestStalls -seeds 40"),
+		"ok: 40 seeds")
 }

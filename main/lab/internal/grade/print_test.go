@@ -19,7 +19,7 @@ func TestGradeIsPrintedInChineseAndStoredInEnglish(t *testing.T) {
 		{Name: "Flaky2A", Result: Flaky, Seeds: 2, Failed: 1, Class: contract.Violation},
 		{Name: "Test2B"}, {Name: "TestReads"}}
 	tests[2].SetResult(Blocked, NotRun+"nothing of part %s works", "2A")
-	tests[3].SetResult(Skipped, "it needs more than the course's API")
+	tests[3].SetResult(Skipped, BeyondAPI)
 	r := defaults().Score("./.", "raft", tests, nil)
 	r.Year = 2021
 

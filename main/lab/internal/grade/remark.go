@@ -53,6 +53,9 @@ func (r *Report) Range(lang contract.Translation) string {
 		Number(min(r.Points+r.Undecided, r.Of))).In(lang)
 }
 
+// BeyondAPI is why a test of what only our own implementations can do is skipped.
+const BeyondAPI = "it needs more than the course's API"
+
 // Uncounted says which tests are no part of the grade, "" if there are none.
 func (r *Report) Uncounted(lang contract.Translation) string {
 	return strings.Join(r.byReason(lang, "%s did not run and did not count (%s)",
@@ -68,7 +71,8 @@ func (r *Report) byReason(lang contract.Translation, format, ifRan string, resul
 	ran := map[string]bool{} // by reason
 	for _, p := range r.Parts {
 		for _, t := range p.Tests {
-			if !slices.Contains(results, t.Result) {
+			// Our assignments don't mention such tests.
+			if !slices.Contains(results, t.Result) || r.NoCourse && t.Why == BeyondAPI {
 				continue
 			}
 			why := cmp.Or(strings.TrimPrefix(t.why(lang), NotRun), string(t.Result))

@@ -82,7 +82,7 @@ func (a *attempt) notRun(sc testbin.Scenario) grade.Test {
 	case named:
 		t.SetResult(grade.Unwritten, "-parts names it, but it needs more than the course's API")
 	default:
-		t.SetResult(grade.Skipped, "it needs more than the course's API")
+		t.SetResult(grade.Skipped, grade.BeyondAPI)
 	}
 	return t
 }
