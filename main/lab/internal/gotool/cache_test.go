@@ -5,6 +5,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -155,6 +157,16 @@ func TestUsersModuleIsKnownByItsDirectory(t *testing.T) {
 		p.tool = p.tool.In(p.dir)
 		require.True(t, p.builds(nil), "reports would quote the other directory")
 		require.False(t, p.builds(nil))
+	}
+}
+
+func TestVendoredCopyIsKnownByItsDirectory(t *testing.T) {
+	p := newProject(t)
+	for range 2 {
+		p.move()
+		p.write("go.mod", strings.Replace(projectFiles["go.mod"], "./d",
+			strconv.Quote(filepath.Join(p.dir, "d")), 1))
+		require.True(t, p.builds(nil), "reports would quote the other directory")
 	}
 }
 

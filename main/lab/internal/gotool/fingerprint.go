@@ -125,6 +125,9 @@ func (t Tool) describePackage(w io.Writer, p dependency) {
 	fmt.Fprintf(w, "package %q %q %q\n", p.ImportPath, t.stable(p.Dir), p.DefaultGODEBUG)
 	if m := p.Module; m != nil {
 		fmt.Fprintf(w, "module %q %q %q\n", m.Path, m.Version, m.GoVersion)
+		if m.Replace != nil { // the path of a vendored module's copy, from which reports quote
+			fmt.Fprintf(w, "replace %q\n", *m.Replace)
+		}
 	}
 }
 
