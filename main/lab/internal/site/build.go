@@ -52,8 +52,8 @@ func (b Builder) Wasm(ctx context.Context, part string, p *Progress) ([]byte, er
 	}
 	p.Set(Step{Doing: Linking})
 	var zipped bytes.Buffer
-	w := gzip.NewWriter(&zipped) // the best compression takes three times as long, and saves 2%
-	_, _ = w.Write(program)      // a buffer does not fail
+	w, _ := gzip.NewWriterLevel(&zipped, gzip.BestCompression) // the level is valid
+	_, _ = w.Write(program)                                    // a buffer does not fail
 	err = w.Close()
 	return zipped.Bytes(), err
 }
