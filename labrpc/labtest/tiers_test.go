@@ -42,6 +42,7 @@ func TestTiersDivideTheSeeds(t *testing.T) {
 		t.Name()+" 7 a mutant\r\n"+t.Name()+" 90* b\r\n"+
 		t.Name()+" 90 c\r\nTestOther 5 d\r\n"), 0o644))
 	s := NewSuite("kit", nil, Strict(), Tiered())
+	s.Add(Scenario{Name: "TestIt"})
 
 	quick, _ := runTier(t, s, "", idle)
 	require.Equal(t, []int64{1, 1, 2, 7, 90, 90}, quick, "some run twice, as a self-check")
@@ -50,6 +51,42 @@ func TestTiersDivideTheSeeds(t *testing.T) {
 		long)
 	full, _ := runTier(t, s, "full", idle)
 	require.ElementsMatch(t, append(quick, long...), full)
+}
+
+func TestMostScenariosCompareHistoriesOnlyInTheLongTier(t *testing.T) {
+	s := NewSuite("kit", nil, Tiered())
+	s.Add(Scenario{Name: "TestFirst", Seeds: 10})
+	s.Add(Scenario{Name: "TestIt"})
+	quick, _ := runTier(t, s, "", idle)
+	require.Equal(t, []int64{1, 2}, quick)
+
+	for name, c := range map[string]struct{ all, quick, long []trial }{
+		"moved": {[]trial{{1, true}, {2, false}}, []trial{{1, false}}, []trial{{2, true}}},
+		"kept":  {[]trial{{1, true}}, []trial{{1, true}}, nil},
+		"none":  {[]trial{{1, false}, {2, false}}, []trial{{1, false}}, []trial{{2, false}}},
+	} {
+		quick, long := divide(c.all, 1, nil, false)
+		require.Equal(t, c.quick, quick, name)
+		require.Equal(t, c.long, long, name)
+	}
+}
+
+func TestBulkyScenarioHasAllItsSeedsInTheLongTier(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.Mkdir(filepath.Dir(tier.SeedsFile), 0o755))
+	require.NoError(t, os.WriteFile(tier.SeedsFile,
+		[]byte(t.Name()+" 90 a\n"+t.Name()+"/quick 7 b\n"), 0o644))
+	before, _ := runTier(t, NewSuite("kit", nil, Tiered()), "full", idle)
+	require.Contains(t, before, int64(90))
+	s := NewSuite("kit", nil, Bulky("TestIt"))
+	for _, name := range []string{"long", "full"} {
+		seeds, _ := runTier(t, s, name, idle)
+		require.Subset(t, seeds, before, name)
+	}
+	t.Run("quick", func(t *testing.T) {
+		runTier(t, s, "", idle)
+		t.Error("it was not skipped")
+	})
 }
 
 func TestSuiteWithoutTiersRunsAllSeeds(t *testing.T) {

@@ -8,8 +8,9 @@ import (
 	"6.824/labrpc/labtest/textfile"
 )
 
-// SeedsFile is the file with the seeds that belong to the quick tier because a known bug needs
-// them, relative to the folder of a package's tests. `lab mutants -save` writes it.
+// SeedsFile is the file with the seeds that known bugs need, relative to the folder of a package's
+// tests. They belong to the quick tier, unless their whole scenario is in the long one.
+// `lab mutants -save` writes the file.
 const SeedsFile = "testdata/seeds.txt"
 
 // A Seed is a line of [SeedsFile].
