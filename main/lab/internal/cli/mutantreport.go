@@ -30,8 +30,8 @@ type mutantReport struct {
 	saved    string    // the file that the missing seeds have been saved in; "" if they have not
 }
 
-// failed reports whether a mutant survived or could not run, the reference failed, or the quick
-// tier or the hints lack something for a mutant.
+// failed reports whether a mutant survived or could not run, the reference failed, or the tiers
+// or the hints lack something for a mutant.
 func (r *mutantReport) failed() bool {
 	for _, v := range r.verdicts {
 		if v != nil && !v.Killed() {
@@ -41,7 +41,7 @@ func (r *mutantReport) failed() bool {
 	return len(r.alarms()) > 0 || len(r.unlisted) > 0 || len(r.missing()) > 0 && r.saved == ""
 }
 
-// missing returns the seeds that the quick tier lacks to kill the mutants.
+// missing returns the seeds that go test lacks to kill the mutants.
 func (r *mutantReport) missing() (seeds []tier.Seed) {
 	for _, v := range r.verdicts {
 		if v != nil && v.Missing != nil {
@@ -51,7 +51,7 @@ func (r *mutantReport) missing() (seeds []tier.Seed) {
 	return seeds
 }
 
-// saveSeeds adds the missing seeds to the quick tier of the package in dir.
+// saveSeeds records the missing seeds for the package in dir.
 func (r *mutantReport) saveSeeds(dir string) error {
 	if len(r.missing()) == 0 {
 		return nil
@@ -60,8 +60,16 @@ func (r *mutantReport) saveSeeds(dir string) error {
 	return mutants.SaveSeeds(r.saved, r.missing())
 }
 
-// printMissing prints the seeds that the quick tier lacks, or lacked before they were saved.
-func (r *mutantReport) printMissing(out screen.Screen) {
+// printTiers prints the mutants that only the long tier kills, and the seeds that go test lacks, or
+// lacked before they were saved.
+func (r *mutantReport) printTiers(out screen.Screen) {
+	heading := "\nOnly the long tier kills:\n"
+	for _, v := range r.verdicts {
+		if v != nil && v.OnlyLong {
+			fmt.Fprintf(out, "%s  %s\n", heading, v.Mutant.Name)
+			heading = ""
+		}
+	}
 	missing := r.missing()
 	if len(missing) == 0 {
 		return
@@ -158,7 +166,7 @@ func (r *mutantReport) print(out screen.Screen, failures bool) {
 		}
 	}
 	r.printShrunk(out)
-	r.printMissing(out)
+	r.printTiers(out)
 	for _, command := range r.alarms() {
 		fmt.Fprintf(out,
 			"\n%s the reference fails here as well, so this kills no mutant:\n%s",

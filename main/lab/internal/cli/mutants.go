@@ -53,7 +53,8 @@ func mutantsCmd(f *flag.FlagSet) action {
 	f.BoolVar(&o.guided, "hints", false,
 		"check that the hints know each mutant's mistake, and count how often it comes first")
 	f.BoolVar(&o.quick, "quick", false,
-		"also check that a plain go test, which runs only the quick tier, kills each mutant")
+		"also check that a plain go test kills each mutant, or else the long tier with a seed "+
+			"that is recorded for it")
 	f.BoolVar(&o.save, "save", false,
 		"like -quick, but record the seeds that go test lacks, in "+tier.SeedsFile)
 	f.BoolVar(&o.verbose, "v", false, "print the failure that killed each mutant")

@@ -16,9 +16,11 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
-// checkQuick runs the scenario that has killed a mutant, and then the others that it names, as a
-// plain go test would. It notes in v which seed is missing if the mutant survives that. go test
-// skips the scenarios about stalls, so it can't be asked to kill their mutants.
+// checkQuick finds out which tier of go test kills a mutant. It runs the quick tier of the scenario
+// that has killed the mutant, and of the others that the mutant names. If the mutant survives that,
+// a seed must be recorded for it, and the long tier of that seed's test must kill it. Otherwise
+// checkQuick notes in v which seed is missing. go test skips the scenarios about stalls, so it
+// can't be asked to kill their mutants.
 func (t *Tester) checkQuick(ctx context.Context, b testbin.Binary, killed *failure,
 	v *Verdict) error {
 	if t.Quick == nil || AboutStalls(killed.scenario) {
@@ -33,12 +35,20 @@ func (t *Tester) checkQuick(ctx context.Context, b testbin.Binary, killed *failu
 		}
 	}
 	for _, sc := range append(killer, others...) {
-		dies, err := failsQuickTier(ctx, b, sc.Test)
-		if err != nil {
+		if dies, err := t.kills(ctx, b, tierOf{"quick", sc.Test}); dies || err != nil {
 			return err
 		}
-		if dies {
-			return t.requireQuickPass(ctx, sc.Test)
+	}
+	recorded, err := tier.ReadSeeds(filepath.Join(b.Dir, tier.SeedsFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	for _, seed := range recorded {
+		if seed.Why != v.Mutant.Name {
+			continue
+		}
+		if v.OnlyLong, err = t.kills(ctx, b, tierOf{"long", seed.Test}); v.OnlyLong || err != nil {
+			return err
 		}
 	}
 	v.Missing = &tier.Seed{Test: killed.scenario.Test, Seed: killed.Seed, Why: v.Mutant.Name,
@@ -46,33 +56,38 @@ func (t *Tester) checkQuick(ctx context.Context, b testbin.Binary, killed *failu
 	return nil
 }
 
-// requireQuickPass returns an error if the reference fails the quick tier of a test. A mutant's
-// failure there would say nothing about the mutant.
-func (t *Tester) requireQuickPass(ctx context.Context, test string) error {
-	if _, passed := t.passedQuick.Load(test); passed {
-		return nil
+// tierOf is one tier of a test.
+type tierOf struct{ tier, test string }
+
+// kills reports whether a mutant fails a tier of a test. It is an error if the reference fails as
+// well, since the failure then says nothing about the mutant.
+func (t *Tester) kills(ctx context.Context, mutant testbin.Binary, run tierOf) (bool, error) {
+	if dies, err := run.fails(ctx, mutant); !dies || err != nil {
+		return false, err
 	}
-	fails, err := failsQuickTier(ctx, t.Reference, test)
+	if _, passed := t.passedTier.Load(run); passed {
+		return true, nil
+	}
+	fails, err := run.fails(ctx, t.Reference)
 	if err != nil {
-		return err
+		return false, err
 	}
 	if fails {
-		return fmt.Errorf("the reference fails as well: go test %s -run %s",
-			t.Reference.Package, shell.Quote(testbin.RunPattern(test)))
+		return false, fmt.Errorf("the reference fails as well, in the %s tier: go test %s -run %s",
+			run.tier, t.Reference.Package, shell.Quote(testbin.RunPattern(run.test)))
 	}
-	t.passedQuick.Store(test, true)
-	return nil
+	t.passedTier.Store(run, true)
+	return true, nil
 }
 
-// failsQuickTier runs the quick tier of a test up to its first failure, and reports whether there
-// was one.
-func failsQuickTier(ctx context.Context, b testbin.Binary, test string) (bool, error) {
-	b.Env = append(slices.Clone(b.Env), tier.Variable+"=quick")
+// fails runs the tier up to its first failure, and reports whether there was one.
+func (run tierOf) fails(ctx context.Context, b testbin.Binary) (bool, error) {
+	b.Env = append(slices.Clone(b.Env), tier.Variable+"="+run.tier)
 	b.Traces = os.DevNull
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	failed := false
-	out, err := b.Run(running, testbin.Batch{Tests: []string{test}}, func(r testbin.Result) {
+	out, err := b.Run(running, testbin.Batch{Tests: []string{run.test}}, func(r testbin.Result) {
 		if !r.OK {
 			failed = true
 			stop()
@@ -84,7 +99,7 @@ func failsQuickTier(ctx context.Context, b testbin.Binary, test string) (bool, e
 	return out.Exit != nil, err
 }
 
-const seedsHeader = `# Seeds that belong to the quick tier because a mutant needs them.
+const seedsHeader = `# Seeds that mutants need: in the quick tier, or the long one for a bulky test.
 # Each line has a test, a seed and the mutant. lab mutants -save writes this file.
 `
 

@@ -33,6 +33,28 @@ func TestVerdictsNameTheSeedsThatTheQuickTierLacks(t *testing.T) {
 	require.ErrorContains(t, verdicts[3].Err, "the reference fails as well")
 }
 
+func TestMutantThatTheQuickTierMissesMustBeKnownToDieInTheLongTier(t *testing.T) {
+	failing := func(long int64) fakebin.Plan {
+		return fakebin.Plan{Fail: map[string][]int64{"TestTwo": {7}},
+			Long: map[string]int64{"TestTwo": long}}
+	}
+	mt := newTester(t, fakebin.Plan{},
+		map[string]fakebin.Plan{"known": failing(7), "unknown": failing(7), "stale": failing(5)})
+	mt.Quick = scenarios
+	require.NoError(t, mutants.SaveSeeds(filepath.Join(mt.Reference.Dir, tier.SeedsFile),
+		[]tier.Seed{{Test: "TestTwo", Seed: 7, Why: "known"},
+			{Test: "TestTwo", Seed: 5, Why: "stale"}}))
+	verdicts, err := mt.Test(t.Context(), []*mutants.Mutant{mutant(t, "known", "TestTwo"),
+		mutant(t, "unknown", "TestTwo"), mutant(t, "stale", "TestTwo")})
+	require.NoError(t, err)
+	require.True(t, verdicts[0].OnlyLong)
+	require.Nil(t, verdicts[0].Missing)
+	for _, v := range verdicts[1:] {
+		require.False(t, v.OnlyLong)
+		require.Equal(t, &tier.Seed{Test: "TestTwo", Seed: 7, Why: v.Mutant.Name}, v.Missing)
+	}
+}
+
 func TestSavedSeedReplacesThatOfTheSameMutant(t *testing.T) {
 	path := filepath.Join(t.TempDir(), tier.SeedsFile)
 	kept := tier.Seed{Test: "TestB/TestC", Seed: 3, Twice: true, Why: "a name with spaces"}

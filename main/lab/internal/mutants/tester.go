@@ -33,7 +33,8 @@ type Verdict struct {
 	Unsound  bool            // the reference fails in the shrunk case, too
 	Unsteady bool            // two runs of the shrunk case differ
 	Alarms   []string        // commands of seeds in which the reference fails as well
-	Missing  *tier.Seed      // the seed that the quick tier lacks to kill it; see [Tester.Quick]
+	Missing  *tier.Seed      // the seed that go test lacks to kill it; see [Tester.Quick]
+	OnlyLong bool            // go test kills it only in the long tier, as is recorded
 	Err      error           // the patch does not apply, or the mutant does not build
 }
 
@@ -55,11 +56,11 @@ type Tester struct {
 	Done   func(*Verdict)         // if not nil, called for each verdict, one call at a time
 	Built  *Bundle                // mutants in it need no build; may be nil
 	// Quick has the scenarios of all the package's tests. If it is not nil, Test also checks
-	// that a plain go test kills each mutant.
+	// that go test kills each mutant: in the quick tier, or else as [tier.SeedsFile] records.
 	Quick []testbin.Scenario
 
-	passed      sync.Map // whether the reference passes, by scenario and seed
-	passedQuick sync.Map // the tests whose quick tier the reference passes
+	passed     sync.Map // whether the reference passes, by scenario and seed
+	passedTier sync.Map // each tierOf that the reference passes
 }
 
 // Test returns a verdict per mutant. If ctx ends, the verdicts of unfinished mutants are nil.

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/lab/internal/testbin"
 )
 
@@ -28,6 +29,7 @@ type Plan struct {
 	Crash     map[string][]int64 // the seeds in which the process dies before it says anything
 	Hang      map[string][]int64 // the seeds that do not end
 	Void      map[string][]int64 // the seeds that do what the simulator does not model
+	Long      map[string]int64   // the seed of a test's long tier; the quick tier has seed 1
 	Spin      bool               // it never gets as far as reading its flags
 	Mute      bool               // no results at all
 	Exit      int                // the process ends with this status instead of 0
@@ -124,7 +126,11 @@ func (p Plan) act() int {
 		if !chosen.MatchString(sc.Test) {
 			continue
 		}
-		for s := *seed; s < *seed+int64(*seeds); s++ {
+		first := *seed
+		if os.Getenv(tier.Variable) == "long" {
+			first = cmp.Or(p.Long[sc.Test], first)
+		}
+		for s := first; s < first+int64(*seeds); s++ {
 			if !p.one(sc, s, *results) {
 				status = 1
 			}
