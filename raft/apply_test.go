@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/tier"
 	"6.824/raft/consensus"
 )
 
@@ -329,6 +330,7 @@ func TestSnapshotsInARow(t *testing.T) {
 // Snapshot returns when the snapshot is saved. Meanwhile the peer goes on, and others may take
 // further snapshots.
 func TestSnapshotWhileTheLogGrows(t *testing.T) {
+	tier.Long(t, "it saves 100 MB; TestLargeSnapshots checks the same rule with less")
 	t.Parallel()
 	inBubble(t, 3, func(t *testing.T, c *cluster) {
 		for _, n := range c.nodes {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/loop"
 	"6.824/raft/consensus"
 )
@@ -256,25 +257,34 @@ func catchUp(t *testing.T, rate float64, size int,
 // once.
 func TestThinLinks(t *testing.T) {
 	t.Parallel()
-	const size = 4 * mib
 	for _, rate := range []float64{16 * mib, 4 * mib, mib, mib / 2} {
-		catchUp(t, rate, size, func(c *cluster, leader, away *testNode) int {
-			for i := range 10 {
-				c.commit(i, away)
+		t.Run(fmt.Sprint(rate/mib, " MiB per second"), func(t *testing.T) {
+			if rate < 16*mib {
+				tier.Long(t, "it sends megabytes over a slow link")
 			}
-			leader.Snapshot(8, bytes.Repeat([]byte("s"), size))
-			return 8
-		})
-		catchUp(t, rate, size, func(c *cluster, leader, _ *testNode) (last int) {
-			for range size / (32 << 10) {
-				last, _, _ = leader.Start(strings.Repeat("x", 32<<10))
-				time.Sleep(time.Millisecond)
-			}
-			committed := func() bool { return leader.Status().CommitIndex == last }
-			c.eventually(5*time.Second, committed, "committed")
-			return last
+			thinLinks(t, rate)
 		})
 	}
+}
+
+func thinLinks(t *testing.T, rate float64) {
+	const size = 4 * mib
+	catchUp(t, rate, size, func(c *cluster, leader, away *testNode) int {
+		for i := range 10 {
+			c.commit(i, away)
+		}
+		leader.Snapshot(8, bytes.Repeat([]byte("s"), size))
+		return 8
+	})
+	catchUp(t, rate, size, func(c *cluster, leader, _ *testNode) (last int) {
+		for range size / (32 << 10) {
+			last, _, _ = leader.Start(strings.Repeat("x", 32<<10))
+			time.Sleep(time.Millisecond)
+		}
+		committed := func() bool { return leader.Status().CommitIndex == last }
+		c.eventually(5*time.Second, committed, "committed")
+		return last
+	})
 }
 
 // Without losses, everything is sent once, even if messages take up to a third of the election

@@ -84,6 +84,8 @@ var long = inParts([]step{
 		"shardkv/shardtest", "mr/mrtest", "pow/powtest", "main/lab/internal/instrument",
 		"main/lab/internal/course/testdata/mapreduce"),
 
+	command("tiers", 150, "go test -count=1 -timeout 60m ./main/internal/checks -run=Tier -tiers",
+		"suite_test.go", "seeds.txt", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
 	command("stalls", 180, "make stalls", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"labrpc/loop", "main/lab/internal/instrument"),
 	command("compat", 200, "make compat", "main/compat", "main/docs/reference/upgrading.md",

@@ -1,0 +1,269 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/tier"
+)
+
+var compareTiers = flag.Bool("tiers", false, "compare the tiers of the references' suites")
+
+// checkers has, for each reference, the packages with its suite's checks.
+var checkers = map[string]string{
+	"raft":        "./raft/rafttest/...,./raft/internal/rules,./raft/internal/operator",
+	"kvraft":      "./kvraft/kvtest,./raft/rsm/rsmtest,./raft/internal/operator",
+	"shardctrler": "./shardctrler/ctrltest,./raft/rsm/rsmtest",
+	"shardkv":     "./shardkv/shardtest,./raft/rsm/rsmtest,./raft/internal/operator",
+	"mr":          "./mr/mrtest",
+	"pow":         "./pow/powtest",
+}
+
+// notForRaft has the kinds of fault that no tier of go test ./raft counts, and why.
+var notForRaft = map[string]string{
+	"clients":         "the clients call the servers without the network",
+	"lie":             "Raft trusts its peers",
+	"twin":            "Raft trusts its peers",
+	"unreliable":      "the course's tests set this switch of the network themselves",
+	"long-reordering": "the course's tests set this switch of the network themselves",
+	fault.Stall:       "it needs code that the lab command has instrumented",
+	fault.Stalls:      "it needs code that the lab command has instrumented",
+}
+
+// drawsFaults matches the scenarios in which the seed decides about the kinds of fault.
+var drawsFaults = regexp.MustCompile(`Swarm|Mix|Mishaps|Reconfigurations`)
+
+// The test runs a reference's quick tier. Then it runs all seeds of the scenarios that the quick
+// tier has left out, and of those that draw their faults. These must show no kind of fault and no
+// check that the quick tier lacks.
+func TestQuickTierKeepsTheCourseEveryFaultAndEveryCheck(t *testing.T) {
+	if !*compareTiers {
+		t.Skip("it builds each reference with coverage and runs it; give -tiers")
+	}
+	for _, lab := range slices.Sorted(maps.Keys(checkers)) {
+		t.Run(lab, func(t *testing.T) {
+			s := buildSuite(t, lab)
+			quick := s.run(t, "quick", s.tests)
+			var leftOut, drawing []string
+			for _, sc := range s.scenarios(t) {
+				if !quick.scenarios[sc.Name] && sc.Cause != contract.NoStalls {
+					assert.False(t, sc.Course, "the quick tier lacks the course's %s", sc.Name)
+					leftOut = append(leftOut, sc.Test)
+				} else if drawsFaults.MatchString(sc.Name) {
+					drawing = append(drawing, sc.Test)
+				}
+			}
+			t.Logf("the quick tier has %d scenarios, %d kinds of fault and %d checks, but not %v",
+				len(quick.scenarios), len(quick.faults), len(quick.checks), leftOut)
+			require.NotEmpty(t, quick.faults)
+			require.NotEmpty(t, quick.checks)
+			if lab == "raft" {
+				for _, kind := range fault.Kinds() {
+					assert.Equal(t, notForRaft[kind] == "", quick.faults[kind] != "",
+						"whether the quick tier has a fault of the kind %q", kind)
+				}
+			}
+			long := s.run(t, "full", slices.Concat(leftOut, drawing))
+			for kind, where := range long.faults {
+				assert.NotEmpty(t, quick.faults[kind], "only %s has the fault %q", where, kind)
+			}
+			for check, where := range long.checks {
+				assert.NotEmpty(t, quick.checks[check], "only the long tier checks %s, at %s",
+					check, where)
+			}
+		})
+	}
+}
+
+// A suite is the test binary of a reference, with coverage of its [checkers].
+type suite struct {
+	binary, dir string
+	tests       []string // that run a scenario
+}
+
+func buildSuite(t *testing.T, lab string) suite {
+	s := suite{binary: filepath.Join(t.TempDir(), "suite.exe"), dir: filepath.Join(root, lab)}
+	build := exec.Command("go", "test", "-c", "-vet=off", "-o", s.binary, "-covermode=set",
+		"-coverpkg="+checkers[lab], "./"+lab)
+	build.Dir = root
+	out, err := build.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	files, err := filepath.Glob(filepath.Join(s.dir, "*_test.go"))
+	require.NoError(t, err)
+	scenario := regexp.MustCompile(`func (Test\w+)\(t \*testing\.T\)\s*\{\s*suite\.Test\(`)
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		require.NoError(t, err)
+		for _, m := range scenario.FindAllSubmatch(source, -1) {
+			s.tests = append(s.tests, string(m[1]))
+		}
+	}
+	return s
+}
+
+// start runs tests in a tier, and returns their output.
+func (s suite) start(t *testing.T, tierName string, tests []string, flags ...string) []byte {
+	cmd := exec.Command(s.binary, append(flags, "-test.run=^("+strings.Join(tests, "|")+")$")...)
+	cmd.Dir, cmd.Env = s.dir, append(os.Environ(), tier.Variable+"="+tierName)
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return out
+}
+
+// scenarios returns the scenarios of the suite's tests.
+func (s suite) scenarios(t *testing.T) (all []contract.Scenario) {
+	for line := range bytes.Lines(s.start(t, "quick", s.tests, "-lab.list")) {
+		if bytes.HasPrefix(line, []byte("{")) {
+			var sc contract.Scenario
+			require.NoError(t, json.Unmarshal(line, &sc))
+			all = append(all, sc)
+		}
+	}
+	require.Len(t, all, len(s.tests))
+	return all
+}
+
+// reach is what some tests have done.
+type reach struct {
+	scenarios map[string]bool
+	faults    map[string]string // for each kind that has affected something, a seed in which it did
+	checks    map[string]string // for each check that was made, a line that made it
+}
+
+func (s suite) run(t *testing.T, tierName string, tests []string) reach {
+	results, profile := filepath.Join(t.TempDir(), "results"), filepath.Join(t.TempDir(), "cover")
+	s.start(t, tierName, tests, "-lab.results="+results, "-test.coverprofile="+profile)
+	r := reach{scenarios: map[string]bool{}, faults: map[string]string{},
+		checks: map[string]string{}}
+	lines, err := os.ReadFile(results)
+	require.NoError(t, err)
+	for line := range bytes.Lines(lines) {
+		var res contract.Result
+		require.NoError(t, json.Unmarshal(line, &res))
+		r.scenarios[res.Scenario] = true
+		// Unlike res.Faults, the counters also tell what a bad link did, such as "duplicate".
+		for counter, n := range res.Counters {
+			how, kind, _ := strings.Cut(counter, ":")
+			if (how == "hit" || how == "own") && n > 0 {
+				r.faults[kind] = fmt.Sprintf("seed %d of %s", res.Seed, res.Scenario)
+			}
+		}
+	}
+	for file, blocks := range executed(t, profile) {
+		for _, c := range checksIn(t, file) {
+			if slices.ContainsFunc(blocks, func(b block) bool { return b.has(c.condition) }) {
+				r.checks[c.name] = c.condition.String()
+			}
+		}
+	}
+	return r
+}
+
+// A block is a range of statements in a coverage profile: a line and a column at each end.
+type block struct{ from, to [2]int }
+
+func (b block) has(p token.Position) bool {
+	at := []int{p.Line, p.Column}
+	return slices.Compare(b.from[:], at) <= 0 && slices.Compare(at, b.to[:]) < 0
+}
+
+// executed returns the blocks of a coverage profile that have run, by file.
+func executed(t *testing.T, profile string) map[string][]block {
+	text, err := os.ReadFile(profile)
+	require.NoError(t, err)
+	blocks := map[string][]block{}
+	for _, line := range strings.Split(strings.TrimSpace(string(text)), "\n")[1:] {
+		file, rest, _ := strings.Cut(strings.TrimPrefix(line, "6.824/"), ":")
+		var b block
+		var statements, count int
+		_, err := fmt.Sscanf(rest, "%d.%d,%d.%d %d %d", &b.from[0], &b.from[1], &b.to[0], &b.to[1],
+			&statements, &count)
+		require.NoError(t, err, line)
+		if count > 0 {
+			blocks[file] = append(blocks[file], b)
+		}
+	}
+	return blocks
+}
+
+// A check is a place at which a suite may report a violation. A run makes the check if it gets to
+// the condition.
+type check struct {
+	name      string // the first argument if that is a string, and otherwise the place
+	condition token.Position
+}
+
+var (
+	// reporters are called when a check has failed.
+	reporters = regexp.MustCompile(`^((?i:violate|abort|breach)\w*|broke|blame|overlook|report)$`)
+	// deciders make a check themselves. A history is checked for linearizability.
+	deciders = regexp.MustCompile(`^(Require|NewHistory)$`)
+)
+
+// checksIn returns the checks in a file of the module.
+func checksIn(t *testing.T, file string) (all []check) {
+	files := token.NewFileSet()
+	tree, err := parser.ParseFile(files, filepath.Join(root, file), nil, 0)
+	require.NoError(t, err)
+	ast.PreorderStack(tree, nil, func(n ast.Node, around []ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok || len(call.Args) == 0 {
+			return true
+		}
+		callee, ok := call.Fun.(*ast.SelectorExpr)
+		if !ok {
+			return true
+		}
+		c := check{files.Position(call.Pos()).String(), files.Position(call.Pos())}
+		if reporters.MatchString(callee.Sel.Name) {
+			c.condition = files.Position(condition(around).Pos())
+		} else if !deciders.MatchString(callee.Sel.Name) {
+			return true
+		}
+		args := call.Args
+		if callee.Sel.Name == "Require" {
+			args = args[1:]
+		}
+		if name, ok := args[0].(*ast.BasicLit); ok && name.Kind == token.STRING {
+			c.name = name.Value
+		}
+		all = append(all, c)
+		return true
+	})
+	return all
+}
+
+// condition returns the innermost if or switch among the nodes around a call. Without one, it
+// returns the first statement of the call's block, which has returned early if all is well.
+func condition(around []ast.Node) ast.Node {
+	var innermost ast.Node
+	for _, n := range slices.Backward(around) {
+		switch n := n.(type) {
+		case *ast.IfStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
+			return n
+		case *ast.BlockStmt:
+			if innermost == nil && len(n.List) > 0 {
+				innermost = n.List[0]
+			}
+		}
+	}
+	return innermost
+}
