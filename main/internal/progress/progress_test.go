@@ -59,7 +59,8 @@ func TestPipeGetsFewPlainLines(t *testing.T) {
 		m.Say("a line")
 		time.Sleep(20 * time.Minute)
 		m.Stop()
-		require.Equal(t, "2s\n4s\n8s\n16s\n32s\na line\n1m4s\n2m8s\n4m16s\n8m32s\n13m32s\n18m32s\n",
+		require.Equal(t,
+			"2s\n4s\n8s\n16s\n32s\na line\n1m4s\n2m8s\n4m16s\n8m32s\n13m32s\n18m32s\n",
 			out.String())
 	})
 }

@@ -27,7 +27,8 @@ type gradeHost struct {
 	g       *grader.Grader
 	budget  time.Duration // for shrinking a failure
 	hints   *triage.Explainer
-	reader  screen.Screen                     // has the language of the reports, which name lab plainly
+	reader  screen.Screen // has the language of the reports, which name lab plainly
+
 	watch   atomic.Pointer[watch]             // of the tests that run
 	real    atomic.Bool                       // these are real processes, which have no watch
 	failure atomic.Pointer[runner.FailedSeed] // that is being explained

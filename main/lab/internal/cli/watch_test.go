@@ -29,6 +29,6 @@ func TestWatchLine(t *testing.T) {
 		require.Equal(t, "[██▌     ] "+facts, w.line(len([]rune(facts))+11))
 		w.out.Words = zh.For("zh")
 		require.NotRegexp(t, "[a-z]", w.line(0))
-		require.Equal(t, 120, screen.Columns(w.line(120)), "the bar fills the line")
+		require.Equal(t, 130, screen.Columns(w.line(130)), "the bar fills the line")
 	})
 }

@@ -175,7 +175,7 @@ func TestBuildDuringAnEditIsNotKept(t *testing.T) {
 		"edited": func(p *project) { p.edit("a/a.go") },
 		"added":  func(p *project) { p.write("a/b.go", "package a\n") },
 		"undone": func(p *project) {
-			require.NoError(p, os.WriteFile(p.dir+"/a/data", []byte(projectFiles["a/data"]), 0o644))
+			require.NoError(p, os.WriteFile(p.dir+"/a/data", []byte("1"), 0o644))
 		},
 	} {
 		p := newProject(t)
