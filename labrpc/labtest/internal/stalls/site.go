@@ -43,6 +43,7 @@ var operations = map[string]contract.Message{
 	"a send":                     contract.Say("a send"),
 	"a receive":                  contract.Say("a receive"),
 	"a case of select":           contract.Say("a case of select"),
+	"a write":                    contract.Say("a write"),
 	"its use":                    contract.Say("its use"),
 	"the return":                 contract.Say("the return"),
 	"the next statement":         contract.Say("the next statement"),

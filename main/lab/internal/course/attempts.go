@@ -18,7 +18,9 @@ import (
 // shows any attempt at a part, the part counts as written, and its tests run.
 
 // Unattempted returns the parts of a lab that the packages in and below dir make no attempt at.
-func Unattempted(lab, dir string) []contract.Part {
+// A trial run can't show that those in stubs are missing, since the library does some of their
+// work.
+func Unattempted(lab, dir string) (parts, stubs []contract.Part) {
 	var files []*ast.File
 	_ = filepath.WalkDir(dir, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || !d.IsDir() {
@@ -29,7 +31,23 @@ func Unattempted(lab, dir string) []contract.Part {
 		files = append(files, parse(sources(name))...)
 		return nil
 	})
-	return unattempted(lab, files)
+	if snapshotIsStub(files) {
+		stubs = append(stubs, contract.Snapshots)
+	}
+	return unattempted(lab, files), stubs
+}
+
+// snapshotIsStub reports whether a service has a method Snapshot that only returns nil, as in its
+// skeleton, and no other. The library's rsm saves such a snapshot with a header.
+func snapshotIsStub(files []*ast.File) bool {
+	encoders := newIndex(files).methods("Snapshot", func(f *ast.FuncType) bool {
+		return f.Params.NumFields() == 0 && f.Results.NumFields() == 1
+	})
+	if len(encoders) != 1 || encoders[0].Body == nil || len(encoders[0].Body.List) != 1 {
+		return false
+	}
+	r, ok := encoders[0].Body.List[0].(*ast.ReturnStmt)
+	return ok && len(r.Results) == 1 && types.ExprString(r.Results[0]) == "nil"
 }
 
 // unattempted is [Unattempted] for the files of all packages that a lab is built from.

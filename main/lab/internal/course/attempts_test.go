@@ -84,3 +84,12 @@ func TestStubsDoNothing(t *testing.T) {
 		require.Equal(t, stub, found && !pkg.ownHandler("Get"), text)
 	}
 }
+
+func TestSnapshotOfTheSkeletonIsAStub(t *testing.T) {
+	for body, want := range map[string]bool{
+		"return nil": true, "return encode(kv.data)": false, "e.Encode(kv.data); return nil": false,
+	} {
+		code := parseTexts(t, "package kv\nfunc (kv *KV) Snapshot() []byte { "+body+" }")
+		require.Equal(t, want, snapshotIsStub(code.files), body)
+	}
+}

@@ -47,6 +47,22 @@ func TestSites(t *testing.T) {
 	}
 }
 
+func TestOnlyHandlersWithoutALockStallAtWrites(t *testing.T) {
+	const handler = "func (kv *KV) Put(args *Args, reply *Reply) "
+	const helper = "\nfunc (kv *KV) set(k string) { kv.data[k] = 1 }\n"
+	for code, want := range map[string]int{
+		"{ kv.data[args.Key] = 1; kv.n++; reply.Err = OK }":                   2,
+		"{ kv.set(args.Key) }" + helper:                                       1,
+		"{ kv.mu.Lock(); kv.n++; kv.set(args.Key) }" + helper:                 0,
+		"{ kv.enter(); kv.n++ }\nfunc (kv *KV) enter() { kv.mu.Lock() }":      0,
+		"{ kv.loop.Do(func() { kv.n++ }) }":                                   0,
+		"{ kv.n++ }\nfunc (kv *KV) f() { kv.mu.Lock(); kv.Put(args, reply) }": 0,
+	} {
+		text := instrumented(t, "package p\n"+handler+code)
+		require.Equal(t, want, strings.Count(text, `What: "a write"`), code)
+	}
+}
+
 func TestWritesToTheTerminal(t *testing.T) {
 	for body, want := range map[string]string{
 		"os.Stderr.Write(b)":           "labprinted.Log(os.Stderr).Write(b)",

@@ -32,6 +32,8 @@ type program struct {
 	switches  map[string]bool // constants, and variables that only initialization assigns to
 	messages  map[string]bool // the types of the handlers' parameters
 	maps      map[string]bool // the names of types and of fields, and whether they are maps
+
+	unguarded map[ast.Node]bool // see unguarded.go
 }
 
 // analyze gives the files of a package their program. Their imports must be known.
@@ -59,6 +61,7 @@ func analyze(files []*file) {
 	}
 	p.findFormatters(all)
 	p.findSwitches(files, all)
+	p.findUnguarded(all)
 }
 
 // effect returns what a call of the function may do.

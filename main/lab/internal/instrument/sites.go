@@ -92,6 +92,9 @@ func (f *file) statement(s ast.Stmt, previous, following place) {
 		return
 	}
 	op, ok := f.operationIn(s)
+	if f.writesUnguarded(s) {
+		op, ok = operation{place{"a write", s.Pos()}, true, false}, true
+	}
 	if ok && op.before {
 		f.insert(s.Pos(), "labstall.At("+f.site(op.place, false, previous)+"); ")
 	}

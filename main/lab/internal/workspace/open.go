@@ -164,7 +164,8 @@ func (ws *Workspace) build(ctx context.Context, i int, s suites.Suite,
 	}
 	o.Binary.Number = grade.NumberIn(skeleton.YearOf(b.Module), scenarios[0].Suite)
 	// lab new has begun the module, so its author writes it in parts.
-	return o, o.findUnwritten(ctx, course.Unattempted(scenarios[0].Suite, b.Module))
+	suspects, stubs := course.Unattempted(scenarios[0].Suite, b.Module)
+	return o, o.findUnwritten(ctx, suspects, stubs...)
 }
 
 // options completes the options for building a suite. The references are deterministic by design.

@@ -22,17 +22,20 @@ var whyUnwritten = map[contract.Part]string{
 
 // findUnwritten uses trial runs to find the parts of a lab that are not written yet. It skips the
 // scenarios about those parts, and tells the others not to use them. It tries only the suspects:
-// the parts of which the source shows no trace.
-func (o *Built) findUnwritten(ctx context.Context, suspects []contract.Part) error {
+// the parts of which the source shows no trace. Those that are stubs need no trial.
+func (o *Built) findUnwritten(ctx context.Context, suspects []contract.Part,
+	stubs ...contract.Part) error {
 	for _, part := range suspects {
 		about := func(sc testbin.Scenario) bool { return sc.About.Has(part) }
 		if !slices.ContainsFunc(o.Scenarios, about) {
 			continue
 		}
-		if written, err := o.try(ctx, part, about); err != nil {
-			return err
-		} else if written {
-			continue
+		if !slices.Contains(stubs, part) {
+			if written, err := o.try(ctx, part, about); err != nil {
+				return err
+			} else if written {
+				continue
+			}
 		}
 		o.Unwritten = append(o.Unwritten, part)
 		o.Binary.Flags = append(o.Binary.Flags, "-lab.unwritten="+string(part))
