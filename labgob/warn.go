@@ -64,7 +64,7 @@ func (t *typeInfo) warnLowerCaseIn(seen map[*typeInfo]bool) {
 		for _, name := range t.lower {
 			countError()
 			warn(t.typ.String()+"."+name,
-				"lower-case field is not sent or saved, which will break your Raft",
+				"lower-case field is not sent or saved: begin its name with a capital letter",
 				"field", name, "type", t.typ)
 		}
 	}

@@ -178,6 +178,20 @@ func TestSuchASuiteHasAStoryWithoutShrinking(t *testing.T) {
 	require.NotContains(t, res.Failure, "\n  events ")
 }
 
+func TestStoryKeepsTheLastMishapsOfTheBlamedOperation(t *testing.T) {
+	s := newStory(func(e sim.Event) string { return e.Text }, false)
+	for n := range uint64(50) {
+		s.see(sim.Event{Kind: "invoke", Node: "client/1", N: n, State: "put"})
+		for try := range 5 {
+			s.see(sim.Event{Kind: "failed", Node: "client/1", Text: fmt.Sprint("loses ", try)})
+		}
+		s.see(sim.Event{Kind: "return", Node: "client/1", N: n, State: n})
+	}
+	res := &result{violation: &sim.Violation{Blamed: []*linear.Operation{{Client: 1, N: 3}}}}
+	require.Regexp(t, `calls put\n +\(3 lines left out\)\n>.* loses 3\n>.* loses 4\n>.* answered 3`,
+		s.end(res).Text(nil))
+}
+
 func TestStoryKeepsTheBlamedOperation(t *testing.T) {
 	for _, played := range []bool{false, true} {
 		s := newStory(nil, played)

@@ -26,11 +26,11 @@ type story struct {
 	stalls int
 	dated  map[*contract.Message]bool // the words of the lines that [story.insert] has added
 
-	busy    map[string]bool         // clients that wait for an answer
+	busy    map[string]operation    // of the clients that wait for an answer
 	waiting map[string][]trace.Told // what they are to ask next
 
 	asked   map[string]int      // the index of the line in which a client last asked
-	linesOf map[operation][]int // the indexes of the lines with its call and its answer
+	linesOf map[operation][]int // the indexes of the lines with its call, mishaps and answer
 }
 
 // An operation is a client's, as events name it.
@@ -41,6 +41,9 @@ type operation struct {
 
 // fewStalls is how many stalls a story tells in any case. A shrunk run has no more.
 const fewStalls = 5
+
+// fewMishaps is how many of its latest lost or refused requests a blamed operation keeps.
+const fewMishaps = 2
 
 // Narrate sets [Suite.Tell] to a storyteller whose words can be translated. If Tell is changed
 // afterwards, the lines that it changes stay as it tells them.
@@ -70,7 +73,7 @@ func newStory(tell func(sim.Event) string, played bool) *story {
 		tell = func(sim.Event) string { return "" }
 	}
 	return &story{tell: tell, played: played,
-		busy: map[string]bool{}, waiting: map[string][]trace.Told{},
+		busy: map[string]operation{}, waiting: map[string][]trace.Told{},
 		asked: map[string]int{}, linesOf: map[operation][]int{},
 		dated: map[*contract.Message]bool{}}
 }
@@ -109,6 +112,7 @@ func (s *story) see(e sim.Event) {
 	who, _, _ := strings.Cut(e.Node, " ") // a process may report as several lanes
 	line := trace.Told{At: e.At, Who: who, Seq: e.Seq}
 	var m contract.Message
+	mishap := false // if the node is a client, the line tells what has become of its request
 	switch e.Kind {
 	case "began":
 		line.Who, m = "FAULT", faultInWords(e, e.Text)
@@ -135,13 +139,13 @@ func (s *story) see(e sim.Event) {
 		if m = contract.Say("is asked: %s", e.Text); fault.IsClient(e.Node) {
 			m = contract.Say("asks: %s", e.Text)
 		}
-		if s.busy[e.Node] {
+		if _, busy := s.busy[e.Node]; busy {
 			s.waiting[e.Node] = append(s.waiting[e.Node], saying(line, m))
 			return
 		}
 		s.asked[e.Node] = len(s.lines)
 	case "invoke":
-		s.busy[e.Node] = true
+		s.busy[e.Node] = operation{e.Node, e.N}
 		if line.Minor = true; !s.played {
 			m = contract.Say("calls %+v", e.State)
 		} else if next := s.waiting[e.Node]; len(next) > 0 {
@@ -149,10 +153,12 @@ func (s *story) see(e sim.Event) {
 			m, line.Minor = *next[0].Words, next[0].Minor
 		}
 	case "return":
-		s.busy[e.Node] = false
+		delete(s.busy, e.Node)
 		m, line.Minor = contract.Say("is answered"), !s.played
 		if e.State != nil {
 			m = contract.Say("is answered %+v", e.State)
+		} else if e.Words != nil {
+			m = *e.Words
 		}
 	case trace.Shown:
 		switch e.Text {
@@ -174,13 +180,13 @@ func (s *story) see(e sim.Event) {
 				return
 			}
 		default:
-			m, line.Minor = s.told(e), true
+			m, line.Minor, mishap = s.told(e), true, true
 		}
 	case "report":
 		m, line.Minor = s.told(e), true
 	case "failed":
 		if fault.IsClient(e.Node) {
-			m, line.Minor = s.told(e), true
+			m, line.Minor, mishap = s.told(e), true, true
 		}
 	}
 	if !m.IsZero() {
@@ -193,6 +199,11 @@ func (s *story) see(e sim.Event) {
 		} else if i, ok := s.asked[e.Node]; ok {
 			s.linesOf[op] = append(s.linesOf[op], i)
 		}
+	} else if op, busy := s.busy[e.Node]; busy && mishap && line.Text != "" {
+		if len(s.linesOf[op]) > fewMishaps {
+			s.linesOf[op] = slices.Delete(s.linesOf[op], 1, 2) // the first line is the call
+		}
+		s.linesOf[op] = append(s.linesOf[op], len(s.lines))
 	}
 	if line.Text != "" {
 		s.lines = append(s.lines, line)

@@ -100,7 +100,7 @@ func (c *certain) has(version rpc.Tversion, value string) (rule string, how cont
 		return oneValue, contract.Say("version %d was %.99q", version, old)
 	}
 	if slices.Contains(c.refused[version], value) {
-		return notDone, contract.Say("the client that put this value was told that it did not")
+		return notDone, contract.Say("the put of this value has returned an error")
 	}
 	c.values[version], c.latest = value, max(c.latest, version)
 	return "", how

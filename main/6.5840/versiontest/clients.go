@@ -1,9 +1,11 @@
 package versiontest
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -14,6 +16,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -32,25 +35,44 @@ type Clients struct {
 	all  []*Client
 	seen map[string]seen // by client
 	keys map[string]*certain
+	// retried has the clients whose puts were refused after more than one request, by value.
+	retried map[string]string
 }
 
 // seen is what the network knows of a client.
 type seen struct {
 	sent int    // how many requests
 	last string // the error in the latest reply to a put, "" if the reply was lost
+	puts int    // how many of the requests were puts
+	lost bool   // the latest call has failed
+
+	arrived time.Duration // when the latest request reached its server
 }
 
 // New returns the clients of a store. clerk makes a clerk for a client; everything that the clerk
 // sends must come from the client's name, as with w.Dial(client, server).
 func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 	c := &Clients{World: w, clerk: clerk, history: sim.NewHistory(w, Model),
-		seen: map[string]seen{}, keys: map[string]*certain{}}
+		seen: map[string]seen{}, keys: map[string]*certain{}, retried: map[string]string{}}
 	w.OnEvent(func(e sim.Event) {
 		switch e.Kind {
 		case "sent":
-			c.see(e.Node, func(s *seen) { s.sent++ })
+			c.see(e.Node, func(s *seen) {
+				if s.sent++; strings.HasSuffix(e.Method, ".Put") {
+					s.puts++
+				}
+			})
 		case "failed":
 			c.see(e.Node, func(s *seen) { s.last = "" })
+		}
+	})
+	w.OnMessage(func(e *labrpc.Event) { // an event would come only after the clerk has returned
+		switch {
+		case !fault.IsClient(e.From):
+		case e.Kind == labrpc.Delivered:
+			c.see(e.From, func(s *seen) { s.arrived = w.Now() })
+		case e.Kind == labrpc.Failed, e.Kind == labrpc.Returned:
+			c.see(e.From, func(s *seen) { s.lost = e.Kind == labrpc.Failed })
 		}
 	})
 	w.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
@@ -65,7 +87,11 @@ func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 		}
 		// An embedded pointer may be nil.
 		if answer, err := body.FieldByIndexErr(field.Index); err == nil {
-			c.see(m.From, func(s *seen) { s.last = answer.String() })
+			c.see(m.From, func(s *seen) {
+				if s.last = answer.String(); s.last == rpc.ErrWrongLeader && w.Traced() {
+					showRefusal(w, m, w.Now()-s.arrived)
+				}
+			})
 		}
 		return v
 	})
@@ -173,13 +199,13 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		key = &certain{}
 		c.keys[o.Key] = key
 	}
-	floor, before := key.floor, c.seen[k.Name].sent
+	floor, before := key.floor, c.seen[k.Name]
 	return func(a Answer) {
 		returned(a)
 		c.mu.Lock()
 		k.doing = nil
 		now := c.seen[k.Name]
-		now.sent -= before
+		now.sent, now.puts = now.sent-before.sent, now.puts-before.puts
 		rule, how := key.check(o, a, floor, now)
 		var differs contract.Message
 		if rule == oneValue && o.Put {
@@ -187,19 +213,31 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		} else if rule == oneValue {
 			differs = contract.Difference(a.Value, key.values[a.Version])
 		}
+		value := cmp.Or(a.Value, o.Value) // names the put, also if this is a get
+		if now.puts > 1 && (a.Err == rpc.ErrVersion || a.Err == rpc.ErrNoKey) {
+			c.retried[value] = k.Name
+		}
+		var clerk string // whose result does not follow from the replies
+		switch {
+		case rule == notDone:
+			clerk = c.retried[value]
+		case rule == maybeOnly, now.lost:
+			clerk = k.Name
+		}
 		c.mu.Unlock()
 		if a.Err == rpc.ErrMaybe {
 			c.Count("maybe")
 		}
-		violate := c.Abort
-		if rule == fromStore || rule == maybeOnly { // the course's tests don't see the network
-			violate = c.ViolateBeyond
+		if rule == "" {
+			return
+		} else if rule == notDone || rule == maybeOnly {
+			c.Blame(value)
 		}
-		if rule == notDone {
-			c.Blame(a.Value) // the put, if this is a get
-		}
-		if rule != "" {
-			violate(rule, "", "%s%s: %v returned %v, but %s.", differs, k.Name, o, a, how)
+		course := rule != fromStore && rule != maybeOnly // its tests don't see the network
+		c.Breach(sim.Breach{Check: rule, Course: course, Server: clerk,
+			What: contract.Say("%s%s: %v returned %v, but %s.", differs, k.Name, o, a, how)})
+		if course {
+			runtime.Goexit() // as Abort does
 		}
 	}
 }

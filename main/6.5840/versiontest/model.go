@@ -44,7 +44,7 @@ func (a Answer) String() string { return a.Message().String() }
 func (a Answer) Message() contract.Message {
 	switch {
 	case a.Err == "":
-		return contract.Say("no Err")
+		return contract.Say("an empty Err")
 	case a.Err == rpc.OK && a.Version > 0:
 		return contract.Say("%q, version %d", a.Value, a.Version)
 	}

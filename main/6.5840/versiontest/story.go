@@ -2,19 +2,39 @@ package versiontest
 
 import (
 	"strings"
+	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
-// TellUnanswered is a storyteller for a suite. It tells which writes of clients had no answer:
-// what a clerk can know depends on that.
+// refusal is the Text of the events of [showRefusal].
+const refusal = "refusal"
+
+// showRefusal tells readers that a server answers a client's put with ErrWrongLeader, if it has
+// waited first: that put may be in the log. A follower refuses at once.
+func showRefusal(w *sim.World, m *labrpc.Message, waited time.Duration) {
+	if waited > 0 && strings.HasSuffix(m.Method, ".Put") {
+		words := contract.Say("has a Put refused by %s with ErrWrongLeader, after %v", m.To,
+			waited.Round(time.Microsecond))
+		w.Record(sim.Event{Kind: trace.Shown, Node: m.From, Text: refusal, State: words.String(),
+			Words: &words})
+	}
+}
+
+// TellUnanswered is a storyteller for a suite. It tells which writes of clients had no answer,
+// or a late ErrWrongLeader: what a clerk can know depends on that.
 func TellUnanswered() func(sim.Event) string { return labtest.InEnglish(SayUnanswered()) }
 
 // SayUnanswered is [TellUnanswered] for [labtest.Suite.Narrate].
 func SayUnanswered() func(sim.Event) contract.Message {
 	return func(e sim.Event) contract.Message {
+		if e.Text == refusal && e.Words != nil {
+			return *e.Words
+		}
 		_, method, _ := strings.Cut(e.Method, ".")
 		if e.Kind != "failed" || method == "Get" {
 			return contract.Message{}

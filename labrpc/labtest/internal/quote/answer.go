@@ -1,6 +1,7 @@
 package quote
 
 import (
+	"cmp"
 	"reflect"
 	"regexp"
 	"slices"
@@ -64,6 +65,29 @@ func (q *quoter) answer(c *call) {
 	if c.returned > 0 && q.steps[c.returned].At == q.At { // otherwise it has not used this reply
 		q.add(contract.Say("%s took the reply", c.From), q.reaction(c))
 	}
+}
+
+// clerk quotes how the client that the check names has ended the blamed operation, or else its
+// last one: what it returned, and what it made of the replies. It reports whether it has a step.
+func (q *quoter) clerk() bool {
+	at := cmp.Or(q.Blamed, q.At)
+	own := func(s step) bool {
+		return s.At == at && s.quotable() && !s.Helper && q.ofClerk(s) &&
+			(s.node() == q.Server || !fault.IsClient(s.node())) // the scenario may be the client
+	}
+	// Its next operation may have begun in the same instant.
+	last := q.last(0, q.end(), func(s step) bool { return own(s) && s.Kind == stalls.Return }).
+		or(q.last(0, q.end(), own))
+	if last.none() {
+		return false
+	}
+	if c := q.lastReturned(at); c != nil && c.From == q.Server && c.caller.At == at {
+		q.retried(c)
+	}
+	q.add(contract.Say("the clerk of %s chose its result", q.Server), last,
+		q.last(q.round(last), last.index,
+			func(s step) bool { return s.Task == last.Task && s.decides() }))
+	return true
 }
 
 // woke returns where a handler last got a result from another goroutine. That is where it must

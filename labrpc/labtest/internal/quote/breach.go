@@ -114,7 +114,7 @@ func (q *quoter) delivered() bool {
 	if send.none() {
 		return false
 	}
-	q.add(contract.Say("%s has just sent", send.node()), send, q.guard(send))
+	q.add(contract.Say("%s has just sent this on a channel", send.node()), send, q.guard(send))
 	w := q.source(send, send.index)
 	q.wrote(w)
 	if !q.sender(q.handled(w)) && send.Owner.Restarted {

@@ -18,6 +18,7 @@ type journal struct {
 	final []step  // the last step of each goroutine, even after its process has died; no indices
 
 	service bool // the layer is a service, so that Raft's steps are left out
+	lock    bool // the service is a lock, whose store the suite provides
 }
 
 // A step is one of a goroutine, with its place in the journal. The zero step means none.
@@ -71,10 +72,11 @@ type call struct {
 	handler, caller step // their first steps after the request and after the reply
 }
 
-// The names of the packages of the two layers.
+// The names of the packages of the layers.
 var (
 	raftPackage    = regexp.MustCompile(`^(tiny)?raft\d?$`)
 	servicePackage = regexp.MustCompile(`kv|rsm|shard|srv|lock$|ctrl|master`)
+	lockPackage    = regexp.MustCompile(`^(tiny)?lock$`)
 )
 
 // newJournal arranges the steps of a run. Unless the failure is Raft's, it is about the service on
@@ -88,10 +90,11 @@ func newJournal(all []stalls.Step, ofRaft bool) *journal {
 		if _, seen := below[s.Package]; !seen {
 			below[s.Package] = raftPackage.MatchString(s.Package)
 			j.service = j.service || !ofRaft && servicePackage.MatchString(s.Package)
+			j.lock = j.lock || lockPackage.MatchString(s.Package)
 		}
 	}
 	j.steps = slices.DeleteFunc(slices.Clone(all), func(s stalls.Step) bool {
-		return j.service && s.Note != nil && below[s.Package]
+		return s.Note != nil && (j.service && below[s.Package] || s.Kind == stalls.Put && !j.lock)
 	})
 	seen := map[int32]bool{}
 	for _, s := range slices.Backward(j.steps) {

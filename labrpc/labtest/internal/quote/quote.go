@@ -4,7 +4,8 @@
 //
 // A server has broken a rule (breach.go), a client has got a wrong answer (answer.go), something
 // has not happened (progress.go and waits.go), or a traceback has the lines (traceback.go).
-// On request, it quotes any one moment of a node (moment.go).
+// A lock has rules of its own (lock.go). On request, it quotes any one moment of a node
+// (moment.go).
 package quote
 
 import (
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
 )
@@ -48,6 +50,9 @@ func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote, culprit str
 		if f.Kind == contract.Liveness {
 			q.stuck()
 		}
+	case q.lock:
+		q.ofLock()
+	case fault.IsClient(f.Server) && q.clerk():
 	case f.Fields != nil:
 		q.breach(f.Server)
 	case f.Kind == contract.Space:
@@ -121,7 +126,7 @@ func (q *quoter) has(s step) bool {
 func (q *quoter) add(heading contract.Message, steps ...step) {
 	var kept []step
 	for _, s := range steps {
-		if s.quotable() && len(kept) < q.room() && !q.has(s) &&
+		if s.quotable() && !q.provided(s) && len(kept) < q.room() && !q.has(s) &&
 			!slices.ContainsFunc(kept, s.sameLine) {
 			kept = append(kept, s)
 		}

@@ -125,6 +125,33 @@ func TestWrongAnswerAfterARestartQuotesTheSaveAndTheLoad(t *testing.T) {
 	}), "a read saved state back: 6 a had encoded state: 8")
 }
 
+func TestBreachOfAClerkQuotesOnlyTheClerk(t *testing.T) {
+	require.Equal(t, "the clerk of client/0 chose its result: 7 8",
+		quoted(t, func(w *sim.World, c code, do func(int)) {
+			do(1)
+			c.pass(8, stalls.Return, "return")
+			w.Breach(sim.Breach{Check: "values", Server: "client/0"})
+		}))
+}
+
+func TestLockQuotesTheEarlierPutAndNotTheStore(t *testing.T) {
+	require.Equal(t, "client/1 has just run: 21 client/0 changed the lock's key: 20",
+		quoted(t, func(w *sim.World, c code, do func(int)) {
+			c.note(20, stalls.Put, "Put").Package = "lock"
+			c.note(21, stalls.Exit, "").Package = "lock"
+			w.Go("client/0", func(*sim.Actor) {
+				c.pass(20, stalls.Put, "Put")
+				do(1)
+			})
+			w.Sleep(time.Second)
+			w.Go("client/1", func(*sim.Actor) {
+				c.decide(21, "", true)
+				w.Violate("one holder", "", "two")
+			})
+			w.Sleep(time.Second)
+		}))
+}
+
 // The history is judged after the run, and later requests take other paths.
 func TestLinearizabilityQuotesTheFirstWrongAnswer(t *testing.T) {
 	require.Equal(t, "a answered Do of client/0: 3 client/0 took the reply: 7",
@@ -316,7 +343,7 @@ func TestClerkThatTriesAllServersIsNotQuoted(t *testing.T) {
 }
 
 func TestWrongDeliveryIsFollowedToItsSendersRestart(t *testing.T) {
-	require.Equal(t, "b has just sent: 9 b last changed data: 4 "+
+	require.Equal(t, "b has just sent this on a channel: 9 b last changed data: 4 "+
 		"a, which sent Do, read this back after a restart: 6 b decided in Do: 2",
 		quoted(t, func(w *sim.World, c code, _ func(int)) {
 			w.Machine("a").Crash(disk.Keep)

@@ -43,6 +43,7 @@ const (
 	Signal    Kind = "signal"  // wakes a goroutine if one is waiting, and does not block
 	Wait      Kind = "wait"    // precedes What, at which the goroutine may block
 	Resume    Kind = "resume"  // a site after a send or a receive, or the end of a Call
+	Put       Kind = "put"     // precedes a call of a method Put, such as a clerk's
 )
 
 // A Step is a goroutine passing a note, or else an event of the network.
@@ -131,6 +132,8 @@ func (d *Director) passSite(t *task, site *Site) {
 			if site.After {
 				note.Kind = Resume
 			}
+		case "Put":
+			note.Kind = Put
 		default:
 			note = nil
 		}

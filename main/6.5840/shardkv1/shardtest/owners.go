@@ -28,6 +28,7 @@ type owners struct {
 	first map[uint64]tenure
 	// A group has got a request that owners can't read. Then they check nothing, and say so.
 	unknown bool
+	told    map[[2]string]bool // see tellOnce
 
 	service atomic.Pointer[string] // what clients call the groups' servers; nil until one does
 }
@@ -56,7 +57,7 @@ type request struct {
 
 func watchOwners(w *sim.World) *owners {
 	o := &owners{w: w, shards: map[holding]*tenure{}, calls: map[call]request{},
-		first: map[uint64]tenure{}}
+		first: map[uint64]tenure{}, told: map[[2]string]bool{}}
 	w.OnMessage(func(e *labrpc.Event) {
 		if e.Kind != labrpc.Sent && e.Kind != labrpc.Replied ||
 			strings.HasPrefix(e.Method, "Raft.") || group(e.To) == 0 ||
@@ -123,6 +124,9 @@ func (o *owners) sent(e *labrpc.Event, kind string, args reflect.Value) {
 		if t := o.tenure(q.holding); kind == "Install" {
 			t.installed = max(t.installed, q.num)
 		}
+		if o.w.Traced() {
+			o.tellOnce(e.From, contract.Say("moves shards for configuration %d", q.num))
+		}
 	default: // it may be a way to install a shard
 		o.unknown = true
 		o.w.Count(contract.Unread + "the groups' RPC " + e.Method)
@@ -136,7 +140,15 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 	id := call{e.From, e.To, e.N}
 	q, ok := o.calls[id]
 	delete(o.calls, id)
-	if err := field(reply, "Err"); !ok || err.Kind() != reflect.String || err.String() != rpc.OK {
+	err := field(reply, "Err")
+	if !ok || err.Kind() != reflect.String {
+		return
+	}
+	if err.String() == rpc.ErrWrongGroup && q.before.frozen > q.before.installed && o.w.Traced() {
+		o.tellOnce(e.From, contract.Say("gets ErrWrongGroup for %.40q: group %d has frozen shard "+
+			"%d for configuration %d", q.key, q.gid, q.shard, q.before.frozen))
+	}
+	if err.String() != rpc.OK {
 		return
 	}
 	t, gone, lost := o.tenure(q.holding), max(q.before.frozen, q.before.deleted), "frozen shard %d"

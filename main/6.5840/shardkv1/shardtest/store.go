@@ -55,6 +55,7 @@ func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers 
 		_, setup.MaxRaftState = rsmtest.Vary(w, setup.MaxRaftState)
 	}
 	owners := watchOwners(w)
+	tellStored(w)
 	brakeRetries(w)
 	st := &Store{suite: suite, im: im, setup: setup, rand: w.Rand("scenario"),
 		groups: make([]*rsmtest.Replicas, 1), moves: watch(w), owners: owners}

@@ -1,20 +1,67 @@
 package shardtest
 
 import (
+	"encoding/json"
+	"reflect"
+
+	"6.5840/kvsrv1/rpc"
 	tester "6.5840/tester1"
+	"6.5840/versiontest"
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest"
 )
 
-// storyteller tells who leads, and how the states of a group's shards change.
+// tellStored has the story of a traced run say what controllers have stored, and with which number
+// if that is a configuration.
+func tellStored(w *sim.World) {
+	if !w.Traced() {
+		return
+	}
+	puts := map[call]reflect.Value{}
+	w.OnMessage(func(e *labrpc.Event) {
+		if e.To != configServer || kindOf(e.Method) != "Put" ||
+			e.Kind != labrpc.Sent && e.Kind != labrpc.Replied {
+			return
+		}
+		id, body := call{e.From, e.To, e.N}, reflect.Indirect(reflect.ValueOf(e.Body()))
+		switch args, known := puts[id]; {
+		case body.Kind() != reflect.Struct:
+		case !e.Reply:
+			puts[id] = body
+		case known && field(body, "Err").String() == rpc.OK:
+			var config struct{ Num int }
+			key, value := field(args, "Key").String(), field(args, "Value").String()
+			if json.Unmarshal([]byte(value), &config) == nil && config.Num > 0 {
+				w.Steer(e.From, "stores configuration %d under the key %q", config.Num, key)
+			} else {
+				w.Steer(e.From, "stores a value under the key %q", key)
+			}
+		}
+	})
+}
+
+// tellOnce adds a line to the story of a traced run, unless it has that line already.
+func (o *owners) tellOnce(who string, line contract.Message) {
+	if id := [2]string{who, line.String()}; !o.told[id] {
+		o.told[id] = true
+		o.w.Steer(who, "%s", line)
+	}
+}
+
+// storyteller tells who leads, which puts had no certain answer, and how the states of a group's
+// shards change.
 func storyteller() func(sim.Event) contract.Message {
-	leaders := rafttest.SayLeaders()
+	leaders, unanswered := rafttest.SayLeaders(), versiontest.SayUnanswered()
 	latest := map[tester.Tgid]Transition{}
 	return func(e sim.Event) contract.Message {
+		if e.Kind == "failed" && kindOf(e.Method) != "Put" { // a controller only tries again
+			return contract.Message{}
+		}
 		t, ok := e.State.(Transition)
 		if !ok {
-			return leaders(e)
+			return contract.Join("", leaders(e), unanswered(e))
 		}
 		old := latest[t.GID]
 		if t.Moves <= old.Moves {

@@ -101,6 +101,10 @@ func (h *history) executed(server string, n int, r request) {
 		h.Violate("replicas execute the same requests", "Raft extended, §5.4.3",
 			"%s executes request %d of client %d as number %d, and nobody has executed number %d.",
 			server, r.Seq, r.Client, n, len(h.order))
+	case n < len(h.order) && known && before < n:
+		h.Violate("replicas execute the same requests", "Raft extended, §5.4.3",
+			"%s executes request %d of client %d a second time, as number %d: its state has it "+
+				"already, as number %d.", server, r.Seq, r.Client, n, before)
 	case n < len(h.order) && h.order[n] != r:
 		was := h.order[n]
 		h.Violate("replicas execute the same requests", "Raft extended, §5.4.3",
@@ -124,11 +128,17 @@ func (h *history) answered(r request, got any, seen int) (n int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	res, ok := got.(result)
-	if at, executed := h.at[[2]int{r.Client, r.Seq}]; !ok || !executed ||
-		res != (result{r.Client, r.Seq, at}) {
+	if ok && (res.Client != r.Client || res.Seq != r.Seq) {
+		h.Violate("a client gets the result of its own request", "Raft extended, §8",
+			"Client %d submitted its request %d, and got OK and the result of request %d of "+
+				"client %d, which was executed as number %d.",
+			r.Client, r.Seq, res.Seq, res.Client, res.Position)
+		return res.Position
+	}
+	if at, executed := h.at[[2]int{r.Client, r.Seq}]; !ok || !executed || res.Position != at {
 		h.Violate("a client gets the result of its own request", "Raft extended, §8",
 			"Client %d submitted its request %d, and got OK and %+v.", r.Client, r.Seq, got)
-		return 0
+		return res.Position
 	}
 	if res.Position < seen {
 		h.Violate("requests take effect in order", "Raft extended, §8",

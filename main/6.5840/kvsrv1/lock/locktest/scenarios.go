@@ -39,7 +39,7 @@ func scenarios() []scenario {
 		{Name: "TestTwoLocks", Run: twoLocks,
 			Doc: "locks with different names are independent"},
 		{Name: "TestHolderDies", Run: holderDies,
-			Doc: "a client dies while it holds the lock: nobody else gets it"},
+			Doc: "a client dies while it holds the lock: nobody else gets it in five minutes"},
 		{Name: "TestClientsDie", Run: clientsDie,
 			Doc: "clients die while they acquire or release it: there are never two holders"},
 		{Name: "TestStalls", Seeds: 16, Stalls: sim.LongStalls, Run: stalled,
@@ -127,6 +127,11 @@ func holderDies(us *users) {
 		us.Go(u.name, func(*sim.Actor) { u.acquire() })
 	}
 	us.Sleep(3 * time.Second)
+	// Slow replies let the minutes pass with few requests.
+	const long = 5 * time.Minute
+	us.Inject(fault.Schedule{{Kind: "link", For: long, From: []string{server},
+		To: []string{"client*"}, Link: &labrpc.Conditions{Delay: labrpc.Constant(time.Second)}}})
+	us.Sleep(long + time.Second)
 }
 
 func clientsDie(us *users) {

@@ -36,7 +36,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("lock", nil, opts...)
 	s.Kinds = kinds
-	s.Narrate(versiontest.SayUnanswered)
+	s.Narrate(storyteller)
 	labtest.Fixture[struct{}, *users]{
 		Seeds: 5,
 		Start: func(w *sim.World, _ struct{}) *users { return newUsers(w, im) },
@@ -67,7 +67,7 @@ const server = "kv/0"
 func store(w *sim.World) (clerk func(client string) kvtest.IKVClerk) {
 	versiontest.StartSingle(w, server, tinysrv.StartKVServer)
 	return func(client string) kvtest.IKVClerk {
-		return tinysrv.MakeClerk(versiontest.Connect(w, client), server)
+		return shownClerk{tinysrv.MakeClerk(versiontest.Connect(w, client), server), w, client}
 	}
 }
 

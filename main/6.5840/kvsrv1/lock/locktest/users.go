@@ -70,7 +70,8 @@ func (u *user) call(method string) (returned func()) {
 	u.Record(sim.Event{Kind: "invoke", Node: u.name, N: n, State: method + " " + u.lock})
 	return func() {
 		u.ExitIfOver()
-		u.Record(sim.Event{Kind: "return", Node: u.name, N: n})
+		words := contract.Say("returns from %s", method)
+		u.Record(sim.Event{Kind: "return", Node: u.name, N: n, Words: &words})
 	}
 }
 
@@ -130,7 +131,7 @@ func (us *users) held() (text contract.Message) {
 		if holder := us.holders[lock]; holder != "" {
 			text = contract.Say("%s The lock %q is held by %s.", text, lock, holder)
 		} else {
-			text = contract.Say("%s The lock %q is held by nobody.", text, lock)
+			text = contract.Say("%s No client knows that it holds the lock %q.", text, lock)
 		}
 	}
 	return text
