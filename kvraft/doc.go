@@ -37,8 +37,8 @@
 // shows that each scenario finds the bug it is meant for:
 //
 //   - Linearizability: porcupine checks the history of every scenario. TestReadAtDeposedLeader,
-//     TestReadAtPausedLeader, TestReadAtNewLeader, TestReadWithLateAcks, TestReadAtFollower and
-//     TestReadByLease look for stale reads.
+//     TestReadAtPausedLeader, TestReadAtNewLeader, TestReadWithLateAcks, TestReplacedReads,
+//     TestReadAtFollower and TestReadByLease look for stale reads.
 //   - Exactly-once writes: TestUnansweredRequests, TestOldRequests, TestReplacedCommands,
 //     TestSkippedCommands, TestDelayedCommit, TestDuplicatedRequests, TestLostReplies,
 //     TestRetryAtNewLeader, TestSessionsExpire, TestFewSessions; and in the client's order:

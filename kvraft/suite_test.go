@@ -74,6 +74,7 @@ func TestReadAtDeposedLeader(t *testing.T) { suite.Test(t) }
 func TestReadAtPausedLeader(t *testing.T)  { suite.Test(t) }
 func TestReadAtNewLeader(t *testing.T)     { suite.Test(t) }
 func TestReadWithLateAcks(t *testing.T)    { suite.Test(t) }
+func TestReplacedReads(t *testing.T)       { suite.Test(t) }
 func TestReadAtFollower(t *testing.T)      { suite.Test(t) }
 func TestReadByLease(t *testing.T)         { suite.Test(t) }
 

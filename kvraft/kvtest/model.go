@@ -63,6 +63,14 @@ func (a Answer) Message() contract.Message {
 type cell struct {
 	value   string
 	version int64
+	rich    bool // some client has seen versions, so reports show them
+}
+
+func (s cell) String() string {
+	if s.rich {
+		return Answer{Value: s.value, Version: s.version}.String()
+	}
+	return Answer{Value: s.value}.String()
 }
 
 // step executes an operation, as a store must do it. Each change increments the version, and a
@@ -87,7 +95,7 @@ func (s cell) step(o Op) (cell, Answer) {
 		}
 		return cell{}, Answer{}
 	}
-	s = cell{o.Value, s.version + 1}
+	s = cell{value: o.Value, version: s.version + 1}
 	return s, Answer{Version: s.version}
 }
 
@@ -126,6 +134,7 @@ var model = porcupine.Model{
 			op = g.Op
 		}
 		next, want := now.step(op)
+		next.rich = now.rich || op.Rich
 		got, answered := output.(Answer)
 		if !answered {
 			return true, next

@@ -35,6 +35,11 @@ func reads() []scenario {
 			Doc: "a leader that answers a read does not rely on acknowledgments " +
 				"that followers sent before the read",
 			Setup: small, Run: readWithLateAcks,
+		}, {
+			Name: "TestReplacedReads", Paper: "§5.3, §8",
+			Doc: "a deposed leader's read is replaced by an earlier read of the same key: " +
+				"its client does not get that read's value",
+			Run: replacedReads,
 		},
 	}
 }
@@ -136,27 +141,60 @@ func readWithLateAcks(c *Cluster) {
 		k := c.Clerk()
 		k.expect("nothing is wrong", func() { k.Put("k", k.value()) })
 		old := c.Leader()
-		others := c.Names(c.Others(old)...)
-		// Messages from the followers to the leader take longer and longer, at last most of a
-		// second.
-		for step := range 8 {
-			delay := labrpc.Constant(time.Duration(step+1) * 110 * time.Millisecond)
-			c.Inject(fault.Fault{Kind: "link", For: 4 * time.Second, From: others,
-				To: c.Names(old), Link: &labrpc.Conditions{Delay: delay}})
-			c.Sleep(250 * time.Millisecond)
-		}
-		if leader, _, ok := c.LeaderNow(); !ok || leader != old {
-			c.end() // the leader took its followers for dead, and stepped down
+		if !c.deposeUnnoticed(old) {
 			continue
 		}
-		c.Count("late acknowledgments")
-		// So the leader still hears from followers that can't hear it any more and have elected
-		// another one.
-		c.Inject(fault.Fault{Kind: "cut", For: c.stretch(3 * time.Second), From: c.Names(old),
-			To: others})
 		w, r := c.writers(1, c.Others(old), "k"), c.readers(3, old, "k")
 		c.Sleep(c.stretch(1500 * time.Millisecond))
 		c.end(w, r)
+	}
+	c.Recover(nil)
+}
+
+// deposeUnnoticed lets the leader go on hearing from followers that can't hear it any more, and
+// will elect another one. If the leader steps down before that, it ends all faults and returns
+// false.
+func (c *Cluster) deposeUnnoticed(old int) bool {
+	others := c.Names(c.Others(old)...)
+	// Messages from the followers to the leader take longer and longer, at last most of a second.
+	for step := range 8 {
+		delay := labrpc.Constant(time.Duration(step+1) * 110 * time.Millisecond)
+		c.Inject(fault.Fault{Kind: "link", For: 4 * time.Second, From: others,
+			To: c.Names(old), Link: &labrpc.Conditions{Delay: delay}})
+		c.Sleep(250 * time.Millisecond)
+	}
+	if leader, _, ok := c.LeaderNow(); !ok || leader != old {
+		c.end() // the leader took its followers for dead
+		return false
+	}
+	c.Count("late acknowledgments")
+	c.Inject(fault.Fault{Kind: "cut", For: c.stretch(3 * time.Second), From: c.Names(old),
+		To: others})
+	return true
+}
+
+// replacedReads has the new leader commit some reads of a key, and then a write. Only then do
+// clients read that key at the old leader, whose log gives them the indexes of the earlier reads.
+func replacedReads(c *Cluster) {
+	const clients = 3
+	c.AtLeastInTen("late acknowledgments", 5)
+	for range 2 {
+		k := c.Clerk()
+		k.expect("nothing is wrong", func() { k.Put("k", k.value()) })
+		old := c.Leader()
+		if !c.deposeUnnoticed(old) {
+			continue
+		}
+		k.cutOff(old)
+		k.expect("two of three servers are connected", func() {
+			for range clients {
+				k.Get("k")
+			}
+			k.Put("k", k.value())
+		})
+		r := c.readers(clients, old, "k")
+		c.Sleep(30 * time.Millisecond)
+		c.end(r)
 	}
 	c.Recover(nil)
 }

@@ -41,8 +41,12 @@ func (c *checker) explain(ops []porcupine.Operation) (v Verdict) {
 	begun := upTo(part, until)
 
 	lines := []contract.Message{contract.Say(
-		"no order explains what the clients saw in partition %d of %d (%d of %d operations).",
-		which+1, len(parts), len(part), len(ops))}
+		"no order explains what the clients saw in %d of their %d operations.", len(part),
+		len(ops))}
+	if len(part) == len(ops) {
+		lines[0] = contract.Say("no order explains what the clients saw in their %d operations.",
+			len(ops))
+	}
 	var last []porcupine.Operation // those that return when it goes wrong
 	for _, op := range begun {
 		if op.Return == until {

@@ -246,7 +246,7 @@ func TestFailureShowsWhereItGoesWrong(t *testing.T) {
 	})
 	require.NotNil(t, v)
 	text := v.Text
-	require.Contains(t, text, "partition 3 of 3 (42 of 122 operations)")
+	require.Contains(t, text, "in 42 of their 122 operations")
 	_, until, ok := strings.Cut(text, "All is well until this returns:\n")
 	require.True(t, ok, text)
 	require.Contains(t, strings.SplitN(until, "\n", 2)[0], "client 7")
