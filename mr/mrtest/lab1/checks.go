@@ -17,6 +17,7 @@ const (
 	onlyOutput  = "only the output is named mr-out*"
 	outputStays = "the output stays as it is"
 	jobEnds     = "the job ends"
+	mapsFirst   = "reduce begins when map is done"
 	survives    = "the coordinator survives"
 
 	faultTolerance = "MapReduce §3.3"
@@ -89,6 +90,16 @@ func (j *job) changed(p *system.Process) {
 	}
 	j.blame(outputStays, false,
 		contract.Say("the job was over, but now %s", o.difference(j.want)), clues...)
+}
+
+// checkOrder checks that no worker has exited for lack of a file that was still to be made. One
+// that waits for the file may have its reduce task early.
+func (j *job) checkOrder() {
+	if clues := j.notes().tooEarly(); clues != nil {
+		j.blame(mapsFirst, false,
+			contract.Say("a worker had a task before its input was there, and has exited"),
+			clues...)
+	}
 }
 
 // An exit is the end of a process, and the output at that time.

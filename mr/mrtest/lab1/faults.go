@@ -18,6 +18,10 @@ func faultTests() []scenario {
 	late := faulty
 	late.late = true
 	return []scenario{{
+		Name: "TestSlowMap", Paper: "MapReduce §3.1", Seeds: 5, Run: noFaults,
+		Setup: setup{app: slowLastMap, workers: 3, ordered: true},
+		Doc:   "the last map task takes 5 s: no worker fails for lack of its files",
+	}, {
 		Name: "TestKills", Paper: faultTolerance, Seeds: 30, Setup: faulty,
 		Doc: "workers are killed at any file operation or call, also within a write",
 		Run: func(j *job) { j.strike(1, 0) },

@@ -27,6 +27,8 @@ type setup struct {
 	// varied draws the speeds of the disk and of Map and Reduce from the seed.
 	varied bool
 	late   bool // workers start at any time, not a second after the coordinator
+	// ordered says that no worker may exit over a file that another one has yet to make.
+	ordered bool
 	// foreground says that the course's script waits for the last worker, not the coordinator.
 	foreground bool
 	// faithful gives the job the proportions of the course's: see confirm.go.
@@ -207,7 +209,10 @@ func (j *job) run() {
 		}
 		j.Go("the shell of "+m.Name(), func(a *sim.Actor) { j.supervise(a, m, delay) })
 	}
-	if j.awaitCoordinator(); j.overdue != nil {
+	if j.awaitCoordinator(); j.ordered {
+		j.checkOrder()
+	}
+	if j.overdue != nil {
 		j.overdue()
 	}
 	j.awaitWorkers(15 * time.Second)

@@ -19,11 +19,30 @@ func (j *job) obstacles() (clues []clue) {
 			break
 		}
 	}
+	if clues == nil {
+		clues = d.tooEarly()
+	}
 	clues = slices.Concat(clues, latest(d.lateReports), latest(d.exits))
 	if len(clues) == 0 && len(d.faults) > 0 && !j.hasOutput() {
 		clues = j.abandoned(d)
 	}
 	return slices.Concat(clues, j.unreached(), j.whereabouts())
+}
+
+// tooEarly returns the clues of a worker that has looked for a file before another one made it,
+// and has exited at once. It is nil if there is none.
+func (d diary) tooEarly() []clue {
+	const atOnce = 100 * time.Millisecond
+	for _, exit := range d.exits {
+		for _, in := range d.incidents {
+			if in.Finding == system.ReadBefore && in.By == exit.By && exit.At-in.At < atOnce {
+				c := clueOf(in)
+				c.quote = func(q *quoter) { q.begins(c) }
+				return []clue{c, exit}
+			}
+		}
+	}
+	return nil
 }
 
 // unreached returns where the coordinator listens, if no call has ever been sent to it.

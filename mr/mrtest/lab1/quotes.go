@@ -335,10 +335,10 @@ func (q *quoter) repeats(again, first use) {
 	q.answer(*second, earlier)
 }
 
-// begins quotes why a reduce task has begun: the last change of what the coordinator has decided
-// on, and its reply.
-func (q *quoter) begins(u use) {
-	if call := q.given(u); call != nil {
+// begins quotes why the reduce task of a clue has begun: the last change of what the coordinator
+// has decided on, and its reply.
+func (q *quoter) begins(c clue) {
+	if call := q.task(c.By, c.At, ""); call != nil {
 		read := named(where(q.handling(*call), decides))
 		q.change(func(w passage) bool {
 			return read(w) && w.At <= call.Answered &&
@@ -346,7 +346,7 @@ func (q *quoter) begins(u use) {
 		})
 		q.answer(*call, q.lastGiven(call.Sent))
 	}
-	q.step(u.clue())
+	q.step(c)
 }
 
 // refusal quotes a reply that leaves a worker without work.

@@ -143,7 +143,7 @@ func (j *job) callClues(d diary, o output, key string) []clue {
 		if file := d.mappedAfter(u.At); file != "" {
 			c.finding = reducedEarly
 			c.text = contract.Say("%s, before Map has returned for %s", c.text, file)
-			c.quote = func(q *quoter) { q.begins(u) }
+			c.quote = func(q *quoter) { q.begins(u.clue()) }
 		}
 		return []clue{c}
 	}

@@ -44,17 +44,15 @@ func (x *exchange) decode(in *inbox, s *stream, into any) error {
 	return err
 }
 
-// checkOverwritten tells of fields that were zero at the server, but are not in the decoded reply.
+// checkOverwritten tells of a call whose decoded reply has fields that were zero at the server.
 func (x *exchange) checkOverwritten(reply any) {
-	var kept []string
 	for _, path := range x.omitted {
 		if v := fieldAt(reflect.ValueOf(reply), path); v.IsValid() && !isOmitted(v) {
-			kept = append(kept, path[1:])
+			system.Current().Mistaken("%s: the reply is decoded into a non-zero variable at %v; "+
+				"a field that the server has left zero keeps its old value", x.method,
+				x.step.Line())
+			return
 		}
-	}
-	if kept != nil {
-		system.Current().Mistaken("%s: the reply is decoded into a non-zero variable, which "+
-			"keeps its old %s", x.method, strings.Join(kept, ", "))
 	}
 }
 
