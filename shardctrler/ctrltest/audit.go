@@ -1,10 +1,6 @@
 package ctrltest
 
-import (
-	"slices"
-
-	"6.824/labrpc/labtest/contract"
-)
+import "slices"
 
 // A reporter reports a failed check: it is World.Abort or World.ViolateBeyond.
 type reporter func(check, paper, format string, args ...any)
@@ -17,8 +13,9 @@ func (c *Controller) audit(config Config) {
 	defer c.mu.Unlock()
 	if before, known := c.seen[config.Num]; known {
 		if !equal(before, config) {
-			c.ViolateBeyond("configurations never change", "", "%snumber %d was %v and is now %v",
-				contract.Difference(config, before), config.Num, before, config)
+			c.about(changed(config, before), false)("configurations never change", "",
+				"%snumber %d was %v and is now %v", difference(config, before), config.Num,
+				brief(before), brief(config))
 		}
 		return
 	}
@@ -49,7 +46,7 @@ func checkValid(violate reporter, config Config) {
 		}
 		if !ok {
 			violate("each shard belongs to a group of its configuration, or to 0 if there is none",
-				"", "shard %d belongs to %d in %v", shard, gid, config)
+				"", "shard %d belongs to %d in %v", shard, gid, brief(config))
 		}
 	}
 }
@@ -59,7 +56,7 @@ func checkValid(violate reporter, config Config) {
 func checkGroups(violate reporter, config Config, gids []int) {
 	if gids = slices.Sorted(slices.Values(gids)); !slices.Equal(config.GIDs(), gids) {
 		violate("a configuration has the groups that joined and have not left", "",
-			"the groups should be %v: %v", gids, config)
+			"the groups should be %v, and are %v in %v", gids, config.GIDs(), brief(config))
 	}
 	if len(gids) > 0 { // the course leaves open whose the shards are otherwise
 		checkValid(violate, config)
@@ -78,12 +75,16 @@ func counts(config Config) map[int]int {
 
 func checkBalanced(violate reporter, config Config) {
 	n := counts(config)
-	least, most := len(config.Shards), 0
-	for gid := range config.Groups {
-		least, most = min(least, n[gid]), max(most, n[gid])
+	gids := config.GIDs()
+	if len(gids) == 0 {
+		return
 	}
-	if most-least > 1 {
-		violate("no group has over one shard more than another", "", "%v", config)
+	byShards := func(a, b int) int { return n[a] - n[b] }
+	least, most := slices.MinFunc(gids, byShards), slices.MaxFunc(gids, byShards)
+	if n[most]-n[least] > 1 {
+		violate("no group has over one shard more than another", "",
+			"group %d has %d shards and group %d has %d in %v", most, n[most], least, n[least],
+			brief(config))
 	}
 }
 
@@ -94,7 +95,7 @@ const fewMoves = "as few shards as possible move"
 // more. So each group can keep up to the smaller share, and those groups that get the larger share
 // can keep one more shard each.
 func (c *Controller) minimal(before, after Config) {
-	checkBalanced(c.ViolateBeyond, after)
+	checkBalanced(c.about(shardsField, false), after)
 	if len(after.Groups) == 0 {
 		return
 	}
@@ -114,9 +115,9 @@ func (c *Controller) minimal(before, after Config) {
 		}
 	}
 	if stayed != possible {
-		c.ViolateBeyond(fewMoves, "",
-			"from %v to %v only %d shards stayed where they were, but %d could have", before,
-			after, stayed, possible)
+		c.about(shardsField, false)(fewMoves, "",
+			"from %v to %v only %d shards stayed where they were, but %d could have",
+			brief(before), brief(after), stayed, possible)
 	}
 	c.Count("rebalanced")
 }
@@ -127,15 +128,15 @@ func (c *Controller) follows(before, after Config) {
 		c.minimal(before, after)
 		return
 	}
-	changed := 0
+	moved := 0
 	for shard := range after.Shards {
 		if before.Shards[shard] != after.Shards[shard] {
-			changed++
+			moved++
 		}
 	}
-	if changed > 1 {
-		c.ViolateBeyond("a move moves one shard", "",
-			"from %v to %v no group has joined or left, but %d shards have moved", before, after,
-			changed)
+	if moved > 1 {
+		c.about(shardsField, false)("a move moves one shard", "",
+			"from %v to %v no group has joined or left, but %d shards have moved", brief(before),
+			brief(after), moved)
 	}
 }

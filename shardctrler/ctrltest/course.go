@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/shardctrler"
 )
 
@@ -38,10 +37,11 @@ func basic(c *Controller) {
 	for i := range servers {
 		c.Crash(i)
 		for _, was := range history {
-			is := ck.Query(was.Num)
-			c.Require(equal(is, was), "configurations never change", "",
-				"%snumber %d was %v, and without server %d it is %v", contract.Difference(is, was),
-				was.Num, was, i, is)
+			if is := ck.Query(was.Num); !equal(is, was) {
+				c.about(changed(is, was), true)("configurations never change", "",
+					"%snumber %d was %v, and without server %d it is %v", difference(is, was),
+					was.Num, brief(was), i, brief(is))
+			}
 		}
 		c.Start(i)
 	}
@@ -84,10 +84,16 @@ func (c *Controller) moveAll(ck Clerk[Config], lower, upper int) {
 		ck.Move(shard, want[shard])
 		after := ck.Query(-1)
 		c.Require(before.Shards[shard] == want[shard] || after.Num > before.Num,
-			"a move makes a configuration", "", "%v is still the latest", after)
+			"a move makes a configuration", "",
+			"Move(%d, %d) has returned, but %v is still the latest", shard, want[shard],
+			brief(after))
 	}
 	moved := ck.Query(-1)
-	c.Require(moved.Shards == want, "a shard is where it was moved to", "", "%v", moved)
+	for shard, gid := range moved.Shards {
+		c.Require(gid == want[shard], "a shard is where it was moved to", "",
+			"Move(%d, %d) has returned, but shard %d is at group %d in %v", shard, want[shard],
+			shard, gid, brief(moved))
+	}
 	ck.Leave([]int{lower})
 	ck.Leave([]int{upper})
 }
@@ -136,7 +142,7 @@ func multi(c *Controller) {
 	if is := ck.Query(-1); !equal(is, want) {
 		violate("all servers have the same configurations", "",
 			"%swithout server %d the latest is %v, and with all it was %v",
-			contract.Difference(is, want), leader, is, want)
+			difference(is, want), leader, brief(is), brief(want))
 	}
 }
 
@@ -156,14 +162,16 @@ func minimalAgain(c *Controller) {
 // onlyMoves checks that shards have moved only to or from a group, and no more than one of three
 // groups may have.
 func (c *Controller) onlyMoves(before, after Config, gid int) {
-	moved := 0
+	moved, violate := 0, c.about(shardsField, true)
 	for shard, from := range before.Shards {
 		if to := after.Shards[shard]; to != from {
-			moved++
-			c.Require(from == gid || to == gid, fewMoves, "",
-				"from %v to %v, shard %d moved between two groups that stay", before, after, shard)
+			if moved++; from != gid && to != gid {
+				violate(fewMoves, "", "from %v to %v, shard %d moved between two groups that stay",
+					brief(before), brief(after), shard)
+			}
 		}
 	}
-	c.Require(moved <= len(before.Shards)/3+1, fewMoves, "", "from %v to %v, %d shards moved",
-		before, after, moved)
+	if moved > len(before.Shards)/3+1 {
+		violate(fewMoves, "", "from %v to %v, %d shards moved", brief(before), brief(after), moved)
+	}
 }

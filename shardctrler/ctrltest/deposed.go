@@ -52,14 +52,15 @@ func deposedLeader(c *Controller) {
 			c.Require(seen.Groups[len(gids)] != nil,
 				"a query sees every change that was made before", "",
 				"group %d has joined, and then a client that knew the leader before is told %v",
-				len(gids), seen)
+				len(gids), brief(seen))
 		})
 		c.Sleep(300 * time.Millisecond)
 		c.Heal()
 		c.Wait()
+		join(writer) // so a report can tell a lost join from an old answer: see joins
 		after := writer.Query(-1)
-		c.Require(after.Groups[gid] != nil, "a request that is answered is carried out", "",
-			"group %d has joined, by its client's account, and there is %v", gid, after)
+		c.Require(after.Groups[gid] != nil, carriedOut, "",
+			"group %d has joined, by its client's account, and there is %v", gid, brief(after))
 		writer.Leave([]int{gid})
 		c.Sleep(500 * time.Millisecond)
 	}
@@ -120,6 +121,9 @@ func replacedCommands(c *Controller) {
 		c.Heal()
 		c.await(replacing)
 		c.await(waiting)
+		last++ // so a report can tell a lost join from an old answer: see joins
+		gids = append(gids, last)
+		verifier.Join(groups(last))
 		c.expect(verifier, gids...)
 		verifier.Leave(gids)
 		gids = nil

@@ -65,20 +65,34 @@ func (l *load) count(late time.Duration) (Clerk[Config], Config) {
 		c.Logf("client %d has made %d changes", i, n)
 	}
 	last := ck.Query(-1)
-	c.Require(last.Num == sum, oncePerRequest, "", "there were %d requests, and the latest is %v",
-		sum, last)
+	c.madeAll(sum, last)
 	return ck, last
 }
 
 // numbered returns a configuration that exists.
 func (c *Controller) numbered(ck Clerk[Config], num int) Config {
 	config := ck.Query(num)
-	c.Require(config.Num == num, "configurations are numbered", "", "number %d is %v", num, config)
+	c.Require(config.Num == num, "configurations are numbered", "", "number %d is %v", num,
+		brief(config))
 	return config
 }
 
 // oncePerRequest is the check of exactly-once semantics.
 const oncePerRequest = "each request makes one configuration"
+
+// madeAll checks the latest configuration after a number of changes.
+func (c *Controller) madeAll(changes int, latest Config) {
+	c.Require(latest.Num == changes, oncePerRequest, "",
+		"clients have made %d joins, leaves and moves, but the latest configuration has number %d",
+		changes, latest.Num)
+}
+
+// madeOne checks the latest configurations before and after one change.
+func (c *Controller) madeOne(before, after Config) {
+	c.Require(after.Num == before.Num+1, oncePerRequest, "",
+		"one request has taken the number of the latest configuration from %d to %d", before.Num,
+		after.Num)
+}
 
 func retriesOnce(c *Controller) {
 	c.AtLeast("operations", 50)

@@ -44,14 +44,17 @@ func (r *recorded) Join(servers map[int][]string) {
 	slices.Sort(gids)
 	done := r.invoke("join", asked{Groups: gids})
 	finished := r.c.progress.join(servers)
+	answered, by := r.c.joins.begin(r.name, servers), r.c.calls.Begin(r.name)
 	r.clerk.Join(servers)
 	done(nil)
+	answered(by())
 	finished()
 }
 
 func (r *recorded) Leave(gids []int) {
 	done := r.invoke("leave", asked{Groups: slices.Clone(gids)})
 	finished := r.c.progress.leave(gids)
+	r.c.joins.forget(gids)
 	r.clerk.Leave(gids)
 	done(nil)
 	finished()
@@ -69,7 +72,10 @@ func (r *recorded) Query(num int) Config {
 	config := r.clerk.Query(num)
 	done(latest{config.Num, setOf(config.GIDs())})
 	r.tell(config)
-	r.fresh(num, config, known, by())
+	answer := by()
+	r.c.lastAnswer.Store(&answer)
+	r.c.complete(config)
+	r.fresh(num, config, known, answer)
 	r.c.audit(config)
 	return config
 }

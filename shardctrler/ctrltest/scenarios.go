@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest"
 	"6.824/raft/rsm/rsmtest"
@@ -99,15 +98,15 @@ func (c *Controller) same(ck Clerk[Config], history []Config) {
 	for num, was := range history {
 		is := ck.Query(num)
 		c.Require(equal(is, was) && is.Num == num, "configurations never change", "",
-			"%snumber %d was %v and is now %v", contract.Difference(is, was), num, was, is)
+			"%snumber %d was %v and is now %v", difference(is, was), num, brief(was), brief(is))
 	}
 	latest := history[len(history)-1]
 	for _, num := range []int{-1, latest.Num + 1, latest.Num + 1000} {
 		is := ck.Query(num)
 		c.Require(equal(is, latest),
 			"-1 and numbers that are too large mean the latest configuration", "",
-			"%sthe answer for %d is %v, and the latest is %v", contract.Difference(is, latest),
-			num, is, latest)
+			"%sthe answer for %d is %v, and the latest is %v", difference(is, latest), num,
+			brief(is), brief(latest))
 	}
 }
 
@@ -123,7 +122,7 @@ func manyAtOnce(c *Controller) {
 	change := func(f func(), gids ...int) {
 		f()
 		after := c.expect(ck, gids...)
-		c.Require(after.Num == before.Num+1, oncePerRequest, "", "%v follows %v", after, before)
+		c.madeOne(before, after)
 		before = after
 	}
 	change(func() { ck.Join(groups(1, 2)) }, 1, 2)
@@ -146,7 +145,7 @@ func (c *Controller) agree(ck Clerk[Config]) {
 		is := ck.Query(-1)
 		c.Require(equal(is, want), "all servers have the same configurations", "",
 			"%swithout server %d the latest is %v, and with all it was %v",
-			contract.Difference(is, want), i, is, want)
+			difference(is, want), i, brief(is), brief(want))
 		c.Start(i)
 		c.Sleep(500 * time.Millisecond)
 	}
@@ -202,7 +201,7 @@ func randomRequests(c *Controller) {
 		before := history[len(history)-1]
 		regrouped := s.step()
 		after := s.ck.Query(-1)
-		c.Require(after.Num == before.Num+1, oncePerRequest, "", "%v follows %v", after, before)
+		c.madeOne(before, after)
 		if regrouped {
 			c.expect(s.ck, slices.Clone(s.gids)...)
 		}
@@ -224,7 +223,7 @@ func moveHolds(c *Controller) {
 		want := before.Shards
 		want[shard] = 20
 		c.Require(after.Num == before.Num+1 && after.Shards == want, "a move moves one shard", "",
-			"moving shard %d to 20 made %v of %v", shard, after, before)
+			"moving shard %d to 20 made %v of %v", shard, brief(after), brief(before))
 		history = append(history, after)
 	}
 	ck.Leave([]int{10})
@@ -258,7 +257,7 @@ func refusals(c *Controller) {
 		request()
 		is := ck.Query(-1)
 		c.Require(equal(is, want), "an invalid request makes no configuration", "",
-			"%sthere is %v after %v", contract.Difference(is, want), is, want)
+			"%sthere is %v after %v", difference(is, want), brief(is), brief(want))
 	}
 	ck.Join(groups(3))
 	c.expect(ck, 1, 2, 3)

@@ -102,7 +102,7 @@ func (c *Controller) trace(first, last Config, ck Clerk[Config], attempts [][]at
 	}
 	for shard, left := range attempts {
 		for _, a := range left {
-			c.Require(a.unclear, "a request that is answered is carried out", "",
+			c.Require(a.unclear, carriedOut, "",
 				"shard %d never moved to group %d", shard, a.gid)
 		}
 	}

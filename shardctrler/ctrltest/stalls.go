@@ -34,9 +34,8 @@ func stalled(c *Controller) {
 		Verify: func(*sim.Actor) {
 			verifier.ck.Query(-1) // a query that the previous leader has answered, too
 			change(verifier)
-			last, changes := verifier.ck.Query(-1), c.Counter("changes")
-			c.Require(int64(last.Num) == changes, oncePerRequest, "",
-				"there were %d requests, and the latest is %v", changes, last)
+			last := verifier.ck.Query(-1)
+			c.madeAll(int(c.Counter("changes")), last)
 		},
 	}.Run(c.World)
 }

@@ -1,8 +1,6 @@
 package ctrltest
 
 import (
-	"strings"
-
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -14,11 +12,7 @@ func storyteller() func(sim.Event) contract.Message {
 	leaders := rafttest.SayLeaders()
 	return func(e sim.Event) contract.Message {
 		if c, ok := e.State.(Config); ok {
-			brief := Config{Num: c.Num, Shards: c.Shards, Groups: map[int][]string{}}
-			for gid := range c.Groups {
-				brief.Groups[gid] = nil // the servers' names say nothing new
-			}
-			return contract.Say("gets %s", strings.ReplaceAll(brief.String(), " on ", ""))
+			return contract.Say("gets %s", brief(c))
 		}
 		return leaders(e)
 	}

@@ -84,8 +84,10 @@ func (r *recorded) invoke(q request) (answered func(any)) {
 	r.st.pace.asks(began)
 	by, written := r.st.calls.Begin(r.name()), r.st.writes.Begin(q.Key, q.Value)
 	served := r.st.owners.begin(r.name(), q)
+	waited := r.st.waiting.begin(&awaited{r.name(), q}, began)
 	return func(output any) {
 		done(output)
+		waited(r.st.Now())
 		answer := by()
 		written(answer)
 		served(answer)

@@ -1,0 +1,77 @@
+package ctrltest
+
+import (
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
+
+// brief formats a configuration without its servers, whose names say nothing new.
+func brief(c Config) string {
+	bare := Config{Num: c.Num, Shards: c.Shards, Groups: map[int][]string{}}
+	for gid := range c.Groups {
+		bare.Groups[gid] = nil
+	}
+	return strings.ReplaceAll(bare.String(), " on ", "")
+}
+
+// difference returns a line on the first way in which a configuration is not as it was. It is
+// empty if they are equal.
+func difference(is, was Config) contract.Message {
+	if is.Num != was.Num {
+		return contract.Say("Num was %d, and is now %d.\n", was.Num, is.Num)
+	}
+	if !slices.Equal(is.GIDs(), was.GIDs()) {
+		return contract.Say("Groups had the gids %v, and now has %v.\n", was.GIDs(), is.GIDs())
+	}
+	for shard, gid := range is.Shards {
+		if gid != was.Shards[shard] {
+			return contract.Say("Shard %d was at group %d, and is now at group %d.\n", shard,
+				was.Shards[shard], gid)
+		}
+	}
+	for _, gid := range is.GIDs() {
+		if !slices.Equal(is.Groups[gid], was.Groups[gid]) {
+			return contract.Say("Group %d had the servers %v, and now has %v.\n", gid,
+				was.Groups[gid], is.Groups[gid])
+		}
+	}
+	return contract.Message{}
+}
+
+// The fields of a configuration, whose last writes a report quotes.
+var (
+	shardsField = []*regexp.Regexp{regexp.MustCompile(`^Shards$`)}
+	groupsField = []*regexp.Regexp{regexp.MustCompile(`^Groups$`)}
+	noFields    = []*regexp.Regexp{} // a report quotes only the handler
+)
+
+// about returns a reporter for a check of some fields of the configuration that a client has
+// received last. The report quotes where the server that sent it has written these fields, since
+// the query itself is rarely at fault. If course is true, the course's test makes this check, and
+// the reporter does not return.
+func (c *Controller) about(fields []*regexp.Regexp, course bool) reporter {
+	return func(check, paper, format string, args ...any) {
+		b := sim.Breach{Check: check, Paper: paper, Course: course,
+			What: contract.Say(format, args...)}
+		if by := c.lastAnswer.Load(); by != nil && by.Server != "" {
+			b.Server, b.Fields = by.Server, fields
+		}
+		if c.Breach(b); course {
+			runtime.Goexit()
+		}
+	}
+}
+
+// changed returns the field to quote for a configuration that is not as it was. It is nil if the
+// groups are the same: a report then looks for a loop over a map by itself.
+func changed(is, was Config) []*regexp.Regexp {
+	if is.Num == was.Num && !slices.Equal(is.GIDs(), was.GIDs()) {
+		return groupsField
+	}
+	return nil
+}
