@@ -85,7 +85,7 @@ var long = inParts([]step{
 		"main/lab/internal/course/testdata/mapreduce"),
 
 	command("tiers", 150, "go test -count=1 -timeout 60m ./main/internal/checks -run=Tier -tiers",
-		"suite_test.go", "seeds.txt", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
+		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
 	command("stalls", 180, "make stalls", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"labrpc/loop", "main/lab/internal/instrument"),
 	command("compat", 200, "make compat", "main/compat", "main/docs/reference/upgrading.md",
