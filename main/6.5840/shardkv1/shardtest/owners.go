@@ -28,6 +28,7 @@ type owners struct {
 	first map[uint64]tenure
 	// A group has got a request that owners can't read. Then they check nothing, and say so.
 	unknown bool
+	tells   bool               // moves and refusals go into the story
 	told    map[[2]string]bool // see tellOnce
 
 	service atomic.Pointer[string] // what clients call the groups' servers; nil until one does
@@ -124,7 +125,7 @@ func (o *owners) sent(e *labrpc.Event, kind string, args reflect.Value) {
 		if t := o.tenure(q.holding); kind == "Install" {
 			t.installed = max(t.installed, q.num)
 		}
-		if o.w.Traced() {
+		if o.tells {
 			o.tellOnce(e.From, contract.Say("moves shards for configuration %d", q.num))
 		}
 	default: // it may be a way to install a shard
@@ -144,7 +145,7 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 	if !ok || err.Kind() != reflect.String {
 		return
 	}
-	if err.String() == rpc.ErrWrongGroup && q.before.frozen > q.before.installed && o.w.Traced() {
+	if err.String() == rpc.ErrWrongGroup && q.before.frozen > q.before.installed && o.tells {
 		o.tellOnce(e.From, contract.Say("gets ErrWrongGroup for %.40q: group %d has frozen shard "+
 			"%d for configuration %d", q.key, q.gid, q.shard, q.before.frozen))
 	}

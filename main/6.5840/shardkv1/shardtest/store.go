@@ -55,7 +55,10 @@ func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers 
 		_, setup.MaxRaftState = rsmtest.Vary(w, setup.MaxRaftState)
 	}
 	owners := watchOwners(w)
-	tellStored(w)
+	// Our own store reports the states of its shards, which say more.
+	if owners.tells = suite.Foreign && w.Traced(); owners.tells {
+		tellStored(w)
+	}
 	brakeRetries(w)
 	st := &Store{suite: suite, im: im, setup: setup, rand: w.Rand("scenario"),
 		groups: make([]*rsmtest.Replicas, 1), moves: watch(w), owners: owners}

@@ -13,12 +13,9 @@ import (
 	"6.824/raft/rafttest"
 )
 
-// tellStored has the story of a traced run say what controllers have stored, and with which number
-// if that is a configuration.
+// tellStored has the story say what controllers have stored, and with which number if that is a
+// configuration.
 func tellStored(w *sim.World) {
-	if !w.Traced() {
-		return
-	}
 	puts := map[call]reflect.Value{}
 	w.OnMessage(func(e *labrpc.Event) {
 		if e.To != configServer || kindOf(e.Method) != "Put" ||
@@ -42,7 +39,7 @@ func tellStored(w *sim.World) {
 	})
 }
 
-// tellOnce adds a line to the story of a traced run, unless it has that line already.
+// tellOnce adds a line to the story, unless it has that line already.
 func (o *owners) tellOnce(who string, line contract.Message) {
 	if id := [2]string{who, line.String()}; !o.told[id] {
 		o.told[id] = true
