@@ -34,7 +34,7 @@ func labPlay(t *testing.T, args ...string) string {
 	require.NoError(t, c.Start())
 	t.Cleanup(func() { _ = c.Wait() }) // the end of the test cancels it
 
-	for lines := bufio.NewScanner(out); lines.Scan(); { // a slow build is announced first
+	for lines := bufio.NewScanner(out); lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "http://") {
 			return lines.Text()
 		}

@@ -29,6 +29,13 @@ var (
 const quickCompiles = "'-gcflags=6.824/...=-N -l -dwarf=false' " +
 	"'-gcflags=6.5840/...=-N -l -dwarf=false'"
 
+// withoutCompiler begins a script in which the go command refuses to build.
+const withoutCompiler = `mkdir -p idle
+	printf '#!/bin/sh\n[ $1 != build ] && exec "%s" "$@"\necho no compiler >&2; exit 1\n' \
+		"$(command -v go)" >idle/go
+	chmod +x idle/go && PATH="$TOP/idle:$PATH"
+	`
+
 // A user types commands in a directory.
 type user struct {
 	dir string
@@ -87,9 +94,11 @@ func TestInstall(t *testing.T) {
 		git -c user.name=test -c user.email=test@example.com commit -qm test && git tag v0.1.0
 		cd .. && rm -rf origin/* && git clone -q "file://$TOP/origin" clone`)
 	clone := u.in("clone")
-	clone.run(t, 0, `make install dist TARGETS=native DIST=../dist
+	clone.run(t, 0, `make install dist TARGETS=native TOURS=false DIST=../dist
 		GOBIN="$TOP/plain" go install ./main/lab
 		../bin/lab new kvsrv ../early`)
+	u.run(t, 0, withoutCompiler+"bin/lab play -build")
+	require.Contains(t, u.run(t, 2, withoutCompiler+"bin/lab play ledger -build"), "no compiler")
 	require.Empty(t, clone.run(t, 0, "git status --porcelain --ignored"))
 	require.Contains(t, u.run(t, 0, "plain/lab list"), "kvsrv")
 	u.run(t, 0, "rm -rf clone")
@@ -106,7 +115,9 @@ func TestInstall(t *testing.T) {
 			tar -xzf 6.824-v0.1.0-*.tar.gz --strip-components 1
 			test -s licenses/golang.org/x/sync/LICENSE
 			test -s licenses/google.golang.org/grpc/LICENSE`)
-		tryCommands(t, u.offline(t, "dist/bin"))
+		u := u.offline(t, "dist/bin")
+		u.run(t, 0, withoutCompiler+"lab site -tours=false -o public && diff -r public dist/site")
+		tryCommands(t, u)
 	})
 	t.Run("library", func(t *testing.T) { tryLibrary(t, u.offline(t, "bin")) })
 	for _, lab := range handout.Labs() {
