@@ -1,6 +1,7 @@
 package rafttest
 
 import (
+	"runtime"
 	"strings"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/internal/rules"
 )
 
 // disturbances returns the scenarios in which one server could keep the healthy others from having
@@ -292,11 +294,13 @@ func refusedVotes(c *Cluster) {
 				candidate = (i + 2) % c.N
 			}
 			if c.Now() > began+bound {
-				c.Abort("a leader is elected", "Raft extended, §5.2",
-					"%s has heard of no leader for %v and has not stood for election. It was "+
-						"asked for its vote and refused, which must not "+
-						"restart its election timer.",
-					c.Servers[i], bound)
+				c.Breach(sim.Breach{Check: "a leader is elected", Paper: "Raft extended, §5.2",
+					What: contract.Say("%s has heard of no leader for %v and has not stood for "+
+						"election. It was asked for its vote and refused, which must not "+
+						"restart its election timer.", c.Servers[i], bound),
+					Course: true, Server: c.Servers[i], Method: b.method,
+					Fields: rules.TimerFields})
+				runtime.Goexit()
 			}
 		}
 		c.Connect(i)

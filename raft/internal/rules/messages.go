@@ -108,6 +108,7 @@ var (
 	voteMethod      = names.Of(`(handle|on|process|accept)?req(uest)?votes?(rpc|handler?)?`)
 	preVoteMethod   = names.Of(`.*prevote.*`)
 	heartbeatMethod = names.Of(`(handle|on|process|accept|send)?heartbeats?(rpc|handler?)?`)
+	appendMethod    = names.Of(`(handle|on|process|accept)?appendentr(y|ies)(rpc|handler?)?`)
 	snapshotMethod  = names.Of(`.*snap.*`)
 
 	// A field of RequestVote that may mark a pre-vote in another way.
@@ -143,7 +144,8 @@ func readRequest(method string, body any) *request {
 		r.kind = installSnapshot
 	case hasTerm && heartbeatMethod.Matches(method):
 		r.readAppend(v, true)
-	case hasTerm && hasData && (hasPrevTerm || strings.Contains(method, "Append")):
+	case hasTerm && appendMethod.Matches(method), // until the log is written, it has no entries
+		hasTerm && hasData && (hasPrevTerm || strings.Contains(method, "Append")):
 		r.readAppend(v, false)
 	default: // an unknown RPC may carry votes or entries
 		r.unread = []part{voteRequests, entries}

@@ -154,7 +154,7 @@ func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 		describe(lost, s.mustKeep))
 	if s.keptIn != s.incarnation { // it may not have read its log back
 		b.Finding = ""
-		b.What = contract.Join(" ", b.What, contract.Say("It has restarted in between."))
+		b.What = contract.Say("%s It has restarted in between.", b.What)
 	}
 	for _, c := range m.open {
 		if c.to == s && c.kind == appendEntries && c.term < c.promisedTerm {
@@ -172,8 +172,8 @@ func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 		switch {
 		case !stillLost || s.snapshotIndex < s.highestSnapshot || !newSnapshot && b.Method == "":
 			b.Finding = "snapshot-saved-apart"
-			b.What = contract.Join(" ", b.What,
-				contract.Say("No snapshot on its disk covers that entry after this write."))
+			b.What = contract.Say("%s No snapshot on its disk covers that entry after this write.",
+				b.What)
 		case installing && newSnapshot:
 			b.Finding = "matching-tail-dropped"
 		case installing:

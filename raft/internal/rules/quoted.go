@@ -22,6 +22,10 @@ var (
 	saveCall     = regexp.MustCompile(`(?i)^(persist($|[^e]|e[^r])|save)`) // not persister
 )
 
+// TimerFields match the fields in which a server keeps its election timer.
+var TimerFields = fields(regexp.MustCompile(
+	`(?i)deadline|elect.*(time|at$|due)|last_?(heard|heartbeat|contact|reset)`))
+
 // inSource returns a regular expression for the names of p in any case, and with underscores.
 func inSource(p *names.Pattern) *regexp.Regexp {
 	plain, letter := strings.Join(p.Choices(), "|"), regexp.MustCompile(`[a-z]`)

@@ -346,6 +346,13 @@ func TestUnreadableCodePassesAndSaysSo(t *testing.T) {
 	require.EqualValues(t, 1, o.Counters[contract.Unread+string(entries)])
 }
 
+// That is the AppendEntries of a learner who has written only elections.
+func TestHeartbeatWithoutALogLeavesVotesChecked(t *testing.T) {
+	r := readRequest("Raft.AppendEntries", &struct{ Term, LeaderId int }{})
+	require.Equal(t, appendEntries, r.kind)
+	require.Equal(t, []part{commits, entries}, r.unread)
+}
+
 func TestPlaceholderIsNoEntryOfTermZero(t *testing.T) {
 	o := play(t, false, func(c *cluster) { c.elect(0, 1, 1).replicate(1, 0, 1) })
 	require.Nil(t, o.Violation)

@@ -64,7 +64,7 @@ func (m *Monitor) checkTermAndVote(s *server, t raft.Transition) {
 		what := contract.Say("%s voted for %d in term %d, and now its vote in that term is %d "+
 			"(-1 means no vote).", s.name, s.last.VotedFor, t.Term, t.VotedFor)
 		if !s.reports {
-			what = contract.Join(" ", what, contract.Say("It has restarted in between."))
+			what = contract.Say("%s It has restarted in between.", what)
 		}
 		m.violate("one vote per term", "Raft extended, §5.2 and Figure 2", "%s", what)
 	}

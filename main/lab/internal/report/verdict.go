@@ -227,7 +227,7 @@ func (v *Verdict) unchecked(out screen.Screen) (all []string) {
 		for counter, n := range t.Happened {
 			times[counter] += n
 			if part, ok := strings.CutPrefix(counter, contract.Unread); ok {
-				all = append(all, out.Say("the rules can't read %s", part))
+				all = append(all, out.Say("the rules can't read %s", contract.Term(part)))
 			}
 		}
 	}

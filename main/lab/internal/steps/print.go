@@ -55,6 +55,7 @@ func (p *Progress) Print(out screen.Screen, m Module) {
 	s := p.next()
 	if s == nil {
 		printEnd(out, m)
+		p.printReminder(out, len(p.steps))
 		return
 	}
 	fmt.Fprintln(out, out.Paint(screen.Bold, out.Say("Next: part %s, step %d of %d: %s", s.part.As,
@@ -76,6 +77,18 @@ func (p *Progress) Print(out screen.Screen, m Module) {
 		again += " -race"
 	}
 	line("  then  %s", out.Pasteable(again))
+	p.printReminder(out, slices.Index(p.steps, s))
+}
+
+// printReminder names the green step before the one with an index. Tests can't see all that a step
+// asks for, so a learner may have been led past it. The first step is never green by itself.
+func (p *Progress) printReminder(out screen.Screen, next int) {
+	if next < 2 || p.steps[next-1].state != green {
+		return
+	}
+	s := p.steps[next-1]
+	fmt.Fprintln(out, out.Say("A step can be green before you have written it. Read each one up "+
+		"to step %d of part %s.", s.Number, s.part.As))
 }
 
 // printEnd says what is left to do when all parts are green.

@@ -98,6 +98,7 @@ func TestGreenPartNamesTheNext(t *testing.T) {
 	require.Equal(t, "TestOne2A TestTwo2A TestThree2A", reported)
 	require.Contains(t, text, "Green: 3A\nStill to come: 3B, networks\nNext: part 3B, step 1 of 1")
 	require.Contains(t, text, "README.md lacks this step")
+	require.Contains(t, text, "Read each one up to step 3 of part 3A.")
 }
 
 func TestPartThatDidNotRunIsNotGreen(t *testing.T) {
