@@ -254,6 +254,10 @@ func (f *file) noteBranch(n ast.Node) {
 		if n.Else != nil {
 			branches.List = append(branches.List, n.Else)
 		}
+		if checksStorage(n) { // that nothing has gone wrong explains no failure
+			f.pass(n.Body.Lbrace+1, f.decision(kind, n.Cond, n))
+			return
+		}
 		// Branches may be empty because the author has commented out what they logged.
 		if f.effectOf(branches).acts && !f.isRoutine(n.Cond) {
 			f.wrap(n.Cond, "If", f.note(f.decision(kind, n.Cond, n)))
@@ -267,6 +271,19 @@ func (f *file) noteBranch(n ast.Node) {
 	case *ast.TypeSwitchStmt:
 		f.noteCases(n.Body)
 	}
+}
+
+// checksStorage reports whether an if tests for an error, and either panics or has got that error
+// from saving state or reading it back.
+func checksStorage(s *ast.IfStmt) bool {
+	test, ok := s.Cond.(*ast.BinaryExpr)
+	if !ok || test.Op != token.NEQ || lastName(test.Y) != "nil" || len(s.Body.List) == 0 {
+		return false
+	}
+	stores := func(c *ast.CallExpr) bool { return storageCall(c) != "" }
+	panics := func(c *ast.CallExpr) bool { return fatal.MatchString(lastName(c.Fun)) }
+	return slices.ContainsFunc(callsIn(s), stores) ||
+		slices.ContainsFunc(callsIn(s.Body.List[len(s.Body.List)-1]), panics)
 }
 
 func (f *file) noteCases(body *ast.BlockStmt) {

@@ -76,6 +76,21 @@ func TestConditionMayTouchItsKeyword(t *testing.T) {
 	require.Contains(t, text, "return labstall.If(")
 }
 
+func TestErrorOfStorageIsNotedOnlyIfThereIsOne(t *testing.T) {
+	for check, always := range map[string]bool{
+		"if err := e.Encode(r.log); err != nil { return }": false,
+		"if err != nil { panic(err) }":                     false,
+		"if err := r.verify(); err != nil { return }":      true,
+	} {
+		text := instrumented(t, "package p\nfunc (r *R) f() {\n"+check+"\nr.n++\n}")
+		if always {
+			require.Contains(t, text, "labstall.If(", check)
+		} else {
+			require.Contains(t, text, "err != nil {labstall.Pass(", check)
+		}
+	}
+}
+
 func TestRepliesAndLocalsAreNoState(t *testing.T) {
 	require.ElementsMatch(t, []string{"2  Get", "2 fill Value", "3 fill Err", "5 local next",
 		"6 write shards", "7 write target"}, noted(t, `package p

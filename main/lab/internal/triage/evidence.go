@@ -36,7 +36,7 @@ func (e *Explainer) AddEvidence(ctx context.Context, f runner.FailedSeed) {
 
 // quoteFinding adds to a report the lines that ran in the step of a finding. The failure may be
 // only a late consequence, so they come first. But if the report knows the node at fault, only
-// another rule that this node has broken comes before its lines.
+// another broken rule comes before its lines.
 func quoteFinding(ctx context.Context, f runner.FailedSeed, seen evidence.Finding) {
 	r, b := f.Report(), f.Tally.Job.Binary
 	if seen.Moment.Node == "" || r.Code == nil {
@@ -57,7 +57,7 @@ func quoteFinding(ctx context.Context, f runner.FailedSeed, seen evidence.Findin
 		if q.Node != seen.Moment.Node || q.InText || !addsLine(q, r.Code) {
 			continue
 		}
-		if r.Nodes == nil || seen.Breach && slices.Contains(r.Nodes, q.Node) {
+		if r.Nodes == nil || seen.Breach {
 			r.Code = slices.Insert(r.Code, 0, q)
 		} else {
 			r.Code = append(r.Code, q)
