@@ -270,7 +270,13 @@ func (o *gradeOptions) print(book grade.Gradebook, cut []*grade.Report, out scre
 		return o.exports.printClass(book, out)
 	}
 	return printChecked(o.terms.hints.screen(out), func(out screen.Screen) {
-		for _, r := range slices.Concat(book.Reports, cut) {
+		for _, r := range book.Reports {
+			r.Print(out)
+		}
+		if cut != nil { // above the table, whose zeros would look like failures
+			fmt.Fprintf(out, "\n%s\n", out.Say("Interrupted: these are the results so far."))
+		}
+		for _, r := range cut {
 			r.Print(out)
 		}
 		limits := out.Say("Its processes may run for %v in all.", o.terms.Limit)
@@ -282,9 +288,6 @@ func (o *gradeOptions) print(book grade.Gradebook, cut []*grade.Report, out scre
 			out.Say("A test earns points if all its seeds pass. %s", limits))
 		if !o.terms.Race && slices.ContainsFunc(book.Reports, (*grade.Report).Full) {
 			fmt.Fprintln(out, report.RacesUnseen(out))
-		}
-		if cut != nil {
-			fmt.Fprintln(out, out.Say("Interrupted: these are the results so far."))
 		}
 	})
 }

@@ -57,7 +57,8 @@ func (r *Report) Print(out screen.Screen) {
 	if r.Fails() && !r.NoCourse && (r.CourseTests > 0 || r.Year != 0) {
 		r.standingInYear().Print(out, r.unasked(out)...)
 	}
-	for _, note := range slices.Concat(r.Remarks, []string{r.Uncounted(out.Words), r.Note}) {
+	uncounted := r.uncountedForAuthor(out.Words)
+	for _, note := range slices.Concat(r.Remarks, []string{uncounted, r.Note}) {
 		if note != "" {
 			fmt.Fprintln(out, out.Say("note: %s", note))
 		}

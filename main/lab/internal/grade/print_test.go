@@ -47,3 +47,19 @@ func TestEveryDefaultPartHasItsChinese(t *testing.T) {
 		}
 	}
 }
+
+func TestAssignmentsGradeOmitsTheCourse(t *testing.T) {
+	tests := []Test{{Name: "Test2A", Course: true, Result: Failed, Seeds: 2, Failed: 2},
+		{Name: "TestReads"}}
+	tests[1].SetResult(Skipped, BeyondAPI)
+	for _, noCourse := range []bool{false, true} {
+		r := defaults().Score("./.", "raft", tests, nil)
+		r.Year, r.NoCourse = 2021, noCourse
+		var text strings.Builder
+		r.Print(screen.Plain(&text))
+		for _, said := range []string{"labs of 2021", "what the course asks", BeyondAPI} {
+			require.Equal(t, !noCourse, strings.Contains(text.String(), said), text.String())
+		}
+		require.Contains(t, r.Uncounted(nil), "TestReads", "the teacher's table keeps it")
+	}
+}

@@ -62,6 +62,17 @@ func (r *Report) Uncounted(lang contract.Translation) string {
 		"%s did not count (%s)", Skipped), "; ")
 }
 
+// uncountedForAuthor is Uncounted without the tests that our assignments don't mention.
+func (r *Report) uncountedForAuthor(lang contract.Translation) string {
+	var told Report
+	for _, p := range r.Parts {
+		p.Tests = slices.DeleteFunc(slices.Clone(p.Tests),
+			func(t Test) bool { return r.NoCourse && t.Why == BeyondAPI })
+		told.Parts = append(told.Parts, p)
+	}
+	return told.Uncounted(lang)
+}
+
 // byReason returns a phrase for each reason why tests have one of some results. Its format
 // takes the tests and the reason; ifRan is the format for tests that have run some seeds.
 func (r *Report) byReason(lang contract.Translation, format, ifRan string, results ...Result) (
@@ -71,8 +82,7 @@ func (r *Report) byReason(lang contract.Translation, format, ifRan string, resul
 	ran := map[string]bool{} // by reason
 	for _, p := range r.Parts {
 		for _, t := range p.Tests {
-			// Our assignments don't mention such tests.
-			if !slices.Contains(results, t.Result) || r.NoCourse && t.Why == BeyondAPI {
+			if !slices.Contains(results, t.Result) {
 				continue
 			}
 			why := cmp.Or(strings.TrimPrefix(t.why(lang), NotRun), string(t.Result))
