@@ -2,6 +2,7 @@ package quote
 
 import (
 	"cmp"
+	"maps"
 	"reflect"
 	"regexp"
 	"slices"
@@ -49,15 +50,17 @@ func (q *quoter) answer(c *call) {
 	}
 	q.retried(blamed)
 	if h := c.handler; !h.none() {
-		ending, executed := q.ending(c), q.executed(c)
+		own, guess := q.executed(c)
+		ending, executed := q.ending(c), own.or(guess)
 		filled := q.last(c.delivered, c.replied, func(s step) bool { // by a function that it calls
 			return s.Task == h.Task && s.Kind == stalls.Fill && s.Func != h.Func
 		})
-		end, steps := max(c.replied, c.delivered), []step{ending, executed}
+		end, steps := max(c.replied, c.delivered), []step{ending, own}
 		if executed.none() || !q.hasRestored(h.Owner, end) { // which needs room
 			steps = append(steps, q.guard(filled).or(q.woke(c)))
 		}
 		q.add(c.answered(), steps...)
+		q.meanwhile(guess)
 		q.data(h.Owner, end)
 		q.add(contract.Say("%s computed a condition above", c.To), q.inner(executed),
 			q.inner(ending))
@@ -129,16 +132,14 @@ func (q *quoter) retried(c *call) {
 }
 
 // executed returns the decision with which another goroutine of the server, such as its applier,
-// ended its work for a handler: its last early exit in the instant in which it did, or else its
-// last decision before it woke the handler.
-func (q *quoter) executed(c *call) step {
+// ended its work for a handler. That goroutine works for other calls, too. So the decision is the
+// call's own only if the goroutine then sent on the handler's channel. Otherwise executed returns
+// a guess, which [quoter.meanwhile] quotes.
+func (q *quoter) executed(c *call) (own, guess step) {
 	if !q.service {
-		return step{}
+		return
 	}
-	to := c.replied
-	if to == 0 {
-		to = q.end()
-	}
+	to := cmp.Or(c.replied, q.end())
 	handlers := map[int32]bool{}
 	for _, o := range q.calls {
 		if o.To == c.To {
@@ -146,19 +147,58 @@ func (q *quoter) executed(c *call) step {
 		}
 	}
 	beside := func(s step) bool { return s.Owner == c.handler.Owner && !handlers[s.Task] }
+	channels := q.channelsOf(c, handlers)
+	if send := q.last(c.delivered, to, func(s step) bool {
+		return beside(s) && channels[s.Channel]
+	}); !send.none() {
+		return q.ruling(c, send), step{}
+	}
 	last := q.last(c.delivered, to, func(s step) bool {
 		return beside(s) && s.Kind == stalls.Wait && s.What == "a send"
 	}).or(q.last(c.delivered, to, func(s step) bool { return beside(s) && s.writes() }))
-	if last.none() && c.replied == 0 { // it has never got that far
-		return q.last(c.delivered, to, func(s step) bool { return beside(s) && s.decides() })
-	} else if last.none() {
-		return last
+	if !last.none() {
+		guess = q.ruling(c, last)
+	} else if c.replied == 0 { // it has never got that far
+		guess = q.last(c.delivered, to, func(s step) bool { return beside(s) && s.decides() })
 	}
-	from := max(c.delivered, q.began(last.index))
-	return q.last(from, last.index, func(s step) bool {
-		return s.Task == last.Task && s.exits()
-	}).or(q.last(from, last.index,
-		func(s step) bool { return s.Task == last.Task && s.decides() }))
+	return step{}, guess
+}
+
+// channelsOf returns the channels that a call's handler has used, and no other receiver meanwhile.
+// handlers has the goroutines of all handlers of the server.
+func (j *journal) channelsOf(c *call, handlers map[int32]bool) map[int32]bool {
+	own, shared := map[int32]bool{}, map[int32]bool{}
+	for i, to := c.delivered, cmp.Or(c.replied, j.end()); i < to; i++ {
+		switch s := j.at(i); {
+		case s.Channel == 0 || s.Owner != c.handler.Owner:
+		case s.Task == c.handler.Task:
+			own[s.Channel] = own[s.Channel] || s.What != "a send"
+		case handlers[s.Task] || s.What == "a receive":
+			shared[s.Channel] = true
+		}
+	}
+	maps.DeleteFunc(own, func(channel int32, _ bool) bool { return shared[channel] })
+	return own
+}
+
+// ruling returns how a goroutine has decided on the one command that it ends with a step: its last
+// early exit, or else its last decision. That some handler waits for the result says least.
+func (j *journal) ruling(c *call, end step) step {
+	find := func(fits func(step) bool) step {
+		return j.last(max(c.delivered, j.round(end)), end.index,
+			func(s step) bool { return s.Task == end.Task && s.decides() && fits(s) })
+	}
+	findsWaiter := func(s step) bool {
+		return !end.writes() && s.Func == end.Func && s.Line <= end.Line && end.Line <= s.Until &&
+			!strings.Contains(s.Code, "&&")
+	}
+	return find(step.exits).or(find(func(s step) bool { return !findsWaiter(s) }),
+		find(findsWaiter))
+}
+
+// meanwhile quotes a guess of [quoter.executed].
+func (q *quoter) meanwhile(guess step) {
+	q.add(contract.Say("%s ran this meanwhile, perhaps for another call", guess.node()), guess)
 }
 
 // bookkeeping matches the fields of a server that hold none of its clients' data.

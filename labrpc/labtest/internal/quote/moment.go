@@ -44,7 +44,8 @@ func ofMoment(steps []stalls.Step, m contract.Moment) []contract.Quote {
 			q.steps[c.replied].At != m.At {
 			continue
 		}
-		chosen = append([]step{q.ending(c), q.woke(c), q.executed(c)}, chosen...)
+		executed, guess := q.executed(c) // the heading names no call
+		chosen = append([]step{q.ending(c), q.woke(c), executed.or(guess)}, chosen...)
 		break
 	}
 	var kept []step

@@ -27,25 +27,29 @@ func (q *quoter) standstill() {
 		return
 	}
 	for i, c := range q.futile() {
-		ending, executed := q.ending(c), q.executed(c)
+		own, guess := q.executed(c)
+		ending, executed := q.ending(c), own.or(guess)
 		switch {
 		case c.replied == 0:
 			waits := q.last(0, q.end(), func(s step) bool {
 				return s.Task == c.handler.Task && s.quotable() && !s.Helper
 			})
 			q.add(contract.Say("%s has not answered %s of %s, and got this far", c.To, c.name(),
-				c.From), waits, executed)
+				c.From), waits, own)
+			q.meanwhile(guess)
 		case i > 0 && q.service:
 			// A client's call that nobody executed may just have reached a follower.
 			if !fault.IsClient(c.From) || !executed.none() {
-				q.add(c.answered(), executed.or(ending))
+				q.add(c.answered(), own.or(ending))
+				q.meanwhile(guess)
 				q.missing(executed.or(ending))
 			}
 		case i > 0:
 			q.add(c.answered(), ending)
 			q.reacted(c)
 		case q.service:
-			q.add(c.answered(), ending, executed)
+			q.add(c.answered(), ending, own)
+			q.meanwhile(guess)
 			served := !executed.none() && !executed.exits() // so the clerk may refuse a good reply
 			if !fault.IsClient(c.From) || served || q.insists(c) {
 				q.reacted(c)

@@ -1,9 +1,12 @@
 package stalls
 
 import (
+	"reflect"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
+	"unsafe"
 
 	"6.824/labrpc"
 )
@@ -53,6 +56,7 @@ type Step struct {
 	Owner   *Owner
 	At      time.Duration
 	Task    int32 // numbers the goroutine, from 1
+	Channel int32 // numbers the channel of a send or a receive, from 1; 0 if it is unknown
 	True    bool  // the value of a condition
 	Dead    bool  // the goroutine's process has died
 	Delayed bool  // since its last step, it has stalled or waited for a lock
@@ -69,9 +73,11 @@ type journal struct {
 	steps   []Step
 	dropped int // how many earlier ones there were
 	sites   map[*Site]*Note
+
+	channels map[unsafe.Pointer]int32
 }
 
-// mostSteps bounds the memory of a journal to 40 MB.
+// mostSteps bounds the memory of a journal to 48 MB.
 const mostSteps = 1 << 20
 
 // journals counts the open ones. Without any, a note costs a load.
@@ -88,7 +94,7 @@ func Noting() *Owner {
 // KeepJournal makes a new director record the steps of its run.
 func (d *Director) KeepJournal() {
 	journals.Add(1)
-	d.journal = &journal{sites: map[*Site]*Note{}}
+	d.journal = &journal{sites: map[*Site]*Note{}, channels: map[unsafe.Pointer]int32{}}
 }
 
 func (j *journal) add(s Step) {
@@ -115,8 +121,31 @@ func (d *Director) pass(t *task, note *Note, value bool) {
 	if dead := !t.owner.Alive(); !dead || note.Kind == Wait || note.Kind == Resume {
 		d.journal.add(Step{Note: note, Owner: t.owner, At: d.world.Now(), Task: t.number,
 			True: value, Dead: dead, Delayed: t.delayed})
-		t.delayed = false
+		t.delayed, t.note = false, note
 	}
+}
+
+// passChannel repeats the calling goroutine's last step with a channel, if that step has announced
+// a send or a receive. A report can then tell for which goroutine a result was meant.
+func passChannel(v reflect.Value) {
+	o := Noting()
+	if o == nil || !o.Alive() || v.Type().Elem() == reflect.TypeFor[time.Time]() {
+		return
+	}
+	d := o.Director
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	t, j := d.task(o), d.journal
+	if j == nil || t.note == nil || !t.note.precedesChannel() {
+		return
+	}
+	at := v.UnsafePointer()
+	if j.channels[at] == 0 {
+		j.channels[at] = int32(len(j.channels) + 1)
+	}
+	j.add(Step{Note: t.note, Owner: o, At: d.world.Now(), Task: t.number, Channel: j.channels[at],
+		Delayed: t.delayed})
+	t.delayed = false
 }
 
 // passSite records a site if goroutines wait for each other there. d.mu is held.
@@ -140,6 +169,12 @@ func (d *Director) passSite(t *task, site *Site) {
 		d.journal.sites[site] = note
 	}
 	d.pass(t, note, false)
+}
+
+// precedesChannel reports whether a note stands before a send, a receive or a select.
+func (n *Note) precedesChannel() bool {
+	return n.Kind == Signal && strings.HasPrefix(n.Code, "select") ||
+		n.Kind == Wait && (n.What == "a send" || n.What == "a receive" || n.What == "select")
 }
 
 // Carry records an event of the network in the journal, if there is one.

@@ -241,6 +241,7 @@ func (d *Director) channel(v reflect.Value) *channel {
 // Sends records that the calling goroutine is about to send on a channel, or to close it. waits
 // says that the send needs a receiver, and others how many other cases its select has.
 func Sends(v reflect.Value, waits bool, others int) {
+	passChannel(v)
 	follow(func(d *Director, t *task) {
 		ch := d.channel(v)
 		if waits && len(t.claims) > 0 && t.last != nil && !t.last.After {
@@ -263,6 +264,7 @@ func Sends(v reflect.Value, waits bool, others int) {
 
 // Receives records that the calling goroutine is about to receive from a channel.
 func Receives(v reflect.Value, site *Site) {
+	passChannel(v)
 	follow(func(d *Director, t *task) {
 		if t.choice != nil {
 			t.choice.receives = append(t.choice.receives, v)
