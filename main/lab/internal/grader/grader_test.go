@@ -69,7 +69,7 @@ func (c *classroom) Build(_ context.Context, t Target) (*Built, error) {
 }
 
 func (*classroom) Watch([]string, []runner.Job, *runner.Options) {}
-func (*classroom) Explain(context.Context, runner.FailedSeed)  {}
+func (*classroom) Explain(context.Context, runner.FailedSeed)    {}
 
 func (c *classroom) write(name, text string) {
 	path := filepath.Join(c.dir, "class", name)
