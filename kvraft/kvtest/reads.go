@@ -185,6 +185,8 @@ func replacedReads(c *Cluster) {
 		if !c.deposeUnnoticed(old) {
 			continue
 		}
+		// However long the clerk takes, the old leader must not come back before the reads.
+		c.Inject(fault.Fault{Kind: "cut", From: c.Names(old), To: c.Names(c.Others(old)...)})
 		k.cutOff(old)
 		k.expect("two of three servers are connected", func() {
 			for range clients {
