@@ -56,7 +56,8 @@ func (q *quoter) answer(c *call) {
 			return s.Task == h.Task && s.Kind == stalls.Fill && s.Func != h.Func
 		})
 		end, steps := max(c.replied, c.delivered), []step{ending, own}
-		if executed.none() || !q.hasRestored(h.Owner, end) { // which needs room
+		// A restore or an install needs room.
+		if executed.none() || !q.hasRestored(h.Owner, end) && q.installed(h.Owner, end).none() {
 			steps = append(steps, q.guard(filled).or(q.woke(c)))
 		}
 		q.add(c.answered(), steps...)
@@ -189,8 +190,7 @@ func (j *journal) ruling(c *call, end step) step {
 			func(s step) bool { return s.Task == end.Task && s.decides() && fits(s) })
 	}
 	findsWaiter := func(s step) bool {
-		return !end.writes() && s.Func == end.Func && s.Line <= end.Line && end.Line <= s.Until &&
-			!strings.Contains(s.Code, "&&")
+		return !end.writes() && s.encloses(end) && !strings.Contains(s.Code, "&&")
 	}
 	return find(step.exits).or(find(func(s step) bool { return !findsWaiter(s) }),
 		find(findsWaiter))
@@ -211,7 +211,7 @@ var sessions = regexp.MustCompile(`(?i)seq|^last|dup|session|request|client`)
 var constructor = regexp.MustCompile(`^(Start|Make|New)`)
 
 // data quotes a process's last write to its data before an index, with the decision that led
-// there, and where it has read that data back from a snapshot.
+// there, and where it has read that data back from a snapshot or installed a shard.
 func (q *quoter) data(o *stalls.Owner, before int) {
 	isData := func(s step) bool {
 		return s.Owner == o && s.writes() && !bookkeeping.MatchString(s.What) &&
@@ -229,12 +229,16 @@ func (q *quoter) data(o *stalls.Owner, before int) {
 			(s.decides() || s.writes() || s.Kind == stalls.Local)
 	})
 	q.unordered(w)
-	steps := []step{w, guard}
-	if !q.hasRestored(o, before) {
+	steps, install := []step{w, guard}, q.installed(o, before)
+	if !q.hasRestored(o, before) && install.none() {
 		steps = append(steps, q.inner(w).or(computed))
 	}
 	q.add(contract.Say("%s had written to its data", o.Name), steps...)
-	q.restored(o, before)
+	// A restart says more than an install, and so does a snapshot that came after the install.
+	if install.none() || o.Restarted || q.loaded(o, before).At > install.At {
+		q.restored(o, before)
+	}
+	q.install(install)
 }
 
 // unordered quotes the loops over maps with which a goroutine may have computed what it wrote.

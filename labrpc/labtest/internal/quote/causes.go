@@ -33,7 +33,7 @@ func (j *journal) guardWithin(to step, callers int) step {
 	from := j.round(to)
 	decision := func(s step) bool { return s.Task == to.Task && s.decides() }
 	beside := func(s step) bool { return decision(s) && s.Func == to.Func && s.File == to.File }
-	encloses := func(s step) bool { return beside(s) && s.Line <= to.Line && to.Line <= s.Until }
+	encloses := func(s step) bool { return decision(s) && s.encloses(to) }
 	controls := func(s step) bool {
 		return encloses(s) || beside(s) && s.Kind == stalls.Exit && !s.True
 	}

@@ -54,6 +54,11 @@ func (s step) sameLine(o step) bool {
 	return s.Package == o.Package && s.File == o.File && s.Line == o.Line
 }
 
+// encloses reports whether o is within the statement that the condition s belongs to.
+func (s step) encloses(o step) bool {
+	return s.Func == o.Func && s.File == o.File && s.Line <= o.Line && o.Line <= s.Until
+}
+
 // or returns s, or else the first of the others that is a step.
 func (s step) or(others ...step) step {
 	for _, o := range others {

@@ -4,8 +4,8 @@
 //
 // A server has broken a rule (breach.go), a client has got a wrong answer (answer.go), something
 // has not happened (progress.go and waits.go), or a traceback has the lines (traceback.go).
-// A lock has rules of its own (lock.go). On request, it quotes any one moment of a node
-// (moment.go).
+// A lock and a sharded store have rules of their own (lock.go, shards.go). On request, it quotes
+// any one moment of a node (moment.go).
 package quote
 
 import (
@@ -43,6 +43,9 @@ func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote, culprit str
 	}
 	q := &quoter{journal: newJournal(steps, f.Fields != nil || f.Panic), Failure: f,
 		quotes: slices.Clip(f.Known)}
+	if q.service && !f.Panic && !f.OnlyWaits && f.Kind != contract.Space {
+		q.controllers()
+	}
 	switch {
 	case f.Panic:
 		q.beforePanic()
