@@ -1,5 +1,5 @@
 // Package progress shows the progress of a long run: on a terminal in a line that it redraws,
-// in a file or a pipe in a few plain lines.
+// and otherwise in a few plain lines on standard error.
 package progress
 
 import (
@@ -69,7 +69,7 @@ func Start(s screen.Screen, text func(width int) string) *Meter {
 
 func (m *Meter) run() {
 	defer close(m.done)
-	if !m.s.Live && !m.s.Log {
+	if !m.s.Live && m.s.Log == nil {
 		return
 	}
 	for start := time.Now(); ; {
@@ -115,7 +115,7 @@ func (m *Meter) draw() {
 	m.last = screen.Cut(m.text(width), width)
 	if !m.s.Live {
 		if m.last != last {
-			fmt.Fprintln(m.s, m.last)
+			fmt.Fprintln(m.s.Log, m.last)
 		}
 		return
 	}

@@ -34,7 +34,7 @@ func TestTerminalRedrawsLine(t *testing.T) {
 
 func logOf(out *bytes.Buffer) screen.Screen {
 	s := screen.Plain(out)
-	s.Log = true
+	s.Log = out
 	return s
 }
 
@@ -42,7 +42,8 @@ func TestTimedTaskShowsItsClockButNotInAText(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log, text bytes.Buffer
 		defer Doing(screen.Plain(&text), "building").Stop()
-		m := Timed(logOf(&log), func() []string { return []string{"building", "", "half"} })
+		piped := screen.Screen{Writer: &text, Log: &log, Width: func() int { return 0 }}
+		m := Timed(piped, func() []string { return []string{"building", "", "half"} })
 		time.Sleep(5 * time.Second)
 		m.Stop()
 		require.Equal(t, "building · 0:02 · half\nbuilding · 0:04 · half\n", log.String())

@@ -17,8 +17,8 @@ import (
 // Screen is a writer with its abilities. For a file or a pipe, Live and Colour are false.
 type Screen struct {
 	io.Writer
-	Live   bool // lines can be redrawn
-	Log    bool // it is a file or a pipe, which somebody may read as it grows
+	Live   bool      // lines can be redrawn
+	Log    io.Writer // takes the lines of progress if they can't be redrawn; may be nil
 	Colour bool
 	Width  func() int // in columns; 0 means no limit
 
@@ -32,7 +32,7 @@ func Of(f *os.File) Screen {
 	fd := int(f.Fd())
 	if !term.IsTerminal(fd) || os.Getenv("TERM") == "dumb" || !enableEscapes(fd) {
 		log := Plain(f)
-		log.Log = true
+		log.Log = os.Stderr // a program may be reading f
 		return log
 	}
 	return Screen{Writer: f, Live: true, Colour: os.Getenv("NO_COLOR") == "", Width: func() int {
