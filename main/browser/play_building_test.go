@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -25,6 +23,7 @@ func TestPlayBuilding(t *testing.T) {
 			files.ServeHTTP(w, r)
 			return
 		}
+		assert.Equal(t, "respond-async", r.Header.Get("Prefer"))
 		time.Sleep(100 * time.Millisecond) // as lab play does, since the page asks again at once
 		w.WriteHeader(http.StatusAccepted)
 		fmt.Fprint(w, `{"doing":"play.progress.compiling","done":57,"total":190,"seconds":12}`)
@@ -49,26 +48,23 @@ func TestPlayBuilding(t *testing.T) {
 	p.until(find("html[data-ready]") + " && byId('loading').hidden && byId('building').hidden")
 }
 
-// TestPlayFailedBuild starts lab play -code on a Raft that does not compile, and mends it.
+// TestPlayFailedBuild answers as lab play does if it can't build a program.
 func TestPlayFailedBuild(t *testing.T) {
-	dir := buggyRaft(t)
-	file := filepath.Join(dir, "src/raft/raft.go")
-	text, err := os.ReadFile(file)
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, "%s\nvar _ = nowhere\n", text), 0o644))
+	files := http.FileServerFS(playSite(t))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasSuffix(r.URL.Path, ".wasm.gz") {
+			files.ServeHTTP(w, r)
+			return
+		}
+		http.Error(w, `{"failure":"raft.go:7: <b> is undefined"}`, http.StatusInternalServerError)
+	}))
+	defer server.Close()
 	p := &player{t: t, tab: start(t, 1366, 768)}
-	p.do(chromedp.Navigate(labPlay(t, "-code", dir)))
+	p.do(chromedp.Navigate(server.URL + "/play/#lab=raft"))
 	p.until(find("html[data-ready], #notice p"))
 	require.Contains(t, p.text("#notice p"), "could not build this playground")
-	require.Regexp(t, `raft\.go:\d+.*undefined: nowhere`, p.text("#notice pre"))
+	require.Equal(t, "raft.go:7: <b> is undefined", p.text("#notice pre"))
 	p.enter("button.language")
 	require.Contains(t, p.text("#notice p"), "未能构建")
 	p.shoot("failed-build")
-
-	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, "%s\n// mended\n", text), 0o644))
-	p.do(chromedp.Reload())
-	p.until(find("html[data-ready], #notice p"))
-	require.Empty(t, p.text("#notice"))
-	require.True(t, eval[bool](t, p.tab,
-		"Object.values(session.site.code).some(text => text.includes('// mended'))"))
 }

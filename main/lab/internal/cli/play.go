@@ -74,13 +74,24 @@ func playCmd(f *flag.FlagSet) action {
 		fmt.Fprintf(out, "http://%s/%s\n", listener.Addr(), page)
 		fmt.Fprintln(out, catalog.Texts().Say(lang, "play.serving"))
 		interrupt.SpareSockets()
+		var unbuilt error
+		if build := first.Make; *code != "" { // without the user's Raft, there is nothing to serve
+			first.Make = func(p *site.Progress) (site.Files, error) {
+				files, err := build(p)
+				if err != nil && ctx.Err() == nil {
+					unbuilt = err
+					cancel()
+				}
+				return files, err
+			}
+		}
 		wait := showJobs(ctx, server.Jobs, out)
 		server.Begin(first)
 		err = serveLocally(ctx, listener, server)
 		cancel()
 		server.Close()
 		wait()
-		return err
+		return cmp.Or(unbuilt, err)
 	}
 }
 
@@ -234,6 +245,9 @@ func buildOwn(ctx context.Context, code string, p *site.Progress) (site.Files, e
 // showJobs makes jobs show their progress and their failures, one job at a time. Once all jobs
 // have ended, wait waits for the last of that output.
 func showJobs(ctx context.Context, jobs []*site.Job, out screen.Screen) (wait func()) {
+	if out.Log != nil { // a program may have read the address, and closed the pipe
+		out.Writer = out.Log
+	}
 	var terminal sync.Mutex
 	var shown sync.WaitGroup
 	for _, job := range jobs {

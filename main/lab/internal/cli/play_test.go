@@ -184,6 +184,15 @@ func TestPlayAnswersOnlyAsLoopback(t *testing.T) {
 	require.NoError(t, <-ended)
 }
 
+func TestPlayEndsIfTheUsersRaftDoesNotBuild(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../course/testdata/interleavings")))
+	broken := []byte("package raft\n\nvar _ = nowhere\n")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "src/raft/broken.go"), broken, 0o644))
+	_, errOut := onCode(t, command.CannotRun, dir, "play", "-port", "0")
+	require.Regexp(t, `broken\.go:3.*undefined: nowhere`, errOut)
+}
+
 func TestPlayErrors(t *testing.T) {
 	used := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(used, "index.html"), nil, 0o644))

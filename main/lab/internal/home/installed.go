@@ -36,6 +36,7 @@ func Installed(ctx context.Context, tool gotool.Tool, name string) string {
 		path += ".exe"
 	}
 	// Go records the linker's flags in an executable, and package bundle passes the hash there.
+	// With -trimpath it does not, but an archive has the recorded pages and needs no command.
 	if info, _ := tool.Output(ctx, "version", "-m", path); !strings.Contains(info, archiveID) {
 		return ""
 	}

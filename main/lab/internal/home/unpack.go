@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"time"
 
 	"6.824/main/internal/atomicfile"
@@ -14,10 +15,13 @@ import (
 // unpackedAt is the modification time of all unpacked files. Another time reveals an edit.
 var unpackedAt = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// IsCached reports whether a tree is a copy in the user's cache.
+// unpackedName matches the folders that lab unpacks into. LAB_CACHE may hold others, even a clone.
+var unpackedName = regexp.MustCompile(`^(src|mod)-[0-9a-f]{16}$`)
+
+// IsCached reports whether a tree is a copy that lab has unpacked into the user's cache.
 func IsCached(root string) bool {
 	cache, err := gotool.CacheDir()
-	return err == nil && filepath.Dir(root) == cache
+	return err == nil && filepath.Dir(root) == cache && unpackedName.MatchString(filepath.Base(root))
 }
 
 // unpack makes sure that the cache has these files in the folder with this name, and returns the

@@ -31,8 +31,9 @@ type Status struct {
 }
 
 // A Server serves a site, and runs each job when a browser first GETs one of its files. Until the
-// job ends, the answer is 202 with a [Status]. A failure is answered once, with 500 and a Status,
-// and the next GET tries again.
+// job ends, the answer is 202 with a [Status] for a page, and for a request with the header
+// "Prefer: respond-async" of RFC 7240. Other requests wait. A failure is answered once, with 500
+// and a Status, and the next GET tries again.
 type Server struct {
 	Ready Files
 	Jobs  []*Job
@@ -104,9 +105,15 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 		s.tell(w, name, Status{Step: Step{Doing: Preparing}})
 		return
 	}
+	var impatient <-chan time.Time
+	if path.Ext(name) == ".html" || request.Header.Get("Prefer") == "respond-async" {
+		impatient = time.After(patience)
+	}
 	select {
 	case <-r.done:
-	case <-time.After(patience):
+	case <-request.Context().Done():
+		return
+	case <-impatient:
 		seconds := int(time.Since(r.began).Seconds())
 		s.tell(w, name, Status{Step: r.progress.Step(), Seconds: seconds})
 		return

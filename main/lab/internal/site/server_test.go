@@ -15,7 +15,9 @@ import (
 func ask(t *testing.T, s *Server, method, path string, status int) *httptest.ResponseRecorder {
 	t.Helper()
 	w := httptest.NewRecorder()
-	s.ServeHTTP(w, httptest.NewRequest(method, "/"+path, nil))
+	request := httptest.NewRequest(method, "/"+path, nil)
+	request.Header.Set("Prefer", "respond-async")
+	s.ServeHTTP(w, request)
 	require.Equal(t, status, w.Code, w.Body.String())
 	return w
 }
@@ -57,6 +59,19 @@ func TestServerRunsAJobOnceAndAgainAfterAFailure(t *testing.T) {
 		require.Equal(t, "a", get("a.wasm", http.StatusOK))
 		require.Equal(t, "b", get("b.html", http.StatusOK))
 		require.Equal(t, 2, calls)
+	})
+}
+
+func TestPlainRequestForAProgramWaitsForIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &Server{Jobs: []*Job{{Paths: []string{"a.wasm"}, Make: func(*Progress) (Files, error) {
+			time.Sleep(time.Minute)
+			return Files{"a.wasm": []byte("a")}, nil
+		}}}}
+		w := httptest.NewRecorder()
+		s.ServeHTTP(w, httptest.NewRequest("GET", "/a.wasm", nil))
+		require.Equal(t, http.StatusOK, w.Code)
+		require.Equal(t, "a", w.Body.String())
 	})
 }
 

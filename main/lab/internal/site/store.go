@@ -1,6 +1,7 @@
 package site
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -61,10 +62,9 @@ type fingerprint struct {
 
 // fingerprint returns that of a file, and reports whether all its inputs are known.
 func (s Store) fingerprint(ctx context.Context, name string) (f fingerprint, known bool) {
-	_, noWorkspace := os.Stat(filepath.Join(s.Root, "go.work"))
 	tool, noGo := gotool.Find()
 	lab, noLab := labSum()
-	if noWorkspace == nil || noGo != nil || noLab != nil || goenv.Read().Flag("overlay") != "" {
+	if noGo != nil || noLab != nil || takesOtherSources(s.Root) {
 		return f, false
 	}
 	settings, err := tool.InOurs(s.Root).Output(ctx, "env", "GOVERSION", "GOFLAGS", "GOEXPERIMENT",
@@ -77,6 +77,17 @@ func (s Store) fingerprint(ctx context.Context, name string) (f fingerprint, kno
 		err = hashTree(os.DirFS(s.Root), key, times)
 	}
 	return fingerprint{cache.Key(key.Sum(nil)), [sha256.Size]byte(times.Sum(nil))}, err == nil
+}
+
+// takesOtherSources reports whether a build in a tree may read sources that [hashTree] does not.
+func takesOtherSources(root string) bool {
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(root, name))
+		return err == nil
+	}
+	module, _ := os.ReadFile(filepath.Join(root, "go.mod")) // without it, the build fails
+	return has("go.work") || has("vendor") || bytes.Contains(module, []byte("=>")) ||
+		goenv.Read().Flag("overlay") != ""
 }
 
 // labSum returns a hash of this executable, which has the pages' templates and the build's flags.
@@ -105,6 +116,9 @@ func hashTree(tree fs.FS, key, times io.Writer) error {
 			return nil
 		}
 		info, err := fs.Stat(tree, name) // which follows a link
+		if err == nil && info.IsDir() && !entry.IsDir() {
+			return fmt.Errorf("%s is a link to a folder", name)
+		}
 		if err != nil || !info.Mode().IsRegular() {
 			return err
 		}

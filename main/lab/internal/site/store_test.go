@@ -17,8 +17,8 @@ func write(t *testing.T, dir, name, text string) {
 }
 
 func TestStoreBuildsOnceForTheSameInputs(t *testing.T) {
-	t.Setenv("LAB_CACHE", t.TempDir())
 	s := Store{Root: t.TempDir()}
+	t.Setenv("LAB_CACHE", filepath.Dir(s.Root)) // which does not make the tree one of lab's copies
 	write(t, s.Root, "raft/raft.go", "one")
 	// builds reports whether Get has to build a file, during which meanwhile happens.
 	builds := func(name string, meanwhile func()) (built bool) {
@@ -51,6 +51,15 @@ func TestStoreBuildsOnceForTheSameInputs(t *testing.T) {
 			time.Now().Add(time.Hour)))
 	}))
 	require.True(t, builds("c", nothing), "a file was saved during the first build")
+
+	for name, text := range map[string]string{"vendor": "", "go.mod": "replace a => ../a"} {
+		write(t, s.Root, name, text)
+		require.True(t, builds("a", nothing) && builds("a", nothing), name)
+		require.NoError(t, os.Remove(filepath.Join(s.Root, name)))
+	}
+	if os.Symlink(t.TempDir(), filepath.Join(s.Root, "raft/linked")) == nil {
+		require.True(t, builds("a", nothing) && builds("a", nothing), "a linked folder")
+	}
 
 	s.Carried = Files{"d": []byte("d")}
 	require.False(t, builds("d", nothing))

@@ -30,7 +30,8 @@ const download = (() => {
   async function file(address) {
     try {
       for (;;) {
-        const response = await fetch(address); // lab play takes its time to answer
+        // With this header, lab play answers after half a second even if it is still building.
+        const response = await fetch(address, { headers: { Prefer: 'respond-async' } });
         if (response.status === accepted) show(await response.json());
         else if (response.ok) return response;
         else {
