@@ -228,18 +228,23 @@ func checksIn(t *testing.T, file string) (all []check) {
 		if !ok || len(call.Args) == 0 {
 			return true
 		}
-		callee, ok := call.Fun.(*ast.SelectorExpr)
-		if !ok {
-			return true
+		var callee string
+		switch f := call.Fun.(type) {
+		case *ast.SelectorExpr:
+			callee = f.Sel.Name
+		case *ast.Ident:
+			callee = f.Name
+		case *ast.CallExpr: // the suites call only the functions that return a reporter this way
+			callee = "report"
 		}
 		c := check{files.Position(call.Pos()).String(), files.Position(call.Pos())}
-		if reporters.MatchString(callee.Sel.Name) {
+		if reporters.MatchString(callee) {
 			c.condition = files.Position(condition(around).Pos())
-		} else if !deciders.MatchString(callee.Sel.Name) {
+		} else if !deciders.MatchString(callee) {
 			return true
 		}
 		args := call.Args
-		if callee.Sel.Name == "Require" {
+		if callee == "Require" {
 			args = args[1:]
 		}
 		if name, ok := args[0].(*ast.BasicLit); ok && name.Kind == token.STRING {

@@ -18,9 +18,9 @@ import (
 
 // checkQuick finds out which tier of go test kills a mutant. It runs the quick tier of the scenario
 // that has killed the mutant, and of the others that the mutant names. If the mutant survives that,
-// a seed must be recorded for it, and the long tier of that seed's test must kill it. Otherwise
-// checkQuick notes in v which seed is missing. go test skips the scenarios about stalls, so it
-// can't be asked to kill their mutants.
+// a seed of a bulky test must be recorded for it, and the long tier of that test must kill it.
+// Otherwise checkQuick notes in v which seed is missing. go test skips the scenarios about stalls,
+// so it can't be asked to kill their mutants.
 func (t *Tester) checkQuick(ctx context.Context, b testbin.Binary, killed *failure,
 	v *Verdict) error {
 	if t.Quick == nil || AboutStalls(killed.scenario) {
@@ -47,6 +47,12 @@ func (t *Tester) checkQuick(ctx context.Context, b testbin.Binary, killed *failu
 		if seed.Why != v.Mutant.Name {
 			continue
 		}
+		// Only a bulky test has no seed in the quick tier.
+		if _, seeds, err := (tierOf{"quick", seed.Test}).run(ctx, t.Reference); err != nil {
+			return err
+		} else if seeds > 0 {
+			continue
+		}
 		if v.OnlyLong, err = t.kills(ctx, b, tierOf{"long", seed.Test}); v.OnlyLong || err != nil {
 			return err
 		}
@@ -61,42 +67,41 @@ type tierOf struct{ tier, test string }
 
 // kills reports whether a mutant fails a tier of a test. It is an error if the reference fails as
 // well, since the failure then says nothing about the mutant.
-func (t *Tester) kills(ctx context.Context, mutant testbin.Binary, run tierOf) (bool, error) {
-	if dies, err := run.fails(ctx, mutant); !dies || err != nil {
+func (t *Tester) kills(ctx context.Context, mutant testbin.Binary, of tierOf) (bool, error) {
+	if dies, _, err := of.run(ctx, mutant); !dies || err != nil {
 		return false, err
 	}
-	if _, passed := t.passedTier.Load(run); passed {
+	if _, passed := t.passedTier.Load(of); passed {
 		return true, nil
 	}
-	fails, err := run.fails(ctx, t.Reference)
+	fails, _, err := of.run(ctx, t.Reference)
 	if err != nil {
 		return false, err
 	}
 	if fails {
 		return false, fmt.Errorf("the reference fails as well, in the %s tier: go test %s -run %s",
-			run.tier, t.Reference.Package, shell.Quote(testbin.RunPattern(run.test)))
+			of.tier, t.Reference.Package, shell.Quote(testbin.RunPattern(of.test)))
 	}
-	t.passedTier.Store(run, true)
+	t.passedTier.Store(of, true)
 	return true, nil
 }
 
-// fails runs the tier up to its first failure, and reports whether there was one.
-func (run tierOf) fails(ctx context.Context, b testbin.Binary) (bool, error) {
-	b.Env = append(slices.Clone(b.Env), tier.Variable+"="+run.tier)
+// run runs the tier up to its first failure. It says if there was one, and counts the seeds.
+func (of tierOf) run(ctx context.Context, b testbin.Binary) (failed bool, seeds int, err error) {
+	b.Env = append(slices.Clone(b.Env), tier.Variable+"="+of.tier)
 	b.Traces = os.DevNull
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	failed := false
-	out, err := b.Run(running, testbin.Batch{Tests: []string{run.test}}, func(r testbin.Result) {
-		if !r.OK {
+	out, err := b.Run(running, testbin.Batch{Tests: []string{of.test}}, func(r testbin.Result) {
+		if seeds++; !r.OK {
 			failed = true
 			stop()
 		}
 	})
 	if failed {
-		return true, nil
+		return true, seeds, nil
 	}
-	return out.Exit != nil, err
+	return out.Exit != nil, seeds, err
 }
 
 const seedsHeader = `# Seeds that mutants need: in the quick tier, or the long one for a bulky test.

@@ -38,14 +38,18 @@ func TestMutantThatTheQuickTierMissesMustBeKnownToDieInTheLongTier(t *testing.T)
 		return fakebin.Plan{Fail: map[string][]int64{"TestTwo": {7}},
 			Long: map[string]int64{"TestTwo": long}}
 	}
-	mt := newTester(t, fakebin.Plan{},
-		map[string]fakebin.Plan{"known": failing(7), "unknown": failing(7), "stale": failing(5)})
+	light := failing(7)
+	light.Fail["TestOne"], light.Long["TestOne"] = []int64{8}, 8
+	mt := newTester(t, fakebin.Plan{Bulky: []string{"TestTwo"}}, map[string]fakebin.Plan{
+		"known": failing(7), "unknown": failing(7), "stale": failing(5), "not-bulky": light})
 	mt.Quick = scenarios
 	require.NoError(t, mutants.SaveSeeds(filepath.Join(mt.Reference.Dir, tier.SeedsFile),
 		[]tier.Seed{{Test: "TestTwo", Seed: 7, Why: "known"},
-			{Test: "TestTwo", Seed: 5, Why: "stale"}}))
+			{Test: "TestTwo", Seed: 5, Why: "stale"},
+			{Test: "TestOne", Seed: 5, Why: "not-bulky"}}))
 	verdicts, err := mt.Test(t.Context(), []*mutants.Mutant{mutant(t, "known", "TestTwo"),
-		mutant(t, "unknown", "TestTwo"), mutant(t, "stale", "TestTwo")})
+		mutant(t, "unknown", "TestTwo"), mutant(t, "stale", "TestTwo"),
+		mutant(t, "not-bulky", "TestTwo")})
 	require.NoError(t, err)
 	require.True(t, verdicts[0].OnlyLong)
 	require.Nil(t, verdicts[0].Missing)

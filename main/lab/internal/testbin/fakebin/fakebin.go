@@ -30,6 +30,7 @@ type Plan struct {
 	Hang      map[string][]int64 // the seeds that do not end
 	Void      map[string][]int64 // the seeds that do what the simulator does not model
 	Long      map[string]int64   // the seed of a test's long tier; the quick tier has seed 1
+	Bulky     []string           // the tests that have no quick tier
 	Spin      bool               // it never gets as far as reading its flags
 	Mute      bool               // no results at all
 	Exit      int                // the process ends with this status instead of 0
@@ -124,6 +125,9 @@ func (p Plan) act() int {
 	status := p.Exit
 	for _, sc := range p.Scenarios {
 		if !chosen.MatchString(sc.Test) {
+			continue
+		}
+		if os.Getenv(tier.Variable) == "quick" && slices.Contains(p.Bulky, sc.Test) {
 			continue
 		}
 		first := *seed
