@@ -18,11 +18,12 @@ func TestWrongAnswerQuotesAnInstallThatMayHaveReplacedAKey(t *testing.T) {
 		lines  []int
 		quoted bool
 	}{
-		"after a put":  {"case InstallShardArgs:", []int{10, 21, 22, 23, 24, 25, 10}, true},
-		"before a put": {"case InstallShardArgs:", []int{21, 22, 23, 24, 25, 10}, false},
-		"a snapshot":   {"case installSnapshot:", []int{10, 21, 22, 23, 24, 25, 10}, false},
+		"after a put":  {"case InstallShardArgs:", []int{10, 21, 22, 23, 24, 25, 9, 10}, true},
+		"before a put": {"case InstallShardArgs:", []int{21, 22, 23, 24, 25, 9, 10}, false},
+		"a snapshot":   {"case installSnapshot:", []int{10, 21, 22, 23, 24, 25, 9, 10}, false},
 	} {
 		got := quoted(t, func(w *sim.World, c code, do func(int)) {
+			c.note(9, stalls.Exit, "serving")
 			c.note(10, stalls.Write, "data").Code = "data[key] = value"
 			c.note(21, stalls.Condition, "").Code = tc.branch
 			c[21].Until = 25
