@@ -1,5 +1,5 @@
-// Package store is the key/value store that package kvraft replicates as one [Map], and package
-// shardkv as one Map per shard. [Client] and [Clerk] are the client APIs of both.
+// Package store, a part of kvraft and shardkv, is the key/value store that they replicate: as one
+// [Map], and as one Map per shard. [Client] and [Clerk] are the client APIs of both.
 package store
 
 import (

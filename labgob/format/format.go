@@ -1,5 +1,5 @@
-// Package format checks the versions of stored data. main/docs/reference/formats.md lists the
-// formats.
+// Package format, a part of each package that stores data, checks the versions of that data.
+// main/docs/reference/formats.md lists the formats.
 package format
 
 import (

@@ -1,6 +1,6 @@
-// Package wal is the checksummed write-ahead log of Raft, the ledger, MapReduce and the agreement
-// protocols. They say what records mean and when to sync. This package frames records, and has the
-// rule for reading them after a crash:
+// Package wal, a part of Raft, the ledger, MapReduce and the agreement protocols, is their
+// checksummed write-ahead log. They say what records mean and when to sync. This package frames
+// records, and has the rule for reading them after a crash:
 //
 //   - A torn tail is cut and logged. It is what a crash leaves of appends that were not synced: a
 //     part of a record, zeros, or a part of a record and then zeros.

@@ -1,3 +1,4 @@
-// Package foreign is the root of a module that puts production Rafts through the suite of package
-// 6.824/raft/rafttest. It is separate, so that their dependencies don't burden the root module.
+// Package foreign, for adapters, is the root of a module that puts production Rafts through the
+// suite of package 6.824/raft/rafttest. It is separate, so that their dependencies don't burden
+// the root module.
 package foreign

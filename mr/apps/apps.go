@@ -1,5 +1,5 @@
-// Package apps provides the course's MapReduce applications, by name, and loads others
-// from plugins.
+// Package apps, a part of mr, provides the course's MapReduce applications, by name, and loads
+// others from plugins.
 package apps
 
 import (

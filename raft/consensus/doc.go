@@ -1,7 +1,8 @@
-// Package consensus implements Raft as a pure step function: events go in, and writes, messages
-// and committed entries come out. It is meant to be read alongside Figure 2 of "In Search of an
-// Understandable Consensus Algorithm (Extended Version)" by Ongaro and Ousterhout; section numbers
-// refer to that paper, and "dissertation" to Ongaro's "Consensus: Bridging Theory and Practice".
+// Package consensus, a part of raft, implements Raft as a pure step function: events go in, and
+// writes, messages and committed entries come out. It is meant to be read alongside Figure 2 of
+// "In Search of an Understandable Consensus Algorithm (Extended Version)" by Ongaro and
+// Ousterhout; section numbers refer to that paper, and "dissertation" to Ongaro's "Consensus:
+// Bridging Theory and Practice".
 //
 // A [Node] has no goroutines, clock, disk or network. Its driver, package raft, passes each event
 // and the current time to [Node.Step], and then calls [Node.Take] for the resulting work: first

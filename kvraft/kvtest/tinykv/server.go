@@ -1,7 +1,7 @@
-// Package tinykv is a key/value service as a student writes it on top of their own Raft, here
-// tinyraft: one mutex, a map, the latest request of each client, and all operations in the log.
-// Read Do, apply and execute. The package shares no code with the reference. The suite kvtest must
-// accept it, and must reject the bugs in its folder mutants.
+// Package tinykv, for study, is a key/value service as a student writes it on top of their own
+// Raft, here tinyraft: one mutex, a map, the latest request of each client, and all operations in
+// the log. Read Do, apply and execute. The package shares no code with the reference. The suite
+// kvtest must accept it, and must reject the bugs in its folder mutants.
 //
 // StartServer and MakeClerk take what the course gives them, and random numbers and a gate, which
 // make runs repeatable.

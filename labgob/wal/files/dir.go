@@ -1,4 +1,4 @@
-// Package files is a [6.824/labgob/wal.Disk] in a directory of a real file system.
+// Package files, a part of raftfiles, is a [6.824/labgob/wal.Disk] in a real directory.
 //
 // What a Sync or a Replace has returned survives a power failure. Of the appends to a file since
 // the last Sync, all survive or none, so a log has no torn tail. Different files are independent:

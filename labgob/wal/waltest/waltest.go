@@ -1,4 +1,4 @@
-// Package waltest checks that the reader of a log keeps the rule of package wal.
+// Package waltest, for suites, checks that the reader of a log keeps the rule of package wal.
 package waltest
 
 import (

@@ -1,5 +1,5 @@
-// Package contract is what test binaries built on labtest and the programs that run them, such as
-// the lab command, agree on: flags -lab.…, and JSON lines of two kinds.
+// Package contract, for tools, is what test binaries built on labtest and the programs that run
+// them, such as the lab command, agree on: flags -lab.…, and JSON lines of two kinds.
 package contract
 
 import "time"

@@ -1,5 +1,5 @@
-// Package disk simulates a machine's disk: named files whose contents are certain to survive a
-// crash only once they are synced. Writes can be slow, hang, fail, or be cut short by a crash.
+// Package disk, for suites, simulates a machine's disk: named files whose contents surely survive
+// a crash only once synced. Writes can be slow, hang, fail, or be cut short by a crash.
 //
 // The [Disk] itself outlives crashes. What a process holds of it is a [Volume], which is fenced
 // off when the process dies.

@@ -1,5 +1,5 @@
-// Package figure measures what an implementation costs in a simulated world. A run adds its
-// samples to its counters, so they reach lab run -compare with its result.
+// Package figure, for suites, measures what an implementation costs in a simulated world. A run
+// adds its samples to its counters, so they reach lab run -compare with its result.
 package figure
 
 import (

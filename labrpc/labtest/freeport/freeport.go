@@ -1,5 +1,5 @@
-// Package freeport chooses TCP ports on loopback for servers that bind them later, or again after
-// a restart. A server that keeps its listener needs only port 0.
+// Package freeport, for suites, chooses TCP ports on loopback for servers that bind them later, or
+// again after a restart. A server that keeps its listener needs only port 0.
 //
 // A port that the system chooses for port 0 is ephemeral: while no server has it, any outgoing
 // connection may take it. So the ports of this package are outside the ephemeral range. To keep

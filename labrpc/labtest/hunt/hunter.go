@@ -1,4 +1,4 @@
-// Package hunt strikes a system at the worst moments: its leader, or the ends of a rare message.
+// Package hunt, for suites, strikes at the worst moments: a leader, or the ends of a rare message.
 package hunt
 
 import (

@@ -1,5 +1,5 @@
-// Package shell quotes the commands that reports print, so that they can be pasted into the shells
-// of this system: POSIX shells, or on Windows cmd, PowerShell and Git Bash.
+// Package shell, for tools, quotes the commands that reports print, so that they can be pasted
+// into the shells of this system: POSIX shells, or on Windows cmd, PowerShell and Git Bash.
 package shell
 
 import (

@@ -1,6 +1,6 @@
-// Package shrink makes a failing run smaller: it leaves out faults, requests and machines, and
-// shortens what remains, as long as the same check fails. The result is a [Case], a small text
-// file that can be edited and run again.
+// Package shrink, for suites, makes a failing run smaller: it leaves out faults, requests and
+// machines, and shortens what remains, as long as the same check fails. The result is a [Case], a
+// small text file that can be edited and run again.
 package shrink
 
 import (

@@ -1,7 +1,7 @@
-// Package stall is called by the code that the lab command instruments, and is exported only for
-// that. In a simulation code takes no time, so nothing would ever happen between a server's Unlock
-// and its next Lock. The command adds sites there at which a goroutine may stall: see
-// main/docs/reference/stalls.md.
+// Package stall, for adapters, is called by the code that the lab command instruments, and is
+// exported only for that. In a simulation code takes no time, so nothing would ever happen between
+// a server's Unlock and its next Lock. The command adds sites there at which a goroutine may
+// stall: see main/docs/reference/stalls.md.
 package stall
 
 import (

@@ -1,5 +1,5 @@
-// Package standin holds the packages that lab puts into its copy of the code under test, so that
-// code written for real time runs in virtual time and follows from a seed.
+// Package standin, for adapters, holds the packages that lab puts into its copy of the code under
+// test, so that code written for real time runs in virtual time and follows from a seed.
 //
 //	sync      locks that let virtual time pass
 //	deadlock  the same for github.com/sasha-s/go-deadlock

@@ -1,6 +1,6 @@
-// Package textfile reads line-based files as editors and shells save them: in UTF-8 or UTF-16,
-// with or without a byte order mark, with any line ending, and with blank lines. It refuses binary
-// and oversized files without reading them whole.
+// Package textfile, for tools, reads line-based files as editors and shells save them: in UTF-8 or
+// UTF-16, with or without a byte order mark, with any line ending, and with blank lines. It
+// refuses binary and oversized files without reading them whole.
 //
 // The kit and the commands share it. Every suite compiles it, so it imports only the standard
 // library.

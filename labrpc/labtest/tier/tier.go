@@ -1,5 +1,5 @@
-// Package tier divides tests into two tiers: a quick one, which a plain go test runs, and a long
-// one. The environment variable LAB_TIER chooses between them:
+// Package tier, for suites, divides tests into two tiers: a quick one, which a plain go test runs,
+// and a long one. The environment variable LAB_TIER chooses between them:
 //
 //	quick  the quick tier; this is the default
 //	full   both tiers

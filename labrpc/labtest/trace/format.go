@@ -1,5 +1,5 @@
-// Package trace defines the files in which the kit records runs, for programs that show, compare
-// or search them.
+// Package trace, for tools, defines the files in which the kit records runs, for programs that
+// show, compare or search them.
 //
 // A file consists of JSON lines: a [Header], the [Event]s and, if the run completed, the [Order]
 // of operations in each history and a [Footer]. Runs that failed, and runs of a single seed, also

@@ -1,5 +1,5 @@
-// Package view converts recorded runs: to a page to step through, to text, and to the formats of
-// ShiViz and Chrome's trace viewer.
+// Package view, for tools, converts recorded runs: to a page to step through, to text, and to the
+// formats of ShiViz and Chrome's trace viewer.
 //
 // All of them are based on the run's space-time diagram (Lamport, "Time, Clocks, and the Ordering
 // of Events"): a lane with the events of each node and client, and the messages between lanes. See

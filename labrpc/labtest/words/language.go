@@ -1,4 +1,4 @@
-// Package words has the short texts of pages and commands in English and Chinese.
+// Package words, for tools, has the short texts of pages and commands in English and Chinese.
 //
 // Texts are data. A file NAME.words lies beside the code that embeds it:
 //

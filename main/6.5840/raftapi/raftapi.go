@@ -1,4 +1,4 @@
-// Package raftapi is what a service sees of a Raft. So the course's tests and services run on any.
+// Package raftapi, for solutions, is what the course's tests and services see of any Raft.
 package raftapi
 
 import "6.824/raft"

@@ -1,6 +1,6 @@
-// Package byzantine draws campaigns of replicas that lie, for all protocols. A campaign is a fault
-// schedule like any other, so that it can be replayed, edited and shrunk. It has three kinds of
-// trouble:
+// Package byzantine, for suites, draws campaigns of replicas that lie, for all protocols. A
+// campaign is a fault schedule like any other, so that it can be replayed, edited and shrunk. It
+// has three kinds of trouble:
 //
 //   - twins: two copies of a replica run with one identity, and each reaches only some of the
 //     others. Contradictions, double votes and lost memories come by themselves (Bano et al.,

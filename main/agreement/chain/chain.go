@@ -1,5 +1,5 @@
-// Package chain is what the blockchains of the table have in common: clients' requests wait in a
-// pool until a block takes them in, and are executed and answered once the block is final.
+// Package chain, for study, is what the table's blockchains have in common: clients' requests wait
+// in a pool until a block takes them in, and are executed and answered once the block is final.
 package chain
 
 import (

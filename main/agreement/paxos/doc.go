@@ -1,5 +1,5 @@
-// Package paxos replicates a state machine with multi-Paxos, as §3 of Lamport's "Paxos Made
-// Simple" (2001) describes it. Section numbers refer to that paper. Begin with package synod,
+// Package paxos, for study, replicates a state machine with multi-Paxos, as §3 of Lamport's "Paxos
+// Made Simple" (2001) describes it. Section numbers refer to that paper. Begin with package synod,
 // which is §2: Paxos for a single value, in 150 lines.
 //
 // The idea: requests are put in order by numbering slots, and each slot is a Paxos of its own for

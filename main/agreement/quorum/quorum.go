@@ -1,4 +1,4 @@
-// Package quorum counts votes, and says how many are enough.
+// Package quorum, for study, counts votes, and says how many are enough.
 package quorum
 
 import (

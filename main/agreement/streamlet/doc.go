@@ -1,5 +1,6 @@
-// Package streamlet is Streamlet, perhaps the simplest protocol that is still a blockchain (Chan,
-// Shi, "Streamlet: Textbook Streamlined Blockchains", 2020): compare it with package stake.
+// Package streamlet, for study, is Streamlet, perhaps the simplest protocol that is still a
+// blockchain (Chan, Shi, "Streamlet: Textbook Streamlined Blockchains", 2020): compare it with
+// package stake.
 //
 // # The idea
 //

@@ -1,5 +1,5 @@
-// Package zab is Zab, the atomic broadcast of ZooKeeper (Junqueira, Reed, Serafini: "Zab:
-// High-performance broadcast for primary-backup systems", DSN 2011), as a replicated set of
+// Package zab, for study, is Zab, the atomic broadcast of ZooKeeper (Junqueira, Reed, Serafini:
+// "Zab: High-performance broadcast for primary-backup systems", DSN 2011), as a replicated set of
 // registers.
 //
 // One replica, the primary, turns requests into transactions and broadcasts them. What it sends

@@ -1,4 +1,4 @@
-// Package etcd has go.etcd.io/raft/v3 with the API of the course's Raft.
+// Package etcd, for adapters, has go.etcd.io/raft/v3 with the course's Raft API.
 package etcd
 
 import (

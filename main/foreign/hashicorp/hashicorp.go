@@ -1,4 +1,4 @@
-// Package hashicorp has github.com/hashicorp/raft with the API of the course's Raft.
+// Package hashicorp, for adapters, has github.com/hashicorp/raft with the course's Raft API.
 package hashicorp
 
 import (

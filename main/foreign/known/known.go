@@ -1,4 +1,4 @@
-// Package known checks that the suite finds bugs that libraries are known to have.
+// Package known, for suites, checks that the suite finds bugs that libraries are known to have.
 package known
 
 import (

@@ -1,5 +1,5 @@
-// Package playground is what lab play -code builds a Raft of the course with. It takes the place
-// of the suite in the test that lab writes. It is not for use in other programs.
+// Package playground, for adapters, is what lab play -code builds a Raft of the course with. It
+// takes the place of the suite in the test that lab writes. It is not for use in other programs.
 package playground
 
 import (

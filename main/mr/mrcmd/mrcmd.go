@@ -1,4 +1,4 @@
-// Package mrcmd has what the MapReduce commands share: exit statuses, signals and the
+// Package mrcmd, for tools, has what the MapReduce commands share: exit statuses, signals and the
 // APP argument.
 package mrcmd
 

@@ -1,5 +1,5 @@
-// Package lab1 is the suite for a MapReduce with the course's API, whose coordinator and workers
-// are processes that share files and call each other with net/rpc. It runs them in the simulator.
+// Package lab1 is the conformance suite for a MapReduce with the course's API. It simulates the
+// coordinator and workers: processes that share files and call each other with net/rpc.
 //
 // That needs the stand-ins of package standin in the code under test, so this suite is for lab
 // run, which rewrites a copy of the code. Under go test, use mrtest.RunCourse.

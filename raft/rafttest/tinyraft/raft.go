@@ -1,4 +1,4 @@
-// Package tinyraft is a Raft as a student writes it after a week with Figure 2: one mutex, a
+// Package tinyraft, for study, is a Raft as a student writes it from Figure 2: one mutex, a
 // goroutine per call, a ticker, an applier. It elects leaders, replicates, backs up fast, takes
 // snapshots, and does nothing else. Read raft.go, election.go, append.go, apply.go and log.go.
 //

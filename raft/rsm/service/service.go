@@ -1,6 +1,6 @@
-// Package service is the server's half of the services on raft/rsm: it checks that a request is
-// meant for this cluster, and executes it. Package clerk has the client's half, the messages
-// between the two halves, and the RPC handlers that call this package.
+// Package service, a part of rsm, is the server's half of the services on raft/rsm: it checks that
+// a request is meant for this cluster, and executes it. Package clerk has the client's half, the
+// messages between the two halves, and the RPC handlers that call this package.
 package service
 
 import (

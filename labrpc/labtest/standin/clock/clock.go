@@ -1,5 +1,5 @@
-// Package clock makes up for the fact that code takes no virtual time. Correct programs rely on a
-// clock that moves while they run, so lab run -code adds calls of this package to its copy.
+// Package clock, for adapters, makes up for code taking no virtual time. Correct programs rely on
+// a clock that moves while they run, so lab run -code adds calls of this package to its copy.
 package clock
 
 import (

@@ -1,6 +1,6 @@
-// Package deadlock replaces github.com/sasha-s/go-deadlock in code that lab run -code tests. That
-// package shares timers between runs, and stops virtual time while a goroutine waits for a lock.
-// These locks are the simulation's, which reports deadlocks itself.
+// Package deadlock, for adapters, replaces github.com/sasha-s/go-deadlock in code that lab run
+// -code tests. That package shares timers between runs, and stops virtual time while a goroutine
+// waits for a lock. These locks are the simulation's, which reports deadlocks itself.
 package deadlock
 
 import (

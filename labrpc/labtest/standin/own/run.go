@@ -1,5 +1,5 @@
-// Package own runs a course repository's own tests in a simulated world, for lab run -own, which
-// gave it its name: minutes take seconds, and a seed brings a failure back.
+// Package own, for adapters, runs a course repository's own tests in a simulated world, for lab
+// run -own, which gave it its name: minutes take seconds, and a seed brings a failure back.
 //
 // The tests are written for real time and package testing, and are not changed. The packages
 // testing and labrpc below this one replace those that they import. So [Run] makes each test a

@@ -1,6 +1,6 @@
-// Package printed replaces the functions with which the code under test prints, in the copy that
-// the lab command builds. The text goes where it went before, and into the trace: see
-// [sim.Printing].
+// Package printed, for adapters, replaces the functions with which the code under test prints, in
+// the copy that the lab command builds. The text goes where it went before, and into the trace:
+// see [sim.Printing].
 package printed
 
 import (

@@ -1,6 +1,6 @@
-// Package rand replaces crypto/rand in code of the course that lab run -code tests: its clients
-// draw their numbers there. Here they follow from the run's seed, as those of math/rand do, so
-// that a failure comes back. Don't draw secrets from it.
+// Package rand, for adapters, replaces crypto/rand in code of the course that lab run -code tests:
+// its clients draw their numbers there. Here they follow from the run's seed, as those of
+// math/rand do, so that a failure comes back. Don't draw secrets from it.
 package rand
 
 import (

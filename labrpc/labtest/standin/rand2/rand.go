@@ -1,6 +1,6 @@
-// Package rand stands for math/rand/v2 in code of the course that lab run -code tests. Its
-// functions draw from package math/rand, whose numbers follow from the run's seed; those of
-// math/rand/v2 can't be seeded.
+// Package rand, for adapters, stands for math/rand/v2 in code of the course that lab run -code
+// tests. Its functions draw from package math/rand, whose numbers follow from the run's seed;
+// those of math/rand/v2 can't be seeded.
 package rand
 
 import (

@@ -1,8 +1,8 @@
-// Package sync replaces the standard library's in code of the course that lab run -code tests.
-// Many students hold a lock while sending on applyCh, sleeping or calling a peer. In real time
-// that is slow. In a simulation it would never end, because virtual time stands still while a
-// goroutine waits for a lock of the standard library. With the locks of this package, time goes
-// on.
+// Package sync, for adapters, replaces the standard library's in code of the course that lab run
+// -code tests. Many students hold a lock while sending on applyCh, sleeping or calling a peer. In
+// real time that is slow. In a simulation it would never end, because virtual time stands still
+// while a goroutine waits for a lock of the standard library. With the locks of this package, time
+// goes on.
 //
 // Goroutines get a lock in the order in which they asked for it.
 package sync

@@ -1,5 +1,5 @@
-// Package kvrafttest is the suite of replicated key/value stores whose values have versions, as in
-// the course's lab kvraft1: the course's scenarios and more, over many seeds.
+// Package kvrafttest is the conformance suite of replicated key/value stores whose values have
+// versions, as in the course's lab kvraft1: the course's scenarios and more, over many seeds.
 //
 // Code that has the course's signatures needs one line:
 //

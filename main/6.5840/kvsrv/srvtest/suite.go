@@ -1,5 +1,5 @@
-// Package srvtest is the suite of the key/value store of 2024: one server, whose Append returns
-// the old value. It has the course's scenarios and more, over many seeds.
+// Package srvtest is the conformance suite of the key/value store of 2024: one server, whose
+// Append returns the old value. It has the course's scenarios and more, over many seeds.
 //
 // Code that has the course's signatures needs one line:
 //

@@ -1,5 +1,5 @@
-// Package srvtest is the suite of key/value stores on one server, as in the course's lab kvsrv1:
-// the course's scenarios and more, over many seeds.
+// Package srvtest is the conformance suite of key/value stores on one server, as in the course's
+// lab kvsrv1: the course's scenarios and more, over many seeds.
 //
 // Code that has the course's signatures needs one line:
 //

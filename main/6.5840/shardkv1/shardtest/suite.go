@@ -1,6 +1,6 @@
-// Package shardtest is the suite of sharded key/value stores whose configurations are kept in a
-// store with versions, as in the course's lab shardkv1: the course's scenarios and more, over many
-// seeds.
+// Package shardtest is the conformance suite of sharded key/value stores whose configurations are
+// kept in a store with versions, as in the course's lab shardkv1: the course's scenarios and more,
+// over many seeds.
 //
 // Code that has the course's signatures needs one line:
 //

@@ -1,4 +1,4 @@
-// Package chaintest is what the suites of the blockchains have in common.
+// Package chaintest, for suites, is what the suites of the blockchains have in common.
 package chaintest
 
 import (

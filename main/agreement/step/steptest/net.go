@@ -1,6 +1,6 @@
-// Package steptest runs the cores of a protocol against each other without machines: one
-// goroutine, and a network whose every delay the test chooses. So a test can count a protocol's
-// messages and message delays, or play a schedule from a paper.
+// Package steptest, for suites, runs the cores of a protocol against each other without machines:
+// one goroutine, and a network whose every delay the test chooses. So a test can count a
+// protocol's messages and message delays, or play a schedule from a paper.
 package steptest
 
 import (

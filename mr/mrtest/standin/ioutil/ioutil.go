@@ -1,4 +1,4 @@
-// Package ioutil stands in for the standard library's: see package standin.
+// Package ioutil, for adapters, stands in for the standard library's: see package standin.
 package ioutil
 
 import (

@@ -1,5 +1,5 @@
-// Package net stands in for the standard library's: see package standin. Its connections carry
-// only the calls of package rpc, and have no methods Read and Write.
+// Package net, for adapters, stands in for the standard library's: see package standin. Its
+// connections carry only the calls of package rpc, and have no methods Read and Write.
 package net
 
 import "6.824/mr/mrtest/internal/system"

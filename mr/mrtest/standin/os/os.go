@@ -1,4 +1,4 @@
-// Package os stands in for the standard library's: see package standin.
+// Package os, for adapters, stands in for the standard library's: see package standin.
 package os
 
 import (

@@ -1,4 +1,4 @@
-// Package own has moved.
+// Package own, for adapters, has moved.
 //
 // Deprecated: Use 6.824/labrpc/labtest/standin/own.
 package own

@@ -1,4 +1,4 @@
-// Package rand has moved.
+// Package rand, for adapters, has moved.
 //
 // Deprecated: Use 6.824/labrpc/labtest/standin/rand.
 package rand

@@ -1,4 +1,4 @@
-// Package sync has moved.
+// Package sync, for adapters, has moved.
 //
 // Deprecated: Use 6.824/labrpc/labtest/standin/sync.
 package sync

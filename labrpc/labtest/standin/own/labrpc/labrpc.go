@@ -1,5 +1,5 @@
-// Package labrpc replaces 6.824/labrpc in the tests that [own.Run] runs: each network is a part of
-// the world's.
+// Package labrpc, for adapters, replaces 6.824/labrpc in the tests that [own.Run] runs: each
+// network is a part of the world's.
 package labrpc
 
 import (

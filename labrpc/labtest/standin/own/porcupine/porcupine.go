@@ -1,6 +1,6 @@
-// Package porcupine replaces github.com/anishathalye/porcupine in the tests that [own.Run] runs.
-// The check of a history can take very long, so the course's tests give up after a while. In
-// virtual time they never would.
+// Package porcupine, for adapters, replaces github.com/anishathalye/porcupine in the tests that
+// [own.Run] runs. The check of a history can take very long, so the course's tests give up after a
+// while. In virtual time they never would.
 package porcupine
 
 import (

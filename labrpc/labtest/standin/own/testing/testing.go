@@ -1,4 +1,4 @@
-// Package testing replaces the standard library's in the tests that [own.Run] runs.
+// Package testing, for adapters, replaces the standard library's in the tests that [own.Run] runs.
 package testing
 
 import (

@@ -1,5 +1,5 @@
-// Package rsmtest is the suite of replicated state machines as in the course's lab rsm: the
-// course's scenarios and more, over many seeds, on any Raft.
+// Package rsmtest is the conformance suite of replicated state machines as in the course's lab
+// rsm: the course's scenarios and more, over many seeds, on any Raft.
 //
 // Code that has the course's signatures needs one line:
 //

@@ -1,7 +1,7 @@
-// Package tinysrv is the key/value server of 2024 as a student writes it: clerks draw a number for
-// each write, and name the one before it, whose reply the server can forget. It shares no code
-// with the reference, to show that the suite srvtest accepts any correct store. The folder mutants
-// has the mistakes that students make, as patches, to show that the suite accepts nothing else.
+// Package tinysrv, for study, is the key/value server of 2024 as a student writes it: clerks draw
+// a number for each write, and name the one before it, whose reply the server can forget. It
+// shares no code with the reference, to show that the suite srvtest accepts any correct store. The
+// folder mutants has students' mistakes, as patches, to show that the suite accepts nothing else.
 package tinysrv
 
 import (

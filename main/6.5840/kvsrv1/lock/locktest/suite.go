@@ -1,5 +1,5 @@
-// Package locktest is the suite of locks on a key/value store, as in the course's lab kvsrv1. The
-// clerks that it gives to a lock are correct, and return ErrMaybe where they must.
+// Package locktest is the conformance suite of locks on a key/value store, as in the course's lab
+// kvsrv1. The clerks that it gives to a lock are correct, and return ErrMaybe where they must.
 //
 // Code that has the course's signatures needs one line:
 //

@@ -1,4 +1,4 @@
-// Package labrpc has moved.
+// Package labrpc, for adapters, has moved.
 //
 // Deprecated: Use 6.824/labrpc/labtest/standin/own/labrpc.
 package labrpc

@@ -1,4 +1,4 @@
-// Package porcupine has moved.
+// Package porcupine, for adapters, has moved.
 //
 // Deprecated: Use 6.824/labrpc/labtest/standin/own/porcupine.
 package porcupine

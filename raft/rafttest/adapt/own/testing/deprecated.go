@@ -1,4 +1,4 @@
-// Package testing has moved.
+// Package testing, for adapters, has moved.
 //
 // Deprecated: Use 6.824/labrpc/labtest/standin/own/testing.
 package testing

@@ -1,7 +1,7 @@
-// Package tinyrsm is the course's replicated state machine as a student writes it: one mutex, and
-// a channel for each request that waits at its index in the log. It runs on any Raft with the
-// methods of raftapi. The folder mutants has the mistakes that students make, as patches, to show
-// that the suite rsmtest finds them.
+// Package tinyrsm, for study, is the course's replicated state machine as a student writes it: one
+// mutex, and a channel for each request that waits at its index in the log. It runs on any Raft
+// with the methods of raftapi. The folder mutants has the mistakes that students make, as patches,
+// to show that the suite rsmtest finds them.
 package tinyrsm
 
 import (

@@ -1,5 +1,5 @@
-// Package anyraft has a Raft that is not the reference's, for services that run on any: tinyraft
-// with the methods of raftapi.
+// Package anyraft, for suites, has a Raft that is not the reference's, for services that run on
+// any: tinyraft with the methods of raftapi.
 package anyraft
 
 import (
