@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/view"
@@ -24,9 +25,11 @@ type result struct {
 	evidence  evidence      // of the failed run
 	untraced  error         // why its trace could not be written
 	tracing   time.Duration // the real time that it took to record that trace
+	printed   bool          // the report was printed while other seeds were running
+	late      *latecomers   // nil unless the run was traced, and its suite has no storyteller
 
-	// story is that of the whole run, if it was traced and its suite tells it briefly: see
-	// [Suite.TellsFaults].
+	// story is that of the whole run, if it was traced and its suite tells it briefly (see
+	// [Suite.TellsFaults]) or it ends at a wrong answer.
 	story contract.Field
 }
 
@@ -71,6 +74,24 @@ func (res *result) add(fields ...contract.Field) {
 	res.Report.More = append(res.Report.More, fields...)
 	res.Failure = res.Report.In(nil)
 }
+
+// undecided reports whether the check of a history has run out of time.
+func (res *result) undecided() bool {
+	return res.violation != nil && res.violation.Failure.Undecided
+}
+
+// wrongAnswer returns the answer that a traced run has failed at, if the kit has to tell how it
+// came about because the suite has no storyteller. Otherwise it returns nil.
+func (res *result) wrongAnswer() *linear.Operation {
+	v := firstBroken(res.violation)
+	if res.late != nil && v != nil && v.Check == linearizability && len(v.Blamed) > 0 {
+		return v.Blamed[0]
+	}
+	return nil
+}
+
+// linearizability is the check of a [sim.History].
+const linearizability = "linearizability"
 
 // tellStory puts the story of a failed run, if there is one, in place of its last events.
 func (res *result) tellStory() {

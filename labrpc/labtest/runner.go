@@ -27,7 +27,12 @@ type runner struct {
 	again  string         // the command that runs exactly this again; "" means go test
 
 	shown func(sim.Event) // gets what processes show outside of the history; may be nil
+
+	checkTime time.Duration // for the check of a history, if it gets less than the whole time
 }
+
+// putsOff reports whether a run has to be repeated with the whole time for its check.
+func (r *runner) putsOff(res *result) bool { return r.checkTime > 0 && res.undecided() }
 
 // run runs the seed; with selfCheck twice, to compare the two histories. It runs a failing seed
 // again to record its trace.
@@ -44,6 +49,8 @@ func (r *runner) run(selfCheck bool) *result {
 	switch {
 	case res.run.Frozen != "":
 		res.fail(r, frozen(res), evidence{})
+	case r.putsOff(res):
+		res.fail(r, res.violation, evidence{})
 	case r.breaks(res.violation):
 		res.Counters[broken]++
 	case res.violation != nil:
@@ -145,7 +152,11 @@ func (r *runner) budget(traced bool) (cpu time.Duration, memory int64) {
 // traceFailure runs a failed seed again to record its trace below dir. It returns a remark for the
 // reader of the trace if that shows another history.
 func (r *runner) traceFailure(dir string, failed *result) (remark contract.Message) {
-	again := r.failing(failed.violation.Check, func() *result { return r.once(dir, nil) })
+	traced := *r
+	if traced.checkTime = 0; failed.undecided() { // the whole time would only run out again
+		traced.checkTime = timing.firstCheck
+	}
+	again := r.failing(failed.violation.Check, func() *result { return traced.once(dir, nil) })
 	failed.untraced = again.untraced
 	if again.Digest == failed.Digest {
 		addTraced(failed.violation, again.violation)
@@ -193,14 +204,20 @@ func (r *runner) failing(check string, run func() *result) (res *result) {
 // once runs the seed in a bubble of its own. It gives each event to sink, unless that is nil, and
 // records a trace below traceDir, unless that is "".
 func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
+	sc := r.sc
+	var late *latecomers
+	if (traceDir != "" || r.shown != nil) && r.suite.Tell == nil && !r.suite.TellsFaults {
+		late = &latecomers{}
+		sc = watched(sc, late.watch)
+	}
 	c := sim.Config{
 		Label:    r.label(),
 		Scenario: r.sc.Name, Seed: r.seed, Seeds: r.sc.Seeds, Limit: r.sc.Limit,
 		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
-		Faults: r.faults, Plan: r.plan, Play: r.sc.Play, Sink: sink, Shown: r.shown,
+		Faults: r.faults, Plan: r.plan, Play: sc.Play, Sink: sink, Shown: r.shown,
 		Stalls: r.sc.Stalls, Course: r.sc.Course && r.suite.Foreign,
 		Inspect: r.suite.inspectable(), Daemons: r.suite.Since(2026), Unwritten: unwritten,
-		Kinds: r.suite.Kinds,
+		Kinds: r.suite.Kinds, CheckTime: r.checkTime,
 	}
 	c.MaxCPU, c.MaxMemory = r.budget(traceDir != "")
 	if *flags.breakAt > 0 {
@@ -217,9 +234,11 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 			c.Recording = tr
 		}
 	}
-	res := newResult(r, sim.Run(r.t, c, r.sc.Run))
+	res := newResult(r, sim.Run(r.t, c, sc.Run))
+	res.late = late
 	if tr != nil && res.run.Frozen == "" { // the frozen world may still write
 		if res.violation != nil {
+			tr.story.tellLate(res)
 			tr.story.breaks(res.violation)
 		}
 		last := footer(res.Digest, res.violation)
@@ -227,7 +246,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 			tr.explain(res.run.Orders())
 		}
 		untraced = tr.close(last)
-		if res.violation != nil && r.suite.TellsFaults {
+		if res.violation != nil && r.suite.TellsFaults || res.wrongAnswer() != nil {
 			res.story = tr.story.screenful(res)
 		}
 	}

@@ -61,17 +61,24 @@ func upToFirst(o *sim.Outcome) *sim.Outcome {
 // abandoned returns a scenario whose runs end at their next event once late is true. A smaller
 // case may take much longer than the failure did.
 func abandoned(sc Scenario, late *atomic.Bool) Scenario {
-	watch := func(w *sim.World) {
+	return watched(sc, func(w *sim.World) {
 		w.OnEvent(func(sim.Event) {
 			if late.Load() {
 				w.Violate(sim.TimeGoesOn, "", "the time ran out") // a check that is never shrunk
 			}
 		})
-	}
+	})
+}
+
+// watched returns a scenario that calls watch before anything happens in a world.
+func watched(sc Scenario, watch func(*sim.World)) Scenario {
 	run, play := sc.Run, sc.Play
 	sc.Run = func(w *sim.World) {
 		watch(w)
 		run(w)
+	}
+	if play == nil {
+		return sc
 	}
 	sc.Play = func(w *sim.World, nodes int) func(*sim.Actor, sim.Operation) {
 		watch(w)

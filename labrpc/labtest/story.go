@@ -109,8 +109,7 @@ func (s *story) see(e sim.Event) {
 	if s.terse && isFault(e) {
 		return
 	}
-	who, _, _ := strings.Cut(e.Node, " ") // a process may report as several lanes
-	line := trace.Told{At: e.At, Who: who, Seq: e.Seq}
+	line := trace.Told{At: e.At, Who: machineOf(e), Seq: e.Seq}
 	var m contract.Message
 	mishap := false // if the node is a client, the line tells what has become of its request
 	switch e.Kind {
@@ -155,7 +154,9 @@ func (s *story) see(e sim.Event) {
 	case "return":
 		delete(s.busy, e.Node)
 		m, line.Minor = contract.Say("is answered"), !s.played
-		if e.State != nil {
+		if e.State == (linear.Unknown{}) {
+			m = contract.Say("gives up without an answer")
+		} else if e.State != nil {
 			m = contract.Say("is answered %+v", e.State)
 		} else if e.Words != nil {
 			m = *e.Words
@@ -208,6 +209,12 @@ func (s *story) see(e sim.Event) {
 	if line.Text != "" {
 		s.lines = append(s.lines, line)
 	}
+}
+
+// machineOf returns where an event has happened. A process may report as several lanes.
+func machineOf(e sim.Event) string {
+	name, _, _ := strings.Cut(e.Node, " ")
+	return name
 }
 
 // insert adds a line that has a time of its own. Among those of that instant, it comes after the
@@ -278,19 +285,42 @@ func faultInWords(e sim.Event, text string) contract.Message {
 func (s *story) end(res *result) contract.Field {
 	if v := res.violation; v != nil {
 		for _, op := range firstBroken(v).Blamed {
-			for _, i := range s.linesOf[operation{linear.ClientName(op.Client), op.N}] {
-				s.lines[i].Blamed = true
-			}
+			s.blame(op)
 		}
+		s.tellLate(res)
 		s.breaks(v)
 	}
 	return s.screenful(res)
+}
+
+// blame marks the lines of an operation. No line may have been inserted before them.
+func (s *story) blame(op *linear.Operation) {
+	for _, i := range s.linesOf[operation{linear.ClientName(op.Client), op.N}] {
+		s.lines[i].Blamed = true
+	}
+}
+
+// tellLate marks the [result.wrongAnswer], if there is one, and adds the late message before it.
+func (s *story) tellLate(res *result) {
+	answer := res.wrongAnswer()
+	if answer == nil {
+		return
+	}
+	s.blame(answer)
+	if m := res.late.before(answer); m != nil {
+		i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].Seq >= m.seq })
+		s.lines = slices.Insert(s.lines, i, m.line())
+	}
 }
 
 // screenful returns as much of a story that has ended as fits on a screen.
 func (s *story) screenful(res *result) contract.Field {
 	if s.terse {
 		s.lines = slices.DeleteFunc(s.lines, func(l trace.Told) bool { return l.Printed })
+	}
+	if answer := res.wrongAnswer(); answer != nil { // what came later would take its room
+		s.lines = slices.DeleteFunc(s.lines,
+			func(l trace.Told) bool { return l.At > answer.Return.At && l.Who != "BROKEN" })
 	}
 	return s.field(res, trace.Screenful)
 }

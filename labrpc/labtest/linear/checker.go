@@ -15,7 +15,8 @@ type checker struct {
 	model porcupine.Model // guarded, without a Partition
 	// the model's; nil if it has none
 	partition func([]porcupine.Operation) [][]porcupine.Operation
-	deadline  time.Time // in real time
+	deadline  time.Time           // in real time
+	equal     func(a, b any) bool // the model's, unguarded
 
 	mu    sync.Mutex
 	panic any // the model's first
@@ -49,10 +50,18 @@ func (c *checker) guard() {
 	if equal == nil {
 		equal = func(a, b any) bool { return a == b } // which panics for states such as maps
 	}
+	c.equal = equal
 	c.model.Equal = func(a, b any) bool {
 		defer c.catch("Equal of %+v and %+v", a, b)
 		return equal(a, b)
 	}
+}
+
+// same reports whether two states are known to be equal. A model whose states can't be compared
+// fails only if porcupine itself has to compare them.
+func (c *checker) same(a, b any) bool {
+	defer func() { _ = recover() }()
+	return c.equal(a, b)
 }
 
 // catch, deferred, keeps the first panic. The function that panicked returns zero values: an
@@ -75,13 +84,7 @@ func (c *checker) panicked() any {
 
 // run checks ops, partition by partition.
 func (c *checker) run(ops []porcupine.Operation) porcupine.CheckResult {
-	model := c.model
-	model.Partition = c.partition
-	left := time.Until(c.deadline)
-	if left <= 0 {
-		return porcupine.Unknown
-	}
-	return porcupine.CheckOperationsTimeout(model, ops, left)
+	return c.search(c.parts(ops), false).result
 }
 
 // parts partitions ops as the model does.
@@ -96,11 +99,10 @@ func (c *checker) parts(ops []porcupine.Operation) [][]porcupine.Operation {
 func (c *checker) illegal(parts [][]porcupine.Operation) int {
 	which := -1
 	for i, part := range parts {
-		left := time.Until(c.deadline)
-		if left <= 0 || which >= 0 && len(part) >= len(parts[which]) {
+		if which >= 0 && len(part) >= len(parts[which]) {
 			continue
 		}
-		if porcupine.CheckOperationsTimeout(c.model, part, left) == porcupine.Illegal {
+		if c.search(parts[i:i+1], false).result == porcupine.Illegal {
 			which = i
 		}
 	}

@@ -70,12 +70,10 @@ func (c *checker) explain(ops []porcupine.Operation) (v Verdict) {
 }
 
 // longestOrder returns the longest partial linearization.
-func longestOrder(info porcupine.LinearizationInfo) (longest []porcupine.Operation) {
-	for _, partials := range info.PartialLinearizationsOperations() {
-		for _, p := range partials {
-			if len(p) > len(longest) {
-				longest = p
-			}
+func longestOrder(s search) (longest []porcupine.Operation) {
+	for _, order := range s.orders() {
+		if len(order) > len(longest) {
+			longest = order
 		}
 	}
 	return longest
@@ -92,7 +90,7 @@ const (
 func (c *checker) breaks(ops []porcupine.Operation) int64 {
 	var returns []int64
 	for _, op := range ops {
-		if _, open := op.Output.(Unknown); !open {
+		if !isOpen(op) {
 			returns = append(returns, op.Return)
 		}
 	}
@@ -123,12 +121,12 @@ func upTo(ops []porcupine.Operation, t int64) (begun []porcupine.Operation) {
 // longest describes the longest partial linearization of a history that is not linearizable.
 func (c *checker) longest(ops []porcupine.Operation) (m contract.Message) {
 	parts := c.parts(ops)
-	which, left := c.illegal(parts), time.Until(c.deadline)
-	if which < 0 || left <= 0 {
+	which := c.illegal(parts)
+	if which < 0 {
 		return m
 	}
-	_, info := porcupine.CheckOperationsVerbose(c.model, parts[which], left)
-	longest := longestOrder(info)
+	found := c.search(parts[which:which+1], true)
+	longest := longestOrder(found)
 	if len(longest) == 0 {
 		return m
 	}
@@ -139,6 +137,10 @@ func (c *checker) longest(ops []porcupine.Operation) (m contract.Message) {
 	text := contract.Say("%+v", state)
 	if c.model.DescribeState != nil {
 		text = described(text, c.model.DescribeState(state))
+	}
+	if found.pruned { // with more open operations, another order may be longer
+		return contract.Say("; an order that fits has %d of them and leaves the state %s",
+			len(longest), text)
 	}
 	return contract.Say("; the longest order that fits has %d of them and leaves the state %s",
 		len(longest), text)
@@ -158,7 +160,7 @@ func (c *checker) list(ops []porcupine.Operation) contract.Message {
 	var lines []contract.Message
 	for _, op := range ops {
 		call, back := "", "…"
-		_, open := op.Output.(Unknown)
+		open := isOpen(op)
 		if was, ok := op.Metadata.(*Operation); ok { // a Partition may have dropped it
 			call = trace.Stamp(was.Call.At)
 			if !open {

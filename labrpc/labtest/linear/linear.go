@@ -20,8 +20,8 @@ import (
 type Unknown struct{}
 
 // ReadOnly may be implemented by the input of an operation that changes nothing. Without an answer
-// such an operation says nothing and is left out: each open operation can double the checker's
-// work.
+// such an operation says nothing and is left out, which saves the checker work. The example of
+// [Registers] has such an input.
 type ReadOnly interface{ ReadOnly() bool }
 
 // An Operation is one call of a client.
@@ -96,18 +96,34 @@ func Judge(model porcupine.Model, history []*Operation, patience time.Duration) 
 	case result == porcupine.Ok:
 		return Verdict{}
 	case result == porcupine.Unknown:
-		open := 0
-		for _, op := range ops {
-			if _, unknown := op.Output.(Unknown); unknown {
-				open++
-			}
-		}
-		return Verdict{Undecided: true, What: contract.Say("undecided after %v, which counts as "+
-			"a failure: %d operations, %d without an answer, in %d partitions. Fewer clients, "+
-			"fewer clients per key, or more answers make it easier to decide.",
-			patience, len(ops), open, len(c.parts(ops)))}
+		return Verdict{Undecided: true, What: c.undecided(ops, patience)}
 	}
 	return c.explain(ops)
+}
+
+// undecided says that the time has run out, and what would make the history easier to decide.
+func (c *checker) undecided(ops []porcupine.Operation, patience time.Duration) contract.Message {
+	open, unmarked := countOpen(ops), slices.ContainsFunc(ops, func(op porcupine.Operation) bool {
+		_, marked := op.Input.(ReadOnly)
+		return isOpen(op) && !marked
+	})
+	lines := []contract.Message{contract.Say("undecided after %v: %d operations, %d without an "+
+		"answer, in %d partitions.\nA history that stays undecided is a failure. To make it "+
+		"easier to decide:", patience, len(ops), open, len(c.parts(ops)))}
+	if unmarked {
+		lines = append(lines, contract.Say("- Give the inputs a method ReadOnly() bool, so that "+
+			"reads without an answer are left out: see linear.ReadOnly."))
+	}
+	if open > 0 {
+		lines = append(lines, contract.Say("- Let clients wait or retry until they have an "+
+			"answer. Each operation without one can double the work."))
+	}
+	if c.partition == nil {
+		lines = append(lines, contract.Say("- If keys are independent, give the model a "+
+			"Partition, or make it with linear.Registers."))
+	}
+	return contract.Join("\n", append(lines,
+		contract.Say("- Run fewer clients at a time, or spread them over more keys."))...)
 }
 
 // operations converts a history for porcupine. Times are the ranks of the moments; the metadata is

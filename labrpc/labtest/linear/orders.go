@@ -2,7 +2,6 @@ package linear
 
 import (
 	"slices"
-	"time"
 
 	"github.com/anishathalye/porcupine"
 
@@ -33,13 +32,12 @@ func Orders(model porcupine.Model, history []*Operation) (orders []trace.Order) 
 // order finds the longest order of a part of ops. ok is false if the time was up or the Partition
 // has dropped the operations' metadata.
 func (c *checker) order(part, ops []porcupine.Operation) (o trace.Order, ok bool) {
-	left := time.Until(c.deadline)
-	if left <= 0 {
+	found := c.search([][]porcupine.Operation{part}, true)
+	if found.result == porcupine.Unknown {
 		return o, false
 	}
-	result, info := porcupine.CheckOperationsVerbose(c.model, part, left)
 	in := map[*Operation]bool{}
-	for _, op := range longestOrder(info) {
+	for _, op := range longestOrder(found) {
 		was, known := op.Metadata.(*Operation)
 		if !known {
 			return o, false
@@ -52,7 +50,7 @@ func (c *checker) order(part, ops []porcupine.Operation) (o trace.Order, ok bool
 			o.Left = append(o.Left, was.inTrace())
 		}
 	}
-	if o.Legal = result == porcupine.Ok; result == porcupine.Illegal {
+	if o.Legal = found.result == porcupine.Ok; !o.Legal {
 		called := asCalled(part, ops)
 		until := c.breaks(called)
 		for _, op := range called {
@@ -61,16 +59,14 @@ func (c *checker) order(part, ops []porcupine.Operation) (o trace.Order, ok bool
 				o.Breaks = append(o.Breaks, was.inTrace())
 			}
 		}
-		o.Partial = partials(info, in)
+		o.Partial = partials(found.orders(), in)
 	}
-	return o, result != porcupine.Unknown
+	return o, true
 }
 
 // partials returns, the longest first, the partial linearizations that contain operations which no
 // earlier one has. The operations in seen are those of the longest.
-func partials(info porcupine.LinearizationInfo,
-	seen map[*Operation]bool) (all [][]trace.Operation) {
-	found := slices.Concat(info.PartialLinearizationsOperations()...)
+func partials(found [][]porcupine.Operation, seen map[*Operation]bool) (all [][]trace.Operation) {
 	slices.SortStableFunc(found, func(a, b []porcupine.Operation) int { return len(b) - len(a) })
 	for _, partial := range found {
 		fresh := false

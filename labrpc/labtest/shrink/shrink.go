@@ -244,10 +244,11 @@ func (s *shrinker) attempt(c *Case) (o *sim.Outcome, runs int) {
 }
 
 // alike reports whether v, which may be nil, fails like the original: by the same check, and if it
-// is a panic, in the same line. Its finding may differ: one bug has several, and that of the
-// smaller run is often closer to it.
+// is a panic, in the same line. An undecided history does not show what a wrong one does. The
+// finding may differ: one bug has several, and that of the smaller run is often closer to it.
 func alike(v, original *sim.Violation) bool {
-	return v != nil && v.Check == original.Check && panicLine(v) == panicLine(original)
+	return v != nil && v.Check == original.Check && panicLine(v) == panicLine(original) &&
+		(!v.Failure.Undecided || original.Failure.Undecided)
 }
 
 // panicLine returns the line at which a violation's panic happened, "" if none is known.

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,6 +28,8 @@ type History struct {
 	calls  map[int]uint64 // per client, how many it has made
 	closed bool
 
+	undecided bool // the check has run out of time
+
 	returns map[*linear.Operation]stalls.Mark // in a traced run
 }
 
@@ -40,18 +43,18 @@ func (w *World) moment() moment {
 	return moment{At: w.Now(), Seq: w.rec.seq}
 }
 
-// historyPatience is the real time that the check of a history may take.
+// historyPatience is the real time that the check of a history may take by default.
 const historyPatience = time.Minute
 
-// NewHistory begins a history, to be checked against model after the run. The model should have a
-// Partition if possible: the check takes time exponential in the number of concurrent operations
-// per partition.
+// NewHistory begins a history, to be checked against model after the run. The check takes time
+// exponential in the number of concurrent operations per partition. So use [linear.Registers] for
+// independent keys, and let the inputs of reads implement [linear.ReadOnly].
 //
 // A history without an answer proves nothing. That is fine in one run of many; in all of them it
 // makes the scenario vacuous.
 func NewHistory(w *World, model porcupine.Model) *History {
-	h := &History{w: w, model: model, patience: historyPatience, calls: map[int]uint64{},
-		returns: map[*linear.Operation]stalls.Mark{}}
+	h := &History{w: w, model: model, patience: cmp.Or(w.checkTime, historyPatience),
+		calls: map[int]uint64{}, returns: map[*linear.Operation]stalls.Mark{}}
 	w.afterwards(h.failure)
 	w.histories = append(w.histories, h)
 	w.AtLeastOverall("operations", 1)
@@ -59,10 +62,11 @@ func NewHistory(w *World, model porcupine.Model) *History {
 }
 
 // Invoke notes that a client (a number from 0; one operation at a time) calls an operation. Call
-// done with the answer when it comes, or with [linear.Unknown] if the client gives up: then, or if
-// done is never called, the operation stays open. After the run done does not return: see
-// [World.ExitIfOver]. Call and answer are in the record as events "invoke" and "return", and the
-// counter "operations" counts answers. Input and output must not be modified afterwards.
+// done with the answer when it comes. A client that gives up calls done(linear.Unknown{}), as in
+// the example: then, or if done is never called, the operation stays open. After the run done does
+// not return: see [World.ExitIfOver]. Call and answer are in the record as events "invoke" and
+// "return", and the counter "operations" counts answers. Input and output must not be modified
+// afterwards.
 func (h *History) Invoke(client int, input any) (done func(output any)) {
 	op := &linear.Operation{Client: client, Input: input, Call: h.w.moment()}
 	h.mu.Lock()
@@ -116,7 +120,8 @@ func (h *History) failure() *Violation {
 		return nil
 	}
 	v := newViolation("linearizability", "", verdict.What)
-	if v.Failure.Undecided = verdict.Undecided; verdict.Wrong != nil {
+	v.Failure.Undecided, h.undecided = verdict.Undecided, verdict.Undecided
+	if verdict.Wrong != nil {
 		v.Blamed = []*linear.Operation{verdict.Wrong}
 	}
 	if returned, traced := h.returns[verdict.Wrong]; traced {

@@ -110,6 +110,7 @@ type World struct {
 	inspector inspector
 	printer   printer
 	histories []*History
+	checkTime time.Duration // see Config
 	endedAt   time.Duration
 
 	booting sync.Map // for each *Process whose boot function runs, when that began
@@ -128,7 +129,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		links: links{now: map[link]labrpc.Conditions{}, delay: c.Delay}, counters: newCounters(),
 		script: script{injectors: map[string]int{}, sizes: map[string]int{}},
 	}
-	w.unwritten = c.Unwritten
+	w.unwritten, w.checkTime = c.Unwritten, c.CheckTime
 	w.course = c.Course && (c.Plan == nil || !c.Plan.Played)
 	if c.Plan != nil {
 		// Sorted, as they would be in a file. And no faults are not nil.

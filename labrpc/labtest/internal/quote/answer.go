@@ -62,7 +62,9 @@ func (q *quoter) answer(c *call) {
 		}
 		q.add(c.answered(), steps...)
 		q.meanwhile(guess)
-		q.data(h.Owner, end)
+		if !q.replySource(c) {
+			q.data(h.Owner, end)
+		}
 		q.add(contract.Say("%s computed a condition above", c.To), q.inner(executed),
 			q.inner(ending))
 	}

@@ -1,0 +1,209 @@
+package linear
+
+import (
+	"math"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+)
+
+// A search is what porcupine has found out about a history.
+type search struct {
+	result porcupine.CheckResult
+	info   porcupine.LinearizationInfo // only if orders were asked for
+	pruned bool                        // partial orders lack the open operations that nobody saw
+}
+
+// orders returns the partial linearizations that a search has found, complete ones included.
+func (s search) orders() (orders [][]porcupine.Operation) {
+	for _, order := range slices.Concat(s.info.PartialLinearizationsOperations()...) {
+		if s.pruned {
+			order = restored(order)
+		}
+		orders = append(orders, order)
+	}
+	return orders
+}
+
+// The pruned search costs more per step. So it takes over only from a plain one that has more than
+// fewOpen open operations, and has tried plainSteps steps per operation.
+const (
+	fewOpen    = 4
+	plainSteps = 200
+)
+
+// search looks for a linearization of each part. With orders, it keeps the longest ones.
+func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
+	all := slices.Concat(parts...)
+	if countOpen(all) > fewOpen {
+		if s, ok := c.plainFor(int64(plainSteps*len(all)), parts, orders); ok {
+			return s
+		}
+		if s, ok := c.pruned(parts, orders); ok {
+			return s
+		}
+	}
+	return c.ask(c.model, parts, orders)
+}
+
+// ask runs porcupine until the deadline.
+func (c *checker) ask(model porcupine.Model, parts [][]porcupine.Operation, orders bool) search {
+	model.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return parts }
+	left := time.Until(c.deadline)
+	switch {
+	case left <= 0:
+		return search{result: porcupine.Unknown}
+	case !orders:
+		return search{result: porcupine.CheckOperationsTimeout(model, nil, left)}
+	}
+	result, info := porcupine.CheckOperationsVerbose(model, nil, left)
+	return search{result: result, info: info}
+}
+
+// plainFor is the plain search. ok is false if it needs more than so many steps.
+func (c *checker) plainFor(steps int64, parts [][]porcupine.Operation,
+	orders bool) (s search, ok bool) {
+	var taken atomic.Int64
+	model := c.model
+	model.StepContext = nil
+	model.Step = func(state, input, output any) (bool, any) {
+		if taken.Add(1) > steps {
+			return false, nil // without any legal step, porcupine soon ends
+		}
+		return c.model.Step(state, input, output)
+	}
+	s = c.ask(model, parts, orders)
+	return s, taken.Load() <= steps
+}
+
+func isOpen(op porcupine.Operation) bool { return op.Output == Unknown{} }
+
+func countOpen(ops []porcupine.Operation) (n int) {
+	for _, op := range ops {
+		if isOpen(op) {
+			n++
+		}
+	}
+	return n
+}
+
+// lastAnswer is the input of an operation that the pruned search adds after all answers.
+type lastAnswer struct{}
+
+// optional is the output of an open operation that may come after lastAnswer.
+type optional struct{}
+
+// withLastAnswer returns a part as the pruned search needs it. The added operation changes no
+// constraint among the others.
+func withLastAnswer(part []porcupine.Operation) []porcupine.Operation {
+	part = slices.Clone(part)
+	lastCall := int64(math.MinInt64)
+	for _, op := range part {
+		lastCall = max(lastCall, op.Call)
+	}
+	for i, op := range part {
+		if isOpen(op) && op.Return >= lastCall { // a Partition may have set an earlier end
+			part[i].Output, part[i].Return = optional{}, math.MaxInt64
+		}
+	}
+	return append(part, porcupine.Operation{Input: lastAnswer{}, Call: math.MaxInt64 - 1,
+		Return: math.MaxInt64 - 1})
+}
+
+// restored returns an order with the outputs of the history, and without lastAnswer. From a
+// partial order, it drops the open operations at the end, which were only an attempt.
+func restored(order []porcupine.Operation) []porcupine.Operation {
+	if i := slices.IndexFunc(order,
+		func(op porcupine.Operation) bool { return op.Input == lastAnswer{} }); i >= 0 {
+		order = slices.Delete(order, i, i+1)
+	} else {
+		for len(order) > 0 && order[len(order)-1].Output == (optional{}) {
+			order = order[:len(order)-1]
+		}
+	}
+	for i, op := range order {
+		if op.Output == (optional{}) {
+			order[i].Output = Unknown{}
+		}
+	}
+	return order
+}
+
+// A position is a state of the pruned search.
+type position struct {
+	state  any  // the model's
+	unseen bool // the last step was an open operation, which the next step must depend on
+	before any  // if unseen, the state before that step
+	ended  bool // lastAnswer has passed
+}
+
+// pruned is a search in which open operations don't double the work. It puts an open operation
+// before the last answer only if it changes the state, and if the next step would be illegal or
+// lead to another state without it. All others come at the end.
+//
+// Each order that it finds is one of the plain search. And if there is any order, it finds one: an
+// open operation that breaks the rule can move to the end, and all steps stay legal. That takes a
+// model that accepts [Unknown] in any state, so ok is false if the model refuses it at the end.
+func (c *checker) pruned(parts [][]porcupine.Operation, orders bool) (s search, ok bool) {
+	var refused atomic.Bool
+	model := porcupine.Model{
+		Init: func() any { return position{state: c.model.Init()} },
+		Step: func(state, input, output any) (bool, any) {
+			if refused.Load() {
+				return false, nil
+			}
+			from := state.(position)
+			to, legal := c.advance(from, input, output)
+			if !legal {
+				refused.CompareAndSwap(false, from.ended)
+				return false, nil
+			}
+			return true, to
+		},
+		Equal: func(a, b any) bool {
+			p, q := a.(position), b.(position)
+			return p.ended == q.ended && p.unseen == q.unseen && c.model.Equal(p.state, q.state) &&
+				(!p.unseen || c.model.Equal(p.before, q.before))
+		},
+	}
+	if hash := c.model.Hash; hash != nil {
+		model.Hash = func(p any) uint64 { return hash(p.(position).state) }
+	}
+	parts = slices.Clone(parts)
+	for i := range parts {
+		parts[i] = withLastAnswer(parts[i])
+	}
+	s = c.ask(model, parts, orders)
+	s.pruned = true
+	return s, !refused.Load()
+}
+
+// advance takes a step of the pruned search.
+func (c *checker) advance(from position, input, output any) (to position, legal bool) {
+	if input == (lastAnswer{}) {
+		return position{state: from.state, ended: true}, true
+	}
+	open := output == optional{}
+	if open {
+		output = Unknown{}
+	}
+	legal, next := c.model.Step(from.state, input, output)
+	if !legal || from.ended {
+		return position{state: next, ended: from.ended}, legal
+	}
+	if open && c.same(from.state, next) {
+		return to, false
+	}
+	if from.unseen {
+		legal, without := c.model.Step(from.before, input, output)
+		if legal && c.same(without, next) {
+			return to, false
+		}
+	}
+	if open {
+		return position{state: next, unseen: true, before: from.state}, true
+	}
+	return position{state: next}, true
+}
