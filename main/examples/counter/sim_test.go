@@ -1,0 +1,80 @@
+package main
+
+// This file runs the counter in the simulator, under lost messages, partitions and crashes, and
+// checks that what its clients see is linearizable:
+//
+//	go test ./main/examples/counter -run Faults -lab.seeds=100
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+
+	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/linear"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm"
+	"6.824/raft/rsm/rsmtest"
+)
+
+var suite = labtest.Suite{Name: "counter", Scenarios: []labtest.Scenario{
+	{Name: "TestFaults", Doc: "clients add and read while things break", Seeds: 5, Run: faults},
+}}
+
+func TestFaults(t *testing.T) { suite.Test(t) }
+
+// add is the input of an operation. Adding 0 is a read.
+type add int
+
+func (n add) ReadOnly() bool { return n == 0 }
+
+// model is the counter on one machine that never fails.
+var model = porcupine.Model{
+	Init: func() any { return 0 },
+	Step: func(state, input, output any) (bool, any) {
+		sum := state.(int) + int(input.(add))
+		return output == sum || output == linear.Unknown{}, sum
+	},
+}
+
+func faults(w *sim.World) {
+	const span = 5 * time.Second
+	servers := rsmtest.NewReplicas(w, "counter", 3, func(p rsmtest.Peer) rsmtest.Server {
+		config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister}
+		p.Simulated(&config)
+		c := newCounter(config)
+		p.Serve(c, c.Raft())
+		return c
+	})
+	servers.Start()
+	w.Inject(fault.Swarm(w.Rand("faults"), servers.Names(), span,
+		"flaky-links", "random-partitions", "churn"))
+	history, clients := sim.NewHistory(w, model), sim.NewWorkload(w)
+	clients.Start(3, func(number int) sim.Client {
+		name := linear.ClientName(number)
+		client, r := newClient(servers.Dialer(name).Ends), w.Rand(name)
+		request := func(a *sim.Actor) {
+			ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+			defer cancel()
+			n, call := r.IntN(3), client.Write
+			if n == 0 {
+				call = client.Read
+			}
+			done := history.Invoke(number, add(n))
+			if sum, err := call(ctx, n); err == nil {
+				done(sum)
+			} else {
+				done(linear.Unknown{}) // it may have been executed, or may still be
+			}
+		}
+		return sim.Client{Name: name, Pause: sim.RandomPause(r, span/100), Request: request}
+	})
+	w.AtLeastInTen("operations", 300)
+	w.Sleep(span)
+	w.Heal()
+	clients.Stop()
+	w.Wait()
+}
