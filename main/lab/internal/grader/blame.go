@@ -51,6 +51,9 @@ func (a *attempt) blame(err error, dir string) error {
 	if broken, ok := errors.AsType[*gotool.BuildError](err); ok {
 		return a.blameBuild(broken.Output, dir)
 	}
+	if other, ok := errors.AsType[course.APIError](err); ok {
+		return problem("it does not build\n" + other.Error())
+	}
 	_, syntax := errors.AsType[*scanner.Error](err)
 	_, syntaxes := errors.AsType[scanner.ErrorList](err)
 	_, start := errors.AsType[testbin.StartError](err)

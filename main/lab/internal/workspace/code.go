@@ -148,6 +148,9 @@ func (ws *Workspace) tryTesters(ctx context.Context, repo *course.Repo, testers 
 		if err != nil {
 			return nil, err
 		}
+		if !ready.OtherAPI.IsZero() {
+			return nil, course.APIError(ready.OtherAPI.In(ws.Out.Words))
+		}
 		if err = build(ready); err == nil {
 			return ready, nil
 		}
