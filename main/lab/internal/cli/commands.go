@@ -75,8 +75,9 @@ var subcommands = []*subcommand{
 	{name: "site", synopsis: "-o DIR [flags]", flags: siteCmd,
 		help: []helpLine{{"-o DIR", "write the assignments, playground and tours as a site"}}},
 	{name: "new", synopsis: "LAB DIRECTORY [-lang zh], or new -update [DIRECTORY]", operands: 2,
-		flags: newCmd, complete: skeletons, help: []helpLine{
-			{"LAB DIRECTORY", "begin a lab of your own: what its tests need, to be filled in"}}},
+		flags: newCmd, complete: newChoices, help: []helpLine{
+			{"LAB DIRECTORY", "begin a lab of your own: what its tests need, to be filled in"},
+			{"protocol DIRECTORY", "begin a protocol of your own, with a test under faults"}}},
 	{name: "handout", synopsis: "LAB DIRECTORY [-lang zh]", operands: 2, flags: handoutCmd,
 		complete: skeletons, help: []helpLine{
 			{"LAB DIRECTORY", "write a kit for students, without the solution of that lab"}}},

@@ -78,6 +78,8 @@ func shells(context.Context, string) []string { return []string{"bash", "fish", 
 
 func skeletons(context.Context, string) []string { return skeleton.Labs() }
 
+func newChoices(context.Context, string) []string { return skeleton.Choices() }
+
 func labs(ctx context.Context, _ string) []string { return labsAndTests(ctx, "") }
 
 // labsAndTests returns the labs, and after a slash also their tests as lab/test. It builds

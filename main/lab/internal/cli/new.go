@@ -38,10 +38,10 @@ func newCmd(f *flag.FlagSet) action {
 		if len(args) != 2 {
 			return fmt.Errorf("lab new needs a lab (%s) and a new directory, as in: "+
 				"lab new raft ./mine",
-				strings.Join(skeleton.Labs(), ", "))
+				strings.Join(skeleton.Choices(), ", "))
 		}
 		lab, dir := args[0], args[1]
-		if known := skeleton.Labs(); !slices.Contains(known, lab) {
+		if known := skeleton.Choices(); !slices.Contains(known, lab) {
 			return suggest.Unknown("lab", lab, known)
 		}
 		if err := withLibrary(ctx, lang, out, func(kit string) error {
@@ -68,14 +68,19 @@ func withLibrary(ctx context.Context, lang words.Language, out screen.Screen,
 
 // welcome says what a new module has, and what to type first.
 func welcome(out screen.Screen, lab, dir string, lang words.Language) {
+	run := "lab run"
+	if out.Lab != "" && out.Lab != "lab" { // a path or go run, which may not work over there
+		run = "go tool lab run"
+	}
+	if lab == skeleton.Protocol {
+		fmt.Fprintf(out, "%s\n%s\n\n    cd %s\n    %s\n", skeleton.Carried(lang, nil),
+			skeleton.Texts.Say(lang, "skeleton.protocol"), shell.Path(dir), run)
+		return
+	}
 	fmt.Fprintf(out, "%s\n\n",
 		skeleton.Texts.Say(lang, "skeleton.written", "file", filepath.Join(dir, skeleton.Page)))
 	for _, part := range skeleton.Parts(lab, lang) {
 		fmt.Fprintf(out, "    %-11s %s\n", part.As, part.Title)
-	}
-	run := "lab run"
-	if out.Lab != "" && out.Lab != "lab" { // a path or go run, which may not work over there
-		run = "go tool lab run"
 	}
 	fmt.Fprintf(out, "\n%s\n%s\n\n    cd %s\n    %s\n", skeleton.Carried(lang, handout.Given(lab)),
 		skeleton.Texts.Say(lang, "skeleton.go"), shell.Path(dir), run)
@@ -90,7 +95,7 @@ func updateModule(ctx context.Context, args []string, lang words.Language,
 	dir := cmp.Or(strings.Join(args, ""), ".")
 	module, lab := course.ModuleAround(dir), ""
 	if module != "" && home.IsDir(dir) {
-		lab = skeleton.LabOf(module)
+		lab = skeleton.ChoiceOf(module)
 	}
 	if lab == "" {
 		return fmt.Errorf("new: %s is not in a module that lab new has begun", dir)

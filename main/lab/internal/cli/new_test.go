@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -54,6 +55,34 @@ func TestNewModuleMoves(t *testing.T) {
 		require.Equal(t, command.Failure, status, out+errOut)
 		require.Contains(t, out, want)
 	}
+}
+
+func TestNewProtocolIsRedUntilItsNodesAgree(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := filepath.Join(t.TempDir(), "my protocol")
+	onCode(t, command.Success, "", "new", "protocol", dir)
+	onCode(t, command.Success, "", "new", "-update", dir)
+	require.NotContains(t, readFile(t, dir, ".github/workflows/lab.yml"), "grade")
+	require.Contains(t, readFile(t, dir, ".lab/raft/raft.go"), "func Make(")
+	status, out, errOut := labIn(t, t.Context(), dir, "run", "./TestCalm", "-shrink=false")
+	require.Equal(t, command.Failure, status, out+errOut)
+	require.Contains(t, out, "linearizability")
+
+	// Without faults, it is enough that one node answers for all.
+	code := readFile(t, dir, "protocol.go")
+	for _, rpc := range []string{"Put(value", "Get(_"} {
+		code = strings.Replace(code, rpc+" int, reply *Reply) {", fmt.Sprintf(`%s(value int,
+			reply *Reply) {
+			if n.me != 0 {
+				n.peers[0].Call("Node.%[1]s", value, reply)
+				return
+			}`, rpc[:3]), 1)
+	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "protocol.go"), []byte(code), 0o644))
+	test := exec.Command("go", "test", "-mod=readonly", "-run=Calm")
+	test.Dir = dir
+	output, err := test.CombinedOutput()
+	require.NoError(t, err, "%s", output)
 }
 
 func TestNewModuleSaysWhichSolutionsItHas(t *testing.T) {

@@ -106,6 +106,9 @@ func libraryOf(ctx context.Context, root, lab string) (bundle.Files, error) {
 	if home.Handout(root) == lab {
 		return bundle.Read(ctx, root)
 	}
+	if lab == skeleton.Protocol {
+		return protocolLibrary(ctx, root)
+	}
 	s, err := load(ctx, root)
 	if err != nil {
 		return nil, err

@@ -102,7 +102,11 @@ func carry(module string, library bundle.Files) error {
 		atomicfile.Save(filepath.Join(module, "go.mod"), mod))
 	_, missing := os.Stat(filepath.Join(module, workflowFile))
 	if errors.Is(missing, fs.ErrNotExist) {
-		err = errors.Join(err, writeFiles(module, bundle.Files{workflowFile: workflowIn(".")}))
+		text := workflowIn(".")
+		if home.Handout(root) == skeleton.Protocol {
+			text = protocolWorkflow()
+		}
+		err = errors.Join(err, writeFiles(module, bundle.Files{workflowFile: text}))
 	}
 	return err
 }

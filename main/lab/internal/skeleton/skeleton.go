@@ -23,8 +23,15 @@ import (
 
 // Each lab is a directory. Its files end in .txt, so that Go does not take them for this module's.
 //
-//go:embed labs failures*.md skeleton.words
+//go:embed labs protocol failures*.md skeleton.words
 var files embed.FS
+
+// Protocol stands in the place of a lab for a protocol of the user's own. Its skeleton has a test,
+// but no assignment.
+const Protocol = "protocol"
+
+// Choices lists what lab new can begin.
+func Choices() []string { return append(Labs(), Protocol) }
 
 // Labs lists the labs that there is a skeleton for.
 func Labs() (names []string) {
@@ -75,7 +82,7 @@ func WriteIn(lang words.Language, lab, dir, kit string, given ...string) error {
 	if err != nil {
 		return err
 	}
-	if !slices.Contains(Labs(), lab) {
+	if !slices.Contains(Choices(), lab) {
 		return fmt.Errorf("no skeleton for %q", lab)
 	}
 	texts, err := read(lab, lang)
@@ -89,8 +96,10 @@ func WriteIn(lang words.Language, lab, dir, kit string, given ...string) error {
 	for _, text := range texts {
 		newer = newer || usesNewer(text)
 	}
-	if err := addPages(texts, lab, kit, lang, given); err != nil {
-		return err
+	if lab != Protocol {
+		if err := addPages(texts, lab, kit, lang, given); err != nil {
+			return err
+		}
 	}
 	if texts["go.mod"], err = goMod(lab, kit, newer); err != nil {
 		return err
@@ -109,8 +118,16 @@ func WriteIn(lang words.Language, lab, dir, kit string, given ...string) error {
 	return nil
 }
 
-// LabOf returns the lab that a module was begun for, "" if there is no telling.
+// LabOf returns the lab that a module was begun for, "" if there is no telling or it is no lab.
 func LabOf(module string) string {
+	if lab := ChoiceOf(module); lab != Protocol {
+		return lab
+	}
+	return ""
+}
+
+// ChoiceOf is like [LabOf], but may also return [Protocol].
+func ChoiceOf(module string) string {
 	if lab := home.Handout(filepath.Join(module, home.Carried)); lab != "" {
 		return lab
 	}
@@ -146,7 +163,11 @@ func goMod(lab, kit string, newer bool) ([]byte, error) {
 // read returns the files of a lab by name, without its pages. The Raft of 2025 has other types than
 // that of 2022, and the same pages and tests.
 func read(lab string, lang words.Language) (map[string][]byte, error) {
-	names, err := fs.Glob(files, path.Join("labs", lab, "*.txt"))
+	dir := path.Join("labs", lab)
+	if lab == Protocol {
+		dir = Protocol
+	}
+	names, err := fs.Glob(files, path.Join(dir, "*.txt"))
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,8 @@ var Documents = []string{"README.md", "*/TOUR.md", "main/agreement/TOUR.md",
 	"main/docs/install.md", "main/docs/run.md", "main/docs/failures.md", "main/docs/labs.md",
 	"*/*/hints.txt", "*/*/*/hints.txt", "*/*/*/*/hints.txt", "*/*/*/*/*/hints.txt",
 	"main/lab/internal/skeleton/*.md", "main/lab/internal/skeleton/labs/*/README.md.txt",
-	"main/lab/internal/skeleton/labs/*/*" + CodeExt, "main/lab/internal/handout/README.md.txt"}
+	"main/lab/internal/skeleton/labs/*/*" + CodeExt,
+	"main/lab/internal/skeleton/protocol/*" + CodeExt, "main/lab/internal/handout/README.md.txt"}
 
 // Find returns the documents that match patterns, without translations.
 func Find(tree fs.FS, patterns []string) (names []string) {

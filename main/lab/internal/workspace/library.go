@@ -86,7 +86,7 @@ func (l *lender) lend(ctx context.Context, module string) (string, error) {
 
 // remedy returns the command that makes a module use lab's library permanently.
 func (l *lender) remedy(module string) string {
-	if lab := skeleton.LabOf(module); lab != "" && home.RequireLab(l.root, lab) == nil {
+	if lab := skeleton.ChoiceOf(module); lab != "" && home.RequireLab(l.root, lab) == nil {
 		return "lab new -update " + shell.Path(module)
 	}
 	command := fmt.Sprintf("go -C %s mod edit -replace %s", shell.Path(module),
