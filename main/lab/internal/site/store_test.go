@@ -54,11 +54,13 @@ func TestStoreBuildsOnceForTheSameInputs(t *testing.T) {
 
 	for name, text := range map[string]string{"vendor": "", "go.mod": "replace a => ../a"} {
 		write(t, s.Root, name, text)
-		require.True(t, builds("a", nothing) && builds("a", nothing), name)
+		require.True(t, builds("a", nothing), name)
+		require.True(t, builds("a", nothing), "again with "+name)
 		require.NoError(t, os.Remove(filepath.Join(s.Root, name)))
 	}
 	if os.Symlink(t.TempDir(), filepath.Join(s.Root, "raft/linked")) == nil {
-		require.True(t, builds("a", nothing) && builds("a", nothing), "a linked folder")
+		require.True(t, builds("a", nothing), "a linked folder")
+		require.True(t, builds("a", nothing), "again with a linked folder")
 	}
 
 	s.Carried = Files{"d": []byte("d")}
