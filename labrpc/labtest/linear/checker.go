@@ -33,19 +33,18 @@ func newChecker(model porcupine.Model, patience time.Duration) *checker {
 func (c *checker) guard() {
 	c.partition, c.model.Partition, c.model.PartitionEvent = c.model.Partition, nil, nil
 	step, inContext, equal := c.model.Step, c.model.StepContext, c.model.Equal
-	if inContext != nil {
-		step = func(state, input, output any) (bool, any) {
-			return inContext(context.Background(), state, input, output)
-		}
-		c.model.StepContext = func(ctx context.Context, state, input, output any) (ok bool,
-			next any) {
-			defer c.catch("Step at input %+v, output %+v, state %+v", input, output, state)
-			return inContext(ctx, state, input, output)
+	if inContext == nil {
+		inContext = func(_ context.Context, state, input, output any) (bool, any) {
+			return step(state, input, output)
 		}
 	}
-	c.model.Step = func(state, input, output any) (ok bool, next any) {
+	guarded := func(ctx context.Context, state, input, output any) (ok bool, next any) {
 		defer c.catch("Step at input %+v, output %+v, state %+v", input, output, state)
-		return step(state, input, output)
+		return inContext(ctx, state, input, output)
+	}
+	c.model.StepContext = guarded
+	c.model.Step = func(state, input, output any) (bool, any) {
+		return guarded(context.Background(), state, input, output)
 	}
 	if equal == nil {
 		equal = func(a, b any) bool { return a == b } // which panics for states such as maps

@@ -1,6 +1,8 @@
 package linear
 
 import (
+	"cmp"
+	"context"
 	"math"
 	"slices"
 	"sync/atomic"
@@ -24,25 +26,36 @@ func (s search) orders() (orders [][]porcupine.Operation) {
 		}
 		orders = append(orders, order)
 	}
+	slices.SortFunc(orders, func(a, b []porcupine.Operation) int { // porcupine has them in a map
+		return slices.CompareFunc(a, b, func(x, y porcupine.Operation) int {
+			return cmp.Or(cmp.Compare(x.Call, y.Call), cmp.Compare(x.ClientId, y.ClientId),
+				cmp.Compare(x.Return, y.Return))
+		})
+	})
 	return orders
 }
 
-// The pruned search costs more per step. So it takes over only from a plain one that has more than
-// fewOpen open operations, and has tried plainSteps steps per operation.
+// With more than fewOpen open operations, either search can be the faster one by far. So they take
+// turns, with four times as many steps in each round. Counting steps, and not time, makes the same
+// search win on every machine. If neither wins, the plain search gets the remaining time.
 const (
 	fewOpen    = 4
-	plainSteps = 200
+	firstSteps = 200 // per operation
+	mostSteps  = 4_000_000
 )
 
 // search looks for a linearization of each part. With orders, it keeps the longest ones.
 func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
 	all := slices.Concat(parts...)
-	if countOpen(all) > fewOpen {
-		if s, ok := c.plainFor(int64(plainSteps*len(all)), parts, orders); ok {
+	for steps := int64(firstSteps * len(all)); countOpen(all) > fewOpen; steps *= 4 {
+		if s, ok := c.askFor(steps, c.model, parts, orders); ok {
 			return s
 		}
-		if s, ok := c.pruned(parts, orders); ok {
+		if s, ok := c.pruned(steps, parts, orders); ok {
 			return s
+		}
+		if 4*steps > mostSteps {
+			break
 		}
 	}
 	return c.ask(c.model, parts, orders)
@@ -62,17 +75,21 @@ func (c *checker) ask(model porcupine.Model, parts [][]porcupine.Operation, orde
 	return search{result: result, info: info}
 }
 
-// plainFor is the plain search. ok is false if it needs more than so many steps.
-func (c *checker) plainFor(steps int64, parts [][]porcupine.Operation,
+// askFor is ask with a limit on the steps, and a comparison of two states counts as one. ok is
+// false if the search needs more.
+func (c *checker) askFor(steps int64, model porcupine.Model, parts [][]porcupine.Operation,
 	orders bool) (s search, ok bool) {
 	var taken atomic.Int64
-	model := c.model
-	model.StepContext = nil
-	model.Step = func(state, input, output any) (bool, any) {
+	step, equal := model.StepContext, model.Equal
+	model.StepContext = func(ctx context.Context, state, input, output any) (bool, any) {
 		if taken.Add(1) > steps {
 			return false, nil // without any legal step, porcupine soon ends
 		}
-		return c.model.Step(state, input, output)
+		return step(ctx, state, input, output)
+	}
+	model.Equal = func(a, b any) bool {
+		taken.Add(1)
+		return equal(a, b)
 	}
 	s = c.ask(model, parts, orders)
 	return s, taken.Load() <= steps
@@ -139,23 +156,26 @@ type position struct {
 	ended  bool // lastAnswer has passed
 }
 
-// pruned is a search in which open operations don't double the work. It puts an open operation
-// before the last answer only if it changes the state, and if the next step would be illegal or
-// lead to another state without it. All others come at the end.
+// pruned is a search in which open operations that nobody saw, such as overwritten writes, don't
+// double the work. It puts an open operation before the last answer only if it changes the state,
+// and if the next step would be illegal or lead to another state without it. All others come at the
+// end.
 //
 // Each order that it finds is one of the plain search. And if there is any order, it finds one: an
 // open operation that breaks the rule can move to the end, and all steps stay legal. That takes a
-// model that accepts [Unknown] in any state, so ok is false if the model refuses it at the end.
-func (c *checker) pruned(parts [][]porcupine.Operation, orders bool) (s search, ok bool) {
+// model that accepts [Unknown] in any state, so ok is false if the model refuses it at the end,
+// or if the steps run out.
+func (c *checker) pruned(steps int64, parts [][]porcupine.Operation,
+	orders bool) (s search, ok bool) {
 	var refused atomic.Bool
 	model := porcupine.Model{
 		Init: func() any { return position{state: c.model.Init()} },
-		Step: func(state, input, output any) (bool, any) {
+		StepContext: func(ctx context.Context, state, input, output any) (bool, any) {
 			if refused.Load() {
 				return false, nil
 			}
 			from := state.(position)
-			to, legal := c.advance(from, input, output)
+			to, legal := c.advance(ctx, from, input, output)
 			if !legal {
 				refused.CompareAndSwap(false, from.ended)
 				return false, nil
@@ -175,13 +195,14 @@ func (c *checker) pruned(parts [][]porcupine.Operation, orders bool) (s search, 
 	for i := range parts {
 		parts[i] = withLastAnswer(parts[i])
 	}
-	s = c.ask(model, parts, orders)
+	s, ok = c.askFor(steps, model, parts, orders)
 	s.pruned = true
-	return s, !refused.Load()
+	return s, ok && !refused.Load()
 }
 
 // advance takes a step of the pruned search.
-func (c *checker) advance(from position, input, output any) (to position, legal bool) {
+func (c *checker) advance(ctx context.Context, from position,
+	input, output any) (to position, legal bool) {
 	if input == (lastAnswer{}) {
 		return position{state: from.state, ended: true}, true
 	}
@@ -189,7 +210,7 @@ func (c *checker) advance(from position, input, output any) (to position, legal 
 	if open {
 		output = Unknown{}
 	}
-	legal, next := c.model.Step(from.state, input, output)
+	legal, next := c.model.StepContext(ctx, from.state, input, output)
 	if !legal || from.ended {
 		return position{state: next, ended: from.ended}, legal
 	}
@@ -197,7 +218,7 @@ func (c *checker) advance(from position, input, output any) (to position, legal 
 		return to, false
 	}
 	if from.unseen {
-		legal, without := c.model.Step(from.before, input, output)
+		legal, without := c.model.StepContext(ctx, from.before, input, output)
 		if legal && c.same(without, next) {
 			return to, false
 		}

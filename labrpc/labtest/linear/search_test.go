@@ -1,7 +1,9 @@
 package linear
 
 import (
+	"context"
 	"math/rand/v2"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -49,7 +51,8 @@ func TestPrunedSearchAgreesWithPorcupine(t *testing.T) {
 					Answered: r.IntN(2) == 0})
 			}
 			ops := operations(history)
-			found, ok := newChecker(model, time.Minute).pruned([][]porcupine.Operation{ops}, true)
+			found, ok := newChecker(model, time.Minute).pruned(mostSteps,
+				[][]porcupine.Operation{ops}, true)
 			if !ok {
 				require.Equal(t, "refuses Unknown", name)
 				continue
@@ -83,4 +86,57 @@ func TestOpenWritesAreDecided(t *testing.T) {
 	require.Len(t, Orders(register, history)[0].Order, len(history))
 	add(0, 3, true) // a write happens only once
 	require.Same(t, history[len(history)-1], Judge(register, history, 5*time.Second).Wrong)
+}
+
+// openAdds returns unanswered adds of 1 to n, and then a read.
+func openAdds(n, read int) (history []*Operation) {
+	for i := range n {
+		history = append(history, &Operation{Client: i, Input: i + 1, Call: Moment{Seq: i}})
+	}
+	at := Moment{Seq: n}
+	return append(history,
+		&Operation{Client: n, Input: 0, Output: read, Call: at, Return: at, Answered: true})
+}
+
+func add(state, input, output any) (bool, any) {
+	sum := state.(int) + input.(int)
+	return output == sum || output == Unknown{}, sum
+}
+
+// In a counter each open operation matters, so pruning only adds work.
+func TestOpenAddsCostLittleMoreThanInPorcupine(t *testing.T) {
+	var work atomic.Int64
+	model := porcupine.Model{Init: func() any { return 0 }, Step: add,
+		Equal: func(a, b any) bool { work.Add(1); return a == b }}
+	history := openAdds(13, 0)
+	require.True(t, porcupine.CheckOperations(model, operations(history)))
+	plain := work.Swap(0)
+	require.Zero(t, Judge(model, history, time.Minute))
+	require.Less(t, work.Load(), 8*plain)
+}
+
+func TestEachSearchCancelsTheModelsStep(t *testing.T) {
+	var background atomic.Bool
+	model := porcupine.Model{Init: func() any { return 0 },
+		StepContext: func(ctx context.Context, state, input, output any) (bool, any) {
+			background.CompareAndSwap(false, ctx.Done() == nil)
+			return add(state, input, output)
+		}}
+	require.Zero(t, Judge(model, openAdds(10, 0), time.Minute))
+	require.False(t, background.Load())
+}
+
+func TestExplanationIsAlwaysTheSame(t *testing.T) {
+	swap := porcupine.Model{Init: func() any { return 0 },
+		Step: func(state, input, output any) (bool, any) { return output == state, input }}
+	var history []*Operation
+	for i := range 4 { // any one of them can come first, and none second
+		history = append(history, &Operation{Client: i, Input: i + 1, Output: 0,
+			Call: Moment{Seq: i}, Return: Moment{Seq: 9}, Answered: true})
+	}
+	first := Check(swap, history, time.Minute)
+	require.NotEmpty(t, first)
+	for range 20 {
+		require.Equal(t, first, Check(swap, history, time.Minute))
+	}
 }
