@@ -115,8 +115,8 @@ func (m *latecomer) line() trace.Told {
 		what = contract.Say("%s %s", what, trace.AppendValue(nil, body, mostInLine))
 	}
 	return saying(trace.Told{At: m.arrived, Who: m.receiver, Seq: m.seq, Blamed: true},
-		contract.Say("gets a late message: %s, which %s sent at %s", what, m.sender,
-			trace.Stamp(m.sent)))
+		contract.Say("gets a late message, a possible cause: %s, which %s sent at %s", what,
+			m.sender, trace.Stamp(m.sent)))
 }
 
 // mostInLine bounds the items of a list and the bytes of a text in a message that a story shows.
