@@ -11,6 +11,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -146,9 +147,12 @@ func newSuite(name string, p gotool.Package) Suite {
 	return s
 }
 
+// subject matches the words before the gist, as in "Package pbft, for study, is ".
+var subject = regexp.MustCompile(`^Package \w+(, [^,]+,)? (is )?`)
+
 // gist returns the beginning of what a package says about itself: "a key/value store", say.
 func gist(p gotool.Package) string {
-	doc := strings.TrimPrefix(strings.TrimPrefix(p.Doc, "Package "+p.Name+" "), "is ")
+	doc := subject.ReplaceAllString(p.Doc, "")
 	doc, _, _ = strings.Cut(doc, " (") // its paper
 	doc, _, _ = strings.Cut(doc, ": ")
 	return strings.NewReplacer("[", "", "]", "").Replace(strings.TrimSuffix(doc, "."))
