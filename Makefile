@@ -57,7 +57,7 @@ have-go:
 	$(if $(shell command -v $(GO) 2>/dev/null),,$(error no Go on PATH: see https://go.dev/dl))
 
 # Compilers are faster if they collect less garbage, but tests are not. go vet is in make lint.
-GOTEST = $(GO) test -toolexec='env GOGC=400' -vet=off -timeout $(TIMEOUT)
+GOTEST = $(GO) test -toolexec='env GOGC=off GOMEMLIMIT=512MiB' -vet=off -timeout $(TIMEOUT)
 
 test: ## the quick tier of the root module's tests; with LAB_TIER=full, both tiers
 	@echo "$(GO) test $(PKG) $(if $(EXCEPT),(except $(EXCEPT)))"

@@ -33,7 +33,7 @@ var bin = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	cmd := exec.Command("go", "build", "-o", dir, "6.824/main/mrcoordinator",
+	cmd := exec.Command("go", "build", "-ldflags=-w", "-o", dir, "6.824/main/mrcoordinator",
 		"6.824/main/mrworker", "6.824/main/mrsequential")
 	cmd.Stderr = os.Stderr
 	return dir, cmd.Run()

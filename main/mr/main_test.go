@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 		}
 		defer os.RemoveAll(dir)
 		command = filepath.Join(dir, "mr")
-		if out, err := exec.Command("go", "build", "-o", command,
+		if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", command,
 			".").CombinedOutput(); err != nil {
 			panic(string(out))
 		}

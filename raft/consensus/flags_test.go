@@ -2,8 +2,22 @@ package consensus
 
 import (
 	"flag"
+	"testing"
 
 	_ "6.824/labrpc/labtest" // the -lab flags, so that go test ./raft/... accepts them
+	"6.824/labrpc/labtest/tier"
 )
 
-var schedules = flag.Int("schedules", 200, "number of schedules of TestRandomSchedules")
+var chosenSchedules = flag.Int("schedules", 0,
+	"number of random schedules per test (default 40, and 200 with the long tier)")
+
+// schedules returns how many random schedules a test runs.
+func schedules(t *testing.T) int {
+	if *chosenSchedules > 0 {
+		return *chosenSchedules
+	}
+	if _, long := tier.Chosen(t); long {
+		return 200
+	}
+	return 40
+}

@@ -21,4 +21,4 @@ func run(t *testing.T, pace []tinyraft.Pace, opts ...labtest.Option) {
 	}, opts...)
 }
 
-func TestTinyKV(t *testing.T) { run(t, nil, labtest.FewSeeds(3)) }
+func TestTinyKV(t *testing.T) { run(t, nil, labtest.FewSeeds(3), labtest.Tiered()) }

@@ -78,14 +78,15 @@ func TestGeneratorsKeepTheirPromises(t *testing.T) {
 				require.NotEmpty(t, s, g.Name)
 			}
 			require.LessOrEqual(t, mostDown(s, nodes), minority(len(nodes)), "%s:\n%s", g.Name, s)
-			drawn[s.String()] = true
+			text := s.String()
+			drawn[text] = true
 			largest = max(largest, len(s))
 			var b bytes.Buffer
 			_, err := s.WriteTo(&b)
 			require.NoError(t, err)
 			loaded, err := Load(&b)
 			require.NoError(t, err)
-			require.Equal(t, s.String(), loaded.String())
+			require.Equal(t, text, loaded.String())
 		})
 		// of three spans, where the nodes play no part
 		require.Greater(t, len(drawn), draws*5/2, g.Name)

@@ -11,7 +11,7 @@ import (
 func TestTinyPow(t *testing.T) {
 	powtest.Run(t, powtest.Implementation[node]{Make: start, Supply: supply},
 		labtest.Can(powtest.Persistence, powtest.Retargeting, labtest.Machines),
-		labtest.FewSeeds(2))
+		labtest.FewSeeds(2), labtest.Tiered())
 }
 
 // TestForgetful checks that the suite is fair to a ledger that keeps its chain in memory.

@@ -18,4 +18,4 @@ func run(t *testing.T, pace []tinyraft.Pace, opts ...labtest.Option) {
 	}, opts...)
 }
 
-func TestTinyRaft(t *testing.T) { run(t, nil, labtest.FewSeeds(2)) }
+func TestTinyRaft(t *testing.T) { run(t, nil, labtest.FewSeeds(2), labtest.Tiered()) }

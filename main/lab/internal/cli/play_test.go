@@ -185,6 +185,7 @@ func TestPlayAnswersOnlyAsLoopback(t *testing.T) {
 }
 
 func TestPlayEndsIfTheUsersRaftDoesNotBuild(t *testing.T) {
+	tier.Long(t, "it compiles the simulator for WebAssembly")
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS("../course/testdata/interleavings")))
 	broken := []byte("package raft\n\nvar _ = nowhere\n")

@@ -8,12 +8,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/labtest/trace"
 )
 
 // Correct code breaks no rule, whatever the network and the crashes do. TestFirstHints in package
 // cli checks the findings on wrong code.
 func TestCorrectCodeShowsNoBreach(t *testing.T) {
+	tier.Long(t, "it builds and runs the tests of tinyraft")
 	dir := t.TempDir()
 	cmd := exec.CommandContext(t.Context(), "go", "test", "6.824/raft/rafttest/tinyraft",
 		"-count=1",

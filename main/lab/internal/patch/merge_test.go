@@ -58,7 +58,7 @@ func TestMerge(t *testing.T) {
 	require.Equal(t, []bool{true, false, true}, merged, "the second changes a constant")
 
 	binary := filepath.Join(scratch, "p")
-	build := exec.Command("go", "build", "-overlay", overlay, "-o", binary)
+	build := exec.Command("go", "build", "-ldflags=-w", "-overlay", overlay, "-o", binary)
 	build.Dir = root
 	out, err := build.CombinedOutput()
 	require.NoError(t, err, "%s", out)
