@@ -17,7 +17,7 @@ const download = (() => {
   /** @param {BuildStatus} status */
   function show({ doing, done, total, seconds }) {
     const step = say(doing, { done, total });
-    write(byId('step'), say('play.page.building.step', { step, seconds }));
+    write(byId('build-step'), say('play.page.building.step', { step, seconds }));
     if (total) update(byId('bar'), { max: total, value: done });
     else byId('bar').removeAttribute('value');
     byId('building').hidden = false;
