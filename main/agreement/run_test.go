@@ -56,15 +56,10 @@ func TestManualsQuoteTheOutput(t *testing.T) {
 	here, err := os.Getwd()
 	require.NoError(t, err)
 	t.Chdir(t.TempDir())
-	for flags, manuals := range map[string][]string{
-		"-n 4": {"README.md", "../../README.md"},
-		"-protocols paxos -n 3 -break lies -o run.html": {"README.md"},
-	} {
+	for _, flags := range []string{"-n 4", "-protocols paxos -n 3 -break lies -o run.html"} {
 		status, stdout, stderr := runCommand(t, flags)
 		require.Equal(t, command.Success, status, stderr)
-		for _, manual := range manuals {
-			doctest.Check(t, filepath.Join(here, manual), "go run ./main/agreement "+flags, stdout)
-		}
+		doctest.Check(t, filepath.Join(here, "README.md"), "go run ./main/agreement "+flags, stdout)
 	}
 }
 

@@ -137,3 +137,27 @@ func TestHeadlineFiguresAreFromThePerformancePage(t *testing.T) {
 		require.True(t, whole.Match(pages[performance]), "%s lacks %q", performance, m[1])
 	}
 }
+
+// A script finds only the first element with an id, so a second one would be a dead control.
+func TestWebPagesHaveEachIDOnce(t *testing.T) {
+	for name, page := range files(t, repository, ".html") {
+		seen := map[string]bool{}
+		for _, id := range regexp.MustCompile(`\sid="[^"]+"`).FindAllString(string(page), -1) {
+			require.False(t, seen[id], "%s has%s twice", name, id)
+			seen[id] = true
+		}
+	}
+}
+
+func TestReadmeQuotesTheCounter(t *testing.T) {
+	readme, err := fs.ReadFile(repository, "README.md")
+	require.NoError(t, err)
+	source, err := fs.ReadFile(repository, "main/examples/counter/counter.go")
+	require.NoError(t, err)
+	block := regexp.MustCompile("(?s)```go\n(.*?)\n```").FindSubmatch(readme)
+	require.NotNil(t, block)
+	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	for passage := range strings.SplitSeq(string(block[1]), "\n\n") {
+		require.Contains(t, words(string(source)), words(passage))
+	}
+}

@@ -25,11 +25,18 @@ func TestManualQuotesAVerdict(t *testing.T) {
 	doctest.Check(t, "main/docs/run.md", command, outputOf(t, command))
 }
 
+func TestReadmeQuotesAReport(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := repository(t, "interleavings", "raft/raft.go",
+		" && (rf.votedFor == -1 || rf.votedFor == args.CandidateId)", "")
+	out, _ := onCode(t, command.Failure, dir, "run", "raft/*2A")
+	doctest.Check(t, "README.md", "lab run 'raft/*2A' -code DIR", out)
+}
+
 func TestManualQuotesFigure8(t *testing.T) {
 	tier.Long(t, "it builds a lab and its mutant, and shrinks a failure")
 	const page, command = "main/docs/failures.md", "lab mutants raft -v -run old-term"
 	out := outputOf(t, command)
-	doctest.Check(t, "README.md", command, out)
 	doctest.Check(t, page, command, out)
 
 	out = outputOf(t, command+" -shrink")
