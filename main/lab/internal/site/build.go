@@ -45,7 +45,7 @@ func (b Builder) Native(ctx context.Context) (string, error) {
 // Wasm returns one of the [catalog.Parts] for the browser. It names no path of this machine, and
 // is gzipped, since many web hosts would serve it uncompressed.
 func (b Builder) Wasm(ctx context.Context, part string, p *Progress) ([]byte, error) {
-	program, err := b.build(ctx, b.Tool.In(b.Root, Browser...), "-trimpath", smallKit,
+	program, err := b.build(ctx, b.Tool.In(b.Root, Browser...), "-trimpath", smallKit, smallSuites,
 		"-tags=part,part_"+part)
 	if err != nil {
 		return nil, err
@@ -58,9 +58,12 @@ func (b Builder) Wasm(ctx context.Context, part string, p *Progress) ([]byte, er
 	return zipped.Bytes(), err
 }
 
-// smallKit turns off inlining in the kit, which makes a download about 2% smaller. The network and
-// the labs are compiled as usual.
-const smallKit = "-gcflags=6.824/labrpc/labtest/...=-l"
+// These turn off inlining in the kit and the suites, which makes a download about 3% smaller. The
+// network and the labs are compiled as usual.
+const (
+	smallKit    = "-gcflags=6.824/labrpc/labtest/...=-l"
+	smallSuites = "-gcflags=6.824/...test=-l"
+)
 
 func (b Builder) build(ctx context.Context, tool gotool.Tool, flags ...string) ([]byte, error) {
 	scratch, err := os.MkdirTemp(b.Scratch, "play-")
