@@ -94,11 +94,12 @@ func TestInstall(t *testing.T) {
 		git -c user.name=test -c user.email=test@example.com commit -qm test && git tag v0.1.0
 		cd .. && rm -rf origin/* && git clone -q "file://$TOP/origin" clone`)
 	clone := u.in("clone")
-	clone.run(t, 0, `make install dist TARGETS=native TOURS=false DIST=../dist
+	clone.run(t, 0, `make install
 		GOBIN="$TOP/plain" go install ./main/lab
 		../bin/lab new kvsrv ../early`)
 	u.run(t, 0, withoutCompiler+"bin/lab play -build")
 	require.Contains(t, u.run(t, 2, withoutCompiler+"bin/lab play ledger -build"), "no compiler")
+	clone.run(t, 0, "make dist TARGETS=native TOURS=false DIST=../dist") // builds all playgrounds
 	require.Empty(t, clone.run(t, 0, "git status --porcelain --ignored"))
 	require.Contains(t, u.run(t, 0, "plain/lab list"), "kvsrv")
 	u.run(t, 0, "rm -rf clone")
