@@ -151,20 +151,20 @@ func recordPage(ctx context.Context, ws *workspace.Workspace, path string,
 // tablePage measures the protocols with four replicas, the fewest with which all of them run, and
 // with seven, where tolerating a third differs from tolerating a minority.
 func tablePage(ctx context.Context, ws *workspace.Workspace, p *site.Progress) ([]byte, error) {
-	agreement := home.Installed(ctx, ws.Tool, "agreement")
-	if agreement == "" || !home.IsCached(ws.Catalog.Root) {
-		agreement = filepath.Join(ws.Scratch, "agreement.exe")
-		err := ws.Tool.In(ws.Catalog.Root).Build(ctx, agreement, "-ldflags=-w", "./"+agreementDir)
-		if err != nil {
-			return nil, err
-		}
-	}
 	p.Set(site.Step{Doing: site.Measuring})
 	file := filepath.Join(ws.Scratch, "table.html")
-	cmd := exec.CommandContext(ctx, agreement, "-n", "4,7", "-o", file)
-	cmd.Env = append(cmd.Environ(), "LAB_LANG=")
-	if output, err := cmd.CombinedOutput(); err != nil {
-		return nil, cmp.Or(ctx.Err(), fmt.Errorf("agreement: %w\n%s", err, output))
+	args := []string{"-n", "4,7", "-lang", "en", "-o", file}
+	// The page shows commands, which begin as this one does. So it must name no path.
+	if path := home.Installed(ctx, ws.Tool, "agreement"); path != "" &&
+		home.IsCached(ws.Catalog.Root) {
+		cmd := exec.CommandContext(ctx, path, args...)
+		cmd.Args[0] = "agreement"
+		if output, err := cmd.CombinedOutput(); err != nil {
+			return nil, cmp.Or(ctx.Err(), fmt.Errorf("agreement: %w\n%s", err, output))
+		}
+	} else if _, err := ws.Tool.In(ws.Catalog.Root).Output(ctx,
+		append([]string{"run", "./" + agreementDir}, args...)...); err != nil {
+		return nil, err
 	}
 	page, err := os.ReadFile(file)
 	if err != nil {
