@@ -32,8 +32,13 @@ type Guide struct {
 func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (g *Guide, err error) {
 	g = &Guide{}
 	var dirs []string
+	// The first text on a check counts, and that of versiontest is true only of its own labs.
+	shared := []string{"main/agreement/agreetest", "labrpc/labtest", "main/6.5840/versiontest"}
 	for _, lab := range catalog.Labs {
 		if lab.Name == suite {
+			if strings.Contains(filepath.ToSlash(lab.Conformance), suites.NewerDir) {
+				shared[1], shared[2] = shared[2], shared[1]
+			}
 			dirs = append(dirs, lab.Conformance)
 			if g.mutants, err = mutants.Load(lab.Conformance); err != nil {
 				return nil, err
@@ -50,8 +55,7 @@ func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (g *G
 			return nil, err
 		}
 	}
-	for _, dir := range []string{"main/agreement/agreetest", "main/6.5840/versiontest",
-		"labrpc/labtest"} {
+	for _, dir := range shared {
 		dirs = append(dirs, filepath.Join(root, filepath.FromSlash(dir)))
 	}
 	if g.Book, err = hints.LoadIn(lang, dirs...); err != nil || suite == "raft" {

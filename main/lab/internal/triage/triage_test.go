@@ -84,3 +84,15 @@ func TestHintsComeStepByStep(t *testing.T) {
 		require.LessOrEqual(t, screen.Columns(line), 100)
 	}
 }
+
+func TestOnlyStoresWithVersionsGetTheirRule(t *testing.T) {
+	const root = "../../../.."
+	catalog := &suites.Catalog{Root: root, Labs: []suites.Suite{
+		{Name: "kvsrv", Conformance: root + "/main/6.5840/kvsrv1/srvtest"}}}
+	for suite, want := range map[string]bool{"kvsrv": true, "my protocol": false} {
+		g, err := LoadGuide(words.English, catalog, suite)
+		require.NoError(t, err)
+		rule := g.Book.On("linearizability").Rule
+		require.Equal(t, want, strings.Contains(rule, "version"), "%s: %s", suite, rule)
+	}
+}
