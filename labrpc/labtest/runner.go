@@ -238,7 +238,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 	res.late = late
 	if tr != nil && res.run.Frozen == "" { // the frozen world may still write
 		if res.violation != nil {
-			tr.story.tellLate(res)
+			tr.story.tellCauses(res)
 			tr.story.breaks(res.violation)
 		}
 		last := footer(res.Digest, res.violation)

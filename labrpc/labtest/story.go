@@ -24,6 +24,7 @@ type story struct {
 	terse  bool                             // see [Suite.TellsFaults]
 	lines  []trace.Told
 	stalls int
+	losses *losses                    // nil if the suite has a storyteller
 	dated  map[*contract.Message]bool // the words of the lines that [story.insert] has added
 
 	busy    map[string]operation    // of the clients that wait for an answer
@@ -69,10 +70,11 @@ func (r *runner) newStory(played bool) *story {
 }
 
 func newStory(tell func(sim.Event) string, played bool) *story {
+	var lost *losses
 	if tell == nil {
-		tell = func(sim.Event) string { return "" }
+		tell, lost = func(sim.Event) string { return "" }, &losses{unsynced: map[string]int{}}
 	}
-	return &story{tell: tell, played: played,
+	return &story{tell: tell, played: played, losses: lost,
 		busy: map[string]operation{}, waiting: map[string][]trace.Told{},
 		asked: map[string]int{}, linesOf: map[operation][]int{},
 		dated: map[*contract.Message]bool{}}
@@ -190,6 +192,11 @@ func (s *story) see(e sim.Event) {
 			m, line.Minor, mishap = s.told(e), true, true
 		}
 	}
+	if s.losses != nil {
+		if lost := s.losses.see(e); !lost.IsZero() {
+			m = lost
+		}
+	}
 	if !m.IsZero() {
 		line = saying(line, m)
 	}
@@ -287,7 +294,7 @@ func (s *story) end(res *result) contract.Field {
 		for _, op := range firstBroken(v).Blamed {
 			s.blame(op)
 		}
-		s.tellLate(res)
+		s.tellCauses(res)
 		s.breaks(v)
 	}
 	return s.screenful(res)
@@ -300,14 +307,17 @@ func (s *story) blame(op *linear.Operation) {
 	}
 }
 
-// tellLate marks the [result.wrongAnswer], if there is one, and adds the late message before it.
-func (s *story) tellLate(res *result) {
+// tellCauses marks the [result.wrongAnswer], if there is one, and its possible causes: the last crash
+// that hit unsynced appends, and the last late message. Beside such a crash, a message counts only
+// if its receiver has acted on it.
+func (s *story) tellCauses(res *result) {
 	answer := res.wrongAnswer()
 	if answer == nil {
 		return
 	}
 	s.blame(answer)
-	if m := res.late.before(answer); m != nil {
+	lost := s.losses != nil && s.losses.blame(s.lines, answer.Return.At)
+	if m := res.late.before(answer); m != nil && (m.acted || !lost) {
 		i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].Seq >= m.seq })
 		s.lines = slices.Insert(s.lines, i, m.line())
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -271,5 +272,13 @@ func TestSwarmGivesEachItsOwnStream(t *testing.T) {
 		if x, y := only(a, "skew"), only(b, "skew"); len(x) > 1 && len(y) > 1 {
 			require.Equal(t, x[1:], y[len(y)-len(x)+1:])
 		}
+	}
+}
+
+func TestManualNamesEachGenerator(t *testing.T) {
+	page, err := os.ReadFile("../../../main/docs/reference/faults.md")
+	require.NoError(t, err)
+	for _, g := range append(Generators(), OptionalGenerators()...) {
+		require.Contains(t, string(page), "`"+g.Name+"`")
 	}
 }

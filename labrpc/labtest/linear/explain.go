@@ -57,15 +57,17 @@ func (c *checker) explain(ops []porcupine.Operation) (v Verdict) {
 		lines = append(lines, contract.Say("All is well until this returns:"), c.list(last))
 		v.Wrong, _ = last[0].Metadata.(*Operation)
 	}
-	lines = append(lines, contract.Say("By then %d had been called%s.\nThe last of them:",
-		len(begun), c.longest(begun)))
+	// A short report has only the first lines.
+	lines = append(lines, contract.Say(
+		"By then %d had been called%s.\nThe last of them, newest first:", len(begun),
+		c.longest(begun)))
 	slices.SortStableFunc(begun,
-		func(a, b porcupine.Operation) int { return int(a.Call - b.Call) })
+		func(a, b porcupine.Operation) int { return int(b.Call - a.Call) })
+	lines = append(lines, c.list(begun[:min(len(begun), shownOperations)]))
 	if more := len(begun) - shownOperations; more > 0 {
 		lines = append(lines, contract.Say("  (%d earlier ones)", more))
-		begun = begun[more:]
 	}
-	v.What = contract.Join("\n", append(lines, c.list(begun))...)
+	v.What = contract.Join("\n", lines...)
 	return v
 }
 

@@ -77,7 +77,7 @@ func (c *Case) Summary() contract.Message {
 	case c.Played:
 		return contract.Say("%s, %s", f, o)
 	case len(c.Faults)+len(c.Ops) == 0:
-		return contract.Say("what the scenario does")
+		return contract.Say("the scenario alone, without added faults")
 	default:
 		return contract.Say("%s, %s, and what the scenario does", f, o)
 	}

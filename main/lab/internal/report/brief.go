@@ -22,6 +22,9 @@ type share struct {
 
 const whole = math.MaxInt
 
+// storyIndent begins the second row of a story's line, to the right of its time.
+const storyIndent = "                "
+
 // A short report has the essential shares in any case, and the optional ones in this order as long
 // as they fit.
 var (
@@ -132,6 +135,13 @@ func condensed(out screen.Screen, f *runner.Failure) (all []contract.Field) {
 		case "code", "later", "story", "events":
 			for _, line := range x.Lines {
 				for row := range strings.SplitSeq(line.In(out.Words), "\n") {
+					if line.Blamed && x.Label == contract.StoryField { // it may take a second row
+						first, rest, long := strings.Cut(screen.Wrap(row, textWidth, "\n"), "\n")
+						if long {
+							add(line, screen.Cut(first, textWidth))
+							row = storyIndent + strings.ReplaceAll(rest, "\n", " ")
+						}
+					}
 					add(line, screen.Cut(row, textWidth))
 				}
 			}

@@ -102,6 +102,16 @@ func TestShortStoryKeepsTheBlamedLines(t *testing.T) {
 	}
 }
 
+func TestBlamedLineOfAStoryGetsASecondRow(t *testing.T) {
+	long := strings.Repeat("so ", textWidth/3) + "the value"
+	for _, blamed := range []bool{false, true} {
+		story := []contract.Field{{Label: contract.StoryField,
+			Lines: []contract.Line{{Message: contract.Verbatim(long), Blamed: blamed}}}}
+		text, _ := Brief(out, &runner.Failure{Stored: &contract.Report{More: story}}, 20)
+		require.Equal(t, blamed, strings.Contains(text, "the value"), text)
+	}
+}
+
 // A rule beyond the course may break in every seed, and the course's failure have another cause.
 func TestBriefQuotesTheLinesOfTheLaterFailure(t *testing.T) {
 	quoting := func(check string, line int) contract.Failure {

@@ -1,0 +1,49 @@
+package labtest
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+)
+
+// losses finds the crashes that hit appends before their Sync. A node that has acknowledged such an
+// append is a common cause of a wrong answer.
+type losses struct {
+	unsynced map[string]int // by machine
+	crashes  []int          // the Seq of each such crash
+}
+
+// see takes an event. If that is such a crash, it returns the words for it.
+func (l *losses) see(e sim.Event) (m contract.Message) {
+	switch name := machineOf(e); e.Kind {
+	case "append":
+		l.unsynced[name]++
+	case "sync", "replace": // a replaced file may be the one with the appends
+		delete(l.unsynced, name)
+	case "crash":
+		kept := strings.HasPrefix(e.Text, string(disk.Keep)) ||
+			strings.HasPrefix(e.Text, trace.Exits)
+		if n := l.unsynced[name]; n > 0 && !kept {
+			l.crashes = append(l.crashes, e.Seq)
+			m = contract.Say("crashes, and can lose what it has not synced (appends: %d)", n)
+		}
+		delete(l.unsynced, name)
+	}
+	return m
+}
+
+// blame marks the line of the last such crash before a time, and reports whether there is one.
+func (l *losses) blame(lines []trace.Told, before time.Duration) bool {
+	for i, line := range slices.Backward(lines) {
+		if line.At <= before && slices.Contains(l.crashes, line.Seq) {
+			lines[i].Blamed = true
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,43 @@
+package labtest
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/sim"
+)
+
+func TestStoryTellsOfACrashBeforeSync(t *testing.T) {
+	s := newStory(nil, false)
+	runWorld := func(w *sim.World) {
+		w.OnEvent(s.see)
+		for _, c := range []struct {
+			name string
+			sync bool
+			mode disk.CrashMode
+		}{{"hasty", false, disk.Lose}, {"careful", true, disk.Lose}, {"lucky", false, disk.Keep}} {
+			m := w.AddMachine(c.name, func(p *sim.Process) func() {
+				volume := p.Open()
+				require.NoError(t, volume.Append("log", []byte("x")))
+				if c.sync {
+					require.NoError(t, volume.Sync())
+				}
+				return func() {}
+			})
+			m.Start()
+			w.Sleep(time.Second)
+			m.Crash(c.mode)
+			w.Sleep(time.Second)
+		}
+	}
+	sc := Scenario{Name: t.Name(), Limit: time.Hour, Run: runWorld}
+	res := (&runner{t: t, suite: &Suite{Name: "losses"}, sc: sc, seed: 1}).run(false)
+	require.True(t, res.OK, res.Failure)
+	require.False(t, s.losses.blame(s.lines, 0))
+	require.True(t, s.losses.blame(s.lines, time.Hour))
+	require.Regexp(t, `^> .* hasty +crashes, and can lose .*appends: 1\)\n`+
+		` .* careful +crashes\n .* lucky +crashes\n`, s.field(res, 10).Text(nil))
+}
