@@ -156,8 +156,7 @@ func TestReadmeQuotesTheCounter(t *testing.T) {
 	require.NoError(t, err)
 	block := regexp.MustCompile("(?s)```go\n(.*?)\n```").FindSubmatch(readme)
 	require.NotNil(t, block)
-	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	for passage := range strings.SplitSeq(string(block[1]), "\n\n") {
-		require.Contains(t, words(string(source)), words(passage))
-	}
+	// Nothing but comments may be left out, so that the quote compiles.
+	code := regexp.MustCompile(`(?m)^//.*\n`).ReplaceAllString(string(source), "")
+	require.Contains(t, code, ")\n\n"+string(block[1]))
 }

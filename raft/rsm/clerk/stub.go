@@ -5,7 +5,7 @@ import (
 	"6.824/raft/rsm/service"
 )
 
-// Machine is [service.Machine].
+// Machine is [service.Machine]: it has the methods Apply, Read, Capture and Restore.
 type Machine[Op, Result any] interface{ service.Machine[Op, Result] }
 
 // Service has the RPC handlers that a [Client] calls. It runs at the server, and is in this

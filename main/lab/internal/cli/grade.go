@@ -49,6 +49,9 @@ func gradeCmd(f *flag.FlagSet) action {
 		if err := o.choose(args); err != nil {
 			return fmt.Errorf("grade: %w", err)
 		}
+		if o.code != "" && o.gradescope == "" && inOwnProtocol(o.code) {
+			return errors.New("grade: a protocol of your own has no points; lab run tests it")
+		}
 		if err := o.terms.check(f); err != nil {
 			return err
 		}

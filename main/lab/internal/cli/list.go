@@ -21,10 +21,12 @@ func listCmd(f *flag.FlagSet) action {
 	code := f.String("code", "", codeUsage)
 	reference := f.Bool("reference", false, "list ours, even from a folder of your code")
 	return func(ctx context.Context, args []string, out screen.Screen) error {
-		if len(args) == 0 {
+		what := workspace.Subject{Code: *code, Reference: *reference, Quiet: true}
+		if len(args) > 0 {
+			what.Arg = args[0]
+		} else if *code != "" || *reference || !inOwnProtocol(".") {
 			return listLabs(ctx, *code, out)
 		}
-		what := workspace.Subject{Arg: args[0], Code: *code, Reference: *reference, Quiet: true}
 		if err := what.Find(); err != nil {
 			return err
 		}

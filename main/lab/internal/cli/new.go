@@ -18,6 +18,7 @@ import (
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/handout"
 	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/skeleton"
 	"6.824/main/lab/internal/zh"
 )
@@ -66,6 +67,12 @@ func withLibrary(ctx context.Context, lang words.Language, out screen.Screen,
 	return write(kit)
 }
 
+// inOwnProtocol reports whether a folder is in a module from lab new protocol.
+func inOwnProtocol(dir string) bool {
+	module := course.ModuleAround(dir)
+	return module != "" && skeleton.ChoiceOf(module) == skeleton.Protocol
+}
+
 // welcome says what a new module has, and what to type first.
 func welcome(out screen.Screen, lab, dir string, lang words.Language) {
 	run := "lab run"
@@ -73,8 +80,9 @@ func welcome(out screen.Screen, lab, dir string, lang words.Language) {
 		run = "go tool lab run"
 	}
 	if lab == skeleton.Protocol {
-		fmt.Fprintf(out, "%s\n%s\n\n    cd %s\n    %s\n", skeleton.Carried(lang, nil),
-			skeleton.Texts.Say(lang, "skeleton.protocol"), shell.Path(dir), run)
+		fmt.Fprintf(out, "%s%s\n\n    cd %s\n    %s\n", skeleton.Carried(lang, nil),
+			screen.Wrap(skeleton.Texts.Say(lang, "skeleton.protocol"), report.Width, "\n"),
+			shell.Path(dir), run)
 		return
 	}
 	fmt.Fprintf(out, "%s\n\n",

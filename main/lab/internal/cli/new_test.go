@@ -67,6 +67,10 @@ func TestNewProtocolIsRedUntilItsNodesAgree(t *testing.T) {
 	status, out, errOut := labIn(t, t.Context(), dir, "run", "./TestCalm", "-shrink=false")
 	require.Equal(t, command.Failure, status, out+errOut)
 	require.Contains(t, out, "linearizability")
+	_, out, _ = labIn(t, t.Context(), dir, "list")
+	require.Regexp(t, `TestCalm +clients put and get`, out)
+	_, errOut = onCode(t, command.CannotRun, "", "grade", dir)
+	require.Contains(t, errOut, "has no points")
 
 	// Without faults, it is enough that one node answers for all.
 	code := readFile(t, dir, "protocol.go")
