@@ -307,9 +307,9 @@ func (s *story) blame(op *linear.Operation) {
 	}
 }
 
-// tellCauses marks the [result.wrongAnswer], if there is one, and its possible causes: the last crash
-// that hit unsynced appends, and the last late message. Beside such a crash, a message counts only
-// if its receiver has acted on it.
+// tellCauses marks the [result.wrongAnswer], if there is one, and its possible causes: the last
+// crash that hit unsynced appends, and the last late message. Beside such a crash, a message
+// counts only if its receiver has acted on it.
 func (s *story) tellCauses(res *result) {
 	answer := res.wrongAnswer()
 	if answer == nil {

@@ -11,8 +11,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// losses finds the crashes that hit appends before their Sync. A node that has acknowledged such an
-// append is a common cause of a wrong answer.
+// losses finds the crashes that hit appends before their Sync. A node that has acknowledged such
+// an append is a common cause of a wrong answer.
 type losses struct {
 	unsynced map[string]int // by machine
 	crashes  []int          // the Seq of each such crash
