@@ -44,8 +44,9 @@ var long = inParts([]step{
 	race("pow", 110, "./pow/...", ""),
 	race("kit", 100, "./labgob/... ./labrpc/...", ""),
 	race("agreement", 340, "./main/agreement/...", ""),
-	race("cli", 1200, "./main/lab/internal/cli", "").
-		split("^Test[A-F]", "^Test[G-L]", "^Test[M-N]", "^Test[O-R]"),
+	race("cli", 1800, "./main/lab/internal/cli", "").
+		split("^Test[A-B]", "^TestCorrect[A-M]", "^TestCorrect[N-Z]", "^Test[D-L]", "^Test[M-N]",
+			"^Test[O-Q]", "^TestR"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli"),
 	race("commands", 170, "./main/...", "./main/agreement/... ./main/lab/..."),
 	command("race-today", 450, longTier+"make today TESTFLAGS=-race", "main/6.5840").
