@@ -23,7 +23,11 @@ func (l *losses) see(e sim.Event) (m contract.Message) {
 	switch name := machineOf(e); e.Kind {
 	case "append":
 		l.unsynced[name]++
-	case "sync", "replace": // a replaced file may be the one with the appends
+	case "sync":
+		if e.Text == "" { // or it has failed
+			delete(l.unsynced, name)
+		}
+	case "replace": // of a file that may be the one with the appends
 		delete(l.unsynced, name)
 	case "crash":
 		kept := strings.HasPrefix(e.Text, string(disk.Keep)) ||

@@ -290,7 +290,7 @@ func (c *Catalog) resolveDir(ctx context.Context, arg string) (Suite, string, er
 		return Suite{}, "", fmt.Errorf("%s: %s", dir, oneLine(found[0].Error.Err))
 	case !found[0].HasTests():
 		return Suite{}, "",
-			fmt.Errorf("%s has no tests; the README shows the few lines that run a suite", dir)
+			fmt.Errorf("%s has no tests; main/docs/your-code.md shows how to run a suite", dir)
 	}
 	for _, lab := range c.Labs { // ./raft is raft
 		if SameDir(lab.Dir, abs) {

@@ -135,7 +135,7 @@ func TestResolve(t *testing.T) {
 		"paxos/X":   `unknown suite "paxos"; known: raft, raft/rsm`,
 		"mine":      `unknown suite "mine"; for the package in that directory, write ./mine`,
 		"./nowhere": `no directory ./nowhere`,
-		"./empty":   `./empty has no tests; the README shows the few lines that run a suite`,
+		"./empty":   `./empty has no tests; main/docs/your-code.md shows how to run a suite`,
 	} {
 		_, _, err := c.Resolve(t.Context(), arg)
 		require.EqualError(t, err, want, arg)
