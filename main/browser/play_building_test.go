@@ -36,7 +36,7 @@ func TestPlayBuilding(t *testing.T) {
 		p.do(chromedp.EmulateViewport(size[0], size[1]))
 		for i, step := range []string{"compiling package 57 of at most 190 · 12 s",
 			"正在编译第 57 个包，最多 190 个 · 12 秒"} {
-			p.until(fmt.Sprintf("byId('step').innerText === %q", step))
+			p.until(fmt.Sprintf("byId('build-step').innerText === %q", step))
 			require.True(t, eval[bool](t, p.tab, "byId('bar').checkVisibility()"))
 			require.InDelta(t, 0.3, eval[float64](t, p.tab, "byId('bar').position"), 0.001)
 			p.shoot(fmt.Sprintf("building-%d-%d", size[0], i))

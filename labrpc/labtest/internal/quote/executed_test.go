@@ -40,8 +40,9 @@ func TestALineOfAnotherCommandIsNotAttributedToACall(t *testing.T) {
 				results[line] = make(chan int, 1)
 			}
 			c.note(30, stalls.Condition, "waiters").Until = 32
+			handlers := code{} // the goroutine below writes to c
 			b := w.AddMachine("b", func(p *sim.Process) func() {
-				p.Serve(&Waiter{c, results[waitsFor]})
+				p.Serve(&Waiter{handlers, results[waitsFor]})
 				return nil
 			})
 			b.Start()
