@@ -47,7 +47,10 @@ const (
 // search looks for a linearization of each part. With orders, it keeps the longest ones.
 func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
 	all := slices.Concat(parts...)
-	for steps := int64(firstSteps * len(all)); countOpen(all) > fewOpen; steps *= 4 {
+	if countOpen(all) <= fewOpen {
+		return c.ask(c.model, parts, orders)
+	}
+	for steps := int64(firstSteps * len(all)); ; steps *= 4 {
 		if s, ok := c.askFor(steps, c.model, parts, orders); ok {
 			return s
 		}
@@ -55,10 +58,9 @@ func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
 			return s
 		}
 		if 4*steps > mostSteps {
-			break
+			return c.ask(c.model, parts, orders)
 		}
 	}
-	return c.ask(c.model, parts, orders)
 }
 
 // ask runs porcupine until the deadline.

@@ -22,9 +22,6 @@ type share struct {
 
 const whole = math.MaxInt
 
-// storyIndent begins the second row of a story's line, to the right of its time.
-const storyIndent = "                "
-
 // A short report has the essential shares in any case, and the optional ones in this order as long
 // as they fit.
 var (
@@ -134,14 +131,11 @@ func condensed(out screen.Screen, f *runner.Failure) (all []contract.Field) {
 		switch x.Label {
 		case "code", "later", "story", "events":
 			for _, line := range x.Lines {
-				for row := range strings.SplitSeq(line.In(out.Words), "\n") {
-					if line.Blamed && x.Label == contract.StoryField { // it may take a second row
-						first, rest, long := strings.Cut(screen.Wrap(row, textWidth, "\n"), "\n")
-						if long {
-							add(line, screen.Cut(first, textWidth))
-							row = storyIndent + strings.ReplaceAll(rest, "\n", " ")
-						}
-					}
+				rows := strings.Split(line.In(out.Words), "\n")
+				if line.Blamed && x.Label == contract.StoryField {
+					rows = withSecondRows(rows)
+				}
+				for _, row := range rows {
 					add(line, screen.Cut(row, textWidth))
 				}
 			}
@@ -153,6 +147,19 @@ func condensed(out screen.Screen, f *runner.Failure) (all []contract.Field) {
 			}
 		}
 		all = append(all, short)
+	}
+	return all
+}
+
+// withSecondRows continues each of a story's rows that is too long in one more row.
+func withSecondRows(rows []string) (all []string) {
+	const indent = "                " // to the right of the time
+	for _, row := range rows {
+		if first, rest, long := strings.Cut(screen.Wrap(row, textWidth, "\n"), "\n"); long {
+			all = append(all, first, indent+strings.ReplaceAll(rest, "\n", " "))
+		} else {
+			all = append(all, row)
+		}
 	}
 	return all
 }
