@@ -11,20 +11,30 @@ import (
 )
 
 func TestStoryTellsOfACrashBeforeSync(t *testing.T) {
+	never := func(*disk.Disk, *disk.Volume) {}
+	succeeds := func(_ *disk.Disk, v *disk.Volume) { require.NoError(t, v.Sync()) }
+	fails := func(d *disk.Disk, v *disk.Volume) {
+		d.FailWrites(1)
+		require.ErrorIs(t, v.Sync(), disk.ErrDisk)
+	}
 	s := newStory(nil, false)
 	runWorld := func(w *sim.World) {
 		w.OnEvent(s.see)
 		for _, c := range []struct {
 			name string
-			sync bool
+			sync func(*disk.Disk, *disk.Volume)
 			mode disk.CrashMode
-		}{{"hasty", false, disk.Lose}, {"careful", true, disk.Lose}, {"lucky", false, disk.Keep}} {
-			m := w.AddMachine(c.name, func(p *sim.Process) func() {
+		}{
+			{"unlucky", fails, disk.Lose},
+			{"hasty", never, disk.Lose},
+			{"careful", succeeds, disk.Lose},
+			{"lucky", never, disk.Keep},
+		} {
+			var m *sim.Machine
+			m = w.AddMachine(c.name, func(p *sim.Process) func() {
 				volume := p.Open()
 				require.NoError(t, volume.Append("log", []byte("x")))
-				if c.sync {
-					require.NoError(t, volume.Sync())
-				}
+				c.sync(m.Disk(), volume)
 				return func() {}
 			})
 			m.Start()
@@ -38,6 +48,7 @@ func TestStoryTellsOfACrashBeforeSync(t *testing.T) {
 	require.True(t, res.OK, res.Failure)
 	require.False(t, s.losses.blame(s.lines, 0))
 	require.True(t, s.losses.blame(s.lines, time.Hour))
-	require.Regexp(t, `^> .* hasty +crashes, and can lose .*appends: 1\)\n`+
+	require.Regexp(t, `(?m)^ .* unlucky +crashes, and can lose .*appends: 1\)\n`+
+		`> .* hasty +crashes, and can lose .*appends: 1\)\n`+
 		` .* careful +crashes\n .* lucky +crashes\n`, s.field(res, 10).Text(nil))
 }
