@@ -70,7 +70,7 @@ type World struct {
 
 	director *stalls.Director // nil unless goroutines stall or their locks are followed
 	stalling bool
-	servers  sync.Map // the *stalls.Owner of each server's handlers, by name
+	servers  syncMap // the *stalls.Owner of each server's handlers, by name
 
 	// done is closed when the run is over: the scenario has returned, or there is a violation.
 	done chan struct{}
@@ -113,11 +113,20 @@ type World struct {
 	checkTime time.Duration // see Config
 	endedAt   time.Duration
 
-	booting sync.Map // for each *Process whose boot function runs, when that began
+	booting syncMap // for each *Process whose boot function runs, when that began
 
 	observesKilled atomic.Bool // see ObserveKilled
 
 	alarm alarm // the latest; only the engine writes it, with mu held
+}
+
+// syncMap is a *sync.Map. With a field of that type itself, each package that uses a World would
+// compile the map's generic code again.
+type syncMap interface {
+	Load(key any) (value any, ok bool)
+	Store(key, value any)
+	Delete(key any)
+	Range(yield func(key, value any) bool)
 }
 
 func newWorld(c *Config, b *bubble.Bubble) *World {
@@ -127,7 +136,8 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		plan: c.Plan, override: onceSetUp(c.Faults), done: make(chan struct{}),
 		streams: map[string]*rand.Rand{}, machines: map[string]*Machine{},
 		links: links{now: map[link]labrpc.Conditions{}, delay: c.Delay}, counters: newCounters(),
-		script: script{injectors: map[string]int{}, sizes: map[string]int{}},
+		script:  script{injectors: map[string]int{}, sizes: map[string]int{}},
+		servers: new(sync.Map), booting: new(sync.Map),
 	}
 	w.unwritten, w.checkTime = c.Unwritten, c.CheckTime
 	w.course = c.Course && (c.Plan == nil || !c.Plan.Played)
