@@ -59,6 +59,12 @@ var deaths = []string{"the process lives", "memory has a limit", "no data race"}
 
 // A check that a suite can report has a hint, and a hint has a check.
 func TestEveryCheckHasAHint(t *testing.T) {
+	var common []string
+	for _, dir := range slices.Concat(shared, lenders) {
+		checks, err := checksOf(dir)
+		require.NoError(t, err)
+		common = append(common, checks...)
+	}
 	for _, dir := range conformance(t) {
 		t.Run(strings.TrimPrefix(dir, root+"/"), func(t *testing.T) {
 			checks, err := checksOf(dir)
@@ -79,11 +85,7 @@ func TestEveryCheckHasAHint(t *testing.T) {
 			}
 			own, err := Load(dir)
 			require.NoError(t, err)
-			for _, dir := range slices.Concat(shared, lenders) {
-				common, err := checksOf(dir)
-				require.NoError(t, err)
-				checks = append(checks, common...)
-			}
+			checks = append(checks, common...)
 			for _, h := range own.Hints {
 				for _, check := range h.Checks {
 					if !slices.Contains(checks, check) && !slices.Contains(deaths, check) {
