@@ -52,7 +52,7 @@ func TestMapReduceReportLeadsToTheLine(t *testing.T) {
 	} {
 		t.Run(c.mutant, func(t *testing.T) {
 			out, _ := onCode(t, command.Failure, mapReduce(t, c.mutant), "run", "mr/"+c.test,
-				"-failures=1", "-hints=3", "-v")
+				"-failures=1", "-jobs=1", "-hints=3", "-v")
 			requireStory(t, out, c.line)
 			require.Regexp(t, c.want, out)
 			require.NotRegexp(t, `FAULT|restarts`, out)
