@@ -73,7 +73,7 @@ func (b *Bubble) busiest(looks int) (none contract.Message) {
 	for began := cpuTime(); looks > 0 && cpuTime()-began < mostTime; looks-- {
 		all, _ := goroutines()
 		var p profile
-		p.look(b.members(all))
+		p.look(slices.Concat(b.members(all), b.collecting(all)))
 		for _, one := range p.suspects {
 			start := one.samples[0][0].function
 			s := cmp.Or(byStart[start], &suspect{last: one.last})

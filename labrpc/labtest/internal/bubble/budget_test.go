@@ -1,6 +1,8 @@
 package bubble
 
 import (
+	"context"
+	"runtime/pprof"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -70,4 +72,22 @@ func TestTimeThatMovesWithoutStepsDoesNotStandStill(t *testing.T) {
 			b.NoteTime()
 		}
 	}))
+}
+
+// The runtime takes a goroutine out of its bubble while it collects garbage. Here, one with the
+// run's label has never been in the bubble.
+func TestLoopIsNamedWhileItIsOutOfItsBubble(t *testing.T) {
+	labelTracebacks()
+	var over atomic.Bool
+	defer over.Store(true)
+	pprof.Do(t.Context(), pprof.Labels("lab", t.Name()), func(context.Context) {
+		go func() {
+			for !over.Load() {
+			}
+		}()
+	})
+	require.Contains(t, (&Bubble{Label: t.Name()}).busiest(fewLooks).String(),
+		"most often was bubble."+t.Name())
+	require.Zero(t, (&Bubble{Label: "another run"}).busiest(fewLooks))
+	require.Zero(t, (&Bubble{}).busiest(fewLooks))
 }

@@ -112,7 +112,7 @@ func (h *halt) look(b *Bubble, stepped bool) bool {
 	if !complete || stepped { // the traceback may lack who is at work
 		h.worlds = max(h.worlds, 1)
 	}
-	h.profile.look(h.members)
+	h.profile.look(slices.Concat(h.members, b.collecting(all)))
 	// Looks stop the whole process, so they take at most a tenth of its time. That is processor
 	// time: on a busy machine they take long, but cost no more. Enough of them for a proof fit
 	// into any patience.

@@ -49,6 +49,18 @@ func (p *profile) look(members []goroutine) {
 	p.known, p.looks = known, p.looks+1
 }
 
+// collecting returns the goroutines that have left the bubble to start or assist a garbage
+// collection. A look often finds a loop that allocates in this state, since the look allocates too.
+// Two runs of one seed have the same label, so the result may explain a failure but not cause one.
+func (b *Bubble) collecting(all []goroutine) (ours []goroutine) {
+	for _, g := range all {
+		if g.bubble == "" && g.run != "" && g.run == b.Label {
+			ours = append(ours, g)
+		}
+	}
+	return ours
+}
+
 // works reports whether g computes or prints, or is about to.
 func (g *goroutine) works() bool {
 	if g.state == "syscall" || g.state == "IO wait" {

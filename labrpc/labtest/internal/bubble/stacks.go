@@ -20,7 +20,7 @@ type goroutine struct {
 	stack  string // the calls, innermost first
 	text   string // the whole entry
 
-	actor, process string // to which it belongs, by its labels; "" if to none
+	run, actor, process string // to which it belongs, by its labels; "" if to none
 }
 
 // maxTraceback bounds the traceback that goroutines reads, in bytes.
@@ -68,6 +68,7 @@ func parseGoroutine(text string) (g goroutine, ok bool) {
 		}
 	}
 	if labels != "" {
+		g.run = labelIn(labels, "lab")
 		g.actor, g.process = labelIn(labels, "actor"), labelIn(labels, "process")
 	}
 	return g, true
