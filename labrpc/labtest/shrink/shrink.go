@@ -110,6 +110,10 @@ func Shrink(f *Failure) *Result {
 	r.Sizes = r.sizes.String()
 	s.best.Comments = []string{fmt.Sprintf("%s seed=%d, shrunk from %s. It may be edited.",
 		s.best.Name(), s.best.Seed, r.counts())}
+	if own := len(s.outcome.Script(true).Own); own > 0 && !s.best.Played {
+		s.best.Comments = append(s.best.Comments,
+			fmt.Sprintf("Not listed: %s that the scenario's code causes.", faults(own)))
+	}
 	s.best.Release = contract.Release
 	r.Took = time.Since(began)
 	return r
@@ -129,8 +133,8 @@ func (r *Result) Message() contract.Message {
 	m := contract.Say("from %s", r.counts())
 	if r.Faults == r.FaultsBefore && r.Ops == r.OpsBefore {
 		m = contract.Say("no fault or operation could be left out")
-		// Only a case that plays the clients can leave out their operations.
-		if r.Stopped || r.Ops > 0 && !r.Case.Played {
+		// Only a played case can leave out operations, or the faults that a scenario relies on.
+		if r.Stopped || r.Ops+r.Faults > 0 && !r.Case.Played {
 			m = contract.Say("no fault or operation was left out")
 		}
 	}
@@ -263,6 +267,7 @@ func panicLine(v *sim.Violation) string {
 // same reports whether a run of c shows the same failure. A scenario that drives its clients may
 // expect more of the world than is left of it: then the run counts only if everything that the
 // scenario needs happened as often as before, and the failure comes no later, unless runs differ.
+// A history may fail later: it is checked when the clients end, and is wrong whenever that is.
 func (s *shrinker) same(c *Case, o *sim.Outcome) bool {
 	if !alike(o.Violation, s.Violation) {
 		return false
@@ -276,8 +281,12 @@ func (s *shrinker) same(c *Case, o *sim.Outcome) bool {
 	vacuous := slices.ContainsFunc(o.Quotas, func(q sim.Quota) bool {
 		return o.Counters[q.Counter] < min(q.N, s.Counters[q.Counter])
 	})
-	return !vacuous && (s.retries > 0 || o.Violation.At <= s.outcome.Violation.At)
+	mayBeLater := s.retries > 0 || o.Violation.Check == linearizability
+	return !vacuous && (mayBeLater || o.Violation.At <= s.outcome.Violation.At)
 }
+
+// linearizability is the check of a [sim.History].
+const linearizability = "linearizability"
 
 // trim removes what comes after the failure.
 func (s *shrinker) trim() {

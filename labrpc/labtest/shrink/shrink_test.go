@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -42,4 +43,26 @@ func TestShrinkingDoesNotChangeToAnotherPanic(t *testing.T) {
 	require.True(t, same(failure("rule", "a", 1), failure("rule", "b", 2)))
 	require.True(t, same(failure(sim.NoPanic, "", 1), failure(sim.NoPanic, "", 1)))
 	require.False(t, same(failure(sim.NoPanic, "", 1), failure(sim.NoPanic, "", 2)))
+}
+
+func TestOnlyAHistoryMayFailLaterInASmallerCase(t *testing.T) {
+	for check, want := range map[string]bool{"linearizability": true, "clients finish": false} {
+		first := &sim.Outcome{Violation: &sim.Violation{Check: check, At: time.Second}}
+		later := &sim.Outcome{Violation: &sim.Violation{Check: check, At: time.Second + spare}}
+		s := &shrinker{Failure: &Failure{Outcome: first}, best: &Case{}, outcome: first}
+		require.Equal(t, want, s.same(&Case{}, later), check)
+	}
+}
+
+func TestFaultsOfTheScenarioAreNotCalledNecessary(t *testing.T) {
+	run := func(*Case) *sim.Outcome {
+		return sim.Run(t, sim.Config{Limit: time.Minute, Patience: time.Minute},
+			func(w *sim.World) {
+				w.NoteFault(true, fault.Fault{Kind: "crash", Nodes: []string{"a"}})
+				w.Violate("rule", "", "it breaks without the crash, too")
+			})
+	}
+	r := Shrink(&Failure{Outcome: run(nil), Run: run, Budget: time.Minute})
+	require.Contains(t, r.String(), "no fault or operation was left out")
+	require.Contains(t, r.Case.Comments, "Not listed: 1 fault that the scenario's code causes.")
 }
