@@ -62,7 +62,9 @@ func (q *quoter) answer(c *call) {
 		}
 		q.add(c.answered(), steps...)
 		q.meanwhile(guess)
-		if !q.replySource(c) {
+		hasSource := q.replySource(c)
+		q.consulted(c)
+		if !hasSource {
 			q.data(h.Owner, end)
 		}
 		q.add(contract.Say("%s computed a condition above", c.To), q.inner(executed),

@@ -6,6 +6,7 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/stall"
@@ -40,14 +41,54 @@ func (l *Link) Get(int, *int) {
 func TestWrongAnswerOfAnyProtocolQuotesTheWriteThatItShows(t *testing.T) {
 	require.Equal(t, "tail answered Get of client/0: 6 tail had written to its data: 2 4",
 		quoted(t, func(w *sim.World, c code, _ func(int)) {
-			w.AddMachine("tail", func(p *sim.Process) func() {
-				p.Serve(&Link{c})
-				return nil
-			}).Start()
+			serve(w, "tail", func(*sim.Process) any { return &Link{c} })
 			w.Dial("middle", "tail").Call("Link.Forward", 1, new(int))
-			done := sim.NewHistory(w, porcupine.Model{Init: func() any { return 0 },
-				Step: func(state, _, _ any) (bool, any) { return false, state }}).Invoke(0, 0)
-			w.Dial("client/0", "tail").Call("Link.Get", 0, new(int))
-			done(1)
+			getWrongAnswer(w, "tail", "Link.Get")
 		}))
+}
+
+// A Proposer asks a peer before it answers, and takes the reply in another goroutine.
+type Proposer struct {
+	link Link
+	peer *labrpc.ClientEnd
+}
+
+func (p *Proposer) Get(int, *int) {
+	stall.Pass(p.link.at(10, "", "Get", "Get"))
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		p.peer.Call("Link.Forward", 1, new(int))
+		for i, code := range []string{"len(votes) == quorum", "v.Ballot > best", "op == put",
+			"old != next", "<-ready", "err != nil"} {
+			condition := p.link.at(11+i, stalls.Condition, "propose", "")
+			condition.Code = "if " + code + " {"
+			stall.If(condition, true)
+		}
+	}()
+	<-done
+}
+
+func TestWrongAnswerQuotesTheDecisionsOnRepliesOfPeers(t *testing.T) {
+	require.Equal(t, "p answered Get of client/0: 10 "+
+		"p decided on replies meanwhile, perhaps for another call: 11 12 14",
+		quoted(t, func(w *sim.World, c code, _ func(int)) {
+			serve(w, "p", func(p *sim.Process) any { return &Proposer{Link{c}, p.Dial("b")} })
+			serve(w, "b", func(*sim.Process) any { return &Link{c} })
+			getWrongAnswer(w, "p", "Proposer.Get")
+		}))
+}
+
+func serve(w *sim.World, machine string, service func(*sim.Process) any) {
+	w.AddMachine(machine, func(p *sim.Process) func() {
+		p.Serve(service(p))
+		return nil
+	}).Start()
+}
+
+func getWrongAnswer(w *sim.World, server, method string) {
+	done := sim.NewHistory(w, porcupine.Model{Init: func() any { return 0 },
+		Step: func(state, _, _ any) (bool, any) { return false, state }}).Invoke(0, 0)
+	w.Dial("client/0", server).Call(method, 0, new(int))
+	done(1)
 }
