@@ -91,12 +91,7 @@ func (l *latecomers) see(e sim.Event) {
 // before returns the last latecomer that could have led to an answer, nil if there is none. One on
 // which its receiver has visibly acted comes before any other.
 func (l *latecomers) before(answer *linear.Operation) (last *latecomer) {
-	given := answer.Return.At // the reply may have been on its way for long
-	for _, at := range l.answered[linear.ClientName(answer.Client)] {
-		if answer.Call.At <= at && at <= answer.Return.At {
-			given = at
-		}
-	}
+	given := l.given(answer)
 	for _, m := range l.all {
 		if m.arrived <= given && (last == nil || m.acted || !last.acted) {
 			last = m
@@ -105,8 +100,34 @@ func (l *latecomers) before(answer *linear.Operation) (last *latecomer) {
 	return last
 }
 
-// line tells of the arrival.
-func (m *latecomer) line() trace.Told {
+// given returns when a server has sent an answer.
+func (l *latecomers) given(answer *linear.Operation) time.Duration {
+	given := answer.Return.At // the reply may have been on its way for long
+	for _, at := range l.answered[linear.ClientName(answer.Client)] {
+		if answer.Call.At <= at && at <= answer.Return.At {
+			given = at
+		}
+	}
+	return given
+}
+
+// repliesBetween counts the replies to clients between a latecomer and a later answer.
+func (l *latecomers) repliesBetween(m *latecomer, answer *linear.Operation) (n int) {
+	given := l.given(answer)
+	for _, times := range l.answered {
+		first, _ := slices.BinarySearch(times, m.arrived)
+		end, _ := slices.BinarySearch(times, given)
+		n += end - first
+	}
+	return n
+}
+
+// manyReplies after a latecomer make it an unlikely cause. It may still have damaged a key or a
+// replica that nobody has read meanwhile.
+const manyReplies = 20
+
+// line tells of the arrival, which is so many replies before the wrong one.
+func (m *latecomer) line(replies int) trace.Told {
 	what := contract.Verbatim(m.Method)
 	if m.Reply {
 		what = contract.Say("the reply to %s", m.Method)
@@ -114,9 +135,13 @@ func (m *latecomer) line() trace.Told {
 	if body := m.Body(); body != nil {
 		what = contract.Say("%s %s", what, trace.AppendValue(nil, body, mostInLine))
 	}
-	return saying(trace.Told{At: m.arrived, Who: m.receiver, Seq: m.seq, Blamed: true},
-		contract.Say("gets a late message, a possible cause: %s, which %s sent at %s", what,
-			m.sender, trace.Stamp(m.sent)))
+	words := contract.Say("gets a late message, a possible cause: %s, which %s sent at %s", what,
+		m.sender, trace.Stamp(m.sent))
+	if replies >= manyReplies {
+		words = contract.Say("gets a late message, %d replies before the wrong one: "+
+			"%s, which %s sent at %s", replies, what, m.sender, trace.Stamp(m.sent))
+	}
+	return saying(trace.Told{At: m.arrived, Who: m.receiver, Seq: m.seq, Blamed: true}, words)
 }
 
 // mostInLine bounds the items of a list and the bytes of a text in a message that a story shows.

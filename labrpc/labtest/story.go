@@ -319,7 +319,7 @@ func (s *story) tellCauses(res *result) {
 	lost := s.losses != nil && s.losses.blame(s.lines, answer.Return.At)
 	if m := res.late.before(answer); m != nil && (m.acted || !lost) {
 		i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].Seq >= m.seq })
-		s.lines = slices.Insert(s.lines, i, m.line())
+		s.lines = slices.Insert(s.lines, i, m.line(res.late.repliesBetween(m, answer)))
 	}
 }
 

@@ -59,7 +59,7 @@ func (c *checker) explain(ops []porcupine.Operation) (v Verdict) {
 	}
 	// A short report has only the first lines.
 	lines = append(lines, contract.Say(
-		"By then %d had been called%s.\nThe last of them, newest first:", len(begun),
+		"By then %d had been called%s.\nThe last calls, newest first:", len(begun),
 		c.longest(begun)))
 	slices.SortStableFunc(begun,
 		func(a, b porcupine.Operation) int { return int(b.Call - a.Call) })
