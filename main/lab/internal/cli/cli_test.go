@@ -249,6 +249,7 @@ func TestMutants(t *testing.T) {
 		out, _ := lab(t, command.Failure, "mutants", "raft", "-seeds", "2")
 		require.Contains(t, out,
 			"ALIVE no up-to-date check (votes.patch): survived 3 seeds; TestVotes should have killed it")
+		require.Contains(t, out, "\nTry more -seeds, ")
 		require.Contains(t, out, "\nFAIL raft: 1 of 2 mutants killed in ")
 	})
 	require.Equal(t, before, tree(t), "the tree is never touched")

@@ -48,7 +48,7 @@ func newGenerateFlags(f *flag.FlagSet) *generateFlags {
 	f.BoolVar(&g.diff, "diff", false, with+"print the mutants as patches, and run nothing")
 	f.DurationVar(&g.total, "cpu", 20*time.Minute, with+"stop after this CPU `time`")
 	f.DurationVar(&g.each, "cpu-each", 0, with+"give up on a mutant after this CPU `time` "+
-		"(default: about twice that of the unmutated code)")
+		"(default: twice that of the unmutated code, plus 12s)")
 	return g
 }
 

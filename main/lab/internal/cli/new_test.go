@@ -67,12 +67,13 @@ func TestNewProtocolIsRedUntilItsNodesAgree(t *testing.T) {
 	status, out, errOut := labIn(t, t.Context(), dir, "run", "./TestCalm", "-shrink=false")
 	require.Equal(t, command.Failure, status, out+errOut)
 	require.Contains(t, out, "linearizability")
+	require.Contains(t, out, "Stuck? -hints")
 	_, out, _ = labIn(t, t.Context(), dir, "list")
 	require.Regexp(t, `TestCalm +clients put and get`, out)
 	_, errOut = onCode(t, command.CannotRun, "", "grade", dir)
 	require.Contains(t, errOut, "has no points")
 
-	// Without faults, it is enough that one node answers for all.
+	// Without crashes, it is enough that one node answers for all.
 	code := readFile(t, dir, "protocol.go")
 	for _, rpc := range []string{"Put(value", "Get(_"} {
 		code = strings.Replace(code, rpc+" int, reply *Reply) {", fmt.Sprintf(`%s(value int,
@@ -83,10 +84,18 @@ func TestNewProtocolIsRedUntilItsNodesAgree(t *testing.T) {
 			}`, rpc[:3]), 1)
 	}
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "protocol.go"), []byte(code), 0o644))
-	test := exec.Command("go", "test", "-mod=readonly", "-run=Calm")
+	test := exec.Command("go", "test", "-mod=readonly", "-run=Calm|Reordering")
 	test.Dir = dir
 	output, err := test.CombinedOutput()
 	require.NoError(t, err, "%s", output)
+
+	// There are no hints on a check of the user's own.
+	code = strings.Replace(readFile(t, dir, "protocol_test.go"), "w.Heal()",
+		`w.Violate("my rule", "", "it broke")`, 1)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "protocol_test.go"), []byte(code), 0o644))
+	_, out, _ = labIn(t, t.Context(), dir, "run", "./TestCalm", "-shrink=false")
+	require.Contains(t, out, "my rule")
+	require.NotContains(t, out, "-hints")
 }
 
 func TestNewModuleSaysWhichSolutionsItHas(t *testing.T) {

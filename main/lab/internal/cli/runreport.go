@@ -41,7 +41,7 @@ func (r *seedRun) report(ctx context.Context) error {
 	if sh.before > 0 {
 		v.Took = 0 // a part ran earlier
 	}
-	if r.hint.steps == 0 {
+	if r.hint.steps == 0 && r.explainer.HasHints(ctx, groups) {
 		v.Tip = r.hint.tip()
 	}
 	if v.Incomplete() != nil { // which the last line must say

@@ -78,6 +78,15 @@ func seen(m hints.Guess) contract.Message {
 	return contract.Say("at %s: %s", trace.Stamp(m.Seen.At), m.Seen.Text)
 }
 
+// HasHints reports whether -hints would add anything to one of the failures. It has nothing on a
+// check that the user has written.
+func (e *Explainer) HasHints(ctx context.Context, groups []runner.Group) bool {
+	return slices.ContainsFunc(slices.Concat(groups...), func(f runner.FailedSeed) bool {
+		g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
+		return g.Book.On(f.Rule()) != nil
+	})
+}
+
 // AddHints adds the steps of -hints to a failure of a scenario.
 func (e *Explainer) AddHints(ctx context.Context, sc testbin.Scenario, f *runner.Failure) {
 	if e.Steps == 0 {
