@@ -138,7 +138,7 @@ func (m *latecomer) line(replies int) trace.Told {
 	words := contract.Say("gets a late message, a possible cause: %s, which %s sent at %s", what,
 		m.sender, trace.Stamp(m.sent))
 	if replies >= manyReplies {
-		words = contract.Say("gets a late message, %d replies before the wrong one: "+
+		words = contract.Say("gets a late message (%d answers before the wrong answer): "+
 			"%s, which %s sent at %s", replies, what, m.sender, trace.Stamp(m.sent))
 	}
 	return saying(trace.Told{At: m.arrived, Who: m.receiver, Seq: m.seq, Blamed: true}, words)

@@ -17,7 +17,7 @@ func TestLateMessageLongBeforeTheWrongAnswerIsNotCalledItsCause(t *testing.T) {
 	var wrong linear.Operation
 	wrong.Call.At, wrong.Return.At = 45, 90
 	for arrived, want := range map[time.Duration]string{
-		30: "a late message, 20 replies before the wrong one:",
+		30: "a late message (20 answers before the wrong answer):",
 		31: "a late message, a possible cause:",
 	} {
 		m := &latecomer{arrived: arrived}

@@ -267,7 +267,7 @@ func panicLine(v *sim.Violation) string {
 // same reports whether a run of c shows the same failure. A scenario that drives its clients may
 // expect more of the world than is left of it: then the run counts only if everything that the
 // scenario needs happened as often as before, and the failure comes no later, unless runs differ.
-// A history may fail later: it is checked when the clients end, and is wrong whenever that is.
+// A history may fail later: it is checked when the clients end, and is wrong no matter when.
 func (s *shrinker) same(c *Case, o *sim.Outcome) bool {
 	if !alike(o.Violation, s.Violation) {
 		return false

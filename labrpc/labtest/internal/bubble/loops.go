@@ -50,8 +50,8 @@ func (p *profile) look(members []goroutine) {
 }
 
 // collecting returns the goroutines that have left the bubble to start or assist a garbage
-// collection. A look often finds a loop that allocates in this state, since the look allocates too.
-// Two runs of one seed have the same label, so the result may explain a failure but not cause one.
+// collection. A loop that allocates is often in this state during a look, which allocates too.
+// The result may include goroutines of another run of the seed, so use it only for explanations.
 func (b *Bubble) collecting(all []goroutine) (ours []goroutine) {
 	for _, g := range all {
 		if g.bubble == "" && g.run != "" && g.run == b.Label {

@@ -62,13 +62,12 @@ func (q *quoter) answer(c *call) {
 		}
 		q.add(c.answered(), steps...)
 		q.meanwhile(guess)
-		hasSource := q.replySource(c)
-		q.consulted(c)
-		if !hasSource {
+		if !q.replySource(c) {
 			q.data(h.Owner, end)
 		}
 		q.add(contract.Say("%s computed a condition above", c.To), q.inner(executed),
 			q.inner(ending))
+		q.consulted(c)
 	}
 	if c.returned > 0 && q.steps[c.returned].At == q.At { // otherwise it has not used this reply
 		q.add(contract.Say("%s took the reply", c.From), q.reaction(c))

@@ -18,6 +18,7 @@ type journal struct {
 	final []step  // the last step of each goroutine, even after its process has died; no indices
 
 	service bool // the layer is a service, so that Raft's steps are left out
+	onRaft  bool // the service's servers have sent messages of Raft
 	lock    bool // the service is a lock, whose store the suite provides
 }
 
@@ -123,7 +124,10 @@ func (j *journal) findCalls() {
 	open := map[id]*call{}
 	for i, s := range j.steps {
 		e := s.Message
-		if e == nil || j.service && strings.HasPrefix(e.Method, "Raft.") {
+		if e == nil {
+			continue
+		} else if j.service && strings.HasPrefix(e.Method, "Raft.") {
+			j.onRaft = true
 			continue
 		}
 		var next step

@@ -41,7 +41,7 @@ func (s step) readsFrom(w step) bool {
 // consulted quotes how a server has decided on the replies of its peers while a client waited for
 // a wrong answer. A protocol with quorums computes its answer there, and not in the handler.
 func (q *quoter) consulted(c *call) {
-	if q.service || q.Blamed == 0 {
+	if q.onRaft || q.Blamed == 0 {
 		return
 	}
 	var decisions []step
@@ -56,7 +56,7 @@ func (q *quoter) consulted(c *call) {
 		}
 	}
 	slices.SortFunc(decisions, func(a, b step) int { return b.index - a.index })
-	const most = 3 // the server's data needs room, too
+	const most = 3
 	var best []step
 	for _, pattern := range telling {
 		for _, s := range decisions {
@@ -71,6 +71,10 @@ func (q *quoter) consulted(c *call) {
 
 // telling matches conditions, the most telling kind first.
 var telling = []*regexp.Regexp{
-	regexp.MustCompile(`<[^-]|>|\w\(`),         // orders versions or counts votes, perhaps in a function
-	regexp.MustCompile(`[=!]= *([^n ]|n[^i])`), // compares with something other than nil
+	// It orders versions or counts votes.
+	regexp.MustCompile(`(?i)<[^-]|>|len\(|quorum|majority|(less|newer|older|before|after)\w*\(`),
+	// It compares with something other than nil.
+	regexp.MustCompile(`[=!]= *([^n ]|n[^i])`),
+	// It passes a value to a function, and has no error to check.
+	regexp.MustCompile(`^[^=]*\w\([^)][^=]*$`),
 }

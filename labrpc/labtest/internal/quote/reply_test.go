@@ -59,8 +59,8 @@ func (p *Proposer) Get(int, *int) {
 	go func() {
 		defer close(done)
 		p.peer.Call("Link.Forward", 1, new(int))
-		for i, code := range []string{"len(votes) == quorum", "v.Ballot > best", "op == put",
-			"old != next", "<-ready", "err != nil"} {
+		for i, code := range []string{"votes == quorum", "v.Ballot > best", "op == put",
+			"old != next", "<-ready", "err := log.Sync(); err != nil", "n.killed()"} {
 			condition := p.link.at(11+i, stalls.Condition, "propose", "")
 			condition.Code = "if " + code + " {"
 			stall.If(condition, true)

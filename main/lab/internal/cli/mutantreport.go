@@ -160,8 +160,8 @@ func (r *mutantReport) print(out screen.Screen, failures bool) {
 			fmt.Fprintf(out, "\n%s %s (%s): survived %s; %s\n",
 				out.Paint(screen.Bad, "ALIVE"), v.Mutant.Name, v.Mutant.File,
 				number.Plural(v.Runs, "seed"), expectation(v.Mutant))
-			fmt.Fprintln(out, "Try more -seeds, a scenario with the faults that it needs, "+
-				"or an invariant that it breaks.")
+			fmt.Fprintln(out, "Try more -seeds, a scenario with other faults, "+
+				"or an invariant that this mutant breaks.")
 		case failures:
 			fmt.Fprintf(out, "\n%s (%s), seed %d\n%s", out.Paint(screen.Bold, v.Mutant.Name),
 				v.Mutant.File, v.Failure.Seed, report.Whole(out, v.Failure))
