@@ -97,7 +97,8 @@ func (a *Active) Begin(f *Fault) {
 	}
 	for _, name := range f.names() {
 		if !a.stage.Knows(name) {
-			a.stage.Complain("fault %q: unknown name %q", f, name)
+			a.stage.Complain("fault %q: unknown name %q; add a machine before its faults begin",
+				f, name)
 			return
 		}
 	}

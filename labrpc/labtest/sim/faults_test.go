@@ -241,7 +241,7 @@ func TestFaultThatMakesNoSenseFailsTheRun(t *testing.T) {
 		w.Inject(fault.Schedule{{Kind: "crash", Nodes: []string{"clark/0"}}})
 		w.Sleep(time.Second)
 	})
-	require.ErrorContains(t, res.Violation, `unknown name "clark/0"`)
+	require.ErrorContains(t, res.Violation, `unknown name "clark/0"; add a machine before`)
 }
 
 func runSeed(t *testing.T, seed int64, faults fault.Schedule, scenario func(*World)) (*Outcome,

@@ -67,7 +67,7 @@ func (q *quoter) answer(c *call) {
 		}
 		q.add(contract.Say("%s computed a condition above", c.To), q.inner(executed),
 			q.inner(ending))
-		q.consulted(c)
+		q.agreement(c)
 	}
 	if c.returned > 0 && q.steps[c.returned].At == q.At { // otherwise it has not used this reply
 		q.add(contract.Say("%s took the reply", c.From), q.reaction(c))
@@ -206,7 +206,7 @@ func (q *quoter) meanwhile(guess step) {
 
 // bookkeeping matches the fields of a server that hold none of its clients' data.
 var bookkeeping = regexp.MustCompile(
-	`(?i)wait|notif|pending|chan|chs?$|applied|index|result|leader|ends$|dead|^n$`)
+	`(?i)wait|notif|pending|queue|chan|chs?$|applied|index|result|leader|ends$|dead|^n$`)
 
 // sessions matches the fields in which a server remembers the requests that it has executed.
 var sessions = regexp.MustCompile(`(?i)seq|^last|dup|session|request|client`)

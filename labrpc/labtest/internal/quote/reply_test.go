@@ -60,7 +60,8 @@ func (p *Proposer) Get(int, *int) {
 		defer close(done)
 		p.peer.Call("Link.Forward", 1, new(int))
 		for i, code := range []string{"votes == quorum", "v.Ballot > best", "op == put",
-			"old != next", "<-ready", "err := log.Sync(); err != nil", "n.killed()"} {
+			"old != next", "<-ready", "err := log.Sync(); err != nil", "n.killed()",
+			"len(n.queue) > 0"} {
 			condition := p.link.at(11+i, stalls.Condition, "propose", "")
 			condition.Code = "if " + code + " {"
 			stall.If(condition, true)
@@ -91,4 +92,34 @@ func getWrongAnswer(w *sim.World, server, method string) {
 		Step: func(state, _, _ any) (bool, any) { return false, state }}).Invoke(0, 0)
 	w.Dial("client/0", server).Call(method, 0, new(int))
 	done(1)
+}
+
+// A Cache answers alone while its copy is valid.
+type Cache struct{ link Link }
+
+func (c *Cache) Validate(int, *int) {
+	stall.Pass(c.link.at(20, "", "Validate", "Validate"))
+	stall.If(c.link.at(21, stalls.Exit, "Validate", "version"), false)
+	stall.Pass(c.link.at(22, stalls.Write, "Validate", "valid"))
+	stall.Pass(c.link.at(23, stalls.Write, "Validate", "value"))
+}
+
+func (c *Cache) Get(int, *int) {
+	stall.Pass(c.link.at(24, "", "Get", "Get"))
+	stall.Pass(c.link.at(25, stalls.Write, "Get", "queue"))
+	stall.If(c.link.at(26, stalls.Condition, "Get", "valid queue"), true)
+}
+
+func TestWrongLocalAnswerQuotesItsPermissionAndTheLastConfirmation(t *testing.T) {
+	require.Equal(t, "c answered Get of client/0: 26 c had written to its data: 21 23 "+
+		"c last changed valid: 22 "+
+		"p had decided on replies before it answered Get of client/1: 11 12",
+		quoted(t, func(w *sim.World, c code, _ func(int)) {
+			serve(w, "p", func(p *sim.Process) any { return &Proposer{Link{c}, p.Dial("b")} })
+			serve(w, "b", func(*sim.Process) any { return &Link{c} })
+			serve(w, "c", func(*sim.Process) any { return &Cache{Link{c}} })
+			w.Dial("client/1", "p").Call("Proposer.Get", 0, new(int))
+			w.Dial("p", "c").Call("Cache.Validate", 0, new(int))
+			getWrongAnswer(w, "c", "Cache.Get")
+		}))
 }
