@@ -23,6 +23,7 @@ func (Wrong) Exit(args int, reply *int)            { runtime.Goexit() }
 func (Wrong) Chan(args int, reply *chan int)       {}
 func (Wrong) Any(args int, reply *Box)             { reply.X = make(chan int) }
 func (Wrong) Text(args int, reply *string)         { *reply = "text" }
+func (Wrong) ByValue(args int)                     {}
 func (Wrong) Takes(args JunkArgs, reply *int)      {}
 func (Wrong) Stringer(args Stringer, reply *int)   {}
 func (Wrong) Interface(args any, reply *string)    { *reply = args.(*JunkArgs).tell() }
@@ -89,6 +90,7 @@ var wrongCalls = []struct {
 	{"", 1, new(int), ErrNoService, `no such service: ""`},
 	{"Wrong.Twice", 1, new(int), ErrNoMethod,
 		`Wrong.Twice from a to b: no such method: Wrong has no handler "Twice"`},
+	{"Wrong.ByValue", 1, new(int), ErrNoMethod, "its method of that name has another signature"},
 	{"Wrong.", 1, new(int), ErrNoMethod, "no such method"},
 	{"Wrong.Panic", 1, new(int), ErrPanic, "Wrong.Panic from a to b: handler panicked: ouch"},
 	{"Wrong.Nil", 1, new(int), ErrPanic, "assignment to entry in nil map"},
