@@ -44,6 +44,10 @@ const (
 	mostSteps  = 4_000_000
 )
 
+// refusalsPerStep is how many illegal steps of the pruned search count as one. It refuses each
+// pair of open writes at each point of a history, which is quick and takes no memory.
+const refusalsPerStep = 16
+
 // search looks for a linearization of each part. With orders, it keeps the longest ones.
 func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
 	all := slices.Concat(parts...)
@@ -51,7 +55,7 @@ func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
 		return c.ask(c.model, parts, orders)
 	}
 	for steps := int64(firstSteps * len(all)); ; steps *= 4 {
-		if s, ok := c.askFor(steps, c.model, parts, orders); ok {
+		if s, ok := c.askFor(steps, 1, c.model, parts, orders); ok {
 			return s
 		}
 		if s, ok := c.pruned(steps, parts, orders); ok {
@@ -77,24 +81,29 @@ func (c *checker) ask(model porcupine.Model, parts [][]porcupine.Operation, orde
 	return search{result: result, info: info}
 }
 
-// askFor is ask with a limit on the steps, and a comparison of two states counts as one. ok is
-// false if the search needs more.
-func (c *checker) askFor(steps int64, model porcupine.Model, parts [][]porcupine.Operation,
-	orders bool) (s search, ok bool) {
-	var taken atomic.Int64
+// askFor is ask with a limit on the steps. A comparison of two states counts as one, and so do
+// perStep illegal steps. ok is false if the search needs more.
+func (c *checker) askFor(steps, perStep int64, model porcupine.Model,
+	parts [][]porcupine.Operation, orders bool) (s search, ok bool) {
+	var left atomic.Int64 // in illegal steps
+	left.Store(steps * perStep)
 	step, equal := model.StepContext, model.Equal
 	model.StepContext = func(ctx context.Context, state, input, output any) (bool, any) {
-		if taken.Add(1) > steps {
+		if left.Add(-1) < 0 {
 			return false, nil // without any legal step, porcupine soon ends
 		}
-		return step(ctx, state, input, output)
+		legal, next := step(ctx, state, input, output)
+		if legal {
+			left.Add(1 - perStep)
+		}
+		return legal, next
 	}
 	model.Equal = func(a, b any) bool {
-		taken.Add(1)
+		left.Add(-perStep)
 		return equal(a, b)
 	}
 	s = c.ask(model, parts, orders)
-	return s, taken.Load() <= steps
+	return s, left.Load() >= 0
 }
 
 func isOpen(op porcupine.Operation) bool { return op.Output == Unknown{} }
@@ -197,7 +206,7 @@ func (c *checker) pruned(steps int64, parts [][]porcupine.Operation,
 	for i := range parts {
 		parts[i] = withLastAnswer(parts[i])
 	}
-	s, ok = c.askFor(steps, model, parts, orders)
+	s, ok = c.askFor(steps, refusalsPerStep, model, parts, orders)
 	s.pruned = true
 	return s, ok && !refused.Load()
 }

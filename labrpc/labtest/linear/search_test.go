@@ -88,6 +88,21 @@ func TestOpenWritesAreDecided(t *testing.T) {
 	require.Same(t, history[len(history)-1], Judge(register, history, 5*time.Second).Wrong)
 }
 
+// Writes that are lost early stay concurrent with the rest of a long history.
+func TestManyOpenWritesBeforeManyAnswers(t *testing.T) {
+	const open, answered = 80, 400
+	var history []*Operation
+	for i := range open + answered {
+		op := &Operation{Call: Moment{Seq: i}, Return: Moment{Seq: i}, Input: 0, Output: 0,
+			Answered: i >= open}
+		if i < open {
+			op.Input = 1 + i
+		}
+		history = append(history, op)
+	}
+	require.Zero(t, Judge(register, history, time.Minute))
+}
+
 // openAdds returns unanswered adds of 1 to n, and then a read.
 func openAdds(n, read int) (history []*Operation) {
 	for i := range n {
