@@ -64,11 +64,11 @@ func (h history) compare(tallies []*runner.Tally, c *Changes) {
 	}
 	broken := map[Rule]bool{}
 	for _, f := range runner.MostTelling(tallies) {
+		rule, last := Rule{suite, f.Rule()}, h[f.Tally.Job.Scenario.Test]
+		broken[rule] = true
 		if dependsOnMachine(f.Failure) {
 			continue
 		}
-		rule, last := Rule{suite, f.Rule()}, h[f.Tally.Job.Scenario.Test]
-		broken[rule] = true
 		if _, again := last.Broken[rule.Check]; again {
 			c.Still = appendNew(c.Still, rule)
 		} else if last.From <= f.Seed && f.Seed < last.To {

@@ -37,6 +37,10 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 	require.Equal(t, Changes{New: rule("i")}, run(tally("I", 1, ""), tally("J", 1, "i")),
 		"the same rule in a scenario that was green")
 	require.Equal(t, Changes{Still: rule("i")}, run(tally("I", 1, "i"), tally("J", 1, "i")))
+	run(tally("K", 1, "k"))
+	undecided := tally("K", 1, "k")
+	undecided.First.Report().Undecided = true
+	require.Zero(t, run(undecided), "a check that is undecided is neither gone nor still broken")
 	raced := tally("H", 1, "no data race")
 	raced.Job.Binary.Race = true
 	run(raced)

@@ -39,8 +39,8 @@ func ConfirmAll(ctx context.Context, failed []runner.FailedSeed, jobs int, out s
 func Confirm(ctx context.Context, failed runner.FailedSeed) {
 	f, t := failed.Failure, failed.Tally
 	b, test := t.Job.Binary, t.Job.Scenario.Test
-	if f.Class == runner.Late || f.OverBudget() { // no seed reproduces a limit of the machine
-		return
+	if f.Class == runner.Late || f.OverBudget() || f.Report().Undecided {
+		return // no seed reproduces a limit of the machine
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute+10*t.Wall) // another history may not end
 	defer cancel()

@@ -18,11 +18,11 @@ import (
 const shrinkGrace = 10 * time.Second
 
 // Shrink replaces a failure's report by that of a smaller run. Some failures can't be shrunk, such
-// as the death of a process; they stay as they are.
+// as the death of a process or an undecided history; they stay as they are.
 func Shrink(ctx context.Context, f runner.FailedSeed, opt testbin.ShrinkOptions,
 	out screen.Screen) {
 	t := f.Tally
-	if f.Frozen() || ctx.Err() != nil {
+	if f.Frozen() || f.Report().Undecided || ctx.Err() != nil {
 		return
 	}
 	if t.Wall > time.Duration(t.Done)*opt.Budget && !f.Died() {

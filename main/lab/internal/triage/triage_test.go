@@ -4,6 +4,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -27,6 +28,20 @@ func TestDifference(t *testing.T) {
 		silent).String())
 	require.Equal(t, `failed the check "b"`,
 		difference(failed, "1", testbin.Result{Check: "b"}, reported).String())
+}
+
+func TestUndecidedHistoryDoesNotRunAgain(t *testing.T) {
+	for _, undecided := range []bool{false, true} {
+		f := runner.FailedSeed{Failure: &runner.Failure{Check: "linearizability"},
+			Tally: runner.NewTally(runner.Job{Binary: testbin.Binary{Scratch: t.TempDir()}})}
+		f.Report().Undecided = undecided
+		// Without a binary or a budget, each attempt leaves a note.
+		f.Tally.Wall = time.Second
+		Shrink(t.Context(), f, testbin.ShrinkOptions{}, screen.Plain(nil))
+		require.Equal(t, undecided, len(f.Report().More) == 0)
+		Confirm(t.Context(), f)
+		require.Equal(t, undecided, f.Doubt.IsZero())
+	}
 }
 
 func TestNamesakesOfOtherYears(t *testing.T) {
