@@ -90,7 +90,7 @@ var wrongCalls = []struct {
 	{"", 1, new(int), ErrNoService, `no such service: ""`},
 	{"Wrong.Twice", 1, new(int), ErrNoMethod,
 		`Wrong.Twice from a to b: no such method: Wrong has no handler "Twice"`},
-	{"Wrong.ByValue", 1, new(int), ErrNoMethod, "its method of that name has another signature"},
+	{"Wrong.ByValue", 1, new(int), ErrNoMethod, "the method exists, but has other parameters"},
 	{"Wrong.", 1, new(int), ErrNoMethod, "no such method"},
 	{"Wrong.Panic", 1, new(int), ErrPanic, "Wrong.Panic from a to b: handler panicked: ouch"},
 	{"Wrong.Nil", 1, new(int), ErrPanic, "assignment to entry in nil map"},

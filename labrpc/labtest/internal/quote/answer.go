@@ -52,6 +52,9 @@ func (q *quoter) answer(c *call) {
 	if h := c.handler; !h.none() {
 		own, guess := q.executed(c)
 		ending, executed := q.ending(c), own.or(guess)
+		if ending.Handler { // the first line of the handler says nothing
+			ending = q.permission(c).or(ending)
+		}
 		filled := q.last(c.delivered, c.replied, func(s step) bool { // by a function that it calls
 			return s.Task == h.Task && s.Kind == stalls.Fill && s.Func != h.Func
 		})

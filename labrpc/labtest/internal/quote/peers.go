@@ -10,68 +10,102 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// agreement quotes why a server without Raft took a wrong answer for the agreed one. If it has
-// asked its peers, it computed the answer from their replies. If it has answered alone, it trusted
-// its own copy, or an earlier request was confirmed too soon.
+// ownAgreement reports whether the failure is a wrong answer of servers that agree without Raft.
+func (q *quoter) ownAgreement() bool { return !q.onRaft && q.Blamed != 0 }
+
+// agreement quotes why such a server mistook a wrong answer for the agreed one. If it has asked
+// its peers, it computed the answer from their replies. If it has answered alone, it trusted its
+// own copy, or an earlier request was confirmed too soon.
 func (q *quoter) agreement(c *call) {
-	if q.onRaft || q.Blamed == 0 {
+	if !q.ownAgreement() {
 		return
 	}
 	if steps := q.consulted(c); len(steps) > 0 {
 		q.add(contract.Say("%s decided on replies meanwhile, perhaps for another call", c.To),
-			steps...)
+			q.mostTelling(steps)...)
 		return
 	}
-	if w := q.permission(c); !w.none() {
+	if w := q.permitted(c); !w.none() {
 		q.wrote(w, q.guard(w))
 	}
-	for _, o := range slices.Backward(q.calls) {
-		if !fault.IsClient(o.From) || o.handler.none() || o.replied > c.delivered {
-			continue
-		}
+	earlier := slices.DeleteFunc(slices.Clone(q.calls), func(o *call) bool {
+		return !fault.IsClient(o.From) || o.handler.none() || o.replied > c.delivered
+	})
+	slices.SortFunc(earlier, func(a, b *call) int { return b.replied - a.replied })
+	for _, o := range earlier {
 		if steps := q.consulted(o); len(steps) > 0 {
-			q.add(contract.Say("%s had decided on replies before it answered %s of %s", o.To,
-				o.name(), o.From), steps...)
+			q.add(contract.Say("for an earlier %s of %s, %s decided on replies", o.name(), o.From,
+				o.To), q.mostTelling(steps)...)
 			return
 		}
 	}
 }
 
-// permission returns the last write to the state that a server has tested as it answered, such as
-// a lease or a flag that says that its copy is valid.
-func (j *journal) permission(c *call) step {
-	own := func(s step) bool { return s.Owner == c.handler.Owner }
-	test := j.last(max(c.delivered, j.began(c.replied)), c.replied,
-		func(s step) bool { return own(s) && s.decides() && s.What != "" })
+// permission returns the test of its state with which a server has answered alone, such as that
+// of a lease or of a flag that says that its copy is valid. Any goroutine may have made it.
+func (q *quoter) permission(c *call) step {
+	if !q.ownAgreement() || len(q.consulted(c)) > 0 {
+		return step{}
+	}
+	var test step
+	for i := max(c.delivered, q.began(c.replied)); i < c.replied; i++ {
+		switch s := q.at(i); {
+		case s.none() || s.Owner != c.handler.Owner:
+		case s.decides() && s.What != "":
+			test = s
+		case s.Kind == stalls.Fill && !test.none():
+			return test // later tests did not lead to the reply
+		}
+	}
+	return test
+}
+
+// permitted returns the last write to a field that [quoter.permission] reads. A field that has
+// changed during the call, such as a queue of requests, does not count.
+func (q *quoter) permitted(c *call) step {
+	test := q.permission(c)
 	if test.none() {
 		return test
 	}
-	fields := slices.DeleteFunc(strings.Fields(test.What), bookkeeping.MatchString)
-	return j.last(0, test.index, func(s step) bool {
+	fields := slices.DeleteFunc(strings.Fields(test.What), func(field string) bool {
+		return q.written(test.Owner, field, c.replied).index > c.delivered
+	})
+	return q.last(0, test.index, func(s step) bool {
 		sets := s.writes() || s.Kind == stalls.Local && constructor.MatchString(s.Func)
-		return own(s) && sets && slices.Contains(fields, s.What)
+		return s.Owner == test.Owner && sets && slices.Contains(fields, s.What)
 	})
 }
 
-// consulted returns a server's most telling decisions on the replies of its peers, from the
-// arrival of a call until its answer.
-func (q *quoter) consulted(c *call) (best []step) {
-	var decisions []step
-	first, _ := slices.BinarySearchFunc(q.calls, c.delivered,
+// consulted returns a server's decisions on the replies of its peers, from the arrival of a call
+// until its answer, the latest first. A peer's request that releases the answer counts as a reply.
+func (j *journal) consulted(c *call) (decisions []step) {
+	first, _ := slices.BinarySearchFunc(j.calls, c.delivered,
 		func(o *call, index int) int { return o.delivered - index })
-	for _, o := range q.calls[first:] {
+	for _, o := range j.calls[first:] {
 		if o.delivered >= c.replied {
 			break
-		} else if o.From != c.To || o.returned == 0 {
+		}
+		var from int
+		switch {
+		case o.From == c.To && o.returned > 0:
+			from = o.returned
+		case o != c && o.To == c.To && !fault.IsClient(o.From) && j.ended(o.delivered) > c.replied:
+			from = o.delivered
+		default:
 			continue
 		}
-		for i, to := o.returned, min(q.ended(o.returned), c.replied); i < to; i++ {
-			if s := q.at(i); !s.none() && s.Owner == c.handler.Owner && s.decides() {
+		for i, to := from, min(j.ended(from), c.replied); i < to; i++ {
+			if s := j.at(i); !s.none() && s.Owner == c.handler.Owner && s.decides() {
 				decisions = append(decisions, s)
 			}
 		}
 	}
 	slices.SortFunc(decisions, func(a, b step) int { return b.index - a.index })
+	return decisions
+}
+
+// mostTelling picks a few decisions that are not quoted yet.
+func (q *quoter) mostTelling(decisions []step) (best []step) {
 	const most = 3
 	for _, pattern := range telling {
 		for _, s := range decisions {

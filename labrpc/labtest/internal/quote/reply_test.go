@@ -2,6 +2,7 @@ package quote_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
@@ -94,26 +95,32 @@ func getWrongAnswer(w *sim.World, server, method string) {
 	done(1)
 }
 
-// A Cache answers alone while its copy is valid.
+// A Cache answers alone while it is the leader.
 type Cache struct{ link Link }
 
 func (c *Cache) Validate(int, *int) {
 	stall.Pass(c.link.at(20, "", "Validate", "Validate"))
 	stall.If(c.link.at(21, stalls.Exit, "Validate", "version"), false)
-	stall.Pass(c.link.at(22, stalls.Write, "Validate", "valid"))
+	stall.Pass(c.link.at(22, stalls.Write, "Validate", "leader"))
 	stall.Pass(c.link.at(23, stalls.Write, "Validate", "value"))
 }
 
 func (c *Cache) Get(int, *int) {
 	stall.Pass(c.link.at(24, "", "Get", "Get"))
 	stall.Pass(c.link.at(25, stalls.Write, "Get", "queue"))
-	stall.If(c.link.at(26, stalls.Condition, "Get", "valid queue"), true)
+	done := make(chan bool)
+	go func() {
+		stall.If(c.link.at(26, stalls.Condition, "Get", "leader queue"), true)
+		stall.Pass(c.link.at(27, stalls.Fill, "Get", "Value"))
+		done <- stall.If(c.link.at(28, stalls.Condition, "Get", "queue"), false)
+	}()
+	<-done
 }
 
 func TestWrongLocalAnswerQuotesItsPermissionAndTheLastConfirmation(t *testing.T) {
 	require.Equal(t, "c answered Get of client/0: 26 c had written to its data: 21 23 "+
-		"c last changed valid: 22 "+
-		"p had decided on replies before it answered Get of client/1: 11 12",
+		"c last changed leader: 22 "+
+		"for an earlier Get of client/1, p decided on replies: 11 12",
 		quoted(t, func(w *sim.World, c code, _ func(int)) {
 			serve(w, "p", func(p *sim.Process) any { return &Proposer{Link{c}, p.Dial("b")} })
 			serve(w, "b", func(*sim.Process) any { return &Link{c} })
@@ -121,5 +128,34 @@ func TestWrongLocalAnswerQuotesItsPermissionAndTheLastConfirmation(t *testing.T)
 			w.Dial("client/1", "p").Call("Proposer.Get", 0, new(int))
 			w.Dial("p", "c").Call("Cache.Validate", 0, new(int))
 			getWrongAnswer(w, "c", "Cache.Get")
+		}))
+}
+
+// A Head answers when a peer's request acknowledges its write.
+type Head struct {
+	link  Link
+	acked chan bool
+}
+
+func (h *Head) Get(int, *int) {
+	stall.Pass(h.link.at(30, "", "Get", "Get"))
+	<-h.acked
+}
+
+func (h *Head) Ack(int, *int) {
+	stall.Pass(h.link.at(31, "", "Ack", "Ack"))
+	h.acked <- stall.If(h.link.at(32, stalls.Condition, "Ack", "seq <= acked"), true)
+}
+
+func TestRequestThatReleasesAnAnswerCountsAsAReply(t *testing.T) {
+	require.Equal(t, "h answered Get of client/0: 30 "+
+		"h decided on replies meanwhile, perhaps for another call: 32",
+		quoted(t, func(w *sim.World, c code, _ func(int)) {
+			serve(w, "h", func(*sim.Process) any { return &Head{Link{c}, make(chan bool)} })
+			w.Go("tail", func(a *sim.Actor) {
+				a.Sleep(time.Second)
+				a.Dial("h").Call("Head.Ack", 0, new(int))
+			})
+			getWrongAnswer(w, "h", "Head.Get")
 		}))
 }
