@@ -9,6 +9,8 @@ import (
 
 // split divides a step whose command ends in a call of make that runs tests. Each pattern, as for
 // go test -run, selects the tests of one part. A last part has all others, so none is left out.
+// CI plans an equal share of the step's time for each part. So choose parts of about equal length,
+// and count the compiling and the setup once for each.
 func (s step) split(patterns ...string) step {
 	s.parts = patterns
 	return s

@@ -44,13 +44,12 @@ var long = inParts([]step{
 	race("pow", 110, "./pow/...", ""),
 	race("kit", 100, "./labgob/... ./labrpc/...", ""),
 	race("agreement", 340, "./main/agreement/...", ""),
-	race("cli", 1800, "./main/lab/internal/cli", "").
-		split("^Test[A-B]", "^TestCorrect[A-M]", "^TestCorrect[N-Z]", "^Test[D-L]", "^Test[M-N]",
-			"^Test[O-Q]", "^TestR"),
+	race("cli", 1960, "./main/lab/internal/cli", "").
+		split("^Test[ABD-F]", "^TestC", "^Test[G-M]", "^Test[N-Q]", "^TestR", "^TestS"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli"),
 	race("commands", 170, "./main/...", "./main/agreement/... ./main/lab/..."),
-	command("race-today", 450, longTier+"make today TESTFLAGS=-race", "main/6.5840").
-		split("^Test[A-L]"),
+	command("race-today", 690, longTier+"make today TESTFLAGS=-race", "main/6.5840").
+		split("^Test[A-M]", "^Test[N-P]"),
 	// These tests can't run with the race detector.
 	command("tours", 100,
 		longTier+"make test PKG=./main/lab/internal/cli TESTFLAGS=-run=Tours",
@@ -89,14 +88,15 @@ var long = inParts([]step{
 		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
 	command("stalls", 180, "make stalls", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"labrpc/loop", "main/lab/internal/instrument"),
-	command("compat", 200, "make compat", "main/compat", "main/docs/reference/upgrading.md",
+	command("compat", 310, "make compat", "main/compat", "main/docs/reference/upgrading.md",
 		"deprecated.go"),
-	command("install", 600, "make check-install TESTFLAGS=-handouts", "main/lab/install",
+	command("install", 1240, "make check-install TESTFLAGS=-handouts", "main/lab/install",
 		"main/lab/internal/bundle", "main/lab/internal/handout", "main/lab/internal/home").
-		split("TestInstall/^handout_of_[a-m]", "TestInstall/^handout_of_[n-z]"),
-	module("browser", 700, "main/browser", "labrpc/labtest/view", "main/internal/play",
+		split("TestInstall/^handout_of_kvraft", "TestInstall/^handout_of_(kvsrv|[l-r])",
+			"TestInstall/^handout_of_s"),
+	module("browser", 840, "main/browser", "labrpc/labtest/view", "main/internal/play",
 		"main/lab/internal/frontpage", "main/lab/internal/playpage", "main/lab/internal/site").
-		split("^TestPlay[A-H]", "^TestPlay[I-Z]"),
+		split("^TestPlay[A-L]", "^TestPlay[M-Z]"),
 	module("crash", 150, "main/crash", "labgob/wal", "raft/raftfiles"),
 	module("kv", 130, "main/kv", "labrpc/tcp", "main/internal/kvhost"),
 	module("versus", 140, "main/kv"),
@@ -105,7 +105,10 @@ var long = inParts([]step{
 	module("foreign-dragonboat", 350, "main/foreign", "raft/rafttest"),
 	module("beam", 420, "main/mrbeam", "mr/apps"),
 	command("peers", 20, "cd main/peers && go test -race .", "main/peers"),
-	command("anywhere-vet", 300, "make anywhere HISTORIES=", "labgob", "labrpc"),
+	vet("linux/386"),
+	vet("windows/amd64"),
+	vet("darwin/arm64"),
+	vet("freebsd/amd64"),
 	command("anywhere-histories", 200, "make anywhere PLATFORMS=", "labgob", "labrpc"),
 })
 
@@ -157,6 +160,12 @@ func command(name string, seconds int, command string, inputs ...string) step {
 func lint(module string, seconds int, inputs ...string) step {
 	return command("lint-"+path.Base(module), seconds, "make lint-modules MODULES=main/"+module,
 		inputs...)
+}
+
+// vet returns the step that runs go vet for one of the Makefile's PLATFORMS.
+func vet(platform string) step {
+	return command("anywhere-vet-"+path.Dir(platform), 180,
+		"make anywhere HISTORIES= PLATFORMS="+platform, "labgob", "labrpc")
 }
 
 // race returns the step that tests packages of the root module with the race detector.

@@ -94,6 +94,18 @@ func TestEachNestedModuleIsLintedAndTested(t *testing.T) {
 	}
 }
 
+func TestEachPlatformIsVetted(t *testing.T) {
+	makefile, err := os.ReadFile(path.Join(root, "Makefile"))
+	require.NoError(t, err)
+	platforms := regexp.MustCompile(`(?m)^PLATFORMS = (.+)`).FindSubmatch(makefile)
+	require.NotNil(t, platforms)
+	for platform := range strings.FieldsSeq(string(platforms[1])) {
+		assert.True(t, slices.ContainsFunc(long, func(s step) bool {
+			return strings.HasSuffix(s.command, "PLATFORMS="+platform)
+		}), platform)
+	}
+}
+
 func TestStepsHaveTheirOwnNamesAndInputsThatExist(t *testing.T) {
 	names := map[string]bool{}
 	for _, s := range slices.Concat(gate, long, optional) {
