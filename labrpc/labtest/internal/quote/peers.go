@@ -61,14 +61,14 @@ func (q *quoter) permission(c *call) step {
 }
 
 // permitted returns the last write to a field that [quoter.permission] reads. A field that has
-// changed during the call, such as a queue of requests, does not count.
+// changed as the call arrived, such as a queue of requests, does not count.
 func (q *quoter) permitted(c *call) step {
 	test := q.permission(c)
 	if test.none() {
 		return test
 	}
 	fields := slices.DeleteFunc(strings.Fields(test.What), func(field string) bool {
-		return q.written(test.Owner, field, c.replied).index > c.delivered
+		return q.written(test.Owner, field, q.ended(c.delivered)).index > c.delivered
 	})
 	return q.last(0, test.index, func(s step) bool {
 		sets := s.writes() || s.Kind == stalls.Local && constructor.MatchString(s.Func)
@@ -77,7 +77,7 @@ func (q *quoter) permitted(c *call) step {
 }
 
 // consulted returns a server's decisions on the replies of its peers, from the arrival of a call
-// until its answer, the latest first. A peer's request that releases the answer counts as a reply.
+// until its answer, the latest first. A peer's request in the answer's instant counts as a reply.
 func (j *journal) consulted(c *call) (decisions []step) {
 	first, _ := slices.BinarySearchFunc(j.calls, c.delivered,
 		func(o *call, index int) int { return o.delivered - index })

@@ -102,6 +102,8 @@ func (h history) record(tallies []*runner.Tally) {
 		for _, f := range slices.Backward(t.Failures()) {
 			if !dependsOnMachine(f) {
 				broken[f.Rule()] = f.Seed
+			} else if seed, ok := o.Broken[f.Rule()]; ok && seed == f.Seed {
+				broken[f.Rule()] = seed // this run has not shown otherwise
 			}
 		}
 		if o.Broken = broken; ran(t, t.Job.First) {
