@@ -70,17 +70,23 @@ const manyLooks, fewLooks = 40, 3
 func (b *Bubble) busiest(looks int) (none contract.Message) {
 	const pause, mostTime = 5 * time.Millisecond, 2 * time.Second
 	byStart, samples := map[string]*suspect{}, 0
-	for began := cpuTime(); looks > 0 && cpuTime()-began < mostTime; looks-- {
+	spare := 4 * looks // for those that find nobody, as most do with the race detector's scheduler
+	for began := cpuTime(); looks > 0 && cpuTime()-began < mostTime; {
 		all, _ := goroutines()
 		var p profile
 		p.look(slices.Concat(b.members(all), b.collecting(all)))
+		if len(p.suspects) == 0 && spare > 0 {
+			spare--
+		} else {
+			looks--
+		}
 		for _, one := range p.suspects {
 			start := one.samples[0][0].function
 			s := cmp.Or(byStart[start], &suspect{last: one.last})
 			s.samples, byStart[start] = append(s.samples, one.samples[0]), s
 			samples++
 		}
-		time.Sleep(pause)
+		yieldFor(pause)
 	}
 	if samples == 0 {
 		return none
@@ -92,6 +98,15 @@ func (b *Bubble) busiest(looks int) (none contract.Message) {
 	return contract.Say(
 		"Running or ready to run most often was %s, in %d of %d samples.\n\n%s\n",
 		loop.place(), count, samples, s.last.text)
+}
+
+// yieldFor lets other goroutines run for a while. On one processor, a sleep would end just as the
+// busy goroutine blocks, so that no sample shows it at work. After a yield, the caller goes on
+// when that goroutine is preempted.
+func yieldFor(d time.Duration) {
+	for began := time.Now(); time.Since(began) < d; {
+		runtime.Gosched()
+	}
 }
 
 // largest names the line of the code under test that has most of the memory, in objects or in

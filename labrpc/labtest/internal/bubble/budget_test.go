@@ -2,6 +2,7 @@ package bubble
 
 import (
 	"context"
+	"runtime"
 	"runtime/pprof"
 	"sync/atomic"
 	"testing"
@@ -36,6 +37,15 @@ func TestCPUIsBoundedWhileTimeMoves(t *testing.T) {
 	require.Contains(t, out.Frozen.String(), "more than 50ms of processor time")
 	require.Regexp(t, `most often was bubble\.\w+\S* \(\S+/budget_test.go:\d+\)`,
 		out.Frozen.String())
+}
+
+// lab runs the code under test on one processor, which the watch has to share with it.
+func TestLoopWithShortTurnsIsNamedOnOneProcessor(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	defer func() { cpuTime = processTime }()
+	cpuTime = func() time.Duration { return processTime() / 4 } // a slow machine gets its looks
+	out := overBudget(t, Budget{CPU: 50 * time.Millisecond}, compute)
+	require.Contains(t, out.Frozen.String(), "most often was bubble.")
 }
 
 //go:noinline
