@@ -67,8 +67,9 @@ func (q *quoter) permitted(c *call) step {
 	if test.none() {
 		return test
 	}
+	arrived := min(q.ended(c.delivered), c.replied)
 	fields := slices.DeleteFunc(strings.Fields(test.What), func(field string) bool {
-		return q.written(test.Owner, field, q.ended(c.delivered)).index > c.delivered
+		return q.written(test.Owner, field, arrived).index > c.delivered
 	})
 	return q.last(0, test.index, func(s step) bool {
 		sets := s.writes() || s.Kind == stalls.Local && constructor.MatchString(s.Func)

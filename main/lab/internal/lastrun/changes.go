@@ -102,7 +102,7 @@ func (h history) record(tallies []*runner.Tally) {
 		for _, f := range slices.Backward(t.Failures()) {
 			if !dependsOnMachine(f) {
 				broken[f.Rule()] = f.Seed
-			} else if seed, ok := o.Broken[f.Rule()]; ok && seed == f.Seed {
+			} else if seed, ok := o.Broken[f.Rule()]; ok && (seed == f.Seed || f.Alike > 0) {
 				broken[f.Rule()] = seed // this run has not shown otherwise
 			}
 		}
