@@ -57,10 +57,13 @@ func (p *program) send(c chan int, line int) {
 	stall.At(p.site(line, "a send", true))
 }
 
+// receive lets the sender go on first. Whatever the receiver does before that counts as ordered
+// before the sender's next step, which can hide a cycle, and Go's scheduler may pick either.
 func (p *program) receive(c chan int, line int) {
 	stall.At(p.site(line, "a receive", false))
 	<-stall.From(p.site(line, "a receive", false), c)
 	stall.At(p.site(line, "a receive", true))
+	time.Sleep(time.Microsecond)
 }
 
 func (p *program) ab() { p.with(&p.a, 10, func() { p.with(&p.b, 11) }) }
