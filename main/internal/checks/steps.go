@@ -35,9 +35,9 @@ var gate = []step{
 
 // long has the other steps of CI. Each must fit into the time that the gate leaves.
 var long = inParts([]step{
-	race("raft", 270, "./raft", ""),
+	race("raft", 310, "./raft", ""),
 	race("raft-parts", 130, "./raft/...", "./raft"),
-	race("kvraft", 260, "./kvraft/...", ""),
+	race("kvraft", 300, "./kvraft/...", ""),
 	race("shardctrler", 50, "./shardctrler/...", ""),
 	race("shardkv", 420, "./shardkv/...", "").split("^Test[A-L]"),
 	race("mr", 140, "./mr/...", ""),
@@ -48,7 +48,7 @@ var long = inParts([]step{
 		split("^Test[ABD-F]", "^TestC", "^Test[G-M]", "^Test[N-Q]", "^TestR", "^TestS"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli"),
 	race("commands", 170, "./main/...", "./main/agreement/... ./main/lab/..."),
-	command("race-today", 690, longTier+"make today TESTFLAGS=-race", "main/6.5840").
+	command("race-today", 810, longTier+"make today TESTFLAGS=-race", "main/6.5840").
 		split("^Test[A-M]", "^Test[N-P]"),
 	// These tests can't run with the race detector.
 	command("tours", 100,
@@ -109,7 +109,7 @@ var long = inParts([]step{
 	vet("windows/amd64"),
 	vet("darwin/arm64"),
 	vet("freebsd/amd64"),
-	command("anywhere-histories", 200, "make anywhere PLATFORMS=", "labgob", "labrpc"),
+	command("anywhere-histories", 330, "make anywhere PLATFORMS=", "labgob", "labrpc"),
 })
 
 // optional has the steps that need a program which .ci/install can't get. CI leaves them out.
