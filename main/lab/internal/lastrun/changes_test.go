@@ -41,6 +41,8 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 	undecided := tally("K", 1, "k")
 	undecided.First.Report().Undecided = true
 	require.Zero(t, run(undecided), "a check that is undecided is neither gone nor still broken")
+	undecided.First.Seed, undecided.First.Alike = 2, 1
+	require.Zero(t, run(undecided), "seed 1 may be among those that are alike")
 	require.Equal(t, Changes{Still: rule("k")}, run(tally("K", 1, "k")))
 	raced := tally("H", 1, "no data race")
 	raced.Job.Binary.Race = true

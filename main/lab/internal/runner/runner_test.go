@@ -210,6 +210,15 @@ func TestMissingBinaryIsAnError(t *testing.T) {
 	require.ErrorContains(t, err, "p: ")
 }
 
+func TestFailedScenarioIsNotAlsoVacuous(t *testing.T) {
+	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both,
+		Fail: map[string][]int64{"TestCalm": {20}}, Vacuous: map[string]int64{"TestCalm": 21}})
+	tallies, err := runner.Run(t.Context(), jobs(b, 20), runner.Options{Workers: 1})
+	require.NoError(t, err)
+	require.False(t, tallies[0].OK())
+	require.Empty(t, tallies[0].Vacuous())
+}
+
 func TestVacuousOverAllSeeds(t *testing.T) {
 	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both,
 		Vacuous: map[string]int64{"TestCalm": 20, "TestStorm": 21}})

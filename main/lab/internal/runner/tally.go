@@ -31,12 +31,13 @@ func AnyFailed(all []*Tally) bool {
 }
 
 // Vacuous explains which event was too rare over all seeds for the scenario to have tested what it
-// claims. It returns "" if none was, or if fewer seeds ran than the scenario asks for.
+// claims. It returns "" if none was, if fewer seeds ran than the scenario asks for, or if a seed
+// has failed, which ends its run early.
 func (t *Tally) Vacuous() string { return t.WhyVacuous().String() }
 
 // WhyVacuous is [Tally.Vacuous] as a message.
 func (t *Tally) WhyVacuous() (why contract.Message) {
-	if t.Cut || t.Done < t.Job.Seeds || t.Done < t.Job.Scenario.Seeds {
+	if t.Failed > 0 || t.Cut || t.Done < t.Job.Seeds || t.Done < t.Job.Scenario.Seeds {
 		return why
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.Overall)) {

@@ -16,7 +16,7 @@ type Refill struct {
 // their tallies. An event that a scenario needs may just not have happened in a few seeds. It
 // uses only the options Workers and FailFast.
 func TopUp(ctx context.Context, tallies []*Tally, opt Options) error {
-	vacuous := func(t *Tally) bool { return t.Failed == 0 && t.Vacuous() != "" }
+	vacuous := func(t *Tally) bool { return t.Vacuous() != "" }
 	return Refill{Needed: vacuous, Rounds: 10}.Run(ctx, tallies,
 		Options{Workers: opt.Workers, FailFast: opt.FailFast})
 }
