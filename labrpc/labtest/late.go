@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"reflect"
 	"slices"
 	"time"
 
@@ -88,16 +89,44 @@ func (l *latecomers) see(e sim.Event) {
 	}
 }
 
-// before returns the last latecomer that could have led to an answer, nil if there is none. One on
-// which its receiver has visibly acted comes before any other.
+// before returns the last latecomer that could have led to an answer, nil if there is none. A
+// suspect comes before any other.
 func (l *latecomers) before(answer *linear.Operation) (last *latecomer) {
 	given := l.given(answer)
 	for _, m := range l.all {
-		if m.arrived <= given && (last == nil || m.acted || !last.acted) {
+		if m.arrived <= given && (last == nil || m.suspect(answer) || !last.suspect(answer)) {
 			last = m
 		}
 	}
 	return last
+}
+
+// suspect reports whether there is a sign that the message has led to an answer: its receiver has
+// acted on it, or it carries the answer. Most late messages are ignored, and rightly so.
+func (m *latecomer) suspect(answer *linear.Operation) bool {
+	return m.acted || carries(reflect.ValueOf(m.Body()), answer.Output)
+}
+
+// carries reports whether a decoded message has a value in it, other than a zero or a flag.
+func carries(v reflect.Value, value any) bool {
+	if !v.IsValid() || !v.CanInterface() || v.IsZero() || v.Kind() == reflect.Bool {
+		return false
+	}
+	var parts []reflect.Value
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		parts = append(parts, v.Elem())
+	case reflect.Struct:
+		for i := range v.NumField() {
+			parts = append(parts, v.Field(i))
+		}
+	case reflect.Slice, reflect.Array, reflect.Map:
+		for _, item := range v.Seq2() {
+			parts = append(parts, item)
+		}
+	}
+	return reflect.DeepEqual(v.Interface(), value) ||
+		slices.ContainsFunc(parts, func(part reflect.Value) bool { return carries(part, value) })
 }
 
 // given returns when a server has sent an answer.
@@ -126,8 +155,9 @@ func (l *latecomers) repliesBetween(m *latecomer, answer *linear.Operation) (n i
 // replica that nobody has read meanwhile.
 const manyReplies = 20
 
-// line tells of the arrival, which is so many replies before the wrong one.
-func (m *latecomer) line(replies int) trace.Told {
+// line tells of the arrival, which is so many replies before the wrong one. Only a suspect
+// is marked.
+func (m *latecomer) line(replies int, suspect bool) trace.Told {
 	what := contract.Verbatim(m.Method)
 	if m.Reply {
 		what = contract.Say("the reply to %s", m.Method)
@@ -137,11 +167,14 @@ func (m *latecomer) line(replies int) trace.Told {
 	}
 	words := contract.Say("gets a late message, a possible cause: %s, which %s sent at %s", what,
 		m.sender, trace.Stamp(m.sent))
-	if replies >= manyReplies {
+	if !suspect {
+		words = contract.Say("gets a late message, perhaps harmless: %s, which %s sent at %s",
+			what, m.sender, trace.Stamp(m.sent))
+	} else if replies >= manyReplies {
 		words = contract.Say("gets a late message (%d answers before the wrong answer): "+
 			"%s, which %s sent at %s", replies, what, m.sender, trace.Stamp(m.sent))
 	}
-	return saying(trace.Told{At: m.arrived, Who: m.receiver, Seq: m.seq, Blamed: true}, words)
+	return saying(trace.Told{At: m.arrived, Who: m.receiver, Seq: m.seq, Blamed: suspect}, words)
 }
 
 // mostInLine bounds the items of a list and the bytes of a text in a message that a story shows.

@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"reflect"
 	"testing"
 	"time"
 
@@ -21,6 +22,25 @@ func TestLateMessageLongBeforeTheWrongAnswerIsNotCalledItsCause(t *testing.T) {
 		31: "a late message, a possible cause:",
 	} {
 		m := &latecomer{arrived: arrived}
-		require.Contains(t, m.line(l.repliesBetween(m, &wrong)).Text, want)
+		require.Contains(t, m.line(l.repliesBetween(m, &wrong), true).Text, want)
+	}
+}
+
+func TestLateMessageWithoutASignOfHarmIsNotMarked(t *testing.T) {
+	m := new(latecomer)
+	line := m.line(0, m.suspect(&linear.Operation{Output: 7}))
+	require.False(t, line.Blamed)
+	require.Contains(t, line.Text, "perhaps harmless")
+}
+
+func TestMessageCarriesAValueAtAnyDepth(t *testing.T) {
+	body := reflect.ValueOf(&struct {
+		OK      bool
+		Zero    int
+		Entries []map[string]any
+		hidden  int
+	}{true, 0, []map[string]any{{"k": 7, "none": nil}}, 8})
+	for value, want := range map[any]bool{7: true, 8: false, 0: false, true: false, nil: false} {
+		require.Equal(t, want, carries(body, value), value)
 	}
 }

@@ -84,14 +84,11 @@ func (res *result) undecided() bool {
 // came about because the suite has no storyteller. Otherwise it returns nil.
 func (res *result) wrongAnswer() *linear.Operation {
 	v := firstBroken(res.violation)
-	if res.late != nil && v != nil && v.Check == linearizability && len(v.Blamed) > 0 {
+	if res.late != nil && v != nil && v.Check == contract.Linearizability && len(v.Blamed) > 0 {
 		return v.Blamed[0]
 	}
 	return nil
 }
-
-// linearizability is the check of a [sim.History].
-const linearizability = "linearizability"
 
 // tellStory puts the story of a failed run, if there is one, in place of its last events.
 func (res *result) tellStory() {

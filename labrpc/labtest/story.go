@@ -29,6 +29,7 @@ type story struct {
 
 	busy    map[string]operation    // of the clients that wait for an answer
 	waiting map[string][]trace.Told // what they are to ask next
+	heard   map[string][]string     // the servers that have replied to them
 
 	asked   map[string]int      // the index of the line in which a client last asked
 	linesOf map[operation][]int // the indexes of the lines with its call, mishaps and answer
@@ -77,7 +78,7 @@ func newStory(tell func(sim.Event) string, played bool) *story {
 	return &story{tell: tell, played: played, losses: lost,
 		busy: map[string]operation{}, waiting: map[string][]trace.Told{},
 		asked: map[string]int{}, linesOf: map[operation][]int{},
-		dated: map[*contract.Message]bool{}}
+		dated: map[*contract.Message]bool{}, heard: map[string][]string{}}
 }
 
 // Narrator returns a function that takes the events of a played run, in order, and returns the
@@ -163,6 +164,12 @@ func (s *story) see(e sim.Event) {
 		} else if e.Words != nil {
 			m = *e.Words
 		}
+		if by := s.heard[e.Node]; len(by) == 1 && e.State != (linear.Unknown{}) {
+			m = contract.Say("%s (by %s)", m, by[0])
+		}
+		delete(s.heard, e.Node)
+	case "returned":
+		s.hear(e)
 	case trace.Shown:
 		switch e.Text {
 		case trace.FaultBegan:
@@ -215,6 +222,15 @@ func (s *story) see(e sim.Event) {
 	}
 	if line.Text != "" {
 		s.lines = append(s.lines, line)
+	}
+}
+
+// hear notes which server has replied to a waiting client, unless a storyteller or the plan tells
+// of the client's requests.
+func (s *story) hear(e sim.Event) {
+	if _, busy := s.busy[e.Node]; busy && s.losses != nil && !s.played &&
+		!slices.Contains(s.heard[e.Node], e.To) {
+		s.heard[e.Node] = append(s.heard[e.Node], e.To)
 	}
 }
 
@@ -319,7 +335,8 @@ func (s *story) tellCauses(res *result) {
 	lost := s.losses != nil && s.losses.blame(s.lines, answer.Return.At)
 	if m := res.late.before(answer); m != nil && (m.acted || !lost) {
 		i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].Seq >= m.seq })
-		s.lines = slices.Insert(s.lines, i, m.line(res.late.repliesBetween(m, answer)))
+		s.lines = slices.Insert(s.lines, i,
+			m.line(res.late.repliesBetween(m, answer), m.suspect(answer)))
 	}
 }
 

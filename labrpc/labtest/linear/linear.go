@@ -108,7 +108,7 @@ func (c *checker) undecided(ops []porcupine.Operation, patience time.Duration) c
 		return isOpen(op) && !marked
 	})
 	lines := []contract.Message{contract.Say("undecided after %v: %d operations, %d without an "+
-		"answer, in %d partitions.\nA history that stays undecided is a failure. To make it "+
+		"answer (partitions: %d).\nA history that stays undecided is a failure. To make it "+
 		"easier to decide:", patience, len(ops), open, len(c.parts(ops)))}
 	if unmarked {
 		lines = append(lines, contract.Say("- Give the inputs a method ReadOnly() bool, so that "+

@@ -102,15 +102,16 @@ func Shrink(f *Failure) *Result {
 	s.tidy()
 	r.Case, r.Outcome, r.Runs = s.best, s.outcome, s.runs
 	r.Faults, r.Ops = len(s.best.Faults), len(s.best.Ops)
+	own := 0
 	if !s.best.Played { // the scenario causes faults and drives clients besides
 		script := s.outcome.Script(true)
-		r.Faults, r.Ops = len(script.Faults()), len(script.Ops)
+		r.Faults, r.Ops, own = len(script.Faults()), len(script.Ops), len(script.Own)
 	}
 	r.sizes = new(smallerSizes(f.Sizes, s.best.Sizes))
 	r.Sizes = r.sizes.String()
 	s.best.Comments = []string{fmt.Sprintf("%s seed=%d, shrunk from %s. It may be edited.",
 		s.best.Name(), s.best.Seed, r.counts())}
-	if own := len(s.outcome.Script(true).Own); own > 0 && !s.best.Played {
+	if own > 0 {
 		s.best.Comments = append(s.best.Comments,
 			fmt.Sprintf("Not listed: %s that the scenario's code causes.", faults(own)))
 	}
@@ -281,12 +282,9 @@ func (s *shrinker) same(c *Case, o *sim.Outcome) bool {
 	vacuous := slices.ContainsFunc(o.Quotas, func(q sim.Quota) bool {
 		return o.Counters[q.Counter] < min(q.N, s.Counters[q.Counter])
 	})
-	mayBeLater := s.retries > 0 || o.Violation.Check == linearizability
+	mayBeLater := s.retries > 0 || o.Violation.Check == contract.Linearizability
 	return !vacuous && (mayBeLater || o.Violation.At <= s.outcome.Violation.At)
 }
-
-// linearizability is the check of a [sim.History].
-const linearizability = "linearizability"
 
 // trim removes what comes after the failure.
 func (s *shrinker) trim() {

@@ -77,7 +77,8 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 	}
 	steps, task := w.director.Steps(m)
 	f := quote.Failure{Kind: kind, At: v.At, Task: task, Panic: panicked, Known: b.Quotes,
-		Server: b.Server, Method: b.Method, Fields: b.Fields, OnlyWaits: w.quotesWaits}
+		Server: b.Server, Method: b.Method, Fields: b.Fields, OnlyWaits: w.quotesWaits,
+		Unhandled: v.Check == handled}
 	if len(v.Blamed) > 0 && v.Blamed[0].Answered {
 		f.Blamed = v.Blamed[0].Return.At
 	}

@@ -180,7 +180,7 @@ func TestUndecidedIsAFailure(t *testing.T) {
 		do(w, h, 0, regOp{Key: 1}, 99)
 	})
 	require.ErrorContains(t, v, "undecided after 300ms")
-	require.ErrorContains(t, v, "61 operations, 0 without an answer, in 1 partitions")
+	require.ErrorContains(t, v, "61 operations, 0 without an answer (partitions: 1)")
 	require.Less(t, time.Since(began), 5*time.Second,
 		"the patience is of real time, and it counts")
 }

@@ -21,6 +21,7 @@ func (w *World) Declare(kinds Kinds) {
 const (
 	saneCase     = "the case makes sense"
 	saneSchedule = "the fault schedule makes sense"
+	handled      = "one-way messages have handlers"
 )
 
 // kitKinds has the kinds of the kit's own checks, and of the usual name for liveness.

@@ -9,6 +9,7 @@ import (
 
 	"6.824/labgob"
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 )
 
 // mostMistakes is how many mistakes a run notes. One is usually enough.
@@ -28,13 +29,22 @@ func (w *World) Mistaken(err error) {
 	}
 }
 
+// undeliverable fails the run because of a one-way message that no handler can take.
+func (w *World) undeliverable(err error) {
+	b := Breach{Check: handled, What: contract.Say("%v", err)}
+	if c := (*labrpc.CallError)(nil); errors.As(err, &c) {
+		b.Server, b.Method = c.From, c.Method
+	}
+	w.breached(b, false)
+}
+
 // mistakesBehind returns the mistakes that can make a check fail.
 func (w *World) mistakesBehind(check string) []string {
 	switch check {
 	case NothingLeft, saneCase, saneSchedule,
 		"a client does one operation at a time": // whatever the messages say
 		return nil
-	case "linearizability": // a call that fails is a lost message, which excuses no wrong answer
+	case contract.Linearizability: // a failed call is a lost message, and excuses no wrong answer
 		return labgob.Warnings()
 	}
 	w.mu.Lock()

@@ -148,10 +148,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 	w.net = labrpc.NewNetwork(labrpc.Options{Seed: c.Seed, Settle: w.settle,
 		Panicked: w.networkPanicked,
 		Serving:  w.serving, Callback: w.callback, Mistaken: w.Mistaken,
-		Idle: w.idling,
-		Undeliverable: func(err error) {
-			w.Violate("one-way messages have handlers", "", "%v", err)
-		}})
+		Idle: w.idling, Undeliverable: w.undeliverable})
 	w.inspectable, w.inspector.on = c.Inspect, c.Inspect && c.Recording != nil
 	w.net.SetDefault(fault.Healthy)
 	w.net.Observe(w.observe)

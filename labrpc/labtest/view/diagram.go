@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
 )
@@ -56,16 +57,12 @@ func newDiagram(t *trace.Trace, most int) *Diagram {
 		if i := d.indexOf(f.Seq); i >= 0 {
 			d.Break = i
 		}
-		if i := d.firstUnexplained(); f.Check == linearizability && i >= d.First {
+		if i := d.firstUnexplained(); f.Check == contract.Linearizability && i >= d.First {
 			d.Break = i
 		}
 	}
 	return d
 }
-
-// linearizability is the check that runs at the end but finds a violation in the middle of the
-// run.
-const linearizability = "linearizability"
 
 // firstUnexplained returns the index of the first answer that porcupine could not explain, or -1.
 func (d *Diagram) firstUnexplained() int {

@@ -52,8 +52,11 @@ func (q *quoter) answer(c *call) {
 	if h := c.handler; !h.none() {
 		own, guess := q.executed(c)
 		ending, executed := q.ending(c), own.or(guess)
-		if ending.Handler { // the first line of the handler says nothing
-			ending = q.permission(c).or(ending)
+		basis := q.basisOf(c)
+		// The handler's first line says nothing, nor does its test of another goroutine's result.
+		if ending.Handler || ending.tests() && ending.What == "" &&
+			basis.permission.Task != h.Task {
+			ending = basis.permission.or(ending)
 		}
 		filled := q.last(c.delivered, c.replied, func(s step) bool { // by a function that it calls
 			return s.Task == h.Task && s.Kind == stalls.Fill && s.Func != h.Func
@@ -70,7 +73,7 @@ func (q *quoter) answer(c *call) {
 		}
 		q.add(contract.Say("%s computed a condition above", c.To), q.inner(executed),
 			q.inner(ending))
-		q.agreement(c)
+		q.agreement(c, basis)
 	}
 	if c.returned > 0 && q.steps[c.returned].At == q.At { // otherwise it has not used this reply
 		q.add(contract.Say("%s took the reply", c.From), q.reaction(c))
@@ -211,6 +214,9 @@ func (q *quoter) meanwhile(guess step) {
 var bookkeeping = regexp.MustCompile(
 	`(?i)wait|notif|pending|queue|chan|chs?$|applied|index|result|leader|ends$|dead|^n$`)
 
+// noChannel matches the words that only end like the name of a channel.
+var noChannel = regexp.MustCompile(`(?i)^(epoch|batch|branch)s?$`)
+
 // sessions matches the fields in which a server remembers the requests that it has executed.
 var sessions = regexp.MustCompile(`(?i)seq|^last|dup|session|request|client`)
 
@@ -220,8 +226,8 @@ var constructor = regexp.MustCompile(`^(Start|Make|New)`)
 // there, and where it has read that data back from a snapshot or installed a shard.
 func (q *quoter) data(o *stalls.Owner, before int) {
 	isData := func(s step) bool {
-		return s.Owner == o && s.writes() && !bookkeeping.MatchString(s.What) &&
-			!constructor.MatchString(s.Func)
+		return s.Owner == o && s.writes() && !constructor.MatchString(s.Func) &&
+			(!bookkeeping.MatchString(s.What) || noChannel.MatchString(s.What))
 	}
 	w := q.last(0, before, func(s step) bool {
 		return isData(s) && strings.Contains(strings.ToLower(s.Code), "key")

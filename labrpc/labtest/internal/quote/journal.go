@@ -100,7 +100,8 @@ func newJournal(all []stalls.Step, ofRaft bool) *journal {
 		}
 	}
 	j.steps = slices.DeleteFunc(slices.Clone(all), func(s stalls.Step) bool {
-		return s.Note != nil && (j.service && below[s.Package] || s.Kind == stalls.Put && !j.lock)
+		return s.Note != nil && (j.service && below[s.Package] || s.Kind == stalls.Send ||
+			s.Kind == stalls.Put && !j.lock)
 	})
 	seen := map[int32]bool{}
 	for _, s := range slices.Backward(j.steps) {

@@ -13,21 +13,36 @@ import (
 // ownAgreement reports whether the failure is a wrong answer of servers that agree without Raft.
 func (q *quoter) ownAgreement() bool { return !q.onRaft && q.Blamed != 0 }
 
+// A basis is what such a server has relied on for an answer. At most one field is set.
+type basis struct {
+	consulted  []step // see [journal.consulted]
+	permission step   // see [quoter.permission]
+}
+
+func (q *quoter) basisOf(c *call) (b basis) {
+	if !q.ownAgreement() {
+		return b
+	}
+	if b.consulted = q.consulted(c); len(b.consulted) == 0 {
+		b.permission = q.permission(c)
+	}
+	return b
+}
+
 // agreement quotes why such a server mistook a wrong answer for the agreed one. If it has asked
 // its peers, it computed the answer from their replies. If it has answered alone, it trusted its
 // own copy, or an earlier request was confirmed too soon.
-func (q *quoter) agreement(c *call) {
+func (q *quoter) agreement(c *call, b basis) {
 	if !q.ownAgreement() {
 		return
 	}
-	if steps := q.consulted(c); len(steps) > 0 {
+	if len(b.consulted) > 0 {
 		q.add(contract.Say("%s decided on replies meanwhile, perhaps for another call", c.To),
-			q.mostTelling(steps)...)
+			q.mostTelling(b.consulted)...)
 		return
 	}
-	if w := q.permitted(c); !w.none() {
-		q.wrote(w, q.guard(w))
-	}
+	w := q.permitted(c, b.permission)
+	q.wrote(w, q.guard(w))
 	earlier := slices.DeleteFunc(slices.Clone(q.calls), func(o *call) bool {
 		return !fault.IsClient(o.From) || o.handler.none() || o.replied > c.delivered
 	})
@@ -44,9 +59,6 @@ func (q *quoter) agreement(c *call) {
 // permission returns the test of its state with which a server has answered alone, such as that
 // of a lease or of a flag that says that its copy is valid. Any goroutine may have made it.
 func (q *quoter) permission(c *call) step {
-	if !q.ownAgreement() || len(q.consulted(c)) > 0 {
-		return step{}
-	}
 	var test step
 	for i := max(c.delivered, q.began(c.replied)); i < c.replied; i++ {
 		switch s := q.at(i); {
@@ -62,8 +74,7 @@ func (q *quoter) permission(c *call) step {
 
 // permitted returns the last write to a field that [quoter.permission] reads. A field that has
 // changed as the call arrived, such as a queue of requests, does not count.
-func (q *quoter) permitted(c *call) step {
-	test := q.permission(c)
+func (q *quoter) permitted(c *call, test step) step {
 	if test.none() {
 		return test
 	}

@@ -27,6 +27,7 @@ type Failure struct {
 	Blamed    time.Duration // when the operation ended that it is about; 0 if that is unknown
 	Panic     bool
 	OnlyWaits bool // see sim.World.QuoteOnlyWaits
+	Unhandled bool // Server has sent a one-way message to Method, which no handler can take
 
 	Known []contract.Quote // come first, and are not repeated
 
@@ -40,6 +41,9 @@ type Failure struct {
 func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote, culprit string) {
 	if Asked != nil {
 		return ofMoment(steps, *Asked), ""
+	}
+	if f.Unhandled {
+		return sent(steps, f), ""
 	}
 	q := &quoter{journal: newJournal(steps, f.Fields != nil || f.Panic), Failure: f,
 		quotes: slices.Clip(f.Known)}
@@ -66,6 +70,15 @@ func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote, culprit str
 		q.wrongResult()
 	}
 	return q.quotes, q.culprit
+}
+
+// sent quotes the line that has sent an unhandled message, if it names the method.
+func sent(steps []stalls.Step, f Failure) []contract.Quote {
+	q := &quoter{journal: &journal{steps: steps}, Failure: f}
+	q.add(contract.Say("%s sent the message", f.Server), q.last(0, q.end(), func(s step) bool {
+		return s.Kind == stalls.Send && s.What == f.Method && s.node() == f.Server
+	}))
+	return q.quotes
 }
 
 // WithLocks adds the quote of goroutines that wait for a lock, and removes those that repeat one

@@ -88,10 +88,13 @@ func serve(w *sim.World, machine string, service func(*sim.Process) any) {
 	}).Start()
 }
 
-func getWrongAnswer(w *sim.World, server, method string) {
+func getWrongAnswer(w *sim.World, server, method string, meanwhile ...func()) {
 	done := sim.NewHistory(w, porcupine.Model{Init: func() any { return 0 },
 		Step: func(state, _, _ any) (bool, any) { return false, state }}).Invoke(0, 0)
 	w.Dial("client/0", server).Call(method, 0, new(int))
+	for _, f := range meanwhile {
+		f()
+	}
 	done(1)
 }
 
@@ -102,7 +105,7 @@ func (c *Cache) Validate(int, *int) {
 	stall.Pass(c.link.at(20, "", "Validate", "Validate"))
 	stall.If(c.link.at(21, stalls.Exit, "Validate", "version"), false)
 	stall.Pass(c.link.at(22, stalls.Write, "Validate", "leader"))
-	stall.Pass(c.link.at(23, stalls.Write, "Validate", "value"))
+	stall.Pass(c.link.at(23, stalls.Write, "Validate", "epoch"))
 }
 
 func (c *Cache) Get(int, *int) {
@@ -115,6 +118,7 @@ func (c *Cache) Get(int, *int) {
 		done <- stall.If(c.link.at(28, stalls.Condition, "Get", "queue"), false)
 	}()
 	<-done
+	stall.If(c.link.at(29, stalls.Exit, "Get", ""), true) // if reply.OK
 }
 
 func TestWrongLocalAnswerQuotesItsPermissionAndTheLastConfirmation(t *testing.T) {
@@ -158,4 +162,14 @@ func TestRequestThatReleasesAnAnswerCountsAsAReply(t *testing.T) {
 			})
 			getWrongAnswer(w, "h", "Head.Get")
 		}))
+}
+
+func TestWriteInTheInstantAfterAnAnswerDoesNotHideItsPermission(t *testing.T) {
+	require.Contains(t, quoted(t, func(w *sim.World, c code, _ func(int)) {
+		serve(w, "c", func(*sim.Process) any { return &Cache{Link{c}} })
+		validate := func() { w.Dial("p", "c").Call("Cache.Validate", 0, new(int)) }
+		validate()
+		w.Net().SetDefault(labrpc.Conditions{}) // messages take no time
+		getWrongAnswer(w, "c", "Cache.Get", validate)
+	}), "c last changed leader: 22")
 }

@@ -89,6 +89,14 @@ func TestNewProtocolIsRedUntilItsNodesAgree(t *testing.T) {
 	output, err := test.CombinedOutput()
 	require.NoError(t, err, "%s", output)
 
+	// A message without a handler is one failure, at the line that sends it.
+	wrong := strings.Replace(code, `Call("Node.Put", value, reply)`, `Send("Node.Pot", value)`, 1)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "protocol.go"), []byte(wrong), 0o644))
+	_, out, _ = labIn(t, t.Context(), dir, "run", "./TestCalm", "-shrink=false")
+	require.Regexp(t, `sent the message:\s+protocol.go:\d+  n.peers\[0\].Send\("Node.Pot"`, out)
+	require.NotContains(t, out, "vacuous")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "protocol.go"), []byte(code), 0o644))
+
 	// There are no hints on a check of the user's own.
 	code = strings.Replace(readFile(t, dir, "protocol_test.go"), "w.Heal()",
 		`w.Violate("my rule", "", "it broke")`, 1)
