@@ -1,7 +1,6 @@
 package labtest
 
 import (
-	"reflect"
 	"slices"
 	"time"
 
@@ -13,25 +12,24 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// latecomers finds the messages of a run that a newer one of their kind has overtaken. A protocol
-// that takes such a message for news is a common cause of a wrong answer.
+// latecomers finds the messages of a run that a newer one from their sender has overtaken. A
+// protocol that takes such a message for news is a common cause of a wrong answer.
 type latecomers struct {
 	sent     map[message]time.Duration
-	newest   map[stream]time.Duration   // when the newest message that has arrived was sent
+	newest   map[route]time.Duration    // when the newest message that has arrived was sent
 	answered map[string][]time.Duration // by client, when servers have replied to it
 	all      []*latecomer               // in the order of their arrival
 }
 
-// A stream is the requests of one method on one link, or the replies to them.
-type stream struct {
-	caller, server, method string
-	reply                  bool
-}
+// A route is one direction between two nodes.
+type route struct{ sender, receiver string }
 
-// A message is one of a stream.
+// A message is a request, or the reply to it.
 type message struct {
-	stream
-	n uint64
+	route
+	method string
+	reply  bool
+	n      uint64
 }
 
 type latecomer struct {
@@ -44,7 +42,7 @@ type latecomer struct {
 
 // watch follows the messages of a world. The scenario must not have sent any yet.
 func (l *latecomers) watch(w *sim.World) {
-	l.sent, l.newest = map[message]time.Duration{}, map[stream]time.Duration{}
+	l.sent, l.newest = map[message]time.Duration{}, map[route]time.Duration{}
 	l.answered = map[string][]time.Duration{}
 	w.OnMessage(func(e *labrpc.Event) { l.carried(e, w.Now()) })
 	w.OnEvent(l.see)
@@ -52,10 +50,11 @@ func (l *latecomers) watch(w *sim.World) {
 
 // carried takes an event of the network.
 func (l *latecomers) carried(e *labrpc.Event, now time.Duration) {
-	m, sender, receiver := message{stream{e.From, e.To, e.Method, e.Reply}, e.N}, e.From, e.To
+	sender, receiver := e.From, e.To
 	if e.Reply {
 		sender, receiver = receiver, sender
 	}
+	m := message{route{sender, receiver}, e.Method, e.Reply, e.N}
 	switch {
 	case fault.IsClient(receiver):
 		if e.Kind == labrpc.Replied {
@@ -64,11 +63,11 @@ func (l *latecomers) carried(e *labrpc.Event, now time.Duration) {
 	case e.Kind == labrpc.Sent, e.Kind == labrpc.Replied:
 		l.sent[m] = now
 	case e.Kind != labrpc.Delivered && e.Kind != labrpc.Returned:
-	case l.sent[m] < l.newest[m.stream]:
+	case l.sent[m] < l.newest[m.route]:
 		l.all = append(l.all, &latecomer{Event: *e, sender: sender, receiver: receiver,
 			sent: l.sent[m], arrived: now})
 	default:
-		l.newest[m.stream] = l.sent[m]
+		l.newest[m.route] = l.sent[m]
 	}
 }
 
@@ -89,44 +88,24 @@ func (l *latecomers) see(e sim.Event) {
 	}
 }
 
-// before returns the last latecomer that could have led to an answer, nil if there is none. A
-// suspect comes before any other.
-func (l *latecomers) before(answer *linear.Operation) (last *latecomer) {
+// before returns the latecomer that is most likely to have led to an answer, nil if there is none.
+// That is the last one that carries the answer, or else the last recent one on which its receiver
+// has acted. Those are suspects. Otherwise it is the last one, which was probably ignored.
+func (l *latecomers) before(answer *linear.Operation, onlyActed bool) (
+	best *latecomer, suspect bool) {
 	given := l.given(answer)
-	for _, m := range l.all {
-		if m.arrived <= given && (last == nil || m.suspect(answer) || !last.suspect(answer)) {
-			last = m
+	for _, m := range slices.Backward(l.all) {
+		switch {
+		case m.arrived > given || onlyActed && !m.acted:
+		case carries(m.Body(), answer.Output):
+			return m, true
+		case !suspect && m.acted && l.repliesBetween(m, answer) < manyReplies:
+			best, suspect = m, true
+		case best == nil:
+			best = m
 		}
 	}
-	return last
-}
-
-// suspect reports whether there is a sign that the message has led to an answer: its receiver has
-// acted on it, or it carries the answer. Most late messages are ignored, and rightly so.
-func (m *latecomer) suspect(answer *linear.Operation) bool {
-	return m.acted || carries(reflect.ValueOf(m.Body()), answer.Output)
-}
-
-// carries reports whether a decoded message has a value in it, other than a zero or a flag.
-func carries(v reflect.Value, value any) bool {
-	if !v.IsValid() || !v.CanInterface() || v.IsZero() || v.Kind() == reflect.Bool {
-		return false
-	}
-	var parts []reflect.Value
-	switch v.Kind() {
-	case reflect.Pointer, reflect.Interface:
-		parts = append(parts, v.Elem())
-	case reflect.Struct:
-		for i := range v.NumField() {
-			parts = append(parts, v.Field(i))
-		}
-	case reflect.Slice, reflect.Array, reflect.Map:
-		for _, item := range v.Seq2() {
-			parts = append(parts, item)
-		}
-	}
-	return reflect.DeepEqual(v.Interface(), value) ||
-		slices.ContainsFunc(parts, func(part reflect.Value) bool { return carries(part, value) })
+	return best, suspect
 }
 
 // given returns when a server has sent an answer.

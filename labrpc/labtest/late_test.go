@@ -1,13 +1,14 @@
 package labtest
 
 import (
-	"reflect"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/linear"
+	"6.824/labrpc/labtest/sim"
 )
 
 func TestLateMessageLongBeforeTheWrongAnswerIsNotCalledItsCause(t *testing.T) {
@@ -26,21 +27,56 @@ func TestLateMessageLongBeforeTheWrongAnswerIsNotCalledItsCause(t *testing.T) {
 	}
 }
 
-func TestLateMessageWithoutASignOfHarmIsNotMarked(t *testing.T) {
-	m := new(latecomer)
-	line := m.line(0, m.suspect(&linear.Operation{Output: 7}))
-	require.False(t, line.Blamed)
-	require.Contains(t, line.Text, "perhaps harmless")
+func TestLateMessageIsMarkedOnlyWithASignOfHarm(t *testing.T) {
+	acted, ignored := &latecomer{acted: true}, new(latecomer)
+	l := &latecomers{all: []*latecomer{acted, ignored}}
+	wrong := new(linear.Operation)
+	wrong.Return.At = 1
+	m, suspect := l.before(wrong, false)
+	require.Same(t, acted, m)
+	require.True(t, m.line(0, suspect).Blamed)
+
+	l.answered = map[string][]time.Duration{"client/1": make([]time.Duration, manyReplies)}
+	m, suspect = l.before(wrong, false)
+	require.Same(t, ignored, m)
+	require.False(t, m.line(0, suspect).Blamed)
+	require.Contains(t, m.line(0, suspect).Text, "perhaps harmless")
 }
 
-func TestMessageCarriesAValueAtAnyDepth(t *testing.T) {
-	body := reflect.ValueOf(&struct {
+func TestReplyThatARequestOvertakesIsLate(t *testing.T) {
+	l := &latecomers{sent: map[message]time.Duration{}, newest: map[route]time.Duration{}}
+	for at, e := range []labrpc.Event{
+		{Kind: labrpc.Replied, From: "cache", To: "home", Method: "Fetch", Reply: true},
+		{Kind: labrpc.Sent, From: "home", To: "cache", Method: "Invalidate"},
+		{Kind: labrpc.Delivered, From: "home", To: "cache", Method: "Invalidate"},
+		{Kind: labrpc.Returned, From: "cache", To: "home", Method: "Fetch", Reply: true},
+	} {
+		l.carried(&e, time.Duration(at))
+	}
+	require.Len(t, l.all, 1)
+	require.Equal(t, "Fetch", l.all[0].Method)
+}
+
+func TestCrashThatLosesOnlyMemoryIsMarked(t *testing.T) {
+	s := newStory(nil, false)
+	for i := range 3 {
+		s.see(sim.Event{Kind: "crash", Node: "a", Seq: i + 1, At: time.Duration(i)})
+	}
+	require.False(t, s.losses.blame(s.lines, 1))
+	for i, line := range s.lines {
+		require.Equal(t, i == 1, line.Blamed)
+	}
+}
+
+func TestMessageCarriesAnAnswerOfAnotherType(t *testing.T) {
+	body := &struct {
 		OK      bool
 		Zero    int
 		Entries []map[string]any
-		hidden  int
-	}{true, 0, []map[string]any{{"k": 7, "none": nil}}, 8})
-	for value, want := range map[any]bool{7: true, 8: false, 0: false, true: false, nil: false} {
-		require.Equal(t, want, carries(body, value), value)
+	}{true, 0, []map[string]any{{"n": uint64(7), "text": []byte("x"), "none": nil}}}
+	type pair struct{ a, b any }
+	for answer, want := range map[any]bool{7: true, pair{7, "x"}: true, pair{7, "y"}: false,
+		0: false, true: false, nil: false} {
+		require.Equal(t, want, carries(body, answer), answer)
 	}
 }

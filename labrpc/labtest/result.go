@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -84,7 +85,7 @@ func (res *result) undecided() bool {
 // came about because the suite has no storyteller. Otherwise it returns nil.
 func (res *result) wrongAnswer() *linear.Operation {
 	v := firstBroken(res.violation)
-	if res.late != nil && v != nil && v.Check == contract.Linearizability && len(v.Blamed) > 0 {
+	if res.late != nil && v != nil && v.Check == checks.Linearizability && len(v.Blamed) > 0 {
 		return v.Blamed[0]
 	}
 	return nil

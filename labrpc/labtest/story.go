@@ -323,9 +323,9 @@ func (s *story) blame(op *linear.Operation) {
 	}
 }
 
-// tellCauses marks the [result.wrongAnswer], if there is one, and its possible causes: the last
-// crash that hit unsynced appends, and the last late message. Beside such a crash, a message
-// counts only if its receiver has acted on it.
+// tellCauses marks the [result.wrongAnswer], if there is one, and its possible causes: a crash and
+// a late message. Beside a crash that hit unsynced appends, a message counts only if its receiver
+// has acted on it.
 func (s *story) tellCauses(res *result) {
 	answer := res.wrongAnswer()
 	if answer == nil {
@@ -333,10 +333,9 @@ func (s *story) tellCauses(res *result) {
 	}
 	s.blame(answer)
 	lost := s.losses != nil && s.losses.blame(s.lines, answer.Return.At)
-	if m := res.late.before(answer); m != nil && (m.acted || !lost) {
+	if m, suspect := res.late.before(answer, lost); m != nil {
 		i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].Seq >= m.seq })
-		s.lines = slices.Insert(s.lines, i,
-			m.line(res.late.repliesBetween(m, answer), m.suspect(answer)))
+		s.lines = slices.Insert(s.lines, i, m.line(res.late.repliesBetween(m, answer), suspect))
 	}
 }
 

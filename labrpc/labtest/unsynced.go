@@ -16,6 +16,7 @@ import (
 type losses struct {
 	unsynced map[string]int // by machine
 	crashes  []int          // the Seq of each such crash
+	others   []int          // that of each other crash
 }
 
 // see takes an event. If that is such a crash, it returns the words for it.
@@ -35,6 +36,8 @@ func (l *losses) see(e sim.Event) (m contract.Message) {
 		if n := l.unsynced[name]; n > 0 && !kept {
 			l.crashes = append(l.crashes, e.Seq)
 			m = contract.Say("crashes, and can lose what it has not synced (appends: %d)", n)
+		} else {
+			l.others = append(l.others, e.Seq)
 		}
 		delete(l.unsynced, name)
 	}
@@ -42,9 +45,19 @@ func (l *losses) see(e sim.Event) (m contract.Message) {
 }
 
 // blame marks the line of the last such crash before a time, and reports whether there is one.
+// If not, it marks the last other crash, in which a node has still lost its memory.
 func (l *losses) blame(lines []trace.Told, before time.Duration) bool {
+	lost := blameLast(lines, l.crashes, before)
+	if !lost {
+		blameLast(lines, l.others, before)
+	}
+	return lost
+}
+
+// blameLast marks the last line of these events before a time, and reports whether there is one.
+func blameLast(lines []trace.Told, seqs []int, before time.Duration) bool {
 	for i, line := range slices.Backward(lines) {
-		if line.At <= before && slices.Contains(l.crashes, line.Seq) {
+		if line.At <= before && slices.Contains(seqs, line.Seq) {
 			lines[i].Blamed = true
 			return true
 		}

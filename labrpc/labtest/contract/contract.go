@@ -96,10 +96,6 @@ const Unread = "unread: "
 // class is [Freeze].
 const WithinBudget = "bounded CPU time and memory"
 
-// Linearizability is the check of a history. It runs at the end, but finds a wrong answer in the
-// middle of the run.
-const Linearizability = "linearizability"
-
 // Class is a kind of failure.
 type Class string
 

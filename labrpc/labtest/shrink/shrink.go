@@ -12,6 +12,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -282,7 +283,7 @@ func (s *shrinker) same(c *Case, o *sim.Outcome) bool {
 	vacuous := slices.ContainsFunc(o.Quotas, func(q sim.Quota) bool {
 		return o.Counters[q.Counter] < min(q.N, s.Counters[q.Counter])
 	})
-	mayBeLater := s.retries > 0 || o.Violation.Check == contract.Linearizability
+	mayBeLater := s.retries > 0 || o.Violation.Check == checks.Linearizability
 	return !vacuous && (mayBeLater || o.Violation.At <= s.outcome.Violation.At)
 }
 

@@ -82,6 +82,11 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 	if len(v.Blamed) > 0 && v.Blamed[0].Answered {
 		f.Blamed = v.Blamed[0].Return.At
 	}
+	for _, e := range v.Last {
+		if e.Kind == "report" && e.At == v.At {
+			f.Reporter = e.Node
+		}
+	}
 	var culprit string
 	if c.Code, culprit = quote.Lines(steps, f); culprit != "" && c.Nodes == nil {
 		c.Nodes = []string{culprit}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/linear"
 )
@@ -120,7 +120,7 @@ func (h *History) failure() *Violation {
 	if verdict.What.IsZero() {
 		return nil
 	}
-	v := newViolation(contract.Linearizability, "", verdict.What)
+	v := newViolation(checks.Linearizability, "", verdict.What)
 	v.Failure.Undecided, h.undecided = verdict.Undecided, verdict.Undecided
 	if verdict.Wrong != nil {
 		v.Blamed = []*linear.Operation{verdict.Wrong}

@@ -10,6 +10,7 @@ import (
 	"6.824/labgob"
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/checks"
 )
 
 // mostMistakes is how many mistakes a run notes. One is usually enough.
@@ -44,7 +45,7 @@ func (w *World) mistakesBehind(check string) []string {
 	case NothingLeft, saneCase, saneSchedule,
 		"a client does one operation at a time": // whatever the messages say
 		return nil
-	case contract.Linearizability: // a failed call is a lost message, and excuses no wrong answer
+	case checks.Linearizability: // a failed call is a lost message, and excuses no wrong answer
 		return labgob.Warnings()
 	}
 	w.mu.Lock()

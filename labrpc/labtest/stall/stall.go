@@ -21,7 +21,8 @@ type (
 	Lock = stalls.Lock
 )
 
-// Enable declares that the binary has sites. Without that, scenarios about stalls are skipped.
+// Enable declares that the binary has sites or notes. Without that, scenarios about stalls are
+// skipped, and reports quote no steps.
 func Enable() { stalls.Instrumented.Store(true) }
 
 // At may stall the calling goroutine. It does not return in a process that has been stopped.

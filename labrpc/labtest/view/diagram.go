@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
-	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
 )
@@ -57,7 +57,7 @@ func newDiagram(t *trace.Trace, most int) *Diagram {
 		if i := d.indexOf(f.Seq); i >= 0 {
 			d.Break = i
 		}
-		if i := d.firstUnexplained(); f.Check == contract.Linearizability && i >= d.First {
+		if i := d.firstUnexplained(); f.Check == checks.Linearizability && i >= d.First {
 			d.Break = i
 		}
 	}

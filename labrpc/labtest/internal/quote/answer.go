@@ -215,7 +215,11 @@ var bookkeeping = regexp.MustCompile(
 	`(?i)wait|notif|pending|queue|chan|chs?$|applied|index|result|leader|ends$|dead|^n$`)
 
 // noChannel matches the words that only end like the name of a channel.
-var noChannel = regexp.MustCompile(`(?i)^(epoch|batch|branch)s?$`)
+var noChannel = regexp.MustCompile(`(?i)(epoch|batch|branch)s?$`)
+
+func isBookkeeping(field string) bool {
+	return bookkeeping.MatchString(noChannel.ReplaceAllString(field, "_"))
+}
 
 // sessions matches the fields in which a server remembers the requests that it has executed.
 var sessions = regexp.MustCompile(`(?i)seq|^last|dup|session|request|client`)
@@ -226,8 +230,8 @@ var constructor = regexp.MustCompile(`^(Start|Make|New)`)
 // there, and where it has read that data back from a snapshot or installed a shard.
 func (q *quoter) data(o *stalls.Owner, before int) {
 	isData := func(s step) bool {
-		return s.Owner == o && s.writes() && !constructor.MatchString(s.Func) &&
-			(!bookkeeping.MatchString(s.What) || noChannel.MatchString(s.What))
+		return s.Owner == o && s.writes() && !isBookkeeping(s.What) &&
+			!constructor.MatchString(s.Func)
 	}
 	w := q.last(0, before, func(s step) bool {
 		return isData(s) && strings.Contains(strings.ToLower(s.Code), "key")

@@ -31,7 +31,7 @@ func ofMoment(steps []stalls.Step, m contract.Moment) []contract.Quote {
 	// Of the goroutines that write, the first has taken the event. The others pass it on.
 	var w step
 	for i := from; i < to; i++ {
-		if s := q.at(i); own(s) && s.writes() && (m.Raft || !bookkeeping.MatchString(s.What)) &&
+		if s := q.at(i); own(s) && s.writes() && (m.Raft || !isBookkeeping(s.What)) &&
 			(w.none() || s.Task == w.Task) {
 			w = s
 		}

@@ -120,7 +120,7 @@ func (q *quoter) missing(decision step) {
 		return
 	}
 	w := q.source(decision, decision.index)
-	if w.none() || bookkeeping.MatchString(w.What) {
+	if w.none() || isBookkeeping(w.What) {
 		return
 	}
 	q.wrote(w, q.last(0, w.index, func(s step) bool {
@@ -130,7 +130,7 @@ func (q *quoter) missing(decision step) {
 		return s.Task == decision.Task && s.Func == decision.Func && s.decides() && s.What != ""
 	})
 	if later := q.source(passed, decision.index); later.index > w.index &&
-		!bookkeeping.MatchString(later.What) {
+		!isBookkeeping(later.What) {
 		q.wrote(later)
 	}
 }

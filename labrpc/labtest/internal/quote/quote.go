@@ -29,6 +29,8 @@ type Failure struct {
 	OnlyWaits bool // see sim.World.QuoteOnlyWaits
 	Unhandled bool // Server has sent a one-way message to Method, which no handler can take
 
+	Reporter string // the machine that has reported a state in that instant, if any
+
 	Known []contract.Quote // come first, and are not repeated
 
 	// These are as in sim.Breach, and may be empty.
@@ -72,15 +74,6 @@ func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote, culprit str
 	return q.quotes, q.culprit
 }
 
-// sent quotes the line that has sent an unhandled message, if it names the method.
-func sent(steps []stalls.Step, f Failure) []contract.Quote {
-	q := &quoter{journal: &journal{steps: steps}, Failure: f}
-	q.add(contract.Say("%s sent the message", f.Server), q.last(0, q.end(), func(s step) bool {
-		return s.Kind == stalls.Send && s.What == f.Method && s.node() == f.Server
-	}))
-	return q.quotes
-}
-
 // WithLocks adds the quote of goroutines that wait for a lock, and removes those that repeat one
 // of its lines. It comes first if the failure is a lack of progress.
 func WithLocks(quotes []contract.Quote, locks contract.Quote, k contract.Kind) []contract.Quote {
@@ -106,6 +99,7 @@ func (q *quoter) wrongResult() {
 	case q.delivered():
 	case q.Server != "" && q.lastOf(q.Server).At == q.At:
 		q.breach(q.Server)
+	case q.Reporter != "" && q.reported():
 	default: // a suite need not declare its checks of liveness
 		q.standstill()
 	}

@@ -173,3 +173,40 @@ func TestWriteInTheInstantAfterAnAnswerDoesNotHideItsPermission(t *testing.T) {
 		getWrongAnswer(w, "c", "Cache.Get", validate)
 	}), "c last changed leader: 22")
 }
+
+func TestBrokenInvariantQuotesTheStepOfItsReport(t *testing.T) {
+	require.Equal(t, "a has just run: 41 42 a last changed leases: 40",
+		quoted(t, func(w *sim.World, c code, _ func(int)) {
+			w.OnEvent(func(e sim.Event) {
+				if e.Kind == "report" {
+					w.Violate("no write under a lease", "", "there is one")
+				}
+			})
+			l := Link{c}
+			onServer(w, func() { stall.Pass(l.at(40, stalls.Write, "New", "leases")) })
+			w.Sleep(time.Second)
+			onServer(w, func() {
+				stall.If(l.at(41, stalls.Exit, "commit", "leases"), false)
+				stall.Pass(l.at(42, stalls.Write, "commit", "value"))
+				w.Machine("a").Process().Report("commit", 1)
+			})
+		}))
+}
+
+func TestUnhandledMessageQuotesTheLinesThatMayHaveSentIt(t *testing.T) {
+	for method, want := range map[string]string{
+		"Once":     "a sent the message: 50",
+		"Twice":    "a may have sent the message here: 51 52",
+		"Computed": "a may have sent the message here: 53",
+	} {
+		require.Equal(t, want, quoted(t, func(w *sim.World, c code, _ func(int)) {
+			onServer(w, func() {
+				for i, name := range []string{"Once", "Twice", "Twice", ""} {
+					c.pass(50+i, stalls.Send, name)
+				}
+			})
+			w.Dial("a", "a").Send(method, 0)
+			w.Sleep(time.Second)
+		}))
+	}
+}

@@ -33,7 +33,7 @@ func (j *journal) installed(o *stalls.Owner, before int) (install step) {
 		case s.none() || s.Owner != o:
 		case s.decides() && strings.HasPrefix(s.Code, "case ") && names(s.Code):
 			branch = s
-		case !s.writes() || bookkeeping.MatchString(s.What):
+		case !s.writes() || isBookkeeping(s.What):
 		case !names(s.Func) && (branch.none() || !branch.encloses(s)):
 			if strings.Contains(strings.ToLower(s.Code), "key") {
 				ofKey = s

@@ -47,7 +47,7 @@ const (
 	Wait      Kind = "wait"    // precedes What, at which the goroutine may block
 	Resume    Kind = "resume"  // a site after a send or a receive, or the end of a Call
 	Put       Kind = "put"     // precedes a call of a method Put, such as a clerk's
-	Send      Kind = "send"    // sends a one-way message to the method What
+	Send      Kind = "send"    // sends a one-way message to the method What, "" if that is computed
 )
 
 // A Step is a goroutine passing a note, or else an event of the network.

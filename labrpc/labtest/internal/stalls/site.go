@@ -78,5 +78,5 @@ func Quotes(lines []contract.SourceLine, p Place) bool {
 	})
 }
 
-// Instrumented says that the binary has code with sites.
+// Instrumented says that the binary has code with sites or notes.
 var Instrumented atomic.Bool

@@ -134,9 +134,11 @@ func (f *file) instrument() {
 			strings.Join(f.receives, "")))
 	}
 	if len(f.sites) > 0 {
-		f.insert(f.FileEnd, fmt.Sprintf(
-			"\nfunc init() { labstall.Enable() }\nvar %s = [...]labstall.Site{\n%s}\n", f.table,
+		f.insert(f.FileEnd, fmt.Sprintf("\nvar %s = [...]labstall.Site{\n%s}\n", f.table,
 			strings.Join(f.sites, "")))
+	}
+	if len(f.sites)+len(f.notes) > 0 {
+		f.insert(f.FileEnd, "\nfunc init() { labstall.Enable() }\n")
 	}
 }
 

@@ -106,14 +106,14 @@ func (f *file) noteStatement(s ast.Stmt) {
 		mark("call", storageCall(calls[i]), f.inputsOf(asNodes(calls[i].Args)...))
 	}
 	for _, call := range calls {
-		if method := sentTo(call); method != "" {
-			mark("send", method, inputs{})
-		}
 		if slices.ContainsFunc(f.callees(call), func(fn function) bool {
 			return fn.effect().acts && !exempt(fn.FuncDecl)
 		}) {
 			mark("enter", lastName(call.Fun), inputs{})
 		}
+	}
+	if method, ok := sentTo(s); ok {
+		mark("send", method, inputs{})
 	}
 	for _, x := range targetsOf(s) {
 		if kind, what := f.target(x); kind != "" {
@@ -222,23 +222,6 @@ func storageCall(call *ast.CallExpr) string {
 	name := fieldName(call.Fun)
 	if storing.MatchString(name) && name != "PersistBytes" || loading.MatchString(name) {
 		return name
-	}
-	return ""
-}
-
-// The names of functions that send one-way messages, and the literal that names their handler.
-var (
-	sending     = regexp.MustCompile(`(?i)send|cast`)
-	handlerName = regexp.MustCompile(`^"\w+\.\w+"$`)
-)
-
-// sentTo returns the "Service.Method" that is passed to Send or a wrapper of it, or else "".
-func sentTo(call *ast.CallExpr) string {
-	for _, arg := range call.Args {
-		if text, ok := arg.(*ast.BasicLit); ok && handlerName.MatchString(text.Value) &&
-			sending.MatchString(lastName(call.Fun)) {
-			return strings.Trim(text.Value, `"`)
-		}
 	}
 	return ""
 }
