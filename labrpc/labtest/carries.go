@@ -3,6 +3,7 @@ package labtest
 import (
 	"fmt"
 	"reflect"
+	"strconv"
 )
 
 // carries reports whether a message has all the numbers and texts of an answer, whatever their
@@ -29,9 +30,9 @@ func eachValue(v reflect.Value, depth int, visit func(string)) {
 	case v.CanFloat():
 		visit(fmt.Sprint(v.Float()))
 	case kind == reflect.String:
-		visit(v.String())
+		visit(strconv.Quote(v.String()))
 	case kind == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8:
-		visit(string(v.Bytes()))
+		visit(strconv.Quote(string(v.Bytes())))
 	case kind == reflect.Pointer, kind == reflect.Interface:
 		eachValue(v.Elem(), depth-1, visit)
 	case kind == reflect.Struct:
@@ -39,7 +40,10 @@ func eachValue(v reflect.Value, depth int, visit func(string)) {
 			eachValue(v.Field(i), depth-1, visit)
 		}
 	case kind == reflect.Slice, kind == reflect.Array, kind == reflect.Map:
-		for _, item := range v.Seq2() {
+		for key, item := range v.Seq2() {
+			if kind == reflect.Map {
+				eachValue(key, depth-1, visit)
+			}
 			eachValue(item, depth-1, visit)
 		}
 	}

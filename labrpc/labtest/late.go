@@ -89,17 +89,22 @@ func (l *latecomers) see(e sim.Event) {
 }
 
 // before returns the latecomer that is most likely to have led to an answer, nil if there is none.
-// That is the last one that carries the answer, or else the last recent one on which its receiver
-// has acted. Those are suspects. Otherwise it is the last one, which was probably ignored.
+// Suspects are, in this order, a recent one that carries the answer, a recent one on which its
+// receiver has acted, and an older one that carries the answer. Without a suspect, it returns the
+// last latecomer, which was probably ignored.
 func (l *latecomers) before(answer *linear.Operation, onlyActed bool) (
 	best *latecomer, suspect bool) {
 	given := l.given(answer)
 	for _, m := range slices.Backward(l.all) {
-		switch {
-		case m.arrived > given || onlyActed && !m.acted:
+		if m.arrived > given || onlyActed && !m.acted {
+			continue
+		}
+		switch recent := l.repliesBetween(m, answer) < manyReplies; {
+		case suspect && !recent:
+			return best, true
 		case carries(m.Body(), answer.Output):
 			return m, true
-		case !suspect && m.acted && l.repliesBetween(m, answer) < manyReplies:
+		case !suspect && m.acted && recent:
 			best, suspect = m, true
 		case best == nil:
 			best = m

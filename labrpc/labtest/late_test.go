@@ -76,7 +76,7 @@ func TestMessageCarriesAnAnswerOfAnotherType(t *testing.T) {
 	}{true, 0, []map[string]any{{"n": uint64(7), "text": []byte("x"), "none": nil}}}
 	type pair struct{ a, b any }
 	for answer, want := range map[any]bool{7: true, pair{7, "x"}: true, pair{7, "y"}: false,
-		0: false, true: false, nil: false} {
+		"7": false, "none": true, 0: false, true: false, nil: false} {
 		require.Equal(t, want, carries(body, answer), answer)
 	}
 }

@@ -332,7 +332,7 @@ func (s *story) tellCauses(res *result) {
 		return
 	}
 	s.blame(answer)
-	lost := s.losses != nil && s.losses.blame(s.lines, answer.Return.At)
+	lost := s.losses != nil && s.losses.blame(s.lines, res.late.given(answer))
 	if m, suspect := res.late.before(answer, lost); m != nil {
 		i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].Seq >= m.seq })
 		s.lines = slices.Insert(s.lines, i, m.line(res.late.repliesBetween(m, answer), suspect))

@@ -169,7 +169,7 @@ func sent(steps []stalls.Step, f Failure) []contract.Quote {
 // the last writes to the fields on which it has decided. It reports whether there is such a step.
 func (q *quoter) reported() bool {
 	last := q.lastOf(q.Reporter)
-	if last.none() || last.At != q.At || q.service || raftPackage.MatchString(last.Package) {
+	if last.none() || last.At != q.At || q.onRaft || raftPackage.MatchString(last.Package) {
 		return false
 	}
 	var decisions []step
@@ -179,7 +179,9 @@ func (q *quoter) reported() bool {
 			decisions = append(decisions, s)
 		}
 	}
-	w := q.last(from, q.end(), func(s step) bool { return s.Owner == last.Owner && s.writes() })
+	w := q.last(from, q.end(), func(s step) bool {
+		return s.Owner == last.Owner && s.writes() && !isBookkeeping(s.What)
+	})
 	decisions = q.mostTelling(decisions)
 	if decisions == nil {
 		decisions = []step{q.guard(w)}

@@ -94,12 +94,12 @@ func (q *quoter) wrongResult() {
 	case answered != nil:
 		q.answer(answered)
 	case q.running():
+	case q.Reporter != "" && q.Blamed == 0 && q.reported():
 	case q.service && last != nil:
 		q.answer(last)
 	case q.delivered():
 	case q.Server != "" && q.lastOf(q.Server).At == q.At:
 		q.breach(q.Server)
-	case q.Reporter != "" && q.reported():
 	default: // a suite need not declare its checks of liveness
 		q.standstill()
 	}

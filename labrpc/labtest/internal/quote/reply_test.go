@@ -188,6 +188,9 @@ func TestBrokenInvariantQuotesTheStepOfItsReport(t *testing.T) {
 			onServer(w, func() {
 				stall.If(l.at(41, stalls.Exit, "commit", "leases"), false)
 				stall.Pass(l.at(42, stalls.Write, "commit", "value"))
+				done := l.at(43, stalls.Write, "commit", "pending")
+				done.Package = "chainkv" // named like a service
+				stall.Pass(done)
 				w.Machine("a").Process().Report("commit", 1)
 			})
 		}))

@@ -15,24 +15,22 @@ var (
 // sentTo reports whether a statement seems to send a one-way message. It returns the handler's
 // name if that is a literal.
 func sentTo(s ast.Stmt) (method string, sends bool) {
-	var call *ast.CallExpr
+	calls := callsIn(s)
 	switch s := s.(type) {
-	case *ast.ExprStmt:
-		call, _ = s.X.(*ast.CallExpr)
 	case *ast.GoStmt:
-		call = s.Call
+		calls = append(calls, s.Call)
 	case *ast.DeferStmt:
-		call = s.Call
+		calls = append(calls, s.Call)
 	}
-	if call == nil || !sending.MatchString(lastName(call.Fun)) {
-		return "", false
-	}
-	if lastName(call.Fun) == "Send" && len(call.Args) == 2 {
-		return stringIn(call.Args[0]), true
-	}
-	for _, arg := range call.Args {
-		if name := stringIn(arg); handlerName.MatchString(name) {
-			return name, true
+	for _, call := range calls {
+		fn := lastName(call.Fun)
+		if fn == "Send" && len(call.Args) == 2 {
+			return stringIn(call.Args[0]), true
+		}
+		for _, arg := range call.Args {
+			if name := stringIn(arg); handlerName.MatchString(name) && sending.MatchString(fn) {
+				return name, true
+			}
 		}
 	}
 	return "", false

@@ -11,12 +11,12 @@ import (
 
 func TestSendsOfOneWayMessages(t *testing.T) {
 	for code, want := range map[string]string{
-		`p.Send("Put", v)`:              "Put true",
-		`go p.Send("Node.Put", v)`:      "Node.Put true",
-		`defer p.Send(method, v)`:       " true",
-		`n.broadcast(1, "Node.Put", v)`: "Node.Put true",
-		`n.sendVote(1, v)`:              " false",
-		`os.Remove("state.json")`:       " false",
+		`p.Send("Put", v)`:                   "Put true",
+		`go p.Send("Node.Put", v)`:           "Node.Put true",
+		`defer p.Send(method, v)`:            " true",
+		`k := n.broadcast(1, "Node.Put", v)`: "Node.Put true",
+		`n.sendVote(1, v)`:                   " false",
+		`os.Remove("state.json")`:            " false",
 	} {
 		fn, err := parser.ParseExpr("func() {" + code + "}")
 		require.NoError(t, err)
