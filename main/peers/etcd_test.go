@@ -147,16 +147,45 @@ func (c *etcdNodes) close() {
 type etcdRawNodes struct {
 	nodes     []*etcd.RawNode
 	storages  []*etcd.MemoryStorage
+	submit    submitter
 	proposals chan []byte
 	waiting   *waiting
 	quit      chan struct{}
 	done      chan struct{}
 }
 
-func startEtcdRawNode(t testing.TB) cluster {
+// A submitter passes the commands that are waiting to the leader.
+type submitter func(leader *etcd.RawNode, commands [][]byte) error
+
+// oneByOne proposes each command alone, so the leader sends an append for each.
+func oneByOne(leader *etcd.RawNode, commands [][]byte) error {
+	for _, command := range commands {
+		if err := leader.Propose(command); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// inOneMessage proposes all commands in one MsgProp, so the leader sends one append for all.
+func inOneMessage(leader *etcd.RawNode, commands [][]byte) error {
+	entries := make([]*raftpb.Entry, len(commands))
+	for i, command := range commands {
+		entries[i] = &raftpb.Entry{Data: command}
+	}
+	return leader.Step(&raftpb.Message{
+		Type: raftpb.MsgProp.Enum(), From: new(uint64(1)), Entries: entries,
+	})
+}
+
+func etcdRawNodesWith(submit submitter) func(testing.TB) cluster {
+	return func(t testing.TB) cluster { return startEtcdRawNodes(t, submit) }
+}
+
+func startEtcdRawNodes(t testing.TB, submit submitter) cluster {
 	c := &etcdRawNodes{
-		proposals: make(chan []byte, 4096), waiting: newWaiting(), quit: make(chan struct{}),
-		done: make(chan struct{}),
+		submit: submit, proposals: make(chan []byte, 4096), waiting: newWaiting(),
+		quit: make(chan struct{}), done: make(chan struct{}),
 	}
 	for i := range members {
 		storage := etcdStorage(t)
@@ -180,18 +209,15 @@ func startEtcdRawNode(t testing.TB) cluster {
 // loop passes all waiting proposals to the leader, and then settles the cluster.
 func (c *etcdRawNodes) loop() {
 	defer close(c.done)
+	var commands [][]byte
 	for {
 		select {
 		case command := <-c.proposals:
-			for more := true; more; {
-				if err := c.nodes[0].Propose(command); err != nil {
-					panic(err)
-				}
-				select {
-				case command = <-c.proposals:
-				default:
-					more = false
-				}
+			for commands = append(commands[:0], command); len(c.proposals) > 0; {
+				commands = append(commands, <-c.proposals)
+			}
+			if err := c.submit(c.nodes[0], commands); err != nil {
+				panic(err)
 			}
 			c.settle()
 		case <-c.quit:

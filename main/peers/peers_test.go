@@ -23,7 +23,8 @@ var implementations = []struct {
 }{
 	{"ours", startOurs},
 	{"etcd-Node", startEtcdNode},
-	{"etcd-RawNode", startEtcdRawNode},
+	{"etcd-RawNode", etcdRawNodesWith(oneByOne)},
+	{"etcd-batch", etcdRawNodesWith(inOneMessage)},
 	{"hashicorp", hashicorpWith()},
 	{"hashicorp-batch", hashicorpWith(batchApplyCh)},
 	{"hashicorp-1024", hashicorpWith(largeAppends)},
