@@ -85,6 +85,10 @@ func versions(c *Clients) {
 			k.Put(key, strings.Repeat("\x00\xff", 10_000), 2)
 			k.Get(key)
 			k.Put(key, k.Value(), 3)
+			for _, wrong := range []rpc.Tversion{0, 3, 5} { // a refused put changes nothing
+				k.Put(key, k.Value(), wrong)
+				k.Get(key)
+			}
 		}
 	})
 }
