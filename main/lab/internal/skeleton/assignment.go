@@ -81,6 +81,18 @@ func assignment(tree fs.FS, lab string) ([]block, error) {
 	return expand(tree, lab, blocks, nil)
 }
 
+// Text returns the English Markdown of a lab's assignment, without directives and with the names of
+// the rubric.
+func Text(lab string) (text string, err error) {
+	blocks, err := assignment(files, lab)
+	for _, b := range blocks {
+		if b.verb == "" {
+			text += b.english + "\n\n"
+		}
+	}
+	return text, err
+}
+
 // expand follows the directives only, passage and include. including are the passages that are
 // being included.
 func expand(tree fs.FS, lab string, blocks []block, including []string) (out []block, err error) {

@@ -95,13 +95,20 @@ func checkPart(t *testing.T, name string, text []block) {
 	traps := folded(all[4])
 	expect(t, len(traps) > 0, all[4][0], "there is no folded trap")
 	for _, trap := range traps {
-		for _, verb := range []string{"check", "see"} {
+		verbs := []string{"check", "see"}
+		isUncaught := func(b block) bool { return uncaught.MatchString(b.english) }
+		if slices.ContainsFunc(trap, isUncaught) {
+			verbs = verbs[1:]
+		}
+		for _, verb := range verbs {
 			expect(t, slices.ContainsFunc(trap, func(b block) bool { return b.verb == verb }),
 				trap[0], "the trap lacks %s:", verb)
 		}
 	}
 	expect(t, len(folded(all[5])) == 2, all[5][0], "there must be two folded answers")
 }
+
+var uncaught = regexp.MustCompile(`tests\scan't\scatch`)
 
 var summary = regexp.MustCompile("^<details>\n<summary>[^`<]+</summary>$")
 

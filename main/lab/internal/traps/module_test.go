@@ -1,0 +1,157 @@
+package traps
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/patch"
+	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/steps"
+	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/workspace"
+)
+
+// A module is a module of lab new with the small solution in it, built as lab run builds it.
+type module struct {
+	parts     []skeleton.Part
+	binary    testbin.Binary
+	scenarios []testbin.Scenario
+}
+
+var packageClause = regexp.MustCompile(`(?m)^package \w+`)
+
+// build replaces the code of a lab's skeleton with files, and keeps its test. If testdata has an
+// adapter to the skeleton's signatures, the files become the package solution below that.
+func build(t *testing.T, lab string, files map[string]string) module {
+	dir := filepath.Join(t.TempDir(), lab)
+	require.NoError(t, skeleton.Write(lab, dir, root))
+	names, _ := filepath.Glob(filepath.Join(dir, "*.go"))
+	for _, name := range names {
+		if !strings.HasSuffix(name, "_test.go") {
+			require.NoError(t, os.Remove(name))
+		}
+	}
+	code, clause := dir, "package "+lab
+	if adapter, err := os.ReadFile(filepath.Join("testdata", lab+".go.txt")); err == nil {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, lab+".go"), adapter, 0o644))
+		code, clause = filepath.Join(dir, "solution"), "package solution"
+		require.NoError(t, os.Mkdir(code, 0o755))
+	}
+	for name, text := range files {
+		text = packageClause.ReplaceAllString(text, clause)
+		require.NoError(t, os.WriteFile(filepath.Join(code, name), []byte(text), 0o644))
+	}
+
+	back, err := os.Getwd()
+	require.NoError(t, err)
+	t.Chdir(dir)
+	defer t.Chdir(back)
+	var subject workspace.Subject
+	require.NoError(t, subject.Find())
+	ws, all, err := subject.Open(t.Context(), gotool.BuildOptions{}, screen.Plain(io.Discard))
+	require.NoError(t, err)
+	t.Cleanup(ws.Close)
+	m := module{skeleton.Parts(lab, words.English), all[0].Binary, all[0].Scenarios}
+	m.binary.Traces = os.DevNull
+	m.binary.Flags = append(m.binary.Flags, "-lab.patience=10s") // some patches freeze a run
+	return m
+}
+
+// buildAll builds the solution and the patches of some entries. Those that change only a
+// function's body share one binary.
+func buildAll(t *testing.T, lab string, s *solution, entries []*entry) (module, []module) {
+	var versions []map[string]string
+	for _, e := range entries {
+		name, text, err := s.apply(e)
+		require.NoError(t, err, "line %d", e.line)
+		versions = append(versions, map[string]string{name: text})
+	}
+	with := func(changed map[string]string) module {
+		files := maps.Clone(s.files)
+		maps.Copy(files, changed)
+		return build(t, lab, files)
+	}
+	texts, merged := patch.MergeTexts(s.files, versions)
+	unpatched := with(texts)
+	patched := slices.Repeat([]module{unpatched}, len(entries))
+	for i := range entries {
+		if merged[i] {
+			patched[i].binary.Env = []string{fmt.Sprint(patch.Chosen, "=", i+1)}
+		} else {
+			patched[i] = with(versions[i])
+		}
+	}
+	return unpatched, patched
+}
+
+// plan returns the jobs of a plain lab run.
+func (m module) plan() (jobs []runner.Job) {
+	for _, sc := range m.scenarios {
+		if sc.Skip == "" {
+			jobs = append(jobs,
+				runner.Job{Binary: m.binary, Scenario: sc, First: 1, Seeds: max(sc.Seeds, 1)})
+		}
+	}
+	return jobs
+}
+
+var nextLine = regexp.MustCompile(`(?m)^Next: part (\w+), step (\d+) `)
+
+// follow runs jobs in the order of the assignment, up to the first failure. It returns the step
+// that lab run then names as the next, if any, and the tally that is red, if any.
+func (m module) follow(t *testing.T, plan []runner.Job) (next place, red *runner.Tally) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	progress := steps.New(m.parts, m.scenarios)
+	tallies, err := progress.Run(ctx, plan, func(runner.Job) bool { return true },
+		runner.Options{FailFast: true, Notify: func(_ int, _, now runner.Snapshot) {
+			if now.Failed > 0 {
+				stop() // lab run would go on with later parts, which can't change the next step
+			}
+		}})
+	if ctx.Err() == nil {
+		require.NoError(t, err)
+	}
+	if i := slices.IndexFunc(tallies, isRed); i >= 0 {
+		red = tallies[i]
+	}
+	var out strings.Builder
+	progress.Print(screen.Plain(&out), steps.Module{})
+	if line := nextLine.FindStringSubmatch(out.String()); line != nil {
+		next.part = line[1]
+		next.step, _ = strconv.Atoi(line[2])
+	}
+	return next, red
+}
+
+func isRed(t *runner.Tally) bool { return t.Failed > 0 || t.Vacuous() != "" }
+
+// stepOf returns the step to which lab run leads if only one scenario fails. Nothing runs, since
+// all jobs come with their results.
+func (m module) stepOf(t *testing.T, test string) place {
+	plan := m.plan()
+	for i, job := range plan {
+		result := runner.Part{From: 1, Sums: runner.Sums{Done: job.Seeds}}
+		if job.Scenario.Test == test {
+			result.Failed = 1
+		}
+		plan[i].Before = []runner.Part{result}
+	}
+	next, _ := m.follow(t, plan)
+	return next
+}
