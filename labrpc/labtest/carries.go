@@ -6,17 +6,24 @@ import (
 	"strconv"
 )
 
-// carries reports whether a message has all the numbers and texts of an answer, whatever their
-// types. Zeros and flags don't count, because most messages have some.
-func carries(body, answer any) bool {
-	const deepest = 8 // an answer may point to itself
-	missing := map[string]bool{}
-	eachValue(reflect.ValueOf(answer), deepest, func(v string) { missing[v] = true })
-	if len(missing) == 0 {
-		return false
+// carries reports whether a message has all the values of an answer, and there is at least one.
+func carries(body any, answer map[string]bool) bool {
+	has := valuesOf(body)
+	for v := range answer {
+		if !has[v] {
+			return false
+		}
 	}
-	eachValue(reflect.ValueOf(body), deepest, func(v string) { delete(missing, v) })
-	return len(missing) == 0
+	return len(answer) > 0
+}
+
+// valuesOf returns the set of the numbers and texts in x, whatever their types. Zeros and flags
+// don't count, because most messages have some.
+func valuesOf(x any) map[string]bool {
+	const deepest = 8 // x may point to itself
+	values := map[string]bool{}
+	eachValue(reflect.ValueOf(x), deepest, func(v string) { values[v] = true })
+	return values
 }
 
 // eachValue visits the numbers and texts in v that are not zero, down to a depth.

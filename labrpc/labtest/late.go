@@ -88,21 +88,21 @@ func (l *latecomers) see(e sim.Event) {
 	}
 }
 
-// before returns the latecomer that is most likely to have led to an answer, nil if there is none.
-// Suspects are, in this order, a recent one that carries the answer, a recent one on which its
-// receiver has acted, and an older one that carries the answer. Without a suspect, it returns the
-// last latecomer, which was probably ignored.
-func (l *latecomers) before(answer *linear.Operation, onlyActed bool) (
+// before returns the latecomer that is most likely to have led to an answer that was given at a
+// time, nil if there is none. Suspects are, in this order, a recent one that carries the answer, a
+// recent one on which its receiver has acted, and an older one that carries the answer. Without a
+// suspect, it returns the last latecomer, which was probably ignored.
+func (l *latecomers) before(answer any, given time.Duration, onlyActed bool) (
 	best *latecomer, suspect bool) {
-	given := l.given(answer)
+	values := valuesOf(answer)
 	for _, m := range slices.Backward(l.all) {
 		if m.arrived > given || onlyActed && !m.acted {
 			continue
 		}
-		switch recent := l.repliesBetween(m, answer) < manyReplies; {
+		switch recent := l.repliesBetween(m, given) < manyReplies; {
 		case suspect && !recent:
 			return best, true
-		case carries(m.Body(), answer.Output):
+		case carries(m.Body(), values):
 			return m, true
 		case !suspect && m.acted && recent:
 			best, suspect = m, true
@@ -124,9 +124,8 @@ func (l *latecomers) given(answer *linear.Operation) time.Duration {
 	return given
 }
 
-// repliesBetween counts the replies to clients between a latecomer and a later answer.
-func (l *latecomers) repliesBetween(m *latecomer, answer *linear.Operation) (n int) {
-	given := l.given(answer)
+// repliesBetween counts the replies to clients between a latecomer and a later time.
+func (l *latecomers) repliesBetween(m *latecomer, given time.Duration) (n int) {
 	for _, times := range l.answered {
 		first, _ := slices.BinarySearch(times, m.arrived)
 		end, _ := slices.BinarySearch(times, given)

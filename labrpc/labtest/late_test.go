@@ -1,12 +1,16 @@
 package labtest
 
 import (
+	"cmp"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
 )
@@ -23,24 +27,74 @@ func TestLateMessageLongBeforeTheWrongAnswerIsNotCalledItsCause(t *testing.T) {
 		31: "a late message, a possible cause:",
 	} {
 		m := &latecomer{arrived: arrived}
-		require.Contains(t, m.line(l.repliesBetween(m, &wrong), true).Text, want)
+		require.Contains(t, m.line(l.repliesBetween(m, l.given(&wrong)), true).Text, want)
 	}
 }
 
 func TestLateMessageIsMarkedOnlyWithASignOfHarm(t *testing.T) {
 	acted, ignored := &latecomer{acted: true}, new(latecomer)
 	l := &latecomers{all: []*latecomer{acted, ignored}}
-	wrong := new(linear.Operation)
-	wrong.Return.At = 1
-	m, suspect := l.before(wrong, false)
+	m, suspect := l.before(nil, 1, false)
 	require.Same(t, acted, m)
 	require.True(t, m.line(0, suspect).Blamed)
 
 	l.answered = map[string][]time.Duration{"client/1": make([]time.Duration, manyReplies)}
-	m, suspect = l.before(wrong, false)
+	m, suspect = l.before(nil, 1, false)
 	require.Same(t, ignored, m)
 	require.False(t, m.line(0, suspect).Blamed)
 	require.Contains(t, m.line(0, suspect).Text, "perhaps harmless")
+}
+
+// requestWith returns the event of a request that carries a number.
+func requestWith(t *testing.T, n int) (request labrpc.Event) {
+	sim.Run(t, sim.Config{Limit: time.Hour, Patience: time.Minute}, func(w *sim.World) {
+		w.AddMachine("a", func(*sim.Process) func() { return nil })
+		w.OnMessage(func(e *labrpc.Event) {
+			if e.Kind == labrpc.Sent {
+				request = *e
+			}
+		})
+		w.Dial("b", "a").Call("Link.Put", n, new(Reply))
+	})
+	require.Equal(t, &n, request.Body())
+	return request
+}
+
+func TestRecentSignsOfHarmComeFirst(t *testing.T) {
+	const answer, replies, given = 7, 10, 20 // what arrives up to the time of the replies is old
+	same, other := requestWith(t, answer), requestWith(t, answer+1)
+	ranked := []*latecomer{
+		{Event: same, arrived: replies + 1},
+		{Event: other, arrived: replies + 2, acted: true},
+		{Event: same, arrived: 1},
+		{Event: other, arrived: replies + 3},
+		{Event: other, arrived: 2, acted: true},
+	}
+	const suspects = 3
+	l := &latecomers{answered: map[string][]time.Duration{
+		"client/1": slices.Repeat([]time.Duration{replies}, manyReplies)}}
+	for rank, want := range ranked {
+		l.all = slices.SortedFunc(slices.Values(ranked[rank:]),
+			func(a, b *latecomer) int { return cmp.Compare(a.arrived, b.arrived) })
+		l.all = append(l.all, &latecomer{Event: same, arrived: given + 1, acted: true})
+		m, suspect := l.before(answer, given, false)
+		require.Same(t, want, m, "rank %d", rank)
+		require.Equal(t, rank < suspects, suspect, "rank %d", rank)
+	}
+}
+
+func TestCrashWhileTheWrongAnswerTravelsIsNotMarked(t *testing.T) {
+	s := newStory(nil, false)
+	s.see(sim.Event{Kind: "crash", Node: "a", Seq: 1, At: 10})
+	s.see(sim.Event{Kind: "crash", Node: "a", Seq: 2, At: 30})
+	var wrong linear.Operation
+	wrong.Return.At = 40
+	v := newViolation(checks.Linearizability, "", contract.Verbatim("wrong"))
+	v.Blamed = []*linear.Operation{&wrong}
+	s.tellCauses(&result{violation: v,
+		late: &latecomers{answered: map[string][]time.Duration{linear.ClientName(0): {20}}}})
+	require.True(t, s.lines[0].Blamed, "the crash before the reply was sent")
+	require.False(t, s.lines[1].Blamed, "the crash after the reply was sent")
 }
 
 func TestReplyThatARequestOvertakesIsLate(t *testing.T) {
@@ -77,6 +131,6 @@ func TestMessageCarriesAnAnswerOfAnotherType(t *testing.T) {
 	type pair struct{ a, b any }
 	for answer, want := range map[any]bool{7: true, pair{7, "x"}: true, pair{7, "y"}: false,
 		"7": false, "none": true, 0: false, true: false, nil: false} {
-		require.Equal(t, want, carries(body, answer), answer)
+		require.Equal(t, want, carries(body, valuesOf(answer)), answer)
 	}
 }

@@ -332,10 +332,11 @@ func (s *story) tellCauses(res *result) {
 		return
 	}
 	s.blame(answer)
-	lost := s.losses != nil && s.losses.blame(s.lines, res.late.given(answer))
-	if m, suspect := res.late.before(answer, lost); m != nil {
+	given := res.late.given(answer)
+	lost := s.losses != nil && s.losses.blame(s.lines, given)
+	if m, suspect := res.late.before(answer.Output, given, lost); m != nil {
 		i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].Seq >= m.seq })
-		s.lines = slices.Insert(s.lines, i, m.line(res.late.repliesBetween(m, answer), suspect))
+		s.lines = slices.Insert(s.lines, i, m.line(res.late.repliesBetween(m, given), suspect))
 	}
 }
 

@@ -84,7 +84,7 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 	}
 	for _, e := range v.Last {
 		if e.Kind == "report" && e.At == v.At {
-			f.Reporter = e.Node
+			f.Reporter = e.machine()
 		}
 	}
 	var culprit string

@@ -44,6 +44,12 @@ func (e Event) Described(words contract.Message) Event {
 	return e
 }
 
+// machine returns where e has happened. A process may report as several lanes.
+func (e *Event) machine() string {
+	name, _, _ := strings.Cut(e.Node, " ")
+	return name
+}
+
 // String returns e as one readable line.
 func (e Event) String() string { return e.Message().String() }
 

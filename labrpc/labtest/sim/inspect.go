@@ -3,7 +3,6 @@ package sim
 import (
 	"encoding/json"
 	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/internal/fields"
@@ -92,7 +91,7 @@ func (r *recorder) pendingAt(machine string) bool {
 	defer r.mu.Unlock()
 	for i := range r.pending {
 		e := &r.pending[i]
-		at, _, _ := strings.Cut(e.Node, " ")
+		at := e.machine()
 		if e.Kind == "delivered" || e.Kind == "replied" {
 			at = e.To
 		}

@@ -45,7 +45,8 @@ func TestLoopWithShortTurnsIsNamedOnOneProcessor(t *testing.T) {
 	defer func() { cpuTime = processTime }()
 	cpuTime = func() time.Duration { return processTime() / 4 } // a slow machine gets its looks
 	out := overBudget(t, Budget{CPU: 50 * time.Millisecond}, compute)
-	require.Contains(t, out.Frozen.String(), "most often was bubble.")
+	// A watch that sleeps between its 200 looks may still get a sample or two, by luck.
+	require.Regexp(t, `most often was bubble\..*, in ([5-9]|\d\d+) of`, out.Frozen.String())
 }
 
 //go:noinline

@@ -173,6 +173,16 @@ func (j *journal) last(from, to int, fits func(step) bool) step {
 	return step{}
 }
 
+// decisions returns those of a step's process from one index up to another, the latest first.
+func (j *journal) decisions(of step, from, to int) (decisions []step) {
+	for i := to - 1; i >= from; i-- {
+		if s := j.at(i); !s.none() && s.Owner == of.Owner && s.decides() {
+			decisions = append(decisions, s)
+		}
+	}
+	return decisions
+}
+
 // lastOf returns the last step of a machine.
 func (j *journal) lastOf(machine string) step {
 	return j.last(0, j.end(), func(s step) bool { return s.Owner.Name == machine })

@@ -5,7 +5,8 @@
 // A server has broken a rule (breach.go), a client has got a wrong answer (answer.go), something
 // has not happened (progress.go and waits.go), or a traceback has the lines (traceback.go).
 // A lock, a sharded store and a protocol without Raft have rules of their own (lock.go, shards.go,
-// peers.go). On request, it quotes any one moment of a node (moment.go).
+// peers.go), and so have an unhandled message and a reported state (acts.go). On request, it
+// quotes any one moment of a node (moment.go).
 package quote
 
 import (

@@ -175,8 +175,8 @@ func TestWriteInTheInstantAfterAnAnswerDoesNotHideItsPermission(t *testing.T) {
 }
 
 func TestBrokenInvariantQuotesTheStepOfItsReport(t *testing.T) {
-	require.Equal(t, "a has just run: 41 42 a last changed leases: 40",
-		quoted(t, func(w *sim.World, c code, _ func(int)) {
+	for _, lane := range []string{"a", "a service"} {
+		got := quoted(t, func(w *sim.World, c code, do func(int)) {
 			w.OnEvent(func(e sim.Event) {
 				if e.Kind == "report" {
 					w.Violate("no write under a lease", "", "there is one")
@@ -184,6 +184,7 @@ func TestBrokenInvariantQuotesTheStepOfItsReport(t *testing.T) {
 			})
 			l := Link{c}
 			onServer(w, func() { stall.Pass(l.at(40, stalls.Write, "New", "leases")) })
+			do(0) // an answer that has nothing to do with the invariant
 			w.Sleep(time.Second)
 			onServer(w, func() {
 				stall.If(l.at(41, stalls.Exit, "commit", "leases"), false)
@@ -191,9 +192,11 @@ func TestBrokenInvariantQuotesTheStepOfItsReport(t *testing.T) {
 				done := l.at(43, stalls.Write, "commit", "pending")
 				done.Package = "chainkv" // named like a service
 				stall.Pass(done)
-				w.Machine("a").Process().Report("commit", 1)
+				w.Record(sim.Event{Kind: "report", Node: lane, Text: "commit", State: 1})
 			})
-		}))
+		})
+		require.Equal(t, "a has just run: 41 42 a last changed leases: 40", got, lane)
+	}
 }
 
 func TestUnhandledMessageQuotesTheLinesThatMayHaveSentIt(t *testing.T) {
