@@ -3,17 +3,18 @@ package compat
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-// A ledger that an earlier release has begun has no wire format. The first one had no lab new.
+// A ledger that was begun before the fifth release has no wire format. The first had no lab new.
 func TestEarlierLedgersAreGraded(t *testing.T) {
 	in := installation{bin: t.TempDir(), module: userModule(t, workTree)}
 	goTool(t, workTree, "build", "-o", in.bin, "./main/lab")
-	for _, release := range releases[1:] {
+	for i, release := range releases[1:] {
 		skeleton := filepath.Join(checkout(t, release), "main/lab/internal/skeleton/labs/pow")
 		require.NoError(t, os.Mkdir(filepath.Join(in.module, release), 0o777))
 		for _, name := range []string{"block.go", "node.go", "pow_test.go"} {
@@ -25,8 +26,9 @@ func TestEarlierLedgersAreGraded(t *testing.T) {
 
 		o := in.run(t, "lab grade pow "+release+" -part work")
 		require.Equal(t, 1, o.exit, o.stdout+o.stderr)
-		require.Contains(t, strings.Join(strings.Fields(o.stdout), " "),
-			"not tested for proof of work or against liars", release)
+		warned := strings.Contains(strings.Join(strings.Fields(o.stdout), " "),
+			"not tested for proof of work or against liars")
+		require.Equal(t, i+1 < slices.Index(releases, fifth), warned, "%s: %s", release, o.stdout)
 	}
 }
 

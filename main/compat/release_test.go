@@ -21,11 +21,12 @@ const (
 	second = "4ec09759"
 	third  = "184a5fc5"
 	fourth = "599c6425"
-	latest = fourth
+	fifth  = "33380b72"
+	latest = fifth
 )
 
 // releases lists them, the oldest first.
-var releases = []string{first, second, third, fourth}
+var releases = []string{first, second, third, fourth, fifth}
 
 // Saved cases tell releases apart by this number.
 func TestReleaseIsCounted(t *testing.T) {
