@@ -5,7 +5,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,11 +14,11 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/here"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/mutate"
 	"6.824/main/lab/internal/report"
+	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/workspace"
 )
@@ -82,10 +81,11 @@ func (g *generateFlags) check(f *flag.FlagSet) (err error) {
 // condition would take all that the machine has.
 const mutantMemory = 2 << 30
 
+var errOneSuite = errors.New("mutants: -generate needs one suite, such as raft")
+
 // run generates the mutants of the code that arg names, and runs its suite against them.
 func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) error {
 	what := workspace.Subject{Arg: arg, Code: g.code, Quiet: g.diff}
-	oneSuite := errors.New("mutants: -generate needs one suite, such as raft")
 	switch err := what.Find(); {
 	case err != nil:
 		return err
@@ -93,22 +93,21 @@ func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) 
 		return fmt.Errorf("mutants: -code %s is no repository of the course; for a module of "+
 			"your own, run lab in it", g.code)
 	case what.Arg == "" && what.Place.Kind != here.Module:
-		return oneSuite
+		return errOneSuite
 	}
-	ws, all, err := what.Open(ctx, gotool.BuildOptions{}, out)
+	s, err := openScope(ctx, &what, out)
+	if s.ws != nil {
+		defer s.ws.Close()
+	}
 	if err != nil {
 		return err
 	}
-	defer ws.Close()
-	if len(all) != 1 {
-		return oneSuite
-	}
-	o := all[0]
+	o := s.suite
 	r := &generatedReport{flags: g, suite: o.Name, root: o.Root}
 	if what.Repo != nil {
 		r.code = what.Repo.String()
 	}
-	chosen, err := g.choose(ctx, ws, o)
+	chosen, err := g.choose(s)
 	if err != nil {
 		return err
 	}
@@ -120,11 +119,14 @@ func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) 
 		return nil
 	}
 	c := &mutants.Campaign{Jobs: g.jobs, TopUp: g.seeds > 0, Each: g.each, Total: g.total}
-	if c.Program, err = buildMutants(ctx, ws, o, chosen); err != nil {
+	if c.Program, err = s.build(ctx, chosen); err != nil {
 		return err
 	}
-	if c.Plan, _ = jobsOf(all, 0, g.seeds); len(c.Plan) == 0 {
-		return fmt.Errorf("mutants: no scenario of %s can run", o.Name)
+	if c.Others, err = s.otherTests(ctx); err != nil {
+		return err
+	}
+	if c.Plan, _ = jobsOf([]*workspace.Built{o}, 0, g.seeds); len(c.Plan)+len(c.Others) == 0 {
+		return fmt.Errorf("mutants: no test of %s can run", o.Name)
 	}
 	if g.verbose || g.shrink != nil {
 		c.Traces = o.Binary.Traces
@@ -142,13 +144,8 @@ func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) 
 }
 
 // choose returns the mutants that the flags ask for, in random order.
-func (g *generateFlags) choose(ctx context.Context, ws *workspace.Workspace,
-	o *workspace.Built) ([]*mutate.Mutant, error) {
-	code, err := ws.ToolOf(o.Suite).Code(ctx, o.ImportPath, o.Options)
-	if err != nil {
-		return nil, err
-	}
-	all, err := mutate.Generate(code, o.Dir)
+func (g *generateFlags) choose(s scope) ([]*mutate.Mutant, error) {
+	all, err := mutate.Generate(s.code, s.suite.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -157,27 +154,17 @@ func (g *generateFlags) choose(ctx context.Context, ws *workspace.Workspace,
 		return !g.chosen.MatchString(m.Name) || g.half != "" && m.Half() != g.half
 	})
 	if len(all) == 0 {
-		return nil, fmt.Errorf("mutants: %s has %s, and none matches", o.Name,
+		return nil, fmt.Errorf("mutants: %s has %s, and none matches", s.suite.Name,
 			number.Plural(total, "generated mutant"))
 	}
 	if mutate.Shuffle(all); g.sample > 0 {
 		all = all[:min(g.sample, len(all))]
 	}
 	if !g.diff {
-		fmt.Fprintf(ws.Out, "trying %d of %s\n", len(all),
+		fmt.Fprintf(s.ws.Out, "trying %d of %s\n", len(all),
 			number.Plural(total, "generated mutant"))
 	}
 	return all, nil
-}
-
-// buildMutants replaces a suite's binary with one that contains the mutants.
-func buildMutants(ctx context.Context, ws *workspace.Workspace, o *workspace.Built,
-	all []*mutate.Mutant) (*mutate.Program, error) {
-	defer ws.ShowBuild("the mutants").Stop()
-	o.Binary.Path, o.Binary.Memory = filepath.Join(ws.Scratch, "mutants.test"), mutantMemory
-	return mutate.Build(all, func(texts map[string]string) error {
-		return ws.ToolOf(o.Suite).BuildTestWith(ctx, o.ImportPath, o.Binary.Path, o.Options, texts)
-	})
 }
 
 // checkUnmutated returns an error unless the code passes without a mutant.
@@ -185,7 +172,11 @@ func checkUnmutated(ctx context.Context, c *mutants.Campaign, out screen.Screen)
 	meter := progress.Start(out, func(int) string {
 		return "running the unmutated code · " + number.Seconds(c.Spent())
 	})
+	var failed []*mutants.Test
 	tallies, err := c.Check(ctx)
+	if err == nil && !runner.AnyFailed(tallies) {
+		failed, err = c.CheckOthers(ctx)
+	}
 	meter.Stop()
 	if errors.Is(err, mutants.ErrTooSlow) {
 		return fmt.Errorf("mutants: %w than -cpu %v; raise it, or lower -seeds", err, c.Total)
@@ -198,6 +189,9 @@ func checkUnmutated(ctx context.Context, c *mutants.Campaign, out screen.Screen)
 				report.Alone(t), out.Paint(screen.Bad, "FAIL:"))
 			return errFailed
 		}
+	}
+	for _, t := range failed {
+		fmt.Fprintf(out, "left out %s of %s: it fails without a mutant\n", t.Name, t.Binary.Package)
 	}
 	fmt.Fprintf(out, "the unmutated code passes in %s of CPU time\n", number.Seconds(c.Spent()))
 	return nil

@@ -40,9 +40,17 @@ func VoteFor(theirs, ours int) bool { return theirs == ours }
 func Unused(a, b int) bool { return a < b }
 `
 
-func TestGeneratedMutants(t *testing.T) {
+// treeToMutate returns a copy of the fake tree whose ordinary test ends.
+func treeToMutate(t *testing.T) string {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS(fakeTree)))
+	tests := strings.Replace(readFile(t, dir, "raft/raft_test.go"), "time.Hour", "0", 1)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "raft/raft_test.go"), []byte(tests), 0o644))
+	return dir
+}
+
+func TestGeneratedMutants(t *testing.T) {
+	dir := treeToMutate(t)
 	generate := func(want int, code string, args ...string) string {
 		t.Helper()
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "raft/raft.go"), []byte(code), 0o644))
@@ -102,8 +110,7 @@ func VoteFor(theirs, ours int) bool { return theirs == ours }
 `
 
 func TestTheMachineKillsNoMutant(t *testing.T) {
-	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS(fakeTree)))
+	dir := treeToMutate(t)
 	suite, err := filepath.Glob(filepath.Join(dir, "raft/rafttest/*.go"))
 	require.NoError(t, err)
 	for path, text := range map[string]string{filepath.Join(dir, "raft/raft.go"): unlucky,
@@ -117,6 +124,78 @@ func TestTheMachineKillsNoMutant(t *testing.T) {
 	require.DirExists(t, filepath.Join(dir, "raft/died"))
 	require.Regexp(t, `Quorum/drop-write/1 .* passed 5 seeds`, out)
 	require.Regexp(t, `VoteFor/compare/1 .* cut short at 2 of 5 seeds`, out)
+}
+
+// limits is a package that no scenario uses. Its tests kill one mutant and make one spin. They
+// miss one, and fail for one only once.
+var limits = map[string]string{"limits.go": `package limits
+
+func Below(a, b int) bool { return a < b }
+func Above(a, b int) bool { return a > b }
+func Busy(a, b int) bool  { return a >= b }
+
+func Count(to int) int {
+	var c struct{ n int }
+	for to-c.n > 0 {
+		c.n++
+	}
+	return c.n
+}
+`, "limits_test.go": `package limits
+
+import (
+	"os"
+	"testing"
+)
+
+func TestBelow(t *testing.T) {
+	if Below(1, 1) {
+		t.Fail()
+	}
+}
+
+func TestOnBusyMachine(t *testing.T) {
+	if !Busy(1, 1) && os.Mkdir("failed", 0o755) == nil {
+		t.Fail()
+	}
+}
+
+func TestAbove(t *testing.T)  { Above(2, 1) }
+func TestCount(t *testing.T)  { Count(3) }
+func TestBroken(t *testing.T) { Above(2, 1); t.Fail() }
+`}
+
+func TestSurvivorsMeetTheOtherTests(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := treeToMutate(t)
+	for _, folder := range []string{"raft/limits", "raft/rafttest/limits"} {
+		require.NoError(t, os.Mkdir(filepath.Join(dir, folder), 0o755))
+		for name, text := range limits {
+			require.NoError(t, os.WriteFile(filepath.Join(dir, folder, name), []byte(text), 0o644))
+		}
+	}
+	generate := func(args ...string) string {
+		status, out, errOut := labIn(t, t.Context(), dir,
+			append([]string{"mutants", "-generate"}, args...)...)
+		require.Equal(t, command.Success, status, out+errOut)
+		return out
+	}
+	out := generate("raft", "-run", "Below|Above|Busy|Count/drop-write", "-v")
+	for _, want := range []string{
+		`left out TestBroken of 6.824/raft/limits: it fails without a mutant`,
+		`killed limits/limits.go/Below/compare/1: by TestBelow of 6.824/raft/limits`,
+		`killed limits/limits.go/Count/drop-write/1: by TestCount`,
+		`Above/compare/1: passed 0 seeds and 1 test,`,
+		`Busy/compare/1: passed 0 seeds and 1 test,`,
+		`The suite has killed 0, and the other tests 2.`,
+		`raft: 2 of 4 mutants killed`, // none of the test kit's
+	} {
+		require.Contains(t, out, want)
+	}
+	require.DirExists(t, filepath.Join(dir, "raft/limits/failed"))
+	require.Contains(t, generate("raft/TestVotes", "-run", "Below"), "not reached")
+	require.Contains(t, generate("./raft/limits", "-run", "Below"),
+		"killed limits.go/Below/compare/1: by TestBelow", "a package without scenarios")
 }
 
 func TestGenerateRefusesFlagsThatDoNotFit(t *testing.T) {

@@ -46,17 +46,20 @@ func (r *generatedReport) collect(ctx context.Context, c *mutants.Campaign,
 	defer meter.Stop()
 	c.Done = func(t *mutants.Trial) {
 		word, how, failure := out.Paint(screen.Bad, "alive"), survival(t), ""
-		if t.Fate == mutants.Killed {
+		if t.Test != nil {
+			word = out.Paint(screen.Good, "killed")
+			how = fmt.Sprintf("by %s of %s", t.Test.Name, t.Test.Binary.Package)
+		} else if t.Killer != nil {
 			word, how = out.Paint(screen.Good, "killed"), "by "+t.Killer.Job.Scenario.Name
 			if f := t.Killer.First; f != nil {
 				how += fmt.Sprint(", seed ", f.Seed)
 			}
 		}
 		how += ", " + number.Seconds(t.CPU)
-		if t.Fate == mutants.Killed && c.Traces != "" {
+		if t.Killer != nil && c.Traces != "" {
 			failure = r.failure(ctx, t)
 		}
-		if t.Fate == mutants.Killed && r.flags.shrink != nil {
+		if t.Killer != nil && r.flags.shrink != nil {
 			how += "; the report " + quotes[t.QuotedIn(failure)]
 		}
 		meter.Say("%s %s: %s", word, t.Name, how)
@@ -96,6 +99,10 @@ func survival(t *mutants.Trial) string {
 		return fmt.Sprintf("cut short at %s of %s", number.Count(t.Seeds),
 			number.Plural(t.Of, "seed"))
 	}
+	if t.Tests > 0 {
+		return fmt.Sprintf("passed %s and %s", number.Plural(t.Seeds, "seed"),
+			number.Plural(t.Tests, "test"))
+	}
 	return "passed " + number.Plural(t.Seeds, "seed")
 }
 
@@ -116,10 +123,10 @@ func (r *generatedReport) print(out screen.Screen, c *mutants.Campaign) {
 		}
 		fates[t.Operator][t.Fate]++
 		scenario := ""
-		if t.Fate == mutants.Killed {
+		if t.Killer != nil {
 			quoted[t.QuotedIn(r.failures[t])]++
 			scenario = t.Killer.Job.Scenario.Name
-		} else {
+		} else if t.Test == nil {
 			alive++
 			survivors.Row(t.Name, t.Line, screen.Cut(t.Source(), 60), screen.Cut(t.Change, 50),
 				survival(t))
@@ -132,7 +139,7 @@ func (r *generatedReport) print(out screen.Screen, c *mutants.Campaign) {
 	if alive > 0 {
 		fmt.Fprintln(out)
 		survivors.Print(out)
-		fmt.Fprintf(out, "\nA survivor is a harmless change, or a bug that the suite misses.\n%s",
+		fmt.Fprintf(out, "\nA survivor is a harmless change, or a bug that the tests miss.\n%s",
 			out.Command(contract.AgainField, r.again("NAME", "")))
 	}
 	columns := []table.Column{{Head: "operator"}}
@@ -168,10 +175,15 @@ func (r *generatedReport) printSummary(out screen.Screen, c *mutants.Campaign,
 		fmt.Fprintf(out, "Interrupted before the last %s.\n", number.Plural(n, "mutant"))
 	}
 	killed, tried := all[mutants.Killed], len(r.trials)-all[mutants.Untried]
-	if killed > 0 && r.flags.shrink != nil {
+	bySuite := quoted[mutate.Nothing] + quoted[mutate.ItsName] + quoted[mutate.ItsLine]
+	if killed > bySuite {
+		fmt.Fprintf(out, "The suite has killed %d, and the other tests %d.\n", bySuite,
+			killed-bySuite)
+	}
+	if bySuite > 0 && r.flags.shrink != nil {
 		fmt.Fprintf(out, "The report quotes a line of the changed function for %d of %d (%d %%), "+
-			"and only names it for %d more.\n", quoted[mutate.ItsLine], killed,
-			100*quoted[mutate.ItsLine]/killed, quoted[mutate.ItsName])
+			"and only names it for %d more.\n", quoted[mutate.ItsLine], bySuite,
+			100*quoted[mutate.ItsLine]/bySuite, quoted[mutate.ItsName])
 	}
 	fmt.Fprintf(out, "%s: %d of %s killed (%d %%) in %s of CPU time\n", r.suite, killed,
 		number.Plural(tried, "mutant"), 100*killed/max(1, tried), number.Seconds(c.Spent()))

@@ -23,8 +23,8 @@ type Fate int
 // The fates.
 const (
 	Untried   Fate = iota // the campaign ended first
-	Killed                // lab run would be red
-	Survived              // it would be green
+	Killed                // lab run or another test would be red
+	Survived              // they would be green
 	CutShort              // no seed failed, but its processor time or a checker's time was over
 	Unreached             // no run gets to its statement
 )
@@ -33,7 +33,9 @@ const (
 type Trial struct {
 	*mutate.Mutant
 	Fate   Fate
-	Killer *runner.Tally // the scenario that failed
+	Killer *runner.Tally // the scenario that failed, if one did
+	Test   *Test         // the other test that failed, if one did
+	Tests  int           // other tests that passed
 	Seeds  int           // that it ran, without those of a top-up
 	Of     int           // seeds of the scenarios that reach it
 	CPU    time.Duration
@@ -43,6 +45,7 @@ type Trial struct {
 type Campaign struct {
 	Program *mutate.Program
 	Plan    []runner.Job // with the program's binary
+	Others  []*Test      // for the mutants that survive the plan
 	Jobs    int          // concurrent processes
 	TopUp   bool         // a vacuous scenario gets more seeds, as with lab run -seeds
 	// Each and Total are the processor time for a mutant, and for all runs. If Each is 0,
@@ -133,7 +136,10 @@ func (c *Campaign) Run(ctx context.Context) ([]*Trial, error) {
 			if c.spend(0) <= 0 || ctx.Err() != nil {
 				return nil
 			}
-			if t.Fate, err = c.try(ctx, i, t); err == nil {
+			if t.Fate, err = c.try(ctx, i, t); err == nil && t.Fate != Killed {
+				t.Fate, err = c.meetOthers(ctx, i, t, t.Fate)
+			}
+			if err == nil {
 				before := t.CPU
 				c.Done(t)
 				c.spend(t.CPU - before)

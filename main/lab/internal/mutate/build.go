@@ -126,6 +126,9 @@ func (p *Program) Unmutated(file string) []string {
 // Reached reads such a file, and reports for each mutant whether it was reached.
 func (p *Program) Reached(file string) ([]bool, error) {
 	notes, err := os.ReadFile(file)
+	if errors.Is(err, os.ErrNotExist) { // no package of the binary has a mutant
+		err = nil
+	}
 	reached := make([]bool, len(p.Mutants))
 	for i, note := range notes {
 		reached[i] = note != 0

@@ -70,6 +70,15 @@ type StartError struct{ error }
 
 func (e StartError) Unwrap() error { return e.error }
 
+// Tests returns the names of the binary's top-level tests, fuzz tests and examples.
+func (b Binary) Tests(ctx context.Context) ([]string, error) {
+	out, err := b.command(ctx, "-test.list", "^(Test|Fuzz|Example)").Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s: listing its tests: %w", b.Package, err)
+	}
+	return strings.Fields(string(out)), nil
+}
+
 // List returns the scenarios that the named tests run; no names means all tests. They are followed
 // by those that no test runs: see [NoTest].
 func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {

@@ -26,6 +26,8 @@ type Batch struct {
 	Seeds int // per test; 0 means those that go test runs
 	// CPU, if positive, is the processor time that the process may use; see [MeasuresCPU].
 	CPU time.Duration
+	// Plain means that the tests need not be built on the kit, and report no results.
+	Plain bool
 }
 
 // Outcome is how a process ended.
@@ -53,7 +55,10 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	defer os.Remove(file.Name())
 	defer file.Close()
 
-	args := []string{"-test.run", RunPattern(batch.Tests...), "-lab.results=" + file.Name()}
+	args := []string{"-test.run", RunPattern(batch.Tests...)}
+	if !batch.Plain {
+		args = append(args, "-lab.results="+file.Name())
+	}
 	if batch.Seeds > 0 {
 		args = append(args, fmt.Sprintf("-lab.seed=%d", batch.First),
 			fmt.Sprintf("-lab.seeds=%d", batch.Seeds))
