@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -21,6 +20,7 @@ func (r *seedRun) report(ctx context.Context) error {
 	tallies, ws, sh, out := r.tallies, r.ws, r.shard, r.out
 	budget, jobs := r.effort()
 	groups := r.investigate(ctx, budget)
+	lastrun.NoteCases(tallies)
 	var asProcesses report.Processes
 	if r.allowsProcesses && !sh.stopped && ctx.Err() == nil {
 		asProcesses = r.catchUp(ctx)
@@ -113,20 +113,4 @@ func (r *seedRun) investigate(ctx context.Context, budget time.Duration) []runne
 		}
 	}
 	return groups
-}
-
-// headlines puts the changes since the last run into words.
-func (r *seedRun) headlines(ctx context.Context, c lastrun.Changes) report.Changes {
-	inWords := func(rules []lastrun.Rule) (all []string) {
-		for _, rule := range rules {
-			text := cmp.Or(r.explainer.Headline(ctx, rule.Suite, rule.Check),
-				r.out.Say("check %s", r.out.Words.Of(rule.Check)))
-			if !slices.Contains(all, text) {
-				all = append(all, text)
-			}
-		}
-		return all
-	}
-	return report.Changes{Fixed: inWords(c.Fixed), Gone: inWords(c.Gone), Still: inWords(c.Still),
-		New: inWords(c.New)}
 }

@@ -1,6 +1,7 @@
 package lastrun
 
 import (
+	"context"
 	"maps"
 	"slices"
 
@@ -12,20 +13,57 @@ type Rule struct{ Suite, Check string }
 
 // Changes compare a run with the earlier ones: see report.Changes. A rule is in no list if a seed
 // in which it broke has not run again, or if it breaks only in seeds that run for the first time.
-type Changes struct{ Fixed, Gone, Still, New []Rule }
+type Changes struct {
+	Fixed, Gone, Still, New []Rule
+	Doubts                  []Doubt
+	Relapses                []Relapse
+}
 
 // A history has what earlier runs of one suite have found in one body of code, by test.
 type history map[string]outcome
 
 type outcome struct {
-	Broken map[string]int64 `json:"broken"` // by rule, a seed in which it broke
-	From   int64            `json:"from"`   // the first seed of the last complete run
-	To     int64            `json:"to"`     // the one after its last
+	Broken map[string]int64    `json:"broken"` // by rule, a seed in which it broke
+	Seen   map[string]Sighting `json:"seen"`   // by rule
+	From   int64               `json:"from"`   // the first seed of the last complete run
+	To     int64               `json:"to"`     // the one after its last
 }
 
 // Compare returns what has changed since the earlier runs, and records this one. Without a cache,
 // every run is the first.
-func Compare(tallies []*runner.Tally) (c Changes) {
+func Compare(ctx context.Context, tallies []*runner.Tally, recheck Recheck) (c Changes) {
+	recheck.passed = map[*runner.Tally]*runner.Sums{}
+	update(tallies, func(h history, tallies []*runner.Tally) {
+		var unfixed []Rule
+		for _, rule := range h.compare(tallies, &c) {
+			if h.confirm(ctx, tallies, rule, &recheck, &c) {
+				unfixed = append(unfixed, rule)
+			}
+		}
+		h.record(tallies, unfixed)
+	})
+	return c
+}
+
+// NoteCases adds the cases of the failures that were shrunk after [Compare] to its record.
+func NoteCases(tallies []*runner.Tally) {
+	update(tallies, func(h history, tallies []*runner.Tally) {
+		for _, t := range tallies {
+			o := h[t.Job.Scenario.Test]
+			for check, seen := range o.Seen {
+				for _, f := range t.Failures() {
+					if f.Shrunk != nil && f.Seed == o.Broken[check] {
+						seen.Case = f.Shrunk.File
+						o.Seen[check] = seen
+					}
+				}
+			}
+		}
+	})
+}
+
+// update lets a function change the history of each suite, given that suite's tallies.
+func update(tallies []*runner.Tally, change func(history, []*runner.Tally)) {
 	var files []string
 	suites := map[string][]*runner.Tally{}
 	for _, t := range tallies {
@@ -40,15 +78,14 @@ func Compare(tallies []*runner.Tally) (c Changes) {
 		if !read(file, &h) || h == nil {
 			h = history{}
 		}
-		h.compare(suites[file], &c)
-		h.record(suites[file])
+		change(h, suites[file])
 		_ = write(file, h)
 	}
-	return c
 }
 
-// compare adds the changes in the tallies of the history's suite.
-func (h history) compare(tallies []*runner.Tally, c *Changes) {
+// compare adds the changes in the tallies of the history's suite, except the rules whose scenarios
+// pass now. It returns those.
+func (h history) compare(tallies []*runner.Tally, c *Changes) (passing []Rule) {
 	suite := tallies[0].Job.Scenario.Suite
 	var before []Rule
 	untried, masked := map[Rule]bool{}, map[Rule]bool{}
@@ -85,17 +122,47 @@ func (h history) compare(tallies []*runner.Tally, c *Changes) {
 		case masked[rule]:
 			c.Gone = append(c.Gone, rule)
 		default:
-			c.Fixed = append(c.Fixed, rule)
+			passing = append(passing, rule)
 		}
 	}
+	return passing
 }
 
-// record replaces what is known of the seeds that have run.
-func (h history) record(tallies []*runner.Tally) {
+// confirm rechecks a rule in each scenario that broke it and passes now, and adds the result to
+// the changes. It reports whether it has found a failure.
+func (h history) confirm(ctx context.Context, tallies []*runner.Tally, rule Rule, recheck *Recheck,
+	c *Changes) (failed bool) {
+	var doubt *Doubt
+	for _, t := range tallies {
+		o := h[t.Job.Scenario.Test]
+		before, broke := o.Seen[rule.Check], false
+		if before.Seed, broke = o.Broken[rule.Check]; !broke {
+			continue
+		}
+		found, seeds, enough := recheck.check(ctx, t, before)
+		if found != nil {
+			c.Relapses = appendNew(c.Relapses, *found)
+			return true
+		}
+		if !enough && doubt == nil {
+			doubt = &Doubt{rule, seeds, before}
+		}
+	}
+	if doubt != nil {
+		c.Doubts = append(c.Doubts, *doubt)
+	} else {
+		c.Fixed = append(c.Fixed, rule)
+	}
+	return false
+}
+
+// record replaces what is known of the seeds that have run. The unfixed rules stay on record, so
+// that the next run rechecks them too.
+func (h history) record(tallies []*runner.Tally, unfixed []Rule) {
 	for _, t := range tallies {
 		o, broken := h[t.Job.Scenario.Test], map[string]int64{}
 		for check, seed := range o.Broken {
-			if !ran(t, seed) {
+			if !ran(t, seed) || slices.Contains(unfixed, Rule{t.Job.Scenario.Suite, check}) {
 				broken[check] = seed
 			}
 		}
@@ -106,11 +173,30 @@ func (h history) record(tallies []*runner.Tally) {
 				broken[f.Rule()] = seed // this run has not shown otherwise
 			}
 		}
-		if o.Broken = broken; ran(t, t.Job.First) {
+		seen := map[string]Sighting{}
+		for check := range broken {
+			seen[check] = o.Seen[check].updated(t, check)
+		}
+		if o.Broken, o.Seen = broken, seen; ran(t, t.Job.First) {
 			o.From, o.To = t.Job.First, t.Job.First+int64(t.Job.Seeds)
 		}
 		h[t.Job.Scenario.Test] = o
 	}
+}
+
+// updated returns the sighting with the counts of a tally, if the rule broke in it and it has no
+// fewer seeds: running a failing seed again says nothing of how often the bug shows.
+func (s Sighting) updated(t *runner.Tally, check string) Sighting {
+	failed := 0
+	for _, f := range t.Failures() {
+		if f.Rule() == check && !dependsOnMachine(f) {
+			failed += 1 + f.Alike
+		}
+	}
+	if failed > 0 && t.Done >= s.Of {
+		s.Failed, s.Of = failed, t.Done
+	}
+	return s
 }
 
 // dependsOnMachine reports whether a failure may come and go while the code stays the same.

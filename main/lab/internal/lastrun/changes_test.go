@@ -2,11 +2,13 @@ package lastrun
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/testbin/fakebin"
 )
 
 func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
@@ -20,16 +22,21 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 		}
 		return all
 	}
-	run := func(tallies ...*runner.Tally) Changes { return Compare(tallies) }
+	run := func(tallies ...*runner.Tally) Changes {
+		return Compare(t.Context(), tallies, Recheck{})
+	}
+	doubt := func(check string) []Doubt {
+		return []Doubt{{Rule{Check: check}, 3, Sighting{Seed: 3, Failed: 1, Of: 3}}}
+	}
 	rule := func(check string) []Rule { return []Rule{{Check: check}} }
 
 	require.Zero(t, run(tally("A", 3, "a"), tally("B", 3, "b"), tally("C", 3, "c"),
 		tally("D", 3, "d"), tally("E", 3, "")), "the first run")
-	require.Equal(t, Changes{Fixed: rule("a"), Gone: rule("b"), Still: rule("c"), New: rule("x")},
+	require.Equal(t, Changes{Doubts: doubt("a"), Gone: rule("b"), Still: rule("c"), New: rule("x")},
 		run(tally("A", 3, ""), tally("B", 3, "x"), tally("C", 3, "c"),
 			tally("D", 2, ""),   // without the seed that failed
 			tally("E", 4, "e"))) // in a seed that has never run
-	require.Equal(t, Changes{Fixed: rule("d")}, run(tally("A", 3, ""), tally("D", 3, "")))
+	require.Equal(t, Changes{Fixed: rule("d")}, run(tally("A", 3, ""), tally("D", 15, "")))
 
 	run(tally("F", 1, "f"), tally("G", 1, "f"))
 	require.Zero(t, run(tally("F", 1, "")), "G has not run again")
@@ -48,4 +55,49 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 	raced.Job.Binary.Race = true
 	run(raced)
 	require.Zero(t, run(tally("H", 1, "")), "without the detector")
+}
+
+func TestFixedNeedsEvidence(t *testing.T) {
+	const test = "TestA"
+	rule := Rule{Check: "election safety"}
+	// run runs some seeds of code in which others fail, and compares the run with the last one.
+	var run func(first int64, seeds int, cpu time.Duration, fail ...int64) Changes
+	begin := func(t *testing.T) {
+		t.Setenv("LAB_CACHE", t.TempDir())
+		code, scenario := t.TempDir(), testbin.Scenario{Name: test, Test: test}
+		run = func(first int64, seeds int, cpu time.Duration, fail ...int64) Changes {
+			b := fakebin.Binary(t, fakebin.Plan{Scenarios: []testbin.Scenario{scenario},
+				Fail: map[string][]int64{test: fail}})
+			b.Dir = code
+			tallies, err := runner.Run(t.Context(),
+				[]runner.Job{{Binary: b, Scenario: scenario, First: first, Seeds: seeds}},
+				runner.Options{})
+			require.NoError(t, err)
+			return Compare(t.Context(), tallies, Recheck{CPU: cpu})
+		}
+	}
+	t.Run("the bug has moved to another seed", func(t *testing.T) {
+		begin(t)
+		run(1, 10, time.Minute, 7)
+		for range 2 { // it stays on record
+			c := run(1, 10, time.Minute, 50)
+			require.Len(t, c.Relapses, 1)
+			require.Contains(t, c.Relapses[0].Again, "seed=50")
+			require.Equal(t, Changes{Relapses: []Relapse{{rule, c.Relapses[0].Again}}}, c)
+		}
+		require.Equal(t, Changes{Fixed: []Rule{rule}}, run(1, 10, time.Minute, 51))
+		require.Zero(t, run(1, 10, time.Minute))
+	})
+	t.Run("a seed that was picked is no frequent bug", func(t *testing.T) {
+		begin(t)
+		run(9, 1, time.Minute, 9)
+		require.Len(t, run(9, 1, time.Minute, 40).Relapses, 1)
+	})
+	t.Run("no time for further seeds", func(t *testing.T) {
+		begin(t)
+		run(1, 10, 0, 2, 8)
+		run(2, 1, 0, 2, 8) // which keeps the counts of the larger run
+		require.Equal(t, Changes{Doubts: []Doubt{{rule, 10, Sighting{Seed: 2, Failed: 2, Of: 10}}}},
+			run(1, 10, 0))
+	})
 }

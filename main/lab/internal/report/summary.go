@@ -24,6 +24,9 @@ func (v *Verdict) summary(out screen.Screen) string {
 		return out.Say("interrupted before the first seed ended")
 	}
 	facts := append([]contract.Message{v.counts(all, scenarios)}, v.Incomplete()...)
+	if v.Changes.Relapses != nil && !v.Failed() {
+		facts[0] = contract.Say("%s pass, but a saved case or a further seed fails", facts[0])
+	}
 	switch v.Processes {
 	case ProcessesPass:
 		facts = append(facts, contract.Say("mr passes as real processes"))
@@ -38,7 +41,7 @@ func (v *Verdict) summary(out screen.Screen) string {
 func (v *Verdict) word(out screen.Screen, done int) contract.Message {
 	word := out.Paint(screen.Good, out.Say("ok"))
 	switch {
-	case v.Failed() || v.Processes == ProcessesFail:
+	case v.red():
 		word = fail(out)
 	case done > 0 && v.untried() == done:
 		word = out.Say("no verdict")

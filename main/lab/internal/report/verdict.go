@@ -80,6 +80,11 @@ func (v *Verdict) Failed() bool {
 	})
 }
 
+// red reports whether the code has failed, in a scenario or otherwise.
+func (v *Verdict) red() bool {
+	return v.Failed() || v.Processes == ProcessesFail || v.Changes.Relapses != nil
+}
+
 // Incomplete returns what the run has left out of the course, nil if nothing.
 func (v *Verdict) Incomplete() (all []contract.Message) {
 	all = slices.Clone(v.Gaps)
@@ -92,7 +97,7 @@ func (v *Verdict) Incomplete() (all []contract.Message) {
 // Err returns the error that sets the exit status.
 func (v *Verdict) Err() error {
 	switch {
-	case v.Failed() || v.Processes == ProcessesFail:
+	case v.red():
 		return command.Exit(command.Failure)
 	case v.Interrupted:
 		return command.Exit(command.Interrupted)
