@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/cover"
 	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
@@ -172,6 +173,7 @@ func writeResult(t *testing.T, res *contract.Result) {
 	if *flags.results == "" {
 		return
 	}
+	res.Ran = cover.Take()
 	line, err := json.Marshal(res)
 	if err != nil {
 		t.Errorf("-lab.results: %v", err)

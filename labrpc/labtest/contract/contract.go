@@ -143,6 +143,9 @@ type Result struct {
 	Report *Report `json:"report,omitempty"`
 	// WholeStory replaces the report's story in Unabridged.
 	WholeStory []Line `json:"whole_story,omitempty"`
+	// Ran has the numbers of the blocks that the seed has run, in code that lab has instrumented.
+	// It is nil if that is not known.
+	Ran []int `json:"ran,omitzero"`
 }
 
 // Shrunk is a failure after shrinking.

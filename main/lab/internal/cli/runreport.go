@@ -8,6 +8,7 @@ import (
 
 	"6.824/main/internal/progress"
 	"6.824/main/lab/internal/lastrun"
+	"6.824/main/lab/internal/reach"
 	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
@@ -32,7 +33,7 @@ func (r *seedRun) report(ctx context.Context) error {
 		Partial: r.limit > 0 && slices.ContainsFunc(tallies, notRun),
 		Race:    r.race, Notes: r.notes, Short: !r.verbose, Users: !areReferences(r.all),
 		Broken: ws.Broken, Processes: asProcesses, Changes: r.headlines(ctx, r.changes)}
-	v.NoCourse = r.moduleLab() != ""
+	v.NoCourse, v.Unreached = r.moduleLab() != "", reach.Gaps(tallies)
 	if r.guide != nil {
 		r.guide.progress.PrintLead(out)
 		r.guideVerdict(&v)

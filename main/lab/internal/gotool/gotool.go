@@ -18,6 +18,7 @@ import (
 
 	"6.824/main/internal/goenv"
 	"6.824/main/internal/procgroup"
+	"6.824/main/lab/internal/instrument"
 )
 
 // ErrNoToolchain means that there is no go command.
@@ -183,6 +184,9 @@ type BuildOptions struct {
 	// without and tells OnNoStalls why, unless that is nil.
 	Instrumented, StallReferences bool
 	OnNoStalls                    func(why error)
+	// OnBlocks, if not nil, makes an instrumented build mark the blocks of the user's code. It is
+	// called with them if the binary has these marks.
+	OnBlocks func([]instrument.Block)
 	// Debug keeps the debug information, and does not optimize the code under test.
 	Debug bool
 	// Cached takes the binary from lab's cache if its inputs are the same, and otherwise leaves it

@@ -22,8 +22,11 @@ func (t Tool) buildInstrumented(ctx context.Context, pkg, out string, opt BuildO
 	defer os.RemoveAll(dir)
 	with := opt
 	var why error
-	if with.Overlay, why = t.instrument(dir, opt); why == nil {
-		why = t.buildOnRuntime(ctx, pkg, out, with)
+	var blocks []instrument.Block
+	if with.Overlay, why = t.instrument(dir, opt, &blocks); why == nil {
+		if why = t.buildOnRuntime(ctx, pkg, out, with); why == nil && blocks != nil {
+			opt.OnBlocks(blocks)
+		}
 		broken, ok := errors.AsType[*BuildError](why)
 		if !ok {
 			return why
@@ -36,8 +39,10 @@ func (t Tool) buildInstrumented(ctx context.Context, pkg, out string, opt BuildO
 	return err
 }
 
-// instrument writes an overlay with the instrumented code into dir, and returns its file.
-func (t Tool) instrument(dir string, opt BuildOptions) (string, error) {
+// instrument writes an overlay with the instrumented code into dir, and returns its file. It
+// appends the blocks that it has marked.
+func (t Tool) instrument(dir string, opt BuildOptions, blocks *[]instrument.Block) (string,
+	error) {
 	base, err := t.readOverlay(opt.Overlay)
 	if err != nil {
 		return "", err
@@ -66,7 +71,11 @@ func (t Tool) instrument(dir string, opt BuildOptions) (string, error) {
 				texts[path] = string(text)
 			}
 		}
-		changed, err := instrument.Package(sources)
+		marked := blocks
+		if !opt.marks(p.ImportPath) {
+			marked = nil
+		}
+		changed, err := instrument.Package(sources, marked)
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", p.ImportPath, err)
 		}
@@ -75,6 +84,15 @@ func (t Tool) instrument(dir string, opt BuildOptions) (string, error) {
 		}
 	}
 	return base.write(dir, texts)
+}
+
+// marks reports whether the blocks of a package get marks. The user's module may have a version of
+// the kit that knows none.
+func (opt BuildOptions) marks(importPath string) bool {
+	all, _ := opt.packages() // the caller has seen the error
+	return opt.OnBlocks != nil && !opt.Debug && underTest(importPath, false) &&
+		!strings.Contains(importPath, "test/tiny") && slices.ContainsFunc(all,
+		func(p dependency) bool { return p.ImportPath == instrument.CoverPackage })
 }
 
 // ourFolders are the top-level folders of this module. Any other is the user's.

@@ -1,7 +1,8 @@
 // Package instrument adds sites to Go source at which a goroutine may stall: see package
 // labrpc/labtest/stall. It goes by syntax alone. A site too many does no harm, since a real
-// goroutine can be descheduled anywhere. It also marks the lines that a report may quote, and
-// sends printed lines into the trace. No line changes its number.
+// goroutine can be descheduled anywhere. It also marks the lines that a report may quote and
+// the blocks that a seed may miss, and sends printed lines into the trace. No line changes its
+// number.
 package instrument
 
 import (
@@ -25,8 +26,9 @@ const (
 	syncPackage  = "6.824/labrpc/labtest/standin/sync"
 )
 
-// Package instruments the files of a package, by path, and returns those that have changed.
-func Package(sources map[string][]byte) (map[string][]byte, error) {
+// Package instruments the files of a package, by path, and returns those that have changed. Unless
+// blocks is nil, it marks the package's blocks, and appends them to those of the binary so far.
+func Package(sources map[string][]byte, blocks *[]Block) (map[string][]byte, error) {
 	fset := token.NewFileSet()
 	var files []*file
 	generic := map[string]bool{}
@@ -52,7 +54,7 @@ func Package(sources map[string][]byte) (map[string][]byte, error) {
 	analyze(files)
 	for _, f := range files {
 		f.channelNames = channels
-		f.instrument()
+		f.instrument(blocks)
 		if f.prints(own); len(f.edits) > 0 {
 			changed[f.path] = f.result()
 		}
@@ -98,7 +100,7 @@ type edit struct {
 
 func (f *file) insert(at token.Pos, text string) { f.edits = append(f.edits, edit{at, 0, text}) }
 
-func (f *file) instrument() {
+func (f *file) instrument(blocks *[]Block) {
 	original := f.text
 	if name := f.fset.Position(f.Package).Filename; name != f.path { // a copy with a //line
 		if text, err := os.ReadFile(name); err == nil {
@@ -108,6 +110,9 @@ func (f *file) instrument() {
 	f.lines = strings.Split(string(original), "\n")
 	if isTester(f.path) {
 		return
+	}
+	if blocks != nil { // first, since a mark precedes all other edits at its position
+		f.markBlocks(blocks)
 	}
 	f.emptyLoops()
 	uninstrumented := len(f.edits)

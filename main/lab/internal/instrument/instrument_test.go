@@ -12,7 +12,7 @@ import (
 )
 
 func instrumented(t *testing.T, text string) string {
-	changed, err := Package(map[string][]byte{"a.go": []byte(text)})
+	changed, err := Package(map[string][]byte{"a.go": []byte(text)}, nil)
 	require.NoError(t, err)
 	return string(changed["a.go"])
 }
@@ -89,7 +89,9 @@ func TestOddCodeKeepsItsMeaning(t *testing.T) {
 	require.NoError(t, err)
 	windows := "\ufeff" + strings.ReplaceAll(string(text), "\n", "\r\n") + "// no newline"
 	path := filepath.Join(t.TempDir(), "odd.go")
-	require.NoError(t, os.WriteFile(path, []byte(instrumented(t, windows)), 0o644))
+	changed, err := Package(map[string][]byte{path: []byte(windows)}, new([]Block))
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(path, changed[path], 0o644))
 	out, err := exec.Command("go", "run", path).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	require.Equal(t, "10\n", string(out))

@@ -33,14 +33,15 @@ type program struct {
 	messages  map[string]bool // the types of the handlers' parameters
 	maps      map[string]bool // the names of types and of fields, and whether they are maps
 
-	unguarded map[ast.Node]bool // see unguarded.go
+	values    map[string]ast.Expr // of its constants and variables
+	unguarded map[ast.Node]bool   // see unguarded.go
 }
 
 // analyze gives the files of a package their program. Their imports must be known.
 func analyze(files []*file) {
 	p := &program{functions: map[string][]function{}, effects: map[*ast.FuncDecl]effect{},
 		loggers: map[*ast.FuncDecl]bool{}, switches: map[string]bool{},
-		messages: map[string]bool{}, maps: mapsOf(files)}
+		messages: map[string]bool{}, maps: mapsOf(files), values: map[string]ast.Expr{}}
 	var all []function
 	for _, f := range files {
 		f.program = p
@@ -228,8 +229,10 @@ func (p *program) findSwitches(files []*file, all []function) {
 	for _, f := range files {
 		for _, decl := range f.Decls {
 			if values, ok := decl.(*ast.GenDecl); ok {
-				for name := range declaredIn(values) {
-					p.switches[name] = true
+				for name, value := range declaredIn(values) {
+					if p.switches[name] = true; values.Tok != token.TYPE {
+						p.values[name] = value
+					}
 				}
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/reach"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
 )
@@ -43,6 +44,7 @@ type Verdict struct {
 	Tip         string   // printed below failures
 	Notes       []string // on the code; see printCourse
 	Changes     Changes
+	Unreached   []reach.Gap // printed if all is well
 
 	// Own has what the repository's own tests say about failed scenarios.
 	Own       map[*runner.Tally]grade.Opinion
@@ -164,8 +166,10 @@ func (v *Verdict) Print(out screen.Screen) {
 	}
 	v.printCourse(out)
 	v.printChanges(out)
-	if v.Users && !v.Race && v.Err() == nil {
-		fmt.Fprintln(out, RacesUnseen(out))
+	if v.Users && v.Err() == nil {
+		if v.printUnreached(out); !v.Race {
+			fmt.Fprintln(out, RacesUnseen(out))
+		}
 	}
 	fmt.Fprintf(out, "\n%s\n", v.summary(out))
 }

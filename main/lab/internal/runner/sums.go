@@ -28,11 +28,16 @@ type Sums struct {
 	Happened map[string]int64 `json:"happened"`       // the scenario's counters
 	// minimum totals of some counters over all seeds; below them the scenario is vacuous
 	Overall map[string]int64 `json:"overall,omitempty"`
+
+	// Told is the number of seeds that have told which of [testbin.Binary.Blocks] they have run,
+	// and Ran has the number of these seeds for each block. Neither is stored.
+	Told int         `json:"-"`
+	Ran  map[int]int `json:"-"`
 }
 
 func newSums() Sums {
 	return Sums{Hits: map[string]int64{}, Happened: map[string]int64{},
-		Overall: map[string]int64{}}
+		Overall: map[string]int64{}, Ran: map[int]int{}}
 }
 
 // add adds the result of one seed.
@@ -52,7 +57,12 @@ func (s *Sums) add(job Job, r testbin.Result) {
 		f.Excused = r.Counters[contract.BeyondCourse] > 0
 		one.fail(job, *f)
 	}
-	s.Add(one)
+	if s.Add(one); r.Ran != nil {
+		s.Told++
+	}
+	for _, block := range r.Ran {
+		s.Ran[block]++
+	}
 }
 
 // crash counts a seed in which the process died.
@@ -84,6 +94,8 @@ func (s *Sums) Add(o Sums) {
 	s.Messages += o.Messages
 	s.Lost += o.Lost
 	s.Faults += o.Faults
+	s.Told += o.Told
+	addTo(s.Ran, o.Ran)
 	addTo(s.Hits, o.Hits)
 	addTo(s.Happened, o.Happened)
 	for name, n := range o.Overall {
@@ -142,7 +154,7 @@ func (s *Sums) Idle() bool {
 	return s.Counted()+s.Untried == s.Done
 }
 
-func addTo(sums, more map[string]int64) {
+func addTo[K comparable, N int | int64](sums, more map[K]N) {
 	for name, n := range more {
 		sums[name] += n
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/main/lab/internal/instrument"
 )
 
 // Binary is a built test binary.
@@ -44,6 +45,8 @@ type Binary struct {
 	Memory int64
 	// Contained runs processes in a container: see [CanContain]
 	Contained bool
+	// Blocks are those of the user's code, by their numbers in [contract.Result.Ran].
+	Blocks []instrument.Block
 	// WithoutRace returns the path of the same tests, built without -race. It may be nil.
 	WithoutRace func() (string, error)
 }

@@ -18,6 +18,7 @@ import (
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/instrument"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/skeleton"
 	"6.824/main/lab/internal/suites"
@@ -148,7 +149,9 @@ func (ws *Workspace) build(ctx context.Context, i int, s suites.Suite,
 			b.Again += " -reference"
 		}
 	}
-	if err := ws.ToolOf(s).BuildTest(ctx, s.ImportPath, b.Path, opt); err != nil {
+	marking := opt
+	marking.OnBlocks = func(blocks []instrument.Block) { b.Blocks = blocks }
+	if err := ws.ToolOf(s).BuildTest(ctx, s.ImportPath, b.Path, marking); err != nil {
 		return nil, err
 	}
 	if opt.Race && s.Conformance == "" { // our own implementations report their state

@@ -1,0 +1,6 @@
+//go:build !race
+
+package cover
+
+func hideFromRace() {}
+func showToRace()   {}
