@@ -188,6 +188,7 @@ func noEarlyExit(j *job) {
 				first.At.Seconds(), first.output.difference(last.lines)),
 			append([]clue{c}, j.unfinishedAt(first.At)...)...)
 	}
+	j.checkPartition(last) // the assignment runs this test once there are several reduce tasks
 	// Since 2026 the test waits for all workers. Before, it ended them.
 	if j.coordinator.Up() {
 		return

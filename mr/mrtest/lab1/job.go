@@ -163,13 +163,16 @@ func (j *job) stepped(p *system.Process, step system.Step) {
 // coordinate is the main function of the course's coordinator.
 func (j *job) coordinate(p *system.Process) {
 	j.mainGoroutine.Store(int64(j.Goroutine()))
+	began := j.Now()
 	c := j.code.coordinator(append([]string(nil), j.files...), reduces)
+	j.checkPrompt("MakeCoordinator", began)
 	j.mu.Lock()
 	j.finisher = c
 	j.mu.Unlock()
 	done := func() bool {
 		j.asked.Store(int64(j.Now()))
 		defer j.asked.Store(-1)
+		defer j.checkPrompt("Done", j.Now())
 		return c.Done()
 	}
 	for !done() {
@@ -207,6 +210,9 @@ func (j *job) run() {
 		if j.late {
 			delay += time.Duration(r.Int64N(int64(time.Second << r.IntN(6))))
 		}
+		if j.late && j.Seed()%5 == 0 { // nobody comes early
+			delay = 30*time.Second - delay/32
+		}
 		j.Go("the shell of "+m.Name(), func(a *sim.Actor) { j.supervise(a, m, delay) })
 	}
 	if j.awaitCoordinator(); j.ordered {
@@ -218,6 +224,7 @@ func (j *job) run() {
 	j.awaitWorkers(15 * time.Second)
 	if j.verdict != nil {
 		j.verdict(j)
+		j.checkTimes()
 	}
 }
 

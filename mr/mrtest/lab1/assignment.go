@@ -1,0 +1,64 @@
+package lab1
+
+import (
+	"fmt"
+	"hash/fnv"
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
+)
+
+// assignment says that the code follows the assignment of lab new, whose contract has rules that
+// the course leaves open. lab states it for such a module.
+const assignment labtest.Ability = "assignment"
+
+// checkTimes checks the assignment's bounds in a job without freezes and stalls.
+func (j *job) checkTimes() {
+	if !j.suite.Has(assignment) {
+		return
+	}
+	if !j.replaced && j.doneAt > 45*time.Second {
+		j.blame(jobEnds, false, contract.Say("no worker has crashed, but the job took %.0f s, "+
+			"more than 45 s", j.doneAt.Seconds()))
+	}
+	uses := j.notes().usesOf("Map")
+	for i, u := range uses {
+		// A task begins a little before its call of Map, and a clock may count whole seconds.
+		k := slices.IndexFunc(uses[:i], func(old use) bool {
+			return old.name == u.name && u.At-old.At < timeout-time.Second
+		})
+		if k >= 0 {
+			j.blame(noRepeats, false, contract.Say("a worker has 10 s for a task, but another "+
+				"one got it after %.1f s", (u.At-uses[k].At).Seconds()), uses[k].clue(), u.clue())
+			return
+		}
+	}
+}
+
+// checkPrompt checks that a function of the coordinator has returned at once.
+func (j *job) checkPrompt(function string, began time.Duration) {
+	if took := j.Now() - began; j.suite.Has(assignment) && j.verdict != nil && took > time.Second {
+		j.blame(jobEnds, false, contract.Say("%s must return at once, but took %.1f s", function,
+			took.Seconds()))
+	}
+}
+
+// checkPartition checks that each key is in the file that the assignment prescribes.
+func (j *job) checkPartition(o output) {
+	if !j.suite.Has(assignment) {
+		return
+	}
+	for _, line := range o.lines {
+		key, _, _ := strings.Cut(line, " ")
+		ihash := fnv.New32a()
+		ihash.Write([]byte(key))
+		if want := fmt.Sprint("mr-out-", ihash.Sum32()&0x7fffffff%reduces); o.from[line] != want {
+			j.blame(rightOutput, false, contract.Say("by ihash, the key %q belongs in %s, but it "+
+				"is in %s", key, want, o.from[line]), j.namer(o, o.from[line])...)
+			return
+		}
+	}
+}
