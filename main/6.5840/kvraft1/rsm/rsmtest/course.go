@@ -86,10 +86,12 @@ func restartAfter(g *Group, n int) {
 
 func basic(g *Group) {
 	g.AtLeast("operations", 10)
+	g.calm = true
 	for range 10 {
 		g.all(1, Patience, healthy, one)
 		g.agree()
 	}
+	g.CheckSizesBeyond(g.limit)
 }
 
 func leaderFailure(g *Group) {

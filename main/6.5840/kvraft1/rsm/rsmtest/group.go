@@ -20,6 +20,9 @@ import (
 // Patience is how long a healthy group may take to elect a leader or to execute a request.
 const Patience = 10 * time.Second
 
+// atOnce is how long a server that does not lead may take to refuse a request.
+const atOnce = 250 * time.Millisecond
+
 // A Group is a number of replicas and their clients, who call Submit themselves.
 type Group struct {
 	*sim.World
@@ -30,6 +33,8 @@ type Group struct {
 	limit   int // maxraftstate
 	clients int // how many clients the scenario has made
 	away    int // the server that is cut off, -1 if there is none
+	// calm says that the scenario has neither faults nor stalls.
+	calm bool
 
 	mu       sync.Mutex
 	replicas []*replica // each server's last incarnation
@@ -181,11 +186,17 @@ func (g *Group) ask(a *sim.Actor, server int, r request) (rpc.Err, any) {
 func (g *Group) submit(asked *replica, r request) (rpc.Err, any) {
 	process := asked.counter.process
 	process.Enter() // a client has no code of its own
-	term, _ := asked.Raft().GetState()
+	term, leads := asked.Raft().GetState()
+	began := g.Now()
 	process.Enter() // and no past, which reports of stalls would quote
 	err, got := asked.Submit(r)
 	if !process.Alive() {
 		return rpc.ErrWrongLeader, nil
+	}
+	if took := g.Now() - began; g.calm && !leads && err != rpc.OK && took > atOnce {
+		g.ViolateBeyond("requests are answered", "Raft extended, §8",
+			"%s does not lead, and has refused a request only after %v.", process.Name(),
+			took.Truncate(time.Millisecond))
 	}
 	if err == rpc.OK {
 		g.mu.Lock()

@@ -106,5 +106,6 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Gr
 var kinds = sim.Kinds{
 	contract.Liveness: {"a leader is elected", "requests are answered",
 		"all replicas catch up"},
-	contract.Space: {"snapshots keep the Raft state small"},
+	contract.Space: {"snapshots keep the Raft state small",
+		"no snapshots when there should be none"},
 }
