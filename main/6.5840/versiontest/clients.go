@@ -166,6 +166,17 @@ func (k *Client) Missing(key string) {
 	}
 }
 
+// refusedAsMissing puts at version 1 to a key that does not exist, and checks that the store says
+// so. It looks at the server's reply, too, since a clerk may turn ErrVersion into ErrMaybe.
+func (k *Client) refusedAsMissing(key string) {
+	wrong := k.Put(key, k.Value(), 1) == rpc.ErrVersion
+	k.clients.see(k.Name, func(s *seen) { wrong = wrong || s.last == rpc.ErrVersion })
+	if wrong {
+		k.clients.Abort(inOrder, "", "A put at version %d to a key that %s returned %v.", 1,
+			contract.Term("does not exist"), rpc.ErrVersion)
+	}
+}
+
 // Put writes a key if it has the version.
 func (k *Client) Put(key, value string, version rpc.Tversion) rpc.Err {
 	answered := k.begin(Op{true, key, value, version})

@@ -77,8 +77,8 @@ func (s cell) step(o Op) (cell, Answer) {
 // [Op], their results of type [Answer].
 //
 // The course's own model knows no ErrNoKey. So a put at version 1 or later to a key that does not
-// exist may return ErrVersion, and a get may return OK with nothing. TestVersions forbids the
-// latter.
+// exist may return ErrVersion, and a get may return OK with nothing. TestVersions forbids
+// both.
 //
 // A put that returned ErrMaybe takes effect if it meets its version. That is exact: the last
 // server that refused it had another version, and versions only grow. So a copy of the request

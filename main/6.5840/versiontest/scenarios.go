@@ -75,7 +75,7 @@ func versions(c *Clients) {
 	c.Expect(Patience, Healthy, func() {
 		for _, key := range []string{"k", "", "a\x00\xff", strings.Repeat("long", 1000)} {
 			k.Missing(key)
-			k.Put(key, k.Value(), 1)
+			k.refusedAsMissing(key)
 			k.Put(key, k.Value(), 0)
 			k.Get(key)
 			k.Put(key, k.Value(), 0)
