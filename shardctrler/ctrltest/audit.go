@@ -21,7 +21,7 @@ func (c *Controller) audit(config Config) {
 	}
 	c.seen[config.Num] = config
 	// The course leaves open whose the shards are when the last group has left.
-	if len(config.Groups) > 0 || config.Num == 0 || !c.suite.Foreign {
+	if len(config.Groups) > 0 || config.Num == 0 || !c.suite.Foreign || c.suite.Has(Unassigns) {
 		checkValid(c.ViolateBeyond, config)
 	}
 	if previous, ok := c.seen[config.Num-1]; ok {

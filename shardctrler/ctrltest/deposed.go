@@ -69,7 +69,8 @@ func deposedLeader(c *Controller) {
 
 // replacedCommands has a request lose its place in a deposed leader's log to one that is nearly
 // the same. All clients make equal series of joins, so theirs differ only in the client. And a
-// copy of the client's own previous join differs only in its number.
+// copy of the client's own previous join differs only in its number. In the end, requests lose
+// their leader, and no others come.
 func replacedCommands(c *Controller) {
 	const rounds, clients = 4, 9
 	c.AtLeastInTen("deposed leaders", 10)
@@ -128,4 +129,19 @@ func replacedCommands(c *Controller) {
 		verifier.Leave(gids)
 		gids = nil
 	}
+
+	// Now nothing takes the places of the requests that wait at the old leader.
+	c.await(join(c.rand.Perm(clients)...))
+	old, term, _ := c.LeaderNow()
+	alone := c.Names(old)
+	for n := range clients {
+		alone = append(alone, clientName(n))
+	}
+	c.Inject(fault.Schedule{{Kind: "partition",
+		Groups: [][]string{alone, c.Names(c.Others(old)...)}}})
+	waiting := join(c.rand.Perm(clients)...)
+	c.Eventually(5*time.Second, func() bool { _, t, _ := c.LeaderNow(); return t > term })
+	c.Heal()
+	c.await(waiting)
+	c.expect(verifier, gids...)
 }

@@ -230,6 +230,8 @@ func moveHolds(c *Controller) {
 	history = append(history, c.expect(ck, 20, 30))
 	ck.Join(groups(40))
 	history = append(history, c.expect(ck, 20, 30, 40))
+	ck.Join(groups(10)) // a group may come back
+	history = append(history, c.expect(ck, 10, 20, 30, 40))
 	c.same(ck, history)
 }
 

@@ -45,6 +45,9 @@ const (
 	// Refuses: an invalid request, such as a join of a group that is present or a move to one that
 	// is not, makes no configuration. The course leaves that open. State it with [labtest.Can].
 	Refuses labtest.Ability = "refuses"
+	// Unassigns: when the last group has left, each shard belongs to group 0. The course leaves
+	// that open, too, but the assignment of lab new does not.
+	Unassigns labtest.Ability = "unassigns"
 	// Clients: there is a client that reports when the result of a request is unknown, and servers
 	// keep Peer.MaxSessions sessions. An Implementation with a Client has this ability.
 	Clients labtest.Ability = "clients"
