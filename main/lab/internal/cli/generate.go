@@ -193,7 +193,15 @@ func checkUnmutated(ctx context.Context, c *mutants.Campaign, out screen.Screen)
 	for _, t := range failed {
 		fmt.Fprintf(out, "left out %s of %s: it fails without a mutant\n", t.Name, t.Binary.Package)
 	}
-	fmt.Fprintf(out, "the unmutated code passes in %s of CPU time\n", number.Seconds(c.Spent()))
+	if len(c.Plan)+len(c.Others) == 0 {
+		return errors.New("mutants: no test passes without a mutant")
+	}
+	rest := ""
+	if failed != nil {
+		rest = " the rest"
+	}
+	fmt.Fprintf(out, "the unmutated code passes%s in %s of CPU time\n", rest,
+		number.Seconds(c.Spent()))
 	return nil
 }
 

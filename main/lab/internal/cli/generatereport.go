@@ -49,6 +49,7 @@ func (r *generatedReport) collect(ctx context.Context, c *mutants.Campaign,
 		if t.Test != nil {
 			word = out.Paint(screen.Good, "killed")
 			how = fmt.Sprintf("by %s of %s", t.Test.Name, t.Test.Binary.Package)
+			failure = t.Output
 		} else if t.Killer != nil {
 			word, how = out.Paint(screen.Good, "killed"), "by "+t.Killer.Job.Scenario.Name
 			if f := t.Killer.First; f != nil {
@@ -96,6 +97,9 @@ func survival(t *mutants.Trial) string {
 	case mutants.Unreached:
 		return "not reached"
 	case mutants.CutShort:
+		if t.Seeds == t.Of {
+			return "cut short after " + number.Plural(t.Tests, "other test")
+		}
 		return fmt.Sprintf("cut short at %s of %s", number.Count(t.Seeds),
 			number.Plural(t.Of, "seed"))
 	}

@@ -35,6 +35,7 @@ type Trial struct {
 	Fate   Fate
 	Killer *runner.Tally // the scenario that failed, if one did
 	Test   *Test         // the other test that failed, if one did
+	Output string        // of that test
 	Tests  int           // other tests that passed
 	Seeds  int           // that it ran, without those of a top-up
 	Of     int           // seeds of the scenarios that reach it

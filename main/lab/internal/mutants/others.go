@@ -91,6 +91,7 @@ func (c *Campaign) fails(ctx context.Context, test *Test, i int, t *Trial) (bool
 		} else if err != nil || out.Exit == nil {
 			return false, err
 		}
+		t.Output = out.Output
 	}
 	return true, nil
 }
