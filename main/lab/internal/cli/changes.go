@@ -14,10 +14,10 @@ import (
 
 // compareWithLastRun finds out what has changed, and checks what seems to be fixed.
 func (r *seedRun) compareWithLastRun(ctx context.Context) lastrun.Changes {
-	recheck := lastrun.Recheck{Workers: r.jobs, CPU: 20 * time.Second}
+	recheck := &lastrun.Recheck{Workers: r.jobs, CPU: 20 * time.Second}
 	switch {
 	case r.fixedSeeds() || ctx.Err() != nil:
-		recheck.CPU = 0
+		recheck = nil
 	case runner.AnyFailed(r.tallies): // the reader is waiting for a report
 		recheck.CPU = 3 * time.Second
 	}
@@ -47,7 +47,8 @@ func (r *seedRun) headlines(ctx context.Context, c lastrun.Changes) report.Chang
 	}
 	for _, found := range c.Relapses {
 		changes.Relapses = append(changes.Relapses,
-			report.Relapse{Headline: headline(found.Rule), Again: found.Again})
+			report.Relapse{Headline: headline(found.Rule), Again: found.Again,
+				Case: found.Seed == 0})
 	}
 	return changes
 }

@@ -13,24 +13,35 @@ import (
 	"6.824/main/internal/command"
 )
 
-func TestStarterOutlastsTimeouts(t *testing.T) {
+// newRegister begins a protocol. It returns a correct one, one with a bug that needs a node to be
+// silent for longer than the others' patience, and a function that runs such code.
+func newRegister(t *testing.T) (correct, wrong string,
+	run func(want int, code string, args ...string) string) {
 	tier.Long(t, buildsCode)
-	correct := readFile(t, "testdata/protocols/abd.go.txt")
+	correct = readFile(t, "testdata/protocols/abd.go.txt")
+	wrong = strings.Replace(correct, "then(latest) // without", "then(v) // without", 1)
 	dir := filepath.Join(t.TempDir(), "abd")
 	onCode(t, command.Success, "", "new", "protocol", dir)
-	run := func(want int, code string, args ...string) string {
+	return correct, wrong, func(want int, code string, args ...string) string {
 		t.Helper()
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "protocol.go"), []byte(code), 0o644))
 		status, out, errOut := labIn(t, t.Context(), dir, append([]string{"run"}, args...)...)
 		require.Equal(t, want, status, out+errOut)
 		return out
 	}
-	run(command.Success, correct, "-seeds=10")
+}
 
-	// This bug needs a node that is silent for longer than the others' patience.
-	wrong := strings.Replace(correct, "then(latest) // without", "then(v) // without", 1)
+func TestStarterOutlastsTimeouts(t *testing.T) {
+	correct, wrong, run := newRegister(t)
+	run(command.Success, correct, "-seeds=10")
 	run(command.Success, wrong, "./TestRestarts", "-seeds=20")
-	out := run(command.Failure, wrong, "./TestTakeovers", "-seeds=20", "-budget=5s")
+	run(command.Failure, wrong, "./TestOutages", "-seeds=20", "-shrink=false")
+	run(command.Failure, wrong, "./TestTakeovers", "-seeds=20", "-shrink=false")
+}
+
+func TestFixedNeedsTheSavedCaseToPass(t *testing.T) {
+	correct, wrong, run := newRegister(t)
+	out := run(command.Failure, wrong, "./TestTakeovers", "-seeds=20")
 	saved := regexp.MustCompile(`lab replay .*\.case`).FindString(out)
 	require.NotEmpty(t, saved, out)
 
@@ -44,6 +55,4 @@ func TestStarterOutlastsTimeouts(t *testing.T) {
 	require.NotContains(t, out, "fixed since")
 	require.Contains(t, run(command.Success, correct, "./TestTakeovers", "-seeds=20"),
 		"fixed since the last run")
-
-	run(command.Failure, wrong, "./TestOutages", "-seeds=20", "-shrink=false")
 }

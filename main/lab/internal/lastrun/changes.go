@@ -30,17 +30,17 @@ type outcome struct {
 }
 
 // Compare returns what has changed since the earlier runs, and records this one. Without a cache,
-// every run is the first.
-func Compare(ctx context.Context, tallies []*runner.Tally, recheck Recheck) (c Changes) {
-	recheck.passed = map[*runner.Tally]*runner.Sums{}
+// every run is the first. If recheck is nil, the rules that no longer break stay on record, and are
+// in no list.
+func Compare(ctx context.Context, tallies []*runner.Tally, recheck *Recheck) (c Changes) {
+	if recheck != nil {
+		recheck.passed, recheck.idle = map[*runner.Tally]int{}, map[*runner.Tally]int{}
+	}
 	update(tallies, func(h history, tallies []*runner.Tally) {
-		var unfixed []Rule
-		for _, rule := range h.compare(tallies, &c) {
-			if h.confirm(ctx, tallies, rule, &recheck, &c) {
-				unfixed = append(unfixed, rule)
-			}
-		}
-		h.record(tallies, unfixed)
+		unsettled := slices.DeleteFunc(h.compare(tallies, &c), func(rule Rule) bool {
+			return recheck != nil && h.settle(ctx, tallies, rule, recheck, &c)
+		})
+		h.record(tallies, unsettled)
 	})
 	return c
 }
@@ -52,7 +52,7 @@ func NoteCases(tallies []*runner.Tally) {
 			o := h[t.Job.Scenario.Test]
 			for check, seen := range o.Seen {
 				for _, f := range t.Failures() {
-					if f.Shrunk != nil && f.Seed == o.Broken[check] {
+					if f.Shrunk != nil && (f.Rule() == check || f.Seed == o.Broken[check]) {
 						seen.Case = f.Shrunk.File
 						o.Seen[check] = seen
 					}
@@ -83,12 +83,12 @@ func update(tallies []*runner.Tally, change func(history, []*runner.Tally)) {
 	}
 }
 
-// compare adds the changes in the tallies of the history's suite, except the rules whose scenarios
-// pass now. It returns those.
-func (h history) compare(tallies []*runner.Tally, c *Changes) (passing []Rule) {
+// compare adds the changes in the tallies of the history's suite, except the rules that have run
+// again and no longer break. It returns those.
+func (h history) compare(tallies []*runner.Tally, c *Changes) []Rule {
 	suite := tallies[0].Job.Scenario.Suite
 	var before []Rule
-	untried, masked := map[Rule]bool{}, map[Rule]bool{}
+	untried := map[Rule]bool{}
 	for _, test := range slices.Sorted(maps.Keys(h)) {
 		i := slices.IndexFunc(tallies,
 			func(t *runner.Tally) bool { return t.Job.Scenario.Test == test })
@@ -96,7 +96,6 @@ func (h history) compare(tallies []*runner.Tally, c *Changes) (passing []Rule) {
 			rule := Rule{suite, check}
 			before = appendNew(before, rule)
 			untried[rule] = untried[rule] || i < 0 || !ran(tallies[i], h[test].Broken[check])
-			masked[rule] = masked[rule] || i >= 0 && tallies[i].Failed > 0
 		}
 	}
 	broken := map[Rule]bool{}
@@ -116,53 +115,61 @@ func (h history) compare(tallies []*runner.Tally, c *Changes) (passing []Rule) {
 	if len(c.New) == 0 {
 		c.New = nil
 	}
-	for _, rule := range before {
-		switch {
-		case broken[rule] || untried[rule]:
-		case masked[rule]:
-			c.Gone = append(c.Gone, rule)
-		default:
-			passing = append(passing, rule)
-		}
-	}
-	return passing
+	return slices.DeleteFunc(before, func(rule Rule) bool { return broken[rule] || untried[rule] })
 }
 
-// confirm rechecks a rule in each scenario that broke it and passes now, and adds the result to
-// the changes. It reports whether it has found a failure.
-func (h history) confirm(ctx context.Context, tallies []*runner.Tally, rule Rule, recheck *Recheck,
-	c *Changes) (failed bool) {
+// settle rechecks a rule in each scenario that broke it, and adds the result to the changes. It
+// reports whether the rule may be forgotten.
+func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule, recheck *Recheck,
+	c *Changes) bool {
 	var doubt *Doubt
+	masked := false
 	for _, t := range tallies {
 		o := h[t.Job.Scenario.Test]
 		before, broke := o.Seen[rule.Check], false
 		if before.Seed, broke = o.Broken[rule.Check]; !broke {
 			continue
 		}
-		found, seeds, enough := recheck.check(ctx, t, before)
-		if found != nil {
-			c.Relapses = appendNew(c.Relapses, *found)
-			return true
+		found, passed := replay(ctx, t.Job, rule, before.Case)
+		if t.Failed > 0 && (found == nil || found.Rule != rule) { // another bug is in the way
+			masked = true
+			continue
 		}
-		if !enough && doubt == nil {
+		seeds, enough := 0, false
+		if found == nil {
+			found, seeds, enough = recheck.search(ctx, t, before)
+		}
+		if found != nil {
+			if before.Late = max(before.Late, found.Seed); o.Seen != nil {
+				o.Seen[rule.Check] = before
+			}
+			c.Relapses = appendNew(c.Relapses, *found)
+			return false
+		}
+		if doubt == nil && !(passed && enough) {
 			doubt = &Doubt{rule, seeds, before}
 		}
 	}
-	if doubt != nil {
+	switch {
+	case ctx.Err() != nil:
+		return false
+	case masked:
+		c.Gone = append(c.Gone, rule)
+	case doubt != nil:
 		c.Doubts = append(c.Doubts, *doubt)
-	} else {
+	default:
 		c.Fixed = append(c.Fixed, rule)
 	}
-	return false
+	return true
 }
 
-// record replaces what is known of the seeds that have run. The unfixed rules stay on record, so
-// that the next run rechecks them too.
-func (h history) record(tallies []*runner.Tally, unfixed []Rule) {
+// record replaces what is known of the seeds that have run. The unsettled rules stay on record,
+// so that the next run rechecks them.
+func (h history) record(tallies []*runner.Tally, unsettled []Rule) {
 	for _, t := range tallies {
 		o, broken := h[t.Job.Scenario.Test], map[string]int64{}
 		for check, seed := range o.Broken {
-			if !ran(t, seed) || slices.Contains(unfixed, Rule{t.Job.Scenario.Suite, check}) {
+			if !ran(t, seed) || slices.Contains(unsettled, Rule{t.Job.Scenario.Suite, check}) {
 				broken[check] = seed
 			}
 		}

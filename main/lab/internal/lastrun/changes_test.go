@@ -23,7 +23,7 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 		return all
 	}
 	run := func(tallies ...*runner.Tally) Changes {
-		return Compare(t.Context(), tallies, Recheck{})
+		return Compare(t.Context(), tallies, &Recheck{})
 	}
 	doubt := func(check string) []Doubt {
 		return []Doubt{{Rule{Check: check}, 3, Sighting{Seed: 3, Failed: 1, Of: 3}}}
@@ -37,6 +37,10 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 			tally("D", 2, ""),   // without the seed that failed
 			tally("E", 4, "e"))) // in a seed that has never run
 	require.Equal(t, Changes{Fixed: rule("d")}, run(tally("A", 3, ""), tally("D", 15, "")))
+
+	run(tally("L", 1, "l"))
+	require.Zero(t, Compare(t.Context(), []*runner.Tally{tally("L", 5, "")}, nil), "no recheck")
+	require.Equal(t, Changes{Fixed: rule("l")}, run(tally("L", 5, "")))
 
 	run(tally("F", 1, "f"), tally("G", 1, "f"))
 	require.Zero(t, run(tally("F", 1, "")), "G has not run again")
@@ -73,7 +77,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 				[]runner.Job{{Binary: b, Scenario: scenario, First: first, Seeds: seeds}},
 				runner.Options{})
 			require.NoError(t, err)
-			return Compare(t.Context(), tallies, Recheck{CPU: cpu})
+			return Compare(t.Context(), tallies, &Recheck{CPU: cpu})
 		}
 	}
 	t.Run("the bug has moved to another seed", func(t *testing.T) {
@@ -83,15 +87,21 @@ func TestFixedNeedsEvidence(t *testing.T) {
 			c := run(1, 10, time.Minute, 50)
 			require.Len(t, c.Relapses, 1)
 			require.Contains(t, c.Relapses[0].Again, "seed=50")
-			require.Equal(t, Changes{Relapses: []Relapse{{rule, c.Relapses[0].Again}}}, c)
+			require.Equal(t, Changes{Relapses: []Relapse{{rule, c.Relapses[0].Again, 50}}}, c)
 		}
-		require.Equal(t, Changes{Fixed: []Rule{rule}}, run(1, 10, time.Minute, 51))
+		require.Len(t, run(1, 10, time.Minute, 250).Relapses, 1, "it now took 50 seeds")
+		require.Equal(t, Changes{Fixed: []Rule{rule}}, run(1, 10, time.Minute))
 		require.Zero(t, run(1, 10, time.Minute))
 	})
 	t.Run("a seed that was picked is no frequent bug", func(t *testing.T) {
 		begin(t)
 		run(9, 1, time.Minute, 9)
 		require.Len(t, run(9, 1, time.Minute, 40).Relapses, 1)
+	})
+	t.Run("a frequent bug in late seeds", func(t *testing.T) {
+		begin(t)
+		run(1e6, 2, 0, 1e6, 1e6+1)
+		require.Equal(t, Changes{Fixed: []Rule{rule}}, run(1e6, 5, 0))
 	})
 	t.Run("no time for further seeds", func(t *testing.T) {
 		begin(t)

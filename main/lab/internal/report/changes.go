@@ -30,7 +30,10 @@ type Doubt struct {
 }
 
 // A Relapse is a rule that holds in the run's seeds, but breaks in a saved case or a further seed.
-type Relapse struct{ Headline, Again string }
+type Relapse struct {
+	Headline, Again string
+	Case            bool // not a seed
+}
 
 // printChanges prints a line for each list of changes.
 func (v *Verdict) printChanges(out screen.Screen) {
@@ -57,5 +60,9 @@ func (v *Verdict) printChanges(out screen.Screen) {
 	for _, r := range c.Relapses {
 		line(screen.Bad, out.Say("red on a closer look:"), []string{r.Headline})
 		fmt.Fprint(out, out.Command(contract.AgainField, r.Again))
+		if r.Case {
+			fmt.Fprintln(out, out.Say("If you have changed the test, so that this case is no "+
+				"longer fair, delete its file."))
+		}
 	}
 }
