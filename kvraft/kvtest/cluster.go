@@ -61,7 +61,8 @@ func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) 
 	}
 	start := func(p rsmtest.Peer) Server {
 		p.MaxSessions = s.MaxSessions
-		return im.Server(Peer{p, s.MaxRaftState, s.FollowerReads, s.LeaseDrift})
+		limit := rsmtest.MaxRaftState(w, s.MaxRaftState)
+		return im.Server(Peer{p, limit, s.FollowerReads, s.LeaseDrift})
 	}
 	c := &Cluster{w.Self(), &cluster{
 		N: s.Servers, suite: suite, im: im, setup: s, rand: w.Rand("scenario"),

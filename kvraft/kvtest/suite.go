@@ -98,6 +98,9 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	}
 	s := labtest.NewSuite("kvraft", abilities, opts...)
 	s.Kinds = kinds
+	s.Stages = []labtest.Stage{
+		{Name: "3A", Adds: rsmtest.AboutRestarts, Can: []labtest.Ability{Disk}},
+		{Name: "3B", Adds: rsmtest.AboutSnapshots}}
 	s.Narrate(rafttest.SayLeaders)
 	fixture(s, im).Add(s, scenarios()...)
 	fixture(s, im).Measure(s, setup{MaxRaftState: 4000}, measure)

@@ -49,12 +49,12 @@ func disturbances() []scenario {
 			Paper: "§5.2, §5.4.1",
 			Needs: []labtest.Ability{labtest.Machines}, Run: hopelessCandidate,
 		}, {
-			Name: "TestRefusedVotes",
+			Name: "TestRefusedVotes", Parts: aboutElections,
 			Doc: "servers refuse votes in a term that has a leader, and don't restart their " +
 				"election timers for it",
 			Paper: "§5.2", Seeds: 5, Run: refusedVotes,
 		}, {
-			Name: "TestDeposedLeadersAppends",
+			Name: "TestDeposedLeadersAppends", Parts: aboutElections,
 			Doc: "late messages of a deposed leader don't count as heartbeats " +
 				"of the current one",
 			Paper: "§5.1, §5.2",
@@ -338,6 +338,9 @@ func deposedLeadersAppends(c *Cluster) {
 	// evenly, so that no election timeout ends between two.
 	pause := c.electionPause()
 	leads, late := 5*time.Second/2, 4*pause
+	if c.Without(contract.Log) { // heartbeats alone take longer to make enough requests
+		leads = 3 * late
+	}
 	stretch := float64(late) / float64(leads)
 	sent, began := map[string]int{}, c.Now()
 	ends := began + leads

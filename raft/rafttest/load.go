@@ -11,6 +11,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
 )
@@ -82,6 +83,9 @@ func (c *Cluster) Load(l Load) *Load {
 	l.Clients, l.Gap = cmp.Or(l.Clients, 3), cmp.Or(l.Gap, 40*time.Millisecond)
 	if !c.suite.Has(Reads) {
 		l.Reads = 0
+	}
+	if c.Without(contract.Log) {
+		l.Clients = 0
 	}
 	l.c, l.lastAnswer, l.worst = c, c.Now(), 0
 	l.history, l.workload = sim.NewHistory(c.World, registerModel()), sim.NewWorkload(c.World)

@@ -14,12 +14,13 @@ import (
 func messages() []scenario {
 	return []scenario{
 		{
-			Name: "TestDuplicatesAndReordering", Parts: aboutLog,
+			Name: "TestDuplicatesAndReordering", Parts: aboutElections,
 			Doc:   "messages of every kind are duplicated and reordered",
 			Paper: "§5.5",
 			Setup: setup{Servers: 5, Snapshots: true}, Run: duplicatesAndReordering,
 		}, {
-			Name: "TestLateMessages", Doc: "a third of all messages take longer than an election",
+			Name: "TestLateMessages", Parts: aboutElections,
+			Doc:   "a third of all messages take longer than an election",
 			Paper: "§5.1, §5.6",
 			Setup: setup{Servers: 5}, Run: lateMessages,
 		}, {
@@ -29,12 +30,13 @@ func messages() []scenario {
 			Paper: "§5.2, §5.4.1",
 			Setup: setup{Servers: 5}, Run: lateVotes,
 		}, {
-			Name: "TestLostReplies", Parts: aboutLog,
+			Name: "TestLostReplies", Parts: aboutElections,
 			Doc:   "requests arrive, but most replies are lost",
 			Paper: "§5.5",
 			Setup: setup{Servers: 5, Snapshots: true}, Run: lostReplies,
 		}, {
-			Name: "TestOneWayCuts", Doc: "links fail in one direction only", Paper: "§5.6",
+			Name: "TestOneWayCuts", Parts: aboutElections,
+			Doc: "links fail in one direction only", Paper: "§5.6",
 			Setup: setup{Servers: 5}, Run: oneWayCuts,
 		}, {
 			Name:  "TestDeadPeers",

@@ -3,6 +3,7 @@ package rafttest
 import (
 	"slices"
 
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 )
 
@@ -17,6 +18,14 @@ var (
 	aboutSnapshots = []contract.Part{contract.Log, contract.Snapshots}
 	aboutAll       = contract.Parts()
 )
+
+// stages has what each part of the assignment adds.
+var stages = []labtest.Stage{
+	{Name: "2A", Can: []labtest.Ability{Disk}},
+	{Name: "2B", Adds: aboutLog},
+	{Name: "2C", Adds: aboutCrashes},
+	{Name: "2D", Adds: aboutSnapshots, Can: []labtest.Ability{Snapshots}},
+}
 
 // partsOf returns the parts that a scenario is about.
 func partsOf(sc scenario) []contract.Part {

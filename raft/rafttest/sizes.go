@@ -11,15 +11,18 @@ import (
 // sizes returns the scenarios with other than three or five servers.
 func sizes() []scenario {
 	return []scenario{
-		{Name: "TestOneServer",
+		{Name: "TestOneServer", Parts: aboutCrashes,
 			Doc: "a cluster of one, which the course never has, elects itself, commits, " +
 				"and survives crashes",
 			Paper: "§5.2", Setup: setup{Servers: 1}, Run: oneServer},
-		{Name: "TestFourServers", Doc: "half of four servers are no majority",
+		{Name: "TestFourServers", Parts: aboutElections,
+			Doc:   "half of four servers are no majority",
 			Paper: "§5.2", Setup: setup{Servers: 4}, Run: fourServers},
-		{Name: "TestSevenServers", Doc: "three of seven servers fail, again and again, under load",
+		{Name: "TestSevenServers", Parts: aboutElections,
+			Doc:   "three of seven servers fail, again and again, under load",
 			Paper: "§5", Setup: setup{Servers: 7}, Run: minorityFails},
-		{Name: "TestNineServers", Doc: "four of nine servers fail, again and again, under load",
+		{Name: "TestNineServers", Parts: aboutElections,
+			Doc:   "four of nine servers fail, again and again, under load",
 			Paper: "§5", Setup: setup{Servers: 9}, Run: minorityFails},
 		{Name: "TestManyCandidates", Parts: aboutElections,
 			Doc: "nine servers that start at the same time settle on a leader", Paper: "§5.2",

@@ -80,6 +80,7 @@ func Suite[C Configuration](im Implementation[C], opts ...labtest.Option) *labte
 	}
 	s := labtest.NewSuite("shardctrler", abilities, opts...)
 	s.Kinds = kinds
+	s.Stages = []labtest.Stage{{Name: "4A", Adds: rsmtest.AboutRestarts}}
 	s.Narrate(storyteller)
 	ours := implementation{Server: im.Server, Client: im.Client,
 		Clerk: func(d Dialer) Clerk[Config] { return converted[C]{im.Clerk(d)} }}

@@ -20,6 +20,8 @@ type Scenario struct {
 	Ability string `json:"ability,omitempty"`
 	// About has the parts that it is about: it can't run while one of them is not written.
 	About PartSet `json:"about,omitzero"`
+	// Enough is the first part of the assignment that has all it needs, "" if none is known to.
+	Enough string `json:"enough,omitempty"`
 }
 
 // A PartSet is a set of parts. Unlike a slice, it leaves a [Scenario] comparable.

@@ -9,6 +9,7 @@ import (
 	"6.5840/kvsrv1/rpc"
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
@@ -22,11 +23,14 @@ type Start func(w *sim.World, servers int) (clerk func(client string) Clerk)
 // first election.
 const Patience = 10 * time.Second
 
+// Retries is the part of a client that repeats a request after a lost message.
+const Retries contract.Part = "retries"
+
 // Scenarios returns those that every store must pass: its servers are healthy, but the network
 // between them and the clients is not.
 func Scenarios(start Start) []labtest.Scenario {
-	scenario := func(name, doc string, run func(*Clients)) labtest.Scenario {
-		return Scenario(labtest.Scenario{Name: name, Doc: doc, Seeds: 5}, start, run)
+	scenario := func(name, doc string, run func(*Clients), parts ...contract.Part) labtest.Scenario {
+		return Scenario(labtest.Scenario{Name: name, Doc: doc, Seeds: 5, Parts: parts}, start, run)
 	}
 	return []labtest.Scenario{
 		scenario("TestVersions",
@@ -36,15 +40,15 @@ func Scenarios(start Start) []labtest.Scenario {
 		scenario("TestUnansweredPuts",
 			"puts are executed and their answers lost, perhaps while others write: the clerk "+
 				"says ErrMaybe where it can't know more, and nowhere else",
-			unanswered),
+			unanswered, Retries),
 		scenario("TestLostMessages", "many clients, and every fifth message is lost",
-			lostMessages),
+			lostMessages, Retries),
 		scenario("TestOldRequests",
 			"copies of a client's earlier requests arrive while it goes on: they have no effect",
 			oldRequests),
 		scenario("TestAnyNetwork",
 			"many clients on networks that lose, delay and reorder messages, each in its own way",
-			anyNetwork),
+			anyNetwork, Retries),
 	}
 }
 

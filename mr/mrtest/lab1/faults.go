@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr/mrtest/internal/system"
@@ -17,6 +18,7 @@ func faultTests() []scenario {
 	faulty := setup{app: wordCount, workers: 3, replaced: true, varied: true}
 	late := faulty
 	late.late = true
+	twoAttempts := []contract.Part{"two attempts at a task at once"} // which part 1 does not add
 	return []scenario{{
 		Name: "TestSlowMap", Paper: "MapReduce §3.1", Seeds: 5, Run: noFaults,
 		Setup: setup{app: slowLastMap, workers: 3, ordered: true},
@@ -26,11 +28,11 @@ func faultTests() []scenario {
 		Doc: "workers are killed at any file operation or call, also within a write",
 		Run: func(j *job) { j.strike(1, 0) },
 	}, {
-		Name: "TestFreezes", Paper: faultTolerance, Seeds: 60, Setup: faulty,
+		Name: "TestFreezes", Paper: faultTolerance, Seeds: 60, Setup: faulty, Parts: twoAttempts,
 		Doc: "workers freeze anywhere for more than 10 s, and go on as if nothing had happened",
 		Run: func(j *job) { j.strike(0, 1) },
 	}, {
-		Name: "TestKillsAndFreezes", Paper: faultTolerance, Seeds: 50, Setup: faulty,
+		Name: "TestKillsAndFreezes", Paper: faultTolerance, Seeds: 50, Setup: faulty, Parts: twoAttempts,
 		Doc: "both, and a worker that wakes up may die a few steps later",
 		Run: func(j *job) { j.strike(1, 2) },
 	}, {
@@ -38,8 +40,8 @@ func faultTests() []scenario {
 		Doc: "workers start up to half a minute after the coordinator",
 	}, {
 		Name: "TestStalls", Paper: faultTolerance, Seeds: 30, Setup: faulty,
-		Stalls: sim.LongStalls,
-		Doc:    "the coordinator's goroutines stall while workers ask, report and time out",
+		Stalls: sim.LongStalls, Parts: twoAttempts,
+		Doc: "the coordinator's goroutines stall while workers ask, report and time out",
 		Run: func(j *job) {
 			if j.Stall(time.Minute, j.coordinator.Name()); j.Seed()%2 == 0 {
 				j.strike(0, 1).nearTimeout = true

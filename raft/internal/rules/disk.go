@@ -82,7 +82,7 @@ func (t tapped) write(state, snapshot []byte, do func() error) error {
 	if len(snapshot) > 0 {
 		m.w.Count(contract.Snapshots.Seen())
 	}
-	if m.off.Load() || !t.process.Alive() {
+	if m.off.Load() || !t.process.Alive() || m.w.Lacks(contract.Persistence) {
 		return do()
 	}
 	err := do()

@@ -53,7 +53,7 @@ func start(w *sim.World, im Implementation, n, limit int) (*replicas.Replicas,
 		n = 3
 	}
 	servers := replicas.NewReplicas(w, "kv", n, func(p replicas.Peer) replicas.Server {
-		return versiontest.Serve(p, im.Start(Peer{p, limit}))
+		return versiontest.Serve(p, im.Start(Peer{p, replicas.MaxRaftState(w, limit)}))
 	})
 	servers.Start()
 	return servers, func(client string) versiontest.Clerk {

@@ -37,6 +37,9 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvraft1", nil, opts...)
 	s.Kinds = kinds
+	s.Stages = []labtest.Stage{
+		{Name: "4B", Adds: []contract.Part{contract.Persistence, versiontest.Retries}},
+		{Name: "4C", Adds: replicas.AboutSnapshots}}
 	s.Narrate(func() func(sim.Event) contract.Message {
 		leaders, unanswered := rafttest.SayLeaders(), versiontest.SayUnanswered()
 		return func(e sim.Event) contract.Message {

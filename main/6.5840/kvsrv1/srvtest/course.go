@@ -18,6 +18,9 @@ func course(suite *labtest.Suite, im Implementation) []labtest.Scenario {
 		if strings.Contains(name, "Concurrent") {
 			sc.Stalls = sim.BriefStalls
 		}
+		if strings.Contains(name, "Unreliable") {
+			sc.Parts = []contract.Part{versiontest.Retries}
+		}
 		return versiontest.Scenario(sc, im.start, run)
 	}
 	return []labtest.Scenario{

@@ -27,13 +27,16 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv", nil, opts...)
 	s.Kinds = kinds
+	s.Stages = []labtest.Stage{{Name: "reliable"},
+		{Name: "unreliable", Adds: []contract.Part{versiontest.Retries}}}
 	s.Narrate(versiontest.SayUnanswered)
 	for _, sc := range append(course(s, im), versiontest.Scenarios(im.start)...) {
 		s.Add(sc)
 	}
 	s.Add(versiontest.Scenario(labtest.Scenario{
 		Name: "TestStalls", Seeds: 8, Stalls: sim.LongStalls,
-		Doc: "goroutines stall while clients compete for two keys",
+		Parts: []contract.Part{versiontest.Retries},
+		Doc:   "goroutines stall while clients compete for two keys",
 	}, im.start, func(c *versiontest.Clients) { c.Stalls([]string{"a", "b"}).Run(c.World) }))
 	return s
 }

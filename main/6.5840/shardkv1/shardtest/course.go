@@ -102,6 +102,11 @@ func fromCourse() []scenario {
 	}}
 	for i := range all {
 		all[i].Course = true
+		if strings.HasSuffix(all[i].Name, "5B") {
+			all[i].Parts = aboutRecovery
+		} else if strings.HasSuffix(all[i].Name, "5C") {
+			all[i].Parts = aboutRivals
+		}
 	}
 	return all
 }

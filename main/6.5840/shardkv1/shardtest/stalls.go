@@ -2,6 +2,7 @@ package shardtest
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/sim"
@@ -12,10 +13,10 @@ import (
 func stalls() []scenario {
 	return []scenario{{
 		Name: "TestStalls", Seeds: 12, Stalls: sim.LongStalls, Setup: setup{Groups: 2},
-		Run: stalled,
+		Run: stalled, Parts: aboutRivals,
 		Doc: "goroutines stall while shards move, leaders are deposed and servers restart",
 	}, {
-		Name: "TestStallsWithSnapshots", Parts: rsmtest.AboutSnapshots,
+		Name: "TestStallsWithSnapshots", Parts: slices.Concat(rsmtest.AboutSnapshots, aboutRivals),
 		Seeds: 12, Stalls: sim.LongStalls,
 		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 1000, Groups: 2}, Run: stalled,
 	}}

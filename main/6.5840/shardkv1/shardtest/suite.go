@@ -60,7 +60,7 @@ const (
 // Suite returns the suite for an implementation.
 func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("shardkv1", nil, opts...)
-	s.Kinds = kinds
+	s.Kinds, s.Stages = kinds, stages
 	s.Narrate(storyteller)
 	code := code{im.Start, func(controller *tester.Clnt) Ctrler { return im.Ctrler(controller) },
 		func(clnt, controller *tester.Clnt) versiontest.Clerk {

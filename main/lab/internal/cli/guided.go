@@ -21,6 +21,7 @@ type guide struct {
 	lab      string
 	parts    []skeleton.Part
 	progress *steps.Progress    // nil until the suite is built
+	suite    *workspace.Built   // the assignment's
 	others   []*workspace.Built // the suites that the learner has added to the module
 }
 
@@ -38,7 +39,8 @@ func (r *seedRun) moduleLab() string {
 func (r *seedRun) findGuide() *guide {
 	lab := r.moduleLab()
 	if lab == "" || r.what.Arg != "" || !suites.SameDir(r.what.Place.Root, ".") ||
-		r.seed != 0 || r.seeds != 0 || r.limit != 0 || r.fixedSeeds() || r.processes {
+		r.seed != 0 || r.seeds != 0 || r.limit != 0 || r.fixedSeeds() || r.processes ||
+		r.what.Without != nil {
 		return nil
 	}
 	if parts := skeleton.Parts(lab, r.hint.lang); parts != nil {
@@ -56,21 +58,28 @@ func (r *seedRun) begin() error {
 	return errFailed
 }
 
-// runSteps is [runner.Run] in the order of the assignment. A module whose own package does not run
+// planSteps fits the plan to the steps of the assignment. A module whose own package does not run
 // the lab's suite gets no guide.
-func (r *seedRun) runSteps(ctx context.Context, plan []runner.Job,
-	opt runner.Options) ([]*runner.Tally, error) {
-	suite := skeleton.SuiteOf(r.guide.lab)
+func (r *seedRun) planSteps() {
+	g, suite := r.guide, skeleton.SuiteOf(r.guide.lab)
 	i := slices.IndexFunc(r.all,
 		func(o *workspace.Built) bool { return o.Scenarios[0].Suite == suite })
 	if i < 0 {
 		r.guide = nil
-		return runner.Run(ctx, plan, opt)
+		return
 	}
-	r.guide.others = slices.Delete(slices.Clone(r.all), i, i+1)
-	ours := func(j runner.Job) bool { return j.Binary.Path == r.all[i].Binary.Path }
-	r.guide.progress = steps.New(r.guide.parts, r.all[i].Scenarios)
-	return r.guide.progress.Run(ctx, plan, ours, opt)
+	g.suite, g.others = r.all[i], slices.Delete(slices.Clone(r.all), i, i+1)
+	g.progress = steps.New(g.parts, g.suite.Scenarios)
+	r.shard.plan = g.progress.Plan(r.shard.plan, g.isOurs)
+}
+
+// isOurs reports whether a job is of the assignment's suite.
+func (g *guide) isOurs(j runner.Job) bool { return j.Binary.Path == g.suite.Binary.Path }
+
+// runSteps is [runner.Run] in the order of the assignment.
+func (r *seedRun) runSteps(ctx context.Context, plan []runner.Job,
+	opt runner.Options) ([]*runner.Tally, error) {
+	return r.guide.progress.Run(ctx, plan, r.guide.isOurs, opt)
 }
 
 // guideVerdict takes out of a verdict what the progress says of the assignment's suite. That suite

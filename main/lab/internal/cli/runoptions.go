@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/goenv"
 	"6.824/main/lab/internal/sweep"
 	"6.824/main/lab/internal/workspace"
@@ -80,6 +81,8 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 	f.StringVar(&o.what.Code, "code", "", codeUsage)
 	f.IntVar(&o.what.Year, "year", 0,
 		"use the tests and parts of the course's `YEAR` (default: the code's own)")
+	f.Func("without", "do without these `PIECES` of the lab, as an earlier part does: "+
+		"log,persistence,snapshots", o.leaveOut)
 	f.BoolVar(&o.what.Own, "own", false,
 		"run the tests of your repository of the course instead of our suites")
 	f.BoolVar(&o.comparing, "compare", false,
@@ -90,6 +93,17 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 		"test our reference, even from a folder of your code")
 	f.BoolVar(&o.stalls, "stalls", false,
 		"let goroutines stall also in our references, and in the tests of -own")
+}
+
+// leaveOut parses the value of -without.
+func (o *runOptions) leaveOut(pieces string) error {
+	for piece := range strings.SplitSeq(pieces, ",") {
+		if !slices.Contains(contract.Parts(), contract.Part(piece)) {
+			return fmt.Errorf("the pieces are %q", contract.Parts())
+		}
+		o.what.Without = append(o.what.Without, contract.Part(piece))
+	}
+	return nil
 }
 
 // check returns an error if a parsed flag has a bad value, or does not go with another.

@@ -29,7 +29,10 @@ type step struct {
 	skeleton.Step
 	part  *skeleton.Part
 	tests []testbin.Scenario
+	later []contract.Part // the pieces of the lab that its tests do without
 	state state
+
+	tallies []*runner.Tally // of its tests, once they have run
 }
 
 // Progress has the steps of an assignment. None is green until [Progress.Run] has run its tests.
@@ -44,7 +47,8 @@ func New(parts []skeleton.Part, scenarios []testbin.Scenario) *Progress {
 	p := &Progress{first: map[contract.Part]int{}}
 	for i := range parts {
 		for _, s := range parts[i].Steps {
-			next := &step{Step: s, part: &parts[i]}
+			next := &step{Step: s, part: &parts[i],
+				later: grade.Later(parts[i].Name, scenarios)}
 			for _, sc := range scenarios {
 				if next.has(sc) {
 					next.tests = append(next.tests, sc)
@@ -64,12 +68,37 @@ func New(parts []skeleton.Part, scenarios []testbin.Scenario) *Progress {
 
 // has reports whether a step needs a scenario to pass.
 func (s *step) has(sc testbin.Scenario) bool {
+	return s.Whole && grade.Tests(s.part.Name, sc) || s.names(sc)
+}
+
+// names reports whether a step has a scenario's name, or a pattern for it.
+func (s *step) names(sc testbin.Scenario) bool {
 	name := path.Base(sc.Test) // sc.Name may be that of the learner's year
-	return s.Whole && grade.PartOf(sc.Suite, name) == s.part.Name ||
-		slices.ContainsFunc(s.Tests, func(pattern string) bool {
-			ok, _ := path.Match(pattern, name) // the assignments' test checks the patterns
-			return ok
-		})
+	return slices.ContainsFunc(s.Tests, func(pattern string) bool {
+		ok, _ := path.Match(pattern, name) // the assignments' test checks the patterns
+		return ok
+	})
+}
+
+// runs reports whether a job of the assignment's suite is one of the step's.
+func (s *step) runs(j runner.Job) bool {
+	return s.has(j.Scenario) && slices.Equal(j.Binary.Without, s.later)
+}
+
+// Plan returns the jobs for [Progress.Run]: those of plan, and further ones for the steps that do
+// without later pieces. ours tells the jobs of the assignment's suite.
+func (p *Progress) Plan(plan []runner.Job, ours func(runner.Job) bool) []runner.Job {
+	all := slices.Clone(plan)
+	for _, s := range p.steps {
+		for _, job := range plan {
+			planned := func(j runner.Job) bool { return j.Scenario == job.Scenario && s.runs(j) }
+			if ours(job) && s.has(job.Scenario) && !slices.ContainsFunc(all, planned) {
+				job.Binary = job.Binary.Leaving(s.later)
+				all = append(all, job)
+			}
+		}
+	}
+	return all
 }
 
 // insistsOn reports whether one of the step's scenarios is the course's, or is named in its text.
@@ -127,8 +156,8 @@ func (p *Progress) Run(ctx context.Context, plan []runner.Job, ours func(runner.
 		case slices.ContainsFunc(s.tests, isUnwritten):
 			s.state = unwritten
 		default:
-			inStep := func(j runner.Job) bool { return ours(j) && s.has(j.Scenario) }
-			s.state = p.judge(i, run(inStep))
+			s.tallies = run(func(j runner.Job) bool { return ours(j) && s.runs(j) })
+			s.state = p.judge(i, s.tallies)
 		}
 		if err != nil {
 			return reported, err
@@ -233,4 +262,16 @@ func (p *Progress) next() *step {
 		return s
 	}
 	return p.find(untested)
+}
+
+// explaining returns the first step, from s on, that names a failed test of s, so that its text is
+// about that test. It returns s if there is none.
+func (p *Progress) explaining(s *step) *step {
+	for _, named := range p.steps[slices.Index(p.steps, s):] {
+		fails := func(t *runner.Tally) bool { return t.Failed > 0 && named.names(t.Job.Scenario) }
+		if slices.ContainsFunc(s.tallies, fails) {
+			return named
+		}
+	}
+	return s
 }

@@ -26,7 +26,8 @@ var assignment = []skeleton.Part{
 			Commands: []string{"lab run x"}},
 		{Number: 3, Title: "Go on", Whole: true}}},
 	{Name: "2B", As: "3B", Title: "Log", Steps: []skeleton.Step{{Number: 1, Whole: true}}},
-	{Name: "networks", As: "networks", Steps: []skeleton.Step{{Number: 1, Whole: true}}},
+	{Name: "networks", As: "networks", Title: "Networks", Steps: []skeleton.Step{
+		{Number: 1, Title: "Be heard", Tests: []string{"TestStar"}, Whole: true}}},
 }
 
 // follow runs the assignment on a fake suite, in which change has altered the scenarios and some
@@ -53,14 +54,18 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 	}
 	p := New(assignment, scenarios)
 	ours := func(j runner.Job) bool { return j.Scenario.Suite == "raft" }
-	tallies, err := p.Run(t.Context(), plan, ours, runner.Options{})
+	tallies, err := p.Run(t.Context(), p.Plan(plan, ours), ours, runner.Options{})
 	require.NoError(t, err)
 	for _, tally := range tallies {
 		reported += " " + tally.Job.Scenario.Name
+		for _, piece := range tally.Job.Binary.Without {
+			reported += "-" + string(piece)
+		}
 	}
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("README.md",
-		[]byte("#### Step 2: Replace\n## Part 3A: Votes\r\n#### Step 2: `Replace`\r\n"), 0o644))
+		[]byte("#### Step 2: Replace\n## Part 3A: Votes\r\n#### Step 2: `Replace`\r\n"+
+			"## Part networks: Networks\n#### Step 1: Be heard\n"), 0o644))
 	var out strings.Builder
 	p.PrintLead(screen.Plain(&out))
 	p.Print(screen.Screen{Writer: &out, Lab: "go tool lab"},
@@ -78,7 +83,7 @@ func withoutLog(sc *testbin.Scenario) {
 
 func TestReportEndsWithTheEarliestRedStep(t *testing.T) {
 	reported, text := follow(t, written, "TestTwo2A", "TestThree2A", "TestLog2B")
-	require.Equal(t, "TestOne2A TestTwo2A", reported)
+	require.Equal(t, "TestOne2A-log TestTwo2A-log", reported)
 	require.Equal(t, `
 Step 1 of part 3A is green: Elect
 The report below is about step 2 of part 3A: Replace
@@ -95,10 +100,25 @@ Next: part 3A, step 2 of 3: Replace
 
 func TestGreenPartNamesTheNext(t *testing.T) {
 	reported, text := follow(t, withoutLog)
-	require.Equal(t, "TestOne2A TestTwo2A TestThree2A", reported)
+	require.Equal(t, "TestOne2A-log TestTwo2A-log TestThree2A-log", reported)
 	require.Contains(t, text, "Green: 3A\nStill to come: 3B, networks\nNext: part 3B, step 1 of 1")
 	require.Contains(t, text, "README.md lacks this step")
 	require.Contains(t, text, "Read each one up to step 3 of part 3A.")
+}
+
+func TestPartRunsAllThatItIsEnoughFor(t *testing.T) {
+	aboutElections := func(sc *testbin.Scenario) {
+		if sc.Name == "TestStar" {
+			sc.About.Log, sc.Enough = false, "2A"
+		}
+	}
+	reported, _ := follow(t, aboutElections)
+	require.Equal(t, "TestOne2A-log TestTwo2A-log TestStar-log TestThree2A-log "+
+		"TestStar TestLog2B TestThree2A TestTwo2A TestOne2A", reported)
+
+	_, text := follow(t, aboutElections, "TestStar")
+	require.Contains(t, text, "Next: part 3A, step 3 of 3: Go on\n")
+	require.Contains(t, text, "  read  README.md:5, about the test that fails\n")
 }
 
 func TestPartThatDidNotRunIsNotGreen(t *testing.T) {
@@ -119,7 +139,7 @@ func TestOtherSuitesDoNotWaitForUnwrittenParts(t *testing.T) {
 			withoutLog(sc)
 		}
 	}, "TestStar")
-	require.Equal(t, "TestOne2A TestTwo2A TestThree2A TestStar", reported)
+	require.Equal(t, "TestOne2A-log TestTwo2A-log TestThree2A-log TestStar", reported)
 }
 
 func TestStepWithATestThatTriedNothingIsNotGreen(t *testing.T) {

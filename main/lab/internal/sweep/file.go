@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"6.824/labgob/format"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
@@ -49,15 +50,16 @@ type Suite struct {
 // Scenario is a scenario with the seeds of all shares.
 type Scenario struct {
 	testbin.Scenario
-	Package string `json:"package"`
-	First   int64  `json:"first"`
-	Total   int    `json:"total"`
+	Without []contract.Part `json:"without,omitempty"` // see [testbin.Binary]
+	Package string          `json:"package"`
+	First   int64           `json:"first"`
+	Total   int             `json:"total"`
 }
 
 // job returns a share of the scenario, which is the turn-th of the run.
 func (sc Scenario) job(share Share, turn int, race bool) runner.Job {
 	first, seeds := share.Of(sc.First, sc.Total, turn)
-	return runner.Job{Binary: testbin.Binary{Package: sc.Package, Race: race},
+	return runner.Job{Binary: testbin.Binary{Package: sc.Package, Race: race, Without: sc.Without},
 		Scenario: sc.Scenario, First: first, Seeds: seeds}
 }
 

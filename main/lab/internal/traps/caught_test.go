@@ -37,15 +37,15 @@ func TestCaught(t *testing.T) {
 func tryPatches(t *testing.T, lab string, l *list, entries []*entry) {
 	a := readAssignment(t, lab)
 	unpatched, patched := buildAll(t, lab, readSolution(t, l.solution), entries)
-	stepOf := map[string]place{}
-	for _, job := range unpatched.plan() {
-		stepOf[job.Scenario.Test] = unpatched.stepOf(t, job.Scenario.Test)
+	stepOf := map[int]place{}
+	for i := range unpatched.plan() {
+		stepOf[i] = unpatched.stepOf(t, i)
 	}
 	// plan saves seeds in all steps but one.
 	plan := func(m module, inFull place) []runner.Job {
 		jobs := m.plan()
 		for i, job := range jobs {
-			if l.seeds > 0 && stepOf[job.Scenario.Test] != inFull {
+			if l.seeds > 0 && stepOf[i] != inFull {
 				jobs[i].Seeds = min(job.Seeds, l.seeds)
 			}
 		}
@@ -96,7 +96,7 @@ func requireRed(t *testing.T, m module, name, at string) *runner.Tally {
 // requireInnocent requires that a failure is due to the patch: the solution passes that seed.
 func requireInnocent(t *testing.T, unpatched module, red *runner.Tally) {
 	job := red.Job
-	if job.Binary = unpatched.binary; red.First != nil {
+	if job.Binary = unpatched.binary.Leaving(job.Binary.Without); red.First != nil {
 		job.First, job.Seeds = red.First.Seed, 1
 	}
 	tally := run(t, job)

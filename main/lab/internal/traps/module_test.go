@@ -107,7 +107,7 @@ func (m module) plan() (jobs []runner.Job) {
 				runner.Job{Binary: m.binary, Scenario: sc, First: 1, Seeds: max(sc.Seeds, 1)})
 		}
 	}
-	return jobs
+	return steps.New(m.parts, m.scenarios).Plan(jobs, func(runner.Job) bool { return true })
 }
 
 var nextLine = regexp.MustCompile(`(?m)^Next: part (\w+), step (\d+) `)
@@ -141,13 +141,13 @@ func (m module) follow(t *testing.T, plan []runner.Job) (next place, red *runner
 
 func isRed(t *runner.Tally) bool { return t.Failed > 0 || t.Vacuous() != "" }
 
-// stepOf returns the step to which lab run leads if only one scenario fails. Nothing runs, since
-// all jobs come with their results.
-func (m module) stepOf(t *testing.T, test string) place {
+// stepOf returns the step to which lab run leads if only one job of the plan fails. Nothing runs,
+// since all jobs come with their results.
+func (m module) stepOf(t *testing.T, failing int) place {
 	plan := m.plan()
 	for i, job := range plan {
 		result := runner.Part{From: 1, Sums: runner.Sums{Done: job.Seeds}}
-		if job.Scenario.Test == test {
+		if i == failing {
 			result.Failed = 1
 		}
 		plan[i].Before = []runner.Part{result}

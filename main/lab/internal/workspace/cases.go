@@ -42,6 +42,9 @@ func OpenCase(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
 			ws, all, err = openSuites(ctx, []string{suiteOf(*c, root)}, opt, out)
 		}
 	}
+	for _, o := range all {
+		o.leaveOut(c.Without)
+	}
 	return ws, all, strings.Clone, err
 }
 
@@ -70,7 +73,9 @@ func openGraded(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
 		return nil, nil, nil, &NeedsProcessesError{c.Code, built.Processes}
 	}
 	c.Test = path.Join(path.Dir(built.Scenarios[0].Test), path.Base(c.Test))
-	return ws, []*Built{{Binary: built.Binary}}, paths, nil
+	o := &Built{Binary: built.Binary}
+	o.leaveOut(c.Without)
+	return ws, []*Built{o}, paths, nil
 }
 
 // suiteOf returns the suite of a case: the case's package, in the module at root or in the module

@@ -18,8 +18,8 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
-// A part is an argument such as 2A or raft/2A: the tests that lab grade gives points for together.
-// If the argument names a directory, the meanings stay nil until its build has shown its lab.
+// A part is an argument such as 2A or raft/2A: a part of the rubric of lab grade. If the argument
+// names a directory, the meanings stay nil until its build has shown its lab.
 type part struct {
 	scheme   grade.Scheme
 	name     string          // as it was typed
@@ -214,13 +214,7 @@ func (s *Subject) keepPart(all []*Built) (kept []*Built, err error) {
 				return nil, err
 			}
 		}
-		o.Scenarios = slices.DeleteFunc(o.Scenarios, func(sc testbin.Scenario) bool {
-			// The parts of mr name neither a repository's own tests nor those of our reference.
-			if lab == "mr" && (s.Own || o.Binary.Code == "") {
-				return !p.has(lab, "TestWc", false)
-			}
-			return !p.has(lab, sc.Name, s.Own)
-		})
+		s.narrow(o, lab)
 		if len(o.Scenarios) > 0 {
 			kept = append(kept, o)
 		}
@@ -229,4 +223,25 @@ func (s *Subject) keepPart(all []*Built) (kept []*Built, err error) {
 		return nil, fmt.Errorf("no test belongs to %s", p)
 	}
 	return kept, nil
+}
+
+// narrow keeps the scenarios of a lab's suite that test the subject's part. They then do without
+// what later parts add.
+func (s *Subject) narrow(o *Built, lab string) {
+	p := s.part
+	keeps := func(sc testbin.Scenario) bool { return p.has(lab, sc.Name, s.Own) }
+	runs := func(sc testbin.Scenario) bool { return keeps(sc) && sc.Skip == "" }
+	i := slices.IndexFunc(p.meanings[0], func(n grade.Named) bool { return n.Lab == lab })
+	switch {
+	case lab == "mr" && (s.Own || o.Binary.Code == ""):
+		// The parts of mr name neither a repository's own tests nor those of our reference.
+		keeps = func(testbin.Scenario) bool { return p.has(lab, "TestWc", false) }
+	case s.Own || i < 0:
+	case slices.ContainsFunc(o.Scenarios, runs): // or the others would hide that it is not written
+		name := p.meanings[0][i].Part
+		o.leaveOut(grade.Later(name, o.Scenarios))
+		keeps = func(sc testbin.Scenario) bool { return grade.Tests(name, sc) }
+	}
+	o.Scenarios = slices.DeleteFunc(o.Scenarios,
+		func(sc testbin.Scenario) bool { return !keeps(sc) })
 }

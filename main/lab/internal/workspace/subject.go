@@ -29,6 +29,8 @@ type Subject struct {
 	Reference bool   // -reference
 	Quiet     bool   // don't print whose code is tested
 
+	Without []contract.Part // -without
+
 	// These are set by Find.
 	Place    here.Place   // what the current directory is a part of
 	Repo     *course.Repo // nil unless the code is a repository of the course
@@ -203,6 +205,9 @@ func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
 	if all, err = s.keepPart(all); err != nil {
 		ws.Close()
 		return nil, nil, err
+	}
+	for _, o := range all {
+		o.leaveOut(s.Without)
 	}
 	return ws, all, nil
 }

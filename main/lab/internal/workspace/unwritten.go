@@ -1,12 +1,14 @@
 package workspace
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"slices"
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/shell"
 	"6.824/main/internal/number"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/skeleton"
@@ -38,7 +40,7 @@ func (o *Built) findUnwritten(ctx context.Context, suspects []contract.Part,
 			}
 		}
 		o.Unwritten = append(o.Unwritten, part)
-		o.Binary.Flags = append(o.Binary.Flags, "-lab.unwritten="+string(part))
+		o.Binary.Flags = append(o.Binary.Flags, testbin.Unwritten(part))
 		for i := range o.Scenarios {
 			if sc := &o.Scenarios[i]; about(*sc) && (sc.Skip == "" || sc.Ability == string(part)) {
 				sc.Skip, sc.Cause, sc.Ability = whyUnwritten[part], contract.Unwritten, ""
@@ -69,6 +71,21 @@ func (o *Built) try(ctx context.Context, part contract.Part,
 	t := tallies[0]
 	died := len(t.Happened) == 0 // a run that died proves nothing
 	return t.Happened[part.Seen()] > 0 || early && died, nil
+}
+
+// leaveOut makes the suite's runs do without some parts, and skips the scenarios about those.
+func (o *Built) leaveOut(parts []contract.Part) {
+	if len(parts) == 0 {
+		return
+	}
+	o.Binary.Again = cmp.Or(o.Binary.Again,
+		"lab run "+shell.Quote(o.Name)+"/{scenario} -seed {seed}")
+	o.Binary = o.Binary.Leaving(parts)
+	for i, sc := range o.Scenarios {
+		if k := slices.IndexFunc(parts, sc.About.Has); k >= 0 && sc.Skip == "" {
+			o.Scenarios[i].Skip = "-without " + string(parts[k])
+		}
+	}
 }
 
 // Gaps describes what a run of the suites leaves out of the course, for the verdict's last line.

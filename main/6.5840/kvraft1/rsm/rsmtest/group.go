@@ -65,7 +65,7 @@ func newGroup(w *sim.World, suite *labtest.Suite, im Implementation, s setup, n 
 	}
 	g.Replicas = replicas.NewReplicas(w, "rsm", n, func(p replicas.Peer) replicas.Server {
 		r := &replica{counter: &counter{process: p.Process, history: g.history}}
-		r.RSM = im.Make(Peer{p, limit}, r.counter)
+		r.RSM = im.Make(Peer{p, replicas.MaxRaftState(w, limit)}, r.counter)
 		p.Process.Inspect(r.RSM)
 		p.Serve(r.Raft())
 		g.mu.Lock()

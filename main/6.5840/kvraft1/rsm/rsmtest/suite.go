@@ -57,6 +57,9 @@ const Stops labtest.Ability = "stops"
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("rsm", nil, opts...)
 	s.Kinds = kinds
+	s.Stages = []labtest.Stage{
+		{Name: "4A", Adds: replicas.AboutRestarts, Can: []labtest.Ability{Stops}},
+		{Name: "4C", Adds: replicas.AboutSnapshots}}
 	s.Narrate(storyteller)
 	fixture(s, im).Add(s, slices.Concat(course(), further(), stalls())...)
 	return s

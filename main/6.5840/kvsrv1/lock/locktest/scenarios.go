@@ -6,6 +6,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
@@ -13,6 +14,9 @@ import (
 
 // scenario runs on one store, which needs no setup.
 type scenario = labtest.Spec[struct{}, *users]
+
+// aboutLosses is what a scenario declares if messages are lost, so that puts return ErrMaybe.
+var aboutLosses = []contract.Part{"lost messages"}
 
 func scenarios() []scenario {
 	unreliable := func(clients int) func(*users) {
@@ -28,10 +32,10 @@ func scenarios() []scenario {
 		{Name: "TestManyClientsReliable", Doc: "ten clients contend for a lock", Course: true,
 			Run: func(us *users) { us.contend(10, 4, hold) }},
 		{Name: "TestOneClientUnreliable", Doc: "one client, and a network that loses messages",
-			Course: true, Run: unreliable(1)},
+			Course: true, Run: unreliable(1), Parts: aboutLosses},
 		{Name: "TestManyClientsUnreliable", Doc: "ten clients, and a network that loses messages",
-			Course: true, Run: unreliable(10)},
-		{Name: "TestLostReplies", Run: lostReplies,
+			Course: true, Run: unreliable(10), Parts: aboutLosses},
+		{Name: "TestLostReplies", Run: lostReplies, Parts: aboutLosses,
 			Doc: "half of all replies are lost, so a client often can't know whether it has " +
 				"taken or freed the lock, and must find out"},
 		{Name: "TestOldRequests", Run: oldRequests,
@@ -40,9 +44,9 @@ func scenarios() []scenario {
 			Doc: "locks with different names are independent"},
 		{Name: "TestHolderDies", Run: holderDies,
 			Doc: "a client dies while it holds the lock: nobody else gets it in five minutes"},
-		{Name: "TestClientsDie", Run: clientsDie,
+		{Name: "TestClientsDie", Run: clientsDie, Parts: aboutLosses,
 			Doc: "clients die while they acquire or release it: there are never two holders"},
-		{Name: "TestStalls", Seeds: 16, Stalls: sim.LongStalls, Run: stalled,
+		{Name: "TestStalls", Seeds: 16, Stalls: sim.LongStalls, Run: stalled, Parts: aboutLosses,
 			Doc: "clients stall between their requests to the store"},
 	}
 }

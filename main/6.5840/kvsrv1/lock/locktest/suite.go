@@ -36,6 +36,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("lock", nil, opts...)
 	s.Kinds = kinds
+	s.Stages = []labtest.Stage{{Name: "reliable"}, {Name: "unreliable", Adds: aboutLosses}}
 	s.Narrate(storyteller)
 	labtest.Fixture[struct{}, *users]{
 		Seeds: 5,

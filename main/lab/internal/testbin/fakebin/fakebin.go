@@ -107,6 +107,7 @@ func (p Plan) act() int {
 	seeds := flags.Int("lab.seeds", 1, "")
 	results := flags.String("lab.results", "", "")
 	flags.String("lab.again", "", "")
+	flags.String("lab.unwritten", "", "")
 	list := flags.Bool("lab.list", false, "")
 	if err := flags.Parse(os.Args[1:]); err != nil {
 		return 2

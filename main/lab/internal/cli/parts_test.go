@@ -1,0 +1,52 @@
+package cli
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/tier"
+	"6.824/main/internal/command"
+)
+
+func TestPartIsRedWithItsOwnBug(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := variant(t)
+	change(t, dir, "raft/raft.go", "rf.currentTerm != args.Term || !reply.VoteGranted",
+		"rf.role != candidate || !reply.VoteGranted")
+	out, _ := onCode(t, command.Failure, dir, "run", "raft/3A", "-seeds=1")
+	require.Contains(t, out, "\npasses what the course asks, in the 3 of its tests")
+	require.Regexp(t, "fails beyond the course: .*TestVotesOfEarlierTerm", out)
+	require.Regexp(t, `lab run raft/\w+ -seed 1 .* -without log,persistence,snapshots\n`, out)
+
+	file := regexp.MustCompile(`lab replay (\S+)`).FindStringSubmatch(out)[1]
+	require.Contains(t, readFile(t, file), "# with -without log\n")
+	replayed, _ := lab(t, command.Failure, "replay", "-v", file)
+	require.NotContains(t, replayed, "applies")
+}
+
+// A part is green whether the later ones are missing or wrong.
+func TestPartIsGreenWithoutLaterOnes(t *testing.T) {
+	tier.Long(t, buildsCode)
+	broken := func(old, fresh string) string {
+		dir := variant(t)
+		change(t, dir, "raft/raft.go", old, fresh)
+		return dir
+	}
+	noLog := broken("func (rf *Raft) Start(command interface{}) (int, int, bool) {",
+		"func (rf *Raft) Start(command interface{}) (int, int, bool) { if rf != nil { panic(1) }")
+	noSnapshots := broken("func (rf *Raft) Snapshot(index int, snapshot []byte) {",
+		"func (rf *Raft) Snapshot(index int, snapshot []byte) { if rf != nil { panic(1) }")
+	for _, c := range []struct{ part, dir string }{
+		{"raft/2A", without(t, variant(t), contract.Parts()...)},
+		{"raft/2A", noLog},
+		{"raft/2C", noSnapshots},
+		{"kvraft/3A", noSnapshots},
+	} {
+		out, _ := onCode(t, command.Success, c.dir, "run", c.part, "-seeds=1", "-v")
+		require.Regexp(t, `TestStalls +ok `, out, c.part)
+		require.Regexp(t, "^ok: ", finalLine(out), c.part)
+	}
+}
