@@ -50,6 +50,16 @@ func PartOf(lab, test string) string {
 	return p.Name
 }
 
+// TestsOf returns the names and patterns that a part of [Default] has for its tests.
+func TestsOf(lab, part string) []string {
+	for _, p := range defaults()[lab] {
+		if p.Name == part {
+			return p.Tests
+		}
+	}
+	return nil
+}
+
 // Names returns the parts that students of a year have, or all for the year 0. With a lab, it
 // returns that lab's, whatever the year; without, only the numbered ones.
 func (s Scheme) Names(lab string, year int) (all []Named) {

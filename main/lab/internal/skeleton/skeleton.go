@@ -189,7 +189,10 @@ func read(lab string, lang words.Language) (map[string][]byte, error) {
 		}
 		texts[name] = []byte(Renumber(lab, string(text)))
 	}
-	return texts, nil
+	if lab != Protocol {
+		texts[namesFile], err = testNames(lab)
+	}
+	return texts, err
 }
 
 // SuiteOf returns the lab whose suite, assignment and tour a lab of lab new has.
