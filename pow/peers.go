@@ -100,8 +100,8 @@ func (n *Node) RemovePeer(name string) (err error) {
 			return ErrNoPeer
 		}
 		n.rememberBan(p)
-		// Requests in flight and messages in the mailbox still refer to p, and must have no
-		// effect.
+		// Requests in flight and messages in the mailbox still refer to p, and must cause no
+		// further message to p.
 		n.ignoreUntil(p, loop.Never)
 		n.peers = slices.DeleteFunc(n.peers, func(q *peer) bool { return q == p })
 		n.peersMu.Lock()

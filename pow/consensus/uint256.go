@@ -116,9 +116,6 @@ func (x Uint256) BitLen() int {
 // MulDiv returns ⌊x·m/d⌋. It is exact, since the product has 320 bits. overflow reports that the
 // quotient does not fit or that d is 0; q is then 2²⁵⁶−1.
 func (x Uint256) MulDiv(m, d uint64) (q Uint256, overflow bool) {
-	if d == 0 {
-		return Uint256{}.Not(), true
-	}
 	var product [5]uint64
 	var carry uint64
 	for i, limb := range x {
@@ -128,7 +125,7 @@ func (x Uint256) MulDiv(m, d uint64) (q Uint256, overflow bool) {
 		carry = hi + c // hi ≤ 2⁶⁴−2, so this does not overflow
 	}
 	product[4] = carry
-	if product[4] >= d {
+	if product[4] >= d { // always so if d is 0
 		return Uint256{}.Not(), true
 	}
 	rem := product[4]

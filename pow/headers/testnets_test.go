@@ -101,6 +101,12 @@ func TestLateBlocks(t *testing.T) {
 					require.ErrorIs(t, c.Append(&spoilt), consensus.ErrBadBits, "it must be easy")
 				}
 			}
+			// Late or not, a header needs the work that it claims.
+			lazy := hs[i]
+			for p.CheckWork(&lazy, lazy.Hash()) == nil {
+				lazy.Nonce++
+			}
+			require.ErrorIs(t, c.Append(&lazy), consensus.ErrHighHash, "height %d", i)
 			require.NoError(t, c.Append(&hs[i]))
 			e, err := tree.Add(&hs[i], 1<<40)
 			require.NoError(t, err)
@@ -127,8 +133,14 @@ func TestBeginAnywhere(t *testing.T) {
 		}
 		for from := 0; from < 60; from++ {
 			c := NewChainFrom(p, 1<<40, from, &hs[from])
+			// A header that is not late shows the bits of its period.
+			shown := hs[from].Bits != consensus.EncodeCompact(p.PowLimit, false)
 			for i := from + 1; i < len(hs); i++ {
 				at := c.Next()
+				if shown && !p.IsRetarget(i) {
+					require.Equal(t, whole[i].Bits, at.Bits, "%s: from %d, at %d", name, from, i)
+				}
+				shown = shown || !p.IsLate(hs[i].Time, &whole[i])
 				require.LessOrEqual(t, at.MedianTime, whole[i].MedianTime)
 				known := 2 * p.RetargetInterval
 				if from%p.RetargetInterval == 0 {

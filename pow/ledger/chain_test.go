@@ -322,3 +322,47 @@ func TestRandomForks(t *testing.T) {
 	}
 	require.Greater(t, reorgs, 30)
 }
+
+func TestOnlyConnectedBlocksAreValidated(t *testing.T) {
+	w := newWorld(t)
+	base := w.grow(w.chain.Tip(), 4)
+	from := w.coinbase(w.chain.At(1))
+	spent, _ := w.chain.UTXO().Coin(from)
+	first := w.add(w.build(base, 0, w.pay(alice, outs(from), Output{50 * coin, bob.key})))
+	second := w.add(w.build(base, 0, w.pay(alice, outs(from), Output{50 * coin, carol.key})))
+	require.True(t, w.chain.Validated(first))
+	require.False(t, w.chain.Validated(second), "a tie is only stored")
+	require.Nil(t, w.chain.Spent(second.Hash))
+
+	w.grow(second, 1)
+	for _, e := range []*headers.Entry{first, second} {
+		require.True(t, w.chain.Validated(e))
+		require.Equal(t, []Coin{spent}, w.chain.Spent(e.Hash))
+	}
+}
+
+// A long and a short chain become complete at the same time.
+func TestCandidatesAreComparedByWork(t *testing.T) {
+	p := consensus.Lab().WithGenesis(consensus.LabEpoch, 0x2007ffff)
+	maker := openWorld(t, p, nil)
+	base := maker.grow(maker.chain.Tip(), 1)
+	long, heavy := maker.grow(base, 30), base // grow dates blocks far apart
+	for heavy.Work.Cmp(long.Work) <= 0 {
+		at := maker.chain.Tree().Next(heavy, 0)
+		heavy = maker.add(maker.solve(NewBlock(p, at, bob.key, nil, 0, nil)))
+	}
+	require.Less(t, heavy.Height, long.Height)
+
+	w := openWorld(t, p, nil)
+	_, err := w.chain.AddHeader(&base.Header, late)
+	require.NoError(t, err)
+	for _, tip := range []*headers.Entry{long, heavy} {
+		for _, e := range headers.After(base, tip, tip.Height) {
+			w.add(maker.chain.Block(e.Hash))
+		}
+	}
+	change, err := w.chain.AddBlock(maker.chain.Block(base.Hash), late)
+	require.NoError(t, err)
+	require.Equal(t, heavy.Hash, w.chain.Tip().Hash)
+	require.Len(t, change.Connected, heavy.Height, "the tip moves once")
+}
