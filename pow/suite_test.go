@@ -1,7 +1,11 @@
 package pow_test
 
 import (
+	"os"
+	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest"
 	"6.824/pow"
@@ -10,6 +14,20 @@ import (
 
 var suite = powtest.Suite(powtest.Adapt(pow.Make), labtest.Strict(), labtest.Tiered(),
 	labtest.Can(powtest.Mishaps, powtest.Operation))
+
+// The suite of a ledger with no abilities lists every scenario, if only to skip it.
+func TestReferenceRunsEveryScenario(t *testing.T) {
+	source, err := os.ReadFile("suite_test.go")
+	require.NoError(t, err)
+	for _, want := range powtest.Suite(powtest.Implementation[powtest.Node]{}).Scenarios {
+		i := slices.IndexFunc(suite.Scenarios,
+			func(sc labtest.Scenario) bool { return sc.Name == want.Name })
+		require.GreaterOrEqual(t, i, 0, "the reference's suite lacks %s", want.Name)
+		require.Empty(t, suite.Scenarios[i].Skip, want.Name)
+		require.Regexp(t, `func `+want.Name+`\(t \*testing.T\) +{ suite.Test\(t\) }`,
+			string(source))
+	}
+}
 
 func TestConverge(t *testing.T)      { suite.Test(t) }
 func TestRetarget(t *testing.T)      { suite.Test(t) }
@@ -20,6 +38,19 @@ func TestRing(t *testing.T)          { suite.Test(t) }
 func TestLossy(t *testing.T)         { suite.Test(t) }
 func TestTies(t *testing.T)          { suite.Test(t) }
 func TestFork(t *testing.T)          { suite.Test(t) }
+
+func TestMine(t *testing.T)            { suite.Test(t) }
+func TestNoWork(t *testing.T)          { suite.Test(t) }
+func TestChangedBlock(t *testing.T)    { suite.Test(t) }
+func TestGreedyMiner(t *testing.T)     { suite.Test(t) }
+func TestFresherChain(t *testing.T)    { suite.Test(t) }
+func TestThousandNames(t *testing.T)   { suite.Test(t) }
+func TestFalseDifficulty(t *testing.T) { suite.Test(t) }
+func TestLongerChain(t *testing.T)     { suite.Test(t) }
+func TestForgedSignature(t *testing.T) { suite.Test(t) }
+func TestOverdraft(t *testing.T)       { suite.Test(t) }
+func TestSpentTwice(t *testing.T)      { suite.Test(t) }
+func TestAttacker(t *testing.T)        { suite.Test(t) }
 
 func TestBadBlocks(t *testing.T)  { suite.Test(t) }
 func TestMutated(t *testing.T)    { suite.Test(t) }

@@ -83,8 +83,28 @@ func (a *Adapted) Chain() (chain []Block) {
 			}
 		}
 		chain = a.last
+		if best := heaviest(c, c.At(0)); c.Err() == nil && best.Work.Cmp(c.Tip().Work) > 0 {
+			a.peer.net.Violate("the chain with the most work is the best", "§5",
+				"%s has all blocks of a chain with height %d and work %v, but its tip has height "+
+					"%d and work %v",
+				a.peer.Name, best.Height, best.Work, c.Height(), c.Tip().Work)
+		}
 	})
 	return chain
+}
+
+// heaviest returns the tip with the most work among the chains through e whose blocks a ledger has
+// and has not found invalid.
+func heaviest(c *ledger.Chain, e *headers.Entry) *headers.Entry {
+	best := e
+	for _, child := range e.Children() {
+		if c.Has(child) && !child.Failed() {
+			if tip := heaviest(c, child); tip.Work.Cmp(best.Work) > 0 {
+				best = tip
+			}
+		}
+	}
+	return best
 }
 
 // Draft implements [Payer]. The fee varies with the amount.
@@ -93,12 +113,38 @@ func (a *Adapted) Draft(to string, amount int64) (Payment, error) {
 	var err error
 	if dead := a.View(func(c *ledger.Chain, p *ledger.Pool) {
 		net := a.peer.net
-		t, err = net.account(a.peer.Name).Draft(c, p, net.account(to).Key(), ledger.Amount(amount),
+		t, err = net.checkedDraft(a.peer.Name, c, p, net.account(to).Key(), ledger.Amount(amount),
 			ledger.Amount(amount*37%100))
 	}); dead != nil {
 		return nil, dead
 	}
 	return t, err
+}
+
+// checkedDraft is [pow.Wallet.Draft] for an account. It checks what the payment does to the payer
+// and the payee.
+func (n *network) checkedDraft(from string, c *ledger.Chain, p *ledger.Pool, to ledger.Key, amount,
+	fee ledger.Amount) (*ledger.Tx, error) {
+	payer := n.account(from)
+	t, err := payer.Draft(c, p, to, amount, fee)
+	if err != nil {
+		return nil, err
+	}
+	excess := map[ledger.Key]ledger.Amount{payer.Key(): amount + fee} // over what each should gain
+	excess[to] -= amount
+	for _, in := range t.Inputs {
+		spent, _ := c.UTXO().Coin(in.Prev)
+		excess[spent.Owner] -= spent.Value
+	}
+	for _, out := range t.Outputs {
+		excess[out.Owner] += out.Value
+	}
+	if excess[payer.Key()] != 0 || excess[to] != 0 {
+		n.Violate("a payment moves exactly its amount and its fee", "§9",
+			"%s pays %v with a fee of %v: it loses %v more than that, and the payee gets %v less",
+			from, amount, fee, -excess[payer.Key()], -excess[to])
+	}
+	return t, nil
 }
 
 // Submit implements [Payer].

@@ -82,7 +82,7 @@ func eachRuleOnce(n *network) {
 
 // refuses has a liar show an invalid block, and checks that all nodes refuse it by its rule.
 func (n *network) refuses(k *badKit, c badCase, l *puppet) bool {
-	f, tip := k.forge, k.tip
+	f, tip, held := k.forge, k.tip, k.chain.Tip()
 	bad := f.block(tip, func(b *ledger.Block) {
 		if c.make != nil {
 			c.make(k, b)
@@ -93,6 +93,11 @@ func (n *network) refuses(k *badKit, c badCase, l *puppet) bool {
 	}
 	// A child gives the chain more work than any other, so that nodes ask for it.
 	child := f.header(tip, bad)
+	if tip != held { // on a fork, nodes look into the invalid block only when they have the child
+		child.Txs = f.block(tip, nil).Txs
+		child.Seal()
+		f.solve(child)
+	}
 	l.serve(append(f.upTo(tip, 0), bad, child)...)
 	if c.serve != nil {
 		l.bodies[bad.Hash()] = c.serve(k, bad)
@@ -112,10 +117,10 @@ func (n *network) refuses(k *badKit, c badCase, l *puppet) bool {
 		}
 	}
 	for i := range n.N {
-		if !n.tipIs(i, tip) {
+		if !n.tipIs(i, held) {
 			n.Violate("an invalid block leaves the tip alone", "§5",
 				"after %q, %s is at height %d and has left %v", c.name, n.names[i], n.Height(i),
-				tip.Hash)
+				held.Hash)
 			return false
 		}
 	}

@@ -178,7 +178,7 @@ func badSpends() []badCase {
 		{name: "overspend", rule: ledger.ErrOverspend,
 			make: one(func(k *badKit) *ledger.Tx { return k.pay(k.coin(0), k.coins[0].Value+1) })},
 		{name: "negative", rule: ledger.ErrAmount, make: one(func(k *badKit) *ledger.Tx {
-			return k.pay(k.coin(0), -1, k.coins[0].Value+1)
+			return k.pay(k.coin(0), k.coins[0].Value+1, -1)
 		})},
 		{name: "overflow", rule: ledger.ErrAmount, make: one(func(k *badKit) *ledger.Tx {
 			const half = 1 << 62

@@ -1,10 +1,12 @@
 package powtest
 
 import (
+	"slices"
 	"time"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 )
 
@@ -54,6 +56,31 @@ func retarget(n *network) {
 	n.expectSpacing(4 * period)
 	n.Agree()
 	n.AtLeast("moved", 200)
+	if n.can(wireFormat) {
+		n.mineAtLimits()
+	}
+}
+
+// mineAtLimits has wired nodes mine on chains at which the rule for the difficulty meets each of
+// its limits: a very fast period, one that ends before it began, and very slow ones.
+func (n *network) mineAtLimits() {
+	slow := 5 * n.spacing()
+	for _, c := range []struct {
+		pace    time.Duration
+		periods int
+	}{{n.spacing() / 10, 1}, {-time.Second, 1}, {slow, 1}, {slow, 3}} {
+		n.wipe(n.All()...)
+		l := newLiar(n, nil)
+		l.name, l.pace = n.names[1], n.spacing()
+		if c.periods > 1 { // the node's own chain does not say what a fork's difficulty is
+			l.grows(ann, n.period()+1)
+		}
+		l.pace = c.pace
+		l.accepts(l.extended(l.held[:1], mallory, c.periods*n.period()),
+			contract.Say("an honest fork with more work"))
+		n.Start()
+		n.Grow(0, 1)
+	}
 }
 
 // expectSpacing checks that the next k blocks come at about the intended rate. Both the difficulty,
@@ -168,6 +195,15 @@ func lateJoiner(n *network) {
 	n.catchesUp(1, 2)
 	n.nodes[0].Start()
 	n.Agree()
+	if !n.can(wireFormat) && !n.can(Protocol) { // others may say nothing until there is a block
+		return
+	}
+	// Each node starts again with nothing, and without hash rate. So in the end nobody mines.
+	for i := range n.N {
+		n.wipe(i)
+		n.Mining(false, i)
+		n.catchesUp(i, (i+1)%n.N)
+	}
 }
 
 // catchesUp starts a node and waits until it has the blocks that a peer has.
@@ -188,6 +224,23 @@ func ring(n *network) {
 	n.Grow(5, 40)
 	n.Agree()
 	n.CommonPrefix(10)
+	if n.can(wireFormat) {
+		n.checkKill()
+	}
+}
+
+// checkKill kills all nodes but leaves their machines up, where goroutines that go on are heard.
+func (n *network) checkKill() {
+	n.mu.Lock()
+	kills := slices.Clone(n.kill)
+	n.mu.Unlock()
+	n.Self().Ask(kills...)
+	n.Sleep(n.settleBound()) // a miner may sleep long before it notices
+	messages := func() int { return n.Net().GetSendCount() + n.Net().GetTotalCount() }
+	before := messages()
+	n.Sleep(n.settleBound() / 2)
+	n.Require(messages() == before, "a node is silent after Kill", "",
+		"%v after Kill, the nodes still send messages", n.settleBound())
 }
 
 func lossy(n *network) {

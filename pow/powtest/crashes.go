@@ -89,6 +89,7 @@ func crashInReorg(n *network) {
 			n.Count("behind")
 		}
 		n.Mining(false, 0) // so that all writes belong to the reorganization
+		had := n.Chain(0)
 		n.nodes[0].Disk().CrashAtWrite(k,
 			[]disk.CrashMode{disk.Lose, disk.Torn, disk.Keep}[k%3])
 		before := n.Counter("crash")
@@ -99,6 +100,13 @@ func crashInReorg(n *network) {
 		}
 		n.nodes[0].Disk().CrashAtWrite(0, disk.Keep)
 		n.Mining(true, 0)
+		// No message has reached it yet.
+		if now := n.Chain(0); len(now) > 0 && len(had) > 3 {
+			n.Require(now[len(now)-1].Work >= had[len(had)-1-3].Work,
+				"a node keeps its chain on its disk", "§5",
+				"%s had %d blocks; after a crash while it changed chains it has %d", n.names[0],
+				len(had)-1, len(now)-1)
+		}
 	}
 	n.Grow(0, 3)
 	n.Agree()

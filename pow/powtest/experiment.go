@@ -87,15 +87,13 @@ func (t *racetrack) undoes(honest, secret int) bool {
 	t.held = t.held[:1]
 
 	t.accepts(t.first(&t.honest, honest), contract.Say("an honest chain with a payment"))
-	t.checkDepth(t.paid, honest)
+	t.depth(0, t.paid) // which checks it
 	if shown := t.first(&t.secret, secret); secret > honest {
 		t.accepts(shown, contract.Say("an attacker's fork with more work"))
-		t.checkDepth(t.paid, 0)
 	} else {
 		t.send(shown)
 		t.Sleep(transit)
 		t.look() // which checks that the tip moves only to more work
-		t.checkDepth(t.paid, honest)
 	}
 	t.Count("races")
 	return t.depth(0, t.paid) == 0

@@ -1,6 +1,7 @@
 package powtest
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"fmt"
 	"regexp"
@@ -43,20 +44,24 @@ const (
 type liar struct {
 	*network
 	end  *labrpc.ClientEnd
-	made map[Hash]bool // all blocks that it has sent
+	name string        // under which it sends; "" stands for a new name each time
 	held []wire.Block  // the latest chain that the node had to accept
 	pace time.Duration // between the times of the blocks that it makes next
 }
 
 // newLiar starts node 0. told is nil if the scenario tells the truth.
 func newLiar(n *network, told *lie) *liar {
-	n.mu.Lock()
-	n.audits.lie = told
-	n.mu.Unlock()
+	n.tells(told)
 	n.Mining(false, 0)
-	genesis := wire.Genesis(n.difficulty())
-	return &liar{network: n, end: n.Self().Dial(n.names[0]), held: []wire.Block{genesis},
-		made: map[Hash]bool{genesis.Hash(): true}, pace: time.Second}
+	return &liar{network: n, end: n.Self().Dial(n.names[0]),
+		held: []wire.Block{wire.Genesis(n.difficulty())}, pace: time.Second}
+}
+
+// tells says which lie the scenario tells from now on.
+func (n *network) tells(told *lie) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.audits.lie = told
 }
 
 // next returns a valid block to follow a chain, if the payments are valid.
@@ -80,6 +85,11 @@ func solved(b wire.Block, difficulty uint64) wire.Block {
 func signed(t wire.Tx, by string) wire.Tx {
 	copy(t.Sig[:], ed25519.Sign(wire.PrivateKey(by), t.Signed()))
 	return t
+}
+
+// payOf returns a genuine payment.
+func payOf(from, to string, amount int64, seq int) wire.Tx {
+	return signed(wire.Tx{From: from, To: to, Amount: amount, Seq: seq}, from)
 }
 
 func tipOf(chain []wire.Block) wire.Block { return chain[len(chain)-1] }
@@ -106,16 +116,22 @@ func (l *liar) overtaking(chain, rival []wire.Block) []wire.Block {
 	return chain
 }
 
-// send tells the node a chain and payments. It first waits for the time in the chain's last block.
+// send tells the node a chain and payments. It first waits for the time in the chain's last block,
+// unless that is meant to lie in the future.
 func (l *liar) send(chain []wire.Block, txs ...wire.Tx) {
-	if early := time.Until(time.UnixMilli(tipOf(chain).Time)); early > 0 {
+	if early := time.Until(time.UnixMilli(tipOf(chain).Time)); early > 0 && early < farAhead/2 {
 		l.Sleep(early)
 	}
+	l.mu.Lock()
 	for _, b := range chain {
-		l.made[b.Hash()] = true
+		l.audits.sent[b.Hash()] = true
 	}
-	l.end.Send(tellMethod, &wire.News{From: l.newName(), Blocks: chain, Txs: txs})
+	l.mu.Unlock()
+	l.end.Send(tellMethod, &wire.News{From: cmp.Or(l.name, l.newName()), Blocks: chain, Txs: txs})
 }
+
+// farAhead is a time that no run reaches.
+const farAhead = 365 * 24 * time.Hour
 
 func (l *liar) newName() string { return fmt.Sprintf("stranger %012x", l.rand.Uint64()>>16) }
 
@@ -124,18 +140,8 @@ func (l *liar) show(what contract.Message) { l.nodes[0].Process().Show("hears", 
 
 // look checks the node's chain, and returns its tip.
 func (l *liar) look() Hash {
-	chain := l.Chain(0)
-	if len(chain) == 0 {
-		return Hash{}
-	}
-	tip := chain[len(chain)-1].Hash
-	if !l.made[tip] {
-		l.Breach(sim.Breach{Check: "a node without hash rate finds no block", Paper: "§4",
-			Server: l.names[0], What: contract.Say(
-				"the HashRate of %s is 0, but nobody has sent it block %d of its chain",
-				l.names[0], len(chain)-1)})
-	}
-	return tip
+	tip, _ := l.Tip(0)
+	return tip.Hash
 }
 
 // accepts sends a valid chain with more work than the node's, and waits until the node has it.
@@ -204,6 +210,9 @@ func (l *liar) refuses(chain []wire.Block, broken rule) {
 	l.mark(chain, broken)
 	l.send(chain)
 	l.settle()
+	if broken >= signatureRule { // otherwise the node may have no balances yet
+		l.checkAccounts()
+	}
 }
 
 func (l *liar) settle() {

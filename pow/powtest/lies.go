@@ -12,7 +12,7 @@ import (
 // wireScenarios lists the scenarios for nodes that speak the format of package wire.
 func wireScenarios() []scenario {
 	all := slices.Concat([]scenario{
-		{Name: "TestMine", Paper: "§3, §4, §6", Setup: setup{Nodes: 1}, Run: mineAlone,
+		{Name: "TestMine", Paper: "§3, §4, §6", Setup: setup{Nodes: 1, Rate: 1}, Run: mineAlone,
 			Doc: "one node mines alone: each block has its proof of work, and the reward halves"},
 	}, chainLies(), moneyLies(), experiment())
 	for i := range all {
@@ -21,9 +21,34 @@ func wireScenarios() []scenario {
 	return all
 }
 
+// mineAlone has a hash rate at which blocks do not come at the intended spacing.
 func mineAlone(n *network) {
 	n.Start()
-	n.Grow(0, 2*wire.Halving+1)
+	n.Grow(0, wire.Halving)
+	halfway := time.Now().UnixMilli()
+	n.Grow(0, wire.Halving+1)
+	var chain []wire.Block
+	if !n.atChain(0, func(_ Payer, blocks []wire.Block) { chain = blocks }) {
+		return
+	}
+	tip, now := tipOf(chain), time.Now().UnixMilli()
+	n.Require(halfway <= tip.Time && tip.Time <= now, "a mined block has the time of its mining",
+		"§3", "%s has mined block %d between %d and %d, but its Time is %d", n.names[0],
+		tip.Height, halfway, now, tip.Time)
+
+	// A correct miner is off by a factor of two in less than one of ten million runs.
+	const check = "a miner keeps to its hash rate"
+	want := time.Duration(float64(tip.Difficulty) / n.rate() * float64(time.Second))
+	mean := (n.Now() / time.Duration(tip.Height)).Round(time.Millisecond)
+	n.Require(want/2 <= mean && mean <= 2*want, check, "§4",
+		"%s finds a block every %v on average; difficulty %d and HashRate %v give %v", n.names[0],
+		mean, tip.Difficulty, n.rate(), want)
+	var gaps []int64
+	for h := 2; h < len(chain); h++ {
+		gaps = append(gaps, chain[h].Time-chain[h-1].Time)
+	}
+	n.Require(slices.Max(gaps)-slices.Min(gaps) > want.Milliseconds()/10, check, "§4",
+		"%s finds a block every %v, and not at random times", n.names[0], mean)
 }
 
 // lying completes a scenario in which node 0 is told a lie. Afterwards node 1 joins, and mines.
@@ -55,7 +80,8 @@ func chainLies() []scenario {
 		lying(lie{Check: "a miner's excess reward is refused", Paper: "§6",
 			what: contract.Say("a miner who pays himself too much")},
 			greedyMiner, scenario{Name: "TestGreedyMiner",
-				Doc: "a miner takes one coin too many, or the old reward after it has halved"}),
+				Doc: "a miner takes one coin too many or too few, or the old reward after it has " +
+					"halved"}),
 		lying(lie{Check: "a fresher chain with less work is refused", Paper: "§5", lighter: true,
 			what: contract.Say("a fresher chain with less work")},
 			fresherChain, scenario{Name: "TestFresherChain",
@@ -104,17 +130,18 @@ func changedBlock(l *liar) {
 		l.acceptsTwin(l.overtaking(changed, honest))
 	}
 	// With the later blocks redone, a changed height is the only flaw.
-	l.grows(ann, 2)
-	l.tryAfter(l.held[:len(l.held)-2], 0, heightRule,
-		func(parent []wire.Block) (good, bad wire.Block) {
-			good = tipOf(change(l.held, len(parent)))
+	for _, off := range []int{1, -1} {
+		l.tryEverywhere(heightRule, func(parent []wire.Block) (good, bad wire.Block) {
+			good = l.next(parent, mallory)
 			bad = good
-			bad.Height++
+			bad.Height += off
 			return good, solved(bad, bad.Difficulty)
 		})
+	}
 	// No amount of work changes the genesis block.
 	genesis := l.held[:1]
 	l.refuses(l.overtaking(change(genesis, 0), l.held), genesisRule)
+	l.refuses(l.overtaking([]wire.Block{wire.Genesis(2 * l.difficulty())}, l.held), genesisRule)
 	l.acceptsTwin(l.overtaking(genesis, l.held))
 }
 
@@ -133,6 +160,10 @@ func greedyMiner(l *liar) {
 		l.grows(ann, height-len(l.held))
 		l.tryAfter(l.held, 0, rewardRule, takes(dueReward(height-1)))
 	}
+	l.tells(&lie{Check: "a reward that is too small is refused", Paper: "§6",
+		what: contract.Say("a miner who pays himself too little")})
+	l.tryAfter(l.held, 0, rewardRule, takes(dueReward(len(l.held))-1))
+	l.tryAfter(l.held, 0, rewardRule, takes(0))
 }
 
 func fresherChain(l *liar) {
@@ -144,6 +175,16 @@ func fresherChain(l *liar) {
 	l.acceptsTwin(l.overtaking(fresh, old))
 	l.pace = time.Millisecond
 	l.accepts(l.overtaking(old, l.held), contract.Say("a chain with older times and more work"))
+
+	for _, l.pace = range []time.Duration{0, -time.Second, -40 * farAhead, 41 * farAhead} {
+		l.accepts(l.extended(l.held, mallory, 1), contract.Say(
+			"a chain whose last block is dated %v after its parent", l.pace))
+	}
+	l.pace = -farAhead
+	for _, miner := range []string{"", l.names[0]} {
+		l.accepts(l.extended(l.held, miner, 1), contract.Say(
+			"a chain whose last block has the Miner %q", miner))
+	}
 }
 
 // thousandNames has the names repeat a fork that has lost. So they have done no work at all.
@@ -177,11 +218,12 @@ func falseDifficulty(l *liar) {
 	l.tryEverywhere(difficultyRule, claims(func(_, due uint64) uint64 { return due - 1 }))
 	l.tryEverywhere(difficultyRule, claims(func(_, due uint64) uint64 { return 2 * due }))
 
-	// At the end of a period, the miner keeps the old difficulty. These paces hit both limits.
+	// At the end of a period, the miner keeps the old difficulty. These paces hit both limits,
+	// and the last one lets the period end before it began.
 	period := l.period()
 	toEndOfPeriod := func() { l.grows(ann, period-(len(l.held)-1)%period) }
 	toEndOfPeriod()
-	for _, l.pace = range []time.Duration{l.spacing() / 10, 5 * l.spacing()} {
+	for _, l.pace = range []time.Duration{l.spacing() / 10, 5 * l.spacing(), -time.Second} {
 		l.tryAfter(l.held, 0, difficultyRule, claims(func(old, _ uint64) uint64 { return old }))
 		toEndOfPeriod()
 	}

@@ -6,8 +6,10 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
@@ -67,7 +69,8 @@ type network struct {
 	receipts []receipt // of all payments that the scenario has drafted
 
 	mu         sync.Mutex
-	running    []Node // nil if the node is down
+	running    []Node   // nil if the node is down
+	kill       []func() // stops a running node, and leaves its machine up
 	mining     []bool
 	salt       uint64   // makes forged blocks unique
 	extraPeers []string // further peers of nodes that start from now on
@@ -96,7 +99,8 @@ func newNetwork(w *sim.World, im implementation, s setup) *network {
 	n := &network{
 		World: w, N: s.Nodes, Params: s.Params, setup: s, im: im, rand: w.Rand("scenario"),
 		sigs:    ledger.NewSigCache(10_000),
-		running: make([]Node, s.Nodes), mining: make([]bool, s.Nodes),
+		running: make([]Node, s.Nodes), kill: make([]func(), s.Nodes),
+		mining:   make([]bool, s.Nodes),
 		accounts: map[string]*pow.Wallet{}, watched: newWatched(s.Nodes),
 	}
 	n.oracle, n.audits = newOracle(n), n.newAudits()
@@ -180,7 +184,7 @@ func (n *network) boot(i int, p *sim.Process) (stop func()) {
 	}
 	n.mu.Lock()
 	if n.mining[i] {
-		peer.HashRate = n.rate()
+		peer.HashRate, n.audits.miners[p.Name()] = n.rate(), true
 	}
 	n.mu.Unlock()
 	made, err := n.im.make(peer)
@@ -204,19 +208,23 @@ func (n *network) boot(i int, p *sim.Process) (stop func()) {
 		n.Violate("the implementation serves RPCs", "",
 			"Implementation.Make has not called Peer.Serve, so nobody can reach %s", p.Name())
 	}
-	n.mu.Lock()
-	if p.Alive() { // otherwise its successor may have started meanwhile
-		n.running[i] = made
-	}
-	n.mu.Unlock()
-	return func() {
+	var killed atomic.Bool
+	stop = func() {
 		n.mu.Lock()
 		if n.running[i] == made {
 			n.running[i] = nil
 		}
 		n.mu.Unlock()
-		made.Kill()
+		if !killed.Swap(true) {
+			made.Kill()
+		}
 	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if p.Alive() { // otherwise its successor may have started meanwhile
+		n.running[i], n.kill[i] = made, stop
+	}
+	return stop
 }
 
 // Node returns what runs on a machine, nil if that is down.
@@ -242,6 +250,17 @@ func (n *network) Mining(yes bool, nodes ...int) {
 		}
 		n.nodes[i].Start()
 	}
+}
+
+// wipe crashes nodes and empties their disks. It waits until their messages have arrived.
+func (n *network) wipe(nodes ...int) {
+	for _, i := range nodes {
+		n.nodes[i].Crash(disk.Keep)
+		n.nodes[i].Disk().Restore(disk.Image{})
+		n.nodes[i].Process().Show("hears", heard{contract.Say("loses its disk")})
+		delete(n.oracle.follow, n.names[i])
+	}
+	n.Sleep(transit)
 }
 
 // All lists the numbers of all honest nodes.

@@ -90,6 +90,17 @@ func peersChange(n *network) {
 		n.removePeer(1, n.names[0])
 	}
 	n.AtLeast("reorgs", 2)
+
+	// The answer of a removed peer arrives, and tells of blocks that the node lacks.
+	peer, f := n.newPuppet("peer"), n.newForge(0)
+	f.grow(f.chain.Tip(), 3)
+	peer.serve(f.upTo(f.chain.Tip(), 0)...)
+	n.addPeer(0, peer.name)
+	n.removePeer(0, peer.name)
+	n.Sleep(time.Minute)
+	n.AtLeast("puppet asked for headers", 1)
+	n.Require(peer.Asked("blocks") == 0, "a node does what its operator asks", "",
+		"%s has got blocks from a node that is not its peer", n.names[0])
 }
 
 func banOutlastsPeer(n *network) {

@@ -153,6 +153,12 @@ func (o *oracle) started(e sim.Event, m move) (ok bool) {
 				before.most, f.tip().work, m.Height))
 		return false
 	}
+	if before != nil && f.tip().work.Cmp(before.most) == 0 && f.tip().hash != before.tip().hash {
+		o.violate(e, "a tie stays with the block seen first", "§5",
+			contract.Say("its tip was %v, and it starts with %v, which has the same work",
+				before.tip().hash, f.tip().hash))
+		return false
+	}
 	return true
 }
 
@@ -246,6 +252,13 @@ func (f *followed) disconnect() {
 		}
 	}
 	f.chain = f.chain[:len(f.chain)-1]
+}
+
+// forgetBans forgets which nodes have banned a peer.
+func (o *oracle) forgetBans(peer string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	delete(o.banned, peer)
 }
 
 // reasons returns why nodes have banned a peer, by the node's name.

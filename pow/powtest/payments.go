@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/pow/powtest/wire"
 )
 
 // payments lists what must hold for money, in any ledger that has some.
@@ -87,6 +88,9 @@ func (n *network) Pay(i int, to string, amount int64) (p Payment) {
 
 // depth returns the number of confirmations of a payment at a node, 0 if the node does not answer.
 func (n *network) depth(i int, p Payment) int {
+	if t, ok := p.(wire.Tx); ok && n.can(wireFormat) {
+		return n.checkedDepth(i, t)
+	}
 	var k int
 	if !n.payer(i, func(node Payer) { k = node.Confirmations(p) }) {
 		return 0
@@ -179,6 +183,9 @@ func payEachOther(n *network) {
 	n.checkMoney()
 	n.checkHistory("shop", total)
 	n.AtLeast("confirmed", 20)
+	if n.can(wireFormat) && n.N > 2 {
+		n.checkWallet()
+	}
 }
 
 // rivals returns two payments of the same money of a node, to two shops.

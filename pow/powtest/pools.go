@@ -82,7 +82,7 @@ func (n *network) drafted(i int, to ledger.Key, amount, fee ledger.Amount) *ledg
 	err := pow.ErrDead
 	n.Eventually(n.settleBound(), func() bool {
 		n.View(i, func(c *ledger.Chain, p *ledger.Pool) {
-			t, err = n.wallet(i).Draft(c, p, to, amount, fee)
+			t, err = n.checkedDraft(n.names[i], c, p, to, amount, fee)
 		})
 		return err == nil
 	})

@@ -144,6 +144,13 @@ func (l *puppet) serve(blocks ...*ledger.Block) {
 	}
 }
 
+// withhold makes the puppet send only the header of a block that it serves.
+func (l *puppet) withhold(b *ledger.Block) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.bodies, b.Hash())
+}
+
 // say sends an announcement to honest nodes, to all if none are named, and does not wait for
 // replies.
 func (l *puppet) say(args *pow.AnnounceArgs, to ...int) {

@@ -46,7 +46,7 @@ type payment struct {
 	ID   consensus.Hash
 }
 
-// heard is what a liar has sent to a node. It is only shown, too.
+// heard is what the scenario does to a node, such as sending it a lie. It is only shown, too.
 type heard struct{ What contract.Message }
 
 // tellSubmitted shows what a node has said to a payment.

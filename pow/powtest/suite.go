@@ -29,7 +29,7 @@
 // The third part needs nodes that speak the protocol of package pow: Byzantine peers, every
 // attack of the literature that the network can carry, blocks that break each rule once, and an
 // oracle that validates each block of each node a second time. [Adapt] runs the first and the
-// third part against such a node:
+// third part against such a node, and tells it the lies of the second part in its own protocol:
 //
 //	var suite = powtest.Suite(powtest.Adapt(pow.Make))
 //
@@ -80,10 +80,11 @@ func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite 
 			sc.Skip = "it is for nodes that speak the protocol of package pow: see powtest.Adapt"
 		}
 		if slices.Contains(sc.Needs, wireFormat) && !s.Has(wireFormat) {
-			if s.Has(Protocol) { // which has liars of its own
-				continue
+			if s.Has(Protocol) {
+				sc = counterpart(sc)
+			} else {
+				sc.Skip = notWired
 			}
-			sc.Skip = notWired
 		}
 		fixture.Add(s, sc)
 	}
@@ -141,6 +142,7 @@ var kinds = sim.Kinds{
 		"all nodes hear of payments and blocks",
 		"nodes request a payment from the next peer that has it",
 		"nobody can silence another node", "nobody can hold back blocks that others have",
+		"a miner keeps to its hash rate",
 		"the chain overtakes a header without a body", "a valid chain with more work is accepted"},
 	contract.Cost: {"a refused payment is not requested again",
 		"an answer without news is not followed up",

@@ -2,7 +2,6 @@ package powtest
 
 import (
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/sim"
 	"6.824/pow/powtest/wire"
 )
 
@@ -16,7 +15,8 @@ func moneyLies() []scenario {
 		lying(lie{Check: "a payment of a wrong amount is refused", Paper: "§2",
 			what: contract.Say("a payment of too much, or of less than 1")},
 			overdraft, scenario{Name: "TestOverdraft",
-				Doc: "a stranger pays more than he owns, or less than 1"}),
+				Doc: "a stranger pays more than he owns, or less than 1, in a block and outside " +
+					"of one"}),
 		lying(lie{Check: "a coin that is spent twice is refused", Paper: "§2, §5",
 			what: contract.Say("one coin spent twice across a fork")},
 			spentTwice, scenario{Name: "TestSpentTwice",
@@ -28,7 +28,7 @@ func moneyLies() []scenario {
 // payment returns the next payment of an account after a chain, with its signature.
 func (l *liar) payment(chain []wire.Block, from, to string, amount int64) wire.Tx {
 	_, after := l.audit(chain)
-	return signed(wire.Tx{From: from, To: to, Amount: amount, Seq: after.seq[from]}, from)
+	return payOf(from, to, amount, after.seq[from])
 }
 
 // paying returns the pair of blocks with a good and a bad payment.
@@ -42,53 +42,77 @@ func (l *liar) paying(payments func(parent []wire.Block) (good, bad wire.Tx)) pa
 // checkAccounts checks that the lies have left no trace in the node's balances.
 func (l *liar) checkAccounts() { l.checkBooks(0, ann, mallory, shop) }
 
-// checkDepth checks what the node says about a payment, which has k confirmations on its chain.
-func (l *liar) checkDepth(t wire.Tx, k int) {
-	if got := l.depth(0, t); got != k {
-		l.Breach(sim.Breach{Check: "confirmations follow from the chain", Paper: "§11",
-			Server: l.names[0], What: contract.Say(
-				"%s says that the payment of %d from %q to %q has %d confirmations; its own "+
-					"chain gives %d", l.names[0], t.Amount, t.From, t.To, got, k)})
+// forgeriesOf returns payments that differ from a genuine one in one field, and so are forged.
+func forgeriesOf(t wire.Tx) []wire.Tx {
+	amount, payee, unsigned := t, t, t
+	amount.Amount++
+	payee.To += "'s friend"
+	clear(unsigned.Sig[:])
+	return []wire.Tx{amount, payee, unsigned}
+}
+
+// The ways in which a payment reaches a node without a block.
+const (
+	inNews   = "News.Txs"
+	bySubmit = "Submit"
+)
+
+// hands gives a payment to a node in one of the two ways.
+func (l *liar) hands(i int, way string, t wire.Tx) {
+	if way == bySubmit {
+		l.submit(i, t)
+		return
 	}
+	l.Self().Dial(l.names[i]).Send(tellMethod,
+		&wire.News{From: l.newName(), Blocks: l.held, Txs: []wire.Tx{t}})
+	l.Sleep(transit)
+}
+
+// slips is hands for an invalid payment. The node may take it, but no chain may ever have it.
+func (l *liar) slips(i int, way string, t wire.Tx) {
+	l.mu.Lock()
+	l.audits.falseTxs[t] = true
+	l.mu.Unlock()
+	l.nodes[i].Process().Show("hears", heard{contract.Say("is told a lie in %s: %s", way,
+		l.audits.lie.what)})
+	l.hands(i, way, t)
 }
 
 func forgedSignature(l *liar) {
 	l.grows(ann, 4)
-	wrongKey := func(parent []wire.Block) (good, bad wire.Tx) {
-		good = l.payment(parent, ann, mallory, 1+l.rand.Int64N(9))
-		return good, signed(good, mallory)
-	}
-	l.tryEverywhere(signatureRule, l.paying(wrongKey))
-	// The node knows Ann's payment already when its signature comes again, under another amount.
 	l.tryEverywhere(signatureRule, l.paying(func(parent []wire.Block) (good, bad wire.Tx) {
 		good = l.payment(parent, ann, mallory, 1+l.rand.Int64N(9))
-		l.send(l.held, good)
-		bad = good
-		bad.Amount++
-		return good, bad
+		return good, signed(good, mallory)
+	}))
+	// The node knows both Ann's payment and the forgery already when a block has the forgery.
+	var paid wire.Tx
+	for k := range forgeriesOf(paid) {
+		l.tryAfter(l.held, k%2, signatureRule, l.paying(func([]wire.Block) (good, bad wire.Tx) {
+			paid = l.payment(l.held, ann, mallory, 1+l.rand.Int64N(9))
+			l.hands(0, inNews, paid)
+			l.slips(0, inNews, forgeriesOf(paid)[k])
+			l.slips(0, bySubmit, forgeriesOf(paid)[k])
+			return paid, forgeriesOf(paid)[k]
+		}))
+	}
+	// Her last payment comes again, under the next number.
+	paid.Seq++
+	l.tryAfter(l.held, 0, signatureRule, l.paying(func([]wire.Block) (good, bad wire.Tx) {
+		return signed(paid, ann), paid
 	}))
 	l.checkAccounts()
 
 	// A forgery that waits for a block must neither be mined, nor keep the genuine payment out.
-	good, bad := wrongKey(l.held)
-	l.mu.Lock()
-	l.audits.falseTxs[bad] = true
-	l.mu.Unlock()
 	l.goesOn()
-	miner := l.Self().Dial(l.names[1])
-	tell := func(t wire.Tx) {
-		miner.Send(tellMethod, &wire.News{From: l.newName(), Blocks: l.held, Txs: []wire.Tx{t}})
-	}
-	tell(bad)
-	height := l.Height(1)
-	l.await(l.settleBound(), func() bool { return l.Height(1) >= height+2 }) // or it has choked
-	tell(good)
-	if !l.confirmedAt(1, good, 1) {
-		l.Breach(sim.Breach{Check: "an honest payment confirms", Paper: "§5", Server: l.names[1],
-			Method: tellMethod, What: contract.Say("the miner %s has not confirmed a valid "+
-				"payment within %v. A stranger sent it in News.Txs, after a forged one with the "+
-				"same From and Seq", l.names[1], l.settleBound())})
-		l.FailNow()
+	for k, way := range []string{inNews, bySubmit} {
+		good := payOf(ann, mallory, 1+l.rand.Int64N(9), paid.Seq+1+k)
+		l.slips(1, way, signed(good, mallory))
+		height := l.Height(1)
+		// Wait for two blocks, unless the miner has choked.
+		l.await(l.settleBound(), func() bool { return l.Height(1) >= height+2 })
+		l.hands(1, way, good)
+		l.confirms(1, good, contract.Say("It came in %s, after a forged one with the same From "+
+			"and Seq", way))
 	}
 }
 
@@ -111,6 +135,13 @@ func overdraft(l *liar) {
 			l.next(parent, ann, first, l.payment(paid, mallory, shop, 8))
 	})
 	l.checkAccounts()
+
+	// Wrong amounts wait for a block, each from another account. Mining must go on without them.
+	l.goesOn()
+	for _, amount := range []int64{-5, 0, 5} {
+		l.slips(1, inNews, payOf(l.newName(), mallory, amount, 0))
+	}
+	l.Grow(1, 3)
 }
 
 // spentTwice has Mallory pay the shop, and then overtake that block with a fork.
@@ -120,7 +151,7 @@ func spentTwice(l *liar) {
 		fork, paid = l.held, l.payment(l.held, mallory, shop, 10+l.rand.Int64N(10))
 		l.accepts(l.extended(plus(fork, l.next(fork, ann, paid)), ann, 1),
 			contract.Say("an honest chain with a payment"))
-		l.checkDepth(paid, 2)
+		l.depth(0, paid) // which checks it
 		return fork, paid
 	}
 
@@ -156,6 +187,6 @@ func spentTwice(l *liar) {
 		func(parent []wire.Block) (good, bad wire.Block) {
 			return l.next(parent, ann), l.next(parent, ann, paid)
 		})
-	l.checkDepth(paid, 0)
+	l.depth(0, paid)
 	l.checkAccounts()
 }

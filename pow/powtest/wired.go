@@ -29,6 +29,9 @@ type audits struct {
 	auditor
 	valid []audited // by node, its latest chain without a flaw
 
+	miners map[string]bool // the nodes that have had a hash rate
+	sent   map[Hash]bool   // the blocks that the suite has sent
+
 	lie      *lie          // that the scenario tells; nil if there is none
 	lies     map[Hash]bool // the blocks that a node has only if it believes the lie
 	falseTxs map[wire.Tx]bool
@@ -44,6 +47,7 @@ func (n *network) newAudits() audits {
 		auditor: auditor{genesis: wire.Genesis(n.difficulty()), period: n.period(),
 			spacing: n.spacing(), genuine: map[wire.Tx]bool{}},
 		valid: make([]audited, n.N), lies: map[Hash]bool{}, falseTxs: map[wire.Tx]bool{},
+		miners: map[string]bool{}, sent: map[Hash]bool{},
 	}
 }
 
@@ -76,13 +80,36 @@ func (n *network) auditNode(i int, chain []wire.Block) []Block {
 		return nil
 	}
 	now := audited{slices.Clone(chain), outline(chain)}
-	for h := range now.blocks { // the node may change its own
-		now.blocks[h].Txs = slices.Clone(now.blocks[h].Txs)
+	for h, b := range now.blocks {
+		now.blocks[h].Txs = slices.Clone(b.Txs) // the node may change its own
+		if h > 0 && !n.auditMiner(i, b, now.outline[h].Hash) {
+			return nil
+		}
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.audits.valid[i] = now
 	return now.outline
+}
+
+// auditMiner checks that a block of a node's chain comes from the suite, or names a node that
+// mines. It reports whether that is so.
+func (n *network) auditMiner(i int, b wire.Block, hash Hash) bool {
+	n.mu.Lock()
+	known := n.audits.sent[hash] || n.audits.miners[b.Miner]
+	n.mu.Unlock()
+	switch {
+	case known:
+	case slices.Contains(n.names, b.Miner):
+		n.Breach(sim.Breach{Check: "a node without hash rate finds no block", Paper: "§4",
+			Server: b.Miner, What: contract.Say("the HashRate of %s is 0, but it is the Miner of "+
+				"block %d of the chain of %s", b.Miner, b.Height, n.names[i])})
+	default:
+		n.Breach(sim.Breach{Check: "a mined block names its miner", Paper: "§6",
+			Server: n.names[i], What: contract.Say("block %d of the chain of %s has the Miner "+
+				"%q, which is no node's Name", b.Height, n.names[i], b.Miner)})
+	}
+	return known
 }
 
 // ownBlockCheck returns the check that fails if a block that is no lie of the suite breaks a rule.
@@ -138,15 +165,49 @@ func (n *network) believesLighter(i int, chain []Block) (_ sim.Breach, ok bool) 
 		len(chain)-1, tip.Work)), tip.Work < old.Work
 }
 
+// atChain calls f with a wired node and its chain. It reports whether that chain is valid, and was
+// the node's all the time.
+func (n *network) atChain(i int, f func(Payer, []wire.Block)) bool {
+	var before, after []wire.Block
+	return n.can(wireFormat) && n.payer(i, func(p Payer) {
+		before = p.(wired).Blocks()
+		f(p, before)
+		after = p.(wired).Blocks()
+	}) && len(before) > 0 && slices.EqualFunc(before, after, sameBlock) &&
+		n.auditNode(i, before) != nil
+}
+
+// checkedDepth is [network.depth] for a wired node. It compares the answer with the node's chain.
+func (n *network) checkedDepth(i int, t wire.Tx) int {
+	var got, want int
+	if !n.atChain(i, func(p Payer, chain []wire.Block) {
+		got = p.Confirmations(t)
+		for h, b := range chain {
+			if slices.Contains(b.Txs, t) {
+				want = len(chain) - h
+			}
+		}
+	}) {
+		return 0
+	}
+	if got != want {
+		n.Breach(sim.Breach{Check: "confirmations follow from the chain", Paper: "§11",
+			Server: n.names[i], What: contract.Say(
+				"%s says that the payment of %d from %q to %q has %d confirmations; its own "+
+					"chain gives %d", n.names[i], t.Amount, t.From, t.To, got, want)})
+	}
+	return got
+}
+
 // checkBooks compares the balances of a wired node with those that its chain gives: of the
 // accounts on the chain, and of others.
 func (n *network) checkBooks(i int, others ...string) {
-	var before, after []wire.Block
+	var chain []wire.Block
 	owned := map[string]int64{}
-	if !n.can(wireFormat) || !n.payer(i, func(p Payer) {
-		before = p.(wired).Blocks()
+	if !n.atChain(i, func(p Payer, blocks []wire.Block) {
+		chain = blocks
 		accounts := slices.Clone(others)
-		for _, b := range before {
+		for _, b := range chain {
 			accounts = append(accounts, b.Miner)
 			for _, t := range b.Txs {
 				accounts = append(accounts, t.From, t.To)
@@ -156,18 +217,16 @@ func (n *network) checkBooks(i int, others ...string) {
 		for _, account := range slices.Compact(accounts) {
 			owned[account] = p.Balance(account)
 		}
-		after = p.(wired).Blocks()
-	}) || len(before) == 0 || !slices.EqualFunc(before, after, sameBlock) ||
-		n.auditNode(i, before) == nil {
+	}) {
 		return
 	}
-	_, want := n.audit(before)
+	_, want := n.audit(chain)
 	for _, account := range slices.Sorted(maps.Keys(owned)) {
 		if owned[account] != want.balance[account] {
 			n.Breach(sim.Breach{Check: "balances follow from the chain", Paper: "§2",
 				Server: n.names[i], What: contract.Say(
 					"%s says that %q owns %d; the %d blocks of its own chain give %d", n.names[i],
-					account, owned[account], len(before)-1, want.balance[account])})
+					account, owned[account], len(chain)-1, want.balance[account])})
 			return
 		}
 	}
