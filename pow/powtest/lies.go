@@ -80,8 +80,8 @@ func chainLies() []scenario {
 		lying(lie{Check: "a miner's excess reward is refused", Paper: "§6",
 			what: contract.Say("a miner who pays himself too much")},
 			greedyMiner, scenario{Name: "TestGreedyMiner",
-				Doc: "a miner takes one coin too many or too few, or the old reward after it has " +
-					"halved"}),
+				Doc: "a miner takes one coin too many or too few, or the old reward after it " +
+					"has halved"}),
 		lying(lie{Check: "a fresher chain with less work is refused", Paper: "§5", lighter: true,
 			what: contract.Say("a fresher chain with less work")},
 			fresherChain, scenario{Name: "TestFresherChain",
