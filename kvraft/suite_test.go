@@ -26,6 +26,14 @@ var suite = kvtest.Suite(kvtest.Implementation{
 	labtest.Can(kvtest.Expiry, kvtest.Ordered, kvtest.Large, kvtest.Prompt, kvtest.Members,
 		kvtest.FollowerReads, kvtest.Leases, kvtest.Background, labtest.Machines))
 
+func TestNoScenarioIsSkipped(t *testing.T) {
+	for _, sc := range suite.Scenarios {
+		if sc.Skip != "" {
+			t.Errorf("%s: %s", sc.Name, sc.Skip)
+		}
+	}
+}
+
 func TestBasic3A(t *testing.T)                                                    { suite.Test(t) }
 func TestSpeed3A(t *testing.T)                                                    { suite.Test(t) }
 func TestConcurrent3A(t *testing.T)                                               { suite.Test(t) }

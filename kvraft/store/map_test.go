@@ -59,3 +59,31 @@ func TestAppendChangesNoEarlierValue(t *testing.T) {
 	require.Equal(t, Result{Err: TooLarge}, m.Apply(Op{Kind: Append, Key: "full", Value: "x"}))
 	require.Equal(t, whole, m.Read(Op{Kind: Get, Key: "full"}))
 }
+
+// The server keeps the limits itself, since a request need not come from a [Client].
+func TestWriteBeyondALimitChangesNothing(t *testing.T) {
+	key, value := string(make([]byte, MaxKey)), string(make([]byte, MaxValue))
+	for _, kind := range []Kind{Put, PutIf, Append} {
+		var m Map
+		for _, o := range []Op{{Key: key + "x"}, {Key: "k", Value: value + "x"}} {
+			o.Kind = kind
+			require.Equal(t, Result{Err: TooLarge}, m.Apply(o), kind)
+			require.Empty(t, m.Read(Op{Kind: Scan}).Pairs, kind)
+		}
+		require.Equal(t, Result{Err: OK, Version: 1},
+			m.Apply(Op{Kind: kind, Key: key, Value: value}), kind)
+		require.Equal(t, Result{Err: TooLarge}, m.Apply(Op{Kind: Append, Key: key, Value: "x"}))
+		require.EqualValues(t, 1, m.Read(Op{Kind: Get, Key: key}).Version)
+	}
+}
+
+func TestReadsAndWritesAreNotMistakenForEachOther(t *testing.T) {
+	var m Map
+	for _, kind := range []Kind{Put, PutIf, Append, Delete, 99} {
+		require.Equal(t, Result{Err: BadOp}, m.Read(Op{Kind: kind}), kind)
+	}
+	for _, kind := range []Kind{Get, Scan, Range, 99} {
+		require.Equal(t, Result{Err: BadOp}, m.Apply(Op{Kind: kind}), kind)
+	}
+	require.Empty(t, m.Read(Op{Kind: Scan}).Pairs)
+}

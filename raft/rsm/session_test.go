@@ -31,7 +31,14 @@ func TestSessions(t *testing.T) {
 			model = model[max(0, len(model)-most):]
 		} else {
 			seq, applied := int64(1+r.IntN(5)), false
+			recalled, refusal := ss.Recall(Request{id, seq}, ErrTooLarge)
 			got, err := ss.Do(Request{id, seq}, func() int { applied = true; return step })
+			if applied {
+				require.ErrorIs(t, refusal, ErrTooLarge)
+			} else {
+				require.ErrorIs(t, err, refusal, "Recall answers as Do does")
+				require.Equal(t, got, recalled)
+			}
 			switch {
 			case at < 0:
 				require.ErrorIs(t, err, ErrSessionExpired)
@@ -66,4 +73,23 @@ func TestSessions(t *testing.T) {
 			ss = again
 		}
 	}
+}
+
+// A client may repeat a request in a new session only if the table is sure that it was not
+// executed. That knowledge is bounded.
+func TestDroppedSessionsAreRememberedUpToABound(t *testing.T) {
+	ss := NewSessions[int](1)
+	first := ss.Open(0)
+	errOf := func(seq int64) error {
+		_, err := ss.Do(Request{first, seq}, func() int { return 0 })
+		return err
+	}
+	require.NoError(t, errOf(1))
+	for range maxDropped {
+		ss.Open(0)
+	}
+	require.Equal(t, ErrSessionExpired, errOf(1))
+	require.Equal(t, ErrSessionDropped, errOf(2))
+	ss.Open(0)
+	require.Equal(t, ErrSessionExpired, errOf(2))
 }

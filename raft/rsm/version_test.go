@@ -60,7 +60,8 @@ type sumV3 struct{ sumV2 }
 func (*sumV3) Formats() (int, map[int]Format[amountV2]) { return 3, nil }
 
 // alone starts the only replica of a service, and gives it time to lead.
-func alone[T any](t *testing.T, m Machine[T, T], disk *raft.Persister, limit int) *Server[T, T] {
+func alone[Op, Result any](t *testing.T, m Machine[Op, Result], disk *raft.Persister,
+	limit int) *Server[Op, Result] {
 	s := Start(m, Config{Servers: []*labrpc.ClientEnd{nil}, Persister: disk, MaxRaftState: limit,
 		MaxSessions: 2, Logger: slog.New(slog.DiscardHandler)})
 	t.Cleanup(s.Kill)

@@ -424,3 +424,23 @@ func TestTooLargeIsNoRefusalWhileACallIsUnanswered(t *testing.T) {
 		require.NotErrorIs(t, err, clerk.ErrRefused)
 	})
 }
+
+func TestAskGoesStraightToALeaderThatHasJustJoined(t *testing.T) {
+	withFakes(t, 4, func(f *fakes) {
+		dial := func(number int) *labrpc.ClientEnd { return f.net.Dial("c", fmt.Sprint(number)) }
+		f.servers = clerk.New([]*labrpc.ClientEnd{dial(0), dial(1), dial(2)})
+		f.servers.Follow(dial)
+		f.answers(func(server int) clerk.Answer {
+			a := clerk.Answer{Leader: 3, Voters: []int{3}}
+			if server != a.Leader {
+				a.Refusal = clerk.WrongLeader
+			}
+			return a
+		})
+		_, sent, err := clerk.Ask[Reply](context.Background(), f.servers,
+			clerk.Request{Method: "Fake.Do", Args: &Args{}})
+		require.NoError(t, err)
+		require.Equal(t, []int{0, 3}, f.since())
+		require.Equal(t, 2, sent, "any call may have been executed, so all count")
+	})
+}

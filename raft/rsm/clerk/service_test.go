@@ -1,0 +1,142 @@
+package clerk_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc"
+	"6.824/raft"
+	"6.824/raft/rsm"
+	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
+)
+
+// sum is a machine that adds up its writes. A read returns the sum plus its operation.
+type sum struct{ total int }
+
+func (s *sum) Apply(n int) int                 { s.total += n; return s.total }
+func (s *sum) Read(n int) int                  { return s.total + n }
+func (s *sum) Capture() func() ([]byte, error) { panic("snapshots are off") }
+func (s *sum) Restore([]byte) error            { panic("snapshots are off") }
+
+// Sum is the only server of such a service.
+type Sum struct{ *clerk.Service[int, int] }
+
+// withSum calls f in virtual time, with a server that leads and an end to it.
+func withSum(t *testing.T, f func(*testing.T, *Sum, []*labrpc.ClientEnd)) {
+	synctest.Test(t, func(t *testing.T) {
+		net := labrpc.NewNetwork(labrpc.Options{Settle: synctest.Wait})
+		defer net.Cleanup()
+		net.SetDefault(labrpc.Conditions{Delay: labrpc.Constant(time.Millisecond)})
+		s := &Sum{clerk.NewService(&sum{}, rsm.Config{Servers: []*labrpc.ClientEnd{nil},
+			Persister: raft.MakePersister()})}
+		defer s.Kill()
+		rpcs := labrpc.MakeServer()
+		rpcs.AddService(labrpc.MakeService(s))
+		net.AddServer("server", rpcs)
+		time.Sleep(time.Second)
+		f(t, s, []*labrpc.ClientEnd{net.Dial("client", "server")})
+	})
+}
+
+func TestNoRequestForAnotherClusterIsExecuted(t *testing.T) {
+	withSum(t, func(t *testing.T, s *Sum, _ []*labrpc.ClientEnd) {
+		var own service.Addressee
+		session, err := s.Server.Open(own, 0)
+		require.NoError(t, err)
+		own.Cluster = s.Raft().Identity().Cluster
+		for name, request := range map[string]func(service.Addressee) (int64, error){
+			"Open":     func(to service.Addressee) (int64, error) { return s.Server.Open(to, 0) },
+			"UniqueID": s.Server.UniqueID,
+			"Write": func(to service.Addressee) (int64, error) {
+				n, err := s.Server.Write(to, rsm.Request{Session: session, Seq: 1}, 1)
+				return int64(n), err
+			},
+			"Read": func(to service.Addressee) (int64, error) {
+				var n int
+				err := s.Server.Read(to, new(1), &n)
+				return int64(n), err
+			},
+		} {
+			last := s.Raft().Status().LastIndex
+			n, err := request(service.Addressee{Cluster: own.Cluster + 1})
+			require.ErrorIs(t, err, clerk.ErrWrongCluster, name)
+			require.Zero(t, n, name)
+			require.Equal(t, last, s.Raft().Status().LastIndex, name)
+			n, err = request(own)
+			require.NoError(t, err, name)
+			require.Positive(t, n, name)
+		}
+	})
+}
+
+func TestClientInTheServersProcessSharesItsSessions(t *testing.T) {
+	withSum(t, func(t *testing.T, s *Sum, ends []*labrpc.ClientEnd) {
+		session, err := clerk.Opener(clerk.New(ends), "Sum.Open")(t.Context(), 0)
+		require.NoError(t, err)
+		for range 2 {
+			n, err := s.Submit(t.Context(), rsm.Request{Session: session, Seq: 1}, 10)
+			require.NoError(t, err)
+			require.Equal(t, 10, n)
+		}
+		sums, err := s.ReadAll(t.Context(), []int{1, 2})
+		require.NoError(t, err)
+		require.Equal(t, []int{11, 12}, sums)
+		s.Kill()
+		_, err = s.ReadAll(t.Context(), []int{1})
+		require.Error(t, err)
+	})
+}
+
+// Two first requests may reach different clusters. The client keeps to the one that answers first.
+func TestAnswerOfASecondClusterIsDiscarded(t *testing.T) {
+	withSum(t, func(t *testing.T, s *Sum, ends []*labrpc.ClientEnd) {
+		_, err := s.Server.UniqueID(service.Addressee{}) // the first commit fixes the cluster's ID
+		require.NoError(t, err)
+		c, other := clerk.NewClient[int, int]("Sum", ends), s.Raft().Identity().Cluster+1
+		time.AfterFunc(time.Millisecond/2, func() { c.Expect(other) })
+		n, err := c.Read(t.Context(), 1)
+		require.ErrorIs(t, err, clerk.ErrWrongCluster)
+		require.Zero(t, n)
+		require.Equal(t, other, c.Cluster())
+	})
+}
+
+// A client tells its caller that a write is refused only if no attempt can have been executed.
+func TestEachErrorOfAServerHasItsMeaningAtTheClient(t *testing.T) {
+	retried := context.DeadlineExceeded
+	for _, test := range []struct {
+		server, client error
+		refusal        clerk.Refusal
+		refused        bool
+	}{
+		{rsm.ErrBusy, retried, clerk.Busy, true},
+		{rsm.ErrBadOp, clerk.ErrRefused, clerk.BadOp, true},
+		{rsm.ErrTooLarge, clerk.ErrRefused, clerk.TooLarge, true},
+		{rsm.ErrWrongLeader, retried, clerk.WrongLeader, false},
+		{rsm.ErrStopped, retried, clerk.WrongLeader, false},
+		{rsm.ErrSessionExpired, clerk.ErrExpired, clerk.Expired, false},
+		{rsm.ErrSessionDropped, clerk.ErrExpired, clerk.Dropped, false},
+		{rsm.ErrStale, clerk.ErrExpired, clerk.Expired, false},
+	} {
+		var answer clerk.Answer
+		wrapped := fmt.Errorf("wrapped: %w", test.server)
+		withSum(t, func(_ *testing.T, s *Sum, _ []*labrpc.ClientEnd) {
+			answer = s.Answer(wrapped)
+		})
+		require.Equal(t, test.refusal, answer.Refusal, test.server)
+		require.Equal(t, test.refused, rsm.Refused(wrapped), test.server)
+		withFakes(t, 1, func(f *fakes) {
+			f.answers(func(int) clerk.Answer { return answer })
+			err := f.ask(0, 0, time.Second)
+			require.ErrorIs(t, err, test.client, test.server)
+			require.True(t, test.refused || !errors.Is(err, clerk.ErrRefused), test.server)
+		})
+	}
+}
