@@ -2,6 +2,7 @@ package raft
 
 import (
 	"context"
+	"reflect"
 	"testing"
 	"time"
 
@@ -160,4 +161,35 @@ func TestMembersAreNotShared(t *testing.T) {
 		one.Voters, other.Voters = append(one.Voters, 7), append(other.Voters, 8)
 		require.Equal(t, []int{0, 1, 2, 7}, one.Voters)
 	})
+}
+
+// A transport relies on SenderOf to compare each request of a peer with the caller's certificate.
+func TestSenderOfKnowsTheRequestOfEachHandler(t *testing.T) {
+	rf, handlers := new(Raft), 0
+	for method := range reflect.TypeOf(rf).Methods() {
+		f := method.Type
+		if f.NumIn() != 3 || f.NumOut() != 0 || f.In(2).Kind() != reflect.Pointer {
+			continue
+		}
+		handlers++
+		senderOf := func(id int64, header string) (int, error) {
+			args := reflect.New(f.In(1).Elem())
+			args.Elem().FieldByName("Header").SetString(header)
+			args.Elem().FieldByNameFunc(func(name string) bool {
+				return name == "From" || name == "LeaderID" || name == "CandidateID"
+			}).SetInt(id)
+			return rf.SenderOf(args.Interface())
+		}
+		id, err := senderOf(7, "header")
+		require.NoError(t, err, method.Name)
+		require.Equal(t, 7, id, method.Name)
+		_, err = senderOf(7, "")
+		require.Error(t, err, "%s without a header", method.Name)
+		_, err = senderOf(-1, "header")
+		require.Error(t, err, "%s from no server", method.Name)
+	}
+	require.GreaterOrEqual(t, handlers, 5)
+	id, err := rf.SenderOf(new(int))
+	require.NoError(t, err)
+	require.Equal(t, -1, id)
 }

@@ -136,3 +136,56 @@ func TestCancelInJointConsensus(t *testing.T) {
 	c.settle()
 	require.Equal(t, []MembersChanged{{ID: 1}}, *done)
 }
+
+// A server uses the latest configuration in its log, so it goes back to the previous one if a new
+// leader overwrites that entry (dissertation §4.1).
+func TestOverwrittenConfigurationEnds(t *testing.T) {
+	for _, entriesBefore := range []int{0, 1} {
+		c := running(4, 3, Config{})
+		old := c.hosts[0].node
+		c.cut[0] = true
+		for range entriesBefore {
+			c.step(0, Propose{[]byte("lost")})
+		}
+		c.step(0, ChangeMembers{Members: Members{Voters: []int{0, 1, 2}, Learners: []int{3}}})
+		require.True(t, old.members().has(3))
+		c.run(5 * time.Second)
+		c.cut[0] = false
+		for _, id := range []int{1, 2} { // one of them leads
+			c.step(id, Propose{[]byte("b")})
+		}
+		c.run(5 * time.Second)
+		require.True(t, old.members().Equal(Servers(3)), "%+v", old.members())
+		c.start(0)
+		require.True(t, c.hosts[0].node.members().Equal(Servers(3)), "after a restart")
+	}
+}
+
+// A server that answers, but is always more than an election timeout behind, would hold up every
+// commit that needs its vote (dissertation §4.2.1).
+func TestServerThatNeverCatchesUpGetsNoVote(t *testing.T) {
+	c := running(4, 3, Config{})
+	leader, slow, done := c.hosts[0].node, c.hosts[3].node, c.results()
+	c.step(0, ChangeMembers{ID: 1, Members: Servers(4)})
+	for round := 0; len(*done) == 0; round++ {
+		require.LessOrEqual(t, round, maxRounds)
+		c.cut[3] = true
+		c.run(DefaultElectionTimeout + DefaultHeartbeat)
+		c.cut[3] = false
+		for slow.log.lastIndex() < leader.log.lastIndex() {
+			if len(c.inflight) == 0 {
+				c.timeout(0)
+			}
+			c.settleUntil(func() bool {
+				return len(c.inflight) == 0 || slow.log.lastIndex() == leader.log.lastIndex()
+			})
+		}
+		replies := c.pick(func(p packet) bool { return p.from == 3 })
+		c.step(0, Propose{[]byte("more")})
+		for _, p := range replies {
+			c.deliver(p)
+		}
+	}
+	require.Equal(t, []MembersChanged{{1, ErrBehind}}, *done)
+	require.True(t, leader.members().Equal(Servers(3)))
+}

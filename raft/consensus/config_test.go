@@ -23,6 +23,12 @@ func TestNewValidates(t *testing.T) {
 		"there is no voter": func(c *Config, _ *Restored) {
 			c.Members = Members{Learners: []int{1}}
 		},
+		"invalid ID -3":   func(c *Config, _ *Restored) { c.Members.Learners = []int{-3} },
+		"LeaseDrift 0.5":  func(c *Config, _ *Restored) { c.LeaseDrift = 0.5 },
+		"LeaseDrift -0.1": func(c *Config, _ *Restored) { c.LeaseDrift = -0.1 },
+		"no peer 1 in a cluster of 1": func(c *Config, _ *Restored) {
+			c.Peers, c.Members = 1, Members{}
+		},
 		"Rand is nil": func(c *Config, _ *Restored) { c.Rand = nil },
 		"Heartbeat 100ms must be less than ElectionTimeout 100ms": func(c *Config, _ *Restored) {
 			c.ElectionTimeout = 100 * time.Millisecond

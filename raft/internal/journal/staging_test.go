@@ -35,6 +35,9 @@ func TestJournalStagesSnapshots(t *testing.T) {
 				next = &consensus.Snapshot{Index: last, Term: 1,
 					Data: bytes.Repeat([]byte{byte(r.Uint32())}, r.IntN(6*firstChunk))}
 			case next != nil && d.Stage(next.Data):
+				small := len(next.Data) <= firstChunk
+				require.True(t, small || bytes.Equal(next.Data, store.staged),
+					"a large snapshot is ready only when all its chunks are written")
 				out, next = consensus.Output{Snapshot: next}, nil
 			}
 			require.NoError(t, d.change(out))
