@@ -310,3 +310,33 @@ func TestNewerJournalIsLeftUntouched(t *testing.T) {
 	require.FileExists(t, "mr-out-0")
 	require.FileExists(t, "mr-old-m0-1.1")
 }
+
+func TestJournalWithARecordThatFitsNoTaskIsRefused(t *testing.T) {
+	for _, record := range []tasks.Record{
+		{Op: tasks.OpDone, N: 1, Attempt: 5}, {Op: tasks.OpDone, N: -1, Attempt: 5},
+		{Op: tasks.OpDone, Phase: tasks.Reduce, N: 3, Attempt: 5}, {Op: "later"},
+	} {
+		s := newSite(t, "a")
+		s.cfg.Journal = &memoryJournal{}
+		c, err := NewCoordinator(s.cfg)
+		require.NoError(t, err)
+		c.Kill()
+		require.NoError(t, journal.Append(s.cfg.Journal, []journal.Entry{{Record: record}}))
+		_, err = NewCoordinator(s.cfg)
+		require.ErrorContains(t, err, "journal", "%+v", record)
+	}
+}
+
+// Taking the journal for empty, or going on without it, would lose what has been done.
+func TestJobStaysResumableIfItsJournalCannotBeRewritten(t *testing.T) {
+	s := releasedSite(t, "184a5fc5")
+	obstacle := s.cfg.Journal.(*JournalFile).tempPath()
+	require.NoError(t, os.Mkdir(obstacle, 0o755))
+	_, err := NewCoordinator(s.cfg)
+	require.ErrorContains(t, err, "can't write the journal")
+	require.NoError(t, os.Remove(obstacle))
+	c, err := NewCoordinator(s.cfg)
+	require.NoError(t, err)
+	require.Equal(t, 1, c.Stats().Done[tasks.Reduce])
+	require.NoError(t, c.Close())
+}

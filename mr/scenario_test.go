@@ -2,6 +2,14 @@ package mr_test
 
 import "testing"
 
+func TestNoScenarioIsSkipped(t *testing.T) {
+	for _, sc := range suite.Scenarios {
+		if sc.Skip != "" {
+			t.Errorf("%s: %s", sc.Name, sc.Skip)
+		}
+	}
+}
+
 func TestWordCount(t *testing.T)            { suite.Test(t) }
 func TestMoreWorkersThanTasks(t *testing.T) { suite.Test(t) }
 func TestOneOfEach(t *testing.T)            { suite.Test(t) }

@@ -243,3 +243,21 @@ func BenchmarkCollect(b *testing.B) {
 	}
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/float64(len(words)), "ns/pair")
 }
+
+// Each block of a region is valid, but the region is another's, as after a misdirected write.
+func TestSwappedRegionsAreNoticed(t *testing.T) {
+	d := dir(t)
+	cfg := Config{Reduces: 2, Partition: func(key string, _ int) int { return int(key[0] - 'a') }}
+	names, _ := collect(t, d, cfg, []pair{{"a", "1"}, {"b", "2"}})
+	b, err := os.ReadFile(d.Path(names[0]))
+	require.NoError(t, err)
+	size := (len(b) - tailSize - 2*entrySize) / 2
+	swapped := slices.Concat(b[size:2*size], b[:size], b[2*size:])
+	require.NoError(t, os.WriteFile(d.Path(names[0]), swapped, 0o644))
+	m, err := Merge(d, "r", names, 0)
+	require.NoError(t, err)
+	for m.Next() {
+	}
+	require.ErrorAs(t, m.Err(), new(*BadFile))
+	require.NoError(t, m.Close())
+}
