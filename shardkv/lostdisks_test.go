@@ -33,6 +33,7 @@ func init() {
 	add("TestWipedRecipient", wipedRecipient, "a lost group's shards survive if they have a copy")
 	add("TestReplay", replay, "a wiped group serves no shard while it replays old configurations")
 	add("TestRecentBackup", recentBackup, "a backup that nobody can detect deletes no real copy")
+	add("TestBackupOfRecipient", backupOfRecipient, "it awaits shards that the sender has deleted")
 	add("TestAbandonedDisks", abandonedDisks, "disks whose loss was accepted undo no later write")
 	add("TestFollowerOfNewGroup", followerOfNewGroup, "it can lead without the controller")
 	add("TestRetiredGroup", retiredGroup, "a group's disks are deleted as soon as that is allowed")
@@ -46,6 +47,7 @@ func TestRecentBackup(t *testing.T)   { suite.Test(t) }
 func TestRetiredGroup(t *testing.T)   { suite.Test(t) }
 
 func TestAbandonedDisks(t *testing.T)     { suite.Test(t) }
+func TestBackupOfRecipient(t *testing.T)  { suite.Test(t) }
 func TestFollowerOfNewGroup(t *testing.T) { suite.Test(t) }
 
 // swap restarts a server on another disk, and returns the disk that it had.
@@ -163,6 +165,29 @@ func recentBackup(s *site) {
 	s.acceptLoss(1)
 	s.must(s.admin.Leave(soon(), []int{1}))
 	require.True(s, s.Eventually(10*time.Second, func() bool { return s.dispensable(1) }))
+}
+
+// The controller hears nothing of the group between its backup and the restore, so only the
+// sender's progress shows the loss.
+func backupOfRecipient(s *site) {
+	g := s.groups[2]
+	release := s.holdShards()
+	s.join(2, "g2/0")
+	s.Sleep(3 * time.Second)
+	backup := g.disks[0].Copy()
+	heal := s.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+		return labrpc.Verdict{Drop: m.From == "g2/0" && m.To == "ctrler/0"}
+	})
+	release()
+	s.Sleep(3 * time.Second)
+	s.expect("v")
+	g.swap(backup)
+	heal()
+	s.expectLoss(2, "received before")
+	s.expectUnavailable("1")
+	s.acceptLoss(2)
+	_, _, err := s.client.Get(soon(), "1")
+	require.ErrorIs(s, err, shardkv.ErrNotFound)
 }
 
 func abandonedDisks(s *site) {

@@ -207,3 +207,42 @@ func TestSnapshot(t *testing.T) {
 	require.Equal(t, b, again)
 	require.Error(t, restored.Restore([]byte("x")))
 }
+
+// The sender deletes its copy of a shard once that is confirmed. So a group confirms only the copy
+// that it has, and it has all of one copy, however the pieces of two copies arrive.
+func TestOnlyTheCopyThatHasArrivedIsConfirmed(t *testing.T) {
+	const i = 3
+	var copies [2]*shard
+	for n := range copies {
+		m := machineOf(1)
+		m.Apply(assigns(1, 1))
+		m.Apply(puts(m, keyOf(i), strings.Repeat(fmt.Sprint(n), 40)))
+		copies[n] = m.shards[i]
+	}
+	for seed := range uint64(20) {
+		r, m := rand.New(rand.NewPCG(seed, 1)), machineOf(2)
+		m.Apply(assigns(1, 1))
+		m.Apply(assigns(2, 2))
+		var next [2]cursor
+		send := func(n int) result {
+			got := m.Apply(op{Kind: install, Shard: i, Num: 2, Piece: copies[n].cut(next[n], 30),
+				Origin: origin{GID: 1, Stamp: int64(1 + n)}})
+			next[n] = got.Next
+			return got
+		}
+		n := 0
+		for ; !send(n).Next.End; n = r.IntN(2) {
+			require.Equal(t, Awaiting, m.states[i])
+		}
+		for range 2 {
+			require.Equal(t, refused(errNotThisCopy, 0), send(1-n))
+			next[n] = cursor{}
+			require.True(t, send(n).Next.End, "the confirmation may have been lost")
+			require.Equal(t, copies[n].cut(cursor{}, math.MaxInt), installs(m, i, 2).Piece)
+			snapshot, err := m.Capture()()
+			require.NoError(t, err)
+			m = machineOf(2)
+			require.NoError(t, m.Restore(snapshot))
+		}
+	}
+}
