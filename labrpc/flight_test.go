@@ -1,6 +1,8 @@
 package labrpc
 
 import (
+	"cmp"
+	"slices"
 	"testing"
 	"time"
 
@@ -54,6 +56,31 @@ func TestIntercept(t *testing.T) {
 				<-done
 				require.Equal(t, c.got, h.got)
 			})
+		})
+	}
+}
+
+func TestInterceptLeavesTheOtherMessagesOnTheirWay(t *testing.T) {
+	for victim := range 20 {
+		simulate(t, 1, func(t *testing.T, n *Network) {
+			n.SetDefault(Conditions{Delay: Uniform(time.Millisecond, 100*time.Millisecond)})
+			e, _, log := pair(n)
+			var listed []Event
+			n.At(time.Now().Add(40*time.Millisecond), "", func() {
+				listed = n.InFlight()
+				assert.True(t, n.Intercept(listed[victim], Verdict{Drop: true}))
+			})
+			require.Equal(t, 29, many(e, 30))
+			require.True(t, slices.IsSortedFunc(listed,
+				func(a, b Event) int { return cmp.Compare(a.N, b.N) }))
+			history, arrival := log.history(), map[EventKind]EventKind{
+				Sent: Delivered, Replied: Returned}
+			for i, m := range listed {
+				arrived := slices.ContainsFunc(history, func(h moment) bool {
+					return h.n == m.N && h.kind == arrival[m.Kind] && h.at == m.Due.Sub(log.start)
+				})
+				require.Equal(t, i != victim, arrived, "%+v", m)
+			}
 		})
 	}
 }

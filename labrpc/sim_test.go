@@ -218,3 +218,43 @@ func TestOneSeedOneHistory(t *testing.T) {
 	require.False(t, slices.Equal(want, gossipHistory(t, 2)),
 		"another seed must give another history")
 }
+
+// The Go scheduler decides which of several identical calls is the first, so that must not matter.
+func TestIdenticalCallsShareOneFate(t *testing.T) {
+	type fate struct {
+		ok   bool
+		took time.Duration
+	}
+	seen := map[bool]bool{}
+	for seed := range int64(20) {
+		simulate(t, seed, func(t *testing.T, n *Network) {
+			n.Reliable(false)
+			e, _, _ := pair(n)
+			fates, start := make([]fate, 5), time.Now()
+			var calls sync.WaitGroup
+			for i := range fates {
+				calls.Go(func() {
+					ok := e.Call("counter.Add", 1, new(int))
+					fates[i] = fate{ok, time.Since(start)}
+				})
+			}
+			calls.Wait()
+			require.Len(t, slices.Compact(slices.Clone(fates)), 1, "seed %d: %v", seed, fates)
+			seen[fates[0].ok] = true
+		})
+	}
+	require.Len(t, seen, 2, "some calls succeed, and some fail")
+}
+
+func TestRedirectAffectsOnlyLaterCalls(t *testing.T) {
+	simulate(t, 1, func(t *testing.T, n *Network) {
+		n.SetDefault(Conditions{Delay: Constant(time.Second)})
+		e, old, _ := pair(n)
+		next := serve(n, "c")
+		n.At(time.Now().Add(time.Millisecond), "", func() { n.Redirect(e, "c") })
+		for i := range 2 {
+			require.True(t, e.Call("counter.Add", i, new(int)))
+		}
+		require.Equal(t, [][]int{{0}, {1}}, [][]int{old.seen(), next.seen()})
+	})
+}
