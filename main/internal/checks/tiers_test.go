@@ -106,16 +106,7 @@ func buildSuite(t *testing.T, lab string) suite {
 	build.Dir = root
 	out, err := build.CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	files, err := filepath.Glob(filepath.Join(s.dir, "*_test.go"))
-	require.NoError(t, err)
-	scenario := regexp.MustCompile(`func (Test\w+)\(t \*testing\.T\)\s*\{\s*suite\.Test\(`)
-	for _, file := range files {
-		source, err := os.ReadFile(file)
-		require.NoError(t, err)
-		for _, m := range scenario.FindAllSubmatch(source, -1) {
-			s.tests = append(s.tests, string(m[1]))
-		}
-	}
+	s.tests = namesIn(t, lab+"/*_test.go", scenarioTest)
 	return s
 }
 
