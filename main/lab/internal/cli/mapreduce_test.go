@@ -49,8 +49,9 @@ func TestCorrectMapReducePasses(t *testing.T) {
 	src := filepath.Join(mapReduce(t, ""), "src")
 	out := runIn(t, command.Success, filepath.Join(src, "mr"), "run")
 	require.Contains(t, out, "so the tests of 2022 apply): mr\n")
-	require.Regexp(t, `(?s)TestCrashWorker +ok .*TestFreezes +ok `, out)
-	require.Regexp(t, `TestWc +ok +1 `, runIn(t, command.Success, src, "run", "-seeds=1"))
+	require.Regexp(t, `\n  1: MapReduce +ok .* 7 of 7 passed\n`, out)
+	require.Regexp(t, `(?s)TestWc +ok +1 .*TestCrashWorker +ok .*TestFreezes +ok `,
+		runIn(t, command.Success, src, "run", "-seeds=1", "-v"))
 	require.Contains(t, runIn(t, command.Success, src, "list", "mr"), "7 scenarios from the")
 }
 
@@ -200,7 +201,7 @@ func TestNewMapReduceIsSimulated(t *testing.T) {
 	replayed(t, out)
 
 	loose(t, mapReduce(t, ""), dir)
-	require.Regexp(t, `TestKills +ok +1 `, runIn(t, command.Success, dir, "run", "-seeds=1"))
+	require.Regexp(t, `TestKills +ok +1 `, runIn(t, command.Success, dir, "run", "-seeds=1", "-v"))
 	r := graded(t, dir, "mr")
 	require.Equal(t, []any{100.0, 7, ""}, []any{r.Points, r.CourseTests, r.Note})
 }

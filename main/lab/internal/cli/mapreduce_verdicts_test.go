@@ -48,7 +48,7 @@ func TestOutputThatItsOwnerCannotReadFails(t *testing.T) {
 
 func TestKillsAndFreezesCountAsFaults(t *testing.T) {
 	tier.Long(t, buildsCode)
-	out, _ := onCode(t, command.Success, mapReduce(t, ""), "run", "mr", "-seeds=3")
+	out, _ := onCode(t, command.Success, mapReduce(t, ""), "run", "mr", "-seeds=3", "-v")
 	for _, name := range []string{"TestCrashWorker", "TestKills", "TestFreezes"} {
 		require.Regexp(t, name+` +ok .* [1-9]\d*\n`, out)
 	}
@@ -121,7 +121,7 @@ func TestRunOfAllLabsNoticesWhatOnlyARunShows(t *testing.T) {
 		_, out, errOut := labIn(t, t.Context(), moduleDir, "run", "-code", dir, "-seeds=1", flag)
 		require.Contains(t, strings.Join(strings.Fields(out), " "), ": os.Stat of /proc/self",
 			errOut)
-		require.NotRegexp(t, `TestWc +ok`, out, flag)
+		require.NotRegexp(t, `TestWc +ok|1: MapReduce`, out, flag)
 		require.Regexp(t, want, out, flag)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
 	"6.824/main/internal/doctest"
@@ -23,6 +24,13 @@ func TestManualQuotesAVerdict(t *testing.T) {
 	tier.Long(t, "it builds a lab")
 	const command = "lab run raft/TestBasicAgree2B -seeds 5"
 	doctest.Check(t, "main/docs/run.md", command, outputOf(t, command))
+}
+
+func TestManualQuotesTheRowsOfParts(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := without(t, repository(t, "interleavings", ""), contract.Snapshots)
+	out, _ := onCode(t, command.Success, dir, "run", "raft", "-seeds=1")
+	doctest.Check(t, "main/docs/run.md", "lab run raft -seeds 1 -code DIR", out)
 }
 
 func TestReadmeQuotesAReport(t *testing.T) {

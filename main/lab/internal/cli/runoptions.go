@@ -76,7 +76,7 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 	f.BoolVar(&o.save, "save", false,
 		"save shrunk failures in the suite's testdata/regressions, which go test runs first")
 	f.BoolVar(&o.verbose, "v", false,
-		"if a seed fails, print all scenarios and up to three whole reports, not one screen")
+		"print a row for each scenario, and if seeds fail up to three whole reports")
 	o.hint = newHintFlags(f)
 	f.StringVar(&o.what.Code, "code", "", codeUsage)
 	f.IntVar(&o.what.Year, "year", 0,

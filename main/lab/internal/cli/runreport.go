@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"6.824/main/internal/progress"
+	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/lastrun"
 	"6.824/main/lab/internal/reach"
 	"6.824/main/lab/internal/report"
@@ -33,7 +34,7 @@ func (r *seedRun) report(ctx context.Context) error {
 		Partial: r.limit > 0 && slices.ContainsFunc(tallies, notRun),
 		Race:    r.race, Notes: r.notes, Short: !r.verbose, Users: !areReferences(r.all),
 		Broken: ws.Broken, Processes: asProcesses, Changes: r.headlines(ctx, r.changes)}
-	v.NoCourse, v.Unreached = r.moduleLab() != "", reach.Gaps(tallies)
+	v.NoCourse, v.Labs, v.Unreached = r.moduleLab() != "", r.labs(), reach.Gaps(tallies)
 	if r.guide != nil {
 		r.guide.progress.PrintLead(out)
 		r.guideVerdict(&v)
@@ -60,6 +61,26 @@ func (r *seedRun) report(ctx context.Context) error {
 		fmt.Fprintln(out, out.Say("That was the library's code, not yours."))
 	}
 	return v.Err()
+}
+
+// labs returns the suites that get a row for each part: those that have tested a whole lab or a
+// whole part of a user's code.
+func (r *seedRun) labs() (all []report.Lab) {
+	if r.verbose || r.share.N > 1 || r.what.Own || r.what.Without != nil || r.what.IsLibraryCode() {
+		return nil
+	}
+	// A suite of the user's may have the name of a lab, but its scenarios then go beyond it.
+	inRubric := func(sc testbin.Scenario) bool {
+		return !slices.Contains([]string{"", "beyond"}, grade.OwnPart(sc))
+	}
+	for _, o := range r.all {
+		l := report.Lab{Binary: o.Binary, Scenarios: o.Scenarios, Part: o.Part}
+		if o.Conformance == "" && !o.Narrowed && slices.ContainsFunc(r.tallies, l.Has) &&
+			(o.Part != "" || slices.ContainsFunc(o.Scenarios, inRubric)) {
+			all = append(all, l)
+		}
+	}
+	return all
 }
 
 // effort returns the time for shrinking a failure, and the number of processes for the

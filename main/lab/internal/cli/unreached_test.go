@@ -23,6 +23,7 @@ func withUnreached(t *testing.T) string {
 }
 
 func TestGreenRunNamesCodeThatNeverRan(t *testing.T) {
+	tier.Long(t, buildsCode)
 	dir := withUnreached(t)
 	out, _ := onCode(t, command.Success, dir, "run", "raft/TestInitialElection2A", "-seeds=2")
 	require.Regexp(t, `\nnever ran: resign \(raft.go:\d+\), `, out)

@@ -11,9 +11,12 @@ import (
 // A test earns its points in one part, but lab run tests a part with every scenario that the part
 // and the earlier ones are enough for. This file says which those are.
 
+// PartsOf returns the parts that a scenario's lab has in [Default]. They must not be changed.
+func PartsOf(sc contract.Scenario) []Part { return defaults()[labOf(sc)] }
+
 // place returns the position of a part in a scenario's lab, -1 if the lab has no such part.
 func place(sc contract.Scenario, part string) int {
-	return slices.IndexFunc(defaults()[labOf(sc)], func(p Part) bool { return p.Name == part })
+	return slices.IndexFunc(PartsOf(sc), func(p Part) bool { return p.Name == part })
 }
 
 func labOf(sc contract.Scenario) string { return strings.TrimSuffix(sc.Suite, "2024") }

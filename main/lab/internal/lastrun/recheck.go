@@ -77,6 +77,9 @@ func (r *Recheck) search(ctx context.Context, t *runner.Tally, before Sighting) 
 		}
 		r.passed[t] += more.Done - more.Failed
 		r.idle[t] += more.Untried
+		for block, n := range more.Ran { // or the verdict would say that no seed has run it
+			t.Ran[block] += n
+		}
 	}
 	seeds = t.Done + r.passed[t] - t.Untried - r.idle[t]
 	return nil, seeds, seeds >= need

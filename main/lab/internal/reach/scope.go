@@ -20,7 +20,7 @@ var topics = []struct {
 	suite, name string // "" means all labs
 	words       *regexp.Regexp
 }{
-	{"raft", "log", regexp.MustCompile(`(?i)log|(^|[^d])entr|commit|appl|index|conflict`)},
+	{"raft", "log", regexp.MustCompile(`(?i)log|(^|[^d])entr|commit|appl|index|match|conflict`)},
 	{"raft", "persistence", regexp.MustCompile(`(?i)(read|load)_?(persist|state)|restore|decode`)},
 	{"", "snapshots", regexp.MustCompile(`(?i)snap|compact|include|maxraft`)},
 	{"pow", "disk", regexp.MustCompile(`(?i)disk|load|restore`)},
@@ -44,11 +44,9 @@ func scopeOf(tallies []*runner.Tally) scope {
 	for _, topic := range topics {
 		about := func(t *runner.Tally) bool {
 			sc := t.Job.Scenario
-			return sc.About.Has(contract.Part(topic.name)) ||
-				grade.PartOf(sc.Suite, sc.Name) == topic.name
+			return sc.About.Has(contract.Part(topic.name)) || grade.OwnPart(sc) == topic.name
 		}
-		applies := topic.suite == first.Suite ||
-			topic.suite == "" && slices.Contains(grade.Labs(), first.Suite)
+		applies := topic.suite == first.Suite || topic.suite == "" && grade.PartsOf(first) != nil
 		if applies && !s.binary.Own && !slices.ContainsFunc(tallies, about) {
 			s.unasked = append(s.unasked, topic.words)
 		}

@@ -9,8 +9,8 @@ import (
 	"6.824/main/lab/internal/runner"
 )
 
-// table returns a row for each scenario that has run.
-func (v *Verdict) table(out screen.Screen) *table.Table {
+// printTable prints a row for each scenario that has run, except those of [Verdict.Labs].
+func (v *Verdict) printTable(out screen.Screen) {
 	t := table.New(
 		table.Column{Head: out.Say("scenario"), Gives: 20},
 		table.Column{Head: out.Say("verdict")},
@@ -24,7 +24,8 @@ func (v *Verdict) table(out screen.Screen) *table.Table {
 		table.Column{Head: out.Say("faults"), Right: true, Spare: true})
 	suite, notRun := "", v.notRun()
 	for _, tally := range v.Tallies {
-		if slices.Contains(notRun, tally) {
+		if slices.Contains(notRun, tally) ||
+			slices.ContainsFunc(v.Labs, func(l Lab) bool { return l.Has(tally) }) {
 			continue
 		}
 		sc := tally.Job.Scenario
@@ -40,7 +41,9 @@ func (v *Verdict) table(out screen.Screen) *table.Table {
 			number.Seconds(tally.Virtual), number.Seconds(tally.Wall), number.Rate(tally.Rate()),
 			number.Count(tally.Messages), number.Count(tally.Lost), number.Count(tally.Faults))
 	}
-	return t
+	if suite != "" {
+		t.Print(out)
+	}
 }
 
 // VerdictOn returns the verdict on one scenario.

@@ -45,6 +45,7 @@ type Verdict struct {
 	Notes       []string // on the code; see printCourse
 	Changes     Changes
 	Unreached   []reach.Gap // printed if all is well
+	Labs        []Lab       // only for a verdict that is Short
 
 	// Own has what the repository's own tests say about failed scenarios.
 	Own       map[*runner.Tally]grade.Opinion
@@ -125,7 +126,8 @@ func (v *Verdict) Print(out screen.Screen) {
 	}
 	n := len(v.notRun())
 	if n < len(v.Tallies) && !(v.guided && v.Short) {
-		v.table(out).Print(out)
+		v.printParts(out)
+		v.printTable(out)
 	}
 	faint := func(format string, args ...any) {
 		fmt.Fprintln(out, out.Paint(screen.Faint, out.Say(format, args...)))

@@ -34,6 +34,8 @@ type Built struct {
 	Options   gotool.BuildOptions // with which Binary was built
 	Repo      *course.Repo        // nil unless a suite of ours runs code for the course
 	Unwritten []contract.Part     // the parts of the lab that the code lacks so far
+	Part      string              // of the rubric, if the scenarios are those that test one
+	Narrowed  bool                // a name or a pattern has left out some of its scenarios
 
 	bundle *mutants.Bundle // the mutants that are compiled into Binary, if any
 }
@@ -226,7 +228,7 @@ func (o *Built) only(name string) error {
 		}
 	}
 	if len(chosen) > 0 {
-		o.Scenarios = chosen
+		o.Scenarios, o.Narrowed = chosen, len(chosen) < len(o.Scenarios)
 		return nil
 	}
 	if glob := strings.ReplaceAll(name, ".*", "*"); glob != name { // as in go test -run

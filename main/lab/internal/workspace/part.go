@@ -232,15 +232,17 @@ func (s *Subject) narrow(o *Built, lab string) {
 	keeps := func(sc testbin.Scenario) bool { return p.has(lab, sc.Name, s.Own) }
 	runs := func(sc testbin.Scenario) bool { return keeps(sc) && sc.Skip == "" }
 	i := slices.IndexFunc(p.meanings[0], func(n grade.Named) bool { return n.Lab == lab })
+	if i >= 0 {
+		o.Part = p.meanings[0][i].Part
+	}
 	switch {
 	case lab == "mr" && (s.Own || o.Binary.Code == ""):
 		// The parts of mr name neither a repository's own tests nor those of our reference.
 		keeps = func(testbin.Scenario) bool { return p.has(lab, "TestWc", false) }
 	case s.Own || i < 0:
 	case slices.ContainsFunc(o.Scenarios, runs): // or the others would hide that it is not written
-		name := p.meanings[0][i].Part
-		o.leaveOut(grade.Later(name, o.Scenarios))
-		keeps = func(sc testbin.Scenario) bool { return grade.Tests(name, sc) }
+		o.leaveOut(grade.Later(o.Part, o.Scenarios))
+		keeps = func(sc testbin.Scenario) bool { return grade.Tests(o.Part, sc) }
 	}
 	o.Scenarios = slices.DeleteFunc(o.Scenarios,
 		func(sc testbin.Scenario) bool { return !keeps(sc) })
