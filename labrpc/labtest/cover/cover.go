@@ -1,8 +1,7 @@
 // Package cover, for adapters, notes which blocks of a user's code run. It is called by the code
 // that the lab command instruments, and is exported only for that.
 //
-// Go's own coverage would not do: it can't tell the seeds of a process apart, and with -race its
-// counters synchronize goroutines, which hides data races.
+// Go's own coverage can't tell the seeds of a process apart.
 package cover
 
 import (
@@ -22,14 +21,13 @@ var (
 // Enable declares that the binary has calls of [Mark].
 func Enable() { enabled.Store(true) }
 
-// Mark notes that the block with a number runs.
+// Mark notes that the block with a number runs. Code that is built with -race must not call it:
+// the race detector takes it for synchronization, and would miss data races.
 func Mark(block uint) {
 	word, bit := &marks[block%Capacity/64], uint64(1)<<(block%64)
-	hideFromRace()
 	if word.Load()&bit == 0 {
 		word.Or(bit)
 	}
-	showToRace()
 }
 
 // Take returns the blocks that have run since the last call, in order. It returns nil if it can't

@@ -86,11 +86,11 @@ func (t Tool) instrument(dir string, opt BuildOptions, blocks *[]instrument.Bloc
 	return base.write(dir, texts)
 }
 
-// marks reports whether the blocks of a package get marks. The user's module may have a version of
-// the kit that knows none.
+// marks reports whether the blocks of a package get marks. With -race they would hide data races,
+// and the user's module may have a version of the kit that knows none.
 func (opt BuildOptions) marks(importPath string) bool {
 	all, _ := opt.packages() // the caller has seen the error
-	return opt.OnBlocks != nil && !opt.Debug && underTest(importPath, false) &&
+	return opt.OnBlocks != nil && !opt.Race && !opt.Debug && underTest(importPath, false) &&
 		!strings.Contains(importPath, "test/tiny") && slices.ContainsFunc(all,
 		func(p dependency) bool { return p.ImportPath == instrument.CoverPackage })
 }

@@ -1,6 +1,0 @@
-//go:build !race
-
-package cover
-
-func hideFromRace() {}
-func showToRace()   {}
