@@ -1,10 +1,12 @@
 package traps
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -37,15 +39,15 @@ func TestCaught(t *testing.T) {
 func tryPatches(t *testing.T, lab string, l *list, entries []*entry) {
 	a := readAssignment(t, lab)
 	unpatched, patched := buildAll(t, lab, readSolution(t, l.solution), entries)
-	stepOf := map[int]place{}
+	var leads []lead // for each job of the plan
 	for i := range unpatched.plan() {
-		stepOf[i] = unpatched.stepOf(t, i)
+		leads = append(leads, unpatched.leadOf(t, i))
 	}
-	// plan saves seeds in all steps but one.
+	// plan saves seeds in the jobs that don't lead to a step.
 	plan := func(m module, inFull place) []runner.Job {
 		jobs := m.plan()
 		for i, job := range jobs {
-			if l.seeds > 0 && stepOf[i] != inFull {
+			if l.seeds > 0 && !leads[i].reaches(inFull) {
 				jobs[i].Seeds = min(job.Seeds, l.seeds)
 			}
 		}
@@ -53,9 +55,9 @@ func tryPatches(t *testing.T, lab string, l *list, entries []*entry) {
 	}
 	t.Run("unpatched", func(t *testing.T) {
 		t.Parallel()
-		next, red := unpatched.follow(t, plan(unpatched, place{}))
-		if red != nil || l.seeds == 0 { // with fewer seeds, a step may count as untested
-			require.Zero(t, next, describe(red))
+		got, red := unpatched.follow(t, plan(unpatched, place{}), failFast, anyJob)
+		if len(red) > 0 || l.seeds == 0 { // with fewer seeds, a step may count as untested
+			require.Zero(t, got, describe(red...))
 		}
 	})
 	for i, e := range entries {
@@ -63,12 +65,14 @@ func tryPatches(t *testing.T, lab string, l *list, entries []*entry) {
 			t.Parallel()
 			at := fmt.Sprintf("%s:%d", listFile(lab), e.line)
 			want, _ := e.step()
-			next, red := patched[i].follow(t, plan(patched[i], want))
-			if red == nil || next != want {
-				t.Fatalf("%s: the patch must be red first in %v\nnext: %v\n%s", at, want, next,
-					describe(red))
+			opt, decides := howToStop(leads, want)
+			got, reds := patched[i].follow(t, plan(patched[i], want), opt, decides)
+			if len(reds) == 0 || !got.reaches(want) {
+				t.Fatalf("%s: the patch must lead to %v\nnext: %v; read: %v\n%s", at, want,
+					got.next, got.about, describe(reds...))
 			}
-			t.Logf("%v: %s", next, describe(red))
+			t.Logf("%v: %s", got.next, describe(reds...))
+			red := reds[0]
 			requireInnocent(t, unpatched, red)
 			for _, c := range e.claims {
 				for _, name := range testName.FindAllString(a.traps[c], -1) {
@@ -79,6 +83,18 @@ func tryPatches(t *testing.T, lab string, l *list, entries []*entry) {
 			}
 		})
 	}
+}
+
+var failFast = runner.Options{FailFast: true}
+
+// howToStop returns how to run as little as it takes to see whether a run leads to a step. The
+// first failure decides, unless a whole part runs tests that this later step explains.
+func howToStop(leads []lead, step place) (opt runner.Options, decides func(job int) bool) {
+	if !slices.ContainsFunc(leads, func(l lead) bool { return l.next != step && l.about == step }) {
+		return failFast, anyJob
+	}
+	return runner.Options{MaxFailures: 1},
+		func(job int) bool { return !*allSeeds && leads[job].reaches(step) }
 }
 
 var testName = regexp.MustCompile(`\bTest[A-Z]\w*`)
@@ -104,19 +120,20 @@ func requireInnocent(t *testing.T, unpatched module, red *runner.Tally) {
 }
 
 func run(t *testing.T, job runner.Job) *runner.Tally {
-	tallies, err := runner.Run(t.Context(), []runner.Job{job}, runner.Options{FailFast: true})
+	tallies, err := runner.Run(t.Context(), []runner.Job{job}, failFast)
 	require.NoError(t, err)
 	return tallies[0]
 }
 
-// describe says why a tally is red.
-func describe(red *runner.Tally) string {
-	switch {
-	case red == nil:
-		return "no scenario fails"
-	case red.First == nil:
-		return red.Job.Scenario.Name + ": " + red.Vacuous()
+// describe says why tallies are red.
+func describe(reds ...*runner.Tally) string {
+	var lines []string
+	for _, red := range reds {
+		why := red.Vacuous()
+		if f := red.First; f != nil {
+			why = fmt.Sprintf("seed %d of %d: %s", f.Seed, max(red.Job.Scenario.Seeds, 1), f.Rule())
+		}
+		lines = append(lines, red.Job.Scenario.Name+", "+why)
 	}
-	return fmt.Sprintf("%s, seed %d of %d: %s", red.Job.Scenario.Name, red.First.Seed,
-		max(red.Job.Scenario.Seeds, 1), red.First.Rule())
+	return cmp.Or(strings.Join(lines, "\n"), "no scenario fails")
 }

@@ -1,6 +1,7 @@
 package traps
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -28,6 +29,7 @@ import (
 
 // A module is a module of lab new with the small solution in it, built as lab run builds it.
 type module struct {
+	page      string // the file with the assignment
 	parts     []skeleton.Part
 	binary    testbin.Binary
 	scenarios []testbin.Scenario
@@ -66,7 +68,8 @@ func build(t *testing.T, lab string, files map[string]string) module {
 	ws, all, err := subject.Open(t.Context(), gotool.BuildOptions{}, screen.Plain(io.Discard))
 	require.NoError(t, err)
 	t.Cleanup(ws.Close)
-	m := module{skeleton.Parts(lab, words.English), all[0].Binary, all[0].Scenarios}
+	m := module{filepath.Join(dir, skeleton.Page), skeleton.Parts(lab, words.English),
+		all[0].Binary, all[0].Scenarios}
 	m.binary.Traces = os.DevNull
 	m.binary.Flags = append(m.binary.Flags, "-lab.patience=10s") // some patches freeze a run
 	return m
@@ -110,40 +113,67 @@ func (m module) plan() (jobs []runner.Job) {
 	return steps.New(m.parts, m.scenarios).Plan(jobs, func(runner.Job) bool { return true })
 }
 
-var nextLine = regexp.MustCompile(`(?m)^Next: part (\w+), step (\d+) `)
+// A lead is where the end of lab run sends a learner.
+type lead struct {
+	next  place // the step to work on; zero if all are green
+	about place // a later step that "Next" says to read for the test that fails; else next
+}
 
-// follow runs jobs in the order of the assignment, up to the first failure. It returns the step
-// that lab run then names as the next, if any, and the tally that is red, if any.
-func (m module) follow(t *testing.T, plan []runner.Job) (next place, red *runner.Tally) {
+func (l lead) reaches(step place) bool { return l.next == step || l.about == step }
+
+// follow runs jobs in the order of the assignment. It returns where lab run then leads, and the
+// tallies that are red. It stops early when a job fails whose index decides.
+func (m module) follow(t *testing.T, plan []runner.Job, opt runner.Options,
+	decides func(job int) bool) (lead, []*runner.Tally) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
+	opt.Notify = func(job int, _, now runner.Snapshot) {
+		if now.Failed > 0 && decides(job) {
+			stop()
+		}
+	}
 	progress := steps.New(m.parts, m.scenarios)
-	tallies, err := progress.Run(ctx, plan, func(runner.Job) bool { return true },
-		runner.Options{FailFast: true, Notify: func(_ int, _, now runner.Snapshot) {
-			if now.Failed > 0 {
-				stop() // lab run would go on with later parts, which can't change the next step
-			}
-		}})
+	tallies, err := progress.Run(ctx, plan, func(runner.Job) bool { return true }, opt)
 	if ctx.Err() == nil {
 		require.NoError(t, err)
 	}
-	if i := slices.IndexFunc(tallies, isRed); i >= 0 {
-		red = tallies[i]
-	}
 	var out strings.Builder
-	progress.Print(screen.Plain(&out), steps.Module{})
-	if line := nextLine.FindStringSubmatch(out.String()); line != nil {
-		next.part = line[1]
-		next.step, _ = strconv.Atoi(line[2])
+	progress.Print(screen.Plain(&out), steps.Module{Page: m.page})
+	return m.leadIn(t, out.String()),
+		slices.DeleteFunc(tallies, func(t *runner.Tally) bool { return !isRed(t) })
+}
+
+func anyJob(int) bool { return true }
+
+var (
+	readLine    = regexp.MustCompile(`(?m)^  read  .*:(\d+)(?:,.*)?$`)
+	stepHeading = regexp.MustCompile(`^#### Step (\d+): `)
+)
+
+// leadIn follows the lines "read" of an output into the README, as a learner does.
+func (m module) leadIn(t *testing.T, output string) (l lead) {
+	text, err := os.ReadFile(m.page)
+	require.NoError(t, err)
+	for _, read := range readLine.FindAllStringSubmatch(output, -1) {
+		number, _ := strconv.Atoi(read[1])
+		for _, line := range strings.Split(string(text), "\n")[:number] {
+			if part := partHeading.FindStringSubmatch(line); part != nil {
+				l.about.part = part[1]
+			} else if step := stepHeading.FindStringSubmatch(line); step != nil {
+				l.about.step, _ = strconv.Atoi(step[1])
+			}
+		}
+		l.next = cmp.Or(l.next, l.about)
 	}
-	return next, red
+	require.Equal(t, l.next != place{}, strings.Contains(output, "\nNext: "), output)
+	return l
 }
 
 func isRed(t *runner.Tally) bool { return t.Failed > 0 || t.Vacuous() != "" }
 
-// stepOf returns the step to which lab run leads if only one job of the plan fails. Nothing runs,
+// leadOf returns where lab run leads if only one job of the plan fails. Nothing runs,
 // since all jobs come with their results.
-func (m module) stepOf(t *testing.T, failing int) place {
+func (m module) leadOf(t *testing.T, failing int) lead {
 	plan := m.plan()
 	for i, job := range plan {
 		result := runner.Part{From: 1, Sums: runner.Sums{Done: job.Seeds}}
@@ -152,6 +182,6 @@ func (m module) stepOf(t *testing.T, failing int) place {
 		}
 		plan[i].Before = []runner.Part{result}
 	}
-	next, _ := m.follow(t, plan)
-	return next
+	l, _ := m.follow(t, plan, runner.Options{}, anyJob)
+	return l
 }
