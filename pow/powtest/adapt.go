@@ -87,7 +87,7 @@ func (a *Adapted) Chain() (chain []Block) {
 			a.peer.net.Violate("the chain with the most work is the best", "§5",
 				"%s has all blocks of a chain with height %d and work %v, but its tip has height "+
 					"%d and work %v",
-				a.peer.Name, best.Height, best.Work, c.Height(), c.Tip().Work)
+				a.peer.Name, best.Height, best.Work[0], c.Height(), c.Tip().Work[0])
 		}
 	})
 	return chain

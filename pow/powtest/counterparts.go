@@ -93,7 +93,7 @@ func (r *rival) shows(e *headers.Entry) {
 	if !r.await(r.settleBound(), func() bool { return r.tipIs(0, r.best) }) {
 		tip, _ := r.Tip(0)
 		r.Abort("the chain with the most work is the best", "§5",
-			"%v with work %v is not the tip, though %v has only %v", r.best.Hash, r.best.Work,
+			"%v with work %v is not the tip, though %v has only %v", r.best.Hash, r.best.Work[0],
 			short(tip.Hash), tip.Work)
 	}
 }
