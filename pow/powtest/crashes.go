@@ -100,8 +100,9 @@ func crashInReorg(n *network) {
 		}
 		n.nodes[0].Disk().CrashAtWrite(0, disk.Keep)
 		n.Mining(true, 0)
-		// No message has reached it yet.
-		if now := n.Chain(0); len(now) > 0 && len(had) > 3 {
+		// No message has reached it yet. Only these two contracts say what it must have kept.
+		if now := n.Chain(0); (n.can(wireFormat) || n.can(Protocol)) && len(now) > 0 &&
+			len(had) > 3 {
 			n.Require(now[len(now)-1].Work >= had[len(had)-1-3].Work,
 				"a node keeps its chain on its disk", "§5",
 				"%s had %d blocks; after a crash while it changed chains it has %d", n.names[0],

@@ -32,6 +32,33 @@ type noDisk struct{}
 func (noDisk) Read(string) ([]byte, bool)      { return nil, false }
 func (noDisk) Replace(map[string][]byte) error { return nil }
 
+// TestErasing checks that a ledger with a format of its own may lose its chain if it crashes while
+// it changes chains. Only the lab's contract and pow's protocol forbid that.
+func TestErasing(t *testing.T) {
+	suite := powtest.Suite(powtest.Implementation[node]{
+		Make: func(p powtest.Peer) (node, error) {
+			c := config(p)
+			c.Disk = erasingDisk{p.Disk}
+			return startWith(p, c)
+		},
+	}, labtest.Can(powtest.Persistence), labtest.FewSeeds(1))
+	t.Run("TestCrashInReorg", suite.Test)
+}
+
+// erasingDisk removes the first block before each write, and puts it back with that write.
+type erasingDisk struct{ tinypow.Disk }
+
+func (d erasingDisk) Replace(files map[string][]byte) error {
+	const name = "block 0"
+	if first, ok := d.Read(name); ok {
+		if err := d.Disk.Replace(map[string][]byte{name: nil}); err != nil {
+			return err
+		}
+		files[name] = first
+	}
+	return d.Disk.Replace(files)
+}
+
 // node is a tinypow.Node as the suite wants it: a powtest.Payer.
 type node struct{ *tinypow.Node }
 
