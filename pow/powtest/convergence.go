@@ -16,7 +16,8 @@ func convergence() []scenario {
 		{Name: "TestConverge", Doc: "four miners agree on one chain", Paper: "§5", Run: converge},
 		{Name: "TestRetarget", Paper: "§4", Seeds: 3, Needs: []labtest.Ability{Retargeting},
 			Doc: "the hash rate falls to a quarter and rises again: after some periods, blocks " +
-				"come at the intended rate",
+				"come at the intended rate. Nodes with the lab's wire format then lose their " +
+				"disks, and mine on chains that hit the limits of the difficulty",
 			Setup: setup{Retargets: true}, Run: retarget},
 		{Name: "TestPartition", Paper: "§5", Run: partition,
 			Doc: "two halves mine apart; when the partition heals, the chain with more work wins"},
@@ -25,9 +26,13 @@ func convergence() []scenario {
 			Doc: "one miner has found more blocks than three others, but with less work: the " +
 				"others' chain wins"},
 		{Name: "TestLateJoiner", Paper: "§5, step 6", Setup: setup{Degree: 2}, Run: lateJoiner,
-			Doc: "a new node, and one that was down, catch up from any one peer"},
+			Doc: "a new node, and one that was down, catch up from any one peer. Nodes with the " +
+				"lab's wire format or pow's protocol also do so on an empty disk, while nobody " +
+				"mines"},
 		{Name: "TestRing", Paper: "§5", Seeds: 3, Setup: setup{Nodes: 10, Degree: 2, Miners: 3},
-			Doc: "blocks travel around a ring of ten nodes that know two others each", Run: ring},
+			Run: ring,
+			Doc: "blocks travel around a ring of ten nodes that know two others each. Nodes with " +
+				"the lab's wire format must then fall silent after Kill"},
 		{Name: "TestLossy", Paper: "§5", Run: lossy,
 			Doc: "the network loses, duplicates, delays and reorders messages"},
 		{Name: "TestTies", Paper: "§5", Run: ties,

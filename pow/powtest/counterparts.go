@@ -20,6 +20,7 @@ func counterpart(sc scenario) scenario {
 	refuses := func(cases ...string) { sc.Run = func(n *network) { newRival(n).breaks(cases) } }
 	switch sc.Name {
 	case "TestMine":
+		sc.Doc = "one node mines alone, and the reward halves"
 		sc.Setup, sc.Seeds, sc.Run = setup{Nodes: 1}, 1, func(n *network) {
 			n.Start()
 			n.Grow(0, n.Params.HalvingInterval+1)
@@ -45,6 +46,7 @@ func counterpart(sc scenario) scenario {
 		sc.Doc = "a block spends a coin twice, or one that is spent or is on another branch"
 		refuses("one input twice", "double spend in a block", "double spend across blocks")
 	case "TestFresherChain":
+		sc.Doc = "a valid fork comes later, and wins only when it has more work"
 		sc.Run = func(n *network) { newRival(n).showsLighter(0) }
 	case "TestThousandNames":
 		sc.Run = func(n *network) { newRival(n).showsLighter(1000) }

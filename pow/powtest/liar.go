@@ -40,11 +40,11 @@ const (
 )
 
 // A liar makes chains in the wire format, and sends them to node 0, which does not mine.
-// True and false ones come from the same address, each under a new name.
+// True and false ones come from the same address.
 type liar struct {
 	*network
 	end  *labrpc.ClientEnd
-	name string        // under which it sends; "" stands for a new name each time
+	name string        // of the peer as which it sends; "" stands for a new stranger each time
 	held []wire.Block  // the latest chain that the node had to accept
 	pace time.Duration // between the times of the blocks that it makes next
 }
@@ -155,14 +155,18 @@ func (l *liar) accepts(chain []wire.Block, what contract.Message) {
 	want := tipOf(chain).Hash()
 	l.Sleep(transit)
 	if !l.await(l.spacing(), func() bool { return l.look() == want }) {
+		sender := contract.Say("a stranger")
+		if l.name != "" {
+			sender = contract.Say("its peer %s", l.name)
+		}
 		l.Breach(sim.Breach{Check: "a valid chain with more work is accepted", Paper: "§5",
 			Server: l.names[0], Method: tellMethod,
 			Fields: []*regexp.Regexp{}, // none has changed: quote only the handler's decisions
 			What: contract.Say(
-				"%s did not change to %s within %v. A stranger sent that chain; it is valid, and "+
-					"has height %d and work %d. The last chain that the node accepted had height "+
-					"%d and work %d", l.names[0], what, l.spacing(), len(chain)-1, workOf(chain),
-				len(l.held)-1, workOf(l.held))})
+				"%s did not change to %s within %v. The test sent that chain in the name of %s; "+
+					"it is valid, and has height %d and work %d. The last chain that the node "+
+					"accepted had height %d and work %d", l.names[0], what, l.spacing(), sender,
+				len(chain)-1, workOf(chain), len(l.held)-1, workOf(l.held))})
 		l.FailNow()
 	}
 	l.held = chain

@@ -13,7 +13,8 @@ import (
 func wireScenarios() []scenario {
 	all := slices.Concat([]scenario{
 		{Name: "TestMine", Paper: "§3, §4, §6", Setup: setup{Nodes: 1, Rate: 1}, Run: mineAlone,
-			Doc: "one node mines alone: each block has its proof of work, and the reward halves"},
+			Doc: "one node mines alone, at its hash rate: each block has its proof of work and " +
+				"the time of its mining, and the reward halves"},
 	}, chainLies(), moneyLies(), experiment())
 	for i := range all {
 		all[i].Needs = append(all[i].Needs, wireFormat)
@@ -85,7 +86,8 @@ func chainLies() []scenario {
 		lying(lie{Check: "a fresher chain with less work is refused", Paper: "§5", lighter: true,
 			what: contract.Say("a fresher chain with less work")},
 			fresherChain, scenario{Name: "TestFresherChain",
-				Doc: "a valid chain comes later and has later times, but less work"}),
+				Doc: "a valid chain comes later and has later times, but less work; others have " +
+					"more work, and odd times or names"}),
 		lying(lie{Check: "names without work count for nothing", Paper: "§4", lighter: true,
 			what: contract.Say("a chain with less work that a thousand names have sent")},
 			thousandNames, scenario{Name: "TestThousandNames",

@@ -26,7 +26,8 @@ func operation() []scenario {
 	hard.NoRetarget = true
 	all := []scenario{
 		{Name: "TestPeersChange", Setup: setup{Nodes: 2, Rate: -1, Apart: true}, Run: peersChange,
-			Doc: "running nodes become peers, part, and become peers again"},
+			Doc: "running nodes become peers, part, and become peers again; a removed peer's " +
+				"late answer is ignored"},
 		{Name: "TestBanOutlastsPeer", Setup: setup{Nodes: 1, Rate: -1}, Run: banOutlastsPeer,
 			Doc: "a liar is removed and added again: it is still banned"},
 		{Name: "TestBlocksOnDisk", Setup: setup{CacheBytes: 500}, Run: blocksOnDisk,

@@ -13,7 +13,9 @@ import (
 func payments() []scenario {
 	all := []scenario{
 		{Name: "TestPayments", Paper: "§2, §5", Run: payEachOther,
-			Doc: "payments are made at all nodes, and each of them confirms once"},
+			Doc: "payments are made at all nodes, and each of them confirms once. Nodes with " +
+				"the lab's wire format then lose their disks, and one is given a known chain to " +
+				"check Draft, Submit, Confirmations and Balance"},
 		{Name: "TestDoubleSpend", Paper: "§2", Run: doubleSpend,
 			Doc: "two payments of the same money are submitted to different nodes at once: " +
 				"exactly one confirms, everywhere"},
