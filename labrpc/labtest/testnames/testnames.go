@@ -1,5 +1,6 @@
-// Package testnames lets go test -run select scenarios by the names that an assignment has for
-// them. Scenarios are subtests, so without it -run 3A would select nothing, and pass.
+// Package testnames is for suites in a learner's module: it lets go test -run select scenarios by
+// the names in the assignment. Scenarios are subtests, so without it -run 3A would select nothing,
+// and pass.
 package testnames
 
 import (
@@ -43,25 +44,39 @@ func Main(m *testing.M, n Names) {
 	os.Exit(m.Run())
 }
 
+var (
+	word     = regexp.MustCompile(`[^|()^$]+`) // an alternative of a pattern
+	numbered = regexp.MustCompile(`^\d[a-d]$`) // a part in lower case, which lab takes too
+)
+
 // translate returns the pattern of -run that selects the tests which the user's pattern means.
 func (n Names) translate(pattern string) (string, error) {
 	parent, sub, nested := strings.Cut(pattern, "/")
 	if !nested {
 		sub = pattern
 	}
-	name := strings.Trim(sub, "^$")
-	if name == "" {
+	if strings.Trim(sub, "^$") == "" {
 		return pattern, nil
 	}
-	for _, test := range []string{name, "Test" + name} {
-		for _, only := range n.OnlyLab {
-			if ok, _ := path.Match(only, test); ok {
-				return "", fmt.Errorf("go test can't run %s, but lab run can", test)
+	var err error
+	sub = word.ReplaceAllStringFunc(sub, func(name string) string {
+		if numbered.MatchString(name) {
+			return strings.ToUpper(name)
+		}
+		for _, test := range []string{name, "Test" + name} {
+			for _, only := range n.OnlyLab {
+				if ok, _ := path.Match(only, test); ok {
+					err = fmt.Errorf("go test can't run %s, but lab run can", test)
+				}
+			}
+			if means, ok := n.Means[test]; ok {
+				return "(" + means + ")"
 			}
 		}
-		if means, ok := n.Means[test]; ok {
-			sub = means
-		}
+		return name
+	})
+	if err != nil {
+		return "", err
 	}
 	if n.Number != "" {
 		sub = regexp.MustCompile(n.Number+`([A-D[(])`).ReplaceAllString(sub, n.Was+"${1}")

@@ -16,14 +16,16 @@ func TestTranslate(t *testing.T) {
 		"3[AB]|TestMine":    "3[AB]|TestMine|^TestRaft$/(2[AB]|TestMine)",
 		"/TestPersist33C":   "/TestPersist32C",
 		"TestRaft/2A":       "TestRaft/2A",
-		"TestRaft/networks": "TestRaft/^TestStar$",
-		"^networks$":        "^networks$|^TestRaft$/(^TestStar$)",
+		"TestRaft/networks": "TestRaft/(^TestStar$)",
+		"^networks$":        "^networks$|^TestRaft$/(^(^TestStar$)$)",
+		"3a|networks":       "3a|networks|^TestRaft$/(2A|(^TestStar$))",
 	} {
 		got, err := n.translate(pattern)
 		require.NoError(t, err, pattern)
 		require.Equal(t, want, got, pattern)
 	}
-	for _, pattern := range []string{"TestStalls*", "/Stalls", "^TestRaft$/^TestStallsInTurn$"} {
+	for _, pattern := range []string{"TestStalls*", "/Stalls", "3A|TestStalls",
+		"^TestRaft$/^TestStallsInTurn$"} {
 		_, err := n.translate(pattern)
 		require.ErrorContains(t, err, "lab run can", pattern)
 	}

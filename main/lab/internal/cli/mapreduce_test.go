@@ -62,7 +62,7 @@ func TestMapReduceFailureReplays(t *testing.T) {
 	change(t, dir, "labrpc/labrpc.go", "", "package labrpc\n\nfunc edited() {}\n")
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/1", "-seeds=1")
 	require.Contains(t, out, "\nfails what the course asks: TestCrashWorker\n")
-	require.NotRegexp(t, `confirmed|labrpc|TestKills`, out)
+	require.NotRegexp(t, `confirmed|labrpc|TestFreezes`, out)
 	replayed(t, out)
 }
 

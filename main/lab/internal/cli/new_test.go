@@ -174,7 +174,7 @@ func TestAll(t *testing.T)     { t.Skip(); suite().Run(t) }
 func TestScenariosWithoutATestAreNamed(t *testing.T) {
 	tier.Long(t, buildsCode)
 	dir := earlierModule(t)
-	for _, name := range []string{"raft.go", "persister.go", "raft_test.go"} {
+	for _, name := range []string{"raft.go", "persister.go", "raft_test.go", "names_test.go"} {
 		require.NoError(t, os.Remove(filepath.Join(dir, name)))
 	}
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "p_test.go"), []byte(forgetfulTests),

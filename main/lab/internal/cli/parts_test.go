@@ -50,3 +50,13 @@ func TestPartIsGreenWithoutLaterOnes(t *testing.T) {
 		require.Regexp(t, "^ok: ", finalLine(out), c.part)
 	}
 }
+
+// A scenario that does without the log can't count the operations that it would otherwise need.
+func TestReferencePassesAnEarlyPart(t *testing.T) {
+	tier.Long(t, buildsCode)
+	onCode(t, command.Success, "", "run", "raft/2A")
+	out, _ := onCode(t, command.Success, "", "run", "raft/TestLateMessages", "-without=log")
+	require.Regexp(t, `\nincomplete: .*; -without log;`, out)
+	_, errOut := onCode(t, command.CannotRun, "", "run", "raft/TestBasicAgree2B", "-without=log")
+	require.Contains(t, errOut, "no verdict")
+}

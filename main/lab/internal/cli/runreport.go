@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/progress"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/lastrun"
@@ -35,6 +36,9 @@ func (r *seedRun) report(ctx context.Context) error {
 		Race:    r.race, Notes: r.notes, Short: !r.verbose, Users: !areReferences(r.all),
 		Broken: ws.Broken, Processes: asProcesses, Changes: r.headlines(ctx, r.changes)}
 	v.NoCourse, v.Labs, v.Unreached = r.moduleLab() != "", r.labs(), reach.Gaps(tallies)
+	for _, part := range r.what.Without {
+		v.Gaps = append(v.Gaps, contract.Verbatim("-without "+string(part)))
+	}
 	if r.guide != nil {
 		r.guide.progress.PrintLead(out)
 		r.guideVerdict(&v)

@@ -42,6 +42,14 @@ func Compare(ctx context.Context, tallies []*runner.Tally, recheck *Recheck) (c 
 		})
 		h.record(tallies, unsettled)
 	})
+	// A scenario has a history for each part that runs it, and one of them may still be red.
+	broken := func(rule Rule) bool {
+		return slices.ContainsFunc(runner.MostTelling(tallies), func(f runner.FailedSeed) bool {
+			return rule == Rule{f.Tally.Job.Scenario.Suite, f.Rule()}
+		})
+	}
+	c.Fixed, c.Gone = slices.DeleteFunc(c.Fixed, broken), slices.DeleteFunc(c.Gone, broken)
+	c.Doubts = slices.DeleteFunc(c.Doubts, func(d Doubt) bool { return broken(d.Rule) })
 	return c
 }
 

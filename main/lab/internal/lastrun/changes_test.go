@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/testbin/fakebin"
@@ -37,6 +38,17 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 			tally("D", 2, ""),   // without the seed that failed
 			tally("E", 4, "e"))) // in a seed that has never run
 	require.Equal(t, Changes{Fixed: rule("d")}, run(tally("A", 3, ""), tally("D", 15, "")))
+
+	early := func(all *runner.Tally) *runner.Tally {
+		all.Job.Binary = all.Job.Binary.Leaving([]contract.Part{contract.Snapshots})
+		return all
+	}
+	run(early(tally("M", 1, "m")))
+	require.Empty(t, run(early(tally("M", 5, "")), tally("M", 1, "m")).Fixed, "red in a later part")
+	unwritten := tally("N", 1, "n")
+	unwritten.Job.Binary.Flags = []string{testbin.Unwritten(contract.Snapshots)}
+	run(early(unwritten))
+	require.Equal(t, Changes{Fixed: rule("n")}, run(tally("N", 5, "")), "the same runs")
 
 	run(tally("L", 1, "l"))
 	require.Zero(t, Compare(t.Context(), []*runner.Tally{tally("L", 5, "")}, nil), "no recheck")

@@ -27,8 +27,8 @@ type record struct {
 func cacheFile(job runner.Job, key any) (string, error) {
 	cache, err := gotool.CacheDir()
 	b := job.Binary
-	if len(b.Without) > 0 { // then a seed has another history
-		key = []any{key, b.Without}
+	if len(b.Written) > 0 { // then a seed has another history
+		key = []any{key, b.Written}
 	}
 	sum := sha256.Sum256(fmt.Appendln(nil, cmp.Or(b.Code, b.Dir), b.Own, b.Stalls,
 		job.Scenario.Suite, key))

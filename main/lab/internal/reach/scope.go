@@ -17,12 +17,13 @@ import (
 // topics are the parts of labs whose code can be told by its words. The name is that of a
 // [contract.Part], or of a part that earns points.
 var topics = []struct {
-	suite, name string // "" means all labs
-	words       *regexp.Regexp
+	suites, name string
+	words        *regexp.Regexp
 }{
 	{"raft", "log", regexp.MustCompile(`(?i)log|(^|[^d])entr|commit|appl|index|match|conflict`)},
 	{"raft", "persistence", regexp.MustCompile(`(?i)(read|load)_?(persist|state)|restore|decode`)},
-	{"", "snapshots", regexp.MustCompile(`(?i)snap|compact|include|maxraft`)},
+	{"raft rsm kvraft kvraft1 shardkv shardkv1", "snapshots",
+		regexp.MustCompile(`(?i)snap|compact|include|maxraft`)},
 	{"pow", "disk", regexp.MustCompile(`(?i)disk|load|restore`)},
 	{"pow", "difficulty", regexp.MustCompile(`(?i)retarget|difficulty`)},
 	{"pow", "payments", regexp.MustCompile(`(?i)tx|transaction|pay|balance|pool|submit`)},
@@ -46,7 +47,7 @@ func scopeOf(tallies []*runner.Tally) scope {
 			sc := t.Job.Scenario
 			return sc.About.Has(contract.Part(topic.name)) || grade.OwnPart(sc) == topic.name
 		}
-		applies := topic.suite == first.Suite || topic.suite == "" && grade.PartsOf(first) != nil
+		applies := slices.Contains(strings.Fields(topic.suites), first.Suite)
 		if applies && !s.binary.Own && !slices.ContainsFunc(tallies, about) {
 			s.unasked = append(s.unasked, topic.words)
 		}

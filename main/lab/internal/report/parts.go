@@ -51,7 +51,7 @@ func (v *Verdict) standingOf(l Lab, part string) (s standing) {
 			s.course++
 		}
 		if !t.OK() || t.Done == t.Untried || reduced {
-			s.lacking = s.lacking || reduced || sc.Course || sc.Skip == testbin.NoTest
+			s.lacking = s.lacking || reduced || sc.Course || testbin.Lacking(sc)
 		} else if s.passed++; sc.Course && own {
 			s.coursePassed++
 		}

@@ -56,6 +56,9 @@ raft
 |beyond: what goes wrong in practice|in part|20|0 of 3
 Data races`)
 
+	v.Labs[0].Scenarios[2].Cause = contract.NoStalls
+	require.Contains(t, rows(v), "|3A: leader election|in part|")
+
 	v.NoCourse = true
 	require.NotContains(t, printed(v), "course")
 

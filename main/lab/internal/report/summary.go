@@ -7,6 +7,7 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin"
 )
 
 // summary returns the result in one line.
@@ -65,7 +66,11 @@ func (v *Verdict) word(out screen.Screen, done int) contract.Message {
 
 // counts says how many seeds and scenarios have run, and how many of them have failed.
 func (v *Verdict) counts(all runner.Sums, failedScenarios int) contract.Message {
-	scenarios := number.Scenarios(len(v.Tallies))
+	distinct := map[testbin.Scenario]bool{} // each part that a scenario tests has a tally of it
+	for _, t := range v.Tallies {
+		distinct[t.Job.Scenario] = true
+	}
+	scenarios := number.Scenarios(len(distinct))
 	if v.Failed() {
 		return contract.Say("%s of %s failed, in %d of %s", number.Count(all.Failed),
 			number.Seeds(all.Done), failedScenarios, scenarios)

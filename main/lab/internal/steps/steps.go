@@ -109,8 +109,7 @@ func (s *step) insistsOn(sc testbin.Scenario) bool {
 // misses reports whether a scenario is skipped although the step can't do without it. It can do
 // without those that need more than the assignment asks for.
 func (s *step) misses(sc testbin.Scenario) bool {
-	return sc.Skip != "" && (s.insistsOn(sc) || sc.Skip == testbin.NoTest ||
-		sc.Cause == contract.NoStalls || sc.Ability == testbin.WireFormat)
+	return sc.Skip != "" && (s.insistsOn(sc) || testbin.Lacking(sc))
 }
 
 // Run is [runner.Run] for the jobs of one step after the other. At a step that is red or not

@@ -177,7 +177,9 @@ func TestUntouched(t *testing.T) {
 		require.False(t, Untouched(dir, lab), lab)
 		require.NoError(t, os.RemoveAll(more))
 
-		files, _ := filepath.Glob(filepath.Join(dir, "*.go")) // the first is no test
+		files, _ := filepath.Glob(filepath.Join(dir, "*.go"))
+		files = slices.DeleteFunc(files,
+			func(name string) bool { return strings.HasSuffix(name, "_test.go") })
 		text, err := os.ReadFile(files[0])
 		require.NoError(t, err)
 		for addition, untouched := range map[string]bool{"// A note.": true, "var x int": false} {

@@ -36,7 +36,8 @@ type Binary struct {
 	Year        int  // the flag -year, which it needs too
 	Graded      bool // Code is a submission, which lab grade has built from a copy
 	// Without has the parts that runs leave out on purpose, which a case needs again.
-	Without []contract.Part
+	// Written has those of them that the code has, so that leaving them out changes its runs.
+	Without, Written []contract.Part
 	// Number is the lab's number in the learner's year: see [contract.NumberVariable].
 	Number string
 	// Module is the directory of the user's module, so that a case replays from anywhere.

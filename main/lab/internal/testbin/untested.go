@@ -44,3 +44,9 @@ func untested(output string, tested []Scenario) (missing []Scenario) {
 	}
 	return missing
 }
+
+// Lacking reports whether a scenario is skipped although it needs no more than an assignment asks
+// for.
+func Lacking(sc Scenario) bool {
+	return sc.Skip == NoTest || sc.Cause == contract.NoStalls || sc.Ability == WireFormat
+}

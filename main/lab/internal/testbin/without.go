@@ -18,6 +18,7 @@ func (b Binary) Leaving(parts []contract.Part) Binary {
 	for _, part := range parts {
 		if !slices.Contains(b.Flags, Unwritten(part)) {
 			b.Flags, written = append(b.Flags, Unwritten(part)), append(written, string(part))
+			b.Written = append(slices.Clip(b.Written), part)
 		}
 	}
 	if written != nil {

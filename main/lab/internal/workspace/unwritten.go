@@ -1,7 +1,6 @@
 package workspace
 
 import (
-	"cmp"
 	"context"
 	"os"
 	"slices"
@@ -78,8 +77,12 @@ func (o *Built) leaveOut(parts []contract.Part) {
 	if len(parts) == 0 {
 		return
 	}
-	o.Binary.Again = cmp.Or(o.Binary.Again,
-		"lab run "+shell.Quote(o.Name)+"/{scenario} -seed {seed}")
+	if o.Binary.Again == "" {
+		o.Binary.Again = "lab run " + shell.Quote(o.Name) + "/{scenario} -seed {seed}"
+		if o.Binary.Race {
+			o.Binary.Again += " -race"
+		}
+	}
 	o.Binary = o.Binary.Leaving(parts)
 	for i, sc := range o.Scenarios {
 		if k := slices.IndexFunc(parts, sc.About.Has); k >= 0 && sc.Skip == "" {
