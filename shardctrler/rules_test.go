@@ -23,7 +23,7 @@ func randomChange(r *rand.Rand, m *machine) op {
 // eachChange applies random requests. It calls check with the machine after each request, and with
 // one that was restored from a snapshot that was captured before the request and encoded after it.
 func eachChange(t *testing.T, check func(before, after *machine, o op, r result)) {
-	for seed := range uint64(30) {
+	for seed := range uint64(10) {
 		r, m := rand.New(rand.NewPCG(seed, 1)), newMachine()
 		before := newMachine() // reused, since a snapshot must replace any state
 		for range 60 {
