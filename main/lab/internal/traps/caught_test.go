@@ -90,7 +90,8 @@ var failFast = runner.Options{FailFast: true}
 // howToStop returns how to run as little as it takes to see whether a run leads to a step. The
 // first failure decides, unless a whole part runs tests that this later step explains.
 func howToStop(leads []lead, step place) (opt runner.Options, decides func(job int) bool) {
-	if !slices.ContainsFunc(leads, func(l lead) bool { return l.next != step && l.about == step }) {
+	explained := func(l lead) bool { return l.next != step && l.about == step }
+	if !slices.ContainsFunc(leads, explained) {
 		return failFast, anyJob
 	}
 	return runner.Options{MaxFailures: 1},
@@ -131,7 +132,7 @@ func describe(reds ...*runner.Tally) string {
 	for _, red := range reds {
 		why := red.Vacuous()
 		if f := red.First; f != nil {
-			why = fmt.Sprintf("seed %d of %d: %s", f.Seed, max(red.Job.Scenario.Seeds, 1), f.Rule())
+			why = fmt.Sprintf("seed %d of %d: %s", f.Seed, red.Job.Seeds, f.Rule())
 		}
 		lines = append(lines, red.Job.Scenario.Name+", "+why)
 	}

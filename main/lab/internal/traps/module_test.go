@@ -3,6 +3,7 @@ package traps
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -66,6 +67,9 @@ func build(t *testing.T, lab string, files map[string]string) module {
 	var subject workspace.Subject
 	require.NoError(t, subject.Find())
 	ws, all, err := subject.Open(t.Context(), gotool.BuildOptions{}, screen.Plain(io.Discard))
+	if broken, ok := errors.AsType[*gotool.BuildError](err); ok {
+		t.Fatalf("a patch does not compile:\n%s", broken.Output)
+	}
 	require.NoError(t, err)
 	t.Cleanup(ws.Close)
 	m := module{filepath.Join(dir, skeleton.Page), skeleton.Parts(lab, words.English),
