@@ -47,9 +47,10 @@ var long = inParts([]step{
 	race("cli", 1960, "./main/lab/internal/cli", "").
 		split("^Test[ABD-F]", "^TestC", "^Test[G-M]", "^Test[N-Q]", "^TestR", "^TestS"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli ./main/lab/internal/traps"),
-	command("traps", 1200, longTier+"make race PKG='./main/lab/internal/traps'",
+	command("traps", 2100, longTier+"make race PKG='./main/lab/internal/traps'",
 		"main/lab/internal/traps", "main/lab/internal/steps", "README.md.txt").
-		split("TestCaught/^raft", "TestCaught/^pow", "TestCaught/^shardkv"),
+		split("TestCaught/^raft", "TestCaught/^pow", "TestCaught/^kvraft", "TestCaught/^shardkv1",
+			"TestCaught/^(kvsrv|lock|mr|rsm|shardctrler)"),
 	race("commands", 170, "./main/...", "./main/agreement/... ./main/lab/..."),
 	command("race-today", 810, longTier+"make today TESTFLAGS=-race", "main/6.5840").
 		split("^Test[A-M]", "^Test[N-P]"),
