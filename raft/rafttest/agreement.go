@@ -314,35 +314,47 @@ func (c *Cluster) agreeOften(times, expected int) {
 
 func countCalls(c *Cluster) {
 	c.AtLeast("checked", 1)
-	calls := func() (n int) {
-		for i := range c.N {
-			n += c.Calls(i)
-		}
-		return n
-	}
-	c.Leader()
-	if n := calls(); n < 1 || n > 30 {
-		c.Violate("calls for an election", "the course's bound",
-			"The first election took %d calls, not 1 to 30.", n)
-	}
-	if !c.countAgreement(calls) {
+	c.countElection(c.Violate)
+	if !c.countAgreement() {
 		c.reportNoStableLeader()
 	}
-	before := calls()
+	c.countIdle(c.Violate)
+}
+
+// allCalls returns the number of calls to all servers.
+func (c *Cluster) allCalls() (n int) {
+	for i := range c.N {
+		n += c.Calls(i)
+	}
+	return n
+}
+
+// countElection waits for the first leader, and checks the number of calls until then.
+func (c *Cluster) countElection(violate func(check, paper, format string, args ...any)) {
+	c.Leader()
+	if n := c.allCalls(); n < 1 || n > 30 {
+		violate("calls for an election", "the course's bound",
+			"The first election took %d calls, not 1 to 30.", n)
+	}
+}
+
+// countIdle checks the number of calls in the next second.
+func (c *Cluster) countIdle(violate func(check, paper, format string, args ...any)) {
+	before := c.allCalls()
 	c.Sleep(time.Second)
-	if n := calls() - before; n > 3*20 {
-		c.Violate("calls while idle", "the course's bound",
+	if n := c.allCalls() - before; n > 3*20 {
+		violate("calls while idle", "the course's bound",
 			"An idle second took %d calls, more than %d.", n, 3*20)
 	}
 }
 
 // countAgreement checks the number of calls for agreement on several commands. It returns false if
 // the term keeps changing.
-func (c *Cluster) countAgreement(calls func() int) bool {
+func (c *Cluster) countAgreement() bool {
 	const n = 10
 tries:
 	for range 5 {
-		leader, before := c.Leader(), calls()
+		leader, before := c.Leader(), c.allCalls()
 		first, term, ok := c.Start(leader, 1)
 		if !ok {
 			continue
@@ -373,7 +385,7 @@ tries:
 				continue tries
 			}
 		}
-		if took := calls() - before; took > (n+1+3)*3 {
+		if took := c.allCalls() - before; took > (n+1+3)*3 {
 			c.Violate("calls for agreement", "the course's bound",
 				"Agreement on %d commands that were proposed at once took %d calls, more than %d.",
 				n+1, took, (n+1+3)*3)

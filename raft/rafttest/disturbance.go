@@ -303,7 +303,13 @@ func refusedVotes(c *Cluster) {
 				runtime.Goexit()
 			}
 		}
-		c.Connect(i)
+		if c.Lacks(contract.Persistence) { // otherwise TestTermSurvivesCrash does this
+			b.ask(c, i, request{candidate: candidate, term: c.termOf(i) + farAhead, emptyLog: true})
+			c.learnFromReplies(i)
+			c.Connect(c.All()...)
+		} else {
+			c.Connect(i)
+		}
 	}
 	c.Recover(c.electionBound())
 }

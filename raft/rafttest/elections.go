@@ -1,6 +1,10 @@
 package rafttest
 
-import "time"
+import (
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+)
 
 // elections returns the scenarios of the course's part 2A.
 func elections() []scenario {
@@ -25,6 +29,10 @@ func elections() []scenario {
 
 func initialElection(c *Cluster) {
 	c.AtLeast("terms", 1)
+	if c.Lacks(contract.Log) { // the course counts calls only in its next part
+		c.countElection(c.ViolateBeyond)
+		c.countIdle(c.ViolateBeyond)
+	}
 	c.Leader()
 	c.Sleep(300 * time.Millisecond) // for elections that were just about to begin
 	leader, term := c.Leader(), c.Term()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -39,7 +40,7 @@ func messages() []scenario {
 			Doc: "links fail in one direction only", Paper: "§5.6",
 			Setup: setup{Servers: 5}, Run: oneWayCuts,
 		}, {
-			Name:  "TestDeadPeers",
+			Name: "TestDeadPeers", Parts: aboutElections,
 			Doc:   "calls to dead servers hang for seconds, which delays nobody",
 			Paper: "§5.5",
 			Setup: setup{Servers: 5}, Run: deadPeers,
@@ -172,6 +173,16 @@ func oneWayCuts(c *Cluster) {
 func deadPeers(c *Cluster) {
 	c.AtLeast("dropped", 80)
 	c.One(c.command(), c.N, true)
+	if c.Without(contract.Log) {
+		c.Sleep(300 * time.Millisecond) // for elections that were just about to begin
+		c.Leader()
+		leader, term, _ := c.LeaderNow()
+		c.Net().LongDelays(true)
+		c.Disconnect((leader+1)%c.N, (leader+2)%c.N)
+		c.Sleep(3 * c.electionPause())
+		c.expectTerm(leader, term, "calls to two dead servers must not delay its heartbeats")
+		return
+	}
 	leader := c.Leader()
 	dead := []int{(leader + 1) % c.N, (leader + 2) % c.N}
 	c.Net().LongDelays(true)

@@ -180,14 +180,7 @@ func termsSurvive(c *Cluster, missed int) {
 			c.expectOwnVote(b, i, term+1)
 		}
 
-		// A leader or a candidate learns a new term from a reply.
-		leader := c.Leader()
-		asks := leader
-		if i%2 == 1 {
-			c.Disconnect(leader)
-			asks = 3 - i - leader
-		}
-		c.learnFromReplies(asks, i)
+		c.learnFromReplies(i)
 		c.Connect(c.All()...)
 	}
 	c.Recover(c.electionBound())
@@ -197,10 +190,15 @@ func termsSurvive(c *Cluster, missed int) {
 // they enter a term that they hear of.
 const farAhead = 1000
 
-// learnFromReplies reconnects a server of a later term, and drops its requests. So another server
-// learns of the term from replies to its own requests only. That other server is crashed as soon
-// as it has entered the term.
-func (c *Cluster) learnFromReplies(asks, ahead int) {
+// learnFromReplies reconnects a server of a later term, and drops its requests. So the leader or a
+// candidate, of three servers, learns of the term from replies to its own requests only. It is
+// crashed as soon as it has entered the term, unless it would forget everything.
+func (c *Cluster) learnFromReplies(ahead int) {
+	asks := c.Leader()
+	if ahead%2 == 1 {
+		c.Disconnect(asks)
+		asks = 3 - ahead - asks
+	}
 	term := c.termOf(ahead)
 	defer c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		v.Drop = !m.Reply && m.From == c.Servers[ahead]
@@ -214,7 +212,9 @@ func (c *Cluster) learnFromReplies(asks, ahead int) {
 				"and becomes a follower.", c.Servers[ahead], term,
 			c.electionBound().Truncate(time.Millisecond), c.Servers[asks], c.termOf(asks))
 	}
-	c.crashInTerm(asks, term)
+	if !c.Lacks(contract.Persistence) {
+		c.crashInTerm(asks, term)
+	}
 }
 
 // awaitTerm reports whether a server enters a term, or a later one, within two election pauses.

@@ -26,7 +26,7 @@ func (l *log) has(index int) bool { return index >= l.base && index <= l.last() 
 func (l *log) from(index int) []Entry { return append([]Entry(nil), l.entries[index-l.base:]...) }
 
 // truncate deletes the entries from index on.
-func (l *log) truncate(index int) { l.entries = l.entries[: index-l.base : index-l.base] }
+func (l *log) truncate(index int) { l.entries = l.entries[:index-l.base] }
 
 // startOf returns the first index of the run of entries of one term that ends at index at.
 func (l *log) startOf(term, at int) int {
