@@ -64,6 +64,9 @@ type Implementation[N Node] struct {
 func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("pow", abilitiesOf[N](), opts...)
 	s.Kinds = kinds
+	// The scenarios of beyond mix all parts. The others run from the part that has their points.
+	s.Stages = []labtest.Stage{
+		{Name: "theft", Can: []labtest.Ability{Persistence, Retargeting, Payments, wireFormat}}}
 	s.Narrate(storyteller)
 	erased := implementation{
 		make:   func(p Peer) (Node, error) { return im.Make(p) },

@@ -113,10 +113,10 @@ func TestAgainNamesTheReference(t *testing.T) {
 func TestRunPart(t *testing.T) {
 	tier.Long(t, "it builds a test binary four times")
 	for args, want := range map[string]string{
-		"run 2a":                "testing our reference: raft, part 2A (",
-		"run 3A -year 2024":     "testing our reference: raft, part 3A (",
-		"run ./mine/2A -seed 1": "testing the code in ./mine: part 2A\n",
-		"list 2A":               "raft  6.824/raft: 1 scenario from the course, 0 more",
+		"run 2a":                   "testing our reference: raft, part 2A (",
+		"run 3A -year 2024":        "testing our reference: raft, part 3A (",
+		"run ./mine/2A -seed 1 -v": "testing the code in ./mine: part 2A\n",
+		"list 2A":                  "raft  6.824/raft: 1 scenario from the course, 0 more",
 	} {
 		out, _ := lab(t, command.Success, strings.Fields(args)...)
 		require.True(t, strings.HasPrefix(out, want), out)
