@@ -1,0 +1,157 @@
+package shardctrler
+
+import (
+	"context"
+	"log"
+	"log/slog"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc"
+	"6.824/raft"
+	"6.824/raft/rsm"
+	"6.824/raft/rsm/clerk"
+)
+
+// withServer runs f in a simulation, with the ends of a controller that is one server of m.
+func withServer(t *testing.T, m clerk.Machine[op, result],
+	f func(*testing.T, []*labrpc.ClientEnd)) {
+	synctest.Test(t, func(t *testing.T) {
+		net := labrpc.NewNetwork(labrpc.Options{Settle: synctest.Wait})
+		defer net.Cleanup()
+		service := clerk.NewService(m, rsm.Config{Servers: []*labrpc.ClientEnd{nil},
+			Persister: raft.MakePersister(), MaxRaftState: -1, Service: "shardctrler"})
+		defer service.Kill()
+		s := labrpc.MakeServer()
+		s.AddService(labrpc.MakeService(&ShardCtrler{Service: service}))
+		net.AddServer("server", s)
+		f(t, []*labrpc.ClientEnd{net.Dial("admin", "server")})
+	})
+}
+
+// failures makes each request that can be refused, and returns the errors by method. The results
+// that come with them must be zero.
+func failures(t *testing.T, c *Client) map[string]error {
+	ctx, servers := t.Context(), []string{"a"}
+	errOf := func(result any, err error) error {
+		require.Zero(t, result)
+		return err
+	}
+	return map[string]error{
+		"Query":       errOf(c.Query(ctx, -1)),
+		"Join":        errOf(c.Join(ctx, map[int][]string{1: servers})),
+		"Leave":       errOf(c.Leave(ctx, []int{1})),
+		"Move":        errOf(c.Move(ctx, 0, 1)),
+		"Replace":     errOf(c.Replace(ctx, 1, servers)),
+		"Relocate":    c.Relocate(ctx, 1, servers),
+		"Standings":   errOf(c.Standings(ctx)),
+		"Report":      errOf(c.Report(ctx, 1, Standing{Cluster: 1})),
+		"Claim":       c.Claim(ctx, 1, 1),
+		"AcceptLoss":  c.AcceptLoss(ctx, 1, 1),
+		"Dispensable": errOf(c.Dispensable(ctx, 1)),
+	}
+}
+
+func TestEveryRequestFailsWithoutServers(t *testing.T) {
+	c := NewClient(nil)
+	for method, err := range failures(t, c) {
+		require.ErrorIs(t, err, ErrNoServers, method)
+	}
+	_, err := c.Locate(t.Context(), 1)
+	require.ErrorIs(t, err, ErrNoServers)
+}
+
+// refuser is a controller that refuses every request.
+type refuser struct {
+	*machine
+	why string
+}
+
+func (r refuser) Apply(op) result  { return result{Err: r.why, Dispensable: true} }
+func (r refuser) Read(o op) result { return r.Apply(o) }
+
+func TestEveryRefusalReachesTheCaller(t *testing.T) {
+	for _, why := range []string{"ErrClaimed", "ErrLater"} {
+		withServer(t, refuser{newMachine(), why}, func(t *testing.T, ends []*labrpc.ClientEnd) {
+			c := NewClient(ends)
+			for method, err := range failures(t, c) {
+				if refusal := refusals[why]; refusal != nil && method != "Query" {
+					require.ErrorIs(t, err, refusal, method)
+				} else {
+					require.ErrorContains(t, err, why, method)
+				}
+			}
+			servers, _ := c.Locate(t.Context(), 1)
+			require.Nil(t, servers)
+			var reply QueryReply
+			require.NoError(t, ends[0].Do("ShardCtrler.Query", &QueryArgs{}, &reply))
+			require.Zero(t, reply.Config)
+		})
+	}
+}
+
+func TestClerkLogsEachErrorBeforeItReturns(t *testing.T) {
+	var logged strings.Builder
+	defer log.SetOutput(log.Writer()) // SetDefault redirects it
+	defer slog.SetDefault(slog.Default())
+	slog.SetDefault(slog.New(slog.NewTextHandler(&logged, nil)))
+	ck := MakeClerk(nil)
+	for request, call := range map[string]func(){
+		"Query": func() { ck.Query(-1) }, "Join": func() { ck.Join(nil) },
+		"Leave": func() { ck.Leave(nil) }, "Move": func() { ck.Move(0, 1) },
+	} {
+		call()
+		require.Contains(t, logged.String(), "request="+request)
+	}
+	require.Equal(t, 4, strings.Count(logged.String(), ErrNoServers.Error()))
+}
+
+// The first releases have clients that call the handler Query.
+func TestOldAndNewQueriesAgree(t *testing.T) {
+	withServer(t, newMachine(), func(t *testing.T, ends []*labrpc.ClientEnd) {
+		c := NewClient(ends)
+		first, err := c.Query(t.Context(), -1)
+		require.NoError(t, err)
+		require.Equal(t, Config{Groups: map[int][]string{}}, first)
+		for gid := 1; gid <= 2; gid++ {
+			_, err := c.Join(t.Context(), map[int][]string{gid: {"a"}})
+			require.NoError(t, err)
+		}
+		for _, num := range []int{-1, 1, 2, 3} {
+			want, err := c.Query(t.Context(), num)
+			require.NoError(t, err)
+			var reply QueryReply
+			require.NoError(t, ends[0].Do("ShardCtrler.Query", &QueryArgs{num}, &reply))
+			require.Equal(t, want, reply.Config)
+			var read clerk.ResultReply[result]
+			require.NoError(t, ends[0].Do("ShardCtrler.Read",
+				&clerk.ReadArgs[op]{Op: op{Kind: query, Num: num}}, &read))
+			require.Equal(t, read.Answer, reply.Answer)
+		}
+	})
+}
+
+func TestClientTalksOnlyToTheControllerThatItExpects(t *testing.T) {
+	withServer(t, newMachine(), func(t *testing.T, ends []*labrpc.ClientEnd) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		c := NewClient(ends)
+		standing := Standing{Cluster: 7, Steps: 3}
+		got, err := c.Report(ctx, 1, standing)
+		require.NoError(t, err)
+		require.Equal(t, standing, got)
+		cluster := c.Cluster()
+		require.NotZero(t, cluster)
+		c.Expect(cluster + 1)
+		_, err = c.Query(ctx, -1)
+		require.ErrorIs(t, err, ErrWrongCluster)
+		c.Expect(0)
+		_, err = c.Query(t.Context(), -1)
+		require.NoError(t, err)
+		require.Equal(t, cluster, c.Cluster())
+	})
+}
