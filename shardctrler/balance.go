@@ -8,16 +8,13 @@ import (
 // balance divides the shards among the groups gids. owners[s] is the gid that owns shard s so far,
 // and the result has the new owners in the same form. No group gets more than one shard more than
 // another, and as few shards as possible move. The result does not depend on the order of gids, so
-// all replicas compute the same.
+// all replicas compute the same. Without groups, all shards are unassigned: their gid is 0.
 //
 // Of n groups, some get ⌈shards/n⌉ shards and the others ⌊shards/n⌋. A group must give up the
 // shards that exceed its share, so giving the larger shares to the groups that own most keeps the
 // most shards in place. The lower gid wins ties.
 func balance(owners []int, gids []int) []int {
 	after := make([]int, len(owners))
-	if len(gids) == 0 {
-		return after // all shards belong to gid 0, which means unassigned
-	}
 	// Compute the share of each group.
 	owned := map[int]int{}
 	for _, gid := range owners {
