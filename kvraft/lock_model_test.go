@@ -24,7 +24,7 @@ type contested struct {
 	failure error     // of the latest call
 	doubt   bool      // a write has returned ErrMaybe, and the lock has not resolved that
 	other   bool      // the other owner holds the lock
-	seen    error     // what the latest Get has found: nil for "me", or the error of a Release
+	seen    error     // the error of a Release that finds what the latest Get has found
 	seenAt  time.Time // when it did so; zero once the lock's method has returned
 }
 
@@ -82,10 +82,16 @@ func (s *contested) DeleteIf(ctx context.Context, key string, version int64) err
 }
 
 func TestLockKeepsItsPromisesWhateverFails(t *testing.T) {
+	for _, owner := range []string{"me", ""} { // a failed Get returns "", too
+		checkLock(t, owner)
+	}
+}
+
+func checkLock(t *testing.T, owner string) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &contested{t: t, r: rand.New(rand.NewPCG(1, 1))}
-		lock, releases := kvraft.NewLock(s, "lock", "me"), map[error]bool{}
-		for range 3000 {
+		lock, releases := kvraft.NewLock(s, "lock", owner), map[error]bool{}
+		for range 2000 {
 			acquire, method := true, lock.Acquire
 			if s.r.IntN(3) > 0 {
 				acquire, method = false, lock.Release
@@ -105,7 +111,7 @@ func TestLockKeepsItsPromisesWhateverFails(t *testing.T) {
 				releases[err] = true
 			}
 			s.doubt = false
-			require.Equal(t, acquire, s.holder() == "me")
+			require.Equal(t, acquire, s.holder() == owner && s.version > 0)
 		}
 		require.Len(t, releases, 3)
 	})
