@@ -51,7 +51,8 @@ func scenarios() []scenario {
 		}, {
 			Name: "TestReplacedCommands", ForeignSeeds: 5, Run: replacedCommands,
 			Doc: "a deposed leader's request is replaced by one that is nearly the same: " +
-				"its client is not told that it was executed",
+				"its client is not told that it was executed; nor does it wait for ever if " +
+				"nothing replaces the request",
 		}, {
 			Name: "TestFewSessions", Seeds: 5, Setup: setup{Sessions: 2}, Run: fewSessions,
 			Needs: []labtest.Ability{Clients}, Limit: lateLimit,
