@@ -48,7 +48,9 @@ var long = inParts([]step{
 		split("^Test[ABD-F]", "^TestC", "^Test[G-M]", "^Test[N-Q]", "^TestR", "^TestS"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli ./main/lab/internal/traps"),
 	command("traps", 2100, longTier+"make race PKG='./main/lab/internal/traps'",
-		"main/lab/internal/traps", "main/lab/internal/steps", "README.md.txt").
+		"main/lab/internal/traps", "main/lab/internal/steps", "README.md.txt", "raft/rafttest",
+		"kvraft/kvtest", "shardctrler/ctrltest", "shardkv/shardtest", "mr/mrtest", "pow/powtest",
+		"main/6.5840").
 		split("TestCaught/^raft", "TestCaught/^pow", "TestCaught/^kvraft", "TestCaught/^shardkv1",
 			"TestCaught/^(kvsrv|lock|mr|rsm|shardctrler)"),
 	race("commands", 170, "./main/...", "./main/agreement/... ./main/lab/..."),

@@ -31,7 +31,7 @@ var (
 	stepHeading = regexp.MustCompile(`^#### Step (\d+): `)
 	title       = regexp.MustCompile(`^#+ .*?(?:: |：)(.+)`)
 	testCommand = regexp.MustCompile(`^lab run (?:\./(\w+)|'\./([\w*?\[\]-]+)')$`)
-	partCommand = regexp.MustCompile(`^lab (?:run (\d[A-Z]?)|grade -part (\w+))$`)
+	partCommand = regexp.MustCompile(`^lab (?:run (\w+)|grade -part (\w+))$`)
 	raftsPart   = regexp.MustCompile(`2([A-D])\b`)
 )
 
