@@ -36,7 +36,7 @@ var assignments = map[string]assignment{
 		given: []string{"raft", "rsm", "shardctrler", "lock"}},
 	"pow": {suite: "6.824/pow/powtest",
 		emptied: []string{"protocolScenarios", "oracle.check", "network.checkHistory",
-			"network.Confirmations", "Adapted"}},
+			"network.Confirmations", "Adapted", "counterpart"}},
 	"kvsrv":   {suite: "6.5840/kvsrv1/srvtest"},
 	"lock":    {suite: "6.5840/kvsrv1/lock/locktest", given: []string{"kvsrv"}},
 	"rsm":     {suite: "6.5840/kvraft1/rsm/rsmtest", given: []string{"raft"}},
