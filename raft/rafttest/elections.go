@@ -31,10 +31,12 @@ func initialElection(c *Cluster) {
 	c.AtLeast("terms", 1)
 	if c.Lacks(contract.Log) { // the course counts calls only in its next part
 		c.countElection(c.ViolateBeyond)
-		c.countIdle(c.ViolateBeyond)
 	}
 	c.Leader()
 	c.Sleep(300 * time.Millisecond) // for elections that were just about to begin
+	if c.Lacks(contract.Log) {
+		c.countIdle(c.ViolateBeyond)
+	}
 	leader, term := c.Leader(), c.Term()
 	if term < c.firstTerm() {
 		c.Violate("terms count from 1", "Raft extended, §5.1 and Figure 2",

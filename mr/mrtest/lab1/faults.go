@@ -32,9 +32,9 @@ func faultTests() []scenario {
 		Doc: "workers freeze anywhere for more than 10 s, and go on as if nothing had happened",
 		Run: func(j *job) { j.strike(0, 1) },
 	}, {
-		Name: "TestKillsAndFreezes", Paper: faultTolerance, Seeds: 50, Setup: faulty, Parts: twoAttempts,
+		Name: "TestKillsAndFreezes", Paper: faultTolerance, Seeds: 50, Setup: faulty,
 		Doc: "both, and a worker that wakes up may die a few steps later",
-		Run: func(j *job) { j.strike(1, 2) },
+		Run: func(j *job) { j.strike(1, 2) }, Parts: twoAttempts,
 	}, {
 		Name: "TestLateWorkers", Seeds: 10, Setup: late, Run: noFaults,
 		Doc: "workers start up to half a minute after the coordinator",
