@@ -81,7 +81,8 @@ func TestOutboxHoldsExactlyItsLimit(t *testing.T) {
 		o := newOutbox(2 * len(f.append(nil)))
 		require.True(t, o.add(large, false), "one frame of any size")
 		require.Equal(t, large.append(nil), o.take(nil))
-		require.True(t, o.add(f, false) && o.add(f, false))
+		require.True(t, o.add(f, false))
+		require.True(t, o.add(f, false), "up to the limit")
 		require.False(t, o.add(frame{}, false))
 
 		for _, closes := range []bool{false, true} {
