@@ -27,7 +27,7 @@ type Sighting struct {
 // took returns the number of seeds that it took to find the bug.
 func (s Sighting) took() int64 {
 	n := max(s.Late, int64(s.Of/max(s.Failed, 1)))
-	if s.Failed <= 1 { // whoever runs seed 79 alone has learned of it from a longer search
+	if s.Failed <= 1 { // a seed that is run alone was found by a search of that many seeds
 		n = max(n, s.Seed)
 	}
 	return min(n, rounds)
