@@ -129,7 +129,7 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 	if sc.Limit == 0 {
 		sc.Limit = defaultLimit
 	}
-	r := &runner{t: t, suite: s, sc: sc, seed: c.Seed, plan: &c.Plan,
+	r := &runner{t: t, suite: s, sc: sc, seed: c.Seed, plan: &c.Plan, without: c.Without,
 		again: "lab replay " + shell.Path(fromRoot(path))}
 	s.onACore(func() {
 		res = r.failing(c.Check, func() *result { return r.once(*flags.trace, nil) })

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -25,6 +26,8 @@ type runner struct {
 	faults fault.Schedule // replace the drawn ones, unless nil
 	plan   *sim.Plan      // replaces more of the scenario, unless nil
 	again  string         // the command that runs exactly this again; "" means go test
+
+	without []contract.Part // that a case does without, besides those of -lab.unwritten
 
 	shown func(sim.Event) // gets what processes show outside of the history; may be nil
 
@@ -216,8 +219,8 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: sc.Play, Sink: sink, Shown: r.shown,
 		Stalls: r.sc.Stalls, Course: r.sc.Course && r.suite.Foreign,
-		Inspect: r.suite.inspectable(), Daemons: r.suite.Since(2026), Unwritten: unwritten,
-		Kinds: r.suite.Kinds, CheckTime: r.checkTime,
+		Inspect: r.suite.inspectable(), Daemons: r.suite.Since(2026), Kinds: r.suite.Kinds,
+		Unwritten: slices.Concat(unwritten, r.without), CheckTime: r.checkTime,
 	}
 	c.MaxCPU, c.MaxMemory = r.budget(traceDir != "")
 	if *flags.breakAt > 0 {

@@ -29,7 +29,7 @@ func (r *runner) shrink(res *result) *shrink.Result {
 		Outcome: upToFirst(res.run), Playable: r.sc.Play != nil, Budget: budget,
 		MayDiffer: r.suite.MayDiffer, Learners: r.suite.learners,
 		Case: shrink.Case{Suite: r.suite.Name, Scenario: r.sc.Name, Package: packageDir(),
-			Test: r.t.Name(), Seed: r.seed},
+			Test: r.t.Name(), Seed: r.seed, Without: unwritten},
 		Run: func(c *shrink.Case) (o *sim.Outcome) {
 			again := *r
 			again.plan, again.sc = &c.Plan, abandoned(r.sc, &late)

@@ -34,6 +34,7 @@ type Case struct {
 	Digest          string // of the failing history; "" if unknown
 	Release         int    // the [contract.Release] that gave it Digest; 0 for those before 4
 	sim.Plan
+	Without []contract.Part // the parts of the lab that the run did without
 
 	Comments []string // lines at the top of the file, without #
 	line     int      // of the header in the file that it was read from
@@ -55,9 +56,11 @@ type header struct {
 	Version int            `json:"version,omitempty"` // not written while it is 1
 }
 
-// releaseComment has a case's Release. It is a comment since earlier releases refuse unknown
-// fields.
-const releaseComment = "# saved by release %d of the library\n"
+// A case's Release and Without are comments, since earlier releases refuse unknown fields.
+const (
+	releaseComment = "# saved by release %d of the library\n"
+	withoutComment = "# with -without %s\n"
+)
 
 // Errorf returns an error about the case's header.
 func (c *Case) Errorf(format string, args ...any) error {
@@ -104,6 +107,9 @@ func (c *Case) WriteTo(w io.Writer) (int64, error) {
 	if c.Release != 0 {
 		fmt.Fprintf(&b, releaseComment, c.Release)
 	}
+	for _, part := range c.Without {
+		fmt.Fprintf(&b, withoutComment, part)
+	}
 	head := header{c.Name(), c.Package, c.Test, c.Seed, c.Check, c.Played, c.Nodes, c.Sizes,
 		c.Varied, "", c.Digest, 0}
 	if c.Varied {
@@ -142,15 +148,20 @@ func (c *Case) WriteTo(w io.Writer) (int64, error) {
 func Load(r io.Reader) (*Case, error) {
 	var c *Case
 	release := 0
+	var without []contract.Part
 	comment := func(line []byte) {
 		_, _ = fmt.Sscanf(string(line), releaseComment, &release) // most comments are no such line
+		var part contract.Part
+		if _, err := fmt.Sscanf(string(line), withoutComment, &part); err == nil {
+			without = append(without, part)
+		}
 	}
 	next, err := jsonl.EachWithComments(r, comment, func(n int, line []byte) (err error) {
 		if c != nil {
 			return c.parseLine(line)
 		}
 		if c, err = parseHeader(line); err == nil {
-			c.line, c.Release = n, release
+			c.line, c.Release, c.Without = n, release, without
 		}
 		return err
 	})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -119,4 +120,15 @@ func TestWithoutNames(t *testing.T) {
 		{Kind: "pause", Nodes: []string{"a"}},
 		{Kind: "partition", Groups: [][]string{{"a"}, {"c"}}}, {Kind: "unreliable"},
 	}.String(), withoutNames(s, func(n string) bool { return n == "b" }).String())
+}
+
+func TestCaseKeepsThePartsThatItDoesWithout(t *testing.T) {
+	c := &Case{Suite: "raft", Scenario: "TestOne", Check: "a rule",
+		Without: []contract.Part{contract.Log, contract.Snapshots}}
+	var text strings.Builder
+	_, err := c.WriteTo(&text)
+	require.NoError(t, err)
+	again, err := Load(strings.NewReader(text.String()))
+	require.NoError(t, err)
+	require.Equal(t, c.Without, again.Without)
 }

@@ -124,7 +124,7 @@ func (o *gradeOptions) chooseHere() error {
 		return errors.New(which)
 	}
 	if o.code = what.Place.Root; o.terms.Lab == "" && o.terms.part == "" {
-		o.terms.Lab = workspace.GradedAs(what.Arg)
+		o.terms.Lab = grade.LabOf(what.Arg)
 	}
 	return nil
 }

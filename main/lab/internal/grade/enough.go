@@ -12,18 +12,19 @@ import (
 // and the earlier ones are enough for. This file says which those are.
 
 // PartsOf returns the parts that a scenario's lab has in [Default]. They must not be changed.
-func PartsOf(sc contract.Scenario) []Part { return defaults()[labOf(sc)] }
+func PartsOf(sc contract.Scenario) []Part { return defaults()[LabOf(sc.Suite)] }
 
 // place returns the position of a part in a scenario's lab, -1 if the lab has no such part.
 func place(sc contract.Scenario, part string) int {
 	return slices.IndexFunc(PartsOf(sc), func(p Part) bool { return p.Name == part })
 }
 
-func labOf(sc contract.Scenario) string { return strings.TrimSuffix(sc.Suite, "2024") }
+// LabOf returns the lab whose parts apply to a suite: kvsrv for kvsrv2024, say.
+func LabOf(suite string) string { return strings.TrimSuffix(suite, "2024") }
 
 // OwnPart returns the part of [Default] in which a scenario earns points, "" if there is none.
 func OwnPart(sc contract.Scenario) string {
-	return PartOf(labOf(sc), path.Base(sc.Test)) // sc.Name may be that of the learner's year
+	return PartOf(LabOf(sc.Suite), path.Base(sc.Test)) // sc.Name may be that of the learner's year
 }
 
 // FirstPart returns the earliest part of [Default] that is tested with a scenario, "" if none is.

@@ -24,20 +24,17 @@ type Case struct {
 	Module      string `json:"-"`
 	Graded      bool   `json:"-"`
 	Year        int    `json:"-"`
-
-	Without []contract.Part `json:"-"`
 }
 
 // These begin the comments that name a case's mutant, the code that it is of, and its flags.
 const (
-	mutantMark  = "# mutant "
-	codeMark    = "# code "
-	ownMark     = "# with -own"
-	stallsMark  = "# with -stalls"
-	moduleMark  = "# in the module "
-	yearMark    = "# with -year "
-	withoutMark = "# with -without "
-	gradedMark  = "# from lab grade"
+	mutantMark = "# mutant "
+	codeMark   = "# code "
+	ownMark    = "# with -own"
+	stallsMark = "# with -stalls"
+	moduleMark = "# in the module "
+	yearMark   = "# with -year "
+	gradedMark = "# from lab grade"
 )
 
 // MarkCase notes in a case's file that the failure is a mutant's, given by its patch file.
@@ -62,7 +59,6 @@ func ReadCase(path string) (Case, error) {
 	mutant, code, module := "", "", ""
 	var own, stalls, graded bool
 	year := 0
-	var without []contract.Part
 	for lines.Scan() {
 		n, line := lines.Line(), lines.Bytes()
 		if name, ok := bytes.CutPrefix(line, []byte(mutantMark)); ok {
@@ -78,9 +74,6 @@ func ReadCase(path string) (Case, error) {
 			if year, err = strconv.Atoi(string(digits)); err != nil {
 				return Case{}, fmt.Errorf("%s: line %d: %q is no year", path, n, digits)
 			}
-		}
-		if part, ok := bytes.CutPrefix(line, []byte(withoutMark)); ok {
-			without = append(without, contract.Part(part))
 		}
 		graded = graded || string(line) == gradedMark
 		own, stalls = own || string(line) == ownMark, stalls || string(line) == stallsMark
@@ -100,7 +93,7 @@ func ReadCase(path string) (Case, error) {
 				`{"case":"suite/scenario","package":"./dir","test":"TestName",…}`, path, n)
 		}
 		c.Mutant, c.Code, c.Own, c.Stalls = mutant, code, own, stalls
-		c.Graded, c.Year, c.Module, c.Without = graded, year, module, without
+		c.Graded, c.Year, c.Module = graded, year, module
 		return c, nil
 	}
 	if err := lines.Err(); err != nil {

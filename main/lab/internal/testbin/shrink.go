@@ -46,9 +46,6 @@ func (b Binary) Shrink(ctx context.Context, test string, seed int64, opt ShrinkO
 	if b.Year != 0 {
 		marks = append(marks, fmt.Sprint(yearMark, b.Year))
 	}
-	for _, part := range b.Without {
-		marks = append(marks, withoutMark+string(part))
-	}
 	if b.Graded {
 		marks = append(marks, gradedMark)
 	}

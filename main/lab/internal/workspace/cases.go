@@ -11,6 +11,7 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grader"
 	"6.824/main/lab/internal/here"
 	"6.824/main/lab/internal/home"
@@ -42,9 +43,6 @@ func OpenCase(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
 			ws, all, err = openSuites(ctx, []string{suiteOf(*c, root)}, opt, out)
 		}
 	}
-	for _, o := range all {
-		o.leaveOut(c.Without)
-	}
 	return ws, all, strings.Clone, err
 }
 
@@ -62,7 +60,7 @@ func openGraded(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
 	g := &grader.Grader{Terms: grader.Terms{Year: c.Year, Race: opt.Race}}
 	ws.Host(g).debug = opt.Debug
 	meter := ws.ShowBuild(path.Dir(c.Case))
-	built, paths, err := g.Open(ctx, c.Code, GradedAs(path.Dir(c.Case)))
+	built, paths, err := g.Open(ctx, c.Code, grade.LabOf(path.Dir(c.Case)))
 	meter.Stop()
 	if err != nil {
 		ws.Close()
@@ -73,9 +71,7 @@ func openGraded(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
 		return nil, nil, nil, &NeedsProcessesError{c.Code, built.Processes}
 	}
 	c.Test = path.Join(path.Dir(built.Scenarios[0].Test), path.Base(c.Test))
-	o := &Built{Binary: built.Binary}
-	o.leaveOut(c.Without)
-	return ws, []*Built{o}, paths, nil
+	return ws, []*Built{{Binary: built.Binary}}, paths, nil
 }
 
 // suiteOf returns the suite of a case: the case's package, in the module at root or in the module

@@ -9,6 +9,7 @@ import (
 
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grader"
 	"6.824/main/lab/internal/handin"
 	"6.824/main/lab/internal/suites"
@@ -64,7 +65,7 @@ func (s *Subject) openHandedIn(ctx context.Context, ws *Workspace, race, process
 	g := &grader.Grader{Terms: grader.Terms{Year: s.Year, Race: race}}
 	ws.Host(g).processes = processes
 	meter := ws.ShowBuild(lab)
-	built, paths, err := g.Open(ctx, s.Code, GradedAs(lab))
+	built, paths, err := g.Open(ctx, s.Code, grade.LabOf(lab))
 	meter.Stop()
 	if err != nil {
 		return nil, fmt.Errorf("-code %s: %w", s.Code, err)

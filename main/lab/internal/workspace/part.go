@@ -27,9 +27,6 @@ type part struct {
 	meanings [][]grade.Named // the parts that name may stand for; the first is used
 }
 
-// GradedAs returns the lab whose grading parts apply to a suite: kvsrv for kvsrv2024, say.
-func GradedAs(suite string) string { return strings.TrimSuffix(suite, "2024") }
-
 // resolve finds the meanings of the part in a lab, or in any for "".
 func (p *part) resolve(lab string) error {
 	if p.meanings = p.scheme.Meanings(p.name, lab, p.year); len(p.meanings) > 0 {
@@ -115,7 +112,7 @@ func (s *Subject) findPart() (err error) {
 	} else {
 		lab = skeleton.SuiteOf(lab)
 	}
-	lab = GradedAs(lab)
+	lab = grade.LabOf(lab)
 	// Words must match exactly: pow has a part payments and a scenario Payments.
 	if !grade.Numbered(name) && !slices.ContainsFunc(p.scheme[lab],
 		func(known grade.Part) bool { return known.Name == name }) {
@@ -209,7 +206,7 @@ func (s *Subject) keepPart(all []*Built) (kept []*Built, err error) {
 		if s.Own {
 			lab = s.Repo.LabAt(filepath.Join(s.Repo.String(), o.Name))
 		}
-		if lab = GradedAs(lab); p.meanings == nil {
+		if lab = grade.LabOf(lab); p.meanings == nil {
 			if err := p.resolve(lab); err != nil {
 				return nil, err
 			}
