@@ -7,6 +7,10 @@ import "regexp"
 // have that number. Results, traces and cases keep the suite's own names.
 const NumberVariable = "LAB_NUMBER"
 
+// ExactVariable is set in the environment of a test binary whose -test.run has the tests' own
+// names, and not those of an assignment.
+const ExactVariable = "LAB_EXACT_NAMES"
+
 var numberOfPart = regexp.MustCompile(`\d([A-D])$`)
 
 // Renumbered returns the name of a test in a year in which its lab has a number: TestBackup3B for

@@ -31,7 +31,7 @@ type Names struct {
 // the scenarios that match it. Asking for a name of OnlyLab is an error.
 func Main(m *testing.M, n Names) {
 	flag.Parse()
-	if _, byLab := os.LookupEnv(contract.NumberVariable); !byLab {
+	if os.Getenv(contract.ExactVariable) == "" {
 		run := flag.Lookup("test.run").Value
 		pattern, err := n.translate(run.String())
 		if err != nil {
@@ -40,6 +40,7 @@ func Main(m *testing.M, n Names) {
 		}
 		_ = run.Set(pattern)                             // it takes any string
 		_ = os.Setenv(contract.NumberVariable, n.Number) // only for the names in reports
+		_ = os.Setenv(contract.ExactVariable, "1")       // for the processes of -lab.apart
 	}
 	os.Exit(m.Run())
 }
@@ -61,7 +62,7 @@ func (n Names) translate(pattern string) (string, error) {
 	var err error
 	sub = word.ReplaceAllStringFunc(sub, func(name string) string {
 		if numbered.MatchString(name) {
-			return strings.ToUpper(name)
+			name = strings.ToUpper(name)
 		}
 		for _, test := range []string{name, "Test" + name} {
 			for _, only := range n.OnlyLab {

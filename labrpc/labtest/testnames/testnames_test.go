@@ -8,7 +8,7 @@ import (
 
 func TestTranslate(t *testing.T) {
 	n := Names{Test: "TestRaft", Number: "3", Was: "2", OnlyLab: []string{"TestStalls*"},
-		Means: map[string]string{"networks": "^TestStar$"}}
+		Means: map[string]string{"networks": "^TestStar$", "3D": "^TestLast$"}}
 	for pattern, want := range map[string]string{
 		"":                  "",
 		"TestRaft/":         "TestRaft/",
@@ -18,6 +18,7 @@ func TestTranslate(t *testing.T) {
 		"TestRaft/2A":       "TestRaft/2A",
 		"TestRaft/networks": "TestRaft/(^TestStar$)",
 		"^networks$":        "^networks$|^TestRaft$/(^(^TestStar$)$)",
+		"3d":                "3d|^TestRaft$/((^TestLast$))",
 		"3a|networks":       "3a|networks|^TestRaft$/(2A|(^TestStar$))",
 	} {
 		got, err := n.translate(pattern)
