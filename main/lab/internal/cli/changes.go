@@ -18,6 +18,8 @@ func (r *seedRun) compareWithLastRun(ctx context.Context) lastrun.Changes {
 	switch {
 	case r.fixedSeeds() || ctx.Err() != nil:
 		recheck = nil
+	case r.limit > 0: // the time is used up
+		recheck.CPU = 0
 	case runner.AnyFailed(r.tallies): // the reader is waiting for a report
 		recheck.CPU = 3 * time.Second
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"path/filepath"
 	"regexp"
 	"testing"
 
@@ -25,6 +26,7 @@ func TestPartIsRedWithItsOwnBug(t *testing.T) {
 	require.Contains(t, readFile(t, file), "# with -without log\n")
 	replayed, _ := lab(t, command.Failure, "replay", "-v", file)
 	require.NotContains(t, replayed, "applies")
+	require.Contains(t, replayed, "this is the same history")
 }
 
 // A part is green whether the later ones are missing or wrong.
@@ -56,6 +58,10 @@ func TestReferencePassesAnEarlyPart(t *testing.T) {
 	tier.Long(t, buildsCode)
 	onCode(t, command.Success, "", "run", "raft/2A")
 	out, _ := onCode(t, command.Success, "", "run", "raft/TestLateMessages", "-without=log")
+	require.Regexp(t, `\nincomplete: .*; -without log;`, out)
+	result := filepath.Join(t.TempDir(), "result")
+	onCode(t, command.Success, "", "run", "raft/TestLateMessages", "-without=log", "-result", result)
+	out, _ = lab(t, command.Success, "merge", result)
 	require.Regexp(t, `\nincomplete: .*; -without log;`, out)
 	_, errOut := onCode(t, command.CannotRun, "", "run", "raft/TestBasicAgree2B", "-without=log")
 	require.Contains(t, errOut, "no verdict")

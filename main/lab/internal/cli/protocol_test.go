@@ -56,3 +56,10 @@ func TestFixedNeedsTheSavedCaseToPass(t *testing.T) {
 	require.Contains(t, run(command.Success, correct, "./TestTakeovers", "-seeds=20"),
 		"fixed since the last run")
 }
+
+func TestBugThatASearchHasFoundIsLookedForAgain(t *testing.T) {
+	correct, wrong, run := newRegister(t)
+	run(command.Failure, wrong, "./TestTakeovers", "-for=10m", "-failfast")
+	require.Regexp(t, `(fixed since the last run|not seen in \d+ seeds?; before.*):`,
+		run(command.Success, correct, "./TestTakeovers", "-for=10m", "-seeds=5"))
+}

@@ -30,18 +30,18 @@ func (r *seedRun) report(ctx context.Context) error {
 	}
 	notRun := func(t *runner.Tally) bool { return t.Done == 0 }
 	v := report.Verdict{Tallies: tallies, Groups: groups, Took: r.took,
-		Skipped: slices.Concat(r.skipped, ws.Skipped), Gaps: workspace.Gaps(r.all, ws.Untested),
+		Skipped: slices.Concat(r.skipped, ws.Skipped), Gaps: r.gaps(),
 		Interrupted: ctx.Err() != nil, Stopped: sh.stopped, Hung: sh.hung,
 		Partial: r.limit > 0 && slices.ContainsFunc(tallies, notRun),
 		Race:    r.race, Notes: r.notes, Short: !r.verbose, Users: !areReferences(r.all),
 		Broken: ws.Broken, Processes: asProcesses, Changes: r.headlines(ctx, r.changes)}
 	v.NoCourse, v.Labs, v.Unreached = r.moduleLab() != "", r.labs(), reach.Gaps(tallies)
-	for _, part := range r.what.Without {
-		v.Gaps = append(v.Gaps, contract.Verbatim("-without "+string(part)))
-	}
 	if r.guide != nil {
 		r.guide.progress.PrintLead(out)
 		r.guideVerdict(&v)
+		for _, found := range r.changes.Relapses {
+			r.guide.progress.Relapse(found.Tally)
+		}
 	}
 	v.Own = triage.AskOwnTests(ctx, &r.what, tallies, jobs, out)
 	if sh.before > 0 {
@@ -65,6 +65,15 @@ func (r *seedRun) report(ctx context.Context) error {
 		fmt.Fprintln(out, out.Say("That was the library's code, not yours."))
 	}
 	return v.Err()
+}
+
+// gaps describes what the run leaves out of the course.
+func (r *seedRun) gaps() []contract.Message {
+	gaps := workspace.Gaps(r.all, r.ws.Untested)
+	for _, part := range r.what.Without {
+		gaps = append(gaps, contract.Verbatim("-without "+string(part)))
+	}
+	return gaps
 }
 
 // labs returns the suites that get a row for each part: those that have tested a whole lab or a

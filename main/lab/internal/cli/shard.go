@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
@@ -39,10 +40,11 @@ type shard struct {
 
 // openShard reduces the plan to a share. With a path, it creates the result file, or continues it.
 func openShard(ctx context.Context, ws *workspace.Workspace, share sweep.Share, path string,
-	all []*workspace.Built, plan []runner.Job, skipped []string, race bool) (*shard, error) {
+	all []*workspace.Built, plan []runner.Job, skipped []string, gaps []contract.Message,
+	race bool) (*shard, error) {
 	sh := &shard{share: share, path: path, file: &sweep.File{}}
 	header := sweep.Header{Share: share, Race: race, Skipped: skipped, Broken: ws.Broken}
-	for _, gap := range workspace.Gaps(all, ws.Untested) {
+	for _, gap := range gaps {
 		header.Gaps = append(header.Gaps, gap.String())
 	}
 	binaries := map[string]testbin.Binary{}

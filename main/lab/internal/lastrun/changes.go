@@ -1,6 +1,7 @@
 package lastrun
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -11,8 +12,9 @@ import (
 // A Rule is a check of a suite.
 type Rule struct{ Suite, Check string }
 
-// Changes compare a run with the earlier ones: see report.Changes. A rule is in no list if a seed
-// in which it broke has not run again, or if it breaks only in seeds that run for the first time.
+// Changes compare a run with the earlier ones: see report.Changes. A rule is neither fixed nor
+// gone until all scenarios in which it broke have run again. It is in no list if it breaks only in
+// seeds that run for the first time.
 type Changes struct {
 	Fixed, Gone, Still, New []Rule
 	Doubts                  []Doubt
@@ -37,24 +39,37 @@ func Compare(ctx context.Context, tallies []*runner.Tally, recheck *Recheck) (c 
 		recheck.passed, recheck.idle = map[*runner.Tally]int{}, map[*runner.Tally]int{}
 	}
 	update(tallies, func(h history, tallies []*runner.Tally) {
-		unsettled := slices.DeleteFunc(h.compare(tallies, &c), func(rule Rule) bool {
-			return recheck != nil && h.settle(ctx, tallies, rule, recheck, &c)
-		})
-		h.record(tallies, unsettled)
+		for _, rule := range h.compare(tallies, &c) {
+			if recheck != nil {
+				h.settle(ctx, tallies, rule, recheck, &c)
+			}
+		}
+		h.record(tallies)
 	})
-	// A scenario has a history for each part that runs it, and one of them may still be red.
-	broken := func(rule Rule) bool {
-		return slices.ContainsFunc(runner.MostTelling(tallies), func(f runner.FailedSeed) bool {
-			return rule == Rule{f.Tally.Job.Scenario.Suite, f.Rule()}
-		})
+	// A scenario has a history for each part that runs it, and the worst news counts.
+	worse := map[Rule]bool{}
+	for _, f := range runner.MostTelling(tallies) {
+		worse[Rule{f.Tally.Job.Scenario.Suite, f.Rule()}] = true
 	}
-	c.Fixed, c.Gone = slices.DeleteFunc(c.Fixed, broken), slices.DeleteFunc(c.Gone, broken)
-	c.Doubts = slices.DeleteFunc(c.Doubts, func(d Doubt) bool { return broken(d.Rule) })
+	for _, found := range c.Relapses {
+		worse[found.Rule] = true
+	}
+	listed := func(rule Rule) bool {
+		was := worse[rule]
+		worse[rule] = true
+		return was
+	}
+	c.Doubts = slices.DeleteFunc(c.Doubts, func(d Doubt) bool { return listed(d.Rule) })
+	c.Gone = slices.DeleteFunc(c.Gone, listed)
+	c.Fixed = slices.DeleteFunc(c.Fixed, listed)
 	return c
 }
 
 // NoteCases adds the cases of the failures that were shrunk after [Compare] to its record.
 func NoteCases(tallies []*runner.Tally) {
+	if !runner.AnyFailed(tallies) {
+		return
+	}
 	update(tallies, func(h history, tallies []*runner.Tally) {
 		for _, t := range tallies {
 			o := h[t.Job.Scenario.Test]
@@ -91,19 +106,13 @@ func update(tallies []*runner.Tally, change func(history, []*runner.Tally)) {
 	}
 }
 
-// compare adds the changes in the tallies of the history's suite, except the rules that have run
-// again and no longer break. It returns those.
-func (h history) compare(tallies []*runner.Tally, c *Changes) []Rule {
+// compare adds the rules that break in the tallies of the history's suite to the changes. It
+// returns the other rules that are on record.
+func (h history) compare(tallies []*runner.Tally, c *Changes) (before []Rule) {
 	suite := tallies[0].Job.Scenario.Suite
-	var before []Rule
-	untried := map[Rule]bool{}
 	for _, test := range slices.Sorted(maps.Keys(h)) {
-		i := slices.IndexFunc(tallies,
-			func(t *runner.Tally) bool { return t.Job.Scenario.Test == test })
 		for _, check := range slices.Sorted(maps.Keys(h[test].Broken)) {
-			rule := Rule{suite, check}
-			before = appendNew(before, rule)
-			untried[rule] = untried[rule] || i < 0 || !ran(tallies[i], h[test].Broken[check])
+			before = appendNew(before, Rule{suite, check})
 		}
 	}
 	broken := map[Rule]bool{}
@@ -123,69 +132,69 @@ func (h history) compare(tallies []*runner.Tally, c *Changes) []Rule {
 	if len(c.New) == 0 {
 		c.New = nil
 	}
-	return slices.DeleteFunc(before, func(rule Rule) bool { return broken[rule] || untried[rule] })
+	return slices.DeleteFunc(before, func(rule Rule) bool { return broken[rule] })
 }
 
-// settle rechecks a rule in each scenario that broke it, and adds the result to the changes. It
-// reports whether the rule may be forgotten.
+// settle rechecks a rule in each scenario that broke it and has run again, and adds the result to
+// the changes. Nothing else takes a rule off the record.
 func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule, recheck *Recheck,
-	c *Changes) bool {
+	c *Changes) {
 	var doubt *Doubt
 	masked := false
+	left := 0 // scenarios in which the rule broke, and that have not been rechecked
+	for _, o := range h {
+		if _, broke := o.Broken[rule.Check]; broke {
+			left++
+		}
+	}
 	for _, t := range tallies {
 		o := h[t.Job.Scenario.Test]
 		before, broke := o.Seen[rule.Check], false
-		if before.Seed, broke = o.Broken[rule.Check]; !broke {
+		if before.Seed, broke = o.Broken[rule.Check]; !broke || !tried(t, before.Seed) {
 			continue
 		}
-		found, passed := replay(ctx, t.Job, rule, before.Case)
-		if t.Failed > 0 && (found == nil || found.Rule != rule) { // another bug is in the way
-			masked = true
-			continue
-		}
-		seeds, enough := 0, false
-		if found == nil {
-			found, seeds, enough = recheck.search(ctx, t, before)
-		}
-		if found != nil {
+		left--
+		switch found, seeds, enough := recheck.look(ctx, t, rule, before); {
+		case ctx.Err() != nil:
+			return
+		case found != nil:
 			if before.Late = max(before.Late, found.Seed); o.Seen != nil {
 				o.Seen[rule.Check] = before
 			}
 			c.Relapses = appendNew(c.Relapses, *found)
-			return false
-		}
-		if doubt == nil && !(passed && enough) {
-			doubt = &Doubt{rule, seeds, before}
+			return
+		case t.Failed > 0: // another bug is in the way
+			masked = true
+		case enough:
+			delete(o.Broken, rule.Check)
+		default:
+			doubt = cmp.Or(doubt, &Doubt{rule, seeds, before})
 		}
 	}
 	switch {
-	case ctx.Err() != nil:
-		return false
+	case doubt != nil && !masked:
+		c.Doubts = append(c.Doubts, *doubt)
+	case left > 0:
 	case masked:
 		c.Gone = append(c.Gone, rule)
-	case doubt != nil:
-		c.Doubts = append(c.Doubts, *doubt)
 	default:
 		c.Fixed = append(c.Fixed, rule)
 	}
-	return true
+	if left == 0 {
+		for _, o := range h {
+			delete(o.Broken, rule.Check)
+		}
+	}
 }
 
-// record replaces what is known of the seeds that have run. The unsettled rules stay on record,
-// so that the next run rechecks them.
-func (h history) record(tallies []*runner.Tally, unsettled []Rule) {
+// record adds the failures of the seeds that have run.
+func (h history) record(tallies []*runner.Tally) {
 	for _, t := range tallies {
 		o, broken := h[t.Job.Scenario.Test], map[string]int64{}
-		for check, seed := range o.Broken {
-			if !ran(t, seed) || slices.Contains(unsettled, Rule{t.Job.Scenario.Suite, check}) {
-				broken[check] = seed
-			}
-		}
+		maps.Copy(broken, o.Broken)
 		for _, f := range slices.Backward(t.Failures()) {
 			if !dependsOnMachine(f) {
 				broken[f.Rule()] = f.Seed
-			} else if seed, ok := o.Broken[f.Rule()]; ok && (seed == f.Seed || f.Alike > 0) {
-				broken[f.Rule()] = seed // this run has not shown otherwise
 			}
 		}
 		seen := map[string]Sighting{}
@@ -230,4 +239,10 @@ func appendNew[T comparable](all []T, item T) []T {
 func ran(t *runner.Tally, seed int64) bool {
 	return t.Done >= t.Job.Seeds && t.Untried < t.Done && seed >= t.Job.First &&
 		seed-t.Job.First < int64(t.Job.Seeds)
+}
+
+// tried reports whether a run has looked again for a bug that showed in a seed: it has run that
+// seed, or has passed as many as a plain run has.
+func tried(t *runner.Tally, seed int64) bool {
+	return ran(t, seed) || t.Failed == 0 && t.Done >= t.Job.Scenario.Seeds && ran(t, t.Job.First)
 }

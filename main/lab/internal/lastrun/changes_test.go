@@ -1,6 +1,7 @@
 package lastrun
 
 import (
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -16,8 +17,8 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 	t.Setenv("LAB_CACHE", t.TempDir())
 	// tally has the seeds from 1 of a scenario. The last one breaks a rule, unless that is "".
 	tally := func(name string, seeds int, rule string) *runner.Tally {
-		all := runner.NewTally(runner.Job{Scenario: testbin.Scenario{Test: name}, First: 1,
-			Seeds: seeds})
+		all := runner.NewTally(runner.Job{Scenario: testbin.Scenario{Test: name, Seeds: 3},
+			First: 1, Seeds: seeds})
 		if all.Done = seeds; rule != "" {
 			all.Failed, all.First = 1, &runner.Failure{Seed: int64(seeds), Check: rule}
 		}
@@ -55,7 +56,8 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 	require.Equal(t, Changes{Fixed: rule("l")}, run(tally("L", 5, "")))
 
 	run(tally("F", 1, "f"), tally("G", 1, "f"))
-	require.Zero(t, run(tally("F", 1, "")), "G has not run again")
+	require.Zero(t, run(tally("F", 5, "")), "G has not run again")
+	require.Equal(t, Changes{Fixed: rule("f")}, run(tally("G", 5, "")))
 	run(tally("I", 1, "i"), tally("J", 1, ""))
 	require.Equal(t, Changes{New: rule("i")}, run(tally("I", 1, ""), tally("J", 1, "i")),
 		"the same rule in a scenario that was green")
@@ -80,7 +82,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 	var run func(first int64, seeds int, cpu time.Duration, fail ...int64) Changes
 	begin := func(t *testing.T) {
 		t.Setenv("LAB_CACHE", t.TempDir())
-		code, scenario := t.TempDir(), testbin.Scenario{Name: test, Test: test}
+		code, scenario := t.TempDir(), testbin.Scenario{Name: test, Test: test, Seeds: 5}
 		run = func(first int64, seeds int, cpu time.Duration, fail ...int64) Changes {
 			b := fakebin.Binary(t, fakebin.Plan{Scenarios: []testbin.Scenario{scenario},
 				Fail: map[string][]int64{test: fail}})
@@ -99,7 +101,9 @@ func TestFixedNeedsEvidence(t *testing.T) {
 			c := run(1, 10, time.Minute, 50)
 			require.Len(t, c.Relapses, 1)
 			require.Contains(t, c.Relapses[0].Again, "seed=50")
-			require.Equal(t, Changes{Relapses: []Relapse{{rule, c.Relapses[0].Again, 50}}}, c)
+			require.Equal(t, Changes{Relapses: c.Relapses}, c)
+			require.Equal(t, rule, c.Relapses[0].Rule)
+			require.Equal(t, test, c.Relapses[0].Tally.Job.Scenario.Test)
 		}
 		require.Len(t, run(1, 10, time.Minute, 250).Relapses, 1, "it now took 50 seeds")
 		require.Equal(t, Changes{Fixed: []Rule{rule}}, run(1, 10, time.Minute))
@@ -109,6 +113,19 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		begin(t)
 		run(9, 1, time.Minute, 9)
 		require.Len(t, run(9, 1, time.Minute, 40).Relapses, 1)
+	})
+	t.Run("a seed beyond those of a plain run is not forgotten", func(t *testing.T) {
+		begin(t)
+		run(130, 1, 0, 130)
+		require.Zero(t, run(1, 2, 0, 130), "a run of a few other seeds")
+		for range 2 {
+			c := run(1, 5, 0, 130)
+			require.Len(t, c.Relapses, 1)
+			require.EqualValues(t, 130, c.Relapses[0].Seed)
+		}
+		require.Len(t, run(1, 5, time.Minute, 600).Relapses, 1, "after a change of a timer")
+		require.Equal(t, Changes{Doubts: []Doubt{{rule, 5,
+			Sighting{Seed: 130, Failed: 1, Of: 1, Late: 600}}}}, run(1, 5, 0))
 	})
 	t.Run("a frequent bug in late seeds", func(t *testing.T) {
 		begin(t)
@@ -121,5 +138,58 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		run(2, 1, 0, 2, 8) // which keeps the counts of the larger run
 		require.Equal(t, Changes{Doubts: []Doubt{{rule, 10, Sighting{Seed: 2, Failed: 2, Of: 10}}}},
 			run(1, 10, 0))
+	})
+}
+
+// broke records that all seeds of a scenario have broken a rule, and left a case in a file.
+func broke(t *testing.T, test, file string) *runner.Tally {
+	t.Helper()
+	all := passed(test)
+	all.Failed, all.First = 5, &runner.Failure{Seed: 1, Check: "rule", Alike: 4}
+	if file != "" {
+		all.First.Shrunk = &contract.Shrunk{File: file}
+	}
+	Compare(t.Context(), []*runner.Tally{all}, &Recheck{})
+	NoteCases([]*runner.Tally{all})
+	return all
+}
+
+func passed(test string) *runner.Tally {
+	all := runner.NewTally(runner.Job{Scenario: testbin.Scenario{Test: test}, First: 1, Seeds: 5})
+	all.Done = 5
+	return all
+}
+
+func TestCaseThatWasNotReplayedIsNoEvidence(t *testing.T) {
+	lost := filepath.Join(t.TempDir(), "lost.case")
+	run := func(tallies ...*runner.Tally) Changes {
+		return Compare(t.Context(), tallies, &Recheck{})
+	}
+	t.Run("without a case, the seeds suffice", func(t *testing.T) {
+		t.Setenv("LAB_CACHE", t.TempDir())
+		broke(t, "A", "")
+		require.Equal(t, Changes{Fixed: []Rule{{Check: "rule"}}}, run(passed("A")))
+	})
+	t.Run("it outlasts runs of some scenarios", func(t *testing.T) {
+		t.Setenv("LAB_CACHE", t.TempDir())
+		broke(t, "A", lost)
+		b := broke(t, "B", "")
+		run(passed("A"), b)
+		run(passed("A"))
+		c := run(passed("A"), passed("B"))
+		require.Empty(t, c.Fixed)
+		require.Len(t, c.Doubts, 1)
+	})
+	t.Run("it counts for more than another part's evidence", func(t *testing.T) {
+		t.Setenv("LAB_CACHE", t.TempDir())
+		early := func(all *runner.Tally) *runner.Tally {
+			all.Job.Binary = all.Job.Binary.Leaving([]contract.Part{contract.Snapshots})
+			return all
+		}
+		run(early(broke(t, "A", lost)))
+		c := run(early(passed("A")), passed("A"))
+		require.Empty(t, c.Fixed)
+		require.Equal(t, []Doubt{{Rule{Check: "rule"}, 5,
+			Sighting{Seed: 1, Failed: 5, Of: 5, Case: lost}}}, c.Doubts)
 	})
 }

@@ -45,6 +45,8 @@ type Relapse struct {
 	Rule
 	Again string // the command that shows it
 	Seed  int64  // 0 if a case has failed
+
+	Tally *runner.Tally // of the scenario, in the run itself
 }
 
 // A Recheck looks harder for the bugs that a run no longer shows. Any edit can give a seed another
@@ -57,43 +59,68 @@ type Recheck struct {
 	idle   map[*runner.Tally]int // those of them that have tested nothing
 }
 
-// search runs further seeds of a scenario that has passed. It returns the failure that it finds,
-// or else the number of seeds that have passed, and whether they are evidence enough.
-func (r *Recheck) search(ctx context.Context, t *runner.Tally, before Sighting) (found *Relapse,
-	seeds int, enough bool) {
+// look replays the case in which a rule broke. If the scenario has passed, it also runs the seed of
+// that failure and further ones. It returns the failure that it finds, or else the number of seeds
+// that have passed, and whether all this is evidence enough.
+func (r *Recheck) look(ctx context.Context, t *runner.Tally, rule Rule, before Sighting) (
+	found *Relapse, seeds int, enough bool) {
+	found, passed := replay(ctx, t, rule, before.Case)
+	switch {
+	case found != nil && (t.Failed == 0 || found.Rule == rule):
+		return found, 0, false
+	case t.Failed > 0:
+		return nil, 0, false
+	}
+	if !ran(t, before.Seed) {
+		again, found := r.run(ctx, t, before.Seed, 1, 0)
+		if found != nil {
+			return found, 0, false
+		}
+		passed = passed && again.OK()
+	}
 	need := max(margin*int(before.took()), t.Job.Scenario.Seeds)
 	if missing := need - t.Done - r.passed[t]; missing > 0 && r.CPU > 0 {
-		job := runner.Job{Binary: t.Job.Binary, Scenario: t.Job.Scenario,
-			First: t.Job.First + int64(t.Job.Seeds+r.passed[t]), Seeds: missing}
-		job.Binary.Traces = os.DevNull
-		ran, _ := runner.Run(ctx, []runner.Job{job}, // after an error, too few seeds have passed
-			runner.Options{Workers: r.Workers, MaxFailures: 1, Limit: r.CPU})
-		more := ran[0].Sums
-		r.CPU -= more.CPU
-		for _, f := range more.Failures() {
-			if !dependsOnMachine(f) {
-				return &Relapse{Rule{job.Scenario.Suite, f.Rule()}, f.Command, f.Seed}, 0, false
-			}
+		more, found := r.run(ctx, t, t.Job.First+int64(t.Job.Seeds+r.passed[t]), missing, r.CPU)
+		if found != nil {
+			return found, 0, false
 		}
 		r.passed[t] += more.Done - more.Failed
 		r.idle[t] += more.Untried
-		for block, n := range more.Ran { // or the verdict would say that no seed has run it
-			t.Ran[block] += n
-		}
 	}
 	seeds = t.Done + r.passed[t] - t.Untried - r.idle[t]
-	return nil, seeds, seeds >= need
+	return nil, seeds, passed && seeds >= need
+}
+
+// run runs further seeds of a tally's scenario until one fails, within a CPU time unless that is 0.
+func (r *Recheck) run(ctx context.Context, t *runner.Tally, first int64, seeds int,
+	limit time.Duration) (*runner.Tally, *Relapse) {
+	job := runner.Job{Binary: t.Job.Binary, Scenario: t.Job.Scenario, First: first, Seeds: seeds}
+	job.Binary.Traces = os.DevNull
+	ran, _ := runner.Run(ctx, []runner.Job{job}, // after an error, too few seeds have passed
+		runner.Options{Workers: r.Workers, MaxFailures: 1, Limit: limit})
+	more := ran[0]
+	r.CPU -= more.CPU
+	for _, f := range more.Failures() {
+		if !dependsOnMachine(f) {
+			return more, &Relapse{Rule{job.Scenario.Suite, f.Rule()}, f.Command, f.Seed, t}
+		}
+	}
+	for block, n := range more.Ran { // or the verdict would say that no seed has run it
+		t.Ran[block] += n
+	}
+	return more, nil
 }
 
 // replay runs the case in which a rule broke, and returns its failure. passed is also true if there
-// is no case, and false if it does not fit the scenario any more.
-func replay(ctx context.Context, job runner.Job, rule Rule, file string) (found *Relapse,
+// never was a case, and false if it is gone or does not fit the scenario any more.
+func replay(ctx context.Context, t *runner.Tally, rule Rule, file string) (found *Relapse,
 	passed bool) {
 	if _, err := os.Stat(file); err != nil {
-		return nil, true
+		return nil, file == ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute) // the edited code may hang
 	defer cancel()
+	job := t.Job
 	job.Binary.Traces = os.DevNull
 	result, out, err := job.Binary.Replay(ctx, job.Scenario.Test, file)
 	exit, exited := errors.AsType[*exec.ExitError](out.Exit)
@@ -106,5 +133,5 @@ func replay(ctx context.Context, job runner.Job, rule Rule, file string) (found 
 	case result.Replayed != "":
 		rule.Check = f.Rule()
 	}
-	return &Relapse{Rule: rule, Again: "lab replay " + shell.Path(file)}, false
+	return &Relapse{Rule: rule, Again: "lab replay " + shell.Path(file), Tally: t}, false
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
 )
@@ -85,4 +86,23 @@ func TestRunOfOnePartClaimsNoOther(t *testing.T) {
 	v.Tallies = v.Tallies[:3]
 	v.Tallies[1].Happened = nil
 	require.Contains(t, rows(v), "\nraft\n|3B: log|ok|30|3 of 4|1 of 1 passed\nData races")
+}
+
+func TestNoPartIsCalledOKInARedRun(t *testing.T) {
+	relapsed, asProcesses := halfWritten(), halfWritten()
+	relapsed.Changes.Relapses = []Relapse{{Headline: "two leaders", Again: "lab replay x.case"}}
+	asProcesses.Processes = ProcessesFail
+	require.NotContains(t, rows(relapsed), "|ok|")
+	require.NotContains(t, rows(asProcesses), "|ok|")
+}
+
+func TestScenarioOfSeveralPartsCountsOnce(t *testing.T) {
+	early := tally("TestSwarm", nil)
+	early.Job.Binary = early.Job.Binary.Leaving([]contract.Part{contract.Log, contract.Snapshots})
+	v := Verdict{Tallies: []*runner.Tally{early, tally("TestSwarm", nil)}}
+	v.Guide(true)
+	require.Regexp(t, ` -without log,snapshots\n\|TestSwarm\|ok\|.*\n\w+\n\|TestSwarm\|`, rows(v))
+	require.Contains(t, v.others(screen.Plain(nil)), ": 1 passed.")
+	v.Tallies[1].Failed = 1
+	require.NotContains(t, v.others(screen.Plain(nil)), "passed")
 }

@@ -10,6 +10,7 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin"
 )
 
 const (
@@ -110,15 +111,23 @@ func (v *Verdict) printOtherGroups(out screen.Screen, groups []runner.Group) {
 
 // others returns a line about the scenarios that a short verdict leaves out, and about -v.
 func (v *Verdict) others(out screen.Screen) string {
-	passed, open := 0, 0
+	// Each part that a scenario tests has a tally of it, and the worst one counts.
+	const isOpen, isRed = 1, 2
+	worst := map[testbin.Scenario]int{}
 	for _, t := range v.Tallies {
-		switch {
-		case t.OK() && t.Done > t.Untried:
-			passed++
-		case t.Failed == 0 && t.Vacuous() == "":
-			open++
+		state := 0
+		if t.Failed > 0 || t.Vacuous() != "" {
+			state = isRed
+		} else if !t.OK() || t.Done == t.Untried {
+			state = isOpen
 		}
+		worst[t.Job.Scenario] = max(worst[t.Job.Scenario], state)
 	}
+	var count [isRed + 1]int
+	for _, state := range worst {
+		count[state]++
+	}
+	passed, open := count[0], count[isOpen]
 	var facts []contract.Message
 	add := func(n int, fact contract.Message) {
 		if n > 0 {

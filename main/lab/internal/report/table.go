@@ -7,6 +7,7 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/testbin"
 )
 
 // printTable prints a row for each scenario that has run, except those of [Verdict.Labs].
@@ -29,8 +30,12 @@ func (v *Verdict) printTable(out screen.Screen) {
 			continue
 		}
 		sc := tally.Job.Scenario
-		if sc.Suite != suite {
-			suite = sc.Suite
+		heading := sc.Suite
+		if v.guided { // a scenario has a row for each part that it tests
+			heading += testbin.WithoutFlag(tally.Job.Binary.Without)
+		}
+		if heading != suite {
+			suite = heading
 			t.Row(table.Cell{Text: suite, Style: screen.Bold})
 		}
 		seeds := number.Count(tally.Done)

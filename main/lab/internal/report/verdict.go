@@ -126,7 +126,9 @@ func (v *Verdict) Print(out screen.Screen) {
 	}
 	n := len(v.notRun())
 	if n < len(v.Tallies) && !(v.guided && v.Short) {
-		v.printParts(out)
+		if !v.red() { // the rows know only the seeds
+			v.printParts(out)
+		}
 		v.printTable(out)
 	}
 	faint := func(format string, args ...any) {

@@ -171,6 +171,15 @@ func (p *Progress) Run(ctx context.Context, plan []runner.Job, ours func(runner.
 	return reported, err
 }
 
+// Relapse notes that a test which has passed its seeds has failed on a closer look.
+func (p *Progress) Relapse(t *runner.Tally) {
+	for _, s := range p.steps {
+		if slices.Contains(s.tallies, t) {
+			s.state = red
+		}
+	}
+}
+
 // PassedAsProcesses notes that a MapReduce has passed as real processes, which run all tests of
 // the first part and no others.
 func (p *Progress) PassedAsProcesses() {

@@ -188,3 +188,15 @@ func TestUntouched(t *testing.T) {
 		}
 	}
 }
+
+func TestStepWithARelapseIsRed(t *testing.T) {
+	p := New(assignment, nil)
+	passed := new(runner.Tally)
+	for _, s := range p.steps {
+		s.state = green
+	}
+	p.steps[1].tallies = []*runner.Tally{passed}
+	p.Relapse(passed)
+	require.Same(t, p.steps[1], p.next())
+	require.Equal(t, "3A (step 2)", contract.Join(", ", p.inState(red)...).String())
+}

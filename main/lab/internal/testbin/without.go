@@ -2,7 +2,6 @@ package testbin
 
 import (
 	"slices"
-	"strings"
 
 	"6.824/labrpc/labtest/contract"
 )
@@ -14,15 +13,22 @@ func Unwritten(part contract.Part) string { return "-lab.unwritten=" + string(pa
 // be a lab run.
 func (b Binary) Leaving(parts []contract.Part) Binary {
 	b.Flags, b.Without = slices.Clone(b.Flags), slices.Concat(b.Without, parts)
-	var written []string
+	b.Written = slices.Clip(b.Written)
+	before := len(b.Written)
 	for _, part := range parts {
 		if !slices.Contains(b.Flags, Unwritten(part)) {
-			b.Flags, written = append(b.Flags, Unwritten(part)), append(written, string(part))
-			b.Written = append(slices.Clip(b.Written), part)
+			b.Flags, b.Written = append(b.Flags, Unwritten(part)), append(b.Written, part)
 		}
 	}
-	if written != nil {
-		b.Again += " -without " + strings.Join(written, ",")
-	}
+	b.Again += WithoutFlag(b.Written[before:])
 	return b
+}
+
+// WithoutFlag returns a space and the flag of lab run that leaves out some parts, or "" for none.
+func WithoutFlag(parts []contract.Part) (flag string) {
+	separator := " -without "
+	for _, part := range parts {
+		flag, separator = flag+separator+string(part), ","
+	}
+	return flag
 }
