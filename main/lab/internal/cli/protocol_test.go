@@ -39,6 +39,13 @@ func TestStarterOutlastsTimeouts(t *testing.T) {
 	run(command.Failure, wrong, "./TestTakeovers", "-seeds=20", "-shrink=false")
 }
 
+func TestStarterSeesLostPuts(t *testing.T) {
+	correct, _, run := newRegister(t)
+	forgetful := strings.Replace(correct, "n.disk.Sync()", "", 1)
+	require.Contains(t, run(command.Failure, forgetful, "./TestLastPuts", "-seeds=10",
+		"-shrink=false"), "linearizability")
+}
+
 func TestFixedNeedsTheSavedCaseToPass(t *testing.T) {
 	correct, wrong, run := newRegister(t)
 	out := run(command.Failure, wrong, "./TestTakeovers", "-seeds=20")
