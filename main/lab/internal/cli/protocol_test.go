@@ -67,6 +67,6 @@ func TestFixedNeedsTheSavedCaseToPass(t *testing.T) {
 func TestBugThatASearchHasFoundIsLookedForAgain(t *testing.T) {
 	correct, wrong, run := newRegister(t)
 	run(command.Failure, wrong, "./TestTakeovers", "-for=10m", "-failfast")
-	require.Regexp(t, `(fixed since the last run|not seen in \d+ seeds?; before.*):`,
-		run(command.Success, correct, "./TestTakeovers", "-for=10m", "-seeds=5"))
+	out := run(command.Success, correct, "./TestTakeovers", "-for=10m", "-seed=1", "-seeds=5")
+	require.Regexp(t, `not seen in \d+ seeds; before`, out)
 }
