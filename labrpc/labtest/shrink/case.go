@@ -171,6 +171,12 @@ func Load(r io.Reader) (*Case, error) {
 	if c == nil {
 		return nil, fmt.Errorf(`line %d: there is no line {"case":"suite/scenario",…}`, next)
 	}
+	for _, part := range c.Without {
+		if !slices.Contains(contract.Parts(), part) {
+			return nil, c.Errorf("a comment above has -without %s, but takes one of %q", part,
+				contract.Parts())
+		}
+	}
 	return c, nil
 }
 

@@ -131,4 +131,6 @@ func TestCaseKeepsThePartsThatItDoesWithout(t *testing.T) {
 	again, err := Load(strings.NewReader(text.String()))
 	require.NoError(t, err)
 	require.Equal(t, c.Without, again.Without)
+	_, err = Load(strings.NewReader(strings.Replace(text.String(), "log", "log,snapshots", 1)))
+	require.ErrorContains(t, err, "takes one of")
 }
