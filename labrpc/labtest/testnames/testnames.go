@@ -38,9 +38,11 @@ func Main(m *testing.M, n Names) {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
-		_ = run.Set(pattern)                             // it takes any string
-		_ = os.Setenv(contract.NumberVariable, n.Number) // only for the names in reports
-		_ = os.Setenv(contract.ExactVariable, "1")       // for the processes of -lab.apart
+		_ = run.Set(pattern) // it takes any string
+		if n.Number != "" {
+			_ = os.Setenv(contract.NumberVariable, n.Number) // only for the names in reports
+		}
+		_ = os.Setenv(contract.ExactVariable, "1") // for the processes of -lab.apart
 	}
 	os.Exit(m.Run())
 }

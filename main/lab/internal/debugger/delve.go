@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/testbin"
 )
 
@@ -37,7 +38,9 @@ func (s Session) args() []string {
 }
 
 // env returns the variables that the binary needs beside the user's.
-func (s Session) env() []string { return append([]string{"GOMAXPROCS=1"}, s.Binary.Env...) }
+func (s Session) env() []string {
+	return append([]string{"GOMAXPROCS=1", contract.ExactVariable + "=1"}, s.Binary.Env...)
+}
 
 // Launch returns the session as a configuration for launch.json of VS Code's Go extension.
 func (s Session) Launch() string {
