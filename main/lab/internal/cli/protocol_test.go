@@ -66,7 +66,7 @@ func TestFixedNeedsTheSavedCaseToPass(t *testing.T) {
 
 func TestBugThatASearchHasFoundIsLookedForAgain(t *testing.T) {
 	correct, wrong, run := newRegister(t)
-	run(command.Failure, wrong, "./TestTakeovers", "-for=10m", "-failfast")
-	out := run(command.Success, correct, "./TestTakeovers", "-for=10m", "-seed=1", "-seeds=5")
+	run(command.Failure, wrong, "./TestTakeovers", "-for=10m", "-failfast", "-jobs=1")
+	out := run(command.Success, correct, "./TestTakeovers", "-for=10m", "-seeds=1")
 	require.Regexp(t, `not seen in \d+ seeds; before`, out)
 }

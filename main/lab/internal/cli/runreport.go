@@ -37,11 +37,13 @@ func (r *seedRun) report(ctx context.Context) error {
 		Broken: ws.Broken, Processes: asProcesses, Changes: r.headlines(ctx, r.changes)}
 	v.NoCourse, v.Labs, v.Unreached = r.moduleLab() != "", r.labs(), reach.Gaps(tallies)
 	if r.guide != nil {
-		r.guide.progress.PrintLead(out)
-		r.guideVerdict(&v)
 		for _, found := range r.changes.Relapses {
 			r.guide.progress.Relapse(found.Tally)
 		}
+		if r.changes.Relapses == nil { // or the report is not about the earliest red step
+			r.guide.progress.PrintLead(out)
+		}
+		r.guideVerdict(&v)
 	}
 	v.Own = triage.AskOwnTests(ctx, &r.what, tallies, jobs, out)
 	if sh.before > 0 {

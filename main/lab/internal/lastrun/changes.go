@@ -75,7 +75,8 @@ func NoteCases(tallies []*runner.Tally) {
 			o := h[t.Job.Scenario.Test]
 			for check, seen := range o.Seen {
 				for _, f := range t.Failures() {
-					if f.Shrunk != nil && (f.Rule() == check || f.Seed == o.Broken[check]) {
+					renamed := f.Seed == o.Broken[check] && f.Seed != o.Broken[f.Rule()]
+					if f.Shrunk != nil && (f.Rule() == check || renamed) {
 						seen.Case = f.Shrunk.File
 						o.Seen[check] = seen
 					}
@@ -100,6 +101,12 @@ func update(tallies []*runner.Tally, change func(history, []*runner.Tally)) {
 		h := history{}
 		if !read(file, &h) || h == nil {
 			h = history{}
+		}
+		for test, o := range h {
+			if o.Seen == nil { // of an earlier release
+				o.Seen = map[string]Sighting{}
+				h[test] = o
+			}
 		}
 		change(h, suites[file])
 		_ = write(file, h)
@@ -140,7 +147,7 @@ func (h history) compare(tallies []*runner.Tally, c *Changes) (before []Rule) {
 func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule, recheck *Recheck,
 	c *Changes) {
 	var doubt *Doubt
-	masked := false
+	masked, news := false, false
 	left := 0 // scenarios in which the rule broke, and that have not been rechecked
 	for _, o := range h {
 		if _, broke := o.Broken[rule.Check]; broke {
@@ -158,13 +165,14 @@ func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule,
 		case ctx.Err() != nil:
 			return
 		case found != nil:
-			if before.Late = max(before.Late, found.Seed); o.Seen != nil {
-				o.Seen[rule.Check] = before
-			}
+			before.Late = cmp.Or(found.Seed, before.Late)
+			o.Seen[rule.Check] = before
 			c.Relapses = appendNew(c.Relapses, *found)
 			return
 		case t.Failed > 0: // another bug is in the way
-			masked = true
+			masked, news = true, news || !before.Masked
+			before.Masked = true
+			o.Seen[rule.Check] = before
 		case enough:
 			delete(o.Broken, rule.Check)
 		default:
@@ -172,12 +180,14 @@ func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule,
 		}
 	}
 	switch {
-	case doubt != nil && !masked:
+	case masked: // the rule stays on record
+		if news && left == 0 {
+			c.Gone = append(c.Gone, rule)
+		}
+		return
+	case doubt != nil:
 		c.Doubts = append(c.Doubts, *doubt)
-	case left > 0:
-	case masked:
-		c.Gone = append(c.Gone, rule)
-	default:
+	case left == 0:
 		c.Fixed = append(c.Fixed, rule)
 	}
 	if left == 0 {
@@ -217,7 +227,7 @@ func (s Sighting) updated(t *runner.Tally, check string) Sighting {
 			failed += 1 + f.Alike
 		}
 	}
-	if failed > 0 && t.Done >= s.Of {
+	if s.Masked = s.Masked && failed == 0; failed > 0 && t.Done >= s.Of {
 		s.Failed, s.Of = failed, t.Done
 	}
 	return s
@@ -237,12 +247,13 @@ func appendNew[T comparable](all []T, item T) []T {
 
 // ran reports whether a seed has certainly run, and tested something.
 func ran(t *runner.Tally, seed int64) bool {
-	return t.Done >= t.Job.Seeds && t.Untried < t.Done && seed >= t.Job.First &&
+	return !t.Searched && t.Done >= t.Job.Seeds && t.Untried < t.Done && seed >= t.Job.First &&
 		seed-t.Job.First < int64(t.Job.Seeds)
 }
 
 // tried reports whether a run has looked again for a bug that showed in a seed: it has run that
-// seed, or has passed as many as a plain run has.
+// seed, or has passed a search or as many seeds as a plain run has.
 func tried(t *runner.Tally, seed int64) bool {
-	return ran(t, seed) || t.Failed == 0 && t.Done >= t.Job.Scenario.Seeds && ran(t, t.Job.First)
+	return ran(t, seed) ||
+		t.OK() && t.Untried < t.Done && (t.Searched || t.Done >= t.Job.Scenario.Seeds)
 }

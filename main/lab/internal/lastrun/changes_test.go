@@ -39,6 +39,18 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 			tally("D", 2, ""),   // without the seed that failed
 			tally("E", 4, "e"))) // in a seed that has never run
 	require.Equal(t, Changes{Fixed: rule("d")}, run(tally("A", 3, ""), tally("D", 15, "")))
+	require.Equal(t, Changes{Still: rule("x")}, run(tally("B", 3, "x")), "that b is gone is no news")
+	require.Equal(t, Changes{Fixed: []Rule{{Check: "b"}, {Check: "x"}}}, run(tally("B", 15, "")))
+
+	run(tally("Y", 1, "y"))
+	otherYear := tally("Y", 5, "")
+	otherYear.Job.Binary.Year = 2023
+	require.Zero(t, run(otherYear))
+
+	searched := tally("S", 2, "")
+	searched.Searched = true
+	run(searched)
+	require.Zero(t, run(tally("S", 2, "s")), "it is not known which seeds a search has run")
 
 	early := func(all *runner.Tally) *runner.Tally {
 		all.Job.Binary = all.Job.Binary.Leaving([]contract.Part{contract.Snapshots})
@@ -124,6 +136,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 			require.EqualValues(t, 130, c.Relapses[0].Seed)
 		}
 		require.Len(t, run(1, 5, time.Minute, 600).Relapses, 1, "after a change of a timer")
+		require.Len(t, run(1, 5, 0, 600).Relapses, 1, "with no time for a search")
 		require.Equal(t, Changes{Doubts: []Doubt{{rule, 5,
 			Sighting{Seed: 130, Failed: 1, Of: 1, Late: 600}}}}, run(1, 5, 0))
 	})
@@ -169,6 +182,17 @@ func TestCaseThatWasNotReplayedIsNoEvidence(t *testing.T) {
 		t.Setenv("LAB_CACHE", t.TempDir())
 		broke(t, "A", "")
 		require.Equal(t, Changes{Fixed: []Rule{{Check: "rule"}}}, run(passed("A")))
+	})
+	t.Run("another rule's case does not replace it", func(t *testing.T) {
+		t.Setenv("LAB_CACHE", t.TempDir())
+		broke(t, "A", lost)
+		other := passed("A")
+		other.Done, other.Failed = 1, 1
+		other.First = &runner.Failure{Seed: 1, Check: "panic"}
+		other.First.Shrunk = &contract.Shrunk{File: "another.case"}
+		run(other)
+		NoteCases([]*runner.Tally{other})
+		require.Equal(t, lost, run(passed("A")).Doubts[1].Before.Case)
 	})
 	t.Run("it outlasts runs of some scenarios", func(t *testing.T) {
 		t.Setenv("LAB_CACHE", t.TempDir())

@@ -30,6 +30,9 @@ func cacheFile(job runner.Job, key any) (string, error) {
 	if len(b.Written) > 0 { // then a seed has another history
 		key = []any{key, b.Written}
 	}
+	if b.Year != 0 { // which has its own rules
+		key = []any{key, b.Year}
+	}
 	sum := sha256.Sum256(fmt.Appendln(nil, cmp.Or(b.Code, b.Dir), b.Own, b.Stalls,
 		job.Scenario.Suite, key))
 	return filepath.Join(cache, "seeds", fmt.Sprintf("%x.json", sum[:12])), err

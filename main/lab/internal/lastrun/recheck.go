@@ -22,6 +22,7 @@ type Sighting struct {
 	Of     int    `json:"of"`     // seeds that ran; 0 if an earlier release made the record
 	Late   int64  `json:"late"`   // the seed of its last [Relapse]; 0 if none
 	Case   string `json:"case"`   // the file of the shrunk failure, if there is one
+	Masked bool   `json:"masked"` // a run has said that it is no longer seen
 }
 
 // took returns the number of seeds that it took to find the bug.
@@ -59,9 +60,9 @@ type Recheck struct {
 	idle   map[*runner.Tally]int // those of them that have tested nothing
 }
 
-// look replays the case in which a rule broke. If the scenario has passed, it also runs the seed of
-// that failure and further ones. It returns the failure that it finds, or else the number of seeds
-// that have passed, and whether all this is evidence enough.
+// look replays the case in which a rule broke. If the scenario has passed, it also runs the seeds
+// that have failed, and further ones. It returns the failure that it finds, or else the number of
+// seeds that have passed, and whether all this is evidence enough.
 func (r *Recheck) look(ctx context.Context, t *runner.Tally, rule Rule, before Sighting) (
 	found *Relapse, seeds int, enough bool) {
 	found, passed := replay(ctx, t, rule, before.Case)
@@ -71,8 +72,11 @@ func (r *Recheck) look(ctx context.Context, t *runner.Tally, rule Rule, before S
 	case t.Failed > 0:
 		return nil, 0, false
 	}
-	if !ran(t, before.Seed) {
-		again, found := r.run(ctx, t, before.Seed, 1, 0)
+	for _, seed := range []int64{before.Seed, before.Late} {
+		if seed == 0 || ran(t, seed) {
+			continue
+		}
+		again, found := r.run(ctx, t, seed, 1, 0)
 		if found != nil {
 			return found, 0, false
 		}

@@ -71,7 +71,7 @@ func (s *Search) Run(ctx context.Context, plan []runner.Job,
 		} else if retried[i].Done > 0 {
 			r.Failed = 0
 		}
-		t.Job.Seeds, t.Cut = max(t.Done, 1), failedFast && t.Failed == 0
+		t.Job.Seeds, t.Cut, t.Searched = max(t.Done, 1), failedFast && t.Failed == 0, true
 		s.Unsaved = cmp.Or(s.Unsaved, save(t.Job, r))
 	}
 	return tallies, err

@@ -13,6 +13,7 @@ type Tally struct {
 	Stopped  bool // early, because of its failures or by [Options.FailFast]
 	Cut      bool // it was stopped for another job's failure, and has no verdict
 	Overtime bool // it was stopped by [Options.Enough]
+	Searched bool // for a time, so that the job only says how many seeds have run
 	Sums
 }
 
