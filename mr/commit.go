@@ -60,7 +60,7 @@ func (c *Coordinator) moveIntoPlace(from, to string) error {
 		return err
 	}
 	syncErr := c.cfg.Store.Sync(to)
-	if err != nil && syncErr != nil {
+	if err != nil && errors.Is(syncErr, store.ErrNotExist) {
 		return err // the file is under neither name
 	}
 	return syncErr
