@@ -260,6 +260,7 @@ func TestJobsOfReleasesResume(t *testing.T) {
 			s := releasedSite(t, test.release)
 			if test.splits != nil {
 				s.cfg.Files, s.cfg.Splits = nil, test.splits
+				s.cfg.Hosts = func(int) []string { panic("these are the hosts of other splits") }
 			}
 			if test.damaged {
 				b, err := os.ReadFile("mr-old-m1-1.2")

@@ -205,3 +205,58 @@ func TestStreamingDecodesOnce(t *testing.T) {
 	require.NoError(t, StreamReduce(app, strings.NewReader(mapped.String()), &reduced, io.Discard))
 	require.Equal(t, "decoded-a\t1\n", reduced.String())
 }
+
+func TestSmallFilesShareTasksEvenly(t *testing.T) {
+	for each := 1; each <= 3; each++ {
+		splits := Splits(slices.Repeat([]File{{"f", 100}}, each*fewTasks), 0)
+		require.Len(t, splits, fewTasks)
+		for _, split := range splits {
+			require.Len(t, split, each)
+		}
+	}
+	uneven := append(slices.Repeat([]File{{"small", 1}}, fewTasks-1), File{"large", 1 << 30})
+	require.Len(t, Splits(uneven, 0), fewTasks)
+	require.Len(t, Splits(append(uneven, File{"one more", 1}), 0), 3)
+}
+
+func TestNumberOfPiecesIsTheNearestToTheirSize(t *testing.T) {
+	for size := range int64(50) {
+		pieces, err := Cut([]string{"f"}, 10, inMemory(strings.Repeat("x", int(size))))
+		require.NoError(t, err)
+		require.Len(t, pieces, int(max(1, (size+4)/10)), size)
+	}
+}
+
+// unclosable is a file whose Close fails.
+type unclosable struct{ memory }
+
+func (unclosable) Close() error { return errHiccup }
+
+func TestCutReportsUnusableInput(t *testing.T) {
+	s := newSite(t, "ab")
+	pieces, err := Cut(s.files, 1, nil)
+	require.NoError(t, err)
+	require.Equal(t, []Piece{{s.files[0], 0, 1}, {s.files[0], 1, 2}}, pieces)
+	_, err = Cut(s.files, 0, nil)
+	require.ErrorContains(t, err, "at least one byte")
+	_, err = Cut([]string{s.dir.Path("missing")}, 1, nil)
+	require.ErrorIs(t, err, store.ErrNotExist)
+	_, err = Cut(s.files, 1,
+		func(string) (store.Source, error) { return unclosable{memory{new(bytes.Reader)}}, nil })
+	require.ErrorIs(t, err, errHiccup)
+}
+
+// A file that one task maps as a whole may be decoded differently the next time.
+func TestOnlyCutFilesMustBeDecodedAlike(t *testing.T) {
+	split := Split{{File: "whole"}, {"first", 0, 1}, {"second", 1, 2}}
+	require.Equal(t, []string{"first", "second"}, split.cutFiles())
+	var app App
+	app.Decode = func(_ *Task, _ string, r *bufio.Reader) (io.Reader, error) { return r, nil }
+	task := &Task{counters: map[string]int64{}}
+	for _, p := range split {
+		_, err := app.pieceRecords(task, p, memory{new(bytes.Reader)})
+		require.NoError(t, err)
+	}
+	require.Equal(t, map[string]int64{decoding.Counter("first"): 1, decoding.Counter("second"): 1},
+		task.counters)
+}
