@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -142,10 +143,9 @@ func TestDeadWorkersTaskIsAvailableAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newByHand(t, nil, false).mustStart()
 		for _, died := range []func(string){h.WorkerDied, h.Gone} {
-			h.next("a")
+			r := h.next("a")
 			died("a")
-			h.next("b")
-			died("b")
+			require.False(t, h.report(r))
 		}
 	})
 }
@@ -278,6 +278,17 @@ func TestConfigurationsAtTheLimits(t *testing.T) {
 	require.NoError(t, cfg.check())
 	cfg = Config{Reduces: maxReduces + 1, Tasks: tasks.Config{Lease: time.Microsecond - 1}}
 	require.Len(t, slices.Collect(strings.Lines(cfg.check().Error())), 4, "one for each mistake")
+}
+
+func TestNumberOfMapTasksIsBounded(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // so that the large slices are never touched
+	files, inputs := make([]string, maxInputs+1), make([]tasks.Attempt, maxInputs+1)
+	for _, n := range []int{maxInputs, maxInputs + 1} {
+		cfg, reply := Config{Files: files[:n], Reduces: 1, ID: "j"}, reduceOrder()
+		reply.Order.Inputs = inputs[:n]
+		require.Equal(t, n == maxInputs, cfg.check() == nil, n)
+		require.Equal(t, n == maxInputs, reply.check() == nil, n)
+	}
 }
 
 func TestMachineTakesPrecedenceOverGate(t *testing.T) {

@@ -291,7 +291,7 @@ func TestInvalidOrders(t *testing.T) {
 		err := RunWorker(t.Context(),
 			WorkerConfig{Name: "w", App: counting, Coordinator: fake{reply}, Store: s.dir,
 				Patience: time.Second})
-		require.ErrorContains(t, err, "the coordinator", name)
+		require.ErrorContains(t, err, "the coordinator sent", name)
 		left, err := s.dir.List("mr-")
 		require.NoError(t, err)
 		require.Empty(t, left, name)

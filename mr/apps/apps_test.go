@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"plugin"
 	"runtime"
 	"slices"
 	"strings"
@@ -30,6 +31,8 @@ func TestUnknownAppsAreErrors(t *testing.T) {
 	require.ErrorContains(t, err, `unknown app "wx"; known are crash, early_exit, `)
 	_, err = Lookup(filepath.Join(t.TempDir(), "wc.so"))
 	require.ErrorContains(t, err, "can't load the plugin")
+	_, err = symbol[func()](new(plugin.Plugin), "empty.so", "Map")
+	require.EqualError(t, err, "the plugin empty.so does not export Map")
 }
 
 func TestWordsAreThoseOfTheCourse(t *testing.T) {

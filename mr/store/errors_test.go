@@ -142,3 +142,8 @@ func TestNoOperationLeavesAFileOpen(t *testing.T) {
 		require.False(t, strings.HasPrefix(path, d.Path(".")), "%s is open", path)
 	}
 }
+
+func TestSpecialFilesAreCalledByTheirKind(t *testing.T) {
+	require.Equal(t, "a socket", kindOf(os.ModeSocket))
+	require.Equal(t, "a special file", kindOf(os.ModeIrregular))
+}

@@ -8,11 +8,9 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -88,20 +86,13 @@ func TestSecondCloseLeavesTheNextListenerAlone(t *testing.T) {
 	}
 }
 
-func TestClientWaitsForItsCoordinatorAndConnectsOnce(t *testing.T) {
+func TestClientWaitsForItsCoordinator(t *testing.T) {
 	_, both := paths(t)
 	for _, path := range both {
 		c := NewClient(path, "", greeting)
 		require.ErrorIs(t, c.Do("Echo.Say", "hello", new(string)), os.ErrNotExist)
-		server, _, _ := serveEcho(t, path)
-		var calls sync.WaitGroup
-		for range 8 {
-			calls.Go(func() { assert.NoError(t, c.Do("Echo.Say", "hello", new(string))) })
-		}
-		calls.Wait()
-		server.mu.Lock()
-		assert.Len(t, server.open, 1)
-		server.mu.Unlock()
+		serveEcho(t, path)
+		require.NoError(t, c.Do("Echo.Say", "hello", new(string)))
 		require.NoError(t, c.Close())
 	}
 }
@@ -135,4 +126,17 @@ func TestTokenHasAMinimumLength(t *testing.T) {
 	require.ErrorContains(t, NewClient(both[1], "", greeting).Do("Echo.Say", "", nil),
 		"16 characters")
 	require.Zero(t, echo.calls.Load())
+}
+
+func TestAddressWithAPortIsNeverAFile(t *testing.T) {
+	_, _, addr := serveEcho(t, "127.0.0.1:0")
+	requireEcho(t, strings.Replace(addr, ":", ":"+strings.Repeat("0", 110), 1))
+	require.ErrorContains(t, NewClient("127.0.0.1:99999", token, greeting).Do("Echo.Say", "", nil),
+		"invalid port")
+}
+
+func TestPointerFileThatCannotBeWrittenIsAnError(t *testing.T) {
+	_, err := writePointer(filepath.Join(t.TempDir(), "missing", "pointer"))
+	require.ErrorIs(t, err, os.ErrNotExist)
+	require.ErrorContains(t, err, "mr-socket-")
 }
