@@ -94,12 +94,9 @@ func readEntry(f store.Source, p int) (e entry, err error) {
 	return e, nil
 }
 
-// nextKey advances to the next record. It returns false at the end of the region or after an
-// error.
+// nextKey advances to the next record, once all runs of the current one are read. It returns false
+// at the end of the region or after an error.
 func (r *reader) nextKey() bool {
-	for r.runs > 0 && r.err == nil {
-		r.nextRun()
-	}
 	if r.err != nil {
 		return false
 	}

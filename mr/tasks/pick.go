@@ -85,8 +85,7 @@ func (t *Table) straggler(now time.Duration, p Phase, name string) (n int, ok bo
 	longest := time.Duration(-1)
 	for i := range ph.inProgress {
 		task := &ph.tasks[i]
-		if len(task.running) != 1 || task.running[0].worker == name ||
-			slices.Contains(task.failedOn, name) {
+		if len(task.running) != 1 || slices.Contains(task.failedOn, name) {
 			continue
 		}
 		// The lowest number wins a tie, so that Go's random order of iteration does not matter.
