@@ -92,7 +92,9 @@ func failOnce(t *testing.T, after crash, earlier map[string]string, n int, op st
 		}
 		return nil
 	})
-	if err := h.start(); err != nil {
+	err := h.start()
+	synctest.Wait() // for the loop's first turn
+	if err != nil {
 		require.ErrorIs(t, err, errHiccup)
 		h.mustStart()
 	} else {

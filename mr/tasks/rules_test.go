@@ -263,3 +263,24 @@ func TestReplayIgnoresOutdatedRecords(t *testing.T) {
 	require.Equal(t, Attempt(5), tab.Done(ID{Map, 0}))
 	require.Equal(t, [2]int{1, 0}, tab.Stats().Done)
 }
+
+// The order in which Go iterates over a map must not reach the workers.
+func TestEquallyLateTasksAreBackedUpInOrder(t *testing.T) {
+	const late = 20
+	for _, stalled := range []bool{false, true} {
+		tab := New(Config{Maps: late + 1, Reduces: 1, NoBackups: stalled})
+		for n := range late + 1 {
+			if o := tab.Ask(0, fmt.Sprint("first ", n), "", 1); n == late {
+				tab.Finish(0, o.ID, o.Attempt, nil)
+			}
+		}
+		for n := 0; stalled && n < late; n++ {
+			tab.Ask(time.Minute, fmt.Sprint("first ", n), "", 1)
+		}
+		for n := range late {
+			o := tab.Ask(time.Minute, fmt.Sprint("second ", n), "", 1)
+			require.True(t, o.Backup)
+			require.Equal(t, ID{Map, n}, o.ID)
+		}
+	}
+}

@@ -46,12 +46,13 @@ func TestClientHasOneConnectionAtATime(t *testing.T) {
 	for range 3 {
 		contend(&c.mu, connect(0), connect(1), connect(2))
 		old := c.conn
-		require.True(t, conns == [3]*rpc.Client{old, old, old}, "several connections")
-
-		drop := func() { c.drop(old) }
-		contend(&c.mu, drop, connect(0), drop, connect(1))
 		for _, conn := range conns {
-			require.True(t, conn == old || conn == c.conn, "a new connection was forgotten")
+			require.Same(t, old, conn)
+		}
+
+		contend(&c.mu, func() { c.drop(old) }, func() { c.Close() }, connect(0))
+		if conns[0] != c.conn {
+			require.ErrorIs(t, conns[0].Close(), rpc.ErrShutdown, "a connection was forgotten")
 		}
 
 		connect(0)()

@@ -136,7 +136,10 @@ func TestAddressWithAPortIsNeverAFile(t *testing.T) {
 }
 
 func TestPointerFileThatCannotBeWrittenIsAnError(t *testing.T) {
-	_, err := writePointer(filepath.Join(t.TempDir(), "missing", "pointer"))
-	require.ErrorIs(t, err, os.ErrNotExist)
-	require.ErrorContains(t, err, "mr-socket-")
+	t.Chdir(t.TempDir())
+	for _, path := range []string{"missing/pointer", ""} { // for "", only the rename fails
+		_, err := writePointer(path)
+		require.ErrorContains(t, err, "mr-socket-")
+		requireFiles(t, ".", 0)
+	}
 }
