@@ -68,7 +68,8 @@ func TestInstallInEveryState(t *testing.T) {
 			if want.Err == errNotYet && !halted {
 				require.True(r, hinted(kv.configHint), "the group must ask the controller")
 			}
-			require.Equal(r, want, outcome{reply.Refusal, reply.Err, reply.Next, r.logged()}, n)
+			got := outcome{reply.Refusal, reply.Err, reply.Next, r.logged()}
+			require.Equal(r, want, got, "%v", n)
 			require.Equal(r, r.cluster(), reply.Cluster)
 		}, 5, 3, 2, 2, 2, 2)
 	})
@@ -117,7 +118,7 @@ func TestClientRequestsInEveryState(t *testing.T) {
 				return
 			}
 			for _, reply := range replies {
-				require.Equal(r, want, reply.Result, n)
+				require.Equal(r, want, reply.Result, "%v", n)
 				require.Empty(r, reply.Refusal)
 			}
 			require.Zero(r, r.logged())
@@ -209,7 +210,7 @@ func TestStatusInEveryState(t *testing.T) {
 			} else if state == Leaving && excused == 2 && refusedAt == 3 {
 				want.Trouble, want.Lost = errOtherCopy.Error(), true
 			}
-			require.Equal(r, want, status(r.kv).Result, n)
+			require.Equal(r, want, status(r.kv).Result, "%v", n)
 		}, 2, 3, 3, 2, 3)
 		require.Equal(r, clerk.WrongLeader, status(r.follower).Refusal)
 		require.Zero(r, status(r.follower).Result)
@@ -241,7 +242,7 @@ func TestViewWakesWhoeverHasWork(t *testing.T) {
 			require.Equal(r, v.ctrler, r.kv.ctrler.Cluster())
 			require.True(r, hinted(r.kv.configHint))
 			for i, state := range v.states {
-				require.Equal(r, state == Leaving, hinted(r.kv.leavingHint[i]), state)
+				require.Equal(r, state == Leaving, hinted(r.kv.leavingHint[i]), "%v", state)
 			}
 		}
 		require.Equal(r,

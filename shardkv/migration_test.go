@@ -75,7 +75,7 @@ func TestOnlyASettledLeaderAsksForTheNextConfiguration(t *testing.T) {
 			if state == Serving && !halted && kv == r.kv {
 				want = 4 // at the start, after each interval, and after the hint
 			}
-			require.Equal(r, want, r.count("query 3"), n)
+			require.Equal(r, want, r.count("query 3"), "%v", n)
 		})
 	}, 3, 2, 2)
 }

@@ -55,8 +55,8 @@ func TestProbeOfEachParty(t *testing.T) {
 			}
 			var reply clerk.Answer
 			kv.Probe(&probeArgs{GID: gid, Timeout: minProbe}, &reply)
-			require.Equal(r, succeeds, reply.Refusal == "", n)
-			require.Equal(r, requests, r.asked(), n)
+			require.Equal(r, succeeds, reply.Refusal == "", "%v", n)
+			require.Equal(r, requests, r.asked(), "%v", n)
 		}, 4, 2, 2, 2)
 
 		var reply clerk.Answer
@@ -103,10 +103,10 @@ func TestLeaderYieldsOnlyToAFollowerThatDoesBetter(t *testing.T) {
 				}
 			}
 			want := leaderCut && !followerCut && !recovers
-			require.Equal(r, want, r.kv.yieldIfCutOff(r.view(), minProbe), n)
-			require.Equal(r, leaderCut, probes() != nil, n)
+			require.Equal(r, want, r.kv.yieldIfCutOff(r.view(), minProbe), "%v", n)
+			require.Equal(r, leaderCut, probes() != nil, "%v", n)
 			r.sleep(time.Millisecond)
-			require.Equal(r, want, r.follower.leads(), n)
+			require.Equal(r, want, r.follower.leads(), "%v", n)
 		})
 	}, 2, 2, 2)
 }

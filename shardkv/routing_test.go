@@ -105,7 +105,7 @@ func TestStuckRequestFollowsItsShard(t *testing.T) {
 				r.configs[2].Groups[move.to] = []string{move.server}
 				require.NoError(r, r.read(c, time.Second))
 				require.Equal(r, append(slices.Repeat([]string{stuck}, tries), "query -1",
-					"read at "+move.server), r.asked(), refusal)
+					"read at "+move.server), r.asked(), "%v", refusal)
 			})
 		}
 	}

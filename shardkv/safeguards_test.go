@@ -14,7 +14,7 @@ func TestAddressMustMatchWhereBothSidesKnowIt(t *testing.T) {
 		gid, ctrler, own := n[0], uint64(n[1]), uint64(2*n[2])
 		want := gid%2 == 1 || own == 2 && ctrler%2 == 1
 		require.Equal(t, want, (&ShardKV{gid: 2}).misaddressed(
-			service.Addressee{Cluster: ctrler, Group: gid}, &view{ctrler: own}), n)
+			service.Addressee{Cluster: ctrler, Group: gid}, &view{ctrler: own}), "%v", n)
 	}, 4, 4, 2)
 }
 
@@ -39,7 +39,7 @@ func TestControllerIsLearnedOnce(t *testing.T) {
 			want = offered
 		}
 		m.learnController(offered, offers[n[3]])
-		require.Equal(t, want, m.published.ctrler, n)
+		require.Equal(t, want, m.published.ctrler, "%v", n)
 	}, 2, 2, 4, len(offers))
 }
 

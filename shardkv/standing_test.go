@@ -25,12 +25,12 @@ func TestGroupIsHaltedWhileItFallsShortOfItsStanding(t *testing.T) {
 			unexcused := v.excused < s.Excused
 			outdated := s.Steps > rigSteps || s.Done > max(3, s.Excused) ||
 				unexcused && s.Steps > 1
-			require.Equal(r, outdated, r.kv.outdated(v, s), n)
+			require.Equal(r, outdated, r.kv.outdated(v, s), "%v", n)
 			applies := s.Cluster != 0 && (v.ctrler == 0 || v.ctrler == rigCtrler)
 			halted := applies && (s.Cluster != own || outdated || unexcused)
-			require.Equal(r, halted, r.kv.halted(v), n)
+			require.Equal(r, halted, r.kv.halted(v), "%v", n)
 			superseded := v.excused >= 3 && s.Done >= 3
-			require.Equal(r, !halted && !superseded, r.kv.maySend(v), n)
+			require.Equal(r, !halted && !superseded, r.kv.maySend(v), "%v", n)
 		}, 4, 4, 3, 3, 3, 4)
 	})
 }
@@ -144,7 +144,7 @@ func TestReviewReportsProgressAndNothingElse(t *testing.T) {
 			r.failEach(requests, prepare, review)
 			prepare()
 			require.NoError(r, review())
-			require.Equal(r, requests, r.asked(), n)
+			require.Equal(r, requests, r.asked(), "%v", n)
 			require.Equal(r, want, r.standings[2])
 		}, 2, 2, 2)
 	})
@@ -176,8 +176,8 @@ func TestWhichMovesAreSkipped(t *testing.T) {
 			case lost:
 				wantErr = errLostShard
 			}
-			require.Equal(r, wantErr, r.kv.skipIfOver(r.Context(), r.view(), 0, all), n)
-			require.Equal(r, want, r.view().states[0], n)
+			require.Equal(r, wantErr, r.kv.skipIfOver(r.Context(), r.view(), 0, all), "%v", n)
+			require.Equal(r, want, r.view().states[0], "%v", n)
 		}, 3, 3, 3, 3, 2, 2)
 	})
 }
@@ -220,8 +220,8 @@ func TestWhenALeaderReviews(t *testing.T) {
 					want.reported = want.last
 				}
 			}
-			require.True(r, got == want, n)
-			require.Equal(r, reviews, r.asked() != nil, n)
+			require.Equal(r, want, got, "%v", n)
+			require.Equal(r, reviews, r.asked() != nil, "%v", n)
 		}, 2, 2, 2, 2, 2, 2)
 
 		for _, halted := range []bool{false, true} {
@@ -295,8 +295,8 @@ func TestWhenAFollowerLooksUpItsStanding(t *testing.T) {
 			follower.reviewIfDue()
 			require.Nil(r, r.follower.trouble.Load())
 			unsure := halted || unknown
-			require.Equal(r, unsure && due, r.follower.recorded.Load().Steps == 1, n)
-			require.Equal(r, !unsure || due, follower.sure.Equal(time.Now()), n)
+			require.Equal(r, unsure && due, r.follower.recorded.Load().Steps == 1, "%v", n)
+			require.Equal(r, !unsure || due, follower.sure.Equal(time.Now()), "%v", n)
 			require.Subset(r, []string{"standings"}, r.asked())
 		}, 2, 3)
 	})

@@ -50,7 +50,7 @@ func TestSizeOfPiecesAdaptsToTheLink(t *testing.T) {
 			{-slowTransfer - 1, 16}, {0, 8},
 		} {
 			tr.adaptSize(roundTrip + c.beyond)
-			require.Equal(r, c.size*minPiece, tr.pieceSize, i)
+			require.Equal(r, c.size*minPiece, tr.pieceSize, "%v", i)
 		}
 	})
 }
@@ -111,7 +111,7 @@ func TestLookupWaitsLongerAfterEveryFourthFailure(t *testing.T) {
 		}
 		r.refuse = r.hang
 		for i := range 21 {
-			require.Equal(r, lookupTimeout<<min(i/4, 4), took(tr.lookUpServers), i)
+			require.Equal(r, lookupTimeout<<min(i/4, 4), took(tr.lookUpServers), "%v", i)
 		}
 		require.Equal(r, []string{"3/0"}, tr.names)
 	})
@@ -168,7 +168,8 @@ func TestRefusedCopy(t *testing.T) {
 			require.Equal(r, map[bool]error{false: errOtherCopy}[excused], err)
 			tells := !excused && !obsolete && !unsure
 			require.Equal(r, []bool{tells, tells, tells},
-				[]bool{paused == reviewInterval, r.kv.refusedAt.Load() == 2, len(r.logs) == 1}, n)
+				[]bool{paused == reviewInterval, r.kv.refusedAt.Load() == 2, len(r.logs) == 1},
+				"%v", n)
 		})
 	}, 3, 3)
 	withRig(t, 1, func(r *rig) {
