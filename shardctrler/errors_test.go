@@ -155,3 +155,28 @@ func TestClientTalksOnlyToTheControllerThatItExpects(t *testing.T) {
 		require.Equal(t, cluster, c.Cluster())
 	})
 }
+
+// The server is a stub: it names a voter that the client does not know, and omits the empty map.
+func TestClientLearnsOfNewServersAndMendsAMissingMap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net := labrpc.NewNetwork(labrpc.Options{Settle: synctest.Wait})
+		defer net.Cleanup()
+		s := labrpc.MakeServer()
+		s.AddService(labrpc.MakeServiceOf("ShardCtrler", []string{"Read"},
+			func(_ *clerk.ReadArgs[op], reply *clerk.ResultReply[result]) {
+				reply.Answer = clerk.Answer{Cluster: 1, Voters: []int{0, 7}}
+				reply.Result.Config = &Config{}
+			}))
+		net.AddServer("server", s)
+		c := NewClient([]*labrpc.ClientEnd{net.Dial("admin", "server")})
+		var dialled []int
+		c.Follow(func(number int) *labrpc.ClientEnd {
+			dialled = append(dialled, number)
+			return nil
+		})
+		config, err := c.Query(t.Context(), 0)
+		require.NoError(t, err)
+		require.NotNil(t, config.Groups)
+		require.Contains(t, dialled, 7)
+	})
+}

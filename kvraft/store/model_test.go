@@ -145,6 +145,9 @@ func TestDamagedSnapshotChangesNothing(t *testing.T) {
 func TestAppendRarelyCopiesTheValue(t *testing.T) {
 	var v versioned
 	require.Zero(t, testing.AllocsPerRun(1000, func() { v = v.append("x") }), "on average")
+	put, more := versioned{value: v.value}, strings.Repeat("x", 5000)
+	require.LessOrEqual(t, testing.AllocsPerRun(10, func() { v = put.append(more) }), 2.0,
+		"a builder, and one buffer")
 }
 
 func TestReplyIsFilledUpToMaxValue(t *testing.T) {
@@ -223,21 +226,22 @@ func TestClerkLogsEachErrorBeforeItReturns(t *testing.T) {
 	}
 }
 
-// largest is a writer that notes the size of its largest write.
-type largest int
+// sizes is a writer that notes the size of each write.
+type sizes []int
 
-func (l *largest) Write(b []byte) (int, error) {
-	*l = max(*l, largest(len(b)))
+func (s *sizes) Write(b []byte) (int, error) {
+	*s = append(*s, len(b))
 	return len(b), nil
 }
 
-func TestEncodeDoesNotHoldTheWholeSnapshot(t *testing.T) {
+func TestEncodeWritesNeitherSinglePairsNorTheWholeSnapshot(t *testing.T) {
 	var m Map
 	value := strings.Repeat("v", 32<<10)
 	for i := range 64 {
 		require.NoError(t, m.Load(Pair{string(rune('0' + i)), value, 1}))
 	}
-	var most largest
-	require.NoError(t, m.Encode(&most))
-	require.Less(t, int(most), m.size/8)
+	var writes sizes
+	require.NoError(t, m.Encode(&writes))
+	require.Less(t, slices.Max(writes), m.size/8)
+	require.Less(t, len(writes), 32)
 }

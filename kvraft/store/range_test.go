@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"io"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -17,6 +18,12 @@ func (m *oneMap) Read(_ context.Context, o Op) (Result, error)  { return m.Map.R
 func (m *oneMap) Write(_ context.Context, o Op) (Result, error) { return m.Apply(o), nil }
 
 func TestRangeAgreesWithAFilter(t *testing.T) {
+	for _, puts := range []int{0, 10, 1000} { // with few keys, many ranges have none
+		checkRanges(t, puts)
+	}
+}
+
+func checkRanges(t *testing.T, puts int) {
 	random := rand.New(rand.NewPCG(1, 2))
 	key := func() (k string) {
 		for range random.IntN(5) {
@@ -25,7 +32,7 @@ func TestRangeAgreesWithAFilter(t *testing.T) {
 		return k
 	}
 	var m oneMap
-	for range 1000 {
+	for range puts {
 		m.Apply(Op{Kind: Put, Key: key(), Value: key()})
 	}
 	flip := func() bool { return random.IntN(3) == 0 }
@@ -71,5 +78,49 @@ func TestRangeIsBoundedByBytes(t *testing.T) {
 		pairs, count, err := NewClient(&m).Range(t.Context(), Query{KeysOnly: keysOnly})
 		require.NoError(t, err)
 		require.Equal(t, [2]int{want, 3}, [2]int{len(pairs), count})
+	}
+}
+
+func TestBoundsWithNothingBetweenThemNeedNoServer(t *testing.T) {
+	c := NewClient(fixed{err: io.ErrClosedPipe})
+	for to, want := range map[string]error{
+		"a": nil, "b": nil, "b\x00": io.ErrClosedPipe, "": io.ErrClosedPipe,
+	} {
+		_, _, err := c.Range(t.Context(), Query{From: "b", To: to})
+		require.ErrorIs(t, err, want, "%q", to)
+	}
+}
+
+// A sharded store asks fewer groups for a longer prefix.
+func TestPrefixOfARangeIsTheLongestThatItsKeysShare(t *testing.T) {
+	bounds := []string{""}
+	for i := 0; len(bounds[i]) < 3; i++ {
+		for _, b := range []string{"\x00", "a", "b", "\xfe", "\xff"} {
+			bounds = append(bounds, bounds[i]+b)
+		}
+	}
+	for _, from := range bounds {
+		for _, to := range bounds {
+			if to != "" && to <= from {
+				continue
+			}
+			// The keys with a prefix of from end before that prefix's successor.
+			want := from
+			for ; ; want = want[:len(want)-1] {
+				next := []byte(want)
+				for len(next) > 0 && next[len(next)-1] == 0xff {
+					next = next[:len(next)-1]
+				}
+				if len(next) == 0 {
+					break
+				}
+				if next[len(next)-1]++; to != "" && to <= string(next) {
+					break
+				}
+			}
+			if got := (Query{From: from, To: to}).prefix(); got != want {
+				t.Fatalf("from %q to %q: prefix %q, want %q", from, to, got, want)
+			}
+		}
 	}
 }
