@@ -1,7 +1,11 @@
 package labrpc
 
 import (
+	"slices"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -62,4 +66,152 @@ func TestContendedLinkSendsOneMessageAtATime(t *testing.T) {
 	}
 	contendtest.Run(&l.mu, send(0), send(1), send(2))
 	require.ElementsMatch(t, []instant{1e9, 2e9, 0}, left)
+}
+
+// inBothOrders runs f twice, with a function that makes two others contend for a lock: first in
+// their order, and then in the opposite one.
+func inBothOrders(f func(n *Network, contend func(mu *sync.Mutex, a, b func()))) {
+	for _, swap := range []bool{false, true} {
+		n := MakeNetwork()
+		f(n, func(mu *sync.Mutex, a, b func()) {
+			if swap {
+				a, b = b, a
+			}
+			contendtest.Run(mu, a, b)
+		})
+		n.Cleanup()
+	}
+}
+
+func TestContendedLinkReleasesEachMessageOnce(t *testing.T) {
+	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+		n.scheduler.running = true // so that the arrivals stay in its heap
+		l, held := n.link("a", "b"), false
+		l.own.Store(&Conditions{Hold: true})
+		contend(&l.mu, func() { held = l.hold(n, new(message)) }, func() {
+			l.mu.Lock()
+			l.own.Store(nil)
+			l.mu.Unlock()
+			n.release(l)
+		})
+		require.Empty(t, l.held)
+		require.Equal(t, held, len(n.scheduler.heap.entries) == 1)
+		require.False(t, l.hold(n, new(message)))
+
+		l.held, n.scheduler.heap = []*message{{}}, heap{}
+		contend(&l.mu, func() { n.release(l) }, func() { n.release(l) })
+		require.Len(t, n.scheduler.heap.entries, 1)
+	})
+}
+
+func TestContendedEndLosesNoCall(t *testing.T) {
+	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+		e := n.Dial("a", "b")
+		begin := func() *call {
+			c := newCall(e, "", 1, new(int))
+			c.ready = make(chan struct{}, 1)
+			e.enlist(c)
+			return c
+		}
+		all := func() []*call { return e.cancel(func(*call) bool { return true }) }
+		for _, list := range []func() []*call{e.pending, all} {
+			var listed []*call
+			stays, ends := begin(), begin()
+			contend(&e.mu, func() { listed = list() }, func() { ends.claim(nil, ErrLost) })
+			require.True(t, slices.Contains(listed, stays))
+			stays.claim(nil, ErrLost)
+		}
+		var last *call
+		contend(&e.mu, func() { last = begin() }, func() {
+			e.mu.Lock()
+			defer e.mu.Unlock()
+			n.closed.Store(true) // as Cleanup does, which then finds the calls so far
+			if e.open != nil {
+				e.delist(e.open)
+			}
+		})
+		require.False(t, last.open)
+	})
+}
+
+func TestContendedNameKeepsItsNewEnd(t *testing.T) {
+	logged(t)
+	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+		old := n.MakeEnd("a")
+		contend(&n.mu, func() { n.Hangup(old) }, func() { n.MakeEnd("a") })
+		require.NotNil(t, n.end("a"))
+	})
+}
+
+func TestContendedWorkersTakeOneJobEachAndEnd(t *testing.T) {
+	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+		w, idle := &n.workers, []chan job{make(chan job, 2), make(chan job, 2)}
+		w.idle = slices.Clone(idle)
+		run := func() { w.run(n, nil, nil) }
+		contend(&w.mu, run, run)
+		require.Equal(t, []int{1, 1, 0}, []int{len(idle[0]), len(idle[1]), len(w.idle)})
+
+		c := &call{end: n.Dial("a", "b"), method: "shapes.YesOneWay", oneWay: true}
+		c.encode(1)
+		contend(&w.mu, func() { w.work(n, job{&c.request, serverOf(shapes{})}) }, w.stop)
+		require.Empty(t, w.idle)
+	})
+}
+
+func TestContendedObserverSeesEachEventAlone(t *testing.T) {
+	var r relay
+	var inside, overlaps, seen atomic.Int32
+	pass := func() {
+		r.pass(func(Event) {
+			overlaps.Add(inside.Add(1) - 1)
+			time.Sleep(ms)
+			inside.Add(-1)
+			seen.Add(1)
+		}, Event{})
+	}
+	contendtest.Run(&r.mu, pass, pass, pass)
+
+	// The observer returns from its last event while another one arrives.
+	began, release, ended := make(chan bool), make(chan bool), make(chan bool)
+	go func() {
+		r.pass(func(Event) { close(began); <-release }, Event{})
+		close(ended)
+	}()
+	<-began
+	contendtest.Run(&r.mu, func() { close(release) }, pass)
+	<-ended
+	require.Zero(t, overlaps.Load())
+	require.EqualValues(t, 4, seen.Load())
+}
+
+func TestContendedSchedulerMissesNoEventAndKeepsNone(t *testing.T) {
+	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+		s := &n.scheduler
+		s.running = true // the test takes the place of its goroutine
+		var x entry
+		var wait instant
+		next := func() { x, wait, _ = s.next(1) }
+		add := func() { s.schedule(n, 1, new(message), nil) }
+		contend(&s.mu, next, add)
+		require.True(t, x.message != nil || wait == never && len(s.bell) == 1)
+		add()
+		contend(&s.mu, next, s.stop)
+		s.stopped = false
+		contend(&s.mu, add, s.stop)
+		require.Empty(t, s.heap.entries)
+	})
+}
+
+func TestContendedOutboxWakesTheEngineOrKeepsItAwake(t *testing.T) {
+	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+		o := &n.outbox
+		for _, sleeps := range []func() bool{
+			func() bool { return o.rest(never) }, func() bool { return o.take(never) == nil },
+		} {
+			n.outbox = newOutbox()
+			asleep := false
+			contend(&o.mu, func() { asleep = sleeps() }, func() { n.post(new(message)) })
+			require.Equal(t, asleep, len(o.bell) == 1)
+		}
+	})
 }

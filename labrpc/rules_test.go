@@ -231,13 +231,13 @@ func TestMakeEndHasDeletedTheEarlierEndWhenItReturns(t *testing.T) {
 }
 
 func TestStepKeepsNoMessagesAndOnlyLittleMemory(t *testing.T) {
-	for _, size := range []int{1, 1000} {
+	for _, size := range []int{500, 501} {
 		s := step{sent: slices.Repeat([]*message{{}}, size),
 			callbacks: slices.Repeat([]callback{{due: 1}}, size)}
 		s.reset()
 		require.Empty(t, s.sent)
 		require.Empty(t, s.callbacks)
-		if require.Equal(t, size == 1, cap(s.sent) > 0); size == 1 {
+		if require.Equal(t, size == 500, cap(s.sent) > 0); size == 500 {
 			require.Equal(t, []any{(*message)(nil), callback{}},
 				[]any{s.sent[:1][0], s.callbacks[:1][0]})
 		}

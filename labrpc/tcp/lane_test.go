@@ -1,0 +1,303 @@
+package tcp
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"net"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc"
+	"6.824/labrpc/internal/contendtest"
+)
+
+// A journal is a log that a test can read.
+type journal struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (j *journal) Write(b []byte) (int, error) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.text.Write(b)
+}
+
+// count returns how often the log has a text.
+func (j *journal) count(text string) int {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return strings.Count(j.text.String(), text)
+}
+
+// logging returns a node and its log.
+func logging(t *testing.T, c Config) (*Node, *journal) {
+	n, j := newNode(t, c), new(journal)
+	n.config.Logger = slog.New(slog.NewTextHandler(j, nil))
+	return n, j
+}
+
+// requestOf returns the payload of a request.
+func requestOf(args any) []byte {
+	var r recorder
+	labrpc.NewEnd("", "", &r).Send("", args)
+	return r.request
+}
+
+// A laneCaller is the caller's side of a lane that is served in a bubble.
+type laneCaller struct {
+	net.Conn
+	lane  *servedLane
+	echo  *Echo
+	ended chan error // the result of serve
+}
+
+func openLane(ctx context.Context, t *testing.T, n *Node, method string) *laneCaller {
+	here, there := net.Pipe()
+	t.Cleanup(func() { here.Close() })
+	c := &laneCaller{Conn: here, ended: make(chan error, 1),
+		echo: &Echo{heard: make(chan string, 1), release: make(chan struct{})}}
+	c.lane = &servedLane{node: n, services: &Services{Clients: serverOf(c.echo)},
+		backlog: &backlog{limit: 1 << 20}}
+	go func() { c.ended <- c.lane.serve(ctx, there) }()
+	c.send(t, frame{payload: []byte(method)})
+	return c
+}
+
+// send sends a frame, and waits until the server has done all that it can.
+func (c *laneCaller) send(t *testing.T, f frame) {
+	_, err := c.Write(f.append(nil))
+	require.NoError(t, err)
+	synctest.Wait()
+}
+
+func TestCallGetsOneReplyAndAMessageNone(t *testing.T) {
+	for _, c := range []struct {
+		method string
+		args   any
+		want   error
+	}{
+		{"Echo.Text", "text", nil}, {"Echo.Text", 0, labrpc.ErrBadType},
+		{"Echo.None", 0, labrpc.ErrNoMethod}, {"Echo.Panic", 0, labrpc.ErrPanic},
+		{"Echo.Exit", 0, labrpc.ErrPanic},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n, log := logging(t, Config{MaxCalls: 1}) // each request must free its budget
+			caller := openLane(t.Context(), t, n, c.method)
+			in := bufio.NewReader(caller)
+			for i, call := range []uint64{7, 0, 0, 8} {
+				caller.send(t, frame{call: call, payload: requestOf(c.args)})
+				require.Equal(t, c.want != nil && i > 0, log.count("dropped a one-way") == 1)
+				if call == 0 {
+					continue
+				}
+				reply, err := readFrame(in, 1000, nil)
+				require.NoError(t, err)
+				require.Equal(t, call, reply.call)
+				require.ErrorIs(t, reply.err(), c.want)
+				if c.want == labrpc.ErrPanic {
+					cause := map[string]string{"Echo.Panic": "oops", "Echo.Exit": "its goroutine"}
+					require.ErrorContains(t, reply.err(), cause[c.method])
+				}
+			}
+			require.Equal(t, c.want == labrpc.ErrPanic, log.count("stack=") == 1)
+		})
+	}
+}
+
+func TestLaneRunsNoCallsWhileItsRepliesAreNotTaken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const size = 600 // one reply is being written, one fills the outbox, and one waits
+		caller := openLane(t.Context(), t, newNode(t, Config{MaxQueue: 1000}), "Echo.Make")
+		ran := make(chan bool, 10)
+		caller.lane.services.Allow = func(Caller, string, any) error { ran <- true; return nil }
+		for call := range uint64(5) {
+			caller.send(t, frame{call: call + 1, payload: requestOf(size)})
+		}
+		require.Len(t, ran, 3)
+		require.Greater(t, caller.lane.backlog.bytes.Load(), int64(size))
+		caller.send(t, frame{payload: requestOf(size)})
+		require.Len(t, ran, 4, "a one-way message makes no reply")
+		in := bufio.NewReader(caller)
+		for range 5 {
+			reply, err := readFrame(in, 1000, nil)
+			require.NoError(t, errors.Join(err, reply.err()))
+		}
+		synctest.Wait()
+		require.Zero(t, caller.lane.backlog.bytes.Load())
+	})
+}
+
+func TestReplyThatFitsIsSentWhateverTheBacklog(t *testing.T) {
+	ln := &servedLane{out: newOutbox(1), backlog: &backlog{limit: 1}}
+	ln.backlog.take(1)
+	f := frame{call: 1, payload: make([]byte, smallReply+1)}
+	ln.reply(f)
+	require.Equal(t, f.append(nil), ln.out.take(nil))
+}
+
+func TestLaneReusesItsWorkersUpToALimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		caller := openLane(t.Context(), t, newNode(t, Config{}), "Echo.Wait")
+		for _, c := range []struct{ calls, busy, after int32 }{
+			{2, 0, 2}, {1, 1, 2}, {maxIdle + 2, 0, maxIdle},
+		} {
+			for range c.calls {
+				caller.send(t, frame{payload: requestOf([]byte{})})
+			}
+			require.Equal(t, c.busy, caller.lane.idle.Load())
+			for range c.calls {
+				caller.echo.release <- struct{}{}
+				synctest.Wait()
+			}
+			require.Equal(t, c.after, caller.lane.idle.Load())
+		}
+	})
+}
+
+func TestLaneEndsWithItsConnectionThoughItsHandlersHang(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		caller := openLane(ctx, t, newNode(t, Config{MaxCalls: 1}), "Echo.Wait")
+		defer close(caller.echo.release)
+		for range 2 {
+			caller.send(t, frame{call: 1, payload: requestOf([]byte{})})
+		}
+		cancel()
+		require.ErrorIs(t, <-caller.ended, context.Canceled)
+		_, err := caller.Read(make([]byte, 1))
+		require.ErrorIs(t, err, io.EOF)
+		require.EqualValues(t, 1, caller.echo.waiting.Load())
+	})
+}
+
+func TestLaneRefusesANameThatIsTooLong(t *testing.T) {
+	for extra, want := range []error{io.EOF, ErrRefused} {
+		ln := &servedLane{node: newNode(t, Config{})}
+		name := frame{payload: make([]byte, maxMethod+extra)}.append(nil)
+		require.ErrorIs(t, ln.serve(t.Context(), script{bytes.NewReader(name), io.Discard}), want)
+	}
+}
+
+// claim is a service whose requests all name the same sender.
+type claim struct {
+	id  int
+	err error
+}
+
+func (c claim) SenderOf(any) (int, error) { return c.id, c.err }
+
+func TestRequestIsAllowedIfItsSenderAndAllowAgree(t *testing.T) {
+	letter := func(id int) string { return string(rune('a' + id)) }
+	for _, c := range []struct {
+		receiver any
+		caller   Caller
+		names    func(int) string
+		ok       bool
+	}{
+		{new(Echo), Caller{}, nil, true}, {claim{id: -1}, Caller{}, nil, true},
+		{claim{-1, io.EOF}, Caller{}, nil, false},
+		{claim{0, io.EOF}, Caller{"0", true}, nil, false},
+		{claim{}, Caller{"0", true}, nil, true}, {claim{}, Caller{"1", true}, nil, false},
+		{claim{}, Caller{"0", false}, nil, false},
+		{claim{}, Caller{"a", true}, letter, true}, {claim{}, Caller{"0", true}, letter, false},
+	} {
+		for _, verdict := range []error{nil, io.EOF} {
+			ln := &servedLane{caller: c.caller, services: &Services{PeerName: c.names,
+				Allow: func(Caller, string, any) error { return verdict }}}
+			want := ErrRefused
+			if c.ok && verdict == nil {
+				want = nil
+			}
+			require.ErrorIs(t, ln.allow(c.receiver, nil), want, "%+v", c)
+		}
+	}
+}
+
+func TestOnlyRefusedCallsAreLoggedByTheCaller(t *testing.T) {
+	for _, kind := range remoteErrors {
+		n, log := logging(t, Config{})
+		s, reply := newSession(&link{node: n, ctx: n.ctx}), failure(1, kind).append(nil)
+		require.ErrorIs(t, s.receive(bytes.NewReader(append(reply, reply...)), &lane{}), io.EOF)
+		require.Equal(t, map[error]int{ErrRefused: 1}[kind], log.count("a call was refused"))
+	}
+}
+
+func TestOnlyCallsHaveNumbersAndCountAsPending(t *testing.T) {
+	n := newNode(t, Config{})
+	s, want := newSession(&link{node: n, ctx: n.ctx}), []byte(nil)
+	for _, call := range []uint64{0, 1, 0, 2} {
+		var done func([]byte, error)
+		if call > 0 {
+			done = func([]byte, error) {}
+		}
+		require.NoError(t, s.enqueue("m", nil, done))
+		want = frame{call: call}.append(want)
+	}
+	require.Equal(t, want, s.lanes["m"].out.take(nil))
+	require.Len(t, s.abandon(), 2)
+}
+
+func TestClosedOutboxKeepsNothing(t *testing.T) {
+	o := newOutbox(100)
+	o.add(frame{}, false)
+	o.close()
+	require.False(t, o.add(frame{}, true))
+	require.Nil(t, o.frames)
+}
+
+// A lost wake-up makes this test hang.
+func TestContendedOutboxWakesAllWhoWait(t *testing.T) {
+	o := newOutbox(1)
+	add, take := func() { o.add(frame{}, true) }, func() { o.take(nil) }
+	contendtest.Run(&o.mu, take, add)
+	add()
+	contendtest.Run(&o.mu, add, take)
+	contendtest.Run(&o.mu, add, o.awaitRoom, take)
+
+	// The last frame that waits is added, or dropped, while a handler asks for room.
+	for _, last := range []func(){take, o.close} {
+		var waiter sync.WaitGroup
+		waiter.Go(add)
+		require.Eventually(t, func() bool {
+			o.mu.Lock()
+			defer o.mu.Unlock()
+			return o.waiting == 1
+		}, patience, often)
+		contendtest.Run(&o.mu, last, o.awaitRoom)
+		waiter.Wait()
+	}
+}
+
+func TestContendedOutboxPassesOnEachFrameOnce(t *testing.T) {
+	o, f := newOutbox(100), frame{call: 1}
+	o.add(f, false)
+	var taken []byte
+	contendtest.Run(&o.mu, func() { taken = o.take(nil) }, func() { o.add(f, false) })
+	require.Equal(t, f.append(f.append(nil)), append(taken, o.frames...))
+	contendtest.Run(&o.mu, func() { o.add(f, false) }, o.close)
+	require.Nil(t, o.frames)
+}
+
+func TestContendedLinkHasOneSession(t *testing.T) {
+	n, hold, errs := newNode(t, Config{}), make(chan string), make(chan error, 3)
+	end := n.DialFunc("s", func() string { return <-hold })
+	l := n.links[end]
+	call := func() { l.Carry("m", nil, func(_ []byte, err error) { errs <- err }) }
+	contendtest.Run(&l.mu, call, call)
+	require.EqualValues(t, 2, l.session.calls)
+
+	// The session ends while another call begins.
+	contendtest.Run(&l.mu, func() { close(hold) }, call)
+	for range 3 {
+		require.ErrorContains(t, <-errs, "is not known")
+	}
+}
