@@ -68,24 +68,21 @@ func TestContendedLinkSendsOneMessageAtATime(t *testing.T) {
 	require.ElementsMatch(t, []instant{1e9, 2e9, 0}, left)
 }
 
-// inBothOrders runs f twice, with a function that makes two others contend for a lock: first in
-// their order, and then in the opposite one.
-func inBothOrders(f func(n *Network, contend func(mu *sync.Mutex, a, b func()))) {
-	for _, swap := range []bool{false, true} {
-		n := MakeNetwork()
-		f(n, func(mu *sync.Mutex, a, b func()) {
+// inBothOrders runs f with a function that makes two others contend for a lock, in their order and
+// in the opposite one. It tries each several times, since a busy machine may change the order.
+func inBothOrders(t *testing.T, f func(n *Network, contend func(mu *sync.Mutex, a, b func()))) {
+	for _, swap := range slices.Repeat([]bool{false, true}, 3) {
+		f(stalled(t), func(mu *sync.Mutex, a, b func()) {
 			if swap {
 				a, b = b, a
 			}
 			contendtest.Run(mu, a, b)
 		})
-		n.Cleanup()
 	}
 }
 
 func TestContendedLinkReleasesEachMessageOnce(t *testing.T) {
-	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
-		n.scheduler.running = true // so that the arrivals stay in its heap
+	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
 		l, held := n.link("a", "b"), false
 		l.own.Store(&Conditions{Hold: true})
 		contend(&l.mu, func() { held = l.hold(n, new(message)) }, func() {
@@ -105,7 +102,7 @@ func TestContendedLinkReleasesEachMessageOnce(t *testing.T) {
 }
 
 func TestContendedEndLosesNoCall(t *testing.T) {
-	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
 		e := n.Dial("a", "b")
 		begin := func() *call {
 			c := newCall(e, "", 1, new(int))
@@ -136,7 +133,7 @@ func TestContendedEndLosesNoCall(t *testing.T) {
 
 func TestContendedNameKeepsItsNewEnd(t *testing.T) {
 	logged(t)
-	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
 		old := n.MakeEnd("a")
 		contend(&n.mu, func() { n.Hangup(old) }, func() { n.MakeEnd("a") })
 		require.NotNil(t, n.end("a"))
@@ -144,7 +141,7 @@ func TestContendedNameKeepsItsNewEnd(t *testing.T) {
 }
 
 func TestContendedWorkersTakeOneJobEachAndEnd(t *testing.T) {
-	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
 		w, idle := &n.workers, []chan job{make(chan job, 2), make(chan job, 2)}
 		w.idle = slices.Clone(idle)
 		run := func() { w.run(n, nil, nil) }
@@ -185,9 +182,8 @@ func TestContendedObserverSeesEachEventAlone(t *testing.T) {
 }
 
 func TestContendedSchedulerMissesNoEventAndKeepsNone(t *testing.T) {
-	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
 		s := &n.scheduler
-		s.running = true // the test takes the place of its goroutine
 		var x entry
 		var wait instant
 		next := func() { x, wait, _ = s.next(1) }
@@ -203,7 +199,7 @@ func TestContendedSchedulerMissesNoEventAndKeepsNone(t *testing.T) {
 }
 
 func TestContendedOutboxWakesTheEngineOrKeepsItAwake(t *testing.T) {
-	inBothOrders(func(n *Network, contend func(*sync.Mutex, func(), func())) {
+	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
 		o := &n.outbox
 		for _, sleeps := range []func() bool{
 			func() bool { return o.rest(never) }, func() bool { return o.take(never) == nil },
@@ -213,5 +209,11 @@ func TestContendedOutboxWakesTheEngineOrKeepsItAwake(t *testing.T) {
 			contend(&o.mu, func() { asleep = sleeps() }, func() { n.post(new(message)) })
 			require.Equal(t, asleep, len(o.bell) == 1)
 		}
+		var taken *step
+		n.outbox = newOutbox()
+		n.post(new(message))
+		contend(&o.mu, func() { taken = o.take(never) }, func() { n.post(new(message)) })
+		require.Equal(t, 2, len(taken.sent)+len(o.step.sent))
+		require.Equal(t, len(o.step.sent) > 0, o.filled)
 	})
 }

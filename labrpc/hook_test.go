@@ -154,3 +154,10 @@ func TestHookInRealTime(t *testing.T) {
 	}
 	require.EqualValues(t, 40, seen.Load())
 }
+
+func TestMessageIsNotDecodedWithoutAHook(t *testing.T) {
+	n := stalled(t)
+	c := newCall(n.Dial("a", "b"), "counter.Add", 1, new(int))
+	c.setRoute()
+	require.Zero(t, testing.AllocsPerRun(10, func() { n.inspect(&c.request, n.policy.Load()) }))
+}

@@ -1,8 +1,10 @@
 package labrpc
 
 import (
+	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -139,6 +141,11 @@ func TestWorkersAreReusedUpToALimit(t *testing.T) {
 		n := MakeNetwork()
 		n.AddServer("b", serverOf(sleepy{}))
 		e := n.Dial("a", "b")
+		idle := func() int {
+			n.workers.mu.Lock()
+			defer n.workers.mu.Unlock()
+			return len(n.workers.idle)
+		}
 		send := func(calls int) {
 			for range calls {
 				e.Send("sleepy.Sleep", time.Second)
@@ -148,14 +155,14 @@ func TestWorkersAreReusedUpToALimit(t *testing.T) {
 			{1, 0, 1}, {3, 0, 3}, {2, 1, 3}, {maxIdle + 2, 0, maxIdle},
 		} {
 			send(c.calls)
-			require.Len(t, n.workers.idle, c.busy, "while %d handlers run", c.calls)
+			require.Equal(t, c.busy, idle(), "while %d handlers run", c.calls)
 			time.Sleep(time.Minute)
 			synctest.Wait()
-			require.Len(t, n.workers.idle, c.after, "after %d handlers", c.calls)
+			require.Equal(t, c.after, idle(), "after %d handlers", c.calls)
 		}
 		send(1)
 		n.Cleanup()
-		require.Empty(t, n.workers.idle)
+		require.Zero(t, idle())
 		time.Sleep(time.Minute) // the bubble panics if a worker is left
 	})
 }
@@ -172,13 +179,14 @@ func TestCallIsReusedOnlyIfNothingRefersToIt(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			n := MakeNetwork()
 			defer n.Cleanup()
-			n.AddServer("b", serverOf(sleepy{}))
-			c := newCall(n.Dial("a", "b"), "sleepy.Sleep", time.Second, new(int))
+			g := &gate{open: make(chan bool)}
+			n.AddServer("b", serverOf(g))
+			c := newCall(n.Dial("a", "b"), "gate.Pass", 1, new(int))
 			c.done, c.ready = func(error) {}, make(chan struct{}, 1)
 			n.send(c)
 			synctest.Wait()
 			change(n, c)
-			time.Sleep(time.Minute)
+			close(g.open)
 			synctest.Wait()
 			require.Equal(t, obstacle == "", c.end == nil, obstacle)
 		})
@@ -227,4 +235,23 @@ func TestWhatHasEndedKeepsNothingAlive(t *testing.T) {
 		calls[i].claim(nil, ErrLost)
 		require.True(t, calls[i].prev == nil && calls[i].next == nil)
 	}
+}
+
+func TestSimulationComesToRestBeforeCleanupFailsItsCalls(t *testing.T) {
+	simulate(t, 1, func(t *testing.T, n *Network) {
+		var atRest atomic.Bool
+		n.Observe(func(Event) {
+			n.Observe(nil)
+			go func() {
+				for range 1000 {
+					runtime.Gosched()
+				}
+				atRest.Store(true)
+			}()
+			n.Cleanup()
+		})
+		seen := make(chan bool, 1)
+		n.Dial("a", "b").Go("counter.Add", 1, new(int), func(error) { seen <- atRest.Load() })
+		require.True(t, <-seen)
+	})
 }

@@ -1,6 +1,7 @@
 package labrpc
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -74,4 +75,61 @@ func TestFastPath(t *testing.T) {
 	n.Observe(func(Event) {})
 	n.Observe(nil)
 	require.True(t, n.policy.Load().plain, "it is enabled again")
+}
+
+func TestFastPathRefusesWhatTheSlowOneRefuses(t *testing.T) {
+	inBothModes(t, Options{Mistaken: func(error) {}}, func(t *testing.T, n *Network) {
+		n.AddServer("wrong", serverOf(Wrong{}))
+		for _, w := range wrongCalls {
+			err := n.Dial("a", "wrong").Do(w.method, w.args, w.reply)
+			require.ErrorIs(t, err, w.is, w.text)
+		}
+		b := serveInbox(n, "b")
+		unconnected, disabled := n.MakeEnd("x"), courseEnd(n, "y", "b")
+		n.Enable("x", true)
+		n.Enable("y", false)
+		for _, e := range []*ClientEnd{unconnected, disabled, n.Dial("a", "nobody")} {
+			e.Send("inbox.Tell", 1)
+			require.ErrorIs(t, e.Do("inbox.Add", 1, new(int)), ErrLost)
+			require.True(t, slices.Contains(n.allEnds(), e), "Cleanup must find its calls")
+		}
+		require.Empty(t, b.seen())
+	})
+}
+
+// Fingerprints take time, so only an observed network computes them.
+func TestCallThatBeginsUnobservedEndsLikeAnyOther(t *testing.T) {
+	inBothModes(t, Options{}, func(t *testing.T, n *Network) {
+		n.AddServer("b", serverOf(sleepy{}))
+		e := n.Dial("a", "b")
+		e.Go("sleepy.Sleep", time.Second, new(int), func(error) {})
+		time.Sleep(ms)
+		n.SetDefault(Conditions{Duplicate: 1})
+		l := observe(n)
+		time.Sleep(time.Minute)
+		require.ElementsMatch(t, []string{"replied", "duplicated", "returned", "ignored"},
+			l.kinds(1))
+		require.Equal(t, 1, l.last().Copy)
+
+		n.Observe(nil)
+		c := newCall(e, "sleepy.Sleep", time.Second, new(int))
+		require.Zero(t, c.request.sum)
+		c.ready = make(chan struct{}, 1)
+		n.SetDefault(Conditions{})
+		OnRequest(n, func(_ *Message, d *time.Duration) Verdict { *d++; return Verdict{} })
+		n.send(c)
+		<-c.ready
+		require.Zero(t, c.request.sum|c.answer.sum)
+	})
+}
+
+func TestCallerReportsItsOwnMistakesInRealTime(t *testing.T) {
+	var reporters notes
+	n := NewNetwork(Options{Mistaken: func(error) { reporters.add(goroutine()) }})
+	defer n.Cleanup()
+	serve(n, "b")
+	e := n.Dial("a", "b")
+	e.Send("counter.Add", nil)
+	require.ErrorIs(t, e.Do("counter.None", 1, new(int)), ErrNoMethod)
+	require.Equal(t, []string{goroutine(), goroutine()}, reporters.take())
 }

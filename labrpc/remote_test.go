@@ -47,6 +47,7 @@ func TestEveryKindOfCallIsCarried(t *testing.T) {
 	for i, begin := range []func(string, any, any, func(error)){e.Go, e.Begin} {
 		reply, errs := 0, make(chan error)
 		begin("inbox.Add", i, &reply, func(err error) { errs <- err })
+		require.Len(t, b.seen(), i+1, "the transport has the request")
 		require.NoError(t, <-errs)
 		require.Equal(t, i+1, reply)
 	}

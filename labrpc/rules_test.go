@@ -167,6 +167,7 @@ func TestCopyThatInterceptMakesCanEndTheCall(t *testing.T) {
 		e, _, l := pair(n)
 		n.At(time.Now().Add(ms), "", func() {
 			n.Intercept(n.InFlight()[0], Verdict{Duplicates: 2, Drop: true})
+			assert.Len(t, n.InFlight(), 2)
 		})
 		require.NoError(t, e.Do("counter.Add", 1, new(int)))
 		wait(n, time.Minute)

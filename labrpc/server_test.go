@@ -1,6 +1,7 @@
 package labrpc
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"reflect"
@@ -129,8 +130,12 @@ func TestEachProblemIsReportedOnceAndInOnePlace(t *testing.T) {
 		for _, watched := range []bool{true, false} {
 			var panics, mistakes notes
 			var handler atomic.Value
-			o := Options{Mistaken: func(err error) { mistakes.add(err) },
-				Serving: func(string) { handler.Store(goroutine()) }}
+			o := Options{Serving: func(string) { handler.Store(goroutine()) }}
+			o.Mistaken = func(err error) {
+				atServer := c.oneWay || errors.Is(err, ErrPanic)
+				assert.Equal(t, atServer, handler.Load() == goroutine())
+				mistakes.add(err)
+			}
 			want := []int{0, c.panicked + c.mistaken}
 			if watched {
 				want = []int{c.panicked, c.mistaken}

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"runtime"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -221,4 +222,42 @@ func TestTimerThatResetsItselfAtOnceLetsEventsIn(t *testing.T) {
 		require.Equal(t, now+1, deadline)
 		require.EqualValues(t, now, fired)
 	}
+}
+
+// The wall clock may be set while a node runs, but not in a bubble.
+func TestClockIsMonotonicWhereverItCanBe(t *testing.T) {
+	require.False(t, newClock(Real).wall)
+	synctest.Test(t, func(t *testing.T) { require.True(t, newClock(Real).wall) })
+}
+
+// With one processor, the senders run only if whoever handles the batch yields to them.
+func TestSendersThatAreReadyJoinABatch(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	for _, post := range []func(*Loop[int], int) bool{(*Loop[int]).Post, (*Loop[int]).PostAndRun} {
+		synctest.Test(t, func(t *testing.T) {
+			const senders = 100
+			l, batches := byHand(Real)
+			defer l.Close()
+			go l.Run(l.turn)
+			synctest.Wait()
+			l.usual = 2
+			for i := range senders {
+				go post(l, i)
+			}
+			synctest.Wait()
+			require.Less(t, len(*batches), senders/2)
+		})
+	}
+}
+
+func TestDoOnAClosedNodeDoesNotWaitForTheLastBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, start := Start(Real), time.Now()
+		n.Post(func() { time.Sleep(time.Second) })
+		synctest.Wait()
+		n.Close()
+		require.False(t, n.Do(func() {}))
+		require.Zero(t, time.Since(start))
+		require.False(t, n.Wait(nil))
+	})
 }

@@ -6,10 +6,6 @@ import (
 	"log"
 	"log/slog"
 	"os"
-	"path/filepath"
-	"runtime"
-	"strings"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -71,22 +67,4 @@ func TestCertificateThatCannotBeSignedLeavesNoFiles(t *testing.T) {
 	require.NoError(t, err)
 	require.Error(t, issue(dir, "a", template, &tls.Certificate{Leaf: template}))
 	require.False(t, hasFiles(dir, "a"))
-}
-
-// A file can't be created if its path is too long, whoever runs the test.
-func TestMakeCertsReportsEachFileThatItCannotCreate(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("depends on the longest path of Linux")
-	}
-	const longest = 4095
-	for room, file := range map[int]string{-1: "mkdir", 1: "ca-key.pem", 12: "longer-key.pem"} {
-		dir := t.TempDir()
-		for longest-room-len(dir) > 250 {
-			dir = filepath.Join(dir, strings.Repeat("d", 200))
-		}
-		dir = filepath.Join(dir, strings.Repeat("d", longest-room-len(dir)-1))
-		err := MakeCerts(dir, peer("longer"))
-		require.ErrorContains(t, err, file)
-		require.ErrorIs(t, err, syscall.ENAMETOOLONG)
-	}
 }

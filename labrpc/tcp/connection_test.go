@@ -322,3 +322,32 @@ func TestBackoffStartsOverAfterAConnectionThatHasLasted(t *testing.T) {
 	require.Equal(t, minBackoff, l.backoff)
 	require.Nil(t, l.session)
 }
+
+func TestHangupAndCloseHaveTakenEffectWhenTheyReturn(t *testing.T) {
+	n := newNode(t, Config{})
+	a, b := n.Dial("s", ""), n.Dial("s", "")
+	l := n.links[a]
+	n.Hangup(a)
+	require.ErrorIs(t, l.enqueue("m", nil, nil), labrpc.ErrClosed)
+	n.Close()
+	require.ErrorIs(t, n.links[b].enqueue("m", nil, nil), labrpc.ErrClosed)
+}
+
+// rigid is a connection whose deadline can't be set.
+type rigid struct{ net.Conn }
+
+func (rigid) SetDeadline(time.Time) error { return io.ErrClosedPipe }
+
+func TestConnectionThatBreaksAfterItsHandshakeKeepsNoSlot(t *testing.T) {
+	n := newNode(t, Config{Name: "s"})
+	here, there := pipe(t)
+	go newNode(t, Config{}).greet(here, "s")
+	n.greeting.take()
+	n.serveConn(rigid{there}, &Services{})
+	require.Zero(t, len(n.greeting)+len(n.clients))
+}
+
+func TestListenRefusesAPortThatCannotExist(t *testing.T) {
+	_, err := Security{}.Listen("127.0.0.1:65536")
+	require.ErrorContains(t, err, "invalid port")
+}

@@ -136,6 +136,21 @@ func TestLaneRunsNoCallsWhileItsRepliesAreNotTaken(t *testing.T) {
 	})
 }
 
+func TestRequestKeepsItsBudgetUntilItsReplyIsInTheOutbox(t *testing.T) {
+	for _, method := range []string{"Echo.Text", "Echo.None"} {
+		synctest.Test(t, func(t *testing.T) {
+			caller := openLane(t.Context(), t, newNode(t, Config{MaxQueue: 1}), method)
+			for call := range uint64(3) { // one reply is being written, and one fills the outbox
+				caller.send(t, frame{call: call + 1, payload: requestOf("text")})
+				free := caller.lane.budget.TryAcquire(1)
+				if require.Equal(t, call < 2, free, method); free {
+					caller.lane.budget.Release(1)
+				}
+			}
+		})
+	}
+}
+
 func TestReplyThatFitsIsSentWhateverTheBacklog(t *testing.T) {
 	ln := &servedLane{out: newOutbox(1), backlog: &backlog{limit: 1}}
 	ln.backlog.take(1)
