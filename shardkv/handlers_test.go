@@ -2,6 +2,7 @@ package shardkv
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -256,4 +257,31 @@ func TestDeprecatedOptionsChangeTheConfig(t *testing.T) {
 	require.Equal(t, 3, c.MaxSessions)
 	WithObserver(func(Transition) {})(&c)
 	require.NotNil(t, c.Observe)
+}
+
+// After a restored controller, two groups may send one shard for one configuration. A group that
+// is told that its copy has arrived deletes it, so it must be the copy that the recipient has.
+func TestOnlyTheCopyThatIsServedIsConfirmed(t *testing.T) {
+	withRig(t, 1, func(r *rig) {
+		combinations(func(senders []int) {
+			r.place(2, Awaiting)
+			var next [2]int
+			for _, s := range senders {
+				from := origin{GID: 1 + 2*s, Stamp: int64(1 + s)}
+				var reply installReply
+				r.kv.Install(&installArgs{Num: 2, Piece: pieceOf(0, from.Stamp, next[s]),
+					From: from}, &reply)
+				if !reply.Next.End {
+					next[s] = reply.Next.Offset
+					continue
+				}
+				var got string
+				r.change(func(m *machine) {
+					got = m.shards[0].pairs.Read(store.Op{Kind: store.Get, Key: keyOf(0)}).Value
+				})
+				require.Equal(r, strings.Repeat(fmt.Sprint(from.Stamp), copyLength), got,
+					"%v", senders)
+			}
+		}, 2, 2, 2, 2, 2)
+	})
 }

@@ -180,6 +180,9 @@ func (kv *ShardKV) Install(args *installArgs, reply *installReply) {
 			Num: args.Num, Piece: args.Piece, Origin: args.From})
 		reply.Next, reply.Err, reply.Answer = r.Next, r.Err, clerk.AnswerOf(err, kv.me, kv.rf)
 	}
+	if reply.Next.End && kv.view.Load().receipts.contested(args.Shard, args.Num) {
+		reply.Next, reply.Err = cursor{}, errNotThisCopy
+	}
 }
 
 // signal leaves a token in hint, unless hint has one already.

@@ -31,6 +31,18 @@ func (rs *receipts) match(i, num int, from origin) bool {
 	return r == receipt{num, from.Stamp} || from.Stamp == 0 && r.Num < num
 }
 
+// contested reports whether two groups have sent shard i for configuration num, as they may after
+// a restored controller. Receipts don't say whose pieces have arrived, so neither is confirmed.
+func (rs *receipts) contested(i, num int) bool {
+	senders := 0
+	for _, r := range rs[i] {
+		if r.Num == num {
+			senders++
+		}
+	}
+	return senders > 1
+}
+
 // receive is install for the pieces of one copy. The first piece of another copy makes the
 // transfer start over, since pieces of two copies don't make a shard. It returns errNotThisCopy if
 // the whole shard has arrived, but not from this copy.
