@@ -1,10 +1,13 @@
 package consensus
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/raft/consensus/internal/flow"
 )
 
 // TestChangeOutlivesLeader: a leader that has to step down in the middle of a change does not
@@ -188,4 +191,138 @@ func TestServerThatNeverCatchesUpGetsNoVote(t *testing.T) {
 	}
 	require.Equal(t, []MembersChanged{{1, ErrBehind}}, *done)
 	require.True(t, leader.members().Equal(Servers(3)))
+}
+
+// Each step of a change follows from a reply, and none waits for a timer.
+func TestChangeTakesNoTimeIfAllAnswerAtOnce(t *testing.T) {
+	for _, to := range []Members{
+		Servers(2), Servers(3), Servers(4), Servers(5), {Voters: []int{3, 4}},
+		{[]int{0, 1}, []int{2}},
+		{[]int{0, 1, 2}, []int{3}},
+	} {
+		c := running(5, 3, Config{})
+		n, done := c.hosts[0].node, c.results()
+		c.step(0, ChangeMembers{ID: 1, Members: to})
+		c.settle()
+		require.Equal(t, []MembersChanged{{ID: 1}}, *done, "%+v", to)
+		require.Equal(t, Configuration{Members: to}, *n.members())
+		require.Equal(t, slices.Contains(to.Voters, 0), n.role == Leader)
+	}
+}
+
+// A change fails from silence exactly when a limit is exceeded, which counts from the call at
+// the earliest.
+func TestChangeWaitsForSilentServersUpToALimit(t *testing.T) {
+	const timeout = DefaultElectionTimeout
+	for name, tc := range map[string]struct {
+		dead          int
+		voters        []int
+		before, limit time.Duration // silence before the call, and in all
+		want          error
+	}{
+		"new voter":        {3, []int{0, 1, 2, 3}, 0, silentTimeouts * timeout, ErrBehind},
+		"voter that stays": {2, []int{0, 2}, 0, quorumTimeouts * timeout, ErrNoQuorum},
+		"silent long before": {2, []int{0, 2}, time.Second, time.Second + quorumTimeouts*timeout,
+			ErrNoQuorum},
+	} {
+		c := running(4, 3, Config{})
+		require.NoError(t, c.change(t, []int{0, 1, 2}, 3))
+		c.timeout(0)
+		c.settle()
+		n, limit := c.hosts[0].node, c.now+tc.limit
+		c.hosts[tc.dead].node = nil
+		c.run(tc.before)
+		done := c.results()
+		c.step(0, ChangeMembers{Members: Members{Voters: tc.voters}})
+		c.run(limit - c.now)
+		n.now = limit
+		_, err := n.prepareVoters(n.members())
+		require.NoError(t, err, name)
+		require.Empty(t, *done, name)
+		n.now++
+		_, err = n.prepareVoters(n.members())
+		require.Equal(t, tc.want, err, name)
+	}
+}
+
+// A round of catching up is the last if it takes at most an election timeout, or leaves no rest.
+func TestNewVoterCatchesUpInRounds(t *testing.T) {
+	for _, took := range []time.Duration{DefaultElectionTimeout, DefaultElectionTimeout + 1} {
+		for grown := range 2 {
+			c := running(4, 3, Config{})
+			c.cut[3] = true
+			c.step(0, ChangeMembers{Members: Servers(4)})
+			c.settle()
+			n := c.hosts[0].node
+			change, p := &n.lead.change, n.lead.peer(3)
+			for round := 1; ; round++ {
+				require.Equal(t, round, change.rounds)
+				require.Equal(t, n.log.lastIndex(), change.target)
+				for range grown {
+					n.appendOwn(Entry{Term: 1})
+				}
+				n.now, p.matchIndex = n.now+took, change.target
+				done, err := n.catchUp(n.members())
+				require.Equal(t, grown == 0 || took == DefaultElectionTimeout, done)
+				require.Equal(t, round == maxRounds, err != nil)
+				if done || err != nil {
+					break
+				}
+			}
+		}
+	}
+}
+
+// A configuration takes effect at once, so a majority of its voters, and each new voter, must have
+// the log and must have answered lately, and after the new voters had caught up.
+func TestVotersAreConfirmedBeforeTheyTakeOver(t *testing.T) {
+	for name, spoil := range map[string]func(*Node, *progress){
+		"an earlier round": func(_ *Node, p *progress) { p.round-- },
+		"a shorter log":    func(_ *Node, p *progress) { p.matchIndex-- },
+		"silent": func(n *Node, p *progress) {
+			p.sender = flow.NewSender(n.cfg.flow(), n.now-DefaultElectionTimeout-1, 0)
+		},
+	} {
+		for _, tc := range []struct {
+			spoiled []int
+			done    bool
+		}{{nil, true}, {[]int{0, 1}, true}, {[]int{1, 2}, false}, {[]int{3}, false}} {
+			c := running(4, 3, Config{})
+			require.NoError(t, c.change(t, []int{0, 1, 2}, 3))
+			c.step(0, ChangeMembers{Members: Servers(4)})
+			n := c.hosts[0].node
+			for _, p := range n.lead.peers {
+				p.round = n.lead.change.confirm
+				p.sender = flow.NewSender(n.cfg.flow(), n.now-DefaultElectionTimeout, 0)
+				if slices.Contains(tc.spoiled, p.id) {
+					spoil(n, p)
+				}
+			}
+			done, err := n.prepareVoters(n.members())
+			require.NoError(t, err)
+			require.Equal(t, tc.done, done, "%s at %v", name, tc.spoiled)
+		}
+	}
+}
+
+// A change that replaces one that is being undone goes back to the members before both.
+func TestUndoneChangesLeaveNoLearners(t *testing.T) {
+	c, done := slowChange()
+	c.step(0, CancelChange{ID: 1}, ChangeMembers{ID: 2, Members: Servers(4)})
+	c.settle()
+	c.step(0, CancelChange{ID: 1}, CancelChange{ID: 3})
+	c.settle()
+	require.Equal(t, []MembersChanged{{1, ErrCanceled}}, *done)
+	c.step(0, CancelChange{ID: 2})
+	c.settle()
+	require.Equal(t, []MembersChanged{{1, ErrCanceled}, {2, ErrCanceled}}, *done)
+	require.True(t, c.hosts[0].node.members().Equal(Servers(3)))
+	c.step(0, CancelChange{})
+	require.Zero(t, c.hosts[0].node.lead.change, "there is nothing to cancel")
+}
+
+func TestChangeFailsEvenIfNobodyAnswers(t *testing.T) {
+	c := running(2, 1, Config{})
+	c.cut[1] = true
+	require.Equal(t, ErrBehind, c.change(t, []int{0, 1}))
 }

@@ -66,6 +66,8 @@ func TestDeniedPreVotesOfEarlierRound(t *testing.T) {
 		}
 		return n.role
 	}
-	require.Equal(t, PreCandidate, deny(earlier))
+	for _, round := range []int{earlier, n.voteRequest.Round - 1, n.voteRequest.Round + 1} {
+		require.Equal(t, PreCandidate, deny(round))
+	}
 	require.Equal(t, Follower, deny(n.voteRequest.Round))
 }

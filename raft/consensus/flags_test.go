@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"flag"
+	"runtime"
 	"testing"
 
 	_ "6.824/labrpc/labtest" // the -lab flags, so that go test ./raft/... accepts them
@@ -20,4 +21,14 @@ func schedules(t *testing.T) int {
 		return 200
 	}
 	return 40
+}
+
+// On one processor, a goroutine that a node starts is still there when the step ends, so the spec
+// can check that there is none. No test here runs in parallel.
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if flag.Lookup("test.bench").Value.String()+flag.Lookup("test.fuzz").Value.String() == "" {
+		runtime.GOMAXPROCS(1)
+	}
+	m.Run()
 }

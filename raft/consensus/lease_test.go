@@ -48,3 +48,21 @@ func TestLeaseAfterRestart(t *testing.T) {
 		require.Equal(t, late, n.Take(false).Replies[0].Msg.(*RequestVoteReply).VoteGranted)
 	}
 }
+
+// The spec decides each case; these are the instants at which its answers change.
+func TestPromisesAndLeasesEndOnTime(t *testing.T) {
+	for _, drift := range []float64{0, 0.25} {
+		for _, early := range []time.Duration{0, 1} {
+			c := running(3, 3, Config{LeaseDrift: drift})
+			c.timeout(0)
+			c.settle()
+			leader, answered := c.hosts[0].node, c.now
+			c.now = answered + DefaultElectionTimeout/2 - early
+			c.step(0, Read{})
+			require.Equal(t, drift > 0 && early > 0, len(leader.lead.reads) == 0)
+			c.now = answered + DefaultElectionTimeout - early
+			c.step(1, Receive{From: 2, Msg: &RequestVoteArgs{Term: 2, LastLogTerm: 2}})
+			require.Equal(t, early == 0, c.hosts[1].node.votedFor == 2)
+		}
+	}
+}

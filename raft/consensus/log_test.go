@@ -1,7 +1,10 @@
 package consensus
 
 import (
+	"cmp"
 	"math/rand/v2"
+	"slices"
+	"sort"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -22,4 +25,99 @@ func TestSnapshotSupersedesUnwrittenEntries(t *testing.T) {
 	require.Empty(t, out.Entries)
 	require.Zero(t, out.First)
 	require.Equal(t, 2, n.Status().LastIndex)
+}
+
+// A log behaves like a list of terms, and never changes entries that it has handed out.
+func TestLogIsAList(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 1))
+	var l log
+	terms, changed := []int{0}, 0 // by index, compacted ones included
+	for range 2000 {
+		last := len(terms) - 1
+		shared := l.slice(l.base+1, last)
+		copied := slices.Clone(shared)
+		index := l.snapshotIndex + 1 + r.IntN(last-l.snapshotIndex+1)
+		switch r.IntN(6) {
+		case 0:
+			l.changed, l.unwritten, changed = 0, 0, 0
+		case 1:
+			term, tail, base := terms[last]+1, r.IntN(index+2), index
+			if index <= last && r.IntN(4) > 0 {
+				term, base = terms[index], min(max(tail, l.base), index)
+			} else {
+				terms = append(terms[:index], term)
+			}
+			l.compact(index, term, nil, tail)
+			require.Equal(t, base, l.base)
+			if changed > 0 {
+				changed = max(changed, index+1)
+			}
+			if changed >= len(terms) {
+				changed = 0
+			}
+		default:
+			index = max(index, last-1)
+			terms = terms[:index]
+			var entries []Entry
+			for range r.IntN(5) {
+				terms = append(terms, max(terms[len(terms)-1]+r.IntN(2), 1))
+				entries = append(entries, Entry{Term: terms[len(terms)-1]})
+			}
+			l.write(index, entries)
+			changed = min(cmp.Or(changed, index), index)
+		}
+		require.True(t, slices.EqualFunc(copied, shared,
+			func(a, b Entry) bool { return a.Term == b.Term }), "a message has changed")
+		require.Equal(t, []int{len(terms) - 1, changed, changed, -1, -1}, []int{l.lastIndex(),
+			l.changed, l.unwritten, l.term(l.base - 1), l.term(len(terms))})
+		i := l.base + r.IntN(len(terms)-l.base)
+		term := terms[i]
+		require.Equal(t, term, l.term(i))
+		require.Equal(t, i <= l.snapshotIndex, l.Has(i, term+1))
+		require.Equal(t, sort.SearchInts(terms, term+1)-1, l.lastOf(term))
+		require.Zero(t, l.lastOf(l.lastTerm()+1))
+		if i > l.snapshotIndex {
+			require.Equal(t, max(slices.Index(terms, term), l.snapshotIndex+1), l.firstOf(i))
+		}
+	}
+}
+
+// The log grows geometrically, and only when it is full.
+func TestLogIsRarelyCopied(t *testing.T) {
+	var l log
+	for index := 1; index <= 5000; index++ {
+		before := cap(l.entries)
+		l.write(index, make([]Entry, 1))
+		after := cap(l.entries)
+		require.True(t, index <= before && after == before || index > before && after >= 2*before,
+			"entry %d changes the capacity from %d to %d", index, before, after)
+	}
+}
+
+func TestEntryIsOnlyWhatFollowsTheSnapshot(t *testing.T) {
+	c := running(1, 1, Config{})
+	c.step(0, Propose{[]byte("b")}, Propose{[]byte("c")})
+	c.step(0, Compact{1, nil})
+	for index, want := range []string{"", "", "b", "c", ""} {
+		e, ok := c.hosts[0].node.Entry(index)
+		require.Equal(t, want, string(e.Data))
+		require.Equal(t, want != "", ok)
+	}
+	c.start(0)
+	require.NotNil(t, c.hosts[0].applied[0].Snapshot, "an empty snapshot is a snapshot")
+}
+
+// An output that is recycled lends its memory, but neither its content nor the memory of a burst.
+func TestRecycledOutputIsEmptyAndBounded(t *testing.T) {
+	for size, kept := range map[int]int{4096: 4096, 4097: 0} {
+		n, used := newFollower(t, Config{}), make([]Apply, 1, size)
+		used[0].Data = []byte("a")
+		n.Recycle(Output{Apply: used})
+		n.Take(false)
+		next := n.Take(false).Apply
+		require.Empty(t, next)
+		require.Equal(t, kept, cap(next))
+		require.True(t, kept == 0 || used[0].Data == nil, "it keeps a command alive")
+		require.Zero(t, cap(n.Take(false).Apply), "two outputs share memory")
+	}
 }

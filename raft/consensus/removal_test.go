@@ -1,6 +1,8 @@
 package consensus
 
 import (
+	"math"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -98,4 +100,55 @@ func TestOutdatedNewsOfRemoval(t *testing.T) {
 	c.cut = map[int]bool{0: true, 2: true}
 	c.run(3 * time.Second)
 	require.Equal(t, Leader, c.hosts[3].node.role)
+}
+
+// No server sends such a notice, but a message never causes a panic.
+func TestNoticeOfRemovalWithAnImpossibleIndex(t *testing.T) {
+	for _, index := range []int{math.MinInt, -1, 0, math.MaxInt} {
+		c := running(3, 3, Config{})
+		c.timeout(1)
+		c.step(1, Receive{From: 2, Msg: &RequestVoteReply{Term: 1, PreVote: true,
+			Removal: &Removal{Index: index, Term: 1}}})
+		require.Equal(t, 1, c.hosts[1].node.commitIndex)
+	}
+}
+
+// A leader does not call a removed server forever, but gives it its full time to come back.
+func TestSilentRemovedServerIsDropped(t *testing.T) {
+	for _, late := range []time.Duration{0, 1} {
+		c := running(3, 3, Config{})
+		c.cut[2] = true
+		c.step(0, ChangeMembers{Members: Servers(2)})
+		c.settle()
+		n := c.hosts[0].node
+		limit := n.lead.peer(2).leaving.since + silentTimeouts*DefaultElectionTimeout
+		c.run(limit - c.now - DefaultHeartbeat)
+		c.now = limit + late
+		c.step(0, Tick{})
+		require.Equal(t, late > 0, n.lead.peer(2) == nil)
+	}
+}
+
+// A restart must not turn a removed server into one that waits to be added.
+func TestRestartedServerKnowsWhetherItWasAMember(t *testing.T) {
+	without := Configuration{Members: Servers(1)}
+	for _, compacted := range []int{0, 1} {
+		r := Restored{HardState: HardState{1, nobody}}
+		if compacted > 0 {
+			r.SnapshotIndex, r.SnapshotTerm, r.Members = 1, 1, without.encode()
+		}
+		n, err := New(Config{ID: 1, Rand: rand.New(rand.NewPCG(1, 1))}, r)
+		require.NoError(t, err)
+		require.Equal(t, compacted > 0, n.Status().Removed)
+	}
+}
+
+func TestTransferOutlivesTheProgressOfItsTarget(t *testing.T) {
+	c := running(3, 3, Config{})
+	c.step(0, ChangeMembers{Members: Servers(2)})
+	c.run(time.Second)
+	n := c.hosts[0].node
+	n.transfer = transferState{to: 2, due: c.now + DefaultElectionTimeout}
+	c.run(time.Second)
+	require.True(t, n.leadsIn(1) && n.transfer.to == nobody)
 }

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -101,4 +102,50 @@ func TestWipedServerIsAddedAgain(t *testing.T) {
 	c.step(0, ChangeMembers{Members: Servers(3)})
 	c.run(time.Second)
 	require.True(t, c.hosts[2].node.members().Equal(Servers(3)))
+}
+
+// FuzzStep rarely gets a leader far. This leader has entries of several terms, and gets replies
+// that are each a little off. The spec says what it must make of them.
+func TestLeaderUsesAnyReplyByTheSpec(t *testing.T) {
+	r, commits := rand.New(rand.NewPCG(1, 1)), 0
+	for range 200 {
+		c := newCluster(3, Config{SnapshotChunk: 1, MaxBatchBytes: 2,
+			TailBytes: 2 * entryOverhead})
+		for _, h := range c.hosts {
+			h.disk = Restored{HardState: HardState{3, nobody},
+				Entries: []Entry{{Term: 1}, {Term: 1}, {Term: 3}, {Term: 3}}}
+		}
+		c.boot()
+		c.timeout(0)
+		n := c.hosts[0].node
+		c.settleUntil(func() bool { return n.role == Leader })
+		near := func(values ...int) int { return values[r.IntN(len(values))] - 1 + r.IntN(3) }
+		for i := 0; i < 40 && n.role == Leader; i++ {
+			p := n.lead.peer(1 + r.IntN(2))
+			seq := near(p.sender.LastSeq(), p.matchSeq, p.staleSeq)
+			index := near(p.matchIndex, p.nextIndex, n.log.lastIndex(), n.commitIndex)
+			prev := near(p.nextIndex-1, p.matchIndex)
+			var ev Event = Receive{From: p.id, Msg: &AppendEntriesReply{Term: 4, Seq: seq,
+				Success: r.IntN(2) == 0, Match: index, Round: near(n.lead.round),
+				PrevLogIndex: prev, ConflictIndex: r.IntN(6), ConflictTerm: r.IntN(5)}}
+			switch r.IntN(12) {
+			case 0:
+				ev = Propose{[]byte("abc")}
+			case 1:
+				n.Step(c.now, Read{})
+				ev = Read{}
+			case 2:
+				ev = Compact{near(n.commitIndex), []byte("ab")}
+			case 3:
+				ev = Receive{From: p.id, Msg: &InstallSnapshotReply{Term: 4, Seq: seq,
+					LastIncludedIndex: index, Installed: r.IntN(2) == 0}}
+			case 4:
+				c.now += []time.Duration{DefaultCommitDelay, DefaultHeartbeat}[r.IntN(2)]
+				ev = Tick{}
+			}
+			c.step(0, ev)
+		}
+		commits += min(n.commitIndex, 1)
+	}
+	require.Greater(t, commits, 50)
 }

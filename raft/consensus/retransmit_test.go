@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -64,4 +65,65 @@ func TestRetransmitAfterTimeout(t *testing.T) {
 	clear(c.cut)
 	c.run(DefaultHeartbeat)
 	require.Equal(t, 5, c.hosts[2].node.Status().LastIndex)
+}
+
+// Each term has its own sequence numbers, so only the failure of a request of this term counts.
+func TestOnlyAFailureOfThisTermIsRetransmitted(t *testing.T) {
+	for term := range 3 {
+		for _, to := range []int{2, 7} {
+			for _, chunk := range []bool{false, true} {
+				c, lost := newLossyCluster(t)
+				seq := lost[0].msg.(*AppendEntriesArgs).Seq
+				var m Message = &AppendEntriesArgs{Term: term, Seq: seq}
+				if chunk {
+					m = &InstallSnapshotArgs{Term: term, Seq: seq}
+				}
+				c.step(0, RequestFailed{to, m})
+				require.Equal(t, term == 1 && to == 2, len(c.pick(entriesFor2)) > 0, "%+v", m)
+			}
+		}
+	}
+}
+
+// A follower that restarts loses the appends that it has held, and is sent them again.
+func TestDiscardedAppendsAreRetransmitted(t *testing.T) {
+	c, lost := newLossyCluster(t)
+	c.inflight = lost[1:]
+	c.settle()
+	c.start(2)
+	c.deliver(lost[0])
+	c.settle()
+	require.Equal(t, 5, c.hosts[2].node.Status().LastIndex)
+}
+
+// A chunk that its reply does not report as held is sent again at once, unless the reply is about
+// another snapshot.
+func TestRefusedChunkIsRetransmitted(t *testing.T) {
+	for index := range 3 {
+		c := newCluster(3, Config{SnapshotChunk: 1})
+		c.cut[2] = true
+		c.boot()
+		c.timeout(0)
+		c.settle()
+		c.step(0, Propose{})
+		c.settle()
+		c.step(0, Compact{1, []byte("ab")})
+		isChunk := func(p packet) bool { _, ok := p.msg.(*InstallSnapshotArgs); return ok }
+		seq := c.pick(isChunk)[0].msg.(*InstallSnapshotArgs).Seq
+		c.step(0, Receive{From: 2,
+			Msg: &InstallSnapshotReply{Term: 1, LastIncludedIndex: index, Seq: seq}})
+		require.Equal(t, index == 1, len(c.pick(isChunk)) > 0)
+	}
+}
+
+// An append that the follower had no room for is sent again at once, and one that it holds is not.
+func TestRefusedAppendIsRetransmitted(t *testing.T) {
+	for _, held := range []bool{false, true} {
+		c, lost := newLossyCluster(t)
+		c.step(0, Receive{From: 2, Msg: &AppendEntriesReply{Term: 1, Held: held, PrevLogIndex: 1,
+			ConflictIndex: 1, Seq: lost[1].msg.(*AppendEntriesArgs).Seq}})
+		again := slices.ContainsFunc(c.pick(entriesFor2),
+			func(p packet) bool { return p.msg.(*AppendEntriesArgs).PrevLogIndex == 1 })
+		require.Equal(t, !held, again)
+	}
 }

@@ -146,3 +146,61 @@ func TestIncompleteDataIsDropped(t *testing.T) {
 		}
 	}
 }
+
+// An append has as many whole entries as fit, and only an entry that fits into none is split.
+func TestAppendsAreFilledUpToTheirLimit(t *testing.T) {
+	const limit = 2 * (entryOverhead + 10)
+	for _, tc := range []struct {
+		sizes []int
+		want  [][]int
+	}{
+		{[]int{10, 10, 0}, [][]int{{10, 10}, {0}}},
+		{[]int{10, 11}, [][]int{{10}, {11}}},
+		{[]int{limit, 0, 0}, [][]int{{limit}, {0, 0}}},
+		{[]int{limit + 1, 0}, [][]int{{limit}, {1}, {0}}},
+	} {
+		c := running(2, 2, Config{MaxBatchBytes: limit})
+		var commands []Event
+		for _, size := range tc.sizes {
+			commands = append(commands, Propose{make([]byte, size)})
+		}
+		c.step(0, commands...)
+		got := make([][]int, len(c.inflight))
+		for i, p := range c.inflight {
+			for _, e := range p.msg.(*AppendEntriesArgs).Entries {
+				got[i] = append(got[i], len(e.Data))
+			}
+		}
+		require.Equal(t, tc.want, got)
+	}
+}
+
+// In whatever order appends and parts arrive, the last one completes the log, and its own reply
+// says so. The requests stay as they are, since the network may deliver them again.
+func TestAppendsAreUsedInAnyOrder(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 1))
+	for range 50 {
+		c := running(2, 2, Config{MaxBatchBytes: 2})
+		want := []string{"bcdef", "g", "", "hij"}
+		for _, data := range want {
+			c.step(0, Propose{[]byte(data)})
+		}
+		sent := c.pick(func(packet) bool { return true })
+		r.Shuffle(len(sent), func(i, j int) { sent[i], sent[j] = sent[j], sent[i] })
+		var reply *AppendEntriesReply
+		for _, p := range sent {
+			m := p.msg.(*AppendEntriesArgs)
+			c.deliver(p)
+			reply = c.pick(func(packet) bool { return true })[0].msg.(*AppendEntriesReply)
+			require.True(t, reply.Held || reply.Match > m.PrevLogIndex)
+		}
+		require.Equal(t, 1+len(want), reply.Match)
+		for i, data := range want {
+			e, _ := c.hosts[1].node.Entry(2 + i)
+			require.Equal(t, data, string(e.Data))
+		}
+		for _, p := range sent {
+			require.LessOrEqual(t, len(p.msg.(*AppendEntriesArgs).Entries[0].Data), 2)
+		}
+	}
+}

@@ -114,3 +114,39 @@ func TestPaceOnLongerPath(t *testing.T) {
 	end, _ := l.transfer(t, f, now, 32<<20)
 	require.Less(t, end-now, 5*time.Second, "2 s are ideal")
 }
+
+// The end of a round sets the window by the first rule that applies. The path takes 2^20 ns, and
+// a heartbeat may queue for twice as long.
+func TestWindowAfterARound(t *testing.T) {
+	const path, k = 1 << 20, 1 << 10
+	for name, tc := range map[string]struct {
+		window, inflight int
+		rtt              time.Duration
+		before           float64 // the bandwidth of the last round
+		want             int
+		minRTT           time.Duration
+	}{
+		"less than half full":   {128 * k, 63 * k, path, 0, 126 * k, path},
+		"hardly used":           {128 * k, k, path, 0, initialWindow, path},
+		"half full, and faster": {128 * k, 64 * k, path, 0, 256 * k, path},
+		"as fast as before":     {128 * k, 128 * k, path, 1. / 8, 432 * k, path},
+		"little delay":          {128 * k, 128 * k, 2 * path, 0, 256 * k, path},
+		"queued":                {128 * k, 128 * k, 4 * path, 0, 96 * k, path},
+		"at the limit":          {1024 * k, 1024 * k, path, 0, 1024 * k, path},
+		"shorter path":          {128 * k, 128 * k, path / 2, 0, 256 * k, path / 2},
+		"longer path": {initialWindow, initialWindow, 4 * path, 0, initialWindow,
+			4 * path},
+		"a queue may explain it": {initialWindow, initialWindow, 3 * path, 0, initialWindow, path},
+	} {
+		p := newPace(2*path, 1024*k)
+		p.answered(0, path, 0, 5)
+		p.window, p.bandwidth = tc.window, tc.before
+		p.sent(tc.inflight)
+		p.answered(4, tc.rtt, tc.inflight, 8)
+		require.Equal(t, tc.window, p.window, "%s: the round goes on", name)
+		p.answered(5, tc.rtt+1, 0, 9)
+		require.Equal(t, pace{maxDelay: 2 * path, maxWindow: 1024 * k, window: tc.want,
+			minRTT: tc.minRTT, bandwidth: float64(tc.inflight) / float64(tc.rtt), roundEnd: 9,
+			roundMinRTT: never}, p, name)
+	}
+}

@@ -66,3 +66,29 @@ func TestTinyFragments(t *testing.T) {
 	require.Less(t, r.memory(), 2*size)
 	require.Len(t, r.data(), size)
 }
+
+func TestBytesAfterAGapHaveAnExactLimit(t *testing.T) {
+	var r reassembly
+	add := func(offset, size int) bool { return r.add(offset, make([]byte, size), false, 100) }
+	require.True(t, add(0, 500), "what is contiguous does not count")
+	require.True(t, add(600, 60))
+	require.False(t, add(600, 101))
+	require.True(t, add(600, 100), "a longer fragment needs room only for its rest")
+	require.False(t, add(800, 1))
+	require.Equal(t, []int{600, 600}, []int{r.bytes, r.memory()})
+	require.True(t, r.add(600, make([]byte, 100), false, 0), "a duplicate needs no room")
+	require.True(t, add(500, 100))
+	require.Equal(t, []int{700, 700}, []int{r.have, r.bytes})
+}
+
+// A fragment is part of a message that the network may still use.
+func TestOnlySmallFragmentsAreCopiedAndNoneIsChanged(t *testing.T) {
+	for size, parts := range map[int]int{smallPart - 1: 1, smallPart: 2} {
+		var r reassembly
+		message := []byte("ab")
+		r.add(0, message[:1], false, 0)
+		r.add(1, make([]byte, size), false, 0)
+		require.Len(t, r.parts, parts)
+		require.Equal(t, "ab", string(message))
+	}
+}

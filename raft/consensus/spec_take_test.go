@@ -1,0 +1,120 @@
+package consensus
+
+import (
+	"bytes"
+	"slices"
+)
+
+// checkedTake is Take, and returns an error if the node breaks a rule.
+func checkedTake(n *Node, writing bool) (Output, error) {
+	s := beginStep(n)
+	out := n.Take(writing)
+	s.out = added(&s.was.out, &out)
+	s.writes(&out, writing)
+	s.must(n.wasMember == (s.was.wasMember || slices.ContainsFunc(n.configs,
+		func(c indexedConfig) bool { return c.has(n.cfg.ID) })), "a member remembers that it was")
+	s.must(len(out.Apply) == 0 || n.Status().Applied == out.Apply[len(out.Apply)-1].Index,
+		"Applied is the last index that was taken")
+	s.must(n.role == Leader || len(s.out.Messages) == 0, "only a leader replicates")
+	s.must(n.lead.roundSent == n.lead.round, "a new round is sent at once")
+	due := n.transfer.due
+	switch n.role {
+	case Leader:
+		due = min(due, n.lead.heartbeatDue, n.lead.quorumDue, n.lead.commitDue)
+	case Follower:
+		due = min(due, n.electionDue)
+	default:
+		due = min(due, n.electionDue, n.voteRetryDue)
+	}
+	for _, p := range n.lead.peers {
+		due = min(due, p.sender.Deadline(n.now))
+		s.replicates(s.was.lead.peer(p.id), p)
+	}
+	s.must(n.Deadline() == due, "the deadline is that of the first timer")
+	return out, s.err("Take")
+}
+
+func (s *step) writes(out *Output, writing bool) {
+	was, is := s.was, s.is
+	s.must((out.HardState != nil) == was.hardChanged && !is.hardChanged, "a vote is written once")
+	s.must(out.Changed == was.log.changed && is.log.changed == 0, "a change is reported once")
+	first := was.log.unwritten
+	s.must(out.Parallel == (is.role == Leader && out.HardState == nil && out.Snapshot == nil &&
+		(first == 0 || is.Term(first) == is.currentTerm) &&
+		was.lead.backlog <= is.cfg.MaxInflightBytes),
+		"exactly a leader's own entries are written in parallel, unless they are too many")
+	if first == 0 || out.Parallel && writing {
+		s.must(out.First == 0 && out.Entries == nil && is.log.unwritten == first,
+			"entries wait for a busy disk")
+	} else {
+		s.must(out.First == first && first+len(out.Entries) == is.log.lastIndex()+1 &&
+			is.log.unwritten == 0, "all unwritten entries are written, once")
+	}
+	if out.HardState != nil || out.Snapshot != nil || out.First > 0 {
+		s.must(out.Written == Written{is.currentTerm, is.log.lastIndex()} && is.lead.backlog == 0,
+			"a write covers the whole log")
+	} else {
+		s.must(out.Written == Written{} && is.lead.backlog == was.lead.backlog,
+			"there is no write")
+	}
+}
+
+// replicates has the rules for the messages to one peer.
+func (s *step) replicates(was, p *progress) {
+	n, appends, chunks := s.is, 0, 0
+	newRound := s.was.lead.round > s.was.lead.roundSent
+	for _, sent := range s.out.Messages {
+		if sent.To != p.id {
+			continue
+		}
+		switch m := sent.Msg.(type) {
+		case *AppendEntriesArgs:
+			s.must(len(m.Entries) > 0 || appends == 0 && (newRound || was.mustSend && chunks == 0),
+				"an empty append is sent only if a message is due, and there is no other")
+			appends++
+			s.describesLog(p, m)
+		case *InstallSnapshotArgs:
+			chunks++
+			data := p.snapshot.Data[m.Offset:]
+			s.must(m.LastIncludedIndex == p.snapshot.Index && bytes.HasPrefix(data, m.Data) &&
+				m.Done == (len(m.Data) == len(data)) && len(m.Data) <= n.cfg.SnapshotChunk,
+				"a chunk is a part of the snapshot")
+		}
+	}
+	if p.id == n.cfg.ID || p.leaving.index > n.commitIndex {
+		s.must(appends+chunks == 0, "nothing is sent to oneself, or before a removal is committed")
+		return
+	}
+	s.must(!p.mustSend && (appends > 0 || !newRound && (chunks > 0 || !was.mustSend)),
+		"a message that is due is sent")
+	s.must(p.state != probing || appends <= 1, "there is one probe at a time")
+	if p.snapshot != was.snapshot {
+		s.must(p.nextIndex == p.matchIndex+1 && p.snapshot.Index == n.log.snapshotIndex &&
+			(was.snapshot == nil && was.nextIndex <= n.log.base ||
+				was.snapshot != nil && was.snapshot.Index < n.log.base),
+			"only a peer that needs compacted entries is sent the latest snapshot")
+	}
+}
+
+func (s *step) describesLog(p *progress, m *AppendEntriesArgs) {
+	n := s.is
+	s.must(m.Term == n.currentTerm && m.PrevLogTerm == n.Term(m.PrevLogIndex) &&
+		m.LeaderCommit == n.commitIndex && p.commitSent == n.commitIndex &&
+		m.Round == n.lead.round,
+		"an append describes the leader")
+	s.must(m.Acked == (p.state == probing && p.lostIndex > 0 && m.PrevLogIndex <= p.lostIndex &&
+		n.members().votes(p.id)), "only a voter that has lost an entry is told to stop")
+	if len(m.Entries) == 0 {
+		s.must(m.PrevLogIndex == max(p.nextIndex-1, n.log.base), "a heartbeat precedes nextIndex")
+		return
+	}
+	s.must(m.PrevLogIndex >= p.nextIndex-1 && p.state != sendingSnapshot,
+		"entries are sent from nextIndex on")
+	s.must(len(m.Entries[0].Data) <= n.cfg.MaxBatchBytes &&
+		(len(m.Entries) == 1 || sizeOf(m.Entries) <= n.cfg.MaxBatchBytes), "an append is bounded")
+	for i, e := range m.Entries {
+		own := n.log.entries[m.PrevLogIndex+i-n.log.base]
+		s.must(e.Term == own.Term && bytes.HasPrefix(own.Data[m.Offset:], e.Data) &&
+			m.More == (m.Offset+len(e.Data) < len(own.Data)), "an append has the log's entries")
+	}
+}
