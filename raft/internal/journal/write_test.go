@@ -1,0 +1,307 @@
+package journal
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/raft/consensus"
+	"6.824/raft/internal/identity"
+)
+
+var errDisk = errors.New("input/output error")
+
+// A recorder is a disk that notes its calls. "[" and "]" stand for BeginWrite and EndWrite.
+type recorder struct {
+	memory
+	calls  []string
+	failAt int // the number of the call that fails, from 1
+}
+
+func (r *recorder) call(name string, do func() error) error {
+	if r.calls = append(r.calls, name); len(r.calls) == r.failAt {
+		return errDisk
+	}
+	return do()
+}
+
+func (r *recorder) Sync() error { return r.call("Sync", r.memory.Sync) }
+
+func (r *recorder) Append(b []byte) error {
+	return r.call("Append", func() error { return r.memory.Append(b) })
+}
+
+func (r *recorder) Replace(state, snapshot []byte) error {
+	return r.call("Replace", func() error { return r.memory.Replace(state, snapshot) })
+}
+
+func (r *recorder) Stage(offset int, b []byte) error {
+	return r.call("Stage", func() error { return r.memory.Stage(offset, b) })
+}
+
+func (r *recorder) Promote(state []byte) error {
+	return r.call("Promote", func() error { return r.memory.Promote(state) })
+}
+
+// A recordedSpool is a spool on a recorder.
+type recordedSpool struct {
+	*recorder
+	data []byte
+}
+
+func (s recordedSpool) Discard() { s.calls = append(s.calls, "Discard") }
+
+func (s recordedSpool) Promote(state []byte) error {
+	return s.call("PromoteSpool", func() error { return s.memory.Replace(state, s.data) })
+}
+
+func (r *recorder) open(t *testing.T) *testDisk {
+	d := openDisk(t, r)
+	d.disk.BeginWrite = func() error { return r.call("[", func() error { return nil }) }
+	d.disk.EndWrite = func() { r.calls = append(r.calls, "]") }
+	return d
+}
+
+// flush writes although the state has not changed.
+func (d *testDisk) flush() error {
+	if err := d.Begin(&consensus.Output{}, d.SnapshotIndex+len(d.Entries),
+		func(i int) consensus.Entry { return d.Entries[i-d.SnapshotIndex-1] }); err != nil {
+		return err
+	}
+	return d.End()
+}
+
+func (d *testDisk) vote() error {
+	return d.change(consensus.Output{HardState: &consensus.HardState{Term: d.Term + 1}})
+}
+
+func (d *testDisk) compact(data []byte) error {
+	return d.change(consensus.Output{Snapshot: &consensus.Snapshot{Index: d.SnapshotIndex + 1,
+		Term: max(d.SnapshotTerm, 1), Data: data}})
+}
+
+// inTurn returns the first error of some writes.
+func inTurn(writes ...func() error) error {
+	for _, write := range writes {
+		if err := write(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Each kind of write makes exactly the calls that it needs, while it has the right to write. If
+// any call fails, the write fails, gives up that right, and leaves a state that can be read.
+func TestEachWriteMakesItsCallsAndReportsTheirErrors(t *testing.T) {
+	large, small := bytes.Repeat([]byte("x"), firstChunk+1), []byte("small")
+	compact := func(d *testDisk, data []byte) func() error {
+		return func() error { return d.compact(data) }
+	}
+	for name, tc := range map[string]struct {
+		do    func(*testDisk, *recorder) error
+		calls string
+	}{
+		"vote":    {func(d *testDisk, _ *recorder) error { return d.vote() }, "[ Append Sync ]"},
+		"nothing": {func(d *testDisk, _ *recorder) error { return d.flush() }, "[ Sync ]"},
+		"sync":    {func(d *testDisk, _ *recorder) error { return d.Sync() }, "[ Append Sync ]"},
+		"empty snapshot": {func(d *testDisk, _ *recorder) error {
+			d.Stage(large)
+			return d.compact(nil)
+		}, "[ Replace ]"},
+		"one chunk": {func(d *testDisk, _ *recorder) error {
+			require.True(t, d.Stage(large[1:]))
+			return d.compact(large[1:])
+		}, "[ Replace ]"},
+		"staged": {func(d *testDisk, _ *recorder) error {
+			require.False(t, d.Stage(large))
+			return inTurn(d.vote, d.flush, d.vote, compact(d, large), compact(d, large))
+		}, "[ Append Stage Sync ] [ Stage Sync ] [ Append Sync ] [ Promote ] [ Replace ]"},
+		"half staged": {func(d *testDisk, _ *recorder) error {
+			d.Stage(large)
+			return inTurn(d.flush, compact(d, large), d.vote)
+		}, "[ Stage Sync ] [ Replace ] [ Append Sync ]"},
+		"another is staged": {func(d *testDisk, _ *recorder) error {
+			d.Stage(large)
+			return inTurn(d.flush, d.flush, compact(d, bytes.ToUpper(large)))
+		}, "[ Stage Sync ] [ Stage Sync ] [ Replace ]"},
+		"a longer one is staged": {func(d *testDisk, _ *recorder) error {
+			d.Stage(large)
+			return inTurn(d.flush, d.flush, compact(d, large[:firstChunk]))
+		}, "[ Stage Sync ] [ Stage Sync ] [ Replace ]"},
+		"spooled": {func(d *testDisk, r *recorder) error {
+			d.UseSpool(recordedSpool{r, large}, checksumOf(large))
+			d.UseSpool(recordedSpool{r, small}, checksumOf(small))
+			return inTurn(compact(d, small), compact(d, large))
+		}, "Discard [ PromoteSpool ] [ Replace ]"},
+		"migrated": {func(d *testDisk, _ *recorder) error {
+			d.MigrateSnapshot(small)
+			return inTurn(d.vote, d.vote, compact(d, large),
+				func() error { d.mustRewrite = true; return d.vote() })
+		}, "[ Replace ] [ Append Sync ] [ Replace ] [ Replace ]"},
+		"identity": {func(d *testDisk, _ *recorder) error {
+			d.SetIdentity(identityOf(1))
+			return inTurn(d.flush, d.flush, func() error { return d.SaveIdentity(identityOf(2)) })
+		}, "[ Append Sync ] [ Sync ] [ Replace ]"},
+	} {
+		want := strings.Fields(tc.calls)
+		for failAt := range len(want) + 1 {
+			store, _, _ := aState(t)
+			r := &recorder{memory: *store, failAt: failAt}
+			d := r.open(t)
+			require.True(t, d.NeedsSync())
+			err := tc.do(d, r)
+			if failAt == 0 || want[failAt-1] == "]" || want[failAt-1] == "Discard" {
+				require.NoError(t, err, name)
+				require.Equal(t, want, r.calls, name)
+				require.False(t, d.NeedsSync(), name)
+				requireSame(t, d.Restored, r)
+				continue
+			}
+			require.ErrorIs(t, err, errDisk, "%s, call %d", name, failAt)
+			made := slices.Clone(want[:failAt])
+			if name == "sync" && failAt == 2 {
+				made = append(made, "Sync")
+			}
+			if want[failAt-1] != "[" {
+				made = append(made, "]")
+			}
+			require.Equal(t, made, r.calls, name)
+			openDisk(t, r)
+		}
+	}
+}
+
+// identityOf returns the encoded identity of a server below 128.
+func identityOf(server byte) []byte { return append(make([]byte, 10), server, 0, 0, 0) }
+
+func storedIdentity(t *testing.T, s Storage) *identity.Record {
+	_, got, err := Open(diskOn(s))
+	require.NoError(t, err)
+	return got.Identity
+}
+
+func TestLatestIdentitySurvivesEachKindOfWrite(t *testing.T) {
+	store := &memory{}
+	d := openDisk(t, store)
+	for server, write := range []func() error{d.flush, d.flush, d.vote,
+		func() error { return d.compact([]byte("state")) }} {
+		d.SetIdentity(identityOf(byte(server)))
+		for range 2 {
+			require.NoError(t, write())
+			require.Equal(t, server, storedIdentity(t, store).ID().Server)
+		}
+	}
+	store.state = append(store.state, store.state[:9]...) // a torn record
+	d = openDisk(t, store)
+	require.NoError(t, d.SaveIdentity(identityOf(7)))
+	require.Equal(t, 7, storedIdentity(t, store).ID().Server)
+	requireSame(t, d.Restored, store)
+
+	d.disk.Storage = unreadable{store}
+	require.Error(t, d.SaveIdentity(identityOf(8)))
+	require.Equal(t, 7, storedIdentity(t, store).ID().Server)
+}
+
+// Records of two formats never share a state.
+func TestOldStateIsRewrittenByTheFirstWrite(t *testing.T) {
+	for _, version := range []string{"v1", "v2", "v3"} {
+		state, err := os.ReadFile("../../testdata/stored/" + version + ".state")
+		require.NoError(t, err)
+		r := &recorder{memory: memory{state: state, snapshot: []byte("snapshot")}}
+		d := r.open(t)
+		require.NoError(t, d.SaveIdentity(identityOf(1)))
+		require.NoError(t, inTurn(d.vote, d.vote))
+		require.Equal(t, strings.Fields("[ Replace ] [ Append Sync ]"), r.calls)
+		requireSame(t, d.Restored, r)
+	}
+}
+
+// durable is a storage that knows how much of its state is durable.
+type durable struct {
+	Storage
+	size int
+}
+
+func (d durable) DurableStateSize() int { return d.size }
+
+func TestOnlyAStateThatMayBeLostNeedsASync(t *testing.T) {
+	store, _, _ := aState(t)
+	require.False(t, openDisk(t, durable{store, store.StateSize()}).NeedsSync())
+	require.True(t, openDisk(t, durable{store, store.StateSize() - 1}).NeedsSync())
+	j, _, err := Open(Disk{Storage: store, InMemory: true})
+	require.NoError(t, err)
+	require.False(t, j.NeedsSync())
+}
+
+// The state is rewritten exactly when its garbage exceeds both limits. An appended entry counts
+// with the overhead of its record, and what Open has read counts, too.
+func TestGarbageIsCountedExactly(t *testing.T) {
+	for size := 0; size < 1400; size += 7 {
+		r := &recorder{}
+		d := r.open(t)
+		entry := consensus.Entry{Term: 1, Data: make([]byte, size)}
+		require.NoError(t, d.vote())
+		d.SnapshotIndex = sizesPerChunk - 4
+		require.NoError(t, d.compact(nil))
+		require.NoError(t, d.change(consensus.Output{First: d.SnapshotIndex + 1,
+			Entries: []consensus.Entry{entry}}))
+		d = r.open(t)
+		var garbage int
+		for _, data := range [][]byte{make([]byte, size%50), nil} { // one replaces the other
+			garbage = r.StateSize() - entrySize(entry)
+			require.NoError(t, d.change(consensus.Output{First: d.SnapshotIndex + 2,
+				Entries: []consensus.Entry{{Term: 1}, {Term: 1, Data: data}, {Term: 1}}}))
+		}
+		for due := false; !due; {
+			before := r.StateSize()
+			require.NoError(t, d.vote())
+			garbage += r.StateSize() - before
+			due = garbage > minGarbage && garbage > r.StateSize()/2
+			if due != d.mustRewrite {
+				t.Fatalf("%d of %d bytes are garbage, and due is %v", garbage, r.StateSize(), !due)
+			}
+		}
+		require.NoError(t, d.vote())
+		require.Equal(t, entrySize(entry)+3*2, d.sizes.total)
+		require.False(t, d.mustRewrite)
+		require.Len(t, d.sizes.chunks, 2)
+	}
+}
+
+func TestOnlyTheMemoryOfOrdinaryRecordsIsKept(t *testing.T) {
+	var j Journal
+	for size, kept := range map[int]int{1 << 20: 1 << 20, 1<<20 + 1: 0} {
+		j.setRecord(make([]byte, 1, size))
+		require.Equal(t, kept, cap(j.buf))
+	}
+}
+
+func TestChunkAdaptsOnlyBeyondItsLimits(t *testing.T) {
+	for delay, want := range map[time.Duration]int{chunkTime + 1: firstChunk / 2,
+		chunkTime: firstChunk, chunkTime / 4: firstChunk, chunkTime/4 - 1: 2 * firstChunk} {
+		s := staging{chunk: firstChunk}
+		s.adapt(delay)
+		require.Equal(t, want, s.chunk, "%v", delay)
+	}
+	for latency, want := range map[time.Duration][]int{
+		chunkTime: {firstChunk, 2 * firstChunk}, chunkTime + 1: {minChunk, 2 * minChunk},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			store := &ratedStorage{latency: latency, rate: 1 << 30}
+			d := openDisk(t, store)
+			require.NoError(t, inTurn(d.vote, d.flush))
+			require.Equal(t, latency, d.LastWriteTime())
+			require.NoError(t, d.compact(nil), "a rewrite says nothing about appends")
+			d.Stage(make([]byte, maxChunk))
+			require.NoError(t, inTurn(d.flush, d.flush))
+			require.Len(t, store.staged, want[0]+want[1])
+		})
+	}
+}
