@@ -3,16 +3,19 @@ package raft
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"reflect"
 	"strconv"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/tier"
+	"6.824/labrpc/loop"
 	"6.824/raft/consensus"
 )
 
@@ -375,5 +378,162 @@ func TestSnapshotWhileTheLogGrows(t *testing.T) {
 			n.start()
 		}
 		c.commit("last")
+	})
+}
+
+// withApplier calls f with a running applier, and a service that has room for some messages.
+func withApplier(t *testing.T, room int, f func(*applier)) {
+	synctest.Test(t, func(*testing.T) {
+		rf := &Raft{config: newConfig([]func(*Config){quiet}), mailbox: newMailbox(loop.Real),
+			dead: make(chan struct{})}
+		rf.applier = newApplier(rf, make(chan ApplyMsg, room))
+		defer rf.Kill()
+		go rf.applier.run()
+		synctest.Wait()
+		f(rf.applier)
+	})
+}
+
+func noOps(from, to int) (list []consensus.Apply) {
+	for index := from; index <= to; index++ {
+		list = append(list, consensus.Apply{Index: index, NoOp: true})
+	}
+	return list
+}
+
+// received returns the indexes of all that can be received now. A snapshot's is negative.
+func (a *applier) received() (indexes []int) {
+	for {
+		synctest.Wait()
+		select {
+		case m := <-a.ch:
+			indexes = append(indexes, m.CommandIndex-m.SnapshotIndex)
+		default:
+			return indexes
+		}
+	}
+}
+
+func TestSnapshotReplacesAllThatIsNotBeingSent(t *testing.T) {
+	withApplier(t, 0, func(a *applier) {
+		a.add(noOps(1, 3))
+		synctest.Wait()
+		a.add(noOps(4, 4))
+		a.add([]consensus.Apply{{Index: 9, Snapshot: []byte{}}})
+		require.Len(t, a.queue, 1)
+		require.Zero(t, a.queue[:2][1], "it keeps a command alive")
+		a.add(noOps(10, 10))
+		require.Equal(t, 1, a.sent())
+		require.Equal(t, []int{1, -9, 10}, a.received())
+		a.add(noOps(11, 12))
+		require.Equal(t, []int{11, 12}, a.received())
+		require.True(t, a.idle)
+	})
+}
+
+// The loop itself sends only what takes no time, and only if that keeps the order.
+func TestOnlyOneSmallCommandSkipsTheQueue(t *testing.T) {
+	raw := func(size int) []consensus.Apply {
+		return []consensus.Apply{{Index: 1, Data: bytes.Repeat([]byte{rawTag}, size)}}
+	}
+	for name, tc := range map[string]struct {
+		list       []consensus.Apply
+		room, sent int
+		busy       bool
+	}{
+		"small":       {raw(4096), 2, 1, false},
+		"large":       {raw(4097), 2, 0, false},
+		"malformed":   {raw(0), 2, 0, false},
+		"two":         {noOps(1, 2), 2, 0, false},
+		"snapshot":    {[]consensus.Apply{{Index: 1, Snapshot: []byte{}}}, 2, 0, false},
+		"no receiver": {raw(1), 0, 0, false},
+		"not first":   {raw(1), 2, 0, true},
+	} {
+		a := newApplier(nil, make(chan ApplyMsg, tc.room))
+		a.take(nil)
+		a.add(nil)
+		require.Empty(t, a.wake, "there is nothing to do")
+		if tc.busy {
+			a.add(noOps(1, 2))
+			a.take(nil)
+		}
+		a.add(tc.list)
+		require.Equal(t, []int{tc.sent, tc.sent, len(tc.list) - tc.sent},
+			[]int{len(a.ch), a.sent(), len(a.queue)}, name)
+		require.Equal(t, tc.sent > 0, a.idle, name)
+	}
+}
+
+func TestNothingIsSentAfterKill(t *testing.T) {
+	withApplier(t, 1, func(a *applier) {
+		a.add(noOps(1, 3))
+		synctest.Wait()
+		a.add(noOps(4, 4))
+		a.rf.Kill()
+		require.Empty(t, a.queue)
+		require.Equal(t, []int{1}, a.received())
+	})
+	withApplier(t, 1, func(a *applier) {
+		a.rf.Kill()
+		a.take(nil)
+		a.add(noOps(1, 1))
+		require.Empty(t, a.received())
+	})
+	withApplier(t, 9, func(a *applier) {
+		a.add(noOps(1, 2))
+		close(a.rf.dead) // Kill has come this far
+		a.rf.killed = true
+		a.received()
+		a.add(noOps(3, 4))
+		require.Empty(t, a.received())
+		a.close()
+	})
+}
+
+func TestCommandsShareNoMemory(t *testing.T) {
+	first, err := encodeCommand("first")
+	require.NoError(t, err)
+	_, err = encodeCommand("other")
+	require.NoError(t, err)
+	got, err := decodeCommand(first)
+	require.NoError(t, err)
+	require.Equal(t, "first", got)
+}
+
+// All peers refuse a command that none would accept, and say why.
+func TestRefusedCommandHasItsReason(t *testing.T) {
+	const limit = 100
+	inBubble(t, 3, func(t *testing.T, c *cluster) {
+		var log logbook
+		for _, n := range c.nodes {
+			n.change = func(c *Config) { c.MaxTransferBytes = limit; log.use(c) }
+		}
+		leader, follower, killed := c.running()
+		killed.Kill()
+		for n, want := range map[*testNode]error{leader: nil, follower: ErrNotLeader,
+			killed: ErrKilled} {
+			_, term, err := n.Propose(make(Raw, limit-1)) // and its tag
+			require.Equal(t, want, err)
+			require.Equal(t, leader.Status().Term, term)
+			_, _, err = n.Propose(make(Raw, limit))
+			require.ErrorIs(t, err, ErrTooLarge)
+			_, _, err = n.Propose(func() {})
+			require.ErrorContains(t, err, "func")
+			index, _, ok := n.Start(make(Raw, limit))
+			require.Equal(t, []any{-1, false}, []any{index, ok})
+		}
+		require.Equal(t, 1, log.count("refused a command"), "only a leader encodes it")
+		leader.Snapshot(1, make([]byte, limit+1))
+		require.Equal(t, 1, log.count("refused a snapshot"))
+
+		fails := func(io.Writer) error { return errBroken }
+		require.ErrorIs(t, leader.WriteSnapshot(1, -1, fails), errBroken)
+		require.NoError(t, killed.WriteSnapshot(1, 0, fails))
+		require.Zero(t, leader.Status().SnapshotIndex)
+		leader.fail(errBroken)
+		leader.fail(ErrTooLarge)
+		require.Equal(t, errBroken, leader.Err())
+		require.NoError(t, leader.OpenErr(), "it may not recur")
+		require.Equal(t, 1, log.count(fmt.Sprintf(`"raft: stopped" peer=%d`, leader.id)))
 	})
 }

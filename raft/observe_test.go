@@ -188,3 +188,58 @@ func TestRoleObserver(t *testing.T) {
 		}
 	})
 }
+
+// An observer hears of each change and of nothing else, and a change of the members only once.
+func TestOnlyChangesAreReported(t *testing.T) {
+	var seen []Transition
+	withHand(t, &memory{}, func(h *byHand) {
+		appendOf := func(term, commit int, entries ...consensus.Entry) any {
+			return consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: term,
+				LeaderID: 1, Entries: entries, LeaderCommit: commit}}
+		}
+		two := consensus.Entry{Term: 1, NoOp: true, Data: []byte{2, 0, 1, 0, 0}}
+		for i, step := range []struct {
+			batch                  []any
+			event                  string
+			from, voters, at, logs int
+		}{
+			{nil, "Make", 1, 3, 0, 0},
+			{[]any{appendOf(1, 0)}, "AppendEntries", 0, 0, 0, 1},
+			{[]any{appendOf(1, 0, two)}, "AppendEntries", 1, 2, 1, 1},
+			{[]any{appendOf(1, 1), appendOf(1, 1)}, "AppendEntries*2", 0, 0, 0, 1},
+			{[]any{appendOf(2, 1)}, "AppendEntries", 0, 0, 0, 2},
+			{[]any{consensus.Compact{Index: 1}}, "Snapshot", 0, 0, 0, 3},
+		} {
+			h.do(step.batch...)
+			h.do(step.batch...)
+			require.Len(t, seen, i+1)
+			tr, voters := seen[i], 0
+			if tr.Members != nil {
+				voters = len(tr.Members.Voters)
+			}
+			require.Equal(t, []any{step.event, step.from, step.from > 0, step.voters, step.at,
+				step.logs},
+				[]any{tr.Event, tr.From, tr.Log != nil, voters, tr.MembersAt, h.count("DEBUG")})
+		}
+		h.now = time.Second
+		h.do()
+		require.Equal(t, 4, h.count("DEBUG"), "a new role")
+		require.Equal(t, []bool{false, false}, h.roles, "two terms")
+	}, func(c *Config) { c.Observe = func(tr Transition) { seen = append(seen, tr) } })
+}
+
+func TestOnlyAFailedLeaderReportsItsEnd(t *testing.T) {
+	for _, leads := range []bool{false, true} {
+		for _, err := range []error{nil, errBroken} {
+			withHand(t, &memory{}, func(h *byHand) {
+				if leads {
+					h.lead()
+				}
+				h.roles = nil
+				h.rf.stop(err)
+				h.run()
+				require.Equal(t, leads && err != nil, len(h.roles) == 1 && !h.roles[0])
+			})
+		}
+	}
+}

@@ -2,6 +2,7 @@ package raft
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"sync"
@@ -176,4 +177,19 @@ func TestMemoryStagesSnapshots(t *testing.T) {
 	require.Equal(t, "state", string(ps.ReadRaftState()))
 	require.Equal(t, "new", string(ps.ReadSnapshot()))
 	require.Equal(t, 3, ps.SnapshotSize())
+}
+
+// Appends share chunks, which waste at most as much as the state has, within limits.
+func TestMemoryWastesLittle(t *testing.T) {
+	var m memory
+	require.NoError(t, m.Append(nil))
+	require.Empty(t, m.chunks)
+	for range 3000 {
+		require.NoError(t, m.Append(make([]byte, 100)))
+		last := m.chunks[len(m.chunks)-1]
+		require.Less(t, cap(last)-len(last), min(max(m.size, minChunk), maxChunk))
+	}
+	require.Less(t, len(m.chunks), 16)
+	require.NoError(t, errors.Join(m.Stage(0, []byte("once")), m.Promote(nil), m.Promote(nil)))
+	require.Zero(t, m.StateSize()+m.SnapshotSize(), "what was promoted is no longer staged")
 }

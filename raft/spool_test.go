@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/raft/consensus"
 )
 
 // faultyStorage fails once, in the step of a snapshot that next names.
@@ -183,6 +185,113 @@ func TestSnapshotBeyondTheLimitIsNotSaved(t *testing.T) {
 			require.Zero(t, save(limit+1, limit+1))
 			require.Zero(t, save(1, limit+1))
 			require.Equal(t, limit, save(limit, limit))
+		})
+	}
+}
+
+// slowSpooler takes a second for each spool, and for each read of the snapshot.
+type slowSpooler struct {
+	faultySpooler
+	begun, reads atomic.Int32
+}
+
+func (s *slowSpooler) Spool() (Spool, error) {
+	s.begun.Add(1)
+	time.Sleep(time.Second)
+	return s.faultySpooler.Spool()
+}
+
+func (s *slowSpooler) Snapshot() []byte {
+	s.reads.Add(1)
+	time.Sleep(time.Second)
+	return s.faultySpooler.Snapshot()
+}
+
+func withSpooler(t *testing.T, f func(*byHand, *slowSpooler)) {
+	disk := &slowSpooler{faultySpooler: faultySpooler{&faultyStorage{}}}
+	withHand(t, disk, func(h *byHand) {
+		disk.reads.Store(0)
+		f(h, disk)
+	})
+}
+
+func TestOneSaveRunsAndOnlyTheLatestRequestWaits(t *testing.T) {
+	withSpooler(t, func(h *byHand, disk *slowSpooler) {
+		for index := 1; index <= 2; index++ {
+			install := consensus.Receive{From: 1, Msg: &consensus.InstallSnapshotArgs{Term: 1,
+				LeaderID: 1, LastIncludedIndex: index, LastIncludedTerm: 1, Done: true}}
+			first := h.do(install)[0]
+			require.False(t, first.answered())
+			ws := h.do(heartbeat(1), install)
+			require.True(t, first.answered() && first.reply == nil && ws[0].answered())
+			require.False(t, ws[1].answered())
+			h.after(time.Second)
+			require.True(t, ws[1].reply.(*consensus.InstallSnapshotReply).Installed)
+			require.True(t, ws[1].answered())
+			require.EqualValues(t, index, disk.begun.Load())
+			require.Zero(t, h.snapshotIO)
+		}
+		h.do(saveEnded{}) // no request waits
+		require.Zero(t, disk.spools.Load())
+	})
+}
+
+// A load that has read a newer snapshot than it was asked for finds no damage.
+func TestOneLoadRunsAndMayBeOvertaken(t *testing.T) {
+	withSpooler(t, func(h *byHand, disk *slowSpooler) {
+		h.lead()
+		compact := func(index int) {
+			h.do(consensus.Propose{})
+			h.acknowledge()
+			go h.rf.Snapshot(index, fmt.Append(nil, "state ", index))
+			h.after(time.Second)
+			require.Equal(t, index, h.rf.Status().SnapshotIndex)
+		}
+		compact(1)
+		load := consensus.Output{Load: &consensus.Snapshot{Index: 1}}
+		go h.rf.load(*load.Load, h.journal.Base())
+		h.after(time.Second)
+		old := h.journal.Base()
+		compact(2)
+		go h.rf.load(*load.Load, old)
+		h.after(time.Second)
+		require.NoError(t, h.rf.Err())
+
+		load.Load.Index = 2
+		for loads := 3; loads <= 4; loads++ {
+			h.startSnapshotIO(&load)
+			h.startSnapshotIO(&load)
+			h.after(time.Second)
+			require.EqualValues(t, loads, disk.reads.Load())
+		}
+	})
+}
+
+// Of the driver and a caller that has stopped waiting, exactly one ends a spool.
+func TestAbandonedSpoolIsNotUsed(t *testing.T) {
+	withSpooler(t, func(h *byHand, disk *slowSpooler) {
+		h.lead()
+		h.do(consensus.Propose{})
+		h.acknowledge()
+		spool, err := disk.Spool()
+		require.NoError(t, err)
+		s := &spoolWriter{spool: spool}
+		require.True(t, s.claim())
+		require.True(t, h.do(spoolOffer{consensus.CompactSaved{Index: 1}, s})[0].answered())
+		require.Zero(t, h.rf.Status().SnapshotIndex)
+		require.EqualValues(t, 1, disk.spools.Load())
+	})
+}
+
+// The caller returns nil only because the peer has stopped, so it must have stopped by then.
+func TestPeerHasStoppedWhenAFailedSpoolReturns(t *testing.T) {
+	for _, step := range []string{"Spool", "Write", "Sync"} {
+		withSpooler(t, func(h *byHand, disk *slowSpooler) {
+			disk.next.Store(step)
+			require.ErrorIs(t, h.rf.spool(func(w io.Writer) error {
+				_, err := w.Write([]byte("state"))
+				return err
+			}, nil), errBroken, step)
 		})
 	}
 }

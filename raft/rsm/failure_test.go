@@ -31,6 +31,7 @@ func TestReplicaStopsAtAnEntryThatItCannotRead(t *testing.T) {
 		"no operation":             entry(today, proposalCommand(1)),
 		"an opening with no limit": entry(today, command{}),
 		"a newer machine":          entry(header{envelopeVersion, 2}, uniqueIDCommand(1)),
+		"its operation":            entry(header{envelopeVersion, 2}, proposalCommand(1)),
 	} {
 		inBubble(t, 1, nil, func(c *cluster) {
 			s := c.servers[c.leader()]

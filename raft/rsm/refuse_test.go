@@ -1,6 +1,8 @@
 package rsm
 
 import (
+	"errors"
+	"io"
 	"log/slog"
 	"reflect"
 	"slices"
@@ -91,4 +93,41 @@ func FuzzRestore(f *testing.F) {
 		require.NoError(t, s.restore(again))
 		require.Equal(t, slices.Collect(all.Since(0)), slices.Collect(s.sessions.Since(0)))
 	})
+}
+
+// oneWay can be encoded, but not decoded.
+type oneWay struct{}
+
+func (oneWay) MarshalBinary() ([]byte, error) { return []byte{1}, nil }
+func (*oneWay) UnmarshalBinary([]byte) error  { return errors.New("one way") }
+
+func requireRefused[Op any](t *testing.T, op Op) {
+	ops := operationsOf[Op]()
+	err := ops.encode(command{}, &op, func([]byte) error { return nil })
+	require.ErrorIs(t, err, ErrBadOp, "%T", op)
+	require.Error(t, ops.decode([]byte{1, 1}, &op), "%T", op)
+}
+
+// Every replica must be able to apply every entry, wherever in its operation the problem is.
+func TestOperationThatCannotBeDecodedIsRefused(t *testing.T) {
+	requireRefused(t, oneWay{})
+	requireRefused(t, map[oneWay]int{{}: 1})
+	requireRefused(t, map[int]oneWay{1: {}})
+	requireRefused(t, []struct{ A, B *oneWay }{{B: &oneWay{}}})
+	requireRefused(t, make(chan int))
+}
+
+func TestResultsThatCannotBeEncodedMakeNoSnapshot(t *testing.T) {
+	_, _, err := envelope(header{}, NewSessions[[]chan int](0), 1)
+	require.Error(t, err)
+	_, err = decodeSnapshot[[]chan int, int](envelopeVersion, []byte{0})
+	require.Error(t, err)
+
+	s := &Server[string, any]{}
+	all := NewSessions[any](0)
+	require.NoError(t, all.Load(Session[any]{ID: 1, Used: 1, Last: unregistered{}}))
+	require.Error(t, s.save(1, all, func() (int, func(io.Writer) error, error) {
+		return 1, nil,
+			nil
+	}))
 }

@@ -93,3 +93,43 @@ func TestDroppedSessionsAreRememberedUpToABound(t *testing.T) {
 	ss.Open(0)
 	require.Equal(t, ErrSessionExpired, errOf(2))
 }
+
+func TestNonceSkipsIDsUntilTheyWouldOverflow(t *testing.T) {
+	for used, skipped := range map[int64]int64{1: 5, 1<<62 - 2: 5, 1<<62 - 1: 0} {
+		ss := NewSessions[int](Unlimited)
+		require.NoError(t, ss.Load(Session[int]{ID: 1, Used: used}))
+		require.Equal(t, used+1+skipped, ss.Admit(Opening{Closes: 1, Nonce: 1<<24 + 5}))
+		require.Equal(t, 1, ss.Len())
+	}
+}
+
+func TestOnlyASessionThatFitsTheOrderIsLoaded(t *testing.T) {
+	for id := int64(-1); id <= 6; id++ {
+		for used := int64(3); used <= 6; used++ {
+			ss := NewSessions[int](1)
+			require.NoError(t, ss.Load(Session[int]{ID: 2, Used: 4}))
+			err := ss.Load(Session[int]{ID: id, Used: used})
+			require.Equal(t, id > 0 && id != 2 && id <= used && used > 4, err == nil, "%d %d", id,
+				used)
+			require.Equal(t, 1, ss.Len(), "the limit holds")
+		}
+	}
+}
+
+// Replicas compute the next ID from the times of use, so those must never change their meaning.
+func TestClockAdvancesOnlyWhenTheOrderChanges(t *testing.T) {
+	ss := NewSessions[int](Unlimited)
+	a, b := ss.Open(0), ss.Open(0)
+	for i, id := range []int64{b, a, a, b} {
+		_, err := ss.Do(Request{id, 1}, func() int { return 0 })
+		require.NoError(t, err)
+		require.Equal(t, []int64{2, 3, 3, 4}[i], ss.now())
+	}
+	require.Len(t, slices.Collect(ss.Since(4)), 1)
+	ss.Trim(-1)
+	require.Equal(t, int64(5), ss.Open(0), "the last session is never dropped")
+	_, err := ss.Do(Request{a, 2}, nil)
+	require.Equal(t, ErrSessionDropped, err)
+	_, err = ss.Do(Request{77, 2}, nil)
+	require.Equal(t, ErrSessionExpired, err, "nothing is known of it")
+}

@@ -115,3 +115,25 @@ func TestStreamThatChangesIsNotSaved(t *testing.T) {
 		require.Contains(t, log.String(), "the machine wrote 2 bytes, and 1 the first time")
 	})
 }
+
+// shrinking is a Streamer that writes less the second time.
+type shrinking struct{ journal }
+
+func (*shrinking) Stream() func(io.Writer) error {
+	text := "xxx"
+	return func(w io.Writer) error {
+		text = text[1:]
+		_, err := io.WriteString(w, text)
+		return err
+	}
+}
+
+func TestStreamThatShrinksIsNotSaved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		disk := raft.MakePersister()
+		_, err := alone(t, &shrinking{}, disk, 1).Open(t.Context(), 0)
+		require.NoError(t, err)
+		synctest.Wait()
+		require.Zero(t, disk.SnapshotSize())
+	})
+}

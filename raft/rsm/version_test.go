@@ -1,8 +1,12 @@
 package rsm
 
 import (
+	"encoding/binary"
+	"errors"
 	"fmt"
 	"log/slog"
+	"math"
+	"reflect"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -10,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labgob"
 	"6.824/labgob/format"
 	"6.824/labrpc"
 	"6.824/raft"
@@ -132,5 +137,117 @@ func TestSessionsOfVersion1(t *testing.T) {
 		require.NotZero(t, disk.SnapshotSize())
 		require.Equal(t, []Session[amountV1]{{a, c, 1, amountV1{1}}, {c, c + 1, 1, amountV1{2}}},
 			slices.Collect(s.sessions.Since(0)))
+	})
+}
+
+func TestEachVersionHasItsOwnFormat(t *testing.T) {
+	of := func(version int) Format[int] {
+		return Format[int]{apply: func() int { return version }}
+	}
+	const none = -1
+	for _, tc := range []struct {
+		version int
+		earlier []int
+		want    [5]int // for data of each version
+	}{
+		{0, nil, [5]int{none, none, none, none, none}},
+		{1, nil, [5]int{1, 1, none, none, none}},
+		{1, []int{0}, [5]int{0, 1, none, none, none}},
+		{3, []int{1}, [5]int{1, 1, none, 3, none}},
+		{3, []int{0, 2, 4}, [5]int{0, none, 2, 3, none}},
+	} {
+		fs := formats[int]{tc.version, of(tc.version), map[int]Format[int]{}}
+		for _, version := range tc.earlier {
+			fs.earlier[version] = of(version)
+		}
+		for version, want := range tc.want {
+			got := none
+			f, err := fs.of(header{envelopeVersion, version})
+			if err == nil {
+				got = f.apply()
+			}
+			require.Equal(t, want, got, "%+v, version %d", tc, version)
+			require.Equal(t, tc.version > 0 && version > tc.version,
+				errors.Is(err, format.ErrNewer))
+		}
+	}
+	require.Equal(t, []int{1, 2}, []int{VersionOf(&sumV1{}), VersionOf(&sumV2{})})
+}
+
+func TestOnlyAWholeHeaderIsCut(t *testing.T) {
+	whole := header{envelopeVersion, math.MaxInt32}
+	b := whole.append(nil)
+	h, rest, err := cutHeader(append(b, 'x'))
+	require.Equal(t, []any{whole, "x", nil}, []any{h, string(rest), err})
+	for size := 1; size < len(b); size++ {
+		_, _, err := cutHeader(b[:size])
+		require.Error(t, err, "%d bytes", size)
+	}
+	_, _, err = cutHeader(binary.AppendUvarint(b[:2], math.MaxInt32+1))
+	require.Error(t, err)
+	for _, old := range []string{"", "\x02x", "\x04x"} {
+		h, rest, err := cutHeader([]byte(old))
+		require.Equal(t, []any{header{2, 1}, old, nil}, []any{h, string(rest), err})
+	}
+}
+
+// Raft changes nothing on a disk that has anything unreadable, wherever that is.
+func TestDiskIsCheckedAsAWhole(t *testing.T) {
+	fs := newFormats(&sumV1{})
+	good, newer := fs.header().append(nil), header{envelopeVersion, 2}.append(nil)
+	for bad := range 4 {
+		for _, unreadable := range [][]byte{newer, good[:1]} {
+			data := [][]byte{good, good, good, nil}
+			data[bad] = unreadable
+			_, err := fs.recover(raft.Stored{Version: 4, Snapshot: data[0],
+				Commands: func(yield func(int, raft.Raw) bool) {
+					_ = yield(1, data[1]) && yield(2, data[2])
+				}})
+			require.Equal(t, bad < 3, err != nil, "%d: %v", bad, err)
+		}
+	}
+	for version, want := range map[int]string{0: "old", 1: "\x03\x01\x00old", 2: "old"} {
+		disk := raft.Stored{Version: version, Commands: func(func(int, raft.Raw) bool) {}}
+		got, err := fs.recover(disk)
+		require.NoError(t, err)
+		require.Nil(t, got, "there is no snapshot")
+		disk.Snapshot = []byte("old")
+		got, err = fs.recover(disk)
+		require.NoError(t, err)
+		require.Equal(t, want, string(got))
+	}
+}
+
+// Replicas that start from a snapshot of version 1 agree on the sessions with those that have
+// applied its entries, and entries of version 2 open sessions as they did then.
+func TestSnapshotOfVersion1AndEntriesOfVersion2(t *testing.T) {
+	codec, err := labgob.CodecFor(reflect.TypeFor[snapshotV1[int]]())
+	require.NoError(t, err)
+	old, err := codec.Append(headerV1.append(nil),
+		snapshotV1[int]{[]sessionV1[int]{{7, 1, 10}, {3, 2, 20}}, []byte("a")})
+	require.NoError(t, err)
+	withLoner(t, Config{MaxSessions: 2}, func(l *loner) {
+		apply := func(command any) {
+			require.NoError(t, l.apply(raft.ApplyMsg{CommandValid: true,
+				CommandIndex: l.applied + 1,
+				Command:      command}))
+		}
+		sessions := func() []Session[int] { return slices.Collect(l.sessions.Since(0)) }
+		require.NoError(t, l.apply(raft.ApplyMsg{SnapshotValid: true, SnapshotIndex: 20,
+			Snapshot: old}))
+		require.True(t, l.inV1)
+		require.Equal(t, []Session[int]{{7, 7, 1, 10}, {3, 8, 2, 20}}, sessions())
+		apply(commandV1{})
+		apply(commandV1{})
+		require.Equal(t, []Session[int]{{21, 9, 0, 0}, {22, 10, 0, 0}}, sessions())
+		apply(raft.Raw{0, 10, 2 * 22}) // opens with the nonce 5, and closes session 22
+		apply(raft.Raw{1, 2, 0, 0, 1, 'b'})
+		require.Equal(t, []Session[int]{{21, 22, 0, 0}, {24, 24, 0, 0}}, sessions())
+		require.Equal(t, []string{"a", "b"}, l.journal.done)
+
+		for _, bad := range [][]byte{old[:2], old[:len(old)-1],
+			{headerMark, envelopeVersion, 2, 0}} {
+			require.Error(t, l.restore(bad), "%q", bad)
+		}
 	})
 }

@@ -444,3 +444,115 @@ func TestAskGoesStraightToALeaderThatHasJustJoined(t *testing.T) {
 		require.Equal(t, 2, sent, "any call may have been executed, so all count")
 	})
 }
+
+// Each round asks each server once. The pause between rounds doubles, up to a limit.
+func TestRoundsAndPauses(t *testing.T) {
+	for name, answer := range map[string]func(server int) clerk.Answer{
+		"no leader": func(int) clerk.Answer {
+			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: -1}
+		},
+		"itself": func(i int) clerk.Answer {
+			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: i}
+		},
+		"busy": func(int) clerk.Answer { return clerk.Answer{Refusal: clerk.Busy} },
+	} {
+		withFakes(t, 3, func(f *fakes) {
+			f.answers(answer)
+			order := map[bool][]int{false: {2, 0, 1}, true: {2}}[name == "busy"]
+			pauses, last := []time.Duration{0, 5, 10, 20, 40, 80, 100, 100}, time.Now()
+			_, err := f.askWith(context.Background(), func() bool {
+				require.Equal(t, order, f.since(), name)
+				took := time.Since(last).Round(time.Millisecond) / time.Millisecond
+				require.Equal(t, pauses[0]+2*time.Duration(len(order)), took, name)
+				pauses, last = pauses[1:], time.Now()
+				return len(pauses) == 0
+			})
+			require.ErrorIs(t, err, clerk.ErrNoAnswer)
+		})
+	}
+}
+
+// A reply that is a follower's proves no leader, and only a leader's list of voters is believed.
+func TestWhatAReplyTeachesTheNextRequest(t *testing.T) {
+	for _, read := range []bool{false, true} {
+		for _, followers := range []bool{false, true} {
+			withFakes(t, 3, func(f *fakes) {
+				f.answers(func(server int) clerk.Answer {
+					a := clerk.Answer{Leader: -1, Followers: followers, Voters: []int{0, 1}}
+					if server != 1 {
+						a.Refusal, a.Voters = clerk.WrongLeader, []int{2}
+					}
+					return a
+				})
+				_, _, err := clerk.Ask[Reply](context.Background(), f.servers,
+					clerk.Request{Method: "Fake.Do", Args: &Args{}, Read: read})
+				require.NoError(t, err)
+				f.leads(-1)
+				f.since()
+				rounds := 0
+				_, _ = f.askWith(context.Background(), func() bool {
+					rounds++
+					return rounds == 2
+				})
+				want := []int{1, 0, 1, 0}
+				if read && followers {
+					want[0] = 2
+				}
+				require.Equal(t, want, f.since())
+			})
+		}
+	}
+}
+
+func TestAskFindsNewMembersThatHaveNoLeaderYet(t *testing.T) {
+	withFakes(t, 2, func(f *fakes) {
+		dial := func(number int) *labrpc.ClientEnd { return f.net.Dial("c", fmt.Sprint(number)) }
+		f.servers = clerk.New([]*labrpc.ClientEnd{dial(0)})
+		f.servers.Follow(dial)
+		f.answers(func(server int) clerk.Answer {
+			return []clerk.Answer{{Refusal: clerk.WrongLeader, Leader: -1, Voters: []int{1}},
+				{}}[server]
+		})
+		require.NoError(t, f.ask(0, 0, time.Second))
+		require.Equal(t, []int{0, 0, 1}, f.since())
+	})
+}
+
+// A lost call moves the request on at once, and keeps later reads away from its server.
+func TestLostCallIsNotWaitedFor(t *testing.T) {
+	withFakes(t, 3, func(f *fakes) {
+		f.answers(func(int) clerk.Answer { return clerk.Answer{Followers: true} })
+		require.NoError(t, f.ask(0, 0, time.Second))
+		f.net.DeleteServer("0")
+		lost := 0
+		for range 6 {
+			_, sent, err := clerk.Ask[Reply](context.Background(), f.servers,
+				clerk.Request{Method: "Fake.Do", Args: &Args{}, Read: true})
+			require.NoError(t, err)
+			lost += sent - 1
+		}
+		require.Equal(t, 1, lost)
+	})
+}
+
+// A large request that times out is given twice as long at the next server.
+func TestTimeoutOfALargeRequestDoubles(t *testing.T) {
+	withFakes(t, 3, func(f *fakes) {
+		began := time.Now()
+		var calls []time.Duration
+		f.answers(func(int) clerk.Answer {
+			f.mu.Lock()
+			calls = append(calls, time.Since(began).Truncate(time.Second))
+			f.mu.Unlock()
+			time.Sleep(time.Minute)
+			return clerk.Answer{Refusal: clerk.TooLarge}
+		})
+		_, _, err := clerk.Ask[Reply](context.Background(), f.servers,
+			clerk.Request{Method: "Fake.Do", Args: &Args{}, Size: 1e6, Read: true})
+		require.ErrorIs(t, err, clerk.ErrRefused,
+			"a read is refused although calls are unanswered")
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		require.Equal(t, []time.Duration{0, 3 * time.Second, 8 * time.Second}, calls)
+	})
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -140,3 +141,105 @@ func TestEachErrorOfAServerHasItsMeaningAtTheClient(t *testing.T) {
 		})
 	}
 }
+
+func TestClientKeepsToTheClusterOfItsFirstAnswer(t *testing.T) {
+	withSum(t, func(t *testing.T, s *Sum, ends []*labrpc.ClientEnd) {
+		c := clerk.NewClient[int, int]("Sum", ends)
+		for want := 5; want <= 10; want += 5 {
+			got, err := c.Write(t.Context(), 5)
+			require.NoError(t, err)
+			require.Equal(t, want, got)
+		}
+		got, err := c.Read(t.Context(), 1)
+		require.NoError(t, err)
+		require.Equal(t, 11, got)
+		id, err := c.UniqueID(t.Context())
+		require.NoError(t, err)
+		require.Positive(t, id)
+		own := s.Raft().Identity().Cluster
+		require.Equal(t, own, c.Cluster())
+
+		for _, other := range []uint64{own - 1, own + 1} {
+			c.Expect(other)
+			require.Equal(t, other, c.Cluster())
+			_, err = c.Write(t.Context(), 5)
+			require.ErrorIs(t, err, clerk.ErrWrongCluster)
+			c.Expect(0)
+			time.AfterFunc(time.Millisecond/2, func() { c.Expect(other) })
+			_, err = c.Read(t.Context(), 1)
+			require.ErrorIs(t, err, clerk.ErrWrongCluster, "another cluster was faster")
+		}
+	})
+}
+
+// Old is a server of a release without cluster IDs, which has been joined by server 1.
+type Old struct{}
+
+func (*Old) Read(_ *clerk.ReadArgs[int], reply *clerk.ResultReply[int]) {
+	reply.Voters = []int{0,
+		1}
+}
+
+func TestAnswerWithoutAClusterIsAccepted(t *testing.T) {
+	withFakes(t, 0, func(f *fakes) {
+		server, dialed := labrpc.MakeServer(), 0
+		server.AddService(labrpc.MakeService(&Old{}))
+		f.net.AddServer("old", server)
+		c := clerk.NewClient[int, int]("Old", []*labrpc.ClientEnd{f.net.Dial("client", "old")})
+		c.Follow(func(number int) *labrpc.ClientEnd { dialed = number; return nil })
+		c.Expect(7)
+		_, err := c.Read(context.Background(), 0)
+		require.NoError(t, err)
+		require.Equal(t, 1, dialed)
+	})
+}
+
+// A server that does not know its cluster yet finds out if it leads, and else sends the client on.
+func TestAddresseeIsCheckedBeforeTheFirstCommit(t *testing.T) {
+	for servers, want := range map[int]error{1: clerk.ErrWrongCluster, 3: rsm.ErrWrongLeader} {
+		synctest.Test(t, func(t *testing.T) {
+			s := service.Start(&sum{}, rsm.Config{},
+				func(c *rsm.Config) { c.Servers = make([]*labrpc.ClientEnd, servers) })
+			defer s.Kill()
+			time.Sleep(time.Second)
+			_, err := s.UniqueID(service.Addressee{Cluster: 7})
+			require.ErrorIs(t, err, want)
+			s.Kill()
+			_, err = s.UniqueID(service.Addressee{Cluster: 7})
+			require.Equal(t, servers > 1, errors.Is(err, rsm.ErrStopped))
+		})
+	}
+}
+
+func TestAnswerDescribesItsServer(t *testing.T) {
+	withSum(t, func(t *testing.T, s *Sum, _ []*labrpc.ClientEnd) {
+		require.Zero(t, s.Answer(nil))
+		require.NoError(t, s.Change(t.Context(),
+			raft.Members{Voters: []int{0}, Learners: []int{1}}))
+		require.Equal(t, clerk.Answer{Refusal: clerk.WrongCluster, Voters: []int{0},
+			Cluster: s.Raft().Identity().Cluster}, s.Answer(clerk.ErrWrongCluster))
+
+		disk := raft.MakePersister()
+		disk.SaveRaftState([]byte("not the state of a Raft"))
+		broken := clerk.NewService(&sum{}, rsm.Config{Me: 2, Persister: disk,
+			Logger: slog.New(slog.DiscardHandler), Raft: raft.Config{ForwardReads: true}})
+		defer broken.Kill()
+		var opened clerk.OpenReply
+		broken.Open(&clerk.OpenArgs{}, &opened)
+		require.Equal(t, clerk.Answer{Refusal: clerk.WrongLeader, Server: 2, Leader: -1,
+			Followers: true, Unreadable: broken.Raft().Err().Error()}, opened.Answer)
+		var written, read clerk.ResultReply[int]
+		var unique clerk.ResultReply[int64]
+		broken.Write(&clerk.WriteArgs[int]{Request: rsm.Request{Session: 1, Seq: 1}}, &written)
+		broken.Read(&clerk.ReadArgs[int]{}, &read)
+		broken.UniqueID(&service.Addressee{}, &unique)
+		for _, got := range []clerk.Answer{written.Answer, read.Answer, unique.Answer} {
+			require.Equal(t, opened.Answer, got)
+		}
+	})
+	require.Equal(t, 3, (&clerk.ResultReply[int]{}).Size()+(&clerk.ResultReply[sized]{}).Size())
+}
+
+type sized struct{}
+
+func (sized) Size() int { return 3 }

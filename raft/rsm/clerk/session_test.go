@@ -81,3 +81,49 @@ func TestSessionWaitsForItsTurn(t *testing.T) {
 		time.Sleep(2 * time.Hour)
 	})
 }
+
+// Only a write that has succeeded confirms the session.
+func TestSessionIsReplacedAfterTenIdleSeconds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := &opener{}
+		s := clerk.NewSession(o.open)
+		for i, step := range []struct {
+			idle     time.Duration
+			err      error
+			sessions int
+		}{
+			{0, clerk.ErrRefused, 1}, {10 * time.Second, nil, 1},
+			{10 * time.Second, clerk.ErrRefused, 1},
+			{1, nil, 2},
+		} {
+			time.Sleep(step.idle)
+			err := s.Do(t.Context(), func(rsm.Request) (int, error) { return 1, step.err })
+			require.Equal(t, step.err, err)
+			require.Len(t, o.closed, step.sessions, "step %d", i)
+		}
+	})
+}
+
+// A write is repeated in a new session only if it was certainly not executed, and if its caller
+// has no way to return an error.
+func TestDroppedWriteIsRepeatedOnlyForAClerkOfTheCourse(t *testing.T) {
+	for _, refusal := range []clerk.Refusal{clerk.Dropped, clerk.Expired} {
+		for _, course := range []bool{false, true} {
+			withFakes(t, 1, func(f *fakes) {
+				ctx, s := context.Background(), clerk.NewSession((&opener{}).open)
+				if course {
+					ctx = clerk.WaitForDisks(ctx)
+				}
+				err := s.Do(ctx, func(r rsm.Request) (int, error) {
+					f.answers(func(int) clerk.Answer {
+						return map[int64]clerk.Answer{1: {Refusal: refusal}}[r.Session]
+					})
+					return f.askWith(ctx, nil)
+				})
+				require.Equal(t, course && refusal == clerk.Dropped, err == nil)
+			})
+		}
+	}
+	_, err := clerk.Opener(clerk.New(nil), "Fake.Open")(t.Context(), 0)
+	require.ErrorIs(t, err, clerk.ErrNoServers)
+}

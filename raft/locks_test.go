@@ -1,0 +1,80 @@
+package raft
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/raft/consensus"
+	"6.824/raft/internal/locktest"
+)
+
+// A copy of a disk in memory stands for a crash, so it must have all of a write or nothing.
+func TestWritesToMemoryAreAtomic(t *testing.T) {
+	for after, write := range map[string]func(*memory) error{
+		"ab old":  func(m *memory) error { return m.Append([]byte("b")) },
+		"cd new":  func(m *memory) error { return m.Replace([]byte("cd"), []byte("new")) },
+		"ef next": func(m *memory) error { return m.Promote([]byte("ef")) },
+	} {
+		for _, writeFirst := range []bool{false, true} {
+			var m, c memory
+			require.NoError(t, m.Replace([]byte("a"), []byte("old")))
+			require.NoError(t, m.Stage(0, []byte("next")))
+			first, second := func() { m.copyTo(&c) }, func() { _ = write(&m) }
+			if writeFirst {
+				first, second = second, first
+			}
+			locktest.Interrupt(&m.mu, first, second)
+			require.Contains(t, []string{"a old", after},
+				string(c.State())+" "+string(c.Snapshot()))
+			require.Len(t, c.State(), c.StateSize())
+		}
+	}
+}
+
+func TestKilledPeerStaysKilled(t *testing.T) {
+	for _, revive := range []func(*driver){
+		func(d *driver) { d.publish(&consensus.Output{}, trigger{}) },
+		func(d *driver) { d.rf.resume() },
+	} {
+		d := stillLoop(t, MakePersister(), quiet)
+		d.node.Step(0, heartbeat(1))
+		locktest.Interrupt(&d.rf.mu, func() { revive(d) }, d.rf.Kill)
+		require.Equal(t, -1, d.rf.Status().Leader)
+		require.False(t, d.rf.mailbox.serving())
+	}
+}
+
+func TestMembersComeWithTheirIndex(t *testing.T) {
+	d := stillLoop(t, MakePersister(), quiet)
+	d.node.Step(0, consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: 1,
+		Entries: []consensus.Entry{{Term: 1, NoOp: true, Data: []byte{2, 0, 1, 0, 0}}}}})
+	var members Members
+	var index int
+	locktest.Interrupt(&d.rf.mu, func() { members, index = d.rf.Members() },
+		func() { d.publish(&consensus.Output{}, trigger{}) })
+	require.Len(t, members.Voters, 3-index)
+}
+
+// An applier that is idle has nothing queued, or else a later command could overtake the queue.
+func TestApplierIsIdleOnlyWithAnEmptyQueue(t *testing.T) {
+	for _, addFirst := range []bool{false, true} {
+		a := newApplier(nil, nil)
+		var taken []consensus.Apply
+		first, second := func() { taken, _ = a.take(nil) }, func() { a.add(noOps(1, 2)) }
+		if addFirst {
+			first, second = second, first
+		}
+		locktest.Interrupt(&a.mu, first, second)
+		require.False(t, a.idle)
+		require.Len(t, append(taken, a.queue...), 2)
+	}
+}
+
+func TestSnapshotReplacesTheQueueAtOnce(t *testing.T) {
+	a, snapshot := newApplier(nil, nil), []consensus.Apply{{Index: 9, Snapshot: []byte{}}}
+	a.add(noOps(1, 2))
+	var taken []consensus.Apply
+	locktest.Interrupt(&a.mu, func() { a.add(snapshot) }, func() { taken, _ = a.take(nil) })
+	require.Contains(t, [][]consensus.Apply{snapshot, noOps(1, 2)}, taken)
+}

@@ -1,0 +1,468 @@
+package rsm
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"math/rand/v2"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc"
+	"6.824/raft"
+	"6.824/raft/consensus"
+	"6.824/raft/internal/locktest"
+)
+
+// A loner is a replica that reaches none of its peers. A test plays its Raft and its applier.
+type loner struct {
+	*Server[string, int]
+	journal journal
+	log     bytes.Buffer
+}
+
+// withLoner calls f in virtual time, and on one processor, so that work which is left to another
+// goroutine has not been done yet when a call returns.
+func withLoner(t *testing.T, config Config, f func(*loner)) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	synctest.Test(t, func(*testing.T) {
+		l := &loner{}
+		config.Persister, config.Logger = raft.MakePersister(),
+			slog.New(slog.NewTextHandler(&l.log, nil))
+		if config.Servers == nil {
+			config.Servers = make([]*labrpc.ClientEnd, 3)
+		}
+		l.Server = Start[string, int](&l.journal, config)
+		defer time.Sleep(time.Hour) // let the applier pass its gate
+		defer l.Kill()
+		time.Sleep(time.Second)
+		f(l)
+	})
+}
+
+// only is the list of servers of a replica that leads.
+var only = []*labrpc.ClientEnd{nil}
+
+// entry returns the message for a proposal at an index.
+func (l *loner) entry(index int, op string) (m raft.ApplyMsg) {
+	c := proposalCommand(1)
+	c.header = l.formats.header()
+	_ = l.operations.encode(c, &op, func(b []byte) error {
+		m = raft.ApplyMsg{CommandValid: true, CommandIndex: index,
+			Command: raft.Raw(bytes.Clone(b))}
+		return nil
+	})
+	return m
+}
+
+func TestSettingsHaveDefaultsAndReachRaft(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := Start[string, int](&journal{}, Config{Servers: only, Service: "kv"})
+		defer s.Kill()
+		require.Equal(t, []any{1 << 14, 64 << 20, slog.Default(), "kv"},
+			[]any{s.config.MaxInFlight,
+				s.config.MaxInFlightBytes, s.config.Logger, s.Raft().Identity().Name})
+	})
+	var roles []bool
+	given := Config{Servers: only, Service: "kv", MaxInFlight: 1, MaxInFlightBytes: -1,
+		Rand: rand.New(rand.NewPCG(1, 1)), Raft: raft.Config{Cluster: "east", MaxTransferBytes: 5,
+			ObserveRole: func(_ int, leads bool) { roles = append(roles, leads) }}}
+	withLoner(t, given, func(l *loner) {
+		synctest.Wait()
+		require.Equal(t, []any{1, -1, "kv east", []bool{true}}, []any{l.config.MaxInFlight,
+			l.config.MaxInFlightBytes, l.Raft().Identity().Name, roles})
+		require.Same(t, given.Rand, l.config.Rand)
+		l.Raft().Start("too large")
+		require.Contains(t, l.log.String(), "refused a command", "Raft shares the logger")
+		l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 2, LeaderID: 1},
+			new(consensus.AppendEntriesReply))
+		require.Equal(t, []bool{true, false}, roles, "the observer runs on Raft's loop")
+	})
+	given.Raft.Logger = slog.New(slog.DiscardHandler)
+	withLoner(t, given, func(l *loner) {
+		l.Raft().Start("too large")
+		require.Empty(t, l.log.String(), "unless it has its own")
+	})
+}
+
+func TestPausedHostUsesNoMachine(t *testing.T) {
+	for name, wake := range map[string]func(*loner){
+		"an entry": func(l *loner) { l.applyCh <- l.entry(1, "a") },
+		"a read": func(l *loner) {
+			_ = l.queue(&reader{query: func() { l.journal.Apply("a") }, done: make(chan error, 1)})
+		},
+	} {
+		for _, killed := range []bool{false, true} {
+			withLoner(t, Config{Gate: func() { time.Sleep(time.Minute) }}, func(l *loner) {
+				wake(l)
+				synctest.Wait()
+				require.Empty(t, l.journal.done, name)
+				if killed {
+					l.Kill()
+				}
+				time.Sleep(2 * time.Minute)
+				synctest.Wait()
+				require.Equal(t, killed, len(l.journal.done) == 0, name)
+			})
+		}
+	}
+}
+
+// In a simulation, the scheduler must not decide between a read and an entry of one instant.
+func TestEntryComesBeforeAReadOfTheSameInstant(t *testing.T) {
+	var gates atomic.Int32
+	withLoner(t, Config{Gate: func() { gates.Add(1); time.Sleep(time.Second) }}, func(l *loner) {
+		var seen int
+		r := &reader{query: func() { seen = len(l.journal.done) }, done: make(chan error, 1)}
+		require.NoError(t, l.queue(r))
+		synctest.Wait()
+		l.wakeApplier()
+		l.applyCh <- l.entry(1, "a")
+		require.NoError(t, <-r.done)
+		require.Equal(t, 1, seen)
+		time.Sleep(time.Minute)
+		require.EqualValues(t, 1, gates.Load(), "one turn serves both")
+	})
+}
+
+// The applier counts the log's growth since the last snapshot, and skips what it has applied.
+func TestOnlyNewMessagesAreAppliedAndCounted(t *testing.T) {
+	withLoner(t, Config{}, func(l *loner) {
+		l.config.MaxRaftState = 1000
+		state, err := encodeSnapshot(l.formats.header(), l.sessions,
+			(&journal{[]string{"s"}}).Capture())
+		require.NoError(t, err)
+		snapshot := func(index int) raft.ApplyMsg {
+			return raft.ApplyMsg{SnapshotValid: true, SnapshotIndex: index, Snapshot: state}
+		}
+		one := entryOverhead + len(l.entry(1, "a").Command.(raft.Raw)) - 3 // without its header
+		for i, step := range []struct {
+			raft.ApplyMsg
+			done            string
+			applied, growth int
+		}{
+			{l.entry(1, "a"), "a", 1, one},
+			{l.entry(1, "b"), "a", 1, one},
+			{snapshot(1), "a", 1, one},
+			{raft.ApplyMsg{CommandIndex: 7, SnapshotIndex: 7}, "a", 1, one},
+			{raft.ApplyMsg{CommandValid: true, CommandIndex: 2}, "a", 2, one + entryOverhead},
+			{l.entry(3, "forget"), "", 3, 1000},
+			{snapshot(5), "s", 5, 0},
+			{l.entry(5, "c"), "s", 5, 0},
+			{l.entry(6, "d"), "sd", 6, one},
+		} {
+			require.NoError(t, l.apply(step.ApplyMsg))
+			require.Equal(t, []any{step.done, step.applied, step.growth, step.done == ""},
+				[]any{strings.Join(l.journal.done, ""), l.applied, l.logGrowth, l.shrunk},
+				"step %d", i)
+		}
+		require.EqualValues(t, len(state), l.lastSize.Load())
+	})
+}
+
+func TestWhenASnapshotIsDue(t *testing.T) {
+	for _, tc := range []struct {
+		limit, growth, last int
+		shrunk, due         bool
+	}{
+		{0, 99, 0, true, false}, {-1, 99, 0, true, false}, {1, 0, 0, true, false},
+		{1, 1, 0, false, true}, {100, 49, 0, true, false}, {100, 50, 0, false, true},
+		{100, 59, 120, false, false}, {100, 60, 120, false, true}, {100, 50, 120, true, true},
+	} {
+		s := &Server[string, int]{config: Config{MaxRaftState: tc.limit, LogRatio: 0.5},
+			logGrowth: tc.growth, shrunk: tc.shrunk}
+		s.lastSize.Store(int64(tc.last))
+		require.Equal(t, tc.due, s.snapshotDue(), "%+v", tc)
+	}
+}
+
+// slowJournal takes a second to encode its state.
+type slowJournal struct {
+	journal
+	captures int
+}
+
+func (j *slowJournal) Capture() func() ([]byte, error) {
+	j.captures++
+	encode := j.journal.Capture()
+	return func() ([]byte, error) { time.Sleep(time.Second); return encode() }
+}
+
+func TestOneSnapshotIsSavedAtATimeAndTheNextFollows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, disk := &slowJournal{}, raft.MakePersister()
+		s := alone(t, m, disk, 1)
+		for _, op := range []string{"a", "b", "forget"} {
+			_, err := s.Propose(t.Context(), op)
+			require.NoError(t, err)
+		}
+		synctest.Wait()
+		require.Equal(t, 1, m.captures)
+		time.Sleep(time.Minute)
+		synctest.Wait()
+		require.Equal(t, []any{2, 3, 0, false, int64(disk.SnapshotSize())}, []any{m.captures,
+			s.Raft().Status().SnapshotIndex, s.logGrowth, s.shrunk, s.lastSize.Load()})
+	})
+}
+
+// A call waits only while its entry may still be applied with this server as its leader.
+func TestWaiterFailsOnceItsLeadershipIsOver(t *testing.T) {
+	for term := 1; term <= 3; term++ {
+		for _, leads := range []bool{false, true} {
+			for applied := 4; applied <= 6; applied++ {
+				over := term > 2 || term == 2 && !leads
+				s := &Server[string, int]{waiters: newWaiters[int]()}
+				early, late := s.waiters.add(Request{1, 1}, 1), s.waiters.add(Request{2, 1}, 1)
+				s.recordIndex(early, 1, 2)
+				s.roleChanged(term, leads)
+				require.Equal(t, []bool{!over, true}, []bool{early.pending, late.pending})
+				s.skipTo(applied)
+				s.recordIndex(late, 5, 2)
+				require.Equal(t, !over && applied < 5, late.pending)
+				s.advance(5, Request{}, outcome[int]{})
+				require.Equal(t, ErrWrongLeader, late.out.err)
+				s.recordIndex(late, 9, 9)
+				require.NotContains(t, s.waiters.byIndex, 9, "it has its answer")
+			}
+		}
+	}
+}
+
+func TestLimitsOfOperationsInFlightAreExact(t *testing.T) {
+	s := &Server[string, int]{waiters: newWaiters[int](),
+		config: Config{MaxInFlight: 3, MaxInFlightBytes: 10}}
+	require.NoError(t, s.admit(11), "a single operation may have any size")
+	_, err := s.register(Request{1, 1}, 1)
+	require.NoError(t, err)
+	require.NoError(t, s.admit(9))
+	require.ErrorIs(t, s.admit(10), ErrBusy)
+	first, err := s.beginRead()
+	require.NoError(t, err)
+	_, err = s.beginRead()
+	require.NoError(t, err)
+	_, err = s.beginRead()
+	require.ErrorIs(t, err, ErrBusy)
+	_, err = s.register(Request{2, 1}, 0)
+	require.ErrorIs(t, err, ErrBusy)
+	s.endRead(first)
+	require.NoError(t, s.admit(0))
+	s.fail(errPanic)
+	s.fail(ErrStopped)
+	require.Equal(t, []error{ErrStopped, errPanic}, []error{s.admit(0), s.Err()})
+}
+
+func TestIdleWaitersAndReadersAreEmptyAndBounded(t *testing.T) {
+	s := &Server[string, int]{waiters: newWaiters[int](), config: Config{MaxInFlight: 1 << 20}}
+	for range 2 {
+		waiters, readers := map[*waiter[int]]bool{}, map[*reader]bool{}
+		for seq := range int64(maxIdleWaiters + 1) {
+			w := s.waiters.add(Request{1, seq}, 0)
+			r, _ := s.beginRead()
+			require.True(t, w.index == 0 && r.query == nil && !waiters[w] && !readers[r])
+			waiters[w], readers[r], w.index, r.query = true, true, 1, func() {}
+		}
+		require.Zero(t, len(s.waiters.idle)+len(s.idleReaders))
+		for w := range waiters {
+			s.waiters.answer(w, outcome[int]{})
+			<-w.done
+			s.waiters.recycle(w)
+		}
+		for r := range readers {
+			s.endRead(r)
+		}
+		require.Len(t, s.waiters.idle, maxIdleWaiters)
+		require.Len(t, s.idleReaders, maxIdleWaiters)
+	}
+}
+
+// A reader is served exactly when its index is applied, unless that can no longer happen.
+func TestReaderWaitsForItsIndex(t *testing.T) {
+	remove := func(l *loner) {
+		others := consensus.Entry{Term: 1, NoOp: true, Data: []byte{2, 1, 2, 0, 0}}
+		l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 1, LeaderID: 1, LeaderCommit: 1,
+			Entries: []consensus.Entry{others}}, new(consensus.AppendEntriesReply))
+	}
+	waits := errors.New("no answer")
+	for name, tc := range map[string]struct {
+		then  func(*loner)
+		want  error
+		later error // of a reader for which nothing is left to apply
+	}{
+		"applied": {func(l *loner) { l.applyCh <- l.entry(2, "b") }, nil, nil},
+		"behind":  {func(l *loner) { l.applyCh <- l.entry(1, "a") }, waits, nil},
+		"deposed": {func(l *loner) { l.roleChanged(5, false) }, waits, nil},
+		"removed": {remove, ErrWrongLeader, nil},
+		"killed":  {(*loner).Kill, ErrStopped, ErrStopped},
+		"no raft": {func(l *loner) { l.Raft().Kill() }, ErrStopped, ErrStopped},
+	} {
+		withLoner(t, Config{}, func(l *loner) {
+			read := func(index int) error {
+				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+				defer cancel()
+				r, served := &reader{index: index, done: make(chan error, 1)}, false
+				r.query = func() { served = true }
+				err := l.wait(ctx, r)
+				require.Equal(t, err == nil, served, name)
+				if errors.Is(err, context.DeadlineExceeded) {
+					return waits
+				}
+				return err
+			}
+			time.AfterFunc(time.Millisecond, func() { tc.then(l) })
+			require.Equal(t, tc.want, read(2), name)
+			require.Equal(t, tc.want, read(2), "%s, before the read", name)
+			synctest.Wait()
+			require.Equal(t, tc.later, read(l.applied), name)
+			require.Empty(t, l.readers, name)
+		})
+	}
+}
+
+func TestFailedMachineStopsEverythingAndSaysWhy(t *testing.T) {
+	withLoner(t, Config{Servers: only}, func(l *loner) {
+		_, err := l.Propose(context.Background(), "panic")
+		require.ErrorIs(t, err, ErrStopped)
+		<-l.Raft().Done()
+		synctest.Wait()
+		require.ErrorContains(t, l.Err(), "applying string panic at index 1")
+		require.Equal(t, 1, strings.Count(l.log.String(), "replica stopped"))
+	})
+	withLoner(t, Config{Servers: only, MaxRaftState: 1}, func(l *loner) {
+		_, err := l.Propose(context.Background(), "a")
+		require.NoError(t, err)
+		synctest.Wait()
+		l.Kill()
+		require.Equal(t, ErrStopped, l.Err(), "at once")
+		synctest.Wait()
+		require.Empty(t, l.log.String())
+	})
+	for size, cut := range map[int]bool{493: false, 494: true} {
+		require.Equal(t, cut, strings.Contains(describe(new(strings.Repeat("x", size))), "…"))
+	}
+}
+
+func TestReadReportsWhyRaftHasNoIndex(t *testing.T) {
+	inBubble(t, 3, nil, func(c *cluster) {
+		leader := c.leader()
+		s := c.servers[leader]
+		c.isolate(leader)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
+		defer cancel()
+		require.Equal(t, context.DeadlineExceeded, s.Read(ctx, nil))
+		time.AfterFunc(time.Millisecond, s.Raft().Kill)
+		require.Equal(t, ErrStopped, s.Read(context.Background(), nil))
+	})
+}
+
+// Numbers below 1 mark commands without a session, so no client may use them.
+func TestRequestsBeginAtOne(t *testing.T) {
+	withLoner(t, Config{Servers: only}, func(l *loner) {
+		id, err := l.Open(context.Background(), 0)
+		require.NoError(t, err)
+		for _, r := range []Request{{0, 1}, {-1, 1}, {-2, 1}, {id, 0}, {id, -1}} {
+			_, err := l.Submit(context.Background(), r, "a")
+			require.ErrorIs(t, err, ErrSessionExpired, "%+v", r)
+		}
+		require.Equal(t, 1, l.Raft().Status().LastIndex)
+		_, err = l.Submit(context.Background(), Request{1, 1}, "a")
+		require.Equal(t, 2, l.Raft().Status().LastIndex, "%v", err)
+		unique, err := l.UniqueID(context.Background())
+		require.NoError(t, err)
+		require.Equal(t, idAt(3), unique)
+		require.Empty(t, l.journal.done)
+	})
+}
+
+// Only a leader knows that an earlier leader, with a higher limit, has not executed the request.
+func TestTooLargeRequestIsAnsweredFromItsSession(t *testing.T) {
+	large, limited := strings.Repeat("x", 100), raft.Config{MaxTransferBytes: 100}
+	withLoner(t, Config{Servers: only, Raft: limited}, func(l *loner) {
+		ctx := context.Background()
+		id, err := l.Open(ctx, 0)
+		require.NoError(t, err)
+		_, err = l.Submit(ctx, Request{id, 2}, "a")
+		require.NoError(t, err)
+		for seq, want := range map[int64]error{1: ErrStale, 2: nil, 3: ErrTooLarge} {
+			got, err := l.Submit(ctx, Request{id, seq}, large)
+			require.ErrorIs(t, err, want)
+			require.Equal(t, want == nil, got == 1)
+		}
+		require.Zero(t, l.waiters.count)
+	})
+	withLoner(t, Config{Raft: limited}, func(l *loner) {
+		_, err := l.Propose(context.Background(), large)
+		require.Equal(t, ErrWrongLeader, err)
+	})
+}
+
+func TestNoncesDifferAlthoughRandRepeatsItself(t *testing.T) {
+	nonces := map[int64]bool{}
+	for me := range 2 {
+		for term := 1; term <= 2; term++ {
+			config := Config{Me: me, Servers: make([]*labrpc.ClientEnd, 3), MaxSessions: 7,
+				Rand: rand.New(rand.NewPCG(1, 1))}
+			withLoner(t, config, func(l *loner) {
+				l.Raft().RequestVote(&consensus.RequestVoteArgs{Term: term, CandidateID: 2},
+					new(consensus.RequestVoteReply))
+				o := l.Opening(5)
+				require.Equal(t, Opening{5, 7, o.Nonce | 1<<62}, o)
+				nonces[o.Nonce], nonces[l.nonce()] = true, true
+			})
+		}
+	}
+	require.Len(t, nonces, 8)
+}
+
+// Whatever comes between, each call gets exactly one answer, and the limits hold.
+func TestCriticalSectionsHaveNoGaps(t *testing.T) {
+	var s *Server[string, int]
+	var r *reader
+	interrupt := func(call, other func()) { locktest.Interrupt(&s.mu, call, other) }
+	reset := func() {
+		s = &Server[string, int]{waiters: newWaiters[int](), config: Config{MaxInFlight: 1}}
+		r = &reader{done: make(chan error, 1)}
+	}
+	stop := func() { s.fail(ErrStopped) }
+
+	reset()
+	var refusal error
+	interrupt(func() { refusal = s.queue(r) }, stop)
+	require.Equal(t, refusal == nil, len(r.done) == 1)
+
+	reset()
+	require.NoError(t, s.queue(r))
+	var canceled bool
+	interrupt(func() { canceled = s.dequeue(r) }, s.takeReady)
+	require.Equal(t, canceled, len(s.ready) == 0)
+
+	read, write := func() { _, _ = s.beginRead() }, func() { _, _ = s.register(Request{}, 0) }
+	for _, pair := range [][2]func(){{read, write}, {write, read}} {
+		reset()
+		interrupt(pair[0], pair[1])
+		require.Equal(t, 1, s.reading+s.waiters.count)
+	}
+
+	for _, pair := range [][2]func(){{write, stop}, {stop, write}} {
+		reset()
+		interrupt(pair[0], pair[1])
+		require.Zero(t, s.waiters.count)
+	}
+
+	var w *waiter[int]
+	record, apply := func() { s.recordIndex(w, 1, 0) },
+		func() { s.advance(1, w.request, outcome[int]{}) }
+	for _, pair := range [][2]func(){{record, apply}, {apply, record}} {
+		reset()
+		s.leader, w = true, s.waiters.add(Request{1, 1}, 0)
+		interrupt(pair[0], pair[1])
+		require.NoError(t, w.out.err, "its own entry was applied")
+		require.Empty(t, s.waiters.byIndex)
+	}
+}
