@@ -290,3 +290,29 @@ func TestLostOutputIsInTheJournalBeforeAWorkerHearsOfIt(t *testing.T) {
 		require.ErrorIs(t, h.Err(), errHiccup)
 	})
 }
+
+// The functions may be less deterministic than they should be, so the attempts' files may differ.
+func TestRefusedAttemptNeverBecomesTheOutput(t *testing.T) {
+	for name, spoil := range map[string]func(h *byHand, r *ReportArgs){
+		"of another job":    func(_ *byHand, r *ReportArgs) { r.Job = "k" },
+		"of another worker": func(_ *byHand, r *ReportArgs) { r.Worker = "b" },
+		"failed":            func(_ *byHand, r *ReportArgs) { r.OK = false },
+		"expired":           func(*byHand, *ReportArgs) { time.Sleep(time.Minute) },
+		"overtaken": func(h *byHand, _ *ReportArgs) {
+			h.WorkerDied("a")
+			h.complete(2)
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			h := newByHand(t, nil, false).mustStart()
+			h.complete(1)
+			r := h.next("a")
+			h.disk.edit(func() { h.disk.files[ReduceFile("j", 0, r.Attempt)] = "refused\n" })
+			spoil(h, &r)
+			before := h.disk.contents("")
+			require.False(t, h.report(r), name)
+			require.Equal(t, before, h.disk.contents(""), name)
+			h.requireCleanSuccess()
+		})
+	}
+}

@@ -49,19 +49,25 @@ func load(path string) (mr.App, error) {
 	if err != nil {
 		return mr.App{}, fmt.Errorf("can't load the plugin %s: %w", path, err)
 	}
-	mapf, err := symbol[func(string, string) []mr.KeyValue](p, path, "Map")
+	return appOf(p.Lookup, path)
+}
+
+// appOf returns the app that the plugin at path exports.
+func appOf(lookup func(string) (plugin.Symbol, error), path string) (mr.App, error) {
+	mapf, err := symbol[func(string, string) []mr.KeyValue](lookup, path, "Map")
 	if err != nil {
 		return mr.App{}, err
 	}
-	reducef, err := symbol[func(string, []string) string](p, path, "Reduce")
+	reducef, err := symbol[func(string, []string) string](lookup, path, "Reduce")
 	if err != nil {
 		return mr.App{}, err
 	}
 	return mr.Course(strings.TrimSuffix(filepath.Base(path), ".so"), mapf, reducef), nil
 }
 
-func symbol[F any](p *plugin.Plugin, path, name string) (f F, err error) {
-	s, err := p.Lookup(name)
+func symbol[F any](lookup func(string) (plugin.Symbol, error),
+	path, name string) (f F, err error) {
+	s, err := lookup(name)
 	if err != nil {
 		return f, fmt.Errorf("the plugin %s does not export %s", path, name)
 	}

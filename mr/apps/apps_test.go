@@ -31,8 +31,29 @@ func TestUnknownAppsAreErrors(t *testing.T) {
 	require.ErrorContains(t, err, `unknown app "wx"; known are crash, early_exit, `)
 	_, err = Lookup(filepath.Join(t.TempDir(), "wc.so"))
 	require.ErrorContains(t, err, "can't load the plugin")
-	_, err = symbol[func()](new(plugin.Plugin), "empty.so", "Map")
-	require.EqualError(t, err, "the plugin empty.so does not export Map")
+}
+
+func TestPluginMustExportBothFunctions(t *testing.T) {
+	mapf, reducef := functions(t, "wc")
+	for want, symbols := range map[string]map[string]plugin.Symbol{
+		"<nil>":                  {"Map": mapf, "Reduce": reducef},
+		"does not export Map":    {"Reduce": reducef},
+		"does not export Reduce": {"Map": mapf},
+		"is a int, not a func":   {"Map": mapf, "Reduce": 1},
+	} {
+		app, err := appOf(func(name string) (plugin.Symbol, error) {
+			if symbols[name] == nil {
+				return nil, os.ErrNotExist
+			}
+			return symbols[name], nil
+		}, "dir/count.so")
+		require.Contains(t, fmt.Sprint(err), want)
+		if err == nil {
+			require.Equal(t, "count", app.Name)
+			_, reduce := app.Functions()
+			require.Equal(t, "3", reduce("word", []string{"1", "2"}))
+		}
+	}
 }
 
 func TestWordsAreThoseOfTheCourse(t *testing.T) {
