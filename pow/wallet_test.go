@@ -46,3 +46,14 @@ func TestPaymentMovesExactlyAmountAndFee(t *testing.T) {
 		require.ErrorIs(t, err, pow.ErrDead)
 	}
 }
+
+func TestWalletDraftsNoInvalidAmounts(t *testing.T) {
+	payer := pow.NewWallet(quickNet(), []byte("payer"))
+	node := startAlone(t, pow.Config{})
+	generate(t, node, payer.Key(), 1)
+	for _, c := range [][2]ledger.Amount{{0, 1}, {-1, 2}, {2, -1}, {1 << 62, 1 << 62}} {
+		paid, err := payer.Pay(node, ledger.Key{}, c[0], c[1])
+		require.ErrorContains(t, err, "invalid payment")
+		require.Nil(t, paid)
+	}
+}
