@@ -1,0 +1,298 @@
+package ledger
+
+import (
+	"bytes"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labgob/wal"
+	"6.824/pow/consensus"
+	"6.824/pow/headers"
+)
+
+// check compares all that a chain keeps in memory with its definition, and with the log.
+func (c *Chain) check(t *testing.T, log []byte) {
+	t.Helper()
+	require.Len(t, log, c.store.size)
+	require.Nil(t, c.store.whole)
+	require.Empty(t, c.candidates)
+
+	arrived := slices.SortedFunc(maps.Keys(c.bodies),
+		func(a, b *headers.Entry) int { return c.bodies[a].arrival - c.bodies[b].arrival })[1:]
+	txs, newest, cached := map[consensus.Hash]*headers.Entry{}, 0, 0
+	for i, e := range slices.Backward(arrived) {
+		b := c.bodies[e]
+		require.Equal(t, i+1, b.arrival)
+		require.Equal(t, c.Complete(e.Parent()), b.complete)
+		require.Equal(t, b.undoAt.size > 0, c.Validated(e))
+		newest += b.blockAt.size
+		if c.store.seeker != nil && newest > c.cfg.CacheBytes {
+			require.Zero(t, b.contents, "an old block is in memory")
+			require.True(t, !c.Active(e) || e.Height <= c.cache.unindexed)
+			continue
+		}
+		require.Equal(t, appendRecord(nil, blockRecord, b.block.Append(nil)),
+			log[b.blockAt.offset:][:b.blockAt.size])
+		require.Equal(t, c.Validated(e), b.undo != nil)
+		if c.store.seeker != nil {
+			cached += b.blockAt.size
+		}
+		for _, id := range b.ids {
+			if c.Active(e) {
+				txs[id] = e
+			}
+		}
+	}
+	require.True(t, maps.Equal(txs, c.txs), "the index of transactions")
+	require.Equal(t, cached, c.cache.bytes)
+
+	written := map[string]bool{}
+	for _, record := range recordsOf(log) {
+		require.False(t, written[string(record)], "a record is written twice")
+		written[string(record)] = true
+	}
+}
+
+// The invariants hold after each step, and after a restart there. No step writes anything when it
+// is repeated, and nor does a restart.
+func TestInvariantsAfterEachStep(t *testing.T) {
+	s := newStory(t)
+	w := newWorld(t)
+	twoBlocks := 2 * recordSize(w.build(w.chain.Tip(), 0).Append(nil))
+	for _, cacheBytes := range []int{0, twoBlocks - 1, twoBlocks} {
+		open := func(d *disk) *Chain {
+			cfg := Config{Params: s.p, Disk: d, SnapshotEvery: 4, Sigs: s.sigs,
+				CacheBytes: cacheBytes}
+			if cacheBytes > 0 {
+				cfg.Disk = &seeking{disk: d}
+			}
+			c, err := Open(cfg)
+			require.NoError(t, err)
+			return c
+		}
+		d := newDisk()
+		c := open(d)
+		for _, step := range s.steps {
+			_ = step(c)
+			c.check(t, d.files[logFile])
+			writes := d.writes
+			_ = step(c)
+			require.Equal(t, writes, d.writes)
+
+			again := d.restart(1000)
+			back := open(again)
+			back.check(t, d.files[logFile])
+			require.Equal(t, d.files, again.files)
+			require.Equal(t, c.Tree().Len(), back.Tree().Len())
+		}
+	}
+}
+
+// A snapshot is written whenever enough blocks have been connected, across restarts, too.
+func TestWhenSnapshotsAreWritten(t *testing.T) {
+	for _, every := range []int{-1, 1, 3, 35} {
+		w, d := newWorld(t), newDisk()
+		for height := 1; height <= 40; height++ {
+			if height%17 == 1 {
+				c, err := Open(Config{Params: w.p, Disk: d, SnapshotEvery: every})
+				require.NoError(t, err)
+				require.Equal(t, w.chain.UTXO().Digest(), c.UTXO().Digest())
+				w.chain = c
+			}
+			before := d.files[coinsFile]
+			w.grow(w.chain.Tip(), 1)
+			require.Equal(t, every > 0 && height%every == 0,
+				!bytes.Equal(before, d.files[coinsFile]), "every %d, at height %d", every, height)
+		}
+	}
+}
+
+func TestChainDefaults(t *testing.T) {
+	c, err := Open(Config{Params: smallNet()})
+	require.NoError(t, err)
+	require.Equal(t, []int{1000, 8_000_000}, []int{c.cfg.SnapshotEvery, c.cfg.CacheBytes})
+	require.True(t, c.Validated(c.Tip()) && c.Complete(c.Tip()))
+	require.False(t, c.Has(c.Tip()) || c.Has(nil) || c.Validated(nil) || c.Complete(nil))
+}
+
+func TestOnlyATornTailIsWarnedOf(t *testing.T) {
+	for _, torn := range []int{0, 5} {
+		d := newDisk()
+		openWorld(t, smallNet(), d)
+		size := len(d.files[logFile])
+		d.files[logFile] = append(d.files[logFile], appendRecord(nil, tipRecord, nil)[:torn]...)
+		var log bytes.Buffer
+		_, err := Open(Config{Params: smallNet(), Disk: d,
+			Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		require.NoError(t, err)
+		if torn == 0 {
+			require.Empty(t, log.String())
+		} else {
+			require.Contains(t, log.String(), fmt.Sprintf("offset=%d bytes=%d", size, torn))
+		}
+	}
+}
+
+// Each of these disks has only correct checksums, and one fault.
+func TestRecordsThatMakeNoSense(t *testing.T) {
+	w := newWorld(t)
+	first := w.add(w.build(w.chain.Tip(), 0))
+	b, orphan := w.chain.Block(first.Hash), w.build(first, 0)
+	genesis, hash, orphanHash := w.p.Genesis.Hash(), b.Hash(), orphan.Hash()
+	record := func(kind byte, payload ...[]byte) []byte {
+		return appendRecord(nil, kind, slices.Concat(payload...))
+	}
+	empty, err := wal.End(wal.Begin(nil), 0)
+	require.NoError(t, err)
+	head, zero := networkHead(w.p), []byte{0}
+	block, header := record(blockRecord, b.Append(nil)), record(headerRecord, b.Header.Append(nil))
+	undo, tip := record(undoRecord, hash[:], zero), record(tipRecord, hash[:])
+	coins := record(coinsRecord, hash[:], w.chain.utxo.append(nil))
+	good := [][]byte{head, block, undo, tip}
+	wrongBody := &Block{b.Header, orphan.Txs}
+	greedy := w.build(w.chain.At(0), 1)
+	greedyHash := greedy.Hash()
+
+	open := func(log, snapshot [][]byte) error {
+		d := newDisk()
+		if d.files[logFile] = slices.Concat(log...); snapshot != nil {
+			d.files[coinsFile] = slices.Concat(snapshot...)
+		}
+		_, err := Open(Config{Params: w.p, Disk: d})
+		return err
+	}
+	require.NoError(t, open(good, [][]byte{head, coins}))
+	for name, log := range map[string][][]byte{
+		"no network":       {record(tipRecord, genesis[:])},
+		"a short network":  {record(networkRecord, genesis[1:])},
+		"a second network": {head, head},
+		"an empty record":  {head, empty, header},
+		"coins in the log": {head, coins},
+		"a long header":    {head, record(headerRecord, b.Header.Append(nil), zero)},
+		"an orphan header": {head, record(headerRecord, orphan.Header.Append(nil))},
+		"a long block":     {head, record(blockRecord, b.Append(nil), zero)},
+		"an orphan block":  {head, record(blockRecord, orphan.Append(nil))},
+		"a wrong body":     {head, record(blockRecord, wrongBody.Append(nil))},
+		"a long undo":      {head, block, record(undoRecord, hash[:], zero, zero)},
+		"undo of a header": {head, header, undo},
+		"undo of genesis":  {head, record(undoRecord, genesis[:], zero)},
+		"a long tip":       {head, block, undo, record(tipRecord, hash[:], zero)},
+		"tip at a header":  {head, header, tip},
+		"tip above a gap": {head, header, record(blockRecord, orphan.Append(nil)),
+			record(undoRecord, orphanHash[:], zero), record(tipRecord, orphanHash[:])},
+		"tip at an invalid block": {head, record(blockRecord, greedy.Append(nil)),
+			record(undoRecord, greedyHash[:], zero), record(tipRecord, greedyHash[:])},
+	} {
+		require.ErrorIs(t, open(log, nil), ErrCorrupt, name)
+	}
+	for name, snapshot := range map[string][][]byte{
+		"no coins":      {head},
+		"two snapshots": {head, coins, coins},
+		"another kind":  {head, record(undoRecord, hash[:], w.chain.utxo.append(nil))},
+		"long coins":    {head, record(coinsRecord, hash[:], w.chain.utxo.append(nil), zero)},
+		"unknown tip":   {head, record(coinsRecord, orphanHash[:], zero)},
+	} {
+		require.ErrorIs(t, open(good, snapshot), ErrCorrupt, name)
+	}
+	require.ErrorIs(t, open([][]byte{head, block, undo}, [][]byte{head,
+		record(coinsRecord, hash[:], zero)}), ErrCorrupt, "the coins lack the block's reward")
+	require.ErrorIs(t, open([][]byte{head, block, tip}, [][]byte{head, coins}), ErrCorrupt,
+		"the undo record is missing, and can't be computed")
+
+	// A few zeros are a log that was only just created. Anything else is not ours to overwrite.
+	require.NoError(t, open([][]byte{make([]byte, wal.Overhead-1)}, nil))
+	require.ErrorIs(t, open([][]byte{make([]byte, wal.Overhead)}, nil), ErrCorrupt)
+	require.ErrorIs(t, open([][]byte{{1}}, nil), ErrCorrupt)
+}
+
+// A file may state fewer rules than the network has, down to none.
+func TestRulesThatAFileOmitsAreNotChecked(t *testing.T) {
+	p := smallNet()
+	genesis := p.Genesis.Hash()
+	for _, rest := range []string{"", "\x02\x00", "\x02\x00" + p.Rules()[3]} {
+		require.NoError(t, checkNetwork(p, networkRecord, append(genesis[:], rest...)))
+	}
+}
+
+// fallible is a disk that loses a file in a failed read, and says so.
+type fallible struct {
+	*seeking
+	lost string
+	err  error
+}
+
+func (f *fallible) ReadErr() error { return f.err }
+
+func (f *fallible) fails(file string) bool {
+	if file == f.lost {
+		f.err = errSector
+	}
+	return file == f.lost
+}
+
+func (f *fallible) Size(file string) int {
+	if f.fails(file) {
+		return 0
+	}
+	return f.seeking.Size(file)
+}
+
+func (f *fallible) Read(file string) ([]byte, bool) {
+	if f.fails(file) {
+		return nil, false
+	}
+	return f.seeking.Read(file)
+}
+
+func TestUnreadableFileIsNotTakenForAMissingOne(t *testing.T) {
+	whole := diskAfter(t, newStory(t))
+	for _, file := range []string{logFile, coinsFile} {
+		d := whole.restart(0)
+		_, err := openSeeking(&fallible{seeking: &seeking{disk: d}, lost: file}, -1)
+		require.ErrorIs(t, err, errSector)
+		require.ErrorContains(t, err, file)
+		require.Zero(t, d.writes)
+	}
+}
+
+// The error of a chain stays that of the first failure.
+func TestFirstFailedReadIsKept(t *testing.T) {
+	d := &seeking{disk: diskAfter(t, newStory(t))}
+	c, err := openSeeking(d, -1)
+	require.NoError(t, err)
+	for _, d.broken = range []error{errSector, errPower} {
+		require.Nil(t, c.Block(c.Tip().Hash))
+		require.ErrorIs(t, c.Err(), errSector)
+	}
+}
+
+// A transaction is looked for on the disk only among the blocks that have left the memory.
+func TestConfirmationsReadOnlyOldBlocks(t *testing.T) {
+	d := &flaky{seeking: &seeking{disk: newDisk()}}
+	w := newWorld(t)
+	var err error
+	w.chain, err = openSeeking(d, 2*recordSize(w.build(w.chain.Tip(), 0).Append(nil)))
+	require.NoError(t, err)
+	w.grow(w.chain.Tip(), 5)
+	for height, blocksRead := range map[int]int{5: 0, 4: 0, 3: 1, 1: 3} {
+		id := w.ripe(height).Tx
+		d.reads = 0
+		require.Equal(t, 6-height, w.chain.Confirmations(id))
+		require.Equal(t, 2*blocksRead, d.reads)
+		require.Equal(t, blocksRead == 0, w.chain.Recent(id))
+	}
+}
+
+func TestOnlyAChainsOwnBlockHasItsIDsAtHand(t *testing.T) {
+	w := newWorld(t)
+	b := w.build(w.chain.Tip(), 0)
+	require.Equal(t, b.TxIDs(), w.chain.TxIDs(b))
+	e := w.add(b)
+	require.Same(t, &w.chain.bodies[e].ids[0], &w.chain.TxIDs(b)[0])
+	require.Empty(t, w.chain.TxIDs(&Block{Header: b.Header}))
+}
