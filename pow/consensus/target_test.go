@@ -73,30 +73,32 @@ func FuzzCompact(f *testing.F) {
 	for _, c := range []uint32{0, 0x1d00ffff, 0x01fedcba, 0xff123456, 0x207fffff, 0x04923456} {
 		f.Add(c)
 	}
-	f.Fuzz(func(t *testing.T, c uint32) {
-		value, negative, overflow := DecodeCompact(c)
-		// The definition, with math/big.
-		mantissa, exponent := big.NewInt(int64(c&0x7fffff)), int(c>>24)
-		want := new(big.Int)
-		if exponent > 3 {
-			want.Lsh(mantissa, uint(8*(exponent-3)))
-		} else {
-			want.Rsh(mantissa, uint(8*(3-exponent)))
-		}
-		require.Equal(t, want.Cmp(two256) >= 0, overflow)
-		if overflow {
-			return
-		}
-		require.Equal(t, fromBig(want), value)
-		require.Equal(t, want.Sign() != 0 && c&0x800000 != 0, negative)
-		// Encoding and decoding again gives the same value.
-		again := EncodeCompact(value, negative)
-		value2, negative2, overflow2 := DecodeCompact(again)
-		require.False(t, overflow2)
-		require.Equal(t, value, value2)
-		require.Equal(t, negative, negative2)
-		require.Equal(t, again, EncodeCompact(value2, negative2))
-	})
+	f.Fuzz(checkCompact)
+}
+
+func checkCompact(t *testing.T, c uint32) {
+	value, negative, overflow := DecodeCompact(c)
+	// The definition, with math/big.
+	mantissa, exponent := big.NewInt(int64(c&0x7fffff)), int(c>>24)
+	want := new(big.Int)
+	if exponent > 3 {
+		want.Lsh(mantissa, uint(8*(exponent-3)))
+	} else {
+		want.Rsh(mantissa, uint(8*(3-exponent)))
+	}
+	require.Equal(t, want.Cmp(two256) >= 0, overflow)
+	if overflow {
+		return
+	}
+	require.Equal(t, fromBig(want), value)
+	require.Equal(t, want.Sign() != 0 && c&0x800000 != 0, negative)
+	// Encoding and decoding again gives the same value.
+	again := EncodeCompact(value, negative)
+	value2, negative2, overflow2 := DecodeCompact(again)
+	require.False(t, overflow2)
+	require.Equal(t, value, value2)
+	require.Equal(t, negative, negative2)
+	require.Equal(t, again, EncodeCompact(value2, negative2))
 }
 
 func TestInvalidTargets(t *testing.T) {

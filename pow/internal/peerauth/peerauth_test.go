@@ -2,6 +2,7 @@ package peerauth
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -11,6 +12,10 @@ func TestPassIsTheOneThatIsSealed(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	good, bad, next := New(r), New(r), New(r)
 	var p Passes
+	require.False(t, p.Missing(), "no seal has come")
+	for part := range slices.Chunk(good.issued[:], 8) {
+		require.NotEqual(t, make([]byte, 8), part, "a part of the pass is not random")
+	}
 	p.ReceivePass(bad.Issued())
 	require.Zero(t, p.Held())
 	p.ReceiveSeal(good.Seal())

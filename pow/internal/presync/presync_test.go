@@ -19,6 +19,7 @@ func TestRedownloadMustMatchThePresync(t *testing.T) {
 		prev, work = hs[i].Hash(), consensus.CumulativeWork(work, consensus.Work(target))
 	}
 	s := New(base)
+	require.False(t, s.Redownloading() || s.Done())
 	s.Add(hs[:2])
 	s.Add(hs[2:])
 	require.Equal(t, work, s.Work())

@@ -29,4 +29,5 @@ func TestEachLimitHoldsAndRecovers(t *testing.T) {
 	require.Equal(t, 1, admitted(b.TryEnqueue))
 	require.Equal(t, 1, admitted(b.TryBeginReply))
 	require.Equal(t, 5, admitted(func() bool { return b.CountAnnouncement(Window) }))
+	require.False(t, b.CountAnnouncement(2*Window-1), "the second window ended early")
 }

@@ -29,4 +29,6 @@ func TestTimersFireByDeadlineThenByCreation(t *testing.T) {
 	})
 	require.Equal(t, []string{"c", "a", "b", "c"}, fired)
 	require.Equal(t, time.Duration(3), q.Next())
+	q.Fire(9, func(name string) { fired = append(fired, name) })
+	require.Equal(t, []string{"d"}, fired[4:], "an earlier deadline replaces a later one")
 }
