@@ -262,3 +262,25 @@ func TestOnlySomeBlocksKeepTheirChains(t *testing.T) {
 		require.Empty(t, c.waiting)
 	}
 }
+
+func TestLongerOfTwoLinesFromOneHeightComesFirst(t *testing.T) {
+	p := consensus.BitcoinRegTest()
+	blocks := chain(t, 3)
+	for later := range uint32(6) { // so that the rival's hash is lower, too
+		rival := newDraft(2).on(t, p, hashOf(blocks[1]), p.Genesis.Time+1201+later)
+		s, err := sum(t, headers.Start{}, rival, blocks[2], blocks[3])
+		require.NoError(t, err)
+		require.Equal(t, 3, s.Lines[0].Best.Height())
+		require.Empty(t, s.Gaps)
+	}
+}
+
+func TestCheckpointIsAtExactlyItsHeight(t *testing.T) {
+	blocks := chain(t, 3)
+	for height := 1; height <= 3; height++ {
+		_, err := sum(t, headers.Start{Height: height, Hash: hashOf(blocks[2])}, blocks...)
+		require.Equal(t, height != 2, errors.Is(err, headers.ErrCheckpoint))
+	}
+	_, err := sum(t, headers.Start{Height: 2})
+	require.NoError(t, err, "without a hash, no block is required")
+}

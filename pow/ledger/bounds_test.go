@@ -3,9 +3,12 @@ package ledger
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"math/big"
 	"slices"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -239,6 +242,30 @@ func TestSigCacheKeepsTheNewest(t *testing.T) {
 	}
 }
 
+// Goroutines that have waited a millisecond for a mutex get it whenever it is unlocked. So they
+// would all interrupt an addition that is not atomic. The result must not depend on their order.
+func TestSigCacheUnderContention(t *testing.T) {
+	const size = 3
+	for before := range size + 1 {
+		c := NewSigCache(size)
+		for i := range before {
+			c.add(consensus.Hash{1, byte(i)}, allGood)
+		}
+		var adding sync.WaitGroup
+		for _, goroutines := range []int{8, 0} {
+			c.mu.Lock()
+			for i := range goroutines {
+				adding.Go(func() { c.add(consensus.Hash{2, byte(i / 2)}, allGood) })
+			}
+			time.Sleep(3 * time.Millisecond)
+			c.mu.Unlock()
+		}
+		adding.Wait()
+		require.Len(t, c.ring, size)
+		require.ElementsMatch(t, c.ring, slices.Collect(maps.Keys(c.verdicts)))
+	}
+}
+
 // Only signatures whose keys are known are verified in advance: no false verdict is cached.
 func TestWhichSignaturesAreVerifiedInAdvance(t *testing.T) {
 	w, p := poolWorld(t, 2, PoolConfig{})
@@ -272,4 +299,14 @@ func TestReconnectedBlockNeedsNoSignatures(t *testing.T) {
 	w.chain.cfg.Sigs = NewSigCache(1)
 	require.Same(t, w.grow(first, 2), w.chain.Tip())
 	require.Empty(t, w.chain.cfg.Sigs.verdicts)
+}
+
+// The header is checked first. Only a missing parent gives way to a fault of the body.
+func TestFaultOfAHeaderComesFirst(t *testing.T) {
+	w := newWorld(t)
+	b := w.build(w.chain.Tip(), 0)
+	_, err := w.chain.AddBlock(&Block{Header: b.Header}, 0)
+	require.ErrorIs(t, err, consensus.ErrTimeTooNew)
+	_, err = w.chain.AddHeader(&b.Header, 0)
+	require.ErrorIs(t, err, consensus.ErrTimeTooNew)
 }

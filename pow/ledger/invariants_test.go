@@ -25,6 +25,7 @@ func (c *Chain) check(t *testing.T, log []byte) {
 	arrived := slices.SortedFunc(maps.Keys(c.bodies),
 		func(a, b *headers.Entry) int { return c.bodies[a].arrival - c.bodies[b].arrival })[1:]
 	txs, newest, cached := map[consensus.Hash]*headers.Entry{}, 0, 0
+	highestEvicted := 0
 	for i, e := range slices.Backward(arrived) {
 		b := c.bodies[e]
 		require.Equal(t, i+1, b.arrival)
@@ -34,6 +35,7 @@ func (c *Chain) check(t *testing.T, log []byte) {
 		if c.store.seeker != nil && newest > c.cfg.CacheBytes {
 			require.Zero(t, b.contents, "an old block is in memory")
 			require.True(t, !c.Active(e) || e.Height <= c.cache.unindexed)
+			highestEvicted = max(highestEvicted, e.Height)
 			continue
 		}
 		require.Equal(t, appendRecord(nil, blockRecord, b.block.Append(nil)),
@@ -50,6 +52,7 @@ func (c *Chain) check(t *testing.T, log []byte) {
 	}
 	require.True(t, maps.Equal(txs, c.txs), "the index of transactions")
 	require.Equal(t, cached, c.cache.bytes)
+	require.LessOrEqual(t, c.cache.unindexed, highestEvicted)
 
 	written := map[string]bool{}
 	for _, record := range recordsOf(log) {
@@ -59,7 +62,7 @@ func (c *Chain) check(t *testing.T, log []byte) {
 }
 
 // The invariants hold after each step, and after a restart there. No step writes anything when it
-// is repeated, and nor does a restart.
+// is repeated, and a restart only syncs the log.
 func TestInvariantsAfterEachStep(t *testing.T) {
 	s := newStory(t)
 	w := newWorld(t)
@@ -88,6 +91,7 @@ func TestInvariantsAfterEachStep(t *testing.T) {
 			back := open(again)
 			back.check(t, d.files[logFile])
 			require.Equal(t, d.files, again.files)
+			require.Equal(t, 2, again.writes, "an empty append and a sync")
 			require.Equal(t, c.Tree().Len(), back.Tree().Len())
 		}
 	}
@@ -222,8 +226,9 @@ func TestRulesThatAFileOmitsAreNotChecked(t *testing.T) {
 // fallible is a disk that loses a file in a failed read, and says so.
 type fallible struct {
 	*seeking
-	lost string
-	err  error
+	lost  string
+	found bool // what Read says of the lost file
+	err   error
 }
 
 func (f *fallible) ReadErr() error { return f.err }
@@ -244,18 +249,20 @@ func (f *fallible) Size(file string) int {
 
 func (f *fallible) Read(file string) ([]byte, bool) {
 	if f.fails(file) {
-		return nil, false
+		return nil, f.found
 	}
 	return f.seeking.Read(file)
 }
 
 func TestUnreadableFileIsNotTakenForAMissingOne(t *testing.T) {
 	whole := diskAfter(t, newStory(t))
-	for _, file := range []string{logFile, coinsFile} {
-		d := whole.restart(0)
-		_, err := openSeeking(&fallible{seeking: &seeking{disk: d}, lost: file}, -1)
+	for _, d := range []*fallible{
+		{lost: logFile}, {lost: coinsFile}, {lost: coinsFile, found: true},
+	} {
+		d.seeking = &seeking{disk: whole.restart(0)}
+		_, err := openSeeking(d, -1)
 		require.ErrorIs(t, err, errSector)
-		require.ErrorContains(t, err, file)
+		require.ErrorContains(t, err, d.lost)
 		require.Zero(t, d.writes)
 	}
 }
@@ -295,4 +302,86 @@ func TestOnlyAChainsOwnBlockHasItsIDsAtHand(t *testing.T) {
 	e := w.add(b)
 	require.Same(t, &w.chain.bodies[e].ids[0], &w.chain.TxIDs(b)[0])
 	require.Empty(t, w.chain.TxIDs(&Block{Header: b.Header}))
+}
+
+type knownDurable struct{ *disk }
+
+func (d knownDurable) DurableSize(file string) int { return len(d.durable[file]) }
+
+func TestDurableLogOpensWithoutAWrite(t *testing.T) {
+	d := diskAfter(t, newStory(t))
+	openWorld(t, smallNet(), knownDurable{d})
+	require.Zero(t, d.writes)
+}
+
+// recovering is a disk that works again right after a failed append.
+type recovering struct{ *disk }
+
+func (d recovering) Append(file string, b []byte) error {
+	defer func() { d.down = false }()
+	return d.disk.Append(file, b)
+}
+
+func TestFailedWriteIsReturnedByItsCall(t *testing.T) {
+	s := newStory(t)
+	d := newDisk()
+	c, err := s.open(d)
+	require.NoError(t, err)
+	for _, step := range s.steps {
+		for write := 1; ; write++ {
+			failing := d.restart(1000)
+			back, err := Open(Config{Params: s.p, Disk: recovering{failing}, SnapshotEvery: 3,
+				Sigs: s.sigs})
+			require.NoError(t, err)
+			failing.crashAt = failing.writes + write
+			if err = step(back); failing.writes < failing.crashAt {
+				break
+			}
+			require.ErrorIs(t, err, errPower)
+			require.Equal(t, back.Err(), err)
+		}
+		_ = step(c)
+	}
+}
+
+// A record that has changed on the disk, checksum and all, is not held against a block.
+func TestChangedRecordBlamesNoBlock(t *testing.T) {
+	for _, change := range []func(block []byte) []byte{
+		func(b []byte) []byte { return appendRecord(nil, blockRecord, make([]byte, len(b))) },
+		func(b []byte) []byte { return appendRecord(nil, undoRecord, b) },
+	} {
+		d := &seeking{disk: newDisk()}
+		c, err := openSeeking(d, -1)
+		require.NoError(t, err)
+		w := &world{TB: t, p: smallNet(), chain: c}
+		tip, rival := w.grow(c.At(0), 1), w.grow(c.At(0), 1)
+		copy(d.files[logFile][c.bodies[rival].blockAt.offset:],
+			change(c.Block(rival.Hash).Append(nil)))
+		_, err = c.AddBlock(w.build(rival, 0), late)
+		require.ErrorIs(t, err, ErrCorrupt)
+		require.False(t, rival.Failed())
+		require.Same(t, tip, c.Tip())
+	}
+}
+
+// An undo record that a restart had to compute stays in memory, since the log lacks it.
+func TestComputedUndoRecordOutlastsItsBlock(t *testing.T) {
+	w := newWorld(t)
+	b := w.build(w.chain.Tip(), 0)
+	hash, raw, d := b.Hash(), b.Append(nil), newDisk()
+	d.files[logFile] = appendRecord(appendRecord(networkHead(w.p), blockRecord, raw),
+		tipRecord, hash[:])
+	for _, cacheBytes := range []int{-1, recordSize(raw)} {
+		var err error
+		w.chain, err = openSeeking(&seeking{disk: d.restart(1000)}, cacheBytes)
+		require.NoError(t, err)
+		require.Same(t, w.grow(w.chain.At(0), 2), w.chain.Tip())
+	}
+}
+
+func TestDiskWithAnotherGenesisIsRefused(t *testing.T) {
+	d, p := newDisk(), smallNet()
+	openWorld(t, p, d)
+	_, err := Open(Config{Params: p.WithGenesis(p.Genesis.Time+1, p.Genesis.Bits), Disk: d})
+	require.ErrorContains(t, err, "another network")
 }

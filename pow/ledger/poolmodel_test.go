@@ -188,6 +188,9 @@ func TestPoolDecidesAsItsModel(t *testing.T) {
 			}
 			all, _ := plain(m.txs)
 			require.True(t, slices.Equal(all, txsOf(p.sorted())), "the contents of the pool")
+			for i := 1; i < len(p.byScore); i++ {
+				require.False(t, p.byScore.Less(i, (i-1)/2), "the heap is out of order")
+			}
 		}
 		p.check(t)
 	}
@@ -268,4 +271,26 @@ func TestMissingParent(t *testing.T) {
 	id, ok := p.Missing(w.fee(0, bob, append(known, unknown...)...))
 	require.True(t, ok)
 	require.Equal(t, unknown[0].Tx, id)
+}
+
+// A parent that loses the child which paid for it is the next to be evicted.
+func TestScoreFallsWithTheChild(t *testing.T) {
+	w, p := poolWorld(t, 6, PoolConfig{})
+	parent := w.fee(1, bob, w.ripe(1))
+	child := w.then(parent, bob, 9000, bob)
+	require.NoError(t, p.Add(parent))
+	require.NoError(t, p.Add(child))
+	for h := 2; h <= 6; h++ {
+		require.NoError(t, p.Add(w.fee(Amount(100*h), bob, w.ripe(h))))
+	}
+	p.removeAll(p.txs[child.ID()])
+	require.Same(t, parent, p.byScore[0].tx)
+	p.check(t)
+}
+
+func TestWalkAmongRelativesEndsAtItsLimit(t *testing.T) {
+	n := &poolTx{parents: []*poolTx{{}, {parents: []*poolTx{{}, {}}}}}
+	for limit := range 6 {
+		require.Len(t, n.reach((*poolTx).above, limit), min(limit, 4))
+	}
 }
