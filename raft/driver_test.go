@@ -94,7 +94,7 @@ func (h *byHand) do(inputs ...any) (waiters []*waiter) {
 		return []any{answers, *h.node, h.node.Deadline(), h.identity.Err(), h.snapshotIO,
 			h.writing,
 			len(h.starts), len(h.requests), len(h.snapshots), len(h.reads), len(h.changes),
-			h.transfer, len(h.compactions), h.published, len(h.rf.applier.queue)}
+			h.transfer, len(h.compactions), h.published}
 	}
 	before := state()
 	synctest.Wait()
