@@ -189,9 +189,17 @@ func heapPerBlock(t testing.TB, blocks, payments int, seek bool) (running, resta
 }
 
 func TestMemoryDoesNotFollowPayments(t *testing.T) {
-	running, restarted := heapPerBlock(t, 60, 30, true)
-	const encoded = 30 * (2 + inputSize + outputSize)
-	require.Less(t, max(running, restarted), encoded/2.0, "bytes per block")
+	const payments, few, many = 30, 5, 60 // few blocks fill the cache
+	heap := func(blocks int) float64 {
+		running, restarted := heapPerBlock(t, blocks, payments, true)
+		return max(running, restarted) * float64(blocks)
+	}
+	// The runtime's threads and goroutines are on the heap, too. Keep them few, and have them made
+	// before the measurement.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	heap(few)
+	const encoded = payments * (2 + inputSize + outputSize)
+	require.Less(t, (heap(many)-heap(few))/(many-few), encoded/3.0, "bytes per further block")
 }
 
 // BenchmarkMemory reports the heap per block of 100 payments.
