@@ -85,6 +85,7 @@ func TestAnnouncersAreAskedInTurn(t *testing.T) {
 			p.announceTxs("t2")
 		}
 		r.expect("p2 GetTxs t2")
+		r.do(func() { peers[3].peer.backoffUntil = time.Hour }) // and so would keep the entry
 		peers[2].sendTxs("t2")
 		require.Empty(r, r.n.inventory)
 		require.NotContains(r, r.log, "p3 GetTxs t2")

@@ -33,7 +33,8 @@ func TestFailedReadInAFrameOrABlockIsReported(t *testing.T) {
 	file := frame(make([]byte, 81))
 	for _, n := range []int{7, 8, len(file) - 1} {
 		broken := io.MultiReader(bytes.NewReader(file[:n]), iotest.ErrReader(io.ErrClosedPipe))
-		_, _, _, err := readAll(broken, Key{})
+		block, _, err := NewFile(broken, magic, Key{}).Next()
+		require.Nil(t, block)
 		require.ErrorIs(t, err, io.ErrClosedPipe, n)
 	}
 }
