@@ -82,7 +82,7 @@ func TestTriesEndAtFixedIntervals(t *testing.T) {
 			require.Positive(r, first, "the phase is not random")
 			dice := rand.New(rand.NewPCG(5, 6))
 			for range 40 {
-				time.Sleep(time.Duration(dice.Int64N(int64(15 * time.Second))))
+				r.sleep(time.Duration(dice.Int64N(int64(15 * time.Second))))
 				want := uint64((time.Since(began) - first + perTry) / perTry)
 				require.Equal(r, want, r.tried())
 				r.do(func() {
@@ -105,9 +105,9 @@ func TestBlockIsDueWithItsNonce(t *testing.T) {
 		onRig(t, cfg, func(r *rig) {
 			batch, before := 10*rate, uint64(0)
 			for height := 1; height <= 10; {
-				time.Sleep(r.n.miner.batchEnd - r.n.now - 1)
+				r.sleep(r.n.miner.batchEnd - r.n.now - 1)
 				r.expect()
-				time.Sleep(1)
+				r.sleep(1)
 				tried := r.tried()
 				if len(r.log) > 0 {
 					r.expect("moved", "mined")
@@ -137,7 +137,7 @@ func TestResetDropsTheBatch(t *testing.T) {
 				assert.Equal(r, rate > 1, r.n.miner.cancel != nil, "where the search runs")
 				r.n.resetMiner()
 			})
-			time.Sleep(time.Minute)
+			r.sleep(time.Minute)
 			require.Zero(r, r.tried())
 			require.True(r, r.n.miner.idle())
 		})
@@ -150,11 +150,11 @@ func TestMinerWaitsWhileItsBlockIsChecked(t *testing.T) {
 			long := func() { time.Sleep(time.Minute) }
 			r.n.runTask(&r.n.tasks.txs, allowancePerEvent+1, long, func() {})
 		})
-		time.Sleep(time.Minute - 1)
+		r.sleep(time.Minute - 1)
 		r.expect()
 		require.True(r, r.n.miner.idle())
 		require.Nil(r, r.n.miner.found)
-		time.Sleep(1)
+		r.sleep(1)
 		r.expect("moved", "mined")
 	})
 }

@@ -227,7 +227,7 @@ func TestSlowAndPartialRepliesShrinkRequests(t *testing.T) {
 			{6, time.Second, 6}, {6, time.Second + 1, 3}, {3, 0, 6}, {5, 0, 2}, {1, 0, 1},
 			{1, 0, 2}, {2, 0, 4}, {4, 0, 6},
 		} {
-			time.Sleep(c.took)
+			r.sleep(c.took)
 			a.sendBlocks(seq("m", height+1, height+c.sent))
 			height += c.sent
 			require.Equal(r, "a GetBlocks "+seq("m", height+1, height+c.next), r.log[len(r.log)-1])
@@ -269,7 +269,7 @@ func TestPollRepeatsWhatMayHaveBeenLost(t *testing.T) {
 		r.do(r.n.poll) // without peers
 		a := r.join("a")
 		poll := func(lines ...string) {
-			time.Sleep(time.Second)
+			r.sleep(time.Second)
 			r.do(r.n.poll)
 			r.expect(lines...)
 		}
@@ -296,9 +296,9 @@ func TestPollsAreSpreadOverTimeAndPeers(t *testing.T) {
 		polled := map[string]int{}
 		for range 100 {
 			due := r.n.nextPoll
-			time.Sleep(due - time.Since(began) - 1)
+			r.sleep(due - time.Since(began) - 1)
 			r.expect()
-			time.Sleep(1)
+			r.sleep(1)
 			r.do(func() {})
 			polled[r.log[len(r.log)-1]]++
 			for _, p := range peers {

@@ -49,7 +49,7 @@ func TestHintsDuringARequestCauseOneMore(t *testing.T) {
 		a.hint()
 		a.answer(headersRequest, nil)
 		a.hint() // during the backoff, when no reply is on its way
-		time.Sleep(time.Second)
+		r.sleep(time.Second)
 		a.hint()
 		a.sendHeaders("")
 		r.expect("a GetHeaders m3", "stalled a", "a GetHeaders m3")
@@ -228,13 +228,13 @@ func TestLongChainWithLowWorkIsLeftAlone(t *testing.T) {
 			}
 			r.expect("refused a")
 			require.ErrorIs(r, r.events[0].Err, ErrLowWork)
-			time.Sleep(10*r.n.cfg.Limits.Poll - 1)
+			r.sleep(10*r.n.cfg.Limits.Poll - 1)
 			a.hint()
 			r.expect()
 			r.do(func() { r.n.requestHeadersAfter(a.peer, &r.hashes("m1")[0]) })
 			r.expect("a GetHeaders m1") // a download that is under way goes on
 			a.sendHeaders("")
-			time.Sleep(1)
+			r.sleep(1)
 			a.hint()
 			r.expect("a GetHeaders g")
 		})

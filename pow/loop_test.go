@@ -66,7 +66,7 @@ func TestOwnEventsOvertakeAFlood(t *testing.T) {
 
 func TestDateFollowsTheClock(t *testing.T) {
 	onRig(t, Config{Ahead: -time.Minute}, func(r *rig) {
-		time.Sleep(time.Hour)
+		r.sleep(time.Hour)
 		var date int64
 		r.do(func() { date = r.n.unixTime() })
 		require.EqualValues(r, consensus.LabEpoch+59*60, date)

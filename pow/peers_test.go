@@ -31,7 +31,7 @@ func TestBanLastsExactlyItsTime(t *testing.T) {
 		a.announce("m1")
 		a.ban()
 		r.expect("refused a", "banned a")
-		time.Sleep(time.Minute - 1)
+		r.sleep(time.Minute - 1)
 		a.ban()
 		a.announce("m2")
 		a.announceTxs("t1")
@@ -43,7 +43,7 @@ func TestBanLastsExactlyItsTime(t *testing.T) {
 		require.NoError(r, err)
 		require.Equal(r, []PeerStatus{{Name: "a", Headers: -1, Blocks: -1, Banned: true}}, all)
 
-		time.Sleep(1)
+		r.sleep(1)
 		a.announce("m3")
 		r.expect("a GetBlocks m3")
 	})
@@ -120,15 +120,15 @@ func TestHandshakes(t *testing.T) {
 		}
 		a.give(consensus.Hash{}, first.Issued())
 		handshake(first)
-		time.Sleep(handshakeInterval - 1)
+		r.sleep(handshakeInterval - 1)
 		a.give(consensus.Hash{}, first.Issued())
 		r.expect()
-		time.Sleep(1)
+		r.sleep(1)
 		a.give(a.pass(), first.Issued())
 		r.expect()
 		a.give(consensus.Hash{}, first.Issued())
 		handshake(first)
-		time.Sleep(handshakeInterval)
+		r.sleep(handshakeInterval)
 		a.give(a.pass(), restarted.Issued())
 		handshake(restarted)
 	})
@@ -146,7 +146,7 @@ func TestHandshakeIsRetriedWhileThePassIsMissing(t *testing.T) {
 			r.expectAfter(retry, "a GetHeaders g")
 		}
 		a.answer(headersRequest, nil)
-		time.Sleep(time.Second)
+		r.sleep(time.Second)
 		wake()
 		r.expect("stalled a") // each seal causes one retry
 
@@ -154,6 +154,6 @@ func TestHandshakeIsRetriedWhileThePassIsMissing(t *testing.T) {
 		a.answer(headersRequest, HeadersReply{Seal: own.Seal()})
 		r.expect("a GetHeaders g")
 		a.give(a.pass(), own.Issued())
-		time.Sleep(2 * retry)
+		r.sleep(2 * retry)
 	})
 }

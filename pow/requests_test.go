@@ -17,10 +17,10 @@ func TestBackoffAfterStalls(t *testing.T) {
 		a.hint()
 		r.expect("a GetHeaders g")
 		retried := func(ms time.Duration) {
-			time.Sleep(ms*time.Millisecond - 1)
+			r.sleep(ms*time.Millisecond - 1)
 			a.hint()
 			r.expect()
-			time.Sleep(1)
+			r.sleep(1)
 			a.hint()
 			r.expect("a GetHeaders g")
 		}
@@ -45,9 +45,9 @@ func TestEachRequestHasItsOwnTimeout(t *testing.T) {
 		a := r.join("a")
 		a.announceTxs("t1")
 		r.expect("a GetTxs t1")
-		time.Sleep(time.Second)
+		r.sleep(time.Second)
 		a.hint()
-		time.Sleep(time.Second)
+		r.sleep(time.Second)
 		a.announce("m2")
 		r.expect("a GetHeaders g", "a GetBlocks m2")
 		r.expectAfter(3*time.Second, "stalled a")
@@ -132,7 +132,7 @@ func TestOpenCallsAreBounded(t *testing.T) {
 		a := r.join("a")
 		for range maxOpenCalls + 3 {
 			a.hint()
-			time.Sleep(10 * time.Second)
+			r.sleep(10 * time.Second)
 		}
 		r.ignore()
 		require.Len(r, a.calls[headersRequest], maxOpenCalls)
@@ -160,7 +160,7 @@ func TestRepliesFromAnotherNetwork(t *testing.T) {
 				require.ErrorIs(r, r.events[len(r.events)-2].Err, ErrOtherNetwork)
 			}
 			require.Equal(r, c.warnings, strings.Count(log.String(), "ignoring a peer"))
-			time.Sleep(time.Second)
+			r.sleep(time.Second)
 		}
 		a.announceTxs("t1")
 		a.answer(txsRequest, TxsReply{r.encode("t1"), other})

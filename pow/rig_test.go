@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -33,7 +34,8 @@ type rig struct {
 	puppets []*puppet
 	log     []string
 	events  []Event
-	state   []any // of the node, after the last turn
+	state   []any        // of the node, after the last turn
+	sleeps  atomic.Int64 // orders what the test did before a sleep, and the turns during it
 
 	tree   *headers.Tree // has the headers of all blocks that the test has made
 	blocks map[string]*ledger.Block
@@ -88,6 +90,7 @@ func onRig(t *testing.T, cfg Config, f func(*rig)) {
 }
 
 func (r *rig) turn(now time.Duration, batch []event) (deadline time.Duration, ok bool) {
+	r.sleeps.Load()
 	r.checkUnchanged()
 	deadline, ok = r.n.turn(now, batch)
 	if r.state = r.summary(); ok {
@@ -199,10 +202,17 @@ func (r *rig) expect(lines ...string) {
 // expectAfter requires that nothing happens until d has passed, and then exactly these things.
 func (r *rig) expectAfter(d time.Duration, lines ...string) {
 	r.Helper()
-	time.Sleep(d - 1)
+	r.sleep(d - 1)
 	r.expect()
-	time.Sleep(1)
+	r.sleep(1)
 	r.expect(lines...)
+}
+
+// sleep lets time pass, and waits for all that is due at its end.
+func (r *rig) sleep(d time.Duration) {
+	r.sleeps.Add(1)
+	time.Sleep(d)
+	synctest.Wait()
 }
 
 // ignore forgets what has happened.

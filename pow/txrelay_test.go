@@ -27,7 +27,7 @@ func TestAnnouncementsOfTransactionsArePaced(t *testing.T) {
 		r.expectAfter(txAnnouncementInterval, "a Announce t7")
 		r.submit("t8")
 		r.expectAfter(txAnnouncementInterval, "a Announce t8")
-		time.Sleep(time.Hour)
+		r.sleep(time.Hour)
 		again()
 		r.expect("a Announce t1 t2 t3")
 	})
