@@ -3,6 +3,7 @@ package consensus
 import (
 	"flag"
 	"runtime"
+	"runtime/debug"
 	"testing"
 
 	_ "6.824/labrpc/labtest" // the -lab flags, so that go test ./raft/... accepts them
@@ -29,6 +30,7 @@ func TestMain(m *testing.M) {
 	flag.Parse()
 	if flag.Lookup("test.bench").Value.String()+flag.Lookup("test.fuzz").Value.String() == "" {
 		runtime.GOMAXPROCS(1)
+		debug.SetGCPercent(400) // the spec copies a node for each step
 	}
 	m.Run()
 }
