@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -535,5 +536,15 @@ func TestRefusedCommandHasItsReason(t *testing.T) {
 		require.Equal(t, errBroken, leader.Err())
 		require.NoError(t, leader.OpenErr(), "it may not recur")
 		require.Equal(t, 1, log.count(fmt.Sprintf(`"raft: stopped" peer=%d`, leader.id)))
+	})
+}
+
+// The peer may be in the middle of stopping for another reason, so that its failure does not show.
+func TestNothingFollowsACommandThatCannotBeDecoded(t *testing.T) {
+	withApplier(t, 9, func(a *applier) {
+		a.rf.killed = true
+		a.add(slices.Concat(noOps(1, 1), []consensus.Apply{{Index: 2}}, noOps(3, 3)))
+		require.Equal(t, []int{1}, a.received())
+		a.close()
 	})
 }

@@ -247,3 +247,17 @@ func TestCriticalSectionsHaveNoGaps(t *testing.T) {
 	locktest.Interrupt(&s.mu, func() { s.learn([]int{22}) }, func() { next = s.first(true) })
 	require.Contains(t, []int{0, s.count() - 1}, next)
 }
+
+func TestOnlyItsOwnSilenceMakesAClientLeaveItsLeader(t *testing.T) {
+	for leader := range 4 {
+		for silent := range 4 {
+			s, want := numbered(4), leader
+			if silent == leader {
+				want = (leader + 1) % 4
+			}
+			s.setLeader(leader)
+			s.suspect(silent, ms)
+			require.Equal(t, want, s.first(false), "leader %d, silent %d", leader, silent)
+		}
+	}
+}
