@@ -90,7 +90,7 @@ func TestCallThatIsNotSentFailsAfterAFixedTime(t *testing.T) {
 			require.Equal(t, 2*want, time.Since(start))
 		}
 		n.Hangup(e)
-		takes(shortTimeout, func() { time.Sleep(1); n.Hangup(e) })
+		takes(shortTimeout, func() { time.Sleep(time.Nanosecond); n.Hangup(e) })
 		n.Cleanup()
 		takes(map[bool]time.Duration{true: time.Second}[n.simulated()], n.Cleanup)
 	})

@@ -180,7 +180,7 @@ func (s *script) meddle(m *Message) Verdict {
 func (s *script) heal() {
 	for _, undo := range s.undo {
 		undo()
-		time.Sleep(11)
+		time.Sleep(11 * time.Nanosecond)
 	}
 	s.undo = nil
 }

@@ -130,7 +130,7 @@ func TestLeaseEndsAtTheFirstTickAfterTheLastHeartbeat(t *testing.T) {
 			time.Sleep(lease/2 + lease/16 - 1)
 			h.ask("b")
 			require.Zero(t, h.Stats().Expired)
-			time.Sleep(1)
+			time.Sleep(time.Nanosecond)
 			synctest.Wait()
 			require.Equal(t, 1, h.Stats().Expired)
 			r.Job = "j"
@@ -191,7 +191,7 @@ func TestCoordinatorIsIdleWhenNoWorkerMayStillAsk(t *testing.T) {
 			h.ask("a")
 			time.Sleep(silence*time.Second - 1)
 			require.False(t, h.Idle())
-			time.Sleep(1)
+			time.Sleep(time.Nanosecond)
 			require.True(t, h.Idle())
 		})
 	}

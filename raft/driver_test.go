@@ -189,7 +189,7 @@ func TestLeaderWaitsForItsDiskOnlyOnceNothingElseGoesOn(t *testing.T) {
 			time.Sleep(limit - 1)
 			h.do()
 			require.Equal(t, Leader, h.rf.Status().Role, "it has had too little time")
-			time.Sleep(1)
+			time.Sleep(time.Nanosecond)
 		}, true},
 	} {
 		disk := &hangingStorage{}
@@ -201,7 +201,7 @@ func TestLeaderWaitsForItsDiskOnlyOnceNothingElseGoesOn(t *testing.T) {
 			time.Sleep(limit - 1)
 			h.do()
 			require.Zero(t, h.count("the leader's disk hangs"))
-			time.Sleep(1)
+			time.Sleep(time.Nanosecond)
 			h.do()
 			h.do()
 			require.Equal(t, 1, h.count("the leader's disk hangs"))
@@ -292,7 +292,7 @@ func TestEachWaitForTheDiskIsWatched(t *testing.T) {
 					if killed {
 						h.rf.Kill()
 					}
-					time.Sleep(2)
+					time.Sleep(2 * time.Nanosecond)
 					assert.False(t, h.rf.mailbox.serving(), name)
 				}()
 				wait(h, disk)

@@ -116,7 +116,7 @@ func TestNameAndSaltEachChangeTheClustersNumber(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		numbers := map[uint64]bool{newClusterNumber("a", 1): true, newClusterNumber("b", 1): true,
 			newClusterNumber("a", 2): true}
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		require.Len(t, numbers, 3)
 		require.NotContains(t, numbers, newClusterNumber("a", 1))
 	})

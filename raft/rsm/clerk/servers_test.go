@@ -114,7 +114,7 @@ func TestSilentServerIsAvoidedForTenTimesItsDelay(t *testing.T) {
 		require.Equal(t, 2, s.first(false))
 		time.Sleep(10*ms - 1)
 		require.Equal(t, []int{2, 2, 2}, reads(), "if all are avoided, the leader")
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		require.Equal(t, []int{0, 0, 0}, reads())
 		time.Sleep(20 * ms)
 		require.Equal(t, []int{1, 2, 0}, reads())
