@@ -3,7 +3,6 @@ package lab1
 import (
 	"fmt"
 	"hash/fnv"
-	"slices"
 	"strings"
 	"time"
 
@@ -24,16 +23,21 @@ func (j *job) checkTimes() {
 		j.blame(jobEnds, false, contract.Say("no worker has crashed, but the job took %.0f s, "+
 			"more than 45 s", j.doneAt.Seconds()))
 	}
-	uses := j.notes().usesOf("Map")
+	uses, calls := j.notes().uses, newCallLog(j.system.Calls())
 	for i, u := range uses {
-		// A task begins a little before its call of Map, and a clock may count whole seconds.
-		k := slices.IndexFunc(uses[:i], func(old use) bool {
-			return old.name == u.name && u.At-old.At < timeout-time.Second
-		})
-		if k >= 0 {
-			j.blame(noRepeats, false, contract.Say("a worker has 10 s for a task, but another "+
-				"one got it after %.1f s", (u.At-uses[k].At).Seconds()), uses[k].clue(), u.clue())
-			return
+		for _, old := range uses[:i] {
+			// Within one task, a worker may call Reduce twice for a key.
+			if old.subject != u.subject || old.By == u.By && u.function == "Reduce" {
+				continue
+			}
+			// The coordinator's clock may count whole seconds.
+			given := calls.task(old.By, old.At, old.input())
+			if given != nil && u.At-given.Answered < timeout-time.Second {
+				j.blame(noRepeats, false, contract.Say("a worker has 10 s for a task, but it "+
+					"was begun again after %.1f s", (u.At-given.Answered).Seconds()),
+					old.clue(), u.clue())
+				return
+			}
 		}
 	}
 }
