@@ -81,13 +81,16 @@ func (c *Cluster) onEvents(counter string, match func(sim.Event) bool) {
 func (c *Cluster) expectTerm(leader, term int, why string) {
 	now, t, ok := c.LeaderNow()
 	if !ok || now != leader || t != term {
-		successor := contract.Say("nobody")
-		if ok {
-			successor = contract.Verbatim(c.Servers[now])
+		paper, successor := "Raft extended, §5.2", contract.Say("Now nobody leads.")
+		if c.suite.Has(PreVotes) {
+			paper = "Ongaro's dissertation, §9.6"
 		}
-		c.Violate("no election without need", "Ongaro's dissertation, §9.6",
-			"%s led in term %d and should still lead: %s. Now the leader is %s, in term %d.",
-			c.Servers[leader], term, contract.Term(why), successor, t)
+		if ok {
+			successor = contract.Say("Now %s leads, in term %d.", c.Servers[now], t)
+		}
+		c.violate("no election without need", paper,
+			"%s led in term %d and should still lead: %s. %s",
+			c.Servers[leader], term, contract.Term(why), successor)
 	}
 }
 

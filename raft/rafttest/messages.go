@@ -180,7 +180,8 @@ func deadPeers(c *Cluster) {
 		c.Net().LongDelays(true)
 		c.Disconnect((leader+1)%c.N, (leader+2)%c.N)
 		c.Sleep(3 * c.electionPause())
-		c.expectTerm(leader, term, "calls to two dead servers must not delay its heartbeats")
+		c.expectTerm(leader, term, "only two of its four followers are cut off")
+		c.expectSilenceAfterKill()
 		return
 	}
 	leader := c.Leader()

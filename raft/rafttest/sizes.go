@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 )
@@ -65,10 +66,15 @@ func fourServers(c *Cluster) {
 	// Both halves stand for election in the same terms.
 	c.Inject(fault.Fault{Kind: "partition", For: 2 * c.electionPause(),
 		Groups: [][]string{c.Names(0, 1), c.Names(2, 3)}})
-	c.Reboot(c.All()...)
+	old := -1 // without a restart, the leader of this term may go on
+	if c.rebootIfSaved(c.All()...); c.Lacks(contract.Persistence) {
+		for _, s := range c.States() {
+			old = max(old, s.term)
+		}
+	}
 	end := c.Now() + 2*c.electionPause() - 100*time.Millisecond
 	for ; c.Now() < end; c.Sleep(electionPoll) {
-		c.NoLeader()
+		c.noLeaderAfter(old)
 	}
 	c.Recover(c.electionBound())
 }
