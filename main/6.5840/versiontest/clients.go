@@ -172,8 +172,8 @@ func (k *Client) refusedAsMissing(key string) {
 	wrong := k.Put(key, k.Value(), 1) == rpc.ErrVersion
 	k.clients.see(k.Name, func(s *seen) { wrong = wrong || s.last == rpc.ErrVersion })
 	if wrong {
-		k.clients.Abort(inOrder, "", "A put at version %d to a key that %s returned %v.", 1,
-			contract.Term("does not exist"), rpc.ErrVersion)
+		k.clients.Abort(inOrder, "", "A put at version 1 to a key that does not exist was "+
+			"refused with ErrVersion, not with ErrNoKey.")
 	}
 }
 

@@ -194,7 +194,7 @@ func (g *Group) submit(asked *replica, r request) (rpc.Err, any) {
 		return rpc.ErrWrongLeader, nil
 	}
 	if took := g.Now() - began; g.calm && !leads && err != rpc.OK && took > atOnce {
-		g.ViolateBeyond("requests are answered", "Raft extended, §8",
+		g.ViolateBeyond("a follower refuses at once", "Raft extended, §8",
 			"%s does not lead, and has refused a request only after %v.", process.Name(),
 			took.Truncate(time.Millisecond))
 	}

@@ -108,7 +108,7 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Gr
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
 	contract.Liveness: {"a leader is elected", "requests are answered",
-		"all replicas catch up"},
+		"all replicas catch up", "a follower refuses at once"},
 	contract.Space: {"snapshots keep the Raft state small",
 		"no snapshots when there should be none"},
 }
