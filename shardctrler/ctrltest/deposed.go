@@ -74,6 +74,7 @@ func deposedLeader(c *Controller) {
 func replacedCommands(c *Controller) {
 	const rounds, clients = 4, 9
 	c.AtLeastInTen("deposed leaders", 10)
+	c.AtLeastInTen("abandoned requests", 5)
 	var clerks []Clerk[Config]
 	for n := range clients {
 		clerks = append(clerks, c.Clerk(n))
@@ -118,7 +119,7 @@ func replacedCommands(c *Controller) {
 			c.Sleep(time.Millisecond)
 		}
 		replacing := join(rest...)
-		c.Eventually(time.Second/2, replacing.Ended)
+		c.Eventually(time.Second/2, replacing.Ended) // or they end after the healing
 		c.Heal()
 		c.await(replacing)
 		c.await(waiting)
@@ -140,7 +141,9 @@ func replacedCommands(c *Controller) {
 	c.Inject(fault.Schedule{{Kind: "partition",
 		Groups: [][]string{alone, c.Names(c.Others(old)...)}}})
 	waiting := join(c.rand.Perm(clients)...)
-	c.Eventually(5*time.Second, func() bool { _, t, _ := c.LeaderNow(); return t > term })
+	if c.Eventually(5*time.Second, func() bool { _, t, _ := c.LeaderNow(); return t > term }) {
+		c.Count("abandoned requests")
+	}
 	c.Heal()
 	c.await(waiting)
 	c.expect(verifier, gids...)
