@@ -31,26 +31,26 @@ func memory() []scenario {
 	}
 	return []scenario{
 		{Name: "TestMemGet2", Course: true, Doc: "a value that was read and replaced is gone",
-			Run: func(c *clients) {
+			Parts: frugality, Run: func(c *clients) {
 				a, b := c.client(), c.client()
 				c.expect(func() { a.put("k", large); a.get("k"); b.get("k"); a.put("k", "0") })
 				c.holds(size, "when a value of %d bytes was read, and replaced by a short one",
 					size)
 			}},
 		{Name: "TestMemPut2", Course: true, Doc: "a value that was replaced is gone",
-			Run: func(c *clients) {
+			Parts: frugality, Run: func(c *clients) {
 				a, b := c.client(), c.client()
 				c.expect(func() { a.put("k", large); b.put("k", "") })
 				c.holds(size, "when a value of %d bytes was replaced by an empty one", size)
 			}},
-		{Name: "TestMemAppend2", Course: true,
+		{Name: "TestMemAppend2", Course: true, Parts: frugality,
 			Doc: "of two appends, the server keeps the value and one old value",
 			Run: func(c *clients) {
 				a, b := c.client(), c.client()
 				c.expect(func() { a.append("k", large); b.append("k", strings.ToUpper(large)) })
 				c.holds(3*size+own, "after two appends of %d bytes each", size)
 			}},
-		{Name: "TestMemManyAppends", Course: true,
+		{Name: "TestMemManyAppends", Course: true, Parts: frugality,
 			Doc: "the server does not keep the replies to earlier appends",
 			Run: func(c *clients) {
 				const n, each = 150, 1000 // as long as the course's, so the bound allows as much
@@ -62,10 +62,10 @@ func memory() []scenario {
 				})
 				c.holds(3*n*(each+10), "after %d appends of %d bytes each", n, each)
 			}},
-		{Name: "TestMemPutManyClients", Course: true,
+		{Name: "TestMemPutManyClients", Course: true, Parts: frugality,
 			Doc: "the server keeps at most 200 bytes for each client that has put",
 			Run: many("put once", 200, func(k *client) { k.put("k", k.value()) })},
-		{Name: "TestMemGetManyClients", Course: true,
+		{Name: "TestMemGetManyClients", Course: true, Parts: frugality,
 			Doc: "the server keeps nothing for clients that only read",
 			Run: many("read once", 10, func(k *client) { k.get("k") })},
 	}

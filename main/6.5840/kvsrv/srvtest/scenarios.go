@@ -25,16 +25,16 @@ func scenarios() []scenario {
 			Stalls: sim.BriefStalls,
 			Run:    func(c *clients) { c.load(5, time.Second) }},
 		{Name: "TestUnreliable2", Course: true, Doc: "the same, and messages are lost",
-			Run: func(c *clients) { c.Unreliable(true); c.load(5, 3*time.Second) }},
-		{Name: "TestUnreliableOneKey2", Course: true,
+			Parts: retries, Run: func(c *clients) { c.Unreliable(true); c.load(5, 3*time.Second) }},
+		{Name: "TestUnreliableOneKey2", Course: true, Parts: retries,
 			Doc: "five clients append to one key, and messages are lost: each append happens once",
 			Run: func(c *clients) { c.Unreliable(true); c.oneKey(5, 10) }},
-		{Name: "TestLostReplies", Run: lostReplies,
+		{Name: "TestLostReplies", Parts: retries, Run: lostReplies,
 			Doc: "half of all replies are lost, and clients put and append to the same keys: a " +
 				"repeated append returns what the first one found"},
-		{Name: "TestAnyNetwork", Run: anyNetwork,
+		{Name: "TestAnyNetwork", Parts: retries, Run: anyNetwork,
 			Doc: "networks that lose, delay and reorder messages, each in its own way"},
-		{Name: "TestStalls", Stalls: sim.LongStalls, Run: stalled,
+		{Name: "TestStalls", Parts: retries, Stalls: sim.LongStalls, Run: stalled,
 			Doc: "goroutines stall while clients put and append to the same keys"},
 	}
 }

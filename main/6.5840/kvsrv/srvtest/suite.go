@@ -35,6 +35,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv2024", nil, opts...)
 	s.Kinds = kinds
+	s.Stages = []labtest.Stage{{Name: "reliable"}, {Name: "unreliable", Adds: retries}}
 	s.Narrate(versiontest.SayUnanswered)
 	labtest.Fixture[struct{}, *clients]{
 		Seeds: 5,
@@ -61,6 +62,9 @@ func RunCourse[S any, C Clerk](t *testing.T, start func() S, clerk func(*labrpc.
 		Clerk: func(server *labrpc.ClientEnd, _ int64) Clerk { return clerk(server) },
 	}, append([]labtest.Option{labtest.Learners()}, opts...)...)
 }
+
+// The parts that scenarios declare. No stage adds the second.
+var retries, frugality = []contract.Part{versiontest.Retries}, []contract.Part{"frugality"}
 
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
