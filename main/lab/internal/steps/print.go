@@ -66,9 +66,8 @@ func (p *Progress) Print(out screen.Screen, m Module) {
 		line("  read  the README of a new module (lab new %s DIR): %s lacks this step", m.Lab,
 			filepath.Base(m.Page))
 	}
-	if other := p.explaining(s); other != s && lineOf(m.Page, other) > 0 {
-		line("  read  %s, about the test that fails", fmt.Sprintf("%s:%d", m.Page,
-			lineOf(m.Page, other)))
+	if other, test := p.explaining(s); other != s && lineOf(m.Page, other) > 0 {
+		line("  read  %s, about %s", fmt.Sprintf("%s:%d", m.Page, lineOf(m.Page, other)), test)
 	}
 	if s.state == untested {
 		line("  why   %s", out.Pasteable("lab run -v"))

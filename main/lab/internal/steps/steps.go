@@ -272,14 +272,15 @@ func (p *Progress) next() *step {
 	return p.find(untested)
 }
 
-// explaining returns the first step, from s on, that names a failed test of s, so that its text is
-// about that test. It returns s if there is none.
-func (p *Progress) explaining(s *step) *step {
-	for _, named := range p.steps[slices.Index(p.steps, s):] {
-		fails := func(t *runner.Tally) bool { return t.Failed > 0 && named.names(t.Job.Scenario) }
-		if slices.ContainsFunc(s.tallies, fails) {
-			return named
+// explaining returns the first step, from s on, that names the failed test with which the report
+// begins, and that test. If none does, it tries the next in the report. The last resort is s.
+func (p *Progress) explaining(s *step) (_ *step, test string) {
+	for _, f := range runner.MostTelling(s.tallies) {
+		for _, named := range p.steps[slices.Index(p.steps, s):] {
+			if named.names(f.Tally.Job.Scenario) {
+				return named, f.Tally.Job.Scenario.Name
+			}
 		}
 	}
-	return s
+	return s, ""
 }

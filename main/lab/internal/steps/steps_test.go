@@ -118,7 +118,26 @@ func TestPartRunsAllThatItIsEnoughFor(t *testing.T) {
 
 	_, text := follow(t, aboutElections, "TestStar")
 	require.Contains(t, text, "Next: part 3A, step 3 of 3: Go on\n")
-	require.Contains(t, text, "  read  README.md:5, about the test that fails\n")
+	require.Contains(t, text, "  read  README.md:5, about TestStar\n")
+}
+
+func TestStepToReadFollowsTheReport(t *testing.T) {
+	names := []string{"TestUnnamed", "TestSecond", "TestThird"}
+	p := New([]skeleton.Part{{Steps: []skeleton.Step{{Whole: true},
+		{Number: 2, Tests: names[1:2]}, {Number: 3, Tests: names[2:]}}}}, nil)
+	// The report begins with the shortest run.
+	for want, events := range map[int][]int{2: {3, 1, 2}, 3: {1, 3, 2}} {
+		red := p.steps[0]
+		red.tallies = nil
+		for i, name := range names {
+			red.tallies = append(red.tallies, &runner.Tally{
+				Job:  runner.Job{Scenario: testbin.Scenario{Name: name, Test: name}},
+				Sums: runner.Sums{First: &runner.Failure{Check: "c", Events: events[i]}}})
+		}
+		named, test := p.explaining(red)
+		require.Equal(t, want, named.Number)
+		require.Equal(t, names[want-1], test)
+	}
 }
 
 func TestPartThatDidNotRunIsNotGreen(t *testing.T) {
