@@ -31,23 +31,28 @@ func Unattempted(lab, dir string) (parts, stubs []contract.Part) {
 		files = append(files, parse(sources(name))...)
 		return nil
 	})
-	if snapshotIsStub(files) {
+	parts = unattempted(lab, files)
+	switch found, stub := snapshotEncoder(files); {
+	case stub:
 		stubs = append(stubs, contract.Snapshots)
+	case found: // an attempt, even if nobody calls it
+		parts = slices.DeleteFunc(parts,
+			func(part contract.Part) bool { return part == contract.Snapshots })
 	}
-	return unattempted(lab, files), stubs
+	return parts, stubs
 }
 
-// snapshotIsStub reports whether a service has a method Snapshot that only returns nil, as in its
-// skeleton, and no other. The library's rsm saves such a snapshot with a header.
-func snapshotIsStub(files []*ast.File) bool {
+// snapshotEncoder reports whether a service has exactly one method Snapshot, and whether that only
+// returns nil, as in its skeleton. The library's rsm saves such a snapshot with a header.
+func snapshotEncoder(files []*ast.File) (found, stub bool) {
 	encoders := newIndex(files).methods("Snapshot", func(f *ast.FuncType) bool {
 		return f.Params.NumFields() == 0 && f.Results.NumFields() == 1
 	})
 	if len(encoders) != 1 || encoders[0].Body == nil || len(encoders[0].Body.List) != 1 {
-		return false
+		return len(encoders) == 1, false
 	}
 	r, ok := encoders[0].Body.List[0].(*ast.ReturnStmt)
-	return ok && len(r.Results) == 1 && types.ExprString(r.Results[0]) == "nil"
+	return true, ok && len(r.Results) == 1 && types.ExprString(r.Results[0]) == "nil"
 }
 
 // unattempted is [Unattempted] for the files of all packages that a lab is built from.

@@ -5,6 +5,8 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -90,6 +92,18 @@ func TestSnapshotOfTheSkeletonIsAStub(t *testing.T) {
 		"return nil": true, "return encode(kv.data)": false, "e.Encode(kv.data); return nil": false,
 	} {
 		code := parseTexts(t, "package kv\nfunc (kv *KV) Snapshot() []byte { "+body+" }")
-		require.Equal(t, want, snapshotIsStub(code.files), body)
+		_, stub := snapshotEncoder(code.files)
+		require.Equal(t, want, stub, body)
+	}
+}
+
+// A store that passes -1 to the library's rsm has a bug: its snapshots are not unwritten.
+func TestSnapshotThatNobodyCallsIsAnAttempt(t *testing.T) {
+	for body, attempt := range map[string]bool{"return nil": false, "return kv.encode()": true} {
+		dir := t.TempDir()
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "server.go"),
+			[]byte("package kv\nfunc (kv *KV) Snapshot() []byte { "+body+" }"), 0o644))
+		parts, _ := Unattempted("kvraft", dir)
+		require.Equal(t, attempt, len(parts) == 0, body)
 	}
 }
