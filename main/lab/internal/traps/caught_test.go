@@ -28,10 +28,7 @@ func TestCaught(t *testing.T) {
 			}
 			entries := slices.DeleteFunc(slices.Clone(l.entries),
 				func(e *entry) bool { return !e.hasPatch() })
-			if len(entries) > 0 {
-				tryPatches(t, lab, l, entries)
-			}
-			l.skipIfUnfinished(t)
+			tryPatches(t, lab, l, entries)
 		})
 	}
 }
@@ -71,8 +68,13 @@ func tryPatches(t *testing.T, lab string, l *list, entries []*entry) {
 				t.Fatalf("%s: the patch must lead to %v\nnext: %v; read: %v\n%s", at, want,
 					got.next, got.about, describe(reds...))
 			}
-			t.Logf("%v: %s", got.next, describe(reds...))
+			t.Logf("%s: %v: %s", at, got.next, describe(reds...))
 			red := reds[0]
+			if check := e.fields["check"]; check != "" {
+				red = breaking(t, check, reds, plan(patched[i], want),
+					func(job int) bool { return leads[job].reaches(want) })
+				require.NotNil(t, red, "%s: no test of %v fails the check %q", at, want, check)
+			}
 			requireInnocent(t, unpatched, red)
 			for _, c := range e.claims {
 				for _, name := range testName.FindAllString(a.traps[c], -1) {
@@ -88,14 +90,37 @@ func tryPatches(t *testing.T, lab string, l *list, entries []*entry) {
 var failFast = runner.Options{FailFast: true}
 
 // howToStop returns how to run as little as it takes to see whether a run leads to a step. The
-// first failure decides, unless a whole part runs tests that this later step explains.
+// first failure decides, unless a whole part runs tests that this later step explains. Then all
+// failures of that part count, since the most telling one is explained.
 func howToStop(leads []lead, step place) (opt runner.Options, decides func(job int) bool) {
 	explained := func(l lead) bool { return l.next != step && l.about == step }
 	if !slices.ContainsFunc(leads, explained) {
 		return failFast, anyJob
 	}
-	return runner.Options{MaxFailures: 1},
-		func(job int) bool { return !*allSeeds && leads[job].reaches(step) }
+	return runner.Options{MaxFailures: 1}, func(job int) bool { return leads[job].next == step }
+}
+
+// breaking returns a tally whose first failure is of a check, nil if there is none. If reds have
+// no such failure, it runs all seeds of the plan's jobs that count.
+func breaking(t *testing.T, check string, reds []*runner.Tally, plan []runner.Job,
+	counts func(job int) bool) *runner.Tally {
+	among := func(tallies []*runner.Tally) *runner.Tally {
+		for _, f := range runner.MostTelling(tallies) {
+			if f.Rule() == check {
+				return &runner.Tally{Job: f.Tally.Job, Sums: runner.Sums{First: f.Failure}}
+			}
+		}
+		return nil
+	}
+	found := among(reds)
+	for i := 0; found == nil && i < len(plan); i++ {
+		if counts(i) {
+			tallies, err := runner.Run(t.Context(), plan[i:i+1], runner.Options{})
+			require.NoError(t, err)
+			found = among(tallies)
+		}
+	}
+	return found
 }
 
 var testName = regexp.MustCompile(`\bTest[A-Z]\w*`)

@@ -39,6 +39,7 @@ type assignment struct {
 	claims []claim
 	traps  map[claim]string // the text of each
 	steps  map[place]string // likewise
+	blocks map[claim]string // the paragraph, list or table of each sentence
 }
 
 // labs returns the labs that have an assignment of their own.
@@ -66,7 +67,8 @@ var (
 )
 
 func parseAssignment(markdown string) *assignment {
-	a := &assignment{traps: map[claim]string{}, steps: map[place]string{}}
+	a := &assignment{traps: map[claim]string{}, steps: map[place]string{},
+		blocks: map[claim]string{}}
 	var at place
 	var section, title, trap string
 	add := func(text string) claim {
@@ -88,7 +90,7 @@ func parseAssignment(markdown string) *assignment {
 			section = strings.TrimLeft(text, "# ")
 		case section == "The contract":
 			for _, sentence := range sentencesOf(b) {
-				add(sentence)
+				a.blocks[add(sentence)] = text
 			}
 		case section == "Steps":
 			if strings.HasPrefix(text, "#### ") {

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// admission is what the text of a trap without a patch must say.
+// admission is what the text must say of a claim that is uncaught.
 const admission = "tests can't catch"
 
 // Each trap and each sentence of a contract has a patch of one line, or a reason why it has none.
@@ -21,7 +21,6 @@ func TestCovered(t *testing.T) {
 			for _, err := range problems(readAssignment(t, lab), l, readSolution(t, l.solution)) {
 				t.Errorf("%s: %v", listFile(lab), err)
 			}
-			l.skipIfUnfinished(t)
 		})
 	}
 }
@@ -52,13 +51,13 @@ func problems(a *assignment, l *list, s *solution) (all []error) {
 
 func checkForm(e *entry) error {
 	answers := 0
-	for _, key := range []string{"mutant", "-", "no rule", "uncaught", "todo"} {
+	for _, key := range []string{"mutant", "-", "no rule", "uncaught"} {
 		if e.fields[key] != "" {
 			answers++
 		}
 	}
 	if answers != 1 || e.has("-") != e.has("+") {
-		return errors.New("an entry needs one of: mutant, - and +, no rule, uncaught, todo")
+		return errors.New("an entry needs one of: mutant, - and +, no rule, uncaught")
 	}
 	return nil
 }
@@ -72,6 +71,8 @@ func checkClaim(a *assignment, e *entry, c claim) error {
 		return errors.New("a trap needs a patch, or is uncaught")
 	case isTrap && e.has("uncaught") != strings.Contains(text, admission):
 		return fmt.Errorf("a trap says that the %s it if, and only if, it is uncaught", admission)
+	case e.has("uncaught") && !strings.Contains(a.blocks[c], admission) && !isTrap:
+		return fmt.Errorf("the text beside %q must say that the %s a breach", c.text, admission)
 	}
 	return nil
 }
@@ -102,7 +103,7 @@ The tests call ` + "`c.Add(1). Get()`" + `. It takes 0.5 s.
 | Get | the sum. No more. |
 
 - A count never
-  shrinks. It begins at 0.
+  shrinks. It begins at 0. The tests can't catch that.
 
 ### Steps
 
@@ -129,9 +130,10 @@ The count shrinks.
 
 > The tests call ` + "`c.Add(1). Get()`" + `.
 > It takes 0.5 s.
+> The tests can't catch that.
+> | Get | the sum. No more. |
 no rule: it describes the tests
 
-> | Get | the sum. No more. |
 > It begins at 0.
 uncaught: no test reads the count
 
@@ -164,6 +166,7 @@ func TestChangesNeedAnEntry(t *testing.T) {
 		{"no rule: it describes the tests", "no rule:", "an entry needs one of"},
 		{"step: A 1 \"Add to the count\"\nin: C.Add\n- c.n += n\n+ c.n -= n", "uncaught: hard",
 			admission},
+		{"The tests can't catch that.", "Mind that.", `beside "It begins at 0." must say`},
 		{`A 1 "Add to the count"`, `B 1 "Add again"`, "too late"},
 		{`"Add to the count"`, `"Subtract"`, "does not say"},
 		{"in: C.Add", "in: Add", "must occur once, not 2 times"},

@@ -31,7 +31,7 @@ type entry struct {
 }
 
 // keys are those of an entry's fields.
-var keys = []string{"step", "mutant", "in", "import", "-", "+", "no rule", "uncaught", "todo"}
+var keys = []string{"step", "check", "mutant", "in", "import", "-", "+", "no rule", "uncaught"}
 
 func listFile(lab string) string { return filepath.Join("testdata", lab+".txt") }
 
@@ -114,17 +114,4 @@ var word = regexp.MustCompile(`\w+`)
 func (e *entry) name() string {
 	words := word.FindAllString(e.claims[0].text, 7)
 	return e.claims[0].part + "/" + strings.Join(words, "_")
-}
-
-// skipIfUnfinished keeps the test of a lab from passing while claims are left to do.
-func (l *list) skipIfUnfinished(t *testing.T) {
-	left := 0
-	for _, e := range l.entries {
-		if e.has("todo") {
-			left += len(e.claims)
-		}
-	}
-	if left > 0 {
-		t.Skipf("not covered: %d traps and sentences have no patch yet", left)
-	}
 }

@@ -182,7 +182,7 @@ func (m module) leadOf(t *testing.T, failing int) lead {
 	for i, job := range plan {
 		result := runner.Part{From: 1, Sums: runner.Sums{Done: job.Seeds}}
 		if i == failing {
-			result.Failed = 1
+			result.Failed, result.First = 1, &runner.Failure{Seed: 1, Check: "any"}
 		}
 		plan[i].Before = []runner.Part{result}
 	}
