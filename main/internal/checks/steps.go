@@ -47,12 +47,12 @@ var long = inParts([]step{
 	race("cli", 1960, "./main/lab/internal/cli", "").
 		split("^Test[ABD-F]", "^TestC", "^Test[G-M]", "^Test[N-Q]", "^TestR", "^TestS"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli ./main/lab/internal/traps"),
-	command("traps", 2100, longTier+"make race PKG='./main/lab/internal/traps'",
+	command("traps", 1800, longTier+"make race PKG='./main/lab/internal/traps'",
 		"main/lab/internal/traps", "main/lab/internal/steps", "README.md.txt", "raft/rafttest",
 		"kvraft/kvtest", "shardctrler/ctrltest", "shardkv/shardtest", "mr/mrtest", "pow/powtest",
 		"main/6.5840").
-		split("TestCaught/^raft", "TestCaught/^pow", "TestCaught/^kvraft", "TestCaught/^shardkv1",
-			"TestCaught/^(kvsrv|lock|mr|rsm|shardctrler)"),
+		split("TestCaught/^raft/^2D", "TestCaught/^pow", "TestCaught/^kvraft",
+			"TestCaught/^shardkv1", `TestCaught/^(kvsrv|lock|mr|rsm|shardctrler|shardkv)\b`),
 	race("commands", 170, "./main/...", "./main/agreement/... ./main/lab/..."),
 	command("race-today", 810, longTier+"make today TESTFLAGS=-race", "main/6.5840").
 		split("^Test[A-M]", "^Test[N-P]"),
