@@ -261,3 +261,17 @@ func TestDoOnAClosedNodeDoesNotWaitForTheLastBatch(t *testing.T) {
 		require.False(t, n.Wait(nil))
 	})
 }
+
+func TestAlarmIsUpToDateWhenABatchEnds(t *testing.T) {
+	h := &watched{machine: machine{pace: 1}}
+	l := New[int](h)
+	defer l.Close()
+	for _, deadline := range []time.Duration{time.Hour, Never, 2 * time.Hour, time.Hour} {
+		l.turn = func(time.Duration, []int) (time.Duration, bool) { return deadline, true }
+		l.handle(0)
+		_, due, ok := h.Set()
+		if require.Equal(t, deadline != Never, ok); ok {
+			require.Equal(t, deadline, due.Sub(l.clock.start))
+		}
+	}
+}
