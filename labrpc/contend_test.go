@@ -217,3 +217,23 @@ func TestContendedOutboxWakesTheEngineOrKeepsItAwake(t *testing.T) {
 		require.Equal(t, len(o.step.sent) > 0, o.filled)
 	})
 }
+
+// Cleanup finds calls through the network's list of ends.
+func TestContendedHangupLeavesNoCallThatCleanupCannotFind(t *testing.T) {
+	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
+		e := n.Dial("a", "b")
+		c := newCall(e, "", 1, new(int))
+		c.ready = make(chan struct{}, 1)
+		contend(&e.mu, func() { e.enlist(c) }, func() {
+			n.mu.Lock() // all of Hangup, while the call waits for e.mu
+			defer n.mu.Unlock()
+			e.mu.Lock()
+			defer e.mu.Unlock()
+			if e.deleted.Store(true); e.open == nil {
+				delete(n.ends, e)
+			}
+		})
+		n.Cleanup()
+		require.Len(t, c.ready, 1)
+	})
+}

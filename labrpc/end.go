@@ -156,12 +156,14 @@ func (e *ClientEnd) Begin(svcMeth string, args, reply any, done func(error)) {
 // enlist adds a call to the list of pending calls. It reports false if the network is closed.
 func (e *ClientEnd) enlist(c *call) bool {
 	n := e.net
-	if e.deleted.Load() { // the network may have forgotten it
+	e.mu.Lock()
+	if e.deleted.Load() { // the network may have forgotten it; otherwise Hangup will see the call
+		e.mu.Unlock()
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		n.ends[e] = struct{}{}
+		e.mu.Lock()
 	}
-	e.mu.Lock()
 	defer e.mu.Unlock()
 	if n.closed.Load() { // if it is closed later, Cleanup will find the call
 		return false
