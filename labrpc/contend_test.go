@@ -59,7 +59,7 @@ func TestContendedCallEndsOnce(t *testing.T) {
 }
 
 func TestContendedLinkSendsOneMessageAtATime(t *testing.T) {
-	var l link
+	l := link{starts: []instant{0}} // the first to send finds that this message has left the queue
 	var left [3]instant
 	send := func(i int) func() {
 		return func() { left[i], _ = l.transmit(&Conditions{Bandwidth: 1, Queue: 1}, 0, 1) }

@@ -1,6 +1,7 @@
 package labrpc
 
 import (
+	"runtime"
 	"testing"
 	"time"
 
@@ -70,7 +71,7 @@ func TestFailureOfACallIsScheduledOnceAndOnlyWhileItIsPending(t *testing.T) {
 			c.ready = make(chan struct{}, 1)
 			c.setRoute()
 			require.True(t, c.end.enlist(c) && c.begin(s))
-			for _, cause := range []string{first, second} {
+			for _, cause := range []string{first, second, "cancel"} {
 				causes[cause](n, c)
 				require.Len(t, n.scheduler.heap.entries, map[bool]int{true: 1}[first != ends],
 					"%s, then %s", first, second)
@@ -112,4 +113,17 @@ func TestPanicOfACallbackGoesOnIfNobodyTakesIt(t *testing.T) {
 		defer stalled(t).rescue()
 		panic("ouch")
 	})
+}
+
+func TestMessageHasBeenCountedWhenItsSenderReturns(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // so that no other goroutine catches up
+	n := stalled(t)
+	n.SetDefault(Conditions{Hold: true})
+	e := n.Dial("a", "b")
+	for i := 1; i < 10; i++ {
+		e.Go("inbox.Add", 1, new(int), func(error) {})
+		e.Send("inbox.Tell", 1)
+		require.Equal(t, []int{i, i, 4 * i},
+			[]int{n.GetTotalCount(), n.GetSendCount(), int(n.GetTotalBytes())})
+	}
 }

@@ -275,3 +275,16 @@ func TestAlarmIsUpToDateWhenABatchEnds(t *testing.T) {
 		}
 	}
 }
+
+// slowWatcher takes a second to look at an alarm.
+type slowWatcher struct{ machine }
+
+func (*slowWatcher) WatchAlarm(Alarm) { time.Sleep(time.Second) }
+
+func TestHostHasTheAlarmWhenNewReturns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		start := time.Now()
+		New[int](new(slowWatcher))
+		require.Equal(t, time.Second, time.Since(start))
+	})
+}

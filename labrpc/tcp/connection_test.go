@@ -350,4 +350,6 @@ func TestConnectionThatBreaksAfterItsHandshakeKeepsNoSlot(t *testing.T) {
 func TestListenRefusesAPortThatCannotExist(t *testing.T) {
 	_, err := Security{}.Listen("127.0.0.1:65536")
 	require.ErrorContains(t, err, "invalid port")
+	_, err = Security{}.Listen(":65536")
+	require.ErrorIs(t, err, ErrExposed, "the host is checked before the address is resolved")
 }
