@@ -35,7 +35,7 @@ func Unattempted(lab, dir string) (parts, stubs []contract.Part) {
 	switch found, stub := snapshotEncoder(files); {
 	case stub:
 		stubs = append(stubs, contract.Snapshots)
-	case found: // an attempt, even if nobody calls it
+	case found && lab != "raft": // an attempt, even if nobody calls it
 		parts = slices.DeleteFunc(parts,
 			func(part contract.Part) bool { return part == contract.Snapshots })
 	}

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 func parseTexts(t *testing.T, texts ...string) *source {
@@ -105,5 +107,7 @@ func TestSnapshotThatNobodyCallsIsAnAttempt(t *testing.T) {
 			[]byte("package kv\nfunc (kv *KV) Snapshot() []byte { "+body+" }"), 0o644))
 		parts, _ := Unattempted("kvraft", dir)
 		require.Equal(t, attempt, len(parts) == 0, body)
+		parts, _ = Unattempted("raft", dir)
+		require.Contains(t, parts, contract.Snapshots, "Raft's Snapshot is another method")
 	}
 }
