@@ -44,8 +44,8 @@ func (r *seedRun) headlines(ctx context.Context, c lastrun.Changes) report.Chang
 	changes := report.Changes{Fixed: inWords(c.Fixed), Gone: inWords(c.Gone),
 		Still: inWords(c.Still), New: inWords(c.New)}
 	for _, d := range c.Doubts {
-		changes.Doubts = append(changes.Doubts,
-			report.Doubt{Headline: headline(d.Rule), Seeds: d.Seeds, Before: d.Before})
+		changes.Doubts = append(changes.Doubts, report.Doubt{Seeds: d.Seeds, Before: d.Before,
+			Headline: headline(d.Rule) + " (" + d.Scenario + ")"})
 	}
 	for _, found := range c.Relapses {
 		changes.Relapses = append(changes.Relapses,

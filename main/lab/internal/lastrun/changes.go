@@ -165,7 +165,7 @@ func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule,
 		case ctx.Err() != nil:
 			return
 		case found != nil:
-			before.Late = cmp.Or(found.Seed, before.Late)
+			before.Late, before.Masked = cmp.Or(found.Seed, before.Late), false
 			o.Seen[rule.Check] = before
 			c.Relapses = appendNew(c.Relapses, *found)
 			return
@@ -176,7 +176,7 @@ func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule,
 		case enough:
 			delete(o.Broken, rule.Check)
 		default:
-			doubt = cmp.Or(doubt, &Doubt{rule, seeds, before})
+			doubt = cmp.Or(doubt, &Doubt{rule, seeds, before, t.Job.Scenario.Name})
 		}
 	}
 	switch {

@@ -28,7 +28,7 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 		return Compare(t.Context(), tallies, &Recheck{})
 	}
 	doubt := func(check string) []Doubt {
-		return []Doubt{{Rule{Check: check}, 3, Sighting{Seed: 3, Failed: 1, Of: 3}}}
+		return []Doubt{{Rule{Check: check}, 3, Sighting{Seed: 3, Failed: 1, Of: 3}, ""}}
 	}
 	rule := func(check string) []Rule { return []Rule{{Check: check}} }
 
@@ -138,7 +138,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		require.Len(t, run(1, 5, time.Minute, 600).Relapses, 1, "after a change of a timer")
 		require.Len(t, run(1, 5, 0, 600).Relapses, 1, "with no time for a search")
 		require.Equal(t, Changes{Doubts: []Doubt{{rule, 5,
-			Sighting{Seed: 130, Failed: 1, Of: 1, Late: 600}}}}, run(1, 5, 0))
+			Sighting{Seed: 130, Failed: 1, Of: 1, Late: 600}, test}}}, run(1, 5, 0))
 	})
 	t.Run("a frequent bug in late seeds", func(t *testing.T) {
 		begin(t)
@@ -149,8 +149,8 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		begin(t)
 		run(1, 10, 0, 2, 8)
 		run(2, 1, 0, 2, 8) // which keeps the counts of the larger run
-		require.Equal(t, Changes{Doubts: []Doubt{{rule, 10, Sighting{Seed: 2, Failed: 2, Of: 10}}}},
-			run(1, 10, 0))
+		require.Equal(t, Changes{Doubts: []Doubt{{rule, 10,
+			Sighting{Seed: 2, Failed: 2, Of: 10}, test}}}, run(1, 10, 0))
 	})
 }
 
@@ -214,6 +214,6 @@ func TestCaseThatWasNotReplayedIsNoEvidence(t *testing.T) {
 		c := run(early(passed("A")), passed("A"))
 		require.Empty(t, c.Fixed)
 		require.Equal(t, []Doubt{{Rule{Check: "rule"}, 5,
-			Sighting{Seed: 1, Failed: 5, Of: 5, Case: lost}}}, c.Doubts)
+			Sighting{Seed: 1, Failed: 5, Of: 5, Case: lost}, ""}}, c.Doubts)
 	})
 }

@@ -37,8 +37,9 @@ func (s Sighting) took() int64 {
 // A Doubt is a rule that holds now, but in too few runs to call it fixed.
 type Doubt struct {
 	Rule
-	Seeds  int // that pass now
-	Before Sighting
+	Seeds    int // that pass now
+	Before   Sighting
+	Scenario string // that these counts are of
 }
 
 // A Relapse is a failure that the run itself has missed, and a [Recheck] has found.
