@@ -14,7 +14,8 @@ import (
 )
 
 func TestCertificateIsValidForItsRoleItsHostsAndTenYears(t *testing.T) {
-	t.Setenv("GODEBUG", "x509keypairleaf=0")                      // package tls then leaves Leaf nil
+	// With this setting, package tls leaves Leaf nil.
+	t.Setenv("GODEBUG", "x509keypairleaf=0")
 	dir, hosts := t.TempDir(), []string{"*.invalid", "192.0.2.1"} // only compared
 	require.NoError(t, MakeCerts(dir, Holder{Caller{"p", true}, hosts},
 		Holder{Caller{"c", false}, hosts}))

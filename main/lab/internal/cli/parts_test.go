@@ -60,7 +60,8 @@ func TestReferencePassesAnEarlyPart(t *testing.T) {
 	out, _ := onCode(t, command.Success, "", "run", "raft/TestLateMessages", "-without=log")
 	require.Regexp(t, `\nincomplete: .*; -without log;`, out)
 	result := filepath.Join(t.TempDir(), "result")
-	onCode(t, command.Success, "", "run", "raft/TestLateMessages", "-without=log", "-result", result)
+	onCode(t, command.Success, "", "run", "raft/TestLateMessages", "-without=log",
+		"-result", result)
 	out, _ = lab(t, command.Success, "merge", result)
 	require.Regexp(t, `\nincomplete: .*; -without log;`, out)
 	_, errOut := onCode(t, command.CannotRun, "", "run", "raft/TestBasicAgree2B", "-without=log")

@@ -39,7 +39,7 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 			tally("D", 2, ""),   // without the seed that failed
 			tally("E", 4, "e"))) // in a seed that has never run
 	require.Equal(t, Changes{Fixed: rule("d")}, run(tally("A", 3, ""), tally("D", 15, "")))
-	require.Equal(t, Changes{Still: rule("x")}, run(tally("B", 3, "x")), "that b is gone is no news")
+	require.Equal(t, Changes{Still: rule("x")}, run(tally("B", 3, "x")), "b was said to be gone")
 	require.Equal(t, Changes{Fixed: []Rule{{Check: "b"}, {Check: "x"}}}, run(tally("B", 15, "")))
 
 	run(tally("Y", 1, "y"))

@@ -96,7 +96,7 @@ func (r *Recheck) look(ctx context.Context, t *runner.Tally, rule Rule, before S
 	return nil, seeds, passed && seeds >= need
 }
 
-// run runs further seeds of a tally's scenario until one fails, within a CPU time unless that is 0.
+// run runs seeds of a tally's scenario until one fails, within a CPU time unless that is 0.
 func (r *Recheck) run(ctx context.Context, t *runner.Tally, first int64, seeds int,
 	limit time.Duration) (*runner.Tally, *Relapse) {
 	job := runner.Job{Binary: t.Job.Binary, Scenario: t.Job.Scenario, First: first, Seeds: seeds}
