@@ -206,7 +206,7 @@ func TestTimerIsResetOnlyForAnEarlierTime(t *testing.T) {
 // A float64 has no room for the nanoseconds of a year.
 func TestAccurateClockIsExactHoweverLongItRuns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const long = 1<<58 + 1
+		const long = time.Duration(1<<58 + 1)
 		c := newClock(Real)
 		require.EqualValues(t, long, c.when(long))
 		time.Sleep(long)
