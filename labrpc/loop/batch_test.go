@@ -230,7 +230,7 @@ func TestClockIsMonotonicWhereverItCanBe(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { require.True(t, newClock(Real).wall) })
 }
 
-// With one processor, the senders run only if whoever handles the batch yields to them.
+// With one processor, the senders run only if the goroutine handling the batch yields.
 func TestSendersThatAreReadyJoinABatch(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for _, post := range []func(*Loop[int], int) bool{(*Loop[int]).Post, (*Loop[int]).PostAndRun} {

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A file can't be created if its path is too long, whoever runs the test.
+// A file can't be created if its path is too long, even by root.
 func TestMakeCertsReportsEachFileThatItCannotCreate(t *testing.T) {
 	const longest = 4095
 	for room, file := range map[int]string{-1: "mkdir", 1: "ca-key.pem", 12: "longer-key.pem"} {

@@ -13,7 +13,7 @@ import (
 )
 
 // contend runs the functions at once, after keeping them waiting for so long that mu turns fair.
-// Whoever unlocks mu in the middle of a critical section then most likely lets the others in. The
+// A function that unlocks mu within a critical section then most likely lets the others in. The
 // tests accept any order.
 func contend(mu *sync.Mutex, fs ...func()) {
 	var all sync.WaitGroup
