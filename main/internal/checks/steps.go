@@ -89,6 +89,9 @@ var long = inParts([]step{
 	mutants("-foreign", 200, "raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest",
 		"shardkv/shardtest", "mr/mrtest", "pow/powtest", "main/lab/internal/instrument",
 		"main/lab/internal/course/testdata/mapreduce"),
+	command("explained", 330, "make test PKG=./main/lab/internal/cli "+
+		"TESTFLAGS='-count=1 -run=TestExplained -explained'", "labrpc/labtest/internal/quote",
+		"main/lab/internal/evidence", "main/lab/internal/triage", "hints.txt"),
 
 	command("tiers", 150, "go test -count=1 -timeout 60m ./main/internal/checks -run=Tier -tiers",
 		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),

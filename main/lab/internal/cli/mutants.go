@@ -140,12 +140,7 @@ func (o *mutantsOptions) run(ctx context.Context, args []string, out screen.Scre
 			suite.Binary.Traces = os.DevNull
 		}
 		if asGoTest {
-			o.seeds = 1
-			for _, sc := range suite.Scenarios {
-				if !mutants.AboutStalls(sc) { // which go test skips
-					o.seeds = max(o.seeds, sc.Seeds)
-				}
-			}
+			o.seeds = seedsOfGoTest(suite)
 		}
 		report, err := testMutants(ctx, ws, suite, found, o.seeds, o.jobs, opt, o.quick || o.save)
 		if err != nil && ctx.Err() == nil {
@@ -180,6 +175,17 @@ func (o *mutantsOptions) run(ctx context.Context, args []string, out screen.Scre
 		return fmt.Errorf("mutants: no mutant matches -run %s", shell.Quote(o.pattern))
 	}
 	return nil
+}
+
+// seedsOfGoTest returns the most seeds that go test runs of any scenario of a suite.
+func seedsOfGoTest(o *workspace.Built) int {
+	seeds := 1
+	for _, sc := range o.Scenarios {
+		if !mutants.AboutStalls(sc) { // which go test skips
+			seeds = max(seeds, sc.Seeds)
+		}
+	}
+	return seeds
 }
 
 // matchingMutants returns the suite's mutants whose file or name matches.

@@ -17,7 +17,6 @@ import (
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/gotool"
-	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
@@ -114,11 +113,11 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 	}
 	defer ws.Close()
 	traces := filepath.Join(ws.Scratch, "traces")
-	b := all[0].Binary
-	if o.page != "" || o.hint.steps == hints.Steps || o.debug {
-		all[0].Binary.Flags = append(all[0].Binary.Flags, "-lab.trace="+traces)
+	b, err := binaryFor(ctx, ws, all[0], c, file)
+	if err != nil {
+		return err
 	}
-	result, outcome, err := replay(ctx, ws, all[0], c, file)
+	result, outcome, err := replay(ctx, b.Tracing(traces), c, file, ws.Out)
 	switch {
 	case err != nil:
 		return err
@@ -191,29 +190,32 @@ func checkPage(page, caseFile, code string) error {
 	return nil
 }
 
-// replay runs a case with the suite's implementation, or with the mutant that the case names.
-func replay(ctx context.Context, ws *workspace.Workspace, o *workspace.Built, c testbin.Case,
-	file string) (testbin.Result, testbin.Outcome, error) {
-	show := func() *progress.Meter {
-		return progress.Doing(ws.Out, ws.Out.Say("replaying %s", c.Case))
-	}
+// replay runs a case, and shows that it does.
+func replay(ctx context.Context, b testbin.Binary, c testbin.Case, file string,
+	out screen.Screen) (testbin.Result, testbin.Outcome, error) {
+	defer progress.Doing(out, out.Say("replaying %s", c.Case)).Stop()
+	return b.Replay(ctx, c.Test, file)
+}
+
+// binaryFor returns the test binary of a suite, or that of the mutant that a case names.
+func binaryFor(ctx context.Context, ws *workspace.Workspace, o *workspace.Built, c testbin.Case,
+	file string) (testbin.Binary, error) {
 	if c.Mutant == "" {
-		defer show().Stop()
-		return o.Binary.Replay(ctx, c.Test, file)
+		return o.Binary, nil
 	}
 	all, err := mutants.Load(o.Mutants())
 	if err != nil {
-		return testbin.Result{}, testbin.Outcome{}, err
+		return testbin.Binary{}, err
 	}
 	i := mutants.Index(all, c.Mutant)
 	if i < 0 {
-		return testbin.Result{}, testbin.Outcome{},
+		return testbin.Binary{},
 			fmt.Errorf("replay: %s: %s has no mutant %s any more", file, o.Name, c.Mutant)
 	}
 	fmt.Fprintf(ws.Out, "with the mutant %s, which breaks: %s\n", all[i].Name, all[i].Breaks)
-	defer show().Stop()
+	defer progress.Doing(ws.Out, ws.Out.Say("building")).Stop()
 	tester := o.Tester(ws)
-	return tester.Replay(ctx, all[i], c.Test, file)
+	return tester.Binary(ctx, all[i])
 }
 
 // whyNotReplayed returns the reason why a process did not run a case: the line of its output that

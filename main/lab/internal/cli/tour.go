@@ -218,9 +218,11 @@ func recordCase(ctx context.Context, ws *workspace.Workspace, recipe []byte,
 	if err != nil {
 		return nil, err
 	}
-	traced := *o
-	traced.Binary.Flags = append(slices.Clone(o.Binary.Flags), "-lab.trace="+dir)
-	result, outcome, err := replay(ctx, ws, &traced, c, file)
+	b, err := binaryFor(ctx, ws, o, c, file)
+	if err != nil {
+		return nil, err
+	}
+	result, outcome, err := replay(ctx, b.Tracing(dir), c, file, ws.Out)
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,8 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-var update = flag.Bool("update", false, "write the stories of today's runs into the tours")
+var update = flag.Bool("update", false,
+	"record today's runs: in the tours, or in testdata/explained")
 
 // TestTours runs the recipes of all tours. Each must end as its text says, and its story must be
 // the one in the text.

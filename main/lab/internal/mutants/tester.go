@@ -178,19 +178,13 @@ func (t *Tester) binary(ctx context.Context, m *Mutant, scratch string) (testbin
 	return b, t.Build(ctx, overlay, b.Path)
 }
 
-// Replay runs a case with a mutant.
-func (t *Tester) Replay(ctx context.Context, m *Mutant, test, file string) (testbin.Result,
-	testbin.Outcome, error) {
+// Binary returns the test binary of a mutant. It lasts as long as the reference's.
+func (t *Tester) Binary(ctx context.Context, m *Mutant) (testbin.Binary, error) {
 	scratch, err := os.MkdirTemp(t.Reference.Scratch, "mutant-")
 	if err != nil {
-		return testbin.Result{}, testbin.Outcome{}, err
+		return testbin.Binary{}, err
 	}
-	defer os.RemoveAll(scratch)
-	b, err := t.binary(ctx, m, scratch)
-	if err != nil {
-		return testbin.Result{}, testbin.Outcome{}, err
-	}
-	return b.Replay(ctx, test, file)
+	return t.binary(ctx, m, scratch)
 }
 
 // shrink shrinks the failure that killed a mutant. It checks that the shrunk case fails again, and

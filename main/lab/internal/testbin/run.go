@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -142,6 +143,12 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 		return o, fmt.Errorf("%s: %w", b.Package, o.Exit)
 	}
 	return o, nil
+}
+
+// Tracing returns the binary with the flag that records each run in a directory.
+func (b Binary) Tracing(dir string) Binary {
+	b.Flags = append(slices.Clone(b.Flags), "-lab.trace="+dir)
+	return b
 }
 
 // Command returns the shell command that runs one seed again, anywhere in the module.

@@ -82,7 +82,7 @@ func addsLine(q contract.Quote, others []contract.Quote) bool {
 // It reports whether the history is the same.
 func record(ctx context.Context, b testbin.Binary, f runner.FailedSeed, dir string) (
 	res testbin.Result, same bool) {
-	b.Flags = append(slices.Clone(b.Flags), "-lab.trace="+dir)
+	b = b.Tracing(dir)
 	test := f.Tally.Job.Scenario.Test
 	if f.Shrunk != nil {
 		res, _, err := b.Replay(ctx, test, f.Shrunk.File)
