@@ -95,7 +95,9 @@ func (c *Catalog) add(packages []gotool.Package, module, within string,
 		from, ok := runs(p, conformance)
 		_, isSuite := conformance[p.ImportPath]
 		switch {
-		case !ok || strings.Contains(p.ImportPath, "/internal/"): // the helpers of a command
+		case !ok:
+		case strings.Contains(p.ImportPath, "/internal/") && !newSuite("", p).hasMutants():
+			// It is the helper of a command, and no implementation.
 		case isSuite && path.Dir(from.ImportPath) == p.ImportPath: // its tests use a part of it
 		case path.Dir(from.ImportPath) == p.ImportPath:
 			s := newSuite(name(strings.TrimPrefix(p.ImportPath, module+"/")), p)
@@ -120,11 +122,16 @@ func (c *Catalog) add(packages []gotool.Package, module, within string,
 // Foreign lists the packages that have mutants of another implementation than a lab's own.
 func (c *Catalog) Foreign() (all []Suite) {
 	for _, s := range c.Also {
-		if info, err := os.Stat(s.Mutants()); err == nil && info.IsDir() {
+		if s.hasMutants() {
 			all = append(all, s)
 		}
 	}
 	return all
+}
+
+func (s Suite) hasMutants() bool {
+	info, err := os.Stat(s.Mutants())
+	return err == nil && info.IsDir()
 }
 
 // runs returns the conformance suite that the tests of p import: the package's own, if it has one,
