@@ -25,6 +25,7 @@ import (
 	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/testbin"
 	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/zh"
 )
 
 // gradeOptions are the flags of lab grade.
@@ -249,7 +250,7 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 			"has another name now; don't hand it out\n", folder)
 	}
 	if o.gradescope != "" {
-		results := gradescope.ResultsOf(book, o.terms.visibility)
+		results := gradescope.ResultsOf(book, o.terms.visibility, zh.For(o.terms.hints.lang))
 		err = errors.Join(err, atomicfile.Replace(o.gradescope, results.Write))
 	}
 	for _, m := range book.Missing {

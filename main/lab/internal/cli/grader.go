@@ -97,7 +97,7 @@ func (host *gradeHost) Watch(parts []string, plan []runner.Job, opt *runner.Opti
 	host.watch.Store(w)
 }
 
-func (host *gradeHost) Explain(ctx context.Context, f runner.FailedSeed) {
+func (host *gradeHost) Explain(ctx context.Context, f runner.FailedSeed, kept *grade.Failure) {
 	host.failure.Store(&f)
 	defer host.failure.Store(nil)
 	if f.Class != runner.Late { // a rerun would exceed the time limit again
@@ -112,11 +112,5 @@ func (host *gradeHost) Explain(ctx context.Context, f runner.FailedSeed) {
 		triage.Confirm(ctx, f)
 	}
 	host.hints.AddHints(ctx, f.Tally.Job.Scenario, f.Failure)
-	out := host.reader
-	text := report.Whole(out, f.Failure)
-	if f.Shrunk == nil && report.Rows(text) > grader.MostLines { // a shrunk story is short
-		text, _ = report.Brief(out, f.Failure, grader.MostLines)
-		text = f.Report().Title.In(out.Words) + "\n" + text
-	}
-	f.Text = strings.TrimRight(text+report.Notes(out, f.Failure), "\n")
+	kept.SetReport(report.ForGrade(host.reader, f.Failure, grader.MostLines), host.reader.Words)
 }

@@ -66,7 +66,7 @@ func TestEarlierExportsInTheClassAreReplaced(t *testing.T) {
 				Reports: []*grade.Report{{Submission: "ann", Lab: "raft", Of: 1}}}
 			o.exports.assign(&book)
 			require.NoError(t, o.exports.write(book, io.Discard))
-			require.NoError(t, atomicfile.Replace("e", gradescope.ResultsOf(book, "").Write))
+			require.NoError(t, atomicfile.Replace("e", gradescope.ResultsOf(book, "", nil).Write))
 			require.NoError(t, o.checkFiles())
 
 			require.NoError(t, os.WriteFile("d", []byte("My name is Ann."), 0o644))

@@ -47,7 +47,7 @@ func (r *Report) Print(out screen.Screen) {
 			style = screen.Bad
 		}
 		t.Row(p.Title(), table.Cell{Text: Number(p.Points), Style: style}, Number(p.Of),
-			fmt.Sprintf("%d/%d", passed, tests), seeds, p.what(out))
+			fmt.Sprintf("%d/%d", passed, tests), seeds, p.About(out))
 	}
 	t.Row(table.Cell{Text: out.Say("all"), Style: screen.Bold}, Number(r.Points), Number(r.Of))
 	t.Print(out)
@@ -68,8 +68,8 @@ func (r *Report) Print(out screen.Screen) {
 	}
 }
 
-// what describes the part. A teacher's own description stays as it is.
-func (p *PartReport) what(out screen.Screen) string {
+// About describes the part. A teacher's own description stays as it is.
+func (p *PartReport) About(out screen.Screen) string {
 	if what, ok := strings.CutSuffix(p.What, notThisYear); ok {
 		return out.Say("%s"+notThisYear, out.Words.Of(what))
 	}
@@ -115,19 +115,8 @@ func (p *PartReport) PrintLost(out screen.Screen) {
 	for _, why := range how {
 		fmt.Fprintln(out, " ", out.Say("%s: %s", why, strings.Join(names[why], ", ")))
 	}
-	if f := p.Failure; f != nil {
-		var spelled []string
-		for _, command := range f.Commands {
-			spelled = append(spelled, command, out.Pasteable(command))
-		}
-		fmt.Fprintln(out, strings.NewReplacer(spelled...).Replace(strings.TrimSpace(f.Text)))
-		// The text of real processes has neither, nor has every text of an earlier release.
-		if !strings.Contains(f.Text, f.Again) {
-			fmt.Fprint(out, out.Command(contract.AgainField, f.Again))
-		}
-		if !strings.Contains(f.Text, f.Page) {
-			fmt.Fprint(out, out.Field(contract.PageField, f.Page))
-		}
+	if p.Failure != nil {
+		p.Failure.print(out)
 	}
 }
 

@@ -110,19 +110,6 @@ const PastDeadline = "not finished when the time for grading was over"
 // notThisYear follows the description of a part that has no tests in the year of the code.
 const notThisYear = " (not in this year's labs)"
 
-// Failure is a run that failed.
-type Failure struct {
-	Test  string         `json:"test"`
-	Seed  int64          `json:"seed"`
-	Class contract.Class `json:"class"`
-	Check string         `json:"check,omitempty"`
-	Text  string         `json:"text"`           // the whole report
-	Again string         `json:"again"`          // the command that runs it again
-	Page  string         `json:"page,omitempty"` // the file that shows it
-
-	Commands []string `json:"commands,omitempty"` // in Text, to be spelled as lab was started
-}
-
 // Score returns the report of a submission. failures are by part.
 func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]*Failure) *Report {
 	r := &Report{Submission: submission, Lab: lab}
@@ -181,13 +168,7 @@ func (r Report) Rewritten(change func(string) string) *Report {
 			p.Tests[j].Again, p.Tests[j].Why = change(t.Again), change(t.Why)
 		}
 		if p.Failure != nil {
-			f := *p.Failure
-			f.Text, f.Again, f.Page = change(f.Text), change(f.Again), change(f.Page)
-			f.Commands = slices.Clone(f.Commands)
-			for j, command := range f.Commands {
-				f.Commands[j] = change(command)
-			}
-			p.Failure = &f
+			p.Failure = p.Failure.rewritten(change)
 		}
 	}
 	return &r

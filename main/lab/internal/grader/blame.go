@@ -1,6 +1,7 @@
 package grader
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/handin"
@@ -19,9 +21,12 @@ import (
 )
 
 // A problem is a student's mistake that keeps all tests from running. It earns zero points.
-type problem string
+type problem struct{ why contract.Message }
 
-func (p problem) Error() string { return string(p) }
+func problemf(format string, args ...any) problem { return problem{contract.Say(format, args...)} }
+
+func (p problem) Error() string             { return p.why.String() }
+func (p problem) Message() contract.Message { return p.why }
 
 // What processes print when the machine fails them, and the go command when a download does.
 var (
@@ -52,7 +57,7 @@ func (a *attempt) blame(err error, dir string) error {
 		return a.blameBuild(broken.Output, dir)
 	}
 	if other, ok := errors.AsType[course.APIError](err); ok {
-		return problem("it does not build\n" + other.Error())
+		return problemf("it does not build\n%s", other.Error())
 	}
 	_, syntax := errors.AsType[*scanner.Error](err)
 	_, syntaxes := errors.AsType[scanner.ErrorList](err)
@@ -61,10 +66,10 @@ func (a *attempt) blame(err error, dir string) error {
 	case errors.Is(err, course.ErrMissing) && a.repo != nil && a.repo.Unbegun(a.lab) == nil:
 		return handin.Refuse("%v", err) // what it lacks is not this lab's work
 	case syntax || syntaxes || errors.Is(err, course.ErrMissing):
-		return problem(err.Error())
+		return problemf("%v", err)
 	case start && !machineTrouble.MatchString(err.Error()) &&
 		!startTrouble.MatchString(err.Error()):
-		return problem("it fails before the first test\n" + firstLines(err.Error(), MostLines))
+		return problemf("it fails before the first test\n%s", firstLines(err.Error(), MostLines))
 	}
 	return err
 }
@@ -91,7 +96,7 @@ func (a *attempt) blameBuild(output, dir string) error {
 	case theirs && !ours && !machineTrouble.MatchString(output) &&
 		!strings.Contains(output, "could not import") && // a damaged build cache
 		(compiled || !moduleTrouble.MatchString(output)):
-		return problem("it does not build\n" + text)
+		return problemf("it does not build\n%s", text)
 	default:
 		return errors.New("the go command failed:\n" + text)
 	}
@@ -129,7 +134,11 @@ func (t Terms) unfair(test string, s runner.Sums) error {
 	if s.First == nil {
 		return nil
 	}
-	if line := machineTrouble.FindString(s.First.Text); line != "" {
+	observed := s.First.Text           // the library of an earlier release writes nothing else
+	if r := s.First.Stored; r != nil { // not its quotes: the code may handle such errors
+		observed = r.What.String() + "\n" + cmp.Or(r.Then, &contract.Failure{}).What.String()
+	}
+	if line := machineTrouble.FindString(observed); line != "" {
 		return fmt.Errorf("the machine failed in %s: %s", test, strings.TrimSpace(line))
 	}
 	if s.Late && s.CPU < t.Limit*9/10 || s.First.Undecided() && s.CPU < s.Wall/3 {

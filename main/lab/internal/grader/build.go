@@ -101,10 +101,10 @@ func (a *attempt) target() (t Target, err error) {
 	case err != nil:
 		return t, err
 	case code == nil && a.lab == "":
-		return t, cmp.Or[error](a.copy.Misplaced(a.Labs()), problem(course.ErrNoRepo.Error()))
+		return t, cmp.Or[error](a.copy.Misplaced(a.Labs()), problemf("%v", course.ErrNoRepo))
 	case code == nil:
 		return t, cmp.Or[error](a.copy.Misplaced([]string{a.lab}),
-			problem("it has no package "+a.lab))
+			problemf("it has no package %s", a.lab))
 	case code.Others != nil:
 		a.remarks = append(a.remarks, fmt.Sprintf("graded the code in %q, not that in %q",
 			code.Dir, code.Others))
@@ -131,7 +131,7 @@ func (a *attempt) target() (t Target, err error) {
 	}
 	a.year, a.repo.NewestGo = a.repo.GradedYear(), a.graded // loose files have no go.mod
 	if a.Uniform && a.Year > 2024 && a.repo.Lab(a.lab) != a.lab {
-		return t, problem(fmt.Sprintf("it has the %s of 2024, not of %d", a.lab, a.Year))
+		return t, problemf("it has the %s of 2024, not of %d", a.lab, a.Year)
 	}
 	t.Repo, t.Dir = a.repo, filepath.Join(a.scratch, "code")
 	return t, os.RemoveAll(t.Dir) // of the previous lab

@@ -25,8 +25,8 @@ type Host interface {
 	Build(context.Context, Target) (*Built, error)
 	// Watch may add to the options what it needs to show the progress of some parts.
 	Watch(parts []string, plan []runner.Job, opt *runner.Options)
-	// Explain shrinks a failure, and sets its Text to the whole report.
-	Explain(context.Context, runner.FailedSeed)
+	// Explain investigates a failed seed, and sets the report that the grade keeps of it.
+	Explain(context.Context, runner.FailedSeed, *grade.Failure)
 }
 
 // Terms decide what a submission is worth.

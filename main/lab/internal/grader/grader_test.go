@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
@@ -68,8 +69,8 @@ func (c *classroom) Build(_ context.Context, t Target) (*Built, error) {
 	return &Built{Binary: fakebin.Binary(c.t, c.plan), Scenarios: c.plan.Scenarios}, nil
 }
 
-func (*classroom) Watch([]string, []runner.Job, *runner.Options) {}
-func (*classroom) Explain(context.Context, runner.FailedSeed)    {}
+func (*classroom) Watch([]string, []runner.Job, *runner.Options)              {}
+func (*classroom) Explain(context.Context, runner.FailedSeed, *grade.Failure) {}
 
 func (c *classroom) write(name, text string) {
 	path := filepath.Join(c.dir, "class", name)
@@ -345,4 +346,23 @@ func TestPartsHaveTheNamesOfTheYear(t *testing.T) {
 		require.Contains(t, csv.String(), ",of,2A,remark,")
 		require.Equal(t, year == 2024, strings.HasSuffix(csv.String(), ",2A is your 3A\r\n"))
 	}
+}
+
+func TestQuotedCodeDoesNotBlameTheMachine(t *testing.T) {
+	const trouble = "no space left on device"
+	r := &contract.Report{Failure: contract.Failure{
+		Code: []contract.Quote{{Lines: []contract.SourceLine{{Code: trouble}}}}}}
+	sums := runner.Sums{First: &runner.Failure{Stored: r, Text: r.In(nil)}}
+	require.NoError(t, Terms{}.unfair("TestA", sums))
+	r.Then = &contract.Failure{What: contract.Verbatim(trouble)}
+	require.Error(t, Terms{}.unfair("TestA", sums))
+}
+
+func TestRefusalsAreInTheLanguageOfTheGrade(t *testing.T) {
+	c := newClassroom(t)
+	c.submit("bob", "")
+	c.Lang, c.broken = "zh", "replacement directory ../x does not exist"
+	r := c.run().Reports[0]
+	require.True(t, r.Refused)
+	require.Contains(t, r.Problem, "需要一个没有提交的目录")
 }

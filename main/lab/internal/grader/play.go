@@ -108,12 +108,13 @@ func (a *attempt) explain(ctx context.Context, part string, all []*runner.Tally)
 	if len(telling) == 0 {
 		return
 	}
-	t, f := telling[0].Tally, telling[0]
-	if a.Host.Explain(ctx, f); f.Shrunk != nil {
+	f := telling[0]
+	kept := &grade.Failure{Test: f.Tally.Job.Scenario.Name, Seed: f.Seed, Class: f.Class,
+		Check: f.Check, Text: f.Text, Again: f.Command}
+	if a.Host.Explain(ctx, f, kept); f.Shrunk != nil {
 		a.cases = append(a.cases, f.Shrunk.File)
 	}
-	a.failures[part] = &grade.Failure{Test: t.Job.Scenario.Name, Seed: f.Seed, Class: f.Class,
-		Check: f.Check, Text: f.Text, Again: f.Command, Page: f.Page, Commands: f.Commands()}
+	kept.Page, kept.Commands, a.failures[part] = f.Page, f.Commands(), kept
 }
 
 // seedsOf runs the seeds of tests. If all tests of a part fail with their first seed, it leaves it

@@ -68,11 +68,11 @@ func (a *attempt) processes(ctx context.Context, built *Built) error {
 	case overloaded():
 		return errors.New("the machine is too busy for processes that run in real time")
 	case limited.Err() != nil:
-		return problem(fmt.Sprintf("its tests took longer than %v", a.Limit))
+		return problemf("its tests took longer than %v", a.Limit)
 	case machineTrouble.MatchString(err.Error()), startTrouble.MatchString(err.Error()):
 		return fmt.Errorf("the machine failed: %w", err)
 	case failed == nil:
-		return problem(fmt.Sprintf("%v\n%s", err, text))
+		return problemf("%v\n%s", err, text)
 	}
 	a.tests = a.allSeven(tests)
 	for _, t := range failed {

@@ -9,11 +9,14 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/handin"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/zh"
 )
 
 // A submission is an entry that is being graded. It is built and run in a copy, so it can't use
@@ -81,16 +84,16 @@ func (s *submission) grade(ctx context.Context, lab string) (*grade.Report, erro
 	r.Seconds = time.Since(start).Round(time.Second / 100).Seconds()
 	_, theirs := errors.AsType[problem](err)
 	_, r.Refused = errors.AsType[*handin.Refusal](err)
-	switch {
+	switch lang := zh.For(words.Language(a.Lang)); {
 	case ctx.Err() != nil && a.tests == nil:
 		return nil, ctx.Err()
 	case ctx.Err() != nil:
 		return r.Rewritten(a.local), errors.Join(ctx.Err(), a.copyEvidence())
 	case theirs && s.copy.LeftOut != nil:
-		r.Refused, r.Problem = true, fmt.Sprintf("it may need what was left out: %.500s\n%v",
-			strings.Join(s.copy.LeftOut, ", "), err)
+		r.Refused, r.Problem = true, contract.Say("it may need what was left out: %.500s\n%v",
+			strings.Join(s.copy.LeftOut, ", "), err).In(lang)
 	case theirs || r.Refused:
-		r.Problem = err.Error()
+		r.Problem = contract.Say("%v", err).In(lang)
 	case err != nil:
 		return nil, errors.New(a.local(err.Error()))
 	}

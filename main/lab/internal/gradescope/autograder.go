@@ -44,7 +44,7 @@ func (a Autograder) Write(w io.Writer) error {
 	settings := fmt.Appendf(nil, "lab=%s\nflags=(%s)\ntimeout=%.0f\ngo_version=%s\n",
 		shell.Quote(a.Lab), shell.Join(a.Flags...), a.Timeout.Seconds(), version)
 	var fallback bytes.Buffer
-	if err := notGraded(ourFault).Write(&fallback); err != nil {
+	if err := notGraded(ourFault, nil).Write(&fallback); err != nil {
 		return err
 	}
 	unix := func(script []byte) []byte { // a checkout on Windows may have CRLF

@@ -14,23 +14,46 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/zh"
 )
+
+func failure(lang contract.Translation) *grade.Failure {
+	r := &contract.Report{Title: contract.Verbatim("no leader")}
+	r.Add(contract.TraceField, contract.Verbatim("a.jsonl"))
+	r.Add(contract.AgainField, contract.Verbatim("lab run"))
+	f := &grade.Failure{Again: "lab run", Page: "a.html"}
+	f.SetReport(r, lang)
+	return f
+}
+
+func TestChineseResultsNameNoFiles(t *testing.T) {
+	lang := zh.For(words.Chinese)
+	r := &grade.Report{Of: 10, Parts: []grade.PartReport{{Part: "2A", Of: 10,
+		Tests: []grade.Test{{Name: "A", Result: grade.Failed}}, Failure: failure(lang)}}}
+	res := ResultsOf(grade.Gradebook{Reports: []*grade.Report{r.Rewritten(strings.ToUpper)}}, "",
+		lang)
+	require.NotRegexp(t, `(?i)jsonl|html|fails|part|again|points`, res.Output+res.Tests[0].Output)
+	require.Equal(t, 1, strings.Count(res.Tests[0].Output, "LAB RUN"))
+	require.Contains(t, r.Parts[0].Failure.Text, "a.jsonl", "the teacher's grade keeps the file")
+}
 
 func TestResults(t *testing.T) {
 	r := &grade.Report{Points: 5, Of: 10, Parts: []grade.PartReport{{Part: "2A", Points: 5, Of: 10,
 		Tests:   []grade.Test{{Name: "A", Result: grade.Failed}},
-		Failure: &grade.Failure{Text: "no leader\n  trace   a.jsonl\n  again   lab run"}}}}
+		Failure: failure(nil)}}}
 	book := grade.Gradebook{Reports: []*grade.Report{r}}
 	var text strings.Builder
-	require.NoError(t, ResultsOf(book, "").Write(&text))
+	require.NoError(t, ResultsOf(book, "", nil).Write(&text))
 	require.Regexp(t, `^{"score":5,.*"output_format":"text","tests":\[{"name":"2A","score":5,`+
 		`"max_score":10,"output":".*no leader\\n  again .*"graded":true`, text.String())
 	r.Parts[0].Tests[0].Why = grade.PastDeadline
-	require.Contains(t, ResultsOf(book, "").Output, "INCOMPLETE")
+	require.Contains(t, ResultsOf(book, "", nil).Output, "INCOMPLETE")
 	r.Refused = true
-	require.Contains(t, ResultsOf(book, "").Output, "NOT GRADED")
-	require.Contains(t, ResultsOf(grade.Gradebook{}, "").Output, "NOT GRADED")
+	require.Contains(t, ResultsOf(book, "", nil).Output, "NOT GRADED")
+	require.Contains(t, ResultsOf(grade.Gradebook{}, "", nil).Output, "NOT GRADED")
 }
 
 // fakeLab runs the submission as a script.
@@ -88,17 +111,17 @@ func TestVisibility(t *testing.T) {
 	r := &grade.Report{Points: 7, Of: 9, Parts: []grade.PartReport{{Part: "2A", Points: 7, Of: 9}}}
 	book := grade.Gradebook{Reports: []*grade.Report{r}}
 	var text strings.Builder
-	res := ResultsOf(book, "after_published")
+	res := ResultsOf(book, "after_published", nil)
 	require.NoError(t, res.Write(&text))
 	require.Equal(t, 3, strings.Count(text.String(), `"visibility":"after_published"`))
 	require.NotContains(t, res.Output, "7")
 
 	r.Problem = "it does not build"
-	about := ResultsOf(book, "hidden").Tests[1]
+	about := ResultsOf(book, "hidden", nil).Tests[1]
 	require.Contains(t, about.Output, r.Problem)
 	require.Equal(t, "visible", about.Visibility)
 
 	r.Undecided = 2
-	require.False(t, ResultsOf(book, "").Extra.Graded)
-	require.Contains(t, ResultsOf(book, "").Output, "UNDECIDED")
+	require.False(t, ResultsOf(book, "", nil).Extra.Graded)
+	require.Contains(t, ResultsOf(book, "", nil).Output, "UNDECIDED")
 }

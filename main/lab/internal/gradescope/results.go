@@ -4,13 +4,12 @@ package gradescope
 
 import (
 	"encoding/json"
-	"fmt"
 	"io"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/grade"
 )
@@ -44,42 +43,44 @@ var Visibilities = []string{visible, "after_due_date", "after_published", "hidde
 const visible = "visible"
 
 // notGraded returns results without a grade. The format demands a score all the same.
-func notGraded(why string) Results {
+func notGraded(why contract.Message, lang contract.Translation) Results {
 	return Results{Format: "text",
-		Output: "NOT GRADED: the score 0 is only a placeholder.\n" + why}
+		Output: contract.Say("NOT GRADED: the score 0 is only a placeholder.\n%s", why).In(lang)}
 }
 
-const ourFault = "The autograder could not finish. Submit again, or tell the course staff."
-
-// files matches the lines of a report that name files, which students can't get from Gradescope.
-var files = regexp.MustCompile(`(?m)^  (trace|page|faults) .*\.(jsonl|html).*\n`)
+var ourFault = contract.Say(
+	"The autograder could not finish. Submit again, or tell the course staff.")
 
 // ResultsOf returns the results of a gradebook with one submission and lab. visibility is one of
 // [Visibilities], or "" for Gradescope's default. Why code can't be tested is always visible, so
 // that a student can submit again in time.
-func ResultsOf(book grade.Gradebook, visibility string) Results {
+func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translation) Results {
+	out := screen.Plain(nil)
+	out.Words = lang
 	if len(book.Reports) == 0 {
-		return notGraded(ourFault) // the staff sees why in the standard output
+		return notGraded(ourFault, lang) // the staff sees why in the standard output
 	}
 	r := book.Reports[0]
 	if r.Refused {
-		return notGraded("The submission is refused: " + r.Problem)
+		return notGraded(contract.Say("The submission is refused: %s", r.Problem), lang)
 	}
 	res := Results{Score: r.Points, Seconds: int(math.Ceil(r.Seconds)), Format: "text",
 		Visibility: visibility}
 	res.Extra.Graded = true
 	for _, p := range r.Parts {
 		var lost strings.Builder
-		p.PrintLost(screen.Plain(&lost))
-		res.Tests = append(res.Tests, Test{strings.TrimSuffix(p.Title()+": "+p.What, ": "),
-			p.Points, p.Of, strings.TrimSpace(files.ReplaceAllString(lost.String(), "")),
-			visibility})
+		if out.Writer = &lost; p.Failure != nil {
+			p.Failure = p.Failure.WithoutFiles(lang)
+		}
+		p.PrintLost(out)
+		res.Tests = append(res.Tests, Test{strings.TrimSuffix(p.Title()+": "+p.About(out), ": "),
+			p.Points, p.Of, strings.TrimSpace(lost.String()), visibility})
 		for _, t := range p.Tests {
 			res.Extra.Graded = res.Extra.Graded && t.Why != grade.PastDeadline
 		}
 	}
 	notes := strings.Join(slices.Concat(r.Remarks, []string{r.Note}), "\n")
-	res.Output = strings.TrimSpace(fmt.Sprintf("%s of %s points. A test earns points if all its "+
+	res.Output = strings.TrimSpace(out.Say("%s of %s points. A test earns points if all its "+
 		"seeds pass. In commands, DIR is the folder of your code.\n%s\n%s", grade.Number(r.Points),
 		grade.Number(r.Of), r.Problem, notes))
 	if visibility != "" && visibility != visible {
@@ -89,15 +90,16 @@ func ResultsOf(book grade.Gradebook, visibility string) Results {
 			about.Visibility = visible
 		}
 		res.Tests = append(res.Tests, about)
-		res.Output = "The course staff shows the results later."
+		res.Output = out.Say("The course staff shows the results later.")
 	}
 	if r.Undecided > 0 {
-		res.Output = "UNDECIDED: some tests could not check this code, and have earned nothing " +
-			"so far. Tell the course staff.\n" + res.Output
+		res.Output = out.Say("UNDECIDED: some tests could not check this code, and have earned "+
+			"nothing so far. Tell the course staff.\n%s", res.Output)
 	}
 	if !res.Extra.Graded {
-		res.Output = "INCOMPLETE: time ran out, because the code or the machine is slow. The " +
-			"score counts only the tests that ended. Tell the course staff.\n" + res.Output
+		res.Output = out.Say("INCOMPLETE: time ran out, because the code or the machine is "+
+			"slow. The score counts only the tests that ended. Tell the course staff.\n%s",
+			res.Output)
 	}
 	res.Extra.Graded = res.Extra.Graded && r.Decided()
 	return res

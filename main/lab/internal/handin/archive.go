@@ -16,6 +16,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // addArchive unpacks a file into the directory under. Its content decides the format: browsers
@@ -55,7 +57,8 @@ func blameArchive(ctx context.Context, file string, err error) error {
 		ctx.Err() != nil {
 		return err
 	}
-	return &Refusal{Why: readable(filepath.Base(file)) + " can't be unpacked: " + err.Error(),
+	return &Refusal{
+		why:        contract.Say("%s can't be unpacked: %v", readable(filepath.Base(file)), err),
 		unreadable: true}
 }
 

@@ -16,19 +16,24 @@ import (
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/unicode/norm"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // A Refusal says why a submission gets no grade until somebody has looked at it.
 type Refusal struct {
-	Why        string
+	why        contract.Message
 	unreadable bool // an archive is damaged or of another format
 }
 
-func (r *Refusal) Error() string { return r.Why }
+func (r *Refusal) Error() string { return r.why.String() }
+
+// Message returns the reason in a form that can be translated.
+func (r *Refusal) Message() contract.Message { return r.why }
 
 // Refuse returns a [Refusal].
 func Refuse(format string, args ...any) error {
-	return &Refusal{Why: fmt.Sprintf(format, args...)}
+	return &Refusal{why: contract.Say(format, args...)}
 }
 
 // An Entry is a folder, a file or the uploads of one student, which may be a submission.

@@ -39,12 +39,17 @@ var (
 // Brief returns the fields of a report in about so many rows, and whether any text is left out.
 // Of a story it keeps the end and the blamed lines, and of other fields the beginning.
 func Brief(out screen.Screen, f *runner.Failure, rows int) (text string, cut bool) {
+	text = textOf(out, briefFields(out, f, rows))
+	return text, !slices.Equal(strings.Fields(text), strings.Fields(textOf(out, fieldsOf(out, f))))
+}
+
+func briefFields(out screen.Screen, f *runner.Failure, rows int) []contract.Field {
 	fields, shown := condensed(out, f), map[contract.Label]int{}
-	write := func() (text string) {
+	chosen := func() (all []contract.Field) {
 		for _, x := range fields {
-			text += shortened(x, shown[x.Label]).In(out.Words)
+			all = append(all, shortened(x, shown[x.Label]))
 		}
-		return text
+		return all
 	}
 	for _, s := range essential {
 		shown[s.label] = s.lines
@@ -61,14 +66,12 @@ func Brief(out screen.Screen, f *runner.Failure, rows int) (text string, cut boo
 		if i := slices.IndexFunc(fields, has(s.label)); i >= 0 {
 			most = min(s.lines, len(fields[i].Lines), rows)
 		}
-		for shown[s.label] = most; shown[s.label] > before && Rows(write()) > rows; {
+		for shown[s.label] = most; shown[s.label] > before && Rows(textOf(out, chosen())) > rows; {
 			shown[s.label]--
 		}
 		shown[s.label] = max(shown[s.label], before)
 	}
-	text = write()
-	_, all, _ := strings.Cut(Whole(out, f), "\n")
-	return text, !slices.Equal(strings.Fields(text), strings.Fields(all))
+	return chosen()
 }
 
 // Gist returns the least that is of use below a failure's title: the beginning of what was

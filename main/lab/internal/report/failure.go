@@ -47,7 +47,7 @@ func fieldsOf(out screen.Screen, f *runner.Failure) []contract.Field {
 	all := r.Fields(out.Words)
 	for i, x := range all {
 		if x.Label == contract.AgainField || x.Label == contract.WholeField {
-			all[i] = contract.NewField(x.Label, contract.Verbatim(out.Pasteable(x.Text(nil))))
+			all[i] = pasteable(out, x)
 		}
 	}
 	return all
@@ -64,26 +64,50 @@ func prose(out screen.Screen, label contract.Label, text contract.Message) contr
 		contract.Verbatim(screen.Wrap(text.In(out.Words), width, "\n")))
 }
 
-// Whole returns all of a failure's report, without its hints.
-func Whole(out screen.Screen, f *runner.Failure) string {
-	text := f.Report().Title.In(out.Words) + "\n"
-	for _, x := range fieldsOf(out, f) {
+func textOf(out screen.Screen, fields []contract.Field) (text string) {
+	for _, x := range fields {
 		text += x.In(out.Words)
 	}
 	return text
 }
 
+// Whole returns all of a failure's report, without its hints.
+func Whole(out screen.Screen, f *runner.Failure) string {
+	return f.Report().Title.In(out.Words) + "\n" + textOf(out, fieldsOf(out, f))
+}
+
 // Notes returns the fields that follow a report: why the failure may not come back, and the hints.
-func Notes(out screen.Screen, f *runner.Failure) string {
-	text := prose(out, contract.NoteField, f.Doubt).In(out.Words)
+func Notes(out screen.Screen, f *runner.Failure) string { return textOf(out, notes(out, f)) }
+
+func notes(out screen.Screen, f *runner.Failure) []contract.Field {
+	all := []contract.Field{prose(out, contract.NoteField, f.Doubt)}
 	for _, x := range f.Hints {
 		if x.Label == runner.SeeField { // a command is to be copied, so it is not wrapped
-			text += out.Command(x.Label, x.Text(nil))
+			all = append(all, pasteable(out, x))
 		} else {
-			text += prose(out, x.Label, contract.Verbatim(x.Text(out.Words))).In(out.Words)
+			all = append(all, prose(out, x.Label, contract.Verbatim(x.Text(out.Words))))
 		}
 	}
-	return text
+	return all
+}
+
+// pasteable returns a field with a command, spelled as lab was started.
+func pasteable(out screen.Screen, x contract.Field) contract.Field {
+	return contract.NewField(x.Label, contract.Verbatim(out.Pasteable(x.Text(nil))))
+}
+
+// ForGrade returns a failure's report with its notes, as [grade.Failure] keeps it. A report that
+// has not been shrunk is shortened to about so many rows.
+func ForGrade(out screen.Screen, f *runner.Failure, rows int) *contract.Report {
+	fields := fieldsOf(out, f)
+	if f.Shrunk == nil && Rows(Whole(out, f)) > rows {
+		fields = briefFields(out, f, rows)
+	}
+	r := &contract.Report{Title: contract.Verbatim(f.Report().Title.In(out.Words))}
+	for _, x := range append(fields, notes(out, f)...) {
+		r.Add(x.Label, contract.Verbatim(x.Text(out.Words)))
+	}
+	return r
 }
 
 func nameOf(t *runner.Tally) string { return t.Job.Scenario.Suite + "/" + t.Job.Scenario.Name }

@@ -9,6 +9,7 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/course"
 	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grader"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
@@ -34,7 +35,7 @@ func (ws *Workspace) Host(g *grader.Grader) *Host {
 func (*Host) Watch([]string, []runner.Job, *runner.Options) {}
 
 // Explain does nothing.
-func (*Host) Explain(context.Context, runner.FailedSeed) {}
+func (*Host) Explain(context.Context, runner.FailedSeed, *grade.Failure) {}
 
 // Build builds the tests of a target. A MapReduce that can't be simulated is built as real
 // processes.
