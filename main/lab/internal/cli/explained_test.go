@@ -88,7 +88,7 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.Built,
 	tester.Others = (tester.Budget + 9) / 10
 	verdicts, err := tester.Test(ctx, all)
 	require.NoError(t, err)
-	explainer := &triage.Explainer{Catalog: ws.Catalog}
+	explainer := &triage.Explainer{Catalog: ws.Catalog, Lang: words.English}
 	guide, err := triage.LoadGuide(words.English, ws.Catalog, suite.Scenarios[0].Suite)
 	require.NoError(t, err)
 	for _, v := range verdicts {
@@ -98,8 +98,8 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.Built,
 		require.NoError(t, err)
 		killer := suite.Scenarios[slices.IndexFunc(suite.Scenarios,
 			func(sc testbin.Scenario) bool { return sc.Name == v.Killer })]
-		explainer.AddEvidence(ctx, runner.FailedSeed{Failure: v.Failure,
-			Tally: runner.NewTally(runner.Job{Binary: b, Scenario: killer})})
+		explainer.Investigate(ctx, runner.FailedSeed{Failure: v.Failure,
+			Tally: runner.NewTally(runner.Job{Binary: b, Scenario: killer})}, triage.Options{}, out)
 		hint, quote := "none", "missed"
 		if likely := guide.Likely(v.Failure); len(likely) > 0 {
 			if hint = "wrong"; slices.Contains(likely[0].Mutants, v.Mutant.Name) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
@@ -20,6 +21,7 @@ import (
 	"6.824/main/lab/internal/report"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/triage"
 	"6.824/main/lab/internal/workspace"
 )
 
@@ -103,7 +105,8 @@ func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) 
 		return err
 	}
 	o := s.suite
-	r := &generatedReport{flags: g, suite: o.Name, root: o.Root}
+	r := &generatedReport{flags: g, suite: o.Name, root: o.Root,
+		explainer: &triage.Explainer{Catalog: s.ws.Catalog, Lang: words.English}}
 	if what.Repo != nil {
 		r.code = what.Repo.String()
 	}

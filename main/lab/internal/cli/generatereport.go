@@ -24,6 +24,7 @@ import (
 // generatedReport is the result of running a suite against generated mutants.
 type generatedReport struct {
 	flags       *generateFlags
+	explainer   *triage.Explainer
 	suite, code string // as in a command
 	root        string // the directory that diffs apply to
 
@@ -82,10 +83,8 @@ var quotes = map[mutate.Quote]string{mutate.Nothing: "misses the function",
 func (r *generatedReport) failure(ctx context.Context, t *mutants.Trial) string {
 	if t.Killer.First != nil {
 		start, f := time.Now(), runner.FailedSeed{Tally: t.Killer, Failure: t.Killer.First}
-		if r.flags.shrink != nil {
-			triage.Shrink(ctx, f, *r.flags.shrink, screen.Plain(io.Discard))
-		}
-		triage.TraceDeath(ctx, f)
+		r.explainer.Investigate(ctx, f, triage.Options{Shrink: r.flags.shrink},
+			screen.Plain(io.Discard))
 		t.CPU += time.Since(start)
 	}
 	return report.Alone(t.Killer)

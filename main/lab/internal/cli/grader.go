@@ -100,17 +100,12 @@ func (host *gradeHost) Watch(parts []string, plan []runner.Job, opt *runner.Opti
 func (host *gradeHost) Explain(ctx context.Context, f runner.FailedSeed, kept *grade.Failure) {
 	host.failure.Store(&f)
 	defer host.failure.Store(nil)
-	if f.Class != runner.Late { // a rerun would exceed the time limit again
-		ctx, cancel := context.WithTimeout(ctx, host.g.Limit+host.budget)
-		defer cancel()
-		if host.budget > 0 {
-			triage.Shrink(ctx, f, testbin.ShrinkOptions{Budget: host.budget},
-				screen.Plain(io.Discard))
-		}
-		triage.AddFields(ctx, f)
-		triage.TraceDeath(ctx, f)
-		triage.Confirm(ctx, f)
+	ctx, cancel := context.WithTimeout(ctx, host.g.Limit+host.budget)
+	defer cancel()
+	opt := triage.Options{Confirm: true}
+	if host.budget > 0 {
+		opt.Shrink = &testbin.ShrinkOptions{Budget: host.budget}
 	}
-	host.hints.AddHints(ctx, f.Tally.Job.Scenario, f.Failure)
+	host.hints.Investigate(ctx, f, opt, screen.Plain(io.Discard))
 	kept.SetReport(report.ForGrade(host.reader, f.Failure, grader.MostLines), host.reader.Words)
 }

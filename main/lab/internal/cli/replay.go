@@ -137,18 +137,24 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 				contract.Verbatim(field.Text(nil)+" -code "+shell.Path(o.code)))
 		}
 	}
-	word, text, cut := out.Paint(screen.Good, out.Say("ok")), report.Whole(out, failure), false
+	word, explainer := out.Paint(screen.Good, out.Say("ok")), o.hint.explainer(ws.Catalog)
 	if !result.OK {
 		word = out.Paint(screen.Bad, out.Say("FAIL"))
-		if !o.verbose {
-			const others = 3 // rows: the first line, the page and the tip
-			text, cut = report.Brief(out, failure, report.Screenful-others)
-			text = failure.Report().Title.In(out.Words) + "\n" + text
-			cut = cut || result.Unabridged != ""
-		}
 		failure.Report().Trace, _ = triage.OnlyTrace(traces)
-		o.hint.explainer(ws.Catalog).AddHints(ctx,
-			testbin.Scenario{Suite: result.Suite, Name: result.Scenario}, failure)
+		// The code may have changed since, so the case need not be the smallest one.
+		failure.Shrunk = &contract.Shrunk{File: file, Digest: result.Digest, Stopped: true}
+		b.WithoutRace = nil // a replay is not worth a second build
+		job := runner.Job{Binary: b,
+			Scenario: testbin.Scenario{Suite: result.Suite, Name: result.Scenario, Test: c.Test}}
+		explainer.Investigate(ctx, runner.FailedSeed{Tally: runner.NewTally(job), Failure: failure},
+			triage.Options{}, out)
+	}
+	text, cut := report.Whole(out, failure), false
+	if !result.OK && !o.verbose {
+		const others = 3 // rows: the first line, the page and the tip
+		text, cut = report.Brief(out, failure, report.Screenful-others)
+		text = failure.Report().Title.In(out.Words) + "\n" + text
+		cut = cut || result.Unabridged != ""
 	}
 	fmt.Fprintf(out, "%s %s%s", word, paths(text), report.Notes(out, failure))
 	if o.page != "" {
@@ -159,7 +165,7 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 			if c.Mutant == "" { // otherwise the files are not the code that ran
 				page.Code = b.Code
 			}
-			err = o.hint.explainer(ws.Catalog).SavePage(ctx, o.page, page, out)
+			err = explainer.SavePage(ctx, o.page, page, out)
 		}
 		if err != nil {
 			return fmt.Errorf("replay: -o: %w", err)

@@ -123,31 +123,24 @@ func (r *seedRun) investigate(ctx context.Context, budget time.Duration) []runne
 	if r.verbose {
 		inFull, named = first(report.MaxReports), first(len(groups))
 	}
-	if toShrink := inFull; r.shrink {
+	var opt triage.Options
+	if r.shrink {
+		opt.Shrink = &testbin.ShrinkOptions{Budget: budget, Save: r.save}
 		if r.save {
-			toShrink = first(report.MaxReports)
-		}
-		for _, f := range toShrink {
-			triage.Shrink(ctx, f, testbin.ShrinkOptions{Budget: budget, Save: r.save}, r.out)
+			inFull = first(report.MaxReports)
 		}
 	}
-	if ctx.Err() == nil {
-		for _, f := range inFull {
-			meter := progress.Doing(r.out,
-				r.out.Say("examining the failure of %s", f.Tally.Job.Scenario.Name))
-			triage.TraceDeath(ctx, f)
-			triage.AddFields(ctx, f)
-			r.explainer.AddEvidence(ctx, f)
-			meter.Stop()
+	for i, f := range inFull {
+		if r.explainer.Investigate(ctx, f, opt, r.out); i > 0 && !r.verbose {
+			f.Hints = nil // one screen has room for those of the first
 		}
-		triage.ConfirmAll(ctx, named, r.jobs, r.out)
-	}
-	for _, f := range inFull {
-		r.explainer.AddHints(ctx, f.Tally.Job.Scenario, f.Failure)
 		if f.Page != "" { // if this fails, the kit's page stays
 			_ = r.explainer.SavePage(ctx, f.Page,
 				triage.Page{Failure: f.Failure, Code: f.Tally.Job.Binary.Code}, r.out)
 		}
+	}
+	if ctx.Err() == nil {
+		triage.ConfirmAll(ctx, named, r.jobs, r.out)
 	}
 	return groups
 }

@@ -28,7 +28,7 @@ func (b Binary) Shrink(ctx context.Context, test string, seed int64, opt ShrinkO
 		b.Flags = append(b.Flags, fmt.Sprintf("-lab.budget=%v", opt.Budget))
 	}
 	if dir := cmp.Or(opt.Dir, b.Traces); dir != "" {
-		b.Flags = append(b.Flags, "-lab.trace="+dir)
+		b = b.Tracing(dir)
 	}
 	if opt.Save {
 		b.Flags = append(b.Flags, "-lab.save")

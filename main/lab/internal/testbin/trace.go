@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"6.824/labrpc/labtest/trace"
 )
@@ -26,7 +25,7 @@ func (b Binary) Trace(ctx context.Context, test string, seed int64) (
 	if err != nil {
 		return "", false, err
 	}
-	b.Flags = append(slices.Clone(b.Flags), "-lab.trace="+dir)
+	b = b.Tracing(dir)
 	out, err := b.Run(ctx, Batch{Tests: []string{test}, First: seed, Seeds: 1}, func(Result) {})
 	files, _ := fs.Glob(os.DirFS(dir), "*.jsonl")
 	if err == nil && len(files) == 0 {

@@ -27,16 +27,16 @@ func ConfirmAll(ctx context.Context, failed []runner.FailedSeed, jobs int, out s
 	froze := false
 	for _, f := range failed {
 		if !froze || !f.Frozen() {
-			workers.Go(func() error { Confirm(ctx, f); return nil })
+			workers.Go(func() error { confirm(ctx, f); return nil })
 		}
 		froze = froze || f.Frozen()
 	}
 	_ = workers.Wait()
 }
 
-// Confirm runs a failure in a new process, and its shrunk case in another. If one of them does not
+// confirm runs a failure in a new process, and its shrunk case in another. If one of them does not
 // repeat, it sets the failure's Doubt.
-func Confirm(ctx context.Context, failed runner.FailedSeed) {
+func confirm(ctx context.Context, failed runner.FailedSeed) {
 	f, t := failed.Failure, failed.Tally
 	b, test := t.Job.Binary, t.Job.Scenario.Test
 	if f.Class == runner.Late || f.OverBudget() || f.Report().Undecided {

@@ -7,10 +7,10 @@ import (
 	"6.824/main/lab/internal/runner"
 )
 
-// TraceDeath runs a seed again if its process died, to record what led there. A panic in the code
+// traceDeath runs a seed again if its process died, to record what led there. A panic in the code
 // under test leaves no time to write a trace.
-func TraceDeath(ctx context.Context, f runner.FailedSeed) {
-	if !f.Died() {
+func traceDeath(ctx context.Context, f runner.FailedSeed) {
+	if !f.Died() || f.Shrunk != nil {
 		return
 	}
 	path, died, err := f.Tally.Job.Binary.Trace(ctx, f.Tally.Job.Scenario.Test, f.Seed)

@@ -16,8 +16,8 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
-// AddEvidence adds what a failure's trace shows beyond its report, and the lines that ran then.
-func (e *Explainer) AddEvidence(ctx context.Context, f runner.FailedSeed) {
+// addEvidence adds what a failure's trace shows beyond its report, and the lines that ran then.
+func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 	if f.Crashed() {
 		return
 	}

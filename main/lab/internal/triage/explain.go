@@ -5,6 +5,7 @@ package triage
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
@@ -15,8 +16,7 @@ import (
 	"6.824/main/lab/internal/testbin"
 )
 
-// An Explainer adds to failures what the hints of their suites say. It is not safe for concurrent
-// use.
+// An Explainer adds to failures what the hints of their suites say. It is safe for concurrent use.
 type Explainer struct {
 	Catalog *suites.Catalog
 	Lang    words.Language
@@ -24,11 +24,14 @@ type Explainer struct {
 	// Elsewhere means that the hints are read on another machine, which lacks our folders.
 	Elsewhere bool
 
+	mu     sync.Mutex        // guards guides, and the loading of Catalog
 	guides map[string]*Guide // by suite
 }
 
 // guide returns the guide of a suite. With an error, that is empty.
 func (e *Explainer) guide(ctx context.Context, suite string) (*Guide, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
 	if g := e.guides[suite]; g != nil {
 		return g, nil
 	}
@@ -56,17 +59,23 @@ func (e *Explainer) Headline(ctx context.Context, suite, rule string) string {
 	return g.Book.Headline(rule)
 }
 
+// addHeadline sets the headline and the harm of a failure.
+func (e *Explainer) addHeadline(ctx context.Context, suite string, f *runner.Failure) {
+	g, _ := e.guide(ctx, suite)
+	f.Headline, f.Harm = g.Book.Headline(f.Rule()), g.Book.Harm(f.Rule())
+}
+
 // Diagnose sets the headline and the harm of each failure, and its mistake if its trace shows one.
 // It returns the failures in groups.
 func (e *Explainer) Diagnose(ctx context.Context, tallies []*runner.Tally) []runner.Group {
 	failed := runner.MostTelling(tallies)
 	for _, f := range failed {
-		g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
-		f.Headline, f.Harm = g.Book.Headline(f.Rule()), g.Book.Harm(f.Rule())
+		e.addHeadline(ctx, f.Tally.Job.Scenario.Suite, f.Failure)
 		// A panic has its own line. An earlier mistake in its trace must not hide that.
 		if len(failed) < 2 || f.Crashed() || ctx.Err() != nil {
 			continue
 		}
+		g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
 		if likely := g.likely(f.Failure, maxGrouped); len(likely) > 0 && likely[0].Seen != nil {
 			f.Mistake = likely[0].Name
 		}
@@ -87,8 +96,8 @@ func (e *Explainer) HasHints(ctx context.Context, groups []runner.Group) bool {
 	})
 }
 
-// AddHints adds the steps of -hints to a failure of a scenario.
-func (e *Explainer) AddHints(ctx context.Context, sc testbin.Scenario, f *runner.Failure) {
+// addHints adds the steps of -hints to a failure of a scenario.
+func (e *Explainer) addHints(ctx context.Context, sc testbin.Scenario, f *runner.Failure) {
 	if e.Steps == 0 {
 		return
 	}

@@ -8,11 +8,11 @@ import (
 	"6.824/main/lab/internal/runner"
 )
 
-// AddFields adds the servers' fields to the trace and the page of a failure that was found with
+// addFields adds the servers' fields to the trace and the page of a failure that was found with
 // -race. The race detector would report reading the fields as a race, so a binary without the
 // detector records the run again. The new trace replaces the first only if both have the same
 // history.
-func AddFields(ctx context.Context, f runner.FailedSeed) {
+func addFields(ctx context.Context, f runner.FailedSeed) {
 	b, traced := f.Tally.Job.Binary, f.Report().Trace
 	if b.WithoutRace == nil || f.Died() || traced == "" {
 		return

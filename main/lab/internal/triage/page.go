@@ -69,8 +69,7 @@ func (e *Explainer) Page(ctx context.Context, w io.Writer, p Page, out screen.Sc
 	}
 	f := *p.Failure
 	if f.Headline == "" && e.Catalog != nil {
-		g, _ := e.guide(ctx, p.Trace.Header.Suite)
-		f.Headline, f.Harm = g.Book.Headline(f.Rule()), g.Book.Harm(f.Rule())
+		e.addHeadline(ctx, p.Trace.Header.Suite, &f)
 	}
 	shown := report.ForPage(out, &f, p.Trace)
 	for _, fields := range [][]playpage.Field{shown.Fields, shown.Further} {

@@ -17,9 +17,9 @@ import (
 // time, but not one whose virtual time stands still, nor a slow check of linearizability.
 const shrinkGrace = 10 * time.Second
 
-// Shrink replaces a failure's report by that of a smaller run. Some failures can't be shrunk, such
+// shrink replaces a failure's report by that of a smaller run. Some failures can't be shrunk, such
 // as the death of a process or an undecided history; they stay as they are.
-func Shrink(ctx context.Context, f runner.FailedSeed, opt testbin.ShrinkOptions,
+func shrink(ctx context.Context, f runner.FailedSeed, opt testbin.ShrinkOptions,
 	out screen.Screen) {
 	t := f.Tally
 	if f.Frozen() || f.Report().Undecided || ctx.Err() != nil {

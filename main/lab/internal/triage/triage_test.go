@@ -37,9 +37,9 @@ func TestUndecidedHistoryDoesNotRunAgain(t *testing.T) {
 		f.Report().Undecided = undecided
 		// Without a binary or a budget, each attempt leaves a note.
 		f.Tally.Wall = time.Second
-		Shrink(t.Context(), f, testbin.ShrinkOptions{}, screen.Plain(nil))
+		shrink(t.Context(), f, testbin.ShrinkOptions{}, screen.Plain(nil))
 		require.Equal(t, undecided, len(f.Report().More) == 0)
-		Confirm(t.Context(), f)
+		confirm(t.Context(), f)
 		require.Equal(t, undecided, f.Doubt.IsZero())
 	}
 }
@@ -61,13 +61,13 @@ func TestHintsComeStepByStep(t *testing.T) {
 	require.NoError(t, err)
 	catalog, err := suites.Load(t.Context(), tool.In("../../../.."))
 	require.NoError(t, err)
-	on := func(e Explainer, suite, scenario string, f *runner.Failure) string {
+	on := func(e *Explainer, suite, scenario string, f *runner.Failure) string {
 		e.Catalog = catalog
-		e.AddHints(t.Context(), testbin.Scenario{Suite: suite, Name: scenario}, f)
+		e.addHints(t.Context(), testbin.Scenario{Suite: suite, Name: scenario}, f)
 		return report.Notes(screen.Plain(nil), f)
 	}
 	hint := func(steps int) string {
-		return on(Explainer{Steps: steps}, "raft", "TestFigure8Exactly",
+		return on(&Explainer{Steps: steps}, "raft", "TestFigure8Exactly",
 			&runner.Failure{Check: "leaders commit by their own term's entries"})
 	}
 	require.Empty(t, hint(0))
@@ -82,17 +82,17 @@ func TestHintsComeStepByStep(t *testing.T) {
 		require.Less(t, len([]rune(line)), 101)
 	}
 
-	none := on(Explainer{Steps: 3}, "raft", "TestFigure82C",
+	none := on(&Explainer{Steps: 3}, "raft", "TestFigure82C",
 		&runner.Failure{Check: "agreement"})
 	require.Contains(t, none, "\n  hint    None: nothing in this run points to")
 	require.NotContains(t, none, "usually")
 
-	race := on(Explainer{Steps: 3}, "mr", "TestWc",
+	race := on(&Explainer{Steps: 3}, "mr", "TestWc",
 		&runner.Failure{Class: runner.Race, Text: "TestWc: it died\nWARNING: DATA RACE"})
 	require.Regexp(t, `(?s)^  broke   Two goroutines .*usually One of the two lines`, race)
 	require.NotRegexp(t, `panic|Try -race`, race)
 
-	chinese := on(Explainer{Steps: 3, Lang: words.Chinese}, "toy", "TestAgreement",
+	chinese := on(&Explainer{Steps: 3, Lang: words.Chinese}, "toy", "TestAgreement",
 		&runner.Failure{Check: "a connected quorum makes progress"})
 	require.Regexp(t, `^  现象    正常运行.*\n  规则    其余副本(.*\n)+  说明    .*模型生成`, chinese)
 	for line := range strings.Lines(chinese) {
