@@ -14,15 +14,29 @@ var errorCount int
 var (
 	warnMu        sync.Mutex          // guards errorCount and the variables below
 	warnedNonZero = map[string]bool{} // types and fields that CheckDefault has reported
-	warnings      []string
+	warnings      []Warning
 )
 
-// Warnings returns what this process has logged about types and variables that lose fields. After
-// a failure, they are a likely cause.
-func Warnings() []string {
+// A Warning is about a type or a variable that loses fields.
+type Warning struct {
+	Name string // of the field or the variable
+	Text string // what is wrong; it is the same for all mistakes of one kind
+}
+
+// Warned returns the warnings that this process has logged. After a failure, they are a likely
+// cause.
+func Warned() []Warning {
 	warnMu.Lock()
 	defer warnMu.Unlock()
 	return slices.Clone(warnings)
+}
+
+// Warnings is [Warned] with a line of text for each.
+func Warnings() (lines []string) {
+	for _, w := range Warned() {
+		lines = append(lines, w.Name+": "+w.Text)
+	}
+	return lines
 }
 
 // warn logs a warning about a field or variable, with attributes for the log.
@@ -30,7 +44,7 @@ func warn(name, text string, attrs ...any) {
 	slog.Warn("labgob: "+text, attrs...)
 	warnMu.Lock()
 	defer warnMu.Unlock()
-	warnings = append(warnings, name+": "+text)
+	warnings = append(warnings, Warning{name, text})
 }
 
 func countError() {

@@ -63,7 +63,7 @@ func newReport(title contract.Message, v *sim.Violation) *contract.Report {
 	if v.Earlier != nil {
 		r.Then = &contract.Failure{Check: v.Check, Kind: v.Failure.Kind, What: v.Failure.What,
 			Undecided: v.Failure.Undecided, Nodes: v.Failure.Nodes, Code: v.Failure.Code}
-		if r.Errors = v.Failure.Errors; r.Locks.IsZero() {
+		if r.Errors, r.Mistakes = v.Failure.Errors, v.Failure.Mistakes; r.Locks.IsZero() {
 			r.Locks = v.Failure.Locks
 		}
 	}

@@ -109,7 +109,8 @@ func (res *result) addShrunk(r *runner, s *shrink.Result) {
 	}
 	first, whole := *s.Outcome.Violation, *res.violation
 	first.At, first.Last, first.Under = 0, nil, nil // the story tells these
-	if first.Failure.Errors = whole.Failure.Errors; first.Failure.Locks.IsZero() {
+	first.Failure.Errors, first.Failure.Mistakes = whole.Failure.Errors, whole.Failure.Mistakes
+	if first.Failure.Locks.IsZero() {
 		first.Failure.Locks = whole.Failure.Locks
 	}
 	if traced.Digest == s.Case.Digest {

@@ -84,7 +84,7 @@ func (j *job) reduce(key string, values []string) string {
 	places := make([]string, len(values))
 	for i, value := range values {
 		if !j.emitted[key+" "+value] && !strings.HasPrefix(key, noncePrefix) {
-			panic(fmt.Sprintf("Map does not emit the value %.100q for the key %q", value, key))
+			panic(contract.Say("Map does not emit the value %.100q for the key %q", value, key))
 		}
 		places[i], _, _ = strings.Cut(value, "\n")
 	}

@@ -30,10 +30,14 @@ func (n *network) Grow(i, k int) {
 	bound := time.Duration(20*(k+10)) * n.spacing()
 	for end := n.Now() + bound; n.Height(i) < from+k; n.Sleep(n.pollEvery()) {
 		if n.Now() > end {
+			grown := contract.Say("has not grown")
+			if by := max(0, n.Height(i)) - from; by != 0 {
+				grown = contract.Say("has grown by %d", by)
+			}
 			n.Abort("chain growth",
 				"Garay, Kiayias and Leonardos, \"The Bitcoin Backbone Protocol\", Theorem 13",
-				"within %v, the chain of %s should have grown by %d blocks, and has grown by %d",
-				bound, n.names[i], k, max(0, n.Height(i))-from)
+				"within %v, the chain of %s should have grown by %d blocks, and %s",
+				bound, n.names[i], k, grown)
 		}
 	}
 }

@@ -44,9 +44,11 @@ func checkValid(violate reporter, config Config) {
 		if len(config.Groups) == 0 {
 			ok = gid == 0
 		}
-		if !ok {
-			violate("each shard belongs to a group of its configuration, or to 0 if there is none",
-				"", "shard %d belongs to %d in %v", shard, gid, brief(config))
+		const check = "each shard belongs to a group of its configuration, or to 0 if there is none"
+		if !ok && gid == 0 {
+			violate(check, "", "shard %d has no group in %v", shard, brief(config))
+		} else if !ok {
+			violate(check, "", "shard %d belongs to %d in %v", shard, gid, brief(config))
 		}
 	}
 }

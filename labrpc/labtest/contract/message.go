@@ -86,6 +86,14 @@ func Join(separator string, parts ...Message) Message {
 	return Message{Key: "%s" + strings.Repeat(next, len(parts)-1), Args: parts}
 }
 
+// Errorf is [Say] for an error. A message that has the error as an argument can translate it.
+func Errorf(format string, args ...any) error { return &messageError{Say(format, args...)} }
+
+type messageError struct{ m Message }
+
+func (e *messageError) Error() string    { return e.m.String() }
+func (e *messageError) Message() Message { return e.m }
+
 // IsZero reports whether the message is empty.
 func (m Message) IsZero() bool { return m.Key == "" && m.Text == "" }
 

@@ -37,6 +37,17 @@ type Failure struct {
 	Stalls  Message  `json:"stalls,omitzero"`   // between which lines goroutines stalled
 	Stalled int      `json:"stalled,omitempty"` // how many did
 	Errors  []string `json:"errors,omitempty"`  // calls that can never succeed, labgob's warnings
+
+	// Mistakes has the Errors in a form that can be translated. Earlier releases write none.
+	Mistakes []Message `json:"mistakes,omitempty"`
+}
+
+// Mistaken returns a line for each of the Errors.
+func (c *Failure) Mistaken() Message {
+	if len(c.Mistakes) != len(c.Errors) {
+		return Verbatim(strings.Join(c.Errors, "\n"))
+	}
+	return Join("\n", c.Mistakes...)
 }
 
 // CodeIn returns the quoted lines as a report has them.
@@ -133,7 +144,7 @@ func (r *Report) Fields(t Translation) []Field {
 		NewField(LaterField, later),
 		NewField(LocksField, r.Locks),
 		NewField(StallField, r.Stalls),
-		NewField(ErrorField, Verbatim(strings.Join(r.Errors, "\n"))),
+		NewField(ErrorField, r.Mistaken()),
 		NewField(PaperField, Verbatim(t.Of(r.Paper))),
 	}, r.More...)
 	return slices.DeleteFunc(all, func(f Field) bool { return len(f.Lines) == 0 })

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
@@ -19,14 +18,14 @@ const mostMistakes = 3
 // Mistaken records a mistake in the use of RPCs, such as a call that can never succeed. It fails
 // no check, but the report of a later failure names it: see [Violation].
 func (w *World) Mistaken(err error) {
-	text := err.Error()
+	m := contract.Say("%s", err)
 	if c := (*labrpc.CallError)(nil); errors.As(err, &c) {
-		text = fmt.Sprintf("%s: %v", c.Method, c.Err)
+		m = contract.Say("%s: %v", c.Method, c.Err)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.mistakes) < mostMistakes && !slices.Contains(w.mistakes, text) {
-		w.mistakes = append(w.mistakes, text)
+	if len(w.mistakes) < mostMistakes && !slices.Contains(inEnglish(w.mistakes), m.String()) {
+		w.mistakes = append(w.mistakes, m)
 	}
 }
 
@@ -40,17 +39,28 @@ func (w *World) undeliverable(err error) {
 }
 
 // mistakesBehind returns the mistakes that can make a check fail.
-func (w *World) mistakesBehind(check string) []string {
+func (w *World) mistakesBehind(check string) []contract.Message {
+	var warnings []contract.Message
+	for _, x := range labgob.Warned() {
+		warnings = append(warnings, contract.Say("%s: %s", x.Name, contract.Term(x.Text)))
+	}
 	switch check {
 	case NothingLeft, saneCase, saneSchedule,
 		"a client does one operation at a time": // whatever the messages say
 		return nil
 	case checks.Linearizability: // a failed call is a lost message, and excuses no wrong answer
-		return labgob.Warnings()
+		return warnings
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Concat(w.mistakes, labgob.Warnings())
+	return slices.Concat(w.mistakes, warnings)
+}
+
+func inEnglish(all []contract.Message) (texts []string) {
+	for _, m := range all {
+		texts = append(texts, m.String())
+	}
+	return texts
 }
 
 var logged sync.Map // the mistakes of all runs
@@ -60,7 +70,7 @@ var logged sync.Map // the mistakes of all runs
 func (w *World) logMistakes() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, text := range w.mistakes {
+	for _, text := range inEnglish(w.mistakes) {
 		if _, known := logged.LoadOrStore(text, true); !known {
 			slog.Error(text)
 		}

@@ -48,6 +48,7 @@ func newViolation(check, paper string, what contract.Message) *Violation {
 func (w *World) complete(v *Violation) *Violation {
 	c := &v.Failure
 	c.Check, c.Kind, c.Paper = v.Check, w.kindOf(v.Check), v.Paper
+	v.Mistakes = inEnglish(c.Mistakes)
 	c.Event, c.Errors = v.Seq, v.Mistakes
 	v.Text, v.Code = c.What.String(), c.CodeIn(nil)
 	v.Stalls, v.Locks = c.Stalls.String(), c.Locks.String()
@@ -90,7 +91,7 @@ func (w *World) breached(b Breach, postpone bool) {
 		v.Failure.Nodes = []string{b.Server}
 	}
 	v.At, v.Last, v.Under = w.Now(), w.rec.last(), w.faults.List()
-	if v.Mistakes = w.mistakesBehind(v.Check); len(v.Last) > 0 {
+	if v.Failure.Mistakes = w.mistakesBehind(v.Check); len(v.Last) > 0 {
 		v.Seq = v.Last[len(v.Last)-1].Seq
 	}
 	w.mu.Lock()

@@ -92,7 +92,7 @@ type World struct {
 	counters counters
 	script   script
 	verdicts []func() *Violation
-	mistakes []string // see Violation
+	mistakes []contract.Message // see Violation
 
 	blamed      []*linear.Operation // for the next violation: see Blame
 	quotesWaits bool                // see QuoteOnlyWaits

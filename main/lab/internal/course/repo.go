@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // A lab describes a lab of the course that has a suite.
@@ -149,7 +151,7 @@ func Open(dir string) (*Repo, error) {
 }
 
 // ErrNoRepo means that a directory has no code for the course.
-var ErrNoRepo = errors.New(
+var ErrNoRepo = contract.Errorf(
 	"no repository of the course: there is no raft/*.go or src/raft/*.go, nor another lab's")
 
 // OpenAt opens the repository whose packages are in dir, an absolute path. It reads nothing above

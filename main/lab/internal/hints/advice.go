@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/evidence"
 )
 
@@ -15,8 +16,8 @@ const most = 2
 
 // A Failure has the facts from which hints are chosen.
 type Failure struct {
-	Check    string // the first rule that broke
-	What     string // what the check has observed
+	Check    string           // the first rule that broke
+	What     contract.Message // what the check has observed, and the mistakes in RPCs
 	Findings []evidence.Finding
 }
 
@@ -24,7 +25,7 @@ type Failure struct {
 type Guess struct {
 	*Mistake
 	Seen     *evidence.Finding // what speaks for it in the trace
-	Reported string            // the words of the report that are typical of it
+	Reported contract.Message  // the words of the report that are typical of it
 
 	basis, order int
 }
@@ -46,15 +47,17 @@ func (b *Book) Likely(f Failure) (all []Guess) {
 	}
 	for _, m := range b.Mistakes {
 		g, seen := Guess{Mistake: m}, m.seen(f.Findings)
-		if m.Report != nil {
-			g.Reported = m.Report.FindString(f.Check + ": " + f.What)
+		for _, s := range m.Typical {
+			if g.Reported = s.in(f); !g.Reported.IsZero() {
+				break
+			}
 		}
 		switch {
 		case seen >= 0 && f.Findings[seen].Breach:
 			g.Seen, g.basis, g.order = &f.Findings[seen], breach, seen
-		case seen >= 0 && (slices.Contains(from, m.Name) || g.Reported != ""):
+		case seen >= 0 && (slices.Contains(from, m.Name) || !g.Reported.IsZero()):
 			g.Seen, g.basis, g.order = &f.Findings[seen], fittingSign, seen
-		case g.Reported != "":
+		case !g.Reported.IsZero():
 			g.basis = reported
 		default:
 			continue

@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -43,8 +42,8 @@ type Mistake struct {
 	Text    string
 	Mutants []string // that make it
 
-	Evidence []string       // the facts of package evidence that speak for it
-	Report   *regexp.Regexp // matches the "check: observation" that is typical of it; may be nil
+	Evidence []string // the facts of package evidence that speak for it
+	Typical  []Sign   // any of them speaks for it
 }
 
 // Book has the hints of a suite.
@@ -108,10 +107,8 @@ func (b *Book) parse(text string) error {
 			m := b.mistake(get("Mistake"))
 			if m == nil {
 				m = &Mistake{Name: get("Mistake"), Text: prose("Text")}
-				if pattern := strings.Join(fields["Report"], "|"); pattern != "" {
-					if m.Report, err = regexp.Compile(pattern); err != nil {
-						return fmt.Errorf("the mistake %s: %w", m.Name, err)
-					}
+				if m.Typical, err = signsOf(fields); err != nil {
+					return fmt.Errorf("the mistake %s: %w", m.Name, err)
 				}
 				b.Mistakes = append(b.Mistakes, m)
 			}

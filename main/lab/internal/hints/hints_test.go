@@ -1,20 +1,27 @@
 package hints
 
 import (
+	"io"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labgob"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/evidence"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/zh"
 )
 
 const root = "../../../.."
@@ -202,11 +209,12 @@ func TestHintsNeedEvidence(t *testing.T) {
 	require.NoError(t, b.parse("Check: c\nWhat: w\nRule: r\nFrom: usual, sign"))
 	for _, name := range []string{"unrelated", "usual", "typical", "sign", "late", "early"} {
 		require.NoError(t, b.parse(strings.ReplaceAll(
-			"Mistake: @\nText: t\nEvidence: @\nReport: ^d\nReport: ^c: @\nMutants: @", "@", name)))
+			"Mistake: @\nText: t\nEvidence: @\nTypical: check d\nTypical: key @\nMutants: @",
+			"@", name)))
 	}
 	likely := func(what string, seen ...evidence.Finding) (names []string) {
-		for _, g := range b.Likely(Failure{Check: "c", What: what, Findings: seen}) {
-			require.True(t, g.Seen != nil || g.Reported == "c: typical", g.Name)
+		for _, g := range b.Likely(Failure{Check: "c", What: contract.Term(what), Findings: seen}) {
+			require.True(t, g.Seen != nil || g.Reported.Key == "typical", g.Name)
 			names = append(names, g.Name)
 		}
 		return names
@@ -220,4 +228,56 @@ func TestHintsNeedEvidence(t *testing.T) {
 		evidence.Finding{Fact: "early", Breach: true},
 		evidence.Finding{Fact: "late", Breach: true}))
 	require.ErrorContains(t, b.parse("Mistake: m\nText: t\nReport: (\nMutants:"), "the mistake m")
+}
+
+// Rewording a message or renaming a check must not silently turn a hint off.
+func TestEverySignNamesWhatExists(t *testing.T) {
+	messages := slices.Collect(maps.Keys(zh.For(words.Chinese))) // which has no stale entries
+	for _, dir := range conformance(t) {
+		book := load(t, dir)
+		for _, m := range book.Mistakes {
+			for _, s := range m.Typical {
+				assert.Nil(t, s.english, "%s: use Typical, not Report", m.Name)
+				assert.True(t, s.Check == "" || book.On(s.Check) != nil, "no check %q", s.Check)
+				assert.True(t, slices.ContainsFunc(messages,
+					func(key string) bool { return strings.HasPrefix(key, s.Key) }),
+					"no key begins with %q", s.Key)
+			}
+		}
+	}
+}
+
+func TestSigns(t *testing.T) {
+	f := Failure{Check: "no panic",
+		What: contract.Say("%s panicked: %v", contract.Say("the boot of %s", "a"), "index [-1]")}
+	for field, want := range map[string]string{
+		"Typical: check no panic":              "no panic",
+		"Typical: check no":                    "",
+		"Typical: key the boot":                "the boot of a",
+		"Typical: key index":                   "",
+		"Typical: value panicked":              "",
+		"Typical: value a & value [-":          "[-",
+		"Typical: value z & value [-":          "",
+		"Typical: check other & key the boot":  "",
+		"Typical: check no panic & key absent": "",
+		`Report: ^no panic: the \w+`:           "no panic: the boot", // of an earlier release
+	} {
+		b := &Book{}
+		require.NoError(t, b.parse("Mistake: m\nText: t\nMutants:\n"+field))
+		assert.Equal(t, want, b.Mistakes[0].Typical[0].in(f).String(), field)
+	}
+	for _, wrong := range []string{"", "key", "text a", "key a & key b"} {
+		assert.Error(t, new(Book).parse("Mistake: m\nText: t\nMutants:\nTypical: "+wrong), wrong)
+	}
+}
+
+// No search of the source finds these keys, since labgob knows no messages.
+func TestWarningsOfLabgobAreTranslated(t *testing.T) {
+	type reply struct{ Term, ok int }
+	require.NoError(t, labgob.NewEncoder(io.Discard).Encode(reply{ok: 1}))
+	labgob.CheckDefault(&reply{Term: 1})
+	o := sim.Run(t, sim.Config{Limit: time.Second}, func(w *sim.World) { w.Violate("c", "", "w") })
+	require.Len(t, o.Violation.Mistakes, 2)
+	r := contract.Report{Failure: o.Violation.Failure}
+	require.Regexp(t, `reply.ok：小写.*\n.*reply.Term：解码`, r.In(zh.For(words.Chinese)))
 }

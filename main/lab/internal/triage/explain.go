@@ -10,10 +10,12 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/runner"
 	"6.824/main/lab/internal/suites"
 	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/zh"
 )
 
 // An Explainer adds to failures what the hints of their suites say. It is safe for concurrent use.
@@ -126,7 +128,9 @@ func (e *Explainer) addHints(ctx context.Context, sc testbin.Scenario, f *runner
 			if add([]string{"hint.usually", "hint.or"}[min(i, 1)], m.Text); m.Seen != nil {
 				add("hint.seen", seen(m))
 			} else {
-				add("hint.seen", say("hint.reported", "text", m.Reported))
+				const most = 70 // columns: the report has all of it
+				text := screen.Cut(trace.Printable(m.Reported.In(zh.For(e.Lang))), most)
+				add("hint.seen", say("hint.reported", "text", text))
 			}
 			if command := g.example(m.Mistake, sc.Suite, sc.Name); i == 0 && command != "" {
 				f.Hints = append(f.Hints,

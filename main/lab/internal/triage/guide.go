@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
@@ -74,7 +75,7 @@ func (g *Guide) Likely(f *runner.Failure) []hints.Guess { return g.likely(f, max
 // likely is [Guide.Likely] without the trace if that has more than maxSize bytes.
 func (g *Guide) likely(f *runner.Failure, maxSize int64) []hints.Guess {
 	r := f.Report()
-	what := strings.Join(append([]string{r.What.String()}, r.Errors...), "\n")
+	what := contract.Join("\n", r.What, r.Mistaken())
 	return g.Book.Likely(hints.Failure{Check: f.Rule(), What: what,
 		Findings: findings(f, maxSize)})
 }

@@ -112,7 +112,7 @@ func (p *Process) Machine() *sim.Process { return p.machine }
 // Mistaken tells a later report of a mistake in the use of RPCs: see [sim.World.Mistaken].
 func (p *Process) Mistaken(format string, args ...any) {
 	if p.machine != nil {
-		p.system.world.Mistaken(fmt.Errorf(format, args...))
+		p.system.world.Mistaken(contract.Errorf(format, args...))
 	}
 }
 

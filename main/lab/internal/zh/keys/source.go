@@ -15,8 +15,9 @@ import (
 )
 
 const (
-	module = "6.824/"
-	kit    = "labrpc/labtest"
+	module   = "6.824/"
+	kit      = "labrpc/labtest"
+	standIns = "mr/mrtest/standin" // which reach the kit through another package
 )
 
 // skipped are the directories whose checks are in no report of lab's.
@@ -89,7 +90,8 @@ func load(tree fs.FS) (*source, error) {
 		case isSource(name):
 			names = append(names, name)
 			texts[name], err = fs.ReadFile(tree, name)
-			if strings.HasPrefix(name, kit) || bytes.Contains(texts[name], []byte(module+kit)) {
+			if strings.HasPrefix(name, kit) || strings.HasPrefix(name, standIns) ||
+				bytes.Contains(texts[name], []byte(module+kit)) {
 				uses[path.Dir(name)] = true
 			}
 		}
