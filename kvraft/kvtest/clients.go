@@ -14,6 +14,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 )
 
@@ -208,9 +209,9 @@ func (c *Cluster) watchCalls() (waiting func(server int) []openCall) {
 		defer c.mu.Unlock()
 		call := openCall{e.N, e.Node, e.Method}
 		switch e.Kind {
-		case "delivered":
+		case trace.KindDelivered:
 			calls[call] = true
-		case "replied":
+		case trace.KindReplied:
 			delete(calls, call)
 		}
 	})

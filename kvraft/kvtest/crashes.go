@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 )
 
@@ -52,7 +53,7 @@ func (c *Cluster) anyCrash() disk.CrashMode {
 // the RPC methods.
 func (c *Cluster) countInstalls() {
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind == "delivered" && strings.Contains(strings.ToLower(e.Method), "snap") {
+		if e.Kind == trace.KindDelivered && strings.Contains(strings.ToLower(e.Method), "snap") {
 			c.Count("snapshots sent")
 		}
 	})

@@ -12,6 +12,7 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 )
 
@@ -183,7 +184,8 @@ func largeValues(c *Cluster) {
 			Link: &labrpc.Conditions{Bandwidth: rate}})
 	}
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind == "sent" && e.Node == k.name || e.Kind == "replied" && e.To == k.name {
+		if e.Kind == trace.KindSent && e.Node == k.name ||
+			e.Kind == trace.KindReplied && e.To == k.name {
 			c.Add("bytes of the client", int64(e.Bytes))
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 )
 
@@ -185,7 +186,7 @@ func largeSnapshots(c *Cluster) {
 		}
 	})
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind == "replace" && strings.Contains(e.Text, "snapshot") {
+		if e.Kind == trace.KindReplace && strings.Contains(e.Text, "snapshot") {
 			c.Count("snapshots saved")
 		}
 	})

@@ -82,7 +82,7 @@ func (l *latecomers) see(e sim.Event) {
 			if m.seq == 0 && e.Node == m.From && e.To == m.To && e.N == m.N {
 				m.seq = e.Seq
 			}
-		case "append", "replace", "report":
+		case trace.KindAppend, trace.KindReplace, trace.KindReport:
 			m.acted = m.acted || machineOf(e) == m.receiver
 		}
 	}

@@ -128,7 +128,7 @@ func (t *traceFile) Event(e *sim.Event, message *labrpc.Event) {
 	t.story.see(*e)
 	line := trace.Event{
 		Seq: e.Seq, At: e.At, Kind: e.Kind, Node: e.Node, To: e.To, Method: e.Method,
-		N: e.N, Copy: e.Copy, Bytes: e.Bytes, Sum: e.Sum, Text: e.Text,
+		N: e.N, Copy: e.Copy, Bytes: e.Bytes, Sum: e.Sum, Text: e.Text, Finding: e.Finding,
 	}
 	if raw, ok := e.State.(json.RawMessage); ok && line.Inside() {
 		line.State = raw
@@ -136,7 +136,7 @@ func (t *traceFile) Event(e *sim.Event, message *labrpc.Event) {
 		t.state = trace.AppendValue(t.state[:0], e.State, mostInState)
 		line.State = t.state
 	}
-	if e.Kind == trace.Shown && e.Text == trace.Stalled { // a report may cite it
+	if e.Kind == trace.Shown && e.Text == trace.Stalled || e.Finding != "" { // a report may cite it
 		line.Words = e.Words
 	}
 	t.buf = trace.AppendEvent(t.buf, &line)

@@ -90,7 +90,8 @@ func (d *divergence) close() {
 func (d *divergence) alike() contract.Message {
 	for i := d.seen - 1; i > 0; i-- {
 		a, b := d.first.at(i-1), d.first.at(i)
-		if b.Kind == "sent" && a.Kind == "sent" && a.At == b.At && a.Node == b.Node &&
+		if b.Kind == trace.KindSent && a.Kind == trace.KindSent && a.At == b.At &&
+			a.Node == b.Node &&
 			a.To == b.To && a.Method == b.Method && a.Sum == b.Sum {
 			return contract.Say(`
 Before that, at %s, %s called %s of %s several times at one instant with the same arguments. If

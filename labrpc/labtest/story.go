@@ -116,28 +116,28 @@ func (s *story) see(e sim.Event) {
 	var m contract.Message
 	mishap := false // if the node is a client, the line tells what has become of its request
 	switch e.Kind {
-	case "began":
+	case trace.KindBegan:
 		line.Who, m = "FAULT", faultInWords(e, e.Text)
-	case "ended":
+	case trace.KindEnded:
 		line.Who, m, line.Minor = "over", faultInWords(e, e.Text), true
-	case "crash":
+	case trace.KindCrash:
 		if m = contract.Say("crashes"); strings.HasPrefix(e.Text, trace.Exits) {
 			m = wordsFor(e, e.Text)
 		}
-	case "restart": // not start, which all do at the beginning
+	case trace.KindRestart: // not start, which all do at the beginning
 		m = contract.Say("restarts")
-	case "pause":
+	case trace.KindPause:
 		m = contract.Say("is paused")
-	case "resume":
+	case trace.KindResume:
 		m, line.Minor = contract.Say("resumes"), true
-	case "lie":
+	case trace.KindLie:
 		m = contract.Say("lies %s", wordsFor(e, e.Text))
 	case sim.Overlooked:
 		line.Who = "BROKEN"
 		m = contract.Say("%s, but the run goes on: %s", contract.Term(e.Text), e.State)
-	case "disk":
+	case trace.KindDisk:
 		m = wordsFor(e, e.Text)
-	case "asked":
+	case trace.KindAsked:
 		if m = contract.Say("is asked: %s", e.Text); fault.IsClient(e.Node) {
 			m = contract.Say("asks: %s", e.Text)
 		}
@@ -146,7 +146,7 @@ func (s *story) see(e sim.Event) {
 			return
 		}
 		s.asked[e.Node] = len(s.lines)
-	case "invoke":
+	case trace.KindInvoke:
 		s.busy[e.Node] = operation{e.Node, e.N}
 		if line.Minor = true; !s.played {
 			m = contract.Say("calls %+v", e.State)
@@ -154,7 +154,7 @@ func (s *story) see(e sim.Event) {
 			s.waiting[e.Node] = next[1:]
 			m, line.Minor = *next[0].Words, next[0].Minor
 		}
-	case "return":
+	case trace.KindReturn:
 		delete(s.busy, e.Node)
 		m, line.Minor = contract.Say("is answered"), !s.played
 		if e.State == (linear.Unknown{}) {
@@ -168,7 +168,7 @@ func (s *story) see(e sim.Event) {
 			m = contract.Say("%s (by %s)", m, by[0])
 		}
 		delete(s.heard, e.Node)
-	case "returned":
+	case trace.KindReturned:
 		s.hear(e)
 	case trace.Shown:
 		switch e.Text {
@@ -192,9 +192,9 @@ func (s *story) see(e sim.Event) {
 		default:
 			m, line.Minor, mishap = s.told(e), true, true
 		}
-	case "report":
+	case trace.KindReport:
 		m, line.Minor = s.told(e), true
-	case "failed":
+	case trace.KindFailed:
 		if fault.IsClient(e.Node) {
 			m, line.Minor, mishap = s.told(e), true, true
 		}
@@ -207,7 +207,7 @@ func (s *story) see(e sim.Event) {
 	if !m.IsZero() {
 		line = saying(line, m)
 	}
-	if e.Kind == "invoke" || e.Kind == "return" {
+	if e.Kind == trace.KindInvoke || e.Kind == trace.KindReturn {
 		op := operation{e.Node, e.N}
 		if line.Text != "" {
 			s.linesOf[op] = append(s.linesOf[op], len(s.lines))
@@ -281,7 +281,8 @@ func wordsFor(e sim.Event, text string) contract.Message {
 // isFault reports whether an event begins or ends a fault or a process.
 func isFault(e sim.Event) bool {
 	switch e.Kind {
-	case "began", "ended", "crash", "restart", "pause", "resume":
+	case trace.KindBegan, trace.KindEnded, trace.KindCrash, trace.KindRestart, trace.KindPause,
+		trace.KindResume:
 		return true
 	}
 	return e.Kind == trace.Shown && (e.Text == trace.FaultBegan || e.Text == trace.FaultEnded)
@@ -373,7 +374,7 @@ func (s *story) breaks(v *sim.Violation) {
 	for _, e := range slices.Backward(v.Last) {
 		if e.At < v.At {
 			break // what a check at the end finds missing was not broken by the last event
-		} else if e.Kind != "report" && e.Kind != "violation" {
+		} else if e.Kind != trace.KindReport {
 			s.lines = append(s.lines, saying(trace.Told{At: e.At, Seq: e.Seq},
 				contract.Say("the step in which it broke: %s", e.BriefMessage())))
 			break

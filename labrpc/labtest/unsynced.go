@@ -22,15 +22,15 @@ type losses struct {
 // see takes an event. If that is such a crash, it returns the words for it.
 func (l *losses) see(e sim.Event) (m contract.Message) {
 	switch name := machineOf(e); e.Kind {
-	case "append":
+	case trace.KindAppend:
 		l.unsynced[name]++
-	case "sync":
+	case trace.KindSync:
 		if e.Text == "" { // or it has failed
 			delete(l.unsynced, name)
 		}
-	case "replace": // of a file that may be the one with the appends
+	case trace.KindReplace: // of a file that may be the one with the appends
 		delete(l.unsynced, name)
-	case "crash":
+	case trace.KindCrash:
 		kept := strings.HasPrefix(e.Text, string(disk.Keep)) ||
 			strings.HasPrefix(e.Text, trace.Exits)
 		if n := l.unsynced[name]; n > 0 && !kept {

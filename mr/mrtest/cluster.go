@@ -15,6 +15,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/mr/store"
 )
 
@@ -94,7 +95,7 @@ func withoutMachines(w *sim.World, suite *labtest.Suite, im Implementation, s se
 	c.share.changed = c.checkFile
 	c.checkReports()
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind == "failed" {
+		if e.Kind == trace.KindFailed {
 			c.mu.Lock()
 			c.failed[e.Node] = true
 			c.mu.Unlock()

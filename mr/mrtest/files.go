@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // files returns the scenarios in which files are lost or corrupt, or can't be written.
@@ -138,7 +139,7 @@ func lostOnReport(c *cluster) {
 	c.AtLeastInTen("damaged", 20)
 	left := 5
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind != "sent" || e.To != coordinator || left == 0 {
+		if e.Kind != trace.KindSent || e.To != coordinator || left == 0 {
 			return
 		}
 		if c.Seed()%2 == 0 && !c.allMapped() { // with even seeds, only reduce tasks lose files

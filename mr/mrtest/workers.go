@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // workers returns the scenarios in which workers crash or the network fails.
@@ -124,7 +125,7 @@ func crashAtEveryMessage(c *cluster) {
 	const most = 16 // crashes
 	left, crashes := int(c.Seed())%7, 0
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind != "delivered" && e.Kind != "returned" ||
+		if e.Kind != trace.KindDelivered && e.Kind != trace.KindReturned ||
 			!strings.Contains(e.Method, "Report") && left%2 == 0 {
 			return
 		}

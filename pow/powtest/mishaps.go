@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
 )
@@ -147,7 +148,7 @@ func mishapSwarm(n *network) {
 		return true
 	})
 	n.OnEvent(func(e sim.Event) { // another disk may have less on it; a rotten one must be refused
-		if e.Kind == "disk" && !strings.Contains(e.Text, "flipped bit") {
+		if e.Kind == trace.KindDisk && !strings.Contains(e.Text, "flipped bit") {
 			delete(n.oracle.follow, e.Node)
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/internal/rules"
 )
 
@@ -101,7 +102,8 @@ func flappingLink(c *Cluster) {
 	leader, term, _ := c.LeaderNow()
 	deaf := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
 	c.onEvents("asked for votes", func(e sim.Event) bool {
-		return e.Kind == "sent" && e.Node == c.Servers[deaf] && strings.Contains(e.Method, "Vote")
+		return e.Kind == trace.KindSent && e.Node == c.Servers[deaf] &&
+			strings.Contains(e.Method, "Vote")
 	})
 	for range 6 {
 		long := time.Duration(700+c.rand.IntN(800)) * time.Millisecond
@@ -240,7 +242,7 @@ func hopelessCandidate(c *Cluster) {
 	c.One(c.command(), c.N, true)
 	stale := -1
 	c.onEvents("asked for votes", func(e sim.Event) bool {
-		return stale >= 0 && e.Kind == "sent" && e.Node == c.Servers[stale] &&
+		return stale >= 0 && e.Kind == trace.KindSent && e.Node == c.Servers[stale] &&
 			strings.Contains(e.Method, "Vote")
 	})
 	for range 3 {
@@ -285,7 +287,8 @@ func refusedVotes(c *Cluster) {
 		c.rebootIfSaved(i)
 		stood := "elections of " + c.Servers[i]
 		c.onEvents(stood, func(e sim.Event) bool {
-			return e.Kind == "sent" && e.Node == c.Servers[i] && strings.Contains(e.Method, "Vote")
+			return e.Kind == trace.KindSent && e.Node == c.Servers[i] &&
+				strings.Contains(e.Method, "Vote")
 		})
 		before, bound := c.Counter(stood), 3*c.electionPause()
 		candidate := (i + 1) % c.N
@@ -370,7 +373,7 @@ func deposedLeadersAppends(c *Cluster) {
 	remove()
 	var crashed time.Duration
 	c.onEvents("late messages", func(e sim.Event) bool {
-		return crashed > 0 && e.Kind == "delivered" && e.Node == c.Servers[old]
+		return crashed > 0 && e.Kind == trace.KindDelivered && e.Node == c.Servers[old]
 	})
 
 	// Another leader is elected for a moment.

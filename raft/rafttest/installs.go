@@ -9,6 +9,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/internal/rules"
 	"6.824/raft/rafttest/names"
 )
@@ -74,7 +75,8 @@ func crashDuringInstall(c *Cluster, leaderToo bool) {
 	const untouched = math.MaxInt
 	steps, target, messages := -1, -1, 0
 	c.OnEvent(func(e sim.Event) {
-		if steps < 0 || !isInstall(e.Method) || e.Kind != "delivered" && e.Kind != "returned" {
+		if steps < 0 || !isInstall(e.Method) ||
+			e.Kind != trace.KindDelivered && e.Kind != trace.KindReturned {
 			return
 		}
 		if steps--; steps < 0 {

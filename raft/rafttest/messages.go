@@ -8,6 +8,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // messages returns the scenarios in which the network delays, reorders, duplicates and drops
@@ -55,15 +56,15 @@ func (c *Cluster) countKinds() {
 	last, sent := map[way]uint64{}, map[string]int{}
 	c.OnEvent(func(e sim.Event) {
 		switch e.Kind {
-		case "sent":
+		case trace.KindSent:
 			c.AtLeastOverall("doubled "+e.Method, 1)
 			if sent[e.Method]++; sent[e.Method] == 300 {
 				// rare messages may never overtake each other; TestLateVotes covers votes
 				c.AtLeastOverall("overtaken "+e.Method, 1)
 			}
-		case "duplicated":
+		case trace.KindDuplicated:
 			c.Count("doubled " + e.Method)
-		case "delivered":
+		case trace.KindDelivered:
 			w := way{e.Node, e.To, e.Method}
 			if e.N < last[w] {
 				c.Count("overtaken " + e.Method)

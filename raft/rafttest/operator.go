@@ -5,6 +5,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/internal/operator"
 )
 
@@ -24,7 +25,7 @@ func newOperatedCluster(w *sim.World, suite *labtest.Suite, mk func(Peer) Raft, 
 	w.Go("client/other", other.probe)
 	c := startCluster(w, suite, mk, MakeServers("raft", n), s)
 	w.OnEvent(func(e sim.Event) {
-		if e.Kind == "disk" {
+		if e.Kind == trace.KindDisk {
 			c.checks.DiskExchanged(e.Node, w.Machine(e.Node).Mistake() == "wrongdisk")
 		}
 	})

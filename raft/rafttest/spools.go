@@ -9,6 +9,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
 	"6.824/raft/consensus"
 )
@@ -51,7 +52,7 @@ func slowSpool(c *Cluster) {
 	// From now on, the leader steps down unless the follower answers while it saves.
 	sent := 0
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind == "sent" && isInstall(e.Method) {
+		if e.Kind == trace.KindSent && isInstall(e.Method) {
 			sent += e.Bytes
 		}
 	})

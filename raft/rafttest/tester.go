@@ -8,6 +8,7 @@ import (
 	"6.824/labgob"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
 	"6.824/raft/internal/rules"
 	"6.824/raft/rafttest/adapt"
@@ -29,7 +30,7 @@ func (c *Cluster) delayLostCalls() {
 	const flood = 200 // lost calls on one link in one second
 	lost, second := map[[2]string]int{}, time.Duration(0)
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind != "dropped" {
+		if e.Kind != trace.KindDropped {
 			return
 		}
 		if now := e.At.Truncate(time.Second); now != second {

@@ -11,6 +11,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // largeShard moves 3 MB to another group and back, over links that take one to four seconds for
@@ -35,7 +36,7 @@ func largeShard(st *Store) {
 	ideal, rate := time.Duration(seconds)*time.Second, large/seconds
 	st.betweenGroups(fault.Fault{Kind: "link", Link: &labrpc.Conditions{Bandwidth: rate}})
 	st.OnEvent(func(e sim.Event) {
-		if e.Kind == "sent" && between(e.Node, e.To) {
+		if e.Kind == trace.KindSent && between(e.Node, e.To) {
 			st.Add("bytes between groups", int64(e.Bytes))
 		}
 	})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // A Figure is something that is measured. Less is better.
@@ -56,10 +57,10 @@ func Commands(w *sim.World, do func(value string)) {
 	w.OnEvent(func(e sim.Event) {
 		switch {
 		case over.Load():
-		case e.Kind == "sent", e.Kind == "replied":
+		case e.Kind == trace.KindSent, e.Kind == trace.KindReplied:
 			w.Count(Messages.sum())
 			w.Add(Sent.sum(), int64(e.Bytes))
-		case e.Kind == "append", e.Kind == "replace":
+		case e.Kind == trace.KindAppend, e.Kind == trace.KindReplace:
 			w.Add(Written.sum(), int64(e.Bytes))
 		}
 	})

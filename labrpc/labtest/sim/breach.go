@@ -50,7 +50,7 @@ func (w *World) Breach(b Breach) {
 	}
 	if b.Finding != "" && w.Traced() {
 		w.Record(Event{Kind: trace.Shown, Node: b.Server, Text: trace.Found + b.Finding,
-			State: b.What.String()})
+			State: b.What.String(), Words: &b.What, Finding: b.Finding})
 	}
 	w.breached(b, w.course && !b.Course)
 }
@@ -83,7 +83,7 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 		f.Blamed = v.Blamed[0].Return.At
 	}
 	for _, e := range v.Last {
-		if e.Kind == "report" && e.At == v.At {
+		if e.Kind == trace.KindReport && e.At == v.At {
 			f.Reporter = e.machine()
 		}
 	}

@@ -11,13 +11,7 @@ import (
 )
 
 // Event is one thing that happened in a world. Which fields are set depends on Kind. Package trace
-// has the same type for files.
-//
-// The network's kinds are those of labrpc: sent, dropped, delivered and so on. The others are
-// start, crash, restart, pause and resume (of a machine), began and ended (of a fault), lie (of a
-// message that one has changed), append, replace and sync (of a disk), report (of a process's
-// state), invoke and return (of a client's operation, see [History]), stall (of a goroutine), disk
-// (of a machine whose disk a fault has exchanged), and note (of the scenario).
+// has the same type for files, and the kinds as constants, such as [trace.KindSent].
 type Event struct {
 	Seq    int           // position in the one order, from 0
 	At     time.Duration // virtual time since the world began
@@ -36,6 +30,9 @@ type Event struct {
 	// Text, or as State if Text only says what sort of event this is. It is not part of the
 	// history.
 	Words *contract.Message
+
+	// Finding is as in [trace.Event], and not part of the history either.
+	Finding string
 }
 
 // Described returns the event with a description as its Text and Words.

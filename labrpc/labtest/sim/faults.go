@@ -145,8 +145,8 @@ func (s stage) SetCourse(unreliable, longReordering bool) {
 	s.w.net.LongReordering(longReordering)
 }
 
-func (s stage) Began(f fault.Fault) { s.w.cause("began", f.Message()) }
-func (s stage) Ended(f fault.Fault) { s.w.cause("ended", f.Message()) }
+func (s stage) Began(f fault.Fault) { s.w.cause(trace.KindBegan, f.Message()) }
+func (s stage) Ended(f fault.Fault) { s.w.cause(trace.KindEnded, f.Message()) }
 func (s stage) Count(c string)      { s.w.Count(c) }
 func (s stage) Complain(format string, args ...any) {
 	s.w.Violate(saneSchedule, "", format, args...)

@@ -13,6 +13,7 @@ import (
 	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/linear"
+	"6.824/labrpc/labtest/trace"
 )
 
 // History records what concurrent clients called and were answered, in virtual time. When the run
@@ -79,10 +80,10 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 	}
 	h.mu.Unlock()
 	name := linear.ClientName(client)
-	h.w.Record(Event{Kind: "invoke", Node: name, N: n, State: input})
+	h.w.Record(Event{Kind: trace.KindInvoke, Node: name, N: n, State: input})
 	return func(output any) {
 		h.w.ExitIfOver()
-		h.w.Record(Event{Kind: "return", Node: name, N: n, State: output})
+		h.w.Record(Event{Kind: trace.KindReturn, Node: name, N: n, State: output})
 		if _, open := output.(linear.Unknown); open {
 			return
 		}

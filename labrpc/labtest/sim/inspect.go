@@ -92,7 +92,7 @@ func (r *recorder) pendingAt(machine string) bool {
 	for i := range r.pending {
 		e := &r.pending[i]
 		at := e.machine()
-		if e.Kind == "delivered" || e.Kind == "replied" {
+		if e.Kind == trace.KindDelivered || e.Kind == trace.KindReplied {
 			at = e.To
 		}
 		if at == machine {

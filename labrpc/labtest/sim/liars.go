@@ -7,6 +7,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/trace"
 )
 
 // liars are what a world knows of its Byzantine machines. World.mu guards them.
@@ -85,7 +86,7 @@ func (w *World) lie(m *labrpc.Message) (pass labrpc.Verdict) {
 	if forge != nil {
 		forge(from, to, m.Body)
 	}
-	e := Event{At: w.Now(), Kind: "lie", Node: from}.Described(
+	e := Event{At: w.Now(), Kind: trace.KindLie, Node: from}.Described(
 		contract.Say("to %s, %s: %s", to, m.Method, changed))
 	w.rec.addCause(&e, nil)
 	return pass

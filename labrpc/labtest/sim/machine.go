@@ -11,6 +11,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/trace"
 )
 
 // Machine is a machine as the scenario sees it: it has a name on the network, a disk, a clock that
@@ -156,9 +157,9 @@ func (m *Machine) start() {
 	m.process = p
 	m.mu.Unlock()
 
-	kind := "start"
+	kind := trace.KindStart
 	if p.incarnation > 1 {
-		kind = "restart"
+		kind = trace.KindRestart
 	}
 	m.note(kind, contract.Say("incarnation %d", p.incarnation))
 	p.owner.Store(m.w.own(m.name, p))
@@ -195,7 +196,7 @@ func (m *Machine) crash(mode disk.CrashMode) {
 		return
 	}
 	m.disk.Crash(mode)
-	m.note("crash", contract.Term(string(mode)))
+	m.note(trace.KindCrash, contract.Term(string(mode)))
 	close(p.done)
 	stopped := make(chan struct{})
 	go func() {
@@ -230,7 +231,7 @@ func (m *Machine) endFromWithin(mode disk.CrashMode, text contract.Message) {
 		return
 	}
 	m.disk.Crash(mode)
-	m.note("crash", text)
+	m.note(trace.KindCrash, text)
 	close(p.done)
 	m.mu.Lock()
 	m.dying = stop
@@ -315,14 +316,14 @@ func (m *Machine) pause() {
 	gate := make(chan struct{})
 	p.gate.Store(&gate)
 	m.mu.Unlock()
-	m.note("pause", contract.Message{})
+	m.note(trace.KindPause, contract.Message{})
 	m.w.recompute()
 }
 
 func (m *Machine) resume() {
 	if p := m.Process(); p.Paused() {
 		// before the gate opens, so that it precedes what the process does
-		m.note("resume", contract.Message{})
+		m.note(trace.KindResume, contract.Message{})
 		m.release(p)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/trace"
 )
 
 // Permit makes the world ask may before a fault gives a machine a wrong disk or wrong peers: wipe,
@@ -81,7 +82,7 @@ func (s stage) Reboot(node string, change func() string) {
 			return
 		}
 		if text := change(); text != "" {
-			m.note("disk", contract.Term(text))
+			m.note(trace.KindDisk, contract.Term(text))
 		}
 		if up {
 			m.start()

@@ -11,6 +11,7 @@ import (
 
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/jsonl"
+	"6.824/labrpc/labtest/trace"
 )
 
 // Plan is a run as data, to be run again instead of the scenario as it is.
@@ -136,7 +137,7 @@ func (w *World) play(player Player) {
 	for i, op := range InOrder(w.plan.Ops) {
 		w.Go(fmt.Sprintf("client/%06d", i), func(a *Actor) {
 			a.Sleep(max(0, op.At-w.Now()))
-			w.Record(Event{Kind: "asked", Node: op.Node, Text: op.String()})
+			w.Record(Event{Kind: trace.KindAsked, Node: op.Node, Text: op.String()})
 			do(a, op)
 		})
 	}

@@ -132,7 +132,8 @@ func (p *Process) Rand(name string) *rand.Rand {
 // Checks see the very value, so it must not be modified afterwards.
 func (p *Process) Report(kind string, state any) {
 	if p.Alive() {
-		p.machine.w.Record(Event{Kind: "report", Node: p.machine.name, Text: kind, State: state})
+		p.machine.w.Record(Event{Kind: trace.KindReport, Node: p.machine.name, Text: kind,
+			State: state})
 	}
 }
 

@@ -211,7 +211,7 @@ func (w *World) cause(kind string, words contract.Message) {
 
 // Logf records a note, which shows in the trace and in failure reports.
 func (w *World) Logf(format string, args ...any) {
-	w.Record(Event{Kind: "note"}.Described(contract.Say(format, args...)))
+	w.Record(Event{Kind: trace.KindNote}.Described(contract.Say(format, args...)))
 }
 
 // Steer says in the run's story what the scenario does with messages to or from a machine or

@@ -30,7 +30,7 @@ type Header struct {
 	Again    string `json:"again,omitempty"` // command that repeats the run
 }
 
-// Event is an event of the history; see sim.Event for the kinds. Events of kind [Shown] are not
+// Event is an event of the history, of a kind such as [KindSent]. Those of kind [Shown] are not
 // part of the history or its digest, and have the number of the event before them.
 type Event struct {
 	Seq    int             `json:"seq"`
@@ -46,8 +46,10 @@ type Event struct {
 	Text   string          `json:"text,omitempty"`
 	State  json.RawMessage `json:"state,omitempty"` // see AppendValue
 
-	// Words is the State of an event [Stalled] in a form that can be translated, or nil.
+	// Words is the State of an event [Stalled] or [Found] in a form that can be translated, or nil.
 	Words *contract.Message `json:"words,omitempty"`
+	// Finding names the behaviour that an event [Found] is about, such as "voted-twice".
+	Finding string `json:"finding,omitempty"`
 }
 
 // Shown is the kind of events that are recorded for readers only.

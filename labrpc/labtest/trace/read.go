@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"strings"
 
 	"6.824/labgob/format"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/textfile"
 )
 
@@ -111,6 +113,22 @@ func (t *Trace) further(text []byte) error {
 	if e.Kind == "" {
 		return errors.New("not an event")
 	}
+	e.upgrade()
 	t.Events = append(t.Events, e)
 	return nil
+}
+
+// upgrade sets the fields that earlier releases had only within other ones.
+func (e *Event) upgrade() {
+	if e.Kind != Shown {
+		return
+	}
+	if name, ok := strings.CutPrefix(e.Text, Found); ok && e.Finding == "" {
+		e.Finding = name
+	}
+	var text string
+	if e.Words == nil && (e.Finding != "" || e.Text == Stalled) &&
+		json.Unmarshal(e.State, &text) == nil {
+		e.Words = new(contract.Verbatim(text))
+	}
 }

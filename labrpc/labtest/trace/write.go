@@ -29,6 +29,7 @@ func AppendEvent(dst []byte, e *Event) []byte {
 		words, _ := json.Marshal(e.Words) // which has only strings
 		dst = append(append(dst, `,"words":`...), words...)
 	}
+	dst = appendField(dst, `,"finding":`, e.Finding)
 	return append(dst, "}\n"...)
 }
 

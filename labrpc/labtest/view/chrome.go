@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"time"
+
+	"6.824/labrpc/labtest/trace"
 )
 
 // chromeEvent is one of Chrome's trace events; times are in microseconds.
@@ -132,11 +134,11 @@ func (d *Diagram) chromeEvents(out *chromeWriter, i, pid int, slice chromeSlice)
 	// Both ends of an operation have the same name, and an id that no band or other operation has.
 	key := [2]int64{int64(lane), int64(e.N)}
 	switch op, open := out.open[key]; {
-	case e.Kind == "invoke":
+	case e.Kind == trace.KindInvoke:
 		out.open[key] = chromeEvent{Name: string(e.State), Cat: "operation", Phase: "b", At: at,
 			PID: pid, TID: tid, ID: len(d.Bands) + i + 1}
 		out.event(out.open[key])
-	case e.Kind == "return" && open:
+	case e.Kind == trace.KindReturn && open:
 		op.Phase, op.At, op.Args = "e", at, map[string]any{"answer": e.State}
 		out.event(op)
 		delete(out.open, key)

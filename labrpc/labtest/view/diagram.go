@@ -67,9 +67,10 @@ func newDiagram(t *trace.Trace, most int) *Diagram {
 // firstUnexplained returns the index of the first answer that porcupine could not explain, or -1.
 func (d *Diagram) firstUnexplained() int {
 	return slices.IndexFunc(d.Events, func(e trace.Event) bool {
-		return e.Kind == "return" && slices.ContainsFunc(d.Orders, func(o trace.Order) bool {
-			return slices.Contains(o.Breaks, trace.Operation{Client: e.Node, N: e.N})
-		})
+		return e.Kind == trace.KindReturn && slices.ContainsFunc(d.Orders,
+			func(o trace.Order) bool {
+				return slices.Contains(o.Breaks, trace.Operation{Client: e.Node, N: e.N})
+			})
 	})
 }
 
@@ -249,20 +250,22 @@ func (d *Diagram) findBands() {
 		end = max(end, e.At)
 		node := laneOf(e.Node)
 		switch kind, text := faultOf(e); kind {
-		case "began":
+		case trace.KindBegan:
 			active[text] = append(active[text], open(e.At, text, d.named(text), false))
-		case "ended":
+		case trace.KindEnded:
 			if bands := active[text]; len(bands) > 0 {
 				d.Bands[bands[0]].To = e.At
 				active[text] = bands[1:]
 			}
-		case "crash", "pause":
+		case trace.KindCrash, trace.KindPause:
 			stopped[e.Kind+node] = open(e.At,
-				map[string]string{"crash": "down", "pause": "paused"}[e.Kind], []int{d.Lane[i]},
+				map[string]string{trace.KindCrash: "down", trace.KindPause: "paused"}[e.Kind],
+				[]int{d.Lane[i]},
 				true)
-		case "start", "restart", "resume":
-			for _, kind := range []string{"crash", "pause"} {
-				if b, ok := stopped[kind+node]; ok && (kind == "pause") == (e.Kind == "resume") {
+		case trace.KindStart, trace.KindRestart, trace.KindResume:
+			for _, kind := range []string{trace.KindCrash, trace.KindPause} {
+				if b, ok := stopped[kind+node]; ok &&
+					(kind == trace.KindPause) == (e.Kind == trace.KindResume) {
 					d.Bands[b].To = e.At
 					delete(stopped, kind+node)
 				}
@@ -283,9 +286,9 @@ func faultOf(e *trace.Event) (kind, text string) {
 		return e.Kind, e.Text
 	}
 	if began {
-		return "began", text
+		return trace.KindBegan, text
 	}
-	return "ended", text
+	return trace.KindEnded, text
 }
 
 // named returns the lanes that a text mentions.

@@ -77,7 +77,7 @@ func file(name string) string {
 // sends reports whether any message was sent.
 func (d *Diagram) sends() bool {
 	for i := range d.Events {
-		if d.Events[i].Kind == "sent" {
+		if d.Events[i].Kind == trace.KindSent {
 			return true
 		}
 	}

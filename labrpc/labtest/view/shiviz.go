@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
+
+	"6.824/labrpc/labtest/trace"
 )
 
 // shivizParser is the regular expression with which ShiViz parses the log.
@@ -55,7 +57,7 @@ func writeShiViz(w io.Writer, d *Diagram) error {
 // leaves reports whether an event sends a message.
 func (d *Diagram) leaves(i int) bool {
 	switch d.Events[i].Kind {
-	case "sent", "replied", "duplicated", "tampered":
+	case trace.KindSent, trace.KindReplied, trace.KindDuplicated, trace.KindTampered:
 		return true
 	}
 	return false

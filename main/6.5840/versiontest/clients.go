@@ -18,6 +18,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // A Clerk is the course's client of a store. Its methods return when they have an answer, however
@@ -56,13 +57,13 @@ func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 		seen: map[string]seen{}, keys: map[string]*certain{}, retried: map[string]string{}}
 	w.OnEvent(func(e sim.Event) {
 		switch e.Kind {
-		case "sent":
+		case trace.KindSent:
 			c.see(e.Node, func(s *seen) {
 				if s.sent++; strings.HasSuffix(e.Method, ".Put") {
 					s.puts++
 				}
 			})
-		case "failed":
+		case trace.KindFailed:
 			c.see(e.Node, func(s *seen) { s.last = "" })
 		}
 	})

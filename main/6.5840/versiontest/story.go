@@ -36,7 +36,7 @@ func SayUnanswered() func(sim.Event) contract.Message {
 			return *e.Words
 		}
 		_, method, _ := strings.Cut(e.Method, ".")
-		if e.Kind != "failed" || method == "Get" {
+		if e.Kind != trace.KindFailed || method == "Get" {
 			return contract.Message{}
 		}
 		why, _, _ := strings.Cut(strings.TrimPrefix(e.Text, "no reply: "), ":")

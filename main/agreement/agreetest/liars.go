@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/byzantine"
 	"6.824/main/agreement/step"
 )
@@ -45,7 +46,7 @@ func (d Decides) watch(c *Cluster) {
 	type decision struct{ value, who string }
 	first := map[int]decision{}
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind != "report" {
+		if e.Kind != trace.KindReport {
 			return
 		}
 		position, value, ok := d(e.State)
@@ -102,7 +103,7 @@ func (c *Cluster) twin(id step.ID) string {
 // OnEvent is [sim.World.OnEvent] without what liars report: checks are about correct replicas.
 func (c *Cluster) OnEvent(check func(sim.Event)) {
 	c.World.OnEvent(func(e sim.Event) {
-		if e.Kind != "report" || !c.Lies(e.Node) {
+		if e.Kind != trace.KindReport || !c.Lies(e.Node) {
 			check(e)
 		}
 	})

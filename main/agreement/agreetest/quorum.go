@@ -8,6 +8,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // AnyQuorum is the ability to serve a single client as long as a quorum is connected, whatever the
@@ -65,7 +66,7 @@ func (p Protocol) quorumSwarm(c *Cluster) {
 	c.AtLeast("hit:quorum", 1)
 	leader := c.Replicas[0] // probably: it has answered last
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind == "sent" && fault.IsClient(e.To) {
+		if e.Kind == trace.KindSent && fault.IsClient(e.To) {
 			leader = e.Node
 		}
 	})

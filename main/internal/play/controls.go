@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/play/catalog"
 )
 
@@ -83,7 +84,7 @@ var selfEvident = []string{"crash", "restart", "pause", "resume", "isolate", "re
 // perform begins an action, the n-th. It is called during a hold.
 func (g *Playground) perform(n int, a Action) {
 	if !slices.Contains(selfEvident, a.Op) {
-		g.Record(sim.Event{Kind: "asked", Node: a.Node, Text: a.operation().String()})
+		g.Record(sim.Event{Kind: trace.KindAsked, Node: a.Node, Text: a.operation().String()})
 	}
 	verdict, ok := map[string]labrpc.Verdict{"drop": {Drop: true}, "duplicate": {Duplicates: 1},
 		"delay": {Delay: time.Duration(a.Int("ms")) * time.Millisecond}}[a.Op]

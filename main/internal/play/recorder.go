@@ -83,7 +83,7 @@ func (t *recorder) add(e *sim.Event, message *labrpc.Event) {
 			read(message)
 		}
 	}
-	if e.Kind == "return" {
+	if e.Kind == trace.KindReturn {
 		t.answers++
 	}
 	if e.Kind != trace.Shown {
@@ -100,18 +100,19 @@ func (t *recorder) follow(r *recorded) {
 	c := call{r.Node, r.To, r.N}
 	flying := t.flying[c]
 	switch r.Kind {
-	case "sent", "replied", "duplicated":
-		r.reply = r.Kind == "replied" ||
-			r.Kind == "duplicated" && len(flying) > 0 && flying[len(flying)-1].reply
+	case trace.KindSent, trace.KindReplied, trace.KindDuplicated:
+		r.reply = r.Kind == trace.KindReplied ||
+			r.Kind == trace.KindDuplicated && len(flying) > 0 && flying[len(flying)-1].reply
 		t.flying[c] = append(flying, departure{r.Copy, r.reply, r.Seq, r.At})
-	case "delivered", "dropped", "returned", "ignored", "reply-dropped", "held", "tampered":
+	case trace.KindDelivered, trace.KindDropped, trace.KindReturned, trace.KindIgnored,
+		trace.KindReplyDropped, trace.KindHeld, trace.KindTampered:
 		i := slices.IndexFunc(flying, func(d departure) bool { return d.copy == r.Copy })
 		if i < 0 { // the reply of a server that has crashed was never sent
-			r.reply = r.Kind == "reply-dropped"
+			r.reply = r.Kind == trace.KindReplyDropped
 			return
 		}
 		r.cause, r.reply = flying[i].seq, flying[i].reply
-		if r.Kind == "held" || r.Kind == "tampered" {
+		if r.Kind == trace.KindHeld || r.Kind == trace.KindTampered {
 			return
 		}
 		if t.flying[c] = slices.Delete(flying, i, i+1); len(flying) == 1 {

@@ -168,7 +168,7 @@ func (r *run) saw(e *recorded) {
 	if r.met == nil && e.meets(r.cues) {
 		r.met, r.stepping = new(e.Seq), true
 	}
-	if r.stepping || r.reached || e.Kind == "return" && r.holds > 0 || e.Seq == mostEvents {
+	if r.stepping || r.reached || e.Kind == trace.KindReturn && r.holds > 0 || e.Seq == mostEvents {
 		r.stepping = false
 		r.holdAt(after(e.At))
 	}

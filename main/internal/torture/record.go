@@ -64,8 +64,8 @@ func (r *Record) Event(kind, server, text string) {
 // fault records the beginning of a fault. The returned function records the fault's end.
 func (r *Record) fault(what string) (end func()) {
 	text := trace.Stamp(r.Now()) + " " + what
-	r.Event("began", "", text)
-	return func() { r.Event("ended", "", text) }
+	r.Event(trace.KindBegan, "", text)
+	return func() { r.Event(trace.KindEnded, "", text) }
 }
 
 // Invoke records that a client calls an operation. Call done with the answer, or with nil if there
@@ -77,10 +77,10 @@ func (r *Record) Invoke(client int, input any) (done func(output any)) {
 	r.calls[client]++
 	r.history = append(r.history, op)
 	r.mu.Unlock()
-	e := trace.Event{Kind: "invoke", Node: linear.ClientName(client), N: op.N}
+	e := trace.Event{Kind: trace.KindInvoke, Node: linear.ClientName(client), N: op.N}
 	op.Call = r.add(e, input)
 	return func(output any) {
-		e.Kind, op.Output, op.Answered = "return", output, output != nil
+		e.Kind, op.Output, op.Answered = trace.KindReturn, output, output != nil
 		if output == nil {
 			output = linear.Unknown{}
 		}

@@ -121,7 +121,7 @@ func (j *job) show(c clue) {
 	if c.finding != "" { // without a node, so that the findings keep their order
 		words := j.relative(c.sentence())
 		j.Record(sim.Event{Kind: trace.Shown, Text: trace.Found + c.finding, N: uint64(c.At),
-			State: words.String(), Words: &words})
+			State: words.String(), Words: &words, Finding: c.finding})
 	}
 	if c.By != nil && !c.told {
 		j.tell(c.By.Name, c.At, c.deed())

@@ -48,15 +48,16 @@ func (j *job) notes() diary {
 
 // noteFault tells where a fault has hit a worker, and notes when the last fault was.
 func (j *job) noteFault(e sim.Event) {
-	kills := e.Kind == "crash" && !strings.HasPrefix(e.Text, trace.Exits)
-	if !kills && e.Kind != "pause" && e.Kind != "resume" && e.Kind != "stall" {
+	kills := e.Kind == trace.KindCrash && !strings.HasPrefix(e.Text, trace.Exits)
+	if !kills && e.Kind != trace.KindPause && e.Kind != trace.KindResume &&
+		e.Kind != trace.KindStall {
 		return
 	}
 	j.lastFault.Store(int64(e.At))
 	p := j.process(e.Node)
-	if p == nil || e.Kind == "stall" || j.Failed() {
+	if p == nil || e.Kind == trace.KindStall || j.Failed() {
 		return
-	} else if e.Kind == "resume" {
+	} else if e.Kind == trace.KindResume {
 		j.noteAwake(p.Name)
 		return
 	}

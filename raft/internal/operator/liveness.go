@@ -7,6 +7,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
 )
 
@@ -139,7 +140,7 @@ func (c *cluster) watchTraffic() {
 	}
 	periods := map[[2]int]period{}
 	c.w.OnEvent(func(e sim.Event) {
-		if e.Kind != "sent" {
+		if e.Kind != trace.KindSent {
 			return
 		}
 		from, to := slices.Index(c.Servers, e.Node), slices.Index(c.Servers, e.To)

@@ -3,6 +3,8 @@ package rules
 import (
 	"reflect"
 	"slices"
+
+	"6.824/labrpc/labtest/trace"
 )
 
 // The rules for leaders.
@@ -71,8 +73,9 @@ func (m *Monitor) sentAsLeader(s *server, r *request) {
 		m.elected(s, r)
 	case l.leader != s:
 		m.elected(s, r) // its report is more precise if this server was never elected
-		m.broke(s, oneLeader, "sent", "", "%s sends %s of term %d, and so has %s. At most one of "+
-			"them leads that term.", s, r.method, r.term, l.leader)
+		m.broke(s, oneLeader, trace.KindSent, "",
+			"%s sends %s of term %d, and so has %s. At most one of "+
+				"them leads that term.", s, r.method, r.term, l.leader)
 	}
 	if m.unread[entries] {
 		return
@@ -126,14 +129,17 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 		known, ok := m.tree[run.term]
 		switch {
 		case run.term > l.term:
-			m.broke(s, ownLog, "sent", "", "%s sends %v in a request of the earlier term %d.",
+			m.broke(s, ownLog, trace.KindSent, "",
+				"%s sends %v in a request of the earlier term %d.",
 				s, run, l.term)
 		case i == 0 && !m.trustsPrev(l, before):
 		case !ok && before.term < run.term:
 			m.tree[run.term] = before
 		case i > 0 && before != known:
-			m.broke(s, ownLog, "sent", "", "%s sends a log in which the entries of term %d "+
-				"follow %v. In an earlier request they followed %v.", s, run.term, before, known)
+			m.broke(s, ownLog, trace.KindSent, "",
+				"%s sends a log in which the entries of term %d "+
+					"follow %v. In an earlier request they followed %v.", s, run.term, before,
+				known)
 		}
 		before = run
 	}
@@ -142,16 +148,18 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 		shorter, longer = longer, shorter
 	}
 	if l.last.term > 0 && m.tree.excludes(longer, shorter) {
-		m.broke(s, ownLog, "sent", "", "%s, leader of term %d, has sent both %v and %v, which "+
-			"are not in one log. A leader only appends.", s, l.term, l.last, last)
+		m.broke(s, ownLog, trace.KindSent, "",
+			"%s, leader of term %d, has sent both %v and %v, which "+
+				"are not in one log. A leader only appends.", s, l.term, l.last, last)
 	}
 	if l.last.term == 0 || last.index > l.last.index {
 		l.last = last
 	}
 	if m.committed.term > 0 && m.committedBy < l.term && last.term == l.term &&
 		m.tree.excludes(last, m.committed) {
-		m.broke(s, completeness, "sent", "", "%s, leader of term %d, sends a log without %v, "+
-			"which the leader of term %d has committed.", s, l.term, m.committed, m.committedBy)
+		m.broke(s, completeness, trace.KindSent, "",
+			"%s, leader of term %d, sends a log without %v, "+
+				"which the leader of term %d has committed.", s, l.term, m.committed, m.committedBy)
 	}
 }
 
@@ -187,7 +195,7 @@ func (m *Monitor) sentCommitIndex(l *leadership, commit int) {
 	if !m.hasNoCommit {
 		m.noCommit, m.hasNoCommit = commit, true
 	}
-	m.commits(l, commit-max(0, m.noCommit-m.origin), "sent")
+	m.commits(l, commit-max(0, m.noCommit-m.origin), trace.KindSent)
 }
 
 // applied checks the index of a command that a server has applied in the Raft suite. That shows
@@ -197,7 +205,7 @@ func (m *Monitor) applied(s *server, index int) {
 	l := m.leaders[s.promisedTerm]
 	if l != nil && l.leader == s && s.leaderTerm <= l.term && !m.unread[entries] &&
 		!m.unread[commits] {
-		m.commits(l, m.origin+index, "report")
+		m.commits(l, m.origin+index, trace.KindReport)
 	}
 }
 

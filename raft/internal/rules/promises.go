@@ -5,6 +5,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // The rules for the entries that a server has acknowledged. A leader relies on them, so they must
@@ -73,7 +74,7 @@ func (m *Monitor) irreplaceable(last entry, term int) entry {
 func (m *Monitor) acknowledged(c *call, r reply) {
 	s, last := c.to, c.last()
 	if c.term < c.promisedTerm {
-		m.broke(s, oldTermsAreRefused, "replied", "old-leader-obeyed",
+		m.broke(s, oldTermsAreRefused, trace.KindReplied, "old-leader-obeyed",
 			"%s accepts entries from the leader of term %d, after it has been in term %d.",
 			s, c.term, c.promisedTerm)
 	}
@@ -91,10 +92,11 @@ func (m *Monitor) acknowledged(c *call, r reply) {
 	// An entry of the leader's own term can only have come from that leader. So the server must
 	// have written since it first received the entry, whether or not its disk can be read.
 	if m.sawSave && last.term == c.term && s.offeredAtWrite.olderThan(last) {
-		m.broke(s, storedFirst, "replied", "", "%s acknowledges %v, but has saved nothing new "+
-			"since it first got that entry.", s, last).explain = m.unsaved(s, last)
+		m.broke(s, storedFirst, trace.KindReplied, "",
+			"%s acknowledges %v, but has saved nothing new "+
+				"since it first got that entry.", s, last).explain = m.unsaved(s, last)
 	}
-	m.promise(s, c.term, last, "replied")
+	m.promise(s, c.term, last, trace.KindReplied)
 }
 
 // promise records that a server has, in a term, vouched for its log up to an entry, and checks its
@@ -149,7 +151,7 @@ func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 		s.keptIn = s.incarnation
 		return
 	}
-	b := m.broke(s, staysStored, "replace", "cut-without-conflict",
+	b := m.broke(s, staysStored, trace.KindReplace, "cut-without-conflict",
 		"%s has acknowledged or committed %v, and now saves a state that lacks %s.", s, s.mustKeep,
 		describe(lost, s.mustKeep))
 	if s.keptIn != s.incarnation { // it may not have read its log back
@@ -191,8 +193,9 @@ func (m *Monitor) checkSuffix(s *server) {
 	term, known := m.tree.termAt(m.committed, m.origin+s.snapshotIndex)
 	if known && m.canReadDisks && snapshotMethod.Matches(methodName(s.handling)) && m.readLog(s) &&
 		s.lastTerm > 0 && s.lastTerm < term {
-		m.broke(s, suffixFits, "replace", "conflicting-tail-kept", "%s saves a snapshot that "+
-			"ends in term %d, and keeps entries of term %d after it.", s, term, s.lastTerm)
+		m.broke(s, suffixFits, trace.KindReplace, "conflicting-tail-kept",
+			"%s saves a snapshot that "+
+				"ends in term %d, and keeps entries of term %d after it.", s, term, s.lastTerm)
 	}
 }
 

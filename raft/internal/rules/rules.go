@@ -240,10 +240,10 @@ func (m *Monitor) onEvent(e sim.Event) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch s := m.servers[e.To]; {
-	case e.Kind == "disk": // no rule holds after an operator has wiped or swapped a disk
+	case e.Kind == trace.KindDisk: // no rule holds after an operator has wiped or swapped a disk
 		m.Stop()
 		return
-	case s != nil && (e.Kind == "delivered" || e.Kind == "replied"):
+	case s != nil && (e.Kind == trace.KindDelivered || e.Kind == trace.KindReplied):
 		m.checkMemory(s)
 	}
 	if a, ok := e.State.(invariant.Applied); ok && !a.Snapshot && m.servers[a.Server] != nil {
@@ -276,7 +276,7 @@ type breach struct {
 func (m *Monitor) broke(s *server, r rule, event, finding, format string, args ...any) *breach {
 	b := &breach{event: event, Breach: sim.Breach{Check: r.check, Paper: r.paper,
 		What: contract.Say(format, args...), Finding: finding, Server: s.name, Fields: r.fields}}
-	if event != "sent" && event != "report" && s.handlingAt == m.w.Now() {
+	if event != trace.KindSent && event != trace.KindReport && s.handlingAt == m.w.Now() {
 		b.Method = s.handling
 	}
 	if m.pending == nil {

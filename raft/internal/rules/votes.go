@@ -1,6 +1,10 @@
 package rules
 
-import "cmp"
+import (
+	"cmp"
+
+	"6.824/labrpc/labtest/trace"
+)
 
 // The rules for elections.
 var (
@@ -123,22 +127,22 @@ func (m *Monitor) granted(c *call) {
 	}
 	switch {
 	case c.term < c.promisedTerm:
-		m.broke(s, oldTermsAreRefused, "replied", "vote-for-an-old-term",
+		m.broke(s, oldTermsAreRefused, trace.KindReplied, "vote-for-an-old-term",
 			"%s grants %s its vote in term %d, after it has been in term %d.",
 			s, c.from, c.term, c.promisedTerm)
 	case earlier != nil && c.term < c.repliedTerm: // so votedFor is rightly that of another term
-		m.broke(s, oldTermsAreRefused, "replied", "vote-for-an-old-term",
+		m.broke(s, oldTermsAreRefused, trace.KindReplied, "vote-for-an-old-term",
 			"%s grants %s its vote in term %d, after it has sent a reply of term %d.",
 			s, c.from, c.term, c.repliedTerm)
 	case earlier != nil:
-		m.votedTwice(s, "replied", c.term, c.from)
+		m.votedTwice(s, trace.KindReplied, c.term, c.from)
 	case m.sawSave && s.writes == s.askedAt[candidacy{c.from, c.term}] &&
 		!m.diskMayNameCandidate(c):
-		m.broke(s, voteIsSaved, "replied", "vote-not-saved",
+		m.broke(s, voteIsSaved, trace.KindReplied, "vote-not-saved",
 			"%s grants %s its vote in term %d, but has saved nothing new since it was asked. "+
 				"After a crash it could vote again in that term.", s, c.from, c.term)
 	case m.isBehind(c.prev, c.mustKeep) && m.isBehind(c.prev, s.mustKeep):
-		m.broke(s, voteNeedsALog, "replied", "vote-for-a-worse-log",
+		m.broke(s, voteNeedsALog, trace.KindReplied, "vote-for-a-worse-log",
 			"%s votes for %s, whose request says that its log ends with %v. But the voter has "+
 				"acknowledged or committed %v, so its own log should be more up to date.",
 			s, c.from, c.prev, s.mustKeep)
@@ -200,30 +204,30 @@ func (m *Monitor) elected(s *server, r *request) {
 	switch n, old := len(e.voters), s.oldestVoteReceived; {
 	case n >= m.majority():
 	case old != 0 && old < r.term && (e.stood || m.leaderOf(old) != s):
-		m.broke(s, electedByMajority, "sent", "elected-by-old-votes",
+		m.broke(s, electedByMajority, trace.KindSent, "elected-by-old-votes",
 			"%s sends %s as the leader of term %d, but has at most %d of %d votes in that term. "+
 				"Since it last stood for election, it has received a vote for term %d.",
 			s, r.method, r.term, n, len(m.servers), old)
 	case !e.stood:
-		m.broke(s, electedByMajority, "sent", "led-without-an-election",
+		m.broke(s, electedByMajority, trace.KindSent, "led-without-an-election",
 			"%s sends %s as the leader of term %d, in which it has not stood for election.",
 			s, r.method, r.term)
 	default:
-		m.broke(s, electedByMajority, "sent", "elected-by-a-minority",
+		m.broke(s, electedByMajority, trace.KindSent, "elected-by-a-minority",
 			"%s sends %s as the leader of term %d, but has at most %d of %d votes in that term.",
 			s, r.method, r.term, n, len(m.servers))
 	}
 	if other := s.votes[r.term]; other != nil && other != s {
-		m.votedTwice(s, "sent", r.term, s)
+		m.votedTwice(s, trace.KindSent, r.term, s)
 	}
 	if c := s.followed; m.sawSave && c != nil && c.term < r.term && c.writes == s.writes {
-		m.broke(s, voteIsSaved, "sent", "vote-not-saved",
+		m.broke(s, voteIsSaved, trace.KindSent, "vote-not-saved",
 			"%s leads term %d with its own vote, but has saved nothing new since term %d. After "+
 				"a crash it could vote again in term %d.", s, r.term, c.term, r.term)
 	}
 	s.vote(r.term, s)
 	if e.stood && m.committedBy < r.term && m.lacksCommitted(e.last) {
-		m.broke(s, completeness, "sent", "",
+		m.broke(s, completeness, trace.KindSent, "",
 			"%s leads term %d, and its requests for votes said that its log ends with %v. Such "+
 				"a log lacks %v, which the leader of term %d has committed.",
 			s, r.term, e.last, m.committed, m.committedBy)

@@ -13,6 +13,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // A Replayer records the requests that groups get from outside: from clients, controllers and
@@ -84,12 +85,12 @@ func (p *Replayer) record(e *labrpc.Event) {
 
 // follow notes which clients have an open operation.
 func (p *Replayer) follow(e sim.Event) {
-	if e.Kind != "invoke" && e.Kind != "return" {
+	if e.Kind != trace.KindInvoke && e.Kind != trace.KindReturn {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.busy[e.Node] = e.At; e.Kind == "return" {
+	if p.busy[e.Node] = e.At; e.Kind == trace.KindReturn {
 		delete(p.busy, e.Node)
 	}
 }

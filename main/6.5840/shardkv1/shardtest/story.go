@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rafttest"
 )
 
@@ -53,7 +54,8 @@ func storyteller() func(sim.Event) contract.Message {
 	leaders, unanswered := rafttest.SayLeaders(), versiontest.SayUnanswered()
 	latest := map[tester.Tgid]Transition{}
 	return func(e sim.Event) contract.Message {
-		if e.Kind == "failed" && kindOf(e.Method) != "Put" { // a controller only tries again
+		// A controller only tries again.
+		if e.Kind == trace.KindFailed && kindOf(e.Method) != "Put" {
 			return contract.Message{}
 		}
 		t, ok := e.State.(Transition)

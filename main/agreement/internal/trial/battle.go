@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/generals"
 	"6.824/main/agreement/internal/protocol"
 )
@@ -22,13 +23,13 @@ func measureBattle(w *sim.World, c protocol.Protocol, n int) Steady {
 	w.OnEvent(func(e sim.Event) {
 		m := message{from: e.Node, to: e.To, method: e.Method, n: e.N}
 		switch e.Kind {
-		case "sent":
+		case trace.KindSent:
 			s.Messages++
 			s.Bytes += float64(e.Bytes)
 			load[e.Node]++
 			load[e.To]++
 			chains[m] = heard[e.Node] + 1
-		case "delivered":
+		case trace.KindDelivered:
 			heard[e.To] = max(heard[e.To], chains[m])
 		}
 		switch e.State.(type) {

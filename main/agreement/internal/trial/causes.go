@@ -5,6 +5,7 @@ import (
 
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/internal/protocol"
 )
 
@@ -48,13 +49,14 @@ func watch(w *sim.World, cluster protocol.Cluster) *causes {
 
 // see processes the events of a world, in order.
 func (c *causes) see(e sim.Event) {
-	m := message{e.Node, e.To, e.Method, e.N, e.Copy, e.Kind == "replied" || e.Kind == "returned"}
+	m := message{e.Node, e.To, e.Method, e.N, e.Copy, e.Kind == trace.KindReplied ||
+		e.Kind == trace.KindReturned}
 	from, to := e.Node, e.To
 	if m.reply {
 		from, to = to, from
 	}
 	switch e.Kind {
-	case "sent", "replied":
+	case trace.KindSent, trace.KindReplied:
 		length := 0
 		if last := c.last[from]; last.at == e.At && last.length > 0 {
 			length = last.length + 1
@@ -75,7 +77,7 @@ func (c *causes) see(e sim.Event) {
 			c.PerNode[from]++
 			c.PerNode[to]++
 		}
-	case "delivered", "returned":
+	case trace.KindDelivered, trace.KindReturned:
 		length := c.messages[m].length
 		delete(c.messages, m)
 		c.last[to] = cause{e.At, length}

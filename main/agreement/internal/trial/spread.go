@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/internal/protocol"
 )
 
@@ -24,7 +25,7 @@ func observe(w *sim.World, c protocol.Protocol) *spread {
 }
 
 func (s *spread) see(e sim.Event) {
-	executed := e.Kind == "sent" && fault.IsClient(e.To)
+	executed := e.Kind == trace.KindSent && fault.IsClient(e.To)
 	if s.executes != nil {
 		executed = s.executes(e.State)
 	}

@@ -2,6 +2,7 @@ package pbfttest
 
 import (
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
 	"6.824/main/agreement/pbft"
@@ -31,7 +32,7 @@ func watch(c *agreetest.Cluster) {
 }
 
 func (k *checker) see(e sim.Event) {
-	if e.Kind == "restart" {
+	if e.Kind == trace.KindRestart {
 		delete(k.executed, e.Node)
 	}
 	switch s := e.State.(type) {

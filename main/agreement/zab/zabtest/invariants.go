@@ -5,6 +5,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/service"
 	"6.824/main/agreement/zab"
@@ -41,7 +42,7 @@ func watch(c *agreetest.Cluster) {
 		k.replicas[name] = &replica{}
 	}
 	c.OnEvent(func(e sim.Event) {
-		if r := k.replicas[e.Node]; r != nil && e.Kind == "report" {
+		if r := k.replicas[e.Node]; r != nil && e.Kind == trace.KindReport {
 			k.check(e.Node, r, e.State)
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"6.824/kvraft/store"
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/play"
 	"6.824/raft/rsm"
 )
@@ -38,10 +39,10 @@ func followSlips(g *play.Playground, write string, read func(answer any) string)
 	s := &slips{latest: map[string]*slip{}, owners: map[int64]string{}}
 	g.OnAll(func(e sim.Event) {
 		switch q := s.latest[e.Node]; e.Kind {
-		case "invoke":
+		case trace.KindInvoke:
 			s.latest[e.Node] = &slip{Op: fmt.Sprint(play.Peek[any](e.State, "Kind")),
 				Key: play.Peek[string](e.State, "Key"), Value: play.Peek[string](e.State, "Value")}
-		case "return":
+		case trace.KindReturn:
 			if q.Done = true; q.Op == "get" {
 				q.Value = shorten(read(e.State))
 			}

@@ -15,6 +15,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/play"
 	"6.824/mr"
 	"6.824/mr/mrtest"
@@ -104,9 +105,9 @@ func (c *mrCluster) see(e sim.Event) {
 	switch job := c.job.Load(); {
 	case changed:
 		job.follow(e.At, ch)
-	case e.Kind == "crash":
+	case e.Kind == trace.KindCrash:
 		job.end(e.Node, "lost")
-	case e.Kind == "sent" && e.Method == "Coordinator.Ask":
+	case e.Kind == trace.KindSent && e.Method == "Coordinator.Ask":
 		job.end(e.Node, "void")
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/play"
 )
 
@@ -34,13 +35,13 @@ func newRequests(g *play.Playground, player func(*sim.Actor, sim.Operation),
 	r := &requests{player: player, latest: map[string]*request{}, busy: map[string]bool{}}
 	g.OnEvent(func(e sim.Event) {
 		switch q := r.latest[e.Node]; e.Kind {
-		case "invoke":
+		case trace.KindInvoke:
 			q = &request{client: e.Node, asked: fmt.Sprint(e.State)}
 			r.all, r.latest[e.Node] = append(r.all, q), q
 			if q.reads = e.State.(interface{ ReadOnly() bool }).ReadOnly(); q.reads {
 				q.asked = strings.TrimSuffix(q.asked, ` ""`) // it has no value
 			}
-		case "return":
+		case trace.KindReturn:
 			q.answer = &play.Cell{Text: play.Say("play.requests.done")}
 			if q.reads {
 				q.answer = &play.Cell{Literal: fmt.Sprintf("%q", read(e.State))}

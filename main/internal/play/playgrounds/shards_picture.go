@@ -10,6 +10,7 @@ import (
 	"6.824/kvraft/store"
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/play"
 	"6.824/raft/rsm"
 	"6.824/shardctrler"
@@ -67,7 +68,7 @@ func newShardsPicture(g *play.Playground, states rafts) *shardsPicture {
 		}
 	})
 	g.OnAll(func(e sim.Event) {
-		if num, ok := coming[call{e.Node, e.To, e.N}]; ok && e.Kind == "returned" {
+		if num, ok := coming[call{e.Node, e.To, e.N}]; ok && e.Kind == trace.KindReturned {
 			p.known[e.Node] = max(p.known[e.Node], num)
 		}
 	})

@@ -9,6 +9,7 @@ import (
 
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/step"
 	"6.824/main/internal/play"
 )
@@ -53,7 +54,7 @@ func newTraitors(g *play.Playground, lab, prefix string, replicas int) *traitors
 // findLie notes an event that sends a lie.
 func (t *traitors) findLie(e sim.Event) {
 	link := [2]string{e.Node, e.To}
-	if waiting := t.unrecorded[link]; e.Kind == "sent" && len(waiting) > 0 {
+	if waiting := t.unrecorded[link]; e.Kind == trace.KindSent && len(waiting) > 0 {
 		if t.unrecorded[link] = waiting[1:]; waiting[0] {
 			t.lies = append(t.lies, e.Seq)
 		}
@@ -90,7 +91,7 @@ func (t *traitors) connect(machine step.Config) step.Config {
 		if says != truth {
 			if lie, changed := t.lie(machine.ID, to, says, message); changed != "" {
 				message, lied = lie, true
-				t.g.Record(sim.Event{Kind: "lie", Node: from,
+				t.g.Record(sim.Event{Kind: trace.KindLie, Node: from,
 					Text: fmt.Sprintf("to %s: %s", t.replicas[to], changed)})
 			}
 		}

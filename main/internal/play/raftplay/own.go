@@ -104,11 +104,11 @@ func (o *onlooker) see(e sim.Event) {
 	switch {
 	case e.Kind == trace.Shown && unread:
 		o.unread = append(o.unread, part)
-	case e.Kind == "write" || e.Kind == "replace":
+	case e.Kind == trace.KindReplace:
 		o.saves = true
-	case e.Kind == trace.Shown && e.Text == trace.Fields, e.Kind == "returned":
+	case e.Kind == trace.Shown && e.Text == trace.Fields, e.Kind == trace.KindReturned:
 		o.show(e.Node)
-	case e.Kind == "replied":
+	case e.Kind == trace.KindReplied:
 		o.progress.replied(e)
 		o.show(e.To)
 	case e.Kind == trace.Shown:

@@ -11,6 +11,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/play"
 	"6.824/raft"
 	"6.824/raft/rafttest"
@@ -47,7 +48,7 @@ func Start(g *play.Playground, suite *labtest.Suite) play.Lab {
 	g.OnAll(func(e sim.Event) {
 		if t, ok := e.State.(raft.Transition); ok {
 			c.states[e.Node] = t.Status
-		} else if e.Kind == "restart" {
+		} else if e.Kind == trace.KindRestart {
 			s := c.states[e.Node]
 			s.Role = raft.Follower
 			c.states[e.Node] = s

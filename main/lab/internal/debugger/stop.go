@@ -52,12 +52,15 @@ func AtFailure(t *trace.Trace) (Stop, error) {
 // explains, or -1.
 func wrongReply(t *trace.Trace, events []trace.Event) int {
 	returned := slices.IndexFunc(events, func(e trace.Event) bool {
-		return e.Kind == "return" && slices.ContainsFunc(t.Orders, func(o trace.Order) bool {
-			return slices.Contains(o.Breaks, trace.Operation{Client: e.Node, N: e.N})
-		})
+		return e.Kind == trace.KindReturn && slices.ContainsFunc(t.Orders,
+			func(o trace.Order) bool {
+				return slices.Contains(o.Breaks, trace.Operation{Client: e.Node, N: e.N})
+			})
 	})
 	return lastBefore(events, returned,
-		func(e trace.Event) bool { return e.Kind == "replied" && e.Node == events[returned].Node })
+		func(e trace.Event) bool {
+			return e.Kind == trace.KindReplied && e.Node == events[returned].Node
+		})
 }
 
 // lastBefore returns the index of the last event before the n-th that fits, or -1.
@@ -83,7 +86,7 @@ func stopAt(events []trace.Event, at time.Duration) Stop {
 // Handler returns the Service.Method that the instant's request calls, "" if none arrives.
 func (s Stop) Handler() string {
 	for _, e := range s.Events {
-		if e.Kind == "delivered" {
+		if e.Kind == trace.KindDelivered {
 			return e.Method
 		}
 	}

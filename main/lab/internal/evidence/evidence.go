@@ -57,7 +57,8 @@ func Facts() []string { return slices.Sorted(maps.Keys(facts)) }
 
 // Find returns the findings of a run, the earliest first.
 func Find(t *trace.Trace) []Finding {
-	first := slices.IndexFunc(t.Events, func(e trace.Event) bool { return e.Kind == "sent" })
+	first := slices.IndexFunc(t.Events,
+		func(e trace.Event) bool { return e.Kind == trace.KindSent })
 	if first >= 0 && len(t.Contents) > 0 && t.Contents[t.Events[first].Seq] == nil {
 		return nil // the trace of a very long run lacks the contents of its early messages
 	}
@@ -103,7 +104,7 @@ func (r *run) moment(event int, ofRaft bool) contract.Moment {
 	switch {
 	case event == r.end(), e.Method == "" && !ofRaft:
 		return contract.Moment{}
-	case e.Kind == "delivered", e.Kind == "replied":
+	case e.Kind == trace.KindDelivered, e.Kind == trace.KindReplied:
 		node = e.To
 	}
 	return contract.Moment{Node: node, At: e.At, Raft: ofRaft}
@@ -112,6 +113,7 @@ func (r *run) moment(event int, ofRaft bool) contract.Moment {
 // printable applies [trace.Printable] to the texts in m, which come from the code under test.
 func printable(m contract.Message) contract.Message {
 	m.Text = trace.Printable(m.Text)
+	m.Args = slices.Clone(m.Args)
 	for i, arg := range m.Args {
 		m.Args[i] = printable(arg)
 	}

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/trace"
 )
 
 var (
@@ -36,13 +38,13 @@ func (r *run) files() {
 	for i, e := range r.Events {
 		switch n, names := r.byName[e.Node], strings.Fields(e.Text); {
 		case !strings.Contains(e.Node, "worker") || n == nil:
-		case e.Kind == "replace" && len(names) == 2:
+		case e.Kind == trace.KindReplace && len(names) == 2:
 			renamed[isOutput(names[0])] = true
 			delete(open, names[0])
 			delete(open, names[1])
-		case e.Kind == "replace": // it has removed or emptied a file
+		case e.Kind == trace.KindReplace: // it has removed or emptied a file
 			maps.DeleteFunc(open, func(_ string, at int) bool { return r.at(at) < e.At })
-		case e.Kind == "append":
+		case e.Kind == trace.KindAppend:
 			if at, ok := open[e.Text]; ok &&
 				(r.Events[at].Node != e.Node || n.life(at) != n.life(i)) {
 				r.note(fileShared, i, "%s appended to %s, to which another process had written", n,

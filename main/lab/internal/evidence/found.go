@@ -1,11 +1,7 @@
 package evidence
 
 import (
-	"encoding/json"
-	"strings"
 	"time"
-
-	"6.824/labrpc/labtest/trace"
 )
 
 // Package raft/internal/rules records these facts in the trace: see sim.Breach.
@@ -28,10 +24,8 @@ var _ = []fact{
 // breaches adds the findings that the rules have recorded.
 func (r *run) breaches() {
 	for i, e := range r.Events {
-		var text string
-		name, ok := strings.CutPrefix(e.Text, trace.Found)
-		if ok && e.Kind == trace.Shown && json.Unmarshal(e.State, &text) == nil {
-			r.note(fact{name, facts[name].breach}, i, "%s", strings.TrimSuffix(text, "."))
+		if e.Finding != "" && e.Words != nil {
+			r.note(fact{e.Finding, facts[e.Finding].breach}, i, "%s", *e.Words)
 			if last := &r.found[len(r.found)-1]; last.event == i && e.N > 0 {
 				last.At = time.Duration(e.N)
 			}

@@ -3,6 +3,8 @@ package evidence
 import (
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/trace"
 )
 
 var (
@@ -33,12 +35,12 @@ func (r *run) locks(served []*call) {
 		case len(served) > 0 && served[0].replied == i:
 			u.request(served[0])
 			served = served[1:]
-		case e.Kind == "invoke":
+		case e.Kind == trace.KindInvoke:
 			u.acquiring[n], u.looks[n] = strings.Contains(string(e.State), "acquire"), 0
-		case e.Kind == "return" && u.acquiring[n] && !holds && n.putNothing(i):
+		case e.Kind == trace.KindReturn && u.acquiring[n] && !holds && n.putNothing(i):
 			r.note(neverTaken, i,
 				"Acquire of %s returned, though the store had accepted no put of that call", n)
-		case e.Kind == "return" && !u.acquiring[n] && holds && n.putNothing(i):
+		case e.Kind == trace.KindReturn && !u.acquiring[n] && holds && n.putNothing(i):
 			r.note(neverFreed, i,
 				"Release of %s returned, though the store had accepted no put of that call", n)
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rafttest/names"
 )
 
@@ -281,9 +282,9 @@ func (r *run) operations() (all []operation) {
 				open[e.Node] = append(open[e.Node], c)
 			}
 			next++
-		case e.Kind == "invoke":
+		case e.Kind == trace.KindInvoke:
 			delete(open, e.Node)
-		case e.Kind == "return" && len(open[e.Node]) > 0 && len(decode(e.State)) > 0:
+		case e.Kind == trace.KindReturn && len(open[e.Node]) > 0 && len(decode(e.State)) > 0:
 			all = append(all, operation{r.byName[e.Node], decode(e.State), i, open[e.Node]})
 		}
 	}

@@ -83,25 +83,25 @@ func (r *run) message(i int, calls map[callID]*call) {
 	id := callID{e.Node, e.To, e.N, e.Copy}
 	c, first := calls[id], calls[callID{e.Node, e.To, e.N, 0}]
 	switch {
-	case e.Kind == "sent":
+	case e.Kind == trace.KindSent:
 		c = &call{method: e.Method, from: r.node(e.Node), to: r.node(e.To), sent: i,
 			args: decode(r.Contents[e.Seq]), delivered: never, replied: never, returned: never}
 		calls[id], r.calls, c.from.out = c, append(r.calls, c), append(c.from.out, c)
 	case first == nil:
-	case e.Kind == "duplicated":
+	case e.Kind == trace.KindDuplicated:
 		first.repeated = true
-	case e.Kind == "delivered":
+	case e.Kind == trace.KindDelivered:
 		if c == nil {
 			c = &call{method: e.Method, from: first.from, to: first.to, args: first.args,
 				sent: first.sent, replied: never, returned: never, repeated: true}
 			calls[id], c.from.out = c, append(c.from.out, c)
 		}
 		c.delivered, c.to.in = i, append(c.to.in, c)
-	case e.Kind == "replied" && c != nil:
+	case e.Kind == trace.KindReplied && c != nil:
 		c.replied, c.reply = i, decode(r.Contents[e.Seq])
-	case e.Kind == "returned" && c != nil && c.replied != never:
+	case e.Kind == trace.KindReturned && c != nil && c.replied != never:
 		c.returned = i
-	case e.Kind == "returned":
+	case e.Kind == trace.KindReturned:
 		first.returned = i
 	}
 }
@@ -111,13 +111,13 @@ func (r *run) local(i int) {
 	e := &r.Events[i]
 	name, _, _ := strings.Cut(e.Node, " ")
 	switch n := r.node(name); {
-	case e.Kind == "start", e.Kind == "restart":
+	case e.Kind == trace.KindStart, e.Kind == trace.KindRestart:
 		n.starts = append(n.starts, i)
-	case e.Kind == "crash":
+	case e.Kind == trace.KindCrash:
 		n.crashes = append(n.crashes, i)
-	case e.Kind == "invoke":
+	case e.Kind == trace.KindInvoke:
 		n.invokes = append(n.invokes, i)
-	case e.Kind == "pause":
+	case e.Kind == trace.KindPause:
 		n.delays = append(n.delays, [2]time.Duration{e.At, r.at(r.end())})
 	case e.Kind == trace.Shown && e.Text == trace.Stalled:
 		n.delays = append(n.delays, [2]time.Duration{e.At, e.At + time.Duration(e.N)})

@@ -1,10 +1,8 @@
 package evidence
 
 import (
-	"encoding/json"
 	"slices"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -20,18 +18,14 @@ func FindInShrunk(t *trace.Trace) []Finding {
 	// A pause of a MapReduce worker must hit one exact step, so a stall may remain only because it
 	// preserves the timing.
 	if t.Header.Suite == "mr" &&
-		slices.ContainsFunc(t.Events, func(e trace.Event) bool { return e.Kind == "pause" }) {
+		slices.ContainsFunc(t.Events,
+			func(e trace.Event) bool { return e.Kind == trace.KindPause }) {
 		return Find(t)
 	}
 	r := &run{Trace: t}
 	for i, e := range slices.Backward(t.Events) {
-		var text string
-		if e.Text == trace.Stalled && json.Unmarshal(e.State, &text) == nil {
-			words := contract.Verbatim(text)
-			if e.Words != nil {
-				words = *e.Words
-			}
-			r.note(stallNeeded, i, "the shrunk run fails only if %s %s", e.Node, words)
+		if e.Text == trace.Stalled && e.Words != nil {
+			r.note(stallNeeded, i, "the shrunk run fails only if %s %s", e.Node, *e.Words)
 			break
 		}
 	}

@@ -53,7 +53,7 @@ func breakingEvent(r *contract.Report, t *trace.Trace) int {
 	}
 	for _, e := range t.Events {
 		// A wrong answer is noticed at once, or when the whole history is checked.
-		if e.Kind == "return" && (e.At == t.Footer.At || r.Check == "linearizability") &&
+		if e.Kind == trace.KindReturn && (e.At == t.Footer.At || r.Check == "linearizability") &&
 			slices.ContainsFunc(t.Orders, func(o trace.Order) bool {
 				return slices.Contains(o.Breaks, trace.Operation{Client: e.Node, N: e.N})
 			}) {
@@ -61,9 +61,10 @@ func breakingEvent(r *contract.Report, t *trace.Trace) int {
 		}
 	}
 	for _, e := range slices.Backward(t.Events) {
-		if e.Seq <= first.Event && e.Kind != trace.Shown && e.Kind != "violation" {
-			// A check that follows an event, but blames no node or answer, may have found old damage.
-			if e.At < t.Footer.At || r.Nodes == nil && e.Kind != "return" {
+		if e.Seq <= first.Event && e.Kind != trace.Shown {
+			// A check that follows an event, but blames no node or answer, may have found old
+			// damage.
+			if e.At < t.Footer.At || r.Nodes == nil && e.Kind != trace.KindReturn {
 				break
 			}
 			return e.Seq

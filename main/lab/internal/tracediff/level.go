@@ -21,9 +21,10 @@ type Level struct {
 var Levels = []Level{
 	{Name: "all", Doc: "every event and its time"},
 	{Name: "faults", Doc: "faults, crashes and restarts, and their times",
-		kinds: []string{"began", "ended", "start", "crash", "restart", "pause", "resume"}},
+		kinds: []string{trace.KindBegan, trace.KindEnded, trace.KindStart, trace.KindCrash,
+			trace.KindRestart, trace.KindPause, trace.KindResume}},
 	{Name: "ops", Doc: "each client's operations, without times",
-		kinds: []string{"invoke", "return"}, apart: true},
+		kinds: []string{trace.KindInvoke, trace.KindReturn}, apart: true},
 	{Name: "state", Doc: "the states that each node reported, without times",
 		kinds: []string{"report", trace.Shown}, apart: true},
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/mr/mrtest/internal/memfs"
 )
 
@@ -83,7 +84,7 @@ func (p *Process) Open(op, name string, flag int, perm fs.FileMode) (*File, erro
 		return nil, pathError("open", name, p.checked(op, name, err))
 	}
 	if f.node, f.opened = node, step; emptied {
-		p.changed("replace", name, 0)
+		p.changed(trace.KindReplace, name, 0)
 	}
 	return f, nil
 }
@@ -250,7 +251,7 @@ func (f *File) write(b []byte, offset *int) (int, error) {
 	if err != nil {
 		return torn.written, err
 	}
-	p.changed("append", f.name, len(b)-torn.written)
+	p.changed(trace.KindAppend, f.name, len(b)-torn.written)
 	return len(b), nil
 }
 
@@ -306,7 +307,7 @@ func (f *File) tear(p *Process, step Step, b []byte, offset *int) (torn tornWrit
 		return nil
 	})
 	if torn.written > 0 {
-		p.changed("append", f.name, n)
+		p.changed(trace.KindAppend, f.name, n)
 	}
 	return torn
 }

@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/mr/mrtest/internal/memfs"
 )
 
@@ -29,9 +30,9 @@ func (p *Process) checked(op, name string, err error) error {
 	case memfs.ErrUnknown:
 		return p.Unmodelled(op + " of " + name)
 	case syscall.EACCES, syscall.EXDEV:
-		p.Mistaken("%s: %v", caller().place.locate(contract.Verbatim(op)), err)
+		p.Mistakenf("%s: %v", caller().place.locate(contract.Verbatim(op)), err)
 	case syscall.ENOSPC:
-		p.Mistaken("%s: a simulated file holds at most %d MB",
+		p.Mistakenf("%s: a simulated file holds at most %d MB",
 			caller().place.locate(contract.Verbatim(op)), largest>>20)
 	}
 	return err
@@ -45,7 +46,7 @@ func (p *Process) change(op, name, text string, f func(Step) error) error {
 	err := f(step)
 	p.system.mu.Unlock()
 	if err == nil {
-		p.changed("replace", text, 0)
+		p.changed(trace.KindReplace, text, 0)
 	}
 	return p.checked(op, name, err)
 }

@@ -109,8 +109,8 @@ func (p *Process) Locked(f func()) { p.system.Inspect(f) }
 // Machine returns the process as the simulator knows it, nil outside of runs.
 func (p *Process) Machine() *sim.Process { return p.machine }
 
-// Mistaken tells a later report of a mistake in the use of RPCs: see [sim.World.Mistaken].
-func (p *Process) Mistaken(format string, args ...any) {
+// Mistakenf tells a later report of a mistake in the use of RPCs: see [sim.World.Mistaken].
+func (p *Process) Mistakenf(format string, args ...any) {
 	if p.machine != nil {
 		p.system.world.Mistaken(contract.Errorf(format, args...))
 	}

@@ -73,7 +73,7 @@ func Serve(l net.Listener, handler Handler) error {
 		if path := system.Path(c); path != "" {
 			system.Serve(c, cmp.Or(handler, Handler(defaultMux())).Route(path))
 		} else { // it waits for the end of a line of HTTP
-			system.Current().Mistaken("a client that speaks no HTTP connects to http.Serve: " +
+			system.Current().Mistakenf("a client that speaks no HTTP connects to http.Serve: " +
 				"that needs rpc.DialHTTP")
 		}
 	}

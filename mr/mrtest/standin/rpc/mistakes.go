@@ -21,12 +21,12 @@ const deepest = 6
 func (x *exchange) encode(in *inbox, value any) (*stream, error) {
 	s, err := in.encode(value)
 	if err != nil {
-		system.Current().Mistaken("%s: %v", x.method, err)
+		system.Current().Mistakenf("%s: %v", x.method, err)
 		return nil, err
 	}
 	if system.Current().CheckRegistered(value); !raceEnabled { // these fields may lack a lock
 		if lost := lowerCase(nil, reflect.ValueOf(value), 0); lost != nil {
-			system.Current().Mistaken("%s: lower-case field is not sent, and arrives as zero",
+			system.Current().Mistakenf("%s: lower-case field is not sent, and arrives as zero",
 				strings.Join(lost, ", "))
 		}
 	}
@@ -37,7 +37,7 @@ func (x *exchange) encode(in *inbox, value any) (*stream, error) {
 func (x *exchange) decode(in *inbox, s *stream, into any) error {
 	err := in.decode(s, into)
 	if err != nil {
-		system.Current().Mistaken("%s: %v", x.method, err)
+		system.Current().Mistakenf("%s: %v", x.method, err)
 	} else {
 		system.Current().CheckRegistered(into)
 	}
@@ -48,7 +48,7 @@ func (x *exchange) decode(in *inbox, s *stream, into any) error {
 func (x *exchange) checkOverwritten(reply any) {
 	for _, path := range x.omitted {
 		if v := fieldAt(reflect.ValueOf(reply), path); v.IsValid() && !isOmitted(v) {
-			system.Current().Mistaken("%s: the reply is decoded into a non-zero variable at %v; "+
+			system.Current().Mistakenf("%s: the reply is decoded into a non-zero variable at %v; "+
 				"a field that the server has left zero keeps its old value", x.method,
 				x.step.Line())
 			return

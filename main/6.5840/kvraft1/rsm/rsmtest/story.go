@@ -6,6 +6,7 @@ import (
 	"6.5840/kvsrv1/rpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rafttest"
 )
 
@@ -18,7 +19,7 @@ type loaded struct{ Requests int }
 // report reports what a state machine does, under a name of its own, since the Raft of the same
 // machine may report something at the same instant.
 func (c *counter) report(state any) {
-	c.history.Record(sim.Event{Kind: "report", Node: c.process.Name() + " service",
+	c.history.Record(sim.Event{Kind: trace.KindReport, Node: c.process.Name() + " service",
 		Text: "state machine", State: state})
 }
 
@@ -42,12 +43,12 @@ func storyteller() func(sim.Event) contract.Message {
 func (c *client) calls(what asked) (returned func(n int, ok bool)) {
 	c.g.Asks("submit", c.name(), what)()
 	id := uint64(c.seq)
-	c.g.Record(sim.Event{Kind: "invoke", Node: c.name(), N: id, State: "Submit"})
+	c.g.Record(sim.Event{Kind: trace.KindInvoke, Node: c.name(), N: id, State: "Submit"})
 	return func(n int, ok bool) {
 		answer := string(rpc.ErrWrongLeader)
 		if ok {
 			answer = fmt.Sprintf("OK, number %d", n)
 		}
-		c.g.Record(sim.Event{Kind: "return", Node: c.name(), N: id, State: answer})
+		c.g.Record(sim.Event{Kind: trace.KindReturn, Node: c.name(), N: id, State: answer})
 	}
 }

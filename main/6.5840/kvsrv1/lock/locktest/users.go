@@ -10,6 +10,7 @@ import (
 	kvtest "6.5840/kvtest1"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // users are the clients that share locks in one run.
@@ -28,7 +29,7 @@ func newUsers(w *sim.World, im Implementation) *users {
 	us := &users{World: w, im: im, clerk: store(w), holders: map[string]string{},
 		sent: map[string]int{}}
 	w.OnEvent(func(e sim.Event) {
-		if e.Kind == "sent" {
+		if e.Kind == trace.KindSent {
 			us.mu.Lock()
 			defer us.mu.Unlock()
 			us.sent[e.Node]++
@@ -67,11 +68,11 @@ func (u *user) call(method string) (returned func()) {
 	u.Asks(method, u.name, asked{u.lock})()
 	n := u.calls
 	u.calls++
-	u.Record(sim.Event{Kind: "invoke", Node: u.name, N: n, State: method + " " + u.lock})
+	u.Record(sim.Event{Kind: trace.KindInvoke, Node: u.name, N: n, State: method + " " + u.lock})
 	return func() {
 		u.ExitIfOver()
 		words := contract.Say("returns from %s", method)
-		u.Record(sim.Event{Kind: "return", Node: u.name, N: n, Words: &words})
+		u.Record(sim.Event{Kind: trace.KindReturn, Node: u.name, N: n, Words: &words})
 	}
 }
 
