@@ -9,6 +9,7 @@ package trace
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -129,6 +130,12 @@ type Trace struct {
 	Orders   []Order
 	Story    []Told
 	Footer   *Footer // nil if the process died during the run
+}
+
+// Unexplained reports whether an event is the answer to one of the operations in [Order.Breaks].
+func (t *Trace) Unexplained(e Event) bool {
+	return e.Kind == KindReturn && slices.ContainsFunc(t.Orders,
+		func(o Order) bool { return slices.Contains(o.Breaks, Operation{e.Node, e.N}) })
 }
 
 // End describes the end of the run in one line.

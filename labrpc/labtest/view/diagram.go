@@ -65,14 +65,7 @@ func newDiagram(t *trace.Trace, most int) *Diagram {
 }
 
 // firstUnexplained returns the index of the first answer that porcupine could not explain, or -1.
-func (d *Diagram) firstUnexplained() int {
-	return slices.IndexFunc(d.Events, func(e trace.Event) bool {
-		return e.Kind == trace.KindReturn && slices.ContainsFunc(d.Orders,
-			func(o trace.Order) bool {
-				return slices.Contains(o.Breaks, trace.Operation{Client: e.Node, N: e.N})
-			})
-	})
-}
+func (d *Diagram) firstUnexplained() int { return slices.IndexFunc(d.Events, d.Unexplained) }
 
 // indexOf returns the index of the event with a number, or -1.
 func (d *Diagram) indexOf(seq int) int {
@@ -260,8 +253,7 @@ func (d *Diagram) findBands() {
 		case trace.KindCrash, trace.KindPause:
 			stopped[e.Kind+node] = open(e.At,
 				map[string]string{trace.KindCrash: "down", trace.KindPause: "paused"}[e.Kind],
-				[]int{d.Lane[i]},
-				true)
+				[]int{d.Lane[i]}, true)
 		case trace.KindStart, trace.KindRestart, trace.KindResume:
 			for _, kind := range []string{trace.KindCrash, trace.KindPause} {
 				if b, ok := stopped[kind+node]; ok &&

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/traceback"
 )
 
 // A goroutine is what a traceback says about one.
@@ -95,21 +96,17 @@ type frame struct {
 	at       string   // file:line
 }
 
-var (
-	frameCall = regexp.MustCompile(`^(\S.*)\((.*)\)$`)
-	framePtr  = regexp.MustCompile(`0x[0-9a-f]{8,}`)
-)
+var framePtr = regexp.MustCompile(`0x[0-9a-f]{8,}`)
 
 // frames returns g's calls, innermost first.
 func (g *goroutine) frames() (calls []frame) {
 	lines := strings.Split(g.stack, "\n")
 	for i := 0; i+1 < len(lines); i += 2 {
-		m := frameCall.FindStringSubmatch(lines[i])
-		if m == nil {
-			break // "created by"
+		f, ok := traceback.Parse(lines[i], lines[i+1])
+		if !ok || f.Creates {
+			break
 		}
-		at, _, _ := strings.Cut(strings.TrimSpace(lines[i+1]), " +0x")
-		calls = append(calls, frame{m[1], framePtr.FindAllString(m[2], -1), at})
+		calls = append(calls, frame{f.Function, framePtr.FindAllString(f.Args, -1), f.Place})
 	}
 	return calls
 }
@@ -121,20 +118,13 @@ var harness = regexp.MustCompile(`^6\.824/(labrpc|raft/rafttest/adapt)\b|/(labrp
 // suite matches calls in one of our suites, such as kvtest.
 var suite = regexp.MustCompile(`^6\.(824|5840)/[\w/]*[a-z]test\.`)
 
-// ours reports whether f is a call in the standard library or the harness, not in the code under
-// test.
+// ours reports whether f is a call in a dependency or the harness, not in the code under test.
 func (f *frame) ours() bool {
 	if harness.MatchString(f.function) {
 		return !strings.Contains(f.at, "_test.go:")
 	}
-	top := f.function[:strings.IndexAny(f.function+".", "./")]
-	return slices.Contains(standard, top)
+	return traceback.Frame{Function: f.function, Place: f.at}.InDependency()
 }
-
-// standard has the top-level packages of the standard library that code under test often calls.
-var standard = strings.Fields(`bufio bytes container context crypto encoding errors fmt hash
-	internal io log maps math os reflect runtime slices sort strconv strings sync syscall testing
-	time unicode`)
 
 // Panicked returns the calls of the code under test in a traceback that was taken after a panic.
 // It leaves out those that caught the panic, and those by which the harness called the code.

@@ -82,3 +82,14 @@ func TestPanicIsQuotedWithTheWritesToTheListAndItsIndex(t *testing.T) {
 	})
 	require.Contains(t, outline(f), "b last changed next: 5 b last changed items: 4")
 }
+
+func TestPanicInADependencyIsQuotedAtItsCaller(t *testing.T) {
+	quotes := quote.Panic("a", `goroutine 7 [running]:
+panic({0x1, 0x2})
+	/go/src/runtime/panic.go:1 +0x1
+go.uber.org/zap/zapcore.(*CheckedEntry).Write(0x0)
+	/mod/go.uber.org/zap@v1.14.0/zapcore/entry.go:230 +0x1
+course/raft.(*Raft).Start()
+	/src/raft/raft.go:30 +0x1`)
+	require.Equal(t, "Start", quotes[0].Lines[0].Func)
+}

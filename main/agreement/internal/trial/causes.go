@@ -49,8 +49,8 @@ func watch(w *sim.World, cluster protocol.Cluster) *causes {
 
 // see processes the events of a world, in order.
 func (c *causes) see(e sim.Event) {
-	m := message{e.Node, e.To, e.Method, e.N, e.Copy, e.Kind == trace.KindReplied ||
-		e.Kind == trace.KindReturned}
+	m := message{e.Node, e.To, e.Method, e.N, e.Copy,
+		e.Kind == trace.KindReplied || e.Kind == trace.KindReturned}
 	from, to := e.Node, e.To
 	if m.reply {
 		from, to = to, from

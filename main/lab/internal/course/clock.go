@@ -8,11 +8,13 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"6.824/main/lab/internal/edit"
 )
 
 // clocks returns the edits for code that expects time to pass while it computes, which virtual
 // time does not. See package labrpc/labtest/standin/clock.
-func (w *writer) clocks(file *ast.File) []edit {
+func (w *writer) clocks(file *ast.File) []edit.Edit {
 	if w.real() {
 		return nil
 	}
@@ -20,20 +22,20 @@ func (w *writer) clocks(file *ast.File) []edit {
 	if len(edits) == 0 {
 		return nil
 	}
-	return append(edits, edit{file.Name.End(), 0,
-		fmt.Sprintf("; import labclock %q", w.kit.Path+"/labrpc/labtest/standin/clock")})
+	return append(edits, edit.Insert(file.Name.End(),
+		fmt.Sprintf("; import labclock %q", w.kit.Path+"/labrpc/labtest/standin/clock")))
 }
 
 // sleeps returns the edits that make sleeps end a little late, as real ones do.
-func sleeps(file *ast.File) (edits []edit) {
+func sleeps(file *ast.File) (edits []edit.Edit) {
 	for n := range ast.Preorder(file) {
 		call := timeCall(file, n, "Sleep")
 		if receive, ok := n.(*ast.UnaryExpr); ok && receive.Op == token.ARROW {
 			call = timeCall(file, receive.X, "After")
 		}
 		if call != nil {
-			edits = append(edits, edit{call.Lparen + 1, 0, "labclock.Late("},
-				edit{call.Rparen, 0, ")"})
+			edits = append(edits, edit.Insert(call.Lparen+1, "labclock.Late("),
+				edit.Insert(call.Rparen, ")"))
 		}
 	}
 	return edits
@@ -45,7 +47,7 @@ var units = map[string]time.Duration{"UnixNano": time.Nanosecond, "Nanosecond": 
 
 // stamps returns the edits that make results of time.Now distinct where they may be used as IDs:
 // where they are only converted to numbers, and in the constructors of clerks and locks.
-func stamps(file *ast.File) (edits []edit) {
+func stamps(file *ast.File) (edits []edit.Edit) {
 	unit := map[ast.Node]time.Duration{} // the resolution to which a time is converted
 	for n := range ast.Preorder(file) {
 		switch n := n.(type) {
@@ -72,8 +74,8 @@ func stamps(file *ast.File) (edits []edit) {
 				unit[n] = time.Microsecond
 			}
 			if unit[n] > 0 {
-				edits = append(edits, edit{n.End(), 0, ")"},
-					edit{n.Pos(), 0, fmt.Sprintf("labclock.Distinct(%d, ", unit[n])})
+				edits = append(edits, edit.Insert(n.End(), ")"),
+					edit.Insert(n.Pos(), fmt.Sprintf("labclock.Distinct(%d, ", unit[n])))
 			}
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+
+	"6.824/main/lab/internal/edit"
 )
 
 // Daemons reports whether the repository runs each server as a process, as the labs of 2026 do.
@@ -19,7 +21,7 @@ func (r *Repo) Daemons() bool {
 
 // inProcess returns the edits that make code of 2026 run in one process: it renames the calls that
 // start daemons, and adds missing Kill methods.
-func (w *writer) inProcess(dir string, file *ast.File) (edits []edit) {
+func (w *writer) inProcess(dir string, file *ast.File) (edits []edit.Edit) {
 	if !w.repo.Daemons() {
 		return nil
 	}
@@ -40,19 +42,19 @@ func (w *writer) inProcess(dir string, file *ast.File) (edits []edit) {
 				name, _ := strconv.Unquote(text.Value)
 				w.daemons[name] = true
 			}
-			edits = append(edits, edit{f.Sel.Pos(), len(f.Sel.Name), name})
+			edits = append(edits, edit.Replace(f.Sel.Pos(), len(f.Sel.Name), name))
 		case *ast.TypeSpec:
 			_, ok := n.Type.(*ast.StructType)
 			if name := n.Name.Name; ok && (name == "Raft" || name == "KVServer") &&
 				!declared(parse(w.sources(dir)))[name+".Kill"] {
-				edits = append(edits, edit{file.FileEnd, 0,
-					fmt.Sprintf("\nfunc (*%s) Kill() {}\n", name)})
+				edits = append(edits, edit.Insert(file.FileEnd,
+					fmt.Sprintf("\nfunc (*%s) Kill() {}\n", name)))
 			}
 		case *ast.CompositeLit: // only the TestClerk of 2026 has a third field
 			t, ok := n.Type.(*ast.SelectorExpr)
 			if ok && t.Sel.Name == "TestClerk" && len(n.Elts) == 3 && !w.own {
 				end := n.Elts[1].End()
-				edits = append(edits, edit{end, int(n.Elts[2].End() - end), ""})
+				edits = append(edits, edit.Replace(end, int(n.Elts[2].End()-end), ""))
 			}
 		}
 		return true

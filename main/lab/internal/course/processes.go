@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"6.824/main/lab/internal/edit"
 )
 
 // This file rewrites the packages of a MapReduce, so that several simulated processes can run in
@@ -140,18 +142,22 @@ type rewriter struct {
 	// package's init functions.
 	imported bool
 
-	edits []edit // for the current file
-	tail  string // text to append to the current file
+	edits []edit.Edit // for the current file
+	tail  string      // text to append to the current file
 }
 
 // rewrite returns the new text of a file.
 func (r *rewriter) rewrite(file *ast.File, text []byte, processPackage string) []byte {
-	r.edits = []edit{{file.Name.End(), 0, fmt.Sprintf("; import labprocess %q", processPackage)}}
+	r.edits = []edit.Edit{
+		edit.Insert(file.Name.End(), fmt.Sprintf("; import labprocess %q", processPackage))}
 	r.tail = "\nvar _ = labprocess.Sleep\n"
 	for _, decl := range file.Decls {
 		ast.Inspect(decl, r.visit)
 	}
-	between := func(from, to token.Pos) []byte { return applyEdits(r.edits, file, text, from, to) }
+	between := func(from, to token.Pos) []byte {
+		return edit.Between(r.edits, file, text, from,
+			to)
+	}
 	// The declaration keeps its initializer, which may determine the variable's type.
 	for i, initializer := range r.info.InitOrder {
 		value := initializer.Rhs
@@ -178,7 +184,7 @@ func (r *rewriter) rewrite(file *ast.File, text []byte, processPackage string) [
 // wrap inserts text before and after a node. after is always closing parentheses, so the order of
 // several at one position does not matter.
 func (r *rewriter) wrap(x ast.Node, before, after string) {
-	r.edits = append(r.edits, edit{x.Pos(), 0, before}, edit{x.End(), 0, after})
+	r.edits = append(r.edits, edit.Insert(x.Pos(), before), edit.Insert(x.End(), after))
 }
 
 // visit adds the edits of a node.
@@ -187,7 +193,8 @@ func (r *rewriter) visit(n ast.Node) bool {
 	case *ast.FuncDecl:
 		if n.Recv == nil && n.Name.Name == "init" {
 			name := fmt.Sprint("labInit", len(r.inits))
-			r.inits, r.edits = append(r.inits, name), append(r.edits, edit{n.Name.Pos(), 4, name})
+			r.inits, r.edits = append(r.inits, name), append(r.edits, edit.Replace(n.Name.Pos(), 4,
+				name))
 			if r.imported {
 				r.tail += fmt.Sprintf("func init() { %s() }\n", name)
 			}
@@ -252,7 +259,7 @@ func (r *rewriter) selector(x *ast.SelectorExpr) {
 		ast.Inspect(x.X, r.visit)
 	case pkg.Path() == "time" && x.Sel.Name == "Sleep":
 		name := x.X.(*ast.Ident).Name
-		r.edits = append(r.edits, edit{x.Pos(), len(name), "labprocess"})
+		r.edits = append(r.edits, edit.Replace(x.Pos(), len(name), "labprocess"))
 		r.tail += fmt.Sprintf("var _ %s.Duration\n", name) // the file may have no other use for it
 	case isGlobal(pkg.Scope().Lookup(x.Sel.Name)),
 		slices.Contains(standInVariables, pkg.Path()+"."+x.Sel.Name):

@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"text/template"
+
+	"6.824/main/lab/internal/edit"
 )
 
 // Own lists the repository's packages that have tests, as paths below [Repo.String]. It leaves out
@@ -180,12 +182,12 @@ func copied(name string) string {
 // exits returns the edits that make log.Fatal and os.Exit end only the run. The course's tests
 // call them when a server applies a wrong command. The edits also disable rand.Seed and
 // runtime.GOMAXPROCS, since the simulation controls both.
-func (w *writer) exits(file *ast.File) (edits []edit) {
+func (w *writer) exits(file *ast.File) (edits []edit.Edit) {
 	const own = "labown."
 	used := map[string]bool{}
 	replace := func(call *ast.SelectorExpr, pkg, text string) {
 		used[pkg+"."+call.Sel.Name] = true
-		edits = append(edits, edit{call.Pos(), int(call.End() - call.Pos()), text})
+		edits = append(edits, edit.Replace(call.Pos(), int(call.End()-call.Pos()), text))
 	}
 	ast.Inspect(file, func(n ast.Node) bool {
 		call, ok := n.(*ast.SelectorExpr)
@@ -209,13 +211,13 @@ func (w *writer) exits(file *ast.File) (edits []edit) {
 	if len(edits) == 0 {
 		return nil
 	}
-	edits = append(edits, edit{file.Name.End(), 0,
-		fmt.Sprintf("; import labown %q", w.kit.Path+"/labrpc/labtest/standin/own")})
+	edits = append(edits, edit.Insert(file.Name.End(),
+		fmt.Sprintf("; import labown %q", w.kit.Path+"/labrpc/labtest/standin/own")))
 	rest := "\nvar _ = labown.Exit\n"
 	for name := range used { // the import may have no other use
 		rest += "var _ = " + name + "\n"
 	}
-	return append(edits, edit{file.FileEnd, 0, rest})
+	return append(edits, edit.Insert(file.FileEnd, rest))
 }
 
 // imports reports whether a file imports a package of the standard library by its own name.

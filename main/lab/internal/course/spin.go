@@ -6,6 +6,8 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+
+	"6.824/main/lab/internal/edit"
 )
 
 // spins returns the edits that let time pass in loops that wait without blocking, such as
@@ -18,14 +20,14 @@ import (
 //	}
 //
 // Only running a loop shows whether it busy-waits, so each loop that might gets a clock.Loop.
-func spins(file *ast.File) (edits []edit) {
+func spins(file *ast.File) (edits []edit.Edit) {
 	loops := 0
 	for body := range functions(file) {
 		turn := func(at token.Pos) {
 			loops++
 			edits = append(edits,
-				edit{body.Lbrace + 1, 0, fmt.Sprintf(" var labloop%d labclock.Loop; ", loops)},
-				edit{at, 0, fmt.Sprintf(" labloop%d.Turn(); ", loops)})
+				edit.Insert(body.Lbrace+1, fmt.Sprintf(" var labloop%d labclock.Loop; ", loops)),
+				edit.Insert(at, fmt.Sprintf(" labloop%d.Turn(); ", loops)))
 		}
 		ast.Inspect(body, func(n ast.Node) bool {
 			switch n := n.(type) {

@@ -51,16 +51,10 @@ func AtFailure(t *trace.Trace) (Stop, error) {
 // wrongReply returns the last reply to a client before it returns the first answer that no order
 // explains, or -1.
 func wrongReply(t *trace.Trace, events []trace.Event) int {
-	returned := slices.IndexFunc(events, func(e trace.Event) bool {
-		return e.Kind == trace.KindReturn && slices.ContainsFunc(t.Orders,
-			func(o trace.Order) bool {
-				return slices.Contains(o.Breaks, trace.Operation{Client: e.Node, N: e.N})
-			})
+	returned := slices.IndexFunc(events, t.Unexplained)
+	return lastBefore(events, returned, func(e trace.Event) bool {
+		return e.Kind == trace.KindReplied && e.Node == events[returned].Node
 	})
-	return lastBefore(events, returned,
-		func(e trace.Event) bool {
-			return e.Kind == trace.KindReplied && e.Node == events[returned].Node
-		})
 }
 
 // lastBefore returns the index of the last event before the n-th that fits, or -1.

@@ -6,8 +6,6 @@
 package instrument
 
 import (
-	"bytes"
-	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -18,6 +16,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"6.824/main/lab/internal/edit"
 )
 
 // The packages that instrumented code imports.
@@ -74,7 +74,7 @@ type file struct {
 	imports map[string]string // paths by name
 	generic map[string]bool   // the package's functions with type parameters
 
-	edits []edit
+	edits []edit.Edit
 	table string   // the variable that holds the sites
 	sites []string // its elements
 	notes []string // those of a second table: see notes.go
@@ -91,14 +91,9 @@ type file struct {
 	helper bool                // see isHelper
 }
 
-// An edit replaces a number of bytes with a text.
-type edit struct {
-	at      token.Pos
-	instead int
-	text    string
+func (f *file) insert(at token.Pos, text string) {
+	f.edits = append(f.edits, edit.Insert(at, text))
 }
-
-func (f *file) insert(at token.Pos, text string) { f.edits = append(f.edits, edit{at, 0, text}) }
 
 func (f *file) instrument(blocks *[]Block) {
 	original := f.text
@@ -155,7 +150,7 @@ func (f *file) durableLocks() {
 		if path == "sync" || path == "6.824/raft/rafttest/adapt/sync" { // which only forwards
 			path = syncPackage
 			f.edits = append(f.edits,
-				edit{spec.Path.Pos(), len(spec.Path.Value), strconv.Quote(path)})
+				edit.Replace(spec.Path.Pos(), len(spec.Path.Value), strconv.Quote(path)))
 		}
 		name := filepath.Base(path)
 		if spec.Name != nil {
@@ -245,16 +240,4 @@ func (f *file) literal(p place) string {
 }
 
 // result returns the text with its edits.
-func (f *file) result() []byte {
-	slices.SortStableFunc(f.edits, func(a, b edit) int { return cmp.Compare(a.at, b.at) })
-	var out bytes.Buffer
-	last := 0
-	for _, e := range f.edits {
-		at := f.fset.Position(e.at).Offset
-		out.Write(f.text[last:at])
-		out.WriteString(e.text)
-		last = at + e.instead
-	}
-	out.Write(f.text[last:])
-	return out.Bytes()
-}
+func (f *file) result() []byte { return edit.Apply(f.edits, f.File, f.text) }

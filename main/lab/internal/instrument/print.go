@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"go/ast"
 	"strings"
+
+	"6.824/main/lab/internal/edit"
 )
 
 const printedPackage = "6.824/labrpc/labtest/standin/printed"
@@ -23,11 +25,11 @@ func (f *file) prints(own map[string]bool) {
 			if name := n.Sel.Name; f.imported(n.X) == "fmt" &&
 				(strings.HasPrefix(name, "Print") || strings.HasPrefix(name, "Fprint")) {
 				fmtName = n.X.(*ast.Ident).Name
-				f.edits = append(f.edits, edit{n.Pos(), len(fmtName), "labprinted"})
+				f.edits = append(f.edits, edit.Replace(n.Pos(), len(fmtName), "labprinted"))
 			}
 		case *ast.CallExpr:
 			if id, ok := n.Fun.(*ast.Ident); ok && isPrint(id) && !own[id.Name] {
-				f.edits = append(f.edits, edit{id.Pos(), len("p"), "labprinted.BuiltinP"})
+				f.edits = append(f.edits, edit.Replace(id.Pos(), len("p"), "labprinted.BuiltinP"))
 			}
 			if fn, ok := n.Fun.(*ast.SelectorExpr); ok && len(n.Args) > 0 &&
 				writerFirst[f.imported(fn.X)+"."+fn.Sel.Name] == len(n.Args) {
@@ -65,7 +67,7 @@ func (f *file) writes(call *ast.CallExpr) {
 		f.insert(call.Args[0].End(), ")")
 	case name == "WriteString" && isTerminal(fn.X) && int(call.Lparen-fn.X.End()) == 1+len(name):
 		f.insert(fn.X.Pos(), "labprinted.Fprint(")
-		f.edits = append(f.edits, edit{fn.X.End(), len(".WriteString("), ", "})
+		f.edits = append(f.edits, edit.Replace(fn.X.End(), len(".WriteString("), ", "))
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"6.824/main/lab/internal/edit"
 )
 
 // visit adds the sites that belong to a node.
@@ -129,7 +131,7 @@ func (f *file) enclose(x ast.Expr, opening string) {
 	}
 	f.insert(x.Pos(), opening)
 	// Before what follows the statement, which may end at the same place.
-	f.edits = slices.Insert(f.edits, 0, edit{x.End(), 0, ")"})
+	f.edits = slices.Insert(f.edits, 0, edit.Insert(x.End(), ")"))
 }
 
 // goroutine adds a site at the start of a goroutine, unless its function may not be a value:

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"6.824/main/lab/internal/edit"
 	"6.824/main/lab/internal/gotool"
 	"6.824/main/lab/internal/patch"
 )
@@ -89,13 +90,13 @@ func (p *Program) blame(output string) map[*Mutant]bool {
 // texts returns the files that contain the mutants, and after them the version that
 // [Program.Unmutated] chooses.
 func (p *Program) texts() (map[string]string, error) {
-	originals, probes := map[string]string{}, map[*file][]edit{}
+	originals, probes := map[string]string{}, map[*file][]edit.Edit{}
 	var versions []map[string]string
 	for i, m := range p.Mutants {
 		f := m.fn.file
 		originals[f.path] = f.text
 		versions = append(versions, map[string]string{f.path: f.with(m.edits)})
-		probes[f] = append(probes[f], edit{m.reached, 0, fmt.Sprintf("labReach(%d); ", i)})
+		probes[f] = append(probes[f], edit.Insert(m.reached, fmt.Sprintf("labReach(%d); ", i)))
 	}
 	probed := map[string]string{}
 	for f, edits := range probes {

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/textfile"
+	"6.824/main/lab/internal/edit"
 	"6.824/main/lab/internal/gotool"
 )
 
@@ -138,12 +139,8 @@ func (f *file) line(p token.Pos) int   { return f.fset.Position(p).Line }
 func (f *file) source(n ast.Node) string { return f.text[f.offset(n.Pos()):f.offset(n.End())] }
 
 // with returns the file's text with edits.
-func (f *file) with(edits []edit) string {
-	text := f.text
-	for _, e := range backward(edits) {
-		text = text[:f.offset(e.at)] + e.text + text[f.offset(e.at)+e.instead:]
-	}
-	return text
+func (f *file) with(edits []edit.Edit) string {
+	return string(edit.Apply(edits, f.tree, []byte(f.text)))
 }
 
 // locate returns the line and column of a position in the author's file, from 0 on. Behind what
@@ -209,10 +206,10 @@ func (f *file) isTester() bool {
 		func(spec *ast.ImportSpec) bool { return spec.Path.Value == `"testing"` })
 }
 
-func (fn *function) add(operator, change string, edits ...edit) {
+func (fn *function) add(operator, change string, edits ...edit.Edit) {
 	fn.counts[operator]++
 	fn.mutants = append(fn.mutants, &Mutant{Operator: operator, Change: change,
 		Name: fmt.Sprintf("%s/%s/%s/%d", filepath.ToSlash(fn.name), fn.title(), operator,
 			fn.counts[operator]),
-		Line: fn.line(edits[0].at), fn: fn, edits: edits, reached: fn.current})
+		Line: fn.line(edits[0].At), fn: fn, edits: edits, reached: fn.current})
 }

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"6.824/main/lab/internal/edit"
 )
 
 // Mutant is one change to a function.
@@ -24,15 +26,8 @@ type Mutant struct {
 	Line     int
 
 	fn      *function
-	edits   []edit
+	edits   []edit.Edit
 	reached token.Pos // where the statement with the change begins
-}
-
-// An edit replaces a number of bytes with a text.
-type edit struct {
-	at      token.Pos
-	instead int
-	text    string
 }
 
 // The halves into which the names divide all mutants. Whoever improves a suite looks at the
@@ -71,10 +66,10 @@ func (m *Mutant) Diff(root string) string {
 	f := m.fn.file
 	changed := slices.Clone(f.lines)
 	first, last := len(changed), 0
-	for _, e := range backward(m.edits) {
-		line, column := f.locate(e.at)
-		changed[line] = changed[line][:column] + e.text +
-			changed[line][min(column+e.instead, len(changed[line])):]
+	for _, e := range slices.Backward(edit.Sorted(m.edits)) {
+		line, column := f.locate(e.At)
+		changed[line] = changed[line][:column] + e.Text +
+			changed[line][min(column+e.Length, len(changed[line])):]
 		first, last = min(first, line), max(last, line)
 	}
 	name, err := filepath.Rel(root, f.original)
@@ -93,12 +88,6 @@ func (m *Mutant) Diff(root string) string {
 		}
 	}
 	return text
-}
-
-// backward returns edits in the order in which each leaves the positions of the others valid.
-func backward(edits []edit) []edit {
-	return slices.SortedStableFunc(slices.Values(edits),
-		func(a, b edit) int { return cmp.Compare(b.at, a.at) })
 }
 
 // A Quote is how much a report says about the changed function.

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"6.824/main/lab/internal/edit"
 )
 
 // The operators, as the names of mutants have them.
@@ -68,7 +70,7 @@ func (fn *function) mutate(splits map[ast.Stmt]lock) {
 		}
 		if l, ok := splits[s]; ok {
 			fn.add(split, "unlocks and locks again before the line",
-				edit{s.Pos(), 0, l.owner + l.release + "; " + l.owner + l.acquire + "; "})
+				edit.Insert(s.Pos(), l.owner+l.release+"; "+l.owner+l.acquire+"; "))
 		}
 		fn.statement(s)
 		return true
@@ -146,8 +148,8 @@ func (f *file) isAssertion(b *ast.BlockStmt) bool {
 		!slices.ContainsFunc(b.List, func(s ast.Stmt) bool { return !f.onlyPrints(s) })
 }
 
-func around(n ast.Node, before, after string) []edit {
-	return []edit{{n.Pos(), 0, before}, {n.End(), 0, after}}
+func around(n ast.Node, before, after string) []edit.Edit {
+	return []edit.Edit{edit.Insert(n.Pos(), before), edit.Insert(n.End(), after)}
 }
 
 // drop adds the mutant that skips a statement. The statement stays, so its names are still used.
@@ -169,7 +171,7 @@ func (fn *function) statement(s ast.Stmt) {
 			fn.drop(dropCall, "drops the call", s)
 		}
 		if pkg == "" && name != "Wait" && types.Universe.Lookup(name) == nil {
-			fn.add(spawn, "calls in a goroutine", edit{s.Pos(), 0, "go "})
+			fn.add(spawn, "calls in a goroutine", edit.Insert(s.Pos(), "go "))
 		}
 	case *ast.GoStmt:
 		fn.drop(dropCall, "drops the goroutine", s)
@@ -186,8 +188,8 @@ func (fn *function) statement(s ast.Stmt) {
 			switch {
 			case !isField(x):
 			case len(s.Lhs) == 1 && fn.hasEffect(s.Rhs[0]):
-				fn.add(dropWrite, change, edit{s.Pos(), 0, "if false { _ = "},
-					edit{s.TokPos, len(s.Tok.String()), "}; _ ="})
+				fn.add(dropWrite, change, edit.Insert(s.Pos(), "if false { _ = "),
+					edit.Replace(s.TokPos, len(s.Tok.String()), "}; _ ="))
 			case len(s.Lhs) == 1:
 				fn.drop(dropWrite, change, s)
 			case fn.line(s.Pos()) == fn.line(s.End()):
@@ -270,7 +272,7 @@ func (fn *function) binary(x *ast.BinaryExpr) {
 		if strings.HasPrefix(fn.text[fn.offset(x.OpPos)+len(x.Op.String()):], "-") {
 			text += " " // a<-1 would be a send
 		}
-		fn.add(compare, change, edit{x.OpPos, len(x.Op.String()), text})
+		fn.add(compare, change, edit.Replace(x.OpPos, len(x.Op.String()), text))
 	}
 }
 

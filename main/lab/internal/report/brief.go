@@ -10,6 +10,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/traceback"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/runner"
 )
@@ -211,7 +212,7 @@ func ending(lines []contract.Line, n int) []contract.Line {
 // the others go.
 func calls(lines []string) (kept []string) {
 	for i := 0; i < len(lines); i++ {
-		c, ok := runner.ParseCall(lines[i], lines[min(i+1, len(lines)-1)])
+		c, ok := traceback.Parse(lines[i], lines[min(i+1, len(lines)-1)])
 		if !ok {
 			kept = append(kept, lines[i])
 			continue
@@ -220,7 +221,7 @@ func calls(lines []string) (kept []string) {
 		if c.Creates {
 			function = "created by " + function
 		}
-		if i++; c.UnderTest() {
+		if i++; runner.UnderTest(c) {
 			kept = append(kept, fmt.Sprintf("  %s  %s", path.Base(c.Place), function))
 		}
 	}

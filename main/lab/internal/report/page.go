@@ -53,10 +53,7 @@ func breakingEvent(r *contract.Report, t *trace.Trace) int {
 	}
 	for _, e := range t.Events {
 		// A wrong answer is noticed at once, or when the whole history is checked.
-		if e.Kind == trace.KindReturn && (e.At == t.Footer.At || r.Check == "linearizability") &&
-			slices.ContainsFunc(t.Orders, func(o trace.Order) bool {
-				return slices.Contains(o.Breaks, trace.Operation{Client: e.Node, N: e.N})
-			}) {
+		if t.Unexplained(e) && (e.At == t.Footer.At || r.Check == "linearizability") {
 			return e.Seq
 		}
 	}

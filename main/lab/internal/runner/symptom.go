@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/traceback"
 )
 
 // A Symptom is what failures have in common if they look alike.
@@ -24,8 +25,8 @@ func (f *Failure) Symptom() Symptom {
 	r, s := f.Report(), Symptom{Rule: f.Rule()}
 	switch what := r.What.String(); {
 	case f.Crashed():
-		if calls := Calls(what); len(calls) > 0 {
-			s.Place = calls[0].Place
+		if place := firstPlace(what); place != "" {
+			s.Place = place
 		} else if lines := strings.SplitN(what, "\n", 3); f.Died() && len(lines) > 1 {
 			s.Text = digits.ReplaceAllString(lines[1], "0") // the reason, below the exit status
 		} else {
@@ -43,40 +44,22 @@ func (f *Failure) Symptom() Symptom {
 // Crashed reports whether the failure is a panic, or the death of the process.
 func (f *Failure) Crashed() bool { return f.Died() || f.Rule() == sim.NoPanic }
 
-// A Call is a frame of one of Go's tracebacks.
-type Call struct {
-	Function string
-	Place    string // file:line
-	Creates  bool   // the frame is that of the go statement
+// plumbing matches the functions of the network and the suites.
+var plumbing = regexp.MustCompile(
+	`^6\.824/(labrpc|labgob|\w+/\w+test(\.|/(adapt|lab1|standin|internal)))`)
+
+// UnderTest reports whether a call is in the code under test, not in a dependency or our library.
+func UnderTest(f traceback.Frame) bool {
+	return !f.InDependency() && !plumbing.MatchString(f.Function)
 }
 
-// The two lines of a frame, and the functions through which a panic or a race is reported.
-var (
-	callLine = regexp.MustCompile(`^\s*(?:(created by )(\S+).*|(\S.*)\([^()]*\))$`)
-	fileLine = regexp.MustCompile(`^\s+(.+(?:\.go|\.s|>):\d+)(?: \+0x\w+)?$`)
-	plumbing = regexp.MustCompile(`^(runtime|panic|internal|sync|reflect|testing|log)\b|` +
-		`^6\.824/(labrpc|labgob|\w+/\w+test(\.|/(adapt|lab1|standin|internal)))`)
-)
-
-// ParseCall returns the frame that two lines of a traceback describe, if they do.
-func ParseCall(first, second string) (c Call, ok bool) {
-	call, file := callLine.FindStringSubmatch(first), fileLine.FindStringSubmatch(second)
-	if call == nil || file == nil {
-		return c, false
-	}
-	return Call{Function: call[2] + call[3], Place: file[1], Creates: call[1] != ""}, true
-}
-
-// UnderTest reports whether the frame is in the code under test, not in Go or in our library.
-func (c Call) UnderTest() bool { return !plumbing.MatchString(c.Function) }
-
-// Calls returns the frames of the code under test in the tracebacks of a text.
-func Calls(text string) (all []Call) {
+// firstPlace returns the first line of the code under test in the tracebacks of a text, or "".
+func firstPlace(text string) string {
 	lines := strings.Split(text, "\n")
 	for i := 1; i < len(lines); i++ {
-		if c, ok := ParseCall(lines[i-1], lines[i]); ok && c.UnderTest() {
-			all = append(all, c)
+		if f, ok := traceback.Parse(lines[i-1], lines[i]); ok && UnderTest(f) {
+			return f.Place
 		}
 	}
-	return all
+	return ""
 }
