@@ -161,6 +161,9 @@ func (w *World) explain(v *Violation) *Violation {
 	if c := &v.Failure; w.director != nil {
 		if e := w.director.Stuck(v.At); v.Check != NoDeadlock && !e.IsZero() {
 			c.Locks, c.Code = e.Text, quote.WithLocks(c.Code, e.Quote, w.kindOf(v.Check))
+			if w.kindOf(v.Check) == contract.Liveness { // so the report begins with these lines
+				c.Nodes = []string{e.Quote.Node}
+			}
 		}
 		c.Stalled, c.Stalls = len(w.director.Faults()), w.director.Report(v.At, c.Code)
 	}

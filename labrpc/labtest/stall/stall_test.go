@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/race"
@@ -324,4 +325,21 @@ func TestAskOutwaitsBriefStallsAndHealEndsLongOnes(t *testing.T) {
 			require.Len(w, returned, 2)
 		})
 	require.Nil(t, o.Violation)
+}
+
+func TestALackOfProgressBlamesTheNodeThatIsStuck(t *testing.T) {
+	for kind, want := range map[contract.Kind]string{contract.Liveness: "s", contract.Safety: "t"} {
+		v := run(t, sim.Config{Shown: func(sim.Event) {}}, func(w *sim.World) {
+			var mu sync.Mutex
+			w.Declare(sim.Kinds{kind: {"the end"}})
+			w.AddMachine("s", func(*sim.Process) func() {
+				go stall.Go(site("go", "go", 1), func() { lock(&mu, 10); select {} })()
+				go stall.Go(site("go", "go", 2), func() { time.Sleep(ms); lock(&mu, 20) })()
+				return nil
+			}).Start()
+			w.Sleep(10 * time.Second)
+			w.Breach(sim.Breach{Check: "the end", Server: "t"})
+		}).Violation
+		require.Equal(t, []string{want}, v.Failure.Nodes, kind)
+	}
 }

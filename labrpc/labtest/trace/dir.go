@@ -1,16 +1,25 @@
 package trace
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
+	"syscall"
 	"time"
 )
 
-// keep is how long the traces of a process are kept: a day's runs may have gigabytes of them.
-const keep = 7 * 24 * time.Hour
+// Bounds on what earlier processes have left.
+const (
+	keep      = 7 * 24 * time.Hour
+	keepBytes = 256 << 20
+	smallFile = 64 << 10 // not worth removing, and perhaps a schedule that the user has edited
+)
 
 // dirName matches the names that NewDir gives. They sort by time.
 var dirName = regexp.MustCompile(`^\d{4}-\d{6}-\d+$`)
@@ -22,6 +31,7 @@ func NewDir() string {
 	all := userDir(os.Getuid())
 	dirs, _ := os.ReadDir(all) // there may be none yet
 	inputs := possibleInputs()
+	var ended []fs.FileInfo
 	for _, dir := range dirs {
 		info, err := dir.Info()
 		switch path := filepath.Join(all, dir.Name()); {
@@ -30,9 +40,43 @@ func NewDir() string {
 			_ = os.Chtimes(path, time.Time{}, time.Now())
 		case time.Since(info.ModTime()) > keep:
 			os.RemoveAll(path)
+		case !isRunning(dir.Name()):
+			ended = append(ended, info)
 		}
 	}
+	trim(all, ended)
 	return filepath.Join(all, fmt.Sprintf("%s-%d", time.Now().Format("0102-150405"), os.Getpid()))
+}
+
+// isRunning reports whether the process that a directory is named after may still need it.
+func isRunning(dir string) bool {
+	pid, _ := strconv.Atoi(dir[strings.LastIndexByte(dir, '-')+1:])
+	p, err := os.FindProcess(pid)
+	if err != nil {
+		return false
+	}
+	defer p.Release()
+	return !errors.Is(p.Signal(syscall.Signal(0)), os.ErrProcessDone)
+}
+
+// trim removes the oldest traces and pages of some directories in all, so that keepBytes are left
+// beside the newest directory. Cases stay, since they can make the others again.
+func trim(all string, dirs []fs.FileInfo) {
+	slices.SortFunc(dirs, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
+	var sum int64
+	visit := func(path string, info fs.FileInfo, err error) error {
+		if ext := filepath.Ext(path); err == nil && (ext == ".jsonl" || ext == ".html") {
+			if sum += info.Size(); sum > keepBytes && info.Size() > smallFile {
+				os.Remove(path)
+			}
+		}
+		return nil
+	}
+	for _, dir := range dirs[min(1, len(dirs)):] {
+		path := filepath.Join(all, dir.Name())
+		_ = filepath.Walk(path, visit)
+		_ = os.Chtimes(path, time.Time{}, dir.ModTime()) // or a removal would make it the newest
+	}
 }
 
 // possibleInputs returns the working directory and the arguments of the process as absolute paths,

@@ -1,8 +1,10 @@
 package trace
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -48,4 +50,36 @@ func TestAnOldDirectoryWithAnInputIsKept(t *testing.T) {
 	NewDir() // as in a process that the first has started
 	require.DirExists(t, named)
 	require.DirExists(t, current)
+}
+
+func TestTracesAreBoundedInBytes(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	const ended = "999999996" // no process has this ID
+	files := []struct {       // the newest first
+		name string
+		size int64
+		kept bool
+	}{
+		{"0101-000001-" + ended + "/a.jsonl", 300 << 20, true}, // of the report on the screen
+		{"1231-000004-" + ended + "/raft/a.jsonl", 200 << 20, true},
+		{"1231-000003-" + ended + "/raft/a.jsonl", 200 << 20, false},
+		{"1231-000003-" + ended + "/raft/b.html", 1 << 20, false},
+		{"1231-000003-" + ended + "/raft/a.case", 1 << 20, true},
+		{"1231-000003-" + ended + "/raft/edited.jsonl", 1 << 10, true},
+		{fmt.Sprint("1231-000002-", os.Getpid(), "/a.jsonl"), 1 << 20, true},
+		{"mine/a.jsonl", 1 << 20, true},
+	}
+	all := userDir(os.Getuid())
+	for i, f := range files {
+		path, at := filepath.Join(all, f.name), time.Now().Add(-time.Duration(i)*time.Hour)
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o777))
+		require.NoError(t, os.WriteFile(path, nil, 0o666))
+		require.NoError(t, os.Truncate(path, f.size))
+		require.NoError(t, os.Chtimes(filepath.Join(all, strings.Split(f.name, "/")[0]), at, at))
+	}
+	NewDir()
+	for _, f := range files {
+		_, err := os.Stat(filepath.Join(all, f.name))
+		require.Equal(t, f.kept, err == nil, f.name)
+	}
 }

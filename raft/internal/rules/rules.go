@@ -192,8 +192,12 @@ func (m *Monitor) sent(from *server, r *request) {
 	switch r.kind {
 	case requestVote:
 		m.sentVoteRequest(from, r)
-	case appendEntries, installSnapshot:
+	case appendEntries:
 		m.sentAsLeader(from, r)
+	case installSnapshot: // which has only committed entries, so any server may safely offer it
+		if m.hasWon(from, r.term) {
+			m.sentAsLeader(from, r)
+		}
 	}
 }
 

@@ -245,6 +245,10 @@ func TestSafeVariationsPass(t *testing.T) {
 				third.send(2, 2, 2, yes, 1, 3)
 				second.replicate(1, 2)
 			}},
+		"a follower offers its snapshot": {snapshots: true, script: func(c *cluster) {
+			c.elect(0, 1, 1).replicate(1, 1)
+			c.call(1, 2, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{}, yes)
+		}},
 		"votedFor is not cleared after a vote that came too late": {script: func(c *cluster) {
 			c.elect(0, 1, 1).send(1, 0, 0, yes)
 			c.ask(0, 2, 1, savesAndSaysYes)

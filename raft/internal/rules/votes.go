@@ -194,6 +194,16 @@ func (m *Monitor) isBehind(last, e entry) bool {
 	return last.olderThan(e)
 }
 
+// hasWon reports whether a server has stood in a term, and has a majority with its own vote.
+func (m *Monitor) hasWon(s *server, term int) bool {
+	e := m.election(s, term)
+	votes := len(e.voters)
+	if !e.voters[s] {
+		votes++
+	}
+	return e.stood && votes >= m.majority()
+}
+
 // elected checks a server that sends its first request as the leader of a term.
 func (m *Monitor) elected(s *server, r *request) {
 	if m.unread[voteRequests] || !m.anyStood {

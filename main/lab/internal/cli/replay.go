@@ -161,7 +161,7 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 		if result.OK || failure.Report().Trace == "" {
 			err = triage.WritePage(o.page, traces, o.hint.lang)
 		} else {
-			page := triage.Page{Failure: failure, Paths: paths}
+			page := triage.Page{Failure: failure, Paths: paths, Name: b.InYear(result.Scenario)}
 			if c.Mutant == "" { // otherwise the files are not the code that ran
 				page.Code = b.Code
 			}

@@ -135,8 +135,9 @@ func (r *seedRun) investigate(ctx context.Context, budget time.Duration) []runne
 			f.Hints = nil // one screen has room for those of the first
 		}
 		if f.Page != "" { // if this fails, the kit's page stays
+			b, sc := f.Tally.Job.Binary, f.Tally.Job.Scenario
 			_ = r.explainer.SavePage(ctx, f.Page,
-				triage.Page{Failure: f.Failure, Code: f.Tally.Job.Binary.Code}, r.out)
+				triage.Page{Failure: f.Failure, Code: b.Code, Name: b.InYear(sc.Name)}, r.out)
 		}
 	}
 	if ctx.Err() == nil {

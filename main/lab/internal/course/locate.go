@@ -3,6 +3,7 @@ package course
 import (
 	"cmp"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -100,6 +101,13 @@ func (r *Repo) ownAt(dir string) string {
 		return rel
 	}
 	return ""
+}
+
+var partAtEnd = regexp.MustCompile(`\d[A-D]$`)
+
+// PartLetter returns the letter of the part with which a test's name ends, "" if there is none.
+func PartLetter(test string) string {
+	return strings.TrimLeft(partAtEnd.FindString(test), "0123456789")
 }
 
 // SameTest reports whether two test names are equal apart from a suffix such as 2A, which changes

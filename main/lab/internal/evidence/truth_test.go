@@ -3,6 +3,7 @@ package evidence
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -189,5 +190,35 @@ func TestTemporaryFileIsNotFinal(t *testing.T) {
 		s := newScript("mr", "mr/worker0")
 		s.add(trace.Event{Kind: "append", Node: "mr/worker0", Text: name}, "")
 		require.Equal(t, want, s.facts(), name)
+	}
+}
+
+func TestALeaderThatHearsItselfRightlyKeepsItsRole(t *testing.T) {
+	const state = `{"Raft.currentTerm":1,"Raft.votedFor":0,"Raft.state":%q}`
+	for from, want := range map[string]bool{"raft/0": false, "raft/1": true} {
+		s := newScript("raft", "raft/0", "raft/1", "raft/2")
+		s.fields("raft/0", state, "follower")
+		s.fields("raft/0", state, "leader")
+		s.call("raft/0", "raft/2", "Raft.AppendEntries", `{"Term":1}`, "")
+		s.call(from, "raft/0", "Raft.AppendEntries", `{"Term":1}`, `{"Term":1,"Success":true}`)
+		last := s.Events[len(s.Events)-3:]
+		last[1].At = last[0].At // the handler takes no time
+		require.Equal(t, want, slices.Contains(s.facts(), roleKept.name), from)
+	}
+}
+
+func TestARepeatedMoveIsNotCalledOld(t *testing.T) {
+	for num, want := range map[int]string{1: "older configuration 1", 2: "configuration 2 again"} {
+		s := newScript("shardkv1", "g1/0", "g1/1")
+		const move, ok = `{"Shard":3,"Num":%d}`, `{"Err":"OK"}`
+		s.call("client/9", "g1/0", "KVServer.InstallShard", fmt.Sprintf(move, 2), ok)
+		s.operation("OK", func() {
+			s.call("client/0", "g1/0", "KVServer.Put", `{"Key":"k","Value":"v","Version":0}`, ok)
+		})
+		s.call("client/9", "g1/0", "KVServer.InstallShard", fmt.Sprintf(move, num), ok)
+		s.operation("ErrNoKey", func() {
+			s.call("client/0", "g1/0", "KVServer.Get", `{"Key":"k"}`, `{"Err":"ErrNoKey"}`)
+		})
+		require.Contains(t, fmt.Sprint(Find(&s.Trace)), want)
 	}
 }

@@ -177,9 +177,9 @@ func (r *run) replicated(c *call, p pair, maker *call) {
 			"%s had version %d of %.40q %s, though %s had made version %d",
 			c.to, saw, c.args.text(keyName), when, p.put.to, p.version)
 	}
-	switch {
-	case c.to.group() == p.put.to.group() && r.oldMove(c, p.put):
-		note(oldMoveObeyed, contract.Say("after a request of an old configuration"))
+	switch move := r.oldMove(c, p.put); {
+	case c.to.group() == p.put.to.group() && !move.IsZero():
+		note(oldMoveObeyed, move)
 	case r.restoredBefore(c.to, c.replied):
 		note(lostInRestore, contract.Say("after a restart or a snapshot"))
 	case c.to.group() == p.put.to.group() && !c.reads():
@@ -187,9 +187,10 @@ func (r *run) replicated(c *call, p pair, maker *call) {
 	}
 }
 
-// oldMove reports whether, between a put and a later call, the group has accepted a controller's
-// request for a shard whose configuration number was no higher than an earlier request's.
-func (r *run) oldMove(c, put *call) bool {
+// oldMove describes a controller's request for a shard that the group has accepted between a put
+// and a later call, though its configuration was no later than an earlier request's. It returns
+// the zero message if there is none.
+func (r *run) oldMove(c, put *call) (when contract.Message) {
 	latest, first := map[string]int{}, map[string]int{} // number and event, by method and shard
 	var moves []*call
 	for _, n := range r.nodes {
@@ -202,15 +203,19 @@ func (r *run) oldMove(c, put *call) bool {
 	slices.SortFunc(moves, func(a, b *call) int { return a.replied - b.replied })
 	for _, m := range moves {
 		shard, num := m.method+asText(m.args["Shard"]), asNumber(m.args["Num"])
-		if num <= latest[shard] && first[shard] < put.replied && m.replied > put.replied &&
-			m.replied < c.replied {
-			return true
+		if known(num) && first[shard] > 0 && num <= latest[shard] && first[shard] < put.replied &&
+			m.replied > put.replied && m.replied < c.replied {
+			format := "after its group accepted %s of shard %v and configuration %d again"
+			if num < latest[shard] {
+				format = "after its group accepted %s of shard %v and the older configuration %d"
+			}
+			return contract.Say(format, m.method, m.args["Shard"], num)
 		}
 		if num > latest[shard] {
 			latest[shard], first[shard] = num, m.replied
 		}
 	}
-	return false
+	return when
 }
 
 // restoredBefore reports whether a server has restarted or got a snapshot before an event.

@@ -207,7 +207,7 @@ func (s *raft) roles() {
 	for _, c := range s.heard {
 		before, after := s.around(c)
 		if role := active[after.role]; !role.IsZero() && after.role == before.role &&
-			c.kind == appendEntries && c.yes && before.term == c.term {
+			c.kind == appendEntries && c.yes && before.term == c.term && c.from != c.to {
 			s.note(roleKept, c.replied,
 				"%s heard the leader of term %d, and kept the role of a %s", s, c.term, role)
 		}

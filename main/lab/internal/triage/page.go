@@ -1,6 +1,7 @@
 package triage
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -59,6 +60,7 @@ type Page struct {
 	Failure *runner.Failure     // whose report it shows
 	Code    string              // the directory of the code under test, if it is known
 	Paths   func(string) string // rewrites the paths in a text; may be nil
+	Name    string              // of the scenario in the learner's year; "" means the trace's
 	Events  int                 // how many of the last ones it has; 0 means the viewer's default
 }
 
@@ -89,6 +91,7 @@ func (e *Explainer) SavePage(ctx context.Context, path string, p Page,
 	if p.Trace, err = trace.Read(p.Failure.Report().Trace); err != nil {
 		return err
 	}
+	p.Trace.Header.Scenario = cmp.Or(p.Name, p.Trace.Header.Scenario)
 	return atomicfile.Replace(path, func(w io.Writer) error { return e.Page(ctx, w, p, out) })
 }
 

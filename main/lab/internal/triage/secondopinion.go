@@ -1,6 +1,7 @@
 package triage
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -72,11 +73,14 @@ func namesake(scenario string, tests []string) string {
 	if slices.Contains(tests, scenario) {
 		return scenario
 	}
-	alike := slices.DeleteFunc(slices.Clone(tests),
-		func(test string) bool { return !course.SameTest(test, scenario) })
-	if len(alike) > 1 {
+	part := course.PartLetter(scenario)
+	alike := slices.DeleteFunc(slices.Clone(tests), func(test string) bool {
+		return !course.SameTest(test, scenario) || part != "" &&
+			cmp.Or(course.PartLetter(test), part) != part
+	})
+	if len(alike) > 1 { // a name without a part fits only if there is no other
 		alike = slices.DeleteFunc(alike,
-			func(test string) bool { return test[len(test)-1] != scenario[len(scenario)-1] })
+			func(test string) bool { return course.PartLetter(test) != part })
 	}
 	if len(alike) != 1 {
 		return ""

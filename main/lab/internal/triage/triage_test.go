@@ -49,7 +49,7 @@ func TestNamesakesOfOtherYears(t *testing.T) {
 	for scenario, want := range map[string]string{
 		"TestSpeed3A": "TestSpeed4A", "TestSpeed3B": "TestSpeed4B", "TestSpeed4C": "",
 		"TestConcurrent1": "TestConcurrent1_5B", "TestPersist12C": "TestPersist13C",
-		"TestPersist22C": "",
+		"TestPersist22C": "", "TestPersist12D": "",
 	} {
 		require.Equal(t, want, namesake(scenario, tests), scenario)
 	}
