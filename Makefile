@@ -65,7 +65,7 @@ test: ## the quick tier of the root module's tests; with LAB_TIER=full, both tie
 
 full: ## every check that there is; continues where it was; only some: STEPS='beam kv'
 	.ci/install
-	$(GO) run ./main/internal/checks full $(STEPS)
+	$(GO) run ./main/verify/internal/checks full $(STEPS)
 
 smoke: ## installs the commands into a temporary folder, and runs the main job of each
 	.ci/smoke
@@ -123,7 +123,7 @@ lint-ci: ## ShellCheck for the scripts of CI, and actionlint for the workflow
 	$(GO) run $(ACTIONLINT)
 
 compat: ## programs written against a release still work
-	cd main/compat && $(GO) test -count=1 -timeout $(TIMEOUT) ./... $(TESTFLAGS)
+	cd main/verify/compat && $(GO) test -count=1 -timeout $(TIMEOUT) ./... $(TESTFLAGS)
 
 fmt: ## gofmt in place
 	gofmt -w */
@@ -152,7 +152,7 @@ today: ## the labs under the names that the course has for them today
 	cd main/6.5840 && $(GOTEST) ./... $(TESTFLAGS)
 
 browser: ## the viewer, the playground and the site in a real Chromium, which has to be on the path
-	cd main/browser && CHROMIUM=required $(GOTEST) -count=1 $(TESTFLAGS)
+	cd main/verify/browser && CHROMIUM=required $(GOTEST) -count=1 $(TESTFLAGS)
 
 kv: ## the stores as real processes
 	cd main/kv && $(GOTEST) -count=1 ./... $(TESTFLAGS)
@@ -161,7 +161,7 @@ versus: ## the same requests to kv and to etcd, whose answers must be the same
 	cd main/kv/versus && $(GOTEST) -count=1 . $(TESTFLAGS)
 
 crash: ## the real files, with a crash at every operation
-	cd main/crash && $(GOTEST) -count=1 . $(TESTFLAGS)
+	cd main/verify/crash && $(GOTEST) -count=1 . $(TESTFLAGS)
 
 FOR ?= 1s
 
@@ -173,7 +173,7 @@ beam: ## MapReduce as a pipeline of Apache Beam's, on its runner Prism
 	cd main/mrbeam && $(GOTEST) . $(TESTFLAGS)
 
 windows: ## the main job of each command under Wine 10: on the path, or in WINE and WINESERVER
-	$(GOTEST) -count=1 -v ./main/internal/wine -wine $(TESTFLAGS)
+	$(GOTEST) -count=1 -v ./main/verify/internal/wine -wine $(TESTFLAGS)
 
 anywhere: ## go vet for other platforms, and the same histories on other processors
 	@for p in $(PLATFORMS); do echo "vet $$p"; \

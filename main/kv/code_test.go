@@ -39,7 +39,7 @@ func tryCode(u *user, code string) string {
 }
 
 func TestCodeOf2022(t *testing.T) {
-	code, err := filepath.Abs("../lab/internal/course/testdata/2022")
+	code, err := filepath.Abs("../lab/internal/build/course/testdata/2022")
 	require.NoError(t, err)
 	u := newUser(t)
 	ctx, etcd := u.etcd(tryCode(u, code))

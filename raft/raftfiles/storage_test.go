@@ -13,7 +13,7 @@ import (
 	"6.824/labgob/wal/files"
 )
 
-// Power failures, failing disks and Raft on these files are tested in main/crash.
+// Power failures, failing disks and Raft on these files are tested in main/verify/crash.
 
 func mustOpen(t *testing.T, path string) *Storage {
 	t.Helper()

@@ -18,7 +18,7 @@ import (
 	"6.824/labgob/wal"
 )
 
-// Power failures and failing disks are tested in main/crash.
+// Power failures and failing disks are tested in main/verify/crash.
 
 var _ interface {
 	wal.Disk

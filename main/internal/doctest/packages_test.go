@@ -46,7 +46,7 @@ func TestPublicPackagesAreOnThePageOrSayWhomTheyAreFor(t *testing.T) {
 		phrases = append(phrases, string(m[1]))
 	}
 
-	api, err := fs.ReadFile(repository, "main/compat/api.txt")
+	api, err := fs.ReadFile(repository, "main/verify/compat/api.txt")
 	require.NoError(t, err)
 	public := regexp.MustCompile(`(?m)^package (\S+)`).FindAllSubmatch(api, -1)
 	require.NotEmpty(t, public)

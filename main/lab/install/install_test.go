@@ -16,7 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/main/lab/internal/handout"
+	"6.824/main/lab/internal/learn/handout"
 )
 
 var (
@@ -138,7 +138,7 @@ func tryCommands(t *testing.T, u user) {
 	u.run(t, 0, "lab list & lab list; wait $!") // both unpack
 	require.Contains(t, u.run(t, 0, "lab run 'kvsrv/ReliablePut*' -seed 1"), "ok: 1 seed")
 	require.Contains(t, u.run(t, 0, `rm -rf 课程 "my lab" kvsrv.html
-		cp -R "$SOURCE/main/lab/internal/course/testdata/2024" 课程
+		cp -R "$SOURCE/main/lab/internal/build/course/testdata/2024" 课程
 		lab run 'kvsrv/Basic*' -seed 1 -code 课程`), "ok: 1 seed")
 	require.Contains(t, u.run(t, 0, "lab new kvsrv 'my lab'"), "cd 'my lab'")
 	failure := u.run(t, 1, "lab run './my lab/ReliablePut*' -seed 1 -shrink")

@@ -17,8 +17,8 @@ import (
 	"strings"
 
 	"6.824/main/internal/interrupt"
-	"6.824/main/lab/internal/bundle"
-	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/build/bundle"
+	"6.824/main/lab/internal/build/home"
 )
 
 func main() {

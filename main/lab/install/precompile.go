@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"6.824/main/lab/internal/gotool"
-	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/home"
 )
 
 // firstSuites are what the tests of the course's first two labs import. The other suites add few

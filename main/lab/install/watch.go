@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"time"
 
-	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/build/gotool"
 )
 
 // watch shows how far a step is: on a terminal in a line that it redraws, elsewhere in a line each

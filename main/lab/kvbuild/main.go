@@ -14,9 +14,9 @@ import (
 	"strings"
 
 	"6.824/main/internal/interrupt"
-	"6.824/main/lab/internal/course"
-	"6.824/main/lab/internal/gotool"
-	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/suites"
 )
 
 func main() {

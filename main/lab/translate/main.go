@@ -14,8 +14,8 @@ import (
 
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/internal/atomicfile"
-	"6.824/main/lab/internal/translation"
-	"6.824/main/lab/internal/zh"
+	"6.824/main/lab/internal/lang/translation"
+	"6.824/main/lab/internal/lang/zh"
 )
 
 const usage = `usage: go run ./main/lab/translate

@@ -1,5 +1,5 @@
 // Package repeat makes runs of arbitrary code repeatable, in a binary that lab has built with the
-// runtime of main/lab/internal/seeded. With the stock runtime it does nothing.
+// runtime of main/lab/internal/build/seeded. With the stock runtime it does nothing.
 package repeat
 
 import (

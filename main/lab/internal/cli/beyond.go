@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"6.824/main/lab/internal/course"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // checkEdited returns a note if the repository in code has edited labrpc or labgob. In such a

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"6.824/main/internal/progress"
-	"6.824/main/lab/internal/lastrun"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/run/lastrun"
+	"6.824/main/lab/internal/run/runner"
 )
 
 // compareWithLastRun finds out what has changed, and checks what seems to be fixed.

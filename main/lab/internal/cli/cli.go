@@ -16,7 +16,7 @@ import (
 	"6.824/main/internal/command"
 	"6.824/main/internal/program"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/build/gotool"
 )
 
 // A subcommand returns one of these errors after it has printed the reason itself.

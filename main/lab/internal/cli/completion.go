@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/skeleton"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 //go:embed completion

@@ -10,11 +10,11 @@ import (
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/debugger"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/triage"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/explain/debugger"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/explain/triage"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // maxStopEvents is how many events of the debugger's stop are listed.

@@ -14,7 +14,7 @@ import (
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
-	"6.824/main/lab/internal/tracediff"
+	"6.824/main/lab/internal/explain/tracediff"
 )
 
 // wide is the width at which two events fit side by side.

@@ -23,13 +23,13 @@ import (
 
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/mutants"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/triage"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 var explained = flag.Bool("explained", false, "run TestExplained, which takes minutes")

@@ -15,14 +15,14 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/here"
+	"6.824/main/lab/internal/build/here"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/mutants"
-	"6.824/main/lab/internal/mutate"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/triage"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/mutants/mutate"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // generateFlags are the settings of lab mutants -generate.

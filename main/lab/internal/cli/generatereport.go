@@ -14,11 +14,11 @@ import (
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/mutants"
-	"6.824/main/lab/internal/mutate"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/triage"
+	"6.824/main/lab/internal/mutants/mutate"
+	"6.824/main/lab/internal/run/runner"
 )
 
 // generatedReport is the result of running a suite against generated mutants.

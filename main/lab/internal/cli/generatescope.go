@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/mutants"
-	"6.824/main/lab/internal/mutate"
-	"6.824/main/lab/internal/suites"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/mutants/mutate"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // A scope is the code that gets generated mutants, and the tests that they meet.

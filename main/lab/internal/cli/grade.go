@@ -17,15 +17,15 @@ import (
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/grader"
-	"6.824/main/lab/internal/gradescope"
-	"6.824/main/lab/internal/handin"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/workspace"
-	"6.824/main/lab/internal/zh"
+	"6.824/main/lab/internal/grade/grader"
+	"6.824/main/lab/internal/grade/gradescope"
+	"6.824/main/lab/internal/grade/handin"
+	"6.824/main/lab/internal/lang/zh"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // gradeOptions are the flags of lab grade.

@@ -40,7 +40,7 @@ func gradeRafts(b *testing.B, n int) {
 	class, out := b.TempDir(), b.TempDir()
 	for i := range n {
 		dir := filepath.Join(class, fmt.Sprint(i))
-		require.NoError(b, os.CopyFS(dir, os.DirFS("../course/testdata/2022")))
+		require.NoError(b, os.CopyFS(dir, os.DirFS("../build/course/testdata/2022")))
 		require.NoError(b, os.WriteFile(filepath.Join(dir, "src", "raft", "student.go"),
 			fmt.Appendf(nil, "package raft\nvar Student = %d\n", i), 0o644))
 	}

@@ -13,13 +13,13 @@ import (
 	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/bundle"
-	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/build/bundle"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/grader"
-	"6.824/main/lab/internal/gradescope"
-	"6.824/main/lab/internal/skeleton"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/grade/grader"
+	"6.824/main/lab/internal/grade/gradescope"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 // gradescopeCmd writes the autograder of a lab.

@@ -7,13 +7,13 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/main/lab/internal/here"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/skeleton"
-	"6.824/main/lab/internal/steps"
-	"6.824/main/lab/internal/suites"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/here"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/steps"
 )
 
 // A guide leads a plain lab run through the assignment of a module from lab new.

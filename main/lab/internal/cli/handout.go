@@ -10,8 +10,8 @@ import (
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/handout"
-	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/build/home"
+	"6.824/main/lab/internal/learn/handout"
 )
 
 // handoutCmd writes a kit for students.

@@ -9,10 +9,10 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
-	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/mutants"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/suites"
+	"6.824/main/lab/internal/run/runner"
 )
 
 func TestMutantThatTheHintsDoNotListFails(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/lab/internal/course"
-	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 // teachersFlags are the flags of lab grade that mark a teacher's command line.

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 func TestModuleRemembersItsLanguage(t *testing.T) {

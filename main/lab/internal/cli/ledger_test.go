@@ -11,7 +11,7 @@ import (
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 // ledgerWithoutWork returns a module whose nodes agree on a chain, but never search for a nonce and

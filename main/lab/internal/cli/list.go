@@ -10,10 +10,10 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
-	"6.824/main/lab/internal/course"
-	"6.824/main/lab/internal/suites"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // listCmd prints the labs, or the scenarios of some.

@@ -15,8 +15,8 @@ import (
 
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/home"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/home"
+	"6.824/main/lab/internal/build/workspace"
 )
 
 // manuals returns the texts of the repository, by path.

@@ -13,10 +13,10 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/sweep"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/sweep"
 )
 
 // mergeCmd prints the verdict of several result files.

@@ -14,9 +14,9 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
-	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/mutants"
-	"6.824/main/lab/internal/report"
 )
 
 // mutantReport is the result of running a suite against its mutants.

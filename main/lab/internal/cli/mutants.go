@@ -18,10 +18,10 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/mutants"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // mutantsOptions are the flags of lab mutants.

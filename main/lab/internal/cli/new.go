@@ -15,12 +15,12 @@ import (
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/course"
-	"6.824/main/lab/internal/handout"
-	"6.824/main/lab/internal/home"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/skeleton"
-	"6.824/main/lab/internal/zh"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/home"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/lang/zh"
+	"6.824/main/lab/internal/learn/handout"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 // newCmd starts a module for a lab of one's own.

@@ -12,7 +12,7 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
-	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 // requireSelfContained requires that the go command finds all of our packages that a module needs

@@ -12,7 +12,7 @@ import (
 	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/command"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/gradescope"
+	"6.824/main/lab/internal/grade/gradescope"
 )
 
 func TestNoOutputOverwritesAnInput(t *testing.T) {

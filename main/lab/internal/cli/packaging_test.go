@@ -17,7 +17,7 @@ import (
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 // These give the ApplyMsg of the Raft in testdata/2022 the fields for snapshots.

@@ -22,11 +22,11 @@ import (
 	"6.824/main/internal/play/catalog"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/frontpage"
-	"6.824/main/lab/internal/home"
-	"6.824/main/lab/internal/playpage"
-	"6.824/main/lab/internal/site"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/home"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/learn/frontpage"
+	"6.824/main/lab/internal/learn/playpage"
+	"6.824/main/lab/internal/learn/site"
 )
 
 // usualPort is tried first, so that links still work the next time.

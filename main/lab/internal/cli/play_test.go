@@ -15,8 +15,8 @@ import (
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
 	"6.824/main/internal/play"
-	"6.824/main/lab/internal/site"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/learn/site"
 )
 
 func TestReplayOfThePlayground(t *testing.T) {
@@ -187,7 +187,7 @@ func TestPlayAnswersOnlyAsLoopback(t *testing.T) {
 func TestPlayEndsIfTheUsersRaftDoesNotBuild(t *testing.T) {
 	tier.Long(t, "it compiles the simulator for WebAssembly")
 	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("../course/testdata/interleavings")))
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../build/course/testdata/interleavings")))
 	broken := []byte("package raft\n\nvar _ = nowhere\n")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "src/raft/broken.go"), broken, 0o644))
 	_, errOut := onCode(t, command.CannotRun, dir, "play", "-port", "0")

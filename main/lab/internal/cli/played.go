@@ -18,8 +18,8 @@ import (
 	"6.824/main/internal/play"
 	"6.824/main/internal/play/catalog"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/site"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/learn/site"
 )
 
 // isLink reports whether the argument of lab replay is a link to the playground, and no file.

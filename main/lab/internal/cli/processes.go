@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"6.824/main/internal/progress"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/explain/report"
 )
 
 // fallBack runs a MapReduce as real processes, and says why.

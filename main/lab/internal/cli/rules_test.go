@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/tier"
-	"6.824/main/lab/internal/skeleton"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 // A mistake that does harm only after a crash at the right moment fails the first seed of a

@@ -8,14 +8,14 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/progress"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/lastrun"
-	"6.824/main/lab/internal/reach"
-	"6.824/main/lab/internal/report"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/triage"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/run/lastrun"
+	"6.824/main/lab/internal/run/reach"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // report investigates the failures of a run whose seeds have ended, and prints the verdict.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/run/runner"
 )
 
 func TestSlowCodeGetsLessEffortUnlessTheUserSetsABudget(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/sweep"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/sweep"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // shareOf parses -shard. The default is everything.

@@ -15,10 +15,10 @@ import (
 	"6.824/main/internal/play/catalog"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/frontpage"
-	"6.824/main/lab/internal/home"
-	"6.824/main/lab/internal/labpages"
-	"6.824/main/lab/internal/site"
+	"6.824/main/lab/internal/build/home"
+	"6.824/main/lab/internal/learn/frontpage"
+	"6.824/main/lab/internal/learn/labpages"
+	"6.824/main/lab/internal/learn/site"
 )
 
 // siteCmd writes the playground, the assignments and the tours as static files.

@@ -12,7 +12,7 @@ import (
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
 	"6.824/main/internal/doctest"
-	"6.824/main/lab/internal/patch"
+	"6.824/main/lab/internal/build/patch"
 )
 
 // withBug copies a repository of the course and applies one of the patches beside its code.

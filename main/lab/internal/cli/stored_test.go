@@ -14,7 +14,7 @@ import (
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/command"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/sweep"
+	"6.824/main/lab/internal/run/sweep"
 )
 
 // Each release's lab wrote its folder of testdata/stored: with lab grade -class, and with lab run

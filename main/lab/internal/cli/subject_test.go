@@ -14,8 +14,8 @@ import (
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/gotool"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/workspace"
 )
 
 func TestRunArchiveOfLooseFiles(t *testing.T) {

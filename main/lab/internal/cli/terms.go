@@ -11,10 +11,10 @@ import (
 
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/grader"
-	"6.824/main/lab/internal/gradescope"
+	"6.824/main/lab/internal/grade/grader"
+	"6.824/main/lab/internal/grade/gradescope"
 )
 
 // termFlags are the flags that lab grade and lab gradescope share.

@@ -15,8 +15,8 @@ import (
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/torture"
-	"6.824/main/lab/internal/gotool"
-	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/home"
 )
 
 const tortureSynopsis = "kv|shards|pow [flags]"

@@ -18,13 +18,13 @@ import (
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/home"
-	"6.824/main/lab/internal/site"
-	"6.824/main/lab/internal/suites"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/tour"
-	"6.824/main/lab/internal/triage"
-	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/build/home"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/explain/triage"
+	"6.824/main/lab/internal/learn/site"
+	"6.824/main/lab/internal/learn/tour"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // tourCmd writes the tour of a lab as a page. The runs in it are recorded now.

@@ -10,7 +10,7 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
-	"6.824/main/lab/internal/sweep"
+	"6.824/main/lab/internal/run/sweep"
 )
 
 // withUnreached returns a Raft with a function that only an impossible branch calls.

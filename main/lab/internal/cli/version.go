@@ -7,7 +7,7 @@ import (
 
 	"6.824/main/internal/program"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/home"
+	"6.824/main/lab/internal/build/home"
 )
 
 // versionCmd prints lab's version, or where its sources are.

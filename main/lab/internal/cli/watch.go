@@ -7,7 +7,7 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/run/runner"
 )
 
 // watch follows a run, for the progress line.

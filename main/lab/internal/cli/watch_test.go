@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/zh"
+	"6.824/main/lab/internal/lang/zh"
+	"6.824/main/lab/internal/run/runner"
 )
 
 func TestWatchLine(t *testing.T) {

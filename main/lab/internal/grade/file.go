@@ -15,8 +15,8 @@ import (
 	"6.824/labgob/format"
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/internal/atomicfile"
-	"6.824/main/lab/internal/handin"
-	"6.824/main/lab/internal/sweep"
+	"6.824/main/lab/internal/grade/handin"
+	"6.824/main/lab/internal/run/sweep"
 )
 
 // Header is the first line of a file with the reports of a class. The reports follow, a line each.

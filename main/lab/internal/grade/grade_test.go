@@ -11,7 +11,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/sweep"
+	"6.824/main/lab/internal/run/sweep"
 )
 
 func scheme(t *testing.T) Scheme {

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/grade/handin"
 )
 
 // Ungraded is an entry of a class's folder that has no report.

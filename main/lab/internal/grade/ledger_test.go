@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/main/lab/internal/sweep"
+	"6.824/main/lab/internal/run/sweep"
 )
 
 // The checksum stands in for the ledger's earlier parts, and must still tell all terms apart.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"6.824/main/lab/internal/course"
+	"6.824/main/lab/internal/build/course"
 )
 
 // A Named is a part of a lab, under the name that it has in some year.

@@ -10,7 +10,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/zh"
+	"6.824/main/lab/internal/lang/zh"
 )
 
 func TestGradeIsPrintedInChineseAndStoredInEnglish(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"6.824/main/internal/suggest"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // batch is a range of seeds of several scenarios, for one process to run.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 func TestNamedScenariosRunOneByOneInTheirOrder(t *testing.T) {

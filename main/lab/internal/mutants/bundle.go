@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"6.824/main/lab/internal/gotool"
-	"6.824/main/lab/internal/patch"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/patch"
 )
 
 // Bundle is a test binary with many mutants, of which each process chooses one. A process that

@@ -13,8 +13,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"6.824/main/lab/internal/mutate"
-	"6.824/main/lab/internal/runner"
+	"6.824/main/lab/internal/mutants/mutate"
+	"6.824/main/lab/internal/run/runner"
 )
 
 // Fate is what became of a generated mutant.

@@ -14,7 +14,7 @@ import (
 
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/textfile"
-	"6.824/main/lab/internal/patch"
+	"6.824/main/lab/internal/build/patch"
 )
 
 // Mutant is a patch that puts one bug into the reference. Its file has header lines `Key: value`,

@@ -11,11 +11,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/main/lab/internal/gotool"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/mutants"
-	"6.824/main/lab/internal/suites"
-	"6.824/main/lab/internal/testbin"
-	"6.824/main/lab/internal/testbin/fakebin"
+	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/run/testbin/fakebin"
 )
 
 func TestMain(m *testing.M) { fakebin.Main(m) }

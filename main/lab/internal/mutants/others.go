@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // A Test is a top-level test of the mutated code that is no scenario of the suite.

@@ -13,7 +13,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/tier"
-	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // checkQuick finds out which tier of go test kills a mutant. It runs the quick tier of the scenario

@@ -8,7 +8,7 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/lab/internal/mutants"
-	"6.824/main/lab/internal/testbin/fakebin"
+	"6.824/main/lab/internal/run/testbin/fakebin"
 )
 
 // The quick tier of a fake is seed 1.

@@ -15,9 +15,9 @@ import (
 
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/tier"
-	"6.824/main/lab/internal/runner"
-	"6.824/main/lab/internal/suites"
-	"6.824/main/lab/internal/testbin"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // Verdict is the result for one mutant.

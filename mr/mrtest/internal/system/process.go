@@ -216,7 +216,7 @@ func (p *Process) Exited() (yes bool, status int, why contract.Message) {
 }
 
 // A library's Fatal calls the real os.Exit. The runtime that lab builds with tells of that through
-// a method of a type that the stock runtime has, too: see main/lab/internal/seeded.
+// a method of a type that the stock runtime has, too: see main/lab/internal/build/seeded.
 func init() {
 	if hooks, ok := any(new(os.LinkError)).(interface{ LabOnExit(func(int)) }); ok {
 		hooks.LabOnExit(func(status int) {

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/grade/handin"
 )
 
 // word matches the parts of a name that another name may begin or end with.

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/grade/handin"
 )
 
 // Moodle translates every word of a worksheet, but keeps the order of its columns. Those in

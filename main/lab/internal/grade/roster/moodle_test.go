@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/grade/handin"
 )
 
 // sheet returns a worksheet whose headers mean nothing. Its rows are formats for the participant's

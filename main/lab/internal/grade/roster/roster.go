@@ -15,7 +15,7 @@ import (
 	"strings"
 	"unicode"
 
-	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/grade/handin"
 )
 
 // A Roster lists the students of a class.

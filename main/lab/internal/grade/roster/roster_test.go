@@ -14,7 +14,7 @@ import (
 
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/export"
-	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/grade/handin"
 )
 
 func read(t *testing.T, text string) (*Roster, error) {

@@ -13,7 +13,7 @@ import (
 
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/export"
-	"6.824/main/lab/internal/handin"
+	"6.824/main/lab/internal/grade/handin"
 )
 
 // assignmentID matches what Canvas appends to the title of an assignment.

@@ -1,0 +1,22 @@
+package course
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// Jobs of real processes run side by side, and the course's code has one socket per user.
+func TestRealProcessesGetSocketsOfTheirOwn(t *testing.T) {
+	r := repoWith(t, "mr/rpc.go", `func masterSock() string { return "" }`)
+	for _, real := range []bool{true, false} {
+		dir := t.TempDir()
+		_, err := r.Write(dir, Kit{Path: "6.824", Dir: "../../../../..", Processes: real}, "mr")
+		require.NoError(t, err)
+		if text := readFile(t, dir, theirs, "mr/rpc.go"); real {
+			require.Regexp(t, `import labos "os"(?s:.*)MR_SOCKET`, text)
+		} else {
+			require.NotContains(t, text, "MR_SOCKET")
+		}
+	}
+}

@@ -1,0 +1,225 @@
+package evidence
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/trace"
+)
+
+// A script writes a trace, with an event every millisecond.
+type script struct{ trace.Trace }
+
+func newScript(suite string, servers ...string) *script {
+	s := &script{trace.Trace{Header: trace.Header{Suite: suite},
+		Contents: map[int]json.RawMessage{}}}
+	for _, name := range servers {
+		s.add(trace.Event{Kind: "start", Node: name}, "")
+	}
+	return s
+}
+
+func (s *script) add(e trace.Event, content string) {
+	e.Seq, e.At = len(s.Events), time.Duration(len(s.Events))*time.Millisecond
+	if s.Events = append(s.Events, e); content != "" {
+		s.Contents[e.Seq] = json.RawMessage(content)
+	}
+}
+
+// call adds a request and, unless that is "", its reply.
+func (s *script) call(from, to, method, args, reply string) {
+	e := trace.Event{Node: from, To: to, Method: method, N: uint64(len(s.Events))}
+	for i, kind := range []string{"sent", "delivered", "replied", "returned"} {
+		if e.Kind = kind; i < 2 || reply != "" {
+			s.add(e, []string{args, "", reply, ""}[i])
+		}
+	}
+}
+
+// operation adds an operation of client/0, which returns an error.
+func (s *script) operation(err string, calls func()) {
+	s.add(trace.Event{Kind: "invoke", Node: "client/0"}, "")
+	calls()
+	s.add(trace.Event{Kind: "return", Node: "client/0",
+		State: fmt.Appendf(nil, `{"Err":%q}`, err)}, "")
+}
+
+func (s *script) fields(node, format string, args ...any) {
+	s.add(trace.Event{Kind: trace.Shown, Text: trace.Fields, Node: node,
+		State: fmt.Appendf(nil, format, args...)}, "")
+}
+
+func (s *script) facts() (names []string) {
+	for _, f := range Find(&s.Trace) {
+		names = append(names, f.Fact)
+	}
+	return names
+}
+
+// Every reply here takes time, as one does that goes through the log.
+func TestSlowRefusalIsNoExecution(t *testing.T) {
+	const put = `{"Key":"k","Value":"v","Version":1}`
+	for first, want := range map[string][]string{
+		`{"Err":"ErrWrongGroup"}`: nil, "": {doubtHidden.name},
+	} {
+		s := newScript("shardkv1", "g1/0", "g1/1", "g2/0", "g2/1")
+		s.operation("ErrVersion", func() {
+			s.call("client/0", "g1/0", "KVServer.Put", put, first)
+			s.call("client/0", "g2/0", "KVServer.Put", put, `{"Err":"ErrVersion"}`)
+		})
+		require.Equal(t, want, s.facts(), first)
+	}
+}
+
+func TestRememberedReplyTakesNoSecondVersion(t *testing.T) {
+	const put = `{"Key":"k","Value":"v","Version":0}`
+	for client, want := range map[string][]string{"client/0": nil, "client/1": {putTwice.name}} {
+		s := newScript("kvraft1", "kv/0", "kv/1")
+		s.call("client/0", "kv/0", "KVServer.Put", put, `{"Err":"OK"}`)
+		s.call(client, "kv/1", "KVServer.Put", put, `{"Err":"ErrWrongLeader"}`)
+		s.call(client, "kv/0", "KVServer.Put", put, `{"Err":"OK"}`)
+		require.Equal(t, want, s.facts(), client)
+	}
+}
+
+func TestUnknownErrorIsNoRefusal(t *testing.T) {
+	for err, want := range map[string][]string{
+		"Success": nil, "ErrWrongLeader": {refusalTaken.name},
+	} {
+		s := newScript("kvraft", "kv/0", "kv/1")
+		s.operation("", func() {
+			s.call("client/0", "kv/0", "KVServer.Put", `{"Key":"k"}`, `{"Err":"`+err+`"}`)
+		})
+		require.Equal(t, want, s.facts(), err)
+	}
+}
+
+// The field Status can't be read, but the clerk shows that the first reply was a refusal.
+func TestReplyThatTheClerkRejectsIsNoAnswer(t *testing.T) {
+	const get = `{"Key":"k","Seq":1}`
+	s := newScript("kvraft", "kv/0", "kv/1")
+	s.operation("", func() { s.call("client/0", "kv/0", "KVServer.Get", get, `{"Status":2}`) })
+	require.True(t, newRun(&s.Trace).calls[0].served())
+	s.operation("", func() {
+		s.call("client/0", "kv/0", "KVServer.Get", get, `{"Status":2}`)
+		s.call("client/0", "kv/1", "KVServer.Get", get, `{"Status":1}`)
+	})
+	require.False(t, newRun(&s.Trace).calls[0].served())
+}
+
+// The first value of a server's role is not a follower's here.
+func TestRolesAreKnownByWhatServersDo(t *testing.T) {
+	const state = `{"Raft.currentTerm":%d,"Raft.votedFor":%d,"Raft.state":%q}`
+	for role, want := range map[string][]string{"follower": nil, "candidate": {roleKept.name}} {
+		s := newScript("raft", "raft/0", "raft/1", "raft/2")
+		s.fields("raft/0", state, 0, -1, "starting")
+		s.fields("raft/0", state, 1, 0, "candidate")
+		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":1}`, "")
+		s.fields("raft/0", state, 1, 0, role)
+		s.fields("raft/0", state, 2, -1, role)
+		require.Equal(t, want, s.facts(), role)
+	}
+}
+
+// A restart between two votes is blamed only if votedFor has changed with it.
+func TestSecondVoteAfterARestart(t *testing.T) {
+	const state = `{"Raft.currentTerm":1,"Raft.votedFor":%d}`
+	for restored, want := range map[int]string{0: votedTwice.name, -1: voteLost.name} {
+		s := newScript("raft", "raft/0", "raft/1", "raft/2")
+		s.fields("raft/0", state, 0)
+		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":1}`, "")
+		s.add(trace.Event{Kind: "crash", Node: "raft/0"}, "")
+		s.add(trace.Event{Kind: "restart", Node: "raft/0"}, "")
+		s.fields("raft/0", state, restored)
+		s.call("raft/2", "raft/0", "Raft.RequestVote", `{"Term":1}`, `{"VoteGranted":true}`)
+		s.fields("raft/0", state, 2)
+		handled := s.Events[len(s.Events)-4:]
+		for i := range handled {
+			handled[i].At = handled[0].At
+		}
+		require.Equal(t, []string{want}, s.facts())
+	}
+}
+
+func TestRefusalAfterARestartMayFollowAnUnsentCandidacy(t *testing.T) {
+	for restarts, want := range [][]string{{freeVoteRefused.name}, nil} {
+		s := newScript("raft", "raft/0", "raft/1", "raft/2")
+		s.fields("raft/0", `{"Raft.currentTerm":0}`)
+		for range restarts {
+			s.add(trace.Event{Kind: "restart", Node: "raft/0"}, "")
+		}
+		s.call("raft/1", "raft/0", "Raft.RequestVote", `{"Term":1,"LastLogIndex":0}`,
+			`{"Term":1,"VoteGranted":false}`)
+		require.Equal(t, want, s.facts())
+	}
+}
+
+func TestUnreadableReplyIsNoVote(t *testing.T) {
+	for field, want := range map[string][]string{"Granted": {majorityIgnored.name}, "Odd": nil} {
+		s := newScript("raft", "raft/0", "raft/1", "raft/2")
+		s.fields("raft/0", `{"Raft.currentTerm":1}`)
+		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":1}`, `{"`+field+`":true}`)
+		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":2}`, "")
+		require.Equal(t, want, s.facts(), field)
+	}
+}
+
+func TestReplacedWriteIsNotLost(t *testing.T) {
+	const write = `{"Key":"k","Op":%q,"Value":%q}`
+	for _, replaced := range []bool{false, true} {
+		s := newScript("shardkv", "g1/0", "g1/1", "g2/0", "g2/1")
+		s.call("client/0", "g1/0", "KV.Do", fmt.Sprintf(write, "Append", "a"), `{"Err":"OK"}`)
+		if replaced { // by a put whose reply never comes
+			s.call("client/1", "g1/0", "KV.Do", fmt.Sprintf(write, "Put", "b"), "")
+		}
+		s.call("g1/0", "g2/0", "KV.Move", `{"Data":{"k":"b"}}`, `{"Err":"OK"}`)
+		s.call("client/0", "g2/0", "KV.Get", `{"Key":"k"}`, `{"Err":"OK","Value":"b"}`)
+		require.Equal(t, replaced, len(s.facts()) == 0, s.facts())
+	}
+}
+
+func TestTemporaryFileIsNotFinal(t *testing.T) {
+	for name, want := range map[string][]string{
+		"mr-tmp-123": nil, "mr-out-1": {writtenInPlace.name},
+	} {
+		s := newScript("mr", "mr/worker0")
+		s.add(trace.Event{Kind: "append", Node: "mr/worker0", Text: name}, "")
+		require.Equal(t, want, s.facts(), name)
+	}
+}
+
+func TestALeaderThatHearsItselfRightlyKeepsItsRole(t *testing.T) {
+	const state = `{"Raft.currentTerm":1,"Raft.votedFor":0,"Raft.state":%q}`
+	for from, want := range map[string]bool{"raft/0": false, "raft/1": true} {
+		s := newScript("raft", "raft/0", "raft/1", "raft/2")
+		s.fields("raft/0", state, "follower")
+		s.fields("raft/0", state, "leader")
+		s.call("raft/0", "raft/2", "Raft.AppendEntries", `{"Term":1}`, "")
+		s.call(from, "raft/0", "Raft.AppendEntries", `{"Term":1}`, `{"Term":1,"Success":true}`)
+		last := s.Events[len(s.Events)-3:]
+		last[1].At = last[0].At // the handler takes no time
+		require.Equal(t, want, slices.Contains(s.facts(), roleKept.name), from)
+	}
+}
+
+func TestARepeatedMoveIsNotCalledOld(t *testing.T) {
+	for num, want := range map[int]string{1: "older configuration 1", 2: "configuration 2 again"} {
+		s := newScript("shardkv1", "g1/0", "g1/1")
+		const move, ok = `{"Shard":3,"Num":%d}`, `{"Err":"OK"}`
+		s.call("client/9", "g1/0", "KVServer.InstallShard", fmt.Sprintf(move, 2), ok)
+		s.operation("OK", func() {
+			s.call("client/0", "g1/0", "KVServer.Put", `{"Key":"k","Value":"v","Version":0}`, ok)
+		})
+		s.call("client/9", "g1/0", "KVServer.InstallShard", fmt.Sprintf(move, num), ok)
+		s.operation("ErrNoKey", func() {
+			s.call("client/0", "g1/0", "KVServer.Get", `{"Key":"k"}`,
+				`{"Err":"ErrNoKey","Version":0}`)
+		})
+		require.Contains(t, fmt.Sprint(Find(&s.Trace)), want)
+	}
+}

@@ -1,0 +1,81 @@
+package report
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"6.824/main/internal/number"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/build/instrument"
+	"6.824/main/lab/internal/run/reach"
+)
+
+// The lines for the code that never ran, and for the code that few seeds ran.
+const neverLines, rareLines = 3, 2
+
+// printUnreached names the largest gaps of the run.
+func (v *Verdict) printUnreached(out screen.Screen) {
+	var never, rare []string
+	few, seeds := 0, 0
+	for _, t := range v.Tallies {
+		seeds += t.Done
+	}
+	// Labs have files of one name.
+	withFolder := slices.ContainsFunc(v.Unreached, func(g reach.Gap) bool {
+		return filepath.Dir(g.File) != v.Tallies[0].Job.Binary.Dir
+	})
+	for _, g := range v.Unreached {
+		if few = max(few, g.Seeds); g.Seeds == 0 {
+			never = append(never, nameOfGap(out, g, withFolder))
+		} else {
+			rare = append(rare, nameOfGap(out, g, withFolder))
+		}
+	}
+	printList(out, out.Say("never ran:"), never, neverLines)
+	printList(out, out.Say("ran in at most %d of %s:", few, number.Seeds(seeds)), rare, rareLines)
+}
+
+// nameOfGap returns the words for a gap, with the folder of its file on request.
+func nameOfGap(out screen.Screen, g reach.Gap, withFolder bool) string {
+	at := fmt.Sprintf("%s:%d", filepath.Base(g.File), g.Line)
+	if withFolder {
+		at = filepath.Base(filepath.Dir(g.File)) + "/" + at
+	}
+	switch g.Kind {
+	case instrument.Function:
+		return fmt.Sprintf("%s (%s)", g.Name, at)
+	case instrument.Literal:
+		return out.Say("the function at %s", at)
+	case instrument.Branch:
+		return out.Say("the branch at %s", at)
+	case instrument.Loop:
+		return out.Say("the body of the loop at %s", at)
+	}
+	return out.Say("the code at %s", at)
+}
+
+// printList prints a heading with as many items as fit into some lines, if there are any.
+func printList(out screen.Screen, heading string, items []string, most int) {
+	for n := len(items); n > 0; n-- {
+		words := slices.Clone(items[:n])
+		for i := range n - 1 {
+			words[i] += ","
+		}
+		if n < len(items) {
+			words[n-1] = out.Say("%s and %d more", words[n-1], len(items)-n)
+		}
+		lines := []string{heading}
+		for _, word := range words {
+			if screen.Columns(lines[len(lines)-1]+" "+word) > Width {
+				lines = append(lines, " ")
+			}
+			lines[len(lines)-1] += " " + word
+		}
+		if len(lines) <= most {
+			fmt.Fprintln(out, strings.Join(lines, "\n"))
+			return
+		}
+	}
+}

@@ -1,0 +1,299 @@
+package report
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/command"
+	"6.824/main/internal/number"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/run/reach"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
+)
+
+// MaxReports is the number of failures that are printed in full, unless the verdict is short.
+const MaxReports = 3
+
+// RacesUnseen returns the line that follows a pass of a user's code without the race detector.
+func RacesUnseen(out screen.Screen) string {
+	return out.Say("Data races were not looked for: -race finds them.")
+}
+
+// Verdict is the result of a run.
+type Verdict struct {
+	Tallies     []*runner.Tally
+	Groups      []runner.Group // of their failures; nil means [runner.Groups]
+	Skipped     []string
+	Gaps        []contract.Message // see workspace.Gaps
+	Broken      []string           // labs that are begun, but do not build
+	Took        time.Duration      // 0 if the seeds did not run in one session
+	Interrupted bool
+	Stopped     bool // by -failfast, with seeds left
+	Hung        bool // seeds are left, since others have hung for too long
+	Partial     bool // shares are missing
+	Race        bool
+	Users       bool     // the code is not one of our references
+	NoCourse    bool     // the code is for one of our assignments, not for the course
+	Short       bool     // failures get one screen: see printShort
+	Tip         string   // printed below failures
+	Notes       []string // on the code; see printCourse
+	Changes     Changes
+	Unreached   []reach.Gap // printed if all is well
+	Labs        []Lab       // only for a verdict that is Short
+
+	// Own has what the repository's own tests say about failed scenarios.
+	Own       map[*runner.Tally]grade.Opinion
+	Processes Processes
+
+	guided, midway bool // see [Verdict.Guide]
+}
+
+// Guide fits the verdict to a run that has followed the steps of an assignment. The progress comes
+// below it, so a short verdict leaves out its table. Until all steps are green, it is also silent
+// on rules that had nothing to go by.
+func (v *Verdict) Guide(finished bool) { v.guided, v.midway = true, !finished }
+
+// Processes says how a MapReduce has done as real processes. The zero value means that it has not
+// run so.
+type Processes int
+
+// The results of real processes.
+const (
+	ProcessesPass Processes = iota + 1
+	ProcessesFail
+)
+
+func (v *Verdict) groups() []runner.Group {
+	if v.Groups == nil {
+		return runner.Groups(v.Tallies)
+	}
+	return v.Groups
+}
+
+// Failed reports whether a scenario has.
+func (v *Verdict) Failed() bool {
+	return slices.ContainsFunc(v.Tallies, func(t *runner.Tally) bool {
+		return t.Failed > 0 || t.Vacuous() != ""
+	})
+}
+
+// red reports whether the code has failed, in a scenario or otherwise.
+func (v *Verdict) red() bool {
+	return v.Failed() || v.Processes == ProcessesFail || v.Changes.Relapses != nil
+}
+
+// Incomplete returns what the run has left out of the course, nil if nothing.
+func (v *Verdict) Incomplete() (all []contract.Message) {
+	all = slices.Clone(v.Gaps)
+	if m := reduced(v.Tallies); !m.IsZero() && !v.guided {
+		all = append(all, m)
+	}
+	return all
+}
+
+// Err returns the error that sets the exit status.
+func (v *Verdict) Err() error {
+	switch {
+	case v.red():
+		return command.Exit(command.Failure)
+	case v.Interrupted:
+		return command.Exit(command.Interrupted)
+	case v.Broken != nil:
+		return fmt.Errorf("not tested, since the code does not build: %s",
+			strings.Join(v.Broken, ", "))
+	case v.untried() > 0 && !slices.ContainsFunc(v.Tallies,
+		func(t *runner.Tally) bool { return t.Done > t.Untried }):
+		return errors.New("no seed could be tried")
+	}
+	return nil
+}
+
+// Print prints a row per scenario, a failure per group (the most telling ones in full, the others
+// in a few lines), and a summary.
+func (v *Verdict) Print(out screen.Screen) {
+	if v.Failed() && v.Short {
+		v.printShort(out)
+		return
+	}
+	if v.Failed() {
+		fmt.Fprintln(out) // separates the table from the headlines
+	}
+	n := len(v.notRun())
+	if n < len(v.Tallies) && !(v.guided && v.Short) {
+		if !v.red() { // the rows know only the seeds
+			v.printParts(out)
+		}
+		v.printTable(out)
+	}
+	faint := func(format string, args ...any) {
+		fmt.Fprintln(out, out.Paint(screen.Faint, out.Say(format, args...)))
+	}
+	if n > 0 {
+		faint("%s did not run", number.Scenarios(n))
+	}
+	if seeds := v.untried(); seeds > 0 {
+		faint("%s could not be tried: too little happened with this implementation to test "+
+			"anything", number.Seeds(seeds))
+		for _, s := range ByReason(v.notTried()) {
+			faint("not tried %s", s)
+		}
+	}
+	unable, _ := SplitSkipped(v.Skipped)
+	for _, s := range ByReason(unable) {
+		faint("skipped %s", s)
+	}
+	v.printUntested(out)
+	for _, what := range v.unchecked(out) {
+		faint("not checked: %s", what)
+	}
+	for i, g := range v.groups() {
+		f := g[0].Failure
+		if i <= MaxReports {
+			fmt.Fprintln(out)
+		}
+		text := out.Command(contract.AgainField, f.Command)
+		if i < MaxReports {
+			text = Whole(out, f)
+		}
+		fmt.Fprintf(out, "%s\n%s%s%s", title(out, g[0]), text, Notes(out, f),
+			alike(out, g, len(g)))
+	}
+	v.printVacuous(out)
+	if v.Failed() && v.Tip != "" {
+		fmt.Fprintf(out, "\n%s\n", out.Paint(screen.Faint, v.Tip))
+	}
+	v.printCourse(out)
+	v.printChanges(out)
+	if v.Users && v.Err() == nil {
+		if v.printUnreached(out); !v.Race {
+			fmt.Fprintln(out, RacesUnseen(out))
+		}
+	}
+	fmt.Fprintf(out, "\n%s\n", v.summary(out))
+}
+
+// SplitSkipped returns the entries of scenarios that can't run, and the names of those that no
+// test runs.
+func SplitSkipped(skipped []string) (unable, untested []string) {
+	for _, s := range skipped {
+		if name, ok := strings.CutSuffix(s, ": "+testbin.NoTest); ok {
+			untested = append(untested, name)
+		} else {
+			unable = append(unable, s)
+		}
+	}
+	return unable, untested
+}
+
+// printUntested names all scenarios that no test runs, however many they are.
+func (v *Verdict) printUntested(out screen.Screen) {
+	if _, names := SplitSkipped(v.Skipped); names != nil {
+		fmt.Fprintln(out, screen.Wrap(NotRun(names).In(out.Words), Width, "\n  "))
+	}
+}
+
+// NotRun says that no test runs some scenarios.
+func NotRun(untested []string) contract.Message {
+	return contract.Say("not run, since "+testbin.NoTest+": %s", strings.Join(untested, " "))
+}
+
+// printVacuous prints the scenarios that have tested too little.
+func (v *Verdict) printVacuous(out screen.Screen) {
+	for _, t := range v.Tallies {
+		if why := t.WhyVacuous(); !why.IsZero() {
+			fmt.Fprintf(out, "\n%s %s\n%s\n", fail(out), nameOf(t), why.In(out.Words))
+		}
+	}
+}
+
+// untried returns the number of seeds in which too little happened to test anything.
+func (v *Verdict) untried() (seeds int) {
+	for _, t := range v.Tallies {
+		seeds += t.Untried
+	}
+	return seeds
+}
+
+// blindSpots are the rules that some code gives nothing to go by. Each has a counter for the times
+// that it could not tell, and one for those that it could. Correct code has both.
+var blindSpots = []struct {
+	blind, checked string
+	text           contract.Message
+}{
+	{"one owner: can't tell", "owners checked", contract.Say(
+		"that a shard has one owner, since no answer showed its group and configuration")},
+	{"leftovers: can't tell", "leftovers looked for", contract.Say(
+		"that old shards are deleted, since the store deletes none or compresses values")},
+}
+
+// unchecked returns the parts of the code that some rules could not read, and the rules that could
+// never decide.
+func (v *Verdict) unchecked(out screen.Screen) (all []string) {
+	times := map[string]int64{}
+	for _, t := range v.Tallies {
+		for counter, n := range t.Happened {
+			times[counter] += n
+			if part, ok := strings.CutPrefix(counter, contract.Unread); ok {
+				all = append(all, out.Say("the rules can't read %s", contract.Term(part)))
+			}
+		}
+	}
+	for _, rule := range blindSpots {
+		if times[rule.blind] > 0 && times[rule.checked] == 0 && !v.midway {
+			all = append(all, rule.text.In(out.Words))
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// notTried returns the scenarios of which no seed tested anything, with the reason.
+func (v *Verdict) notTried() (all []string) {
+	for _, t := range v.Tallies {
+		if t.Untried > 0 && t.Untried == t.Done {
+			all = append(all, t.Job.Scenario.Name+": "+t.Why)
+		}
+	}
+	return all
+}
+
+// notRun returns the scenarios that an interrupted or stopped run did not get to.
+func (v *Verdict) notRun() (all []*runner.Tally) {
+	for _, t := range v.Tallies {
+		if (v.Interrupted || t.Cut) && t.Done == 0 && t.Job.Seeds > 0 {
+			all = append(all, t)
+		}
+	}
+	return all
+}
+
+// ByReason puts scenarios that were skipped for one reason on one line, if they are many: code
+// that is half written skips most of them.
+func ByReason(skipped []string) (lines []string) {
+	const many, told = 3, -1
+	count := map[string]int{}
+	reason := func(s string) string {
+		_, reason, _ := strings.Cut(s, ": ")
+		return reason
+	}
+	for _, s := range skipped {
+		count[reason(s)]++
+	}
+	for _, s := range skipped {
+		switch n := count[reason(s)]; {
+		case n == told:
+		case n < many:
+			lines = append(lines, s)
+		default:
+			lines = append(lines, fmt.Sprintf("%d scenarios: %s", n, reason(s)))
+			count[reason(s)] = told
+		}
+	}
+	return lines
+}

@@ -1,0 +1,317 @@
+package report
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/command"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
+)
+
+func tally(name string, first *runner.Failure) *runner.Tally {
+	t := &runner.Tally{Job: runner.Job{Scenario: testbin.Scenario{Suite: "raft", Name: name},
+		Seeds: 10}, Sums: runner.Sums{Done: 10, First: first}}
+	if first != nil {
+		t.Failed = 2
+	}
+	return t
+}
+
+func TestEachFailureHasItsCommand(t *testing.T) {
+	v := Verdict{Took: time.Second, Tallies: []*runner.Tally{tally("TestGood", nil)}}
+	for i := range 5 {
+		text := fmt.Sprintf("report %d", i)
+		if i == 1 {
+			text += "\n  again   the kit's own"
+		}
+		v.Tallies = append(v.Tallies,
+			tally(fmt.Sprintf("TestBad%d", i),
+				&runner.Failure{Seed: 3, Check: text, Text: text,
+					Command: fmt.Sprintf("command %d", i)}))
+	}
+	var out bytes.Buffer
+	v.Print(screen.Plain(&out))
+	for i := range 5 {
+		require.Equal(t, i < MaxReports,
+			strings.Contains(out.String(), fmt.Sprintf("report %d\n", i)),
+			"only the first few are told in full")
+		require.Equal(t, i != 1, strings.Contains(out.String(),
+			fmt.Sprintf("  again   command %d\n", i)))
+	}
+	require.Contains(t, out.String(), "FAIL: 10 of 60 seeds failed, in 5 of 6 scenarios")
+}
+
+func TestShortVerdictFitsOneScreen(t *testing.T) {
+	v := Verdict{Short: true, Took: time.Second, Tip: "a tip", Skipped: []string{"TestX: no"},
+		Tallies: []*runner.Tally{tally("TestGood", nil)}}
+	for i := range 30 {
+		check := fmt.Sprint("rule ", i%6)
+		text := "TestX seed=3 failed\n  check   " + check + "\n  what    " +
+			strings.Repeat("much ", 400) + "\n  again   lab replay x.case\n  story   " +
+			strings.Repeat("a step\n          ", 50) + "the end"
+		failed := tally(fmt.Sprintf("TestWithALongName%02d", i), &runner.Failure{Seed: 3,
+			Class: contract.Violation, Check: check, Text: text, Events: i})
+		failed.Job.Scenario.Course = i == 0
+		v.Tallies = append(v.Tallies, failed)
+	}
+	var out bytes.Buffer
+	v.Print(screen.Plain(&out))
+	require.Equal(t, Screenful, Rows(out.String()), out.String())
+	require.Regexp(t, `^\n6 kinds of failure, in the order in which to fix them:\n`+
+		`FAIL raft/TestWithALongName00: .*\n  check   rule 0\n`, out.String())
+	for _, want := range []string{"the end\n  also    4 seeds with the same check, but perhaps",
+		"the first is 3; 4 seeds alike\n  check   rule 2: much much",
+		"\nFAIL 15 seeds of other kinds: TestWithALongName03(3) ",
+		"\nfails what the course asks: TestWithALongName00\n",
+		"\nOther scenarios: 1 passed, 1 skipped. -v prints", "\nFAIL: 60 of 310 seeds failed",
+	} {
+		require.Contains(t, out.String(), want)
+	}
+}
+
+func TestMostTellingFailuresFirst(t *testing.T) {
+	// The names of the checks would suggest other kinds.
+	failure := func(check string, r contract.Failure) *runner.Failure {
+		return &runner.Failure{Seed: 1, Class: contract.Violation, Check: check,
+			Stored: &contract.Report{Failure: r}}
+	}
+	safety, code := contract.Safety, []contract.Quote{{}}
+	odd := failure("odd", contract.Failure{Kind: safety, Code: code})
+	odd.UnusualSize = true
+	course := tally("TestCourse", failure("calls", contract.Failure{Kind: contract.Cost}))
+	course.Job.Scenario.Course = true
+	v := Verdict{Tallies: []*runner.Tally{
+		tally("TestOdd", odd),
+		tally("TestVacuous", failure("not vacuous", contract.Failure{Kind: contract.Setup})),
+		tally("TestCost", failure("it is fast", contract.Failure{Kind: contract.Cost})),
+		tally("TestLive", failure("operations are answered",
+			contract.Failure{Kind: contract.Liveness, Code: code})),
+		tally("TestStalled", failure("c", contract.Failure{Kind: safety, Stalled: 2})),
+		tally("TestCalm", failure("only a complete log is elected",
+			contract.Failure{Kind: safety})),
+		tally("TestQuoted", failure("a", contract.Failure{Kind: safety, Code: code, Stalled: 9})),
+		tally("TestDied", &runner.Failure{Seed: 1,
+			Text: "TestX: it died\npanic: x\nyour.code/raft.f()\n\t/a/raft.go:7 +0x2"}),
+		course,
+	}}
+	var out bytes.Buffer
+	v.Print(screen.Plain(&out))
+	var order []string
+	for line := range strings.Lines(out.String()) {
+		if rest, ok := strings.CutPrefix(line, "FAIL raft/Test"); ok {
+			name, _, _ := strings.Cut(rest, ":")
+			order = append(order, name)
+		}
+	}
+	require.Equal(t, []string{"Course", "Died", "Quoted", "Calm", "Stalled", "Live", "Cost",
+		"Vacuous", "Odd"}, order)
+}
+
+func TestSeedsThatCouldNotBeTried(t *testing.T) {
+	some, all := tally("TestSome", nil), tally("TestAll", nil)
+	some.Untried, all.Untried, all.Why = 3, 10, "nobody voted"
+	var out bytes.Buffer
+	v := Verdict{Tallies: []*runner.Tally{some, all}}
+	v.Print(screen.Plain(&out))
+	require.Regexp(t, `TestSome +ok `, out.String())
+	require.Regexp(t, `TestAll +not tried `, out.String())
+	require.Contains(t, out.String(), "13 seeds could not be tried")
+	require.Contains(t, out.String(), "\nnot tried TestAll: nobody voted\n")
+	require.Contains(t, out.String(), "\nok: 7 seeds of 2 scenarios, and 13 not tried; ")
+	require.NoError(t, v.Err())
+	v.Tallies = v.Tallies[1:]
+	require.Regexp(t, "^no verdict: 0 seeds", v.summary(screen.Plain(&out)))
+	require.Error(t, v.Err())
+
+	v = Verdict{Tallies: []*runner.Tally{some}, Processes: ProcessesFail}
+	require.Regexp(t, "^FAIL: .*; mr fails as real processes; ", v.summary(screen.Plain(&out)))
+	require.Equal(t, command.Exit(command.Failure), v.Err())
+}
+
+func TestPassWithoutTheRaceDetectorSaysSo(t *testing.T) {
+	passed := []*runner.Tally{tally("TestA", nil)}
+	for v, want := range map[*Verdict]bool{
+		{Tallies: passed, Users: true}:             true,
+		{Tallies: passed, Users: true, Race: true}: false,
+		{Tallies: passed}:                          false,
+	} {
+		var out bytes.Buffer
+		v.Print(screen.Plain(&out))
+		require.Equal(t, want, strings.Contains(out.String(), RacesUnseen(screen.Plain(nil))),
+			out.String())
+	}
+}
+
+func TestInterruptedVerdict(t *testing.T) {
+	half := tally("TestHalf", nil)
+	half.Done = 5
+	none := tally("TestNone", nil)
+	none.Done = 0
+	v := Verdict{Took: time.Second, Interrupted: true, Tallies: []*runner.Tally{half, none},
+		Skipped: []string{"TestX: because"}}
+	var out bytes.Buffer
+	v.Print(screen.Plain(&out))
+	require.Regexp(t, `TestHalf +ok so far +5/10`, out.String())
+	require.NotContains(t, out.String(), "TestNone")
+	require.Contains(t, out.String(), "\n1 scenario did not run\n")
+	require.Contains(t, out.String(), "skipped TestX: because\n")
+	require.Contains(t, out.String(), "\nok so far, interrupted: 5 seeds of 2 scenarios;")
+	require.False(t, v.Failed())
+}
+
+func TestByReason(t *testing.T) {
+	require.Equal(t, []string{"3 scenarios: a stub: x", "B: other"},
+		ByReason([]string{"A: a stub: x", "B: other", "C: a stub: x", "D: a stub: x"}))
+}
+
+func TestVerdictNamesWhatDidNotRunOrWasNotChecked(t *testing.T) {
+	passed := tally("TestGood", nil)
+	passed.Happened = map[string]int64{"one owner: can't tell": 2}
+	v := Verdict{Short: true, Tallies: []*runner.Tally{passed}}
+	for _, name := range []string{"TestA", "TestB", "TestC"} {
+		v.Skipped = append(v.Skipped, name+": "+testbin.NoTest)
+	}
+	printed := func() string {
+		var out bytes.Buffer
+		v.Print(screen.Plain(&out))
+		return out.String()
+	}
+	require.Contains(t, printed(), "skips itself: TestA TestB TestC\n")
+	require.Contains(t, printed(), "ok: 10 seeds of 1 scenario, and 3 scenarios not run;")
+	require.Contains(t, printed(), "not checked: that a shard has one owner")
+	passed.Happened["owners checked"], passed.Happened["executed once: can't tell"] = 1, 1
+	require.NotContains(t, printed(), "not checked", "as with any correct store")
+
+	for _, rule := range []string{"x", "y"} {
+		v.Tallies = append(v.Tallies, tally("TestBad"+rule,
+			&runner.Failure{Class: contract.Violation, Check: rule,
+				Triaged: runner.Triaged{Mistake: "one mistake"}}))
+	}
+	require.Contains(t, printed(), "skips itself: TestA TestB TestC\n")
+	require.Regexp(t, `TestBady\s+breaks\s+another\s+rule:\s+y`, printed())
+}
+
+func TestOneCauseIsReportedOnce(t *testing.T) {
+	failure := func(check, cause, what string) *runner.Failure {
+		return &runner.Failure{Seed: 3, Class: contract.Violation, Check: check,
+			Triaged: runner.Triaged{Mistake: cause},
+			Text:    "failed\n  what    " + what}
+	}
+	panicAt := func(line string) string {
+		return "boom\n          panic({0x1})\n          \t/go/panic.go:8 +0x1\n" +
+			"          your.code/raft.f()\n          \t/my labs/raft.go:" + line + " +0x2"
+	}
+	v := Verdict{Tallies: []*runner.Tally{
+		tally("TestA", failure("agreement", "vote-kept", "a")),
+		tally("TestB", failure("a leader is elected", "vote-kept", "b")),
+		tally("TestC", failure("a leader is elected", "", "its trace is too large")),
+		tally("TestD", failure("agreement", "backup", "the same check, another cause")),
+		tally("TestE", failure("no panic", "", panicAt("7"))),
+		tally("TestF", failure("no panic", "", panicAt("7"))),
+		tally("TestG", failure("no panic", "", panicAt("9"))),
+	}}
+	var out bytes.Buffer
+	v.Print(screen.Plain(&out))
+	require.ElementsMatch(t, []string{"FAIL raft/TestA", "FAIL raft/TestD", "FAIL raft/TestE",
+		"FAIL raft/TestG"}, regexp.MustCompile(`FAIL raft/\w+`).FindAllString(out.String(), -1))
+	require.Contains(t, out.String(),
+		"  also    1 seed with the same mistake in the trace: TestB(3)\n"+
+			"          1 seed like one of these, but perhaps with another cause: TestC(3)\n"+
+			"          TestB breaks another rule: a leader is elected\n")
+	require.Contains(t, out.String(),
+		"  also    1 seed with the same check and place in the code: TestF(3)\n")
+	require.Contains(t, out.String(), "FAIL: 14 of 70 seeds failed, in 7 of 7 scenarios")
+}
+
+func TestOneRuleIsNotCalledTwoKinds(t *testing.T) {
+	group := func(name, check string) runner.Group {
+		f := &runner.Failure{Seed: 3, Check: check, Text: "failed"}
+		return runner.Group{{Tally: tally(name, f), Failure: f}}
+	}
+	for second, want := range map[string]string{"a": "One rule breaks in 2 ways", "b": "2 kinds"} {
+		v := Verdict{Short: true, Groups: []runner.Group{group("A", "a"), group("B", second)}}
+		var out bytes.Buffer
+		v.printShort(screen.Plain(&out))
+		require.Contains(t, out.String(), want)
+	}
+}
+
+func TestAlsoCountsEverySeedOfTheGroup(t *testing.T) {
+	seed := func(name string, alike int) runner.FailedSeed {
+		f := &runner.Failure{Check: "order", Alike: alike, Triaged: runner.Triaged{Mistake: "m"}}
+		return runner.FailedSeed{Tally: tally(name, f), Failure: f}
+	}
+	require.Equal(t, "  also    1 seed with the same mistake in the trace: TestB(0)\n"+
+		"          7 seeds more like these\n",
+		alike(screen.Plain(nil), runner.Group{seed("TestA", 2), seed("TestB", 7)}, maxNamed))
+}
+
+func TestAGistKeepsTheLinesOfItsObservationApart(t *testing.T) {
+	f := &runner.Failure{Stored: &contract.Report{Failure: contract.Failure{
+		What: contract.Verbatim("Done is false\nat 1s, a exits:\n  boom")}}}
+	require.Equal(t, "Done is false; at 1s, a exits: boom", observed(screen.Plain(nil), f))
+}
+
+func TestAKindThatRepeatsARuleComesLast(t *testing.T) {
+	var tallies []*runner.Tally
+	for i, check := range []string{"agreement", "agreement", "order"} {
+		name := fmt.Sprint("Test", i)
+		tallies = append(tallies, tally(name, &runner.Failure{Class: contract.Violation,
+			Check: check, Triaged: runner.Triaged{Mistake: name}}))
+	}
+	var order []string
+	for _, g := range runner.Groups(tallies) {
+		order = append(order, g[0].Mistake)
+	}
+	require.Equal(t, []string{"Test0", "Test2", "Test1"}, order)
+}
+
+// A scenario's seeds may fail for different bugs, and the best report need not be the first.
+func TestALaterSeedWithAnotherSymptomIsReported(t *testing.T) {
+	sums := func(seed int64, check, what string) runner.Sums {
+		r := &contract.Report{Failure: contract.Failure{Check: check, Kind: contract.Safety,
+			What: contract.Verbatim(what)}}
+		return runner.Sums{Done: 1, Failed: 1, First: &runner.Failure{Seed: seed, Check: check,
+			Class: contract.Violation, Stored: r, Command: fmt.Sprint("lab run -seed ", seed)}}
+	}
+	seeds := []runner.Sums{sums(1, "agreement", "a"), sums(2, "agreement", "b"),
+		sums(3, "no panic", "boom\nyour.code/raft.f()\n\t/a/raft.go:7 +0x2")}
+	for range 2 { // in any order of arrival
+		failed := runner.NewTally(tally("TestA", nil).Job)
+		for _, s := range seeds {
+			failed.Add(s)
+		}
+		slices.Reverse(seeds)
+		failed.First.Headline, failed.First.Harm = "nothing was agreed", "A write can be lost."
+		var b bytes.Buffer
+		out := screen.Plain(&b)
+		out.Lab, out.Words = "./lab", contract.Translation{"again": "重现"}
+		v := Verdict{Short: true, Tallies: []*runner.Tally{failed},
+			Changes: Changes{Fixed: []string{"x", "y"}, Still: []string{"z"}}}
+		v.Print(out)
+		require.Contains(t, b.String(), `
+FAIL raft/TestA: 1 of 3 seeds failed like seed 3
+  check   no panic
+  what    boom
+            raft.go:7  raft.f
+  重现    ./lab run -seed 3
+
+FAIL raft/TestA: nothing was agreed (2 of 3 seeds)
+  what    a
+  harm    A write can be lost.
+  重现    ./lab run -seed 1
+fixed since the last run: x; y
+still red: z
+`)
+	}
+}

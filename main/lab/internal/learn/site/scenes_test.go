@@ -1,0 +1,121 @@
+package site
+
+import (
+	"cmp"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
+	"6.824/main/internal/play"
+	"6.824/main/internal/play/catalog"
+	"6.824/main/lab/internal/learn/playpage"
+)
+
+// TestScenes plays every guided scene against the engine, as the page does. With -v it prints the
+// story of each step.
+func TestScenes(t *testing.T) {
+	tier.Long(t, "it builds all labs with their mutants")
+	program, err := builder(t).Native(t.Context())
+	require.NoError(t, err)
+	scripts, err := playpage.Scripts()
+	require.NoError(t, err)
+	require.NotEmpty(t, scripts["raft"].Scenes)
+	for _, lab := range catalog.Labs {
+		for _, scene := range scripts[lab.ID].Scenes {
+			t.Run(lab.ID+"/"+scene.ID, func(t *testing.T) {
+				r := startRehearsal(t, program, lab, scene.Setup)
+				for _, step := range scene.Steps {
+					r.play(step)
+				}
+			})
+		}
+	}
+}
+
+// A rehearsal is a run of the native program, one command at a time.
+type rehearsal struct {
+	t       *testing.T
+	lab     *catalog.Lab
+	in      *json.Encoder
+	out     *json.Decoder
+	frame   *play.Frame
+	message string // at which the latest cue has stopped
+}
+
+func startRehearsal(t *testing.T, program string, lab *catalog.Lab, setup string) *rehearsal {
+	cmd := exec.CommandContext(t.Context(), program)
+	cmd.Env = append(os.Environ(), catalog.Chosen+"="+lab.Setup(setup).Place())
+	in, err := cmd.StdinPipe()
+	require.NoError(t, err)
+	out, err := cmd.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, cmd.Start())
+	t.Cleanup(func() { _ = cmd.Wait() }) // the end of the test kills it
+	r := &rehearsal{t: t, lab: lab, in: json.NewEncoder(in), out: json.NewDecoder(out)}
+	r.do(play.Command{Cmd: "open", Lab: lab.ID, Setup: setup})
+	return r
+}
+
+// do performs a command, and reports whether an event has met its cue.
+func (r *rehearsal) do(c play.Command) (met bool) {
+	r.t.Helper()
+	var reply play.Reply
+	require.NoError(r.t, r.in.Encode(c))
+	require.NoError(r.t, r.out.Decode(&reply))
+	require.Nil(r.t, reply.Error, "%v", reply.Error)
+	r.frame = reply.Frame
+	for _, line := range reply.Told {
+		r.t.Logf("    %v %s %s", line.At, line.Who, line.Text)
+	}
+	for _, m := range reply.Messages {
+		if reply.Met != nil && m.Seq == *reply.Met {
+			r.message = m.ID
+		}
+	}
+	return reply.Met != nil
+}
+
+func (r *rehearsal) play(s playpage.Step) {
+	r.t.Helper()
+	r.t.Logf("%v %s", r.frame.Now, s.ID)
+	const patience = 30 * time.Second // of somebody who watches
+	deadline := r.frame.Now + time.Duration(cmp.Or(s.Speed, r.lab.Speed)*float64(patience))
+	before, message := r.frame.Verdict.State, r.message
+	r.message = ""
+	left, cues := 0, []play.Cue(nil)
+	if s.Until != nil {
+		left, cues = cmp.Or(s.Times, 1), []play.Cue{s.Until}
+	}
+	if s.Select != "" {
+		require.True(r.t, slices.ContainsFunc(r.frame.Nodes,
+			func(n play.Node) bool { return n.ID == s.Select }), "%s selects nobody", s.ID)
+	}
+	if s.Do != nil {
+		a := play.Action{Op: s.Do.Op, Node: s.Do.Node, Arg: s.Do.Arg}
+		if slices.ContainsFunc(r.lab.Offers(r.lab.Setup(r.frame.Setup)),
+			func(c catalog.Control) bool { return c.Op == a.Op && c.On == catalog.Message }) {
+			a.Message = message
+		}
+		if r.do(play.Command{Cmd: "act", Action: a, Until: cues}) {
+			left--
+		}
+	}
+	for ; left > 0; left-- {
+		require.True(r.t, r.do(play.Command{Cmd: "run", For: deadline - r.frame.Now, Until: cues}),
+			"%s waits in vain for %v; the verdict is %+v", s.ID, s.Until, r.frame.Verdict)
+	}
+	rest := time.Duration(s.MS) * time.Millisecond
+	if s.Ends != "" {
+		rest = deadline - r.frame.Now
+	}
+	r.do(play.Command{Cmd: "run", For: rest})
+	require.Equal(r.t, cmp.Or(s.Ends, before), r.frame.Verdict.State, "%s: %+v", s.ID,
+		r.frame.Verdict)
+	require.LessOrEqual(r.t, r.frame.Now, deadline, "%s takes too long to watch", s.ID)
+}

@@ -1,0 +1,43 @@
+package steps
+
+import (
+	"go/scanner"
+	"go/token"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+
+	"6.824/main/lab/internal/learn/skeleton"
+)
+
+// Untouched reports whether the Go files of a module are still those of its skeleton, but for
+// comments and layout.
+func Untouched(dir, lab string) bool {
+	module, untouched := os.DirFS(dir), false
+	_ = fs.WalkDir(module, ".", func(name string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+		case e.IsDir() && name != "." && strings.HasPrefix(e.Name(), "."):
+			return fs.SkipDir
+		case strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go"):
+			text, err := fs.ReadFile(module, name)
+			untouched = err == nil && slices.Equal(tokens(text), tokens(skeleton.File(lab, name)))
+			if !untouched {
+				return fs.SkipAll
+			}
+		}
+		return nil
+	})
+	return untouched
+}
+
+// tokens returns those of a Go file, without its comments.
+func tokens(text []byte) (all []string) {
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile("", -1, len(text)), text, nil, 0)
+	for _, kind, literal := s.Scan(); kind != token.EOF; _, kind, literal = s.Scan() {
+		all = append(all, kind.String()+literal)
+	}
+	return all
+}

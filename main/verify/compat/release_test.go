@@ -1,0 +1,71 @@
+package compat
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// workTree is the root of the code under test.
+const workTree = "../../.."
+
+// The releases, by commit.
+const (
+	first  = "b045d1c"
+	second = "4ec09759"
+	third  = "184a5fc5"
+	fourth = "599c6425"
+	fifth  = "33380b72"
+	latest = fifth
+)
+
+// releases lists them, the oldest first.
+var releases = []string{first, second, third, fourth, fifth}
+
+// Saved cases tell releases apart by this number.
+func TestReleaseIsCounted(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join(workTree, "labrpc/labtest/contract/stored.go"))
+	require.NoError(t, err)
+	require.Contains(t, string(text), fmt.Sprintf("const Release = %d\n", len(releases)+1))
+}
+
+// checkout returns a directory with the source of a release. It is kept in the user's cache,
+// because Go reuses compiled packages only if their path stays the same.
+func checkout(t *testing.T, release string) string {
+	t.Helper()
+	cache, err := os.UserCacheDir()
+	require.NoError(t, err)
+	cache = filepath.Join(cache, "6.824-releases")
+	dir := filepath.Join(cache, release)
+	if exists(dir) {
+		return dir
+	}
+
+	git := exec.Command("git", "-C", workTree, "archive", "--format=zip", "-0", release)
+	git.Stderr = os.Stderr
+	archive, err := git.Output()
+	require.NoError(t, err, "release %s must be in the git history; "+
+		"in a shallow clone, run git fetch --unshallow", release)
+	files, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+	require.NoError(t, err)
+
+	require.NoError(t, os.MkdirAll(cache, 0o777))
+	partial, err := os.MkdirTemp(cache, "partial")
+	require.NoError(t, err)
+	defer os.RemoveAll(partial)
+	require.NoError(t, os.CopyFS(partial, files))
+	err = os.Rename(partial, dir) // fails if another process was faster
+	require.DirExists(t, dir, "%v", err)
+	return dir
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}

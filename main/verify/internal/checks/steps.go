@@ -1,0 +1,210 @@
+package main
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/labrpc/labtest/tier"
+	"6.824/main/verify/internal/wine"
+)
+
+// gate has the steps that every change must pass. Their times are with empty caches, in this
+// order. The quick tier of ./raft runs once, with the race detector. A step with inputs must pass
+// if the change touches them; otherwise CI takes it for one of the long steps.
+var gate = []step{
+	command("test", 380, "make test EXCEPT=./raft"),
+	command("raft", 120, "go test ./raft -race"),
+	command("today", 40, "make today"),
+	command("smoke", 50, "make smoke"),
+	command("lint", 110, "make lint lint-windows lint-darwin"),
+	command("lint-scripts", 20, "make lint-js lint-ci"),
+	command("api", 70, "make compat TESTFLAGS=-run=API"),
+	lint("6.5840", 5),
+	lint("verify/browser", 10),
+	lint("verify/compat", 5),
+	lint("verify/crash", 12),
+	lint("foreign", 15),
+	lint("kv", 12),
+	lint("kv/versus", 10),
+	lint("peers", 3),
+	lint("foreign/dragonboat", 55, "main/foreign/dragonboat"),
+	lint("mrbeam", 190, "main/mrbeam"),
+}
+
+// long has the other steps of CI. Each must fit into the time that the gate leaves.
+var long = inParts([]step{
+	race("raft", 310, "./raft", ""),
+	race("raft-parts", 130, "./raft/...", "./raft"),
+	race("kvraft", 300, "./kvraft/...", ""),
+	race("shardctrler", 50, "./shardctrler/...", ""),
+	race("shardkv", 420, "./shardkv/...", "").split("^Test[A-L]"),
+	race("mr", 140, "./mr/...", ""),
+	race("pow", 110, "./pow/...", ""),
+	race("kit", 100, "./labgob/... ./labrpc/...", ""),
+	race("agreement", 340, "./main/agreement/...", ""),
+	race("cli", 1960, "./main/lab/internal/cli", "").
+		split("^Test[ABD-F]", "^TestC", "^Test[G-M]", "^Test[N-Q]", "^TestR", "^TestS"),
+	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli ./main/lab/internal/learn/traps"),
+	command("traps", 1800, longTier+"make race PKG='./main/lab/internal/learn/traps'",
+		"main/lab/internal/learn/traps",
+		"main/lab/internal/run/steps", "README.md.txt", "raft/rafttest",
+		"kvraft/kvtest", "shardctrler/ctrltest", "shardkv/shardtest", "mr/mrtest", "pow/powtest",
+		"main/6.5840").
+		split("TestCaught/^raft/^2D", "TestCaught/^pow", "TestCaught/^kvraft",
+			"TestCaught/^shardkv1", `TestCaught/^(kvsrv|lock|mr|rsm|shardctrler|shardkv)\b`),
+	race("commands", 170, "./main/...", "./main/agreement/... ./main/lab/..."),
+	command("race-today", 810, longTier+"make today TESTFLAGS=-race", "main/6.5840").
+		split("^Test[A-M]", "^Test[N-P]"),
+	// These tests can't run with the race detector.
+	command("tours", 100,
+		longTier+"make test PKG=./main/lab/internal/cli TESTFLAGS=-run=Tours",
+		"main/lab/internal/learn/tour", "TOUR.md"),
+	command("floods", 15, longTier+"make test PKG=./pow/internal/floodtest", "pow"),
+	// The seeded runtime patches the source of Go, which differs between versions.
+	command("next-go", 80,
+		longTier+"GOTOOLCHAIN=go1.27.3 make test PKG=./main/lab/internal/build/seeded",
+		"main/lab/internal/build/seeded"),
+
+	mutants("raft", 110, "raft"),
+	mutants("raft/rsm", 30, "raft/rsm"),
+	mutants("kvraft", 55, "kvraft", "raft/rsm"),
+	mutants("shardctrler", 20, "shardctrler"),
+	mutants("shardkv", 90, "shardkv"),
+	mutants("mr", 35, "mr"),
+	mutants("pow", 70, "pow"),
+	mutants("generals", 15, "main/agreement/generals"),
+	mutants("paxos", 15, "main/agreement/paxos"),
+	mutants("pbft", 20, "main/agreement/pbft"),
+	mutants("stake", 60, "main/agreement/stake"),
+	mutants("streamlet", 15, "main/agreement/streamlet"),
+	mutants("zab", 40, "main/agreement/zab"),
+	mutants("kvsrv2024", 10, "main/6.5840/kvsrv"),
+	mutants("kvsrv", 10, "main/6.5840/kvsrv1"),
+	mutants("lock", 10, "main/6.5840/kvsrv1/lock"),
+	mutants("rsm", 10, "main/6.5840/kvraft1/rsm"),
+	mutants("kvraft1", 15, "main/6.5840/kvraft1"),
+	mutants("shardkv1", 70, "main/6.5840/shardkv1"),
+	mutants("./labrpc/labtest/twophase", 15, "labrpc/labtest"),
+	mutants("-foreign", 200, "raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest",
+		"shardkv/shardtest", "mr/mrtest", "pow/powtest", "main/lab/internal/build/instrument",
+		"main/lab/internal/build/course/testdata/mapreduce"),
+	command("explained", 330, "make test PKG=./main/lab/internal/cli "+
+		"TESTFLAGS='-count=1 -run=TestExplained -explained'", "labrpc/labtest/internal/quote",
+		"main/lab/internal/explain/evidence", "main/lab/internal/explain/triage", "hints.txt"),
+
+	command("tiers", 150,
+		"go test -count=1 -timeout 60m ./main/verify/internal/checks -run=Tier -tiers",
+		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
+	command("stalls", 180, "make stalls", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
+		"labrpc/loop", "main/lab/internal/build/instrument"),
+	command("compat", 310, "make compat", "main/verify/compat", "main/docs/reference/upgrading.md",
+		"deprecated.go"),
+	command("install", 1240, "make check-install TESTFLAGS=-handouts", "main/lab/install",
+		"main/lab/internal/build/bundle", "main/lab/internal/learn/handout",
+		"main/lab/internal/build/home").
+		split("TestInstall/^handout_of_kvraft", "TestInstall/^handout_of_(kvsrv|[l-r])",
+			"TestInstall/^handout_of_s"),
+	module("browser", 840, "main/verify/browser", "labrpc/labtest/view", "main/internal/play",
+		"main/lab/internal/learn/frontpage", "main/lab/internal/learn/playpage",
+		"main/lab/internal/learn/site").
+		split("^TestPlay[A-L]", "^TestPlay[M-Z]"),
+	module("crash", 150, "main/verify/crash", "labgob/wal", "raft/raftfiles"),
+	module("kv", 130, "main/kv", "labrpc/tcp", "main/internal/kvhost"),
+	module("versus", 140, "main/kv"),
+	command("torture", 70, "make torture", "main/kv", "main/pow", "main/internal/torture"),
+	module("foreign-libraries", 350, "main/foreign", "raft/rafttest"),
+	module("foreign-dragonboat", 350, "main/foreign", "raft/rafttest"),
+	module("beam", 420, "main/mrbeam", "mr/apps"),
+	command("peers", 20, "cd main/peers && go test -race .", "main/peers"),
+	vet("linux/386"),
+	vet("windows/amd64"),
+	vet("darwin/arm64"),
+	vet("freebsd/amd64"),
+	command("anywhere-histories", 330, "make anywhere PLATFORMS=", "labgob", "labrpc"),
+})
+
+// optional has the steps that need a program which .ci/install can't get. CI leaves them out.
+var optional = []step{
+	command("windows", 500, "make windows").needing(func() error {
+		_, err := wine.Find()
+		return err
+	}),
+}
+
+// A step is a command that must succeed.
+type step struct {
+	name    string
+	command string        // for sh, in the root of the clone
+	takes   time.Duration // roughly, on two cores; CI plans with it
+	inputs  []string      // the folders that it is most about, and names of files in any folder
+	needs   func() error  // says why it must be skipped on this machine; may be nil
+	parts   []string      // see [step.split]
+}
+
+func (s step) needing(check func() error) step {
+	s.needs = check
+	return s
+}
+
+// longTier begins the command of a step whose quick tier is in the gate.
+const longTier = tier.Variable + "=long "
+
+// inTier returns the step with another value for its [longTier].
+func (s step) inTier(name string) step {
+	s.command = strings.Replace(s.command, longTier, tier.Variable+"="+name+" ", 1)
+	return s
+}
+
+// covers reports whether a file is one of the step's inputs.
+func (s step) covers(file string) bool {
+	return slices.ContainsFunc(s.inputs, func(input string) bool {
+		return strings.HasPrefix(file+"/", input+"/") || path.Base(file) == input
+	})
+}
+
+func command(name string, seconds int, command string, inputs ...string) step {
+	return step{name: name, command: command, takes: time.Duration(seconds) * time.Second,
+		inputs: inputs}
+}
+
+// lint returns the step that lints a nested module.
+func lint(module string, seconds int, inputs ...string) step {
+	return command("lint-"+path.Base(module), seconds, "make lint-modules MODULES=main/"+module,
+		inputs...)
+}
+
+// vet returns the step that runs go vet for one of the Makefile's PLATFORMS.
+func vet(platform string) step {
+	return command("anywhere-vet-"+path.Dir(platform), 180,
+		"make anywhere HISTORIES= PLATFORMS="+platform, "labgob", "labrpc")
+}
+
+// race returns the step that tests packages of the root module with the race detector.
+func race(name string, seconds int, packages, except string) step {
+	s := command("race-"+name, seconds, longTier+"make race PKG='"+packages+"'")
+	if except != "" {
+		s.command += " EXCEPT='" + except + "'"
+	}
+	for pattern := range strings.FieldsSeq(packages) {
+		s.inputs = append(s.inputs, path.Clean(strings.TrimSuffix(pattern, "...")))
+	}
+	return s
+}
+
+// mutants returns the step that runs a suite against its mutants.
+func mutants(suite string, seconds int, inputs ...string) step {
+	name := strings.NewReplacer("./labrpc/labtest/", "", "-", "", "/", "-").Replace(suite)
+	s := command("mutants-"+name, seconds, "go run ./main/lab mutants "+suite, inputs...)
+	if isLab := !strings.HasPrefix(suite, "./") && suite != "-foreign"; isLab {
+		s.command += " -quick"
+	}
+	return s
+}
+
+// module returns the step that tests a nested module, by its target in the Makefile.
+func module(target string, seconds int, inputs ...string) step {
+	line := tier.Variable + "=full make " + target + " TESTFLAGS=-race"
+	return command(target, seconds, line, inputs...)
+}
