@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -72,8 +73,8 @@ func (r *seedRun) report(ctx context.Context) error {
 // gaps describes what the run leaves out of the course.
 func (r *seedRun) gaps() []contract.Message {
 	gaps := workspace.Gaps(r.all, r.ws.Untested)
-	for _, part := range r.what.Without {
-		gaps = append(gaps, contract.Verbatim("-without "+string(part)))
+	if flag := testbin.WithoutFlag(r.what.Without); flag != "" {
+		gaps = append(gaps, contract.Verbatim(strings.TrimSpace(flag)))
 	}
 	return gaps
 }

@@ -48,8 +48,10 @@ func Compare(ctx context.Context, tallies []*runner.Tally, recheck *Recheck) (c 
 	})
 	// A scenario has a history for each part that runs it, and the worst news counts.
 	worse := map[Rule]bool{}
-	for _, f := range runner.MostTelling(tallies) {
-		worse[Rule{f.Tally.Job.Scenario.Suite, f.Rule()}] = true
+	for _, t := range tallies {
+		for _, f := range t.Failures() {
+			worse[Rule{t.Job.Scenario.Suite, f.Rule()}] = true
+		}
 	}
 	for _, found := range c.Relapses {
 		worse[found.Rule] = true
@@ -142,18 +144,23 @@ func (h history) compare(tallies []*runner.Tally, c *Changes) (before []Rule) {
 	return slices.DeleteFunc(before, func(rule Rule) bool { return broken[rule] })
 }
 
+// broke returns the number of scenarios in which a rule is on record.
+func (h history) broke(check string) (n int) {
+	for _, o := range h {
+		if _, broke := o.Broken[check]; broke {
+			n++
+		}
+	}
+	return n
+}
+
 // settle rechecks a rule in each scenario that broke it and has run again, and adds the result to
 // the changes. Nothing else takes a rule off the record.
 func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule, recheck *Recheck,
 	c *Changes) {
 	var doubt *Doubt
 	masked, news := false, false
-	left := 0 // scenarios in which the rule broke, and that have not been rechecked
-	for _, o := range h {
-		if _, broke := o.Broken[rule.Check]; broke {
-			left++
-		}
-	}
+	left := h.broke(rule.Check) // scenarios that have not been rechecked
 	for _, t := range tallies {
 		o := h[t.Job.Scenario.Test]
 		before, broke := o.Seen[rule.Check], false

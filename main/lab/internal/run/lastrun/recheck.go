@@ -101,9 +101,9 @@ func (r *Recheck) run(ctx context.Context, t *runner.Tally, first int64, seeds i
 	limit time.Duration) (*runner.Tally, *Relapse) {
 	job := runner.Job{Binary: t.Job.Binary, Scenario: t.Job.Scenario, First: first, Seeds: seeds}
 	job.Binary.Traces = os.DevNull
-	ran, _ := runner.Run(ctx, []runner.Job{job}, // after an error, too few seeds have passed
+	tallies, _ := runner.Run(ctx, []runner.Job{job}, // after an error, too few seeds have passed
 		runner.Options{Workers: r.Workers, MaxFailures: 1, Limit: limit})
-	more := ran[0]
+	more := tallies[0]
 	r.CPU -= more.CPU
 	for _, f := range more.Failures() {
 		if !dependsOnMachine(f) {
