@@ -95,6 +95,7 @@ func Watch(w *sim.World, names []string, options Options) *Monitor {
 	for _, name := range names {
 		m.servers[name] = &server{name: name, voter: newVoter()}
 	}
+	w.Declare(sim.Kinds{contract.Liveness: {leaderInstalls.check}})
 	w.OnMessage(m.onMessage)
 	w.OnEvent(m.onEvent)
 	return m
@@ -192,12 +193,8 @@ func (m *Monitor) sent(from *server, r *request) {
 	switch r.kind {
 	case requestVote:
 		m.sentVoteRequest(from, r)
-	case appendEntries:
+	case appendEntries, installSnapshot:
 		m.sentAsLeader(from, r)
-	case installSnapshot: // which has only committed entries, so any server may safely offer it
-		if m.hasWon(from, r.term) {
-			m.sentAsLeader(from, r)
-		}
 	}
 }
 

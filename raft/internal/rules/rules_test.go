@@ -91,6 +91,12 @@ func TestRules(t *testing.T) {
 			c.elect(0, 1, 1).replicate(1, 1, 1, 1)
 			c.ask(2, 1, 2, either(wrong, savesAndSaysYes, no), 1)
 		}},
+		"a follower offers its snapshot": {rule: leaderInstalls, snapshots: true,
+			script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 1).replicate(1, 1)
+				from := map[bool]int{false: 0, true: 1}[wrong]
+				c.call(from, 2, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{}, yes)
+			}},
 		"leader without votes": {rule: electedByMajority, script: func(c *cluster, wrong bool) {
 			c.ask(0, 1, 1, either(wrong, no, savesAndSaysYes))
 			sender{c, 0, 1}.send(1, 0, 0, yes)
@@ -245,10 +251,6 @@ func TestSafeVariationsPass(t *testing.T) {
 				third.send(2, 2, 2, yes, 1, 3)
 				second.replicate(1, 2)
 			}},
-		"a follower offers its snapshot": {snapshots: true, script: func(c *cluster) {
-			c.elect(0, 1, 1).replicate(1, 1)
-			c.call(1, 2, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{}, yes)
-		}},
 		"votedFor is not cleared after a vote that came too late": {script: func(c *cluster) {
 			c.elect(0, 1, 1).send(1, 0, 0, yes)
 			c.ask(0, 2, 1, savesAndSaysYes)

@@ -18,6 +18,10 @@ var (
 		fields(voteField, answerField)}
 	oneLeader = rule{"only the leader sends AppendEntries", "Raft extended, Figure 2 and §5.2",
 		fields(termField, roleField)}
+	// A snapshot has only committed entries, so this one is about progress: the receiver takes the
+	// sender for its leader.
+	leaderInstalls = rule{"only the leader sends InstallSnapshot",
+		"Raft extended, §7 and Figure 13", fields(termField, roleField)}
 	electedByMajority = rule{"elected by a majority", "Raft extended, §5.2",
 		fields(termField, roleField)}
 )
@@ -194,16 +198,6 @@ func (m *Monitor) isBehind(last, e entry) bool {
 	return last.olderThan(e)
 }
 
-// hasWon reports whether a server has stood in a term, and has a majority with its own vote.
-func (m *Monitor) hasWon(s *server, term int) bool {
-	e := m.election(s, term)
-	votes := len(e.voters)
-	if !e.voters[s] {
-		votes++
-	}
-	return e.stood && votes >= m.majority()
-}
-
 // elected checks a server that sends its first request as the leader of a term.
 func (m *Monitor) elected(s *server, r *request) {
 	if m.unread[voteRequests] || !m.anyStood {
@@ -213,6 +207,9 @@ func (m *Monitor) elected(s *server, r *request) {
 	e.voters[s] = true
 	switch n, old := len(e.voters), s.oldestVoteReceived; {
 	case n >= m.majority():
+	case r.kind == installSnapshot && !e.stood:
+		m.broke(s, leaderInstalls, trace.KindSent, "led-without-an-election",
+			"%s sends %s in term %d, in which it has not stood for election.", s, r.method, r.term)
 	case old != 0 && old < r.term && (e.stood || m.leaderOf(old) != s):
 		m.broke(s, electedByMajority, trace.KindSent, "elected-by-old-votes",
 			"%s sends %s as the leader of term %d, but has at most %d of %d votes in that term. "+
