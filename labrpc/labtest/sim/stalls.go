@@ -161,7 +161,7 @@ func (w *World) explain(v *Violation) *Violation {
 	if c := &v.Failure; w.director != nil {
 		if e := w.director.Stuck(v.At); v.Check != NoDeadlock && !e.IsZero() {
 			c.Locks, c.Code = e.Text, quote.WithLocks(c.Code, e.Quote, w.kindOf(v.Check))
-			if w.kindOf(v.Check) == contract.Liveness { // so the report begins with these lines
+			if w.kindOf(v.Check) == contract.Liveness { // blame the node that is quoted first
 				c.Nodes = []string{e.Quote.Node}
 			}
 		}

@@ -17,6 +17,7 @@ import (
 // Bounds on what earlier processes have left.
 const (
 	keep      = 7 * 24 * time.Hour
+	fresh     = 15 * time.Minute // their reports may still be on the screen
 	keepBytes = 256 << 20
 	smallFile = 64 << 10 // not worth removing, and perhaps a schedule that the user has edited
 )
@@ -25,8 +26,8 @@ const (
 var dirName = regexp.MustCompile(`^\d{4}-\d{6}-\d+$`)
 
 // NewDir returns a directory for the traces of this process, which it does not create: it is below
-// lab.trace-UID in [os.TempDir], so that no process overwrites another's. It removes old
-// ones, unless the process may have an input there.
+// lab.trace-UID in [os.TempDir], so that no process overwrites another's. It removes those that
+// are a week old, and the oldest traces beyond 256 MB, unless the process may have an input there.
 func NewDir() string {
 	all := userDir(os.Getuid())
 	dirs, _ := os.ReadDir(all) // there may be none yet
@@ -40,7 +41,7 @@ func NewDir() string {
 			_ = os.Chtimes(path, time.Time{}, time.Now())
 		case time.Since(info.ModTime()) > keep:
 			os.RemoveAll(path)
-		case !isRunning(dir.Name()):
+		case time.Since(info.ModTime()) > fresh && !isRunning(dir.Name()):
 			ended = append(ended, info)
 		}
 	}
@@ -60,7 +61,7 @@ func isRunning(dir string) bool {
 }
 
 // trim removes the oldest traces and pages of some directories in all, so that keepBytes are left
-// beside the newest directory. Cases stay, since they can make the others again.
+// beside the newest directory. Cases stay: a later run replays them.
 func trim(all string, dirs []fs.FileInfo) {
 	slices.SortFunc(dirs, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	var sum int64

@@ -60,7 +60,8 @@ func TestTracesAreBoundedInBytes(t *testing.T) {
 		size int64
 		kept bool
 	}{
-		{"0101-000001-" + ended + "/a.jsonl", 300 << 20, true}, // of the report on the screen
+		{"0101-000002-" + ended + "/a.jsonl", 300 << 20, true}, // of a moment ago
+		{"0101-000001-" + ended + "/a.jsonl", 300 << 20, true}, // the newest before that
 		{"1231-000004-" + ended + "/raft/a.jsonl", 200 << 20, true},
 		{"1231-000003-" + ended + "/raft/a.jsonl", 200 << 20, false},
 		{"1231-000003-" + ended + "/raft/b.html", 1 << 20, false},

@@ -60,7 +60,7 @@ func (f Failure) rewritten(change func(string) string) *Failure {
 	return &f
 }
 
-// print prints the report, and the command and the page if that lacks them.
+// print prints the text, and adds the command and the page unless the text has them.
 func (f *Failure) print(out screen.Screen) {
 	var spelled []string
 	for _, command := range f.Commands {

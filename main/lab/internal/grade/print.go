@@ -20,11 +20,12 @@ func (r *Report) Print(out screen.Screen) {
 		fmt.Fprintln(out, out.Paint(screen.Faint, out.Say("graded as the labs of %d", r.Year)))
 	}
 	if r.Refused {
-		fmt.Fprintln(out, out.Paint(screen.Bad, out.Say("refused, no grade:")), r.Problem)
+		fmt.Fprintln(out, out.Paint(screen.Bad, out.Say("refused, no grade:")), r.ShownProblem())
 		return
 	}
 	if r.Problem != "" {
-		fmt.Fprintln(out, out.Paint(screen.Bad, out.Say("FAIL")), strings.TrimSpace(r.Problem))
+		fmt.Fprintln(out, out.Paint(screen.Bad, out.Say("FAIL")),
+			strings.TrimSpace(r.ShownProblem()))
 	}
 	t := table.New(table.Column{Head: out.Say("part")},
 		table.Column{Head: out.Say("points"), Right: true},

@@ -37,7 +37,12 @@ type Report struct {
 	LeftOut []string `json:"left_out,omitempty"`
 	// NoCourse means that the code is for one of our assignments, so the text omits the course.
 	NoCourse bool `json:"no_course,omitempty"`
+	// ProblemInLang is Problem in the language Lang; "" for English.
+	ProblemInLang string `json:"problem_in_lang,omitempty"`
 }
+
+// ShownProblem returns the problem in the student's language.
+func (r *Report) ShownProblem() string { return cmp.Or(r.ProblemInLang, r.Problem) }
 
 // PartReport is the result of one part.
 type PartReport struct {
@@ -161,6 +166,7 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 // have paths.
 func (r Report) Rewritten(change func(string) string) *Report {
 	r.Problem, r.Note, r.Parts = change(r.Problem), change(r.Note), slices.Clone(r.Parts)
+	r.ProblemInLang = change(r.ProblemInLang)
 	for i := range r.Parts {
 		p := &r.Parts[i]
 		p.Tests = slices.Clone(p.Tests)

@@ -48,10 +48,9 @@ var long = inParts([]step{
 		split("^Test[ABD-F]", "^TestC", "^Test[G-M]", "^Test[N-Q]", "^TestR", "^TestS"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli ./main/lab/internal/learn/traps"),
 	command("traps", 1800, longTier+"make race PKG='./main/lab/internal/learn/traps'",
-		"main/lab/internal/learn/traps",
-		"main/lab/internal/run/steps", "README.md.txt", "raft/rafttest",
-		"kvraft/kvtest", "shardctrler/ctrltest", "shardkv/shardtest", "mr/mrtest", "pow/powtest",
-		"main/6.5840").
+		"main/lab/internal/learn/traps", "main/lab/internal/run/steps", "README.md.txt",
+		"raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest", "shardkv/shardtest", "mr/mrtest",
+		"pow/powtest", "main/6.5840").
 		split("TestCaught/^raft/^2D", "TestCaught/^pow", "TestCaught/^kvraft",
 			"TestCaught/^shardkv1", `TestCaught/^(kvsrv|lock|mr|rsm|shardctrler|shardkv)\b`),
 	race("commands", 170, "./main/...", "./main/agreement/... ./main/lab/..."),
@@ -87,12 +86,13 @@ var long = inParts([]step{
 	mutants("kvraft1", 15, "main/6.5840/kvraft1"),
 	mutants("shardkv1", 70, "main/6.5840/shardkv1"),
 	mutants("./labrpc/labtest/twophase", 15, "labrpc/labtest"),
-	mutants("-foreign", 200, "raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest",
+	mutants("-foreign", 240, "raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest",
 		"shardkv/shardtest", "mr/mrtest", "pow/powtest", "main/lab/internal/build/instrument",
 		"main/lab/internal/build/course/testdata/mapreduce"),
 	command("explained", 330, "make test PKG=./main/lab/internal/cli "+
 		"TESTFLAGS='-count=1 -run=TestExplained -explained'", "labrpc/labtest/internal/quote",
-		"main/lab/internal/explain/evidence", "main/lab/internal/explain/triage", "hints.txt"),
+		"main/lab/internal/explain", "main/lab/internal/build/instrument", "raft/internal/rules",
+		"main/lab/internal/cli/testdata/explained", "hints.txt"),
 
 	command("tiers", 150,
 		"go test -count=1 -timeout 60m ./main/verify/internal/checks -run=Tier -tiers",

@@ -32,7 +32,7 @@ func TestWhatNeedsTheClock(t *testing.T) {
 		require.NoError(t, err)
 		added := ""
 		for _, e := range new(writer).clocks(file) {
-			added += e.text
+			added += e.Text
 		}
 		require.Contains(t, added, want, code)
 		require.Equal(t, want == "", added == "", code)

@@ -91,7 +91,7 @@ func (t Tool) instrument(dir string, opt BuildOptions, blocks *[]instrument.Bloc
 func (opt BuildOptions) marks(importPath string) bool {
 	all, _ := opt.packages() // the caller has seen the error
 	return opt.OnBlocks != nil && !opt.Race && !opt.Debug && underTest(importPath, false) &&
-		!isTiny(importPath) && slices.ContainsFunc(all,
+		!IsTiny(importPath) && slices.ContainsFunc(all,
 		func(p dependency) bool { return p.ImportPath == instrument.CoverPackage })
 }
 
@@ -102,8 +102,8 @@ var ourFolders = []string{"kvraft", "labgob", "labrpc", "main", "mr", "pow", "ra
 // OurFolders returns the top-level folders of this module.
 func OurFolders() []string { return slices.Clone(ourFolders) }
 
-// isTiny reports whether a package is one of our small solutions.
-func isTiny(importPath string) bool {
+// IsTiny reports whether a package is one of our small solutions.
+func IsTiny(importPath string) bool {
 	return strings.Contains(importPath, "test/tiny") ||
 		strings.Contains(importPath, "test/internal/tiny")
 }
@@ -113,7 +113,7 @@ func isTiny(importPath string) bool {
 func underTest(importPath string, references bool) bool {
 	parts := strings.Split(importPath, "/")
 	switch {
-	case !slices.Contains(kitModules, parts[0]), isTiny(importPath):
+	case !slices.Contains(kitModules, parts[0]), IsTiny(importPath):
 		return true
 	case parts[0] == kitModules[0] && len(parts) > 1 && !slices.Contains(ourFolders, parts[1]):
 		return true

@@ -218,7 +218,7 @@ func TestARepeatedMoveIsNotCalledOld(t *testing.T) {
 		s.call("client/9", "g1/0", "KVServer.InstallShard", fmt.Sprintf(move, num), ok)
 		s.operation("ErrNoKey", func() {
 			s.call("client/0", "g1/0", "KVServer.Get", `{"Key":"k"}`,
-				`{"Err":"ErrNoKey","Version":0}`)
+				`{"Err":"ErrNoKey","Value":"","Version":0}`)
 		})
 		require.Contains(t, fmt.Sprint(Find(&s.Trace)), want)
 	}

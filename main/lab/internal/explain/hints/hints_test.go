@@ -86,7 +86,7 @@ func TestEveryCheckHasAHint(t *testing.T) {
 			book := load(t, dir)
 			for _, check := range checks {
 				h := book.On(check)
-				if h == nil {
+				if h == nil && check != contract.Modelled { // which is no failure of the code
 					t.Errorf("%q has no hint", check)
 				}
 			}
@@ -254,6 +254,8 @@ func TestSigns(t *testing.T) {
 		"Typical: check no panic":              "no panic",
 		"Typical: check no":                    "",
 		"Typical: key the boot":                "the boot of a",
+		"Typical: node a":                      "a",
+		"Typical: node index":                  "",
 		"Typical: key index":                   "",
 		"Typical: value panicked":              "",
 		"Typical: value a & value [-":          "[-",
@@ -276,7 +278,8 @@ func TestWarningsOfLabgobAreTranslated(t *testing.T) {
 	type reply struct{ Term, ok int }
 	require.NoError(t, labgob.NewEncoder(io.Discard).Encode(reply{ok: 1}))
 	labgob.CheckDefault(&reply{Term: 1})
-	o := sim.Run(t, sim.Config{Limit: time.Second}, func(w *sim.World) { w.Violate("c", "", "w") })
+	o := sim.Run(t, sim.Config{Limit: time.Second, Patience: time.Minute},
+		func(w *sim.World) { w.Violate("c", "", "w") })
 	require.Len(t, o.Violation.Mistakes, 2)
 	r := contract.Report{Failure: o.Violation.Failure}
 	require.Regexp(t, `reply.ok：小写.*\n.*reply.Term：解码`, r.In(zh.For(words.Chinese)))

@@ -1,6 +1,7 @@
 package hints
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -12,7 +13,8 @@ import (
 type Sign struct {
 	Check string // has failed; "" means any
 	Key   string // begins the key of one of the report's messages; "" means any
-	// Values are parts of what the report passes on unchanged, such as names and Go's errors.
+	Node  string // is named in the report; "" means any
+	// Values are parts of what the report passes on unchanged, such as Go's errors.
 	Values []string
 
 	// english is a field Report, which the hints of earlier releases have instead.
@@ -29,10 +31,12 @@ func signsOf(fields map[string][]string) (all []Sign, err error) {
 				s.Check = text
 			case text != "" && kind == "key" && s.Key == "":
 				s.Key = text
+			case text != "" && kind == "node" && s.Node == "":
+				s.Node = text
 			case text != "" && kind == "value":
 				s.Values = append(s.Values, text)
 			default:
-				return nil, fmt.Errorf("%q: want at most one check, one key, and values", line)
+				return nil, fmt.Errorf("%q: want at most one check, key and node, and values", line)
 			}
 		}
 		all = append(all, s)
@@ -52,10 +56,11 @@ func (s Sign) in(f Failure) (words contract.Message) {
 	if s.english != nil {
 		return contract.Verbatim(s.english.FindString(f.Check + ": " + f.What.String()))
 	}
-	if s.Check != "" && s.Check != f.Check {
+	isNode := func(m contract.Message) bool { return m.Text == s.Node }
+	if s.Check != "" && s.Check != f.Check || s.Node != "" && find(f.What, isNode).IsZero() {
 		return words
 	}
-	words = contract.Term(s.Check)
+	words = contract.Term(cmp.Or(s.Check, s.Node))
 	for _, value := range s.Values {
 		if find(f.What, func(m contract.Message) bool { return strings.Contains(m.Text, value) }).
 			IsZero() {

@@ -26,7 +26,7 @@ var Levels = []Level{
 	{Name: "ops", Doc: "each client's operations, without times",
 		kinds: []string{trace.KindInvoke, trace.KindReturn}, apart: true},
 	{Name: "state", Doc: "the states that each node reported, without times",
-		kinds: []string{"report", trace.Shown}, apart: true},
+		kinds: []string{trace.KindReport, trace.Shown}, apart: true},
 }
 
 // LevelNamed returns a level by name.

@@ -364,5 +364,6 @@ func TestRefusalsAreInTheLanguageOfTheGrade(t *testing.T) {
 	c.Lang, c.broken = "zh", "replacement directory ../x does not exist"
 	r := c.run().Reports[0]
 	require.True(t, r.Refused)
-	require.Contains(t, r.Problem, "需要一个没有提交的目录")
+	require.Contains(t, r.ShownProblem(), "需要一个没有提交的目录")
+	require.Contains(t, r.Problem, "needs a directory", "for the teacher's scripts")
 }

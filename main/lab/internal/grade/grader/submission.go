@@ -84,18 +84,22 @@ func (s *submission) grade(ctx context.Context, lab string) (*grade.Report, erro
 	r.Seconds = time.Since(start).Round(time.Second / 100).Seconds()
 	_, theirs := errors.AsType[problem](err)
 	_, r.Refused = errors.AsType[*handin.Refusal](err)
-	switch lang := zh.For(words.Language(a.Lang)); {
+	var why contract.Message
+	switch {
 	case ctx.Err() != nil && a.tests == nil:
 		return nil, ctx.Err()
 	case ctx.Err() != nil:
 		return r.Rewritten(a.local), errors.Join(ctx.Err(), a.copyEvidence())
 	case theirs && s.copy.LeftOut != nil:
-		r.Refused, r.Problem = true, contract.Say("it may need what was left out: %.500s\n%v",
-			strings.Join(s.copy.LeftOut, ", "), err).In(lang)
+		r.Refused, why = true, contract.Say("it may need what was left out: %.500s\n%v",
+			strings.Join(s.copy.LeftOut, ", "), err)
 	case theirs || r.Refused:
-		r.Problem = contract.Say("%v", err).In(lang)
+		why = contract.Say("%v", err)
 	case err != nil:
 		return nil, errors.New(a.local(err.Error()))
+	}
+	if r.Problem = why.String(); a.Lang != "" {
+		r.ProblemInLang = why.In(zh.For(words.Language(a.Lang)))
 	}
 	portable := r.Rewritten(a.portable().Replace)
 	portable.Submission = filepath.Base(r.Submission)

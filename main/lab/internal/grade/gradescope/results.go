@@ -62,7 +62,7 @@ func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translatio
 	}
 	r := book.Reports[0]
 	if r.Refused {
-		return notGraded(contract.Say("The submission is refused: %s", r.Problem), lang)
+		return notGraded(contract.Say("The submission is refused: %s", r.ShownProblem()), lang)
 	}
 	res := Results{Score: r.Points, Seconds: int(math.Ceil(r.Seconds)), Format: "text",
 		Visibility: visibility}
@@ -82,7 +82,7 @@ func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translatio
 	notes := strings.Join(slices.Concat(r.Remarks, []string{r.Note}), "\n")
 	res.Output = strings.TrimSpace(out.Say("%s of %s points. A test earns points if all its "+
 		"seeds pass. In commands, DIR is the folder of your code.\n%s\n%s", grade.Number(r.Points),
-		grade.Number(r.Of), r.Problem, notes))
+		grade.Number(r.Of), r.ShownProblem(), notes))
 	if visibility != "" && visibility != visible {
 		// The format does not promise to hide the output of the whole submission.
 		about := Test{Name: "submission", Output: res.Output, Visibility: visibility}

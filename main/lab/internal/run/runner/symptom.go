@@ -6,6 +6,7 @@ import (
 
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/traceback"
+	"6.824/main/lab/internal/build/gotool"
 )
 
 // A Symptom is what failures have in common if they look alike.
@@ -50,7 +51,8 @@ var plumbing = regexp.MustCompile(
 
 // UnderTest reports whether a call is in the code under test, not in a dependency or our library.
 func UnderTest(f traceback.Frame) bool {
-	return !f.InDependency() && !plumbing.MatchString(f.Function)
+	return !f.InDependency() &&
+		(!plumbing.MatchString(f.Function) || gotool.IsTiny(f.Function))
 }
 
 // firstPlace returns the first line of the code under test in the tracebacks of a text, or "".

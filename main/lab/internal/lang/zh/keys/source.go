@@ -56,6 +56,7 @@ type function struct {
 	id       string
 	name     string   // of the variable that has it, if any
 	params   []string // as [stringNames] returns them
+	result   string   // the named type of its first result, if it is declared with one
 	variadic bool
 	opaque   bool // it is only a type: what it does is not known
 	from, to token.Pos
@@ -147,6 +148,9 @@ func (s *source) index(sc *scope, n ast.Node) {
 			id = sc.dir + ":" + n.Name.Name
 		}
 		f := s.declare(id, n.Type, n)
+		if n.Type.Results.NumFields() > 0 {
+			f.result = sc.qualified(n.Type.Results.List[0].Type)
+		}
 		if n.Recv != nil && n.Name.IsExported() {
 			s.exported[n.Name.Name] = append(s.exported[n.Name.Name], f)
 		}
@@ -251,6 +255,13 @@ func (s *source) typeOf(in *scope, e ast.Expr) string {
 // callees returns the functions that an expression may be.
 func (s *source) callees(in *scope, e ast.Expr) (all []*function) {
 	switch e := e.(type) {
+	case *ast.CallExpr: // of a method that returns a function
+		if method, ok := e.Fun.(*ast.SelectorExpr); ok {
+			for _, f := range s.callees(in, method) {
+				all = append(all, s.declared[f.result]...)
+			}
+		}
+		return all
 	case *ast.IndexExpr:
 		return s.callees(in, e.X)
 	case *ast.SelectorExpr:
@@ -277,8 +288,9 @@ func (s *source) callees(in *scope, e ast.Expr) (all []*function) {
 			return s.declared[in.qualified(t)]
 		}
 		for _, v := range in.locals[e.Name] {
-			if method, ok := v.expr.(*ast.SelectorExpr); ok {
-				all = append(all, s.callees(in, method)...)
+			switch v.expr.(type) {
+			case *ast.SelectorExpr, *ast.CallExpr:
+				all = append(all, s.callees(in, v.expr)...)
 			}
 		}
 		for _, f := range in.functions {
