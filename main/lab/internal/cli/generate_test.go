@@ -226,7 +226,7 @@ func TestGeneratedSplitFailsLikeItsPatch(t *testing.T) {
 		repository(t, "interleavings", "raft/raft.go", line, gap+line), "run", scenario,
 		"-seeds=10", "-failures=1", "-shrink=false", "-jobs=1")
 	seed := regexp.MustCompile(` seed=(\d+): `).FindStringSubmatch(byHand)
-	require.Contains(t, out, "the first is "+seed[1]+"\n")
+	require.Contains(t, out, "-seed"+seed[1]+".jsonl")
 	for _, fact := range []string{`  what .*`, `stalled between .*`, `at [\d.]+s, for`} {
 		want := regexp.MustCompile(fact).FindString(byHand)
 		require.NotEmpty(t, want, byHand)
