@@ -32,6 +32,14 @@ type runner struct {
 	shown func(sim.Event) // gets what processes show outside of the history; may be nil
 
 	checkTime time.Duration // for the check of a history, if it gets less than the whole time
+	firstRule bool          // the run ends at the first rule that breaks
+}
+
+// goesOn reports whether the run goes on after a rule beyond the course has broken, to decide the
+// course's test. A case does not depend on the environment.
+func (r *runner) goesOn() bool {
+	return r.sc.Course && r.suite.Foreign && !r.firstRule &&
+		(r.plan != nil || os.Getenv("LAB_FIRST_RULE") == "")
 }
 
 // putsOff reports whether a run has to be repeated with the whole time for its check.
@@ -159,6 +167,18 @@ func (r *runner) traceFailure(dir string, failed *result) (remark contract.Messa
 	if traced.checkTime = 0; failed.undecided() { // the whole time would only run out again
 		traced.checkTime = timing.firstCheck
 	}
+	// A broken rule may set off a storm of retries, whose trace would take minutes.
+	const storm = 100_000 // events
+	if first := firstBroken(failed.violation); failed.Events-first.Seq > storm {
+		traced.firstRule = true
+		again := traced.once(dir, nil)
+		if v := again.violation; v != nil && v.Check == first.Check && v.Seq == first.Seq {
+			addTraced(first, v)
+			failed.untraced = again.untraced
+			return remark
+		}
+		traced.firstRule = false
+	}
 	again := r.failing(failed.violation.Check, func() *result { return traced.once(dir, nil) })
 	failed.untraced = again.untraced
 	if again.Digest == failed.Digest {
@@ -218,7 +238,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Scenario: r.sc.Name, Seed: r.seed, Seeds: r.sc.Seeds, Limit: r.sc.Limit,
 		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: sc.Play, Sink: sink, Shown: r.shown,
-		Stalls: r.sc.Stalls, Course: r.sc.Course && r.suite.Foreign,
+		Stalls: r.sc.Stalls, Course: r.goesOn(),
 		Inspect: r.suite.inspectable(), Daemons: r.suite.Since(2026), Kinds: r.suite.Kinds,
 		Unwritten: slices.Concat(unwritten, r.without), CheckTime: r.checkTime,
 	}

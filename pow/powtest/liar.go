@@ -23,14 +23,11 @@ type lie struct {
 
 // believed describes a node that has believed the lie. proof is a sentence that shows it.
 func (l *lie) believed(node string, proof contract.Message) sim.Breach {
-	return sim.Breach{Check: l.Check, Paper: l.Paper, Server: node, Method: tellMethod,
-		Fields: chainFields, What: contract.Say("%s believed a lie: %s. %s", node, l.what, proof)}
+	return sim.Breach{Check: l.Check, Paper: l.Paper, Server: node,
+		What: contract.Say("%s believed a lie: %s. %s", node, l.what, proof)}
 }
 
 const tellMethod = "Node.Tell"
-
-// chainFields matches the usual names of a node's chain, so that a report quotes where it changed.
-var chainFields = []*regexp.Regexp{regexp.MustCompile(`(?i)chain|tip|blocks`)}
 
 // The accounts in the liar's blocks.
 const (
@@ -160,7 +157,7 @@ func (l *liar) accepts(chain []wire.Block, what contract.Message) {
 			sender = contract.Say("its peer %s", l.name)
 		}
 		l.Breach(sim.Breach{Check: "a valid chain with more work is accepted", Paper: "§5",
-			Server: l.names[0], Method: tellMethod,
+			Server: l.names[0],
 			Fields: []*regexp.Regexp{}, // none has changed: quote only the handler's decisions
 			What: contract.Say(
 				"%s did not change to %s within %v. The test sent that chain in the name of %s; "+

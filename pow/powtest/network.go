@@ -83,6 +83,7 @@ func newNetwork(w *sim.World, im implementation, s setup) *network {
 	if s.NoNodes {
 		return &network{World: w}
 	}
+	w.DeclareActs(acts)
 	if s.Nodes == 0 {
 		s.Nodes = 4
 	}

@@ -40,6 +40,7 @@
 package powtest
 
 import (
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -159,4 +160,16 @@ var kinds = sim.Kinds{
 		"orphaned payments are bounded"},
 	contract.Setup: {"the network was split", "the scenario's own blocks are valid",
 		"the scenario's own ledger opens"},
+}
+
+// acts says what the checks judge. For most, that is the last change of a node's chain.
+var acts = map[string]sim.Act{
+	"": {Fields: []*regexp.Regexp{regexp.MustCompile(`(?i)chain|tip|blocks`)}},
+	"an honest payment confirms": {
+		Fields: []*regexp.Regexp{regexp.MustCompile(`(?i)pool|pending`)}},
+
+	"a miner keeps to its hash rate":              {},
+	"a draft follows from the chain and the pool": {Func: "Draft"},
+	"confirmations follow from the chain":         {Func: "Confirmations"},
+	"balances follow from the chain":              {Func: "Balance"},
 }

@@ -95,7 +95,7 @@ func (l *liar) mustTake(i int, t wire.Tx) {
 func (l *liar) confirms(i int, t wire.Tx, how contract.Message) {
 	if !l.confirmedAt(i, t, 1) {
 		l.Breach(sim.Breach{Check: "an honest payment confirms", Paper: "§5", Server: l.names[i],
-			Method: tellMethod, What: contract.Say("%s has not confirmed a valid payment within "+
+			What: contract.Say("%s has not confirmed a valid payment within "+
 				"%v. %s", l.names[i], l.settleBound(), how)})
 		l.FailNow()
 	}

@@ -81,7 +81,8 @@ func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
 		if breach, ok := n.believesLighter(i, answers[k]); ok {
 			n.Breach(breach)
 		} else if check, paper, text := n.examine(i, processes[k], answers[k]); check != "" {
-			n.Violate(check, paper, "%s: %s", n.names[i], text)
+			n.Breach(sim.Breach{Check: check, Paper: paper, Course: true, Server: n.names[i],
+				What: contract.Say("%s: %s", n.names[i], text)})
 		}
 	}
 	return chains

@@ -8,7 +8,6 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
-	"6.824/raft/internal/rules"
 )
 
 // restarts returns the scenarios that crash a server just when the cluster depends on its promise.
@@ -138,7 +137,7 @@ func (c *Cluster) expectOwnVote(b *ballot, server, term int) {
 func (c *Cluster) votedTwice(b *ballot, voter int, what contract.Message) {
 	const check = "one vote per term"
 	c.Breach(sim.Breach{Check: check, Paper: "Raft extended, §5.2 and Figure 2", What: what,
-		Course: true, Server: c.Servers[voter], Method: b.method, Fields: rules.FieldsOf(check)})
+		Course: true, Server: c.Servers[voter], Method: b.method})
 	runtime.Goexit()
 }
 

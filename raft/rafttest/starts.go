@@ -1,5 +1,7 @@
 package rafttest
 
+import "6.824/labrpc/labtest/contract"
+
 // starts holds, by term, the server whose Start has accepted commands and the indices that it
 // returned.
 type starts map[int]*promises
@@ -14,8 +16,11 @@ type promises struct {
 func (c *Cluster) sawStart(i, index, term int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	violate := func(check, paper, format string, args ...any) {
+		c.breach(violation{Check: check, Paper: paper, What: contract.Say(format, args...)}, false)
+	}
 	if index < 1 || term < c.firstTerm() {
-		c.ViolateBeyond("Start", "the course's Start",
+		violate("Start", "the course's Start",
 			"%s accepted a command at index %d in term %d. Both count from 1.", c.Servers[i],
 			index, term)
 		return
@@ -26,12 +31,12 @@ func (c *Cluster) sawStart(i, index, term int) {
 		c.starts[term] = p
 	}
 	if p.server != i {
-		c.ViolateBeyond("Election Safety", "Raft extended, Figure 3",
+		violate("Election Safety", "Raft extended, Figure 3",
 			"%s accepted a command as the leader of term %d, and so did %s.", c.Servers[i], term,
 			c.Servers[p.server])
 	}
 	if p.indices[index] {
-		c.ViolateBeyond("Start", "the course's Start",
+		violate("Start", "the course's Start",
 			"%s returned index %d for two commands in term %d. It must reject commands when it "+
 				"no longer leads, or while it transfers its leadership.",
 			c.Servers[i], index, term)

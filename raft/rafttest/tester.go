@@ -10,7 +10,6 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
-	"6.824/raft/internal/rules"
 	"6.824/raft/rafttest/adapt"
 )
 
@@ -265,7 +264,7 @@ func (c *Cluster) overlook(v violation) {
 // message. ofCourse says that the course's tests make this check.
 func (c *Cluster) breach(v violation, ofCourse bool) {
 	c.Breach(sim.Breach{Check: v.Check, Paper: v.Paper, What: v.What, Course: ofCourse,
-		Server: c.serverIn(v.What), Fields: rules.FieldsOf(v.Check)})
+		Server: c.serverIn(v.What)})
 }
 
 // serverIn returns the first argument of a message that is a server, "" if there is none.

@@ -23,11 +23,11 @@ type Breach struct {
 
 	Course bool // the course's tests make this check, too
 
-	Server string // the machine
-	Method string // the RPC that the server was handling, such as "Raft.RequestVote"; or ""
-	// Fields match the names of the fields that the rule is about, or of the functions that save
-	// them. The report quotes the server's last assignment or call for each.
-	Fields []*regexp.Regexp
+	Server string           // the machine
+	Method string           // the RPC that the server was handling, or ""
+	Fields []*regexp.Regexp // as in [Act], whose Fields they replace
+	// Sent is an event of the request that the server has sent, if that breaks the rule.
+	Sent *labrpc.Event
 
 	// Code has the lines to quote, if the suite knows them itself.
 	Code string
@@ -55,6 +55,48 @@ func (w *World) Breach(b Breach) {
 	w.breached(b, w.course && !b.Course)
 }
 
+// An Act says what a check judges. A report quotes the line that did it, the conditions on the way
+// there, and the last writes to what those lines read. If the check is about progress, the act is
+// the one that is overdue.
+//
+// A check without an act judges what its goroutine has just got from the code under test: a reply,
+// or the result of a function.
+type Act struct {
+	Func    string // a return from the function of this name
+	Channel bool   // a send on a channel from which the suite receives
+	Request bool   // the sending of the request that has lately been sent most
+	// Fields match the names of the fields that the check is about, or of functions that must be
+	// called, the most important first. The report quotes the last write or call for each.
+	Fields []*regexp.Regexp
+}
+
+// DeclareActs gives checks their acts, by name. The name "" stands for all other checks.
+func (w *World) DeclareActs(acts map[string]Act) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.acts = append(w.acts, acts)
+}
+
+// actOf returns the act of a check. w.mu is held, or the run is over.
+func (w *World) actOf(check string) Act {
+	for _, name := range []string{check, ""} {
+		for _, acts := range w.acts {
+			if act, ok := acts[name]; ok {
+				return act
+			}
+		}
+	}
+	return Act{}
+}
+
+// DeclareRoutine says which calls a healthy system repeats for ever, such as heartbeats. A report
+// on a lack of progress does not quote them. is must not call the world's methods.
+func (w *World) DeclareRoutine(is func(request, reply *labrpc.Event) bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.routine = append(w.routine, is)
+}
+
 // mark returns the present moment of the run's journal, as the calling goroutine sees it.
 func (w *World) mark() (m stalls.Mark) {
 	if w.director != nil && w.Traced() {
@@ -66,8 +108,8 @@ func (w *World) mark() (m stalls.Mark) {
 // unquoted are the checks about which the last steps of the code say nothing.
 var unquoted = []string{NoDeadlock, TimeGoesOn, NothingLeft}
 
-// quote adds to a violation the lines behind it at a moment, if any are known, and the node at
-// fault if they show it. b has what else is known about it. w.mu is held, or the run is over.
+// quote adds to a violation the lines behind it at a moment, if any are known. b has what else
+// is known about it. w.mu is held, or the run is over.
 func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 	c, kind, panicked := &v.Failure, w.kindOf(v.Check), v.Check == NoPanic
 	c.Code = b.Quotes
@@ -77,8 +119,11 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 	}
 	steps, task := w.director.Steps(m)
 	f := quote.Failure{Kind: kind, At: v.At, Task: task, Panic: panicked, Known: b.Quotes,
-		Server: b.Server, Method: b.Method, Fields: b.Fields, OnlyWaits: w.quotesWaits,
-		Unhandled: v.Check == handled}
+		Server: b.Server, Method: b.Method, Sent: b.Sent, Act: quote.Act(w.actOf(v.Check)),
+		Routine: w.routine, OnlyWaits: w.quotesWaits}
+	if b.Fields != nil {
+		f.Fields = b.Fields
+	}
 	if len(v.Blamed) > 0 && v.Blamed[0].Answered {
 		f.Blamed = v.Blamed[0].Return.At
 	}
@@ -87,10 +132,7 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 			f.Reporter = e.machine()
 		}
 	}
-	var culprit string
-	if c.Code, culprit = quote.Lines(steps, f); culprit != "" && c.Nodes == nil {
-		c.Nodes = []string{culprit}
-	}
+	c.Code = quote.Lines(steps, f)
 }
 
 // panicBreach describes a panic of the calling goroutine. stack was taken after it.

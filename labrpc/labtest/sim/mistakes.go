@@ -33,7 +33,7 @@ func (w *World) Mistaken(err error) {
 func (w *World) undeliverable(err error) {
 	b := Breach{Check: handled, What: contract.Say("%v", err)}
 	if c := (*labrpc.CallError)(nil); errors.As(err, &c) {
-		b.Server, b.Method = c.From, c.Method
+		b.Server, b.Sent = c.From, &labrpc.Event{From: c.From, Method: c.Method}
 	}
 	w.breached(b, false)
 }

@@ -94,9 +94,11 @@ type World struct {
 	verdicts []func() *Violation
 	mistakes []contract.Message // see Violation
 
-	blamed      []*linear.Operation // for the next violation: see Blame
-	quotesWaits bool                // see QuoteOnlyWaits
-	kinds       []Kinds             // see Declare
+	blamed      []*linear.Operation                       // for the next violation: see Blame
+	acts        []map[string]Act                          // see DeclareActs
+	routine     []func(request, reply *labrpc.Event) bool // see DeclareRoutine
+	quotesWaits bool                                      // see QuoteOnlyWaits
+	kinds       []Kinds                                   // see Declare
 
 	postponed *Violation // the first of ViolateBeyond that did not end the run
 

@@ -47,3 +47,13 @@ func (f Frame) InDependency() bool {
 	return slices.Contains(standard, top) || cached.MatchString(f.Place) ||
 		strings.Contains(f.Place, "/vendor/"+first+"/")
 }
+
+// closure matches what the runtime appends to the name of a function for its closures and
+// instances.
+var closure = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+|-range\d+|\[\.\.\.\])+$`)
+
+// Name returns the name of the declared function or method that a frame is in.
+func (f Frame) Name() string {
+	name := closure.ReplaceAllString(f.Function, "")
+	return name[strings.LastIndexByte(name, '.')+1:]
+}

@@ -10,11 +10,11 @@ import (
 // The rules for leaders.
 var (
 	ownLog = rule{"a leader sends its own log", "Raft extended, Figure 3 and §5.3",
-		fields(termField, logField)}
+		fields(logField, termField)}
 	completeness = rule{"Leader Completeness", "Raft extended, Figure 3 and §5.4",
 		fields(roleField, logField)}
 	commitByMajority = rule{"a majority has what is committed", "Raft extended, §5.3",
-		fields(matchField, commitField)}
+		fields(commitField, matchField)}
 	commitByOwnTerm = rule{"leaders commit by their own term's entries",
 		"Raft extended, §5.4.2 and Figure 8", fields(commitField)}
 )
@@ -74,8 +74,8 @@ func (m *Monitor) sentAsLeader(s *server, r *request) {
 	case l.leader != s:
 		m.elected(s, r) // its report is more precise if this server was never elected
 		m.broke(s, oneLeader, trace.KindSent, "",
-			"%s sends %s of term %d, and so has %s. At most one of "+
-				"them leads that term.", s, r.method, r.term, l.leader)
+			"%s sends %s of term %d, and so has %s. At most one of them leads that term.",
+			s, r.method, r.term, l.leader)
 	}
 	if m.unread[entries] {
 		return
@@ -137,9 +137,8 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 			m.tree[run.term] = before
 		case i > 0 && before != known:
 			m.broke(s, ownLog, trace.KindSent, "",
-				"%s sends a log in which the entries of term %d "+
-					"follow %v. In an earlier request they followed %v.", s, run.term, before,
-				known)
+				"%s sends a log in which the entries of term %d follow %v. "+
+					"In an earlier request they followed %v.", s, run.term, before, known)
 		}
 		before = run
 	}

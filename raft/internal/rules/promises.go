@@ -13,7 +13,7 @@ import (
 // they are not committed.
 var (
 	storedFirst = rule{"an entry is stored before it is acknowledged",
-		"Raft extended, Figure 2 and §5.3", fields(logField, successField, saveCall)}
+		"Raft extended, Figure 2 and §5.3", fields(logField, saveCall)}
 	staysStored = rule{"an acknowledged entry stays stored",
 		"Raft extended, §5.3, §7 and Figures 2 and 13", fields(logField, saveCall)}
 	suffixFits = rule{"a snapshot replaces what conflicts with it",

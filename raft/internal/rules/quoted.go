@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest/names"
 )
 
@@ -17,8 +19,6 @@ var (
 	appliedField = inSource(names.LastApplied)
 	baseField    = inSource(names.SnapshotIndex)
 	matchField   = inSource(names.MatchIndex)
-	answerField  = inSource(names.Answer)
-	successField = inSource(names.Success)
 	saveCall     = regexp.MustCompile(`(?i)^(persist($|[^e]|e[^r])|save)`) // not persister
 )
 
@@ -34,20 +34,49 @@ func inSource(p *names.Pattern) *regexp.Regexp {
 
 func fields(all ...*regexp.Regexp) []*regexp.Regexp { return all }
 
-// FieldsOf returns the fields whose last writes a report quotes for a check of the Raft suite.
-// It returns nil if the check is about no fields in particular.
-func FieldsOf(check string) []*regexp.Regexp {
-	switch check {
-	case "Election Safety":
-		return fields(termField, roleField)
-	case oneVote.check:
-		return oneVote.fields
-	case "terms never fall":
-		return fields(termField)
-	case "State Machine Safety":
-		return fields(logField, baseField, commitField)
-	case "entries are applied in order", "a snapshot does not take the service back":
-		return fields(commitField, appliedField)
+// acts has the acts of the checks that the suites of Raft and of its services make themselves.
+var acts = map[string]sim.Act{
+	"Start":            {Func: "Start"},
+	"Election Safety":  {Fields: fields(roleField, termField)},
+	oneVote.check:      {Fields: oneVote.fields},
+	"terms never fall": {Fields: fields(termField)},
+
+	"no election without need": {Fields: append(fields(termField), TimerFields...)},
+	"State Machine Safety":     {Channel: true, Fields: fields(logField, commitField)},
+
+	"entries are applied in order":              {Channel: true, Fields: fields(appliedField)},
+	"a snapshot does not take the service back": {Channel: true, Fields: fields(appliedField)},
+	"snapshots come back as they were taken":    {Channel: true},
+
+	"a leader is elected":                          {Fields: fields(roleField, termField)},
+	"servers agree on the term":                    {Fields: fields(termField)},
+	"agreement":                                    {Fields: fields(commitField)},
+	"followers commit what a leader has committed": {Fields: fields(commitField)},
+	"every accepted command is committed":          {Fields: fields(commitField)},
+
+	"calls for an election":                    {Request: true},
+	"calls while idle":                         {Request: true},
+	"calls for agreement":                      {Request: true},
+	"each command is sent to each server once": {Request: true},
+	"a slow service delays no other server":    {Channel: true},
+
+	"the log is compacted":                {Fields: fields(baseField)},
+	"snapshots keep the Raft state small": {Fields: fields(regexp.MustCompile(`^Snapshot$`))},
+}
+
+// Declare tells a world what the reports on Raft quote.
+func Declare(w *sim.World) {
+	w.DeclareActs(acts)
+	w.DeclareRoutine(isRoutine)
+}
+
+// isRoutine reports whether a call is a heartbeat that was not refused, or one of Raft that the
+// rules can't read.
+func isRoutine(request, reply *labrpc.Event) bool {
+	if !isRaft(request.Method) {
+		return false
 	}
-	return nil
+	r := readRequest(request.Method, request.Body())
+	return r.kind == otherRPC ||
+		r.kind == appendEntries && len(r.runs) == 0 && !readReply(r.kind, reply.Body()).no
 }

@@ -149,7 +149,7 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 		// the scenario has made up.
 		l := m.leaders[r.term]
 		if !r.checked && (!replayed || r.kind == appendEntries && l != nil && l.leader == from) {
-			m.sent(from, r)
+			m.sent(from, r, e)
 		}
 		c := &call{request: r, id: id, from: from, to: to, promisedTerm: to.promisedTerm,
 			repliedTerm: to.repliedTerm, mustKeep: to.mustKeep, writes: to.writes}
@@ -160,7 +160,7 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 			m.open[id] = c
 		}
 	case !replayed:
-		m.sent(from, r)
+		m.sent(from, r, e)
 	}
 }
 
@@ -182,7 +182,7 @@ func (m *Monitor) sender(name string) (s *server, replayed bool) {
 // leaders keep sending their whole log to servers that are cut off.
 const largeRequest = 256
 
-func (m *Monitor) sent(from *server, r *request) {
+func (m *Monitor) sent(from *server, r *request, e *labrpc.Event) {
 	r.checked = true
 	for _, p := range r.unread {
 		m.cannotRead(p)
@@ -194,7 +194,11 @@ func (m *Monitor) sent(from *server, r *request) {
 	case requestVote:
 		m.sentVoteRequest(from, r)
 	case appendEntries, installSnapshot:
+		earlier := m.pending
 		m.sentAsLeader(from, r)
+		if b := m.pending; b != earlier && b.isInRequest() {
+			b.Sent = new(*e)
+		}
 	}
 }
 
@@ -270,6 +274,13 @@ type breach struct {
 	sim.Breach
 	event   string            // the kind of event at which to report it; "" means any
 	explain func(*sim.Breach) // adds details at the end of the step; may be nil
+}
+
+// isInRequest reports whether it is wrong to send the request that shows a breach. Otherwise the
+// request only reveals an earlier act, such as a write to commitIndex.
+func (b *breach) isInRequest() bool {
+	return b.Check == ownLog.check || b.Check == oneLeader.check ||
+		b.Finding == "led-without-an-election"
 }
 
 // broke records that a server has broken a rule. Only the run's first breach is reported. event is

@@ -9,21 +9,21 @@ import (
 // The rules for elections.
 var (
 	oneVote = rule{"one vote per term", "Raft extended, §5.2 and Figure 2",
-		fields(voteField, answerField)}
+		fields(voteField)}
 	voteIsSaved = rule{"a vote is on disk before it is granted", "Raft extended, Figure 2",
-		fields(voteField, answerField, saveCall)}
+		fields(voteField, saveCall)}
 	oldTermsAreRefused = rule{"requests of earlier terms are refused",
-		"Raft extended, §5.1 and Figure 2", fields(termField, answerField)}
+		"Raft extended, §5.1 and Figure 2", fields(termField)}
 	voteNeedsALog = rule{"only a complete log is elected", "Raft extended, §5.4.1",
-		fields(voteField, answerField)}
+		fields(voteField)}
 	oneLeader = rule{"only the leader sends AppendEntries", "Raft extended, Figure 2 and §5.2",
-		fields(termField, roleField)}
+		fields(roleField, termField)}
 	// A snapshot has only committed entries, so this one is about progress: the receiver takes the
 	// sender for its leader.
 	leaderInstalls = rule{"only the leader sends InstallSnapshot",
-		"Raft extended, §7 and Figure 13", fields(termField, roleField)}
+		"Raft extended, §7 and Figure 13", fields(roleField, termField)}
 	electedByMajority = rule{"elected by a majority", "Raft extended, §5.2",
-		fields(termField, roleField)}
+		fields(roleField, termField)}
 )
 
 // elections holds what the monitor knows about the elections of a cluster.

@@ -1,9 +1,10 @@
 package bubble
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/traceback"
 )
 
 // A Line is a place in the code under test.
@@ -30,14 +31,9 @@ const (
 	Holds      // that mutex, while it waits
 )
 
-// closure matches what the runtime appends to the name of a function for its closures and
-// instances.
-var closure = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+|-range\d+|\[\.\.\.\])+$`)
-
 func (f *frame) toLine() Line {
-	name := closure.ReplaceAllString(f.function, "")
 	return Line{Path: f.at[:max(0, strings.LastIndexByte(f.at, ':'))], Number: f.line(),
-		Func: name[strings.LastIndexByte(name, '.')+1:]}
+		Func: traceback.Frame{Function: f.function}.Name()}
 }
 
 // PanicLines returns the calls of the code under test in a traceback that was taken after a panic,

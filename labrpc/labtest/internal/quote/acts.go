@@ -1,55 +1,256 @@
 package quote
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// sent quotes the lines that may have sent an unhandled message: those that name its method, or
-// else those that compute one.
-func sent(steps []stalls.Step, f Failure) []contract.Quote {
-	q := &quoter{journal: &journal{steps: steps}, Failure: f}
-	sends := map[string][]step{}
-	for i := range slices.Backward(steps) {
-		if s := q.at(i); !s.none() && s.Kind == stalls.Send && s.node() == f.Server &&
-			!slices.ContainsFunc(sends[s.What], s.sameLine) {
-			sends[s.What] = append(sends[s.What], s)
-		}
-	}
-	lines, heading := sends[f.Method], contract.Say("%s sent the message", f.Server)
-	if len(lines) != 1 {
-		heading = contract.Say("%s may have sent the message here", f.Server)
-	}
-	if lines == nil {
-		lines = sends[""]
-	}
-	q.add(heading, lines...)
-	return q.quotes
+// An act is something that the code has done. Without a step, it is none.
+type act struct {
+	step
+	heading contract.Message
+	leads   []lead // more steps that belong to it
+	end     step   // with which it was done, if that is a later one
 }
 
-// reported quotes how a server without Raft has just reached a state that breaks an invariant, and
-// the last writes to the fields on which it has decided. It reports whether there is such a step.
-func (q *quoter) reported() bool {
-	last := q.lastOf(q.Reporter)
-	if last.none() || last.At != q.At || q.onRaft || raftPackage.MatchString(last.Package) {
-		return false
+// acts returns what the check has judged, the most telling first.
+func (q *quoter) acts() []act {
+	switch {
+	case q.Sent != nil:
+		return []act{q.withFields(q.sent(q.Sent))}
+	case q.Method != "" && q.Blamed == 0:
+		last := new(call)
+		for _, c := range q.calls {
+			if c.To == q.Server && c.Method == q.Method &&
+				max(c.delivered, c.replied) > max(last.delivered, last.replied) {
+				last = c
+			}
+		}
+		return []act{q.withFields(q.handled(last))}
+	case q.Kind == contract.Liveness:
+		return q.standstill()
+	case q.Func != "":
+		return []act{q.withFields(q.returned(q.last(func(s step) bool {
+			return s.Func == q.Func && s.returns() && q.concerns(s)
+		})))}
+	case q.Channel:
+		a := q.withFields(q.delivered())
+		if c := q.lastCall(func(c *call) bool { return c.To == a.node() }); c != nil &&
+			c.handler.At == a.At {
+			return []act{a, q.sent(c.Event)}
+		}
+		return []act{a}
+	case q.Fields != nil && q.Kind == contract.Space:
+		return q.overdue()
+	case q.Fields != nil:
+		return []act{q.withFields(act{})}
+	case q.Request:
+		return []act{q.busiest()}
+	case q.Kind != contract.Safety:
+		return nil
 	}
-	from := q.began(last.index)
-	w := q.last(from, q.end(), func(s step) bool {
-		return s.Owner == last.Owner && s.writes() && !isBookkeeping(s.What)
-	})
-	decisions := q.mostTelling(q.decisions(last, from, q.end()))
-	if decisions == nil {
-		decisions = []step{q.guard(w)}
-	}
-	q.add(contract.Say("%s has just run", q.Reporter), append(decisions, w.or(last))...)
-	for _, d := range slices.DeleteFunc(decisions, step.none) {
-		for field := range strings.FieldsSeq(d.What) {
-			q.wrote(q.written(d.Owner, field, from))
+	return q.result()
+}
+
+// concerns reports whether a step is of the node that the check names, or else of any.
+func (q *quoter) concerns(s step) bool { return q.Server == "" || s.node() == q.Server }
+
+// lastCall returns the last call that fits, or nil.
+func (j *journal) lastCall(fits func(*call) bool) *call {
+	for _, c := range slices.Backward(j.calls) {
+		if fits(c) {
+			return c
 		}
 	}
-	return true
+	return nil
+}
+
+// result returns what a check without an act has judged: the reply and the return that its
+// goroutine has just got, or else what a node has just done.
+func (q *quoter) result() []act {
+	reply := func(at time.Duration) *call {
+		return q.lastCall(func(c *call) bool {
+			return c.returned > 0 && q.steps[c.returned].At == at &&
+				(fault.IsClient(c.From) || q.Task != 0 && c.caller.Task == q.Task)
+		})
+	}
+	blamed, now := reply(q.Blamed), reply(q.At)
+	c, at := now, q.At
+	if blamed != nil {
+		c, at = blamed, q.Blamed
+	}
+	returned := q.returned(q.last(func(s step) bool {
+		return s.At == at && (s.Task == q.Task || c != nil && s.Owner == c.caller.Owner) &&
+			(at == q.At || s.returns())
+	}))
+	handled := q.handled(c)
+	switch node := cmp.Or(q.Server, q.Reporter); {
+	case fault.IsClient(q.Server), handled.none() && !returned.none():
+		return []act{returned, handled}
+	case !handled.none() && (q.resent(c) || !fault.IsClient(c.From)):
+		return []act{handled, returned}
+	case !handled.none():
+		return []act{handled}
+	case node != "":
+		return []act{q.ran(func(s step) bool { return s.At == q.At && s.node() == node })}
+	}
+	return nil
+}
+
+// resent reports whether a server may have worked on an earlier copy of a request: it has lost the
+// reply, or has taken time for it. Only the client knows of both attempts.
+func (q *quoter) resent(c *call) bool {
+	return slices.ContainsFunc(q.calls, func(o *call) bool {
+		return o.delivered < c.delivered && o.From == c.From && o.Sum == c.Sum &&
+			(o.returned == 0 || q.steps[o.replied].At > q.steps[o.delivered].At)
+	})
+}
+
+// ran returns the last write among some steps of one instant, or else the last of those steps.
+func (q *quoter) ran(among func(step) bool) (a act) {
+	last := q.last(among)
+	if last.none() {
+		return a
+	}
+	for s := range q.between(q.instant(last.index)) {
+		if among(s) && s.writes() && len(a.leads) < farthest {
+			a.step = cmp.Or(a.step, s)
+			a.leads = append(a.leads, lead{step: s, far: toField + len(a.leads)})
+		}
+	}
+	a.step, a.heading = cmp.Or(a.step, last), contract.Say("%s ran", last.node())
+	return a
+}
+
+// ofMoment returns what a node has done in one instant. The package that takes a message comes
+// before the service on top of it.
+func (q *quoter) ofMoment(m contract.Moment) (a act) {
+	c := q.lastCall(func(c *call) bool {
+		return c.To == m.Node && c.replied > 0 && q.steps[c.replied].At == m.At &&
+			(m.Raft || !sameGroup(c))
+	})
+	then := func(s step) bool { return s.At == m.At && s.node() == m.Node && !s.Boot }
+	if last := q.last(then); c != nil {
+		a = q.handled(c)
+	} else if !last.none() {
+		for s := range q.between(q.instant(last.index)) {
+			if m.Raft && then(s) {
+				last = s
+			}
+		}
+		a = q.ran(func(s step) bool { return then(s) && s.Package == last.Package })
+	}
+	a.heading = contract.Say("%s ran this in the step that \"seen\" describes", m.Node)
+	return a
+}
+
+// sent returns the sending of a request, which is the last of its method if it has no number.
+func (q *quoter) sent(e *labrpc.Event) act {
+	to := q.end()
+	for ; to > 0; to-- {
+		if m := q.steps[to-1].Message; m != nil && m.Kind == labrpc.Sent && m.From == e.From &&
+			m.Method == e.Method && (e.N == 0 || m.To == e.To && m.N == e.N) {
+			break
+		}
+	}
+	if to == 0 {
+		return act{}
+	}
+	from, _ := q.instant(to - 1)
+	var end step
+	var lines []step // at which the method is computed
+	for s := range q.between(from, to) {
+		if s.Kind != stalls.Send || s.node() != e.From || s.What != "" && s.What != e.Method {
+			continue
+		}
+		named := s.What != ""
+		end = s
+		if s.Helper { // the caller has built the request
+			s = cmp.Or(q.callSite(q.entry(s)), s)
+		}
+		if named || strings.Contains(s.Code, short(e.Method)+`"`) {
+			lines = []step{s}
+			break
+		} else if !slices.ContainsFunc(lines, s.sameLine) {
+			lines = append(lines, s)
+		}
+	}
+	if len(lines) != 1 {
+		return act{}
+	}
+	return act{step: lines[0], end: end,
+		heading: contract.Say("%s sent %s", e.From, short(e.Method))}
+}
+
+// handled returns how a server has dealt with a request: what it has put into the reply, and what
+// it has written. c may be nil.
+func (q *quoter) handled(c *call) (a act) {
+	if c == nil || c.handler.none() {
+		return a
+	}
+	from, to := q.instant(cmp.Or(c.replied, c.delivered))
+	to = cmp.Or(c.replied, to)
+	near := func(s step) bool {
+		return s.Owner == c.handler.Owner && s.index >= from && s.Package == c.handler.Package
+	}
+	own := func(s step) bool { return s.Task == c.handler.Task && s.Package == c.handler.Package }
+	last := first(q.between(c.delivered, to), own)
+	fills := func(s step) bool { return s.Kind == stalls.Fill }
+	if first(q.since(last), fills).none() { // it may leave the work to another goroutine
+		own = near
+	}
+	var filled, wrote, decided step
+	for s := range q.between(c.delivered, to) {
+		switch {
+		case !own(s) || slices.ContainsFunc(a.leads, func(l lead) bool { return l.Note == s.Note }):
+		case fills(s):
+			filled, a.leads = cmp.Or(filled, s), append(a.leads, lead{step: s, far: toLocal})
+		case s.writes() && q.Fields == nil:
+			wrote, a.leads = cmp.Or(wrote, s), append(a.leads, lead{step: s, far: toSetting})
+		case s.tests() && !s.Helper && decided.none():
+			decided, a.leads = s, append(a.leads, lead{step: s, far: toGuard})
+		}
+	}
+	a.step, a.end = cmp.Or(filled, wrote, decided, last), last
+	a.heading = contract.Say("%s handled %s of %s", c.To, short(c.Method), c.From)
+	return a
+}
+
+// returned returns how the code has come back to the suite, given the last step that it took.
+func (q *quoter) returned(last step) act {
+	if last.none() {
+		return act{}
+	}
+	a := act{step: last, heading: contract.Say("%s ran", last.node())}
+	// Its function may have computed the result of another. A return with a call may not be over.
+	for s := last; !s.none() && s.returns() && (last.Calls == "" || q.Func != ""); {
+		site := q.callSite(q.entry(s))
+		if site.none() || s.Func == q.Func {
+			a.heading = contract.Say("%s returned from %s", s.node(), s.Func)
+			break
+		}
+		s = site
+	}
+	return a
+}
+
+// delivered returns a server's last send on a channel from which the code does not receive.
+func (q *quoter) delivered() act {
+	inner := map[int32]bool{}
+	for s := range q.between(0, q.end()) {
+		if s.Channel != 0 && !s.offers() {
+			inner[s.Channel] = true
+		}
+	}
+	s := q.last(func(s step) bool {
+		return s.offers() && s.Kind == stalls.Wait && !inner[s.Channel] && q.concerns(s)
+	})
+	return act{step: s, heading: contract.Say("%s sent on a channel", s.node())}
 }

@@ -1,21 +1,19 @@
 // Package quote picks the few lines of the code under test that a report shows, from the journal
-// of a traced run. It picks lines that decided or wrote something on the way to the failure, and
-// says which node ran them. They lead to the mistake, which need not be among them.
-//
-// A server has broken a rule (breach.go), a client has got a wrong answer (answer.go), something
-// has not happened (progress.go and waits.go), or a traceback has the lines (traceback.go).
-// A lock, a sharded store and a protocol without Raft have rules of their own (lock.go, shards.go,
-// peers.go), and so have an unhandled message and a reported state (acts.go). On request, it
-// quotes any one moment of a node (moment.go).
+// of a traced run. It knows no lab, and has one rule. A check names an act (acts.go). The report
+// quotes the line that did it, the conditions on the way there, and the last writes to what those
+// lines read (slice.go). If something has not happened, the act is a wait (waits.go) or a call that
+// repeats (progress.go).
 package quote
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
 )
@@ -28,51 +26,48 @@ type Failure struct {
 	Blamed    time.Duration // when the operation ended that it is about; 0 if that is unknown
 	Panic     bool
 	OnlyWaits bool // see sim.World.QuoteOnlyWaits
-	Unhandled bool // Server has sent a one-way message to Method, which no handler can take
 
 	Reporter string // the machine that has reported a state in that instant, if any
 
 	Known []contract.Quote // come first, and are not repeated
 
-	// These are as in sim.Breach, and may be empty.
+	// These are as in package sim, and may be empty.
 	Server, Method string
-	Fields         []*regexp.Regexp
+	Sent           *labrpc.Event
+	Act
+	Routine []func(request, reply *labrpc.Event) bool
 }
 
-// Lines returns the lines behind a failure under headings, the most telling first. culprit is the
-// node at fault, if they show it. steps end with the failure.
-func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote, culprit string) {
-	if Asked != nil {
-		return ofMoment(steps, *Asked), ""
-	}
-	if f.Unhandled {
-		return sent(steps, f), ""
-	}
-	q := &quoter{journal: newJournal(steps, f.Fields != nil || f.Panic), Failure: f,
-		quotes: slices.Clip(f.Known)}
-	if q.service && !f.Panic && !f.OnlyWaits && f.Kind != contract.Space {
-		q.controllers()
-	}
+// Act is sim.Act.
+type Act struct {
+	Func    string
+	Channel bool
+	Request bool
+	Fields  []*regexp.Regexp
+}
+
+// Asked is the moment of the flag -lab.quote, or nil. If it is set, reports quote that moment in
+// place of the failure. It is set before the tests begin.
+var Asked *contract.Moment
+
+// Lines returns the lines behind a failure. Each quote begins with an act, and goes back in time.
+// steps end with the failure.
+func Lines(steps []stalls.Step, f Failure) []contract.Quote {
+	q := &quoter{journal: newJournal(steps), Failure: f, quotes: slices.Clone(f.Known)}
 	switch {
+	case Asked != nil:
+		q.quotes, q.Failure = nil, Failure{At: Asked.At, Server: Asked.Node}
+		q.quote(q.ofMoment(*Asked), fewLines)
 	case f.Panic:
-		q.beforePanic()
+		q.panicked()
 	case f.OnlyWaits:
 		if f.Kind == contract.Liveness {
-			q.stuck()
+			q.quoteAll(q.waits())
 		}
-	case q.lock:
-		q.ofLock()
-	case fault.IsClient(f.Server) && q.clerk():
-	case f.Fields != nil:
-		q.breach(f.Server)
-	case f.Kind == contract.Space:
-		q.compaction()
-	case f.Kind == contract.Liveness, f.Kind == contract.Cost:
-		q.standstill()
 	default:
-		q.wrongResult()
+		q.quoteAll(q.acts())
 	}
-	return q.quotes, q.culprit
+	return q.quotes
 }
 
 // WithLocks adds the quote of goroutines that wait for a lock, and removes those that repeat one
@@ -89,32 +84,16 @@ func WithLocks(quotes []contract.Quote, locks contract.Quote, k contract.Kind) [
 	return append(quotes, locks)
 }
 
-// wrongResult quotes how a result came about that a check of safety has refused.
-func (q *quoter) wrongResult() {
-	switch answered, last := q.answered(), q.lastReturned(q.At); {
-	case answered != nil:
-		q.answer(answered)
-	case q.running():
-	case q.Reporter != "" && q.Blamed == 0 && q.reported():
-	case q.service && last != nil:
-		q.answer(last)
-	case q.delivered():
-	case q.Server != "" && q.lastOf(q.Server).At == q.At:
-		q.breach(q.Server)
-	default: // a suite need not declare its checks of liveness
-		q.standstill()
-	}
-}
-
-// mostLines is how many lines of code a report quotes at most.
-const mostLines = 6
+const (
+	mostLines = 7 // of code in a report
+	fewLines  = 3 // of those, for a second act
+)
 
 // A quoter collects the quotes of a report.
 type quoter struct {
 	*journal
 	Failure
-	quotes  []contract.Quote
-	culprit string
+	quotes []contract.Quote
 }
 
 // room returns how many more lines may be quoted.
@@ -132,59 +111,70 @@ func (q *quoter) has(s step) bool {
 		func(quote contract.Quote) bool { return stalls.Quotes(quote.Lines, s.Place) })
 }
 
-// add adds steps of one node under a heading. If there is no room for all, the first ones stay. It
-// leaves out those that can't be quoted, and lines that the report has already.
-func (q *quoter) add(heading contract.Message, steps ...step) {
-	var kept []step
-	for _, s := range steps {
-		if s.quotable() && !q.provided(s) && len(kept) < q.room() && !q.has(s) &&
-			!slices.ContainsFunc(kept, s.sameLine) {
-			kept = append(kept, s)
-		}
+// quoteAll quotes the first two acts that have a line.
+func (q *quoter) quoteAll(acts []act) {
+	acts = slices.DeleteFunc(acts, act.none)
+	if len(acts) > 1 {
+		q.quote(acts[0], q.room()-fewLines)
+		acts = acts[1:]
 	}
-	if len(kept) == 0 {
-		return
+	if len(acts) > 0 {
+		q.quote(acts[0], q.room())
 	}
-	slices.SortFunc(kept, func(a, b step) int { return a.index - b.index })
-	last := kept[len(kept)-1].At
-	if q.At-last > moment {
-		heading = contract.Say("%s, at %s", heading, trace.Stamp(last))
-	}
-	quote := contract.Quote{Node: kept[0].node(), Heading: contract.Say("%s:", heading)}
-	for i, s := range kept {
-		quote.Lines = append(quote.Lines,
-			s.line(i == 0 || kept[i-1].Func != s.Func, last-s.At > moment))
-	}
-	q.quotes = append(q.quotes, quote)
 }
 
-// wrote adds a write that is the last one to its field, with more steps that led to it.
-func (q *quoter) wrote(w step, more ...step) {
-	if !w.none() && !q.has(w) {
-		q.add(contract.Say("%s last changed %s", w.node(), w.What), append([]step{w}, more...)...)
+// quote adds an act with what has led to it, in at most so many lines.
+func (q *quoter) quote(a act, room int) {
+	if a.none() || room <= 0 || q.has(a.step) {
+		return
 	}
+	end := cmp.Or(a.end, a.step)
+	if q.At-end.At > moment {
+		a.heading = contract.Say("%s, at %s", a.heading, trace.Stamp(end.At))
+	}
+	own := []lead{{step: a.step}}
+	leads := slices.DeleteFunc(q.follow(slices.Concat(own, a.leads)),
+		func(l lead) bool { return l.sameLine(a.step) })
+	q.quotes = append(q.quotes, contract.Quote{Node: a.node(),
+		Heading: contract.Say("%s:", a.heading),
+		Lines:   q.lines(end, append(own, q.choose(leads, room-1)...))})
 }
 
 // moment is the time within which steps count as simultaneous for a reader.
 const moment = 10 * time.Millisecond
 
-// line returns the line of a step. Its remark has the value of a condition, and the function and
-// the time if they are asked for.
-func (s step) line(named, timed bool) contract.SourceLine {
-	l := contract.SourceLine{File: s.File, Line: s.Line, Func: s.Func, Code: s.Code}
-	var remarks []contract.Message
-	if s.tests() {
-		remarks = append(remarks, contract.Say("%t", s.True))
+// lines returns the lines of the leads to an act, with their remarks.
+func (q *quoter) lines(act step, leads []lead) (lines []contract.SourceLine) {
+	fn, at := "", act.At
+	for i, l := range leads {
+		var remarks []contract.Message
+		switch {
+		case !l.remark.IsZero():
+			remarks = append(remarks, l.remark)
+		case l.tests():
+			remarks = append(remarks, contract.Say("%t", l.True))
+		case l.Kind == stalls.Range:
+			remarks = append(remarks, contract.Say("a map has no order"))
+		case i == 0 || !l.writes():
+		case q.isLast(l.step, act):
+			remarks = append(remarks, contract.Say("last write to %s", l.What))
+		case leads[0].On == l.On && q.isLast(l.step, leads[0].step):
+			remarks = append(remarks, contract.Say("previous write to %s", l.What))
+		}
+		if l.Func != fn && !l.begins() {
+			remarks = append(remarks, contract.Say("in %s", l.Func))
+		}
+		if fn = l.Func; (at - l.At).Abs() > moment {
+			remarks, at = append(remarks, contract.Say("at %.3fs", l.At.Seconds())), l.At
+		}
+		lines = append(lines, contract.SourceLine{File: l.File, Line: l.Line, Func: l.Func,
+			Code: l.Code, Remark: contract.Join(", ", remarks...)})
 	}
-	if named && !s.Handler {
-		remarks = append(remarks, contract.Say("in %s", s.Func))
-	}
-	if timed {
-		remarks = append(remarks, contract.Say("at %s", trace.Stamp(s.At)))
-	}
-	if s.Origin != "" {
-		remarks = append(remarks, contract.Say("after %s", s.Origin))
-	}
-	l.Remark = contract.Join(", ", remarks...)
-	return l
+	return lines
+}
+
+// isLast reports whether a write is the last one to its field before a step.
+func (q *quoter) isLast(w, before step) bool {
+	key, _, _ := strings.Cut(w.On, " ")
+	return q.written(before.Owner, key, before.index) == w
 }

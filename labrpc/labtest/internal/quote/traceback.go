@@ -81,37 +81,21 @@ func subject(node string) contract.Message {
 	return contract.Verbatim(node)
 }
 
-// selector matches a field in a line of code.
-var selector = regexp.MustCompile(`\.(\w+)`)
-
-// beforePanic quotes what has led a goroutine to the line of its panic: where state was saved if
-// it was reading that back, and otherwise its last decision and the last writes to two fields of
-// the line.
-func (q *quoter) beforePanic() {
-	own := func(s step) bool { return s.Task == q.Task }
-	last := q.last(0, q.end(), func(s step) bool { return own(s) && s.quotable() && !s.decides() })
-	if !last.none() && calls(nil, decoding)(last) {
-		q.saved(last)
+// panicked adds to the lines of a traceback what they have read, and the way to them.
+func (q *quoter) panicked() {
+	last := q.last(func(s step) bool { return s.Task == q.Task })
+	if last.none() || len(q.Known) == 0 {
 		return
 	}
-	if len(q.Known) == 0 || len(q.Known[0].Lines) == 0 {
-		return
+	var leads []lead
+	for _, l := range q.Known[0].Lines {
+		leads = append(leads, lead{step: first(q.since(last), func(s step) bool {
+			return s.File == l.File && s.Func == l.Func && s.Line <= l.Line
+		})})
 	}
-	line := q.Known[0].Lines[0]
-	decision := q.last(0, q.end(), func(s step) bool {
-		return own(s) && s.decides() && s.Func == line.Func && s.At == q.At
-	})
-	q.add(contract.Say("%s had decided", decision.node()), decision)
-	var fields []string
-	for _, m := range selector.FindAllStringSubmatch(line.Code, -1) {
-		fields = append(fields, m[1])
-	}
-	if last = q.last(0, q.end(), own); !last.none() {
-		w := q.written(last.Owner, strings.Join(fields, " "), q.end())
-		q.wrote(w.or(q.source(decision, q.end())))
-		if !w.none() { // an index may be out of range because the list has shrunk
-			fields = slices.DeleteFunc(fields, func(field string) bool { return field == w.What })
-			q.wrote(q.written(last.Owner, strings.Join(fields, " "), q.end()))
-		}
-	}
+	known := q.quotes[0].Lines
+	above := lead{step: last} // stands for the line above the new ones
+	above.Note = &stalls.Note{Func: known[len(known)-1].Func}
+	more := q.lines(last, append([]lead{above}, q.choose(q.follow(leads), q.room())...))
+	q.quotes[0].Lines = slices.Concat(known, more[1:])
 }

@@ -11,22 +11,6 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-func (s *Store) Break(n int, _ *int) {
-	s.pass(4, "write", "code")
-	panic(s.code)
-}
-
-func TestPanicIsQuotedWithTheLastWriteToItsField(t *testing.T) {
-	f := failure(t, func(w *sim.World, _ code, _ func(int)) {
-		w.Dial("client/1", "a").Call("Store.Break", 1, new(int))
-	})
-	require.Equal(t, []string{"a"}, f.Nodes)
-	line := f.Code[0].Lines[0]
-	require.Equal(t, []string{"traceback_test.go", "Break", "panic(s.code)"},
-		[]string{line.File, line.Func, line.Code})
-	require.Contains(t, f.CodeIn(nil), "a last changed code:\n  a.go:4")
-}
-
 func TestPanicOfAnAssertionIsQuotedAtItsCaller(t *testing.T) {
 	quotes := quote.Panic("a", `goroutine 7 [running]:
 panic({0x1, 0x2})
@@ -57,30 +41,6 @@ func TestEndlessLoopIsQuoted(t *testing.T) {
 	require.Len(t, o.FrozenAt, 1, o.Frozen)
 	require.Equal(t, "spin", o.FrozenAt[0].Lines[0].Func)
 	require.Equal(t, "a spins here:", o.FrozenAt[0].Heading.String())
-}
-
-// A List is read at an index that it has kept for too long.
-type List struct {
-	code
-	items []int
-	next  int
-}
-
-func (l *List) Read(_ int, reply *int) {
-	l.pass(4, "write", "items")
-	l.pass(5, "write", "next")
-	*reply = l.items[l.next]
-}
-
-func TestPanicIsQuotedWithTheWritesToTheListAndItsIndex(t *testing.T) {
-	f := failure(t, func(w *sim.World, c code, _ func(int)) {
-		w.AddMachine("b", func(p *sim.Process) func() {
-			p.Serve(&List{code: c})
-			return nil
-		}).Start()
-		w.Dial("client/1", "b").Call("List.Read", 1, new(int))
-	})
-	require.Contains(t, outline(f), "b last changed next: 5 b last changed items: 4")
 }
 
 func TestPanicInADependencyIsQuotedAtItsCaller(t *testing.T) {

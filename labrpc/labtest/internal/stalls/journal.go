@@ -3,7 +3,6 @@ package stalls
 import (
 	"reflect"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 	"unsafe"
@@ -12,20 +11,32 @@ import (
 )
 
 // A Note is a line that a report may have to quote. Its Kind says what Place.What holds.
+//
+// Notes name variables by keys. N is a number that tells variables of one name apart:
+//
+//	term#N       a field of state, or a global variable
+//	persist#     a function, which a call "writes"
+//	args@N       a local variable
+//	args@N.Term  a part of that; an element has no name after the dot
+//	votes&N      a local variable that a closure changes, perhaps on another goroutine
 type Note struct {
 	Place
 	Package, Func string
 	Handler       bool // it is the first line of the RPC handler What, and has no Kind
 	Kind          Kind
 
-	Helper bool   // Func only computes a value in a few lines
-	Until  int    // the last line of the statement that a condition belongs to
-	Origin string // the assignment to the variable that is the whole condition, as ok may be
+	// Helper means that the line says little by itself. It only passes values on, or is a
+	// condition in a function that computes a value in a few lines.
+	Helper bool
+	Until  int    // the last line of the statement, or of the code that a condition decides on
+	Origin string // is not used
 
-	// These list names, with spaces between them.
-	Reads string // the fields of state from which a value comes that is written, saved or sent
-	Calls string // the functions of the package that have computed that value, or the condition
-	On    string // the condition variables or channels of a Wait or a Signal
+	// These are lists, with spaces between their items.
+	Reads string // the keys of what it reads
+	Calls string // the functions that it calls
+	// On has the keys of what the line writes, or of what may be written under a condition. For a
+	// Wait or a Signal, it has the names of the condition variables or channels.
+	On string
 }
 
 // A Kind is what a noted line does. Package instrument writes these values into the code.
@@ -33,52 +44,50 @@ type Kind string
 
 // The kinds of notes.
 const (
-	Condition Kind = "if"      // a branch; What lists the fields of state that it reads
-	Exit      Kind = "exit"    // a Condition whose body ends in a return
-	Verdict   Kind = "verdict" // returns the value of a condition; What is as for a Condition
-	Write     Kind = "write"   // assigns to the field What of some state
-	Local     Kind = "local"   // assigns to a part What of a variable that Func has made
-	Fill      Kind = "fill"    // assigns to the field What of a message
-	Call      Kind = "call"    // calls What, which saves state or reads it back
-	Enter     Kind = "enter"   // calls What, a function of the package that has effects
-	Return    Kind = "return"  // leaves an exported method with results
-	Range     Kind = "range"   // a loop over a map whose result may depend on the map's order
-	Signal    Kind = "signal"  // wakes a goroutine if one is waiting, and does not block
-	Wait      Kind = "wait"    // precedes What, at which the goroutine may block
-	Resume    Kind = "resume"  // a site after a send or a receive, or the end of a Call
-	Put       Kind = "put"     // precedes a call of a method Put, such as a clerk's
-	Send      Kind = "send"    // sends a one-way message to the method What, "" if that is computed
+	Begin     Kind = "begin"  // the first line of a function, which writes its parameters
+	Condition Kind = "if"     // a branch
+	Exit      Kind = "exit"   // a Condition that may lead to a return or a jump
+	Write     Kind = "write"  // writes the field What of some state
+	Local     Kind = "local"  // writes What, a local variable or a part of one
+	Fill      Kind = "fill"   // writes the field What of a reply
+	Enter     Kind = "enter"  // precedes a statement that calls a function, or may panic
+	Return    Kind = "return" // precedes a return
+	Range     Kind = "range"  // a loop over a map whose result may depend on the map's order
+	Signal    Kind = "signal" // wakes a goroutine if one is waiting, and does not block
+	Wait      Kind = "wait"   // precedes What, at which the goroutine may block
+	Send      Kind = "send"   // sends a request to the method What, "" if that is computed
+	Resume    Kind = "resume" // follows a Wait or a Send
 )
 
 // A Step is a goroutine passing a note, or else an event of the network.
 type Step struct {
 	*Note
-	Message *labrpc.Event // a request or a reply that arrives, or a handler that returns
+	Message *labrpc.Event
 	Owner   *Owner
 	At      time.Duration
+	Seq     int32 // numbers the step, from 1
+	Prev    int32 // the goroutine's step before, or the go statement that started it; or 0
 	Task    int32 // numbers the goroutine, from 1
 	Channel int32 // numbers the channel of a send or a receive, from 1; 0 if it is unknown
-	True    bool  // the value of a condition
+	True    bool  // the value of a condition; with a Channel, that the step sends
 	Dead    bool  // the goroutine's process has died
-	Delayed bool  // since its last step, it has stalled or waited for a lock
+	Boot    bool  // that process is starting
 }
 
 // A Mark is a moment of a journal, as one goroutine saw it.
-type Mark struct {
-	steps int
-	task  int32
-}
+type Mark struct{ seq, task int32 }
 
 // A journal has the steps of a traced run, in order.
 type journal struct {
-	steps   []Step
-	dropped int // how many earlier ones there were
-	sites   map[*Site]*Note
+	steps     []Step
+	seq       int32 // of the last step
+	forgotten int32 // the last step that may be missing
+	limit     int   // the length at which it forgets steps
 
 	channels map[unsafe.Pointer]int32
 }
 
-// mostSteps bounds the memory of a journal to 48 MB.
+// mostSteps bounds the memory of a journal to about 56 MB.
 const mostSteps = 1 << 20
 
 // journals counts the open ones. Without any, a note costs a load.
@@ -95,14 +104,34 @@ func Noting() *Owner {
 // KeepJournal makes a new director record the steps of its run.
 func (d *Director) KeepJournal() {
 	journals.Add(1)
-	d.journal = &journal{sites: map[*Site]*Note{}, channels: map[unsafe.Pointer]int32{}}
+	d.journal = &journal{limit: mostSteps, channels: map[unsafe.Pointer]int32{}}
 }
 
 func (j *journal) add(s Step) {
-	if len(j.steps) == mostSteps {
-		j.steps, j.dropped = slices.Clone(j.steps[mostSteps/2:]), j.dropped+mostSteps/2
+	if len(j.steps) >= j.limit {
+		j.forget(len(j.steps) - mostSteps/2)
 	}
+	j.seq++
+	s.Seq = j.seq
 	j.steps = append(j.steps, s)
+}
+
+// forget thins out the first n steps. The last one of each process at each note stays, and so does
+// the last write to each field.
+func (j *journal) forget(n int) {
+	type line struct {
+		*Owner
+		*Note
+	}
+	seen, kept := map[line]bool{{}: true}, make([]Step, 0, mostSteps)
+	for _, s := range slices.Backward(j.steps[:n]) {
+		if l := (line{s.Owner, s.Note}); !seen[l] {
+			seen[l], kept = true, append(kept, s)
+		}
+	}
+	slices.Reverse(kept)
+	j.forgotten, j.limit = j.steps[n-1].Seq, max(mostSteps, len(kept)+mostSteps*3/4)
+	j.steps = append(kept, j.steps[n:]...)
 }
 
 // Pass records that the calling goroutine is at a note, with the value of its condition.
@@ -110,78 +139,45 @@ func (o *Owner) Pass(note *Note, value bool) {
 	d := o.Director
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.pass(d.task(o), note, value)
+	d.pass(d.task(o), Step{Note: note, True: value})
 }
 
-// pass is [Owner.Pass] with d.mu held.
-func (d *Director) pass(t *task, note *Note, value bool) {
-	if d.journal == nil || note == nil {
+// pass completes a step of a goroutine, and records it. d.mu is held.
+func (d *Director) pass(t *task, s Step) {
+	o := t.owner
+	// Of a dead process, a report only asks where its goroutines still wait.
+	if s.Dead = !o.Alive(); d.journal == nil || s.Note == nil ||
+		s.Dead && s.Kind != Wait && s.Kind != Resume {
 		return
 	}
-	// Of a dead process, a report only asks where its goroutines still wait.
-	if dead := !t.owner.Alive(); !dead || note.Kind == Wait || note.Kind == Resume {
-		d.journal.add(Step{Note: note, Owner: t.owner, At: d.world.Now(), Task: t.number,
-			True: value, Dead: dead, Delayed: t.delayed})
-		t.delayed, t.note = false, note
-	}
+	s.Owner, s.At, s.Task, s.Prev = o, d.world.Now(), t.number, t.seq
+	s.Boot = o.Process != nil && !o.booted
+	d.journal.add(s)
+	t.note, t.seq = s.Note, d.journal.seq
 }
 
 // passChannel repeats the calling goroutine's last step with a channel, if that step has announced
 // a send or a receive. A report can then tell for which goroutine a result was meant.
-func passChannel(v reflect.Value) {
-	o := Noting()
-	if o == nil || !o.Alive() || v.Type().Elem() == reflect.TypeFor[time.Time]() {
+func passChannel(v reflect.Value, sends bool) {
+	if journals.Load() == 0 || v.Type().Elem() == reflect.TypeFor[time.Time]() {
 		return
 	}
-	d := o.Director
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	t, j := d.task(o), d.journal
-	if j == nil || t.note == nil || !t.note.precedesChannel() {
-		return
-	}
-	at := v.UnsafePointer()
-	if j.channels[at] == 0 {
-		j.channels[at] = int32(len(j.channels) + 1)
-	}
-	j.add(Step{Note: t.note, Owner: o, At: d.world.Now(), Task: t.number, Channel: j.channels[at],
-		Delayed: t.delayed})
-	t.delayed = false
-}
-
-// passSite records a site if goroutines wait for each other there. d.mu is held.
-func (d *Director) passSite(t *task, site *Site) {
-	if d.journal == nil {
-		return
-	}
-	note, known := d.journal.sites[site]
-	if !known {
-		note = &Note{Place: site.Op, Package: site.pkg(), Func: site.Func, Kind: Wait}
-		switch site.Op.What {
-		case "a send", "a receive", "select", "a case of select", "Wait", "Call":
-			if site.After {
-				note.Kind = Resume
-			}
-		case "Put":
-			note.Kind = Put
-		default:
-			note = nil
+	update(func(d *Director, t *task) {
+		j, at := d.journal, v.UnsafePointer()
+		if j == nil || t.note == nil || t.note.Kind != Wait && t.note.What != "select" {
+			return
 		}
-		d.journal.sites[site] = note
-	}
-	d.pass(t, note, false)
-}
-
-// precedesChannel reports whether a note stands before a send, a receive or a select.
-func (n *Note) precedesChannel() bool {
-	return n.Kind == Signal && strings.HasPrefix(n.Code, "select") ||
-		n.Kind == Wait && (n.What == "a send" || n.What == "a receive" || n.What == "select")
+		if j.channels[at] == 0 {
+			j.channels[at] = int32(len(j.channels) + 1)
+		}
+		d.pass(t, Step{Note: t.note, Channel: j.channels[at], True: sends})
+	})
 }
 
 // Carry records an event of the network in the journal, if there is one.
 func (d *Director) Carry(e *labrpc.Event) {
 	switch e.Kind {
-	case labrpc.Delivered, labrpc.Replied, labrpc.ReplyDropped, labrpc.Returned:
+	case labrpc.Sent, labrpc.Delivered, labrpc.Replied, labrpc.ReplyDropped, labrpc.Returned:
 	default:
 		return
 	}
@@ -200,7 +196,7 @@ func (d *Director) Mark() (m Mark) {
 	if d.journal == nil {
 		return m
 	}
-	if m.steps = d.journal.dropped + len(d.journal.steps); o != nil && o.Director == d {
+	if m.seq = d.journal.seq; o != nil && o.Director == d {
 		m.task = d.task(o).number
 	}
 	return m
@@ -210,8 +206,9 @@ func (d *Director) Mark() (m Mark) {
 func (d *Director) Steps(m Mark) (steps []Step, task int32) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.journal == nil {
-		return nil, 0
+	j := d.journal
+	if j == nil || m.seq <= j.forgotten {
+		return nil, m.task
 	}
-	return d.journal.steps[:max(0, m.steps-d.journal.dropped)], m.task
+	return j.steps[:len(j.steps)-int(j.seq-m.seq)], m.task
 }

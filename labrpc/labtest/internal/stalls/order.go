@@ -134,15 +134,20 @@ func (o *Owner) Booted() {
 	if d := o.Director; d != nil {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		o.boot = o.all
+		o.boot, o.booted = o.all, true
 	}
 }
 
 // Fork is called before a go statement. The new goroutine calls begin first.
 func Fork() (begin func()) {
 	var parent clock
-	follow(func(_ *Director, t *task) { parent = t.learn() })
-	return func() { follow(func(_ *Director, t *task) { t.knows = parent }) }
+	var seq int32
+	update(func(d *Director, t *task) {
+		if seq = t.seq; d.follows(t) {
+			parent = t.learn()
+		}
+	})
+	return func() { update(func(_ *Director, t *task) { t.knows, t.seq = parent, seq }) }
 }
 
 // learn brings t's clock up to date, and returns it.
@@ -241,7 +246,7 @@ func (d *Director) channel(v reflect.Value) *channel {
 // Sends records that the calling goroutine is about to send on a channel, or to close it. waits
 // says that the send needs a receiver, and others how many other cases its select has.
 func Sends(v reflect.Value, waits bool, others int) {
-	passChannel(v)
+	passChannel(v, true)
 	follow(func(d *Director, t *task) {
 		ch := d.channel(v)
 		if waits && len(t.claims) > 0 && t.last != nil && !t.last.After {
@@ -264,7 +269,7 @@ func Sends(v reflect.Value, waits bool, others int) {
 
 // Receives records that the calling goroutine is about to receive from a channel.
 func Receives(v reflect.Value, site *Site) {
-	passChannel(v)
+	passChannel(v, false)
 	follow(func(d *Director, t *task) {
 		if t.choice != nil {
 			t.choice.receives = append(t.choice.receives, v)

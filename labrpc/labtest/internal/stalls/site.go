@@ -22,12 +22,6 @@ type Site struct {
 	Other Place
 }
 
-// pkg returns the name of the site's package.
-func (s *Site) pkg() string {
-	name, _, _ := strings.Cut(s.Key, ".")
-	return name
-}
-
 // A Place is a line of the source.
 type Place struct {
 	What string // "Lock", "a send"

@@ -72,7 +72,7 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 	f.BoolVar(&o.shrink, "shrink", true, "shrink the failures that are printed in full")
 	f.DurationVar(&o.budget, "budget", time.Minute,
 		"spend at most this wall time on shrinking a failure; "+
-			"the default is 20s if lab has stopped the run to save time")
+			"the default is 5s without -v or -save, and else 20s if lab has stopped the run early")
 	f.BoolVar(&o.save, "save", false,
 		"save shrunk failures in the suite's testdata/regressions, which go test runs first")
 	f.BoolVar(&o.verbose, "v", false,

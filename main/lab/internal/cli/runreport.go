@@ -3,12 +3,12 @@ package cli
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/main/internal/progress"
 	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/explain/triage"
@@ -41,6 +41,9 @@ func (r *seedRun) report(ctx context.Context) error {
 		for _, found := range r.changes.Relapses {
 			r.guide.progress.Relapse(found.Tally)
 		}
+		if v.Failed() {
+			r.guide.progress.PrintStanding(out)
+		}
 		if r.changes.Relapses == nil { // or the report is not about the earliest red step
 			r.guide.progress.PrintLead(out)
 		}
@@ -53,6 +56,7 @@ func (r *seedRun) report(ctx context.Context) error {
 	if r.hint.steps == 0 && r.explainer.HasHints(ctx, groups) {
 		v.Tip = r.hint.tip()
 	}
+	v.SaveDetails(out, ws.Traces)
 	if v.Incomplete() != nil { // which the last line must say
 		sh.print(out)
 		v.Print(out)
@@ -102,47 +106,42 @@ func (r *seedRun) labs() (all []report.Lab) {
 // effort returns the time for shrinking a failure, and the number of processes for the
 // repository's own tests. Both are smaller for code so slow that the run has been stopped.
 func (r *seedRun) effort() (budget time.Duration, jobs int) {
+	budget, jobs = r.budget, r.jobs
 	overtime := func(t *runner.Tally) bool { return t.Overtime }
-	if r.hasBudget || !r.shard.hung && !slices.ContainsFunc(r.tallies, overtime) {
-		return r.budget, r.jobs
+	if !r.hasBudget && (r.shard.hung || slices.ContainsFunc(r.tallies, overtime)) {
+		budget, jobs = 20*time.Second, 1
 	}
-	return 20 * time.Second, 1
+	if !r.hasBudget && !r.verbose && !r.save {
+		budget = briefBudget
+	}
+	return budget, jobs
 }
+
+// briefBudget is the time for shrinking a failure whose story is not asked for.
+const briefBudget = 5 * time.Second
 
 // investigate groups the failures, and completes the reports of those that the verdict will show.
 func (r *seedRun) investigate(ctx context.Context, budget time.Duration) []runner.Group {
-	meter := progress.Doing(r.out, r.out.Say("examining the results"))
-	groups := r.explainer.Diagnose(ctx, r.tallies)
-	meter.Stop()
-	first := func(n int) (all []runner.FailedSeed) {
-		for _, g := range groups[:min(n, len(groups))] {
-			all = append(all, g[0])
-		}
-		return all
+	groups, n := r.explainer.Diagnose(ctx, r.tallies), 1
+	if r.verbose || r.save {
+		n = report.MaxReports
 	}
-	inFull, named := first(1), first(1+report.MaxGists)
-	if r.verbose {
-		inFull, named = first(report.MaxReports), first(len(groups))
-	}
-	var opt triage.Options
+	opt := triage.Options{Confirm: true}
 	if r.shrink {
 		opt.Shrink = &testbin.ShrinkOptions{Budget: budget, Save: r.save}
-		if r.save {
-			inFull = first(report.MaxReports)
-		}
 	}
-	for i, f := range inFull {
-		if r.explainer.Investigate(ctx, f, opt, r.out); i > 0 && !r.verbose {
-			f.Hints = nil // one screen has room for those of the first
+	for i, g := range groups[:min(n, len(groups))] {
+		f := g[0]
+		opt.NoHints = i > 0 && !r.verbose
+		if r.explainer.Investigate(ctx, f, opt, r.out); f.Page == "" {
+			continue
 		}
-		if f.Page != "" { // if this fails, the kit's page stays
-			b, sc := f.Tally.Job.Binary, f.Tally.Job.Scenario
-			_ = r.explainer.SavePage(ctx, f.Page,
-				triage.Page{Failure: f.Failure, Code: b.Code, Name: b.InYear(sc.Name)}, r.out)
+		if short := filepath.Join(r.ws.Traces, "report.html"); i == 0 && !r.verbose {
+			f.MovePage(short)
 		}
-	}
-	if ctx.Err() == nil {
-		triage.ConfirmAll(ctx, named, r.jobs, r.out)
+		b, sc := f.Tally.Job.Binary, f.Tally.Job.Scenario
+		_ = r.explainer.SavePage(ctx, f.Page, // if this fails, the kit's page stays
+			triage.Page{Failure: f.Failure, Code: b.Code, Name: b.InYear(sc.Name)}, r.out)
 	}
 	return groups
 }

@@ -148,7 +148,7 @@ func (p *PartReport) inYear(test string) string {
 // standingInYear returns the standing with the names that its tests have in the report's year.
 func (r *Report) standingInYear() Standing {
 	s := r.Standing
-	for _, tests := range []*[]string{&s.FailsCourse, &s.FailsBeyond, &s.InPart} {
+	for _, tests := range []*[]string{&s.FailsCourse, &s.FailsBeyond, &s.InPart, &s.Stricter} {
 		*tests = slices.Clone(*tests)
 		for i := range *tests {
 			for _, p := range r.Parts {

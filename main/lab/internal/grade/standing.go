@@ -18,6 +18,15 @@ type Standing struct {
 	InPart []string `json:"in_part,omitempty"`
 	// CutOff has the course's tests that lab run has not finished, for their CPU time or memory.
 	CutOff []string `json:"-"`
+	// Stricter has the course's own tests among FailsBeyond.
+	Stricter []string `json:"-"`
+}
+
+// AddBeyond adds a test that fails only beyond what the course asks.
+func (s *Standing) AddBeyond(test string, ofCourse bool) {
+	if s.FailsBeyond = append(s.FailsBeyond, test); ofCourse {
+		s.Stricter = append(s.Stricter, test)
+	}
 }
 
 // Fails reports whether any test failed, or was not finished.
@@ -75,8 +84,12 @@ func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 	if len(s.CutOff) > 0 {
 		bad(out.Say("too costly to finish the course's test"), firstFew(s.CutOff))
 	}
-	if len(s.FailsBeyond) > 0 {
-		bad(out.Say("fails beyond the course"), firstFew(s.FailsBeyond))
+	if len(s.Stricter) > 0 {
+		bad(out.Say("fails only what we add to the course's test"), firstFew(s.Stricter))
+	}
+	if ours := slices.DeleteFunc(slices.Clone(s.FailsBeyond),
+		func(test string) bool { return slices.Contains(s.Stricter, test) }); len(ours) > 0 {
+		bad(out.Say("fails beyond the course"), firstFew(ours))
 	}
 }
 
@@ -100,7 +113,7 @@ func printOpinions(out screen.Screen, all []Opinion, kind OpinionKind) {
 }
 
 func firstFew(names []string) contract.Message {
-	const most = 5
+	const most = 3
 	if len(names) > most {
 		return contract.Say("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 	}
@@ -114,7 +127,7 @@ func (s *Standing) add(t Test) {
 	}
 	switch {
 	case t.Beyond:
-		s.FailsBeyond = append(s.FailsBeyond, t.Name)
+		s.AddBeyond(t.Name, t.Course)
 	case t.Course && t.Failed == 0 && t.Result == Unwritten && t.Seeds > 0:
 		s.InPart = append(s.InPart, t.Name)
 	case t.Course && (t.Failed > 0 || t.Result == Unwritten):

@@ -63,6 +63,8 @@ func newGroup(w *sim.World, suite *labtest.Suite, im Implementation, s setup, n 
 	if suite.Has(Stops) { // clients wait in Submit of servers that were killed
 		w.ObserveKilled()
 	}
+	w.DeclareActs(map[string]sim.Act{"no request is left waiting": {Func: "Submit"},
+		"requests are answered": {Func: "Submit"}})
 	g.Replicas = replicas.NewReplicas(w, "rsm", n, func(p replicas.Peer) replicas.Server {
 		r := &replica{counter: &counter{process: p.Process, history: g.history}}
 		r.RSM = im.Make(Peer{p, replicas.MaxRaftState(w, limit)}, r.counter)

@@ -28,6 +28,7 @@ type users struct {
 func newUsers(w *sim.World, im Implementation) *users {
 	us := &users{World: w, im: im, clerk: store(w), holders: map[string]string{},
 		sent: map[string]int{}}
+	w.DeclareActs(map[string]sim.Act{"a lock has one holder": {Func: "Acquire"}})
 	w.OnEvent(func(e sim.Event) {
 		if e.Kind == trace.KindSent {
 			us.mu.Lock()

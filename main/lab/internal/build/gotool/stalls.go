@@ -52,6 +52,9 @@ func (t Tool) instrument(dir string, opt BuildOptions, blocks *[]instrument.Bloc
 		return "", err
 	}
 	texts := map[string]string{}
+	usersCode := slices.ContainsFunc(packages, func(p dependency) bool {
+		return underTest(p.ImportPath, false) && !IsTiny(p.ImportPath) && p.hasSource()
+	})
 	for _, p := range packages {
 		if !underTest(p.ImportPath, opt.StallReferences) {
 			continue
@@ -75,7 +78,7 @@ func (t Tool) instrument(dir string, opt BuildOptions, blocks *[]instrument.Bloc
 		if !opt.marks(p.ImportPath) {
 			marked = nil
 		}
-		changed, err := instrument.Package(sources, marked)
+		changed, err := instrument.Package(sources, marked, usersCode && IsTiny(p.ImportPath))
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", p.ImportPath, err)
 		}
@@ -84,6 +87,12 @@ func (t Tool) instrument(dir string, opt BuildOptions, blocks *[]instrument.Bloc
 		}
 	}
 	return base.write(dir, texts)
+}
+
+// hasSource reports whether a package has more than tests.
+func (p dependency) hasSource() bool {
+	return slices.ContainsFunc(p.GoFiles,
+		func(name string) bool { return !strings.HasSuffix(name, "_test.go") })
 }
 
 // marks reports whether the blocks of a package get marks. With -race they would hide data races,

@@ -203,10 +203,7 @@ func (m marker) changesState(list []ast.Stmt) bool {
 		call, ok := n.(*ast.CallExpr)
 		if ok && slices.ContainsFunc(m.callees(call), func(fn function) bool {
 			return fn.effect().acts
-		}) || slices.ContainsFunc(targetsOf(n), func(x ast.Expr) bool {
-			kind, _ := m.target(x)
-			return kind == "write"
-		}) {
+		}) || m.writesState(n) {
 			return true
 		}
 	}

@@ -1,5 +1,5 @@
 // Package instrument adds sites to Go source at which a goroutine may stall: see package
-// labrpc/labtest/stall. It goes by syntax alone. A site too many does no harm, since a real
+// labrpc/labtest/stall. Sites go by syntax alone. One too many does no harm, since a real
 // goroutine can be descheduled anywhere. It also marks the lines that a report may quote and
 // the blocks that a seed may miss, and sends printed lines into the trace. No line changes its
 // number.
@@ -27,8 +27,10 @@ const (
 )
 
 // Package instruments the files of a package, by path, and returns those that have changed. Unless
-// blocks is nil, it marks the package's blocks, and appends them to those of the binary so far.
-func Package(sources map[string][]byte, blocks *[]Block) (map[string][]byte, error) {
+// blocks is nil, it marks the package's blocks, and appends them to those of the binary so far. A
+// package that is provided to the user's code gets no notes, so that no report quotes it.
+func Package(sources map[string][]byte, blocks *[]Block, provided bool) (map[string][]byte,
+	error) {
 	fset := token.NewFileSet()
 	var files []*file
 	generic := map[string]bool{}
@@ -44,7 +46,7 @@ func Package(sources map[string][]byte, blocks *[]Block) (map[string][]byte, err
 		}
 		files = append(files, &file{File: syntax, fset: fset, path: path, text: sources[path],
 			generic: generic, table: fmt.Sprint("labSites", i), imports: map[string]string{},
-			selected: map[*ast.SendStmt]string{}})
+			selected: map[*ast.SendStmt]string{}, provided: provided})
 	}
 	changed, own := map[string][]byte{}, ownPrints(files)
 	channels := channelsOf(files)
@@ -66,13 +68,14 @@ func Package(sources map[string][]byte, blocks *[]Block) (map[string][]byte, err
 type file struct {
 	*ast.File
 	*program
-	fset    *token.FileSet
-	path    string
-	text    []byte
-	lines   []string          // as the author wrote them
-	copied  bool              // lines are those of another file
-	imports map[string]string // paths by name
-	generic map[string]bool   // the package's functions with type parameters
+	fset     *token.FileSet
+	path     string
+	text     []byte
+	lines    []string          // as the author wrote them
+	copied   bool              // lines are those of another file
+	imports  map[string]string // paths by name
+	generic  map[string]bool   // the package's functions with type parameters
+	provided bool              // see [Package]
 
 	edits []edit.Edit
 	table string   // the variable that holds the sites
@@ -83,16 +86,18 @@ type file struct {
 	selected     map[*ast.SendStmt]string // the wrappers of the sends in selects
 	channelNames map[string]bool          // of the package
 
-	fn     *ast.FuncDecl // the function at hand
-	body   *ast.BlockStmt
-	locals map[string]ast.Expr // its variables: see declaredIn
-	first  int                 // the index of its first site
-	logger bool                // it only logs, so its lines get no notes
-	helper bool                // see isHelper
+	fn      *ast.FuncDecl // the function at hand
+	body    *ast.BlockStmt
+	locals  map[string]ast.Expr // its variables: see declaredIn
+	first   int                 // the index of its first site
+	unnoted bool                // its lines get no notes
+	helper  bool                // see isHelper
 }
 
 func (f *file) insert(at token.Pos, text string) {
-	f.edits = append(f.edits, edit.Insert(at, text))
+	if text != "" {
+		f.edits = append(f.edits, edit.Insert(at, text))
+	}
 }
 
 func (f *file) instrument(blocks *[]Block) {
@@ -113,11 +118,11 @@ func (f *file) instrument(blocks *[]Block) {
 	uninstrumented := len(f.edits)
 	for _, decl := range f.Decls {
 		if fn, ok := decl.(*ast.FuncDecl); ok && fn.Body != nil && !exempt(fn) {
-			f.noteHandler(fn)
+			f.fn, f.unnoted = fn, f.provided || f.loggers[fn] || isAboutKill(fn)
+			f.noteBegin()
 			for _, body := range mergedBodies(fn) { // a mutant has the same keys in any binary
-				f.fn, f.body, f.locals, f.first = fn, body, declaredIn(fn), len(f.sites)
-				f.logger, f.helper = f.loggers[fn], function{fn, f}.isHelper(body)
-				f.noteVerdicts()
+				f.body, f.locals, f.first = body, declaredIn(fn), len(f.sites)
+				f.helper = function{fn, f}.isHelper(body)
 				ast.Inspect(body, f.visit)
 			}
 		}
@@ -202,6 +207,11 @@ func exempt(fn *ast.FuncDecl) bool {
 	name := fn.Name.Name
 	return name == "String" || name == "Error" ||
 		fn.Type.Results == nil && fn.Recv != nil && isLocking(name)
+}
+
+// isAboutKill reports whether a function kills its server, or only says whether that was done.
+func isAboutKill(fn *ast.FuncDecl) bool {
+	return fn.Name.Name == "Kill" || returnsOnly(fn, "bool") && stopping.MatchString(fn.Name.Name)
 }
 
 // receiver returns the name of a method's type, "" for a function.

@@ -12,14 +12,20 @@ import (
 )
 
 func instrumented(t *testing.T, text string) string {
-	changed, err := Package(map[string][]byte{"a.go": []byte(text)}, nil)
+	changed, err := Package(map[string][]byte{"a.go": []byte(text)}, nil, false)
+	require.NoError(t, err)
+	return string(changed["a.go"])
+}
+
+// withoutNotes instruments a text as a package that is provided to the user's code.
+func withoutNotes(t *testing.T, text string) string {
+	changed, err := Package(map[string][]byte{"a.go": []byte(text)}, nil, true)
 	require.NoError(t, err)
 	return string(changed["a.go"])
 }
 
 func TestSites(t *testing.T) {
 	site := regexp.MustCompile(`(; )?labstall\.At\(&labSites0\[\d+\]\); |labstall\.|&lab.*?, `)
-	note := regexp.MustCompile(`labstall\.Pass\(.*?\); |labstall\.If\(.*?, (.*\))\)`)
 	for body, want := range map[string]string{
 		"mu.Lock()":                           "•mu.Lock()",
 		`rf.unlock("why")`:                    `rf.unlock("why")•`,
@@ -41,8 +47,7 @@ func TestSites(t *testing.T) {
 		"n.Store(n.Load() + 1)":         "•n.Store(•After(•n.Load()) + 1)•",
 		"if end.Call(m) { now.Add(d) }": "•if end.Call(m) { now.Add(d) }",
 	} {
-		text := instrumented(t, "package p\nimport \"sync/atomic\"\nfunc f() {\n"+body+"\n}")
-		text = note.ReplaceAllString(text, "$1")
+		text := withoutNotes(t, "package p\nimport \"sync/atomic\"\nfunc f() {\n"+body+"\n}")
 		require.Equal(t, want, site.ReplaceAllString(strings.Split(text, "\n")[3], "•"))
 	}
 }
@@ -70,7 +75,7 @@ func TestWritesToTheTerminal(t *testing.T) {
 		"io.WriteString(os.Stderr, s)": "io.WriteString(labprinted.Log(os.Stderr), s)",
 		"println(); w.WriteString(s)":  "labprinted.BuiltinPrintln(); w.WriteString(s)",
 	} {
-		text := instrumented(t, "package p\nimport (\"io\"; \"os\")\nfunc debug() {\n"+body+"\n}")
+		text := withoutNotes(t, "package p\nimport (\"io\"; \"os\")\nfunc debug() {\n"+body+"\n}")
 		require.Equal(t, want, strings.Split(text, "\n")[3])
 	}
 }
@@ -89,7 +94,7 @@ func TestOddCodeKeepsItsMeaning(t *testing.T) {
 	require.NoError(t, err)
 	windows := "\ufeff" + strings.ReplaceAll(string(text), "\n", "\r\n") + "// no newline"
 	path := filepath.Join(t.TempDir(), "odd.go")
-	changed, err := Package(map[string][]byte{path: []byte(windows)}, new([]Block))
+	changed, err := Package(map[string][]byte{path: []byte(windows)}, new([]Block), false)
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(path, changed[path], 0o644))
 	out, err := exec.Command("go", "run", path).CombinedOutput()

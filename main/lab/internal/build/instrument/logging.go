@@ -30,8 +30,13 @@ type program struct {
 	effects   map[*ast.FuncDecl]effect
 	loggers   map[*ast.FuncDecl]bool
 	switches  map[string]bool // constants, and variables that only initialization assigns to
-	messages  map[string]bool // the types of the handlers' parameters
-	maps      map[string]bool // the names of types and of fields, and whether they are maps
+
+	requests, replies map[string]bool // the types of the handlers' parameters
+
+	variables
+	forEffect map[ast.Node]bool // the calls whose results are not used
+	changed   map[ast.Expr]bool // see [function.changes]
+	written   map[function]keys // see [function.plainWrites]
 
 	values    map[string]ast.Expr // of its constants and variables
 	unguarded map[ast.Node]bool   // see unguarded.go
@@ -41,7 +46,8 @@ type program struct {
 func analyze(files []*file) {
 	p := &program{functions: map[string][]function{}, effects: map[*ast.FuncDecl]effect{},
 		loggers: map[*ast.FuncDecl]bool{}, switches: map[string]bool{},
-		messages: map[string]bool{}, maps: mapsOf(files), values: map[string]ast.Expr{}}
+		requests: map[string]bool{}, replies: map[string]bool{}, values: map[string]ast.Expr{},
+		forEffect: map[ast.Node]bool{}, changed: map[ast.Expr]bool{}, written: map[function]keys{}}
 	var all []function
 	for _, f := range files {
 		f.program = p
@@ -54,12 +60,19 @@ func analyze(files []*file) {
 	}
 	for _, fn := range all {
 		if p.loggers[fn.FuncDecl] = fn.isLogger(); isHandler(fn.FuncDecl) {
-			for _, param := range fn.Type.Params.List {
-				name := typeName(param.Type)
-				p.messages[name] = name != "" && types.Universe.Lookup(name) == nil
+			params := fn.Type.Params.List
+			for i, set := range []map[string]bool{p.requests, p.replies} {
+				name := typeName(params[min(i, len(params)-1)].Type)
+				set[name] = name != "" && types.Universe.Lookup(name) == nil
+			}
+		}
+		for n := range ast.Preorder(fn.Body) {
+			if s, ok := n.(*ast.ExprStmt); ok {
+				p.forEffect[s.X] = true
 			}
 		}
 	}
+	p.findVariables(files, all)
 	p.findFormatters(all)
 	p.findSwitches(files, all)
 	p.findUnguarded(all)
@@ -183,7 +196,15 @@ func (f *file) effectOfCall(call *ast.CallExpr, forEffect bool) (e effect) {
 	}
 	_, operates := f.operation(call)
 	operates = operates && !strings.Contains(name, "Load")
-	return effect{acts: forEffect || operates || storageCall(call) != ""}
+	return effect{acts: forEffect || operates || usesStorage(call)}
+}
+
+// storage matches the usual names of the methods that save state, or read it back.
+var storage = regexp.MustCompile(`(?i)^(persist|save|snapshot$|(en|de)code|(un)?marshal|restore|` +
+	`read(persist|snap|raft))`)
+
+func usesStorage(call *ast.CallExpr) bool {
+	return storage.MatchString(fieldName(call.Fun)) && fieldName(call.Fun) != "PersistBytes"
 }
 
 // callees returns the functions of the package that a call may be of.

@@ -8,5 +8,5 @@ import (
 
 func TestEmptyLoopGetsCodeOnItsLine(t *testing.T) {
 	require.Equal(t, "package p; import labruntime \"runtime\"\nfunc f() {\n"+
-		"for {labruntime.Gosched()\n}\n}", instrumented(t, "package p\nfunc f() {\nfor {\n}\n}"))
+		"for {labruntime.Gosched()\n}\n}", withoutNotes(t, "package p\nfunc f() {\nfor {\n}\n}"))
 }

@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"go/ast"
+	"go/constant"
 	"go/scanner"
 	"go/token"
+	"go/types"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -17,12 +18,10 @@ import (
 // A note is a stall.Note in the making.
 type note struct {
 	place
-	end  token.Pos // of the code to quote, if that may take several lines
-	kind string    // that of a handler is ""
-	inputs
-	on     []string
-	until  token.Pos
-	origin ast.Node
+	end, until       token.Pos // end is that of the code to quote, if that may take several lines
+	kind             string    // that of a handler is ""
+	reads, on, calls keys
+	plain            bool // see Note.Helper
 }
 
 // isHandler reports whether a method has the form of an RPC handler.
@@ -35,19 +34,19 @@ func isHandler(fn *ast.FuncDecl) bool {
 	return pointer
 }
 
-// noteHandler marks the first line of an RPC handler.
-func (f *file) noteHandler(fn *ast.FuncDecl) {
-	if isHandler(fn) {
-		f.fn, f.helper = fn, false
-		f.pass(fn.Body.Lbrace+1, note{place: place{fn.Name.Name, fn.Pos()}})
+// noteBegin marks the first line of the function at hand, which writes its parameters.
+func (f *file) noteBegin() {
+	n := note{place: place{f.fn.Name.Name, f.fn.Pos()}, kind: "begin", plain: true}
+	if isHandler(f.fn) {
+		n.kind = ""
+	}
+	for _, param := range parameters(f.fn.Recv, f.fn.Type.Params, f.fn.Type.Results) {
+		n.on.add(f.localKey(param))
+	}
+	if !f.unnoted {
+		f.insert(f.fn.Body.Lbrace+1, f.passes([]note{n}))
 	}
 }
-
-// The names of the functions that save state, and of those that read it back.
-var (
-	storing = regexp.MustCompile(`(?i)^(persist|save|snapshot$|encode|marshal)`)
-	loading = regexp.MustCompile(`(?i)^(read(persist|snap|raft)|restore|decode|unmarshal)`)
-)
 
 // isHelper reports whether a function only computes a value in a few lines, not counting those
 // that log. Its decisions matter only as a part of its caller's.
@@ -73,282 +72,186 @@ func (fn function) isHelper(body *ast.BlockStmt) bool {
 	return fn.Type.Results != nil && statements <= few && !isAPI && !fn.file.effectOf(&own).acts
 }
 
-// noteVerdicts marks where a predicate returns the value of an expression.
-func (f *file) noteVerdicts() {
-	if f.logger || !returnsOnly(f.fn, "bool") || stopping.MatchString(f.fn.Name.Name) {
-		return
+// notesOf returns the notes that precede a statement, and those that follow it. noteBranch adds
+// those within.
+func (f *file) notesOf(s ast.Stmt) (before, after []note) {
+	_, isCase := s.(*ast.CaseClause)
+	if _, isComm := s.(*ast.CommClause); isCase || isComm || f.unnoted || f.onlyLogs(s) {
+		return nil, nil
 	}
-	ast.Inspect(f.body, func(n ast.Node) bool {
-		if r, ok := n.(*ast.ReturnStmt); ok && len(r.Results) == 1 {
-			_, plain := r.Results[0].(*ast.Ident)
-			if x := r.Results[0]; !plain && !f.isRoutine(x) {
-				f.wrap(x, "If", f.note(f.decision("verdict", x, r)))
-			}
+	if label, ok := s.(*ast.LabeledStmt); ok {
+		return f.notesOf(label.Stmt)
+	}
+	if n, ok := f.opening(s); ok {
+		before = append(before, n)
+		if (n.kind == "wait" || n.kind == "send") && goesOn(s) {
+			after = append(after, note{place: n.place, kind: "resume"})
 		}
-		_, closure := n.(*ast.FuncLit)
-		return !closure
-	})
+	}
+	if isSimple(s) {
+		return before, append(after, f.writesIn(s)...)
+	}
+	return append(f.writesIn(s), before...), after
 }
 
-// noteStatement marks a statement that assigns to fields, saves state or reads it back, calls a
-// function that acts, waits, signals, makes an RPC, or returns from an exported method.
-func (f *file) noteStatement(s ast.Stmt) {
-	if f.logger || f.helper {
-		return
-	}
-	mark := func(kind, what string, in inputs, on ...string) {
-		f.pass(s.Pos(), note{place: place{what, s.Pos()}, kind: kind, inputs: in, on: on})
-	}
-	calls := callsIn(s)
-	if i := slices.IndexFunc(calls, func(c *ast.CallExpr) bool {
-		return storageCall(c) != ""
-	}); i >= 0 {
-		mark("call", storageCall(calls[i]), f.inputsOf(asNodes(calls[i].Args)...))
-	}
-	for _, call := range calls {
-		if slices.ContainsFunc(f.callees(call), func(fn function) bool {
-			return fn.effect().acts && !exempt(fn.FuncDecl)
-		}) {
-			mark("enter", lastName(call.Fun), inputs{})
+// opening returns the note that precedes a statement, if that communicates, returns, calls a
+// function or may panic.
+func (f *file) opening(s ast.Stmt) (n note, ok bool) {
+	n = note{place: place{pos: s.Pos()}, end: f.endOf(s), kind: "enter",
+		calls: f.called(s), plain: true}
+	mayPanic := false
+	inner := map[ast.Node]bool{}
+	for part := range partsOf(s) {
+		if x, ok := part.(ast.Expr); ok && !inner[x] {
+			n.reads.add(f.reads(x)...)
+			n.plain, n.until = n.plain && isPlain(x), max(n.until, x.End())
+			for child := range ast.Preorder(x) {
+				inner[child] = true
+			}
 		}
-	}
-	if method, ok := sentTo(s); ok {
-		mark("send", method, inputs{})
-	}
-	for _, x := range targetsOf(s) {
-		if kind, what := f.target(x); kind != "" {
-			mark(kind, what, f.inputsOf(valuesOf(s)...))
+		switch x := part.(type) {
+		case *ast.IndexExpr, *ast.SliceExpr, *ast.TypeAssertExpr, *ast.StarExpr:
+			mayPanic = true
+		case *ast.UnaryExpr:
+			if x.Op == token.ARROW && goesOn(s) {
+				n.kind, n.what, n.on = "wait", "a receive", keys{lastName(x.X)}
+			}
+		case *ast.CallExpr:
+			mayPanic = mayPanic || fatal.MatchString(lastName(x.Fun))
+			f.describeCall(&n, x)
 		}
-	}
-	if waits, signals := rendezvous(s); signals != nil {
-		mark("signal", "", inputs{}, signals...)
-	} else if op, _ := f.operationIn(s); waits != nil {
-		mark("wait", op.what, inputs{}, waits...)
-	}
-	// The first note after a reply shows which goroutine has made the call.
-	if op, ok := f.operationIn(s); ok && op.what == "Call" && goesOn(s) {
-		f.insert(s.End(), "; labstall.Pass("+f.note(note{place: op.place, kind: "resume"})+")")
 	}
 	switch s := s.(type) {
 	case *ast.ReturnStmt:
-		if len(s.Results) > 0 && f.fn.Name.IsExported() {
-			mark("return", "", inputs{})
+		if n.kind == "enter" {
+			n.kind = "return"
+		}
+		// An accessor would be in every report.
+		n.plain = n.plain || f.helper && !returnsOnly(f.fn, "bool") &&
+			!slices.ContainsFunc(s.Results, f.refers)
+		if s.Results == nil {
+			n.reads = f.reads(parameters(f.fn.Type.Results)...)
 		}
 	case *ast.SendStmt:
-		mark("wait", "a send", f.inputsOf(s.Value))
-	case *ast.RangeStmt:
-		if f.isMap(s.X) && f.dependsOnOrder(s) {
-			mark("range", "", inputs{})
-		}
-	}
-}
-
-// inputsOf is [function.inputsOf] for the function at hand.
-func (f *file) inputsOf(nodes ...ast.Node) inputs {
-	return function{f.fn, f}.inputsOf(f.locals, nodes...)
-}
-
-// valuesOf returns the right-hand side of an assignment.
-func valuesOf(s ast.Stmt) []ast.Node {
-	if s, ok := s.(*ast.AssignStmt); ok {
-		return asNodes(s.Rhs)
-	}
-	return nil
-}
-
-// target returns the kind of the note for an assignment to x, and the name of what changes. The
-// kind is "" for a plain variable.
-func (f *file) target(x ast.Expr) (kind, what string) {
-	_, element := x.(*ast.IndexExpr)
-	root := rootName(x)
-	if what = fieldName(x); what == "" && !element {
-		return "", ""
-	}
-	what = cmp.Or(what, fieldName(f.locals[root]), root) // the variable may stand for a field
-	switch {
-	case f.inMessage(x, f.locals):
-		return "fill", what
-	case isFresh(f.locals[root]) && !constructor.MatchString(f.fn.Name.Name):
-		return "local", what
-	}
-	return "write", what
-}
-
-var constructor = regexp.MustCompile(`^(Start|Make|New)`)
-
-// rendezvous returns the names of the condition variable or the channels on which a statement
-// waits, and of those that it signals without waiting for a receiver.
-func rendezvous(s ast.Stmt) (waits, signals []string) {
-	switch s := s.(type) {
-	case *ast.ExprStmt:
-		switch x := s.X.(type) {
-		case *ast.UnaryExpr:
-			return []string{lastName(x.X)}, nil
-		case *ast.CallExpr:
-			switch method, _ := x.Fun.(*ast.SelectorExpr); lastName(x.Fun) {
-			case "Wait":
-				if method != nil {
-					return []string{lastName(method.X)}, nil
-				}
-			case "Signal", "Broadcast":
-				if method != nil && len(x.Args) == 0 {
-					return nil, []string{lastName(method.X)}
-				}
-			}
-		}
+		n.kind, n.what, n.reads = "wait", "a send", f.reads(s.Value)
 	case *ast.SelectStmt:
-		var sends []string
-		blocks := true
-		for _, clause := range s.Body.List {
-			switch comm := clause.(*ast.CommClause).Comm.(type) {
-			case nil:
-				blocks = false
-			case *ast.SendStmt:
-				sends = append(sends, lastName(comm.Chan))
-			default:
-				receives, _ := rendezvous(comm)
-				waits = append(waits, receives...)
+		f.describeSelect(&n, s)
+	case *ast.RangeStmt:
+		if _, ok := f.typeOf(s.X).Underlying().(*types.Map); ok && f.dependsOnOrder(s) {
+			n.kind, n.plain = "range", false
+		}
+	}
+	return n, n.kind != "enter" || n.calls != nil || mayPanic
+}
+
+// describeCall adds a call to the note of its statement.
+func (f *file) describeCall(n *note, call *ast.CallExpr) {
+	name, of := lastName(call.Fun), wholeOf(call.Fun)
+	_, own := f.callee(call)
+	method := !own && of != nil && f.packageOf(of) == ""
+	args := call.Args
+	if name == "Call" && len(args) == 4 { // the client of 2025 takes the server first
+		args = args[1:]
+	}
+	switch {
+	case method && len(args) > 0 && len(args) == sendsWith[name]:
+		n.kind, n.what, n.reads = "send", "", f.reads(args[1])
+		if v := f.info.Types[args[0]].Value; v != nil && v.Kind() == constant.String {
+			n.what = constant.StringVal(v)
+		}
+		v := f.variable(root(args[1]))
+		n.plain = v != nil && v.Kind() == types.ParamVar
+	case method && args == nil && name == "Wait" && f.forEffect[call]:
+		n.kind, n.what, n.on = "wait", name, keys{lastName(of)}
+	case method && args == nil && (name == "Signal" || name == "Broadcast"):
+		n.kind, n.on = "signal", keys{lastName(of)}
+	case n.kind == "enter" && f.effectOfCall(call, f.forEffect[call]).acts:
+		n.what = cmp.Or(n.what, name)
+		n.on.add(name + "#")
+	}
+}
+
+// sendsWith has the methods of labrpc.ClientEnd that send a message, and their numbers of
+// arguments.
+var sendsWith = map[string]int{"Send": 2, "Call": 3, "Do": 3, "Go": 4, "Begin": 4}
+
+// describeSelect completes the note of a select. One that has a default can only signal.
+func (f *file) describeSelect(n *note, s *ast.SelectStmt) {
+	n.kind, n.what = "wait", "select"
+	var sends keys
+	for _, clause := range s.Body.List {
+		switch comm := clause.(*ast.CommClause).Comm.(type) {
+		case nil:
+			n.kind = "signal"
+		case *ast.SendStmt:
+			n.pos = comm.Pos()
+			sends.add(lastName(comm.Chan))
+			n.reads.add(f.reads(comm.Value)...)
+		default:
+			receive, _ := f.opening(comm)
+			n.on.add(receive.on...)
+		}
+	}
+	if n.kind == "signal" {
+		n.on = sends
+	}
+}
+
+// writesIn returns the notes for what a statement writes outside of its blocks.
+func (f *file) writesIn(s ast.Stmt) (all []note) {
+	for part := range partsOf(s) {
+		if _, loop := part.(*ast.RangeStmt); !loop {
+			for _, n := range f.writeNotes(part) {
+				n.calls = f.called(part)
+				all = append(all, n)
 			}
 		}
-		if !blocks {
-			return nil, sends
-		}
 	}
-	return waits, nil
+	return all
 }
 
-// storageCall returns the name of the method that is called, if that saves state or reads it back.
-func storageCall(call *ast.CallExpr) string {
-	name := fieldName(call.Fun)
-	if storing.MatchString(name) && name != "PersistBytes" || loading.MatchString(name) {
-		return name
-	}
-	return ""
-}
-
-// callsIn returns the calls that a statement makes at once, outside of its blocks.
-func callsIn(s ast.Stmt) (calls []*ast.CallExpr) {
-	ast.Inspect(s, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.BlockStmt, *ast.CaseClause, *ast.CommClause, *ast.DeferStmt, *ast.GoStmt:
-			return false
-		case *ast.IfStmt:
-			return n == s // the condition of an else branch may not be reached
-		case *ast.CallExpr:
-			calls = append(calls, n)
-		}
-		return true
-	})
-	return calls
-}
-
-// noteBranch marks the condition of an if or a loop, or the cases of a switch.
-func (f *file) noteBranch(n ast.Node) {
-	if f.logger {
-		return
-	}
-	switch n := n.(type) {
-	case *ast.IfStmt:
-		kind := "if"
-		if exits(n.Body.List) {
-			kind = "exit"
-		}
-		branches := &ast.BlockStmt{List: []ast.Stmt{n.Body}}
-		if n.Else != nil {
-			branches.List = append(branches.List, n.Else)
-		}
-		if checksStorage(n) { // that nothing has gone wrong explains no failure
-			f.pass(n.Body.Lbrace+1, f.decision(kind, n.Cond, n))
-			return
-		}
-		// Branches may be empty because the author has commented out what they logged.
-		if f.effectOf(branches).acts && !f.isRoutine(n.Cond) {
-			f.wrap(n.Cond, "If", f.note(f.decision(kind, n.Cond, n)))
-		}
-	case *ast.ForStmt:
-		if n.Post == nil && n.Cond != nil && !f.isRoutine(n.Cond) { // with Post, it counts
-			f.wrap(n.Cond, "If", f.note(f.decision("if", n.Cond, n)))
-		}
-	case *ast.SwitchStmt:
-		f.noteCases(n.Body)
-	case *ast.TypeSwitchStmt:
-		f.noteCases(n.Body)
-	}
-}
-
-// checksStorage reports whether an if tests for an error, and either panics or has got that error
-// from saving state or reading it back.
-func checksStorage(s *ast.IfStmt) bool {
-	test, ok := s.Cond.(*ast.BinaryExpr)
-	if !ok || test.Op != token.NEQ || lastName(test.Y) != "nil" || len(s.Body.List) == 0 {
-		return false
-	}
-	stores := func(c *ast.CallExpr) bool { return storageCall(c) != "" }
-	panics := func(c *ast.CallExpr) bool { return fatal.MatchString(lastName(c.Fun)) }
-	return slices.ContainsFunc(callsIn(s), stores) ||
-		slices.ContainsFunc(callsIn(s.Body.List[len(s.Body.List)-1]), panics)
-}
-
-func (f *file) noteCases(body *ast.BlockStmt) {
-	if !f.effectOf(body).acts {
-		return
-	}
-	for _, s := range body.List {
-		clause := s.(*ast.CaseClause)
-		in := f.inputsOf(asNodes(clause.List)...)
-		f.pass(clause.Colon+1, note{place: place{strings.Join(in.fields, " "), clause.Pos()},
-			end: clause.Colon, kind: "if", inputs: inputs{calls: in.calls}, until: clause.End()})
-	}
-}
-
-// decision returns the note of a condition. One such as !ok says nothing by itself, so it comes
-// with the assignment to that variable.
-func (f *file) decision(kind string, cond ast.Expr, of ast.Stmt) note {
-	in := f.inputsOf(cond)
-	n := note{place: place{strings.Join(in.fields, " "), cond.Pos()}, end: cond.End(), kind: kind,
-		inputs: inputs{calls: in.calls}, until: of.End()}
-	if not, ok := cond.(*ast.UnaryExpr); ok && not.Op == token.NOT {
-		cond = not.X
-	}
-	if id, ok := cond.(*ast.Ident); ok {
-		if s := definition(f.body, id.Name, id.Pos()); s != nil &&
-			f.line(s.End()) < f.line(n.pos) {
-			n.origin = s
+// called returns the names of the functions that a node calls, and that may have notes.
+func (f *file) called(n ast.Node) (names keys) {
+	for _, call := range callsIn(n) {
+		name, of := lastName(call.Fun), wholeOf(call.Fun)
+		if (f.callees(call) != nil || of != nil && f.packageOf(of) != "time") &&
+			!isLocking(name) && !stopping.MatchString(name) {
+			names.add(name)
 		}
 	}
-	return n
+	return names
 }
 
-// exits reports whether a block ends in a return.
-func exits(list []ast.Stmt) (returns bool) {
-	if len(list) > 0 {
-		_, returns = list[len(list)-1].(*ast.ReturnStmt)
+// passes returns statements that record that notes were reached.
+func (f *file) passes(notes []note) (text string) {
+	for _, n := range notes {
+		text += "labstall.Pass(" + f.note(n) + "); "
 	}
-	return returns
+	return text
 }
-
-// pass inserts a statement at a position that records that a note was reached.
-func (f *file) pass(at token.Pos, n note) { f.insert(at, "labstall.Pass("+f.note(n)+"); ") }
 
 // note adds a note, and returns an expression for it.
 func (f *file) note(n note) string {
-	at, origin := f.fset.Position(n.pos), ""
-	if n.origin != nil {
-		origin = f.code(n.origin.Pos(), n.origin.Pos())
-	}
-	text := fmt.Sprintf("{Place: labstall.Place{What: %q, File: %q, Line: %d, Code: %.1000q}, "+
-		"Package: %q, Func: %q, Handler: %t, Kind: %q, Helper: %t, Until: %d", n.what,
-		filepath.Base(at.Filename), at.Line, f.code(n.pos, max(n.pos, n.end)), f.Name.Name,
-		f.fn.Name.Name, n.kind == "", n.kind, f.helper, f.fset.Position(n.until).Line)
-	for _, field := range [][2]string{{"Reads", strings.Join(n.fields, " ")},
-		{"Calls", strings.Join(n.calls, " ")}, {"On", strings.Join(n.on, " ")},
-		{"Origin", origin}} {
-		if field[1] != "" {
-			text += fmt.Sprintf(", %s: %q", field[0], field[1])
+	at := f.fset.Position(n.pos)
+	f.notes = append(f.notes, fmt.Sprintf(
+		"{Place: labstall.Place{What: %q, File: %q, Line: %d, Code: %.1000q}, Package: %q, "+
+			"Func: %q, Handler: %t, Kind: %q, Helper: %t, Until: %d, Reads: %q, Calls: %q, "+
+			"On: %q},\n",
+		n.what, filepath.Base(at.Filename), at.Line, f.code(n.pos, max(n.pos, n.end)), f.Name.Name,
+		f.fn.Name.Name, n.kind == "", n.kind, n.plain, f.fset.Position(n.until).Line,
+		strings.Join(n.reads, " "), strings.Join(n.calls, " "), strings.Join(n.on, " ")))
+	return fmt.Sprintf("&%sNotes[%d]", f.table, len(f.notes)-1)
+}
+
+// endOf returns the end of a node if a report quotes all of it: it has a few lines, and no block.
+func (f *file) endOf(n ast.Node) token.Pos {
+	const few = 3
+	for inner := range ast.Preorder(n) {
+		if _, block := inner.(*ast.BlockStmt); block || f.line(n.End())-f.line(n.Pos()) >= few {
+			return token.NoPos
 		}
 	}
-	f.notes = append(f.notes, text+"},\n")
-	return fmt.Sprintf("&%sNotes[%d]", f.table, len(f.notes)-1)
+	return n.End()
 }
 
 // line returns the number of a position's line in f.lines.

@@ -2,36 +2,80 @@ package instrument
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
-// noted returns the line, the kind and the What of each note of a file.
+// noted returns the line, the kind and the What of a file's conditions, writes and such.
 func noted(t *testing.T, source string) (notes []string) {
-	for _, m := range regexp.MustCompile(`Place: .*?What: "(.*?)".*Line: (\d+).*Kind: "(\w*)"`).
-		FindAllStringSubmatch(instrumented(t, source), -1) {
+	for _, m := range regexp.MustCompile(
+		`Place: .*?What: "(.*?)".*Line: (\d+).*Kind: "(if|exit|write|fill|range|send)"`).
+		FindAllStringSubmatch(instrumented(t, source+"\n"+declarations), -1) {
 		notes = append(notes, m[2]+" "+m[3]+" "+m[1])
 	}
 	return notes
 }
 
-func TestNotes(t *testing.T) {
-	require.ElementsMatch(t, []string{"2  Vote", "3 write term", "4 write entries", "4 fill Yes",
-		"5 write waiters", "6 call persist", "7 exit term base", "8 if applied commit",
-		"8 resume Call", "9 if role", "12 exit base", "13 return "}, noted(t, `package p
-func (r *R) Vote(args *A, reply *B) {
-	r.term++; n := 1
-	r.log.entries[n], reply.Yes = e, true
-	delete(r.waiters, n)
-	r.persist()
-	if args.Term < r.s.term || r.last() > r.base { return }
-	for r.applied >= r.commit && !r.killed() { ok := r.peer.Call() }
-	switch { case r.role == leader: g() }
-	if false {} else if r.term > 0 && false {} else if r.killed() {} else if p != r.me { g() }
+const declarations = `
+type R struct {
+	term, role, lines int
+	entries []int; seen map[int]int; shards []map[int]int; peers []*L; own L
+	n atomic.Int64; timer *time.Timer; at time.Time; queue Q
 }
-func (r *R) last() int { if r.base > 0 { return 1 }; return 0 }
-func (r *R) State() int { r.mu.Lock(); return r.term }`))
+type L struct{ base int }
+type Q []int
+var global int
+func (*L) String() string
+func (*R) Handle(*Args, *Reply) {}
+func (q *Q) push(n int) { *q = append(*q, n) }
+func put(m map[int]int) { m[1] = 1 }
+func look(m map[int]int) { m = nil }`
+
+func TestEveryWayToWriteAField(t *testing.T) {
+	for code, want := range map[string]string{
+		"r.term = 1": "term", "r.term += 1": "term", "r.term++": "term", "(r.term) = 1": "term",
+		"r.term, r.role = 1, 2": "term role", "r.own.base = 1": "base", "global = 1": "global",
+		"r.entries[0] = 1": "entries", "delete(r.seen, 1)": "seen", "clear(r.seen)": "seen",
+		"copy(r.entries[1:], nil)": "entries", "sort.Ints(r.entries)": "entries",
+		"maps.Copy(r.seen, nil)": "seen", "atomic.AddInt32(&r.term, 1)": "term",
+		"r.n.Store(1)": "n", "r.n.Add(k)": "n", "r.timer.Reset(1)": "timer",
+		"if d.Decode(&r.term) != nil { return }": "term", "json.Unmarshal(b, &r.seen)": "seen",
+		"for r.term = range 3 {}": "term", "for ; ; r.term++ { g() }": "term",
+		"if r.term = 1; true {}": "term", "if x {} else if r.term++; true {}": "term",
+		"switch r.term = 1; {}": "term", "select { case r.term = <-c: }": "term",
+		"defer delete(r.seen, 1)": "seen", "again: r.term++; goto again": "term",
+		"p := &r.term; *p = 1": "term", "m := r.shards[0]; m[1] = 1": "shards",
+		"for _, p := range r.peers { p.base = 1 }": "base", "put(r.seen)": "seen",
+		"r.queue.push(1)": "queue", "_ = &R{term: 1}": "term", "*r = R{}": "r",
+
+		"n := r.term; n++": "", "l := r.own; l.base = 1": "", "m := r.seen; m = nil": "",
+		"look(r.seen)": "", "_ = r.at.Add(d)": "", "atomic.LoadInt32(&r.term)": "",
+		"e.Encode(&r.term)": "", "next := make([]int, 3); next[0] = 1": "",
+	} {
+		var fields []string
+		for _, n := range noted(t, "package p\nfunc (r *R) f() { "+code+" }") {
+			if field, ok := strings.CutPrefix(n, "2 write "); ok {
+				fields = append(fields, field)
+			}
+		}
+		assert.Equal(t, want, strings.Join(fields, " "), code)
+	}
+}
+
+func TestRepliesAreNoState(t *testing.T) {
+	require.Equal(t, []string{"2 fill Value", "3 fill Err"}, noted(t, `package p
+func (r *R) Get(in *rpc.Get, out *rpc.Got) { out.Value = 1 }
+func set(a *rpc.Got) { a.Err = 1 }`))
+}
+
+func TestSends(t *testing.T) {
+	require.Equal(t, []string{"3 send R.A", "3 send R.B", "3 send ", "3 send R.C"},
+		noted(t, `package p
+const b = "R.B"
+func f() { e.Call("R.A", x, y); go e.Send(b, x); e.Go(m, x, y, z); c.Call(to, "R.C", x, y) }`))
 }
 
 // None of these names says what the code is for.
@@ -73,7 +117,6 @@ func TestVariableNamedLogIsNoLogger(t *testing.T) {
 func TestConditionMayTouchItsKeyword(t *testing.T) {
 	text := instrumented(t, "package p\nfunc f(a bool) bool { if(a) { g() }; return!a }")
 	require.Contains(t, text, "if labstall.If(")
-	require.Contains(t, text, "return labstall.If(")
 }
 
 func TestErrorOfStorageIsNotedOnlyIfThereIsOne(t *testing.T) {
@@ -91,41 +134,15 @@ func TestErrorOfStorageIsNotedOnlyIfThereIsOne(t *testing.T) {
 	}
 }
 
-func TestRepliesAndLocalsAreNoState(t *testing.T) {
-	require.ElementsMatch(t, []string{"2  Get", "2 fill Value", "3 fill Err", "5 local next",
-		"6 write shards", "7 write target"}, noted(t, `package p
-func (s *S) Get(in *Q, out *A) { out.Value = 1 }
-func set(a *A) { a.Err = 1 }
-func (s *S) f() {
-	next := make([]int, 3); next[0] = 1
-	shard := s.shards[0]; shard["k"] = "v"
-	largest := s.groups[0]; largest.target = 1
-}`))
-}
-
 func TestConditionIsQuotedWholeWithWhatItReads(t *testing.T) {
-	text := instrumented(t, `package p
+	require.Regexp(t, `Code: "if r.role == \\"//\\" && r.stale\(\) { return }".*`+
+		`Reads: "role#\d+ term#\d+", Calls: "stale", On: "lines#\d+"`, instrumented(t, `package p
 func (r *R) f() {
-	_, ok := r.seen[id]
-	if !ok { return }
-	if r.a == "//" && // why
+	if r.role == "//" && // why
 		r.stale() { return }
-	r.cond.Signal()
-	select { case r.kick <- 1: default: }
-	<-r.kick
+	r.lines++
 }
-func (r *R) stale() bool { return r.applied < r.commit }`)
-	for _, want := range []string{
-		`What: "seen".*Origin: "_, ok := r.seen\[id\]"`,
-		`What: "a applied commit".*Code: "if r.a == \\"//\\" && r.stale\(\) { return }".*` +
-			`Until: 6, Calls: "stale"`,
-		`Line: 7.*Kind: "signal".*On: "cond"`,
-		`Line: 8.*Kind: "signal".*On: "kick"`,
-		`Line: 9.*Kind: "wait".*On: "kick"`,
-		`Line: 11.*Kind: "verdict", Helper: true`,
-	} {
-		require.Regexp(t, want, text)
-	}
+func (r *R) stale() bool { return r.term < 1 }`+declarations))
 }
 
 func TestLoopsThatDependOnTheOrderOfAMap(t *testing.T) {

@@ -63,8 +63,16 @@ func (f *file) visit(n ast.Node) bool {
 func (f *file) statements(list []ast.Stmt, begin, end token.Pos) {
 	previous := place{"the start of the block", begin}
 	for i, s := range list {
+		// No stall comes between a statement and its notes.
+		before, after := f.notesOf(s)
+		if _, deferred := s.(*ast.DeferStmt); deferred && before != nil {
+			f.insert(s.End(), "; defer func() { "+f.passes(before)+"}()")
+			before = nil
+		} else if after != nil {
+			f.insert(s.End(), "; "+strings.TrimSuffix(f.passes(after), "; "))
+		}
 		f.statement(s, previous, next(list[i+1:], end))
-		f.noteStatement(s)
+		f.insert(s.Pos(), f.passes(before))
 		previous = place{"the statement before", s.Pos()}
 	}
 }

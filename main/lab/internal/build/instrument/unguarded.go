@@ -64,8 +64,5 @@ func (f *file) synchronizes(body *ast.BlockStmt, reached map[*ast.BlockStmt]bool
 
 // writesUnguarded reports whether a statement changes state for a handler that has no operation.
 func (f *file) writesUnguarded(s ast.Stmt) bool {
-	return f.unguarded[s] && !f.logger && slices.ContainsFunc(targetsOf(s), func(x ast.Expr) bool {
-		kind, _ := f.target(x)
-		return kind == "write"
-	})
+	return f.unguarded[s] && !f.loggers[f.fn] && f.writesState(s)
 }

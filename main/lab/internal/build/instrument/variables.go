@@ -1,320 +1,234 @@
 package instrument
 
 import (
+	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
-	"regexp"
 	"slices"
 )
 
-// This file follows variables as far as syntax can: which are messages, maps or a function's own,
-// and from which fields of state their values come.
+// This file tells a server's state from local variables and messages, and gives each variable the
+// key by which notes name it: see stall.Note.
 
-// declaredIn returns the variables and constants that a node declares, each with its first value,
-// or else its type, or else its own name. It ignores scopes.
-func declaredIn(root ast.Node) map[string]ast.Expr {
-	declared := map[string]ast.Expr{}
-	declare := func(x, as ast.Expr) {
-		if id, ok := x.(*ast.Ident); ok && declared[id.Name] == nil {
-			declared[id.Name] = as
-		}
-	}
-	for n := range ast.Preorder(root) {
-		switch n := n.(type) {
-		case *ast.Field:
-			for _, name := range n.Names {
-				declare(name, n.Type)
-			}
-		case *ast.ValueSpec:
-			for i, name := range n.Names {
-				if len(n.Values) > 0 {
-					declare(name, n.Values[min(i, len(n.Values)-1)])
-				} else if _, pointer := n.Type.(*ast.StarExpr); pointer || n.Type == nil {
-					declare(name, name)
-				} else {
-					declare(name, &ast.CompositeLit{Type: n.Type}) // the zero value
-				}
-			}
-		case *ast.AssignStmt:
-			for i, x := range n.Lhs {
-				if n.Tok == token.DEFINE {
-					declare(x, n.Rhs[min(i, len(n.Rhs)-1)])
-				}
-			}
-		case *ast.RangeStmt:
-			if n.Tok == token.DEFINE {
-				declare(n.Key, n.Key)
-				declare(n.Value, n.Value)
-			}
-		}
-	}
-	return declared
+// variables has what is known about the variables of a package.
+type variables struct {
+	info    types.Info
+	pkg     *types.Package
+	state   map[types.Type]bool         // the structs that hold state
+	servers map[types.Type]bool         // those of them that have handlers
+	sources map[types.Object][]ast.Expr // what is assigned to each variable
+	shared  map[types.Object]bool       // the local variables that a closure changes
 }
 
-// packageOf is [file.imported], but knows that a variable such as log may hide a package.
-func (f *file) packageOf(x ast.Expr) string {
-	path := f.imported(x)
-	if path != "" && slices.ContainsFunc(f.Decls, func(d ast.Decl) bool {
-		return d.Pos() <= x.Pos() && x.Pos() < d.End() && declaredIn(d)[rootName(x)] != nil
-	}) {
-		return ""
+// findVariables checks the package's types without its imports, whose names stay unknown.
+func (p *program) findVariables(files []*file, all []function) {
+	p.variables = variables{state: map[types.Type]bool{}, servers: map[types.Type]bool{},
+		sources: map[types.Object][]ast.Expr{}, shared: map[types.Object]bool{},
+		info: types.Info{Types: map[ast.Expr]types.TypeAndValue{},
+			Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}}
+	if len(files) == 0 {
+		return
 	}
-	return path
+	var syntax []*ast.File
+	for _, f := range files {
+		syntax = append(syntax, f.File)
+	}
+	p.pkg, _ = (&types.Config{Error: func(error) {}}).Check("", files[0].fset, syntax, &p.info)
+	for _, fn := range all {
+		if fn.Recv.NumFields() == 1 && !exempt(fn.FuncDecl) {
+			if t, ok := p.typeOf(fn.Recv.List[0].Type).(*types.Pointer); ok {
+				p.addState(t)
+				p.servers[t.Elem()] = p.servers[t.Elem()] || isHandler(fn.FuncDecl)
+			}
+		}
+		p.findSources(fn.Body, fn)
+	}
 }
 
-// isFresh reports whether a variable's first value shares no memory with the server's state.
-func isFresh(value ast.Expr) bool {
-	switch x := value.(type) {
-	case *ast.CompositeLit:
+// addState adds the structs that a value of a type holds, except for messages.
+func (p *program) addState(t types.Type) {
+	switch t := types.Unalias(t).(type) {
+	case *types.Chan:
+	case interface{ Elem() types.Type }:
+		p.addState(t.Elem())
+	case *types.Struct:
+		for field := range t.Fields() {
+			p.addState(field.Type())
+		}
+	case *types.Named:
+		if name := t.Obj().Name(); !p.state[t] && !p.requests[name] && !p.replies[name] {
+			p.state[t] = true
+			p.addState(t.Underlying())
+		}
+	}
+}
+
+// findSources records the assignments in the body of a function or a closure.
+func (p *program) findSources(body *ast.BlockStmt, fn ast.Node) {
+	ast.Inspect(body, func(n ast.Node) bool {
+		if closure, ok := n.(*ast.FuncLit); ok {
+			p.findSources(closure.Body, closure)
+			return false
+		}
+		for _, w := range assignments(n) {
+			if v := p.variable(w.target); v != nil {
+				p.sources[v] = append(p.sources[v], w.value)
+				p.shared[v] = p.shared[v] || v.Pos() < fn.Pos()
+			}
+		}
 		return true
-	case *ast.CallExpr:
-		name := lastName(x.Fun)
-		return name == "make" || name == "Clone"
-	}
-	return false
+	})
 }
 
-// targetsOf returns what a statement assigns to, or deletes from.
-func targetsOf(n ast.Node) []ast.Expr {
-	switch s := n.(type) {
-	case *ast.AssignStmt:
-		return s.Lhs
-	case *ast.IncDecStmt:
-		return []ast.Expr{s.X}
-	case *ast.ExprStmt:
-		if call, ok := s.X.(*ast.CallExpr); ok && len(call.Args) > 0 &&
-			types.ExprString(call.Fun) == "delete" {
-			return []ast.Expr{&ast.IndexExpr{X: call.Args[0]}}
+// typeOf returns the type of x, which is invalid if it comes from an import.
+func (p *program) typeOf(x ast.Expr) types.Type {
+	if t := p.info.TypeOf(x); t != nil {
+		return types.Unalias(t)
+	}
+	return types.Typ[types.Invalid]
+}
+
+// variable returns the variable or the field that x names, or nil.
+func (p *program) variable(x ast.Expr) *types.Var {
+	if id, ok := ast.Unparen(x).(*ast.Ident); ok && id.Name != "_" {
+		if v, ok := p.info.ObjectOf(id).(*types.Var); ok {
+			return v.Origin()
 		}
 	}
 	return nil
 }
 
-// rootName returns the variable of which x is a part, "" if there is none.
-func rootName(x ast.Expr) string {
-	switch x := ast.Unparen(x).(type) {
-	case *ast.SelectorExpr:
-		return rootName(x.X)
-	case *ast.IndexExpr:
-		return rootName(x.X)
-	case *ast.StarExpr:
-		return rootName(x.X)
-	case *ast.Ident:
-		return x.Name
+// refers reports whether a copy of x shares memory with x.
+func (p *program) refers(x ast.Expr) bool {
+	switch p.typeOf(x).Underlying().(type) {
+	case *types.Pointer, *types.Map, *types.Slice:
+		return true
 	}
-	return ""
+	u, ok := x.(*ast.UnaryExpr)
+	return ok && u.Op == token.AND
 }
 
-// fieldName returns the name of the field or method that x selects, or of which x is an element.
-// It returns "" for any other expression.
-func fieldName(x ast.Expr) string {
-	switch x := ast.Unparen(x).(type) {
-	case *ast.SelectorExpr:
-		return x.Sel.Name
-	case *ast.IndexExpr:
-		return fieldName(x.X)
+// holdsState reports whether the fields of x are state.
+func (p *program) holdsState(x ast.Expr) bool {
+	t, ok := p.typeOf(x).(*types.Pointer)
+	if ok {
+		_, ok = t.Elem().Underlying().(*types.Struct)
 	}
-	return ""
+	return ok && p.state[t.Elem()] || p.servers[p.typeOf(x)]
 }
 
-// typeName returns the name of a type, or of the type of a literal, without package and pointer.
-func typeName(x ast.Expr) string {
-	switch x := x.(type) {
-	case *ast.StarExpr:
-		return typeName(x.X)
-	case *ast.UnaryExpr:
-		return typeName(x.X)
-	case *ast.CompositeLit:
-		return typeName(x.Type)
-	case *ast.CallExpr:
-		if lastName(x.Fun) == "new" && len(x.Args) == 1 {
-			return typeName(x.Args[0])
+// stateOf returns the field of state or the global variable that x is, or is a part of. Otherwise
+// it returns nil. indirect means the memory to which x refers, and not x itself.
+func (p *program) stateOf(x ast.Expr, indirect bool) *types.Var {
+	if v := p.variable(x); v != nil {
+		if v.Parent() == p.pkg.Scope() {
+			return v
+		} else if from := p.sources[v]; indirect && len(from) == 1 && from[0] != nil &&
+			v.Kind() == types.LocalVar && p.isOlder(root(from[0]), v) {
+			return p.stateOf(from[0], true) // v is another name for it
 		}
 	}
-	return lastName(x)
+	whole := wholeOf(x)
+	if whole == nil {
+		return nil
+	}
+	_, star := x.(*ast.StarExpr)
+	outer := p.stateOf(whole, indirect || star || p.refers(whole))
+	if s, ok := x.(*ast.SelectorExpr); ok && p.variable(s.Sel) != nil &&
+		(outer != nil || p.holdsState(whole) || indirect && p.state[p.typeOf(whole)] &&
+			p.isReceiver(whole)) {
+		return p.variable(s.Sel)
+	}
+	return outer
 }
 
-// returnsOnly reports whether a function has one result, of the named type.
-func returnsOnly(fn *ast.FuncDecl, name string) bool {
-	r := fn.Type.Results
-	return r.NumFields() == 1 && types.ExprString(r.List[0].Type) == name
+// isOlder reports whether x is a global variable, or is declared before v.
+func (p *program) isOlder(x ast.Expr, v *types.Var) bool {
+	o := p.variable(x)
+	return o != nil && (o.Pos() < v.Pos() || o.Parent() == p.pkg.Scope())
 }
 
-// The usual names of a request, a reply or a command, and of their types.
-var (
-	messageName = regexp.MustCompile(`Arg|Reply|Resp|Req|Msg|^(arg|reply|resp|req|msg|op$)`)
-	messageType = regexp.MustCompile(`(Args?|Reply|Req(uest)?|Res(p|ponse|ult)|Msg|^Op)$`)
-)
-
-// inMessage reports whether x is a part of a request or a reply. locals are those of its function.
-func (p *program) inMessage(x ast.Expr, locals map[string]ast.Expr) bool {
-	name := rootName(x)
-	kind := typeName(locals[name])
-	return messageName.MatchString(name) || p.messages[kind] || messageType.MatchString(kind)
+func (p *program) isReceiver(x ast.Expr) bool {
+	v := p.variable(x)
+	return v != nil && v.Kind() == types.RecvVar
 }
 
-// definition returns the last assignment to a variable before a position in a function, if every
-// way to that position leads through it. Otherwise it returns nil.
-func definition(fn ast.Node, name string, before token.Pos) (last *ast.AssignStmt) {
-	var blocks []ast.Node
-	ast.PreorderStack(fn, nil, func(n ast.Node, stack []ast.Node) bool {
-		s, ok := n.(*ast.AssignStmt)
-		if ok && s.End() <= before && slices.ContainsFunc(s.Lhs,
-			func(x ast.Expr) bool { return types.ExprString(x) == name }) {
-			last, blocks = s, slices.Clone(stack)
+func stateKey(v *types.Var) string { return fmt.Sprint(v.Name(), "#", v.Pos()) }
+
+// localKey returns the key of a local variable or of a part of it, and "" for anything else.
+func (p *program) localKey(x ast.Expr) string {
+	part := ""
+	for ; wholeOf(x) != nil; x = wholeOf(x) {
+		switch x := x.(type) {
+		case *ast.SelectorExpr:
+			part = "." + x.Sel.Name
+		case *ast.IndexExpr:
+			part = "."
+		}
+	}
+	switch v := p.variable(x); {
+	case v == nil, v.IsField(), v.Parent() == p.pkg.Scope(), p.isReceiver(x) && p.holdsState(x):
+		return ""
+	case p.shared[v]:
+		return fmt.Sprint(v.Name(), "&", v.Pos())
+	default:
+		return fmt.Sprint(v.Name(), "@", v.Pos(), part)
+	}
+}
+
+// A keys is a set of keys in the order of the source.
+type keys []string
+
+func (k *keys) add(more ...string) {
+	for _, key := range more {
+		if key != "" && !slices.Contains(*k, key) {
+			*k = append(*k, key)
+		}
+	}
+}
+
+// reads returns the variables that expressions read, and the state that is read by the functions
+// which they call only for a value.
+func (f *file) reads(list ...ast.Expr) (all keys) {
+	for _, x := range list {
+		if x != nil {
+			f.addReads(&all, x, 0)
+		}
+	}
+	return all
+}
+
+func (f *file) addReads(all *keys, n ast.Node, depth int) {
+	const deepest = 3
+	methods, wholes := map[ast.Node]bool{}, map[ast.Node]bool{}
+	ast.Inspect(n, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.ExprStmt: // it locks or logs
+			return false
+		case *ast.CallExpr:
+			methods[n.Fun] = true
+			for _, fn := range f.callees(n) {
+				if depth < deepest && !fn.effect().acts && !stopping.MatchString(fn.Name.Name) {
+					fn.file.addReads(all, fn.Body, depth+1)
+				}
+			}
+		case *ast.IndexExpr: // a copy of a struct reads its fields
+			s, ok := f.typeOf(n).Underlying().(*types.Struct)
+			if ok && !wholes[n] && f.stateOf(n, false) != nil {
+				for field := range s.Fields() {
+					all.add(stateKey(field))
+				}
+			}
+		case *ast.Ident, *ast.SelectorExpr:
+			x := n.(ast.Expr)
+			if v := f.stateOf(x, f.refers(x)); v != nil {
+				all.add(stateKey(v))
+			}
+			if wholes[wholeOf(x)] = !methods[n]; depth == 0 && !methods[n] && !wholes[n] {
+				all.add(f.localKey(x))
+			}
 		}
 		return true
 	})
-	if last == nil || blocks[len(blocks)-1].End() < before {
-		return nil
-	}
-	return last
-}
-
-// inputs has what a value is computed from.
-type inputs struct {
-	fields []string // of state
-	calls  []string // the package's functions
-}
-
-// inputsOf follows the nodes of a function through its local variables, and through the functions
-// that they call for a value.
-func (fn function) inputsOf(locals map[string]ast.Expr, nodes ...ast.Node) (in inputs) {
-	const deepest = 3
-	fn.collect(&in, locals, nodes, deepest)
-	return in
-}
-
-func (fn function) collect(in *inputs, locals map[string]ast.Expr, nodes []ast.Node, depth int) {
-	add := func(list *[]string, name string) bool {
-		known := slices.Contains(*list, name)
-		if !known {
-			*list = append(*list, name)
-		}
-		return !known
-	}
-	f, skipped := fn.file, map[ast.Node]bool{} // methods, and the structs that contain a field
-	visit := func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.ExprStmt:
-			return false // it locks or logs
-		case *ast.CallExpr:
-			skipped[n.Fun] = true
-			for _, callee := range f.callees(n) {
-				if !stopping.MatchString(callee.Name.Name) && add(&in.calls, callee.Name.Name) &&
-					depth > 0 && !callee.effect().acts {
-					callee.collect(in, declaredIn(callee.FuncDecl), []ast.Node{callee.Body},
-						depth-1)
-				}
-			}
-		case *ast.SelectorExpr:
-			skipped[n.X], skipped[n.Sel] = true, true
-			if !skipped[n] && f.packageOf(n.X) == "" && !f.inMessage(n, locals) {
-				add(&in.fields, n.Sel.Name)
-			}
-		case *ast.Ident:
-			if skipped[n] || depth == 0 || locals[n.Name] == nil {
-				break
-			}
-			if s := definition(fn.Body, n.Name, n.Pos()); s != nil {
-				fn.collect(in, locals, asNodes(s.Rhs), depth-1)
-			}
-		}
-		return true
-	}
-	for _, root := range nodes {
-		ast.Inspect(root, visit)
-	}
-}
-
-func asNodes(list []ast.Expr) (nodes []ast.Node) {
-	for _, x := range list {
-		nodes = append(nodes, x)
-	}
-	return nodes
-}
-
-// mapsOf returns for the names of a package's types and fields whether they are always maps.
-func mapsOf(files []*file) map[string]bool {
-	maps := map[string]bool{}
-	declare := func(name *ast.Ident, kind ast.Expr) {
-		was, known := maps[name.Name]
-		_, isMap := kind.(*ast.MapType)
-		maps[name.Name] = isMap && (was || !known)
-	}
-	for _, f := range files {
-		for n := range ast.Preorder(f.File) {
-			switch n := n.(type) {
-			case *ast.TypeSpec:
-				declare(n.Name, n.Type)
-			case *ast.StructType:
-				for _, field := range n.Fields.List {
-					for _, name := range field.Names {
-						declare(name, field.Type)
-					}
-				}
-			}
-		}
-	}
-	return maps
-}
-
-// isMap reports whether a variable or a field is known to be a map.
-func (f *file) isMap(x ast.Expr) bool {
-	if id, ok := x.(*ast.Ident); ok && f.locals[id.Name] != nil {
-		x = f.locals[id.Name]
-	}
-	switch y := x.(type) {
-	case *ast.CompositeLit:
-		x = y.Type
-	case *ast.CallExpr:
-		if callees := f.callees(y); len(callees) == 1 && callees[0].Type.Results.NumFields() == 1 {
-			x = callees[0].Type.Results.List[0].Type
-		} else if lastName(y.Fun) == "make" && len(y.Args) > 0 {
-			x = y.Args[0]
-		}
-	}
-	_, isMap := x.(*ast.MapType)
-	return isMap || f.maps[lastName(x)]
-}
-
-// sorting matches the calls that leave a slice of keys in the same order, whatever it was before.
-var sorting = regexp.MustCompile(`^(sort\.(Ints|Strings)|slices\.Sort)$`)
-
-// dependsOnOrder reports whether the result of a loop may depend on the order of its rounds: it
-// leaves early, or keeps a value of one round in an outer variable that is not sorted afterwards.
-func (f *file) dependsOnOrder(loop *ast.RangeStmt) bool {
-	inner, sorted := declaredIn(loop), map[string]bool{}
-	for n := range ast.Preorder(f.body) {
-		if call, ok := n.(*ast.CallExpr); ok && n.Pos() > loop.End() && len(call.Args) == 1 &&
-			sorting.MatchString(types.ExprString(call.Fun)) {
-			sorted[rootName(call.Args[0])] = true
-		}
-	}
-	ofRound := func(x ast.Expr) bool {
-		for n := range ast.Preorder(x) {
-			if id, ok := n.(*ast.Ident); ok && inner[id.Name] != nil {
-				return true
-			}
-		}
-		return false
-	}
-	for n := range ast.Preorder(loop.Body) {
-		switch s := n.(type) {
-		case *ast.ReturnStmt:
-			if slices.ContainsFunc(s.Results, ofRound) {
-				return true
-			}
-		case *ast.AssignStmt:
-			x := s.Lhs[0]
-			element, ok := x.(*ast.IndexExpr)
-			perKey := ok && loop.Key != nil && rootName(element.Index) == rootName(loop.Key)
-			if s.Tok == token.ASSIGN && !perKey && inner[rootName(x)] == nil &&
-				!sorted[rootName(x)] && slices.ContainsFunc(s.Rhs, ofRound) {
-				return true
-			}
-		}
-	}
-	return false
 }

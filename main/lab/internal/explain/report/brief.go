@@ -26,16 +26,16 @@ const whole = math.MaxInt
 // A short report has the essential shares in any case, and the optional ones in this order as long
 // as they fit.
 var (
-	essential = []share{{"check", whole}, {"what", 3}, {"frozen", 6}, {"code", 8}, {"then", 1},
-		{"later", 3}, {"seen", 2}, {"harm", whole}, {"digest", whole}, {"shrunk", whole},
-		{"again", whole}}
-	optional = []share{{"code", 14}, {"error", 3}, {"then", 2}, {"locks", 6}, {"stall", 7},
-		{"page", 1}, {"later", 5}, {"story", 5}, {"events", 5}, {"what", 6}, {"paper", 1},
-		{"story", 9}, {"when", 1}, {"under", 2}, {"trace", 1}, {"code", whole}, {"later", whole},
-		{"locks", whole}, {"error", whole}, {"seen", whole}, {"stall", 14}, {"what", 12},
-		{"story", 14}, {"whole", 1}, {"frozen", whole}, {"story", whole}, {"what", whole},
-		{"events", 10}}
+	essential = []share{{"check", whole}, {"what", 3}, {"frozen", 6}, {"code", whole}, {"then", 1},
+		{"locks", whole}, {"error", 3}, {"seen", whole}, {"harm", whole}, {"digest", whole},
+		{"again", whole}, {"page", 1}}
+	optional = []share{{"stall", whole}, {"paper", 1}, {"what", 6}, {"story", 9}, {"later", whole},
+		{"error", whole}, {"what", 12}, {"story", whole}, {"frozen", whole}, {"what", whole},
+		{"when", 1}, {"under", 2}, {"events", 10}}
 )
+
+// leastStory is the number of lines that a shortened story needs to say anything.
+const leastStory = 6
 
 // Brief returns the fields of a report in about so many rows, and whether any text is left out.
 // Of a story it keeps the end and the blamed lines, and of other fields the beginning.
@@ -59,10 +59,11 @@ func briefFields(out screen.Screen, f *runner.Failure, rows int) []contract.Fiel
 	if rule := f.Rule(); rule == sim.NoDeadlock || rule == sim.NoPossibleDeadlock {
 		shown[contract.WhatField] = whole
 	}
+	const fewStalls = 2 // then they are likely to matter
+	if f.Report().Stalled <= fewStalls {
+		shown[contract.StallField] = whole
+	}
 	for _, s := range optional {
-		if s.label == contract.PageField && !slices.ContainsFunc(fields, has(s.label)) {
-			s.label = contract.TraceField // of which lab view makes the page
-		}
 		before, most := shown[s.label], 0
 		if i := slices.IndexFunc(fields, has(s.label)); i >= 0 {
 			most = min(s.lines, len(fields[i].Lines), rows)
@@ -75,41 +76,14 @@ func briefFields(out screen.Screen, f *runner.Failure, rows int) []contract.Fiel
 	return chosen()
 }
 
-// Gist returns the least that is of use below a failure's title: the beginning of what was
-// observed, the first quoted lines, the possible harm, and the command that repeats it.
+// Gist returns the essential fields of a report.
 func Gist(out screen.Screen, f *runner.Failure) string {
-	return gist(out, f, f.Headline == "" && !f.Died())
-}
-
-// Preview is [Gist] below a line of [Announce], which has named the check.
-func Preview(out screen.Screen, f *runner.Failure) string { return gist(out, f, false) }
-
-func gist(out screen.Screen, f *runner.Failure, namesCheck bool) string {
-	label, what := contract.WhatField, observed(out, f)
-	if namesCheck {
-		label = contract.CheckField
-		what = strings.TrimSuffix(out.Words.Of(f.Rule())+": "+what, ": ")
-	}
-	const most = 2
-	var first contract.Failure
-	if quotes := f.Report().Code; len(quotes) > 0 {
-		lines := quotes[0].Lines
-		first.Code = []contract.Quote{{Lines: lines[:min(most, len(lines))]}}
-	}
-	var code []string
-	for line := range strings.Lines(first.CodeIn(out.Words)) {
-		if line = strings.TrimSuffix(strings.TrimPrefix(line, "  "), "\n"); line != "" {
-			code = append(code, screen.Cut(line, textWidth))
-		}
-	}
-	return out.Field(label, screen.Cut(what, textWidth)) +
-		out.Field(contract.CodeField, strings.Join(code, "\n")) + out.Field(harmField, f.Harm) +
-		out.Command(contract.AgainField, f.Again())
+	return textOf(out, briefFields(out, f, 0))
 }
 
 // observed returns the field "what" in one line. A semicolon ends each line that has no mark.
 func observed(out screen.Screen, f *runner.Failure) (text string) {
-	for _, line := range calls(strings.Split(f.Report().What.In(out.Words), "\n")) {
+	for _, line := range calls(f.Report().What.In(out.Words), nil) {
 		if line = strings.Join(strings.Fields(line), " "); line == "" {
 			continue
 		}
@@ -124,7 +98,8 @@ func observed(out screen.Screen, f *runner.Failure) (text string) {
 	return text
 }
 
-// condensed returns the fields of a report in words, with a line for each row.
+// condensed returns the fields of a report in words, and wraps their lines. A short report keeps
+// or leaves out a whole line, so it cuts no sentence.
 func condensed(out screen.Screen, f *runner.Failure) (all []contract.Field) {
 	for _, x := range fieldsOf(out, f) {
 		short := contract.Field{Label: x.Label}
@@ -133,21 +108,24 @@ func condensed(out screen.Screen, f *runner.Failure) (all []contract.Field) {
 			short.Lines = append(short.Lines, like)
 		}
 		switch x.Label {
-		case "code", "later", "story", "events":
+		case "story", "events":
+			const indent = "                " // to the right of the time
 			for _, line := range x.Lines {
-				rows := strings.Split(line.In(out.Words), "\n")
-				if line.Blamed && x.Label == contract.StoryField {
-					rows = withSecondRows(rows)
-				}
-				for _, row := range rows {
-					add(line, screen.Cut(row, textWidth))
+				for row := range strings.SplitSeq(line.In(out.Words), "\n") {
+					if first, rest, long := strings.Cut(wrapped(row, textWidth), "\n"); long {
+						rest = wrapped(strings.ReplaceAll(rest, "\n", " "), textWidth-len(indent))
+						row = first + strings.ReplaceAll("\n"+rest, "\n", "\n"+indent)
+					}
+					add(line, row)
 				}
 			}
 		case "again", "whole", "trace", "page", "faults": // to be copied
 			add(contract.Line{}, x.Text(out.Words))
 		default:
-			for _, row := range wrapped(calls(strings.Split(x.Text(out.Words), "\n"))) {
-				add(contract.Line{}, row)
+			for _, line := range calls(x.Text(out.Words), f.Report().Code) {
+				if strings.TrimSpace(line) != "" {
+					add(contract.Line{}, wrapped(line, textWidth))
+				}
 			}
 		}
 		all = append(all, short)
@@ -155,32 +133,18 @@ func condensed(out screen.Screen, f *runner.Failure) (all []contract.Field) {
 	return all
 }
 
-// withSecondRows continues each of a story's rows that is too long in one more row.
-func withSecondRows(rows []string) (all []string) {
-	const indent = "                " // to the right of the time
-	for _, row := range rows {
-		if first, rest, long := strings.Cut(screen.Wrap(row, textWidth, "\n"), "\n"); long {
-			all = append(all, first, indent+strings.ReplaceAll(rest, "\n", " "))
-		} else {
-			all = append(all, row)
-		}
-	}
-	return all
-}
-
-// shortened returns at most n lines of a condensed field.
+// shortened returns about n lines of a condensed field.
 func shortened(x contract.Field, n int) contract.Field {
 	tells := x.Label == contract.StoryField || x.Label == contract.EventsField
 	switch {
-	case n >= len(x.Lines):
-	case n == 0, n == 1 && tells:
+	case n >= len(x.Lines), n > 0 && n == len(x.Lines)-1 && !tells:
+	case n == 0, n < leastStory && tells, x.Label == contract.StallField,
+		x.Label == contract.LaterField:
 		x.Lines = nil
 	case tells:
 		x.Lines = ending(x.Lines, n)
 	default:
-		x.Lines = slices.Clone(x.Lines[:n])
-		last := &x.Lines[n-1].Text
-		*last = screen.Cut(*last+" …", max(textWidth, screen.Columns(*last)))
+		x.Lines = append(x.Lines[:n:n], contract.Line{Message: contract.Verbatim("…")})
 	}
 	return x
 }
@@ -208,9 +172,15 @@ func ending(lines []contract.Line, n int) []contract.Line {
 	return join(nil, lines[len(lines)-n+1:])
 }
 
-// calls rewrites Go's tracebacks among lines: a call in the code under test takes one line, and
-// the others go.
-func calls(lines []string) (kept []string) {
+// calls rewrites Go's tracebacks among the lines of a text: a call in the code under test takes one
+// line unless it is quoted, and the others go.
+func calls(text string, code []contract.Quote) (kept []string) {
+	lines, quoted := strings.Split(text, "\n"), map[string]bool{}
+	for _, q := range code {
+		for _, l := range q.Lines {
+			quoted[fmt.Sprint(l.File, ":", l.Line)] = !q.InText
+		}
+	}
 	for i := 0; i < len(lines); i++ {
 		c, ok := traceback.Parse(lines[i], lines[min(i+1, len(lines)-1)])
 		if !ok {
@@ -221,25 +191,22 @@ func calls(lines []string) (kept []string) {
 		if c.Creates {
 			function = "created by " + function
 		}
-		if i++; runner.UnderTest(c) {
+		if i++; runner.UnderTest(c) && !quoted[path.Base(c.Place)] {
 			kept = append(kept, fmt.Sprintf("  %s  %s", path.Base(c.Place), function))
 		}
 	}
 	return kept
 }
 
-// wrapped breaks lines that are too long, and drops blank ones. It cuts a word that is longer than
-// a line, unless that names a place in the source.
-func wrapped(lines []string) (short []string) {
-	for _, long := range lines {
-		for line := range strings.SplitSeq(screen.Wrap(long, textWidth, "\n"), "\n") {
-			if !strings.Contains(line, ".go:") {
-				line = screen.Cut(line, textWidth)
-			}
-			if strings.TrimSpace(line) != "" {
-				short = append(short, line)
-			}
+// wrapped breaks a line that is too long. It cuts a word that is longer than a row, unless that
+// names a place in the source, and a line that is too long to be a few sentences.
+func wrapped(line string, width int) string {
+	const mostRows = 8
+	rows := strings.Split(screen.Wrap(screen.Cut(line, mostRows*width), width, "\n"), "\n")
+	for i, row := range rows {
+		if !strings.Contains(row, ".go:") {
+			rows[i] = screen.Cut(row, width)
 		}
 	}
-	return short
+	return strings.Join(rows, "\n")
 }

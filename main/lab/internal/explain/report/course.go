@@ -26,7 +26,7 @@ func (v *Verdict) printCourse(out screen.Screen) {
 		}
 		switch {
 		case t.Beyond() && o.Kind != grade.Contradicted:
-			s.FailsBeyond = append(s.FailsBeyond, sc.Name)
+			s.AddBeyond(sc.Name, sc.Course)
 		case t.Failed > 0 && t.First.OverBudget():
 			s.CutOff = append(s.CutOff, sc.Name)
 		case t.Failed > 0:

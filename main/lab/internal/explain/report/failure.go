@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -137,68 +138,35 @@ func title(out screen.Screen, f runner.FailedSeed) string {
 	return fail(out) + " " + out.Say("%s: %s", nameOf(t), what)
 }
 
-// Announce returns a failure in one line, for the moment at which it is found.
-func Announce(out screen.Screen, job runner.Job, f *runner.Failure) string {
-	what := f.Headline
-	if what == "" && f.Died() {
-		what = screen.Cut(observed(out, f), textWidth)
-	} else if what == "" {
-		what = out.Say("check %s", out.Words.Of(f.Rule()))
+// headline says in a few words what has gone wrong.
+func headline(out screen.Screen, f *runner.Failure) string {
+	if f.Headline == "" && f.Died() {
+		return screen.Cut(observed(out, f), textWidth)
 	}
-	return out.Say("%s %s/%s seed=%d: %s", fail(out), job.Scenario.Suite, job.Scenario.Name,
-		f.Seed, what)
+	return cmp.Or(f.Headline, out.Say("check %s", out.Words.Of(f.Rule())))
 }
 
-// alike returns the lines about the other failures of a group. It says what each has in common
-// with the first, a fact per line, and names at most n scenarios for each.
-func alike(out screen.Screen, g runner.Group, n int) string {
-	first, symptom := g[0], g[0].Symptom()
-	var mistake, place, check, other runner.Group
-	rules := []string{first.Rule()}
-	var otherRules []contract.Message
+// Announce returns a failure in one line, for the moment at which it is found.
+func Announce(out screen.Screen, job runner.Job, f *runner.Failure) string {
+	return out.Say("%s %s/%s seed=%d: %s", fail(out), job.Scenario.Suite, job.Scenario.Name,
+		f.Seed, headline(out, f))
+}
+
+// alike returns the field about the other failures of a group that breaks one rule.
+func alike(out screen.Screen, g runner.Group) string {
+	var names []string
 	for _, f := range g[1:] {
-		switch {
-		case f.Mistake != "" && f.Mistake == first.Mistake:
-			mistake = append(mistake, f)
-		case f.Symptom() == symptom && symptom.Place != "":
-			place = append(place, f)
-		case f.Rule() == first.Rule():
-			check = append(check, f)
-		default:
-			other = append(other, f)
-		}
-		// Another rule may have broken for another bug, which the shared evidence must not hide.
-		if !slices.Contains(rules, f.Rule()) && len(rules) <= n {
-			rules = append(rules, f.Rule())
-			otherRules = append(otherRules, contract.Say("%s breaks another rule: %s",
-				f.Tally.Job.Scenario.Name, out.Words.Of(f.Rule())))
-		}
+		names = append(names, fmt.Sprintf("%s(%d)", f.Tally.Job.Scenario.Name, f.Seed))
 	}
-	var facts []contract.Message
-	if mistake != nil {
-		facts = append(facts, contract.Say("%s %s: %s", number.Seeds(len(mistake)),
-			contract.Say("with the same mistake in the trace"), named(mistake, n)))
+	if slices.Sort(names); names == nil {
+		return ""
 	}
-	unread := 0 // seeds that are only counted, so that their traces are unknown
-	for _, f := range mistake {
-		unread += f.Alike
+	fact := contract.Say("with the same check and place in the code")
+	if g[0].Symptom().Place == "" {
+		fact = contract.Say("with the same check, but perhaps another cause")
 	}
-	if unread > 0 {
-		facts = append(facts, contract.Say("%s more like these", number.Seeds(unread)))
-	}
-	add := func(some runner.Group, fact contract.Message) {
-		if some != nil {
-			facts = append(facts, contract.Say("%s %s: %s", seedsIn(some), fact, named(some, n)))
-		}
-	}
-	add(place, contract.Say("with the same check and place in the code"))
-	add(check, contract.Say("with the same check, but perhaps another cause"))
-	add(other, contract.Say("like one of these, but perhaps with another cause"))
-	field := contract.Field{Label: alsoField}
-	for _, fact := range append(facts, otherRules...) {
-		field.Lines = append(field.Lines, prose(out, alsoField, fact).Lines...)
-	}
-	return field.In(out.Words)
+	return prose(out, alsoField,
+		contract.Say("%s %s: %s", seedsIn(g[1:]), fact, strings.Join(names, " "))).In(out.Words)
 }
 
 // seedsIn returns the number of seeds that some failures stand for.
@@ -208,16 +176,4 @@ func seedsIn(g runner.Group) contract.Message {
 		n += 1 + f.Alike
 	}
 	return number.Seeds(n)
-}
-
-// named names the scenarios of the first n of some failures, each with its seed.
-func named(g runner.Group, n int) string {
-	var names []string
-	for _, f := range g[:min(n, len(g))] {
-		names = append(names, fmt.Sprintf("%s(%d)", f.Tally.Job.Scenario.Name, f.Seed))
-	}
-	if slices.Sort(names); len(g) > n {
-		names = append(names, "…")
-	}
-	return strings.Join(names, " ")
 }

@@ -27,6 +27,7 @@ type standing struct {
 	all, passed          int // scenarios
 	course, coursePassed int // those of them that the course has in this part
 	seeds                int // that have tested something
+	failed               bool
 	unfinished           bool
 	unwritten            bool // a scenario is skipped, since the code lacks a piece
 	lacking              bool // a scenario that the part can't do without has not run in full
@@ -45,10 +46,14 @@ func (v *Verdict) standingOf(l Lab, part string) (s standing) {
 		reduced := slices.ContainsFunc(t.Missed(),
 			func(piece contract.Part) bool { return !slices.Contains(later, piece) })
 		s.all, s.seeds = s.all+1, s.seeds+t.Done-t.Untried
+		s.failed = s.failed || t.Failed > 0 || t.Vacuous() != ""
 		s.unfinished = s.unfinished || !t.OK()
 		s.unwritten = s.unwritten || sc.Cause == contract.Unwritten
 		if sc.Course && own {
 			s.course++
+			if t.Beyond() && !reduced {
+				s.coursePassed++
+			}
 		}
 		if !t.OK() || t.Done == t.Untried || reduced {
 			s.lacking = s.lacking || reduced || sc.Course || testbin.Lacking(sc)
@@ -59,9 +64,11 @@ func (v *Verdict) standingOf(l Lab, part string) (s standing) {
 	return s
 }
 
-// verdict returns the verdict on a part in which nothing has failed.
+// verdict returns the verdict on a part.
 func (s standing) verdict(out screen.Screen) table.Cell {
 	switch {
+	case s.failed:
+		return table.Cell{Text: out.Say("FAIL"), Style: screen.Bad}
 	case s.seeds == 0 && s.unwritten:
 		return table.Cell{Text: out.Say("not written"), Style: screen.Faint}
 	case s.seeds == 0:

@@ -1,8 +1,12 @@
 package report
 
 import (
+	"bytes"
 	"fmt"
 	"io"
+	"os"
+	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -14,52 +18,86 @@ import (
 )
 
 const (
-	Screenful   = 40 // rows of a short verdict, without hints
-	MaxGists    = 2  // further groups of failures that get a few lines each
-	leastReport = 16 // rows that the first failure gets in any case
-	maxNamed    = 4  // scenarios that a list names
+	Screenful = 40 // rows of a report that stands alone, without hints
+	briefRows = 16 // of one below a list of causes, unless its essential fields take more
 )
 
-// printShort prints a failed run on one screen: the most telling failure in the rows that the
-// other failures, the course's standing and the summary leave.
+// printShort prints a failed run on one screen: the standing, every cause in a line, and the first
+// one's report.
 func (v *Verdict) printShort(out screen.Screen) {
-	groups := v.groups()
-	rest := func(out screen.Screen) {
-		v.printOtherGroups(out, groups[min(1, len(groups)):])
-		v.printCourse(out)
-		v.printUntested(out)
-		v.printChanges(out)
+	if v.Labs != nil && !v.guided {
 		fmt.Fprintln(out)
-		for _, tip := range []string{v.others(out), v.Tip} {
-			if tip != "" {
-				fmt.Fprintln(out, out.Paint(screen.Faint, screen.Wrap(tip, Width, "\n")))
-			}
-		}
-		fmt.Fprintln(out, v.summary(out))
+		v.printParts(out)
 	}
-	if len(groups) > 0 {
-		var others strings.Builder
-		rest(plain(out, &others))
-		f, also, above := groups[0][0], alike(out, groups[0], maxNamed), "\n"
-		if len(groups) > 1 && breakOneRule(groups) {
-			above += out.Say("One rule breaks in %d ways, which may have one cause:\n", len(groups))
-		} else if len(groups) > 1 {
-			above += out.Say("%d kinds of failure, in the order in which to fix them:\n",
-				len(groups))
+	v.printCourse(out)
+	if groups := v.groups(); len(groups) > 0 {
+		f := groups[0][0]
+		if len(groups) > 1 || len(groups[0]) > 1 {
+			printCauses(out, groups)
 		}
-		doubt := prose(out, contract.NoteField, f.Doubt).In(out.Words)
-		taken := Rows(above + title(plain(out, nil), f) + "\n" + doubt + also + others.String())
-		brief, _ := Brief(out, f.Failure, max(leastReport, Screenful-taken))
-		fmt.Fprintf(out, "%s%s\n%s%s%s", above, title(out, f), brief, Notes(out, f.Failure), also)
+		brief, _ := Brief(out, f.Failure, briefRows)
+		fmt.Fprintf(out, "\n%s\n%s%s", title(out, f), brief, Notes(out, f.Failure))
 	}
-	rest(out)
+	v.printVacuous(out)
+	v.printUntested(out)
+	v.printChanges(out)
+	fmt.Fprintln(out)
+	if v.details != "" {
+		fmt.Fprintln(out, out.Say("Every cause in full: %s", v.details))
+	}
+	for _, tip := range []string{v.others(out), v.Tip} {
+		if tip != "" {
+			fmt.Fprintln(out, out.Paint(screen.Faint, screen.Wrap(tip, Width, "\n")))
+		}
+	}
+	fmt.Fprintln(out, v.summary(out))
 }
 
-// breakOneRule reports whether all groups have the same headline. Panics in different lines don't.
-func breakOneRule(groups []runner.Group) bool {
-	return !slices.ContainsFunc(groups, func(g runner.Group) bool {
-		return g[0].Rule() != groups[0][0].Rule() || g[0].Crashed()
-	})
+// printCauses prints a line for each group, and one below it for each further rule that it breaks.
+func printCauses(out screen.Screen, groups []runner.Group) {
+	heading := out.Say("%d causes, in the order in which to fix them:", len(groups))
+	if len(groups) == 1 {
+		heading = out.Say("1 cause:")
+	}
+	fmt.Fprintf(out, "\n%s\n", heading)
+	var rows [][3]string
+	widest := 0
+	for i, g := range groups {
+		number, place := fmt.Sprint(i+1), placeOf(g[0].Failure)
+		for _, part := range g.ByRule() {
+			what := out.Say("%s (%s)", headline(out, part[0].Failure), seedsIn(part))
+			rows, widest = append(rows, [3]string{number, what, place}),
+				max(widest, screen.Columns(what))
+			number, place = "", ""
+		}
+	}
+	for _, row := range rows {
+		const margins = len("  1  " + "  ")
+		gap := min(widest, Width-margins-screen.Columns(row[2])) - screen.Columns(row[1])
+		line := fmt.Sprintf("%3s  %s%*s  %s", row[0], row[1], max(0, gap), "", row[2])
+		fmt.Fprintln(out, strings.TrimRight(line, " "))
+	}
+}
+
+// placeOf returns the place of a failure's act, "" if that is unknown.
+func placeOf(f *runner.Failure) string {
+	if act, ok := f.Act(); ok {
+		return fmt.Sprintf("%s:%d %s", act.File, act.Line, act.Func)
+	}
+	_, place := path.Split(f.Symptom().Place)
+	return place
+}
+
+// SaveDetails writes the whole reports into a file in dir, if the verdict is short. The verdict
+// then names that file.
+func (v *Verdict) SaveDetails(out screen.Screen, dir string) {
+	var text bytes.Buffer
+	v.printWhole(plain(out, &text))
+	file := filepath.Join(dir, "report.txt")
+	if v.Short && text.Len() > 0 && os.MkdirAll(dir, 0o755) == nil &&
+		os.WriteFile(file, text.Bytes(), 0o644) == nil { // otherwise there is still -v
+		v.details = file
+	}
 }
 
 // plain returns a screen like out, but without colour, that writes to w.
@@ -80,33 +118,8 @@ func Alone(t *runner.Tally) string {
 		return x.Label == contract.AgainField || x.Label == contract.WholeField
 	})
 	f.Stored, f.Command = &r, ""
-	const others = 8 // rows: the title, the standing and the summary
-	brief, _ := Brief(out, &f, Screenful-others)
+	brief, _ := Brief(out, &f, briefRows)
 	return "\n" + title(out, runner.FailedSeed{Tally: t, Failure: &f}) + "\n" + brief
-}
-
-// printOtherGroups prints the gist of a few groups, and names the scenarios of the others.
-func (v *Verdict) printOtherGroups(out screen.Screen, groups []runner.Group) {
-	if len(groups) > 0 {
-		fmt.Fprintln(out)
-	}
-	told := min(MaxGists, len(groups))
-	for _, g := range groups[:told] {
-		line := title(out, g[0])
-		if len(g) > 1 {
-			line = out.Say("%s; %s alike", line, seedsIn(g[1:]))
-		}
-		fmt.Fprintf(out, "%s\n%s%s", line, Gist(out, g[0].Failure), Notes(out, g[0].Failure))
-	}
-	if untold := slices.Concat(groups[told:]...); len(untold) > 0 {
-		var firsts runner.Group
-		for _, g := range groups[told:] {
-			firsts = append(firsts, g[0])
-		}
-		text := out.Say("%s of other kinds: %s", seedsIn(untold), named(firsts, maxNamed))
-		fmt.Fprintln(out, fail(out), screen.Wrap(text, Width-len("FAIL "), "\n     "))
-	}
-	v.printVacuous(out)
 }
 
 // others returns a line about the scenarios that a short verdict leaves out, and about -v.

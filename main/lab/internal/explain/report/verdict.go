@@ -17,7 +17,7 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// MaxReports is the number of failures that are printed in full, unless the verdict is short.
+// MaxReports is the number of failures that are investigated, unless the verdict is short.
 const MaxReports = 3
 
 // RacesUnseen returns the line that follows a pass of a user's code without the race detector.
@@ -51,7 +51,8 @@ type Verdict struct {
 	Own       map[*runner.Tally]grade.Opinion
 	Processes Processes
 
-	guided, midway bool // see [Verdict.Guide]
+	details        string // see [Verdict.SaveDetails]
+	guided, midway bool   // see [Verdict.Guide]
 }
 
 // Guide fits the verdict to a run that has followed the steps of an assignment. The progress comes
@@ -76,7 +77,7 @@ func (v *Verdict) groups() []runner.Group {
 	return v.Groups
 }
 
-// Failed reports whether a scenario has.
+// Failed reports whether a scenario has failed.
 func (v *Verdict) Failed() bool {
 	return slices.ContainsFunc(v.Tallies, func(t *runner.Tally) bool {
 		return t.Failed > 0 || t.Vacuous() != ""
@@ -114,8 +115,7 @@ func (v *Verdict) Err() error {
 	return nil
 }
 
-// Print prints a row per scenario, a failure per group (the most telling ones in full, the others
-// in a few lines), and a summary.
+// Print prints a row per scenario, the reports of the failures, and a summary.
 func (v *Verdict) Print(out screen.Screen) {
 	if v.Failed() && v.Short {
 		v.printShort(out)
@@ -152,18 +152,7 @@ func (v *Verdict) Print(out screen.Screen) {
 	for _, what := range v.unchecked(out) {
 		faint("not checked: %s", what)
 	}
-	for i, g := range v.groups() {
-		f := g[0].Failure
-		if i <= MaxReports {
-			fmt.Fprintln(out)
-		}
-		text := out.Command(contract.AgainField, f.Command)
-		if i < MaxReports {
-			text = Whole(out, f)
-		}
-		fmt.Fprintf(out, "%s\n%s%s%s", title(out, g[0]), text, Notes(out, f),
-			alike(out, g, len(g)))
-	}
+	v.printWhole(out)
 	v.printVacuous(out)
 	if v.Failed() && v.Tip != "" {
 		fmt.Fprintf(out, "\n%s\n", out.Paint(screen.Faint, v.Tip))
@@ -176,6 +165,17 @@ func (v *Verdict) Print(out screen.Screen) {
 		}
 	}
 	fmt.Fprintf(out, "\n%s\n", v.summary(out))
+}
+
+// printWhole prints a whole report for each rule of each group.
+func (v *Verdict) printWhole(out screen.Screen) {
+	for _, g := range v.groups() {
+		for _, part := range g.ByRule() {
+			f := part[0]
+			fmt.Fprintf(out, "\n%s\n%s%s%s", title(out, f), Whole(out, f.Failure),
+				Notes(out, f.Failure), alike(out, part))
+		}
+	}
 }
 
 // SplitSkipped returns the entries of scenarios that can't run, and the names of those that no

@@ -21,6 +21,12 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 	if f.Crashed() {
 		return
 	}
+	if dir := f.Tally.Job.Binary.Traces; f.Report().Trace == "" && f.Class == contract.Violation &&
+		dir != "" && dir != os.DevNull && !isSlow(f) { // the run had no room for it
+		if res, same := record(ctx, f.Tally.Job.Binary, f, dir); same && res.Report != nil {
+			f.Report().Trace = res.Report.Trace
+		}
+	}
 	g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
 	for _, m := range g.Likely(f.Failure) {
 		// The finding of a rule is what the report says already.
@@ -34,12 +40,10 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 	}
 }
 
-// quoteFinding adds to a report the lines that ran in the step of a finding. The failure may be
-// only a late consequence, so they come first. But if the report knows the node at fault, only
-// another broken rule comes before its lines.
+// quoteFinding adds to a report the lines that ran in the step of a finding.
 func quoteFinding(ctx context.Context, f runner.FailedSeed, seen evidence.Finding) {
 	r, b := f.Report(), f.Tally.Job.Binary
-	if seen.Moment.Node == "" || r.Code == nil {
+	if seen.Moment.Node == "" || r.Code == nil || f.Shrunk == nil && isSlow(f) {
 		return
 	}
 	dir, err := os.MkdirTemp(filepath.Dir(r.Trace), "quote-")
@@ -54,28 +58,31 @@ func quoteFinding(ctx context.Context, f runner.FailedSeed, seen evidence.Findin
 		return
 	}
 	for _, q := range res.Report.Code {
-		if q.Node != seen.Moment.Node || q.InText || !addsLine(q, r.Code) {
-			continue
-		}
-		if r.Nodes == nil || seen.Breach {
-			r.Code = slices.Insert(r.Code, 0, q)
-		} else {
+		q.Lines = slices.DeleteFunc(q.Lines,
+			func(l contract.SourceLine) bool { return quotes(r.Code, l) })
+		if q.Node == seen.Moment.Node && !q.InText && len(q.Lines) > 0 {
+			// Its remark may have relied on a line that has gone.
+			if first := &q.Lines[0]; first.Remark.IsZero() {
+				first.Remark = contract.Say("in %s", first.Func)
+			}
 			r.Code = append(r.Code, q)
+			return
 		}
-		return
 	}
 }
 
-// addsLine reports whether a quote has a line that the others lack.
-func addsLine(q contract.Quote, others []contract.Quote) bool {
-	var have []contract.SourceLine
-	for _, o := range others {
-		have = append(have, o.Lines...)
-	}
-	return slices.ContainsFunc(q.Lines, func(l contract.SourceLine) bool {
-		return !slices.ContainsFunc(have,
+// quotes reports whether one of some quotes has a line.
+func quotes(all []contract.Quote, l contract.SourceLine) bool {
+	return slices.ContainsFunc(all, func(q contract.Quote) bool {
+		return slices.ContainsFunc(q.Lines,
 			func(h contract.SourceLine) bool { return h.File == l.File && h.Line == l.Line })
 	})
+}
+
+// isSlow reports whether another run of a failure would delay its report by many seconds.
+func isSlow(f runner.FailedSeed) bool {
+	const manyEvents = 500_000
+	return f.Frozen() || f.Events > manyEvents
 }
 
 // record repeats the run that a failure's report is about, and writes its trace into a directory.

@@ -67,22 +67,13 @@ func (e *Explainer) addHeadline(ctx context.Context, suite string, f *runner.Fai
 	f.Headline, f.Harm = g.Book.Headline(f.Rule()), g.Book.Harm(f.Rule())
 }
 
-// Diagnose sets the headline and the harm of each failure, and its mistake if its trace shows one.
-// It returns the failures in groups.
+// Diagnose sets the headline and the harm of each failure, and returns the failures in groups.
 func (e *Explainer) Diagnose(ctx context.Context, tallies []*runner.Tally) []runner.Group {
-	failed := runner.MostTelling(tallies)
-	for _, f := range failed {
+	groups := runner.Groups(tallies)
+	for _, f := range slices.Concat(groups...) {
 		e.addHeadline(ctx, f.Tally.Job.Scenario.Suite, f.Failure)
-		// A panic has its own line. An earlier mistake in its trace must not hide that.
-		if len(failed) < 2 || f.Crashed() || ctx.Err() != nil {
-			continue
-		}
-		g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
-		if likely := g.likely(f.Failure, maxGrouped); len(likely) > 0 && likely[0].Seen != nil {
-			f.Mistake = likely[0].Name
-		}
 	}
-	return runner.Groups(tallies)
+	return groups
 }
 
 func seen(m hints.Guess) contract.Message {

@@ -70,14 +70,10 @@ func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (g *G
 }
 
 // Likely returns the mistakes for which a failure has evidence, the likeliest first.
-func (g *Guide) Likely(f *runner.Failure) []hints.Guess { return g.likely(f, maxHinted) }
-
-// likely is [Guide.Likely] without the trace if that has more than maxSize bytes.
-func (g *Guide) likely(f *runner.Failure, maxSize int64) []hints.Guess {
+func (g *Guide) Likely(f *runner.Failure) []hints.Guess {
 	r := f.Report()
 	what := contract.Join("\n", r.What, r.Mistaken())
-	return g.Book.Likely(hints.Failure{Check: f.Rule(), What: what,
-		Findings: findings(f, maxSize)})
+	return g.Book.Likely(hints.Failure{Check: f.Rule(), What: what, Findings: findings(f)})
 }
 
 // example returns the command that shows a mistake in our code, "" if there is none. It prefers
@@ -105,14 +101,9 @@ func making(m *hints.Mistake, known []*mutants.Mutant, scenario string) (found *
 	return found
 }
 
-// The largest traces that are examined, in bytes: of any failure, and of one that gets hints.
-const (
-	maxGrouped = 4 << 20
-	maxHinted  = 64 << 20
-)
-
 // findings returns the evidence in a failure's trace, if the trace exists and is not too large.
-func findings(f *runner.Failure, maxSize int64) []evidence.Finding {
+func findings(f *runner.Failure) []evidence.Finding {
+	const maxSize = 64 << 20
 	path := f.Report().Trace
 	if info, err := os.Stat(path); err != nil || info.Size() > maxSize {
 		return nil

@@ -14,6 +14,7 @@ type Options struct {
 	Shrink *testbin.ShrinkOptions // nil leaves the run as it is
 	// Confirm checks that the report's commands repeat the failure in a new process.
 	Confirm bool
+	NoHints bool // leaves out those of [Explainer.Steps]
 }
 
 // Investigate completes the report of a failure, which may take several more runs. It shows its
@@ -36,5 +37,7 @@ func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opt Op
 	if opt.Confirm && mayRun() {
 		confirm(ctx, f)
 	}
-	e.addHints(ctx, sc, f.Failure)
+	if !opt.NoHints {
+		e.addHints(ctx, sc, f.Failure)
+	}
 }

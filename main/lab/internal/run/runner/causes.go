@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
@@ -27,8 +26,7 @@ func MostTelling(tallies []*Tally) (all []FailedSeed) {
 			failed := FailedSeed{t, f}
 			all = append(all, failed)
 			ranks[f] = []int{asInt(failed.Beyond()), asInt(f.UnusualSize), f.urgency(),
-				-f.evidence(),
-				f.Report().Stalled, f.Events}
+				-f.evidence(), f.Report().Stalled, f.Events}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b FailedSeed) int {
@@ -74,52 +72,40 @@ func (f *Failure) evidence() int {
 	return 0
 }
 
-// A Group has failures that look alike, the most telling first.
+// A Group has the failures with one cause, the most telling first.
 type Group []FailedSeed
 
 // Groups sorts all failures of the tallies into groups, the most telling first. Failures belong
-// together if their traces show the same mistake. One whose trace shows none goes with the first
-// that has the same symptom.
+// together if their acts are of one kind and at one place, whatever rules they break.
 func Groups(tallies []*Tally) (groups []Group) {
 	type key struct {
-		suite, mistake string
-		symptom        Symptom
-	}
-	telling := MostTelling(tallies)
-	bySymptom := func(f FailedSeed) key {
-		return key{suite: f.Tally.Job.Scenario.Suite, symptom: f.Symptom()}
-	}
-	mistakes := map[key]string{}
-	for _, f := range telling {
-		f.grouped = new(f.Symptom())
-		mistakes[bySymptom(f)] = cmp.Or(mistakes[bySymptom(f)], f.Mistake)
+		suite   string
+		urgency int
+		Symptom
 	}
 	index := map[key]int{}
-	for _, f := range telling {
-		k := bySymptom(f)
-		if mistake := cmp.Or(f.Mistake, mistakes[k]); mistake != "" {
-			k = key{suite: k.suite, mistake: mistake}
+	for _, f := range MostTelling(tallies) {
+		f.grouped = new(f.Symptom())
+		k := key{f.Tally.Job.Scenario.Suite, f.urgency(), f.Symptom()}
+		if k.Place != "" && !f.Crashed() {
+			k.Rule = ""
 		}
 		if _, ok := index[k]; !ok {
 			index[k], groups = len(groups), append(groups, nil)
 		}
 		groups[index[k]] = append(groups[index[k]], f)
 	}
-	return newRulesFirst(groups)
+	return groups
 }
 
-// newRulesFirst moves a group behind the others if an earlier one breaks the same rule. One fix
-// often mends both, and the screen has room for few. Panics in different lines stay in place.
-func newRulesFirst(groups []Group) []Group {
-	var fresh, repeated []Group
-	seen := map[[2]string]bool{}
-	for _, g := range groups {
-		rule := [2]string{g[0].Tally.Job.Scenario.Suite, g[0].Rule()}
-		if seen[rule] && !g[0].Crashed() {
-			repeated = append(repeated, g)
-		} else {
-			seen[rule], fresh = true, append(fresh, g)
+// ByRule splits a group by the rules that its failures break.
+func (g Group) ByRule() (parts []Group) {
+	for _, f := range g {
+		i := slices.IndexFunc(parts, func(p Group) bool { return p[0].Rule() == f.Rule() })
+		if i < 0 {
+			i, parts = len(parts), append(parts, nil)
 		}
+		parts[i] = append(parts[i], f)
 	}
-	return append(fresh, repeated...)
+	return parts
 }

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"os"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
@@ -32,10 +33,9 @@ type Failure struct {
 
 // Triaged is what lab finds out about a failure after the seeds have run.
 type Triaged struct {
-	Shrunk  *contract.Shrunk // nil unless shrinking worked
-	Page    string           // the file that shows the shrunk run
-	Doubt   contract.Message // why the failure may not come back
-	Mistake string           // the name of the one that its trace shows: see [Groups]
+	Shrunk *contract.Shrunk // nil unless shrinking worked
+	Page   string           // the file that shows the shrunk run
+	Doubt  contract.Message // why the failure may not come back
 
 	Headline string           // what went wrong, in a few words; "" if the check has none
 	Harm     string           // what could go wrong for a user; "" likewise
@@ -64,8 +64,16 @@ func (f *Failure) Report() *contract.Report {
 
 // Rewrite replaces the report by that of another run of the same failure.
 func (f *Failure) Rewrite(r testbin.Result) {
-	f.Text, f.Stored, f.parsed = r.Failure, r.Report,
-		nil
+	f.Text, f.Stored, f.parsed = r.Failure, r.Report, nil
+}
+
+// MovePage moves the failure's page to another path, if it can.
+func (f *Failure) MovePage(path string) {
+	for i, x := range f.Report().More {
+		if x.Label == contract.PageField && os.Rename(f.Page, path) == nil {
+			f.Page, f.Report().More[i] = path, contract.NewField(x.Label, contract.Verbatim(path))
+		}
+	}
 }
 
 // Rule returns the first rule that broke. That is Check, unless the run went on after a rule

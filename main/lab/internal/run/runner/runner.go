@@ -28,6 +28,7 @@ type Options struct {
 	Limit time.Duration
 	// MaxHung, if positive, limits the processor time that a binary spends on seeds that hang.
 	// When it is used up, all jobs of the binary stop, since most of them would hang, too.
+	// A seed in which virtual time stands still counts double.
 	MaxHung time.Duration
 	// Slow, if positive, is the processor time after which a failing seed counts as hanging: its
 	// job stops, and the time counts toward MaxHung. Clients that retry in vain can be that slow.
@@ -107,6 +108,7 @@ type run struct {
 	running int
 	changed chan struct{}
 	hung    map[string]time.Duration // by the path of a binary: see Options.MaxHung
+	traces  traces
 
 	unmodelled *UnmodelledError // nil unless a seed has had one
 }
@@ -233,6 +235,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 			if lane.next(); r.voided(w, res.Unmodelled) {
 				return
 			}
+			r.boundTraces(job, &res)
 			part.add(job, res)
 			r.update(w, func(t *Tally) { t.add(job, res) })
 			// Only at the end of a process is its processor time known on every system.
@@ -250,7 +253,9 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	if slow = slow && out.CPU > time.Duration(out.Reported)*r.opt.Slow; slow {
 		w.stop()
 	}
-	if froze || slow {
+	if froze {
+		r.addHung(job, 2*out.CPU)
+	} else if slow {
 		r.addHung(job, out.CPU)
 	}
 	stopped := w.tally.Stopped

@@ -1,9 +1,11 @@
 package runner
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/traceback"
 	"6.824/main/lab/internal/build/gotool"
@@ -12,7 +14,7 @@ import (
 // A Symptom is what failures have in common if they look alike.
 type Symptom struct {
 	Rule  string // the first that broke
-	Place string // the line of a panic, or the function that the report quotes first; may be ""
+	Place string // of the act: its line, or for a lack of progress its function; may be ""
 	Text  string // what was observed, without numbers, if the rule and the place say too little
 }
 
@@ -24,8 +26,15 @@ func (f *Failure) Symptom() Symptom {
 		return *f.grouped
 	}
 	r, s := f.Report(), Symptom{Rule: f.Rule()}
+	act, quoted := f.Act()
 	switch what := r.What.String(); {
-	case f.Crashed():
+	case s.Rule == "the test passes" || s.Rule == "the scenario's assertion":
+		s.Text = digits.ReplaceAllString(what, "0")
+	case quoted && r.Kind == contract.Liveness:
+		s.Place = act.File + " " + act.Func
+	case quoted:
+		s.Place = fmt.Sprintf("%s:%d %s", act.File, act.Line, act.Func)
+	case f.Crashed(): // only the output of the process is known
 		if place := firstPlace(what); place != "" {
 			s.Place = place
 		} else if lines := strings.SplitN(what, "\n", 3); f.Died() && len(lines) > 1 {
@@ -33,13 +42,16 @@ func (f *Failure) Symptom() Symptom {
 		} else {
 			s.Text = what
 		}
-	case s.Rule == "the test passes" || s.Rule == "the scenario's assertion":
-		s.Text = digits.ReplaceAllString(what, "0")
-	case len(r.Code) > 0 && len(r.Code[0].Lines) > 0:
-		line := r.Code[0].Lines[0]
-		s.Place = line.File + ": " + line.Func
 	}
 	return s
+}
+
+// Act returns the line that did what the report is about, if the report quotes any.
+func (f *Failure) Act() (line contract.SourceLine, ok bool) {
+	if code := f.Report().Code; len(code) > 0 && len(code[0].Lines) > 0 {
+		return code[0].Lines[0], true
+	}
+	return line, false
 }
 
 // Crashed reports whether the failure is a panic, or the death of the process.
@@ -60,7 +72,7 @@ func firstPlace(text string) string {
 	lines := strings.Split(text, "\n")
 	for i := 1; i < len(lines); i++ {
 		if f, ok := traceback.Parse(lines[i-1], lines[i]); ok && UnderTest(f) {
-			return f.Place
+			return f.Place + " " + f.Name()
 		}
 	}
 	return ""

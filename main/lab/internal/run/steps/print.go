@@ -39,12 +39,13 @@ func (p *Progress) PrintLead(out screen.Screen) {
 		out.Say("The report below is about step %d of part %s: %s", s.Number, s.part.As, s.Title))
 }
 
-// Print prints which steps are in which state, and what to do next.
-func (p *Progress) Print(out screen.Screen, m Module) {
-	line := func(format string, args ...any) { fmt.Fprintln(out, out.Say(format, args...)) }
+// PrintStanding prints which steps are in which state.
+func (p *Progress) PrintStanding(out screen.Screen) {
+	p.told = true
 	list := func(style screen.Style, heading string, states ...state) {
 		if names := p.inState(states...); names != nil {
-			line("%s: %s", out.Paint(style, heading), contract.Join(", ", names...))
+			fmt.Fprintln(out,
+				out.Say("%s: %s", out.Paint(style, heading), contract.Join(", ", names...)))
 		}
 	}
 	fmt.Fprintln(out)
@@ -52,6 +53,16 @@ func (p *Progress) Print(out screen.Screen, m Module) {
 	list(screen.Bad, out.Say("Red"), red)
 	list("", out.Say("Could not be tested"), untested)
 	list("", out.Say("Still to come"), notRun, unwritten)
+}
+
+// Print prints what to do next, below the standing unless that has been printed.
+func (p *Progress) Print(out screen.Screen, m Module) {
+	line := func(format string, args ...any) { fmt.Fprintln(out, out.Say(format, args...)) }
+	if p.told {
+		fmt.Fprintln(out)
+	} else {
+		p.PrintStanding(out)
+	}
 	s := p.next()
 	if s == nil {
 		printEnd(out, m)

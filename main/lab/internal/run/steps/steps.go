@@ -37,6 +37,7 @@ type step struct {
 
 // Progress has the steps of an assignment. None is green until [Progress.Run] has run its tests.
 type Progress struct {
+	told  bool // the standing has been printed
 	steps []*step
 	// first has the index of the first step that is about a piece of the lab, such as snapshots.
 	first map[contract.Part]int

@@ -1,0 +1,283 @@
+package quote
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file follows an act back to the steps that it depends on: its dynamic slice (Korel and
+// Laski, 1988). A slice has hundreds of lines, so a report shows those nearest to the act.
+
+// A lead is a step that has led to an act.
+type lead struct {
+	step
+	far    int              // its distance from the act
+	shown  bool             // it is worth a line even if it only passes a value on
+	remark contract.Message // takes the place of the usual one
+}
+
+// The distances between a step and those that it depends on. Values count for more than conditions.
+const (
+	toLocal     = 3  // the value of a local variable, a result, or what a channel has carried
+	toPackage   = 12 // the same, from another package
+	toField     = 7  // the last write to a field
+	toSetting   = 20 // the same, if the process has only set it up
+	toGuard     = 6  // the nearest condition that decided whether the step runs
+	toNextGuard = 4  // from there to the next one
+	toCondition = 24 // any other condition on the way
+
+	notTaken  = 6  // is added for an early exit that was not taken
+	inPassing = 8  // is added for the conditions of a step that only carries a value
+	crowded   = 10 // is added for each line of the same function that is quoted already
+	farthest  = 70 // no line is quoted beyond it
+)
+
+// follow returns the steps on which some leads depend, and those leads, the nearest first.
+func (j *journal) follow(open []lead) (found []lead) {
+	const mostRounds = 2 // of one line
+	seen, rounds := map[int]bool{}, map[*stalls.Note]int{}
+	for len(open) > 0 {
+		slices.SortStableFunc(open, func(a, b lead) int { return a.far - b.far })
+		l := open[0]
+		if open = open[1:]; l.none() || l.far > farthest {
+			continue
+		}
+		if found = append(found, l); seen[l.index] || rounds[l.Note] == mostRounds ||
+			!l.remark.IsZero() {
+			continue
+		}
+		seen[l.index] = true
+		rounds[l.Note]++
+		for _, next := range slices.Concat(j.conditions(l.step), j.values(l.step)) {
+			next.far += l.far
+			open = append(open, next)
+		}
+	}
+	return found
+}
+
+// choose returns the nearest leads whose lines are not quoted yet, the latest first.
+func (q *quoter) choose(leads []lead, room int) (chosen []lead) {
+	leads = slices.DeleteFunc(leads, func(l lead) bool { return !l.telling() || q.has(l.step) })
+	for len(leads) > 0 && len(chosen) < room {
+		best := slices.MinFunc(leads, func(a, b lead) int { return a.far - b.far })
+		if best.far > farthest {
+			break
+		}
+		if i := slices.IndexFunc(leads, func(l lead) bool {
+			return l.tests() && l.sameLine(best.step) && l.Task == best.Task && l.index > best.index
+		}); i >= 0 && !best.writes() && !best.tests() { // as in: if x := f(); x {
+			best = leads[i]
+		}
+		chosen = append(chosen, best)
+		leads = slices.DeleteFunc(leads, func(l lead) bool { return l.sameLine(best.step) })
+		for i := range leads {
+			if leads[i].sameFunc(best.step) {
+				leads[i].far += crowded
+			}
+		}
+	}
+	slices.SortFunc(chosen, func(a, b lead) int { return b.index - a.index })
+	return chosen
+}
+
+// telling reports whether a lead's line says something by itself.
+func (l lead) telling() bool {
+	return l.shown || l.tests() || l.writes() && !l.Boot || !l.Helper && l.Kind != stalls.Resume
+}
+
+// conditions returns those on a goroutine's way to a step, also in the callers of its function. A
+// caller without any is there with its call.
+func (j *journal) conditions(to step) (all []lead) {
+	in, far, guarded := to, toGuard, true
+	if !to.writes() && !to.returns() && to.Kind != stalls.Fill && to.Kind != stalls.Send {
+		far += inPassing
+	}
+	seen, line := map[*stalls.Note]bool{}, to.Line
+	for s := range j.since(to) {
+		if s.index <= in.index && s.sameFunc(in) && s.Kind != stalls.Range && !s.begins() {
+			if s.Line > line || s.Line == in.Line && s.tests() {
+				continue // an earlier round of a loop
+			}
+			line = s.Line
+		}
+		switch {
+		case far > farthest:
+			return all
+		case s.index > in.index, seen[s.Note], s.Package != in.Package:
+		case s.begins() && s.sameFunc(in):
+			if !guarded && !in.Boot && !j.prev(in).Boot {
+				all, far = append(all, lead{step: in, far: far, shown: true}), far+toNextGuard
+			}
+			if in, guarded = j.callSite(s), false; in.none() || in.Boot && in.Task != s.Task {
+				return all
+			}
+			line = in.Line
+		case s.governs(in):
+			l := lead{step: s, far: far}
+			if s.Kind == stalls.Exit && !s.True {
+				l.far += notTaken
+			}
+			all, far, guarded = append(all, l), far+toNextGuard, true
+		case s.At != to.At:
+		case s.Kind == stalls.Range:
+			all = append(all, lead{step: s, far: toLocal})
+		case s.tests() && !s.Helper && strings.Contains(s.Reads, "#"):
+			all = append(all, lead{step: s, far: toCondition + len(all)})
+		}
+		if s.tests() || s.Kind == stalls.Range {
+			seen[s.Note] = true
+		}
+	}
+	return all
+}
+
+// callSite returns the statement that has called a function, given the function's first step.
+func (j *journal) callSite(begin step) step {
+	at := j.prev(begin).At
+	for s := range j.before(begin) {
+		if !s.tests() && lists(s.Calls, begin.Func) {
+			return s
+		} else if s.At != at || s.Note == begin.Note {
+			break
+		}
+	}
+	return step{}
+}
+
+// entry returns the first step of the function that has taken a step.
+func (j *journal) entry(in step) step {
+	return first(j.since(in), func(s step) bool { return s.begins() && s.sameFunc(in) })
+}
+
+// values returns the steps that have made the values which a step uses.
+func (j *journal) values(of step) (all []lead) {
+	local := j.results(of)
+	for key := range strings.FieldsSeq(of.Reads) {
+		switch {
+		case strings.Contains(key, "#"):
+			all = append(all, j.field(of.Owner, key, j.firstUpdate(of, key))...)
+		case strings.Contains(key, "&"):
+			local = append(local, j.written(of.Owner, key, of.index))
+		default:
+			local = append(local, j.assigned(of, key)...)
+		}
+	}
+	if of.begins() {
+		local = append(local, j.callSite(of))
+	}
+	for _, s := range append(local, j.received(of)) {
+		if !s.none() && s.Package != of.Package {
+			all = append(all, lead{step: s, far: toPackage})
+		} else {
+			all = append(all, lead{step: s, far: toLocal})
+		}
+	}
+	return all
+}
+
+// firstUpdate returns the index since which only the function of a step has updated a field, as by
+// setting an element. If the step is no such update, that is its own index.
+func (j *journal) firstUpdate(of step, key string) int {
+	if !of.writes() || of.On != key {
+		return of.index
+	}
+	other := j.lastOn(key, of.index,
+		func(s step) bool { return s.Owner == of.Owner && s.writes() && !s.sameFunc(of) })
+	if other.none() {
+		return of.index
+	}
+	return other.index + 1
+}
+
+// field returns a process's last write to a field before an index. If the field has not changed
+// since a restart, it adds the last write before that, and what only a restart has written.
+func (j *journal) field(o *stalls.Owner, key string, before int) []lead {
+	w := j.written(o, key, before)
+	if !w.none() && !w.Boot {
+		return []lead{{step: w, far: toField}}
+	}
+	old := j.lastOn(key, before, func(s step) bool {
+		return s.Owner != o && s.node() == o.Name && s.writes() && !s.Boot
+	})
+	if old.none() || !o.Restarted {
+		return []lead{{step: w, far: toSetting}}
+	}
+	name, _, _ := strings.Cut(key, "#")
+	remark := contract.Say("last write to %s before the restart", name)
+	if w.none() {
+		remark = contract.Say("%s was not written since the restart", name)
+	}
+	restores := func(s step) bool { // no first start has run this line
+		return s.Owner == o && s.Boot && s.writes() && s.Package == old.Package &&
+			!slices.ContainsFunc(j.passed[s.Note],
+				func(i int) bool { return j.steps[i].Boot && !j.steps[i].Owner.Restarted })
+	}
+	atRestart := contract.Say("at the restart")
+	if !w.none() && restores(w) {
+		return []lead{{w, toField, true, atRestart}, {old, toSetting, true, remark}}
+	}
+	return []lead{{old, toField, true, remark}, {w, toField, true, atRestart},
+		{first(j.between(old.index, before), restores), toField, true, atRestart}}
+}
+
+// assigned returns the steps that have given a local variable, or a part of it, the value that a
+// step reads.
+func (j *journal) assigned(of step, key string) (all []step) {
+	whole, part, _ := strings.Cut(key, ".")
+	for s := range j.before(of) {
+		switch {
+		case !strings.Contains(s.On, whole) || !s.sameFunc(of):
+		case lists(s.On, whole) || part != "" && s.On == key:
+			return append(all, s)
+		case part == "" && strings.HasPrefix(s.On, whole+".") &&
+			!slices.ContainsFunc(all, func(o step) bool { return o.Note == s.Note }):
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// results returns how the functions have ended that a condition or an assignment has called.
+func (j *journal) results(of step) (all []step) {
+	if of.Calls == "" || of.Kind == stalls.Enter || of.returns() {
+		return nil
+	}
+	for s := range j.before(of) {
+		if s.sameFunc(of) && (s.Line != of.Line || s.Kind == stalls.Enter) {
+			break
+		}
+		// The last function may have computed the result of another one's return statement.
+		if !s.sameFunc(of) && !slices.ContainsFunc(all, s.sameFunc) &&
+			(all == nil || lists(of.Calls, s.Func)) {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// received returns the send whose value a step has just taken from a channel, if only one can be
+// meant, and it is of the same package.
+func (j *journal) received(by step) step {
+	resume := first(j.since(by),
+		func(s step) bool { return s.Kind == stalls.Resume || !s.sameLine(by) })
+	if resume.none() || !resume.sameLine(by) {
+		return step{}
+	}
+	for wait := range j.before(resume) {
+		if wait.Channel == 0 {
+			break
+		}
+		sends := j.sends[wait.Channel]
+		from, _ := slices.BinarySearch(sends, wait.index)
+		to, _ := slices.BinarySearch(sends, resume.index)
+		if !wait.offers() && cmp.Or(to-from, to) == 1 && j.at(sends[to-1]).Package == by.Package {
+			return j.at(sends[to-1])
+		}
+	}
+	return step{}
+}

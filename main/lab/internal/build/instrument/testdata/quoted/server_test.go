@@ -1,0 +1,308 @@
+package quoted
+
+import (
+	"flag"
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc"
+	_ "6.824/labrpc/labtest" // for its flags
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/sim"
+)
+
+type world struct {
+	*sim.World
+	boxes map[string]*Box
+}
+
+func (w world) call(method string, n int) {
+	w.Dial("client/0", "box/a").Call("Box."+method, n, new(Answer))
+}
+
+// on runs f on a new goroutine of a machine.
+func (w world) on(machine string, f func(*Box)) {
+	go func() {
+		w.Machine(machine).Process().Enter()
+		f(w.boxes[machine])
+	}()
+	w.Yield()
+}
+
+func (w world) fail(act sim.Act) {
+	w.DeclareActs(map[string]sim.Act{"": act})
+	w.Violate("rule", "", "wrong")
+}
+
+func (w world) stall(act sim.Act) {
+	w.Sleep(3 * time.Second)
+	w.Declare(sim.Kinds{contract.Liveness: {"rule"}})
+	w.fail(act)
+}
+
+var rows = []*regexp.Regexp{regexp.MustCompile(`(?i)^rows$`)}
+
+// expect compares the quotes of a scenario's failure, without places and times.
+func expect(t *testing.T, want string, scenario func(world)) {
+	t.Helper()
+	config := sim.Config{Limit: time.Hour, Patience: time.Minute, MayLeak: true,
+		Shown: func(sim.Event) {}}
+	o := sim.Run(t, config, func(s *sim.World) {
+		w := world{s, map[string]*Box{}}
+		for _, name := range []string{"box/a", "box/b"} {
+			w.AddMachine(name, func(p *sim.Process) func() {
+				var saved []int
+				if old := w.boxes[name]; old != nil {
+					saved = old.rows
+				}
+				w.boxes[name] = Open(2, saved)
+				p.Serve(w.boxes[name])
+				return nil
+			}).Start()
+		}
+		scenario(w)
+	})
+	require.NotNil(t, o.Violation)
+	got := ""
+	for _, q := range o.Violation.Failure.Code {
+		got += "\n" + q.Heading.String()
+		for _, l := range q.Lines {
+			got += "\n" + l.Code + " // " + l.Remark.String()
+		}
+	}
+	noise := regexp.MustCompile(`(, )?\b(at [\d.]+s|in [A-Z]\w+)| since [\d.]+s`)
+	got = regexp.MustCompile(`(?m) // $`).ReplaceAllString(noise.ReplaceAllString(got, ""), "")
+	require.Equal(t, strings.ReplaceAll(want, "\t", ""), got)
+}
+
+func TestAReplyWithItsConditionAndTheLastWrites(t *testing.T) {
+	expect(t, `
+		box/a handled Add of client/0:
+		a.N = -1
+		if len(b.rows) >= b.limit { // true
+		b.rows = append(b.rows, n) // last write to rows
+		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
+		w.call("Add", 1)
+		w.call("Add", 2)
+		w.fail(sim.Act{})
+	})
+}
+
+func TestAFieldThatARestartForgets(t *testing.T) {
+	expect(t, `
+		box/a handled Take of client/0:
+		a.N = b.rows[i]
+		b.rows = saved // at the restart
+		b.taken++ // taken was not written since the restart
+		b.rows = append(b.rows, n) // last write to rows before the restart`, func(w world) {
+		w.call("Add", 1)
+		w.call("Take", 0)
+		w.Machine("box/a").Crash(disk.Keep)
+		w.Machine("box/a").Start()
+		w.call("Take", 0)
+		w.fail(sim.Act{})
+	})
+}
+
+func TestAPanicIsFollowedThroughALocalVariable(t *testing.T) {
+	expect(t, `
+		box/a panicked here:
+		a.N = b.rows[i]
+		b.taken++ // last write to taken
+		b.rows = append(b.rows, n) // last write to rows
+		if len(b.rows) >= b.limit { // false
+		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
+		w.call("Add", 1)
+		w.call("Take", 0)
+		w.call("Take", 0)
+	})
+}
+
+func TestTheLastWriteOutlivesALongRun(t *testing.T) {
+	expect(t, `
+		box/a returned from Count:
+		func (b *Box) Count() int { return len(b.rows) + 1 }
+		b.rows = append(b.rows, n) // last write to rows
+		if len(b.rows) >= b.limit { // false
+		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
+		w.call("Add", 1)
+		w.on("box/a", func(b *Box) { b.Churn(); b.Count() })
+		w.fail(sim.Act{Func: "Count"})
+	})
+}
+
+func TestALoopOverAMap(t *testing.T) {
+	expect(t, `
+		box/a handled Pick of client/0:
+		a.N = best
+		for k := range b.owner { // a map has no order`, func(w world) {
+		w.call("Pick", 0)
+		w.fail(sim.Act{})
+	})
+}
+
+func TestAResultIsFollowedToItsOwnCommand(t *testing.T) {
+	expect(t, `
+		box/a handled Ask of client/0:
+		a.N = <-done
+		j.done <- j.n + 100
+		if j := <-b.jobs; j.n > 0 { // true
+		for len(b.jobs) > 0 { // true`, func(w world) {
+		w.on("box/b", func(*Box) {
+			time.Sleep(time.Second)
+			w.Dial("box/b", "box/a").Call("Box.Ask", -1, new(Answer))
+		})
+		w.on("box/a", func(b *Box) { time.Sleep(2 * time.Second); b.Work() })
+		w.call("Ask", 1)
+		w.fail(sim.Act{})
+	})
+}
+
+func TestARequestThatChangesAfterItWasBuilt(t *testing.T) {
+	expect(t, `
+		box/a sent Read:
+		l.Rows = b.rows[0:]
+		post(end, "Box.Read", &l)
+		b.rows = append(b.rows, n) // changes rows after the request was built`, func(w world) {
+		w.on("box/a", func(b *Box) { b.Mail(w.Dial("box/a", "box/b")) })
+		w.call("Add", 1)
+		w.Sleep(2 * time.Second)
+		w.Breach(sim.Breach{Check: "rule", Server: "box/a", Fields: rows,
+			Sent: &labrpc.Event{From: "box/a", Method: "Box.Read"}})
+	})
+}
+
+func TestTheLowestLayerThatIsStuck(t *testing.T) {
+	scenario := func(w world) {
+		w.on("box/b", func(b *Box) { b.Push(w.Dial("box/b", "box/a")) })
+		go w.call("Ask", 1)
+		w.stall(sim.Act{})
+	}
+	expect(t, `
+		box/b has sent box/a the same Add, with the same reply, 29 times.
+		box/b took the reply of box/a to Add:
+		if a.N == 0 { // false
+		end.Call("Box.Add", 7, &a)
+		box/a handled Add of box/b:
+		a.N = -1
+		if len(b.rows) >= b.limit { // true
+		b.rows = append(b.rows, n) // last write to rows
+		b.limit = (size + 1) / 2 // last write to limit`, scenario)
+}
+
+func TestRoutineIsNotQuoted(t *testing.T) {
+	expect(t, "", func(w world) {
+		w.DeclareRoutine(func(_, _ *labrpc.Event) bool { return true })
+		w.on("box/b", func(b *Box) { b.Push(w.Dial("box/b", "box/a")) })
+		w.stall(sim.Act{})
+	})
+}
+
+func TestAnOpenCall(t *testing.T) {
+	expect(t, `
+		box/a has not answered Ask of client/0, and got this far:
+		a.N = <-done`, func(w world) {
+		go w.call("Ask", 1)
+		w.stall(sim.Act{})
+	})
+}
+
+func TestAWriteThatIsOverdue(t *testing.T) {
+	expect(t, `
+		box/a decided about rows:
+		if len(b.rows) >= b.limit { // true
+		b.rows = append(b.rows, n) // last write to rows
+		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
+		w.call("Add", 1)
+		w.call("Add", 1)
+		w.stall(sim.Act{Fields: rows})
+	})
+}
+
+func TestAWaitThatNothingWakes(t *testing.T) {
+	drain := func(b *Box) { b.Drain(make(chan int)) }
+	expect(t, "", func(w world) {
+		w.on("box/a", drain)
+		w.stall(sim.Act{})
+	})
+	expect(t, `
+		box/a has written rows since it began to wait here:
+		b.cond.Wait()
+		b.rows = append(b.rows, n)
+		if len(b.rows) >= b.limit { // false
+		for b.taken >= len(b.rows) { // true
+		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
+		w.on("box/a", drain)
+		w.call("Add", 1)
+		w.stall(sim.Act{})
+	})
+}
+
+func TestSendsOnAChannel(t *testing.T) {
+	const lines = `
+		out <- b.rows[b.taken]
+		for b.taken >= len(b.rows) { // false
+		b.rows = append(b.rows, n) // last write to rows
+		if len(b.rows) >= b.limit { // false
+		b.limit = (size + 1) / 2 // last write to limit`
+	expect(t, "\nnobody has received what box/a began to send:"+lines, func(w world) {
+		w.call("Add", 1)
+		w.on("box/a", func(b *Box) { b.Drain(make(chan int)) })
+		w.stall(sim.Act{})
+	})
+	expect(t, "\nbox/a sent on a channel:"+lines, func(w world) {
+		w.call("Add", 1)
+		w.on("box/a", func(b *Box) { b.Drain(make(chan int, 1)) })
+		w.fail(sim.Act{Channel: true})
+	})
+}
+
+func TestAMissedSignal(t *testing.T) {
+	expect(t, `
+		box/a still waits here, and was last signalled before the wait:
+		<-b.kick
+		case b.kick <- true:`, func(w world) {
+		w.on("box/a", (*Box).Doze)
+		w.on("box/a", (*Box).Kick)
+		w.stall(sim.Act{})
+	})
+}
+
+func TestCallsThatOutliveTheirServer(t *testing.T) {
+	expect(t, `
+		box/a was killed, and 2 of its goroutines were last seen here:
+		<-b.kick`, func(w world) {
+		w.on("box/a", (*Box).Doze)
+		w.on("box/a", (*Box).Doze)
+		w.Machine("box/a").Crash(disk.Keep)
+		w.Machine("box/b").Crash(disk.Keep)
+		w.stall(sim.Act{})
+	})
+}
+
+func TestWithoutAnActNothingIsQuoted(t *testing.T) {
+	expect(t, "", func(w world) {
+		w.call("Add", 1)
+		w.Sleep(time.Second)
+		w.fail(sim.Act{})
+	})
+}
+
+func TestAnyMomentCanBeQuoted(t *testing.T) {
+	defer func() { require.NoError(t, flag.Set("lab.quote", "null")) }()
+	expect(t, `
+		box/a ran this in the step that "seen" describes:
+		b.spare = 0`, func(w world) {
+		w.Sleep(time.Second)
+		require.NoError(w, flag.Set("lab.quote", fmt.Sprintf(`{"node":"box/a","at":%d}`, w.Now())))
+		w.on("box/a", (*Box).Doze)
+		w.call("Add", 1)
+		w.fail(sim.Act{})
+	})
+}
