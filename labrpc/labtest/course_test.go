@@ -80,3 +80,23 @@ func TestOnlyCourseIsForOtherPeoplesCode(t *testing.T) {
 	require.False(t, only("TestOurs"))
 	require.False(t, only("TestTheirs", Strict()))
 }
+
+func TestAStormAfterABrokenRuleIsNotTraced(t *testing.T) {
+	t.Setenv("LAB_TRACES", t.TempDir())
+	for firstRule, want := range map[string]int{"": 1, "1": 0} {
+		t.Setenv("LAB_FIRST_RULE", firstRule)
+		storms := 0
+		res := (&runner{t: t, suite: NewSuite("lab", nil), seed: 1, sc: Scenario{Name: "TestTheirs",
+			Course: true, Limit: time.Hour, Run: func(w *sim.World) {
+				w.ViolateBeyond("the rule", "", "it broke")
+				w.Sleep(time.Second)
+				for range 101_000 {
+					w.Record(sim.Event{Kind: "retry"})
+				}
+				storms++
+			}}}).run(false)
+		require.Equal(t, want, storms)
+		require.Equal(t, "the rule", res.Check)
+		require.FileExists(t, res.Report.Trace)
+	}
+}

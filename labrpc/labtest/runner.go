@@ -175,7 +175,7 @@ func (r *runner) traceFailure(dir string, failed *result) (remark contract.Messa
 		if v := again.violation; v != nil && v.Check == first.Check && v.Seq == first.Seq {
 			addTraced(first, v)
 			failed.untraced = again.untraced
-			return remark
+			return contract.Say("(The trace ends with the first rule that broke.)")
 		}
 		traced.firstRule = false
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/ed25519"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
@@ -158,7 +157,6 @@ func (l *liar) accepts(chain []wire.Block, what contract.Message) {
 		}
 		l.Breach(sim.Breach{Check: "a valid chain with more work is accepted", Paper: "§5",
 			Server: l.names[0],
-			Fields: []*regexp.Regexp{}, // none has changed: quote only the handler's decisions
 			What: contract.Say(
 				"%s did not change to %s within %v. The test sent that chain in the name of %s; "+
 					"it is valid, and has height %d and work %d. The last chain that the node "+

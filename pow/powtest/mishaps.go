@@ -148,7 +148,7 @@ func mishapSwarm(n *network) {
 		return true
 	})
 	n.OnEvent(func(e sim.Event) { // another disk may have less on it; a rotten one must be refused
-		if e.Kind == trace.KindDisk && !strings.Contains(e.Text, "flipped bit") {
+		if e.Kind == trace.KindDisk && !strings.HasPrefix(e.Text, fault.Rotten) {
 			delete(n.oracle.follow, e.Node)
 		}
 	})

@@ -280,7 +280,7 @@ type breach struct {
 // request only reveals an earlier act, such as a write to commitIndex.
 func (b *breach) isInRequest() bool {
 	return b.Check == ownLog.check || b.Check == oneLeader.check ||
-		b.Finding == "led-without-an-election"
+		b.Check == leaderInstalls.check || b.Finding == "led-without-an-election"
 }
 
 // broke records that a server has broken a rule. Only the run's first breach is reported. event is

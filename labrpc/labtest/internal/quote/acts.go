@@ -38,15 +38,10 @@ func (q *quoter) acts() []act {
 		return q.standstill()
 	case q.Func != "":
 		return []act{q.withFields(q.returned(q.last(func(s step) bool {
-			return s.Func == q.Func && s.returns() && q.concerns(s)
+			return s.Func == q.Func && s.returns() && q.concerns(s) && q.entry(s).Task == s.Task
 		})))}
 	case q.Channel:
-		a := q.withFields(q.delivered())
-		if c := q.lastCall(func(c *call) bool { return c.To == a.node() }); c != nil &&
-			c.handler.At == a.At {
-			return []act{a, q.sent(c.Event)}
-		}
-		return []act{a}
+		return q.delivered()
 	case q.Fields != nil && q.Kind == contract.Space:
 		return q.overdue()
 	case q.Fields != nil:
@@ -113,14 +108,14 @@ func (q *quoter) resent(c *call) bool {
 	})
 }
 
-// ran returns the last write among some steps of one instant, or else the last of those steps.
+// ran returns the last write among some steps of one instant, or else the last condition.
 func (q *quoter) ran(among func(step) bool) (a act) {
-	last := q.last(among)
+	last := q.last(func(s step) bool { return among(s) && (s.writes() || s.tests()) })
 	if last.none() {
 		return a
 	}
 	for s := range q.between(q.instant(last.index)) {
-		if among(s) && s.writes() && len(a.leads) < farthest {
+		if among(s) && s.writes() && len(a.leads) < mostLeads {
 			a.step = cmp.Or(a.step, s)
 			a.leads = append(a.leads, lead{step: s, far: toField + len(a.leads)})
 		}
@@ -241,16 +236,29 @@ func (q *quoter) returned(last step) act {
 	return a
 }
 
-// delivered returns a server's last send on a channel from which the code does not receive.
-func (q *quoter) delivered() act {
+// delivered returns a server's last send on a channel from which the code does not receive,
+// and the sending of the request that has set it off.
+func (q *quoter) delivered() []act {
 	inner := map[int32]bool{}
 	for s := range q.between(0, q.end()) {
 		if s.Channel != 0 && !s.offers() {
 			inner[s.Channel] = true
 		}
 	}
-	s := q.last(func(s step) bool {
+	outward := func(s step) bool {
 		return s.offers() && s.Kind == stalls.Wait && !inner[s.Channel] && q.concerns(s)
-	})
-	return act{step: s, heading: contract.Say("%s sent on a channel", s.node())}
+	}
+	s := q.last(outward)
+	a := act{step: s, heading: contract.Say("%s sent on a channel", s.node())}
+	// If its goroutine still stands there, the suite may have received only the send before.
+	if prev := first(q.before(s), outward); !prev.none() && prev.At == s.At && !prev.sameLine(s) &&
+		slices.Contains(q.final, s) {
+		a.step = prev
+		return []act{q.withFields(a), {step: s, heading: contract.Say("%s ran", s.node())}}
+	}
+	if c := q.lastCall(func(c *call) bool { return c.To == s.node() }); c != nil &&
+		c.handler.At == s.At {
+		return []act{q.withFields(a), q.sent(c.Event)}
+	}
+	return []act{q.withFields(a)}
 }

@@ -59,7 +59,7 @@ func (q *quoter) took(c *call) act {
 	a := act{step: c.caller,
 		heading: contract.Say("%s took the reply of %s to %s", c.From, c.To, short(c.Method))}
 	_, to := q.instant(c.returned)
-	for i := c.caller.index; i < to && len(a.leads) < farthest; i++ {
+	for i := c.caller.index; i < to && len(a.leads) < mostLeads; i++ {
 		s := q.at(i)
 		if s.none() || s.Owner != c.caller.Owner || s.Package != c.caller.Package ||
 			s.Task != c.caller.Task && sameGroup(c) {

@@ -156,10 +156,10 @@ func (q *quoter) lines(act step, leads []lead) (lines []contract.SourceLine) {
 		case l.Kind == stalls.Range:
 			remarks = append(remarks, contract.Say("a map has no order"))
 		case i == 0 || !l.writes():
-		case q.isLast(l.step, act):
-			remarks = append(remarks, contract.Say("last write to %s", l.What))
 		case leads[0].On == l.On && q.isLast(l.step, leads[0].step):
 			remarks = append(remarks, contract.Say("previous write to %s", l.What))
+		case q.isLast(l.step, act):
+			remarks = append(remarks, contract.Say("last write to %s", l.What))
 		}
 		if l.Func != fn && !l.begins() {
 			remarks = append(remarks, contract.Say("in %s", l.Func))
@@ -176,5 +176,5 @@ func (q *quoter) lines(act step, leads []lead) (lines []contract.SourceLine) {
 // isLast reports whether a write is the last one to its field before a step.
 func (q *quoter) isLast(w, before step) bool {
 	key, _, _ := strings.Cut(w.On, " ")
-	return q.written(before.Owner, key, before.index) == w
+	return sure(key) && q.written(before.Owner, key, before.index) == w
 }

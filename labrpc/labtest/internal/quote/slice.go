@@ -36,6 +36,9 @@ const (
 	farthest  = 70 // no line is quoted beyond it
 )
 
+// mostLeads bounds the steps that an act begins with.
+const mostLeads = 64
+
 // follow returns the steps on which some leads depend, and those leads, the nearest first.
 func (j *journal) follow(open []lead) (found []lead) {
 	const mostRounds = 2 // of one line
@@ -200,15 +203,17 @@ func (j *journal) field(o *stalls.Owner, key string, before int) []lead {
 	w := j.written(o, key, before)
 	if !w.none() && !w.Boot {
 		return []lead{{step: w, far: toField}}
+	} else if !o.Restarted || !sure(key) {
+		return []lead{{step: w, far: toSetting}}
 	}
 	old := j.lastOn(key, before, func(s step) bool {
 		return s.Owner != o && s.node() == o.Name && s.writes() && !s.Boot
 	})
-	if old.none() || !o.Restarted {
+	if old.none() {
 		return []lead{{step: w, far: toSetting}}
 	}
 	name, _, _ := strings.Cut(key, "#")
-	remark := contract.Say("last write to %s before the restart", name)
+	remark := contract.Say("wrote %s before the restart", name)
 	if w.none() {
 		remark = contract.Say("%s was not written since the restart", name)
 	}
@@ -224,6 +229,9 @@ func (j *journal) field(o *stalls.Owner, key string, before int) []lead {
 	return []lead{{old, toField, true, remark}, {w, toField, true, atRestart},
 		{first(j.between(old.index, before), restores), toField, true, atRestart}}
 }
+
+// sure reports whether the journal has each write to a field.
+func sure(key string) bool { return !strings.HasSuffix(key, "?") }
 
 // assigned returns the steps that have given a local variable, or a part of it, the value that a
 // step reads.

@@ -12,6 +12,9 @@ import (
 // waits returns goroutines of servers that should have gone on long ago, one for each line. The
 // earliest comes first, since the others may wait for it.
 func (q *quoter) waits() (acts []act) {
+	if q.last(func(s step) bool { return s.Kind == stalls.Begin }).none() {
+		return nil // the notes of earlier releases don't tell when a wait ends
+	}
 	// Each one costs a search of the journal, and leaked goroutines may be thousands.
 	const mostAlike = 16
 	alike := map[*stalls.Note]int{}

@@ -15,6 +15,7 @@ import (
 // Notes name variables by keys. N is a number that tells variables of one name apart:
 //
 //	term#N       a field of state, or a global variable
+//	term#N?      the same, if the notes may not tell each write
 //	persist#     a function, which a call "writes"
 //	args@N       a local variable
 //	args@N.Term  a part of that; an element has no name after the dot
@@ -29,7 +30,7 @@ type Note struct {
 	// condition in a function that computes a value in a few lines.
 	Helper bool
 	Until  int    // the last line of the statement, or of the code that a condition decides on
-	Origin string // is not used
+	Origin string // unused; the code that earlier releases instrument sets it
 
 	// These are lists, with spaces between their items.
 	Reads string // the keys of what it reads
@@ -116,18 +117,20 @@ func (j *journal) add(s Step) {
 	j.steps = append(j.steps, s)
 }
 
-// forget thins out the first n steps. The last one of each process at each note stays, and so does
-// the last write to each field.
+// forget thins out the first n steps. The last one of each process at each note stays, so the last
+// write to each field is still known. A wait stays only if it is not over.
 func (j *journal) forget(n int) {
 	type line struct {
 		*Owner
 		*Note
 	}
 	seen, kept := map[line]bool{{}: true}, make([]Step, 0, mostSteps)
+	wentOn := map[int32]bool{}
 	for _, s := range slices.Backward(j.steps[:n]) {
-		if l := (line{s.Owner, s.Note}); !seen[l] {
+		if l := (line{s.Owner, s.Note}); !seen[l] && (s.Kind != Wait || !wentOn[s.Task]) {
 			seen[l], kept = true, append(kept, s)
 		}
+		wentOn[s.Task] = true
 	}
 	slices.Reverse(kept)
 	j.forgotten, j.limit = j.steps[n-1].Seq, max(mostSteps, len(kept)+mostSteps*3/4)

@@ -112,7 +112,7 @@ func (o *onlooker) see(e sim.Event) {
 		o.progress.replied(e)
 		o.show(e.To)
 	case e.Kind == trace.Shown:
-		o.progress.note(e.Text)
+		o.progress.note(e)
 	}
 }
 

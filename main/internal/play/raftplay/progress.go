@@ -9,6 +9,7 @@ import (
 
 	"6.824/labgob"
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/internal/play"
 	"6.824/raft"
@@ -127,13 +128,13 @@ func (o *onlooker) count(m *labrpc.Event) {
 	}
 }
 
-// busyLoop matches what package standin/clock says about a loop.
-var busyLoop = regexp.MustCompile(`^the loop at (\S+) has run for`)
-
-// note takes a remark of the simulator.
-func (p *progress) note(remark string) {
-	if m := busyLoop.FindStringSubmatch(remark); m != nil && !slices.Contains(p.loops, m[1]) {
-		p.loops = append(p.loops, m[1])
+// note takes a remark of the simulator. That of package standin/clock has a loop's file and line.
+func (p *progress) note(e sim.Event) {
+	if e.Finding != "busy-loop" {
+		return
+	}
+	if at := contract.Join(":", e.Words.Args...).String(); !slices.Contains(p.loops, at) {
+		p.loops = append(p.loops, at)
 	}
 }
 

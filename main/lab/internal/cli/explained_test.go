@@ -102,6 +102,9 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.Built,
 			Tally: runner.NewTally(runner.Job{Binary: b, Scenario: killer})}, triage.Options{}, out)
 		hint, quote := "none", "missed"
 		if likely := guide.Likely(v.Failure); len(likely) > 0 {
+			if seen := likely[0].Seen; seen != nil {
+				t.Log("evidence:", seen.Fact)
+			}
 			if hint = "wrong"; slices.Contains(likely[0].Mutants, v.Mutant.Name) {
 				hint = "right"
 			}

@@ -62,7 +62,7 @@ func (r *generatedReport) collect(ctx context.Context, c *mutants.Campaign,
 			failure = r.failure(ctx, t)
 		}
 		if t.Killer != nil && r.flags.shrink != nil {
-			how += "; the report " + quotes[t.QuotedIn(failure)]
+			how += "; the report " + quotes[isQuoted(t)]
 		}
 		meter.Say("%s %s: %s", word, t.Name, how)
 		mu.Lock()
@@ -75,8 +75,12 @@ func (r *generatedReport) collect(ctx context.Context, c *mutants.Campaign,
 	return err
 }
 
-var quotes = map[mutate.Quote]string{mutate.Nothing: "misses the function",
-	mutate.ItsName: "names the function", mutate.ItsLine: "quotes the function"}
+var quotes = map[bool]string{false: "misses the function", true: "quotes the function"}
+
+// isQuoted reports whether the report on a mutant that the suite has killed quotes its function.
+func isQuoted(t *mutants.Trial) bool {
+	return t.Killer.First != nil && t.QuotedIn(t.Killer.First.Report().Code)
+}
 
 // failure returns the report that lab run would print on a killed mutant, without the commands,
 // which would run the unmutated code.
@@ -119,7 +123,7 @@ func (r *generatedReport) print(out screen.Screen, c *mutants.Campaign) {
 	for _, operator := range mutate.Operators {
 		fates[operator] = map[mutants.Fate]int{}
 	}
-	quoted, alive := map[mutate.Quote]int{}, 0
+	quoted, alive := map[bool]int{}, 0
 	for _, t := range r.trials {
 		if fates["all"][t.Fate]++; t.Fate == mutants.Untried {
 			continue
@@ -127,7 +131,7 @@ func (r *generatedReport) print(out screen.Screen, c *mutants.Campaign) {
 		fates[t.Operator][t.Fate]++
 		scenario := ""
 		if t.Killer != nil {
-			quoted[t.QuotedIn(r.failures[t])]++
+			quoted[isQuoted(t)]++
 			scenario = t.Killer.Job.Scenario.Name
 		} else if t.Test == nil {
 			alive++
@@ -163,7 +167,7 @@ func (r *generatedReport) print(out screen.Screen, c *mutants.Campaign) {
 }
 
 func (r *generatedReport) printSummary(out screen.Screen, c *mutants.Campaign,
-	all map[mutants.Fate]int, quoted map[mutate.Quote]int) {
+	all map[mutants.Fate]int, quoted map[bool]int) {
 	for _, m := range c.Program.Broken {
 		fmt.Fprintf(out, "left out %s: it or a mutant near it does not compile\n", m.Name)
 	}
@@ -178,15 +182,15 @@ func (r *generatedReport) printSummary(out screen.Screen, c *mutants.Campaign,
 		fmt.Fprintf(out, "Interrupted before the last %s.\n", number.Plural(n, "mutant"))
 	}
 	killed, tried := all[mutants.Killed], len(r.trials)-all[mutants.Untried]
-	bySuite := quoted[mutate.Nothing] + quoted[mutate.ItsName] + quoted[mutate.ItsLine]
+	bySuite := quoted[false] + quoted[true]
 	if killed > bySuite {
 		fmt.Fprintf(out, "The suite has killed %d, and the other tests %d.\n", bySuite,
 			killed-bySuite)
 	}
 	if bySuite > 0 && r.flags.shrink != nil {
-		fmt.Fprintf(out, "The report quotes a line of the changed function for %d of %d (%d %%), "+
-			"and only names it for %d more.\n", quoted[mutate.ItsLine], bySuite,
-			100*quoted[mutate.ItsLine]/bySuite, quoted[mutate.ItsName])
+		fmt.Fprintf(out,
+			"The report quotes a line of the changed function for %d of %d (%d %%).\n",
+			quoted[true], bySuite, 100*quoted[true]/bySuite)
 	}
 	fmt.Fprintf(out, "%s: %d of %s killed (%d %%) in %s of CPU time\n", r.suite, killed,
 		number.Plural(tried, "mutant"), 100*killed/max(1, tried), number.Seconds(c.Spent()))

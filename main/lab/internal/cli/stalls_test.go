@@ -67,7 +67,7 @@ func TestDefaultSeedsFindInterleavings(t *testing.T) {
 			`(?s)no possible deadlock.*rf.applyCh <- \*msg.*<-kv.applyCh.*kv.mu.Lock`},
 		{"interleavings", "waiter-after-start", "kvraft/Stalls", "stalled between"},
 		{"2022", "concurrent-starts", "raft/ConcurrentStarts2B", // only with stalls
-			`(?s)(for two|accepted) commands.*fails beyond the course: TestConcurrentStarts2B`},
+			`(?s)(for two|accepted) commands.*we add to the course's test: TestConcurrentStarts2B`},
 		{"2022", "lock-order", "raft/ReliableChurn2C",
 			`it took in Start\n +raft.go:\d+  rf.logMu.Lock\(\).*\n +and waits for goroutine`},
 	} {
@@ -76,7 +76,7 @@ func TestDefaultSeedsFindInterleavings(t *testing.T) {
 				tier.Long(t, buildsCode)
 			}
 			out, _ := onCode(t, command.Failure, withBug(t, c.code, c.bug), "run", c.scenario,
-				"-failures=1", "-shrink=false", "-jobs=1")
+				"-failures=1", "-shrink=false", "-jobs=1", "-v")
 			require.Regexp(t, c.want, out)
 		})
 	}

@@ -3,6 +3,7 @@ package instrument
 import (
 	"go/ast"
 	"go/token"
+	"go/types"
 	"slices"
 	"strings"
 )
@@ -53,10 +54,6 @@ func counts(cond ast.Expr) bool {
 }
 
 func (f *file) noteIf(s *ast.IfStmt) {
-	branches := &ast.BlockStmt{List: []ast.Stmt{s.Body}}
-	if s.Else != nil {
-		branches.List = append(branches.List, s.Else)
-	}
 	if next, ok := s.Else.(*ast.IfStmt); ok {
 		if before, _ := f.notesOf(next); before != nil {
 			f.insert(next.Pos(), "{ "+f.passes(before))
@@ -70,9 +67,16 @@ func (f *file) noteIf(s *ast.IfStmt) {
 	switch {
 	case checksStorage(s): // that nothing has gone wrong explains no failure
 		f.insert(s.Body.Lbrace+1, f.passes([]note{n}))
-	case f.effectOf(branches).acts && !f.isRoutine(s.Cond):
+	case f.decides(s):
 		f.wrap(s.Cond, "If", f.note(n))
 	}
+}
+
+// decides reports whether a statement is an if whose condition gets a note.
+func (f *file) decides(stmt ast.Stmt) bool {
+	s, ok := stmt.(*ast.IfStmt)
+	return ok && !checksStorage(s) && !f.isRoutine(s.Cond) &&
+		(f.effectOf(s.Body).acts || s.Else != nil && f.effectOf(s.Else).acts)
 }
 
 // checksStorage reports whether an if tests for an error, and either panics or has got that error
@@ -97,7 +101,7 @@ func (f *file) noteCases(body *ast.BlockStmt, tag ast.Node) {
 	}
 	for _, s := range body.List {
 		clause := s.(*ast.CaseClause)
-		if tag == nil && len(clause.List) == 1 {
+		if tag == nil && len(clause.List) == 1 && !types.IsInterface(f.typeOf(clause.List[0])) {
 			n := f.decision(clause.List[0], clause)
 			n.until = max(n.until, body.End())
 			f.wrap(clause.List[0], "If", f.note(n))

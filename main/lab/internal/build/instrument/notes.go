@@ -84,7 +84,8 @@ func (f *file) notesOf(s ast.Stmt) (before, after []note) {
 	}
 	if n, ok := f.opening(s); ok {
 		before = append(before, n)
-		if (n.kind == "wait" || n.kind == "send") && goesOn(s) {
+		_, returns := s.(*ast.ReturnStmt)
+		if n.kind == "wait" && returns || (n.kind == "wait" || n.kind == "send") && goesOn(s) {
 			after = append(after, note{place: n.place, kind: "resume"})
 		}
 	}
@@ -99,6 +100,7 @@ func (f *file) notesOf(s ast.Stmt) (before, after []note) {
 func (f *file) opening(s ast.Stmt) (n note, ok bool) {
 	n = note{place: place{pos: s.Pos()}, end: f.endOf(s), kind: "enter",
 		calls: f.called(s), plain: true}
+	_, returns := s.(*ast.ReturnStmt)
 	mayPanic := false
 	inner := map[ast.Node]bool{}
 	for part := range partsOf(s) {
@@ -113,7 +115,7 @@ func (f *file) opening(s ast.Stmt) (n note, ok bool) {
 		case *ast.IndexExpr, *ast.SliceExpr, *ast.TypeAssertExpr, *ast.StarExpr:
 			mayPanic = true
 		case *ast.UnaryExpr:
-			if x.Op == token.ARROW && goesOn(s) {
+			if x.Op == token.ARROW && (goesOn(s) || returns || f.decides(s)) { // a note follows
 				n.kind, n.what, n.on = "wait", "a receive", keys{lastName(x.X)}
 			}
 		case *ast.CallExpr:

@@ -163,3 +163,8 @@ func TestLoopsThatDependOnTheOrderOfAMap(t *testing.T) {
 		}
 	}
 }
+
+func TestDecodingAStructWritesItsFields(t *testing.T) {
+	require.Regexp(t, `Kind: "write".*On: "own#\d+ base#\d+"`,
+		instrumented(t, "package p\nfunc (r *R) f() { d.Decode(&r.own) }"+declarations))
+}

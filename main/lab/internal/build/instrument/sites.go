@@ -68,6 +68,8 @@ func (f *file) statements(list []ast.Stmt, begin, end token.Pos) {
 		if _, deferred := s.(*ast.DeferStmt); deferred && before != nil {
 			f.insert(s.End(), "; defer func() { "+f.passes(before)+"}()")
 			before = nil
+		} else if _, returns := s.(*ast.ReturnStmt); returns && after != nil {
+			f.insert(s.Pos(), "defer "+f.passes(after))
 		} else if after != nil {
 			f.insert(s.End(), "; "+strings.TrimSuffix(f.passes(after), "; "))
 		}

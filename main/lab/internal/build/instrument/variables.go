@@ -5,7 +5,9 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"regexp"
 	"slices"
+	"strings"
 )
 
 // This file tells a server's state from local variables and messages, and gives each variable the
@@ -19,12 +21,14 @@ type variables struct {
 	servers map[types.Type]bool         // those of them that have handlers
 	sources map[types.Object][]ast.Expr // what is assigned to each variable
 	shared  map[types.Object]bool       // the local variables that a closure changes
+	unsure  map[*types.Var]bool         // see [program.findUnsure]
 }
 
 // findVariables checks the package's types without its imports, whose names stay unknown.
 func (p *program) findVariables(files []*file, all []function) {
 	p.variables = variables{state: map[types.Type]bool{}, servers: map[types.Type]bool{},
 		sources: map[types.Object][]ast.Expr{}, shared: map[types.Object]bool{},
+		unsure: map[*types.Var]bool{},
 		info: types.Info{Types: map[ast.Expr]types.TypeAndValue{},
 			Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}}
 	if len(files) == 0 {
@@ -43,6 +47,9 @@ func (p *program) findVariables(files []*file, all []function) {
 			}
 		}
 		p.findSources(fn.Body, fn)
+	}
+	for _, fn := range all {
+		p.findUnsure(fn)
 	}
 }
 
@@ -154,7 +161,48 @@ func (p *program) isReceiver(x ast.Expr) bool {
 	return v != nil && v.Kind() == types.RecvVar
 }
 
-func stateKey(v *types.Var) string { return fmt.Sprint(v.Name(), "#", v.Pos()) }
+func (p *program) stateKey(v *types.Var) string {
+	if p.unsure[v] {
+		return fmt.Sprint(v.Name(), "#", v.Pos(), "?")
+	}
+	return fmt.Sprint(v.Name(), "#", v.Pos())
+}
+
+// fieldsOf returns the fields of a struct, and those of the structs among them.
+func fieldsOf(t types.Type) (all []*types.Var) {
+	if s, ok := t.Underlying().(*types.Struct); ok {
+		for field := range s.Fields() {
+			all = append(append(all, field.Origin()), fieldsOf(field.Type())...)
+		}
+	}
+	return all
+}
+
+// usesAddress matches the calls whose effect on a pointer is known.
+var usesAddress = regexp.MustCompile(`^atomic\.[^C]|\.(Encode|Decode|Marshal|Unmarshal)$`)
+
+// findUnsure finds the fields whose writes the notes may not tell: their address goes elsewhere, or
+// a write to them may fail.
+func (p *program) findUnsure(fn function) {
+	ast.PreorderStack(fn.Body, nil, func(n ast.Node, stack []ast.Node) bool {
+		var x ast.Expr
+		if u, ok := n.(*ast.UnaryExpr); ok && u.Op == token.AND && lastName(u.X) != "" {
+			call, ok := stack[len(stack)-1].(*ast.CallExpr)
+			if !ok || !usesAddress.MatchString(types.ExprString(call.Fun)) {
+				x = u.X
+			}
+		} else if s, ok := n.(*ast.SelectorExpr); ok &&
+			strings.HasPrefix(s.Sel.Name, "CompareAnd") {
+			x = s.X
+		}
+		if v := p.stateOf(x, false); v != nil {
+			for _, field := range append(fieldsOf(v.Type()), v) {
+				p.unsure[field] = true
+			}
+		}
+		return true
+	})
+}
 
 // localKey returns the key of a local variable or of a part of it, and "" for anything else.
 func (p *program) localKey(x ast.Expr) string {
@@ -214,16 +262,15 @@ func (f *file) addReads(all *keys, n ast.Node, depth int) {
 				}
 			}
 		case *ast.IndexExpr: // a copy of a struct reads its fields
-			s, ok := f.typeOf(n).Underlying().(*types.Struct)
-			if ok && !wholes[n] && f.stateOf(n, false) != nil {
-				for field := range s.Fields() {
-					all.add(stateKey(field))
+			if !wholes[n] && f.stateOf(n, false) != nil {
+				for _, field := range fieldsOf(f.typeOf(n)) {
+					all.add(f.stateKey(field))
 				}
 			}
 		case *ast.Ident, *ast.SelectorExpr:
 			x := n.(ast.Expr)
 			if v := f.stateOf(x, f.refers(x)); v != nil {
-				all.add(stateKey(v))
+				all.add(f.stateKey(v))
 			}
 			if wholes[wholeOf(x)] = !methods[n]; depth == 0 && !methods[n] && !wholes[n] {
 				all.add(f.localKey(x))

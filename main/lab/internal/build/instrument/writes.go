@@ -161,7 +161,7 @@ func (fn function) mayWrite(from, to token.Pos) (all keys) {
 		}
 		for _, w := range f.writesOf(n) {
 			if v := f.stateOf(w.target, w.indirect); v != nil {
-				all.add(stateKey(v))
+				all.add(f.stateKey(v))
 			}
 		}
 		if call, ok := n.(*ast.CallExpr); ok && f.effectOfCall(call, f.forEffect[call]).acts {
@@ -217,17 +217,19 @@ func (f *file) writeNotes(n ast.Node) (all []note) {
 		case f.inReply(w.target):
 			t.kind, t.on = "fill", keys{key}
 		case state != nil:
-			t.kind, t.what, t.on = "write", state.Name(), keys{stateKey(state)}
+			t.kind, t.what, t.on = "write", state.Name(), keys{f.stateKey(state)}
 		case key != "":
 			t.on = keys{key}
 		}
-		// An assignment to a whole struct writes each of its fields.
-		if s, ok := f.typeOf(w.target).Underlying().(*types.Struct); ok && !w.indirect {
-			if star, ok := w.target.(*ast.StarExpr); state != nil || ok && f.holdsState(star.X) {
+		// A write to a whole struct is one to each of its fields.
+		whole := f.typeOf(w.target)
+		if pointer, ok := whole.(*types.Pointer); ok && w.indirect {
+			whole = pointer.Elem()
+		}
+		if star, ok := w.target.(*ast.StarExpr); state != nil || ok && f.holdsState(star.X) {
+			for _, field := range fieldsOf(whole) {
 				t.kind = "write"
-				for field := range s.Fields() {
-					t.on.add(stateKey(field))
-				}
+				t.on.add(f.stateKey(field))
 			}
 		}
 		if t.on != nil {
@@ -259,7 +261,7 @@ func (f *file) literalNotes(x ast.Expr, local string) (all []note) {
 			}
 		}
 		n := note{place: place{field.Name(), value.Pos()}, kind: "write",
-			on: keys{stateKey(field)}, reads: f.reads(value), plain: isPlain(value)}
+			on: keys{f.stateKey(field)}, reads: f.reads(value), plain: isPlain(value)}
 		if local != "" {
 			n.kind, n.on = "local", keys{local + "." + field.Name()}
 		}

@@ -77,7 +77,6 @@ func Find(t *trace.Trace) []Finding {
 	r.versions()
 	r.shards()
 	r.replicas()
-	r.files()
 	slices.SortStableFunc(r.found, func(a, b Finding) int { return cmp.Compare(a.event, b.event) })
 	return r.found
 }

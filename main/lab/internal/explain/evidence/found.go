@@ -21,6 +21,16 @@ var _ = []fact{
 	breach("conflicting-tail-kept"),
 }
 
+// The suite for the course's MapReduce records these when a check fails: see mr/mrtest/lab1.
+var _ = []fact{
+	sign("finished-file-emptied"), sign("file-written-by-two"), sign("unfinished-file-read"),
+	sign("file-read-before-it-exists"), sign("file-read-after-its-removal"),
+	sign("used-file-removed"), sign("file-replaced-by-a-shorter-one"), sign("unfinished-output"),
+	sign("late-report"), sign("worker-left-early"), sign("reduce-before-the-maps-end"),
+	sign("file-never-mapped"), sign("key-never-reduced"), sign("values-lost"),
+	sign("values-repeated"), sign("result-in-no-file"), sign("standstill-after-a-failure"),
+}
+
 // breaches adds the findings that the rules have recorded.
 func (r *run) breaches() {
 	for i, e := range r.Events {

@@ -183,16 +183,6 @@ func TestReplacedWriteIsNotLost(t *testing.T) {
 	}
 }
 
-func TestTemporaryFileIsNotFinal(t *testing.T) {
-	for name, want := range map[string][]string{
-		"mr-tmp-123": nil, "mr-out-1": {writtenInPlace.name},
-	} {
-		s := newScript("mr", "mr/worker0")
-		s.add(trace.Event{Kind: "append", Node: "mr/worker0", Text: name}, "")
-		require.Equal(t, want, s.facts(), name)
-	}
-}
-
 func TestALeaderThatHearsItselfRightlyKeepsItsRole(t *testing.T) {
 	const state = `{"Raft.currentTerm":1,"Raft.votedFor":0,"Raft.state":%q}`
 	for from, want := range map[string]bool{"raft/0": false, "raft/1": true} {

@@ -28,10 +28,10 @@ const whole = math.MaxInt
 var (
 	essential = []share{{"check", whole}, {"what", 3}, {"frozen", 6}, {"code", whole}, {"then", 1},
 		{"locks", whole}, {"error", 3}, {"seen", whole}, {"harm", whole}, {"digest", whole},
-		{"again", whole}, {"page", 1}}
-	optional = []share{{"stall", whole}, {"paper", 1}, {"what", 6}, {"story", 9}, {"later", whole},
+		{"later", whole}, {"again", whole}, {"page", 1}}
+	optional = []share{{"stall", whole}, {"paper", 1}, {"what", 6}, {"story", 9},
 		{"error", whole}, {"what", 12}, {"story", whole}, {"frozen", whole}, {"what", whole},
-		{"when", 1}, {"under", 2}, {"events", 10}}
+		{"trace", 1}, {"when", 1}, {"under", 2}, {"events", 10}}
 )
 
 // leastStory is the number of lines that a shortened story needs to say anything.
@@ -60,7 +60,7 @@ func briefFields(out screen.Screen, f *runner.Failure, rows int) []contract.Fiel
 		shown[contract.WhatField] = whole
 	}
 	const fewStalls = 2 // then they are likely to matter
-	if f.Report().Stalled <= fewStalls {
+	if n := f.Report().Stalled; 0 < n && n <= fewStalls {
 		shown[contract.StallField] = whole
 	}
 	for _, s := range optional {
@@ -99,7 +99,7 @@ func observed(out screen.Screen, f *runner.Failure) (text string) {
 }
 
 // condensed returns the fields of a report in words, and wraps their lines. A short report keeps
-// or leaves out a whole line, so it cuts no sentence.
+// or leaves out a whole line, so that its sentences stay whole.
 func condensed(out screen.Screen, f *runner.Failure) (all []contract.Field) {
 	for _, x := range fieldsOf(out, f) {
 		short := contract.Field{Label: x.Label}
@@ -118,6 +118,13 @@ func condensed(out screen.Screen, f *runner.Failure) (all []contract.Field) {
 					}
 					add(line, row)
 				}
+			}
+		case "later": // only its act
+			if then := f.Report().Then; then != nil && len(then.Code) > 0 {
+				q := then.Code[0]
+				q.Lines = q.Lines[:min(1, len(q.Lines))]
+				act := contract.Failure{Code: []contract.Quote{q}}
+				add(contract.Line{}, act.CodeIn(out.Words))
 			}
 		case "again", "whole", "trace", "page", "faults": // to be copied
 			add(contract.Line{}, x.Text(out.Words))
@@ -138,8 +145,7 @@ func shortened(x contract.Field, n int) contract.Field {
 	tells := x.Label == contract.StoryField || x.Label == contract.EventsField
 	switch {
 	case n >= len(x.Lines), n > 0 && n == len(x.Lines)-1 && !tells:
-	case n == 0, n < leastStory && tells, x.Label == contract.StallField,
-		x.Label == contract.LaterField:
+	case n == 0, n < leastStory && tells, x.Label == contract.StallField:
 		x.Lines = nil
 	case tells:
 		x.Lines = ending(x.Lines, n)

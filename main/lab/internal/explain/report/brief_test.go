@@ -33,17 +33,15 @@ func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
 	for _, rows := range []int{12, 24, 37} {
 		text, cut := Brief(out, f, rows)
 		require.True(t, cut)
-		require.Equal(t, rows, Rows(text), text)
-		require.Equal(t, rows, strings.Count(text, "\n"), "no line is too wide")
+		require.LessOrEqual(t, Rows(text), rows, text)
+		require.NotContains(t, text, "long …", "a sentence is cut")
+		require.Equal(t, Rows(text), strings.Count(text, "\n"), "no line is too wide")
 		require.Regexp(t, `^  check   a rule\n  what    observation 0 (.*\n)+`+
 			`  code    raft.go:0  x\+\+\n +raft.go:1  x\+\+\n  then    agreement: none\n`, text)
-		require.Contains(t, text, "\n  again   lab replay x.case\n  shrunk  the time ran out\n")
-		require.Equal(t, rows > 12, strings.Contains(text, "step 39"), text)
+		require.Contains(t, text, "\n  again   lab replay x.case\n")
+		require.Equal(t, rows > 24, strings.Contains(text, "step 39"), text)
 		require.NotContains(t, text, "step 0")
 	}
-	require.Regexp(t,
-		`^  check   a rule: observation 0 long.{60,}…\n  again   lab replay x.case\n$`, Gist(out,
-			f))
 
 	const small = "  check   a rule\n  what    it broke\n  again   lab replay x.case\n"
 	text, cut := Brief(out, &runner.Failure{Text: "raft/TestX seed=1 failed\n" + small}, 10)
@@ -102,20 +100,20 @@ func TestShortStoryKeepsTheBlamedLines(t *testing.T) {
 	}
 }
 
-func TestBlamedLineOfAStoryGetsASecondRow(t *testing.T) {
+func TestALongLineOfAStoryIsWrapped(t *testing.T) {
 	long := strings.Repeat("so ", textWidth/3) + "the value"
 	for _, blamed := range []bool{false, true} {
 		story := []contract.Field{{Label: contract.StoryField,
 			Lines: []contract.Line{{Message: contract.Verbatim(long), Blamed: blamed}}}}
 		text, _ := Brief(out, &runner.Failure{Stored: &contract.Report{More: story}}, 20)
-		require.Equal(t, blamed, strings.Contains(text, "the value"), text)
+		require.Contains(t, text, "the value")
 	}
 }
 
 // A rule beyond the course may break in every seed, and the course's failure have another cause.
 func TestBriefQuotesTheLinesOfTheLaterFailure(t *testing.T) {
 	quoting := func(check string, line int) contract.Failure {
-		return contract.Failure{Check: check, What: contract.Verbatim(strings.Repeat("so ", 500)),
+		return contract.Failure{Check: check, What: contract.Verbatim("so"),
 			Code: []contract.Quote{{Heading: contract.Verbatim("raft/0 decided:"),
 				Lines: []contract.SourceLine{{File: "raft.go", Line: line, Code: "x++"}}}}}
 	}

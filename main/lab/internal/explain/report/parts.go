@@ -51,7 +51,7 @@ func (v *Verdict) standingOf(l Lab, part string) (s standing) {
 		s.unwritten = s.unwritten || sc.Cause == contract.Unwritten
 		if sc.Course && own {
 			s.course++
-			if t.Beyond() && !reduced {
+			if t.Beyond() && !reduced && !t.Overtime {
 				s.coursePassed++
 			}
 		}

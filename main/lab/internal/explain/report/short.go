@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -32,7 +31,7 @@ func (v *Verdict) printShort(out screen.Screen) {
 	v.printCourse(out)
 	if groups := v.groups(); len(groups) > 0 {
 		f := groups[0][0]
-		if len(groups) > 1 || len(groups[0]) > 1 {
+		if len(groups) > 1 || len(groups[0]) > 1 || f.Symptom().Then != "" {
 			printCauses(out, groups)
 		}
 		brief, _ := Brief(out, f.Failure, briefRows)
@@ -63,12 +62,19 @@ func printCauses(out screen.Screen, groups []runner.Group) {
 	var rows [][3]string
 	widest := 0
 	for i, g := range groups {
-		number, place := fmt.Sprint(i+1), placeOf(g[0].Failure)
+		number, place := fmt.Sprint(i+1), g[0].Place
 		for _, part := range g.ByRule() {
 			what := out.Say("%s (%s)", headline(out, part[0].Failure), seedsIn(part))
 			rows, widest = append(rows, [3]string{number, what, place}),
 				max(widest, screen.Columns(what))
 			number, place = "", ""
+		}
+		for _, f := range g.Sequels(groups) {
+			if place = ""; f.Report().Then != nil { // which a shrunk run lacks
+				place = runner.PlaceOf(f.Report().Then)
+			}
+			what := out.Say("later in a run, this check fails: %s", out.Words.Of(f.Symptom().Then))
+			rows = append(rows, [3]string{"", what, place})
 		}
 	}
 	for _, row := range rows {
@@ -79,22 +85,13 @@ func printCauses(out screen.Screen, groups []runner.Group) {
 	}
 }
 
-// placeOf returns the place of a failure's act, "" if that is unknown.
-func placeOf(f *runner.Failure) string {
-	if act, ok := f.Act(); ok {
-		return fmt.Sprintf("%s:%d %s", act.File, act.Line, act.Func)
-	}
-	_, place := path.Split(f.Symptom().Place)
-	return place
-}
-
-// SaveDetails writes the whole reports into a file in dir, if the verdict is short. The verdict
-// then names that file.
+// SaveDetails writes the whole reports into a file beside the traces in dir, if the verdict is
+// short. The verdict then names that file.
 func (v *Verdict) SaveDetails(out screen.Screen, dir string) {
 	var text bytes.Buffer
 	v.printWhole(plain(out, &text))
 	file := filepath.Join(dir, "report.txt")
-	if v.Short && text.Len() > 0 && os.MkdirAll(dir, 0o755) == nil &&
+	if v.Short && text.Len() > 0 &&
 		os.WriteFile(file, text.Bytes(), 0o644) == nil { // otherwise there is still -v
 		v.details = file
 	}

@@ -169,8 +169,15 @@ func (v *Verdict) Print(out screen.Screen) {
 
 // printWhole prints a whole report for each rule of each group.
 func (v *Verdict) printWhole(out screen.Screen) {
-	for _, g := range v.groups() {
-		for _, part := range g.ByRule() {
+	groups := v.groups()
+	for _, g := range groups {
+		parts := g.ByRule()
+		for _, f := range g.Sequels(groups) {
+			if !slices.ContainsFunc(parts, func(p runner.Group) bool { return p[0] == f }) {
+				parts = append(parts, runner.Group{f})
+			}
+		}
+		for _, part := range parts {
 			f := part[0]
 			fmt.Fprintf(out, "\n%s\n%s%s%s", title(out, f), Whole(out, f.Failure),
 				Notes(out, f.Failure), alike(out, part))

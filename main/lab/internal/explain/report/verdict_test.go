@@ -3,6 +3,7 @@ package report
 import (
 	"bytes"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -42,9 +43,7 @@ func TestEachFailureHasItsCommand(t *testing.T) {
 	var out bytes.Buffer
 	v.Print(screen.Plain(&out))
 	for i := range 5 {
-		require.Equal(t, i < MaxReports,
-			strings.Contains(out.String(), fmt.Sprintf("report %d\n", i)),
-			"only the first few are told in full")
+		require.Contains(t, out.String(), fmt.Sprintf("report %d\n", i))
 		require.Equal(t, i != 1, strings.Contains(out.String(),
 			fmt.Sprintf("  again   command %d\n", i)))
 	}
@@ -66,13 +65,11 @@ func TestShortVerdictFitsOneScreen(t *testing.T) {
 	}
 	var out bytes.Buffer
 	v.Print(screen.Plain(&out))
-	require.Equal(t, Screenful, Rows(out.String()), out.String())
-	require.Regexp(t, `^\n6 kinds of failure, in the order in which to fix them:\n`+
+	require.LessOrEqual(t, Rows(out.String()), Screenful, out.String())
+	require.Regexp(t, `^\nfails what the course asks: TestWithALongName00\n.*\n\n`+
+		`6 causes, in the order in which to fix them:\n(  \d  check rule \d \(5 seeds\)\n){6}\n`+
 		`FAIL raft/TestWithALongName00: .*\n  check   rule 0\n`, out.String())
-	for _, want := range []string{"the end\n  also    4 seeds with the same check, but perhaps",
-		"the first is 3; 4 seeds alike\n  check   rule 2: much much",
-		"\nFAIL 15 seeds of other kinds: TestWithALongName03(3) ",
-		"\nfails what the course asks: TestWithALongName00\n",
+	for _, want := range []string{"the end\n",
 		"\nOther scenarios: 1 passed, 1 skipped. -v prints", "\nFAIL: 60 of 310 seeds failed",
 	} {
 		require.Contains(t, out.String(), want)
@@ -194,86 +191,15 @@ func TestVerdictNamesWhatDidNotRunOrWasNotChecked(t *testing.T) {
 
 	for _, rule := range []string{"x", "y"} {
 		v.Tallies = append(v.Tallies, tally("TestBad"+rule,
-			&runner.Failure{Class: contract.Violation, Check: rule,
-				Triaged: runner.Triaged{Mistake: "one mistake"}}))
+			&runner.Failure{Class: contract.Violation, Check: rule}))
 	}
 	require.Contains(t, printed(), "skips itself: TestA TestB TestC\n")
-	require.Regexp(t, `TestBady\s+breaks\s+another\s+rule:\s+y`, printed())
-}
-
-func TestOneCauseIsReportedOnce(t *testing.T) {
-	failure := func(check, cause, what string) *runner.Failure {
-		return &runner.Failure{Seed: 3, Class: contract.Violation, Check: check,
-			Triaged: runner.Triaged{Mistake: cause},
-			Text:    "failed\n  what    " + what}
-	}
-	panicAt := func(line string) string {
-		return "boom\n          panic({0x1})\n          \t/go/panic.go:8 +0x1\n" +
-			"          your.code/raft.f()\n          \t/my labs/raft.go:" + line + " +0x2"
-	}
-	v := Verdict{Tallies: []*runner.Tally{
-		tally("TestA", failure("agreement", "vote-kept", "a")),
-		tally("TestB", failure("a leader is elected", "vote-kept", "b")),
-		tally("TestC", failure("a leader is elected", "", "its trace is too large")),
-		tally("TestD", failure("agreement", "backup", "the same check, another cause")),
-		tally("TestE", failure("no panic", "", panicAt("7"))),
-		tally("TestF", failure("no panic", "", panicAt("7"))),
-		tally("TestG", failure("no panic", "", panicAt("9"))),
-	}}
-	var out bytes.Buffer
-	v.Print(screen.Plain(&out))
-	require.ElementsMatch(t, []string{"FAIL raft/TestA", "FAIL raft/TestD", "FAIL raft/TestE",
-		"FAIL raft/TestG"}, regexp.MustCompile(`FAIL raft/\w+`).FindAllString(out.String(), -1))
-	require.Contains(t, out.String(),
-		"  also    1 seed with the same mistake in the trace: TestB(3)\n"+
-			"          1 seed like one of these, but perhaps with another cause: TestC(3)\n"+
-			"          TestB breaks another rule: a leader is elected\n")
-	require.Contains(t, out.String(),
-		"  also    1 seed with the same check and place in the code: TestF(3)\n")
-	require.Contains(t, out.String(), "FAIL: 14 of 70 seeds failed, in 7 of 7 scenarios")
-}
-
-func TestOneRuleIsNotCalledTwoKinds(t *testing.T) {
-	group := func(name, check string) runner.Group {
-		f := &runner.Failure{Seed: 3, Check: check, Text: "failed"}
-		return runner.Group{{Tally: tally(name, f), Failure: f}}
-	}
-	for second, want := range map[string]string{"a": "One rule breaks in 2 ways", "b": "2 kinds"} {
-		v := Verdict{Short: true, Groups: []runner.Group{group("A", "a"), group("B", second)}}
-		var out bytes.Buffer
-		v.printShort(screen.Plain(&out))
-		require.Contains(t, out.String(), want)
-	}
-}
-
-func TestAlsoCountsEverySeedOfTheGroup(t *testing.T) {
-	seed := func(name string, alike int) runner.FailedSeed {
-		f := &runner.Failure{Check: "order", Alike: alike, Triaged: runner.Triaged{Mistake: "m"}}
-		return runner.FailedSeed{Tally: tally(name, f), Failure: f}
-	}
-	require.Equal(t, "  also    1 seed with the same mistake in the trace: TestB(0)\n"+
-		"          7 seeds more like these\n",
-		alike(screen.Plain(nil), runner.Group{seed("TestA", 2), seed("TestB", 7)}, maxNamed))
 }
 
 func TestAGistKeepsTheLinesOfItsObservationApart(t *testing.T) {
 	f := &runner.Failure{Stored: &contract.Report{Failure: contract.Failure{
 		What: contract.Verbatim("Done is false\nat 1s, a exits:\n  boom")}}}
 	require.Equal(t, "Done is false; at 1s, a exits: boom", observed(screen.Plain(nil), f))
-}
-
-func TestAKindThatRepeatsARuleComesLast(t *testing.T) {
-	var tallies []*runner.Tally
-	for i, check := range []string{"agreement", "agreement", "order"} {
-		name := fmt.Sprint("Test", i)
-		tallies = append(tallies, tally(name, &runner.Failure{Class: contract.Violation,
-			Check: check, Triaged: runner.Triaged{Mistake: name}}))
-	}
-	var order []string
-	for _, g := range runner.Groups(tallies) {
-		order = append(order, g[0].Mistake)
-	}
-	require.Equal(t, []string{"Test0", "Test2", "Test1"}, order)
 }
 
 // A scenario's seeds may fail for different bugs, and the best report need not be the first.
@@ -300,18 +226,67 @@ func TestALaterSeedWithAnotherSymptomIsReported(t *testing.T) {
 			Changes: Changes{Fixed: []string{"x", "y"}, Still: []string{"z"}}}
 		v.Print(out)
 		require.Contains(t, b.String(), `
+  1  check no panic (1 seed)       raft.go:7 f
+  2  nothing was agreed (2 seeds)
+
 FAIL raft/TestA: 1 of 3 seeds failed like seed 3
   check   no panic
   what    boom
             raft.go:7  raft.f
   重现    ./lab run -seed 3
-
-FAIL raft/TestA: nothing was agreed (2 of 3 seeds)
-  what    a
-  harm    A write can be lost.
-  重现    ./lab run -seed 1
 fixed since the last run: x; y
 still red: z
 `)
+	}
+}
+
+func TestOneActIsOneCauseAndNoRuleIsHidden(t *testing.T) {
+	v := Verdict{Short: true}
+	for i, f := range []struct {
+		rule string
+		line int
+	}{{"a", 7}, {"b", 7}, {"a", 7}, {"a", 9}} {
+		code := []contract.Quote{{Lines: []contract.SourceLine{
+			{File: "raft.go", Line: f.line, Func: "commit"}}}}
+		v.Tallies = append(v.Tallies, tally(fmt.Sprint("Test", i), &runner.Failure{Check: f.rule,
+			Alike: i, Stored: &contract.Report{Failure: contract.Failure{Code: code}}}))
+	}
+	var out bytes.Buffer
+	v.SaveDetails(screen.Plain(&out), t.TempDir())
+	v.Print(screen.Plain(&out))
+	require.Contains(t, out.String(), `
+  1  check a (4 seeds)  raft.go:7 commit
+     check b (2 seeds)
+  2  check a (4 seeds)  raft.go:9 commit
+`)
+	require.Contains(t, out.String(), "Every cause in full: "+v.details)
+	details, err := os.ReadFile(v.details)
+	require.NoError(t, err)
+	require.Equal(t, []string{"Test0", "Test2", "Test1", "Test3"},
+		regexp.MustCompile(`Test\d`).FindAllString(string(details), -1))
+	require.Contains(t, string(details), "3 seeds with the same check and place in the code: Test2")
+}
+
+func TestATestOfTheCourseIsNotCalledBeyondIt(t *testing.T) {
+	ours := tally("TestOurs", &runner.Failure{Check: "a"})
+	course := tally("Test2A", &runner.Failure{Check: "a"})
+	course.Job.Scenario.Course, course.Happened = true, map[string]int64{contract.BeyondCourse: 2}
+	var out bytes.Buffer
+	(&Verdict{Tallies: []*runner.Tally{ours, course}}).printCourse(screen.Plain(&out))
+	require.Contains(t, out.String(), "fails only what we add to the course's test: Test2A\n"+
+		"fails beyond the course: TestOurs\n")
+}
+
+func TestACheckThatFailsOnlyAfterAnotherIsListed(t *testing.T) {
+	failed := runner.NewTally(tally("TestA", nil).Job)
+	for seed, then := range []*contract.Failure{nil, {Check: "no panic"}} {
+		failed.Add(runner.Sums{Done: 1, Failed: 1, First: &runner.Failure{Seed: int64(seed),
+			Check:  "a",
+			Stored: &contract.Report{Failure: contract.Failure{Check: "a"}, Then: then}}})
+	}
+	for short, want := range map[bool]string{true: "fails: no panic", false: "then    no panic"} {
+		var out bytes.Buffer
+		(&Verdict{Short: short, Tallies: []*runner.Tally{failed}}).Print(screen.Plain(&out))
+		require.Contains(t, out.String(), want)
 	}
 }

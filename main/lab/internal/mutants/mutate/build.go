@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 
@@ -136,3 +137,6 @@ func (p *Program) Reached(file string) ([]bool, error) {
 	}
 	return reached, err
 }
+
+// place matches a line in the output of the compiler.
+var place = regexp.MustCompile(`(?:(\w[\w.-]*)[/\\])?([\w.-]+\.go):(\d+)`)

@@ -23,7 +23,6 @@ import (
 func Generate(packages map[string]gotool.Code, dir string) ([]*Mutant, error) {
 	l := &loader{code: packages, fset: token.NewFileSet(), done: map[string]*pkg{}}
 	var near, all []*Mutant
-	byFile := map[string][]*function{}
 	for _, path := range slices.Sorted(maps.Keys(packages)) {
 		if !packages[path].UnderTest {
 			continue
@@ -41,8 +40,6 @@ func Generate(packages map[string]gotool.Code, dir string) ([]*Mutant, error) {
 			if fn.isExempt() {
 				continue
 			}
-			base := filepath.Base(fn.original)
-			fn.byFile, byFile[base] = byFile, append(byFile[base], fn)
 			fn.mutate(splits)
 			if all = append(all, fn.mutants...); filepath.IsLocal(fn.name) {
 				near = append(near, fn.mutants...)
@@ -162,8 +159,6 @@ type function struct {
 	mutants []*Mutant
 	counts  map[string]int // of mutants, by operator
 	current token.Pos      // see [Mutant.reached]
-
-	byFile map[string][]*function // all that are not exempt, by the base name of their files
 }
 
 // title returns the function's name, with the type if it is a method: Raft.Start.
@@ -180,13 +175,6 @@ func (fn *function) has(folder, file string, line int) bool {
 	return file == filepath.Base(fn.original) &&
 		(folder == "" || folder == filepath.Base(filepath.Dir(fn.original))) &&
 		fn.line(fn.decl.Pos()) <= line && line <= fn.line(fn.decl.End())
-}
-
-// isAmbiguous reports whether a line of a file, given without its folder, is also in a function
-// of another package: many have a server.go.
-func (fn *function) isAmbiguous(file string, line int) bool {
-	return slices.ContainsFunc(fn.byFile[file],
-		func(other *function) bool { return other.file != fn.file && other.has("", file, line) })
 }
 
 // exempt matches the titles of functions that get no mutants: those that the course hands out,

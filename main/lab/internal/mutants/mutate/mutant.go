@@ -10,11 +10,10 @@ import (
 	"fmt"
 	"go/token"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/build/edit"
 )
 
@@ -90,54 +89,11 @@ func (m *Mutant) Diff(root string) string {
 	return text
 }
 
-// A Quote is how much a report says about the changed function.
-type Quote int
-
-// The kinds of [Quote].
-const (
-	Nothing Quote = iota
-	ItsName
-	ItsLine
-)
-
-var place = regexp.MustCompile(`(?:(\w[\w.-]*)[/\\])?([\w.-]+\.go):(\d+)`)
-
-// QuotedIn returns what a report says about the changed function. The name of a message is not
-// that of its handler, and a name that may be a plain word counts only where it looks like code.
-func (m *Mutant) QuotedIn(report string) Quote {
-	if slices.ContainsFunc(strings.Split(report, "\n"), m.fn.isQuotedIn) {
-		return ItsLine
-	}
-	name := m.fn.decl.Name.Name
-	pattern := `\b` + name + `\b`
-	if name[1:] == strings.ToLower(name[1:]) {
-		pattern = `(\.|\bin )` + name + `\b|\b` + name + `\(`
-	}
-	named := regexp.MustCompile(pattern)
-	for line := range strings.Lines(report) {
-		if named.MatchString(line) && !strings.Contains(line, "→") &&
-			!strings.Contains(line, m.Name) {
-			return ItsName
-		}
-	}
-	return Nothing
-}
-
-// isQuotedIn reports whether a line of a report has a place in the function. If the place could
-// be in another package, the line must also have the function's name or the source at that place.
-func (fn *function) isQuotedIn(text string) bool {
-	for _, at := range place.FindAllStringSubmatch(text, -1) {
-		folder, file := at[1], at[2]
-		line, _ := strconv.Atoi(at[3])
-		if !fn.has(folder, file, line) {
-			continue
-		}
-		source := strings.TrimSpace(fn.lines[line-1])
-		if folder != "" || !fn.isAmbiguous(file, line) ||
-			strings.Contains(text, fn.decl.Name.Name) ||
-			source != "" && strings.Contains(text, source) {
-			return true
-		}
-	}
-	return false
+// QuotedIn reports whether one of a report's quotes has a line of the changed function.
+func (m *Mutant) QuotedIn(code []contract.Quote) bool {
+	return slices.ContainsFunc(code, func(q contract.Quote) bool {
+		return slices.ContainsFunc(q.Lines, func(l contract.SourceLine) bool {
+			return l.Func == m.fn.decl.Name.Name && m.fn.has("", l.File, l.Line)
+		})
+	})
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/patch"
 )
@@ -267,42 +268,11 @@ func TestHalvesAndSamplesNeverChange(t *testing.T) {
 }
 
 func TestQuotedIn(t *testing.T) {
-	dir, all := generate(t, "package p\nfunc apply() {\n\tg()\n}\nfunc RequestVote() {\n\tg()\n}\n",
-		nil)
-	apply, vote := all[0], all[2]
-	for _, c := range []struct {
-		m      *Mutant
-		report string
-		want   Quote
-	}{
-		{apply, "stalled between Unlock (p.go:3) and Lock", ItsLine},
-		{apply, "\t" + filepath.Join(dir, "p.go") + ":3 +0x1d", ItsLine},
-		{apply, "p.go:6, pp.go:3 and /other/p.go:3", Nothing},
-		{apply, "servers apply the same commands", Nothing},
-		{apply, "it took the lock in apply", ItsName},
-		{vote, "the handler RequestVote", ItsName},
-		{vote, "returned raft/3→raft/1 Raft.RequestVote #5", Nothing},
-		{vote, "lab mutants -run " + vote.Name, Nothing},
-	} {
-		require.Equal(t, c.want, c.m.QuotedIn(c.report), c.report)
-	}
-}
-
-func TestALineOfAnotherPackageIsNoQuote(t *testing.T) {
-	dir, packages := t.TempDir(), map[string]gotool.Code{}
-	for name, body := range map[string]string{"ctrler": "join()", "kv": "put()\nget()"} {
-		path := filepath.Join(dir, name, "server.go")
-		text := "package p\nfunc " + name + "Loop() {\n" + body + "\n}\n"
-		require.NoError(t, os.Mkdir(filepath.Dir(path), 0o755))
-		require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
-		packages[name] = gotool.Code{Texts: map[string]string{path: text}, UnderTest: true}
-	}
-	all, err := Generate(packages, filepath.Join(dir, "kv"))
-	require.NoError(t, err)
-	for report, want := range map[string]Quote{
-		"server.go:3": Nothing, "server.go:3  join()": Nothing, "server.go:3  put()": ItsLine,
-		"server.go:3  p.kvLoop": ItsLine, "kv/server.go:3": ItsLine, "server.go:5": ItsLine,
-	} {
-		require.Equal(t, want, all[0].QuotedIn(report), report)
+	_, all := generate(t, "package p\nfunc apply() {\n\tg()\n}\n", nil)
+	for i, l := range []contract.SourceLine{{File: "p.go", Line: 3, Func: "apply"},
+		{File: "p.go", Line: 6, Func: "apply"}, {File: "pp.go", Line: 3, Func: "apply"},
+		{File: "p.go", Line: 3, Func: "ofAnotherPackage"}} {
+		code := []contract.Quote{{Lines: []contract.SourceLine{l}}}
+		require.Equal(t, i == 0, all[0].QuotedIn(code), l)
 	}
 }

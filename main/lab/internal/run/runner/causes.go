@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"cmp"
+	"path"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
@@ -76,7 +78,7 @@ func (f *Failure) evidence() int {
 type Group []FailedSeed
 
 // Groups sorts all failures of the tallies into groups, the most telling first. Failures belong
-// together if their acts are of one kind and at one place, whatever rules they break.
+// together if their acts are at one place, and their checks are of one [contract.Kind].
 func Groups(tallies []*Tally) (groups []Group) {
 	type key struct {
 		suite   string
@@ -86,8 +88,10 @@ func Groups(tallies []*Tally) (groups []Group) {
 	index := map[key]int{}
 	for _, f := range MostTelling(tallies) {
 		f.grouped = new(f.Symptom())
+		_, inTraceback := path.Split(f.grouped.Place)
+		f.Place = cmp.Or(PlaceOf(&f.Report().Failure), inTraceback)
 		k := key{f.Tally.Job.Scenario.Suite, f.urgency(), f.Symptom()}
-		if k.Place != "" && !f.Crashed() {
+		if k.Then = ""; k.Place != "" && !f.Crashed() {
 			k.Rule = ""
 		}
 		if _, ok := index[k]; !ok {
@@ -108,4 +112,19 @@ func (g Group) ByRule() (parts []Group) {
 		parts[i] = append(parts[i], f)
 	}
 	return parts
+}
+
+// Sequels returns a failure of the group for each check that has failed later in its run, and
+// that no failure of the groups begins with. It may have a cause of its own.
+func (g Group) Sequels(groups []Group) (some Group) {
+	all := slices.Concat(groups...)
+	for _, f := range g {
+		then := f.Symptom().Then
+		listed := func(o FailedSeed) bool { return o.Rule() == then }
+		same := func(o FailedSeed) bool { return o.Symptom().Then == then }
+		if then != "" && !slices.ContainsFunc(all, listed) && !slices.ContainsFunc(some, same) {
+			some = append(some, f)
+		}
+	}
+	return some
 }

@@ -44,6 +44,7 @@ type Triaged struct {
 	// HintsHaveSeen means that the hints say what Seen says.
 	HintsHaveSeen bool
 
+	Place   string   // of its act when it was grouped; may be ""
 	grouped *Symptom // by which it was grouped
 }
 

@@ -116,7 +116,7 @@ func (s *Sums) Failures() []*Failure {
 }
 
 // mostSymptoms is the number of failures that the sums of one job keep.
-const mostSymptoms = 16
+const mostSymptoms = 64
 
 // addFailure keeps a failure, or counts it if one with its symptom precedes it. It changes none of
 // those that it has, since a [Snapshot] may share them.

@@ -16,6 +16,7 @@ type Symptom struct {
 	Rule  string // the first that broke
 	Place string // of the act: its line, or for a lack of progress its function; may be ""
 	Text  string // what was observed, without numbers, if the rule and the place say too little
+	Then  string // the check that failed later in the run; may be ""
 }
 
 var digits = regexp.MustCompile(`\d+`)
@@ -26,14 +27,17 @@ func (f *Failure) Symptom() Symptom {
 		return *f.grouped
 	}
 	r, s := f.Report(), Symptom{Rule: f.Rule()}
-	act, quoted := f.Act()
+	if r.Then != nil {
+		s.Then = r.Then.Check
+	}
+	act, quoted := actOf(&r.Failure)
 	switch what := r.What.String(); {
 	case s.Rule == "the test passes" || s.Rule == "the scenario's assertion":
 		s.Text = digits.ReplaceAllString(what, "0")
 	case quoted && r.Kind == contract.Liveness:
 		s.Place = act.File + " " + act.Func
 	case quoted:
-		s.Place = fmt.Sprintf("%s:%d %s", act.File, act.Line, act.Func)
+		s.Place = PlaceOf(&r.Failure)
 	case f.Crashed(): // only the output of the process is known
 		if place := firstPlace(what); place != "" {
 			s.Place = place
@@ -46,9 +50,16 @@ func (f *Failure) Symptom() Symptom {
 	return s
 }
 
-// Act returns the line that did what the report is about, if the report quotes any.
-func (f *Failure) Act() (line contract.SourceLine, ok bool) {
-	if code := f.Report().Code; len(code) > 0 && len(code[0].Lines) > 0 {
+// PlaceOf returns the line and the function of a failure's act, "" if it quotes none.
+func PlaceOf(f *contract.Failure) string {
+	if act, ok := actOf(f); ok {
+		return fmt.Sprintf("%s:%d %s", act.File, act.Line, act.Func)
+	}
+	return ""
+}
+
+func actOf(f *contract.Failure) (line contract.SourceLine, ok bool) {
+	if code := f.Code; len(code) > 0 && len(code[0].Lines) > 0 {
 		return code[0].Lines[0], true
 	}
 	return line, false

@@ -45,7 +45,8 @@ func (b Binary) contained(path string, args []string) (string, []string) {
 // environ returns the environment for a process. A container gets none of ours, which may have
 // secrets.
 func (b Binary) environ(more ...string) []string {
-	more = append(more, contract.NumberVariable+"="+b.Number, contract.ExactVariable+"=1")
+	more = append(more, contract.NumberVariable+"="+b.Number, contract.ExactVariable+"=1",
+		"LAB_FIRST_RULE=")
 	more = append(more, b.Env...)
 	if b.Contained {
 		return append([]string{"PATH=/usr/bin:/bin", "HOME=/tmp", "TMPDIR=/tmp"}, more...)

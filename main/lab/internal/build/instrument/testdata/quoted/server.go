@@ -23,6 +23,7 @@ type Box struct {
 	rows  []int
 	taken int
 	spare int
+	far int
 	owner map[int]int
 	jobs  chan job
 	kick  chan bool
@@ -34,6 +35,7 @@ func Open(size int, saved []int) *Box {
 	b.cond = sync.NewCond(&b.mu)
 	if saved != nil {
 		b.rows = saved
+		set(&b.far)
 	}
 	return b
 }
@@ -129,4 +131,19 @@ func (b *Box) Churn() {
 	for range 1_100_000 {
 		b.spare++
 	}
+}
+
+func set(p any) { *p.(*int) = 1 }
+
+func (b *Box) Far() int {
+	go func() { return }()
+	b.far++
+	return b.far + 1
+}
+
+func (b *Box) Await() bool { return <-b.kick }
+
+func (b *Box) Two(out chan int) {
+	out <- 1
+	out <- 2
 }

@@ -100,7 +100,7 @@ func TestAFieldThatARestartForgets(t *testing.T) {
 		a.N = b.rows[i]
 		b.rows = saved // at the restart
 		b.taken++ // taken was not written since the restart
-		b.rows = append(b.rows, n) // last write to rows before the restart`, func(w world) {
+		b.rows = append(b.rows, n) // wrote rows before the restart`, func(w world) {
 		w.call("Add", 1)
 		w.call("Take", 0)
 		w.Machine("box/a").Crash(disk.Keep)
@@ -304,5 +304,40 @@ func TestAnyMomentCanBeQuoted(t *testing.T) {
 		w.on("box/a", (*Box).Doze)
 		w.call("Add", 1)
 		w.fail(sim.Act{})
+	})
+}
+
+func TestNothingIsClaimedOfAFieldWhoseAddressEscapes(t *testing.T) {
+	expect(t, `
+		box/a returned from Far:
+		return b.far + 1
+		b.far++`, func(w world) {
+		w.on("box/a", func(b *Box) { b.rows = []int{b.Far()} })
+		w.Machine("box/a").Crash(disk.Keep)
+		w.Machine("box/a").Start()
+		w.on("box/a", func(b *Box) { b.Far() })
+		w.fail(sim.Act{Func: "Far"})
+	})
+}
+
+func TestAWaitInAReturn(t *testing.T) {
+	expect(t, `
+		box/a waits :
+		func (b *Box) Await() bool { return <-b.kick }`, func(w world) {
+		w.on("box/a", func(b *Box) { b.Await() })
+		w.on("box/b", func(b *Box) { b.Await() })
+		w.on("box/b", (*Box).Kick)
+		w.stall(sim.Act{Func: "Await"})
+	})
+}
+
+func TestASendThatMayNotHaveBeenReceived(t *testing.T) {
+	expect(t, `
+		box/a sent on a channel:
+		out <- 1
+		box/a ran:
+		out <- 2`, func(w world) {
+		w.on("box/a", func(b *Box) { b.Two(make(chan int, 1)) })
+		w.fail(sim.Act{Channel: true})
 	})
 }
