@@ -59,6 +59,6 @@ func TestGuideQuotesItsRuns(t *testing.T) {
 	tier.Long(t, "it builds a lab and its mutant, and shrinks a failure")
 	const page, pkg = "labrpc/labtest/GUIDE.md", "./labrpc/labtest/twophase"
 	doctest.Check(t, page, "go tool lab run .", outputOf(t, "lab run "+pkg))
-	doctest.Check(t, page, "go tool lab run ./TestCrashes",
+	doctest.Check(t, page, "go tool lab run ./TestCrashes -v",
 		outputOf(t, "lab mutants "+pkg+" -v -shrink -run not-synced"))
 }

@@ -28,8 +28,8 @@ const whole = math.MaxInt
 var (
 	essential = []share{{"check", whole}, {"what", 3}, {"frozen", 6}, {"code", whole}, {"then", 1},
 		{"locks", whole}, {"error", 3}, {"seen", whole}, {"harm", whole}, {"digest", whole},
-		{"later", whole}, {"again", whole}, {"page", 1}}
-	optional = []share{{"stall", whole}, {"paper", 1}, {"what", 6}, {"story", 9},
+		{"later", whole}, {"again", whole}, {"page", 1}, {"paper", 1}}
+	optional = []share{{"stall", whole}, {"what", 6}, {"story", 9},
 		{"error", whole}, {"what", 12}, {"story", whole}, {"frozen", whole}, {"what", whole},
 		{"trace", 1}, {"when", 1}, {"under", 2}, {"events", 10}}
 )
