@@ -1,6 +1,9 @@
 package rafttest
 
-import "6.824/labrpc/labtest/contract"
+import (
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
 
 // starts holds, by term, the server whose Start has accepted commands and the indices that it
 // returned.
@@ -17,7 +20,8 @@ func (c *Cluster) sawStart(i, index, term int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	violate := func(check, paper, format string, args ...any) {
-		c.breach(violation{Check: check, Paper: paper, What: contract.Say(format, args...)}, false)
+		c.Breach(sim.Breach{Check: check, Paper: paper, What: contract.Say(format, args...),
+			Server: c.Servers[i], Func: "Start"})
 	}
 	if index < 1 || term < c.firstTerm() {
 		violate("Start", "the course's Start",

@@ -36,7 +36,6 @@ func fields(all ...*regexp.Regexp) []*regexp.Regexp { return all }
 
 // acts has the acts of the checks that the suites of Raft and of its services make themselves.
 var acts = map[string]sim.Act{
-	"Start":            {Func: "Start"},
 	"Election Safety":  {Fields: fields(roleField, termField)},
 	oneVote.check:      {Fields: oneVote.fields},
 	"terms never fall": {Fields: fields(termField)},

@@ -89,7 +89,7 @@ func (q *quoter) result() []act {
 	switch node := cmp.Or(q.Server, q.Reporter); {
 	case fault.IsClient(q.Server), handled.none() && !returned.none():
 		return []act{returned, handled}
-	case !handled.none() && (q.resent(c) || !fault.IsClient(c.From)):
+	case !handled.none() && !fault.IsClient(c.From): // a node has acted on the reply
 		return []act{handled, returned}
 	case !handled.none():
 		return []act{handled}
@@ -99,18 +99,11 @@ func (q *quoter) result() []act {
 	return nil
 }
 
-// resent reports whether a server may have worked on an earlier copy of a request: it has lost the
-// reply, or has taken time for it. Only the client knows of both attempts.
-func (q *quoter) resent(c *call) bool {
-	return slices.ContainsFunc(q.calls, func(o *call) bool {
-		return o.delivered < c.delivered && o.From == c.From && o.Sum == c.Sum &&
-			(o.returned == 0 || q.steps[o.replied].At > q.steps[o.delivered].At)
-	})
-}
-
-// ran returns the last write among some steps of one instant, or else the last condition.
+// ran returns the last write among some steps of one instant, or else the last condition or send.
 func (q *quoter) ran(among func(step) bool) (a act) {
-	last := q.last(func(s step) bool { return among(s) && (s.writes() || s.tests()) })
+	last := q.last(func(s step) bool {
+		return among(s) && (s.writes() || s.tests() || s.Kind == stalls.Send)
+	})
 	if last.none() {
 		return a
 	}
@@ -206,7 +199,12 @@ func (q *quoter) handled(c *call) (a act) {
 		switch {
 		case !own(s) || slices.ContainsFunc(a.leads, func(l lead) bool { return l.Note == s.Note }):
 		case fills(s):
-			filled, a.leads = cmp.Or(filled, s), append(a.leads, lead{step: s, far: toLocal})
+			filled = cmp.Or(filled, s)
+			if q.Fields == nil && q.Kind == contract.Safety { // the check is about the reply
+				a.leads = append(a.leads, lead{step: s, replied: true})
+			} else {
+				a.leads = append(a.leads, lead{step: s, far: toLocal})
+			}
 		case s.writes() && q.Fields == nil:
 			wrote, a.leads = cmp.Or(wrote, s), append(a.leads, lead{step: s, far: toSetting})
 		case s.tests() && !s.Helper && decided.none():

@@ -54,7 +54,7 @@ func (q *quoter) withFields(a act) act {
 			if w.index > filled.index {
 				l.remark = contract.Say("changes %s after the request was built", w.What)
 			}
-		case a.none() && w.writes():
+		case a.none() && w.writes() && (!w.Boot || w.Owner.Restarted):
 			a.step, a.heading = w, contract.Say("%s wrote %s", w.node(), w.What)
 		case i == 0 && q.Method != "" && w.Task == a.Task:
 			a.step, a.leads = w, append(a.leads, lead{step: a.step, far: toField})

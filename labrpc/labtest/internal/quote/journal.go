@@ -29,11 +29,13 @@ type step struct {
 	index int
 }
 
+func (s step) is(k stalls.Kind) bool { return !s.none() && s.Kind == k }
+
 func (s step) none() bool    { return s.Note == nil }
-func (s step) tests() bool   { return s.Kind == stalls.Condition || s.Kind == stalls.Exit }
-func (s step) begins() bool  { return s.Handler || s.Kind == stalls.Begin }
-func (s step) writes() bool  { return s.Kind == stalls.Write }
-func (s step) returns() bool { return s.Kind == stalls.Return }
+func (s step) tests() bool   { return s.is(stalls.Condition) || s.is(stalls.Exit) }
+func (s step) begins() bool  { return s.is(stalls.Begin) || !s.none() && s.Handler }
+func (s step) writes() bool  { return s.is(stalls.Write) }
+func (s step) returns() bool { return s.is(stalls.Return) }
 func (s step) offers() bool  { return s.Channel != 0 && s.True }
 
 // node returns the name of the machine or the actor that has taken a step, "" for no step.

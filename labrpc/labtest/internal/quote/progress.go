@@ -48,6 +48,10 @@ func (q *quoter) standstill() []act {
 			"%s has sent %s the same %s, with the same reply, %d times since %.3fs.",
 			e.From, e.To, short(e.Method), e.times, e.since.Seconds()), both[0].heading)
 	}
+	if e.stuck && sameGroup(e.call) && !both[0].none() { // the layers above only wait for it
+		acts = slices.DeleteFunc(acts,
+			func(a act) bool { return !a.none() && a.Package != both[0].Package })
+	}
 	return append(acts, both...)
 }
 
@@ -58,6 +62,7 @@ func (q *quoter) took(c *call) act {
 	}
 	a := act{step: c.caller,
 		heading: contract.Say("%s took the reply of %s to %s", c.From, c.To, short(c.Method))}
+	var wrote step
 	_, to := q.instant(c.returned)
 	for i := c.caller.index; i < to && len(a.leads) < mostLeads; i++ {
 		s := q.at(i)
@@ -66,13 +71,13 @@ func (q *quoter) took(c *call) act {
 			continue
 		} else if s.Kind == stalls.Send {
 			break
-		} else if s.writes() || s.tests() && !s.Helper {
+		} else if s.writes() {
+			wrote, a.leads = s, append(a.leads, lead{step: s, far: toField})
+		} else if s.tests() && !s.Helper {
 			a.step = s
 		}
-		if s.writes() {
-			a.leads = append(a.leads, lead{step: s, far: toField})
-		}
 	}
+	a.step, a.leads = cmp.Or(wrote, a.step), append(a.leads, lead{step: a.step, far: toLocal})
 	a.leads = append(a.leads, lead{far: toLocal,
 		step: first(q.since(c.caller), func(s step) bool { return s.Kind == stalls.Send })})
 	return a

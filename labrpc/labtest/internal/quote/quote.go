@@ -133,7 +133,7 @@ func (q *quoter) quote(a act, room int) {
 		a.heading = contract.Say("%s, at %s", a.heading, trace.Stamp(end.At))
 	}
 	own := []lead{{step: a.step}}
-	leads := slices.DeleteFunc(q.follow(slices.Concat(own, a.leads)),
+	leads := slices.DeleteFunc(q.follow(slices.Concat(a.leads, own)),
 		func(l lead) bool { return l.sameLine(a.step) })
 	q.quotes = append(q.quotes, contract.Quote{Node: a.node(),
 		Heading: contract.Say("%s:", a.heading),

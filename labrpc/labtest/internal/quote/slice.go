@@ -15,9 +15,10 @@ import (
 // A lead is a step that has led to an act.
 type lead struct {
 	step
-	far    int              // its distance from the act
-	shown  bool             // it is worth a line even if it only passes a value on
-	remark contract.Message // takes the place of the usual one
+	far     int              // its distance from the act
+	shown   bool             // it is worth a line even if it only passes a value on
+	replied bool             // its value has gone into a reply
+	remark  contract.Message // takes the place of the usual one
 }
 
 // The distances between a step and those that it depends on. Values count for more than conditions.
@@ -33,6 +34,7 @@ const (
 	notTaken  = 6  // is added for an early exit that was not taken
 	inPassing = 8  // is added for the conditions of a step that only carries a value
 	crowded   = 10 // is added for each line of the same function that is quoted already
+	nearer    = 4  // divides the distances on the way of a value into a reply
 	farthest  = 70 // no line is quoted beyond it
 )
 
@@ -55,7 +57,11 @@ func (j *journal) follow(open []lead) (found []lead) {
 		}
 		seen[l.index] = true
 		rounds[l.Note]++
-		for _, next := range slices.Concat(j.conditions(l.step), j.values(l.step)) {
+		values := j.values(l.step)
+		for i := 0; l.replied && i < len(values); i++ { // as far as the state that it came from
+			values[i].far, values[i].replied = values[i].far/nearer, !values[i].writes()
+		}
+		for _, next := range slices.Concat(j.conditions(l.step), values) {
 			next.far += l.far
 			open = append(open, next)
 		}
@@ -109,7 +115,7 @@ func (j *journal) conditions(to step) (all []lead) {
 			line = s.Line
 		}
 		switch {
-		case far > farthest:
+		case far > farthest, s.Boot && !s.Owner.Restarted:
 			return all
 		case s.index > in.index, seen[s.Note], s.Package != in.Package:
 		case s.begins() && s.sameFunc(in):
@@ -222,12 +228,14 @@ func (j *journal) field(o *stalls.Owner, key string, before int) []lead {
 			!slices.ContainsFunc(j.passed[s.Note],
 				func(i int) bool { return j.steps[i].Boot && !j.steps[i].Owner.Restarted })
 	}
-	atRestart := contract.Say("at the restart")
+	atRestart := lead{step: w, far: toField, shown: true, remark: contract.Say("at the restart")}
+	earlier := lead{step: old, far: toSetting, shown: true, remark: remark}
 	if !w.none() && restores(w) {
-		return []lead{{w, toField, true, atRestart}, {old, toSetting, true, remark}}
+		return []lead{atRestart, earlier}
 	}
-	return []lead{{old, toField, true, remark}, {w, toField, true, atRestart},
-		{first(j.between(old.index, before), restores), toField, true, atRestart}}
+	restored := atRestart
+	earlier.far, restored.step = toField, first(j.between(old.index, before), restores)
+	return []lead{earlier, atRestart, restored}
 }
 
 // sure reports whether the journal has each write to a field.

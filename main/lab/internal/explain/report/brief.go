@@ -59,6 +59,11 @@ func briefFields(out screen.Screen, f *runner.Failure, rows int) []contract.Fiel
 	if rule := f.Rule(); rule == sim.NoDeadlock || rule == sim.NoPossibleDeadlock {
 		shown[contract.WhatField] = whole
 	}
+	if r := f.Report(); r.Then != nil && r.Then.Check == r.Check { // it has only waited longer
+		shown[contract.ThenField], shown[contract.LaterField] = 0, 0
+	} else if r.Then != nil && runner.PlaceOf(r.Then) == runner.PlaceOf(&r.Failure) {
+		shown[contract.LaterField] = 0
+	}
 	const fewStalls = 2 // then they are likely to matter
 	if n := f.Report().Stalled; 0 < n && n <= fewStalls {
 		shown[contract.StallField] = whole

@@ -40,9 +40,10 @@ func (v *Verdict) printChanges(out screen.Screen) {
 	c := v.Changes
 	line := func(style screen.Style, heading string, rules []string) {
 		if rules != nil {
-			room := Width - screen.Columns(heading) - 1
+			indent := screen.Columns(heading) + 1
 			fmt.Fprintln(out, out.Paint(style, heading),
-				screen.Cut(strings.Join(rules, "; "), room))
+				screen.Wrap(strings.Join(rules, "; "), Width-indent,
+					"\n"+strings.Repeat(" ", indent)))
 		}
 	}
 	line(screen.Good, out.Say("fixed since the last run:"), c.Fixed)
