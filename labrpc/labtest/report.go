@@ -44,7 +44,7 @@ func newViolation(check string, kind contract.Kind, what contract.Message) *sim.
 
 // addTraced adds to v what only a traced run of the same history knows.
 func addTraced(v, traced *sim.Violation) {
-	if v == nil || traced == nil {
+	if v == nil || traced == nil || v.Check != traced.Check {
 		return
 	}
 	if !traced.Failure.Locks.IsZero() {

@@ -100,7 +100,10 @@ func Shrink(f *Failure) *Result {
 		OpsBefore: len(script.Ops), Stopped: s.late || time.Now().After(s.deadline) ||
 			!searched && len(s.outcome.Stalls) > 1}
 	s.late, s.deadline = false, s.deadline.Add(lastRuns)
-	s.tidy()
+	if s.tidy(); s.best.Until > 0 && s.outcome.Ended > s.best.Until {
+		// Its last run went on after the failure, and the case now ends sooner.
+		s.runs, s.best.Digest = s.runs+1, s.Run(s.best).Digest
+	}
 	r.Case, r.Outcome, r.Runs = s.best, s.outcome, s.runs
 	r.Faults, r.Ops = len(s.best.Faults), len(s.best.Ops)
 	own := 0

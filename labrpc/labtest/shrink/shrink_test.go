@@ -66,3 +66,18 @@ func TestFaultsOfTheScenarioAreNotCalledNecessary(t *testing.T) {
 	require.Contains(t, r.String(), "no fault or operation was left out")
 	require.Contains(t, r.Case.Comments, "Not listed: 1 fault that the scenario's code causes.")
 }
+
+func TestACaseHasTheDigestOfItsOwnRun(t *testing.T) {
+	run := func(c *Case) *sim.Outcome {
+		config := sim.Config{Limit: time.Hour, Patience: time.Minute, Course: true, Plan: &c.Plan}
+		return sim.Run(t, config, func(w *sim.World) {
+			w.AtLeast("late", 1)
+			w.ViolateBeyond("rule", "", "the run goes on")
+			w.Sleep(100 * time.Millisecond)
+			w.Logf("later")
+			w.Count("late")
+		})
+	}
+	r := Shrink(&Failure{Outcome: run(&Case{}), Run: run, Budget: time.Minute, MayDiffer: true})
+	require.Equal(t, run(r.Case).Digest, r.Case.Digest)
+}

@@ -172,7 +172,7 @@ func (w *World) settle() {
 }
 
 // idling is called before the engine lets time pass. It has the messages that were just sent
-// checked now, as a hook does, so that course code fails at the same event traced or not.
+// checked now, as a hook does, so that course code fails in the instant in which it sends.
 func (w *World) idling() {
 	if (w.steered || w.learners) && w.rec.hasPending() {
 		w.publish()

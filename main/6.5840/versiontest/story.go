@@ -31,19 +31,7 @@ func TellUnanswered() func(sim.Event) string { return labtest.InEnglish(SayUnans
 
 // SayUnanswered is [TellUnanswered] for [labtest.Suite.Narrate].
 func SayUnanswered() func(sim.Event) contract.Message {
-	type call struct {
-		from, to string
-		n        uint64
-	}
-	lost := map[call]contract.Message{}
 	return func(e sim.Event) contract.Message {
-		c := call{e.Node, e.To, e.N}
-		switch e.Kind {
-		case trace.KindDropped:
-			lost[c] = contract.Say("request lost")
-		case trace.KindReplyDropped:
-			lost[c] = contract.Say("reply lost")
-		}
 		if e.Text == refusal && e.Words != nil {
 			return *e.Words
 		}
@@ -51,11 +39,8 @@ func SayUnanswered() func(sim.Event) contract.Message {
 		if e.Kind != trace.KindFailed || method == "Get" {
 			return contract.Message{}
 		}
-		why, known := lost[c]
-		if !known {
-			why = contract.Term(e.Text)
-		}
-		return contract.Say("has no answer to a %s at %s: %s", method, e.To, why)
+		why, _, _ := strings.Cut(strings.TrimPrefix(e.Text, "no reply: "), ":")
+		return contract.Say("has no answer to a %s at %s: %s", method, e.To, contract.Term(why))
 	}
 }
 

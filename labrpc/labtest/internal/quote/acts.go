@@ -191,7 +191,9 @@ func (q *quoter) handled(c *call) (a act) {
 	own := func(s step) bool { return s.Task == c.handler.Task && s.Package == c.handler.Package }
 	last := first(q.between(c.delivered, to), own)
 	fills := func(s step) bool { return s.Kind == stalls.Fill }
-	if first(q.since(last), fills).none() { // it may leave the work to another goroutine
+	// It may leave the work to another goroutine, or pass that a closure.
+	if first(q.since(last), fills).none() || !first(q.between(max(from, c.delivered), to),
+		func(s step) bool { return near(s) && fills(s) && q.entry(s).none() }).none() {
 		own = near
 	}
 	var filled, wrote, decided step
@@ -208,7 +210,9 @@ func (q *quoter) handled(c *call) (a act) {
 		case s.writes() && q.Fields == nil:
 			wrote, a.leads = cmp.Or(wrote, s), append(a.leads, lead{step: s, far: toSetting})
 		case s.tests() && !s.Helper && decided.none():
-			decided, a.leads = s, append(a.leads, lead{step: s, far: toGuard})
+			if decided = s; q.Fields == nil {
+				a.leads = append(a.leads, lead{step: s, far: toGuard})
+			}
 		}
 	}
 	a.step, a.end = cmp.Or(filled, wrote, decided, last), last

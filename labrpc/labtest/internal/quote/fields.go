@@ -45,6 +45,10 @@ func (q *quoter) withFields(a act) act {
 			return i == 0 && q.Sent != nil && s.Kind == stalls.Local &&
 				strings.Contains(s.On, ".") && names.MatchString(s.What)
 		})
+		skipped, _ := q.lastNamed(names, func(s step) bool {
+			return q.Method != "" && s.Task == a.Task && s.tests() && s.index > w.index
+		})
+		a.leads = append(a.leads, lead{step: skipped, far: toLocal})
 		l := lead{step: w, far: i * toLocal, shown: true}
 		switch {
 		case w.none():

@@ -45,7 +45,7 @@ func (q *quoter) standstill() []act {
 	}
 	if e.stuck {
 		both[0].heading = contract.Join("\n", contract.Say(
-			"%s has sent %s the same %s, with the same reply, %d times since %.3fs.",
+			"%s has got the same reply from %s to the same %s %d times since %.3fs.",
 			e.From, e.To, short(e.Method), e.times, e.since.Seconds()), both[0].heading)
 	}
 	if e.stuck && sameGroup(e.call) && !both[0].none() { // the layers above only wait for it

@@ -221,7 +221,7 @@ func (j *journal) field(o *stalls.Owner, key string, before int) []lead {
 	name, _, _ := strings.Cut(key, "#")
 	remark := contract.Say("wrote %s before the restart", name)
 	if w.none() {
-		remark = contract.Say("%s was not written since the restart", name)
+		remark = contract.Say("%s had not been written since the restart", name)
 	}
 	restores := func(s step) bool { // no first start has run this line
 		return s.Owner == o && s.Boot && s.writes() && s.Package == old.Package &&

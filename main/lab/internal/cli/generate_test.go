@@ -224,7 +224,7 @@ func TestGeneratedSplitFailsLikeItsPatch(t *testing.T) {
 	require.True(t, found)
 	byHand, _ := onCode(t, command.Failure,
 		repository(t, "interleavings", "raft/raft.go", line, gap+line), "run", scenario,
-		"-seeds=10", "-failures=1", "-shrink=false", "-jobs=1")
+		"-seeds=10", "-failures=1", "-shrink=false", "-jobs=1", "-v")
 	seed := regexp.MustCompile(` seed=(\d+): `).FindStringSubmatch(byHand)
 	require.Contains(t, out, "-seed"+seed[1]+".jsonl")
 	for _, fact := range []string{`  what .*`, `stalled between .*`, `at [\d.]+s, for`} {

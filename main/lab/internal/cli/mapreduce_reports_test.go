@@ -108,7 +108,7 @@ func TestWorkersThatStayPassTheCourseOf2022(t *testing.T) {
 	out, _ := onCode(t, command.Failure, mapReduce(t, "workers-never-exit"), "run",
 		"mr/TestEarlyExit", "-seeds=1")
 	require.Contains(t, out, "workers exit when the job is over")
-	require.Contains(t, out, "fails beyond the course: TestEarlyExit")
+	require.Contains(t, out, "we add to the course's test: TestEarlyExit")
 	requireStory(t, out, "in Worker")
 }
 

@@ -68,7 +68,7 @@ func TestNewProtocolIsRedUntilItsNodesAgree(t *testing.T) {
 	require.Equal(t, command.Failure, status, out+errOut)
 	require.Contains(t, out, "linearizability")
 	require.Contains(t, out, "Stuck? -hints")
-	require.Regexp(t, `code +protocol.go:\d+`, out, "code that can't stall is quoted, too")
+	require.Regexp(t, `code .*\n +protocol.go:\d+`, out, "code that can't stall is quoted, too")
 	_, out, _ = labIn(t, t.Context(), dir, "list")
 	require.Regexp(t, `TestCalm +clients put and get`, out)
 	_, errOut = onCode(t, command.CannotRun, "", "grade", dir)

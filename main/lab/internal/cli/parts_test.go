@@ -17,7 +17,7 @@ func TestPartIsRedWithItsOwnBug(t *testing.T) {
 	dir := variant(t)
 	change(t, dir, "raft/raft.go", "rf.currentTerm != args.Term || !reply.VoteGranted",
 		"rf.role != candidate || !reply.VoteGranted")
-	out, _ := onCode(t, command.Failure, dir, "run", "raft/3A", "-seeds=1")
+	out, _ := onCode(t, command.Failure, dir, "run", "raft/3A", "-seeds=1", "-v")
 	require.Contains(t, out, "\npasses what the course asks, in the 3 of its tests")
 	require.Regexp(t, "fails beyond the course: .*TestVotesOfEarlierTerm", out)
 	require.Regexp(t, `lab run raft/\w+ -seed 1 .* -without log,persistence,snapshots\n`, out)

@@ -24,13 +24,13 @@ func TestRulesQuoteTheLines(t *testing.T) {
 			"n := len(rf.log)\nrf.log = append(rf.log[:i-rf.base], args.Entries[k:]...)\n" +
 				"if len(rf.log) != n { rf.persist() }",
 			[]string{"an entry is stored before it is acknowledged",
-				"decided in AppendEntries:", "rf.log = append(rf.log[:i-rf.base], args",
-				"The log is not saved"}},
+				"len(rf.log) != n { rf.persist() }  // false",
+				"rf.log = append(rf.log[:i-rf.base], args", "The log is not saved"}},
 		"a snapshot is saved after its log": {"TestSnapshotInstall2D",
 			"rf.trim(args.LastIncludedIndex, args.LastIncludedTerm, args.Data)",
 			"rf.trim(args.LastIncludedIndex, args.LastIncludedTerm, rf.snapshot)\n" +
 				"rf.snapshot = args.Data\nrf.persist()",
-			[]string{"an acknowledged entry stays stored", "decided in InstallSnapshot:",
+			[]string{"an acknowledged entry stays stored", "handled InstallSnapshot of",
 				"saved in two steps"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -41,7 +41,7 @@ func TestRulesQuoteTheLines(t *testing.T) {
 			status, out, errOut := labIn(t, t.Context(), moduleDir, "run", "raft/"+tc.scenario,
 				"-code", dir, "-seeds=1", "-shrink=false", "-hints=3", "-v")
 			require.Equal(t, 1, status, "%s%s", out, errOut)
-			for _, want := range append(tc.want, "fails beyond the course: "+tc.scenario) {
+			for _, want := range append(tc.want, "we add to the course's test: "+tc.scenario) {
 				require.Contains(t, out, want)
 			}
 		})

@@ -139,8 +139,9 @@ func TestBugsAreFoundBeforeLaterPartsAreWritten(t *testing.T) {
 		t.Run(c.bug, func(t *testing.T) {
 			dir := without(t, withBug(t, "interleavings", c.bug), c.lacks...)
 			out, _ := onCode(t, command.Failure, dir, "run", c.scenario, "-failfast",
-				"-shrink=false", "-jobs=1") // so that the lowest failing seed ends the run
+				"-v", "-shrink=false", "-jobs=1") // so that the lowest failing seed ends the run
 			require.Regexp(t, c.want, out)
+			require.NotContains(t, out, "second run of this seed")
 		})
 	}
 }

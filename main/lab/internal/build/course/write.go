@@ -47,15 +47,15 @@ func (k Kit) today() string { return filepath.Join(k.Dir, "main", today) }
 var ErrMissing = errors.New("missing")
 
 // missingError is an ErrMissing that says what is missing.
-type missingError string
+type missingError struct{ what contract.Message }
 
 func missing(format string, args ...any) error {
-	return missingError(fmt.Sprintf(format,
-		args...))
+	return missingError{contract.Say(format, args...)}
 }
 
-func (e missingError) Error() string        { return string(e) }
-func (e missingError) Is(target error) bool { return target == ErrMissing }
+func (e missingError) Error() string             { return e.what.String() }
+func (e missingError) Message() contract.Message { return e.what }
+func (e missingError) Is(target error) bool      { return target == ErrMissing }
 
 // Written is a lab whose test is ready to be built.
 type Written struct {

@@ -69,6 +69,9 @@ func briefFields(out screen.Screen, f *runner.Failure, rows int) []contract.Fiel
 		shown[contract.StallField] = whole
 	}
 	for _, s := range optional {
+		if s.label == contract.TraceField && f.Page != "" {
+			continue
+		}
 		before, most := shown[s.label], 0
 		if i := slices.IndexFunc(fields, has(s.label)); i >= 0 {
 			most = min(s.lines, len(fields[i].Lines), rows)

@@ -118,11 +118,13 @@ func fail(out screen.Screen) string { return out.Paint(screen.Bad, out.Say("FAIL
 
 // title returns the line above a failure.
 func title(out screen.Screen, f runner.FailedSeed) string {
-	t, known := f.Tally, 0
+	t, known, sameRule := f.Tally, 0, 0
 	for _, o := range t.Failures() {
-		known += 1 + o.Alike
+		if known += 1 + o.Alike; o.Rule() == f.Rule() {
+			sameRule += 1 + o.Alike
+		}
 	}
-	what := out.Say("%s (%s of %s)", f.Headline, number.Count(1+f.Alike), number.Seeds(t.Done))
+	what := out.Say("%s (%s of %s)", f.Headline, number.Count(sameRule), number.Seeds(t.Done))
 	switch {
 	case f.Headline != "":
 	case t.Others == nil && (t.Failed == 1 || t.Happened[contract.UnusualSize] == 0):

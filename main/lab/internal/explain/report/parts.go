@@ -26,6 +26,7 @@ func (l Lab) Has(t *runner.Tally) bool { return t.Job.Binary.Path == l.Binary.Pa
 type standing struct {
 	all, passed          int // scenarios
 	course, coursePassed int // those of them that the course has in this part
+	courseOpen           int // those of the course that were stopped before a verdict
 	seeds                int // that have tested something
 	failed               bool
 	unfinished           bool
@@ -51,7 +52,9 @@ func (v *Verdict) standingOf(l Lab, part string) (s standing) {
 		s.unwritten = s.unwritten || sc.Cause == contract.Unwritten
 		if sc.Course && own {
 			s.course++
-			if t.Beyond() && !reduced && !t.Overtime {
+			if t.Counted() == 0 && (t.Cut || t.Overtime) && !t.OK() {
+				s.courseOpen++
+			} else if t.Beyond() && !reduced {
 				s.coursePassed++
 			}
 		}
@@ -96,6 +99,9 @@ func (v *Verdict) printParts(out screen.Screen) {
 			s, course := v.standingOf(l, part.Name), ""
 			if s.course > 0 {
 				course = out.Say("%d of %d passed", s.coursePassed, s.course)
+			}
+			if s.courseOpen > 0 {
+				course = out.Say("%s, %d undecided", course, s.courseOpen)
 			}
 			if s.all > 0 && (l.Part == "" || l.Part == part.Name) {
 				t.Row("  "+l.Binary.InYear(part.Name)+": "+out.Words.Of(part.What), s.verdict(out),

@@ -103,8 +103,8 @@ func plain(out screen.Screen, w io.Writer) screen.Screen {
 	return out
 }
 
-// Alone returns what a short verdict prints about a scenario if no other has failed, without the
-// commands that repeat the failure.
+// Alone returns the report of a scenario on one screen, without the commands that repeat the
+// failure.
 func Alone(t *runner.Tally) string {
 	out := screen.Plain(nil)
 	if t.First == nil {
@@ -115,7 +115,7 @@ func Alone(t *runner.Tally) string {
 		return x.Label == contract.AgainField || x.Label == contract.WholeField
 	})
 	f.Stored, f.Command = &r, ""
-	brief, _ := Brief(out, &f, briefRows)
+	brief, _ := Brief(out, &f, Screenful)
 	return "\n" + title(out, runner.FailedSeed{Tally: t, Failure: &f}) + "\n" + brief
 }
 

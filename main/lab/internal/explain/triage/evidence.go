@@ -58,13 +58,12 @@ func quoteFinding(ctx context.Context, f runner.FailedSeed, seen evidence.Findin
 		return
 	}
 	for _, q := range res.Report.Code {
-		q.Lines = slices.DeleteFunc(q.Lines,
-			func(l contract.SourceLine) bool { return quotes(r.Code, l) })
+		// Remarks rely on the line above, so the quote ends before a line that is quoted already.
+		if i := slices.IndexFunc(q.Lines,
+			func(l contract.SourceLine) bool { return quotes(r.Code, l) }); i >= 0 {
+			q.Lines = q.Lines[:i]
+		}
 		if q.Node == seen.Moment.Node && !q.InText && len(q.Lines) > 0 {
-			// Its remark may have relied on a line that has gone.
-			if first := &q.Lines[0]; first.Remark.IsZero() {
-				first.Remark = contract.Say("in %s", first.Func)
-			}
 			r.Code = append(r.Code, q)
 			return
 		}

@@ -99,7 +99,7 @@ func TestAFieldThatARestartForgets(t *testing.T) {
 		box/a handled Take of client/0:
 		a.N = b.rows[i]
 		b.rows = saved // at the restart
-		b.taken++ // taken was not written since the restart
+		b.taken++ // taken had not been written since the restart
 		b.rows = append(b.rows, n) // wrote rows before the restart`, func(w world) {
 		w.call("Add", 1)
 		w.call("Take", 0)
@@ -185,7 +185,7 @@ func TestTheLowestLayerThatIsStuck(t *testing.T) {
 		w.stall(sim.Act{})
 	}
 	expect(t, `
-		box/b has sent box/a the same Add, with the same reply, 29 times.
+		box/b has got the same reply from box/a to the same Add 29 times.
 		box/b took the reply of box/a to Add:
 		if a.N == 0 { // false
 		end.Call("Box.Add", 7, &a)
