@@ -392,6 +392,8 @@ func (q *quoter) done() {
 	read := named(lines)
 	if slices.ContainsFunc(lines, decides) {
 		lines = where(lines, decides)
+	} else { // its return precedes the lines of what that calls
+		lines = where(lines, func(p passage) bool { return p.Func == "Done" })
 	}
 	q.add(q.coordinator.Name(), contract.Say("Done returned true, at %s", trace.Stamp(q.doneAt)),
 		sources(tail(lines, 1))...)

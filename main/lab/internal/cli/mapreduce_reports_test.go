@@ -106,7 +106,7 @@ func TestMapReduceHasTheTimeLimitOfItsYear(t *testing.T) {
 func TestWorkersThatStayPassTheCourseOf2022(t *testing.T) {
 	tier.Long(t, buildsCode)
 	out, _ := onCode(t, command.Failure, mapReduce(t, "workers-never-exit"), "run",
-		"mr/TestEarlyExit", "-seeds=1")
+		"mr/TestEarlyExit", "-seeds=1", "-v")
 	require.Contains(t, out, "workers exit when the job is over")
 	require.Contains(t, out, "we add to the course's test: TestEarlyExit")
 	requireStory(t, out, "in Worker")

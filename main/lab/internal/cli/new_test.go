@@ -94,7 +94,7 @@ func TestNewProtocolIsRedUntilItsNodesAgree(t *testing.T) {
 	wrong := strings.Replace(code, `Call("Node.Put", value, reply)`, `Send("Node.Pot", value)`, 1)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "protocol.go"), []byte(wrong), 0o644))
 	_, out, _ = labIn(t, t.Context(), dir, "run", "./TestCalm", "-shrink=false")
-	require.Regexp(t, `sent the message:\s+protocol.go:\d+  n.peers\[0\].Send\("Node.Pot"`, out)
+	require.Regexp(t, `sent Pot:\s+protocol.go:\d+  n.peers\[0\].Send\("Node.Pot"`, out)
 	require.NotContains(t, out, "vacuous")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "protocol.go"), []byte(code), 0o644))
 
