@@ -102,7 +102,10 @@ func Shrink(f *Failure) *Result {
 	s.late, s.deadline = false, s.deadline.Add(lastRuns)
 	if s.tidy(); s.best.Until > 0 && s.outcome.Ended > s.best.Until {
 		// Its last run went on after the failure, and the case now ends sooner.
-		s.runs, s.best.Digest = s.runs+1, s.Run(s.best).Digest
+		s.runs++
+		if o := s.Run(s.best); alike(o.Violation, s.Violation) {
+			s.best.Digest = o.Digest
+		}
 	}
 	r.Case, r.Outcome, r.Runs = s.best, s.outcome, s.runs
 	r.Faults, r.Ops = len(s.best.Faults), len(s.best.Ops)

@@ -27,7 +27,7 @@ type Breach struct {
 	Server string           // the machine
 	Method string           // the RPC that the server was handling, or ""
 	Fields []*regexp.Regexp // as in [Act], whose Fields they replace
-	Func   string           // likewise
+	Func   string           // as in [Act], whose Func it replaces
 	// Sent is an event of the request that the server has sent, if that breaks the rule.
 	Sent *labrpc.Event
 
@@ -123,7 +123,8 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 	f := quote.Failure{Kind: kind, At: v.At, Task: task, Panic: panicked, Known: b.Quotes,
 		Server: b.Server, Method: b.Method, Sent: b.Sent, Act: quote.Act(w.actOf(v.Check)),
 		Routine: w.routine, OnlyWaits: w.quotesWaits}
-	if f.Func = cmp.Or(b.Func, f.Func); b.Fields != nil {
+	f.Func = cmp.Or(b.Func, f.Func)
+	if b.Fields != nil {
 		f.Fields = b.Fields
 	}
 	if len(v.Blamed) > 0 && v.Blamed[0].Answered {

@@ -79,7 +79,8 @@ func TestFailurePageOfRaft(t *testing.T) {
 		require.Contains(t, text(t, tab, "#moment"), "The step that broke the rule")
 		require.Contains(t, text(t, tab, "#fields dd"), text(t, tab, "[data-blame] .name")+" votes")
 		require.Contains(t, text(t, tab, "#latest"), "You have my vote")
-		require.Contains(t, text(t, tab, ".quoted"), markup)
+		require.Contains(t, eval[string](t, tab,
+			`[...document.querySelectorAll(".quoted")].map(e => e.textContent).join()`), markup)
 		require.Zero(t, eval[int](t, tab, "document.images.length"))
 	}
 	other := filepath.Join(t.TempDir(), "page.html")

@@ -392,7 +392,7 @@ func (q *quoter) done() {
 	read := named(lines)
 	if slices.ContainsFunc(lines, decides) {
 		lines = where(lines, decides)
-	} else { // its return precedes the lines of what that calls
+	} else { // quote the return of Done, not a helper that it calls
 		lines = where(lines, func(p passage) bool { return p.Func == "Done" })
 	}
 	q.add(q.coordinator.Name(), contract.Say("Done returned true, at %s", trace.Stamp(q.doneAt)),

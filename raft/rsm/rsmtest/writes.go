@@ -68,6 +68,10 @@ func (ws *Writes) Check(w *sim.World, client, key, value string) {
 	if text == "" {
 		return
 	}
+	const most = 200 // as in the format
+	if len(value) > most {
+		value = "…" + text + "…" + text + "…"
+	}
 	what := contract.Say(
 		"The write of %.40q to %.40q was executed more than once: %s has read %.200q.",
 		text, key, client, value)

@@ -91,6 +91,8 @@ func (q *quoter) result() []act {
 		return []act{returned, handled}
 	case !handled.none() && !fault.IsClient(c.From): // a node has acted on the reply
 		return []act{handled, returned}
+	case !handled.none() && now != c: // a read has shown what became of the blamed write
+		return []act{q.handled(now), handled}
 	case !handled.none():
 		return []act{handled}
 	case node != "":
@@ -124,7 +126,12 @@ func (q *quoter) ofMoment(m contract.Moment) (a act) {
 		return c.To == m.Node && c.replied > 0 && q.steps[c.replied].At == m.At &&
 			(m.Raft || !sameGroup(c))
 	})
-	then := func(s step) bool { return s.At == m.At && s.node() == m.Node && !s.Boot }
+	node := m.Node // the actor that uses a client's ends may have another name
+	own := q.lastCall(func(c *call) bool { return c.From == node && !c.caller.none() })
+	if own != nil && fault.IsClient(node) {
+		node = own.caller.node()
+	}
+	then := func(s step) bool { return s.At == m.At && s.node() == node && !s.Boot }
 	if last := q.last(then); c != nil {
 		a = q.handled(c)
 	} else if !last.none() {
@@ -191,7 +198,7 @@ func (q *quoter) handled(c *call) (a act) {
 	own := func(s step) bool { return s.Task == c.handler.Task && s.Package == c.handler.Package }
 	last := first(q.between(c.delivered, to), own)
 	fills := func(s step) bool { return s.Kind == stalls.Fill }
-	// It may leave the work to another goroutine, or pass that a closure.
+	// Another goroutine may fill the reply, perhaps in a closure that the handler gave it.
 	if first(q.since(last), fills).none() || !first(q.between(max(from, c.delivered), to),
 		func(s step) bool { return near(s) && fills(s) && q.entry(s).none() }).none() {
 		own = near

@@ -114,6 +114,7 @@ func (q *quoter) has(s step) bool {
 // quoteAll quotes the first two acts that have a line.
 func (q *quoter) quoteAll(acts []act) {
 	acts = slices.DeleteFunc(acts, act.none)
+	acts = slices.CompactFunc(acts, func(a, b act) bool { return a.sameLine(b.step) })
 	if len(acts) > 1 {
 		q.quote(acts[0], q.room()-fewLines)
 		acts = acts[1:]

@@ -58,8 +58,8 @@ func (j *journal) follow(open []lead) (found []lead) {
 		seen[l.index] = true
 		rounds[l.Note]++
 		values := j.values(l.step)
-		for i := 0; l.replied && i < len(values); i++ { // as far as the state that it came from
-			values[i].far, values[i].replied = values[i].far/nearer, !values[i].writes()
+		for i := 0; l.replied && !l.writes() && i < len(values); i++ { // as far as the state
+			values[i].far, values[i].replied = values[i].far/nearer, true
 		}
 		for _, next := range slices.Concat(j.conditions(l.step), values) {
 			next.far += l.far
@@ -85,7 +85,7 @@ func (q *quoter) choose(leads []lead, room int) (chosen []lead) {
 		chosen = append(chosen, best)
 		leads = slices.DeleteFunc(leads, func(l lead) bool { return l.sameLine(best.step) })
 		for i := range leads {
-			if leads[i].sameFunc(best.step) {
+			if l := leads[i]; l.sameFunc(best.step) && (!l.replied || !l.writes()) {
 				leads[i].far += crowded
 			}
 		}

@@ -62,7 +62,7 @@ func (r *seedRun) compare(ctx context.Context) (err error) {
 	case slices.Contains(yours.Unwritten, contract.Log):
 		return refuse(contract.Say("nothing to compare yet: Start accepts no command"))
 	}
-	setPatience(r.all, r.patience)
+	r.setPatience()
 	yours.Renumber()
 	if err := r.requireGreen(ctx, yours); err != nil {
 		return err

@@ -31,7 +31,7 @@ var (
 		{"later", whole}, {"again", whole}, {"page", 1}, {"paper", 1}}
 	optional = []share{{"stall", whole}, {"what", 6}, {"story", 9},
 		{"error", whole}, {"what", 12}, {"story", whole}, {"frozen", whole}, {"what", whole},
-		{"trace", 1}, {"when", 1}, {"under", 2}, {"events", 10}}
+		{"when", 1}, {"under", 2}, {"events", 10}}
 )
 
 // leastStory is the number of lines that a shortened story needs to say anything.
@@ -64,14 +64,14 @@ func briefFields(out screen.Screen, f *runner.Failure, rows int) []contract.Fiel
 	} else if r.Then != nil && runner.PlaceOf(r.Then) == runner.PlaceOf(&r.Failure) {
 		shown[contract.LaterField] = 0
 	}
+	if !slices.ContainsFunc(fields, has(contract.PageField)) { // lab view makes one of the trace
+		shown[contract.TraceField] = 1
+	}
 	const fewStalls = 2 // then they are likely to matter
 	if n := f.Report().Stalled; 0 < n && n <= fewStalls {
 		shown[contract.StallField] = whole
 	}
 	for _, s := range optional {
-		if s.label == contract.TraceField && f.Page != "" {
-			continue
-		}
 		before, most := shown[s.label], 0
 		if i := slices.IndexFunc(fields, has(s.label)); i >= 0 {
 			most = min(s.lines, len(fields[i].Lines), rows)
@@ -212,15 +212,22 @@ func calls(text string, code []contract.Quote) (kept []string) {
 	return kept
 }
 
-// wrapped breaks a line that is too long. It cuts a word that is longer than a row, unless that
-// names a place in the source, and a line that is too long to be a few sentences.
+// wrapped breaks a line that is too long, even within a word unless that names a place in the
+// source. It cuts only a line that is too long to be a few sentences.
 func wrapped(line string, width int) string {
 	const mostRows = 8
-	rows := strings.Split(screen.Wrap(screen.Cut(line, mostRows*width), width, "\n"), "\n")
-	for i, row := range rows {
-		if !strings.Contains(row, ".go:") {
-			rows[i] = screen.Cut(row, width)
+	var rows []string
+	for row := range strings.SplitSeq(screen.Wrap(screen.Cut(line, mostRows*width), width, "\n"),
+		"\n") {
+		for screen.Columns(row) > width && !strings.Contains(row, ".go:") {
+			head := strings.TrimSuffix(screen.Cut(row, width), "…")
+			rest, ok := strings.CutPrefix(row, head)
+			if !ok || head == "" {
+				break
+			}
+			rows, row = append(rows, head), rest
 		}
+		rows = append(rows, row)
 	}
 	return strings.Join(rows, "\n")
 }

@@ -28,7 +28,7 @@ func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
 		numbered("code", "raft.go:%d  x++", 2) + "  then    agreement: none\n" +
 		numbered("stall", "stall %d", 30) + "  again   lab replay x.case\n" +
 		"  shrunk  the time ran out\n" +
-		numbered("story", "   step %d "+strings.Repeat("x", 200), 40)}
+		numbered("story", "   step %d "+strings.Repeat("x", 100), 40)}
 	require.Equal(t, "a rule", f.Rule())
 	for _, rows := range []int{12, 24, 37} {
 		text, cut := Brief(out, f, rows)

@@ -70,11 +70,12 @@ func printCauses(out screen.Screen, groups []runner.Group) {
 			number, place = "", ""
 		}
 		for _, f := range g.Sequels(groups) {
-			if place = ""; f.Report().Then != nil { // which a shrunk run lacks
+			if place = ""; f.Report().Then != nil { // shrinking may have replaced the report
 				place = runner.PlaceOf(f.Report().Then)
 			}
 			what := out.Say("later in a run, this check fails: %s", out.Words.Of(f.Symptom().Then))
-			rows = append(rows, [3]string{"", what, place})
+			rows, widest = append(rows, [3]string{"", what, place}),
+				max(widest, screen.Columns(what))
 		}
 	}
 	for _, row := range rows {

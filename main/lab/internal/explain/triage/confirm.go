@@ -49,7 +49,8 @@ func difference(f *runner.Failure, digest string, res testbin.Result,
 	case res.OK && f.Class == runner.Exit && out.Exit != nil: // the test failed after its runs
 	case res.OK:
 		return contract.Say("passed")
-	case res.Check != f.Check && runner.FailureOf(res).Rule() != f.Rule(): // a case ends early
+	case res.Check != f.Check && runner.FailureOf(res).Rule() != f.Rule():
+		// A shrunk case ends soon after its first rule, so only that must be the same.
 		return contract.Say("failed the check %q", res.Check)
 	case digest != "" && res.Digest != digest: // a stored result may have none
 		return contract.Say("failed the same check after other events")

@@ -27,6 +27,14 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 			f.Report().Trace = res.Report.Trace
 		}
 	}
+	if f.Report().Kind == contract.Liveness {
+		for _, x := range findings(f.Failure) {
+			if x.Fact == "busy-loop" { // see package standin/clock
+				f.Seen = seen(hints.Guess{Seen: &x})
+				return
+			}
+		}
+	}
 	g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
 	for _, m := range g.Likely(f.Failure) {
 		// The finding of a rule is what the report says already.
@@ -63,7 +71,7 @@ func quoteFinding(ctx context.Context, f runner.FailedSeed, seen evidence.Findin
 			func(l contract.SourceLine) bool { return quotes(r.Code, l) }); i >= 0 {
 			q.Lines = q.Lines[:i]
 		}
-		if q.Node == seen.Moment.Node && !q.InText && len(q.Lines) > 0 {
+		if !q.InText && len(q.Lines) > 0 {
 			r.Code = append(r.Code, q)
 			return
 		}

@@ -91,7 +91,8 @@ func Groups(tallies []*Tally) (groups []Group) {
 		_, inTraceback := path.Split(f.grouped.Place)
 		f.Place = cmp.Or(PlaceOf(&f.Report().Failure), inTraceback)
 		k := key{f.Tally.Job.Scenario.Suite, f.urgency(), f.Symptom()}
-		if k.Then = ""; k.Place != "" && !f.Crashed() {
+		k.Then = ""
+		if k.Place != "" && !f.Crashed() {
 			k.Rule = ""
 		}
 		if _, ok := index[k]; !ok {

@@ -159,7 +159,8 @@ func (p *Progress) Run(ctx context.Context, plan []runner.Job, ours func(runner.
 			s.tallies = run(func(j runner.Job) bool { return ours(j) && s.runs(j) })
 			s.state = p.judge(i, s.tallies)
 		}
-		if err != nil {
+		// A loop that spins would cost the whole patience again in each later part.
+		if err != nil || slices.ContainsFunc(s.tallies, hasFrozen) {
 			return reported, err
 		}
 		if s.state != green && s.state != untested {
@@ -206,6 +207,8 @@ func runSome(ctx context.Context, plan []runner.Job, indices []int,
 	}
 	return runner.Run(ctx, jobs, opt)
 }
+
+func hasFrozen(t *runner.Tally) bool { return t != nil && t.First != nil && t.First.Frozen() }
 
 func isUnwritten(sc testbin.Scenario) bool { return sc.Cause == contract.Unwritten }
 
