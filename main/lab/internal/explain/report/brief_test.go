@@ -28,7 +28,7 @@ func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
 		numbered("code", "raft.go:%d  x++", 2) + "  then    agreement: none\n" +
 		numbered("stall", "stall %d", 30) + "  again   lab replay x.case\n" +
 		"  shrunk  the time ran out\n" +
-		numbered("story", "   step %d "+strings.Repeat("x", 100), 40)}
+		numbered("story", "   step %d "+strings.Repeat("x ", 50), 40)}
 	require.Equal(t, "a rule", f.Rule())
 	for _, rows := range []int{12, 24, 37} {
 		text, cut := Brief(out, f, rows)
@@ -126,4 +126,11 @@ func TestBriefWithoutAPageKeepsTheTraceBeforeTheEvents(t *testing.T) {
 	text, _ := Brief(out, &runner.Failure{Text: "raft/TestX seed=1 failed\n  check   a rule\n" +
 		numbered("events", "event %d", 20) + "  trace   x.jsonl\n"}, 5)
 	require.Contains(t, text, "\n  trace   x.jsonl\n")
+}
+
+func TestALongValueIsBrokenAndNotCut(t *testing.T) {
+	value := strings.Repeat("<1.2>", 50)
+	rows := strings.Split(wrapped(value, textWidth), "\n")
+	require.Len(t, rows, 3)
+	require.Equal(t, value, strings.Join(rows, ""))
 }

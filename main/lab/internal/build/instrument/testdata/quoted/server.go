@@ -23,7 +23,7 @@ type Box struct {
 	rows  []int
 	taken int
 	spare int
-	far int
+	far   int
 	owner map[int]int
 	jobs  chan job
 	kick  chan bool
