@@ -1,6 +1,7 @@
 package rsmtest
 
 import (
+	"fmt"
 	"strings"
 	"sync"
 
@@ -70,7 +71,8 @@ func (ws *Writes) Check(w *sim.World, client, key, value string) {
 	}
 	const most = 200 // as in the format
 	if len(value) > most {
-		value = "…" + text + "…" + text + "…"
+		copies := min(4, strings.Count(value, text)) // which fit
+		value = "…" + strings.Repeat(fmt.Sprintf("%.40s…", text), copies)
 	}
 	what := contract.Say(
 		"The write of %.40q to %.40q was executed more than once: %s has read %.200q.",

@@ -40,10 +40,13 @@ func (q *quoter) waits() (acts []act) {
 // inFunc returns where a goroutine waits that has long been in the function which the check names.
 func (q *quoter) inFunc() act {
 	for _, s := range q.final {
-		if q.Func == "" || s.Kind != stalls.Wait || !s.Owner.Alive() {
+		if q.Func == "" || s.Kind != stalls.Wait || !s.Owner.Alive() || !q.concerns(s) {
 			continue
 		}
-		begin := first(q.since(s), func(o step) bool { return o.begins() && o.Func == q.Func })
+		begin := q.entry(s)
+		for !begin.none() && begin.Func != q.Func {
+			begin = q.entry(q.callSite(begin))
+		}
 		if !begin.none() && begin.Task == s.Task && q.At-begin.At >= long {
 			return act{step: s, heading: contract.Say("%s waits in %s", s.node(), q.Func)}
 		}

@@ -63,7 +63,7 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 	f.BoolVar(&o.failFast, "failfast", false, "stop all scenarios at the first failure")
 	f.DurationVar(&o.patience, "patience", 0,
 		"cut off a seed whose virtual time stands still for this CPU time, and scale the bound "+
-			"on a whole seed with it (default 10s for the course's code, else 30s)")
+			"on a whole seed with it (default 10s for your lab without -race, else 30s)")
 	f.StringVar(&o.shardOf, "shard", "",
 		"run only share `I/N` of the seeds, 1/4 to 4/4 say; "+
 			"env takes the share from the job array")

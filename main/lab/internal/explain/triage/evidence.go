@@ -27,14 +27,6 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 			f.Report().Trace = res.Report.Trace
 		}
 	}
-	if f.Report().Kind == contract.Liveness {
-		for _, x := range findings(f.Failure) {
-			if x.Fact == "busy-loop" { // see package standin/clock
-				f.Seen = seen(hints.Guess{Seen: &x})
-				return
-			}
-		}
-	}
 	g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
 	for _, m := range g.Likely(f.Failure) {
 		// The finding of a rule is what the report says already.
@@ -45,6 +37,14 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 		f.Seen, f.HintsHaveSeen = seen(m), e.Steps == hints.Steps
 		quoteFinding(ctx, f, *m.Seen)
 		return
+	}
+	if f.Report().Kind == contract.Liveness {
+		for _, x := range findings(f.Failure) {
+			if x.Fact == "busy-loop" { // see package standin/clock
+				f.Seen = seen(hints.Guess{Seen: &x})
+				return
+			}
+		}
 	}
 }
 

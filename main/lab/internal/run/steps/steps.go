@@ -208,7 +208,9 @@ func runSome(ctx context.Context, plan []runner.Job, indices []int,
 	return runner.Run(ctx, jobs, opt)
 }
 
-func hasFrozen(t *runner.Tally) bool { return t != nil && t.First != nil && t.First.Frozen() }
+func hasFrozen(t *runner.Tally) bool {
+	return t != nil && slices.ContainsFunc(t.Failures(), (*runner.Failure).Frozen)
+}
 
 func isUnwritten(sc testbin.Scenario) bool { return sc.Cause == contract.Unwritten }
 
