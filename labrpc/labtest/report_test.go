@@ -125,11 +125,12 @@ func TestReportBeginsWithTheFirstBrokenRule(t *testing.T) {
 func TestReportQuotesTheLinesThatATracedRunKnows(t *testing.T) {
 	v := newViolation("b", contract.Safety, contract.Say("later"))
 	v.Earlier = newViolation("a", contract.Safety, contract.Say("so"))
-	quoting := func(code string, earlier *sim.Violation) *sim.Violation {
-		return &sim.Violation{Earlier: earlier,
+	quoting := func(check, code string, earlier *sim.Violation) *sim.Violation {
+		return &sim.Violation{Check: check, Earlier: earlier,
 			Failure: contract.Failure{Code: []contract.Quote{{Heading: contract.Verbatim(code)}}}}
 	}
-	addTraced(v, quoting("x.go:9  y()", quoting("x.go:1  x()", nil)))
+	addTraced(v, quoting("b", "x.go:9  y()", quoting("a", "x.go:1  x()", nil)))
+	addTraced(v, quoting("another check", "x.go:5  z()", nil))
 	require.Equal(t, `run failed
   check   a
   what    so

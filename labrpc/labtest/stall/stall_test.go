@@ -277,14 +277,19 @@ func TestLockThatIsHandedOverIsNoDeadlock(t *testing.T) {
 }
 
 func TestTracedRunSaysWhereTheHolderIs(t *testing.T) {
-	var mu sync.Mutex
-	v := onMachine(t, sim.Config{Shown: func(sim.Event) {}},
-		func() { lock(&mu, 10); stall.At(site("ch <- m", "a send", 11)); select {} },
-		func() { time.Sleep(ms); lock(&mu, 20) })
-	require.Equal(t, "the end", v.Check)
-	require.Regexp(t, `(?s)s has waited.*a.go:20.*took it.*a.go:10.*a.go:11  ch <- m`, v.Locks)
-	require.Equal(t, 11, v.Failure.Code[0].Lines[0].Line)
-	require.Empty(t, v.Code, "the report shows the lines twice")
+	// If the holder has got past its send, its Lock says more.
+	for after, first := range map[bool]int{false: 11, true: 10} {
+		var mu sync.Mutex
+		send := site("ch <- m", "a send", 11)
+		send.After = after
+		v := onMachine(t, sim.Config{Shown: func(sim.Event) {}},
+			func() { lock(&mu, 10); stall.At(send); select {} },
+			func() { time.Sleep(ms); lock(&mu, 20) })
+		require.Equal(t, "the end", v.Check)
+		require.Regexp(t, `(?s)s has waited.*a.go:20.*took it.*a.go:10.*a.go:11  ch <- m`, v.Locks)
+		require.Equal(t, first, v.Failure.Code[0].Lines[0].Line)
+		require.Empty(t, v.Code, "the report shows the lines twice")
+	}
 }
 
 func TestPanicOfAGoroutineIsAViolation(t *testing.T) {
