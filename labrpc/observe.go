@@ -55,6 +55,7 @@ type Event struct {
 	Sum    uint64    // hash of the arguments or the reply; 0 for a reply that reports an error
 	Due    time.Time // when the message will arrive; zero if that is unknown or never
 	Why    string    // the cause; see above
+	Lost   EventKind // of Failed: Dropped or ReplyDropped, if that is the cause
 
 	wire    *wire  // nil if there is no body
 	payload []byte // immutable
@@ -109,6 +110,13 @@ func (n *Network) event(kind EventKind, m *message, due instant, why string) Eve
 	}
 	if c.route != nil {
 		e.To = c.route.link.to
+	}
+	if kind == Failed {
+		if lost, ok := c.err.(*lostError); ok && lost.reply {
+			e.Lost = ReplyDropped
+		} else if ok {
+			e.Lost = Dropped
+		}
 	}
 	if due > 0 {
 		e.Due = n.base.Add(time.Duration(due))

@@ -39,7 +39,7 @@ type runner struct {
 // course's test. A case does not depend on the environment.
 func (r *runner) goesOn() bool {
 	return r.sc.Course && r.suite.Foreign && !r.firstRule &&
-		(r.plan != nil || os.Getenv("LAB_FIRST_RULE") == "")
+		(r.plan != nil || os.Getenv(contract.FirstRule) == "")
 }
 
 // putsOff reports whether a run has to be repeated with the whole time for its check.

@@ -121,7 +121,7 @@ func (s *story) see(e sim.Event) {
 	case trace.KindEnded:
 		line.Who, m, line.Minor = "over", faultInWords(e, e.Text), true
 	case trace.KindCrash:
-		if m = contract.Say("crashes"); strings.HasPrefix(e.Text, trace.Exits) {
+		if m = contract.Say("crashes"); e.IsExit() {
 			m = wordsFor(e, e.Text)
 		}
 	case trace.KindRestart: // not start, which all do at the beginning

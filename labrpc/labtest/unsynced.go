@@ -32,7 +32,7 @@ func (l *losses) see(e sim.Event) (m contract.Message) {
 		delete(l.unsynced, name)
 	case trace.KindCrash:
 		kept := strings.HasPrefix(e.Text, string(disk.Keep)) ||
-			strings.HasPrefix(e.Text, trace.Exits)
+			e.IsExit()
 		if n := l.unsynced[name]; n > 0 && !kept {
 			l.crashes = append(l.crashes, e.Seq)
 			m = contract.Say("crashes, and can lose what it has not synced (appends: %d)", n)

@@ -3,7 +3,6 @@ package powtest
 import (
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc/labtest"
@@ -148,7 +147,7 @@ func mishapSwarm(n *network) {
 		return true
 	})
 	n.OnEvent(func(e sim.Event) { // another disk may have less on it; a rotten one must be refused
-		if e.Kind == trace.KindDisk && !strings.HasPrefix(e.Text, fault.Rotten) {
+		if e.Kind == trace.KindDisk && n.Machine(e.Node).Mistake() != "rot" {
 			delete(n.oracle.follow, e.Node)
 		}
 	})

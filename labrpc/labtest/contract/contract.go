@@ -78,6 +78,10 @@ const Lacks = "the implementation is not known to have the ability "
 // that the course checks, and fails only a check that goes further.
 const BeyondCourse = "beyond the course"
 
+// FirstRule is an environment variable. Unless it is empty, a run of one of the course's scenarios
+// ends at the first rule that breaks, even if the course does not check that rule.
+const FirstRule = "LAB_FIRST_RULE"
+
 // OurVersion is a counter beside [BeyondCourse]. It is 1 in a run that fails a check which the
 // course makes, too, but only with inputs or speeds that the course's test does not have.
 const OurVersion = "only our version of the test"

@@ -3,6 +3,7 @@ package contract
 import (
 	"slices"
 	"strings"
+	"time"
 )
 
 // A Kind says what a check is about. It decides which lines a report quotes, and which of several
@@ -109,6 +110,9 @@ type Line struct {
 	Message
 	Blamed bool `json:"blamed,omitempty"` // it is about an operation that the cause names
 	Gap    bool `json:"gap,omitempty"`    // it says how many lines are left out
+
+	At    time.Duration `json:"at,omitempty"`    // of a line of a story
+	Fault bool          `json:"fault,omitempty"` // it tells that a fault begins
 }
 
 // NewField returns a field with the messages that are not empty.

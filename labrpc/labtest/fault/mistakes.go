@@ -115,13 +115,10 @@ func (a *Active) rollBack(f *Fault, node string) {
 	}
 }
 
-// Rotten begins the text of the event in which a disk rots.
-const Rotten = "has a flipped bit"
-
 func (a *Active) rot(f *Fault, node string) {
 	a.exchange(f, node, func(own disk.Image) (disk.Image, string) {
 		rotten, file, offset := own.Flip(f.N)
-		return rotten, fmt.Sprintf(Rotten+" in %s, in byte %d of %d", file, offset,
+		return rotten, fmt.Sprintf("has a flipped bit in %s, in byte %d of %d", file, offset,
 			len(own[file]))
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"6.824/labgob"
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
@@ -33,6 +34,8 @@ type Event struct {
 
 	// Finding is as in [trace.Event], and not part of the history either.
 	Finding string
+	// Lost is as in [labrpc.Event]. The history has it only in Text.
+	Lost labrpc.EventKind
 }
 
 // Described returns the event with a description as its Text and Words.
@@ -40,6 +43,9 @@ func (e Event) Described(words contract.Message) Event {
 	e.Text, e.Words = words.String(), &words
 	return e
 }
+
+// IsExit reports whether a process has ended of its own accord: see [Process.Exit].
+func (e Event) IsExit() bool { return e.Words != nil && e.Words.Key == trace.Exits+"%s" }
 
 // machine returns where e has happened. A process may report as several lanes.
 func (e *Event) machine() string {

@@ -252,6 +252,6 @@ func (w *World) observe(e labrpc.Event) {
 	}
 	w.rec.addCause(&Event{
 		At: w.Now(), Kind: e.Kind.String(), Node: e.From, To: e.To, Method: e.Method,
-		N: e.N, Copy: e.Copy, Bytes: e.Bytes, Sum: e.Sum, Text: e.Why,
+		N: e.N, Copy: e.Copy, Bytes: e.Bytes, Sum: e.Sum, Text: e.Why, Lost: e.Lost,
 	}, message)
 }

@@ -40,3 +40,6 @@ const (
 	KindReturn = "return" // a client's operation ends
 	KindNote   = "note"   // the scenario logs something
 )
+
+// BusyLoop is the [Event.Finding] of a loop that has long run without blocking.
+const BusyLoop = "busy-loop"

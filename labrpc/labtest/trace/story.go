@@ -78,7 +78,8 @@ func Lines(lines []Told, most int) (all []contract.Line) {
 		}
 		m := contract.Message{Key: fmt.Sprintf("%%12s  %%-%ds %%s", wide),
 			Args: []contract.Message{contract.Verbatim(stamp), l.who(wide), l.what()}}
-		all = append(all, contract.Line{Message: m, Blamed: l.Blamed})
+		all = append(all,
+			contract.Line{Message: m, Blamed: l.Blamed, At: l.At, Fault: l.Who == "FAULT"})
 	}
 	gap()
 	return all

@@ -39,8 +39,13 @@ func SayUnanswered() func(sim.Event) contract.Message {
 		if e.Kind != trace.KindFailed || method == "Get" {
 			return contract.Message{}
 		}
-		why, _, _ := strings.Cut(strings.TrimPrefix(e.Text, "no reply: "), ":")
-		return contract.Say("has no answer to a %s at %s: %s", method, e.To, contract.Term(why))
+		switch e.Lost {
+		case labrpc.Dropped:
+			return contract.Say("has no answer to a %s at %s: request lost", method, e.To)
+		case labrpc.ReplyDropped:
+			return contract.Say("has no answer to a %s at %s: reply lost", method, e.To)
+		}
+		return contract.Say("has no answer to a %s at %s", method, e.To)
 	}
 }
 

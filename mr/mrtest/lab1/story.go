@@ -2,7 +2,6 @@ package lab1
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -48,7 +47,7 @@ func (j *job) notes() diary {
 
 // noteFault tells where a fault has hit a worker, and notes when the last fault was.
 func (j *job) noteFault(e sim.Event) {
-	kills := e.Kind == trace.KindCrash && !strings.HasPrefix(e.Text, trace.Exits)
+	kills := e.Kind == trace.KindCrash && !e.IsExit()
 	if !kills && e.Kind != trace.KindPause && e.Kind != trace.KindResume &&
 		e.Kind != trace.KindStall {
 		return

@@ -48,7 +48,7 @@ func (l *Loop) look() {
 	if l.pauses++; l.pauses == int(time.Second/time.Millisecond) {
 		if w := sim.Current(); w != nil && w.Traced() {
 			_, file, line, _ := runtime.Caller(2)
-			w.Record(sim.Event{Kind: trace.Shown, Finding: "busy-loop"}.Described(contract.Say(
+			w.Record(sim.Event{Kind: trace.Shown, Finding: trace.BusyLoop}.Described(contract.Say(
 				"the loop at %s:%d has run for a second without blocking", path.Base(file), line)))
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/play"
 	"6.824/raft"
 	"6.824/raft/rafttest"
@@ -130,7 +131,7 @@ func (o *onlooker) count(m *labrpc.Event) {
 
 // note takes a remark of the simulator. That of package standin/clock has a loop's file and line.
 func (p *progress) note(e sim.Event) {
-	if e.Finding != "busy-loop" {
+	if e.Finding != trace.BusyLoop {
 		return
 	}
 	if at := contract.Join(":", e.Words.Args...).String(); !slices.Contains(p.loops, at) {

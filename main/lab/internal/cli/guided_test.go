@@ -91,9 +91,9 @@ func TestGuidedVerdictKeepsWhatOtherSuitesSkip(t *testing.T) {
 		{Name: "TestOther", Skip: "a reason", Course: true}}}
 	r := seedRun{ws: &workspace.Workspace{},
 		guide: &guide{progress: steps.New(nil, nil), others: []*workspace.Built{other}}}
-	v := report.Verdict{Short: true, Skipped: []string{"TestOurs: no log", "TestOther: a reason"}}
+	v := report.Verdict{Short: true, Skipped: []testbin.Skip{{Scenario: "TestOurs", Why: "no log"}}}
 	r.guideVerdict(&v)
-	require.Equal(t, []string{"TestOther: a reason"}, v.Skipped)
+	require.Equal(t, []testbin.Skip{{Scenario: "TestOther", Why: "a reason"}}, v.Skipped)
 	require.Len(t, v.Incomplete(), 1)
 }
 

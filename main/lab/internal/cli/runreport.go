@@ -23,7 +23,7 @@ import (
 func (r *seedRun) report(ctx context.Context) error {
 	tallies, ws, sh, out := r.tallies, r.ws, r.shard, r.out
 	budget, jobs := r.effort()
-	groups := r.investigate(ctx, budget)
+	groups := r.investigate(ctx, budget, jobs)
 	lastrun.NoteCases(tallies)
 	var asProcesses report.Processes
 	if r.allowsProcesses && !sh.stopped && ctx.Err() == nil {
@@ -121,19 +121,24 @@ func (r *seedRun) effort() (budget time.Duration, jobs int) {
 const briefBudget = 5 * time.Second
 
 // investigate groups the failures, and completes the reports of those that the verdict will show.
-func (r *seedRun) investigate(ctx context.Context, budget time.Duration) []runner.Group {
+func (r *seedRun) investigate(ctx context.Context, budget time.Duration, jobs int) []runner.Group {
 	groups, n := r.explainer.Diagnose(ctx, r.tallies), 1
 	if r.verbose || r.save {
 		n = report.MaxReports
 	}
-	opt := triage.Options{Confirm: true}
+	var opt triage.Options
 	if r.shrink {
 		opt.Shrink = &testbin.ShrinkOptions{Budget: budget, Save: r.save}
 	}
-	for i, g := range groups[:min(n, len(groups))] {
-		f := g[0]
+	shown := groups[:min(n, len(groups))]
+	for i, g := range shown {
 		opt.NoHints = i > 0 && !r.verbose
-		if r.explainer.Investigate(ctx, f, opt, r.out); f.Page == "" {
+		r.explainer.Investigate(ctx, g[0], opt, r.out)
+	}
+	triage.Confirm(ctx, groups[:min(report.MaxReports, len(groups))], jobs, r.out)
+	for i, g := range shown {
+		f := g[0]
+		if f.Page == "" {
 			continue
 		}
 		if short := filepath.Join(r.ws.Traces, "report.html"); i == 0 && !r.verbose {

@@ -40,7 +40,7 @@ type shard struct {
 
 // openShard reduces the plan to a share. With a path, it creates the result file, or continues it.
 func openShard(ctx context.Context, ws *workspace.Workspace, share sweep.Share, path string,
-	all []*workspace.Built, plan []runner.Job, skipped []string, gaps []contract.Message,
+	all []*workspace.Built, plan []runner.Job, skipped []testbin.Skip, gaps []contract.Message,
 	race bool) (*shard, error) {
 	sh := &shard{share: share, path: path, file: &sweep.File{}}
 	header := sweep.Header{Share: share, Race: race, Skipped: skipped, Broken: ws.Broken}

@@ -20,6 +20,7 @@ import (
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // A Workspace is where a command builds and runs suites. The caller must close it.
@@ -32,7 +33,7 @@ type Workspace struct {
 
 	// A run of several labs goes on without those that can't be tested; see [Workspace.Skip].
 	Untested    []string             // their names
-	Skipped     []string             // for each of them, a line with the reason
+	Skipped     []testbin.Skip       // for each of them, a line with the reason
 	Broken      []string             // the names of those that are begun, but do not build
 	Unsimulated *NeedsProcessesError // not nil if mr is untested since it needs real processes
 	unsimulated string               // its entry in Untested
@@ -122,7 +123,8 @@ func (ws *Workspace) Close() {
 // Skip notes that a lab can't be tested because of err. begun says whether the user has written
 // any of it.
 func (ws *Workspace) Skip(lab string, err error, begun bool) {
-	ws.Skipped, ws.Untested = append(ws.Skipped, skipReason(lab, err)), append(ws.Untested, lab)
+	ws.Skipped = append(ws.Skipped, testbin.Skip{Why: skipReason(lab, err)})
+	ws.Untested = append(ws.Untested, lab)
 	if real, builds := errors.AsType[*NeedsProcessesError](err); builds {
 		ws.Unsimulated, ws.unsimulated = real, lab
 	} else if begun {

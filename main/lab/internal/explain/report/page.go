@@ -73,24 +73,16 @@ func breakingEvent(r *contract.Report, t *trace.Trace) int {
 // storyOf returns the lines of a trace's story. Only the report has them in other languages, so if
 // that has a story, they are those that it has kept.
 func storyOf(out screen.Screen, r *contract.Report, t *trace.Trace) (story []playpage.Told) {
-	texts := map[[2]string]contract.Message{} // by time and English
-	if i := slices.IndexFunc(r.More, has(contract.StoryField)); i >= 0 {
-		for _, l := range r.More[i].Lines {
-			if len(l.Args) == 3 { // time, who and what: see [trace.Lines]
-				stamp := strings.TrimLeft(l.Args[0].String(), trace.BlameMark+" ")
-				texts[[2]string{stamp, l.Args[2].String()}] = l.Args[2]
-			}
-		}
+	lines := trace.Lines(t.Story, len(t.Story))
+	isTimed := func(l contract.Line) bool { return l.At > 0 } // none is in earlier releases
+	if i := slices.IndexFunc(r.More, has(contract.StoryField)); i >= 0 &&
+		slices.ContainsFunc(r.More[i].Lines, isTimed) {
+		lines = r.More[i].Lines
 	}
-	for _, l := range t.Story {
-		columns := trace.Lines([]trace.Told{l}, 1)[0].Args
-		text, ok := texts[[2]string{trace.Stamp(l.At), columns[2].String()}]
-		if len(texts) == 0 {
-			text, ok = columns[2], true
-		}
-		if ok {
-			story = append(story, playpage.Told{At: l.At, Text: text.In(out.Words),
-				Who: strings.TrimSpace(columns[1].In(out.Words)), Fault: l.Who == "FAULT"})
+	for _, l := range lines {
+		if len(l.Args) == 3 { // time, who and what: see [trace.Lines]
+			story = append(story, playpage.Told{At: l.At, Text: l.Args[2].In(out.Words),
+				Who: strings.TrimSpace(l.Args[1].In(out.Words)), Fault: l.Fault})
 		}
 	}
 	slices.SortStableFunc(story, func(a, b playpage.Told) int { return cmp.Compare(a.At, b.At) })

@@ -89,11 +89,13 @@ func printCauses(out screen.Screen, groups []runner.Group) {
 // SaveDetails writes the whole reports into a file beside the traces in dir, if the verdict is
 // short. The verdict then names that file.
 func (v *Verdict) SaveDetails(out screen.Screen, dir string) {
+	if !v.Short {
+		return
+	}
 	var text bytes.Buffer
 	v.printWhole(plain(out, &text))
 	file := filepath.Join(dir, "report.txt")
-	if v.Short && text.Len() > 0 &&
-		os.WriteFile(file, text.Bytes(), 0o644) == nil { // otherwise there is still -v
+	if text.Len() > 0 && os.WriteFile(file, text.Bytes(), 0o644) == nil { // or there is still -v
 		v.details = file
 	}
 }

@@ -29,7 +29,7 @@ func RacesUnseen(out screen.Screen) string {
 type Verdict struct {
 	Tallies     []*runner.Tally
 	Groups      []runner.Group // of their failures; nil means [runner.Groups]
-	Skipped     []string
+	Skipped     []testbin.Skip
 	Gaps        []contract.Message // see workspace.Gaps
 	Broken      []string           // labs that are begun, but do not build
 	Took        time.Duration      // 0 if the seeds did not run in one session
@@ -187,10 +187,10 @@ func (v *Verdict) printWhole(out screen.Screen) {
 
 // SplitSkipped returns the entries of scenarios that can't run, and the names of those that no
 // test runs.
-func SplitSkipped(skipped []string) (unable, untested []string) {
+func SplitSkipped(skipped []testbin.Skip) (unable []testbin.Skip, untested []string) {
 	for _, s := range skipped {
-		if name, ok := strings.CutSuffix(s, ": "+testbin.NoTest); ok {
-			untested = append(untested, name)
+		if s.Why == testbin.NoTest {
+			untested = append(untested, s.Scenario)
 		} else {
 			unable = append(unable, s)
 		}
@@ -261,10 +261,10 @@ func (v *Verdict) unchecked(out screen.Screen) (all []string) {
 }
 
 // notTried returns the scenarios of which no seed tested anything, with the reason.
-func (v *Verdict) notTried() (all []string) {
+func (v *Verdict) notTried() (all []testbin.Skip) {
 	for _, t := range v.Tallies {
 		if t.Untried > 0 && t.Untried == t.Done {
-			all = append(all, t.Job.Scenario.Name+": "+t.Why)
+			all = append(all, testbin.Skip{Scenario: t.Job.Scenario.Name, Why: t.Why})
 		}
 	}
 	return all
@@ -282,24 +282,20 @@ func (v *Verdict) notRun() (all []*runner.Tally) {
 
 // ByReason puts scenarios that were skipped for one reason on one line, if they are many: code
 // that is half written skips most of them.
-func ByReason(skipped []string) (lines []string) {
+func ByReason(skipped []testbin.Skip) (lines []string) {
 	const many, told = 3, -1
 	count := map[string]int{}
-	reason := func(s string) string {
-		_, reason, _ := strings.Cut(s, ": ")
-		return reason
+	for _, s := range skipped {
+		count[s.Why]++
 	}
 	for _, s := range skipped {
-		count[reason(s)]++
-	}
-	for _, s := range skipped {
-		switch n := count[reason(s)]; {
+		switch n := count[s.Why]; {
 		case n == told:
 		case n < many:
-			lines = append(lines, s)
+			lines = append(lines, s.String())
 		default:
-			lines = append(lines, fmt.Sprintf("%d scenarios: %s", n, reason(s)))
-			count[reason(s)] = told
+			lines = append(lines, fmt.Sprintf("%d scenarios: %s", n, s.Why))
+			count[s.Why] = told
 		}
 	}
 	return lines

@@ -51,7 +51,8 @@ func TestEachFailureHasItsCommand(t *testing.T) {
 }
 
 func TestShortVerdictFitsOneScreen(t *testing.T) {
-	v := Verdict{Short: true, Took: time.Second, Tip: "a tip", Skipped: []string{"TestX: no"},
+	v := Verdict{Short: true, Took: time.Second, Tip: "a tip",
+		Skipped: []testbin.Skip{{Scenario: "TestX", Why: "no"}},
 		Tallies: []*runner.Tally{tally("TestGood", nil)}}
 	for i := range 30 {
 		check := fmt.Sprint("rule ", i%6)
@@ -155,7 +156,7 @@ func TestInterruptedVerdict(t *testing.T) {
 	none := tally("TestNone", nil)
 	none.Done = 0
 	v := Verdict{Took: time.Second, Interrupted: true, Tallies: []*runner.Tally{half, none},
-		Skipped: []string{"TestX: because"}}
+		Skipped: []testbin.Skip{{Scenario: "TestX", Why: "because"}}}
 	var out bytes.Buffer
 	v.Print(screen.Plain(&out))
 	require.Regexp(t, `TestHalf +ok so far +5/10`, out.String())
@@ -168,7 +169,8 @@ func TestInterruptedVerdict(t *testing.T) {
 
 func TestByReason(t *testing.T) {
 	require.Equal(t, []string{"3 scenarios: a stub: x", "B: other"},
-		ByReason([]string{"A: a stub: x", "B: other", "C: a stub: x", "D: a stub: x"}))
+		ByReason([]testbin.Skip{{Scenario: "A", Why: "a stub: x"}, {Scenario: "B", Why: "other"},
+			{Scenario: "C", Why: "a stub: x"}, {Scenario: "D", Why: "a stub: x"}}))
 }
 
 func TestVerdictNamesWhatDidNotRunOrWasNotChecked(t *testing.T) {
@@ -176,7 +178,7 @@ func TestVerdictNamesWhatDidNotRunOrWasNotChecked(t *testing.T) {
 	passed.Happened = map[string]int64{"one owner: can't tell": 2}
 	v := Verdict{Short: true, Tallies: []*runner.Tally{passed}}
 	for _, name := range []string{"TestA", "TestB", "TestC"} {
-		v.Skipped = append(v.Skipped, name+": "+testbin.NoTest)
+		v.Skipped = append(v.Skipped, testbin.Skip{Scenario: name, Why: testbin.NoTest})
 	}
 	printed := func() string {
 		var out bytes.Buffer

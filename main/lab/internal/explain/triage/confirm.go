@@ -5,18 +5,42 @@ import (
 	"os"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/number"
+	"6.824/main/internal/progress"
+	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
 )
+
+// Confirm checks that the commands in the groups' reports repeat their failures. It checks only one
+// frozen run, since the kit takes long to decide that a run is frozen.
+func Confirm(ctx context.Context, groups []runner.Group, jobs int, out screen.Screen) {
+	if len(groups) == 0 || ctx.Err() != nil {
+		return
+	}
+	defer progress.Doing(out, out.Say("running %s again", number.Failures(len(groups)))).Stop()
+	var workers errgroup.Group
+	workers.SetLimit(jobs)
+	froze := false
+	for _, g := range groups {
+		if !froze || !g[0].Frozen() {
+			workers.Go(func() error { confirm(ctx, g[0]); return nil })
+		}
+		froze = froze || g[0].Frozen()
+	}
+	_ = workers.Wait()
+}
 
 // confirm runs a failure in a new process, and its shrunk case in another. If one of them does not
 // repeat, it sets the failure's Doubt.
 func confirm(ctx context.Context, failed runner.FailedSeed) {
 	f, t := failed.Failure, failed.Tally
 	b, test := t.Job.Binary, t.Job.Scenario.Test
-	if isSlow(failed) || f.Class == runner.Late || f.OverBudget() || f.Report().Undecided {
-		return // it would take too long, or depends on a limit of the machine
+	if f.Class == runner.Late || f.OverBudget() || f.Report().Undecided {
+		return // no seed reproduces a limit of the machine
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute+10*t.Wall) // another history may not end
 	defer cancel()

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/lab/internal/explain/evidence"
 	"6.824/main/lab/internal/explain/hints"
 	"6.824/main/lab/internal/run/runner"
@@ -40,7 +41,7 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 	}
 	if f.Report().Kind == contract.Liveness {
 		for _, x := range findings(f.Failure) {
-			if x.Fact == "busy-loop" { // see package standin/clock
+			if x.Fact == trace.BusyLoop {
 				f.Seen = seen(hints.Guess{Seen: &x})
 				return
 			}

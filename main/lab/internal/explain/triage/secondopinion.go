@@ -48,8 +48,7 @@ func AskOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Ta
 		}
 		pkg := s.Repo.Meant(t.Job.Binary.Dir, "", true)
 		// The own tests of mr start programs, which no simulation can.
-		if t.Beyond() || t.First.Frozen() || t.First.OverBudget() || pkg == "" ||
-			t.Job.Scenario.Suite == "mr" {
+		if t.Beyond() || t.First.OverBudget() || pkg == "" || t.Job.Scenario.Suite == "mr" {
 			continue
 		}
 		switch test := namesake(t.Job.Scenario.Name, s.Repo.OwnTests(pkg)); {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/gotool"
@@ -109,5 +110,18 @@ func TestOnlyStoresWithVersionsGetTheirRule(t *testing.T) {
 		require.NoError(t, err)
 		rule := g.Book.On("linearizability").Rule
 		require.Equal(t, want, strings.Contains(rule, "version"), "%s: %s", suite, rule)
+	}
+}
+
+func TestEachCauseIsConfirmedButOnlyOneFreeze(t *testing.T) {
+	var groups []runner.Group
+	for _, f := range []*runner.Failure{{Events: 1e6}, {Class: contract.Freeze},
+		{Class: contract.Freeze}, {}} {
+		tally := runner.NewTally(runner.Job{Binary: testbin.Binary{Scratch: t.TempDir()}})
+		groups = append(groups, runner.Group{{Failure: f, Tally: tally}})
+	}
+	Confirm(t.Context(), groups, 2, screen.Plain(nil))
+	for i, g := range groups { // without a binary, each attempt leaves a note
+		require.Equal(t, i == 2, g[0].Doubt.IsZero(), i)
 	}
 }

@@ -43,7 +43,10 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 	}
 	fake := fakebin.Plan{Scenarios: scenarios, Fail: map[string][]int64{}}
 	for _, name := range failing {
-		fake.Fail[name] = []int64{1}
+		name, freezes := strings.CutSuffix(name, " freezes")
+		if fake.Fail[name] = []int64{1}; freezes {
+			fake.Class = contract.Freeze
+		}
 	}
 	var plan []runner.Job
 	for _, sc := range scenarios {
@@ -96,6 +99,11 @@ Next: part 3A, step 2 of 3: Replace
   test  go tool lab run x
   then  go tool lab run
 `, text)
+}
+
+func TestFrozenStepEndsTheRun(t *testing.T) {
+	_, text := follow(t, written, "TestTwo2A freezes", "TestLog2B")
+	require.Contains(t, text, "Red: 3A (step 2)\n")
 }
 
 func TestGreenPartNamesTheNext(t *testing.T) {

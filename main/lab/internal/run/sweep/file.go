@@ -33,12 +33,12 @@ const Unfinished = ".part"
 type Header struct {
 	Version int `json:"sweep"`
 	Share
-	Race      bool       `json:"race,omitempty"`
-	Suites    []Suite    `json:"suites"`
-	Scenarios []Scenario `json:"scenarios"`
-	Skipped   []string   `json:"skipped,omitempty"`
-	Gaps      []string   `json:"gaps,omitempty"`   // what the run leaves out of the course
-	Broken    []string   `json:"broken,omitempty"` // labs that are begun, but do not build
+	Race      bool           `json:"race,omitempty"`
+	Suites    []Suite        `json:"suites"`
+	Scenarios []Scenario     `json:"scenarios"`
+	Skipped   []testbin.Skip `json:"skipped,omitempty"`
+	Gaps      []string       `json:"gaps,omitempty"`   // what the run leaves out of the course
+	Broken    []string       `json:"broken,omitempty"` // labs that are begun, but do not build
 }
 
 // Suite is a package whose scenarios run.

@@ -46,7 +46,7 @@ func (b Binary) contained(path string, args []string) (string, []string) {
 // secrets.
 func (b Binary) environ(more ...string) []string {
 	more = append(more, contract.NumberVariable+"="+b.Number, contract.ExactVariable+"=1",
-		"LAB_FIRST_RULE=")
+		contract.FirstRule+"=")
 	more = append(more, b.Env...)
 	if b.Contained {
 		return append([]string{"PATH=/usr/bin:/bin", "HOME=/tmp", "TMPDIR=/tmp"}, more...)
