@@ -40,11 +40,14 @@ MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*'
 .PHONY: all test race bench cover lint lint-race lint-modules lint-js compat fmt mutants peers \
         stalls foreign today browser beam anywhere install dist check-install have-go help \
         kv versus crash torture smoke full lint-windows lint-darwin lint-ci windows \
-        foreign-libraries foreign-dragonboat
+        foreign-libraries foreign-dragonboat install-lab test-labs
 
 all: lint test
 
-install: have-go ## the commands, into GOBIN; they keep working without this folder
+install-lab: have-go ## the command lab, into GOBIN; it keeps working without this folder
+	@$(INSTALLER) -lab
+
+install: have-go ## the same for all commands
 	@$(INSTALLER)
 
 dist: have-go ## archives of the commands and the site for TARGETS, with checksums
@@ -62,6 +65,9 @@ GOTEST = $(GO) test -toolexec='env GOGC=off GOMEMLIMIT=512MiB' -vet=off -timeout
 test: ## the quick tier of the root module's tests; with LAB_TIER=full, both tiers
 	@echo "$(GO) test $(PKG) $(if $(EXCEPT),(except $(EXCEPT)))"
 	@$(GOTEST) $(PACKAGES) $(TESTFLAGS)
+
+test-labs: EXCEPT = ./main/...
+test-labs: test ## make test for the labs and the simulator, without the commands
 
 full: ## every check that there is; continues where it was; only some: STEPS='beam kv'
 	.ci/install

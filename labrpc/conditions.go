@@ -3,6 +3,7 @@ package labrpc
 import (
 	"fmt"
 	"maps"
+	"slices"
 )
 
 // Conditions describe what happens to messages that travel on a link from→to: requests from calls
@@ -24,6 +25,16 @@ type Conditions struct {
 	// Queue is the number of messages that can wait for bandwidth. Others are lost. 0 means
 	// unlimited.
 	Queue int `json:"queue,omitzero"`
+}
+
+// Checkpoint returns a function that gives the network back its present hooks, partition and
+// default conditions.
+func (n *Network) Checkpoint() (restore func()) {
+	was := n.policy.Load()
+	return func() {
+		n.setPolicy(func(p *policy) { p.hooks, p.group = slices.Clip(was.hooks), was.group })
+		n.SetDefault(*was.defaults)
+	}
 }
 
 // SetDefault sets the conditions of all links without conditions of their own; see

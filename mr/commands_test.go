@@ -20,6 +20,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/freeport"
 	"6.824/labrpc/labtest/tier"
 	"6.824/mr/mrtest"
@@ -40,7 +41,7 @@ var bin = sync.OnceValues(func() (string, error) {
 })
 
 func TestMain(m *testing.M) {
-	code := m.Run()
+	code := labtest.Main(m)
 	if built {
 		dir, _ := bin()
 		os.RemoveAll(dir)

@@ -231,8 +231,11 @@ func (c *Cluster) checkScan(pairs []kvraft.Pair, name func(int) string, atLeast 
 	for i, p := range pairs {
 		round, err := strconv.Atoi(p.Value)
 		switch {
-		case err != nil || p.Key != name(i) || p.Version != int64(round):
+		case err != nil || p.Key != name(i):
 			c.Violate("scans are in order", "", "Pair %d of a scan is %+v.", i, p)
+		case p.Version != int64(round):
+			c.Violate("a write happens once", "Ongaro's dissertation, §6.3",
+				"After %d puts to %q, a scan has it at version %d.", round, p.Key, p.Version)
 		case i > 0 && (round > before || round < first-1):
 			c.Violate("a scan sees one instant", "Raft extended, §8",
 				"A client writes its round's number to one key after the other, and a scan "+

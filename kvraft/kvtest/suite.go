@@ -147,6 +147,7 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Cl
 			c.measure()
 			return c
 		},
+		Recover: func(c *Cluster) { c.Recover(nil) },
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
 			s.Servers, s.MaxRaftState = nodes, cmp.Or(s.MaxRaftState, -1)
 			s.Unreliable = false // an unreliable network is among the recorded faults
@@ -161,6 +162,7 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Cl
 
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
+	contract.Scripted: {"a session in use is kept"},
 	contract.Liveness: {"operations are answered",
 		"waiting operations are completed when the network heals", "liveness after the faults",
 		"a leader is elected", "a leader change is noticed", "a context ends an operation",

@@ -5,15 +5,13 @@ package store
 import (
 	"iter"
 	"strings"
-
-	"github.com/tidwall/btree"
 )
 
 // Map maps keys, in order, to values with versions. A key's version is 1 when it is created and
 // goes up by one with each change. The zero Map is empty. Map is a state machine for raft/rsm.
 type Map struct {
-	pairs btree.Map[string, versioned]
-	size  int // of all pairs, in bytes
+	tree tree // nil until the first write
+	size int  // of all pairs, in bytes
 }
 
 // versioned is the value of a key, with its version.
@@ -30,7 +28,7 @@ func (m *Map) Apply(o Op) Result {
 	if len(o.Key) > MaxKey {
 		return Result{Err: TooLarge}
 	}
-	old, exists := m.pairs.Get(o.Key)
+	old, exists := m.pairs().Get(o.Key)
 	switch o.Kind {
 	case Put:
 		return m.put(o.Key, versioned{value: o.Value, version: old.version})
@@ -51,7 +49,7 @@ func (m *Map) Apply(o Op) Result {
 		if o.Version >= 0 && old.version != o.Version { // a negative version matches any
 			return conflict(old, exists)
 		}
-		m.pairs.Delete(o.Key)
+		m.writable().Delete(o.Key)
 		m.size -= Pair{o.Key, old.value, 0}.Size()
 		return Result{Err: OK}
 	}
@@ -71,7 +69,7 @@ func (m *Map) put(key string, v versioned) Result {
 // set stores v under key, and keeps m.size up to date.
 func (m *Map) set(key string, v versioned) {
 	m.size += Pair{key, v.value, 0}.Size()
-	if old, replaced := m.pairs.Set(key, v); replaced {
+	if old, replaced := m.writable().Set(key, v); replaced {
 		m.size -= Pair{key, old.value, 0}.Size()
 	}
 }
@@ -90,31 +88,36 @@ func (m *Map) Read(o Op) Result {
 	case Range:
 		return m.readRange(o.query())
 	case Get:
-		v, ok := m.pairs.Get(o.Key)
+		v, ok := m.pairs().Get(o.Key)
 		if !ok {
 			return Result{Err: NoKey}
 		}
 		return Result{Err: OK, Value: v.value, Version: v.version}
-	case Scan: // o.Key is the prefix
-		r := Result{Err: OK}
-		size := 0
-		for p := range m.From(max(o.Key, o.From)) {
-			size += p.Size()
-			full := o.Limit > 0 && len(r.Pairs) == o.Limit || len(r.Pairs) > 0 && size > MaxValue
-			if full || !strings.HasPrefix(p.Key, o.Key) {
-				break
-			}
-			r.Pairs = append(r.Pairs, p)
-		}
-		return r
+	case Scan:
+		return m.scan(o)
 	}
 	return Result{Err: BadOp}
+}
+
+// scan returns the pairs whose keys have the prefix o.Key.
+func (m *Map) scan(o Op) Result {
+	r := Result{Err: OK}
+	size := 0
+	for p := range m.From(max(o.Key, o.From)) {
+		size += p.Size()
+		full := o.Limit > 0 && len(r.Pairs) == o.Limit || len(r.Pairs) > 0 && size > MaxValue
+		if full || !strings.HasPrefix(p.Key, o.Key) {
+			break
+		}
+		r.Pairs = append(r.Pairs, p)
+	}
+	return r
 }
 
 // From yields the pairs whose keys are not less than key, in key order.
 func (m *Map) From(key string) iter.Seq[Pair] {
 	return func(yield func(Pair) bool) {
-		m.pairs.Ascend(key, func(key string, v versioned) bool {
+		m.pairs().Ascend(key, func(key string, v versioned) bool {
 			return yield(Pair{key, v.value, v.version})
 		})
 	}

@@ -47,7 +47,7 @@ func (q Query) prefix() string {
 // readRange executes a Range. Its cost depends on the number of pairs that it returns, and not on
 // the number of keys between the bounds.
 func (m *Map) readRange(q Query) Result {
-	first, end := m.rank(q.From), m.pairs.Len()
+	first, end := m.rank(q.From), m.pairs().Len()
 	if q.To != "" {
 		end = m.rank(q.To)
 	}
@@ -59,11 +59,11 @@ func (m *Map) readRange(q Query) Result {
 	if q.Limit > 0 {
 		n = min(n, q.Limit)
 	}
-	walk := m.pairs.Ascend
+	walk := m.pairs().Ascend
 	if q.Descending {
-		walk, first = m.pairs.Descend, end-1
+		walk, first = m.pairs().Descend, end-1
 	}
-	start, _, _ := m.pairs.GetAt(first)
+	start, _, _ := m.pairs().GetAt(first)
 	size := 0
 	walk(start, func(key string, v versioned) bool {
 		p := Pair{key, v.value, v.version}
@@ -82,8 +82,8 @@ func (m *Map) readRange(q Query) Result {
 
 // rank returns the number of keys that are less than key.
 func (m *Map) rank(key string) int {
-	return sort.Search(m.pairs.Len(), func(i int) bool {
-		k, _, _ := m.pairs.GetAt(i)
+	return sort.Search(m.pairs().Len(), func(i int) bool {
+		k, _, _ := m.pairs().GetAt(i)
 		return k >= key
 	})
 }

@@ -10,7 +10,7 @@ import (
 
 // Copy returns a copy of the map in constant time. The two maps share their memory, and each
 // copies a part before it writes to that part.
-func (m *Map) Copy() *Map { return &Map{pairs: *m.pairs.Copy(), size: m.size} }
+func (m *Map) Copy() *Map { return &Map{tree: copyOf(m.tree), size: m.size} }
 
 // stored is the snapshot format of a map.
 type stored struct{ Pairs []Pair }
@@ -21,7 +21,7 @@ var storedCodec, _ = labgob.CodecFor(reflect.TypeFor[stored]())
 func (m *Map) Capture() func() ([]byte, error) {
 	frozen := m.Copy()
 	return func() ([]byte, error) {
-		s := stored{make([]Pair, 0, frozen.pairs.Len())}
+		s := stored{make([]Pair, 0, frozen.pairs().Len())}
 		for p := range frozen.From("") {
 			s.Pairs = append(s.Pairs, p)
 		}
@@ -47,18 +47,18 @@ func (m *Map) Restore(b []byte) error {
 
 // Load adds a pair of a snapshot or of a moving shard. Its key must be greater than all others.
 func (m *Map) Load(p Pair) error {
-	if last, _, nonEmpty := m.pairs.Max(); nonEmpty && p.Key <= last || p.Version <= 0 {
+	if last, _, nonEmpty := m.pairs().Max(); nonEmpty && p.Key <= last || p.Version <= 0 {
 		return fmt.Errorf("store: key %.99q, version %d, can't follow key %.99q",
 			p.Key, p.Version, last)
 	}
 	m.size += p.Size()
-	m.pairs.Load(p.Key, versioned{value: p.Value, version: p.Version})
+	m.writable().Load(p.Key, versioned{value: p.Value, version: p.Version})
 	return nil
 }
 
 // Extend appends p.Value, the next part of a value, to the last pair.
 func (m *Map) Extend(p Pair) error {
-	last, old, nonEmpty := m.pairs.Max()
+	last, old, nonEmpty := m.pairs().Max()
 	if !nonEmpty || p.Key != last || p.Version != old.version {
 		return fmt.Errorf("store: key %.99q, version %d, does not continue the last pair",
 			p.Key, p.Version)
@@ -76,7 +76,7 @@ func (m *Map) Encode(w io.Writer) (err error) {
 	// This encodes the struct stored step by step. In labgob's format, a struct consists of its
 	// non-empty fields, each after its field number, and of a final zero.
 	b := make([]byte, 0, min(m.size, piece)+overhead)
-	if n := m.pairs.Len(); n > 0 {
+	if n := m.pairs().Len(); n > 0 {
 		b = labgob.AppendLength(append(b, 1), n)
 	}
 	var pair Pair // escapes to the heap, so declaring it in the loop would allocate each time

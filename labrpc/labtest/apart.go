@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/gotest"
 )
 
 // A panic on a goroutine that the code under test started can't be recovered: it ends the process,
@@ -59,9 +60,13 @@ func apart(ctx context.Context, test string, more ...string) (out string, err er
 	if err != nil {
 		return "", err
 	}
-	args := []string{"-test.run=" + runPattern(test)}
+	args := []string{"-test.run=" + gotest.Only(test)}
+	if !added.IsZero() {
+		args = append(args, "-lab.inject="+added.String())
+	}
 	flag.Visit(func(f *flag.Flag) {
-		ours := strings.HasPrefix(f.Name, "lab.") && f.Name != "lab.apart"
+		ours := strings.HasPrefix(f.Name, "lab.") && f.Name != "lab.apart" &&
+			f.Name != "lab.inject"
 		if ours || f.Name == "test.timeout" || f.Name == "test.short" {
 			args = append(args, fmt.Sprintf("-%s=%s", f.Name, f.Value))
 		}

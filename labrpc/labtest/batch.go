@@ -64,7 +64,7 @@ func (s *Suite) runTrials(t *testing.T, sc Scenario, faults fault.Schedule,
 	results := slices.DeleteFunc(slices.Clone(b.results), func(r *result) bool { return r == nil })
 	if left := len(trials) - len(results); b.hung.Load() {
 		t.Log("a run hung: the remaining seeds were left out")
-	} else if left > 0 && b.failed {
+	} else if left > 0 && b.failed && testing.Verbose() {
 		t.Logf("after the failure, %d of %d seeds were left out", left, len(trials))
 	}
 	return results
@@ -87,7 +87,7 @@ func (b *batch) forAll(run func(trial int)) {
 func (b *batch) runFirst(i int) {
 	r := b.runner(i)
 	// A second run must repeat the history, and must not stop at a breakpoint again.
-	if *flags.results == "" && *flags.breakAt == 0 && !b.suite.MayDiffer && !b.sc.Breaks {
+	if isPlain() && *flags.breakAt == 0 && !b.suite.MayDiffer && !b.sc.Breaks {
 		r.checkTime = timing.firstCheck
 	}
 	res := b.run(r, i)
@@ -101,7 +101,8 @@ func (b *batch) runFirst(i int) {
 	res.run = nil // which is large
 	b.putOff[i] = res
 	b.advise.Do(func() {
-		b.print(fmt.Sprintf("%s gets more time later, unless another seed fails. So far it is %s",
+		printNow(b.t, fmt.Sprintf(
+			"%s gets more time later, unless another seed fails. So far it is %s",
 			r.label(), res.violation.Text))
 	})
 }
@@ -123,7 +124,8 @@ func (b *batch) runPutOff(i int) {
 }
 
 func (b *batch) runner(i int) *runner {
-	return &runner{t: b.t, suite: b.suite, sc: b.sc, seed: b.trials[i].seed, faults: b.faults}
+	return &runner{t: b.t, suite: b.suite, sc: b.sc, seed: b.trials[i].seed, faults: b.faults,
+		added: added}
 }
 
 // run runs a trial when a core is free. It returns nil if no further seed is wanted by then.
@@ -138,7 +140,7 @@ func (b *batch) run(r *runner, i int) (res *result) {
 
 // finish shrinks a trial's failure if that is wanted, and keeps the result.
 func (b *batch) finish(i int, res *result) {
-	if (res.run.Frozen != "" || res.Check == sim.TimeLimit) && *flags.results == "" {
+	if (res.run.Frozen != "" || res.Check == sim.TimeLimit) && isPlain() {
 		b.hung.Store(true)
 	}
 	broken := res.Counters[broken] > 0
@@ -161,7 +163,7 @@ func (b *batch) finish(i int, res *result) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.results[i] = res
-	if !res.OK && !b.failed && *flags.results == "" {
+	if !res.OK && !b.failed && isPlain() {
 		b.failed = true
 		time.AfterFunc(timing.lowerSeeds, b.printFailure)
 		if !chosenSeeds() {
@@ -176,25 +178,14 @@ func (b *batch) hasFailed() bool {
 	return b.failed
 }
 
-// printFailure prints the report of the lowest seed that has failed so far, once. A single seed
-// has no others to wait for, so the test itself reports it.
+// printFailure prints the report of the lowest seed that has failed so far, once.
 func (b *batch) printFailure() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if !b.failed || b.printed || len(b.trials) == 1 {
+	if !b.failed || b.printed {
 		return
 	}
 	lowest := slices.IndexFunc(b.results, func(r *result) bool { return r != nil && !r.OK })
-	res := b.results[lowest]
-	b.printed, res.printed = true, true
-	b.print(res.Failure)
-}
-
-// print prints a text at once. Without -v, the test's own output waits for the slowest seed.
-func (b *batch) print(text string) {
-	if testing.Verbose() {
-		b.t.Log(text)
-	} else {
-		fmt.Println(text)
-	}
+	b.printed = true
+	b.results[lowest].printOnce(b.t)
 }

@@ -15,6 +15,7 @@ import (
 // hurried shortens the real times of a batch, and turns traces off.
 func hurried(t *testing.T, afterFailure time.Duration) {
 	t.Setenv("LAB_TRACES", os.DevNull)
+	printedIn.Clear()
 	usual := timing
 	t.Cleanup(func() { timing = usual })
 	timing.firstCheck, timing.lowerSeeds = 10*time.Millisecond, 0

@@ -75,7 +75,8 @@ func LocalLinks(w *sim.World) {
 // the seed without them to find out.
 func (r *runner) excuse(failed *result) {
 	if !r.sc.Course || !r.suite.Foreign || r.plan != nil || r.faults != nil ||
-		failed.Counters[contract.BeyondCourse] > 0 || failed.Unmodelled != "" {
+		!r.added.IsZero() || failed.Counters[contract.BeyondCourse] > 0 ||
+		failed.Unmodelled != "" {
 		return
 	}
 	passes := func(run func(*sim.World)) bool {

@@ -42,6 +42,9 @@ type Fixture[S, C any] struct {
 	// Finish checks the state of the system after [Spec.Run] has returned. It may be nil. It is
 	// not called after an abort, nor when Play replays a run.
 	Finish func(C)
+	// Recover checks progress after faults that a user has added: see [sim.World.OnRecovery]. It
+	// may be nil.
+	Recover func(C)
 	// Play starts the system to replay a recorded run, as a [sim.Player] does. It is nil if the
 	// suite's clients can't be replayed.
 	Play func(w *sim.World, setup S, nodes int) func(*sim.Actor, sim.Operation)
@@ -60,6 +63,9 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 		}
 		sc.Run = func(w *sim.World) {
 			system := f.Start(w, spec.Setup)
+			if f.Recover != nil {
+				w.OnRecovery(func() { f.Recover(system) })
+			}
 			spec.Run(system)
 			if f.Finish != nil {
 				f.Finish(system)

@@ -4,10 +4,12 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"os"
 	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/quote"
 )
 
@@ -65,7 +67,11 @@ var flags = struct {
 // unwritten has the parts of -lab.unwritten.
 var unwritten []contract.Part
 
+// added has the faults of -lab.inject.
+var added fault.Added
+
 func init() {
+	flag.Func("lab.inject", "add these `faults` to each scenario; "+fault.AddedUsage, inject)
 	flag.Func("lab.quote", "let a report quote what a node ran at this `moment`, given as JSON",
 		func(moment string) error { return json.Unmarshal([]byte(moment), &quote.Asked) })
 	flag.Func("lab.unwritten", "do without this `part` of the lab, which is not written yet",
@@ -76,6 +82,16 @@ func init() {
 			unwritten = append(unwritten, contract.Part(name))
 			return nil
 		})
+}
+
+// inject parses the value of -lab.inject. At a mistake it ends the process, as package flag would,
+// but without the list of all flags, which would push the choices off the screen.
+func inject(faults string) error {
+	if err := added.Set(faults); err != nil {
+		fmt.Fprintf(os.Stderr, "-lab.inject=%s: %v\n", faults, err)
+		os.Exit(2)
+	}
+	return nil
 }
 
 // seedsToRun returns the seeds that the flags ask for; byDefault is the scenario's own number of

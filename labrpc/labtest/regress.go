@@ -13,7 +13,6 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
-	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/shrink"
 )
 
@@ -92,13 +91,18 @@ func (s *Suite) regress(t *testing.T, sc Scenario) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range failures {
-		t.Error(f)
+	if isPlain() && !sc.Breaks {
+		reportFailures(t, failures)
+		return
+	}
+	for _, res := range failures {
+		t.Error(res.Failure)
 	}
 }
 
-// again runs the cases of a scenario and returns a report of each that fails.
-func (s *Suite) again(t *testing.T, sc Scenario, all []regression) (failures []string, err error) {
+// again runs the cases of a scenario and returns the result of each that fails.
+func (s *Suite) again(t *testing.T, sc Scenario, all []regression) (failures []*result,
+	err error) {
 	for _, g := range all {
 		if g.Suite != s.Name {
 			continue // of another suite in this package
@@ -118,7 +122,9 @@ func (s *Suite) again(t *testing.T, sc Scenario, all []regression) (failures []s
 			if sc.Breaks {
 				what = " no longer fails, but must\n"
 			}
-			failures = append(failures, g.path+what+res.Failure)
+			res.Report.Title = contract.Verbatim(g.Name() + ": a saved case fails again")
+			res.Failure, res.saved = g.path+what+res.Failure, true
+			failures = append(failures, res)
 		}
 	}
 	return failures, nil
@@ -130,7 +136,7 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 		sc.Limit = defaultLimit
 	}
 	r := &runner{t: t, suite: s, sc: sc, seed: c.Seed, plan: &c.Plan, without: c.Without,
-		again: "lab replay " + shell.Path(fromRoot(path))}
+		added: c.Added, again: replayCommand(t.Name(), path)}
 	s.onACore(func() {
 		res = r.failing(c.Check, func() *result { return r.once(*flags.trace, nil) })
 	})
@@ -200,7 +206,7 @@ func (s *Suite) replay(t *testing.T, sc Scenario) bool {
 	if res.OK {
 		t.Log(res.Replayed)
 	} else {
-		t.Error(res.Failure)
+		t.Error(res.plainReport())
 	}
 	writeResult(t, &res.Result)
 	return true
@@ -224,6 +230,9 @@ func (r *runner) retell(c *shrink.Case, res *result) {
 			s, traced := r.follow(c, "")
 			story = s.end(traced)
 			wholeStory = s.field(traced, len(s.lines))
+			if isPlain() && *flags.replay == "" {
+				story = s.latest(traced)
+			}
 			if traced.Digest == res.Digest {
 				addTraced(v, traced.violation)
 			}
@@ -232,7 +241,7 @@ func (r *runner) retell(c *shrink.Case, res *result) {
 			report.Remark = contract.Say("(the file says %s)", contract.Term(c.Check))
 		}
 	}
-	report.Add(contract.DigestField, compareDigests(c, res.Digest))
+	report.Add(contract.DigestField, compareDigests(c, res.Digest, res.violation != nil))
 	before := slices.Clip(report.More)
 	again := contract.NewField(contract.AgainField, contract.Verbatim(r.again))
 	if wholeStory.Text(nil) != story.Text(nil) {
@@ -243,12 +252,14 @@ func (r *runner) retell(c *shrink.Case, res *result) {
 }
 
 // compareDigests says whether a run with a digest has the history that a case has recorded.
-func compareDigests(c *shrink.Case, digest string) contract.Message {
+func compareDigests(c *shrink.Case, digest string, failed bool) contract.Message {
 	switch {
 	case c.Digest == "":
 		return contract.Say("%s (the file has none)", digest)
 	case c.Digest == digest:
 		return contract.Say("%s, as in the file: this is the same history", digest)
+	case c.Release != contract.Release && failed:
+		return contract.Say("%s, not %s as in the file", digest, c.Digest)
 	case c.Release != contract.Release:
 		return contract.Say("%s, not %s as in the file:\n"+
 			"the library has changed since another release of it saved the case.\n"+
@@ -256,13 +267,4 @@ func compareDigests(c *shrink.Case, digest string) contract.Message {
 	}
 	return contract.Say("%s, not %s as in the file: the file or the code has changed, "+
 		"and so has the history", digest, c.Digest)
-}
-
-// fromRoot turns a path relative to the package's directory into one relative to the module's
-// root.
-func fromRoot(path string) string {
-	if filepath.IsAbs(path) {
-		return path
-	}
-	return "./" + filepath.ToSlash(filepath.Join(packageDir(), path))
 }

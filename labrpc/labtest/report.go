@@ -2,13 +2,11 @@ package labtest
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/internal/race"
+	"6.824/labrpc/labtest/internal/gotest"
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -112,43 +110,24 @@ func reproCommand(r *runner) string {
 		return strings.NewReplacer("{scenario}", shell.Quote(inYear(r.sc.Name)),
 			"{seed}", fmt.Sprint(r.seed)).Replace(*flags.again)
 	}
-	detector := ""
-	if race.Enabled {
-		detector = " -race"
-	}
-	cmd := fmt.Sprintf("go test %s%s %s", shell.Quote(packageDir()), detector,
-		shell.Join("-run", runPattern(r.t.Name()), fmt.Sprint("-lab.seed=", r.seed)))
+	args := []string{"-run", gotest.Only(r.t.Name()), fmt.Sprint("-lab.seed=", r.seed)}
 	if *flags.faults != "" {
-		cmd += " " + shell.Quote("-lab.faults="+filepath.ToSlash(*flags.faults))
+		args = append(args, "-lab.faults="+filepath.ToSlash(*flags.faults))
 	}
-	return cmd
+	if !r.added.IsZero() {
+		args = append(args, "-lab.inject="+r.added.String())
+	}
+	return gotest.Command(args...)
 }
 
-// runPattern is the argument of -run that selects exactly this test.
-func runPattern(test string) string { return "^" + strings.ReplaceAll(test, "/", "$/^") + "$" }
-
-// packageDir is the pattern of the package under test, relative to the module's root. `go test`
-// runs test binaries in the package's directory.
-var packageDir = sync.OnceValue(func() string {
-	dir, err := os.Getwd()
-	if err != nil {
-		return "."
+// replayCommand is the command that repeats a case of a test, from the module's root. A relative
+// path begins in the package's directory.
+func replayCommand(test, path string) string {
+	if isPlain() {
+		return gotest.Command("-run", gotest.Only(test), "-lab.replay="+filepath.ToSlash(path))
 	}
-	return patternOf(dir)
-})
-
-// patternOf returns the pattern of the package in a directory, relative to its module's root.
-func patternOf(dir string) string {
-	for root := dir; ; root = filepath.Dir(root) {
-		if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil {
-			rel, err := filepath.Rel(root, dir)
-			if err != nil || rel == "." {
-				return "."
-			}
-			return "./" + filepath.ToSlash(rel)
-		}
-		if root == filepath.Dir(root) {
-			return "."
-		}
+	if !filepath.IsAbs(path) {
+		path = "./" + filepath.ToSlash(filepath.Join(gotest.Package(), path))
 	}
+	return "lab replay " + shell.Path(path)
 }

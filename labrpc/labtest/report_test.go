@@ -18,14 +18,6 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-func TestPatternOfAPackage(t *testing.T) {
-	root := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(root, "go.mod"), []byte("module m\n"), 0o644))
-	require.NoError(t, os.MkdirAll(filepath.Join(root, "a", "b"), 0o755))
-	require.Equal(t, ".", patternOf(root), "not ./.")
-	require.Equal(t, "./a/b", patternOf(filepath.Join(root, "a", "b")))
-}
-
 // sometimes is a suite whose runs differ, though their seed is the same: of those that come after
 // the first, every third fails.
 func sometimes() *Suite {

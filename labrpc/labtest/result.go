@@ -12,6 +12,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/cover"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
@@ -27,11 +28,15 @@ type result struct {
 	evidence  evidence      // of the failed run
 	untraced  error         // why its trace could not be written
 	tracing   time.Duration // the real time that it took to record that trace
-	printed   bool          // the report was printed while other seeds were running
-	late      *latecomers   // nil unless the run was traced, and its suite has no storyteller
+	printed   bool          // the report has been printed
+	saved     bool          // the run is that of a saved case
+	servers   int
+	bytes     int64          // that the network has carried
+	own       fault.Schedule // that the scenario has caused itself; only with -v
+	late      *latecomers    // nil unless the run was traced, and its suite has no storyteller
 
 	// story is that of the whole run, if it was traced and its suite tells it briefly (see
-	// [Suite.TellsFaults]) or it ends at a wrong answer.
+	// [Suite.TellsFaults]) or it ends at a wrong answer. Otherwise go test gets the story's end.
 	story contract.Field
 }
 
@@ -43,7 +48,10 @@ func newResult(r *runner, o *sim.Outcome) *result {
 			Counters: o.Counters,
 			Overall:  o.Overall, Repro: reproCommand(r),
 		},
-		run: o, violation: o.Violation,
+		run: o, violation: o.Violation, servers: len(o.Machines), bytes: o.Bytes,
+	}
+	if isPlain() && testing.Verbose() {
+		res.own = o.Script(false).Own
 	}
 	if r.sc.Breaks { // runs end as soon as they can, so other conditions say nothing
 		res.Overall = map[string]int64{broken: 1}

@@ -28,6 +28,7 @@ type runner struct {
 	again  string         // the command that runs exactly this again; "" means go test
 
 	without []contract.Part // that a case does without, besides those of -lab.unwritten
+	added   fault.Added     // by -lab.inject, or in a case
 
 	shown func(sim.Event) // gets what processes show outside of the history; may be nil
 
@@ -58,6 +59,8 @@ func (r *runner) run(selfCheck bool) *result {
 	res.WallNS = time.Since(wall).Nanoseconds()
 
 	switch {
+	case res.run.OverBudget && !r.added.IsZero():
+		res.Untried, res.Class = res.run.Frozen, contract.Untried
 	case res.run.Frozen != "":
 		res.fail(r, frozen(res), evidence{})
 	case r.putsOff(res):
@@ -116,7 +119,10 @@ func (r *runner) record(failed *result) evidence {
 		return evidence{}
 	}
 	path := r.tracePath(dir)
-	ev := evidence{trace: path, faults: failed.saveSchedule(path)}
+	ev := evidence{trace: path}
+	if r.added.IsZero() { // or -lab.inject would add to the file what it has already
+		ev.faults = failed.saveSchedule(path)
+	}
 	if *flags.trace != "" {
 		ev.page = show(path)
 	}
@@ -238,7 +244,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Scenario: r.sc.Name, Seed: r.seed, Seeds: r.sc.Seeds, Limit: r.sc.Limit,
 		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: sc.Play, Sink: sink, Shown: r.shown,
-		Stalls: r.sc.Stalls, Course: r.goesOn(),
+		Stalls: r.sc.Stalls, Course: r.goesOn(), Added: r.added,
 		Inspect: r.suite.inspectable(), Daemons: r.suite.Since(2026), Kinds: r.suite.Kinds,
 		Unwritten: slices.Concat(unwritten, r.without), CheckTime: r.checkTime,
 	}
@@ -260,10 +266,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 	res := newResult(r, sim.Run(r.t, c, sc.Run))
 	res.late = late
 	if tr != nil && res.run.Frozen == "" { // the frozen world may still write
-		if res.violation != nil {
-			tr.story.tellCauses(res)
-			tr.story.breaks(res.violation)
-		}
+		tr.story.conclude(res)
 		last := footer(res.Digest, res.violation)
 		if res.violation != nil || oneSeed() {
 			tr.explain(res.run.Orders())
@@ -271,6 +274,8 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		untraced = tr.close(last)
 		if res.violation != nil && r.suite.TellsFaults || res.wrongAnswer() != nil {
 			res.story = tr.story.screenful(res)
+		} else if res.violation != nil && isPlain() {
+			res.story = tr.story.latest(res)
 		}
 	}
 	if res.untraced = untraced; untraced != nil && res.violation == nil {

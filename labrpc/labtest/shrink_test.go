@@ -190,7 +190,7 @@ func TestEvidenceOfAShrunkFailure(t *testing.T) {
 	traced, err := trace.Read(res.evidence.trace)
 	require.NoError(t, err)
 	require.Equal(t, saved.Digest, traced.Footer.Digest)
-	require.Equal(t, "lab replay "+res.Shrunk.File, traced.Header.Again)
+	require.Contains(t, traced.Header.Again, " -lab.replay="+res.Shrunk.File)
 	require.Contains(t, res.Failure, "\n  again   "+traced.Header.Again+"\n")
 	require.Contains(t, res.Failure, "\n  whole   go test ")
 }
@@ -223,8 +223,9 @@ func TestReplay(t *testing.T) {
 
 	for _, release := range []int{0, contract.Release + 1} {
 		res = again(func(c *shrink.Case) { c.Digest, c.Release = "0123", release })
-		require.Contains(t, res.Failure, "the library has changed")
-		require.NotContains(t, res.Failure, "code has changed")
+		require.NotContains(t, res.Failure, "has changed")
+		res = again(func(c *shrink.Case) { c.Ops, c.Release = nil, release })
+		require.Contains(t, res.Replayed, "the library has changed")
 		res = again(func(c *shrink.Case) { c.Release = release })
 		require.Contains(t, res.Failure, "this is the same history")
 	}
@@ -319,8 +320,8 @@ func TestRegressionsRunFirst(t *testing.T) {
 	failures, err := r.suite.again(t, r.sc, all)
 	require.NoError(t, err)
 	require.Len(t, failures, 1)
-	require.Contains(t, failures[0], file+" fails again\n")
-	require.Contains(t, failures[0], "what was acknowledged survives")
+	require.Contains(t, failures[0].Failure, file+" fails again\n")
+	require.Contains(t, failures[0].Failure, "what was acknowledged survives")
 
 	failures, err = r.suite.again(t, Scenario{Name: "TestOther"}, all)
 	require.NoError(t, err)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/internal/gotest"
 	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
 )
@@ -28,8 +28,8 @@ func (r *runner) shrink(res *result) *shrink.Result {
 	s := shrink.Shrink(&shrink.Failure{
 		Outcome: upToFirst(res.run), Playable: r.sc.Play != nil, Budget: budget,
 		MayDiffer: r.suite.MayDiffer, Learners: r.suite.learners,
-		Case: shrink.Case{Suite: r.suite.Name, Scenario: r.sc.Name, Package: packageDir(),
-			Test: r.t.Name(), Seed: r.seed, Without: unwritten},
+		Case: shrink.Case{Suite: r.suite.Name, Scenario: r.sc.Name, Package: gotest.Package(),
+			Test: r.t.Name(), Seed: r.seed, Without: unwritten, Added: r.added},
 		Run: func(c *shrink.Case) (o *sim.Outcome) {
 			again := *r
 			again.plan, again.sc = &c.Plan, abandoned(r.sc, &late)
@@ -98,7 +98,7 @@ func (res *result) addShrunk(r *runner, s *shrink.Result) {
 		return
 	}
 	small := *r
-	small.again = "lab replay " + shell.Path(file)
+	small.again = replayCommand(r.t.Name(), file)
 	told, traced := small.follow(s.Case, dir)
 	story := told.end(traced)
 	res.Shrunk = &contract.Shrunk{

@@ -307,6 +307,12 @@ func faultInWords(e sim.Event, text string) contract.Message {
 
 // end returns the story, with the step in which the check failed, as far as it fits on a screen.
 func (s *story) end(res *result) contract.Field {
+	s.conclude(res)
+	return s.screenful(res)
+}
+
+// conclude adds a run's failure to its story.
+func (s *story) conclude(res *result) {
 	if v := res.violation; v != nil {
 		for _, op := range firstBroken(v).Blamed {
 			s.blame(op)
@@ -314,7 +320,6 @@ func (s *story) end(res *result) contract.Field {
 		s.tellCauses(res)
 		s.breaks(v)
 	}
-	return s.screenful(res)
 }
 
 // blame marks the lines of an operation. No line may have been inserted before them.
@@ -351,6 +356,16 @@ func (s *story) screenful(res *result) contract.Field {
 			func(l trace.Told) bool { return l.At > answer.Return.At && l.Who != "BROKEN" })
 	}
 	return s.field(res, trace.Screenful)
+}
+
+// latest returns the end of a story that has ended, and the operations that its failure blames.
+// The faults of a run that was not shrunk would fill a screen.
+func (s *story) latest(res *result) contract.Field {
+	end := story{lines: slices.Clone(s.lines)}
+	for i := range end.lines {
+		end.lines[i].Minor = false
+	}
+	return end.field(res, storyLines)
 }
 
 // field returns at most so many lines of a story that has ended.

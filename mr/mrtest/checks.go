@@ -97,6 +97,7 @@ func (c *cluster) Done() bool {
 	if f, ok := co.(interface{ Err() error }); ok && f.Err() != nil {
 		c.Violate("the job succeeds", "MapReduce §3.3", "the coordinator says that it failed: %v",
 			f.Err())
+		return true
 	}
 	if flaw := c.difference(); !flaw.IsZero() {
 		c.Violate("the output is that of a sequential run", "MapReduce §3.3",

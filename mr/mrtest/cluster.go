@@ -23,6 +23,9 @@ const coordinator = "mr/coordinator"
 
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
+	contract.Scripted: {"a broken disk stops the coordinator", "a worker serves one job",
+		"completed tasks stay completed", "workers learn the result",
+		"workers stay until the job is over", "the job succeeds"},
 	contract.Liveness: {"the job ends", "workers exit when the job is over"},
 	contract.Cost: {"tasks run in parallel", "no task is repeated without need",
 		"stragglers get backups", "bad records are skipped"},

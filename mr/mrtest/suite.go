@@ -17,6 +17,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr"
 	"6.824/mr/store"
@@ -107,6 +108,13 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		Seeds: 10, Limit: 3 * time.Hour,
 		Start:  func(w *sim.World, job setup) *cluster { return newCluster(w, s, im, job) },
 		Finish: (*cluster).finish,
+		Recover: func(c *cluster) {
+			if co, ok := c.running().(interface{ Err() error }); ok && co.Err() != nil {
+				c.main.Crash(disk.Keep) // it has given up on its disk
+				c.main.Start()
+			}
+			c.AwaitDone()
+		},
 	}.Add(s, scenarios()...)
 	return s
 }

@@ -92,6 +92,9 @@ func (o *oracle) observer(p *sim.Process) func(pow.Event) {
 		for _, b := range e.Change.Connected {
 			hash := b.Hash()
 			m.Connected = append(m.Connected, hash)
+			if o.blocks[hash] == nil {
+				o.net.Count("blocks")
+			}
 			o.blocks[hash] = b
 		}
 		if e.Kind == pow.Banned {

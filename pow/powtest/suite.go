@@ -78,6 +78,12 @@ func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite 
 		Seeds: 5, Limit: 24 * time.Hour,
 		Start:  func(w *sim.World, nodes setup) *network { return newNetwork(w, erased, nodes) },
 		Finish: (*network).expectNoHonestBans,
+		Recover: func(n *network) {
+			n.setup.Rate = max(0, n.setup.Rate)
+			n.Mining(true, 0)
+			n.Grow(0, 1)
+			n.Agree()
+		},
 	}
 	for _, sc := range scenarios() {
 		if slices.Contains(sc.Needs, Protocol) && !s.Has(Protocol) {
@@ -137,6 +143,9 @@ func protocolScenarios() []scenario {
 
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
+	contract.Scripted: {""},
+	contract.Safety: {"no money is made or lost", "each payment happens once",
+		"balances follow from the chain", "confirmations follow from the chain"},
 	contract.Liveness: {"honest nodes that can talk converge", "one chain remains",
 		"blocks reach all nodes", "nodes follow a peer that was behind and has caught up",
 		"a node catches up from any one honest peer", "a node downloads a chain to its end",

@@ -177,8 +177,7 @@ func crashWhileVoting(c *Cluster) {
 			if b.ask(c, voter, request{candidate: one, term: term + 1, emptyLog: true}) {
 				c.Abort("only a complete log is elected", "Raft extended, §5.4.1",
 					"%s crashed while it saved a vote for %s in term %d. Then it voted in that "+
-						"term for %s, whose log is empty, though a command is committed. The "+
-						"term and the vote must be saved together.",
+						"term for %s, whose log is empty, though a command is committed.",
 					c.Servers[voter], c.Servers[other], term+1, c.Servers[one])
 			}
 		}

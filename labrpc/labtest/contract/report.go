@@ -17,6 +17,11 @@ const (
 	Cost     Kind = "cost"     // the work was done, but with too many messages or too slowly
 	Space    Kind = "space"    // what is stored is larger than it may be
 	Setup    Kind = "setup"    // the run itself is no good, so it says little about the code
+
+	// Scripted is no kind of its own. It marks the checks that hold only if each step of their
+	// scenario goes as planned, which added faults may prevent. The name "" marks all that the
+	// scenario and its actors make themselves, except those that are listed under Safety.
+	Scripted Kind = "scripted"
 )
 
 // A Failure is a check that has failed, with what is known about why.

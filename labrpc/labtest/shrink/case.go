@@ -35,6 +35,7 @@ type Case struct {
 	Release         int    // the [contract.Release] that gave it Digest; 0 for those before 4
 	sim.Plan
 	Without []contract.Part // the parts of the lab that the run did without
+	Added   fault.Added     // by the user; those that the case needs are among its Faults
 
 	Comments []string // lines at the top of the file, without #
 	line     int      // of the header in the file that it was read from
@@ -56,10 +57,11 @@ type header struct {
 	Version int            `json:"version,omitempty"` // not written while it is 1
 }
 
-// A case's Release and Without are comments, since earlier releases refuse unknown fields.
+// A case's Release, Without and Added are comments, since earlier releases refuse unknown fields.
 const (
 	releaseComment = "# saved by release %d of the library\n"
 	withoutComment = "# with -without %s\n"
+	addedComment   = "# with -inject %s\n"
 )
 
 // Errorf returns an error about the case's header.
@@ -110,6 +112,9 @@ func (c *Case) WriteTo(w io.Writer) (int64, error) {
 	for _, part := range c.Without {
 		fmt.Fprintf(&b, withoutComment, part)
 	}
+	if !c.Added.IsZero() {
+		fmt.Fprintf(&b, addedComment, c.Added)
+	}
 	head := header{c.Name(), c.Package, c.Test, c.Seed, c.Check, c.Played, c.Nodes, c.Sizes,
 		c.Varied, "", c.Digest, 0}
 	if c.Varied {
@@ -147,10 +152,11 @@ func (c *Case) WriteTo(w io.Writer) (int64, error) {
 // error names the line and the mistake.
 func Load(r io.Reader) (*Case, error) {
 	var c *Case
-	release := 0
+	release, added := 0, ""
 	var without []contract.Part
 	comment := func(line []byte) {
 		_, _ = fmt.Sscanf(string(line), releaseComment, &release) // most comments are no such line
+		_, _ = fmt.Sscanf(string(line), addedComment, &added)
 		var part contract.Part
 		if _, err := fmt.Sscanf(string(line), withoutComment, &part); err == nil {
 			without = append(without, part)
@@ -170,6 +176,11 @@ func Load(r io.Reader) (*Case, error) {
 	}
 	if c == nil {
 		return nil, fmt.Errorf(`line %d: there is no line {"case":"suite/scenario",…}`, next)
+	}
+	if added != "" {
+		if err := c.Added.Set(added); err != nil {
+			return nil, c.Errorf("a comment has -inject %s, but %v", added, err)
+		}
 	}
 	for _, part := range c.Without {
 		if !slices.Contains(contract.Parts(), part) {

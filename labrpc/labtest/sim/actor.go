@@ -33,6 +33,7 @@ func (w *World) Go(name string, f func(*Actor)) (ended func() bool) {
 	w.actors++
 	w.mu.Unlock()
 	var returned atomic.Bool
+	f = w.scripted(f)
 	w.act(name, func() {
 		defer w.actorDone()
 		defer returned.Store(true)
@@ -113,13 +114,16 @@ func (w *World) exitIfEnded() {
 	case <-w.done:
 		runtime.Goexit()
 	default:
+		if w.isStopped() && w.inScript() {
+			runtime.Goexit()
+		}
 	}
 }
 
 // ExitIfOver ends the calling goroutine if the run is over. A client calls it when a call returns,
 // because the call may have returned only since the network was closed, without a real answer.
 func (w *World) ExitIfOver() {
-	if w.rec.over() {
+	if w.rec.over() || w.isStopped() && w.inScript() {
 		runtime.Goexit()
 	}
 }

@@ -50,7 +50,11 @@ func (w *World) schedule(s fault.Schedule, by string, now moment) {
 			continue
 		}
 		f, key := &s[i], fmt.Sprintf("fault %s %06d", by, first+i)
-		w.after(f.At, key, func() { w.faults.Begin(f) })
+		w.after(f.At, key, func() {
+			if !w.isStopped() {
+				w.faults.Begin(f)
+			}
+		})
 		if f.For > 0 {
 			w.after(f.At+f.For, key+" over", func() { w.faults.End(f) })
 		}
@@ -81,6 +85,7 @@ func (w *World) Heal() {
 		w.director.Heal()
 	}
 	w.do(theScenario, w.faults.Heal)
+	w.healAdded()
 	for _, m := range w.Machines() {
 		m.Resume()
 		m.Start()

@@ -21,6 +21,7 @@ func (w *World) Declare(kinds Kinds) {
 const (
 	saneCase     = "the case makes sense"
 	saneSchedule = "the fault schedule makes sense"
+	assertion    = "the scenario's assertion"
 	handled      = "one-way messages have handlers"
 )
 
@@ -37,10 +38,18 @@ var kitKinds = Kinds{
 func (w *World) kindOf(check string) contract.Kind {
 	for _, kinds := range append(slices.Clip(w.kinds), kitKinds) {
 		for kind, checks := range kinds {
-			if slices.Contains(checks, check) {
+			if kind != contract.Scripted && slices.Contains(checks, check) {
 				return kind
 			}
 		}
 	}
 	return contract.Safety
+}
+
+// isDeclared reports whether a suite has listed a check under a kind.
+func (w *World) isDeclared(kind contract.Kind, check string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.ContainsFunc(w.kinds,
+		func(k Kinds) bool { return slices.Contains(k[kind], check) })
 }

@@ -67,3 +67,12 @@ func (w *World) setLink(l link) {
 		w.net.SetLink(l.from, l.to, c)
 	}
 }
+
+// resetLinks undoes what a scenario has done to links by [labrpc.Network.SetLink].
+func (w *World) resetLinks() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, l := range w.links.known {
+		w.net.SetLink(l.from, l.to, w.links.now[l])
+	}
+}

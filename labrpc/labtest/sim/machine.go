@@ -24,6 +24,8 @@ type Machine struct {
 	disk *disk.Disk
 	pace atomic.Uint64 // math.Float64bits of the clock's rate
 
+	spared atomic.Bool // see Spare
+
 	mu      sync.Mutex // also guards its processes
 	process *Process   // the latest; a dead one before the first start
 	twin    *Machine   // nil if it has never had one

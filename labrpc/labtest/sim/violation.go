@@ -84,7 +84,7 @@ func (w *World) ViolateBeyond(check, paper, format string, args ...any) {
 // on.
 func (w *World) breached(b Breach, postpone bool) {
 	v := newViolation(b.Check, b.Paper, contract.Join("", b.What, w.stuckBoots()))
-	if v.Blamed = w.takeBlamed(); w.overlooks(v.Check, b.What.String()) {
+	if v.Blamed = w.takeBlamed(); w.overlooks(v.Check, b.What.String()) || w.setsAside(b) {
 		return
 	}
 	if v.Failure.Finding = b.Finding; b.Server != "" {
@@ -144,11 +144,11 @@ func (w *World) Failed() bool {
 
 // Errorf is for testify: a failed assertion is a violation of the scenario's own expectations.
 func (w *World) Errorf(format string, args ...any) {
-	w.Violate("the scenario's assertion", "", format, args...)
+	w.Violate(assertion, "", format, args...)
 }
 
 // FailNow is for testify. It ends the run and the calling goroutine.
-func (w *World) FailNow() { w.Abort("the scenario's assertion", "", "FailNow was called") }
+func (w *World) FailNow() { w.Abort(assertion, "", "FailNow was called") }
 
 // Helper is for testify.
 func (w *World) Helper() {}

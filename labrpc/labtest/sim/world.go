@@ -67,6 +67,7 @@ type World struct {
 	override fault.Schedule // replaces everything that the scenario injects, unless nil
 
 	unwritten []contract.Part // see Without
+	added     *added          // nil without Config.Added
 
 	director *stalls.Director // nil unless goroutines stall or their locks are followed
 	stalling bool
@@ -114,6 +115,7 @@ type World struct {
 	histories []*History
 	checkTime time.Duration // see Config
 	endedAt   time.Duration
+	bytes     int64 // that the network had carried by then
 
 	booting syncMap // for each *Process whose boot function runs, when that began
 
@@ -142,7 +144,8 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		servers: new(sync.Map), booting: new(sync.Map),
 	}
 	w.unwritten, w.checkTime = c.Unwritten, c.CheckTime
-	w.course = c.Course && (c.Plan == nil || !c.Plan.Played)
+	w.added = newAdded(c)
+	w.course = c.Course && w.added == nil && (c.Plan == nil || !c.Plan.Played)
 	if c.Plan != nil {
 		// Sorted, as they would be in a file. And no faults are not nil.
 		w.override = append(fault.Schedule{}, onceSetUp(c.Plan.Faults.Sorted())...)

@@ -11,16 +11,13 @@ package tier
 
 import (
 	"os"
-	"regexp"
-	"runtime"
-	"strings"
 	"testing"
 
-	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/internal/gotest"
 )
 
 // Variable is the environment variable that chooses the tiers.
-const Variable = "LAB_TIER"
+const Variable = gotest.TierVariable
 
 // Chosen reports which tiers run. It fails the test if [Variable] has an unknown value.
 func Chosen(t testing.TB) (quick, long bool) {
@@ -41,24 +38,14 @@ func Chosen(t testing.TB) (quick, long bool) {
 }
 
 // Long skips the test unless the long tier runs. The message has the reason, such as "it builds
-// six programs", and says how to run the test.
+// six programs". The first test that is skipped also says how to run that tier.
 func Long(t testing.TB, why string) {
 	t.Helper()
 	if _, long := Chosen(t); !long {
-		t.Skipf("in the long tier, since %s; to run it, in this package's folder: %s", why,
-			Command(t.Name()))
+		gotest.NoteLongTier(t)
+		t.Skipf("in the long tier, since %s", why)
 	}
 }
 
-// Command returns the command that runs both tiers of a test, in its package's folder.
-func Command(test string) string {
-	levels := strings.Split(test, "/")
-	for i, name := range levels {
-		levels[i] = "^" + regexp.QuoteMeta(name) + "$"
-	}
-	command := shell.Join("go", "test", "-run", strings.Join(levels, "/"))
-	if runtime.GOOS == "windows" { // whose shells each set variables in their own way
-		return "set the variable " + Variable + " to full, and run " + command
-	}
-	return Variable + "=full " + command
-}
+// Command returns the command that runs both tiers of a test, from the module's root.
+func Command(test string) string { return gotest.BothTiers("-run", gotest.Only(test)) }

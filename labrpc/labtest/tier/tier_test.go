@@ -35,7 +35,8 @@ func TestSkippedTestSaysHowToRunIt(t *testing.T) {
 	s := &spy{TB: t}
 	Long(s, "it is slow")
 	require.Contains(t, s.skipped, "since it is slow")
-	require.Contains(t, s.skipped, `LAB_TIER=full go test -run '^TestA$/^case \(1\)$'`)
+	require.Contains(t, Command(s.Name()), "LAB_TIER=full go test ./labrpc/labtest/tier ")
+	require.Contains(t, Command(s.Name()), ` -run '^TestA$/^case \(1\)$'`)
 }
 
 func TestMisspeltTierFails(t *testing.T) {

@@ -55,6 +55,7 @@ type seen struct {
 func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 	c := &Clients{World: w, clerk: clerk, history: sim.NewHistory(w, Model),
 		seen: map[string]seen{}, keys: map[string]*certain{}, retried: map[string]string{}}
+	w.Declare(sim.Kinds{contract.Scripted: {"a put makes one version"}}) // assumes no ErrMaybe
 	w.OnEvent(func(e sim.Event) {
 		switch e.Kind {
 		case trace.KindSent:

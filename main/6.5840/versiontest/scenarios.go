@@ -54,11 +54,21 @@ func Scenarios(start Start) []labtest.Scenario {
 
 // Scenario completes a scenario whose clients are those of a store.
 func Scenario(sc labtest.Scenario, start Start, run func(*Clients)) labtest.Scenario {
-	sc.Run = func(w *sim.World) { run(New(w, start(w, 0))) }
+	sc.Run = func(w *sim.World) {
+		c := New(w, start(w, 0))
+		w.OnRecovery(c.CheckProgress)
+		run(c)
+	}
 	sc.Play = func(w *sim.World, servers int) func(*sim.Actor, sim.Operation) {
 		return New(w, start(w, servers)).Player()
 	}
 	return sc
+}
+
+// CheckProgress checks that a new client can write to a healthy store.
+func (c *Clients) CheckProgress() {
+	k := c.Client()
+	c.Expect(Patience, Healthy, func() { k.Overwrite("progress", k.Value()) })
 }
 
 // Generators lists the fault generators for which a suite's stores are made. Networks that

@@ -29,7 +29,7 @@ func StartSingle(w *sim.World, machine string, start tester.FstartServer) {
 	w.AddMachine(machine, func(p *sim.Process) (stop func()) {
 		ends := []*labrpc.ClientEnd{p.Dial(machine)}
 		return Serve(p, start(ends, tester.GRP0, 0, tester.MakePersister())).Kill
-	}).Start()
+	}).Spare().Start()
 }
 
 // Connect returns a client's connection to the machines of a world, which it calls by name.

@@ -45,7 +45,7 @@ func SayUnanswered() func(sim.Event) contract.Message {
 		case labrpc.ReplyDropped:
 			return contract.Say("has no answer to a %s at %s: reply lost", method, e.To)
 		}
-		return contract.Say("has no answer to a %s at %s", method, e.To)
+		return contract.Say("has no answer to a %s at %s: %s", method, e.To, contract.Term(e.Text))
 	}
 }
 

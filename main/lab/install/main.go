@@ -1,7 +1,7 @@
 // Command install installs the commands of this module so that they work without its checkout, or
 // packs them for other machines. It is what make install and make dist run.
 //
-//	go run ./main/lab/install
+//	go run ./main/lab/install [-lab]
 //	go run ./main/lab/install -dist DIR linux/amd64 windows/arm64
 package main
 
@@ -24,16 +24,17 @@ import (
 func main() {
 	dist := flag.String("dist", "", "write archives into `DIR`, one for each argument OS/ARCH")
 	tours := flag.Bool("tours", true, "with -dist: record the site's tours, which takes minutes")
+	onlyLab := flag.Bool("lab", false, "install only lab, without its playground built")
 	flag.Parse()
-	if err := run(interrupt.Context(), *dist, *tours, flag.Args()); err != nil {
+	if err := run(interrupt.Context(), *dist, *tours, *onlyLab, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "install:", err)
 		os.Exit(2)
 	}
 }
 
-func run(ctx context.Context, dist string, tours bool, platforms []string) error {
-	if (dist == "") != (len(platforms) == 0) {
-		return errors.New("usage: install [-dist DIR [-tours=false] OS/ARCH...]")
+func run(ctx context.Context, dist string, tours, onlyLab bool, platforms []string) error {
+	if (dist == "") != (len(platforms) == 0) || onlyLab && dist != "" {
+		return errors.New("usage: install [-lab | -dist DIR [-tours=false] OS/ARCH...]")
 	}
 	var targets []bundle.Target
 	for _, platform := range platforms {
@@ -61,8 +62,8 @@ func run(ctx context.Context, dist string, tours bool, platforms []string) error
 		}
 		return bundle.Dist(ctx, root, targets, dist, opt)
 	}
-	fmt.Println("building lab and the other commands; the first time may take a few minutes")
-	lab, err := bundle.Install(ctx, root, watch)
+	fmt.Println("building; the first time may take a few minutes")
+	lab, err := bundle.Install(ctx, root, !onlyLab, watch)
 	if err != nil {
 		return err
 	}
@@ -76,7 +77,7 @@ func run(ctx context.Context, dist string, tours bool, platforms []string) error
 	if err := precompile(ctx, lab); err != nil && ctx.Err() == nil {
 		fmt.Fprintf(os.Stderr, "install: %v; lab run will try again\n", err)
 	}
-	if hasSite && ctx.Err() == nil {
+	if hasSite && !onlyLab && ctx.Err() == nil {
 		fmt.Println("building the first lesson of lab play; Ctrl-C leaves that for later")
 		if err := runLab(ctx, lab, "play", "-build"); err != nil && ctx.Err() == nil {
 			fmt.Fprintf(os.Stderr, "install: %v; lab play will try again\n", err)

@@ -121,7 +121,7 @@ func newJob(w *sim.World, s *labtest.Suite, code program, how setup) *job {
 	j.keepDiary()
 	w.Declare(kinds)
 	w.QuoteOnlyWaits()
-	j.coordinator = j.add("coordinator", j.system.Directory(home), j.coordinate)
+	j.coordinator = j.add("coordinator", j.system.Directory(home), j.coordinate).Spare()
 	for i := range how.workers {
 		j.machines = append(j.machines, j.add(fmt.Sprint("worker/", i), j.dir, j.work))
 	}

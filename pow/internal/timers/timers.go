@@ -16,38 +16,53 @@ import (
 
 // Queue holds timers, each with a value of type T. Use [NewQueue]. A Queue is for one goroutine.
 type Queue[T any] struct {
-	running *btree.BTreeG[*Timer[T]] // the earliest deadline first
+	running tree // the earliest deadline first
 	created int
 }
 
 // Timer is a deadline in a [Queue].
 type Timer[T any] struct {
-	queue    *Queue[T]
-	value    T
+	queue *Queue[T]
+	timer
+}
+
+type timer struct {
+	value    any
 	number   int           // counts the timers in the order of their creation
 	deadline time.Duration // loop.Never while the timer is stopped
 }
 
-// NewQueue returns an empty queue.
-func NewQueue[T any]() *Queue[T] {
-	earlier := func(a, b *Timer[T]) bool {
+// tree is a B-tree. With the generic type itself, each importer would compile its code again.
+type tree interface {
+	Set(*timer) (*timer, bool)
+	Delete(*timer) (*timer, bool)
+	Min() (*timer, bool)
+	PopMin() (*timer, bool)
+}
+
+//go:noinline
+func newTree() tree {
+	earlier := func(a, b *timer) bool {
 		return cmp.Or(cmp.Compare(a.deadline, b.deadline), cmp.Compare(a.number, b.number)) < 0
 	}
-	return &Queue[T]{running: btree.NewBTreeGOptions(earlier, btree.Options{NoLocks: true})}
+	return btree.NewBTreeGOptions(earlier, btree.Options{NoLocks: true})
 }
+
+// NewQueue returns an empty queue.
+func NewQueue[T any]() *Queue[T] { return &Queue[T]{running: newTree()} }
 
 // NewTimer returns a stopped timer.
 func (q *Queue[T]) NewTimer(value T) *Timer[T] {
 	q.created++
-	return &Timer[T]{queue: q, value: value, number: q.created, deadline: loop.Never}
+	return &Timer[T]{q, timer{value: value, number: q.created, deadline: loop.Never}}
 }
 
 // FireBy makes the timer fire at the given time, unless it is set to fire earlier.
 func (t *Timer[T]) FireBy(at time.Duration) {
 	if at < t.deadline {
-		t.queue.running.Delete(t)
+		t.queue.running.Delete(&t.timer)
 		t.deadline = at
-		t.queue.running.Set(t)
+		t.queue.running.Set(&t.timer)
 	}
 }
 
@@ -65,6 +80,6 @@ func (q *Queue[T]) Fire(now time.Duration, f func(T)) {
 	for q.Next() <= now {
 		t, _ := q.running.PopMin()
 		t.deadline = loop.Never
-		f(t.value)
+		f(t.value.(T))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
@@ -90,6 +91,9 @@ func New(w *sim.World, probe func(*sim.Actor), clusters ...Cluster) *Operator {
 		c.watchTraffic()
 		o.clusters = append(o.clusters, c)
 	}
+	w.Declare(sim.Kinds{contract.Scripted: {"a connected quorum makes progress",
+		"the cluster settles after the faults", "an operator's request ends",
+		"a wiped voter stops"}})
 	w.Permit(o.permits)
 	w.Go("repairs", o.repair)
 	w.Go("liveness", o.watchQuorum)

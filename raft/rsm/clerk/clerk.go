@@ -10,6 +10,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
+	"unicode/utf8"
 
 	"6.824/labrpc"
 	"6.824/raft/rsm"
@@ -60,6 +62,13 @@ var errDropped = fmt.Errorf("%w before the request", ErrExpired)
 // error is expected.
 func Complain(err error, what string, about ...any) {
 	if err != nil && !errors.Is(err, labrpc.ErrClosed) {
-		slog.Error(what, append(about, "err", err)...)
+		const most = 100 // characters of a text, such as a key that is too large
+		about = append(slices.Clip(about), "err", err)
+		for i, value := range about {
+			if text, ok := value.(string); ok && utf8.RuneCountInString(text) > most {
+				about[i] = fmt.Sprintf("%.*s… (%d bytes)", most, text, len(text))
+			}
+		}
+		slog.Error(what, about...)
 	}
 }

@@ -260,6 +260,7 @@ func sessionOrderRestored(w *sim.World) {
 
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
+	contract.Scripted: {"the session that was used least recently is dropped"},
 	contract.Liveness: {"Kill ends all waiting calls", "a server stops with its Raft",
 		"a leader is elected", "a read that was confirmed is answered",
 		"a snapshot brings a slow service up to date"},

@@ -2,6 +2,7 @@ package rsmtest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -71,7 +72,9 @@ func (ws *Writes) Check(w *sim.World, client, key, value string) {
 	}
 	const most = 200 // as in the format
 	if len(value) > most {
-		copies := min(4, strings.Count(value, text)) // which fit
+		writes := slices.DeleteFunc(strings.SplitAfter(value, text[len(text)-1:]),
+			func(write string) bool { return write != text })
+		copies := min(4, len(writes)) // which fit
 		value = "…" + strings.Repeat(fmt.Sprintf("%.40s…", text), copies)
 	}
 	what := contract.Say(

@@ -27,7 +27,7 @@ func newClients(w *sim.World, suite *labtest.Suite, im Implementation) *clients 
 	w.AddMachine(server, func(p *sim.Process) (stop func()) {
 		p.Serve(c.server)
 		return func() {}
-	}).Start()
+	}).Spare().Start()
 	return c
 }
 

@@ -40,6 +40,10 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	labtest.Fixture[struct{}, *clients]{
 		Seeds: 5,
 		Start: func(w *sim.World, _ struct{}) *clients { return newClients(w, s, im) },
+		Recover: func(c *clients) {
+			k := c.client()
+			c.expect(func() { k.put("progress", k.value()) })
+		},
 		Play: func(w *sim.World, _ struct{}, _ int) func(*sim.Actor, sim.Operation) {
 			return newClients(w, s, im).player()
 		},

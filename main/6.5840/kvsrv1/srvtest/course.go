@@ -48,7 +48,9 @@ func reliablePut(c *versiontest.Clients) {
 	c.Expect(versiontest.Patience, healthy, func() {
 		put := func(key string, version rpc.Tversion, want rpc.Err, which string) {
 			if err := k.Put(key, k.Value(), version); err != want {
-				c.Violate("errors are the course's", "",
+				const check = "errors are the course's"
+				c.Declare(sim.Kinds{contract.Scripted: {check}}) // a lost reply means ErrMaybe
+				c.Violate(check, "",
 					"A put at version %d to a key that %s returned %v.", version,
 					contract.Term(which), err)
 			}

@@ -168,9 +168,6 @@ func (st *Store) await(d time.Duration, ended func() bool, check string, when co
 // have left, every shard is served by the group that has it, and by no other. The course's tests
 // have no such ending.
 func (st *Store) quiesce() {
-	if st.onlyCourse() {
-		return
-	}
 	st.Heal()
 	st.Unreliable(false)
 	st.start(st.all()...)

@@ -119,7 +119,12 @@ func fixture(suite *labtest.Suite, im code) labtest.Fixture[setup, *Store] {
 			w.Unreliable(s.Unreliable)
 			return st
 		},
-		Finish: (*Store).quiesce,
+		Finish: func(st *Store) {
+			if !st.onlyCourse() {
+				st.quiesce()
+			}
+		},
+		Recover: (*Store).quiesce,
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
 			st := newStore(w, suite, im, s.withDefaults(), nodes)
 			return rsmtest.NewReplayer(w, st.groups[1:]...).Player(st.player())

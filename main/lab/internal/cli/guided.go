@@ -40,7 +40,7 @@ func (r *seedRun) findGuide() *guide {
 	lab := r.moduleLab()
 	if lab == "" || r.what.Arg != "" || !suites.SameDir(r.what.Place.Root, ".") ||
 		r.seed != 0 || r.seeds != 0 || r.limit != 0 || r.fixedSeeds() || r.processes ||
-		r.what.Without != nil {
+		r.what.Without != nil || !r.what.Added.IsZero() {
 		return nil
 	}
 	if parts := skeleton.Parts(lab, r.hint.lang); parts != nil {

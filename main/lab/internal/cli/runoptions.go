@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/main/internal/goenv"
 	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/run/sweep"
@@ -83,6 +84,7 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 		"use the tests and parts of the course's `YEAR` (default: the code's own)")
 	f.Func("without", "do without these `PIECES` of the lab, as an earlier part does: "+
 		"log,persistence,snapshots", o.leaveOut)
+	f.Var(&o.what.Added, "inject", "add these `FAULTS` to each scenario; "+fault.AddedUsage)
 	f.BoolVar(&o.what.Own, "own", false,
 		"run the tests of your repository of the course instead of our suites")
 	f.BoolVar(&o.comparing, "compare", false,
@@ -110,6 +112,9 @@ func (o *runOptions) leaveOut(pieces string) error {
 func (o *runOptions) check(f *flag.FlagSet) (err error) {
 	if err := positive(f, "seeds", "seed", "jobs"); err != nil {
 		return err
+	}
+	if o.what.Own && !o.what.Added.IsZero() {
+		return errors.New("run: -inject does not go with -own, whose tests have their own network")
 	}
 	if o.failures < 0 {
 		return errors.New("run: -failures must be 0 or more")

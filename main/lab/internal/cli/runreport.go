@@ -86,7 +86,8 @@ func (r *seedRun) gaps() []contract.Message {
 // labs returns the suites that get a row for each part: those that have tested a whole lab or a
 // whole part of a user's code.
 func (r *seedRun) labs() (all []report.Lab) {
-	if r.verbose || r.share.N > 1 || r.what.Own || r.what.Without != nil || r.what.IsLibraryCode() {
+	if r.verbose || r.share.N > 1 || r.what.Own || r.what.Without != nil ||
+		r.what.IsLibraryCode() || !r.what.Added.IsZero() {
 		return nil
 	}
 	// A suite of the user's may have the name of a lab, but its scenarios then go beyond it.

@@ -62,7 +62,7 @@ func openShard(ctx context.Context, ws *workspace.Workspace, share sweep.Share, 
 	for _, job := range plan {
 		header.Scenarios = append(header.Scenarios,
 			sweep.Scenario{Scenario: job.Scenario, Package: job.Binary.Package, First: job.First,
-				Total: job.Seeds, Without: job.Binary.Without})
+				Total: job.Seeds, Without: job.Binary.Without, Added: job.Binary.Added})
 	}
 	if path == "" {
 		sh.plan = header.Jobs(binaries)

@@ -99,6 +99,10 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Gr
 	return labtest.Fixture[setup, *Group]{
 		Seeds: 5, Limit: 5 * time.Minute,
 		Start: func(w *sim.World, s setup) *Group { return newGroup(w, suite, im, s, 3) },
+		Recover: func(g *Group) {
+			g.connect()
+			g.all(1, Patience, healthy, one)
+		},
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
 			return newGroup(w, suite, im, s, nodes).player()
 		},
@@ -107,6 +111,7 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Gr
 
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
+	contract.Scripted: {"Submit waits while a leader is cut off"},
 	contract.Liveness: {"a leader is elected", "requests are answered",
 		"all replicas catch up", "a follower refuses at once"},
 	contract.Space: {"snapshots keep the Raft state small",

@@ -41,6 +41,10 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	labtest.Fixture[struct{}, *users]{
 		Seeds: 5,
 		Start: func(w *sim.World, _ struct{}) *users { return newUsers(w, im) },
+		Recover: func(us *users) {
+			u := us.user("a new lock")
+			us.await("Acquire", us.Go(u.name, func(*sim.Actor) { u.acquire() }))
+		},
 		Play: func(w *sim.World, _ struct{}, _ int) func(*sim.Actor, sim.Operation) {
 			return newUsers(w, im).player()
 		},

@@ -150,13 +150,17 @@ func Build(ctx context.Context, root string, target Target, out string) error {
 	})
 }
 
-// Install installs the commands where go install puts them, and returns the path of lab.
-func Install(ctx context.Context, root string, watch Watcher) (lab string, err error) {
+// Install installs lab, or all commands, where go install puts them. It returns the path of lab.
+func Install(ctx context.Context, root string, all bool, watch Watcher) (lab string, err error) {
 	err = withBuilder(ctx, root, watch, func(b *builder) error {
-		if err := b.build(ctx, ".", Target{Native: true}, "", b.commands()...); err != nil {
+		commands := []string{"./main/lab"}
+		if all {
+			commands = b.commands()
+		}
+		if err := b.build(ctx, ".", Target{Native: true}, "", commands...); err != nil {
 			return err
 		}
-		if b.hasKV() {
+		if all && b.hasKV() {
 			if err := b.build(ctx, kvDir, Target{Native: true}, "", "."); err != nil {
 				return fmt.Errorf("all commands are installed but kv, which needs further "+
 					"modules from the network: %w", err)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/shell"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
@@ -30,6 +31,7 @@ type Subject struct {
 	Quiet     bool   // don't print whose code is tested
 
 	Without []contract.Part // -without
+	Added   fault.Added     // -inject
 
 	// These are set by Find.
 	Place    here.Place   // what the current directory is a part of
@@ -208,6 +210,7 @@ func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
 	}
 	for _, o := range all {
 		o.leaveOut(s.Without)
+		o.Binary = o.Binary.Adding(s.Added)
 	}
 	return ws, all, nil
 }

@@ -19,6 +19,9 @@ func (v *Verdict) printCourse(out screen.Screen) {
 	relevant := false
 	for _, t := range v.Tallies {
 		sc := t.Job.Scenario
+		if t.Job.Binary.Added != "" { // which the course's tests don't have
+			return
+		}
 		relevant = relevant || sc.Course || t.Job.Binary.Code != ""
 		o, asked := opinionOnMapReduce(out, t)
 		if !asked {

@@ -149,6 +149,7 @@ func (v *Verdict) Print(out screen.Screen) {
 		faint("skipped %s", s)
 	}
 	v.printUntested(out)
+	v.printSetAside(out)
 	for _, what := range v.unchecked(out) {
 		faint("not checked: %s", what)
 	}
@@ -202,6 +203,19 @@ func SplitSkipped(skipped []testbin.Skip) (unable []testbin.Skip, untested []str
 func (v *Verdict) printUntested(out screen.Screen) {
 	if _, names := SplitSkipped(v.Skipped); names != nil {
 		fmt.Fprintln(out, screen.Wrap(NotRun(names).In(out.Words), Width, "\n  "))
+	}
+}
+
+// printSetAside names the checks at which added faults have stopped a scenario.
+func (v *Verdict) printSetAside(out screen.Screen) {
+	sums := map[string]int64{}
+	for _, t := range v.Tallies {
+		for counter, n := range t.Happened {
+			sums[counter] += n
+		}
+	}
+	if m := contract.SetAside(sums); !m.IsZero() {
+		fmt.Fprintln(out, screen.Wrap(m.In(out.Words), Width, "\n  "))
 	}
 }
 

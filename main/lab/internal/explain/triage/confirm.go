@@ -29,7 +29,7 @@ func Confirm(ctx context.Context, groups []runner.Group, jobs int, out screen.Sc
 		if !froze || !g[0].Frozen() {
 			workers.Go(func() error { confirm(ctx, g[0]); return nil })
 		}
-		froze = froze || g[0].Frozen()
+		froze = froze || g[0].Frozen() && !g[0].OverBudget()
 	}
 	_ = workers.Wait()
 }

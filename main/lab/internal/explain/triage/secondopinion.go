@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"slices"
@@ -34,7 +35,7 @@ const (
 // telling first, until one of them fails too.
 func AskOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Tally, jobs int,
 	out screen.Screen) map[*runner.Tally]grade.Opinion {
-	if s.Repo == nil || s.Own {
+	if s.Repo == nil || s.Own || !s.Added.IsZero() {
 		return nil
 	}
 	own := ownTester{code: s.Code, jobs: jobs, out: out,
@@ -140,6 +141,10 @@ func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test strin
 	job := runner.Job{Binary: p.all[0].Binary, Scenario: scenarios[i], First: ours.First.Seed,
 		Seeds: ownSeeds}
 	job.Binary.Traces = os.DevNull
+	if ours.First.Frozen() { // the default patience would outlast the test's time
+		job.Binary.Flags = append(slices.Clip(job.Binary.Flags),
+			fmt.Sprint("-lab.patience=", ownPerTest/2))
+	}
 
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, min(ownPerTest, o.left))
@@ -155,6 +160,8 @@ func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test strin
 		return o.unconfirmed("the repository's own test can't run: %s", err)
 	case t.Done == 0:
 		return o.unconfirmed("no seed of the repository's own test ended in time")
+	case ctx.Err() != nil && ours.First.Frozen(): // the seed that was cut off may have frozen too
+		return o.unconfirmed("no time was left for the repository's own test")
 	default:
 		return grade.Opinion{Kind: grade.Contradicted,
 			Text: o.out.Say("ours fails %s of %s; the repository's own passed %s",

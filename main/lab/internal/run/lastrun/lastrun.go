@@ -30,6 +30,9 @@ func cacheFile(job runner.Job, key any) (string, error) {
 	if len(b.Written) > 0 { // then a seed has another history
 		key = []any{key, b.Written}
 	}
+	if b.Added != "" {
+		key = []any{key, b.Added}
+	}
 	if b.Year != 0 { // which has its own rules
 		key = []any{key, b.Year}
 	}

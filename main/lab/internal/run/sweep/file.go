@@ -51,6 +51,7 @@ type Suite struct {
 type Scenario struct {
 	testbin.Scenario
 	Without []contract.Part `json:"without,omitempty"` // see [testbin.Binary]
+	Added   string          `json:"inject,omitempty"`
 	Package string          `json:"package"`
 	First   int64           `json:"first"`
 	Total   int             `json:"total"`
@@ -59,7 +60,8 @@ type Scenario struct {
 // job returns a share of the scenario, which is the turn-th of the run.
 func (sc Scenario) job(share Share, turn int, race bool) runner.Job {
 	first, seeds := share.Of(sc.First, sc.Total, turn)
-	return runner.Job{Binary: testbin.Binary{Package: sc.Package, Race: race, Without: sc.Without},
+	return runner.Job{Binary: testbin.Binary{Package: sc.Package, Race: race, Without: sc.Without,
+		Added: sc.Added},
 		Scenario: sc.Scenario, First: first, Seeds: seeds}
 }
 

@@ -38,6 +38,7 @@ type Binary struct {
 	// Without has the parts that runs leave out on purpose, which a case needs again.
 	// Written has those of them that the code has, so that leaving them out changes its runs.
 	Without, Written []contract.Part
+	Added            string // the flag -inject of lab run
 	// Number is the lab's number in the learner's year: see [contract.NumberVariable].
 	Number string
 	// Module is the directory of the user's module, so that a case replays from anywhere.

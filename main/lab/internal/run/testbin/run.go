@@ -161,8 +161,11 @@ func (b Binary) Command(test string, seed int64) string {
 	if b.Race {
 		race = " -race"
 	}
-	return fmt.Sprintf("go test%s %s", race,
-		shell.Join(b.Package, "-run", RunPattern(test), fmt.Sprint("-lab.seed=", seed)))
+	args := []string{b.Package, "-run", RunPattern(test), fmt.Sprint("-lab.seed=", seed)}
+	if b.Added != "" {
+		args = append(args, "-lab.inject="+b.Added)
+	}
+	return fmt.Sprintf("go test%s %s", race, shell.Join(args...))
 }
 
 // RunPattern returns the -test.run pattern that matches exactly these tests. All must have the

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/shell"
 )
 
 // Unwritten returns the flag that makes a binary's runs do without a part of the lab.
@@ -31,4 +33,15 @@ func WithoutFlag(parts []contract.Part) (flag string) {
 		flag, separator = flag+separator+string(part), ","
 	}
 	return flag
+}
+
+// Adding returns the binary with runs that have added faults.
+func (b Binary) Adding(faults fault.Added) Binary {
+	if b.Added = faults.String(); b.Added == "" {
+		return b
+	}
+	if b.Flags = append(slices.Clip(b.Flags), "-lab.inject="+b.Added); b.Again != "" {
+		b.Again += " -inject " + shell.Quote(b.Added)
+	}
+	return b
 }

@@ -1,0 +1,123 @@
+package labtest
+
+import (
+	"bytes"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/shrink"
+	"6.824/labrpc/labtest/sim"
+)
+
+type Lives struct{ n int }
+
+func (l *Lives) Count(_ int, n *int) { *n = l.n }
+
+// withFaults returns a runner for a scenario that can ask a server how often it has started. The
+// answer is 0 if the call fails.
+func withFaults(t *testing.T, faults string, run func(w *sim.World, ask func() int)) *runner {
+	t.Setenv("LAB_TRACES", os.DevNull)
+	kinds := sim.Kinds{contract.Cost: {"cheap"}, contract.Scripted: {"as planned"}}
+	r := &runner{t: t, suite: &Suite{Name: "kit", Kinds: kinds}, seed: 1}
+	require.NoError(t, r.added.Set(faults))
+	r.sc = Scenario{Name: "TestIt", Limit: 2 * time.Minute, Run: func(w *sim.World) {
+		w.AddMachine("server", func(p *sim.Process) func() {
+			p.Serve(&Lives{w.Machine("server").Incarnation()})
+			return nil
+		}).Start()
+		end := w.Dial("client", "server")
+		run(w, func() (n int) {
+			w.Sleep(time.Second)
+			end.Call("Lives.Count", 0, &n)
+			return n
+		})
+	}}
+	return r
+}
+
+func TestAddedFaultsLeaveOnlySafetyToJudge(t *testing.T) {
+	for check, counts := range map[string]bool{"safe": true, sim.NoDeadlock: true,
+		"liveness": false, "cheap": false, "as planned": false, "the scenario's assertion": false} {
+		wentOn := false
+		res := withFaults(t, "drop=100%", func(w *sim.World, ask func() int) {
+			w.OnRecovery(func() { w.Require(ask()+ask() == 2, "liveness", "", "no answer") })
+			if ask() == 0 {
+				w.Net().Hook(func(*labrpc.Message) labrpc.Verdict {
+					return labrpc.Verdict{Drop: true}
+				})
+				w.Violate(check, "", "no answer")
+			}
+			w.Sleep(time.Millisecond)
+			wentOn = true
+		}).run(true)
+		require.Equal(t, counts, !res.OK, check)
+		require.Equal(t, counts, res.Counters[contract.Unjudged+check] == 0, check)
+		require.Equal(t, counts, res.Counters[contract.Recovered] == 0, check)
+		require.False(t, wentOn)
+	}
+}
+
+func TestNoProgressAfterAddedFaultsFailsAndShrinks(t *testing.T) {
+	r := withFaults(t, "crash=200ms,delay=5ms", func(w *sim.World, ask func() int) {
+		check := func() { w.Require(ask() == 1, "liveness", "", "a restart has ruined it") }
+		w.OnRecovery(check)
+		check()
+	})
+	res := r.run(false)
+	require.Equal(t, "liveness", res.Check)
+	require.Contains(t, res.Repro, "-lab.inject=delay=5ms,crash=200ms")
+
+	var file bytes.Buffer
+	_, err := r.shrink(res).Case.WriteTo(&file)
+	require.NoError(t, err)
+	saved, err := shrink.Load(&file)
+	require.NoError(t, err)
+	require.Equal(t, r.added, saved.Added)
+	require.Len(t, saved.Faults, 1)
+	again := r.suite.runCase(t, r.sc, saved, "x.case")
+	require.Equal(t, "liveness", again.Check)
+	require.Equal(t, saved.Digest, again.Digest)
+}
+
+func TestAddedFaultsEndAtHealOnlyWithoutACheckOfProgress(t *testing.T) {
+	for _, has := range []bool{true, false} {
+		res := withFaults(t, "drop=100%", func(w *sim.World, ask func() int) {
+			if has {
+				w.OnRecovery(func() {})
+			}
+			ask()
+			w.Heal()
+			w.Add("answers", int64(ask()))
+			w.Violate("liveness", "", "stuck")
+		}).run(false)
+		require.Equal(t, has, res.OK)
+		require.Equal(t, has, res.Counters["answers"] == 0)
+	}
+}
+
+func TestAddedFaultsEndInTimeAndSpareMachines(t *testing.T) {
+	var answers []int
+	withFaults(t, "drop=100%,crash=10ms,for=1500ms", func(w *sim.World, ask func() int) {
+		w.Machine("server").Spare()
+		answers = []int{ask(), ask()}
+	}).run(false)
+	require.Equal(t, []int{0, 1}, answers)
+}
+
+func TestOnlyAPanicOfTheScenarioItselfIsSetAside(t *testing.T) {
+	for _, inCode := range []bool{true, false} {
+		res := withFaults(t, "delay=5ms", func(w *sim.World, ask func() int) {
+			if ask(); inCode {
+				(*labrpc.Network)(nil).Heal()
+			}
+			panic("the server is down")
+		}).run(false)
+		require.Equal(t, inCode, !res.OK)
+		require.Zero(t, res.Counters[contract.Recovered])
+	}
+}

@@ -1,0 +1,131 @@
+package fault
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/disk"
+)
+
+// Added describes faults that a user adds to a scenario. It is a [flag.Value] in the notation of
+// [AddedUsage]. The zero value adds none.
+type Added struct {
+	Drop      float64       // the percentage of messages that are lost
+	Delay     time.Duration // the longest time that a message takes
+	Partition time.Duration // the time from one partition to the next
+	Crash     time.Duration // the time from one crash to the next
+	For       time.Duration // when the faults end at the latest; 0 means after a minute
+}
+
+// AddedUsage explains the notation of [Added].
+const AddedUsage = `separate them by commas:
+  drop=30%      lose this share of the requests and replies
+  delay=50ms    let each message take up to this long, which also reorders them
+  partition=2s  split the servers this often, for half of that time
+  crash=1s      crash a server this often, for half of that time
+  for=10s       end these faults after this much virtual time (default 1m)`
+
+// A timeSetting is a field of [Added] that is a time.
+type timeSetting struct {
+	name  string
+	value *time.Duration
+	least time.Duration
+}
+
+func (a *Added) times() []timeSetting {
+	return []timeSetting{{"delay", &a.Delay, time.Millisecond},
+		{"partition", &a.Partition, 10 * time.Millisecond},
+		{"crash", &a.Crash, 10 * time.Millisecond}, {"for", &a.For, 10 * time.Millisecond}}
+}
+
+// IsZero reports whether no fault is added.
+func (a Added) IsZero() bool { return a == Added{For: a.For} }
+
+// Set adds the settings of a text such as "drop=30%,crash=1s". An error names the choices.
+func (a *Added) Set(text string) error {
+	for setting := range strings.SplitSeq(text, ",") {
+		name, value, _ := strings.Cut(setting, "=")
+		if err := a.set(strings.TrimSpace(name), strings.TrimSpace(value)); err != nil {
+			return fmt.Errorf("%w\nThese are the choices; %s", err, AddedUsage)
+		}
+	}
+	if a.IsZero() {
+		return fmt.Errorf("it adds no fault\nThese are the choices; %s", AddedUsage)
+	}
+	return nil
+}
+
+func (a *Added) set(name, value string) error {
+	if name == "drop" {
+		digits, isPercent := strings.CutSuffix(value, "%")
+		p, err := strconv.ParseFloat(digits, 64)
+		if !isPercent || err != nil || !(p >= 0 && p <= 100) {
+			return fmt.Errorf("drop takes a share from 0%% to 100%%, not %q", value)
+		} else if a.Drop != 0 {
+			return fmt.Errorf("%s is given twice", name)
+		}
+		a.Drop = p
+		return nil
+	}
+	for _, s := range a.times() {
+		if s.name != name {
+			continue
+		}
+		d, err := time.ParseDuration(value)
+		if err != nil || d < s.least || d > time.Hour {
+			return fmt.Errorf("%s takes a time from %v to 1h, not %q", name, s.least, value)
+		} else if *s.value != 0 {
+			return fmt.Errorf("%s is given twice", name)
+		}
+		*s.value = d
+		return nil
+	}
+	return fmt.Errorf("there is no fault %q", name)
+}
+
+// String returns what [Added.Set] reads.
+func (a Added) String() string {
+	var settings []string
+	if a.Drop > 0 {
+		settings = append(settings, fmt.Sprintf("drop=%v%%", a.Drop))
+	}
+	for _, s := range a.times() {
+		if *s.value > 0 {
+			settings = append(settings, s.name+"="+s.value.String())
+		}
+	}
+	return strings.Join(settings, ",")
+}
+
+// OnLinks returns the faults for Drop and Delay, without their times.
+func (a Added) OnLinks() (s Schedule) {
+	add := func(c labrpc.Conditions) {
+		s = append(s, Fault{Kind: "link", Nodes: []string{"*"}, Link: &c})
+	}
+	if a.Drop > 0 {
+		add(labrpc.Conditions{DropRequest: a.Drop / 100, DropReply: a.Drop / 100})
+	}
+	if a.Delay > 0 {
+		add(labrpc.Conditions{Delay: labrpc.Uniform(100*time.Microsecond, a.Delay)})
+	}
+	return s
+}
+
+// DrawPartition draws a partition of some machines. A single one is cut off from its clients.
+func (a Added) DrawPartition(r *rand.Rand, nodes []string) Fault {
+	if len(nodes) == 1 {
+		return Fault{For: a.Partition / 2, Kind: "isolate", Nodes: nodes}
+	}
+	side := some(r, nodes, 1+r.IntN(len(nodes)/2))
+	return Fault{For: a.Partition / 2, Kind: "partition",
+		Groups: [][]string{side, others(nodes, side...)}}
+}
+
+// DrawCrash draws a crash of one of some machines.
+func (a Added) DrawCrash(r *rand.Rand, nodes []string) Fault {
+	return Fault{For: a.Crash / 2, Kind: "crash", Nodes: some(r, nodes, 1), Mode: disk.Lose}
+}

@@ -1,0 +1,40 @@
+package labtest
+
+import (
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestOutputOfGoTest(t *testing.T) {
+	t.Setenv("LAB_TRACES", t.TempDir())
+	binary := filepath.Join(t.TempDir(), "red.exe")
+	built, err := exec.Command("go", "test", "-vet=off", "-c", "-o", binary, "./testdata/red").
+		CombinedOutput()
+	require.NoError(t, err, string(built))
+	run := func(status int, args ...string) string {
+		cmd := exec.Command(binary, args...)
+		cmd.Dir = "testdata/red"
+		out, _ := cmd.CombinedOutput()
+		require.Equal(t, status, cmd.ProcessState.ExitCode(), string(out))
+		return string(out)
+	}
+
+	out := run(1)
+	require.Regexp(t, `^red/Test[AB] seed=1 failed\n  check   a rule\n  what    it read y+…y+\n`+
+		`  again   go test ./labrpc/labtest/testdata/red -run `, out)
+	require.Equal(t, 1, strings.Count(out, "  check   "))
+	require.Equal(t, 2, strings.Count(out, `seed 1 broke "a rule"`))
+	require.Contains(t, out, "takes step 99")
+	require.Contains(t, out, "--- FAIL: TestUnit")
+	require.Less(t, strings.Count(out, "\n"), 40)
+	require.Less(t, len(out), 6000)
+
+	require.Contains(t, run(0, "-test.v", "-test.run=Suite/Green", "-lab.inject=crash=10s"),
+		"all is well -- 2 seeds, 1 server, 0 RPCs, 0 bytes, 3m20s of virtual time; "+
+			"faults that hit: crash 12\n")
+	require.Less(t, strings.Count(run(2, "-lab.inject=loss=1%"), "\n"), 10)
+}

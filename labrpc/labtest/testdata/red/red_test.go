@@ -1,0 +1,33 @@
+// Package red has tests that fail, for TestOutputOfGoTest.
+package red
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/sim"
+)
+
+func TestMain(m *testing.M) { os.Exit(labtest.Main(m)) }
+
+func TestUnit(t *testing.T) { t.Error(strings.Repeat(strings.Repeat("x", 9000)+"\n", 100)) }
+
+func TestSuite(t *testing.T) {
+	green := func(w *sim.World) {
+		w.AddMachine("a", func(*sim.Process) func() { return nil }).Start()
+		for i := range 100 {
+			w.Sleep(time.Second)
+			w.Steer("a", "takes step %d", i)
+		}
+	}
+	red := func(w *sim.World) {
+		green(w)
+		w.Violate("a rule", "", "it read %s", strings.Repeat("y", 9000))
+	}
+	(&labtest.Suite{Name: "red", Scenarios: []labtest.Scenario{
+		{Name: "TestGreen", Doc: "all is well", Run: green, Seeds: 2},
+		{Name: "TestA", Run: red}, {Name: "TestB", Run: red}}}).Run(t)
+}

@@ -1,0 +1,10 @@
+package shardkv_test
+
+import (
+	"os"
+	"testing"
+
+	"6.824/labrpc/labtest"
+)
+
+func TestMain(m *testing.M) { os.Exit(labtest.Main(m)) }
