@@ -51,4 +51,11 @@
 //   - A minority completes nothing, and clients continue once there is a majority again:
 //     TestOnePartition3A, TestLeaderChangeIsNoticed, TestDeposedLeaderAnswers.
 //   - Versions, locks, scans and contexts: TestCounters, TestLocks, TestScans, TestDeadlines.
+//
+// # Running it under faults
+//
+// From the root of the repository, with more seeds, or with one seed and more faults:
+//
+//	go test ./kvraft -v -run TestConcurrent3A -lab.seeds=20
+//	go test ./kvraft -v -run TestConcurrent3A -lab.seed=7 -lab.inject=drop=30%,crash=1s
 package kvraft

@@ -60,4 +60,11 @@
 // there, and is then replaced as a whole. A coordinator removes the intermediate files of killed
 // jobs, and refuses a job whose input is one of the files that it would remove or replace. Two
 // jobs can't use one folder at the same time.
+//
+// # Running it under faults
+//
+// From the root of the repository, with more seeds, or with one seed and more faults:
+//
+//	go test ./mr -v -run TestWordCount -lab.seeds=20
+//	go test ./mr -v -run TestWordCount -lab.seed=7 -lab.inject=drop=30%,crash=10s
 package mr

@@ -71,4 +71,11 @@
 //
 // The command main/pow runs these nodes as processes, simulates networks of them, and verifies
 // files of real headers and blocks.
+//
+// # Running it under faults
+//
+// From the root of the repository, with more seeds, or with one seed and more faults:
+//
+//	go test ./pow -v -run TestConverge -lab.seeds=20
+//	go test ./pow -v -run TestConverge -lab.seed=7 -lab.inject=drop=30%,crash=10s
 package pow

@@ -101,4 +101,11 @@
 // dropped, with a warning. Any other damage is a [CorruptError]. If a write fails, the peer stops
 // as if it had crashed, and [Raft.Err] returns the reason. Package raftfiles is a [Storage] in
 // real files.
+//
+// # Running it under faults
+//
+// From the root of the repository, with more seeds, or with one seed and more faults:
+//
+//	go test ./raft -v -run TestBackup2B -lab.seeds=20
+//	go test ./raft -v -run TestBackup2B -lab.seed=7 -lab.inject=drop=30%,crash=1s
 package raft

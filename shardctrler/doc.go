@@ -19,4 +19,11 @@
 //
 // Package ctrltest is the conformance suite. The package's own tests compare the balance with an
 // exhaustive search.
+//
+// # Running it under faults
+//
+// From the root of the repository, with more seeds, or with one seed and more faults:
+//
+//	go test ./shardctrler -v -run TestMulti -lab.seeds=20
+//	go test ./shardctrler -v -run TestMulti -lab.seed=7 -lab.inject=drop=30%,crash=1s
 package shardctrler

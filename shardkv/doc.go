@@ -60,4 +60,11 @@
 // # Tests
 //
 // Package shardtest is the conformance suite; `lab mutants shardkv` shows which bugs it finds.
+//
+// # Running it under faults
+//
+// From the root of the repository, with more seeds, or with one seed and more faults:
+//
+//	go test ./shardkv -v -run TestConcurrent1 -lab.seeds=20
+//	go test ./shardkv -v -run TestConcurrent1 -lab.seed=7 -lab.inject=drop=30%,crash=1s
 package shardkv

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
@@ -43,7 +44,6 @@ func withFaults(t *testing.T, faults string, run func(w *sim.World, ask func() i
 func TestAddedFaultsLeaveOnlySafetyToJudge(t *testing.T) {
 	for check, counts := range map[string]bool{"safe": true, sim.NoDeadlock: true,
 		"liveness": false, "cheap": false, "as planned": false, "the scenario's assertion": false} {
-		wentOn := false
 		res := withFaults(t, "drop=100%", func(w *sim.World, ask func() int) {
 			w.OnRecovery(func() { w.Require(ask()+ask() == 2, "liveness", "", "no answer") })
 			if ask() == 0 {
@@ -53,12 +53,12 @@ func TestAddedFaultsLeaveOnlySafetyToJudge(t *testing.T) {
 				w.Violate(check, "", "no answer")
 			}
 			w.Sleep(time.Millisecond)
-			wentOn = true
+			w.Count("went on")
 		}).run(true)
 		require.Equal(t, counts, !res.OK, check)
 		require.Equal(t, counts, res.Counters[contract.Unjudged+check] == 0, check)
 		require.Equal(t, counts, res.Counters[contract.Recovered] == 0, check)
-		require.False(t, wentOn)
+		require.Zero(t, res.Counters["went on"])
 	}
 }
 
@@ -90,10 +90,10 @@ func TestAddedFaultsEndAtHealOnlyWithoutACheckOfProgress(t *testing.T) {
 			if has {
 				w.OnRecovery(func() {})
 			}
-			ask()
+			first := ask()
 			w.Heal()
 			w.Add("answers", int64(ask()))
-			w.Violate("liveness", "", "stuck")
+			w.Require(first > 0, "liveness", "", "stuck")
 		}).run(false)
 		require.Equal(t, has, res.OK)
 		require.Equal(t, has, res.Counters["answers"] == 0)
@@ -111,8 +111,10 @@ func TestAddedFaultsEndInTimeAndSpareMachines(t *testing.T) {
 
 func TestOnlyAPanicOfTheScenarioItselfIsSetAside(t *testing.T) {
 	for _, inCode := range []bool{true, false} {
-		res := withFaults(t, "delay=5ms", func(w *sim.World, ask func() int) {
-			if ask(); inCode {
+		res := withFaults(t, "drop=100%", func(w *sim.World, ask func() int) {
+			if ask() > 0 {
+				return
+			} else if inCode {
 				(*labrpc.Network)(nil).Heal()
 			}
 			panic("the server is down")
@@ -120,4 +122,24 @@ func TestOnlyAPanicOfTheScenarioItselfIsSetAside(t *testing.T) {
 		require.Equal(t, inCode, !res.OK)
 		require.Zero(t, res.Counters[contract.Recovered])
 	}
+}
+
+func TestAddedFaultsHideNoFailure(t *testing.T) {
+	res := withFaults(t, "delay=1ms", func(w *sim.World, ask func() int) {
+		ask()
+		w.Violate("cheap", "", "it never is")
+	}).run(false)
+	require.Equal(t, "cheap", res.Check)
+	require.NotContains(t, res.Repro, "inject")
+}
+
+func TestWaitingClientMustBeAnsweredAfterAddedFaults(t *testing.T) {
+	r := withFaults(t, "drop=100%", func(w *sim.World, ask func() int) {
+		w.OnRecovery(func() {})
+		if ask() == 0 {
+			sim.NewHistory(w, porcupine.Model{}).Invoke(3, 1)
+			select {}
+		}
+	})
+	require.Contains(t, r.run(false).Failure, "client/3 still waits")
 }

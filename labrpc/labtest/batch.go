@@ -149,6 +149,7 @@ func (b *batch) finish(i int, res *result) {
 	}
 	if *flags.shrink && (broken || !res.OK) && b.shrinking.CompareAndSwap(false, true) {
 		r := b.runner(i)
+		r.added = res.added
 		if s := r.shrink(res); s != nil {
 			res.addShrunk(r, s)
 		}

@@ -30,7 +30,8 @@ func Main(m *testing.M) (code int) {
 	asked := false
 	flag.Visit(func(f *flag.Flag) {
 		asked = asked || slices.Contains([]string{"test.v", "test.run", "test.list", "test.bench",
-			"test.fuzz", "lab.list", "lab.digest", "lab.results", "lab.break"}, f.Name)
+			"test.fuzz", "lab.list", "lab.digest", "lab.results", "lab.break", "lab.apart",
+			"lab.replay"}, f.Name)
 	})
 	self, err := os.Executable()
 	if asked || err != nil {

@@ -139,13 +139,10 @@ func summary(sc Scenario, results []*result) string {
 	var virtual time.Duration
 	var servers []int
 	var bytes int64
-	sums, hits := map[string]int64{}, map[string]int64{}
+	sums, hits := sumsOf(results), map[string]int64{}
 	for _, res := range results {
 		virtual, bytes = virtual+res.Virtual(), bytes+res.bytes
 		servers = append(servers, res.servers)
-		for name, n := range res.Counters {
-			sums[name] += n
-		}
 		for kind, n := range res.Faults {
 			hits[kind] += n
 		}
@@ -177,9 +174,18 @@ func summary(sc Scenario, results []*result) string {
 	}
 	line := fmt.Sprintf("%s, %v of virtual time; faults that hit: %s", strings.Join(facts, ", "),
 		virtual.Round(time.Millisecond), strings.Join(faults, ", "))
-	return contract.Join("\n",
-		contract.Join(" -- ", contract.Verbatim(sc.Doc), contract.Verbatim(line)),
-		contract.SetAside(sums)).String()
+	return contract.Join(" -- ", contract.Verbatim(sc.Doc), contract.Verbatim(line)).String()
+}
+
+// sumsOf returns the sums of the counters of some runs.
+func sumsOf(results []*result) map[string]int64 {
+	sums := map[string]int64{}
+	for _, res := range results {
+		for name, n := range res.Counters {
+			sums[name] += n
+		}
+	}
+	return sums
 }
 
 // counted returns a number with its noun.

@@ -30,6 +30,7 @@ type result struct {
 	tracing   time.Duration // the real time that it took to record that trace
 	printed   bool          // the report has been printed
 	saved     bool          // the run is that of a saved case
+	added     fault.Added
 	servers   int
 	bytes     int64          // that the network has carried
 	own       fault.Schedule // that the scenario has caused itself; only with -v
@@ -48,7 +49,7 @@ func newResult(r *runner, o *sim.Outcome) *result {
 			Counters: o.Counters,
 			Overall:  o.Overall, Repro: reproCommand(r),
 		},
-		run: o, violation: o.Violation, servers: len(o.Machines), bytes: o.Bytes,
+		run: o, violation: o.Violation, servers: len(o.Machines), bytes: o.Bytes, added: r.added,
 	}
 	if isPlain() && testing.Verbose() {
 		res.own = o.Script(false).Own

@@ -59,8 +59,9 @@ func (r *runner) run(selfCheck bool) *result {
 	res.WallNS = time.Since(wall).Nanoseconds()
 
 	switch {
-	case res.run.OverBudget && !r.added.IsZero():
-		res.Untried, res.Class = res.run.Frozen, contract.Untried
+	case res.violation == nil && !contract.SetAside(res.Counters).IsZero() && r.failsUndisturbed():
+		r.added = fault.Added{}
+		return r.run(selfCheck)
 	case res.run.Frozen != "":
 		res.fail(r, frozen(res), evidence{})
 	case r.putsOff(res):
@@ -92,6 +93,15 @@ func (r *runner) run(selfCheck bool) *result {
 		}
 	}
 	return res
+}
+
+// failsUndisturbed reports whether the seed fails without added faults. Those must not hide a
+// failure by stopping the scenario.
+func (r *runner) failsUndisturbed() bool {
+	calm := *r
+	calm.added = fault.Added{}
+	res := calm.once("", nil)
+	return res.violation != nil || res.run.Frozen != ""
 }
 
 // broken counts the runs that have violated a check as their scenario wants it.
@@ -143,6 +153,9 @@ var ownTraces = sync.OnceValue(trace.NewDir)
 func frozen(res *result) *sim.Violation {
 	why := res.run.FrozenBy
 	if res.run.OverBudget {
+		if !res.added.IsZero() {
+			why = contract.Say("%s\nUnder added faults, that need not be a bug. Try fewer.", why)
+		}
 		return newViolation(contract.WithinBudget, contract.Cost, why)
 	}
 	v := newViolation(sim.TimeGoesOn, contract.Liveness, why)

@@ -24,8 +24,7 @@ const coordinator = "mr/coordinator"
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
 	contract.Scripted: {"a broken disk stops the coordinator", "a worker serves one job",
-		"completed tasks stay completed", "workers learn the result",
-		"workers stay until the job is over", "the job succeeds"},
+		"workers stay until the job is over"},
 	contract.Liveness: {"the job ends", "workers exit when the job is over"},
 	contract.Cost: {"tasks run in parallel", "no task is repeated without need",
 		"stragglers get backups", "bad records are skipped"},
@@ -208,6 +207,7 @@ func (c *cluster) workerReturned(i int, err error, hasResult bool) {
 		c.Violate("workers stay until the job is over", "course lab 1",
 			"%s has exited, but the output is incomplete: %v", m.Name(), c.difference())
 	case c.suite.Has(Results) && !hasResult:
+		c.Declare(sim.Kinds{contract.Scripted: {"workers learn the result"}})
 		c.Violate("workers learn the result", "", "%s has exited without the job's result",
 			m.Name())
 	default:

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
@@ -87,6 +88,7 @@ func (c *cluster) surviveCrash() {
 // worker.
 func (c *cluster) keptWork() {
 	if n := len(c.calls[mapping].log); n > len(c.files)+len(c.workers) {
+		c.Declare(sim.Kinds{contract.Scripted: {"completed tasks stay completed"}})
 		c.Violate("completed tasks stay completed", "MapReduce §3.3",
 			"Map was called %d times for %d files by %d workers, after a single crash", n,
 			len(c.files),

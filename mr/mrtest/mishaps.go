@@ -5,8 +5,10 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 )
 
 // mishaps is the scenarios with broken disks and operators' mistakes.
@@ -60,6 +62,7 @@ func hungWorker(c *cluster) {
 }
 
 func oneFullDisk(c *cluster) {
+	c.Declare(sim.Kinds{contract.Scripted: {"the job succeeds"}}) // if no other worker is heard
 	c.AtLeast("hit:failwrites", 2)
 	c.mapTime = func(worker int) time.Duration { return time.Duration(worker) * time.Minute }
 	c.Inject(fault.Schedule{{Kind: "failwrites", N: -1, Nodes: []string{c.workers[0].Name()}}})

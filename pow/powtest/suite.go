@@ -83,6 +83,7 @@ func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite 
 			n.Mining(true, 0)
 			n.Grow(0, 1)
 			n.Agree()
+			n.expectNoHonestBans()
 		},
 	}
 	for _, sc := range scenarios() {
@@ -145,7 +146,8 @@ func protocolScenarios() []scenario {
 var kinds = sim.Kinds{
 	contract.Scripted: {""},
 	contract.Safety: {"no money is made or lost", "each payment happens once",
-		"balances follow from the chain", "confirmations follow from the chain"},
+		"balances follow from the chain", "confirmations follow from the chain",
+		"an honest node is never banned"},
 	contract.Liveness: {"honest nodes that can talk converge", "one chain remains",
 		"blocks reach all nodes", "nodes follow a peer that was behind and has caught up",
 		"a node catches up from any one honest peer", "a node downloads a chain to its end",

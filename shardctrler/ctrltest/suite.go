@@ -160,4 +160,5 @@ func fixture(suite *labtest.Suite, im implementation) labtest.Fixture[setup, *Co
 var kinds = sim.Kinds{
 	contract.Liveness: {"every request is answered", "a leader is elected"},
 	contract.Cost:     {"as few shards as possible move"},
+	contract.Safety:   {"as few shards as possible move"}, // it holds under any faults
 }

@@ -20,7 +20,8 @@ const (
 
 	// Scripted is no kind of its own. It marks the checks that hold only if each step of their
 	// scenario goes as planned, which added faults may prevent. The name "" marks all that the
-	// scenario and its actors make themselves, except those that are listed under Safety.
+	// scenario and its actors make themselves. A check that is also listed under Safety counts
+	// under any faults, whatever its kind.
 	Scripted Kind = "scripted"
 )
 

@@ -9,6 +9,7 @@ import (
 
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
+	"6.824/labrpc/labtest/linear"
 )
 
 // added is the state of a run with added faults. World.mu guards its fields that are not atomic.
@@ -20,11 +21,12 @@ type added struct {
 	stopped      atomic.Bool // the scenario
 	unproven     atomic.Bool // a breach was set aside in the check of progress itself
 
-	progress func()                       // see OnRecovery; nil without it
-	checker  atomic.Pointer[stalls.Owner] // its goroutine
-	targets  []*Machine                   // nil means all
-	restore  func()                       // undoes what the scenario has done to the network
-	actors   map[*stalls.Owner]bool       // and the scenario; true if started before OnRecovery
+	progress func()                              // see OnRecovery; nil without it
+	checker  atomic.Pointer[stalls.Owner]        // its goroutine
+	waiting  map[*stalls.Owner]*linear.Operation // the actors that wait for an answer
+	targets  []*Machine                          // nil means all
+	restore  func()                              // undoes what the scenario has done to the network
+	actors   map[*stalls.Owner]bool              // and the scenario; true if started before OnRecovery
 }
 
 // Spare keeps added faults from crashing a machine whose code need not survive that. It
@@ -39,7 +41,8 @@ func newAdded(c *Config) *added {
 	if c.Added.IsZero() {
 		return nil
 	}
-	a := &added{Added: c.Added, limit: c.Limit, actors: map[*stalls.Owner]bool{}}
+	a := &added{Added: c.Added, limit: c.Limit, actors: map[*stalls.Owner]bool{},
+		waiting: map[*stalls.Owner]*linear.Operation{}}
 	a.For = cmp.Or(a.For, time.Minute)
 	a.begun.Store(c.Plan != nil)
 	return a
@@ -109,7 +112,7 @@ func (w *World) add(f fault.Fault) {
 // healAdded follows [World.Heal], which has ended the active added faults with all others.
 func (w *World) healAdded() {
 	switch a := w.added; {
-	case a == nil:
+	case a == nil, w.plan != nil && w.plan.Played: // whose added faults may go on
 	case a.progress == nil:
 		a.ended.Store(true)
 	case w.plan == nil:

@@ -88,7 +88,9 @@ func (w *World) Heal() {
 	w.healAdded()
 	for _, m := range w.Machines() {
 		m.Resume()
-		m.Start()
+		if !w.isStopped() || !m.spared.Load() { // which would begin without its state
+			m.Start()
+		}
 	}
 }
 

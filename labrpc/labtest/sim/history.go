@@ -81,7 +81,9 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 	h.mu.Unlock()
 	name := linear.ClientName(client)
 	h.w.Record(Event{Kind: trace.KindInvoke, Node: name, N: n, State: input})
+	h.w.noteWait(op)
 	return func(output any) {
+		h.w.noteWait(nil)
 		h.w.ExitIfOver()
 		h.w.Record(Event{Kind: trace.KindReturn, Node: name, N: n, State: output})
 		if _, open := output.(linear.Unknown); open {

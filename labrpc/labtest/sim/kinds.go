@@ -38,7 +38,8 @@ var kitKinds = Kinds{
 func (w *World) kindOf(check string) contract.Kind {
 	for _, kinds := range append(slices.Clip(w.kinds), kitKinds) {
 		for kind, checks := range kinds {
-			if kind != contract.Scripted && slices.Contains(checks, check) {
+			if kind != contract.Scripted && kind != contract.Safety &&
+				slices.Contains(checks, check) {
 				return kind
 			}
 		}

@@ -3,12 +3,15 @@ package sim
 import (
 	"regexp"
 	"runtime/debug"
+	"slices"
 	"strings"
+	"time"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/internal/stalls"
+	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/traceback"
 )
 
@@ -61,6 +64,7 @@ func (w *World) scripted(f func(*Actor)) func(*Actor) {
 	early := w.added.progress == nil
 	return func(a *Actor) {
 		w.enterScript(early)
+		defer w.noteWait(nil)
 		w.exitIfEnded()
 		f(a)
 	}
@@ -72,19 +76,21 @@ func (w *World) isVoid(b Breach) bool {
 	kind := w.kindOf(b.Check)
 	w.mu.Unlock()
 	switch {
-	case b.Check == NoDeadlock, b.Check == NoPossibleDeadlock:
+	case b.Check == NoDeadlock, b.Check == NoPossibleDeadlock, b.Check == TimeGoesOn:
 		return false
 	case b.Check == NoPanic:
 		return w.inScript() && isPanicOfSuite()
 	case w.isStopped() && w.inScript(): // Violate has returned to a scenario that can't go on
 		return true
+	case w.isDeclared(contract.Safety, b.Check):
+		return false
 	case kind == contract.Liveness:
 		return !w.added.ended.Load()
 	case kind == contract.Setup:
 		return b.Check == NotVacuous
 	case kind != contract.Safety:
 		return true
-	case b.Server != "", w.isDeclared(contract.Safety, b.Check):
+	case b.Server != "":
 		return false
 	}
 	return w.isDeclared(contract.Scripted, b.Check) ||
@@ -153,7 +159,38 @@ func (w *World) recovery() {
 	w.Steer("", "all faults have ended")
 	w.after(w.Now()+a.limit, "limit", func() { w.overrun(a.limit) })
 	a.checker.Store(stalls.Current())
-	if a.progress(); !a.unproven.Load() && !w.Failed() {
+	a.progress()
+	if w.awaitClients(); !a.unproven.Load() && !w.Failed() {
 		w.Count(contract.Recovered)
+	}
+}
+
+// noteWait notes the operation for whose answer the calling actor waits, nil for none.
+func (w *World) noteWait(op *linear.Operation) {
+	if w.added == nil || !w.inScript() {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.added.waiting[stalls.Current()] = op; op == nil {
+		delete(w.added.waiting, stalls.Current())
+	}
+}
+
+// awaitClients checks that the calls return which were in progress when the scenario stopped.
+func (w *World) awaitClients() {
+	const patience = time.Minute
+	var clients []int
+	if !w.Eventually(patience, func() bool {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		clients = nil
+		for _, op := range w.added.waiting {
+			clients = append(clients, op.Client)
+		}
+		return clients == nil
+	}) {
+		w.Violate("no request is left waiting", "", "%v after all faults have ended, %s still "+
+			"waits for an answer.", patience, linear.ClientName(slices.Min(clients)))
 	}
 }

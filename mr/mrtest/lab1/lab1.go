@@ -66,6 +66,16 @@ func suite(code program, opts ...labtest.Option) *labtest.Suite {
 		Seeds: 2, Limit: time.Hour,
 		Start:  func(w *sim.World, how setup) *job { return newJob(w, s, code, how) },
 		Finish: (*job).run,
+		Recover: func(j *job) {
+			j.lastFault.Store(int64(j.Now()))
+			j.limit, j.overdue = 0, nil
+			for _, m := range j.machines {
+				j.Go("a new shell of "+m.Name(), func(a *sim.Actor) { j.supervise(a, m, 0) })
+			}
+			if j.awaitCoordinator(); j.overdue != nil {
+				j.overdue()
+			}
+		},
 		// A replay has the faults that the scenario has caused as data, so it only runs the job.
 		Play: func(w *sim.World, how setup, nodes int) func(*sim.Actor, sim.Operation) {
 			w.Require(nodes == 0 || nodes == 1+how.workers, "the case makes sense", "",

@@ -43,7 +43,10 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		Start: func(w *sim.World, _ struct{}) *users { return newUsers(w, im) },
 		Recover: func(us *users) {
 			u := us.user("a new lock")
-			us.await("Acquire", us.Go(u.name, func(*sim.Actor) { u.acquire() }))
+			us.await("the last Release", us.Go(u.name, func(*sim.Actor) {
+				u.acquire()
+				u.release()
+			}))
 		},
 		Play: func(w *sim.World, _ struct{}, _ int) func(*sim.Actor, sim.Operation) {
 			return newUsers(w, im).player()

@@ -212,10 +212,15 @@ func (opt BuildOptions) flags() (args []string) {
 // the standard library stay optimized, so they come from the build cache.
 func (opt BuildOptions) debugFlags() (args []string, err error) {
 	if !opt.Debug {
-		if goenv.Read().Flag("ldflags") != "" { // ours would replace the user's
-			return nil, nil
+		// Without debug information, links take a third less time, and compilers a fifth. But only
+		// a seeded build shares no packages with go test. Our flags would replace the user's.
+		if goenv.Read().Flag("ldflags") == "" {
+			args = append(args, "-ldflags=-w")
 		}
-		return []string{"-ldflags=-w"}, nil // without debug information, links take a third less
+		if opt.Seeded && goenv.Read().Flag("gcflags") == "" {
+			args = append(args, "-gcflags=all=-dwarf=false")
+		}
+		return args, nil
 	}
 	packages, err := opt.editables()
 	for _, p := range packages {
@@ -245,6 +250,7 @@ func (t Tool) buildOnRuntime(ctx context.Context, pkg, out string, opt BuildOpti
 	}
 	err := t.buildSeeded(ctx, pkg, out, opt)
 	if why, ok := errors.AsType[stockError](err); ok {
+		opt.Seeded = false
 		if err = t.build(ctx, pkg, out, opt); err == nil && opt.OnStock != nil {
 			opt.OnStock(why)
 		}

@@ -29,7 +29,7 @@ func (t Tool) Precompile(ctx context.Context, patterns ...string) error {
 	if err != nil {
 		return err
 	}
-	opt := BuildOptions{Race: goenv.Read().Race()}
+	opt := BuildOptions{Race: goenv.Read().Race(), Seeded: true}
 	if opt.Overlay, err = base.write(dir, library); err != nil {
 		return err
 	}
@@ -38,6 +38,7 @@ func (t Tool) Precompile(ctx context.Context, patterns ...string) error {
 	opt.packages = sync.OnceValues(func() ([]dependency, error) {
 		return t.dependencies(ctx, args)
 	})
+	lean, _ := opt.debugFlags() // which fails only for a debugger
 	return t.compile(ctx, strings.Join(patterns, " "), dir, opt,
-		append([]string{"build", withPaths}, args...))
+		slices.Concat([]string{"build", withPaths}, lean, args))
 }

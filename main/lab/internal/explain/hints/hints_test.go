@@ -144,7 +144,8 @@ func TestHeadlineAndHarm(t *testing.T) {
 
 // A misspelled name would leave its check one of safety.
 func TestEveryDeclaredCheckExists(t *testing.T) {
-	var hinted, declared []string
+	hinted := []string{""} // which stands for all checks
+	var declared []string
 	for _, dir := range conformance(t) {
 		for _, h := range load(t, dir).Hints {
 			hinted = append(hinted, h.Checks...)
