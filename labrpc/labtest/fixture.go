@@ -62,6 +62,9 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 			sc.Seeds = cmp.Or(spec.ForeignSeeds, sc.Seeds)
 		}
 		sc.Run = func(w *sim.World) {
+			if f.Recover != nil {
+				w.HoldAddedFaults()
+			}
 			system := f.Start(w, spec.Setup)
 			if f.Recover != nil {
 				w.OnRecovery(func() { f.Recover(system) })

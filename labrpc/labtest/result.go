@@ -59,6 +59,8 @@ func newResult(r *runner, o *sim.Outcome) *result {
 	}
 	if v := o.Violation; v != nil && v.Check == contract.Modelled {
 		res.Unmodelled = v.Text
+	} else if o.Unmodelled {
+		res.Unmodelled = o.Frozen
 	}
 	if r.suite.Foreign {
 		res.Overall = nil

@@ -152,6 +152,9 @@ var ownTraces = sync.OnceValue(trace.NewDir)
 
 func frozen(res *result) *sim.Violation {
 	why := res.run.FrozenBy
+	if res.run.Unmodelled {
+		return newViolation(contract.Modelled, contract.Setup, why)
+	}
 	if res.run.OverBudget {
 		if !res.added.IsZero() {
 			why = contract.Say("%s\nUnder added faults, that need not be a bug. Try fewer.", why)

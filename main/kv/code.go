@@ -58,7 +58,7 @@ func buildServer(ctx context.Context, code string) ([]byte, error) {
 	if _, err := os.Stat(filepath.Join(tree, builder)); err != nil {
 		return nil, fmt.Errorf("lab's sources in %s are a handout's, or older than kv", tree)
 	}
-	scratch, err := os.MkdirTemp("", "kv-")
+	scratch, err := goenv.MkdirTemp("kv-")
 	if err != nil {
 		return nil, err
 	}

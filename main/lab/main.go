@@ -7,7 +7,7 @@
 //	go run ./main/lab run 'raft/Snapshot*' -seeds 1000 -race
 //	go run ./main/lab run ./mypkg
 //	go run ./main/lab run raft -code ~/6.824/src
-//	go run ./main/lab new raft ../mine
+//	go run ./main/lab new raft1 ../mine
 //	go run ./main/lab grade ../mine -hints 1
 //	go run ./main/lab replay FILE -o page.html
 //	go run ./main/lab run raft -shard 3/16 -result results/3.jsonl

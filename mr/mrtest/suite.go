@@ -109,7 +109,8 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		Start:  func(w *sim.World, job setup) *cluster { return newCluster(w, s, im, job) },
 		Finish: (*cluster).finish,
 		Recover: func(c *cluster) {
-			if co, ok := c.running().(interface{ Err() error }); ok && co.Err() != nil {
+			co, ok := c.running().(interface{ Err() error })
+			if c.running() == nil || ok && co.Err() != nil {
 				c.main.Crash(disk.Keep) // it has given up on its disk
 				c.main.Start()
 			}

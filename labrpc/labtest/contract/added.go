@@ -26,5 +26,6 @@ func SetAside(sums map[string]int64) Message {
 	}
 	return Say("not judged, since the added faults can break it in correct code: %s. "+
 		"Seeds that stopped there: %d; of those, seen to make progress after the faults: %d. "+
-		"Invariants and answers were checked throughout.", Join("; ", checks...), stopped, sums[Recovered])
+		"Invariants and answers were checked throughout.",
+		Join("; ", checks...), stopped, sums[Recovered])
 }

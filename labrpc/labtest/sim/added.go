@@ -17,16 +17,27 @@ type added struct {
 	fault.Added
 	limit time.Duration // of the run, and again of the check of progress
 
-	begun, ended atomic.Bool // the faults
-	stopped      atomic.Bool // the scenario
-	unproven     atomic.Bool // a breach was set aside in the check of progress itself
+	held, begun, ended atomic.Bool // the faults
+	linked             atomic.Bool // those on links are active
+	stopped            atomic.Bool // the scenario
+	unproven           atomic.Bool // a breach was set aside in the check of progress itself
 
-	progress func()                              // see OnRecovery; nil without it
-	checker  atomic.Pointer[stalls.Owner]        // its goroutine
-	waiting  map[*stalls.Owner]*linear.Operation // the actors that wait for an answer
-	targets  []*Machine                          // nil means all
-	restore  func()                              // undoes what the scenario has done to the network
-	actors   map[*stalls.Owner]bool              // and the scenario; true if started before OnRecovery
+	progress func()                       // see OnRecovery; nil without it
+	checker  atomic.Pointer[stalls.Owner] // its goroutine
+	targets  []*Machine                   // nil means all
+	restore  func()                       // undoes what the scenario has done to the network
+
+	// actors has the scenario and its actors, with true for those started before OnRecovery.
+	actors  map[*stalls.Owner]bool
+	waiting map[*stalls.Owner]*linear.Operation // those that wait for an answer
+}
+
+// HoldAddedFaults keeps added faults from beginning until [World.OnRecovery] is called. It is for
+// a system that takes time to set up.
+func (w *World) HoldAddedFaults() {
+	if w.added != nil {
+		w.added.held.Store(true)
+	}
 }
 
 // Spare keeps added faults from crashing a machine whose code need not survive that. It
@@ -66,10 +77,12 @@ func (w *World) addFaults() {
 // addLinkFaults makes links lose and delay messages, once the present step is over.
 func (w *World) addLinkFaults() {
 	w.after(w.Now()+time.Microsecond, "added links", func() {
-		for _, f := range w.added.OnLinks() {
-			if len(w.Machines()) > 0 {
-				w.add(f)
-			}
+		a := w.added
+		if w.plan != nil || a.held.Load() || len(w.Machines()) == 0 || a.linked.Swap(true) {
+			return
+		}
+		for _, f := range a.OnLinks() {
+			w.add(f)
 		}
 	})
 }
@@ -90,7 +103,7 @@ func (w *World) addEvery(name string, period time.Duration,
 				nodes = append(nodes, m.name)
 			}
 		}
-		if nodes != nil {
+		if nodes != nil && !a.held.Load() {
 			w.add(draw(r, nodes))
 		}
 		if w.Now()+period < a.For {
@@ -112,10 +125,12 @@ func (w *World) add(f fault.Fault) {
 // healAdded follows [World.Heal], which has ended the active added faults with all others.
 func (w *World) healAdded() {
 	switch a := w.added; {
-	case a == nil, w.plan != nil && w.plan.Played: // whose added faults may go on
+	case a == nil, a.held.Load():
+	case w.plan != nil && w.plan.Played: // whose added faults may go on
 	case a.progress == nil:
 		a.ended.Store(true)
-	case w.plan == nil:
+	default:
+		a.linked.Store(false)
 		w.addLinkFaults()
 	}
 }

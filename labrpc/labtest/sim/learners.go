@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/repeat"
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
@@ -56,3 +58,20 @@ func (w *World) thenStopGoroutines(p *Process, stop func()) func() {
 // ObserveKilled lets the goroutines of the course's code run on after Kill for as long as they
 // want, for a scenario that checks what they do then.
 func (w *World) ObserveKilled() { w.observesKilled.Store(true) }
+
+// initialize gives the run its own channels, timers and goroutines of package initialization.
+func (w *World) initialize() {
+	if !repeat.MustInitialize() {
+		return
+	}
+	w.do("init", func() {
+		if v := repeat.Initialize(); v != nil {
+			w.Violate(contract.Modelled, "", "The code makes a channel, a timer or a goroutine "+
+				"during initialization, so lab initializes it again for each seed. That has "+
+				"panicked: %v. Make these in a constructor instead, such as Make.", v)
+		}
+	})
+	if w.learners { // the code may have seeded it from the clock
+		w.seedGlobal()
+	}
+}

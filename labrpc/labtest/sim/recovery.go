@@ -28,6 +28,8 @@ import (
 // Without OnRecovery, added faults end at [World.Heal], and checks of liveness count from then on.
 func (w *World) OnRecovery(check func()) {
 	if a := w.added; a != nil {
+		a.held.Store(false)
+		w.addLinkFaults()
 		targets := w.Machines()
 		w.mu.Lock()
 		defer w.mu.Unlock()

@@ -55,6 +55,7 @@ func Scenarios(start Start) []labtest.Scenario {
 // Scenario completes a scenario whose clients are those of a store.
 func Scenario(sc labtest.Scenario, start Start, run func(*Clients)) labtest.Scenario {
 	sc.Run = func(w *sim.World) {
+		w.HoldAddedFaults()
 		c := New(w, start(w, 0))
 		w.OnRecovery(c.CheckProgress)
 		run(c)

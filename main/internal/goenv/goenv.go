@@ -33,6 +33,7 @@ type Settings struct {
 	flags    []string // the words of GOFLAGS, as [kept] returns them
 	platform []string // variables that undo a setting for cross-compiling
 	dir      string   // to which the user's paths are relative
+	tempDir  string   // GOTMPDIR
 	context  func() build.Context
 	overlay  func() (map[string]string, error)
 }
@@ -50,11 +51,14 @@ func Read() *Settings {
 }
 
 func readIn(dir string) *Settings {
-	env := struct{ GOFLAGS, GOOS, GOARCH, GOHOSTOS, GOHOSTARCH, CC string }{
+	env := struct{ GOFLAGS, GOOS, GOARCH, GOHOSTOS, GOHOSTARCH, CC, GOTMPDIR string }{
 		GOFLAGS: os.Getenv("GOFLAGS"), GOHOSTOS: runtime.GOOS, GOHOSTARCH: runtime.GOARCH}
 	_ = json.Unmarshal(ask([]string{"GOWORK=off", "GOTOOLCHAIN=local"}, "env", "-json", "GOFLAGS",
-		"GOOS", "GOARCH", "GOHOSTOS", "GOHOSTARCH", "CC"), &env)
+		"GOOS", "GOARCH", "GOHOSTOS", "GOHOSTARCH", "CC", "GOTMPDIR"), &env)
 	s := &Settings{flags: kept(env.GOFLAGS, dir), dir: dir}
+	if env.GOTMPDIR != "" {
+		s.tempDir = resolve(dir, env.GOTMPDIR)
+	}
 	if env.GOOS != env.GOHOSTOS || env.GOARCH != env.GOHOSTARCH &&
 		(env.GOARCH != "386" || env.GOHOSTARCH != "amd64") { // which runs such programs, too
 		s.platform = []string{"GOOS=" + env.GOHOSTOS, "GOARCH=" + env.GOHOSTARCH}
@@ -125,6 +129,10 @@ func (s *Settings) askContext() build.Context {
 	}
 	return c
 }
+
+// MkdirTemp is [os.MkdirTemp] for programs that are built and run. As for go test, it is in
+// GOTMPDIR if that is set: the usual directory may be mounted noexec.
+func MkdirTemp(pattern string) (string, error) { return os.MkdirTemp(Read().tempDir, pattern) }
 
 // WorkFile returns the go.work that GOWORK names: "off" for none, "" for the nearest.
 func (s *Settings) WorkFile() string {

@@ -17,8 +17,9 @@ const Status = 130
 // the whole process group, and go tool forwards its own to us as well.
 const echo = time.Second
 
-// Context returns a context that ends with the first SIGINT or SIGTERM, or when the reader of our
-// output has gone away (lab run | head). A second Ctrl-C runs the functions of [OnExit] and exits.
+// Context returns a context that ends with the first SIGINT, SIGTERM or SIGHUP, or when the reader
+// of our output has gone away (lab run | head). A second Ctrl-C runs the functions of [OnExit] and
+// exits.
 //
 // A program that uses sockets needs [NetworkContext], or must call [SpareSockets].
 func Context() context.Context { return notify(os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE) }
@@ -34,6 +35,9 @@ func SpareSockets() { signal.Reset(syscall.SIGPIPE) }
 func notify(of ...os.Signal) context.Context {
 	ctx, cancel := context.WithCancel(context.Background())
 	signals := make(chan os.Signal, 16)
+	if !signal.Ignored(syscall.SIGHUP) { // as it is under nohup
+		of = append(of, syscall.SIGHUP)
+	}
 	signal.Notify(signals, of...)
 	go func() {
 		var first time.Time

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"6.824/main/internal/goenv"
 	"6.824/main/internal/interrupt"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
@@ -46,7 +47,7 @@ func build(ctx context.Context, code, out, tree string) error {
 	if err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp("", "kvbuild-")
+	dir, err := goenv.MkdirTemp("kvbuild-")
 	if err != nil {
 		return err
 	}

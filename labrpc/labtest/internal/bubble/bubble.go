@@ -42,6 +42,7 @@ type Outcome struct {
 	Leaked string           // the goroutines that were still blocked at the end
 
 	OverBudget bool // the watch has stopped virtual time, and Frozen says why
+	Unmodelled bool // Frozen is a limit of virtual time, and no mistake of the code
 
 	Culprits []Culprit // the lines that Frozen blames, if it names any
 }

@@ -82,6 +82,12 @@ func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 			h.still += spent
 		}
 		if why := h.tooLong(b.Patience, now); !why.IsZero() {
+			if g := h.waitsOutside(); g != nil && h.still >= b.Patience {
+				return Outcome{Unmodelled: true, Frozen: contract.Say("Virtual time can't pass "+
+					"while a goroutine waits for something outside of the simulation, as one "+
+					"does in %s: a socket, or a channel or timer of package initialization. Make "+
+					"channels and timers in a constructor instead, such as Make.", g.place())}
+			}
 			return Outcome{Frozen: contract.Join("", why, h.explain()),
 				Culprits: h.profile.culprits()}
 		}
@@ -138,6 +144,22 @@ func (h *halt) tooLong(patience time.Duration, now reading) (none contract.Messa
 			change.memory>>20)
 	}
 	return none
+}
+
+// waitsOutside returns a goroutine that waits for something outside of its bubble, if nothing else
+// holds up time.
+func (h *halt) waitsOutside() (found *goroutine) {
+	for _, g := range h.members {
+		switch {
+		case g.rests:
+		case slices.Contains([]string{"chan receive", "chan send", "select", "sync.WaitGroup.Wait",
+			"IO wait"}, g.state):
+			found = &g
+		default:
+			return nil
+		}
+	}
+	return found
 }
 
 // explain names the loop that has caused the halt, or else the goroutines that stop the clock.

@@ -61,10 +61,14 @@ func Isolate() (end func()) {
 // a goroutine outside of the runs, which may use them at any time.
 var variables = sync.OnceValue(func() map[string][]any {
 	all := maps.Clone(hooks.LabVariables())
-	busy := withGoroutines(all)
+	others := maps.Clone(all)
+	for _, pkg := range repeated() {
+		delete(others, pkg)
+	}
+	busy := withGoroutines(others)
 	if len(busy) > 0 { // they may be about to end or to listen
 		time.Sleep(100 * time.Millisecond)
-		busy = withGoroutines(all)
+		busy = withGoroutines(others)
 	}
 	for _, pkg := range busy {
 		delete(all, pkg)

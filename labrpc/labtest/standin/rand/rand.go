@@ -5,6 +5,7 @@ package rand
 
 import (
 	"crypto/rand"
+	"encoding/base32"
 	"io"
 	"math/big"
 	random "math/rand"
@@ -30,3 +31,10 @@ func Int(from io.Reader, max *big.Int) (*big.Int, error) { return rand.Int(from,
 
 // Prime returns a prime number with the given number of bits.
 func Prime(from io.Reader, bits int) (*big.Int, error) { return rand.Prime(from, bits) }
+
+// Text returns 26 characters of the base32 alphabet, which is 130 bits.
+func Text() string {
+	var bits [20]byte
+	_, _ = source{}.Read(bits[:]) // which can't fail
+	return base32.StdEncoding.EncodeToString(bits[:])[:26]
+}

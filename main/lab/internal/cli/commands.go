@@ -10,6 +10,7 @@ import (
 
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/lang/zh"
 )
 
 // A subcommand is a row of [subcommands].
@@ -74,9 +75,10 @@ var subcommands = []*subcommand{
 			{"LAB/SCENE", "… at one of its scenes or challenges"}}},
 	{name: "site", synopsis: "-o DIR [flags]", flags: siteCmd,
 		help: []helpLine{{"-o DIR", "write the assignments, playground and tours as a site"}}},
-	{name: "new", synopsis: "LAB DIRECTORY [-lang zh], or new -update [DIRECTORY]", operands: 2,
-		flags: newCmd, complete: newChoices, help: []helpLine{
+	{name: "new", synopsis: "LAB DIRECTORY [-from DIR] [-lang zh], or new -update [DIRECTORY]",
+		operands: 2, flags: newCmd, complete: newChoices, help: []helpLine{
 			{"LAB DIRECTORY", "begin a lab of your own: what its tests need, to be filled in"},
+			{"LAB DIRECTORY -from DIR", "… on top of your earlier lab, instead of our solution"},
 			{"protocol DIRECTORY", "begin a protocol of your own, with a test under faults"}}},
 	{name: "handout", synopsis: "LAB DIRECTORY [-lang zh]", operands: 2, flags: handoutCmd,
 		complete: skeletons, help: []helpLine{
@@ -119,12 +121,38 @@ lab run -h, lab view -h and so on list the flags.
 `
 }
 
-// dispatch runs the subcommand that args name. Without one, it prints the usage.
+// greet prints the commands that a learner needs, in the learner's language.
+func greet(out screen.Screen, args ...string) error {
+	f := flag.NewFlagSet("lab", flag.ContinueOnError)
+	chosen := languageFlag(f)
+	if err := command.Parse(f, args, "", out); err != nil {
+		return err
+	} else if f.NArg() > 0 {
+		return fmt.Errorf("flags follow the command, as in: lab %s -lang zh", f.Arg(0))
+	}
+	lang, err := chosen()
+	if err != nil {
+		return err
+	}
+	out.Words = zh.For(lang)
+	fmt.Fprintln(out, out.Say(`lab tests your distributed systems under lost messages and crashes.
+
+  lab new raft1 ../myraft   begin a lab; lab new lists them all
+  lab run                   test your code, and name the next step
+  lab replay FILE           run a failure again
+  lab grade                 say what your code is worth, part by part
+  lab play                  crash servers by hand, in a browser
+
+lab help lists the other commands. 中文：lab -lang zh`))
+	return nil
+}
+
+// dispatch runs the subcommand that args name. Without one, it greets a learner.
 func dispatch(ctx context.Context, args []string, out screen.Screen) error {
 	byName := commandsByName()
 	switch last := len(args) - 1; {
-	case len(args) == 0:
-		args = []string{"help"}
+	case len(args) == 0, strings.HasPrefix(args[0], "-lang"):
+		return greet(out, args...)
 	case len(args) > 2 && args[0] == "completion" && args[1] == "--":
 		complete(ctx, args[2:last], args[last], out)
 		return nil

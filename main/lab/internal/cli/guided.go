@@ -4,13 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/build/here"
-	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/learn/handout"
 	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/steps"
@@ -34,11 +35,11 @@ func (r *seedRun) moduleLab() string {
 	return skeleton.LabOf(r.what.Place.Root)
 }
 
-// findGuide returns the guide of a run in a module's own folder that names neither tests nor
+// findGuide returns the guide of a run in a module's own package that names neither tests nor
 // seeds, and nil for any other.
 func (r *seedRun) findGuide() *guide {
 	lab := r.moduleLab()
-	if lab == "" || r.what.Arg != "" || !suites.SameDir(r.what.Place.Root, ".") ||
+	if lab == "" || r.what.Arg != "" || r.what.WayUp() == "" ||
 		r.seed != 0 || r.seeds != 0 || r.limit != 0 || r.fixedSeeds() || r.processes ||
 		r.what.Without != nil || !r.what.Added.IsZero() {
 		return nil
@@ -110,10 +111,16 @@ func (r *seedRun) printProgressOfProcesses(result error) {
 }
 
 // page returns the module's file with the assignment.
-func (r *seedRun) page() string { return skeleton.PageIn(r.what.Place.Root, r.hint.lang) }
+func (r *seedRun) page() string {
+	return path.Join(r.what.WayUp(), skeleton.PageIn(r.what.Place.Root, r.hint.lang))
+}
 
 // printProgress prints the progress and the next step.
 func (r *seedRun) printProgress() {
 	r.guide.progress.Print(r.out, steps.Module{Lab: r.guide.lab, Page: r.page(), Race: r.race,
-		Comparable: hasComparison(r.guide.lab), Installed: hasSolutions()})
+		Comparable: hasComparison(r.guide.lab), Installed: hasSolutions(),
+		BuildsOn: func(next string) bool {
+			_, err := handout.ReadEarlier(r.what.Place.Root, next, "")
+			return err == nil
+		}})
 }

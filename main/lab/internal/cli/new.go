@@ -28,24 +28,27 @@ func newCmd(f *flag.FlagSet) action {
 	chosen := languageFlag(f)
 	update := f.Bool("update", false,
 		"give a module that lab new has begun the library of this lab, and leave its code alone")
+	from := f.String("from", "", "build on your earlier lab in the module `DIR` instead of our "+
+		"solution; with -update, copy it again")
 	return func(ctx context.Context, args []string, out screen.Screen) error {
 		lang, err := chosen()
 		if err != nil {
 			return err
 		}
-		if *update {
-			return updateModule(ctx, args, lang, out)
+		if out.Words = zh.For(lang); *update {
+			return updateModule(ctx, args, *from, lang, out)
 		}
-		if len(args) != 2 {
-			return fmt.Errorf("lab new needs a lab (%s) and a new directory, as in: "+
-				"lab new raft ./mine",
-				strings.Join(skeleton.Choices(), ", "))
+		if len(args) == 0 {
+			printPath(out)
+			return nil
+		} else if len(args) != 2 {
+			return needs("a new directory, as in: lab new raft1 ../myraft")
 		}
 		lab, dir := args[0], args[1]
 		if known := skeleton.Choices(); !slices.Contains(known, lab) {
 			return suggest.Unknown("lab", lab, known)
 		}
-		if err := withLibrary(ctx, lang, out, func(kit string) error {
+		if err := writeModule(ctx, lab, dir, *from, out, func(kit string) error {
 			return handout.Begin(ctx, kit, lab, dir, lang)
 		}); err != nil {
 			return err
@@ -55,10 +58,48 @@ func newCmd(f *flag.FlagSet) action {
 	}
 }
 
-// withLibrary calls write with the folder of the library, under a progress line.
-func withLibrary(ctx context.Context, lang words.Language, out screen.Screen,
+// printPath lists the labs in their order.
+func printPath(out screen.Screen) {
+	fmt.Fprintln(out, out.Say(`The labs in order. If you do only one, do Raft.
+
+  1  mr        MapReduce
+  2  kvsrv     a store on one server
+  3  lock      a lock on that store
+  4  raft1     Raft
+  5  rsm       a replicated state machine
+  6  kvraft1   a replicated store
+  7  shardkv1  a sharded store
+  8  pow       a proof-of-work ledger
+
+With the course's API of 2022, in place of 2 to 7: raft, kvraft, shardctrler, shardkv.
+For a protocol of your own: protocol.`))
+	fmt.Fprintf(out, "\n    %s\n", out.Pasteable("lab new raft1 ../myraft"))
+}
+
+// writeModule is [withLibrary], and then makes the module build on the one in from, unless that is
+// "".
+func writeModule(ctx context.Context, lab, module, from string, out screen.Screen,
 	write func(kit string) error) error {
-	out.Words = zh.For(lang)
+	if from == "" {
+		return withLibrary(ctx, out, write)
+	}
+	earlier, err := handout.ReadEarlier(from, lab, module)
+	if err == nil {
+		err = withLibrary(ctx, out, write)
+	}
+	if err == nil {
+		err = earlier.CopyTo(module)
+	}
+	if err != nil {
+		return errors.New(out.Say("%v", err))
+	}
+	fmt.Fprintln(out, out.Say("Your code builds on a copy of your %s, in the folder earlier.",
+		strings.Join(earlier.Labs(), ", ")))
+	return handout.Require(ctx, module)
+}
+
+// withLibrary calls write with the folder of the library, under a progress line.
+func withLibrary(ctx context.Context, out screen.Screen, write func(kit string) error) error {
 	defer progress.Doing(out, out.Say("copying what the lab needs of the library")).Stop()
 	kit, err := home.Find(ctx)
 	if err != nil {
@@ -95,7 +136,7 @@ func welcome(out screen.Screen, lab, dir string, lang words.Language) {
 }
 
 // updateModule is lab new -update.
-func updateModule(ctx context.Context, args []string, lang words.Language,
+func updateModule(ctx context.Context, args []string, from string, lang words.Language,
 	out screen.Screen) error {
 	if len(args) > 1 {
 		return errors.New("new: -update takes only the directory of the module")
@@ -108,7 +149,7 @@ func updateModule(ctx context.Context, args []string, lang words.Language,
 	if lab == "" {
 		return fmt.Errorf("new: %s is not in a module that lab new has begun", dir)
 	}
-	if err := withLibrary(ctx, lang, out, func(kit string) error {
+	if err := writeModule(ctx, lab, module, from, out, func(kit string) error {
 		return handout.Update(ctx, kit, lab, module)
 	}); err != nil {
 		return fmt.Errorf("new: %w", err)

@@ -12,9 +12,32 @@ type T = own.T
 
 // What is not run, but compiled.
 type (
-	B = testing.B
-	F = testing.F
-	M = testing.M
+	B                  = testing.B
+	F                  = testing.F
+	M                  = testing.M
+	PB                 = testing.PB
+	BenchmarkResult    = testing.BenchmarkResult
+	Cover              = testing.Cover
+	CoverBlock         = testing.CoverBlock
+	InternalBenchmark  = testing.InternalBenchmark
+	InternalExample    = testing.InternalExample
+	InternalFuzzTarget = testing.InternalFuzzTarget
+	InternalTest       = testing.InternalTest
+)
+
+// The functions that know no T.
+var (
+	AllocsPerRun  = testing.AllocsPerRun
+	Benchmark     = testing.Benchmark
+	CoverMode     = testing.CoverMode
+	Coverage      = testing.Coverage
+	Init          = testing.Init
+	Main          = testing.Main
+	MainStart     = testing.MainStart
+	RegisterCover = testing.RegisterCover
+	RunBenchmarks = testing.RunBenchmarks
+	RunExamples   = testing.RunExamples
+	RunTests      = testing.RunTests
 )
 
 // TB has what tests and helpers call.

@@ -15,6 +15,7 @@ import (
 	"path"
 	"path/filepath"
 
+	"6.824/main/internal/goenv"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/suites"
 )
@@ -59,7 +60,7 @@ func withBuilder(ctx context.Context, root string, watch Watcher,
 	if b.files, err = Read(ctx, root); err != nil {
 		return err
 	}
-	if b.scratch, err = os.MkdirTemp("", "lab-bundle-"); err != nil {
+	if b.scratch, err = goenv.MkdirTemp("lab-bundle-"); err != nil {
 		return err
 	}
 	defer os.RemoveAll(b.scratch)

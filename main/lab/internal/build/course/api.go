@@ -14,7 +14,7 @@ func (e APIError) Error() string { return string(e) }
 
 // otherAPI explains why the course's tests can't create the Raft in dir. It returns the zero
 // message if they may be able to: the compiler decides whatever needs types.
-func otherAPI(dir string, files []*ast.File) contract.Message {
+func otherAPI(dir string, files []*ast.File, hasLabrpc bool) contract.Message {
 	const want = 4 // peers, me, persister, applyCh
 	var why contract.Message
 	if !declared(files)["Make"] { // which may also be a variable
@@ -25,7 +25,10 @@ func otherAPI(dir string, files []*ast.File) contract.Message {
 			continue
 		}
 		has := f.Type.Params.NumFields()
-		if has == want || isVariadic(f) {
+		if has == want && !hasLabrpc {
+			why = contract.Say("its peers must be ends of the course's package labrpc")
+			continue
+		} else if has == want || isVariadic(f) {
 			return contract.Message{}
 		}
 		why = contract.Say("its Make must have %d parameters, not %d", want, has)

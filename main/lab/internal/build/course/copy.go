@@ -3,8 +3,6 @@ package course
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
-	"go/scanner"
 	"go/token"
 	"go/types"
 	"os"
@@ -45,9 +43,9 @@ func (w *writer) copy(dir string) (*source, error) {
 		if err != nil {
 			return nil, err
 		}
-		file, err := parser.ParseFile(pkg.fset, name, text, parser.SkipObjectResolution)
+		file, err := edit.Parse(pkg.fset, name, text)
 		if err != nil {
-			return nil, syntaxError(err)
+			return nil, w.syntaxError(err)
 		}
 		pkg.files = append(pkg.files, file)
 		edits, err := w.renamed(dir, file)
@@ -87,7 +85,20 @@ func (w *writer) renamed(dir string, file *ast.File) (edits []edit.Edit, err err
 			return nil, err
 		}
 		to, local := w.imported(dir, from)
+		w.labrpc = w.labrpc || to == w.kit.Path+"/labrpc"
 		w.newer = w.newer || strings.HasPrefix(to, today+"/")
+		if name := strings.TrimSuffix(importedAs(spec), "1"); local == "" &&
+			(to != from || strings.HasPrefix(from, w.repo.module+"/")) {
+			if w.replaced == nil {
+				w.replaced = map[string]string{}
+			}
+			w.replaced[name] = from
+		}
+		if to == w.kit.Path+"/labrpc" && spec.Name == nil && path.Base(from) != "labrpc" {
+			edits = append(edits, edit.Replace(spec.Path.Pos(), len(spec.Path.Value),
+				path.Base(from)+" "+strconv.Quote(to)))
+			continue
+		}
 		if local != "" {
 			if _, err := w.copy(local); err != nil {
 				return nil, err
@@ -143,14 +154,6 @@ func commandTypes(file *ast.File) (edits []edit.Edit) {
 		}
 	}
 	return edits
-}
-
-// syntaxError shortens a list of syntax errors to the first one and a count.
-func syntaxError(err error) error {
-	if list, ok := err.(scanner.ErrorList); ok && len(list) > 1 {
-		return fmt.Errorf("%w, and %d more errors", list[0], len(list)-1)
-	}
-	return err
 }
 
 // rel returns the path of a package in its module.
@@ -211,6 +214,11 @@ func (w *writer) imported(by, name string) (renamed, dir string) {
 	}
 	if w.isKit(dir) {
 		return path.Join(w.kit.Path, filepath.Base(dir)), ""
+	}
+	if dir != "" && !w.own { // the course's labrpc in another folder
+		if names := declared(parse(sources(dir))); names["MakeNetwork"] && names["ClientEnd"] {
+			return w.kit.Path + "/labrpc", ""
+		}
 	}
 	if shared, ok := w.shared(dir); ok {
 		return shared, ""

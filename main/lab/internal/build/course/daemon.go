@@ -3,7 +3,6 @@ package course
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"maps"
 	"path/filepath"
@@ -74,7 +73,7 @@ type program struct {
 func (w *writer) programs() (all []program, err error) {
 	for _, name := range slices.Sorted(maps.Keys(w.daemons)) {
 		source := filepath.Join(w.repo.dir, "main", name+".go")
-		file, err := parser.ParseFile(token.NewFileSet(), source, nil, parser.SkipObjectResolution)
+		file, err := edit.Parse(token.NewFileSet(), source, nil)
 		if err != nil {
 			return nil, fmt.Errorf("the tests start a program %s: %w", name, err)
 		}

@@ -12,6 +12,9 @@ import (
 // A lab's package may come without a repository around it: as a module from lab new, or as loose
 // files. We build it as if it were in a repository, so that the packaging changes no result.
 
+// Earlier is the folder in which such a module has copies of the learner's earlier labs.
+const Earlier = "earlier"
+
 // IsModule reports whether dir is a standalone module whose root is a lab's package. A go.mod that
 // refers to ../labrpc does not count: some students give each package of a repository one.
 func IsModule(dir, lab string) bool {

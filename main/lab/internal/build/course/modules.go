@@ -79,21 +79,12 @@ func (k Kit) Replacements(root, top, scratch string) (string, error) {
 			targets[ModulePath(dir)] = fmt.Sprintf("%q", dir)
 		}
 	}
-	mode := goenv.Read().Flag("mod")
-	for module, version := range vendored(root) {
-		if slices.Contains(ours, module) || top == "" && mode != "" && mode != "vendor" {
-			continue
-		}
-		from := filepath.Join(root, "vendor", module)
-		to := filepath.Join(scratch, "vendored", strings.ReplaceAll(module, "/", "+"))
-		if err := copyMissing(os.DirFS(from), ".", to); err != nil {
-			return "", err
-		}
-		mod := withGenerics(fmt.Appendf(nil, "module %s\n\ngo %s\n", module, version))
-		if err := os.WriteFile(filepath.Join(to, "go.mod"), mod, 0o644); err != nil {
-			return "", err
-		}
-		targets[module] = fmt.Sprintf("%q", to)
+	copies, err := k.CopyVendored(root, top, scratch)
+	if err != nil {
+		return "", err
+	}
+	for module, dir := range copies {
+		targets[module] = fmt.Sprintf("%q", dir)
 	}
 	var text strings.Builder
 	for _, module := range slices.Sorted(maps.Keys(targets)) {
@@ -102,6 +93,29 @@ func (k Kit) Replacements(root, top, scratch string) (string, error) {
 		}
 	}
 	return text.String(), nil
+}
+
+// CopyVendored makes a module below scratch of each that root has vendored, except the kit's, and
+// returns their directories by path. See [Kit.Replacements] for top.
+func (k Kit) CopyVendored(root, top, scratch string) (map[string]string, error) {
+	copies := map[string]string{}
+	mode := goenv.Read().Flag("mod")
+	for module, version := range vendored(root) {
+		if slices.Contains(k.modules(), module) || top == "" && mode != "" && mode != "vendor" {
+			continue
+		}
+		from := filepath.Join(root, "vendor", module)
+		to := filepath.Join(scratch, "vendored", strings.ReplaceAll(module, "/", "+"))
+		if err := copyMissing(os.DirFS(from), ".", to); err != nil {
+			return nil, err
+		}
+		mod := withGenerics(fmt.Appendf(nil, "module %s\n\ngo %s\n", module, version))
+		if err := os.WriteFile(filepath.Join(to, "go.mod"), mod, 0o644); err != nil {
+			return nil, err
+		}
+		copies[module] = to
+	}
+	return copies, nil
 }
 
 // modFile returns the go.mod of the module in root; see [Kit.Replacements] for top.

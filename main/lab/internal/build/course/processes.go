@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"maps"
@@ -73,9 +72,9 @@ func (w *writer) rewrite(dir string) (*rewritten, error) {
 		Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}}
 	var files []*ast.File
 	for _, name := range slices.Sorted(maps.Keys(p.texts)) {
-		file, err := parser.ParseFile(r.fset, name, p.texts[name], parser.SkipObjectResolution)
+		file, err := edit.Parse(r.fset, name, p.texts[name])
 		if err != nil {
-			return nil, syntaxError(err)
+			return nil, w.syntaxError(err)
 		}
 		files = append(files, file)
 	}

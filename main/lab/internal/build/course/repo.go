@@ -214,6 +214,9 @@ func (r *Repo) Dir(lab string) string {
 		return r.Dir("shardkv1") // lab new puts the course's three packages into one
 	}
 	names := []string{lab, otherFolders[lab]}
+	if r.flat == "shardkv" && lab == "shardctrler" {
+		names = append(names, Earlier+"/"+lab)
+	}
 	if r.superseded(lab) {
 		slices.Reverse(names)
 	}

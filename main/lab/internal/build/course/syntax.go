@@ -2,9 +2,10 @@ package course
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"iter"
+
+	"6.824/main/lab/internal/build/edit"
 )
 
 // parseFiles parses the files that exist, as far as it can. The compiler reports their errors.
@@ -12,7 +13,7 @@ func parseFiles(names []string) *source {
 	s := &source{fset: token.NewFileSet()}
 	for _, name := range names {
 		if text, err := readText(name); err == nil {
-			file, _ := parser.ParseFile(s.fset, name, text, parser.SkipObjectResolution)
+			file, _ := edit.Parse(s.fset, name, text)
 			s.files = append(s.files, file)
 		}
 	}

@@ -2,7 +2,6 @@ package course
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"maps"
@@ -11,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"6.824/main/lab/internal/build/edit"
 )
 
 // withoutTester blanks out the tester's functions in a package's files, which texts holds by path.
@@ -20,7 +21,7 @@ func withoutTester(texts map[string][]byte) {
 	fset, testers := token.NewFileSet(), map[string]*ast.File{}
 	var files []*ast.File
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
-		file, err := parser.ParseFile(fset, name, texts[name], parser.SkipObjectResolution)
+		file, err := edit.Parse(fset, name, texts[name])
 		if err != nil {
 			return // the caller reports it
 		}

@@ -31,6 +31,13 @@ func (w *writer) theirTypes() (overlay string, err error) {
 				w.rel(their), copied(file))
 		}
 	}
+	if added := w.addedToPersister(); added != nil {
+		file := filepath.Join(w.dir, "persister.go.txt")
+		if err := os.WriteFile(file, added, 0o644); err != nil {
+			return "", err
+		}
+		replace[filepath.Join(w.kit.Dir, "raft", "lab_persister.go")] = file
+	}
 	text, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {
 		return "", err

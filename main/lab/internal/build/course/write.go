@@ -67,6 +67,8 @@ type Written struct {
 	Unattempted []contract.Part
 	// OtherAPI says why the test is certain not to build, unless it is zero: see [APIError].
 	OtherAPI contract.Message
+	// Replaced has the import paths for which lab has packages of its own, by their names in code.
+	Replaced map[string]string
 	stubs    map[string]token.Position
 }
 
@@ -107,13 +109,13 @@ func (r *Repo) Write(dir string, kit Kit, name string) (*Written, error) {
 		return nil, err // but our own skeletons run, so that hints can say where to begin
 	}
 	if name == "raft" {
-		ready.OtherAPI = otherAPI(ready.Dir, pkg.files)
+		ready.OtherAPI = otherAPI(ready.Dir, pkg.files, w.labrpc)
 	}
 	var files []*ast.File
 	for _, pkg := range w.done { // in any order
 		files = append(files, pkg.files...)
 	}
-	ready.Unattempted = unattempted(name, files)
+	ready.Unattempted, ready.Replaced = unattempted(name, files), w.replaced
 	if kit.Tester == TheirTypes {
 		if ready.Overlay, err = w.theirTypes(); err != nil {
 			return nil, err
@@ -147,10 +149,12 @@ type writer struct {
 	own     bool               // the module runs the repository's tests: see repotests.go
 	hosted  bool               // the module is a real server: see server.go
 	modular bool               // an import begins with the path of the course's module
+	labrpc  bool               // a copied file imports our labrpc
 	newer   bool               // a copied file imports our module 6.5840
 	daemons map[string]bool    // the programs that tests start, see daemon.go
 	test    string             // the directory of the package whose tests are copied, too
 
+	replaced  map[string]string     // see Written
 	rewritten map[string]*rewritten // by directory, see processes.go
 }
 
@@ -202,7 +206,8 @@ var (
 // module writes the files go.mod and go.sum.
 func (w *writer) module() error {
 	// Go 1.21 is the last version in which loop iterations share their variable.
-	const before, newest = "go 1.21\n", "go 1.26\n"
+	const before = "go 1.21\n"
+	newest := "go " + strings.TrimPrefix(w.goVersion(), "go") + "\n"
 	own, err := readText(modFile(w.repo.root, w.repo.top))
 	if w.repo.module == "" || err != nil {
 		own = []byte("module x\n\n" + before)
@@ -222,6 +227,7 @@ func (w *writer) module() error {
 	if err != nil {
 		return err
 	}
+	kit = append(goLine.ReplaceAll(kit, nil), "\n"+newest+w.settings()...)
 	main := fmt.Appendf(moduleLine.ReplaceAll(kit, []byte("module "+w.modulePath())),
 		"\nrequire (\n\t%s v0.0.0\n\t%s v0.0.0\n)\n\n"+
 			"replace (\n\t%[1]s => %[3]q\n\t%[2]s => ./%[2]s\n)\n",
@@ -364,3 +370,15 @@ func (w *writer) suite(ready *Written, pkg *source) error {
 
 // importName returns the name under which the test imports a lab's package.
 func importName(lab string) string { return strings.TrimSuffix(path.Base(lab), "1") }
+
+// Notes returns a line for each package that lab has replaced and a compiler's output names.
+func (w *Written) Notes(output string) (lines string) {
+	for _, name := range slices.Sorted(maps.Keys(w.Replaced)) {
+		if strings.Contains(output, name+".") {
+			lines += fmt.Sprintf("\nnote: lab has its own package in place of %s, without what "+
+				"you may have added to that. Put additions into a package of yours.",
+				w.Replaced[name])
+		}
+	}
+	return lines
+}

@@ -16,7 +16,7 @@ func (t Tool) Precompile(ctx context.Context, patterns ...string) error {
 	if os.Getenv("LAB_RUNTIME") == "stock" {
 		return nil
 	}
-	dir, err := os.MkdirTemp("", "lab-")
+	dir, err := goenv.MkdirTemp("lab-")
 	if err != nil {
 		return err
 	}

@@ -5,12 +5,14 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"6.824/main/internal/goenv"
 )
 
 // Build runs go build with the flag -o, or go install if out is "". args are further flags, and
 // the packages. The tool's [Progress] counts only the packages that Go's cache lacks.
 func (t Tool) Build(ctx context.Context, out string, args ...string) error {
-	temp, err := os.MkdirTemp("", "lab-go-")
+	temp, err := goenv.MkdirTemp("lab-go-")
 	if err != nil {
 		return err
 	}

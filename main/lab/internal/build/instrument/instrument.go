@@ -8,7 +8,6 @@ package instrument
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"maps"
 	"os"
@@ -35,7 +34,7 @@ func Package(sources map[string][]byte, blocks *[]Block, provided bool) (map[str
 	var files []*file
 	generic := map[string]bool{}
 	for i, path := range slices.Sorted(maps.Keys(sources)) {
-		syntax, err := parser.ParseFile(fset, path, sources[path], parser.SkipObjectResolution)
+		syntax, err := edit.Parse(fset, path, sources[path])
 		if err != nil {
 			return nil, err
 		}

@@ -4,11 +4,12 @@ import (
 	"bytes"
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"maps"
 	"slices"
 	"strings"
+
+	"6.824/main/lab/internal/build/edit"
 )
 
 // SimulatedDisk is the package whose function Saved writes to the simulator's disk.
@@ -30,7 +31,7 @@ func (s *Saves) Tell(text []byte) []byte {
 	}
 	f := &file{fset: token.NewFileSet(), text: text}
 	var err error
-	if f.File, err = parser.ParseFile(f.fset, "", text, parser.SkipObjectResolution); err != nil {
+	if f.File, err = edit.Parse(f.fset, "", text); err != nil {
 		return text
 	}
 	for _, decl := range f.Decls {

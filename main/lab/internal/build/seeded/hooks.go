@@ -27,10 +27,12 @@ const (
 	timers   = "runtime/time.go"
 	mapsDir  = "internal/runtime/maps/"
 	pool     = "sync/pool.go"
+	once     = "sync/oncefunc.go"
 	sema     = "runtime/sema.go"
 	linkname = " runtime.rand\n"
 
-	mutexWait = "labMutexWait(addr, $0)"
+	importRuntime = `import labruntime "runtime"`
+	mutexWait     = "labMutexWait(addr, $0)"
 )
 
 // hooksOf has the versions of Go that the hooks are tested with, and the hooks that differ: those
@@ -106,7 +108,7 @@ var hooks = []hook{
 	{"math/rand/v2/rand.go", "", linkname, " runtime.LabNumber\n"},
 	{"os/tempfile.go", "", linkname, " runtime.labUnseeded\n"},
 	{"crypto/internal/sysrand/rand.go", "Read", first, "if labRead(b) { return }"},
-	{"hash/maphash/maphash.go", "", "package maphash", `$0; import labruntime "runtime"`},
+	{"hash/maphash/maphash.go", "", "package maphash", "$0; " + importRuntime},
 	{"hash/maphash/maphash.go", "MakeSeed", first, "return Seed{labruntime.LabNumber() | 1}"},
 	{random, "legacy_fastrand", first, "return uint32(LabNumber())"},
 	{random, "legacy_fastrandn", first, "return uint32(LabNumber() >> 32 * uint64(n) >> 32)"},
@@ -118,6 +120,24 @@ var hooks = []hook{
 	// Package initialization.
 	{proc, "main", "doInit(m.", "labInitialize(m."},
 	{timers, "time_runtimeNow", first, "if LabInitializing() { return labInitNow() }"},
+	{proc, "newproc", "systemstack(", "labIsOfInit := labOfInit(pc); $0"},
+	{proc, "newproc", "pp := ", "newg.lab.ofInit = labIsOfInit; $0"},
+	{proc, "goexit1", first, "labPrecedesRuns(getg()); getg().lab.ofInit = false"},
+	{"runtime/chan.go", "makechan", first, "labBindAt(sys.GetCallerPC())"},
+	{timers, "newTimer", "return t", "labBindTimer(&t.timer); $0"},
+	{"flag/flag.go", "", "\npackage flag\n", "\npackage flag; " + importRuntime + "\n"},
+	{"flag/flag.go", "FlagSet.Var", first,
+		"if labruntime.LabRun() != 0 && f.formal[name] != nil { return }"},
+	// A package-level WaitGroup passes from one run to the next.
+	{"runtime/synctest.go", "getOrSetBubbleSpecial", "if s.bubbleid == bubbleid {",
+		"if add && LabRun() != 0 { s.bubbleid = bubbleid }; $0"},
+	// These make their channels, or keep their results, only when a run first asks for them.
+	{"context/context.go", "", "package context\n", "package context; " + importRuntime + "\n"},
+	{"context/context.go", "cancelCtx.propagateCancel", first, "labruntime.LabBind()"},
+	{once, "", "package sync", "$0; " + importRuntime},
+	{once, "OnceFunc", first, "labruntime.LabBind()"},
+	{once, "OnceValue", first, "labruntime.LabBind()"},
+	{once, "OnceValues", first, "labruntime.LabBind()"},
 	{"math/rand/rand.go", "New", first, "src = labWrap(src)"},
 	{"math/rand/v2/rand.go", "New", first, "src = labWrap(src)"},
 }

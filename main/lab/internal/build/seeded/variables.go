@@ -5,17 +5,23 @@ import (
 	"go/ast"
 	"go/token"
 	"os"
+	"regexp"
 	"strings"
 )
 
 // VariablesFile is the name for the result of [Variables] in its package.
 const VariablesFile = "lab_seeded_variables.go"
 
+// oncePerProcess matches the imports of a package whose initialization may claim a port or a name
+// of the process. The simulated processes of a MapReduce initialize their packages themselves.
+var oncePerProcess = regexp.MustCompile(`^.(net|net/http.*|expvar|.*/mrtest/standin/.*).$`)
+
 // Variables returns a source file that registers the package-level variables in a package's files,
 // so that the kit can undo what a run does to them. It returns "" if there is no file or one can't
 // be read, which the compiler will report.
 func Variables(importPath string, paths []string) string {
 	var name string
+	repeatable := fmt.Sprintf("labruntime.LabRepeatable(%q)", importPath)
 	var pointers strings.Builder
 	for _, path := range paths {
 		text, err := os.ReadFile(path)
@@ -24,6 +30,11 @@ func Variables(importPath string, paths []string) string {
 		}
 		file := parse(text)
 		name = file.Name.Name
+		for _, spec := range file.Imports {
+			if oncePerProcess.MatchString(spec.Path.Value) {
+				repeatable = ""
+			}
+		}
 		for _, decl := range file.Decls {
 			d, ok := decl.(*ast.GenDecl)
 			if !ok || d.Tok != token.VAR {
@@ -42,5 +53,6 @@ func Variables(importPath string, paths []string) string {
 		return ""
 	}
 	return fmt.Sprintf("package %s\n\nimport labruntime \"runtime\"\n\n"+
-		"func init() { labruntime.LabRegister(%q%s) }\n", name, importPath, &pointers)
+		"func init() { labruntime.LabRegister(%q%s); %s }\n", name, importPath, &pointers,
+		repeatable)
 }

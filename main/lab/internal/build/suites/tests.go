@@ -2,11 +2,12 @@ package suites
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"6.824/main/lab/internal/build/edit"
 )
 
 // TestFunctions returns the test functions that may run scenarios: those that pass their
@@ -22,8 +23,7 @@ func (s Suite) TestFunctions() []string {
 	calls := map[string][]string{} // functions that pass a parameter to another function
 	var tests []string
 	for _, name := range s.testFiles {
-		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(s.Dir, name), nil,
-			parser.SkipObjectResolution)
+		file, err := edit.Parse(token.NewFileSet(), filepath.Join(s.Dir, name), nil)
 		if err != nil {
 			continue // the compiler will report it
 		}

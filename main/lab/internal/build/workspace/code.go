@@ -154,6 +154,9 @@ func (ws *Workspace) tryTesters(ctx context.Context, repo *course.Repo, testers 
 		if err = build(ready); err == nil {
 			return ready, nil
 		}
+		if broken, ok := errors.AsType[*gotool.BuildError](err); ok {
+			broken.Output += ready.Notes(broken.Output)
+		}
 		if first = cmp.Or(first, err); ctx.Err() != nil {
 			break
 		}

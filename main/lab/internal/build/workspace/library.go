@@ -74,6 +74,16 @@ func (l *lender) lend(ctx context.Context, module string) (string, error) {
 		os.WriteFile(base+".sum", sum, 0o644)); err != nil {
 		return "", err
 	}
+	// The lent library is not among the vendored modules, so the go command must not look there.
+	copies, err := course.Kit{Path: suites.Module, Dir: l.root}.CopyVendored(module, "", base)
+	for path, dir := range copies {
+		_, failed := l.tool.In(module).Output(ctx, "mod", "edit", "-replace="+path+"="+dir,
+			base+".mod")
+		err = errors.Join(err, failed)
+	}
+	if err != nil {
+		return "", err
+	}
 	if ours, theirs := versionOf(l.root), versionOf(named); !found {
 		l.warn(fmt.Sprintf("using lab's own sources, since go.mod names %s, where the library is "+
 			"not. To mend that for go test and editors:\n    %s", named, l.remedy(module)))

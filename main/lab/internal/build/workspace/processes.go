@@ -63,7 +63,7 @@ func (e *NeedsProcessesError) Error() string {
 func (s *Subject) Unmodelled(err error,
 	all []*runner.Tally) (*NeedsProcessesError, []*runner.Tally) {
 	beyond, ok := errors.AsType[*runner.UnmodelledError](err)
-	if !ok {
+	if !ok || beyond.Suite != "mr" {
 		return nil, all
 	}
 	code := s.Code

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -17,6 +19,7 @@ import (
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/here"
+	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
 )
 
@@ -79,6 +82,11 @@ func (s *Subject) Find() (err error) {
 		if s.Place.Kind == here.Course {
 			s.Code = s.Place.Root
 		}
+		first, _, _ := strings.Cut(strings.TrimPrefix(s.Arg, "./"), "/")
+		if up := s.WayUp(); strings.HasPrefix(up, "..") &&
+			(s.Arg == "." || strings.HasPrefix(s.Arg, "./") && !home.IsDir(first)) {
+			s.Arg = up + s.Arg[1:]
+		}
 	}
 	if s.Code == "" {
 		if err := cmp.Or(course.CheckYear(s.Year), s.findPart()); err != nil {
@@ -118,6 +126,25 @@ func (s *Subject) Find() (err error) {
 		s.Arg = s.Repo.Meant(s.cwd, s.Arg, s.Own)
 	}
 	return nil
+}
+
+// WayUp returns the path from the current directory to the root of the user's module, if that is
+// the package that the user means: a folder without tests stands for the root. Else it returns "".
+func (s *Subject) WayUp() string {
+	hasTests := func(dir string) bool {
+		tests, _ := fs.Glob(os.DirFS(dir), "*_test.go")
+		return tests != nil
+	}
+	if s.Place.Kind != here.Module {
+		return ""
+	} else if suites.SameDir(s.Place.Root, s.cwd) {
+		return "."
+	}
+	up, err := filepath.Rel(s.cwd, s.Place.Root)
+	if err != nil || hasTests(s.cwd) || !hasTests(s.Place.Root) {
+		return ""
+	}
+	return filepath.ToSlash(up)
 }
 
 // IsUsers reports whether the subject is a user's code, or may be.

@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/trace"
+	"6.824/main/internal/goenv"
 	"6.824/main/internal/interrupt"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
@@ -71,9 +72,9 @@ func New(ctx context.Context, dir string, out screen.Screen) (*Workspace, error)
 	if err != nil {
 		return nil, err
 	}
-	scratch, err := os.MkdirTemp("", "lab-")
+	scratch, err := goenv.MkdirTemp("lab-")
 	if err != nil {
-		return nil, fmt.Errorf("no temporary directory (see TMPDIR): %w", err)
+		return nil, fmt.Errorf("no temporary directory (see TMPDIR and GOTMPDIR): %w", err)
 	}
 	if dir == "" { // the other callers build modules that lab has written
 		l := &lender{tool: tool, root: root, scratch: scratch, files: map[string]string{},

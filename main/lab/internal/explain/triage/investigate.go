@@ -34,6 +34,7 @@ func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opt Op
 		addFields(ctx, f)
 		e.addEvidence(ctx, f)
 	}
+	addEarlier(f)
 	if opt.Confirm && mayRun() {
 		confirm(ctx, f)
 	}

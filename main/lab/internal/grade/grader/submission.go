@@ -127,7 +127,9 @@ func (a *attempt) run(ctx context.Context) error {
 		return a.processes(ctx, built)
 	}
 	err = a.play(ctx, built)
-	if beyond, ok := errors.AsType[*runner.UnmodelledError](err); ok {
+	if beyond, ok := errors.AsType[*runner.UnmodelledError](err); ok && a.lab != "mr" {
+		return handin.Refuse("%v", beyond)
+	} else if ok {
 		*a = fresh // no simulated result counts
 		a.unmodelled = beyond.What
 		return a.run(ctx)

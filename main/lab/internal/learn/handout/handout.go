@@ -77,7 +77,7 @@ func requireEmpty(dir string) error {
 	dir = filepath.Clean(dir) // as for the files in it: "" and "none/.." are the working directory
 	old, err := os.ReadDir(dir)
 	if len(old) > 0 {
-		return fmt.Errorf("%s is not empty", dir)
+		return fmt.Errorf("%s is not empty: it has %s", dir, old[0].Name())
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

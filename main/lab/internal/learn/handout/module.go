@@ -40,9 +40,9 @@ func workflowIn(folder string) []byte {
 
 // Begin writes the skeleton of a lab as a module that works wherever it is cloned. Our module's
 // path is no address from which Go could download it, so the new one carries the copy that the
-// lab's handout has. The directory must be new or empty.
+// lab's handout has. The directory must be fresh: see [skeleton.RequireFresh].
 func Begin(ctx context.Context, root, lab, dir string, lang words.Language) error {
-	if err := requireEmpty(dir); err != nil {
+	if err := skeleton.RequireFresh(dir); err != nil {
 		return err
 	}
 	files, err := libraryOf(ctx, root, lab)
@@ -72,11 +72,16 @@ func Update(ctx context.Context, root, lab, module string) error {
 	if err := carry(module, files); err != nil {
 		return err
 	}
+	return Require(ctx, module)
+}
+
+// Require adds to a module's go.mod what its code and the library need. Unlike go mod tidy, it
+// works on unfinished code.
+func Require(ctx context.Context, module string) error {
 	tool, err := gotool.Find()
 	if err != nil {
 		return err
 	}
-	// This adds what the library now requires. Unlike go mod tidy, it works on unfinished code.
 	_, err = tool.InOurs(module).Output(ctx, "list", "-mod=mod", "-e", "-test", "-deps",
 		"./...", "tool")
 	return err

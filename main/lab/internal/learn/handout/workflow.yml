@@ -14,8 +14,8 @@ jobs:
       run:
         working-directory: MODULE
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version: "VERSION"
           cache-dependency-path: MODULE/go.sum

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -73,9 +74,7 @@ func Write(lab, dir, kit string, given ...string) error {
 // WriteIn is like [Write]. In Chinese, the comments and [Page] are Chinese, and the module
 // remembers it.
 func WriteIn(lang words.Language, lab, dir, kit string, given ...string) error {
-	if old, err := os.ReadDir(dir); err == nil && len(old) > 0 {
-		return fmt.Errorf("%s is not empty", dir)
-	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := RequireFresh(dir); err != nil {
 		return err
 	}
 	kit, err := filepath.Abs(kit)
@@ -110,12 +109,41 @@ func WriteIn(lang words.Language, lab, dir, kit string, given ...string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
+	if page := filepath.Join(dir, Page); texts[Page] != nil {
+		err := os.Rename(page, filepath.Join(dir, oldPage))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
 	for name, text := range texts {
 		if err := os.WriteFile(filepath.Join(dir, name), text, 0o644); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// ofFreshClone matches what a new repository or folder has before anybody works in it.
+var ofFreshClone = regexp.MustCompile(
+	`^(\.git(ignore|attributes)?|\.DS_Store|\.idea|\.vscode|Thumbs\.db|desktop\.ini|LICENSE.*|` +
+		`README\.md)$`)
+
+// oldPage is the name that the README of a fresh clone gets, since the assignment takes its place.
+const oldPage = "README.old.md"
+
+// RequireFresh returns an error unless a directory is new, empty, or a fresh clone.
+func RequireFresh(dir string) error {
+	dir = filepath.Clean(dir) // as for the files in it: "" and "none/.." are the working directory
+	old, err := os.ReadDir(dir)
+	for _, e := range old {
+		if !ofFreshClone.MatchString(e.Name()) {
+			return fmt.Errorf("%s is not empty: it has %s", dir, e.Name())
+		}
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
 }
 
 // LabOf returns the lab that a module was begun for, "" if there is no telling or it is no lab.

@@ -3,7 +3,6 @@ package mutate
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"maps"
@@ -83,7 +82,7 @@ func (l *loader) load(path string) (*pkg, error) {
 	code := l.code[path]
 	var trees []*ast.File
 	for _, name := range slices.Sorted(maps.Keys(code.Texts)) {
-		tree, err := parser.ParseFile(l.fset, name, code.Texts[name], parser.SkipObjectResolution)
+		tree, err := edit.Parse(l.fset, name, code.Texts[name])
 		if err != nil {
 			return p, err
 		}

@@ -289,6 +289,9 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 		r.update(w, func(t *Tally) { t.fail(job, f) })
 		return r.record(w, part)
 	}
+	if r.voided(w, limitBehind(out.Output)) {
+		return nil
+	}
 	// The process exited early: blame the seed that it was running.
 	seed := s.first + int64(out.Reported)
 	how := contract.Say("the process exited without a result for this seed")

@@ -30,7 +30,7 @@ func (f *Failure) Symptom() Symptom {
 	if r.Then != nil {
 		s.Then = r.Then.Check
 	}
-	act, quoted := actOf(&r.Failure)
+	act, quoted := ActOf(&r.Failure)
 	switch what := r.What.String(); {
 	case s.Rule == "the test passes" || s.Rule == "the scenario's assertion":
 		s.Text = digits.ReplaceAllString(what, "0")
@@ -52,13 +52,13 @@ func (f *Failure) Symptom() Symptom {
 
 // PlaceOf returns the line and the function of a failure's act, "" if it quotes none.
 func PlaceOf(f *contract.Failure) string {
-	if act, ok := actOf(f); ok {
+	if act, ok := ActOf(f); ok {
 		return fmt.Sprintf("%s:%d %s", act.File, act.Line, act.Func)
 	}
 	return ""
 }
 
-func actOf(f *contract.Failure) (line contract.SourceLine, ok bool) {
+func ActOf(f *contract.Failure) (line contract.SourceLine, ok bool) {
 	if code := f.Code; len(code) > 0 && len(code[0].Lines) > 0 {
 		return code[0].Lines[0], true
 	}

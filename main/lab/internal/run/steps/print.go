@@ -3,6 +3,7 @@ package steps
 import (
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -19,6 +20,8 @@ type Module struct {
 	Comparable bool   // the lab has a comparison
 	Installed  bool   // this lab has our solutions and the other labs
 	Race       bool   // the run had the race detector
+	// BuildsOn reports whether another lab can build on this module. It may be nil.
+	BuildsOn func(lab string) bool
 }
 
 // nextLab has the lab that follows each in main/docs/labs.md.
@@ -66,7 +69,6 @@ func (p *Progress) Print(out screen.Screen, m Module) {
 	s := p.next()
 	if s == nil {
 		printEnd(out, m)
-		p.printReminder(out, len(p.steps))
 		return
 	}
 	fmt.Fprintln(out, out.Paint(screen.Bold, out.Say("Next: part %s, step %d of %d: %s", s.part.As,
@@ -94,10 +96,10 @@ func (p *Progress) Print(out screen.Screen, m Module) {
 	p.printReminder(out, slices.Index(p.steps, s))
 }
 
-// printReminder names the green step before the one with an index. Tests can't see all that a step
-// asks for, so a learner may have been led past it. The first step is never green by itself.
+// printReminder names the green step before the one with an index, if that begins a part. Tests
+// can't see all that a step asks for, so a learner may have been led past it.
 func (p *Progress) printReminder(out screen.Screen, next int) {
-	if next < 2 || p.steps[next-1].state != green {
+	if next < 2 || p.steps[next].Number > 1 || p.steps[next-1].state != green {
 		return
 	}
 	s := p.steps[next-1]
@@ -118,7 +120,13 @@ func printEnd(out screen.Screen, m Module) {
 		line("  your code beside our solutions: %s", out.Pasteable("lab run -compare"))
 	}
 	if next != "" {
-		line("  the next lab: %s", out.Pasteable(fmt.Sprintf("lab new %s ../my%[1]s", next)))
+		root := path.Dir(m.Page)
+		command := fmt.Sprint("lab new ", next, " ",
+			path.Join(root, "../my"+strings.TrimSuffix(next, "1")))
+		if m.BuildsOn != nil && m.BuildsOn(next) {
+			command += " -from " + root
+		}
+		line("  the next lab: %s", out.Pasteable(command))
 	}
 	if !m.Installed && (m.Comparable || next != "") {
 		line("A command that begins with plain lab needs one that make install has installed.")

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/learn/skeleton"
 )
 
@@ -18,11 +19,14 @@ func Untouched(dir, lab string) bool {
 	_ = fs.WalkDir(module, ".", func(name string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
-		case e.IsDir() && name != "." && strings.HasPrefix(e.Name(), "."):
+		case e.IsDir() && (name != "." && e.Name()[0] == '.' || name == course.Earlier):
 			return fs.SkipDir
 		case strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go"):
 			text, err := fs.ReadFile(module, name)
-			untouched = err == nil && slices.Equal(tokens(text), tokens(skeleton.File(lab, name)))
+			untouched = err == nil && slices.EqualFunc(tokens(text),
+				tokens(skeleton.File(lab, name)), func(is, was string) bool {
+					return is == was || strings.Contains(is, "/"+course.Earlier+"/") // an import
+				})
 			if !untouched {
 				return fs.SkipAll
 			}

@@ -5,6 +5,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
 
 	"6.824/labrpc/labtest/contract"
 )
@@ -42,11 +45,21 @@ func (b Binary) contained(path string, args []string) (string, []string) {
 	return bubblewrap, append(wrap, args...)
 }
 
+// disturbing matches the settings of GODEBUG that a simulation can't have.
+var disturbing = regexp.MustCompile(
+	`^(asynctimerchan|asyncpreemptoff|randseednop|traceback\w+|\w+trace)=`)
+
 // environ returns the environment for a process. A container gets none of ours, which may have
 // secrets.
 func (b Binary) environ(more ...string) []string {
 	more = append(more, contract.NumberVariable+"="+b.Number, contract.ExactVariable+"=1",
 		contract.FirstRule+"=")
+	// Reports are made from tracebacks, virtual time needs today's timers, and a seed's bound on
+	// memory and processor time assumes the usual collector.
+	debug := slices.DeleteFunc(strings.Split(os.Getenv("GODEBUG"), ","),
+		func(setting string) bool { return b.Contained || disturbing.MatchString(setting) })
+	more = append(more, "GOTRACEBACK=single", "GOGC=", "GOMEMLIMIT=",
+		"GODEBUG="+strings.Join(debug, ","))
 	more = append(more, b.Env...)
 	if b.Contained {
 		return append([]string{"PATH=/usr/bin:/bin", "HOME=/tmp", "TMPDIR=/tmp"}, more...)

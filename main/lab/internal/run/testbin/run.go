@@ -72,7 +72,8 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	cmd.Env = b.environ(fmt.Sprintf("GOMAXPROCS=%d", max(b.Cores, 1)),
 		// A data race ends the process, so that we know its seed; and the race detector doesn't
 		// sleep for a second before the process exits.
-		"GORACE="+strings.TrimSpace("atexit_sleep_ms=0 "+os.Getenv("GORACE")+" halt_on_error=1"))
+		"GORACE="+strings.TrimSpace("atexit_sleep_ms=0 "+os.Getenv("GORACE")+
+			" halt_on_error=1 log_path=stderr exitcode=66 strip_path_prefix= report_bugs=1"))
 	if b.Traces != "" {
 		cmd.Env = append(cmd.Env, "LAB_TRACES="+b.Traces)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"path"
 	"regexp"
@@ -43,8 +44,9 @@ func (b Binary) patience() time.Duration {
 // [errStuck] with the place where the process was, from the traceback in stderr.
 func (b Binary) runBrief(cmd *exec.Cmd, stderr *output) error {
 	cmd.Stderr, cmd.WaitDelay = stderr, stopTimeout
-	cmd.Env = append(cmd.Env, "GOTRACEBACK=single")
-	if err := cmd.Start(); err != nil {
+	if err := cmd.Start(); errors.Is(err, os.ErrPermission) {
+		return fmt.Errorf("%w; if that folder is mounted noexec, set GOTMPDIR to another", err)
+	} else if err != nil {
 		return err
 	}
 	defer interrupt.OnExit(func() { cmd.Process.Kill() })()

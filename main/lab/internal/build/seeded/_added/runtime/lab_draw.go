@@ -26,6 +26,7 @@ type labG struct {
 	left, right guintptr // its children there
 	yields      bool     // it has called Gosched
 	collects    bool     // it is in GC, whose calls of Gosched depend on the heap
+	ofInit      bool     // it stems from an initialization that each run repeats
 }
 
 // labMix hashes two numbers with the finalizer of SplitMix64.

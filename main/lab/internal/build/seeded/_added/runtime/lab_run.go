@@ -1,9 +1,6 @@
 package runtime
 
-import (
-	"internal/stringslite"
-	"unsafe"
-)
+import "unsafe"
 
 // A labRun is the state of a seeded bubble. The process has one P, so it needs no lock.
 type labRun struct {
@@ -74,39 +71,3 @@ func (*Frames) LabVariables() map[string][]any { return labVariables }
 // LabCopyMap overwrites a map with a clone of another one. Unlike assignments, that reproduces the
 // layout, on which the order of iteration depends.
 func (*Frames) LabCopyMap(to unsafe.Pointer, from any) { labCopyMap(to, from) }
-
-// labInit is the state of package initialization, during which the clock and random numbers are
-// the same in every process.
-var labInit struct {
-	g     guintptr // nil before and after
-	looks int64    // at the clock
-}
-
-// labInitialize initializes packages. A process without flags of the kit runs no seeds. It may be
-// one of several workers, whose random ids must differ.
-func labInitialize(tasks []*initTask) {
-	for _, arg := range argslice {
-		if stringslite.HasPrefix(arg, "-lab.") {
-			labInit.g.set(getg())
-		}
-		if stringslite.HasPrefix(arg, "-lab.break") {
-			labDebugged = true
-		}
-	}
-	doInit(tasks)
-	labInit.g = 0
-}
-
-// LabInitializing reports whether the caller initializes a package.
-//
-//go:nosplit
-func LabInitializing() bool { return labInit.g.ptr() == getg() }
-
-// labInitNow returns a time shortly before the one at which bubbles begin. It advances with each
-// call, so that seeds taken from it differ and a loop that waits for it ends.
-func labInitNow() (sec int64, nsec int32, mono int64) {
-	const year2000, microsecond = 946684800e9, 1000
-	labInit.looks++
-	now := year2000 + (labInit.looks-1000)*microsecond
-	return now / 1e9, int32(now % 1e9), 0
-}

@@ -104,6 +104,8 @@ func labStart(parent *g, pp *p, gp *g, next bool) {
 // labWake queues a goroutine that was blocked.
 func labWake(pp *p, gp *g, next bool) {
 	switch r, waker := labRunOf(gp), getg().m.curg; {
+	case gp.lab.ofInit && labInit.retired && labWaitsForOthers(gp):
+		casgstatus(gp, _Grunnable, _Gwaiting)
 	case r == nil || r.turns.holder.ptr() == gp:
 		runqput(pp, gp, next)
 	case waker != nil && waker.bubble != gp.bubble:
@@ -116,10 +118,14 @@ func labWake(pp *p, gp *g, next bool) {
 // labPark ends the turn of a goroutine that has blocked, unless it waits for the runtime. One that
 // waits for a socket or a pipe is woken by the poller, and then runs out of turn.
 func labPark(gp *g) {
-	if w := gp.waitreason; w.isIdleInSynctest() || w.isChanWait() || w.isSyncWait() ||
-		w == waitReasonIOWait {
+	if labPrecedesRuns(gp); labWaitsForOthers(gp) {
 		labEndTurn(gp)
 	}
+}
+
+func labWaitsForOthers(gp *g) bool {
+	w := gp.waitreason
+	return w.isIdleInSynctest() || w.isChanWait() || w.isSyncWait() || w == waitReasonIOWait
 }
 
 func labEndTurn(gp *g) {
