@@ -18,6 +18,7 @@ var gate = []step{
 	command("raft", 120, "go test ./raft -race"),
 	command("today", 40, "make today"),
 	command("smoke", 50, "make smoke"),
+	command("buttons", 40, "make browser TESTFLAGS=-run=TestGate"),
 	command("lint", 110, "make lint lint-windows lint-darwin"),
 	command("lint-scripts", 20, "make lint-js lint-ci"),
 	command("api", 70, "make compat TESTFLAGS=-run=API"),
@@ -44,8 +45,8 @@ var long = inParts([]step{
 	race("pow", 110, "./pow/...", ""),
 	race("kit", 100, "./labgob/... ./labrpc/...", ""),
 	race("agreement", 340, "./main/agreement/...", ""),
-	race("cli", 1960, "./main/lab/internal/cli", "").
-		split("^Test[ABD-F]", "^TestC", "^Test[G-M]", "^Test[N-Q]", "^TestR", "^TestS"),
+	race("cli", 2400, "./main/lab/internal/cli", "").
+		split("^Test[ABD-F]", "^TestC", "^Test[GHJ-M]", "^TestI", "^Test[N-Q]", "^TestR", "^TestS"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli ./main/lab/internal/learn/traps"),
 	command("traps", 1800, longTier+"make race PKG='./main/lab/internal/learn/traps'",
 		"main/lab/internal/learn/traps", "main/lab/internal/run/steps", "README.md.txt",
@@ -62,9 +63,11 @@ var long = inParts([]step{
 		"main/lab/internal/learn/tour", "TOUR.md"),
 	command("floods", 15, longTier+"make test PKG=./pow/internal/floodtest", "pow"),
 	// The seeded runtime patches the source of Go, which differs between versions.
-	command("next-go", 80,
-		longTier+"GOTOOLCHAIN=go1.27.3 make test PKG=./main/lab/internal/build/seeded",
-		"main/lab/internal/build/seeded"),
+	command("next-go", 160,
+		longTier+"GOTOOLCHAIN=go1.27.3 make test PKG='./main/lab/internal/build/seeded "+
+			"./labrpc/labtest/standin ./main/internal/goenv' && "+
+			"NEWER_GO=go1.27.3 make test PKG=./main/lab/internal/cli TESTFLAGS=-run=NewerGo",
+		"main/lab/internal/build/seeded", "labrpc/labtest/standin"),
 
 	mutants("raft", 110, "raft"),
 	mutants("raft/rsm", 30, "raft/rsm"),
@@ -101,11 +104,9 @@ var long = inParts([]step{
 		"labrpc/loop", "main/lab/internal/build/instrument"),
 	command("compat", 310, "make compat", "main/verify/compat", "main/docs/reference/upgrading.md",
 		"deprecated.go"),
-	command("install", 1240, "make check-install TESTFLAGS=-handouts", "main/lab/install",
+	command("install", 310, "make check-install", "main/lab/install",
 		"main/lab/internal/build/bundle", "main/lab/internal/learn/handout",
-		"main/lab/internal/build/home").
-		split("TestInstall/^handout_of_kvraft", "TestInstall/^handout_of_(kvsrv|[l-r])",
-			"TestInstall/^handout_of_s"),
+		"main/lab/internal/build/home"),
 	module("browser", 840, "main/verify/browser", "labrpc/labtest/view", "main/internal/play",
 		"main/lab/internal/learn/frontpage", "main/lab/internal/learn/playpage",
 		"main/lab/internal/learn/site").
@@ -118,15 +119,17 @@ var long = inParts([]step{
 	module("foreign-dragonboat", 350, "main/foreign", "raft/rafttest"),
 	module("beam", 420, "main/mrbeam", "mr/apps"),
 	command("peers", 20, "cd main/peers && go test -race .", "main/peers"),
+	command("anywhere-histories", 330, "make anywhere PLATFORMS=", "labgob", "labrpc"),
+})
+
+// optional has the steps that CI leaves out. They find little for their time, or need a program
+// which .ci/install can't get.
+var optional = []step{
+	command("handouts", 930, "make check-install TESTFLAGS='-handouts -run=TestInstall/^handout'"),
 	vet("linux/386"),
 	vet("windows/amd64"),
 	vet("darwin/arm64"),
 	vet("freebsd/amd64"),
-	command("anywhere-histories", 330, "make anywhere PLATFORMS=", "labgob", "labrpc"),
-})
-
-// optional has the steps that need a program which .ci/install can't get. CI leaves them out.
-var optional = []step{
 	command("windows", 500, "make windows").needing(func() error {
 		_, err := wine.Find()
 		return err
@@ -178,7 +181,7 @@ func lint(module string, seconds int, inputs ...string) step {
 // vet returns the step that runs go vet for one of the Makefile's PLATFORMS.
 func vet(platform string) step {
 	return command("anywhere-vet-"+path.Dir(platform), 180,
-		"make anywhere HISTORIES= PLATFORMS="+platform, "labgob", "labrpc")
+		"make anywhere HISTORIES= PLATFORMS="+platform)
 }
 
 // race returns the step that tests packages of the root module with the race detector.

@@ -100,7 +100,7 @@ func TestEachPlatformIsVetted(t *testing.T) {
 	platforms := regexp.MustCompile(`(?m)^PLATFORMS = (.+)`).FindSubmatch(makefile)
 	require.NotNil(t, platforms)
 	for platform := range strings.FieldsSeq(string(platforms[1])) {
-		assert.True(t, slices.ContainsFunc(long, func(s step) bool {
+		assert.True(t, slices.ContainsFunc(optional, func(s step) bool {
 			return strings.HasSuffix(s.command, "PLATFORMS="+platform)
 		}), platform)
 	}

@@ -128,7 +128,7 @@ func (a *attempt) run(ctx context.Context) error {
 	}
 	err = a.play(ctx, built)
 	if beyond, ok := errors.AsType[*runner.UnmodelledError](err); ok && a.lab != "mr" {
-		return handin.Refuse("%v", beyond)
+		return handin.Refuse("%v", beyond.What)
 	} else if ok {
 		*a = fresh // no simulated result counts
 		a.unmodelled = beyond.What

@@ -99,14 +99,14 @@ func labBindAt(pc uintptr) bool {
 	return labInit.now != nil && funcpkgpath(findfunc(pc)) != "runtime" && LabBind()
 }
 
-// labOfInit reports whether the goroutine that the caller starts at pc is one to retire.
+// labOfInit reports whether the goroutine that the caller starts at pc is one to retire. Those of
+// the runtime and of os/signal serve the whole process.
 func labOfInit(pc uintptr) bool {
-	return (getg().lab.ofInit || labBindAt(pc)) && labUnderTest(pc)
-}
-
-func labUnderTest(pc uintptr) bool {
-	_, ok := labVariables[funcpkgpath(findfunc(pc))]
-	return ok
+	if !getg().lab.ofInit && !labBindAt(pc) {
+		return false
+	}
+	path := funcpkgpath(findfunc(pc))
+	return path != "runtime" && path != "os/signal"
 }
 
 // labBindTimer is LabBind for a timer.

@@ -10,7 +10,7 @@ import (
 // sync. Their holder may be stalled or wait for the simulated disk, so virtual time must go on.
 //
 // It must not go on while a goroutine outside of the run holds the mutex. Those share locks with a
-// run in the standard library, in the kit, and in package variables, such as a logger's.
+// run in the standard library, in the kit, and in package variables.
 func labMutexWait(sema *uint32, reason waitReason) waitReason {
 	if LabRun() != 0 && spanOfHeap(uintptr(unsafe.Pointer(sema))) != nil && labOthersLock() {
 		return waitReasonSynctestWaitGroupWait // the only durable wait for a semaphore
@@ -33,6 +33,8 @@ func labOthersLock() bool {
 		switch {
 		case stringslite.HasPrefix(name, "runtime."), stringslite.HasPrefix(name, "sync."),
 			stringslite.HasPrefix(name, "internal/sync."):
+		case stringslite.HasPrefix(name, "log."), stringslite.HasPrefix(name, "log/slog."):
+			return true // a logger holds its lock while it calls the user's writer
 		case stringslite.HasPrefix(name, "6.824/"), stringslite.HasPrefix(name, "6.5840/"):
 			return false
 		default:

@@ -1,0 +1,137 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
+	"6.824/main/internal/command"
+)
+
+const firstTest = "raft/TestInitialElection2A"
+
+// The election timeouts come from a goroutine that init starts, which has a channel, a ticker and
+// a context. The package also defines a flag, and init appends to a variable.
+func TestInitializationWorksInEverySeed(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := withTimeout(t, "<-timeouts", `
+var (
+	timeouts = make(chan int)
+	ticks    = time.NewTicker(time.Millisecond)
+	life, _  = context.WithCancel(context.Background())
+	most     = flag.Int("most", 300, "")
+	inits    []int
+	running  sync.WaitGroup
+)
+
+func init() {
+	if inits = append(inits, 1); len(inits) > 1 {
+		panic("twice")
+	}
+	running.Go(func() {
+		for {
+			select {
+			case timeouts <- rand.Intn(*most):
+			case <-ticks.C:
+			case <-life.Done():
+			}
+		}
+	})
+}`, `"sync"`, `"sync"; "context"; "flag"`)
+	for _, race := range []string{"-race=false", "-race"} {
+		onCode(t, command.Success, dir, "run", firstTest, "-seeds=30", "-jobs=1", race)
+	}
+}
+
+func TestLimitsOfTheSimulatorGiveNoVerdict(t *testing.T) {
+	tier.Long(t, buildsCode)
+	for want, code := range map[string][2]string{
+		"Virtual time can't pass": {`_ "expvar"`, `var never = make(chan int)
+			func draw() int { go func() { <-never }(); return rand.Intn(300) }`},
+		"shares a channel": {`_ "expvar"`, `var asks = make(chan chan int)
+			func init() { go func() { for c := range asks { c <- 1 } }() }
+			func draw() int { c := make(chan int); asks <- c; return <-c }`},
+		"has panicked: once only": {`"os"`, `var never = make(chan int)
+			func init() { if os.Getenv("X1") != "" { panic("once only") }; os.Setenv("X1", "1") }
+			func draw() int { return rand.Intn(300) }`},
+	} {
+		dir := withTimeout(t, "draw()", code[1]+"\nvar _ = rand.Int", `"sync"`, `"sync"; `+code[0])
+		out, errOut := onCode(t, command.CannotRun, dir, "run", firstTest, "-patience=1s")
+		require.Regexp(t, `(?s)no verdict: .*`+want+`.*such as Make`, errOut)
+		require.NotContains(t, out, "FAIL")
+		if strings.HasPrefix(want, "shares") {
+			out, errOut = onCode(t, command.Failure, dir, "grade", "raft", "-part=2A", "-seeds=1")
+			require.Contains(t, out+errOut, "no grade")
+			require.NotContains(t, out, "0 of")
+		}
+	}
+}
+
+// Each of the runtime's settings leaves the verdict and the report as they are.
+func TestSettingsOfTheRuntime(t *testing.T) {
+	tier.Long(t, buildsCode)
+	right := repository(t, "2022", "")
+	wrong := withTimeout(t, "rand.Intn(300) + deep(1)",
+		"func deep(n int) int { return deep(n+1) }\n"+
+			"func init() { debug.SetMaxStack(1 << 20) }", `"sync"`, `"sync"; "runtime/debug"`)
+	for _, setting := range []string{"GOGC=off", "GOGC=10", "GOMEMLIMIT=32MiB", "GOMAXPROCS=64",
+		"GOTRACEBACK=none", "GOTRACEBACK=crash", "GODEBUG=asynctimerchan=1,randseednop=1",
+		"GODEBUG=gctrace=1,inittrace=1,tracebackancestors=9", "GODEBUG=panicnil=1,randautoseed=0",
+		"GORACE=log_path=" + os.DevNull, "GOCOVERDIR=/nowhere", "GOTMPDIR=" + t.TempDir()} {
+		t.Run(filepath.Base(setting), func(t *testing.T) {
+			name, value, _ := strings.Cut(setting, "=")
+			t.Setenv(name, value)
+			onCode(t, command.Success, right, "run", firstTest)
+			out, _ := onCode(t, command.Failure, wrong, "run", firstTest, "-seeds=1")
+			require.Contains(t, out, "raft.go:")
+		})
+	}
+}
+
+func TestLabrpcInAnotherFolder(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := repository(t, "2022", "raft/raft.go", "/labrpc", "/sim/fakenet", "labrpc.", "fakenet.")
+	require.NoError(t, os.MkdirAll(filepath.Join(dir, "src/sim/fakenet"), 0o755))
+	write := func(text string) {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "src/sim/fakenet/net.go"),
+			[]byte("package fakenet\ntype ClientEnd struct{}\n"+text), 0o644))
+	}
+	write("")
+	_, errOut := onCode(t, command.CannotRun, dir, "run", firstTest)
+	require.Contains(t, errOut, "must be ends of the course's package labrpc")
+	write("func MakeNetwork() {}")
+	onCode(t, command.Success, dir, "run", firstTest)
+}
+
+// The step next-go runs this, with a lab that an older Go has built.
+func TestNewerGo(t *testing.T) {
+	newer := os.Getenv("NEWER_GO")
+	if newer == "" {
+		t.Skip("it needs NEWER_GO, such as go1.27.3")
+	}
+	t.Setenv("GOTOOLCHAIN", "auto")
+	dir := withTimeout(t, "rf.same(rand.Intn(300))",
+		"func (rf *Raft) same[T any](v T) T { return v }")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "src/go.mod"),
+		[]byte("module 6.824\n\ngo "+strings.TrimPrefix(newer, "go")), 0o644))
+	_, errOut := onCode(t, command.Success, dir, "run", "raft/TestStalls", "-seeds=1")
+	require.Empty(t, errOut)
+	onCode(t, command.Success, dir, "grade", "raft", "-part=2A", "-seeds=1")
+}
+
+func TestInjectedFaults(t *testing.T) {
+	tier.Long(t, buildsCode)
+	out, _ := onCode(t, command.Success, repository(t, "2022", ""), "run", firstTest,
+		"-inject=drop=100%")
+	require.Contains(t, out, "not judged")
+	dir := repository(t, "2022", "raft/raft.go", "persister.ReadRaftState()", "[]byte(nil)")
+	onCode(t, command.Success, dir, "run", firstTest)
+	out, _ = onCode(t, command.Failure, dir, "run", firstTest, "-inject=crash=500ms", "-v")
+	require.Contains(t, out, " -inject crash=500ms")
+	require.NotContains(t, out, "what the course asks")
+	require.NotContains(t, out, "the history differs")
+}

@@ -1,0 +1,69 @@
+package handout
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/lab/internal/build/bundle"
+	"6.824/main/lab/internal/learn/skeleton"
+)
+
+func TestBuildsOnFitsTheSkeletons(t *testing.T) {
+	for _, lab := range skeleton.Labs() {
+		for other, path := range ourImports {
+			require.Equal(t, strings.Contains(skeleton.Code(lab), `"`+path+`"`),
+				slices.Contains(buildsOn[lab], other), "%s on %s", lab, other)
+		}
+	}
+}
+
+func TestEarlierLabsAreCopiedAndEditsKept(t *testing.T) {
+	kit, err := filepath.Abs("../../../../..")
+	require.NoError(t, err)
+	t.Chdir(t.TempDir())
+	require.NoError(t, writeFiles("rsm", bundle.Files{".git/HEAD": nil, "README.md": []byte("me")}))
+	for _, lab := range []string{"raft1", "rsm", "shardkv1"} {
+		require.NoError(t, skeleton.Write(lab, lab, kit))
+	}
+	take := func(from, lab string) error {
+		e, err := ReadEarlier(from, lab, lab)
+		if err != nil {
+			return err
+		}
+		return e.CopyTo(lab)
+	}
+	has := func(file, want string) {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		require.Contains(t, string(text), want)
+	}
+	has("rsm/README.old.md", "me")
+	require.NoError(t, writeFiles("raft1", bundle.Files{"log/log.go": []byte("package log"),
+		"use.go": []byte(`import "example.com/raft1/log"`)}))
+	require.ErrorContains(t, take("raft1", "shardkv1"), "builds on rsm")
+	require.ErrorContains(t, take("rsm", "raft1"), "no other lab")
+	require.ErrorContains(t, take("none", "rsm"), "not a module")
+	require.NoError(t, take("raft1", "rsm"))
+	require.NoError(t, take("rsm", "shardkv1"))
+	has("shardkv1/server.go", `"example.com/shardkv1/earlier/rsm"`)
+	has("shardkv1/controller.go", `"6.5840/kvsrv1"`)
+	has("shardkv1/earlier/rsm/rsm.go", `"example.com/shardkv1/earlier/raft1"`)
+	has("shardkv1/earlier/raft1/use.go", `"example.com/shardkv1/earlier/raft1/log"`)
+	require.NoFileExists(t, "shardkv1/earlier/raft1/raft_test.go")
+
+	require.NoError(t, os.Remove("raft1/use.go"))
+	require.NoError(t, take("raft1", "shardkv1"))
+	require.NoFileExists(t, "shardkv1/earlier/raft1/use.go")
+
+	fix := bundle.Files{"log/log.go": []byte("package log // fixed")}
+	require.NoError(t, writeFiles("shardkv1/earlier/raft1", fix))
+	require.ErrorContains(t, take("raft1", "shardkv1"), "would overwrite")
+	has("shardkv1/earlier/raft1/log/log.go", "fixed")
+	require.NoError(t, writeFiles("raft1", fix))
+	require.NoError(t, take("raft1", "shardkv1"))
+}
