@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/bubble"
 	"6.824/labrpc/labtest/internal/repeat"
 	"6.824/labrpc/labtest/internal/stalls"
 )
@@ -64,7 +65,7 @@ func (w *World) initialize() {
 	if !repeat.MustInitialize() {
 		return
 	}
-	w.do("init", func() {
+	w.do(bubble.Initializer, func() {
 		if v := repeat.Initialize(); v != nil {
 			w.Violate(contract.Modelled, "", "The code makes a channel, a timer or a goroutine "+
 				"during initialization, so lab initializes it again for each seed. That has "+

@@ -120,12 +120,15 @@ func (b *Bubble) leftBehind() string {
 	}
 	var text strings.Builder
 	for _, g := range left {
-		if !tries[g.actor] {
+		if !tries[g.actor] && g.actor != Initializer {
 			text.WriteString("\n\n" + g.text)
 		}
 	}
 	return text.String()
 }
+
+// Initializer is the actor that initializes packages. Its goroutines need never end.
+const Initializer = "package initialization"
 
 // Actors says where in the code under test each actor is, a line each.
 func (b *Bubble) Actors() contract.Message {

@@ -57,6 +57,7 @@ func TestShardsOnOwnRaft(t *testing.T) {
 	l.types(command.Success, "shardkv", "new -update -from ../raft")
 	l.types(command.Success, "shardkv/earlier", "run ./TestSnapshot -seeds 1")
 	require.Contains(t, l.types(command.Success, "shardkv", "grade -seeds 1"), "shardkv")
+	l.types(command.Success, "", "grade raft -part 2A -seeds 1 -code .")
 
 	l.writes("raft/raft.go", "raft", baseRaft, "SaveStateAndSnapshot", "Save",
 		"rf.votedFor, reply.VoteGranted = args.CandidateId, true", "reply.VoteGranted = true")

@@ -24,12 +24,12 @@ var (
 	ticks    = time.NewTicker(time.Millisecond)
 	life, _  = context.WithCancel(context.Background())
 	most     = flag.Int("most", 300, "")
-	inits    []int
+	inits    = &struct{ all []int }{}
 	running  sync.WaitGroup
 )
 
 func init() {
-	if inits = append(inits, 1); len(inits) > 1 {
+	if inits.all = append(inits.all, 1); len(inits.all) > 1 {
 		panic("twice")
 	}
 	running.Go(func() {

@@ -94,9 +94,9 @@ func (w *writer) renamed(dir string, file *ast.File) (edits []edit.Edit, err err
 			}
 			w.replaced[name] = from
 		}
-		if to == w.kit.Path+"/labrpc" && spec.Name == nil && path.Base(from) != "labrpc" {
+		if from == w.moved.path && spec.Name == nil {
 			edits = append(edits, edit.Replace(spec.Path.Pos(), len(spec.Path.Value),
-				path.Base(from)+" "+strconv.Quote(to)))
+				w.moved.name+" "+strconv.Quote(to)))
 			continue
 		}
 		if local != "" {
@@ -217,6 +217,7 @@ func (w *writer) imported(by, name string) (renamed, dir string) {
 	}
 	if dir != "" && !w.own { // the course's labrpc in another folder
 		if names := declared(parse(sources(dir))); names["MakeNetwork"] && names["ClientEnd"] {
+			w.moved.path, w.moved.name = name, PackageName(dir)
 			return w.kit.Path + "/labrpc", ""
 		}
 	}

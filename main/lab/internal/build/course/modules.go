@@ -1,7 +1,9 @@
 package course
 
 import (
+	"bytes"
 	"fmt"
+	"go/version"
 	"maps"
 	"os"
 	"path/filepath"
@@ -209,4 +211,23 @@ func (k Kit) Standalone(dir string) []byte {
 		mod = fmt.Appendln(mod, "require", strings.Join(words, " "))
 	}
 	return withGenerics(mod)
+}
+
+// Inherit gives a module the requirements of another one that it lacks, and its newer go line.
+func Inherit(module, from string) error {
+	file, theirs := filepath.Join(module, "go.mod"), filepath.Join(from, "go.mod")
+	mod, err := readText(file)
+	if err != nil {
+		return err
+	}
+	for _, words := range directives(theirs, "require") {
+		if words[0] != today && !bytes.Contains(mod, []byte(words[0]+" ")) {
+			mod = fmt.Appendln(mod, "\nrequire", strings.Join(words, " "))
+		}
+	}
+	if a, b := directives(file, "go"), directives(theirs, "go"); a != nil && b != nil &&
+		version.Compare("go"+a[0][0], "go"+b[0][0]) < 0 {
+		mod = goLine.ReplaceAll(mod, []byte("go "+b[0][0]))
+	}
+	return os.WriteFile(file, mod, 0o644)
 }

@@ -38,8 +38,10 @@ func (w *writer) addedToPersister() []byte {
 	names := declared([]*ast.File{file})
 	edits := []edit.Edit{edit.Replace(file.Name.Pos(), len(file.Name.Name), "raft")}
 	for n := range ast.Preorder(file) {
-		if s, ok := n.(*ast.StructType); ok && s.Fields.NumFields() > fields {
-			return nil
+		if t, ok := n.(*ast.TypeSpec); ok && t.Name.Name == "Persister" {
+			if s, ok := t.Type.(*ast.StructType); !ok || s.Fields.NumFields() > fields {
+				return nil
+			}
 		} else if id, ok := n.(*ast.Ident); ok && names[id.Name] {
 			edits = append(edits, edit.Insert(id.Pos(), "lab"))
 		}
@@ -49,8 +51,8 @@ func (w *writer) addedToPersister() []byte {
 	ours := parse([]string{filepath.Join(w.kit.Dir, "raft", "persister.go")})
 	var added []byte
 	for f := range funcDecls(file) {
-		if f.Recv == nil || !f.Name.IsExported() || f.Body == nil ||
-			declares(ours, "Persister."+f.Name.Name) {
+		if qualifiedName(f) != "labPersister."+f.Name.Name || !f.Name.IsExported() ||
+			f.Body == nil || declares(ours, "Persister."+f.Name.Name) {
 			continue
 		}
 		receiver := "labunnamed"

@@ -40,7 +40,8 @@ func (w *writer) settings() (lines string) {
 	for _, verb := range []string{"toolchain", "godebug"} {
 		for _, words := range directives(cmp.Or(files...), verb) {
 			// Virtual time needs today's timers, and a grader may be unable to get a toolchain.
-			if !strings.HasPrefix(words[0], "asynctimerchan=") &&
+			key, _, _ := strings.Cut(words[0], "=")
+			if key != "asynctimerchan" && key != "default" &&
 				(verb == "godebug" || w.repo.top == "") {
 				lines += verb + " " + words[0] + "\n"
 			}

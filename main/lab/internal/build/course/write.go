@@ -154,8 +154,9 @@ type writer struct {
 	daemons map[string]bool    // the programs that tests start, see daemon.go
 	test    string             // the directory of the package whose tests are copied, too
 
-	replaced  map[string]string     // see Written
-	rewritten map[string]*rewritten // by directory, see processes.go
+	moved     struct{ path, name string } // the import of a labrpc in another folder
+	replaced  map[string]string           // see Written
+	rewritten map[string]*rewritten       // by directory, see processes.go
 }
 
 // A Tester starts servers and connects them.
@@ -281,7 +282,7 @@ var options = []labtest.Option{labtest.Year({{.Year}}),
 
 {{end}}func {{.Test}}(t *testing.T) {
 	{{if .Playground}}suite.Roles = raft.LabRoles
-	{{end}}suite.RunCourse(t, {{.Start}}{{if .Seeds}}, options...{{end}})
+	{{end}}suite.RunCourse{{if .Mixed}}Mixed{{end}}(t, {{.Start}}{{if .Seeds}}, options...{{end}})
 }
 {{with .Ctrler}}{{template "ctrler" .}}{{end}}` + ctrlerAdapter))
 
@@ -361,7 +362,8 @@ func (w *writer) suite(ready *Written, pkg *source) error {
 	if err := testFile.Execute(&b, map[string]any{"Kit": w.kit.Path, "Suite": suite,
 		"Daemon": daemon, "Register": register, "Seeds": !w.real(), "Packages": packages,
 		"Options": options, "Test": ready.Test, "Start": start, "Tester": tester,
-		"Year": year, "Ctrler": ctrler, "Playground": w.kit.Playground}); err != nil {
+		"Mixed": w.lab.name == "shardkv",
+		"Year":  year, "Ctrler": ctrler, "Playground": w.kit.Playground}); err != nil {
 		return err
 	}
 	b.WriteString(wrappers)

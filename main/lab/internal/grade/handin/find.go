@@ -81,6 +81,11 @@ func (c *Copy) folders() []string {
 	kits = slices.Compact(kits)
 	return slices.DeleteFunc(slices.Compact(all), func(dir string) bool {
 		parts := strings.Split(dir, "/")
+		if i := slices.Index(parts, course.Earlier); i >= 0 { // copies, if they are in a module
+			if _, ok := c.sums[path.Join(path.Join(parts[:i]...), "go.mod")]; ok {
+				return true
+			}
+		}
 		return slices.Contains(parts, "vendor") || slices.Contains(parts, "testdata") ||
 			slices.ContainsFunc(kits, func(kit string) bool { return c.isOurs(kit, dir) })
 	})

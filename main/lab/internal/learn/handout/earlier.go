@@ -25,19 +25,20 @@ import (
 
 // ourImports has the import paths of our solutions that the learner's can replace, by lab.
 var ourImports = map[string]string{"raft": "6.824/raft", "shardctrler": "6.824/shardctrler",
-	"raft1": "6.5840/raft1", "rsm": "6.5840/kvraft1/rsm", "kvsrv": "6.5840/kvsrv1"}
+	"raft1": "6.5840/raft1", "rsm": "6.5840/kvraft1/rsm"}
 
 // buildsOn has the labs whose solutions the skeleton of a lab imports.
 var buildsOn = map[string][]string{"kvraft": {"raft"}, "shardctrler": {"raft"},
 	"shardkv": {"raft", "shardctrler"}, "rsm": {"raft1"}, "kvraft1": {"rsm"},
-	"shardkv1": {"rsm", "kvsrv"}}
+	"shardkv1": {"rsm"}}
 
 // sumFile is in each copy. It has the checksum of the other files, which shows later edits.
 const sumFile = ".copied"
 
 // Earlier is what a lab takes from another module of the learner's.
 type Earlier struct {
-	path string                  // of that module
+	path string // of that module
+	dir  string
 	lab  string                  // that it was begun for
 	code map[string]bundle.Files // by lab
 }
@@ -48,7 +49,7 @@ func (e *Earlier) Labs() []string { return slices.Sorted(maps.Keys(e.code)) }
 // ReadEarlier reads the solutions in the module from that a lab can use. into is that lab's
 // module, which need not exist.
 func ReadEarlier(from, lab, into string) (*Earlier, error) {
-	e := &Earlier{course.ModulePath(from), skeleton.LabOf(from), map[string]bundle.Files{}}
+	e := &Earlier{course.ModulePath(from), from, skeleton.LabOf(from), map[string]bundle.Files{}}
 	if e.path == "" || e.lab == "" {
 		return nil, contract.Errorf("%s is not a module that lab new has begun", from)
 	}
@@ -123,13 +124,20 @@ func (e *Earlier) CopyTo(module string) error {
 	if err != nil {
 		return err
 	}
+	files := renamed(own, imports)
 	// The test of shardkv starts a controller, whose Raft changes only with the controller.
 	const test = "shardkv_test.go"
-	if text, err := os.ReadFile(filepath.Join(module, test)); err == nil &&
-		all["shardctrler"] != nil {
-		own[test] = text
+	if text, err := os.ReadFile(filepath.Join(module, test)); err == nil {
+		pairs := []string{".RunCourse(", ".RunCourseMixed("}
+		if _, has := all["shardctrler"]; has {
+			pairs = append(pairs, imports...)
+		}
+		files[test] = []byte(strings.NewReplacer(pairs...).Replace(string(text)))
 	}
-	return rewrite(module, own, renamed(own, imports))
+	if err := rewrite(module, own, files); err != nil {
+		return err
+	}
+	return course.Inherit(module, e.dir)
 }
 
 // rewrite turns the old files of a folder into the new ones, and touches no others.

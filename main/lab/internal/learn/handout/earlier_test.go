@@ -45,12 +45,16 @@ func TestEarlierLabsAreCopiedAndEditsKept(t *testing.T) {
 	has("rsm/README.old.md", "me")
 	require.NoError(t, writeFiles("raft1", bundle.Files{"log/log.go": []byte("package log"),
 		"use.go": []byte(`import "example.com/raft1/log"`)}))
+	require.NoError(t, writeFiles("raft1", bundle.Files{
+		"go.mod": []byte("module example.com/raft1\ngo 1.99\nrequire a.example/b v1.2.3\n")}))
 	require.ErrorContains(t, take("raft1", "shardkv1"), "builds on rsm")
 	require.ErrorContains(t, take("rsm", "raft1"), "no other lab")
 	require.ErrorContains(t, take("none", "rsm"), "not a module")
 	require.NoError(t, take("raft1", "rsm"))
 	require.NoError(t, take("rsm", "shardkv1"))
 	has("shardkv1/server.go", `"example.com/shardkv1/earlier/rsm"`)
+	has("shardkv1/go.mod", "go 1.99")
+	has("shardkv1/go.mod", "a.example/b v1.2.3")
 	has("shardkv1/controller.go", `"6.5840/kvsrv1"`)
 	has("shardkv1/earlier/rsm/rsm.go", `"example.com/shardkv1/earlier/raft1"`)
 	has("shardkv1/earlier/raft1/use.go", `"example.com/shardkv1/earlier/raft1/log"`)

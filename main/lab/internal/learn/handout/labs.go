@@ -85,7 +85,7 @@ func importsOf(code string) (packages []string) {
 }
 
 // generated are the names of a suite that the tests of package course use.
-var generated = []string{"RunCourse", "Snapshots", "Stops"}
+var generated = []string{"RunCourse", "RunCourseMixed", "Snapshots", "Stops"}
 
 // rules says what the handout keeps, given the source code of the skeleton.
 func (a assignment) rules(skeleton string) prune.Rules {

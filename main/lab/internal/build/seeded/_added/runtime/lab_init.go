@@ -7,8 +7,8 @@ import (
 )
 
 // A channel, a timer, a context or a goroutine belongs to the bubble in which it was made, and
-// packages are initialized outside of all bubbles. So a package under test that makes one of these
-// is initialized again in each run, and so are the packages under test that follow it.
+// packages are initialized outside of all bubbles. So if a package under test makes one of these,
+// all of them are initialized again in each run.
 
 // labInit is the state of package initialization, during which the clock and random numbers are
 // the same in every process.
@@ -19,16 +19,54 @@ var labInit struct {
 	now     *labPackage   // that is being initialized, if it can be again
 	again   []*labPackage // in their order
 	timers  []*timer      // that those have made
+	bound   bool          // one has made something that belongs to a bubble
 	retired bool          // their first goroutines and timers run no more
+	running bool          // a run is initializing them
 }
 
 // A labPackage is a package under test that can be initialized again.
 type labPackage struct {
 	path      string
 	functions []func()
-	variables []any            // pointers
-	before    []unsafe.Pointer // to their values before the initialization
-	bound     bool             // it has made something that belongs to a bubble
+	before    []labCopy // of its variables, and of what the compiler lets them point to
+	after     []labCopy // of its variables, once all packages are initialized
+}
+
+// A labCopy is the value that some memory has had.
+type labCopy struct {
+	typ       *abi.Type
+	at, value unsafe.Pointer
+}
+
+func labCopyOf(typ *abi.Type, at unsafe.Pointer) labCopy {
+	c := labCopy{typ, at, newobject(typ)}
+	typedmemmove(typ, c.value, at)
+	return c
+}
+
+func (c labCopy) differs() bool { return !memequal(c.at, c.value, c.typ.Size_) }
+
+func labRestore(copies []labCopy) {
+	for _, c := range copies {
+		if c.differs() { // what has not changed may be read-only
+			typedmemmove(c.typ, c.at, c.value)
+		}
+	}
+}
+
+// save copies what the pointers in a value lead to, up to a depth: they may form a cycle.
+func (p *labPackage) save(typ *abi.Type, at unsafe.Pointer, depth int) {
+	switch typ.Kind() {
+	case abi.Pointer:
+		if to := *(*unsafe.Pointer)(at); to != nil && depth > 0 && spanOfHeap(uintptr(to)) == nil {
+			p.before = append(p.before, labCopyOf(typ.Elem(), to))
+			p.save(typ.Elem(), to, depth-1)
+		}
+	case abi.Struct:
+		for _, f := range typ.StructType().Fields {
+			p.save(f.Typ, add(at, f.Offset), depth)
+		}
+	}
 }
 
 // labInitialize initializes packages. A process without flags of the kit runs no seeds. It may be
@@ -48,21 +86,28 @@ func labInitialize(tasks []*initTask) {
 			// The addresses of the functions follow the task, and a func points to such an address.
 			at := add(unsafe.Pointer(task), unsafe.Sizeof(*task)+i*unsafe.Sizeof(i))
 			f, pc := *(*func())(unsafe.Pointer(&at)), *(*uintptr)(at)
-			switch file, _ := funcline(findfunc(pc), pc); {
-			case stringslite.HasSuffix(file, "/lab_seeded_variables.go"):
+			file, _ := funcline(findfunc(pc), pc)
+			if stringslite.HasSuffix(file, "/lab_seeded_variables.go") {
 				f() // ahead of its turn, while the variables are untouched
-			case !stringslite.HasSuffix(file, "_test.go") ||
-				stringslite.HasSuffix(funcname(findfunc(pc)), ".init"): // that of all variables
+			} else {
 				functions = append(functions, f)
 			}
 		}
 		doInit1(task)
-		if p := labInit.now; p != nil && (p.bound || labInit.again != nil) {
+		if p := labInit.now; p != nil {
 			p.functions, labInit.again = functions, append(labInit.again, p)
 		}
 		labInit.now = nil
 	}
 	labInit.g = 0
+	if !labInit.bound {
+		labInit.again = nil
+	}
+	for _, p := range labInit.again {
+		for _, v := range labVariables[p.path] {
+			p.after = append(p.after, labCopyOf(efaceOf(&v)._type.Elem(), efaceOf(&v).data))
+		}
+	}
 }
 
 // LabRepeatable says that a package which has called LabRegister can be initialized again.
@@ -70,18 +115,10 @@ func LabRepeatable(path string) {
 	if labInit.now != nil || !LabInitializing() {
 		return
 	}
-	p := &labPackage{path: path, variables: labVariables[path]}
-	for _, v := range p.variables {
-		typ, at := labPointee(v)
-		p.before = append(p.before, newobject(typ))
-		typedmemmove(typ, p.before[len(p.before)-1], at)
+	labInit.now = &labPackage{path: path}
+	for _, v := range labVariables[path] {
+		labInit.now.save(efaceOf(&v)._type, unsafe.Pointer(&efaceOf(&v).data), 4)
 	}
-	labInit.now = p
-}
-
-func labPointee(pointer any) (*abi.Type, unsafe.Pointer) {
-	e := efaceOf(&pointer)
-	return e._type.Elem(), e.data
 }
 
 // LabBind notes that the caller makes something that belongs to a bubble. It reports whether that
@@ -90,7 +127,7 @@ func LabBind() bool {
 	if labInit.now == nil || !LabInitializing() {
 		return false
 	}
-	labInit.now.bound = true
+	labInit.bound = true
 	return true
 }
 
@@ -147,18 +184,34 @@ func (*Frames) LabRetire() (paths []string) {
 	return paths
 }
 
-// LabInitializeAgain initializes the packages of LabRetire in the caller's run.
+// LabInitializeAgain initializes the packages of LabRetire in the caller's run. A setting that a
+// test has changed since the first initialization keeps its value.
 func (*Frames) LabInitializeAgain() {
+	var set []labCopy
 	for _, p := range labInit.again {
-		for i, v := range p.variables {
-			typ, at := labPointee(v)
-			typedmemmove(typ, at, p.before[i])
+		for _, c := range p.after {
+			// Only plain settings: a retired goroutine may have left a channel or a held mutex.
+			kind := c.typ.Kind()
+			if c.differs() && (kind <= abi.Complex128 || kind == abi.String || kind == abi.Func) {
+				set = append(set, labCopyOf(c.typ, c.at))
+			}
 		}
+	}
+	labInit.running = true
+	defer func() { labInit.running = false }()
+	for i := range labInit.again { // the earliest copy of shared memory counts
+		labRestore(labInit.again[len(labInit.again)-1-i].before)
+	}
+	for _, p := range labInit.again {
 		for _, f := range p.functions {
 			f()
 		}
 	}
+	labRestore(set)
 }
+
+// LabInInit reports whether packages are being initialized, for the first time or again.
+func LabInInit() bool { return LabInitializing() || labInit.running }
 
 // LabInitializing reports whether the caller initializes a package.
 //

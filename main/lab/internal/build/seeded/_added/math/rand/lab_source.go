@@ -12,7 +12,7 @@ type labSource struct {
 }
 
 func labWrap(src Source) Source {
-	if rng, ok := src.(*rngSource); ok && runtime.LabInitializing() {
+	if rng, ok := src.(*rngSource); ok && runtime.LabInInit() {
 		return &labSource{rngSource: rng}
 	}
 	return src

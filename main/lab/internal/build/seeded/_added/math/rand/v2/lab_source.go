@@ -9,7 +9,7 @@ type labSource struct{ Source }
 func labWrap(src Source) Source {
 	switch src.(type) {
 	case *PCG, *ChaCha8:
-		if runtime.LabInitializing() {
+		if runtime.LabInInit() {
 			return labSource{src}
 		}
 	}
