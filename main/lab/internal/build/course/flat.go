@@ -67,8 +67,8 @@ func hasImport(dir string, match func(path string) bool) bool {
 // shardkv does with shardctrler and raft.
 func (w *writer) borrows(pkg string) bool {
 	return !w.lab.newer && w.repo.Dir(pkg) == "" && w.repo.Dir("raft") == "" &&
-		hasImport(w.repo.Dir(w.lab.name),
-			func(path string) bool { return path == w.kit.Path+"/"+pkg })
+		(w.repo.flat != "" || hasImport(w.repo.Dir(w.lab.name),
+			func(path string) bool { return path == w.kit.Path+"/"+pkg }))
 }
 
 // Overlap reports whether two Go files declare a common name, as two versions of one file do.

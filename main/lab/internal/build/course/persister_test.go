@@ -19,7 +19,7 @@ func (p *Persister) ReadSnapshot() []byte { return p.snapshot }
 `
 	const method = `func (p *Persister) Keep(b []byte) int { p.snapshot = b; return len(p.state) }`
 	added := func(code string) string {
-		w := writer{repo: repoWith(t, "tester1/persister.go", "package tester"+code),
+		w := writer{repo: repoWith(t, "tester1/persister.go", code),
 			kit: Kit{Dir: "../../../../.."}}
 		return string(w.addedToPersister())
 	}

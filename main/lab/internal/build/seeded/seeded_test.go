@@ -88,11 +88,11 @@ func TestUnknownToolchainIsRefused(t *testing.T) {
 		_, err := seeded.Runtime(root, version)
 		require.ErrorContains(t, err, "but not "+version)
 	}
-	file := filepath.Join(root, "src/crypto/internal/sysrand/rand.go")
+	file := filepath.Join(root, "src/context/context.go")
 	require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o755))
-	require.NoError(t, os.WriteFile(file, []byte("package sysrand\n"), 0o644))
+	require.NoError(t, os.WriteFile(file, []byte("package context\n"), 0o644))
 	for _, version := range []string{"go1.26.1 (Vendor 1)", "go1.27rc1", "go1.26.2-X:nodwarf5"} {
 		_, err := seeded.Runtime(root, version)
-		require.ErrorContains(t, err, "rand.go has no Read")
+		require.ErrorContains(t, err, "context.go has no cancelCtx.propagateCancel")
 	}
 }

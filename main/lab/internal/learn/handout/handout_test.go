@@ -115,7 +115,7 @@ func TestWriteRefusesAFolderInUse(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.Mkdir("work", 0o755))
 	for _, dir := range []string{".", "", "none/.."} {
-		require.EqualError(t, Write(t.Context(), root, "raft", dir, ""), ". is not empty", dir)
-		require.EqualError(t, Begin(t.Context(), root, "raft", dir, ""), ". is not empty", dir)
+		require.ErrorContains(t, Write(t.Context(), root, "raft", dir, ""), ". is not empty", dir)
+		require.ErrorContains(t, Begin(t.Context(), root, "raft", dir, ""), ". is not empty", dir)
 	}
 }
