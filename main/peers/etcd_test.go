@@ -31,7 +31,7 @@ func etcdStorage(t testing.TB) *etcd.MemoryStorage {
 func etcdConfig(i int, storage *etcd.MemoryStorage) *etcd.Config {
 	return &etcd.Config{
 		ID: uint64(i + 1), ElectionTick: 10, HeartbeatTick: 1, Storage: storage,
-		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 256,
+		MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 512, // as in etcd's server
 		Logger: &etcd.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}
 }
@@ -126,11 +126,10 @@ func (c *etcdNodes) loop(ctx context.Context, n *etcdNode, leads bool) {
 }
 
 func (c *etcdNodes) propose(command []byte) error {
-	command, done := c.waiting.tag(command)
 	if err := c.nodes[0].Propose(context.Background(), command); err != nil {
 		return err
 	}
-	<-done
+	c.waiting.await(command)
 	return nil
 }
 
@@ -140,18 +139,6 @@ func (c *etcdNodes) close() {
 	for _, n := range c.nodes {
 		n.Stop()
 	}
-}
-
-// etcdRawNodes is a cluster of three RawNodes in one goroutine, which also delivers the messages:
-// the cost of consensus without goroutines or channels between the nodes.
-type etcdRawNodes struct {
-	nodes     []*etcd.RawNode
-	storages  []*etcd.MemoryStorage
-	submit    submitter
-	proposals chan []byte
-	waiting   *waiting
-	quit      chan struct{}
-	done      chan struct{}
 }
 
 // A submitter passes the commands that are waiting to the leader.
@@ -178,88 +165,96 @@ func inOneMessage(leader *etcd.RawNode, commands [][]byte) error {
 	})
 }
 
-func etcdRawNodesWith(submit submitter) func(testing.TB) cluster {
-	return func(t testing.TB) cluster { return startEtcdRawNodes(t, submit) }
+// smallAppends has CockroachDB's limits on appends.
+func smallAppends(c *etcd.Config) {
+	c.MaxSizePerMsg, c.MaxInflightMsgs, c.MaxCommittedSizePerReady = 32<<10, 128, 64<<20
 }
 
-func startEtcdRawNodes(t testing.TB, submit submitter) cluster {
-	c := &etcdRawNodes{
-		submit: submit, proposals: make(chan []byte, 4096), waiting: newWaiting(),
-		quit: make(chan struct{}), done: make(chan struct{}),
+func asyncWrites(c *etcd.Config) { c.AsyncStorageWrites = true }
+
+// A rawNode is a RawNode with its storage.
+type rawNode struct {
+	*etcd.RawNode
+	config  *etcd.Config
+	storage *etcd.MemoryStorage
+	clients *waiting // nil at a follower
+}
+
+// handleReady stores, sends and applies a Ready, and reports whether there was one.
+func (n *rawNode) handleReady(send func(*raftpb.Message)) bool {
+	if !n.HasReady() {
+		return false
 	}
-	for i := range members {
-		storage := etcdStorage(t)
-		node, err := etcd.NewRawNode(etcdConfig(i, storage))
-		if err != nil {
-			t.Fatal(err)
+	ready := n.Ready()
+	must(persist(n.storage, ready))
+	for _, m := range ready.Messages {
+		if !etcd.IsLocalMsgTarget(m.GetTo()) {
+			send(m)
 		}
-		c.nodes, c.storages = append(c.nodes, node), append(c.storages, storage)
+		for _, response := range m.GetResponses() { // to an asynchronous write, which is done
+			if response.GetTo() == n.config.ID {
+				must(n.Step(response))
+			} else {
+				send(response)
+			}
+		}
 	}
-	if err := c.nodes[0].Campaign(); err != nil {
-		t.Fatal(err)
+	for i := 0; n.clients != nil && i < len(ready.CommittedEntries); i++ {
+		n.clients.applied(ready.CommittedEntries[i].GetData())
 	}
-	c.settle()
-	if c.nodes[0].BasicStatus().RaftState != etcd.StateLeader {
+	if !n.config.AsyncStorageWrites {
+		n.Advance(ready)
+	}
+	return true
+}
+
+type rawNodes [members]*rawNode
+
+// electEtcd returns three nodes, of which the first leads.
+func electEtcd(t testing.TB, clients *waiting, changes []func(*etcd.Config)) (nodes rawNodes) {
+	for i := range nodes {
+		storage := etcdStorage(t)
+		config := etcdConfig(i, storage)
+		for _, change := range changes {
+			change(config)
+		}
+		node, err := etcd.NewRawNode(config)
+		must(err)
+		nodes[i] = &rawNode{node, config, storage, nil}
+	}
+	nodes[0].clients = clients
+	must(nodes[0].Campaign())
+	if nodes.settle(); nodes[0].BasicStatus().RaftState != etcd.StateLeader {
 		t.Fatal("etcd: no leader")
 	}
-	go c.loop()
-	return c
+	return nodes
 }
 
-// loop passes all waiting proposals to the leader, and then settles the cluster.
-func (c *etcdRawNodes) loop() {
-	defer close(c.done)
-	var commands [][]byte
-	for {
-		select {
-		case command := <-c.proposals:
-			for commands = append(commands[:0], command); len(c.proposals) > 0; {
-				commands = append(commands, <-c.proposals)
-			}
-			if err := c.submit(c.nodes[0], commands); err != nil {
-				panic(err)
-			}
-			c.settle()
-		case <-c.quit:
-			return
-		}
-	}
-}
-
-// settle processes Readys until there are none.
-func (c *etcdRawNodes) settle() {
+// settle handles Readys until there are none, and delivers their messages as pointers.
+func (nodes *rawNodes) settle() {
+	send := func(m *raftpb.Message) { must(nodes[m.GetTo()-1].Step(m)) }
 	for busy := true; busy; {
 		busy = false
-		for i, n := range c.nodes {
-			if !n.HasReady() {
-				continue
-			}
-			busy = true
-			ready := n.Ready()
-			if err := persist(c.storages[i], ready); err != nil {
-				panic(err)
-			}
-			for _, m := range ready.Messages {
-				c.nodes[m.GetTo()-1].Step(m)
-			}
-			if i == 0 {
-				for _, entry := range ready.CommittedEntries {
-					c.waiting.applied(entry.GetData())
-				}
-			}
-			n.Advance(ready)
+		for _, n := range nodes {
+			busy = n.handleReady(send) || busy
 		}
 	}
 }
 
-func (c *etcdRawNodes) propose(command []byte) error {
-	command, done := c.waiting.tag(command)
-	c.proposals <- command
-	<-done
-	return nil
+// etcdCoreWith returns a function that starts three RawNodes as a [core].
+func etcdCoreWith(submit submitter, changes ...func(*etcd.Config)) func(testing.TB) cluster {
+	return func(t testing.TB) cluster {
+		w := newWaiting()
+		nodes := electEtcd(t, w, changes)
+		return startCore(w, func(commands [][]byte) {
+			must(submit(nodes[0].RawNode, commands))
+			nodes.settle()
+		})
+	}
 }
 
-func (c *etcdRawNodes) close() {
-	close(c.quit)
-	<-c.done
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
 }

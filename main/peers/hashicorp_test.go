@@ -17,14 +17,15 @@ type hashicorpCluster struct {
 }
 
 // hashicorpWith returns a function that starts a cluster with changes to the default settings.
-func hashicorpWith(changes ...func(*hashicorp.Config)) func(testing.TB) cluster {
-	return func(t testing.TB) cluster { return startHashicorp(t, changes) }
+// cache is the size of a LogCache, or 0 for none.
+func hashicorpWith(cache int, changes ...func(*hashicorp.Config)) func(testing.TB) cluster {
+	return func(t testing.TB) cluster { return startHashicorp(t, cache, changes) }
 }
 
 func batchApplyCh(c *hashicorp.Config) { c.BatchApplyCh = true }
 func largeAppends(c *hashicorp.Config) { c.MaxAppendEntries = 1024 }
 
-func startHashicorp(t testing.TB, changes []func(*hashicorp.Config)) cluster {
+func startHashicorp(t testing.TB, cache int, changes []func(*hashicorp.Config)) cluster {
 	const n = 3
 	var servers []hashicorp.Server
 	var transports []*hashicorp.InmemTransport
@@ -49,7 +50,11 @@ func startHashicorp(t testing.TB, changes []func(*hashicorp.Config)) cluster {
 			change(config)
 		}
 		store := hashicorp.NewInmemStore()
-		node, err := hashicorp.NewRaft(config, applier{}, store, store,
+		var log hashicorp.LogStore = store
+		if cache > 0 {
+			log, _ = hashicorp.NewLogCache(cache, store) // which fails only for a size of 0
+		}
+		node, err := hashicorp.NewRaft(config, applier{}, log, store,
 			hashicorp.NewDiscardSnapshotStore(), transport)
 		if err != nil {
 			t.Fatal(err)

@@ -12,8 +12,8 @@ import (
 	"6.824/raft"
 )
 
-// ours is package raft over labrpc, in real time. Unlike the transports of the others, which pass
-// values by reference, labrpc encodes every message.
+// ours is package raft over labrpc, in real time.
+// labrpc encodes every message, and each node its entries, with checksums.
 type ours struct {
 	net     *labrpc.Network
 	nodes   []*raft.Raft
@@ -79,12 +79,11 @@ func (c *ours) read(i int, applyCh chan raft.ApplyMsg) {
 var errChanged = errors.New("ours: the leader has changed: is the machine busy?")
 
 func (c *ours) propose(command []byte) error {
-	command, done := c.waiting.tag(command)
 	if _, _, ok := c.leader.Start(raft.Raw(command)); !ok {
 		return errChanged
 	}
-	<-done
-	if c.waiting.abandoned() {
+	c.waiting.await(command)
+	if c.waiting.abandoned.Load() {
 		return errChanged
 	}
 	return nil

@@ -2,65 +2,55 @@ package peers
 
 import (
 	"encoding/binary"
-	"sync"
+	"sync/atomic"
 )
 
-// waiting notifies clients when their commands are applied. A command starts with its number, in
-// eight bytes.
+// mostClients is the largest number of clients in a run.
+const mostClients = 1024
+
+// waiting notifies clients when their commands are applied. A command starts with the number of
+// its client, who has one command at a time. So a notice needs no lock and no allocation.
 type waiting struct {
-	mu   sync.Mutex
-	next uint64
-	who  map[uint64]chan struct{} // nil once abandoned
+	done      [mostClients]chan struct{}
+	abandoned atomic.Bool
 }
 
-func newWaiting() *waiting { return &waiting{who: map[uint64]chan struct{}{}} }
-
-// tag numbers a command. The returned channel is closed when the command is applied.
-func (w *waiting) tag(command []byte) ([]byte, chan struct{}) {
-	done := make(chan struct{})
-	w.mu.Lock()
-	w.next++
-	n := w.next
-	if w.who != nil {
-		w.who[n] = done
-	} else {
-		close(done)
+func newWaiting() *waiting {
+	w := &waiting{}
+	for i := range w.done {
+		w.done[i] = make(chan struct{}, 1)
 	}
-	w.mu.Unlock()
-	if len(command) < 8 {
-		command = append(command, make([]byte, 8-len(command))...)
-	}
-	binary.LittleEndian.PutUint64(command, n)
-	return command, done
+	return w
 }
 
-// applied notifies the client of a command.
+// newCommand returns a command of a client.
+func newCommand(client int) []byte {
+	command := make([]byte, commandSize)
+	binary.LittleEndian.PutUint16(command, uint16(client))
+	return command
+}
+
+// await returns when a command has been applied.
+func (w *waiting) await(command []byte) { <-w.done[binary.LittleEndian.Uint16(command)] }
+
+// applied notifies the client of a command. It ignores the empty entries of a new leader.
 func (w *waiting) applied(command []byte) {
-	if len(command) < 8 {
-		return
-	}
-	n := binary.LittleEndian.Uint64(command)
-	w.mu.Lock()
-	done := w.who[n]
-	delete(w.who, n)
-	w.mu.Unlock()
-	if done != nil {
-		close(done)
+	if len(command) == commandSize {
+		w.notify(int(binary.LittleEndian.Uint16(command)))
 	}
 }
 
-// abandon releases all clients, now and later, because their commands may never be applied.
+func (w *waiting) notify(client int) {
+	select {
+	case w.done[client] <- struct{}{}:
+	default: // it has been released already
+	}
+}
+
+// abandon releases all clients, because their commands may never be applied.
 func (w *waiting) abandon() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, done := range w.who {
-		close(done)
+	w.abandoned.Store(true)
+	for client := range w.done {
+		w.notify(client)
 	}
-	w.who = nil
-}
-
-func (w *waiting) abandoned() bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.who == nil
 }
