@@ -139,6 +139,7 @@ func TestTornOutputIsRedone(t *testing.T) {
 	c.Kill()
 	server.Close()
 	want := s.output()
+	require.NotEmpty(t, want)
 	path := s.dir.Path(OutputFile(0))
 	require.NoError(t, os.WriteFile(path, []byte(want[1:]), 0o644))
 	c, _ = s.serve()

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -60,19 +61,26 @@ func Main(m *testing.M) (code int) {
 	return max(1, cmd.ProcessState.ExitCode())
 }
 
-// shortened keeps the first lines of what each test has logged in the output of package testing.
+// dated matches a line of package log.
+var dated = regexp.MustCompile(`^\d{4}/\d\d/\d\d `)
+
+// shortened keeps the first lines of what each test has logged in the output of package testing,
+// and the first lines of the process's log.
 func shortened(output string) string {
 	const most = 8
 	var b strings.Builder
-	logged := 0
+	ofTest, ofLog := 0, 0
 	for line := range strings.Lines(output) {
-		if text := strings.TrimLeft(line, " "); text == line || strings.HasPrefix(text, "--- ") {
-			logged = 0
-		} else if logged++; logged == most+1 {
-			b.WriteString("        (-run or -v shows the rest)\n")
+		count := &ofTest
+		if text := strings.TrimLeft(line, " "); dated.MatchString(line) {
+			count = &ofLog
+		} else if text == line || strings.HasPrefix(text, "--- ") {
+			ofTest = -1
 		}
-		if logged <= most {
+		if *count++; *count <= most {
 			b.WriteString(bounded(line))
+		} else if *count == most+1 {
+			b.WriteString("        (-run or -v shows the rest)\n")
 		}
 	}
 	return b.String()

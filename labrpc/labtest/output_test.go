@@ -30,7 +30,7 @@ func TestOutputOfGoTest(t *testing.T) {
 	require.Equal(t, 2, strings.Count(out, `seed 1 broke "a rule"`))
 	require.Contains(t, out, "takes step 99")
 	require.Contains(t, out, "--- FAIL: TestUnit")
-	require.Less(t, strings.Count(out, "\n"), 40)
+	require.Less(t, strings.Count(out, "\n"), 50)
 	require.Less(t, len(out), 6000)
 
 	require.Contains(t, run(0, "-test.v", "-test.run=Suite/Green", "-lab.inject=crash=10s"),

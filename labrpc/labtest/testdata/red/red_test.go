@@ -2,6 +2,7 @@
 package red
 
 import (
+	"log"
 	"os"
 	"strings"
 	"testing"
@@ -14,6 +15,12 @@ import (
 func TestMain(m *testing.M) { os.Exit(labtest.Main(m)) }
 
 func TestUnit(t *testing.T) { t.Error(strings.Repeat(strings.Repeat("x", 9000)+"\n", 100)) }
+
+func TestLog(t *testing.T) {
+	for range 100 {
+		log.Print("noise")
+	}
+}
 
 func TestSuite(t *testing.T) {
 	green := func(w *sim.World) {

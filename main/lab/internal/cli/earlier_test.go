@@ -53,6 +53,7 @@ func TestShardsOnOwnRaft(t *testing.T) {
 	l.writes("raft/raft.go", "raft", baseRaft, "SaveStateAndSnapshot", "Save")
 	l.types(command.Success, "", "new shardkv shardkv -from raft")
 	require.Contains(t, l.types(command.Failure, "shardkv/earlier", "run"), "read  ../README.md:")
+	require.Contains(t, l.types(command.CannotRun, "shardkv", "run 2A"), "no such part")
 	solve("shardkv", "shardkv/shardtest/tinyshard/")
 	l.types(command.Success, "shardkv", "new -update -from ../raft")
 	l.types(command.Success, "shardkv/earlier", "run ./TestSnapshot -seeds 1")

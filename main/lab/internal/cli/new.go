@@ -6,6 +6,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -35,11 +36,14 @@ func newCmd(f *flag.FlagSet) action {
 		if err != nil {
 			return err
 		}
+		if lang == "" && *from != "" {
+			lang, _ = skeleton.LanguageOf(*from) // English, if it has none
+		}
 		if out.Words = zh.For(lang); *update {
 			return updateModule(ctx, args, *from, lang, out)
 		}
 		if len(args) == 0 {
-			printPath(out)
+			printPath(out, lang)
 			return nil
 		} else if len(args) != 2 {
 			return needs("a new directory, as in: lab new raft1 ../myraft")
@@ -53,13 +57,16 @@ func newCmd(f *flag.FlagSet) action {
 		}); err != nil {
 			return err
 		}
+		if _, err := os.Stat(filepath.Join(dir, skeleton.OldPage)); err == nil {
+			fmt.Fprintln(out, out.Say("Your README.md is now %s.", skeleton.OldPage))
+		}
 		welcome(out, lab, dir, lang)
 		return nil
 	}
 }
 
 // printPath lists the labs in their order.
-func printPath(out screen.Screen) {
+func printPath(out screen.Screen, lang words.Language) {
 	fmt.Fprintln(out, out.Say(`The labs in order. If you do only one, do Raft.
 
   1  mr        MapReduce
@@ -73,7 +80,11 @@ func printPath(out screen.Screen) {
 
 With the course's API of 2022, in place of 2 to 7: raft, kvraft, shardctrler, shardkv.
 For a protocol of your own: protocol.`))
-	fmt.Fprintf(out, "\n    %s\n", out.Pasteable("lab new raft1 ../myraft"))
+	first := "lab new raft1 ../myraft"
+	if lang == words.Chinese {
+		first += " -lang zh"
+	}
+	fmt.Fprintf(out, "\n    %s\n", out.Pasteable(first))
 }
 
 // writeModule is [withLibrary], and then makes the module build on the one in from, unless that is

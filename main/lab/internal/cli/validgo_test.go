@@ -98,7 +98,8 @@ func TestLabrpcInAnotherFolder(t *testing.T) {
 	require.NoError(t, os.MkdirAll(filepath.Join(dir, "src/sim/fakenet"), 0o755))
 	write := func(text string) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "src/sim/fakenet/net.go"),
-			[]byte("package fakenet\ntype ClientEnd struct{}\n"+text), 0o644))
+			[]byte("package fakenet\ntype ClientEnd struct{}\n"+
+				"func (*ClientEnd) Call(string, any, any) bool { return false }\n"+text), 0o644))
 	}
 	write("")
 	_, errOut := onCode(t, command.CannotRun, dir, "run", firstTest)

@@ -19,7 +19,7 @@ func TestRaftWithAnotherAPI(t *testing.T) {
 		"func Make(peers, me, persister, applyCh int, more ...int) {}": "",
 		"var Make = NewPeer":                                           "",
 	} {
-		r := repoWith(t, "raft/more.go", `import "6.824/labrpc"; `+code)
+		r := repoWith(t, "raft/more.go", code)
 		ready, err := r.Write(t.TempDir(), Kit{Path: "6.824", Dir: "../../../../.."}, "raft")
 		require.NoError(t, err, code)
 		if want == "" {

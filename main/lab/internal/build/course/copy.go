@@ -85,7 +85,7 @@ func (w *writer) renamed(dir string, file *ast.File) (edits []edit.Edit, err err
 			return nil, err
 		}
 		to, local := w.imported(dir, from)
-		w.labrpc = w.labrpc || to == w.kit.Path+"/labrpc"
+		w.labrpc = w.labrpc || to == w.kit.Path+"/labrpc" || to == today+"/labrpc"
 		w.newer = w.newer || strings.HasPrefix(to, today+"/")
 		if name := strings.TrimSuffix(importedAs(spec), "1"); local == "" &&
 			(to != from || strings.HasPrefix(from, w.repo.module+"/")) {

@@ -67,6 +67,8 @@ type Written struct {
 	Unattempted []contract.Part
 	// OtherAPI says why the test is certain not to build, unless it is zero: see [APIError].
 	OtherAPI contract.Message
+	// LikelyAPI is the same for a reason that counts only if the test does fail to build.
+	LikelyAPI contract.Message
 	// Replaced has the import paths for which lab has packages of its own, by their names in code.
 	Replaced map[string]string
 	stubs    map[string]token.Position
@@ -109,7 +111,8 @@ func (r *Repo) Write(dir string, kit Kit, name string) (*Written, error) {
 		return nil, err // but our own skeletons run, so that hints can say where to begin
 	}
 	if name == "raft" {
-		ready.OtherAPI = otherAPI(ready.Dir, pkg.files, w.labrpc)
+		ready.OtherAPI = otherAPI(ready.Dir, pkg.files, true)
+		ready.LikelyAPI = otherAPI(ready.Dir, pkg.files, w.labrpc)
 	}
 	var files []*ast.File
 	for _, pkg := range w.done { // in any order

@@ -155,6 +155,9 @@ func (ws *Workspace) tryTesters(ctx context.Context, repo *course.Repo, testers 
 			return ready, nil
 		}
 		if broken, ok := errors.AsType[*gotool.BuildError](err); ok {
+			if !ready.LikelyAPI.IsZero() && strings.Contains(broken.Output, "lab_test.go:") {
+				return nil, course.APIError(ready.LikelyAPI.In(ws.Out.Words))
+			}
 			broken.Output += ready.Notes(broken.Output)
 		}
 		if first = cmp.Or(first, err); ctx.Err() != nil {

@@ -21,6 +21,7 @@ import (
 	"6.824/main/lab/internal/build/here"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/learn/skeleton"
 )
 
 // A Subject is the code that a command tests. The caller sets the fields from the command line,
@@ -316,6 +317,9 @@ func (s *Subject) choose(ctx context.Context, ws *Workspace) ([]suites.Suite, st
 	if s.part != nil {
 		if chosen, err := s.partOfUser(ctx, ws); err != nil || chosen != nil {
 			return chosen, "", err
+		} else if lab := skeleton.LabOf(s.Place.Root); lab != "" {
+			return nil, "", fmt.Errorf("your %s has no such part; -reference tests our %s", lab,
+				s.part)
 		}
 	}
 	chosen, scenario, err := ws.Catalog.OfUser(ctx, s.Place.Root, s.cwd, s.Arg)

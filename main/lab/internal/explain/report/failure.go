@@ -81,7 +81,8 @@ func Whole(out screen.Screen, f *runner.Failure) string {
 func Notes(out screen.Screen, f *runner.Failure) string { return textOf(out, notes(out, f)) }
 
 func notes(out screen.Screen, f *runner.Failure) []contract.Field {
-	all := []contract.Field{prose(out, contract.NoteField, f.Doubt)}
+	all := []contract.Field{prose(out, contract.NoteField, f.Doubt),
+		contract.NewField(contract.NoteField, f.Origin)}
 	for _, x := range f.Hints {
 		if x.Label == runner.SeeField { // a command is to be copied, so it is not wrapped
 			all = append(all, pasteable(out, x))

@@ -29,9 +29,9 @@ func addEarlier(f runner.FailedSeed) {
 			return nil
 		}
 		lab, _, _ := strings.Cut(name, "/")
-		f.Report().Add(contract.NoteField, contract.Say("%s:%d is in your earlier lab %s. If you "+
+		f.Origin = contract.Say("%s:%d is in your earlier lab %s. If you "+
 			"fix it in that module,\nlab new -update -from DIR brings the fix here.",
-			course.Earlier+"/"+name, act.Line, lab))
+			course.Earlier+"/"+name, act.Line, lab)
 		return fs.SkipAll
 	})
 }

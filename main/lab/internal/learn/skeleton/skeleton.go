@@ -110,7 +110,7 @@ func WriteIn(lang words.Language, lab, dir, kit string, given ...string) error {
 		return err
 	}
 	if page := filepath.Join(dir, Page); texts[Page] != nil {
-		err := os.Rename(page, filepath.Join(dir, oldPage))
+		err := os.Rename(page, filepath.Join(dir, OldPage))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -128,8 +128,8 @@ var ofFreshClone = regexp.MustCompile(
 	`^(\.git(ignore|attributes)?|\.DS_Store|\.idea|\.vscode|Thumbs\.db|desktop\.ini|LICENSE.*|` +
 		`README\.md)$`)
 
-// oldPage is the name that the README of a fresh clone gets, since the assignment takes its place.
-const oldPage = "README.old.md"
+// OldPage is the name that the README of a fresh clone gets, since the assignment takes its place.
+const OldPage = "README.old.md"
 
 // RequireFresh returns an error unless a directory is new, empty, or a fresh clone.
 func RequireFresh(dir string) error {

@@ -36,6 +36,7 @@ type Triaged struct {
 	Shrunk *contract.Shrunk // nil unless shrinking worked
 	Page   string           // the file that shows the shrunk run
 	Doubt  contract.Message // why the failure may not come back
+	Origin contract.Message // says that the line at fault is in an earlier lab
 
 	Headline string           // what went wrong, in a few words; "" if the check has none
 	Harm     string           // what could go wrong for a user; "" likewise
