@@ -82,3 +82,21 @@ func TestLabAloneShowsTheWay(t *testing.T) {
 			l.types(command.Success, "", line))
 	}
 }
+
+// This rsm registers its type Op under a name of its own.
+func TestRSMOnOwnRaftIsGraded(t *testing.T) {
+	tier.Long(t, buildsCode)
+	l := learner{t, t.TempDir()}
+	l.types(command.Success, "", "new raft1 raft1")
+	l.writes("raft1/raft.go", "raft", baseRaft, "SaveStateAndSnapshot", "Save",
+		"*Persister", "*tester.Persister",
+		`"6.824/labrpc"`, `"6.5840/labrpc"; "6.5840/raftapi"; tester "6.5840/tester1"`,
+		"applier() {", "applier() { defer close(rf.applyCh)",
+		"type ApplyMsg struct", `type ApplyMsg = raftapi.ApplyMsg
+			func (rf *Raft) PersistBytes() int { return rf.persister.RaftStateSize() }
+			type _ struct`)
+	l.types(command.Success, "", "new rsm rsm")
+	l.writes("rsm/rsm.go", "rsm", "main/6.5840/kvraft1/rsm/rsmtest/tinyrsm/tinyrsm.go")
+	l.types(command.Success, "rsm", "new -update -from ../raft1")
+	require.Regexp(t, `all +100 +100`, l.types(command.Success, "rsm", "grade -seeds 1"))
+}
