@@ -229,8 +229,11 @@ func (s *suspicion) look(b *Bubble, all []goroutine, steps map[*Bubble]int64) bo
 	if s.holders != nil {
 		maps.DeleteFunc(outside, func(id string, _ bool) bool { return !s.holders[id] })
 	}
-	s.holders = outside
-	return s.looks >= looksAlike && len(s.holders) == 0
+	// When their work ends, the mutex is not released at once. So the proof takes further looks.
+	if s.holders = outside; len(outside) > 0 {
+		s.looks = min(s.looks, looksAlike-3)
+	}
+	return s.looks >= looksAlike
 }
 
 // inStep reports whether a goroutine of another bubble may hold the mutex and be about to release

@@ -173,3 +173,18 @@ func (c *counter) add() {
 	defer c.mu.Unlock()
 	c.n++
 }
+
+// A look may come just when a helper has ended, and the holder is about to release the mutex.
+func TestHandOverOutsideIsNoFreeze(t *testing.T) {
+	b, s := &Bubble{}, suspicion{}
+	b.id.Store("synctest bubble 1")
+	look := func(atWork string) bool {
+		return s.look(b, []goroutine{{id: "watch"}, {id: atWork, state: "runnable"},
+			{id: "waiter", state: "sync.Mutex.Lock", bubble: "synctest bubble 1"}}, nil)
+	}
+	for range 2 * looksAlike {
+		require.False(t, look("helper"))
+	}
+	require.False(t, look("holder"))
+	require.True(t, look("one") || look("another"))
+}
