@@ -25,11 +25,16 @@ var (
 	life, _  = context.WithCancel(context.Background())
 	most     = flag.Int("most", 300, "")
 	inits    = &struct{ all []int }{}
+	counts   = []int{0}
+	boxed    = [1]any{&struct{ n int }{}}
 	running  sync.WaitGroup
 )
 
 func init() {
-	if inits.all = append(inits.all, 1); len(inits.all) > 1 {
+	box := boxed[0].(*struct{ n int })
+	counts[0]++
+	box.n++
+	if inits.all = append(inits.all, 1); len(inits.all)+counts[0]+box.n != 3 {
 		panic("twice")
 	}
 	running.Go(func() {

@@ -3,7 +3,9 @@ package course
 import (
 	"go/ast"
 	"go/token"
+	"go/types"
 	"iter"
+	"regexp"
 
 	"6.824/main/lab/internal/build/edit"
 )
@@ -75,6 +77,20 @@ func declares(files []*ast.File, name string) bool {
 	for f := range funcDecls(files...) {
 		if qualifiedName(f) == name {
 			return true
+		}
+	}
+	return false
+}
+
+// registersOp reports whether code registers its type Op with gob under a name that is not the
+// usual one: its own, or that of a pointer. A type can have only one.
+func registersOp(files []*ast.File) bool {
+	other := regexp.MustCompile(`\.Register(Name\(.*\bOp\b|\((&Op\b|new\(Op\)))`)
+	for _, file := range files {
+		for n := range ast.Preorder(file) {
+			if call, ok := n.(*ast.CallExpr); ok && other.MatchString(types.ExprString(call)) {
+				return true
+			}
 		}
 	}
 	return false

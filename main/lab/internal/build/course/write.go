@@ -281,10 +281,7 @@ import (
 var options = []labtest.Option{labtest.Year({{.Year}}),
 	{{range .Tester}}labtest.Can(adapt.{{.}}), {{end}}{{.Options}} }
 
-{{if .Register}}func init() {
-	defer func() { recover() }() // the code may have registered it under another name
-	labgob.Register({{.Register}}{})
-}
+{{if .Register}}func init() { labgob.Register({{.Register}}{}) }
 
 {{end}}func {{.Test}}(t *testing.T) {
 	{{if .Playground}}suite.Roles = raft.LabRoles
@@ -357,8 +354,8 @@ func (w *writer) suite(ready *Written, pkg *source) error {
 		tester = w.repo.raftTester()
 	}
 	register := ""
-	if w.lab.name == "rsm" && declared(pkg.files)["Op"] { // the course's tests register it
-		register = "rsm.Op"
+	if w.lab.name == "rsm" && declared(pkg.files)["Op"] && !registersOp(pkg.files) {
+		register = "rsm.Op" // as the course's tests do
 	}
 	dir := filepath.Join(w.dir, w.lab.name)
 	if err := os.MkdirAll(dir, 0o755); err != nil {

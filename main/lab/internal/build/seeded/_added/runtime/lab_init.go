@@ -20,6 +20,7 @@ var labInit struct {
 	again   []*labPackage // in their order
 	timers  []*timer      // that those have made
 	bound   bool          // one has made something that belongs to a bubble
+	started bool          // one has started a goroutine
 	retired bool          // their first goroutines and timers run no more
 	running bool          // a run is initializing them
 }
@@ -56,11 +57,31 @@ func labRestore(copies []labCopy) {
 
 // save copies what the pointers in a value lead to, up to a depth: they may form a cycle.
 func (p *labPackage) save(typ *abi.Type, at unsafe.Pointer, depth int) {
+	follow := func(elem *abi.Type, to unsafe.Pointer) {
+		if to != nil && depth > 0 && spanOfHeap(uintptr(to)) == nil {
+			p.before = append(p.before, labCopyOf(elem, to))
+			p.save(elem, to, depth-1)
+		}
+	}
 	switch typ.Kind() {
 	case abi.Pointer:
-		if to := *(*unsafe.Pointer)(at); to != nil && depth > 0 && spanOfHeap(uintptr(to)) == nil {
-			p.before = append(p.before, labCopyOf(typ.Elem(), to))
-			p.save(typ.Elem(), to, depth-1)
+		follow(typ.Elem(), *(*unsafe.Pointer)(at))
+	case abi.Slice:
+		const most = 1 << 14 // a longer one is an embedded file
+		for s, i := (*slice)(at), 0; i < min(s.len, most); i++ {
+			follow(typ.Elem(), add(s.array, uintptr(i)*typ.Elem().Size_))
+		}
+	case abi.Array:
+		for i := 0; typ.Pointers() && i < typ.Len(); i++ {
+			p.save(typ.Elem(), add(at, uintptr(i)*typ.Elem().Size_), depth)
+		}
+	case abi.Interface:
+		held := (*eface)(at)._type
+		if held != nil && typ.NumMethod() > 0 {
+			held = (*iface)(at).tab.Type
+		}
+		if held != nil && held.Kind() == abi.Pointer {
+			follow(held.Elem(), (*eface)(at).data)
 		}
 	case abi.Struct:
 		for _, f := range typ.StructType().Fields {
@@ -100,7 +121,7 @@ func labInitialize(tasks []*initTask) {
 		labInit.now = nil
 	}
 	labInit.g = 0
-	if !labInit.bound {
+	if !labInit.bound || len(labInit.again) < len(labVariables) { // they may rely on each other
 		labInit.again = nil
 	}
 	for _, p := range labInit.again {
@@ -143,6 +164,7 @@ func labOfInit(pc uintptr) bool {
 		return false
 	}
 	path := funcpkgpath(findfunc(pc))
+	labInit.started = true
 	return path != "runtime" && path != "os/signal"
 }
 
@@ -190,9 +212,10 @@ func (*Frames) LabInitializeAgain() {
 	var set []labCopy
 	for _, p := range labInit.again {
 		for _, c := range p.after {
-			// Only plain settings: a retired goroutine may have left a channel or a held mutex.
+			// Only plain settings, and none that a retired goroutine may have changed.
 			kind := c.typ.Kind()
-			if c.differs() && (kind <= abi.Complex128 || kind == abi.String || kind == abi.Func) {
+			if !labInit.started && c.differs() &&
+				(kind <= abi.Complex128 || kind == abi.String || kind == abi.Func) {
 				set = append(set, labCopyOf(c.typ, c.at))
 			}
 		}
