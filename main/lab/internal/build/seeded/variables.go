@@ -21,7 +21,7 @@ var oncePerProcess = regexp.MustCompile(`^.(net|net/http.*|expvar|.*/mrtest/stan
 // be read, which the compiler will report.
 func Variables(importPath string, paths []string) string {
 	var name string
-	repeatable := fmt.Sprintf("labruntime.LabRepeatable(%q)", importPath)
+	repeatable := true
 	var pointers strings.Builder
 	for _, path := range paths {
 		text, err := os.ReadFile(path)
@@ -32,7 +32,7 @@ func Variables(importPath string, paths []string) string {
 		name = file.Name.Name
 		for _, spec := range file.Imports {
 			if oncePerProcess.MatchString(spec.Path.Value) {
-				repeatable = ""
+				repeatable = false
 			}
 		}
 		for _, decl := range file.Decls {
@@ -53,6 +53,6 @@ func Variables(importPath string, paths []string) string {
 		return ""
 	}
 	return fmt.Sprintf("package %s\n\nimport labruntime \"runtime\"\n\n"+
-		"func init() { labruntime.LabRegister(%q%s); %s }\n", name, importPath, &pointers,
-		repeatable)
+		"func init() { labruntime.LabRegister(%q%s); labruntime.LabRepeatable(%q, %t) }\n",
+		name, importPath, &pointers, importPath, repeatable)
 }

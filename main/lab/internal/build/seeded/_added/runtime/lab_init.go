@@ -19,6 +19,7 @@ var labInit struct {
 	now     *labPackage   // that is being initialized, if it can be again
 	again   []*labPackage // in their order
 	timers  []*timer      // that those have made
+	once    bool          // a package under test can't be initialized again
 	bound   bool          // one has made something that belongs to a bubble
 	started bool          // one has started a goroutine
 	retired bool          // their first goroutines and timers run no more
@@ -121,8 +122,8 @@ func labInitialize(tasks []*initTask) {
 		labInit.now = nil
 	}
 	labInit.g = 0
-	if !labInit.bound || len(labInit.again) < len(labVariables) { // they may rely on each other
-		labInit.again = nil
+	if !labInit.bound || labInit.once { // all or none: they may rely on each other
+		labInit.again, labInit.timers = nil, nil
 	}
 	for _, p := range labInit.again {
 		for _, v := range labVariables[p.path] {
@@ -131,9 +132,10 @@ func labInitialize(tasks []*initTask) {
 	}
 }
 
-// LabRepeatable says that a package which has called LabRegister can be initialized again.
-func LabRepeatable(path string) {
-	if labInit.now != nil || !LabInitializing() {
+// LabRepeatable says whether a package which has called LabRegister can be initialized again.
+func LabRepeatable(path string, can bool) {
+	labInit.once = labInit.once || !can
+	if labInit.once || labInit.now != nil || !LabInitializing() {
 		return
 	}
 	labInit.now = &labPackage{path: path}
@@ -188,7 +190,7 @@ func (*Frames) LabRetire() (paths []string) {
 	for _, p := range labInit.again {
 		paths = append(paths, p.path)
 	}
-	labInit.retired = true
+	labInit.retired = paths != nil
 	for tries, busy := 0, paths != nil; busy && tries < 1000; tries++ {
 		timeSleep(1e6)
 		busy = false
