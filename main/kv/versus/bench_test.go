@@ -49,6 +49,17 @@ func startBoth(b *testing.B) []*cluster {
 	return []*cluster{startKV(b, three), startEtcd(b, three)}
 }
 
+// startTuned starts etcd in the settings that trade memory for speed. None weakens durability:
+// the log is synced before each answer, however rarely the B+tree is.
+func startTuned(b *testing.B) []*cluster {
+	rareGC := []string{"GOGC=800"}
+	gc := startEtcdIn(b, rareGC, three)
+	batch := startEtcdIn(b, rareGC, three, "--backend-batch-interval=1s",
+		"--backend-batch-limit=100000", "--snapshot-count=100000")
+	gc.name, batch.name = "etcd+gc", "etcd+gc+batch"
+	return []*cluster{gc, batch}
+}
+
 // drive runs clients, each with one request at a time, until next has no more keys for them. It
 // returns the requests' latencies, and the time that all took.
 func (c *cluster) drive(
@@ -107,16 +118,17 @@ type workload struct {
 }
 
 // measure reports requests per second, their p99, and the CPU time of all servers per request. The
-// ratio of the two systems' rates is taken within each round, and reported as median and range.
+// ratio of the first system's rate to each other's is taken within each round, and reported as
+// median and range.
 func (w workload) measure(b *testing.B, systems []*cluster) {
-	var totals [2]struct {
+	totals := make([]struct {
 		latencies  []time.Duration
 		took       time.Duration
 		cpuSeconds float64
-	}
-	var ratios []float64
+		ratios     []float64
+	}, len(systems))
 	for b.Loop() {
-		var rates [2]float64
+		rates := make([]float64, len(systems))
 		for i, c := range systems {
 			c, total := c.reportingTo(b), &totals[i]
 			servers := []*server{c.leader()}
@@ -130,19 +142,21 @@ func (w workload) measure(b *testing.B, systems []*cluster) {
 			total.cpuSeconds += c.sum("process_cpu_seconds_total")
 			total.latencies, total.took = append(total.latencies, latencies...), total.took+took
 			rates[i] = float64(len(latencies)) / took.Seconds()
+			total.ratios = append(total.ratios, rates[0]/rates[i])
 		}
-		ratios = append(ratios, rates[0]/rates[1])
 	}
 	for i, c := range systems {
 		total, n := totals[i], float64(len(totals[i].latencies))
 		b.ReportMetric(n/total.took.Seconds(), c.name+"-ops/s")
 		b.ReportMetric(quantile(total.latencies, 0.99).Seconds()*1e3, c.name+"-p99-ms")
 		b.ReportMetric(total.cpuSeconds/n*1e6, c.name+"-cpu-µs/op")
+		if ratios := total.ratios; i > 0 {
+			slices.Sort(ratios)
+			b.ReportMetric(ratios[len(ratios)/2], c.name+"-ratio")
+			b.ReportMetric(ratios[0], c.name+"-ratio-min")
+			b.ReportMetric(ratios[len(ratios)-1], c.name+"-ratio-max")
+		}
 	}
-	slices.Sort(ratios)
-	b.ReportMetric(ratios[len(ratios)/2], "ratio")
-	b.ReportMetric(ratios[0], "ratio-min")
-	b.ReportMetric(ratios[len(ratios)-1], "ratio-max")
 	b.ReportMetric(0, "ns/op")
 }
 
@@ -154,7 +168,7 @@ func (c cluster) reportingTo(b *testing.B) *cluster {
 
 func BenchmarkThroughput(b *testing.B) {
 	const keys = 10_000
-	systems := startBoth(b)
+	systems := append(startBoth(b), startTuned(b)...)
 	for _, c := range systems {
 		c.fill(0, keys)
 	}

@@ -76,7 +76,7 @@ type cluster struct {
 type server struct {
 	name, dir          string
 	peer, api, metrics string // addresses
-	args               []string
+	args, env          []string
 	process            *exec.Cmd // nil unless started
 }
 
@@ -93,8 +93,14 @@ func startKV(tb testing.TB, names []string, flags ...string) *cluster {
 }
 
 func startEtcd(tb testing.TB, names []string, flags ...string) *cluster {
+	return startEtcdIn(tb, nil, names, flags...)
+}
+
+// startEtcdIn adds variables to the servers' environment.
+func startEtcdIn(tb testing.TB, env, names []string, flags ...string) *cluster {
 	c := newCluster(tb, "etcd", etcdProgram, names)
 	for _, s := range c.servers {
+		s.env = env
 		peer, api := "http://"+s.peer, "http://"+s.api
 		s.args = append([]string{"--data-dir", s.dir, "--name", s.name,
 			"--initial-cluster", c.peers("http://"), "--log-level", "error",
@@ -149,6 +155,7 @@ func (c *cluster) start(servers ...*server) {
 		require.NoError(c.tb, err)
 		defer log.Close()
 		process := exec.Command(c.program, s.args...)
+		process.Env = append(os.Environ(), s.env...)
 		process.Stdout, process.Stderr, process.SysProcAttr = log, log, serverAttributes
 		require.NoError(c.tb, process.Start())
 		s.process = process
