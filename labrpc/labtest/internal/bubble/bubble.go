@@ -74,6 +74,9 @@ func (b *Bubble) Hold(f func()) {
 func (b *Bubble) Run(t *testing.T, f func()) Outcome {
 	labelTracebacks()
 	ended := make(chan Outcome, 1)
+	var over atomic.Bool
+	defer over.Store(true)
+	never := make(chan struct{})
 	running.Store(b, true)
 	go func() {
 		var out Outcome
@@ -88,6 +91,13 @@ func (b *Bubble) Run(t *testing.T, f func()) Outcome {
 		pprof.SetGoroutineLabels(
 			pprof.WithLabels(context.Background(), pprof.Labels("lab", b.Label)))
 		synctest.Test(t, func(*testing.T) {
+			// A frozen bubble may thaw. If it ended then, package testing would write to a test
+			// that is over, and the race detector would report that.
+			defer func() {
+				if over.Load() {
+					<-never
+				}
+			}()
 			b.id.Store(currentBubble())
 			b.began = time.Now().UnixNano()
 			f()

@@ -46,3 +46,15 @@ func TestSpinningBubbleIsFrozen(t *testing.T) {
 	stop = true
 	mu.Unlock()
 }
+
+// Package testing would note its end in a test that is over, which is a data race.
+func TestFrozenBubbleThatThawsDoesNotEnd(t *testing.T) {
+	thaw := make(chan bool)
+	b := &Bubble{Label: "thaws", Patience: 50 * time.Millisecond}
+	require.NotZero(t, b.Run(t, func() { <-thaw }).Frozen)
+	close(thaw)
+	require.Never(t, func() bool {
+		_, runs := running.Load(b)
+		return !runs
+	}, 100*time.Millisecond, time.Millisecond)
+}

@@ -88,6 +88,7 @@ func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 					"does in %s: a socket, or a channel or timer of package initialization. Make "+
 					"channels and timers in a constructor instead, such as Make.", g.place())}
 			}
+			h.profile.complete(b)
 			return Outcome{Frozen: contract.Join("", why, h.explain()),
 				Culprits: h.profile.culprits()}
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"6.824/labrpc/labtest/contract"
 )
@@ -47,6 +48,17 @@ func (p *profile) look(members []goroutine) {
 		}
 	}
 	p.known, p.looks = known, p.looks+1
+}
+
+// complete adds looks if there were too few to tell the loop from a goroutine that was at work by
+// chance, as on a busy machine.
+func (p *profile) complete(b *Bubble) {
+	const enough, mostTime = 20, 200 * time.Millisecond
+	for began := cpuTime(); p.looks < enough && cpuTime()-began < mostTime; {
+		yieldFor(time.Millisecond)
+		all, _ := goroutines()
+		p.look(slices.Concat(b.members(all), b.collecting(all)))
+	}
 }
 
 // collecting returns the goroutines that have left the bubble to start or assist a garbage

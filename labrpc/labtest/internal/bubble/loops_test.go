@@ -100,3 +100,19 @@ func TestLoopThatAllocatesIsCutOffEarly(t *testing.T) {
 	require.Contains(t, out.Frozen.String(), "while memory grew by ")
 	require.Contains(t, out.Frozen.String(), "spins in bubble.")
 }
+
+func TestProfileWithTooFewLooksIsCompleted(t *testing.T) {
+	var s spinner
+	var p profile
+	b := &Bubble{Label: "few looks", Patience: time.Minute}
+	var spins atomic.Bool
+	go func() {
+		for !spins.Load() {
+			runtime.Gosched()
+		}
+		p.complete(b)
+		s.over.Store(true)
+	}()
+	require.Zero(t, b.Run(t, func() { s.loop(b, func(*Bubble) { spins.Store(true) }) }))
+	require.Contains(t, p.explain().String(), "spins in bubble.")
+}
