@@ -271,7 +271,7 @@ func (g *Group) require(clients *sim.Workload, bound time.Duration, when string)
 	}
 }
 
-const stillWaiting = "%d clients have waited %v for Submit to return, although %s."
+const stillWaiting = "%d of the clients waited %v for Submit to return, although %s."
 
 // agree waits until all replicas have executed the same requests, and at least those that clients
 // know of. A leader commits entries of earlier terms only together with one of its own (Raft
