@@ -52,6 +52,19 @@ func init() {
 	}
 }
 
+// Package names can't be initialized again. Then Raft, which registers with it, must not be.
+func TestPackagesAreInitializedAgainAllOrNone(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := withTimeout(t, "rand.Intn(300)",
+		"var unused = make(chan int)\nfunc init() { names.Claim() }",
+		`"sync"`, `"sync"; "6.824/names"`)
+	names := filepath.Join(dir, "src", "names")
+	require.NoError(t, os.Mkdir(names, 0o755))
+	require.NoError(t, os.WriteFile(filepath.Join(names, "names.go"), []byte(
+		`package names; import "expvar"; func Claim() { expvar.NewInt("raft") }`), 0o644))
+	onCode(t, command.Success, dir, "run", firstTest, "-seeds=3", "-jobs=1")
+}
+
 func TestLimitsOfTheSimulatorGiveNoVerdict(t *testing.T) {
 	tier.Long(t, buildsCode)
 	for want, code := range map[string][2]string{

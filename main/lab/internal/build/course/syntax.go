@@ -85,7 +85,8 @@ func declares(files []*ast.File, name string) bool {
 // registersOp reports whether code registers its type Op with gob under a name that is not the
 // usual one: its own, or that of a pointer. A type can have only one.
 func registersOp(files []*ast.File) bool {
-	other := regexp.MustCompile(`\.Register(Name\(.*\bOp\b|\((&Op\b|new\(Op\)))`)
+	const pointer = `&Op\b|new\(Op\)|\(\*Op\)`
+	other := regexp.MustCompile(`\.Register(\((` + pointer + `)|Name\(.*, (Op\b|` + pointer + `))`)
 	for _, file := range files {
 		for n := range ast.Preorder(file) {
 			if call, ok := n.(*ast.CallExpr); ok && other.MatchString(types.ExprString(call)) {

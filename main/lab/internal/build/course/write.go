@@ -281,7 +281,10 @@ import (
 var options = []labtest.Option{labtest.Year({{.Year}}),
 	{{range .Tester}}labtest.Can(adapt.{{.}}), {{end}}{{.Options}} }
 
-{{if .Register}}func init() { labgob.Register({{.Register}}{}) }
+{{if .Register}}func init() {
+	defer func() { recover() }() // the code may have registered it under another name
+	labgob.Register({{.Register}}{})
+}
 
 {{end}}func {{.Test}}(t *testing.T) {
 	{{if .Playground}}suite.Roles = raft.LabRoles

@@ -166,8 +166,9 @@ func labOfInit(pc uintptr) bool {
 		return false
 	}
 	path := funcpkgpath(findfunc(pc))
-	labInit.started = true
-	return path != "runtime" && path != "os/signal"
+	retire := path != "runtime" && path != "os/signal"
+	labInit.started = labInit.started || retire
+	return retire
 }
 
 // labBindTimer is LabBind for a timer.
