@@ -33,7 +33,8 @@ var implementations = []struct {
 	{"etcd-whole", etcdWholeWith(false)},
 	{"etcd-whole-yield", etcdWholeWith(true)},
 	{"etcd-whole-32K", etcdWholeWith(false, smallAppends)},
-	{"etcd-whole-async", etcdWholeWith(false, asyncWrites)},
+	{"etcd-whole-yield-32K", etcdWholeWith(true, smallAppends)},
+	{"etcd-whole-yield-async", etcdWholeWith(true, asyncWrites)},
 	{"etcd-Node", startEtcdNode},
 	{"hashicorp", hashicorpWith(0)},
 	{"hashicorp-batch", hashicorpWith(0, batchApplyCh)},
@@ -70,7 +71,7 @@ func BenchmarkPropose(b *testing.B) {
 				}
 			}
 			for _, name := range slices.Sorted(maps.Keys(rates)) { // b.Log would keep ten lines
-				fmt.Printf("%4d %-17s %8.0f/s %5.1f allocs  p99 %6.0f µs%s%s\n", load.clients,
+				fmt.Printf("%4d %-22s %8.0f/s %5.1f allocs  p99 %6.0f µs%s%s\n", load.clients,
 					name, median(rates[name]), median(allocs[name]), median(tails[name]),
 					rates.ratio("ours", name), rates.ratio("ours-core", name))
 			}

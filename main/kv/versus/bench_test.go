@@ -57,6 +57,7 @@ func startTuned(b *testing.B) []*cluster {
 	batch := startEtcdIn(b, rareGC, three, "--backend-batch-interval=1s",
 		"--backend-batch-limit=100000", "--snapshot-count=100000")
 	gc.name, batch.name = "etcd+gc", "etcd+gc+batch"
+	batch.lag = time.Second
 	return []*cluster{gc, batch}
 }
 
@@ -139,6 +140,7 @@ func (w workload) measure(b *testing.B, systems []*cluster) {
 			latencies, took := c.drive(servers, w.clients, w.do,
 				func(t time.Duration) (int, bool) { return rand.IntN(w.keys), t < *turn })
 			c.awaitAll() // the followers' work is not left for the other system's turn
+			time.Sleep(c.lag)
 			total.cpuSeconds += c.sum("process_cpu_seconds_total")
 			total.latencies, total.took = append(total.latencies, latencies...), total.took+took
 			rates[i] = float64(len(latencies)) / took.Seconds()

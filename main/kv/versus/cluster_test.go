@@ -68,9 +68,10 @@ var serverAttributes *syscall.SysProcAttr
 // cluster is the servers of one system.
 type cluster struct {
 	tb      testing.TB
-	name    string // "kv" or "etcd"
+	name    string // "kv", "etcd", or that of a setting of etcd
 	program string
 	servers []*server
+	lag     time.Duration // after a write is applied, until it is in the B+tree on disk
 }
 
 type server struct {
@@ -134,7 +135,7 @@ func newCluster(
 		c.kill(c.servers...)
 		for _, s := range c.servers {
 			if log, _ := os.ReadFile(s.dir + ".log"); tb.Failed() {
-				tb.Logf("%s %s:\n%s", name, s.name, log[max(len(log)-2000, 0):])
+				tb.Logf("%s %s:\n%s", c.name, s.name, log[max(len(log)-2000, 0):])
 			}
 		}
 	})
