@@ -252,6 +252,9 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		if course {
 			runtime.Goexit() // as Abort does
 		}
+		if rule == fromStore { // the answer took no time, so a client that retries would spin
+			time.Sleep(time.Millisecond)
+		}
 	}
 }
 

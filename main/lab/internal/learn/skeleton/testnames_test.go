@@ -11,8 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/grade"
@@ -85,9 +87,10 @@ func requireSelects(t *testing.T, lab, dir, name string, belongs func(test strin
 	args, selected := []string{"-test.v"}, ranTest
 	if lab != "mr" {
 		args, selected = []string{"-lab.list"}, listedTest
-		_, err := run("-test.run", name, "-test.failfast", "-test.parallel=1", "-lab.seeds=1",
+		out, err := run("-test.run", name, "-test.failfast", "-test.parallel=1", "-lab.seeds=1",
 			"-lab.trace="+os.DevNull)
 		require.Error(t, err, "the skeleton passes %s", name)
+		assert.NotContains(t, out, sim.TimeGoesOn, "the skeleton has no loop to blame")
 	}
 	_, onlyLab := meanings(lab)
 	for _, pattern := range []string{name, "/" + name} {
