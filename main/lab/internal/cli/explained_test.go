@@ -96,7 +96,7 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.Built,
 		assert.Empty(t, v.Alarms)
 		b, err := tester.Binary(ctx, v.Mutant)
 		require.NoError(t, err)
-		killer := suite.Scenarios[slices.IndexFunc(suite.Scenarios,
+		killer := tester.Scenarios[slices.IndexFunc(tester.Scenarios,
 			func(sc testbin.Scenario) bool { return sc.Name == v.Killer })]
 		explainer.Investigate(ctx, runner.FailedSeed{Failure: v.Failure,
 			Tally: runner.NewTally(runner.Job{Binary: b, Scenario: killer})}, triage.Options{}, out)
