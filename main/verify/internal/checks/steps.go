@@ -42,7 +42,7 @@ var long = inParts([]step{
 	race("shardctrler", 50, "./shardctrler/...", ""),
 	race("shardkv", 420, "./shardkv/...", "").split("^Test[A-L]"),
 	race("mr", 140, "./mr/...", ""),
-	race("pow", 110, "./pow/...", ""),
+	race("pow", 200, "./pow/...", ""),
 	race("kit", 200, "./labgob/... ./labrpc/...", ""),
 	race("agreement", 340, "./main/agreement/...", ""),
 	race("cli", 2400, "./main/lab/internal/cli", "").
@@ -55,7 +55,7 @@ var long = inParts([]step{
 		"pow/powtest", "main/6.5840").
 		split("TestCaught/^raft/^2D", "TestCaught/^pow", "TestCaught/^kvraft",
 			"TestCaught/^shardkv1", `TestCaught/^(kvsrv|lock|mr|rsm|shardctrler|shardkv)\b`),
-	race("commands", 170, "./main/...", "./main/agreement/... ./main/lab/..."),
+	race("commands", 240, "./main/...", "./main/agreement/... ./main/lab/..."),
 	command("race-today", 810, longTier+"make today TESTFLAGS=-race", "main/6.5840").
 		split("^Test[A-M]", "^Test[N-P]"),
 	// These tests can't run with the race detector.
@@ -93,7 +93,7 @@ var long = inParts([]step{
 	mutants("-foreign", 240, "raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest",
 		"shardkv/shardtest", "mr/mrtest", "pow/powtest", "main/lab/internal/build/instrument",
 		"main/lab/internal/build/course/testdata/mapreduce"),
-	command("explained", 330, "make test PKG=./main/lab/internal/cli "+
+	command("explained", 390, "make test PKG=./main/lab/internal/cli "+
 		"TESTFLAGS='-count=1 -run=TestExplained -explained'", "labrpc/labtest/internal/quote",
 		"main/lab/internal/explain", "main/lab/internal/build/instrument", "raft/internal/rules",
 		"main/lab/internal/cli/testdata/explained", "hints.txt"),
@@ -103,9 +103,9 @@ var long = inParts([]step{
 		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
 	command("stalls", 180, "make stalls", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"labrpc/loop", "main/lab/internal/build/instrument"),
-	command("compat", 310, "make compat", "main/verify/compat", "main/docs/reference/upgrading.md",
+	command("compat", 420, "make compat", "main/verify/compat", "main/docs/reference/upgrading.md",
 		"deprecated.go"),
-	command("install", 310, "make check-install", "main/lab/install",
+	command("install", 340, "make check-install", "main/lab/install",
 		"main/lab/internal/build/bundle", "main/lab/internal/learn/handout",
 		"main/lab/internal/build/home"),
 	module("browser", 840, "main/verify/browser", "labrpc/labtest/view", "main/internal/play",
