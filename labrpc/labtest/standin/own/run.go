@@ -43,5 +43,6 @@ func Run(t *testing.T, suite string, tests []Test) {
 				test.Func(t)
 			}})
 	}
+	t.Cleanup(func() { current.Store(nil) })
 	s.Run(t)
 }

@@ -3,6 +3,7 @@ package own
 import (
 	"context"
 	"fmt"
+	"log"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -48,12 +49,20 @@ func Fatalln(args ...any) { Fatal(fmt.Sprintln(args...)) }
 
 // Fatal replaces that of package log.
 func Fatal(args ...any) {
+	if current.Load() == nil { // in TestMain
+		log.Fatal(args...)
+	}
 	fail(current.Load(), fmt.Sprint(args...))
 	runtime.Goexit()
 }
 
 // Exit replaces that of package os.
-func Exit(code int) { Fatalf("os.Exit(%d) was called", code) }
+func Exit(code int) {
+	if current.Load() == nil { // in TestMain
+		os.Exit(code)
+	}
+	Fatalf("os.Exit(%d) was called", code)
+}
 
 // trail returns the calls in files of tests, which the course calls test.go or raft_test.go, the
 // innermost first.

@@ -52,6 +52,19 @@ func init() {
 	}
 }
 
+// The goroutine that signal.Notify starts is not the package's, and can't change its settings.
+func TestSettingOfTestMainOutlastsInitialization(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := withTimeout(t, "rand.Intn(300)", `var verbose bool
+		func init() { signal.Notify(make(chan os.Signal, 1), os.Interrupt) }`,
+		`"sync"`, `"sync"; "os"; "os/signal"`)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "src", "raft", "setting_test.go"), []byte(
+		`package raft; import ("os"; "testing")
+		func TestMain(m *testing.M) { verbose = true; os.Exit(m.Run()) }
+		func TestSetting(t *testing.T) { if !verbose { t.Fatal("lost") } }`), 0o644))
+	onCode(t, command.Success, dir, "run", "raft/TestSetting", "-own", "-seeds=3", "-jobs=1")
+}
+
 // Package names can't be initialized again. Then Raft, which registers with it, must not be.
 func TestPackagesAreInitializedAgainAllOrNone(t *testing.T) {
 	tier.Long(t, buildsCode)

@@ -77,6 +77,17 @@ func tests(dir string) (found []testFunc) {
 	return found
 }
 
+// setsUp reports whether a package has a TestMain that calls Run itself. One that leaves that to a
+// library, such as goleak, would blame the tests for the goroutines of the simulation.
+func setsUp(dir string) bool {
+	for f := range funcDecls(parse(testFiles(dir))...) {
+		if qualifiedName(f) == "TestMain" && f.Body != nil {
+			return mentions(f.Type, "M") && mentions(f.Body, "Run")
+		}
+	}
+	return false
+}
+
 // testFiles lists the test files of a package, without those of its external _test package.
 func testFiles(dir string) []string {
 	return slices.DeleteFunc(goFiles(dir, true), func(name string) bool {
@@ -108,7 +119,7 @@ func (r *Repo) WriteOwn(dir string, kit Kit, name string) (*Written, error) {
 	err = ownFile.Execute(&b, map[string]any{"Kit": kit.Path, "Suite": name,
 		"Package": path.Join(theirs, filepath.ToSlash(w.rel(w.test))), "Tests": tests(w.test),
 		"Tester":   path.Join(theirs, filepath.ToSlash(w.rel(filepath.Join(r.dir, tester)))),
-		"Programs": programs})
+		"Programs": programs, "SetsUp": setsUp(w.test)})
 	if err != nil {
 		return nil, err
 	}
@@ -131,7 +142,9 @@ import (
 func init() {
 {{range .Programs}}	tester.Program({{printf "%q, %s.%s" .Name .Name .Func}})
 {{end}}}
-
+{{if .SetsUp}}
+func TestMain(m *testing.M) { their.TestMain(m) }
+{{end}}
 func TestCourse(t *testing.T) {
 	own.Run(t, {{printf "%q" .Suite}}, []own.Test{
 {{range .Tests}}		{ {{printf "%q, %q, %q, their.%s" .Name .Doc .Skip .Name}} },
