@@ -72,9 +72,8 @@ func (b *Bubble) busiest(looks int) (none contract.Message) {
 	byStart, samples := map[string]*suspect{}, 0
 	spare := 4 * looks // for those that find nobody, as most do with the race detector's scheduler
 	for began := cpuTime(); looks > 0 && cpuTime()-began < mostTime; {
-		all, _ := goroutines()
 		var p profile
-		p.look(slices.Concat(b.members(all), b.collecting(all)))
+		p.lookAt(b)
 		if len(p.suspects) == 0 && spare > 0 {
 			spare--
 		} else {

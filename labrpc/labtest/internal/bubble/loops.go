@@ -56,9 +56,14 @@ func (p *profile) complete(b *Bubble) {
 	const enough, mostTime = 20, 200 * time.Millisecond
 	for began := cpuTime(); p.looks < enough && cpuTime()-began < mostTime; {
 		yieldFor(time.Millisecond)
-		all, _ := goroutines()
-		p.look(slices.Concat(b.members(all), b.collecting(all)))
+		p.lookAt(b)
 	}
+}
+
+// lookAt adds a look at what the goroutines of b are doing now.
+func (p *profile) lookAt(b *Bubble) {
+	all, _ := goroutines()
+	p.look(slices.Concat(b.members(all), b.collecting(all)))
 }
 
 // collecting returns the goroutines that have left the bubble to start or assist a garbage
