@@ -140,8 +140,8 @@ func (w workload) measure(b *testing.B, systems []*cluster) {
 			latencies, took := c.drive(servers, w.clients, w.do,
 				func(t time.Duration) (int, bool) { return rand.IntN(w.keys), t < *turn })
 			c.awaitAll() // the followers' work is not left for the other system's turn
-			time.Sleep(c.lag)
 			total.cpuSeconds += c.sum("process_cpu_seconds_total")
+			time.Sleep(c.lag) // not counted, in etcd's favour: most of it is idle
 			total.latencies, total.took = append(total.latencies, latencies...), total.took+took
 			rates[i] = float64(len(latencies)) / took.Seconds()
 			total.ratios = append(total.ratios, rates[0]/rates[i])
