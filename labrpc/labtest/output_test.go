@@ -33,8 +33,17 @@ func TestOutputOfGoTest(t *testing.T) {
 	require.Less(t, strings.Count(out, "\n"), 50)
 	require.Less(t, len(out), 6000)
 
-	require.Contains(t, run(0, "-test.v", "-test.run=Suite/Green", "-lab.inject=crash=10s"),
+	require.Contains(t, run(0, "-test.v", "-test.run=Green", "-lab.inject=crash=10s"),
 		"all is well -- 2 seeds, 1 server, 0 RPCs, 0 bytes, 3m20s of virtual time; "+
 			"faults that hit: crash 12\n")
 	require.Less(t, strings.Count(run(2, "-lab.inject=loss=1%"), "\n"), 10)
+
+	t.Setenv("RED_PANIC", "1")
+	require.Regexp(t, `(?s)^red/Test[AB] seed=1 failed\n.*\npanic: in a unit test`, run(2))
+}
+
+func TestDataRaceIsNotShortened(t *testing.T) {
+	output := "--- FAIL: TestA (0.00s)\nWARNING: DATA RACE\n" +
+		strings.Repeat("  raft.f()\n      raft.go:1 +0x1\n", 20)
+	require.Equal(t, output, shortened(output))
 }

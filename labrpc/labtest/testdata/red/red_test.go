@@ -12,7 +12,7 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-func TestMain(m *testing.M) { os.Exit(labtest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(labtest.Main(m, suite())) }
 
 func TestUnit(t *testing.T) { t.Error(strings.Repeat(strings.Repeat("x", 9000)+"\n", 100)) }
 
@@ -22,7 +22,18 @@ func TestLog(t *testing.T) {
 	}
 }
 
-func TestSuite(t *testing.T) {
+func TestPanic(t *testing.T) {
+	if os.Getenv("RED_PANIC") != "" {
+		go panic("in a unit test")
+		select {}
+	}
+}
+
+func TestGreen(t *testing.T) { suite().Test(t) }
+func TestA(t *testing.T)     { suite().Test(t) }
+func TestB(t *testing.T)     { suite().Test(t) }
+
+func suite() *labtest.Suite {
 	green := func(w *sim.World) {
 		w.AddMachine("a", func(*sim.Process) func() { return nil }).Start()
 		for i := range 100 {
@@ -34,7 +45,7 @@ func TestSuite(t *testing.T) {
 		green(w)
 		w.Violate("a rule", "", "it read %s", strings.Repeat("y", 9000))
 	}
-	(&labtest.Suite{Name: "red", Scenarios: []labtest.Scenario{
+	return &labtest.Suite{Name: "red", Scenarios: []labtest.Scenario{
 		{Name: "TestGreen", Doc: "all is well", Run: green, Seeds: 2},
-		{Name: "TestA", Run: red}, {Name: "TestB", Run: red}}}).Run(t)
+		{Name: "TestA", Run: red}, {Name: "TestB", Run: red}}}
 }
