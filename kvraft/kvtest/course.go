@@ -278,19 +278,18 @@ func (c *Cluster) checkAppends(value string, wrote ...[]string) {
 		c.Abort("each append happens once, in order", "Raft extended, §8", format, args...)
 	}
 	size := 0
-	for i, list := range wrote {
+	for _, list := range wrote {
 		last := -1
-		for _, v := range list {
+		for i, v := range list {
 			size += len(v)
 			at := strings.Index(value, v)
 			switch {
 			case at < 0:
-				wrong(v, "Client %d appended %s and got an answer, but the value is %s.", i, v,
-					value)
+				wrong(v, "A client appended %s and got an answer, but the value is %q.", v, value)
 			case at != strings.LastIndex(value, v):
-				wrong(v, "Client %d appended %s once, but the value is %s.", i, v, value)
+				wrong(v, "A client appended %s once, but the value is %q.", v, value)
 			case at < last:
-				wrong(v, "Client %d appended %s last, but the value is %s.", i, v, value)
+				wrong(v, "A client appended %s after %s, but the value is %q.", v, list[i-1], value)
 			}
 			last = at
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"time"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
@@ -30,6 +31,8 @@ type Breach struct {
 	Func   string           // as in [Act], whose Func it replaces
 	// Sent is an event of the request that the server has sent, if that breaks the rule.
 	Sent *labrpc.Event
+	// Since is the earliest time at which a write to Fields can have broken the rule.
+	Since time.Duration
 
 	// Code has the lines to quote, if the suite knows them itself.
 	Code string
@@ -122,7 +125,7 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 	steps, task := w.director.Steps(m)
 	f := quote.Failure{Kind: kind, At: v.At, Task: task, Panic: panicked, Known: b.Quotes,
 		Server: b.Server, Method: b.Method, Sent: b.Sent, Act: quote.Act(w.actOf(v.Check)),
-		Routine: w.routine, OnlyWaits: w.quotesWaits}
+		Since: b.Since, Routine: w.routine, OnlyWaits: w.quotesWaits}
 	f.Func = cmp.Or(b.Func, f.Func)
 	if b.Fields != nil {
 		f.Fields = b.Fields

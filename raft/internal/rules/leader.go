@@ -3,6 +3,7 @@ package rules
 import (
 	"reflect"
 	"slices"
+	"time"
 
 	"6.824/labrpc/labtest/trace"
 )
@@ -44,6 +45,7 @@ type logs struct {
 type leadership struct {
 	leader *server
 	term   int
+	began  time.Duration   // when it sent its first request
 	last   entry           // the last entry that it has sent
 	match  map[*server]int // for each follower, the last index that it may have accepted
 }
@@ -68,7 +70,7 @@ func (m *Monitor) sentAsLeader(s *server, r *request) {
 		m.sentInTermZero(r)
 		return
 	case l == nil:
-		l = &leadership{leader: s, term: r.term, match: map[*server]int{}}
+		l = &leadership{leader: s, term: r.term, began: m.w.Now(), match: map[*server]int{}}
 		m.leaders[r.term] = l
 		m.elected(s, r)
 	case l.leader != s:
@@ -204,7 +206,11 @@ func (m *Monitor) applied(s *server, index int) {
 	l := m.leaders[s.promisedTerm]
 	if l != nil && l.leader == s && s.leaderTerm <= l.term && !m.unread[entries] &&
 		!m.unread[commits] {
+		earlier := m.pending
 		m.commits(l, m.origin+index, trace.KindReport)
+		if m.pending != earlier { // it may apply first, and write its commit index afterwards
+			m.pending.Since = l.began
+		}
 	}
 }
 

@@ -115,6 +115,10 @@ func (m *Monitor) promise(s *server, term int, last entry, event string) {
 	case m.leaderOf(term) == s:
 		m.broke(s, storedFirst, event, "", "%s counts its own copy of %v, but its disk lacks %s.",
 			s, last, describe(lost, last)).explain = m.unsaved(s, last)
+	case m.sawSnapshot && s.snapshotIndex == 0:
+		m.broke(s, storedFirst, event, "",
+			"%s acknowledges %v, but its disk has no snapshot, and lacks %s.",
+			s, last, describe(lost, last)).explain = m.unsaved(s, last)
 	default:
 		m.broke(s, storedFirst, event, "", "%s acknowledges %v, but its disk lacks %s.",
 			s, last, describe(lost, last)).explain = m.unsaved(s, last)

@@ -65,7 +65,7 @@ type server struct {
 	disk
 	memory
 
-	handling   string // the method of the last request that it received
+	handling   string // the method of the last request that it received or answered
 	handlingAt time.Duration
 }
 
@@ -132,6 +132,7 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 	} else if e.Kind == labrpc.Replied {
 		if c := m.open[id]; c != nil {
 			delete(m.open, id)
+			to.handling, to.handlingAt = e.Method, m.w.Now()
 			m.replied(c, m.reply(e, c.kind))
 		}
 		return

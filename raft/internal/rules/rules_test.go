@@ -97,6 +97,11 @@ func TestRules(t *testing.T) {
 				from := map[bool]int{false: 0, true: 1}[wrong]
 				c.call(from, 2, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{}, yes)
 			}},
+		"a candidate offers its snapshot": {rule: leaderInstalls, snapshots: true,
+			says: "at most 1 of 3 votes", script: func(c *cluster, wrong bool) {
+				c.ask(0, 1, 1, either(wrong, no, savesAndSaysYes))
+				c.call(0, 2, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{}, yes)
+			}},
 		"leader without votes": {rule: electedByMajority, script: func(c *cluster, wrong bool) {
 			c.ask(0, 1, 1, either(wrong, no, savesAndSaysYes))
 			sender{c, 0, 1}.send(1, 0, 0, yes)
@@ -453,4 +458,14 @@ func TestAnyNumbers(t *testing.T) {
 func TestQuotedFieldsMatchNamesAsTheyAreWritten(t *testing.T) {
 	require.True(t, voteField.MatchString("Voted_For_ID"))
 	require.False(t, voteField.MatchString("voteCount"))
+}
+
+func TestLateReplyIsBlamedOnItsHandler(t *testing.T) {
+	var m *Monitor
+	play(t, false, func(c *cluster) {
+		m = c.monitor
+		c.elect(0, 1, 1)
+		c.ask(2, 1, 1, func(*Raft) bool { time.Sleep(time.Millisecond); return true })
+	})
+	require.Equal(t, "Raft.RequestVote", m.pending.Method)
 }

@@ -210,6 +210,10 @@ func (m *Monitor) elected(s *server, r *request) {
 	case r.kind == installSnapshot && !e.stood:
 		m.broke(s, leaderInstalls, trace.KindSent, "led-without-an-election",
 			"%s sends %s in term %d, in which it has not stood for election.", s, r.method, r.term)
+	case r.kind == installSnapshot:
+		m.broke(s, leaderInstalls, trace.KindSent, "",
+			"%s sends %s in term %d, but has at most %d of %d votes in that term.",
+			s, r.method, r.term, n, len(m.servers))
 	case old != 0 && old < r.term && (e.stood || m.leaderOf(old) != s):
 		m.broke(s, electedByMajority, trace.KindSent, "elected-by-old-votes",
 			"%s sends %s as the leader of term %d, but has at most %d of %d votes in that term. "+

@@ -85,6 +85,13 @@ func (q *quoter) result() []act {
 		return s.At == at && (s.Task == q.Task || c != nil && s.Owner == c.caller.Owner) &&
 			(at == q.At || s.returns())
 	}))
+	if entry := q.entry(returned.step); c == nil && !entry.none() { // a client may return later
+		c = q.lastCall(func(c *call) bool {
+			return fault.IsClient(c.From) && c.returned > entry.index &&
+				(c.From == returned.node() || c.caller.Task == returned.Task)
+		})
+		now = c
+	}
 	handled := q.handled(c)
 	switch node := cmp.Or(q.Server, q.Reporter); {
 	case fault.IsClient(q.Server), handled.none() && !returned.none():

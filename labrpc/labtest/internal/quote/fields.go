@@ -51,6 +51,8 @@ func (q *quoter) withFields(a act) act {
 		a.leads = append(a.leads, lead{step: skipped, far: toLocal})
 		l := lead{step: w, far: i * toLocal, shown: true}
 		switch {
+		case i == 0 && w.At < q.Since:
+			return a
 		case w.none():
 			continue
 		case !filled.none():

@@ -118,6 +118,9 @@ func (j *journal) findCalls() {
 			next = j.at(i + 1)
 		}
 		key := id{e.From, e.To, e.N, e.Copy}
+		if e.Kind == labrpc.Returned && open[key] == nil && open[id{e.From, e.To, e.N, 1}] == nil {
+			key.copy = 0 // the network has duplicated the only reply
+		}
 		switch c := open[key]; {
 		case e.Kind == labrpc.Delivered:
 			c = &call{Event: e, delivered: i}

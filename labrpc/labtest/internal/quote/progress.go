@@ -45,8 +45,8 @@ func (q *quoter) standstill() []act {
 	}
 	if e.stuck {
 		both[0].heading = contract.Join("\n", contract.Say(
-			"%s has got the same reply from %s to the same %s %d times since %.3fs.",
-			e.From, e.To, short(e.Method), e.times, e.since.Seconds()), both[0].heading)
+			"%s has got the same reply from %s to the same %s at least %d times.",
+			e.From, e.To, short(e.Method), e.times), both[0].heading)
 	}
 	if e.stuck && sameGroup(e.call) && !both[0].none() { // the layers above only wait for it
 		acts = slices.DeleteFunc(acts,
@@ -86,7 +86,7 @@ func (q *quoter) took(c *call) act {
 // An exchange is the last call between two nodes with a certain request and reply.
 type exchange struct {
 	*call
-	times int // how many calls had them
+	times int // how many calls had them, as far back as the journal goes
 	since time.Duration
 	stuck bool // they have long been repeated
 }

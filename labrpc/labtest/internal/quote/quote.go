@@ -34,6 +34,7 @@ type Failure struct {
 	// These are as in package sim, and may be empty.
 	Server, Method string
 	Sent           *labrpc.Event
+	Since          time.Duration
 	Act
 	Routine []func(request, reply *labrpc.Event) bool
 }

@@ -93,7 +93,10 @@ func (m *meanwhile) message() (text contract.Message) {
 			did = append(did, one)
 		}
 	}
-	last := contract.Join(", ", did[max(0, len(did)-mostShown):]...)
+	if n := len(did) - mostShown; n > 1 {
+		did = slices.Replace(did, 0, n, contract.Say("got %d other kinds of message", n))
+	}
+	last := contract.Join(", ", did...)
 	switch funcs := strings.Join(m.funcs, ", "); {
 	case len(did) > 0 && funcs != "":
 		return contract.Say("meanwhile it %s;\nits other goroutines ran %s", last, funcs)

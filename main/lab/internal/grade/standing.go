@@ -18,6 +18,8 @@ type Standing struct {
 	InPart []string `json:"in_part,omitempty"`
 	// CutOff has the course's tests that lab run has not finished, for their CPU time or memory.
 	CutOff []string `json:"-"`
+	// Undecided has the course's tests of which lab run has not run all seeds.
+	Undecided []string `json:"-"`
 	// Stricter has the course's own tests among FailsBeyond.
 	Stricter []string `json:"-"`
 }
@@ -70,6 +72,9 @@ func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 		bad(out.Say("fails what the course asks"), firstFew(fails))
 		printOpinions(out, opinions, Confirmed)
 		printOpinions(out, opinions, Unconfirmed)
+	case len(s.Undecided) > 0:
+		fmt.Fprintln(out, out.Say("tests of the course that were stopped early: %s",
+			firstFew(s.Undecided)))
 	case s.CourseTests > 0 && len(contradicted)+len(s.CutOff)+len(s.InPart) == 0:
 		fmt.Fprintln(out, out.Say("%s, in the %d of its tests that ran to the end",
 			out.Paint(screen.Good, out.Say("passes what the course asks")), s.CourseTests))

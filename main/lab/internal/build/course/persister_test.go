@@ -37,3 +37,18 @@ func main() {
 	require.NoError(t, err, string(out))
 	require.Equal(t, "3lognew", string(out))
 }
+
+func TestOwnTestsGetOneTesterAtATime(t *testing.T) {
+	root, err := filepath.Abs("../../../../..")
+	require.NoError(t, err)
+	repo, dir := repoWith(t, "tester1/mine.go", ""), t.TempDir()
+	require.Equal(t, []Tester{OurTester, TheirTypes, TheirTester}, repo.Testers(""))
+	for _, which := range repo.Testers("") {
+		ready, err := repo.WriteOwn(dir, Kit{Path: "6.824", Dir: root, Tester: which}, tester)
+		require.NoError(t, err)
+		require.Equal(t, which == TheirTypes, ready.Overlay != "")
+	}
+	copies := sources(filepath.Join(dir, theirs, tester))
+	require.Len(t, copies, 1)
+	require.Equal(t, "mine.go", filepath.Base(copies[0]))
+}

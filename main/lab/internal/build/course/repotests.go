@@ -101,12 +101,22 @@ func (r *Repo) WriteOwn(dir string, kit Kit, name string) (*Written, error) {
 	w := &writer{repo: r, dir: dir, kit: kit, done: map[string]*source{}, own: true,
 		daemons: map[string]bool{},
 		test:    filepath.Join(r.dir, filepath.FromSlash(name))}
+	// An earlier attempt may have left the files of another tester.
+	if err := os.RemoveAll(filepath.Join(dir, theirs)); err != nil {
+		return nil, err
+	}
 	if _, err := w.copy(w.test); err != nil {
 		return nil, err
 	}
 	programs, err := w.programs()
 	if err != nil {
 		return nil, err
+	}
+	ready := &Written{ImportPath: path.Join(module, "own", name), Test: "TestCourse", Dir: w.test}
+	if kit.Tester == TheirTypes {
+		if ready.Overlay, err = w.theirTypes(); err != nil {
+			return nil, err
+		}
 	}
 	if err := w.module(); err != nil {
 		return nil, err
@@ -123,8 +133,7 @@ func (r *Repo) WriteOwn(dir string, kit Kit, name string) (*Written, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Written{ImportPath: path.Join(module, "own", name), Test: "TestCourse", Dir: w.test},
-		os.WriteFile(filepath.Join(to, "lab_test.go"), b.Bytes(), 0o644)
+	return ready, os.WriteFile(filepath.Join(to, "lab_test.go"), b.Bytes(), 0o644)
 }
 
 var ownFile = template.Must(template.New("").Parse(`//go:debug randseednop=0

@@ -182,7 +182,7 @@ func (r *Repo) Testers(lab string) []Tester {
 	case r.Daemons() || Newer(lab): // the suite shares the tester
 		return []Tester{OurTester, TheirTypes}
 	case lab == "":
-		return []Tester{OurTester, TheirTester}
+		return []Tester{OurTester, TheirTypes, TheirTester}
 	default: // students change the Persister
 		return []Tester{TheirTester, OurTester}
 	}

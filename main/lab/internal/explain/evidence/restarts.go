@@ -1,6 +1,9 @@
 package evidence
 
-import "slices"
+import (
+	"slices"
+	"sort"
+)
 
 var (
 	termLost        = breach("term-lost-in-a-crash")
@@ -18,29 +21,30 @@ func (s *raft) restarts() {
 			len(s.arrived(crash, s.views[i].event)) > 0 {
 			continue
 		}
+		restart := s.starts[sort.SearchInts(s.starts, crash)] // its fields may be read later
 		was, now := s.before(crash), s.views[i]
 		term, entries := s.promised(crash, was.term)
 		switch {
 		case !known(was.term, now.term):
 		case now.term < term:
-			s.note(termLost, now.event, "%s crashed in term %d and restarted in term %d", s,
+			s.note(termLost, restart, "%s crashed in term %d and restarted in term %d", s,
 				was.term, now.term)
 		case now.term < was.term:
-			s.note(untoldTermLost, now.event, "%s crashed in term %d and restarted in term %d", s,
+			s.note(untoldTermLost, restart, "%s crashed in term %d and restarted in term %d", s,
 				was.term, now.term)
 		}
 		switch last := min(was.last, max(entries, was.commit)); {
 		case known(now.base) && now.base < was.base:
-			s.note(snapshotLost, now.event,
+			s.note(snapshotLost, restart,
 				"%s crashed with a snapshot up to %d and restarted with one up to %d",
 				s, was.base, now.base)
 		case !known(last, now.last):
 		case now.last < last || known(was.termAt(last), now.termAt(last)) &&
 			was.termAt(last) != now.termAt(last):
-			s.note(entriesLost, now.event,
+			s.note(entriesLost, restart,
 				"%s restarted without entry %d, which it had confirmed or committed", s, last)
 		case known(now.applied) && now.applied < now.base:
-			s.note(restartedBehind, now.event, "%s restarted with a snapshot up to %d, but "+
+			s.note(restartedBehind, restart, "%s restarted with a snapshot up to %d, but "+
 				"lastApplied = %d", s, now.base, now.applied)
 		}
 		s.restored(now)

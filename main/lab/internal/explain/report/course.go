@@ -39,7 +39,9 @@ func (v *Verdict) printCourse(out screen.Screen) {
 			o.Test = sc.Name
 			said = append(said, o)
 		}
-		if sc.Course && t.Done > t.Untried && !t.Cut && !t.Overtime {
+		if sc.Course && undecided(t) {
+			s.Undecided = append(s.Undecided, sc.Name)
+		} else if sc.Course && t.Done > t.Untried && !t.Cut && !t.Overtime {
 			s.CourseTests++
 		}
 	}

@@ -165,7 +165,7 @@ func alike(out screen.Screen, g runner.Group) string {
 		return ""
 	}
 	fact := contract.Say("with the same check and place in the code")
-	if g[0].Symptom().Place == "" {
+	if slices.ContainsFunc(g, func(f runner.FailedSeed) bool { return f.Symptom().Place == "" }) {
 		fact = contract.Say("with the same check, but perhaps another cause")
 	}
 	return prose(out, alsoField,

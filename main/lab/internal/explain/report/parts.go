@@ -52,7 +52,7 @@ func (v *Verdict) standingOf(l Lab, part string) (s standing) {
 		s.unwritten = s.unwritten || sc.Cause == contract.Unwritten
 		if sc.Course && own {
 			s.course++
-			if t.Counted() == 0 && (t.Cut || t.Overtime) && !t.OK() {
+			if undecided(t) {
 				s.courseOpen++
 			} else if t.Beyond() && !reduced {
 				s.coursePassed++
@@ -65,6 +65,11 @@ func (v *Verdict) standingOf(l Lab, part string) (s standing) {
 		}
 	}
 	return s
+}
+
+// undecided reports whether a scenario was stopped early, and no seed has failed the course.
+func undecided(t *runner.Tally) bool {
+	return t.Counted() == 0 && (t.Cut || t.Overtime) && !t.OK()
 }
 
 // verdict returns the verdict on a part.

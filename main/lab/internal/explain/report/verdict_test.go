@@ -292,3 +292,24 @@ func TestACheckThatFailsOnlyAfterAnotherIsListed(t *testing.T) {
 		require.Contains(t, out.String(), want)
 	}
 }
+
+func TestCourseIsNotPassedWhileOneOfItsTestsIsUndecided(t *testing.T) {
+	passed, stopped := tally("Test2A", nil), tally("Test2B", nil)
+	passed.Job.Scenario.Course, stopped.Job.Scenario.Course = true, true
+	stopped.Done, stopped.Overtime = 1, true
+	out := printed(Verdict{Tallies: []*runner.Tally{passed, stopped,
+		tally("TestOurs", &runner.Failure{Check: "a"})}})
+	require.Contains(t, out, "tests of the course that were stopped early: Test2B\n")
+	require.NotContains(t, out, "passes what")
+}
+
+func TestFailureWithoutAPlaceIsNoSecondCause(t *testing.T) {
+	code := []contract.Quote{{Lines: []contract.SourceLine{{File: "raft.go", Line: 7, Func: "f"}}}}
+	v := Verdict{Short: true, Tallies: []*runner.Tally{
+		tally("TestA", &runner.Failure{Check: "a",
+			Stored: &contract.Report{Failure: contract.Failure{Code: code}}}),
+		tally("TestB", &runner.Failure{Check: "a"}), tally("TestC", &runner.Failure{Check: "c"})}}
+	require.Contains(t, rows(v), "|1|check a (2 seeds)|raft.go:7 f\n|2|check c (1 seed)\n")
+	v.Short = false
+	require.Contains(t, printed(v), "but perhaps another cause: TestB")
+}

@@ -126,9 +126,9 @@ func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test strin
 		o.built[pkg] = p
 	}
 	if broken, ok := errors.AsType[*gotool.BuildError](p.err); ok {
-		return o.unconfirmed("the repository's own tests don't build: %s", broken.First())
+		return o.unconfirmed("lab can't build the repository's own tests: %s", broken.First())
 	} else if p.err != nil {
-		return o.unconfirmed("the repository's own tests can't run: %s", p.err)
+		return o.unconfirmed("lab can't run the repository's own tests: %s", p.err)
 	}
 	scenarios := p.all[0].Scenarios
 	i := slices.IndexFunc(scenarios, func(sc testbin.Scenario) bool { return sc.Name == test })

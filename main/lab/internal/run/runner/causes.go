@@ -78,7 +78,8 @@ func (f *Failure) evidence() int {
 type Group []FailedSeed
 
 // Groups sorts all failures of the tallies into groups, the most telling first. Failures belong
-// together if their acts are at one place, and their checks are of one [contract.Kind].
+// together if their acts are at one place, and their checks are of one [contract.Kind]. One
+// without a place joins the first group that breaks its rule.
 func Groups(tallies []*Tally) (groups []Group) {
 	type key struct {
 		suite   string
@@ -92,11 +93,15 @@ func Groups(tallies []*Tally) (groups []Group) {
 		f.Place = cmp.Or(PlaceOf(&f.Report().Failure), inTraceback)
 		k := key{f.Tally.Job.Scenario.Suite, f.urgency(), f.Symptom()}
 		k.Then = ""
+		placeless := k
 		if k.Place != "" && !f.Crashed() {
-			k.Rule = ""
+			k.Rule, placeless.Place = "", ""
 		}
 		if _, ok := index[k]; !ok {
 			index[k], groups = len(groups), append(groups, nil)
+		}
+		if _, ok := index[placeless]; !ok {
+			index[placeless] = index[k]
 		}
 		groups[index[k]] = append(groups[index[k]], f)
 	}

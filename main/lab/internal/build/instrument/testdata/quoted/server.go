@@ -147,3 +147,11 @@ func (b *Box) Two(out chan int) {
 	out <- 1
 	out <- 2
 }
+
+func Ask(end *labrpc.ClientEnd, pause time.Duration) int {
+	var a Answer
+	if end.Call("Box.Pick", 0, &a) {
+		time.Sleep(pause)
+	}
+	return a.N
+}

@@ -76,7 +76,7 @@ func expect(t *testing.T, want string, scenario func(world)) {
 			got += "\n" + l.Code + " // " + l.Remark.String()
 		}
 	}
-	noise := regexp.MustCompile(`(, )?\b(at [\d.]+s|in [A-Z]\w+)| since [\d.]+s`)
+	noise := regexp.MustCompile(`(, )?\b(at [\d.]+s|in [A-Z]\w+)`)
 	got = regexp.MustCompile(`(?m) // $`).ReplaceAllString(noise.ReplaceAllString(got, ""), "")
 	require.Equal(t, strings.ReplaceAll(want, "\t", ""), got)
 }
@@ -185,7 +185,7 @@ func TestTheLowestLayerThatIsStuck(t *testing.T) {
 		w.stall(sim.Act{})
 	}
 	expect(t, `
-		box/b has got the same reply from box/a to the same Add 29 times.
+		box/b has got the same reply from box/a to the same Add at least 29 times.
 		box/b took the reply of box/a to Add:
 		if a.N == 0 { // false
 		end.Call("Box.Add", 7, &a)
@@ -339,5 +339,26 @@ func TestASendThatMayNotHaveBeenReceived(t *testing.T) {
 		out <- 2`, func(w world) {
 		w.on("box/a", func(b *Box) { b.Two(make(chan int, 1)) })
 		w.fail(sim.Act{Channel: true})
+	})
+}
+
+func TestAClientThatReturnsLaterOnlyPassesTheReplyOn(t *testing.T) {
+	expect(t, `
+		box/a handled Pick of client/0:
+		a.N = best
+		for k := range b.owner { // a map has no order`, func(w world) {
+		w.Go("client/0", func(*sim.Actor) {
+			Ask(w.Dial("client/0", "box/a"), time.Millisecond)
+			w.fail(sim.Act{})
+		})
+		w.Sleep(time.Second)
+	})
+}
+
+func TestAWriteThatIsTooOldIsNotBlamed(t *testing.T) {
+	expect(t, "", func(w world) {
+		w.call("Add", 1)
+		w.Sleep(time.Second)
+		w.Breach(sim.Breach{Check: "rule", Server: "box/a", Fields: rows, Since: w.Now()})
 	})
 }
