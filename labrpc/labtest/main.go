@@ -108,7 +108,7 @@ func runHeldBack(args []string) (*heldRun, error) {
 var dated = regexp.MustCompile(`^\d{4}/\d\d/\d\d `)
 
 // shortened keeps the first lines of what each test has logged in the output of package testing,
-// and the first lines of the process's log. Panics and data races stay whole.
+// and the first lines of the process's log. Panics and data races keep all their lines.
 func shortened(output string) string {
 	const most = 8
 	var b strings.Builder

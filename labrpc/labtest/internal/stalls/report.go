@@ -94,7 +94,7 @@ func (m *meanwhile) message() (text contract.Message) {
 		}
 	}
 	if n := len(did) - mostShown; n > 1 {
-		did = slices.Replace(did, 0, n, contract.Say("got %d other kinds of message", n))
+		did = slices.Replace(did, 0, n, contract.Say("got at least %d earlier messages", n))
 	}
 	last := contract.Join(", ", did...)
 	switch funcs := strings.Join(m.funcs, ", "); {

@@ -10,7 +10,7 @@ import (
 // A T is a test.
 type T = own.T
 
-// What is not run, but compiled.
+// These need no stand-in.
 type (
 	B                  = testing.B
 	F                  = testing.F

@@ -8,10 +8,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	_ "6.824/labrpc/labtest" // so that a change to the kit outdates a cached result
 )
 
 // The kit's quotes depend on the notes of this package, so their tests run on instrumented code.
 func TestQuotes(t *testing.T) {
+	require.FileExists(t, "testdata/quoted/server_test.go") // for the cache, too
 	path, err := filepath.Abs("testdata/quoted/server.go")
 	require.NoError(t, err)
 	text, err := os.ReadFile(path)

@@ -17,11 +17,12 @@ var (
 func (s *raft) restarts() {
 	for _, crash := range s.crashes {
 		i := slices.IndexFunc(s.views, func(v view) bool { return v.event > crash })
-		if i < 0 || s.life(s.views[i].event) != s.life(crash)+1 ||
+		next := sort.SearchInts(s.starts, crash)
+		if i < 0 || next == len(s.starts) || s.life(s.views[i].event) != s.life(crash)+1 ||
 			len(s.arrived(crash, s.views[i].event)) > 0 {
 			continue
 		}
-		restart := s.starts[sort.SearchInts(s.starts, crash)] // its fields may be read later
+		restart := s.starts[next] // the first view may come later
 		was, now := s.before(crash), s.views[i]
 		term, entries := s.promised(crash, was.term)
 		switch {

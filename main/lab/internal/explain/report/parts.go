@@ -69,7 +69,7 @@ func (v *Verdict) standingOf(l Lab, part string) (s standing) {
 
 // undecided reports whether a scenario was stopped early, and no seed has failed the course.
 func undecided(t *runner.Tally) bool {
-	return t.Counted() == 0 && (t.Cut || t.Overtime) && !t.OK()
+	return t.Counted() == 0 && (t.Cut || t.Done < t.Job.Seeds)
 }
 
 // verdict returns the verdict on a part.

@@ -296,7 +296,7 @@ func TestACheckThatFailsOnlyAfterAnotherIsListed(t *testing.T) {
 func TestCourseIsNotPassedWhileOneOfItsTestsIsUndecided(t *testing.T) {
 	passed, stopped := tally("Test2A", nil), tally("Test2B", nil)
 	passed.Job.Scenario.Course, stopped.Job.Scenario.Course = true, true
-	stopped.Done, stopped.Overtime = 1, true
+	stopped.Done = 1
 	out := printed(Verdict{Tallies: []*runner.Tally{passed, stopped,
 		tally("TestOurs", &runner.Failure{Check: "a"})}})
 	require.Contains(t, out, "tests of the course that were stopped early: Test2B\n")
