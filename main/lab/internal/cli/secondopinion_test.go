@@ -16,8 +16,8 @@ func TestOwnTestsGiveASecondOpinion(t *testing.T) {
 	for body, want := range map[string]string{
 		"t.Fail()": fails + "  confirmed for TestBasicAgree2B: the repository's own test fails " +
 			"too: lab run raft/TestBasicAgree2B -seed 1 -code ",
-		"missing()": fails + "  unconfirmed for TestBasicAgree2B: the repository's own tests " +
-			"don't build: ",
+		"missing()": fails + "  unconfirmed for TestBasicAgree2B: lab can't build the " +
+			"repository's own tests: ",
 		"": "\n\nfails our version of the course's test: TestBasicAgree2B (ours fails 2 of 2 " +
 			"seeds; the repository's own passed 10 seeds)\n\n",
 	} {
