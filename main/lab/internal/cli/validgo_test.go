@@ -65,6 +65,30 @@ func TestSettingOfTestMainOutlastsInitialization(t *testing.T) {
 	onCode(t, command.Success, dir, "run", "raft/TestSetting", "-own", "-seeds=3", "-jobs=1")
 }
 
+// A TestMain can fail a test that has passed, but can't pass one that has failed or has not run.
+func TestVerdictsWithTestMain(t *testing.T) {
+	tier.Long(t, buildsCode)
+	for _, c := range []struct {
+		name, body   string
+		right, wrong int
+	}{
+		{"ignores the result", "m.Run(); os.Exit(0)", command.Success, command.Failure},
+		{"fails afterwards", "m.Run(); os.Exit(1)", command.Failure, command.Failure},
+		{"runs nothing", "os.Exit(0); m.Run()", command.CannotRun, command.CannotRun},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			dir := withTimeout(t, "rand.Intn(300)", "")
+			require.NoError(t, os.WriteFile(filepath.Join(dir, "src", "raft", "main_test.go"),
+				[]byte(`package raft; import ("os"; "testing")
+				func TestMain(m *testing.M) { `+c.body+` }
+				func TestRight(t *testing.T) {}
+				func TestWrong(t *testing.T) { t.Fatal("a wrong value") }`), 0o644))
+			onCode(t, c.right, dir, "run", "raft/TestRight", "-own", "-seeds=3")
+			onCode(t, c.wrong, dir, "run", "raft/TestWrong", "-own", "-seeds=3")
+		})
+	}
+}
+
 // Package names can't be initialized again. Then Raft, which registers with it, must not be.
 func TestPackagesAreInitializedAgainAllOrNone(t *testing.T) {
 	tier.Long(t, buildsCode)
