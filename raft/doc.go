@@ -35,7 +35,8 @@
 //
 //	raft.go       the course's API: Make, Start, Kill
 //	loop.go       the driver: take events, step, write, send, apply
-//	mailbox.go    the queue of events, and the callers that wait for results
+//	mailbox.go    the queue of events
+//	waiter.go     the callers that wait for the results of events
 //	rpc.go        requests to and from other peers
 //	write.go      the write, a leader's background write, and disks that hang
 //	apply.go      delivery to the service

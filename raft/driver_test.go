@@ -81,7 +81,7 @@ func (h *byHand) do(inputs ...any) (waiters []*waiter) {
 	synctest.Wait()
 	batch := h.posted()
 	for _, in := range inputs {
-		w := &waiter{done: make(chan struct{}, 1), period: h.rf.mailbox.period.Load()}
+		w := &waiter{wake: make(chan bool, 2), period: h.rf.mailbox.period.Load()}
 		waiters, batch = append(waiters, w), append(batch, event{in, w})
 	}
 	_, goesOn := h.turn(h.now, batch)
@@ -89,7 +89,7 @@ func (h *byHand) do(inputs ...any) (waiters []*waiter) {
 	state := func() []any {
 		answers := 0
 		for _, w := range waiters {
-			answers += len(w.done)
+			answers += len(w.wake)
 		}
 		return []any{answers, *h.node, h.node.Deadline(), h.identity.Err(), h.snapshotIO,
 			h.writing,
@@ -131,7 +131,7 @@ func (h *byHand) acknowledge() {
 	h.rf.applier.lastSent.Store(int64(last))
 }
 
-func (w *waiter) answered() bool { return len(w.done) > 0 }
+func (w *waiter) answered() bool { return len(w.wake) > 0 }
 
 func heartbeat(leader int) consensus.Receive {
 	return consensus.Receive{From: leader,
@@ -215,7 +215,7 @@ func TestLeaderWaitsForItsDiskOnlyOnceNothingElseGoesOn(t *testing.T) {
 	}
 }
 
-func newWaiter() *waiter { return &waiter{done: make(chan struct{}, 1)} }
+func newWaiter() *waiter { return &waiter{wake: make(chan bool, 2)} }
 
 func TestPausedMachineHasNoHungDisk(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {
@@ -561,7 +561,7 @@ func TestEachEventStepsTheNodeAtOnce(t *testing.T) {
 		} {
 			for _, ended := range []bool{true, false} {
 				before, w := *h.node, newWaiter()
-				if w.period = newPeriod(); ended {
+				if w.period = new(period); ended {
 					w.period.end()
 				}
 				h.now++
@@ -593,7 +593,7 @@ func TestEachAnswerComesAtItsPlaceInTheBatch(t *testing.T) {
 		h.do(consensus.Propose{})
 		require.NotNil(t, h.writing)
 		accepted, refused := newWaiter(), newWaiter()
-		accepted.period, refused.period = newPeriod(), newPeriod()
+		accepted.period, refused.period = new(period), new(period)
 		h.rf.mailbox.Post(event{consensus.Propose{}, accepted})
 		h.rf.mailbox.post(consensus.Receive{From: 1, Msg: &consensus.TimeoutNowReply{Term: 2}})
 		h.rf.mailbox.Post(event{consensus.Propose{}, refused})

@@ -43,7 +43,7 @@ func (rf *Raft) Change(ctx context.Context, to Members) error {
 		rf.mailbox.post(consensus.CancelChange{ID: id})
 		return err
 	}
-	defer rf.mailbox.recycle(w)
+	defer w.recycle()
 	return w.err
 }
 
@@ -85,7 +85,7 @@ func (rf *Raft) TransferLeadership(ctx context.Context, to int) error {
 	if err != nil {
 		return err
 	}
-	defer rf.mailbox.recycle(w)
+	defer w.recycle()
 	return w.err
 }
 

@@ -66,7 +66,7 @@ func (rf *Raft) saveSnapshot(index, size int, write func(io.Writer) error) error
 	w, err := rf.submit(context.Background(),
 		consensus.Compact{Index: index, Snapshot: snapshot.Bytes()})
 	if err == nil {
-		rf.mailbox.recycle(w)
+		w.recycle()
 	}
 	return err
 }

@@ -85,7 +85,7 @@ func (rf *Raft) spool(write func(io.Writer) error, saved func(size int) consensu
 	}
 	w, err := rf.submit(context.Background(), spoolOffer{saved(s.sum.Size()), s})
 	if err == nil {
-		rf.mailbox.recycle(w)
+		w.recycle()
 	}
 	return err
 }
