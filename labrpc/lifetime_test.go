@@ -196,7 +196,7 @@ func TestCallIsReusedOnlyIfNothingRefersToIt(t *testing.T) {
 func TestReusedCallBringsOnlyASmallBuffer(t *testing.T) {
 	n := MakeNetwork()
 	defer n.Cleanup()
-	for size, kept := range map[int]bool{4096: true, 4097: false} {
+	for size, kept := range map[int]bool{64 << 10: true, 64<<10 + 1: false} {
 		reused := false
 		for try := 0; try < 100 && !reused; try++ { // a pool may forget
 			old := &call{request: message{payload: make([]byte, size)}}
