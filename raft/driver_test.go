@@ -81,7 +81,7 @@ func (h *byHand) do(inputs ...any) (waiters []*waiter) {
 	synctest.Wait()
 	batch := h.posted()
 	for _, in := range inputs {
-		w := &waiter{wake: make(chan bool, 2), period: h.rf.mailbox.period.Load()}
+		w := &waiter{wake: make(chan bool, 1), period: h.rf.mailbox.period.Load()}
 		waiters, batch = append(waiters, w), append(batch, event{in, w})
 	}
 	_, goesOn := h.turn(h.now, batch)
@@ -215,7 +215,8 @@ func TestLeaderWaitsForItsDiskOnlyOnceNothingElseGoesOn(t *testing.T) {
 	}
 }
 
-func newWaiter() *waiter { return &waiter{wake: make(chan bool, 2)} }
+// newWaiter returns a waiter that no period wakes. A second answer blocks, and fails the test.
+func newWaiter() *waiter { return &waiter{wake: make(chan bool, 1)} }
 
 func TestPausedMachineHasNoHungDisk(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {

@@ -45,6 +45,13 @@ func TestKilledPeerStaysKilled(t *testing.T) {
 	}
 }
 
+func TestWaiterLentAtTheEndOfAPeriodIsWoken(t *testing.T) {
+	var w *waiter
+	p := new(period)
+	locktest.Interrupt(&p.mu, p.end, func() { w = p.lend() })
+	require.True(t, w == nil || len(w.wake) == 1)
+}
+
 func TestMembersComeWithTheirIndex(t *testing.T) {
 	d := stillLoop(t, MakePersister(), quiet)
 	d.node.Step(0, consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: 1,

@@ -51,7 +51,7 @@ func (w *waiter) wait(ctx context.Context) (answered bool) {
 		case <-ctx.Done():
 		}
 	}
-	for !answered && len(w.wake) > 0 {
+	for !answered && len(w.wake) > 0 { // an answer may be queued behind the end of the period
 		answered = <-w.wake
 	}
 	return answered
@@ -62,16 +62,17 @@ func (w *waiter) wait(ctx context.Context) (answered bool) {
 // period begins if the disk comes back.
 //
 // The period lends each caller a waiter, and wakes all of its waiters when it ends. Closing one
-// channel would be simpler, but then all callers would contend for that channel in every call.
+// shared channel would be simpler, but every call would then need a select, which is slow if many
+// goroutines wait in it.
 type period struct {
-	ended atomic.Bool // set while mu is held
+	ended atomic.Bool
 
-	mu    sync.Mutex
-	all   list.List // of *waiter: those that are lent, and the spare ones
+	mu    sync.Mutex // also held to set ended, so that no waiter is lent too late to be woken
+	all   list.List  // of *waiter: those that are lent, and the spare ones
 	spare []*waiter
 }
 
-// maxSpareWaiters keeps a rare burst of callers from using memory for the rest of the period.
+// maxSpareWaiters limits the memory that a period keeps after a burst of callers.
 const maxSpareWaiters = 4096
 
 // lend returns a waiter, or nil if the period has ended. The caller must recycle or abandon it.
@@ -112,7 +113,8 @@ func (w *waiter) abandon() {
 	w.period.all.Remove(w.element)
 }
 
-// end ends the period and wakes its waiters, unless it has ended already.
+// end ends the period and wakes its waiters, unless it has ended already. Waking a spare waiter is
+// harmless, since it will not be lent again.
 func (p *period) end() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

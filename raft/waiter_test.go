@@ -41,10 +41,10 @@ func TestWaiterPrefersTheAnswer(t *testing.T) {
 	cancel()
 	end := func(w *waiter) { w.period.end() }
 	for name, steps := range map[string][]func(*waiter){
-		"answer":             {(*waiter).answer},
-		"answer, then end":   {(*waiter).answer, end},
-		"end, then answer":   {end, (*waiter).answer},
-		"suspended and dead": {end, end, (*waiter).answer},
+		"answer":                 {(*waiter).answer},
+		"answer, then end":       {(*waiter).answer, end},
+		"end, then answer":       {end, (*waiter).answer},
+		"end twice, then answer": {end, end, (*waiter).answer},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { // fails if a step blocks
