@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"6.824/labgob/wal/inuse"
 	"6.824/mr/store"
 )
 
@@ -52,7 +53,7 @@ func (j *JournalFile) Reset(b []byte) error {
 		return err
 	}
 	if runtime.GOOS == "windows" { // where the lock is on the name, and covers the new file too
-		return os.Rename(temp, j.path)
+		return inuse.Retry(func() error { return os.Rename(temp, j.path) })
 	}
 	unlock, err := store.LockFile(temp)
 	if err != nil {
@@ -73,7 +74,8 @@ func (j *JournalFile) Append(b []byte) error { return writeSynced(j.path, os.O_A
 // Remove implements [Journal]. The removal is durable: a journal that came back after a power
 // failure would make the next job resume this one.
 func (j *JournalFile) Remove() error {
-	return errors.Join(os.Remove(j.path), store.SyncDir(filepath.Dir(j.path)))
+	err := inuse.Retry(func() error { return os.Remove(j.path) })
+	return errors.Join(err, store.SyncDir(filepath.Dir(j.path)))
 }
 
 // Close unlocks the journal. It removes the file if that is new and nothing was written.

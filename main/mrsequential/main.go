@@ -17,6 +17,7 @@ import (
 	"strings"
 	"syscall"
 
+	"6.824/labgob/wal/inuse"
 	"6.824/main/internal/command"
 	"6.824/main/internal/mrinput"
 	"6.824/main/internal/mrtext"
@@ -73,7 +74,7 @@ func run(args []string) error {
 		err = store.SyncFile(temp) // or a power failure could lose the earlier output too
 	}
 	if err == nil {
-		err = os.Rename(temp, out)
+		err = inuse.Retry(func() error { return os.Rename(temp, out) })
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(temp))

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"sort"
 	"strings"
+
+	"6.824/labgob/wal/inuse"
 )
 
 // Dir is a folder of this machine's file system.
@@ -109,7 +111,7 @@ func (d *Dir) Sync(name string) error { return SyncFile(d.Path(name)) }
 
 // Remove implements [Store].
 func (d *Dir) Remove(name string) error {
-	err := os.Remove(d.Path(name))
+	err := inuse.Retry(func() error { return os.Remove(d.Path(name)) })
 	if errors.Is(err, ErrNotExist) {
 		return nil
 	}

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"6.824/labgob/wal/inuse"
 )
 
 // An FS is a file system. Tests use one that forgets what was not synced. An error for something
@@ -64,7 +66,9 @@ func (system) Open(path string) (File, int64, error) {
 	return systemFile{f}, info.Size(), nil
 }
 
-func (system) Remove(path string) error { return os.Remove(path) }
+func (system) Remove(path string) error {
+	return inuse.Retry(func() error { return os.Remove(path) })
+}
 
 func (system) Mkdir(path string) error { return os.Mkdir(path, 0o700) }
 

@@ -5,6 +5,8 @@ import (
 	"os"
 
 	"golang.org/x/sys/windows"
+
+	"6.824/labgob/wal/inuse"
 )
 
 // keepOpen says that a file may be renamed, replaced or removed while it is open.
@@ -30,8 +32,10 @@ func (system) Rename(from, to string) error {
 	target, err2 := windows.UTF16PtrFromString(to)
 	err := errors.Join(err1, err2)
 	if err == nil {
-		err = windows.MoveFileEx(source, target,
-			windows.MOVEFILE_REPLACE_EXISTING|windows.MOVEFILE_WRITE_THROUGH)
+		err = inuse.Retry(func() error {
+			return windows.MoveFileEx(source, target,
+				windows.MOVEFILE_REPLACE_EXISTING|windows.MOVEFILE_WRITE_THROUGH)
+		})
 	}
 	if err != nil {
 		return &os.LinkError{Op: "rename", Old: from, New: to, Err: err}

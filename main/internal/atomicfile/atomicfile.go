@@ -14,6 +14,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
+
+	"6.824/labgob/wal/inuse"
 )
 
 // Options describe the file that [Write] makes.
@@ -131,7 +133,7 @@ func viaTemp(name, prefix string, mode os.FileMode, modTime time.Time,
 	if err != nil {
 		return err
 	}
-	return os.Rename(temp, name)
+	return inuse.Retry(func() error { return os.Rename(temp, name) })
 }
 
 func buffered(f *os.File, write func(io.Writer) error) error {

@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strings"
 
+	"6.824/labgob/wal/inuse"
 	"6.824/mr/store"
 )
 
@@ -84,7 +85,7 @@ func writePointer(path string) (net.Listener, error) {
 	}
 	_, err = fmt.Fprintf(f, "%s%d %s\n", pointerMark, l.Addr().(*net.TCPAddr).Port, token)
 	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
+		err = inuse.Retry(func() error { return os.Rename(f.Name(), path) })
 	}
 	if err != nil {
 		return nil, errors.Join(err, os.Remove(f.Name()), l.Close())

@@ -29,10 +29,17 @@ func TestWindows(t *testing.T) {
 	}{
 		{"mr", mapReduce}, {"mrcoordinator", coordinator}, {"agreement", agreement}, {"kv", kv},
 		{"pow", pow}, {"reference", reference}, {"raft", courseRaft},
-		{"mapreduce", courseMapReduce}, {"new", newLab}, {"tour", tour},
+		{"mapreduce", courseMapReduce}, {"new", newLab}, {"tour", tour}, {"readers", readers},
 	} {
 		t.Run(job.name, func(t *testing.T) { job.do(m.in(t, job.name)) })
 	}
+}
+
+// readers runs the tests in readers_windows_test.go.
+func readers(m machine) {
+	onLinux(m.T, ".", []string{"GOOS=windows", "GOARCH=amd64", "CGO_ENABLED=0"}, "go", "test",
+		"-c", "-trimpath", "-vet=off", "-o", filepath.Join(m.dir, "readers.exe"))
+	m.run(0, "readers -test.v", "--- PASS: TestChangesWaitForReaders ")
 }
 
 // writeTexts writes the input that [machine.requireCounts] expects.

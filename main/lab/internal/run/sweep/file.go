@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"6.824/labgob/format"
+	"6.824/labgob/wal/inuse"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/lab/internal/run/runner"
@@ -347,7 +348,8 @@ func (f *File) Finish(stopped []int) error {
 	if runtime.GOOS == "windows" { // which renames no open file; elsewhere the lock lasts longer
 		f.Close()
 	}
-	if err := os.Rename(f.Path+Unfinished, f.Path); err != nil {
+	err := inuse.Retry(func() error { return os.Rename(f.Path+Unfinished, f.Path) })
+	if err != nil {
 		return err
 	}
 	f.Complete = true
