@@ -3,10 +3,10 @@ package peers
 import (
 	"flag"
 	"fmt"
-	"maps"
 	"regexp"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -19,11 +19,14 @@ type cluster interface {
 	close()
 }
 
-// implementations lists ours, and then each setting of the other libraries.
-var implementations = []struct {
+// An implementation is a library with one of its settings.
+type implementation struct {
 	name  string
 	start func(testing.TB) cluster
-}{
+}
+
+// implementations lists ours, and then each setting of the other libraries.
+var implementations = []implementation{
 	{"ours", startOurs},
 	{"etcd-batch", etcdCoreWith(inOneMessage)},
 	{"ours-core", startOurCore},
@@ -46,58 +49,57 @@ var implementations = []struct {
 
 var only = flag.String("only", "", "run the implementations that match this `regexp`")
 
+// choose returns the implementations whose names match a regexp. It is an error if none does.
+func choose(pattern string) ([]implementation, error) {
+	re, err := regexp.Compile(pattern)
+	if err != nil {
+		return nil, err
+	}
+	var chosen []implementation
+	var names []string
+	for _, im := range implementations {
+		names = append(names, im.name)
+		if re.MatchString(im.name) {
+			chosen = append(chosen, im)
+		}
+	}
+	if len(chosen) == 0 {
+		return nil, fmt.Errorf("%q matches none of %s", pattern, strings.Join(names, ", "))
+	}
+	return chosen, nil
+}
+
 // commandSize is the size of a command in bytes.
 const commandSize = 100
 
 // BenchmarkPropose compares the throughput of three nodes in memory, with 1, 64 and 1,024 clients
 // that each propose one command at a time. An iteration is a round in which every implementation
-// runs once, so that a change in the machine's speed affects all of them. The log has each one's
-// medians, and the median and range of our rate divided by its rate in the same round.
+// runs once, so that a change in the machine's speed affects all of them. It prints a [table] for
+// each number of clients.
 func BenchmarkPropose(b *testing.B) {
-	chosen := regexp.MustCompile(*only)
+	chosen, err := choose(*only)
+	if err != nil {
+		b.Fatal("-only:", err)
+	}
 	for _, load := range []struct{ clients, commands int }{{1, 20e3}, {64, 100e3}, {1024, 100e3}} {
 		b.Run(fmt.Sprint("clients=", load.clients), func(b *testing.B) {
 			rates, allocs, tails := figures{}, figures{}, figures{}
 			for b.Loop() {
-				for _, im := range implementations {
-					if chosen.MatchString(im.name) {
-						c := im.start(b)
-						rate, allocated, tail := drive(b, c, load.clients, load.commands)
-						c.close()
-						rates[im.name] = append(rates[im.name], rate)
-						allocs[im.name] = append(allocs[im.name], allocated)
-						tails[im.name] = append(tails[im.name], tail.Seconds()*1e6)
+				for _, im := range chosen {
+					c := im.start(b)
+					rate, allocated, tail := drive(b, c, load.clients, load.commands)
+					c.close()
+					if b.Failed() { // the rate would count commands that were not applied
+						b.Fatal(im.name, "failed")
 					}
+					rates[im.name] = append(rates[im.name], rate)
+					allocs[im.name] = append(allocs[im.name], allocated)
+					tails[im.name] = append(tails[im.name], tail.Seconds()*1e6)
 				}
 			}
-			for _, name := range slices.Sorted(maps.Keys(rates)) { // b.Log would keep ten lines
-				fmt.Printf("%4d %-22s %8.0f/s %5.1f allocs  p99 %6.0f µs%s%s\n", load.clients,
-					name, median(rates[name]), median(allocs[name]), median(tails[name]),
-					rates.ratio("ours", name), rates.ratio("ours-core", name))
-			}
+			fmt.Print(table(load.clients, rates, allocs, tails)) // b.Log would keep ten lines
 		})
 	}
-}
-
-// figures has a value for each round, by implementation.
-type figures map[string][]float64
-
-// ratio describes the figures of one implementation, if it has run, divided by those of another.
-func (f figures) ratio(of, to string) string {
-	var ratios []float64
-	for round, value := range f[of] {
-		ratios = append(ratios, value/f[to][round])
-	}
-	if ratios == nil {
-		return ""
-	}
-	return fmt.Sprintf("  %s %.2f (%.2f to %.2f)", of, median(ratios), slices.Min(ratios),
-		slices.Max(ratios))
-}
-
-func median(values []float64) float64 {
-	sorted, n := slices.Sorted(slices.Values(values)), len(values)
-	return (sorted[(n-1)/2] + sorted[n/2]) / 2
 }
 
 // drive proposes commands, divided among the clients. It returns how many it did per second, the
@@ -143,5 +145,17 @@ func TestImplementationsCommit(t *testing.T) {
 			defer c.close()
 			drive(t, c, 4, 100) // fails the test if a command does
 		})
+	}
+}
+
+func TestChoose(t *testing.T) {
+	for pattern, want := range map[string]int{
+		"": len(implementations), "^ours": 2, "^ours$": 1, "nosuch": 0, "(": 0,
+	} {
+		chosen, err := choose(pattern)
+		if len(chosen) != want || (err != nil) != (want == 0) {
+			t.Errorf("%q chose %d with error %v; want %d, and an error only for 0",
+				pattern, len(chosen), err, want)
+		}
 	}
 }
