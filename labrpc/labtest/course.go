@@ -31,6 +31,25 @@ func (s *Suite) OnlyCourse(w *sim.World) bool {
 	})
 }
 
+// AsCourse is [Suite.OnlyCourse] for code that was written for the course: see [Learners]. The
+// scenario must then have the faults, the pauses and the bounds of the course's test. Other code
+// may have longer timeouts than the course allows.
+func (s *Suite) AsCourse(w *sim.World) bool { return s.learners && s.OnlyCourse(w) }
+
+// LimitCourse gives the scenarios that have been added the course's limit of two minutes, where
+// [Suite.AsCourse] is true. Like the course, it looks at the clock when a test has ended.
+func (s *Suite) LimitCourse() {
+	for i, sc := range s.Scenarios {
+		s.Scenarios[i].Run = func(w *sim.World) {
+			if sc.Run(w); s.AsCourse(w) && w.Now() > courseLimit && !BadLuck(w) {
+				w.Violate(sim.TimeLimit, "the course's bound",
+					"The test took %v, and the course allows %v.",
+					w.Now().Truncate(time.Millisecond), courseLimit)
+			}
+		}
+	}
+}
+
 // courseLimit is how long a test of the course may take. Most have no other bound on time.
 const courseLimit = 2 * time.Minute
 
@@ -70,13 +89,21 @@ func LocalLinks(w *sim.World) {
 		Delay: labrpc.Uniform(20*time.Microsecond, 100*time.Microsecond)})
 }
 
+// decidesCourse reports whether the run is an unchanged test of the course on other people's code.
+func (r *runner) decidesCourse() bool {
+	return r.sc.Course && r.suite.Foreign && r.plan == nil && r.faults == nil && r.added.IsZero()
+}
+
+// passesCourse reports whether a run has passed all that the course checks.
+func (res *result) passesCourse() bool {
+	return res.run.Frozen == "" && (res.violation == nil || res.Counters[contract.BeyondCourse] > 0)
+}
+
 // excuse counts the failure of one of the course's scenarios as beyond the course if it needs what
 // the course's test does not have: stalls, or else the inputs and speeds of our version. It runs
 // the seed without them to find out.
 func (r *runner) excuse(failed *result) {
-	if !r.sc.Course || !r.suite.Foreign || r.plan != nil || r.faults != nil ||
-		!r.added.IsZero() || failed.Counters[contract.BeyondCourse] > 0 ||
-		failed.Unmodelled != "" {
+	if !r.decidesCourse() || failed.Counters[contract.BeyondCourse] > 0 || failed.Unmodelled != "" {
 		return
 	}
 	passes := func(run func(*sim.World)) bool {
@@ -84,8 +111,7 @@ func (r *runner) excuse(failed *result) {
 		calm.sc.Stalls, calm.sc.Run = sim.NoStalls, run
 		again := calm.once("", nil)
 		failed.Unmodelled = cmp.Or(failed.Unmodelled, again.Unmodelled)
-		return again.run.Frozen == "" &&
-			(again.violation == nil || again.Counters[contract.BeyondCourse] > 0)
+		return again.passesCourse()
 	}
 	if len(failed.run.Stalls) > 0 && passes(r.sc.Run) {
 		failed.Counters[contract.BeyondCourse] = 1

@@ -57,6 +57,9 @@ func (r *runner) run(selfCheck bool) *result {
 	}
 	res := r.once(*flags.trace, keep)
 	res.WallNS = time.Since(wall).Nanoseconds()
+	if lenient := r.withoutBadLuck(res); lenient != nil {
+		return lenient
+	}
 
 	switch {
 	case res.violation == nil && !contract.SetAside(res.Counters).IsZero() && r.failsUndisturbed():

@@ -59,7 +59,7 @@ func (r *Report) Print(out screen.Screen) {
 		r.standingInYear().Print(out, r.unasked(out)...)
 	}
 	uncounted := r.uncountedForAuthor(out.Words)
-	for _, note := range slices.Concat(r.Remarks, []string{uncounted, r.Note}) {
+	for _, note := range slices.Concat(r.Remarks, r.Caveats, []string{uncounted, r.Note}) {
 		if note != "" {
 			fmt.Fprintln(out, out.Say("note: %s", note))
 		}

@@ -33,6 +33,8 @@ type Report struct {
 	// there is no grade until somebody has decided.
 	Undecided float64  `json:"undecided,omitempty"`
 	Remarks   []string `json:"remarks,omitempty"` // which files were graded, if that is not plain
+	// Caveats say, in the language Lang, why the course's own tests may fail where ours pass.
+	Caveats []string `json:"caveats,omitempty"`
 	// LeftOut has the titles of the parts that would earn points, but -part has not chosen.
 	LeftOut []string `json:"left_out,omitempty"`
 	// NoCourse means that the code is for one of our assignments, so the text omits the course.

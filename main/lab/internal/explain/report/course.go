@@ -11,8 +11,8 @@ import (
 )
 
 // printCourse says which failed scenarios are the course's own and which go beyond the course,
-// with what the repository's own tests say, followed by notes on the code. It prints nothing if
-// all is well, or if the run is not about the course.
+// with what the repository's own tests say, followed by notes on the code. It prints only the
+// caveats if all is well, or if the run is not about the course.
 func (v *Verdict) printCourse(out screen.Screen) {
 	var s grade.Standing
 	var said []grade.Opinion
@@ -50,6 +50,9 @@ func (v *Verdict) printCourse(out screen.Screen) {
 		for _, note := range v.Notes {
 			fmt.Fprintln(out, out.Say("note: %s", note))
 		}
+	}
+	for _, caveat := range runner.Caveats(v.Tallies, out.Words) {
+		fmt.Fprintln(out, screen.Wrap(caveat, Width, "\n  "))
 	}
 }
 

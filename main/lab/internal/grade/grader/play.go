@@ -43,6 +43,7 @@ func (a *attempt) play(ctx context.Context, built *Built) error {
 		if err != nil && ctx.Err() == nil {
 			return err
 		}
+		a.tallies = append(a.tallies, tallies...)
 		for _, t := range tallies {
 			if err := a.unfair(t.Job.Scenario.Name, t.Sums); err != nil {
 				return err

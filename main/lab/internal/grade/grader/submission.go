@@ -63,6 +63,7 @@ type attempt struct {
 	year     int          // whose tests count; 0 without repo
 	notes    []string
 	remarks  []string
+	tallies  []*runner.Tally
 	tests    []grade.Test
 	failures map[string]*grade.Failure // by part
 	cases    []string                  // files of shrunk failures
@@ -169,6 +170,7 @@ func (a *attempt) report() *grade.Report {
 		}
 	}
 	r.Hints, r.Lang, r.Remarks = a.Hints, a.Lang, a.remarks
+	r.Caveats = runner.Caveats(a.tallies, zh.For(words.Language(a.Lang)))
 	r.Digest, r.Note = a.digest, strings.TrimSpace(strings.Join(notes, "\n"))
 	return r
 }

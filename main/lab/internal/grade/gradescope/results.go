@@ -79,7 +79,7 @@ func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translatio
 			res.Extra.Graded = res.Extra.Graded && t.Why != grade.PastDeadline
 		}
 	}
-	notes := strings.Join(slices.Concat(r.Remarks, []string{r.Note}), "\n")
+	notes := strings.Join(slices.Concat(r.Remarks, r.Caveats, []string{r.Note}), "\n")
 	res.Output = strings.TrimSpace(out.Say("%s of %s points. A test earns points if all its "+
 		"seeds pass. In commands, DIR is the folder of your code.\n%s\n%s", grade.Number(r.Points),
 		grade.Number(r.Of), r.ShownProblem(), notes))

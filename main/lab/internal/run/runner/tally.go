@@ -31,6 +31,19 @@ func AnyFailed(all []*Tally) bool {
 	return slices.ContainsFunc(all, func(t *Tally) bool { return t.Failed > 0 })
 }
 
+// Caveats returns the [contract.Caveats] of jobs in a language, each once.
+func Caveats(all []*Tally, lang contract.Translation) (lines []string) {
+	for _, t := range all {
+		test := t.Job.Binary.InYear(t.Job.Scenario.Name)
+		for _, m := range contract.Caveats(test, t.Done, t.Happened) {
+			if line := m.In(lang); !slices.Contains(lines, line) {
+				lines = append(lines, line)
+			}
+		}
+	}
+	return lines
+}
+
 // Vacuous explains which event was too rare over all seeds for the scenario to have tested what it
 // claims. It returns "" if none was, if fewer seeds ran than the scenario asks for, or if a seed
 // has failed, which ends its run early.

@@ -1,0 +1,59 @@
+package labtest
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
+
+func TestARareMissOfABoundIsBadLuck(t *testing.T) {
+	t.Setenv("LAB_TRACES", os.DevNull)
+	for name, c := range map[string]struct {
+		controls int64 // that miss the bound, too
+		then     func(*sim.World)
+		opts     []Option
+		fails    string
+		says     string
+	}{
+		"once":        {says: "in 1 of 11 runs"},
+		"rarely":      {controls: 2, says: "in 3 of 11 runs"},
+		"often":       {controls: 3, fails: "in time"},
+		"a reference": {opts: []Option{Strict()}, fails: "in time"},
+		"a hang":      {then: func(w *sim.World) { w.Sleep(time.Hour) }, fails: "in time"},
+		"a rule of ours": {then: func(w *sim.World) { w.ViolateBeyond("ours", "", "so") },
+			fails: "ours", says: "in 1 of 11 runs"},
+	} {
+		sc := Scenario{Name: "TestTheirs", Course: true, Limit: time.Minute}
+		sc.Run = func(w *sim.World) {
+			w.Require(w.Seed() >= firstControlSeed+c.controls || BadLuck(w), "in time", "", "late")
+			if c.then != nil && w.Seed() == 1 {
+				c.then(w)
+			}
+		}
+		res := (&runner{t: t, suite: NewSuite("lab", nil, c.opts...), seed: 1, sc: sc}).run(false)
+		require.Equal(t, c.fails, res.Check, name)
+		said := contract.Join("\n", contract.Caveats(sc.Name, 1, res.Counters)...).String()
+		require.Contains(t, said, c.says, name)
+		require.Equal(t, c.says == "", said == "", name)
+	}
+}
+
+func TestACoursesTestHasTwoMinutes(t *testing.T) {
+	t.Setenv("LAB_TRACES", os.DevNull)
+	fails := func(takes time.Duration, course bool, opts ...Option) string {
+		s := NewSuite("lab", nil, opts...)
+		s.Add(Scenario{Name: "TestLong", Course: course, Limit: time.Hour,
+			Run: func(w *sim.World) { w.Sleep(takes) }})
+		s.LimitCourse()
+		return (&runner{t: t, suite: s, seed: 1, sc: s.Scenarios[0]}).run(false).Check
+	}
+	require.Equal(t, sim.TimeLimit, fails(121*time.Second, true, Learners()))
+	require.Empty(t, fails(119*time.Second, true, Learners()))
+	require.Empty(t, fails(121*time.Second, false, Learners()))
+	require.Empty(t, fails(121*time.Second, true))
+}
