@@ -22,11 +22,12 @@ const (
 	third  = "184a5fc5"
 	fourth = "599c6425"
 	fifth  = "33380b72"
-	latest = fifth
+	sixth  = "3be58358"
+	latest = sixth
 )
 
 // releases lists them, the oldest first.
-var releases = []string{first, second, third, fourth, fifth}
+var releases = []string{first, second, third, fourth, fifth, sixth}
 
 // Saved cases tell releases apart by this number.
 func TestReleaseIsCounted(t *testing.T) {
