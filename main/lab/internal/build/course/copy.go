@@ -37,7 +37,7 @@ func (w *writer) copy(dir string) (*source, error) {
 	if err := os.MkdirAll(to, 0o755); err != nil {
 		return nil, err
 	}
-	saves := instrument.Saves{Hook: w.savedPackage()}
+	texts := map[string][]byte{}
 	for _, name := range w.sources(dir) {
 		text, err := w.read(name)
 		if err != nil {
@@ -62,10 +62,12 @@ func (w *writer) copy(dir string) (*source, error) {
 		} else {
 			edits = append(edits, w.socket(file)...)
 		}
-		text = edit.Apply(edits, file, text)
-		if !w.own && w.lab.name != "mr" {
-			text = saves.Tell(text)
-		}
+		texts[name] = edit.Apply(edits, file, text)
+	}
+	if !w.own && w.lab.name != "mr" {
+		instrument.TellSaves(texts, w.savedPackage())
+	}
+	for name, text := range texts {
 		out := fmt.Appendf(nil, "//line %s:1:1\n%s", name, text)
 		if err := os.WriteFile(filepath.Join(to, copied(name)), out, 0o644); err != nil {
 			return nil, err

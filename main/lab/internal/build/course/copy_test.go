@@ -79,8 +79,11 @@ import "math/rand"
 // What builds must still build after our edits.
 func TestEditsKeepCodeValid(t *testing.T) {
 	dir, err := write(t, map[string]string{
-		"raft/a.go": "package raft" + written + "func (p *Persister) Save() {}",
-		"raft/b.go": "package raft\nfunc (p *Persister) SaveState() {}",
+		"raft/a.go": "package raft" + written + `type Persister struct{ b []byte }
+func (p *Persister) ReadRaftState() []byte { return p.b }
+func (p *Persister) ReadSnapshot() []byte { return nil }
+func (p *Persister) Save() { p.b = nil }`,
+		"raft/b.go": "package raft\nfunc (p *Persister) SaveState() { p.b = nil }",
 		"raft/c.go": `package raft; import "6.5840/raftapi"`}, "raft")
 	require.NoError(t, err)
 	require.Contains(t, readFile(t, dir, theirs, "raft/a.go"), "TellsSaved")

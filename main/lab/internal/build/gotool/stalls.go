@@ -70,7 +70,7 @@ func (t Tool) instrument(dir string, opt BuildOptions, blocks *[]instrument.Bloc
 			}
 		}
 		if underTest(p.ImportPath, false) {
-			for path, text := range instrument.TellSaves(sources) {
+			for path, text := range instrument.TellSaves(sources, instrument.SimulatedDisk) {
 				texts[path] = string(text)
 			}
 		}

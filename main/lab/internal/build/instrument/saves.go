@@ -15,65 +15,99 @@ import (
 // SimulatedDisk is the package whose function Saved writes to the simulator's disk.
 const SimulatedDisk = "6.824/raft/rafttest/adapt"
 
-// Saves makes a package's own Persister tell of each save. Then the rules of Raft see what is on
-// the disk, and a machine can crash during a save.
-type Saves struct {
-	Hook string // the package whose function Saved is called, such as [SimulatedDisk]
-
-	declared bool // the method TellsSaved, by which the suites know such a Persister
-}
-
-// Tell returns a file of the package with these changes. It leaves a file alone that does not
-// parse.
-func (s *Saves) Tell(text []byte) []byte {
-	if !bytes.Contains(text, []byte("Persister")) {
-		return text
+// TellSaves makes a package call the function Saved of the package hook after each write to its
+// own Persister. Then the rules of Raft see what is on the disk, and a machine can crash during a
+// save. It returns the files that have changed, and changes them in sources, too.
+//
+// A write that Saved misses would be lost in a crash. So if TellSaves can't follow every write, it
+// changes nothing, and the suites copy the Persister at a crash, as the course's tester does.
+func TellSaves(sources map[string][]byte, hook string) map[string][]byte {
+	if !slices.ContainsFunc(slices.Collect(maps.Values(sources)),
+		func(text []byte) bool { return bytes.Contains(text, []byte("ReadRaftState")) }) {
+		return nil
 	}
-	f := &file{fset: token.NewFileSet(), text: text}
-	var err error
-	if f.File, err = edit.Parse(f.fset, "", text); err != nil {
-		return text
-	}
-	for _, decl := range f.Decls {
-		fn, ok := decl.(*ast.FuncDecl)
-		if ok && fn.Body != nil && strings.HasPrefix(fn.Name.Name, "Save") &&
-			receiver(fn) == "Persister" && len(fn.Recv.List[0].Names) > 0 {
-			f.insert(fn.Body.Lbrace+1,
-				fmt.Sprintf(" defer labadapt.Saved(%s); ", fn.Recv.List[0].Names[0]))
+	fset := token.NewFileSet()
+	var files []*file
+	for _, path := range slices.Sorted(maps.Keys(sources)) {
+		syntax, err := edit.Parse(fset, path, sources[path])
+		if err != nil {
+			return nil // the compiler reports it
 		}
+		files = append(files, &file{File: syntax, fset: fset, path: path, text: sources[path]})
 	}
-	if f.edits == nil {
-		return text
+	p := findPersister(files)
+	if p == nil {
+		return nil
 	}
-	f.insert(f.Name.End(), fmt.Sprintf("; import labadapt %q", s.Hook))
-	if !s.declared {
-		s.declared = true
-		f.insert(f.FileEnd, "\nfunc (*Persister) TellsSaved() {}\n")
-	}
-	return f.result()
-}
-
-// TellSaves applies [Saves] to the files of a package that has a Persister like the course's,
-// unless that has been done. It returns the files that have changed, and changes them in sources,
-// too.
-func TellSaves(sources map[string][]byte) map[string][]byte {
-	has := func(word string) bool {
-		for _, text := range sources {
-			if bytes.Contains(text, []byte(word)) {
-				return true
-			}
+	for _, fn := range p.bodies {
+		if p.leaks(fn) || !p.helpers[fn] && !p.readers[fn] && !p.tell(fn) {
+			return nil
 		}
-		return false
 	}
 	changed := map[string][]byte{}
-	if !has("Persister) ReadRaftState(") || has("Persister) TellsSaved(") {
-		return changed
+	for _, f := range files {
+		if f.edits == nil {
+			continue
+		}
+		f.insert(f.Name.End(), fmt.Sprintf("; import labadapt %q", hook))
+		if len(changed) == 0 { // by this method, the suites know such a Persister
+			f.insert(f.FileEnd, "\nfunc (*Persister) TellsSaved() {}\n")
+		}
+		changed[f.path] = f.result()
 	}
-	saves := Saves{Hook: SimulatedDisk}
-	for _, path := range slices.Sorted(maps.Keys(sources)) {
-		if text := saves.Tell(sources[path]); len(text) != len(sources[path]) {
-			sources[path], changed[path] = text, text
+	maps.Copy(sources, changed)
+	return changed
+}
+
+// tell adds calls of Saved to a function, and reports whether they follow all its writes.
+func (p *persister) tell(fn function) bool {
+	writes, locks := p.writesIn(fn, nil), p.locks(fn)
+	saved := func(x ast.Expr) string { return fmt.Sprintf("labadapt.Saved(%s)", p.pointer(x)) }
+	if self := p.self(fn); self != nil {
+		for _, to := range writes {
+			if to == nil || p.variable(to) == p.variable(self) { // Copy writes to another one
+				fn.file.insert(fn.Body.Lbrace+1, " defer "+saved(self)+"; ")
+				break
+			}
+		}
+		return true
+	}
+	before := len(writes)
+	maps.DeleteFunc(writes, func(n ast.Node, _ ast.Expr) bool { return holds(locks, n) })
+	for _, l := range locks {
+		switch {
+		case len(writes) == before || !strings.EqualFold(lastName(l.method), "Unlock"):
+		case l.deferred:
+			fn.file.insert(l.Pos(), "defer "+saved(p.owner(l.method))+"; ")
+		default:
+			fn.file.insert(l.End(), "; "+saved(p.owner(l.method)))
 		}
 	}
-	return changed
+	for n := range ast.Preorder(fn.Body) {
+		list := statementsOf(n)
+		for i, s := range list {
+			to := writes[s]
+			if to == nil {
+				continue
+			}
+			// Adjacent writes are one save, such as those of the state and the snapshot.
+			if delete(writes, s); i+1 == len(list) || writes[list[i+1]] == nil {
+				fn.file.insert(s.End(), "; "+saved(to))
+			}
+		}
+	}
+	return len(writes) == 0
+}
+
+// statementsOf returns the statements of a block or a clause.
+func statementsOf(n ast.Node) []ast.Stmt {
+	switch n := n.(type) {
+	case *ast.BlockStmt:
+		return n.List
+	case *ast.CaseClause:
+		return n.Body
+	case *ast.CommClause:
+		return n.Body
+	}
+	return nil
 }
