@@ -11,6 +11,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/cputime"
 )
 
 // Unknown is the output of an operation without an answer: it may have taken effect at any time
@@ -52,8 +53,8 @@ func (m Moment) Compare(n Moment) int {
 }
 
 // Check returns "" if the history is linearizable, otherwise what is wrong with it. It may take
-// patience of real time; not to decide in time is a failure. It must be called outside of a
-// bubble.
+// patience, or longer on a busy machine; not to decide in time is a failure. It must be called
+// outside of a bubble.
 func Check(model porcupine.Model, history []*Operation, patience time.Duration) (failure string) {
 	failure, _ = Blame(model, history, patience)
 	return failure
@@ -89,7 +90,12 @@ func Judge(model porcupine.Model, history []*Operation, patience time.Duration) 
 		return Verdict{}
 	}
 	c := newChecker(model, patience)
-	result := c.run(ops)
+	var result porcupine.CheckResult
+	cputime.Allow(patience, func(timeout time.Duration) bool {
+		c.deadline = time.Now().Add(timeout)
+		result = c.run(ops)
+		return result != porcupine.Unknown
+	})
 	switch {
 	case c.panicked() != nil:
 		return panicked(c.panicked())

@@ -192,7 +192,7 @@ func TestModelMayTakeRealTime(t *testing.T) {
 		return registers.Step(state, input, output)
 	}
 	v := historyOf(t, slow, func(w *World, h *History) {
-		h.patience = 100 * time.Millisecond
+		h.patience = 10 * time.Millisecond
 		for i := range 100 {
 			do(w, h, 0, regOp{1, i + 1}, nil)
 		}

@@ -102,3 +102,6 @@ func TestLoopIsNamedWhileItIsOutOfItsBubble(t *testing.T) {
 	require.Zero(t, (&Bubble{Label: "another run"}).busiest(fewLooks))
 	require.Zero(t, (&Bubble{}).busiest(fewLooks))
 }
+
+// processTime is cpuTime before any test has replaced that.
+var processTime = cpuTime

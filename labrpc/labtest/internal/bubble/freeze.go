@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/cputime"
 )
 
 // Virtual time moves only when every goroutine of a bubble waits for something that the runtime
@@ -31,7 +32,7 @@ import (
 var running sync.Map
 
 // cpuTime returns the processor time that this process has used. It is a variable for a test.
-var cpuTime = processTime
+var cpuTime = cputime.Used
 
 const (
 	lookEvery  = 200 * time.Millisecond // while there is no progress

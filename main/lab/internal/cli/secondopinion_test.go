@@ -7,6 +7,7 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // The repository's own test is asked before lab run gives its verdict, and never for a grade.
@@ -33,4 +34,28 @@ func TestOwnTestsGiveASecondOpinion(t *testing.T) {
 			require.Contains(t, r.FailsCourse, "TestBasicAgree2B")
 		}
 	}
+}
+
+// A sleep in real time stands for a busy machine.
+func TestSecondOpinionWaitsForABusyMachine(t *testing.T) {
+	tier.Long(t, buildsCode)
+	if !testbin.MeasuresCPU {
+		t.Skip("limits are in real time on this system")
+	}
+	dir := repository(t, "2022", "raft/raft.go", "rf.applyCh <- m",
+		"m.Command = -1; rf.applyCh <- m")
+	change(t, dir, "raft/test_test.go", "package raft", `package raft; import "syscall"`)
+	change(t, dir, "raft/test_test.go", "func TestOf", `func TestBasicAgree2B(t *testing.T) {
+	for left := (syscall.Timespec{Sec: 21}); !slept && syscall.Nanosleep(&left, &left) != nil; {
+	}
+	slept = true
+	t.Fail()
+}
+
+var slept bool
+
+func TestOf`)
+	out, _ := onCode(t, command.Failure, dir, "run", "raft/BasicAgree2B", "-seeds=1",
+		"-shrink=false", "-jobs=1")
+	require.Contains(t, out, " confirmed for TestBasicAgree2B")
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"6.824/labrpc/labtest/internal/cputime"
 	"6.824/labrpc/labtest/standin/own"
 )
 
@@ -41,7 +42,7 @@ func CheckOperations(model Model, history []Operation) bool {
 	return CheckOperationsTimeout(model, history, patience) != Illegal
 }
 
-// CheckOperationsTimeout checks a history for as long as timeout, of real time.
+// CheckOperationsTimeout checks a history for as long as timeout, of processor time.
 func CheckOperationsTimeout(model Model, history []Operation, timeout time.Duration) CheckResult {
 	result, _ := CheckOperationsVerbose(model, history, timeout)
 	return result
@@ -51,7 +52,10 @@ func CheckOperationsTimeout(model Model, history []Operation, timeout time.Durat
 func CheckOperationsVerbose(model Model, history []Operation,
 	timeout time.Duration) (result CheckResult, info LinearizationInfo) {
 	own.InRealTime(func() {
-		result, info = porcupine.CheckOperationsVerbose(model, history, timeout)
+		cputime.Allow(timeout, func(timeout time.Duration) bool {
+			result, info = porcupine.CheckOperationsVerbose(model, history, timeout)
+			return result != Unknown
+		})
 	})
 	return result, info
 }

@@ -24,7 +24,8 @@ import (
 // Our scenarios only follow the course's tests. So before lab run says that code fails what the
 // course asks, it runs the repository's own test of the same name.
 
-// Bounds on the repository's own tests. Builds don't count.
+// Bounds on the repository's own tests, in processor time: see [runner.Options.Limit]. Builds
+// don't count.
 const (
 	ownSeeds   = 10
 	ownPerTest = 20 * time.Second
@@ -146,26 +147,32 @@ func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test strin
 			fmt.Sprint("-lab.patience=", ownPerTest/2))
 	}
 
-	began := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, min(ownPerTest, o.left))
-	defer cancel()
+	limit := min(ownPerTest, o.left)
 	theirs, err := runner.Run(ctx, []runner.Job{job},
-		runner.Options{Workers: o.jobs, FailFast: true})
-	o.left -= time.Since(began)
-	switch t := theirs[0]; {
-	case t.Failed > 0:
+		runner.Options{Workers: o.jobs, FailFast: true, Limit: limit})
+	t := theirs[0]
+	if t.Late {
+		o.left -= limit
+	} else {
+		o.left -= t.CPU
+	}
+	failures := t.Failures()
+	failed := slices.IndexFunc(failures,
+		func(f *runner.Failure) bool { return f.Class != runner.Late })
+	switch passed := t.Done - t.Failed; {
+	case failed >= 0:
 		return grade.Opinion{Kind: grade.Confirmed,
-			Text: o.out.Say("the repository's own test fails too: %s", t.First.Command)}
+			Text: o.out.Say("the repository's own test fails too: %s", failures[failed].Command)}
 	case err != nil && ctx.Err() == nil:
 		return o.unconfirmed("the repository's own test can't run: %s", err)
-	case t.Done == 0:
+	case passed == 0:
 		return o.unconfirmed("no seed of the repository's own test ended in time")
-	case ctx.Err() != nil && ours.First.Frozen(): // the seed that was cut off may have frozen too
+	case passed < ownSeeds && ours.First.Frozen(): // a seed that was cut off may have frozen too
 		return o.unconfirmed("no time was left for the repository's own test")
 	default:
 		return grade.Opinion{Kind: grade.Contradicted,
 			Text: o.out.Say("ours fails %s of %s; the repository's own passed %s",
 				number.Count(ours.Counted()), number.Seeds(ours.Done),
-				number.Seeds(t.Done))}
+				number.Seeds(passed))}
 	}
 }

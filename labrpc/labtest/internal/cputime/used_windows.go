@@ -1,11 +1,12 @@
-package bubble
+package cputime
 
 import (
 	"syscall"
 	"time"
 )
 
-func processTime() time.Duration {
+// Used returns the processor time that this process has used.
+func Used() time.Duration {
 	var used syscall.Rusage
 	self, _ := syscall.GetCurrentProcess() // a constant
 	if syscall.GetProcessTimes(self, &used.CreationTime, &used.ExitTime, &used.KernelTime,

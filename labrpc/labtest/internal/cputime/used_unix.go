@@ -1,13 +1,14 @@
 //go:build unix
 
-package bubble
+package cputime
 
 import (
 	"syscall"
 	"time"
 )
 
-func processTime() time.Duration {
+// Used returns the processor time that this process has used.
+func Used() time.Duration {
 	var used syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &used) != nil {
 		return 0
