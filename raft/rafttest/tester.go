@@ -186,16 +186,32 @@ func (s *service) loadForeign(saved []byte) {
 			s.name, len(saved), year)
 		return
 	}
+	if snapshot := c.unwrap(saved); snapshot != nil {
+		s.load(snapshot, -1)
+	} else {
+		s.deliveries.opaque = true
+	}
+}
+
+// savedIndex is [snapshotIndex] for bytes that a Raft has saved, and may have wrapped.
+func (c *Cluster) savedIndex(saved []byte) (int, bool) {
+	if index, ok := snapshotIndex(saved); ok {
+		return index, true
+	}
+	return snapshotIndex(c.unwrap(saved))
+}
+
+// unwrap returns the service's snapshot within saved bytes, or nil.
+func (c *Cluster) unwrap(saved []byte) []byte {
 	c.mu.Lock()
 	taken := c.taken
 	c.mu.Unlock()
 	for _, snapshot := range slices.Backward(taken) {
 		if bytes.Contains(saved, snapshot) {
-			s.load(snapshot, -1)
-			return
+			return snapshot
 		}
 	}
-	s.deliveries.opaque = true
+	return nil
 }
 
 // noteSnapshot notes the last index of a snapshot that the server has, and so must save.

@@ -116,6 +116,7 @@ func (m *Monitor) wrote(s *server, state, snapshot []byte) {
 		s.snapshotIndex, ok = index(snapshot)
 		s.foreignSnapshot, m.sawSnapshot = !ok, m.sawSnapshot || ok
 		s.highestSnapshot = max(s.highestSnapshot, s.snapshotIndex)
+		m.lookedAtSnapshots()
 	}
 	if newSnapshot := s.snapshotIndex != before; newSnapshot || !s.onlyGrew() {
 		m.checkWrite(s, newSnapshot)
@@ -197,6 +198,9 @@ func (m *Monitor) missingOnDisk(s *server) (entry, bool) {
 		m.canReadDisks = true
 	} else if known && !m.canReadDisks && s.writes > unreadAfter {
 		m.cannotRead(savedLogs)
+	}
+	if known {
+		m.looked(storedLogs, m.canReadDisks)
 	}
 	return lost, lacks && m.canReadDisks
 }

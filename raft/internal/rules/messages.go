@@ -52,8 +52,9 @@ func (r *request) last() entry {
 // A reply holds the fields that the monitor could read from a reply. If the answer is unclear,
 // both yes and no are false.
 type reply struct {
-	yes, no bool
-	term    int
+	yes, no   bool
+	qualified bool // it says yes, with another flag that may mean no
+	term      int
 	// The numbers in the reply that may mean the last index that the follower has accepted.
 	numbers []int
 	unread  part
@@ -242,7 +243,7 @@ func readReply(k kind, body any) (r reply) {
 		switch value := v.field(f); {
 		case f.Name == answer.Name:
 		case f.Type.Kind() == reflect.Bool && value.Bool(): // it may qualify the answer
-			r.yes, r.no = false, false
+			r.yes, r.no, r.qualified = false, false, v.field(answer).Bool()
 		case f.Type.Kind() == reflect.Bool && r.yes && !objectionName.Matches(f.Name):
 			return unreadable // a yes may need this flag, too
 		case !isInteger(f.Type) || harmlessName.Matches(f.Name):

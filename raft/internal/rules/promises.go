@@ -49,6 +49,7 @@ func (m *Monitor) leaderRequestArrived(c *call) {
 		s.mustKeep = m.irreplaceable(s.mustKeep, c.term)
 	}
 	if c.kind == installSnapshot {
+		m.lookedAtSnapshots()
 		s.offered.index = max(s.offered.index, m.highest)
 		s.offeredAtWrite = s.offered // saving a snapshot need not change the state
 	} else if len(c.runs) > 0 {
@@ -83,12 +84,14 @@ func (m *Monitor) acknowledged(c *call, r reply) {
 	if m.unread[entries] || !m.hasOrigin || c.term < s.leaderTerm {
 		return
 	} else if partly {
+		m.looked(acceptedLogs, false)
 		lower := func(n int) bool { return n > 0 && n < last.index }
 		if !m.sawSave && !slices.ContainsFunc(r.numbers, lower) {
 			s.doubtful, s.doubtfulIn = last, c.term
 		}
 		return
 	}
+	m.looked(acceptedLogs, true)
 	// An entry of the leader's own term can only have come from that leader. So the server must
 	// have written since it first received the entry, whether or not its disk can be read.
 	if m.sawSave && last.term == c.term && s.offeredAtWrite.olderThan(last) {
@@ -104,6 +107,9 @@ func (m *Monitor) acknowledged(c *call, r reply) {
 func (m *Monitor) promise(s *server, term int, last entry, event string) {
 	if term < s.leaderTerm || s.mustKeep.term > 0 && last.index <= s.mustKeep.index {
 		return
+	}
+	if !m.w.Lacks(contract.Persistence) {
+		m.looked(diskWrites, m.sawSave)
 	}
 	extends := s.mustKeep.term == last.term
 	s.mustKeep, s.keptIn, s.foundInMemory = last, s.incarnation, false
@@ -218,6 +224,7 @@ func (m *Monitor) checkMemory(s *server) {
 		return
 	}
 	if _, lacks := m.tree.missing(stored, m.origin, doubtful); doubtful.term > 0 && !lacks {
+		m.looked(acceptedLogs, true)
 		m.promise(s, s.doubtfulIn, doubtful, "")
 	}
 	if s.mustKeep.term == 0 {

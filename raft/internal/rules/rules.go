@@ -10,8 +10,8 @@
 // No rule may fail a correct Raft. So each rule asks only for what safety needs, not for the
 // paper's way of achieving it, and every doubt counts in favor of the code. Pre-votes, no-ops,
 // indices from 0, and a leader that saves its entries after sending them are all legal. If a rule
-// can't read the code, it is not checked, and a counter says so: see [contract.Unread]. A report
-// states what was observed, and names no cause that was not.
+// can't read the code, it is not checked, and a counter says so: see [contract.Unread] and
+// blindspots.go. A report states what was observed, and names no cause that was not.
 package rules
 
 import (
@@ -47,9 +47,10 @@ type Monitor struct {
 
 	mu sync.Mutex // guards the rest, and the servers
 	reader
-	unread  map[part]bool
-	open    map[callID]*call // the requests that have arrived and are not yet answered
-	pending *breach          // found in the current step, and not yet reported
+	unread    map[part]bool
+	sightings map[sighting]bool
+	open      map[callID]*call // the requests that have arrived and are not yet answered
+	pending   *breach          // found in the current step, and not yet reported
 
 	elections
 	logs
@@ -91,7 +92,7 @@ type callID struct {
 func Watch(w *sim.World, names []string, options Options) *Monitor {
 	m := &Monitor{w: w, options: options, servers: map[string]*server{},
 		reader: newReader(), unread: map[part]bool{}, open: map[callID]*call{},
-		elections: newElections(), logs: newLogs()}
+		elections: newElections(), logs: newLogs(), sightings: map[sighting]bool{}}
 	for _, name := range names {
 		m.servers[name] = &server{name: name, voter: newVoter()}
 	}
@@ -113,7 +114,8 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 	}
 	to := m.servers[e.To]
 	if to == nil || !isRaft(e.Method) {
-		if to != nil && m.options.OnlyRaft && m.servers[e.From] != nil {
+		if to != nil && m.servers[e.From] != nil &&
+			(m.options.OnlyRaft || voteMethod.Matches(methodName(e.Method))) {
 			m.mu.Lock()
 			defer m.mu.Unlock()
 			m.cannotRead(otherServices)
@@ -222,6 +224,9 @@ func (m *Monitor) replied(c *call, r reply) {
 	case r.no:
 	case c.kind == requestVote:
 		m.election(c.from, c.term).voters[c.to] = true
+		if r.yes || r.qualified {
+			m.looked(grantedVotes, r.yes)
+		}
 		if yes {
 			m.votesInFlight[callID{c.id.from, c.id.to, c.id.n, 0}] = c
 			m.granted(c)
@@ -234,6 +239,8 @@ func (m *Monitor) replied(c *call, r reply) {
 		}
 		if yes && len(c.runs) > 0 {
 			m.acknowledged(c, r)
+		} else if r.qualified && len(c.runs) > 0 {
+			m.looked(acceptedLogs, false)
 		}
 	}
 }

@@ -469,3 +469,55 @@ func TestLateReplyIsBlamedOnItsHandler(t *testing.T) {
 	})
 	require.Equal(t, "Raft.RequestVote", m.pending.Method)
 }
+
+func TestRulesSayWhatTheyCouldNotSee(t *testing.T) {
+	saves := func(state, snapshot []byte) func(*Raft) bool {
+		return func(rf *Raft) bool { return rf.disk.Replace(state, snapshot) == nil }
+	}
+	first := &appendArgs{Term: 1, Entries: logOf(1)}
+	for _, test := range []struct {
+		spot   blindSpot
+		script func(*cluster)
+	}{
+		{grantedVotes, func(c *cluster) {
+			c.call(0, 1, "RequestVotes", &voteArgs{Term: 1}, &flaggedReply{}, yes)
+		}},
+		{acceptedLogs, func(c *cluster) {
+			c.elect(0, 1, 1).call(0, 1, "AppendEntry", first, &flaggedReply{}, yes)
+		}},
+		{acceptedLogs, func(c *cluster) {
+			c.elect(0, 1, 1).call(0, 1, "AppendSome", first, &progressReply{}, yes)
+		}},
+		{diskWrites, func(c *cluster) { c.volatile = true; c.elect(0, 1, 1).replicate(1, 1) }},
+		{storedLogs, func(c *cluster) { c.elect(0, 1, 1).send(1, 0, 0, savesAndSaysYes, 1) }},
+		{savedSnapshots, func(c *cluster) { c.ask(0, 1, 1, saves([]byte{1}, []byte("zipped"))) }},
+		{savedSnapshots, func(c *cluster) { // which are a part of the state
+			c.elect(0, 1, 1).call(0, 1, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{},
+				savesAndSaysYes)
+		}},
+	} {
+		o := play(t, test.spot == savedSnapshots, test.script)
+		require.Nil(t, o.Violation, test.spot)
+		require.Contains(t, o.Counters, string(test.spot)+": can't tell")
+		require.NotContains(t, o.Counters, string(test.spot)+" checked")
+
+		o = play(t, true, func(c *cluster) {
+			l := c.elect(0, 1, 1)
+			c.servers[2].save(1)
+			l.replicate(1, 1)
+		})
+		require.Contains(t, o.Counters, string(test.spot)+" checked")
+	}
+}
+
+type flaggedReply struct{ Success, Handled bool }
+
+func (rf *Raft) RequestVotes(_ *voteArgs, r *flaggedReply)  { *r = flaggedReply{true, true} }
+func (rf *Raft) AppendEntry(_ *appendArgs, r *flaggedReply) { *r = flaggedReply{true, true} }
+
+func TestRaftOfAnotherNameBelowAStoreIsNamed(t *testing.T) {
+	o := play(t, false, func(c *cluster) {
+		go c.servers[0].process.Dial("raft/1").Call("Node.RequestVote", &voteArgs{}, &voteReply{})
+	})
+	require.Contains(t, o.Counters, contract.Unread+string(otherServices))
+}

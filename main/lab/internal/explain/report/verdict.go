@@ -150,9 +150,7 @@ func (v *Verdict) Print(out screen.Screen) {
 	}
 	v.printUntested(out)
 	v.printSetAside(out)
-	for _, what := range v.unchecked(out) {
-		faint("not checked: %s", what)
-	}
+	v.printUnchecked(out)
 	v.printWhole(out)
 	v.printVacuous(out)
 	if v.Failed() && v.Tip != "" {
@@ -251,6 +249,23 @@ var blindSpots = []struct {
 		"that a shard has one owner, since no answer showed its group and configuration")},
 	{"leftovers: can't tell", "leftovers looked for", contract.Say(
 		"that old shards are deleted, since the store deletes none or compresses values")},
+	{"granted votes: can't tell", "granted votes checked", contract.Say(
+		"the rules for voters, since each reply that grants a vote sets a second bool")},
+	{"accepted entries: can't tell", "accepted entries checked", contract.Say(
+		"that followers store entries, since Success comes with a second bool or a low index")},
+	{"disk writes: can't tell", "disk writes checked", contract.Say(
+		"that votes and entries are saved in time, since lab saw no write to the Persister")},
+	{"saved logs: can't tell", "saved logs checked", contract.Say("the rules can't read %s",
+		contract.Term("the saved log (a slice of entries, encoded by labgob)"))},
+	{"saved snapshots: can't tell", "saved snapshots checked", contract.Say(
+		"the log beside a snapshot: it has no-ops, or the service's bytes are not saved as such")},
+}
+
+// printUnchecked prints a line for each rule that was not checked.
+func (v *Verdict) printUnchecked(out screen.Screen) {
+	for _, what := range v.unchecked(out) {
+		fmt.Fprintln(out, out.Paint(screen.Faint, out.Say("not checked: %s", what)))
+	}
 }
 
 // unchecked returns the parts of the code that some rules could not read, and the rules that could

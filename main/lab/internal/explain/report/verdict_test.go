@@ -196,6 +196,9 @@ func TestVerdictNamesWhatDidNotRunOrWasNotChecked(t *testing.T) {
 			&runner.Failure{Class: contract.Violation, Check: rule}))
 	}
 	require.Contains(t, printed(), "skips itself: TestA TestB TestC\n")
+	passed.Happened[contract.Unread+"votes"], passed.Happened["saved snapshots: can't tell"] = 1, 1
+	require.Contains(t, printed(), "not checked: the rules can't read votes\n", "in a red run")
+	require.Contains(t, printed(), "not checked: the log beside a snapshot", "in a red run")
 }
 
 func TestAGistKeepsTheLinesOfItsObservationApart(t *testing.T) {
