@@ -259,3 +259,20 @@ func TestFilesMustHaveTheSizesInTheManifest(t *testing.T) {
 		require.ErrorAs(t, err, new(*wal.CorruptError))
 	}
 }
+
+// The next Sync would fail, too, but a caller may not get that far.
+func TestFailedAppendIsReportedAtOnce(t *testing.T) {
+	disk := newFS()
+	s, err := OpenFS(disk, "raft")
+	require.NoError(t, err)
+	spool, err := s.Spool()
+	require.NoError(t, err)
+	disk.failAt = disk.calls + 1
+	n, err := spool.Write([]byte("snapshot"))
+	require.ErrorIs(t, err, errDisk)
+	require.Zero(t, n)
+
+	_ = s.Close()
+	require.Error(t, s.Append([]byte("record")))
+	require.Zero(t, s.StateSize())
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/raft"
+	"6.824/raft/raftfiles"
 )
 
 // A replica that skipped an entry would differ from the replicas that can read it.
@@ -128,4 +129,44 @@ func TestReplicaStopsIfItsStateIsInDoubt(t *testing.T) {
 			require.Equal(t, snapshot, disk.ReadSnapshot())
 		})
 	}
+}
+
+func TestSnapshotWithABadHeaderIsRefusedForThatReason(t *testing.T) {
+	withLoner(t, Config{}, func(l *loner) {
+		require.ErrorContains(t, l.restore([]byte{headerMark}), "malformed header")
+	})
+}
+
+func TestOperationIsRefusedWithTheEncodersReason(t *testing.T) {
+	type unregistered struct{ N int }
+	var op any = unregistered{}
+	err := operationsOf[any]().encode(proposalCommand(1), &op, func([]byte) error { return nil })
+	_, reason := operationsOf[any]().codec.Append(nil, &op)
+	require.ErrorIs(t, err, ErrBadOp)
+	require.ErrorContains(t, err, reason.Error())
+}
+
+// A fullDisk has no room for a snapshot.
+type fullDisk struct{ *raftfiles.Storage }
+
+type fullSpool struct{ raft.Spool }
+
+var errFull = errors.New("no space left on device")
+
+func (fullDisk) Spool() (raft.Spool, error) { return fullSpool{}, nil }
+func (fullSpool) Write([]byte) (int, error) { return 0, errFull }
+func (fullSpool) Discard()                  {}
+
+func TestStateIsNotEncodedForAFailedDisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage, err := raftfiles.Open(t.TempDir())
+		require.NoError(t, err)
+		defer storage.Close()
+		s := alone(t, new(journal), raft.NewPersister(fullDisk{storage}), -1)
+		_ = s.save(0, NewSessions[int](Unlimited), func() (int, func(io.Writer) error, error) {
+			return 1, func(io.Writer) error { t.Error("the state is encoded"); return nil }, nil
+		})
+		synctest.Wait()
+		require.ErrorIs(t, s.Err(), errFull)
+	})
 }

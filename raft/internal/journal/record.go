@@ -83,6 +83,9 @@ func (c *Checksum) Add(b []byte) {
 // Size returns how many bytes were added.
 func (c *Checksum) Size() int { return c.size }
 
+// endRecord fails for a record of 4 GiB or more. It is a variable for a test.
+var endRecord = wal.End
+
 // baseRecord returns the record of a complete state, reusing the memory of buf.
 func baseRecord(buf []byte, b Base, identity []byte, h consensus.HardState,
 	entries iter.Seq[consensus.Entry],
@@ -95,7 +98,7 @@ func baseRecord(buf []byte, b Base, identity []byte, h consensus.HardState,
 	for e := range entries {
 		rec = appendEntry(rec, e)
 	}
-	return wal.End(rec, 0)
+	return endRecord(rec, 0)
 }
 
 // changeRecord returns the record with the term, vote and entries of out, reusing the memory of
@@ -116,7 +119,7 @@ func changeRecord(buf, identity []byte, out *consensus.Output) ([]byte, error) {
 			rec = appendEntry(rec, e)
 		}
 	}
-	return wal.End(rec, 0)
+	return endRecord(rec, 0)
 }
 
 func appendHard(rec []byte, h consensus.HardState) []byte {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labgob/wal"
 	"6.824/raft/consensus"
 	"6.824/raft/internal/identity"
 )
@@ -302,6 +303,27 @@ func TestChunkAdaptsOnlyBeyondItsLimits(t *testing.T) {
 			d.Stage(make([]byte, maxChunk))
 			require.NoError(t, inTurn(d.flush, d.flush))
 			require.Len(t, store.staged, want[0]+want[1])
+		})
+	}
+}
+
+// Otherwise an append would store nothing and succeed, and a rewrite would erase the state.
+func TestRecordThatCannotBeEncodedIsNotWritten(t *testing.T) {
+	errTooLarge := errors.New("record is too large")
+	for name, write := range map[string]func(*testDisk) error{
+		"append":   (*testDisk).vote,
+		"rewrite":  func(d *testDisk) error { return d.compact([]byte("snapshot")) },
+		"identity": func(d *testDisk) error { return d.SaveIdentity(identityOf(2)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := &recorder{}
+			d := r.open(t)
+			require.NoError(t, d.vote())
+			r.calls = nil
+			defer func() { endRecord = wal.End }()
+			endRecord = func([]byte, int) ([]byte, error) { return nil, errTooLarge }
+			require.ErrorIs(t, write(d), errTooLarge)
+			require.Empty(t, r.calls)
 		})
 	}
 }
