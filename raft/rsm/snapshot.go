@@ -47,9 +47,8 @@ func (s *Server[Op, Result]) compact() error {
 	}
 	s.saving.Store(true)
 	s.logGrowth, s.shrunk = 0, false
-	index, sessions := s.applied, s.sessions.Copy()
-	var state captured
-	err := catchPanic(func() error { state = s.capture(); return nil })
+	index := s.applied
+	sessions, state, err := s.freeze()
 	if err != nil {
 		return fmt.Errorf("rsm: capturing the state at index %d: %w", index, err)
 	}
@@ -70,6 +69,12 @@ func (s *Server[Op, Result]) snapshotDue() bool {
 		return false
 	}
 	return s.shrunk || float64(s.logGrowth) >= s.config.LogRatio*float64(s.lastSize.Load())
+}
+
+// freeze captures all that a snapshot has.
+func (s *Server[Op, Result]) freeze() (sessions *Sessions[Result], state captured, err error) {
+	err = catchPanic(func() error { state = s.capture(); return nil })
+	return s.sessions.Copy(), state, err
 }
 
 // captured is a machine's state at one index. Calling it returns the size of the encoded state,

@@ -72,9 +72,15 @@ func (p Peer) Gate() { p.Process.GateOf("service") }
 
 // Simulated configures a service on raft/rsm for a simulated world: it draws its random numbers
 // from the process, follows the machine's clock and pauses, and reports changes of leadership.
+// The run fails if a captured state changes: see [rsm.Config.CaptureChanged].
 func (p Peer) Simulated(c *rsm.Config) {
 	c.Rand = p.Process.Rand("rsm")
 	c.Gate = p.Gate
+	c.CaptureChanged = func(index int) {
+		p.replicas.World.ViolateBeyond("a captured state does not change", "Raft extended, §7",
+			"%s has captured its state for a snapshot, and applying entry %d has changed what "+
+				"was captured. Apply goes on while a snapshot is encoded.", p.Process.Name(), index)
+	}
 	c.MaxSessions = p.MaxSessions
 	c.Logger = slog.New(slog.DiscardHandler)
 	c.Raft.Rand, c.Raft.Host = p.Rand(), p.Process
