@@ -2,10 +2,14 @@ package shardkv
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"sync/atomic"
 
+	"6.824/kvraft/store"
+	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/service"
 	"6.824/shardctrler"
 )
@@ -17,6 +21,33 @@ import (
 func (kv *ShardKV) misaddressed(to service.Addressee, v *view) bool {
 	return to.Group != 0 && to.Group != kv.gid ||
 		to.Cluster != 0 && v.ctrler != 0 && to.Cluster != v.ctrler
+}
+
+// clerkRouter is the router of a [Clerk], with the one exception that [MakeClerk] describes. No
+// write reaches another store, and no clerk looks for its own writes there.
+type clerkRouter struct {
+	*router
+	wrote atomic.Bool
+}
+
+// Write implements store.Service.
+func (r *clerkRouter) Write(ctx context.Context, o store.Op) (store.Result, error) {
+	r.wrote.Store(true)
+	return r.router.Write(ctx, o)
+}
+
+// Read implements store.Service.
+func (r *clerkRouter) Read(ctx context.Context, o store.Op) (store.Result, error) {
+	if r.wrote.Load() || ctx.Done() != nil { // with a deadline, the caller is not Clerk.Get
+		return r.router.Read(ctx, o)
+	}
+	// With ctx, this would wait for an operator instead of returning these two errors.
+	res, err := r.router.Read(context.Background(), o)
+	if !errors.Is(err, ErrWrongCluster) && !errors.Is(err, clerk.ErrUnreadable) {
+		return res, err
+	}
+	clerk.Complain(err, "read refused; trying again", "key", o.Key)
+	return r.read(ctx, o, errors.Is(err, ErrWrongCluster))
 }
 
 // learnController records the ID of the controller that has made a logged configuration, unless

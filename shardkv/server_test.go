@@ -100,3 +100,24 @@ func TestClientThatExpectsAnotherStoreIsRefused(t *testing.T) {
 		require.ErrorIs(t, err, ErrWrongCluster)
 	})
 }
+
+func TestClerkOfAnotherControllerOnlyReads(t *testing.T) {
+	withLeaders(t, func(t *testing.T, d *deployment, _ map[int]*ShardKV) {
+		d.clerk("owner").Put("k", "v")
+		for me, name := range serversOf("other") {
+			sc := shardctrler.StartServer(d.dialAll(name, "other"), me, raft.MakePersister())
+			d.serve(name, sc, sc.Raft())
+		}
+		ends, dial := d.dialAll("stranger", "other"), d.dialer("stranger")
+		shardctrler.MakeClerk(ends).Join(groupsOf(1))
+		_, _, err := NewClient(ends, dial).Get(context.Background(), "k")
+		require.ErrorIs(t, err, ErrWrongCluster)
+
+		ck := MakeClerk(ends, dial)
+		require.Equal(t, "v", ck.Get("k"))
+		_, err = ck.Client.Put(context.Background(), "k", "misdirected")
+		require.ErrorIs(t, err, ErrWrongCluster)
+		_, _, err = ck.Client.Get(context.Background(), "k")
+		require.ErrorIs(t, err, ErrWrongCluster, "a clerk that has written reads only its store")
+	})
+}
