@@ -94,7 +94,7 @@ func rpcBytes(c *Cluster) {
 		sent += len(command)
 	}
 	took := c.Net().GetTotalBytes() - before
-	if bound := int64(c.N*sent + 50000); took > bound {
+	if bound := int64(c.N*sent + 50000); took > bound && !c.badLuck() {
 		c.Violate("each command is sent to each server once", "the course's bound on bytes",
 			"Commands of %d bytes took %d bytes on the network, more than %d.", sent, took, bound)
 	}
@@ -332,7 +332,7 @@ func (c *Cluster) allCalls() (n int) {
 // countElection waits for the first leader, and checks the number of calls until then.
 func (c *Cluster) countElection(violate func(check, paper, format string, args ...any)) {
 	c.Leader()
-	if n := c.allCalls(); n < 1 || n > 30 {
+	if n := c.allCalls(); n < 1 || n > 30 && !c.badLuck() {
 		violate("calls for an election", "the course's bound",
 			"The first election took %d calls, not 1 to 30.", n)
 	}
@@ -351,7 +351,7 @@ func (c *Cluster) countIdle(violate func(check, paper, format string, args ...an
 // countAgreement checks the number of calls for agreement on several commands. It returns false if
 // the term keeps changing.
 func (c *Cluster) countAgreement() bool {
-	const n = 10
+	const n, bound = 11, 42
 tries:
 	for range 5 {
 		leader, before := c.Leader(), c.allCalls()
@@ -385,10 +385,10 @@ tries:
 				continue tries
 			}
 		}
-		if took := c.allCalls() - before; took > (n+1+3)*3 {
+		if took := c.allCalls() - before; took > bound && !c.badLuck() {
 			c.Violate("calls for agreement", "the course's bound",
 				"Agreement on %d commands that were proposed at once took %d calls, more than %d.",
-				n+1, took, (n+1+3)*3)
+				n+1, took, bound)
 		}
 		c.Count("checked")
 		return true

@@ -1,6 +1,7 @@
 package rafttest
 
 import (
+	"fmt"
 	"time"
 
 	"6.824/labrpc/labtest/fault"
@@ -40,15 +41,17 @@ func unreliableAgree(c *Cluster) {
 	c.AtLeast("agreed", 245)
 	c.AtLeast("dropped", 20)
 	const rounds, clients = 49, 4
-	c.together(clients, func(c *Cluster, me int) {
-		for round := range rounds {
-			c.One(1000*(me+1)+round, 1, true)
-		}
-	})
+	others := sim.NewWorkload(c.World)
 	for round := range rounds {
+		for me := range clients { // they don't wait for those of earlier rounds
+			command := 1000*(me+1) + round
+			others.Go(fmt.Sprint("actor ", command),
+				func(a *sim.Actor) { c.as(a).One(command, 1, true) })
+		}
 		c.One(round, 1, true)
 	}
 	c.Unreliable(false)
+	c.awaitEnd(others)
 	c.One(c.command(), c.N, true)
 }
 
@@ -91,6 +94,9 @@ func churnServers(c *Cluster) {
 		}
 	})
 
+	if c.asCourse {
+		c.Sleep(c.electionPause())
+	}
 	last := c.One(c.command(), c.N, true)
 	survived := map[any]bool{}
 	for index := 1; index <= last; index++ {

@@ -37,6 +37,10 @@ func (c *Cluster) Reboot(servers ...int) {
 func persistAllAndOne(c *Cluster) {
 	c.AtLeast("agreed", 6)
 	c.AtLeast("crash", 6)
+	away, back := c.Crash, c.Restart
+	if c.asCourse && !c.suite.Since(2025) { // a server ran in isolation until its restart
+		away, back = func(i int) { c.Disconnect(i) }, func(i int) { c.Reboot(i); c.Connect(i) }
+	}
 	c.One(11, c.N, true)
 	c.Reboot(c.All()...)
 	c.One(12, c.N, true)
@@ -45,36 +49,45 @@ func persistAllAndOne(c *Cluster) {
 	c.One(13, c.N, true)
 
 	second := c.Leader()
-	c.Crash(second)
+	away(second)
 	c.One(14, c.N-1, true)
-	c.Restart(second)
+	back(second)
 	c.WaitApplied(4, c.N, 1<<30) // otherwise the next leader may lack entry 4
 
 	follower := (c.Leader() + 1) % c.N
-	c.Crash(follower)
+	away(follower)
 	c.One(15, c.N-1, true)
-	c.Restart(follower)
+	back(follower)
 	c.One(16, c.N, true)
 }
 
 func persistChangingMajorities(c *Cluster) {
 	c.AtLeast("agreed", 16)
 	c.AtLeast("crash", 15)
+	away := func(servers ...int) {
+		if c.Disconnect(servers...); c.suite.Since(2025) {
+			for _, i := range servers {
+				c.Crash(i)
+			}
+		}
+	}
 	for range 5 {
 		c.One(c.command(), c.N, true)
 		a := c.Leader()
 		b, d, e, f := (a+1)%c.N, (a+2)%c.N, (a+3)%c.N, (a+4)%c.N
-		c.Disconnect(b, d)
+		away(b, d)
 		c.One(c.command(), c.N-2, true)
 
-		c.Disconnect(a, e, f)
+		away(a, e, f)
 		c.Reboot(b, d)
 		c.Connect(b, d) // these two lack the last command
 		c.Sleep(c.electionPause())
 		c.Reboot(e)
 		c.Connect(e) // and this one has it
 		c.One(c.command(), c.N-2, true)
-		c.Connect(a, f)
+		if c.Connect(a, f); c.suite.Since(2025) {
+			c.Reboot(a, f)
+		}
 	}
 	c.One(c.command(), c.N, true)
 }

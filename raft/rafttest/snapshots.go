@@ -12,7 +12,7 @@ func snapshots() []scenario {
 	with := func(name, doc string, servers setup, run func(*Cluster)) scenario {
 		servers.Snapshots = true
 		parts := aboutSnapshots
-		if strings.Contains(name, "Crash") || name == "TestSnapshotBasic2D" { // reads the disk
+		if strings.Contains(name, "Crash") || !strings.Contains(name, "Install") { // reads the disk
 			parts = aboutAll
 		}
 		return scenario{Name: name, Doc: doc, Paper: "§7", Course: true, Parts: parts,
@@ -31,6 +31,8 @@ func snapshots() []scenario {
 			setup{Unreliable: true}, func(c *Cluster) { compactAndFail(c, crashes) }),
 		with("TestSnapshotAllCrash2D", "all servers crash and restart, with snapshots", setup{},
 			allCrash),
+		with("TestSnapshotInit2D", "a server that restarts with a snapshot keeps it when it saves",
+			setup{}, restartTwice),
 	}
 }
 
@@ -50,9 +52,12 @@ func compactAndFail(c *Cluster, what failure) {
 		c.AtLeastInTen("snapshots installed", 10)
 	}
 	c.One(c.command(), c.N, true)
+	var leader int
 	for round := range rounds {
-		sender := c.Leader()
-		target := (sender + 1) % c.N
+		if round == 0 || what != nothingFails || !c.asCourse {
+			leader = c.Leader()
+		}
+		sender, target := leader, (leader+1)%c.N
 		if round%3 == 1 { // the leader itself
 			sender, target = target, sender
 		}
@@ -67,8 +72,11 @@ func compactAndFail(c *Cluster, what failure) {
 			c.Crash(target)
 			c.One(c.command(), expected, true)
 		}
-		// sometimes enough for a snapshot
-		c.flood(sender, SnapshotInterval/2+c.rand.IntN(SnapshotInterval))
+		burst := SnapshotInterval/2 + c.rand.IntN(SnapshotInterval) // may be enough for a snapshot
+		if c.suite.Before(2022) {
+			burst = SnapshotInterval + 1
+		}
+		c.flood(sender, burst)
 		c.One(c.command(), expected, true)
 
 		c.checkLogSize()
@@ -120,5 +128,16 @@ func allCrash(c *Cluster) {
 				"The last command before all servers crashed was at index %d, the first after "+
 					"it at index %d: servers have lost entries.", before, after)
 		}
+	}
+}
+
+// restartTwice makes the servers save their state between two restarts, without a new snapshot.
+func restartTwice(c *Cluster) {
+	c.AtLeast("crash", 2*int64(c.N))
+	c.AtLeast("snapshots taken", 1)
+	c.agreeOften(SnapshotInterval+2, c.N)
+	for range 2 {
+		c.Reboot(c.All()...)
+		c.One(c.command(), c.N, true)
 	}
 }
