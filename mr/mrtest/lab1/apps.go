@@ -160,7 +160,7 @@ var fewKeys = app{
 
 // dawdle takes up to ten seconds in half of the calls, as long as the course's crashes go on.
 func (c call) dawdle() {
-	if c.process != nil && c.Now() < crashesEnd && c.process.Draw(2) > 0 {
+	if c.process != nil && c.Now() < patience && c.process.Draw(2) > 0 {
 		c.work(0, 10*time.Second)
 	}
 }

@@ -59,11 +59,16 @@ func courseTests(s *labtest.Suite) []scenario {
 	}}
 	for i := range all {
 		t := &all[i]
-		if t.Course = true; t.Run != nil {
-			continue // the test of crashes has two minutes at least
-		}
-		if t.Run = noFaults; s.Since(2023) && s.Before(2026) {
-			t.Setup.limit = 45 * time.Second
+		short := s.Since(2023) && s.Before(2026)
+		switch t.Course = true; {
+		case t.Run == nil:
+			if t.Run = noFaults; short {
+				t.Setup.limit = 45 * time.Second
+			}
+		case short:
+			t.Setup.limit = 2 * time.Minute
+		case !s.Since(2026):
+			t.Setup.limit = patience
 		}
 	}
 	return all
@@ -71,15 +76,13 @@ func courseTests(s *labtest.Suite) []scenario {
 
 func noFaults(*job) {}
 
-// crashesEnd is when the crashes of the course's test end here. With bad luck they could keep even
-// a correct job from ending in time.
-const crashesEnd = 90 * time.Second
-
+// crashes kills workers for as long as any year's test allows a job, so that a run with bad luck
+// ends, too.
 func crashes(j *job) {
 	r := j.Rand("crashes")
 	j.fault = func(p *system.Process, step system.Step) {
 		j.mu.Lock()
-		dies := (step.Op == "Map" || step.Op == "Reduce") && j.Now() < crashesEnd && r.IntN(3) == 0
+		dies := (step.Op == "Map" || step.Op == "Reduce") && j.Now() < patience && r.IntN(3) == 0
 		j.mu.Unlock()
 		if dies {
 			j.kill(p)
@@ -107,7 +110,7 @@ func (j *job) readsOutputAfter(p *system.Process) bool {
 
 // checkLimit checks that the output is there when the course's test would end the job.
 func (j *job) checkLimit() {
-	if j.isDone() || j.hasOutput() {
+	if j.isDone() || j.hasOutput() || labtest.BadLuck(j.World) {
 		return
 	}
 	j.blame(jobEnds, true, contract.Say("the course's test ends the job after %v, and the output "+
