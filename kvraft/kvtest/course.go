@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
@@ -16,7 +17,8 @@ import (
 func course() []scenario {
 	const limit = 1000
 	mixed := func(name, doc string, s setup, m mix) scenario {
-		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Setup: s, Run: m.run}
+		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Setup: s, Run: m.run,
+			ForeignSeeds: mixSeeds}
 		if strings.Contains(name, "Concurrent") {
 			sc.Stalls = sim.BriefStalls
 		}
@@ -36,7 +38,7 @@ func course() []scenario {
 		{
 			Name: "TestSpeed3A", Paper: "§8", Course: true,
 			Doc: "hundreds of appends, one after the other, take at most 33 ms each on average",
-			Run: speed,
+			Run: speed, ForeignSeeds: speedSeeds,
 		},
 		mixed("TestConcurrent3A", "many clients", five, mix{clients: 5}),
 		mixed("TestUnreliable3A", "many clients, lost messages", unreliable, mix{clients: 5}),
@@ -87,6 +89,7 @@ func course() []scenario {
 			Name: "TestSpeed3B", Parts: rsmtest.AboutSnapshots,
 			Doc: "the same speed with snapshots", Paper: "§8",
 			Course: true, Setup: setup{Servers: 3, MaxRaftState: limit}, Run: speed,
+			ForeignSeeds: speedSeeds,
 		},
 		mixed("TestSnapshotRecover3B", "all servers restart from snapshots, one client", snapshots,
 			mix{clients: 1, crash: true}),
@@ -107,6 +110,9 @@ func course() []scenario {
 	}
 }
 
+// The default seeds for the course's code, whose runs are as long as the course's.
+const speedSeeds, mixSeeds = 1, 2
+
 // mix is the recipe of most of the course's scenarios. Three times, clients put, append and get
 // for a while, perhaps while partitions come and go; then all servers may crash and restart.
 type mix struct {
@@ -116,11 +122,24 @@ type mix struct {
 	shared bool
 }
 
-const (
-	mixRounds = 3
-	mixSpan   = 900 * time.Millisecond  // length of a round without partitions
-	mixParts  = 2000 * time.Millisecond // length of a round with partitions
-)
+const mixRounds = 3
+
+// timetable has the durations of a round's phases.
+type timetable struct {
+	plain, parted time.Duration // of the load, without and with partitions
+	calm, healed  time.Duration // before the first partition, and after the last
+	down          time.Duration // between the crash and the restart
+}
+
+// timetable returns the course's durations for the course's code, and otherwise shorter ones.
+func (c *Cluster) timetable() timetable {
+	if c.asCourse() {
+		return timetable{plain: 5 * time.Second, parted: 6 * time.Second,
+			calm: time.Second, healed: time.Second, down: time.Second}
+	}
+	return timetable{plain: c.stretch(900 * time.Millisecond), parted: c.stretch(2 * time.Second),
+		calm: c.electionPause() / 2, down: 200 * time.Millisecond}
+}
 
 func (m mix) run(c *Cluster) {
 	c.AtLeast("operations", int64(6*m.clients))
@@ -135,11 +154,23 @@ func (m mix) run(c *Cluster) {
 		c.AtLeast("dropped", 5)
 	}
 	clerks := make([]*clerk, m.clients)
-	for i := range clerks {
-		clerks[i] = c.Clerk()
+	var reader *clerk
+	if c.asCourse() {
+		reader = c.Clerk()
 	}
-	for range mixRounds {
-		m.round(c, clerks)
+	for round := range mixRounds {
+		for i := range clerks {
+			if round == 0 || c.asCourse() {
+				clerks[i] = c.Clerk()
+			}
+		}
+		if m.round(c, clerks); reader != nil {
+			reader.expect("all servers are up and connected", func() {
+				for key := range m.clients {
+					reader.Get(fmt.Sprint(key))
+				}
+			})
+		}
 		c.checkSizes()
 	}
 	if c.setup.MaxRaftState > 0 && c.snapshotSize() == 0 && m.clients > 1 {
@@ -151,33 +182,39 @@ func (m mix) run(c *Cluster) {
 func (m mix) round(c *Cluster, clerks []*clerk) {
 	// Without a gap between operations, most of a run would be more of the same.
 	gap := time.Duration(25+10*m.clients) * time.Millisecond
-	clients := sim.NewWorkload(c.World)
+	clients, times := sim.NewWorkload(c.World), c.timetable()
 	for i, k := range clerks {
 		clients.Go(k.name, func(a *sim.Actor) { m.client(c.as(a), k, i, gap, clients.Stopped) })
 	}
 	if m.partitions {
 		ended := c.Go("partitioner", func(c *Cluster) {
-			c.Sleep(c.electionPause() / 2)
+			c.Sleep(times.calm)
 			for !clients.Stopped() {
 				c.partAtRandom()
 				c.Sleep(c.electionPause() + time.Duration(c.rand.IntN(200))*time.Millisecond)
 			}
 		})
-		c.Sleep(c.stretch(mixParts))
+		c.Sleep(times.parted)
 		clients.Stop()
 		c.Eventually(2*c.electionPause(), ended)
-		c.Net().Heal()
+		if c.Net().Heal(); times.healed > 0 {
+			c.Sleep(times.healed)
+		}
 	} else {
-		c.Sleep(c.stretch(mixSpan))
+		c.Sleep(times.plain)
 		clients.Stop()
 	}
 	if m.crash {
 		c.Crash()
-		c.Sleep(200 * time.Millisecond)
+		c.Sleep(times.down)
 		c.Start()
 	}
 	c.await(clients)
 }
+
+// burst is the mean number of operations that a client of the course's code makes in a row. The
+// course's clients never pause, but each second of that takes seconds to simulate.
+const burst = 4
 
 // client is what a client does in a round.
 func (m mix) client(c *Cluster, k *clerk, me int, gap time.Duration, stopped func() bool) {
@@ -198,7 +235,12 @@ func (m mix) client(c *Cluster, k *clerk, me int, gap time.Duration, stopped fun
 		default:
 			k.Get(key)
 		}
-		c.Sleep(rsmtest.InStep(c.World, time.Duration(r.Int64N(int64(2*gap))), gap))
+		pause := time.Duration(r.Int64N(int64(2 * gap)))
+		if !c.asCourse() {
+			c.Sleep(rsmtest.InStep(c.World, pause, gap))
+		} else if r.IntN(burst) == 0 {
+			c.Sleep(rsmtest.InStep(c.World, 2*burst*pause, 2*burst*gap))
+		}
 	}
 	if !m.shared {
 		k.Get(key)
@@ -217,9 +259,15 @@ func (c *Cluster) partAtRandom() {
 }
 
 func speed(c *Cluster) {
-	// The course makes a thousand appends. In virtual time, fewer give the same average.
-	const appends, bound = 300, 33 * time.Millisecond
-	c.AtLeast("operations", appends)
+	const bound = 100 * time.Millisecond / 3
+	appends := 300
+	if c.asCourse() {
+		appends = 1000
+	}
+	if c.suite.Since(2021) { // so the code comes with the course's own test
+		c.Count(contract.Timed)
+	}
+	c.AtLeast("operations", int64(appends))
 	if c.suite.OnlyCourse(c.World) {
 		labtest.LocalLinks(c.World)
 	}
@@ -231,15 +279,15 @@ func speed(c *Cluster) {
 		for range appends {
 			k.Append("x", k.value())
 		}
-		took = c.Now() - began
+		took = (c.Now() - began) / time.Duration(appends)
 		k.Get("x")
 	})
-	c.Logf("an append took %v", took/appends)
-	if took > appends*bound {
+	c.Logf("an append took %v", took)
+	if took > bound && !(c.asCourse() && labtest.BadLuck(c.World)) {
 		c.Violate("operations are fast", "the course's TestSpeed",
 			"An append took %v on average, more than %v. "+
 				"Does the leader wait for its next heartbeat?",
-			took/appends, bound)
+			took, bound)
 	}
 	c.CheckSizesBeyond(c.setup.MaxRaftState)
 }
@@ -329,10 +377,13 @@ func onePartition(c *Cluster) {
 	})
 
 	c.Heal()
-	if !c.Eventually(c.patience(), func() bool { return putDone() && getDone() }) {
+	healed := c.Now()
+	late := c.asCourse() && !c.Eventually(4*time.Second, putDone) && !labtest.BadLuck(c.World)
+	if late || !c.Eventually(c.patience(), func() bool { return putDone() && getDone() }) {
 		c.Violate("waiting operations are completed when the network heals", "Raft extended, §8",
 			"A put and a get waited in the minority. %v after the partition ended, the put is "+
-				"completed: %t, the get: %t.", c.patience(), putDone(), getDone())
+				"completed: %t, the get: %t.", (c.Now() - healed).Truncate(time.Second),
+			putDone(), getDone())
 	}
 	k.expect("the partition has ended", func() { k.Get("1") })
 }

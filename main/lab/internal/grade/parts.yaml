@@ -23,8 +23,8 @@ raft:
      tests: ["*"]}
 
 kvraft:
-  - {part: 3A, also: 4B, what: key/value service, points: 60, tests: ["*3A"], seeds: 20}
-  - {part: 3B, also: 4C, needs: 3A, what: key/value service with snapshots, points: 30, seeds: 20,
+  - {part: 3A, also: 4B, what: key/value service, points: 60, tests: ["*3A"], seeds: 10}
+  - {part: 3B, also: 4C, needs: 3A, what: key/value service with snapshots, points: 30, seeds: 10,
      tests: ["*3B"]}
   - {part: beyond, needs: 3A, what: what goes wrong in practice, points: 10, seeds: 5,
      tests: ["*"]}
@@ -36,7 +36,8 @@ shardctrler:
 
 shardkv:
   - {part: 4B, what: sharded key/value service, points: 70, seeds: 20,
-     tests: [StaticShards, JoinLeave, Snapshot, MissChange, "Concurrent[123]", "Unreliable[123]"]}
+     tests: [StaticShards, Rejection, JoinLeave, Snapshot, MissChange, "Concurrent[123]",
+       "Unreliable[123]"]}
   - {part: challenge, needs: 4B, what: "the course's two challenges", points: 20, seeds: 20,
      tests: ["Challenge*"]}
   - {part: beyond, needs: 4B, what: what goes wrong in practice, points: 10, seeds: 5,

@@ -50,7 +50,7 @@ var editions = []edition{
 	{year: 2023, tester: []string{repeats, resuming, noCondInstall},
 		adds: []string{"raft/FollowerFailure", "raft/LeaderFailure", "raft/SnapshotInit"}},
 	{year: 2024, tester: []string{repeats, resuming, noCondInstall},
-		adds: []string{"shardctrler/MinimalAgain"}},
+		adds: []string{"shardctrler/MinimalAgain", "shardkv/Rejection"}},
 	{year: 2025, tester: []string{repeats, noCondInstall}},
 	{year: 2026, tester: []string{repeats, resuming, noCondInstall},
 		drops: []string{"rsm/Shutdown", "rsm/RestartSubmit"}},

@@ -1,0 +1,142 @@
+package main
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/kvraft"
+	"6.824/kvraft/kvtest"
+	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/tier"
+	"6.824/raft"
+	"6.824/raft/rafttest"
+	"6.824/shardkv"
+	"6.824/shardkv/shardtest"
+)
+
+// The course's tests, on code for the course, have the course's faults and bounds.
+
+type suiteOf = func(...labtest.Option) *labtest.Suite
+
+func firstSeed(t *testing.T, s *labtest.Suite, test string) *sim.Outcome {
+	i := slices.IndexFunc(s.Scenarios, func(sc labtest.Scenario) bool { return sc.Name == test })
+	o := sim.Run(t, sim.Config{Scenario: test, Seed: 1, Limit: time.Hour, Patience: time.Minute,
+		MayLeak: true}, s.Scenarios[i].Run)
+	require.Empty(t, o.Frozen)
+	return o
+}
+
+// lateRaft takes no command before a time.
+type lateRaft struct {
+	*raft.Raft
+	ready time.Time
+}
+
+func (r lateRaft) Start(command any) (int, int, bool) {
+	if time.Now().Before(r.ready) {
+		return 0, 0, false
+	}
+	return r.Raft.Start(command)
+}
+
+func raftLateBy(d time.Duration) suiteOf {
+	type Raft struct{ lateRaft } // the name of its service
+	return func(opts ...labtest.Option) *labtest.Suite {
+		return rafttest.Suite(rafttest.Implementation[*Raft]{Make: func(p rafttest.Peer) *Raft {
+			return &Raft{lateRaft{raft.Make(p.Ends, p.Me, p.Persister, p.ApplyCh, p.Simulated),
+				time.Now().Add(d)}}
+		}}, opts...)
+	}
+}
+
+// slowClerk sleeps after each put.
+type slowClerk struct {
+	kvtest.Clerk
+	by time.Duration
+}
+
+func (k slowClerk) Put(key, value string) { k.Clerk.Put(key, value); time.Sleep(k.by) }
+
+func storeSlowBy(d time.Duration) suiteOf {
+	return func(opts ...labtest.Option) *labtest.Suite {
+		return kvtest.Suite(kvtest.Implementation{
+			Server: func(p kvtest.Peer) kvtest.Server {
+				kv := kvraft.StartKVServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Simulated)
+				p.Serve(kv, kv.Raft())
+				return kv
+			},
+			Clerk: func(to kvtest.Dialer) kvtest.Clerk {
+				return slowClerk{kvraft.MakeClerk(to.Ends), d}
+			},
+		}, opts...)
+	}
+}
+
+func shardedStore(opts ...labtest.Option) *labtest.Suite {
+	return shardtest.Suite(shardtest.Implementation{
+		Server: func(p shardtest.Peer) shardtest.Server {
+			kv := shardkv.StartServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.GID, p.Ctrlers,
+				p.Dial, func(c *shardkv.Config) { p.Simulated(&c.Config) })
+			p.Serve(kv, kv.Raft())
+			return kv
+		},
+		Clerk: func(d shardtest.Dialer) shardtest.Clerk {
+			return shardkv.MakeClerk(d.Ends, d.Dial)
+		},
+	}, opts...)
+}
+
+func TestOnlyTheCoursesCodeHasTheCoursesBounds(t *testing.T) {
+	for _, c := range []struct {
+		suite       suiteOf
+		test, check string
+	}{
+		{raftLateBy(11 * time.Second), "TestUnreliableAgree2C", "agreement"},
+		{storeSlowBy(4 * time.Second), "TestOnePartition3A",
+			"waiting operations are completed when the network heals"},
+		{storeSlowBy(2300 * time.Millisecond), "TestSnapshotRPC3B", sim.TimeLimit},
+	} {
+		require.Nil(t, firstSeed(t, c.suite(), c.test).Violation, c.test)
+		v := firstSeed(t, c.suite(labtest.Learners()), c.test).Violation
+		require.NotNil(t, v, c.test)
+		require.Equal(t, c.check, v.Check)
+	}
+}
+
+func TestTheCoursesCodeHasTheCoursesFaults(t *testing.T) {
+	tier.Long(t, "its runs are as long as the course's")
+	for _, c := range []struct {
+		suite      suiteOf
+		year       int
+		test       string
+		unreliable bool
+		least      map[string]int64
+	}{
+		{raftLateBy(0), 2024, "TestSnapshotInit2D", false, nil},
+		{raftLateBy(0), 2025, "TestSnapshotInit2D", true, nil},
+		{raftLateBy(0), 2025, "TestSnapshotAllCrash2D", true, nil},
+		{raftLateBy(0), 2025, "TestPersist22C", false, map[string]int64{"crash": 25}},
+		{raftLateBy(0), 2022, "TestCount2B", false, map[string]int64{"started": 12}},
+		{storeSlowBy(0), 2022, "TestManyPartitionsOneClient3A", false,
+			map[string]int64{"partitions": 15}},
+		{storeSlowBy(0), 2022, "TestSpeed3A", false,
+			map[string]int64{"operations": 1000, contract.Timed: 1}},
+		{shardedStore, 2020, "TestChallenge1Concurrent", false, map[string]int64{"crash": 45}},
+		{shardedStore, 2022, "TestChallenge2Unaffected", true, nil},
+		{shardedStore, 2022, "TestChallenge2Partial", true, nil},
+	} {
+		o := firstSeed(t, c.suite(labtest.Learners(), labtest.Year(c.year)), c.test)
+		require.Nil(t, o.Violation, c.test)
+		require.Equal(t, c.unreliable, slices.ContainsFunc(o.Script(false).Own,
+			func(f fault.Fault) bool { return f.Kind == "unreliable" }), c.test)
+		for counter, n := range c.least {
+			require.GreaterOrEqual(t, o.Counters[counter], n, "%s: %s", c.test, counter)
+		}
+	}
+}

@@ -1,0 +1,85 @@
+package shardtest
+
+import (
+	"sync/atomic"
+	"time"
+
+	"6.824/raft/rsm/rsmtest"
+)
+
+// The course's two tests in which no shard moves. In each, only group 0 of two can be reached.
+
+// half is the number of keys that each of the two groups has.
+const half = 5
+
+// twoHalves lets two groups join, and puts a key into each shard.
+func (st *Store) twoHalves() *keySet {
+	st.Join(0)
+	st.Join(1)
+	ks := st.newKeySet(2*half, 20)
+	ks.check()
+	config := st.Config()
+	st.Require(len(ks.keysOf(config.Shards, 0)) == half, "shards are balanced", "", "%v", config)
+	return ks
+}
+
+// readers starts a get of each key, by a new client of a controller. It returns a function that
+// counts the answers so far.
+func (ks *keySet) readers(ctrler *rsmtest.Replicas) (answers func() int64) {
+	var served atomic.Int64
+	for _, key := range ks.keys {
+		ks.st.ids++
+		ck := ks.st.clerkOf(ctrler, ks.st.ids)
+		ks.st.Go("reader of "+key, func(*Store) {
+			ck.Get(key)
+			served.Add(1)
+		})
+	}
+	return served.Load
+}
+
+// countAnswers waits, as the course does, until no answer has come for two seconds. It returns
+// the number of answers.
+func (st *Store) countAnswers(answers func() int64) (n int64) {
+	lull := inCourse(st, 2*time.Second, st.within(2*time.Second))
+	more := func() bool { return answers() > n }
+	for st.Eventually(lull, more) || n < half && st.badLuck() && st.Eventually(st.healthy(), more) {
+		n = answers()
+	}
+	return n
+}
+
+func staticShards(st *Store) {
+	ks := st.twoHalves()
+	st.Crash(1)
+	st.checkLogs()
+	died := st.Now()
+	n := st.countAnswers(ks.readers(st.Ctrler))
+	st.Require(n == half, "keys of a dead group wait, and no others do", "",
+		"%v after one of two groups died, gets of %d keys were answered, and the other has %d",
+		(st.Now() - died).Truncate(time.Millisecond), n, half)
+	st.Start(1)
+	st.Wait()
+	ks.check()
+}
+
+// rejection gives clients a second controller, which assigns all shards to group 0.
+func rejection(st *Store) {
+	ks := st.twoHalves()
+	second := rsmtest.NewReplicas(st.World, "other", perGroup, st.im.Ctrler)
+	second.Start()
+	admin := st.im.Admin(second.Dialer("client/other-admin"))
+	admin.Join(map[int][]string{gidOf(0): st.Groups[0].Servers})
+	st.ExitIfOver()
+	answers := ks.readers(second)
+	n := st.countAnswers(answers)
+	// Before 2024, a group was free to refuse all clients that have another configuration.
+	mayRefuse := st.suite.Foreign && !st.suite.Since(2024)
+	st.Require(n == half || n < half && mayRefuse, "a group serves its shards to any client", "",
+		"A second controller has sent the gets of all keys to one group. That group has %d of "+
+			"the keys, and %d gets were answered.", half, n)
+	if !st.asCourse() { // the other clients must end, too
+		admin.Join(map[int][]string{gidOf(1): st.Groups[1].Servers})
+		st.Eventually(st.healthy(), func() bool { return answers() == 2*half })
+	}
+}
