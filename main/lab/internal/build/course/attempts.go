@@ -21,18 +21,26 @@ import (
 // A trial run can't show that those in stubs are missing, since the library does some of their
 // work.
 func Unattempted(lab, dir string) (parts, stubs []contract.Part) {
-	var files []*ast.File
+	var files, own []*ast.File // with and without the copies of earlier labs
 	_ = filepath.WalkDir(dir, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || !d.IsDir() {
 			return nil
 		} else if name != dir && (d.Name()[0] == '.' || ModulePath(name) != "") {
 			return fs.SkipDir
 		}
-		files = append(files, parse(sources(name))...)
+		pkg := parse(sources(name))
+		if files = append(files, pkg...); filepath.Dir(name) != filepath.Join(dir, Earlier) {
+			own = append(own, pkg...)
+		}
 		return nil
 	})
 	parts = unattempted(lab, files)
-	switch found, stub := snapshotEncoder(files); {
+	// That an earlier lab takes snapshots is no attempt at those of this one.
+	if slices.Contains(unattempted(lab, own), contract.Snapshots) &&
+		!slices.Contains(parts, contract.Snapshots) {
+		parts = append(parts, contract.Snapshots)
+	}
+	switch found, stub := snapshotEncoder(own); {
 	case stub:
 		stubs = append(stubs, contract.Snapshots)
 	case found && lab != "raft": // an attempt, even if nobody calls it

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
 
@@ -109,5 +110,24 @@ func TestSnapshotThatNobodyCallsIsAnAttempt(t *testing.T) {
 		require.Equal(t, attempt, len(parts) == 0, body)
 		parts, _ = Unattempted("raft", dir)
 		require.Contains(t, parts, contract.Snapshots, "Raft's Snapshot is another method")
+	}
+}
+
+func TestSnapshotsOfAnEarlierLabAreNoAttempt(t *testing.T) {
+	const takes = "package p\nfunc (s *S) apply() { s.rf.Snapshot(1, s.Snapshot()) }\n" +
+		"func (s *S) Snapshot() []byte { return s.encode() }"
+	for _, c := range []struct{ lab, earlier, code, want string }{
+		{"shardkv1", "rsm", "func (kv *KV) Snapshot() []byte { return nil }",
+			"[snapshots] [snapshots]"},
+		{"kvraft1", "rsm", "func (kv *KV) Snapshot() []byte { return kv.encode() }", "[] []"},
+		{"shardkv", "shardctrler", "", "[snapshots] []"},
+		{"shardkv", "shardctrler", "func (kv *KV) apply() { kv.rf.Snapshot(1, nil) }", "[] []"},
+	} {
+		dir := t.TempDir()
+		require.NoError(t, os.CopyFS(dir, fstest.MapFS{
+			"server.go":                              {Data: []byte("package kv\n" + c.code)},
+			Earlier + "/" + c.earlier + "/server.go": {Data: []byte(takes)},
+		}))
+		require.Equal(t, c.want, fmt.Sprint(Unattempted(c.lab, dir)), c)
 	}
 }
