@@ -33,30 +33,35 @@ var suite = shardtest.Suite(shardtest.Implementation[*shardctrler.ShardCtrler]{
 }, labtest.Can(labtest.Machines, shardtest.Frees, shardtest.Early,
 	shardtest.Retires), labtest.Strict(), labtest.Tiered())
 
-func TestInitQuery5A(t *testing.T)                         { suite.Test(t) }
-func TestStaticOneShardGroup5A(t *testing.T)               { suite.Test(t) }
-func TestJoinBasic5A(t *testing.T)                         { suite.Test(t) }
-func TestDeleteBasic5A(t *testing.T)                       { suite.Test(t) }
-func TestJoinLeaveBasic5A(t *testing.T)                    { suite.Test(t) }
-func TestManyJoinLeaveReliable5A(t *testing.T)             { suite.Test(t) }
-func TestManyJoinLeaveUnreliable5A(t *testing.T)           { suite.Test(t) }
-func TestShutdown5A(t *testing.T)                          { suite.Test(t) }
-func TestProgressShutdown5A(t *testing.T)                  { suite.Test(t) }
-func TestProgressJoin5A(t *testing.T)                      { suite.Test(t) }
-func TestOneConcurrentClerkReliable5A(t *testing.T)        { suite.Test(t) }
-func TestManyConcurrentClerkReliable5A(t *testing.T)       { suite.Test(t) }
-func TestOneConcurrentClerkUnreliable5A(t *testing.T)      { suite.Test(t) }
-func TestManyConcurrentClerkUnreliable5A(t *testing.T)     { suite.Test(t) }
-func TestJoinLeave5B(t *testing.T)                         { suite.Test(t) }
-func TestRecoverCtrler5B(t *testing.T)                     { suite.Test(t) }
-func TestConcurrentReliable5C(t *testing.T)                { suite.Test(t) }
-func TestAcquireLockConcurrentUnreliable5C(t *testing.T)   { suite.Test(t) }
-func TestPartitionControllerJoin5C(t *testing.T)           { suite.Test(t) }
-func TestPartitionRecoveryReliableClerks5C(t *testing.T)   { suite.Test(t) }
-func TestPartitionRecoveryUnreliableClerks5C(t *testing.T) { suite.Test(t) }
+func TestInitQuery5A(t *testing.T)                          { suite.Test(t) }
+func TestStaticOneShardGroup5A(t *testing.T)                { suite.Test(t) }
+func TestJoinBasic5A(t *testing.T)                          { suite.Test(t) }
+func TestDeleteBasic5A(t *testing.T)                        { suite.Test(t) }
+func TestJoinLeaveBasic5A(t *testing.T)                     { suite.Test(t) }
+func TestManyJoinLeaveReliable5A(t *testing.T)              { suite.Test(t) }
+func TestManyJoinLeaveUnreliable5A(t *testing.T)            { suite.Test(t) }
+func TestShutdown5A(t *testing.T)                           { suite.Test(t) }
+func TestProgressShutdown5A(t *testing.T)                   { suite.Test(t) }
+func TestProgressJoin5A(t *testing.T)                       { suite.Test(t) }
+func TestOneConcurrentClerkReliable5A(t *testing.T)         { suite.Test(t) }
+func TestManyConcurrentClerkReliable5A(t *testing.T)        { suite.Test(t) }
+func TestOneConcurrentClerkUnreliable5A(t *testing.T)       { suite.Test(t) }
+func TestManyConcurrentClerkUnreliable5A(t *testing.T)      { suite.Test(t) }
+func TestJoinLeave5B(t *testing.T)                          { suite.Test(t) }
+func TestRecoverCtrler5B(t *testing.T)                      { suite.Test(t) }
+func TestConcurrentReliable5C(t *testing.T)                 { suite.Test(t) }
+func TestAcquireLockConcurrentUnreliable5C(t *testing.T)    { suite.Test(t) }
+func TestPartitionControllerJoin5C(t *testing.T)            { suite.Test(t) }
+func TestPartitionRecoveryReliableNoClerk5C(t *testing.T)   { suite.Test(t) }
+func TestPartitionRecoveryUnreliableNoClerk5C(t *testing.T) { suite.Test(t) }
+func TestPartitionRecoveryReliableClerks5C(t *testing.T)    { suite.Test(t) }
+func TestPartitionRecoveryUnreliableClerks5C(t *testing.T)  { suite.Test(t) }
 
 func TestControllerAtEachStep(t *testing.T) { suite.Test(t) }
 func TestControllerAtEachRead(t *testing.T) { suite.Test(t) }
+func TestLateRequests(t *testing.T)         { suite.Test(t) }
+func TestLostGoal(t *testing.T)             { suite.Test(t) }
+func TestRestoredShards(t *testing.T)       { suite.Test(t) }
 func TestOldMoves(t *testing.T)             { suite.Test(t) }
 func TestRivals(t *testing.T)               { suite.Test(t) }
 func TestGroupGone(t *testing.T)            { suite.Test(t) }

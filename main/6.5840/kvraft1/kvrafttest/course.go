@@ -6,8 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"6.5840/internal/bound"
+	"6.5840/kvsrv1/rpc"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	replicas "6.824/raft/rsm/rsmtest"
 )
@@ -35,7 +38,7 @@ func course() []scenario {
 	}
 	return []scenario{
 		mixed("TestBasic4B", "one client", 0, mix{clients: 1}),
-		{Name: "TestSpeed4B", Paper: "§8", Course: true, Run: speed,
+		{Name: "TestSpeed4B", Paper: "§8", Course: true, Run: speed, ForeignSeeds: 1,
 			Doc: "hundreds of puts, one after the other, take at most 33 ms each on average"},
 		mixed("TestConcurrent4B", "many clients", 0, mix{clients: 5}),
 		mixed("TestUnreliable4B", "many clients, lost messages", 0,
@@ -95,7 +98,11 @@ func course() []scenario {
 	}
 }
 
-// mix is the recipe of most of the course's scenarios. Twice, clients put and get for a while,
+const mostArrive = "four of five messages arrive"
+
+func (s *Store) asCourse() bool { return s.suite.AsCourse(s.Clients.World) }
+
+// mix is the recipe of most of the course's scenarios. In each round, clients put and get,
 // perhaps while partitions come and go; then all servers may crash and restart. In the course's
 // tests, the clients have their answers by then; our own store must also survive without that.
 type mix struct {
@@ -104,8 +111,15 @@ type mix struct {
 }
 
 func (m mix) run(s *Store) {
-	const rounds, span, pause = 2, time.Second, time.Second
-	onlyCourse := s.suite.OnlyCourse(s.Clients.World)
+	const span, pause = time.Second, time.Second
+	onlyCourse, asCourse := s.suite.OnlyCourse(s.Clients.World), s.asCourse()
+	rounds, down := 2, 200*time.Millisecond
+	if asCourse {
+		rounds, down = 3, time.Second
+		if m.keys > 0 {
+			m.keys = 100
+		}
+	}
 	s.AtLeast("operations", int64(10*m.clients))
 	if m.unreliable {
 		s.AtLeast("dropped", 5)
@@ -114,10 +128,17 @@ func (m mix) run(s *Store) {
 		s.AtLeast("crash", int64(rounds*len(s.Servers)))
 	}
 	for range rounds {
-		s.elected()
+		// The course's clients also meet the election. But if many pile up on one key meanwhile,
+		// linearizability takes too long to decide.
+		if !asCourse || m.keys == 0 && m.clients > 5 {
+			s.elected()
+		}
 		s.Unreliable(m.unreliable)
 		l := s.Load(versiontest.Load{Clients: m.clients, Keys: max(m.keys, 1),
 			Gap: time.Duration(20+5*m.clients) * time.Millisecond, PutFirst: onlyCourse})
+		if asCourse { // so that a slow election does not use up the round
+			s.elected()
+		}
 		if m.partitions {
 			for range 2 {
 				var part []int
@@ -131,12 +152,15 @@ func (m mix) run(s *Store) {
 			}
 		}
 		s.Sleep(span)
+		if asCourse && m.unreliable {
+			l.Finish(time.Minute, mostArrive)
+		}
 		if m.crash {
 			if onlyCourse {
 				s.recover(l)
 			}
 			s.Crash()
-			s.Sleep(200 * time.Millisecond)
+			s.Sleep(down)
 			s.Start()
 		}
 		s.recover(l)
@@ -152,33 +176,49 @@ func (m mix) run(s *Store) {
 }
 
 func speed(s *Store) {
-	// The course puts a thousand times. In virtual time, fewer give the same average.
-	const puts, bound = 200, 33 * time.Millisecond
+	const most = 100 * time.Millisecond / 3
+	puts := 200
+	if s.asCourse() {
+		puts = 1000
+		if s.suite.Since(2025) {
+			s.Count(contract.Timed)
+		}
+	}
 	if s.suite.OnlyCourse(s.Clients.World) {
 		labtest.LocalLinks(s.Clients.World)
 	}
 	k := s.Client()
-	s.Expect(versiontest.Patience, healthy, func() { k.Put("x", k.Value(), 0) })
+	s.Expect(versiontest.Patience, healthy, func() {
+		if s.asCourse() {
+			k.Get("x")
+		}
+		k.Put("x", k.Value(), 0)
+	})
 	var took time.Duration
 	s.Expect(versiontest.Patience, healthy, func() {
 		began := s.Now()
 		for range puts {
 			k.Put("x", k.Value(), k.Known("x"))
 		}
-		took = s.Now() - began
+		took = (s.Now() - began) / time.Duration(puts)
+		k.Get("x")
 	})
-	if took > puts*bound {
+	if took > most {
 		s.Violate("operations are fast", "the course's TestSpeed",
 			"A put took %v on average, more than %v. Does the leader wait for its next heartbeat?",
-			took/puts, bound)
+			took, most.Truncate(time.Millisecond))
+	}
+	if s.asCourse() {
+		s.CheckAllAcknowledged()
 	}
 	s.CheckSizesBeyond(s.limit)
 }
 
 func onePartition(s *Store) {
 	const when = "three of five servers are connected"
+	s.Unreliable(s.asCourse())
 	k := s.Client()
-	s.Expect(versiontest.Patience, healthy, func() { k.Put("1", k.Value(), 0) })
+	s.Expect(versiontest.Patience, mostArrive, func() { k.Put("1", k.Value(), 0) })
 	leader := s.elected()
 	minority := []int{leader, (leader + 1) % 5}
 	majority := []int{(leader + 2) % 5, (leader + 3) % 5, (leader + 4) % 5}
@@ -191,7 +231,11 @@ func onePartition(s *Store) {
 		in.Get("1")
 		in.Put("1", in.Value(), in.Known("1"))
 	})
-	wrote := s.Go(put.Name, func(*sim.Actor) { put.Put("1", put.Value(), 2) })
+	wrote := s.Go(put.Name, func(*sim.Actor) {
+		for version := rpc.Tversion(2); put.Put("1", put.Value(), version) != rpc.OK; {
+			version++
+		}
+	})
 	read := s.Go(get.Name, func(*sim.Actor) { get.Get("1") })
 	s.Sleep(time.Second)
 	if wrote() || read() {
@@ -204,11 +248,14 @@ func onePartition(s *Store) {
 		in.Put("1", in.Value(), in.Known("1"))
 	})
 	s.Heal()
-	if !s.Eventually(versiontest.Patience, func() bool { return wrote() && read() }) {
+	healed := s.Now()
+	if !bound.Met(s.suite, s.Clients.World, 4*time.Second, wrote) ||
+		!s.Eventually(versiontest.Patience, func() bool { return wrote() && read() }) {
 		s.Violate("waiting operations are completed when the network heals", "Raft extended, §8",
 			"%v after the partition ended, some have no answer: put %v, get %v.",
-			versiontest.Patience, wrote(), read())
+			(s.Now() - healed).Round(time.Second), wrote(), read())
 	}
+	s.Unreliable(false)
 	s.Expect(versiontest.Patience, healthy, func() { k.Get("1") })
 }
 

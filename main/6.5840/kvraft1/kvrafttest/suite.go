@@ -55,6 +55,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	}) {
 		s.Add(sc)
 	}
+	s.LimitCourse()
 	return s
 }
 

@@ -2,7 +2,9 @@ package srvtest
 
 import (
 	"strings"
+	"time"
 
+	"6.5840/internal/bound"
 	memory2025 "6.5840/kvsrv1/srvtest"
 	"6.824/labrpc/labtest/contract"
 )
@@ -21,17 +23,25 @@ func memory() []scenario {
 			first := c.client()
 			c.expect(func() { first.put("k", "") })
 			before := c.size()
+			bound.LocalLinks(c.suite, c.World)
+			var took time.Duration
 			for range n {
 				k := c.client()
-				c.expect(func() { ask(k) })
+				c.expect(func() {
+					began := c.Now()
+					ask(k)
+					took += c.Now() - began
+				})
 			}
 			c.holds(before+perClient*n, "after each of %d clients has %s", n,
 				contract.Term(what))
+			bound.CheckPace(c.suite, c.World, 100_000, took/n)
 		}
 	}
 	return []scenario{
 		{Name: "TestMemGet2", Course: true, Doc: "a value that was read and replaced is gone",
 			Parts: frugality, Run: func(c *clients) {
+				c.Unreliable(true)
 				a, b := c.client(), c.client()
 				c.expect(func() { a.put("k", large); a.get("k"); b.get("k"); a.put("k", "0") })
 				c.holds(size, "when a value of %d bytes was read, and replaced by a short one",
@@ -64,7 +74,7 @@ func memory() []scenario {
 			}},
 		{Name: "TestMemPutManyClients", Course: true, Parts: frugality,
 			Doc: "the server keeps at most 200 bytes for each client that has put",
-			Run: many("put once", 200, func(k *client) { k.put("k", k.value()) })},
+			Run: many("put once", 200, func(k *client) { k.put("k", k.value()+large[:1000]) })},
 		{Name: "TestMemGetManyClients", Course: true, Parts: frugality,
 			Doc: "the server keeps nothing for clients that only read",
 			Run: many("read once", 10, func(k *client) { k.get("k") })},

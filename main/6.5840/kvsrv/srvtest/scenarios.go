@@ -20,13 +20,13 @@ type scenario = labtest.Spec[struct{}, *clients]
 func scenarios() []scenario {
 	return []scenario{
 		{Name: "TestBasic2", Course: true, Doc: "one client appends and reads",
-			Run: func(c *clients) { c.load(1, time.Second) }},
+			Run: func(c *clients) { c.load(1) }},
 		{Name: "TestConcurrent2", Course: true, Doc: "five clients, each with a key of its own",
 			Stalls: sim.BriefStalls,
-			Run:    func(c *clients) { c.load(5, time.Second) }},
+			Run:    func(c *clients) { c.load(5) }},
 		{Name: "TestUnreliable2", Course: true, Doc: "the same, and messages are lost",
 			Parts: retries,
-			Run:   func(c *clients) { c.Unreliable(true); c.load(5, 3*time.Second) }},
+			Run:   func(c *clients) { c.Unreliable(true); c.load(5) }},
 		{Name: "TestUnreliableOneKey2", Course: true, Parts: retries,
 			Doc: "five clients append to one key, and messages are lost: each append happens once",
 			Run: func(c *clients) { c.Unreliable(true); c.oneKey(5, 10) }},
@@ -40,27 +40,37 @@ func scenarios() []scenario {
 	}
 }
 
-// load has clients append to keys of their own for a while, and read them.
-func (c *clients) load(n int, span time.Duration) {
+// load runs three rounds on the same keys. After each, another client reads them.
+func (c *clients) load(n int) {
 	c.AtLeast("operations", int64(20*n))
+	reader := c.client()
+	for range 3 {
+		c.round(n)
+		for i := range n {
+			c.expect(func() { reader.get(fmt.Sprint(i)) })
+		}
+	}
+}
+
+// round has new clients append to keys of their own for a second, and read them.
+func (c *clients) round(n int) {
 	workload := sim.NewWorkload(c.World)
-	for range n {
-		k := c.client()
+	for i := range n {
+		k, key := c.client(), fmt.Sprint(i)
 		r := c.Rand(fmt.Sprint("client ", c.made))
 		workload.Go(k.name, func(a *sim.Actor) {
-			k.put(k.name, "")
+			k.put(key, "")
 			for !workload.Stopped() {
 				if r.IntN(2) == 0 {
-					k.append(k.name, k.value())
+					k.append(key, k.value())
 				} else {
-					k.get(k.name)
+					k.get(key)
 				}
 				a.Sleep(time.Duration(r.IntN(10)) * time.Millisecond)
 			}
-			k.get(k.name)
 		})
 	}
-	c.Sleep(span)
+	c.Sleep(time.Second)
 	workload.Stop()
 	c.await(workload.Ended)
 }

@@ -48,6 +48,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 			return newClients(w, s, im).player()
 		},
 	}.Add(s, append(scenarios(), memory()...)...)
+	s.LimitCourse()
 	return s
 }
 

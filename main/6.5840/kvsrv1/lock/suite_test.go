@@ -15,6 +15,8 @@ var suite = locktest.Suite(locktest.Implementation{
 	},
 }, labtest.Strict(), labtest.Tiered())
 
+func TestReliableBasic(t *testing.T)         { suite.Test(t) }
+func TestReliableNested(t *testing.T)        { suite.Test(t) }
 func TestOneClientReliable(t *testing.T)     { suite.Test(t) }
 func TestManyClientsReliable(t *testing.T)   { suite.Test(t) }
 func TestOneClientUnreliable(t *testing.T)   { suite.Test(t) }

@@ -31,7 +31,7 @@ func course(suite *labtest.Suite, im Implementation) []labtest.Scenario {
 				c.AtLeast("operations", 500)
 				l := c.Load(versiontest.Load{Clients: 10, Keys: 1, Gap: time.Microsecond,
 					PutFirst: suite.OnlyCourse(c.World)})
-				c.Sleep(time.Second / 2)
+				c.Sleep(time.Second)
 				l.Finish(versiontest.Patience, healthy)
 				c.CheckAllAcknowledged()
 			}),
@@ -72,8 +72,11 @@ func unreliableNet(c *versiontest.Clients) {
 		for i := range puts {
 			version := rpc.Tversion(i)
 			if err := k.Put("k", k.Value(), version); err == rpc.ErrMaybe {
-				err = k.Put("k", k.Value(), version)
-				if err != rpc.ErrVersion && err != rpc.ErrMaybe {
+				// The course tries until it gets a certain answer. One try in five gets none.
+				for try := 0; err == rpc.ErrMaybe && try < 1000; try++ {
+					err = k.Put("k", k.Value(), version)
+				}
+				if err != rpc.ErrVersion {
 					c.Violate("ErrMaybe from the only client means that its put was executed", "",
 						"A second put at version %d returned %v.", version, err)
 				}

@@ -2,7 +2,9 @@ package srvtest
 
 import (
 	"strings"
+	"time"
 
+	"6.5840/internal/bound"
 	"6.5840/kvsrv1/rpc"
 	"6.5840/labrpc"
 	tester "6.5840/tester1"
@@ -15,9 +17,9 @@ import (
 // compares the heap before and after; we add up what the server holds, which is always the same.
 func memory(suite *labtest.Suite, im Implementation) labtest.Scenario {
 	const clients, size, most = 200, 1000, 200
-	allowed := most // by the course
+	allowed, puts := most, 200_000 // in the course
 	if suite.Since(2026) {
-		allowed = 10
+		allowed, puts = 10, 40_000
 	}
 	sc := versiontest.Scenario(labtest.Scenario{Name: "TestMemPutManyClientsReliable",
 		Course: true,
@@ -35,16 +37,23 @@ func memory(suite *labtest.Suite, im Implementation) labtest.Scenario {
 		// The course measures after each client has made a put that fails.
 		var all []*versiontest.Client
 		empty := SizeOf(services)
+		bound.LocalLinks(suite, w)
+		var took time.Duration
+		put := func(k *versiontest.Client, value string, version rpc.Tversion) {
+			c.Expect(versiontest.Patience, healthy, func() {
+				began := w.Now()
+				k.Put("k", value, version)
+				took += w.Now() - began
+			})
+		}
 		for range clients + 1 {
 			k := c.Client()
 			all = append(all, k)
-			c.Expect(versiontest.Patience, healthy, func() { k.Put("k", "", 1) })
+			put(k, "", 1)
 		}
 		held := 0
 		for i, k := range all {
-			c.Expect(versiontest.Patience, healthy, func() {
-				k.Put("k", strings.Repeat("x", size)+k.Value(), rpc.Tversion(i))
-			})
+			put(k, strings.Repeat("x", size)+k.Value(), rpc.Tversion(i))
 			if i == 0 {
 				held = SizeOf(services)
 			}
@@ -59,6 +68,7 @@ func memory(suite *labtest.Suite, im Implementation) labtest.Scenario {
 		}
 		grown(c.Violate, held, allowed)
 		grown(c.ViolateBeyond, empty+size, most)
+		bound.CheckPace(suite, w, puts, took/time.Duration(2*len(all)))
 	}
 	return sc
 }

@@ -38,6 +38,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		Parts: []contract.Part{versiontest.Retries},
 		Doc:   "goroutines stall while clients compete for two keys",
 	}, im.start, func(c *versiontest.Clients) { c.Stalls([]string{"a", "b"}).Run(c.World) }))
+	s.LimitCourse()
 	return s
 }
 

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
+	"6.5840/internal/bound"
 	"6.5840/kvsrv1/rpc"
 	"6.5840/shardkv1/shardcfg"
 	tester "6.5840/tester1"
@@ -16,8 +18,8 @@ import (
 	"6.824/raft/rsm/rsmtest"
 )
 
-// fromCourse returns the course's scenarios. They are shorter than there, since a minute in which
-// nothing new happens finds nothing.
+// fromCourse returns the course's scenarios. Their clients stop when the changes are over, since a
+// minute in which nothing new happens finds nothing.
 func fromCourse() []scenario {
 	concurrent := func(clients int) func(*Store) {
 		return func(st *Store) { st.concurrentClerks(clients) }
@@ -56,48 +58,57 @@ func fromCourse() []scenario {
 		Name: "TestProgressShutdown5A", Run: progressShutdown, Setup: setup{Groups: 5},
 		Doc: "groups that run serve their shards, whatever the others do",
 	}, {
-		Name: "TestProgressJoin5A", Run: progressJoin, Setup: setup{Groups: 6},
+		Name: "TestProgressJoin5A", Run: progressJoin, Setup: setup{Groups: 5},
 		Doc: "shards that don't move are served while others do",
 	}, {
-		Name: "TestOneConcurrentClerkReliable5A", Run: concurrent(1), Setup: setup{Groups: 5},
+		Name: "TestOneConcurrentClerkReliable5A", Run: concurrent(1), Setup: setup{Groups: 9},
 		Stalls: sim.BriefStalls,
 		Doc:    "a client puts while groups join and leave",
 	}, {
-		Name: "TestManyConcurrentClerkReliable5A", Run: concurrent(10), Setup: setup{Groups: 5},
+		Name: "TestManyConcurrentClerkReliable5A", Run: concurrent(10), Setup: setup{Groups: 9},
 		Stalls: sim.BriefStalls,
 		Doc:    "ten clients put while groups join and leave",
 	}, {
 		Name: "TestOneConcurrentClerkUnreliable5A", Run: concurrent(1),
-		Setup: setup{Groups: 5, Unreliable: true}, Stalls: sim.BriefStalls,
+		Setup: setup{Groups: 9, Unreliable: true}, Stalls: sim.BriefStalls,
 		Doc: "a client puts while groups join and leave, on an unreliable network",
 	}, {
 		Name: "TestManyConcurrentClerkUnreliable5A", Run: concurrent(10),
-		Setup: setup{Groups: 5, Unreliable: true}, Stalls: sim.BriefStalls,
+		Setup: setup{Groups: 9, Unreliable: true}, Stalls: sim.BriefStalls,
 		Doc: "ten clients put while groups join and leave, on an unreliable network",
 	}, {
 		Name: "TestJoinLeave5B", Run: waitForGroups, Setup: setup{Groups: 2},
 		Doc: "a change waits for a group that is down",
 	}, {
-		Name: "TestRecoverCtrler5B", Run: recoverController,
+		Name: "TestRecoverCtrler5B", Run: recoverController, Setup: setup{Groups: 1},
 		Doc: "a controller loses its connection in the middle of a change, and the next one " +
 			"completes it",
 	}, {
-		Name: "TestConcurrentReliable5C", Run: rivals, Setup: setup{Groups: 5},
+		Name: "TestConcurrentReliable5C", Run: rivals, Setup: setup{Groups: 1},
 		Stalls: sim.BriefStalls,
 		Doc:    "four controllers compete",
 	}, {
 		Name: "TestAcquireLockConcurrentUnreliable5C", Run: rivals,
-		Setup: setup{Groups: 5, Unreliable: true}, Stalls: sim.BriefStalls,
+		Setup: setup{Groups: 1, Unreliable: true}, Stalls: sim.BriefStalls,
 		Doc: "four controllers compete on an unreliable network",
 	}, {
 		Name: "TestPartitionControllerJoin5C", Run: partitionedJoin, Setup: setup{Groups: 2},
 		Doc: "a controller that was cut off while a group joined comes back when that is done",
 	}, {
-		Name: "TestPartitionRecoveryReliableClerks5C", Run: partitions(3, 5),
-		Doc: "controllers lose their connections and come back, and clients go on",
+		Name: "TestPartitionRecoveryReliableNoClerk5C", Run: partitions(5, 0), ForeignSeeds: 1,
+		Setup: setup{Groups: 1},
+		Doc:   "controllers lose their connections and come back, and no key is lost",
 	}, {
-		Name: "TestPartitionRecoveryUnreliableClerks5C", Run: partitions(2, 5),
-		Setup: setup{Unreliable: true},
+		Name: "TestPartitionRecoveryUnreliableNoClerk5C", Run: partitions(3, 0), ForeignSeeds: 1,
+		Setup: setup{Groups: 1, Unreliable: true},
+		Doc:   "the same on an unreliable network",
+	}, {
+		Name: "TestPartitionRecoveryReliableClerks5C", Run: partitions(5, 5),
+		Setup: setup{Groups: 1},
+		Doc:   "controllers lose their connections and come back, and clients go on",
+	}, {
+		Name: "TestPartitionRecoveryUnreliableClerks5C", Run: partitions(3, 5),
+		Setup: setup{Groups: 1, Unreliable: true},
 		Doc:   "the same on an unreliable network",
 	}}
 	for i := range all {
@@ -117,7 +128,7 @@ func (st *Store) onlyCourse() bool { return st.suite.OnlyCourse(st.World) }
 // load starts clients that compete for two keys of each shard.
 func (st *Store) load(clients int) *versiontest.Running {
 	return st.Load(versiontest.Load{Clients: clients, Keys: 2 * shardcfg.NShards,
-		PutFirst: st.onlyCourse()})
+		Gap: time.Duration(20*clients) * time.Millisecond, PutFirst: st.onlyCourse()})
 }
 
 // A keySet is a number of keys, five of each shard, that are written once.
@@ -137,47 +148,64 @@ func (st *Store) write(size int) *keySet {
 			}
 		}
 	})
+	if st.suite.AsCourse(st.World) {
+		ks.check()
+	}
 	return ks
 }
 
 // check reads all keys. The client knows what they must be.
-func (ks *keySet) check() {
-	ks.st.Expect(patience, healthy, func() {
-		for _, key := range ks.keys {
-			ks.client.Get(key)
-		}
-	})
+func (ks *keySet) check() { ks.st.Expect(patience, healthy, ks.read) }
+
+func (ks *keySet) read() {
+	for _, key := range ks.keys {
+		ks.client.Get(key)
+	}
+}
+
+// in returns the keys of some shards.
+func (ks *keySet) in(shards func(shardcfg.Tshid) bool) *keySet {
+	return &keySet{ks.st, ks.client, slices.DeleteFunc(slices.Clone(ks.keys),
+		func(key string) bool { return !shards(shardcfg.Key2Shard(key)) })}
 }
 
 // changed has the administrator join or leave groups one by one, and checks that each change
 // takes effect.
 func (st *Store) changed(change func(*Controller, int) *shardcfg.ShardConfig, groups ...int) {
 	for _, g := range groups {
-		var next, now *shardcfg.ShardConfig
-		st.within(patience, "a change ends", func() {
-			next = change(st.admin, g)
-			now = st.admin.Query()
-		})
-		violate, gid := st.Abort, tester.Tgid(g)
-		if next != nil && now.IsMember(gid) == next.IsMember(gid) { // all that the course asks
-			violate = st.ViolateBeyond
-		}
-		if next == nil || now.String() != next.String() {
-			violate("the only controller decides", "",
-				"%sAfter ChangeConfigTo(%v), configuration %v is in force.",
-				contract.Difference(now, next), next, now)
-		}
+		st.decide(st.admin, change, g)
 		st.Sleep(100 * time.Millisecond)
+	}
+}
+
+// decide has a controller without rivals make a change, and checks that it takes effect.
+func (st *Store) decide(c *Controller, change func(*Controller, int) *shardcfg.ShardConfig,
+	g int) {
+	var next, now *shardcfg.ShardConfig
+	st.within(patience, "a change ends", func() {
+		next = change(c, g)
+		now = c.Query()
+	})
+	st.inForce(next, now, g)
+}
+
+// inForce checks that the configuration now is next, in which a group has joined or left.
+func (st *Store) inForce(next, now *shardcfg.ShardConfig, g int) {
+	violate, gid := st.Abort, tester.Tgid(g)
+	if next != nil && now.Num == next.Num && now.IsMember(gid) == next.IsMember(gid) {
+		violate = st.ViolateBeyond // the course compares no more
+	}
+	if next == nil || now.String() != next.String() {
+		violate("the only controller decides", "",
+			"%sAfter ChangeConfigTo(%v), configuration %v is in force.",
+			contract.Difference(now, next), next, now)
 	}
 }
 
 // sharded checks that each group serves its own shards, and no other group does: while some are
 // down, requests for their shards wait, and all others are answered.
-func (ks *keySet) sharded(down ...int) { ks.shardedWith(nil, down...) }
-
-// shardedWith is sharded for a test of the course that expects answers from some groups. Apart
-// from that, the course only asks that some request waits.
-func (ks *keySet) shardedWith(answering []int, down ...int) {
+// The course only asks that some request waits.
+func (ks *keySet) sharded(down ...int) {
 	st := ks.st
 	config := st.admin.Query()
 	st.crash(down...)
@@ -189,7 +217,7 @@ func (ks *keySet) shardedWith(answering []int, down ...int) {
 	st.Sleep(2 * time.Second)
 	for i := range ended {
 		owner, violate := int(config.Shards[i]), st.ViolateBeyond
-		if sim.Ended(ended) || slices.Contains(answering, owner) {
+		if sim.Ended(ended) {
 			violate = st.Abort
 		}
 		if ended[i]() == slices.Contains(down, owner) {
@@ -226,18 +254,31 @@ func oneGroup(st *Store) {
 
 func join(st *Store) {
 	ks := st.write(20)
-	st.changed((*Controller).Join, 2)
+	st.joins(2)
 	ks.sharded(1)
 	ks.sharded(2)
 }
 
 func deletes(st *Store) {
 	const size = 1000
-	ks := st.write(size)
-	before := st.groups[1].Stored()
-	st.changed((*Controller).Join, 2)
+	ks := st.write(size - len("<0.10>")) // which begins a value
+	snapshot := func(g int) int { return slices.Max(st.groups[g].SnapshotSizes()) }
+	before, first := st.groups[1].Stored(), snapshot(1)
+	st.joins(2)
 	for range 5 { // so that all servers make a snapshot
 		ks.check()
+	}
+	if st.suite.AsCourse(st.World) {
+		const check, growth = "groups delete what they have given away", 10_000
+		st.Require(snapshot(1)+snapshot(2) <= first+growth, check, "",
+			"The snapshot of one group had %d bytes, and now those of two have %d; the limit "+
+				"is %d.", first, snapshot(1)+snapshot(2), first+growth)
+		if first < 2*len(ks.keys) { // too few even for compressed keys
+			st.ViolateBeyond("a snapshot has the keys", "",
+				"Group 1 had %d keys of %d bytes, and its snapshot had %d bytes.", len(ks.keys),
+				size, first)
+		}
+		return
 	}
 	// Logs, and what servers remember of clients, may take half the bytes of the keys that moved.
 	after := st.groups[1].Stored() + st.groups[2].Stored()
@@ -249,29 +290,29 @@ func deletes(st *Store) {
 
 func joinLeave(st *Store) {
 	ks := st.write(20)
-	st.changed((*Controller).Join, 2)
+	st.joins(2)
 	ks.sharded(1)
-	st.changed((*Controller).Leave, 1)
-	st.crash(1)
+	st.leaves(st.admin, 1)
 	ks.check()
-	st.start(1)
-	st.changed((*Controller).Join, 1)
+	st.joins(1)
 	ks.check()
 	ks.sharded(2)
 }
 
+var eightGroups = []int{2, 3, 4, 5, 6, 7, 8, 9}
+
 func manyGroups(st *Store) {
 	ks := st.write(20)
-	others := st.all()[1:]
-	st.changed((*Controller).Join, others...)
-	ks.check()
-	st.changed((*Controller).Leave, others...)
+	st.joins(eightGroups...)
+	ks.sharded(2)
+	st.leaves(st.admin, eightGroups...)
 	ks.check()
 }
 
 func shutdown(st *Store) {
 	ks := st.write(20)
-	st.changed((*Controller).Join, 2, 3)
+	st.joins(2, 3)
+	ks.sharded(2)
 	st.crash(st.all()...)
 	st.start(st.all()...)
 	ks.check()
@@ -279,38 +320,61 @@ func shutdown(st *Store) {
 
 func progressShutdown(st *Store) {
 	ks := st.write(20)
-	st.changed((*Controller).Join, 2, 3, 4, 5)
-	ks.shardedWith([]int{4, 5}, 2, 3)
+	st.joins(2, 3, 4, 5)
+	config := st.admin.Query()
+	served := ks.in(func(s shardcfg.Tshid) bool { return config.Shards[s] >= 4 })
+	st.crash(2, 3)
+	bound.LocalLinks(st.suite, st.World)
+	ended := st.Go(ks.client.Name, func(*sim.Actor) { served.read() })
+	st.Require(bound.Met(st.suite, st.World, 2*time.Second, ended) &&
+		st.Eventually(patience, ended), "operations are answered", "the course's bound",
+		"Groups 2 and 3 are down. A client has not read %d keys of groups 4 and 5 within 2 s.",
+		len(served.keys))
+	st.Net().SetDefault(fault.Healthy) // clients that retry without a pause cost less there
+	ks.sharded(2, 3)
 }
 
-// progressJoin has a group join and leave, and others read the shards that never move.
+// progressJoin has groups join and leave. A client reads the shards that stay at the groups which
+// hand others over.
 func progressJoin(st *Store) {
-	st.AtLeast("reads", 100)
+	const span, least = 4 * time.Second, 100
+	st.AtLeast("reads", least)
 	ks := st.write(20)
-	st.changed((*Controller).Join, 2, 3, 4, 5)
-	before := st.admin.Query()
-	st.changed((*Controller).Join, 6)
-	during := st.admin.Query()
-	var stable []string
-	for i, key := range oneOfEach() {
-		if before.Shards[i] == during.Shards[i] {
-			stable = append(stable, key)
-		}
+	st.joins(2, 3, 4, 5)
+	with := st.admin.Query().Copy()
+	with.JoinBalance(map[tester.Tgid][]string{6: nil})
+	without := with.Copy()
+	without.LeaveBalance([]tester.Tgid{6})
+	involved := map[tester.Tgid]bool{}
+	for s, gid := range without.Shards {
+		involved[gid] = involved[gid] || with.Shards[s] != gid
 	}
+	stable := ks.in(func(s shardcfg.Tshid) bool {
+		return involved[with.Shards[s]] && with.Shards[s] == without.Shards[s]
+	})
+	bound.LocalLinks(st.suite, st.World)
+	began := st.Now()
 	ended := st.Go("administrator", func(a *sim.Actor) {
-		for range 5 {
-			st.admin.Leave(6)
-			a.Sleep(100 * time.Millisecond)
-			st.admin.Join(6)
-			a.Sleep(100 * time.Millisecond)
+		for a.Now() < began+span {
+			st.admin.churn(a)
 		}
 	})
-	for !ended() {
-		for _, key := range stable {
-			st.Expect(time.Second, "the shard does not move", func() { ks.client.Get(key) })
-			st.Count("reads")
+	for reads := 0; reads < least || st.Now() < began+span; {
+		st.Expect(time.Second, "the shard does not move", stable.read)
+		st.Add("reads", int64(len(stable.keys)))
+		reads += len(stable.keys)
+		took := st.Now() - began
+		inTime := func() bool { return took < span || reads >= least && took < 2*span }
+		st.Require(bound.Met(st.suite, st.World, 0, inTime), "operations are answered",
+			"the course's bound", "While groups joined and left, %d reads of shards that don't "+
+				"move took %v. The course asks for %d in %v, and waits %v for the last one.",
+			reads, took.Truncate(time.Millisecond), least, span, 2*span)
+		if reads >= least { // more would only cost time
+			st.Net().SetDefault(fault.Healthy)
+			st.Sleep(100 * time.Millisecond)
 		}
 	}
+	st.await(patience, ended, "a change ends", contract.Term(healthy))
 }
 
 func (st *Store) concurrentClerks(clients int) {
@@ -320,79 +384,110 @@ func (st *Store) concurrentClerks(clients int) {
 	}
 	st.AtLeast("operations", least)
 	l := st.load(clients)
-	others := st.all()[1:]
-	st.changed((*Controller).Join, others...)
-	st.changed((*Controller).Leave, others...)
+	st.joins(eightGroups...)
+	st.leaves(st.admin, eightGroups...)
 	l.Finish(patience, healthy)
 }
 
 func waitForGroups(st *Store) {
+	const limit = 2*time.Second - betweenChanges // the course's pause counts against its bound
 	ks := st.write(20)
-	down := func(group int, change func()) {
+	down := func(group int, away time.Duration, change func(int) *shardcfg.ShardConfig, of int) {
 		st.crash(group)
-		ended := st.Go("administrator", func(*sim.Actor) { change() })
-		st.Sleep(2 * time.Second)
+		var next *shardcfg.ShardConfig
+		ended := st.Go("administrator", func(*sim.Actor) { next = change(of) })
+		st.Sleep(away)
 		st.Require(!ended(), "a change waits for all groups", "",
 			"It has ended, and group %d was down all the time.", group)
 		st.start(group)
-		st.Require(st.Eventually(patience, ended), "a change ends", "",
-			"%v after group %d came back, it has not.", patience, group)
+		bound.LocalLinks(st.suite, st.World)
+		const late = "%v after group %d came back, it has not."
+		st.Require(bound.Met(st.suite, st.World, limit, ended), "a change ends",
+			"the course's bound", late, limit, group)
+		st.Net().SetDefault(fault.Healthy)
+		st.Require(st.Eventually(patience, ended), "a change ends", "", late, patience, group)
+		st.inForce(next, st.admin.Query(), of)
 	}
-	down(1, func() { st.admin.Join(2) })
-	down(2, func() { st.admin.Leave(1) })
+	away := 2 * time.Second
+	if st.suite.AsCourse(st.World) { // there, both groups elect their leaders at the same time
+		away = 0
+	}
+	st.launch(2)
+	down(1, away, st.admin.Join, 2)
+	st.Sleep(betweenChanges)
+	down(2, 2*time.Second, st.admin.Leave, 1)
+	st.retire(1)
 	ks.check()
 }
 
 // recoverController is a test of part B, in which the course never reconnects a controller that
 // was replaced. Unless the suite allows leaked goroutines, it is reconnected so that it can end.
 func recoverController(st *Store) {
-	st.partitionRecovery(3, 0, !st.onlyCourse() || !st.suite.MayLeak)
+	st.partitionRecovery(5, 0, !st.onlyCourse() || !st.suite.MayLeak)
 }
 
 // partitionRecovery cuts controllers off while a group is down, so that they can't complete
 // their changes. The next one must do it. Then the old one may come back.
 func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 	st.AtLeast("cut off", int64(rounds))
-	ks := st.write(20)
+	ks := &keySet{st: st}
 	var l *versiontest.Running
 	if clients > 0 {
 		l = st.load(clients)
+	} else {
+		ks = st.write(20)
 	}
+	var old []*Controller
+	var ended []func() bool
 	for range rounds {
 		c := st.Controller()
-		c.Init()
-		before, over := st.admin.Query().Num, false
-		ended := st.Go(c.Name, func(a *sim.Actor) {
-			for !over {
-				if c.Join(2) == nil {
-					c.Leave(2)
-				}
-				a.Sleep(100 * time.Millisecond)
+		st.within(patience, "a new controller completes every change", c.Init)
+		before := st.admin.Query().Num
+		var over atomic.Bool
+		old, ended = append(old, c), append(ended, st.Go(c.Name, func(a *sim.Actor) {
+			for !over.Load() {
+				c.churn(a)
 			}
-		})
-		st.Sleep(st.ms(300, 700))
+		}))
+		st.Sleep(st.ms(1000, 1400))
 		st.crash(1)
 		st.Sleep(time.Second)
 		st.isolate(c)
-		st.Sleep(500 * time.Millisecond)
+		over.Store(true)
+		if comesBack {
+			st.Sleep(time.Second)
+		}
 		st.start(1)
 		next := st.Controller()
 		st.within(patience, "a new controller completes every change", next.Init)
 		config := next.Query()
-		st.Require(config.Num > before, "a new controller completes every change", "",
-			"Configuration %d was in force before, and is still.", before)
-		over = true
+		// With many lost messages, a second may be too short for c to store its goal.
+		reached := func() bool { return int64(config.Num) >= c.goal.Load() }
+		st.Require(config.Num > before && bound.Met(st.suite, st.World, 0, reached),
+			"a new controller completes every change", "",
+			"Configuration %d was in force before, and is still.", config.Num)
+		if g := slices.Max(config.Shards[:]); g != shardcfg.Gid1 {
+			st.leaves(next, int(g))
+		}
 		if comesBack {
-			st.Heal()
-			if !st.Eventually(patience, ended) { // the course does not wait for it
-				st.ViolateBeyond("a change ends", "",
-					"%s is connected again, and its change has not ended.", c.Name)
-			}
+			st.reconnect()
+			st.Sleep(100 * time.Millisecond)
 		}
 		ks.check()
 	}
 	if l != nil {
 		l.Finish(patience, healthy)
+	}
+	if !comesBack {
+		return
+	}
+	st.Heal()
+	for i, c := range old {
+		if !st.Eventually(patience, ended[i]) { // the course does not wait for it
+			st.ViolateBeyond("a change ends", "",
+				"%s is connected again, and its change has not ended.", c.Name)
+			return
+		}
 	}
 }
 
@@ -407,15 +502,12 @@ func rivals(st *Store) {
 	st.AtLeast("changes", 10)
 	ks := st.write(20)
 	var ended []func() bool
-	for _, g := range st.all()[1:] {
+	for i := range 4 {
 		c := st.Controller()
-		ended = append(ended, st.Go(fmt.Sprint("rival ", g), func(a *sim.Actor) {
+		ended = append(ended, st.Go(fmt.Sprint("rival ", i), func(a *sim.Actor) {
 			for range 5 {
 				c.Init()
-				if c.Join(g) == nil {
-					c.Leave(g)
-				}
-				a.Sleep(50 * time.Millisecond)
+				c.churn(a)
 			}
 		}))
 	}
@@ -430,6 +522,7 @@ func partitionedJoin(st *Store) {
 	ks := st.write(20)
 	c := st.Controller()
 	c.Init()
+	st.launch(2)
 	st.crash(2)
 	ended := st.Go(c.Name, func(*sim.Actor) { c.Join(2) })
 	st.Sleep(time.Second)
@@ -443,5 +536,6 @@ func partitionedJoin(st *Store) {
 		"Group 2 has no shard: %v.", config)
 	st.Heal()
 	st.await(patience, ended, "a change ends", contract.Say("%s is connected again", c.Name))
+	st.Sleep(time.Second)
 	ks.check()
 }

@@ -17,6 +17,6 @@ var (
 var stages = []labtest.Stage{
 	{Name: "5A", Can: []labtest.Ability{Frees},
 		Adds: []contract.Part{contract.Persistence, contract.Snapshots, versiontest.Retries}},
-	{Name: "5B", Adds: aboutRecovery},
+	{Name: "5B", Adds: aboutRecovery, Can: []labtest.Ability{Retires}},
 	{Name: "5C", Adds: aboutRivals},
 }

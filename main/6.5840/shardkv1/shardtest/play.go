@@ -13,7 +13,7 @@ func (st *Store) player() func(*sim.Actor, sim.Operation) {
 	controllers := map[string]*Controller{st.admin.Name: st.admin}
 	controller := func(name string) *Controller {
 		if controllers[name] == nil {
-			controllers[name] = &Controller{name, st, st.im.ctrler(connect(st.World, name))}
+			controllers[name] = st.controller(name)
 		}
 		return controllers[name]
 	}

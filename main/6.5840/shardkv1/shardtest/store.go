@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	kvsrv "6.5840/kvsrv1"
@@ -27,6 +28,8 @@ const (
 	// configServer is the machine that keeps the configurations. It never crashes, as it has no
 	// disk.
 	configServer = "kvsrv/0"
+	// courseMaxRaftState is the maxraftstate of the course's only test with snapshots.
+	courseMaxRaftState = 10_000
 	// patience is how long an operation or a change may take while nothing is in its way.
 	patience = versiontest.Patience
 	healthy  = versiontest.Healthy
@@ -36,8 +39,12 @@ const (
 // and the first one begins with all shards.
 type Store struct {
 	*versiontest.Clients
-	groups []*rsmtest.Replicas // from group 0, which is nil
 
+	mu      sync.Mutex          // guards these while controllers churn
+	groups  []*rsmtest.Replicas // from group 0, which is nil
+	retired []int
+
+	world   *sim.World // that of Clients, which are made after the first groups
 	suite   *labtest.Suite
 	im      code
 	setup   setup
@@ -54,13 +61,16 @@ func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers 
 	if setup.Varied = setup.Varied && w.Varies(); setup.Varied {
 		_, setup.MaxRaftState = rsmtest.Vary(w, setup.MaxRaftState)
 	}
+	if setup.MaxRaftState > 0 && suite.AsCourse(w) && w.Varies() { // older cases keep their limit
+		setup.MaxRaftState = courseMaxRaftState
+	}
 	owners := watchOwners(w)
 	// Our own store reports the states of its shards, which say more.
 	if owners.tells = suite.Foreign && w.Traced(); owners.tells {
 		tellStored(w)
 	}
 	brakeRetries(w)
-	st := &Store{suite: suite, im: im, setup: setup, rand: w.Rand("scenario"),
+	st := &Store{world: w, suite: suite, im: im, setup: setup, rand: w.Rand("scenario"),
 		groups: make([]*rsmtest.Replicas, 1), moves: watch(w), owners: owners}
 	versiontest.StartSingle(w, configServer, kvsrv.StartKVServer)
 	for gid := tester.Tgid(1); servers > 0; gid++ {
@@ -68,11 +78,7 @@ func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers 
 		if setup.Varied && int(gid) == setup.Groups && servers <= mostPerGroup {
 			n = mostPerGroup
 		}
-		st.groups = append(st.groups, rsmtest.NewReplicas(w, fmt.Sprint("g", gid),
-			min(servers, n), func(p rsmtest.Peer) rsmtest.Server {
-				return versiontest.Serve(p,
-					im.start(Peer{Peer: p, GID: gid, MaxRaftState: setup.MaxRaftState}))
-			}))
+		st.add(min(servers, n))
 		servers -= n
 	}
 	for _, g := range st.groups[1:] {
@@ -135,13 +141,13 @@ func (st *Store) all() (groups []int) {
 // crash crashes all servers of some groups, and start starts them.
 func (st *Store) crash(groups ...int) {
 	for _, g := range groups {
-		st.groups[g].Crash()
+		st.replicas(g).Crash()
 	}
 }
 
 func (st *Store) start(groups ...int) {
 	for _, g := range groups {
-		st.groups[g].Start()
+		st.replicas(g).Start()
 	}
 }
 

@@ -46,7 +46,8 @@ type Implementation[C Ctrler] struct {
 	Clerk  func(*tester.Clnt, C) versiontest.Clerk
 }
 
-// Abilities that the course does not ask for. State them with [labtest.Can].
+// Abilities that the course does not ask for, or only by chance.
+// State them with [labtest.Can].
 const (
 	// Frees: a group frees its disks soon after shards have left, whatever clients do.
 	Frees labtest.Ability = "frees"
@@ -71,6 +72,7 @@ func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suit
 	for _, sc := range versiontest.Scenarios(code.store) {
 		s.Add(sc)
 	}
+	s.LimitCourse()
 	return s
 }
 
@@ -115,9 +117,11 @@ func fixture(suite *labtest.Suite, im code) labtest.Fixture[setup, *Store] {
 			if n, _ := rsmtest.Vary(w, s.MaxRaftState); s.Varied && w.Varies() {
 				servers += n - perGroup
 			}
-			st := newStore(w, suite, im, s, servers)
+			if suite.AsCourse(w) { // the others start when they join
+				servers = perGroup
+			}
 			w.Unreliable(s.Unreliable)
-			return st
+			return newStore(w, suite, im, s, servers)
 		},
 		Finish: func(st *Store) {
 			if !st.onlyCourse() {

@@ -77,7 +77,7 @@ kvsrv:
 
 lock:
   - {part: reliable, what: a network that loses nothing, points: 40, seeds: 20,
-     tests: ["*Reliable", TwoLocks]}
+     tests: ["*Reliable", "Reliable*", TwoLocks]}
   - {part: unreliable, needs: reliable, what: lost messages, points: 40, seeds: 20,
      tests: ["*Unreliable", LostReplies]}
   - {part: beyond, needs: reliable, what: late messages and dead clients, points: 20, seeds: 20,

@@ -18,7 +18,7 @@ func course() []scenario {
 		}, {
 			Name: "TestConcurrent4A", Doc: "50 requests at once", Paper: "§8", Course: true,
 			Stalls: sim.BriefStalls,
-			Run:    func(g *Group) { g.all(50, Patience, healthy, one); g.agree() },
+			Run:    func(g *Group) { g.all(50, Patience, healthy, one); g.counted() },
 		}, {
 			Name: "TestLeaderFailure4A", Paper: "§5.2, §8", Course: true, Run: leaderFailure,
 			Doc: "the leader is cut off: the others go on, and it catches up later",
@@ -30,7 +30,7 @@ func course() []scenario {
 			Name: "TestRestartReplay4A", Parts: replicas.AboutRestarts,
 			Paper: "§8", Course: true,
 			Doc: "all replicas restart, and execute their logs again",
-			Run: func(g *Group) { restartAfter(g, 100); g.agree() },
+			Run: func(g *Group) { restartAfter(g); g.counted() },
 		}, {
 			Name: "TestShutdown4A", Course: true, Needs: []labtest.Ability{Stops},
 			Doc: "the servers are killed soon after their start, and again while requests wait " +
@@ -46,7 +46,9 @@ func course() []scenario {
 			Needs: []labtest.Ability{Stops},
 			Doc:   "all replicas restart, are killed 20 ms after many requests, and restart again",
 			Run: func(g *Group) {
-				restartAfter(g, 10)
+				restartAfter(g)
+				g.counted()
+				g.Sleep(time.Second)
 				shutdown(g)
 				g.Start()
 				g.all(1, Patience, healthy, one)
@@ -73,15 +75,26 @@ func (g *Group) restart() {
 	g.Start()
 }
 
-// restartAfter executes n requests, restarts all servers, and executes one more.
-func restartAfter(g *Group, n int) {
-	g.all(1, time.Minute, healthy, func(a *sim.Actor, c *client) {
-		for range n {
-			c.do(a, 0)
-		}
-	})
+// restartAfter executes 100 requests, restarts all servers, and executes one more.
+func restartAfter(g *Group) {
+	for range 100 {
+		g.all(1, Patience, healthy, one)
+		g.counted()
+	}
 	g.restart()
 	g.all(1, Patience, healthy, one)
+}
+
+// counted is [Group.agree] where the course also counts the executed requests. Its clients submit
+// a refused request again, so a leader must not refuse one that it goes on to execute.
+func (g *Group) counted() {
+	g.agree()
+	executed, answered := int64(g.replica(0).counter.count()), g.Counter("operations")
+	if g.suite.AsCourse(g.World) && executed > answered && !labtest.BadLuck(g.World) {
+		g.Abort("a healthy leader answers", "",
+			"%d requests were executed, but Submit has returned OK for only %d.", executed,
+			answered)
+	}
 }
 
 func basic(g *Group) {
@@ -89,7 +102,7 @@ func basic(g *Group) {
 	g.calm = true
 	for range 10 {
 		g.all(1, Patience, healthy, one)
-		g.agree()
+		g.counted()
 	}
 	g.CheckSizesBeyond(g.limit)
 }
@@ -101,9 +114,11 @@ func leaderFailure(g *Group) {
 	}
 	g.AtLeast("operations", int64(1+rounds*clients))
 	g.all(1, Patience, healthy, one)
+	g.agree()
 	for range rounds {
 		g.cut(g.elected())
 		g.all(clients, Patience, "two of three servers are connected", one)
+		g.agree()
 		g.connect()
 		g.agree()
 	}
@@ -113,6 +128,7 @@ func leaderPartition(g *Group) {
 	const requests = 100
 	g.AtLeast("submitted in a minority", requests)
 	g.all(1, Patience, healthy, one)
+	g.agree()
 	old := g.elected()
 	g.cut(old)
 	submitters := g.start(requests, func(a *sim.Actor, c *client) {
@@ -141,7 +157,7 @@ const afterKill = 11 * time.Second
 // shutdown submits requests to all servers and kills them 20 ms later, as the course does. By then
 // a fast group has answered, and a new one has no leader yet: killLeader covers the other cases.
 func shutdown(g *Group) {
-	submitters := g.start(20*len(g.Servers), func(a *sim.Actor, c *client) {
+	submitters := g.start(100*len(g.Servers), func(a *sim.Actor, c *client) {
 		c.once(a, c.number%len(g.Servers))
 	})
 	g.Sleep(20 * time.Millisecond)
@@ -150,19 +166,20 @@ func shutdown(g *Group) {
 }
 
 func snapshots(g *Group) {
-	g.AtLeast("operations", 101)
+	g.AtLeast("operations", 201)
 	for range 2 {
 		g.all(1, time.Minute, healthy, func(a *sim.Actor, c *client) {
-			for range 50 {
+			for range 100 {
 				c.do(a, 0)
 			}
 		})
-		g.agree()
+		g.counted()
 		g.checkSizes(2)
-		g.restart()
+		g.Crash()
+		g.Start()
 	}
 	g.all(1, Patience, healthy, one)
-	g.agree()
+	g.counted()
 }
 
 // checkSizes checks that no server's log is longer than a multiple of maxraftstate, and that there

@@ -219,7 +219,7 @@ func (c *client) once(a *sim.Actor, server int) bool {
 // do submits requests to one server after the other, until one is executed.
 func (c *client) do(a *sim.Actor, size int) {
 	returned := c.calls(asked{Server: c.server, Size: size})
-	for try := 1; ; try++ {
+	for try, began := 1, a.Now(); ; try++ {
 		if c.g.reachable(c.server) {
 			if n, ok := c.submit(a, c.server, size); ok {
 				returned(n, true)
@@ -229,6 +229,11 @@ func (c *client) do(a *sim.Actor, size int) {
 		c.server = (c.server + 1) % len(c.g.Servers)
 		if try%len(c.g.Servers) == 0 {
 			a.Sleep(20 * time.Millisecond)
+			if g := c.g; a.Now() > began+Patience && g.suite.AsCourse(g.World) &&
+				!labtest.BadLuck(g.World) {
+				g.Abort("requests are answered", "the course's bound",
+					"For %v, all servers have refused a request.", Patience)
+			}
 		}
 	}
 }
@@ -265,7 +270,8 @@ func (g *Group) await(clients *sim.Workload, patience time.Duration, when string
 
 // require is await with a bound that the course's test has, too.
 func (g *Group) require(clients *sim.Workload, bound time.Duration, when string) {
-	if !g.Eventually(bound, clients.Ended) {
+	if !g.Eventually(bound, clients.Ended) &&
+		!(labtest.BadLuck(g.World) && g.Eventually(Patience, clients.Ended)) {
 		g.Abort("requests are answered", "Raft extended, §8", stillWaiting,
 			len(clients.Running()), bound, contract.Term(when))
 	}
@@ -273,15 +279,15 @@ func (g *Group) require(clients *sim.Workload, bound time.Duration, when string)
 
 const stillWaiting = "%d of the clients waited %v for Submit to return, although %s."
 
-// agree waits until all replicas have executed the same requests, and at least those that clients
-// know of. A leader commits entries of earlier terms only together with one of its own (Raft
-// extended, §5.4.2), and need not append that by itself. So a new leader is given a request.
+// agree waits until all connected replicas have executed the same requests, and at least those
+// that clients know of. A leader commits entries of earlier terms only together with one of its
+// own (Raft extended, §5.4.2), and need not append that by itself. So a new leader gets a request.
 func (g *Group) agree() {
 	const mostLeaders = 3
 	var counts []int
 	agreed := func() bool {
 		counts = counts[:0]
-		for i := range g.Servers {
+		for _, i := range g.Others(g.away) {
 			counts = append(counts, g.replica(i).counter.count())
 		}
 		g.history.mu.Lock()
@@ -296,7 +302,7 @@ func (g *Group) agree() {
 	for leaders := 0; !g.Eventually(Patience, agreed); leaders++ {
 		if leaders == mostLeaders || !g.leaderIsNew() {
 			g.Abort("all replicas catch up", "Raft extended, §5.3",
-				"%v after all servers were connected, they have executed %v requests.", Patience,
+				"After %v, the servers that are connected have executed %v requests.", Patience,
 				counts)
 		}
 		g.all(1, Patience, healthy, one)

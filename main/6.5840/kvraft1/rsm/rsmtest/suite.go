@@ -62,6 +62,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		{Name: "4C", Adds: replicas.AboutSnapshots}}
 	s.Narrate(storyteller)
 	fixture(s, im).Add(s, slices.Concat(course(), further(), stalls())...)
+	s.LimitCourse()
 	return s
 }
 
@@ -111,7 +112,7 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Gr
 
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
-	contract.Scripted: {"Submit waits while a leader is cut off"},
+	contract.Scripted: {"Submit waits while a leader is cut off", "a healthy leader answers"},
 	contract.Liveness: {"a leader is elected", "requests are answered",
 		"all replicas catch up", "a follower refuses at once"},
 	contract.Space: {"snapshots keep the Raft state small",

@@ -26,6 +26,13 @@ func scenarios() []scenario {
 		}
 	}
 	return []scenario{
+		{Name: "TestReliableBasic", Doc: "one client acquires and releases a lock once",
+			Course: true, Seeds: 1, Run: func(us *users) {
+				u := us.user("lock")
+				u.does(u.acquire, u.release)
+			}},
+		{Name: "TestReliableNested", Doc: "one client holds two locks, in changing orders",
+			Course: true, Seeds: 1, Run: nested},
 		{Name: "TestOneClientReliable", Doc: "one client acquires and releases a lock",
 			Course: true,
 			Run:    func(us *users) { us.contend(1, 20, hold) }},
@@ -64,13 +71,38 @@ func (us *users) contend(clients, each int, hold time.Duration) {
 	workload := sim.NewWorkload(us.World)
 	workload.Start(clients, func(int) sim.Client {
 		u := us.user("lock")
+		nests := us.suite.Since(2026) && us.suite.AsCourse(us.World)
 		return sim.Client{Name: u.name, Requests: each, Request: func(a *sim.Actor) {
+			if nests { // once, at the start
+				nests = false
+				inner := u.also("inner")
+				u.acquire()
+				inner.acquire()
+				u.release()
+				inner.release()
+			}
 			u.acquire()
 			a.Sleep(hold)
 			u.release()
 		}}
 	})
 	us.await("the last Release", workload.Ended)
+}
+
+// does has the client take some steps, and waits for the last one.
+func (u *user) does(steps ...func()) {
+	u.await("the last Release", u.Go(u.name, func(*sim.Actor) {
+		for _, step := range steps {
+			step()
+		}
+	}))
+}
+
+func nested(us *users) {
+	a := us.user("a")
+	b := a.also("b")
+	a.does(a.acquire, b.acquire, b.release, a.release,
+		b.acquire, a.acquire, a.release, a.acquire, b.release, a.release)
 }
 
 func lostReplies(us *users) {

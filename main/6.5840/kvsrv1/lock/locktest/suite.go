@@ -40,18 +40,16 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s.Narrate(storyteller)
 	labtest.Fixture[struct{}, *users]{
 		Seeds: 5,
-		Start: func(w *sim.World, _ struct{}) *users { return newUsers(w, im) },
+		Start: func(w *sim.World, _ struct{}) *users { return newUsers(w, s, im) },
 		Recover: func(us *users) {
 			u := us.user("a new lock")
-			us.await("the last Release", us.Go(u.name, func(*sim.Actor) {
-				u.acquire()
-				u.release()
-			}))
+			u.does(u.acquire, u.release)
 		},
 		Play: func(w *sim.World, _ struct{}, _ int) func(*sim.Actor, sim.Operation) {
-			return newUsers(w, im).player()
+			return newUsers(w, s, im).player()
 		},
 	}.Add(s, scenarios()...)
+	s.LimitCourse()
 	return s
 }
 

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	kvtest "6.5840/kvtest1"
+	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -16,6 +17,7 @@ import (
 // users are the clients that share locks in one run.
 type users struct {
 	*sim.World
+	suite *labtest.Suite
 	im    Implementation
 	clerk func(client string) kvtest.IKVClerk
 	made  int
@@ -25,8 +27,8 @@ type users struct {
 	sent    map[string]int    // requests to the store, by client
 }
 
-func newUsers(w *sim.World, im Implementation) *users {
-	us := &users{World: w, im: im, clerk: store(w), holders: map[string]string{},
+func newUsers(w *sim.World, suite *labtest.Suite, im Implementation) *users {
+	us := &users{World: w, suite: suite, im: im, clerk: store(w), holders: map[string]string{},
 		sent: map[string]int{}}
 	w.DeclareActs(map[string]sim.Act{"a lock has one holder": {Func: "Acquire"}})
 	w.OnEvent(func(e sim.Event) {
@@ -43,6 +45,7 @@ func newUsers(w *sim.World, im Implementation) *users {
 type user struct {
 	*users
 	name, lock string
+	store      kvtest.IKVClerk
 	handle     Lock
 	calls      uint64
 	holds      bool // guarded by users.mu
@@ -55,8 +58,13 @@ func (us *users) user(lock string) *user {
 }
 
 func (us *users) named(name, lock string) *user {
-	return &user{users: us, name: name, lock: lock,
-		handle: us.im.Make(us.clerk(name), lock, "owner of "+name)}
+	return (&user{users: us, name: name, store: us.clerk(name)}).also(lock)
+}
+
+// also returns the client with a handle on another lock, which uses the same clerk.
+func (u *user) also(lock string) *user {
+	return &user{users: u.users, name: u.name, lock: lock, store: u.store,
+		handle: u.im.Make(u.store, lock, "owner of "+u.name)}
 }
 
 // asked is the argument of a request in a case file.

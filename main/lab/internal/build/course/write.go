@@ -341,6 +341,9 @@ func (w *writer) suite(ready *Written, pkg *source) error {
 	if w.repo.flat == "shardctrler" { // the assignment of lab new asks for more than the course
 		options = "labtest.Can(suite.Unassigns)"
 	}
+	if w.repo.flat == "shardkv1" {
+		options = "labtest.Can(suite.Retires)"
+	}
 	if w.lab.name == "rsm" && (w.repo.Daemons() || year >= 2026) {
 		options = "labtest.Cannot(suite.Stops)"
 	}

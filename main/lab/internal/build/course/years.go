@@ -53,6 +53,7 @@ var editions = []edition{
 		adds: []string{"shardctrler/MinimalAgain", "shardkv/Rejection"}},
 	{year: 2025, tester: []string{repeats, noCondInstall}},
 	{year: 2026, tester: []string{repeats, resuming, noCondInstall},
+		adds:  []string{"lock/ReliableBasic", "lock/ReliableNested"},
 		drops: []string{"rsm/Shutdown", "rsm/RestartSubmit"}},
 }
 
