@@ -22,6 +22,8 @@ type Load struct {
 
 	// PutFirst says that a client reads no key before it has put it, as in the course's tests.
 	PutFirst bool
+	// Prefix comes before the number of a key: "key".
+	Prefix string
 }
 
 // Running is a [Load] whose clients have been started.
@@ -54,7 +56,7 @@ func (c *Clients) Load(l Load) *Running {
 
 // request reads or writes a random key.
 func (l Load) request(k *Client, r *rand.Rand) {
-	key := fmt.Sprintf("key%d", r.IntN(l.Keys))
+	key := fmt.Sprint(cmp.Or(l.Prefix, "key"), r.IntN(l.Keys))
 	if r.Float64() < l.Reads && (!l.PutFirst || k.Known(key) > 0) {
 		k.Get(key)
 		return

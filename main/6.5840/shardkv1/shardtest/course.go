@@ -125,8 +125,16 @@ func fromCourse() []scenario {
 // onlyCourse reports whether the run takes only the steps of the course's test.
 func (st *Store) onlyCourse() bool { return st.suite.OnlyCourse(st.World) }
 
-// load starts clients that compete for two keys of each shard.
+// oneKey is the counter of a run that confirms a failure: see [labtest.Scenario.Confirm].
+const oneKey = "clients on the course's key"
+
+// load starts clients that compete for two keys of each shard. The course's have one key and no
+// pause, so they find less: they seldom miss a move, and then ask a group that has left.
 func (st *Store) load(clients int) *versiontest.Running {
+	if st.Counter(oneKey) > 0 {
+		return st.Load(versiontest.Load{Clients: clients, Keys: 1, Prefix: "k",
+			Gap: time.Duration(clients) * time.Millisecond, PutFirst: true})
+	}
 	return st.Load(versiontest.Load{Clients: clients, Keys: 2 * shardcfg.NShards,
 		Gap: time.Duration(20*clients) * time.Millisecond, PutFirst: st.onlyCourse()})
 }
