@@ -180,9 +180,7 @@ func speed(s *Store) {
 	puts := 200
 	if s.asCourse() {
 		puts = 1000
-		if s.suite.Since(2025) {
-			s.Count(contract.Timed)
-		}
+		s.Count(contract.Timed)
 	}
 	if s.suite.OnlyCourse(s.Clients.World) {
 		labtest.LocalLinks(s.Clients.World)
@@ -203,7 +201,7 @@ func speed(s *Store) {
 		took = (s.Now() - began) / time.Duration(puts)
 		k.Get("x")
 	})
-	if took > most {
+	if took > most && !(s.asCourse() && labtest.BadLuck(s.Clients.World)) {
 		s.Violate("operations are fast", "the course's TestSpeed",
 			"A put took %v on average, more than %v. Does the leader wait for its next heartbeat?",
 			took, most.Truncate(time.Millisecond))

@@ -15,6 +15,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 )
 
@@ -66,14 +67,14 @@ func fromCourse() []scenario {
 		Doc:    "a client puts while groups join and leave",
 	}, {
 		Name: "TestManyConcurrentClerkReliable5A", Run: concurrent(10), Setup: setup{Groups: 9},
-		Stalls: sim.BriefStalls,
-		Doc:    "ten clients put while groups join and leave",
+		Stalls: sim.BriefStalls, ForeignSeeds: 2,
+		Doc: "ten clients put while groups join and leave",
 	}, {
 		Name: "TestOneConcurrentClerkUnreliable5A", Run: concurrent(1),
 		Setup: setup{Groups: 9, Unreliable: true}, Stalls: sim.BriefStalls,
 		Doc: "a client puts while groups join and leave, on an unreliable network",
 	}, {
-		Name: "TestManyConcurrentClerkUnreliable5A", Run: concurrent(10),
+		Name: "TestManyConcurrentClerkUnreliable5A", Run: concurrent(10), ForeignSeeds: 2,
 		Setup: setup{Groups: 9, Unreliable: true}, Stalls: sim.BriefStalls,
 		Doc: "ten clients put while groups join and leave, on an unreliable network",
 	}, {
@@ -103,11 +104,11 @@ func fromCourse() []scenario {
 		Setup: setup{Groups: 1, Unreliable: true},
 		Doc:   "the same on an unreliable network",
 	}, {
-		Name: "TestPartitionRecoveryReliableClerks5C", Run: partitions(5, 5),
+		Name: "TestPartitionRecoveryReliableClerks5C", Run: partitions(5, 5), ForeignSeeds: 2,
 		Setup: setup{Groups: 1},
 		Doc:   "controllers lose their connections and come back, and clients go on",
 	}, {
-		Name: "TestPartitionRecoveryUnreliableClerks5C", Run: partitions(3, 5),
+		Name: "TestPartitionRecoveryUnreliableClerks5C", Run: partitions(3, 5), ForeignSeeds: 2,
 		Setup: setup{Groups: 1, Unreliable: true},
 		Doc:   "the same on an unreliable network",
 	}}
@@ -136,7 +137,7 @@ func (st *Store) load(clients int) *versiontest.Running {
 			Gap: time.Duration(clients) * time.Millisecond, PutFirst: true})
 	}
 	return st.Load(versiontest.Load{Clients: clients, Keys: 2 * shardcfg.NShards,
-		Gap: time.Duration(20*clients) * time.Millisecond, PutFirst: st.onlyCourse()})
+		PutFirst: st.onlyCourse()})
 }
 
 // A keySet is a number of keys, five of each shard, that are written once.
@@ -151,7 +152,7 @@ func (st *Store) write(size int) *keySet {
 	ks := &keySet{st, st.Client(), keys(5)}
 	st.Expect(patience, healthy, func() {
 		for _, key := range ks.keys {
-			if ks.client.Put(key, ks.client.Value()+strings.Repeat("x", size), 0) == rpc.ErrMaybe {
+			if ks.client.Put(key, ks.client.Value()+st.filler(size), 0) == rpc.ErrMaybe {
 				ks.client.Get(key)
 			}
 		}
@@ -160,6 +161,17 @@ func (st *Store) write(size int) *keySet {
 		ks.check()
 	}
 	return ks
+}
+
+// filler returns the rest of a value. The course's values are random, so they hardly compress.
+func (st *Store) filler(size int) string {
+	letters := []byte(strings.Repeat("x", size))
+	if st.suite.AsCourse(st.World) {
+		for i := range letters {
+			letters[i] = byte('a' + st.rand.IntN(26))
+		}
+	}
+	return string(letters)
 }
 
 // check reads all keys. The client knows what they must be.
@@ -276,24 +288,26 @@ func deletes(st *Store) {
 	for range 5 { // so that all servers make a snapshot
 		ks.check()
 	}
-	if st.suite.AsCourse(st.World) {
-		const check, growth = "groups delete what they have given away", 10_000
+	const check = "groups delete what they have given away"
+	// Logs, and what servers remember of clients, may take half the bytes of the keys that moved.
+	most, violate := before+perGroup*len(ks.keys)/2*size/2, st.Abort
+	if st.suite.AsCourse(st.World) { // which looks only at snapshots, and has longer logs
+		most, violate = most+2*perGroup*courseMaxRaftState, st.ViolateBeyond
+		const growth = 10_000
 		st.Require(snapshot(1)+snapshot(2) <= first+growth, check, "",
 			"The snapshot of one group had %d bytes, and now those of two have %d; the limit "+
 				"is %d.", first, snapshot(1)+snapshot(2), first+growth)
-		if first < 2*len(ks.keys) { // too few even for compressed keys
+		if first < len(ks.keys)*size/4 { // too few even if it is old and compressed
 			st.ViolateBeyond("a snapshot has the keys", "",
 				"Group 1 had %d keys of %d bytes, and its snapshot had %d bytes.", len(ks.keys),
 				size, first)
 		}
-		return
 	}
-	// Logs, and what servers remember of clients, may take half the bytes of the keys that moved.
-	after := st.groups[1].Stored() + st.groups[2].Stored()
-	most := before + perGroup*len(ks.keys)/2*size/2
-	st.Require(after <= most, "groups delete what they have given away", "",
-		"%d keys of %d bytes took %d bytes on the disks of one group, and now take %d on those "+
-			"of two; the limit is %d.", len(ks.keys), size, before, after, most)
+	if after := st.groups[1].Stored() + st.groups[2].Stored(); after > most {
+		violate(check, "",
+			"%d keys of %d bytes took %d bytes on the disks of one group, and now take %d on "+
+				"those of two; the limit is %d.", len(ks.keys), size, before, after, most)
+	}
 }
 
 func joinLeave(st *Store) {
@@ -451,6 +465,12 @@ func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 		c := st.Controller()
 		st.within(patience, "a new controller completes every change", c.Init)
 		before := st.admin.Query().Num
+		var stored atomic.Int64 // c's goal when a put of c last reached the store
+		st.OnEvent(func(e sim.Event) {
+			if e.Node == c.Name && e.Kind == trace.KindDelivered && kindOf(e.Method) == "Put" {
+				stored.Store(c.goal.Load())
+			}
+		})
 		var over atomic.Bool
 		old, ended = append(old, c), append(ended, st.Go(c.Name, func(a *sim.Actor) {
 			for !over.Load() {
@@ -469,11 +489,15 @@ func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 		next := st.Controller()
 		st.within(patience, "a new controller completes every change", next.Init)
 		config := next.Query()
-		// With many lost messages, a second may be too short for c to store its goal.
-		reached := func() bool { return int64(config.Num) >= c.goal.Load() }
-		st.Require(config.Num > before && bound.Met(st.suite, st.World, 0, reached),
+		st.Require(config.Num > before && int64(config.Num) >= stored.Load(),
 			"a new controller completes every change", "",
 			"Configuration %d was in force before, and is still.", config.Num)
+		// With many lost messages, a second may be too short for c to store its goal.
+		inTime := func() bool { return int64(config.Num) >= c.goal.Load() }
+		st.Require(inTime() || st.setup.Unreliable && bound.Met(st.suite, st.World, 0, inTime),
+			"a new controller completes every change", "",
+			"%s had not stored its goal, configuration %d, when it was cut off.", c.Name,
+			c.goal.Load())
 		if g := slices.Max(config.Shards[:]); g != shardcfg.Gid1 {
 			st.leaves(next, int(g))
 		}

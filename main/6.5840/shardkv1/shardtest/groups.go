@@ -53,7 +53,7 @@ func (st *Store) retire(group int) {
 	st.crash(group)
 }
 
-// reconnect ends all faults, but the groups that were retired stay down.
+// reconnect ends all faults. That starts the retired groups, so it crashes them again at once.
 func (st *Store) reconnect() {
 	st.Heal()
 	st.mu.Lock()

@@ -86,11 +86,13 @@ func restartAfter(g *Group) {
 }
 
 // counted is [Group.agree] where the course also counts the executed requests. Its clients submit
-// a refused request again, so a leader must not refuse one that it goes on to execute.
+// a refused request again, so a leader must not refuse one that it goes on to execute. Only an
+// election excuses that.
 func (g *Group) counted() {
 	g.agree()
 	executed, answered := int64(g.replica(0).counter.count()), g.Counter("operations")
-	if g.suite.AsCourse(g.World) && executed > answered && !labtest.BadLuck(g.World) {
+	if g.suite.AsCourse(g.World) && executed > answered &&
+		(executed > answered+g.Counter(deposed) || !labtest.BadLuck(g.World)) {
 		g.Abort("a healthy leader answers", "",
 			"%d requests were executed, but Submit has returned OK for only %d.", executed,
 			answered)

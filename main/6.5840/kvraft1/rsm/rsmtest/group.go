@@ -183,6 +183,9 @@ func (g *Group) ask(a *sim.Actor, server int, r request) (rpc.Err, any) {
 	}
 }
 
+// deposed counts the requests that were refused after the term had changed.
+const deposed = "refused in a later term"
+
 // submit calls Submit of an incarnation. The goroutines of one that was killed may go on, but
 // history ignores what they execute, and no client hears what they answer.
 func (g *Group) submit(asked *replica, r request) (rpc.Err, any) {
@@ -199,6 +202,11 @@ func (g *Group) submit(asked *replica, r request) (rpc.Err, any) {
 		g.ViolateBeyond("a follower refuses at once", "Raft extended, §8",
 			"%s does not lead, and has refused a request only after %v.", process.Name(),
 			took.Truncate(time.Millisecond))
+	}
+	if err != rpc.OK && g.suite.AsCourse(g.World) {
+		if now, _ := asked.Raft().GetState(); now != term {
+			g.Count(deposed)
+		}
 	}
 	if err == rpc.OK {
 		g.mu.Lock()
@@ -271,7 +279,8 @@ func (g *Group) await(clients *sim.Workload, patience time.Duration, when string
 // require is await with a bound that the course's test has, too.
 func (g *Group) require(clients *sim.Workload, bound time.Duration, when string) {
 	if !g.Eventually(bound, clients.Ended) &&
-		!(labtest.BadLuck(g.World) && g.Eventually(Patience, clients.Ended)) {
+		!(g.suite.AsCourse(g.World) && labtest.BadLuck(g.World) &&
+			g.Eventually(Patience, clients.Ended)) {
 		g.Abort("requests are answered", "Raft extended, §8", stillWaiting,
 			len(clients.Running()), bound, contract.Term(when))
 	}
