@@ -109,3 +109,8 @@ func TestSwarm(t *testing.T)         { suite.Test(t) }
 
 func TestStalls(t *testing.T)              { suite.Test(t) }
 func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }
+
+// Only with -race.
+
+func TestDataRaces3A(t *testing.T) { suite.Test(t) }
+func TestDataRaces3B(t *testing.T) { suite.Test(t) }

@@ -140,7 +140,7 @@ func (n *Network) setPolicy(change func(*policy)) {
 	p := *n.policy.Load()
 	change(&p)
 	p.plain = n.settle == nil && p.ideal && p.links == 0 && !p.unreliable && !p.longReordering &&
-		p.group == nil && len(p.hooks) == 0 && p.observer == nil
+		p.group == nil && len(p.hooks) == 0 && p.observer == nil && !n.unordered
 	n.policy.Store(&p)
 }
 

@@ -40,9 +40,12 @@ func (n *Network) failAt(due instant, c *call, err error) {
 
 // schedule adds an event to the heap. In a simulation, only the engine may call it.
 func (n *Network) schedule(due instant, m *message, o *other) {
-	if n.simulated() {
+	switch {
+	case n.simulated():
 		n.engine.heap.push(due, m, o)
-	} else {
+	case n.unordered:
+		go n.travel(entry{due: due, message: m, other: o})
+	default:
 		n.scheduler.schedule(n, due, m, o)
 	}
 }

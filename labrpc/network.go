@@ -24,6 +24,12 @@ type Options struct {
 	// Wait at a time, do not call it yourself. If Settle is nil, the network runs in real time.
 	Settle func()
 
+	// Unordered is for finding data races in a testing/synctest bubble, without Settle. Between
+	// the sending of a message and its handler, the network then synchronizes with as few other
+	// goroutines as it can. Messages arrive at whole milliseconds, side by side and in any order,
+	// and GetTotalBytes leaves out the replies.
+	Unordered bool
+
 	// Idle, if not nil, is called by the engine of a simulation when it has sent the messages of
 	// an instant, before time passes. It must not block.
 	Idle func()
@@ -56,6 +62,7 @@ type Options struct {
 type Network struct {
 	seed          int64
 	settle        func()
+	unordered     bool
 	idle          func()
 	panicked      func(where string, value any, stack []byte) // see Options
 	undeliverable func(error)                                 // see Options.Undeliverable
@@ -99,6 +106,7 @@ func NewNetwork(o Options) *Network {
 		serving: o.Serving, callback: o.Callback, onClosed: o.Closed, base: time.Now(),
 		links: map[linkName]*link{}, hosts: map[string]*host{}, ends: map[*ClientEnd]struct{}{},
 		named: map[string]*ClientEnd{}, idle: o.Idle,
+		unordered: o.Unordered && o.Settle == nil,
 	}
 	if n.undeliverable = o.Undeliverable; n.undeliverable == nil {
 		n.undeliverable = func(err error) { n.logOnce(err) }

@@ -46,7 +46,7 @@ func (n *Network) send(c *call) {
 func (n *Network) refuse(c *call) {
 	c.err, c.concluded = ErrClosed, true
 	fail := func() {
-		if n.simulated() {
+		if n.simulated() || n.unordered {
 			time.Sleep(time.Second)
 		}
 		if c.done != nil {
@@ -201,7 +201,7 @@ func (m *message) ask(ofRequest, ofReply question) question {
 
 // deliver makes m arrive at the given time.
 func (n *Network) deliver(m *message, due instant) {
-	if n.simulated() || due > n.now() {
+	if n.simulated() || n.unordered || due > n.now() {
 		n.arriveAt(due, m)
 		return
 	}
@@ -236,6 +236,10 @@ func (n *Network) arrive(m *message) {
 		return
 	}
 	n.note(p, Delivered, m, 0, "")
+	if n.unordered { // m has a goroutine already
+		n.serve(m, s)
+		return
+	}
 	n.workers.run(n, m, s)
 }
 

@@ -63,3 +63,7 @@ func TestRottenJournal(t *testing.T) { suite.Test(t) }
 func TestJobRestarted(t *testing.T)  { suite.Test(t) }
 func TestJobReplaced(t *testing.T)   { suite.Test(t) }
 func TestMishaps(t *testing.T)       { suite.Test(t) }
+
+// Only with -race.
+
+func TestDataRaces(t *testing.T) { suite.Test(t) }

@@ -131,3 +131,7 @@ func TestPeersChange(t *testing.T)     { suite.Test(t) }
 func TestBanOutlastsPeer(t *testing.T) { suite.Test(t) }
 func TestBlocksOnDisk(t *testing.T)    { suite.Test(t) }
 func TestFastMiners(t *testing.T)      { suite.Test(t) }
+
+// Only with -race.
+
+func TestDataRaces(t *testing.T) { suite.Test(t) }

@@ -67,3 +67,7 @@ func TestLinearizable(t *testing.T)   { suite.Test(t) }
 func TestReplacedCommands(t *testing.T) { suite.Test(t) }
 
 func TestStalls(t *testing.T) { suite.Test(t) }
+
+// Only with -race.
+
+func TestDataRaces(t *testing.T) { suite.Test(t) }

@@ -131,7 +131,11 @@ func (b *batch) runner(i int) *runner {
 // run runs a trial when a core is free. It returns nil if no further seed is wanted by then.
 func (b *batch) run(r *runner, i int) (res *result) {
 	b.suite.onACore(func() {
-		if !b.hung.Load() && !b.enough.Load() {
+		switch {
+		case b.hung.Load() || b.enough.Load():
+		case b.sc.Stalls == sim.FreeRun:
+			res = r.runFree()
+		default:
 			res = r.run(b.trials[i].twice)
 		}
 	})
@@ -147,7 +151,8 @@ func (b *batch) finish(i int, res *result) {
 	if broken && !chosenSeeds() {
 		b.enough.Store(true)
 	}
-	if *flags.shrink && (broken || !res.OK) && b.shrinking.CompareAndSwap(false, true) {
+	if *flags.shrink && (broken || !res.OK) && b.sc.Stalls != sim.FreeRun &&
+		b.shrinking.CompareAndSwap(false, true) {
 		r := b.runner(i)
 		r.added = res.added
 		if s := r.shrink(res); s != nil {

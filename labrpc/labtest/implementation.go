@@ -7,6 +7,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/race"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -89,8 +90,12 @@ func (s *Suite) Generators() []string {
 }
 
 // Add adds a scenario. If the implementation lacks an ability that it needs, the scenario will be
-// skipped.
+// skipped. A scenario with [sim.FreeRun] is left out unless the race detector is on.
 func (s *Suite) Add(sc Scenario) {
+	if sc.Stalls == sim.FreeRun && !race.Enabled {
+		s.needRace = append(s.needRace, sc.Name)
+		return
+	}
 	var lacks []string
 	for _, a := range s.lacks(sc) {
 		lacks = append(lacks, fmt.Sprintf("%q", a))

@@ -234,7 +234,8 @@ func listed(s *Suite, sc Scenario, test string) string {
 		Snapshots:   slices.Contains(sc.Parts, contract.Snapshots)}
 	line, err := json.Marshal(contract.Scenario{Suite: s.Name, Test: test, Name: sc.Name,
 		Course: sc.Course, Doc: sc.Doc, Paper: sc.Paper, Seeds: sc.Seeds, Skip: sc.Skip,
-		Cause: cause, Ability: ability, About: about, Enough: s.enough(sc)})
+		Cause: cause, Ability: ability, About: about, Enough: s.enough(sc),
+		Races: sc.Stalls == sim.FreeRun})
 	if err != nil {
 		panic(err) // strings and an int
 	}

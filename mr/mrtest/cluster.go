@@ -192,7 +192,7 @@ func (c *cluster) workerReturned(i int, err error, hasResult bool) {
 	m := c.workers[i]
 	c.mu.Lock()
 	delete(c.working, i)
-	failed, over := c.failed[m.Name()], c.over
+	failed, over := c.failed[m.Name()] || c.Free(), c.over // a free run does not see calls fail
 	c.mu.Unlock()
 	// The course suggests that a worker exits when a call fails.
 	if err == nil && failed && !hasResult && !over {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -14,6 +15,10 @@ func stalls() []scenario {
 		Name: "TestStalls", Paper: "MapReduce §3.3", Seeds: 30, Stalls: sim.LongStalls,
 		Doc:   "goroutines stall while workers ask and report at the same time",
 		Setup: setup{Files: 12, Reduces: 6, Workers: 6}, Run: stalled,
+	}, {
+		Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun, Run: seekRaces,
+		Doc:   "goroutines run freely while workers ask, report and time out",
+		Setup: setup{Files: 12, Reduces: 6, Workers: 6},
 	}}
 }
 
@@ -42,6 +47,25 @@ func stalledWithFaults(c *cluster) {
 			return slow
 		}
 		return 300 * time.Millisecond
+	}
+	c.Start()
+	c.AwaitDone()
+}
+
+// seekRaces has workers report at the same time. One is too slow, one crashes, and so does a
+// coordinator that can restart.
+func seekRaces(c *cluster) {
+	c.mapTime = func(worker int) time.Duration {
+		if worker == 0 && c.Now() < time.Second {
+			return 10 * time.Second
+		}
+		return 300 * time.Millisecond
+	}
+	c.Start()
+	c.Sleep(400 * time.Millisecond)
+	c.workers[1].Crash(disk.Keep)
+	if c.suite.Has(Journal) {
+		c.main.Crash(disk.Keep)
 	}
 	c.Start()
 	c.AwaitDone()

@@ -13,6 +13,10 @@ func stalls() []scenario {
 		Name: "TestStalls", Paper: "§5", Seeds: 10, Stalls: sim.LongStalls, Run: stalled,
 		Setup: setup{Retargets: true},
 		Doc:   "goroutines stall while blocks and payments arrive in quick succession",
+	}, {
+		Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
+		Setup: setup{Retargets: true},
+		Doc:   "goroutines run freely while blocks and payments arrive and nodes restart",
 	}}
 }
 
@@ -23,7 +27,9 @@ func stalled(n *network) {
 	n.setup.Rate = 20 * float64(n.difficulty()) / n.spacing().Seconds()
 	n.Start()
 	for range rounds {
-		n.Stall(span)
+		if n.Stall(span); n.Free() {
+			n.Mining(true, n.rand.IntN(n.N)) // which restarts the node
+		}
 		for end := n.Now() + span; n.Now() < end; n.Sleep(span / 10) {
 			i := n.rand.IntN(n.N)
 			if p := n.draft(i, fmt.Sprint("shop ", len(n.receipts)), 3); p != nil {

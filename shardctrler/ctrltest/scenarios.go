@@ -88,6 +88,9 @@ func scenarios() []scenario {
 			Name: "TestStalls", Seeds: 20, Setup: setup{History: true}, Stalls: sim.LongStalls,
 			Run: stalled,
 			Doc: "goroutines stall while leaders are deposed and servers restart",
+		}, {
+			Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
+			Doc: "goroutines run freely while leaders are deposed and servers restart",
 		},
 	}
 }

@@ -22,7 +22,12 @@ type Scenario struct {
 	About PartSet `json:"about,omitzero"`
 	// Enough is the first part of the assignment that has all it needs, "" if none is known to.
 	Enough string `json:"enough,omitempty"`
+	// Races says that it looks for data races. Its runs have no trace, and can't be shrunk.
+	Races bool `json:"races,omitempty"`
 }
+
+// Unrepeatable is the note on a failure of a scenario with [Scenario.Races].
+var Unrepeatable = Say("goroutines ran in no fixed order, so no seed is sure to repeat this")
 
 // A PartSet is a set of parts. Unlike a slice, it leaves a [Scenario] comparable.
 type PartSet struct {

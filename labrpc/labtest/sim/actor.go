@@ -78,7 +78,12 @@ type alarm struct {
 }
 
 func (w *World) sleep(who string, d time.Duration) {
-	w.exitIfEnded()
+	if w.exitIfEnded(); w.free {
+		time.Sleep(w.toTick(d))
+		w.bubble.Step()
+		w.exitIfEnded()
+		return
+	}
 	w.mu.Lock()
 	at, before := time.Now().Add(d), w.alarm.n
 	w.mu.Unlock()
@@ -159,6 +164,7 @@ func (a *Actor) Ask(calls ...func()) (answered []bool) {
 	for i, call := range calls {
 		go func() {
 			defer a.catch(contract.Term("a node that was asked"))
+			a.drift()
 			call()
 			returned[i].Store(true)
 		}()

@@ -42,6 +42,9 @@ type moment = linear.Moment
 func (w *World) moment() moment {
 	w.rec.mu.Lock()
 	defer w.rec.mu.Unlock()
+	if w.free { // no event tells the moments of one instant apart
+		w.rec.seq++
+	}
 	return moment{At: w.Now(), Seq: w.rec.seq}
 }
 

@@ -166,7 +166,7 @@ func (m *Machine) start() {
 	m.note(kind, contract.Say("incarnation %d", p.incarnation))
 	p.owner.Store(m.w.own(m.name, p))
 	m.w.servers.Store(m.name, p.owner.Load())
-	if m.w.learners {
+	if m.w.learners && !m.w.free {
 		m.apart()
 	}
 	m.w.booting.Store(p, m.w.Now())
@@ -340,6 +340,9 @@ func (m *Machine) release(p *Process) {
 
 // wrote records a write of the machine's disk.
 func (m *Machine) wrote(dw disk.Write) {
+	if m.w.free {
+		return
+	}
 	text := dw.File
 	if dw.Err != nil {
 		text += " " + dw.Err.Error()

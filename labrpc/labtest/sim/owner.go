@@ -32,7 +32,7 @@ func (p *Process) Enter() {
 // own makes the calling goroutine the first of a process or, if p is nil, of an actor.
 func (w *World) own(name string, p *Process) *stalls.Owner {
 	o := &stalls.Owner{Name: name, Director: w.director, Print: w.printerOf(name),
-		NoteTime: w.bubble.NoteTime}
+		NoteTime: w.bubble.NoteTime, Free: w.free}
 	o.Sibling = func() *stalls.Owner { return w.own(o.Name, nil) }
 	o.Panicked = func(value any) {
 		w.panicked(contract.Say("a goroutine of %s", o.Name), value, debug.Stack())

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"runtime"
 	"runtime/debug"
 	"sync/atomic"
 	"time"
@@ -162,6 +163,10 @@ func (p *Process) Gate() { p.GateOf("") }
 // pass in the order of their names.
 func (p *Process) GateOf(who string) {
 	w := p.machine.w
+	if w.free {
+		runtime.Gosched()
+		return
+	}
 	for { // once more after a pause, which ends for all in one step
 		rested := make(chan struct{})
 		w.net.At(time.Now(), p.gateName+who, func() { close(rested) })

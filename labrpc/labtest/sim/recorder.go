@@ -197,6 +197,9 @@ func (r *recorder) last() []Event {
 
 // Record adds an event to the record. At defaults to now; Seq is set at the end of the step.
 func (w *World) Record(e Event) {
+	if w.free {
+		return
+	}
 	if e.At == 0 {
 		e.At = w.Now()
 	}

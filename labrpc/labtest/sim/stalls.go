@@ -23,6 +23,12 @@ const (
 	BriefStalls
 	// LongStalls happen when the scenario calls [World.Stall].
 	LongStalls
+	// FreeRun is for finding data races. Goroutines run in no fixed order, and stall briefly if
+	// the code is instrumented. A seed may therefore have many histories, and the scenario's own
+	// data needs locks. There are no events, so [World.OnEvent] and [World.OnMessage] see nothing,
+	// [Actor.Sleep] does not wait for rest, and pauses don't stop a process. Of the scenario's
+	// checks, only those of safety count. Any other one ends the run as vacuous.
+	FreeRun
 )
 
 // The longest stalls. A long one outlasts most election timeouts.
@@ -62,6 +68,9 @@ func (w *World) possibleDeadlock() *Violation {
 // over by its end. Until then, only safety can be judged: no call need return. With nodes, only
 // these stall, and the others get ahead at full speed.
 func (w *World) Stall(span time.Duration, nodes ...string) {
+	if w.free {
+		return
+	}
 	r := w.Rand("stalls")
 	w.AtLeast("hit:"+fault.Stall, 1)
 	if w.stalling {
@@ -113,7 +122,7 @@ func (w *World) Stalled() bool {
 // direct prepares a new world for stalls. A traced run follows the locks in any case, and
 // keeps a journal of the lines that it passes.
 func (w *World) direct(mode Stalls) {
-	if !stalls.Instrumented.Load() {
+	if !stalls.Instrumented.Load() || w.free {
 		return
 	}
 	brief := mode == BriefStalls && w.seed%2 == 1
@@ -147,6 +156,9 @@ func (w *World) addStall(f fault.Fault) {
 
 // outwait sleeps until done reports true, as long as brief stalls may be why it does not.
 func (a *Actor) outwait(done func() bool) {
+	for limit := a.Now() + time.Second; a.free && !done() && a.Now() < limit; {
+		a.Sleep(2 * briefStall)
+	}
 	for limit := a.Now() + 20*briefStall; !done() && a.stalling; {
 		end, ok := a.director.NextEnd()
 		if !ok || end > min(limit, a.Now()+briefStall) {

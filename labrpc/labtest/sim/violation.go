@@ -83,6 +83,7 @@ func (w *World) ViolateBeyond(check, paper, format string, args ...any) {
 // breached makes b the failure of the run, unless that has one. If postpone is true, the run goes
 // on.
 func (w *World) breached(b Breach, postpone bool) {
+	b = w.onlySafety(b)
 	v := newViolation(b.Check, b.Paper, contract.Join("", b.What, w.stuckBoots()))
 	if v.Blamed = w.takeBlamed(); w.overlooks(v.Check, b.What.String()) || w.setsAside(b) {
 		return
@@ -90,7 +91,9 @@ func (w *World) breached(b Breach, postpone bool) {
 	if v.Failure.Finding = b.Finding; b.Server != "" {
 		v.Failure.Nodes = []string{b.Server}
 	}
-	v.At, v.Last, v.Under = w.Now(), w.rec.last(), w.faults.List()
+	if v.At = w.Now(); !w.free {
+		v.Last, v.Under = w.rec.last(), w.faults.List()
+	}
 	if v.Failure.Mistakes = w.mistakesBehind(v.Check); len(v.Last) > 0 {
 		v.Seq = v.Last[len(v.Last)-1].Seq
 	}

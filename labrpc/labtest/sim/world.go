@@ -71,6 +71,7 @@ type World struct {
 
 	director *stalls.Director // nil unless goroutines stall or their locks are followed
 	stalling bool
+	free     bool    // see FreeRun
 	servers  syncMap // the *stalls.Owner of each server's handlers, by name
 
 	// done is closed when the run is over: the scenario has returned, or there is a violation.
@@ -150,13 +151,18 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		// Sorted, as they would be in a file. And no faults are not nil.
 		w.override = append(fault.Schedule{}, onceSetUp(c.Plan.Faults.Sorted())...)
 	}
-	w.net = labrpc.NewNetwork(labrpc.Options{Seed: c.Seed, Settle: w.settle,
-		Panicked: w.networkPanicked,
-		Serving:  w.serving, Callback: w.callback, Mistaken: w.Mistaken,
-		Idle: w.idling, Undeliverable: w.undeliverable})
+	options := labrpc.Options{Seed: c.Seed, Settle: w.settle, Panicked: w.networkPanicked,
+		Serving: w.serving, Callback: w.callback, Mistaken: w.Mistaken,
+		Idle: w.idling, Undeliverable: w.undeliverable}
+	if w.free = c.Stalls == FreeRun; w.free {
+		options.Settle, options.Unordered = nil, true
+	}
+	w.net = labrpc.NewNetwork(options)
 	w.inspectable, w.inspector.on = c.Inspect, c.Inspect && c.Recording != nil
 	w.net.SetDefault(fault.Healthy)
-	w.net.Observe(w.observe)
+	if !w.free {
+		w.net.Observe(w.observe)
+	}
 	w.faults = fault.NewActive(stage{w})
 	w.direct(c.Stalls)
 	return w

@@ -27,6 +27,7 @@ func Enable() { stalls.Instrumented.Store(true) }
 
 // At may stall the calling goroutine. It does not return in a process that has been stopped.
 func At(site *Site) {
+	stalls.Linger()
 	stalls.Proceed()
 	if o := stalls.Calling(); o != nil {
 		o.Visit(site)

@@ -55,3 +55,8 @@ func TestAnyNetwork(t *testing.T)     { suite.Test(t) }
 
 func TestStalls(t *testing.T)              { suite.Test(t) }
 func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }
+
+// Only with -race.
+
+func TestDataRaces4B(t *testing.T) { suite.Test(t) }
+func TestDataRaces4C(t *testing.T) { suite.Test(t) }

@@ -25,3 +25,8 @@ func TestOldRequests(t *testing.T)    { suite.Test(t) }
 func TestAnyNetwork(t *testing.T)     { suite.Test(t) }
 
 func TestStalls(t *testing.T) { suite.Test(t) }
+
+// Only with -race.
+
+func TestDataRaces(t *testing.T)           { suite.Test(t) }
+func TestDataRacesUnreliable(t *testing.T) { suite.Test(t) }

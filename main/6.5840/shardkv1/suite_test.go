@@ -83,3 +83,8 @@ func TestAnyNetwork(t *testing.T)     { suite.Test(t) }
 
 func TestStalls(t *testing.T)              { suite.Test(t) }
 func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }
+
+// Only with -race.
+
+func TestDataRaces5A(t *testing.T) { suite.Test(t) }
+func TestDataRaces5C(t *testing.T) { suite.Test(t) }

@@ -43,7 +43,7 @@ func (c *certain) check(o Op, a Answer, began floor, by seen) (
 		c.values, c.refused = map[rpc.Tversion]string{}, map[rpc.Tversion][]string{}
 	}
 	switch {
-	case by.sent == 0:
+	case by.sent == 0 && !by.unknown:
 		return fromStore, contract.Say("the clerk has sent no request")
 	case o.Put:
 		return c.checkPut(o, a, latest, by)
@@ -71,7 +71,7 @@ func (c *certain) checkPut(o Op, a Answer, latest rpc.Tversion, by seen) (
 	case a.Err == rpc.OK:
 		c.acknowledged++
 		return c.has(next, o.Value)
-	case a.Err == rpc.ErrMaybe && by.sent < 2:
+	case a.Err == rpc.ErrMaybe && by.sent < 2 && !by.unknown:
 		return maybeOnly,
 			contract.Say("the clerk has sent one request, and the answer to that is certain")
 	case a.Err == rpc.ErrMaybe && by.last == rpc.OK:

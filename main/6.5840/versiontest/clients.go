@@ -47,6 +47,7 @@ type seen struct {
 	puts int    // how many of the requests were puts
 	lost bool   // the latest call has failed
 
+	unknown bool          // the run is free, so nobody has looked
 	arrived time.Duration // when the latest request reached its server
 }
 
@@ -56,6 +57,9 @@ func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 	c := &Clients{World: w, clerk: clerk, history: sim.NewHistory(w, Model),
 		seen: map[string]seen{}, keys: map[string]*certain{}, retried: map[string]string{}}
 	w.Declare(sim.Kinds{contract.Scripted: {"a put makes one version"}}) // assumes no ErrMaybe
+	if w.Free() {
+		return c
+	}
 	w.OnEvent(func(e sim.Event) {
 		switch e.Kind {
 		case trace.KindSent:
@@ -219,6 +223,7 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		k.doing = nil
 		now := c.seen[k.Name]
 		now.sent, now.puts = now.sent-before.sent, now.puts-before.puts
+		now.unknown = c.Free()
 		rule, how := key.check(o, a, floor, now)
 		var differs contract.Message
 		if rule == oneValue && o.Put {

@@ -47,6 +47,10 @@ func faultTests() []scenario {
 				j.strike(0, 1).nearTimeout = true
 			}
 		},
+	}, {
+		Name: "TestDataRaces", Seeds: 10, Stalls: sim.FreeRun, Setup: faulty,
+		Doc: "goroutines run freely while workers ask, report and time out",
+		Run: func(j *job) { j.strike(1, 0) },
 	}}
 }
 

@@ -87,6 +87,8 @@ type RWMutex struct {
 	waiting []waiter
 	spin    spin
 	owners  stall.Lock
+
+	free freeLock // if that is used, the other fields are not
 }
 
 // A waiter wants the lock, and gets it when its turn is closed.
@@ -104,6 +106,10 @@ func (m *RWMutex) Lock() { m.lock(true) }
 func (m *RWMutex) RLock() { m.lock(false) }
 
 func (m *RWMutex) lock(writer bool) {
+	if m.free.used() {
+		m.free.lock(writer)
+		return
+	}
 	m.spin.lock()
 	w := waiter{writer: writer, at: here(), owner: stalls.Current()}
 	m.mu.Lock()
@@ -150,6 +156,9 @@ func (m *RWMutex) TryLock() bool { return m.try(true) }
 func (m *RWMutex) TryRLock() bool { return m.try(false) }
 
 func (m *RWMutex) try(writer bool) bool {
+	if m.free.used() {
+		return m.free.try(writer)
+	}
 	m.spin.lock()
 	w := waiter{writer: writer, at: here(), owner: stalls.Current()}
 	m.mu.Lock()
@@ -185,6 +194,10 @@ func (m *RWMutex) grant(w waiter) bool {
 
 // Unlock ends the writing.
 func (m *RWMutex) Unlock() {
+	if m.free.used() {
+		m.free.Unlock()
+		return
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !m.writing {
@@ -197,6 +210,10 @@ func (m *RWMutex) Unlock() {
 
 // RUnlock ends a reading.
 func (m *RWMutex) RUnlock() {
+	if m.free.used() {
+		m.free.RUnlock()
+		return
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.readers == 0 {

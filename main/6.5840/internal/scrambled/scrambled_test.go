@@ -230,7 +230,7 @@ func TestNoSuitePanics(t *testing.T) {
 		t.Run(suite(nil).Name, func(t *testing.T) {
 			failed := 0
 			for i, sc := range suite(nil).Scenarios {
-				if sc.Skip != "" || sc.Stalls == sim.LongStalls {
+				if sc.Skip != "" || sc.Stalls == sim.LongStalls || sc.Stalls == sim.FreeRun {
 					continue
 				}
 				for seed, oneIn := range []int{1, 5} {

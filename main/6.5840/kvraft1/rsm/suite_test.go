@@ -33,3 +33,8 @@ func TestSwarm(t *testing.T)              { suite.Test(t) }
 
 func TestStalls(t *testing.T)              { suite.Test(t) }
 func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }
+
+// Only with -race.
+
+func TestDataRaces4A(t *testing.T) { suite.Test(t) }
+func TestDataRaces4C(t *testing.T) { suite.Test(t) }

@@ -37,6 +37,11 @@ func scenarios() []scenario {
 			Doc: "networks that lose, delay and reorder messages, each in its own way"},
 		{Name: "TestStalls", Parts: retries, Stalls: sim.LongStalls, Run: stalled,
 			Doc: "goroutines stall while clients put and append to the same keys"},
+		{Name: "TestDataRaces", Stalls: sim.FreeRun, Run: stalled,
+			Doc: "goroutines run freely while clients compete for keys"},
+		{Name: "TestDataRacesUnreliable", Parts: retries, Stalls: sim.FreeRun,
+			Doc: "the same, and messages are lost",
+			Run: func(c *clients) { c.Unreliable(true); stalled(c) }},
 	}
 }
 

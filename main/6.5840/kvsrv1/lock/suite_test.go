@@ -29,3 +29,7 @@ func TestHolderDies(t *testing.T)  { suite.Test(t) }
 func TestClientsDie(t *testing.T)  { suite.Test(t) }
 
 func TestStalls(t *testing.T) { suite.Test(t) }
+
+// Only with -race.
+
+func TestDataRaces(t *testing.T) { suite.Test(t) }

@@ -33,11 +33,20 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	for _, sc := range append(course(s, im), versiontest.Scenarios(im.start)...) {
 		s.Add(sc)
 	}
+	compete := func(c *versiontest.Clients) { c.Stalls([]string{"a", "b"}).Run(c.World) }
 	s.Add(versiontest.Scenario(labtest.Scenario{
 		Name: "TestStalls", Seeds: 8, Stalls: sim.LongStalls,
 		Parts: []contract.Part{versiontest.Retries},
 		Doc:   "goroutines stall while clients compete for two keys",
-	}, im.start, func(c *versiontest.Clients) { c.Stalls([]string{"a", "b"}).Run(c.World) }))
+	}, im.start, compete))
+	s.Add(versiontest.Scenario(labtest.Scenario{
+		Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun,
+		Doc: "goroutines run freely while clients compete for keys",
+	}, im.start, compete))
+	s.Add(versiontest.Scenario(labtest.Scenario{
+		Name: "TestDataRacesUnreliable", Seeds: 4, Stalls: sim.FreeRun,
+		Parts: []contract.Part{versiontest.Retries}, Doc: "the same, and messages are lost",
+	}, im.start, func(c *versiontest.Clients) { c.Unreliable(true); compete(c) }))
 	s.LimitCourse()
 	return s
 }

@@ -2,6 +2,7 @@ package shardtest
 
 import (
 	"reflect"
+	"sync"
 	"time"
 
 	"6.5840/kvsrv1/rpc"
@@ -20,7 +21,8 @@ const (
 // pause. If a shard never arrives, they append thousands of entries per virtual second to a log
 // that Raft saves as a whole, and it takes hours to simulate the wait for their answers.
 func brakeRetries(w *sim.World) {
-	refusals := map[string]int{} // by client; only the engine uses it
+	var mu sync.Mutex            // in a free run, hooks run side by side
+	refusals := map[string]int{} // by client
 	w.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		if !m.Reply || group(m.From) > 0 || group(m.To) == 0 {
 			return v
@@ -33,6 +35,8 @@ func brakeRetries(w *sim.World) {
 		if err.Kind() != reflect.String {
 			return v
 		}
+		mu.Lock()
+		defer mu.Unlock()
 		switch err.String() {
 		case rpc.ErrWrongLeader: // which costs no entry
 		case "", rpc.OK, rpc.ErrNoKey, rpc.ErrVersion:

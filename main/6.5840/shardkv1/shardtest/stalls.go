@@ -19,13 +19,23 @@ func stalls() []scenario {
 		Name: "TestStallsWithSnapshots", Parts: slices.Concat(rsmtest.AboutSnapshots, aboutRivals),
 		Seeds: 12, Stalls: sim.LongStalls,
 		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 1000, Groups: 2}, Run: stalled,
+	}, {
+		Name: "TestDataRaces5A", Seeds: 4, Stalls: sim.FreeRun, Parts: rsmtest.AboutSnapshots,
+		Doc:   "goroutines run freely while shards move, leaders are deposed and servers restart",
+		Setup: setup{MaxRaftState: 1000, Groups: 2},
+		Run:   func(st *Store) { reconfigure(st, st.admin) },
+	}, {
+		Name: "TestDataRaces5C", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
+		Doc: "the same with rival controllers", Parts: aboutRivals, Setup: setup{Groups: 2},
 	}}
 }
 
 // stalled adds two rival controllers to the clients.
-func stalled(st *Store) {
+func stalled(st *Store) { reconfigure(st, st.Controller(), st.Controller()) }
+
+// reconfigure has controllers move shards while clients compete for keys.
+func reconfigure(st *Store, rivals ...*Controller) {
 	st.AtLeastInTen("changes", 30)
-	rivals := []*Controller{st.Controller(), st.Controller()}
 	clerks := st.Stalls(oneOfEach(), st.groups[1:]...)
 	all := clerks
 	all.Clients += len(rivals)

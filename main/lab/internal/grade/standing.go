@@ -22,6 +22,8 @@ type Standing struct {
 	Undecided []string `json:"-"`
 	// Stricter has the course's own tests among FailsBeyond.
 	Stricter []string `json:"-"`
+	// Raced says that some test has found a data race.
+	Raced bool `json:"raced,omitempty"`
 }
 
 // AddBeyond adds a test that fails only beyond what the course asks.
@@ -72,6 +74,9 @@ func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 		bad(out.Say("fails what the course asks"), firstFew(fails))
 		printOpinions(out, opinions, Confirmed)
 		printOpinions(out, opinions, Unconfirmed)
+	case s.Raced:
+		fmt.Fprintln(out, out.Paint(screen.Bad,
+			out.Say("has a data race, so the course's tests can fail under go test -race")))
 	case len(s.Undecided) > 0:
 		fmt.Fprintln(out, out.Say("tests of the course that were stopped early: %s",
 			firstFew(s.Undecided)))
@@ -127,6 +132,7 @@ func firstFew(names []string) contract.Message {
 
 // add counts a test.
 func (s *Standing) add(t Test) {
+	s.Raced = s.Raced || t.Class == "race"
 	if t.Course && t.Result != Skipped && (t.Seeds > 0 || t.Failed > 0) {
 		s.CourseTests++
 	}

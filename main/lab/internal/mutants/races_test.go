@@ -3,6 +3,8 @@
 package mutants_test
 
 import (
+	"encoding/json"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/main/lab/internal/mutants"
 )
 
@@ -44,4 +47,53 @@ func TestPlantedRaces(t *testing.T) {
 			require.True(t, access.Match(out), "no data race at %s:\n%s", access, out)
 		})
 	}
+}
+
+// A handler that counts its calls without a lock fails the quick tier of each reference.
+func TestScenariosFindRacesInHandlers(t *testing.T) {
+	for lab, handler := range map[string]string{
+		"raft": "Raft.AppendEntries", "kvraft": "KVServer.Write", "shardkv": "ShardKV.Write",
+		"shardctrler": "Server.Submit", "mr": "Coordinator.Report", "pow": "Node.Announce",
+		"main/6.5840/kvraft1": "KVServer.Put", "main/6.5840/kvsrv1": "KVServer.Put",
+	} {
+		t.Run(lab, func(t *testing.T) {
+			dir := lab
+			if lab == "shardctrler" {
+				dir = "raft/rsm"
+			}
+			cmd := exec.Command("go", "test", "-race", "-vet=off", "-run=TestDataRaces",
+				"-overlay", countingCalls(t, dir, handler))
+			cmd.Dir = filepath.Join("../../../..", lab)
+			cmd.Env = append(os.Environ(), tier.Variable+"=quick")
+			out, err := cmd.CombinedOutput()
+			require.Error(t, err, "the race was not found:\n%s", out)
+			require.Regexp(t, `by goroutine \d+:\n +6\..*`+filepath.Ext(handler)+`\(`,
+				string(out))
+		})
+	}
+}
+
+// countingCalls returns an overlay in which a method increments a new field of its receiver.
+func countingCalls(t *testing.T, dir, method string) string {
+	receiver, name, _ := strings.Cut(method, ".")
+	declaration := regexp.MustCompile(`type ` + receiver + `(\[.*\])? struct ?\{`)
+	heading := regexp.MustCompile(`func \((\w+) \*` + receiver + `[^)]*\) ` + name + `\([^{]*\{`)
+	pattern, err := filepath.Abs(filepath.Join("../../../..", dir, "*.go"))
+	require.NoError(t, err)
+	files, err := filepath.Glob(pattern)
+	require.NoError(t, err)
+	scratch, replace := t.TempDir(), map[string]string{}
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		require.NoError(t, err)
+		source = declaration.ReplaceAll(source, []byte("${0}planted int\n"))
+		source = heading.ReplaceAll(source, []byte("${0}${1}.planted++;"))
+		replace[file] = filepath.Join(scratch, filepath.Base(file))
+		require.NoError(t, os.WriteFile(replace[file], source, 0o644))
+	}
+	overlay, err := json.Marshal(map[string]any{"Replace": replace})
+	require.NoError(t, err)
+	file := filepath.Join(scratch, "overlay.json")
+	require.NoError(t, os.WriteFile(file, overlay, 0o644))
+	return file
 }

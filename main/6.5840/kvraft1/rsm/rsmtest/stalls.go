@@ -17,6 +17,13 @@ func stalls() []scenario {
 		Name: "TestStallsWithSnapshots", Parts: replicas.AboutSnapshots,
 		Paper: "§7, §8", Seeds: 16, Stalls: sim.LongStalls,
 		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 500}, Run: stalled,
+	}, {
+		Name: "TestDataRaces4A", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
+		Doc: "goroutines run freely while leaders are deposed and servers restart",
+	}, {
+		Name: "TestDataRaces4C", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
+		Doc: "the same with snapshots", Parts: replicas.AboutSnapshots,
+		Setup: setup{MaxRaftState: 500},
 	}}
 }
 

@@ -55,6 +55,8 @@ func scenarios() []scenario {
 			Doc: "clients die while they acquire or release it: there are never two holders"},
 		{Name: "TestStalls", Seeds: 16, Stalls: sim.LongStalls, Run: stalled, Parts: aboutLosses,
 			Doc: "clients stall between their requests to the store"},
+		{Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
+			Doc: "goroutines run freely while clients compete for a lock"},
 	}
 }
 

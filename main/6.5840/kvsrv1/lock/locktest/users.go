@@ -99,7 +99,7 @@ func (u *user) acquire() {
 	u.holders[u.lock] = u.name
 	u.holds = true
 	u.mu.Unlock()
-	if !asked {
+	if !asked && !u.Free() { // a free run does not see requests
 		u.ViolateBeyond("a lock is in the store", "",
 			"%s has acquired the lock %q without a request to the store.", u.name, u.lock)
 	}

@@ -231,6 +231,9 @@ func (o *Built) only(name string) error {
 		o.Scenarios, o.Narrowed = chosen, len(chosen) < len(o.Scenarios)
 		return nil
 	}
+	if strings.Contains(name, "DataRaces") && !o.Binary.Race {
+		return fmt.Errorf("%s needs -race", name)
+	}
 	if glob := strings.ReplaceAll(name, ".*", "*"); glob != name { // as in go test -run
 		return fmt.Errorf("no scenario of %s matches %q; did you mean %q?", o.Name, name, glob)
 	}

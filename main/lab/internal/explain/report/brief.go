@@ -55,8 +55,9 @@ func briefFields(out screen.Screen, f *runner.Failure, rows int) []contract.Fiel
 	for _, s := range essential {
 		shown[s.label] = s.lines
 	}
-	// These texts quote the code, and half a cycle is of no use.
-	if rule := f.Rule(); rule == sim.NoDeadlock || rule == sim.NoPossibleDeadlock {
+	// These texts quote the code, and half a cycle or race is of no use.
+	if rule := f.Rule(); rule == sim.NoDeadlock || rule == sim.NoPossibleDeadlock ||
+		f.Class == runner.Race {
 		shown[contract.WhatField] = whole
 	}
 	if r := f.Report(); r.Then != nil && r.Then.Check == r.Check { // it has only waited longer

@@ -27,6 +27,7 @@ func (v *Verdict) printCourse(out screen.Screen) {
 		if !asked {
 			o, asked = v.Own[t]
 		}
+		s.Raced = s.Raced || t.Raced()
 		switch {
 		case t.Beyond() && o.Kind != grade.Contradicted:
 			s.AddBeyond(sc.Name, sc.Course)

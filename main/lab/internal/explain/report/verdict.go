@@ -3,6 +3,7 @@ package report
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -22,7 +23,7 @@ const MaxReports = 3
 
 // RacesUnseen returns the line that follows a pass of a user's code without the race detector.
 func RacesUnseen(out screen.Screen) string {
-	return out.Say("Data races were not looked for: -race finds them.")
+	return out.Say("Data races were not looked for: add -race.")
 }
 
 // Verdict is the result of a run.
@@ -161,9 +162,23 @@ func (v *Verdict) Print(out screen.Screen) {
 	if v.Users && v.Err() == nil {
 		if v.printUnreached(out); !v.Race {
 			fmt.Fprintln(out, RacesUnseen(out))
+		} else if suites := v.unsought(); suites != nil {
+			fmt.Fprintln(out, out.Say("Most data races show only in free runs, such as "+
+				"TestDataRaces. None was completed for: %s", strings.Join(suites, ", ")))
 		}
 	}
 	fmt.Fprintf(out, "\n%s\n", v.summary(out))
+}
+
+// unsought returns the suites that have completed no search for data races.
+func (v *Verdict) unsought() []string {
+	sought := map[string]bool{}
+	for _, t := range v.Tallies {
+		sc := t.Job.Scenario
+		sought[sc.Suite] = sought[sc.Suite] || sc.Races && t.Done > t.Untried
+	}
+	maps.DeleteFunc(sought, func(_ string, done bool) bool { return done })
+	return slices.Sorted(maps.Keys(sought))
 }
 
 // printWhole prints a whole report for each rule of each group.

@@ -39,6 +39,10 @@ func Confirm(ctx context.Context, groups []runner.Group, jobs int, out screen.Sc
 func confirm(ctx context.Context, failed runner.FailedSeed) {
 	f, t := failed.Failure, failed.Tally
 	b, test := t.Job.Binary, t.Job.Scenario.Test
+	if t.Job.Scenario.Races {
+		f.Doubt = contract.Unrepeatable
+		return
+	}
 	if f.Class == runner.Late || f.OverBudget() || f.Report().Undecided {
 		return // no seed reproduces a limit of the machine
 	}

@@ -3,6 +3,7 @@ package triage
 import (
 	"context"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/run/runner"
@@ -23,8 +24,11 @@ func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opt Op
 	out screen.Screen) {
 	sc := f.Tally.Job.Scenario
 	e.addHeadline(ctx, sc.Suite, f.Failure)
-	// A run that has exceeded its time limit would do so again.
-	mayRun := func() bool { return ctx.Err() == nil && f.Class != runner.Late }
+	// A run that has exceeded its time limit would do so again. A search for races has no trace.
+	mayRun := func() bool { return ctx.Err() == nil && f.Class != runner.Late && !sc.Races }
+	if sc.Races {
+		f.Doubt = contract.Unrepeatable
+	}
 	if opt.Shrink != nil && mayRun() {
 		shrink(ctx, f, *opt.Shrink, out)
 	}

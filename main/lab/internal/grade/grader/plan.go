@@ -33,6 +33,9 @@ func (a *attempt) plan(built *Built, part grade.Part) (jobs []runner.Job, other 
 		if strings.HasPrefix(sc.Name, "TestStalls") { // a few seeds find little
 			job.Seeds = max(job.Seeds, sc.Seeds)
 		}
+		if sc.Races {
+			job.Seeds = sc.Seeds
+		}
 		if a.Seeds > 0 {
 			job.Seeds = a.Seeds
 		}

@@ -130,7 +130,7 @@ func (a *attempt) seedsOf(ctx context.Context, plan []runner.Job) (all []*runner
 	opt := a.options()
 	opt.Record = func(job int, p runner.Part) error {
 		part := a.partOf(plan[job])
-		works[part] = works[part] || !p.Idle()
+		works[part] = works[part] || !p.Idle() && !plan[job].Scenario.Races
 		plan[job].Before = append(plan[job].Before, p)
 		return nil
 	}
@@ -214,6 +214,10 @@ func testOf(t *runner.Tally, cut contract.Message) grade.Test {
 	r := grade.Test{Name: t.Job.Scenario.Name, Result: grade.Passed, Seeds: t.Done,
 		Failed: t.Failed, Course: t.Job.Scenario.Course, Beyond: t.Beyond()}
 	switch {
+	case t.Job.Scenario.Races && !t.Raced(): // it checks too little else to earn points
+		r.SetResult(grade.Skipped, "it counts only if it finds a data race")
+		r.Failed, r.Beyond = 0, false
+		return r
 	case t.First != nil && t.First.Class == runner.Late:
 		r.SetResult(grade.Unfinished, "%s", t.First.Report().What)
 	case t.Counted() > 0 && t.Counted() < t.Done:

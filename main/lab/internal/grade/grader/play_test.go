@@ -144,3 +144,13 @@ func TestSecretSeeds(t *testing.T) {
 	c.plan.Fail = map[string][]int64{"TestA": {first}}
 	require.Equal(t, first, c.run().Reports[0].Parts[0].Failure.Seed)
 }
+
+func TestSearchForRacesCountsOnlyWithARace(t *testing.T) {
+	var tally runner.Tally
+	tally.Job.Scenario.Races, tally.Job.Seeds, tally.Done = true, 1, 1
+	require.Equal(t, grade.Skipped, testOf(&tally, contract.Message{}).Result)
+	tally.Untried = 1
+	require.Equal(t, grade.Skipped, testOf(&tally, contract.Message{}).Result)
+	tally.Untried, tally.Failed, tally.First = 0, 1, &runner.Failure{Class: runner.Race}
+	require.Equal(t, grade.Failed, testOf(&tally, contract.Message{}).Result)
+}

@@ -20,7 +20,8 @@ func (f FailedSeed) Beyond() bool { return !f.Tally.Job.Scenario.Course || f.Exc
 
 // MostTelling returns a failure for each symptom in each tally, in the order in which to fix them:
 // the course's tests, then usual cluster sizes, and within these safety before progress before
-// cost. Among equals, the best evidence comes first, then the fewest stalls and the shortest run.
+// cost. Among equals, the best evidence comes first, then a run that can be repeated, the fewest
+// stalls and the shortest run.
 func MostTelling(tallies []*Tally) (all []FailedSeed) {
 	ranks := map[*Failure][]int{}
 	for _, t := range tallies {
@@ -28,7 +29,7 @@ func MostTelling(tallies []*Tally) (all []FailedSeed) {
 			failed := FailedSeed{t, f}
 			all = append(all, failed)
 			ranks[f] = []int{asInt(failed.Beyond()), asInt(f.UnusualSize), f.urgency(),
-				-f.evidence(), f.Report().Stalled, f.Events}
+				-f.evidence(), asInt(t.Job.Scenario.Races), f.Report().Stalled, f.Events}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b FailedSeed) int {

@@ -46,6 +46,10 @@ func lastWords(output string) contract.Message {
 		if i < 0 {
 			continue
 		}
+		if sign.class == Race { // only the two accesses, not where their goroutines were started
+			accesses, _, _ := strings.Cut(strings.Join(lines[i:], "\n"), "\n\nGoroutine ")
+			lines, i = strings.Split(accesses, "\n"), 0
+		}
 		if end := i + reason; end < len(lines) {
 			return contract.Say("%s\n… %d more lines", strings.Join(lines[i:end], "\n"),
 				len(lines)-end)

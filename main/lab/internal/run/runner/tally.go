@@ -68,6 +68,11 @@ func (t *Tally) OK() bool {
 	return t.Failed == 0 && !t.Cut && t.Done >= t.Job.Seeds && t.Vacuous() == ""
 }
 
+// Raced reports whether a seed has found a data race.
+func (t *Tally) Raced() bool {
+	return slices.ContainsFunc(t.Failures(), func(f *Failure) bool { return f.Class == Race })
+}
+
 // Beyond reports whether there are failures, and all of them go beyond what the course asks.
 func (t *Tally) Beyond() bool {
 	return t.Failed > 0 && (!t.Job.Scenario.Course || t.Counted() == 0)

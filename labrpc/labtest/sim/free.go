@@ -1,0 +1,50 @@
+package sim
+
+import (
+	"math/rand/v2"
+	"runtime"
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+)
+
+// The race detector reports two accesses only if no synchronization lies between them. But
+// synctest.Wait synchronizes the engine with every goroutine before each event, and so do the
+// locks of the record and of the network. So an ordinary run shows only races within one step.
+//
+// A free run has no steps. Time is still virtual, since sleeping orders nothing. But nobody waits
+// for the goroutines to come to rest, each message travels by itself, and nothing is recorded.
+
+// Free reports whether the run is a free one: see [FreeRun].
+func (w *World) Free() bool { return w.free }
+
+// Free is [World.Free].
+func (p *Process) Free() bool { return p.machine.w.free }
+
+// drift lets a random time pass in a free run. What other goroutines do meanwhile is not ordered
+// with the caller's next step by the locks that the suite has taken before.
+func (w *World) drift() {
+	if w.free {
+		time.Sleep(rand.N(3*time.Millisecond).Truncate(time.Millisecond) + w.toTick(0))
+		runtime.Gosched()
+	}
+}
+
+// toTick lengthens a sleep so that it ends at a whole millisecond, when messages arrive, too.
+// Code takes no virtual time, so only goroutines that wake together run side by side.
+func (w *World) toTick(d time.Duration) time.Duration {
+	return (w.Now() + d + time.Millisecond - 1).Truncate(time.Millisecond) - w.Now()
+}
+
+// onlySafety turns the breach of any other kind of check in a free run into one of [NotVacuous].
+func (w *World) onlySafety(b Breach) Breach {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !w.free || slices.Contains([]contract.Kind{contract.Safety, contract.Setup},
+		w.kindOf(b.Check)) {
+		return b
+	}
+	return Breach{Check: NotVacuous,
+		What: contract.Say("the search for data races ended early: %s", b.What)}
+}

@@ -1,0 +1,35 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
+	"6.824/main/internal/command"
+)
+
+// The applier and the handlers never run in the same step of a simulation.
+func TestRaceBetweenApplierAndHandlers(t *testing.T) {
+	tier.Long(t, "it builds the seeded runtime with the race detector")
+	const limit = "Most data races show only in free runs"
+	dir := repository(t, "interleavings", "")
+	out, _ := onCode(t, command.Success, dir, "run", "kvraft/DataRaces3A", "-seeds=1", "-race")
+	require.Contains(t, out, "ok: 1 seed")
+	require.NotContains(t, out, limit)
+	out, _ = onCode(t, command.Success, dir, "run", "kvraft/Basic3A", "-seeds=1", "-race")
+	require.Contains(t, out, limit)
+
+	const handler, applier = "do(args *Op, reply *Reply) {", "case m := <-kv.applyCh:"
+	dir = repository(t, "interleavings", "kvraft/server.go",
+		"type KVServer struct {", "type KVServer struct { applied int",
+		handler, handler+"kv.mu.RLock(); reply.OK = kv.applied < 0; kv.mu.RUnlock()",
+		applier, applier+"kv.mu.RLock(); kv.applied++; kv.mu.RUnlock()",
+		"sync.Mutex", "sync.RWMutex")
+	out, _ = onCode(t, command.Failure, dir, "run", "kvraft/DataRaces3A", "-race")
+	require.Regexp(t, `server.go:\d+ +kvraft.\(\*KVServer\).do\n`, out)
+	require.Regexp(t, `server.go:\d+ +kvraft.\(\*KVServer\).applier\n`, out)
+	require.Contains(t, out, "no seed is sure to repeat this")
+	require.Contains(t, out, "has a data race, so the course's tests can fail")
+	require.NotContains(t, out, "created at")
+}
