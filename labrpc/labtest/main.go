@@ -20,18 +20,26 @@ import (
 // heldBack is set in the environment of a process whose output [Main] holds back.
 const heldBack = "LAB_HELD_BACK"
 
+// quickDetector keeps the race detector from sleeping for a second at the end, and from mapping
+// new shadow memory for each allocation of more than 64 KiB. The user's settings override it.
+const quickDetector = "atexit_sleep_ms=0 clear_shadow_mmap_threshold=16777216 "
+
 // reportsTo is where reports go without -v; nil means the standard output.
 var reportsTo io.Writer
 
 // Main is m.Run for the TestMain of a package that has unit tests beside a suite. go test runs
 // those first, and their output would bury the reports of broken rules. So Main runs all tests in
-// a second process, and prints the other output after the reports, shortened. If a panic ends that
-// process before any report, the tests that have the names of the suite's scenarios run alone.
+// other processes, and prints the other output after the reports, shortened. Without flags, the
+// tests that have the names of the suite's scenarios are spread over a process per core: each
+// process runs TestMain, and those tests up to their call of [Suite.Test]. With flags there is one
+// process, and if a panic ends it before any report, those tests run again alone.
 // Main does none of this with -v, -run, or a flag that asks for other output.
 func Main(m *testing.M, suite *Suite) (code int) {
 	flag.Parse()
 	if os.Getenv(heldBack) != "" {
+		claims = os.Getenv(claimsVariable)
 		_ = os.Unsetenv(heldBack) // a test may start this program too
+		_ = os.Unsetenv(claimsVariable)
 		reportsTo, os.Stdout = os.Stdout, os.Stderr
 		return m.Run()
 	}
@@ -44,7 +52,7 @@ func Main(m *testing.M, suite *Suite) (code int) {
 	if asked {
 		return m.Run()
 	}
-	all, err := runHeldBack(os.Args[1:])
+	all, err := runSpread(suite)
 	if err != nil { // as under an emulator
 		return m.Run()
 	} else if all.state.Success() {
@@ -52,12 +60,9 @@ func Main(m *testing.M, suite *Suite) (code int) {
 		return 0
 	}
 	const panicked = 2 // the exit code
-	if all.state.ExitCode() == panicked && !all.reported && !all.interrupted.Load() {
-		var names []string
-		for _, sc := range suite.Scenarios {
-			names = append(names, regexp.QuoteMeta(sc.Name))
-		}
-		only := "-test.run=^(" + strings.Join(names, "|") + ")$"
+	if !maySpread() && all.state.ExitCode() == panicked && !all.reported &&
+		!all.interrupted.Load() {
+		only := "-test.run=" + suite.simulatedTests()
 		if alone, err := runHeldBack(append([]string{only}, os.Args[1:]...)); err == nil &&
 			alone.reported {
 			fmt.Print(shortened(alone.held.String()))
@@ -78,7 +83,7 @@ type heldRun struct {
 }
 
 // runHeldBack runs this program, and prints only its reports. The error says why it did not start.
-func runHeldBack(args []string) (*heldRun, error) {
+func runHeldBack(args []string, env ...string) (*heldRun, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -86,7 +91,8 @@ func runHeldBack(args []string) (*heldRun, error) {
 	var run heldRun
 	var reports bytes.Buffer
 	cmd := exec.Command(self, args...)
-	cmd.Env = append(os.Environ(), heldBack+"=1")
+	cmd.Env = slices.Concat(os.Environ(), env,
+		[]string{heldBack + "=1", "GORACE=" + quickDetector + os.Getenv("GORACE")})
 	cmd.Stdout, cmd.Stderr = io.MultiWriter(os.Stdout, &reports), &run.held
 	cmd.WaitDelay = time.Second // a process that a test has left behind may keep the pipes open
 	if err := cmd.Start(); err != nil {

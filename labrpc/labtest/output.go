@@ -40,6 +40,7 @@ func (res *result) rule() string { return cmp.Or(res.Report.Check, res.Check) }
 func (res *result) printOnce(t *testing.T) (test string) {
 	key := [...]string{res.Suite, res.rule(), res.Check}
 	first, printed := printedIn.LoadOrStore(key, t.Name())
+	printed = printed || !claim(fmt.Sprint("the report of ", key))
 	if !printed || res.Shrunk != nil && !res.printed { // the user has asked for each shrunk one
 		printNow(t, res.plainReport())
 		res.printed = true

@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -39,7 +40,21 @@ func TestOutputOfGoTest(t *testing.T) {
 	require.Less(t, strings.Count(run(2, "-lab.inject=loss=1%"), "\n"), 10)
 
 	t.Setenv("RED_PANIC", "1")
-	require.Regexp(t, `(?s)^red/Test[AB] seed=1 failed\n.*\npanic: in a unit test`, run(2))
+	for _, out := range []string{run(2), run(2, "-lab.seed=1")} { // in several processes; in one
+		require.Regexp(t, `(?s)^red/Test[AB] seed=1 failed\n.*\npanic: in a unit test`, out)
+	}
+
+	// go test must learn what each process has read, or it would keep a stale result.
+	t.Setenv("RED_PANIC", "")
+	t.Setenv("RED_UNITS", "pass")
+	require.NotContains(t, run(1), "PASS")
+	t.Setenv("RED_SCENARIOS", "pass")
+	log := filepath.Join(t.TempDir(), "log")
+	require.Equal(t, 1, strings.Count(run(0, "-test.testlogfile="+log), "PASS\n"))
+	read, err := os.ReadFile(log)
+	require.NoError(t, err)
+	require.Regexp(t, `^# test log\n[^#]*getenv RED_UNITS\n[^#]*getenv RED_SCENARIOS\n[^#]*$`,
+		string(read))
 }
 
 func TestDataRaceIsNotShortened(t *testing.T) {

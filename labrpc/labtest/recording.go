@@ -70,7 +70,8 @@ func Record(t *testing.T, path string, h trace.Header, tell func(sim.Event) stri
 // And the race detector does not know that a goroutine which wakes from a sleep comes after the
 // reading.
 func (s *Suite) inspectable() bool {
-	return s.Foreign && (s.learners || runtime.GOMAXPROCS(0) == 1) && !race.Enabled
+	alone := runtime.GOMAXPROCS(0) == 1 && claims == "" // spreading must change no verdict
+	return s.Foreign && (s.learners || alone) && !race.Enabled
 }
 
 // footer returns the last line of a trace.

@@ -14,7 +14,11 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(labtest.Main(m, suite())) }
 
-func TestUnit(t *testing.T) { t.Error(strings.Repeat(strings.Repeat("x", 9000)+"\n", 100)) }
+func TestUnit(t *testing.T) {
+	if os.Getenv("RED_UNITS") != "pass" {
+		t.Error(strings.Repeat(strings.Repeat("x", 9000)+"\n", 100))
+	}
+}
 
 func TestLog(t *testing.T) {
 	for range 100 {
@@ -43,7 +47,9 @@ func suite() *labtest.Suite {
 	}
 	red := func(w *sim.World) {
 		green(w)
-		w.Violate("a rule", "", "it read %s", strings.Repeat("y", 9000))
+		if os.Getenv("RED_SCENARIOS") != "pass" {
+			w.Violate("a rule", "", "it read %s", strings.Repeat("y", 9000))
+		}
 	}
 	return &labtest.Suite{Name: "red", Scenarios: []labtest.Scenario{
 		{Name: "TestGreen", Doc: "all is well", Run: green, Seeds: 2},
