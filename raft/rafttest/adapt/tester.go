@@ -20,4 +20,6 @@ const (
 	// LaxSnapshots extends AcceptsRepeats and AcceptsResuming to the tests with snapshots. Such a
 	// tester never reads the saved snapshot either, so Raft may save it in a format of its own.
 	LaxSnapshots labtest.Ability = "tester does not count applied commands"
+	// ShortLogs means that a store's tester allows a Raft state of 2 × maxraftstate, not 8 ×.
+	ShortLogs labtest.Ability = "tester allows twice maxraftstate"
 )

@@ -13,6 +13,7 @@ import (
 	"6.824/raft"
 	"6.824/raft/internal/rules"
 	"6.824/raft/rafttest"
+	"6.824/raft/rafttest/adapt"
 )
 
 // Replicas are the servers of one service in a world. Except for Hunted, only the scenario itself
@@ -224,7 +225,7 @@ func (rs *Replicas) CheckSizesBeyond(limit int) {
 // CheckSizesOfYear is CheckSizes with the bound of the implementation's year.
 func (rs *Replicas) CheckSizesOfYear(suite *labtest.Suite, limit int) {
 	times := largest
-	if suite.Before(2020) && suite.OnlyCourse(rs.World) { // the bound rose during 2020
+	if (suite.Before(2020) || suite.Has(adapt.ShortLogs)) && suite.OnlyCourse(rs.World) {
 		times = 2
 	}
 	rs.checkSizes(rs.World.Violate, limit, times)

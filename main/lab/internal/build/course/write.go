@@ -358,6 +358,8 @@ func (w *writer) suite(ready *Written, pkg *source) error {
 	var tester []string
 	if w.lab.name == "raft" {
 		tester = w.repo.raftTester()
+	} else if w.repo.wantsShortLogs(w.lab.name) {
+		tester = []string{shortLogs}
 	}
 	register := ""
 	if w.lab.name == "rsm" && declared(pkg.files)["Op"] && !registersOp(pkg.files) {

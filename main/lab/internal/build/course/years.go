@@ -3,6 +3,7 @@ package course
 import (
 	"fmt"
 	"go/ast"
+	"go/types"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -27,6 +28,7 @@ const (
 	resuming        = "AcceptsResuming"
 	termZero        = "AcceptsTermZero"
 	laxSnapshots    = "LaxSnapshots"
+	shortLogs       = "ShortLogs"
 )
 
 // editions are the differences between the course's testers, from the files that it handed out:
@@ -205,6 +207,21 @@ func (r *Repo) raftTester() []string {
 		does = slices.DeleteFunc(does, func(s string) bool { return s == noCondInstall })
 	}
 	return does
+}
+
+// wantsShortLogs reports whether the tests of a lab of 2020 still bound Raft's state by twice
+// maxraftstate. The course raised that bound during the year.
+func (r *Repo) wantsShortLogs(lab string) bool {
+	if r.pinned || r.Year() != 2020 {
+		return false
+	}
+	isBound := func(n ast.Node) bool {
+		e, ok := n.(*ast.BinaryExpr)
+		return ok && types.ExprString(e.X) == "2" && mentions(e.Y, "maxraftstate")
+	}
+	dir := r.Dir(lab)
+	tests := parse([]string{filepath.Join(dir, "config.go"), filepath.Join(dir, "test_test.go")})
+	return slices.ContainsFunc(tests, func(f *ast.File) bool { return hasNode(f, isBound) })
 }
 
 // Uncalled returns a note if the Raft does work in a CondInstallSnapshot that the tests never

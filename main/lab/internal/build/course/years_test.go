@@ -107,3 +107,14 @@ func TestEditionSaysOnlyWhatWasRecognized(t *testing.T) {
 	require.NoError(t, r.SetYear(2020))
 	require.Equal(t, "the course of 2020", r.Edition().String())
 }
+
+func TestTestsOf2020DecideTheBoundOnLogs(t *testing.T) {
+	for bound, short := range map[string]bool{"2*c.maxraftstate": true, "8*c.maxraftstate": false} {
+		r := repoWith(t, "shardkv/config.go", "var tooLarge = size > "+bound)
+		require.False(t, r.wantsShortLogs("shardkv"))
+		r.year = 2020
+		require.Equal(t, short, r.wantsShortLogs("shardkv"))
+		require.NoError(t, r.SetYear(2020))
+		require.False(t, r.wantsShortLogs("shardkv"))
+	}
+}
