@@ -13,11 +13,45 @@ import (
 
 // StartKVServer streams its snapshots. Other services on a store.Map use its Capture.
 func TestMapWithoutStreaming(t *testing.T) {
+	testSnapshots(t, func(p kvtest.Peer, c rsm.Config) *kvraft.KVServer {
+		return &kvraft.KVServer{
+			Service: clerk.NewService(&store.Map{}, c, p.Simulated, p.CheckCapture)}
+	})
+}
+
+// A lockedMap makes Apply wait from Capture until the state is encoded.
+type lockedMap struct {
+	store.Map
+	lock chan struct{}
+}
+
+func (m *lockedMap) Apply(op store.Op) store.Result {
+	m.lock <- struct{}{}
+	defer func() { <-m.lock }()
+	return m.Map.Apply(op)
+}
+
+func (m *lockedMap) Capture() func() ([]byte, error) {
+	m.lock <- struct{}{}
+	return func() ([]byte, error) {
+		defer func() { <-m.lock }()
+		return m.Map.Capture()()
+	}
+}
+
+func TestApplyMayWaitForTheEncoder(t *testing.T) {
+	testSnapshots(t, func(p kvtest.Peer, c rsm.Config) *kvraft.KVServer {
+		m := &lockedMap{lock: make(chan struct{}, 1)}
+		return &kvraft.KVServer{Service: clerk.NewService(m, c, p.Simulated)}
+	})
+}
+
+func testSnapshots(t *testing.T, start func(kvtest.Peer, rsm.Config) *kvraft.KVServer) {
 	plain := kvtest.Suite(kvtest.Implementation{
 		Server: func(p kvtest.Peer) kvtest.Server {
 			config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister,
 				MaxRaftState: p.MaxRaftState}
-			kv := &kvraft.KVServer{Service: clerk.NewService(&store.Map{}, config, p.Simulated)}
+			kv := start(p, config)
 			p.Serve(kv, kv.Raft())
 			return kv
 		},

@@ -12,7 +12,8 @@ import (
 // suite tests the reference implementation, which has all abilities.
 var suite = kvtest.Suite(kvtest.Implementation{
 	Server: func(p kvtest.Peer) kvtest.Server {
-		kv := kvraft.StartKVServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Simulated)
+		kv := kvraft.StartKVServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Simulated,
+			p.CheckCapture)
 		p.Serve(kv, kv.Raft())
 		return kv
 	},

@@ -18,7 +18,8 @@ var abilities = labtest.Can(ctrltest.Refuses, labtest.Machines, rafttest.Operato
 func reference(change func(*rsm.Config)) ctrltest.Implementation[shardctrler.Config] {
 	return ctrltest.Implementation[shardctrler.Config]{
 		Server: func(p ctrltest.Peer) ctrltest.Server {
-			sc := shardctrler.StartServer(p.Ends, p.Me, p.Persister, p.Simulated, change)
+			sc := shardctrler.StartServer(p.Ends, p.Me, p.Persister, p.Simulated,
+				p.CheckCapture, change)
 			p.Serve(sc, sc.Raft())
 			return sc
 		},

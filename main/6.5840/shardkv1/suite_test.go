@@ -17,6 +17,7 @@ var suite = shardtest.Suite(shardtest.Implementation[*shardctrler.ShardCtrler]{
 		return shardgrp.StartServerShardGrp(p.Ends, p.GID, p.Me, p.Persister,
 			p.MaxRaftState, func(c *shardgrp.Config) {
 				p.Simulated(&c.Config)
+				p.CheckCapture(&c.Config)
 				c.Observe = func(t shardgrp.Transition) {
 					to := shardtest.Transition{GID: t.GID, Moves: t.Moves, Nums: t.Nums}
 					for i, state := range t.States {

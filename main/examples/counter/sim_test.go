@@ -45,6 +45,7 @@ func faults(w *sim.World) {
 	servers := rsmtest.NewReplicas(w, "counter", 3, func(p rsmtest.Peer) rsmtest.Server {
 		config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister}
 		p.Simulated(&config)
+		p.CheckCapture(&config)
 		c := newCounter(config)
 		p.Serve(c, c.Raft())
 		return c

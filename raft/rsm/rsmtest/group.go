@@ -116,7 +116,6 @@ func newGroup(w *sim.World, change func(*rsm.Config)) *group {
 	g.Replicas = NewReplicas(w, "rsm", len(g.replicas), func(p Peer) Server {
 		c := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister}
 		p.Simulated(&c)
-		c.CaptureChanged = nil // a journal may be slow to encode, which must not delay Apply
 		change(&c)
 		r := &replica{journal: &journal{}, process: p.Process}
 		r.Server = rsm.Start[op, int](r.journal, c)

@@ -70,17 +70,21 @@ func (p Peer) Dial(server string) *labrpc.ClientEnd { return p.Process.Dial(serv
 // once it has sent the message.
 func (p Peer) Gate() { p.Process.GateOf("service") }
 
-// Simulated configures a service on raft/rsm for a simulated world: it draws its random numbers
-// from the process, follows the machine's clock and pauses, and reports changes of leadership.
-// The run fails if a captured state changes: see [rsm.Config.CaptureChanged].
-func (p Peer) Simulated(c *rsm.Config) {
-	c.Rand = p.Process.Rand("rsm")
-	c.Gate = p.Gate
+// CheckCapture makes the run fail if applying an entry changes a captured state. It is not for a
+// machine whose encoder sleeps, or whose Apply waits for it: see [rsm.Config.CaptureChanged].
+func (p Peer) CheckCapture(c *rsm.Config) {
 	c.CaptureChanged = func(index int) {
 		p.replicas.World.ViolateBeyond("a captured state does not change", "Raft extended, §7",
 			"%s has captured its state for a snapshot, and applying entry %d has changed what "+
 				"was captured. Apply goes on while a snapshot is encoded.", p.Process.Name(), index)
 	}
+}
+
+// Simulated configures a service on raft/rsm for a simulated world: it draws its random numbers
+// from the process, follows the machine's clock and pauses, and reports changes of leadership.
+func (p Peer) Simulated(c *rsm.Config) {
+	c.Rand = p.Process.Rand("rsm")
+	c.Gate = p.Gate
 	c.MaxSessions = p.MaxSessions
 	c.Logger = slog.New(slog.DiscardHandler)
 	c.Raft.Rand, c.Raft.Host = p.Rand(), p.Process

@@ -10,7 +10,8 @@ import (
 
 var suite = rsmtest.Suite(rsmtest.Implementation{
 	Make: func(p rsmtest.Peer, sm rsmtest.StateMachine) rsmtest.RSM {
-		return rsm.MakeRSM(p.Ends, p.Me, p.Persister, p.MaxRaftState, sm, p.Simulated)
+		return rsm.MakeRSM(p.Ends, p.Me, p.Persister, p.MaxRaftState, sm, p.Simulated,
+			p.CheckCapture)
 	},
 }, labtest.Strict(), labtest.Tiered(), labtest.Can(labtest.Machines, rsmtest.Stops))
 
