@@ -61,6 +61,24 @@ func Saved(persister any) {
 	}
 }
 
+// Saving is [adapt.Saving] for the real disk.
+func Saving(persister any) (done func()) {
+	content := func() (both [2]string) {
+		mirror.Lock()
+		defer mirror.Unlock()
+		if persister == mirror.of {
+			both = [2]string{string(mirror.of.ReadRaftState()), string(mirror.of.ReadSnapshot())}
+		}
+		return both
+	}
+	before := content()
+	return func() {
+		if content() != before {
+			Saved(persister)
+		}
+	}
+}
+
 // persisterOn returns ours if it is a *P, and else a new P that is mirrored on it.
 func persisterOn[P any](ours *raft.Persister) *P {
 	if p, ok := any(ours).(*P); ok {

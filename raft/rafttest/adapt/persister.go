@@ -95,12 +95,27 @@ type teller interface{ TellsSaved() }
 // disks has our *raft.Persister for each teller of a live process.
 var disks sync.Map
 
-// Saved writes what a Persister has to the simulated disk of its process. lab run -code has the
-// Persister's methods call it.
+// Saved writes what a Persister has to the simulated disk of its process. lab adds a call after
+// each write to the Persister.
 func Saved(persister any) {
 	if ours, ok := disks.Load(persister); ok {
 		r := persister.(reader)
 		ours.(*raft.Persister).SaveStateAndSnapshot(r.ReadRaftState(), r.ReadSnapshot())
+	}
+}
+
+// Saving is called before code that may write to a Persister, and done after it. done calls
+// [Saved] if the content has changed.
+func Saving(persister any) (done func()) {
+	if _, ok := disks.Load(persister); !ok {
+		return func() {}
+	}
+	r := persister.(reader)
+	state, snapshot := string(r.ReadRaftState()), string(r.ReadSnapshot())
+	return func() {
+		if state != string(r.ReadRaftState()) || snapshot != string(r.ReadSnapshot()) {
+			Saved(persister)
+		}
 	}
 }
 

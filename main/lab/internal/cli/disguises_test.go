@@ -13,12 +13,16 @@ const plainSave = "rf.persister.SaveStateAndSnapshot(w.Bytes(), rf.snapshot)"
 
 func TestRaftMayWriteToItsPersisterInAnyWay(t *testing.T) {
 	tier.Long(t, buildsCode)
+	const keep = "func (p *Persister) Keep(b []byte) error { p.mu.Lock(); defer p.mu.Unlock(); " +
+		"for _, to := range []*[]byte{&p.state} { *to = b }; return nil }\n"
 	const unseen = "not checked: that votes and entries are saved in time"
 	for save, check := range map[string]func(require.TestingT, any, any, ...any){
-		"p.mu.Lock(); p.state = w.Bytes(); p.mu.Unlock()":             require.NotContains,
-		"to := &p.state; p.mu.Lock(); *to = w.Bytes(); p.mu.Unlock()": require.Contains,
+		"p.mu.Lock(); p.state = w.Bytes(); p.mu.Unlock()": require.NotContains,
+		"to := &p.state; *to = w.Bytes()":                 require.Contains,
+		"p.Keep(w.Bytes())":                               require.NotContains,
 	} {
-		dir := repository(t, "interleavings", "raft/raft.go", plainSave, "p := rf.persister; "+save)
+		dir := repository(t, "interleavings", "raft/raft.go", plainSave, "p := rf.persister; "+save,
+			"func Make(", keep+"func Make(")
 		out, _ := onCode(t, command.Success, dir, "run", "raft/TestPersist12C", "-seeds=1")
 		check(t, out, unseen)
 	}

@@ -65,7 +65,8 @@ func (w *writer) copy(dir string) (*source, error) {
 		texts[name] = edit.Apply(edits, file, text)
 	}
 	if !w.own && w.lab.name != "mr" {
-		instrument.TellSaves(texts, w.savedPackage())
+		others, _ := filepath.Glob(filepath.Join(w.repo.dir, "*", "*.go"))
+		instrument.TellSaves(texts, w.savedPackage(), others...)
 	}
 	for name, text := range texts {
 		out := fmt.Appendf(nil, "//line %s:1:1\n%s", name, text)

@@ -55,6 +55,14 @@ func (t Tool) instrument(dir string, opt BuildOptions, blocks *[]instrument.Bloc
 	usersCode := slices.ContainsFunc(packages, func(p dependency) bool {
 		return underTest(p.ImportPath, false) && !IsTiny(p.ImportPath) && p.hasSource()
 	})
+	var all []string
+	for _, p := range packages {
+		for _, name := range p.GoFiles {
+			if underTest(p.ImportPath, false) {
+				all = append(all, base.actual(filepath.Join(p.Dir, name)))
+			}
+		}
+	}
 	for _, p := range packages {
 		if !underTest(p.ImportPath, opt.StallReferences) {
 			continue
@@ -70,7 +78,7 @@ func (t Tool) instrument(dir string, opt BuildOptions, blocks *[]instrument.Bloc
 			}
 		}
 		if underTest(p.ImportPath, false) {
-			for path, text := range instrument.TellSaves(sources, instrument.SimulatedDisk) {
+			for path, text := range instrument.TellSaves(sources, instrument.SimulatedDisk, all...) {
 				texts[path] = string(text)
 			}
 		}

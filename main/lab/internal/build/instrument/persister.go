@@ -2,9 +2,9 @@ package instrument
 
 import (
 	"go/ast"
-	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 )
 
 // This file finds the writes to a package's own Persister, whatever its methods and fields are
@@ -16,61 +16,87 @@ type persister struct {
 	typ     types.Type
 	bodies  map[types.Object]function // all functions of the package
 	readers map[function]bool         // those that Saved calls
-	stored  map[*types.Var]bool       // the fields that the readers use
+	stored  map[types.Object]bool     // the fields that the readers use, and their aliases
 	// Saved takes the Persister's lock. Helpers may run with that lock held, or do only half of a
 	// save, so their callers call Saved for them.
 	helpers map[function]bool
+	told    bool // a call of Saved has been added
 }
 
 // findPersister returns nil if the package has no Persister like the course's, if that calls Saved
-// already, or if other packages can write its fields.
-func findPersister(files []*file) *persister {
+// already, or if one of the other files writes its fields.
+func findPersister(files []*file, others []string) *persister {
 	p := &persister{bodies: map[types.Object]function{}, readers: map[function]bool{},
-		stored: map[*types.Var]bool{}, helpers: map[function]bool{}}
+		stored: map[types.Object]bool{}, helpers: map[function]bool{}}
 	p.findVariables(files, nil)
 	name := p.pkg.Scope().Lookup("Persister")
 	if name == nil {
 		return nil
 	}
 	p.typ = types.Unalias(name.Type())
-	methods := map[string]function{}
+	if p.member("TellsSaved") != nil {
+		return nil
+	}
 	for _, f := range files {
 		for _, decl := range f.Decls {
 			if d, ok := decl.(*ast.FuncDecl); ok && d.Body != nil {
-				fn := function{d, f}
-				if p.bodies[p.info.Defs[d.Name]] = fn; p.self(fn) != nil {
-					methods[d.Name.Name] = fn
-				} else if d.Name.Name == "TellsSaved" {
-					return nil
-				}
+				p.bodies[p.info.Defs[d.Name]] = function{d, f}
 			}
 		}
 	}
+	fields := fieldsOf(p.typ)
 	for _, name := range []string{"ReadRaftState", "ReadSnapshot"} {
-		fn, ok := methods[name]
-		if !ok {
+		if fn, ok := p.bodies[p.member(name)]; ok {
+			p.readers[fn] = true
+			p.addCallees(p.readers, fn, func(ast.Node, function) bool { return true })
+		} else if !slices.ContainsFunc(fields, (*types.Var).Embedded) {
 			return nil
 		}
-		p.readers[fn] = true
-		p.addCallees(p.readers, fn, func(ast.Node, function) bool { return true })
 	}
 	for fn := range p.readers {
 		for n := range ast.Preorder(fn.Body) {
-			if id, ok := n.(*ast.Ident); ok && slices.Contains(fieldsOf(p.typ), p.variable(id)) {
-				if p.stored[p.variable(id)] = true; id.IsExported() && p.refers(id) {
-					return nil
-				}
+			if id, ok := n.(*ast.Ident); ok && slices.Contains(fields, p.variable(id)) {
+				p.stored[p.variable(id)] = true
+			}
+		}
+	}
+	used, written := p.usesIn(others)
+	for field := range written {
+		if p.stored[field] {
+			return nil
+		}
+	}
+	p.addAliases()
+	p.findHelpers(used)
+	return p
+}
+
+// findHelpers is given the methods that other packages use, and adds those that this one uses from
+// outside the Persister.
+func (p *persister) findHelpers(used map[types.Object]bool) {
+	for _, fn := range p.bodies {
+		for n := range ast.Preorder(fn.Body) {
+			if callee, ok := p.named(n); ok && p.self(fn) == nil {
+				used[p.info.Defs[callee.Name]] = true
 			}
 		}
 	}
 	for _, fn := range p.bodies {
-		locks := p.locks(fn)
+		locks, inside := p.locks(fn), p.self(fn) != nil
 		p.addCallees(p.helpers, fn, func(call ast.Node, callee function) bool {
-			return p.locks(callee) == nil &&
-				(holds(locks, call) || p.self(fn) != nil && !callee.Name.IsExported())
+			if inside && callee != fn && !used[p.info.Defs[callee.Name]] && !isSave(callee) {
+				return true
+			}
+			return p.locks(callee) == nil && (holds(locks, call) ||
+				inside && (p.self(callee) == nil || !callee.Name.IsExported()))
 		})
 	}
-	return p
+}
+
+// member returns the Persister's method or field of that name, or nil.
+func (p *persister) member(name string) types.Object {
+	m, _, _ := types.LookupFieldOrMethod(p.typ, true, p.pkg, name)
+	return m
 }
 
 // addCallees adds the functions that fn calls, directly or not, if they fit. call is in fn.
@@ -84,11 +110,27 @@ func (p *persister) addCallees(set map[function]bool, fn function,
 	}
 }
 
-// named returns the function of the package that an identifier refers to.
+// named returns the function of the package that an identifier refers to. Behind an interface,
+// that may be a method of the Persister.
 func (p *persister) named(n ast.Node) (function, bool) {
 	id, _ := n.(*ast.Ident)
-	fn, ok := p.bodies[p.info.Uses[id]]
-	return fn, ok && id != nil
+	used, isFunc := p.info.Uses[id].(*types.Func)
+	if !isFunc {
+		return function{}, false
+	}
+	fn, ok := p.bodies[used.Origin()]
+	if !ok {
+		fn, ok = p.bodies[p.member(id.Name)]
+	}
+	return fn, ok
+}
+
+// called returns the function of the package that a call runs.
+func (p *persister) called(call *ast.CallExpr) (function, bool) {
+	if s, ok := call.Fun.(*ast.SelectorExpr); ok {
+		return p.named(s.Sel)
+	}
+	return p.named(call.Fun)
 }
 
 // self returns the receiver of a method of the Persister, and otherwise nil.
@@ -127,30 +169,6 @@ func (p *persister) owner(x ast.Expr) ast.Expr {
 	return nil
 }
 
-// isStored reports whether x is a part of a stored field, or a whole Persister.
-func (p *persister) isStored(x ast.Expr) bool {
-	if _, star := x.(*ast.StarExpr); star && p.typeOf(x) == p.typ {
-		return true
-	}
-	s, ok := x.(*ast.SelectorExpr)
-	return ok && p.stored[p.variable(s.Sel)] || x != nil && p.isStored(wholeOf(x))
-}
-
-// leaks reports whether a function returns a pointer through which its caller can write a stored
-// field.
-func (p *persister) leaks(fn function) bool {
-	for n := range ast.Preorder(fn.Body) {
-		if r, ok := n.(*ast.ReturnStmt); ok && slices.ContainsFunc(r.Results,
-			func(x ast.Expr) bool {
-				_, bytes := p.typeOf(x).Underlying().(*types.Slice)
-				return p.isStored(x) && p.refers(x) && !bytes
-			}) {
-			return true
-		}
-	}
-	return false
-}
-
 // writesIn returns the nodes of a function that may write to a Persister, each with that Persister
 // or, if it is unknown, with nil. callers are the functions whose writes are being looked for.
 func (p *persister) writesIn(fn function, callers []function) map[ast.Node]ast.Expr {
@@ -162,19 +180,15 @@ func (p *persister) writesIn(fn function, callers []function) map[ast.Node]ast.E
 				at = outer
 			}
 		}
+		targets = slices.DeleteFunc(slices.Clone(targets), // to set an alias writes nothing
+			func(x ast.Expr) bool { return p.variable(x) != nil })
 		switch n := n.(type) {
-		case *ast.UnaryExpr:
-			if n.Op == token.AND {
-				targets = []ast.Expr{n.X}
-			}
 		case *ast.CallExpr:
-			if name := lastName(n.Fun); name == "copy" && n.Args != nil {
-				targets = n.Args[:1]
-			} else if !isLocking(name) && (n.Args != nil || at != n) { // such as buffer.Reset()
-				targets = []ast.Expr{n.Fun}
-			}
+			targets = p.changedBy(n, at != n)
+		case *ast.CompositeLit: // an alias without a name
+			targets = p.sharing(n.Elts)
 		case *ast.Ident:
-			if callee, _ := p.named(n); p.helpers[callee] && !p.readers[callee] &&
+			if callee, _ := p.named(n); p.isToldByCaller(callee) &&
 				!slices.Contains(callers, callee) &&
 				len(p.writesIn(callee, append(callers, fn))) > 0 {
 				method, _ := stack[len(stack)-1].(ast.Expr)
@@ -189,19 +203,51 @@ func (p *persister) writesIn(fn function, callers []function) map[ast.Node]ast.E
 	return writes
 }
 
+// isToldByCaller reports whether the writes of a function count as those of its callers. What a
+// reader writes on the way to its result is no save.
+func (p *persister) isToldByCaller(fn function) bool {
+	if p.readers[fn] {
+		return fn.Type.Results == nil
+	}
+	return p.helpers[fn]
+}
+
+// changedBy returns what a call may write to, unless the package has the function's source.
+func (p *persister) changedBy(call *ast.CallExpr, isStatement bool) []ast.Expr {
+	name := lastName(call.Fun)
+	if _, known := p.called(call); known || isHarmless(name) {
+		return nil
+	} else if name == "copy" && call.Args != nil {
+		return call.Args[:1]
+	}
+	all := p.sharing(call.Args)
+	if call.Args != nil || isStatement { // such as buffer.Reset()
+		all = append(all, call.Fun)
+	}
+	return all
+}
+
+// isHarmless reports whether a function of Go or its library saves nothing.
+func isHarmless(name string) bool {
+	return name == "len" || isLocking(name) || strings.HasPrefix(name, "Print") ||
+		strings.HasPrefix(name, "Sprint")
+}
+
 // A locking is a statement that takes or releases the Persister's lock.
 type locking struct {
 	ast.Node
 	method   ast.Expr
 	deferred bool
+	releases bool
 }
 
 // locks returns those of a function, in the order of the source.
 func (p *persister) locks(fn function) (all []locking) {
 	ast.PreorderStack(fn.Body, nil, func(n ast.Node, stack []ast.Node) bool {
-		if call, ok := n.(*ast.CallExpr); ok && isLocking(lastName(call.Fun)) &&
+		if call, ok := n.(*ast.CallExpr); ok && p.lockingName(call) != "" &&
 			(p.self(fn) != nil || p.owner(call.Fun) != nil) {
-			l := locking{Node: call, method: call.Fun}
+			l := locking{Node: call, method: call.Fun,
+				releases: strings.EqualFold(p.lockingName(call), "Unlock")}
 			for _, outer := range stack {
 				if _, ok := outer.(*ast.DeferStmt); ok {
 					l.Node, l.deferred = outer, true
@@ -212,6 +258,29 @@ func (p *persister) locks(fn function) (all []locking) {
 		return true
 	})
 	return all
+}
+
+// lockingName returns a name such as Unlock if a call takes or releases a lock, and otherwise "".
+func (p *persister) lockingName(call *ast.CallExpr) string {
+	if fn, ok := p.called(call); ok && p.self(fn) != nil && halfOfLocking(fn) != "" {
+		return halfOfLocking(fn)
+	} else if isLocking(lastName(call.Fun)) {
+		return lastName(call.Fun)
+	}
+	return ""
+}
+
+// halfOfLocking is lockingName for a function that only takes a lock, or only releases it.
+func halfOfLocking(fn function) (name string) {
+	for n := range ast.Preorder(fn.Body) {
+		if s, ok := n.(*ast.SelectorExpr); ok && isLocking(s.Sel.Name) {
+			if name != "" {
+				return ""
+			}
+			name = s.Sel.Name
+		}
+	}
+	return name
 }
 
 // holds reports whether a function with these statements may hold the lock at one of its nodes.

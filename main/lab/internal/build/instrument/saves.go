@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
+	"go/types"
 	"maps"
 	"slices"
 	"strings"
@@ -17,13 +18,14 @@ const SimulatedDisk = "6.824/raft/rafttest/adapt"
 
 // TellSaves makes a package call the function Saved of the package hook after each write to its
 // own Persister. Then the rules of Raft see what is on the disk, and a machine can crash during a
-// save. It returns the files that have changed, and changes them in sources, too.
+// save. It returns the files that have changed, and changes them in sources, too. others are the
+// files of packages that may import this one.
 //
 // A write that Saved misses would be lost in a crash. So if TellSaves can't follow every write, it
 // changes nothing, and the suites copy the Persister at a crash, as the course's tester does.
-func TellSaves(sources map[string][]byte, hook string) map[string][]byte {
+func TellSaves(sources map[string][]byte, hook string, others ...string) map[string][]byte {
 	if !slices.ContainsFunc(slices.Collect(maps.Values(sources)),
-		func(text []byte) bool { return bytes.Contains(text, []byte("ReadRaftState")) }) {
+		func(text []byte) bool { return bytes.Contains(text, []byte("Persister")) }) {
 		return nil
 	}
 	fset := token.NewFileSet()
@@ -35,14 +37,17 @@ func TellSaves(sources map[string][]byte, hook string) map[string][]byte {
 		}
 		files = append(files, &file{File: syntax, fset: fset, path: path, text: sources[path]})
 	}
-	p := findPersister(files)
+	p := findPersister(files, others)
 	if p == nil {
 		return nil
 	}
 	for _, fn := range p.bodies {
-		if p.leaks(fn) || !p.helpers[fn] && !p.readers[fn] && !p.tell(fn) {
+		if !p.helpers[fn] && !p.readers[fn] && !p.tell(fn) {
 			return nil
 		}
+	}
+	if !p.told {
+		return nil
 	}
 	changed := map[string][]byte{}
 	for _, f := range files {
@@ -62,21 +67,28 @@ func TellSaves(sources map[string][]byte, hook string) map[string][]byte {
 // tell adds calls of Saved to a function, and reports whether they follow all its writes.
 func (p *persister) tell(fn function) bool {
 	writes, locks := p.writesIn(fn, nil), p.locks(fn)
-	saved := func(x ast.Expr) string { return fmt.Sprintf("labadapt.Saved(%s)", p.pointer(x)) }
-	if self := p.self(fn); self != nil {
-		for _, to := range writes {
-			if to == nil || p.variable(to) == p.variable(self) { // Copy writes to another one
-				fn.file.insert(fn.Body.Lbrace+1, " defer "+saved(self)+"; ")
-				break
-			}
+	saved := func(x ast.Expr) string {
+		p.told = true
+		return fmt.Sprintf("labadapt.Saved(%s)", p.pointer(x))
+	}
+	if self := p.self(fn); self != nil && !p.returnsFunc(fn) {
+		switch {
+		case len(locks) == 1 && halfOfLocking(fn) != "": // its caller holds the lock
+		case len(writes) > 0 && fn.Type.Results == nil, isSave(fn):
+			fn.file.insert(fn.Body.Lbrace+1, " defer "+saved(self)+"; ")
+		case p.mayWrite(fn):
+			fn.file.insert(fn.Body.Lbrace+1, " defer labadapt.Saving("+p.pointer(self)+")(); ")
 		}
 		return true
+	}
+	if fn.Recv.NumFields() == 1 && p.typeOf(fn.Recv.List[0].Type) == p.typ {
+		return len(writes) == 0 // Saved would get the address of a copy
 	}
 	before := len(writes)
 	maps.DeleteFunc(writes, func(n ast.Node, _ ast.Expr) bool { return holds(locks, n) })
 	for _, l := range locks {
 		switch {
-		case len(writes) == before || !strings.EqualFold(lastName(l.method), "Unlock"):
+		case len(writes) == before || !l.releases || p.owner(l.method) == nil:
 		case l.deferred:
 			fn.file.insert(l.Pos(), "defer "+saved(p.owner(l.method))+"; ")
 		default:
@@ -97,6 +109,41 @@ func (p *persister) tell(fn function) bool {
 		}
 	}
 	return len(writes) == 0
+}
+
+// isSave reports whether a method looks like one of the course's, which save in any case.
+func isSave(fn function) bool {
+	return strings.HasPrefix(fn.Name.Name, "Save") && fn.Type.Params.NumFields() > 0
+}
+
+// returnsFunc reports whether a function returns a closure, which may write later.
+func (p *persister) returnsFunc(fn function) bool {
+	return fn.Type.Results != nil && slices.ContainsFunc(fn.Type.Results.List,
+		func(result *ast.Field) bool {
+			_, ok := p.typeOf(result.Type).Underlying().(*types.Signature)
+			return ok
+		})
+}
+
+// mayWrite reports whether a method does more than read fields and call methods that tell of
+// their own writes.
+func (p *persister) mayWrite(fn function) bool {
+	if fn.Name.Name == "String" { // package fmt may call it with the lock held
+		return false
+	}
+	for n := range ast.Preorder(fn.Body) {
+		switch n := n.(type) {
+		case *ast.AssignStmt, *ast.IncDecStmt, *ast.SendStmt:
+			return true
+		case *ast.CallExpr:
+			callee, ok := p.called(n)
+			tells := ok && p.self(callee) != nil && !p.helpers[callee] && !p.readers[callee]
+			if !tells && !isHarmless(lastName(n.Fun)) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // statementsOf returns the statements of a block or a clause.

@@ -1,6 +1,8 @@
 package instrument
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -11,10 +13,12 @@ import (
 const plainPersister = `package raft
 import ("bytes"; "sync")
 type Raft struct { mu sync.Mutex; disk *Persister; state []byte }
-type Persister struct { mu sync.Mutex; state, snap []byte; tail bytes.Buffer; uses int }
+type Persister struct { mu sync.Mutex; state, snap []byte; tail bytes.Buffer; uses int
+	files map[int][]byte; box *box }
+type box struct { b []byte }
 func (p *Persister) ReadRaftState() []byte { p.mu.Lock(); defer p.mu.Unlock(); return p.state }
 func (p *Persister) ReadSnapshot() []byte { p.mu.Lock(); defer p.mu.Unlock(); return p.whole() }
-func (p *Persister) whole() []byte { return append(p.snap, p.tail.Bytes()...) }
+func (p *Persister) whole() []byte { return join(p.snap, p.tail.Bytes(), p.files[0], p.box.b) }
 func (p *Persister) Save(a, b []byte) { p.mu.Lock(); p.state, p.snap = a, b; p.mu.Unlock() }
 `
 
@@ -26,16 +30,36 @@ func withPersister(source string) map[string][]byte {
 // The sources have what must be added in «».
 func TestEveryWriteToAPersisterIsTold(t *testing.T) {
 	const method, told = "\nfunc (p *Persister) ", "{« defer Saved(p); »"
+	const compared = "{« defer labadapt.Saving(p)(); »"
 	const lock = " p.mu.Lock(); defer p.mu.Unlock(); "
 	for name, source := range map[string]string{
-		"another name": method + "Store() " + told + lock + "p.state = nil }",
-		"no lock":      method + "store() " + told + " p.state = nil }",
-		"a wrapper":    method + "SaveAll() { p.Save(nil, nil) }",
-		"a reader":     method + "SavedBytes() int {" + lock + "p.uses++; return p.tail.Len() }",
-		"a copy":       method + "Copy() {" + lock + "c := new(Persister); c.state = p.state }",
-		"in place":     method + "Patch(b []byte) " + told + " copy(p.state[1:], b) }",
-		"a buffer":     method + "Drop() " + told + " p.tail.Reset() }",
-		"an address":   method + "Set() " + told + " set(&p.snap) }",
+		"another name":      method + "Store() " + told + lock + "p.state = nil }",
+		"no lock":           method + "store() " + told + " p.state = nil }",
+		"a wrapper":         method + "SaveAll() { p.Save(nil, nil) }",
+		"a reader":          method + "SavedBytes() int {" + lock + "return len(p.state) }",
+		"a doubtful reader": method + "Size() int " + compared + " return p.tail.Len() }",
+		"an unseen write":   method + "Put() " + compared + " os.WriteFile(name, nil, 0) }",
+		"an unseen save":    method + "SaveTo(name string) " + told + " os.Remove(name) }",
+		"two halves": method + "Put() " + told + " p.One(); p.two() }" +
+			method + "One() {" + lock + "p.state = nil }" +
+			method + "two() {" + lock + "p.snap = nil }",
+		"an alias": method + "Put() " + told + " s := p.box; s.b = nil }",
+		"an argument": method + "Put() " + told + " Put(p.files) }\n" +
+			"func Put(m map[int][]byte) { m[0] = nil }",
+		"an inner method": "func (b *box) Set() { b.b = nil }" +
+			method + "Put() " + told + " p.box.Set() }",
+		"a closure": method + "Later() func() { return func() { p.state = nil«; Saved(p)» } }",
+		"an alias that is read": method + "slot() *box { return p.box }\n" +
+			"func f(p *Persister) int { s := p.slot(); log.Print(s); return len(s.b) }",
+		"an alias under the lock": "func f(p *Persister) { m := p.files; p.mu.Lock(); " +
+			"m[0] = nil; p.mu.Unlock()«; Saved(p)» }",
+		"a transaction": method + "Begin() { p.mu.Lock(); p.uses++ }" +
+			method + "Set() { p.state = nil }" + method + "End() { p.mu.Unlock() }\n" +
+			"func f(p *Persister) { p.Begin(); p.Set(); p.End()«; Saved(p)» }",
+		"a copy":     method + "Copy(c *Persister) any " + compared + " c.state = p.state; return c }",
+		"in place":   method + "Patch(b []byte) " + told + " copy(p.state[1:], b) }",
+		"a buffer":   method + "Drop() " + told + " p.tail.Reset() }",
+		"an address": method + "Set() " + told + " set(&p.snap) }",
 		"helpers under the lock": method + "Put() " + told + lock + "p.SaveLocked() }" +
 			method + "SaveLocked() { put(p) }\nfunc put(p *Persister) { p.snap = nil; put(p) }",
 		"a wrapped lock": method + "Put() " + told + " p.with(func() { p.put() }) }" +
@@ -66,9 +90,43 @@ func TestEveryWriteToAPersisterIsTold(t *testing.T) {
 
 func TestPersisterWithHiddenWritesIsLeftAlone(t *testing.T) {
 	for _, source := range []string{"func (r *Raft) f() { to := &r.disk.state; *to = nil }",
-		"func (p *Persister) slot() *[]byte { return &p.state }"} {
-		require.Empty(t, TellSaves(withPersister(source), "hook"), source)
+		"func (p *Persister) slot() *[]byte { return &p.state }\n" +
+			"func f(p *Persister) { *p.slot() = nil }",
+		"func f(p *Persister) { var m = p.files; m[0] = nil }",
+		"func f(p *Persister) { put(p.box) }\nfunc put(b *box) { b.b = nil }",
+		"func f(p *Persister) { e := gob.NewEncoder(&p.tail); e.Encode(1) }",
+		"func (p Persister) Put() { p.box.b = nil }",
+		"func (p *Persister) Put() { p.put() }\nfunc (p *Persister) put() { p.state = nil }\n" +
+			"func f(d interface{ put() }) { d.put() }",
+	} {
+		t.Run("", func(t *testing.T) {
+			require.Zero(t, len(TellSaves(withPersister(source), "hook")), source)
+		})
 	}
-	exported := strings.ReplaceAll(plainPersister, "snap", "Snap")
-	require.Empty(t, TellSaves(map[string][]byte{"a.go": []byte(exported)}, "hook"))
+}
+
+func TestSaveIsToldWhereverTheReadersAre(t *testing.T) {
+	const save = "\nfunc (p *Persister) Save(a, b []byte) { p.Set(a, b) }"
+	for _, source := range []string{
+		strings.ReplaceAll(plainPersister, "*Persister) Read", "Persister) Read"),
+		"package raft\ntype Persister struct{ disk.Memory }" + save,
+		strings.ReplaceAll(plainPersister, "Persister", "inner") +
+			"type Persister struct{ inner }" + save,
+	} {
+		source = strings.Replace(source, "inner) Save", "inner) Set", 1)
+		got := TellSaves(map[string][]byte{"a.go": []byte(source)}, "hook")["a.go"]
+		require.Contains(t, string(got), "Save(a, b []byte) { defer labadapt.Saved(p)", source)
+	}
+}
+
+func TestExportedFieldIsFollowedUnlessAnotherPackageWritesIt(t *testing.T) {
+	exported := []byte(strings.ReplaceAll(plainPersister, "snap", "Snap"))
+	other := filepath.Join(t.TempDir(), "kv.go")
+	for use, followed := range map[string]bool{"args.Snap = d.Snap": true,
+		"d.Snap = nil": false, "e := d; set(&e.Snap)": false} {
+		text := "package kv\nfunc f(d *raft.Persister) { " + use + " }"
+		require.NoError(t, os.WriteFile(other, []byte(text), 0o644))
+		changed := TellSaves(map[string][]byte{"a.go": exported}, "hook", other)
+		require.Equal(t, followed, len(changed) > 0, use)
+	}
 }
