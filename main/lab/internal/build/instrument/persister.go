@@ -204,12 +204,14 @@ func (p *persister) writesIn(fn function, callers []function) map[ast.Node]ast.E
 }
 
 // isToldByCaller reports whether the writes of a function count as those of its callers. What a
-// reader writes on the way to its result is no save.
+// reader writes on the way to its result is no save, nor is what a constructor writes.
 func (p *persister) isToldByCaller(fn function) bool {
 	if p.readers[fn] {
 		return fn.Type.Results == nil
 	}
-	return p.helpers[fn]
+	constructs := fn.FuncDecl != nil && fn.Recv == nil && fn.Type.Results.NumFields() > 0 &&
+		p.pointer(fn.Type.Results.List[0].Type) != ""
+	return p.helpers[fn] && !constructs
 }
 
 // changedBy returns what a call may write to, unless the package has the function's source.

@@ -43,6 +43,8 @@ func TestEveryWriteToAPersisterIsTold(t *testing.T) {
 		"two halves": method + "Put() " + told + " p.One(); p.two() }" +
 			method + "One() {" + lock + "p.state = nil }" +
 			method + "two() {" + lock + "p.snap = nil }",
+		"a constructor": "func New() *Persister { p := new(Persister); p.box = nil; return p }" +
+			method + "Copy() any " + compared + lock + "return New() }\nfunc f() { _ = New() }",
 		"an alias": method + "Put() " + told + " s := p.box; s.b = nil }",
 		"an argument": method + "Put() " + told + " Put(p.files) }\n" +
 			"func Put(m map[int][]byte) { m[0] = nil }",
@@ -56,7 +58,7 @@ func TestEveryWriteToAPersisterIsTold(t *testing.T) {
 		"a transaction": method + "Begin() { p.mu.Lock(); p.uses++ }" +
 			method + "Set() { p.state = nil }" + method + "End() { p.mu.Unlock() }\n" +
 			"func f(p *Persister) { p.Begin(); p.Set(); p.End()«; Saved(p)» }",
-		"a copy":     method + "Copy(c *Persister) any " + compared + " c.state = p.state; return c }",
+		"a copy":     method + "Copy(c *Persister) any " + compared + " c.state = nil; return c }",
 		"in place":   method + "Patch(b []byte) " + told + " copy(p.state[1:], b) }",
 		"a buffer":   method + "Drop() " + told + " p.tail.Reset() }",
 		"an address": method + "Set() " + told + " set(&p.snap) }",
