@@ -101,23 +101,47 @@ func TestClientThatExpectsAnotherStoreIsRefused(t *testing.T) {
 	})
 }
 
-func TestClerkOfAnotherControllerOnlyReads(t *testing.T) {
+// A second store's group 1 joins with the addresses of the first store's group 1.
+func TestOnlyANewClerksGetReadsAnotherStore(t *testing.T) {
 	withLeaders(t, func(t *testing.T, d *deployment, _ map[int]*ShardKV) {
-		d.clerk("owner").Put("k", "v")
+		ctx := context.Background()
+		waits := func(f func()) bool {
+			done := make(chan bool, 1)
+			go func() { f(); done <- true }()
+			time.Sleep(3 * time.Second)
+			return len(done) == 0
+		}
+		d.clerk("owner").Put("k", "foreign")
 		for me, name := range serversOf("other") {
 			sc := shardctrler.StartServer(d.dialAll(name, "other"), me, raft.MakePersister())
 			d.serve(name, sc, sc.Raft())
 		}
+		for me, name := range serversOf("own") {
+			kv := StartServer(d.dialAll(name, "own"), me, raft.MakePersister(), -1, 1,
+				d.dialAll(name, "other"), d.dialer(name))
+			d.serve(name, kv, kv.Raft())
+		}
 		ends, dial := d.dialAll("stranger", "other"), d.dialer("stranger")
-		shardctrler.MakeClerk(ends).Join(groupsOf(1))
-		_, _, err := NewClient(ends, dial).Get(context.Background(), "k")
-		require.ErrorIs(t, err, ErrWrongCluster)
+		admin := shardctrler.NewClient(ends)
+		_, err := admin.Join(ctx, groupsOf(1))
+		require.NoError(t, err)
 
 		ck := MakeClerk(ends, dial)
-		require.Equal(t, "v", ck.Get("k"))
-		_, err = ck.Client.Put(context.Background(), "k", "misdirected")
+		_, _, err = ck.Client.Get(ctx, "k")
 		require.ErrorIs(t, err, ErrWrongCluster)
-		_, _, err = ck.Client.Get(context.Background(), "k")
-		require.ErrorIs(t, err, ErrWrongCluster, "a clerk that has written reads only its store")
+		require.Equal(t, "foreign", ck.Get("k"))
+		require.True(t, waits(func() { ck.Get("k") }), "a clerk that has had an answer")
+		require.True(t, waits(func() { MakeClerk(ends, dial).Get("missing") }))
+		_, err = admin.Move(ctx, 0, 1)
+		require.NoError(t, err)
+		require.True(t, waits(func() { MakeClerk(ends, dial).Get("k") }), "configuration 2")
+
+		_, err = admin.Replace(ctx, 1, serversOf("own"))
+		require.NoError(t, err)
+		MakeClerk(ends, dial).Put("k", "own")
+		_, err = ck.Client.Put(ctx, "k", "foreign+x")
+		require.ErrorIs(t, err, ErrWrongCluster)
+		require.True(t, waits(func() { ck.Put("k", "foreign+x") }))
+		require.Equal(t, "own", ck.Get("k"))
 	})
 }
