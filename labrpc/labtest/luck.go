@@ -8,12 +8,14 @@ import (
 )
 
 // Even correct code now and then misses a bound of the course, for example after several split
-// votes. Such a miss is bad luck, and no failure, if the run passes without the bound and at most
-// mostUnlucky of the control seeds fail. These are the same for every run, so that the verdict on a
-// seed does not depend on which other seeds the user has chosen.
+// votes. Such a miss is bad luck, and no failure, if the seed and the control seeds pass without
+// the bound, and few of the controls miss it. These are the same for every run, so that the verdict
+// on a seed does not depend on which other seeds the user has chosen.
 const (
 	firstControlSeed = 1001
-	mostUnlucky      = 2
+	fewControls      = 10 // are enough if none of them misses a bound
+	allControls      = 30
+	mostUnlucky      = 6
 )
 
 // The counters by which a scenario and its runner decide about bad luck.
@@ -32,9 +34,14 @@ func BadLuck(w *sim.World) bool {
 
 // withoutBadLuck returns the result of the seed without the course's bounds, if it has missed one
 // by bad luck. Otherwise it returns nil.
-func (r *runner) withoutBadLuck(failed *result) *result {
+func (r *runner) withoutBadLuck(failed *result, selfCheck bool) *result {
 	if failed.violation == nil || failed.Counters[boundsMissed] == 0 ||
 		failed.Counters[boundsWaived] > 0 || !r.decidesCourse() {
+		return nil
+	}
+	calm := *r
+	calm.sc.Stalls = sim.NoStalls
+	if len(failed.run.Stalls) > 0 && calm.once("", nil).passesCourse() { // see excuse
 		return nil
 	}
 	lenient := *r
@@ -45,30 +52,38 @@ func (r *runner) withoutBadLuck(failed *result) *result {
 	if !lenient.once("", nil).passesCourse() {
 		return nil
 	}
-	controls, _ := failedControls.LoadOrStore([2]any{r.suite, r.sc.Name},
-		sync.OnceValue(r.runControls))
-	others := controls.(func() int64)()
-	if others > mostUnlucky {
+	cached, _ := controlsOf.LoadOrStore([2]any{r.suite, r.sc.Name},
+		sync.OnceValue(lenient.runControls))
+	c := cached.(func() controls)()
+	if c.failed {
 		return nil
 	}
-	res := lenient.run(false)
+	res := lenient.run(selfCheck)
 	if res.passesCourse() { // code that may differ need not pass twice
-		res.Counters[contract.Unlucky], res.Counters[contract.FailedControls] = 1, others
+		res.Counters[contract.Unlucky] = 1
+		res.Counters[contract.ControlSeeds], res.Counters[contract.FailedControls] = c.ran, c.missed
 	}
 	return res
 }
 
-// failedControls caches runControls for each suite and scenario.
-var failedControls sync.Map
+// controls is the outcome of the control seeds.
+type controls struct {
+	ran, missed int64
+	failed      bool // too many have missed a bound, or one fails even without the bounds
+}
 
-// runControls counts the control seeds that fail the course's test, until they are too many.
-func (r *runner) runControls() (failed int64) {
+// controlsOf caches runControls for each suite and scenario.
+var controlsOf sync.Map
+
+// runControls runs the control seeds. The runner's scenario must waive the bounds.
+func (r *runner) runControls() (c controls) {
 	control := *r
 	control.sc.Stalls, control.checkTime = sim.NoStalls, 0
-	for i := int64(0); i < contract.ControlSeeds && failed <= mostUnlucky; i++ {
-		if control.seed = firstControlSeed + i; !control.once("", nil).passesCourse() {
-			failed++
-		}
+	for ; !c.failed && (c.ran < fewControls || c.missed > 0 && c.ran < allControls); c.ran++ {
+		control.seed = firstControlSeed + c.ran
+		res := control.once("", nil)
+		c.missed += min(res.Counters[boundsMissed], 1)
+		c.failed = c.missed > mostUnlucky || !res.passesCourse()
 	}
-	return failed
+	return c
 }

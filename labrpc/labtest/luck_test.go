@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -16,21 +17,25 @@ func TestARareMissOfABoundIsBadLuck(t *testing.T) {
 	for name, c := range map[string]struct {
 		controls int64 // that miss the bound, too
 		then     func(*sim.World)
+		wrong    int64 // a seed that gives a wrong answer
 		opts     []Option
 		fails    string
 		says     string
 	}{
-		"once":        {says: "in 1 of 11 runs"},
-		"rarely":      {controls: 2, says: "in 3 of 11 runs"},
-		"often":       {controls: 3, fails: "in time"},
-		"a reference": {opts: []Option{Strict()}, fails: "in time"},
-		"a hang":      {then: func(w *sim.World) { w.Sleep(time.Hour) }, fails: "in time"},
+		"once":                     {says: "in 1 of 11 runs"},
+		"rarely":                   {controls: 6, says: "in 7 of 31 runs"},
+		"often":                    {controls: 7, fails: "in time"},
+		"a wrong control":          {wrong: firstControlSeed + 4, fails: "in time"},
+		"a late and wrong control": {controls: 1, wrong: firstControlSeed, fails: "in time"},
+		"a reference":              {opts: []Option{Strict()}, fails: "in time"},
+		"a hang":                   {then: func(w *sim.World) { w.Sleep(time.Hour) }, fails: "in time"},
 		"a rule of ours": {then: func(w *sim.World) { w.ViolateBeyond("ours", "", "so") },
 			fails: "ours", says: "in 1 of 11 runs"},
 	} {
 		sc := Scenario{Name: "TestTheirs", Course: true, Limit: time.Minute}
 		sc.Run = func(w *sim.World) {
 			w.Require(w.Seed() >= firstControlSeed+c.controls || BadLuck(w), "in time", "", "late")
+			w.Require(w.Seed() != c.wrong, "right", "", "wrong")
 			if c.then != nil && w.Seed() == 1 {
 				c.then(w)
 			}
@@ -41,6 +46,16 @@ func TestARareMissOfABoundIsBadLuck(t *testing.T) {
 		require.Contains(t, said, c.says, name)
 		require.Equal(t, c.says == "", said == "", name)
 	}
+}
+
+func TestAMissThatNeedsStallsIsNoBadLuck(t *testing.T) {
+	sc := Scenario{Name: "TestTheirs", Course: true, Limit: time.Minute, Run: func(*sim.World) {}}
+	r := &runner{t: t, suite: NewSuite("lab", nil), seed: 1, sc: sc}
+	missed := r.once("", nil)
+	missed.violation, missed.Counters = &sim.Violation{}, map[string]int64{boundsMissed: 1}
+	require.NotNil(t, r.withoutBadLuck(missed, false))
+	missed.run.Stalls = fault.Schedule{{Kind: fault.Stall}}
+	require.Nil(t, r.withoutBadLuck(missed, false))
 }
 
 func TestACoursesTestHasTwoMinutes(t *testing.T) {

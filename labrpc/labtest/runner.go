@@ -57,7 +57,7 @@ func (r *runner) run(selfCheck bool) *result {
 	}
 	res := r.once(*flags.trace, keep)
 	res.WallNS = time.Since(wall).Nanoseconds()
-	if lenient := r.withoutBadLuck(res); lenient != nil {
+	if lenient := r.withoutBadLuck(res, selfCheck); lenient != nil {
 		return lenient
 	}
 

@@ -12,7 +12,8 @@ func snapshots() []scenario {
 	with := func(name, doc string, servers setup, run func(*Cluster)) scenario {
 		servers.Snapshots = true
 		parts := aboutSnapshots
-		if strings.Contains(name, "Crash") || !strings.Contains(name, "Install") { // reads the disk
+		if strings.Contains(name, "Crash") || strings.Contains(name, "Basic") ||
+			strings.Contains(name, "Init") { // these read the disk
 			parts = aboutAll
 		}
 		return scenario{Name: name, Doc: doc, Paper: "§7", Course: true, Parts: parts,

@@ -4,14 +4,13 @@ package contract
 const (
 	// Unlucky is 1 in a run that has missed a bound of the course by bad luck, which is no failure.
 	Unlucky = "bad luck"
-	// FailedControls is, in such a run, the number of the [ControlSeeds] that fail.
+	// ControlSeeds is, in such a run, the number of further seeds that have confirmed that.
+	ControlSeeds = "control seeds"
+	// FailedControls is the number of those that have missed a bound, too.
 	FailedControls = "control seeds failed"
 	// Timed is 1 in a run that measures a speed which the course measures in real time.
 	Timed = "timed without CPU time"
 )
-
-// ControlSeeds is the number of further seeds that tell bad luck from code that is too slow.
-const ControlSeeds = 10
 
 // Caveats returns the reasons why the course's own test may fail although its namesake passes,
 // given the sums of the counters over some seeds.
@@ -19,11 +18,11 @@ func Caveats(test string, seeds int, sums map[string]int64) (all []Message) {
 	if n := sums[Unlucky]; n > 0 {
 		all = append(all, Say("%s missed a bound of the course in %d of %d runs. That counts as "+
 			"bad luck and costs no points, but the course's own test can fail as often.",
-			test, n+sums[FailedControls]/n, seeds+ControlSeeds))
+			test, n+sums[FailedControls]/n, int64(seeds)+sums[ControlSeeds]/n))
 	}
 	if sums[Timed] > 0 {
-		all = append(all, Say("Speed here omits CPU time, such as that of persist: "+
-			"the course's go test -run Speed counts it."))
+		all = append(all, Say("Speed here omits CPU time, such as that of persist. "+
+			"With the course's own tests, go test -run Speed counts it."))
 	}
 	return all
 }

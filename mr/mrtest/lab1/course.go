@@ -60,7 +60,8 @@ func courseTests(s *labtest.Suite) []scenario {
 	for i := range all {
 		t := &all[i]
 		short := s.Since(2023) && s.Before(2026)
-		switch t.Course = true; {
+		t.Course = true
+		switch {
 		case t.Run == nil:
 			if t.Run = noFaults; short {
 				t.Setup.limit = 45 * time.Second
