@@ -39,25 +39,30 @@ func (ks *keySet) readers(ctrler *rsmtest.Replicas) (answers func() int64) {
 }
 
 // countAnswers waits, as the course does, until no answer has come for two seconds. It returns
-// the number of answers.
-func (st *Store) countAnswers(answers func() int64) (n int64) {
+// the number of answers, and when the last one came.
+func (st *Store) countAnswers(answers func() int64) (n int64, last time.Duration) {
 	lull := inCourse(st, 2*time.Second, st.within(2*time.Second))
 	more := func() bool { return answers() > n }
 	for st.Eventually(lull, more) || n < half && st.badLuck() && st.Eventually(st.healthy(), more) {
-		n = answers()
+		n, last = answers(), st.Now()
 	}
-	return n
+	return n, last
 }
 
 func staticShards(st *Store) {
 	ks := st.twoHalves()
 	st.Crash(1)
 	st.checkLogs()
-	died := st.Now()
-	n := st.countAnswers(ks.readers(st.Ctrler))
-	st.Require(n == half, "keys of a dead group wait, and no others do", "",
-		"%v after one of two groups died, gets of %d keys were answered, and the other has %d",
-		(st.Now() - died).Truncate(time.Millisecond), n, half)
+	died, bound := st.Now(), st.within(2*time.Second)
+	if n, last := st.countAnswers(ks.readers(st.Ctrler)); n != half {
+		st.Abort("keys of a dead group wait, and no others do", "",
+			"%v after one of two groups died, gets of %d keys were answered, and the other has %d",
+			(st.Now() - died).Truncate(time.Millisecond), n, half)
+	} else if last > died+bound {
+		st.ViolateBeyond("keys of a dead group wait, and no others do", "",
+			"%v after one of two groups died, gets of the other's keys were still waiting",
+			bound.Truncate(time.Millisecond))
+	}
 	st.Start(1)
 	st.Wait()
 	ks.check()
@@ -72,14 +77,20 @@ func rejection(st *Store) {
 	admin.Join(map[int][]string{gidOf(0): st.Groups[0].Servers})
 	st.ExitIfOver()
 	answers := ks.readers(second)
-	n := st.countAnswers(answers)
-	// Before 2024, a group was free to refuse all clients that have another configuration.
-	mayRefuse := st.suite.Foreign && !st.suite.Since(2024)
+	n, _ := st.countAnswers(answers)
+	// A library, or code from before 2024, may refuse all clients with another configuration.
+	mayRefuse := inCourse(st, st.suite.Before(2024), st.suite.Foreign && !st.suite.Since(2024))
 	st.Require(n == half || n < half && mayRefuse, "a group serves its shards to any client", "",
 		"A second controller has sent the gets of all keys to one group. That group has %d of "+
 			"the keys, and %d gets were answered.", half, n)
-	if !st.asCourse() { // the other clients must end, too
+	if st.asCourse() {
+		return
+	}
+	// The other clients must end, too. Some wait until both controllers have one configuration.
+	ended := func() bool { return answers() == 2*half }
+	if st.Leave(1); !st.Eventually(st.healthy(), ended) {
 		admin.Join(map[int][]string{gidOf(1): st.Groups[1].Servers})
-		st.Eventually(st.healthy(), func() bool { return answers() == 2*half })
+		admin.Leave([]int{gidOf(1)})
+		st.Eventually(st.healthy(), ended)
 	}
 }

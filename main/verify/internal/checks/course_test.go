@@ -2,6 +2,8 @@ package main
 
 import (
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -79,6 +81,10 @@ func storeSlowBy(d time.Duration) suiteOf {
 }
 
 func shardedStore(opts ...labtest.Option) *labtest.Suite {
+	return shardedWith(func(ck *shardkv.Clerk) shardtest.Clerk { return ck }, opts...)
+}
+
+func shardedWith(wrap func(*shardkv.Clerk) shardtest.Clerk, opts ...labtest.Option) *labtest.Suite {
 	return shardtest.Suite(shardtest.Implementation{
 		Server: func(p shardtest.Peer) shardtest.Server {
 			kv := shardkv.StartServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.GID, p.Ctrlers,
@@ -87,9 +93,54 @@ func shardedStore(opts ...labtest.Option) *labtest.Suite {
 			return kv
 		},
 		Clerk: func(d shardtest.Dialer) shardtest.Clerk {
-			return shardkv.MakeClerk(d.Ends, d.Dial)
+			return wrap(shardkv.MakeClerk(d.Ends, d.Dial))
 		},
 	}, opts...)
+}
+
+// strictStore's clerks get no answer through a second controller.
+func strictStore(opts ...labtest.Option) *labtest.Suite {
+	return shardedWith(func(ck *shardkv.Clerk) shardtest.Clerk { return ck.Clerk }, opts...)
+}
+
+// lateReader sleeps after each get.
+type lateReader struct {
+	shardtest.Clerk
+	by func(value string) time.Duration
+}
+
+func (k lateReader) Get(key string) string {
+	value := k.Clerk.Get(key)
+	time.Sleep(k.by(value))
+	return value
+}
+
+func TestALateAnswerOfAHealthyGroupIsNoBadLuck(t *testing.T) {
+	var gets atomic.Int64
+	staggered := func(string) time.Duration { // the first ten gets come before the crash
+		return time.Duration(max(gets.Add(1)-10, 0)) * time.Second
+	}
+	rewritten := func(d time.Duration) func(string) time.Duration {
+		return func(v string) time.Duration { return time.Duration(strings.Count(v, "-1")) * d }
+	}
+	const served = "shards that can be served are served"
+	for _, c := range []struct {
+		test, check string
+		by          func(string) time.Duration
+	}{
+		{"TestStaticShards", "keys of a dead group wait, and no others do", staggered},
+		{"TestChallenge2Partial", served, rewritten(6 * time.Second)},
+		{"TestChallenge2Partial", served, rewritten(time.Minute)},
+		{"TestChallenge2Unaffected", served, rewritten(time.Minute)},
+	} {
+		t.Run(c.test, func(t *testing.T) {
+			late := func(ck *shardkv.Clerk) shardtest.Clerk { return lateReader{ck, c.by} }
+			o := firstSeed(t, shardedWith(late, labtest.Learners()), c.test)
+			require.NotNil(t, o.Violation)
+			require.Equal(t, c.check, o.Violation.Check)
+			require.Zero(t, o.Counters["bounds of the course missed"])
+		})
+	}
 }
 
 func TestOnlyTheCoursesCodeHasTheCoursesBounds(t *testing.T) {
@@ -101,6 +152,7 @@ func TestOnlyTheCoursesCodeHasTheCoursesBounds(t *testing.T) {
 		{storeSlowBy(4 * time.Second), "TestOnePartition3A",
 			"waiting operations are completed when the network heals"},
 		{storeSlowBy(2300 * time.Millisecond), "TestSnapshotRPC3B", sim.TimeLimit},
+		{strictStore, "TestRejection", "a group serves its shards to any client"},
 	} {
 		require.Nil(t, firstSeed(t, c.suite(), c.test).Violation, c.test)
 		v := firstSeed(t, c.suite(labtest.Learners()), c.test).Violation
