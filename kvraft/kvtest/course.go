@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
@@ -17,8 +18,7 @@ import (
 func course() []scenario {
 	const limit = 1000
 	mixed := func(name, doc string, s setup, m mix) scenario {
-		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Setup: s, Run: m.run,
-			ForeignSeeds: mixSeeds}
+		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Setup: s, Run: m.run}
 		if strings.Contains(name, "Concurrent") {
 			sc.Stalls = sim.BriefStalls
 		}
@@ -37,8 +37,8 @@ func course() []scenario {
 		mixed("TestBasic3A", "one client", five, mix{clients: 1}),
 		{
 			Name: "TestSpeed3A", Paper: "§8", Course: true,
-			Doc: "hundreds of appends, one after the other, take at most 33 ms each on average",
-			Run: speed, ForeignSeeds: speedSeeds,
+			Doc: "many appends, one after the other, take at most 33 ms each on average",
+			Run: speed,
 		},
 		mixed("TestConcurrent3A", "many clients", five, mix{clients: 5}),
 		mixed("TestUnreliable3A", "many clients, lost messages", unreliable, mix{clients: 5}),
@@ -85,11 +85,11 @@ func course() []scenario {
 			Doc: "after 800 small operations the snapshot has at most 500 bytes, " +
 				"and the Raft state at most 8 times maxraftstate",
 			Setup: setup{Servers: 3, MaxRaftState: limit}, Run: snapshotSize,
+			Stalls: sim.BriefStalls,
 		}, {
 			Name: "TestSpeed3B", Parts: rsmtest.AboutSnapshots,
 			Doc: "the same speed with snapshots", Paper: "§8",
 			Course: true, Setup: setup{Servers: 3, MaxRaftState: limit}, Run: speed,
-			ForeignSeeds: speedSeeds,
 		},
 		mixed("TestSnapshotRecover3B", "all servers restart from snapshots, one client", snapshots,
 			mix{clients: 1, crash: true}),
@@ -109,9 +109,6 @@ func course() []scenario {
 			mix{clients: 15, crash: true, partitions: true, shared: true}),
 	}
 }
-
-// The default seeds for the course's code, whose runs are as long as the course's.
-const speedSeeds, mixSeeds = 1, 2
 
 // mix is the recipe of most of the course's scenarios. Three times, clients put, append and get
 // for a while, perhaps while partitions come and go; then all servers may crash and restart.
@@ -263,8 +260,6 @@ func speed(c *Cluster) {
 	appends := 300
 	if c.asCourse() {
 		appends = 1000
-	}
-	if c.suite.Since(2021) { // so the code comes with the course's own test
 		c.Count(contract.Timed)
 	}
 	c.AtLeast("operations", int64(appends))
@@ -287,7 +282,7 @@ func speed(c *Cluster) {
 		c.Violate("operations are fast", "the course's TestSpeed",
 			"An append took %v on average, more than %v. "+
 				"Does the leader wait for its next heartbeat?",
-			took, bound)
+			took.Round(time.Microsecond), bound.Round(time.Microsecond))
 	}
 	c.CheckSizesBeyond(c.setup.MaxRaftState)
 }
@@ -435,8 +430,17 @@ func snapshotSize(c *Cluster) {
 	const rounds, most = 200, 500
 	c.AtLeast("operations", 4*rounds)
 	k := c.Clerk()
+	// In the course, a server that waits for a core falls behind, and gets the leader's snapshot
+	// while it takes its own. The last rounds show whether it still trims its log.
+	if c.asCourse() {
+		c.Net().SetDefault(labrpc.Conditions{Delay: labrpc.Bimodal(
+			labrpc.Constant(50*time.Microsecond), labrpc.Uniform(0, 50*time.Millisecond), 0.02)})
+	}
 	k.expect("nothing is wrong", func() {
-		for range rounds {
+		for round := range rounds {
+			if round == rounds*2/3 && c.asCourse() {
+				c.Net().SetDefault(fault.Healthy)
+			}
 			for _, v := range []string{"0", "1"} {
 				k.Put("x", v)
 				k.Get("x")

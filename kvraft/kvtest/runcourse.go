@@ -8,9 +8,6 @@ import (
 	"6.824/raft/rafttest/adapt"
 )
 
-// courseCode marks a suite of [RunCourse].
-const courseCode = "written for the course"
-
 // RunCourse runs the whole suite against a store with the course's API, on a Raft of its own:
 //
 //	func TestKV(t *testing.T) { kvtest.RunCourse(t, StartKVServer, MakeClerk) }
@@ -23,7 +20,6 @@ func RunCourse[P any, S Server, C Clerk](t *testing.T,
 	if err := adapt.CheckPersister[P](); err != nil {
 		t.Fatal(err)
 	}
-	opts = append([]labtest.Option{labtest.Can(courseCode)}, opts...)
 	s := Suite(Implementation{
 		Server: func(p Peer) Server {
 			kv := start(p.Ends, p.Me, adapt.Persister[P](p.Process, p.Persister), p.MaxRaftState)

@@ -102,12 +102,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		{Name: "3A", Adds: rsmtest.AboutRestarts, Can: []labtest.Ability{Disk}},
 		{Name: "3B", Adds: rsmtest.AboutSnapshots}}
 	s.Narrate(rafttest.SayLeaders)
-	for _, sc := range scenarios() {
-		if sc.Course && !s.Has(courseCode) { // its runs are short
-			sc.ForeignSeeds = 0
-		}
-		fixture(s, im).Add(s, sc)
-	}
+	fixture(s, im).Add(s, scenarios()...)
 	s.LimitCourse()
 	fixture(s, im).Measure(s, setup{MaxRaftState: 4000}, measure)
 	return s

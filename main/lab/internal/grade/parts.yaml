@@ -23,8 +23,8 @@ raft:
      tests: ["*"]}
 
 kvraft:
-  - {part: 3A, also: 4B, what: key/value service, points: 60, tests: ["*3A"], seeds: 10}
-  - {part: 3B, also: 4C, needs: 3A, what: key/value service with snapshots, points: 30, seeds: 10,
+  - {part: 3A, also: 4B, what: key/value service, points: 60, tests: ["*3A"], seeds: 20}
+  - {part: 3B, also: 4C, needs: 3A, what: key/value service with snapshots, points: 30, seeds: 20,
      tests: ["*3B"]}
   - {part: beyond, needs: 3A, what: what goes wrong in practice, points: 10, seeds: 5,
      tests: ["*"]}

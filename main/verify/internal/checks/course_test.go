@@ -161,6 +161,43 @@ func TestOnlyTheCoursesCodeHasTheCoursesBounds(t *testing.T) {
 	}
 }
 
+func TestSomeMessagesAreLateInSnapshotSize(t *testing.T) {
+	s := storeSlowBy(0)(labtest.Learners())
+	sent, longest := map[[4]any]time.Duration{}, time.Duration(0)
+	for i, sc := range s.Scenarios {
+		s.Scenarios[i].Run = func(w *sim.World) {
+			w.OnEvent(func(e sim.Event) {
+				switch call := [4]any{e.Node, e.To, e.Method, e.N}; e.Kind {
+				case "sent":
+					sent[call] = e.At
+				case "delivered":
+					longest = max(longest, e.At-sent[call])
+				}
+			})
+			sc.Run(w)
+		}
+	}
+	require.Nil(t, firstSeed(t, s, "TestSnapshotSize3B").Violation)
+	require.Greater(t, longest, 20*time.Millisecond)
+}
+
+func TestLateAgreementWithoutRetriesMayBeBadLuck(t *testing.T) {
+	mute := rafttest.Implementation[*raft.Raft]{Make: func(p rafttest.Peer) *raft.Raft {
+		return raft.Make(p.Ends, p.Me, p.Persister, make(chan raft.ApplyMsg, 10), p.Simulated)
+	}}
+	o := firstSeed(t, rafttest.Suite(mute, labtest.Learners()), "TestBasicAgree2B")
+	require.Equal(t, "agreement", o.Violation.Check)
+	require.Positive(t, o.Counters["bounds of the course missed"])
+}
+
+func TestOnlyRejectionHasNoPlayer(t *testing.T) {
+	for _, sc := range shardedStore().Scenarios {
+		if sc.Course {
+			require.Equal(t, sc.Name == "TestRejection", sc.Play == nil, sc.Name)
+		}
+	}
+}
+
 func TestTheCoursesCodeHasTheCoursesFaults(t *testing.T) {
 	tier.Long(t, "its runs are as long as the course's")
 	for _, c := range []struct {
