@@ -9,8 +9,8 @@ import (
 
 // Even correct code now and then misses a bound of the course, for example after several split
 // votes. Such a miss is bad luck, and no failure, if the seed and the control seeds pass without
-// the bound, and few of the controls miss it. These are the same for every run, so that the verdict
-// on a seed does not depend on which other seeds the user has chosen.
+// the bound, and few of the controls miss it. These are the same for every run, so that the
+// verdict on a seed does not depend on which other seeds the user has chosen.
 const (
 	firstControlSeed = 1001
 	fewControls      = 10 // are enough if none of them misses a bound
@@ -61,7 +61,8 @@ func (r *runner) withoutBadLuck(failed *result, selfCheck bool) *result {
 	res := lenient.run(selfCheck)
 	if res.passesCourse() { // code that may differ need not pass twice
 		res.Counters[contract.Unlucky] = 1
-		res.Counters[contract.ControlSeeds], res.Counters[contract.FailedControls] = c.ran, c.missed
+		res.Counters[contract.ControlSeeds] = c.ran
+		res.Counters[contract.FailedControls] = c.missed
 	}
 	return res
 }

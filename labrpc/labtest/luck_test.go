@@ -28,7 +28,8 @@ func TestARareMissOfABoundIsBadLuck(t *testing.T) {
 		"a wrong control":          {wrong: firstControlSeed + 4, fails: "in time"},
 		"a late and wrong control": {controls: 1, wrong: firstControlSeed, fails: "in time"},
 		"a reference":              {opts: []Option{Strict()}, fails: "in time"},
-		"a hang":                   {then: func(w *sim.World) { w.Sleep(time.Hour) }, fails: "in time"},
+		"a hang": {then: func(w *sim.World) { w.Sleep(time.Hour) },
+			fails: "in time"},
 		"a rule of ours": {then: func(w *sim.World) { w.ViolateBeyond("ours", "", "so") },
 			fails: "ours", says: "in 1 of 11 runs"},
 	} {

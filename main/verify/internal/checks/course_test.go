@@ -84,7 +84,8 @@ func shardedStore(opts ...labtest.Option) *labtest.Suite {
 	return shardedWith(func(ck *shardkv.Clerk) shardtest.Clerk { return ck }, opts...)
 }
 
-func shardedWith(wrap func(*shardkv.Clerk) shardtest.Clerk, opts ...labtest.Option) *labtest.Suite {
+func shardedWith(wrap func(*shardkv.Clerk) shardtest.Clerk,
+	opts ...labtest.Option) *labtest.Suite {
 	return shardtest.Suite(shardtest.Implementation{
 		Server: func(p shardtest.Peer) shardtest.Server {
 			kv := shardkv.StartServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.GID, p.Ctrlers,
