@@ -90,7 +90,8 @@ func scenarios() []scenario {
 			Doc: "goroutines stall while leaders are deposed and servers restart",
 		}, {
 			Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
-			Doc: "goroutines run freely while leaders are deposed and servers restart",
+			Setup: setup{History: true},
+			Doc:   "goroutines run freely while leaders are deposed and servers restart",
 		},
 	}
 }
