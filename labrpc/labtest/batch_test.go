@@ -18,7 +18,7 @@ func hurried(t *testing.T, afterFailure time.Duration) {
 	printedIn.Clear()
 	usual := timing
 	t.Cleanup(func() { timing = usual })
-	timing.firstCheck, timing.lowerSeeds = 10*time.Millisecond, 0
+	timing.firstCheck, timing.lowerSeeds = time.Millisecond, 0 // a busy machine gets 20 ms
 	timing.afterFailure = afterFailure
 }
 
