@@ -52,5 +52,19 @@ func (s Scheme) Checksum() uint32 {
 		s["mr"] = slices.DeleteFunc(slices.Clone(s["mr"]),
 			func(p Part) bool { return p.Name == "beyond" && p.Points == 0 })
 	}
-	return crc32.ChecksumIEEE(fmt.Append(nil, s.withEarlierLedger()))
+	return crc32.ChecksumIEEE(fmt.Append(nil, s.withEarlierLedger().withoutLaterTests()))
+}
+
+// withoutLaterTests leaves out the course's tests that releases up to 3be58358 lacked, so that
+// their files can be continued and merged, too.
+func (s Scheme) withoutLaterTests() Scheme {
+	s = maps.Clone(s)
+	for lab, later := range map[string]string{"shardkv": "Rejection", "lock": "Reliable*"} {
+		if parts := slices.Clone(s[lab]); len(parts) > 0 {
+			parts[0].Tests = slices.DeleteFunc(slices.Clone(parts[0].Tests),
+				func(test string) bool { return test == later })
+			s[lab] = parts
+		}
+	}
+	return s
 }

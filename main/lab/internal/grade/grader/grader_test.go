@@ -6,6 +6,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -263,7 +264,9 @@ func TestSolutionsOfAllLabs(t *testing.T) {
 				require.Nil(t, chain(lab, importsOf(text)...), file)
 				continue
 			}
-			suite := importsOf(text)[len(importsOf(text))-2]
+			paths := slices.DeleteFunc(importsOf(text),
+				func(pkg string) bool { return pkg == "" || pkg == "6.824/labrpc/labtest" })
+			suite := paths[len(paths)-1]
 			require.NotNil(t, chain(lab, path.Dir(suite)), suite)
 			for pkg := range imports {
 				if strings.HasPrefix(pkg, suite+"/tiny") && path.Dir(pkg) == suite {
