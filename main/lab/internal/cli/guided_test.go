@@ -46,6 +46,7 @@ func inModule(t *testing.T, want int, dir, args string) string {
 }
 
 func TestUntouchedSkeletonsSayWhereToBegin(t *testing.T) {
+	tier.Long(t, "it builds or type-checks programs")
 	for _, lab := range skeleton.Labs() {
 		require.NotEmpty(t, skeleton.Parts(lab, words.English), lab)
 		dir := newModule(t, lab)
