@@ -89,6 +89,18 @@ func TestBulkyScenarioHasAllItsSeedsInTheLongTier(t *testing.T) {
 	})
 }
 
+func TestRecordedSeedsReplaceTheFirstOnes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.Mkdir(filepath.Dir(tier.SeedsFile), 0o755))
+	require.NoError(t, os.WriteFile(tier.SeedsFile, []byte(t.Name()+" 7 a\n"), 0o644))
+	s := NewSuite("kit", nil, OnlyRecorded("TestIt"))
+	quick, _ := runTier(t, s, "", idle)
+	require.Contains(t, quick, int64(7))
+	require.NotContains(t, quick, int64(1))
+	long, _ := runTier(t, s, "long", idle)
+	require.Subset(t, long, []int64{1, 2})
+}
+
 func TestSuiteWithoutTiersRunsAllSeeds(t *testing.T) {
 	for _, name := range []string{"", "long", "full"} {
 		_, results := runTier(t, NewSuite("kit", nil), name, idle)

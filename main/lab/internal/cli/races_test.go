@@ -12,7 +12,7 @@ import (
 // The applier and the handlers never run in the same step of a simulation.
 func TestRaceBetweenApplierAndHandlers(t *testing.T) {
 	tier.Long(t, "it builds the seeded runtime with the race detector")
-	const limit = "Most data races show only in free runs"
+	const limit = "Most data races show only in scenarios such as"
 	dir := repository(t, "interleavings", "")
 	out, _ := onCode(t, command.Success, dir, "run", "kvraft/DataRaces3A", "-seeds=1", "-race")
 	require.Contains(t, out, "ok: 1 seed")
@@ -31,5 +31,5 @@ func TestRaceBetweenApplierAndHandlers(t *testing.T) {
 	require.Regexp(t, `server.go:\d+ +kvraft.\(\*KVServer\).applier\n`, out)
 	require.Contains(t, out, "no seed is sure to repeat this")
 	require.Contains(t, out, "has a data race, so the course's tests can fail")
-	require.NotContains(t, out, "created at")
+	require.NotRegexp(t, `created at|causes|process died|rsmtest`, out)
 }

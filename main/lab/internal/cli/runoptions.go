@@ -58,7 +58,8 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 		"start with seed `S`; without -seeds, run only this one (default 1)")
 	f.DurationVar(&o.limit, "for", 0,
 		"run what failed last time, then new seeds, until `TIME` is over: 10m, say")
-	f.BoolVar(&o.race, "race", goenv.Read().Race(), "enable the race detector")
+	f.BoolVar(&o.race, "race", goenv.Read().Race(),
+		"enable the race detector, and add the scenarios TestDataRaces*")
 	f.IntVar(&o.jobs, "jobs", cores(), "run `N` processes at a time, on one core each")
 	f.IntVar(&o.failures, "failures", 10, "stop a scenario after `K` failures; 0 means never")
 	f.BoolVar(&o.failFast, "failfast", false, "stop all scenarios at the first failure")

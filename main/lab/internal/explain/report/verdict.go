@@ -163,7 +163,7 @@ func (v *Verdict) Print(out screen.Screen) {
 		if v.printUnreached(out); !v.Race {
 			fmt.Fprintln(out, RacesUnseen(out))
 		} else if suites := v.unsought(); suites != nil {
-			fmt.Fprintln(out, out.Say("Most data races show only in free runs, such as "+
+			fmt.Fprintln(out, out.Say("Most data races show only in scenarios such as "+
 				"TestDataRaces. None was completed for: %s", strings.Join(suites, ", ")))
 		}
 	}

@@ -215,7 +215,10 @@ func testOf(t *runner.Tally, cut contract.Message) grade.Test {
 		Failed: t.Failed, Course: t.Job.Scenario.Course, Beyond: t.Beyond()}
 	switch {
 	case t.Job.Scenario.Races && !t.Raced(): // it checks too little else to earn points
-		r.SetResult(grade.Skipped, "it counts only if it finds a data race")
+		r.SetResult(grade.Skipped, "no data race was found")
+		if t.Idle() {
+			r.SetResult(grade.Skipped, "too little happens with this code to test anything")
+		}
 		r.Failed, r.Beyond = 0, false
 		return r
 	case t.First != nil && t.First.Class == runner.Late:

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/traceback"
 )
 
 // Classes of a process that ended without a report, beside [contract.Panic]. A panic on a
@@ -46,9 +47,8 @@ func lastWords(output string) contract.Message {
 		if i < 0 {
 			continue
 		}
-		if sign.class == Race { // only the two accesses, not where their goroutines were started
-			accesses, _, _ := strings.Cut(strings.Join(lines[i:], "\n"), "\n\nGoroutine ")
-			lines, i = strings.Split(accesses, "\n"), 0
+		if sign.class == Race {
+			lines, i = accesses(lines[i:]), 0
 		}
 		if end := i + reason; end < len(lines) {
 			return contract.Say("%s\n… %d more lines", strings.Join(lines[i:end], "\n"),
@@ -62,4 +62,20 @@ func lastWords(output string) contract.Message {
 	}
 	return contract.Say("%s\nBefore that it wrote:\n%s", lines[last],
 		strings.Join(lines[max(0, last-before):last], "\n"))
+}
+
+// accesses shortens a report of the race detector to its two accesses. Of their calls it keeps the
+// innermost one, and those in the code under test.
+func accesses(report []string) (kept []string) {
+	innermost := true
+	for i := 0; i < len(report) && !strings.HasPrefix(report[i], "Goroutine "); i++ {
+		f, isCall := traceback.Parse(report[i], report[min(i+1, len(report)-1)])
+		if !isCall {
+			kept = append(kept, report[i])
+		} else if i++; innermost || UnderTest(f) {
+			kept = append(kept, report[i-1:i+1]...)
+		}
+		innermost = !isCall
+	}
+	return strings.Split(strings.TrimSpace(strings.Join(kept, "\n")), "\n")
 }

@@ -295,7 +295,9 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	// The process exited early: blame the seed that it was running.
 	seed := s.first + int64(out.Reported)
 	how := contract.Say("the process exited without a result for this seed")
-	if out.Exit != nil {
+	if classOfDeath(out.Output) == Race {
+		how = contract.Message{} // the detector has ended it, and says why
+	} else if out.Exit != nil {
 		how = contract.Say("the process died (%v)", out.Exit)
 	}
 	f := processFailure(job, seed, classOfDeath(out.Output), "",
