@@ -23,10 +23,11 @@ func TestTinyKV(t *testing.T) {
 			})
 		},
 		Clerk: tinykv.MakeClerk,
-	}, labtest.FewSeeds(2))
+	}, labtest.FewSeeds(2), labtest.Tiered())
 }
 
 // With the course's signatures, on our Raft.
 func TestCourse(t *testing.T) {
-	kvrafttest.RunCourse(t, tinykv.StartKVServer, tinykv.MakeClerk, labtest.FewSeeds(1))
+	kvrafttest.RunCourse(t, tinykv.StartKVServer, tinykv.MakeClerk, labtest.FewSeeds(1),
+		labtest.OnlyQuick("TestBasic4B", "TestOnePartition4B", "TestSnapshotRecover4C"))
 }

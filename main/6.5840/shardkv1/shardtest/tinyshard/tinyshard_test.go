@@ -10,5 +10,5 @@ import (
 
 func TestTinyShard(t *testing.T) {
 	shardtest.RunCourse(t, tinyshard.MakeShardCtrler, tinyshard.StartServerShardGrp,
-		tinyshard.MakeClerk, labtest.FewSeeds(2))
+		tinyshard.MakeClerk, labtest.FewSeeds(2), labtest.Tiered())
 }
