@@ -106,7 +106,8 @@ func buildSuite(t *testing.T, lab string) suite {
 	build.Dir = root
 	out, err := build.CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	s.tests = namesIn(t, lab+"/*_test.go", scenarioTest)
+	needsRace := func(test string) bool { return strings.HasPrefix(test, "TestDataRaces") }
+	s.tests = slices.DeleteFunc(namesIn(t, lab+"/*_test.go", scenarioTest), needsRace)
 	return s
 }
 
