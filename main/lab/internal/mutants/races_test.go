@@ -84,6 +84,9 @@ func countingCalls(t *testing.T, dir, method string) string {
 	require.NoError(t, err)
 	scratch, replace := t.TempDir(), map[string]string{}
 	for _, file := range files {
+		if strings.HasSuffix(file, "_test.go") { // which may have stubs of the same name
+			continue
+		}
 		source, err := os.ReadFile(file)
 		require.NoError(t, err)
 		source = declaration.ReplaceAll(source, []byte("${0}planted int\n"))
