@@ -20,7 +20,9 @@ func (e *encoder) mapEntries(t *typeInfo, m reflect.Value, depth int) error {
 	if n == 0 {
 		return nil
 	}
-	if n > 1 && e.stream != nil && (t.key.dynamic || t.elem.dynamic) {
+	numbersTypes := e.stream != nil && (t.key.dynamic || t.elem.dynamic)
+	numbersFields := e.names != nil && max(t.key.encKind, t.elem.encKind) >= kindInterface
+	if n > 1 && (numbersTypes || numbersFields) {
 		return e.dynamicMapEntries(t, m, depth)
 	}
 	start, outer := len(e.buf), len(e.entries)
@@ -59,10 +61,10 @@ func (e *encoder) mapEntries(t *typeInfo, m reflect.Value, depth int) error {
 	return nil
 }
 
-// dynamicMapEntries appends the entries of a map that may contain interfaces to a stream.
-// The stream numbers types in the order of first use, so the entries must be sorted before
-// any of them is encoded. They are sorted by the encodings that a [Codec] would give them,
-// which contain no type ids.
+// dynamicMapEntries appends the entries of a map that may use types that are new to a stream, or
+// fields that are new to a named message. Both are numbered in the order of first use, so the
+// entries must be sorted before any of them is encoded. They are sorted by the encodings that
+// [Codec.Append] would give them, which contain no such numbers.
 func (e *encoder) dynamicMapEntries(t *typeInfo, m reflect.Value, depth int) error {
 	type entry struct {
 		key, elem unsafe.Pointer

@@ -86,7 +86,7 @@ func (c *Codec) Sum(b []byte) uint64 {
 	return hash(seed^c.info.hash, b)
 }
 
-// Decode decodes b, which [Codec.Append] returned, into the variable that v points to. The
+// Decode decodes b, from [Codec.Append] or [Codec.AppendNamed], into the variable at v. The
 // variable is a T or of another type that gob accepts for T: fields are matched by name,
 // integers by signedness, and so on. It should be zero, as for [LabDecoder.Decode], but
 // Decode logs no warning; see [CheckDefault].
@@ -119,6 +119,13 @@ func (c *Codec) decode(b []byte, v any, share bool) error {
 	}
 	d := newDecoder(b, nil)
 	d.share = share
+	if isNamed(b) {
+		d.names = nameTables.Get().(*nameTable)
+		defer d.names.release()
+		if err := d.shape(eng.wire); err != nil {
+			return err
+		}
+	}
 	if err := d.topLevel(eng, r.alloc(p), 0); err != nil {
 		return err
 	}

@@ -27,7 +27,8 @@
 // so they can be lost, duplicated and reordered. The concrete type of an interface value is
 // found by its registered name.
 //
-// Both ends must run the same program. Between versions whose types differ, use a stream.
+// Both ends must run the same program. For data that another build may read, use
+// [Codec.AppendNamed] or a stream.
 //
 // # Equal values, equal bytes
 //

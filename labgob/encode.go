@@ -23,6 +23,7 @@ const maxDepth = 10_000
 type encoder struct {
 	buf     []byte
 	stream  *encStream // nil if not encoding to a stream
+	names   *nameTable // nil unless the message is named
 	hashing bool       // encoding for a fingerprint: never fails, except with errDepth
 
 	entries []span // positions in buf of the entries of the maps being encoded
@@ -154,6 +155,9 @@ func (e *encoder) leaf(t *typeInfo, p unsafe.Pointer) error {
 // structFields appends the fields of the struct at p that are not zero, each preceded by the
 // difference between its number and that of the previous one, and a final zero.
 func (e *encoder) structFields(t *typeInfo, p unsafe.Pointer, depth int) error {
+	if e.names != nil {
+		return e.namedFields(t, p, depth)
+	}
 	if e.hashing && t.text && len(t.fields) == 0 {
 		e.text(t, p)
 		return nil
@@ -188,8 +192,8 @@ func (e *encoder) structFields(t *typeInfo, p unsafe.Pointer, depth int) error {
 
 // omit reports whether the encoder omits a field whose value is at p, because the receiver has
 // the zero value already.
-func (f *field) omit(p unsafe.Pointer, hashing bool) bool {
-	switch f.encKind {
+func (r *typeRef) omit(p unsafe.Pointer, hashing bool) bool {
+	switch r.encKind {
 	case kindBytes, kindSlice:
 		return len(*(*[]byte)(p)) == 0
 	case kindMap, kindInterface:
@@ -199,11 +203,11 @@ func (f *field) omit(p unsafe.Pointer, hashing bool) bool {
 		// Like gob, omit a zero value only if the method does not need its address. A
 		// fingerprint omits none: a non-zero value can have the same bytes as the zero
 		// value and is decoded as that, so only the bytes count.
-		return f.indir == 0 && !f.encPtr && !hashing && reflect.NewAt(f.typ, p).Elem().IsZero()
+		return r.indir == 0 && !r.encPtr && !hashing && reflect.NewAt(r.typ, p).Elem().IsZero()
 	case kindArray, kindStruct, kindNone:
 		return false
 	default:
-		return f.isZero(p)
+		return r.isZero(p)
 	}
 }
 
@@ -267,7 +271,7 @@ func (e *encoder) interfaceValue(t *typeInfo, p unsafe.Pointer, depth int) error
 	return nil
 }
 
-// concreteType appends the name of an interface value's type and, in a stream, its id.
+// concreteType appends the name of an interface value's type, and its id or shape, if any.
 //
 //go:noinline
 func (e *encoder) concreteType(c *concrete) error {
@@ -284,6 +288,8 @@ func (e *encoder) concreteType(c *concrete) error {
 	e.buf = appendText(e.buf, c.reg.name)
 	if e.stream != nil {
 		e.buf = appendInt(e.buf, int64(e.stream.id(r.wire)))
+	} else if e.names != nil {
+		e.buf = append(e.buf, r.wire.shape...)
 	}
 	return nil
 }

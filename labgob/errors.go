@@ -6,6 +6,9 @@ import (
 	"io"
 )
 
+// ErrNotRegistered means that the data names a type that has not been passed to [Register].
+var ErrNotRegistered = errors.New("labgob: name not registered for interface")
+
 var (
 	errDepth      = fmt.Errorf("labgob: value cyclic or nested more than %d levels deep", maxDepth)
 	errMapChanged = errors.New("labgob: map modified during encoding")

@@ -32,6 +32,10 @@ func FuzzDecode(f *testing.F) {
 		require.NoError(f, err)
 		codecs = append(codecs, c)
 	}
+	named, err := codecs[0].AppendNamed(nil,
+		&appendArgs{7, 2, 1000, 7, []entry{{7, op{Seq: 2}}, {7, op{Kind: "Put", Seq: 1}}}, 999})
+	require.NoError(f, err)
+	f.Add(named)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		try := func(typ reflect.Type, decode func([]byte, any) error) {
 			v := reflect.New(typ)

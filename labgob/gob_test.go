@@ -134,6 +134,14 @@ func TestInteroperatesWithGob(t *testing.T) {
 			require.NoError(t, c.Decode(msg, p.Interface()), "#%d: codec for %v", i, typ)
 			require.Equal(t, want[j], p.Interface(), "#%d: codec for %v", i, typ)
 
+			named, err := c.AppendNamed(nil, v.Interface())
+			require.NoError(t, err)
+			byName := reflect.New(typ).Interface()
+			require.NoError(t, c.Decode(named, byName), "#%d: named %v", i, typ)
+			require.Equal(t, want[j], byName, "#%d: named %v", i, typ)
+			second, _ := c.AppendNamed(nil, byName)
+			require.Equal(t, named, second, "#%d: named encoding of %v", i, typ)
+
 			// The decoded value has the same encoding and the same fingerprint.
 			again, err := c.Append(nil, p.Interface())
 			require.NoError(t, err)

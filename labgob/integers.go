@@ -60,7 +60,7 @@ func (d *decoder) integers(w *wireType, at Integer, visit func(Integer), depth i
 	case w.kind != kindStruct:
 		return d.skip(w, depth)
 	}
-	next, err := d.nextField(-1, len(w.fields))
+	next, err := d.nextField(-1, w)
 	for i := 0; i < len(w.fields) && err == nil; i++ {
 		f := w.fields[i]
 		if at.Field = f.name; i < next {
@@ -68,7 +68,7 @@ func (d *decoder) integers(w *wireType, at Integer, visit func(Integer), depth i
 				visit(at)
 			}
 		} else if err = d.integers(f.typ, at, visit, depth+1); err == nil {
-			next, err = d.nextField(i, len(w.fields))
+			next, err = d.nextField(i, w)
 		}
 	}
 	return err

@@ -93,30 +93,59 @@ func addRegistration(name string, t reflect.Type) *registration {
 }
 
 // registrationByName returns the registration of the given name, or nil.
-func registrationByName(name []byte) *registration { return (*registry.Load())[string(name)] }
+func registrationByName(name []byte) *registration {
+	if r := (*registry.Load())[string(name)]; r != nil {
+		return r
+	}
+	if t := gobType(name); t != nil {
+		return addRegistration(string(name), t)
+	}
+	for _, r := range *registry.Load() { // releases up to 3be58358 ignored gob.RegisterName
+		if defaultName(r.typ) == string(name) {
+			return r
+		}
+	}
+	return nil
+}
 
-// registration returns the registration of t, or nil.
+// registration returns the registration of t, or nil. It finds a type that only gob knows by its
+// name, as a decoder will, so that nothing is written that the next process can't read.
 func (t *typeInfo) registration() *registration {
 	if r := t.reg.Load(); r != nil {
 		return r
 	}
-	return registrationFromGob(t.typ)
+	return registrationByName(gobName(t.typ))
 }
 
-// registrationFromGob finds a type that was registered with encoding/gob only. That package
-// does not export its registry, but it reveals the registered type when an interface value
-// makes a round trip. If gob does not know the type either, the result is nil.
-func registrationFromGob(t reflect.Type) (r *registration) {
-	type box struct{ X any }
-	var buf bytes.Buffer
-	var out box
+// gobInterface begins a message of gob that is an interface value. The type's name follows.
+const gobInterface = "\x10\x00"
+
+// gobName returns the name under which encoding/gob sends t in an interface, or nil.
+func gobName(t reflect.Type) (name []byte) {
 	defer func() { _ = recover() }() // an encoding method may panic for a zero value
-	if gob.NewEncoder(&buf).Encode(box{reflect.New(t).Interface()}) != nil {
-		return nil
+	var buf bytes.Buffer
+	if v := reflect.New(t).Interface(); gob.NewEncoder(&buf).Encode(&v) == nil {
+		_, length := readUint(buf.Bytes())
+		d := decoder{b: buf.Bytes(), off: length + len(gobInterface)}
+		name, _ = d.bytes()
 	}
-	if gob.NewDecoder(&buf).Decode(&out) != nil {
-		return nil
+	return name
+}
+
+// gobType returns the type that encoding/gob has registered under name, or nil. Gob returns a
+// value of that type only for input that fits it. But its decoder lists each type that it has
+// tried, so gobType offers it a bool under that name, and reads the unexported list.
+func gobType(name []byte) reflect.Type {
+	const aBool = "\x02\x02\x00\x00" // the type's id, a length, and false
+	message := append(appendBytes([]byte(gobInterface), name), aBool...)
+	dec := gob.NewDecoder(bytes.NewReader(appendBytes(nil, message)))
+	_ = dec.Decode(new(any))
+	if tried := reflect.ValueOf(dec).Elem().FieldByName("decoderCache"); tried.IsValid() {
+		for key := range reflect.NewAt(tried.Type(), tried.Addr().UnsafePointer()).Elem().Seq() {
+			if t, _ := key.Interface().(reflect.Type); t != reflect.TypeFor[*any]() {
+				return t
+			}
+		}
 	}
-	t = reflect.TypeOf(out.X)
-	return addRegistration(defaultName(t), t)
+	return nil
 }

@@ -1,5 +1,10 @@
 package labgob
 
+import (
+	"reflect"
+	"unsafe"
+)
+
 // skip reads a value of type w and discards it.
 func (d *decoder) skip(w *wireType, depth int) error {
 	if depth > maxDepth {
@@ -38,7 +43,7 @@ func (d *decoder) skip(w *wireType, depth int) error {
 		n := len(w.fields)
 		for i := -1; ; {
 			var err error
-			if i, err = d.nextField(i, n); err != nil || i == n {
+			if i, err = d.nextField(i, w); err != nil || i == n {
 				return err
 			}
 			if err := d.skip(w.fields[i].typ, depth+1); err != nil {
@@ -63,6 +68,9 @@ func (d *decoder) skipTopLevel(w *wireType, depth int) error {
 // skipInterface discards an interface value. In a stream it cannot jump to the end, because
 // encoding/gob defines types inside interface values, and later values may use them.
 func (d *decoder) skipInterface(depth int) error {
+	if d.names != nil { // likewise for the names of fields
+		return d.interfaceValue(reflect.TypeFor[any](), unsafe.Pointer(new(any)), depth)
+	}
 	name, err := d.bytes()
 	if err != nil || len(name) == 0 {
 		return err

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// A kind is a way in which gob encodes values.
+// A kind is a way in which gob encodes values. Named messages store these numbers.
 type kind uint8
 
 const (
@@ -279,6 +279,9 @@ func (b typeBuilder) finish() {
 		var d strings.Builder
 		t.describe(&d, map[*typeInfo]bool{})
 		t.hash = hash(seed, []byte(d.String()))
+	}
+	for _, t := range b {
+		t.wire.shape = string(t.wire.appendShape(nil, nil))
 	}
 }
 

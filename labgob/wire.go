@@ -15,6 +15,7 @@ type wireType struct {
 	key    *wireType   // of kindMap
 	elem   *wireType   // of kindArray, kindSlice and kindMap
 	len    int         // of kindArray
+	shape  string      // of a Go type: see named.go
 }
 
 type wireField struct {

@@ -1,0 +1,144 @@
+package labgob
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"unsafe"
+)
+
+// A named message is a codec's message with three differences:
+//
+//   - The value, and each value in an interface, follows the shape of its type.
+//   - A field does not follow its position. The first time, it follows twice the length of its
+//     name, the name, and its shape. The n-th such field, from 0, later follows the number 2n+1.
+//   - Structs and arrays are omitted if they are zero, as other fields are.
+//
+// So it describes only the fields that it has, and each of them once.
+
+// shapeBase plus a kind is the first byte of a shape. No other message begins with such a byte.
+const shapeBase = 0x90
+
+func isNamed(b []byte) bool { return len(b) > 0 && b[0]&0xf0 == shapeBase }
+
+// appendShape appends the kind of w, and those of its keys and elements. outer has the types that
+// contain w. No shape is a prefix of another.
+func (w *wireType) appendShape(b []byte, outer []*wireType) []byte {
+	if i := slices.Index(outer, w); i >= 0 { // such as type T []T
+		return appendUint(b, uint64(i))
+	}
+	b = append(b, shapeBase+byte(w.kind))
+	switch w.kind {
+	case kindOpaque:
+		b = append(b, byte(w.via))
+	case kindMap:
+		b = w.key.appendShape(b, append(outer, w))
+		fallthrough
+	case kindArray, kindSlice:
+		b = w.elem.appendShape(b, append(outer, w))
+	}
+	return b
+}
+
+// A nameTable lists the fields that a message has named so far.
+type nameTable struct{ fields []*wireField }
+
+var nameTables = sync.Pool{New: func() any { return new(nameTable) }}
+
+func (t *nameTable) release() {
+	t.fields = t.fields[:0]
+	nameTables.Put(t)
+}
+
+// AppendNamed is like [Codec.Append], for a value that is stored, or that another build may read.
+// It adds the names of the fields that are not zero, and [Codec.Decode] matches fields by those
+// names. So fields may be added and reordered, at any depth. Unlike gob, Decode drops no data: if
+// such a field was removed, renamed or given another kind of type, its error names the field.
+func (c *Codec) AppendNamed(dst []byte, v any) ([]byte, error) {
+	e := encoder{buf: append(dst, c.info.wire.shape...), names: nameTables.Get().(*nameTable)}
+	defer e.names.release()
+	if err := c.encode(&e, v); err != nil {
+		return dst, err
+	}
+	return e.buf, nil
+}
+
+// namedFields is structFields for a named message.
+func (e *encoder) namedFields(t *typeInfo, p unsafe.Pointer, depth int) error {
+	for i := range t.fields {
+		f, w := &t.fields[i], &t.wire.fields[i]
+		x := unsafe.Add(p, f.offset)
+		if f.empty(x) {
+			continue
+		}
+		if n := slices.Index(e.names.fields, w); n >= 0 {
+			e.buf = appendUint(e.buf, uint64(2*n+1))
+		} else {
+			e.names.fields = append(e.names.fields, w)
+			e.buf = append(appendUint(e.buf, uint64(2*len(w.name))), w.name...)
+			e.buf = append(e.buf, w.typ.shape...)
+		}
+		if err := e.value(f.typeInfo, f.deref(x), depth); err != nil {
+			return inField(t, f.name, err)
+		}
+	}
+	e.buf = append(e.buf, 0)
+	return nil
+}
+
+// empty reports whether a named message omits the field at p.
+func (r *typeRef) empty(p unsafe.Pointer) bool {
+	switch {
+	case r.indir == 0 && r.encKind == kindStruct:
+		return !slices.ContainsFunc(r.fields, func(f field) bool {
+			return !f.empty(unsafe.Add(p, f.offset))
+		})
+	case r.indir == 0 && r.encKind == kindArray:
+		// An element never arrives as nil, and a type that encodes itself has its own idea of zero.
+		sent := r.elem.indir > 0 || r.elem.encKind == kindMap || r.elem.encKind == kindOpaque
+		for i := range r.len {
+			if sent || !r.elem.empty(unsafe.Add(p, i*r.stride)) {
+				return false
+			}
+		}
+		return true
+	}
+	p = r.deref(p)
+	return p == nil || r.omit(p, false)
+}
+
+// shape reads a shape, and returns an error unless it is that of w.
+func (d *decoder) shape(w *wireType) error {
+	end := d.off + len(w.shape)
+	if end > len(d.b) || string(d.b[d.off:end]) != w.shape {
+		return fmt.Errorf("labgob: the data has another type than %v", w)
+	}
+	d.off = end
+	return nil
+}
+
+// namedField returns the index in w of the field that begins with the number tag.
+func (d *decoder) namedField(w *wireType, tag uint64) (int, error) {
+	var name string
+	var known *wireField
+	switch n := tag / 2; {
+	case tag%2 == 1 && n < uint64(len(d.names.fields)):
+		known = d.names.fields[n]
+		name = known.name
+	case tag%2 == 0 && n <= uint64(len(d.b)-d.off):
+		name = unsafe.String(&d.b[d.off], n)
+		d.off += int(n)
+	default:
+		return 0, errField
+	}
+	i := slices.IndexFunc(w.fields, func(f wireField) bool { return f.name == name })
+	switch {
+	case i < 0:
+		return 0, fmt.Errorf("labgob: the data has a field %.100q, which %v lacks", name, w)
+	case known == nil && d.shape(w.fields[i].typ) == nil:
+		d.names.fields = append(d.names.fields, &w.fields[i])
+	case known == nil || known.typ.shape != w.fields[i].typ.shape:
+		return 0, fmt.Errorf("labgob: field %q of %v has another type in the data", name, w)
+	}
+	return i, nil
+}

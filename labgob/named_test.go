@@ -1,0 +1,109 @@
+package labgob_test
+
+import (
+	"bytes"
+	"encoding/gob"
+	"os"
+	"os/exec"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labgob"
+)
+
+func named[T any](t *testing.T, v T) []byte {
+	b, err := codecFor[T](t).AppendNamed(nil, &v)
+	require.NoError(t, err)
+	return b
+}
+
+func read[T any](t *testing.T, b []byte) error { return codecFor[T](t).Decode(b, new(T)) }
+
+// These bytes are on disks.
+func TestNamedMessageDescribesOnlyItsFieldsOnce(t *testing.T) {
+	type row struct {
+		Unused struct{ A [3]int }
+		N      int
+		M      map[string][]bool
+	}
+	b := named(t, []row{{N: 1}, {N: 2, M: map[string][]bool{}}})
+	require.Equal(t, "\x9a\x9c\x00\x02"+"\x02N\x92\x02\x00"+"\x01\x04\x02M\x9b\x96\x9a\x91\x00\x00",
+		string(b))
+	for i := range b {
+		require.Error(t, read[[]row](t, b[:i]))
+		for c := range 256 {
+			damaged := bytes.Clone(b)
+			damaged[i] = byte(c)
+			_ = read[[]row](t, damaged) // must not panic
+		}
+	}
+}
+
+func TestNamedMessageIsNotReadAsAnotherKind(t *testing.T) {
+	type ints struct{ N []int }
+	type uints struct{ N []uint }
+	type nest []nest
+	require.ErrorContains(t, read[uint](t, named(t, 1)), "another type")
+	require.ErrorContains(t, read[uints](t, named(t, ints{[]int{1}})), `field "N"`)
+	require.NoError(t, read[nest](t, named(t, nest{{}, {{}}})))
+
+	twice := named(t, struct{ A, B ints }{ints{[]int{1}}, ints{[]int{2}}})
+	require.ErrorContains(t, read[struct {
+		A ints
+		B uints
+	}](t, twice), `field "N"`)
+}
+
+func TestSkippedFieldStillIntroducesItsNames(t *testing.T) {
+	type both struct{ A, B any }
+	var got struct{ B any }
+	require.NoError(t, codecFor[both](t).Decode(named(t, both{op{Seq: 1}, op{Seq: 2}}), &got))
+	require.Equal(t, op{Seq: 2}, got.B)
+}
+
+func TestNextProcessReadsTypesThatOnlyGobKnows(t *testing.T) {
+	type (
+		plain   struct{ X int }
+		pointer struct{ X any }
+		renamed struct{ X int }
+		number  int
+		table   map[string][2]plain
+		opaque  struct{ time.Time }
+	)
+	values := []any{plain{1}, &pointer{plain{2}}, number(3), table{"a": {{4}}}, []plain{{5}},
+		opaque{time.Unix(6, 0).UTC()}}
+	for _, v := range values {
+		gob.Register(v)
+	}
+	gob.RegisterName("only gob's name", renamed{})
+	values = append(values, renamed{7})
+	stream := func(b []byte, v any) error { return gob.NewDecoder(bytes.NewReader(b)).Decode(v) }
+	codec := codecFor[[]any](t)
+	decoders := map[string]func([]byte, any) error{
+		"gob": stream, "stream": labgob.Unmarshal, "codec": codec.Decode, "named": codec.Decode}
+	if decode := decoders[os.Getenv("LABGOB_DECODER")]; decode != nil {
+		var in bytes.Buffer
+		_, _ = in.ReadFrom(os.Stdin)
+		var got []any
+		require.NoError(t, decode(in.Bytes(), &got))
+		require.Equal(t, values, got)
+		return
+	}
+	b, err := labgob.Marshal(values)
+	require.NoError(t, err)
+	for name, data := range map[string][]byte{
+		"gob": b, "stream": b, "codec": appendTo(t, codec, values), "named": named(t, values),
+	} {
+		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env, cmd.Stdin = append(os.Environ(), "LABGOB_DECODER="+name), bytes.NewReader(data)
+		out, err := cmd.CombinedOutput()
+		require.NoError(t, err, "%s: %s", name, out)
+	}
+
+	old := bytes.Replace(appendTo(t, codec, values), []byte("\x0fonly gob's name"),
+		[]byte("\x196.824/labgob_test.renamed"), 1)
+	require.NoError(t, read[[]any](t, old), "as release 3be58358 wrote it")
+	require.ErrorIs(t, read[any](t, []byte("\x00\x01?\x01\x00")), labgob.ErrNotRegistered)
+}
