@@ -34,7 +34,10 @@ func (b *bank) Capture() func() ([]byte, error) {
 	return func() ([]byte, error) { return state, err }
 }
 
-func (b *bank) Restore(snapshot []byte) error { return json.Unmarshal(snapshot, &b.Accounts) }
+func (b *bank) Restore(snapshot []byte) error {
+	clear(b.Accounts) // Unmarshal adds to a map
+	return json.Unmarshal(snapshot, &b.Accounts)
+}
 
 // A replicated service: a plain state machine on three servers.
 func Example() {

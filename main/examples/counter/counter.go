@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 
 	"6.824/labrpc"
@@ -11,9 +12,14 @@ import (
 // total is the state machine. Its operation is a number to add, and its result the new total.
 type total struct{ N int }
 
-func (t *total) Apply(n int) int               { t.N += n; return t.N }
-func (t *total) Read(int) int                  { return t.N }
-func (t *total) Restore(snapshot []byte) error { return json.Unmarshal(snapshot, t) }
+func (t *total) Apply(n int) int { t.N += n; return t.N }
+func (t *total) Read(int) int    { return t.N }
+func (t *total) Restore(snapshot []byte) error {
+	*t = total{}
+	d := json.NewDecoder(bytes.NewReader(snapshot))
+	d.DisallowUnknownFields() // or a renamed field would restart as zero
+	return d.Decode(t)
+}
 func (t *total) Capture() func() ([]byte, error) {
 	now := *t // Apply goes on while the snapshot is encoded
 	return func() ([]byte, error) { return json.Marshal(now) }
