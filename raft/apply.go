@@ -183,15 +183,14 @@ func applyMsgOf(ap consensus.Apply) (ApplyMsg, error) {
 // [ApplyMsg] aliases the log, and must not be modified.
 type Raw []byte
 
-// The first byte of a command in the log, if it is Raw or a []byte. Other commands start
-// differently: see command.
+// The first byte of a command in the log, unless labgob has encoded it without names.
 const (
-	rawTag   = 0xff
-	bytesTag = 0xfe
+	rawTag   = 0xff // Raw
+	bytesTag = 0xfe // []byte
+	namedTag = 0x9c // labgob's own, for a struct with the names of its fields
 )
 
-// command wraps any other command for encoding, so that it may be nil. The encoding starts with 0
-// or 1: the gob format's count of fields that follow.
+// command wraps any other command for encoding, so that it may be nil.
 type command struct{ C any }
 
 // commandCodec encodes and decodes values of type command.
@@ -208,7 +207,10 @@ var scratch = sync.Pool{New: func() any { return new([]byte) }}
 
 // encodeCommand returns the log's representation of a command.
 func encodeCommand(c any) ([]byte, error) {
+	encode := commandCodec.AppendNamed
 	switch c := c.(type) {
+	case nil, int, string: // types that can't change
+		encode = commandCodec.Append
 	case Raw:
 		return append(append(make([]byte, 0, 1+len(c)), rawTag), c...), nil
 	case []byte: // a common command that needs no encoding
@@ -216,7 +218,7 @@ func encodeCommand(c any) ([]byte, error) {
 	}
 	buf := scratch.Get().(*[]byte)
 	defer scratch.Put(buf)
-	b, err := commandCodec.Append((*buf)[:0], &command{c})
+	b, err := encode((*buf)[:0], &command{c})
 	if err != nil {
 		return nil, err
 	}
