@@ -1,7 +1,6 @@
 package labrpc
 
 import (
-	"encoding/binary"
 	"fmt"
 	"log/slog"
 	"reflect"
@@ -21,8 +20,8 @@ type Transport interface {
 }
 
 // NewEnd returns an end whose calls go through t, and which belongs to no [Network]. The names
-// appear in its errors. Its arguments and replies must have exactly the types that the handlers
-// declare, or pointers to these.
+// appear in its errors. The fields of its arguments and replies are matched by name, and a message
+// with a field that the receiver lacks is refused: see [labgob.Codec.AppendNamed].
 func NewEnd(from, to string, t Transport) *ClientEnd {
 	return &ClientEnd{name: from, from: from, remote: &remote{Transport: t, to: to}}
 }
@@ -116,15 +115,14 @@ func (s *Server) Handle(method string, request []byte, oneWay bool,
 	return reply, nil
 }
 
-// appendTyped appends a hash of v's type, and v. Fields are encoded by position, so without the
-// hash, a process with another version of the type would read wrong values.
+// appendTyped appends v with the names of its fields, since the receiver may be another build.
 func appendTyped(dst []byte, v any) ([]byte, error) {
 	w, err := wireFor(reflect.TypeOf(v))
 	if err != nil {
 		return nil, err
 	}
-	dst = slices.Grow(dst, 64+w.sizeOf(v))
-	return w.encode(binary.BigEndian.AppendUint64(dst, w.codec.Sum(nil)), v)
+	dst, err = w.codec.AppendNamed(slices.Grow(dst, 256+w.sizeOf(v)), v)
+	return dst, unsendable(v, err)
 }
 
 // decodeTyped decodes what appendTyped has appended into the value that v points to.
@@ -133,8 +131,5 @@ func decodeTyped(b []byte, v any) error {
 	if err != nil {
 		return err
 	}
-	if len(b) < 8 || binary.BigEndian.Uint64(b) != w.codec.Sum(nil) {
-		return fmt.Errorf("%w: what was sent is not a %v, or has other fields", ErrBadType, w.typ)
-	}
-	return w.decode(b[8:], v)
+	return w.decode(b, v)
 }

@@ -74,7 +74,7 @@ func TestRemoteCallReportsEachFailure(t *testing.T) {
 		{"inbox.Add", nil, new(int), ErrBadType, "arguments"},
 		{"inbox.Add", make(chan int), new(int), ErrBadType, "arguments"},
 		{"inbox.Add", Box{make(chan int)}, new(int), ErrBadType, "arguments"},
-		{"inbox.Add", int8(1), new(int), ErrBadType, "arguments"},
+		{"inbox.Add", uint(1), new(int), ErrBadType, "arguments"},
 		{"inbox.Add", 1, 0, ErrBadType, "non-nil pointer"},
 		{"inbox.Add", 1, (*int)(nil), ErrBadType, "non-nil pointer"},
 		{"inbox.Tell", 1, new(int), ErrNoMethod, "use Send"},
@@ -94,7 +94,7 @@ func TestRemoteCallReportsEachFailure(t *testing.T) {
 
 	d.refusal = nil
 	for _, most := range []*int{&d.request, &d.reply} {
-		for *most = 1; *most < 8+len("text"); *most++ {
+		for *most = 1; *most < 3+len("text"); *most++ {
 			require.ErrorIs(t, e.Do("echo.Text", "text", new(string)), ErrBadType)
 		}
 		*most = 0

@@ -62,14 +62,14 @@ func TestOnlyAClientWithoutAClusterTalksToAnother(t *testing.T) {
 
 func TestCallerChecksWhoAnswers(t *testing.T) {
 	for _, c := range []struct{ to, answer, want string }{
-		{"s", `{"labrpc":1,"cluster":"a","from":"s"}`, ""},
-		{"", `{"labrpc":1,"cluster":"a","from":"t"}`, ""},
-		{"s", `{"labrpc":1,"cluster":"a","from":"t"}`, `peer "t" answers`},
-		{"", `{"labrpc":1,"cluster":"a"}`, "a client answers"},
-		{"s", `{"labrpc":1,"cluster":"b","from":"s"}`, "meets cluster"},
-		{"s", `{"labrpc":2,"cluster":"a","from":"s"}`, "meets version"},
-		{"s", `{"labrpc":1,"cluster":"a","from":"s","refused":"full"}`, "full"},
-		{"s", `{"labrpc":1,"cluster":"a","from":"two words"}`, "does not speak"},
+		{"s", `{"labrpc":2,"cluster":"a","from":"s"}`, ""},
+		{"", `{"labrpc":2,"cluster":"a","from":"t"}`, ""},
+		{"s", `{"labrpc":2,"cluster":"a","from":"t"}`, `peer "t" answers`},
+		{"", `{"labrpc":2,"cluster":"a"}`, "a client answers"},
+		{"s", `{"labrpc":2,"cluster":"b","from":"s"}`, "meets cluster"},
+		{"s", `{"labrpc":3,"cluster":"a","from":"s"}`, "meets version"},
+		{"s", `{"labrpc":2,"cluster":"a","from":"s","refused":"full"}`, "full"},
+		{"s", `{"labrpc":2,"cluster":"a","from":"two words"}`, "does not speak"},
 		{"s", "hello", "does not speak"},
 	} {
 		here, there := pipe(t)
@@ -111,7 +111,7 @@ func TestOnlyErrorsThatARetryWontCureAreRefusals(t *testing.T) {
 // The server reads on for a moment, since closing with unread data might discard its answer.
 func TestRefusedCallerIsToldWhyAndLoggedButABrokenOneIsNot(t *testing.T) {
 	const linger = 100 * time.Millisecond
-	for says, refused := range map[string]bool{`{"labrpc":2}` + "\n": true, "{": false} {
+	for says, refused := range map[string]bool{`{"labrpc":3}` + "\n": true, "{": false} {
 		synctest.Test(t, func(t *testing.T) {
 			n, log := logging(t, Config{Name: "s", Cluster: "a"})
 			here, there := pipe(t)

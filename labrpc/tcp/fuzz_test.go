@@ -14,8 +14,8 @@ import (
 )
 
 func FuzzGreeting(f *testing.F) {
-	f.Add([]byte(`{"labrpc":1,"cluster":"demo","from":"0","to":"1"}` + "\n"))
-	f.Add([]byte(`{"labrpc":1,"refused":"\u001b"}` + "\n"))
+	f.Add([]byte(`{"labrpc":2,"cluster":"demo","from":"0","to":"1"}` + "\n"))
+	f.Add([]byte(`{"labrpc":2,"refused":"\u001b"}` + "\n"))
 	f.Add([]byte("\x16\x03\x01"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		g, err := readGreeting(bufio.NewReaderSize(bytes.NewReader(b), maxGreeting))

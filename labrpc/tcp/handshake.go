@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	version     = 1
+	version     = 2
 	maxGreeting = 4096 // bytes
 	maxCluster  = 256  // bytes of a cluster's name
 )
