@@ -118,7 +118,7 @@ func TestOperationThatCannotBeDecodedIsRefused(t *testing.T) {
 }
 
 func TestResultsThatCannotBeEncodedMakeNoSnapshot(t *testing.T) {
-	_, _, err := envelope(header{}, NewSessions[[]chan int](0), 1)
+	_, _, err := envelope(header{}, 0, NewSessions[[]chan int](0), 1)
 	require.Error(t, err)
 	_, err = decodeSnapshot[[]chan int, int](envelopeVersion, []byte{0})
 	require.Error(t, err)

@@ -12,6 +12,13 @@ import (
 // snapshot is the content of a snapshot: the machine's state, and the sessions at the same index.
 type snapshot[Result any] struct {
 	Sessions []Session[Result] // least recently used first
+	Type     uint64            // see formats.typeHash
+	Machine  []byte
+}
+
+// snapshotV3 is a snapshot of envelopes 2 and 3.
+type snapshotV3[Result any] struct {
+	Sessions []Session[Result]
 	Machine  []byte
 }
 
@@ -46,6 +53,7 @@ func (s *Server[Op, Result]) compact() error {
 		return nil
 	}
 	s.saving.Store(true)
+	s.unnamed = false
 	s.logGrowth, s.shrunk = 0, false
 	index := s.applied
 	sessions, state, err := s.freeze()
@@ -63,8 +71,12 @@ func (s *Server[Op, Result]) compact() error {
 	return nil
 }
 
-// snapshotDue reports whether the log has grown enough for a snapshot.
+// snapshotDue reports whether the log has grown enough for a snapshot, or if there is data
+// without names to replace.
 func (s *Server[Op, Result]) snapshotDue() bool {
+	if s.unnamed && s.config.MaxRaftState > 0 && s.logGrowth > 0 {
+		return true // a later change of its types would go unnoticed
+	}
 	if s.config.MaxRaftState <= 0 || s.logGrowth < max(s.config.MaxRaftState/2, 1) {
 		return false
 	}
@@ -105,7 +117,7 @@ func (s *Server[Op, Result]) save(index int, sessions *Sessions[Result], state c
 	if err != nil {
 		return fmt.Errorf("rsm: encoding the machine's state: %w", err)
 	}
-	before, after, err := envelope(s.formats.header(), sessions, size)
+	before, after, err := envelope(s.formats.header(), s.formats.typeHash, sessions, size)
 	if err != nil {
 		return err
 	}
@@ -142,7 +154,7 @@ func (c *counter) Write(b []byte) (int, error) {
 // envelope returns this package's part of a snapshot, such as the sessions: the bytes before and
 // after the machine's state, which has size bytes. The state is streamed between the two.
 func envelope[Result any](
-	h header, sessions *Sessions[Result], size int,
+	h header, typeHash uint64, sessions *Sessions[Result], size int,
 ) (before, after []byte, err error) {
 	codec, err := labgob.CodecFor(reflect.TypeFor[snapshot[Result]]())
 	if err != nil {
@@ -154,8 +166,8 @@ func envelope[Result any](
 		standIn     = 2  // bytes of the stand-in: its length, and its content
 		end         = 1  // bytes that end the struct
 	)
-	b, err := codec.Append(h.append(make([]byte, 0, sessionSize*(sessions.Len()+1))),
-		snapshot[Result]{slices.Collect(sessions.Since(0)), make([]byte, min(size, 1))})
+	b, err := codec.AppendNamed(h.append(make([]byte, 0, sessionSize*(sessions.Len()+1))),
+		snapshot[Result]{slices.Collect(sessions.Since(0)), typeHash, make([]byte, min(size, 1))})
 	if err != nil || size == 0 {
 		return b, nil, err
 	}
@@ -168,6 +180,8 @@ func decodeSnapshot[Old, Result any](envelope int, b []byte) (snap snapshot[Resu
 	stored := reflect.TypeFor[snapshot[Old]]()
 	if envelope == 1 {
 		stored = reflect.TypeFor[snapshotV1[Old]]()
+	} else if envelope < firstNamed {
+		stored = reflect.TypeFor[snapshotV3[Old]]()
 	}
 	codec, err := labgob.CodecFor(stored)
 	if err == nil {
@@ -179,21 +193,26 @@ func decodeSnapshot[Old, Result any](envelope int, b []byte) (snap snapshot[Resu
 	return snap, err
 }
 
+// readSnapshot decodes all of a snapshot but the machine's state, which f restores.
+func (fs *formats[Result]) readSnapshot(b []byte) (
+	h header, f Format[Result], snap snapshot[Result], err error,
+) {
+	if h, b, err = cutHeader(b); err == nil {
+		f, err = fs.of(h)
+	}
+	if err == nil {
+		snap, err = f.snapshot(h.envelope, b)
+	}
+	return h, f, snap, err
+}
+
 // restore replaces the state with that of a snapshot.
 func (s *Server[Op, Result]) restore(b []byte) error {
-	h, b, err := cutHeader(b)
+	h, f, snap, err := s.formats.readSnapshot(b)
 	if err != nil {
 		return err
 	}
-	f, err := s.formats.of(h)
-	if err != nil {
-		return err
-	}
-	s.inV1 = h == headerV1
-	snap, err := f.snapshot(h.envelope, b)
-	if err != nil {
-		return err
-	}
+	s.inV1, s.unnamed = h == headerV1, h.envelope < firstNamed
 	s.sessions = NewSessions[Result](Unlimited)
 	for _, session := range snap.Sessions {
 		if err := s.sessions.Load(session); err != nil {

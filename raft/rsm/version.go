@@ -1,11 +1,14 @@
 package rsm
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
+	"reflect"
 
+	"6.824/labgob"
 	"6.824/labgob/format"
 	"6.824/raft"
 )
@@ -13,8 +16,9 @@ import (
 // Versioned is implemented by a [Machine] whose stored data has changed: the type Op, the type
 // Result, or the bytes that Capture returns. Any other machine has version 1.
 //
-// Fields are stored by position, so any change to them needs a new version. So does a change in
-// what a logged operation does. [format.CheckLayout] lets a test notice a change of fields.
+// Fields of Op and Result are stored by name, so they may be added and reordered within a version.
+// A replica refuses data with a field that was removed, renamed or retyped. Such a change needs a
+// new version, and so does a change in what a logged operation does.
 type Versioned[Result any] interface {
 	// Formats returns the version that the machine writes, from 1, and how it reads earlier ones.
 	// Data that release b045d1c has stored counts as version 0 if the map earlier has an entry for
@@ -61,14 +65,16 @@ func NewFormat[OldOp, OldResult, Result any](
 
 // formats has the formats that a replica reads.
 type formats[Result any] struct {
-	version int // of current
-	current Format[Result]
-	earlier map[int]Format[Result]
+	version  int // of current
+	current  Format[Result]
+	earlier  map[int]Format[Result]
+	typeHash uint64 // of the machine's type, with its exported fields at any depth
 }
 
 func newFormats[Op, Result any](m Machine[Op, Result]) formats[Result] {
 	version, earlier := formatsOf(m)
-	return formats[Result]{version, NewFormat[Op, Result](m.Apply, m.Restore), earlier}
+	return formats[Result]{version, NewFormat[Op, Result](m.Apply, m.Restore), earlier,
+		labgob.Fingerprint(reflect.Zero(reflect.PointerTo(reflect.TypeOf(m))).Interface())}
 }
 
 // header returns the header of the commands and snapshots that the replica writes.
@@ -96,29 +102,48 @@ func (fs *formats[Result]) of(h header) (Format[Result], error) {
 // recover implements raft.Config.Recover: it refuses a disk with anything that the replica can't
 // read, before raft changes it.
 func (fs *formats[Result]) recover(disk raft.Stored) ([]byte, error) {
-	check := func(b []byte) error {
-		h, _, err := cutHeader(b)
-		if err == nil {
-			_, err = fs.of(h)
-		}
-		return err
-	}
 	if disk.Snapshot != nil {
 		// Snapshots of envelopes 1 and 2 have no header. Only the version of raft's own state
 		// tells them apart, and raft is about to upgrade that state. So add the header now.
 		if disk.Version == 1 {
 			disk.Snapshot = append(headerV1.append(nil), disk.Snapshot...)
 		}
-		if err := check(disk.Snapshot); err != nil {
+		if err := fs.checkSnapshot(disk.Snapshot); unreadable(err) {
 			return nil, fmt.Errorf("rsm: snapshot: %w", err)
 		}
 	}
 	for index, b := range disk.Commands {
-		if err := check(b); err != nil {
+		if err := fs.checkCommand(b); unreadable(err) {
 			return nil, fmt.Errorf("rsm: entry %d: %w", index, err)
 		}
 	}
 	return disk.Snapshot, nil
+}
+
+// unreadable reports whether an error during Start will recur when the data is applied. Until
+// then, the program may still register types and complete its machine.
+func unreadable(err error) bool {
+	return err != nil && !errors.Is(err, labgob.ErrNotRegistered) && !errors.Is(err, errPanic)
+}
+
+func (fs *formats[Result]) checkSnapshot(b []byte) error {
+	_, f, snap, err := fs.readSnapshot(b)
+	if err != nil || snap.Type == 0 || snap.Type == fs.typeHash {
+		return err
+	}
+	return catchPanic(func() error { return f.restore(bytes.Clone(snap.Machine)) })
+}
+
+func (fs *formats[Result]) checkCommand(b raft.Raw) error {
+	c, _, err := commandOf(b)
+	if err != nil {
+		return err
+	}
+	f, err := fs.of(c.header)
+	if err == nil && c.hasOperation() {
+		_, err = f.decode(c.op)
+	}
+	return err
 }
 
 // A header begins each command and each snapshot: headerMark, and two versions as varints.
@@ -128,7 +153,8 @@ type header struct {
 }
 
 const (
-	envelopeVersion = 3
+	envelopeVersion = 4
+	firstNamed      = 4 // the first envelope that stores fields by name, and not by position
 	// headerMark is the first byte of a header. Data from before there were headers never begins
 	// with this byte: it would mean session -2 in a command, or a third field in a snapshot, and
 	// neither existed.

@@ -22,7 +22,8 @@ import (
 
 func TestStoredLayout(t *testing.T) {
 	require.NoError(t, format.CheckLayout(1, commandV1{}, snapshotV1[int]{}))
-	require.NoError(t, format.CheckLayout(2, snapshot[int]{}))
+	require.NoError(t, format.CheckLayout(2, snapshotV3[int]{}))
+	require.NoError(t, format.CheckLayout(3, snapshotV3[int]{}))
 	require.NoError(t, format.CheckLayout(envelopeVersion, snapshot[int]{}))
 }
 
@@ -104,6 +105,39 @@ func TestMachineChangesItsFormat(t *testing.T) {
 	}
 }
 
+// Data of envelope 3 has no names, so a snapshot replaces it before its types can change.
+func TestDataWithoutNamesIsReplaced(t *testing.T) {
+	for name, write := range map[string]func(*raft.Raft, int){
+		"an entry": func(*raft.Raft, int) {},
+		"a snapshot": func(rf *raft.Raft, index int) {
+			rf.Snapshot(index, append(header{3, 1}.append(nil), 2, 1, '5', 0))
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			disk := raft.MakePersister()
+			old := alone(t, &sumV1{}, disk, -1)
+			add5 := append(header{3, 1}.append(nil), 1, 2, 0, 1, 10, 0)
+			index, _, _ := old.Raft().Start(raft.Raw(add5))
+			synctest.Wait()
+			write(old.Raft(), index)
+			synctest.Wait()
+			old.Kill()
+			s := alone(t, &sumV1{}, disk, 1<<20)
+			_, err := s.Open(t.Context(), 0)
+			require.NoError(t, err)
+			synctest.Wait()
+			s.Kill()
+			h, _, _ := cutHeader(disk.ReadSnapshot())
+			require.Equal(t, envelopeVersion, h.envelope, name)
+
+			unversioned := struct{ Machine[amountV2, amountV2] }{&sumV2{}}
+			got, err := alone(t, unversioned, disk, 1<<20).Propose(t.Context(), amountV2{})
+			require.NoError(t, err)
+			require.Equal(t, 5, got.N, name)
+		})
+	}
+}
+
 func TestNewerEnvelopeIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := raft.MakePersister()
@@ -156,7 +190,7 @@ func TestEachVersionHasItsOwnFormat(t *testing.T) {
 		{3, []int{1}, [5]int{1, 1, none, 3, none}},
 		{3, []int{0, 2, 4}, [5]int{0, none, 2, 3, none}},
 	} {
-		fs := formats[int]{tc.version, of(tc.version), map[int]Format[int]{}}
+		fs := formats[int]{tc.version, of(tc.version), map[int]Format[int]{}, 0}
 		for _, version := range tc.earlier {
 			fs.earlier[version] = of(version)
 		}
@@ -194,10 +228,13 @@ func TestOnlyAWholeHeaderIsCut(t *testing.T) {
 // Raft changes nothing on a disk that has anything unreadable, wherever that is.
 func TestDiskIsCheckedAsAWhole(t *testing.T) {
 	fs := newFormats(&sumV1{})
-	good, newer := fs.header().append(nil), header{envelopeVersion, 2}.append(nil)
+	good := append(fs.header().append(nil), 0, 0, 0) // opens a session
+	newer := append(header{envelopeVersion, 2}.append(nil), 0, 0, 0)
+	state, _, err := envelope(fs.header(), 0, NewSessions[amountV1](0), 0)
+	require.NoError(t, err)
 	for bad := range 4 {
 		for _, unreadable := range [][]byte{newer, good[:1]} {
-			data := [][]byte{good, good, good, nil}
+			data := [][]byte{state, good, good, nil}
 			data[bad] = unreadable
 			_, err := fs.recover(raft.Stored{Version: 4, Snapshot: data[0],
 				Commands: func(yield func(int, raft.Raw) bool) {
@@ -206,12 +243,12 @@ func TestDiskIsCheckedAsAWhole(t *testing.T) {
 			require.Equal(t, bad < 3, err != nil, "%d: %v", bad, err)
 		}
 	}
-	for version, want := range map[int]string{0: "old", 1: "\x03\x01\x00old", 2: "old"} {
+	for version, want := range map[int]string{0: "\x00", 1: "\x03\x01\x00\x00", 2: "\x00"} {
 		disk := raft.Stored{Version: version, Commands: func(func(int, raft.Raw) bool) {}}
 		got, err := fs.recover(disk)
 		require.NoError(t, err)
 		require.Nil(t, got, "there is no snapshot")
-		disk.Snapshot = []byte("old")
+		disk.Snapshot = []byte{0} // of an empty state
 		got, err = fs.recover(disk)
 		require.NoError(t, err)
 		require.Equal(t, want, string(got))

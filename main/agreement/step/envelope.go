@@ -38,7 +38,7 @@ func (n *Node[R]) seal(m Message) any {
 	e.To.ID = m.To
 	codec, err := labgob.CodecFor(t)
 	if err == nil {
-		e.Body, err = codec.Append(nil, m.Body)
+		e.Body, err = codec.AppendNamed(nil, m.Body)
 	}
 	if err != nil {
 		panic(err) // a message type that can't be sent is a programming error

@@ -78,12 +78,29 @@ func TestImpossibleMemberships(t *testing.T) {
 }
 
 func TestNewerLogIsRefused(t *testing.T) {
-	log, err := wal.End(append(wal.Begin(nil), headerMark+`{"Version":3}`...), 0)
+	log, err := wal.End(append(wal.Begin(nil), headerMark+`{"Version":4}`...), 0)
 	require.NoError(t, err)
 	v := newDisk().Open()
 	require.NoError(t, v.Append(file, log))
 	_, _, err = startScribe(t, v, Identity{})
 	require.ErrorIs(t, err, format.ErrNewer)
+}
+
+func TestLogOfVersion2GetsTheNamesOfItsFields(t *testing.T) {
+	type before struct{ N int }
+	type after struct{ Fee, N int }
+	v := newDisk().Open()
+	for _, body := range []string{headerMark + `{"Version":2}`, "\x01\x0a\x00"} {
+		record, err := wal.End(append(wal.Begin(nil), body...), 0)
+		require.NoError(t, err)
+		require.NoError(t, v.Append(file, record))
+	}
+	j, _, err := openJournal[before](v)
+	require.NoError(t, err)
+	require.NoError(t, j.write([]before{{6}}, false))
+	_, got, err := openJournal[after](v)
+	require.NoError(t, err)
+	require.Equal(t, []after{{N: 5}, {N: 6}}, got)
 }
 
 func TestNamedCluster(t *testing.T) {

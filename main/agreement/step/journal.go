@@ -20,7 +20,7 @@ type Disk wal.Disk
 type journal[R any] struct {
 	disk  Disk
 	codec *labgob.Codec
-	// If the file has a torn tail or lacks a complete header, the next write replaces it,
+	// If the file has a torn tail or lacks a complete, current header, the next write replaces it,
 	// beginning with the records in whole.
 	rewrite bool
 	whole   []R
@@ -42,7 +42,7 @@ type header struct {
 
 const (
 	headerMark = "\xffstep log "
-	version    = 2
+	version    = 3 // the first whose records have the names of their fields
 )
 
 const file = "log"
@@ -80,7 +80,7 @@ func openJournal[R any](disk Disk) (j *journal[R], written []R, err error) {
 	j.unsynced = !wal.Durable(disk, file, size)
 	j.written += uint64(len(written))
 	unlabelled := j.owner == nil || len(written) == 0 // Format does not know the protocol
-	if size < len(log) || unlabelled {
+	if size < len(log) || unlabelled || j.rewrite {
 		j.rewrite, j.whole = true, slices.Clone(written)
 	}
 	return j, written, nil
@@ -92,7 +92,7 @@ func (j *journal[R]) readHeader(text []byte) error {
 	if h.Version > version {
 		return fmt.Errorf("%w: version %d, not %d", format.ErrNewer, h.Version, version)
 	}
-	j.owner, j.written = &h.Owner, h.Replaced
+	j.owner, j.written, j.rewrite = &h.Owner, h.Replaced, h.Version < version
 	return err
 }
 
@@ -134,7 +134,7 @@ func (j *journal[R]) write(records []R, replace bool) error {
 	for _, r := range records {
 		start := len(j.buf)
 		var err error
-		if j.buf, err = j.codec.Append(wal.Begin(j.buf), &r); err != nil {
+		if j.buf, err = j.codec.AppendNamed(wal.Begin(j.buf), &r); err != nil {
 			return err
 		}
 		if j.buf, err = wal.End(j.buf, start); err != nil {
