@@ -10,6 +10,12 @@ import (
 	"6.824/main/internal/play"
 )
 
+// A digest covers the bytes of log entries, which in that release lack the names of their fields.
+var changedDigests = map[string]string{
+	"cc278dae21bffebcaf2dc913c30b8ff4": "b138eb18c3913e3c3ab9022d1ad26172", // raft
+	"76180487eed8b1947500623f45b18c27": "52b7f1c2f0c7d4213ecec14f0bb6a573", // store
+}
+
 // That release's engine made the links. Each line has the digest that it gave, and the link.
 func TestOldLinksShowTheSameHistory(t *testing.T) {
 	text, err := os.ReadFile("testdata/stored/599c6425/links.txt")
@@ -18,7 +24,11 @@ func TestOldLinksShowTheSameHistory(t *testing.T) {
 	u := visit(t, "raft", "free")
 	for line := range strings.Lines(string(text)) {
 		digest, link, _ := strings.Cut(strings.TrimSpace(line), " ")
-		require.Nil(t, u.Must(play.Command{Cmd: "open", Link: link}).Notice, link)
+		var notice *play.Text
+		if now, changed := changedDigests[digest]; changed {
+			digest, notice = now, play.Say("play.notice.release")
+		}
+		require.Equal(t, notice, u.Must(play.Command{Cmd: "open", Link: link}).Notice, link)
 		require.NotEmpty(t, u.Actions, link)
 		require.Equal(t, digest, u.Export().Digest, link)
 	}
