@@ -94,7 +94,7 @@ func (r *typeRef) empty(p unsafe.Pointer) bool {
 			return !f.empty(unsafe.Add(p, f.offset))
 		})
 	case r.indir == 0 && r.encKind == kindArray:
-		// An element never arrives as nil, and a type that encodes itself has its own idea of zero.
+		// An element never arrives as nil, and a type that encodes itself has its own zero.
 		sent := r.elem.indir > 0 || r.elem.encKind == kindMap || r.elem.encKind == kindOpaque
 		for i := range r.len {
 			if sent || !r.elem.empty(unsafe.Add(p, i*r.stride)) {

@@ -29,7 +29,8 @@ func TestNamedMessageDescribesOnlyItsFieldsOnce(t *testing.T) {
 		M      map[string][]bool
 	}
 	b := named(t, []row{{N: 1}, {N: 2, M: map[string][]bool{}}})
-	require.Equal(t, "\x9a\x9c\x00\x02"+"\x02N\x92\x02\x00"+"\x01\x04\x02M\x9b\x96\x9a\x91\x00\x00",
+	require.Equal(t,
+		"\x9a\x9c\x00\x02"+"\x02N\x92\x02\x00"+"\x01\x04\x02M\x9b\x96\x9a\x91\x00\x00",
 		string(b))
 	for i := range b {
 		require.Error(t, read[[]row](t, b[:i]))
