@@ -18,6 +18,10 @@ var (
 	ErrPanic     = errors.New("handler panicked") // or called runtime.Goexit
 )
 
+// ErrNotSent comes with [ErrBadType] if the request has never left the caller: its arguments can't
+// be encoded, or are too large.
+var ErrNotSent = errors.New("not sent")
+
 // A CallError describes a failed call.
 type CallError struct {
 	End    string // the name of the end

@@ -51,7 +51,7 @@ func (e *ClientEnd) carry(method string, args, reply any, done func(error)) {
 	defer requestBuffers.Put(buf)
 	request, err := appendTyped((*buf)[:0], args)
 	if err != nil {
-		err = fmt.Errorf("arguments: %w", err)
+		err = fmt.Errorf("arguments: %w (%w)", err, ErrNotSent)
 	} else if done != nil {
 		err = checkReply(reply)
 	}

@@ -3,19 +3,19 @@ package raft
 import (
 	"bytes"
 	"fmt"
-	"reflect"
 	"slices"
 	"sync"
 	"sync/atomic"
 
-	"6.824/labgob"
 	"6.824/raft/consensus"
 )
 
-// An applier delivers committed entries and snapshots to the service. It has its own goroutine and
-// queue, so that a slow service never blocks consensus. A snapshot replaces the entries that it
-// covers, so the queue is no longer than the log, and a service that is far behind catches up
-// quickly.
+// An applier is the queue of the committed entries and snapshots that wait for the service, so
+// that the driver never does. A snapshot replaces the entries that it covers, and a service that
+// is far behind catches up quickly.
+//
+// The queue has one consumer, which takes all of it at a time: the service itself, or a goroutine
+// that sends on applyCh.
 type applier struct {
 	rf   *Raft
 	ch   chan ApplyMsg
@@ -23,6 +23,12 @@ type applier struct {
 
 	lastSent      atomic.Int64 // the last index that was sent, or is being sent
 	snapshotIndex atomic.Int64 // of the last queued snapshot; earlier entries are skipped
+	bytes         atomic.Int64 // of the queue and the rest of the batch
+	report        atomic.Bool  // the driver waits for bytes to fall
+
+	// These belong to the consumer.
+	batch []consensus.Apply
+	taken int // how many of the batch it has taken
 
 	mu     sync.Mutex
 	queue  []consensus.Apply
@@ -47,8 +53,10 @@ func (a *applier) add(list []consensus.Apply) {
 		}
 	}
 	a.queue = slices.Grow(a.queue, len(list))
+	a.bytes.Add(sizeOf(list))
 	for _, ap := range list {
 		if ap.Snapshot != nil {
+			a.bytes.Add(-sizeOf(a.queue))
 			clear(a.queue)
 			a.queue = a.queue[:0]
 			a.snapshotIndex.Store(int64(ap.Index))
@@ -60,6 +68,13 @@ func (a *applier) add(list []consensus.Apply) {
 	a.wakeUp()
 }
 
+func sizeOf(list []consensus.Apply) (bytes int64) {
+	for i := range list {
+		bytes += int64(list[i].Size())
+	}
+	return bytes
+}
+
 // trySend delivers a small command at once if the service is waiting to receive, which saves
 // waking the applier's goroutine. The caller holds a.mu, and that goroutine is idle.
 func (a *applier) trySend(ap consensus.Apply) (sent bool) {
@@ -68,7 +83,7 @@ func (a *applier) trySend(ap consensus.Apply) (sent bool) {
 		return false
 	}
 	msg, err := applyMsgOf(ap)
-	if err != nil { // deliver will meet the same error, and stop the peer
+	if err != nil { // Next will meet the same error, and stop the peer
 		return false
 	}
 	before := a.lastSent.Swap(int64(ap.Index))
@@ -95,70 +110,93 @@ func (a *applier) wakeUp() {
 	}
 }
 
-// take empties the queue and returns its content. done is the previous result, whose memory the
-// new queue reuses. ok is false if the applier is closed.
-func (a *applier) take(done []consensus.Apply) (list []consensus.Apply, ok bool) {
-	clear(done)
+// take makes the queue the consumer's next batch. The new queue reuses the memory of the last.
+func (a *applier) take() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	list, a.queue = a.queue, done[:0]
-	a.idle = len(list) == 0 && !a.closed
-	return list, !a.closed
+	a.batch, a.queue, a.taken = a.queue, a.batch[:0], 0
+	a.idle = len(a.batch) == 0 && a.ch != nil && !a.closed
+}
+
+// pop removes the next element from the batch.
+func (a *applier) pop() (ap consensus.Apply) {
+	ap, a.batch[a.taken] = a.batch[a.taken], consensus.Apply{}
+	a.taken++
+	a.bytes.Add(-int64(ap.Size()))
+	if a.report.Load() && a.report.Swap(false) {
+		a.rf.mailbox.post(roomMade{})
+	}
+	return ap
+}
+
+// reportBelow makes the applier post an event once it has fewer bytes than these.
+func (a *applier) reportBelow(bytes int) {
+	a.report.Store(true)
+	if a.bytes.Load() < int64(bytes) {
+		a.rf.mailbox.post(roomMade{})
+	}
 }
 
 // sent returns the last index that the service may have received, including the one that is being
 // sent.
 func (a *applier) sent() int { return int(a.lastSent.Load()) }
 
-// run delivers messages until the peer stops.
+// Next returns the next message for a service that has given Make no applyCh. This is faster than
+// a channel, since the peer hands its messages over in batches. Only one goroutine may call Next.
+// If there is no message, or the peer has stopped, ok is false: wait for [Raft.Ready] or
+// [Raft.Done].
+func (rf *Raft) Next() (msg ApplyMsg, ok bool) {
+	for a := rf.applier; !rf.stopping(); {
+		if a.taken == len(a.batch) {
+			a.take()
+		}
+		if len(a.batch) == 0 {
+			break
+		}
+		ap := a.pop()
+		if int64(ap.Index) < a.snapshotIndex.Load() {
+			continue
+		}
+		msg, err := applyMsgOf(ap)
+		if err != nil { // skipping the entry would make replicas diverge
+			rf.fail(fmt.Errorf("raft: entry %d of term %d: %w", ap.Index, ap.Term, err))
+			<-rf.dead // another goroutine may be in the middle of stopping the peer
+			break
+		}
+		if rf.spooler == nil { // the node keeps the snapshot, so the service gets a copy
+			msg.Snapshot = bytes.Clone(msg.Snapshot)
+		}
+		a.lastSent.Store(int64(ap.Index))
+		return msg, true
+	}
+	return ApplyMsg{}, false
+}
+
+// Ready returns a channel that receives a value when [Raft.Next] may have more messages.
+func (rf *Raft) Ready() <-chan struct{} { return rf.applier.wake }
+
+// run sends the messages on applyCh, until the peer stops.
 func (a *applier) run() {
-	var list []consensus.Apply
-	for {
-		var ok bool
-		list, ok = a.take(list)
-		if !ok {
-			return
-		}
-		for _, ap := range list {
-			if int64(ap.Index) < a.snapshotIndex.Load() {
-				continue
-			}
-			if a.rf.stopping() {
-				return
-			}
-			if delivered := a.deliver(ap); !delivered {
-				return
-			}
-		}
-		if len(list) == 0 {
+	for !a.rf.stopping() {
+		if msg, ok := a.rf.Next(); ok {
+			a.deliver(msg)
+		} else {
 			<-a.wake
 		}
 	}
 }
 
-// deliver sends one message, and waits until the service receives it. It returns false if the peer
-// stops.
-func (a *applier) deliver(ap consensus.Apply) bool {
-	msg, err := applyMsgOf(ap)
-	if err != nil { // skipping the entry would make replicas diverge
-		a.rf.fail(fmt.Errorf("raft: entry %d of term %d: %w", ap.Index, ap.Term, err))
-		return false
-	}
-	if a.rf.spooler == nil { // the node keeps the snapshot, so the service gets a copy
-		msg.Snapshot = bytes.Clone(msg.Snapshot)
-	}
-	a.lastSent.Store(int64(ap.Index))
+// deliver sends one message, and waits until the service receives it or the peer stops.
+func (a *applier) deliver(msg ApplyMsg) {
 	select { // the service is often waiting already, and this select is cheaper than the next
 	case a.ch <- msg:
-		return true
+		return
 	default:
 	}
 	select {
 	// Both cases may be ready, but after a stop the choice has no further effect.
 	case a.ch <- msg:
-		return true
 	case <-a.rf.dead:
-		return false
 	}
 }
 
@@ -177,65 +215,4 @@ func applyMsgOf(ap consensus.Apply) (ApplyMsg, error) {
 	var err error
 	msg.Command, err = decodeCommand(ap.Data)
 	return msg, err
-}
-
-// Raw is a command that is already encoded, and is stored in the log as it is. A Raw in an
-// [ApplyMsg] aliases the log, and must not be modified.
-type Raw []byte
-
-// The first byte of a command in the log, unless labgob has encoded it without names.
-const (
-	rawTag   = 0xff // Raw
-	bytesTag = 0xfe // []byte
-	namedTag = 0x9c // labgob's own, for a struct with the names of its fields
-)
-
-// command wraps any other command for encoding, so that it may be nil.
-type command struct{ C any }
-
-// commandCodec encodes and decodes values of type command.
-var commandCodec = func() *labgob.Codec {
-	codec, err := labgob.CodecFor(reflect.TypeFor[command]())
-	if err != nil {
-		panic(err) // impossible: labgob can encode this type
-	}
-	return codec
-}()
-
-// scratch has buffers for commands of unknown size.
-var scratch = sync.Pool{New: func() any { return new([]byte) }}
-
-// encodeCommand returns the log's representation of a command.
-func encodeCommand(c any) ([]byte, error) {
-	encode := commandCodec.AppendNamed
-	switch c := c.(type) {
-	case nil, int, string: // types that can't change
-		encode = commandCodec.Append
-	case Raw:
-		return append(append(make([]byte, 0, 1+len(c)), rawTag), c...), nil
-	case []byte: // a common command that needs no encoding
-		return append(append(make([]byte, 0, 1+len(c)), bytesTag), c...), nil
-	}
-	buf := scratch.Get().(*[]byte)
-	defer scratch.Put(buf)
-	b, err := encode((*buf)[:0], &command{c})
-	if err != nil {
-		return nil, err
-	}
-	*buf = b
-	return bytes.Clone(b), nil // exactly as long as needed, since the log keeps it
-}
-
-func decodeCommand(b []byte) (any, error) {
-	if len(b) > 0 {
-		switch b[0] {
-		case rawTag:
-			return Raw(b[1:len(b):len(b)]), nil
-		case bytesTag:
-			return bytes.Clone(b[1:]), nil
-		}
-	}
-	var c command
-	err := commandCodec.Decode(b, &c)
-	return c.C, err
 }

@@ -240,17 +240,14 @@ func TestSnapshotsAreCopies(t *testing.T) {
 // A service can take a snapshot at a message's index as soon as it has received the message, even
 // if the sender is not scheduled in between.
 func TestSentIsKnownToTheReceiver(t *testing.T) {
-	a := newApplier(&Raft{dead: make(chan struct{})}, make(chan ApplyMsg))
-	const count = 5000
-	go func() {
-		for i := range count {
-			a.deliver(consensus.Apply{Index: i + 1, Term: 1, NoOp: true})
+	withApplier(t, 0, func(a *applier) {
+		const count = 5000
+		a.add(noOps(1, count))
+		for range count {
+			m := <-a.ch
+			require.GreaterOrEqual(t, a.sent(), m.CommandIndex)
 		}
-	}()
-	for range count {
-		m := <-a.ch
-		require.GreaterOrEqual(t, a.sent(), m.CommandIndex)
-	}
+	})
 }
 
 // Many goroutines take snapshots concurrently.
@@ -429,6 +426,7 @@ func TestSnapshotReplacesAllThatIsNotBeingSent(t *testing.T) {
 		a.add(noOps(11, 12))
 		require.Equal(t, []int{11, 12}, a.received())
 		require.True(t, a.idle)
+		require.Zero(t, a.bytes.Load())
 	})
 }
 
@@ -451,12 +449,12 @@ func TestOnlyOneSmallCommandSkipsTheQueue(t *testing.T) {
 		"not first":   {raw(1), 2, 0, true},
 	} {
 		a := newApplier(nil, make(chan ApplyMsg, tc.room))
-		a.take(nil)
+		a.take()
 		a.add(nil)
 		require.Empty(t, a.wake, "there is nothing to do")
 		if tc.busy {
 			a.add(noOps(1, 2))
-			a.take(nil)
+			a.take()
 		}
 		a.add(tc.list)
 		require.Equal(t, []int{tc.sent, tc.sent, len(tc.list) - tc.sent},
@@ -476,7 +474,7 @@ func TestNothingIsSentAfterKill(t *testing.T) {
 	})
 	withApplier(t, 1, func(a *applier) {
 		a.rf.Kill()
-		a.take(nil)
+		a.take()
 		a.add(noOps(1, 1))
 		require.Empty(t, a.received())
 	})
@@ -545,6 +543,7 @@ func TestNothingFollowsACommandThatCannotBeDecoded(t *testing.T) {
 		a.rf.killed = true
 		a.add(slices.Concat(noOps(1, 1), []consensus.Apply{{Index: 2}}, noOps(3, 3)))
 		require.Equal(t, []int{1}, a.received())
+		close(a.rf.dead)
 		a.close()
 	})
 }

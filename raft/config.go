@@ -42,8 +42,16 @@ type Config struct {
 	// MaxSnapshotBytes is the same for a snapshot. Once the service's state is larger, the log is
 	// no longer compacted. The default is MaxTransferBytes if that is set, and otherwise no limit.
 	MaxSnapshotBytes int
+	// MaxBacklogBytes bounds the entries that the service has not applied yet: see section
+	// Overload in the package's documentation. It also bounds what is committed in one round trip,
+	// but not the size of a command. The default is 16 MiB.
+	MaxBacklogBytes int
+	// MaxOfferedBytes bounds the commands of [Raft.Offer] that wait for room in the backlog. The
+	// default is 64 MiB.
+	MaxOfferedBytes int
 	// DiskTimeout is how long a write may take before the disk counts as hung: see [ErrDiskHung].
-	// The default is ten election timeouts, and at least 3 s.
+	// A write gets another second for each MiB. The default is ten election timeouts, and at least
+	// 3 s.
 	DiskTimeout time.Duration
 
 	// LeaseDrift makes [Raft.ReadIndex] faster while clocks can be trusted: a leader that a quorum
@@ -106,6 +114,9 @@ func newConfig(change []func(*Config)) Config {
 	}
 	if c.MaxTransferBytes <= 0 {
 		c.MaxTransferBytes = consensus.DefaultMaxTransferBytes
+	}
+	if c.MaxOfferedBytes <= 0 {
+		c.MaxOfferedBytes = 64 << 20
 	}
 	if c.ElectionTimeout <= 0 {
 		c.ElectionTimeout = consensus.DefaultElectionTimeout

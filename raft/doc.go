@@ -22,9 +22,9 @@
 //     commands again.
 //   - Safety, including that of ReadIndex, does not depend on timing. Only progress does. The
 //     exception is [Config].LeaseDrift, which is off unless you set it.
-//   - Start may wait for a disk write in progress. Apart from that, only Snapshot, ReadIndex,
-//     TransferLeadership and Change wait for the disk or the network. All methods return when the
-//     peer is killed, or its disk hangs: see [ErrDiskHung].
+//   - Start may wait for a disk write in progress, and under overload. Apart from that, only
+//     Snapshot, ReadIndex, TransferLeadership and Change wait for the disk or the network. All
+//     methods return when the peer is killed, or its disk hangs: see [ErrDiskHung].
 //   - Wrong addresses, disks and settings are refused, as far as they can be detected: see
 //     main/docs/reference/operating.md.
 //
@@ -40,6 +40,7 @@
 //	rpc.go        requests to and from other peers
 //	write.go      the write, a leader's background write, and disks that hang
 //	apply.go      delivery to the service
+//	command.go    the encoding of commands
 //	snapshot.go   the course's API: Snapshot
 //	persister.go  the course's Persister
 //	storage.go    the interface below the Persister, and its default in memory
@@ -48,6 +49,8 @@
 // The other files and packages go beyond the course:
 //
 //	config.go          the settings of a peer
+//	admit.go           Offer, and the commands that wait under overload
+//	keepalive.go       heartbeats during a long write
 //	read.go            ReadIndex, at leaders and at followers
 //	members.go         changes of the members, leadership transfer, and a peer's identity
 //	observe.go         status and transitions, for observers
@@ -82,6 +85,20 @@
 //	§9.6     pre-votes                 election.go     TestBridge
 //	§10.2    pipelined appends         progress.go     TestWideArea
 //	§10.2.1  the leader's disk         write.go        TestLeaderCrashesWriting
+//
+// # Overload
+//
+// More commands than a cluster can take slow their callers down, and cause no election:
+//
+//   - A leader appends commands only while its backlog, the entries that its service has not
+//     received, is below [Config].MaxBacklogBytes. It stops for a write after half of that, or
+//     after 4 MiB if that is less. The other commands wait, or get [ErrBusy].
+//   - A follower whose service lacks as many committed bytes asks the leader for a pause. It still
+//     accepts what is in flight, up to 8 MiB. If the others go on, it later gets a snapshot.
+//   - During a long write, such as that of one huge command, a timer sends the heartbeats.
+//
+// [Raft.Offer] and [Raft.Next] use the same two queues as Start and applyCh, but don't switch
+// goroutines for each command. Package rsm uses them.
 //
 // # Determinism
 //

@@ -397,7 +397,7 @@ func TestRemovedServerRefusesAConfirmedRead(t *testing.T) {
 
 func TestEachServerIsDialedUntilThereIsAnEnd(t *testing.T) {
 	end, dials := &labrpc.ClientEnd{}, 0
-	rf := &Raft{peers: []*labrpc.ClientEnd{end}, dialed: map[int]*labrpc.ClientEnd{}}
+	rf := &Raft{peers: []*labrpc.ClientEnd{end}}
 	require.Same(t, end, rf.clientEnd(0))
 	require.Nil(t, rf.clientEnd(1), "there is no Dial")
 	rf.config.Dial = func(int) *labrpc.ClientEnd {

@@ -66,9 +66,9 @@ func TestMembersComeWithTheirIndex(t *testing.T) {
 // An applier that is idle has nothing queued, or else a later command could overtake the queue.
 func TestApplierIsIdleOnlyWithAnEmptyQueue(t *testing.T) {
 	for _, addFirst := range []bool{false, true} {
-		a := newApplier(nil, nil)
+		a := newApplier(nil, make(chan ApplyMsg))
 		var taken []consensus.Apply
-		first, second := func() { taken, _ = a.take(nil) }, func() { a.add(noOps(1, 2)) }
+		first, second := func() { a.take(); taken = a.batch }, func() { a.add(noOps(1, 2)) }
 		if addFirst {
 			first, second = second, first
 		}
@@ -82,6 +82,6 @@ func TestSnapshotReplacesTheQueueAtOnce(t *testing.T) {
 	a, snapshot := newApplier(nil, nil), []consensus.Apply{{Index: 9, Snapshot: []byte{}}}
 	a.add(noOps(1, 2))
 	var taken []consensus.Apply
-	locktest.Interrupt(&a.mu, func() { a.add(snapshot) }, func() { taken, _ = a.take(nil) })
+	locktest.Interrupt(&a.mu, func() { a.add(snapshot) }, func() { a.take(); taken = a.batch })
 	require.Contains(t, [][]consensus.Apply{snapshot, noOps(1, 2)}, taken)
 }

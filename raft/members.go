@@ -153,6 +153,8 @@ func (rf *Raft) SenderOf(args any) (id int, err error) {
 		id, text = m.LeaderID, m.Header
 	case *readArgs:
 		id, text = m.From, m.Header
+	case *keepAlive:
+		id, text = m.From, "its fields stand in for a header"
 	default:
 		return -1, nil
 	}

@@ -172,9 +172,12 @@ func TestSenderOfKnowsTheRequestOfEachHandler(t *testing.T) {
 			continue
 		}
 		handlers++
+		hasHeader := method.Name != "KeepAlive" // which always checks its own fields
 		senderOf := func(id int64, header string) (int, error) {
 			args := reflect.New(f.In(1).Elem())
-			args.Elem().FieldByName("Header").SetString(header)
+			if hasHeader {
+				args.Elem().FieldByName("Header").SetString(header)
+			}
 			args.Elem().FieldByNameFunc(func(name string) bool {
 				return name == "From" || name == "LeaderID" || name == "CandidateID"
 			}).SetInt(id)
@@ -184,7 +187,7 @@ func TestSenderOfKnowsTheRequestOfEachHandler(t *testing.T) {
 		require.NoError(t, err, method.Name)
 		require.Equal(t, 7, id, method.Name)
 		_, err = senderOf(7, "")
-		require.Error(t, err, "%s without a header", method.Name)
+		require.Equal(t, hasHeader, err != nil, "%s without a header", method.Name)
 		_, err = senderOf(-1, "header")
 		require.Error(t, err, "%s from no server", method.Name)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/service"
@@ -69,7 +70,7 @@ func (t *transfer) deliver(p piece) (next cursor, err error) {
 			t.noteFailure()
 		}
 	case errors.Is(err, clerk.ErrNoAnswer): // see giveUp
-	case errors.Is(err, rsm.ErrTooLarge) && t.pieceSize > 1:
+	case (errors.Is(err, rsm.ErrTooLarge) || errors.Is(err, labrpc.ErrNotSent)) && t.pieceSize > 1:
 		t.sizeLimit = t.pieceSize / 2
 		t.pieceSize = t.sizeLimit
 	case errors.Is(err, clerk.ErrRefused):

@@ -98,7 +98,7 @@ var (
 	ErrVersion = errors.New("version mismatch")
 	// ErrTooLarge means that a key exceeds MaxKey, that a value exceeds MaxValue, or that the
 	// whole operation exceeds the servers' raft.Config.MaxTransferBytes.
-	ErrTooLarge = errors.New("key or value too large")
+	ErrTooLarge = errors.New("key or value too large (at most 64 KiB and 4 MiB)")
 )
 
 // The maximum sizes of keys and values, in bytes.

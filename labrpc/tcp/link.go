@@ -47,7 +47,7 @@ func (l *link) Carry(method string, request []byte, done func([]byte, error)) {
 
 func (l *link) enqueue(method string, request []byte, done func([]byte, error)) error {
 	if err := l.node.checkSize(request); err != nil {
-		return err
+		return fmt.Errorf("%w (%w)", err, labrpc.ErrNotSent)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -71,6 +71,10 @@ func write(ctx context.Context, name string, args []string,
 	}
 	return f.with(ctx, func(ctx context.Context, c *cluster.Client) error {
 		_, err := do(c.NewStore(), ctx, operands[0], operands[1])
+		if errors.Is(err, store.ErrTooLarge) {
+			err = fmt.Errorf("%s of %d bytes to a key of %d: %w", name, len(operands[1]),
+				len(operands[0]), err)
+		}
 		return confirm(about(operands[0], err))
 	})
 }
@@ -82,6 +86,9 @@ func readValue(ctx context.Context) ([]byte, error) {
 	go func() {
 		var err error
 		value, err = io.ReadAll(io.LimitReader(os.Stdin, store.MaxValue+1))
+		if len(value) > store.MaxValue {
+			err = fmt.Errorf("the input has %d bytes or more: %w", len(value), store.ErrTooLarge)
+		}
 		done <- err
 	}()
 	select {
@@ -121,14 +128,10 @@ func scan(ctx context.Context, args []string) error {
 	})
 }
 
-// about adds the key, or the limits, to an error that concerns them.
+// about adds the key to an error that concerns it.
 func about(key string, err error) error {
-	switch {
-	case errors.Is(err, store.ErrNotFound):
+	if errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("%.99q: %w", key, err)
-	case errors.Is(err, store.ErrTooLarge):
-		return fmt.Errorf("%w: the limits are %d KiB and %d MiB", err, store.MaxKey>>10,
-			store.MaxValue>>20)
 	}
 	return err
 }

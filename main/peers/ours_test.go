@@ -22,18 +22,26 @@ type ours struct {
 	waiting *waiting
 	applied []chan raft.ApplyMsg
 	readers sync.WaitGroup
+	course  bool // with Start and applyCh; otherwise with Offer and Next, as in package rsm
 }
 
-func startOurs(t testing.TB) cluster {
+func oursWith(course bool) func(testing.TB) cluster {
+	return func(t testing.TB) cluster { return startOurs(t, course) }
+}
+
+func startOurs(t testing.TB, course bool) cluster {
 	const n = 3
-	c := &ours{net: labrpc.MakeNetwork(), waiting: newWaiting()}
+	c := &ours{net: labrpc.MakeNetwork(), waiting: newWaiting(), course: course}
 	c.leads.Store(-1)
 	for i := range n {
 		ends := make([]*labrpc.ClientEnd, n)
 		for j := range ends {
 			ends[j] = c.net.Dial(i, j)
 		}
-		applyCh := make(chan raft.ApplyMsg, 256)
+		var applyCh chan raft.ApplyMsg
+		if course {
+			applyCh = make(chan raft.ApplyMsg, 256)
+		}
 		node := raft.Make(ends, i, raft.MakePersister(), applyCh, func(config *raft.Config) {
 			config.Logger = slog.New(slog.DiscardHandler)
 			config.ObserveRole = func(_ int, leads bool) {
@@ -46,6 +54,10 @@ func startOurs(t testing.TB) cluster {
 		server := labrpc.MakeServer()
 		server.AddService(labrpc.MakeService(node))
 		c.net.AddServer(i, server)
+		if !course {
+			c.readers.Go(func() { c.take(i, node) })
+			continue
+		}
 		c.applied = append(c.applied, applyCh)
 		c.readers.Go(func() { c.read(i, applyCh) })
 	}
@@ -70,16 +82,38 @@ func (c *ours) read(i int, applyCh chan raft.ApplyMsg) {
 		if !m.CommandValid && !m.SnapshotValid { // from close
 			return
 		}
-		if command, ok := m.Command.(raft.Raw); ok && c.leads.Load() == int64(i) {
-			c.waiting.applied(command)
+		c.apply(i, m)
+	}
+}
+
+// take is read without applyCh.
+func (c *ours) take(i int, node *raft.Raft) {
+	for {
+		for m, ok := node.Next(); ok; m, ok = node.Next() {
+			c.apply(i, m)
 		}
+		select {
+		case <-node.Ready():
+		case <-node.Done():
+			return
+		}
+	}
+}
+
+func (c *ours) apply(i int, m raft.ApplyMsg) {
+	if command, ok := m.Command.(raft.Raw); ok && c.leads.Load() == int64(i) {
+		c.waiting.applied(command)
 	}
 }
 
 var errChanged = errors.New("ours: the leader has changed: is the machine busy?")
 
 func (c *ours) propose(command []byte) error {
-	if _, _, ok := c.leader.Start(raft.Raw(command)); !ok {
+	if !c.course {
+		if err := c.leader.Offer(command); err != nil {
+			return err
+		}
+	} else if _, _, ok := c.leader.Start(raft.Raw(command)); !ok {
 		return errChanged
 	}
 	c.waiting.await(command)

@@ -27,7 +27,8 @@ type implementation struct {
 
 // implementations lists ours, and then each setting of the other libraries.
 var implementations = []implementation{
-	{"ours", startOurs},
+	{"ours", oursWith(false)},
+	{"ours-start", oursWith(true)},
 	{"etcd-batch", etcdCoreWith(inOneMessage)},
 	{"ours-core", startOurCore},
 	{"etcd-batch-32K", etcdCoreWith(inOneMessage, smallAppends)},
@@ -150,7 +151,7 @@ func TestImplementationsCommit(t *testing.T) {
 
 func TestChoose(t *testing.T) {
 	for pattern, want := range map[string]int{
-		"": len(implementations), "^ours": 2, "^ours$": 1, "nosuch": 0, "(": 0,
+		"": len(implementations), "^ours": 3, "^ours$": 1, "nosuch": 0, "(": 0,
 	} {
 		chosen, err := choose(pattern)
 		if len(chosen) != want || (err != nil) != (want == 0) {

@@ -15,14 +15,16 @@ type figures map[string][]float64
 // divided by its rate in the same round.
 func table(clients int, rates, allocs, tails figures) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "\n%-22s %10s %10s %7s %22s %22s\n", fmt.Sprint("clients=", clients),
-		"commands/s", "allocs/cmd", "p99 µs", "ours ÷ this", "ours-core ÷ this")
+	fmt.Fprintf(&b, "\n%-22s %10s %10s %7s %20s %20s %20s\n", fmt.Sprint("clients=", clients),
+		"commands/s", "allocs/cmd", "p99 µs",
+		"ours ÷ this", "ours-start ÷ this", "ours-core ÷ this")
 	rounds := 0
 	for _, name := range slices.Sorted(maps.Keys(rates)) {
 		rounds = len(rates[name])
-		fmt.Fprintf(&b, "%-22s %10.0f %10.1f %7.0f %22s %22s\n", name,
+		fmt.Fprintf(&b, "%-22s %10.0f %10.1f %7.0f %20s %20s %20s\n", name,
 			median(rates[name]), median(allocs[name]), median(tails[name]),
-			rates.ratio("ours", name), rates.ratio("ours-core", name))
+			rates.ratio("ours", name), rates.ratio("ours-start", name),
+			rates.ratio("ours-core", name))
 	}
 	fmt.Fprintf(&b, "Medians, with ranges in parentheses. Rounds: %d.\n", rounds)
 	return b.String()
@@ -53,9 +55,9 @@ func TestTableTakesRatiosWithinRounds(t *testing.T) {
 		figures{"ours": {3, 1, 2}, "other": {4, 5, 9}},
 		figures{"ours": {10, 30, 20}, "other": {90, 50, 40}})
 	const want = `
-clients=64             commands/s allocs/cmd  p99 µs            ours ÷ this       ours-core ÷ this
-other                         200        5.0      50    0.50 (0.50 to 4.00)                      -
-ours                          200        2.0      20    1.00 (1.00 to 1.00)                      -
+clients=64             commands/s allocs/cmd  p99 µs          ours ÷ this    ours-start ÷ this     ours-core ÷ this
+other                         200        5.0      50  0.50 (0.50 to 4.00)                    -                    -
+ours                          200        2.0      20  1.00 (1.00 to 1.00)                    -                    -
 Medians, with ranges in parentheses. Rounds: 3.
 `
 	if got != want {

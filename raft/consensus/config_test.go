@@ -135,7 +135,7 @@ func TestEachSettingHasItsDefault(t *testing.T) {
 		MaxInflightBytes: DefaultMaxInflightBytes, MaxBatchBytes: DefaultMaxBatchBytes,
 		SnapshotChunk: DefaultSnapshotChunk, SnapshotRate: DefaultSnapshotRate,
 		MaxTransferBytes: DefaultMaxTransferBytes, MaxSnapshotBytes: DefaultMaxTransferBytes,
-		TailBytes: DefaultTailBytes}
+		TailBytes: DefaultTailBytes, MaxBacklogBytes: DefaultMaxBacklogBytes}
 	got := Config{Rand: r, Peers: 2}
 	require.NoError(t, got.complete())
 	require.Equal(t, want, got)

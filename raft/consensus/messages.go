@@ -76,6 +76,7 @@ type AppendEntriesReply struct {
 	Offset        int  // number of bytes buffered of the entry after Match
 
 	Header string `json:"-"`
+	Full   bool   `json:",omitempty"` // the service is far behind: send no entries for now
 }
 
 // InstallSnapshotArgs carries a chunk of a snapshot (Figure 13).

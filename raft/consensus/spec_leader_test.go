@@ -70,7 +70,7 @@ func (s *step) leaderTick() {
 		}
 		s.must(p != nil && p.active == (before.active && !check) &&
 			(p.leaving == l || l.index == 0 || p.leaving.index == 0) &&
-			p.mustSend == (before.mustSend || beat ||
+			p.mustSend == (before.mustSend || beat || announce && before.full ||
 				announce && before.commitSent < min(was.commitIndex, before.matchIndex)),
 			"a peer is sent each heartbeat, and a commit index that it lacks")
 	}

@@ -41,7 +41,7 @@ func (s *step) writes(out *Output, writing bool) {
 	first := was.log.unwritten
 	s.must(out.Parallel == (is.role == Leader && out.HardState == nil && out.Snapshot == nil &&
 		(first == 0 || is.Term(first) == is.currentTerm) &&
-		was.lead.backlog <= is.cfg.MaxInflightBytes),
+		was.lead.unwritten <= is.cfg.MaxInflightBytes),
 		"exactly a leader's own entries are written in parallel, unless they are too many")
 	if first == 0 || out.Parallel && writing {
 		s.must(out.First == 0 && out.Entries == nil && is.log.unwritten == first,
@@ -51,10 +51,11 @@ func (s *step) writes(out *Output, writing bool) {
 			is.log.unwritten == 0, "all unwritten entries are written, once")
 	}
 	if out.HardState != nil || out.Snapshot != nil || out.First > 0 {
-		s.must(out.Written == Written{is.currentTerm, is.log.lastIndex()} && is.lead.backlog == 0,
+		s.must(out.Written == Written{is.currentTerm, is.log.lastIndex()} &&
+			is.lead.unwritten == 0,
 			"a write covers the whole log")
 	} else {
-		s.must(out.Written == Written{} && is.lead.backlog == was.lead.backlog,
+		s.must(out.Written == Written{} && is.lead.unwritten == was.lead.unwritten,
 			"there is no write")
 	}
 }

@@ -10,7 +10,7 @@ func (n *Node) takeWrites(out *Output, writing bool) {
 	out.Changed, n.log.changed = n.log.changed, 0
 	out.Parallel = n.role == Leader && !n.hardChanged && out.Snapshot == nil &&
 		(n.log.unwritten == 0 || n.log.unwritten >= n.lead.termStart) &&
-		n.lead.backlog <= n.cfg.MaxInflightBytes
+		n.lead.unwritten <= n.cfg.MaxInflightBytes
 	if n.hardChanged {
 		hard := HardState{n.currentTerm, n.votedFor}
 		out.HardState, n.hardChanged = &hard, false
@@ -22,7 +22,7 @@ func (n *Node) takeWrites(out *Output, writing bool) {
 	}
 	if out.HardState != nil || out.Snapshot != nil || out.First > 0 {
 		out.Written = Written{n.currentTerm, n.log.lastIndex()}
-		n.lead.backlog = 0
+		n.lead.unwritten = 0
 	}
 }
 

@@ -15,7 +15,8 @@
 //     (dissertation §6.4).
 //   - Snapshots whenever raft's state exceeds a limit. The machine only captures its state; it is
 //     encoded in the background. See also Config.LogRatio and [Streamer].
-//   - Back-pressure: [ErrBusy] when too many operations, or too many bytes, are in flight.
+//   - Back-pressure: [ErrBusy] when too many operations, or too many bytes, are in flight, or when
+//     an operation would miss its deadline.
 //   - Versions on all logged operations and snapshots: see [Versioned].
 //
 // # Files
@@ -23,7 +24,7 @@
 // A write enters the log in submit.go, waits in waiters.go, and is executed in apply.go, where
 // session.go filters out retries. open.go opens sessions. read.go and snapshot.go are the rest of
 // the lab. command.go encodes log entries; version.go and version1.go read those of old releases.
-// audit.go checks a machine's Capture in tests.
+// admit.go refuses operations under overload. audit.go checks a machine's Capture in tests.
 //
 // # Sessions
 //

@@ -90,8 +90,8 @@ func TestRepeatedWhileUnderWay(t *testing.T) {
 		}
 		require.Equal(t, []string{"a"}, c.done(leader))
 		require.Empty(t, s.waiters.byRequest)
-		require.Empty(t, s.waiters.byIndex)
-		require.Zero(t, s.waiters.count)
+		require.Zero(t, s.retries.Load())
+		require.Equal(t, 2, s.Raft().Status().LastIndex, "they share one entry")
 	})
 }
 

@@ -266,8 +266,7 @@ func TestContextEndsWait(t *testing.T) {
 		require.ErrorIs(t, s.Read(ctx, func() {}), context.DeadlineExceeded)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		require.Zero(t, s.waiters.count, "waiters that gave up are removed")
-		require.Empty(t, s.waiters.byIndex)
+		require.Len(t, s.waiters.byRequest, 1, "the command counts while it is in the log")
 	})
 }
 

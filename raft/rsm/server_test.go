@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -63,6 +64,13 @@ func (l *loner) entry(index int, op string) (m raft.ApplyMsg) {
 	return m
 }
 
+// commit plays a leader that commits op at each index up to last.
+func (l *loner) commit(last int, op string) {
+	e := consensus.Entry{Term: 1, Data: append([]byte{0xff}, l.entry(1, op).Command.(raft.Raw)...)}
+	l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 1, LeaderID: 1, LeaderCommit: last,
+		Entries: slices.Repeat([]consensus.Entry{e}, last)}, new(consensus.AppendEntriesReply))
+}
+
 func TestSettingsHaveDefaultsAndReachRaft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := Start[string, int](&journal{}, Config{Servers: only, Service: "kv"})
@@ -95,7 +103,7 @@ func TestSettingsHaveDefaultsAndReachRaft(t *testing.T) {
 
 func TestPausedHostUsesNoMachine(t *testing.T) {
 	for name, wake := range map[string]func(*loner){
-		"an entry": func(l *loner) { l.applyCh <- l.entry(1, "a") },
+		"an entry": func(l *loner) { l.commit(1, "a") },
 		"a read": func(l *loner) {
 			_ = l.queue(&reader{query: func() { l.journal.Apply("a") }, done: make(chan error, 1)})
 		},
@@ -127,7 +135,7 @@ func TestEntryComesBeforeAReadOfTheSameInstant(t *testing.T) {
 		require.NoError(t, l.queue(r))
 		synctest.Wait()
 		l.wakeApplier()
-		l.applyCh <- l.entry(1, "a")
+		l.commit(1, "a")
 		require.NoError(t, <-r.done)
 		require.Equal(t, 1, seen)
 		time.Sleep(time.Minute)
@@ -182,7 +190,8 @@ func TestWhenASnapshotIsDue(t *testing.T) {
 		s := &Server[string, int]{config: Config{MaxRaftState: tc.limit, LogRatio: 0.5},
 			logGrowth: tc.growth, shrunk: tc.shrunk}
 		s.lastSize.Store(int64(tc.last))
-		require.Equal(t, tc.due, s.snapshotDue(), "%+v", tc)
+		require.Equal(t, tc.due, s.snapshotDue(smallBacklog), "%+v", tc)
+		require.False(t, s.snapshotDue(smallBacklog+1))
 	}
 }
 
@@ -215,71 +224,57 @@ func TestOneSnapshotIsSavedAtATimeAndTheNextFollows(t *testing.T) {
 
 // A call waits only while its entry may still be applied with this server as its leader.
 func TestWaiterFailsOnceItsLeadershipIsOver(t *testing.T) {
-	for term := 1; term <= 3; term++ {
+	for term := 2; term <= 3; term++ {
 		for _, leads := range []bool{false, true} {
-			for applied := 4; applied <= 6; applied++ {
-				over := term > 2 || term == 2 && !leads
-				s := &Server[string, int]{waiters: newWaiters[int]()}
-				early, late := s.waiters.add(Request{1, 1}, 1), s.waiters.add(Request{2, 1}, 1)
-				s.recordIndex(early, 1, 2)
-				s.roleChanged(term, leads)
-				require.Equal(t, []bool{!over, true}, []bool{early.pending, late.pending})
-				s.skipTo(applied)
-				s.recordIndex(late, 5, 2)
-				require.Equal(t, !over && applied < 5, late.pending)
-				s.advance(5, Request{}, outcome[int]{})
-				require.Equal(t, ErrWrongLeader, late.out.err)
-				s.recordIndex(late, 9, 9)
-				require.NotContains(t, s.waiters.byIndex, 9, "it has its answer")
-			}
+			s := &Server[string, int]{waiters: newWaiters[int](), config: Config{MaxInFlight: 1}}
+			w, _, err := s.register(t.Context(), Request{1, 1}, 1)
+			require.NoError(t, err)
+			s.roleChanged(2, true) // Raft accepts commands before it reports that it leads
+			s.roleChanged(term, leads)
+			require.Equal(t, term > 2 || !leads, w.out.err == ErrWrongLeader)
 		}
 	}
 }
 
 func TestLimitsOfOperationsInFlightAreExact(t *testing.T) {
 	s := &Server[string, int]{waiters: newWaiters[int](),
-		config: Config{MaxInFlight: 3, MaxInFlightBytes: 10}}
-	require.NoError(t, s.admit(11), "a single operation may have any size")
-	_, err := s.register(Request{1, 1}, 1)
-	require.NoError(t, err)
-	require.NoError(t, s.admit(9))
-	require.ErrorIs(t, s.admit(10), ErrBusy)
+		config: Config{MaxInFlight: 4, MaxInFlightBytes: 10}}
+	write := func(session int64, size int) error {
+		_, _, err := s.register(t.Context(), Request{session, 1}, size)
+		return err
+	}
+	require.NoError(t, write(1, 11), "a single operation may have any size")
+	s.advance(1, Request{1, 1}, outcome[int]{})
+	require.NoError(t, write(1, 1))
+	require.ErrorIs(t, write(2, 10), ErrBusy)
+	require.NoError(t, write(2, 9))
+	require.NoError(t, write(2, 9), "a retry is a call, but has no bytes of its own")
 	first, err := s.beginRead()
 	require.NoError(t, err)
 	_, err = s.beginRead()
-	require.NoError(t, err)
-	_, err = s.beginRead()
 	require.ErrorIs(t, err, ErrBusy)
-	_, err = s.register(Request{2, 1}, 0)
-	require.ErrorIs(t, err, ErrBusy)
+	require.ErrorIs(t, write(3, 0), ErrBusy)
 	s.endRead(first)
-	require.NoError(t, s.admit(0))
+	require.NoError(t, s.admit())
 	s.fail(errPanic)
 	s.fail(ErrStopped)
-	require.Equal(t, []error{ErrStopped, errPanic}, []error{s.admit(0), s.Err()})
+	require.Equal(t, []error{ErrStopped, errPanic}, []error{s.admit(), s.Err()})
 }
 
-func TestIdleWaitersAndReadersAreEmptyAndBounded(t *testing.T) {
-	s := &Server[string, int]{waiters: newWaiters[int](), config: Config{MaxInFlight: 1 << 20}}
+func TestIdleReadersAreEmptyAndBounded(t *testing.T) {
+	s := &Server[string, int]{config: Config{MaxInFlight: 1 << 20}}
 	for range 2 {
-		waiters, readers := map[*waiter[int]]bool{}, map[*reader]bool{}
-		for seq := range int64(maxIdleWaiters + 1) {
-			w := s.waiters.add(Request{1, seq}, 0)
+		readers := map[*reader]bool{}
+		for range maxIdleReaders + 1 {
 			r, _ := s.beginRead()
-			require.True(t, w.index == 0 && r.query == nil && !waiters[w] && !readers[r])
-			waiters[w], readers[r], w.index, r.query = true, true, 1, func() {}
+			require.True(t, r.query == nil && !readers[r])
+			readers[r], r.query = true, func() {}
 		}
-		require.Zero(t, len(s.waiters.idle)+len(s.idleReaders))
-		for w := range waiters {
-			s.waiters.answer(w, outcome[int]{})
-			<-w.done
-			s.waiters.recycle(w)
-		}
+		require.Empty(t, s.idleReaders)
 		for r := range readers {
 			s.endRead(r)
 		}
-		require.Len(t, s.waiters.idle, maxIdleWaiters)
-		require.Len(t, s.idleReaders, maxIdleWaiters)
+		require.Len(t, s.idleReaders, maxIdleReaders)
 	}
 }
 
@@ -296,8 +291,8 @@ func TestReaderWaitsForItsIndex(t *testing.T) {
 		want  error
 		later error // of a reader for which nothing is left to apply
 	}{
-		"applied": {func(l *loner) { l.applyCh <- l.entry(2, "b") }, nil, nil},
-		"behind":  {func(l *loner) { l.applyCh <- l.entry(1, "a") }, waits, nil},
+		"applied": {func(l *loner) { l.commit(2, "b") }, nil, nil},
+		"behind":  {func(l *loner) { l.commit(1, "a") }, waits, nil},
 		"deposed": {func(l *loner) { l.roleChanged(5, false) }, waits, nil},
 		"removed": {remove, ErrWrongLeader, nil},
 		"killed":  {(*loner).Kill, ErrStopped, ErrStopped},
@@ -395,7 +390,7 @@ func TestTooLargeRequestIsAnsweredFromItsSession(t *testing.T) {
 			require.ErrorIs(t, err, want)
 			require.Equal(t, want == nil, got == 1)
 		}
-		require.Zero(t, l.waiters.count)
+		require.Zero(t, len(l.waiters.byRequest))
 	})
 	withLoner(t, Config{Raft: limited}, func(l *loner) {
 		_, err := l.Propose(context.Background(), large)
@@ -443,27 +438,17 @@ func TestCriticalSectionsHaveNoGaps(t *testing.T) {
 	interrupt(func() { canceled = s.dequeue(r) }, s.takeReady)
 	require.Equal(t, canceled, len(s.ready) == 0)
 
-	read, write := func() { _, _ = s.beginRead() }, func() { _, _ = s.register(Request{}, 0) }
+	read, write := func() { _, _ = s.beginRead() },
+		func() { _, _, _ = s.register(t.Context(), Request{}, 0) }
 	for _, pair := range [][2]func(){{read, write}, {write, read}} {
 		reset()
 		interrupt(pair[0], pair[1])
-		require.Equal(t, 1, s.reading+s.waiters.count)
+		require.Equal(t, 1, s.reading+len(s.waiters.byRequest))
 	}
 
 	for _, pair := range [][2]func(){{write, stop}, {stop, write}} {
 		reset()
 		interrupt(pair[0], pair[1])
-		require.Zero(t, s.waiters.count)
-	}
-
-	var w *waiter[int]
-	record, apply := func() { s.recordIndex(w, 1, 0) },
-		func() { s.advance(1, w.request, outcome[int]{}) }
-	for _, pair := range [][2]func(){{record, apply}, {apply, record}} {
-		reset()
-		s.leader, w = true, s.waiters.add(Request{1, 1}, 0)
-		interrupt(pair[0], pair[1])
-		require.NoError(t, w.out.err, "its own entry was applied")
-		require.Empty(t, s.waiters.byIndex)
+		require.Zero(t, len(s.waiters.byRequest))
 	}
 }

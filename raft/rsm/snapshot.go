@@ -47,9 +47,10 @@ const entryOverhead = 64
 //
 // The growth of the log is computed from the applied entries. The size of raft's state would be
 // simpler, but it changes concurrently, and the time of a snapshot would then depend on the
-// scheduler.
+// scheduler. The backlog changes only in a turn of raft, which Config.Gate has waited for.
 func (s *Server[Op, Result]) compact() error {
-	if s.saving.Load() || !s.snapshotDue() || s.inV1 { // version1.go explains inV1
+	backlog := min(s.rf.Backlog(), s.config.Raft.MaxBacklogBytes)
+	if s.saving.Load() || !s.snapshotDue(backlog) || s.inV1 { // version1.go explains inV1
 		return nil
 	}
 	s.saving.Store(true)
@@ -71,13 +72,23 @@ func (s *Server[Op, Result]) compact() error {
 	return nil
 }
 
+// With each snapshot, raft writes the entries that are not applied yet to the disk again. Unless
+// they are few, a snapshot waits until it replaces backlogRatio times as many bytes.
+const (
+	backlogRatio = 8
+	smallBacklog = 16 << 10 // bytes
+)
+
 // snapshotDue reports whether the log has grown enough for a snapshot, or if there is data
 // without names to replace.
-func (s *Server[Op, Result]) snapshotDue() bool {
+func (s *Server[Op, Result]) snapshotDue(backlog int) bool {
 	if s.unnamed && s.config.MaxRaftState > 0 && s.logGrowth > 0 {
 		return true // a later change of its types would go unnoticed
 	}
 	if s.config.MaxRaftState <= 0 || s.logGrowth < max(s.config.MaxRaftState/2, 1) {
+		return false
+	}
+	if backlog > smallBacklog && backlog > s.logGrowth/backlogRatio {
 		return false
 	}
 	return s.shrunk || float64(s.logGrowth) >= s.config.LogRatio*float64(s.lastSize.Load())

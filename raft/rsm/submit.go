@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-
-	"6.824/raft"
 )
 
 // Request identifies an operation: the Seq-th of a session, starting at 1. A client executes its
@@ -45,57 +43,38 @@ func (s *Server[Op, Result]) Propose(ctx context.Context, op Op) (Result, error)
 // longer tell whether it will be. In the first case, advance in apply.go delivers the outcome.
 func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) outcome[Result] {
 	c.header = s.formats.header()
-	var w *waiter[Result] // stands for this call until the outcome is known: see waiters.go
+	var w *waiter[Result] // stands for the request until the outcome is known: see waiters.go
+	var retry bool
 	// encode lends its buffer to the function, which it calls at once.
 	err := s.operations.encode(c, op, func(encoded []byte) (err error) {
-		w, err = s.register(c.Request, len(encoded))
-		if err == nil {
-			s.appendToLog(w, encoded)
+		w, retry, err = s.enter(ctx, c.Request, len(encoded))
+		if err == nil && !retry {
+			s.appendToLog(c.Request, encoded)
 		}
 		return err
 	})
 	if err != nil {
 		return outcome[Result]{err: err}
 	}
-	select {
-	case <-w.done:
-	case <-ctx.Done():
-		s.failWaiter(w, ctx.Err()) // does nothing if the outcome has arrived in the meantime
-		<-w.done
+	if retry {
+		defer s.retries.Add(-1)
+	}
+	return w.wait(ctx)
+}
+
+// appendToLog passes a request's command to Raft. s.mu is not held, since Raft's loop needs that
+// lock for roleChanged, and may run on this goroutine.
+func (s *Server[Op, Result]) appendToLog(r Request, encoded []byte) {
+	refusal := s.rf.Offer(encoded)
+	if refusal == nil {
+		return
+	}
+	if _, leads := s.rf.GetState(); !leads || !Refused(refusal) {
+		refusal = ErrWrongLeader
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	out := w.out
-	s.waiters.recycle(w)
-	return out
-}
-
-// appendToLog passes a waiter's command to Raft. s.mu is not held, since Raft's loop may need that
-// lock for roleChanged before it can take the command.
-func (s *Server[Op, Result]) appendToLog(w *waiter[Result], encoded []byte) {
-	index, term, refusal := s.rf.Propose(raft.Raw(encoded))
-	switch {
-	case refusal == nil:
-		s.recordIndex(w, index, term)
-	case errors.Is(refusal, ErrTooLarge) && s.rf.Status().Role == raft.Leader:
-		s.failWaiter(w, refusal)
-	default:
-		s.failWaiter(w, ErrWrongLeader)
-	}
-}
-
-// recordIndex notes the index and term at which Raft has appended a waiter's command.
-func (s *Server[Op, Result]) recordIndex(w *waiter[Result], index, term int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	switch {
-	case !w.pending: // the applier was faster, and has delivered the outcome
-	case s.applied >= index || s.deposed(term):
-		// Another leader's entry was applied at this index, or may still be.
-		s.waiters.answer(w, outcome[Result]{err: ErrWrongLeader})
-	default:
-		s.waiters.place(w, index, term)
-	}
+	s.waiters.answer(r, outcome[Result]{err: refusal})
 }
 
 // roleChanged is called by raft when its term or role changes, or when this server is removed from
@@ -104,48 +83,13 @@ func (s *Server[Op, Result]) recordIndex(w *waiter[Result], index, term int) {
 func (s *Server[Op, Result]) roleChanged(term int, leader bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if deposed := s.leader && (!leader || term > s.term); deposed {
+		s.waiters.failAll(ErrWrongLeader)
+	}
 	s.term, s.leader = term, leader
-	s.waiters.answerIf(func(w *waiter[Result]) bool {
-		return w.index > 0 && s.deposed(w.term)
-	}, outcome[Result]{err: ErrWrongLeader})
 	if len(s.readers) > 0 && s.removed() {
 		s.failReaders(ErrWrongLeader)
 	}
-}
-
-// deposed reports whether this server's leadership in term is over. s.mu is held.
-func (s *Server[Op, Result]) deposed(term int) bool {
-	return s.term > term || s.term == term && !s.leader
-}
-
-// register adds a waiter for a request whose command has size bytes.
-func (s *Server[Op, Result]) register(r Request, size int) (*waiter[Result], error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err := s.admit(size); err != nil {
-		return nil, err
-	}
-	return s.waiters.add(r, size), nil
-}
-
-// admit returns an error if the server can't accept another operation of size bytes. s.mu is held.
-func (s *Server[Op, Result]) admit(size int) error {
-	switch {
-	case s.err != nil:
-		return ErrStopped
-	case s.waiters.count+s.reading >= s.config.MaxInFlight:
-		return ErrBusy
-	case s.waiters.bytes > 0 && s.waiters.bytes+size > s.config.MaxInFlightBytes:
-		return ErrBusy
-	}
-	return nil
-}
-
-// failWaiter answers a waiter with an error, unless the waiter has an answer already.
-func (s *Server[Op, Result]) failWaiter(w *waiter[Result], err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.waiters.answer(w, outcome[Result]{err: err})
 }
 
 // recall answers a request that is too large for this leader's log. An earlier leader with a

@@ -1,16 +1,34 @@
 package rsm
 
-// waiter is a call that waits for the outcome of a request. It is registered before the command is
-// passed to raft, so that the command can't be applied unnoticed.
+import (
+	"context"
+	"time"
+)
+
+// waiter stands for a request in flight. It is registered before the command is passed to raft, so
+// that the command can't be applied unnoticed. It stays until the command is applied or the
+// leadership ends, even if its caller gives up: the command still takes memory and time.
 type waiter[Result any] struct {
 	request Request
 	size    int // of the command in bytes
-	index   int // of the command in the log, 0 if not known yet
-	term    int
-	pending bool // out is not set yet
+	began   time.Time
+	place   int // the number of waiters when it began, itself included
 	out     outcome[Result]
-	done    chan struct{}   // buffered
-	next    *waiter[Result] // another waiter for the same request
+	done    chan struct{} // closed once out is set
+}
+
+// wait returns the outcome, or the error of ctx if that ends first.
+func (w *waiter[Result]) wait(ctx context.Context) outcome[Result] {
+	select {
+	case <-w.done:
+	case <-ctx.Done():
+	}
+	select { // if both have happened, the scheduler must not decide
+	case <-w.done:
+		return w.out
+	default:
+		return outcome[Result]{err: ctx.Err()}
+	}
 }
 
 // outcome is the result of a request.
@@ -20,98 +38,46 @@ type outcome[Result any] struct {
 	err    error
 }
 
-// waiters indexes the waiters by request and by log index. A request that is repeated while its
-// first attempt is in flight has two waiters, which share one outcome.
+// waiters has the requests in flight.
 type waiters[Result any] struct {
 	byRequest map[Request]*waiter[Result]
-	byIndex   map[int]*waiter[Result]
-	count     int
-	bytes     int               // total size of their commands
-	idle      []*waiter[Result] // for reuse
-}
+	bytes     int // total size of their commands
 
-// maxIdleWaiters is the number of waiters to keep for reuse.
-const maxIdleWaiters = 1024
+	pace pace
+}
 
 func newWaiters[Result any]() waiters[Result] {
-	return waiters[Result]{
-		byRequest: map[Request]*waiter[Result]{}, byIndex: map[int]*waiter[Result]{},
+	return waiters[Result]{byRequest: map[Request]*waiter[Result]{}}
+}
+
+// add adds w, whose request must not have a waiter yet.
+func (ws *waiters[Result]) add(w *waiter[Result]) {
+	ws.byRequest[w.request] = w
+	ws.bytes += w.size
+	w.place = len(ws.byRequest)
+	if w.place == 1 {
+		ws.pace.since = w.began
 	}
 }
 
-// add returns a new waiter for r, whose command has size bytes.
-func (ws *waiters[Result]) add(r Request, size int) (w *waiter[Result]) {
-	if n := len(ws.idle); n > 0 {
-		w, ws.idle = ws.idle[n-1], ws.idle[:n-1]
-	} else {
-		w = &waiter[Result]{done: make(chan struct{}, 1)}
-	}
-	w.request, w.size, w.pending, w.next = r, size, true, ws.byRequest[r]
-	ws.byRequest[r] = w
-	ws.count++
-	ws.bytes += size
-	return w
-}
-
-// recycle keeps an answered waiter for reuse.
-func (ws *waiters[Result]) recycle(w *waiter[Result]) {
-	*w = waiter[Result]{done: w.done}
-	if len(ws.idle) < maxIdleWaiters {
-		ws.idle = append(ws.idle, w)
-	}
-}
-
-// place records the log index of w's command.
-func (ws *waiters[Result]) place(w *waiter[Result], index, term int) {
-	w.index, w.term = index, term
-	ws.byIndex[index] = w
-}
-
-// answer answers and removes w, unless it has been answered.
-func (ws *waiters[Result]) answer(w *waiter[Result], out outcome[Result]) {
-	if w == nil || !w.pending {
+// answer answers and removes the waiter of a request, if there is one.
+func (ws *waiters[Result]) answer(r Request, out outcome[Result]) {
+	w := ws.byRequest[r]
+	if w == nil {
 		return
 	}
-	ws.remove(w)
-	ws.count--
+	delete(ws.byRequest, r)
 	ws.bytes -= w.size
-	w.pending, w.out = false, out
-	w.done <- struct{}{}
+	if out.err == nil {
+		ws.pace.answered(w.began, w.size, w.place)
+	}
+	w.out = out
+	close(w.done)
 }
 
-func (ws *waiters[Result]) remove(w *waiter[Result]) {
-	if ws.byIndex[w.index] == w {
-		delete(ws.byIndex, w.index)
-	}
-	first := ws.byRequest[w.request]
-	if first != w {
-		for first.next != w {
-			first = first.next
-		}
-		first.next = w.next
-	} else if w.next != nil {
-		ws.byRequest[w.request] = w.next
-	} else {
-		delete(ws.byRequest, w.request)
-	}
-}
-
-// answerRequest answers all waiters of a request.
-func (ws *waiters[Result]) answerRequest(r Request, out outcome[Result]) {
-	for w := ws.byRequest[r]; w != nil; w = ws.byRequest[r] {
-		ws.answer(w, out)
-	}
-}
-
-// answerIf answers the waiters for which chosen returns true.
-func (ws *waiters[Result]) answerIf(chosen func(*waiter[Result]) bool, out outcome[Result]) {
-	for _, w := range ws.byRequest {
-		for w != nil {
-			next := w.next
-			if chosen(w) {
-				ws.answer(w, out)
-			}
-			w = next
-		}
+// failAll answers all waiters with an error.
+func (ws *waiters[Result]) failAll(err error) {
+	for r := range ws.byRequest {
+		ws.answer(r, outcome[Result]{err: err})
 	}
 }

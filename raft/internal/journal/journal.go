@@ -2,7 +2,7 @@
 // (Figure 2), the snapshot, and the disk's identity. Section Durability in the documentation of
 // package raft has the design.
 //
-//	journal.go   turns a consensus.Output into a write: [Journal.Begin], [Journal.End]
+//	journal.go   turns a consensus.Output into a write: Prepare, Begin, End
 //	record.go    the format of the records
 //	recover.go   reads the records after a restart, and tells torn writes from corruption
 //	staging.go   writes a large snapshot ahead of the compaction that needs it
@@ -69,11 +69,11 @@ type Journal struct {
 	lastWrite  time.Duration // how long the last write took
 	plainWrite time.Duration // how long an append takes without a chunk of a snapshot
 
-	write write  // in progress, from Begin to End
+	write write  // in progress, from Prepare to End
 	buf   []byte // memory for the next record
 }
 
-// A write is what Begin has prepared for End.
+// A write is what Prepare has prepared for Begin and End.
 type write struct {
 	kind     writeKind
 	record   []byte // nil if an append has no changes
@@ -116,28 +116,30 @@ func Open(disk Disk) (*Journal, Recovered, error) {
 	return j, got, nil
 }
 
-// Begin begins one atomic write of the changes in out. If a snapshot is being staged, its next
-// chunk is written, too. Unless Begin returns an error, the caller must call End before any other
-// method that writes, and may do so on another goroutine.
+// Prepare encodes one atomic write of the changes in out, and returns its size. Unless it returns
+// an error, the caller must call Begin next.
 //
-// To rewrite the state, Begin needs the whole log as it is after the changes: entry returns the
+// To rewrite the state, Prepare needs the whole log as it is after the changes: entry returns the
 // entry at an index, up to lastIndex.
-func (j *Journal) Begin(out *consensus.Output, lastIndex int,
-	entry func(index int) consensus.Entry) error {
+func (j *Journal) Prepare(out *consensus.Output, lastIndex int,
+	entry func(index int) consensus.Entry) (bytes int, err error) {
 	j.unsynced = false // any write syncs or replaces all of the state
 	if out.HardState != nil {
 		j.hard = *out.HardState
 	}
-	var err error
 	if out.Snapshot != nil || j.mustRewrite || j.oldFormat {
 		err = j.prepareRewrite(out.Snapshot, lastIndex, entry)
 	} else {
 		err = j.prepareAppend(out)
 	}
-	if err != nil {
-		return err
-	}
 	j.identityChanged = false
+	return len(j.write.record) + len(j.write.snapshot) + len(j.nextChunk()), err
+}
+
+// Begin begins the prepared write. If a snapshot is being staged, its next chunk is written, too.
+// Unless Begin returns an error, the caller must call End before any other method that writes, and
+// may do so on another goroutine.
+func (j *Journal) Begin() (err error) {
 	if err := j.disk.BeginWrite(); err != nil {
 		return err
 	}

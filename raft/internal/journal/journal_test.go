@@ -43,8 +43,11 @@ func (d *testDisk) change(out consensus.Output) error {
 	if out.HardState == nil && out.Snapshot == nil && out.First == 0 {
 		return nil
 	}
-	if err := d.Begin(&out, d.SnapshotIndex+len(d.Entries),
+	if _, err := d.Prepare(&out, d.SnapshotIndex+len(d.Entries),
 		func(i int) consensus.Entry { return d.Entries[i-d.SnapshotIndex-1] }); err != nil {
+		return err
+	}
+	if err := d.Begin(); err != nil {
 		return err
 	}
 	return d.End()

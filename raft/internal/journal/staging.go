@@ -58,12 +58,19 @@ func (j *Journal) stageChunk() error {
 		// latency or its bandwidth.
 		s.chunk = minChunk
 	}
-	chunk := s.snapshot[offset:min(offset+s.chunk, len(s.snapshot))]
+	chunk := j.nextChunk()
 	if err := j.disk.Storage.Stage(offset, chunk); err != nil {
 		return err
 	}
 	s.sum.Add(chunk)
 	return nil
+}
+
+// nextChunk returns the chunk for the prepared write. It is at least as large as the record, or
+// else the log would outgrow the snapshot under load.
+func (j *Journal) nextChunk() []byte {
+	rest := j.staging.snapshot[j.staging.sum.size:]
+	return rest[:min(max(j.staging.chunk, len(j.write.record)), len(rest))]
 }
 
 // isOf reports whether a snapshot, which must not be empty, is the very slice that is being

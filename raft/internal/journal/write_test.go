@@ -72,8 +72,11 @@ func (r *recorder) open(t *testing.T) *testDisk {
 
 // flush writes although the state has not changed.
 func (d *testDisk) flush() error {
-	if err := d.Begin(&consensus.Output{}, d.SnapshotIndex+len(d.Entries),
+	if _, err := d.Prepare(&consensus.Output{}, d.SnapshotIndex+len(d.Entries),
 		func(i int) consensus.Entry { return d.Entries[i-d.SnapshotIndex-1] }); err != nil {
+		return err
+	}
+	if err := d.Begin(); err != nil {
 		return err
 	}
 	return d.End()

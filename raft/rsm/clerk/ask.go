@@ -3,10 +3,12 @@ package clerk
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"6.824/labrpc"
 	"6.824/raft/rsm"
+	"6.824/raft/rsm/service"
 )
 
 // Request describes an RPC, which any server of the service may answer. The session and number of
@@ -15,6 +17,8 @@ type Request struct {
 	Method string // for example "KVServer.Write"
 	Args   any
 	Size   int // approximate size of Args in bytes; 0 if small
+	// To, if not nil, points to the addressee in Args. Ask sets its Within for each attempt.
+	To *service.Addressee
 	// Read says that the request changes nothing. If followers answer reads, such requests are
 	// spread over all servers: see Answer.Followers.
 	Read bool
@@ -36,9 +40,12 @@ const (
 	maxBackoff = 100 * time.Millisecond
 )
 
-// maxLeaderless is how long a request looks for a leader among the voters only. After that, it
-// also tries the servers that were removed from the cluster.
-const maxLeaderless = 2 * time.Second
+// After Busy the backoff is longer, above all for large requests, since retries add to the
+// overload.
+const (
+	busyFactor  = 5
+	busyPerByte = 200 * time.Nanosecond
+)
 
 // Ask sends a request until a server executes it or refuses it for good. It begins with the last
 // known leader, or for a read with each server in turn if followers answer reads. Then it tries
@@ -49,7 +56,8 @@ const maxLeaderless = 2 * time.Second
 // labrpc.ErrClosed, or that of the context. It is ErrUnreadable or ErrWrongCluster if every server
 // reports one of these, unless the context is from [WaitForDisks]. If only some servers do, their
 // reason is added to the context's error. rsm.ErrTooLarge comes with ErrRefused only if all calls
-// were answered.
+// were answered. A request or a reply that the network can't carry, such as one that is too large,
+// gives labrpc.ErrBadType: with ErrRefused if the request has never left.
 //
 // A server that is slow to answer may be paused, or may be a deposed leader that does not know it.
 // So after a timeout that depends on measured round trips and the size of the request, Ask also
@@ -62,144 +70,175 @@ func Ask[R any, P Reply[R]](
 	if err := ended(ctx); err != nil {
 		return nil, 0, err
 	}
-	calls := s.calls()
-	known := len(calls.ends) // servers that the client learns of later have higher indexes
-	if known == 0 {
+	if s.count() == 0 {
 		return nil, 0, ErrNoServers
 	}
-	defer s.recycle(calls)
-	var unusable unusableServers
-	replies := 0
-	defer func() {
-		// An unanswered call may still reach a server with a higher limit, so this is no refusal.
-		if errors.Is(err, rsm.ErrTooLarge) && !q.Read && replies < calls.sent {
-			err = rsm.ErrTooLarge
+	a := asking{Request: q, servers: s}
+	a.begin()
+	for reply == nil && err == nil {
+		if deadline, ok := ctx.Deadline(); ok && q.To != nil {
+			q.To.Within = time.Until(deadline)
 		}
-		err = unusable.explain(err)
-	}()
-	restart := func() (*R, int, error) { // with the servers that are known by now
-		reply, sent, err := Ask[R, P](ctx, s, q)
-		return reply, sent + calls.sent, err
-	}
-	search := newLeaderSearch(s, known, s.first(q.Read))
-	timeouts, backoff := 0, minBackoff
-	for { // call one server, wait for any reply, and choose the next server
-		start[R](calls, search.target, &q)
-		timeout := s.timeout(q.Size, timeouts)
-		c, err := calls.wait(ctx, timeout)
-		search.attempts++
-		if c == nil {
-			s.suspect(search.target, timeout)
-		}
+		start[R](a.calls, a.search.target, &q)
+		var c *call
+		c, err = a.wait(ctx)
 		switch {
 		case err != nil: // the context has ended
-			return nil, calls.sent, err
 		case c == nil: // no reply in time
-			timeouts++
-			search.skip(search.target)
-		case errors.Is(c.err, labrpc.ErrClosed):
-			return nil, calls.sent, c.err
+			a.search.skip(a.search.target)
 		case c.err != nil: // the request or its reply was lost
-			if c.server == search.target {
-				s.avoid(c.server, c.took)
-			}
-			search.skip(c.server)
+			err = a.failed(c)
 		default:
-			replies++
-			reply := c.reply.(*R)
-			a := P(reply).Answered()
-			unusable.note(c.server, a)
-			if len(unusable) == known {
-				if !waitsForOperator(ctx) {
-					return nil, calls.sent, unusable.err()
-				}
-				unusable.logOnce(ctx)
-			}
-			if a.Refusal == WrongCluster { // ignore the leader and the voters that it names
-				search.skip(c.server)
-				break
-			}
-			s.answered(c.server, a, q.Size+sizeOf(reply), c.took)
-			s.learn(a.Voters)
-			search.answered = true
-			leader, named := s.find(a.Leader)
-			switch {
-			case a.Refusal == Busy: // end the round, back off, and ask the same server again
-				search.target, search.attempts = c.server, known
-			case a.Refusal != WrongLeader: // executed, or refused for good
-				s.markFormer(a.Voters)
-				if !q.Read || !a.Followers {
-					s.setLeader(c.server)
-				}
-				return reply, calls.sent, errorOf(a.Refusal)
-			case named && leader >= known: // the leader is a new member
-				s.setLeader(leader)
-				return restart()
-			case named && leader != c.server:
-				search.target = leader
-			default:
-				search.skip(c.server)
+			answer := P(c.reply.(*R)).Answered()
+			if final := a.answered(c, answer); final { // executed, or refused for good
+				reply, err = c.reply.(*R), a.errorOf(answer)
 			}
 		}
-		if !search.roundOver() {
-			continue
-		}
-		search.beginRound()
-		if q.GiveUp != nil && q.GiveUp() {
-			return nil, calls.sent, ErrNoAnswer
-		}
-		if err := Sleep(ctx, backoff); err != nil {
-			return nil, calls.sent, err
-		}
-		backoff = min(2*backoff, maxBackoff)
-		if s.count() > known { // a removed server has named new members, though no leader
-			return restart()
+		if reply == nil && err == nil {
+			err = a.prepareRetry(ctx)
 		}
 	}
+	err = a.end(err)
+	return reply, a.sent, err
 }
 
-// leaderSearch decides which server one request calls next. It goes through the servers in rounds,
-// each with as many attempts as there are candidates.
-type leaderSearch struct {
-	servers    *Servers
-	known      int // the number of servers when the request began
-	began      time.Time
-	target     int  // the server to call, or whose reply is due
-	rotation   int  // the last server that was chosen in turn, and not because a reply named it
-	attempts   int  // in this round
-	answered   bool // some server has answered in this round
-	candidates candidates
+// asking is the state of one call of Ask.
+type asking struct {
+	Request
+	servers  *Servers
+	calls    *calls
+	search   leaderSearch
+	unusable unusableServers
+	backoff  time.Duration
+	timeouts int
+	busy     bool // the last answer was Busy
+	sent     int  // calls, apart from those of the present search
+	replies  int
 }
 
-func newLeaderSearch(s *Servers, known, first int) leaderSearch {
-	first = min(first, known-1)
-	return leaderSearch{servers: s, known: known, began: time.Now(),
-		target: first, rotation: first}
-}
-
-// skip moves on to the next server after a call has failed. The late failure of a call to an
-// earlier target changes nothing.
-func (ls *leaderSearch) skip(failed int) {
-	if failed == ls.target {
-		ls.rotation = ls.servers.next(ls.rotation, ls.known, ls.candidates)
-		ls.target = ls.rotation
+// begin begins the search for the leader, among the servers that are known by now.
+func (a *asking) begin() {
+	if a.calls != nil {
+		a.sent += a.calls.sent
 	}
+	a.calls = a.servers.calls()
+	a.search = newLeaderSearch(a.servers, len(a.calls.ends), a.servers.first(a.Read))
+	a.unusable, a.backoff, a.timeouts = nil, minBackoff, 0
 }
 
-// roundOver reports whether this round has had all its attempts.
-func (ls *leaderSearch) roundOver() bool {
-	return ls.attempts >= ls.servers.roundSize(ls.known, ls.candidates)
-}
-
-// beginRound begins the next round. The client's list of voters may be out of date, and former
-// servers may be members again. So the round includes them if no server has answered in the last
-// round, or if the servers that answer have had no leader for a long time.
-func (ls *leaderSearch) beginRound() {
-	ls.candidates = votersOnly
-	if !ls.answered || time.Since(ls.began) > maxLeaderless {
-		ls.candidates = formerServersToo
+// wait returns the next call that ends, or nil if it is time to call another server as well.
+func (a *asking) wait(ctx context.Context) (*call, error) {
+	timeout := a.servers.timeout(a.Size, a.timeouts)
+	c, err := a.calls.wait(ctx, timeout)
+	a.search.attempts++
+	if c == nil {
+		a.timeouts++
+		a.servers.suspect(a.search.target, timeout)
 	}
-	ls.attempts, ls.answered = 0, false
+	return c, err
+}
+
+// failed chooses the next server after a call without a reply. It returns an error if no call can
+// succeed.
+func (a *asking) failed(c *call) error {
+	switch {
+	case errors.Is(c.err, labrpc.ErrClosed):
+		return c.err
+	case errors.Is(c.err, labrpc.ErrNotSent) && a.sent+a.calls.sent == 1:
+		a.sent--
+		return fmt.Errorf("%w: %w", ErrRefused, c.err)
+	case errors.Is(c.err, labrpc.ErrBadType): // the reply is too large, or the builds differ
+		a.unusable.set(c.server, c.err)
+	case c.server == a.search.target:
+		a.servers.avoid(c.server, c.took)
+	}
+	a.search.skip(c.server)
+	return nil
+}
+
+// answered reports whether an answer ends the request. If not, it chooses the next server.
+func (a *asking) answered(c *call, answer *Answer) (final bool) {
+	s, search := a.servers, &a.search
+	a.replies++
+	a.unusable.note(c.server, answer)
+	if answer.Refusal == WrongCluster { // ignore the leader and the voters that it names
+		search.skip(c.server)
+		return false
+	}
+	s.answered(c.server, answer, a.Size+sizeOf(c.reply), c.took)
+	s.learn(answer.Voters)
+	search.answered, a.busy = true, answer.Refusal == Busy
+	leader, named := s.find(answer.Leader)
+	search.leaderMute = answer.Leader >= 0 && (!named || a.unusable[leader] != nil)
+	switch {
+	case a.busy: // end the round, back off, and ask the same server again
+		search.target, search.attempts = c.server, search.known
+	case answer.Refusal != WrongLeader:
+		s.markFormer(answer.Voters)
+		if !a.Read || !answer.Followers {
+			s.setLeader(c.server)
+		}
+		return true
+	case named && leader >= search.known: // the leader is a new member
+		s.setLeader(leader)
+		a.begin()
+	case named && leader != c.server:
+		search.target = leader
+	default:
+		search.skip(c.server)
+	}
+	return false
+}
+
+// errorOf returns the error of a final answer, or nil if the request was executed.
+func (a *asking) errorOf(answer *Answer) error {
+	err := errorOf(answer.Refusal)
+	// An unanswered call may still reach a server with a higher limit, so this is no refusal.
+	if answer.Refusal == TooLarge && !a.Read && a.replies < a.sent+a.calls.sent {
+		err = rsm.ErrTooLarge
+	}
+	if err != nil && answer.Reason != "" {
+		return fmt.Errorf("%w (server %d: %s)", err, answer.Server, answer.Reason)
+	}
+	return err
+}
+
+// prepareRetry backs off if a round of attempts is over. It returns an error if Ask must give up.
+func (a *asking) prepareRetry(ctx context.Context) error {
+	if err := a.unusable.check(ctx, &a.search); err != nil {
+		return err
+	}
+	if !a.search.roundOver() {
+		return nil
+	}
+	a.search.beginRound()
+	if a.GiveUp != nil && a.GiveUp() {
+		return ErrNoAnswer
+	}
+	pause := a.backoff
+	if a.busy {
+		pause = busyFactor*pause + time.Duration(a.Size)*busyPerByte
+	}
+	err := Sleep(ctx, pause)
+	a.backoff = min(2*a.backoff, maxBackoff)
+	if err == nil && a.servers.count() > a.search.known {
+		a.begin() // a removed server has named new members, though no leader
+	}
+	return err
+}
+
+// end ends the request, and returns its error with the reasons that the servers have given.
+func (a *asking) end(err error) error {
+	a.sent += a.calls.sent
+	a.servers.recycle(a.calls)
+	gaveUp := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
+	switch {
+	case gaveUp && a.busy:
+		return fmt.Errorf("%w; %w", err, rsm.ErrBusy)
+	case gaveUp && len(a.unusable) > 0:
+		return fmt.Errorf("%w; %w", err, a.unusable.err())
+	}
+	return err
 }
 
 func sizeOf(reply any) int {

@@ -71,6 +71,8 @@ type Answer struct {
 	Unreadable string
 	// Cluster is the ID of Server's cluster, or 0 if it does not know it yet.
 	Cluster uint64
+	// Reason explains TooLarge and BadOp to people, for example with the size and the limit.
+	Reason string `json:",omitempty"`
 }
 
 // AnswerOf returns a server's answer to an operation for which raft/rsm returned err.
@@ -87,7 +89,7 @@ func AnswerOf(err error, me int, rf *raft.Raft) Answer {
 	case errors.Is(err, ErrWrongCluster):
 		a.Refusal = WrongCluster
 	case errors.Is(err, rsm.ErrTooLarge):
-		a.Refusal = TooLarge
+		a.Refusal, a.Reason = TooLarge, err.Error()
 	case errors.Is(err, rsm.ErrSessionDropped):
 		a.Refusal = Dropped
 	case errors.Is(err, rsm.ErrSessionExpired), errors.Is(err, rsm.ErrStale):
@@ -95,7 +97,7 @@ func AnswerOf(err error, me int, rf *raft.Raft) Answer {
 	case errors.Is(err, rsm.ErrBusy):
 		a.Refusal = Busy
 	case errors.Is(err, rsm.ErrBadOp):
-		a.Refusal = BadOp
+		a.Refusal, a.Reason = BadOp, err.Error()
 	default:
 		a.Refusal = WrongLeader
 	}

@@ -8,6 +8,8 @@ import (
 	"maps"
 	"slices"
 	"sync"
+
+	"6.824/labrpc"
 )
 
 // WaitForDisks returns a context for one operation whose caller has no way to return
@@ -22,44 +24,46 @@ type waitKey struct{}
 // waitsForOperator reports whether ctx is from WaitForDisks.
 func waitsForOperator(ctx context.Context) bool { return ctx.Value(waitKey{}) != nil }
 
-// unusableServers has, by index, the servers whose last answer to a request was that they can't
-// open their disks, or that they belong to another cluster. Only an operator can repair either.
-type unusableServers map[int]*Answer
+// unusableServers has the reasons, by index, of the servers that can't answer a request until an
+// operator steps in: they can't open their disks, belong to another cluster, or can't exchange
+// this request and its reply with the client.
+type unusableServers map[int]error
 
 // note adds a server to the set or removes it, according to its answer.
 func (u *unusableServers) note(server int, a *Answer) {
 	switch {
-	case a.Unreadable == "" && a.Refusal != WrongCluster:
-		delete(*u, server)
-	case *u == nil:
-		*u = unusableServers{server: a}
+	case a.Unreadable != "":
+		u.set(server, fmt.Errorf("%w at server %d: %s", ErrUnreadable, a.Server, a.Unreadable))
+	case a.Refusal == WrongCluster:
+		u.set(server, fmt.Errorf("%w: server %d of cluster %x answered", ErrWrongCluster, a.Server,
+			a.Cluster))
 	default:
-		(*u)[server] = a
+		delete(*u, server)
 	}
+}
+
+func (u *unusableServers) set(server int, why error) {
+	if *u == nil {
+		*u = unusableServers{}
+	}
+	(*u)[server] = why
 }
 
 // err returns the reason that the server with the lowest index is unusable. u must not be empty.
-func (u unusableServers) err() error {
-	a := u[slices.Min(slices.Collect(maps.Keys(u)))]
-	if a.Unreadable == "" {
-		return fmt.Errorf("%w: server %d of cluster %x answered", ErrWrongCluster, a.Server,
-			a.Cluster)
-	}
-	return fmt.Errorf("%w at server %d: %s", ErrUnreadable, a.Server, a.Unreadable)
-}
+func (u unusableServers) err() error { return u[slices.Min(slices.Collect(maps.Keys(u)))] }
 
-// logOnce logs u.err(), once for each context from WaitForDisks. ctx must be such a context.
-func (u unusableServers) logOnce(ctx context.Context) {
-	once := ctx.Value(waitKey{}).(*sync.Once)
-	once.Do(func() { slog.Error("no server can answer; still trying", "err", u.err()) })
-}
-
-// explain returns err. If err is that of an ended context and a server is unusable, it adds the
-// server's reason, which may be why the request has timed out.
-func (u unusableServers) explain(err error) error {
-	ended := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
-	if len(u) == 0 || !ended {
-		return err
+// check returns an error if all servers are unusable, or if the messages can't be exchanged with
+// the leader. With a context from WaitForDisks, it logs the error once instead.
+func (u unusableServers) check(ctx context.Context, search *leaderSearch) error {
+	err := u[search.target]
+	if len(u) == search.known {
+		err = u.err()
+	} else if !search.leaderMute || !errors.Is(err, labrpc.ErrBadType) {
+		return nil
 	}
-	return fmt.Errorf("%w; %w", err, u.err())
+	if once, waits := ctx.Value(waitKey{}).(*sync.Once); waits {
+		once.Do(func() { slog.Error("no server can answer; still trying", "err", err) })
+		return nil
+	}
+	return err
 }

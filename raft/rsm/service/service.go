@@ -6,6 +6,7 @@ package service
 import (
 	"context"
 	"errors"
+	"time"
 
 	"6.824/raft"
 	"6.824/raft/rsm"
@@ -24,7 +25,27 @@ type Machine[Op, Result any] interface {
 type Addressee struct {
 	Cluster uint64 // see raft.Identity; in a sharded store, that of its controller
 	Group   int    // in a sharded store, the gid
+
+	// Within is how long the client will still wait. A server whose queue is too long for that
+	// refuses a write with rsm.ErrBusy.
+	Within time.Duration `json:",omitempty"`
 }
+
+// Context returns the context of a request that has just arrived. It has the client's deadline,
+// but does not end then: a late answer is harmless, and the two clocks may differ.
+func (to Addressee) Context() context.Context {
+	if to.Within == 0 {
+		return context.Background()
+	}
+	return due{context.Background(), time.Now().Add(to.Within)}
+}
+
+type due struct {
+	context.Context
+	at time.Time
+}
+
+func (d due) Deadline() (time.Time, bool) { return d.at, true }
 
 // ErrWrongCluster means that a request is meant for other servers: see [Addressee].
 var ErrWrongCluster = errors.New("wrong cluster or group")
@@ -64,7 +85,7 @@ func (s *Server[Op, Result]) Open(to Addressee, closes int64) (session int64, er
 	if err := s.accept(to); err != nil {
 		return 0, err
 	}
-	return s.rsm.Open(context.Background(), closes)
+	return s.rsm.Open(to.Context(), closes)
 }
 
 // Write executes an operation that changes something, once. It checks the addressee, and leaves
@@ -73,7 +94,7 @@ func (s *Server[Op, Result]) Write(to Addressee, r rsm.Request, op Op) (result R
 	if err := s.accept(to); err != nil {
 		return result, err
 	}
-	return s.rsm.Submit(context.Background(), r, op)
+	return s.rsm.Submit(to.Context(), r, op)
 }
 
 // Read executes a read-only operation, and stores its result. Reads are linearizable and write
@@ -90,7 +111,7 @@ func (s *Server[Op, Result]) UniqueID(to Addressee) (int64, error) {
 	if err := s.accept(to); err != nil {
 		return 0, err
 	}
-	return s.rsm.UniqueID(context.Background())
+	return s.rsm.UniqueID(to.Context())
 }
 
 // Submit is [Server.Write] for a client in the server's own process, which needs no addressee and

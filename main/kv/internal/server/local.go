@@ -106,8 +106,9 @@ func (s session) Write(ctx context.Context, o store.Op) (result store.Result, er
 			}
 			sent++ // the session makes it safe to send the request again
 		}
+		args := &clerk.WriteArgs[store.Op]{Request: request, Op: o}
 		r, n, err := clerk.Ask[reply](ctx, s.servers, clerk.Request{Method: "KVServer.Write",
-			Args: &clerk.WriteArgs[store.Op]{Request: request, Op: o}, Size: o.Size()})
+			Args: args, To: &args.To, Size: o.Size()})
 		if err == nil {
 			result = r.Result
 		}

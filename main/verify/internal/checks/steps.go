@@ -55,7 +55,10 @@ var long = inParts([]step{
 		"pow/powtest", "main/6.5840").
 		split("TestCaught/^raft/^2D", "TestCaught/^pow", "TestCaught/^kvraft",
 			"TestCaught/^shardkv1", `TestCaught/^(kvsrv|lock|mr|rsm|shardctrler|shardkv)\b`),
-	race("commands", 240, "./main/...", "./main/agreement/... ./main/lab/..."),
+	race("commands", 240, "./main/...",
+		"./main/agreement/... ./main/lab/... ./main/verify/internal/overload"),
+	command("overload", 150, longTier+"make race PKG=./main/verify/internal/overload",
+		"main/verify/internal/overload", "raft/rsm", "admit.go"),
 	command("race-today", 810, longTier+"make today TESTFLAGS=-race", "main/6.5840").
 		split("^Test[A-M]", "^Test[N-P]"),
 	// These tests can't run with the race detector.

@@ -1,0 +1,53 @@
+package consensus
+
+// The paper's leader appends every command at once, and its followers accept every entry. If
+// commands arrive faster than a disk, a link or a service can take them, their logs then grow
+// without a bound. So a node counts the bytes of its backlog: the entries that its service has not
+// applied yet. A leader with too many takes no commands, and a follower with too many asks the
+// leader to pause. Both only delay entries, so neither has an effect on safety.
+
+// backlog has the sizes in bytes of the two parts of a node's backlog.
+type backlog struct {
+	uncommitted int  // the entries after commitIndex
+	unapplied   int  // the committed entries that the service has not applied
+	full        bool // the last Unapplied event has reached MaxBacklogBytes
+}
+
+func (b *backlog) commit(e Entry) {
+	b.uncommitted -= entryOverhead + len(e.Data)
+	b.unapplied += entryOverhead + len(e.Data)
+}
+
+// Unapplied reports the total [Apply.Size] of the entries that earlier outputs have passed to the
+// service, and that it has not applied yet. A driver that bounds the backlog begins each batch of
+// events with it.
+type Unapplied struct{ Bytes int }
+
+func (Unapplied) event() {}
+
+// Size returns the number of bytes with which a counts in the backlog.
+func (a *Apply) Size() int { return entryOverhead + len(a.Data) }
+
+// Uncommitted returns the size in bytes of the entries that are not known to be committed.
+func (n *Node) Uncommitted() int { return n.backlog.uncommitted }
+
+// Busy reports whether this node leads, but the driver should hold commands back: the next write
+// is large enough, or the backlog is full. A leader is never busy before its first entry, since it
+// needs one of its own term to commit the backlog (§5.4.2).
+func (n *Node) Busy() bool {
+	if n.role != Leader || n.log.lastIndex() < n.lead.termStart {
+		return false
+	}
+	return 2*n.lead.unwritten >= min(n.cfg.MaxBacklogBytes, n.cfg.MaxInflightBytes) ||
+		n.backlog.uncommitted+n.backlog.unapplied >= n.cfg.MaxBacklogBytes
+}
+
+// recordFull notes whether a peer's backlog is full. While it is, the peer gets no entries, and a
+// snapshot once those are compacted. If a commit may depend on the peer, the leader soon asks it
+// again.
+func (n *Node) recordFull(p *progress, full bool) {
+	p.full = full
+	if full && n.commitIndex < n.log.lastIndex() {
+		n.announceCommit()
+	}
+}

@@ -1,0 +1,89 @@
+package clerk_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc"
+	"6.824/labrpc/tcp"
+	"6.824/raft/rsm"
+	"6.824/raft/rsm/clerk"
+)
+
+// A Doubler answers an operation with twice its text, if it is server 1.
+type Doubler struct {
+	me       int
+	executed *atomic.Int64
+}
+
+func (d *Doubler) Open(_ *clerk.OpenArgs, reply *clerk.OpenReply) {
+	reply.Session, reply.Server = 1, d.me
+}
+
+func (d *Doubler) Read(args *clerk.ReadArgs[string], reply *clerk.ResultReply[string]) {
+	reply.Answer = clerk.Answer{Server: d.me, Leader: 1, Refusal: clerk.WrongLeader}
+	if d.me == 1 {
+		d.executed.Add(1)
+		reply.Result, reply.Refusal = args.Op+args.Op, ""
+	}
+}
+
+func (d *Doubler) Write(args *clerk.WriteArgs[string], reply *clerk.ResultReply[string]) {
+	d.Read(&clerk.ReadArgs[string]{Op: args.Op}, reply)
+}
+
+func TestMessageThatIsTooLargeIsNotRetried(t *testing.T) {
+	const limit = 10_000
+	node := func(name string) *tcp.Node {
+		n, err := tcp.New(tcp.Config{Name: name, MaxMessage: limit})
+		require.NoError(t, err)
+		t.Cleanup(func() { n.Close() })
+		return n
+	}
+	client, executed := node(""), new(atomic.Int64)
+	var ends []*labrpc.ClientEnd
+	for i := range 3 {
+		listener, err := tcp.Security{}.Listen("127.0.0.1:0")
+		require.NoError(t, err)
+		server := labrpc.MakeServer()
+		server.AddService(labrpc.MakeService(&Doubler{i, executed}))
+		go node(fmt.Sprint(i)).Serve(listener, tcp.Services{Clients: server})
+		ends = append(ends, client.Dial(fmt.Sprint(i), listener.Addr().String()))
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	c := clerk.NewClient[string, string]("Doubler", ends)
+
+	_, err := c.Write(ctx, strings.Repeat("x", limit))
+	require.ErrorIs(t, err, clerk.ErrRefused)
+	require.NotErrorIs(t, err, clerk.ErrMaybe)
+	require.ErrorContains(t, err, "exceeds MaxMessage, 10000")
+
+	_, err = c.Read(ctx, strings.Repeat("x", limit/2))
+	require.ErrorContains(t, err, "exceeds MaxMessage, 10000")
+	_, err = c.Write(ctx, strings.Repeat("x", limit/2))
+	require.ErrorIs(t, err, clerk.ErrMaybe, "only its result is too large")
+	require.EqualValues(t, 2, executed.Load())
+
+	_, err = c.Write(ctx, "x")
+	require.NoError(t, err)
+}
+
+func TestCallerThatGivesUpLearnsOfTheOverload(t *testing.T) {
+	withFakes(t, 3, func(f *fakes) {
+		f.answers(func(int) clerk.Answer { return clerk.Answer{Refusal: clerk.Busy} })
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+		defer cancel()
+		sent, err := f.askWith(ctx, nil)
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+		require.ErrorIs(t, err, rsm.ErrBusy)
+		require.False(t, rsm.Refused(err), "a later attempt may have been accepted")
+		require.LessOrEqual(t, sent, 6)
+	})
+}
