@@ -210,7 +210,9 @@ func (p *persister) isToldByCaller(fn function) bool {
 		return fn.Type.Results == nil
 	}
 	constructs := fn.FuncDecl != nil && fn.Recv == nil && fn.Type.Results.NumFields() > 0 &&
-		p.pointer(fn.Type.Results.List[0].Type) != ""
+		p.pointer(fn.Type.Results.List[0].Type) != "" &&
+		!slices.ContainsFunc(fn.Type.Params.List,
+			func(f *ast.Field) bool { return p.pointer(f.Type) != "" })
 	return p.helpers[fn] && !constructs
 }
 

@@ -8,7 +8,6 @@ import (
 	"go/types"
 	"maps"
 	"slices"
-	"strings"
 
 	"6.824/main/lab/internal/build/edit"
 )
@@ -42,7 +41,7 @@ func TellSaves(sources map[string][]byte, hook string, others ...string) map[str
 		return nil
 	}
 	for _, fn := range p.bodies {
-		if !p.helpers[fn] && !p.readers[fn] && !p.tell(fn) {
+		if p.hidesLock(fn) || !p.helpers[fn] && !p.readers[fn] && !p.tell(fn) {
 			return nil
 		}
 	}
@@ -73,7 +72,8 @@ func (p *persister) tell(fn function) bool {
 	}
 	if self := p.self(fn); self != nil && !p.returnsFunc(fn) {
 		switch {
-		case len(locks) == 1 && halfOfLocking(fn) != "": // its caller holds the lock
+		case len(locks) == 1 && !locks[0].deferred && halfOfLocking(fn) != "":
+			// Its caller holds the lock.
 		case len(writes) > 0 && fn.Type.Results == nil, isSave(fn):
 			fn.file.insert(fn.Body.Lbrace+1, " defer "+saved(self)+"; ")
 		case p.mayWrite(fn):
@@ -83,6 +83,12 @@ func (p *persister) tell(fn function) bool {
 	}
 	if fn.Recv.NumFields() == 1 && p.typeOf(fn.Recv.List[0].Type) == p.typ {
 		return len(writes) == 0 // Saved would get the address of a copy
+	}
+	for n := range writes {
+		next := slices.IndexFunc(locks, func(l locking) bool { return l.Pos() > n.Pos() })
+		if next > 0 && !locks[next].releases { // between two critical sections
+			return false
+		}
 	}
 	before := len(writes)
 	maps.DeleteFunc(writes, func(n ast.Node, _ ast.Expr) bool { return holds(locks, n) })
@@ -111,9 +117,31 @@ func (p *persister) tell(fn function) bool {
 	return len(writes) == 0
 }
 
-// isSave reports whether a method looks like one of the course's, which save in any case.
+// isSave reports whether a method is one of the course's, which save in any case.
 func isSave(fn function) bool {
-	return strings.HasPrefix(fn.Name.Name, "Save") && fn.Type.Params.NumFields() > 0
+	return slices.Contains([]string{"Save", "SaveRaftState", "SaveSnapshot",
+		"SaveStateAndSnapshot"}, fn.Name.Name)
+}
+
+// hidesLock reports whether a function outside the Persister may hold its lock in a way that locks
+// does not see: by a pointer to a field, or by a method that locks and takes or returns a
+// function. A call of Saved could then deadlock.
+func (p *persister) hidesLock(fn function) (hides bool) {
+	isFunc := func(x ast.Expr) bool {
+		_, ok := p.typeOf(x).Underlying().(*types.Signature)
+		return ok
+	}
+	for n := range ast.Preorder(fn.Body) {
+		switch n := n.(type) {
+		case *ast.UnaryExpr:
+			hides = hides || n.Op == token.AND && p.owner(n.X) != nil
+		case *ast.CallExpr:
+			callee, ok := p.called(n)
+			hides = hides || ok && p.locks(callee) != nil &&
+				(p.returnsFunc(callee) || slices.ContainsFunc(n.Args, isFunc))
+		}
+	}
+	return hides && p.self(fn) == nil
 }
 
 // returnsFunc reports whether a function returns a closure, which may write later.

@@ -39,10 +39,17 @@ func TestEveryWriteToAPersisterIsTold(t *testing.T) {
 		"a reader":          method + "SavedBytes() int {" + lock + "return len(p.state) }",
 		"a doubtful reader": method + "Size() int " + compared + " return p.tail.Len() }",
 		"an unseen write":   method + "Put() " + compared + " os.WriteFile(name, nil, 0) }",
-		"an unseen save":    method + "SaveTo(name string) " + told + " os.Remove(name) }",
+		"an unseen save":    method + "SaveTo(name string) " + compared + " os.Remove(name) }",
 		"two halves": method + "Put() " + told + " p.One(); p.two() }" +
 			method + "One() {" + lock + "p.state = nil }" +
 			method + "two() {" + lock + "p.snap = nil }",
+		"a returned method": method + "lock() func() { p.mu.Lock(); return p.mu.Unlock }" +
+			method + "Put() " + told + " defer p.lock()(); p.state = nil }",
+		"a reader with an argument": method + "SavedMore(n int) bool { return len(p.state) > n }",
+		"a returned unlock": method + "lock() func() { p.mu.Lock(); return unlocker(p) }" +
+			method + "Put() " + told + " defer p.lock()(); p.state = nil }",
+		"no constructor": "func put(p *Persister) *Persister { p.state = nil; return p }" +
+			method + "Put() " + told + lock + "put(p) }",
 		"a constructor": "func New() *Persister { p := new(Persister); p.box = nil; return p }" +
 			method + "Copy() any " + compared + lock + "return New() }\nfunc f() { _ = New() }",
 		"an alias": method + "Put() " + told + " s := p.box; s.b = nil }",
@@ -98,6 +105,13 @@ func TestPersisterWithHiddenWritesIsLeftAlone(t *testing.T) {
 		"func f(p *Persister) { put(p.box) }\nfunc put(b *box) { b.b = nil }",
 		"func f(p *Persister) { e := gob.NewEncoder(&p.tail); e.Encode(1) }",
 		"func (p Persister) Put() { p.box.b = nil }",
+		"func (p *Persister) With(f func()) { p.mu.Lock(); f(); p.mu.Unlock() }\n" +
+			"func f(p *Persister) { p.With(func() { p.state = nil }) }",
+		"func f(p *Persister) { mu := &p.mu; mu.Lock(); p.state = nil; mu.Unlock() }",
+		"func (p *Persister) lock() func() { p.mu.Lock(); return p.mu.Unlock }\n" +
+			"func f(p *Persister) { defer p.lock()(); p.state = nil }",
+		"func f(p *Persister) { p.mu.Lock(); p.mu.Unlock(); p.state = nil; " +
+			"if rare { p.mu.Lock(); p.mu.Unlock() } }",
 		"func (p *Persister) Put() { p.put() }\nfunc (p *Persister) put() { p.state = nil }\n" +
 			"func f(d interface{ put() }) { d.put() }",
 	} {
