@@ -115,10 +115,15 @@ func (p *Part) check() error {
 
 // find returns the part of a lab that has a test, by its index; -1 if none has.
 func (s Scheme) find(lab, test string) int {
-	return slices.IndexFunc(s[lab], func(p Part) bool {
+	i := slices.IndexFunc(s[lab], func(p Part) bool {
 		return slices.ContainsFunc(p.Tests,
 			func(pattern string) bool { return matches(lab, pattern, test) })
 	})
+	// A race is not beyond the course. The parts can't say so, since this test needs -race.
+	if test == "TestDataRaces" && i > 0 && s[lab][i].Name == "beyond" && lab != "pow" {
+		return 0
+	}
+	return i
 }
 
 // Only drops all parts but those of a name, such as 2A. In a lab, or without one in a year, the

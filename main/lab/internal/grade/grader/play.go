@@ -216,7 +216,9 @@ func testOf(t *runner.Tally, cut contract.Message) grade.Test {
 	switch {
 	case t.Job.Scenario.Races && !t.Raced(): // it checks too little else to earn points
 		r.SetResult(grade.Skipped, "no data race was found")
-		if t.Idle() {
+		if t.Done < t.Job.Seeds && t.Failed == 0 {
+			r.SetResult(grade.Skipped, "%s", cut)
+		} else if t.Idle() && t.Failed == 0 {
 			r.SetResult(grade.Skipped, "too little happens with this code to test anything")
 		}
 		r.Failed, r.Beyond = 0, false
