@@ -38,7 +38,7 @@ func course() []scenario {
 	}
 	return []scenario{
 		mixed("TestBasic4B", "one client", 0, mix{clients: 1}),
-		{Name: "TestSpeed4B", Paper: "§8", Course: true, Run: speed, ForeignSeeds: 1,
+		{Name: "TestSpeed4B", Paper: "§8", Course: true, Run: speed,
 			Doc: "hundreds of puts, one after the other, take at most 33 ms each on average"},
 		mixed("TestConcurrent4B", "many clients", 0, mix{clients: 5}),
 		mixed("TestUnreliable4B", "many clients, lost messages", 0,

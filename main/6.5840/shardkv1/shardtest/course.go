@@ -67,14 +67,14 @@ func fromCourse() []scenario {
 		Doc:    "a client puts while groups join and leave",
 	}, {
 		Name: "TestManyConcurrentClerkReliable5A", Run: concurrent(10), Setup: setup{Groups: 9},
-		Stalls: sim.BriefStalls, ForeignSeeds: 2,
-		Doc: "ten clients put while groups join and leave",
+		Stalls: sim.BriefStalls,
+		Doc:    "ten clients put while groups join and leave",
 	}, {
 		Name: "TestOneConcurrentClerkUnreliable5A", Run: concurrent(1),
 		Setup: setup{Groups: 9, Unreliable: true}, Stalls: sim.BriefStalls,
 		Doc: "a client puts while groups join and leave, on an unreliable network",
 	}, {
-		Name: "TestManyConcurrentClerkUnreliable5A", Run: concurrent(10), ForeignSeeds: 2,
+		Name: "TestManyConcurrentClerkUnreliable5A", Run: concurrent(10),
 		Setup: setup{Groups: 9, Unreliable: true}, Stalls: sim.BriefStalls,
 		Doc: "ten clients put while groups join and leave, on an unreliable network",
 	}, {
@@ -104,11 +104,11 @@ func fromCourse() []scenario {
 		Setup: setup{Groups: 1, Unreliable: true},
 		Doc:   "the same on an unreliable network",
 	}, {
-		Name: "TestPartitionRecoveryReliableClerks5C", Run: partitions(5, 5), ForeignSeeds: 2,
+		Name: "TestPartitionRecoveryReliableClerks5C", Run: partitions(5, 5),
 		Setup: setup{Groups: 1},
 		Doc:   "controllers lose their connections and come back, and clients go on",
 	}, {
-		Name: "TestPartitionRecoveryUnreliableClerks5C", Run: partitions(3, 5), ForeignSeeds: 2,
+		Name: "TestPartitionRecoveryUnreliableClerks5C", Run: partitions(3, 5),
 		Setup: setup{Groups: 1, Unreliable: true},
 		Doc:   "the same on an unreliable network",
 	}}
