@@ -20,10 +20,11 @@ import (
 func TestStepsOfARefusedAttempt(t *testing.T) {
 	mapping, reducing := mapOrder(), reduceOrder()
 	mapping.Input, reducing.Order.Inputs = mapping.Input[1:], reducing.Order.Inputs[:1]
-	const piece = "gate Open Read gate Heartbeat Map "
+	const piece = "gate Open Read gate Heartbeat Create Close Map Remove "
+	const key = "gate Heartbeat Create Close Reduce Remove "
 	for steps, order := range map[string]AskReply{
-		piece + piece + "gate Create Write Close":                                mapping,
-		"gate Open Read Read Read Create gate Heartbeat Reduce Write gate Close": reducing,
+		piece + piece + "gate Create Write Close":                     mapping,
+		"gate Open Read Read Read Create " + key + "Write gate Close": reducing,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			order.Order.Careful = true
@@ -155,9 +156,10 @@ func TestUselessAttemptEndsEarlyAndLeavesNothing(t *testing.T) {
 func TestVoidAttemptLeavesMapAtTheNextCheck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScript(t, mapOrder())
-		s.orders[0].Order.Careful, s.beat = true, HeartbeatReply{Known: true, Void: true}
+		s.beat.Void = true
 		emitted := 0
 		s.cfg.App.Map = func(t *Task, _, _ string) {
+			time.Sleep(scriptedJob.Heartbeat * 3 / 2)
 			for ; emitted < 3*emitsPerCheck; emitted++ {
 				t.Emit("k", "v")
 			}

@@ -17,6 +17,10 @@ func (w *worker) mapTask(at *attempt, t *Task) (err error) {
 	c := shuffle.NewCollector(w.Store, name, shuffle.Config{
 		Reduces: at.job.Reduces, Memory: w.Memory,
 		Partition: w.App.partition(), Combine: w.App.combine(),
+		// A death in Combine or Partition, or in a write, is not the fault of Map's record.
+		Spill: func(spill func() error) error {
+			return errors.Join(w.unmark(at), spill(), w.mark(at))
+		},
 	})
 	defer func() {
 		if errors.Is(err, shuffle.ErrPartition) {
@@ -96,9 +100,10 @@ func (w *worker) mapPiece(at *attempt, t *Task, piece Piece, first int64) (n int
 			t.Count("records skipped", 1)
 			continue
 		}
-		w.announce(at, first+i)
-		err := catchPanic(first+i, func() { w.App.Map(t, piece.File, record) },
-			"Map of %v, record %d,", piece, i)
+		err := w.useRecord(at, first+i, func() error {
+			return catchPanic(first+i, func() { w.App.Map(t, piece.File, record) },
+				"Map of %v, record %d,", piece, i)
+		})
 		if err != nil {
 			return n, err
 		}

@@ -15,7 +15,7 @@ import (
 
 // Version is the version of the messages and of the intermediate files. Workers of another version
 // get no work.
-const Version = 5
+const Version = 6
 
 // Job is what a worker must know about a job.
 type Job struct {
@@ -149,6 +149,14 @@ func MapFile(job string, m int, a tasks.Attempt) string {
 // renamed to OutputFile.
 func ReduceFile(job string, r int, a tasks.Attempt) string {
 	return fmt.Sprintf("mr-%s-r%d-%v", job, r, a)
+}
+
+// attemptFile returns the MapFile or ReduceFile of an attempt.
+func attemptFile(job string, id tasks.ID, a tasks.Attempt) string {
+	if id.Phase == tasks.Reduce {
+		return ReduceFile(job, id.N, a)
+	}
+	return MapFile(job, id.N, a)
 }
 
 // OutputFile returns the final name of the output of a reduce task.

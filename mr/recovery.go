@@ -54,7 +54,7 @@ func (c *Coordinator) restore() error {
 	}
 	t := c.cfg.Tasks
 	t.Maps, t.Reduces, t.Incarnation = len(c.cfg.Splits), c.cfg.Reduces, incarnation
-	t.Hosts, t.Name = c.cfg.Hosts, c.nameOf
+	t.Hosts, t.Name, t.InRecord = c.cfg.Hosts, c.nameOf, c.hasMarker
 	if t.Incarnation > 1 {
 		// If the journal is an outdated copy, an earlier coordinator had the same incarnation, and
 		// its workers and files may still exist. Number attempts from an arbitrary point, so that

@@ -62,10 +62,11 @@ func (w *worker) reduce(at *attempt, t *Task, m *shuffle.Merger, out io.Writer) 
 			t.Count("records skipped", 1)
 			continue
 		}
-		w.announce(at, n)
 		var value string
-		err := catchPanic(n, func() { value = w.App.Reduce(t, m.Key(), m.Values()) },
-			"Reduce of the key %q", m.Key())
+		err := w.useRecord(at, n, func() error {
+			return catchPanic(n, func() { value = w.App.Reduce(t, m.Key(), m.Values()) },
+				"Reduce of the key %q", m.Key())
+		})
 		if err != nil {
 			return err
 		}

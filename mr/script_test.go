@@ -62,6 +62,7 @@ const mapOutput, reduceOutput = "mr-j-m4-0.9", "mr-j-r1-0.9"
 func newScript(t *testing.T, orders ...AskReply) *script {
 	s := &script{t: t, orders: orders, begun: time.Now(), times: map[string][]time.Duration{},
 		disk:   newDisk(map[string]string{"in-0": "a\nb b\n", "in-1": "c\n", "in-2": "a"}),
+		beat:   HeartbeatReply{Known: true},
 		before: func(string) error { return nil }}
 	s.ctx, s.stop = context.WithCancel(t.Context())
 	last := func(_ string, n int) int { return n - 1 }

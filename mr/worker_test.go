@@ -159,7 +159,13 @@ func TestOnlyAWholeAnswerVoidsAnAttempt(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := newScript(t, mapOrder())
 			s.orders[0].Order.Careful, s.beat = true, test.reply
-			s.at("Heartbeat", func() error { return test.err })
+			s.at("Heartbeat", func() error {
+				if len(s.beats) == 0 {
+					return test.err
+				}
+				s.beat = HeartbeatReply{Known: true}
+				return nil
+			})
 			require.Len(t, s.mustRun(), test.reports)
 			require.Len(t, s.reports, test.reports)
 		})

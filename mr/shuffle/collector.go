@@ -19,6 +19,8 @@ type Config struct {
 	Combine func(key string, values iter.Seq[string]) string
 	// Memory is how many bytes to buffer before spilling to a file. The default is 64 MiB.
 	Memory int
+	// Spill is called when Add has filled the buffer, and must call spill. It may be nil.
+	Spill func(spill func() error) error
 }
 
 // ErrPartition is the error of a Partition whose result is out of range.
@@ -65,6 +67,9 @@ func NewCollector(s store.Store, temp string, cfg Config) *Collector {
 	if cfg.Memory == 0 {
 		cfg.Memory = 64 << 20
 	}
+	if cfg.Spill == nil {
+		cfg.Spill = func(spill func() error) error { return spill() }
+	}
 	return &Collector{cfg: cfg, store: s, temp: temp, index: map[string]int32{}}
 }
 
@@ -85,7 +90,7 @@ func (c *Collector) Add(key, value string) error {
 		c.buffered += len(value) + runOverhead
 	}
 	if c.buffered > c.cfg.Memory {
-		return c.spill()
+		return c.cfg.Spill(c.spill)
 	}
 	return nil
 }

@@ -32,7 +32,8 @@ type modelTask struct {
 	failures, lost int
 	deadly         bool
 	failedOn       map[string]bool
-	blamed         map[int64]int
+	blamed, deaths map[int64]int
+	reached        int64
 }
 
 type modelWorker struct {
@@ -51,7 +52,8 @@ func newModel(cfg Config) *model {
 		for n := range tasks {
 			id := ID{Phase(p), n}
 			m.ids = append(m.ids, id)
-			m.tasks[id] = &modelTask{failedOn: map[string]bool{}, blamed: map[int64]int{}}
+			m.tasks[id] = &modelTask{failedOn: map[string]bool{}, blamed: map[int64]int{},
+				deaths: map[int64]int{}}
 		}
 	}
 	return m
@@ -198,6 +200,7 @@ func (m *model) heartbeat(name string, o Order, record int64) bool {
 	w := m.hear(name, o)
 	if w != nil {
 		w.progress, w.record = m.now, max(w.record, record-1)
+		m.tasks[o.ID].reached = max(m.tasks[o.ID].reached, w.record)
 	}
 	return w != nil
 }
@@ -251,21 +254,21 @@ func (m *model) failAttempt(o Order, f Failure) {
 	case Function:
 		task.failedOn[w.name] = true
 		task.failures++
-		if !m.blame(o.ID, f.Record) && task.failures >= m.cfg.MaxFailures {
+		if !m.blame(o.ID, f.Record, task.blamed) && task.failures >= m.cfg.MaxFailures {
 			m.fail("%v failed %d times: %s", o.ID, task.failures, f.Reason)
 		}
 	}
 }
 
 // blame reports whether a record is skipped from now on.
-func (m *model) blame(id ID, record int64) bool {
+func (m *model) blame(id ID, record int64, counts map[int64]int) bool {
 	task := m.tasks[id]
-	task.blamed[record]++
-	if !m.cfg.Skip || record < 0 || task.blamed[record] != 2 ||
+	counts[record]++
+	if !m.cfg.Skip || record < 0 || counts[record] != 2 ||
 		slices.Contains(task.skip, record) {
 		return false
 	}
-	task.failures = max(0, task.failures-2)
+	task.failures -= task.blamed[record]
 	m.skip(task, record)
 	m.records = append(m.records, Record{Op: OpSkip, Phase: id.Phase, N: id.N, Skip: record})
 	return true
@@ -305,7 +308,9 @@ func (m *model) died(name string) {
 	if w := m.workers[name]; w != nil && w.order.Action == Run {
 		m.stats.Expired++
 		m.tasks[w.order.ID].deadly = true
-		m.blame(w.order.ID, w.record)
+		if task := m.tasks[w.order.ID]; w.record == task.reached {
+			m.blame(w.order.ID, w.record, task.deaths)
+		}
 	}
 	delete(m.workers, name)
 }

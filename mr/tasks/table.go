@@ -47,7 +47,9 @@ type taskState struct {
 	timesLost      int           // how often the task's output was lost
 	workerDied     bool          // a worker died while running the task
 	failedOn       []string      // the workers that reported such a failure
-	recordFailures map[int64]int // how often each record caused a panic or a worker's death
+	recordFailures map[int64]int // how often each record caused a panic
+	reached        int64         // the highest record that an attempt has announced
+	deaths         []execution   // the attempts that have died in that record
 	skip           []int64       // the records to leave out, sorted
 }
 
@@ -221,6 +223,7 @@ func (t *Table) Heartbeat(now time.Duration, name string, id ID, a Attempt, reco
 	}
 	if record > 0 {
 		e.record = max(e.record, record-1) // heartbeats may be reordered
+		t.task(id).reached = max(t.task(id).reached, e.record)
 	}
 	t.workers[name].lastProgress = now
 	return true

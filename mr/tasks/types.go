@@ -52,6 +52,9 @@ type Config struct {
 
 	// Skip leaves out records at which a function panicked twice or two workers died (§4.6).
 	Skip bool
+	// InRecord reports whether a careful attempt, whose worker is presumed dead, has begun its
+	// last announced record and has not returned from it. With nil, the table assumes so.
+	InRecord func(id ID, a Attempt) bool
 	// Hosts returns the hosts that have the input of a map task (§3.4). Nil means unknown.
 	Hosts func(m int) []string
 	// Name describes a task in errors. The default is its ID.

@@ -11,8 +11,8 @@ import (
 	"6.824/mr/store"
 )
 
-// A Watch counts file operations, of which one may be in progress at a time. The zero Watch is
-// ready for use.
+// A Watch counts file operations, and takes overlapping ones for one. The zero Watch is ready for
+// use.
 type Watch struct {
 	begun, ended atomic.Int64
 

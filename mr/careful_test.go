@@ -1,0 +1,159 @@
+package mr
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"maps"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/mr/store"
+	"6.824/mr/tasks"
+)
+
+// A victim is a worker to which something happens at one step.
+type victim struct {
+	store.Store
+	c    *Coordinator
+	step func(name string)
+	cut  atomic.Bool
+	wake atomic.Int64 // the end of a pause, in Unix nanoseconds
+}
+
+func (v *victim) gate(string) { time.Sleep(time.Until(time.Unix(0, v.wake.Load()))) }
+
+func (v *victim) Rename(from, to string) error {
+	v.step("rename")
+	return v.Store.Rename(from, to)
+}
+
+func (v *victim) Do(_ string, args, reply any) error {
+	if v.cut.Load() {
+		return errHiccup
+	}
+	switch args := args.(type) {
+	case *AskArgs:
+		v.c.Ask(args, reply.(*AskReply))
+	case *ReportArgs:
+		v.c.Report(args, reply.(*ReportReply))
+	case *HeartbeatArgs:
+		v.c.Heartbeat(args, reply.(*HeartbeatReply))
+		if args.Record == 2 {
+			v.step("announced")
+		}
+	}
+	if v.cut.Load() {
+		return errHiccup
+	}
+	return nil
+}
+
+// Four workers in a row meet the same fate at the same step, and a fifth one is spared.
+func TestOnlyDeadlyRecordsAreSkipped(t *testing.T) {
+	die := func(*victim) { runtime.Goexit() }
+	cut := func(v *victim) { v.cut.Store(true) }
+	cutInLongCall := func(v *victim) { cut(v); time.Sleep(time.Hour) }
+	pause := func(v *victim) {
+		v.wake.Store(time.Now().Add(14 * time.Second).UnixNano())
+		v.gate("")
+		cut(v)
+	}
+	const all, withoutB = "a 1\nb 1+1\nc 1\n", "a 1\nc 1\n"
+	for name, test := range map[string]struct {
+		steps string
+		fate  func(*victim)
+		want  string
+	}{
+		"deadly":         {"Map Reduce", die, withoutB},
+		"dies elsewhere": {"announced Combine rename", die, all},
+		"cut off":        {"announced Map Reduce rename", cut, all},
+		"long call":      {"Map Reduce", cutInLongCall, all},
+		"paused":         {"announced Map Reduce rename", pause, all},
+	} {
+		for step := range strings.FieldsSeq(test.steps) {
+			t.Run(name+"/"+step, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					require.Equal(t, test.want, runVictims(t, step, test.fate))
+				})
+			})
+		}
+	}
+}
+
+func runVictims(t *testing.T, step string, fate func(*victim)) (output string) {
+	disk := newDisk(map[string]string{"in": "a\nb b\nc\n"})
+	c, err := NewCoordinator(Config{Files: []string{"in"}, Reduces: 1, Store: disk, ID: "j",
+		Tasks: tasks.Config{Skip: true}})
+	require.NoError(t, err)
+	if step == "announced" { // only a careful attempt announces
+		c.Ask(&AskArgs{Version: Version, Worker: "first", N: 1}, &AskReply{})
+		c.WorkerDied("first")
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	var workers sync.WaitGroup
+	for i := range 5 {
+		v := &victim{Store: disk, c: c}
+		v.step = func(name string) {
+			if name == step && i < 4 {
+				fate(v)
+			}
+		}
+		at := func(function, record string) {
+			if record[0] == 'b' {
+				v.step(function)
+			}
+		}
+		app := App{Lines: true,
+			Map: func(t *Task, file, line string) {
+				at("Map", line)
+				counting.Map(t, file, line)
+			},
+			Combine: func(key string, values iter.Seq[string]) string {
+				at("Combine", key)
+				return strings.Join(slices.Collect(values), "+")
+			},
+			Reduce: func(_ *Task, key string, values iter.Seq[string]) string {
+				at("Reduce", key)
+				return strings.Join(slices.Collect(values), "+")
+			}}
+		workers.Go(func() { // the third key spills, so Combine runs inside Map
+			RunWorker(ctx, WorkerConfig{Name: fmt.Sprint(i), App: app, Coordinator: v, Store: v,
+				Input: disk.Open, Gate: v.gate, Memory: 400})
+		})
+		time.Sleep(12 * time.Second)
+	}
+	stop()
+	workers.Wait()
+	require.NoError(t, c.Close())
+	require.GreaterOrEqual(t, c.Stats().Expired, 3)
+	require.Equal(t, []string{OutputFile(0)}, slices.Collect(maps.Keys(disk.contents("mr-"))))
+	return disk.files[OutputFile(0)]
+}
+
+func TestUnannouncedRecordIsNotUsed(t *testing.T) {
+	for reply, want := range map[HeartbeatReply]error{
+		{}: ErrNoCoordinator, {Known: true, Void: true}: nil,
+	} {
+		for _, order := range []AskReply{mapOrder(), reduceOrder()} {
+			synctest.Test(t, func(t *testing.T) {
+				s := newScript(t, order)
+				s.orders[0].Order.Careful, s.beat = true, reply
+				written, err := s.run()
+				require.ErrorIs(t, err, want)
+				require.Empty(t, written)
+				for _, step := range []string{"Map", "Reduce", "Report"} {
+					require.NotContains(t, s.steps, step)
+				}
+			})
+		}
+	}
+}
