@@ -2,7 +2,7 @@ package linear
 
 import (
 	"context"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -18,8 +18,7 @@ type checker struct {
 	deadline  time.Time           // in real time
 	equal     func(a, b any) bool // the model's, unguarded
 
-	mu    sync.Mutex
-	panic any // the model's first
+	panic atomic.Value // the model's first
 }
 
 func newChecker(model porcupine.Model, patience time.Duration) *checker {
@@ -38,19 +37,28 @@ func (c *checker) guard() {
 			return step(state, input, output)
 		}
 	}
-	guarded := func(ctx context.Context, state, input, output any) (ok bool, next any) {
+	c.model.StepContext = func(ctx context.Context, state, input, output any) (bool, any) {
 		defer c.catch("Step at input %+v, output %+v, state %+v", input, output, state)
 		return inContext(ctx, state, input, output)
 	}
-	c.model.StepContext = guarded
-	c.model.Step = func(state, input, output any) (bool, any) {
-		return guarded(context.Background(), state, input, output)
+	initial, hash := c.model.Init, c.model.Hash
+	c.model.Init = func() any {
+		defer c.catch("Init")
+		return initial()
+	}
+	c.model.Hash = func(state any) uint64 {
+		if hash == nil {
+			return 0
+		}
+		defer c.catch("Hash of %+v", state)
+		return hash(state)
 	}
 	if equal == nil {
 		equal = func(a, b any) bool { return a == b } // which panics for states such as maps
 	}
 	c.equal = equal
-	c.model.Equal = func(a, b any) bool {
+	c.model.Equal = func(a, b any) (same bool) {
+		same = true // after a panic, which ends the search soonest
 		defer c.catch("Equal of %+v and %+v", a, b)
 		return equal(a, b)
 	}
@@ -63,22 +71,11 @@ func (c *checker) same(a, b any) bool {
 	return c.equal(a, b)
 }
 
-// catch, deferred, keeps the first panic. The function that panicked returns zero values: an
-// illegal step.
+// catch, deferred, keeps the first panic. A step that has panicked is illegal.
 func (c *checker) catch(where string, args ...any) {
 	if p := recover(); p != nil {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		if c.panic == nil {
-			c.panic = contract.Say("%v, in %s", p, contract.Say(where, args...))
-		}
+		c.panic.CompareAndSwap(nil, contract.Say("%v, in %s", p, contract.Say(where, args...)))
 	}
-}
-
-func (c *checker) panicked() any {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.panic
 }
 
 // run checks ops, partition by partition.

@@ -1,6 +1,7 @@
 package linear
 
 import (
+	"context"
 	"slices"
 	"sort"
 	"time"
@@ -134,7 +135,7 @@ func (c *checker) longest(ops []porcupine.Operation) (m contract.Message) {
 	}
 	state := c.model.Init()
 	for _, op := range longest {
-		_, state = c.model.Step(state, op.Input, op.Output)
+		_, state = c.model.StepContext(context.Background(), state, op.Input, op.Output)
 	}
 	text := contract.Say("%+v", state)
 	if c.model.DescribeState != nil {

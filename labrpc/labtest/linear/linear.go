@@ -97,14 +97,18 @@ func Judge(model porcupine.Model, history []*Operation, patience time.Duration) 
 		return result != porcupine.Unknown
 	})
 	switch {
-	case c.panicked() != nil:
-		return panicked(c.panicked())
+	case c.panic.Load() != nil:
+		return panicked(c.panic.Load())
 	case result == porcupine.Ok:
 		return Verdict{}
 	case result == porcupine.Unknown:
 		return Verdict{Undecided: true, What: c.undecided(ops, patience)}
 	}
-	return c.explain(ops)
+	v = c.explain(ops)
+	if p := c.panic.Load(); p != nil { // the history is wrong, but so may the explanation be
+		v.What = contract.Join("\n", v.What, panicked(p).What)
+	}
+	return v
 }
 
 // undecided says that the time has run out, and what would make the history easier to decide.

@@ -69,6 +69,10 @@ func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
 
 // ask runs porcupine until the deadline.
 func (c *checker) ask(model porcupine.Model, parts [][]porcupine.Operation, orders bool) search {
+	if !orders {
+		parts = slices.DeleteFunc(slices.Clone(parts),
+			func(part []porcupine.Operation) bool { return c.fitsByWindows(model, part) })
+	}
 	model.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return parts }
 	left := time.Until(c.deadline)
 	switch {
@@ -198,9 +202,7 @@ func (c *checker) pruned(steps int64, parts [][]porcupine.Operation,
 			return p.ended == q.ended && p.unseen == q.unseen && c.model.Equal(p.state, q.state) &&
 				(!p.unseen || c.model.Equal(p.before, q.before))
 		},
-	}
-	if hash := c.model.Hash; hash != nil {
-		model.Hash = func(p any) uint64 { return hash(p.(position).state) }
+		Hash: func(p any) uint64 { return c.model.Hash(p.(position).state) },
 	}
 	parts = slices.Clone(parts)
 	for i := range parts {

@@ -1,0 +1,65 @@
+package linear
+
+import (
+	"math/rand/v2"
+	"runtime"
+	"testing"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+	"github.com/stretchr/testify/require"
+)
+
+// busyRegister returns a linearizable history without a quiet moment. About as many operations as
+// there are clients overlap, and open writes have taken effect but have no answer.
+func busyRegister(seed uint64, n, clients, open int) (history []*Operation) {
+	r, value := rand.New(rand.NewPCG(seed, 1)), 0
+	for i := range n {
+		op := &Operation{Input: 0, Output: value, Answered: open == 0 || i%(n/open) != 0,
+			Call: Moment{Seq: i - r.IntN(clients)}, Return: Moment{Seq: i + 1 + r.IntN(clients)}}
+		if !op.Answered || r.IntN(2) == 0 {
+			op.Input, value = i+1, i+1
+		}
+		history = append(history, op)
+	}
+	return history
+}
+
+func TestWindowsAgreeWithPorcupine(t *testing.T) {
+	seen := map[bool]int{}
+	for seed := range 40 {
+		history := busyRegister(uint64(seed), 2*window, 3, seed%2)
+		at := []int{window - lookahead, window, 2*window - 6, 9}[seed/10] + seed%10 - 5
+		history[at].Input, history[at].Output = 0, history[at-seed%4].Output
+		ops, c := operations(history), newChecker(register, time.Minute)
+		legal := porcupine.CheckOperations(register, ops)
+		require.Equal(t, legal, c.fitsByWindows(c.model, ops), "seed %d", seed)
+		seen[legal]++
+	}
+	require.Greater(t, min(seen[true], seen[false]), 5)
+}
+
+func TestLateAnswerRevisesAnEarlyWindow(t *testing.T) {
+	history := []*Operation{{Input: -1}}
+	for i := range 2 * window {
+		at := Moment{Seq: 1 + i}
+		history = append(history, &Operation{Input: 1, Call: at, Return: at, Answered: true})
+	}
+	last := history[2*window]
+	last.Input, last.Output = 0, -1
+	require.Zero(t, Judge(register, history, time.Minute))
+	last.Output = -2
+	require.Same(t, last, Judge(register, history, time.Minute).Wrong)
+}
+
+func TestMemoryGrowsWithTheHistory(t *testing.T) {
+	allocated := func(n int) uint64 {
+		history := busyRegister(1, n, 2, 0)
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		require.Zero(t, Judge(register, history, time.Minute))
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	require.Less(t, allocated(30_000), 15*allocated(3000))
+}
