@@ -27,7 +27,7 @@ func quickNet() *consensus.Params {
 	return p
 }
 
-func startAlone(t *testing.T, cfg pow.Config) *pow.Node {
+func startAlone(t testing.TB, cfg pow.Config) *pow.Node {
 	cfg.Name, cfg.Params = cmp.Or(cfg.Name, "node"), cmp.Or(cfg.Params, quickNet())
 	cfg.Rand = rand.New(rand.NewPCG(1, uint64(cfg.Name[0])))
 	node, err := pow.Make(cfg)
@@ -36,14 +36,14 @@ func startAlone(t *testing.T, cfg pow.Config) *pow.Node {
 	return node
 }
 
-func generate(t *testing.T, node *pow.Node, to ledger.Key, blocks int) {
+func generate(t testing.TB, node *pow.Node, to ledger.Key, blocks int) {
 	for range blocks {
 		_, err := node.Generate(t.Context(), to)
 		require.NoError(t, err)
 	}
 }
 
-func status(t *testing.T, node *pow.Node) pow.Status {
+func status(t testing.TB, node *pow.Node) pow.Status {
 	s, err := node.Status()
 	require.NoError(t, err)
 	return s

@@ -1,9 +1,11 @@
 package pow
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"slices"
 
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
@@ -29,33 +31,53 @@ func NewWallet(p *consensus.Params, secret []byte) *Wallet {
 func (w *Wallet) Key() ledger.Key { return ledger.PublicKey(w.private) }
 
 // Draft returns a signed payment of amount to an owner, plus a fee, without submitting it. It
-// spends coins that are mature on the chain and not spent in the pool; the change comes back to
-// the wallet.
+// spends coins that are mature on the chain and not spent in the pool, as [Fund] chooses them.
 func (w *Wallet) Draft(c *ledger.Chain, p *ledger.Pool, to ledger.Key, amount,
 	fee ledger.Amount) (*ledger.Tx, error) {
-	need, ok := amount.Plus(fee)
-	if !ok || amount == 0 {
+	if _, ok := amount.Plus(fee); !ok || amount == 0 {
 		return nil, fmt.Errorf("invalid payment: amount %v, fee %v", amount, fee)
 	}
-	t := &ledger.Tx{}
+	coins := slices.DeleteFunc(c.Coins(w.Key()), func(u ledger.Unspent) bool {
+		_, spent := p.Spender(u.OutPoint)
+		return spent || !c.Mature(u.Coin)
+	})
+	t, err := Fund(ledger.Output{Value: amount, Owner: to}, coins, p.MaxTxBytes(),
+		func(int) ledger.Amount { return fee })
+	if err != nil {
+		return nil, err
+	}
+	return t, w.Sign(t)
+}
+
+// Fund returns an unsigned transaction that pays to, and the fee for its size. It sorts the coins
+// and spends the largest first, so it takes as few as possible. Any change is the second output,
+// and returns to the owner of the first input. The error is [ErrFunds], or [ledger.ErrPoolSize] if
+// the transaction needs more than maxBytes.
+func Fund(to ledger.Output, coins []ledger.Unspent, maxBytes int,
+	fee func(bytes int) ledger.Amount) (*ledger.Tx, error) {
+	slices.SortStableFunc(coins,
+		func(a, b ledger.Unspent) int { return cmp.Compare(b.Value, a.Value) })
+	t := &ledger.Tx{Outputs: []ledger.Output{to, {}}}
 	var have ledger.Amount
-	for _, u := range c.Coins(w.Key()) {
-		if _, spent := p.Spender(u.OutPoint); spent || !c.Mature(u.Coin) {
-			continue
-		}
+	for _, u := range coins {
 		t.Inputs = append(t.Inputs, ledger.Input{Prev: u.OutPoint})
-		if have += u.Value; have >= need {
-			break
+		have += u.Value
+		switch change := have - to.Value - fee(t.Size()); {
+		case change < 0:
+			continue
+		case change > 0:
+			t.Outputs[1] = ledger.Output{Value: change, Owner: coins[0].Owner}
+		default:
+			t.Outputs = t.Outputs[:1]
 		}
+		if t.Size() > maxBytes {
+			return nil, consensus.Broken(ledger.ErrPoolSize, "%d coins take %d bytes, at most %d "+
+				"are relayed: pay in parts", len(t.Inputs), t.Size(), maxBytes)
+		}
+		return t, nil
 	}
-	if have < need {
-		return nil, fmt.Errorf("%w: has %v, needs %v", ErrFunds, have, need)
-	}
-	t.Outputs = append(t.Outputs, ledger.Output{Value: amount, Owner: to})
-	if rest := have - need; rest > 0 {
-		t.Outputs = append(t.Outputs, ledger.Output{Value: rest, Owner: w.Key()})
-	}
-	return t, t.Sign(w.params, w.private)
+	return nil, fmt.Errorf("%w: the balance of %v does not cover %v and the fee", ErrFunds, have,
+		to.Value)
 }
 
 // Pay drafts a payment from a node's ledger and submits it to that node.

@@ -1,6 +1,7 @@
 package pow_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -56,4 +57,66 @@ func TestWalletDraftsNoInvalidAmounts(t *testing.T) {
 		require.ErrorContains(t, err, "invalid payment")
 		require.Nil(t, paid)
 	}
+}
+
+const smallCoin = 100_000
+
+// mint gives a wallet one reward, and splits n small coins off it, perTx in each block.
+func mint(t testing.TB, node *pow.Node, w *pow.Wallet, n, perTx int) (coins []ledger.OutPoint) {
+	generate(t, node, w.Key(), 1)
+	var rest ledger.Unspent
+	require.NoError(t,
+		node.View(func(c *ledger.Chain, _ *ledger.Pool) { rest = c.Coins(w.Key())[0] }))
+	for len(coins) < n {
+		k := min(perTx, n-len(coins))
+		rest.Value -= ledger.Amount(k) * smallCoin
+		tx := &ledger.Tx{Inputs: []ledger.Input{{Prev: rest.OutPoint}},
+			Outputs: slices.Repeat([]ledger.Output{{Value: smallCoin, Owner: w.Key()}}, 1+k)}
+		tx.Outputs[0].Value = rest.Value
+		require.NoError(t, w.Sign(tx))
+		require.NoError(t, node.Submit(tx))
+		generate(t, node, ledger.Key{}, 1)
+		rest.Tx = tx.ID()
+		for i := range k {
+			coins = append(coins, ledger.OutPoint{Tx: rest.Tx, Index: uint32(1 + i)})
+		}
+	}
+	return coins
+}
+
+// spend returns a payment of a small coin.
+func spend(t testing.TB, w *pow.Wallet, coin ledger.OutPoint, fee ledger.Amount,
+	more ...ledger.Output) *ledger.Tx {
+	tx := &ledger.Tx{Inputs: []ledger.Input{{Prev: coin}},
+		Outputs: append(more, ledger.Output{Value: smallCoin - fee})}
+	require.NoError(t, w.Sign(tx))
+	return tx
+}
+
+func TestWalletSpendsLargeCoinsFirst(t *testing.T) {
+	payer := pow.NewWallet(quickNet(), []byte("payer"))
+	node := startAlone(t, pow.Config{Pool: ledger.PoolConfig{MaxTxBytes: 2042}})
+	mint(t, node, payer, 400, 20)
+	paid, err := payer.Pay(node, ledger.Key{}, consensus.Coin, 1)
+	require.NoError(t, err)
+	require.Len(t, paid.Inputs, 1)
+
+	paid, err = payer.Pay(node, ledger.Key{}, 21*smallCoin, 0)
+	require.ErrorIs(t, err, ledger.ErrPoolSize)
+	require.ErrorContains(t, err, "21 coins take 2142 bytes, at most 2042")
+	require.Nil(t, paid)
+	_, err = payer.Pay(node, ledger.Key{}, 20*smallCoin, 0)
+	require.NoError(t, err)
+}
+
+func TestPaymentLargerThanThePoolEvictsNothing(t *testing.T) {
+	payer := pow.NewWallet(quickNet(), []byte("payer"))
+	node := startAlone(t, pow.Config{Pool: ledger.PoolConfig{MaxBytes: 500}})
+	coins := mint(t, node, payer, 2, 2)
+	require.NoError(t, node.Submit(spend(t, payer, coins[0], 1)))
+	large := &ledger.Tx{Inputs: []ledger.Input{{Prev: coins[1]}},
+		Outputs: make([]ledger.Output, 10)}
+	require.NoError(t, payer.Sign(large))
+	require.ErrorContains(t, node.Submit(large), "502 bytes, at most 500")
+	require.Equal(t, 1, status(t, node).Pool)
 }

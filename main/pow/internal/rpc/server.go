@@ -7,6 +7,7 @@ import (
 	"crypto/subtle"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"path/filepath"
@@ -67,7 +68,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, MaxRequest))
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		http.Error(w, "the request is larger than 1 MiB", http.StatusRequestEntityTooLarge)
+		size := max(r.ContentLength, MaxRequest+1) // a stream has no length
+		http.Error(w, fmt.Sprintf("a request of at least %d bytes, at most %d are allowed", size,
+			MaxRequest), http.StatusRequestEntityTooLarge)
 		return
 	} else if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
@@ -92,7 +95,8 @@ func (s *Server) answer(ctx context.Context, body []byte) (any, int) {
 		return s.call(ctx, body)
 	}
 	if len(batch) > maxBatch {
-		return request{}.reply(nil, Errorf(InvalidRequest, "more than %d requests", maxBatch))
+		return request{}.reply(nil,
+			Errorf(InvalidRequest, "%d requests, at most %d are allowed", len(batch), maxBatch))
 	}
 	replies := []any{}
 	for _, one := range batch {

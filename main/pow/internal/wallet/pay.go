@@ -2,9 +2,9 @@ package wallet
 
 import (
 	"cmp"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
-	"slices"
 
 	"6.824/pow"
 	"6.824/pow/consensus"
@@ -37,49 +37,49 @@ func (w *Wallet) Send(to ledger.Output, subtractFee bool) (consensus.Hash, error
 	return t.ID(), w.submit(t, MaxFeeRate)
 }
 
-// draft spends confirmed coins before others, and large ones before small ones. The change is the
-// second output, and returns to the owner of the first input.
+// draft spends only confirmed coins if those can make the payment. [pow.Fund] chooses the coins.
 func (w *Wallet) draft(to ledger.Output, subtractFee bool) (*ledger.Tx, error) {
-	coins := w.coins()
+	var maxBytes int
+	err := w.node.View(func(_ *ledger.Chain, p *ledger.Pool) { maxBytes = p.MaxTxBytes() })
+	if err != nil {
+		return nil, err
+	}
+	var confirmed, waiting []ledger.Unspent
 	var immature ledger.Amount
-	for _, c := range coins {
-		if c.Immature {
+	for _, c := range w.coins() {
+		u := ledger.Unspent{OutPoint: c.OutPoint,
+			Coin: ledger.Coin{Value: c.Value, Owner: c.Owner}}
+		switch {
+		case c.Immature:
 			immature += c.Value
+		case c.Confirmations > 0:
+			confirmed = append(confirmed, u)
+		case c.Trusted:
+			waiting = append(waiting, u)
 		}
 	}
-	coins = slices.DeleteFunc(coins, func(c Coin) bool { return !c.Spendable() })
-	slices.SortStableFunc(coins, func(a, b Coin) int {
-		return cmp.Or(min(b.Confirmations, 1)-min(a.Confirmations, 1),
-			cmp.Compare(b.Value, a.Value))
-	})
-	t := &ledger.Tx{Outputs: []ledger.Output{to, {}}}
-	var have ledger.Amount
-	for _, c := range coins {
-		t.Inputs = append(t.Inputs, ledger.Input{Prev: c.OutPoint})
-		have += c.Value
-		fee := FeeRate * ledger.Amount((t.Size()+999)/1000)
-		if subtractFee {
-			if t.Outputs[0].Value = to.Value - fee; t.Outputs[0].Value <= 0 {
-				return nil, fmt.Errorf("%w: %v does not cover the fee of %v", pow.ErrFunds,
-					to.Value, fee)
-			}
+	var fee ledger.Amount
+	addedFee := func(bytes int) ledger.Amount {
+		if fee = FeeRate * ledger.Amount((bytes+999)/1000); subtractFee {
+			return 0
 		}
-		switch change := have - t.Outputs[0].Value - fee; {
-		case change > 0:
-			t.Outputs[1] = ledger.Output{Value: change, Owner: coins[0].Owner}
-			return t, nil
-		case change == 0:
-			t.Outputs = t.Outputs[:1]
-			return t, nil
-		}
+		return fee
 	}
-	err := fmt.Errorf("%w: the balance of %v does not cover %v and the fee", pow.ErrFunds, have,
-		to.Value)
-	if immature > 0 {
-		err = fmt.Errorf("%w; rewards of %v are immature until they have %d confirmations", err,
-			immature, w.params.CoinbaseMaturity)
+	t, err := pow.Fund(to, confirmed, maxBytes, addedFee)
+	if err != nil {
+		t, err = pow.Fund(to, append(confirmed, waiting...), maxBytes, addedFee)
 	}
-	return nil, err
+	switch {
+	case err != nil && immature > 0:
+		return nil, fmt.Errorf("%w; rewards of %v are immature until they have %d confirmations",
+			err, immature, w.params.CoinbaseMaturity)
+	case err != nil || !subtractFee:
+		return t, err
+	case to.Value <= fee:
+		return nil, fmt.Errorf("%w: %v does not cover the fee of %v", pow.ErrFunds, to.Value, fee)
+	}
+	t.Outputs[0].Value -= fee
+	return t, nil
 }
 
 // Sign signs the inputs that spend outputs of the wallet, even spent ones, and returns the indexes
@@ -94,9 +94,11 @@ func (w *Wallet) Sign(t *ledger.Tx) (others []int, err error) {
 }
 
 func (w *Wallet) sign(t *ledger.Tx) (others []int) {
+	hash := t.SigHash(w.params) // once, since it covers all inputs
 	for i, in := range t.Inputs {
-		out, ok := w.own(in.Prev)
-		if !ok || t.SignInput(w.params, i, w.keys[out.Owner].private) != nil {
+		if out, ok := w.own(in.Prev); ok {
+			copy(t.Inputs[i].Signature[:], ed25519.Sign(w.keys[out.Owner].private, hash[:]))
+		} else {
 			others = append(others, i)
 		}
 	}

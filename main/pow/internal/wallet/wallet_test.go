@@ -238,3 +238,25 @@ func TestRewardCountsOnlyWhileItIsMature(t *testing.T) {
 	alice.follow(miner)
 	expect(Orphan, 0)
 }
+
+func TestSmallConfirmedCoinsDoNotBlockLargeChange(t *testing.T) {
+	alice := newUser(t, "alice")
+	alice.mine(1, alice.FirstKey())
+	alice.mine(params.CoinbaseMaturity, nobody)
+	require.NoError(t, alice.Sync())
+	split, err := alice.draft(ledger.Output{Value: 6 * coin}, false)
+	require.NoError(t, err)
+	split.Outputs = split.Outputs[1:]
+	for range 600 {
+		split.Outputs = append(split.Outputs,
+			ledger.Output{Value: coin / 100, Owner: alice.FirstKey()})
+	}
+	alice.sign(split)
+	require.NoError(t, alice.Submit(split, 0))
+	alice.mine(1, nobody)
+	for range 2 {
+		require.Len(t, alice.transaction(alice.pay(nobody, coin*55/10)).Inputs, 1)
+	}
+	_, err = alice.Send(ledger.Output{Value: alice.balance()}, true)
+	require.ErrorContains(t, err, "601 coins take 60144 bytes, at most 50000")
+}
