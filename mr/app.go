@@ -5,6 +5,7 @@ import (
 	"io"
 	"iter"
 	"slices"
+	"strings"
 
 	"6.824/mr/internal/records"
 )
@@ -65,7 +66,9 @@ func (t *Task) Emit(key, value string) {
 
 // Count adds n to a counter (§4.9). The job's counters are sums over its tasks, each counted once
 // however often it was attempted.
-func (t *Task) Count(counter string, n int64) { t.counters[counter] += n }
+func (t *Task) Count(counter string, n int64) {
+	t.counters[strings.Clone(counter)] += n // a substring would keep its record in memory
+}
 
 // Course returns an App made of functions with the course's signatures.
 func Course(name string, mapf func(file, contents string) []KeyValue,

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"6.824/mr/store"
 )
@@ -73,10 +74,12 @@ func NewCollector(s store.Store, temp string, cfg Config) *Collector {
 	return &Collector{cfg: cfg, store: s, temp: temp, index: map[string]int32{}}
 }
 
-// Add adds a pair. It spills the buffer to a file if the buffer is full.
+// Add adds a pair. It spills the buffer to a file if the buffer is full. The buffer has copies,
+// since a substring would keep all of its record in memory.
 func (c *Collector) Add(key, value string) error {
 	i, ok := c.index[key]
 	if !ok {
+		key, value = strings.Clone(key), strings.Clone(value)
 		i = int32(len(c.groups))
 		c.index[key] = i
 		c.groups = append(c.groups, group{key: key, last: run{value, 1}})
@@ -86,7 +89,7 @@ func (c *Collector) Add(key, value string) error {
 		return nil
 	} else {
 		g.runs = append(g.runs, g.last)
-		g.last = run{value, 1}
+		g.last = run{strings.Clone(value), 1}
 		c.buffered += len(value) + runOverhead
 	}
 	if c.buffered > c.cfg.Memory {

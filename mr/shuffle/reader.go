@@ -36,7 +36,6 @@ type reader struct {
 	peeked  int    // bytes of buf that hold the current block, to discard before the next
 	key     []byte
 	runs    uint64 // unread runs of the current record
-	long    []byte // holds a key or value that spans blocks
 	last    string // the last value; an equal next value reuses the string
 	v1      bool   // the file is of version 1
 	err     error
@@ -115,7 +114,9 @@ func (r *reader) nextKey() bool {
 func (r *reader) nextRun() run {
 	r.runs--
 	n := r.uvarint()
-	if value := r.bytes(); string(value) != r.last {
+	if value := r.bytes(); len(value) > blockSize { // too large to keep, for each file of a merge
+		return run{string(value), int(n)}
+	} else if string(value) != r.last {
 		r.last = string(value)
 	}
 	return run{r.last, int(n)}
@@ -198,16 +199,16 @@ func (r *reader) bytes() []byte {
 		r.fail(io.ErrUnexpectedEOF)
 		return nil
 	}
-	r.long = r.long[:0]
-	for uint64(len(r.long)) < n {
+	long := make([]byte, 0, n)
+	for uint64(len(long)) < n {
 		if ok := r.fill(); !ok {
 			return nil
 		}
-		k := min(n-uint64(len(r.long)), uint64(len(r.block)))
-		r.long = append(r.long, r.block[:k]...)
+		k := min(n-uint64(len(long)), uint64(len(r.block)))
+		long = append(long, r.block[:k]...)
 		r.block = r.block[k:]
 	}
-	return r.long
+	return long
 }
 
 func (r *reader) fail(err error) {

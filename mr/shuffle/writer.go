@@ -55,18 +55,23 @@ func (w *writer) region(p int) {
 
 // record writes a key with some of its values.
 func (w *writer) record(key string, runs []run) {
-	b := binary.AppendUvarint(w.block, uint64(len(key)))
-	b = append(b, key...)
-	b = binary.AppendUvarint(b, uint64(len(runs)))
+	w.text(key)
+	w.block = binary.AppendUvarint(w.block, uint64(len(runs)))
 	for _, r := range runs {
-		b = binary.AppendUvarint(b, uint64(r.n))
-		b = binary.AppendUvarint(b, uint64(len(r.value)))
-		b = append(b, r.value...)
+		w.block = binary.AppendUvarint(w.block, uint64(r.n))
+		w.text(r.value)
 	}
-	w.block = b
-	for len(w.block) >= blockHead+blockSize {
+}
+
+// text writes a string after its length, and each block as soon as it is full.
+func (w *writer) text(s string) {
+	w.block = binary.AppendUvarint(w.block, uint64(len(s)))
+	for len(w.block)+len(s) >= blockHead+blockSize {
+		n := max(0, blockHead+blockSize-len(w.block))
+		w.block, s = append(w.block, s[:n]...), s[n:]
 		w.writeBlock(blockSize)
 	}
+	w.block = append(w.block, s...)
 }
 
 // flush writes the last, incomplete block of a region.
