@@ -45,6 +45,7 @@ func TestStraggler(t *testing.T)            { suite.Test(t) }
 func TestAttemptsDoNotMix(t *testing.T)     { suite.Test(t) }
 func TestBadRecords(t *testing.T)           { suite.Test(t) }
 func TestDeadlyRecords(t *testing.T)        { suite.Test(t) }
+func TestLostAnnouncements(t *testing.T)    { suite.Test(t) }
 func TestLocality(t *testing.T)             { suite.Test(t) }
 func TestAnyStrings(t *testing.T)           { suite.Test(t) }
 func TestLongJob(t *testing.T)              { suite.Test(t) }

@@ -3,8 +3,12 @@ package mr_test
 import (
 	"context"
 	"fmt"
+	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 	"6.824/mr"
 	"6.824/mr/mrtest"
 	"6.824/mr/tasks"
@@ -32,3 +36,19 @@ var suite = mrtest.Suite(mrtest.Implementation{
 	mrtest.Skipping, mrtest.Locality, mrtest.Durability, mrtest.Sorting, mrtest.Results,
 	mrtest.Mishaps),
 	labtest.Strict(), labtest.Tiered())
+
+// The reference also runs TestDeadlyRecords on a network that loses announcements.
+func init() {
+	for _, sc := range suite.Scenarios {
+		if run := sc.Run; sc.Name == "TestDeadlyRecords" {
+			sc.Name, sc.Seeds = "TestLostAnnouncements", 20
+			sc.Run = func(w *sim.World) {
+				w.AtLeast("dropped", 3)
+				w.Inject(fault.Schedule{{Kind: "link", For: 2 * time.Minute, Nodes: []string{"*"},
+					Link: &labrpc.Conditions{DropRequest: 0.4, DropReply: 0.1}}})
+				run(w)
+			}
+			suite.Scenarios = append(suite.Scenarios, sc)
+		}
+	}
+}
