@@ -48,6 +48,7 @@ type snapshot struct {
 	Stats   tasks.Stats
 	Workers []tasks.WorkerView
 	Result  Result
+	tick    time.Duration // the coordinator's nextTick when Workers was listed
 }
 
 func (c *Coordinator) snapshot() snapshot {
@@ -59,7 +60,11 @@ func (c *Coordinator) snapshot() snapshot {
 // publish updates the snapshot.
 func (c *Coordinator) publish() {
 	c.mu.Lock()
-	c.published.Stats, c.published.Workers = c.table.Stats(), c.table.Workers()
+	c.published.Stats = c.table.Stats()
+	// Listing all workers after each of their calls is quadratic, so many are listed once a tick.
+	if len(c.published.Workers) < 32 || c.published.tick != c.nextTick {
+		c.published.Workers, c.published.tick = c.table.Workers(), c.nextTick
+	}
 	ended := c.table.Over() && !c.published.Over
 	if ended {
 		c.published.Over, c.published.Err = true, c.table.Err()
