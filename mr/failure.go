@@ -6,6 +6,7 @@ import (
 	"iter"
 	"runtime/debug"
 
+	"6.824/mr/internal/memlimit"
 	"6.824/mr/shuffle"
 	"6.824/mr/tasks"
 )
@@ -35,7 +36,7 @@ func failed(kind tasks.FailureKind, err error) error {
 // the store, and means that the worker could not write.
 func failureOf(err error) tasks.Failure {
 	if f := new(failure); errors.As(err, &f) {
-		f.Reason = f.err.Error()
+		f.Reason, f.TooLarge = f.err.Error(), errors.Is(err, memlimit.ErrTooLarge)
 		return f.Failure
 	}
 	return tasks.Failure{Kind: tasks.Storage, Reason: err.Error(), Record: noRecord}

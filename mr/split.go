@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"6.824/mr/internal/decoding"
+	"6.824/mr/internal/memlimit"
 	"6.824/mr/internal/records"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
@@ -45,6 +46,9 @@ type File struct {
 	Name string
 	Size int64
 }
+
+// CheckFits returns an error if the whole file can't be in this machine's memory at once.
+func (f File) CheckFits() error { return memlimit.CheckFits(f.Size) }
 
 // A job with up to fewTasks files has a map task per file. With more, small files share a task,
 // since a task costs more than a small file. Opening a file costs as much as reading openCost

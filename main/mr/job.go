@@ -150,7 +150,7 @@ func (j *job) watch(ctx context.Context, c *mr.Coordinator, workers *pool,
 		if c.Done() {
 			return mapped, c.Err()
 		}
-		if err := workers.fill(s.Done[tasks.Map] + s.Done[tasks.Reduce]); err != nil {
+		if err := workers.fill(s.Done[tasks.Map] + s.Done[tasks.Reduce] + s.Skipped); err != nil {
 			return mapped, err
 		}
 		select {

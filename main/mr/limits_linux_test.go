@@ -73,14 +73,20 @@ func TestLittleMemory(t *testing.T) {
 	require.NotContains(t, said, "map           5 tasks")
 }
 
+// indexer needs the whole file, so its job does not start. A worker finds wc's line too long.
 func TestFileLargerThanMemory(t *testing.T) {
-	cmd := exec.Command("sh", "-c",
-		`truncate -s 5G big && ulimit -v 4194304 && exec "$0" -workers 1 indexer big`, command)
-	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GOMAXPROCS=2") // threads take addresses
-	out, err := cmd.CombinedOutput()
-	require.Error(t, err)
-	require.Regexp(t, "^mr: .*big: 5120 MiB must be mapped at once, but memory is limited.*\n$",
-		string(out))
+	for app, prefix := range map[string]string{
+		"indexer": "^mr: big", "wc": `^mr: map task 0 \(big\): can't read the input big`,
+	} {
+		cmd := exec.Command("sh", "-c", `truncate -s 5G big && ulimit -v 4194304 && `+
+			`exec "$0" -workers 1 -split 0 "$1" big`, command, app)
+		cmd.Dir = t.TempDir()
+		cmd.Env = append(os.Environ(), "GOMAXPROCS=2") // threads take addresses
+		out, err := cmd.CombinedOutput()
+		require.Error(t, err)
+		require.Regexp(t, prefix+": 5120 MiB must be mapped at once, but memory is limited.*\n$",
+			string(out))
+	}
 }
 
 // countRepeated counts the words of a file that repeats text until it has size bytes, and returns

@@ -90,6 +90,11 @@ func run(args []string) error {
 	if err != nil {
 		return mrcmd.Usage(err)
 	}
+	for _, f := range files {
+		if err := f.CheckFits(); err != nil && !app.Pieces && !app.Lines {
+			return mrcmd.Usagef("%s: %w", f.Name, err)
+		}
+	}
 	perWorker := workerMemory(memory, *workers)
 	size := int64(0)
 	if app.Pieces {

@@ -74,7 +74,7 @@ func newPool(ctx context.Context, j *job, socket string, onDeath func(name strin
 }
 
 // fill starts the missing workers. It returns an error if workers keep dying while the number of
-// done tasks does not grow.
+// done tasks and skipped records does not grow.
 func (p *pool) fill(done int) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()

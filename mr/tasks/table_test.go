@@ -262,3 +262,15 @@ func BenchmarkHandOut(b *testing.B) {
 		})
 	}
 }
+
+func TestNoWorkerTriesTooLargeInputTwice(t *testing.T) {
+	tab := New(Config{Maps: 1, Reduces: 1})
+	tooLarge := Failure{Record: -1, TooLarge: true, Reason: "2 MiB of 1"}
+	o := tab.Ask(0, "a", "", 1)
+	tab.Ask(0, "b", "", 1)
+	tab.Fail(0, o.ID, o.Attempt, tooLarge)
+	require.NoError(t, tab.Err(), "b may have more memory")
+	o = tab.Ask(0, "b", "", 2)
+	tab.Fail(0, o.ID, o.Attempt, tooLarge)
+	require.EqualError(t, tab.Err(), "map task 0: 2 MiB of 1")
+}

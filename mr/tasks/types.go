@@ -120,10 +120,11 @@ const (
 
 // Failure describes why an attempt failed.
 type Failure struct {
-	Kind   FailureKind
-	Reason string
-	Record int64   // for Function: the record at which a function panicked, or -1
-	Lost   []Input // for Lost: the unreadable outputs
+	Kind     FailureKind
+	Reason   string
+	Record   int64   // for Function: the record at which a function panicked, or -1
+	Lost     []Input // for Lost: the unreadable outputs
+	TooLarge bool    // for Function: the input can never fit in this worker's memory
 }
 
 // Input identifies the output of an attempt at a map task.

@@ -3,6 +3,7 @@
 package memlimit
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"os"
@@ -35,11 +36,14 @@ var hardLimit = sync.OnceValue(func() int64 {
 	return limit
 })
 
+// ErrTooLarge marks input that this process can never hold.
+var ErrTooLarge = errors.New("too large")
+
 // CheckFits returns an error if size bytes of input can't be in memory at once.
 func CheckFits(size int64) error {
 	if size > hardLimit() {
-		return fmt.Errorf("%d MiB must be mapped at once, but memory is limited to %d MiB",
-			size>>20, hardLimit()>>20)
+		return fmt.Errorf("%d MiB must be mapped at once, but memory is limited to %d MiB: %w",
+			size>>20, hardLimit()>>20, ErrTooLarge)
 	}
 	return nil
 }

@@ -109,7 +109,8 @@ func readLines(r *bufio.Reader, least int64) (string, error) {
 				what = "the app needs its input in one piece, which"
 			}
 			return "", fmt.Errorf("%s is longer than the limit of %d MiB (a third of the memory "+
-				"limit, such as GOMEMLIMIT, if there is one)", what, maxRecord()>>20)
+				"limit, such as GOMEMLIMIT, if there is one): %w", what, maxRecord()>>20,
+				memlimit.ErrTooLarge)
 		case err == nil && size >= least, err == io.EOF && size > 0:
 			return strings.Join(append(full, last.String()), ""), nil
 		case err != nil && err != bufio.ErrBufferFull:
