@@ -97,7 +97,7 @@ func (c *Coordinator) restore() error {
 // of its predecessors. A resumed job keeps the ID and the splits that it began with.
 func (c *Coordinator) beginIncarnation() (incarnation uint32, entries []journal.Entry, err error) {
 	head := journal.Header{Job: c.cfg.ID, App: c.cfg.App, Reduces: c.cfg.Reduces,
-		Input: storedSplits(c.cfg.Splits)}
+		Input: convertSplits[[]journal.Piece](c.cfg.Splits)}
 	// With another kind of journal, as in a simulation, the input may not be on this machine.
 	if _, local := c.cfg.Journal.(*JournalFile); local {
 		head.Files = journal.Fingerprints(head.Input)
@@ -108,7 +108,7 @@ func (c *Coordinator) beginIncarnation() (incarnation uint32, entries []journal.
 	}
 	// A job of the first release may have divided the same files differently. Config.Hosts then
 	// describes other map tasks than the journal's.
-	splits := loadedSplits(head.Input)
+	splits := convertSplits[Split](head.Input)
 	if !slices.EqualFunc(splits, c.cfg.Splits, slices.Equal) {
 		c.cfg.Splits, c.cfg.Hosts = splits, nil
 	}
@@ -116,25 +116,15 @@ func (c *Coordinator) beginIncarnation() (incarnation uint32, entries []journal.
 	return head.Incarnation, entries, nil
 }
 
-// storedSplits converts splits to the journal's types, and loadedSplits converts them back.
-func storedSplits(splits []Split) [][]journal.Piece {
-	stored := make([][]journal.Piece, len(splits))
+// convertSplits converts splits to the journal's types, or back.
+func convertSplits[To ~[]Q, From ~[]P, P, Q Piece | journal.Piece](splits []From) []To {
+	converted := make([]To, len(splits))
 	for m, split := range splits {
 		for _, p := range split {
-			stored[m] = append(stored[m], journal.Piece(p))
+			converted[m] = append(converted[m], Q(p))
 		}
 	}
-	return stored
-}
-
-func loadedSplits(stored [][]journal.Piece) []Split {
-	splits := make([]Split, len(stored))
-	for m, pieces := range stored {
-		for _, p := range pieces {
-			splits[m] = append(splits[m], Piece(p))
-		}
-	}
-	return splits
+	return converted
 }
 
 // replay applies an entry of the journal.

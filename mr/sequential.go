@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"6.824/mr/internal/memlimit"
+	"6.824/mr/internal/records"
 	"6.824/mr/store"
 )
 
@@ -146,13 +146,9 @@ func readAll(name string, input func(name string) (store.Source, error)) (string
 		return "", fmt.Errorf("can't open the input %s: %w", name, err)
 	}
 	defer f.Close()
-	if err := memlimit.CheckFits(f.Size()); err != nil {
+	contents, err := records.ReadAll(f)
+	if err != nil {
 		return "", fmt.Errorf("can't read the input %s: %w", name, err)
 	}
-	var b strings.Builder
-	b.Grow(int(f.Size()))
-	if _, err := io.Copy(&b, io.NewSectionReader(f, 0, f.Size())); err != nil {
-		return "", fmt.Errorf("can't read the input %s: %w", name, err)
-	}
-	return b.String(), nil
+	return contents, nil
 }

@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"net"
 	"net/http"
+	"sync"
 	"time"
 
 	"6.824/mr/tasks"
@@ -84,15 +85,12 @@ func ServeStatus(port string, c *Coordinator) (stop func(), err error) {
 	}
 	s := &http.Server{Handler: c.StatusPage(), ReadTimeout: 5 * time.Second,
 		WriteTimeout: 10 * time.Second, MaxHeaderBytes: 16 << 10}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		s.Serve(l)
-	}()
+	var serving sync.WaitGroup
+	serving.Go(func() { s.Serve(l) })
 	c.cfg.Log.Info("status page", "at", "http://"+l.Addr().String())
 	return func() {
 		s.Shutdown(context.Background())
-		<-done
+		serving.Wait()
 	}, nil
 }
 

@@ -130,19 +130,12 @@ func (p *pool) close(jobIsOver bool) {
 	p.mu.Lock()
 	p.closed = true
 	p.mu.Unlock()
-	ended := make(chan struct{})
-	go func() {
-		p.running.Wait()
-		close(ended)
-	}()
-	if jobIsOver {
-		select {
-		case <-ended:
-		case <-time.After(2 * time.Second):
-		}
+	if !jobIsOver {
+		p.stop()
 	}
+	defer time.AfterFunc(2*time.Second, p.stop).Stop()
+	p.running.Wait()
 	p.stop()
-	<-ended
 }
 
 // died returns how many workers have died.

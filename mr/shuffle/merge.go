@@ -58,20 +58,15 @@ func (m *Merger) open(temp string, names []string, region int) error {
 		if err != nil {
 			return err
 		}
-		m.readers = append(m.readers, r)
-	}
-	live := m.readers[:0]
-	for _, r := range m.readers {
-		switch more := r.nextKey(); {
-		case more:
-			live = append(live, r)
-		case r.err != nil:
+		if more := r.nextKey(); more {
+			m.readers = append(m.readers, r)
+			continue
+		}
+		r.file.Close()
+		if r.err != nil {
 			return r.err
-		default:
-			r.file.Close()
 		}
 	}
-	m.readers = live
 	heap.Init(&m.readers)
 	return nil
 }

@@ -160,12 +160,7 @@ func (r *reader) nextBlock() bool {
 
 // fill reports whether there are unread bytes. It reads the next block if the current one has
 // none.
-func (r *reader) fill() bool {
-	if len(r.block) > 0 {
-		return true
-	}
-	return r.nextBlock()
-}
+func (r *reader) fill() bool { return len(r.block) > 0 || r.nextBlock() }
 
 func (r *reader) uvarint() (x uint64) {
 	if x, n := binary.Uvarint(r.block); n > 0 {

@@ -34,7 +34,6 @@ type writer struct {
 	n       uint64  // bytes written
 	current int     // the region that is being written
 	regions []entry // the index
-	err     error
 	closed  bool
 }
 
@@ -94,9 +93,7 @@ func (w *writer) writeBlock(n int) {
 
 func (w *writer) put(b []byte) {
 	w.n += uint64(len(b))
-	if w.err == nil {
-		_, w.err = w.buf.Write(b)
-	}
+	w.buf.Write(b) // it keeps its first error, for Flush
 }
 
 // close writes the index and closes the file. It returns the file's size.
@@ -113,11 +110,8 @@ func (w *writer) close() (int64, error) {
 	index = binary.LittleEndian.AppendUint32(index, uint32(len(w.regions)))
 	index = binary.LittleEndian.AppendUint32(index, sum)
 	w.put(append(index, magic...))
-	if w.err == nil {
-		w.err = w.buf.Flush()
-	}
 	w.closed = true
-	return int64(w.n), errors.Join(w.err, w.f.Close())
+	return int64(w.n), errors.Join(w.buf.Flush(), w.f.Close())
 }
 
 // abandon closes the file of an output that was not completed, unless it is closed already.

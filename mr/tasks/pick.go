@@ -39,8 +39,7 @@ func (t *Table) takeIdle(p Phase, name, host string) (n int, ok bool) {
 
 // take takes the first task of a queue that is still idle and suits the named worker.
 func (t *Table) take(p Phase, q *queue, name string) (int, bool) {
-	for i := q.head; i < len(q.items); i++ {
-		n := q.items[i]
+	for _, n := range *q {
 		task := &t.phases[p].tasks[n]
 		// The task may have been taken from another queue, or completed by Replay.
 		idle := task.queued && task.accepted == 0
@@ -48,8 +47,8 @@ func (t *Table) take(p Phase, q *queue, name string) (int, bool) {
 			continue
 		}
 		task.queued = false
-		if i == q.head {
-			q.head++
+		if n == (*q)[0] {
+			*q = (*q)[1:]
 		}
 		if idle {
 			return n, true
@@ -61,15 +60,7 @@ func (t *Table) take(p Phase, q *queue, name string) (int, bool) {
 // leaveToOthers reports whether a task has failed on the named worker, and a healthy worker exists
 // on which it has not. The fault may lie with the machine, so the healthy worker should try first.
 func (t *Table) leaveToOthers(task *taskState, name string) bool {
-	if !slices.Contains(task.failedOn, name) {
-		return false
-	}
-	for other, w := range t.workers {
-		if t.healthy(w) && !slices.Contains(task.failedOn, other) {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(task.failedOn, name) && t.anyHealthy(task.failedOn...)
 }
 
 // straggler chooses a task in progress of which the named worker runs a backup (§3.6). It is the
@@ -99,18 +90,9 @@ func (t *Table) straggler(now time.Duration, p Phase, name string) (n int, ok bo
 
 // queue lists the numbers of tasks in the order in which the tasks became idle. A task may be in
 // several queues. Once it is taken from one of them, [Table.take] skips it in the others.
-type queue struct {
-	items []int
-	head  int // the items before this index have left the queue
-}
+type queue []int
 
-func (q *queue) push(n int) {
-	if q.head > 32 && q.head > len(q.items)/2 {
-		q.items = slices.Delete(q.items, 0, q.head)
-		q.head = 0
-	}
-	q.items = append(q.items, n)
-}
+func (q *queue) push(n int) { *q = append(*q, n) }
 
 // durations records how long the most recently completed tasks of a phase took.
 type durations struct {

@@ -238,7 +238,7 @@ func TestIdleTasksWaitInLine(t *testing.T) {
 		tab := New(Config{Maps: maps, Reduces: 1})
 		for i := range 500 {
 			require.Equal(t, ID{Map, i % maps}, tab.Ask(0, "a", "", uint64(i+1)).ID)
-			require.LessOrEqual(t, len(tab.phases[Map].idle.items), 2*maps+34)
+			require.LessOrEqual(t, len(tab.phases[Map].idle), 2*maps+34)
 		}
 	}
 }

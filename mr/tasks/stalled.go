@@ -38,13 +38,11 @@ func (t *Table) stalledTask(p Phase, name string) (n int, ok bool) {
 	return n, ok
 }
 
-// healthy reports whether a worker is neither stalled nor known to be unable to write.
-func (t *Table) healthy(w *worker) bool { return !w.cantWrite && !t.stalled(w) }
-
-// anyHealthy reports whether there is a healthy worker.
-func (t *Table) anyHealthy() bool {
-	for _, w := range t.workers {
-		if t.healthy(w) {
+// anyHealthy reports whether a worker, other than the excepted ones, is healthy: neither stalled
+// nor known to be unable to write.
+func (t *Table) anyHealthy(except ...string) bool {
+	for name, w := range t.workers {
+		if !w.cantWrite && !t.stalled(w) && !slices.Contains(except, name) {
 			return true
 		}
 	}

@@ -36,34 +36,38 @@ func (p *Pool) trimToSize() {
 	}
 }
 
-// scoreHeap is a heap of the waiting transactions, the next one to evict on top.
-type scoreHeap []*poolTx
-
-func (h scoreHeap) Len() int { return len(h) }
-
-func (h scoreHeap) Less(i, j int) bool {
-	a, b := h[i].score(), h[j].score()
-	if a.less(b) || b.less(a) {
-		return a.less(b)
-	}
-	return h[i].arrival > h[j].arrival
+// before reports whether n is evicted before other.
+func (n *poolTx) before(other *poolTx) bool {
+	a, b := n.score(), other.score()
+	return a.less(b) || !b.less(a) && n.arrival > other.arrival
 }
 
-func (h scoreHeap) Swap(i, j int) {
+func (n *poolTx) setIndex(i int) { n.at = i }
+
+// indexedHeap is a heap whose items know their index, which is −1 once they have left.
+type indexedHeap[T interface {
+	before(T) bool
+	setIndex(int)
+}] []T
+
+func (h indexedHeap[T]) Len() int           { return len(h) }
+func (h indexedHeap[T]) Less(i, j int) bool { return h[i].before(h[j]) }
+
+func (h indexedHeap[T]) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].at, h[j].at = i, j
+	h[i].setIndex(i)
+	h[j].setIndex(j)
 }
 
-func (h *scoreHeap) Push(x any) {
-	n := x.(*poolTx)
-	n.at = len(*h)
-	*h = append(*h, n)
+func (h *indexedHeap[T]) Push(x any) {
+	x.(T).setIndex(len(*h))
+	*h = append(*h, x.(T))
 }
 
-func (h *scoreHeap) Pop() any {
-	old := *h
-	n := old[len(old)-1]
-	old[len(old)-1] = nil
-	*h = old[:len(old)-1]
-	return n
+func (h *indexedHeap[T]) Pop() any {
+	last := (*h)[len(*h)-1]
+	last.setIndex(-1)
+	clear((*h)[len(*h)-1:])
+	*h = (*h)[:len(*h)-1]
+	return last
 }

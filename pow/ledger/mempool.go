@@ -31,7 +31,7 @@ type Pool struct {
 	cfg     PoolConfig
 	txs     map[consensus.Hash]*poolTx
 	spends  map[OutPoint]*poolTx // the transaction that spends an output
-	byScore scoreHeap            // the next one to evict first
+	byScore indexedHeap[*poolTx] // the next one to evict first
 	bytes   int
 	arrived int
 
@@ -221,8 +221,7 @@ func (p *Pool) precheck(t *Tx, origin txOrigin) (*poolTx, []Coin, error) {
 	if err := p.checkRelatives(n); err != nil {
 		return nil, nil, err
 	}
-	if p.bytes+size > p.cfg.MaxBytes &&
-		(len(p.byScore) == 0 || !p.byScore[0].score().less(n.own)) {
+	if p.bytes+size > p.cfg.MaxBytes && !p.byScore[0].score().less(n.own) {
 		return nil, nil, tooCheap(n)
 	}
 	return n, s.spent, nil

@@ -92,7 +92,7 @@ func (p *Pool) Select(room int) (txs []*Tx, fees Amount) {
 }
 
 func (p *Pool) pick(room int) (picked []*poolTx, fees Amount) {
-	s := selection{}
+	s := indexedHeap[*choice]{}
 	byTx := make(map[*poolTx]*choice, len(p.txs))
 	for _, t := range p.sorted() {
 		ch := &choice{tx: t, pack: t.own}
@@ -142,34 +142,10 @@ type choice struct {
 	at    int // index in the heap; −1: not in it
 }
 
-// selection is a heap of choices, the best one on top; among equals the oldest.
-type selection []*choice
-
-func (s selection) Len() int { return len(s) }
-
-func (s selection) Less(i, j int) bool {
-	a, b := s[i].pack, s[j].pack
-	if a.less(b) || b.less(a) {
-		return b.less(a)
-	}
-	return s[i].tx.arrival < s[j].tx.arrival
+// before reports whether c is the better choice; among equals, the older one is.
+func (c *choice) before(other *choice) bool {
+	a, b := c.pack, other.pack
+	return b.less(a) || !a.less(b) && c.tx.arrival < other.tx.arrival
 }
 
-func (s selection) Swap(i, j int) {
-	s[i], s[j] = s[j], s[i]
-	s[i].at, s[j].at = i, j
-}
-
-func (s *selection) Push(x any) {
-	c := x.(*choice)
-	c.at = len(*s)
-	*s = append(*s, c)
-}
-
-func (s *selection) Pop() any {
-	old := *s
-	c := old[len(old)-1]
-	c.at = -1
-	*s = old[:len(old)-1]
-	return c
-}
+func (c *choice) setIndex(i int) { c.at = i }

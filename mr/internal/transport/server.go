@@ -91,26 +91,19 @@ func (s *Server) add(conn net.Conn) bool {
 	return true
 }
 
-// greeted notes that a connection belongs to a worker.
-func (s *Server) greeted(conn net.Conn) {
+// endGreeting removes a connection from s.ungreeted.
+func (s *Server) endGreeting(conn net.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.forget(conn)
+	s.ungreeted = slices.DeleteFunc(s.ungreeted, func(c net.Conn) bool { return c == conn })
 }
 
 func (s *Server) remove(conn net.Conn) {
 	conn.Close()
+	s.endGreeting(conn)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.open, conn)
-	s.forget(conn)
-}
-
-// forget removes a connection from s.ungreeted. The caller holds mu.
-func (s *Server) forget(conn net.Conn) {
-	if i := slices.Index(s.ungreeted, conn); i >= 0 {
-		s.ungreeted = slices.Delete(s.ungreeted, i, i+1)
-	}
 }
 
 func (s *Server) serve(conn net.Conn) {
@@ -126,7 +119,7 @@ func (s *Server) serve(conn net.Conn) {
 	if _, err := io.WriteString(conn, "ok\n"); err != nil {
 		return
 	}
-	s.greeted(conn)
+	s.endGreeting(conn)
 	conn.SetDeadline(time.Time{})
 	s.rpc.ServeConn(timeoutConn{conn})
 }
