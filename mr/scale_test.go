@@ -51,7 +51,11 @@ func TestLargeValuesPassThroughTheShuffle(t *testing.T) {
 	}
 	m, err := shuffle.Merge(dir, "temp", names, 0)
 	require.NoError(t, err)
-	_, kept := memoryOf(func() { require.True(t, m.Next() && m.Next()) })
+	_, kept := memoryOf(func() {
+		for m.Key() != "small" {
+			require.True(t, m.Next())
+		}
+	})
 	require.Less(t, kept, 2<<20, "the readers keep their values")
 	require.NoError(t, m.Close())
 }

@@ -36,37 +36,37 @@ func (p *Pool) trimToSize() {
 	}
 }
 
-// before reports whether n is evicted before other.
-func (n *poolTx) before(other *poolTx) bool {
+// Before reports whether n is evicted before other.
+func (n *poolTx) Before(other *poolTx) bool {
 	a, b := n.score(), other.score()
 	return a.less(b) || !b.less(a) && n.arrival > other.arrival
 }
 
-func (n *poolTx) setIndex(i int) { n.at = i }
+func (n *poolTx) SetIndex(i int) { n.at = i }
 
 // indexedHeap is a heap whose items know their index, which is −1 once they have left.
 type indexedHeap[T interface {
-	before(T) bool
-	setIndex(int)
+	Before(T) bool
+	SetIndex(int)
 }] []T
 
 func (h indexedHeap[T]) Len() int           { return len(h) }
-func (h indexedHeap[T]) Less(i, j int) bool { return h[i].before(h[j]) }
+func (h indexedHeap[T]) Less(i, j int) bool { return h[i].Before(h[j]) }
 
 func (h indexedHeap[T]) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].setIndex(i)
-	h[j].setIndex(j)
+	h[i].SetIndex(i)
+	h[j].SetIndex(j)
 }
 
 func (h *indexedHeap[T]) Push(x any) {
-	x.(T).setIndex(len(*h))
+	x.(T).SetIndex(len(*h))
 	*h = append(*h, x.(T))
 }
 
 func (h *indexedHeap[T]) Pop() any {
 	last := (*h)[len(*h)-1]
-	last.setIndex(-1)
+	last.SetIndex(-1)
 	clear((*h)[len(*h)-1:])
 	*h = (*h)[:len(*h)-1]
 	return last

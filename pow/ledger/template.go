@@ -142,10 +142,10 @@ type choice struct {
 	at    int // index in the heap; −1: not in it
 }
 
-// before reports whether c is the better choice; among equals, the older one is.
-func (c *choice) before(other *choice) bool {
+// Before reports whether c is the better choice; among equals, the older one is.
+func (c *choice) Before(other *choice) bool {
 	a, b := c.pack, other.pack
 	return b.less(a) || !a.less(b) && c.tx.arrival < other.tx.arrival
 }
 
-func (c *choice) setIndex(i int) { c.at = i }
+func (c *choice) SetIndex(i int) { c.at = i }
