@@ -104,8 +104,14 @@ func writeModule(ctx context.Context, lab, module, from string, out screen.Scree
 	if err != nil {
 		return errors.New(out.Say("%v", err))
 	}
-	fmt.Fprintln(out, out.Say("Your code builds on a copy of your %s, in the folder earlier.",
-		strings.Join(earlier.Labs(), ", ")))
+	if labs := earlier.Labs(); len(labs) > 0 {
+		fmt.Fprintln(out, out.Say("Your code builds on a copy of your %s, in the folder earlier.",
+			strings.Join(labs, ", ")))
+	}
+	for _, dir := range earlier.Kept {
+		fmt.Fprintln(out, out.Say("%s stays as it is.\nThe code in %s differs, and may be older. "+
+			"To take it, delete that folder first.", dir, from))
+	}
 	return handout.Require(ctx, module)
 }
 

@@ -35,12 +35,19 @@ var buildsOn = map[string][]string{"kvraft": {"raft"}, "shardctrler": {"raft"},
 // sumFile is in each copy. It has the checksum of the other files, which shows later edits.
 const sumFile = ".copied"
 
+// fromFile is in each copy, too. It names the module that the copy was taken from, and ends in
+// editMark if that module had a copy with edits, which the original may lack.
+const fromFile, editMark = ".from", " (edited)"
+
 // Earlier is what a lab takes from another module of the learner's.
 type Earlier struct {
 	path string // of that module
 	dir  string
 	lab  string                  // that it was begun for
 	code map[string]bundle.Files // by lab
+
+	// Kept has the folders that CopyTo has left alone, since they may have the later code.
+	Kept []string
 }
 
 // Labs returns the labs that are taken.
@@ -49,7 +56,8 @@ func (e *Earlier) Labs() []string { return slices.Sorted(maps.Keys(e.code)) }
 // ReadEarlier reads the solutions in the module from that a lab can use. into is that lab's
 // module, which need not exist.
 func ReadEarlier(from, lab, into string) (*Earlier, error) {
-	e := &Earlier{course.ModulePath(from), from, skeleton.LabOf(from), map[string]bundle.Files{}}
+	e := &Earlier{path: course.ModulePath(from), dir: from, lab: skeleton.LabOf(from),
+		code: map[string]bundle.Files{}}
 	if e.path == "" || e.lab == "" {
 		return nil, contract.Errorf("%s is not a module that lab new has begun", from)
 	}
@@ -95,16 +103,20 @@ func (e *Earlier) CopyTo(module string) error {
 		} else if len(old)+len(e.code[lab]) == 0 {
 			continue
 		}
-		sum, _ := os.ReadFile(filepath.Join(dir, sumFile))
-		all[lab], edited[lab] = old, len(old) > 0 && string(sum) != sumOf(old)
+		all[lab], edited[lab] = old, isEdited(dir, old)
 		imports = append(imports, `"`+ours+`"`, `"`+below+lab+`"`)
 	}
 	for _, lab := range e.Labs() {
 		files := renamed(renamed(e.code[lab], renames), imports)
-		if edited[lab] && sumOf(files) != sumOf(all[lab]) {
+		dir := filepath.Join(module, course.Earlier, lab)
+		differs := len(all[lab]) > 0 && sumOf(files) != sumOf(all[lab])
+		if differs && edited[lab] {
 			return contract.Errorf("%s has changes that a new copy would overwrite: make them in "+
-				"the original too, or delete that folder",
-				filepath.Join(module, course.Earlier, lab))
+				"the original too, or delete that folder", dir)
+		}
+		if differs && !e.supersedes(lab, dir) {
+			e.Kept = append(e.Kept, dir)
+			delete(e.code, lab)
 		}
 		edited[lab] = false
 	}
@@ -115,6 +127,12 @@ func (e *Earlier) CopyTo(module string) error {
 		}
 		if files = renamed(files, imports); !edited[lab] {
 			files[sumFile] = []byte(sumOf(files))
+		}
+		if code := e.code[lab]; code != nil {
+			files[fromFile] = []byte(e.path)
+			if lab != e.lab && isEdited(filepath.Join(e.dir, course.Earlier, lab), code) {
+				files[fromFile] = []byte(e.path + editMark)
+			}
 		}
 		if err := rewrite(dir, old, files); err != nil {
 			return err
@@ -138,6 +156,19 @@ func (e *Earlier) CopyTo(module string) error {
 		return err
 	}
 	return course.Inherit(module, e.dir)
+}
+
+// isEdited reports whether the copy in dir, which has these files, has changed since it was made.
+func isEdited(dir string, files bundle.Files) bool {
+	sum, _ := os.ReadFile(filepath.Join(dir, sumFile))
+	return len(files) > 0 && string(sum) != sumOf(files)
+}
+
+// supersedes reports whether e's code of a lab is known to be no older than the copy in dir.
+func (e *Earlier) supersedes(lab, dir string) bool {
+	text, _ := os.ReadFile(filepath.Join(dir, fromFile))
+	from, edited := strings.CutSuffix(string(text), editMark)
+	return from == e.path || lab == e.lab && !edited
 }
 
 // rewrite turns the old files of a folder into the new ones, and touches no others.

@@ -30,11 +30,13 @@ func TestEarlierLabsAreCopiedAndEditsKept(t *testing.T) {
 	for _, lab := range []string{"raft1", "rsm", "shardkv1"} {
 		require.NoError(t, skeleton.Write(lab, lab, kit))
 	}
+	var kept []string
 	take := func(from, lab string) error {
 		e, err := ReadEarlier(from, lab, lab)
 		if err != nil {
 			return err
 		}
+		defer func() { kept = e.Kept }()
 		return e.CopyTo(lab)
 	}
 	has := func(file, want string) {
@@ -63,6 +65,24 @@ func TestEarlierLabsAreCopiedAndEditsKept(t *testing.T) {
 	require.NoError(t, os.Remove("raft1/use.go"))
 	require.NoError(t, take("raft1", "shardkv1"))
 	require.NoFileExists(t, "shardkv1/earlier/raft1/use.go")
+
+	require.NoError(t, take("rsm", "shardkv1"))
+	require.NoFileExists(t, "shardkv1/earlier/raft1/use.go", "the older Raft in rsm came back")
+	require.Equal(t, []string{filepath.Join("shardkv1", "earlier", "raft1")}, kept)
+	for _, text := range []string{"package log", "package log // by way of rsm"} {
+		require.NoError(t, writeFiles("raft1", bundle.Files{"log/log.go": []byte(text)}))
+		require.NoError(t, take("raft1", "rsm"))
+		require.NoError(t, take("rsm", "shardkv1"))
+		require.Empty(t, kept)
+		has("shardkv1/earlier/raft1/log/log.go", text)
+	}
+
+	inCopy := bundle.Files{"log/log.go": []byte("package log // edited in rsm")}
+	require.NoError(t, writeFiles("rsm/earlier/raft1", inCopy))
+	require.NoError(t, take("rsm", "shardkv1"))
+	require.NoError(t, take("raft1", "shardkv1"))
+	require.Len(t, kept, 1)
+	has("shardkv1/earlier/raft1/log/log.go", "edited in rsm")
 
 	fix := bundle.Files{"log/log.go": []byte("package log // fixed")}
 	require.NoError(t, writeFiles("shardkv1/earlier/raft1", fix))
