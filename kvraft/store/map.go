@@ -12,6 +12,10 @@ import (
 type Map struct {
 	tree tree // nil until the first write
 	size int  // of all pairs, in bytes
+
+	// Since the last sweep: see release.
+	grown    bool // a key was added
+	released int  // bytes that were overwritten or deleted
 }
 
 // versioned is the value of a key, with its version.
@@ -51,6 +55,7 @@ func (m *Map) Apply(o Op) Result {
 		}
 		m.writable().Delete(o.Key)
 		m.size -= Pair{o.Key, old.value, 0}.Size()
+		m.release(len(o.Key) + len(old.value))
 		return Result{Err: OK}
 	}
 	return Result{Err: BadOp}
@@ -69,8 +74,14 @@ func (m *Map) put(key string, v versioned) Result {
 // set stores v under key, and keeps m.size up to date.
 func (m *Map) set(key string, v versioned) {
 	m.size += Pair{key, v.value, 0}.Size()
-	if old, replaced := m.writable().Set(key, v); replaced {
-		m.size -= Pair{key, old.value, 0}.Size()
+	old, replaced := m.writable().Set(key, v)
+	if !replaced {
+		m.grown = true
+		return
+	}
+	m.size -= Pair{key, old.value, 0}.Size()
+	if v.buffer == nil || v.buffer != old.buffer {
+		m.release(len(old.value))
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 
 // Copy returns a copy of the map in constant time. The two maps share their memory, and each
 // copies a part before it writes to that part.
-func (m *Map) Copy() *Map { return &Map{tree: copyOf(m.tree), size: m.size} }
+func (m *Map) Copy() *Map { return &Map{tree: copyOf(m.tree), size: m.size, grown: m.grown} }
 
 // stored is the snapshot format of a map.
 type stored struct{ Pairs []Pair }
@@ -51,7 +51,7 @@ func (m *Map) Load(p Pair) error {
 		return fmt.Errorf("store: key %.99q, version %d, can't follow key %.99q",
 			p.Key, p.Version, last)
 	}
-	m.size += p.Size()
+	m.size, m.grown = m.size+p.Size(), true
 	m.writable().Load(p.Key, versioned{value: p.Value, version: p.Version})
 	return nil
 }
@@ -62,6 +62,9 @@ func (m *Map) Extend(p Pair) error {
 	if !nonEmpty || p.Key != last || p.Version != old.version {
 		return fmt.Errorf("store: key %.99q, version %d, does not continue the last pair",
 			p.Key, p.Version)
+	}
+	if old.buffer != nil {
+		old.buffer.Grow(len(p.Value)) // doubles the buffer, where a write adds only a quarter
 	}
 	m.set(p.Key, old.append(p.Value))
 	return nil
