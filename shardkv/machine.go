@@ -1,7 +1,9 @@
 package shardkv
 
 import (
-	"math"
+	"bytes"
+	"cmp"
+	"io"
 	"reflect"
 	"sync/atomic"
 
@@ -152,6 +154,16 @@ var storedCodec, _ = labgob.CodecFor(reflect.TypeFor[stored]())
 
 // Capture implements rsm.Machine.
 func (m *machine) Capture() func() ([]byte, error) {
+	write := m.Stream()
+	return func() ([]byte, error) {
+		var b bytes.Buffer
+		err := write(&b)
+		return b.Bytes(), err
+	}
+}
+
+// Stream implements rsm.Streamer.
+func (m *machine) Stream() func(io.Writer) error {
 	s := stored{Config: m.config, Owners: m.owners, States: m.states, Arrived: m.arrived,
 		Moves: m.transitions, Ctrler: m.ctrler}
 	s.Steps, s.Excused, s.Stamp, s.Receipts = m.steps.Load(), m.excused, m.stamp, m.receipts
@@ -161,14 +173,28 @@ func (m *machine) Capture() func() ([]byte, error) {
 			shards[i] = sh.copy()
 		}
 	}
-	return func() ([]byte, error) {
-		for i, sh := range shards {
-			if sh != nil {
-				s.Shards[i] = sh.cut(cursor{}, math.MaxInt)
-			}
-		}
-		return storedCodec.Append(nil, s)
+	return func(w io.Writer) error { return s.encode(w, shards) }
+}
+
+// encode writes s with shards in place of its empty Shards, without holding the result in memory.
+func (s *stored) encode(w io.Writer, shards [nShards]*shard) error {
+	b, err := storedCodec.Append(nil, s)
+	if err != nil {
+		return err
 	}
+	// The fields after Shards can't contain these bytes: zero fields are omitted, and no gid is 0.
+	empty := bytes.Repeat([]byte{1, 0, 1, 0, 0}, nShards) // From, To, and the end of a piece
+	at := bytes.LastIndex(b, empty)
+	if _, err := w.Write(b[:at]); err != nil {
+		return err
+	}
+	for _, sh := range shards {
+		if err := cmp.Or(sh, newShard()).encode(w); err != nil {
+			return err
+		}
+	}
+	_, err = w.Write(b[at+len(empty):])
+	return err
 }
 
 // Restore implements rsm.Machine.
