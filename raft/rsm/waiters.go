@@ -19,6 +19,10 @@ type waiter[Result any] struct {
 
 // wait returns the outcome, or the error of ctx if that ends first.
 func (w *waiter[Result]) wait(ctx context.Context) outcome[Result] {
+	if ctx.Done() == nil { // as for an RPC handler; a receive is cheaper than a select
+		<-w.done
+		return w.out
+	}
 	select {
 	case <-w.done:
 	case <-ctx.Done():
