@@ -68,7 +68,8 @@ func (r *Repo) WriteServer(dir string, kit Kit) (overlay string, err error) {
 		return "", err
 	}
 	if err := os.WriteFile(filepath.Join(hookDir, "hook.go"),
-		[]byte("package hook\n\nvar Saved = func(persister any) {}\n"), 0o644); err != nil {
+		[]byte("package hook\n\nvar Saved = func(persister any) {}\n"+
+			"var Saving = func(persister any) func() { return func() {} }\n"), 0o644); err != nil {
 		return "", err
 	}
 	var b bytes.Buffer
@@ -114,7 +115,7 @@ import (
 {{- end}}
 )
 
-func init() { hook.Saved = kvhost.Saved }
+func init() { hook.Saved, hook.Saving = kvhost.Saved, kvhost.Saving }
 {{if .Newer}}
 func start(ends []*labrpc.ClientEnd, me int, persister *tester.Persister, limit int) (all []any) {
 	start := {{if .Daemon}}tester.FstartDaemon(kvraft.NewServer).Replica
