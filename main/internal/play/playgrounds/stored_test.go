@@ -10,10 +10,10 @@ import (
 	"6.824/main/internal/play"
 )
 
-// A digest covers the bytes of log entries, which in that release lack the names of their fields.
+// A digest covers the bytes of log entries and the fields of messages, and both have changed.
 var changedDigests = map[string]string{
-	"cc278dae21bffebcaf2dc913c30b8ff4": "b138eb18c3913e3c3ab9022d1ad26172", // raft
-	"76180487eed8b1947500623f45b18c27": "52b7f1c2f0c7d4213ecec14f0bb6a573", // store
+	"cc278dae21bffebcaf2dc913c30b8ff4": "86ad6c8306af075d7c38761511a47ecc", // raft
+	"76180487eed8b1947500623f45b18c27": "cd62c11b54562967cfb0401d6af71862", // store
 }
 
 // That release's engine made the links. Each line has the digest that it gave, and the link.
