@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"iter"
+	"slices"
 
 	"6.824/labgob/format"
 	"6.824/labgob/wal"
@@ -114,7 +115,11 @@ func changeRecord(buf, identity []byte, out *consensus.Output) ([]byte, error) {
 		rec = append(rec, kindAppend)
 	}
 	if len(out.Entries) > 0 {
-		rec = codec.AppendInts(rec, out.First)
+		size := 0
+		for _, e := range out.Entries {
+			size += entrySize(e)
+		}
+		rec = slices.Grow(codec.AppendInts(rec, out.First), size)
 		for _, e := range out.Entries {
 			rec = appendEntry(rec, e)
 		}
