@@ -120,7 +120,7 @@ func TestOperationThatCannotBeDecodedIsRefused(t *testing.T) {
 func TestResultsThatCannotBeEncodedMakeNoSnapshot(t *testing.T) {
 	_, _, err := envelope(header{}, 0, NewSessions[[]chan int](0), 1)
 	require.Error(t, err)
-	_, err = decodeSnapshot[[]chan int, int](envelopeVersion, []byte{0})
+	_, err = decodeSnapshot[[]chan int, int](firstNamed-1, []byte{0})
 	require.Error(t, err)
 
 	s := &Server[string, any]{}

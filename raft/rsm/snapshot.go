@@ -54,7 +54,6 @@ func (s *Server[Op, Result]) compact() error {
 		return nil
 	}
 	s.saving.Store(true)
-	s.unnamed = false
 	s.logGrowth, s.shrunk = 0, false
 	index := s.applied
 	sessions, state, err := s.freeze()
@@ -79,12 +78,8 @@ const (
 	smallBacklog = 16 << 10 // bytes
 )
 
-// snapshotDue reports whether the log has grown enough for a snapshot, or if there is data
-// without names to replace.
+// snapshotDue reports whether the log has grown enough for a snapshot.
 func (s *Server[Op, Result]) snapshotDue(backlog int) bool {
-	if s.unnamed && s.config.MaxRaftState > 0 && s.logGrowth > 0 {
-		return true // a later change of its types would go unnoticed
-	}
 	if s.config.MaxRaftState <= 0 || s.logGrowth < max(s.config.MaxRaftState/2, 1) {
 		return false
 	}
@@ -188,7 +183,7 @@ func envelope[Result any](
 
 // decodeSnapshot decodes a snapshot after its header. Its results were stored with the type Old.
 func decodeSnapshot[Old, Result any](envelope int, b []byte) (snap snapshot[Result], err error) {
-	stored := reflect.TypeFor[snapshot[Old]]()
+	stored := reflect.TypeFor[snapshot[Result]]() // refuses a field that Result lacks
 	if envelope == 1 {
 		stored = reflect.TypeFor[snapshotV1[Old]]()
 	} else if envelope < firstNamed {
@@ -223,7 +218,7 @@ func (s *Server[Op, Result]) restore(b []byte) error {
 	if err != nil {
 		return err
 	}
-	s.inV1, s.unnamed = h == headerV1, h.envelope < firstNamed
+	s.inV1 = h == headerV1
 	s.sessions = NewSessions[Result](Unlimited)
 	for _, session := range snap.Sessions {
 		if err := s.sessions.Load(session); err != nil {

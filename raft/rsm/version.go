@@ -50,7 +50,8 @@ type Format[Result any] struct {
 // NewFormat returns the format of a version whose operations and results had the types OldOp and
 // OldResult. apply executes such an operation on the current machine, and restore reads that
 // version's snapshot. The results in the snapshot's sessions are converted to Result by the names
-// of their fields. A Format belongs to one replica.
+// of their fields, so Result must keep the fields that they have set. A Format belongs to one
+// replica.
 func NewFormat[OldOp, OldResult, Result any](
 	apply func(OldOp) Result, restore func(snapshot []byte) error,
 ) Format[Result] {
@@ -69,12 +70,13 @@ type formats[Result any] struct {
 	current  Format[Result]
 	earlier  map[int]Format[Result]
 	typeHash uint64 // of the machine's type, with its exported fields at any depth
+	unnamed  bool   // recover has found data from before firstNamed
 }
 
 func newFormats[Op, Result any](m Machine[Op, Result]) formats[Result] {
 	version, earlier := formatsOf(m)
 	return formats[Result]{version, NewFormat[Op, Result](m.Apply, m.Restore), earlier,
-		labgob.Fingerprint(reflect.Zero(reflect.PointerTo(reflect.TypeOf(m))).Interface())}
+		labgob.Fingerprint(reflect.Zero(reflect.PointerTo(reflect.TypeOf(m))).Interface()), false}
 }
 
 // header returns the header of the commands and snapshots that the replica writes.
@@ -117,6 +119,7 @@ func (fs *formats[Result]) recover(disk raft.Stored) ([]byte, error) {
 			return nil, fmt.Errorf("rsm: entry %d: %w", index, err)
 		}
 	}
+	fs.unnamed = fs.unnamed || disk.Version == 1 // its commands are not Raw
 	return disk.Snapshot, nil
 }
 
@@ -127,7 +130,8 @@ func unreadable(err error) bool {
 }
 
 func (fs *formats[Result]) checkSnapshot(b []byte) error {
-	_, f, snap, err := fs.readSnapshot(b)
+	h, f, snap, err := fs.readSnapshot(b)
+	fs.unnamed = err == nil && h.envelope < firstNamed
 	if err != nil || snap.Type == 0 || snap.Type == fs.typeHash {
 		return err
 	}
@@ -139,6 +143,7 @@ func (fs *formats[Result]) checkCommand(b raft.Raw) error {
 	if err != nil {
 		return err
 	}
+	fs.unnamed = fs.unnamed || c.header.envelope < firstNamed
 	f, err := fs.of(c.header)
 	if err == nil && c.hasOperation() {
 		_, err = f.decode(c.op)

@@ -65,5 +65,5 @@ func (s *Server[Op, Result]) upgradeSessions(h header) {
 			s.sessions.add(session)
 		}
 	}
-	s.inV1, s.unnamed = h == headerV1, s.unnamed || h.envelope < firstNamed
+	s.inV1 = h == headerV1
 }

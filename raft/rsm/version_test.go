@@ -105,8 +105,8 @@ func TestMachineChangesItsFormat(t *testing.T) {
 	}
 }
 
-// Data of envelope 3 has no names, so a snapshot replaces it before its types can change.
-func TestDataWithoutNamesIsReplaced(t *testing.T) {
+// Data of envelope 3 has no names, so the types must not change until a snapshot has replaced it.
+func TestDataWithoutNamesIsReported(t *testing.T) {
 	for name, write := range map[string]func(*raft.Raft, int){
 		"an entry": func(*raft.Raft, int) {},
 		"a snapshot": func(rf *raft.Raft, index int) {
@@ -122,7 +122,8 @@ func TestDataWithoutNamesIsReplaced(t *testing.T) {
 			write(old.Raft(), index)
 			synctest.Wait()
 			old.Kill()
-			s := alone(t, &sumV1{}, disk, 1<<20)
+			s := alone(t, &sumV1{}, disk, 1)
+			require.True(t, s.formats.unnamed, name)
 			_, err := s.Open(t.Context(), 0)
 			require.NoError(t, err)
 			synctest.Wait()
@@ -131,11 +132,24 @@ func TestDataWithoutNamesIsReplaced(t *testing.T) {
 			require.Equal(t, envelopeVersion, h.envelope, name)
 
 			unversioned := struct{ Machine[amountV2, amountV2] }{&sumV2{}}
-			got, err := alone(t, unversioned, disk, 1<<20).Propose(t.Context(), amountV2{})
+			changed := alone(t, unversioned, disk, 1<<20)
+			require.False(t, changed.formats.unnamed, name)
+			got, err := changed.Propose(t.Context(), amountV2{})
 			require.NoError(t, err)
 			require.Equal(t, 5, got.N, name)
 		})
 	}
+}
+
+func TestResultOfAnEarlierVersionLosesNoField(t *testing.T) {
+	sessions := NewSessions[amountV1](1)
+	_, err := sessions.Do(Request{sessions.Open(0), 1}, func() amountV1 { return amountV1{N: 5} })
+	require.NoError(t, err)
+	b, _, err := envelope(header{envelopeVersion, 1}, 0, sessions, 0)
+	require.NoError(t, err)
+	_, b, _ = cutHeader(b)
+	_, err = decodeSnapshot[amountV1, struct{ Cents int }](envelopeVersion, b)
+	require.ErrorContains(t, err, `field "N"`)
 }
 
 func TestNewerEnvelopeIsRefused(t *testing.T) {
@@ -190,7 +204,7 @@ func TestEachVersionHasItsOwnFormat(t *testing.T) {
 		{3, []int{1}, [5]int{1, 1, none, 3, none}},
 		{3, []int{0, 2, 4}, [5]int{0, none, 2, 3, none}},
 	} {
-		fs := formats[int]{tc.version, of(tc.version), map[int]Format[int]{}, 0}
+		fs := formats[int]{tc.version, of(tc.version), map[int]Format[int]{}, 0, false}
 		for _, version := range tc.earlier {
 			fs.earlier[version] = of(version)
 		}
