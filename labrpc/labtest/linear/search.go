@@ -52,7 +52,7 @@ const refusalsPerStep = 16
 func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
 	all := slices.Concat(parts...)
 	if countOpen(all) <= fewOpen {
-		return c.ask(c.model, parts, orders)
+		return c.askByWindows(c.model, c.model, parts, orders)
 	}
 	for steps := int64(firstSteps * len(all)); ; steps *= 4 {
 		if s, ok := c.askFor(steps, 1, c.model, parts, orders); ok {
@@ -62,17 +62,13 @@ func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
 			return s
 		}
 		if 4*steps > mostSteps {
-			return c.ask(c.model, parts, orders)
+			return c.askByWindows(c.model, c.model, parts, orders)
 		}
 	}
 }
 
 // ask runs porcupine until the deadline.
 func (c *checker) ask(model porcupine.Model, parts [][]porcupine.Operation, orders bool) search {
-	if !orders {
-		parts = slices.DeleteFunc(slices.Clone(parts),
-			func(part []porcupine.Operation) bool { return c.fitsByWindows(model, part) })
-	}
 	model.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return parts }
 	left := time.Until(c.deadline)
 	switch {
@@ -85,13 +81,13 @@ func (c *checker) ask(model porcupine.Model, parts [][]porcupine.Operation, orde
 	return search{result: result, info: info}
 }
 
-// askFor is ask with a limit on the steps. A comparison of two states counts as one, and so do
-// perStep illegal steps. ok is false if the search needs more.
+// askFor is askByWindows with a limit on the steps. A comparison of two states counts as one, and
+// so do perStep illegal steps. ok is false if the search needs more.
 func (c *checker) askFor(steps, perStep int64, model porcupine.Model,
 	parts [][]porcupine.Operation, orders bool) (s search, ok bool) {
 	var left atomic.Int64 // in illegal steps
 	left.Store(steps * perStep)
-	step, equal := model.StepContext, model.Equal
+	unlimited, step, equal := model, model.StepContext, model.Equal
 	model.StepContext = func(ctx context.Context, state, input, output any) (bool, any) {
 		if left.Add(-1) < 0 {
 			return false, nil // without any legal step, porcupine soon ends
@@ -106,7 +102,7 @@ func (c *checker) askFor(steps, perStep int64, model porcupine.Model,
 		left.Add(-perStep)
 		return equal(a, b)
 	}
-	s = c.ask(model, parts, orders)
+	s = c.askByWindows(unlimited, model, parts, orders)
 	return s, left.Load() >= 0
 }
 

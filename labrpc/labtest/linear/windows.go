@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/anishathalye/porcupine"
 )
@@ -12,6 +13,51 @@ import (
 // first searched a window of operations at a time. The last lookahead operations of a window's
 // order are searched again with the next window, whose answers may need them in another order.
 const window, lookahead = 1024, 128
+
+// windowSteps bounds the search of a window, whose time is lost if a later one fails.
+const windowSteps = 500 * window
+
+// askByWindows is ask, but first tries the windows of long parts, with a model that does not use up
+// the steps of the full search. As in porcupine, all parts run at once until one is illegal.
+func (c *checker) askByWindows(forWindows, model porcupine.Model, parts [][]porcupine.Operation,
+	orders bool) search {
+	long := func(part []porcupine.Operation) bool { return len(part) > window }
+	if orders || !slices.ContainsFunc(parts, long) {
+		return c.ask(model, parts, orders)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	var searches sync.WaitGroup
+	defer searches.Wait()
+	defer cancel()
+	results := make(chan search, len(parts))
+	for i, part := range parts {
+		searches.Go(func() {
+			if long(part) && c.fitsByWindows(until(ctx, forWindows), part) {
+				results <- search{result: porcupine.Ok}
+			} else {
+				results <- c.ask(until(ctx, model), parts[i:i+1], false)
+			}
+		})
+	}
+	for range parts {
+		if s := <-results; s.result != porcupine.Ok {
+			return s
+		}
+	}
+	return search{result: porcupine.Ok}
+}
+
+// until returns a model that has no legal step after ctx has ended.
+func until(ctx context.Context, model porcupine.Model) porcupine.Model {
+	step := model.StepContext
+	model.StepContext = func(inner context.Context, state, input, output any) (bool, any) {
+		if ctx.Err() != nil {
+			return false, nil
+		}
+		return step(inner, state, input, output)
+	}
+	return model
+}
 
 // A path is a state of the model, and the order of a window's operations that led to it.
 type path struct {
@@ -23,9 +69,6 @@ type path struct {
 // fitsByWindows reports whether it has found a linearization of a long part. False proves nothing,
 // since it never revises the order of an earlier window.
 func (c *checker) fitsByWindows(model porcupine.Model, part []porcupine.Operation) bool {
-	if len(part) <= window {
-		return false
-	}
 	part = slices.Clone(part)
 	slices.SortStableFunc(part,
 		func(a, b porcupine.Operation) int { return cmp.Compare(a.Call, b.Call) })
@@ -51,7 +94,7 @@ func (c *checker) fitsByWindows(model porcupine.Model, part []porcupine.Operatio
 		}
 		part = part[first:]
 	}
-	s, _ := c.askFor(mostSteps, 1, model, [][]porcupine.Operation{part}, false)
+	s, _ := c.askFor(windowSteps, 1, model, [][]porcupine.Operation{part}, false)
 	return s.result == porcupine.Ok
 }
 
@@ -79,7 +122,7 @@ func (c *checker) pathToLast(model porcupine.Model, ops []porcupine.Operation) *
 			return false, nil
 		},
 	}
-	s, _ := c.askFor(mostSteps, 1, tracing, [][]porcupine.Operation{ops}, false)
+	s, _ := c.askFor(windowSteps, 1, tracing, [][]porcupine.Operation{ops}, false)
 	if s.result != porcupine.Ok {
 		return nil
 	}

@@ -63,3 +63,32 @@ func TestMemoryGrowsWithTheHistory(t *testing.T) {
 	}
 	require.Less(t, allocated(30_000), 15*allocated(3000))
 }
+
+func TestSlowPartDoesNotHideAnIllegalOne(t *testing.T) {
+	model := register
+	model.Step = func(state, in, out any) (bool, any) {
+		time.Sleep(10 * time.Millisecond)
+		return register.Step(state, in, out)
+	}
+	for _, n := range []int{1, 2 * window} {
+		wrong := busyRegister(1, n, 1, 0)
+		wrong[0].Input, wrong[0].Output = 0, -1
+		parts := [][]porcupine.Operation{operations(busyRegister(1, 2*window, 1, 0)),
+			operations(wrong)}
+		got := newChecker(model, 10*time.Second).search(parts, false)
+		require.Equal(t, porcupine.Illegal, got.result)
+	}
+}
+
+func TestWindowsLeaveTheFullSearchItsSteps(t *testing.T) {
+	var history []*Operation
+	for i := range 2 * window {
+		at := Moment{Seq: i}
+		history = append(history, &Operation{Input: 1, Call: at, Return: at, Answered: true})
+	}
+	history[2*window-1].Input, history[2*window-1].Output = 0, -1
+	c := newChecker(register, time.Minute)
+	s, ok := c.askFor(3*window, 1, c.model, c.parts(operations(history)), false)
+	require.True(t, ok)
+	require.Equal(t, porcupine.Illegal, s.result)
+}
