@@ -26,6 +26,7 @@ type victim struct {
 	c    *Coordinator
 	step func(name string)
 	cut  atomic.Bool
+	hang atomic.Bool  // while it is cut off, a call fails only after a timeout
 	wake atomic.Int64 // the end of a pause, in Unix nanoseconds
 }
 
@@ -38,6 +39,9 @@ func (v *victim) Rename(from, to string) error {
 
 func (v *victim) Do(_ string, args, reply any) error {
 	if v.cut.Load() {
+		if v.hang.Load() {
+			time.Sleep(time.Minute)
+		}
 		return errHiccup
 	}
 	switch args := args.(type) {
@@ -62,6 +66,14 @@ func TestOnlyDeadlyRecordsAreSkipped(t *testing.T) {
 	die := func(*victim) { runtime.Goexit() }
 	cut := func(v *victim) { v.cut.Store(true) }
 	cutInLongCall := func(v *victim) { cut(v); time.Sleep(time.Hour) }
+	cutSilently := func(v *victim) { v.hang.Store(true); cutInLongCall(v) }
+	dieAfterCut := func(v *victim) {
+		cut(v)
+		time.Sleep(7500 * time.Millisecond)
+		v.cut.Store(false)
+		time.Sleep(2 * time.Second)
+		die(v)
+	}
 	pause := func(v *victim) {
 		v.wake.Store(time.Now().Add(14 * time.Second).UnixNano())
 		v.gate("")
@@ -77,6 +89,8 @@ func TestOnlyDeadlyRecordsAreSkipped(t *testing.T) {
 		"dies elsewhere": {"announced Combine rename", die, all},
 		"cut off":        {"announced Map Reduce rename", cut, all},
 		"long call":      {"Map Reduce", cutInLongCall, all},
+		"silent cut":     {"Map Reduce", cutSilently, all},
+		"deadly later":   {"Map Reduce", dieAfterCut, withoutB},
 		"paused":         {"announced Map Reduce rename", pause, all},
 	} {
 		for step := range strings.FieldsSeq(test.steps) {
@@ -130,7 +144,11 @@ func runVictims(t *testing.T, step string, fate func(*victim)) (output string) {
 				Input: disk.Open, Gate: v.gate, Memory: 400})
 		})
 		time.Sleep(12 * time.Second)
+		for n := 0; n < 10 && c.Stats().Expired <= i; n++ { // keep the workers in order
+			time.Sleep(time.Second)
+		}
 	}
+	time.Sleep(time.Minute)
 	stop()
 	workers.Wait()
 	require.NoError(t, c.Close())

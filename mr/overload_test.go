@@ -3,10 +3,12 @@ package mr
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -28,13 +30,39 @@ func TestOverload(t *testing.T) {
 	for _, got := range []loadResult{steady, bursts} {
 		t.Logf("%+v; usually %+v", got, usual)
 		require.Positive(t, got.repeated, "no worker lost its patience")
-		require.Zero(t, got.expired, "healthy workers were presumed dead")
+		require.Equal(t, 1, got.expired, "one worker has died")
 		require.LessOrEqual(t, got.largestWrite, 10*enough*usual.journal/loadTasks*11/10,
 			"more than one report per worker waited for the disk")
 		require.Less(t, got.journal, usual.journal*11/10)
 		require.Less(t, got.files, usual.files*5/4)
 		require.GreaterOrEqual(t, best.Seconds()/got.took.Seconds(), 0.8)
 	}
+}
+
+func TestDeadWorkerExpiresThoughEveryWriteIsSlow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		shared := newDisk(map[string]string{"in": "word"})
+		c, err := NewCoordinator(Config{Files: slices.Repeat([]string{"in"}, 9), Reduces: 1,
+			Store: shared, ID: "j", Journal: slowJournal{diskJournal{shared}}})
+		require.NoError(t, err)
+		defer c.Close()
+		c.Ask(&AskArgs{Version: Version, Worker: "dead", N: 1}, &AskReply{})
+		for n := range uint64(4) {
+			var r AskReply
+			c.Ask(&AskArgs{Version: Version, Worker: "busy", N: n + 1}, &r)
+			c.Report(&ReportArgs{Worker: "busy", Job: "j", ID: r.Order.ID, Attempt: r.Order.Attempt,
+				OK: true}, &ReportReply{})
+		}
+		require.Equal(t, 1, c.Stats().Expired)
+		require.Equal(t, 4, c.Stats().Done[tasks.Map])
+	})
+}
+
+type slowJournal struct{ Journal }
+
+func (j slowJournal) Append(b []byte) error {
+	time.Sleep(15 * time.Second)
+	return j.Journal.Append(b)
 }
 
 const loadTasks = 300
@@ -46,8 +74,8 @@ type loadResult struct {
 	files, repeated       int64
 }
 
-// offer runs a job on workers that start at the given interval. The first one is slow, and every
-// fourth one is impatient.
+// offer runs a job on workers that start at the given interval. The first one is slow, the second
+// one dies in its first task, and every fourth one is impatient.
 func offer(t *testing.T, workers int, interval time.Duration) (r loadResult) {
 	var files, repeated atomic.Int64
 	world := sim.Config{Seed: 1, Limit: time.Hour, Patience: time.Minute}
@@ -83,6 +111,9 @@ func offer(t *testing.T, workers int, interval time.Duration) (r loadResult) {
 					cfg.Coordinator = impatient{end, p, &repeated}
 				}
 				cfg.App.Map = func(t *Task, file, text string) {
+					if i == 1 {
+						runtime.Goexit()
+					}
 					time.Sleep(work)
 					counting.Map(t, file, text)
 				}

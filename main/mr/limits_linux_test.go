@@ -84,6 +84,7 @@ func TestFileLargerThanMemory(t *testing.T) {
 		cmd.Env = append(os.Environ(), "GOMAXPROCS=2") // threads take addresses
 		out, err := cmd.CombinedOutput()
 		require.Error(t, err)
+		require.Equal(t, 1, cmd.ProcessState.ExitCode())
 		require.Regexp(t, prefix+": 5120 MiB must be mapped at once, but memory is limited.*\n$",
 			string(out))
 	}

@@ -18,6 +18,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"runtime"
 	"time"
@@ -92,7 +93,7 @@ func run(args []string) error {
 	}
 	for _, f := range files {
 		if err := f.CheckFits(); err != nil && !app.Pieces && !app.Lines {
-			return mrcmd.Usagef("%s: %w", f.Name, err)
+			return fmt.Errorf("%s: %w", f.Name, err)
 		}
 	}
 	perWorker := workerMemory(memory, *workers)

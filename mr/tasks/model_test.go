@@ -254,17 +254,17 @@ func (m *model) failAttempt(o Order, f Failure) {
 	case Function:
 		task.failedOn[w.name] = true
 		task.failures++
-		if !m.blame(o.ID, f.Record, task.blamed) && task.failures >= m.cfg.MaxFailures {
+		if !m.blame(o.ID, f.Record, task.blamed, 2) && task.failures >= m.cfg.MaxFailures {
 			m.fail("%v failed %d times: %s", o.ID, task.failures, f.Reason)
 		}
 	}
 }
 
 // blame reports whether a record is skipped from now on.
-func (m *model) blame(id ID, record int64, counts map[int64]int) bool {
+func (m *model) blame(id ID, record int64, counts map[int64]int, enough int) bool {
 	task := m.tasks[id]
 	counts[record]++
-	if !m.cfg.Skip || record < 0 || counts[record] != 2 ||
+	if !m.cfg.Skip || record < 0 || counts[record] < enough ||
 		slices.Contains(task.skip, record) {
 		return false
 	}
@@ -308,9 +308,11 @@ func (m *model) died(name string) {
 	if w := m.workers[name]; w != nil && w.order.Action == Run {
 		m.stats.Expired++
 		m.tasks[w.order.ID].deadly = true
-		if task := m.tasks[w.order.ID]; w.record == task.reached {
-			m.blame(w.order.ID, w.record, task.deaths)
+		task, enough := m.tasks[w.order.ID], 2
+		if w.record < task.reached {
+			enough = m.cfg.MaxFailures
 		}
+		m.blame(w.order.ID, w.record, task.deaths, enough)
 	}
 	delete(m.workers, name)
 }

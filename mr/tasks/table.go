@@ -49,8 +49,9 @@ type taskState struct {
 	failedOn       []string      // the workers that reported such a failure
 	recordFailures map[int64]int // how often each record caused a panic
 	reached        int64         // the highest record that an attempt has announced
-	deaths         []execution   // the attempts that have died in that record
 	skip           []int64       // the records to leave out, sorted
+
+	deaths map[int64][]Attempt // the attempts that have died in each record
 }
 
 // execution is a running attempt.

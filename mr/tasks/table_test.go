@@ -274,3 +274,14 @@ func TestNoWorkerTriesTooLargeInputTwice(t *testing.T) {
 	tab.Fail(0, o.ID, o.Attempt, tooLarge)
 	require.EqualError(t, tab.Err(), "map task 0: 2 MiB of 1")
 }
+
+func TestRecordThatOnceWasPassedTakesMoreDeaths(t *testing.T) {
+	tab := New(Config{Maps: 1, Reduces: 1, Skip: true})
+	for _, announced := range []int64{0, 3, 2, 2, 2, 2} {
+		o := tab.Ask(0, "a", "", 1)
+		require.Empty(t, o.Skip)
+		tab.Heartbeat(0, "a", o.ID, o.Attempt, announced)
+		tab.WorkerDied("a")
+	}
+	require.Equal(t, []int64{1}, tab.Ask(0, "a", "", 1).Skip)
+}
