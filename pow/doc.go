@@ -22,9 +22,6 @@
 //
 // Package powtest is the test suite. It attacks and crashes nodes, and checks each new tip.
 //
-// Announcements of transactions have no flow control. A link must carry them beside the blocks, up
-// to 33 kB/s, or the node behind it falls back for as long as the load lasts.
-//
 // # The rest of the node
 //
 //	node.go       the node's state, its start and its end

@@ -16,14 +16,14 @@ import (
 
 // A block of the overloaded network holds perBlock payments, and a pool three times as many.
 const (
-	perBlock, loadBlocks = 20, 8
-	paymentBytes         = 1302 // with 30 outputs
+	perBlock, loadBlocks = 20, 16
+	paymentBytes         = 142
 	blockBytes           = perBlock*paymentBytes + 300
 	poolBytes            = 3 * perBlock * paymentBytes
 )
 
-// Clients offer ten times as many payments as the blocks can hold, which is also more than the
-// links can carry. Each payment outbids all earlier ones, so a full pool refuses none.
+// Clients offer ten times as many payments as the blocks can hold, which is also more than a
+// thin link can carry. Each payment outbids all earlier ones, so a full pool refuses none.
 func TestOverload(t *testing.T) {
 	sigs := ledger.NewSigCache(20_000)
 	usual := offer(t, sigs, perBlock, 1)
@@ -33,6 +33,7 @@ func TestOverload(t *testing.T) {
 	for _, got := range []loadResult{steady, bursts} {
 		t.Logf("%+v; usually %+v", got, usual)
 		require.Empty(t, got.givenUp)
+		require.LessOrEqual(t, got.lag, 2)
 		require.Equal(t, poolBytes, got.largestPool, "a pool must reach its bound, and keep it")
 		require.Less(t, got.written, usual.written*11/10)
 		require.GreaterOrEqual(t, got.confirmed, best*8/10)
@@ -42,11 +43,12 @@ func TestOverload(t *testing.T) {
 type loadResult struct {
 	confirmed            int      // payments
 	largestPool, written int      // bytes
+	lag                  int      // the most blocks that the slow node lacked when the next was due
 	givenUp              []string // bans, and timeouts between healthy nodes
 }
 
-// offer submits payments to three nodes, in some portions per block. These nodes mine in turn. A
-// fourth one has a slow disk and slow links, which can still carry the blocks and announcements.
+// offer submits payments to two nodes, in some portions per block. A third one mines. A fourth one
+// has a slow disk and thin links, which can carry the blocks but not all announcements as well.
 func offer(t *testing.T, sigs *ledger.SigCache, payments, portions int) (r loadResult) {
 	p := quickNet()
 	p.MaxBlockBytes = blockBytes
@@ -80,7 +82,7 @@ func offer(t *testing.T, sigs *ledger.SigCache, payments, portions int) (r loadR
 			return !slices.ContainsFunc(nodes,
 				func(n *pow.Node) bool { return status(t, n).Tip != status(t, nodes[0]).Tip })
 		}
-		coins := mint(t, nodes[0], payer, payments*loadBlocks, 100)
+		coins := mint(t, nodes[0], payer, payments*loadBlocks, 60)
 		w.Sleep(time.Minute)
 		require.True(w, converged())
 		height, written := status(t, nodes[0]).Height, w.Counter("written")
@@ -88,13 +90,13 @@ func offer(t *testing.T, sigs *ledger.SigCache, payments, portions int) (r loadR
 		w.Net().SetDefault(labrpc.Conditions{Bandwidth: 20_000})
 		w.Machine("slow").Disk().SetRate(20_000)
 		for _, name := range names[:3] {
-			w.Net().SetLink(name, "slow", labrpc.Conditions{Bandwidth: 4500})
+			w.Net().SetLink(name, "slow", labrpc.Conditions{Bandwidth: 1000})
 		}
 		for i, coin := range coins {
-			tx := spend(t, payer, coin, ledger.Amount(i), make([]ledger.Output, 29)...)
-			require.NoError(w, nodes[i%3].Submit(tx))
-			if i%2 == 0 { // an impatient client tries the next node, too
-				_ = nodes[(i+1)%3].Submit(tx)
+			tx := spend(t, payer, coin, ledger.Amount(i))
+			require.NoError(w, nodes[1+i%2].Submit(tx))
+			if i%3 == 0 { // an impatient client tries the next node, too
+				_ = nodes[2-i%2].Submit(tx)
 			}
 			require.NoError(w, nodes[i%3].View(func(_ *ledger.Chain, p *ledger.Pool) {
 				r.largestPool = max(r.largestPool, p.Bytes())
@@ -103,11 +105,11 @@ func offer(t *testing.T, sigs *ledger.SigCache, payments, portions int) (r loadR
 				w.Sleep(10 * time.Second / time.Duration(portions))
 			}
 			if (i+1)%payments == 0 {
-				generate(t, nodes[i/payments%3], ledger.Key{}, 1)
+				r.lag = max(r.lag, status(t, nodes[0]).Height-status(t, nodes[3]).Height)
+				generate(t, nodes[0], ledger.Key{}, 1)
 			}
 		}
-		// 80 % of the rate leaves the slow node a quarter as much time again.
-		require.True(w, w.Eventually(loadBlocks*10*time.Second/4, converged), "a node is behind")
+		require.True(w, w.Eventually(20*time.Second, converged), "a node is behind")
 		r.written = int(w.Counter("written") - written)
 		require.NoError(w, nodes[0].View(func(c *ledger.Chain, _ *ledger.Pool) {
 			for h := height + 1; h <= c.Height(); h++ {

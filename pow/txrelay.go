@@ -38,7 +38,33 @@ func (n *Node) announceTxs(p *peer) {
 		n.sendAnnounce(p, &AnnounceArgs{Txs: p.txsToAnnounce[:k]})
 		p.txsToAnnounce = p.txsToAnnounce[k:]
 		p.nextTxAnnouncement = n.now + txAnnouncementInterval
+		if n.pool.Backlogged() {
+			n.paceAnnouncements(p)
+		}
 	}
+}
+
+// paceAnnouncements leaves most of a slow link to the blocks. An announcement has no reply, so an
+// empty request follows it. The next one waits for that reply and four more round trips, or for a
+// minute if that is less.
+func (n *Node) paceAnnouncements(p *peer) {
+	sent, latest := n.now, n.now+time.Minute
+	p.nextTxAnnouncement = latest
+	if n.banned(p) || p.openCalls.Load() >= maxOpenCalls {
+		return
+	}
+	p.openCalls.Add(1)
+	args := &GetTxsArgs{From: n.cfg.Name, Pass: p.passes.Held()}
+	p.End.Go("Node.GetTxs", args, new(TxsReply), func(error) {
+		p.openCalls.Add(-1)
+		n.post(func() {
+			if n.now < latest {
+				wait := max(txAnnouncementInterval, 4*(n.now-sent))
+				p.nextTxAnnouncement = min(latest, n.now+wait)
+				p.timer.FireBy(p.nextTxAnnouncement)
+			}
+		})
+	})
 }
 
 // reannounceTxs fills p's queue with ids from the mempool, because announcements can be lost and p
@@ -97,6 +123,9 @@ func (n *Node) needsTx(id consensus.Hash) bool {
 // requestTxs asks p for the next transactions of which p is the current announcer.
 func (n *Node) requestTxs(p *peer) {
 	if len(p.txsToRequest) == 0 || !n.canRequest(p, txsRequest) {
+		return
+	}
+	if n.pool.Backlogged() && p.inFlight[blocksRequest] != nil { // blocks go first
 		return
 	}
 	var ids []consensus.Hash

@@ -241,3 +241,26 @@ func TestConfirmedOrphanLeaves(t *testing.T) {
 		require.Zero(r, r.n.orphans.Len())
 	})
 }
+
+func TestBacklogLeavesTheLinkToBlocks(t *testing.T) {
+	onRig(t, Config{Pool: ledger.PoolConfig{MaxBytes: 1000}}, func(r *rig) {
+		r.fund(8)
+		r.submit(seq("t", 1, 4))
+		a := r.join("a")
+		r.sleep(time.Second)
+		a.sendTxs("")
+		r.expectAfter(4*time.Second, "a Announce t4", "a GetTxs")
+		r.submit("t5")
+		r.expectAfter(time.Minute, "a Announce t5", "a GetTxs")
+		a.sendTxs("")
+		a.sendTxs("")
+
+		r.block("m2", "m1", nil)
+		a.announce("m2")
+		a.announceTxs("t6")
+		r.expect("a GetBlocks m2")
+		a.sendBlocks("m2")
+		require.Len(r, a.calls[txsRequest], 1)
+		r.ignore()
+	})
+}

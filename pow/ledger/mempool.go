@@ -14,7 +14,7 @@ import (
 // consensus: each node may choose.
 type PoolConfig struct {
 	MaxBytes   int    // total size of all transactions, encoded; 1,000,000
-	MaxTxBytes int    // size of one; 50,000, but never more than fits into a block or the pool
+	MaxTxBytes int    // size of one; 50,000, but never more than fits into a block
 	MinFeeRate Amount // per 1,000 bytes; 0: free transactions are accepted while there is room
 	// MaxAncestors bounds the unconfirmed ancestors of a transaction, and its descendants, each
 	// including itself; 25.
@@ -53,7 +53,7 @@ type poolTx struct {
 // NewPool returns an empty pool on a chain.
 func NewPool(c *Chain, cfg PoolConfig) *Pool {
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, 1_000_000)
-	cfg.MaxTxBytes = min(cmp.Or(cfg.MaxTxBytes, 50_000), cfg.MaxBytes, roomForTxs(c.cfg.Params))
+	cfg.MaxTxBytes = min(cmp.Or(cfg.MaxTxBytes, 50_000), roomForTxs(c.cfg.Params))
 	cfg.MaxAncestors = cmp.Or(cfg.MaxAncestors, 25)
 	p := &Pool{chain: c, cfg: cfg}
 	p.clear()
@@ -72,7 +72,12 @@ func (p *Pool) Len() int { return len(p.txs) }
 func (p *Pool) Bytes() int { return p.bytes }
 
 // MaxTxBytes returns the size of the largest transaction that the pool accepts.
-func (p *Pool) MaxTxBytes() int { return p.cfg.MaxTxBytes }
+func (p *Pool) MaxTxBytes() int { return min(p.cfg.MaxTxBytes, p.cfg.MaxBytes) }
+
+// Backlogged reports whether the pool holds more than a block, or more than half of its limit.
+func (p *Pool) Backlogged() bool {
+	return p.bytes > min(p.chain.cfg.Params.MaxBlockBytes, p.cfg.MaxBytes/2)
+}
 
 // Get returns the transaction with an id, nil if it is not in the pool. The caller must not change
 // it.
@@ -197,7 +202,7 @@ func (p *Pool) precheck(t *Tx, origin txOrigin) (*poolTx, []Coin, error) {
 	if p.txs[id] != nil || p.chain.confirmed(t, id) {
 		return nil, nil, consensus.Broken(ErrKnown, "%v", id)
 	}
-	if size > p.cfg.MaxTxBytes && origin == newTx || size > p.cfg.MaxBytes {
+	if size > p.cfg.MaxTxBytes && origin == newTx {
 		return nil, nil,
 			consensus.Broken(ErrPoolSize, "%d bytes, at most %d are relayed", size,
 				p.cfg.MaxTxBytes)
@@ -220,6 +225,10 @@ func (p *Pool) precheck(t *Tx, origin txOrigin) (*poolTx, []Coin, error) {
 	}
 	if err := p.checkRelatives(n); err != nil {
 		return nil, nil, err
+	}
+	if size > p.cfg.MaxBytes {
+		return nil, nil,
+			consensus.Broken(ErrPoolFull, "%d bytes, at most %d fit", size, p.cfg.MaxBytes)
 	}
 	if p.bytes+size > p.cfg.MaxBytes && !p.byScore[0].score().less(n.own) {
 		return nil, nil, tooCheap(n)

@@ -228,14 +228,14 @@ func TestPoolDefaults(t *testing.T) {
 // A pool that could never hold a transaction refuses it before it verifies a signature.
 func TestFullPoolVerifiesNothing(t *testing.T) {
 	const size = 142
-	for maxBytes, want := range map[int]error{size - 1: ErrPoolSize, size: ErrPoolFull} {
+	for _, maxBytes := range []int{size - 1, size} {
 		w, p := poolWorld(t, 2, PoolConfig{MaxBytes: maxBytes})
 		require.Equal(t, maxBytes == size, p.Add(w.fee(5, bob, w.ripe(1))) == nil)
 		second := w.fee(5, bob, w.ripe(2))
 		_, err := p.Check(second)
-		require.ErrorIs(t, err, want)
+		require.ErrorIs(t, err, ErrPoolFull)
 		_, err = p.Signatures(second)
-		require.ErrorIs(t, err, want)
+		require.ErrorIs(t, err, ErrPoolFull)
 	}
 }
 
