@@ -49,30 +49,33 @@ func (w *Wallet) Draft(c *ledger.Chain, p *ledger.Pool, to ledger.Key, amount,
 	return t, w.Sign(t)
 }
 
-// Fund returns an unsigned transaction that pays to, and the fee for its size. It sorts the coins
-// and spends the largest first, so it takes as few as possible. Any change is the second output,
-// and returns to the owner of the first input. The error is [ErrFunds], or [ledger.ErrPoolSize] if
-// the transaction needs more than maxBytes.
+// Fund returns an unsigned transaction that pays to, and the fee for its size. It spends the coins
+// in their order or, if that takes more than maxBytes, the largest first, which may still take
+// more. Change that is worth its own fee is the second output, and returns to the owner of the
+// first input. The error is [ErrFunds].
 func Fund(to ledger.Output, coins []ledger.Unspent, maxBytes int,
 	fee func(bytes int) ledger.Amount) (*ledger.Tx, error) {
-	slices.SortStableFunc(coins,
-		func(a, b ledger.Unspent) int { return cmp.Compare(b.Value, a.Value) })
-	t := &ledger.Tx{Outputs: []ledger.Output{to, {}}}
+	if t, err := fundInOrder(to, coins, fee); err == nil && t.Size() <= maxBytes {
+		return t, nil
+	}
+	return fundInOrder(to, slices.SortedStableFunc(slices.Values(coins),
+		func(a, b ledger.Unspent) int { return cmp.Compare(b.Value, a.Value) }), fee)
+}
+
+func fundInOrder(to ledger.Output, coins []ledger.Unspent,
+	fee func(bytes int) ledger.Amount) (*ledger.Tx, error) {
+	t := &ledger.Tx{Outputs: []ledger.Output{to}}
 	var have ledger.Amount
 	for _, u := range coins {
 		t.Inputs = append(t.Inputs, ledger.Input{Prev: u.OutPoint})
-		have += u.Value
-		switch change := have - to.Value - fee(t.Size()); {
-		case change < 0:
+		if have += u.Value; have-to.Value < fee(t.Size()) {
 			continue
-		case change > 0:
-			t.Outputs[1] = ledger.Output{Value: change, Owner: coins[0].Owner}
-		default:
-			t.Outputs = t.Outputs[:1]
 		}
-		if t.Size() > maxBytes {
-			return nil, consensus.Broken(ledger.ErrPoolSize, "%d coins take %d bytes, at most %d "+
-				"are relayed: pay in parts", len(t.Inputs), t.Size(), maxBytes)
+		t.Outputs = append(t.Outputs, ledger.Output{Owner: coins[0].Owner})
+		if change := have - to.Value - fee(t.Size()); change > 0 {
+			t.Outputs[1].Value = change
+		} else {
+			t.Outputs = t.Outputs[:1]
 		}
 		return t, nil
 	}

@@ -93,7 +93,19 @@ func spend(t testing.TB, w *pow.Wallet, coin ledger.OutPoint, fee ledger.Amount,
 	return tx
 }
 
-func TestWalletSpendsLargeCoinsFirst(t *testing.T) {
+func TestFundKeepsTheOrderAndPaysOnlyForItsOutputs(t *testing.T) {
+	coins := []ledger.Unspent{{Coin: ledger.Coin{Value: 200}}, {Coin: ledger.Coin{Value: 5000}}}
+	coins[1].Index = 1
+	for amount, outputs := range map[ledger.Amount]int{1: 2, 200 - 142: 1} {
+		tx, err := pow.Fund(ledger.Output{Value: amount}, coins, 1000,
+			func(bytes int) ledger.Amount { return ledger.Amount(bytes) })
+		require.NoError(t, err)
+		require.Equal(t, []ledger.Input{{}}, tx.Inputs)
+		require.Len(t, tx.Outputs, outputs)
+	}
+}
+
+func TestWalletSpendsLargeCoinsIfItMust(t *testing.T) {
 	payer := pow.NewWallet(quickNet(), []byte("payer"))
 	node := startAlone(t, pow.Config{Pool: ledger.PoolConfig{MaxTxBytes: 2042}})
 	mint(t, node, payer, 400, 20)
@@ -103,8 +115,8 @@ func TestWalletSpendsLargeCoinsFirst(t *testing.T) {
 
 	paid, err = payer.Pay(node, ledger.Key{}, 21*smallCoin, 0)
 	require.ErrorIs(t, err, ledger.ErrPoolSize)
-	require.ErrorContains(t, err, "21 coins take 2142 bytes, at most 2042")
-	require.Nil(t, paid)
+	require.ErrorContains(t, err, "2142 bytes, at most 2042")
+	require.NotNil(t, paid)
 	_, err = payer.Pay(node, ledger.Key{}, 20*smallCoin, 0)
 	require.NoError(t, err)
 }

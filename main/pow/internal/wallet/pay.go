@@ -5,6 +5,8 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"slices"
+	"sort"
 
 	"6.824/pow"
 	"6.824/pow/consensus"
@@ -37,7 +39,8 @@ func (w *Wallet) Send(to ledger.Output, subtractFee bool) (consensus.Hash, error
 	return t.ID(), w.submit(t, MaxFeeRate)
 }
 
-// draft spends only confirmed coins if those can make the payment. [pow.Fund] chooses the coins.
+// draft spends large coins before small ones, and as few unconfirmed ones as it can, since the pool
+// limits a payment's unconfirmed ancestors.
 func (w *Wallet) draft(to ledger.Output, subtractFee bool) (*ledger.Tx, error) {
 	var maxBytes int
 	err := w.node.View(func(_ *ledger.Chain, p *ledger.Pool) { maxBytes = p.MaxTxBytes() })
@@ -46,7 +49,9 @@ func (w *Wallet) draft(to ledger.Output, subtractFee bool) (*ledger.Tx, error) {
 	}
 	var confirmed, waiting []ledger.Unspent
 	var immature ledger.Amount
-	for _, c := range w.coins() {
+	coins := w.coins()
+	slices.SortStableFunc(coins, func(a, b Coin) int { return cmp.Compare(b.Value, a.Value) })
+	for _, c := range coins {
 		u := ledger.Unspent{OutPoint: c.OutPoint,
 			Coin: ledger.Coin{Value: c.Value, Owner: c.Owner}}
 		switch {
@@ -58,29 +63,38 @@ func (w *Wallet) draft(to ledger.Output, subtractFee bool) (*ledger.Tx, error) {
 			waiting = append(waiting, u)
 		}
 	}
-	var fee ledger.Amount
-	addedFee := func(bytes int) ledger.Amount {
-		if fee = FeeRate * ledger.Amount((bytes+999)/1000); subtractFee {
-			return 0
-		}
-		return fee
+	addedFee := feeFor
+	if subtractFee {
+		addedFee = func(int) ledger.Amount { return 0 }
 	}
-	t, err := pow.Fund(to, confirmed, maxBytes, addedFee)
-	if err != nil {
-		t, err = pow.Fund(to, append(confirmed, waiting...), maxBytes, addedFee)
+	fund := func(unconfirmed int) (*ledger.Tx, error) {
+		return pow.Fund(to, slices.Concat(confirmed, waiting[:unconfirmed]), maxBytes, addedFee)
 	}
+	t, err := fund(sort.Search(len(waiting), func(unconfirmed int) bool {
+		t, err := fund(unconfirmed)
+		return err == nil && t.Size() <= maxBytes
+	}))
 	switch {
-	case err != nil && immature > 0:
+	case errors.Is(err, pow.ErrFunds) && immature > 0:
 		return nil, fmt.Errorf("%w; rewards of %v are immature until they have %d confirmations",
 			err, immature, w.params.CoinbaseMaturity)
-	case err != nil || !subtractFee:
-		return t, err
-	case to.Value <= fee:
+	case err != nil:
+		return nil, err
+	case t.Size() > maxBytes:
+		return nil, consensus.Broken(ledger.ErrPoolSize, "%d coins take %d bytes, at most %d "+
+			"are relayed: pay in parts", len(t.Inputs), t.Size(), maxBytes)
+	case !subtractFee:
+		return t, nil
+	}
+	fee := feeFor(t.Size())
+	if to.Value <= fee {
 		return nil, fmt.Errorf("%w: %v does not cover the fee of %v", pow.ErrFunds, to.Value, fee)
 	}
 	t.Outputs[0].Value -= fee
 	return t, nil
 }
+
+func feeFor(bytes int) ledger.Amount { return FeeRate * ledger.Amount((bytes+999)/1000) }
 
 // Sign signs the inputs that spend outputs of the wallet, even spent ones, and returns the indexes
 // of the others.

@@ -2,6 +2,7 @@ package wallet
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -253,10 +254,36 @@ func TestSmallConfirmedCoinsDoNotBlockLargeChange(t *testing.T) {
 	}
 	alice.sign(split)
 	require.NoError(t, alice.Submit(split, 0))
-	alice.mine(1, nobody)
+	alice.mine(1, alice.FirstKey())
 	for range 2 {
 		require.Len(t, alice.transaction(alice.pay(nobody, coin*55/10)).Inputs, 1)
 	}
 	_, err = alice.Send(ledger.Output{Value: alice.balance()}, true)
 	require.ErrorContains(t, err, "601 coins take 60144 bytes, at most 50000")
+	require.NotContains(t, err.Error(), "immature")
+}
+
+func TestFewUnconfirmedCoinsAreSpent(t *testing.T) {
+	const unit = coin / 100
+	for confirmed, amount := range map[int]ledger.Amount{100: 101 * unit, 600: 505 * unit} {
+		alice := newUser(t, "alice")
+		alice.mine(1, alice.FirstKey())
+		alice.mine(params.CoinbaseMaturity, nobody)
+		require.NoError(t, alice.Sync())
+		split, err := alice.draft(ledger.Output{Value: coin}, false)
+		require.NoError(t, err)
+		one := []ledger.Output{{Value: unit, Owner: alice.FirstKey()}}
+		two := []ledger.Output{{Value: 2 * unit, Owner: alice.FirstKey()}}
+		split.Outputs = append(slices.Repeat(two, 30), slices.Repeat(one, confirmed)...)
+		alice.sign(split)
+		require.NoError(t, alice.Submit(split, 0))
+		alice.mine(1, nobody)
+		for i := range uint32(30) {
+			tx := &ledger.Tx{Outputs: two,
+				Inputs: []ledger.Input{{Prev: ledger.OutPoint{Tx: split.ID(), Index: i}}}}
+			alice.sign(tx)
+			require.NoError(t, alice.Submit(tx, 0))
+		}
+		alice.pay(nobody, amount)
+	}
 }
