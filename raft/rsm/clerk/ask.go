@@ -40,11 +40,11 @@ const (
 	maxBackoff = 100 * time.Millisecond
 )
 
-// After Busy the backoff is longer, above all for large requests, since retries add to the
-// overload.
+// See asking.pause.
 const (
 	busyFactor  = 5
 	busyPerByte = 200 * time.Nanosecond
+	maxPerByte  = 2 * time.Microsecond
 )
 
 // Ask sends a request until a server executes it or refuses it for good. It begins with the last
@@ -105,15 +105,16 @@ func Ask[R any, P Reply[R]](
 // asking is the state of one call of Ask.
 type asking struct {
 	Request
-	servers  *Servers
-	calls    *calls
-	search   leaderSearch
-	unusable unusableServers
-	backoff  time.Duration
-	timeouts int
-	busy     bool // the last answer was Busy
-	sent     int  // calls, apart from those of the present search
-	replies  int
+	servers   *Servers
+	calls     *calls
+	search    leaderSearch
+	unusable  unusableServers
+	backoff   time.Duration
+	refusedIn time.Duration // how long the last answered call took
+	timeouts  int
+	busy      bool // the last answer was Busy
+	sent      int  // calls, apart from those of the present search
+	replies   int
 }
 
 // begin begins the search for the leader, among the servers that are known by now.
@@ -159,7 +160,7 @@ func (a *asking) failed(c *call) error {
 // answered reports whether an answer ends the request. If not, it chooses the next server.
 func (a *asking) answered(c *call, answer *Answer) (final bool) {
 	s, search := a.servers, &a.search
-	a.replies++
+	a.replies, a.refusedIn = a.replies+1, c.took
 	a.unusable.note(c.server, answer)
 	if answer.Refusal == WrongCluster { // ignore the leader and the voters that it names
 		search.skip(c.server)
@@ -215,16 +216,25 @@ func (a *asking) prepareRetry(ctx context.Context) error {
 	if a.GiveUp != nil && a.GiveUp() {
 		return ErrNoAnswer
 	}
-	pause := a.backoff
-	if a.busy {
-		pause = busyFactor*pause + time.Duration(a.Size)*busyPerByte
-	}
-	err := Sleep(ctx, pause)
+	err := Sleep(ctx, a.pause())
 	a.backoff = min(2*a.backoff, maxBackoff)
 	if err == nil && a.servers.count() > a.search.known {
 		a.begin() // a removed server has named new members, though no leader
 	}
 	return err
+}
+
+// pause returns the time between two rounds. Retries add to an overload. So the pause is longer
+// after Busy, and for a large request it is a growing multiple of the time to send that.
+func (a *asking) pause() time.Duration {
+	pause, size := a.backoff, time.Duration(a.Size)
+	if a.busy {
+		pause = busyFactor*pause + size*busyPerByte
+	}
+	if a.Size >= large {
+		pause += min(4*a.refusedIn*(a.backoff/minBackoff), size*maxPerByte)
+	}
+	return pause
 }
 
 // end ends the request, and returns its error with the reasons that the servers have given.

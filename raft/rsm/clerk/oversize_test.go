@@ -87,3 +87,20 @@ func TestCallerThatGivesUpLearnsOfTheOverload(t *testing.T) {
 		require.LessOrEqual(t, sent, 6)
 	})
 }
+
+// A call takes 2 ms here. The longer it takes to send a large request, the less often it is sent.
+func TestLargeRequestIsRetriedLessOften(t *testing.T) {
+	withFakes(t, 1, func(f *fakes) {
+		f.answers(func(int) clerk.Answer {
+			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: -1}
+		})
+		sent := func(size int) int {
+			ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+			defer cancel()
+			_, n, _ := clerk.Ask[Reply](ctx, f.servers,
+				clerk.Request{Method: "Fake.Do", Args: &Args{}, Size: size})
+			return n
+		}
+		require.Less(t, 2*sent(1<<20), sent(0))
+	})
+}
