@@ -57,7 +57,7 @@ var long = inParts([]step{
 			"TestCaught/^shardkv1", `TestCaught/^(kvsrv|lock|mr|rsm|shardctrler|shardkv)\b`),
 	race("commands", 240, "./main/...",
 		"./main/agreement/... ./main/lab/... ./main/verify/internal/overload"),
-	command("overload", 150, longTier+"make race PKG=./main/verify/internal/overload",
+	command("overload", 150, longTier+"make race PKG='./main/verify/internal/overload'",
 		"main/verify/internal/overload", "raft/rsm", "admit.go"),
 	command("race-today", 810, longTier+"make today TESTFLAGS=-race", "main/6.5840").
 		split("^Test[A-M]", "^Test[N-P]"),

@@ -45,7 +45,8 @@ var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	`pow/consensus/(compact|hash|header|params|rule|uint256|work).go:.*`,
 	// Encodings and accessors of types that it names
 	`pow/ledger/((tx|wire).go:.*|mempool.go:Get|query.go:(Height|Confirmations))`,
-	`pow/ledger/(evict.go:(less|score|Len|Less|Swap|Push|Pop)|sigcache.go:NewSigCache)`,
+	`pow/ledger/(evict.go:(less|score|Before|SetIndex|Len|Less|Swap|Push|Pop))`,
+	`pow/ledger/sigcache.go:NewSigCache`,
 }, "|") + `)$`)
 
 var function = regexp.MustCompile(`(?m)^func (?:\(.*?\) )?(\w+)`)
