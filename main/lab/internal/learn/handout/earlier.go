@@ -130,7 +130,8 @@ func (e *Earlier) CopyTo(module string) error {
 		}
 		if code := e.code[lab]; code != nil {
 			files[fromFile] = []byte(e.path)
-			if lab != e.lab && isEdited(filepath.Join(e.dir, course.Earlier, lab), code) {
+			source := filepath.Join(e.dir, course.Earlier, lab)
+			if _, marked := originOf(source); lab != e.lab && (marked || isEdited(source, code)) {
 				files[fromFile] = []byte(e.path + editMark)
 			}
 		}
@@ -166,9 +167,15 @@ func isEdited(dir string, files bundle.Files) bool {
 
 // supersedes reports whether e's code of a lab is known to be no older than the copy in dir.
 func (e *Earlier) supersedes(lab, dir string) bool {
-	text, _ := os.ReadFile(filepath.Join(dir, fromFile))
-	from, edited := strings.CutSuffix(string(text), editMark)
+	from, edited := originOf(dir)
 	return from == e.path || lab == e.lab && !edited
+}
+
+// originOf returns the module that the copy in dir came from, and whether it was edited on the
+// way.
+func originOf(dir string) (module string, edited bool) {
+	text, _ := os.ReadFile(filepath.Join(dir, fromFile))
+	return strings.CutSuffix(string(text), editMark)
 }
 
 // rewrite turns the old files of a folder into the new ones, and touches no others.

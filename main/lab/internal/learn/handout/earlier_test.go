@@ -84,6 +84,13 @@ func TestEarlierLabsAreCopiedAndEditsKept(t *testing.T) {
 	require.Len(t, kept, 1)
 	has("shardkv1/earlier/raft1/log/log.go", "edited in rsm")
 
+	require.NoError(t, skeleton.Write("kvraft1", "kvraft1", kit))
+	require.NoError(t, take("rsm", "kvraft1"))
+	require.NoError(t, take("kvraft1", "shardkv1"))
+	require.NoError(t, take("raft1", "shardkv1"))
+	has("shardkv1/earlier/raft1/log/log.go", "edited in rsm")
+	require.NoError(t, take("rsm", "shardkv1"))
+
 	fix := bundle.Files{"log/log.go": []byte("package log // fixed")}
 	require.NoError(t, writeFiles("shardkv1/earlier/raft1", fix))
 	require.ErrorContains(t, take("raft1", "shardkv1"), "would overwrite")
