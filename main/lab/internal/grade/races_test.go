@@ -11,4 +11,6 @@ func TestRacesCountInTheMainPartOfTheCoursesLabs(t *testing.T) {
 		"kvsrv": "reliable", "lock": "reliable", "pow": "beyond"} {
 		require.Equal(t, part, PartOf(lab, "TestDataRaces"), lab)
 	}
+	require.Equal(t, "4B", PartOf("shardkv", "TestDataRacesWithSnapshots"))
+	require.Equal(t, "unreliable", PartOf("kvsrv", "TestDataRacesUnreliable"))
 }

@@ -119,9 +119,13 @@ func (s Scheme) find(lab, test string) int {
 		return slices.ContainsFunc(p.Tests,
 			func(pattern string) bool { return matches(lab, pattern, test) })
 	})
-	// A race is not beyond the course. The parts can't say so, since this test needs -race.
-	if test == "TestDataRaces" && i > 0 && s[lab][i].Name == "beyond" && lab != "pow" {
-		return 0
+	// A race is not beyond the course. The parts can't say so, since these tests need -race.
+	kind, races := strings.CutPrefix(test, "TestDataRaces")
+	isOwn := func(pattern string) bool { return !isDefault(lab, pattern) } // of a teacher
+	if races && i > 0 && lab != "pow" && s[lab][i].Name == "beyond" &&
+		!slices.ContainsFunc(s[lab][i].Tests, isOwn) {
+		ofKind := func(p Part) bool { return strings.EqualFold(p.Name, kind) }
+		return max(slices.IndexFunc(s[lab], ofKind), 0)
 	}
 	return i
 }
