@@ -124,7 +124,7 @@ func isSave(fn function) bool {
 }
 
 // hidesLock reports whether a function outside the Persister may hold its lock in a way that locks
-// does not see: by a pointer to a field, or by a method that locks and takes or returns a
+// does not see: by a pointer to a field, or by a method that takes or returns a
 // function. A call of Saved could then deadlock.
 func (p *persister) hidesLock(fn function) (hides bool) {
 	isFunc := func(x ast.Expr) bool {
@@ -135,9 +135,11 @@ func (p *persister) hidesLock(fn function) (hides bool) {
 		switch n := n.(type) {
 		case *ast.UnaryExpr:
 			hides = hides || n.Op == token.AND && p.owner(n.X) != nil
+		case *ast.SelectorExpr: // an alias of a lock that the Persister points to
+			hides = hides || isLocking(n.Sel.Name) && p.variable(n.X) != nil && p.isStored(n.X)
 		case *ast.CallExpr:
 			callee, ok := p.called(n)
-			hides = hides || ok && p.locks(callee) != nil &&
+			hides = hides || ok && (p.self(callee) != nil || p.locks(callee) != nil) &&
 				(p.returnsFunc(callee) || slices.ContainsFunc(n.Args, isFunc))
 		}
 	}

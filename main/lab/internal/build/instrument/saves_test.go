@@ -105,6 +105,10 @@ func TestPersisterWithHiddenWritesIsLeftAlone(t *testing.T) {
 		"func f(p *Persister) { put(p.box) }\nfunc put(b *box) { b.b = nil }",
 		"func f(p *Persister) { e := gob.NewEncoder(&p.tail); e.Encode(1) }",
 		"func (p Persister) Put() { p.box.b = nil }",
+		"func (p *Persister) with(f func()) { p.mu.Lock(); f(); p.mu.Unlock() }\n" +
+			"func (p *Persister) Do(f func()) { p.with(f) }\n" +
+			"func f(p *Persister) { p.Do(func() { p.state = nil }) }",
+		"func f(p *Persister) { mu := p.box; mu.Lock(); p.state = nil; mu.Unlock() }",
 		"func (p *Persister) With(f func()) { p.mu.Lock(); f(); p.mu.Unlock() }\n" +
 			"func f(p *Persister) { p.With(func() { p.state = nil }) }",
 		"func f(p *Persister) { mu := &p.mu; mu.Lock(); p.state = nil; mu.Unlock() }",
