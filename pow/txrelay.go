@@ -49,17 +49,20 @@ func (n *Node) announceTxs(p *peer) {
 // minute if that is less.
 func (n *Node) paceAnnouncements(p *peer) {
 	sent, latest := n.now, n.now+time.Minute
-	p.nextTxAnnouncement = latest
 	if n.banned(p) || p.openCalls.Load() >= maxOpenCalls {
 		return
 	}
+	p.nextTxAnnouncement = latest
 	p.openCalls.Add(1)
 	args := &GetTxsArgs{From: n.cfg.Name, Pass: p.passes.Held()}
-	p.End.Go("Node.GetTxs", args, new(TxsReply), func(error) {
+	p.End.Go("Node.GetTxs", args, new(TxsReply), func(err error) {
 		p.openCalls.Add(-1)
 		n.post(func() {
 			if n.now < latest {
 				wait := max(txAnnouncementInterval, 4*(n.now-sent))
+				if err != nil { // the time of a lost call says nothing about the link
+					wait = txAnnouncementInterval
+				}
 				p.nextTxAnnouncement = min(latest, n.now+wait)
 				p.timer.FireBy(p.nextTxAnnouncement)
 			}
