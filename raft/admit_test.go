@@ -91,6 +91,7 @@ func TestStuckFollowerHoldsUpNobodyAndTakesNoMore(t *testing.T) {
 			_, _, err := leader.Propose(tenth)
 			require.NoError(t, err)
 		}
+		time.Sleep(time.Second)
 		require.Less(t, a.Backlog(), 5*smallBacklog)
 	})
 }

@@ -1,9 +1,12 @@
 package rsm
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
+
+	"6.824/raft/consensus"
 )
 
 // This file decides which calls a server accepts, and which get ErrBusy.
@@ -23,10 +26,12 @@ func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) 
 		s.retries.Add(1)
 		return first, true, nil
 	}
-	if s.waiters.bytes > 0 && s.waiters.bytes+size > s.config.MaxInFlightBytes {
+	tooLarge := size >= cmp.Or(max(s.config.Raft.MaxTransferBytes, 0),
+		consensus.DefaultMaxTransferBytes) // Raft refuses it at once, and for good
+	if !tooLarge && s.waiters.bytes > 0 && s.waiters.bytes+size > s.config.MaxInFlightBytes {
 		return nil, false, ErrBusy
 	}
-	if s.tooSlowFor(ctx) {
+	if !tooLarge && s.tooSlowFor(ctx) {
 		return nil, false, errLate
 	}
 	s.waiters.add(w)

@@ -17,8 +17,8 @@ import (
 // Result, or the bytes that Capture returns. Any other machine has version 1.
 //
 // Fields of Op and Result are stored by name, so they may be added and reordered within a version.
-// A replica refuses data with a field that was removed, renamed or retyped. Such a change needs a
-// new version, and so does a change in what a logged operation does.
+// A replica refuses data with a nonzero field that was removed, renamed or retyped. Such a change
+// needs a new version, and so does a change in what a logged operation does.
 type Versioned[Result any] interface {
 	// Formats returns the version that the machine writes, from 1, and how it reads earlier ones.
 	// Data that release b045d1c has stored counts as version 0 if the map earlier has an entry for

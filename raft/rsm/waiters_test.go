@@ -68,3 +68,16 @@ func TestLongLinkIsNoOverload(t *testing.T) {
 		require.Zero(t, refused)
 	})
 }
+
+func TestBusyServerSaysThatAnOperationIsTooLarge(t *testing.T) {
+	limits := func(c *Config) { c.MaxInFlightBytes, c.Raft.MaxTransferBytes = 100, 1000 }
+	inBubble(t, 3, limits, func(c *cluster) {
+		s := c.servers[c.leader()]
+		_, _, err := s.register(context.Background(), Request{1, 1}, 100)
+		require.NoError(t, err)
+		for size, want := range map[int]error{500: ErrBusy, 1000: ErrTooLarge} {
+			_, err = s.Propose(context.Background(), string(make([]byte, size)))
+			require.ErrorIs(t, err, want)
+		}
+	})
+}

@@ -134,6 +134,7 @@ func (a *asking) wait(ctx context.Context) (*call, error) {
 	a.search.attempts++
 	if c == nil {
 		a.timeouts++
+		a.search.leaderMute = false // the silent server may be that leader
 		a.servers.suspect(a.search.target, timeout)
 	}
 	return c, err
@@ -151,6 +152,7 @@ func (a *asking) failed(c *call) error {
 	case errors.Is(c.err, labrpc.ErrBadType): // the reply is too large, or the builds differ
 		a.unusable.set(c.server, c.err)
 	case c.server == a.search.target:
+		a.busy, a.search.leaderMute = false, false
 		a.servers.avoid(c.server, c.took)
 	}
 	a.search.skip(c.server)
