@@ -15,7 +15,7 @@ import (
 
 // Version is the version of the messages and of the intermediate files. Workers of another version
 // get no work.
-const Version = 6
+const Version = 5
 
 // Job is what a worker must know about a job.
 type Job struct {
