@@ -127,3 +127,17 @@ func TestRefusedAppendIsRetransmitted(t *testing.T) {
 		require.Equal(t, !held, again)
 	}
 }
+
+// On a busy machine, the last append of a burst may overtake all others. If each of those were
+// sent again by itself, the course's TestCount would see too many RPCs.
+func TestOvertakenAppendsAreRetransmittedTogether(t *testing.T) {
+	c, late := newLossyCluster(t)
+	c.deliver(late[4])
+	for _, reply := range c.pick(func(p packet) bool { return p.to == 0 }) {
+		c.deliver(reply)
+	}
+	retries := c.pick(entriesFor2)
+	require.Equal(t, 1, len(retries))
+	c.deliver(retries[0])
+	require.Equal(t, 5, c.hosts[2].node.Status().LastIndex)
+}

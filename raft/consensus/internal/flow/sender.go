@@ -181,9 +181,17 @@ func (s *Sender) Confirm(index int) {
 	s.inflight.cancel(s.confirmed)
 }
 
-// DetectLosses schedules what is presumed lost for retransmission.
+// DetectLosses schedules what is presumed lost for retransmission. The last message of a burst may
+// overtake all others, so small neighbours that were overtaken become one message.
 func (s *Sender) DetectLosses(now time.Duration) {
-	for _, m := range s.inflight.takeLost(now) {
+	lost := s.inflight.takeLost(now)
+	for i, m := range lost {
+		if i+1 < len(lost) && lost[i+1].seq < s.inflight.answered &&
+			m.carries.To == lost[i+1].carries.From && m.bytes+lost[i+1].bytes <= minMessageSize {
+			lost[i+1].carries.From = m.carries.From
+			lost[i+1].bytes += m.bytes
+			continue
+		}
 		s.markLost(m)
 	}
 }
