@@ -137,7 +137,8 @@ func (h *halt) tooLong(patience time.Duration, now reading) (none contract.Messa
 	switch {
 	case h.still >= patience:
 		return contract.Say("virtual time has stood still for more than %v. ", patience)
-	case h.spent >= patience && change.wakeUps >= int64(patience/slowestWakeUp):
+	case h.spent >= patience && change.wakeUps >= int64(patience/slowestWakeUp) &&
+		!change.polls(len(h.members)):
 		return contract.Say(
 			"virtual time has moved by only %v in more than %v of processor time. ",
 			max(change.virtual, 0), patience)

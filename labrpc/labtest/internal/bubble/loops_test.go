@@ -116,3 +116,13 @@ func TestProfileWithTooFewLooksIsCompleted(t *testing.T) {
 	require.Zero(t, b.Run(t, func() { s.loop(b, func(*Bubble) { spins.Store(true) }) }))
 	require.Contains(t, p.explain().String(), "spins in bubble.")
 }
+
+// The figures are those of a sharded store with twelve servers that poll every millisecond.
+func TestManyGoroutinesThatPollAreNoLoop(t *testing.T) {
+	const patience = 10 * time.Second
+	now := reading{virtual: 7 * time.Second, wakeUps: 1_700_000}
+	for goroutines, loops := range map[int]bool{20: true, 112: false} {
+		h := halt{spent: patience, members: make([]goroutine, goroutines)}
+		require.Equal(t, loops, !h.tooLong(patience, now).IsZero(), "%d goroutines", goroutines)
+	}
+}

@@ -16,6 +16,8 @@ import (
 const (
 	// creepGap is the mean virtual time between wake-ups below which time creeps.
 	creepGap = 5 * time.Microsecond
+	// pollGap is the same for each goroutine. The simulator's own wake-ups count, too.
+	pollGap = 200 * time.Microsecond
 	// slowestWakeUp is the processor time per wake-up above which a bubble is at work rather than
 	// in a loop: it needs a wake-up for each of these in its patience to count as creeping.
 	slowestWakeUp = 20 * time.Microsecond
@@ -61,3 +63,9 @@ func (r reading) since(earlier reading) reading {
 
 // creeps reports whether virtual time has hardly moved for the wake-ups of a change.
 func (r reading) creeps() bool { return r.virtual < time.Duration(r.wakeUps)*creepGap }
+
+// polls reports whether so many goroutines explain the wake-ups of a change, if each of them
+// pauses in its loop. Such a run is costly, and ends at its budget, but it is not stuck.
+func (r reading) polls(goroutines int) bool {
+	return r.virtual*time.Duration(goroutines) >= time.Duration(r.wakeUps)*pollGap
+}
