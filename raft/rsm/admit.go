@@ -19,15 +19,17 @@ func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) 
 	w = &waiter[Result]{request: r, size: size, began: time.Now(), done: make(chan struct{})}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := s.admit(); err != nil {
+	tooLarge := size >= cmp.Or(max(s.config.Raft.MaxTransferBytes, 0),
+		consensus.DefaultMaxTransferBytes) // Raft refuses it at once, and for good
+	if tooLarge && s.err == nil {
+		w.size = 0 // so it takes no room from others
+	} else if err := s.admit(); err != nil {
 		return nil, false, err
 	}
 	if first := s.waiters.byRequest[r]; first != nil {
 		s.retries.Add(1)
 		return first, true, nil
 	}
-	tooLarge := size >= cmp.Or(max(s.config.Raft.MaxTransferBytes, 0),
-		consensus.DefaultMaxTransferBytes) // Raft refuses it at once, and for good
 	if !tooLarge && s.waiters.bytes > 0 && s.waiters.bytes+size > s.config.MaxInFlightBytes {
 		return nil, false, ErrBusy
 	}

@@ -70,7 +70,9 @@ func TestLongLinkIsNoOverload(t *testing.T) {
 }
 
 func TestBusyServerSaysThatAnOperationIsTooLarge(t *testing.T) {
-	limits := func(c *Config) { c.MaxInFlightBytes, c.Raft.MaxTransferBytes = 100, 1000 }
+	limits := func(c *Config) {
+		c.MaxInFlight, c.MaxInFlightBytes, c.Raft.MaxTransferBytes = 1, 100, 1000
+	}
 	inBubble(t, 3, limits, func(c *cluster) {
 		s := c.servers[c.leader()]
 		_, _, err := s.register(context.Background(), Request{1, 1}, 100)

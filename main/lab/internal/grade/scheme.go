@@ -121,7 +121,9 @@ func (s Scheme) find(lab, test string) int {
 	})
 	// A race is not beyond the course. The parts can't say so, since these tests need -race.
 	kind, races := strings.CutPrefix(test, "TestDataRaces")
-	isOwn := func(pattern string) bool { return !isDefault(lab, pattern) } // of a teacher
+	isOwn := func(pattern string) bool { // a teacher has put the test there
+		return !isDefault(lab, pattern) && matches(lab, pattern, test)
+	}
 	if races && i > 0 && lab != "pow" && s[lab][i].Name == "beyond" &&
 		!slices.ContainsFunc(s[lab][i].Tests, isOwn) {
 		ofKind := func(p Part) bool { return strings.EqualFold(p.Name, kind) }
