@@ -23,11 +23,13 @@ import (
 	"6.824/shardctrler"
 )
 
+const byHand = "it replaces disks, addresses or settings, and only its own script can repair them"
+
 // These scenarios are about operators' mistakes and limits. They use the reference's own settings
 // and errors, so they are not in package kvtest.
 func init() {
 	add := func(name string, run func(*sim.World), doc string) {
-		suite.Add(labtest.Scenario{Name: name, Doc: doc, Run: run})
+		suite.Add(labtest.Scenario{Name: name, Doc: doc, Run: run, NoAddedFaults: byHand})
 	}
 	add("TestRecreatedCluster", recreatedCluster, "a new cluster refuses the old one's clients")
 	add("TestRestoredBackup", restoredBackup, "servers restored from a backup reuse no session")

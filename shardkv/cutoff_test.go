@@ -16,7 +16,9 @@ import (
 
 func init() {
 	suite.Add(labtest.Scenario{Name: "TestLeaderCutOff", Run: leaderCutOff, Seeds: 2,
-		Doc: "a leader that alone can't reach the controller or another group steps aside"})
+		NoAddedFaults: "its servers have no disks",
+		Doc: "a leader that alone can't reach the controller or another " +
+			"group steps aside"})
 }
 
 func TestLeaderCutOff(t *testing.T) { suite.Test(t) }

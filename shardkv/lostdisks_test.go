@@ -24,9 +24,11 @@ import (
 // for none of this, so they are not in package shardtest.
 func init() {
 	suite.Add(labtest.Scenario{Name: "TestLostDisksSwarm", Run: lostDisksSwarm, Seeds: 20,
-		Doc: "while shards move, whole groups are wiped, restored, duplicated and given up"})
+		NoAddedFaults: byHand,
+		Doc: "while shards move, whole groups are wiped, restored, duplicated " +
+			"and given up"})
 	add := func(name string, run func(*site), doc string) {
-		suite.Add(labtest.Scenario{Name: name, Doc: doc, Seeds: 3,
+		suite.Add(labtest.Scenario{Name: name, Doc: doc, Seeds: 3, NoAddedFaults: byHand,
 			Run: func(w *sim.World) { run(newSite(w, "")) }})
 	}
 	add("TestWipedSender", wipedSender, "a group leaves, is wiped, and gets its disks back")

@@ -19,11 +19,13 @@ import (
 	"6.824/shardkv"
 )
 
+const byHand = "it replaces disks, addresses or settings, and only its own script can repair them"
+
 // These scenarios are about operators' mistakes and limits. They use the reference's own settings
 // and errors, so they are not in package shardtest.
 func init() {
 	add := func(name string, run func(*site), doc string) {
-		suite.Add(labtest.Scenario{Name: name, Doc: doc,
+		suite.Add(labtest.Scenario{Name: name, Doc: doc, NoAddedFaults: byHand,
 			Run: func(w *sim.World) { run(newSite(w, "")) }})
 	}
 	add("TestWrongAddress", wrongAddress, "a group joins with the address of another")

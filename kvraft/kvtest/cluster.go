@@ -70,6 +70,9 @@ func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) 
 		Replicas: rsmtest.NewReplicas(w, "kv", s.Servers, start),
 	}}
 	c.calls = rsmtest.NewCalls(w, c.Replicas)
+	if s.LeaseDrift > 0 { // leases assume better clocks
+		w.SpareFrom("skew", c.Servers...)
+	}
 	if s.Founders > 0 {
 		c.Founders = s.Founders
 	}

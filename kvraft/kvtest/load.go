@@ -47,6 +47,22 @@ func (c *Cluster) Load(l Load) *Load {
 // faults have ended.
 func (l *Load) Stop() { l.workload.Stop() }
 
+// goOn starts the load under added faults.
+func (c *Cluster) goOn() (finish func()) {
+	l := c.Load(Load{Gap: 100 * time.Millisecond})
+	return func() {
+		l.Stop()
+		c.replaceFailed()
+		c.await(l.workload)
+		k := c.Clerk()
+		k.expect("all faults have ended", func() {
+			for _, key := range c.sequences.Keys() {
+				k.Get(key)
+			}
+		})
+	}
+}
+
 // newClient creates a client of the load. Those with the richer API come first.
 func (l *Load) newClient(number int) sim.Client {
 	r := l.c.Rand(fmt.Sprint("load ", number))

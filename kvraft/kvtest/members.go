@@ -16,6 +16,7 @@ func members() []scenario {
 			"lost, and clients find the new ones",
 		Needs: []labtest.Ability{Members, Clients},
 		Setup: setup{Servers: 6, Founders: 3, MaxRaftState: 800}, Run: replacedServers,
+		NoAddedFaults: "the clerks of the load know only the servers that it removes",
 	}}
 }
 

@@ -148,6 +148,7 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Cl
 			c.measure()
 			return c
 		},
+		Load:    (*Cluster).goOn,
 		Recover: func(c *Cluster) { c.Recover(nil) },
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
 			s.Servers, s.MaxRaftState = nodes, cmp.Or(s.MaxRaftState, -1)

@@ -11,6 +11,8 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
 )
@@ -121,6 +123,7 @@ func TestOnlyAPanicOfTheScenarioItselfIsSetAside(t *testing.T) {
 		}).run(false)
 		require.Equal(t, inCode, !res.OK)
 		require.Zero(t, res.Counters[contract.Recovered])
+		require.Equal(t, inCode, res.Untried == "")
 	}
 }
 
@@ -142,4 +145,91 @@ func TestWaitingClientMustBeAnsweredAfterAddedFaults(t *testing.T) {
 		}
 	})
 	require.Contains(t, r.run(false).Failure, "client/3 still waits")
+}
+
+func TestLoadRunsUnderTheFaultsAndFinishesWithoutThem(t *testing.T) {
+	for _, cutShort := range []bool{true, false} {
+		res := withFaults(t, "drop=100%", func(w *sim.World, ask func() int) {
+			w.OnRecovery(func() {})
+			w.OnLoad(func() func() {
+				began := w.Now()
+				w.Add("during", int64(ask()))
+				return func() {
+					w.Add("seconds", int64((w.Now()-began)/time.Second))
+					w.Add("after", int64(ask()))
+				}
+			})
+			w.Require(ask() > 0 || !cutShort, "liveness", "", "no answer")
+		}).run(true)
+		require.True(t, res.OK, res.Failure)
+		require.Subset(t, res.Counters, map[string]int64{"during": 0, "seconds": 10, "after": 1,
+			contract.Recovered: 1, contract.Idle: 1})
+	}
+}
+
+func TestSafetyIsJudgedUnderTheLoad(t *testing.T) {
+	r := withFaults(t, "churn", func(w *sim.World, ask func() int) {
+		w.OnRecovery(func() {})
+		w.OnLoad(func() func() {
+			w.Go("client", func(*sim.Actor) {
+				for w.Machine("server").Incarnation() < 3 {
+					time.Sleep(time.Second)
+				}
+				w.Violate("safe", "", "it has restarted twice")
+			})
+			return func() {}
+		})
+	})
+	r.sc.Limit, r.suite.MayLeak = time.Minute, true
+	res := r.run(false)
+	require.Equal(t, "safe", res.Check)
+	require.Zero(t, res.Counters[contract.Recovered])
+}
+
+func TestAddedFaultsAndTheScriptDoNotUndoEachOther(t *testing.T) {
+	for faults, stop := range map[string]func(*sim.Machine){
+		"crash=2s": func(m *sim.Machine) { m.Crash(disk.Keep) }, "pauses": (*sim.Machine).Pause} {
+		var ran []bool
+		withFaults(t, faults, func(w *sim.World, _ func() int) {
+			w.OnRecovery(func() {})
+			m := w.Machine("server")
+			runs := func() bool { return m.Up() && !m.Paused() }
+			w.Eventually(time.Minute, func() bool { return !runs() })
+			w.Heal()
+			ran = append(ran, runs())
+			stop(m)
+			ran = append(ran, w.Eventually(10*time.Second, runs))
+			w.Heal()
+			ran = append(ran, w.Eventually(10*time.Second, runs))
+		}).run(false)
+		require.Equal(t, []bool{false, false, true}, ran, faults)
+	}
+}
+
+func TestOnlySparingShieldsFromAddedFaults(t *testing.T) {
+	for _, spared := range []bool{true, false} {
+		res := withFaults(t, "drop=100%,crash=100ms", func(w *sim.World, ask func() int) {
+			w.AddMachine("victim", func(*sim.Process) func() { return nil }).Start()
+			if w.Inject(fault.Schedule{{Kind: "quorum", Nodes: []string{"server"}}}); spared {
+				w.SpareFrom("*", "server")
+			}
+			w.Add("lives", int64(ask()))
+		}).run(false)
+		require.Equal(t, spared, res.Counters["lives"] == 1)
+	}
+}
+
+func TestHooksOfAStoppedScriptDoNoHarm(t *testing.T) {
+	res := withFaults(t, "drop=100%", func(w *sim.World, ask func() int) {
+		w.OnRecovery(func() { w.Require(ask()+ask() == 2, "liveness", "", "no answer") })
+		if ask() == 0 {
+			w.OnEvent(func(e sim.Event) {
+				if e.Kind == "returned" {
+					w.Go("trap", func(*sim.Actor) { w.Machine("server").Crash(disk.Keep) })
+				}
+			})
+			w.Abort("liveness", "", "no answer")
+		}
+	}).run(false)
+	require.True(t, res.OK, res.Failure)
 }

@@ -26,7 +26,7 @@ const isApart = "LAB_APART"
 func runApart(ctx context.Context, test string) (failure string) {
 	out, err := apart(ctx, test)
 	for line := range strings.Lines(out) {
-		// With added faults, a test that passes may say what was not judged.
+		// With added faults, a test that passes prints its sums.
 		if strings.HasPrefix(line, "digest ") || err == nil && !added.IsZero() && line != "PASS\n" {
 			fmt.Print(line)
 		}

@@ -132,11 +132,14 @@ func (b *batch) runner(i int) *runner {
 func (b *batch) run(r *runner, i int) (res *result) {
 	b.suite.onACore(func() {
 		switch {
-		case b.hung.Load() || b.enough.Load():
+		case b.hung.Load() || b.enough.Load() || thisRun.failsFast():
 		case b.sc.Stalls == sim.FreeRun:
 			res = r.runFree()
 		default:
 			res = r.run(b.trials[i].twice)
+		}
+		if res != nil && !res.OK && !r.putsOff(res) { // before the core is free
+			thisRun.fail(res)
 		}
 	})
 	return res

@@ -23,6 +23,8 @@ type Spec[S, C any] struct {
 	Skip   string
 	Stalls sim.Stalls
 
+	NoAddedFaults string
+
 	// ForeignSeeds replaces Seeds for all implementations but the suite's own, unless it is 0. Their
 	// authors wait for the verdict, so a scenario that finds little after its first seeds has fewer.
 	ForeignSeeds int
@@ -45,6 +47,8 @@ type Fixture[S, C any] struct {
 	// Recover checks progress after faults that a user has added: see [sim.World.OnRecovery]. It
 	// may be nil.
 	Recover func(C)
+	// Load starts the clients that go on under such faults: see [sim.World.OnLoad]. It may be nil.
+	Load func(C) (finish func())
 	// Play starts the system to replay a recorded run, as a [sim.Player] does. It is nil if the
 	// suite's clients can't be replayed.
 	Play func(w *sim.World, setup S, nodes int) func(*sim.Actor, sim.Operation)
@@ -57,6 +61,7 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 			Name: spec.Name, Doc: spec.Doc, Paper: spec.Paper, Course: spec.Course,
 			Needs: spec.Needs, Parts: spec.Parts, Skip: spec.Skip, Stalls: spec.Stalls,
 			Seeds: cmp.Or(spec.Seeds, f.Seeds), Limit: cmp.Or(spec.Limit, f.Limit),
+			NoAddedFaults: spec.NoAddedFaults,
 		}
 		if s.Foreign {
 			sc.Seeds = cmp.Or(spec.ForeignSeeds, sc.Seeds)
@@ -68,6 +73,9 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 			system := f.Start(w, spec.Setup)
 			if f.Recover != nil {
 				w.OnRecovery(func() { f.Recover(system) })
+			}
+			if f.Load != nil {
+				w.OnLoad(func() func() { return f.Load(system) })
 			}
 			spec.Run(system)
 			if f.Finish != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -20,6 +21,7 @@ var flags = struct {
 	seeds    *int
 	digest   *bool
 	trace    *string
+	page     *string
 	faults   *string
 	results  *string
 	list     *bool
@@ -40,6 +42,8 @@ var flags = struct {
 		"print a line `digest <TestName> seed=<N> <hex>` per run"),
 	trace: flag.String("lab.trace", "",
 		"record each run as a JSON-lines trace file in this `directory`"),
+	page: flag.String("lab.page", "",
+		"write each run's page, with its plot of latencies, and its trace to this `directory`"),
 	faults: flag.String("lab.faults", "",
 		"inject the fault schedule of this `file` instead of the drawn ones"),
 	results: flag.String("lab.results", "", "append one JSON line per run to this `file`"),
@@ -71,7 +75,7 @@ var unwritten []contract.Part
 var added fault.Added
 
 func init() {
-	flag.Func("lab.inject", "add these `faults` to each scenario; "+fault.AddedUsage, inject)
+	flag.Func("lab.inject", "add these `faults` to each scenario; help lists them", inject)
 	flag.Func("lab.quote", "let a report quote what a node ran at this `moment`, given as JSON",
 		func(moment string) error { return json.Unmarshal([]byte(moment), &quote.Asked) })
 	flag.Func("lab.unwritten", "do without this `part` of the lab, which is not written yet",
@@ -87,12 +91,46 @@ func init() {
 // inject parses the value of -lab.inject. At a mistake it ends the process, as package flag would,
 // but without the list of all flags, which would push the choices off the screen.
 func inject(faults string) error {
+	if faults == "help" {
+		fmt.Println(fault.AddedHelp())
+		os.Exit(2) // go test hides the output of a package that passes
+	}
 	if err := added.Set(faults); err != nil {
 		fmt.Fprintf(os.Stderr, "-lab.inject=%s: %v\n", faults, err)
 		os.Exit(2)
 	}
 	return nil
 }
+
+// readEnvironment lets LAB_SEED, LAB_SEEDS and LAB_INJECT stand in for flags that are not given.
+// Packages without the kit refuse its flags, but ignore these.
+func readEnvironment() {
+	// They are read during a test, so that go test's cache knows of them.
+	seed, seeds, faults := os.Getenv("LAB_SEED"), os.Getenv("LAB_SEEDS"), os.Getenv("LAB_INJECT")
+	set := func(variable, name, value string) {
+		if value != "" && flag.Set(name, value) != nil {
+			fmt.Fprintf(os.Stderr, "%s must be a number, not %q\n", variable, value)
+			os.Exit(2)
+		}
+	}
+	environment.Do(func() {
+		if *flags.page != "" {
+			*flags.trace = *flags.page
+		}
+		if !isPlain() || *flags.list || *flags.replay != "" { // a program or a case decides
+			return
+		}
+		if !chosenSeeds() {
+			set("LAB_SEED", "lab.seed", seed)
+			set("LAB_SEEDS", "lab.seeds", seeds)
+		}
+		if added.IsZero() {
+			set("LAB_INJECT", "lab.inject", faults)
+		}
+	})
+}
+
+var environment sync.Once
 
 // seedsToRun returns the seeds that the flags ask for; byDefault is the scenario's own number of
 // them.

@@ -118,6 +118,8 @@ func (s *Suite) lacks(sc Scenario) []Ability {
 func (s *Suite) cause(sc Scenario) (cause contract.Cause, ability string) {
 	switch lacks := s.lacks(sc); {
 	case sc.Skip == "":
+	case s.refusal() != "":
+		return contract.Excluded, ""
 	case len(lacks) == 1:
 		return contract.NoAbility, string(lacks[0])
 	case len(lacks) > 1:

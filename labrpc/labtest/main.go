@@ -36,25 +36,26 @@ var reportsTo io.Writer
 // Main does none of this with -v, -run, or a flag that asks for other output.
 func Main(m *testing.M, suite *Suite) (code int) {
 	flag.Parse()
+	readEnvironment()
 	if os.Getenv(heldBack) != "" {
 		claims = os.Getenv(claimsVariable)
 		_ = os.Unsetenv(heldBack) // a test may start this program too
 		_ = os.Unsetenv(claimsVariable)
 		reportsTo, os.Stdout = os.Stdout, os.Stderr
-		return m.Run()
+		return runHere(m)
 	}
 	asked := false
 	flag.Visit(func(f *flag.Flag) {
 		asked = asked || slices.Contains([]string{"test.v", "test.run", "test.list", "test.bench",
 			"test.fuzz", "lab.list", "lab.digest", "lab.results", "lab.break", "lab.apart",
-			"lab.replay"}, f.Name)
+			"lab.replay", "lab.page"}, f.Name)
 	})
 	if asked {
-		return m.Run()
+		return runHere(m)
 	}
 	all, err := runSpread(suite)
 	if err != nil { // as under an emulator
-		return m.Run()
+		return runHere(m)
 	} else if all.state.Success() {
 		fmt.Print(all.held.String())
 		return 0
@@ -72,6 +73,15 @@ func Main(m *testing.M, suite *Suite) (code int) {
 		fmt.Println(all.state)
 	}
 	return max(1, all.state.ExitCode())
+}
+
+// runHere runs the tests in this process.
+func runHere(m *testing.M) (code int) {
+	thisRun.begin()
+	if code = m.Run(); !thisRun.end() {
+		return max(code, 1)
+	}
+	return code
 }
 
 // A heldRun is a run of the tests in a second process.

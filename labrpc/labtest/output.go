@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -41,7 +42,9 @@ func (res *result) printOnce(t *testing.T) (test string) {
 	key := [...]string{res.Suite, res.rule(), res.Check}
 	first, printed := printedIn.LoadOrStore(key, t.Name())
 	printed = printed || !claim(fmt.Sprint("the report of ", key))
-	if !printed || res.Shrunk != nil && !res.printed { // the user has asked for each shrunk one
+	if !printed && res.rule() == sim.NotVacuous { // often the sequel of a broken rule
+		thisRun.printLast(res.plainReport())
+	} else if !printed || res.Shrunk != nil && !res.printed { // the user wants each shrunk one
 		printNow(t, res.plainReport())
 		res.printed = true
 	}
@@ -107,6 +110,7 @@ func reportFailures(t *testing.T, results []*result) {
 			continue
 		}
 		t.Fail()
+		thisRun.fail(res)
 		if !isPlain() { // the results have the report
 			continue
 		}
@@ -128,7 +132,9 @@ func reportFailures(t *testing.T, results []*result) {
 			which = fmt.Sprintf("%d of %d seeds (%s)", n, len(results), strings.Join(seeds, " "))
 		}
 		where := "above"
-		if testing.Verbose() { // tools show the output of each test apart
+		if rule == sim.NotVacuous {
+			where = "at the end"
+		} else if testing.Verbose() { // tools show the output of each test apart
 			where = "in " + in[rule]
 		}
 		fmt.Fprintf(t.Output(), "%s broke %q (reported %s)\n", which, rule, where)

@@ -34,10 +34,29 @@ func TestOutputOfGoTest(t *testing.T) {
 	require.Less(t, strings.Count(out, "\n"), 50)
 	require.Less(t, len(out), 6000)
 
-	require.Contains(t, run(0, "-test.v", "-test.run=Green", "-lab.inject=crash=10s"),
-		"all is well -- 2 seeds, 1 server, 0 RPCs, 0 bytes, 3m20s of virtual time; "+
-			"faults that hit: crash 12\n")
-	require.Less(t, strings.Count(run(2, "-lab.inject=loss=1%"), "\n"), 10)
+	out = run(1, "-test.v", "-test.run=Green|Idle", "-lab.inject=crash=10s")
+	require.Contains(t, out, "all is well -- 2 seeds, 1 server, 0 RPCs, 0 bytes, 3m20s of "+
+		"virtual time; faults that hit: crash 12\n")
+	require.Contains(t, out, "it is frail\n--- SKIP: TestIdle")
+	require.Regexp(t, `\nNothing was done .*\nadded faults: 2 of 2 runs .* skipped: 1\n$`, out)
+	require.Less(t, strings.Count(run(2, "-lab.inject=loss=1%"), "\n"), 30)
+	require.Contains(t, run(2, "-lab.inject=help"), "\n  one-way-cuts ")
+	out = run(1, "-test.run=Green|Idle", "-lab.inject=pauses")
+	require.Equal(t, 1, strings.Count(out, "does not take the fault pauses: the code"), out)
+
+	pages := t.TempDir()
+	t.Setenv("LAB_SEEDS", "3")
+	run(0, "-test.run=Green", "-lab.page="+pages)
+	require.FileExists(t, filepath.Join(pages, "red-TestGreen-seed3.html"))
+	require.Contains(t, run(0, "-test.v", "-test.run=Green", "-lab.seed=7"), "1 seed,")
+	t.Setenv("LAB_SEEDS", "")
+
+	t.Setenv("RED_IDLE", "1")
+	out = run(1, "-test.run=Test(A|B|Idle)$", "-test.failfast", "-test.parallel=1")
+	require.Equal(t, 1, strings.Count(out, `broke "a rule"`), out)
+	out = run(1, "-test.run=Test(A|B|Idle)$", "-test.parallel=1")
+	require.Regexp(t, `(?s)check   a rule.*check   not vacuous`, out)
+	t.Setenv("RED_IDLE", "")
 
 	t.Setenv("RED_PANIC", "1")
 	for _, out := range []string{run(2), run(2, "-lab.seed=1")} { // in several processes; in one

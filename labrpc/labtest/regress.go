@@ -80,7 +80,7 @@ func loadRegressions(dir string) (all []regression, err error) {
 // regress runs the saved cases of a scenario, none of which may fail, or all if it must break.
 func (s *Suite) regress(t *testing.T, sc Scenario) {
 	t.Helper()
-	if chosenSeeds() || *flags.faults != "" {
+	if chosenSeeds() || *flags.faults != "" || thisRun.failsFast() {
 		return
 	}
 	all, err := regressions()

@@ -62,6 +62,9 @@ func newResult(r *runner, o *sim.Outcome) *result {
 	} else if o.Unmodelled {
 		res.Unmodelled = o.Frozen
 	}
+	if !r.added.IsZero() && r.plan == nil {
+		res.countAdded()
+	}
 	if r.suite.Foreign {
 		res.Overall = nil
 		if v := o.Violation; v != nil && v.Check == sim.NotVacuous {
@@ -148,7 +151,11 @@ func writePage(page, tracePath string) error {
 	if err != nil {
 		return err
 	}
-	err = view.Formats[0].Write(f, t, 0)
+	most := view.MostEvents
+	if *flags.page != "" { // whose reader wants the whole run, and not only how it has failed
+		most *= 5
+	}
+	err = view.Formats[0].Write(f, t, most)
 	if e := f.Close(); err == nil {
 		err = e
 	}

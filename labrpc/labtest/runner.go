@@ -95,6 +95,10 @@ func (r *runner) run(selfCheck bool) *result {
 				res.Digest, again.Digest)), evidence{})
 		}
 	}
+	if res.OK && *flags.page != "" {
+		res.Page = show(r.tracePath(*flags.trace))
+		printNow(r.t, r.label()+": "+res.Page)
+	}
 	return res
 }
 
@@ -264,6 +268,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 		Patience: *flags.patience, MayLeak: r.suite.MayLeak, Learners: r.suite.learners,
 		Faults: r.faults, Plan: r.plan, Play: sc.Play, Sink: sink, Shown: r.shown,
 		Stalls: r.sc.Stalls, Course: r.goesOn(), Added: r.added,
+		Span: r.suite.Span, Swarm: r.suite.swarm(),
 		Inspect: r.suite.inspectable(), Daemons: r.suite.Since(2026), Kinds: r.suite.Kinds,
 		Unwritten: slices.Concat(unwritten, r.without), CheckTime: r.checkTime,
 	}
@@ -287,7 +292,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 	if tr != nil && res.run.Frozen == "" { // the frozen world may still write
 		tr.story.conclude(res)
 		last := footer(res.Digest, res.violation)
-		if res.violation != nil || oneSeed() {
+		if res.violation != nil || oneSeed() || *flags.page != "" {
 			tr.explain(res.run.Orders())
 		}
 		untraced = tr.close(last)

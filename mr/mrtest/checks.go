@@ -143,6 +143,7 @@ func (c *cluster) checkResult(p *sim.Process, outputs []string, counters map[str
 
 // checkReports checks what a coordinator reports about itself, if it reports values of mr.Change.
 // One attempt per task is accepted, unless its output is lost, and it was handed out before.
+// Reduce tasks wait for the map tasks.
 func (c *cluster) checkReports() {
 	type holder struct {
 		attempt tasks.Attempt
@@ -150,13 +151,23 @@ func (c *cluster) checkReports() {
 	}
 	given := map[tasks.Attempt]tasks.ID{}
 	accepted := map[tasks.ID]holder{}
+	mapping := map[tasks.ID]bool{} // handed out, and never finished
 	c.OnEvent(func(e sim.Event) {
 		ch, ok := e.State.(mr.Change)
 		if !ok {
 			return
 		}
 		switch ch.What {
+		case "resumed": // the last coordinator may have crashed before it could report
+			clear(mapping)
 		case "handed out":
+			if _, done := accepted[ch.ID]; !done && ch.ID.Phase == tasks.Map {
+				mapping[ch.ID] = true
+			} else if ch.ID.Phase == tasks.Reduce && len(mapping) > 0 {
+				c.Violate("reduce begins when map is done", "MapReduce §3.1",
+					"%v was handed out before %d of the map tasks had finished",
+					ch.ID, len(mapping))
+			}
 			given[ch.Attempt] = ch.ID
 			if h, ok := accepted[ch.ID]; ok { // its output must be lost
 				h.redo = true
@@ -164,6 +175,7 @@ func (c *cluster) checkReports() {
 			}
 		case "finished":
 			c.Count("finished")
+			delete(mapping, ch.ID)
 			if id, ok := given[ch.Attempt]; !ok || id != ch.ID {
 				c.Violate("only attempts that were handed out are accepted", "MapReduce §3.3",
 					"attempt %v at %v was accepted, but never handed out", ch.Attempt, ch.ID)

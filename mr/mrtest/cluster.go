@@ -87,12 +87,10 @@ func withoutMachines(w *sim.World, suite *labtest.Suite, im Implementation, s se
 	c := &cluster{
 		World: w, suite: suite, im: im, setup: s, job: j,
 		share: newShare(s.LocalDisks), rand: w.Rand("scenario"),
-		mapTime:    func(int) time.Duration { return 300 * time.Millisecond },
-		reduceTime: func(int) time.Duration { return 20 * time.Millisecond },
-		onCall:     func(int, phase, string) {},
-		working:    map[int]*sim.Process{}, failed: map[string]bool{}, seen: map[string]string{},
+		working: map[int]*sim.Process{}, failed: map[string]bool{}, seen: map[string]string{},
 		calls: [2]calls{newCalls(), newCalls()},
 	}
+	c.disarm()
 	w.Declare(kinds)
 	c.share.changed = c.checkFile
 	c.checkReports()
@@ -104,6 +102,14 @@ func withoutMachines(w *sim.World, suite *labtest.Suite, im Implementation, s se
 		}
 	})
 	return c
+}
+
+// disarm gives workers and files their ordinary behaviour, without a scenario's traps.
+func (c *cluster) disarm() {
+	c.mapTime = func(int) time.Duration { return 300 * time.Millisecond }
+	c.reduceTime = func(int) time.Duration { return 20 * time.Millisecond }
+	c.onCall = func(int, phase, string) {}
+	c.share.before, c.share.refuse = nil, nil
 }
 
 // Start starts the coordinator and all workers.
@@ -290,17 +296,19 @@ func (c *cluster) finish() {
 // from the coordinator's silence.
 func (c *cluster) awaitWorkers() {
 	for i, m := range c.workers {
-		running := func() bool {
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			p := c.working[i]
-			return p != nil && p.Alive()
-		}
-		for start := c.Now(); running(); c.Sleep(time.Second) {
+		for start := c.Now(); c.isWorking(i); c.Sleep(time.Second) {
 			if c.Now()-start > stall {
 				c.Abort("workers exit when the job is over", "course lab 1",
 					"%s still runs %v after the coordinator has exited", m.Name(), stall)
 			}
 		}
 	}
+}
+
+// isWorking reports whether a worker is up and has not returned.
+func (c *cluster) isWorking(i int) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	p := c.working[i]
+	return p != nil && p.Alive()
 }

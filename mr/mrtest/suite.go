@@ -104,17 +104,24 @@ const (
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("mr", im.abilities(), opts...)
 	s.Narrate(storyteller)
+	s.Span = time.Minute // the job is the load
 	labtest.Fixture[setup, *cluster]{
 		Seeds: 10, Limit: 3 * time.Hour,
 		Start:  func(w *sim.World, job setup) *cluster { return newCluster(w, s, im, job) },
 		Finish: (*cluster).finish,
 		Recover: func(c *cluster) {
+			c.disarm()
 			co, ok := c.running().(interface{ Err() error })
 			if c.running() == nil || ok && co.Err() != nil {
 				c.main.Crash(disk.Keep) // it has given up on its disk
 				c.main.Start()
 			}
-			c.AwaitDone()
+			for i, m := range c.workers {
+				if !c.isWorking(i) { // it has given up, and nobody has restarted it
+					c.restart(m, 0)
+				}
+			}
+			c.finish()
 		},
 	}.Add(s, scenarios()...)
 	return s

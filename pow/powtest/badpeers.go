@@ -36,6 +36,8 @@ func badPeers() []scenario {
 			Doc: "malformed and huge requests are answered with nothing"},
 		{Name: "TestSybils", Paper: "§4: one CPU, one vote", Seeds: 1, Run: sybilsTest,
 			Setup: setup{Nodes: 3, Also: sybils},
+			NoAddedFaults: "a node calls two thousand peers after each fault, which " +
+				"takes too long",
 			Doc: "two thousand names without hash power, on a chain of their own, change " +
 				"nothing"},
 	}

@@ -148,11 +148,11 @@ func swarms() []scenario {
 	}}
 }
 
-func swarm(n *network) {
-	n.Start()
-	const span = 5 * time.Minute
-	n.Inject(fault.Swarm(n.Rand("swarm"), n.names, span, n.im.suite.Generators()...))
-	var sent []Payment
+// How long payments are made in the swarm, and in the load under added faults.
+const swarmSpan, loadSpan = 5 * time.Minute, 2 * time.Minute
+
+// payAtRandom makes payments for a while, and returns those that a node has accepted.
+func (n *network) payAtRandom(span time.Duration) (sent []Payment) {
 	for end := n.Now() + span; n.Now() < end; {
 		i := n.rand.IntN(n.N)
 		// A second draft to the same shop might be the first payment again, if that was lost.
@@ -162,6 +162,28 @@ func swarm(n *network) {
 		}
 		n.Sleep(time.Duration(n.rand.Int64N(int64(20 * time.Second))))
 	}
+	return sent
+}
+
+// goOn is the load under added faults: nodes mine and pay.
+func (n *network) goOn() (finish func()) {
+	n.setup.Rate, n.setup.Miners = max(0, n.setup.Rate), n.N
+	n.setup.Apart, n.setup.Only = false, nil
+	n.strangers = true
+	n.Mining(true, n.All()...)
+	n.payAtRandom(loadSpan)
+	return func() {
+		n.Grow(0, 3)
+		if n.Agree(); n.can(Payments) {
+			n.checkMoney()
+		}
+	}
+}
+
+func swarm(n *network) {
+	n.Start()
+	n.Inject(fault.Swarm(n.Rand("swarm"), n.names, swarmSpan, n.im.suite.Generators()...))
+	sent := n.payAtRandom(swarmSpan)
 	n.Heal()
 	n.Grow(0, 10)
 	n.Agree()

@@ -57,16 +57,17 @@ func small() *consensus.Params {
 // and so on. Its methods are for the scenario itself.
 type network struct {
 	*sim.World
-	N        int
-	Params   *consensus.Params
-	setup    setup
-	im       implementation
-	names    []string
-	nodes    []*sim.Machine
-	oracle   *oracle
-	rand     *rand.Rand // the scenario's own random numbers
-	sigs     *ledger.SigCache
-	receipts []receipt // of all payments that the scenario has drafted
+	N         int
+	Params    *consensus.Params
+	setup     setup
+	im        implementation
+	names     []string
+	nodes     []*sim.Machine
+	oracle    *oracle
+	rand      *rand.Rand // the scenario's own random numbers
+	sigs      *ledger.SigCache
+	receipts  []receipt // of all payments that the scenario has drafted
+	strangers bool      // accounts that the receipts lack may own money, as attackers do
 
 	mu         sync.Mutex
 	running    []Node   // nil if the node is down

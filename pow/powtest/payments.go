@@ -152,7 +152,8 @@ func (n *network) checkMoney() {
 				return
 			}
 		}
-		if height := len(after) - 1; n.im.supply != nil && total != n.im.supply(height) {
+		if height := len(after) - 1; n.im.supply != nil &&
+			(total > n.im.supply(height) || total < n.im.supply(height) && !n.strangers) {
 			n.Violate("no money is made or lost", "§6",
 				"at %s and height %d, all accounts together own %d; blocks have paid %d",
 				n.names[i], height, total, n.im.supply(height))

@@ -64,7 +64,7 @@ type Implementation[N Node] struct {
 // handle payments; opts declare the other abilities.
 func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("pow", abilitiesOf[N](), opts...)
-	s.Kinds = kinds
+	s.Kinds, s.Span = kinds, loadSpan
 	// The scenarios of beyond mix all parts. The others run from the part that has their points.
 	s.Stages = []labtest.Stage{
 		{Name: "theft", Can: []labtest.Ability{Persistence, Retargeting, Payments, wireFormat}}}
@@ -76,15 +76,10 @@ func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite 
 	}
 	fixture := labtest.Fixture[setup, *network]{
 		Seeds: 5, Limit: 24 * time.Hour,
-		Start:  func(w *sim.World, nodes setup) *network { return newNetwork(w, erased, nodes) },
-		Finish: (*network).expectNoHonestBans,
-		Recover: func(n *network) {
-			n.setup.Rate = max(0, n.setup.Rate)
-			n.Mining(true, 0)
-			n.Grow(0, 1)
-			n.Agree()
-			n.expectNoHonestBans()
-		},
+		Start:   func(w *sim.World, nodes setup) *network { return newNetwork(w, erased, nodes) },
+		Finish:  (*network).expectNoHonestBans,
+		Load:    (*network).goOn,
+		Recover: (*network).expectNoHonestBans,
 	}
 	for _, sc := range scenarios() {
 		if slices.Contains(sc.Needs, Protocol) && !s.Has(Protocol) {
@@ -121,7 +116,7 @@ type scenario = labtest.Spec[setup, *network]
 
 // withoutNodes completes a scenario about arithmetic or theory, which needs a world but no nodes.
 func withoutNodes(run func(*sim.World), sc scenario) scenario {
-	sc.Setup.NoNodes = true
+	sc.Setup.NoNodes, sc.NoAddedFaults = true, "it has no nodes"
 	sc.Run = func(n *network) { run(n.World) }
 	return sc
 }

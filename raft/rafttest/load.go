@@ -31,6 +31,7 @@ type Load struct {
 	c        *Cluster
 	workload *sim.Workload
 	history  *sim.History
+	first    int // the number of the first client, and of the first register
 
 	// Guarded by c.mu.
 	lastAnswer time.Duration // when an operation was last answered
@@ -90,6 +91,7 @@ func (c *Cluster) Load(l Load) *Load {
 	l.c, l.lastAnswer, l.worst = c, c.Now(), 0
 	l.history, l.workload = sim.NewHistory(c.World, registerModel()), sim.NewWorkload(c.World)
 	l.workload.Start(l.Clients, func(number int) sim.Client {
+		number += l.first
 		name := fmt.Sprint("client ", number)
 		r := c.Rand(name)
 		k := &client{load: &l, rand: r, id: number, server: r.IntN(c.N)}
@@ -102,6 +104,12 @@ func (c *Cluster) Load(l Load) *Load {
 func (l *Load) Stop() {
 	l.workload.Stop()
 	l.c.awaitEnd(l.workload)
+}
+
+// goOn starts the load under added faults. Its clients and registers are not the scenario's.
+func (c *Cluster) goOn() (finish func()) {
+	c.Connect(c.All()...)
+	return c.Load(Load{Gap: 100 * time.Millisecond, Reads: 0.5, first: 100_000}).Stop
 }
 
 // awaitEnd waits until all clients of a workload have ended.
@@ -149,7 +157,7 @@ const (
 // request performs a random operation.
 func (k *client) request(a *sim.Actor) {
 	l, c, r := k.load, k.load.c.as(a), k.rand
-	op := Op{ID: c.nextOp(), Put: r.IntN(2) == 0, Key: r.IntN(registers)}
+	op := Op{ID: c.nextOp(), Put: r.IntN(2) == 0, Key: l.first + r.IntN(registers)}
 	op.Value = op.ID
 	try := c.submit
 	if !op.Put && r.Float64() < l.Reads {

@@ -10,17 +10,20 @@ import (
 
 // mistakes returns the scenarios with one mistake of an operator, or one bad disk.
 func mistakes() []scenario {
+	const witnessed = "a lost disk is noticed only by a server that has heard what was on it"
 	needs := []labtest.Ability{Operators}
 	return []scenario{
 		{
 			Name: "TestWipedVoter", Doc: "one of two servers with a committed entry is wiped",
 			Paper: "§5.4.1", Needs: needs, Setup: setup{Servers: 3},
-			Run: func(c *Cluster) { forgetfulVoter(c, "wipe") },
+			NoAddedFaults: witnessed,
+			Run:           func(c *Cluster) { forgetfulVoter(c, "wipe") },
 		}, {
 			Name:  "TestOutdatedVoter",
 			Doc:   "a voter with a committed entry is restored from a backup",
 			Paper: "§5.4.1", Needs: needs, Setup: setup{Servers: 3},
-			Run: func(c *Cluster) { forgetfulVoter(c, "olddisk") },
+			NoAddedFaults: witnessed,
+			Run:           func(c *Cluster) { forgetfulVoter(c, "olddisk") },
 		}, {
 			Name: "TestReusedAddress", Doc: "one server answers at the addresses of several",
 			Paper: "§5.2", Needs: needs, Setup: setup{Servers: 5}, Run: reusedAddress,

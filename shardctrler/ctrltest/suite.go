@@ -142,10 +142,8 @@ func fixture(suite *labtest.Suite, im implementation) labtest.Fixture[setup, *Co
 			}
 			return newController(w, suite, im, s, servers)
 		},
-		Recover: func(c *Controller) {
-			const newClient = 9999
-			c.Clerk(newClient).Query(-1)
-		},
+		Load:    (*Controller).goOn,
+		Recover: (*Controller).readBack,
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
 			if s.Operated {
 				nodes = max(nodes-servers, 1)

@@ -62,3 +62,34 @@ func (c *Controller) await(clients *sim.Workload) {
 	c.Require(c.Eventually(patience, clients.Ended), "every request is answered", "",
 		"%v after the last fault, these clients still wait: %v", patience, clients.Running())
 }
+
+// lastClient is above the numbers of all clients of a scenario.
+const lastClient = 2000
+
+// goOn starts the load under added faults.
+func (c *Controller) goOn() (finish func()) {
+	clients := sim.NewWorkload(c.World)
+	clients.Start(2, func(number int) sim.Client {
+		user := c.newUser(lastClient + 1 + number)
+		return sim.Client{Name: user.Name,
+			Pause: sim.RandomPause(c.Rand(user.Name), 400*time.Millisecond),
+			Request: func(*sim.Actor) {
+				user.Write(0)
+				user.Read(0)
+			}}
+	})
+	return func() {
+		clients.Stop()
+		c.await(clients)
+	}
+}
+
+// readBack makes a change, and reads the configurations. The clerk checks each against all that
+// other clients have seen or were promised.
+func (c *Controller) readBack() {
+	c.newUser(lastClient + 3).Write(0)
+	ck := c.Clerk(lastClient)
+	for num := range ck.Query(-1).Num {
+		c.numbered(ck, num)
+	}
+}

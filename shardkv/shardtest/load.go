@@ -3,6 +3,7 @@ package shardtest
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest"
@@ -62,6 +63,38 @@ func (l *Load) newClient(int) sim.Client {
 func (l *Load) Stop() {
 	l.workload.Stop()
 	l.st.await(l.workload)
+}
+
+// goOn starts the load under added faults: clients, and an operator who moves shards.
+func (st *Store) goOn() (finish func()) {
+	l := st.Load(Load{Keys: strings.Split("KLMNOPQRST", ""), // of each shard; no scenario has them
+		Clients: 3, Gap: 100 * time.Millisecond})
+	l.workload.Go("second operator", func(a *sim.Actor) {
+		for st.changing.Load() > 0 { // the scenario's last request
+			a.Sleep(100 * time.Millisecond)
+		}
+		in := map[int]bool{}
+		for gid := range st.Config().Groups {
+			in[gid-gidOf(0)] = true
+		}
+		if len(in) == 0 {
+			st.Join(0)
+			in[0] = true
+		}
+		// If servers have replaced others, only the scenario knows with which a group must join.
+		for st.setup.Spares == 0 && !l.workload.Stopped() {
+			st.shuffle(in)
+			a.Sleep(st.ms(1000, 3000))
+		}
+	})
+	return func() {
+		st.forgetWaits()
+		l.Stop()
+		ck := st.Clerk()
+		for _, key := range st.sequences.Keys() {
+			ck.Get(key)
+		}
+	}
 }
 
 // await waits until clients have ended. All groups must be healthy, or become so soon.

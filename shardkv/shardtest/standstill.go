@@ -50,6 +50,15 @@ func (w *waiting) oldest(now time.Duration) (*awaited, time.Duration) {
 	return w.open[0], now - w.since
 }
 
+// forgetWaits keeps the time under added faults from counting as a standstill.
+func (st *Store) forgetWaits() {
+	st.waiting.mu.Lock()
+	defer st.waiting.mu.Unlock()
+	st.pace.mu.Lock()
+	defer st.pace.mu.Unlock()
+	st.waiting.open, st.pace.asked = nil, st.Now()
+}
+
 // checkStandstill reports a store of somebody else that has stopped answering.
 func (st *Store) checkStandstill() {
 	op, lull := st.waiting.oldest(st.Now())

@@ -68,6 +68,7 @@ type Cause string
 const (
 	NoAbility Cause = "ability"   // the implementation lacks an ability that the scenario needs
 	NoStalls  Cause = "stalls"    // the code is not instrumented, so its goroutines can't stall
+	Excluded  Cause = "excluded"  // the suite refuses a fault of -lab.inject
 	Unwritten Cause = "unwritten" // lab has found that a part which it needs is not written yet
 )
 

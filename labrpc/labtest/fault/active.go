@@ -126,7 +126,7 @@ func (a *Active) Begin(f *Fault) {
 // as that does.
 func (a *Active) End(f *Fault) {
 	switch {
-	case a.Quorum() == nil:
+	case a.Quorum() == nil, f.Added:
 		a.end(f)
 	case f.Kind == "quorum" &&
 		slices.ContainsFunc(a.all(), func(x *activeFault) bool { return x.Fault == f }):
@@ -150,11 +150,31 @@ func (a *Active) end(f *Fault) {
 	a.act(f, k, k.end)
 }
 
-// Heal ends all active faults.
+// Heal ends all active faults, except for added ones.
 func (a *Active) Heal() {
 	for _, f := range a.all() {
-		a.end(f.Fault)
+		if !f.Added {
+			a.end(f.Fault)
+		}
 	}
+}
+
+// KeepsDown reports whether an added fault keeps a machine down. If so, the machine starts at the
+// end of that fault, even if something else has crashed it.
+func (a *Active) KeepsDown(node string) (down bool) {
+	crashed, armed := a.addedOn(node, "crash"), a.addedOn(node, "crashatwrite")
+	a.updateNode(node, func(v *nodeState) {
+		down = crashed || armed && v.crashedAtWrite
+		v.crashedByFault = v.crashedByFault || down
+	})
+	return down
+}
+
+// KeepsPaused reports whether an added fault keeps a machine paused.
+func (a *Active) KeepsPaused(node string) bool { return a.addedOn(node, "pause") }
+
+func (a *Active) addedOn(node, kind string) bool {
+	return slices.ContainsFunc(a.on(node, kind), func(f *Fault) bool { return f.Added })
 }
 
 func (a *Active) all() []*activeFault {
@@ -180,7 +200,7 @@ func (a *Active) act(f *Fault, k *kind, onNode func(*Active, *Fault, string)) {
 		return
 	}
 	for _, node := range a.stage.Nodes() {
-		if Among(f.Nodes, node) && (heals || !Among(quorum, node)) {
+		if Among(f.Nodes, node) && (heals || f.Added || !Among(quorum, node)) {
 			onNode(a, f, node)
 		}
 	}
@@ -190,20 +210,19 @@ func (a *Active) act(f *Fault, k *kind, onNode func(*Active, *Fault, string)) {
 func (a *Active) conditions() func(from, to string) labrpc.Conditions {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	var effects []effect
+	var onLinks []*activeFault
 	for _, f := range a.faults {
 		if f.effect != nil {
-			effects = append(effects, f.effect)
+			onLinks = append(onLinks, f)
 		}
 	}
 	quorum := a.quorum()
 	return func(from, to string) labrpc.Conditions {
-		c := Healthy
-		if healed(quorum, from, to) {
-			return c
-		}
-		for _, apply := range effects {
-			apply(from, to, &c)
+		c, shielded := Healthy, healed(quorum, from, to)
+		for _, f := range onLinks {
+			if !shielded || f.Added {
+				f.effect(from, to, &c)
+			}
 		}
 		return c
 	}
@@ -220,11 +239,9 @@ func (a *Active) any(kind string) bool {
 func (a *Active) on(node, kind string) (active []*Fault) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if Among(a.quorum(), node) {
-		return nil
-	}
+	shielded := Among(a.quorum(), node)
 	for _, f := range a.faults {
-		if f.Kind == kind && Among(f.Nodes, node) {
+		if f.Kind == kind && Among(f.Nodes, node) && (!shielded || f.Added) {
 			active = append(active, f.Fault)
 		}
 	}

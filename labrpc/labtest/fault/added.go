@@ -3,6 +3,7 @@ package fault
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -12,22 +13,49 @@ import (
 )
 
 // Added describes faults that a user adds to a scenario. It is a [flag.Value] in the notation of
-// [AddedUsage]. The zero value adds none.
+// [AddedHelp]. The zero value adds none.
 type Added struct {
 	Drop      float64       // the percentage of messages that are lost
 	Delay     time.Duration // the longest time that a message takes
 	Partition time.Duration // the time from one partition to the next
 	Crash     time.Duration // the time from one crash to the next
-	For       time.Duration // when the faults end at the latest; 0 means after a minute
+	For       time.Duration // when the faults end at the latest; 0 leaves that to the suite
+	// Generators has names of generators, or "swarm", separated by commas.
+	Generators string
 }
 
-// AddedUsage explains the notation of [Added].
+// AddedUsage explains some of the notation of [Added].
+//
+// Deprecated: Use [AddedHelp].
 const AddedUsage = `separate them by commas:
   drop=30%      lose this share of the requests and replies
   delay=50ms    let each message take up to this long, which also reorders them
   partition=2s  split the servers this often, for half of that time
   crash=1s      crash a server this often, for half of that time
   for=10s       end these faults after this much virtual time (default 1m)`
+
+// mixed is the name under which users add a [Swarm].
+const mixed = "swarm"
+
+// AddedHelp lists the settings of [Added], with a line for each.
+func AddedHelp() string {
+	help := `Separate the faults by commas:
+  drop=30%           lose this share of the requests and replies
+  delay=50ms         let each message take up to this long, which also reorders them
+  partition=2s       split the servers this often, for half of that time
+  crash=1s           crash a server this often, for half of that time
+  for=10s            end all added faults after this much virtual time, at the latest
+  swarm              a mix of the following faults that fit the lab, drawn from the seed`
+	for _, g := range append(Generators(), OptionalGenerators()...) {
+		help += fmt.Sprintf("\n  %-18s %s", g.Name, g.Doc)
+	}
+	return help
+}
+
+// Named returns the names in Generators.
+func (a Added) Named() []string {
+	return strings.FieldsFunc(a.Generators, func(r rune) bool { return r == ',' })
+}
 
 // A timeSetting is a field of [Added] that is a time.
 type timeSetting struct {
@@ -50,11 +78,11 @@ func (a *Added) Set(text string) error {
 	for setting := range strings.SplitSeq(text, ",") {
 		name, value, _ := strings.Cut(setting, "=")
 		if err := a.set(strings.TrimSpace(name), strings.TrimSpace(value)); err != nil {
-			return fmt.Errorf("%w\nThese are the choices; %s", err, AddedUsage)
+			return fmt.Errorf("%w\n%s", err, AddedHelp())
 		}
 	}
 	if a.IsZero() {
-		return fmt.Errorf("it adds no fault\nThese are the choices; %s", AddedUsage)
+		return fmt.Errorf("it adds no fault\n%s", AddedHelp())
 	}
 	return nil
 }
@@ -84,12 +112,21 @@ func (a *Added) set(name, value string) error {
 		*s.value = d
 		return nil
 	}
-	return fmt.Errorf("there is no fault %q", name)
+	switch _, err := generatorOf(name); {
+	case err != nil && name != mixed:
+		return fmt.Errorf("there is no fault %q", name)
+	case value != "":
+		return fmt.Errorf("%s takes no value", name)
+	case slices.Contains(a.Named(), name):
+		return fmt.Errorf("%s is given twice", name)
+	}
+	a.Generators = strings.Join(append(a.Named(), name), ",")
+	return nil
 }
 
 // String returns what [Added.Set] reads.
 func (a Added) String() string {
-	var settings []string
+	settings := a.Named()
 	if a.Drop > 0 {
 		settings = append(settings, fmt.Sprintf("drop=%v%%", a.Drop))
 	}
@@ -128,4 +165,18 @@ func (a Added) DrawPartition(r *rand.Rand, nodes []string) Fault {
 // DrawCrash draws a crash of one of some machines.
 func (a Added) DrawCrash(r *rand.Rand, nodes []string) Fault {
 	return Fault{For: a.Crash / 2, Kind: "crash", Nodes: some(r, nodes, 1), Mode: disk.Lose}
+}
+
+// DrawNamed draws the faults of Generators for a span of time. A swarm mixes the generators in
+// swarm, as [Swarm] does.
+func (a Added) DrawNamed(r *rand.Rand, nodes []string, span time.Duration,
+	swarm []string) (s Schedule) {
+	for _, name := range a.Named() {
+		if name == mixed {
+			s = append(s, Swarm(r, nodes, span, swarm...)...)
+		} else if g, err := generatorOf(name); err == nil {
+			s = append(s, g.Draw(r, nodes, span)...)
+		}
+	}
+	return s
 }

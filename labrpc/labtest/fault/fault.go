@@ -94,6 +94,10 @@ type Fault struct {
 
 	Site    string        // of stalls: where in the source, "raft.Raft.Start#2"
 	Longest time.Duration // of drawn stalls; their lengths are log-uniform
+
+	// Added marks a fault of [Added]. Healing does not end it, and a quorum is not shielded from
+	// it.
+	Added bool
 }
 
 // faultJSON is a Fault as written: times as Go formats durations, a link's conditions inlined.
@@ -113,13 +117,14 @@ type faultJSON struct {
 	Rate    int            `json:"rate,omitzero"`
 	Site    string         `json:"site,omitzero"`
 	Longest string         `json:"longest,omitzero"`
+	Added   bool           `json:"added,omitzero"`
 }
 
 // MarshalJSON writes f as one flat object, without the fields that its kind does not use.
 func (f Fault) MarshalJSON() ([]byte, error) {
 	f = f.trimmed()
 	j := faultJSON{f.At.String(), "", f.Kind, f.Nodes, f.Groups, f.From, f.To, f.Link, f.Mode,
-		f.Pace, f.N, f.Latency, f.Rate, f.Site, ""}
+		f.Pace, f.N, f.Latency, f.Rate, f.Site, "", f.Added}
 	if f.Longest != 0 {
 		j.Longest = f.Longest.String()
 	}
@@ -139,7 +144,7 @@ func (f *Fault) UnmarshalJSON(b []byte) (err error) {
 		return err
 	}
 	g := Fault{0, 0, j.Kind, j.Nodes, j.Groups, j.From, j.To, j.Conditions, j.Mode, j.Pace, j.N,
-		j.Latency, j.Rate, j.Site, 0}
+		j.Latency, j.Rate, j.Site, 0, j.Added}
 	if j.Longest != "" {
 		if g.Longest, err = time.ParseDuration(j.Longest); err != nil {
 			return fmt.Errorf(`"longest" must be a time such as "800ms", not %q`, j.Longest)

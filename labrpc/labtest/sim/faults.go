@@ -20,7 +20,7 @@ func (a *Actor) Inject(s fault.Schedule) { a.inject(a.name, s) }
 func (w *World) Inject(s fault.Schedule) { w.inject(theScenario, s) }
 
 func (w *World) inject(by string, s fault.Schedule) {
-	if w.override != nil {
+	if w.override != nil || w.isStopped() {
 		return
 	}
 	s = slices.Clone(s)
@@ -36,8 +36,11 @@ func (w *World) inject(by string, s fault.Schedule) {
 // which may run in one step, are sorted by the injectors' names.
 func (w *World) schedule(s fault.Schedule, by string, now moment) {
 	w.mu.Lock()
-	for range s {
+	for i := range s {
 		w.script.when = append(w.script.when, now)
+		if s[i].Added && w.added != nil {
+			w.added.faults = append(w.added.faults, &s[i])
+		}
 	}
 	w.script.injected = append(w.script.injected, s...)
 	w.watchLiars(s)
@@ -51,7 +54,7 @@ func (w *World) schedule(s fault.Schedule, by string, now moment) {
 		}
 		f, key := &s[i], fmt.Sprintf("fault %s %06d", by, first+i)
 		w.after(f.At, key, func() {
-			if !w.isStopped() {
+			if w.mayBegin(f) {
 				w.faults.Begin(f)
 			}
 		})
@@ -78,14 +81,18 @@ func (w *World) after(at time.Duration, key string, f func()) {
 }
 
 // Heal ends every fault: links are healthy again, and machines that are down or paused run again.
-// Faults that are scheduled for later still happen.
+// Faults that are scheduled for later still happen. For added faults, see [World.OnRecovery].
 func (w *World) Heal() {
+	if a := w.added; a != nil && a.progress == nil && !a.held.Load() &&
+		(w.plan == nil || !w.plan.Played) {
+		w.do(theScenario, w.endAdded)
+		a.healthy.Store(true)
+	}
 	w.noteHealed()
 	if w.stalling {
 		w.director.Heal()
 	}
 	w.do(theScenario, w.faults.Heal)
-	w.healAdded()
 	for _, m := range w.Machines() {
 		m.Resume()
 		if !w.isStopped() || !m.spared.Load() { // which would begin without its state
@@ -134,9 +141,17 @@ func (s stage) Crash(node string, mode disk.CrashMode) {
 	s.w.act(theFaults, func() { m.crash(mode) })
 }
 
-func (s stage) Restart(node string) { s.w.act(theFaults, s.w.Machine(node).start) }
 func (s stage) Pause(node string)   { s.w.act(theFaults, s.w.Machine(node).pause) }
-func (s stage) Resume(node string)  { s.w.act(theFaults, s.w.Machine(node).resume) }
+func (s stage) Restart(node string) { s.w.act(theFaults, s.w.Machine(node).startAsAllowed) }
+
+func (s stage) Resume(node string) {
+	m := s.w.Machine(node)
+	s.w.act(theFaults, func() {
+		if !m.keptPaused.Load() {
+			m.resume()
+		}
+	})
+}
 
 func (s stage) SetPace(node string, pace float64) { s.w.Machine(node).setPace(pace) }
 func (s stage) Disk(node string) *disk.Disk       { return s.w.Machine(node).disk }

@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -87,7 +88,12 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 	h.w.noteWait(op)
 	return func(output any) {
 		h.w.noteWait(nil)
-		h.w.ExitIfOver()
+		if h.w.rec.over() {
+			runtime.Goexit()
+		}
+		if h.w.isStopped() { // the answer counts, but a client of the script ends here
+			defer h.w.ExitIfOver()
+		}
 		h.w.Record(Event{Kind: trace.KindReturn, Node: name, N: n, State: output})
 		if _, open := output.(linear.Unknown); open {
 			return
@@ -110,10 +116,10 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 }
 
 // Close ends the history here: open operations stay open, and later ones don't count. Otherwise
-// the history ends with the run.
+// the history ends with the run, as it always does if the load of [World.OnLoad] is to follow.
 func (h *History) Close() {
 	h.mu.Lock()
-	h.closed = true
+	h.closed = h.w.added == nil || h.w.added.load == nil
 	h.mu.Unlock()
 }
 

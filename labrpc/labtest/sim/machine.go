@@ -25,6 +25,8 @@ type Machine struct {
 	pace atomic.Uint64 // math.Float64bits of the clock's rate
 
 	spared atomic.Bool // see Spare
+	// In a run with added faults, a machine runs only if both they and the scenario let it.
+	keptDown, keptPaused atomic.Bool // by the scenario
 
 	mu      sync.Mutex // also guards its processes
 	process *Process   // the latest; a dead one before the first start
@@ -107,16 +109,24 @@ func (m *Machine) Start() {
 		m.noteFault(false, "crash", "")
 		m.noteFault(false, "crashatwrite", "") // in case that was the cause
 	}
-	m.w.do(m.name, m.start)
+	m.w.do(m.name, func() {
+		if m.keptDown.Store(false); m.w.added == nil || !m.w.faults.KeepsDown(m.name) {
+			m.startAsAllowed()
+		}
+	})
 }
 
 // Crash cuts the machine's process off from network and disk, decides which unsynced writes
 // survive, and then stops the process's goroutines.
 func (m *Machine) Crash(mode disk.CrashMode) {
-	if m.Up() {
+	if m.Up() || m.w.added != nil {
 		m.noteFault(true, "crash", mode)
 	}
-	m.w.do(m.name, func() { m.crash(mode) })
+	m.w.do(m.name, func() {
+		m.keptDown.Store(m.w.added != nil)
+		m.keptPaused.Store(false)
+		m.crash(mode)
+	})
 }
 
 // Pause stops the machine as a long garbage collection or a live migration would: the process
@@ -125,13 +135,20 @@ func (m *Machine) Pause() {
 	if m.Up() {
 		m.noteFault(true, "pause", "")
 	}
-	m.w.do(m.name, m.pause)
+	m.w.do(m.name, func() {
+		m.keptPaused.Store(m.w.added != nil)
+		m.pause()
+	})
 }
 
 // Resume ends a pause.
 func (m *Machine) Resume() {
 	m.noteFault(false, "pause", "")
-	m.w.do(m.name, m.resume)
+	m.w.do(m.name, func() {
+		if m.keptPaused.Store(false); !m.w.faults.KeepsPaused(m.name) {
+			m.resume()
+		}
+	})
 }
 
 // noteFault notes what the scenario does to the machine.
@@ -143,6 +160,17 @@ func (m *Machine) noteFault(on bool, kind string, mode disk.CrashMode) {
 }
 
 func (m *Machine) setPace(pace float64) { m.pace.Store(math.Float64bits(pace)) }
+
+// startAsAllowed starts the machine unless the scenario keeps it down, and pauses it if the
+// scenario or an added fault says so.
+func (m *Machine) startAsAllowed() {
+	if m.keptDown.Load() {
+		return
+	}
+	if m.start(); m.keptPaused.Load() || m.w.added != nil && m.w.faults.KeepsPaused(m.name) {
+		m.pause()
+	}
+}
 
 func (m *Machine) start() {
 	m.mu.Lock()

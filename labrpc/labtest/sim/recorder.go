@@ -228,6 +228,7 @@ func (w *World) Steer(who, format string, args ...any) {
 // OnEvent calls check with every event from now on, in the one order, at the end of the event's
 // step. Checks run one at a time and must not block.
 func (w *World) OnEvent(check func(Event)) {
+	check = scriptedHook(w, check)
 	w.rec.mu.Lock()
 	defer w.rec.mu.Unlock()
 	w.rec.sinks = append(w.rec.sinks, check)

@@ -15,25 +15,48 @@ import (
 	"6.824/labrpc/labtest/traceback"
 )
 
-// A scenario does not expect the faults of [Config.Added]. Under them, a bound on time or cost may
-// fail with correct code, and so may a check that relies on the scenario's steps. Such a failure
-// is set aside: the scenario stops there, all faults end, and the suite checks progress instead.
+// A run with the faults of [Config.Added] has two phases, as in the simulators of FoundationDB and
+// TigerBeetle.
+//
+// In the first, only safety is judged. The scenario's script does not expect these faults, so a
+// bound on time or cost may fail with correct code, and so may a check that relies on the script's
+// steps. Such a failure is set aside, and stops the script. After the script, the suite's load
+// runs under the added faults for [Config.Span].
+//
+// In the second phase, all faults have ended. The system must make progress, and have all data
+// that it has acknowledged.
 
-// OnRecovery says how to check progress if added faults have stopped the scenario: see
-// [Config.Added]. check takes the scenario's place, when all faults have ended and all machines
-// are up. It must fail unless the system does new work in time.
+// scriptSpans is how many times [Config.Span] a script may take, unless the user has said when the
+// faults end.
+const scriptSpans = 6
+
+// OnRecovery says how to check progress after the faults of [Config.Added]. check takes the
+// scenario's place, when all faults have ended and all machines are up. It must fail unless the
+// system does new work in time. Without [World.OnLoad], it runs only if the scenario was stopped.
 //
 // The scenario calls OnRecovery once it has set up the system. Machines that it adds later don't
 // crash and are not partitioned by added faults. Later actors and hooks end with the scenario.
 // Without OnRecovery, added faults end at [World.Heal], and checks of liveness count from then on.
 func (w *World) OnRecovery(check func()) {
 	if a := w.added; a != nil {
-		a.held.Store(false)
-		w.addLinkFaults()
 		targets := w.Machines()
 		w.mu.Lock()
 		defer w.mu.Unlock()
+		if a.before == nil && a.progress == nil {
+			a.held.Store(true)
+			w.after(w.Now()+time.Microsecond, "added faults", w.letLoose)
+		}
 		a.progress, a.targets, a.restore = check, targets, w.net.Checkpoint()
+	}
+}
+
+// OnLoad says which clients go on under the faults of [Config.Added] when the scenario has ended
+// or was stopped, wherever that was. start must not wait for the system. finish is called when all
+// faults have ended: it stops the clients, waits for their answers, and reads all data back. The
+// check of [World.OnRecovery] follows, and is required.
+func (w *World) OnLoad(start func() (finish func())) {
+	if w.added != nil {
+		w.added.load = start
 	}
 }
 
@@ -48,7 +71,7 @@ func (w *World) inScript() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	early, isActor := w.added.actors[stalls.Current()]
-	return isActor && (!early || w.added.progress == nil)
+	return isActor && (!early || w.added.progress == nil) || w.added.inHook.Load()
 }
 
 // enterScript notes the calling goroutine for [World.inScript].
@@ -72,6 +95,19 @@ func (w *World) scripted(f func(*Actor)) func(*Actor) {
 	}
 }
 
+// scriptedHook returns a new hook. If it is the script's, then once that has stopped, its breaches
+// are set aside and its actors don't start.
+func scriptedHook[E any](w *World, hook func(E)) func(E) {
+	if w.added == nil || w.added.progress == nil || !w.inScript() {
+		return hook
+	}
+	return func(e E) {
+		w.added.inHook.Store(w.isStopped())
+		defer w.added.inHook.Store(false)
+		hook(e)
+	}
+}
+
 // isVoid reports whether added faults may cause a breach in correct code.
 func (w *World) isVoid(b Breach) bool {
 	w.mu.Lock()
@@ -87,7 +123,7 @@ func (w *World) isVoid(b Breach) bool {
 	case w.isDeclared(contract.Safety, b.Check):
 		return false
 	case kind == contract.Liveness:
-		return !w.added.ended.Load()
+		return !w.added.healthy.Load()
 	case kind == contract.Setup:
 		return b.Check == NotVacuous
 	case kind != contract.Safety:
@@ -125,44 +161,110 @@ func (w *World) setsAside(b Breach) bool {
 	if check == NoPanic {
 		check = assertion
 	}
-	if a.stopped.CompareAndSwap(false, true) {
-		w.Count(contract.Unjudged + check)
-		w.Steer("", "the scenario stops, since added faults may break this check: %s",
-			contract.Term(check))
-		// An instant of its own, so that the check of progress never wakes with the scenario.
-		w.after(w.Now()+1, "recovery", func() { w.act(theScenario, w.recovery) })
-	} else if o := stalls.Current(); o != nil && o == a.checker.Load() {
-		a.unproven.Store(true)
+	if o := stalls.Current(); o != nil && o == a.checker.Load() ||
+		a.healthy.Load() && !w.inScript() {
+		if a.unproven.Store(true); w.isStopped() {
+			w.Count(contract.Unjudged + check)
+		}
 	}
+	w.stopScript(check)
 	return true
 }
 
-// recovery ends all faults, checks progress, and ends the run.
-func (w *World) recovery() {
-	defer w.cutShort()
+// stopScript stops the scenario and its actors at a check, or with "" at the scenario's end.
+func (w *World) stopScript(check string) {
+	if w.added.stopped.Swap(true) {
+		return
+	}
+	if check != "" {
+		w.Count(contract.Unjudged + check)
+		w.Steer("", "the scenario stops, since added faults may break this check: %s",
+			contract.Term(check))
+	}
+	// An instant of its own, so that the load never wakes with the scenario.
+	w.after(w.Now()+1, "recovery", func() {
+		w.act(theScenario, func() { w.recovery(check == "") })
+	})
+}
+
+// endScript follows the scenario's last step.
+func (w *World) endScript() {
+	switch a := w.added; {
+	case w.isStopped():
+	case a != nil && a.load != nil:
+		w.stopScript("")
+	default:
+		w.end()
+	}
+}
+
+// recovery is the rest of a run whose scenario has stopped: the load, and then the second phase.
+func (w *World) recovery(scriptIsComplete bool) {
+	endRun := w.cutShort
+	defer func() { endRun() }()
 	defer w.catch(inWords(theScenario)) // before the run ends
 	a := w.added
 	if a.progress == nil {
 		return
 	}
-	a.ended.Store(true)
-	a.restore()
-	w.resetLinks()
+	a.checker.Store(stalls.Current())
+	w.after(w.Now()+a.span+a.limit, "limit", func() {
+		a.healthy.Store(true)
+		w.overrun(a.limit)
+	})
+	w.undoScript()
+	finish, end := func() {}, w.Now()+a.span
+	if a.load != nil {
+		finish = a.load()
+	}
+	for w.Now() < end && !a.ended.Load() {
+		w.Sleep(a.span / 10)
+	}
+
+	w.do(theScenario, w.endAdded)
+	w.undoScript() // a client of the script may have gone on until its next sleep
 	for _, m := range w.Machines() {
-		m.disk.CrashAtWrite(0, disk.Keep)
 		m.disk.FailWrites(0)
 		m.disk.Hang(false)
 		m.disk.SetLatency(labrpc.Dist{})
 		m.disk.SetRate(0)
 	}
+	w.Steer("", "all faults have ended")
+	a.healthy.Store(true)
+	finish()
+	a.progress()
+	if w.awaitClients(); !a.unproven.Load() {
+		w.Count(contract.Recovered)
+		if scriptIsComplete { // so no goroutine may be left
+			endRun = w.end
+		}
+	}
+}
+
+// undoScript ends the scenario's own faults, hooks and traps.
+func (w *World) undoScript() {
+	w.added.restore()
+	w.resetLinks()
+	for _, m := range w.Machines() {
+		m.disk.CrashAtWrite(0, disk.Keep)
+	}
 	w.Unreliable(false)
 	w.net.LongReordering(false)
+	w.noteUndone()
 	w.Heal()
-	w.Steer("", "all faults have ended")
-	w.after(w.Now()+a.limit, "limit", func() { w.overrun(a.limit) })
-	a.checker.Store(stalls.Current())
-	a.progress()
-	if w.awaitClients(); !a.unproven.Load() && !w.Failed() {
+}
+
+// countAdded completes the counters of a run with added faults, which has ended with v.
+func (w *World) countAdded(v *Violation) {
+	if !w.added.ended.Load() {
+		w.countWork()
+	}
+	if w.Counter(contract.Work) == 0 {
+		w.Count(contract.Idle)
+	}
+	if v != nil {
+		delete(w.counters.n, contract.Recovered)
+	} else if !w.isStopped() && !w.short { // the scenario has made all its checks
 		w.Count(contract.Recovered)
 	}
 }
@@ -173,9 +275,29 @@ func (w *World) noteWait(op *linear.Operation) {
 		return
 	}
 	w.mu.Lock()
-	defer w.mu.Unlock()
 	if w.added.waiting[stalls.Current()] = op; op == nil {
 		delete(w.added.waiting, stalls.Current())
+	}
+	w.mu.Unlock()
+	if op != nil && w.added.progress != nil {
+		w.after(w.Now()+time.Second, "waiting clients", w.checkWaiting)
+	}
+}
+
+// checkWaiting stops a script that would pile up more and more waiting clients. The check of a
+// history takes time exponential in their number.
+func (w *World) checkWaiting() {
+	const most = 10
+	long := 0
+	w.mu.Lock()
+	for _, op := range w.added.waiting {
+		if w.Now()-op.Call.At >= time.Second {
+			long++
+		}
+	}
+	w.mu.Unlock()
+	if long > most && !w.added.ended.Load() {
+		w.stopScript("no request is left waiting")
 	}
 }
 

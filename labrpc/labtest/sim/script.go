@@ -22,6 +22,7 @@ type script struct {
 	asked     []asked
 	sizes     map[string]int // by the names given to World.Size
 	varied    bool           // see World.Varies
+	undone    time.Duration  // when added faults have stopped the scenario, or 0
 }
 
 // ownFault is a fault that the scenario causes itself, with the moments of its begin and end.
@@ -78,6 +79,28 @@ func (w *World) noteHealed() {
 	for i := range w.script.own {
 		if f := &w.script.own[i]; !f.over && (f.Kind == "crash" || f.Kind == "pause") {
 			f.end(now)
+		}
+	}
+}
+
+// noteUndone notes that the scenario's own faults end, and that no more of them begin.
+func (w *World) noteUndone() {
+	w.mu.Lock()
+	own := slices.Clone(w.script.own)
+	w.script.undone = cmp.Or(w.script.undone, w.Now())
+	w.mu.Unlock()
+	for _, f := range own {
+		if !f.over {
+			w.NoteFault(false, f.Fault)
+		}
+	}
+}
+
+// endAdded notes that the added faults end.
+func (n *script) endAdded(now time.Duration) {
+	for i, f := range n.injected {
+		if f.Added && f.At < now && !f.Instant() && (f.For == 0 || f.At+f.For > now) {
+			n.injected[i].For = now - f.At
 		}
 	}
 }
@@ -142,6 +165,9 @@ func (n *script) data(apart bool) (d Script) {
 	}
 
 	for i, f := range n.injected {
+		if n.undone > 0 && f.At >= n.undone && !f.Added {
+			continue
+		}
 		m := n.when[i]
 		atOnce := f.At == m.At
 		if atOnce && apart {
@@ -149,7 +175,7 @@ func (n *script) data(apart bool) (d Script) {
 		}
 		for _, heal := range n.healed {
 			lasts := f.For == 0 || f.At+f.For > heal.At
-			if f.At < heal.At && lasts && !f.Instant() {
+			if f.At < heal.At && lasts && !f.Instant() && !f.Added {
 				f.For = heal.At - f.At
 			}
 		}

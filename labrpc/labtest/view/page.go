@@ -18,8 +18,8 @@ var pageFiles embed.FS
 
 // scripts are the parts of the page's program in order.
 var scripts = slices.Concat([]string{"data.js", "element.js"}, panelScripts,
-	[]string{"plane.js", "ink.js", "paint.js", "overview.js", "diagram.js", "story.js",
-		"legend.js", "filter.js", "main.js"})
+	[]string{"plane.js", "ink.js", "paint.js", "overview.js", "latency.js", "diagram.js",
+		"story.js", "legend.js", "filter.js", "main.js"})
 
 var pageTemplate = template.Must(template.New("page.html").Funcs(template.FuncMap{
 	"seconds": func(d time.Duration) string { return (&trace.Event{At: d}).Stamp() },
@@ -186,7 +186,8 @@ func (d *Diagram) kept() (kept []int) {
 	records := map[string]int{} // of fields, by server
 	for i := len(d.Events) - 1; i >= 0; i-- {
 		switch e := &d.Events[i]; {
-		case i >= d.First, len(e.State) > 0 && !e.Inside(), e.Text == trace.Sampled:
+		case i >= d.First, len(e.State) > 0 && !e.Inside(), e.Text == trace.Sampled,
+			e.Kind == trace.KindReturn:
 			kept = append(kept, i)
 		case e.Inside() && e.Text == trace.Fields && records[e.Node] < fields.FullEvery:
 			records[e.Node]++

@@ -25,14 +25,19 @@ import (
 
 // The course asks for none of this, so the scenarios are not in package shardtest.
 func init() {
+	const byHand = "it replaces disks or addresses, and only its own script can repair them"
 	suite.Add(labtest.Scenario{Name: "TestWrongAddress", Run: wrongAddress,
-		Doc: "a group joins with the address of another, which is then corrected"})
+		NoAddedFaults: byHand,
+		Doc:           "a group joins with the address of another, which is then corrected"})
 	suite.Add(labtest.Scenario{Name: "TestWipedFirstGroup", Seeds: 2,
-		Run: func(w *sim.World) { wipedFirstGroup(w, true) },
-		Doc: "the first group starts with Join and without its disks, and gets them back"})
+		Run:           func(w *sim.World) { wipedFirstGroup(w, true) },
+		NoAddedFaults: byHand,
+		Doc: "the first group starts with Join and without its disks, and " +
+			"gets them back"})
 	suite.Add(labtest.Scenario{Name: "TestFirstGroupWipedLater", Seeds: 2,
-		Run: func(w *sim.World) { wipedFirstGroup(w, false) },
-		Doc: "it does so without Join, after shards have moved away and back"})
+		Run:           func(w *sim.World) { wipedFirstGroup(w, false) },
+		NoAddedFaults: byHand,
+		Doc:           "it does so without Join, after shards have moved away and back"})
 }
 
 func TestWrongAddress(t *testing.T)         { suite.Test(t) }

@@ -218,9 +218,11 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 	}
 	floor, before := key.floor, c.seen[k.Name]
 	return func(a Answer) {
-		returned(a)
 		c.mu.Lock()
 		k.doing = nil
+		c.mu.Unlock()
+		returned(a)
+		c.mu.Lock()
 		now := c.seen[k.Name]
 		now.sent, now.puts = now.sent-before.sent, now.puts-before.puts
 		now.unknown = c.Free()

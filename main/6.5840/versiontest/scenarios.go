@@ -2,6 +2,7 @@ package versiontest
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -58,12 +59,31 @@ func Scenario(sc labtest.Scenario, start Start, run func(*Clients)) labtest.Scen
 		w.HoldAddedFaults()
 		c := New(w, start(w, 0))
 		w.OnRecovery(c.CheckProgress)
+		w.OnLoad(c.GoOn)
 		run(c)
 	}
 	sc.Play = func(w *sim.World, servers int) func(*sim.Actor, sim.Operation) {
 		return New(w, start(w, servers)).Player()
 	}
 	return sc
+}
+
+// GoOn starts the load under added faults: see [sim.World.OnLoad].
+func (c *Clients) GoOn() (finish func()) {
+	const patience = time.Minute // clerks may have backed off, and shards may have to move
+	l := c.Load(Load{Keys: 10, Gap: 100 * time.Millisecond})
+	return func() {
+		l.Finish(patience, Healthy)
+		c.mu.Lock()
+		keys := slices.Sorted(maps.Keys(c.keys))
+		c.mu.Unlock()
+		k := c.Client()
+		c.Expect(patience, Healthy, func() {
+			for _, key := range keys {
+				k.Get(key)
+			}
+		})
+	}
 }
 
 // CheckProgress checks that a new client can write to a healthy store.
@@ -79,6 +99,12 @@ func Generators(s *labtest.Suite) []string {
 	return slices.DeleteFunc(s.Generators(), func(name string) bool {
 		return name == "duplicates"
 	})
+}
+
+// Excludes returns [labtest.Suite.Excludes] for these stores.
+func Excludes() map[string]string {
+	return map[string]string{"duplicates": "a clerk can't tell a refused put from one whose " +
+		"copy was refused, so the lab assumes a network that does not duplicate"}
 }
 
 // Healthy is why an operation must be answered within [Patience], for [Clients.Expect].

@@ -61,6 +61,7 @@ type scenario = labtest.Spec[setup, *job]
 func suite(code program, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("mr", nil, append([]labtest.Option{labtest.Learners()}, opts...)...)
 	s.TellsFaults, s.Stages = true, []labtest.Stage{{Name: "1"}}
+	s.Span = time.Minute // the job is the load
 	course := courseTests(s)
 	labtest.Fixture[setup, *job]{
 		Seeds: 2, Limit: time.Hour,

@@ -81,6 +81,10 @@ const (
 // New starts an operator. probe returns when a single new client has been served.
 func New(w *sim.World, probe func(*sim.Actor), clusters ...Cluster) *Operator {
 	o := &Operator{w: w, probe: probe}
+	isOperated := func(name string) bool {
+		return slices.ContainsFunc(clusters,
+			func(c Cluster) bool { return slices.Contains(c.Servers, name) })
+	}
 	for _, given := range clusters {
 		c := &cluster{Cluster: given, w: w}
 		for _, name := range c.Servers {
@@ -88,6 +92,7 @@ func New(w *sim.World, probe func(*sim.Actor), clusters ...Cluster) *Operator {
 		}
 		c.Founders = min(c.Founders, len(c.Servers))
 		c.voters = [][]int{c.all()[:c.Founders]}
+		w.SpareFrom("*", slices.DeleteFunc(slices.Clone(c.Strangers), isOperated)...)
 		c.watchTraffic()
 		o.clusters = append(o.clusters, c)
 	}

@@ -19,7 +19,7 @@ import (
 // Suite returns the suite of package rsm itself. It covers slow state machines, which the services
 // don't have.
 func Suite() *labtest.Suite {
-	return &labtest.Suite{Name: "raft/rsm", Kinds: kinds, Scenarios: []labtest.Scenario{
+	s := &labtest.Suite{Name: "raft/rsm", Kinds: kinds, Scenarios: []labtest.Scenario{
 		{
 			Name: "TestSlowApply", Paper: "Raft extended, §5.2", Run: slowApply,
 			Doc: "a server whose service takes seconds to apply an operation still votes, follows and " +
@@ -59,6 +59,11 @@ func Suite() *labtest.Suite {
 			Run: func(w *sim.World) { stalledJournal(w, 300) },
 		},
 	}}
+	for i := range s.Scenarios {
+		s.Scenarios[i].NoAddedFaults = "it looks into one incarnation of a server; try " +
+			"kvraft's suite"
+	}
+	return s
 }
 
 func slowApply(w *sim.World) {

@@ -1,6 +1,10 @@
 package rsmtest
 
-import "sync"
+import (
+	"maps"
+	"slices"
+	"sync"
+)
 
 // Sequences track the values of a store's keys while clients use it. Between two writes of a key
 // that don't overlap, a read must see one certain value. The linearizability checker finds that
@@ -63,4 +67,11 @@ func (s *Sequences) Read(key string) (want func() (value string, certain bool)) 
 		defer s.mu.Unlock()
 		return k.value, quiet && k.writes == before && !k.unclear
 	}
+}
+
+// Keys returns the keys that clients have used, in order.
+func (s *Sequences) Keys() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Sorted(maps.Keys(s.keys))
 }

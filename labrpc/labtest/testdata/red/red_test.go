@@ -33,6 +33,7 @@ func TestPanic(t *testing.T) {
 	}
 }
 
+func TestIdle(t *testing.T)  { suite().Test(t) }
 func TestGreen(t *testing.T) { suite().Test(t) }
 func TestA(t *testing.T)     { suite().Test(t) }
 func TestB(t *testing.T)     { suite().Test(t) }
@@ -53,5 +54,7 @@ func suite() *labtest.Suite {
 	}
 	return &labtest.Suite{Name: "red", Scenarios: []labtest.Scenario{
 		{Name: "TestGreen", Doc: "all is well", Run: green, Seeds: 2},
+		{Name: "TestIdle", NoAddedFaults: "it is frail",
+			Run: func(w *sim.World) { w.AtLeast("work", int64(len(os.Getenv("RED_IDLE")))) }},
 		{Name: "TestA", Run: red}, {Name: "TestB", Run: red}}}
 }

@@ -86,6 +86,7 @@ const diagram = (() => {
       ? say('view.undrawn', { n: left.toLocaleString('en') })
       : '';
     overview.draw(segments, bars);
+    latency.draw();
   }
 
   // ticks returns the labels of the time scale: [X, text].

@@ -25,6 +25,16 @@ lenses.push(
     return {
       name: 'Blocks',
       sees: () => true,
+      // The ledger's operation is a block, from its first node to each other one.
+      latencies: () =>
+        lanes.flatMap(events => {
+          const seen = new Set();
+          return events.flatMap(i =>
+            (run.state(i).Connected || [])
+              .filter(hash => !seen.has(hash) && seen.add(hash) && blocks.get(hash).first < i)
+              .map(hash => ({ from: blocks.get(hash).first, to: i, label: short(hash) })),
+          );
+        }),
       segments: lane => {
         const out = [];
         let tip = null;

@@ -4,6 +4,8 @@
 //   segments(lane)  the node's states over time: {i, color, label}, each until the next
 //   bars()    what takes time, such as an operation: {lane, from, to, label, bad, faint, point,
 //             tip, order, hollow}; to is -1 if it never ended
+//   latencies()  the operations that the plot shows: {from, to, label, bad}
+//   leaders() the events at which a node becomes leader: {i, label}
 //   panel(i)  an element: the state after event i
 //   say(i)    an event in the lab's words, or ''; asked of operations, and of events whose state
 //             is an object

@@ -121,6 +121,8 @@ lenses.push(
           ? String(op.input.Key)
           : null,
       opAt: i => at.get(i),
+      latencies: () =>
+        ops.map(op => ({ ...op, to: unanswered(op) ? -1 : op.to, label: label(op) })),
       bars: () =>
         ops.map(op => ({
           lane: op.lane,

@@ -52,6 +52,27 @@ lenses.push(
       return commands.get(index + '/' + term) || '';
     };
 
+    /** @returns {number[][]} for each leader's term, the events with that leader's states */
+    const reigns = () =>
+      lanes.flatMap(events => {
+        const leading = events.filter(i => run.state(i).Role === 'leader');
+        return [...Map.groupBy(leading, i => run.state(i).Term).values()];
+      });
+
+    /** @type {(reign: number[]) => Interval[]} one for each entry that the leader has appended */
+    const commits = reign => {
+      const first = run.state(reign[0]).LastIndex + 1,
+        entries = [];
+      let done = 0;
+      for (const i of reign) {
+        const s = run.state(i);
+        while (first + entries.length <= s.LastIndex && entries.length < run.n)
+          entries.push({ from: i, to: -1, label: `log[${first + entries.length}]` });
+        while (done < entries.length && first + done <= s.CommitIndex) entries[done++].to = i;
+      }
+      return entries;
+    };
+
     // room is the number of entries that fit beside the other columns.
     const room = () =>
       Math.max(
@@ -167,6 +188,13 @@ lenses.push(
     return {
       name: 'Raft',
       sees: () => true,
+      leaders: () =>
+        reigns().map(([i]) => ({ i, label: `${run.lanes[run.lane[i]]} T${run.state(i).Term}` })),
+      // Raft's own operation is a command, from the leader's log to its commit.
+      latencies: () =>
+        run.header.suite !== 'raft' && lenses.some(l => l.name === 'Operations' && l.sees())
+          ? []
+          : reigns().flatMap(commits),
       segments: lane => {
         const out = [];
         let role = null,

@@ -13,6 +13,9 @@ lenses.push(
     return {
       name: 'Tasks',
       sees: () => true,
+      latencies() {
+        return this.bars();
+      },
       bars: () => {
         // A worker runs one task at a time.
         const out = [],

@@ -37,7 +37,7 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *St
 		return &Store{versiontest.New(w, clerk), servers, suite, w.Rand("scenario"), limit}
 	}
 	return labtest.Fixture[setup, *Store]{
-		Seeds: 3, Start: newStore, Recover: (*Store).CheckProgress,
+		Seeds: 3, Start: newStore, Load: (*Store).GoOn, Recover: (*Store).CheckProgress,
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
 			s.Servers = nodes
 			store := newStore(w, s)

@@ -36,6 +36,7 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvraft1", nil, opts...)
+	s.Excludes = versiontest.Excludes()
 	s.Kinds = kinds
 	s.Stages = []labtest.Stage{
 		{Name: "4B", Adds: []contract.Part{contract.Persistence, versiontest.Retries}},

@@ -103,6 +103,22 @@ func (c *clients) expect(f func()) {
 	c.await(c.Go("client of the scenario", func(*sim.Actor) { f() }))
 }
 
+// goOn starts the load under added faults. Each append reads all earlier ones back.
+func (c *clients) goOn() (finish func()) {
+	load := sim.NewWorkload(c.World)
+	load.Start(3, func(int) sim.Client {
+		k := c.client()
+		return sim.Client{Name: k.name, Pause: sim.RandomPause(c.Rand(k.name), time.Second/10),
+			Request: func(*sim.Actor) { k.append("load", k.value()) }}
+	})
+	return func() {
+		load.Stop()
+		c.await(load.Ended)
+		k := c.client()
+		c.expect(func() { k.get("load") })
+	}
+}
+
 // player returns the function that replays the operations of a recorded run: see [sim.Player].
 func (c *clients) player() func(*sim.Actor, sim.Operation) {
 	return sim.PlayClients(c.World, `get, put or append, with {"key":…,"value":…}`, c.numbered,

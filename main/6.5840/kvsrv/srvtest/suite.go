@@ -40,6 +40,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	labtest.Fixture[struct{}, *clients]{
 		Seeds: 5,
 		Start: func(w *sim.World, _ struct{}) *clients { return newClients(w, s, im) },
+		Load:  (*clients).goOn,
 		Recover: func(c *clients) {
 			k := c.client()
 			c.expect(func() { k.put("progress", k.value()) })

@@ -22,7 +22,7 @@ func memory(suite *labtest.Suite, im Implementation) labtest.Scenario {
 		allowed, puts = 10, 40_000
 	}
 	sc := versiontest.Scenario(labtest.Scenario{Name: "TestMemPutManyClientsReliable",
-		Course: true,
+		Course: true, NoAddedFaults: "it only measures memory",
 		Doc: "many clients put once each: the server keeps the last value, and at most 200 " +
 			"bytes for each client"}, im.start, nil)
 	sc.Run = func(w *sim.World) {

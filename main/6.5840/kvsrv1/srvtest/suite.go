@@ -26,6 +26,7 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv", nil, opts...)
+	s.Excludes = versiontest.Excludes()
 	s.Kinds = kinds
 	s.Stages = []labtest.Stage{{Name: "reliable"},
 		{Name: "unreliable", Adds: []contract.Part{versiontest.Retries}}}

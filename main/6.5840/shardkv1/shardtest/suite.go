@@ -62,6 +62,7 @@ const (
 // Suite returns the suite for an implementation.
 func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("shardkv1", nil, opts...)
+	s.Excludes = versiontest.Excludes()
 	s.Kinds, s.Stages = kinds, stages
 	s.Narrate(storyteller)
 	code := code{im.Start, func(controller *tester.Clnt) Ctrler { return im.Ctrler(controller) },
@@ -135,6 +136,14 @@ func fixture(suite *labtest.Suite, im code) labtest.Fixture[setup, *Store] {
 		Finish: func(st *Store) {
 			if !st.onlyCourse() {
 				st.quiesce()
+			}
+		},
+		Load: func(st *Store) func() {
+			finish := st.GoOn()
+			return func() { // the scenario may have left shards frozen
+				st.within(patience, "a new controller completes every change",
+					st.Controller().Init)
+				finish()
 			}
 		},
 		Recover: (*Store).quiesce,

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/fault"
 	"6.824/main/internal/goenv"
 	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/run/sweep"
@@ -17,6 +16,8 @@ import (
 
 // runOptions are the flags of lab run.
 type runOptions struct {
+	listFaults bool // -inject help
+
 	what            workspace.Subject // -code, -year, -own and -reference
 	race, stalls    bool
 	processes       bool
@@ -85,7 +86,8 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 		"use the tests and parts of the course's `YEAR` (default: the code's own)")
 	f.Func("without", "do without these `PIECES` of the lab, as an earlier part does: "+
 		"log,persistence,snapshots", o.leaveOut)
-	f.Var(&o.what.Added, "inject", "add these `FAULTS` to each scenario; "+fault.AddedUsage)
+	f.Func("inject", "add these `FAULTS` to each scenario, such as drop=30%,crash=1s or swarm; "+
+		"help lists them", o.inject)
 	f.BoolVar(&o.what.Own, "own", false,
 		"run the tests of your repository of the course instead of our suites")
 	f.BoolVar(&o.comparing, "compare", false,
@@ -96,6 +98,15 @@ func (o *runOptions) declare(f *flag.FlagSet) {
 		"test our reference, even from a folder of your code")
 	f.BoolVar(&o.stalls, "stalls", false,
 		"let goroutines stall also in our references, and in the tests of -own")
+}
+
+// inject parses the value of -inject.
+func (o *runOptions) inject(faults string) error {
+	if faults == "help" {
+		o.listFaults = true
+		return nil
+	}
+	return o.what.Added.Set(faults)
 }
 
 // leaveOut parses the value of -without.

@@ -181,9 +181,14 @@ func TestNewerGo(t *testing.T) {
 
 func TestInjectedFaults(t *testing.T) {
 	tier.Long(t, buildsCode)
-	out, _ := onCode(t, command.Success, repository(t, "2022", ""), "run", firstTest,
-		"-inject=drop=100%")
-	require.Contains(t, out, "not judged")
+	correct := repository(t, "2022", "")
+	out, _ := onCode(t, command.Success, correct, "run", firstTest, "-inject=swarm", "-seeds=2")
+	require.Contains(t, out, "2 of 2 runs passed in full")
+	for faults, why := range map[string]string{"drop=100%": "Nothing was done",
+		"bit-rot": "does not take the fault bit-rot"} {
+		_, errOut := onCode(t, command.CannotRun, correct, "run", firstTest, "-inject="+faults)
+		require.Contains(t, errOut, why)
+	}
 	dir := repository(t, "2022", "raft/raft.go", "persister.ReadRaftState()", "[]byte(nil)")
 	onCode(t, command.Success, dir, "run", firstTest)
 	out, _ = onCode(t, command.Failure, dir, "run", firstTest, "-inject=crash=500ms", "-v")

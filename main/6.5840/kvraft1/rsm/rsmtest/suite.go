@@ -100,9 +100,23 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Gr
 	return labtest.Fixture[setup, *Group]{
 		Seeds: 5, Limit: 5 * time.Minute,
 		Start: func(w *sim.World, s setup) *Group { return newGroup(w, suite, im, s, 3) },
-		Recover: func(g *Group) {
+		Load: func(g *Group) func() {
 			g.connect()
+			clients := sim.NewWorkload(g.World)
+			clients.Start(2, func(int) sim.Client {
+				c := g.client()
+				return sim.Client{Name: c.name(), Request: func(a *sim.Actor) { one(a, c) },
+					Pause: sim.RandomPause(g.Rand(c.name()), 100*time.Millisecond)}
+			})
+			return func() {
+				clients.Stop()
+				g.all(1, Patience, healthy, one) // which commits the entries of earlier terms
+				g.await(clients, Patience, healthy)
+			}
+		},
+		Recover: func(g *Group) {
 			g.all(1, Patience, healthy, one)
+			g.agree()
 		},
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
 			return newGroup(w, suite, im, s, nodes).player()

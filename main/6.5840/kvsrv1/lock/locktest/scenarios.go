@@ -203,3 +203,20 @@ func clientsDie(us *users) {
 func (us *users) isolate(client string) {
 	us.Inject(fault.Schedule{{Kind: "isolate", Nodes: []string{client}}})
 }
+
+// goOn starts the load under added faults. The scenario's clients may never release their locks.
+func (us *users) goOn() (finish func()) {
+	clients := sim.NewWorkload(us.World)
+	clients.Start(3, func(int) sim.Client {
+		u := us.user("the lock of the load")
+		return sim.Client{Name: u.name, Request: func(a *sim.Actor) {
+			u.acquire()
+			a.Sleep(100 * time.Millisecond)
+			u.release()
+		}}
+	})
+	return func() {
+		clients.Stop()
+		us.await("the last Release", clients.Ended)
+	}
+}

@@ -35,12 +35,14 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("lock", nil, opts...)
+	s.Excludes = versiontest.Excludes()
 	s.Kinds = kinds
 	s.Stages = []labtest.Stage{{Name: "reliable"}, {Name: "unreliable", Adds: aboutLosses}}
 	s.Narrate(storyteller)
 	labtest.Fixture[struct{}, *users]{
 		Seeds: 5,
 		Start: func(w *sim.World, _ struct{}) *users { return newUsers(w, s, im) },
+		Load:  (*users).goOn,
 		Recover: func(us *users) {
 			u := us.user("a new lock")
 			u.does(u.acquire, u.release)

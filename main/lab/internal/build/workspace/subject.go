@@ -238,9 +238,36 @@ func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
 	}
 	for _, o := range all {
 		o.leaveOut(s.Without)
-		o.Binary = o.Binary.Adding(s.Added)
+		if err := o.add(ctx, s.Added); err != nil {
+			ws.Close()
+			return nil, nil, err
+		}
 	}
 	return ws, all, nil
+}
+
+// add adds faults to a suite's runs. The suite says which scenarios take none, or refuses them.
+func (o *Built) add(ctx context.Context, faults fault.Added) error {
+	if o.Binary = o.Binary.Adding(faults); faults.IsZero() || len(o.Scenarios) == 0 {
+		return nil
+	}
+	var tests []string
+	for _, sc := range o.Scenarios {
+		test, _, _ := strings.Cut(sc.Test, "/")
+		tests = append(tests, test)
+	}
+	listed, err := o.Binary.List(ctx, slices.Compact(tests))
+	for _, now := range listed {
+		if now.Cause == contract.Excluded {
+			return errors.New(now.Skip)
+		}
+		for i, sc := range o.Scenarios {
+			if sc.Test == now.Test && sc.Skip == "" {
+				o.Scenarios[i].Skip = now.Skip
+			}
+		}
+	}
+	return err
 }
 
 // openLabs is [Subject.Open], but keeps the scenarios of other parts.

@@ -41,10 +41,10 @@ func (v *Verdict) summary(out screen.Screen) string {
 // word returns the beginning of the summary: the verdict, and why it is not about all seeds.
 func (v *Verdict) word(out screen.Screen, done int) contract.Message {
 	word := out.Paint(screen.Good, out.Say("ok"))
-	switch {
+	switch sums, _ := v.sums(); {
 	case v.red():
 		word = fail(out)
-	case done > 0 && v.untried() == done:
+	case done > 0 && v.untried() == done, !contract.NothingDone(sums).IsZero():
 		word = out.Say("no verdict")
 	case v.Incomplete() != nil:
 		word = out.Say("incomplete")

@@ -113,11 +113,15 @@ func (v *Verdict) Err() error {
 		func(t *runner.Tally) bool { return t.Done > t.Untried }):
 		return errors.New("no seed could be tried")
 	}
+	if sums, _ := v.sums(); !contract.NothingDone(sums).IsZero() {
+		return errors.New(contract.NothingDone(sums).String())
+	}
 	return nil
 }
 
 // Print prints a row per scenario, the reports of the failures, and a summary.
 func (v *Verdict) Print(out screen.Screen) {
+	defer v.printAdded(out)
 	if v.Failed() && v.Short {
 		v.printShort(out)
 		return
@@ -150,7 +154,6 @@ func (v *Verdict) Print(out screen.Screen) {
 		faint("skipped %s", s)
 	}
 	v.printUntested(out)
-	v.printSetAside(out)
 	v.printUnchecked(out)
 	v.printWhole(out)
 	v.printVacuous(out)
@@ -219,16 +222,23 @@ func (v *Verdict) printUntested(out screen.Screen) {
 	}
 }
 
-// printSetAside names the checks at which added faults have stopped a scenario.
-func (v *Verdict) printSetAside(out screen.Screen) {
-	sums := map[string]int64{}
+// sums returns the sums of all counters, and the number of seeds that have failed.
+func (v *Verdict) sums() (sums map[string]int64, failed int) {
+	sums = map[string]int64{}
 	for _, t := range v.Tallies {
+		failed += t.Failed
 		for counter, n := range t.Happened {
 			sums[counter] += n
 		}
 	}
-	if m := contract.SetAside(sums); !m.IsZero() {
-		fmt.Fprintln(out, screen.Wrap(m.In(out.Words), Width, "\n  "))
+	return sums, failed
+}
+
+// printAdded prints the sums of the runs with added faults, if there were any.
+func (v *Verdict) printAdded(out screen.Screen) {
+	if sums, failed := v.sums(); sums[contract.Disturbed] > 0 {
+		line := contract.SumsOfAdded(sums, failed, len(v.Skipped))
+		fmt.Fprintln(out, screen.Wrap(line.In(out.Words), Width, "\n  "))
 	}
 }
 

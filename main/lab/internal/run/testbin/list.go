@@ -98,6 +98,9 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 		pattern = "^(" + strings.Join(quoted, "|") + ")$"
 	}
 	args := []string{"-test.run", pattern, "-lab.list"}
+	if b.Added != "" {
+		args = append(args, "-lab.inject="+b.Added)
+	}
 	if b.Module != "" && len(tests) > 0 { // ours skip themselves only to leave out a tier
 		args = append(args, "-test.v")
 	}

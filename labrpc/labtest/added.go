@@ -1,0 +1,69 @@
+package labtest
+
+import (
+	"fmt"
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
+
+// This file decides which faults of -lab.inject a suite and its scenarios take.
+
+// excludes returns why users can't add the faults of a generator, "" if they can.
+func (s *Suite) excludes(generator string) string {
+	switch generator {
+	case "bit-rot", "lost-disks", "mix-ups":
+		return "the lab assumes that a server keeps its identity and what it has synced. " +
+			"Scenarios such as TestOperatorSwarm inject this fault when it can be survived"
+	case "disk-faults", "hung-disks", "zeroed-tails", "pauses", "clock-skew":
+		if !s.Has(Machines) {
+			return "the code does not use the simulated machine's clock and disk: see " +
+				"labtest.Machines"
+		}
+	}
+	return s.Excludes[generator]
+}
+
+// swarm returns the generators that an added swarm mixes.
+func (s *Suite) swarm() []string {
+	return slices.DeleteFunc(s.Generators(),
+		func(name string) bool { return s.excludes(name) != "" })
+}
+
+// refusal returns why the suite excludes one of the added faults, "" if it takes them all.
+func (s *Suite) refusal() string {
+	for _, name := range added.Named() {
+		if why := s.excludes(name); why != "" {
+			return fmt.Sprintf("%s does not take the fault %s: %s", s.Name, name, why)
+		}
+	}
+	return ""
+}
+
+// withoutAdded returns why the scenario is skipped because of added faults, "" if it is not.
+func (sc Scenario) withoutAdded() string {
+	const skipped = "it takes no added faults: "
+	switch {
+	case added.IsZero():
+	case sc.Stalls == sim.FreeRun:
+		return skipped + "it runs without the simulator's engine, to find data races"
+	case sc.NoAddedFaults != "":
+		return skipped + sc.NoAddedFaults
+	}
+	return ""
+}
+
+// countAdded marks the result of a run with added faults. It does not pass without a whole
+// verdict.
+func (res *result) countAdded() {
+	if res.Counters == nil { // it has frozen
+		res.Counters = map[string]int64{}
+	}
+	res.Counters[contract.Disturbed] = 1
+	if res.violation == nil && res.run.Frozen == "" && res.Counters[contract.Recovered] == 0 {
+		res.Class = contract.Untried
+		res.Untried = "only safety was judged, since no check of progress was completed: see " +
+			"Fixture.Recover"
+	}
+}

@@ -1,0 +1,128 @@
+// The plot of a run: each operation's latency over time, with the faults and the new leaders.
+
+/** @typedef {{from: number, to: number, label: string, bad?: boolean}} Interval open if to < 0 */
+/** @typedef {{From: number, To: number, Text: string, Down: boolean, Lanes?: number[]}} Period */
+
+const latency = (() => {
+  const canvas = /** @type {HTMLCanvasElement} */ (document.getElementById('latency'));
+  const left = 48, // of the plot, in pixels; the margins have the scales
+    top = 16,
+    bottom = 14;
+  /** @type {any[]} */
+  const seeing = lenses.filter(l => l.sees());
+  /** @type {Interval[]} */
+  const ops = seeing.flatMap(l => l.latencies?.() ?? []);
+  /** @type {{i: number, label: string}[]} */
+  const leaders = seeing.flatMap(l => l.leaders?.() ?? []);
+  /** @type {Period[]} */
+  const bands = run.bands;
+  const t0 = run.at[0],
+    span = Math.max(1, run.at[run.n - 1] - t0);
+
+  /** @param {Interval} op */
+  const took = op => run.at[op.to] - run.at[op.from];
+  /** @param {number} ns */
+  const rounded = ns => (ns < 1e9 ? `${+(ns / 1e6).toPrecision(3)} ms` : inSeconds(ns));
+  /** @param {number} ns */
+  const inSeconds = ns => `${+(ns / 1e9).toPrecision(4)} s`;
+
+  // The vertical scale has the powers of ten from a millisecond to the slowest operation.
+  const least = 6,
+    slowest = ops.reduce((most, op) => (op.to < 0 ? most : Math.max(most, took(op))), 1e8),
+    most = Math.ceil(Math.log10(slowest));
+  let width = 0,
+    height = 0;
+  /** @param {number} t */
+  const X = t => left + (Math.max(0, t - t0) / span) * width;
+  /** @param {number} power */
+  const Y = power => top + ((most - Math.max(least, power)) / (most - least)) * height;
+  /** @param {Interval} op */
+  const place = op => [X(run.at[op.from]), Y(op.to < 0 ? most : Math.log10(took(op)))];
+
+  /** @param {CanvasRenderingContext2D} g */
+  function drawFaults(g) {
+    for (const band of bands) {
+      const x = X(band.From),
+        w = X(band.To) - x;
+      g.globalAlpha = band.Down ? 1 : 0.4; // faults that overlap add up
+      g.fillStyle = ink.color(band.Down ? '--faint' : '--fault');
+      g.fillRect(x, band.Down ? top - 6 : top, w, band.Down ? 3 : height);
+    }
+    g.globalAlpha = 1;
+  }
+
+  /** @param {CanvasRenderingContext2D} g */
+  function drawScales(g) {
+    g.font = ink.font;
+    g.textAlign = 'right';
+    for (let power = least; power <= most; power++) {
+      g.fillStyle = ink.color('--line');
+      g.fillRect(left, Y(power), width, 1);
+      g.fillStyle = ink.color('--faint');
+      g.fillText(rounded(10 ** power), left - 4, Y(power) + 4);
+    }
+    const gap = (span * 80) / width, // the least time between two labels
+      unit = 10 ** Math.floor(Math.log10(gap)),
+      step = unit * ([1, 2, 5].find(k => k * unit >= gap) ?? 10);
+    g.textAlign = 'center';
+    for (let t = Math.ceil(t0 / step) * step; X(t) < left + width - 16; t += step)
+      g.fillText(inSeconds(t), X(t), top + height + bottom - 1);
+  }
+
+  /** @param {CanvasRenderingContext2D} g */
+  function drawMarks(g) {
+    g.fillStyle = ink.color('--leader');
+    for (const { i } of leaders) g.fillText('▼', X(run.at[i]), top - 7);
+    for (const op of ops) {
+      const [x, y] = place(op),
+        failed = op.bad || op.to < 0;
+      g.fillStyle = ink.color(failed ? '--bad' : '--accent');
+      if (failed) g.fillText('×', x, y + 4);
+      else g.fillRect(x - 1.5, y - 1.5, 3, 3);
+    }
+    g.fillStyle = ink.color('--bad');
+    if (run.broke >= 0) g.fillRect(X(run.at[run.broke]) - 1, 0, 2, top + height);
+    g.fillStyle = ink.color('--fore');
+    if (view.sel >= 0) g.fillRect(X(run.at[view.sel]), top, 1, height);
+  }
+
+  function draw() {
+    const g = canvas.getContext('2d'),
+      ratio = window.devicePixelRatio || 1;
+    width = canvas.clientWidth - left - 4;
+    height = canvas.clientHeight - top - bottom;
+    if (!g || width <= 0 || !run.n) return;
+    canvas.width = canvas.clientWidth * ratio;
+    canvas.height = canvas.clientHeight * ratio;
+    g.scale(ratio, ratio);
+    drawFaults(g);
+    drawScales(g);
+    drawMarks(g);
+  }
+
+  /**
+   * Returns the event that the pointer means, and what there is to say about it.
+   * @param {MouseEvent} e
+   * @returns {{i: number, label: string}}
+   */
+  function pointedAt({ offsetX, offsetY }) {
+    /** @param {number[]} point */
+    const near = ([x, y]) => Math.hypot(x - offsetX, y - offsetY) < 5;
+    const op = ops.find(op => near(place(op)));
+    if (op) return { i: op.from, label: op.label + (op.to < 0 ? '' : `: ${rounded(took(op))}`) };
+    const t = t0 + ((offsetX - left) / width) * span;
+    const active = bands
+      .filter(b => b.From <= t && t <= b.To)
+      .map(b => (b.Down ? `${run.lanes[b.Lanes?.[0] ?? 0]} ${caption(b.Text)}` : b.Text));
+    const leader = leaders.find(({ i }) => near([X(run.at[i]), top - 11]));
+    return leader ?? { i: run.since(t), label: active.join('\n') };
+  }
+
+  canvas.addEventListener('mousemove', e => (canvas.title = pointedAt(e).label));
+  canvas.addEventListener('click', e => {
+    const i = Math.max(run.first, Math.min(run.n - 1, pointedAt(e).i));
+    diagram.show(i, true);
+    choose(i, false);
+  });
+  return { draw, ops, leaders };
+})();
