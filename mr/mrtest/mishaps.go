@@ -5,10 +5,8 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
-	"6.824/labrpc/labtest/sim"
 )
 
 // mishaps is the scenarios with broken disks and operators' mistakes.
@@ -20,7 +18,8 @@ func mishaps() []scenario {
 		},
 		{
 			Name: "TestOneFullDisk", Setup: setup{Files: 2, Workers: 2}, Run: oneFullDisk,
-			Doc: "one worker can't write while the other is busy with a long task",
+			Doc:           "one worker can't write while the other is busy with a long task",
+			NoAddedFaults: "the job rightly fails if only the worker with the full disk is heard",
 		},
 		{
 			Name: "TestHungJournal", Run: hungJournal,
@@ -62,7 +61,6 @@ func hungWorker(c *cluster) {
 }
 
 func oneFullDisk(c *cluster) {
-	c.Declare(sim.Kinds{contract.Scripted: {"the job succeeds"}}) // if no other worker is heard
 	c.AtLeast("hit:failwrites", 2)
 	c.mapTime = func(worker int) time.Duration { return time.Duration(worker) * time.Minute }
 	c.Inject(fault.Schedule{{Kind: "failwrites", N: -1, Nodes: []string{c.workers[0].Name()}}})

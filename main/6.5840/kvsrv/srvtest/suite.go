@@ -35,6 +35,8 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv2024", nil, opts...)
 	s.Kinds = kinds
+	s.Excludes = map[string]string{"duplicates": "the lab lets a server forget a request once " +
+		"its client has sent the next one"}
 	s.Stages = []labtest.Stage{{Name: "reliable"}, {Name: "unreliable", Adds: retries}}
 	s.Narrate(versiontest.SayUnanswered)
 	labtest.Fixture[struct{}, *clients]{
