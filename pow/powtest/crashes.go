@@ -152,11 +152,11 @@ func swarms() []scenario {
 const swarmSpan, loadSpan = 5 * time.Minute, 2 * time.Minute
 
 // payAtRandom makes payments for a while, and returns those that a node has accepted.
-func (n *network) payAtRandom(span time.Duration) (sent []Payment) {
+func (n *network) payAtRandom(to string, span time.Duration) (sent []Payment) {
 	for end := n.Now() + span; n.Now() < end; {
 		i := n.rand.IntN(n.N)
 		// A second draft to the same shop might be the first payment again, if that was lost.
-		if p := n.draft(i, fmt.Sprint("shop ", len(n.receipts)), 3); p != nil && n.submit(i, p) {
+		if p := n.draft(i, fmt.Sprint(to, len(n.receipts)), 3); p != nil && n.submit(i, p) {
 			sent = append(sent, p)
 			n.Count("payments")
 		}
@@ -169,9 +169,9 @@ func (n *network) payAtRandom(span time.Duration) (sent []Payment) {
 func (n *network) goOn() (finish func()) {
 	n.setup.Rate, n.setup.Miners = max(0, n.setup.Rate), n.N
 	n.setup.Apart, n.setup.Only = false, nil
-	n.strangers = true
+	n.strangers, n.receipts = true, nil // a script may forge payments, or draft one twice
 	n.Mining(true, n.All()...)
-	n.payAtRandom(loadSpan)
+	n.payAtRandom("new shop ", loadSpan)
 	return func() {
 		n.Grow(0, 3)
 		if n.Agree(); n.can(Payments) {
@@ -183,7 +183,7 @@ func (n *network) goOn() (finish func()) {
 func swarm(n *network) {
 	n.Start()
 	n.Inject(fault.Swarm(n.Rand("swarm"), n.names, swarmSpan, n.im.suite.Generators()...))
-	sent := n.payAtRandom(swarmSpan)
+	sent := n.payAtRandom("shop ", swarmSpan)
 	n.Heal()
 	n.Grow(0, 10)
 	n.Agree()
