@@ -26,11 +26,13 @@ func late() []scenario {
 			Doc: "three clients share two sessions, and requests arrive twice and late: " +
 				"no write happens twice",
 			Setup: setup{MaxRaftState: 1000, MaxSessions: 2}, Run: fewSessions,
+			NoAddedFaults: "its servers keep too few sessions for the clerks of the load",
 		}, {
 			Name: "TestForgotten", Paper: paper, Needs: []labtest.Ability{Clients, Expiry},
 			Doc: "a request arrives twice, and in between the servers drop its client's " +
 				"session: the write happens once",
 			Setup: setup{MaxRaftState: 1000, MaxSessions: 2}, Run: forgotten,
+			NoAddedFaults: "its servers keep too few sessions for the clerks of the load",
 		}, {
 			Name: "TestLateWrites", Paper: paper, Needs: []labtest.Ability{Clients, Ordered},
 			Doc: "a client gives up a write and makes another: when the first one arrives, " +

@@ -9,6 +9,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/mr"
 	"6.824/mr/tasks"
 )
@@ -153,13 +154,14 @@ func (c *cluster) checkReports() {
 	accepted := map[tasks.ID]holder{}
 	mapping := map[tasks.ID]bool{} // handed out, and never finished
 	c.OnEvent(func(e sim.Event) {
+		if e.Kind == trace.KindRestart && e.Node == coordinator { // a report may have been cut off
+			clear(mapping)
+		}
 		ch, ok := e.State.(mr.Change)
 		if !ok {
 			return
 		}
 		switch ch.What {
-		case "resumed": // the last coordinator may have crashed before it could report
-			clear(mapping)
 		case "handed out":
 			if _, done := accepted[ch.ID]; !done && ch.ID.Phase == tasks.Map {
 				mapping[ch.ID] = true

@@ -55,12 +55,14 @@ func scenarios() []scenario {
 				"nothing replaces the request",
 		}, {
 			Name: "TestFewSessions", Seeds: 5, Setup: setup{Sessions: 2}, Run: fewSessions,
-			Needs: []labtest.Ability{Clients}, Limit: lateLimit,
+			NoAddedFaults: "its servers keep too few sessions for the clerks of the load",
+			Needs:         []labtest.Ability{Clients}, Limit: lateLimit,
 			Doc: "three clients share two sessions, and requests arrive late and twice: " +
 				"each makes at most one configuration",
 		}, {
 			Name: "TestForgotten", Seeds: 5, Setup: setup{Sessions: 2}, Run: forgotten,
-			Needs: []labtest.Ability{Clients}, Limit: lateLimit,
+			NoAddedFaults: "its servers keep too few sessions for the clerks of the load",
+			Needs:         []labtest.Ability{Clients}, Limit: lateLimit,
 			Doc: "a request arrives twice, and in between its client's session is dropped",
 		}, {
 			Name: "TestLateRequests", Seeds: 5, Setup: setup{Sessions: 100}, Run: lateRequests,

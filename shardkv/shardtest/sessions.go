@@ -21,16 +21,19 @@ func sessions() []scenario {
 	return []scenario{
 		{
 			Name: "TestFewSessions", Setup: setup{Groups: 2, MaxRaftState: 500, Sessions: 2},
-			Needs: needs, Run: fewSessions,
+			NoAddedFaults: "its servers keep too few sessions for the clerks of the load",
+			Needs:         needs, Run: fewSessions,
 			Doc: "three clients share two sessions of a shard that moves, and requests arrive " +
 				"late and twice: no write happens twice",
 		}, {
 			Name: "TestForgotten", Setup: setup{Groups: 2, MaxRaftState: 500, Sessions: 2},
-			Needs: needs, Run: forgotten,
+			NoAddedFaults: "its servers keep too few sessions for the clerks of the load",
+			Needs:         needs, Run: forgotten,
 			Doc: "a request arrives twice, and in between its client's session is dropped",
 		}, {
 			Name: "TestRegulars", Setup: setup{Groups: 2, MaxRaftState: 500, Sessions: 3},
-			Needs: needs, Run: regulars,
+			NoAddedFaults: "its servers keep too few sessions for the clerks of the load",
+			Needs:         needs, Run: regulars,
 			Doc: "a shard drops the session that was used least recently",
 		}, {
 			Name: "TestLateLocks", Needs: needs, Seeds: 3, Setup: setup{Groups: 2}, Run: lateLocks,

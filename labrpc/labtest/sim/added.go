@@ -39,6 +39,7 @@ type added struct {
 	// actors has the scenario and its actors, with true for those started before OnRecovery.
 	actors  map[*stalls.Owner]bool
 	waiting map[*stalls.Owner]*linear.Operation // those that wait for an answer
+	open    []*linear.Operation                 // with those that they have given up
 }
 
 // HoldAddedFaults keeps added faults from beginning until [World.OnRecovery] is called. It is for

@@ -277,6 +277,8 @@ func (w *World) noteWait(op *linear.Operation) {
 	w.mu.Lock()
 	if w.added.waiting[stalls.Current()] = op; op == nil {
 		delete(w.added.waiting, stalls.Current())
+	} else {
+		w.added.open = append(w.added.open, op)
 	}
 	w.mu.Unlock()
 	if op != nil && w.added.progress != nil {
@@ -284,19 +286,16 @@ func (w *World) noteWait(op *linear.Operation) {
 	}
 }
 
-// checkWaiting stops a script that would pile up more and more waiting clients. The check of a
+// checkWaiting stops a script that would pile up operations without an answer. The check of a
 // history takes time exponential in their number.
 func (w *World) checkWaiting() {
-	const most = 10
-	long := 0
+	const most = 12
 	w.mu.Lock()
-	for _, op := range w.added.waiting {
-		if w.Now()-op.Call.At >= time.Second {
-			long++
-		}
-	}
+	a := w.added
+	a.open = slices.DeleteFunc(a.open, func(op *linear.Operation) bool { return op.Answered })
+	piledUp := len(a.open) > most && w.Now()-a.open[most].Call.At >= time.Second
 	w.mu.Unlock()
-	if long > most && !w.added.ended.Load() {
+	if piledUp && !a.ended.Load() {
 		w.stopScript("no request is left waiting")
 	}
 }

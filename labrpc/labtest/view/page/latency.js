@@ -8,7 +8,6 @@ const latency = (() => {
   const left = 48, // of the plot, in pixels; the margins have the scales
     top = 16,
     bottom = 14;
-  /** @type {any[]} */
   const seeing = lenses.filter(l => l.sees());
   /** @type {Interval[]} */
   const ops = seeing.flatMap(l => l.latencies?.() ?? []);

@@ -13,6 +13,7 @@
 //             too many
 //   legend(shapes)  the lens's own signs: [whether it occurs, text, ...shapes]
 // Only name and sees are required.
+/** @type {any[]} */
 const lenses = [];
 
 // hue assigns a colour to a number or text that works in both themes.

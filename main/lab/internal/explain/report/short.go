@@ -39,7 +39,6 @@ func (v *Verdict) printShort(out screen.Screen) {
 	}
 	v.printVacuous(out)
 	v.printUntested(out)
-	v.printSetAside(out)
 	v.printUnchecked(out)
 	v.printChanges(out)
 	fmt.Fprintln(out)
