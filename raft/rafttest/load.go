@@ -109,6 +109,11 @@ func (l *Load) Stop() {
 // goOn starts the load under added faults. Its clients and registers are not the scenario's.
 func (c *Cluster) goOn() (finish func()) {
 	c.Connect(c.All()...)
+	for i := range c.N {
+		if s := c.service(i); s != nil {
+			s.setStall(0)
+		}
+	}
 	return c.Load(Load{Gap: 100 * time.Millisecond, Reads: 0.5, first: 100_000}).Stop
 }
 

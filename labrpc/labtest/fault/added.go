@@ -39,7 +39,7 @@ const mixed = "swarm"
 
 // AddedHelp lists the settings of [Added], with a line for each.
 func AddedHelp() string {
-	help := `Separate the faults by commas:
+	help := `Separate the faults by commas. A lab refuses those that its model excludes.
   drop=30%           lose this share of the requests and replies
   delay=50ms         let each message take up to this long, which also reorders them
   partition=2s       split the servers this often, for half of that time
@@ -92,7 +92,7 @@ func (a *Added) set(name, value string) error {
 		digits, isPercent := strings.CutSuffix(value, "%")
 		p, err := strconv.ParseFloat(digits, 64)
 		if !isPercent || err != nil || !(p >= 0 && p <= 100) {
-			return fmt.Errorf("drop takes a share from 0%% to 100%%, not %q", value)
+			return fmt.Errorf("drop takes a share such as 30%%, at most 100%%, not %q", value)
 		} else if a.Drop != 0 {
 			return fmt.Errorf("%s is given twice", name)
 		}

@@ -163,9 +163,7 @@ func (w *World) setsAside(b Breach) bool {
 	}
 	if o := stalls.Current(); o != nil && o == a.checker.Load() ||
 		a.healthy.Load() && !w.inScript() {
-		if a.unproven.Store(true); w.isStopped() {
-			w.Count(contract.Unjudged + check)
-		}
+		a.unproven.Store(true)
 	}
 	w.stopScript(check)
 	return true
@@ -222,13 +220,14 @@ func (w *World) recovery(scriptIsComplete bool) {
 	}
 
 	w.do(theScenario, w.endAdded)
-	w.undoScript() // a client of the script may have gone on until its next sleep
 	for _, m := range w.Machines() {
+		m.disk.CrashAtWrite(0, disk.Keep)
 		m.disk.FailWrites(0)
 		m.disk.Hang(false)
 		m.disk.SetLatency(labrpc.Dist{})
 		m.disk.SetRate(0)
 	}
+	w.undoScript() // a client of the script may have gone on until its next sleep
 	w.Steer("", "all faults have ended")
 	a.healthy.Store(true)
 	finish()
@@ -241,13 +240,10 @@ func (w *World) recovery(scriptIsComplete bool) {
 	}
 }
 
-// undoScript ends the scenario's own faults, hooks and traps.
+// undoScript ends the scenario's own faults and hooks.
 func (w *World) undoScript() {
 	w.added.restore()
 	w.resetLinks()
-	for _, m := range w.Machines() {
-		m.disk.CrashAtWrite(0, disk.Keep)
-	}
 	w.Unreliable(false)
 	w.net.LongReordering(false)
 	w.noteUndone()

@@ -129,7 +129,8 @@ func TestFailurePageOfAStoreInChinese(t *testing.T) {
 	require.NoError(t, chromedp.Do(tab, open("file://"+fileIn(t, report, "html"))))
 	require.Contains(t, report, text(t, tab, "h1"))
 	require.Contains(t, text(t, tab, "#moment"), "违反规则的那一步")
-	require.Contains(t, text(t, tab, ".slip .fate"), text(t, tab, ".locker b"), "what it read")
+	require.Contains(t, text(t, tab, ".slip .fate"),
+		strings.TrimPrefix(text(t, tab, ".locker b"), "…"), "what it read")
 	for _, part := range []string{"#report", "#theater", "#quotes h3", "#tale"} {
 		require.NotRegexp(t, `[a-z]{2,} [a-z]+ [a-z]{2,}`, text(t, tab, part), "in English")
 	}

@@ -53,30 +53,28 @@ const latency = (() => {
   /** @param {CanvasRenderingContext2D} g */
   function drawScales(g) {
     g.font = ink.font;
-    g.textAlign = 'right';
     for (let power = least; power <= most; power++) {
       g.fillStyle = ink.color('--line');
       g.fillRect(left, Y(power), width, 1);
       g.fillStyle = ink.color('--faint');
-      g.fillText(rounded(10 ** power), left - 4, Y(power) + 4);
+      g.fillText(rounded(10 ** power), 0, Y(power) + 4);
     }
     const gap = (span * 80) / width, // the least time between two labels
       unit = 10 ** Math.floor(Math.log10(gap)),
       step = unit * ([1, 2, 5].find(k => k * unit >= gap) ?? 10);
-    g.textAlign = 'center';
-    for (let t = Math.ceil(t0 / step) * step; X(t) < left + width - 16; t += step)
-      g.fillText(inSeconds(t), X(t), top + height + bottom - 1);
+    for (let t = Math.ceil(t0 / step) * step; X(t) < left + width - 32; t += step)
+      g.fillText(inSeconds(t), X(t) - 4, top + height + bottom - 1);
   }
 
   /** @param {CanvasRenderingContext2D} g */
   function drawMarks(g) {
     g.fillStyle = ink.color('--leader');
-    for (const { i } of leaders) g.fillText('▼', X(run.at[i]), top - 7);
+    for (const { i } of leaders) g.fill(new Path2D(`M${X(run.at[i])} ${top - 7} l-4 -8 h8 z`));
+    g.strokeStyle = ink.color('--bad');
+    g.fillStyle = ink.color('--accent');
     for (const op of ops) {
-      const [x, y] = place(op),
-        failed = op.bad || op.to < 0;
-      g.fillStyle = ink.color(failed ? '--bad' : '--accent');
-      if (failed) g.fillText('×', x, y + 4);
+      const [x, y] = place(op);
+      if (op.bad || op.to < 0) g.stroke(new Path2D(`M${x - 3} ${y - 3} l6 6 m0 -6 l-6 6`));
       else g.fillRect(x - 1.5, y - 1.5, 3, 3);
     }
     g.fillStyle = ink.color('--bad');
@@ -94,6 +92,8 @@ const latency = (() => {
     canvas.width = canvas.clientWidth * ratio;
     canvas.height = canvas.clientHeight * ratio;
     g.scale(ratio, ratio);
+    g.fillStyle = ink.color('--back');
+    g.fillRect(0, 0, canvas.clientWidth, canvas.clientHeight);
     drawFaults(g);
     drawScales(g);
     drawMarks(g);

@@ -156,7 +156,8 @@ func fixture(suite *labtest.Suite, im code) labtest.Fixture[setup, *Store] {
 
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
-	contract.Scripted: {"each group serves its own shards"},
+	contract.Scripted: {"each group serves its own shards",
+		"a controller that was superseded changes nothing"},
 	contract.Liveness: {"a new controller completes every change", "a change ends",
 		"a group has a leader", "operations are answered"},
 	contract.Space: {"groups delete what they have given away"},
