@@ -24,7 +24,6 @@ import (
 // for none of this, so they are not in package shardtest.
 func init() {
 	suite.Add(labtest.Scenario{Name: "TestLostDisksSwarm", Run: lostDisksSwarm, Seeds: 20,
-		NoAddedFaults: byHand,
 		Doc: "while shards move, whole groups are wiped, restored, duplicated " +
 			"and given up"})
 	add := func(name string, run func(*site), doc string) {

@@ -72,6 +72,10 @@ func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) 
 	s.Workers = size("workers", s.Workers, 3)
 	c := withoutMachines(w, suite, im, s, newJob(w.Rand("input"), s))
 	c.main = w.AddMachine(coordinator, c.bootCoordinator)
+	if s.LocalDisks { // the output is on its disk, which the checks can't read while it is down
+		w.SpareFrom("crash", coordinator)
+		w.SpareFrom("crashatwrite", coordinator)
+	}
 	for i := range s.Workers {
 		c.workers = append(c.workers, w.AddMachine(workerName(i),
 			func(p *sim.Process) func() { return c.bootWorker(i, p) }))

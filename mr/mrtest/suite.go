@@ -102,7 +102,9 @@ const (
 
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
-	s := labtest.NewSuite("mr", im.abilities(), opts...)
+	s := labtest.NewSuite("mr", append(im.abilities(), labtest.Machines), opts...)
+	const givesUp = "a coordinator whose disk does not work may give its job up"
+	s.Excludes = map[string]string{"disk-faults": givesUp, "hung-disks": givesUp}
 	s.Narrate(storyteller)
 	s.Span = time.Minute // the job is the load
 	labtest.Fixture[setup, *cluster]{
