@@ -134,7 +134,8 @@ func (c *cluster) checkCounters(who contract.Message, counters map[string]int64)
 // checkResult checks the result of the job that a worker has received.
 func (c *cluster) checkResult(p *sim.Process, outputs []string, counters map[string]int64) {
 	now := c.share.outputs()
-	if !slices.Equal(slices.Sorted(slices.Values(outputs)), now) {
+	readable := !c.setup.LocalDisks || c.main.Up() // a late reply may outlive the coordinator
+	if readable && !slices.Equal(slices.Sorted(slices.Values(outputs)), now) {
 		c.Violate("workers learn the result", "",
 			"%s was told that the outputs are %q; they are %q",
 			p.Name(), outputs, now)
