@@ -47,6 +47,9 @@ func flagsIn(help string, withDefaults bool) (facts []string) {
 			name += " VALUE"
 		}
 		facts = append(facts, name)
+		if strings.HasSuffix(match[1], "inject") { // that is about its setting for, not the flag
+			match[0] = strings.TrimSuffix(match[0], "(default 1m)")
+		}
 		if withDefaults && match[1] != "-now" { // whose default is the time
 			facts = append(facts, name+" "+flagDefault.FindString(match[0]))
 		}
