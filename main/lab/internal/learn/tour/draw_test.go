@@ -11,17 +11,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var update = flag.Bool("update", false, "draw the pictures again")
+var update = flag.Bool("update", false, "draw the pictures and quote the excerpts again")
 
 // TestPictures compares the pictures of all tours with the transcripts that they are drawn from.
 func TestPictures(t *testing.T) {
-	const root = "../../../../.."
-	files, err := filepath.Glob(root + "/*/" + File)
+	files, err := filepath.Glob(repository + "/*/" + File)
 	require.NoError(t, err)
 	pictures := 0
 	for _, file := range files {
 		lab := filepath.Base(filepath.Dir(file))
-		tour, err := Read(root, lab, lab)
+		tour, err := Read(repository, lab, lab)
 		require.NoError(t, err)
 		for _, b := range tour.blocks {
 			m := picture.FindStringSubmatch(b.text)
@@ -29,7 +28,7 @@ func TestPictures(t *testing.T) {
 				continue
 			}
 			pictures++
-			file := filepath.Join(root, lab, m[2])
+			file := filepath.Join(repository, lab, m[2])
 			transcript, err := os.ReadFile(strings.TrimSuffix(file, ".svg") + ".txt")
 			require.NoError(t, err)
 			drawn, err := Draw(string(transcript))

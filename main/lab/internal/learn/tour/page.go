@@ -144,6 +144,8 @@ func (p *page) render(n ast.Node) {
 		if p.begins(n.PreviousSibling(), ast.KindHTMLBlock, recipeBegins) {
 			p.run(p.runs[0], p.content(n))
 			p.runs = p.runs[1:]
+		} else if string(n.Language(p.text)) == "go" {
+			p.printf("<pre class=code>%s</pre>\n", marked([]byte(p.content(n))))
 		} else {
 			p.printf("<pre>%s</pre>\n", html.EscapeString(p.content(n)))
 		}

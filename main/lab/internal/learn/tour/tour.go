@@ -14,7 +14,8 @@
 //
 // The recipe is a case, as lab replay runs it. [Tour.Play] runs all of them and updates the
 // stories, and a test compares these with the file. A picture, X.svg, is drawn from the transcript
-// X.txt beside it. The page also has the prose of TOUR.zh.md.
+// X.txt beside it. Excerpts of the source are described in excerpt_test.go, which keeps them fresh.
+// The page also has the prose of TOUR.zh.md.
 package tour
 
 import (
@@ -117,7 +118,7 @@ func (t *Tour) Recorded() (ids []string) {
 func (t *Tour) Markdown() []byte {
 	var out bytes.Buffer
 	for i, b := range t.blocks {
-		if i > 0 && t.blocks[i-1].run == nil {
+		if i > 0 && (b.kind != fence || t.blocks[i-1].kind != comment) {
 			out.WriteByte('\n')
 		}
 		if b.kind == fence {

@@ -111,6 +111,16 @@ func TestToursAreCommonMark(t *testing.T) {
 	}
 }
 
+func TestPageMarksExcerpts(t *testing.T) {
+	const excerpt = "<!-- code a.go f -->\n```go\nfunc f() {} // <two>\n```\n"
+	tour, err := Read(write(t, excerpt), "toy", "toy")
+	require.NoError(t, err)
+	require.Equal(t, excerpt, string(tour.Markdown()), "reading changes nothing")
+	page, err := tour.Page()
+	require.NoError(t, err)
+	require.Contains(t, string(page), "<pre class=code><b>func</b> f() {} <i>// &lt;two&gt;</i>")
+}
+
 func TestHints(t *testing.T) {
 	exercise := strings.Replace(text, `{"case`, "# mutant m.patch\n{\"case", 1) +
 		"\n<details>\n<summary>Answer</summary>\n\nB.\n\n</details>\n"
