@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"6.824/labrpc"
@@ -57,7 +58,8 @@ const (
 // reports one of these, unless the context is from [WaitForDisks]. If only some servers do, their
 // reason is added to the context's error. rsm.ErrTooLarge comes with ErrRefused only if all calls
 // were answered. A request or a reply that the network can't carry, such as one that is too large,
-// gives labrpc.ErrBadType: with ErrRefused if the request has never left.
+// gives labrpc.ErrBadType: with ErrRefused if the request has never left, and otherwise once the
+// other servers have confirmed that the failure is at their leader.
 //
 // A server that is slow to answer may be paused, or may be a deposed leader that does not know it.
 // So after a timeout that depends on measured round trips and the size of the request, Ask also
@@ -124,7 +126,7 @@ func (a *asking) begin() {
 	}
 	a.calls = a.servers.calls()
 	a.search = newLeaderSearch(a.servers, len(a.calls.ends), a.servers.first(a.Read))
-	a.unusable, a.backoff, a.timeouts = nil, minBackoff, 0
+	a.unusable, a.backoff, a.timeouts = unusableServers{}, minBackoff, 0
 }
 
 // wait returns the next call that ends, or nil if it is time to call another server as well.
@@ -134,7 +136,6 @@ func (a *asking) wait(ctx context.Context) (*call, error) {
 	a.search.attempts++
 	if c == nil {
 		a.timeouts++
-		a.search.leaderMute = false // the silent server may be that leader
 		a.servers.suspect(a.search.target, timeout)
 	}
 	return c, err
@@ -150,11 +151,12 @@ func (a *asking) failed(c *call) error {
 		a.sent--
 		return fmt.Errorf("%w: %w", ErrRefused, c.err)
 	case errors.Is(c.err, labrpc.ErrBadType): // the reply is too large, or the builds differ
-		a.unusable.set(c.server, c.err)
+		a.unusable.add(c.server, c.err)
 	case c.server == a.search.target:
-		a.busy, a.search.leaderMute = false, false
+		a.busy = false
 		a.servers.avoid(c.server, c.took)
 	}
+	delete(a.unusable.followers, c.server)
 	a.search.skip(c.server)
 	return nil
 }
@@ -163,7 +165,7 @@ func (a *asking) failed(c *call) error {
 func (a *asking) answered(c *call, answer *Answer) (final bool) {
 	s, search := a.servers, &a.search
 	a.replies, a.refusedIn = a.replies+1, c.took
-	a.unusable.note(c.server, answer)
+	a.unusable.answered(c.server, answer)
 	if answer.Refusal == WrongCluster { // ignore the leader and the voters that it names
 		search.skip(c.server)
 		return false
@@ -172,7 +174,6 @@ func (a *asking) answered(c *call, answer *Answer) (final bool) {
 	s.learn(answer.Voters)
 	search.answered, a.busy = true, answer.Refusal == Busy
 	leader, named := s.find(answer.Leader)
-	search.leaderMute = answer.Leader >= 0 && (!named || a.unusable[leader] != nil)
 	switch {
 	case a.busy: // end the round, back off, and ask the same server again
 		search.target, search.attempts = c.server, search.known
@@ -185,7 +186,7 @@ func (a *asking) answered(c *call, answer *Answer) (final bool) {
 	case named && leader >= search.known: // the leader is a new member
 		s.setLeader(leader)
 		a.begin()
-	case named && leader != c.server:
+	case named && leader != c.server && !a.unusable.hasBadType(leader):
 		search.target = leader
 	default:
 		search.skip(c.server)
@@ -208,8 +209,10 @@ func (a *asking) errorOf(answer *Answer) error {
 
 // prepareRetry backs off if a round of attempts is over. It returns an error if Ask must give up.
 func (a *asking) prepareRetry(ctx context.Context) error {
-	if err := a.unusable.check(ctx, &a.search); err != nil {
-		return err
+	if !slices.Contains(a.calls.inFlight, true) {
+		if err := a.unusable.check(ctx, a.servers, a.search.known); err != nil {
+			return err
+		}
 	}
 	if !a.search.roundOver() {
 		return nil
@@ -247,8 +250,8 @@ func (a *asking) end(err error) error {
 	switch {
 	case gaveUp && a.busy:
 		return fmt.Errorf("%w; %w", err, rsm.ErrBusy)
-	case gaveUp && len(a.unusable) > 0:
-		return fmt.Errorf("%w; %w", err, a.unusable.err())
+	case gaveUp && len(a.unusable.reasons) > 0:
+		return fmt.Errorf("%w; %w", err, a.unusable.reason())
 	}
 	return err
 }

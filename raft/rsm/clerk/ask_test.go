@@ -26,12 +26,20 @@ type Fake struct {
 // Reply is the reply of Do.
 type Reply struct {
 	Content string
+	Extra   any
 	clerk.Answer
 }
+
+// otherBuild stands for the answer of a server whose types differ from the client's. The client
+// gets labrpc.ErrBadType.
+var otherBuild = clerk.Answer{Reason: "other build"}
 
 // Do returns a number of bytes.
 func (s *Fake) Do(args *Args, reply *Reply) {
 	reply.Answer = s.f.called(s.i)
+	if reply.Reason == otherBuild.Reason {
+		reply.Extra = func() {}
+	}
 	if reply.Refusal == "" {
 		reply.Content = string(make([]byte, args.Want))
 	}

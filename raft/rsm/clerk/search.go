@@ -16,7 +16,6 @@ type leaderSearch struct {
 	rotation   int  // the last server that was chosen in turn, and not because a reply named it
 	attempts   int  // in this round
 	answered   bool // some server has answered in this round
-	leaderMute bool // the last answer names a leader that is unusable, or has never answered
 	candidates candidates
 }
 

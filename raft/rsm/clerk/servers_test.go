@@ -261,3 +261,16 @@ func TestOnlyItsOwnSilenceMakesAClientLeaveItsLeader(t *testing.T) {
 		}
 	}
 }
+
+// The second server to become unusable may be the new leader, so its earlier answer is void.
+func TestFollowersAreAskedAgainAfterEachFailure(t *testing.T) {
+	s, u := numbered(3), unusableServers{}
+	u.add(0, labrpc.ErrBadType)
+	u.answered(1, &Answer{Leader: 10})
+	u.add(1, labrpc.ErrBadType)
+	require.NoError(t, u.proof(s, 3))
+	for leader, want := range map[int]error{-1: nil, 11: labrpc.ErrBadType, 12: nil} {
+		u.answered(2, &Answer{Leader: leader})
+		require.Equal(t, want, u.proof(s, 3), "leader %d", leader)
+	}
+}

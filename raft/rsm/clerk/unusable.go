@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"6.824/labrpc"
 )
@@ -24,41 +25,91 @@ type waitKey struct{}
 // waitsForOperator reports whether ctx is from WaitForDisks.
 func waitsForOperator(ctx context.Context) bool { return ctx.Value(waitKey{}) != nil }
 
-// unusableServers has the reasons, by index, of the servers that can't answer a request until an
-// operator steps in: they can't open their disks, belong to another cluster, or can't exchange
-// this request and its reply with the client.
-type unusableServers map[int]error
+// unusableServers collects the proof that one request can get no answer until an operator steps
+// in. A server is unusable if it can't open its disk, belongs to another cluster, or can't exchange
+// this request and its reply with the client: labrpc.ErrBadType. The last kind of server may be the
+// leader, but can't say so. Only its followers can.
+type unusableServers struct {
+	reasons map[int]error // by index
 
-// note adds a server to the set or removes it, according to its answer.
-func (u *unusableServers) note(server int, a *Answer) {
+	// These usable servers, by index, have named the same leader since the last server became
+	// unusable. An earlier answer proves nothing: its server may have been elected meanwhile.
+	followers   map[int]bool
+	leader      int       // its number
+	first, last time.Time // when they named it
+}
+
+// answered records what a server's answer says about it.
+func (u *unusableServers) answered(server int, a *Answer) {
 	switch {
 	case a.Unreadable != "":
-		u.set(server, fmt.Errorf("%w at server %d: %s", ErrUnreadable, a.Server, a.Unreadable))
+		u.add(server, fmt.Errorf("%w at server %d: %s", ErrUnreadable, a.Server, a.Unreadable))
 	case a.Refusal == WrongCluster:
-		u.set(server, fmt.Errorf("%w: server %d of cluster %x answered", ErrWrongCluster, a.Server,
+		u.add(server, fmt.Errorf("%w: server %d of cluster %x answered", ErrWrongCluster, a.Server,
 			a.Cluster))
-	default:
-		delete(*u, server)
+	case a.Leader < 0:
+		delete(u.reasons, server)
+		delete(u.followers, server)
+	case len(u.reasons) > 0:
+		delete(u.reasons, server)
+		if len(u.followers) == 0 || a.Leader != u.leader {
+			u.followers, u.leader, u.first = map[int]bool{}, a.Leader, time.Now()
+		}
+		u.followers[server], u.last = true, time.Now()
 	}
 }
 
-func (u *unusableServers) set(server int, why error) {
-	if *u == nil {
-		*u = unusableServers{}
+// add records why a server is unusable.
+func (u *unusableServers) add(server int, why error) {
+	if u.reasons == nil {
+		u.reasons = map[int]error{}
 	}
-	(*u)[server] = why
+	if u.reasons[server] == nil {
+		u.followers = nil
+	}
+	u.reasons[server] = why
 }
 
-// err returns the reason that the server with the lowest index is unusable. u must not be empty.
-func (u unusableServers) err() error { return u[slices.Min(slices.Collect(maps.Keys(u)))] }
+// hasBadType reports whether the client can't exchange the request and its reply with a server.
+func (u *unusableServers) hasBadType(server int) bool {
+	return errors.Is(u.reasons[server], labrpc.ErrBadType)
+}
 
-// check returns an error if all servers are unusable, or if the messages can't be exchanged with
-// the leader. With a context from WaitForDisks, it logs the error once instead.
-func (u unusableServers) check(ctx context.Context, search *leaderSearch) error {
-	err := u[search.target]
-	if len(u) == search.known {
-		err = u.err()
-	} else if !search.leaderMute || !errors.Is(err, labrpc.ErrBadType) {
+// reason returns that of the unusable server with the lowest index. There must be one.
+func (u *unusableServers) reason() error {
+	return u.reasons[slices.Min(slices.Collect(maps.Keys(u.reasons)))]
+}
+
+// proof returns an error if the first n servers are all unusable, or if their leader is.
+func (u *unusableServers) proof(s *Servers, n int) error {
+	if len(u.reasons) == n {
+		return u.reason()
+	}
+	if len(u.followers) == 0 {
+		return nil
+	}
+	// Any other server may be a new leader. But then the followers would stop naming the old one
+	// within maxLeaderless.
+	heardAll := len(u.reasons)+len(u.followers) == n
+	leader, known := s.find(u.leader)
+	if known && u.hasBadType(leader) && (heardAll || u.last.Sub(u.first) > maxLeaderless) {
+		return u.reasons[leader]
+	}
+	if !known && heardAll { // the leader can only be a server that has never answered
+		for server := range n {
+			if u.hasBadType(server) {
+				return u.reasons[server]
+			}
+		}
+	}
+	return nil
+}
+
+// check returns the error of proof. With a context from WaitForDisks, it logs that once instead.
+// No call may be in flight, since that call could still bring the answer.
+func (u *unusableServers) check(ctx context.Context, s *Servers, n int) error {
+	err := u.proof(s, n)
+	if err == nil {
 		return nil
 	}
 	if once, waits := ctx.Value(waitKey{}).(*sync.Once); waits {
