@@ -70,16 +70,17 @@ func TestLongLinkIsNoOverload(t *testing.T) {
 }
 
 func TestBusyServerSaysThatAnOperationIsTooLarge(t *testing.T) {
-	limits := func(c *Config) {
-		c.MaxInFlight, c.MaxInFlightBytes, c.Raft.MaxTransferBytes = 1, 100, 1000
+	for limit, config := range map[string]Config{
+		"calls": {MaxInFlight: 1}, "bytes": {MaxInFlightBytes: 100},
+	} {
+		config.Servers, config.Raft.MaxTransferBytes = only, 1000
+		withLoner(t, config, func(l *loner) {
+			_, _, err := l.register(context.Background(), Request{1, 1}, 100)
+			require.NoError(t, err)
+			for size, want := range map[int]error{500: ErrBusy, 1000: ErrTooLarge} {
+				_, err = l.Propose(context.Background(), string(make([]byte, size)))
+				require.ErrorIs(t, err, want, limit)
+			}
+		})
 	}
-	inBubble(t, 3, limits, func(c *cluster) {
-		s := c.servers[c.leader()]
-		_, _, err := s.register(context.Background(), Request{1, 1}, 100)
-		require.NoError(t, err)
-		for size, want := range map[int]error{500: ErrBusy, 1000: ErrTooLarge} {
-			_, err = s.Propose(context.Background(), string(make([]byte, size)))
-			require.ErrorIs(t, err, want)
-		}
-	})
 }
