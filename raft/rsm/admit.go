@@ -19,25 +19,39 @@ func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) 
 	w = &waiter[Result]{request: r, size: size, began: time.Now(), done: make(chan struct{})}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	tooLarge := size >= cmp.Or(max(s.config.Raft.MaxTransferBytes, 0),
-		consensus.DefaultMaxTransferBytes) // Raft refuses it at once, and for good
-	if tooLarge && s.err == nil {
-		w.size = 0 // so it takes no room from others
-	} else if err := s.admit(); err != nil {
-		return nil, false, err
+	first := s.waiters.byRequest[r]
+	if s.err == nil && s.tooLarge(size) { // ErrBusy would make its client try again
+		w.size = 0 // Raft refuses it at once, so it takes no room from others
+	} else if err = s.admit(); err == nil && first == nil {
+		err = s.checkQueue(ctx, size)
 	}
-	if first := s.waiters.byRequest[r]; first != nil {
+	switch {
+	case err != nil:
+		return nil, false, err
+	case first != nil:
 		s.retries.Add(1)
 		return first, true, nil
 	}
-	if !tooLarge && s.waiters.bytes > 0 && s.waiters.bytes+size > s.config.MaxInFlightBytes {
-		return nil, false, ErrBusy
-	}
-	if !tooLarge && s.tooSlowFor(ctx) {
-		return nil, false, errLate
-	}
 	s.waiters.add(w)
 	return w, false, nil
+}
+
+// tooLarge reports whether Raft.Offer refuses a command of size bytes with ErrTooLarge. Raft can't
+// be asked without offering the command, so a test checks that the two agree.
+func (s *Server[Op, Result]) tooLarge(size int) bool {
+	return size >= cmp.Or(max(s.config.Raft.MaxTransferBytes, 0), consensus.DefaultMaxTransferBytes)
+}
+
+// checkQueue returns an error if the waiters leave no room for one more command of size bytes, or
+// no time. s.mu is held.
+func (s *Server[Op, Result]) checkQueue(ctx context.Context, size int) error {
+	switch {
+	case s.waiters.bytes > 0 && s.waiters.bytes+size > s.config.MaxInFlightBytes:
+		return ErrBusy
+	case s.tooSlowFor(ctx):
+		return errLate
+	}
+	return nil
 }
 
 // admit returns an error if the server can't accept another call. s.mu is held.

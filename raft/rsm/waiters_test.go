@@ -2,11 +2,14 @@ package rsm
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/raft"
 )
 
 func TestOnlyRequestsThatWouldBeLateAreRefused(t *testing.T) {
@@ -83,4 +86,13 @@ func TestBusyServerSaysThatAnOperationIsTooLarge(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestServerAndRaftAgreeOnWhatIsTooLarge(t *testing.T) {
+	withLoner(t, Config{Raft: raft.Config{MaxTransferBytes: 1000}}, func(l *loner) {
+		for size := 990; size < 1010; size++ {
+			err := l.Raft().Offer(make([]byte, size))
+			require.Equal(t, errors.Is(err, ErrTooLarge), l.tooLarge(size), "%d bytes", size)
+		}
+	})
 }
