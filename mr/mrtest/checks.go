@@ -134,8 +134,10 @@ func (c *cluster) checkCounters(who contract.Message, counters map[string]int64)
 // checkResult checks the result of the job that a worker has received.
 func (c *cluster) checkResult(p *sim.Process, outputs []string, counters map[string]int64) {
 	now := c.share.outputs()
-	readable := !c.setup.LocalDisks || c.main.Up() // a late reply may outlive the coordinator
-	if readable && !slices.Equal(slices.Sorted(slices.Values(outputs)), now) {
+	if c.setup.LocalDisks && !c.main.Up() { // a late reply may outlive the coordinator
+		now = slices.DeleteFunc(c.share.allNames(""), func(s string) bool { return !isOutput(s) })
+	}
+	if !slices.Equal(slices.Sorted(slices.Values(outputs)), now) {
 		c.Violate("workers learn the result", "",
 			"%s was told that the outputs are %q; they are %q",
 			p.Name(), outputs, now)

@@ -79,8 +79,15 @@ func (s *share) read(name string) ([]byte, bool) {
 
 // names lists the available files that begin with prefix, sorted.
 func (s *share) names(prefix string) []string {
+	return slices.DeleteFunc(s.allNames(prefix), func(name string) bool {
+		_, ok := s.read(name)
+		return !ok
+	})
+}
+
+// allNames is like names, but includes the files on machines that are down.
+func (s *share) allNames(prefix string) (names []string) {
 	s.mu.Lock()
-	var names []string
 	for name := range s.places {
 		if strings.HasPrefix(name, prefix) {
 			names = append(names, name)
@@ -88,10 +95,7 @@ func (s *share) names(prefix string) []string {
 	}
 	s.mu.Unlock()
 	slices.Sort(names)
-	return slices.DeleteFunc(names, func(name string) bool {
-		_, ok := s.read(name)
-		return !ok
-	})
+	return names
 }
 
 // outputs lists the output files, sorted.
