@@ -18,7 +18,8 @@ import (
 func course() []scenario {
 	const limit = 1000
 	mixed := func(name, doc string, s setup, m mix) scenario {
-		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Setup: s, Run: m.run}
+		s.mix = m
+		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Setup: s, Run: runMix}
 		if strings.Contains(name, "Concurrent") {
 			sc.Stalls = sim.BriefStalls
 		}
@@ -138,7 +139,8 @@ func (c *Cluster) timetable() timetable {
 		calm: c.electionPause() / 2, down: 200 * time.Millisecond}
 }
 
-func (m mix) run(c *Cluster) {
+func runMix(c *Cluster) {
+	m := c.setup.mix
 	c.AtLeast("operations", int64(6*m.clients))
 	if m.crash {
 		c.AtLeast("crash", int64(mixRounds*c.N))

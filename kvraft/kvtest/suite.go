@@ -133,6 +133,8 @@ type setup struct {
 	Operated      bool    // there is an operator, and a second store
 	Varied        bool    // MaxRaftState depends on the seed: see rsmtest.Vary
 	AnyValues     bool    // clients may write values that are not unique
+
+	mix mix // for runMix
 }
 
 // fixture starts a cluster for each scenario.

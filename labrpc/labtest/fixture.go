@@ -61,7 +61,7 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 			Name: spec.Name, Doc: spec.Doc, Paper: spec.Paper, Course: spec.Course,
 			Needs: spec.Needs, Parts: spec.Parts, Skip: spec.Skip, Stalls: spec.Stalls,
 			Seeds: cmp.Or(spec.Seeds, f.Seeds), Limit: cmp.Or(spec.Limit, f.Limit),
-			NoAddedFaults: spec.NoAddedFaults,
+			NoAddedFaults: spec.NoAddedFaults, body: spec.Run,
 		}
 		if s.Foreign {
 			sc.Seeds = cmp.Or(spec.ForeignSeeds, sc.Seeds)

@@ -30,6 +30,7 @@ func TestOutputOfGoTest(t *testing.T) {
 	require.Equal(t, 1, strings.Count(out, "  check   "))
 	require.Equal(t, 2, strings.Count(out, `seed 1 broke "a rule"`))
 	require.Contains(t, out, "takes step 99")
+	require.Regexp(t, `\n  test    labrpc/labtest/testdata/red/red_test.go:\d+\n`, out)
 	require.Contains(t, out, "--- FAIL: TestUnit")
 	require.Less(t, strings.Count(out, "\n"), 50)
 	require.Less(t, len(out), 6000)

@@ -82,7 +82,7 @@ func (res *result) fail(r *runner, v *sim.Violation, ev evidence) {
 	res.OK, res.violation, res.evidence = false, v, ev
 	res.Class, res.Check, res.Page = classOf(v.Check), v.Check, ev.page
 	res.Report = report(r.label(), v, ev)
-	res.Failure = res.Report.In(nil)
+	res.add(contract.NewField(contract.TestField, contract.Verbatim(r.sc.source())))
 }
 
 // add adds fields to the report of a failed run.

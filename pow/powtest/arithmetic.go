@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/sim"
 	"6.824/pow/consensus"
 )
 
@@ -14,7 +13,7 @@ func arithmetic() []scenario {
 	halving.Name, halving.HalvingInterval = "halving", 7
 	halving = halving.WithGenesis(consensus.LabEpoch-10, 0x2007ffff)
 	return []scenario{
-		withoutNodes(vectors, scenario{Name: "TestArithmetic",
+		withoutNodes(scenario{Name: "TestArithmetic", Run: vectors,
 			Doc:   "genesis, targets, work, retargets and supply of the main network, bit for bit",
 			Paper: "Bitcoin Core's tests", Seeds: 1}),
 		{Name: "TestHalving", Doc: "the reward halves every seven blocks until it is zero",
@@ -22,7 +21,8 @@ func arithmetic() []scenario {
 	}
 }
 
-func vectors(w *sim.World) {
+func vectors(n *network) {
+	w := n.World
 	p := consensus.MainNet()
 	equal := func(what contract.Message, got, want any) {
 		w.Count("vectors")

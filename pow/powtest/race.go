@@ -5,7 +5,6 @@ import (
 	"math"
 	"math/rand/v2"
 
-	"6.824/labrpc/labtest/sim"
 	"6.824/pow/consensus"
 	"6.824/pow/headers"
 )
@@ -187,7 +186,8 @@ func treeRace(r *rand.Rand, q float64, z int) bool {
 	return t.Best().Hash != honest.hash
 }
 
-func race(w *sim.World) {
+func race(n *network) {
+	w := n.World
 	r := w.Rand("race")
 	for _, v := range []struct {
 		q            float64
@@ -233,7 +233,8 @@ func race(w *sim.World) {
 	w.AtLeast("trials", 2_800_000)
 }
 
-func nakamotoTable(w *sim.World) {
+func nakamotoTable(n *network) {
+	w := n.World
 	for z, want := range []float64{1, .2045873, .0509779, .0131722, .0034552, .0009137, .0002428} {
 		if got := Nakamoto(.1, z); math.Abs(got-want) > 6e-8 {
 			w.Violate("the paper's table", "§11", "q=0.1 z=%d: %.7f, not %.7f", z, got, want)

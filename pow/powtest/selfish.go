@@ -4,7 +4,6 @@ import (
 	"math"
 	"math/rand/v2"
 
-	"6.824/labrpc/labtest/sim"
 	"6.824/pow/consensus"
 )
 
@@ -84,7 +83,8 @@ func selfish(r *rand.Rand, a, g float64, blocks int) (own, honest, honestFound i
 	return own, honest, honestFound
 }
 
-func selfishMining(w *sim.World) {
+func selfishMining(n *network) {
+	w := n.World
 	for _, v := range []struct{ g, at4, threshold float64 }{{0, .483721, 1. / 3},
 		{.5, .525581, .25}, {1, .567442, 0}} {
 		advanceClock(w)

@@ -115,9 +115,8 @@ type implementation struct {
 type scenario = labtest.Spec[setup, *network]
 
 // withoutNodes completes a scenario about arithmetic or theory, which needs a world but no nodes.
-func withoutNodes(run func(*sim.World), sc scenario) scenario {
+func withoutNodes(sc scenario) scenario {
 	sc.Setup.NoNodes, sc.NoAddedFaults = true, "it has no nodes"
-	sc.Run = func(n *network) { run(n.World) }
 	return sc
 }
 

@@ -13,19 +13,20 @@ import (
 // deviations of the formula.
 func theory() []scenario {
 	return []scenario{
-		withoutNodes(race, scenario{Name: "TestRace", Seeds: 1,
+		withoutNodes(scenario{Name: "TestRace", Run: race, Seeds: 1,
 			Paper: "§11; Rosenfeld, \"Analysis of Hashrate-Based Double-Spending\"",
 			Doc: "a double spend races against z confirmations: the exact probabilities, with " +
 				"ties lost and with ties won"}),
-		withoutNodes(nakamotoTable, scenario{Name: "TestNakamotoTable", Paper: "§11", Seeds: 1,
-			Doc: "the paper's table is its Poisson approximation"}),
-		withoutNodes(selfishMining, scenario{Name: "TestSelfishMining", Seeds: 1,
+		withoutNodes(scenario{Name: "TestNakamotoTable", Run: nakamotoTable, Seeds: 1,
+			Paper: "§11",
+			Doc:   "the paper's table is its Poisson approximation"}),
+		withoutNodes(scenario{Name: "TestSelfishMining", Run: selfishMining, Seeds: 1,
 			Paper: "Eyal and Sirer, \"Majority is not Enough\", equation 8",
 			Doc:   "a selfish miner's revenue; the order of delivery decides γ"}),
-		withoutNodes(forksAgainstDelay,
-			scenario{Name: "TestForksAgainstDelay", Paper: "Decker and Wattenhofer", Seeds: 1,
-				Doc: "the share of stale blocks of many miners follows from delay"}),
-		withoutNodes(backbone, scenario{Name: "TestBackbone", Seeds: 1,
+		withoutNodes(scenario{Name: "TestForksAgainstDelay", Run: forksAgainstDelay, Seeds: 1,
+			Paper: "Decker and Wattenhofer",
+			Doc:   "the share of stale blocks of many miners follows from delay"}),
+		withoutNodes(scenario{Name: "TestBackbone", Run: backbone, Seeds: 1,
 			Paper: "Garay, Kiayias and Leonardos, \"The Bitcoin Backbone Protocol\"",
 			Doc: "common prefix, chain quality and chain growth hold against less than half of " +
 				"the hash power, and fail against more"}),
@@ -90,7 +91,8 @@ func staleFraction(r *rand.Rand, d float64, blocks int) float64 {
 	return 1 - float64(height)/float64(blocks)
 }
 
-func forksAgainstDelay(w *sim.World) {
+func forksAgainstDelay(n *network) {
+	w := n.World
 	r := w.Rand("forks")
 	for _, d := range []float64{.01, .1, .5, 1, 3} {
 		advanceClock(w)
@@ -107,7 +109,8 @@ func forksAgainstDelay(w *sim.World) {
 	w.AtLeast("delays", 5)
 }
 
-func backbone(w *sim.World) {
+func backbone(n *network) {
+	w := n.World
 	r := w.Rand("backbone")
 	commonPrefix(w, r)
 	// Chain quality: whatever a minority does, at least 1 − α/(1−α) of the blocks are honest.

@@ -95,6 +95,7 @@ const (
 	EventsField Label = "events"
 	AgainField  Label = "again"
 	WholeField  Label = "whole"
+	TestField   Label = "test" // where the scenario's body is
 	TraceField  Label = "trace"
 	PageField   Label = "page"
 	FaultsField Label = "faults"

@@ -30,6 +30,14 @@ func Package() string {
 	return "./" + filepath.ToSlash(rel)
 }
 
+// FromRoot returns a file's path from the module's root, or unchanged if the file lies elsewhere.
+func FromRoot(file string) string {
+	if rel, err := filepath.Rel(moduleOf(dir), file); err == nil && filepath.IsLocal(rel) {
+		return filepath.ToSlash(rel)
+	}
+	return file
+}
+
 // Command returns go test for the package, with some arguments, to be typed in the module's root.
 // The command for a nested module works in any directory.
 func Command(args ...string) string {

@@ -37,7 +37,7 @@ func (f Failure) WithoutFiles(lang contract.Translation) *Failure {
 		r := *f.Report
 		r.More = slices.DeleteFunc(slices.Clone(r.More), func(x contract.Field) bool {
 			return x.Label == contract.TraceField || x.Label == contract.PageField ||
-				x.Label == contract.FaultsField
+				x.Label == contract.FaultsField || x.Label == contract.TestField
 		})
 		f.SetReport(&r, lang)
 	}

@@ -13,6 +13,8 @@ import (
 	"6.824/kvraft/kvtest"
 	"6.824/labrpc/labtest"
 	"6.824/mr/mrtest"
+	"6.824/pow"
+	"6.824/pow/powtest"
 	"6.824/raft"
 	"6.824/raft/rafttest"
 	"6.824/raft/rsm/rsmtest"
@@ -39,17 +41,23 @@ func namesIn(t *testing.T, glob, pattern string) (names []string) {
 // scenarioTest matches a test function that runs the scenario of its name.
 const scenarioTest = `func (Test\w+)\(t \*testing\.T\)\s*\{\s*suite\.Test\(`
 
-// Students' code runs a whole suite, but a reference runs only the scenarios that it has a test
-// function for. Its own TestNoScenarioIsSkipped checks that it lacks no ability.
-func TestReferencesRunEveryScenario(t *testing.T) {
-	for lab, s := range map[string]*labtest.Suite{
+// references returns the suites of the references, by their folders.
+func references() map[string]*labtest.Suite {
+	return map[string]*labtest.Suite{
 		"raft":        rafttest.Suite(rafttest.Implementation[*raft.Raft]{}),
 		"raft/rsm":    rsmtest.Suite(),
 		"kvraft":      kvtest.Suite(kvtest.Implementation{}),
 		"shardctrler": ctrltest.Suite(ctrltest.Implementation[shardctrler.Config]{}),
 		"shardkv":     shardtest.Suite(shardtest.Implementation{}),
 		"mr":          mrtest.Suite(mrtest.Implementation{}),
-	} {
+		"pow":         powtest.Suite(powtest.Adapt(pow.Make)),
+	}
+}
+
+// Students' code runs a whole suite, but a reference runs only the scenarios that it has a test
+// function for. Its own TestNoScenarioIsSkipped checks that it lacks no ability.
+func TestReferencesRunEveryScenario(t *testing.T) {
+	for lab, s := range references() {
 		tests := namesIn(t, lab+"/*_test.go", scenarioTest)
 		require.NotEmpty(t, s.Scenarios, lab)
 		for _, sc := range s.Scenarios {
