@@ -141,7 +141,7 @@ func TestBalanceWithoutGroups(t *testing.T) {
 func BenchmarkRebalance(b *testing.B) {
 	for _, n := range []int{3, 1000} {
 		b.Run(fmt.Sprintf("groups=%d", n), func(b *testing.B) {
-			m := newMachine()
+			m := newExtended()
 			groups := map[int][]string{}
 			for gid := range n {
 				groups[gid+1] = []string{"a", "b", "c"}

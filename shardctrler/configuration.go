@@ -20,6 +20,12 @@ type Config struct {
 // GIDs returns the gids of all groups in ascending order.
 func (c Config) GIDs() []int { return slices.Sorted(maps.Keys(c.Groups)) }
 
+// Balanced returns c with the shards divided among c.Groups, as a Join or a Leave divides them.
+func (c Config) Balanced() Config {
+	c.rebalance()
+	return c
+}
+
 // String formats a configuration on one line, as in "config 2 | 100: 0-4 on a b | 101: 5-9 on c".
 func (c Config) String() string {
 	var b strings.Builder

@@ -1,6 +1,8 @@
 // Package shardctrler is the shard controller: a replicated service that assigns the [NShards]
-// shards of a store to replica groups, in a numbered sequence of configurations. README.md says
-// where to start reading.
+// shards of a store to replica groups, in a numbered sequence of configurations.
+//
+// What Join, Leave, Move and Query do is in machine.go. The files extra_*.go wrap that machine with
+// requests beyond the course's lab.
 //
 // # Guarantees
 //

@@ -67,7 +67,7 @@ func TestEveryRequestFailsWithoutServers(t *testing.T) {
 
 // refuser is a controller that refuses every request.
 type refuser struct {
-	*machine
+	*extended
 	why string
 }
 
@@ -76,7 +76,7 @@ func (r refuser) Read(o op) result { return r.Apply(o) }
 
 func TestEveryRefusalReachesTheCaller(t *testing.T) {
 	for _, why := range []string{"ErrClaimed", "ErrLater"} {
-		withServer(t, refuser{newMachine(), why}, func(t *testing.T, ends []*labrpc.ClientEnd) {
+		withServer(t, refuser{newExtended(), why}, func(t *testing.T, ends []*labrpc.ClientEnd) {
 			c := NewClient(ends)
 			for method, err := range failures(t, c) {
 				if refusal := refusals[why]; refusal != nil && method != "Query" {
@@ -112,7 +112,7 @@ func TestClerkLogsEachErrorBeforeItReturns(t *testing.T) {
 
 // The first releases have clients that call the handler Query.
 func TestOldAndNewQueriesAgree(t *testing.T) {
-	withServer(t, newMachine(), func(t *testing.T, ends []*labrpc.ClientEnd) {
+	withServer(t, newExtended(), func(t *testing.T, ends []*labrpc.ClientEnd) {
 		c := NewClient(ends)
 		first, err := c.Query(t.Context(), -1)
 		require.NoError(t, err)
@@ -136,7 +136,7 @@ func TestOldAndNewQueriesAgree(t *testing.T) {
 }
 
 func TestClientTalksOnlyToTheControllerThatItExpects(t *testing.T) {
-	withServer(t, newMachine(), func(t *testing.T, ends []*labrpc.ClientEnd) {
+	withServer(t, newExtended(), func(t *testing.T, ends []*labrpc.ClientEnd) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		c := NewClient(ends)

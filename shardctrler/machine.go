@@ -10,34 +10,25 @@ type kind uint8
 
 // The kinds. Their values are stored.
 const (
-	// The course's requests.
 	join kind = iota + 1
 	leave
 	move
 	query // read-only
-	// Requests about the servers of a group: see registry.go.
-	replace
-	relocate
-	locate // read-only
-	// Requests about the data of a group: see standing.go.
-	claim // a report without progress
-	report
-	acceptLoss
-	standings   // read-only
-	dispensable // read-only
 )
 
 // op is a request, as it is sent and as it is logged. Each field names the kinds that use it.
 type op struct {
-	Kind    kind
-	Groups  map[int][]string // join, replace, relocate: the names of the servers, by gid
-	GIDs    []int            // leave: the groups that leave
-	Shard   int              // move: the shard that moves
-	GID     int              // move: the shard's new owner; from relocate on: the group
-	Num     int              // query: the configuration's number; report: Standing.Done
-	Cluster uint64           // claim, report, acceptLoss: the ID of the group's Raft cluster
-	Steps   int64            // report
-	Excused int              // report
+	Kind   kind
+	Groups map[int][]string // join: the names of the servers, by gid
+	GIDs   []int            // leave: the groups that leave
+	Shard  int              // move: the shard that moves
+	GID    int              // move: the shard's new owner
+	Num    int              // query: the configuration's number
+
+	// For extra_machine.go.
+	Cluster uint64
+	Steps   int64
+	Excused int
 }
 
 // result is the result of a request.
@@ -45,39 +36,24 @@ type result struct {
 	Num    int     // the number of the new configuration
 	Err    string  // a key of refusals, or "" if the request succeeded
 	About  int     // the gid or shard that Err is about
-	Config *Config // query: the configuration; locate: only Groups[GID] is set
+	Config *Config // query
 
-	// standings: of all groups; report: of the group. The pointer keeps [ChangeReply] comparable.
-	Standings   *map[int]Standing
-	Dispensable bool // dispensable
-}
-
-// standings returns r.Standings, or nil if there are none.
-func (r result) standings() map[int]Standing {
-	if r.Standings == nil {
-		return nil
-	}
-	return *r.Standings
+	// For extra_machine.go.
+	Standings   *map[int]Standing // the pointer keeps [ChangeReply] comparable
+	Dispensable bool
 }
 
 // machine is the controller's state machine. Package rsm replicates it, and filters out retries.
 type machine struct {
 	configs []Config // configs[i].Num == i; configurations and their maps are immutable
-
-	// Not part of the lab: see registry.go and standing.go.
-	servers   map[int][]string // by gid: the latest servers of each group that has ever joined
-	standings map[int]Standing // by gid
 }
 
-func newMachine() *machine {
-	return &machine{[]Config{{Groups: map[int][]string{}}}, map[int][]string{}, map[int]Standing{}}
-}
+func newMachine() *machine { return &machine{[]Config{{Groups: map[int][]string{}}}} }
 
 // Apply executes a committed request. It copies the latest configuration, changes the copy, and
 // appends the copy to the list, unless the request is invalid.
 func (m *machine) Apply(o op) result {
 	next := m.latest() // shares the map Groups, which must be cloned before it is changed
-	next.Num++
 	var r result
 	switch o.Kind {
 	case join:
@@ -86,23 +62,20 @@ func (m *machine) Apply(o op) result {
 		r = next.leave(o.GIDs)
 	case move:
 		r = next.move(o.Shard, o.GID)
-	case replace:
-		r = next.replace(o.Groups)
-	case relocate:
-		return m.relocate(o.GID, o.Groups[o.GID])
-	case claim, report:
-		return m.report(o.GID, Standing{o.Cluster, o.Steps, o.Num, o.Excused})
-	case acceptLoss:
-		return m.acceptLoss(o.GID, o.Cluster)
 	default:
 		r = result{Err: "ErrBadOp"}
 	}
 	if r.Err == "" {
-		m.configs = append(m.configs, next)
-		r.Num = next.Num
-		maps.Copy(m.servers, next.Groups) // for locate
+		r.Num = m.add(next)
 	}
 	return r
+}
+
+// add appends a changed copy of the latest configuration to the list, and returns its number.
+func (m *machine) add(next Config) int {
+	next.Num++
+	m.configs = append(m.configs, next)
+	return next.Num
 }
 
 // join adds groups, and rebalances the shards.
@@ -157,20 +130,12 @@ func (c *Config) move(shard, gid int) result {
 // rebalance divides the shards evenly among the groups of c.
 func (c *Config) rebalance() { copy(c.Shards[:], balance(c.Shards[:], c.GIDs())) }
 
-// Read executes a read-only request.
+// Read executes a query. Package rsm calls it once the machine has all committed requests.
 func (m *machine) Read(o op) result {
-	switch o.Kind {
-	case query:
-		config := m.at(o.Num)
-		return result{Config: &config}
-	case locate:
-		return m.locate(o.GID)
-	case standings:
-		return result{Standings: new(maps.Clone(m.standings))}
-	case dispensable:
-		return m.dispensable(o.GID)
+	if o.Kind != query {
+		return result{Err: "ErrBadOp"}
 	}
-	return result{Err: "ErrBadOp"}
+	return result{Config: new(m.at(o.Num))}
 }
 
 // at returns the configuration numbered num, or the latest if there is none.

@@ -7,7 +7,7 @@ import (
 )
 
 func TestInvalidRequests(t *testing.T) {
-	m := newMachine()
+	m := newExtended()
 	abc := []string{"a", "b", "c"}
 	require.Equal(t, result{Num: 1}, m.Apply(op{Kind: join, Groups: map[int][]string{5: abc}}))
 	for _, bad := range []struct {
@@ -44,7 +44,7 @@ func TestInvalidRequests(t *testing.T) {
 }
 
 func TestReplace(t *testing.T) {
-	m := newMachine()
+	m := newExtended()
 	m.Apply(op{Kind: join, Groups: map[int][]string{5: {"a"}, 6: {"b"}}})
 	before := m.at(-1)
 	require.Equal(t, result{Num: 2},
@@ -55,13 +55,13 @@ func TestReplace(t *testing.T) {
 }
 
 func TestSnapshot(t *testing.T) {
-	m := newMachine()
+	m := newExtended()
 	m.Apply(op{Kind: join, Groups: map[int][]string{5: {"a"}, 9: {"b", "c"}}})
 	encode := m.Capture()
 	m.Apply(op{Kind: leave, GIDs: []int{5}})
 	b, err := encode()
 	require.NoError(t, err)
-	restored := newMachine()
+	restored := newExtended()
 	require.NoError(t, restored.Restore(b))
 	require.Equal(t, m.configs[:2], restored.configs)
 	require.Error(t, restored.Restore([]byte("x")))
@@ -73,13 +73,13 @@ func TestString(t *testing.T) {
 	require.Equal(t,
 		"config 7 | 1: 0-2,6 on a | 22: 3-4,7-9 on x y | 300: none on p | unassigned: 5",
 		c.String())
-	require.Equal(t, "config 0 | unassigned: 0-9", newMachine().at(0).String())
+	require.Equal(t, "config 0 | unassigned: 0-9", newExtended().at(0).String())
 }
 
 // A group that has left under an earlier release has never reported. Its gid is free once the new
 // owners of its shards have.
 func TestGroupRetiredBeforeTheUpgrade(t *testing.T) {
-	m := newMachine()
+	m := newExtended()
 	m.applyV2(op{Kind: join, Groups: map[int][]string{1: {"a"}, 2: {"b"}}})
 	m.applyV2(op{Kind: claim, GID: 1, Cluster: 10})
 	m.applyV2(op{Kind: leave, GIDs: []int{1}})
@@ -90,7 +90,7 @@ func TestGroupRetiredBeforeTheUpgrade(t *testing.T) {
 }
 
 func TestStandings(t *testing.T) {
-	m := newMachine()
+	m := newExtended()
 	dispensable := func(gid int) bool { return m.dispensable(gid).Dispensable }
 	m.Apply(op{Kind: join, Groups: map[int][]string{1: {"a"}, 2: {"b"}, 3: {"c"}}})
 	require.Empty(t, m.report(1, Standing{Cluster: 10, Steps: 5, Done: 1}).Err)
@@ -116,7 +116,7 @@ func TestStandings(t *testing.T) {
 	m.report(2, Standing{Cluster: 21, Steps: 50}) // from before the loss was accepted
 	b, err := m.Capture()()
 	require.NoError(t, err)
-	m = newMachine()
+	m = newExtended()
 	require.NoError(t, m.Restore(b))
 	require.Equal(t, Standing{21, 1, 3, 3}, m.standings[2])
 	require.Equal(t, "ErrNoGroup", m.dispensable(4).Err)

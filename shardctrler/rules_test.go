@@ -11,7 +11,7 @@ import (
 )
 
 // randomChange returns a request of any kind that Apply takes. Many are invalid.
-func randomChange(r *rand.Rand, m *machine) op {
+func randomChange(r *rand.Rand, m *extended) op {
 	kinds := []kind{join, leave, move, replace, relocate, claim, report, acceptLoss}
 	gid := r.IntN(5)
 	return op{Kind: kinds[r.IntN(len(kinds))], GID: gid, GIDs: []int{gid},
@@ -22,10 +22,10 @@ func randomChange(r *rand.Rand, m *machine) op {
 
 // eachChange applies random requests. It calls check with the machine after each request, and with
 // one that was restored from a snapshot that was captured before the request and encoded after it.
-func eachChange(t *testing.T, check func(before, after *machine, o op, r result)) {
+func eachChange(t *testing.T, check func(before, after *extended, o op, r result)) {
 	for seed := range uint64(10) {
-		r, m := rand.New(rand.NewPCG(seed, 1)), newMachine()
-		before := newMachine() // reused, since a snapshot must replace any state
+		r, m := rand.New(rand.NewPCG(seed, 1)), newExtended()
+		before := newExtended() // reused, since a snapshot must replace any state
 		for range 60 {
 			o, state, encode := randomChange(r, m), fmt.Sprint(*m), m.Capture()
 			got := m.Apply(o)
@@ -41,7 +41,7 @@ func eachChange(t *testing.T, check func(before, after *machine, o op, r result)
 
 func TestRefusedRequestChangesNothing(t *testing.T) {
 	refused := map[kind]bool{}
-	eachChange(t, func(before, after *machine, o op, r result) {
+	eachChange(t, func(before, after *extended, o op, r result) {
 		if r.Err != "" {
 			refused[o.Kind] = true
 			require.Contains(t, refusals, r.Err)
@@ -52,7 +52,7 @@ func TestRefusedRequestChangesNothing(t *testing.T) {
 }
 
 func TestRequestAddsAtMostOneConfiguration(t *testing.T) {
-	eachChange(t, func(before, after *machine, o op, r result) {
+	eachChange(t, func(before, after *extended, o op, r result) {
 		n, old := len(before.configs), before.latest()
 		require.Equal(t, before.configs, after.configs[:n], "configurations never change")
 		adds := slices.Contains([]kind{join, leave, move, replace}, o.Kind) ||
@@ -77,7 +77,7 @@ func TestRequestAddsAtMostOneConfiguration(t *testing.T) {
 // Shards may be on their way to a group that has left, so its servers are never forgotten.
 func TestLocateReturnsTheServersThatWereNamedLast(t *testing.T) {
 	afterLeaving := 0
-	eachChange(t, func(before, after *machine, o op, r result) {
+	eachChange(t, func(before, after *extended, o op, r result) {
 		want := maps.Clone(before.servers)
 		if o.Kind == relocate {
 			valid := want[o.GID] != nil && o.Groups[o.GID] != nil
@@ -98,7 +98,7 @@ func TestLocateReturnsTheServersThatWereNamedLast(t *testing.T) {
 }
 
 func TestStandingsOnlyAdvance(t *testing.T) {
-	eachChange(t, func(before, after *machine, o op, r result) {
+	eachChange(t, func(before, after *extended, o op, r result) {
 		latest := after.latest()
 		for gid := range 5 {
 			old, now := before.standings[gid], after.standings[gid]
@@ -124,7 +124,7 @@ func TestStandingsOnlyAdvance(t *testing.T) {
 }
 
 func TestTruncatedSnapshotOfAnyVersionIsRefused(t *testing.T) {
-	m := newMachine()
+	m := newExtended()
 	m.Apply(op{Kind: join, Groups: map[int][]string{5: {"a"}}})
 	configs := []Config{{}, m.latest()} // earlier releases have lost empty maps
 	v1, err := storedCodecV1.Append(nil, configs)
@@ -133,13 +133,13 @@ func TestTruncatedSnapshotOfAnyVersionIsRefused(t *testing.T) {
 	require.NoError(t, err)
 	v3, err := m.Capture()()
 	require.NoError(t, err)
-	readers := []func(*machine, []byte) error{
-		(*machine).restoreV1, (*machine).restoreV2, (*machine).Restore}
+	readers := []func(*extended, []byte) error{
+		(*extended).restoreV1, (*extended).restoreV2, (*extended).Restore}
 	for i, b := range [][]byte{v1, v2, v3} {
-		restored := newMachine()
+		restored := newExtended()
 		for n := range b {
 			require.Error(t, readers[i](restored, b[:n]), "version %d, %d bytes", i+1, n)
-			require.Equal(t, newMachine(), restored)
+			require.Equal(t, newExtended(), restored)
 		}
 		require.NoError(t, readers[i](restored, b))
 		require.Equal(t, m, restored, "version %d", i+1)

@@ -12,7 +12,7 @@ import (
 // as large. Each configuration lists all groups, so single-joins grows in two dimensions at once.
 func BenchmarkScale(b *testing.B) {
 	run := func(b *testing.B, joins, groups, servers, moves int) {
-		m := newMachine()
+		m := newExtended()
 		for i := range joins {
 			o := op{Kind: join, Groups: map[int][]string{}}
 			for k := range groups {

@@ -5,9 +5,8 @@ import (
 	"slices"
 )
 
-// The requests in this file are not part of the course's lab. With them, the controller remembers
-// what a group can't, if it loses its disks or gets older ones: that it has existed, and how far
-// it has come.
+// With the requests in this file, the controller remembers what a group can't, if it loses its
+// disks or gets older ones: that it has existed, and how far it has come.
 
 // Standing is what the controller knows of the servers behind a gid.
 type Standing struct {
@@ -66,16 +65,18 @@ func (c *Client) Dispensable(ctx context.Context, gid int) (bool, error) {
 	return err == nil && r.Dispensable, err
 }
 
-// Balanced returns c with the shards divided among c.Groups, as a Join or a Leave divides them.
-func (c Config) Balanced() Config {
-	c.rebalance()
-	return c
+// standings returns r.Standings, or nil if there are none.
+func (r result) standings() map[int]Standing {
+	if r.Standings == nil {
+		return nil
+	}
+	return *r.Standings
 }
 
 // report records a group's progress. A report by a second cluster means that the group has lost
 // all its disks, or that two groups have one gid. The second cluster takes the place of the first
 // only if the first can't have any shard.
-func (m *machine) report(gid int, s Standing) result {
+func (m *extended) report(gid int, s Standing) result {
 	now := m.standings[gid]
 	if now.Cluster != s.Cluster {
 		if now.Steps == 0 && m.dispensable(gid).Dispensable { // retired under an earlier release
@@ -96,7 +97,7 @@ func (m *machine) report(gid int, s Standing) result {
 }
 
 // acceptLoss gives a gid to a cluster, and excuses it from all configurations so far.
-func (m *machine) acceptLoss(gid int, cluster uint64) result {
+func (m *extended) acceptLoss(gid int, cluster uint64) result {
 	if gid <= 0 || cluster == 0 {
 		return result{Err: "ErrBadGroup", About: gid}
 	}
@@ -106,7 +107,7 @@ func (m *machine) acceptLoss(gid int, cluster uint64) result {
 
 // holders calls yield for each configuration, with the group that has each shard before it, and
 // after it. An unassigned shard stays with its last owner.
-func (m *machine) holders(yield func(num int, before, after [NShards]int)) {
+func (m *extended) holders(yield func(num int, before, after [NShards]int)) {
 	var after [NShards]int
 	for _, c := range m.configs {
 		before := after
@@ -120,7 +121,7 @@ func (m *machine) holders(yield func(num int, before, after [NShards]int)) {
 }
 
 // mayHold reports whether a group may have a shard, for all that the controller knows.
-func (m *machine) mayHold(gid int) (may bool) {
+func (m *extended) mayHold(gid int) (may bool) {
 	m.holders(func(num int, _, after [NShards]int) {
 		may = may || num >= m.standings[gid].Done && slices.Contains(after[:], gid)
 	})
@@ -129,7 +130,7 @@ func (m *machine) mayHold(gid int) (may bool) {
 
 // dispensable tells whether a group's disks may be deleted. A group that has sent it a shard needs
 // its answer, even if the shard has moved on since.
-func (m *machine) dispensable(gid int) result {
+func (m *extended) dispensable(gid int) result {
 	if m.servers[gid] == nil {
 		return result{Err: "ErrNoGroup", About: gid}
 	}

@@ -1,7 +1,6 @@
 package shardctrler
 
 import (
-	"maps"
 	"reflect"
 	"slices"
 
@@ -9,12 +8,7 @@ import (
 	"6.824/raft/rsm"
 )
 
-// stored is the snapshot format of a machine.
-type stored struct {
-	Configs   []Config
-	Servers   map[int][]string
-	Standings map[int]Standing
-}
+// This file reads the logs and snapshots of earlier releases.
 
 // storedV2 has only the cluster of a standing, and only for the groups of configuration 1.
 type storedV2 struct {
@@ -24,14 +18,13 @@ type storedV2 struct {
 }
 
 var (
-	storedCodec, _   = labgob.CodecFor(reflect.TypeFor[stored]())
 	storedCodecV2, _ = labgob.CodecFor(reflect.TypeFor[storedV2]())
 	storedCodecV1, _ = labgob.CodecFor(reflect.TypeFor[[]Config]())
 )
 
 // Formats implements rsm.Versioned. In earlier versions, op and result lack their last fields. In
 // version 1, a snapshot is only a []Config.
-func (m *machine) Formats() (int, map[int]rsm.Format[result]) {
+func (m *extended) Formats() (int, map[int]rsm.Format[result]) {
 	return 3, map[int]rsm.Format[result]{
 		1: rsm.NewFormat[op, result](m.Apply, m.restoreV1),
 		2: rsm.NewFormat[op, result](m.applyV2, m.restoreV2),
@@ -40,7 +33,7 @@ func (m *machine) Formats() (int, map[int]rsm.Format[result]) {
 
 // applyV2 executes an entry of version 2, which refuses the claim of a second cluster only while
 // the group has a shard that it has owned in every configuration.
-func (m *machine) applyV2(o op) result {
+func (m *extended) applyV2(o op) result {
 	if o.Kind != claim {
 		return m.Apply(o)
 	}
@@ -56,23 +49,7 @@ func (m *machine) applyV2(o op) result {
 	return result{}
 }
 
-// Capture implements rsm.Machine.
-func (m *machine) Capture() func() ([]byte, error) {
-	s := stored{slices.Clip(m.configs), maps.Clone(m.servers), maps.Clone(m.standings)}
-	return func() ([]byte, error) { return storedCodec.Append(nil, s) }
-}
-
-// Restore implements rsm.Machine.
-func (m *machine) Restore(b []byte) error {
-	var s stored
-	if err := storedCodec.Decode(b, &s); err != nil {
-		return err
-	}
-	m.load(s)
-	return nil
-}
-
-func (m *machine) restoreV2(b []byte) error {
+func (m *extended) restoreV2(b []byte) error {
 	var s storedV2
 	if err := storedCodecV2.Decode(b, &s); err != nil {
 		return err
@@ -84,25 +61,11 @@ func (m *machine) restoreV2(b []byte) error {
 	return nil
 }
 
-func (m *machine) restoreV1(b []byte) error {
+func (m *extended) restoreV1(b []byte) error {
 	var s stored
 	if err := storedCodecV1.Decode(b, &s.Configs); err != nil {
 		return err
 	}
 	m.load(s)
 	return nil
-}
-
-// load replaces the state with that of a decoded snapshot.
-func (m *machine) load(s stored) {
-	m.configs, m.servers = s.Configs, map[int][]string{}
-	for i := range m.configs {
-		if m.configs[i].Groups == nil { // gob decodes an empty map as nil
-			m.configs[i].Groups = map[int][]string{}
-		}
-		maps.Copy(m.servers, m.configs[i].Groups)
-	}
-	maps.Copy(m.servers, s.Servers)
-	m.standings = map[int]Standing{}
-	maps.Copy(m.standings, s.Standings)
 }

@@ -15,7 +15,7 @@ import (
 type tenure struct{ gid, from, until int }
 
 // tenures returns the tenures of each shard, in order.
-func tenures(m *machine) (all [NShards][]tenure) {
+func tenures(m *extended) (all [NShards][]tenure) {
 	for _, c := range m.configs {
 		for shard, gid := range c.Shards {
 			last := len(all[shard]) - 1
@@ -32,7 +32,7 @@ func tenures(m *machine) (all [NShards][]tenure) {
 }
 
 // handedOver reports whether a group has reported the end of all its tenures.
-func handedOver(m *machine, gid int) bool {
+func handedOver(m *extended, gid int) bool {
 	for _, ts := range tenures(m) {
 		for _, t := range ts {
 			if t.gid == gid && m.standings[gid].Done < t.until {
@@ -44,7 +44,7 @@ func handedOver(m *machine, gid int) bool {
 }
 
 // needOf returns why a group's disks must be kept, or "" if they may be deleted.
-func needOf(m *machine, gid int) string {
+func needOf(m *extended, gid int) string {
 	present := func(gid int) bool { return m.latest().Groups[gid] != nil }
 	silent := func(gid int) bool { return m.standings[gid].Steps == 0 && !present(gid) }
 	arrived := func(t tenure) bool { return m.standings[t.gid].Done >= t.from }
@@ -75,9 +75,9 @@ func needOf(m *machine, gid int) string {
 }
 
 // eachHistory calls check with machines whose groups 1 to 4 come, go and report at random.
-func eachHistory(check func(r *rand.Rand, m *machine)) {
+func eachHistory(check func(r *rand.Rand, m *extended)) {
 	for seed := range uint64(150) {
-		r, m := rand.New(rand.NewPCG(seed, 2)), newMachine()
+		r, m := rand.New(rand.NewPCG(seed, 2)), newExtended()
 		for range 12 {
 			gid := 1 + r.IntN(4)
 			m.Apply(op{Kind: []kind{join, leave, leave, move}[r.IntN(4)], GID: gid,
@@ -93,7 +93,7 @@ func eachHistory(check func(r *rand.Rand, m *machine)) {
 
 func TestGroupIsDispensableOnceNobodyNeedsIt(t *testing.T) {
 	needs := map[string]bool{}
-	eachHistory(func(_ *rand.Rand, m *machine) {
+	eachHistory(func(_ *rand.Rand, m *extended) {
 		for gid := 1; gid <= 4; gid++ {
 			need, got := needOf(m, gid), m.Read(op{Kind: dispensable, GID: gid})
 			require.Equal(t, need == "", got.Dispensable, "group %d, %q: %v", gid, need, m)
@@ -105,7 +105,7 @@ func TestGroupIsDispensableOnceNobodyNeedsIt(t *testing.T) {
 
 func TestClusterIsReplacedOnlyIfItHasNoShard(t *testing.T) {
 	outcomes := map[string]bool{}
-	eachHistory(func(r *rand.Rand, m *machine) {
+	eachHistory(func(r *rand.Rand, m *extended) {
 		gid, latest := 1+r.IntN(4), m.latest().Num
 		o := op{Kind: report, GID: gid, Cluster: 1 + r.Uint64N(2), Steps: r.Int64N(5),
 			Num: r.IntN(latest + 2), Excused: r.IntN(latest + 2)}
@@ -139,7 +139,7 @@ func TestClusterIsReplacedOnlyIfItHasNoShard(t *testing.T) {
 // A log of version 2 must be replayed with the outcomes that it had when it was written.
 func TestVersion2RefusesAClaimWhileTheGroupHasAShardFromTheStart(t *testing.T) {
 	outcomes := map[bool]bool{}
-	eachHistory(func(r *rand.Rand, m *machine) {
+	eachHistory(func(r *rand.Rand, m *extended) {
 		gid, cluster := 1+r.IntN(4), 1+r.Uint64N(2)
 		always := false
 		for shard := range NShards {
@@ -170,7 +170,7 @@ func TestLossIsAcceptedForAnyValidGroupAndCluster(t *testing.T) {
 				want = result{Err: "ErrBadGroup", About: gid}
 			}
 			o := op{Kind: acceptLoss, GID: gid, Cluster: cluster}
-			require.Equal(t, want, newMachine().Apply(o), "%+v", o)
+			require.Equal(t, want, newExtended().Apply(o), "%+v", o)
 		}
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// The requests in this file are not part of the course's lab. With them, the controller keeps
-// track of the servers behind each gid, which may be replaced.
+// With the requests in this file, the controller keeps track of the servers behind each gid, which
+// may be replaced.
 
 // Replace names the new servers of a group, which keeps its shards. It returns the number of the
 // new configuration.
@@ -34,27 +34,28 @@ func (c *Client) Locate(ctx context.Context, gid int) ([]string, error) {
 	return r.Config.Groups[gid], nil
 }
 
-// replace sets the servers of groups that are in c. No shard changes its owner.
-func (c *Config) replace(groups map[int][]string) result {
+// replace makes a configuration in which groups have new servers. No shard changes its owner.
+func (m *extended) replace(groups map[int][]string) result {
 	if len(groups) == 0 {
 		return result{Err: "ErrBadGroup"}
 	}
-	c.Groups = maps.Clone(c.Groups)
+	next := m.latest()
+	next.Groups = maps.Clone(next.Groups)
 	for _, gid := range slices.Sorted(maps.Keys(groups)) {
 		switch {
-		case c.Groups[gid] == nil:
+		case next.Groups[gid] == nil:
 			return result{Err: "ErrNoGroup", About: gid}
 		case len(groups[gid]) == 0:
 			return result{Err: "ErrBadGroup", About: gid}
 		}
-		c.Groups[gid] = groups[gid]
+		next.Groups[gid] = groups[gid]
 	}
-	return result{}
+	return result{Num: m.add(next)}
 }
 
 // relocate records the new servers of a group. If the group is in the latest configuration with
 // other servers, relocate also makes a new configuration.
-func (m *machine) relocate(gid int, servers []string) result {
+func (m *extended) relocate(gid int, servers []string) result {
 	switch present := m.latest().Groups[gid]; {
 	case m.servers[gid] == nil:
 		return result{Err: "ErrNoGroup", About: gid}
@@ -68,6 +69,6 @@ func (m *machine) relocate(gid int, servers []string) result {
 }
 
 // locate returns the latest servers of a group, even if the group has left.
-func (m *machine) locate(gid int) result {
+func (m *extended) locate(gid int) result {
 	return result{Config: &Config{Groups: map[int][]string{gid: m.servers[gid]}}}
 }
