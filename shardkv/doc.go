@@ -1,6 +1,6 @@
 // Package shardkv is a key/value store that is sharded over many replica groups. Package
 // shardctrler assigns the shards to groups. Groups join and leave, and shards move between them,
-// while clients continue to read and write. README.md says where to start reading.
+// while clients continue to read and write.
 //
 // # Guarantees
 //
@@ -15,9 +15,19 @@
 //   - The servers of a group can be replaced while it runs: see [ShardKV.Change].
 //   - A wrong address loses nothing: requests and shards name their store and their group, and
 //     other servers refuse them. A group follows only the controller of its first configuration.
-//   - A group that has lost its disks, or has older ones, is halted until they are back or the
-//     operator accepts the loss: see [GroupStatus]. No copy of a shard is deleted for another.
+//   - A group whose disks have less than it has reported to the controller is halted, until the
+//     latest disks are back or the operator accepts the loss: see [GroupStatus]. A loss goes
+//     unnoticed if the group has reported nothing since the backup, or a restored controller has
+//     forgotten the reports. A server whose controller does not answer at its start serves
+//     unchecked until it does. main/docs/reference/services.md has all exceptions.
+//   - No copy of a shard is deleted because another copy has arrived.
 //   - A bounded log: a snapshot replaces the log when Raft's state approaches maxraftstate.
+//
+// # Files
+//
+// A shard's move is in migration.go, for what a group's leader does, and in states.go, for what
+// its log entries do. The files extra_*.go go beyond the course's lab: most of them are the guard
+// against an operator's mistakes.
 //
 // # Life cycle of a shard
 //

@@ -32,7 +32,7 @@ func TestInstallInEveryState(t *testing.T) {
 			state, num, part, known := State(n[0]), 1+n[1], n[2], n[3] == 1
 			halted, kv := n[4] == 1, []*ShardKV{r.kv, r.follower}[n[5]]
 			r.place(2, state)
-			r.change(func(m *machine) { // has the first piece of copy 1
+			r.change(func(m *guardedMachine) { // has the first piece of copy 1
 				m.shards[0], m.arrived[0] = newShard(), cursorAfter(0, 1)
 				m.shards[0].add(pieceOf(0, 1, 0))
 				m.receipts[0] = map[int]receipt{1: {min(num, 2), 1}}
@@ -166,7 +166,7 @@ func TestWritesOfEverySizeAndAge(t *testing.T) {
 		large := strings.Repeat("x", rigMaxEntry)
 		r.place(2, Serving, Awaiting)
 		dropped, session := r.open(r.kv).Result.Session, r.open(r.kv).Result.Session
-		r.change(func(m *machine) { m.shards[0].sessions.Trim(1) })
+		r.change(func(m *guardedMachine) { m.shards[0].sessions.Trim(1) })
 		require.Equal(r, clerk.Dropped, r.put(r.kv, dropped, 1, "v").Refusal)
 		for _, value := range []string{"v", large} {
 			reply := r.put(r.kv, session, 2, value)
@@ -202,8 +202,8 @@ func TestStatusInEveryState(t *testing.T) {
 			r.place(3, state)
 			r.excuse(excused)
 			r.haltIf(halted)
-			r.kv.refusedAt.Store(int64(refusedAt))
-			r.kv.trouble.Store(trouble)
+			r.kv.guard.refusedAt.Store(int64(refusedAt))
+			r.kv.guard.trouble.Store(trouble)
 			want := GroupStatus{Cluster: r.cluster(), Num: 3, States: [nShards]State{state},
 				Halted: halted || excused == 4}
 			if trouble != nil {
@@ -235,7 +235,8 @@ func TestControllerHearsOnlyOfAChangeThatHasSucceeded(t *testing.T) {
 func TestViewWakesWhoeverHasWork(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
 		var seen []Transition
-		v := view{ctrler: rigCtrler + 1, transitions: 5, states: [nShards]State{0, 1, 2, 3, 4}}
+		var v view
+		v.ctrler, v.states = rigCtrler+1, [nShards]State{0, 1, 2, 3, 4}
 		for _, transitions := range []int64{5, 5, 7, 6} {
 			v.transitions = transitions
 			hinted(r.kv.configHint)
@@ -276,7 +277,7 @@ func TestOnlyTheCopyThatIsServedIsConfirmed(t *testing.T) {
 					continue
 				}
 				var got string
-				r.change(func(m *machine) {
+				r.change(func(m *guardedMachine) {
 					got = m.shards[0].pairs.Read(store.Op{Kind: store.Get, Key: keyOf(0)}).Value
 				})
 				require.Equal(r, strings.Repeat(fmt.Sprint(from.Stamp), copyLength), got,

@@ -136,13 +136,13 @@ func TestVersion0FollowsItsModel(t *testing.T) {
 		m.checkSessions(t, current.shards)
 
 		for _, i := range modelShards {
-			current.Apply(puts(current.machine, keyOf(i), "in a new session"))
+			current.Apply(puts(current.guardedMachine, keyOf(i), "in a new session"))
 		}
 		snapshot, err := current.Capture()()
 		require.NoError(t, err)
 		require.NoError(t, behind.Restore(snapshot))
 		for _, upgraded := range []*replica{current, behind} {
-			upgraded.applyV2(op{Kind: excuse})
+			upgraded.execute(op{Kind: excuse})
 			again, err := upgraded.Capture()()
 			require.NoError(t, err)
 			require.Equal(t, snapshot, again, "the clients were converted again")
@@ -179,7 +179,7 @@ func TestVersion1LimitsSessionsByItsOwnSetting(t *testing.T) {
 	require.Equal(t, 3, sessions())
 	m.applyV1(opV1{Kind: open, Closes: last.Request.Session})
 	require.Equal(t, 2, sessions())
-	require.Equal(t, refused(errExpired, 0), m.applyV2(last))
+	require.Equal(t, refused(errExpired, 0), m.execute(last))
 	m.maxSessions = 1
 	m.applyV1(opV1{Kind: configure})
 	require.Equal(t, 2, sessions())
@@ -189,7 +189,7 @@ func TestOnlyEntriesOfTheCurrentVersionAreSteps(t *testing.T) {
 	m := newReplica(0)
 	m.applyV0(opV0{Kind: forgetV0})
 	m.applyV1(opV1{Kind: forget})
-	m.applyV2(op{Kind: forget})
+	m.execute(op{Kind: forget})
 	require.EqualValues(t, 1, m.steps.Load())
 	m.Apply(op{Kind: forget})
 	require.EqualValues(t, 2, m.steps.Load())

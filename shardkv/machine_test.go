@@ -15,7 +15,7 @@ import (
 )
 
 // machineOf returns the initial state of a group.
-func machineOf(gid int) *machine { return newMachine(gid, func(view) {}) }
+func machineOf(gid int) *guardedMachine { return newGuardedMachine(gid, func(view) {}) }
 
 // maxSessions is the limit of sessions per shard that puts logs.
 const maxSessions = 5
@@ -31,7 +31,7 @@ func assigns(num, gid int) op {
 
 // puts opens a session at m, and returns the entry of a put that is the first write in that
 // session.
-func puts(m *machine, key, value string) op {
+func puts(m *guardedMachine, key, value string) op {
 	opening := rsm.Opening{Limit: maxSessions}
 	session := m.Apply(op{Kind: open, Shard: key2shard(key), Opening: opening}).Session
 	return writes(session, 1, store.Op{Kind: store.Put, Key: key, Value: value})
@@ -47,7 +47,7 @@ func refused(err Err, num int) result { return result{Result: store.Result{Err: 
 func done(version int64) result { return result{Result: store.Result{Err: OK, Version: version}} }
 
 // installs returns the entry that installs a whole shard of m.
-func installs(m *machine, i, num int) op {
+func installs(m *guardedMachine, i, num int) op {
 	return op{Kind: install, Shard: i, Num: num, Piece: m.shards[i].cut(cursor{}, math.MaxInt)}
 }
 
@@ -56,7 +56,7 @@ func TestShardLifeCycle(t *testing.T) {
 	const s = 3
 	a, b := machineOf(1), machineOf(2)
 	require.Equal(t, Absent, a.states[s])
-	for _, m := range []*machine{a, b} {
+	for _, m := range []*guardedMachine{a, b} {
 		m.Apply(assigns(1, 1))
 	}
 	require.Equal(t, Serving, a.states[s], "assigned to us, unowned before")
@@ -105,7 +105,7 @@ func TestShardLifeCycle(t *testing.T) {
 			a.Apply(op{Kind: forget, Shard: i, Num: 2})
 		}
 	}
-	for _, m := range []*machine{a, b} {
+	for _, m := range []*guardedMachine{a, b} {
 		m.Apply(assigns(3, 0))
 	}
 	require.Equal(t, Kept, b.states[s], "unassigned")

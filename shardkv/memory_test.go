@@ -21,7 +21,7 @@ func TestLargeStateIsNotCopiedOverAndOver(t *testing.T) {
 	}
 	for _, value := range []int{1 << 10, 256 << 10, 4 << 20} {
 		m := filled(1, size/value, value, 3)
-		var streamer rsm.Streamer = &upgrader{machine: m}
+		var streamer rsm.Streamer = &upgrader{guardedMachine: m}
 		snapshot, err := m.Capture()()
 		require.NoError(t, err)
 		saved := copies(func() { require.NoError(t, streamer.Stream()(io.Discard)) })

@@ -16,6 +16,14 @@ import (
 //  1. Both groups log the new configuration: adopt.
 //  2. The old owner sends the shard in pieces, and the new owner logs each: send, Install.
 //  3. When the new owner has all pieces, the old owner logs the deletion of its copy: handOver.
+//
+// If a request or a reply of step 2 is lost, the old owner can't tell which. It keeps its copy,
+// which it does not serve, and sends the piece again. The new owner ignores a piece that it has
+// already, and repeats how far it has come. So a lost reply to the last piece only delays step 3:
+// the new owner serves the shard meanwhile, and the repeated piece does not undo its writes.
+//
+// The calls of kv.guard protect against an operator's mistakes. To follow a move, assume that the
+// guard permits everything.
 
 const (
 	// pollInterval is the interval at which a leader asks the controller for the next
@@ -31,12 +39,11 @@ const (
 
 // followConfigs adopts the configurations in order while this server leads. It runs until Kill.
 func (kv *ShardKV) followConfigs() {
-	kv.lookUpFirstStanding() // this and the reviewer are not part of the lab: see standing.go
-	reviewer := reviewer{kv: kv, sure: time.Now()}
+	kv.guard.start()
 	for clerk.Sleep(kv.ctx, applyDelay) == nil {
 		switch v := kv.view.Load(); {
 		case !kv.leads():
-		case !settled(v.states), kv.halted(v):
+		case !settled(v.states), !kv.guard.mayAct(v):
 			// An earlier leader may have logged the install or forget that the group waits for.
 			// Raft commits such an entry only along with an entry of the current term (Raft
 			// extended, §5.4.2). A read makes Raft append one, if there is none yet.
@@ -46,11 +53,9 @@ func (kv *ShardKV) followConfigs() {
 			if err == nil {
 				continue // the next configuration may exist already
 			}
-			if errors.Is(err, ErrWrongCluster) || errors.Is(err, rsm.ErrTooLarge) {
-				kv.logOnce("shardkv: can't follow the controller", err)
-			}
+			kv.guard.adoptionFailed(err)
 		}
-		reviewer.reviewIfDue()
+		kv.guard.reviewIfDue()
 		kv.await(kv.configHint, pollInterval)
 	}
 }
@@ -60,27 +65,19 @@ var errUpToDate = errors.New("the controller has no new configuration")
 // adopt fetches the configuration after that of v from the controller, and logs it. It returns nil
 // when machine.configure has run.
 func (kv *ShardKV) adopt(v *view) error {
-	kv.ctrler.Expect(v.ctrler) // a group without a configuration belongs to no controller yet
-	num := v.config.Num + 1
-	if v.lacksController() { // only after an upgrade
-		num = v.config.Num
-	}
+	num := kv.guard.configToFetch(v) // v.config.Num + 1, except once after an upgrade
 	next, err := kv.ctrler.Query(kv.ctx, num)
 	if err != nil {
 		return err
 	}
-	// If configuration num does not exist, Query returns the latest. Should that be older than the
-	// group's own, the controller has lost data, and checkAdoption fails.
-	if next.Num < num && next.Num == v.config.Num {
+	if next.Num < num && next.Num == v.config.Num { // num does not exist, so this is the latest
 		kv.emptyPolls.Add(1)
 		return errUpToDate
 	}
-	ctrler := kv.ctrler.Cluster()
-	if err := kv.checkAdoption(v); err != nil {
+	entry := op{Kind: configure, Config: next}
+	if err := kv.guard.approve(v, &entry); err != nil {
 		return err
 	}
-	entry := op{Kind: configure, Config: next, Ctrler: ctrler}
-	entry.Origin.Stamp = kv.rsm.Opening(0).Nonce // a random number other than 0
 	_, err = kv.rsm.Propose(kv.ctx, entry)
 	return err
 }
@@ -110,7 +107,7 @@ func (kv *ShardKV) send(v *view, i int) (err error) {
 	if !kv.leads() {
 		return rsm.ErrWrongLeader
 	}
-	if !kv.maySend(v) {
+	if !kv.guard.maySend(v) {
 		return errObsolete
 	}
 	t := kv.newTransfer(v, i)
@@ -132,12 +129,12 @@ type installArgs struct {
 	Shard int
 	Piece piece
 	To    service.Addressee
-	From  origin
+	From  origin // for the guard
 }
 
 // installReply is the reply of Install. Err is errNotYet if the group has not adopted the
-// configuration yet, and errNotThisCopy if it has the shard from elsewhere. Otherwise Next is
-// where the next piece starts. If Next.End is set, the group has the whole shard in its log.
+// configuration yet. If Err is OK, Next is where the next piece starts, and Next.End says that the
+// group has the whole shard in its log.
 type installReply struct {
 	Err  Err
 	Next cursor
@@ -149,66 +146,23 @@ type installReply struct {
 // has or can't accept yet.
 func (kv *ShardKV) Install(args *installArgs, reply *installReply) {
 	reply.Answer, reply.Err = clerk.AnswerOf(nil, kv.me, kv.rf), OK
-	v := kv.view.Load()
-	halted := kv.halted(v)
-	switch {
+	switch v := kv.view.Load(); {
 	case args.Shard < 0 || args.Shard >= nShards:
 		reply.Refusal = clerk.BadOp
-	case kv.misaddressed(args.To, v),
-		v.config.Num == args.Num && v.config.Shards[args.Shard] != kv.gid:
-		reply.Refusal = clerk.WrongCluster
-	case halted && kv.leads():
-		reply.Err = errNotYet
-	case halted:
-		reply.Refusal = clerk.WrongLeader
-	case v.config.Num > args.Num || v.config.Num == args.Num && v.states[args.Shard] != Awaiting:
-		// The shard has arrived before. The group may even be at a later configuration, which it
-		// could not have adopted without the shard.
-		if reply.Next.End = v.receipts.match(args.Shard, args.Num, args.From); !reply.Next.End {
-			reply.Err = errNotThisCopy
-		}
+	case kv.guard.refusesPiece(v, args, reply): // the reply has the reason
+	case v.hasReceived(args.Shard, args.Num): // the reply to the last piece may have been lost
+		reply.Next.End = true
 	case !kv.leads():
 		reply.Refusal = clerk.WrongLeader
 	case v.config.Num < args.Num:
 		reply.Err = errNotYet
 		signal(kv.configHint)
-	case v.arrived[args.Shard] != args.Piece.From &&
-		v.receipts.match(args.Shard, args.Num, args.From):
-		reply.Next = v.arrived[args.Shard]
+	case v.arrived[args.Shard] != args.Piece.From && kv.guard.sameCopy(v, args):
+		reply.Next = v.arrived[args.Shard] // an earlier reply was lost, or the sender is new
 	default:
 		r, err := kv.rsm.Propose(context.Background(), op{Kind: install, Shard: args.Shard,
 			Num: args.Num, Piece: args.Piece, Origin: args.From})
 		reply.Next, reply.Err, reply.Answer = r.Next, r.Err, clerk.AnswerOf(err, kv.me, kv.rf)
 	}
-	if reply.Next.End && kv.view.Load().receipts.contested(args.Shard, args.Num) {
-		reply.Next, reply.Err = cursor{}, errNotThisCopy
-	}
+	kv.guard.confirmCopy(args, reply)
 }
-
-// signal leaves a token in hint, unless hint has one already.
-func signal(hint chan struct{}) {
-	select {
-	case hint <- struct{}{}:
-	default:
-	}
-}
-
-// noTimeout makes await wait for as long as it takes.
-const noTimeout = 0
-
-// await waits until hint has a token, the timeout has passed, or the server is killed.
-func (kv *ShardKV) await(hint <-chan struct{}, timeout time.Duration) {
-	ctx := kv.ctx
-	if timeout != noTimeout {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, timeout)
-		defer cancel()
-	}
-	select {
-	case <-hint:
-	case <-ctx.Done():
-	}
-}
-
-// pause sleeps for d, or until Kill.
-func (kv *ShardKV) pause(d time.Duration) { kv.await(nil, d) }

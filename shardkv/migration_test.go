@@ -50,7 +50,7 @@ func TestGroupWithoutAControllerTakesTheOneThatAnswers(t *testing.T) {
 		for num, want := range []int{1, 1, 2} { // after an upgrade, it logs its own configuration
 			r.place(num)
 			r.extend()
-			r.change(func(m *machine) { m.ctrler = 0 })
+			r.change(func(m *guardedMachine) { m.ctrler = 0 })
 			r.kv.ctrler.Expect(rigCtrler + 1)
 			require.NoError(r, r.kv.adopt(r.view()))
 			require.EqualValues(r, rigCtrler, r.view().ctrler)
@@ -133,7 +133,7 @@ func TestOnlyProblemsThatNeedAnOperatorAreLogged(t *testing.T) {
 // leave makes shard 0 a Leaving shard of several pieces, which the recipient takes.
 func (r *rig) leave() {
 	r.place(2, Leaving)
-	r.change(func(m *machine) {
+	r.change(func(m *guardedMachine) {
 		m.stamp = 9
 		m.shards[0].pairs.Apply(
 			store.Op{Kind: store.Put, Key: keyOf(0), Value: strings.Repeat("x", 4*minPiece)})
@@ -172,7 +172,7 @@ func TestShardStaysUnlessItMayBeSent(t *testing.T) {
 	obstacles := map[string]func(*rig){
 		"halted":     func(r *rig) { r.haltIf(true) },
 		"deposed":    func(r *rig) { r.lead(r.follower, r.kv) },
-		"superseded": func(r *rig) { r.excuse(2); r.kv.recorded.Load().Done = 2 },
+		"superseded": func(r *rig) { r.excuse(2); r.kv.guard.recorded.Load().Done = 2 },
 	}
 	for name, obstacle := range obstacles {
 		withRig(t, 2, func(r *rig) {

@@ -99,8 +99,8 @@ type replica struct {
 
 func newReplica(maxSessions int) *replica {
 	r := &replica{}
-	r.upgrader = &upgrader{machine: newMachine(modelGID, func(v view) { r.published = v }),
-		maxSessions: maxSessions}
+	m := newGuardedMachine(modelGID, func(v view) { r.published = v })
+	r.upgrader = &upgrader{guardedMachine: m, maxSessions: maxSessions}
 	return r
 }
 
@@ -280,7 +280,7 @@ func TestMachineFollowsItsModel(t *testing.T) {
 			}
 			encode, steps := current.Capture(), current.steps.Load()
 			for _, i := range modelShards { // the snapshot must not have these writes
-				current.Apply(puts(current.machine, keyOf(i), "after the snapshot"))
+				current.Apply(puts(current.guardedMachine, keyOf(i), "after the snapshot"))
 			}
 			snapshot, err := encode()
 			require.NoError(t, err)

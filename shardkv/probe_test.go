@@ -146,11 +146,11 @@ func TestTimeoutsOfProbes(t *testing.T) {
 			}
 		}
 		stuck(minProbe)
-		quiet(func() { r.change(func(*machine) {}) }) // a piece arrives
+		quiet(func() { r.change(func(*guardedMachine) {}) }) // a piece arrives
 		stuck(2 * minProbe)
 		quiet(func() { r.kv.emptyPolls.Add(1) })
 		stuck(minProbe)
-		quiet(func() { r.change(func(m *machine) { m.transitions++ }) })
+		quiet(func() { r.change(func(m *guardedMachine) { m.transitions++ }) })
 		heal := r.cut(r.kv, serversOf(2)[r.follower.me])
 		stuck(minProbe, minProbe)
 		heal()

@@ -82,7 +82,7 @@ func withRig(t *testing.T, n int, f func(*rig)) {
 		for _, kv := range r.servers {
 			r.idle(kv)
 		}
-		r.change(func(*machine) {}) // the first commit fixes the cluster's ID
+		r.change(func(*guardedMachine) {}) // the first commit fixes the cluster's ID
 		r.asked()
 		f(r)
 	})
@@ -181,7 +181,7 @@ func (r *rig) cut(kv *ShardKV, to string) (heal func()) {
 }
 
 // change changes the machine of each server, and publishes the result.
-func (r *rig) change(f func(*machine)) {
+func (r *rig) change(f func(*guardedMachine)) {
 	for _, kv := range r.servers {
 		require.NoError(r, kv.rsm.Read(r.Context(), func() {
 			f(kv.machine)
@@ -215,7 +215,7 @@ func (r *rig) place(num int, states ...State) {
 	if num > 0 {
 		r.extend(after...)
 	}
-	r.change(func(m *machine) {
+	r.change(func(m *guardedMachine) {
 		m.config, m.ctrler, m.excused, m.receipts = r.configs[num], rigCtrler, 0, receipts{}
 		m.owners, m.states, m.arrived = m.config.Shards, [nShards]State{}, [nShards]cursor{}
 		for i, s := range states {
@@ -232,13 +232,13 @@ func (r *rig) cluster() uint64 { return r.kv.rf.Identity().Cluster }
 // logged returns the number of entries since place.
 func (r *rig) logged() int { return int(r.kv.machine.steps.Load() - rigSteps) }
 
-func (r *rig) excuse(num int) { r.change(func(m *machine) { m.excused = num }) }
+func (r *rig) excuse(num int) { r.change(func(m *guardedMachine) { m.excused = num }) }
 
 // stand sets the group's standing, at the controller and at the servers.
 func (r *rig) stand(s shardctrler.Standing) {
 	r.standings[2] = s
 	for _, kv := range r.servers {
-		kv.recorded.Store(&recorded{s, rigCtrler})
+		kv.guard.recorded.Store(&recorded{s, rigCtrler})
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // filled returns group 1 with keys in its first shards, and sessions in shard 0.
-func filled(shards, keys, valueSize, sessions int) *machine {
+func filled(shards, keys, valueSize, sessions int) *guardedMachine {
 	m := machineOf(1)
 	m.Apply(assigns(1, 1))
 	for i := range keys {
@@ -27,7 +27,7 @@ func filled(shards, keys, valueSize, sessions int) *machine {
 }
 
 // moveAll moves the shards of group 1 to a new group, piece by piece.
-func moveAll(from *machine) *machine {
+func moveAll(from *guardedMachine) *guardedMachine {
 	to := machineOf(2)
 	to.Apply(assigns(1, 1))
 	to.Apply(assigns(2, 2))
@@ -42,7 +42,7 @@ func moveAll(from *machine) *machine {
 // BenchmarkScale loads the store at the usual size, and with one dimension ten times as large.
 func BenchmarkScale(b *testing.B) {
 	// carry moves a machine's shards, and restores their new owner from a snapshot.
-	carry := func(b *testing.B, m *machine) {
+	carry := func(b *testing.B, m *guardedMachine) {
 		snapshot, err := moveAll(m).Capture()()
 		require.NoError(b, err)
 		require.NoError(b, m.Restore(snapshot))

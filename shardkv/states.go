@@ -29,11 +29,41 @@ func (s State) refusal() Err {
 	return ErrWrongGroup
 }
 
-// configure adopts the next configuration, and sets the state of each shard by its previous and
-// its new owner. It ignores a configuration that is not the next, and any configuration while
-// shards are still moving. stamp is for receipts.go.
-func (m *machine) configure(next shardctrler.Config, stamp int64) {
-	if next.Num != m.config.Num+1 || !settled(m.states) {
+// progress is how far a group has come with the configurations, and with the moves of the last one.
+type progress struct {
+	config      shardctrler.Config // the last that the group has adopted
+	states      [nShards]State     // of the shards at this group
+	arrived     [nShards]cursor    // how much of an Awaiting shard is installed
+	transitions int64              // the number of entries that changed states or config
+}
+
+// readyFor reports whether the group may adopt a configuration. It takes them one at a time and in
+// order, and finishes the moves of each before the next.
+func (p *progress) readyFor(next shardctrler.Config) bool {
+	return next.Num == p.config.Num+1 && settled(p.states)
+}
+
+// hasReceived reports whether all of shard i has arrived, which configuration num assigns to this
+// group. The shard may have moved on since: a group that is at a later configuration has received
+// it, or it could not have adopted that configuration.
+func (p *progress) hasReceived(i, num int) bool {
+	return p.config.Num > num || p.config.Num == num && p.states[i] != Awaiting
+}
+
+// settled reports whether no shard is moving, so that the group may adopt the next configuration.
+func settled(states [nShards]State) bool {
+	for _, s := range states {
+		if s == Awaiting || s == Leaving {
+			return false
+		}
+	}
+	return true
+}
+
+// configure adopts a configuration if the group is ready for it, and sets the state of each shard
+// by its previous and its new owner.
+func (m *machine) configure(next shardctrler.Config) {
+	if !m.readyFor(next) {
 		return
 	}
 	for i, owner := range next.Shards {
@@ -54,7 +84,7 @@ func (m *machine) configure(next shardctrler.Config, stamp int64) {
 			m.owners[i] = owner
 		}
 	}
-	m.config, m.stamp = next, stamp
+	m.config = next
 	m.transitioned()
 }
 
@@ -63,8 +93,8 @@ func (m *machine) configure(next shardctrler.Config, stamp int64) {
 // that is out of order, or that belongs to another configuration.
 func (m *machine) install(i, num int, p piece) (next cursor) {
 	switch {
-	case m.config.Num > num || m.config.Num == num && m.states[i] != Awaiting:
-		return cursor{End: true} // a late or duplicate piece: the whole shard has arrived before
+	case m.hasReceived(i, num):
+		return cursor{End: true} // a late or duplicate piece must not undo the writes since
 	case m.config.Num < num:
 		return cursor{} // too early: this group has nothing of the shard yet
 	case m.arrived[i] != p.From:
@@ -95,45 +125,8 @@ func (m *machine) forget(i, num int) {
 	m.transitioned()
 }
 
-// settled reports whether no shard is moving, so that the group may adopt the next configuration.
-func settled(states [nShards]State) bool {
-	for _, s := range states {
-		if s == Awaiting || s == Leaving {
-			return false
-		}
-	}
-	return true
-}
-
 // transitioned counts a change of the configuration or of the states, and publishes the new view.
 func (m *machine) transitioned() {
 	m.transitions++
 	m.publish(m.view())
-}
-
-// view is a read-only copy of the machine's fields, as of the last entry applied. The machine
-// belongs to one goroutine of package rsm, so the server's other goroutines read a view instead.
-type view struct {
-	ctrler      uint64
-	config      shardctrler.Config
-	states      [nShards]State
-	arrived     [nShards]cursor
-	transitions int64
-	leaving     [nShards]*shard // copies of the Leaving shards, from which pieces are cut
-
-	excused  int
-	stamp    int64
-	receipts receipts
-}
-
-func (m *machine) view() view {
-	v := view{config: m.config, states: m.states, arrived: m.arrived,
-		transitions: m.transitions, ctrler: m.ctrler,
-		excused: m.excused, stamp: m.stamp, receipts: m.receipts}
-	for i, state := range m.states {
-		if state == Leaving {
-			v.leaving[i] = m.shards[i].copy()
-		}
-	}
-	return v
 }

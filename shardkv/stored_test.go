@@ -27,7 +27,7 @@ func TestStoredLayout(t *testing.T) {
 
 // A log of version 0 has writes that were refused. They must not take effect in a replay.
 func TestVersion0RefusesTheSameWrites(t *testing.T) {
-	m := &upgrader{machine: machineOf(1), maxSessions: 2}
+	m := &upgrader{guardedMachine: machineOf(1), maxSessions: 2}
 	appends := func(client, seq int64, value string) {
 		m.applyV0(opV0{Kind: 4, Key: "k", Value: value, Client: client, Seq: seq})
 	}
@@ -49,7 +49,7 @@ func TestVersion0RefusesTheSameWrites(t *testing.T) {
 
 // A log of version 0 may have a shard's content twice, or for an earlier configuration.
 func TestVersion0InstallsAShardOnce(t *testing.T) {
-	m := &upgrader{machine: machineOf(2)}
+	m := &upgrader{guardedMachine: machineOf(2)}
 	install := func(num int, value string) {
 		content, err := shardCodecV0.Append(nil,
 			shardV0{Pairs: []store.Pair{{Key: "k", Value: value, Version: 1}}})
@@ -88,12 +88,12 @@ func TestDamagedShardIsRefusedInEveryFormat(t *testing.T) {
 	b := must(storedCodecV0.Append(nil,
 		storedV0{States: states, Shards: [nShards]shardV0{damaged}}))
 	for _, b := range [][]byte{b, b[:len(b)/2]} {
-		require.Error(t, (&upgrader{machine: machineOf(1)}).restoreV0(b))
+		require.Error(t, (&upgrader{guardedMachine: machineOf(1)}).restoreV0(b))
 	}
 	b = must(shardCodecV0.Append(nil, damaged))
 	noClient := must(shardCodecV0.Append(nil, shardV0{Clients: []clientV0{{Client: -1}}}))
 	for _, b := range [][]byte{b, b[:len(b)/2], noClient} {
-		m := &upgrader{machine: machineOf(1)}
+		m := &upgrader{guardedMachine: machineOf(1)}
 		m.states[0] = Awaiting
 		require.Panics(t, func() { m.applyV0(opV0{Kind: installV0, Content: b}) })
 	}

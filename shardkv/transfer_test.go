@@ -163,13 +163,13 @@ func TestRefusedCopy(t *testing.T) {
 			}
 			var next cursor
 			var err error
-			paused := took(func() { next, err = tr.refused() })
+			paused := took(func() { next, err = r.kv.guard.copyRefused(tr) })
 			require.Equal(r, excused, next.End)
 			require.Equal(r, map[bool]error{false: errOtherCopy}[excused], err)
 			tells := !excused && !obsolete && !unsure
+			noted := r.kv.guard.refusedAt.Load() == 2
 			require.Equal(r, []bool{tells, tells, tells},
-				[]bool{paused == reviewInterval, r.kv.refusedAt.Load() == 2, len(r.logs) == 1},
-				"%v", n)
+				[]bool{paused == reviewInterval, noted, len(r.logs) == 1}, "%v", n)
 		})
 	}, 3, 3)
 	withRig(t, 1, func(r *rig) {

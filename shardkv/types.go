@@ -18,10 +18,9 @@ const (
 	ErrWrongGroup  Err = "ErrWrongGroup"
 	ErrWrongLeader Err = "ErrWrongLeader"
 
-	errNotYet      Err = "ErrNotYet"      // the group owns the shard but has not received it yet
-	errNotThisCopy Err = "ErrNotThisCopy" // see receipts.go
-	errExpired     Err = "ErrExpired"
-	errDropped     Err = "ErrDropped"
+	errNotYet  Err = "ErrNotYet" // the group owns the shard but has not received it yet
+	errExpired Err = "ErrExpired"
+	errDropped Err = "ErrDropped"
 )
 
 // The errors of a Client, for errors.Is. All clients in this module share them, except for

@@ -12,11 +12,11 @@ import (
 	"6.824/raft/rsm/service"
 )
 
-// This file is not part of the course's lab. Only a leader talks to the controller and to other
-// groups. If the leader is cut off from them but not from its followers, Raft keeps that leader,
-// and the group is stuck. So a leader that makes no progress probes the controller or the groups
-// that it waits for. If its own probe fails and a follower's probe succeeds, it transfers
-// leadership to that follower. If the followers' probes fail, too, it stays the leader.
+// Only a leader talks to the controller and to other groups. If the leader is cut off from them but
+// not from its followers, Raft keeps that leader, and the group is stuck. So a leader that makes no
+// progress probes the controller or the groups that it waits for. If its own probe fails and a
+// follower's probe succeeds, it transfers leadership to that follower. If the followers' probes
+// fail, too, it stays the leader.
 
 const (
 	// stuckInterval is how often a leader checks its progress. It is not a multiple of the other
@@ -139,7 +139,7 @@ type probeArgs struct {
 func (kv *ShardKV) Probe(args *probeArgs, reply *clerk.Answer) {
 	var err error
 	switch own := args.GID == kv.gid; {
-	case kv.misaddressed(args.To, kv.view.Load()):
+	case kv.guard.misaddressed(args.To, kv.view.Load()):
 		err = service.ErrWrongCluster
 	case own && !kv.leads(), !own && !kv.reaches(args.GID, min(args.Timeout, maxProbe)):
 		err = rsm.ErrWrongLeader

@@ -2,10 +2,13 @@ package shardkv
 
 import "maps"
 
-// This file is not part of the course's lab. The old owner of a shard deletes its copy when the
-// new owner says that the shard has arrived. But what has arrived may be another copy: from a
-// backup of the old owner, or by a configuration that a restored controller has forgotten. So each
-// copy has a stamp, the new owner keeps a receipt with it, and confirms only the copy that it got.
+// The old owner of a shard deletes its copy when the new owner says that the shard has arrived. But
+// what has arrived may be another copy: from a backup of the old owner, or by a configuration that
+// a restored controller has forgotten. So each copy has a stamp, the new owner keeps a receipt with
+// it, and confirms only the copy that it got.
+
+// errNotThisCopy is the answer to a piece of a shard that has arrived, but from another copy.
+const errNotThisCopy Err = "ErrNotThisCopy"
 
 // origin identifies the copy of a shard that a piece is from.
 type origin struct {
@@ -43,19 +46,20 @@ func (rs *receipts) contested(i, num int) bool {
 	return senders > 1
 }
 
-// receive is install for the pieces of one copy. The first piece of another copy makes the
-// transfer start over, since pieces of two copies don't make a shard. It returns errNotThisCopy if
-// the whole shard has arrived, but not from this copy.
-func (m *machine) receive(i, num int, p piece, from origin) (next cursor, err Err) {
-	if m.config.Num >= num && !m.receipts.match(i, num, from) {
-		if m.config.Num > num || m.states[i] != Awaiting {
-			return cursor{}, errNotThisCopy
-		}
-		updated := map[int]receipt{}
-		maps.Copy(updated, m.receipts[i])
-		updated[from.GID] = receipt{num, from.Stamp}
-		m.receipts[i], m.shards[i], m.arrived[i] = updated, newShard(), cursor{}
-		m.publish(m.view())
+// admit prepares shard i for a piece of a copy. The first piece of another copy makes the transfer
+// start over, since pieces of two copies don't make a shard. admit returns false if the whole shard
+// has arrived, but not from this copy.
+func (m *guardedMachine) admit(i, num int, from origin) bool {
+	if m.config.Num < num || m.receipts.match(i, num, from) {
+		return true
 	}
-	return m.install(i, num, p), OK
+	if m.hasReceived(i, num) {
+		return false
+	}
+	updated := map[int]receipt{}
+	maps.Copy(updated, m.receipts[i])
+	updated[from.GID] = receipt{num, from.Stamp}
+	m.receipts[i], m.shards[i], m.arrived[i] = updated, newShard(), cursor{}
+	m.publish(m.view())
+	return true
 }

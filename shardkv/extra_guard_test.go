@@ -10,11 +10,12 @@ import (
 )
 
 func TestAddressMustMatchWhereBothSidesKnowIt(t *testing.T) {
+	g := &guard{ShardKV: &ShardKV{gid: 2}}
 	combinations(func(n []int) {
 		gid, ctrler, own := n[0], uint64(n[1]), uint64(2*n[2])
 		want := gid%2 == 1 || own == 2 && ctrler%2 == 1
-		require.Equal(t, want, (&ShardKV{gid: 2}).misaddressed(
-			service.Addressee{Cluster: ctrler, Group: gid}, &view{ctrler: own}), "%v", n)
+		require.Equal(t, want, g.misaddressed(service.Addressee{Cluster: ctrler, Group: gid},
+			&view{guardState: guardState{ctrler: own}}), "%v", n)
 	}, 4, 4, 2)
 }
 

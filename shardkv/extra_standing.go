@@ -9,9 +9,9 @@ import (
 	"6.824/shardctrler"
 )
 
-// This file is not part of the course's lab. A group that has lost all its disks starts over as a
-// new Raft cluster, and a group on disks from a backup has gone back in time. Neither can tell by
-// itself, and each would serve, and hand over, shards that are empty or outdated.
+// A group that has lost all its disks starts over as a new Raft cluster, and a group on disks from
+// a backup has gone back in time. Neither can tell by itself, and each would serve, and hand over,
+// shards that are empty or outdated.
 //
 // So a group's leader reports its cluster's ID and its progress to the controller, which keeps
 // them as the group's standing. A group that falls short of its standing is halted: it serves,
@@ -52,87 +52,76 @@ type recorded struct {
 
 // halted reports whether this server must not act on v. That is so for a moment after each start,
 // until the server has asked for the group's standing, and has applied its log.
-func (kv *ShardKV) halted(v *view) bool {
-	r := kv.recorded.Load()
+func (g *guard) halted(v *view) bool {
+	r := g.recorded.Load()
 	switch {
 	case r == nil:
 		return true
 	case r.Cluster == 0, v.ctrler != 0 && v.ctrler != r.ctrler:
 		return false
 	}
-	return r.Cluster != kv.rf.Identity().Cluster || kv.outdated(v, r.Standing) ||
+	return r.Cluster != g.rf.Identity().Cluster || g.outdated(v, r.Standing) ||
 		v.excused < r.Excused
 }
 
 // outdated reports whether v is behind what the same cluster has reported. Disks whose loss was
 // accepted may have more steps than those that went on, but they lack the excuse.
-func (kv *ShardKV) outdated(v *view, s shardctrler.Standing) bool {
+func (g *guard) outdated(v *view, s shardctrler.Standing) bool {
 	if v.excused < s.Excused && s.Steps > 1 {
 		return true
 	}
-	return kv.machine.steps.Load() < s.Steps || v.config.Num < s.Done && s.Done > s.Excused
-}
-
-// lookUpFirstStanding ends the halt with which a server starts, if all is well or the controller
-// does not answer.
-func (kv *ShardKV) lookUpFirstStanding() {
-	ctx, cancel := context.WithTimeout(kv.ctx, standingTimeout)
-	defer cancel()
-	if _, err := kv.lookUpStandings(ctx); err != nil {
-		kv.recorded.Store(&recorded{})
-	}
+	return g.machine.steps.Load() < s.Steps || v.config.Num < s.Done && s.Done > s.Excused
 }
 
 // lookUpStandings returns the standings of all groups, and remembers that of this group.
-func (kv *ShardKV) lookUpStandings(ctx context.Context) (map[int]shardctrler.Standing, error) {
-	all, err := kv.ctrler.Standings(ctx)
+func (g *guard) lookUpStandings(ctx context.Context) (map[int]shardctrler.Standing, error) {
+	all, err := g.ctrler.Standings(ctx)
 	if err == nil {
-		kv.recorded.Store(&recorded{all[kv.gid], kv.ctrler.Cluster()})
+		g.recorded.Store(&recorded{all[g.gid], g.ctrler.Cluster()})
 	}
 	return all, err
 }
 
 // checkStanding returns an error unless the controller takes this cluster, as it is, for the
 // group. It also returns the standings of all groups.
-func (kv *ShardKV) checkStanding(ctx context.Context) (map[int]shardctrler.Standing, error) {
-	all, err := kv.lookUpStandings(ctx)
-	if err != nil || all[kv.gid].Steps != 0 && !kv.halted(kv.view.Load()) {
+func (g *guard) checkStanding(ctx context.Context) (map[int]shardctrler.Standing, error) {
+	all, err := g.lookUpStandings(ctx)
+	if err != nil || all[g.gid].Steps != 0 && !g.halted(g.view.Load()) {
 		return all, err
 	}
 	// After a read, the cluster's ID is final, and the machine has all that was ever reported.
-	if err := kv.rsm.Read(ctx, func() {}); err != nil {
+	if err := g.rsm.Read(ctx, func() {}); err != nil {
 		return nil, err
 	}
-	if s := all[kv.gid]; s.Cluster != kv.rf.Identity().Cluster || s.Steps == 0 {
-		if err := kv.report(ctx, 0); err != nil {
+	if s := all[g.gid]; s.Cluster != g.rf.Identity().Cluster || s.Steps == 0 {
+		if err := g.report(ctx, 0); err != nil {
 			return nil, err
 		}
 	}
-	switch v, s := kv.view.Load(), kv.recorded.Load(); {
-	case kv.outdated(v, s.Standing):
+	switch v, s := g.view.Load(), g.recorded.Load(); {
+	case g.outdated(v, s.Standing):
 		err = errOutdated
 	case v.excused < s.Excused:
-		_, err = kv.rsm.Propose(ctx, op{Kind: excuse, Num: s.Excused})
+		_, err = g.rsm.Propose(ctx, op{Kind: excuse, Num: s.Excused})
 	}
 	return all, err
 }
 
 // report tells the controller that this cluster is the group, and has finished configuration done.
-func (kv *ShardKV) report(ctx context.Context, done int) error {
-	s, err := kv.ctrler.Report(ctx, kv.gid, shardctrler.Standing{Cluster: kv.rf.Identity().Cluster,
-		Excused: kv.view.Load().excused, Steps: kv.machine.steps.Load(), Done: done})
+func (g *guard) report(ctx context.Context, done int) error {
+	s, err := g.ctrler.Report(ctx, g.gid, shardctrler.Standing{Cluster: g.rf.Identity().Cluster,
+		Excused: g.view.Load().excused, Steps: g.machine.steps.Load(), Done: done})
 	if errors.Is(err, shardctrler.ErrClaimed) {
 		return errWiped
 	}
 	if err == nil {
-		kv.recorded.Store(&recorded{s, kv.ctrler.Cluster()})
+		g.recorded.Store(&recorded{s, g.ctrler.Cluster()})
 	}
 	return err
 }
 
-// reviewer decides when a leader reviews its group's standing, and when a follower looks it up.
-type reviewer struct {
-	kv       *ShardKV
+// reviews times a leader's reviews of its group's standing, and a follower's look-ups of it.
+type reviews struct {
 	last     time.Time // of the last review
 	reported time.Time // of the last review that had progress to report
 	failures int       // in a row; each gives the next review more time, since links may be slow
@@ -141,39 +130,38 @@ type reviewer struct {
 
 // lookUpIfDue looks up the standing at intervals while a follower has none, or one that halts it.
 // Otherwise it would serve or halt by mistake if it came to lead while the controller is down.
-func (r *reviewer) lookUpIfDue() {
-	kv := r.kv
-	kv.trouble.Store(nil) // a finding of an earlier term may be out of date in the next
-	if kv.recorded.Load().ctrler == 0 || kv.halted(kv.view.Load()) {
-		if time.Since(r.sure) < reviewInterval {
+func (g *guard) lookUpIfDue() {
+	g.trouble.Store(nil) // a finding of an earlier term may be out of date in the next
+	if g.recorded.Load().ctrler == 0 || g.halted(g.view.Load()) {
+		if time.Since(g.reviews.sure) < reviewInterval {
 			return
 		}
-		ctx, cancel := context.WithTimeout(kv.ctx, standingTimeout)
+		ctx, cancel := context.WithTimeout(g.ctx, standingTimeout)
 		defer cancel()
-		kv.lookUpStandings(ctx)
+		g.lookUpStandings(ctx)
 	}
-	r.sure = time.Now()
+	g.reviews.sure = time.Now()
 }
 
 // reviewIfDue reviews at intervals. It does so at once if the group has finished a configuration,
 // is replaying one, or makes progress after a pause. It logs what needs an operator, and keeps it
 // for Status.
-func (r *reviewer) reviewIfDue() {
-	kv, v, s := r.kv, r.kv.view.Load(), r.kv.recorded.Load()
-	if !kv.leads() {
-		r.lookUpIfDue()
+func (g *guard) reviewIfDue() {
+	r, v, s := &g.reviews, g.view.Load(), g.recorded.Load()
+	if !g.leads() {
+		g.lookUpIfDue()
 		return
 	}
-	progress := kv.machine.steps.Load() > s.Steps
+	progress := g.machine.steps.Load() > s.Steps
 	urgent := v.done() > s.Done || v.done() < v.excused ||
 		progress && time.Since(r.reported) >= reviewInterval
 	due := time.Since(r.last) >= reviewInterval || urgent && r.failures == 0
-	if !due || v.config.Num == 0 && !kv.halted(v) {
+	if !due || v.config.Num == 0 && !g.halted(v) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(kv.ctx, standingTimeout<<min(r.failures, 2))
+	ctx, cancel := context.WithTimeout(g.ctx, standingTimeout<<min(r.failures, 2))
 	defer cancel()
-	err := kv.review(ctx, v)
+	err := g.review(ctx, v)
 	if r.last = time.Now(); progress {
 		r.reported = r.last
 	}
@@ -181,33 +169,33 @@ func (r *reviewer) reviewIfDue() {
 	switch {
 	case err == nil:
 		r.failures = 0
-		kv.trouble.Store(nil)
+		g.trouble.Store(nil)
 	case isLoss(err):
-		kv.trouble.Store(&err)
-		kv.logOnce("shardkv: the group has lost data", err)
+		g.trouble.Store(&err)
+		g.logOnce("shardkv: the group has lost data", err)
 	case errors.Is(err, ErrWrongCluster):
 		err = fmt.Errorf("can't follow the controller: %w", err)
-		kv.trouble.Store(&err)
+		g.trouble.Store(&err)
 	}
 }
 
 // review checks the group's standing, reports the progress up to v, and looks for moves that are
 // over.
-func (kv *ShardKV) review(ctx context.Context, v *view) error {
-	if err := kv.checkHistory(ctx, v.config); err != nil {
+func (g *guard) review(ctx context.Context, v *view) error {
+	if err := g.checkHistory(ctx, v.config); err != nil {
 		return err
 	}
-	all, err := kv.checkStanding(ctx)
+	all, err := g.checkStanding(ctx)
 	if err != nil {
 		return err
 	}
-	if s := kv.recorded.Load(); v.done() > s.Done || kv.machine.steps.Load() > s.Steps {
-		if err := kv.report(ctx, v.done()); err != nil {
+	if s := g.recorded.Load(); v.done() > s.Done || g.machine.steps.Load() > s.Steps {
+		if err := g.report(ctx, v.done()); err != nil {
 			return err
 		}
 	}
 	for i := range nShards {
-		if err := kv.skipIfOver(ctx, v, i, all); err != nil {
+		if err := g.skipIfOver(ctx, v, i, all); err != nil {
 			return err
 		}
 	}
@@ -216,39 +204,33 @@ func (kv *ShardKV) review(ctx context.Context, v *view) error {
 
 // skipIfOver ends the move of shard i if other disks of this group have finished it, so that the
 // other side will never take part again. Unless the group is excused, that is an error.
-func (kv *ShardKV) skipIfOver(ctx context.Context, v *view, i int,
+func (g *guard) skipIfOver(ctx context.Context, v *view, i int,
 	all map[int]shardctrler.Standing) (err error) {
 	num := v.config.Num
-	excused, finished := num <= v.excused, all[kv.gid].Done >= num
+	excused, finished := num <= v.excused, all[g.gid].Done >= num
 	switch v.states[i] {
 	case Leaving:
 		if excused && (finished || all[v.config.Shards[i]].Done >= num) {
-			_, err = kv.rsm.Propose(ctx, op{Kind: forget, Shard: i, Num: num})
+			_, err = g.rsm.Propose(ctx, op{Kind: forget, Shard: i, Num: num})
 		}
 	case Awaiting:
 		// A sender that has not finished still has its copy, which is better than none. A sender
 		// that has never reported may have been shut down under an earlier release.
-		from := kv.previousOwner(ctx, i, num)
+		from := g.previousOwner(ctx, i, num)
 		if from == ctrlerGID || all[from].Done < num && !(finished && all[from].Steps == 0) {
 			return nil
 		}
 		if excused {
-			_, err = kv.rsm.Propose(ctx, op{Kind: recreate, Shard: i, Num: num})
+			_, err = g.rsm.Propose(ctx, op{Kind: recreate, Shard: i, Num: num})
 			return err
 		}
-		err = kv.rsm.Read(ctx, func() {}) // the shard may have arrived since v
-		now := kv.view.Load()
+		err = g.rsm.Read(ctx, func() {}) // the shard may have arrived since v
+		now := g.view.Load()
 		if err == nil && now.config.Num == num && now.states[i] == Awaiting {
 			err = errLostShard
 		}
 	}
 	return err
-}
-
-// maySend reports whether the Leaving shards of v may be sent. Those of a configuration that other
-// disks have finished may not: they are empty or outdated.
-func (kv *ShardKV) maySend(v *view) bool {
-	return !kv.halted(v) && v.config.Num > min(v.excused, kv.recorded.Load().Done)
 }
 
 // done returns the last configuration whose moves the group has finished.
@@ -257,12 +239,4 @@ func (v *view) done() int {
 		return v.config.Num
 	}
 	return v.config.Num - 1
-}
-
-// recreate makes the Awaiting shard i an empty one, in an excused group.
-func (m *machine) recreate(i, num int) {
-	if m.config.Num == num && m.states[i] == Awaiting {
-		m.states[i], m.shards[i] = Serving, newShard()
-		m.transitioned()
-	}
 }

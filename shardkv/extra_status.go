@@ -35,7 +35,7 @@ func (c *Client) Status(ctx context.Context, gid int, servers []string) (GroupSt
 func (kv *ShardKV) Status(to *service.Addressee, reply *clerk.ResultReply[GroupStatus]) {
 	err := kv.rsm.Read(context.Background(), func() {})
 	v := kv.view.Load()
-	if kv.misaddressed(*to, v) {
+	if kv.guard.misaddressed(*to, v) {
 		err = service.ErrWrongCluster
 	} else if !kv.leads() { // with ForwardReads, a follower can read, but knows of no trouble
 		err = rsm.ErrWrongLeader
@@ -45,10 +45,10 @@ func (kv *ShardKV) Status(to *service.Addressee, reply *clerk.ResultReply[GroupS
 		return
 	}
 	reply.Result = GroupStatus{Cluster: reply.Cluster, Num: v.config.Num, States: v.states,
-		Halted: kv.halted(v) || v.config.Num < v.excused}
-	trouble := kv.trouble.Load()
+		Halted: kv.guard.halted(v) || v.config.Num < v.excused}
+	trouble := kv.guard.trouble.Load()
 	if trouble == nil && !settled(v.states) && v.config.Num > v.excused &&
-		kv.refusedAt.Load() == int64(v.config.Num) {
+		kv.guard.refusedAt.Load() == int64(v.config.Num) {
 		trouble = &errOtherCopy
 	}
 	if trouble != nil {

@@ -19,18 +19,19 @@ func TestGroupIsHaltedWhileItFallsShortOfItsStanding(t *testing.T) {
 			s := shardctrler.Standing{Cluster: []uint64{0, own - 1, own, own + 1}[n[0]],
 				Steps: []int64{1, 2, rigSteps, rigSteps + 1}[n[1]],
 				Done:  2 + n[2], Excused: 2 + n[3]}
-			v := &view{config: r.configs[3], excused: 2 + n[4],
-				ctrler: []uint64{0, rigCtrler, rigCtrler - 1, rigCtrler + 1}[n[5]]}
+			v := &view{}
+			v.config, v.excused = r.configs[3], 2+n[4]
+			v.ctrler = []uint64{0, rigCtrler, rigCtrler - 1, rigCtrler + 1}[n[5]]
 			r.stand(s)
 			unexcused := v.excused < s.Excused
 			outdated := s.Steps > rigSteps || s.Done > max(3, s.Excused) ||
 				unexcused && s.Steps > 1
-			require.Equal(r, outdated, r.kv.outdated(v, s), "%v", n)
+			require.Equal(r, outdated, r.kv.guard.outdated(v, s), "%v", n)
 			applies := s.Cluster != 0 && (v.ctrler == 0 || v.ctrler == rigCtrler)
 			halted := applies && (s.Cluster != own || outdated || unexcused)
-			require.Equal(r, halted, r.kv.halted(v), "%v", n)
+			require.Equal(r, halted, r.kv.guard.halted(v), "%v", n)
 			superseded := v.excused >= 3 && s.Done >= 3
-			require.Equal(r, !halted && !superseded, r.kv.maySend(v), "%v", n)
+			require.Equal(r, !halted && !superseded, r.kv.guard.maySend(v), "%v", n)
 		}, 4, 4, 3, 3, 3, 4)
 	})
 }
@@ -39,15 +40,15 @@ func TestServerStartsHaltedUntilItHasAskedTheController(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
 		r.place(1)
 		r.haltIf(true)
-		r.kv.recorded.Store(nil)
-		require.True(r, r.kv.halted(r.view()))
-		r.kv.lookUpFirstStanding()
-		require.Equal(r, &recorded{r.standings[2], rigCtrler}, r.kv.recorded.Load())
+		r.kv.guard.recorded.Store(nil)
+		require.True(r, r.kv.guard.halted(r.view()))
+		r.kv.guard.start()
+		require.Equal(r, &recorded{r.standings[2], rigCtrler}, r.kv.guard.recorded.Load())
 
 		r.refuse = r.hang
-		r.kv.recorded.Store(nil)
-		require.Equal(r, standingTimeout, took(r.kv.lookUpFirstStanding))
-		require.False(r, r.kv.halted(r.view()), "a group must work without the controller")
+		r.kv.guard.recorded.Store(nil)
+		require.Equal(r, standingTimeout, took(r.kv.guard.start))
+		require.False(r, r.kv.guard.halted(r.view()), "a group must work without the controller")
 	})
 }
 
@@ -88,15 +89,15 @@ func TestCheckOfEachStanding(t *testing.T) {
 				r.standings[2], r.claimed = c.standing, c.err == errWiped
 			}
 			check := func() error {
-				_, err := r.kv.checkStanding(r.Context())
+				_, err := r.kv.guard.checkStanding(r.Context())
 				return err
 			}
 			r.failEach(c.requests, prepare, check)
 			prepare()
 			require.Equal(r, c.err, check(), name)
 			require.Equal(r, c.requests, r.asked(), name)
-			require.Equal(r, c.err != nil, r.kv.halted(r.view()), name)
-			require.Equal(r, &recorded{r.standings[2], rigCtrler}, r.kv.recorded.Load(), name)
+			require.Equal(r, c.err != nil, r.kv.guard.halted(r.view()), name)
+			require.Equal(r, &recorded{r.standings[2], rigCtrler}, r.kv.guard.recorded.Load(), name)
 			require.Equal(r, name == "loss accepted", r.logged() == 1, name)
 		}
 	})
@@ -108,11 +109,11 @@ func TestServerThatCannotReadFindsNoLoss(t *testing.T) {
 		r.place(3, Awaiting)
 		r.standings[1] = shardctrler.Standing{Steps: 1, Done: 3}
 		r.kv.rsm.Kill()
-		_, err := r.kv.checkStanding(r.Context())
+		_, err := r.kv.guard.checkStanding(r.Context())
 		require.NoError(r, err, "a good standing needs no read")
-		require.ErrorIs(r, r.kv.review(r.Context(), r.view()), rsm.ErrStopped)
+		require.ErrorIs(r, r.kv.guard.review(r.Context(), r.view()), rsm.ErrStopped)
 		r.haltIf(true)
-		_, err = r.kv.checkStanding(r.Context())
+		_, err = r.kv.guard.checkStanding(r.Context())
 		require.ErrorIs(r, err, rsm.ErrStopped)
 	})
 }
@@ -120,12 +121,12 @@ func TestServerThatCannotReadFindsNoLoss(t *testing.T) {
 func TestFailedRequestKeepsTheRecordedStanding(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
 		r.place(3)
-		before := r.kv.recorded.Load()
+		before := r.kv.guard.recorded.Load()
 		r.fail("standings", "report")
-		_, err := r.kv.lookUpStandings(r.Context())
+		_, err := r.kv.guard.lookUpStandings(r.Context())
 		require.Error(r, err)
-		require.Error(r, r.kv.report(r.Context(), 3))
-		require.Same(r, before, r.kv.recorded.Load())
+		require.Error(r, r.kv.guard.report(r.Context(), 3))
+		require.Same(r, before, r.kv.guard.recorded.Load())
 	})
 }
 
@@ -139,7 +140,7 @@ func TestReviewReportsProgressAndNothingElse(t *testing.T) {
 				r.stand(shardctrler.Standing{Cluster: r.cluster(), Steps: want.Steps - int64(n[1]),
 					Done: want.Done - n[2]})
 			}
-			review := func() error { return r.kv.review(r.Context(), r.view()) }
+			review := func() error { return r.kv.guard.review(r.Context(), r.view()) }
 			requests := []string{"query 3", "standings", "report"}[:2+max(n[1], n[2])]
 			r.failEach(requests, prepare, review)
 			prepare()
@@ -176,7 +177,7 @@ func TestWhichMovesAreSkipped(t *testing.T) {
 			case lost:
 				wantErr = errLostShard
 			}
-			require.Equal(r, wantErr, r.kv.skipIfOver(r.Context(), r.view(), 0, all), "%v", n)
+			require.Equal(r, wantErr, r.kv.guard.skipIfOver(r.Context(), r.view(), 0, all), "%v", n)
 			require.Equal(r, want, r.view().states[0], "%v", n)
 		}, 3, 3, 3, 3, 2, 2)
 	})
@@ -189,7 +190,7 @@ func TestShardThatHasArrivedDuringAReviewIsNotLost(t *testing.T) {
 		for num, state := range map[int]State{3: Serving, 4: Awaiting} {
 			r.place(num, state)
 			r.configs[2].Shards[0] = 1
-			require.NoError(r, r.kv.skipIfOver(r.Context(), before, 0, all))
+			require.NoError(r, r.kv.guard.skipIfOver(r.Context(), before, 0, all))
 		}
 	})
 }
@@ -211,23 +212,24 @@ func TestWhenALeaderReviews(t *testing.T) {
 			r.excuse(3 + n[4])
 			r.stand(shardctrler.Standing{Cluster: r.cluster(), Steps: rigSteps - int64(n[2]),
 				Done: 3 - n[3]})
-			got := reviewer{kv: r.kv, last: ago(due), reported: ago(paused), failures: failures}
-			want := got
-			got.reviewIfDue()
+			want := reviews{last: ago(due), reported: ago(paused), failures: failures}
+			r.kv.guard.reviews = want
+			r.kv.guard.reviewIfDue()
 			reviews := due || failures == 0 && (finished || replaying || progress && paused)
 			if reviews {
 				if want.last, want.failures = time.Now(), 0; progress {
 					want.reported = want.last
 				}
 			}
-			require.Equal(r, want, got, "%v", n)
+			require.Equal(r, want, r.kv.guard.reviews, "%v", n)
 			require.Equal(r, reviews, r.asked() != nil, "%v", n)
 		}, 2, 2, 2, 2, 2, 2)
 
 		for _, halted := range []bool{false, true} {
 			r.place(0)
 			r.haltIf(halted)
-			(&reviewer{kv: r.kv}).reviewIfDue()
+			r.kv.guard.reviews = reviews{}
+			r.kv.guard.reviewIfDue()
 			require.Equal(r, halted, r.asked() != nil, "without a configuration")
 		}
 	})
@@ -236,11 +238,12 @@ func TestWhenALeaderReviews(t *testing.T) {
 // A trouble lasts until a review succeeds. Each review that fails gives the next more time.
 func TestReviewKeepsItsFinding(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
-		leader := reviewer{kv: r.kv}
+		leader := r.kv.guard
+		leader.reviews = reviews{}
 		review := func() error {
-			leader.last = time.Time{}
+			leader.reviews.last = time.Time{}
 			leader.reviewIfDue()
-			if trouble := r.kv.trouble.Load(); trouble != nil {
+			if trouble := r.kv.guard.trouble.Load(); trouble != nil {
 				return *trouble
 			}
 			return nil
@@ -287,16 +290,17 @@ func TestWhenAFollowerLooksUpItsStanding(t *testing.T) {
 			due, halted, unknown := n[0] == 1, n[1] == 1, n[1] == 2
 			r.place(3)
 			if r.haltIf(halted); unknown {
-				r.follower.recorded.Store(&recorded{})
+				r.follower.guard.recorded.Store(&recorded{})
 			}
 			r.standings[2] = shardctrler.Standing{Cluster: r.cluster(), Steps: 1}
-			r.follower.trouble.Store(&errWiped)
-			follower := reviewer{kv: r.follower, sure: ago(due)}
+			r.follower.guard.trouble.Store(&errWiped)
+			follower := r.follower.guard
+			follower.reviews = reviews{sure: ago(due)}
 			follower.reviewIfDue()
-			require.Nil(r, r.follower.trouble.Load())
+			require.Nil(r, r.follower.guard.trouble.Load())
 			unsure := halted || unknown
-			require.Equal(r, unsure && due, r.follower.recorded.Load().Steps == 1, "%v", n)
-			require.Equal(r, !unsure || due, follower.sure.Equal(time.Now()), "%v", n)
+			require.Equal(r, unsure && due, r.follower.guard.recorded.Load().Steps == 1, "%v", n)
+			require.Equal(r, !unsure || due, follower.reviews.sure.Equal(time.Now()), "%v", n)
 			require.Subset(r, []string{"standings"}, r.asked())
 		}, 2, 3)
 	})

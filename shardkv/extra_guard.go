@@ -1,0 +1,173 @@
+package shardkv
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"6.824/kvraft/store"
+	"6.824/raft/rsm"
+	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
+	"6.824/shardctrler"
+)
+
+// guard keeps an operator's mistakes from costing data: wrong addresses, a controller from a
+// backup, and lost or old disks. This file has the questions that the lab's code asks it. The
+// answers rest on the group's standing (extra_standing.go) and on receipts (extra_receipts.go).
+// The guard's replicated state is in a guardedMachine.
+type guard struct {
+	*ShardKV
+	recorded  atomic.Pointer[recorded] // nil until the controller was asked
+	trouble   atomic.Pointer[error]    // what the last review has found, if anything
+	refusedAt atomic.Int64             // the last configuration in which errOtherCopy has occurred
+	reviews   reviews                  // belongs to the goroutine of followConfigs
+}
+
+// start ends the halt with which a server starts, if all is well or the controller does not answer.
+func (g *guard) start() {
+	ctx, cancel := context.WithTimeout(g.ctx, standingTimeout)
+	defer cancel()
+	if _, err := g.lookUpStandings(ctx); err != nil {
+		g.recorded.Store(&recorded{})
+	}
+	g.reviews = reviews{sure: time.Now()}
+}
+
+// mayAct reports whether this server may serve, send, receive and adopt anything under v.
+func (g *guard) mayAct(v *view) bool { return !g.halted(v) }
+
+// misaddressed reports whether a request is meant for another group, or for another store.
+func (g *guard) misaddressed(to service.Addressee, v *view) bool {
+	return to.Group != 0 && to.Group != g.gid ||
+		to.Cluster != 0 && v.ctrler != 0 && to.Cluster != v.ctrler
+}
+
+// checkRead takes the result and the error of a read, and refuses the read if it must. It runs
+// after the read, since until then a restarted server may not know its controller's ID.
+func (g *guard) checkRead(to service.Addressee, r *result, err error) error {
+	switch v := g.view.Load(); {
+	case g.misaddressed(to, v):
+		*r, err = result{}, service.ErrWrongCluster
+	case err == nil && g.halted(v):
+		*r = result{Result: store.Result{Err: errNotYet}}
+	}
+	return err
+}
+
+// configToFetch prepares the query for the configuration to log after v, and returns its number.
+func (g *guard) configToFetch(v *view) int {
+	g.ctrler.Expect(v.ctrler) // a group without a configuration belongs to no controller yet
+	if v.lacksController() {
+		return v.config.Num
+	}
+	return v.config.Num + 1
+}
+
+// lacksController reports whether the group has its configuration from entries of an earlier
+// version, which name no controller. The group then logs that configuration again, in order to add
+// the controller's ID.
+func (v *view) lacksController() bool { return v.ctrler == 0 && v.config.Num > 0 }
+
+// approve returns an error if it is not safe for the group to go on from v. Otherwise it completes
+// a configure entry with the controller's ID, and with a stamp for the shards that leave.
+//
+// The caller has fetched the entry's configuration before: if that gives the group a shard, no
+// other cluster can take the group's place any more.
+func (g *guard) approve(v *view, entry *op) error {
+	entry.Ctrler = g.ctrler.Cluster()
+	if err := g.checkHistory(g.ctx, v.config); err != nil {
+		return err
+	}
+	if _, err := g.checkStanding(g.ctx); err != nil {
+		return err
+	}
+	entry.Origin.Stamp = g.rsm.Opening(0).Nonce // a random number other than 0
+	return nil
+}
+
+// checkHistory returns an error unless the controller has the group's configuration under the same
+// number. A controller that was restored from a backup has the right ID, but may lack that number,
+// or may have used it again for another configuration.
+func (g *guard) checkHistory(ctx context.Context, own shardctrler.Config) error {
+	if own.Num == 0 {
+		return nil
+	}
+	remote, err := g.ctrler.Query(ctx, own.Num)
+	if err == nil && !equalConfigs(remote, own) {
+		err = fmt.Errorf("%w: the controller has %v instead of %v", ErrWrongCluster, remote, own)
+	}
+	return err
+}
+
+func equalConfigs(a, b shardctrler.Config) bool {
+	return a.Num == b.Num && a.Shards == b.Shards &&
+		maps.EqualFunc(a.Groups, b.Groups, slices.Equal)
+}
+
+// adoptionFailed logs why the group has adopted no configuration, if that needs an operator.
+func (g *guard) adoptionFailed(err error) {
+	if errors.Is(err, ErrWrongCluster) || errors.Is(err, rsm.ErrTooLarge) {
+		g.logOnce("shardkv: can't follow the controller", err)
+	}
+}
+
+// maySend reports whether the Leaving shards of v may be sent. Those of a configuration that other
+// disks have finished may not: they are empty or outdated.
+func (g *guard) maySend(v *view) bool {
+	return !g.halted(v) && v.config.Num > min(v.excused, g.recorded.Load().Done)
+}
+
+// originOf identifies this group's copies of the Leaving shards of v.
+func (g *guard) originOf(v *view) origin { return origin{g.gid, v.stamp} }
+
+// refusesPiece reports whether this server must neither take nor confirm a piece. If so, it puts
+// the reason into the reply.
+func (g *guard) refusesPiece(v *view, args *installArgs, reply *installReply) bool {
+	switch halted := g.halted(v); {
+	case g.misaddressed(args.To, v),
+		v.config.Num == args.Num && v.config.Shards[args.Shard] != g.gid:
+		reply.Refusal = clerk.WrongCluster
+	case halted && g.leads():
+		reply.Err = errNotYet
+	case halted:
+		reply.Refusal = clerk.WrongLeader
+	case v.hasReceived(args.Shard, args.Num) && !g.sameCopy(v, args):
+		reply.Err = errNotThisCopy
+	default:
+		return false
+	}
+	return true
+}
+
+// sameCopy reports whether a piece is from the same copy of its shard as what has arrived so far.
+func (g *guard) sameCopy(v *view, args *installArgs) bool {
+	return v.receipts.match(args.Shard, args.Num, args.From)
+}
+
+// confirmCopy withdraws a reply that lets the sender delete its copy, if another group has sent
+// the shard as well.
+func (g *guard) confirmCopy(args *installArgs, reply *installReply) {
+	if reply.Next.End && g.view.Load().receipts.contested(args.Shard, args.Num) {
+		reply.Next, reply.Err = cursor{}, errNotThisCopy
+	}
+}
+
+// copyRefused ends a transfer whose recipient has another copy of the shard. This group keeps its
+// own, which may be the better one, unless the operator has accepted its loss.
+func (g *guard) copyRefused(t *transfer) (next cursor, err error) {
+	if t.num <= g.view.Load().excused {
+		return cursor{End: true}, nil
+	}
+	// A deposed leader is refused, too, if its successor has sent the shard again since.
+	if g.rsm.Read(t.ctx, func() {}) == nil && !t.obsolete() {
+		g.refusedAt.Store(int64(t.num))
+		g.logOnce("shardkv: the group can't hand over a shard", errOtherCopy)
+		g.pause(reviewInterval)
+	}
+	return cursor{}, errOtherCopy
+}
