@@ -79,8 +79,8 @@ smoke: ## installs the commands into a temporary folder, and runs the main job o
 # By default, the detector sleeps for a second at the end of each package, and maps new shadow
 # memory for each allocation of more than 64 KiB.
 race: export GORACE ?= atexit_sleep_ms=0 clear_shadow_mmap_threshold=16777216
-# Planted races run only here. Three tests run only in `make test`: TestFloods and
-# TestRunDoesNotAllocate measure what the detector distorts, and TestTours runs other programs.
+# Planted races run only here. Tests with the build tag !race run only in `make test`: they measure
+# what the detector distorts, read servers' fields without a lock, or run other programs.
 race: ## make test with the race detector
 	@echo "$(GO) test -race $(PKG) $(if $(EXCEPT),(except $(EXCEPT)))"
 	@$(GOTEST) -race $(PACKAGES) $(TESTFLAGS)

@@ -11,8 +11,8 @@
 // itself: it defines each type before the first use. It does so only once, so values must
 // be read from the beginning and in order. This is the interface of the course.
 //
-// [Marshal] encodes one value as a stream of its own, for [Unmarshal]. Use it for files and
-// snapshots.
+// [Marshal] encodes one value as a stream of its own, for [Unmarshal]. Use it for data that
+// must describe itself.
 //
 // A [Codec] sends no type definitions, because both ends know the type. Its messages are
 // small and cheap, and each can be decoded without the others. The simulated network uses

@@ -1,6 +1,10 @@
 package cli
 
 import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -39,6 +43,26 @@ func TestReadmeQuotesAReport(t *testing.T) {
 		" && (rf.votedFor == -1 || rf.votedFor == args.CandidateId)", "")
 	out, _ := onCode(t, command.Failure, dir, "run", "raft/*2A")
 	doctest.Check(t, "README.md", "lab run 'raft/*2A' -code DIR", out)
+}
+
+func TestReadmeQuotesARedRun(t *testing.T) {
+	tier.Long(t, "it builds Raft's tests with the README's bug")
+	file := filepath.Join(moduleDir, "raft", "consensus", "election.go")
+	broken, overlay := filepath.Join(t.TempDir(), "x.go"), filepath.Join(t.TempDir(), "x.json")
+	source := regexp.MustCompile(`free := .*`).ReplaceAllString(readFile(t, file), "free := true")
+	require.NoError(t, os.WriteFile(broken, []byte(source), 0o644))
+	replace, err := json.Marshal(map[string]any{"Replace": map[string]string{file: broken}})
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(overlay, replace, 0o644))
+
+	const line = "./raft -run TestConcurrentStarts2B " +
+		"-lab.inject=drop=30%,delay=50ms,partition=2s,crash=1s"
+	test := exec.CommandContext(t.Context(), "go",
+		append([]string{"test", "-vet=off", "-overlay", overlay}, strings.Fields(line)...)...)
+	test.Dir = moduleDir
+	out, err := test.Output()
+	require.Error(t, err)
+	doctest.Check(t, filepath.Join(moduleDir, "README.md"), "go test "+line, string(out))
 }
 
 func TestManualQuotesFigure8(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 type Failure struct {
 	Test  string         `json:"test"`
 	Seed  int64          `json:"seed"`
-	Class contract.Class `json:"class"`
+	Class contract.Class `json:"class"` // or one of package runner, such as "race"
 	Check string         `json:"check,omitempty"`
 	Text  string         `json:"text"`           // the whole report
 	Again string         `json:"again"`          // the command that runs it again

@@ -13,8 +13,8 @@ import (
 type Report struct {
 	Submission string  `json:"submission"` // its directory, as it was given
 	Lab        string  `json:"lab"`
-	Points     float64 `json:"points"`
-	Of         float64 `json:"of"`
+	Points     float64 `json:"points"` // earned
+	Of         float64 `json:"of"`     // the most that could be earned
 	// why nothing could be tested: the code does not build, say
 	Problem string       `json:"problem,omitempty"`
 	Parts   []PartReport `json:"parts"`

@@ -12,8 +12,8 @@ import (
 // Standing separates the failures of what the course asks from those beyond it.
 type Standing struct {
 	CourseTests int      `json:"course_tests,omitempty"` // how many of the course's tests ran
-	FailsCourse []string `json:"fails_course,omitempty"`
-	FailsBeyond []string `json:"fails_beyond,omitempty"`
+	FailsCourse []string `json:"fails_course,omitempty"` // the tests that fail the course's checks
+	FailsBeyond []string `json:"fails_beyond,omitempty"` // those that fail only beyond the course
 	// InPart has the course's tests that have left out a step, for a part that is not written.
 	InPart []string `json:"in_part,omitempty"`
 	// CutOff has the course's tests that lab run has not finished, for their CPU time or memory.

@@ -26,7 +26,9 @@ var textFile embed.FS
 // Texts are what is printed around hints.
 var Texts = words.MustLoad(textFile, "hints.words")
 
-// Hint explains the failure of some checks.
+// Hint explains the failure of some checks. In a [File], it has a line "Check: NAME | HEADLINE"
+// for each check, and the lines What, Harm, Rule and From. A headline is a lower-case clause of at
+// most 55 columns, and must be true wherever the check is reported. Harm has at most 85 columns.
 type Hint struct {
 	Checks    []string
 	Headlines []string // for each check, what went wrong; "" if the file does not say
@@ -36,7 +38,9 @@ type Hint struct {
 	From      []string // names of the mistakes that can lead here
 }
 
-// Mistake is a usual one.
+// Mistake is a usual one. Each of its lines Typical is a [Sign], with conditions such as "check
+// NAME", "key TEXT", "node NAME" and "value TEXT" that are joined by " & ". Name a check alone only
+// if no other mistake is likely to fail it.
 type Mistake struct {
 	Name    string
 	Text    string

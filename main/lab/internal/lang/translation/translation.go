@@ -22,6 +22,7 @@ import (
 // Documents are the patterns of the documents that readers of Chinese get.
 var Documents = []string{"README.md", "*/TOUR.md", "main/agreement/TOUR.md",
 	"main/docs/install.md", "main/docs/run.md", "main/docs/failures.md", "main/docs/labs.md",
+	"main/docs/glossary.md",
 	"*/*/hints.txt", "*/*/*/hints.txt", "*/*/*/*/hints.txt", "*/*/*/*/*/hints.txt",
 	"main/lab/internal/learn/skeleton/*.md",
 	"main/lab/internal/learn/skeleton/labs/*/README.md.txt",

@@ -15,8 +15,17 @@ import (
 	"6.824/main/lab/internal/lang/translation"
 )
 
-// A block is a top-level block of Markdown in both languages, or a directive.
-// main/docs/dev/assignments.md describes the directives.
+// A block is a top-level block of Markdown in both languages, or a directive. A directive is an
+// HTML comment on a line of its own, outside lists:
+//
+//	check: NAME             the headline of that check's report, from the hints
+//	see: scene LAB/ID       a scene of the playground; likewise challenge LAB/ID
+//	see: run TOUR/HEADING   the run below that heading of a tour
+//	only: LAB … to end      the blocks between them are for these labs only
+//	passage: NAME to end    names the blocks between them
+//	include: LAB/NAME       that passage of another lab, with its translation
+//
+// A link leads to https://…, to a file of the skeleton, or to an assignment, as in lab:kvsrv.
 type block struct {
 	english, chinese string
 	node             ast.Node // of the English source

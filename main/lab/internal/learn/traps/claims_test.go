@@ -1,6 +1,26 @@
 // Package traps has only tests. They show that the suites catch each trap of an assignment and
-// each breach of its contract, and that lab run then leads to the right step. The patches are in
-// testdata, in the format that main/docs/dev/assignments.md describes.
+// each breach of its contract, and that lab run then leads to the right step. Each trap, and each
+// sentence, table row or line of code of a contract, is a claim.
+//
+// The patches are in testdata/LAB.txt. A paragraph there is an entry, an indented line continues
+// the line above it, and # begins a comment. An entry may have several claims, and a claim several
+// entries.
+//
+//	solution: DIR          the small solution; LAB.go.txt may adapt it to the skeleton
+//	seeds: 1               limits the other steps' seeds in a costly lab, unless -allseeds is set
+//	part: NAME             the part of the entries below
+//	> CLAIM                for a trap, its summary and a hash of its text
+//	step: PART N "WORDS"   the step whose rule the patch breaks, and its words for the rule
+//	check: NAME            the check that the patch must fail; without it, any will do
+//	mutant: NAME           the patch is this mutant of the solution, which changes one line
+//	- OLD and + NEW        the patch replaces a piece of one line, which must occur only once
+//	in: T.F                the function in which to look for OLD
+//	import: PATH           the patch needs this import
+//	no rule: WHY           the sentence asks nothing of the learner's code
+//	uncaught: WHY          no test catches a breach; the assignment must say "tests can't catch"
+//
+// With a patch, lab run must name the entry's step as the next one, and a test that the trap names
+// must fail. Without the patch, the failing seed must pass.
 package traps
 
 import (

@@ -1,5 +1,5 @@
 // Package mutate makes mechanical mutants of Go code: small changes that follow fixed rules, so
-// that nobody chooses them. main/docs/dev/mutants.md has the rules. No change adds a line or leaves
+// that nobody chooses them. The rules are in the file operators.go. No change adds a line or leaves
 // a name unused, so a mutant compiles, and reports on it have the author's line numbers.
 package mutate
 

@@ -14,13 +14,13 @@ import (
 
 // The operators, as the names of mutants have them.
 const (
-	split     = "split"
-	dropSave  = "drop-save"
-	dropCall  = "drop-call"
-	dropWrite = "drop-write"
-	compare   = "compare"
-	dropCond  = "drop-cond"
-	spawn     = "go"
+	split     = "split"      // Unlock and Lock between two statements of a critical section
+	dropSave  = "drop-save"  // skips a call whose name begins with persist or save
+	dropCall  = "drop-call"  // skips any other call statement, a go statement or a send
+	dropWrite = "drop-write" // skips the assignment to a field, or to one of its elements
+	compare   = "compare"    // changes a comparison, such as < to <=
+	dropCond  = "drop-cond"  // ignores an operand of && or ||, or fixes the condition of an if
+	spawn     = "go"         // moves a call statement or a send into a goroutine
 )
 
 // Operators are the kinds of mutants.
