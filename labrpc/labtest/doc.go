@@ -39,6 +39,5 @@
 //   - [6.824/labrpc/labtest/tier]: the tests and seeds that a plain go test leaves for later.
 //   - [6.824/labrpc/labtest/contract]: what test binaries and the lab command tell each other.
 //
-// The flags of test binaries, such as -lab.seed, are in flags.go and in
-// main/docs/reference/lab.md.
+// The flags of test binaries, such as -lab.seed, are in flags.go.
 package labtest

@@ -9,9 +9,10 @@
 //
 // No rule may fail a correct Raft. So each rule asks only for what safety needs, not for the
 // paper's way of achieving it, and every doubt counts in favor of the code. Pre-votes, no-ops,
-// indices from 0, and a leader that saves its entries after sending them are all legal. If a rule
-// can't read the code, it is not checked, and a counter says so: see [contract.Unread] and
-// blindspots.go. A report states what was observed, and names no cause that was not.
+// indices from 0, and a leader that saves its entries after sending them are all legal. So is
+// forgetting, in a crash, a term in which the server has not voted, led or acknowledged entries.
+// If a rule can't read the code, it is not checked, and a counter says so: see [contract.Unread]
+// and blindspots.go. A report states what was observed, and names no cause that was not.
 package rules
 
 import (
