@@ -2,8 +2,6 @@ package tour
 
 import (
 	"encoding/json"
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/labrpc/labtest/tier"
 	"6.824/main/lab/internal/mutants"
 )
 
@@ -21,7 +18,7 @@ var (
 )
 
 // A paragraph that links to a mutant says which test fails if the excerpt above it is broken. So
-// the mutant must change the quoted lines, and the paragraph's tests must be its killers.
+// the mutant must change the quoted lines, and name the paragraph's tests as its killers.
 func TestMutantsBreakTheExcerpts(t *testing.T) {
 	claims := 0
 	for page, text := range pagesWithExcerpts(t) {
@@ -41,8 +38,7 @@ func TestMutantsBreakTheExcerpts(t *testing.T) {
 				tests := testName.FindAllStringSubmatch(b.text, -1)
 				require.NotEmpty(t, tests, "%s:%d names no test", page, b.line)
 				for _, test := range tests {
-					require.Contains(t, killers(t, page, m), test[1], "%s:%d: %s", page, b.line,
-						m.Name)
+					require.Contains(t, m.KilledBy, test[1], "%s:%d: %s", page, b.line, m.Name)
 				}
 				require.True(t, changes(t, m, above), "%s:%d: %s leaves the excerpt of %s alone",
 					page, b.line, m.Name, above.name)
@@ -58,21 +54,6 @@ func loadMutant(t *testing.T, file string) *mutants.Mutant {
 	i := mutants.Index(all, filepath.Base(file))
 	require.GreaterOrEqual(t, i, 0, "%s does not exist", file)
 	return all[i]
-}
-
-// killers returns the tests that kill a mutant. If the lab of the page has recorded a seed for it,
-// go test kills it only by that one.
-func killers(t *testing.T, page string, m *mutants.Mutant) []string {
-	seeds, err := tier.ReadSeeds(filepath.Join(filepath.Dir(page), tier.SeedsFile))
-	if !errors.Is(err, fs.ErrNotExist) {
-		require.NoError(t, err)
-	}
-	for _, seed := range seeds {
-		if seed.Why == m.Name {
-			return []string{seed.Test}
-		}
-	}
-	return m.KilledBy
 }
 
 // changes reports whether a mutant changes the lines that an excerpt shows.
