@@ -34,5 +34,7 @@ func (ck Clerk) Append(key, value string) {
 // logError logs the errors that the course's API can't return: the key or value was too large, or
 // the session expired and nobody knows whether the write was executed.
 func logError(operation, key string, err error) {
-	clerk.Complain(err, "operation failed", "operation", operation, "key", key)
+	if err != nil { // Complain's arguments cost an allocation
+		clerk.Complain(err, "operation failed", "operation", operation, "key", key)
+	}
 }

@@ -2,112 +2,89 @@ package clerk
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"6.824/labrpc"
 )
 
-// calls are the RPCs that one call of Ask has sent, at most one to each server at a time. A later
-// request reuses the value if none of its RPCs is still in flight.
+// calls are the RPCs of one request, at most one to each server at a time.
 type calls struct {
 	servers  *Servers
-	ends     []*labrpc.ClientEnd
-	inFlight []bool     // per server
-	done     chan *call // buffered for all servers
-	timeout  *time.Timer
+	request  Request
+	ends     []*labrpc.ClientEnd // of the servers that the request knows
+	inFlight []bool              // by index in ends
+	done     chan *call          // buffered for all servers
 	sent     int
+	replies  int
 }
 
-// call is one call to a server. The network owns it until it is done.
+// call is one RPC. The network owns it until it is done.
 type call struct {
-	calls  *calls
 	server int
-	size   int
-	began  time.Time
-	took   time.Duration
 	reply  any
-	err    error
+	answer *Answer // in reply
+	err    error   // if there is no reply
+	took   time.Duration
 }
 
-func newCalls(s *Servers) *calls {
-	n := len(s.ends)
-	timeout := time.NewTimer(0)
-	timeout.Stop()
-	return &calls{servers: s, ends: s.ends, inFlight: make([]bool, n), done: make(chan *call, n),
-		timeout: timeout}
+// newCall returns a call with an empty reply.
+func newCall[R any, P Reply[R]]() *call {
+	c := new(struct { // one allocation for both
+		call
+		value R
+	})
+	c.reply, c.answer = &c.value, P(&c.value).Answered()
+	return &c.call
+}
+
+// reset abandons the calls in flight, and goes on with all servers that the client knows by now.
+func (cs *calls) reset() {
+	cs.ends = cs.servers.all()
+	cs.inFlight, cs.done = make([]bool, len(cs.ends)), make(chan *call, len(cs.ends))
 }
 
 // start calls a server. It does nothing if this request already has a call in flight to that
 // server, if a reply is waiting to be read, or if other requests have too many bytes in flight to
 // that server.
-func start[R any](cs *calls, server int, q *Request) {
-	if cs.inFlight[server] || len(cs.done) > 0 {
+func (cs *calls) start(ctx context.Context, server int, c *call) {
+	s, q, done := cs.servers, &cs.request, cs.done
+	if cs.inFlight[server] || len(done) > 0 || !s.reserve(server, q.Size) {
 		return
 	}
-	if reserved := cs.servers.reserve(server, q.Size); !reserved {
-		return
+	if deadline, ok := ctx.Deadline(); ok && q.To != nil {
+		q.To.Within = time.Until(deadline)
 	}
 	cs.inFlight[server] = true
 	cs.sent++
-	c := &struct { // one allocation for the call and its reply
-		call
-		buffer R
-	}{call: call{calls: cs, server: server, size: q.Size, began: time.Now()}}
-	c.reply = &c.buffer
-	cs.ends[server].Begin(q.Method, q.Args, c.reply, c.finish)
+	c.server = server
+	size, began := q.Size, time.Now()
+	cs.ends[server].Begin(q.Method, q.Args, c.reply, func(err error) {
+		c.err, c.took = err, time.Since(began)
+		s.release(c.server, size)
+		done <- c
+	})
 }
 
-// finish is called by the network when the call has its reply, or has failed.
-func (c *call) finish(err error) {
-	c.err, c.took = err, time.Since(c.began)
-	c.calls.servers.release(c.server, c.size)
-	c.calls.done <- c
-}
-
-// wait returns the next call that is done, or nil after a timeout.
-func (cs *calls) wait(ctx context.Context, timeout time.Duration) (c *call, err error) {
-	cs.timeout.Reset(timeout)
-	defer cs.timeout.Stop()
+// wait returns the next call that is done, or nil after a timeout or the end of the context.
+func (cs *calls) wait(ctx context.Context, timeout time.Duration) (*call, error) {
+	timer := time.NewTimer(timeout)
+	defer timer.Stop()
 	select {
-	case c = <-cs.done:
+	case c := <-cs.done:
 		cs.inFlight[c.server] = false
+		if c.err == nil {
+			cs.replies++
+		}
 		return c, nil
-	case <-cs.timeout.C:
+	case <-timer.C:
 		return nil, ended(ctx)
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
-// maxIdle is the number of calls to keep for reuse.
-const maxIdle = 64
-
-// calls returns the state for a new request.
-func (s *Servers) calls() *calls {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if n := len(s.idle); n > 0 {
-		cs := s.idle[n-1]
-		s.idle = s.idle[:n-1]
-		return cs
-	}
-	return newCalls(s)
-}
-
-// recycle keeps cs for reuse, unless one of its calls is in flight: the network still owns that
-// call.
-func (s *Servers) recycle(cs *calls) {
-	if slices.Contains(cs.inFlight, true) {
-		return
-	}
-	cs.sent = 0
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(s.idle) < maxIdle && len(cs.ends) == len(s.ends) {
-		s.idle = append(s.idle, cs)
-	}
-}
+// allAnswered reports whether every call that was sent has had its reply.
+func (cs *calls) allAnswered() bool { return cs.replies == cs.sent }
 
 const (
 	// maxInFlight bounds the bytes in flight to one server. Without a bound, the calls to a server

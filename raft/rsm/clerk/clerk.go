@@ -7,14 +7,15 @@
 package clerk
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
+	"time"
 	"unicode/utf8"
 
 	"6.824/labrpc"
-	"6.824/raft/rsm"
 	"6.824/raft/rsm/service"
 )
 
@@ -38,22 +39,6 @@ var (
 	ErrWrongCluster = service.ErrWrongCluster
 )
 
-// errorOf returns the error for a final refusal, which every other server would give, too. It
-// returns nil if there is no refusal.
-func errorOf(r Refusal) error {
-	switch r {
-	case "":
-		return nil
-	case Expired:
-		return ErrExpired
-	case Dropped:
-		return errDropped
-	case TooLarge:
-		return fmt.Errorf("%w: %w", ErrRefused, rsm.ErrTooLarge)
-	}
-	return fmt.Errorf("%w: %s", ErrRefused, r)
-}
-
 // errDropped means that the session has expired, and that the servers know that they have not
 // executed the request.
 var errDropped = fmt.Errorf("%w before the request", ErrExpired)
@@ -71,4 +56,29 @@ func Complain(err error, what string, about ...any) {
 		}
 		slog.Error(what, about...)
 	}
+}
+
+// Sleep sleeps for d, or returns the context's error if that ends first.
+func Sleep(ctx context.Context, d time.Duration) error {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return ended(ctx)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// ended returns the context's error, if it has ended. A deadline counts from its exact time,
+// whether or not its timer has fired yet: otherwise the scheduler would decide when two timers
+// coincide.
+func ended(ctx context.Context) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if deadline, ok := ctx.Deadline(); ok && !time.Now().Before(deadline) {
+		return context.DeadlineExceeded
+	}
+	return nil
 }

@@ -107,3 +107,17 @@ func AnswerOf(err error, me int, rf *raft.Raft) Answer {
 // Answered returns a. A reply that embeds an Answer inherits this method, and so satisfies
 // [Reply].
 func (a *Answer) Answered() *Answer { return a }
+
+// final reports whether the request was executed, or refused for a reason that every other server
+// would give, too.
+func (a *Answer) final() bool {
+	return a.Refusal != WrongLeader && a.Refusal != Busy && a.Refusal != WrongCluster
+}
+
+// sizeOf returns the approximate size of an operation or a reply in bytes, or 0 if it is small.
+func sizeOf(v any) int {
+	if sized, ok := v.(interface{ Size() int }); ok {
+		return sized.Size()
+	}
+	return 0
+}

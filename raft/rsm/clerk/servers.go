@@ -34,9 +34,7 @@ type Servers struct {
 	lastPerByte time.Duration // the same, as measured for the last large request
 	lastEnded   time.Time     // when the last large request ended
 
-	// See calls.go.
-	inFlight []int    // by index: approximate bytes in flight to the server
-	idle     []*calls // for reuse
+	inFlight []int // by index: approximate bytes in flight to the server; see reserve
 }
 
 // New returns the Servers behind ends, which may be in any order.
@@ -73,7 +71,6 @@ func (s *Servers) learn(voters []int) {
 			s.index[number] = len(s.ends)
 			s.ends, s.inFlight = append(slices.Clip(s.ends), end), append(s.inFlight, 0)
 			s.avoidUntil, s.former = append(s.avoidUntil, time.Time{}), append(s.former, false)
-			s.idle = nil
 		}
 	}
 }
@@ -98,11 +95,11 @@ func (s *Servers) markFormer(voters []int) {
 	}
 }
 
-// count returns the number of known servers.
-func (s *Servers) count() int {
+// all returns the ends of the known servers.
+func (s *Servers) all() []*labrpc.ClientEnd {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return len(s.ends)
+	return s.ends
 }
 
 // candidates says which servers a request tries. Former servers are usually left out: most of them

@@ -64,9 +64,7 @@ func TestOnlyUnknownVotersAreDialed(t *testing.T) {
 	s, dialed := New(ends), []int{}
 	s.answered(1, &Answer{Server: 11}, 0, 0)
 	s.learn([]int{12})
-	require.Equal(t, 2, s.count(), "it can't dial")
-	before := s.calls()
-	s.recycle(s.calls())
+	require.Equal(t, 2, len(s.all()), "it can't dial")
 	s.Follow(func(number int) *labrpc.ClientEnd {
 		dialed = append(dialed, number)
 		return map[int]*labrpc.ClientEnd{13: {}}[number]
@@ -75,11 +73,10 @@ func TestOnlyUnknownVotersAreDialed(t *testing.T) {
 	s.learn([]int{13})
 	require.Equal(t, []int{12, 13}, dialed)
 	index, known := s.find(13)
-	require.Equal(t, []any{2, true, 3}, []any{index, known, s.count()})
+	require.Equal(t, []any{2, true, 3}, []any{index, known, len(s.all())})
 	require.Equal(t, []int{3, 3, 3}, []int{len(s.former), len(s.avoidUntil), len(s.inFlight)})
 	require.Nil(t, ends[:3][2], "the caller's list has changed")
-	s.recycle(before)
-	require.Len(t, s.calls().ends, 3, "a later request knows all servers")
+	require.Len(t, newLeaderSearch(s, Request{}).calls.ends, 3, "a later request knows all servers")
 }
 
 func TestFormerServersAreSkipped(t *testing.T) {
@@ -121,7 +118,7 @@ func TestSilentServerIsAvoidedForTenTimesItsDelay(t *testing.T) {
 	})
 }
 
-func TestBytesInFlightAndIdleCallsAreBounded(t *testing.T) {
+func TestBytesInFlightAreBounded(t *testing.T) {
 	s := numbered(2)
 	require.True(t, s.reserve(0, maxInFlight-callSize-1))
 	require.True(t, s.reserve(0, 0))
@@ -130,37 +127,21 @@ func TestBytesInFlightAndIdleCallsAreBounded(t *testing.T) {
 	require.Equal(t, maxInFlight-1, s.inFlight[0])
 	require.True(t, s.reserve(1, maxInFlight-callSize))
 	require.False(t, s.reserve(1, 0))
-
-	all := map[*calls]bool{}
-	for range maxIdle + 1 {
-		all[s.calls()] = true
-	}
-	for cs := range all {
-		cs.sent = 1
-		s.recycle(cs)
-	}
-	require.Len(t, s.idle, maxIdle)
-	for range maxIdle {
-		cs := s.calls()
-		require.True(t, all[cs] && cs.sent == 0)
-		delete(all, cs)
-		cs.inFlight[0] = true
-		s.recycle(cs)
-	}
-	require.Empty(t, s.idle, "the network still owns them")
 }
 
 func TestNoCallBeginsWhileAReplyWaits(t *testing.T) {
-	cs := numbered(2).calls()
+	cs := newLeaderSearch(numbered(2), Request{}).calls
 	cs.done <- &call{}
-	start[Answer](cs, 1, &Request{})
+	cs.start(t.Context(), 1, newCall[Answer]())
 	require.Zero(t, cs.sent)
 }
 
 // A round has former servers only if no voter has answered, or none has led for long.
 func TestWhenARoundIncludesFormerServers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		search := newLeaderSearch(numbered(3), 2, 2)
+		s := numbered(2)
+		s.setLeader(2) // as if a concurrent request had just found a new member
+		search := newLeaderSearch(s, Request{})
 		require.Equal(t, 1, search.target, "a server that the request knows")
 		for _, earlier := range []int{0, 2} {
 			search.skip(earlier)
@@ -214,10 +195,8 @@ func TestCriticalSectionsHaveNoGaps(t *testing.T) {
 		locktest.Interrupt(&s.mu, func() { a = f() }, func() { b = f() })
 		return a, b
 	}
-	s.recycle(s.calls())
 	s.inFlight[0] = maxInFlight - 1
 	for _, f := range []func() any{
-		func() any { return s.calls() },
 		func() any { return s.reserve(0, 0) },
 		func() any { return s.first(true) },
 	} {
@@ -233,19 +212,10 @@ func TestCriticalSectionsHaveNoGaps(t *testing.T) {
 	require.Equal(t, 3, size)
 
 	s.Follow(func(int) *labrpc.ClientEnd { return &labrpc.ClientEnd{} })
-	for number := 20; number <= 21; number++ {
-		cs := s.calls()
-		first, second := func() { s.learn([]int{number}) }, func() { s.recycle(cs) }
-		if number == 21 {
-			first, second = second, first
-		}
-		locktest.Interrupt(&s.mu, first, second)
-		require.Len(t, s.calls().ends, s.count())
-	}
-	s.lastReader = s.count() - 1
+	s.lastReader = len(s.all()) - 1
 	var next int
 	locktest.Interrupt(&s.mu, func() { s.learn([]int{22}) }, func() { next = s.first(true) })
-	require.Contains(t, []int{0, s.count() - 1}, next)
+	require.Contains(t, []int{0, len(s.all()) - 1}, next)
 }
 
 func TestOnlyItsOwnSilenceMakesAClientLeaveItsLeader(t *testing.T) {

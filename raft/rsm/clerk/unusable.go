@@ -59,6 +59,14 @@ func (u *unusableServers) answered(server int, a *Answer) {
 	}
 }
 
+// failed records a call to a server that has ended without a reply.
+func (u *unusableServers) failed(server int, err error) {
+	delete(u.followers, server)
+	if errors.Is(err, labrpc.ErrBadType) { // the reply is too large, or the builds differ
+		u.add(server, err)
+	}
+}
+
 // add records why a server is unusable.
 func (u *unusableServers) add(server int, why error) {
 	if u.reasons == nil {
