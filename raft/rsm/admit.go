@@ -11,6 +11,35 @@ import (
 
 // This file decides which calls a server accepts, and which get ErrBusy.
 
+// admit registers a waiter for a request, unless the server is overloaded. If the request would be
+// answered too late, admit tries again while the caller's deadline leaves time: at the beginning of
+// a burst, the server seems slower than it is.
+func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
+	w *waiter[Result], retry bool, err error,
+) {
+	w, retry, err = s.register(ctx, r, size)
+	if err != errLate {
+		return w, retry, err
+	}
+	const callSize = 4 << 10 // approximate memory of a goroutine
+	fits := s.pausing.Add(int64(callSize+size)) <= int64(s.config.MaxInFlightBytes)
+	defer s.pausing.Add(-int64(callSize + size))
+	deadline, _ := ctx.Deadline()
+	pause := time.Millisecond + time.Duration(s.nonce())%time.Millisecond // not all at once
+	for ; fits && 8*pause < time.Until(deadline); pause *= 2 {
+		select {
+		case <-time.After(pause):
+		case <-s.rf.Done():
+		case <-ctx.Done():
+			return nil, false, ctx.Err()
+		}
+		if w, retry, err = s.register(ctx, r, size); err != errLate {
+			return w, retry, err
+		}
+	}
+	return nil, false, ErrBusy
+}
+
 // register returns the waiter for a request whose command has size bytes. If the request is in
 // flight already, the call is a retry: it shares the first attempt's waiter and log entry.
 func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) (
@@ -22,7 +51,7 @@ func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) 
 	first := s.waiters.byRequest[r]
 	if s.err == nil && s.tooLarge(size) { // ErrBusy would make its client try again
 		w.size = 0 // Raft refuses it at once, so it takes no room from others
-	} else if err = s.admit(); err == nil && first == nil {
+	} else if err = s.checkCalls(); err == nil && first == nil {
 		err = s.checkQueue(ctx, size)
 	}
 	switch {
@@ -54,8 +83,8 @@ func (s *Server[Op, Result]) checkQueue(ctx context.Context, size int) error {
 	return nil
 }
 
-// admit returns an error if the server can't accept another call. s.mu is held.
-func (s *Server[Op, Result]) admit() error {
+// checkCalls returns an error if the server can't accept another call. s.mu is held.
+func (s *Server[Op, Result]) checkCalls() error {
 	switch {
 	case s.err != nil:
 		return ErrStopped
@@ -83,34 +112,6 @@ func (s *Server[Op, Result]) tooSlowFor(ctx context.Context) bool {
 	// The queue may use a third of the time to spare. A snapshot can make it take twice as long.
 	queueing := ws.pace.timeFor(len(ws.byRequest), ws.bytes) - ws.pace.least
 	return queueing > (time.Until(deadline)-ws.pace.least)/3
-}
-
-// enter is register, but tries again while a caller's deadline leaves time: at the beginning of a
-// burst, the server seems slower than it is.
-func (s *Server[Op, Result]) enter(ctx context.Context, r Request, size int) (
-	w *waiter[Result], retry bool, err error,
-) {
-	w, retry, err = s.register(ctx, r, size)
-	if err != errLate {
-		return w, retry, err
-	}
-	const callSize = 4 << 10 // approximate memory of a goroutine
-	fits := s.pausing.Add(int64(callSize+size)) <= int64(s.config.MaxInFlightBytes)
-	defer s.pausing.Add(-int64(callSize + size))
-	deadline, _ := ctx.Deadline()
-	pause := time.Millisecond + time.Duration(s.nonce())%time.Millisecond // not all at once
-	for ; fits && 8*pause < time.Until(deadline); pause *= 2 {
-		select {
-		case <-time.After(pause):
-		case <-s.rf.Done():
-		case <-ctx.Done():
-			return nil, false, ctx.Err()
-		}
-		if w, retry, err = s.register(ctx, r, size); err != errLate {
-			return w, retry, err
-		}
-	}
-	return nil, false, ErrBusy
 }
 
 // pace describes the latest answers. gap and size are moving averages.

@@ -23,7 +23,7 @@
 //
 // A write enters the log in submit.go, waits in waiters.go, and is executed in apply.go, where
 // session.go filters out retries. open.go opens sessions. read.go and snapshot.go are the rest of
-// the lab. command.go encodes log entries; version.go and version1.go read those of old releases.
+// the lab. command.go encodes and decodes log entries. version.go and old.go read old data.
 // admit.go refuses operations under overload. audit.go checks a machine's Capture in tests.
 //
 // # Sessions

@@ -3,7 +3,6 @@ package rsm
 import (
 	"errors"
 	"io"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -17,12 +16,10 @@ import (
 
 // A replica that skipped an entry would differ from the replicas that can read it.
 func TestReplicaStopsAtAnEntryThatItCannotRead(t *testing.T) {
-	entry := func(h header, c command) (b raft.Raw) {
+	entry := func(h header, c command) raft.Raw {
 		c.header = h
-		require.NoError(t, operationsOf[string]().encode(c, nil, func(encoded []byte) error {
-			b = slices.Clone(encoded)
-			return nil
-		}))
+		b, err := operationsOf[string]().encode(c, nil)
+		require.NoError(t, err)
 		return b
 	}
 	today := header{envelopeVersion, 1}
@@ -140,7 +137,7 @@ func TestSnapshotWithABadHeaderIsRefusedForThatReason(t *testing.T) {
 func TestOperationIsRefusedWithTheEncodersReason(t *testing.T) {
 	type unregistered struct{ N int }
 	var op any = unregistered{}
-	err := operationsOf[any]().encode(proposalCommand(1), &op, func([]byte) error { return nil })
+	_, err := operationsOf[any]().encode(proposalCommand(1), &op)
 	_, reason := operationsOf[any]().codec.Append(nil, &op)
 	require.ErrorIs(t, err, ErrBadOp)
 	require.ErrorContains(t, err, reason.Error())

@@ -114,21 +114,20 @@ func TestTruncatedCommand(t *testing.T) {
 	ops := operationsOf[string]()
 	op := "operation"
 	c := command{Request: Request{300, 5}, closes: 7}
-	require.NoError(t, ops.encode(c, &op, func(b []byte) error {
-		whole, _, err := commandOf(raft.Raw(b))
-		require.NoError(t, err)
-		require.Equal(t, c.Request, whole.Request)
-		require.Equal(t, c.closes, whole.closes)
-		var again string
-		require.NoError(t, ops.decode(whole.op, &again))
-		require.Equal(t, op, again)
-		for n := range b {
-			cut, _, err := commandOf(raft.Raw(b[:n]))
-			if err == nil {
-				err = ops.decode(cut.op, &again)
-			}
-			require.Error(t, err, "after %d bytes", n)
+	b, err := ops.encode(c, &op)
+	require.NoError(t, err)
+	whole, _, err := commandOf(raft.Raw(b))
+	require.NoError(t, err)
+	require.Equal(t, c.Request, whole.Request)
+	require.Equal(t, c.closes, whole.closes)
+	var again string
+	require.NoError(t, ops.decode(whole.op, &again))
+	require.Equal(t, op, again)
+	for n := range b {
+		cut, _, err := commandOf(raft.Raw(b[:n]))
+		if err == nil {
+			err = ops.decode(cut.op, &again)
 		}
-		return nil
-	}))
+		require.Error(t, err, "after %d bytes", n)
+	}
 }

@@ -16,22 +16,6 @@ func (s *Server[Op, Result]) Opening(closes int64) Opening {
 	return Opening{Closes: closes, Limit: s.config.MaxSessions, Nonce: s.nonce()}
 }
 
-// open applies the command at index, which opens a session, and returns the session's ID.
-func (s *Server[Op, Result]) open(c command, index int) (id int64, err error) {
-	switch c.header.envelope { // entries of earlier releases have neither a limit nor a nonce
-	case 1:
-		s.sessions.openV1(index, s.config.MaxSessions)
-		return int64(index), nil
-	case 2:
-		return s.sessions.Admit(Opening{Closes: c.closes, Limit: s.config.MaxSessions}), nil
-	}
-	o, err := c.opening()
-	if err != nil {
-		return 0, err
-	}
-	return s.sessions.Admit(o), nil
-}
-
 // UniqueID returns a positive number that no replica returns again. It needs a log entry, but no
 // session.
 func (s *Server[Op, Result]) UniqueID(ctx context.Context) (int64, error) {

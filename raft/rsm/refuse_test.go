@@ -103,7 +103,7 @@ func (*oneWay) UnmarshalBinary([]byte) error  { return errors.New("one way") }
 
 func requireRefused[Op any](t *testing.T, op Op) {
 	ops := operationsOf[Op]()
-	err := ops.encode(command{}, &op, func([]byte) error { return nil })
+	_, err := ops.encode(command{}, &op)
 	require.ErrorIs(t, err, ErrBadOp, "%T", op)
 	require.Error(t, ops.decode([]byte{1, 1}, &op), "%T", op)
 }

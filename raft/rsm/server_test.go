@@ -53,15 +53,11 @@ func withLoner(t *testing.T, config Config, f func(*loner)) {
 var only = []*labrpc.ClientEnd{nil}
 
 // entry returns the message for a proposal at an index.
-func (l *loner) entry(index int, op string) (m raft.ApplyMsg) {
+func (l *loner) entry(index int, op string) raft.ApplyMsg {
 	c := proposalCommand(1)
 	c.header = l.formats.header()
-	_ = l.operations.encode(c, &op, func(b []byte) error {
-		m = raft.ApplyMsg{CommandValid: true, CommandIndex: index,
-			Command: raft.Raw(bytes.Clone(b))}
-		return nil
-	})
-	return m
+	b, _ := l.operations.encode(c, &op)
+	return raft.ApplyMsg{CommandValid: true, CommandIndex: index, Command: raft.Raw(b)}
 }
 
 // commit plays a leader that commits op at each index up to last.
@@ -255,10 +251,10 @@ func TestLimitsOfOperationsInFlightAreExact(t *testing.T) {
 	require.ErrorIs(t, err, ErrBusy)
 	require.ErrorIs(t, write(3, 0), ErrBusy)
 	s.endRead(first)
-	require.NoError(t, s.admit())
+	require.NoError(t, s.checkCalls())
 	s.fail(errPanic)
 	s.fail(ErrStopped)
-	require.Equal(t, []error{ErrStopped, errPanic}, []error{s.admit(), s.Err()})
+	require.Equal(t, []error{ErrStopped, errPanic}, []error{s.checkCalls(), s.Err()})
 }
 
 func TestIdleReadersAreEmptyAndBounded(t *testing.T) {

@@ -16,12 +16,6 @@ type snapshot[Result any] struct {
 	Machine  []byte
 }
 
-// snapshotV3 is a snapshot of envelopes 2 and 3.
-type snapshotV3[Result any] struct {
-	Sessions []Session[Result]
-	Machine  []byte
-}
-
 // A Shrinker is a [Machine] whose state may become much smaller at once. The last snapshot still
 // contains the deleted data, so the server takes a new snapshot soon, without waiting for the log
 // to grow.
@@ -41,6 +35,14 @@ type Streamer interface {
 // entryOverhead approximates the size of an entry in raft's state without its operation.
 const entryOverhead = 64
 
+// countEntry adds an applied entry of size bytes to the growth of the log.
+func (s *Server[Op, Result]) countEntry(size int) {
+	s.logGrowth += size + entryOverhead
+	if machine, ok := s.machine.(Shrinker); ok && machine.Shrunk() {
+		s.logGrowth, s.shrunk = max(s.logGrowth, s.config.MaxRaftState), true
+	}
+}
+
 // compact takes a snapshot if one is due. If the previous snapshot is still being saved, applyLoop
 // calls compact again afterwards. The state is captured now and encoded on another goroutine,
 // while the service continues.
@@ -50,7 +52,7 @@ const entryOverhead = 64
 // scheduler. The backlog changes only in a turn of raft, which Config.Gate has waited for.
 func (s *Server[Op, Result]) compact() error {
 	backlog := min(s.rf.Backlog(), s.config.Raft.MaxBacklogBytes)
-	if s.saving.Load() || !s.snapshotDue(backlog) || s.inV1 { // version1.go explains inV1
+	if s.saving.Load() || !s.snapshotDue(backlog) || s.inV1 { // old.go explains inV1
 		return nil
 	}
 	s.saving.Store(true)

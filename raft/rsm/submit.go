@@ -40,24 +40,22 @@ func (s *Server[Op, Result]) Propose(ctx context.Context, op Op) (Result, error)
 }
 
 // replicate adds a command to the log, and waits until it is applied, or until this server can no
-// longer tell whether it will be. In the first case, advance in apply.go delivers the outcome.
+// longer tell whether it will be. A waiter stands for the request meanwhile. In the first case,
+// advance in apply.go answers it, and in the second, roleChanged.
 func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) outcome[Result] {
 	c.header = s.formats.header()
-	var w *waiter[Result] // stands for the request until the outcome is known: see waiters.go
-	var retry bool
-	// encode lends its buffer to the function, which it calls at once.
-	err := s.operations.encode(c, op, func(encoded []byte) (err error) {
-		w, retry, err = s.enter(ctx, c.Request, len(encoded))
-		if err == nil && !retry {
-			s.appendToLog(c.Request, encoded)
-		}
-		return err
-	})
+	encoded, err := s.operations.encode(c, op)
 	if err != nil {
 		return outcome[Result]{err: err}
 	}
-	if retry {
+	w, retry, err := s.admit(ctx, c.Request, len(encoded))
+	switch {
+	case err != nil:
+		return outcome[Result]{err: err}
+	case retry: // an earlier attempt is in the log, and still waits at this server
 		defer s.retries.Add(-1)
+	default:
+		s.appendToLog(c.Request, encoded)
 	}
 	return w.wait(ctx)
 }

@@ -2,10 +2,8 @@ package rsm
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"math"
 	"reflect"
 
 	"6.824/labgob"
@@ -79,9 +77,6 @@ func newFormats[Op, Result any](m Machine[Op, Result]) formats[Result] {
 		labgob.Fingerprint(reflect.Zero(reflect.PointerTo(reflect.TypeOf(m))).Interface()), false}
 }
 
-// header returns the header of the commands and snapshots that the replica writes.
-func (fs *formats[Result]) header() header { return header{envelopeVersion, fs.version} }
-
 // of returns the format of a command or snapshot that has the header h.
 func (fs *formats[Result]) of(h header) (Format[Result], error) {
 	if fs.version < 1 {
@@ -149,41 +144,4 @@ func (fs *formats[Result]) checkCommand(b raft.Raw) error {
 		_, err = f.decode(c.op)
 	}
 	return err
-}
-
-// A header begins each command and each snapshot: headerMark, and two versions as varints.
-type header struct {
-	envelope int // of this package's part: the types command and snapshot
-	machine  int // of the service's part: see Versioned
-}
-
-const (
-	envelopeVersion = 4
-	firstNamed      = 4 // the first envelope that stores fields by name, and not by position
-	// headerMark is the first byte of a header. Data from before there were headers never begins
-	// with this byte: it would mean session -2 in a command, or a third field in a snapshot, and
-	// neither existed.
-	headerMark = 3
-)
-
-func (h header) append(b []byte) []byte {
-	b = binary.AppendUvarint(append(b, headerMark), uint64(h.envelope))
-	return binary.AppendUvarint(b, uint64(h.machine))
-}
-
-// cutHeader returns the header of a command or snapshot, and the rest. Data without a header is
-// from release 4ec09759.
-func cutHeader(b []byte) (h header, rest []byte, err error) {
-	if len(b) == 0 || b[0] != headerMark {
-		return header{envelope: 2, machine: 1}, b, nil
-	}
-	b = b[1:]
-	for _, field := range [...]*int{&h.envelope, &h.machine} {
-		v, size := binary.Uvarint(b)
-		if size <= 0 || v > math.MaxInt32 {
-			return h, nil, errors.New("malformed header")
-		}
-		*field, b = int(v), b[size:]
-	}
-	return h, b, format.Check("rsm envelope", h.envelope, envelopeVersion)
 }
