@@ -12,8 +12,8 @@ import (
 // This file decides which calls a server accepts, and which get ErrBusy.
 
 // admit registers a waiter for a request, unless the server is overloaded. If the request would be
-// answered too late, admit tries again while the caller's deadline leaves time: at the beginning of
-// a burst, the server seems slower than it is.
+// answered too late, admit tries again while the caller's deadline leaves time: at the beginning
+// of a burst, the server seems slower than it is.
 func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 	w *waiter[Result], retry bool, err error,
 ) {
@@ -68,7 +68,8 @@ func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) 
 // tooLarge reports whether Raft.Offer refuses a command of size bytes with ErrTooLarge. Raft can't
 // be asked without offering the command, so a test checks that the two agree.
 func (s *Server[Op, Result]) tooLarge(size int) bool {
-	return size >= cmp.Or(max(s.config.Raft.MaxTransferBytes, 0), consensus.DefaultMaxTransferBytes)
+	limit := cmp.Or(max(s.config.Raft.MaxTransferBytes, 0), consensus.DefaultMaxTransferBytes)
+	return size >= limit
 }
 
 // checkQueue returns an error if the waiters leave no room for one more command of size bytes, or

@@ -76,7 +76,7 @@ func TestOnlyUnknownVotersAreDialed(t *testing.T) {
 	require.Equal(t, []any{2, true, 3}, []any{index, known, len(s.all())})
 	require.Equal(t, []int{3, 3, 3}, []int{len(s.former), len(s.avoidUntil), len(s.inFlight)})
 	require.Nil(t, ends[:3][2], "the caller's list has changed")
-	require.Len(t, newLeaderSearch(s, Request{}).calls.ends, 3, "a later request knows all servers")
+	require.Len(t, newLeaderSearch(s, Request{}).calls.ends, 3, "a later request knows them")
 }
 
 func TestFormerServersAreSkipped(t *testing.T) {

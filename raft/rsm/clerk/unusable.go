@@ -26,9 +26,9 @@ type waitKey struct{}
 func waitsForOperator(ctx context.Context) bool { return ctx.Value(waitKey{}) != nil }
 
 // unusableServers collects the proof that one request can get no answer until an operator steps
-// in. A server is unusable if it can't open its disk, belongs to another cluster, or can't exchange
-// this request and its reply with the client: labrpc.ErrBadType. The last kind of server may be the
-// leader, but can't say so. Only its followers can.
+// in. A server is unusable if it can't open its disk, belongs to another cluster, or can't
+// exchange this request and its reply with the client: labrpc.ErrBadType. The last kind of server
+// may be the leader, but can't say so. Only its followers can.
 type unusableServers struct {
 	reasons map[int]error // by index
 
