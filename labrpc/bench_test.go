@@ -240,6 +240,6 @@ func BenchmarkDice(b *testing.B) {
 	for b.Loop() {
 		r++
 		m.call.fate = fateOf(1, r)
-		m.plan(0, &c, p, Verdict{}, 0)
+		m.plan(&c, p, Verdict{}, 0)
 	}
 }

@@ -19,7 +19,8 @@ func ours() (stacks []string) {
 	buf := make([]byte, 1<<20)
 	for _, s := range strings.Split(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
 		for _, f := range []string{"labrpc.(*Network).", "labrpc.(*workers).",
-			"labrpc.(*ClientEnd)."} {
+			"labrpc.(*ClientEnd).", "labrpc.(*call).", "labrpc.(*realTime).",
+			"labrpc.(*scheduler)."} {
 			if strings.Contains(s, f) {
 				stacks = append(stacks, s)
 				break

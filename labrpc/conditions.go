@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 )
 
 // Conditions describe what happens to messages that travel on a link from→to: requests from calls
@@ -116,6 +117,38 @@ func (n *Network) LongDelays(yes bool) { n.setPolicy(func(p *policy) { p.longDel
 // IsLongDelays reports whether the course's long delays are on.
 func (n *Network) IsLongDelays() bool { return n.policy.Load().longDelays }
 
+// planCourse adds the effects of the course's switches to the trip of m.
+func (m *message) planCourse(p *policy, now instant, t *trip) {
+	const ms = time.Millisecond
+	f := m.call.fate
+	if p.unreliable {
+		if !m.reply {
+			t.due = t.due.add(time.Duration(f.bits(askCourseDelay, m.copy)%27) * ms)
+		}
+		if m.chance(askCourseDropRequest, askCourseDropReply, 0.1) {
+			t.lost, t.timeout = "unreliable", time.Duration(t.due-now) // no further delay
+			return
+		}
+	}
+	if p.longReordering && m.reply && f.bits(askCourseReorder, m.copy)%900 < 600 {
+		bound := 1 + f.bits(askCourseReorderBound, m.copy)%2000
+		t.due = t.due.add(time.Duration(200+f.bits(askCourseReorderBy, m.copy)%bound) * ms)
+		t.note = "long reordering"
+	}
+}
+
+// shortTimeout is the longest time that a call takes to fail after its last message was lost,
+// unless LongDelays is on.
+const shortTimeout = 100 * time.Millisecond
+
+// maxTimeout returns the longest time that a call takes to fail after its last message was lost.
+func (p *policy) maxTimeout() time.Duration {
+	if p.longDelays {
+		return 7 * time.Second
+	}
+	return shortTimeout
+}
+
 // A policy holds all settings of a network. It is copied on write, so that each message sees one
 // consistent state at the cost of one atomic load.
 type policy struct {
@@ -128,10 +161,6 @@ type policy struct {
 	group          map[string]int // the groups of a partition, by name
 	hooks          []*hook
 	observer       func(Event)
-
-	// plain is derived from the other fields. It is set if messages arrive at once, unharmed and
-	// unobserved, and in any order.
-	plain bool
 }
 
 func (n *Network) setPolicy(change func(*policy)) {
@@ -139,8 +168,6 @@ func (n *Network) setPolicy(change func(*policy)) {
 	defer n.mu.Unlock()
 	p := *n.policy.Load()
 	change(&p)
-	p.plain = n.settle == nil && p.ideal && p.links == 0 && !p.unreliable && !p.longReordering &&
-		p.group == nil && len(p.hooks) == 0 && p.observer == nil && !n.unordered
 	n.policy.Store(&p)
 }
 

@@ -47,7 +47,7 @@ func TestContendedCallEndsOnce(t *testing.T) {
 	defer n.Cleanup()
 	e := n.Dial("a", "b")
 	calls := [2]*call{newCall(e, "", 1, new(int)), newCall(e, "", 1, new(int))}
-	contendtest.Run(&e.mu, func() { e.enlist(calls[0]) }, func() { e.enlist(calls[1]) })
+	contendtest.Run(&e.mu, func() { calls[0].enlist() }, func() { calls[1].enlist() })
 	require.Len(t, e.pending(), 2)
 	for _, c := range calls {
 		var won [2]bool
@@ -62,7 +62,7 @@ func TestContendedLinkSendsOneMessageAtATime(t *testing.T) {
 	l := link{starts: []instant{0}} // the first to send finds that this message has left the queue
 	var left [3]instant
 	send := func(i int) func() {
-		return func() { left[i], _ = l.transmit(&Conditions{Bandwidth: 1, Queue: 1}, 0, 1) }
+		return func() { left[i], _ = l.enqueue(&Conditions{Bandwidth: 1, Queue: 1}, 0, 1) }
 	}
 	contendtest.Run(&l.mu, send(0), send(1), send(2))
 	require.ElementsMatch(t, []instant{1e9, 2e9, 0}, left)
@@ -92,12 +92,12 @@ func TestContendedLinkReleasesEachMessageOnce(t *testing.T) {
 			n.release(l)
 		})
 		require.Empty(t, l.held)
-		require.Equal(t, held, len(n.scheduler.heap.entries) == 1)
+		require.Equal(t, held, len(realTimeOf(n).scheduler.heap.entries) == 1)
 		require.False(t, l.hold(n, new(message)))
 
-		l.held, n.scheduler.heap = []*message{{}}, heap{}
+		l.held, realTimeOf(n).scheduler.heap = []*message{{}}, heap{}
 		contend(&l.mu, func() { n.release(l) }, func() { n.release(l) })
-		require.Len(t, n.scheduler.heap.entries, 1)
+		require.Len(t, realTimeOf(n).scheduler.heap.entries, 1)
 	})
 }
 
@@ -106,8 +106,7 @@ func TestContendedEndLosesNoCall(t *testing.T) {
 		e := n.Dial("a", "b")
 		begin := func() *call {
 			c := newCall(e, "", 1, new(int))
-			c.ready = make(chan struct{}, 1)
-			e.enlist(c)
+			c.enlist()
 			return c
 		}
 		all := func() []*call { return e.cancel(func(*call) bool { return true }) }
@@ -123,11 +122,11 @@ func TestContendedEndLosesNoCall(t *testing.T) {
 			e.mu.Lock()
 			defer e.mu.Unlock()
 			n.closed.Store(true) // as Cleanup does, which then finds the calls so far
-			if e.open != nil {
-				e.delist(e.open)
+			if len(e.calls) > 0 {
+				e.calls[0].delist()
 			}
 		})
-		require.False(t, last.open)
+		require.Equal(t, over, last.state)
 	})
 }
 
@@ -142,15 +141,15 @@ func TestContendedNameKeepsItsNewEnd(t *testing.T) {
 
 func TestContendedWorkersTakeOneJobEachAndEnd(t *testing.T) {
 	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
-		w, idle := &n.workers, []chan job{make(chan job, 2), make(chan job, 2)}
+		w, idle := &realTimeOf(n).workers, []chan job{make(chan job, 2), make(chan job, 2)}
 		w.idle = slices.Clone(idle)
-		run := func() { w.run(n, nil, nil) }
+		run := func() { w.startHandler(nil, nil) }
 		contend(&w.mu, run, run)
 		require.Equal(t, []int{1, 1, 0}, []int{len(idle[0]), len(idle[1]), len(w.idle)})
 
-		c := &call{end: n.Dial("a", "b"), method: "shapes.YesOneWay", oneWay: true}
+		c := &call{end: n.Dial("a", "b"), method: "shapes.YesOneWay"}
 		c.encode(1)
-		contend(&w.mu, func() { w.work(n, job{&c.request, serverOf(shapes{})}) }, w.stop)
+		contend(&w.mu, func() { w.work(job{&c.request, serverOf(shapes{})}) }, w.stop)
 		require.Empty(t, w.idle)
 	})
 }
@@ -183,7 +182,7 @@ func TestContendedObserverSeesEachEventAlone(t *testing.T) {
 
 func TestContendedSchedulerMissesNoEventAndKeepsNone(t *testing.T) {
 	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
-		s := &n.scheduler
+		s := &realTimeOf(n).scheduler
 		var x entry
 		var wait instant
 		next := func() { x, wait, _ = s.next(1) }
@@ -199,20 +198,20 @@ func TestContendedSchedulerMissesNoEventAndKeepsNone(t *testing.T) {
 }
 
 func TestContendedOutboxWakesTheEngineOrKeepsItAwake(t *testing.T) {
-	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
-		o := &n.outbox
+	inBothOrders(t, func(_ *Network, contend func(*sync.Mutex, func(), func())) {
+		var o *outbox
 		for _, sleeps := range []func() bool{
 			func() bool { return o.rest(never) }, func() bool { return o.take(never) == nil },
 		} {
-			n.outbox = newOutbox()
+			o = newOutbox()
 			asleep := false
-			contend(&o.mu, func() { asleep = sleeps() }, func() { n.post(new(message)) })
+			contend(&o.mu, func() { asleep = sleeps() }, func() { o.post(new(message)) })
 			require.Equal(t, asleep, len(o.bell) == 1)
 		}
 		var taken *step
-		n.outbox = newOutbox()
-		n.post(new(message))
-		contend(&o.mu, func() { taken = o.take(never) }, func() { n.post(new(message)) })
+		o = newOutbox()
+		o.post(new(message))
+		contend(&o.mu, func() { taken = o.take(never) }, func() { o.post(new(message)) })
 		require.Equal(t, 2, len(taken.sent)+len(o.step.sent))
 		require.Equal(t, len(o.step.sent) > 0, o.filled)
 	})
@@ -223,13 +222,12 @@ func TestContendedHangupLeavesNoCallThatCleanupCannotFind(t *testing.T) {
 	inBothOrders(t, func(n *Network, contend func(*sync.Mutex, func(), func())) {
 		e := n.Dial("a", "b")
 		c := newCall(e, "", 1, new(int))
-		c.ready = make(chan struct{}, 1)
-		contend(&e.mu, func() { e.enlist(c) }, func() {
+		contend(&e.mu, func() { c.enlist() }, func() {
 			n.mu.Lock() // all of Hangup, while the call waits for e.mu
 			defer n.mu.Unlock()
 			e.mu.Lock()
 			defer e.mu.Unlock()
-			if e.deleted.Store(true); e.open == nil {
+			if e.deleted.Store(true); len(e.calls) == 0 {
 				delete(n.ends, e)
 			}
 		})

@@ -20,9 +20,9 @@ type ClientEnd struct {
 
 	hosts []*host // ever connected to; guarded by Network.mu
 
-	// mu guards open, and the fields of call that say so. No other lock is taken while it is held.
-	mu   sync.Mutex
-	open *call // doubly linked list of pending calls
+	// mu guards calls, and the progress of each call. No other lock is taken while it is held.
+	mu    sync.Mutex
+	calls []*call // pending, in no particular order
 }
 
 // A route is where an end leads to.
@@ -62,7 +62,7 @@ func (n *Network) Hangup(e *ClientEnd) {
 	n.mu.Unlock()
 	canceled := e.cancel(func(*call) bool { return true })
 	n.forget(e)
-	n.failCanceled(canceled)
+	n.driver.failCanceled(canceled)
 }
 
 // Redirect makes an end's later calls go to another server, as if that had taken over the address.
@@ -80,7 +80,7 @@ func (n *Network) forget(e *ClientEnd) {
 	defer n.mu.Unlock()
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.open == nil {
+	if len(e.calls) == 0 {
 		delete(n.ends, e)
 	}
 }
@@ -97,119 +97,17 @@ func (e *ClientEnd) connect(to string) {
 	e.route.Store(&route{link: n.link(e.from, to), host: h})
 }
 
-// Call calls the server's method "Service.Method", waits for the reply, and stores it in the value
-// that reply points to. It reports whether there was a reply. If not, the call may or may not have
-// been executed: a message was lost, the server is down or unreachable, or the call was invalid.
-func (e *ClientEnd) Call(svcMeth string, args, reply any) bool {
-	return e.Do(svcMeth, args, reply) == nil
-}
+// setRoute determines the call's link and its server.
+func (c *call) setRoute() { c.route = c.end.route.Load() }
 
-// Do is like [ClientEnd.Call] but returns the reason for a failure, a *[CallError].
-func (e *ClientEnd) Do(svcMeth string, args, reply any) error {
-	if e.remote != nil {
-		result := make(chan error, 1)
-		e.carry(svcMeth, args, reply, func(err error) { result <- err })
-		return <-result
-	}
-	c := newCall(e, svcMeth, args, reply)
-	c.ready = make(chan struct{}, 1)
-	e.net.send(c)
-	<-c.ready
-	if !c.concluded {
-		c.conclude()
-	}
-	if c.err == ErrClosed && e.net.onClosed != nil {
-		e.net.onClosed()
-	}
-	return c.failure(c.err)
-}
-
-// Go is like [ClientEnd.Do] but does not wait. When the call is over, it calls done once, with the
-// result of Do. Args are encoded before Go returns; reply must not be used before done is called.
-// Done runs on another goroutine and must not block.
-//
-// Go sends the requests of one end in the order of its calls. In a simulation, these must
-// therefore not race with each other; if they do, use [ClientEnd.Begin].
-func (e *ClientEnd) Go(svcMeth string, args, reply any, done func(error)) {
-	if e.remote != nil {
-		e.carry(svcMeth, args, reply, done)
-		return
-	}
-	c := newCall(e, svcMeth, args, reply)
-	c.done = done
-	c.turn = e.async.Add(1)
-	e.net.send(c)
-}
-
-// Begin is like [ClientEnd.Go] for goroutines that race with each other. In a simulation, it
-// orders simultaneous calls by content, as Do does.
-func (e *ClientEnd) Begin(svcMeth string, args, reply any, done func(error)) {
-	if e.remote != nil {
-		e.carry(svcMeth, args, reply, done)
-		return
-	}
-	c := newCall(e, svcMeth, args, reply)
-	c.done = done
-	e.net.send(c)
-}
-
-// enlist adds a call to the list of pending calls. It reports false if the network is closed.
-func (e *ClientEnd) enlist(c *call) bool {
-	n := e.net
-	e.mu.Lock()
-	if e.deleted.Load() { // the network may have forgotten it; otherwise Hangup will see the call
-		e.mu.Unlock()
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		n.ends[e] = struct{}{}
-		e.mu.Lock()
-	}
-	defer e.mu.Unlock()
-	if n.closed.Load() { // if it is closed later, Cleanup will find the call
+// setNumber gives the call the next number on its link, and with that its fate. It reports false,
+// and takes no number, if the end is deleted, so that other users of the link keep their fates.
+func (c *call) setNumber() bool {
+	if c.end.deleted.Load() {
 		return false
 	}
-	c.open, c.live = true, 1
-	if c.next = e.open; c.next != nil {
-		c.next.prev = c
-	}
-	e.open = c
+	l := c.route.link
+	c.number = l.calls.Add(1)
+	c.fate = fateOf(l.key, c.number)
 	return true
-}
-
-// delist removes a pending call from the list. The caller holds e.mu.
-func (e *ClientEnd) delist(c *call) {
-	if c.prev != nil {
-		c.prev.next = c.next
-	} else {
-		e.open = c.next
-	}
-	if c.next != nil {
-		c.next.prev = c.prev
-	}
-	c.prev, c.next, c.open = nil, nil, false
-}
-
-// pending returns the pending calls.
-func (e *ClientEnd) pending() (cs []*call) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	for c := e.open; c != nil; c = c.next {
-		c.listed = true
-		cs = append(cs, c)
-	}
-	return cs
-}
-
-// cancel cancels the pending calls that match, so that replies to them are ignored. It returns
-// them.
-func (e *ClientEnd) cancel(match func(*call) bool) (cs []*call) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	for c := e.open; c != nil; c = c.next {
-		if match(c) {
-			c.canceled = true
-			cs = append(cs, c)
-		}
-	}
-	return cs
 }

@@ -243,7 +243,7 @@ func TestListOfPendingCalls(t *testing.T) {
 		for range 50 {
 			if k := len(want); k == 0 || r.IntN(k+5) < 5 {
 				c := &call{end: e, ready: make(chan struct{}, 1)}
-				require.True(t, e.enlist(c))
+				require.True(t, c.enlist())
 				want[c] = true
 			} else {
 				cs := slices.Collect(maps.Keys(want))
@@ -269,13 +269,13 @@ func TestBegin(t *testing.T) {
 	serve(n, "b")
 	c := &call{end: e}
 	c.setRoute()
-	s := c.destination()
-	require.True(t, c.begin(s))
+	s := n.host("b").server.Load()
+	require.True(t, c.beginHandler(s))
 	n.AddServer("b", MakeServer())
-	require.False(t, c.begin(s))
-	s = c.destination()
+	require.False(t, c.beginHandler(s))
+	s = n.host("b").server.Load()
 	e.enabled.Store(false)
-	require.False(t, c.begin(s))
+	require.False(t, c.beginHandler(s))
 	require.Equal(t, 1, c.handlers)
 }
 

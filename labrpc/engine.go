@@ -1,109 +1,58 @@
 package labrpc
 
 import (
-	"runtime/debug"
+	"slices"
 	"time"
 )
 
-// An engine executes the events of a simulation, one at a time. Its fields belong to the goroutine
-// that runs [Network.simulate]; others pass messages and callbacks to it through the outbox.
+// An engine is the [driver] of a simulation. Its goroutine executes one event at a time, and only
+// when all other goroutines are blocked. These reach it through the outbox.
 type engine struct {
+	net     *Network
+	*outbox // has the driver's resume and failCanceled
+	workers // has its startHandler
+
+	// These belong to the engine's goroutine.
 	heap  heap
 	clock instant // the time, which stands still while the engine works
 }
 
-// At calls f at the given time, or now if that has passed. F must not block, and so must not wait
-// for a call through this network.
-//
-// In a simulation, f runs as an event of its own: everything it causes happens before the next
-// event. Callbacks of one instant run before the messages of that instant, in the order of their
-// keys. Those with equal keys run in the order in which they were added.
-func (n *Network) At(when time.Time, key string, f func()) {
-	due, x := n.instantOf(when), &other{key: key, callback: f}
-	if n.simulated() {
-		o := &n.outbox
-		o.mu.Lock()
-		o.step.callbacks = append(o.step.callbacks, callback{due, x})
-		o.unlock(due)
-	} else {
-		n.scheduler.schedule(n, max(due, n.now()), nil, x)
-	}
-}
-
-// arriveAt schedules the arrival of m.
-func (n *Network) arriveAt(due instant, m *message) { n.schedule(due, m, nil) }
-
-// failAt schedules the failure of c.
-func (n *Network) failAt(due instant, c *call, err error) {
-	n.schedule(due, nil, &other{call: c, err: err})
-}
-
-// schedule adds an event to the heap. In a simulation, only the engine may call it.
-func (n *Network) schedule(due instant, m *message, o *other) {
-	switch {
-	case n.simulated():
-		n.engine.heap.push(due, m, o)
-	case n.unordered:
-		go n.travel(entry{due: due, message: m, other: o})
-	default:
-		n.scheduler.schedule(n, due, m, o)
-	}
-}
-
-// now returns the time. In a simulation, only the engine may call it.
-func (n *Network) now() instant {
-	if n.simulated() {
-		return n.engine.clock
-	}
-	return instant(time.Since(n.base))
-}
-
-// instantOf converts t. A bubble has no monotonic clock, so a simulation can subtract wall clocks,
-// which is cheaper than [time.Time.Sub].
-func (n *Network) instantOf(t time.Time) instant {
-	if s := t.Unix(); n.simulated() && s >= 0 && s < 1<<33 {
-		return instant(t.UnixNano() - n.base.UnixNano())
-	}
-	return instant(t.Sub(n.base))
-}
-
-// simulate is the engine's goroutine.
-func (n *Network) simulate() {
-	ended := false
+// run is the engine's goroutine.
+func (g *engine) run() {
+	n, ended := g.net, false
 	defer func() {
 		if !ended { // user code has panicked or called runtime.Goexit, as a failing test does
-			go n.simulate()
+			go g.run()
 		}
 	}()
 	defer n.rescue()
-	g := &n.engine
 	var timer *time.Timer
 	for {
-		n.settle()
+		n.options.Settle()
 		select {
-		case <-n.outbox.bell: // clear the bell: whatever rang it is already in the outbox
+		case <-g.outbox.bell: // clear the bell: whatever rang it is already in the outbox
 		default:
 		}
-		g.clock = n.instantOf(time.Now())
-		step := n.outbox.take(g.sleepsUntil())
-		if step != nil && n.drain(step) {
+		g.clock = g.instantOf(time.Now())
+		step := g.outbox.take(g.sleepsUntil())
+		if step != nil && g.drain(step) {
 			continue
 		}
 		if n.closed.Load() {
-			n.windUp()
+			g.windUp()
 			ended = true
 			return
 		}
 		until := g.sleepsUntil()
-		if until != 0 && step != nil && n.idle != nil {
-			n.idle()
+		if until != 0 && step != nil && n.options.Idle != nil {
+			n.options.Idle()
 		}
 		switch {
 		case until == 0:
-			n.executeNext()
-		case step != nil && !n.outbox.rest(until):
+			g.executeNext()
+		case step != nil && !g.outbox.rest(until):
 		case until == never:
-			<-n.outbox.bell
+			<-g.outbox.bell
 		default:
 			if timer == nil {
 				timer = time.NewTimer(time.Duration(until - g.clock))
@@ -113,7 +62,7 @@ func (n *Network) simulate() {
 			}
 			select {
 			case <-timer.C:
-			case <-n.outbox.bell:
+			case <-g.outbox.bell:
 			}
 		}
 	}
@@ -127,47 +76,117 @@ func (g *engine) sleepsUntil() instant {
 	return 0
 }
 
+// drain acts on all that was posted since the last event, in an order that does not depend on the
+// Go scheduler. It reports whether hooks have run, which are user code and may have woken some
+// goroutines.
+func (g *engine) drain(s *step) (again bool) {
+	for _, x := range s.callbacks {
+		g.heap.push(max(x.due, g.clock), nil, x.other)
+	}
+	slices.SortStableFunc(s.resumed,
+		func(a, b []*message) int { return a[0].link().compare(b[0].link().linkName) })
+	for _, m := range slices.Concat(s.resumed...) {
+		g.arriveAt(g.clock, m)
+	}
+	p := g.net.policy.Load() // one for all messages, even if a hook changes a setting
+	g.send(s.sent, p)
+	sortCalls(s.canceled)
+	for _, c := range s.canceled {
+		g.net.timeOut(c)
+	}
+	return len(s.sent) > 0 && len(p.hooks) > 0
+}
+
+// send sorts simultaneous messages, and only then numbers and sends them, since the number of a
+// call determines its fate.
+func (g *engine) send(sent []*message, p *policy) {
+	for _, m := range sent {
+		if !m.reply {
+			m.call.setRoute()
+		}
+	}
+	slices.SortStableFunc(sent, compareSent)
+	for i, m := range sent {
+		if m.reply {
+			g.net.sendReply(m, p)
+			continue
+		}
+		if m.call.setNumber() && i > 0 && m.sameAs(sent[i-1]) {
+			m.call.join(sent[i-1].call)
+		}
+		g.net.sendRequest(m.call, p)
+	}
+}
+
 // executeNext executes the first event. If that event ends a call of a cohort (see
 // [message.sameAs]), executeNext also executes the events that end the cohort's other calls at the
 // same instant, so that no goroutine can tell which of them came first.
-func (n *Network) executeNext() {
-	h := &n.engine.heap
+func (g *engine) executeNext() {
+	h := &g.heap
 	x := h.pop()
-	n.execute(x)
+	g.net.execute(x)
 	cohort := x.cohort()
 	for cohort != nil && h.first() == x.due && h.entries[0].cohort() == cohort {
-		n.execute(h.pop())
+		g.net.execute(h.pop())
 	}
 }
 
-// cohort returns the cohort of the call that x ends, or nil.
-func (x *entry) cohort() *call {
-	switch {
-	case x.message != nil && x.message.reply:
-		return x.message.call.cohort
-	case x.other != nil && x.other.call != nil:
-		return x.other.call.cohort
+// windUp ends a simulation by failing all calls.
+func (g *engine) windUp() {
+	g.net.options.Settle()
+	if step := g.outbox.take(0); step != nil {
+		g.drain(step)
 	}
-	return nil
-}
-
-func (n *Network) execute(x entry) {
-	switch {
-	case x.message != nil:
-		n.arrive(x.message)
-	case x.other.callback != nil:
-		x.other.callback()
-	default:
-		x.other.call.finish(nil, x.other.err)
+	g.heap = heap{}
+	pending := g.net.pending()
+	sortCalls(pending)
+	for _, c := range pending {
+		c.finish(nil, ErrClosed)
 	}
 }
 
-// rescue must be deferred. It reports a panic in a callback.
-func (n *Network) rescue() {
-	if n.panicked == nil {
-		return
+// instantOf converts t. A bubble has no monotonic clock, so a simulation can subtract wall clocks,
+// which is cheaper than [time.Time.Sub].
+func (g *engine) instantOf(t time.Time) instant {
+	if s := t.Unix(); s >= 0 && s < 1<<33 {
+		return instant(t.UnixNano() - g.net.base.UnixNano())
 	}
-	if p := recover(); p != nil {
-		n.panicked("a callback of the network", p, debug.Stack())
+	return instant(t.Sub(g.net.base))
+}
+
+// closedPause is how long a closed network in a bubble takes to refuse a call, so that virtual
+// time passes for a client that never gives up.
+const closedPause = time.Second
+
+func (g *engine) postRequest(c *call) {
+	if c.enlist() {
+		g.outbox.post(&c.request)
+	} else {
+		c.refuse(closedPause)
 	}
+}
+
+func (g *engine) postReply(m *message) { g.outbox.post(m) }
+
+func (g *engine) arriveAt(due instant, m *message) { g.heap.push(due, m, nil) }
+
+func (g *engine) failAt(due instant, c *call, err error) {
+	g.heap.push(due, nil, &other{call: c, err: err})
+}
+
+// ended concludes the call, since only the engine may notify observers.
+func (g *engine) ended(c *call) {
+	g.net.countReply(c)
+	c.conclude()
+}
+
+func (g *engine) now() instant { return g.clock }
+
+func (g *engine) at(when time.Time, f *other) { g.outbox.postCallback(g.instantOf(when), f) }
+
+func (g *engine) oneAtATime(f func(Event)) func(Event) { return f }
+
+func (g *engine) stop() {
+	g.workers.stop()
+	ring(g.outbox.bell) // the engine's goroutine winds up
 }

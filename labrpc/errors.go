@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime/debug"
 
 	"6.824/labrpc/internal/once"
 )
@@ -45,6 +46,21 @@ func (e *CallError) Error() string {
 
 func (e *CallError) Unwrap() error { return e.Err }
 
+// failure wraps err in a CallError. It returns nil if err is nil.
+func (c *call) failure(err error) error {
+	if err == nil {
+		return nil
+	}
+	r := c.route
+	if r == nil {
+		r = c.end.route.Load()
+	}
+	return &CallError{End: c.end.name, From: c.end.from, To: r.link.to, Method: c.method,
+		Err: err}
+}
+
+var errDeleted = fmt.Errorf("%w: the end is deleted", ErrClosed)
+
 // A lostError says that a call has no reply because a message was lost. There is one for each such
 // call, and most are never read.
 type lostError struct {
@@ -72,10 +88,40 @@ func isMistake(err error) bool {
 func (n *Network) logOnce(err error, more ...any) {
 	switch {
 	case !n.logged.First(err.Error()):
-	case n.mistaken != nil:
-		n.mistaken(err)
+	case n.options.Mistaken != nil:
+		n.options.Mistaken(err)
 	default:
 		slog.Error(err.Error(), more...)
+	}
+}
+
+// handlerAborted reports that a handler of s has panicked or, if cause is nil, ended its
+// goroutine. It returns the error for the caller. A function that the goroutine has deferred must
+// call it, so that the stack shows the cause.
+func (n *Network) handlerAborted(c *call, s *Server, cause any) error {
+	host, stack := c.route.host, debug.Stack()
+	report := cause != nil && n.options.Panicked != nil
+	if report && host.server.Load() == s { // a deleted server's panics do not matter
+		n.options.Panicked(c.method+" at "+host.name, cause, stack)
+	}
+	if cause == nil {
+		cause = "the handler ended its goroutine"
+	}
+	err := fmt.Errorf("%w: %v", ErrPanic, cause)
+	if !report {
+		n.logOnce(fmt.Errorf("labrpc: %s at %s: %w", c.method, host.name, err),
+			"stack", string(stack))
+	}
+	return err
+}
+
+// rescue must be deferred. It reports a panic in a callback.
+func (n *Network) rescue() {
+	if n.options.Panicked == nil {
+		return
+	}
+	if p := recover(); p != nil {
+		n.options.Panicked("a callback of the network", p, debug.Stack())
 	}
 }
 

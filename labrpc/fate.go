@@ -1,5 +1,7 @@
 package labrpc
 
+import "time"
+
 // A question is asked about one copy of a message. The answer is a number that depends only on the
 // seed, the call's link, the call's number on it, the copy and the question. Add new questions at
 // the end: the values determine the history of every recorded seed.
@@ -57,8 +59,32 @@ func (f fate) unit(q question, copy int) float64 {
 	return float64(f.bits(q, copy)>>11) * 0x1p-53
 }
 
-// chance answers q with yes with probability p. It costs nothing if p is 0.
-func (f fate) chance(q question, copy int, p float64) bool { return p > 0 && f.unit(q, copy) < p }
+// ask returns the one of two questions that is about m.
+func (m *message) ask(ofRequest, ofReply question) question {
+	if m.reply {
+		return ofReply
+	}
+	return ofRequest
+}
+
+// chance answers a question about m with yes with probability p. It costs nothing if p is 0.
+func (m *message) chance(ofRequest, ofReply question, p float64) bool {
+	return p > 0 && m.call.fate.unit(m.ask(ofRequest, ofReply), m.copy) < p
+}
+
+// sample draws from d, using the answers to a question about m and to the question after it.
+func (m *message) sample(ofRequest, ofReply question, d Dist) time.Duration {
+	if d.IsZero() {
+		return 0
+	}
+	f, q := m.call.fate, m.ask(ofRequest, ofReply)
+	return d.Sample(f.unit(q, m.copy), f.unit(q+1, m.copy))
+}
+
+// timeout returns how long c takes to fail, a random time up to the limit.
+func (c *call) timeout(limit time.Duration) time.Duration {
+	return time.Duration(c.fate.unit(askTimeout, 0) * float64(limit))
+}
 
 const (
 	golden   = 0x9e3779b97f4a7c15 // 2^64 / the golden ratio, the increment of splitmix64

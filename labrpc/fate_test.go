@@ -84,7 +84,8 @@ func TestFatesAreIndependent(t *testing.T) {
 func TestSampleUsesTwoNumbers(t *testing.T) {
 	d, above := Bimodal(Uniform(0, 10*ms), Uniform(100*ms, 110*ms), 0.5), 0
 	for i := range 10000 {
-		if fateOf(1, uint64(i)).sample(d, askDelayRequest, 0) >= 105*ms {
+		m := message{call: &call{fate: fateOf(1, uint64(i))}}
+		if m.sample(askDelayRequest, askDelayReply, d) >= 105*ms {
 			above++
 		}
 	}

@@ -39,16 +39,14 @@ func (n *Network) Intercept(e Event, v Verdict) bool {
 		return false
 	}
 	m, c, p := all[i].message, all[i].message.call, n.policy.Load()
-	due := max(all[i].due, n.now()).add(v.Delay)
+	due := max(all[i].due, n.driver.now()).add(v.Delay)
 	for range v.Duplicates {
 		twin := *m
 		twin.copy = c.copies
 		c.copies++
-		c.end.mu.Lock()
-		c.live++
-		c.end.mu.Unlock()
-		n.note(p, Duplicated, &twin, due, "")
-		n.arriveAt(due, &twin)
+		c.addLive(1)
+		n.note(Duplicated, &twin, due, "")
+		n.driver.arriveAt(due, &twin)
 	}
 	switch {
 	case v.Drop:
@@ -56,14 +54,22 @@ func (n *Network) Intercept(e Event, v Verdict) bool {
 		n.drop(m, c.timeout(p.maxTimeout()), "hook")
 	case v.Delay > 0:
 		n.withdraw(m)
-		n.arriveAt(due, m)
+		n.driver.arriveAt(due, m)
 	}
 	return true
 }
 
+// scheduled returns the events of a simulation. Other networks don't show theirs.
+func (n *Network) scheduled() *heap {
+	if g, ok := n.driver.(*engine); ok {
+		return &g.heap
+	}
+	return new(heap)
+}
+
 // flights returns the arrivals that are scheduled, and the held messages as arrivals at time 0.
 func (n *Network) flights() (all []entry) {
-	for _, x := range n.engine.heap.entries {
+	for _, x := range n.scheduled().entries {
 		if x.message != nil {
 			all = append(all, x)
 		}
@@ -86,7 +92,7 @@ func (n *Network) withdraw(m *message) {
 	l.mu.Lock()
 	l.held = slices.DeleteFunc(l.held, func(x *message) bool { return x == m })
 	l.mu.Unlock()
-	h := &n.engine.heap
+	h := n.scheduled()
 	h.entries = slices.DeleteFunc(h.entries, func(x entry) bool { return x.message == m })
 	slices.SortFunc(h.entries, func(a, b entry) int { // a sorted list is a heap
 		if a.before(&b) {

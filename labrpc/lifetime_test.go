@@ -92,7 +92,7 @@ func TestCallThatIsNotSentFailsAfterAFixedTime(t *testing.T) {
 		n.Hangup(e)
 		takes(shortTimeout, func() { time.Sleep(time.Nanosecond); n.Hangup(e) })
 		n.Cleanup()
-		takes(map[bool]time.Duration{true: time.Second}[n.simulated()], n.Cleanup)
+		takes(map[bool]time.Duration{true: time.Second}[simulated(n)], n.Cleanup)
 	})
 }
 
@@ -131,8 +131,10 @@ func TestClosedNetworkKeepsNoEvents(t *testing.T) {
 		n.Dial("a", "b").Send("inbox.Tell", 1)
 		time.Sleep(time.Second)
 		synctest.Wait() // the engine has ended
-		require.Empty(t, n.engine.heap.entries)
-		require.Empty(t, n.scheduler.heap.entries)
+		require.Empty(t, n.scheduled().entries)
+		if !simulated(n) {
+			require.Empty(t, realTimeOf(n).scheduler.heap.entries)
+		}
 	})
 }
 
@@ -142,9 +144,9 @@ func TestWorkersAreReusedUpToALimit(t *testing.T) {
 		n.AddServer("b", serverOf(sleepy{}))
 		e := n.Dial("a", "b")
 		idle := func() int {
-			n.workers.mu.Lock()
-			defer n.workers.mu.Unlock()
-			return len(n.workers.idle)
+			realTimeOf(n).workers.mu.Lock()
+			defer realTimeOf(n).workers.mu.Unlock()
+			return len(realTimeOf(n).workers.idle)
 		}
 		send := func(calls int) {
 			for range calls {
@@ -171,8 +173,8 @@ func TestCallIsReusedOnlyIfNothingRefersToIt(t *testing.T) {
 	for obstacle, change := range map[string]func(*Network, *call){
 		"":               func(*Network, *call) {},
 		"Do":             func(_ *Network, c *call) { c.done = nil },
-		"a duplicate":    func(_ *Network, c *call) { c.plain = false },
-		"Cleanup":        func(_ *Network, c *call) { c.end.pending() },
+		"a duplicate":    func(_ *Network, c *call) { c.direct = false },
+		"Cleanup":        func(n *Network, c *call) { c.done = func(error) { n.Cleanup() } },
 		"an earlier end": func(_ *Network, c *call) { c.claim(nil, ErrLost) },
 		"a new setting":  func(n *Network, c *call) { c.done = func(error) { n.Heal() } },
 	} {
@@ -182,8 +184,8 @@ func TestCallIsReusedOnlyIfNothingRefersToIt(t *testing.T) {
 			g := &gate{open: make(chan bool)}
 			n.AddServer("b", serverOf(g))
 			c := newCall(n.Dial("a", "b"), "gate.Pass", 1, new(int))
-			c.done, c.ready = func(error) {}, make(chan struct{}, 1)
-			n.send(c)
+			c.done = func(error) {}
+			n.driver.postRequest(c)
 			synctest.Wait()
 			change(n, c)
 			close(g.open)
@@ -199,9 +201,11 @@ func TestReusedCallBringsOnlyASmallBuffer(t *testing.T) {
 	for size, kept := range map[int]bool{64 << 10: true, 64<<10 + 1: false} {
 		reused := false
 		for try := 0; try < 100 && !reused; try++ { // a pool may forget
-			old := &call{request: message{payload: make([]byte, size)}}
-			n.recycle(old)
-			c := newCall(n.Dial("a", "b"), "counter.Add", 1, new(int))
+			old := &call{request: message{body: body{payload: make([]byte, size)}}}
+			n.spare.put(old)
+			c := n.spare.get()
+			c.end = n.Dial("a", "b")
+			c.encode(1)
 			if reused = c == old; reused {
 				require.Equal(t, kept, cap(c.request.payload) == size)
 			}
@@ -209,7 +213,7 @@ func TestReusedCallBringsOnlyASmallBuffer(t *testing.T) {
 		require.True(t, reused)
 	}
 	c := newCall(n.Dial("a", "b"), "counter.Add", 1, new(int))
-	require.Same(t, &c.requestBuf[0], &c.request.payload[0])
+	require.Same(t, &c.request.small[0], &c.request.payload[0])
 }
 
 func TestWhatHasEndedKeepsNothingAlive(t *testing.T) {
@@ -226,14 +230,14 @@ func TestWhatHasEndedKeepsNothingAlive(t *testing.T) {
 	defer n.Cleanup()
 	e, calls := n.Dial("a", "b"), [3]call{}
 	for i := range calls {
-		calls[i].end = e
-		e.enlist(&calls[i])
+		calls[i].end, calls[i].done = e, func(error) {}
+		calls[i].enlist()
 		n.Redirect(e, "b")
 	}
 	require.Len(t, e.hosts, 1)
 	for _, i := range []int{1, 0, 2} {
 		calls[i].claim(nil, ErrLost)
-		require.True(t, calls[i].prev == nil && calls[i].next == nil)
+		require.False(t, slices.Contains(e.calls[:cap(e.calls)], &calls[i]))
 	}
 }
 

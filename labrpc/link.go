@@ -44,10 +44,11 @@ func (n *Network) link(from, to string) *link {
 // newLink returns a new link with its other direction. A link to itself is its own other
 // direction.
 func (n *Network) newLink(from, to string) *link {
-	l := &link{linkName: linkName{from, to}, key: keyOf(n.seed, from, to)}
+	seed := n.options.Seed
+	l := &link{linkName: linkName{from, to}, key: keyOf(seed, from, to)}
 	l.back = l
 	if from != to {
-		l.back = &link{linkName: linkName{to, from}, key: keyOf(n.seed, to, from), back: l}
+		l.back = &link{linkName: linkName{to, from}, key: keyOf(seed, to, from), back: l}
 	}
 	return l
 }
@@ -85,14 +86,14 @@ func (n *Network) release(links ...*link) {
 		l.held = nil
 		l.mu.Unlock()
 		if len(held) > 0 {
-			n.resume(held)
+			n.driver.resume(held)
 		}
 	}
 }
 
-// transmit queues a message of size bytes on a link with limited bandwidth. It returns the time at
+// enqueue queues a message of size bytes on a link with limited bandwidth. It returns the time at
 // which the message has been sent, or false if the queue is full.
-func (l *link) transmit(c *Conditions, now instant, size int) (left instant, ok bool) {
+func (l *link) enqueue(c *Conditions, now instant, size int) (left instant, ok bool) {
 	if c.Bandwidth <= 0 {
 		return now, true
 	}

@@ -66,7 +66,7 @@ func TestSettingsAgreeWithAModel(t *testing.T) {
 				}
 			}
 			maps.DeleteFunc(on, func(_ int, yes bool) bool { return !yes })
-			require.Equal(t, len(on) == 0 && !n.simulated(), n.policy.Load().plain, "%v", on)
+			require.Equal(t, len(on) == 0, n.policy.Load().perfect(), "%v", on)
 			if len(on) == 1 && yes {
 				alone[setting] = true
 			}
@@ -86,7 +86,7 @@ func TestQueueOfALinkAgreesWithAModel(t *testing.T) {
 			now += instant(r.IntN(3)) * second
 			size := 1 + r.IntN(2)
 			starts = slices.DeleteFunc(starts, func(start instant) bool { return start <= now })
-			left, ok := l.transmit(&Conditions{Bandwidth: 1, Queue: queue}, now, size)
+			left, ok := l.enqueue(&Conditions{Bandwidth: 1, Queue: queue}, now, size)
 			if require.Equal(t, queue == 0 || len(starts) < queue, ok); ok {
 				starts = append(starts, max(now, free))
 				free = max(now, free) + instant(size)*second

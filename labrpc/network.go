@@ -60,27 +60,16 @@ type Options struct {
 
 // A Network connects client ends to servers. It is safe for concurrent use.
 type Network struct {
-	seed          int64
-	settle        func()
-	unordered     bool
-	idle          func()
-	panicked      func(where string, value any, stack []byte) // see Options
-	undeliverable func(error)                                 // see Options.Undeliverable
-	mistaken      func(error)                                 // see Options.Mistaken
-	serving       func(server string)                         // see Options.Serving
-	callback      func(done func(error), err error)           // see Options.Callback
-	onClosed      func()
-	base          time.Time // the instant 0
+	options Options // Undeliverable and Callback are never nil
+	driver  driver
+	base    time.Time // the instant 0
 
-	policy   atomic.Pointer[policy]
-	closed   atomic.Bool
-	calls    atomic.Int64
-	sends    atomic.Int64 // one-way messages
-	bytes    atomic.Int64
-	workers  workers
-	ended    sync.Pool // of *call, for reuse
-	outbox   outbox
-	observed relay
+	policy atomic.Pointer[policy]
+	closed atomic.Bool
+	calls  atomic.Int64
+	sends  atomic.Int64 // one-way messages
+	bytes  atomic.Int64
+	spare  spareCalls
 
 	// mu guards the fields below. It is never held while the holder blocks or runs user code.
 	mu      sync.Mutex
@@ -91,9 +80,6 @@ type Network struct {
 	made    int                   // calls of MakeEnd
 	dialled int                   // calls of Dial
 	logged  once.Set              // errors, see logOnce
-
-	engine    engine    // of a simulation
-	scheduler scheduler // of a network in real time
 }
 
 // MakeNetwork returns a network that runs in real time, with a random seed.
@@ -102,31 +88,22 @@ func MakeNetwork() *Network { return NewNetwork(Options{Seed: rand.Int64()}) }
 // NewNetwork returns a network without ends and servers, in which every message arrives at once.
 func NewNetwork(o Options) *Network {
 	n := &Network{
-		seed: o.Seed, settle: o.Settle, panicked: o.Panicked, mistaken: o.Mistaken,
-		serving: o.Serving, callback: o.Callback, onClosed: o.Closed, base: time.Now(),
-		links: map[linkName]*link{}, hosts: map[string]*host{}, ends: map[*ClientEnd]struct{}{},
-		named: map[string]*ClientEnd{}, idle: o.Idle,
-		unordered: o.Unordered && o.Settle == nil,
+		options: o, base: time.Now(), links: map[linkName]*link{}, hosts: map[string]*host{},
+		ends: map[*ClientEnd]struct{}{}, named: map[string]*ClientEnd{},
 	}
-	if n.undeliverable = o.Undeliverable; n.undeliverable == nil {
-		n.undeliverable = func(err error) { n.logOnce(err) }
+	if o.Undeliverable == nil {
+		n.options.Undeliverable = func(err error) { n.logOnce(err) }
+	}
+	if o.Callback == nil {
+		n.options.Callback = func(done func(error), err error) { done(err) }
 	}
 	n.policy.Store(&policy{defaults: &Conditions{}, ideal: true})
-	n.setPolicy(func(*policy) {})
-	if n.simulated() {
-		n.outbox = newOutbox()
-		go n.simulate()
-	} else {
-		n.scheduler.bell = make(chan struct{}, 1)
-	}
+	n.startDriver()
 	return n
 }
 
-// simulated reports whether the network is a deterministic simulation.
-func (n *Network) simulated() bool { return n.settle != nil }
-
 // Seed returns the network's seed.
-func (n *Network) Seed() int64 { return n.seed }
+func (n *Network) Seed() int64 { return n.options.Seed }
 
 // Cleanup shuts the network down. All pending and later calls fail with [ErrClosed]. (In a
 // simulation, later calls take a second to fail, so that virtual time passes for a client that
@@ -134,16 +111,9 @@ func (n *Network) Seed() int64 { return n.seed }
 // handlers that are still running; Cleanup does not wait for them. It may be called from any
 // goroutine and more than once.
 func (n *Network) Cleanup() {
-	if n.closed.Swap(true) {
-		return
+	if !n.closed.Swap(true) {
+		n.driver.stop()
 	}
-	n.workers.stop()
-	if n.simulated() {
-		ring(n.outbox.bell) // the engine fails the calls, in order
-		return
-	}
-	n.scheduler.stop()
-	n.failAll()
 }
 
 // MakeEnd returns a new client end, which [Network.Connect] and [Network.Enable] refer to by name.
@@ -191,7 +161,7 @@ func (n *Network) Enable(endname any, enabled bool) {
 	}
 	e.enabled.Store(enabled)
 	if !enabled {
-		n.failCanceled(e.cancel(func(c *call) bool { return c.handlers > 0 }))
+		n.driver.failCanceled(e.cancel(func(c *call) bool { return c.handlers > 0 }))
 	}
 }
 
@@ -221,7 +191,7 @@ func (n *Network) replace(name string, s *Server) {
 		canceled = append(canceled,
 			e.cancel(func(c *call) bool { return c.handlers > 0 && c.at == old })...)
 	}
-	n.failCanceled(canceled)
+	n.driver.failCanceled(canceled)
 }
 
 // A host is a name under which servers come and go.
@@ -268,5 +238,16 @@ func (n *Network) GetCount(servername any) int {
 // GetTotalCount returns the number of calls made, including lost ones.
 func (n *Network) GetTotalCount() int { return int(n.calls.Load()) }
 
+// GetSendCount returns the number of one-way messages sent, including lost ones.
+// [Network.GetCount] and [Network.GetTotalCount] count calls only.
+func (n *Network) GetSendCount() int { return int(n.sends.Load()) }
+
 // GetTotalBytes returns the number of bytes in all arguments sent and all replies delivered.
 func (n *Network) GetTotalBytes() int64 { return n.bytes.Load() }
+
+// countReply adds the reply that has ended c, if any, to the total of bytes.
+func (n *Network) countReply(c *call) {
+	if c.won != nil {
+		n.bytes.Add(int64(len(c.won.payload)))
+	}
+}

@@ -74,10 +74,22 @@ func (e Event) Body() any {
 // Observe calls f for every event from now on, one at a time. It replaces an earlier observer; nil
 // removes it. F must not block. In a simulation, the engine calls f at the (virtual) time of the
 // event, and in the same order in every run of a seed.
-func (n *Network) Observe(f func(Event)) { n.setPolicy(func(p *policy) { p.observer = f }) }
+func (n *Network) Observe(f func(Event)) {
+	if f != nil {
+		f = n.driver.oneAtATime(f)
+	}
+	n.setPolicy(func(p *policy) { p.observer = f })
+}
+
+// note notifies the observer of an event.
+func (n *Network) note(kind EventKind, m *message, due instant, why string) {
+	if observer := n.policy.Load().observer; observer != nil {
+		observer(n.event(kind, m, due, why))
+	}
+}
 
 // noteSent notifies the observer that m was sent.
-func (n *Network) noteSent(p *policy, m *message, due instant, why string) {
+func (n *Network) noteSent(m *message, due instant, why string) {
 	kind := Sent
 	if m.reply {
 		kind = Replied
@@ -85,20 +97,20 @@ func (n *Network) noteSent(p *policy, m *message, due instant, why string) {
 			why = m.err.Error()
 		}
 	}
-	n.note(p, kind, m, due, why)
+	n.note(kind, m, due, why)
 }
 
-// note notifies the observer of an event.
-func (n *Network) note(p *policy, kind EventKind, m *message, due instant, why string) {
-	if p.observer == nil {
+// noteCopy notifies the observer of the trip of x, which is m or a duplicate of it. Original is m
+// as it was before any hook changed it.
+func (n *Network) noteCopy(x, m, original *message, t trip) {
+	if x != m {
+		n.note(Duplicated, x, t.due, t.note)
 		return
 	}
-	e := n.event(kind, m, due, why)
-	if n.simulated() {
-		p.observer(e)
-		return
+	n.noteSent(original, t.due, t.note)
+	if m != original {
+		n.note(Tampered, m, t.due, "")
 	}
-	n.observed.pass(p.observer, e)
 }
 
 // event describes something that happens to m.
@@ -106,7 +118,7 @@ func (n *Network) event(kind EventKind, m *message, due instant, why string) Eve
 	c := m.call
 	e := Event{
 		Kind: kind, From: c.end.from, Method: c.method, N: c.number, Copy: m.copy, Reply: m.reply,
-		OneWay: c.oneWay, Bytes: len(m.payload), Sum: m.sum, Why: why,
+		OneWay: c.oneWay(), Bytes: len(m.payload), Sum: m.sum, Why: why,
 	}
 	if c.route != nil {
 		e.To = c.route.link.to

@@ -125,7 +125,8 @@ func TestObserveInRealTime(t *testing.T) {
 	}
 	wg.Wait()
 	n.Observe(nil)
-	require.Eventually(t, func() bool { return len(n.observed.left()) == 0 }, time.Second,
+	r := &realTimeOf(n).observed
+	require.Eventually(t, func() bool { return len(r.left()) == 0 }, time.Second,
 		time.Millisecond)
 	require.Len(t, kinds, 500)
 	for _, k := range kinds {

@@ -9,7 +9,7 @@ import (
 )
 
 // An outbox collects what the goroutines of a simulation send between two events. All of it counts
-// as simultaneous. It arrives in the order in which goroutines happen to run; [Network.drain]
+// as simultaneous. It arrives in the order in which goroutines happen to run; [engine.drain]
 // replaces that by an order that does not depend on the Go scheduler.
 type outbox struct {
 	bell chan struct{} // has room for one; wakes the engine
@@ -34,8 +34,8 @@ type callback struct {
 	other *other
 }
 
-func newOutbox() outbox {
-	return outbox{bell: make(chan struct{}, 1), step: new(step), last: new(step)}
+func newOutbox() *outbox {
+	return &outbox{bell: make(chan struct{}, 1), step: new(step), last: new(step)}
 }
 
 // unlock unlocks the outbox after something was added that is due at the given time. It wakes the
@@ -90,73 +90,36 @@ func (o *outbox) rest(until instant) bool {
 }
 
 // post queues a message that is being sent.
-func (n *Network) post(m *message) {
-	o := &n.outbox
+func (o *outbox) post(m *message) {
 	o.mu.Lock()
 	o.step.sent = append(o.step.sent, m)
 	o.unlock(0)
 }
 
-// resume delivers messages of one link that have been on hold.
-func (n *Network) resume(held []*message) {
-	if n.simulated() {
-		o := &n.outbox
+func (o *outbox) postCallback(due instant, f *other) {
+	o.mu.Lock()
+	o.step.callbacks = append(o.step.callbacks, callback{due, f})
+	o.unlock(due)
+}
+
+func (o *outbox) resume(held []*message) {
+	o.mu.Lock()
+	o.step.resumed = append(o.step.resumed, held)
+	o.unlock(0)
+}
+
+func (o *outbox) failCanceled(calls []*call) {
+	if len(calls) > 0 {
 		o.mu.Lock()
-		o.step.resumed = append(o.step.resumed, held)
+		o.step.canceled = append(o.step.canceled, calls...)
 		o.unlock(0)
-		return
-	}
-	now := n.now()
-	for _, m := range held {
-		n.arriveAt(now, m)
 	}
 }
 
-// drain sorts the messages of a step, numbers them, and decides what happens to each. The engine
-// calls drain when all goroutines are blocked. drain reports whether hooks have run, which are
-// user code and may have woken some goroutines.
-func (n *Network) drain(step *step) (again bool) {
-	sent, resumed, canceled := step.sent, step.resumed, step.canceled
-	now := n.now()
-	for _, x := range step.callbacks {
-		n.schedule(max(x.due, now), nil, x.other)
-	}
-	slices.SortStableFunc(resumed,
-		func(a, b []*message) int { return a[0].link().compare(b[0].link().linkName) })
-	for _, held := range resumed {
-		for _, m := range held {
-			n.arriveAt(now, m)
-		}
-	}
-	for _, m := range sent {
-		if !m.reply {
-			m.call.setRoute()
-		}
-	}
-	if len(sent) > 1 {
-		slices.SortStableFunc(sent, compareSent)
-	}
-	p := n.policy.Load()
-	for i, m := range sent {
-		if !m.reply {
-			if m.call.end.deleted.Load() {
-				if !m.call.oneWay {
-					n.abandon(m.call)
-				}
-				continue
-			}
-			m.call.setNumber()
-			if i > 0 && m.sameAs(sent[i-1]) {
-				m.call.join(sent[i-1].call)
-			}
-		}
-		n.judge(m, p)
-	}
-	sortCalls(canceled)
-	for _, c := range canceled {
-		n.timeOut(c)
-	}
-	return len(sent) > 0 && len(p.hooks) > 0
+// A rank is the part of a call that orders it among simultaneous ones.
+type rank struct {
+	turn   uint64 // of Go and Send: position among those of its end, from 1
+	cohort *call  // the first of several indistinguishable calls; nil if there is only one
 }
 
 // compareSent defines the order of the messages of one step.
@@ -211,45 +174,20 @@ func (c *call) join(d *call) {
 	c.cohort, c.fate = d.cohort, d.fate
 }
 
+// cohort returns the cohort of the call that x ends, or nil.
+func (x *entry) cohort() *call {
+	switch {
+	case x.message != nil && x.message.reply:
+		return x.message.call.cohort
+	case x.other != nil && x.other.call != nil:
+		return x.other.call.cohort
+	}
+	return nil
+}
+
 // sortCalls sorts by link and number.
 func sortCalls(cs []*call) {
 	slices.SortFunc(cs, func(a, b *call) int {
 		return cmp.Or(a.route.link.compare(b.route.link.linkName), cmp.Compare(a.number, b.number))
 	})
-}
-
-// windUp ends a simulation by failing all calls.
-func (n *Network) windUp() {
-	n.settle()
-	if step := n.outbox.take(0); step != nil {
-		n.drain(step)
-	}
-	n.engine.heap = heap{}
-	n.failAll()
-}
-
-// failAll fails all pending calls when the network is closed.
-func (n *Network) failAll() {
-	var open []*call
-	for _, e := range n.allEnds() {
-		open = append(open, e.pending()...)
-	}
-	if n.simulated() {
-		sortCalls(open)
-	}
-	var async []*call
-	for _, c := range open {
-		if c.done != nil && !n.simulated() {
-			async = append(async, c) // done may need a lock that the caller of Cleanup holds
-			continue
-		}
-		c.finish(nil, ErrClosed)
-	}
-	if len(async) > 0 {
-		go func() {
-			for _, c := range async {
-				c.finish(nil, ErrClosed)
-			}
-		}()
-	}
 }

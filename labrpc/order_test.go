@@ -17,9 +17,9 @@ func TestMessagesOfAStepHaveOneOrder(t *testing.T) {
 	first, second, back, other := n.Dial("a", "b"), n.Dial("a", "b"), n.Dial("b", "a"),
 		n.Dial("a", "c")
 	request := func(e *ClientEnd, turn uint64, method, payload string, err error) *message {
-		c := &call{end: e, turn: turn, method: method}
+		c := &call{end: e, rank: rank{turn: turn}, method: method}
 		c.setRoute()
-		return &message{call: c, payload: []byte(payload), err: err}
+		return &message{call: c, body: body{payload: []byte(payload), err: err}}
 	}
 	reply := func(number uint64, copy int) *message {
 		m := request(back, 0, "", "", nil)
@@ -75,4 +75,20 @@ func TestOnlyIdenticalCallsEndInOneStep(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestMessagesOfAStepMeetTheSameSettings(t *testing.T) {
+	simulate(t, 1, func(t *testing.T, n *Network) {
+		e, c, _ := pair(n)
+		n.Hook(func(*Message) Verdict {
+			n.SetDefault(Conditions{DropRequest: 1})
+			return Verdict{}
+		})
+		n.At(time.Now(), "", func() {
+			e.Send("counter.Add", 1)
+			e.Send("counter.Add", 2)
+		})
+		wait(n, time.Second)
+		require.Len(t, c.seen(), 2)
+	})
 }

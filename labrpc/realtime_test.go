@@ -51,7 +51,7 @@ func TestFastPath(t *testing.T) {
 			defer n.Cleanup()
 			serve(n, "b")
 			e := n.Dial("a", "b")
-			require.True(t, n.policy.Load().plain)
+			require.True(t, n.policy.Load().perfect())
 			require.True(t, e.Call("counter.Add", 1, new(int)))
 			ask(n)
 			require.False(t, e.Call("counter.Add", 1, new(int)))
@@ -74,7 +74,7 @@ func TestFastPath(t *testing.T) {
 	n.Hook(func(*Message) Verdict { return Verdict{} })()
 	n.Observe(func(Event) {})
 	n.Observe(nil)
-	require.True(t, n.policy.Load().plain, "it is enabled again")
+	require.True(t, n.policy.Load().perfect(), "it is enabled again")
 }
 
 func TestFastPathRefusesWhatTheSlowOneRefuses(t *testing.T) {
@@ -114,10 +114,9 @@ func TestCallThatBeginsUnobservedEndsLikeAnyOther(t *testing.T) {
 		n.Observe(nil)
 		c := newCall(e, "sleepy.Sleep", time.Second, new(int))
 		require.Zero(t, c.request.sum)
-		c.ready = make(chan struct{}, 1)
 		n.SetDefault(Conditions{})
 		OnRequest(n, func(_ *Message, d *time.Duration) Verdict { *d++; return Verdict{} })
-		n.send(c)
+		n.driver.postRequest(c)
 		<-c.ready
 		require.Zero(t, c.request.sum|c.answer.sum)
 	})

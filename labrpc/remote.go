@@ -75,6 +75,13 @@ func (e *ClientEnd) carry(method string, args, reply any, done func(error)) {
 	*buf = request
 }
 
+// carryAndWait is Do for a remote end.
+func (e *ClientEnd) carryAndWait(method string, args, reply any) error {
+	result := make(chan error, 1)
+	e.carry(method, args, reply, func(err error) { result <- err })
+	return <-result
+}
+
 // Has reports whether the server has a handler for "Service.Method".
 func (s *Server) Has(method string) bool { return s.table()[method] != nil }
 

@@ -54,7 +54,7 @@ func (s *scheduler) run(n *Network) {
 	timer.Stop()
 	defer timer.Stop()
 	for {
-		x, wait, ok := s.next(n.now())
+		x, wait, ok := s.next(n.driver.now())
 		switch {
 		case !ok:
 			ended = true

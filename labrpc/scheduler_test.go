@@ -12,8 +12,22 @@ import (
 func stalled(t *testing.T) *Network {
 	n := MakeNetwork()
 	t.Cleanup(n.Cleanup)
-	n.scheduler.running = true
+	realTimeOf(n).scheduler.running = true
 	return n
+}
+
+func realTimeOf(n *Network) *realTime { return n.driver.(*realTime) }
+
+func simulated(n *Network) bool {
+	_, ok := n.driver.(*engine)
+	return ok
+}
+
+// newCall returns a call as Do makes it, with its request encoded but not sent.
+func newCall(e *ClientEnd, method string, args, reply any) *call {
+	c := &call{end: e, method: method, reply: reply, ready: make(chan struct{}, 1)}
+	c.encode(args)
+	return c
 }
 
 // rung reports whether a bell has been rung, and clears it.
@@ -28,7 +42,7 @@ func rung(bell chan struct{}) bool {
 func TestSleeperIsWokenOnlyForAnEarlierEvent(t *testing.T) {
 	for due, wakes := range map[instant]bool{4: true, 5: false, 6: false} {
 		n := stalled(t)
-		s := &n.scheduler
+		s := &realTimeOf(n).scheduler
 		s.schedule(n, 5, nil, nil)
 		s.next(1)
 		s.schedule(n, due, nil, nil)
@@ -68,13 +82,12 @@ func TestFailureOfACallIsScheduledOnceAndOnlyWhileItIsPending(t *testing.T) {
 			n, s := stalled(t), MakeServer()
 			n.AddServer("b", s)
 			c := newCall(courseEnd(n, "a", "b"), "", 1, new(int))
-			c.ready = make(chan struct{}, 1)
 			c.setRoute()
-			require.True(t, c.end.enlist(c) && c.begin(s))
+			require.True(t, c.enlist() && c.beginHandler(s))
 			for _, cause := range []string{first, second, "cancel"} {
 				causes[cause](n, c)
-				require.Len(t, n.scheduler.heap.entries, map[bool]int{true: 1}[first != ends],
-					"%s, then %s", first, second)
+				require.Len(t, realTimeOf(n).scheduler.heap.entries,
+					map[bool]int{true: 1}[first != ends], "%s, then %s", first, second)
 			}
 		}
 	}
@@ -95,7 +108,7 @@ func TestLinkHasBeenReleasedWhenTheChangeReturns(t *testing.T) {
 		n.Dial("a", "b").Send("inbox.Tell", 1)
 		require.Len(t, n.link("a", "b").held, 1)
 		change(n)
-		require.Len(t, n.scheduler.heap.entries, 1, i)
+		require.Len(t, realTimeOf(n).scheduler.heap.entries, 1, i)
 	}
 }
 
@@ -103,8 +116,9 @@ func TestLinkHasBeenReleasedWhenTheChangeReturns(t *testing.T) {
 func TestRealTimeIsMonotonic(t *testing.T) {
 	n := stalled(t)
 	for range 100 {
-		now := time.Now()
-		require.Equal(t, instant(now.Sub(n.base)), n.instantOf(now))
+		when, h := time.Now().Add(time.Hour), &realTimeOf(n).scheduler.heap
+		n.At(when, "", func() {})
+		require.Equal(t, instant(when.Sub(n.base)), h.pop().due)
 	}
 }
 

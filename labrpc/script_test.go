@@ -236,7 +236,7 @@ func TestPlansOfTheCoursesSwitchesAreForever(t *testing.T) {
 	var sum instant
 	for i := range uint64(10_000) {
 		m, plan := message{call: &call{fate: fateOf(1, i)}, reply: i%2 == 0}, trip{}
-		m.planCourse(0, &policy{unreliable: true, longReordering: true}, 0, &plan)
+		m.planCourse(&policy{unreliable: true, longReordering: true}, 0, &plan)
 		sum += plan.due + instant(plan.timeout)
 	}
 	require.Equal(t, instant(2167211*ms), sum)

@@ -6,6 +6,8 @@ import "sync"
 // stacks have already grown. Their number is not limited: while a handler blocks, other requests
 // get other workers.
 type workers struct {
+	net *Network
+
 	mu      sync.Mutex
 	idle    []chan job // a stack
 	stopped bool
@@ -19,13 +21,13 @@ type job struct {
 // maxIdle limits the number of idle workers.
 const maxIdle = 64
 
-// run serves a request on a worker.
-func (w *workers) run(n *Network, m *message, s *Server) {
+// startHandler serves a request on a worker.
+func (w *workers) startHandler(m *message, s *Server) {
 	w.mu.Lock()
 	last := len(w.idle) - 1
 	if last < 0 {
 		w.mu.Unlock()
-		go w.work(n, job{m, s})
+		go w.work(job{m, s})
 		return
 	}
 	next := w.idle[last]
@@ -34,11 +36,11 @@ func (w *workers) run(n *Network, m *message, s *Server) {
 	next <- job{m, s}
 }
 
-// work serves a job and then those that run passes on.
-func (w *workers) work(n *Network, j job) {
+// work serves a job and then those that startHandler passes on.
+func (w *workers) work(j job) {
 	jobs := make(chan job, 1)
 	for ok := true; ok; j, ok = <-jobs {
-		n.serve(j.request, j.server)
+		w.net.serve(j.request, j.server)
 		j = job{}
 		w.mu.Lock()
 		if w.stopped || len(w.idle) >= maxIdle {
