@@ -1,6 +1,5 @@
 // Package kvraft is a key/value store replicated by Raft. Every acknowledged write survives the
-// crash of any minority of the servers. README.md says where to start reading, and follows a Put
-// from function to function.
+// crash of any minority of the servers. TOUR.md follows a Put through the code.
 //
 // # Guarantees
 //

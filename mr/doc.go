@@ -1,5 +1,5 @@
-// Package mr is MapReduce (Dean and Ghemawat, OSDI'04) with the course's API. README.md says in
-// which order to read it.
+// Package mr is MapReduce (Dean and Ghemawat, OSDI'04) with the course's API. TOUR.md explains
+// it with excerpts of the code.
 //
 // # A job, as in §3.1 and Figure 1
 //

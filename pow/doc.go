@@ -4,7 +4,7 @@
 //
 // # The algorithm
 //
-// algorithm.go has the six steps of the paper's §5, and README.md follows a block and a
+// algorithm.go has the six steps of the paper's §5, and TOUR.md follows a block and a
 // reorganization through them. Four files connect the steps:
 //
 //	miner.go       repeats steps 2 and 3 at the node's hash rate
