@@ -45,11 +45,15 @@ var long = inParts([]step{
 	race("pow", 200, "./pow/...", ""),
 	race("kit", 200, "./labgob/... ./labrpc/...", ""),
 	race("agreement", 340, "./main/agreement/...", ""),
-	race("cli", 2400, "./main/lab/internal/cli", "").
-		split("^Test[ABD-F]", "^TestC", "^Test[GHJ-M]", "^TestI", "^Test[N-Q]", "^TestR", "^TestS"),
+	// The quick tier has a case of each command. The long tier builds and starts other programs,
+	// into which the detector can't see.
+	command("race-cli", 200, "make race PKG='./main/lab/internal/cli'", "main/lab/internal/cli"),
+	command("cli", 1200, longTier+"make test PKG=./main/lab/internal/cli",
+		"main/lab/internal/cli", "main/lab/internal/learn/tour", "TOUR.md").
+		split("^Test[A-C]", "^Test[D-I]", "^Test[J-R]"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli ./main/lab/internal/learn/..."),
 	race("learn", 350, "./main/lab/internal/learn/...", "./main/lab/internal/learn/traps"),
-	command("traps", 1800, longTier+"make race PKG='./main/lab/internal/learn/traps'",
+	command("traps", 1800, longTier+"make test PKG=./main/lab/internal/learn/traps",
 		"main/lab/internal/learn/traps", "main/lab/internal/run/steps", "README.md.txt",
 		"raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest", "shardkv/shardtest", "mr/mrtest",
 		"pow/powtest", "main/6.5840").
@@ -61,10 +65,7 @@ var long = inParts([]step{
 		"main/verify/internal/overload", "raft/rsm", "admit.go"),
 	command("race-today", 810, longTier+"make today TESTFLAGS=-race", "main/6.5840").
 		split("^Test[A-M]", "^Test[N-P]"),
-	// These tests can't run with the race detector.
-	command("tours", 100,
-		longTier+"make test PKG=./main/lab/internal/cli TESTFLAGS=-run=Tours",
-		"main/lab/internal/learn/tour", "TOUR.md"),
+	// The race detector would distort what these tests measure.
 	command("floods", 15, longTier+"make test PKG=./pow/internal/floodtest", "pow"),
 	// The seeded runtime patches the source of Go, which differs between versions.
 	command("next-go", 160,
@@ -114,13 +115,13 @@ var long = inParts([]step{
 	command("install", 340, "make check-install", "main/lab/install",
 		"main/lab/internal/build/bundle", "main/lab/internal/learn/handout",
 		"main/lab/internal/build/home"),
-	module("browser", 840, "main/verify/browser", "labrpc/labtest/view", "main/internal/play",
+	driver("browser", 840, "main/verify/browser", "labrpc/labtest/view", "main/internal/play",
 		"main/lab/internal/learn/frontpage", "main/lab/internal/learn/playpage",
 		"main/lab/internal/learn/site").
 		split("^TestPlay[A-L]", "^TestPlay[M-Z]"),
 	module("crash", 150, "main/verify/crash", "labgob/wal", "raft/raftfiles"),
 	module("kv", 130, "main/kv", "labrpc/tcp", "main/internal/kvhost"),
-	module("versus", 140, "main/kv"),
+	driver("versus", 140, "main/kv"),
 	command("torture", 70, "make torture", "main/kv", "main/pow", "main/internal/torture"),
 	module("foreign-libraries", 350, "main/foreign", "raft/rafttest"),
 	module("foreign-dragonboat", 350, "main/foreign", "raft/rafttest"),
@@ -215,6 +216,12 @@ func mutants(suite string, seconds int, inputs ...string) step {
 
 // module returns the step that tests a nested module, by its target in the Makefile.
 func module(target string, seconds int, inputs ...string) step {
-	line := tier.Variable + "=full make " + target + " TESTFLAGS=-race"
-	return command(target, seconds, line, inputs...)
+	s := driver(target, seconds, inputs...)
+	s.command += " TESTFLAGS=-race"
+	return s
+}
+
+// driver is [module] without the race detector, for tests that only drive other programs.
+func driver(target string, seconds int, inputs ...string) step {
+	return command(target, seconds, tier.Variable+"=full make "+target, inputs...)
 }

@@ -55,7 +55,9 @@ func TestEachPackageIsInOneRaceStep(t *testing.T) {
 				in = append(in, s.name)
 			}
 		}
-		assert.Len(t, in, 1, pkg)
+		if path.Base(pkg) != "traps" { // it has no code, and its tests only start other programs
+			assert.Len(t, in, 1, pkg)
+		}
 	}
 }
 
