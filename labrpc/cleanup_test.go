@@ -20,7 +20,7 @@ func ours() (stacks []string) {
 	for _, s := range strings.Split(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
 		for _, f := range []string{"labrpc.(*Network).", "labrpc.(*workers).",
 			"labrpc.(*ClientEnd).", "labrpc.(*call).", "labrpc.(*realTime).",
-			"labrpc.(*scheduler)."} {
+			"labrpc.(*scheduler).", "labrpc.unordered.", "labrpc.(*engine)."} {
 			if strings.Contains(s, f) {
 				stacks = append(stacks, s)
 				break

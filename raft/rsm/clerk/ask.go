@@ -52,7 +52,9 @@ type Reply[R any] interface {
 // reason is added to the context's error. rsm.ErrTooLarge comes with ErrRefused only if all calls
 // were answered. A request or a reply that the network can't carry, such as one that is too large,
 // gives labrpc.ErrBadType: with ErrRefused if the request has never left, and otherwise once the
-// other servers have confirmed that the failure is at their leader.
+// other servers have confirmed that the failure is at their leader, which is taken to be among the
+// client's servers. While a server is silent, they may be unable to: Ask then goes on slowly until
+// the context ends.
 func Ask[R any, P Reply[R]](
 	ctx context.Context, s *Servers, q Request,
 ) (reply *R, sent int, err error) {

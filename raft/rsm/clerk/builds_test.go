@@ -129,3 +129,13 @@ func TestClientGivesUpAtALeaderOfAnotherBuild(t *testing.T) {
 		})
 	})
 }
+
+// The failure may be a reply that is too large, which costs the leader much for each call.
+func TestClientWithoutProofRetriesSlowly(t *testing.T) {
+	withRoles(t, func(t *testing.T, f *fakes, r roles, _ bool) {
+		f.answers(func(server int) clerk.Answer { return r.answer(server, r.odd) })
+		f.net.DeleteServer(fmt.Sprint(r.b))
+		require.ErrorIs(t, f.ask(0, 0, time.Minute), labrpc.ErrBadType)
+		require.Less(t, count(f.since(), r.odd), 60)
+	})
+}

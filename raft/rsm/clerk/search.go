@@ -188,6 +188,9 @@ func (ls *leaderSearch) pause() time.Duration {
 	if size >= large {
 		pause += min(4*ls.refusedIn*(ls.backoff/minBackoff), size*maxPerByte)
 	}
+	if ls.unusable.anyBadType() && time.Since(ls.began) > maxLeaderless {
+		pause += maxLeaderless // the leader may be encoding a huge reply in vain for each call
+	}
 	return pause
 }
 

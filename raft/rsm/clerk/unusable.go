@@ -83,6 +83,11 @@ func (u *unusableServers) hasBadType(server int) bool {
 	return errors.Is(u.reasons[server], labrpc.ErrBadType)
 }
 
+// anyBadType reports whether that is so for some server.
+func (u *unusableServers) anyBadType() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(u.reasons)), u.hasBadType)
+}
+
 // reason returns that of the unusable server with the lowest index. There must be one.
 func (u *unusableServers) reason() error {
 	return u.reasons[slices.Min(slices.Collect(maps.Keys(u.reasons)))]
