@@ -70,7 +70,8 @@ func runBuild[T any](t *testing.T, write bool) {
 	if write {
 		require.NoError(t, json.Unmarshal([]byte(`{"Account":1,"Amount":1000}`), &v))
 	}
-	nested := map[string][]T{"a": {v, v}, "b": {v}}
+	// All pointer types share one compiled copy of package rsm, which saves seconds.
+	nested := &map[string][]T{"a": {v, v}, "b": {v}}
 	for name, use := range map[string]place{
 		"operation": inSession(v, -1), "result": inSession(v, 1),
 		"nested operation": inSession(nested, -1), "nested result": inSession(nested, 1),
