@@ -16,6 +16,7 @@ type tree interface {
 	Max() (int64, any, bool)
 	Ascend(from int64, yield func(int64, any) bool)
 	Set(key int64, value any) (any, bool)
+	Load(key int64, value any) (any, bool)
 	Delete(key int64) (any, bool)
 	PopMin() (int64, any, bool)
 }
@@ -49,6 +50,14 @@ func (m *ordered[V]) Set(key int64, value V) {
 		m.tree = copyOf(nil)
 	}
 	m.tree.Set(key, value)
+}
+
+// Append is Set, but faster if key is the greatest.
+func (m *ordered[V]) Append(key int64, value V) {
+	if m.tree == nil {
+		m.tree = copyOf(nil)
+	}
+	m.tree.Load(key, value)
 }
 
 func typed[V any](value any, found bool) (V, bool) {
