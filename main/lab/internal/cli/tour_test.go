@@ -73,6 +73,12 @@ func TestTours(t *testing.T) {
 						"an outside link: %s", link)
 				}
 			}
+			for _, r := range read.Runs {
+				r.Recipe = bytes.Replace(r.Recipe, []byte("# mutant "), []byte("# without "), 1)
+				r.Mutant = ""
+			}
+			require.NoError(t, recordTour(t.Context(), ws, lab, read, new(site.Progress)),
+				"an exercise must fail only because of its bug")
 		})
 	}
 	require.Equal(t, 12, len(labs), "labs with a tour")
