@@ -32,6 +32,7 @@ func newRegister(t *testing.T) (correct, wrong string,
 }
 
 func TestStarterOutlastsTimeouts(t *testing.T) {
+	tier.Long(t, buildsCode)
 	correct, wrong, run := newRegister(t)
 	run(command.Success, correct, "-seeds=10")
 	run(command.Success, wrong, "./TestRestarts", "-seeds=20")
@@ -47,6 +48,7 @@ func TestStarterSeesLostPuts(t *testing.T) {
 }
 
 func TestFixedNeedsTheSavedCaseToPass(t *testing.T) {
+	tier.Long(t, buildsCode)
 	correct, wrong, run := newRegister(t)
 	out := run(command.Failure, wrong, "./TestTakeovers", "-seeds=20")
 	saved := regexp.MustCompile(`lab replay .*\.case`).FindString(out)
@@ -65,6 +67,7 @@ func TestFixedNeedsTheSavedCaseToPass(t *testing.T) {
 }
 
 func TestBugThatASearchHasFoundIsLookedForAgain(t *testing.T) {
+	tier.Long(t, buildsCode)
 	correct, wrong, run := newRegister(t)
 	run(command.Failure, wrong, "./TestTakeovers", "-for=10m", "-failfast", "-jobs=1")
 	out := run(command.Success, correct, "./TestTakeovers", "-for=10m", "-seeds=1")
