@@ -421,7 +421,7 @@ func waitForGroups(st *Store) {
 		st.Sleep(away)
 		st.Require(!ended(), "a change waits for all groups", "",
 			"It has ended, and group %d was down all the time.", group)
-		st.start(group)
+		st.launch(group)
 		bound.LocalLinks(st.suite, st.World)
 		const late = "%v after group %d came back, it has not."
 		st.Require(bound.Met(st.suite, st.World, limit, ended), "a change ends",

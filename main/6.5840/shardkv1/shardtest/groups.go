@@ -42,6 +42,11 @@ func (st *Store) launch(group int) {
 	if group == len(st.groups) {
 		st.add(perGroup)
 	}
+	if st.suite.AsCourse(st.World) {
+		// Our pauses are round numbers. Without an offset, the heartbeats of all groups would
+		// coincide, and each request that waits for one would just miss it.
+		st.Sleep(time.Duration(1000+st.Rand("launch").IntN(8000)) * time.Microsecond)
+	}
 	st.start(group)
 }
 

@@ -133,7 +133,9 @@ func TestServicesPassOnCorrectRafts(t *testing.T) {
 			t.Run(name+"/"+lab, func(t *testing.T) {
 				failed, out := failing(t, dir, lab)
 				require.Empty(t, slices.DeleteFunc(failed, func(scenario string) bool {
-					return name == "heartbeats" && strings.HasPrefix(scenario, "TestSpeed")
+					// The course's own tests of these names fail such a Raft, too.
+					return name == "heartbeats" && (strings.HasPrefix(scenario, "TestSpeed") ||
+						scenario == "TestProgressJoin5A")
 				}), out)
 			})
 		}
