@@ -328,5 +328,10 @@ func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }
 
 // Only with -race.
 
+// Goroutines run freely while leaders are deposed and servers restart.
+// The body is in kvtest/stalls.go: func stalled.
 func TestDataRaces3A(t *testing.T) { suite.Test(t) }
+
+// The same with snapshots.
+// The body is in kvtest/stalls.go: func stalled.
 func TestDataRaces3B(t *testing.T) { suite.Test(t) }

@@ -155,7 +155,6 @@ func TestBadRecords(t *testing.T) { suite.Test(t) }
 // A record that kills every worker that reads it is skipped (MapReduce §4.6).
 // The body is in mrtest/refinements.go: func badRecords.
 func TestDeadlyRecords(t *testing.T) { suite.Test(t) }
-func TestLostAnnouncements(t *testing.T)    { suite.Test(t) }
 
 // Map tasks run where their input is (MapReduce §3.4).
 // The body is in mrtest/refinements.go: func locality.
@@ -228,4 +227,6 @@ func TestMishaps(t *testing.T) { suite.Test(t) }
 
 // Only with -race.
 
+// Goroutines run freely while workers ask, report and time out.
+// The body is in mrtest/stalls.go: func seekRaces.
 func TestDataRaces(t *testing.T) { suite.Test(t) }

@@ -3,6 +3,7 @@ package mr_test
 import (
 	"context"
 	"fmt"
+	"testing"
 	"time"
 
 	"6.824/labrpc"
@@ -52,3 +53,5 @@ func init() {
 		}
 	}
 }
+
+func TestLostAnnouncements(t *testing.T) { suite.Test(t) }

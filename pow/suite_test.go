@@ -419,4 +419,6 @@ func TestFastMiners(t *testing.T) { suite.Test(t) }
 
 // Only with -race.
 
+// Goroutines run freely while blocks and payments arrive and nodes restart.
+// The body is in powtest/stalls.go: func stalled.
 func TestDataRaces(t *testing.T) { suite.Test(t) }

@@ -127,4 +127,6 @@ func TestStalls(t *testing.T) { suite.Test(t) }
 
 // Only with -race.
 
+// Goroutines run freely while leaders are deposed and servers restart.
+// The body is in ctrltest/stalls.go: func stalled.
 func TestDataRaces(t *testing.T) { suite.Test(t) }

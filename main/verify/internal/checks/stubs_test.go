@@ -38,7 +38,7 @@ func TestStubsLeadToTheirBodies(t *testing.T) {
 				name := stub.FindStringSubmatch(old)[1]
 				i := slices.IndexFunc(s.Scenarios,
 					func(sc labtest.Scenario) bool { return sc.Name == name })
-				if i < 0 { // it needs -race
+				if i < 0 { // it needs -race, or its own file defines it
 					return old
 				}
 				return fmt.Sprintf("\n\n%s\nfunc %s(t *testing.T) { suite.Test(t) }",
