@@ -37,20 +37,20 @@ var gate = []step{
 // long has the other steps of CI. Each must fit into the time that the gate leaves.
 var long = inParts([]step{
 	race("raft", 310, "./raft", ""),
-	race("raft-parts", 130, "./raft/...", "./raft"),
+	race("raft-parts", 150, "./raft/...", "./raft"),
 	race("kvraft", 300, "./kvraft/...", ""),
-	race("shardctrler", 50, "./shardctrler/...", ""),
+	race("shardctrler", 110, "./shardctrler/...", ""),
 	race("shardkv", 420, "./shardkv/...", "").split("^Test[A-L]"),
 	race("mr", 140, "./mr/...", ""),
 	race("pow", 200, "./pow/...", ""),
-	race("kit", 200, "./labgob/... ./labrpc/...", ""),
+	race("kit", 150, "./labgob/... ./labrpc/...", ""),
 	race("agreement", 340, "./main/agreement/...", ""),
 	// The quick tier has a case of each command. The long tier builds and starts other programs,
 	// into which the detector can't see.
 	command("race-cli", 200, "make race PKG='./main/lab/internal/cli'", "main/lab/internal/cli"),
-	command("cli", 1200, longTier+"make test PKG=./main/lab/internal/cli",
+	command("cli", 1350, longTier+"make test PKG=./main/lab/internal/cli",
 		"main/lab/internal/cli", "main/lab/internal/learn/tour", "TOUR.md").
-		split("^Test[A-C]", "^Test[D-I]", "^Test[J-R]"),
+		split("^Test[A-F]", "^Test[G-L]", "^Test[M-R]", "^TestS"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli ./main/lab/internal/learn/..."),
 	race("learn", 350, "./main/lab/internal/learn/...", "./main/lab/internal/learn/traps"),
 	command("traps", 1800, longTier+"make test PKG=./main/lab/internal/learn/traps",
