@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -22,27 +23,27 @@ func (v *Verdict) printUnreached(out screen.Screen) {
 	for _, t := range v.Tallies {
 		seeds += t.Done
 	}
-	// Labs have files of one name.
-	withFolder := slices.ContainsFunc(v.Unreached, func(g reach.Gap) bool {
-		return filepath.Dir(g.File) != v.Tallies[0].Job.Binary.Dir
-	})
+	root := ""
+	for _, g := range v.Unreached {
+		if b := v.Tallies[0].Job.Binary; filepath.Dir(g.File) != b.Dir {
+			root = cmp.Or(b.Code, b.Module, filepath.Dir(b.Dir)) // labs have files of one name
+		}
+	}
 	for _, g := range v.Unreached {
 		if few = max(few, g.Seeds); g.Seeds == 0 {
-			never = append(never, nameOfGap(out, g, withFolder))
+			never = append(never, nameOfGap(out, g, root))
 		} else {
-			rare = append(rare, nameOfGap(out, g, withFolder))
+			rare = append(rare, nameOfGap(out, g, root))
 		}
 	}
 	printList(out, out.Say("never ran:"), never, neverLines)
 	printList(out, out.Say("ran in at most %d of %s:", few, number.Seeds(seeds)), rare, rareLines)
 }
 
-// nameOfGap returns the words for a gap, with the folder of its file on request.
-func nameOfGap(out screen.Screen, g reach.Gap, withFolder bool) string {
-	at := fmt.Sprintf("%s:%d", filepath.Base(g.File), g.Line)
-	if withFolder {
-		at = filepath.Base(filepath.Dir(g.File)) + "/" + at
-	}
+// nameOfGap returns the words for a gap, with the path of its file from root, unless that is "".
+func nameOfGap(out screen.Screen, g reach.Gap, root string) string {
+	file, _ := filepath.Rel(cmp.Or(root, filepath.Dir(g.File)), g.File)
+	at := fmt.Sprintf("%s:%d", filepath.ToSlash(cmp.Or(file, g.File)), g.Line)
 	switch g.Kind {
 	case instrument.Function:
 		return fmt.Sprintf("%s (%s)", g.Name, at)

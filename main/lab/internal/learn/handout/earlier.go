@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"go/format"
 	"io/fs"
 	"maps"
 	"os"
@@ -109,7 +110,7 @@ func (e *Earlier) CopyTo(module string) error {
 	for _, lab := range e.Labs() {
 		files := renamed(renamed(e.code[lab], renames), imports)
 		dir := filepath.Join(module, course.Earlier, lab)
-		differs := len(all[lab]) > 0 && sumOf(files) != sumOf(all[lab])
+		differs := len(all[lab]) > 0 && sumOf(formatted(files)) != sumOf(formatted(all[lab]))
 		if differs && edited[lab] {
 			return contract.Errorf("%s has changes that a new copy would overwrite: make them in "+
 				"the original too, or delete that folder", dir)
@@ -126,7 +127,7 @@ func (e *Earlier) CopyTo(module string) error {
 			files = renamed(e.code[lab], renames)
 		}
 		if files = renamed(files, imports); !edited[lab] {
-			files[sumFile] = []byte(sumOf(files))
+			files[sumFile] = []byte(sumOf(formatted(files)))
 		}
 		if code := e.code[lab]; code != nil {
 			files[fromFile] = []byte(e.path)
@@ -151,7 +152,7 @@ func (e *Earlier) CopyTo(module string) error {
 		if _, has := all["shardctrler"]; has {
 			pairs = append(pairs, imports...)
 		}
-		files[test] = []byte(strings.NewReplacer(pairs...).Replace(string(text)))
+		files[test] = renamed(bundle.Files{test: text}, pairs)[test]
 	}
 	if err := rewrite(module, own, files); err != nil {
 		return err
@@ -162,7 +163,8 @@ func (e *Earlier) CopyTo(module string) error {
 // isEdited reports whether the copy in dir, which has these files, has changed since it was made.
 func isEdited(dir string, files bundle.Files) bool {
 	sum, _ := os.ReadFile(filepath.Join(dir, sumFile))
-	return len(files) > 0 && string(sum) != sumOf(files)
+	return len(files) > 0 && string(sum) != sumOf(formatted(files)) &&
+		string(sum) != sumOf(files) // as earlier releases computed it
 }
 
 // supersedes reports whether e's code of a lab is known to be no older than the copy in dir.
@@ -192,15 +194,35 @@ func rewrite(dir string, old, files bundle.Files) error {
 	return writeFiles(dir, files)
 }
 
-// renamed returns files whose import paths are replaced, by pairs of old and new.
+// renamed returns files whose import paths are replaced, by pairs of old and new. Those that
+// were formatted stay so.
 func renamed(files bundle.Files, pairs []string) bundle.Files {
 	files = maps.Clone(files)
 	for name, text := range files {
 		if path.Ext(name) == ".go" {
 			files[name] = []byte(strings.NewReplacer(pairs...).Replace(string(text)))
 		}
+		if bytes.Equal(text, gofmt(name, text)) {
+			files[name] = gofmt(name, files[name])
+		}
 	}
 	return files
+}
+
+// formatted returns files as go fmt leaves them.
+func formatted(files bundle.Files) bundle.Files {
+	files = maps.Clone(files)
+	for name, text := range files {
+		files[name] = gofmt(name, text)
+	}
+	return files
+}
+
+func gofmt(name string, text []byte) []byte {
+	if tidy, err := format.Source(text); err == nil && path.Ext(name) == ".go" {
+		return tidy
+	}
+	return text
 }
 
 // notCode matches the paths in a module that are no part of its packages.

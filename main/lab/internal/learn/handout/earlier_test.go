@@ -2,6 +2,7 @@ package handout
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -97,4 +98,21 @@ func TestEarlierLabsAreCopiedAndEditsKept(t *testing.T) {
 	has("shardkv1/earlier/raft1/log/log.go", "fixed")
 	require.NoError(t, writeFiles("raft1", fix))
 	require.NoError(t, take("raft1", "shardkv1"))
+}
+
+func TestFormattingACopyIsNoEdit(t *testing.T) {
+	kit, err := filepath.Abs("../../../../..")
+	require.NoError(t, err)
+	t.Chdir(t.TempDir())
+	require.NoError(t, skeleton.Write("raft1", "raft1", kit))
+	require.NoError(t, skeleton.Write("rsm", "rsm", kit))
+	for _, text := range []string{"package   raft", "package   raft // fixed"} {
+		require.NoError(t, writeFiles("raft1", bundle.Files{"untidy.go": []byte(text)}))
+		e, err := ReadEarlier("raft1", "rsm", "rsm")
+		require.NoError(t, err)
+		require.NoError(t, e.CopyTo("rsm"))
+		changed, err := exec.Command("gofmt", "-l", "-w", "rsm/rsm.go", "rsm/earlier").Output()
+		require.NoError(t, err)
+		require.Equal(t, "rsm/earlier/raft1/untidy.go\n", filepath.ToSlash(string(changed)))
+	}
 }
