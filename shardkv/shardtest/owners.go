@@ -8,6 +8,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 	"6.824/shardctrler"
 )
@@ -25,6 +26,7 @@ type assignment = [shardctrler.NShards]int
 type owners struct {
 	w      *sim.World
 	groups []*rsmtest.Replicas
+	shows  bool // the configurations go into the trace
 
 	mu      sync.Mutex
 	replies map[uint64]bool // the sums of the controller's replies that were read
@@ -95,6 +97,10 @@ func (o *owners) note(e *labrpc.Event, num int, shards assignment) {
 			What: contract.Say("%s%s told %s in %s that configuration %d assigns the shards to "+
 				"%v. An earlier reply had %v.", contract.Difference(shards, was), e.To, e.From,
 				e.Method, num, shards, was)})
+	}
+	if num > o.latest && o.shows { // see owners.js in package view
+		o.w.Record(sim.Event{Kind: trace.Shown, Node: e.To, Text: "owners",
+			State: map[string]any{"Num": num, "Owners": shards}})
 	}
 	o.configs[num], o.latest = shards, max(o.latest, num)
 	for shard, gid := range shards {

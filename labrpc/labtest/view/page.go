@@ -181,23 +181,31 @@ func (d *Diagram) pageData() (p *pageData, cut int) {
 	return p, cut
 }
 
-// kept returns the events in the page: those to show, and earlier ones that report state.
+// kept returns the events in the page: those to show, and earlier ones that report state. Once
+// these are many, it keeps only each node's latest of a kind, and the shards' owners.
 func (d *Diagram) kept() (kept []int) {
 	records := map[string]int{} // of fields, by server
+	seen := map[[2]string]bool{}
 	for i := len(d.Events) - 1; i >= 0; i-- {
-		switch e := &d.Events[i]; {
+		e := &d.Events[i]
+		switch {
 		case i >= d.First, len(e.State) > 0 && !e.Inside(), e.Text == trace.Sampled,
-			e.Kind == trace.KindReturn:
-			kept = append(kept, i)
+			e.Kind == trace.KindReturn, e.Kind == trace.KindStart, e.Kind == trace.KindCrash,
+			e.Kind == trace.KindRestart:
 		case e.Inside() && e.Text == trace.Fields && records[e.Node] < fields.FullEvery:
 			records[e.Node]++
-			kept = append(kept, i)
+		default:
+			continue
+		}
+		kind := [2]string{e.Node, e.Kind}
+		if e.Kind == trace.Shown {
+			kind[1] = e.Text
+		}
+		if len(kept) < len(d.Events)-d.First+MostEvents/2 || !seen[kind] || e.Text == "owners" {
+			kept, seen[kind] = append(kept, i), i < d.First
 		}
 	}
 	slices.Reverse(kept)
-	if more := len(kept) - (len(d.Events) - d.First) - MostEvents/2; more > 0 {
-		kept = kept[more:]
-	}
 	return kept
 }
 

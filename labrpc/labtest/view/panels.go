@@ -3,9 +3,9 @@ package view
 import "strings"
 
 // panelScripts are the scripts that only read the run and touch no element until they are called.
-var panelScripts = []string{"model.js", "lens.js", "raft.js", "shards.js", "tasks.js", "ledger.js",
-	"agreement.js", "locks.js", "operations.js", "reports.js", "fields.js", "printed.js",
-	"stalls.js", "panels.js"}
+var panelScripts = []string{"model.js", "lens.js", "raft.js", "shards.js", "owners.js", "tasks.js",
+	"ledger.js", "agreement.js", "locks.js", "operations.js", "reports.js", "fields.js",
+	"printed.js", "stalls.js", "panels.js"}
 
 // Panels returns a script for pages that show a run while it grows. It declares element and
 //

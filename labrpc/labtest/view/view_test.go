@@ -166,8 +166,8 @@ func TestPageOfALongRun(t *testing.T) {
 	page := write(t, "html", sample(), 6)
 	require.Contains(t, page, "the last 6 of 16 events, from 0.005000s on")
 	data := dataOf(t, page)
-	require.Equal(t, 2, data.First, "an operation that began and a report")
-	require.Len(t, data.Lane, 8)
+	require.Equal(t, 5, data.First, "three starts, an operation that began and a report")
+	require.Len(t, data.Lane, 11)
 	require.Contains(t, write(t, "text", sample(), 6),
 		"(the last 6 of 16 events, from 0.005000s on")
 }

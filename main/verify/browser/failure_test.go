@@ -2,6 +2,7 @@ package browser
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -148,5 +149,39 @@ func TestFailurePageWithoutProgress(t *testing.T) {
 	require.Equal(t, "true", eval[string](t, tab, "byId('step').ariaDisabled"))
 	require.Contains(t, report, "  seen ")
 	require.Contains(t, text(t, tab, "#fields"), "seen")
+	said.quiet(t)
+}
+
+func TestFailurePageOfALongShardedRun(t *testing.T) {
+	const shown = `"kind":"shown","node":"g1/0","text":`
+	events := []string{`"kind":"crash","node":"g2/0"`,
+		`"kind":"shown","node":"writer 1","text":"stalled","state":"stalls here"`,
+		`"kind":"shown","node":"g3/0","text":"guessed from AppendEntries",` +
+			`"state":{"Role":"leader","Term":1,"LastIndex":0}`,
+		shown + `"owners","state":{"Owners":[1,2],"Frozen":[false,true]}`}
+	for range 30_000 { // more than a page keeps of what precedes its first event
+		events = append(events, shown+`"other","state":{}`)
+	}
+	events = append(events, shown+`"fields","state":{"Raft.currentTerm":1}`,
+		shown+`"printed","state":"hello"`)
+	lines := []byte(`{"version":2,"suite":"shardkv1","scenario":"Test","seed":1}` + "\n")
+	for i, e := range events {
+		lines = fmt.Appendf(lines, `{"seq":%d,"at":%[1]d,%s}`+"\n", i+1, e)
+	}
+	lines = append(lines, `{"told":2,"text":"stalls here","minor":true}`+"\n"...)
+	lines = append(lines, `{"digest":"1","check":"a","failure":{"check":"a"}}`+"\n"...)
+	file := filepath.Join(t.TempDir(), "run.jsonl")
+	require.NoError(t, os.WriteFile(file, lines, 0o644))
+	page := fileIn(t, labSays(t, "view", file, "-events", "5"), "html")
+	tab := start(t, 1366, 900)
+	said := listen(t, tab)
+	require.NoError(t, chromedp.Do(tab, open("file://"+page)))
+	require.Regexp(t, `g1\s*g2\*`, text(t, tab, "#picture"))
+	require.Contains(t, text(t, tab, "#picture"), "crashed")
+	require.Contains(t, text(t, tab, "#picture"), "leader?")
+	require.NotRegexp(t, `[^r]\?|writer`, text(t, tab, "#picture"))
+	require.NotContains(t, text(t, tab, "#tale"), "stalls here")
+	require.Contains(t, text(t, tab, "#logged"), "g1/0 hello")
+	looksRight(t, tab, "failure-shards")
 	said.quiet(t)
 }

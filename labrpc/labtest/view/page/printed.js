@@ -9,10 +9,15 @@
   const inPanel = 200;
   const inStory = 100;
 
-  /** @type {(i: number) => HTMLElement} the lines up to an event's instant, a column per lane */
-  const panel = i => {
+  /** @type {(i: number) => number[]} the lines up to an event's instant, the latest first */
+  const latest = i => {
     const end = upTo(lines, run.since(run.at[i] + 1) - 1);
-    const shown = lines.slice(Math.max(0, end - inPanel), end).reverse();
+    return lines.slice(Math.max(0, end - inPanel), end).reverse();
+  };
+
+  /** @type {(i: number) => HTMLElement} those lines, in a column per lane */
+  const panel = i => {
+    const shown = latest(i);
     const lanes = [...new Set(shown.map(j => run.lane[j]))].sort((a, b) => a - b);
     const heads = ['latest first', ...lanes.map(lane => run.lanes[lane] ?? 'no server')];
     const rows = shown.map(j =>
@@ -33,6 +38,7 @@
   lenses.push({
     name: 'Log',
     sees: () => lines.length > 0,
+    latest,
     panel,
     story: () =>
       lines

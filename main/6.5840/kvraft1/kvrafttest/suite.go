@@ -18,6 +18,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest"
+	"6.824/raft/rafttest/adapt"
 	replicas "6.824/raft/rsm/rsmtest"
 )
 
@@ -71,9 +72,11 @@ func RunCourse(t *testing.T, start func(servers []*labrpc.ClientEnd, gid tester.
 	persister *tester.Persister, maxraftstate int) []tester.IService,
 	clerk func(clnt *tester.Clnt, servers []string) kvtest.IKVClerk, opts ...labtest.Option) {
 	t.Helper()
-	Run(t, Implementation{Clerk: clerk, Start: func(p Peer) []tester.IService {
+	s := Suite(Implementation{Clerk: clerk, Start: func(p Peer) []tester.IService {
 		return start(p.Ends, tester.GRP0, p.Me, p.Persister, p.MaxRaftState)
 	}}, append([]labtest.Option{labtest.Learners()}, opts...)...)
+	adapt.Watch(s)
+	s.Run(t)
 }
 
 // kinds has the checks that are not about safety.

@@ -30,6 +30,7 @@ type owners struct {
 	unknown bool
 	tells   bool               // moves and refusals go into the story
 	told    map[[2]string]bool // see tellOnce
+	shown   holders
 
 	service atomic.Pointer[string] // what clients call the groups' servers; nil until one does
 }
@@ -152,6 +153,7 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 	if err.String() != rpc.OK {
 		return
 	}
+	o.showHolders(e.To, q)
 	t, gone, lost := o.tenure(q.holding), max(q.before.frozen, q.before.deleted), "frozen shard %d"
 	switch q.kind {
 	case "Freeze":

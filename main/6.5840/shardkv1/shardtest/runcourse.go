@@ -8,6 +8,7 @@ import (
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/raft/rafttest/adapt"
 )
 
 // RunCourse runs the whole suite for a learner's code: see [labtest.Learners].
@@ -23,5 +24,7 @@ func RunCourse[C Ctrler](t *testing.T, ctrler func(*tester.Clnt) C,
 		Ctrler: ctrler,
 		Clerk:  func(clnt *tester.Clnt, sck C) versiontest.Clerk { return clerk(clnt, sck) },
 	}
-	Run(t, im, append([]labtest.Option{labtest.Learners()}, opts...)...)
+	s := Suite(im, append([]labtest.Option{labtest.Learners()}, opts...)...)
+	adapt.Watch(s)
+	s.Run(t)
 }

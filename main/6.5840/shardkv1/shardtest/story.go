@@ -1,10 +1,12 @@
 package shardtest
 
 import (
+	"cmp"
 	"encoding/json"
 	"reflect"
 
 	"6.5840/kvsrv1/rpc"
+	"6.5840/shardkv1/shardcfg"
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
 	"6.824/labrpc"
@@ -45,6 +47,29 @@ func (o *owners) tellOnce(who string, line contract.Message) {
 	if id := [2]string{who, line.String()}; !o.told[id] {
 		o.told[id] = true
 		o.w.Steer(who, "%s", line)
+	}
+}
+
+// holders are what the page shows of each shard: see owners.js in package view.
+type holders struct {
+	Owners [shardcfg.NShards]int  // the group that has confirmed the latest install or freeze
+	Nums   [shardcfg.NShards]int  // the number of that request
+	Frozen [shardcfg.NShards]bool // it was a freeze
+}
+
+// showHolders shows where the shards are, if a request that a server has confirmed changes that.
+func (o *owners) showHolders(server string, q request) {
+	h := o.shown
+	for i := range h.Owners {
+		h.Owners[i] = cmp.Or(h.Owners[i], int(shardcfg.Gid1))
+	}
+	if i := q.shard; i >= 0 && i < shardcfg.NShards &&
+		(q.kind == "Freeze" && q.num > h.Nums[i] || q.kind == "Install" && q.num >= h.Nums[i]) {
+		h.Owners[i], h.Nums[i], h.Frozen[i] = q.gid, q.num, q.kind == "Freeze"
+	}
+	if o.tells && !o.unknown && h != o.shown {
+		o.shown = h
+		o.w.Record(sim.Event{Kind: trace.Shown, Node: server, Text: "owners", State: h})
 	}
 }
 

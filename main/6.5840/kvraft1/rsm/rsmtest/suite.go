@@ -22,6 +22,7 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rafttest/adapt"
 	replicas "6.824/raft/rsm/rsmtest"
 )
 
@@ -77,7 +78,7 @@ func RunCourse[M StateMachine, R RSM](t *testing.T,
 	make func(servers []*labrpc.ClientEnd, me int, persister *tester.Persister, maxraftstate int,
 		sm M) R, opts ...labtest.Option) {
 	t.Helper()
-	Run(t, Implementation{func(p Peer, sm StateMachine) RSM {
+	s := Suite(Implementation{func(p Peer, sm StateMachine) RSM {
 		m, ok := sm.(M)
 		if !ok {
 			panic(fmt.Sprintf("MakeRSM takes a %T, not the course's StateMachine", m))
@@ -85,6 +86,8 @@ func RunCourse[M StateMachine, R RSM](t *testing.T,
 		return make(p.Ends, p.Me, p.Persister, p.MaxRaftState, m)
 	}}, append([]labtest.Option{labtest.Learners(), labtest.Can(Stops)},
 		opts...)...)
+	adapt.Watch(s)
+	s.Run(t)
 }
 
 // scenario runs on three replicas. A bare section number in its Paper is one of "Raft extended".

@@ -45,7 +45,7 @@ func ForPage(out screen.Screen, f *runner.Failure, t *trace.Trace) *playpage.Fai
 
 // breakingEvent returns the number of the event that broke a report's rule, or -1 if none did.
 func breakingEvent(r *contract.Report, t *trace.Trace) int {
-	first := t.Footer.Failure
+	first := cmp.Or(t.Footer, &trace.Footer{}).Failure
 	if first == nil || first.Check != r.Check || r.Kind != "" && r.Kind != contract.Safety {
 		return -1
 	} else if first.Check != t.Footer.Check { // the run went on
@@ -73,7 +73,14 @@ func breakingEvent(r *contract.Report, t *trace.Trace) int {
 // storyOf returns the lines of a trace's story. Only the report has them in other languages, so if
 // that has a story, they are those that it has kept.
 func storyOf(out screen.Screen, r *contract.Report, t *trace.Trace) (story []playpage.Told) {
-	lines := trace.Lines(t.Story, len(t.Story))
+	stalls := map[string]bool{} // a run that was not shrunk has thousands
+	for _, e := range t.Events {
+		if e.Text == trace.Stalled && e.Words != nil {
+			stalls[e.Words.String()] = true
+		}
+	}
+	lines := trace.Lines(slices.DeleteFunc(slices.Clone(t.Story),
+		func(l trace.Told) bool { return l.Minor && stalls[l.Text] }), len(t.Story))
 	isTimed := func(l contract.Line) bool { return l.At > 0 } // none is in earlier releases
 	if i := slices.IndexFunc(r.More, has(contract.StoryField)); i >= 0 &&
 		slices.ContainsFunc(r.More[i].Lines, isTimed) {

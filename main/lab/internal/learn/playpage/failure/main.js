@@ -45,6 +45,16 @@
           h('span', {}, name), ' ', recorded.brief(value, 100)))));
   }
 
+  /** Shows the lines that the code has logged so far, the latest first. */
+  function showLog() {
+    /** @type {number[] | undefined} */
+    const latest = recorded.lens('Log')?.latest(steps[session.step]);
+    byId('logged').hidden = !latest;
+    byId('logged').lastElementChild?.replaceChildren(...(latest ?? []).map(i => h('li', {},
+      h('time', {}, inSeconds(run.at[i]) + 's '), h('b', {}, run.lanes[run.lane[i]] ?? ''),
+      ' ' + run.state(i))));
+  }
+
   /** Says which moment this is, and which faults are active. */
   function showMoment() {
     const { step, frame: { now } } = session;
@@ -59,7 +69,8 @@
       return said.length === together.length ? said[together.indexOf(b)].text
         : recorded.faultInWords(b.Text);
     }));
-    const end = failure.event < 0 ? 'failure.end' : 'failure.earlier';
+    const last = recorded.whole ? 'failure.end' : 'failure.cut';
+    const end = failure.event < 0 ? last : 'failure.earlier';
     const name = step !== opening ? '' : broke < 0 ? end : 'failure.broke';
     refill(byId('moment'), h('time', {}, (now / 1e9).toFixed(6) + 's'),
       h('b', { class: step === broke ? 'broke' : null }, name && say(name)),
@@ -76,7 +87,9 @@
     for (const id of culprits.filter(id => run.lanes.includes(id)))
       update(stage.seat(id).element, { 'data-blame': say('failure.culprit') });
     showFields();
-    byId('doubt').hidden = !frame.nodes.some(n => n.role?.endsWith('?'));
+    showLog();
+    byId('doubt').hidden = !frame.nodes.some(n => n.facts?.guessed.length ||
+      n.role?.endsWith('?'));
     inputById('scrub').value = String(step);
     update(byId('back'), { 'aria-disabled': step === 0 });
     update(byId('step'), { 'aria-disabled': step === steps.length - 1 });

@@ -24,6 +24,9 @@ const recorded = (() => {
       cause: run.seq[run.cause[i]], state: run.state(i), says: run.content(i) };
   });
   const byLane = lanes.map((_, lane) => indexes.filter(i => run.lane[i] === lane));
+  /** The lanes of nodes. Others are goroutines of the test that have stalled. */
+  const seated = [...lanes.keys()].filter(lane => !byLane[lane].length ||
+    byLane[lane].some(i => run.kind(i) !== 'stall' && run.text(i) !== 'stalled'));
 
   /** The last event of each instant. */
   const steps = indexes.filter(i => i >= run.first && run.at[i + 1] !== run.at[i]);
@@ -76,6 +79,7 @@ const recorded = (() => {
     const log = [];
     for (const j of byLane[lane]) {
       if (j > i) break;
+      if (guess && state && run.kind(j) === 'restart') state = { ...state, Role: '' };
       const s = run.state(j);
       if (!(s instanceof Object && 'Role' in s && 'LastIndex' in s)) continue;
       [state, guess] = [s, run.text(j).startsWith('guessed from ')];
@@ -104,7 +108,7 @@ const recorded = (() => {
     const last = byLane[lane].findLast(j => j <= i && run.kind(j) in states);
     const state = last === undefined ? 'up' : states[run.kind(last)];
     const exited = last !== undefined && run.text(last).startsWith('exits: ');
-    const role = (raft?.role ? say('view.label.' + raft.role) : '') + (raft?.guess ? '?' : '');
+    const role = raft?.role ? say('view.label.' + raft.role) + (raft.guess ? '?' : '') : '';
     /** @type {Record<string, SceneNode['tone']>} */
     const tones = { leader: 'lead', candidate: 'busy' };
     return { id, group: id.split('/')[0], client: id.startsWith('client'), can: [],
@@ -135,13 +139,15 @@ const recorded = (() => {
     const messages = [...(message ? [message] : []), ...flying.map(m => messageOf(m, i))];
     /** @type {Frame} */
     const frame = { lab: '', setup: '', now: run.at[i], seq: run.seq[i], limit: 0, rewound: true,
-      nodes: lanes.map((_, lane) => nodeAt(lane, i)), messages, cuts: [], panels: [], actions: [],
+      nodes: seated.map(lane => nodeAt(lane, i)), messages, cuts: [], panels: [], actions: [],
       done: 0, verdict: { state: 'ok' } };
     return { frame, message, events: events.slice(0, i + 1) };
   }
 
   return {
-    run, steps, broke, frameAt, brief, faultInWords,
+    run, steps, broke, frameAt, brief, faultInWords, whole: Boolean(data.footer),
+    /** @type {(name: string) => any} a lens of the viewer, if it applies: see lens.js */
+    lens: name => lenses.find((/** @type {any} */ l) => l.name === name && l.sees()),
     /** @type {(id: string) => {all: Record<string, any>, changed: object, read: number}} */
     fields: id => serverFields.after(lanes.indexOf(id), steps[session.step]),
     /** @type {any[]} the clients' operations: see operations.js */

@@ -41,8 +41,10 @@
       const groups = [...new Set(servers.map(n => n.group))].map(group =>
         h('div', { class: 'lineup' }, servers.filter(n => n.group === group).map(n =>
           h('div', { class: 'customer server' }, stage.seat(n.id).element, desks.get(n.id)))));
-      host.append(...groups, h('div', { class: 'lineup' }, counters.map(c => c.element)));
+      const owners = h('div', { id: 'owners' });
+      host.append(owners, ...groups, h('div', { class: 'lineup' }, counters.map(c => c.element)));
       return frame => {
+        owners.replaceChildren(recorded.lens('Owners')?.panel(recorded.steps[session.step]) ?? '');
         for (const c of counters) c.show(slipOf(c.id));
         for (const n of frame.nodes) desks.get(n.id)?.replaceChildren(...lockers(n));
       };
