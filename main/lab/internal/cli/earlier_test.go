@@ -65,6 +65,12 @@ func TestShardsOnOwnRaft(t *testing.T) {
 	l.types(command.Success, "shardkv", "new -update -from ../raft")
 	require.Regexp(t, `earlier/raft/raft.go:\d+ is in your earlier lab raft`,
 		l.types(command.Failure, "shardkv", "run ./TestUnreliable1 -seeds 10 -failfast"))
+
+	l.writes("raft/raft.go", "raft", baseRaft, "SaveStateAndSnapshot", "Save",
+		"rf.snapshot = rf.persister.ReadSnapshot()", "")
+	l.types(command.Success, "", "new kvraft kvraft -from raft")
+	require.Regexp(t, `your Raft alone fails too .*\n +lab run raft/.* -code .*earlier`,
+		l.types(command.Failure, "kvraft", "run ./TestBasic3A -seed 1 -shrink=false"))
 }
 
 func TestLabAloneShowsTheWay(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/goenv"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/play"
@@ -138,6 +139,7 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 		}
 	}
 	word, explainer := out.Paint(screen.Good, out.Say("ok")), o.hint.explainer(ws.Catalog)
+	var recorded *trace.Trace // nil unless the case fails
 	if !result.OK {
 		word = out.Paint(screen.Bad, out.Say("FAIL"))
 		failure.Report().Trace, _ = triage.OnlyTrace(traces)
@@ -148,6 +150,9 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 			Scenario: testbin.Scenario{Suite: result.Suite, Name: result.Scenario, Test: c.Test}}
 		explainer.Investigate(ctx, runner.FailedSeed{Tally: runner.NewTally(job), Failure: failure},
 			triage.Options{}, out)
+		if recorded, err = triage.ReadOnlyTrace(traces); err == nil {
+			failure.Log = triage.SaveLog(recorded, filepath.Join(ws.Traces, "replay.log"))
+		}
 	}
 	text, cut := report.Whole(out, failure), false
 	if !result.OK && !o.verbose {
@@ -158,10 +163,11 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 	}
 	fmt.Fprintf(out, "%s %s%s", word, paths(text), report.Notes(out, failure))
 	if o.page != "" {
-		if result.OK || failure.Report().Trace == "" {
+		if recorded == nil {
 			err = triage.WritePage(o.page, traces, o.hint.lang)
 		} else {
-			page := triage.Page{Failure: failure, Paths: paths, Name: b.InYear(result.Scenario)}
+			page := triage.Page{Trace: recorded, Failure: failure, Paths: paths,
+				Name: b.InYear(result.Scenario)}
 			if c.Mutant == "" { // otherwise the files are not the code that ran
 				page.Code = b.Code
 			}

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -137,17 +138,22 @@ func (r *seedRun) investigate(ctx context.Context, budget time.Duration, jobs in
 		r.explainer.Investigate(ctx, g[0], opt, r.out)
 	}
 	triage.Confirm(ctx, groups[:min(report.MaxReports, len(groups))], jobs, r.out)
-	for i, g := range shown {
-		f := g[0]
-		if f.Page == "" {
-			continue
+	if len(groups) > 0 && ctx.Err() == nil {
+		triage.TryRaft(ctx, groups[0][0], r.tallies, r.out)
+	}
+	room := int64(32 << 20) // bytes of traces, for the pages of the other causes
+	for i, g := range groups {
+		base := ""
+		if i == 0 && !r.verbose {
+			base = filepath.Join(r.ws.Traces, "report")
+		} else if i >= len(shown) {
+			info, err := os.Stat(g[0].Report().Trace)
+			if err != nil || info.Size() > room || ctx.Err() != nil {
+				continue
+			}
+			room -= info.Size()
 		}
-		if short := filepath.Join(r.ws.Traces, "report.html"); i == 0 && !r.verbose {
-			f.MovePage(short)
-		}
-		b, sc := f.Tally.Job.Binary, f.Tally.Job.Scenario
-		_ = r.explainer.SavePage(ctx, f.Page, // if this fails, the kit's page stays
-			triage.Page{Failure: f.Failure, Code: b.Code, Name: b.InYear(sc.Name)}, r.out)
+		r.explainer.AddPage(ctx, g[0], base, r.out)
 	}
 	return groups
 }

@@ -16,6 +16,8 @@ import (
 const (
 	alsoField contract.Label = "also"
 	harmField contract.Label = "harm"
+	logField  contract.Label = "log"
+	raftField contract.Label = "Raft"
 	seenField contract.Label = "seen"
 )
 
@@ -45,6 +47,9 @@ func fieldsOf(out screen.Screen, f *runner.Failure) []contract.Field {
 	if !slices.ContainsFunc(r.More, has(contract.AgainField)) {
 		r.Add(contract.AgainField, contract.Verbatim(f.Command))
 	}
+	last := max(slices.IndexFunc(r.More, has(contract.AgainField)),
+		slices.IndexFunc(r.More, has(contract.PageField)))
+	r.More = slices.Insert(r.More, last+1, contract.NewField(logField, f.Log))
 	all := r.Fields(out.Words)
 	for i, x := range all {
 		if x.Label == contract.AgainField || x.Label == contract.WholeField {
@@ -82,7 +87,9 @@ func Notes(out screen.Screen, f *runner.Failure) string { return textOf(out, not
 
 func notes(out screen.Screen, f *runner.Failure) []contract.Field {
 	all := []contract.Field{prose(out, contract.NoteField, f.Doubt),
-		contract.NewField(contract.NoteField, f.Origin)}
+		contract.NewField(contract.NoteField, f.Origin),
+		contract.NewField(raftField, contract.Verbatim(wrapped(f.Raft.In(out.Words), textWidth)),
+			contract.Verbatim(out.Pasteable(f.RaftCommand)))}
 	for _, x := range f.Hints {
 		if x.Label == runner.SeeField { // a command is to be copied, so it is not wrapped
 			all = append(all, pasteable(out, x))

@@ -2,6 +2,8 @@ package triage
 
 import (
 	"context"
+	"slices"
+	"time"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/run/runner"
@@ -13,7 +15,7 @@ func traceDeath(ctx context.Context, f runner.FailedSeed) {
 	if !f.Died() || f.Shrunk != nil {
 		return
 	}
-	path, died, err := f.Tally.Job.Binary.Trace(ctx, f.Tally.Job.Scenario.Test, f.Seed)
+	path, died, err := f.Tally.Job.Binary.Trace(ctx, f.Tally.Job.Scenario.Test, f.Seed, 0)
 	if err != nil {
 		return
 	}
@@ -23,4 +25,22 @@ func traceDeath(ctx context.Context, f runner.FailedSeed) {
 	}
 	f.Report().Trace = path
 	f.Report().Add(contract.TraceField, line)
+}
+
+// traceBriefly runs a seed again for a few seconds if it has no trace, as when it was frozen or
+// cut off.
+func traceBriefly(ctx context.Context, f runner.FailedSeed) {
+	const cpu = 3 * time.Second
+	job := f.Tally.Job
+	if f.Report().Trace != "" || job.Scenario.Races {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	job.Binary.Flags = append(slices.Clip(job.Binary.Flags), "-lab.patience=1s")
+	if path, _, err := job.Binary.Trace(ctx, job.Scenario.Test, f.Seed, cpu); err == nil {
+		f.Report().Trace = path
+		f.Report().Add(contract.TraceField,
+			contract.Say("%s  (of a second run, which had at most %v of CPU time)", path, cpu))
+	}
 }

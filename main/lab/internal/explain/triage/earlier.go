@@ -14,26 +14,31 @@ import (
 
 // addEarlier says so if the act of a failure is in the copy of one of the learner's earlier labs.
 func addEarlier(f runner.FailedSeed) {
-	act, quoted := runner.ActOf(&f.Report().Failure)
-	if !quoted {
-		return
+	name, line := findAct(f, filepath.Join(f.Tally.Job.Binary.Dir, course.Earlier))
+	if lab, _, found := strings.Cut(name, "/"); found {
+		f.Origin = contract.Say("%s:%d is in your earlier lab %s. If you "+
+			"fix it in that module,\nlab new -update -from DIR brings the fix here.",
+			course.Earlier+"/"+name, line, lab)
 	}
-	copies := os.DirFS(filepath.Join(f.Tally.Job.Binary.Dir, course.Earlier))
-	_ = fs.WalkDir(copies, ".", func(name string, _ fs.DirEntry, _ error) error { // most have none
+}
+
+// findAct returns the file below dir that has the act of a failure, "" if none has, and its line.
+func findAct(f runner.FailedSeed, dir string) (file string, line int) {
+	act, _ := runner.ActOf(&f.Report().Failure)
+	code := os.DirFS(dir)
+	_ = fs.WalkDir(code, ".", func(name string, _ fs.DirEntry, _ error) error { // it may not exist
 		if path.Base(name) != path.Base(act.File) {
 			return nil
 		}
-		text, _ := fs.ReadFile(copies, name)
+		text, _ := fs.ReadFile(code, name)
 		lines := strings.Split(string(text), "\n")
 		if act.Line < 1 || act.Line > len(lines) || !beginAlike(lines[act.Line-1], act.Code) {
 			return nil
 		}
-		lab, _, _ := strings.Cut(name, "/")
-		f.Origin = contract.Say("%s:%d is in your earlier lab %s. If you "+
-			"fix it in that module,\nlab new -update -from DIR brings the fix here.",
-			course.Earlier+"/"+name, act.Line, lab)
+		file = name
 		return fs.SkipAll
 	})
+	return file, act.Line
 }
 
 // beginAlike reports whether a line of a file is the one of a quote, which may be longer or cut.

@@ -3,17 +3,22 @@ package triage
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/view"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
+	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/learn/playpage"
@@ -48,7 +53,7 @@ func WritePage(path, dir string, lang words.Language) error {
 		func(w io.Writer) error { return view.Formats[0].In(lang).Write(w, t, 0) })
 }
 
-// OpensOnFailure reports whether a trace has what [Explainer.Page] needs to open on a failure.
+// OpensOnFailure reports whether a trace has the report that [Explainer.Page] needs.
 // That of a run that has passed or died has not, nor that of an earlier release.
 func OpensOnFailure(t *trace.Trace) bool {
 	return t.Footer != nil && t.Footer.Failure != nil && len(t.Events) > 0
@@ -66,7 +71,7 @@ type Page struct {
 
 // Page writes a page in the language of out: that of the failure, or else the viewer's.
 func (e *Explainer) Page(ctx context.Context, w io.Writer, p Page, out screen.Screen) error {
-	if !OpensOnFailure(p.Trace) {
+	if len(p.Trace.Events) == 0 {
 		return view.Formats[0].In(e.Lang).Write(w, p.Trace, p.Events)
 	}
 	f := *p.Failure
@@ -85,14 +90,63 @@ func (e *Explainer) Page(ctx context.Context, w io.Writer, p Page, out screen.Sc
 	return shown.Write(w, p.Trace, e.Lang, p.Events)
 }
 
-// SavePage writes a page to a file. It reads the trace that the failure's report names.
-func (e *Explainer) SavePage(ctx context.Context, path string, p Page,
-	out screen.Screen) (err error) {
-	if p.Trace, err = trace.Read(p.Failure.Report().Trace); err != nil {
-		return err
-	}
+// SavePage writes a page to a file.
+func (e *Explainer) SavePage(ctx context.Context, path string, p Page, out screen.Screen) error {
 	p.Trace.Header.Scenario = cmp.Or(p.Name, p.Trace.Header.Scenario)
 	return atomicfile.Replace(path, func(w io.Writer) error { return e.Page(ctx, w, p, out) })
+}
+
+// AddPage writes the page of a failure and the lines that its code has logged, and names them in
+// the report. The files are called base, or else like the trace, with other extensions.
+func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, base string,
+	out screen.Screen) {
+	b, sc, r := f.Tally.Job.Binary, f.Tally.Job.Scenario, f.Report()
+	defer progress.Doing(out, out.Say("examining the failure of %s", sc.Name)).Stop()
+	traceBriefly(ctx, f)
+	t, err := trace.Read(r.Trace)
+	if err != nil {
+		return
+	}
+	base = cmp.Or(base, strings.TrimSuffix(r.Trace, ".jsonl"))
+	code, path := cmp.Or(b.Code, b.Module), base+".html"
+	if f.Log = SaveLog(t, base+".log"); f.Log.IsZero() && code != "" {
+		f.Log = contract.Say("no log lines: set Debug = true for DPrintf, or call log.Printf, " +
+			"and run it again")
+	}
+	page := Page{Trace: t, Failure: f.Failure, Code: code, Name: b.InYear(sc.Name)}
+	if e.SavePage(ctx, path, page, out) != nil {
+		return
+	}
+	if f.Page != path {
+		os.Remove(f.Page) // the kit's, if it has drawn one
+	}
+	r.More = slices.DeleteFunc(r.More,
+		func(x contract.Field) bool { return x.Label == contract.PageField })
+	i := slices.IndexFunc(r.More,
+		func(x contract.Field) bool { return x.Label == contract.TraceField })
+	f.Page = path
+	r.More = slices.Insert(r.More, i+1,
+		contract.NewField(contract.PageField, contract.Verbatim(path)))
+}
+
+// SaveLog writes the lines that the code of a run has logged to a file, and says so. If there are
+// none, it says nothing.
+func SaveLog(t *trace.Trace, path string) contract.Message {
+	var text []byte
+	for _, e := range t.Events {
+		var line string
+		if e.Inside() && e.Text == trace.Printed && json.Unmarshal(e.State, &line) == nil {
+			text = fmt.Appendf(text, "%12s  %-9s %s\n", e.Stamp(), e.Node, line)
+		}
+	}
+	if text == nil {
+		return contract.Message{}
+	}
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755),
+		atomicfile.Save(path, text)); err != nil {
+		return contract.Verbatim(err.Error())
+	}
+	return contract.Say("%s  (your log lines)", path)
 }
 
 // addContext gives quoted lines their neighbours. A quote has only the name of its file, so

@@ -2,6 +2,7 @@ package triage
 
 import (
 	"context"
+	"os"
 	"runtime"
 	"time"
 
@@ -43,12 +44,19 @@ func shrink(ctx context.Context, f runner.FailedSeed, opt testbin.ShrinkOptions,
 	}
 	limited, cancel := context.WithTimeout(ctx, opt.Budget+shrinkGrace)
 	defer cancel()
+	// The process writes the trace anew, and may be stopped in the middle of it.
+	whole := f.Report().Trace
+	aside := whole + ".whole"
+	if os.Rename(whole, aside) == nil {
+		defer os.Remove(aside)
+	}
 	res, err := b.Shrink(limited, t.Job.Scenario.Test, f.Seed, opt)
 	if limited.Err() != nil && ctx.Err() == nil {
 		f.Report().Add(contract.ShrunkField,
 			contract.Say("no: the time ran out (a budget of %v)", opt.Budget))
 	}
 	if err != nil || res.Failure == "" || res.Shrunk == nil && res.Check != f.Check {
+		_ = os.Rename(aside, whole) // if there is one
 		return
 	}
 	f.Rewrite(res)

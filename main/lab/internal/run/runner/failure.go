@@ -2,7 +2,6 @@ package runner
 
 import (
 	"cmp"
-	"os"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
@@ -34,9 +33,13 @@ type Failure struct {
 // Triaged is what lab finds out about a failure after the seeds have run.
 type Triaged struct {
 	Shrunk *contract.Shrunk // nil unless shrinking worked
-	Page   string           // the file that shows the shrunk run
+	Page   string           // the file that shows the run
+	Log    contract.Message // says where the code's log lines are, or how to get some
 	Doubt  contract.Message // why the failure may not come back
 	Origin contract.Message // says that the line at fault is in an earlier lab
+
+	Raft        contract.Message // how the Raft under a service does in its own tests
+	RaftCommand string           // repeats its failure there, if it has one
 
 	Headline string           // what went wrong, in a few words; "" if the check has none
 	Harm     string           // what could go wrong for a user; "" likewise
@@ -67,15 +70,6 @@ func (f *Failure) Report() *contract.Report {
 // Rewrite replaces the report by that of another run of the same failure.
 func (f *Failure) Rewrite(r testbin.Result) {
 	f.Text, f.Stored, f.parsed = r.Failure, r.Report, nil
-}
-
-// MovePage moves the failure's page to another path, if it can.
-func (f *Failure) MovePage(path string) {
-	for i, x := range f.Report().More {
-		if x.Label == contract.PageField && os.Rename(f.Page, path) == nil {
-			f.Page, f.Report().More[i] = path, contract.NewField(x.Label, contract.Verbatim(path))
-		}
-	}
 }
 
 // Rule returns the first rule that broke. That is Check, unless the run went on after a rule

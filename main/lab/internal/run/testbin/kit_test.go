@@ -127,7 +127,7 @@ func TestTraceOfDyingRun(t *testing.T) {
 	t.Setenv("LAB_KIT_DIES", "yes")
 	t.Setenv("TMPDIR", t.TempDir())
 	b := testbin.Binary{Path: self, Dir: ".", Package: "p", Scratch: t.TempDir()}
-	path, died, err := b.Trace(t.Context(), "TestOfTheKit", 3)
+	path, died, err := b.Trace(t.Context(), "TestOfTheKit", 3, 0)
 	require.NoError(t, err)
 	require.True(t, died)
 	found, err := trace.Read(path)

@@ -6,13 +6,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"6.824/labrpc/labtest/trace"
 )
 
-// Trace runs one seed and returns its trace file. If the process dies, the trace ends with its
-// last step.
-func (b Binary) Trace(ctx context.Context, test string, seed int64) (
+// Trace runs one seed and returns its trace file. If the process dies or uses up cpu (see
+// [Batch]), the trace ends with its last step.
+func (b Binary) Trace(ctx context.Context, test string, seed int64, cpu time.Duration) (
 	path string, died bool, err error) {
 	all := b.Traces
 	if all == "" {
@@ -21,12 +22,16 @@ func (b Binary) Trace(ctx context.Context, test string, seed int64) (
 	if err := os.MkdirAll(all, 0o755); err != nil {
 		return "", false, err
 	}
-	dir, err := os.MkdirTemp(all, "died-*")
+	dir, err := os.MkdirTemp(all, "again-*")
 	if err != nil {
 		return "", false, err
 	}
 	b = b.Tracing(dir)
-	out, err := b.Run(ctx, Batch{Tests: []string{test}, First: seed, Seeds: 1}, func(Result) {})
+	out, err := b.Run(ctx, Batch{Tests: []string{test}, First: seed, Seeds: 1, CPU: cpu},
+		func(Result) {})
+	if errors.Is(err, ErrCPULimit) {
+		err = nil
+	}
 	files, _ := fs.Glob(os.DirFS(dir), "*.jsonl")
 	if err == nil && len(files) == 0 {
 		err = errors.New("the run left no trace")
