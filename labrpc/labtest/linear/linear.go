@@ -40,8 +40,8 @@ type Operation struct {
 func ClientName(client int) string { return fmt.Sprintf("client/%d", client) }
 
 // A Moment is a point of a run: the virtual time, and how many events had been recorded. Whatever
-// happens in one step of the world has one moment, so its order is left open. Two steps at one
-// instant are told apart.
+// happens in one step of the world has one moment, so the order of different clients is left open.
+// Two steps at one instant are told apart.
 type Moment struct {
 	At  time.Duration
 	Seq int
@@ -136,33 +136,39 @@ func (c *checker) undecided(ops []porcupine.Operation, patience time.Duration) c
 		contract.Say("- Run fewer clients at a time, or spread them over more keys."))...)
 }
 
-// operations converts a history for porcupine. Times are the ranks of the moments; the metadata is
-// the *Operation.
+// operations converts a history for porcupine. Times are twice the ranks of the moments; the
+// metadata is the *Operation.
 func operations(history []*Operation) (ops []porcupine.Operation) {
 	history = slices.SortedStableFunc(slices.Values(history), func(a, b *Operation) int {
 		return cmp.Or(a.Call.Compare(b.Call), cmp.Compare(a.Client, b.Client),
 			cmp.Compare(a.N, b.N))
 	})
 	var moments []Moment
+	returns := map[Moment][]*Operation{}
 	for _, op := range history {
 		moments = append(moments, op.Call)
 		if op.Answered {
 			moments = append(moments, op.Return)
+			returns[op.Return] = append(returns[op.Return], op)
 		}
 	}
 	slices.SortFunc(moments, Moment.Compare)
 	moments = slices.Compact(moments)
 	rank := func(m Moment) int64 {
 		i, _ := slices.BinarySearchFunc(moments, m, Moment.Compare)
-		return int64(i)
+		return 2 * int64(i)
 	}
 	for _, op := range history {
 		x := porcupine.Operation{ClientId: op.Client, Input: op.Input, Call: rank(op.Call),
-			Output: Unknown{}, Return: int64(len(moments)), Metadata: op}
+			Output: Unknown{}, Return: 2 * int64(len(moments)), Metadata: op}
 		if op.Answered {
 			x.Output, x.Return = op.Output, rank(op.Return)
 		} else if r, ok := op.Input.(ReadOnly); ok && r.ReadOnly() {
 			continue
+		}
+		// A client's next operation follows its last one, also in one step.
+		if r := returns[op.Call]; len(r) == 1 && r[0].Client == op.Client && r[0].N < op.N {
+			x.Call++
 		}
 		ops = append(ops, x)
 	}

@@ -87,7 +87,8 @@ func (c *certain) checkPut(o Op, a Answer, latest rpc.Tversion, by seen) (
 		return inOrder, contract.Say("a put at version 0 creates the key")
 	case a.Err != rpc.ErrVersion && a.Err != rpc.ErrNoKey:
 		return inOrder, contract.Say("a put returns OK, ErrVersion, ErrNoKey or ErrMaybe")
-	case c.values[next] == o.Value && c.latest >= next:
+	}
+	if value, known := c.values[next]; known && value == o.Value {
 		return notDone, contract.Say("a client has read that value")
 	}
 	c.refused[next] = append(c.refused[next], o.Value)
