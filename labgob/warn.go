@@ -23,6 +23,13 @@ type Warning struct {
 	Text string // what is wrong; it is the same for all mistakes of one kind
 }
 
+// reused is the text of a warning about a variable.
+const reused = "decoding into a non-zero variable; zero values will not overwrite it"
+
+// OfType reports whether a warning is about a type, which always loses the field. A variable that
+// is reused may lose nothing.
+func (w Warning) OfType() bool { return w.Text != reused }
+
 // Warned returns the warnings that this process has logged. After a failure, they are a likely
 // cause.
 func Warned() []Warning {
@@ -118,8 +125,7 @@ func CheckDefault(v any) {
 	case path == "": // not a field, so its zero value is sent: keep it out of Warnings
 		slog.Warn("labgob: decoding into a non-zero variable", "variable", variable)
 	default:
-		warn(variable, "decoding into a non-zero variable; zero values will not overwrite it",
-			"variable", variable)
+		warn(variable, reused, "variable", variable)
 	}
 }
 

@@ -26,7 +26,8 @@ type assignment = [shardctrler.NShards]int
 type owners struct {
 	w      *sim.World
 	groups []*rsmtest.Replicas
-	shows  bool // the configurations go into the trace
+	shows  bool                        // the configurations go into the trace
+	assign func(num int, groups []int) // tells the reports
 
 	mu      sync.Mutex
 	replies map[uint64]bool // the sums of the controller's replies that were read
@@ -44,7 +45,8 @@ type tenure struct {
 }
 
 func newOwners(w *sim.World, ctrler *rsmtest.Replicas, groups []*rsmtest.Replicas) *owners {
-	o := &owners{w: w, groups: groups, replies: map[uint64]bool{}, configs: map[int]assignment{}}
+	o := &owners{w: w, groups: groups, replies: map[uint64]bool{}, configs: map[int]assignment{},
+		assign: w.DeclareShards(shardOf)}
 	w.OnMessage(func(e *labrpc.Event) {
 		if e.Kind != labrpc.Returned || !slices.Contains(ctrler.Servers, e.To) ||
 			slices.Contains(ctrler.Servers, e.From) {
@@ -103,6 +105,7 @@ func (o *owners) note(e *labrpc.Event, num int, shards assignment) {
 			State: map[string]any{"Num": num, "Owners": shards}})
 	}
 	o.configs[num], o.latest = shards, max(o.latest, num)
+	o.assign(num, shards[:])
 	for shard, gid := range shards {
 		o.shards[shard].orphaned = o.shards[shard].orphaned || gid == 0
 	}

@@ -88,6 +88,10 @@ const BeyondCourse = "beyond the course"
 // ends at the first rule that breaks, even if the course does not check that rule.
 const FirstRule = "LAB_FIRST_RULE"
 
+// Impatient is an environment variable. Unless it is empty, a traced run of instrumented code ends
+// once a client has waited for some seconds without a fault, to show what it waits for.
+const Impatient = "LAB_IMPATIENT"
+
 // OurVersion is a counter beside [BeyondCourse]. It is 1 in a run that fails a check which the
 // course makes, too, but only with inputs or speeds that the course's test does not have.
 const OurVersion = "only our version of the test"

@@ -102,6 +102,28 @@ func (w *World) DeclareRoutine(is func(request, reply *labrpc.Event) bool) {
 	w.routine = append(w.routine, is)
 }
 
+// DeclareShards lets a report on an operation say what has happened to the shard of its key. Call
+// assign for each configuration that becomes known, with the group of each shard.
+func (w *World) DeclareShards(of func(key string) int) (assign func(num int, groups []int)) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.shards = quote.Shards{Of: of, Configs: map[int][]int{}}
+	return func(num int, groups []int) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.shards.Configs[num] = groups
+	}
+}
+
+// DeclareBacklog lets a report on a standstill name the entries that a server has logged but not
+// committed. of returns the zero message if it knows none. It must not block, nor call a method
+// of the world other than Now.
+func (w *World) DeclareBacklog(of func(server string) contract.Message) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.backlogs = append(w.backlogs, of)
+}
+
 // mark returns the present moment of the run's journal, as the calling goroutine sees it.
 func (w *World) mark() (m stalls.Mark) {
 	if w.director != nil && w.Traced() {
@@ -125,7 +147,8 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 	steps, task := w.director.Steps(m)
 	f := quote.Failure{Kind: kind, At: v.At, Task: task, Panic: panicked, Known: b.Quotes,
 		Server: b.Server, Method: b.Method, Sent: b.Sent, Act: quote.Act(w.actOf(v.Check)),
-		Since: b.Since, Routine: w.routine, OnlyWaits: w.quotesWaits}
+		Since: b.Since, Routine: w.routine, OnlyWaits: w.quotesWaits, What: c.What,
+		Shards: w.shards, Backlogs: w.backlogs}
 	f.Func = cmp.Or(b.Func, f.Func)
 	if b.Fields != nil {
 		f.Fields = b.Fields

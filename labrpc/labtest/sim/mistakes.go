@@ -8,6 +8,7 @@ import (
 
 	"6.824/labgob"
 	"6.824/labrpc"
+	"6.824/labrpc/internal/stale"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/checks"
 )
@@ -18,14 +19,18 @@ const mostMistakes = 3
 // Mistaken records a mistake in the use of RPCs, such as a call that can never succeed. It fails
 // no check, but the report of a later failure names it: see [Violation].
 func (w *World) Mistaken(err error) {
-	m := contract.Say("%s", err)
+	m, all := contract.Say("%s", err), &w.mistakes
 	if c := (*labrpc.CallError)(nil); errors.As(err, &c) {
 		m = contract.Say("%s: %v", c.Method, c.Err)
+		if field, ok := errors.AsType[stale.Field](err); ok {
+			m, all = contract.Say("%s: the caller has reused its reply, and %s has kept an old "+
+				"value, since zero values are not sent", c.Method, string(field)), &w.staleReplies
+		}
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.mistakes) < mostMistakes && !slices.Contains(inEnglish(w.mistakes), m.String()) {
-		w.mistakes = append(w.mistakes, m)
+	if len(*all) < mostMistakes && !slices.Contains(inEnglish(*all), m.String()) {
+		*all = append(*all, m)
 	}
 }
 
@@ -40,9 +45,13 @@ func (w *World) undeliverable(err error) {
 
 // mistakesBehind returns the mistakes that can make a check fail.
 func (w *World) mistakesBehind(check string) []contract.Message {
-	var warnings []contract.Message
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	warnings := slices.Clone(w.staleReplies)
 	for _, x := range labgob.Warned() {
-		warnings = append(warnings, contract.Say("%s: %s", x.Name, contract.Term(x.Text)))
+		if x.OfType() {
+			warnings = append(warnings, contract.Say("%s: %s", x.Name, contract.Term(x.Text)))
+		}
 	}
 	switch check {
 	case NothingLeft, saneCase, saneSchedule,
@@ -51,8 +60,6 @@ func (w *World) mistakesBehind(check string) []contract.Message {
 	case checks.Linearizability: // a failed call is a lost message, and excuses no wrong answer
 		return warnings
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
 	return slices.Concat(w.mistakes, warnings)
 }
 

@@ -171,7 +171,10 @@ func (a *Actor) outwait(done func() bool) {
 // explain adds to a violation what the goroutines have to do with it, and completes it.
 func (w *World) explain(v *Violation) *Violation {
 	if c := &v.Failure; w.director != nil {
-		if e := w.director.Stuck(v.At); v.Check != NoDeadlock && !e.IsZero() {
+		matters := func(node string) bool {
+			return w.kindOf(v.Check) != contract.Liveness || quote.Reaches(c.Code, node)
+		}
+		if e := w.director.Stuck(v.At, matters); v.Check != NoDeadlock && !e.IsZero() {
 			c.Locks, c.Code = e.Text, quote.WithLocks(c.Code, e.Quote, w.kindOf(v.Check))
 			if w.kindOf(v.Check) == contract.Liveness { // blame the node that is quoted first
 				c.Nodes = []string{e.Quote.Node}
@@ -191,6 +194,15 @@ func (w directed) Done() <-chan struct{}                     { return w.done }
 func (w directed) Deadlocked(e stalls.Explanation) {
 	w.breached(Breach{Check: NoDeadlock, What: e.Text, Server: e.Quote.Node,
 		Quotes: []contract.Quote{e.Quote}}, false)
+}
+
+// Overdue fails the run, unless a fault may be the reason.
+func (w directed) Overdue() {
+	if len(w.faults.List()) == 0 &&
+		!slices.ContainsFunc(w.Machines(), func(m *Machine) bool { return !m.Up() }) {
+		w.Violate("no request is left waiting", "", "An operation has not returned within %v.",
+			stalls.Overdue)
+	}
 }
 
 func (w directed) Stalled(s *stalls.Stall) {

@@ -3,10 +3,12 @@ package sim
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/quote"
 	"6.824/labrpc/labtest/linear"
 )
 
@@ -69,7 +71,7 @@ func (v *Violation) Error() string { return fmt.Sprintf("%s: %s", v.Check, v.Tex
 // the code on a machine may call it. The scenario and its actors end at their next Sleep. Code
 // that can't go on until then calls [World.Abort] or [World.Require] instead.
 func (w *World) Violate(check, paper, format string, args ...any) {
-	w.breached(Breach{Check: check, Paper: paper, What: contract.Say(format, args...)}, false)
+	w.breached(Breach{Check: check, Paper: paper, What: sayRounded(format, args...)}, false)
 }
 
 // ViolateBeyond is [World.Violate] for a check that the course's tests do not make. In a run with
@@ -77,7 +79,26 @@ func (w *World) Violate(check, paper, format string, args ...any) {
 // course asks. If nothing else fails, the run then fails this check, and has the counter
 // [contract.BeyondCourse].
 func (w *World) ViolateBeyond(check, paper, format string, args ...any) {
-	w.breached(Breach{Check: check, Paper: paper, What: contract.Say(format, args...)}, w.course)
+	w.breached(Breach{Check: check, Paper: paper, What: sayRounded(format, args...)}, w.course)
+}
+
+// sayRounded is [contract.Say] with durations of three digits. One stays exact if it would then
+// equal another, as a time that has just exceeded its limit does.
+func sayRounded(format string, args ...any) contract.Message {
+	rounded, changed := slices.Clone(args), false
+	for i, arg := range args {
+		d, ok := arg.(time.Duration)
+		if ok && !slices.ContainsFunc(args, func(other any) bool {
+			o, ok := other.(time.Duration)
+			return ok && o != d && quote.Round(o) == quote.Round(d)
+		}) {
+			rounded[i], changed = quote.Round(d), true
+		}
+	}
+	if changed {
+		return contract.Say(format, rounded...)
+	}
+	return contract.Say(format, args...) // by which go vet knows to check the callers' formats
 }
 
 // breached makes b the failure of the run, unless that has one. If postpone is true, the run goes

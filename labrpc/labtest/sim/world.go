@@ -44,6 +44,7 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/bubble"
 	"6.824/labrpc/labtest/internal/goroutine"
+	"6.824/labrpc/labtest/internal/quote"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/linear"
 )
@@ -77,28 +78,31 @@ type World struct {
 	// done is closed when the run is over: the scenario has returned, or there is a violation.
 	done chan struct{}
 
-	mu       sync.Mutex
-	ended    bool
-	short    bool // the plan ended the run
-	failure  *Violation
-	streams  map[string]*rand.Rand
-	machines map[string]*Machine
-	order    []string // the machines' names, as they were added
-	links    links
-	routes   routes
-	permits  []func(fault.Fault, string) bool // see Permit
-	liars    liars
-	groups   []goroutine.Group
-	actors   int
-	idle     chan struct{} // closed when the last actor has returned; nil while nobody waits
-	counters counters
-	script   script
-	verdicts []func() *Violation
-	mistakes []contract.Message // see Violation
+	mu           sync.Mutex
+	ended        bool
+	short        bool // the plan ended the run
+	failure      *Violation
+	streams      map[string]*rand.Rand
+	machines     map[string]*Machine
+	order        []string // the machines' names, as they were added
+	links        links
+	routes       routes
+	permits      []func(fault.Fault, string) bool // see Permit
+	liars        liars
+	groups       []goroutine.Group
+	actors       int
+	idle         chan struct{} // closed when the last actor has returned; nil while nobody waits
+	counters     counters
+	script       script
+	verdicts     []func() *Violation
+	mistakes     []contract.Message // see Violation
+	staleReplies []contract.Message // see Mistaken
 
 	blamed      []*linear.Operation                       // for the next violation: see Blame
 	acts        []map[string]Act                          // see DeclareActs
 	routine     []func(request, reply *labrpc.Event) bool // see DeclareRoutine
+	shards      quote.Shards                              // see DeclareShards
+	backlogs    []func(server string) contract.Message    // see DeclareBacklog
 	quotesWaits bool                                      // see QuoteOnlyWaits
 	kinds       []Kinds                                   // see Declare
 

@@ -49,6 +49,24 @@ func If[B ~bool](note *Note, value B) B {
 	return value
 }
 
+// Index records which element of a map or a list the calling goroutine uses, if its run is traced:
+// m[key] becomes m[Index(note, key)].
+func Index[K any](note *Note, key K) K {
+	if o := stalls.Noting(); o != nil {
+		o.Index(note, key)
+	}
+	return key
+}
+
+// Operation begins a method that the suite may call as a client, if its run is traced. The method
+// defers the result.
+func Operation(name string) (end func()) {
+	if o := stalls.Noting(); o != nil && o.Process == nil {
+		return o.Operate(name)
+	}
+	return func() {}
+}
+
 // After is [At] within an expression: it returns v, which has just been computed.
 func After[T any](site *Site, v T) T {
 	At(site)

@@ -48,6 +48,8 @@ type leadership struct {
 	began  time.Duration   // when it sent its first request
 	last   entry           // the last entry that it has sent
 	match  map[*server]int // for each follower, the last index that it may have accepted
+
+	backlog backlog
 }
 
 func newLogs() logs { return logs{leaders: map[int]*leadership{}, tree: tree{}} }
@@ -87,6 +89,7 @@ func (m *Monitor) sentAsLeader(s *server, r *request) {
 	}
 	if r.hasCommit {
 		m.sentCommitIndex(l, r.commit)
+		l.backlog.update(r.commit, r.last(), m.w.Now())
 	}
 }
 

@@ -98,6 +98,7 @@ func Watch(w *sim.World, names []string, options Options) *Monitor {
 		m.servers[name] = &server{name: name, voter: newVoter()}
 	}
 	w.Declare(sim.Kinds{contract.Liveness: {leaderInstalls.check}})
+	w.DeclareBacklog(m.uncommitted)
 	w.OnMessage(m.onMessage)
 	w.OnEvent(m.onEvent)
 	return m

@@ -18,6 +18,12 @@ type act struct {
 	heading contract.Message
 	leads   []lead // more steps that belong to it
 	end     step   // with which it was done, if that is a later one
+	brief   bool   // only its own line is worth quoting
+}
+
+func (a act) briefly() act {
+	a.brief = true
+	return a
 }
 
 // acts returns what the check has judged, the most telling first.
@@ -33,21 +39,28 @@ func (q *quoter) acts() []act {
 				last = c
 			}
 		}
+		if last.Event != nil && !sameGroup(last) && q.Fields == nil {
+			q.findRoles()
+			q.tell(q.shardHistory(last))
+			return append([]act{q.answered(last)}, q.lastMoves(last)...)
+		}
 		return []act{q.withFields(q.handled(last))}
 	case q.Kind == contract.Liveness:
 		return q.standstill()
 	case q.Func != "":
-		return []act{q.withFields(q.returned(q.last(func(s step) bool {
-			return s.Func == q.Func && s.returns() && q.concerns(s) && q.entry(s).Task == s.Task
-		})))}
+		return q.ended()
 	case q.Channel:
 		return q.delivered()
 	case q.Fields != nil && q.Kind == contract.Space:
 		return q.overdue()
 	case q.Fields != nil:
-		return []act{q.withFields(act{})}
+		if a := q.withFields(act{}); !a.none() || len(q.requests) == 0 {
+			return []act{a}
+		}
 	case q.Request:
 		return []act{q.busiest()}
+	case q.Kind == contract.Space:
+		return q.lastMoved()
 	case q.Kind != contract.Safety:
 		return nil
 	}
@@ -57,21 +70,11 @@ func (q *quoter) acts() []act {
 // concerns reports whether a step is of the node that the check names, or else of any.
 func (q *quoter) concerns(s step) bool { return q.Server == "" || s.node() == q.Server }
 
-// lastCall returns the last call that fits, or nil.
-func (j *journal) lastCall(fits func(*call) bool) *call {
-	for _, c := range slices.Backward(j.calls) {
-		if fits(c) {
-			return c
-		}
-	}
-	return nil
-}
-
 // result returns what a check without an act has judged: the reply and the return that its
 // goroutine has just got, or else what a node has just done.
 func (q *quoter) result() []act {
 	reply := func(at time.Duration) *call {
-		return q.lastCall(func(c *call) bool {
+		return lastOf(q.calls, func(c *call) bool {
 			return c.returned > 0 && q.steps[c.returned].At == at &&
 				(fault.IsClient(c.From) || q.Task != 0 && c.caller.Task == q.Task)
 		})
@@ -86,7 +89,7 @@ func (q *quoter) result() []act {
 			(at == q.At || s.returns())
 	}))
 	if entry := q.entry(returned.step); c == nil && !entry.none() { // a client may return later
-		c = q.lastCall(func(c *call) bool {
+		c = lastOf(q.calls, func(c *call) bool {
 			return fault.IsClient(c.From) && c.returned > entry.index &&
 				(c.From == returned.node() || c.caller.Task == returned.Task)
 		})
@@ -95,17 +98,37 @@ func (q *quoter) result() []act {
 	handled := q.handled(c)
 	switch node := cmp.Or(q.Server, q.Reporter); {
 	case fault.IsClient(q.Server), handled.none() && !returned.none():
-		return []act{returned, handled}
+		q.findRoles()
+		return []act{returned, q.answered(c).briefly()}
 	case !handled.none() && !fault.IsClient(c.From): // a node has acted on the reply
 		return []act{handled, returned}
 	case !handled.none() && now != c: // a read has shown what became of the blamed write
-		return []act{q.handled(now), handled}
+		return q.wrongAnswer(cmp.Or(lastOf(q.requests, func(read *call) bool {
+			return read.returned > 0 && q.text(read.Event, "Key") == q.text(c.Event, "Key") &&
+				q.text(read.Event, "Value") == "" && q.isFinal(read)
+		}), c), c)
 	case !handled.none():
-		return []act{handled}
+		return q.wrongAnswer(c, nil)
 	case node != "":
 		return []act{q.ran(func(s step) bool { return s.At == q.At && s.node() == node })}
 	}
-	return nil
+	return q.stuck()
+}
+
+// ended returns the last return from the function that the check names. If that has moved
+// shards, it returns both sides of its last request instead.
+func (q *quoter) ended() []act {
+	op := q.last(func(s step) bool { return s.Func == q.Func && q.Shards.Of != nil }).Op
+	c := lastOf(q.requests,
+		func(c *call) bool { return op != nil && c.caller.Op == op && q.shardsOf(c) != nil })
+	if c == nil {
+		return []act{q.withFields(q.returned(q.last(func(s step) bool {
+			return s.Func == q.Func && s.returns() && q.concerns(s) && q.entry(s).Task == s.Task
+		})))}
+	}
+	q.findRoles()
+	q.tell(q.shardHistory(c))
+	return []act{q.took(c), q.answered(c)}
 }
 
 // ran returns the last write among some steps of one instant, or else the last condition or send.
@@ -129,12 +152,12 @@ func (q *quoter) ran(among func(step) bool) (a act) {
 // ofMoment returns what a node has done in one instant. The package that takes a message comes
 // before the service on top of it.
 func (q *quoter) ofMoment(m contract.Moment) (a act) {
-	c := q.lastCall(func(c *call) bool {
+	c := lastOf(q.calls, func(c *call) bool {
 		return c.To == m.Node && c.replied > 0 && q.steps[c.replied].At == m.At &&
 			(m.Raft || !sameGroup(c))
 	})
 	node := m.Node // the actor that uses a client's ends may have another name
-	own := q.lastCall(func(c *call) bool { return c.From == node && !c.caller.none() })
+	own := lastOf(q.calls, func(c *call) bool { return c.From == node && !c.caller.none() })
 	if own != nil && fault.IsClient(node) {
 		node = own.caller.node()
 	}
@@ -204,17 +227,16 @@ func (q *quoter) handled(c *call) (a act) {
 	}
 	own := func(s step) bool { return s.Task == c.handler.Task && s.Package == c.handler.Package }
 	last := first(q.between(c.delivered, to), own)
-	fills := func(s step) bool { return s.Kind == stalls.Fill }
 	// Another goroutine may fill the reply, perhaps in a closure that the handler gave it.
-	if first(q.since(last), fills).none() || !first(q.between(max(from, c.delivered), to),
-		func(s step) bool { return near(s) && fills(s) && q.entry(s).none() }).none() {
+	if first(q.since(last), step.fills).none() || !first(q.between(max(from, c.delivered), to),
+		func(s step) bool { return near(s) && s.fills() && q.entry(s).none() }).none() {
 		own = near
 	}
 	var filled, wrote, decided step
 	for s := range q.between(c.delivered, to) {
 		switch {
 		case !own(s) || slices.ContainsFunc(a.leads, func(l lead) bool { return l.Note == s.Note }):
-		case fills(s):
+		case s.fills():
 			filled = cmp.Or(filled, s)
 			if q.Fields == nil && q.Kind == contract.Safety { // the check is about the reply
 				a.leads = append(a.leads, lead{step: s, replied: true})
@@ -272,7 +294,7 @@ func (q *quoter) delivered() []act {
 		a.step = prev
 		return []act{q.withFields(a), {step: s, heading: contract.Say("%s ran", s.node())}}
 	}
-	if c := q.lastCall(func(c *call) bool { return c.To == s.node() }); c != nil &&
+	if c := lastOf(q.calls, func(c *call) bool { return c.To == s.node() }); c != nil &&
 		c.handler.At == s.At {
 		return []act{q.withFields(a), q.sent(c.Event)}
 	}

@@ -66,7 +66,7 @@ func (q *quoter) withFields(a act) act {
 			a.step, a.leads = w, append(a.leads, lead{step: a.step, far: toField})
 		}
 		if now := q.last(own); now.Owner.Restarted && (w.Boot || w.Owner != now.Owner) {
-			for _, l := range q.field(now.Owner, key, q.end()) {
+			for _, l := range q.field(now, key, q.end()) {
 				l.far -= toField
 				a.leads = append(a.leads, l)
 			}

@@ -3,6 +3,7 @@ package quote
 import (
 	"cmp"
 	"iter"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -13,14 +14,19 @@ import (
 
 // A journal has the steps of a run, and its calls.
 type journal struct {
-	steps []stalls.Step
-	calls []*call // in the order of their arrival
+	steps    []stalls.Step
+	calls    []*call // in the order of their arrival
+	requests []*call // of clients and between groups, in the order of their sending
+	bodies   map[*labrpc.Event]reflect.Value
+	roles    // zero unless the failure is a service's
 
 	passed map[*stalls.Note][]int    // the indices of the steps at each note
 	on     map[string][]*stalls.Note // the notes by the items of their On
 	sends  map[int32][]int           // the indices of the sends on each channel
 	// The last step of each goroutine, even after its process has died; the latest first.
-	final []step
+	final   []step
+	finalOf map[int32]step
+	next    []int32 // the index of the same goroutine's next step, or 0
 }
 
 // A step is one of a goroutine, with its place in the journal. The zero step means none.
@@ -36,6 +42,9 @@ func (s step) tests() bool   { return s.is(stalls.Condition) || s.is(stalls.Exit
 func (s step) begins() bool  { return s.is(stalls.Begin) || !s.none() && s.Handler }
 func (s step) writes() bool  { return s.is(stalls.Write) }
 func (s step) returns() bool { return s.is(stalls.Return) }
+func (s step) resumes() bool { return s.is(stalls.Resume) }
+func (s step) waits() bool   { return s.is(stalls.Wait) }
+func (s step) fills() bool   { return s.is(stalls.Fill) }
 func (s step) offers() bool  { return s.Channel != 0 && s.True }
 
 // node returns the name of the machine or the actor that has taken a step, "" for no step.
@@ -47,10 +56,10 @@ func (s step) node() string {
 }
 
 func (s step) sameFunc(o step) bool {
-	return s.Func == o.Func && s.File == o.File && s.Package == o.Package
+	return !s.none() && !o.none() && s.Func == o.Func && s.File == o.File && s.Package == o.Package
 }
 
-func (s step) sameLine(o step) bool { return s.Line == o.Line && s.sameFunc(o) }
+func (s step) sameLine(o step) bool { return s.sameFunc(o) && s.Line == o.Line }
 
 // governs reports whether s is a condition that decides whether the line of o runs.
 func (s step) governs(o step) bool {
@@ -60,21 +69,10 @@ func (s step) governs(o step) bool {
 // lists reports whether a list of a note has an item.
 func lists(list, item string) bool { return slices.Contains(strings.Fields(list), item) }
 
-// A call is one delivery of a request. Its times are indices of steps, or 0.
-type call struct {
-	*labrpc.Event
-	reply                        *labrpc.Event
-	delivered, replied, returned int
-
-	handler, caller step // their first steps after the request and after the reply
-}
-
-// short returns a method without its service.
-func short(method string) string { return method[strings.LastIndexByte(method, '.')+1:] }
-
 func newJournal(steps []stalls.Step) *journal {
 	j := &journal{steps: steps, passed: map[*stalls.Note][]int{}, on: map[string][]*stalls.Note{},
-		sends: map[int32][]int{}}
+		sends: map[int32][]int{}, bodies: map[*labrpc.Event]reflect.Value{},
+		finalOf: map[int32]step{}, next: make([]int32, len(steps))}
 	final := map[int32]int{}
 	for i := range steps {
 		s := j.at(i)
@@ -86,58 +84,20 @@ func newJournal(steps []stalls.Step) *journal {
 				j.on[key] = append(j.on[key], s.Note)
 			}
 		}
+		if before, ok := final[s.Task]; ok && steps[before].Seq == s.Prev {
+			j.next[before] = int32(i)
+		}
 		j.passed[s.Note], final[s.Task] = append(j.passed[s.Note], i), i
 		if s.offers() {
 			j.sends[s.Channel] = append(j.sends[s.Channel], i)
 		}
 	}
-	for _, i := range final {
-		j.final = append(j.final, j.at(i))
+	for task, i := range final {
+		j.final, j.finalOf[task] = append(j.final, j.at(i)), j.at(i)
 	}
 	slices.SortFunc(j.final, func(a, b step) int { return b.index - a.index })
 	j.findCalls()
 	return j
-}
-
-// findCalls relates messages to goroutines. The world takes one event at a time, so the first step
-// after a message is that of its handler, or of its caller.
-func (j *journal) findCalls() {
-	type id struct {
-		from, to string
-		n        uint64
-		copy     int
-	}
-	open := map[id]*call{}
-	for i, s := range j.steps {
-		e := s.Message
-		if e == nil {
-			continue
-		}
-		var next step
-		if i+1 < j.end() && j.steps[i+1].At == s.At {
-			next = j.at(i + 1)
-		}
-		key := id{e.From, e.To, e.N, e.Copy}
-		if e.Kind == labrpc.Returned && open[key] == nil && open[id{e.From, e.To, e.N, 1}] == nil {
-			key.copy = 0 // the network has duplicated the only reply
-		}
-		switch c := open[key]; {
-		case e.Kind == labrpc.Delivered:
-			c = &call{Event: e, delivered: i}
-			if next.node() == e.To && next.begins() {
-				c.handler = next
-			}
-			open[key], j.calls = c, append(j.calls, c)
-		case c == nil, e.Kind == labrpc.Sent:
-		case e.Kind == labrpc.Returned:
-			c.returned = i
-			if !next.none() && (next.node() == e.From || next.Owner.Process == nil) {
-				c.caller = next
-			}
-		default: // a reply may be lost long after it was sent
-			c.replied, c.reply = cmp.Or(c.replied, i), cmp.Or(c.reply, e)
-		}
-	}
 }
 
 func (j *journal) at(i int) step { return step{j.steps[i], i} }
@@ -164,7 +124,14 @@ func (j *journal) instant(i int) (from, to int) {
 
 // prev returns the goroutine's step before s, or the go statement that started it.
 func (j *journal) prev(s step) step {
-	if i := s.index - int(s.Seq-s.Prev); s.Prev != 0 && i >= 0 && j.steps[i].Seq == s.Prev {
+	from := max(0, s.index-int(s.Seq-s.Prev)) // its index, unless steps were forgotten
+	if s.Prev == 0 {
+		return step{}
+	} else if j.steps[from].Seq == s.Prev {
+		return j.at(from)
+	}
+	if i, found := slices.BinarySearchFunc(j.steps, s.Prev,
+		func(s stalls.Step, seq int32) int { return cmp.Compare(s.Seq, seq) }); found {
 		return j.at(i)
 	}
 	return step{}
@@ -182,6 +149,17 @@ func (j *journal) since(s step) iter.Seq[step] {
 
 // before is [journal.since] without s.
 func (j *journal) before(s step) iter.Seq[step] { return j.since(j.prev(s)) }
+
+// after yields the next steps of a step's goroutine.
+func (j *journal) after(s step) iter.Seq[step] {
+	return func(yield func(step) bool) {
+		for s := s; !s.none() && j.next[s.index] > 0; {
+			if s = j.at(int(j.next[s.index])); !yield(s) {
+				return
+			}
+		}
+	}
+}
 
 // first returns the first step that fits.
 func first(steps iter.Seq[step], fits func(step) bool) step {
@@ -210,7 +188,9 @@ func (j *journal) lastOn(key string, before int, fits func(step) bool) (last ste
 	return last
 }
 
-// written returns a process's last write to a variable before an index.
-func (j *journal) written(o *stalls.Owner, key string, before int) step {
-	return j.lastOn(key, before, func(s step) bool { return s.Owner == o && !s.tests() })
+// written returns the last write before an index to what a step reads of a variable.
+func (j *journal) written(read step, key string, before int) step {
+	return j.lastOn(key, before, func(s step) bool {
+		return s.Owner == read.Owner && !s.tests() && (!j.service || sameElement(s, read, key))
+	})
 }

@@ -3,13 +3,11 @@ package quote
 import (
 	"cmp"
 	"maps"
-	"path"
 	"slices"
 	"time"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
@@ -23,7 +21,12 @@ const (
 // standstill returns why something has not happened: goroutines that are stuck, a call that makes
 // no progress, or else the decision not to do it.
 func (q *quoter) standstill() []act {
-	acts, e := q.waits(), q.futile()
+	if acts := q.stuck(); acts != nil {
+		return acts
+	}
+	acts, e := q.waits(), q.futile(func(c *call) bool {
+		return q.Server == "" || c.To == q.Server || c.From == q.Server
+	})
 	if e == nil {
 		return append(acts, q.overdue()...)
 	}
@@ -38,9 +41,18 @@ func (q *quoter) standstill() []act {
 					s.index > e.delivered && s.writes()
 			}))
 	}
-	handled, took := q.handled(e.call), q.took(e.call)
-	both := []act{handled, took}
-	if handled.none() || sameGroup(e.call) && !took.none() { // the caller has to change its request
+	both := q.repeated(e)
+	if e.stuck && !both[0].none() { // the layers above only wait for it
+		acts = slices.DeleteFunc(acts,
+			func(a act) bool { return !a.none() && a.Package != both[0].Package })
+	}
+	return append(acts, both...)
+}
+
+// repeated returns both sides of an exchange. The caller is first: it must change its request.
+func (q *quoter) repeated(e *exchange) []act {
+	both := []act{q.took(e.call), q.handled(e.call)}
+	if both[0].none() {
 		slices.Reverse(both)
 	}
 	if e.stuck {
@@ -48,11 +60,7 @@ func (q *quoter) standstill() []act {
 			"%s has got the same reply from %s to the same %s at least %d times.",
 			e.From, e.To, short(e.Method), e.times), both[0].heading)
 	}
-	if e.stuck && sameGroup(e.call) && !both[0].none() { // the layers above only wait for it
-		acts = slices.DeleteFunc(acts,
-			func(a act) bool { return !a.none() && a.Package != both[0].Package })
-	}
-	return append(acts, both...)
+	return both
 }
 
 // took returns what a caller has made of a reply, and how it had come to send the request.
@@ -63,13 +71,13 @@ func (q *quoter) took(c *call) act {
 	a := act{step: c.caller,
 		heading: contract.Say("%s took the reply of %s to %s", c.From, c.To, short(c.Method))}
 	var wrote step
-	_, to := q.instant(c.returned)
+	_, to := q.instant(c.caller.index)
 	for i := c.caller.index; i < to && len(a.leads) < mostLeads; i++ {
 		s := q.at(i)
 		if s.none() || s.Owner != c.caller.Owner || s.Package != c.caller.Package ||
 			s.Task != c.caller.Task && sameGroup(c) {
 			continue
-		} else if s.Kind == stalls.Send {
+		} else if s.Kind == stalls.Send || q.service && (q.isEntered(s) || s.is(stalls.Loop)) {
 			break
 		} else if s.writes() {
 			wrote, a.leads = s, append(a.leads, lead{step: s, far: toField})
@@ -91,27 +99,18 @@ type exchange struct {
 	stuck bool // they have long been repeated
 }
 
-func sameGroup(c *call) bool {
-	return !fault.IsClient(c.From) && path.Dir(c.From) == path.Dir(c.To)
-}
-
 // futile returns the recent exchange that says most about a lack of progress, or nil. Best is one
-// that is stuck in the lowest layer: within a group, then between groups, then with a client.
-// Among equals it is the one whose handler has got furthest.
-func (q *quoter) futile() (best *exchange) {
+// that is stuck, then one that is open. Among equals it is the one whose handler has got furthest.
+func (q *quoter) futile(among func(*call) bool) (best *exchange) {
 	var top []int
-	for _, e := range q.exchanges() {
+	for _, e := range q.exchanges(among) {
 		layer, lines := 0, map[*stalls.Note]bool{}
 		switch {
 		case e.reply == nil:
 			layer = 2
 		case !e.stuck:
-		case sameGroup(e.call):
-			layer = 4
-		case !fault.IsClient(e.From):
-			layer = 3
 		default:
-			layer = 1
+			layer = 3
 		}
 		for s := range q.between(e.delivered, e.replied) {
 			if s.Task == e.handler.Task {
@@ -127,7 +126,7 @@ func (q *quoter) futile() (best *exchange) {
 
 // exchanges returns the recent ones that are stuck or the last on their link, without routine, and
 // those that have long been open.
-func (q *quoter) exchanges() (all []*exchange) {
+func (q *quoter) exchanges(among func(*call) bool) (all []*exchange) {
 	type link struct{ from, to, method string }
 	type content struct {
 		link
@@ -137,9 +136,8 @@ func (q *quoter) exchanges() (all []*exchange) {
 	for _, c := range q.calls {
 		l, at := link{c.From, c.To, c.Method}, q.steps[c.delivered].At
 		switch {
-		case c.handler.none() && c.caller.none(), c.OneWay:
-		case q.Server != "" && c.To != q.Server && c.From != q.Server:
-		case c.reply == nil && !c.handler.none() && c.handler.Owner.Alive() && q.At-at >= long:
+		case c.handler.none() && c.caller.none(), c.OneWay, !among(c):
+		case q.isOpen(c):
 			last[l] = &exchange{call: c}
 		case c.returned > 0 && c.reply != nil:
 			key := content{l, c.Sum, c.reply.Sum}
@@ -155,10 +153,14 @@ func (q *quoter) exchanges() (all []*exchange) {
 		}
 	}
 	return slices.DeleteFunc(all, func(e *exchange) bool {
-		routine := func(is func(_, _ *labrpc.Event) bool) bool { return is(e.Event, e.reply) }
-		return e.reply != nil &&
-			(q.At-q.steps[e.returned].At >= recent || slices.ContainsFunc(q.Routine, routine))
+		return e.reply != nil && (q.At-q.steps[e.returned].At >= recent || q.isRoutine(e.call))
 	})
+}
+
+// isRoutine reports whether a call is one that a healthy system repeats for ever.
+func (q *quoter) isRoutine(c *call) bool {
+	return c.reply != nil && slices.ContainsFunc(q.Routine,
+		func(is func(_, _ *labrpc.Event) bool) bool { return is(c.Event, c.reply) })
 }
 
 // busiest returns the sending of the last request of the method that has lately been called most.

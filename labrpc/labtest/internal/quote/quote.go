@@ -1,15 +1,17 @@
 // Package quote picks the few lines of the code under test that a report shows, from the journal
-// of a traced run. It knows no lab, and has one rule. A check names an act (acts.go). The report
-// quotes the line that did it, the conditions on the way there, and the last writes to what those
-// lines read (slice.go). If something has not happened, the act is a wait (waits.go) or a call that
-// repeats (progress.go).
+// of a traced run. A check names an act (acts.go). The report quotes the line that did it, the
+// conditions on the way there, and the last writes to what those lines read (slice.go). If
+// something has not happened, the act is a wait (waits.go) or a call that repeats (progress.go).
+//
+// A service has a chain of acts (chain.go), which follows a client's operation: from its reply to
+// its execution (operation.go), from a wrong value to its write (value.go), and from a client that
+// waits to whatever it waits for (standstill.go).
 package quote
 
 import (
 	"cmp"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -21,6 +23,7 @@ import (
 // A Failure has what is known about a check that has failed.
 type Failure struct {
 	Kind      contract.Kind
+	What      contract.Message
 	At        time.Duration
 	Task      int32         // the goroutine that has noticed it; 0 if that is unknown
 	Blamed    time.Duration // when the operation ended that it is about; 0 if that is unknown
@@ -36,7 +39,9 @@ type Failure struct {
 	Sent           *labrpc.Event
 	Since          time.Duration
 	Act
-	Routine []func(request, reply *labrpc.Event) bool
+	Routine  []func(request, reply *labrpc.Event) bool
+	Shards   Shards
+	Backlogs []func(server string) contract.Message
 }
 
 // Act is sim.Act.
@@ -68,6 +73,9 @@ func Lines(steps []stalls.Step, f Failure) []contract.Quote {
 	default:
 		q.quoteAll(q.acts())
 	}
+	if !q.told.IsZero() {
+		return slices.Insert(q.quotes, 0, contract.Quote{Heading: q.told})
+	}
 	return q.quotes
 }
 
@@ -95,7 +103,11 @@ type quoter struct {
 	*journal
 	Failure
 	quotes []contract.Quote
+	told   contract.Message // what was observed on the way to the acts
 }
+
+// tell adds a line to what precedes the code.
+func (q *quoter) tell(line contract.Message) { q.told = contract.Join("\n", q.told, line) }
 
 // room returns how many more lines may be quoted.
 func (q *quoter) room() int {
@@ -116,6 +128,10 @@ func (q *quoter) has(s step) bool {
 func (q *quoter) quoteAll(acts []act) {
 	acts = slices.DeleteFunc(acts, act.none)
 	acts = slices.CompactFunc(acts, func(a, b act) bool { return a.sameLine(b.step) })
+	if q.service {
+		q.quoteChain(acts)
+		return
+	}
 	if len(acts) > 1 {
 		q.quote(acts[0], q.room()-fewLines)
 		acts = acts[1:]
@@ -130,16 +146,24 @@ func (q *quoter) quote(a act, room int) {
 	if a.none() || room <= 0 || q.has(a.step) {
 		return
 	}
+	q.add(a, q.choose(q.leadsTo(a), room-1))
+}
+
+// leadsTo returns the steps that have led to an act, apart from those at its own line.
+func (j *journal) leadsTo(a act) []lead {
+	return slices.DeleteFunc(j.follow(slices.Concat(a.leads, []lead{{step: a.step}})),
+		func(l lead) bool { return l.sameLine(a.step) })
+}
+
+// add adds the quote of an act with some of its leads.
+func (q *quoter) add(a act, leads []lead) {
 	end := cmp.Or(a.end, a.step)
 	if q.At-end.At > moment {
 		a.heading = contract.Say("%s, at %s", a.heading, trace.Stamp(end.At))
 	}
-	own := []lead{{step: a.step}}
-	leads := slices.DeleteFunc(q.follow(slices.Concat(a.leads, own)),
-		func(l lead) bool { return l.sameLine(a.step) })
 	q.quotes = append(q.quotes, contract.Quote{Node: a.node(),
 		Heading: contract.Say("%s:", a.heading),
-		Lines:   q.lines(end, append(own, q.choose(leads, room-1)...))})
+		Lines:   q.lines(end, append([]lead{{step: a.step}}, leads...))})
 }
 
 // moment is the time within which steps count as simultaneous for a reader.
@@ -177,6 +201,15 @@ func (q *quoter) lines(act step, leads []lead) (lines []contract.SourceLine) {
 
 // isLast reports whether a write is the last one to its field before a step.
 func (q *quoter) isLast(w, before step) bool {
-	key, _, _ := strings.Cut(w.On, " ")
-	return sure(key) && q.written(before.Owner, key, before.index) == w
+	before.Indices = nil // of any element
+	return sure(w.field()) && q.written(before, w.field(), before.index) == w
+}
+
+// Round rounds a duration to three digits, or to seconds if it has more of these.
+func Round(d time.Duration) time.Duration {
+	unit := time.Nanosecond
+	for d.Abs()/unit >= 1000 && unit < time.Second {
+		unit *= 10
+	}
+	return d.Round(unit)
 }

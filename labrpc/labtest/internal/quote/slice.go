@@ -16,6 +16,7 @@ import (
 type lead struct {
 	step
 	far     int              // its distance from the act
+	act     int              // which of several acts it belongs to
 	shown   bool             // it is worth a line even if it only passes a value on
 	replied bool             // its value has gone into a reply
 	remark  contract.Message // takes the place of the usual one
@@ -30,9 +31,11 @@ const (
 	toGuard     = 6  // the nearest condition that decided whether the step runs
 	toNextGuard = 4  // from there to the next one
 	toCondition = 24 // any other condition on the way
+	toExecution = 12 // a condition or a write in the execution of an operation
 
 	notTaken  = 6  // is added for an early exit that was not taken
 	inPassing = 8  // is added for the conditions of a step that only carries a value
+	passing   = 24 // is the distance of a line that only passes a result on
 	crowded   = 10 // is added for each line of the same function that is quoted already
 	nearer    = 4  // divides the distances on the way of a value into a reply
 	farthest  = 70 // no line is quoted beyond it
@@ -62,6 +65,11 @@ func (j *journal) follow(open []lead) (found []lead) {
 			values[i].far, values[i].replied = values[i].far/nearer, true
 		}
 		for _, next := range slices.Concat(j.conditions(l.step), values) {
+			if next.none() || j.raft[next.Package] && !j.raft[l.Package] {
+				continue
+			} else if j.isIncidental(next.step) {
+				next.far += passing
+			}
 			next.far += l.far
 			open = append(open, next)
 		}
@@ -163,30 +171,58 @@ func (j *journal) entry(in step) step {
 	return first(j.since(in), func(s step) bool { return s.begins() && s.sameFunc(in) })
 }
 
+// isEntered reports whether a step begins a function that the suite or the library has called.
+func (j *journal) isEntered(s step) bool { return s.begins() && j.callSite(s).none() }
+
 // values returns the steps that have made the values which a step uses.
 func (j *journal) values(of step) (all []lead) {
-	local := j.results(of)
 	for key := range strings.FieldsSeq(of.Reads) {
-		switch {
-		case strings.Contains(key, "#"):
-			all = append(all, j.field(of.Owner, key, j.firstUpdate(of, key))...)
-		case strings.Contains(key, "&"):
-			local = append(local, j.written(of.Owner, key, of.index))
-		default:
-			local = append(local, j.assigned(of, key)...)
+		if strings.Contains(key, "#") {
+			all = append(all, j.field(of, key, j.firstUpdate(of, key))...)
+		}
+		if j.mutable[key] && !of.writes() {
+			w := j.written(of, key, of.index)
+			all = append(append(all, j.restored(of, w)...), j.skipped(of, key, w))
 		}
 	}
-	if of.begins() {
-		local = append(local, j.callSite(of))
-	}
-	for _, s := range append(local, j.received(of)) {
-		if !s.none() && s.Package != of.Package {
+	for _, s := range j.sources(of) {
+		if s.Package != of.Package && !j.service {
 			all = append(all, lead{step: s, far: toPackage})
-		} else {
-			all = append(all, lead{step: s, far: toLocal})
+		} else { // in a service, a function that decides a condition is part of that decision
+			all = append(all, lead{step: s, far: toLocal,
+				shown: of.tests() && s.returns() && lists(of.Calls, s.Func) &&
+					s.reads(j.mutable)})
 		}
 	}
 	return all
+}
+
+// skipped returns an applier's last decision since a write not to write what a step reads.
+func (j *journal) skipped(read step, key string, w step) lead {
+	return lead{far: toExecution, step: j.lastOn(key, read.index, func(s step) bool {
+		return s.index > w.index && s.Owner == read.Owner && s.tests() && j.appliers[s.Task] &&
+			!s.sameFunc(read) && s.At < read.At && s.reads(j.mutable) &&
+			sameElement(s, read, key) && !j.isIncidental(s)
+	})}
+}
+
+// sources is [journal.values] without the writes to fields.
+func (j *journal) sources(of step) []step {
+	all := append(j.results(of), j.submitted(of))
+	if from := j.received(of); !from.none() && j.service {
+		return []step{from}
+	}
+	for key := range strings.FieldsSeq(of.Reads) {
+		if strings.Contains(key, "&") {
+			all = append(all, j.written(of, key, of.index))
+		} else if !strings.Contains(key, "#") {
+			all = append(all, j.assigned(of, key)...)
+		}
+	}
+	if of.begins() {
+		all = append(all, j.callSite(of))
+	}
+	return slices.DeleteFunc(append(all, j.received(of)), step.none)
 }
 
 // firstUpdate returns the index since which only the function of a step has updated a field, as by
@@ -203,10 +239,10 @@ func (j *journal) firstUpdate(of step, key string) int {
 	return other.index + 1
 }
 
-// field returns a process's last write to a field before an index. If the field has not changed
+// field returns the last write before an index to a field that a step reads. If it has not changed
 // since a restart, it adds the last write before that, and what only a restart has written.
-func (j *journal) field(o *stalls.Owner, key string, before int) []lead {
-	w := j.written(o, key, before)
+func (j *journal) field(read step, key string, before int) []lead {
+	o, w := read.Owner, j.written(read, key, before)
 	if !w.none() && !w.Boot {
 		return []lead{{step: w, far: toField}}
 	} else if !o.Restarted || !sure(key) {
@@ -258,18 +294,27 @@ func (j *journal) assigned(of step, key string) (all []step) {
 	return all
 }
 
-// results returns how the functions have ended that a condition or an assignment has called.
+// results returns how the functions have ended that a step has called.
 func (j *journal) results(of step) (all []step) {
-	if of.Calls == "" || of.Kind == stalls.Enter || of.returns() {
+	if of.Calls == "" || of.Kind == stalls.Enter || j.service && of.is(stalls.Send) {
 		return nil
+	} else if of.returns() { // its note precedes the call
+		begin := first(j.after(of), func(step) bool { return true })
+		if !j.service || !begin.begins() || !lists(of.Calls, begin.Func) {
+			return nil
+		}
+		return []step{first(j.after(begin),
+			func(s step) bool { return s.returns() && s.sameFunc(begin) })}
 	}
 	for s := range j.before(of) {
 		if s.sameFunc(of) && (s.Line != of.Line || s.Kind == stalls.Enter) {
 			break
 		}
 		// The last function may have computed the result of another one's return statement.
-		if !s.sameFunc(of) && !slices.ContainsFunc(all, s.sameFunc) &&
-			(all == nil || lists(of.Calls, s.Func)) {
+		switch i := slices.IndexFunc(all, s.sameFunc); {
+		case i >= 0 && !all[i].returns() && s.returns(): // a deferred function has run since
+			all[i] = s
+		case !s.sameFunc(of) && i < 0 && (all == nil || lists(of.Calls, s.Func)):
 			all = append(all, s)
 		}
 	}

@@ -54,6 +54,7 @@ const (
 	Enter     Kind = "enter"  // precedes a statement that calls a function, or may panic
 	Return    Kind = "return" // precedes a return
 	Range     Kind = "range"  // a loop over a map whose result may depend on the map's order
+	Loop      Kind = "loop"   // begins a round of a loop that may retry a request
 	Signal    Kind = "signal" // wakes a goroutine if one is waiting, and does not block
 	Wait      Kind = "wait"   // precedes What, at which the goroutine may block
 	Send      Kind = "send"   // sends a request to the method What, "" if that is computed
@@ -65,6 +66,8 @@ type Step struct {
 	*Note
 	Message *labrpc.Event
 	Owner   *Owner
+	Indices *Index
+	Op      *Operation // of an actor; may be nil
 	At      time.Duration
 	Seq     int32 // numbers the step, from 1
 	Prev    int32 // the goroutine's step before, or the go statement that started it; or 0
@@ -88,7 +91,7 @@ type journal struct {
 	channels map[unsafe.Pointer]int32
 }
 
-// mostSteps bounds the memory of a journal to about 56 MB.
+// mostSteps bounds the memory of a journal to about 72 MB, without its messages and indices.
 const mostSteps = 1 << 20
 
 // journals counts the open ones. Without any, a note costs a load.
@@ -118,17 +121,26 @@ func (j *journal) add(s Step) {
 }
 
 // forget thins out the first n steps. The last one of each process at each note stays, so the last
-// write to each field is still known. A wait stays only if it is not over.
+// write to each field is still known. Rare steps and messages stay, such as those of a shard's
+// move long ago. A wait stays only if it is not over.
 func (j *journal) forget(n int) {
+	const rare = 256 // steps at a note, or events of a method
 	type line struct {
 		*Owner
 		*Note
 	}
-	seen, kept := map[line]bool{{}: true}, make([]Step, 0, mostSteps)
-	wentOn := map[int32]bool{}
+	seen, kept := map[line]bool{}, make([]Step, 0, mostSteps)
+	passes, events, wentOn := map[*Note]int{}, map[string]int{}, map[int32]bool{}
 	for _, s := range slices.Backward(j.steps[:n]) {
-		if l := (line{s.Owner, s.Note}); !seen[l] && (s.Kind != Wait || !wentOn[s.Task]) {
+		switch l := (line{s.Owner, s.Note}); {
+		case s.Message != nil:
+			if events[s.Message.Method]++; events[s.Message.Method] <= rare {
+				kept = append(kept, s)
+			}
+		case s.Kind == Wait && wentOn[s.Task]:
+		case !seen[l] || passes[s.Note] < rare:
 			seen[l], kept = true, append(kept, s)
+			passes[s.Note]++
 		}
 		wentOn[s.Task] = true
 	}
@@ -154,7 +166,7 @@ func (d *Director) pass(t *task, s Step) {
 		return
 	}
 	s.Owner, s.At, s.Task, s.Prev = o, d.world.Now(), t.number, t.seq
-	s.Boot = o.Process != nil && !o.booted
+	s.Boot, s.Indices, s.Op = o.Process != nil && !o.booted, d.indices(t), t.operation
 	d.journal.add(s)
 	t.note, t.seq = s.Note, d.journal.seq
 }
@@ -180,7 +192,8 @@ func passChannel(v reflect.Value, sends bool) {
 // Carry records an event of the network in the journal, if there is one.
 func (d *Director) Carry(e *labrpc.Event) {
 	switch e.Kind {
-	case labrpc.Sent, labrpc.Delivered, labrpc.Replied, labrpc.ReplyDropped, labrpc.Returned:
+	case labrpc.Sent, labrpc.Delivered, labrpc.Replied, labrpc.ReplyDropped, labrpc.Returned,
+		labrpc.Failed:
 	default:
 		return
 	}

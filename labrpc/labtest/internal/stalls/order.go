@@ -142,12 +142,15 @@ func (o *Owner) Booted() {
 func Fork() (begin func()) {
 	var parent clock
 	var seq int32
+	var op *Operation
 	update(func(d *Director, t *task) {
-		if seq = t.seq; d.follows(t) {
+		if seq, op = t.seq, t.operation; d.follows(t) {
 			parent = t.learn()
 		}
 	})
-	return func() { update(func(_ *Director, t *task) { t.knows, t.seq = parent, seq }) }
+	return func() {
+		update(func(_ *Director, t *task) { t.knows, t.seq, t.operation = parent, seq, op })
+	}
 }
 
 // learn brings t's clock up to date, and returns it.

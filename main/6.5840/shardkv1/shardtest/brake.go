@@ -3,6 +3,7 @@ package shardtest
 import (
 	"reflect"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"6.5840/kvsrv1/rpc"
@@ -15,6 +16,8 @@ const (
 	mostRefusals = 100
 	// refusalDelay is how much longer each further refusal takes than the one before.
 	refusalDelay = 10 * time.Millisecond
+	// mostInWait is how many requests are served at full speed while one change is awaited.
+	mostInWait = 1500
 )
 
 // brakeRetries slows down a client that groups refuse again and again. Many clerks retry without a
@@ -47,4 +50,29 @@ func brakeRetries(w *sim.World) {
 		}
 		return v
 	})
+}
+
+// A loadBrake slows down busy clients while a change does not end. They would use up the seed's
+// CPU time long before the scenario has run out of patience.
+type loadBrake struct {
+	served atomic.Pointer[atomic.Int64] // during the present wait; nil if there is none
+}
+
+func brakeLoad(w *sim.World) *loadBrake {
+	b := new(loadBrake)
+	w.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
+		served, kind := b.served.Load(), kindOf(m.Method)
+		if served != nil && m.Reply && group(m.To) > 0 && (kind == "Get" || kind == "Put") {
+			excess := time.Duration(max(0, served.Add(1)-mostInWait))
+			v.Delay = min(time.Second, excess*refusalDelay)
+		}
+		return v
+	})
+	return b
+}
+
+// watch begins a wait, and returns the function that ends it.
+func (b *loadBrake) watch() (end func()) {
+	b.served.Store(new(atomic.Int64))
+	return func() { b.served.Store(nil) }
 }

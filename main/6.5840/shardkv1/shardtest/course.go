@@ -215,7 +215,11 @@ func (st *Store) inForce(next, now *shardcfg.ShardConfig, g int) {
 	if next != nil && now.Num == next.Num && now.IsMember(gid) == next.IsMember(gid) {
 		violate = st.ViolateBeyond // the course compares no more
 	}
-	if next == nil || now.String() != next.String() {
+	if next != nil && now.Num != next.Num {
+		violate("the only controller decides", "",
+			"ChangeConfigTo has returned for configuration %d, but configuration %d is in force.",
+			next.Num, now.Num)
+	} else if next == nil || now.String() != next.String() {
 		violate("the only controller decides", "",
 			"%sAfter ChangeConfigTo(%v), configuration %v is in force.",
 			contract.Difference(now, next), next, now)

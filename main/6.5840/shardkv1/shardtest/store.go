@@ -54,6 +54,7 @@ type Store struct {
 	configs configurations
 	moves   *monitor
 	owners  *owners
+	brake   *loadBrake
 }
 
 // newStore starts groups with this total of servers, and stores the first configuration.
@@ -70,8 +71,9 @@ func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers 
 		tellStored(w)
 	}
 	brakeRetries(w)
+	declareQuotes(w)
 	st := &Store{world: w, suite: suite, im: im, setup: setup, rand: w.Rand("scenario"),
-		groups: make([]*rsmtest.Replicas, 1), moves: watch(w), owners: owners}
+		groups: make([]*rsmtest.Replicas, 1), moves: watch(w), owners: owners, brake: brakeLoad(w)}
 	versiontest.StartSingle(w, configServer, kvsrv.StartKVServer)
 	for gid := tester.Tgid(1); servers > 0; gid++ {
 		n := perGroup
@@ -164,6 +166,7 @@ func (st *Store) within(d time.Duration, check string, f func()) {
 
 // await checks that something ends within d. when says why that can be expected.
 func (st *Store) await(d time.Duration, ended func() bool, check string, when contract.Message) {
+	defer st.brake.watch()()
 	for wait := labtest.BeginWait(st.World); !st.Eventually(d, ended); {
 		wait.Overdue(check, "", "%v have passed, and %s.",
 			wait.Lasted().Truncate(time.Millisecond), when)

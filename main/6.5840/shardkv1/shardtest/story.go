@@ -19,6 +19,7 @@ import (
 // tellStored has the story say what controllers have stored, and with which number if that is a
 // configuration.
 func tellStored(w *sim.World) {
+	assign := w.DeclareShards(func(key string) int { return int(shardcfg.Key2Shard(key)) })
 	puts := map[call]reflect.Value{}
 	w.OnMessage(func(e *labrpc.Event) {
 		if e.To != configServer || kindOf(e.Method) != "Put" ||
@@ -31,9 +32,13 @@ func tellStored(w *sim.World) {
 		case !e.Reply:
 			puts[id] = body
 		case known && field(body, "Err").String() == rpc.OK:
-			var config struct{ Num int }
+			var config struct {
+				Num    int
+				Shards []int
+			}
 			key, value := field(args, "Key").String(), field(args, "Value").String()
 			if json.Unmarshal([]byte(value), &config) == nil && config.Num > 0 {
+				assign(config.Num, config.Shards)
 				w.Steer(e.From, "stores configuration %d under the key %q", config.Num, key)
 			} else {
 				w.Steer(e.From, "stores a value under the key %q", key)
@@ -104,4 +109,12 @@ func storyteller() func(sim.Event) contract.Message {
 		}
 		return contract.Say("group %d: %s", t.GID, contract.Join(", ", news...))
 	}
+}
+
+// declareQuotes tells a world what its reports quote.
+func declareQuotes(w *sim.World) {
+	w.DeclareActs(map[string]sim.Act{"the only controller decides": {Func: "ChangeConfigTo"}})
+	w.DeclareRoutine(func(request, _ *labrpc.Event) bool { // clerks and controllers poll
+		return request.To == configServer && kindOf(request.Method) == "Get"
+	})
 }

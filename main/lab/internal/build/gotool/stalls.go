@@ -86,7 +86,11 @@ func (t Tool) instrument(dir string, opt BuildOptions, blocks *[]instrument.Bloc
 		if !opt.marks(p.ImportPath) {
 			marked = nil
 		}
-		changed, err := instrument.Package(sources, marked, usersCode && IsTiny(p.ImportPath))
+		detail := opt.detail()
+		if usersCode && IsTiny(p.ImportPath) {
+			detail = instrument.NoNotes
+		}
+		changed, err := instrument.Package(sources, marked, detail)
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", p.ImportPath, err)
 		}
@@ -110,6 +114,18 @@ func (opt BuildOptions) marks(importPath string) bool {
 	return opt.OnBlocks != nil && !opt.Race && !opt.Debug && underTest(importPath, false) &&
 		!IsTiny(importPath) && slices.ContainsFunc(all,
 		func(p dependency) bool { return p.ImportPath == instrument.CoverPackage })
+}
+
+// detail returns the most that the module's version of the kit can record.
+func (opt BuildOptions) detail() instrument.Detail {
+	all, _ := opt.packages() // the caller has seen the error
+	for _, p := range all {
+		if p.ImportPath == instrument.JournalPackage &&
+			slices.Contains(p.GoFiles, instrument.IndexFile) {
+			return instrument.Indices
+		}
+	}
+	return instrument.Notes
 }
 
 // ourFolders are the top-level folders of this module. Any other is the user's.

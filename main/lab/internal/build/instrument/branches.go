@@ -19,6 +19,7 @@ func (f *file) noteBranch(n ast.Node) {
 	case *ast.IfStmt:
 		f.noteIf(n)
 	case *ast.ForStmt:
+		f.noteRetries(n, n.Body)
 		if n.Cond != nil && !f.isRoutine(n.Cond) && (n.Post == nil || !counts(n.Cond)) {
 			f.wrap(n.Cond, "If", f.note(f.decision(n.Cond, n)))
 		}
@@ -27,6 +28,7 @@ func (f *file) noteBranch(n ast.Node) {
 			f.insert(n.Post.End(), "; "+f.passes(f.writesIn(n.Post))+"}()")
 		}
 	case *ast.RangeStmt:
+		f.noteRetries(n, n.Body)
 		notes := f.writeNotes(n)
 		if rangesOverChannel(n) {
 			notes = slices.Insert(notes, 0, note{place: place{"a receive", n.For}, kind: "resume"})
@@ -39,6 +41,21 @@ func (f *file) noteBranch(n ast.Node) {
 	case *ast.CommClause:
 		notes := []note{{place: place{"a case of select", n.Case}, kind: "resume", until: n.End()}}
 		f.insert(n.Colon+1, f.passes(append(notes, f.writesIn(n.Comm)...)))
+	}
+}
+
+// noteRetries marks the rounds of a loop that sends a request, or that a client leaves only from
+// within.
+func (f *file) noteRetries(loop ast.Stmt, body *ast.BlockStmt) {
+	endless, ok := loop.(*ast.ForStmt)
+	retries := ok && endless.Cond == nil && f.isClient()
+	for n := range ast.Preorder(body) {
+		call, ok := n.(*ast.CallExpr)
+		retries = retries || ok && lastName(call.Fun) == "Call"
+	}
+	if retries && f.detail == Indices {
+		f.insert(body.Lbrace+1,
+			f.passes([]note{{place: place{pos: loop.Pos()}, kind: "loop", plain: true}}))
 	}
 }
 

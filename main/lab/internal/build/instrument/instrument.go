@@ -25,10 +25,25 @@ const (
 	syncPackage  = "6.824/labrpc/labtest/standin/sync"
 )
 
+// A version of the kit can record indices if this package has this file.
+const (
+	JournalPackage = "6.824/labrpc/labtest/internal/stalls"
+	IndexFile      = "index.go"
+)
+
+// A Detail says how much a package records for reports.
+type Detail int
+
+// The levels of detail.
+const (
+	NoNotes Detail = iota // for a package that is provided to the user's code
+	Notes
+	Indices // see indices.go
+)
+
 // Package instruments the files of a package, by path, and returns those that have changed. Unless
-// blocks is nil, it marks the package's blocks, and appends them to those of the binary so far. A
-// package that is provided to the user's code gets no notes, so that no report quotes it.
-func Package(sources map[string][]byte, blocks *[]Block, provided bool) (map[string][]byte,
+// blocks is nil, it marks the package's blocks, and appends them to those of the binary so far.
+func Package(sources map[string][]byte, blocks *[]Block, detail Detail) (map[string][]byte,
 	error) {
 	fset := token.NewFileSet()
 	var files []*file
@@ -45,7 +60,7 @@ func Package(sources map[string][]byte, blocks *[]Block, provided bool) (map[str
 		}
 		files = append(files, &file{File: syntax, fset: fset, path: path, text: sources[path],
 			generic: generic, table: fmt.Sprint("labSites", i), imports: map[string]string{},
-			selected: map[*ast.SendStmt]string{}, provided: provided})
+			selected: map[*ast.SendStmt]string{}, detail: detail})
 	}
 	changed, own := map[string][]byte{}, ownPrints(files)
 	channels := channelsOf(files)
@@ -67,14 +82,14 @@ func Package(sources map[string][]byte, blocks *[]Block, provided bool) (map[str
 type file struct {
 	*ast.File
 	*program
-	fset     *token.FileSet
-	path     string
-	text     []byte
-	lines    []string          // as the author wrote them
-	copied   bool              // lines are those of another file
-	imports  map[string]string // paths by name
-	generic  map[string]bool   // the package's functions with type parameters
-	provided bool              // see [Package]
+	fset    *token.FileSet
+	path    string
+	text    []byte
+	lines   []string          // as the author wrote them
+	copied  bool              // lines are those of another file
+	imports map[string]string // paths by name
+	generic map[string]bool   // the package's functions with type parameters
+	detail  Detail
 
 	edits []edit.Edit
 	table string   // the variable that holds the sites
@@ -117,7 +132,7 @@ func (f *file) instrument(blocks *[]Block) {
 	uninstrumented := len(f.edits)
 	for _, decl := range f.Decls {
 		if fn, ok := decl.(*ast.FuncDecl); ok && fn.Body != nil && !exempt(fn) {
-			f.fn, f.unnoted = fn, f.provided || f.loggers[fn] || isAboutKill(fn)
+			f.fn, f.unnoted = fn, f.detail == NoNotes || f.loggers[fn] || isAboutKill(fn)
 			f.noteBegin()
 			for _, body := range mergedBodies(fn) { // a mutant has the same keys in any binary
 				f.body, f.locals, f.first = body, declaredIn(fn), len(f.sites)

@@ -44,7 +44,9 @@ func (f *file) noteBegin() {
 		n.on.add(f.localKey(param))
 	}
 	if !f.unnoted {
+		f.noteOperation()
 		f.insert(f.fn.Body.Lbrace+1, f.passes([]note{n}))
+		f.noteRequest()
 	}
 }
 

@@ -19,7 +19,7 @@ func TestQuotes(t *testing.T) {
 	require.NoError(t, err)
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)
-	changed, err := Package(map[string][]byte{path: text}, nil, false)
+	changed, err := Package(map[string][]byte{path: text}, nil, Indices)
 	require.NoError(t, err)
 	source, overlay := filepath.Join(t.TempDir(), "a.go"), filepath.Join(t.TempDir(), "overlay")
 	require.NoError(t, os.WriteFile(source, changed[path], 0o644))

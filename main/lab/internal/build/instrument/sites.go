@@ -14,6 +14,7 @@ import (
 // visit adds the sites that belong to a node.
 func (f *file) visit(n ast.Node) bool {
 	f.noteBranch(n)
+	f.noteIndex(n)
 	f.channels(n)
 	switch n := n.(type) {
 	case *ast.BlockStmt:

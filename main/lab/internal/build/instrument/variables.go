@@ -22,13 +22,15 @@ type variables struct {
 	sources map[types.Object][]ast.Expr // what is assigned to each variable
 	shared  map[types.Object]bool       // the local variables that a closure changes
 	unsure  map[*types.Var]bool         // see [program.findUnsure]
+
+	appended map[types.Object]bool // the fields that grow by append
 }
 
 // findVariables checks the package's types without its imports, whose names stay unknown.
 func (p *program) findVariables(files []*file, all []function) {
 	p.variables = variables{state: map[types.Type]bool{}, servers: map[types.Type]bool{},
 		sources: map[types.Object][]ast.Expr{}, shared: map[types.Object]bool{},
-		unsure: map[*types.Var]bool{},
+		unsure: map[*types.Var]bool{}, appended: map[types.Object]bool{},
 		info: types.Info{Types: map[ast.Expr]types.TypeAndValue{},
 			Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}}
 	if len(files) == 0 {
@@ -36,6 +38,7 @@ func (p *program) findVariables(files []*file, all []function) {
 	}
 	var syntax []*ast.File
 	for _, f := range files {
+		assumeLengths(f.File)
 		syntax = append(syntax, f.File)
 	}
 	p.pkg, _ = (&types.Config{Error: func(error) {}}).Check("", files[0].fset, syntax, &p.info)
@@ -82,6 +85,11 @@ func (p *program) findSources(body *ast.BlockStmt, fn ast.Node) {
 			if v := p.variable(w.target); v != nil {
 				p.sources[v] = append(p.sources[v], w.value)
 				p.shared[v] = p.shared[v] || v.Pos() < fn.Pos()
+			}
+			field, isField := w.target.(*ast.SelectorExpr)
+			call, isCall := w.value.(*ast.CallExpr)
+			if isCall && isField && lastName(call.Fun) == "append" {
+				p.appended[p.variable(field.Sel)] = true
 			}
 		}
 		return true

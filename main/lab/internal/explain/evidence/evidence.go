@@ -64,6 +64,9 @@ func Find(t *trace.Trace) []Finding {
 	}
 	r := newRun(t)
 	for _, s := range r.rafts() {
+		if t.Header.Suite != "raft" { // under a service, these facts are rarely the cause
+			break
+		}
 		for _, examine := range []func(){s.votes, s.elections, s.terms, s.roles, s.timers,
 			s.appends, s.leads, s.snapshots, s.restarts} {
 			examine()

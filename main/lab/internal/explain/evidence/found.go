@@ -21,6 +21,9 @@ var _ = []fact{
 	breach("conflicting-tail-kept"),
 }
 
+// The suites of the sharded stores record this.
+var _ = sign("served-without-the-shard")
+
 // The suite for the course's MapReduce records these when a check fails: see mr/mrtest/lab1.
 var _ = []fact{
 	sign("finished-file-emptied"), sign("file-written-by-two"), sign("unfinished-file-read"),

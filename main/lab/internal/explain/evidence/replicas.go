@@ -15,7 +15,6 @@ var (
 	replicasDiffer   = sign("replicas-differ")
 	restoredDiffers  = sign("restored-replica-differs")
 	sessionsDiffer   = sign("sessions-differ")
-	applierStuck     = sign("applier-stuck")
 	followersKeepLog = sign("only-leaders-compact")
 )
 
@@ -44,7 +43,7 @@ func (r *run) replicas() {
 		if n.raft == nil || len(n.states) == 0 || r.Header.Suite == "raft" {
 			continue
 		}
-		n.raft.applier()
+		n.raft.compaction()
 		all = append(all, n.raft.caughtUp()...)
 	}
 	slices.SortFunc(all, func(a, b replica) int { return a.event - b.event })
@@ -126,19 +125,9 @@ func within(v any, keys map[string]bool) (found []any) {
 	return found
 }
 
-// applier examines how much the server has applied and compacted by the end of the run.
-func (s *raft) applier() {
+// compaction examines how much the server has compacted by the end of the run.
+func (s *raft) compaction() {
 	last := s.after(s.end())
-	i := slices.IndexFunc(s.views, func(v view) bool {
-		return v.applied == last.applied && v.commit > v.applied &&
-			s.life(v.event) == s.life(s.end())
-	})
-	if last.applied > 0 && i >= 0 && // a field that is still 0 may be unused
-		s.between(s.views[i].event, s.end()) > patience {
-		s.note(applierStuck, s.views[i].event,
-			"lastApplied of %s stayed at %d for %v, while its commit index reached %d",
-			s, last.applied, s.between(s.views[i].event, s.end()), last.commit)
-	}
 	if !known(last.base) {
 		return
 	}

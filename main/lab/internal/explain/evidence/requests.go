@@ -7,24 +7,17 @@ import (
 	"slices"
 	"sort"
 	"strings"
-	"time"
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rafttest/names"
 )
 
 var (
-	renumbered      = sign("retry-renumbered")
-	idShared        = sign("client-id-shared")
-	readAtOnce      = sign("read-answered-alone")
-	answeredEarly   = sign("answered-before-the-commit")
-	answeredByOther = sign("answered-for-another-entry")
-	answersDiffer   = sign("repeat-answered-differently")
-	lossTaken       = sign("returned-without-a-reply")
-	refusalTaken    = sign("returned-after-a-refusal")
-	oneServerAsked  = sign("one-server-asked")
-	neverAnswered   = sign("request-never-answered")
-	repeatRefused   = sign("repeat-never-answered")
+	renumbered    = sign("retry-renumbered")
+	idShared      = sign("client-id-shared")
+	answersDiffer = sign("repeat-answered-differently")
+	lossTaken     = sign("returned-without-a-reply")
+	refusalTaken  = sign("returned-after-a-refusal")
 )
 
 // The fields of the requests and replies of a service.
@@ -112,7 +105,6 @@ func (r *run) requests() {
 		}
 		if calls = append(calls, n.out...); !n.isReplayer() {
 			r.retries(n)
-			r.waits(n)
 		}
 	}
 	slices.SortStableFunc(calls, func(a, b *call) int { return a.sent - b.sent })
@@ -140,17 +132,11 @@ func (r *run) identities(calls []*call) {
 
 // answers examines the replies that clients accept as the service's answers.
 func (r *run) answers(calls []*call) {
-	answered, taken := map[string]*call{}, map[string]*call{} // the first call of each request
+	answered := map[string]*call{} // the first call of each request
 	for _, c := range calls {
 		request := c.method + asText(c.args)
-		if first := taken[request]; c.served() {
-			r.answer(c, first != nil && first.sent != c.sent)
-		}
 		if c.args.text(numberName) == "" || c.delivered == never {
 			continue
-		}
-		if taken[request] == nil && (c.replied == never || c.served() || !r.atOnce(c)) {
-			taken[request] = c
 		}
 		if first := answered[request]; c.served() && first == nil {
 			answered[request] = c
@@ -174,41 +160,6 @@ func (r *run) hasReplicas(n *node) bool { return r.byName[n.group()+"1"] != nil 
 
 func (r *run) atOnce(c *call) bool { return r.at(c.replied) == r.at(c.delivered) }
 
-// answer examines whether a replicated server had committed a request when it answered. seen says
-// that the service has received the request before, and so may have a stored reply.
-func (r *run) answer(c *call, seen bool) {
-	if !r.hasReplicas(c.to) {
-		return
-	}
-	if r.atOnce(c) && !seen && !c.repeated && c.reads() &&
-		asNumber(c.args["Num"]) < 0 { // an old configuration never changes
-		r.note(readAtOnce, c.replied, "%s answered a read of %s at once, without hearing from "+
-			"another server", c.to, c.from)
-	}
-	s := c.to.raft
-	if s == nil || !r.undisturbed(c.to, c.delivered, c.delivered) {
-		return
-	}
-	before, entry, then := s.before(c.delivered), s.after(c.delivered), s.after(c.replied)
-	switch term := then.termAt(entry.last); {
-	case entry.last != before.last+1 || !known(then.commit) || c.reads() && r.atOnce(c):
-	case seen && (r.atOnce(c) || then.commit > entry.commit): // the answer is for an earlier try
-	case then.commit < entry.last && c.repeated: // the answer is for the other copy
-	case then.commit < entry.last && then.commit > entry.commit:
-		r.note(answeredByOther, c.replied,
-			"%s put a request of %s at index %d, and reported success when index %d was committed",
-			s, c.from, entry.last, then.commit)
-	case then.commit < entry.last:
-		r.note(answeredEarly, c.replied,
-			"%s put a request of %s at index %d, and reported success when it had committed "+
-				"only up to %d", s, c.from, entry.last, then.commit)
-	case known(term) && term != entry.termAt(entry.last):
-		r.note(answeredByOther, c.replied, "%s put a request of %s at index %d in term %d, and "+
-			"reported success when an entry of term %d was committed there", s, c.from, entry.last,
-			entry.termAt(entry.last), term)
-	}
-}
-
 // retries examines how a client repeats writes.
 func (r *run) retries(n *node) {
 	var last *call
@@ -224,43 +175,6 @@ func (r *run) retries(n *node) {
 				last.args.text(numberName), c.args.text(numberName))
 		}
 		last = c
-	}
-}
-
-// A client must wait this long, and retry more often than this, for a finding.
-const (
-	patience = 5 * time.Second
-	fewTries = 3
-)
-
-// waits examines a client that is still without an answer at the end of the run.
-func (r *run) waits(n *node) {
-	last := n.out[len(n.out)-1]
-	if last.delivered != never && last.replied == never &&
-		r.between(last.delivered, r.end()) > patience &&
-		last.to.life(last.delivered) == last.to.life(r.end()) {
-		r.note(neverAnswered, r.end(), "%s has not answered a request of %s for %v", last.to, n,
-			r.between(last.delivered, r.end()))
-	}
-	tries, alone := 0, true
-	for _, c := range slices.Backward(n.out) {
-		if c.returned != never && !c.refused() || !reflect.DeepEqual(c.args, last.args) {
-			break
-		}
-		tries, alone = tries+1, alone && c.to == last.to
-		switch long := tries > fewTries && r.between(c.sent, last.sent) > patience; {
-		case long && alone && r.hasReplicas(c.to):
-			r.note(oneServerAsked, r.end(), "%s asked %s %d times in vain, and no other server", n,
-				c.to, tries)
-			return
-		case long && c.served():
-			r.note(repeatRefused, r.end(),
-				"the reply to a request of %s was lost, and none of its %d further tries was "+
-					"served", n, tries-1)
-			return
-		case c.reply != nil && !c.refused(): // so the tries before it were not all in vain
-			return
-		}
 	}
 }
 

@@ -76,17 +76,6 @@ func TestSlowRefusalIsNoExecution(t *testing.T) {
 	}
 }
 
-func TestRememberedReplyTakesNoSecondVersion(t *testing.T) {
-	const put = `{"Key":"k","Value":"v","Version":0}`
-	for client, want := range map[string][]string{"client/0": nil, "client/1": {putTwice.name}} {
-		s := newScript("kvraft1", "kv/0", "kv/1")
-		s.call("client/0", "kv/0", "KVServer.Put", put, `{"Err":"OK"}`)
-		s.call(client, "kv/1", "KVServer.Put", put, `{"Err":"ErrWrongLeader"}`)
-		s.call(client, "kv/0", "KVServer.Put", put, `{"Err":"OK"}`)
-		require.Equal(t, want, s.facts(), client)
-	}
-}
-
 func TestUnknownErrorIsNoRefusal(t *testing.T) {
 	for err, want := range map[string][]string{
 		"Success": nil, "ErrWrongLeader": {refusalTaken.name},
@@ -169,20 +158,6 @@ func TestUnreadableReplyIsNoVote(t *testing.T) {
 	}
 }
 
-func TestReplacedWriteIsNotLost(t *testing.T) {
-	const write = `{"Key":"k","Op":%q,"Value":%q}`
-	for _, replaced := range []bool{false, true} {
-		s := newScript("shardkv", "g1/0", "g1/1", "g2/0", "g2/1")
-		s.call("client/0", "g1/0", "KV.Do", fmt.Sprintf(write, "Append", "a"), `{"Err":"OK"}`)
-		if replaced { // by a put whose reply never comes
-			s.call("client/1", "g1/0", "KV.Do", fmt.Sprintf(write, "Put", "b"), "")
-		}
-		s.call("g1/0", "g2/0", "KV.Move", `{"Data":{"k":"b"}}`, `{"Err":"OK"}`)
-		s.call("client/0", "g2/0", "KV.Get", `{"Key":"k"}`, `{"Err":"OK","Value":"b"}`)
-		require.Equal(t, replaced, len(s.facts()) == 0, s.facts())
-	}
-}
-
 func TestALeaderThatHearsItselfRightlyKeepsItsRole(t *testing.T) {
 	const state = `{"Raft.currentTerm":1,"Raft.votedFor":0,"Raft.state":%q}`
 	for from, want := range map[string]bool{"raft/0": false, "raft/1": true} {
@@ -211,5 +186,15 @@ func TestARepeatedMoveIsNotCalledOld(t *testing.T) {
 				`{"Err":"ErrNoKey","Value":"","Version":0}`)
 		})
 		require.Contains(t, fmt.Sprint(Find(&s.Trace)), want)
+	}
+}
+
+func TestTheRaftUnderAStoreIsNotGuessedAbout(t *testing.T) {
+	for suite, want := range map[string][]string{"raft": {freeVoteRefused.name}, "kvraft": nil} {
+		s := newScript(suite, "raft/0", "raft/1", "raft/2")
+		s.fields("raft/0", `{"Raft.currentTerm":0}`)
+		s.call("raft/1", "raft/0", "Raft.RequestVote", `{"Term":1,"LastLogIndex":0}`,
+			`{"Term":1,"VoteGranted":false}`)
+		require.Equal(t, want, s.facts())
 	}
 }

@@ -15,8 +15,6 @@ var (
 	errorHidden   = sign("refused-put-reported-as-done")
 	wrongVersion  = breach("put-against-the-version")
 	wrongNoKey    = breach("missing-key-misreported")
-	putTwice      = sign("version-taken-twice")
-	lostInRestore = sign("version-fell-after-a-restore")
 	oldMoveObeyed = sign("version-fell-after-an-old-move")
 )
 
@@ -70,12 +68,6 @@ type pair struct {
 	put     *call
 }
 
-// A keyVersion is one version of a key.
-type keyVersion struct {
-	key     string
-	version int
-}
-
 // versions follows the version of each key through the servers' replies.
 func (r *run) versions() {
 	var calls []*call
@@ -93,20 +85,20 @@ func (r *run) versions() {
 		}
 	}
 	slices.SortFunc(calls, func(a, b *call) int { return a.replied - b.replied })
-	pairs, makers := map[string]pair{}, map[keyVersion]*call{}
+	pairs := map[string]pair{}
 	for _, c := range calls {
 		key := c.args.text(keyName)
-		p, made := pairs[key], keyVersion{key, c.args.number(versionName) + 1}
+		p, made := pairs[key], c.args.number(versionName)+1
 		if r.hasReplicas(c.to) {
-			r.replicated(c, p, makers[made])
+			r.replicated(c, p)
 		} else if len(c.to.delays) == 0 && len(c.to.crashes) == 0 && r.atOnce(c) {
 			r.single(c, p)
 		}
 		if c.reads() || c.reply.text(errName) != "OK" {
 			continue
 		}
-		if makers[made] = c; made.version > p.version { // otherwise its reply is late
-			pairs[key] = pair{made.version, c.args.text(valueName), c}
+		if made > p.version { // otherwise its reply is late
+			pairs[key] = pair{made, c.args.text(valueName), c}
 		}
 	}
 	if r.Header.Suite == "lock" {
@@ -152,9 +144,8 @@ func (r *run) resent(c *call) bool {
 	})
 }
 
-// replicated examines a reply that shows an older version than an earlier put has created. maker
-// is the accepted put that had the same version as the request, or nil.
-func (r *run) replicated(c *call, p pair, maker *call) {
+// replicated examines a reply that shows an older version than an earlier put has created.
+func (r *run) replicated(c *call, p pair) {
 	saw := c.reply.number(versionName)
 	switch err := c.reply.text(errName); {
 	case err == "ErrNoKey":
@@ -165,25 +156,16 @@ func (r *run) replicated(c *call, p pair, maker *call) {
 	if !known(saw) || p.put == nil || saw >= p.version {
 		return
 	}
-	// Two puts never create the same version. Other cases may be legal: a request that arrived
-	// before the put's reply may be earlier in the log, and a repeated put may get a stored reply.
-	put := !c.reads() && c.reply.text(errName) == "OK"
-	twice := put && maker != nil && !samePut(maker, c)
-	if !twice && (p.put.replied > c.delivered || put && r.resent(c)) {
+	// A request that arrived before the put's reply may be earlier in the log, and a repeated put
+	// may get a stored reply.
+	if p.put.replied > c.delivered || !c.reads() && r.resent(c) ||
+		c.to.group() != p.put.to.group() {
 		return
 	}
-	note := func(f fact, when contract.Message) {
-		r.note(f, c.replied,
+	if move := r.oldMove(c, p.put); !move.IsZero() {
+		r.note(oldMoveObeyed, c.replied,
 			"%s had version %d of %.40q %s, though %s had made version %d",
-			c.to, saw, c.args.text(keyName), when, p.put.to, p.version)
-	}
-	switch move := r.oldMove(c, p.put); {
-	case c.to.group() == p.put.to.group() && !move.IsZero():
-		note(oldMoveObeyed, move)
-	case r.restoredBefore(c.to, c.replied):
-		note(lostInRestore, contract.Say("after a restart or a snapshot"))
-	case c.to.group() == p.put.to.group() && !c.reads():
-		note(putTwice, contract.Say("when it answered a put"))
+			c.to, saw, c.args.text(keyName), move, p.put.to, p.version)
 	}
 }
 

@@ -3,6 +3,7 @@
 package hints
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -43,7 +44,7 @@ type Hint struct {
 // if no other mistake is likely to fail it.
 type Mistake struct {
 	Name    string
-	Text    string
+	Text    string   // "" if nothing speaks for it, so that no report can name it
 	Mutants []string // that make it
 
 	Evidence []string // the facts of package evidence that speak for it
@@ -107,15 +108,17 @@ func (b *Book) parse(text string) error {
 				h.Headlines = append(h.Headlines, b.translated.Of(headline))
 			}
 			b.Hints = append(b.Hints, h)
-		case fields["Mistake"] != nil && get("Text") != "" && fields["Mutants"] != nil:
+		case fields["Mistake"] != nil && fields["Mutants"] != nil &&
+			(get("Text") != "" || get("Evidence")+get("Typical")+get("Report") == ""):
 			m := b.mistake(get("Mistake"))
 			if m == nil {
-				m = &Mistake{Name: get("Mistake"), Text: prose("Text")}
+				m = &Mistake{Name: get("Mistake")}
 				if m.Typical, err = signsOf(fields); err != nil {
 					return fmt.Errorf("the mistake %s: %w", m.Name, err)
 				}
 				b.Mistakes = append(b.Mistakes, m)
 			}
+			m.Text = cmp.Or(m.Text, prose("Text"))
 			m.Mutants = append(m.Mutants, list(get("Mutants"))...)
 			m.Evidence = append(m.Evidence, list(get("Evidence"))...)
 		default:

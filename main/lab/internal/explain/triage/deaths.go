@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/lab/internal/run/runner"
 )
 
@@ -28,9 +29,9 @@ func traceDeath(ctx context.Context, f runner.FailedSeed) {
 }
 
 // traceBriefly runs a seed again for a few seconds if it has no trace, as when it was frozen or
-// cut off.
+// cut off. If that shows a client that is stuck, the report gets its lines.
 func traceBriefly(ctx context.Context, f runner.FailedSeed) {
-	const cpu = 3 * time.Second
+	const cpu = 8 * time.Second
 	job := f.Tally.Job
 	if f.Report().Trace != "" || job.Scenario.Races {
 		return
@@ -38,9 +39,17 @@ func traceBriefly(ctx context.Context, f runner.FailedSeed) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	job.Binary.Flags = append(slices.Clip(job.Binary.Flags), "-lab.patience=1s")
-	if path, _, err := job.Binary.Trace(ctx, job.Scenario.Test, f.Seed, cpu); err == nil {
-		f.Report().Trace = path
-		f.Report().Add(contract.TraceField,
-			contract.Say("%s  (of a second run, which had at most %v of CPU time)", path, cpu))
+	job.Binary.Env = append(slices.Clip(job.Binary.Env), contract.Impatient+"=1")
+	path, _, err := job.Binary.Trace(ctx, job.Scenario.Test, f.Seed, cpu)
+	if err != nil {
+		return
+	}
+	r := f.Report()
+	r.Trace = path
+	r.Add(contract.TraceField,
+		contract.Say("%s  (of a second run, which had at most %v of CPU time)", path, cpu))
+	if t, err := trace.Read(path); err == nil && f.OverBudget() && OpensOnFailure(t) {
+		r.What = contract.Say("Before the run was cut off: %s\n%s", t.Footer.Failure.What, r.What)
+		r.Code, r.Locks = t.Footer.Failure.Code, t.Footer.Failure.Locks
 	}
 }

@@ -69,11 +69,10 @@ func (e *Explainer) addHeadline(ctx context.Context, suite string, f *runner.Fai
 
 // Diagnose sets the headline and the harm of each failure, and returns the failures in groups.
 func (e *Explainer) Diagnose(ctx context.Context, tallies []*runner.Tally) []runner.Group {
-	groups := runner.Groups(tallies)
-	for _, f := range slices.Concat(groups...) {
+	for _, f := range runner.MostTelling(tallies) {
 		e.addHeadline(ctx, f.Tally.Job.Scenario.Suite, f.Failure)
 	}
-	return groups
+	return runner.Groups(tallies)
 }
 
 func seen(m hints.Guess) contract.Message {

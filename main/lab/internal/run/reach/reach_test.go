@@ -32,7 +32,7 @@ func node(t *testing.T) string {
 func tally(t *testing.T, lab, file, text string) *runner.Tally {
 	b := testbin.Binary{Path: lab + ".test", Dir: filepath.Join(src, lab), Code: src}
 	_, err := instrument.Package(map[string][]byte{filepath.Join(src, file): []byte(text)},
-		&b.Blocks, false)
+		&b.Blocks, instrument.Notes)
 	require.NoError(t, err)
 	all := runner.NewTally(runner.Job{Binary: b,
 		Scenario: testbin.Scenario{Suite: lab, Name: "TestMix", About: whole}})

@@ -79,8 +79,8 @@ func (f *Failure) evidence() int {
 type Group []FailedSeed
 
 // Groups sorts all failures of the tallies into groups, the most telling first. Failures belong
-// together if their acts are at one place, and their checks are of one [contract.Kind]. One
-// without a place joins the first group that breaks its rule.
+// together if their acts are at one place, and their checks are of one [contract.Kind]. So do
+// those that read alike. One without a place joins the first group that breaks its rule.
 func Groups(tallies []*Tally) (groups []Group) {
 	type key struct {
 		suite   string
@@ -98,7 +98,9 @@ func Groups(tallies []*Tally) (groups []Group) {
 		if k.Place != "" && !f.Crashed() {
 			k.Rule, placeless.Place = "", ""
 		}
-		if _, ok := index[k]; !ok {
+		if i := slices.IndexFunc(groups, f.readsLike); i >= 0 {
+			index[k] = i
+		} else if _, ok := index[k]; !ok {
 			index[k], groups = len(groups), append(groups, nil)
 		}
 		if _, ok := index[placeless]; !ok {
@@ -109,10 +111,21 @@ func Groups(tallies []*Tally) (groups []Group) {
 	return groups
 }
 
-// ByRule splits a group by the rules that its failures break.
+// readsLike reports whether a group begins with the failure's headline, at the same line of code.
+func (f FailedSeed) readsLike(g Group) bool {
+	own, _ := ActOf(&f.Report().Failure)
+	other, _ := ActOf(&g[0].Report().Failure)
+	return f.Place != "" && f.Place == g[0].Place && own.Code == other.Code && f.sameRule(g)
+}
+
+func (f FailedSeed) sameRule(g Group) bool {
+	return f.Rule() == g[0].Rule() || f.Headline != "" && f.Headline == g[0].Headline
+}
+
+// ByRule splits a group by the rules that its failures break, unless these have one headline.
 func (g Group) ByRule() (parts []Group) {
 	for _, f := range g {
-		i := slices.IndexFunc(parts, func(p Group) bool { return p[0].Rule() == f.Rule() })
+		i := slices.IndexFunc(parts, f.sameRule)
 		if i < 0 {
 			i, parts = len(parts), append(parts, nil)
 		}

@@ -61,8 +61,10 @@ func PlaceOf(f *contract.Failure) string {
 }
 
 func ActOf(f *contract.Failure) (line contract.SourceLine, ok bool) {
-	if code := f.Code; len(code) > 0 && len(code[0].Lines) > 0 {
-		return code[0].Lines[0], true
+	for _, q := range f.Code {
+		if len(q.Lines) > 0 { // the first may only say what was observed
+			return q.Lines[0], true
+		}
 	}
 	return line, false
 }

@@ -1,0 +1,58 @@
+package quote
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+const (
+	mostActs = 5  // of a chain
+	fewLeads = 5  // the lines that they have among them, beside their own
+	inChain  = 25 // is added to each distance, so that no far line fills spare room
+)
+
+// quoteChain quotes the acts on the way of an operation. They share the room by the distances of
+// their leads.
+func (q *quoter) quoteChain(all []act) {
+	var acts []act
+	isAct := func(s step) bool {
+		return slices.ContainsFunc(acts, func(a act) bool { return a.sameLine(s) })
+	}
+	for _, a := range all {
+		if len(acts) < mostActs && !isAct(a.step) {
+			acts = append(acts, a)
+		}
+	}
+	var leads []lead
+	for i, a := range acts {
+		for _, l := range q.leadsTo(a) {
+			if !a.brief && !isAct(l.step) && l.telling() && q.matters(l, a) {
+				if l.act, l.far = i, l.far+i+inChain; l.is(stalls.Local) && l.selects() {
+					l.far += toExecution // it only names an element
+				}
+				leads = append(leads, l)
+			}
+		}
+	}
+	leads = q.choose(leads, max(mostLines-len(acts), fewLeads))
+	for i, a := range acts {
+		q.add(a, slices.DeleteFunc(slices.Clone(leads), func(l lead) bool { return l.act != i }))
+	}
+}
+
+// matters reports whether a lead to an act of a service is worth a line.
+func (j *journal) matters(l lead, to act) bool {
+	switch {
+	case !l.remark.IsZero(), j.raft[l.Package], l.is(stalls.Range):
+		return true
+	case l.begins(), l.is(stalls.Enter): // it only passes the operation on
+		return l.shown && l.mentions(restores)
+	case l.shown:
+		return true
+	case l.Owner.Process == nil: // a client decides by replies
+		return !l.Helper
+	}
+	chooses := l.governs(to.step) && l.far <= toGuard && l.Task == to.Task // a constant reply
+	return j.usesState(l.step) || chooses && to.Reads == ""
+}

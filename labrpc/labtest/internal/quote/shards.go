@@ -1,0 +1,140 @@
+package quote
+
+import (
+	"cmp"
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+)
+
+// Shards describes a sharded store. It is zero for any other system.
+type Shards struct {
+	Of      func(key string) int
+	Configs map[int][]int // the group of each shard, by the number of the configuration
+}
+
+var shardField = regexp.MustCompile(`(?i)^(shard_?(id|idx|index|num|no|list)?|sid)s?$`)
+
+// shardsOf returns the shard of a request's key, or else the shards that the request names.
+func (q *quoter) shardsOf(c *call) (all []int) {
+	if q.Shards.Of == nil || !strings.HasPrefix(c.To, "g") {
+		return nil
+	} else if key := q.text(c.Event, "Key"); key != "" {
+		return []int{q.Shards.Of(key)}
+	}
+	anyField(q.body(c.Event), func(name string, v reflect.Value) bool {
+		items := []reflect.Value{v}
+		switch {
+		case !shardField.MatchString(name):
+			return false
+		case v.Kind() == reflect.Map:
+			items = v.MapKeys()
+		case v.Kind() == reflect.Slice:
+			for _, item := range v.Seq2() {
+				items = append(items, item)
+			}
+		}
+		for _, item := range items {
+			if item.CanInt() {
+				all = append(all, int(item.Int()))
+			}
+		}
+		return all != nil
+	})
+	slices.Sort(all)
+	return all
+}
+
+// moves returns the requests that name the shard of a call, in the order of their arrival. Of the
+// tries of one request, it has the last of those that have got furthest.
+func (q *quoter) moves(of *call, before int) (all []*call) {
+	shards := q.shardsOf(of)
+	for _, c := range q.calls {
+		if shards == nil || c.delivered > before || sameGroup(c) {
+			continue
+		}
+		if q.text(c.Event, "Key") != "" || !slices.Contains(q.shardsOf(c), shards[0]) {
+			continue
+		}
+		if n := len(all) - 1; n < 0 || !isRetry(all[n], c) {
+			all = append(all, c)
+		} else if q.reach(c) >= q.reach(all[n]) {
+			all[n] = c
+		}
+	}
+	return all
+}
+
+// isRetry reports whether two calls bring one request to one group.
+func isRetry(a, b *call) bool {
+	return a.Method == b.Method && a.Sum == b.Sum && group(a.To) == group(b.To)
+}
+
+// shardHistory says which groups have had the shard of a request, and gives the last message that
+// each group has got about it.
+func (q *quoter) shardHistory(of *call) contract.Message {
+	const most = 3 // owners, and messages
+	shards := q.shardsOf(of)
+	if shards == nil {
+		return contract.Message{}
+	}
+	var owners, messages []contract.Message
+	shard, owner, latest := shards[0], 0, 0
+	for _, latest = range slices.Sorted(maps.Keys(q.Shards.Configs)) {
+		if groups := q.Shards.Configs[latest]; uint(shard) < uint(len(groups)) &&
+			groups[shard] != owner {
+			owner = groups[shard]
+			owners = append(owners, contract.Say("g%d in #%d", owner, latest))
+		}
+	}
+	told := map[string]bool{}
+	for _, c := range slices.Backward(q.moves(of, q.end())) {
+		if !told[group(c.To)] && len(told) < most {
+			told[group(c.To)] = true
+			messages = append(messages, contract.Say("  %.3fs  %s from %s to %s: %s",
+				q.steps[c.delivered].At.Seconds(), short(c.Method), c.From, c.To, q.replyOf(c)))
+		}
+	}
+	slices.Reverse(messages)
+	if owners == nil {
+		return contract.Message{}
+	}
+	return contract.Join("\n",
+		contract.Say("shard %d went to %s (of configurations up to #%d)", shard,
+			contract.Join(", ", owners[max(0, len(owners)-most):]...), latest),
+		contract.Join("\n", messages...))
+}
+
+// handOver returns the last request about a call's shard that the call's group has sent or got
+// before a write, which may be none.
+func (q *quoter) handOver(of *call, write step) *call {
+	return lastOf(q.moves(of, cmp.Or(write.index, of.replied)), func(c *call) bool {
+		return group(c.From) == group(of.To) && c.reply != nil || group(c.To) == group(of.To)
+	})
+}
+
+// lastMoves returns how a call's group has executed its last two kinds of requests about the
+// call's shard.
+func (q *quoter) lastMoves(of *call) []act {
+	moves := slices.DeleteFunc(q.moves(of, q.end()),
+		func(c *call) bool { return group(c.To) != group(of.To) || c.reply == nil })
+	last := lastOf(moves, func(*call) bool { return true })
+	return []act{q.answered(last),
+		q.answered(lastOf(moves, func(c *call) bool { return c.Method != last.Method }))}
+}
+
+// lastMoved returns both sides of the last request that names a shard.
+func (q *quoter) lastMoved() []act {
+	c := lastOf(q.requests, func(c *call) bool {
+		return c.returned > 0 && q.text(c.Event, "Key") == "" && q.shardsOf(c) != nil
+	})
+	if c == nil {
+		return nil
+	}
+	q.findRoles()
+	return append(q.lastMoves(c), q.requested(c))
+}
