@@ -166,7 +166,8 @@ func operations(history []*Operation) (ops []porcupine.Operation) {
 		} else if r, ok := op.Input.(ReadOnly); ok && r.ReadOnly() {
 			continue
 		}
-		// A client's next operation follows its last one, also in one step.
+		// A client's next operation follows its last one, also in one step. Times can express that
+		// only if no other operation returns in that step.
 		if r := returns[op.Call]; len(r) == 1 && r[0].Client == op.Client && r[0].N < op.N {
 			x.Call++
 		}

@@ -31,3 +31,28 @@ func TestFailureOmitsHarmlessMistakes(t *testing.T) {
 	})
 	require.Empty(t, res.Violation.Mistakes)
 }
+
+type Mirror struct {
+	Err   string
+	Inner struct{ Rows []int }
+}
+
+func (*Mirror) Show(args Mirror, reply *Mirror) { *reply = args }
+
+func TestAReusedReplyIsAMistakeOnlyIfAnOldValueSurvives(t *testing.T) {
+	rows := struct{ Rows []int }{[]int{1}}
+	for kept, sent := range map[string]Mirror{"": {"OK", rows}, "Err": {Inner: rows},
+		"Inner.Rows": {Err: "OK"}} {
+		res, _ := runOnce(t, func(w *World) {
+			w.AddMachine("s", func(p *Process) func() { p.Serve(new(Mirror)); return nil }).Start()
+			require.True(w, w.Dial("client", "s").Call("Mirror.Show", sent, &Mirror{"old", rows}))
+			w.Violate("linearizability", "", "no order fits")
+		})
+		if kept == "" {
+			require.Empty(t, res.Violation.Mistakes)
+		} else {
+			require.Len(t, res.Violation.Mistakes, 1)
+			require.Contains(t, res.Violation.Mistakes[0], kept+" has kept an old value")
+		}
+	}
+}

@@ -196,13 +196,14 @@ func (w directed) Deadlocked(e stalls.Explanation) {
 		Quotes: []contract.Quote{e.Quote}}, false)
 }
 
-// Overdue fails the run, unless a fault may be the reason.
-func (w directed) Overdue() {
-	if len(w.faults.List()) == 0 &&
-		!slices.ContainsFunc(w.Machines(), func(m *Machine) bool { return !m.Up() }) {
-		w.Violate("no request is left waiting", "", "An operation has not returned within %v.",
-			stalls.Overdue)
-	}
+func (w directed) Faulty() bool {
+	return len(w.faults.List()) > 0 ||
+		slices.ContainsFunc(w.Machines(), func(m *Machine) bool { return !m.Up() })
+}
+
+func (w directed) Overdue(op *stalls.Operation) {
+	w.Violate("no request is left waiting", "", "An operation has not returned within %v.",
+		w.Now()-op.At)
 }
 
 func (w directed) Stalled(s *stalls.Stall) {

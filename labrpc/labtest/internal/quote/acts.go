@@ -32,19 +32,7 @@ func (q *quoter) acts() []act {
 	case q.Sent != nil:
 		return []act{q.withFields(q.sent(q.Sent))}
 	case q.Method != "" && q.Blamed == 0:
-		last := new(call)
-		for _, c := range q.calls {
-			if c.To == q.Server && c.Method == q.Method &&
-				max(c.delivered, c.replied) > max(last.delivered, last.replied) {
-				last = c
-			}
-		}
-		if last.Event != nil && !sameGroup(last) && q.Fields == nil {
-			q.findRoles()
-			q.tell(q.shardHistory(last))
-			return append([]act{q.answered(last)}, q.lastMoves(last)...)
-		}
-		return []act{q.withFields(q.handled(last))}
+		return q.named()
 	case q.Kind == contract.Liveness:
 		return q.standstill()
 	case q.Func != "":
@@ -113,6 +101,27 @@ func (q *quoter) result() []act {
 		return []act{q.ran(func(s step) bool { return s.At == q.At && s.node() == node })}
 	}
 	return q.stuck()
+}
+
+// named returns how the server that the check names has last handled its method. If the check also
+// names a client, the request is one of that client's.
+func (q *quoter) named() []act {
+	last, anyClient := new(call), !names(q.What, fault.IsClient)
+	for _, c := range q.calls {
+		if c.To == q.Server && c.Method == q.Method &&
+			max(c.delivered, c.replied) > max(last.delivered, last.replied) &&
+			(anyClient || names(q.What, func(name string) bool { return name == c.From })) {
+			last = c
+		}
+	}
+	if last.Event == nil || sameGroup(last) || len(q.Fields) > 0 {
+		return []act{q.withFields(q.handled(last))}
+	}
+	if q.findRoles(); q.Fields != nil { // only the handler matters
+		return []act{q.answered(last), q.awaited(last)}
+	}
+	q.tell(q.shardHistory(last))
+	return append([]act{q.answered(last)}, q.lastMoves(last)...)
 }
 
 // ended returns the last return from the function that the check names. If that has moved

@@ -8,7 +8,7 @@ import (
 
 const (
 	mostActs = 5  // of a chain
-	fewLeads = 5  // the lines that they have among them, beside their own
+	fewLeads = 5  // further lines, which the acts share
 	inChain  = 25 // is added to each distance, so that no far line fills spare room
 )
 
@@ -50,9 +50,12 @@ func (j *journal) matters(l lead, to act) bool {
 		return l.shown && l.mentions(restores)
 	case l.shown:
 		return true
+	case l.isAlias():
+		return false
 	case l.Owner.Process == nil: // a client decides by replies
 		return !l.Helper
 	}
-	chooses := l.governs(to.step) && l.far <= toGuard && l.Task == to.Task // a constant reply
+	// If the act only sets a constant, the nearest condition has made the choice.
+	chooses := l.governs(to.step) && l.far <= toGuard && l.Task == to.Task
 	return j.usesState(l.step) || chooses && to.Reads == ""
 }

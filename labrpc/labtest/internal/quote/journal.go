@@ -175,11 +175,16 @@ func first(steps iter.Seq[step], fits func(step) bool) step {
 func (j *journal) last(fits func(step) bool) step { return first(j.between(0, j.end()), fits) }
 
 // lastOn returns the last step before an index that fits, and has a key in its On.
-func (j *journal) lastOn(key string, before int, fits func(step) bool) (last step) {
+func (j *journal) lastOn(key string, before int, fits func(step) bool) step {
+	return j.lastIn(key, 0, before, fits)
+}
+
+// lastIn is [journal.lastOn] for the steps from an index on.
+func (j *journal) lastIn(key string, from, before int, fits func(step) bool) (last step) {
 	for _, note := range j.on[key] {
 		all := j.passed[note]
 		n, _ := slices.BinarySearch(all, before)
-		for n--; n >= 0 && all[n] >= last.index; n-- {
+		for n--; n >= 0 && all[n] >= max(from, last.index); n-- {
 			if s := j.at(all[n]); fits(s) {
 				last = s
 			}

@@ -8,7 +8,6 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/stalls"
-	"6.824/labrpc/labtest/trace"
 )
 
 // A service decides in its applier, and answers in its handler. This file follows a reply back to
@@ -32,7 +31,12 @@ func (j *journal) handOff(c *call) (write step) {
 	fits := func(s step) bool {
 		return s.index > c.delivered && j.appliers[s.Task] && s.Owner == c.handler.Owner
 	}
+	seen := map[*stalls.Note]bool{}
 	for s := range j.handling(c) {
+		if seen[s.Note] { // it polls
+			continue
+		}
+		seen[s.Note] = true
 		from := cmp.Or(j.received(s), j.submitted(s))
 		if relayed := first(j.since(from), step.resumes); !fits(from) && !relayed.none() {
 			from = j.received(relayed) // a third goroutine matches results to handlers
@@ -45,10 +49,11 @@ func (j *journal) handOff(c *call) (write step) {
 				continue
 			}
 			wrote := func(w step) bool { return fits(w) && w.writes() && sameElement(w, s, field) }
-			write = cmp.Or(j.lastOn(field, s.index, func(w step) bool { // other entries may follow
+			// The applier may have executed further entries since.
+			write = cmp.Or(j.lastIn(field, c.delivered, s.index, func(w step) bool {
 				return wrote(w) &&
 					slices.ContainsFunc(j.round(w), func(s step) bool { return s.uses(key) })
-			}), j.lastOn(field, s.index, wrote))
+			}), j.lastIn(field, c.delivered, s.index, wrote))
 		}
 	}
 	return write
@@ -68,10 +73,8 @@ func (j *journal) submitted(by step) step {
 
 // sameRequest reports whether two steps may be about one request of Submit and DoOp.
 func sameRequest(a, b step) bool {
-	const most = 100 // bytes of a text, which may be a whole shard
 	x, y := a.Indices.Of(stalls.Request), b.Indices.Of(stalls.Request)
-	return x == nil || y == nil ||
-		slices.Equal(trace.AppendValue(nil, x.Value, most), trace.AppendValue(nil, y.Value, most))
+	return x == nil || y == nil || x.Value == y.Value
 }
 
 // round returns the service's steps for the log entry at which an applier has taken a step, the
@@ -137,7 +140,7 @@ func (j *journal) answered(c *call) (a act) {
 	for _, s := range steps {
 		switch origin := slices.Contains(origins, s); {
 		case seen[s.Note], j.isIncidental(s), s.is(stalls.Enter):
-		case s.uses(key) && (keyed.none() || s.writes() && !keyed.writes()):
+		case s.uses(key) && !keyed.writes() && (s.writes() || s.index > keyed.index):
 			keyed = s
 		case origin && s.Reads != "" && !s.writes():
 			read, a.leads = cmp.Or(read, s), append(a.leads, lead{step: s, far: toGuard})

@@ -70,6 +70,9 @@ func (q *quoter) took(c *call) act {
 	}
 	a := act{step: c.caller,
 		heading: contract.Say("%s took the reply of %s to %s", c.From, c.To, short(c.Method))}
+	if c.returned == 0 {
+		a.heading = contract.Say("%s got no reply from %s to %s", c.From, c.To, short(c.Method))
+	}
 	var wrote step
 	_, to := q.instant(c.caller.index)
 	for i := c.caller.index; i < to && len(a.leads) < mostLeads; i++ {
@@ -105,12 +108,10 @@ func (q *quoter) futile(among func(*call) bool) (best *exchange) {
 	var top []int
 	for _, e := range q.exchanges(among) {
 		layer, lines := 0, map[*stalls.Note]bool{}
-		switch {
-		case e.reply == nil:
+		if e.reply == nil {
+			layer = 1
+		} else if e.stuck {
 			layer = 2
-		case !e.stuck:
-		default:
-			layer = 3
 		}
 		for s := range q.between(e.delivered, e.replied) {
 			if s.Task == e.handler.Task {

@@ -10,6 +10,7 @@ package quote
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"time"
@@ -17,7 +18,6 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/stalls"
-	"6.824/labrpc/labtest/trace"
 )
 
 // A Failure has what is known about a check that has failed.
@@ -58,7 +58,13 @@ var Asked *contract.Moment
 
 // Lines returns the lines behind a failure. Each quote begins with an act, and goes back in time.
 // steps end with the failure.
-func Lines(steps []stalls.Step, f Failure) []contract.Quote {
+func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote) {
+	defer func() { // the failure matters more than its lines
+		if p := recover(); p != nil {
+			quotes = append(slices.Clone(f.Known),
+				contract.Quote{Heading: contract.Say("lab has a bug in quoting: %v", p)})
+		}
+	}()
 	q := &quoter{journal: newJournal(steps), Failure: f, quotes: slices.Clone(f.Known)}
 	switch {
 	case Asked != nil:
@@ -124,7 +130,7 @@ func (q *quoter) has(s step) bool {
 		func(quote contract.Quote) bool { return stalls.Quotes(quote.Lines, s.Place) })
 }
 
-// quoteAll quotes the first two acts that have a line.
+// quoteAll quotes a service's chain, or else the first two acts that have a line.
 func (q *quoter) quoteAll(acts []act) {
 	acts = slices.DeleteFunc(acts, act.none)
 	acts = slices.CompactFunc(acts, func(a, b act) bool { return a.sameLine(b.step) })
@@ -159,7 +165,7 @@ func (j *journal) leadsTo(a act) []lead {
 func (q *quoter) add(a act, leads []lead) {
 	end := cmp.Or(a.end, a.step)
 	if q.At-end.At > moment {
-		a.heading = contract.Say("%s, at %s", a.heading, trace.Stamp(end.At))
+		a.heading = contract.Say("%s, at %s", a.heading, fmt.Sprintf("%.3fs", end.At.Seconds()))
 	}
 	q.quotes = append(q.quotes, contract.Quote{Node: a.node(),
 		Heading: contract.Say("%s:", a.heading),

@@ -86,11 +86,11 @@ func (j *journal) findRoles() {
 	}), func(a, b step) int { return a.index - b.index })
 }
 
-// inService yields the steps outside of Raft whose note fits, in no order.
+// inService yields the steps outside of Raft in no order, at the notes whose last step fits.
 func (j *journal) inService(fits func(step) bool) iter.Seq[step] {
 	return func(yield func(step) bool) {
 		for note, passes := range j.passed {
-			if !j.raft[note.Package] && fits(j.at(passes[0])) &&
+			if !j.raft[note.Package] && fits(j.at(passes[len(passes)-1])) &&
 				slices.ContainsFunc(passes, func(i int) bool { return !yield(j.at(i)) }) {
 				return
 			}
@@ -110,8 +110,10 @@ func (j *journal) usesState(s step) bool {
 	uses, known := j.stateful[s.index]
 	if !known && !j.raft[s.Package] && !j.isIncidental(s) {
 		j.stateful[s.index] = false // a return and the function that it calls depend on each other
+		// Not through a result that it only receives, a function that computes an index, or the
+		// old value of a variable that the line assigns.
 		uses = s.writes() || s.reads(j.mutable) || slices.ContainsFunc(j.sources(s),
-			func(from step) bool { // a result has been decided elsewhere, and so has an index
+			func(from step) bool {
 				return from.Task == s.Task && !(s.begins() && from.selects()) &&
 					!(s.is(stalls.Enter) && from.sameLine(s)) && j.usesState(from)
 			})
@@ -133,12 +135,18 @@ func (s step) keys() (all []string) {
 // selects reports whether the line of a step selects an element.
 func (s step) selects() bool { return s.Indices != nil && s.Covers(s.Indices.Note) }
 
+// isAlias reports whether a step only takes the address of an element.
+func (s step) isAlias() bool {
+	return s.is(stalls.Local) && s.selects() && strings.Contains(s.Code, "= &")
+}
+
 func (s step) uses(key string) bool { return slices.Contains(s.keys(), key) }
 
 // sameElement reports whether a write to a field may be to the element that another step uses.
 func sameElement(w, other step, field string) bool {
 	for x := w.Indices; x != nil; x = x.Older {
-		// An earlier line may have selected the struct with the field, but no part of the field.
+		// After s := &shards[i], i says whose s.data is written. But an index into data itself
+		// counts only on the line of the write, which may otherwise replace all of it.
 		y := other.Indices.Of(x.What)
 		if y != nil && lists(x.On, field) && x.Value != y.Value &&
 			(w.Covers(x.Note) || w.tests() || !strings.HasPrefix(x.On, field)) {

@@ -95,8 +95,12 @@ func (q *quoter) shardHistory(of *call) contract.Message {
 	for _, c := range slices.Backward(q.moves(of, q.end())) {
 		if !told[group(c.To)] && len(told) < most {
 			told[group(c.To)] = true
+			reply := q.replyOf(c)
+			if c.failed && c.reply != nil {
+				reply = contract.Say("%s (lost)", reply)
+			}
 			messages = append(messages, contract.Say("  %.3fs  %s from %s to %s: %s",
-				q.steps[c.delivered].At.Seconds(), short(c.Method), c.From, c.To, q.replyOf(c)))
+				q.steps[c.delivered].At.Seconds(), short(c.Method), c.From, c.To, reply))
 		}
 	}
 	slices.Reverse(messages)
@@ -104,8 +108,8 @@ func (q *quoter) shardHistory(of *call) contract.Message {
 		return contract.Message{}
 	}
 	return contract.Join("\n",
-		contract.Say("shard %d went to %s (of configurations up to #%d)", shard,
-			contract.Join(", ", owners[max(0, len(owners)-most):]...), latest),
+		contract.Say("configurations up to #%d assign shard %d to %s", latest, shard,
+			contract.Join(", ", owners[max(0, len(owners)-most):]...)),
 		contract.Join("\n", messages...))
 }
 

@@ -177,12 +177,17 @@ func (j *journal) isEntered(s step) bool { return s.begins() && j.callSite(s).no
 // values returns the steps that have made the values which a step uses.
 func (j *journal) values(of step) (all []lead) {
 	for key := range strings.FieldsSeq(of.Reads) {
+		if of.isAlias() && j.service && j.written(of, key, of.index).keys() != nil {
+			continue // the write may be to any key
+		}
 		if strings.Contains(key, "#") {
 			all = append(all, j.field(of, key, j.firstUpdate(of, key))...)
 		}
 		if j.mutable[key] && !of.writes() {
 			w := j.written(of, key, of.index)
-			all = append(append(all, j.restored(of, w)...), j.skipped(of, key, w))
+			if all = append(all, j.restored(of, w)...); of.keys() == nil {
+				all = append(all, j.skipped(of, key, w))
+			}
 		}
 	}
 	for _, s := range j.sources(of) {
@@ -199,8 +204,8 @@ func (j *journal) values(of step) (all []lead) {
 
 // skipped returns an applier's last decision since a write not to write what a step reads.
 func (j *journal) skipped(read step, key string, w step) lead {
-	return lead{far: toExecution, step: j.lastOn(key, read.index, func(s step) bool {
-		return s.index > w.index && s.Owner == read.Owner && s.tests() && j.appliers[s.Task] &&
+	return lead{far: toExecution, step: j.lastIn(key, w.index, read.index, func(s step) bool {
+		return s.Owner == read.Owner && s.tests() && j.appliers[s.Task] &&
 			!s.sameFunc(read) && s.At < read.At && s.reads(j.mutable) &&
 			sameElement(s, read, key) && !j.isIncidental(s)
 	})}

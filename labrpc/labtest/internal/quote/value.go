@@ -153,7 +153,7 @@ func (j *journal) maker(of act, suspect step) act {
 	a := act{step: w, heading: contract.Say("%s wrote %s", w.node(), w.What),
 		leads: j.restored(of.step, w)}
 	seen := map[string]bool{w.Func: true}
-	for _, s := range j.round(w) { // a function may have a part in it by what it has not done
+	for _, s := range j.round(w) { // a condition of each function that has run for it
 		if s.index < w.index && !seen[s.Func] && s.tests() && j.usesState(s) {
 			seen[s.Func], a.leads = true, append(a.leads, lead{step: s, far: toExecution})
 		}
@@ -178,6 +178,7 @@ func (j *journal) restored(read, w step) []lead {
 	}
 	last := first(slices.Values(j.round(begin)),
 		func(s step) bool { return s.writes() && j.mutable[s.field()] && !j.isIncidental(s) })
+	last = cmp.Or(last, j.decisions(j.round(begin)).step) // it may have ignored the snapshot
 	if (begin.none() || w.index > max(begin.index, last.index)) && !(w.Boot && w.Owner.Restarted) {
 		return nil
 	}

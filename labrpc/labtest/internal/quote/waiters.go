@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -63,8 +64,9 @@ func (q *quoter) waiterOf(calls []*call) (w waiter, waits bool) {
 	case send.none() || !send.Owner.Alive():
 	case op != nil && !q.isOver(op) && q.At-op.At >= long/4:
 		calls = slices.DeleteFunc(calls, func(c *call) bool { return !q.isOf(c, op) })
-		if w.op, w.tries = op, q.withoutRoutine(calls); w.tries == nil {
-			w.tries = calls
+		w.op, w.tries = op, q.withoutRoutine(calls)
+		if n := len(w.tries); n == 0 || w.tries[n-1].returned > 0 && q.age(w.tries[n-1]) > recent {
+			w.tries = calls // it has gone on to polling
 		}
 	case !fault.IsClient(last.From) &&
 		(q.isOpen(last) || q.age(last) < recent && q.age(calls[0])-q.age(last) >= long):
@@ -116,9 +118,11 @@ func (j *journal) isDown(server string) bool {
 	return !s.none() && !s.Owner.Alive()
 }
 
-// leader returns the server whose request has last reached another one of a server's group.
+// leader returns the server that has last acted as the leader of a server's group.
 func (j *journal) leader(of string) string {
-	c := lastOf(j.calls, func(c *call) bool { return sameGroup(c) && group(c.To) == group(of) })
+	c := lastOf(j.calls, func(c *call) bool {
+		return sameGroup(c) && group(c.To) == group(of) && !strings.Contains(c.Method, "Vote")
+	})
 	if c == nil {
 		return of
 	}
@@ -154,11 +158,12 @@ func (q *quoter) asked(w waiter) *call {
 	if w.op != nil {
 		who = contract.Say("%s, in %s for %v,", w.From, w.op.Func, Round(q.At-w.op.At))
 	}
-	if len(tries) == 1 {
+	sends := len(slices.DeleteFunc(tries, func(c *call) bool { return c.Copy > 0 }))
+	if sends <= 1 {
 		q.tell(contract.Say("%s has sent %s, and got", who, short(w.Method)))
 	} else {
 		q.tell(contract.Say("%s has sent %s at least %d times, and last got", who, short(w.Method),
-			len(tries)))
+			sends))
 	}
 	var outcomes []contract.Message
 	servers := map[string][]contract.Message{}

@@ -1,5 +1,7 @@
 package stalls
 
+import "6.824/labrpc/labtest/trace"
+
 // The lab command looks for the name of this file: see instrument.IndexFile.
 
 // An Index is an item of an immutable list, which has the last key that a goroutine has used for
@@ -12,7 +14,7 @@ type Index struct {
 	Older *Index
 }
 
-// Request is the What of an index whose value is the argument of Submit or DoOp.
+// Request is the What of an index whose value is the argument of Submit or DoOp, as a text.
 const Request = "request"
 
 // Of returns the item for a map or a list, or nil.
@@ -36,6 +38,10 @@ func (x *Index) without(item *Index) *Index {
 
 // Index records that the calling goroutine uses a key.
 func (o *Owner) Index(note *Note, key any) {
+	if note.What == Request { // its maps may become a part of the state
+		const most = 100 // bytes of a string, which may be a whole shard
+		key = string(trace.AppendValue(nil, key, most))
+	}
 	d := o.Director
 	d.mu.Lock()
 	defer d.mu.Unlock()

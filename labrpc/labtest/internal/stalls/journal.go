@@ -121,10 +121,10 @@ func (j *journal) add(s Step) {
 }
 
 // forget thins out the first n steps. The last one of each process at each note stays, so the last
-// write to each field is still known. Rare steps and messages stay, such as those of a shard's
-// move long ago. A wait stays only if it is not over.
+// write to each field is still known. So do the last few of each note and method, which are
+// all of a rare one, such as a shard's move. A wait stays only if it is not over.
 func (j *journal) forget(n int) {
-	const rare = 256 // steps at a note, or events of a method
+	const few = 256 // steps at a note, or events of a method
 	type line struct {
 		*Owner
 		*Note
@@ -134,11 +134,11 @@ func (j *journal) forget(n int) {
 	for _, s := range slices.Backward(j.steps[:n]) {
 		switch l := (line{s.Owner, s.Note}); {
 		case s.Message != nil:
-			if events[s.Message.Method]++; events[s.Message.Method] <= rare {
+			if events[s.Message.Method]++; events[s.Message.Method] <= few {
 				kept = append(kept, s)
 			}
 		case s.Kind == Wait && wentOn[s.Task]:
-		case !seen[l] || passes[s.Note] < rare:
+		case !seen[l] || passes[s.Note] < few:
 			seen[l], kept = true, append(kept, s)
 			passes[s.Note]++
 		}

@@ -14,9 +14,9 @@ type Operation struct {
 	Begin, End int32 // the Seq of the last step before it, and after it; End is 0 until then
 }
 
-// Overdue is how long an operation may take with [contract.Impatient]. The course's network delays
+// overdue is how long an operation may take with [contract.Impatient]. The course's network delays
 // a call by up to 7 s.
-const Overdue = 8 * time.Second
+const overdue = 8 * time.Second
 
 // Operate records that an actor's goroutine begins an operation, unless it is within one. It
 // returns the function that ends it.
@@ -32,17 +32,29 @@ func (o *Owner) Operate(name string) (end func()) {
 	t.operation = op
 	d.mu.Unlock()
 	if os.Getenv(contract.Impatient) != "" {
-		d.world.At(op.At+Overdue, "overdue", func() {
-			d.mu.Lock()
-			open := op.End == 0
-			if d.mu.Unlock(); open {
-				d.world.Overdue()
-			}
-		})
+		d.await(op, 0)
 	}
 	return func() {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		op.End, t.operation = j.seq, nil
 	}
+}
+
+// await looks at an operation every second. It has already waited so long without a fault.
+func (d *Director) await(op *Operation, waited time.Duration) {
+	d.world.At(d.world.Now()+time.Second, "overdue", func() {
+		d.mu.Lock()
+		ended := op.End > 0
+		d.mu.Unlock()
+		switch waited += time.Second; {
+		case ended:
+		case d.world.Faulty():
+			d.await(op, 0)
+		case waited < overdue:
+			d.await(op, waited)
+		default:
+			d.world.Overdue(op)
+		}
+	})
 }

@@ -18,6 +18,8 @@ const (
 	refusalDelay = 10 * time.Millisecond
 	// mostInWait is how many requests are served at full speed while one change is awaited.
 	mostInWait = 1500
+	// loadDelay is how much longer each further one takes. It is too short for a clerk's timeout.
+	loadDelay = 40 * time.Millisecond
 )
 
 // brakeRetries slows down a client that groups refuse again and again. Many clerks retry without a
@@ -62,9 +64,9 @@ func brakeLoad(w *sim.World) *loadBrake {
 	b := new(loadBrake)
 	w.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		served, kind := b.served.Load(), kindOf(m.Method)
-		if served != nil && m.Reply && group(m.To) > 0 && (kind == "Get" || kind == "Put") {
-			excess := time.Duration(max(0, served.Add(1)-mostInWait))
-			v.Delay = min(time.Second, excess*refusalDelay)
+		if served != nil && m.Reply && group(m.To) > 0 && (kind == "Get" || kind == "Put") &&
+			served.Add(1) > mostInWait {
+			v.Delay = loadDelay
 		}
 		return v
 	})

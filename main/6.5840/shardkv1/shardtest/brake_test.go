@@ -16,7 +16,7 @@ type Echo struct{}
 
 func (Echo) Get(args *rpc.GetArgs, reply *rpc.GetReply) { reply.Err = rpc.Err(args.Key) }
 
-func TestOnlyEndlessRefusalsAreSlow(t *testing.T) {
+func TestOnlyEndlessRefusalsAndLoadsAreSlow(t *testing.T) {
 	config := sim.Config{Seed: 1, Limit: time.Hour, Patience: time.Minute}
 	out := sim.Run(t, config, func(w *sim.World) {
 		brakeRetries(w)
@@ -42,6 +42,11 @@ func TestOnlyEndlessRefusalsAreSlow(t *testing.T) {
 		assert.Equal(t, 1, slow("client/0", "ErrFrozen", 1))
 		assert.Zero(t, slow("client/0", rpc.OK, 1))
 		assert.Zero(t, slow("client/0", rpc.ErrWrongGroup, mostRefusals))
+
+		end := brakeLoad(w).watch()
+		assert.Equal(t, 3, slow("client/0", rpc.OK, mostInWait+3))
+		end()
+		assert.Zero(t, slow("client/0", rpc.OK, 1), "the change has ended")
 	})
 	require.Nil(t, out.Violation)
 }

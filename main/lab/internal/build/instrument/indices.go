@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 )
 
 // This file records which element of a map or a list a line is about: see stall.Index. It also
@@ -18,6 +19,17 @@ func (f *file) noteIndex(n ast.Node) {
 		return
 	}
 	switch n := n.(type) {
+	case ast.Stmt:
+		for part := range partsOf(n) {
+			u, unary := part.(*ast.UnaryExpr)
+			if _, call := part.(*ast.CallExpr); call || unary && u.Op == token.ARROW {
+				f.lastCall = max(f.lastCall, part.End())
+			}
+		}
+	case *ast.GenDecl:
+		if n.Tok == token.CONST {
+			f.lastConst = n.End()
+		}
 	case *ast.IndexExpr:
 		f.noteElement(n.X, n.Index)
 	case *ast.CallExpr:
@@ -41,8 +53,11 @@ func (f *file) isClient() bool {
 	if f.fn.Recv.NumFields() != 1 {
 		return false
 	}
-	t, ok := f.typeOf(f.fn.Recv.List[0].Type).(*types.Pointer)
-	return !ok || !f.servers[t.Elem()]
+	t := f.typeOf(f.fn.Recv.List[0].Type)
+	if pointer, ok := t.(*types.Pointer); ok {
+		t = pointer.Elem()
+	}
+	return !f.servers[t]
 }
 
 // noteRequest records the parameter of the function at hand, if that is DoOp.
@@ -61,6 +76,13 @@ func (f *file) noteElement(whole, index ast.Expr) {
 	call, computed := index.(*ast.CallExpr) // as in key2shard(key)
 	if field == nil || f.appended[field] ||
 		!f.isOperand(index) && !(computed && slices.ContainsFunc(call.Args, f.isOperand)) {
+		return
+	}
+	// Go loads a variable after the calls of its statement, which may change it. A wrapper would
+	// load it before.
+	mayChange := slices.ContainsFunc(f.reads(index),
+		func(key string) bool { return strings.ContainsAny(key, "#&") })
+	if mayChange && !computed && f.lastCall > index.End() || index.Pos() < f.lastConst {
 		return
 	}
 	// The type tells the levels of a map of maps apart.

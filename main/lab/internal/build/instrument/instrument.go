@@ -106,6 +106,9 @@ type file struct {
 	first   int                 // the index of its first site
 	unnoted bool                // its lines get no notes
 	helper  bool                // see isHelper
+
+	// Where the last call or receive of the statements so far ends, and the last constant.
+	lastCall, lastConst token.Pos
 }
 
 func (f *file) insert(at token.Pos, text string) {

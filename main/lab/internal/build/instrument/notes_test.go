@@ -168,3 +168,19 @@ func TestDecodingAStructWritesItsFields(t *testing.T) {
 	require.Regexp(t, `Kind: "write".*On: "own#\d+ base#\d+"`,
 		instrumented(t, "package p\nfunc (r *R) f() { d.Decode(&r.own) }"+declarations))
 }
+
+func TestIndicesChangeNeitherTypesNorTheOrderOfEvaluation(t *testing.T) {
+	for code, wrapped := range map[string]bool{"r.seen[k] = g()": true, "delete(r.seen, k)": true,
+		"r.seen[r.term] = 1": true, "r.seen[g(k)] = 1": true, "r.seen[r.term] = g()": false,
+		"r.seen[r.term] = <-c": false, "r.seen[1] = 1": false, "r.seen[rpc.OK] = 1": false,
+		"const n = len(r.shards[k])": false, "r.entries = append(r.entries, r.entries[k])": false,
+	} {
+		source := "package p\nfunc (r *R) f(k int) { " + code + " }" + declarations
+		assert.Equal(t, wrapped, strings.Contains(instrumented(t, source), ".Index("), code)
+
+		// The kit of an earlier release has no such function.
+		old, err := Package(map[string][]byte{"a.go": []byte(source)}, nil, Notes)
+		require.NoError(t, err)
+		assert.NotContains(t, string(old["a.go"]), ".Index(")
+	}
+}

@@ -14,8 +14,14 @@ import (
 
 // The kit's quotes depend on the notes of this package, so their tests run on instrumented code.
 func TestQuotes(t *testing.T) {
-	require.FileExists(t, "testdata/quoted/server_test.go") // for the cache, too
-	path, err := filepath.Abs("testdata/quoted/server.go")
+	for _, dir := range []string{"quoted", "store"} {
+		t.Run(dir, func(t *testing.T) { testInstrumented(t, "./testdata/"+dir) })
+	}
+}
+
+func testInstrumented(t *testing.T, dir string) {
+	require.FileExists(t, dir+"/server_test.go") // for the cache, too
+	path, err := filepath.Abs(dir + "/server.go")
 	require.NoError(t, err)
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)
@@ -27,6 +33,6 @@ func TestQuotes(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(overlay, text, 0o644))
 	out, err := exec.Command("go", "test", "-count=1", "-vet=off", "-overlay", overlay,
-		"./testdata/quoted").CombinedOutput()
+		dir).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 }

@@ -98,9 +98,10 @@ func Groups(tallies []*Tally) (groups []Group) {
 		if k.Place != "" && !f.Crashed() {
 			k.Rule, placeless.Place = "", ""
 		}
-		if i := slices.IndexFunc(groups, f.readsLike); i >= 0 {
+		_, known := index[k]
+		if i := slices.IndexFunc(groups, f.readsLike); !known && i >= 0 {
 			index[k] = i
-		} else if _, ok := index[k]; !ok {
+		} else if !known {
 			index[k], groups = len(groups), append(groups, nil)
 		}
 		if _, ok := index[placeless]; !ok {

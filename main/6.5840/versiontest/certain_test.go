@@ -1,0 +1,19 @@
+package versiontest
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.5840/kvsrv1/rpc"
+)
+
+func TestARefusedPutIsBlamedOnlyIfItsValueWasSeen(t *testing.T) {
+	for read, want := range map[rpc.Tversion]string{2: notDone, 3: ""} {
+		var c certain
+		c.check(Op{}, Answer{Err: rpc.OK, Version: read}, floor{}, seen{sent: 1})
+		rule, _ := c.check(Op{Put: true, Version: 1}, Answer{Err: rpc.ErrVersion}, c.floor,
+			seen{sent: 1})
+		require.Equal(t, want, rule)
+	}
+}
