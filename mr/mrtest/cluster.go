@@ -266,7 +266,7 @@ func (c *cluster) AwaitDone() {
 		}
 		c.Abort("the job ends", "MapReduce §3.3",
 			"Done is still false after %v, %v after the last call of a function; %s",
-			c.Now()-start, idle, state)
+			(c.Now() - start).Round(time.Second), idle.Round(time.Second), state)
 	}
 }
 

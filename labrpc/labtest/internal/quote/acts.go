@@ -104,13 +104,14 @@ func (q *quoter) result() []act {
 }
 
 // named returns how the server that the check names has last handled its method. If the check also
-// names a client, the request is one of that client's.
+// names a client, the request is the last one whose reply that client has got.
 func (q *quoter) named() []act {
 	last, anyClient := new(call), !names(q.What, fault.IsClient)
 	for _, c := range q.calls {
 		if c.To == q.Server && c.Method == q.Method &&
 			max(c.delivered, c.replied) > max(last.delivered, last.replied) &&
-			(anyClient || names(q.What, func(name string) bool { return name == c.From })) {
+			(anyClient || c.returned > 0 &&
+				names(q.What, func(name string) bool { return name == c.From })) {
 			last = c
 		}
 	}

@@ -110,12 +110,10 @@ func (j *journal) usesState(s step) bool {
 	uses, known := j.stateful[s.index]
 	if !known && !j.raft[s.Package] && !j.isIncidental(s) {
 		j.stateful[s.index] = false // a return and the function that it calls depend on each other
-		// Not through a result that it only receives, a function that computes an index, or the
-		// old value of a variable that the line assigns.
+		// Not through a result that it only receives, nor a function that computes an index.
 		uses = s.writes() || s.reads(j.mutable) || slices.ContainsFunc(j.sources(s),
 			func(from step) bool {
-				return from.Task == s.Task && !(s.begins() && from.selects()) &&
-					!(s.is(stalls.Enter) && from.sameLine(s)) && j.usesState(from)
+				return from.Task == s.Task && !(s.begins() && from.selects()) && j.usesState(from)
 			})
 		j.stateful[s.index] = uses
 	}

@@ -185,7 +185,7 @@ func (j *journal) values(of step) (all []lead) {
 		}
 		if j.mutable[key] && !of.writes() {
 			w := j.written(of, key, of.index)
-			if all = append(all, j.restored(of, w)...); of.keys() == nil {
+			if all = append(all, j.restored(of, w)...); of.keys() == nil && !of.isAlias() {
 				all = append(all, j.skipped(of, key, w))
 			}
 		}
@@ -227,7 +227,10 @@ func (j *journal) sources(of step) []step {
 	if of.begins() {
 		all = append(all, j.callSite(of))
 	}
-	return slices.DeleteFunc(append(all, j.received(of)), step.none)
+	return slices.DeleteFunc(append(all, j.received(of)), func(s step) bool {
+		// The note before x := f() lists x among its reads, which would lead to an earlier entry.
+		return s.none() || j.service && of.is(stalls.Enter) && s.sameLine(of)
+	})
 }
 
 // firstUpdate returns the index since which only the function of a step has updated a field, as by
