@@ -19,6 +19,7 @@ var (
 	appliedField = inSource(names.LastApplied)
 	baseField    = inSource(names.SnapshotIndex)
 	matchField   = inSource(names.MatchIndex)
+	snapshotCall = regexp.MustCompile(`^Snapshot$`)
 	saveCall     = regexp.MustCompile(`(?i)^(persist($|[^e]|e[^r])|save)`) // not persister
 )
 
@@ -59,8 +60,9 @@ var acts = map[string]sim.Act{
 	"each command is sent to each server once": {Request: true},
 	"a slow service delays no other server":    {Channel: true},
 
-	"the log is compacted":                {Fields: fields(baseField)},
-	"snapshots keep the Raft state small": {Fields: fields(regexp.MustCompile(`^Snapshot$`))},
+	"the log is compacted":                   {Fields: fields(baseField)},
+	"snapshots keep the Raft state small":    {Fields: fields(snapshotCall)},
+	"no snapshots when there should be none": {Fields: fields(snapshotCall)},
 }
 
 // Declare tells a world what the reports on Raft quote.

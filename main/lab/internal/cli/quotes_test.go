@@ -86,3 +86,13 @@ func TestGuideQuotesItsRuns(t *testing.T) {
 	doctest.Check(t, page, "go tool lab run ./TestCrashes -v",
 		outputOf(t, "lab mutants "+pkg+" -v -shrink -run not-synced"))
 }
+
+func TestManualQuotesAStandstill(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := repository(t, "interleavings", "kvraft/client.go",
+		"for ; ; ck.leader = (ck.leader + 1) % len(ck.servers) {", "for {",
+		"&& reply.OK {", "{ if !reply.OK { ck.leader = (ck.leader + 1) % 5; continue }")
+	out, _ := onCode(t, command.Failure, dir, "run", "kvraft/TestOnePartition3A", "-seed=1")
+	doctest.Check(t, "main/docs/failures.md",
+		"lab run kvraft/TestOnePartition3A -seed 1 -code DIR", out)
+}

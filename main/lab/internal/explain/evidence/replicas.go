@@ -98,7 +98,9 @@ func (r *run) differ(a, b replica, index int, keys, clients map[string]bool) boo
 			if r.restoredBefore(a.node, a.event) || r.restoredBefore(b.node, b.event) {
 				f, text = restoredDiffers, contract.Say("%s, after a restart or a snapshot", text)
 			}
-			if i == 1 {
+			if i == 1 && r.Header.Suite == "shardkv" && b.group() == "ctrler/" {
+				return false // the controller's sessions are not those of the store
+			} else if i == 1 {
 				f = sessionsDiffer
 			}
 			r.note(f, b.event, "%s", text)
