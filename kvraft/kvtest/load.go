@@ -169,5 +169,5 @@ func (c *Cluster) waiting() contract.Message {
 				k.began.Truncate(time.Millisecond), *k.doing))
 		}
 	}
-	return contract.Say("[%s]", contract.Join(" ", list...))
+	return contract.Say("[%s]", contract.Join("; ", list...))
 }

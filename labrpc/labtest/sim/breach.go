@@ -67,7 +67,7 @@ func (w *World) Breach(b Breach) {
 // A check without an act judges what its goroutine has just got from the code under test: a reply,
 // or the result of a function.
 type Act struct {
-	Func    string // a return from the function of this name
+	Func    string // a return from the function of this name; in a check of space, its call
 	Channel bool   // a send on a channel from which the suite receives
 	Request bool   // the sending of the request that has lately been sent most
 	// Fields match the names of the fields that the check is about, or of functions that must be

@@ -19,7 +19,6 @@ var (
 	appliedField = inSource(names.LastApplied)
 	baseField    = inSource(names.SnapshotIndex)
 	matchField   = inSource(names.MatchIndex)
-	snapshotCall = regexp.MustCompile(`^Snapshot$`)
 	saveCall     = regexp.MustCompile(`(?i)^(persist($|[^e]|e[^r])|save)`) // not persister
 )
 
@@ -61,8 +60,8 @@ var acts = map[string]sim.Act{
 	"a slow service delays no other server":    {Channel: true},
 
 	"the log is compacted":                   {Fields: fields(baseField)},
-	"snapshots keep the Raft state small":    {Fields: fields(snapshotCall)},
-	"no snapshots when there should be none": {Fields: fields(snapshotCall)},
+	"snapshots keep the Raft state small":    {Fields: fields(regexp.MustCompile(`^Snapshot$`))},
+	"no snapshots when there should be none": {Func: "Snapshot"},
 }
 
 // Declare tells a world what the reports on Raft quote.

@@ -35,6 +35,9 @@ func (q *quoter) acts() []act {
 		return q.named()
 	case q.Kind == contract.Liveness:
 		return q.standstill()
+	case q.Func != "" && q.Kind == contract.Space:
+		s := q.last(func(s step) bool { return lists(s.Calls, q.Func) })
+		return []act{{step: s, heading: contract.Say("%s ran", s.node())}}
 	case q.Func != "":
 		return q.ended()
 	case q.Channel:
@@ -92,8 +95,8 @@ func (q *quoter) result() []act {
 		return []act{handled, returned}
 	case !handled.none() && now != c: // a read has shown what became of the blamed write
 		return q.wrongAnswer(cmp.Or(lastOf(q.requests, func(read *call) bool {
-			return read.returned > 0 && q.text(read.Event, "Key") == q.text(c.Event, "Key") &&
-				q.text(read.Event, "Value") == "" && q.isFinal(read)
+			return read.returned > 0 && q.key(read) == q.key(c) &&
+				q.text(read.Event, valueField) == "" && q.isFinal(read)
 		}), c), c)
 	case !handled.none():
 		return q.wrongAnswer(c, nil)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -120,10 +121,19 @@ func (j *journal) body(e *labrpc.Event) reflect.Value {
 	return j.bodies[e]
 }
 
-// text returns a message's string with one of the course's names, such as Key, or else "".
-func (j *journal) text(e *labrpc.Event, name string) (text string) {
+// The usual names of the strings in a store's messages.
+var (
+	keyField   = regexp.MustCompile(`(?i)^k(ey)?$`)
+	valueField = regexp.MustCompile(`(?i)^(v|val|value|result)$`)
+	errField   = regexp.MustCompile(`(?i)^(err(or)?|status)$`)
+)
+
+func (j *journal) key(c *call) string { return j.text(c.Event, keyField) }
+
+// text returns a message's string with such a name, or else "".
+func (j *journal) text(e *labrpc.Event, name *regexp.Regexp) (text string) {
 	anyField(j.body(e), func(field string, v reflect.Value) bool {
-		if field == name && v.Kind() == reflect.String {
+		if v.Kind() == reflect.String && name.MatchString(field) {
 			text = v.String()
 		}
 		return text != ""

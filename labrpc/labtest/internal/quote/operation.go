@@ -27,7 +27,7 @@ func (j *journal) handling(c *call) iter.Seq[step] {
 // handOff returns the step by which an applier has passed a result to a call's handler: a send,
 // a return from DoOp, or else a write to what the handler has read after its wait.
 func (j *journal) handOff(c *call) (write step) {
-	key := j.text(c.Event, "Key")
+	key := j.key(c)
 	fits := func(s step) bool {
 		return s.index > c.delivered && j.appliers[s.Task] && s.Owner == c.handler.Owner
 	}
@@ -133,13 +133,16 @@ func (j *journal) answered(c *call) (a act) {
 	if c == nil || c.handler.none() {
 		return a
 	}
-	key, seen := j.text(c.Event, "Key"), map[*stalls.Note]bool{}
+	key, seen := j.key(c), map[*stalls.Note]bool{}
 	steps := slices.Concat(j.round(j.handOff(c)), slices.Collect(j.handling(c)))
 	var keyed, read, wrote, made, decided step
 	origins := j.origins(c, steps)
+	isRead := j.text(c.Event, valueField) == "" &&
+		!first(j.handling(c), func(s step) bool { return s.uses(key) }).none()
 	for _, s := range steps {
 		switch origin := slices.Contains(origins, s); {
 		case seen[s.Note], j.isIncidental(s), s.is(stalls.Enter):
+		case s.uses(key) && s.writes() && isRead: // another entry of the batch
 		case s.uses(key) && !keyed.writes() && (s.writes() || s.index > keyed.index):
 			keyed = s
 		case origin && s.Reads != "" && !s.writes():

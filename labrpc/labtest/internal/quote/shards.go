@@ -23,7 +23,7 @@ var shardField = regexp.MustCompile(`(?i)^(shard_?(id|idx|index|num|no|list)?|si
 func (q *quoter) shardsOf(c *call) (all []int) {
 	if q.Shards.Of == nil || !strings.HasPrefix(c.To, "g") {
 		return nil
-	} else if key := q.text(c.Event, "Key"); key != "" {
+	} else if key := q.key(c); key != "" {
 		return []int{q.Shards.Of(key)}
 	}
 	anyField(q.body(c.Event), func(name string, v reflect.Value) bool {
@@ -57,7 +57,7 @@ func (q *quoter) moves(of *call, before int) (all []*call) {
 		if shards == nil || c.delivered > before || sameGroup(c) {
 			continue
 		}
-		if q.text(c.Event, "Key") != "" || !slices.Contains(q.shardsOf(c), shards[0]) {
+		if q.key(c) != "" || !slices.Contains(q.shardsOf(c), shards[0]) {
 			continue
 		}
 		if n := len(all) - 1; n < 0 || !isRetry(all[n], c) {
@@ -134,7 +134,7 @@ func (q *quoter) lastMoves(of *call) []act {
 // lastMoved returns both sides of the last request that names a shard.
 func (q *quoter) lastMoved() []act {
 	c := lastOf(q.requests, func(c *call) bool {
-		return c.returned > 0 && q.text(c.Event, "Key") == "" && q.shardsOf(c) != nil
+		return c.returned > 0 && q.key(c) == "" && q.shardsOf(c) != nil
 	})
 	if c == nil {
 		return nil

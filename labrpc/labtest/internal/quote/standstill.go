@@ -30,11 +30,11 @@ func (q *quoter) stuck() (acts []act) {
 		acts = slices.Concat(q.served(c), []act{q.retried(all[i], c)}, acts[:min(1, len(acts))])
 		all = slices.DeleteFunc(all, func(w waiter) bool {
 			return w.From == c.From || q.Shards.Of == nil || c.delivered == 0 ||
-				q.shardsOf(w.call) != nil && q.text(w.Event, "Key") != ""
+				q.shardsOf(w.call) != nil && q.key(w.call) != ""
 		})
 		// The server's group may wait for another one, or else for whoever is moving shards.
 		i = slices.IndexFunc(all, func(w waiter) bool { return group(w.From) == group(c.To) })
-		if i < 0 && len(all) > 0 && c.reply != nil && q.text(c.Event, "Key") != "" {
+		if i < 0 && len(all) > 0 && c.reply != nil && q.key(c) != "" {
 			i = 0
 		}
 	}

@@ -19,7 +19,7 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 		q.roles = roles{}
 		return []act{q.handled(c), q.handled(write)}
 	}
-	key, handOff := q.text(c.Event, "Key"), q.handOff(c)
+	key, handOff := q.key(c), q.handOff(c)
 	write = cmp.Or(write, q.suspect(c))
 	answer, executed := q.answered(c), q.answered(write)
 	submit := first(q.handling(c),
@@ -37,7 +37,7 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 	switch {
 	case write == nil:
 		acts = append(acts, q.took(c).briefly())
-	case strings.Contains(q.text(c.reply, "Value"), q.text(write.Event, "Value")):
+	case strings.Contains(q.text(c.reply, valueField), q.text(write.Event, valueField)):
 		// It has run twice, so what matters is the state that its last execution has found.
 		c, made, acts = write, q.maker(executed, executed.step), []act{executed}
 		if q.firstTry(write).Sum != write.Sum { // the client has changed its request
@@ -85,11 +85,11 @@ func (j *journal) hasWaited(c *call) bool {
 // suspect returns the last try of the last write to a call's key that the reply lacks, or has
 // twice. It returns nil if there is none.
 func (q *quoter) suspect(c *call) *call {
-	key, got := q.text(c.Event, "Key"), q.text(c.reply, "Value")
-	seen := map[string]bool{"": true, q.text(c.Event, "Value"): true}
+	key, got := q.key(c), q.text(c.reply, valueField)
+	seen := map[string]bool{"": true, q.text(c.Event, valueField): true}
 	for _, w := range slices.Backward(q.requests) {
-		value, err := q.text(w.Event, "Value"), q.text(w.reply, "Err")
-		if q.text(w.Event, "Key") != key || seen[value] {
+		value, err := q.text(w.Event, valueField), q.text(w.reply, errField)
+		if q.key(w) != key || seen[value] {
 			continue
 		}
 		n := strings.Count(got, value)
@@ -165,6 +165,7 @@ func (j *journal) maker(of act, suspect step) act {
 // made. It returns nil if w, the last write to what the step reads, is a later one.
 func (j *journal) restored(read, w step) []lead {
 	var begin, encoded, taken step
+	var made [2]step // encoded and taken, as they were at begin
 	for _, s := range j.snapshots {
 		if s.index > read.index {
 			break
@@ -173,9 +174,10 @@ func (j *journal) restored(read, w step) []lead {
 		} else if lists(s.Calls, "Snapshot") {
 			taken = s
 		} else if s.Owner == read.Owner && !encoded.none() {
-			begin = s
+			begin, made = s, [2]step{encoded, taken}
 		}
 	}
+	encoded, taken = cmp.Or(made[0], encoded), cmp.Or(made[1], taken)
 	last := first(slices.Values(j.round(begin)),
 		func(s step) bool { return s.writes() && j.mutable[s.field()] && !j.isIncidental(s) })
 	last = cmp.Or(last, j.decisions(j.round(begin)).step) // it may have ignored the snapshot

@@ -199,7 +199,7 @@ func (q *quoter) outcome(c *call) contract.Message {
 // replyOf returns a call's reply in a few words: its Err, or else its fields.
 func (j *journal) replyOf(c *call) contract.Message {
 	const most = 44 // characters
-	text := []rune(j.text(c.reply, "Err"))
+	text := []rune(j.text(c.reply, errField))
 	if body := j.body(c.reply); !body.IsValid() {
 		return contract.Say("no reply")
 	} else if len(text) == 0 {
