@@ -33,7 +33,7 @@ func traceDeath(ctx context.Context, f runner.FailedSeed) {
 func traceBriefly(ctx context.Context, f runner.FailedSeed) {
 	const cpu = 8 * time.Second
 	job := f.Tally.Job
-	if f.Report().Trace != "" || job.Scenario.Races {
+	if f.Report().Trace != "" || job.Scenario.Races || ctx.Err() != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)

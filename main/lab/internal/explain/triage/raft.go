@@ -59,7 +59,7 @@ func TryRaft(ctx context.Context, f runner.FailedSeed, run []*runner.Tally, out 
 		f.Raft = contract.Say("your Raft alone fails too (maybe a second bug): %s",
 			cmp.Or(runner.PlaceOf(&first.Report().Failure), first.Tally.Job.Scenario.Name))
 	case len(tallies) > 0:
-		f.Raft = contract.Say("your Raft alone passed the %s tests that ended in time; "+
+		f.Raft = contract.Say("your Raft alone passed the tests that ended in time (%s); "+
 			"it may still have a bug", number.Count(len(tallies)))
 	default:
 		f.Raft = contract.Say("your Raft lies underneath, but lab could not test it alone here")

@@ -22,6 +22,6 @@ func TestRaftIsNotTestedTwiceInARun(t *testing.T) {
 		TryRaft(t.Context(), f, []*runner.Tally{f.Tally, tally("raft", code)}, screen.Plain(nil))
 		return f.Raft.String()
 	}
-	require.Contains(t, said("../../build/course/testdata/interleavings"), "passed 1 of")
+	require.Contains(t, said("../../build/course/testdata/interleavings"), "in time (1)")
 	require.Empty(t, said(""), "the store runs on our Raft")
 }
