@@ -13,6 +13,7 @@ type certain struct {
 	floor
 	values  map[rpc.Tversion]string   // by version, as they were read or written
 	refused map[rpc.Tversion][]string // by the version that they would have
+	begun   map[rpc.Tversion]int      // puts, likewise
 
 	acknowledged rpc.Tversion // how many puts returned OK
 }
@@ -68,6 +69,9 @@ func (c *certain) checkPut(o Op, a Answer, latest rpc.Tversion, by seen) (
 	rule string, how contract.Message) {
 	next := o.Version + 1
 	switch {
+	case a.Err == rpc.OK && c.latest > 0 && o.Version > c.latest &&
+		c.begun[o.Version] == len(c.refused[o.Version]):
+		return inOrder, contract.Say("no put has given the key that version")
 	case a.Err == rpc.OK:
 		c.acknowledged++
 		return c.has(next, o.Value)

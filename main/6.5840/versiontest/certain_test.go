@@ -17,3 +17,11 @@ func TestARefusedPutIsBlamedOnlyIfItsValueWasSeen(t *testing.T) {
 		require.Equal(t, want, rule)
 	}
 }
+
+func TestAPutMaySucceedOnlyAtAVersionThatMayExist(t *testing.T) {
+	for open, want := range []string{inOrder, ""} {
+		c := certain{floor: floor{latest: 1}, begun: map[rpc.Tversion]int{2: open}}
+		rule, _ := c.check(Op{Put: true, Version: 2}, Answer{Err: rpc.OK}, c.floor, seen{sent: 1})
+		require.Equal(t, want, rule)
+	}
+}

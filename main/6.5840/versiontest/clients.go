@@ -213,8 +213,11 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 	k.doing, k.began = &o, c.Now()
 	key := c.keys[o.Key]
 	if key == nil {
-		key = &certain{}
+		key = &certain{begun: map[rpc.Tversion]int{}}
 		c.keys[o.Key] = key
+	}
+	if o.Put {
+		key.begun[o.Version+1]++
 	}
 	floor, before := key.floor, c.seen[k.Name]
 	return func(a Answer) {
