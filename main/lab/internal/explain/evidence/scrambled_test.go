@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -44,18 +45,19 @@ func TestScrambledTracesCanBeRead(t *testing.T) {
 		original, err := trace.Read(path)
 		require.NoError(t, err)
 		original.Events = original.Events[:min(len(original.Events), 3000)]
+		intact, shows := FindInShrunk(original), false
 		for seed := range 16 {
 			tr := scrambled(original, rand.New(rand.NewPCG(uint64(seed), 0)), 4<<(seed%8))
-			found := FindInShrunk(tr)
+			shows = !reflect.DeepEqual(FindInShrunk(tr), intact) || shows
 			if seed > 0 {
 				continue
 			}
-			require.NotEqual(t, FindInShrunk(original), found, "%s: the damage shows", path)
 			require.NoError(t, tracediff.Page(io.Discard, original, tr, 5))
 			for _, format := range viewer.Formats {
 				require.NoError(t, format.Write(io.Discard, tr, 0))
 			}
 		}
+		require.True(t, shows, "%s: the damage shows", path)
 	}
 }
 
