@@ -123,7 +123,7 @@ func (j *journal) usesState(s step) bool {
 // keys returns the strings by which the line of a step selects elements.
 func (s step) keys() (all []string) {
 	for x := s.Indices; x != nil; x = x.Older {
-		if key, ok := x.Value.(string); ok && x.What != stalls.Request && s.Covers(x.Note) {
+		if key, ok := x.Value.(string); ok && x.What != stalls.Request && s.covers(x) {
 			all = append(all, key)
 		}
 	}
@@ -131,7 +131,7 @@ func (s step) keys() (all []string) {
 }
 
 // selects reports whether the line of a step selects an element.
-func (s step) selects() bool { return s.Indices != nil && s.Covers(s.Indices.Note) }
+func (s step) selects() bool { return s.Indices != nil && s.covers(s.Indices) }
 
 // isAlias reports whether a step only takes the address of an element.
 func (s step) isAlias() bool {
@@ -147,9 +147,11 @@ func sameElement(w, other step, field string) bool {
 		// counts only on the line of the write, which may otherwise replace all of it.
 		y := other.Indices.Of(x.What)
 		if y != nil && lists(x.On, field) && x.Value != y.Value &&
-			(w.Covers(x.Note) || w.tests() || !strings.HasPrefix(x.On, field)) {
+			(w.covers(x) || w.tests() || !strings.HasPrefix(x.On, field)) {
 			return false
 		}
 	}
 	return true
 }
+
+func (s step) covers(x *stalls.Index) bool { return stalls.Covers(s.Note, x.Note) }

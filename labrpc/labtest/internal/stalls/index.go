@@ -53,7 +53,7 @@ func (o *Owner) Index(note *Note, key any) {
 	t.indices, t.indexedAt = &Index{note, key, old.without(old.Of(note.What))}, d.world.Now()
 	// Some notes, such as a return's, precede their statement.
 	if i := len(j.steps) - 1 - int(j.seq-t.seq); t.note != nil && t.seq > j.forgotten &&
-		t.note.Kind != Write && t.note.Covers(note) {
+		t.note.Kind != Write && Covers(t.note, note) {
 		j.steps[i].Indices = t.indices
 	}
 }
@@ -67,7 +67,7 @@ func (d *Director) indices(t *task) *Index {
 }
 
 // Covers reports whether another note is on the line of n, or within its return statement.
-func (n *Note) Covers(o *Note) bool {
+func Covers(n, o *Note) bool {
 	return n.File == o.File && n.Func == o.Func &&
 		(o.Line == n.Line || n.Kind == Return && n.Line < o.Line && o.Line <= n.Until)
 }
