@@ -26,8 +26,11 @@ func (q *quoter) quoteChain(all []act) {
 	}
 	var leads []lead
 	for i, a := range acts {
+		if a.brief {
+			continue
+		}
 		for _, l := range q.leadsTo(a) {
-			if !a.brief && !isAct(l.step) && l.telling() && q.matters(l, a) {
+			if !isAct(l.step) && l.telling() && q.matters(l, a) {
 				if l.act, l.far = i, l.far+i+inChain; l.is(stalls.Local) && l.selects() {
 					l.far += toExecution // it only names an element
 				}

@@ -100,10 +100,10 @@ func (j *journal) round(at step) (all []step) {
 	return all
 }
 
-// origins returns the steps that have made the values of a reply, the latest first. steps are
-// those of its handler and its execution. It leaves out the lines that only pass a value on.
+// origins returns the steps that have made the values of a reply. steps are those of its handler
+// and its execution. It leaves out the lines that only pass a value on.
 func (j *journal) origins(c *call, steps []step) (all []step) {
-	open := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return !s.is(stalls.Fill) })
+	open := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return !s.fills() })
 	for seen := map[step]bool{}; len(open) > 0 && len(seen) < 4*mostLeads; open = open[1:] {
 		s := open[0]
 		if seen[s] || j.raft[s.Package] || s.index < c.delivered {
@@ -123,7 +123,6 @@ func (j *journal) origins(c *call, steps []step) (all []step) {
 		}
 		open = append(open, from...)
 	}
-	slices.SortFunc(all, func(a, b step) int { return b.index - a.index })
 	return all
 }
 

@@ -35,7 +35,7 @@ const (
 
 	notTaken  = 6  // is added for an early exit that was not taken
 	inPassing = 8  // is added for the conditions of a step that only carries a value
-	passing   = 24 // is the distance of a line that only passes a result on
+	passing   = 24 // is added for a line about waiting handlers or the log
 	crowded   = 10 // is added for each line of the same function that is quoted already
 	nearer    = 4  // divides the distances on the way of a value into a reply
 	farthest  = 70 // no line is quoted beyond it
@@ -213,10 +213,11 @@ func (j *journal) skipped(read step, key string, w step) lead {
 
 // sources is [journal.values] without the writes to fields.
 func (j *journal) sources(of step) []step {
-	all := append(j.results(of), j.submitted(of))
-	if from := j.received(of); !from.none() && j.service {
-		return []step{from}
+	send := j.received(of)
+	if !send.none() && j.service {
+		return []step{send}
 	}
+	all := append(j.results(of), j.submitted(of))
 	for key := range strings.FieldsSeq(of.Reads) {
 		if strings.Contains(key, "&") {
 			all = append(all, j.written(of, key, of.index))
@@ -227,7 +228,7 @@ func (j *journal) sources(of step) []step {
 	if of.begins() {
 		all = append(all, j.callSite(of))
 	}
-	return slices.DeleteFunc(append(all, j.received(of)), func(s step) bool {
+	return slices.DeleteFunc(append(all, send), func(s step) bool {
 		// The note before x := f() lists x among its reads, which would lead to an earlier entry.
 		return s.none() || j.service && of.is(stalls.Enter) && s.sameLine(of)
 	})

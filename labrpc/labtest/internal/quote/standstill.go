@@ -32,7 +32,7 @@ func (q *quoter) stuck() (acts []act) {
 			return w.From == c.From || q.Shards.Of == nil || c.delivered == 0 ||
 				q.shardsOf(w.call) != nil && q.key(w.call) != ""
 		})
-		// The server's group may wait for another one, or else for whoever is moving shards.
+		// Go on with a stuck request of this group, or else with the first other waiter.
 		i = slices.IndexFunc(all, func(w waiter) bool { return group(w.From) == group(c.To) })
 		if i < 0 && len(all) > 0 && c.reply != nil && q.key(c) != "" {
 			i = 0
