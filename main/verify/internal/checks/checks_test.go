@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -59,13 +60,41 @@ func noting(name string, seconds int, inputs ...string) step {
 	return command(name, seconds, "echo "+name+" >>ran", inputs...)
 }
 
+// inTurn is make full with one step at a time.
+func inTurn(ctx context.Context, r *runner, steps []step, names ...string) error {
+	return r.full(ctx, steps, append([]string{"-jobs=1"}, names...))
+}
+
+func TestFullRunsTwoStepsAtATime(t *testing.T) {
+	c := newClone(t)
+	c.sh("mkfifo mended") // which neither step gets past without the other
+	steps := []step{command("a", 1, "expr 4000 + 1; echo a >mended"),
+		command("b", 1, "expr 4000 + 2; cat mended >>ran; false")}
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	ran, failed := c.check(func(r *runner) error { return r.full(ctx, steps, nil) })
+	require.Equal(t, "a", ran)
+	require.True(t, failed)
+	require.NotContains(t, c.out.String(), "4001")
+	require.Contains(t, c.out.String(), "4002", "the output of a failed step is shown")
+}
+
+func TestFullLeavesOutAStepThatAnotherRepeats(t *testing.T) {
+	c := newClone(t)
+	steps := []step{noting("a", 1).within("b"), noting("b", 1)}
+	ran, _ := c.check(func(r *runner) error { return inTurn(t.Context(), r, steps) })
+	require.Equal(t, "b", ran)
+	ran, _ = c.check(func(r *runner) error { return inTurn(t.Context(), r, steps, "a") })
+	require.Equal(t, "a", ran)
+}
+
 func TestFullGoesOnAfterAFailureAndResumes(t *testing.T) {
 	c := newClone(t)
 	t.Setenv("PKG", "./raft") // which no step may see
 	steps := []step{noting("a", 1), command("b", 1, "echo b $PKG >>ran; cat mended"),
 		command("c", 1, longTier+`sh -c 'echo c-$LAB_TIER >>ran'`)}
 	full := func(args ...string) (string, bool) {
-		return c.check(func(r *runner) error { return r.full(t.Context(), steps, args) })
+		return c.check(func(r *runner) error { return inTurn(t.Context(), r, steps, args...) })
 	}
 	ran, failed := full()
 	require.Equal(t, "a b c-full", ran)
@@ -89,12 +118,14 @@ func TestFullGoesOnAfterAFailureAndResumes(t *testing.T) {
 	ran, _ = full()
 	require.Equal(t, "b", ran, "its failure counts, though it has passed before")
 
-	for _, change := range []string{"echo x >old/file", "touch new", "rm old/file",
-		"echo { >.checks/progress.json"} {
+	for _, change := range []string{"echo x >old/file", "touch new", "rm old/file"} {
 		c.sh(change)
 		ran, _ = full()
-		require.Equal(t, "a b c-full", ran, change)
+		require.Equal(t, "b c-full a", ran, "%s: the latest pass comes last", change)
 	}
+	c.sh("echo { >.checks/progress.json")
+	ran, _ = full()
+	require.Equal(t, "a b c-full", ran)
 	_, err = named(steps, []string{"d"})
 	require.EqualError(t, err, `unknown step "d"; known: a, b, c`)
 }
@@ -115,7 +146,7 @@ func TestPartsOfAStepRunEachTestOnce(t *testing.T) {
 	steps := inParts([]step{noting("other", 1),
 		command("tests", 3, "make test TESTFLAGS=-count=1").split("^TestC", "TestB/y")})
 	ran, failed := c.check(func(r *runner) error {
-		return r.full(t.Context(), steps, []string{"tests"})
+		return inTurn(t.Context(), r, steps, "tests")
 	})
 	require.False(t, failed, c.out.String())
 	require.Equal(t, "TestC TestB/y TestA TestB/x", ran)
@@ -125,7 +156,7 @@ func TestStepIsSkippedUntilItsProgramIsThere(t *testing.T) {
 	c := newClone(t)
 	missing := errors.New("needs a program")
 	steps := []step{noting("a", 1).needing(func() error { return missing })}
-	full := func(r *runner) error { return r.full(t.Context(), steps, nil) }
+	full := func(r *runner) error { return inTurn(t.Context(), r, steps) }
 	ran, failed := c.check(full)
 	require.Empty(t, ran)
 	require.False(t, failed)
@@ -148,14 +179,14 @@ func TestInterruptedFullLeavesTheRest(t *testing.T) {
 			}
 			return c.out.Write(p)
 		}))
-		return r.full(ctx, steps, nil)
+		return inTurn(ctx, r, steps)
 	})
 	require.Equal(t, "a", ran)
 	require.False(t, failed)
 	require.Contains(t, c.out.String(), "1 passed, 0 failed, 2 left")
 
 	steps[1] = noting("b", 1)
-	ran, _ = c.check(func(r *runner) error { return r.full(t.Context(), steps, nil) })
+	ran, _ = c.check(func(r *runner) error { return inTurn(t.Context(), r, steps) })
 	require.Equal(t, "b c", ran)
 }
 

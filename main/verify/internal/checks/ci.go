@@ -38,7 +38,7 @@ func (r *runner) ci(ctx context.Context, gate, long []step, args []string) error
 		return err
 	}
 
-	defer r.summarize()
+	defer r.summarize(time.Now())
 	var took, expected time.Duration
 	for _, s := range p.required {
 		o, err := r.run(ctx, s)

@@ -4,81 +4,109 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
+	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
-// progress is what make full has done, so that it can continue after a failure or a Ctrl-C.
-type progress struct {
-	Tree   string                   // see [runner.treeID]
-	Passed map[string]time.Duration // by the step's name
+// progress has the steps whose last run has passed, by name, so that make full can continue after
+// a failure, a change or a Ctrl-C.
+type progress map[string]pass
+
+// A pass is a run of a step that has passed.
+type pass struct {
+	Tree  string // see [runner.treeID]
+	Ended time.Time
+	Took  time.Duration
 }
 
 // full runs all steps that have not yet passed on this tree, or else the steps that args name.
 func (r *runner) full(ctx context.Context, steps []step, args []string) error {
 	f := flag.NewFlagSet("full", flag.ExitOnError)
 	f.BoolVar(&r.dry, "n", false, "list the steps, and run none")
+	// One step alone leaves cores idle while it links, or waits for a browser or a server.
+	jobs := f.Int("jobs", 2, "run `N` steps at a time")
 	_ = f.Parse(args) // which exits after an error
+	if *jobs < 1 {
+		return errors.New("full: -jobs must be at least 1")
+	}
 	steps, err := named(steps, f.Args())
 	if err != nil {
 		return err
 	}
-	file := filepath.Join(r.root, stateDir, "progress.json")
-	done, err := r.loadProgress(file)
+	tree, err := r.treeID()
 	if err != nil {
 		return err
 	}
-	defer r.summarize()
-	if len(done.Passed) > 0 && f.NArg() == 0 {
-		fmt.Fprintf(r.out, "Steps that have passed on these files are not run again. "+
+	file := filepath.Join(r.root, stateDir, "progress.json")
+	done := loadProgress(file)
+	defer r.summarize(time.Now())
+	if f.NArg() == 0 {
+		steps = r.due(steps, done, tree)
+	}
+
+	if r.dry {
+		*jobs = 1 // which keeps the order
+	}
+	r.quiet = min(*jobs, len(steps)) > 1
+	workers, ctx := errgroup.WithContext(ctx)
+	workers.SetLimit(*jobs)
+	var mu sync.Mutex // guards done
+	for _, s := range steps {
+		workers.Go(func() error {
+			o, err := r.run(ctx, s.inTier("full"))
+			if err != nil || o.verdict != passed && o.verdict != failed {
+				return err
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			delete(done, s.name)
+			if o.verdict == passed {
+				done[s.name] = pass{tree, time.Now(), o.took}
+			}
+			return done.save(file)
+		})
+	}
+	return workers.Wait()
+}
+
+// due returns the steps that must still pass on a tree. Those that have passed on another tree come
+// last, the latest at the end.
+func (r *runner) due(steps []step, done progress, tree string) (due []step) {
+	for _, s := range steps {
+		if p := done[s.name]; p.Tree == tree {
+			r.note(outcome{s.inTier("full"), passedEarlier, p.Took})
+		} else if s.repeatedBy == "" {
+			due = append(due, s)
+		}
+	}
+	if len(r.outcomes) > 0 {
+		r.printf("Steps that have passed on these files are not run again. "+
 			"To start anew, delete %s.\n", stateDir)
 	}
-	for _, s := range steps {
-		s = s.inTier("full")
-		if took, ok := done.Passed[s.name]; ok && f.NArg() == 0 {
-			r.note(outcome{s, passedEarlier, took})
-			continue
-		}
-		o, err := r.run(ctx, s)
-		if err != nil {
-			return err
-		}
-		switch o.verdict {
-		case passed:
-			done.Passed[s.name] = o.took
-		case failed:
-			delete(done.Passed, s.name)
-		default:
-			continue
-		}
-		if err := done.save(file); err != nil {
-			return err
-		}
-	}
-	return nil
+	slices.SortStableFunc(due,
+		func(a, b step) int { return done[a.name].Ended.Compare(done[b.name].Ended) })
+	return due
 }
 
-// loadProgress returns the progress in a file. If that is missing, damaged or about another tree,
-// all steps must run.
-func (r *runner) loadProgress(file string) (*progress, error) {
-	tree, err := r.treeID()
-	if err != nil {
-		return nil, err
-	}
-	var p progress
+// loadProgress returns the progress in a file. If that is missing or damaged, all steps must run.
+func loadProgress(file string) (p progress) {
 	text, _ := os.ReadFile(file)
-	if json.Unmarshal(text, &p) != nil || p.Tree != tree || p.Passed == nil {
-		p = progress{tree, map[string]time.Duration{}}
+	if json.Unmarshal(text, &p) != nil || p == nil {
+		return progress{}
 	}
-	return &p, nil
+	return p
 }
 
-func (p *progress) save(file string) error {
+func (p progress) save(file string) error {
 	text, err := json.Marshal(p)
 	if err != nil {
 		return err

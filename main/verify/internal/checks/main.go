@@ -1,7 +1,7 @@
 // Checks runs the project's checks, which steps.go lists. Run it in the root of a clone.
 //
 //	checks ci [-since REVISION] [-rotation N] [-budget TIME] [-n]
-//	checks full [-n] [STEP...]
+//	checks full [-jobs N] [-n] [STEP...]
 //
 // The first is .ci/run: the steps that every change must pass, and then as many of the others as
 // fit into the budget. The second is make full: all steps. Both go on after a failure, keep each

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"6.824/labrpc/labtest/tier"
@@ -39,11 +41,14 @@ type outcome struct {
 	took    time.Duration
 }
 
-// A runner runs steps, one at a time, and keeps their outcomes.
+// A runner runs steps and keeps their outcomes.
 type runner struct {
-	root     string // of the clone
-	out      screen.Screen
-	dry      bool // only list the steps
+	root  string // of the clone
+	out   screen.Screen
+	dry   bool // only list the steps
+	quiet bool // show only the output of failed steps, since several run at a time
+
+	mu       sync.Mutex // guards outcomes and out while steps run
 	outcomes []outcome
 }
 
@@ -54,7 +59,7 @@ func (r *runner) run(ctx context.Context, s step) (outcome, error) {
 	}
 	if s.needs != nil {
 		if err := s.needs(); err != nil {
-			fmt.Fprintf(r.out, "\n== %s: %s: %v\n", s.name, skipped, err)
+			r.printf("\n== %s: %s: %v\n", s.name, skipped, err)
 			return r.note(outcome{step: s, verdict: skipped}), nil
 		}
 	}
@@ -65,11 +70,15 @@ func (r *runner) run(ctx context.Context, s step) (outcome, error) {
 	if err != nil {
 		return outcome{}, err
 	}
-	fmt.Fprintf(r.out, "\n%s\n", r.out.Paint(screen.Bold, "== "+s.name+": "+s.command))
+	r.printf("\n%s\n", r.out.Paint(screen.Bold, "== "+s.name+": "+s.command))
 	cmd := exec.CommandContext(ctx, "sh", "-c", s.command)
 	cmd.Dir = r.root
 	cmd.Env = slices.DeleteFunc(os.Environ(), narrows)
+	var held bytes.Buffer
 	cmd.Stdout = io.MultiWriter(log, r.out)
+	if r.quiet {
+		cmd.Stdout = io.MultiWriter(log, &held)
+	}
 	cmd.Stderr = cmd.Stdout
 	procgroup.Detach(cmd)
 	cmd.Cancel = func() error { return procgroup.Stop(cmd.Process) }
@@ -83,8 +92,9 @@ func (r *runner) run(ctx context.Context, s step) (outcome, error) {
 	case err != nil:
 		o.verdict = failed
 		fmt.Fprintf(cmd.Stdout, "%s: %v\n", s.name, err)
+		r.printf("%s", &held)
 	}
-	fmt.Fprintf(r.out, "== %s: %s after %s\n", s.name, o.verdict, clock(o.took))
+	r.printf("== %s: %s after %s\n", s.name, o.verdict, clock(o.took))
 	return r.note(o), log.Close()
 }
 
@@ -99,7 +109,15 @@ func narrows(entry string) bool {
 // log returns the file with the step's output, relative to the root.
 func (s step) log() string { return filepath.Join(stateDir, s.name+".log") }
 
+func (r *runner) printf(format string, args ...any) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	fmt.Fprintf(r.out, format, args...)
+}
+
 func (r *runner) note(o outcome) outcome {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	r.outcomes = append(r.outcomes, o)
 	return o
 }
@@ -110,12 +128,11 @@ func (r *runner) failed() bool {
 }
 
 // summarize prints the table of steps and times, and where the output of each failure is.
-func (r *runner) summarize() {
+func (r *runner) summarize(start time.Time) {
 	t := table.New(table.Column{Head: "step"}, table.Column{Head: "result"},
 		table.Column{Head: "time", Right: true}, table.Column{Head: "command"})
 	styles := map[verdict]screen.Style{passed: screen.Good, failed: screen.Bad}
 	count := map[verdict]int{}
-	var total time.Duration
 	for _, o := range r.outcomes {
 		took := clock(o.took)
 		if o.verdict == left || o.verdict == skipped {
@@ -124,13 +141,12 @@ func (r *runner) summarize() {
 		t.Row(o.step.name, table.Cell{Text: string(o.verdict), Style: styles[o.verdict]}, took,
 			o.step.command)
 		count[o.verdict]++
-		total += o.took
 	}
 	fmt.Fprintln(r.out)
 	t.Print(r.out)
 	fmt.Fprintf(r.out, "\n%d passed, %d failed, %d left, %d skipped; %s in all\n",
 		count[passed]+count[passedEarlier], count[failed], count[left]+count[interrupted],
-		count[skipped], clock(total))
+		count[skipped], clock(time.Since(start)))
 	for _, o := range r.outcomes {
 		if o.verdict == failed {
 			fmt.Fprintf(r.out, "%s %s: see %s\n", r.out.Paint(screen.Bad, "FAIL"), o.step.name,

@@ -15,13 +15,13 @@ import (
 // if the change touches them; otherwise CI takes it for one of the long steps.
 var gate = []step{
 	command("test", 380, "make test EXCEPT=./raft"),
-	command("raft", 120, "go test ./raft -race"),
+	command("raft", 120, "go test ./raft -race").within("race-raft"),
 	command("today", 40, "make today"),
 	command("smoke", 50, "make smoke"),
-	command("buttons", 35, "make browser TESTFLAGS=-run=TestGate"),
+	command("buttons", 35, "make browser TESTFLAGS=-run=TestGate").within("browser"),
 	command("lint", 110, "make lint lint-windows lint-darwin"),
 	command("lint-scripts", 20, "make lint-js lint-ci"),
-	command("api", 70, "make compat TESTFLAGS=-run=API"),
+	command("api", 70, "make compat TESTFLAGS=-run=API").within("compat"),
 	lint("6.5840", 5),
 	lint("verify/browser", 10),
 	lint("verify/compat", 5),
@@ -45,9 +45,11 @@ var long = inParts([]step{
 	race("pow", 200, "./pow/...", ""),
 	race("kit", 150, "./labgob/... ./labrpc/...", ""),
 	race("agreement", 340, "./main/agreement/...", ""),
-	// The quick tier has a case of each command. The long tier builds and starts other programs,
-	// into which the detector can't see.
+	// Most of cli's long tier waits for other programs, into which the detector can't see. Grading
+	// and the playground's server have goroutines of their own.
 	command("race-cli", 200, "make race PKG='./main/lab/internal/cli'", "main/lab/internal/cli"),
+	command("race-cli-long", 200, longTier+"make race PKG=./main/lab/internal/cli "+
+		`TESTFLAGS="-run='Grade|OwnRaft'"`, "main/lab/internal/cli"),
 	command("cli", 1350, longTier+"make test PKG=./main/lab/internal/cli",
 		"main/lab/internal/cli", "main/lab/internal/learn/tour", "TOUR.md").
 		split("^Test[A-F]", "^Test[G-L]", "^Test[M-R]", "^TestS"),
@@ -96,7 +98,7 @@ var long = inParts([]step{
 	mutants("./labrpc/labtest/twophase", 15, "labrpc/labtest"),
 	mutants("-foreign", 240, "raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest",
 		"shardkv/shardtest", "mr/mrtest", "pow/powtest", "main/lab/internal/build/instrument",
-		"main/lab/internal/build/course/testdata/mapreduce"),
+		"main/lab/internal/build/course/testdata/mapreduce").within("explained"),
 	command("explained", 390, "make test PKG=./main/lab/internal/cli "+
 		"TESTFLAGS='-count=1 -run=TestExplained -explained'", "labrpc/labtest/internal/quote",
 		"main/lab/internal/explain", "main/lab/internal/build/instrument", "raft/internal/rules",
@@ -114,7 +116,7 @@ var long = inParts([]step{
 		"deprecated.go"),
 	command("install", 340, "make check-install", "main/lab/install",
 		"main/lab/internal/build/bundle", "main/lab/internal/learn/handout",
-		"main/lab/internal/build/home"),
+		"main/lab/internal/build/home").within("handouts"),
 	driver("browser", 840, "main/verify/browser", "labrpc/labtest/view", "main/internal/play",
 		"main/lab/internal/learn/frontpage", "main/lab/internal/learn/playpage",
 		"main/lab/internal/learn/site").
@@ -133,7 +135,7 @@ var long = inParts([]step{
 // optional has the steps that CI leaves out. They find little for their time, or need a program
 // which .ci/install can't get.
 var optional = []step{
-	command("handouts", 930, "make check-install TESTFLAGS='-handouts -run=TestInstall/^handout'"),
+	command("handouts", 930, "make check-install TESTFLAGS=-handouts"),
 	vet("linux/386"),
 	vet("windows/amd64"),
 	vet("darwin/arm64"),
@@ -152,6 +154,14 @@ type step struct {
 	inputs  []string      // the folders that it is most about, and names of files in any folder
 	needs   func() error  // says why it must be skipped on this machine; may be nil
 	parts   []string      // see [step.split]
+
+	repeatedBy string // see [step.within]
+}
+
+// within names a longer step that makes all checks of s. make full runs only that one.
+func (s step) within(name string) step {
+	s.repeatedBy = name
+	return s
 }
 
 func (s step) needing(check func() error) step {

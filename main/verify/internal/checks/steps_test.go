@@ -132,3 +132,14 @@ func TestEachLongStepFitsBesideTheGate(t *testing.T) {
 		assert.LessOrEqual(t, s.takes, spare, "CI would never choose %s: split it", s.name)
 	}
 }
+
+func TestFullRunsWhatRepeatsAStep(t *testing.T) {
+	all := slices.Concat(gate, long, optional)
+	for _, s := range all {
+		if s.repeatedBy != "" {
+			longer, err := named(all, []string{s.repeatedBy})
+			require.NoError(t, err)
+			assert.Empty(t, longer[0].repeatedBy, s.name)
+		}
+	}
+}
