@@ -4,12 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"reflect"
 	"runtime/debug"
 
-	"6.824/labgob"
 	"6.824/labrpc/internal/once"
-	"6.824/labrpc/internal/stale"
 )
 
 // The errors of [ClientEnd.Do], [ClientEnd.Go] and [ClientEnd.Begin] wrap one of these.
@@ -96,22 +93,6 @@ func (n *Network) logOnce(err error, more ...any) {
 	default:
 		slog.Error(err.Error(), more...)
 	}
-}
-
-// decode decodes a reply into the caller's variable, and reports an old value that survives there.
-func (c *call) decode(m *message) error {
-	labgob.CheckDefault(c.reply)
-	n, reply := c.end.net, reflect.Indirect(reflect.ValueOf(c.reply))
-	reused := n.options.Mistaken != nil && reply.IsValid() && !reply.IsZero()
-	if err := m.wire.decode(m.payload, c.reply); err != nil {
-		return fmt.Errorf("reply: %w", err)
-	}
-	if reused {
-		if field := stale.In(reply, reflect.ValueOf(m.wire.fresh(m.payload))); field != "" {
-			n.logOnce(c.failure(field))
-		}
-	}
-	return nil
 }
 
 // handlerAborted reports that a handler of s has panicked or, if cause is nil, ended its

@@ -50,8 +50,6 @@ func (q *quoter) acts() []act {
 		}
 	case q.Request:
 		return []act{q.busiest()}
-	case q.Kind == contract.Space:
-		return q.lastMoved()
 	case q.Kind != contract.Safety:
 		return nil
 	}

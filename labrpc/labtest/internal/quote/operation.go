@@ -134,7 +134,14 @@ func (j *journal) answered(c *call) (a act) {
 	}
 	key, seen := j.key(c), map[*stalls.Note]bool{}
 	steps := slices.Concat(j.round(j.handOff(c)), slices.Collect(j.handling(c)))
-	var keyed, read, wrote, made, decided step
+	// The candidates for the act's own line, the best first.
+	var (
+		keyed   step // uses the request's key
+		read    step // reads state for the reply
+		wrote   step // writes state, for a request without a key
+		made    step // puts a constant into the reply, such as an error
+		decided step // is the applier's last condition
+	)
 	origins := j.origins(c, steps)
 	isRead := j.text(c.Event, valueField) == "" &&
 		!first(j.handling(c), func(s step) bool { return s.uses(key) }).none()

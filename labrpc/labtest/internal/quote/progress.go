@@ -31,15 +31,7 @@ func (q *quoter) standstill() []act {
 		return append(acts, q.overdue()...)
 	}
 	if e.reply == nil {
-		s := q.last(func(s step) bool {
-			return s.Task == e.handler.Task && (s.Kind == stalls.Wait || s.tests() && !s.Helper)
-		})
-		return append(acts, act{step: s, heading: contract.Say(
-			"%s has not answered %s of %s, and got this far", e.To, short(e.Method), e.From)},
-			q.ran(func(s step) bool {
-				return s.Owner == e.handler.Owner && s.Package == e.handler.Package &&
-					s.index > e.delivered && s.writes()
-			}))
+		return append(acts, q.unanswered(e.call))
 	}
 	both := q.repeated(e)
 	if e.stuck && !both[0].none() { // the layers above only wait for it
@@ -47,6 +39,15 @@ func (q *quoter) standstill() []act {
 			func(a act) bool { return !a.none() && a.Package != both[0].Package })
 	}
 	return append(acts, both...)
+}
+
+// unanswered returns where the handler of an open call waits.
+func (j *journal) unanswered(c *call) act {
+	last := first(j.handling(c), func(s step) bool { return !s.returns() })
+	return act{step: cmp.Or(first(j.handling(c), step.waits), last),
+		leads: []lead{{step: last, shown: true}},
+		heading: contract.Say("%s has not answered %s of %s, and got this far", c.To,
+			short(c.Method), c.From)}
 }
 
 // repeated returns both sides of an exchange. The caller is first: it must change its request.

@@ -52,12 +52,8 @@ func (q *quoter) shardsOf(c *call) (all []int) {
 // moves returns the requests that name the shard of a call, in the order of their arrival. Of the
 // tries of one request, it has the last of those that have got furthest.
 func (q *quoter) moves(of *call, before int) (all []*call) {
-	shards := q.shardsOf(of)
 	for _, c := range q.calls {
-		if shards == nil || c.delivered > before || sameGroup(c) {
-			continue
-		}
-		if q.key(c) != "" || !slices.Contains(q.shardsOf(c), shards[0]) {
+		if c.delivered > before || sameGroup(c) || !q.isMoveOf(c, of) {
 			continue
 		}
 		if n := len(all) - 1; n < 0 || !isRetry(all[n], c) {
@@ -67,6 +63,12 @@ func (q *quoter) moves(of *call, before int) (all []*call) {
 		}
 	}
 	return all
+}
+
+// isMoveOf reports whether a request has no key, and names the shard of another.
+func (q *quoter) isMoveOf(c, of *call) bool {
+	shards := q.shardsOf(of)
+	return shards != nil && q.key(c) == "" && slices.Contains(q.shardsOf(c), shards[0])
 }
 
 // isRetry reports whether two calls bring one request to one group.
@@ -113,12 +115,22 @@ func (q *quoter) shardHistory(of *call) contract.Message {
 		contract.Join("\n", messages...))
 }
 
-// handOver returns the last request about a call's shard that the call's group has sent or got
-// before a write, which may be none.
+// handOver returns the last request about a call's shard that the call's group has got before a
+// write, which may be none. If the group pulls its shards, it returns the last pull instead.
 func (q *quoter) handOver(of *call, write step) *call {
-	return lastOf(q.moves(of, cmp.Or(write.index, of.replied)), func(c *call) bool {
-		return group(c.From) == group(of.To) && c.reply != nil || group(c.To) == group(of.To)
+	moves := q.moves(of, cmp.Or(write.index, of.replied))
+	got := lastOf(moves, func(c *call) bool { return group(c.To) == group(of.To) })
+	pull := lastOf(moves, func(c *call) bool {
+		return group(c.From) == group(of.To) && anyField(q.body(c.reply), isCollection)
 	})
+	if pull == nil || got != nil && got.delivered > pull.delivered && !write.none() {
+		return got
+	}
+	return pull
+}
+
+func isCollection(_ string, v reflect.Value) bool {
+	return v.Kind() == reflect.Map || v.Kind() == reflect.Slice
 }
 
 // lastMoves returns how a call's group has executed its last two kinds of requests about the
@@ -129,16 +141,4 @@ func (q *quoter) lastMoves(of *call) []act {
 	last := lastOf(moves, func(*call) bool { return true })
 	return []act{q.answered(last),
 		q.answered(lastOf(moves, func(c *call) bool { return c.Method != last.Method }))}
-}
-
-// lastMoved returns both sides of the last request that names a shard.
-func (q *quoter) lastMoved() []act {
-	c := lastOf(q.requests, func(c *call) bool {
-		return c.returned > 0 && q.key(c) == "" && q.shardsOf(c) != nil
-	})
-	if c == nil {
-		return nil
-	}
-	q.findRoles()
-	return append(q.lastMoves(c), q.requested(c))
 }

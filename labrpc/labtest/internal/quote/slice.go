@@ -184,10 +184,7 @@ func (j *journal) values(of step) (all []lead) {
 			all = append(all, j.field(of, key, j.firstUpdate(of, key))...)
 		}
 		if j.mutable[key] && !of.writes() {
-			w := j.written(of, key, of.index)
-			if all = append(all, j.restored(of, w)...); of.keys() == nil && !of.isAlias() {
-				all = append(all, j.skipped(of, key, w))
-			}
+			all = append(all, j.restored(of, j.written(of, key, of.index))...)
 		}
 	}
 	for _, s := range j.sources(of) {
@@ -200,15 +197,6 @@ func (j *journal) values(of step) (all []lead) {
 		}
 	}
 	return all
-}
-
-// skipped returns an applier's last decision since a write not to write what a step reads.
-func (j *journal) skipped(read step, key string, w step) lead {
-	return lead{far: toExecution, step: j.lastIn(key, w.index, read.index, func(s step) bool {
-		return s.Owner == read.Owner && s.tests() && j.appliers[s.Task] &&
-			!s.sameFunc(read) && s.At < read.At && s.reads(j.mutable) &&
-			sameElement(s, read, key) && !j.isIncidental(s)
-	})}
 }
 
 // sources is [journal.values] without the writes to fields.

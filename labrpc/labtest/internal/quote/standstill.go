@@ -28,15 +28,8 @@ func (q *quoter) stuck() (acts []act) {
 		}
 		// Of the hop before, only the refusal stays.
 		acts = slices.Concat(q.served(c), []act{q.retried(all[i], c)}, acts[:min(1, len(acts))])
-		all = slices.DeleteFunc(all, func(w waiter) bool {
-			return w.From == c.From || q.Shards.Of == nil || c.delivered == 0 ||
-				q.shardsOf(w.call) != nil && q.key(w.call) != ""
-		})
-		// Go on with a stuck request of this group, or else with the first other waiter.
-		i = slices.IndexFunc(all, func(w waiter) bool { return group(w.From) == group(c.To) })
-		if i < 0 && len(all) > 0 && c.reply != nil && q.key(c) != "" {
-			i = 0
-		}
+		all = slices.DeleteFunc(all, func(w waiter) bool { return w.From == c.From })
+		i = slices.IndexFunc(all, func(w waiter) bool { return q.holdsUp(w, c) })
 	}
 	q.tell(q.shardHistory(about))
 	for _, backlog := range q.Backlogs {
@@ -46,8 +39,16 @@ func (q *quoter) stuck() (acts []act) {
 	if move := q.handOver(c, step{}); move != nil && move.caller.Op != nil && move.From != c.From {
 		acts = append(acts, q.took(move))
 	}
-	own := min(2, len(acts))
-	return slices.Concat(q.raftStuck(c), acts[:own], q.pollers(c), acts[own:])
+	return append(q.raftStuck(c), slices.Insert(acts, min(2, len(acts)), q.pollers(c)...)...)
+}
+
+// holdsUp reports whether the group that has got a call may in turn wait for a waiter: one of its
+// own servers, or whoever is moving the shard of the call's key.
+func (q *quoter) holdsUp(w waiter, c *call) bool {
+	if q.Shards.Of == nil || c.delivered == 0 {
+		return false
+	}
+	return group(w.From) == group(c.To) || q.key(c) != "" && q.isMoveOf(w.call, c)
 }
 
 // Reaches reports whether the chain in the quotes of a standstill has come to a node's group. If
@@ -89,11 +90,9 @@ func (q *quoter) served(c *call) []act {
 	if c.handler.none() {
 		return nil
 	}
-	answer, wait := q.answered(c), first(q.handling(c), step.waits)
-	if last := first(q.handling(c), func(s step) bool { return !s.returns() }); q.isOpen(c) {
-		answer = act{step: cmp.Or(wait, last), leads: []lead{{step: last, shown: true}},
-			heading: contract.Say("%s has not answered %s of %s, and got this far", c.To,
-				short(c.Method), c.From)}
+	answer := q.answered(c)
+	if q.isOpen(c) {
+		answer = q.unanswered(c)
 	}
 	applier := func(s step) bool {
 		return s.Owner == c.handler.Owner && q.appliers[s.Task] && !q.raft[s.Package]

@@ -33,27 +33,24 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 		return []act{executed, q.awaited(write), q.requested(write), answer.briefly()}
 	}
 	made := q.maker(answer, executed.step)
-	acts := []act{made, executed, answer}
+	acts := []act{made, executed, answer.briefly()}
 	switch {
 	case write == nil:
-		acts = append(acts, q.took(c).briefly())
+		acts = []act{made, answer, q.took(c).briefly()}
 	case strings.Contains(q.text(c.reply, valueField), q.text(write.Event, valueField)):
 		// It has run twice, so what matters is the state that its last execution has found.
-		c, made, acts = write, q.maker(executed, executed.step), []act{executed}
-		if q.firstTry(write).Sum != write.Sum { // the client has changed its request
-			acts = append(acts, q.requested(write))
-		}
-		if !made.none() && (!made.sameFunc(executed.step) || q.Shards.Of != nil) {
-			acts = append(acts, made)
-		}
+		c, made = write, q.maker(executed, executed.step)
+		acts = q.executedAgain(write, executed, made)
 	case !executed.uses(key):
 		acts = []act{executed, q.awaited(write), q.requested(write), made}
 	case made.none():
 		acts = []act{answer, executed.briefly(), q.awaited(c)}
 	case group(c.To) == group(write.To):
-		acts = []act{made, executed.briefly(), answer.briefly()}
-	default:
-		acts = []act{made, executed, answer.briefly()}
+		acts[1].brief = true
+		if made.leads != nil && made.index > write.delivered {
+			q.tell(contract.Say("%s has restarted or got a snapshot since the missing write",
+				c.To))
+		}
 	}
 	if move := q.handOver(c, made.step); move != nil && (write == nil ||
 		move.delivered > q.firstTry(write).sent || group(c.To) != group(write.To)) {
@@ -66,11 +63,33 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 	return acts
 }
 
+// executedAgain returns the acts behind a write that has run twice, and says what has happened
+// between its tries.
+func (q *quoter) executedAgain(write *call, executed, made act) []act {
+	first, acts := q.firstTry(write), []act{executed}
+	if first.Sum != write.Sum {
+		acts = append(acts, q.requested(write))
+	}
+	switch {
+	case group(first.To) != group(write.To):
+		q.tell(contract.Say("an earlier try of the write had reached another group: %s", first.To))
+	case first.Sum != write.Sum:
+		q.tell(contract.Say("%s has changed its request between two tries", write.From))
+	case made.leads != nil && made.index > first.delivered:
+		q.tell(contract.Say("%s has restarted or got a snapshot between two tries", write.To))
+	}
+	if !made.sameFunc(executed.step) || q.Shards.Of != nil {
+		acts = append(acts, made)
+	}
+	return acts
+}
+
 // firstTry returns the first call with a client's write that a server may have logged, or else c.
 func (q *quoter) firstTry(c *call) *call {
 	for _, o := range q.requests {
 		if o.From == c.From && o.sent < c.sent && q.isOf(o, c.caller.Op) &&
-			o.Method == c.Method && (o.returned == 0 && o.delivered > 0 || q.hasWaited(o)) {
+			o.Method == c.Method && (o.returned == 0 && o.delivered > 0 || q.hasWaited(o)) &&
+			q.text(o.reply, errField) != "ErrWrongGroup" {
 			return o
 		}
 	}
@@ -131,7 +150,8 @@ func (j *journal) isFinal(c *call) bool {
 }
 
 // maker returns the write or the restore that has made the value which an execution has found.
-// Given the execution of a suspect, it skips the ordinary writes at that line.
+// Given the execution of a suspect, it skips the ordinary writes at that line. Only a restore has
+// leads.
 func (j *journal) maker(of act, suspect step) act {
 	var w step
 	if of.none() {
@@ -150,15 +170,8 @@ func (j *journal) maker(of act, suspect step) act {
 		suspect != of.step && w.Owner == suspect.Owner && w.index < suspect.index {
 		return act{}
 	}
-	a := act{step: w, heading: contract.Say("%s wrote %s", w.node(), w.What),
+	return act{step: w, heading: contract.Say("%s wrote %s", w.node(), w.What),
 		leads: j.restored(of.step, w)}
-	seen := map[string]bool{w.Func: true}
-	for _, s := range j.round(w) { // a condition of each function that has run for it
-		if s.index < w.index && !seen[s.Func] && s.tests() && j.usesState(s) {
-			seen[s.Func], a.leads = true, append(a.leads, lead{step: s, far: toExecution})
-		}
-	}
-	return a
 }
 
 // restored returns how a process has last restored a snapshot before a step, and how snapshots are

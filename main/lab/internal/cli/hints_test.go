@@ -37,7 +37,7 @@ func TestFirstHints(t *testing.T) {
 			"command-not-persisted", "old-terms-committed", "snapshot-drops-acknowledged-tail",
 			"truncated-by-heartbeats", "entries-before-snapshot-appended"},
 		"./kvraft/kvtest/tinykv": {"new-number-for-each-try", "requests-not-in-snapshot",
-			"installed-snapshot-ignored"},
+			"snapshot-not-loaded-at-start"},
 	} {
 		out, _ := onCode(t, command.Success, "", "mutants", suite, "-hints", "-run",
 			"^("+strings.Join(names, "|")+")$")

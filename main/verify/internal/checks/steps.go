@@ -48,8 +48,8 @@ var long = inParts([]step{
 	// Most of cli's long tier waits for other programs, into which the detector can't see. Grading
 	// and the playground's server have goroutines of their own.
 	command("race-cli", 200, "make race PKG='./main/lab/internal/cli'", "main/lab/internal/cli"),
-	command("race-cli-long", 200, longTier+"make race PKG=./main/lab/internal/cli "+
-		`TESTFLAGS="-run='Grade|OwnRaft'"`, "main/lab/internal/cli"),
+	command("race-cli-long", 100, longTier+"make race PKG=./main/lab/internal/cli "+
+		`TESTFLAGS="-run='GradeInterrupted|^TestOwnRaft|PlayEnds'"`, "main/lab/internal/cli"),
 	command("cli", 1350, longTier+"make test PKG=./main/lab/internal/cli",
 		"main/lab/internal/cli", "main/lab/internal/learn/tour", "TOUR.md").
 		split("^Test[A-F]", "^Test[G-L]", "^Test[M-R]", "^TestS"),

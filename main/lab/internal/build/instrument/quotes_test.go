@@ -14,6 +14,9 @@ import (
 
 // The kit's quotes depend on the notes of this package, so their tests run on instrumented code.
 func TestQuotes(t *testing.T) {
+	// The linker drops the code that quotes, so only reading its folder outdates a cached result.
+	_, err := os.ReadDir("../../../../../labrpc/labtest/internal/quote")
+	require.NoError(t, err)
 	for _, dir := range []string{"quoted", "store"} {
 		t.Run(dir, func(t *testing.T) { testInstrumented(t, "./testdata/"+dir) })
 	}

@@ -3,9 +3,7 @@ package evidence
 var (
 	mismatchAccepted = breach("mismatch-accepted")
 	conflictKept     = breach("conflict-kept")
-	cutOldEntries    = sign("old-entries-cut-without-conflict")
 	committedBeyond  = sign("committed-beyond-the-request")
-	commitFell       = sign("commit-index-fell")
 	misplaced        = breach("entries-misplaced-behind-a-snapshot")
 	followerAppended = breach("appended-without-leading")
 )
@@ -26,12 +24,6 @@ func (s *raft) appends() {
 			s.note(committedBeyond, c.delivered,
 				"%s committed up to %d after a request that matched its log only up to %d",
 				s, after.commit, c.reach)
-		}
-	}
-	for before, after := range s.changes {
-		if known(after.commit) && after.commit < before.commit {
-			s.note(commitFell, after.event, "the commit index of %s fell from %d to %d", s,
-				before.commit, after.commit)
 		}
 	}
 }
@@ -67,10 +59,6 @@ func (s *raft) accepted(c *rpc, before, after view) {
 				s, c.method, c.index, c.indexTerm)
 		}
 		return
-	case readable && !conflict && after.last < before.last && after.last >= c.reach:
-		// That is harmless if the leader always sends all that it has.
-		s.note(cutOldEntries, c.delivered, "%s cut its log from %d to %d entries for a request "+
-			"that conflicted with none", s, before.last, after.last)
 	case conflict && after.last > want:
 		s.note(conflictKept, c.delivered,
 			"%s received conflicting entries up to %d, and kept its log up to %d",

@@ -2,13 +2,14 @@
 // mistake.
 //
 // It decides no verdict: the suites' rules do that during the run. This package collects the
-// rules' findings from the trace. It adds only what the rules don't know: facts that distinguish
-// the causes of one broken rule, or explain a lack of progress.
+// rules' findings from the trace. For Raft's own suite, it adds what the rules don't know: facts
+// that distinguish the causes of one broken rule, or explain a lack of progress. A store needs
+// none, since its report follows the operation through the code.
 //
-// It uses only what any implementation shows: messages, clients' operations, crashes, and the
-// servers' fields. It finds fields by their usual names, and reports nothing about those that it
-// can't read. A finding states what the trace shows. It never draws a conclusion from a delay, a
-// missing field or a field's initial value. Each suite's hints map the facts to mistakes.
+// It uses only what any implementation shows: messages, crashes, and the servers' fields. It finds
+// fields by their usual names, and reports nothing about those that it can't read. A finding states
+// what the trace shows. It never draws a conclusion from a delay, a missing field or a field's
+// initial value. Each suite's hints map the facts to mistakes.
 package evidence
 
 import (
@@ -57,29 +58,14 @@ func Facts() []string { return slices.Sorted(maps.Keys(facts)) }
 
 // Find returns the findings of a run, the earliest first.
 func Find(t *trace.Trace) []Finding {
-	first := slices.IndexFunc(t.Events,
-		func(e trace.Event) bool { return e.Kind == trace.KindSent })
-	if first >= 0 && len(t.Contents) > 0 && t.Contents[t.Events[first].Seq] == nil {
-		return nil // the trace of a very long run lacks the contents of its early messages
-	}
-	r := newRun(t)
+	r := &run{Trace: t}
 	for _, s := range r.rafts() {
-		if t.Header.Suite != "raft" { // under a service, these facts are rarely the cause
-			break
-		}
-		for _, examine := range []func(){s.votes, s.elections, s.terms, s.roles, s.timers,
+		for _, examine := range []func(){s.votes, s.elections, s.roles, s.timers, s.silence,
 			s.appends, s.leads, s.snapshots, s.restarts} {
 			examine()
 		}
 	}
 	r.breaches()
-	for i, f := range r.found {
-		r.found[i].Moment = r.moment(f.event, true)
-	}
-	r.requests()
-	r.versions()
-	r.shards()
-	r.replicas()
 	slices.SortStableFunc(r.found, func(a, b Finding) int { return cmp.Compare(a.event, b.event) })
 	return r.found
 }
@@ -94,22 +80,22 @@ func (r *run) note(f fact, event int, format string, args ...any) {
 		r.found = slices.Delete(r.found, i, i+1)
 	}
 	r.found = append(r.found, Finding{Fact: f.name, Breach: f.breach, At: r.at(event),
-		Moment: r.moment(event, false), event: event,
+		Moment: r.moment(event), event: event,
 		Text: printable(contract.Say(format, args...))})
 }
 
 // moment returns the node that acted in an event, and when. There is none for the last event,
-// which stands for the whole run, nor for a reading of a service's fields, which changed earlier.
-func (r *run) moment(event int, ofRaft bool) contract.Moment {
+// which stands for the whole run.
+func (r *run) moment(event int) contract.Moment {
 	e := &r.Events[event]
 	node, _, _ := strings.Cut(e.Node, " ")
 	switch {
-	case event == r.end(), e.Method == "" && !ofRaft:
+	case event == r.end():
 		return contract.Moment{}
 	case e.Kind == trace.KindDelivered, e.Kind == trace.KindReplied:
 		node = e.To
 	}
-	return contract.Moment{Node: node, At: e.At, Raft: ofRaft}
+	return contract.Moment{Node: node, At: e.At, Raft: true}
 }
 
 // printable applies [trace.Printable] to the texts in m, which come from the code under test.

@@ -6,10 +6,8 @@ import (
 )
 
 var (
-	matchTooHigh     = sign("match-beyond-the-replies")
-	oldReplyCounted  = breach("old-reply-counted")
-	snapshotWithheld = sign("snapshot-never-sent")
-	neverBackedUp    = sign("refused-request-repeated")
+	matchTooHigh    = sign("match-beyond-the-replies")
+	oldReplyCounted = breach("old-reply-counted")
 )
 
 // A leadership holds the replies that a leader has received in its term.
@@ -47,10 +45,9 @@ func (s *raft) leads() {
 			}
 		}
 	}
-	s.backsUp()
 }
 
-func (s *raft) fromLeader(a arrival) bool { return a.to == s.node && a.kind != requestVote }
+func (s *raft) fromLeader(a arrival) bool { return a.to == s && a.kind != requestVote }
 
 // followed reports whether the server had heard from a leader of its term.
 func (s *raft) followed(v view) bool {
@@ -62,7 +59,7 @@ func (s *raft) followed(v view) bool {
 func (r *leadership) change(before, after view) {
 	for _, a := range r.arrived(r.last.event+1, after.event) {
 		r.last = a
-		if a.from != r.node || a.kind == requestVote || a.term != r.term || a.no && !a.repeated {
+		if a.from != r.raft || a.kind == requestVote || a.term != r.term || a.no && !a.repeated {
 			continue
 		}
 		r.unsure = r.unsure || !a.yes || !known(a.reach)
@@ -113,44 +110,5 @@ func (r *leadership) neverCommits(v view) {
 		known(last.commit) && last.commit < v.last && r.between(v.event, r.end()) > overdue {
 		r.note(majorityIgnored, v.event, "%s had replies by which %d of %d servers had entry %d "+
 			"of its term, and did not commit it", r, copies, r.size, v.last)
-	}
-}
-
-// repeatedRefusals is how often in a row a leader must repeat a refused request for a finding.
-const repeatedRefusals = 8
-
-// backsUp examines what the leader sends after refusals.
-func (s *raft) backsUp() {
-	last, times := map[*node]*rpc{}, map[*node]int{}
-	for _, c := range s.asked {
-		before := last[c.to]
-		if c.kind != appendEntries || c.returned == never || before != nil &&
-			c.sent < before.returned {
-			continue
-		}
-		last[c.to] = c
-		if before == nil || !c.no || c.replyTerm > c.term || !known(c.index) ||
-			c.index != before.index || c.term != before.term {
-			times[c.to] = 0
-		} else if times[c.to]++; times[c.to] == repeatedRefusals {
-			s.stuck(c)
-		}
-	}
-}
-
-// stuck examines why a leader repeats a request that its follower refuses.
-func (s *raft) stuck(c *rpc) {
-	v, id := s.after(c.sent), c.to.id()
-	switch {
-	case s.Header.Suite == "raft" && id >= 0 && id < len(v.match) && c.index > 0 &&
-		asNumber(v.match[id]) >= c.index:
-		s.note(matchTooHigh, c.sent, "%s had matchIndex[%d] = %v, while that server kept "+
-			"refusing the previous index %d", s, id, v.match[id], c.index)
-	case c.index > 0 && c.index <= v.base:
-		s.note(snapshotWithheld, c.sent, "%s kept sending %s the previous index %d, which it "+
-			"refused. Only a snapshot has the entries before that", s, c.to, c.index)
-	default:
-		s.note(neverBackedUp, c.sent, "%s kept sending %s the previous index %d, which it refused",
-			s, c.to, c.index)
 	}
 }

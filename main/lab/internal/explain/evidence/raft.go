@@ -1,24 +1,30 @@
 package evidence
 
 import (
+	"path"
 	"slices"
 	"sort"
 	"strconv"
 	"strings"
+	"time"
 
-	"6.824/labrpc/labtest/trace"
+	"6.824/labrpc/labtest/fault"
 	"6.824/raft/rafttest/names"
 )
 
-// A raft is a server that runs Raft.
+// A raft is a server that runs Raft, or the scenario when it sends requests in a server's name.
 type raft struct {
 	*run
-	*node
+	name     string
 	size     int    // of its cluster
 	heard    []*rpc // the requests that it received, in order
 	asked    []*rpc // the requests that it sent, in order
 	arrivals []arrival
+	fields   object // the latest, by names such as Raft.votedFor
 	views    []view
+
+	starts, crashes []int
+	delays          [][2]time.Duration // when it was paused, or one of its goroutines stalled
 }
 
 // The kinds of Raft's RPCs.
@@ -28,9 +34,14 @@ const (
 	installSnapshot
 )
 
-// An rpc is a call of Raft.
+// An rpc is one copy of a request, with its reply.
 type rpc struct {
-	*call
+	method                             string
+	from, to                           *raft
+	args                               object
+	sent, delivered, replied, returned int
+	repeated                           bool // the network has duplicated it, or its reply
+
 	kind            int
 	term, replyTerm int
 	// the candidate's last entry, the one before the new entries, or the snapshot's last
@@ -66,80 +77,49 @@ func (v view) termAt(index int) int {
 	return v.tail[len(v.tail)-1-(v.last-index)]
 }
 
-// rafts returns the servers whose Raft works as in the course. A Raft with leases, pipelining or
-// membership changes, such as ours, follows other rules.
-func (r *run) rafts() (all []*raft) {
-	guessed := slices.ContainsFunc(r.Events,
-		func(e trace.Event) bool { return strings.HasPrefix(e.Text, trace.Guessed) })
-	for _, n := range r.nodes {
-		s := &raft{run: r, node: n, heard: rpcsOf(n.in), asked: rpcsOf(n.out)}
-		if len(s.heard)+len(s.asked)+len(n.states) == 0 || n.isClient() {
-			continue
-		}
-		for _, peer := range r.nodes {
-			if peer.group() == n.group() && len(peer.starts) > 0 {
-				s.size++
-			}
-		}
-		for _, c := range s.heard {
-			s.arrivals = append(s.arrivals, arrival{c.delivered, c})
-		}
-		for _, c := range s.asked {
-			if c.returned != never {
-				s.arrivals = append(s.arrivals, arrival{c.returned, c})
-			}
-		}
-		slices.SortStableFunc(s.asked, func(a, b *rpc) int { return a.sent - b.sent })
-		slices.SortFunc(s.arrivals, func(a, b arrival) int { return a.event - b.event })
-		for _, state := range n.states {
-			s.views = append(s.views, viewOf(state))
-		}
-		if s.size > 0 && (guessed || len(s.views) > 0 && known(s.views[0].term)) {
-			n.raft, all = s, append(all, s)
-		}
-	}
-	calibrate(all)
-	return all
-}
-
-func rpcsOf(calls []*call) (all []*rpc) {
-	for _, c := range calls {
-		if x := rpcOf(c); x != nil {
-			all = append(all, x)
-		}
-	}
-	return all
-}
-
-// rpcOf returns nil for a call that is not Raft's, or is a pre-vote.
-func rpcOf(c *call) *rpc {
-	method := strings.ToLower(c.method)
-	x := &rpc{call: c, term: c.args.number(names.Term), replyTerm: c.reply.number(names.Term)}
-	if !strings.HasPrefix(method, "raft.") || !known(x.term) ||
-		strings.Contains(method, "prevote") || c.args.get(names.PreVote) == true {
+// request adds the request that an event sends. It returns nil for one that is not Raft's, or is a
+// pre-vote.
+func (r *run) request(sent int) *rpc {
+	e := &r.Events[sent]
+	method, args := strings.ToLower(e.Method), decode(r.Contents[e.Seq])
+	c := &rpc{method: e.Method, from: r.node(e.Node), to: r.node(e.To), args: args,
+		sent: sent, delivered: never, replied: never, returned: never,
+		kind: appendEntries, term: args.number(names.Term), replyTerm: unknown}
+	if !strings.HasPrefix(method, "raft.") || !known(c.term) ||
+		strings.Contains(method, "prevote") || args.get(names.PreVote) == true {
 		return nil
 	}
-	index, term, answer := names.PrevIndex, names.PrevTerm, names.Success
-	switch x.kind = appendEntries; {
+	index, term := names.PrevIndex, names.PrevTerm
+	switch {
 	case strings.Contains(method, "vote"):
-		x.kind, index, term, answer = requestVote, names.LastIndex, names.LastTerm, names.Granted
+		c.kind, index, term = requestVote, names.LastIndex, names.LastTerm
 	case strings.Contains(method, "snap"):
-		x.kind, index, term = installSnapshot, names.SnapshotIndex, names.SnapshotTerm
+		c.kind, index, term = installSnapshot, names.SnapshotIndex, names.SnapshotTerm
 	}
-	x.index, x.indexTerm = c.args.number(index), c.args.number(term)
-	x.yes, x.no = c.reply.get(answer) == true, c.reply.get(answer) == false
-	if x.kind == installSnapshot {
-		x.yes = c.reply != nil && !x.no && x.replyTerm <= x.term
-	}
-	for _, field := range c.args {
-		if list, ok := field.([]any); ok && x.kind == appendEntries {
-			x.entries = append(x.entries, termsOf(list)...)
+	c.index, c.indexTerm = args.number(index), args.number(term)
+	for _, field := range args {
+		if list, ok := field.([]any); ok && c.kind == appendEntries {
+			c.entries = append(c.entries, termsOf(list)...)
 		}
 	}
-	if x.reach = x.index + len(x.entries); !known(x.index) || !known(x.entries...) {
-		x.reach = unknown
+	if c.reach = c.index + len(c.entries); !known(c.index) || !known(c.entries...) {
+		c.reach = unknown
 	}
-	return x
+	c.from.asked = append(c.from.asked, c)
+	return c
+}
+
+// answer adds the reply that an event sends.
+func (c *rpc) answer(event int, reply object) {
+	answer := reply.get(names.Success)
+	if c.kind == requestVote {
+		answer = reply.get(names.Granted)
+	}
+	c.replied, c.replyTerm = event, reply.number(names.Term)
+	c.yes, c.no = answer == true, answer == false
+	if c.kind == installSnapshot {
+		c.yes = reply != nil && !c.no && c.replyTerm <= c.term
+	}
 }
 
 func termsOf(entries []any) (terms []int) {
@@ -150,14 +130,14 @@ func termsOf(entries []any) (terms []int) {
 }
 
 // viewOf reads a server's fields. Its last index may be off by a constant: see calibrate.
-func viewOf(s state) view {
+func viewOf(event int, fields object) view {
 	o := object{}
-	for name, value := range s.fields {
+	for name, value := range fields {
 		if name, ok := strings.CutPrefix(name, "Raft."); ok {
 			o[name] = value
 		}
 	}
-	v := view{event: s.event, term: o.number(names.CurrentTerm), vote: o.number(names.VotedFor),
+	v := view{event: event, term: o.number(names.CurrentTerm), vote: o.number(names.VotedFor),
 		commit: o.number(names.CommitIndex), applied: o.number(names.LastApplied),
 		base: o.number(names.SnapshotIndex), last: unknown, role: o.text(names.Role)}
 	v.match, _ = o.get(names.MatchIndex).([]any)
@@ -188,7 +168,7 @@ func calibrate(all []*raft) {
 	for _, s := range all {
 		for _, c := range s.asked {
 			v := s.after(c.sent)
-			if !known(v.last, c.index) || !s.undisturbed(s.node, c.sent, c.sent) {
+			if !known(v.last, c.index) || !s.undisturbed(c.sent, c.sent) {
 				continue
 			}
 			if c.kind == requestVote {
@@ -244,11 +224,11 @@ func (s *raft) arrived(from, to int) []arrival {
 // anything else may have changed them meanwhile.
 func (s *raft) around(c *rpc) (before, after view) {
 	done := c.replied
-	if done == never && c.from.isReplayer() { // which sends old requests one way
+	if done == never && fault.IsClient(c.from.name) { // the scenario sends old requests one way
 		done = c.delivered
 	}
 	if done == never || s.at(done) != s.at(c.delivered) ||
-		!s.undisturbed(s.node, c.delivered, done) ||
+		!s.undisturbed(c.delivered, done) ||
 		len(s.arrived(c.delivered, s.settled(done))) > 1 {
 		return noView, noView
 	}
@@ -260,7 +240,7 @@ func (s *raft) around(c *rpc) (before, after view) {
 func (s *raft) changes(yield func(before, after view) bool) {
 	for i := 1; i < len(s.views); i++ {
 		a, b := s.views[i-1], s.views[i]
-		if s.undisturbed(s.node, a.event, b.event) && !yield(a, b) {
+		if s.undisturbed(a.event, b.event) && !yield(a, b) {
 			return
 		}
 	}
@@ -278,10 +258,22 @@ func (s *raft) firsts(leading bool) (all []*rpc) {
 	return all
 }
 
-// id returns a server's index among its peers.
-func (n *node) id() int {
-	if id, err := strconv.Atoi(n.name[len(n.group()):]); err == nil {
-		return id
-	}
-	return unknown
+// undisturbed reports whether the server ran without a crash, pause or stall between two events.
+// Only then can we assume that it had processed the messages that it had received.
+func (s *raft) undisturbed(a, b int) bool {
+	return s.life(a) == s.life(b) && !slices.ContainsFunc(s.delays,
+		func(d [2]time.Duration) bool { return d[0] <= s.at(b) && d[1] >= s.at(a) })
 }
+
+// life returns a number that changes whenever the server starts or crashes.
+func (s *raft) life(event int) int {
+	return sort.SearchInts(s.starts, event+1) + sort.SearchInts(s.crashes, event+1)
+}
+
+// id returns the server's index among its peers.
+func (s *raft) id() int {
+	id, _ := strconv.Atoi(path.Base(s.name)) // the suite's names are like raft/0
+	return id
+}
+
+func (s *raft) String() string { return s.name }

@@ -6,8 +6,7 @@ import (
 )
 
 var (
-	termLost        = breach("term-lost-in-a-crash")
-	untoldTermLost  = sign("untold-term-lost-in-a-crash")
+	termLost        = sign("term-lost-in-a-crash") // harmless if it has promised nothing in it
 	entriesLost     = breach("entries-lost-in-a-crash")
 	snapshotLost    = sign("snapshot-lost-in-a-crash")
 	restartedBehind = sign("restarted-before-its-snapshot")
@@ -24,52 +23,23 @@ func (s *raft) restarts() {
 		}
 		restart := s.starts[next] // the first view may come later
 		was, now := s.before(crash), s.views[i]
-		term, entries := s.promised(crash, was.term)
 		switch {
-		case !known(was.term, now.term):
-		case now.term < term:
+		case known(now.term) && now.term < was.term:
 			s.note(termLost, restart, "%s crashed in term %d and restarted in term %d", s,
 				was.term, now.term)
-		case now.term < was.term:
-			s.note(untoldTermLost, restart, "%s crashed in term %d and restarted in term %d", s,
-				was.term, now.term)
-		}
-		switch last := min(was.last, max(entries, was.commit)); {
 		case known(now.base) && now.base < was.base:
 			s.note(snapshotLost, restart,
 				"%s crashed with a snapshot up to %d and restarted with one up to %d",
 				s, was.base, now.base)
-		case !known(last, now.last):
-		case now.last < last || known(was.termAt(last), now.termAt(last)) &&
-			was.termAt(last) != now.termAt(last):
+		case known(now.last) && now.last < min(was.last, was.commit):
 			s.note(entriesLost, restart,
-				"%s restarted without entry %d, which it had confirmed or committed", s, last)
+				"%s restarted without entry %d, which it had confirmed or committed", s, now.last+1)
 		case known(now.applied) && now.applied < now.base:
 			s.note(restartedBehind, restart, "%s restarted with a snapshot up to %d, but "+
 				"lastApplied = %d", s, now.base, now.applied)
 		}
 		s.restored(now)
 	}
-}
-
-// promised returns the latest term that the server has shown to others before an event, and the
-// last index that it has acknowledged in the term current.
-func (s *raft) promised(event, current int) (term, entries int) {
-	for _, c := range s.heard {
-		if c.replied == never || c.replied > event || !c.yes {
-			continue
-		}
-		term = max(term, c.term)
-		if c.term == current && c.kind == appendEntries && len(c.entries) > 0 {
-			entries = max(entries, c.reach)
-		}
-	}
-	for _, c := range s.asked {
-		if c.sent < event {
-			term = max(term, c.term)
-		}
-	}
-	return term, entries
 }
 
 // restored examines the snapshot with which the suite's service has restarted.
@@ -80,7 +50,7 @@ func (s *raft) restored(now view) {
 			index = max(index, a.index)
 		}
 	}
-	if s.Header.Suite == "raft" && now.base > index {
+	if now.base > index {
 		s.note(snapshotLost, now.event, "%s restarted with a log that begins after %d, but its "+
 			"service got a snapshot only up to %d", s, now.base, index)
 	}

@@ -57,7 +57,7 @@ func TestScrambledTracesCanBeRead(t *testing.T) {
 				require.NoError(t, format.Write(io.Discard, tr, 0))
 			}
 		}
-		require.True(t, shows, "%s: the damage shows", path)
+		require.Equal(t, original.Header.Suite == "raft", shows, "%s: the damage shows", path)
 	}
 }
 

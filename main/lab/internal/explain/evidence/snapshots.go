@@ -1,11 +1,12 @@
 package evidence
 
+import "cmp"
+
 var (
-	tailDropped      = breach("matching-tail-dropped") // the rules notice only a large loss
-	olderInstalled   = breach("older-snapshot-installed")
-	snapshotMislabel = breach("snapshot-mislabelled")
-	snapshotSkipped  = sign("snapshot-never-applied")
-	emptySnapshot    = sign("empty-snapshot-sent")
+	tailDropped     = breach("matching-tail-dropped") // the rules notice only a large loss
+	olderInstalled  = breach("older-snapshot-installed")
+	snapshotSkipped = sign("snapshot-never-applied")
+	emptySnapshot   = sign("empty-snapshot-sent")
 )
 
 // An application is a message that the Raft suite's service has read from applyCh.
@@ -32,22 +33,9 @@ func (s *raft) snapshots() {
 			s.installed(c, before, after)
 		}
 	}
-	terms := map[int]int{} // of the entries at which it took snapshots
-	for before, after := range s.changes {
-		if after.base > before.base && after.base <= before.commit {
-			terms[after.base] = before.termAt(after.base)
-		}
-	}
 	for _, c := range s.asked {
-		if c.kind != installSnapshot {
-			continue
-		}
-		if term := terms[c.index]; term > 0 && known(c.indexTerm) && term != c.indexTerm {
-			s.note(snapshotMislabel, c.sent,
-				"%s sent a snapshot up to entry %d with the term %d, but that entry is of term %d",
-				s, c.index, c.indexTerm, term)
-		}
-		if data, ok := c.args["Data"]; ok && asText(data) == "" && s.life(c.sent) > 1 {
+		if data, ok := c.args["Data"]; c.kind == installSnapshot && ok && cmp.Or(data, "") == "" &&
+			s.life(c.sent) > 1 {
 			s.note(emptySnapshot, c.sent, "after a restart, %s sent a snapshot without data", s)
 		}
 	}
@@ -62,7 +50,7 @@ func (s *raft) installed(c *rpc, before, after view) {
 			"%s installed a snapshot up to %d, which matched its log, and dropped the "+
 				"entries after it up to %d", s, c.index, before.last)
 	}
-	if s.Header.Suite != "raft" || c.index <= before.commit {
+	if c.index <= before.commit {
 		return
 	}
 	late := s.between(c.delivered, s.end()) > overdue

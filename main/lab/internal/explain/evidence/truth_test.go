@@ -41,14 +41,6 @@ func (s *script) call(from, to, method, args, reply string) {
 	}
 }
 
-// operation adds an operation of client/0, which returns an error.
-func (s *script) operation(err string, calls func()) {
-	s.add(trace.Event{Kind: "invoke", Node: "client/0"}, "")
-	calls()
-	s.add(trace.Event{Kind: "return", Node: "client/0",
-		State: fmt.Appendf(nil, `{"Err":%q}`, err)}, "")
-}
-
 func (s *script) fields(node, format string, args ...any) {
 	s.add(trace.Event{Kind: trace.Shown, Text: trace.Fields, Node: node,
 		State: fmt.Appendf(nil, format, args...)}, "")
@@ -59,46 +51,6 @@ func (s *script) facts() (names []string) {
 		names = append(names, f.Fact)
 	}
 	return names
-}
-
-// Every reply here takes time, as one does that goes through the log.
-func TestSlowRefusalIsNoExecution(t *testing.T) {
-	const put = `{"Key":"k","Value":"v","Version":1}`
-	for first, want := range map[string][]string{
-		`{"Err":"ErrWrongGroup"}`: nil, "": {doubtHidden.name},
-	} {
-		s := newScript("shardkv1", "g1/0", "g1/1", "g2/0", "g2/1")
-		s.operation("ErrVersion", func() {
-			s.call("client/0", "g1/0", "KVServer.Put", put, first)
-			s.call("client/0", "g2/0", "KVServer.Put", put, `{"Err":"ErrVersion"}`)
-		})
-		require.Equal(t, want, s.facts(), first)
-	}
-}
-
-func TestUnknownErrorIsNoRefusal(t *testing.T) {
-	for err, want := range map[string][]string{
-		"Success": nil, "ErrWrongLeader": {refusalTaken.name},
-	} {
-		s := newScript("kvraft", "kv/0", "kv/1")
-		s.operation("", func() {
-			s.call("client/0", "kv/0", "KVServer.Put", `{"Key":"k"}`, `{"Err":"`+err+`"}`)
-		})
-		require.Equal(t, want, s.facts(), err)
-	}
-}
-
-// The field Status can't be read, but the clerk shows that the first reply was a refusal.
-func TestReplyThatTheClerkRejectsIsNoAnswer(t *testing.T) {
-	const get = `{"Key":"k","Seq":1}`
-	s := newScript("kvraft", "kv/0", "kv/1")
-	s.operation("", func() { s.call("client/0", "kv/0", "KVServer.Get", get, `{"Status":2}`) })
-	require.True(t, newRun(&s.Trace).calls[0].served())
-	s.operation("", func() {
-		s.call("client/0", "kv/0", "KVServer.Get", get, `{"Status":2}`)
-		s.call("client/0", "kv/1", "KVServer.Get", get, `{"Status":1}`)
-	})
-	require.False(t, newRun(&s.Trace).calls[0].served())
 }
 
 // The first value of a server's role is not a follower's here.
@@ -135,19 +87,6 @@ func TestSecondVoteAfterARestart(t *testing.T) {
 	}
 }
 
-func TestRefusalAfterARestartMayFollowAnUnsentCandidacy(t *testing.T) {
-	for restarts, want := range [][]string{{freeVoteRefused.name}, nil} {
-		s := newScript("raft", "raft/0", "raft/1", "raft/2")
-		s.fields("raft/0", `{"Raft.currentTerm":0}`)
-		for range restarts {
-			s.add(trace.Event{Kind: "restart", Node: "raft/0"}, "")
-		}
-		s.call("raft/1", "raft/0", "Raft.RequestVote", `{"Term":1,"LastLogIndex":0}`,
-			`{"Term":1,"VoteGranted":false}`)
-		require.Equal(t, want, s.facts())
-	}
-}
-
 func TestUnreadableReplyIsNoVote(t *testing.T) {
 	for field, want := range map[string][]string{"Granted": {majorityIgnored.name}, "Odd": nil} {
 		s := newScript("raft", "raft/0", "raft/1", "raft/2")
@@ -172,29 +111,11 @@ func TestALeaderThatHearsItselfRightlyKeepsItsRole(t *testing.T) {
 	}
 }
 
-func TestARepeatedMoveIsNotCalledOld(t *testing.T) {
-	for num, want := range map[int]string{1: "older configuration 1", 2: "configuration 2 again"} {
-		s := newScript("shardkv1", "g1/0", "g1/1")
-		const move, ok = `{"Shard":3,"Num":%d}`, `{"Err":"OK"}`
-		s.call("client/9", "g1/0", "KVServer.InstallShard", fmt.Sprintf(move, 2), ok)
-		s.operation("OK", func() {
-			s.call("client/0", "g1/0", "KVServer.Put", `{"Key":"k","Value":"v","Version":0}`, ok)
-		})
-		s.call("client/9", "g1/0", "KVServer.InstallShard", fmt.Sprintf(move, num), ok)
-		s.operation("ErrNoKey", func() {
-			s.call("client/0", "g1/0", "KVServer.Get", `{"Key":"k"}`,
-				`{"Err":"ErrNoKey","Value":"","Version":0}`)
-		})
-		require.Contains(t, fmt.Sprint(Find(&s.Trace)), want)
-	}
-}
-
 func TestTheRaftUnderAStoreIsNotGuessedAbout(t *testing.T) {
-	for suite, want := range map[string][]string{"raft": {freeVoteRefused.name}, "kvraft": nil} {
+	for suite, want := range map[string][]string{"raft": {noOwnVote.name}, "kvraft": nil} {
 		s := newScript(suite, "raft/0", "raft/1", "raft/2")
-		s.fields("raft/0", `{"Raft.currentTerm":0}`)
-		s.call("raft/1", "raft/0", "Raft.RequestVote", `{"Term":1,"LastLogIndex":0}`,
-			`{"Term":1,"VoteGranted":false}`)
+		s.fields("raft/0", `{"Raft.currentTerm":1,"Raft.votedFor":-1}`)
+		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":1}`, "")
 		require.Equal(t, want, s.facts())
 	}
 }

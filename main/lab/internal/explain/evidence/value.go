@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -41,23 +42,13 @@ func (o object) get(n *names.Pattern) any {
 func (o object) number(n *names.Pattern) int { return asNumber(o.get(n)) }
 
 // text returns a field as text, "" if there is none.
-func (o object) text(n *names.Pattern) string { return asText(o.get(n)) }
+func (o object) text(n *names.Pattern) string { return fmt.Sprint(cmp.Or(o.get(n), "")) }
 
 func asNumber(v any) int {
 	if f, ok := v.(float64); ok && math.Abs(f) < math.MaxInt32 {
 		return int(f)
 	}
 	return unknown
-}
-
-func asText(v any) string {
-	switch v := v.(type) {
-	case nil:
-		return ""
-	case float64:
-		return strconv.FormatFloat(v, 'f', -1, 64)
-	}
-	return fmt.Sprint(v)
 }
 
 // lastItems returns the last items of a list, since a trace shortens long ones, and its full
@@ -67,7 +58,7 @@ func lastItems(v any) (items []any, length int) {
 		return items, len(items)
 	}
 	o := asObject(v)
-	if _, err := fmt.Sscanf(asText(o["…"]), "%d in all", &length); err != nil {
+	if _, err := fmt.Sscanf(fmt.Sprint(o["…"]), "%d in all", &length); err != nil {
 		return nil, unknown
 	}
 	for i := length - (len(o) - 1); i < length; i++ {

@@ -2,9 +2,7 @@ package evidence
 
 import (
 	"cmp"
-	"slices"
 	"strings"
-	"time"
 
 	"6.824/labrpc/labtest/contract"
 )
@@ -15,11 +13,9 @@ var (
 	voteCleared      = sign("vote-cleared-in-its-term")
 	noOwnVote        = breach("stood-without-its-own-vote")
 	voteKept         = breach("vote-kept-in-a-new-term")
-	freeVoteRefused  = sign("free-vote-refused")
 	betterLogRefused = sign("no-vote-for-a-good-log")
 	wrongLastTerm    = breach("last-term-misstated")
 	majorityIgnored  = sign("majority-not-enough")
-	laterTermIgnored = breach("later-term-ignored")
 	roleKept         = sign("role-kept")
 )
 
@@ -51,11 +47,11 @@ func (s *raft) votes() {
 // overwritten examines a vote in a term in which the server has voted or stood before, by the RPC
 // first. The value of votedFor shows whether the server has ignored or lost its first vote.
 func (s *raft) overwritten(c, first *rpc) {
-	if first == nil || first.from == s.node && first.sent > c.delivered {
+	if first == nil || first.from == s && first.sent > c.delivered {
 		return
 	}
 	at := first.replied
-	if first.from == s.node {
+	if first.from == s {
 		at = first.sent
 	}
 	was := s.after(at)
@@ -86,26 +82,17 @@ func compareLogs(c *rpc, voter view) int {
 func (s *raft) refusal(c *rpc, candidate string) {
 	before, after := s.around(c)
 	order := compareLogs(c, before)
-	if c.replyTerm != c.term && after.term != c.term || before.term >= c.term || known(order) &&
-		order < 0 {
+	if after.term != c.term || before.term >= c.term || known(order) && order < 0 {
 		return
 	}
-	hasEntries := func(x *rpc) bool {
-		return x.sent < c.replied && (x.reach > 0 || !known(x.reach))
-	}
 	switch {
-	case after.term == c.term && after.vote >= 0 && after.vote == before.vote:
+	case after.vote >= 0 && after.vote == before.vote:
 		s.note(voteKept, c.replied, "%s refused %s its vote in the new term %d, and votedFor was "+
 			"still %d, from term %d", s, candidate, c.term, after.vote, before.term)
-	case after.term == c.term && known(order, after.vote):
+	case known(order, after.vote):
 		s.note(betterLogRefused, c.replied,
 			"%s refused %s its vote in the new term %d, though the candidate's log was at least "+
 				"as up to date as its own", s, candidate, c.term)
-	case len(s.starts) == 0 || !s.undisturbed(s.node, s.starts[0], c.replied):
-		// It may have voted for itself, and not have sent its requests.
-	case !slices.ContainsFunc(s.heard, hasEntries) && !slices.ContainsFunc(s.asked, hasEntries):
-		s.note(freeVoteRefused, c.replied, "%s refused %s its vote in term %d, though it "+
-			"had given none, and no message had shown it an entry", s, candidate, c.term)
 	}
 }
 
@@ -123,7 +110,7 @@ func (s *raft) elections() {
 				"%s stood for election in term %d, and votedFor stayed empty", s, c.term)
 		}
 		if t := v.termAt(c.index); known(t, c.indexTerm) && t != c.indexTerm && v.term == c.term &&
-			s.undisturbed(s.node, c.sent, c.sent) {
+			s.undisturbed(c.sent, c.sent) {
 			s.note(wrongLastTerm, c.sent, "%s asked for votes with the last log term %d, but its "+
 				"entry %d is of term %d", s, c.indexTerm, c.index, t)
 		}
@@ -136,9 +123,9 @@ func (s *raft) elections() {
 // votesReceived counts the votes that have reached a candidate between its first request and an
 // event, its own included. The upper bound includes the replies that can't be read for certain.
 func (s *raft) votesReceived(first *rpc, until int) (atLeast, atMost int) {
-	certain, possible := map[*node]bool{s.node: true}, map[*node]bool{s.node: true}
+	certain, possible := map[*raft]bool{s: true}, map[*raft]bool{s: true}
 	for _, a := range s.arrived(first.sent, until) {
-		if a.from == s.node && a.kind == requestVote && a.term == first.term &&
+		if a.from == s && a.kind == requestVote && a.term == first.term &&
 			(!a.no || a.repeated) {
 			if possible[a.to] = true; a.yes {
 				certain[a.to] = true
@@ -152,43 +139,9 @@ func (s *raft) votesReceived(first *rpc, until int) (atLeast, atMost int) {
 func (s *raft) lost(first, next *rpc) {
 	votes, _ := s.votesReceived(first, next.sent)
 	if votes > s.size/2 && next.term == first.term+1 &&
-		s.undisturbed(s.node, first.sent, next.sent) {
+		s.undisturbed(first.sent, next.sent) {
 		s.note(majorityIgnored, next.sent, "%s received %d of %d votes in term %d, and sent "+
 			"nothing as its leader", s, votes, s.size, first.term)
-	}
-}
-
-const (
-	// promptly is the time within which a reply counts as fast, and a server must react to it.
-	promptly = 20 * time.Millisecond
-	// ignoredReplies is how many later terms in a row a server must ignore for a finding.
-	ignoredReplies = 3
-)
-
-// terms examines what the server does with replies of later terms.
-func (s *raft) terms() {
-	ignored := 0
-	for i, c := range s.asked {
-		// A reply may be dropped unread if it is slow, or if the election is already won.
-		if c.returned == never || c.replyTerm <= c.term || c.repeated ||
-			s.between(c.sent, c.returned) > promptly {
-			continue
-		}
-		k := slices.IndexFunc(s.asked[i:], func(next *rpc) bool {
-			return s.between(c.returned, next.sent) > promptly
-		})
-		if k < 0 {
-			break
-		}
-		next := s.asked[i+k]
-		if next.term >= c.replyTerm || (next.kind == requestVote) != (c.kind == requestVote) ||
-			!s.undisturbed(s.node, c.sent, next.sent) {
-			ignored = 0
-		} else if ignored++; ignored == ignoredReplies {
-			s.note(laterTermIgnored, c.returned,
-				"%s received a reply of term %d to %s, and then still sent a request of term %d",
-				s, c.replyTerm, c.method, next.term)
-		}
 	}
 }
 
@@ -198,8 +151,7 @@ func (s *raft) roles() {
 	for before, after := range s.changes {
 		after = s.after(after.event)
 		if role := active[after.role]; !role.IsZero() && after.role == before.role &&
-			known(before.term, after.vote) && after.term > before.term && after.vote != s.id() &&
-			s.Header.Suite == "raft" { // other suites may number the peers differently
+			known(before.term, after.vote) && after.term > before.term && after.vote != s.id() {
 			s.note(roleKept, after.event, "%s entered term %d, and kept the role of a %s", s,
 				after.term, role)
 		}
@@ -222,7 +174,7 @@ func (s *raft) activeRoles() map[string]contract.Message {
 	for i, role := range []contract.Message{contract.Say("candidate"), contract.Say("leader")} {
 		for _, c := range s.firsts(i == 1) {
 			v := s.after(c.sent)
-			if v.term != c.term || !s.undisturbed(s.node, c.sent, c.sent) {
+			if v.term != c.term || !s.undisturbed(c.sent, c.sent) {
 				continue
 			}
 			if other, seen := roles[v.role]; seen && other.Key != role.Key {

@@ -17,7 +17,7 @@ const most = 2
 // A Failure has the facts from which hints are chosen.
 type Failure struct {
 	Check    string           // the first rule that broke
-	What     contract.Message // what the check has observed, and the mistakes in RPCs
+	What     contract.Message // what was observed, mistakes in RPCs, and the quotes' headings
 	Findings []evidence.Finding
 }
 

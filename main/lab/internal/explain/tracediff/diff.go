@@ -4,7 +4,6 @@ package tracediff
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -36,14 +35,7 @@ type Field struct{ Name, A, B string }
 func Diff(a, b *trace.Trace, level Level, context int) *Divergence {
 	lanesA, lanesB := level.lanes(a), level.lanes(b)
 	var first *Divergence
-	names := slices.Sorted(maps.Keys(lanesA))
-	for name := range lanesB {
-		if _, ok := lanesA[name]; !ok {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	for _, name := range names {
+	for _, name := range keysOf(lanesA, lanesB) {
 		p := diffLane(lanesA[name], lanesB[name], level, context)
 		if p != nil && (first == nil || p.At < first.At) {
 			p.Lane = name
@@ -51,6 +43,13 @@ func Diff(a, b *trace.Trace, level Level, context int) *Divergence {
 		}
 	}
 	return first
+}
+
+// keysOf returns the keys of two maps, sorted.
+func keysOf[V any](a, b map[string]V) []string {
+	both := maps.Clone(a)
+	maps.Copy(both, b)
+	return slices.Sorted(maps.Keys(both))
 }
 
 // diffLane returns the first difference between two lanes.
@@ -123,15 +122,8 @@ func fields(a, b trace.Event) []Field {
 		return nil
 	}
 	partsA, partsB := parts(a), parts(b)
-	names := slices.Collect(maps.Keys(partsA))
-	for name := range partsB {
-		if _, ok := partsA[name]; !ok {
-			names = append(names, name)
-		}
-	}
-	slices.SortFunc(names, cmp.Compare)
 	var differ []Field
-	for _, name := range names {
+	for _, name := range keysOf(partsA, partsB) {
 		if x, y := partsA[name], partsB[name]; x != y {
 			differ = append(differ, Field{name, x, y})
 		}

@@ -73,6 +73,9 @@ func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (g *G
 func (g *Guide) Likely(f *runner.Failure) []hints.Guess {
 	r := f.Report()
 	what := contract.Join("\n", r.What, r.Mistaken())
+	for _, q := range r.Code {
+		what = contract.Join("\n", what, q.Heading)
+	}
 	return g.Book.Likely(hints.Failure{Check: f.Rule(), What: what, Findings: findings(f)})
 }
 

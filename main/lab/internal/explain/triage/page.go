@@ -85,7 +85,7 @@ func (e *Explainer) Page(ctx context.Context, w io.Writer, p Page, out screen.Sc
 		}
 	}
 	if p.Code != "" {
-		addContext(shown.Code, os.DirFS(p.Code))
+		addContext(shown.Code, p.Code)
 	}
 	return shown.Write(w, p.Trace, e.Lang, p.Events)
 }
@@ -110,8 +110,8 @@ func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, base strin
 	base = cmp.Or(base, strings.TrimSuffix(r.Trace, ".jsonl"))
 	code, path := cmp.Or(b.Code, b.Module), base+".html"
 	if f.Log = SaveLog(t, base+".log"); f.Log.IsZero() && code != "" {
-		f.Log = contract.Say("no log lines: set Debug = true for DPrintf, or call log.Printf, " +
-			"and run it again")
+		f.Log = contract.Say("no log lines: set Debug = true if you have DPrintf, " +
+			"or call log.Printf; run it again")
 	}
 	page := Page{Trace: t, Failure: f.Failure, Code: code, Name: b.InYear(sc.Name)}
 	if e.SavePage(ctx, path, page, out) != nil {
@@ -147,37 +147,4 @@ func SaveLog(t *trace.Trace, path string) contract.Message {
 		return contract.Verbatim(err.Error())
 	}
 	return contract.Say("%s  (your log lines)", path)
-}
-
-// addContext gives quoted lines their neighbours. A quote has only the name of its file, so
-// exactly one file of that name must have its text in that line.
-func addContext(quotes []playpage.Quote, code fs.FS) {
-	const around = 1
-	paths := map[string][]string{} // by name
-	_ = fs.WalkDir(code, ".", func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.Type().IsRegular() {
-			paths[d.Name()] = append(paths[d.Name()], path)
-		}
-		return nil // the lines can do without
-	})
-	plain := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	for _, q := range quotes {
-		for i := range q.Lines {
-			l := &q.Lines[i]
-			var found [][]string
-			for _, path := range paths[l.File] {
-				text, _ := fs.ReadFile(code, path)
-				lines := strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n")
-				if l.Code != "" && l.Number > 0 && l.Number <= len(lines) &&
-					strings.HasPrefix(plain(lines[l.Number-1]), plain(l.Code)) {
-					found = append(found, lines)
-				}
-			}
-			if k := l.Number - 1; len(found) == 1 {
-				lines := found[0]
-				l.Before, l.Code = lines[max(0, k-around):k], lines[k]
-				l.After = lines[k+1 : min(len(lines), k+1+around)]
-			}
-		}
-	}
 }

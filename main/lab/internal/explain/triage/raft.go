@@ -42,7 +42,8 @@ func TryRaft(ctx context.Context, f runner.FailedSeed, run []*runner.Tally, out 
 	if err != nil || repo.Dir("raft") == "" {
 		return
 	}
-	if file, _ := findAct(f, repo.Dir("raft")); file != "" { // the report leads there already
+	act, _ := runner.ActOf(&f.Report().Failure)
+	if file, _ := findLine(repo.Dir("raft"), act); file != "" { // the report leads there already
 		return
 	}
 	tallies := slices.DeleteFunc(slices.Clone(run), func(t *runner.Tally) bool {

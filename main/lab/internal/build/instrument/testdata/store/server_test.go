@@ -136,6 +136,7 @@ func TestAReplyLeadsToItsExecutionAndToTheWriteOfItsKey(t *testing.T) {
 
 func TestALostWriteLeadsToTheRestore(t *testing.T) {
 	expect(t, "ByChannel", `
+		g1/0 has restarted or got a snapshot since the missing write
 		g1/0 wrote shards:
 		  kv.shards = shards
 		  kv.restore(m.Snapshot)
@@ -217,6 +218,29 @@ func TestAStandstillIsFollowedToTheNextGroup(t *testing.T) {
 		w.Machine("g2/0").Crash(disk.Keep)
 		w.on("g1/0", func(l *log) { l.Pull(w.Dial("g1/0", "g2/0")) })
 		w.begin("client/0", get)
+		w.stall()
+	})
+}
+
+// g2 waits too, but for another shard.
+func TestAWaiterOffTheChainIsNotQuoted(t *testing.T) {
+	expect(t, "ByChannel", `
+		client/0, in Do for 3.99s, has sent ByChannel at least 27 times, and last got
+		  from g1/0: ErrWrongGroup
+		g1/0 handled ByChannel of client/0:
+		  return Reply{Err: "ErrWrongGroup"}
+		  if s.Frozen {
+		  s.Frozen = true
+		client/0 sent ByChannel:
+		  ok := ck.Ends[try%len(ck.Ends)].Call(ck.Method, &args, &reply)
+		  for try := range 200 {
+		client/9 took the reply of g1/0 to ByChannel:
+		  if ok && reply.Err == "OK" {`, func(w world) {
+		w.DeclareShards(func(string) int { return 2 })
+		w.do("client/9", Args{Op: "Freeze", Shard: 2})
+		w.Machine("g1/1").Crash(disk.Keep)
+		w.on("g2/0", func(l *log) { l.Pull(w.Dial("g2/0", "g1/1")) })
+		w.begin("client/0", Args{Op: "Get", Key: "k", Shard: 2})
 		w.stall()
 	})
 }
