@@ -181,10 +181,12 @@ beam: ## MapReduce as a pipeline of Apache Beam's, on its runner Prism
 windows: ## the main job of each command under Wine 10: on the path, or in WINE and WINESERVER
 	$(GOTEST) -count=1 -v ./main/verify/internal/wine -wine $(TESTFLAGS)
 
+# go vet compiles every package, but needs only its types.
 anywhere: ## go vet for other platforms, and the same histories on other processors
 	@for p in $(PLATFORMS); do echo "vet $$p"; \
-	  GOOS=$${p%/*} GOARCH=$${p#*/} CGO_ENABLED=0 $(GO) vet ./... || exit 1; done
-	@digest() { CGO_ENABLED=0 GOARCH=$$1 $(GO) test $$2 $${h%:*} -run "^$${h#*:}$$" -lab.seed 3 \
+	  GOOS=$${p%/*} GOARCH=$${p#*/} CGO_ENABLED=0 GOGC=400 \
+	    $(GO) vet -gcflags='all=-N -l -dwarf=false' ./... || exit 1; done
+	@digest() { CGO_ENABLED=0 GOARCH=$$1 $(GOTEST) $$2 $${h%:*} -run "^$${h#*:}$$" -lab.seed 3 \
 	    -lab.digest -v | grep '^digest'; }; \
 	for h in $(HISTORIES); do \
 	  want=$$(digest $$($(GO) env GOARCH)) || exit 1; echo "$$want"; \
