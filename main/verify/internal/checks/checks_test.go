@@ -84,7 +84,7 @@ func TestFullLeavesOutAStepThatAnotherRepeats(t *testing.T) {
 	steps := []step{noting("a", 1).within("b"), noting("b", 1)}
 	ran, _ := c.check(func(r *runner) error { return inTurn(t.Context(), r, steps) })
 	require.Equal(t, "b", ran)
-	ran, _ = c.check(func(r *runner) error { return inTurn(t.Context(), r, steps, "a") })
+	ran, _ = c.check(func(r *runner) error { return inTurn(t.Context(), r, steps, "a", "a") })
 	require.Equal(t, "a", ran)
 }
 

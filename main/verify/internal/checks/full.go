@@ -42,6 +42,7 @@ func (r *runner) full(ctx context.Context, steps []step, args []string) error {
 	if err != nil {
 		return err
 	}
+	steps = withoutRepeats(steps)
 	tree, err := r.treeID()
 	if err != nil {
 		return err
@@ -78,13 +79,25 @@ func (r *runner) full(ctx context.Context, steps []step, args []string) error {
 	return workers.Wait()
 }
 
+// withoutRepeats returns each step once, and none that another of them repeats.
+func withoutRepeats(steps []step) (once []step) {
+	for _, s := range steps {
+		repeats := func(o step) bool { return o.name == s.repeatedBy }
+		isSame := func(o step) bool { return o.name == s.name }
+		if !slices.ContainsFunc(steps, repeats) && !slices.ContainsFunc(once, isSame) {
+			once = append(once, s)
+		}
+	}
+	return once
+}
+
 // due returns the steps that must still pass on a tree. Those that have passed on another tree come
 // last, the latest at the end.
 func (r *runner) due(steps []step, done progress, tree string) (due []step) {
 	for _, s := range steps {
 		if p := done[s.name]; p.Tree == tree {
 			r.note(outcome{s.inTier("full"), passedEarlier, p.Took})
-		} else if s.repeatedBy == "" {
+		} else {
 			due = append(due, s)
 		}
 	}

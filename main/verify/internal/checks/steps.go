@@ -18,7 +18,7 @@ var gate = []step{
 	command("raft", 120, "go test ./raft -race").within("race-raft"),
 	command("today", 40, "make today"),
 	command("smoke", 50, "make smoke"),
-	command("buttons", 35, "make browser TESTFLAGS=-run=TestGate").within("browser"),
+	command("buttons", 35, "make browser TESTFLAGS=-run=TestGate").within("browser-3"),
 	command("lint", 110, "make lint lint-windows lint-darwin"),
 	command("lint-scripts", 20, "make lint-js lint-ci"),
 	command("api", 70, "make compat TESTFLAGS=-run=API").within("compat"),

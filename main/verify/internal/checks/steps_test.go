@@ -137,9 +137,8 @@ func TestFullRunsWhatRepeatsAStep(t *testing.T) {
 	all := slices.Concat(gate, long, optional)
 	for _, s := range all {
 		if s.repeatedBy != "" {
-			longer, err := named(all, []string{s.repeatedBy})
-			require.NoError(t, err)
-			assert.Empty(t, longer[0].repeatedBy, s.name)
+			assert.True(t, slices.ContainsFunc(all,
+				func(o step) bool { return o.name == s.repeatedBy }), s.name)
 		}
 	}
 }
