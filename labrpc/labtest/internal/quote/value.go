@@ -39,15 +39,23 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 		acts = []act{made, answer, q.took(c).briefly()}
 	case strings.Contains(q.text(c.reply, valueField), q.text(write.Event, valueField)):
 		// It has run twice, so what matters is the state that its last execution has found.
-		c, made = write, q.maker(executed, executed.step)
-		acts = q.executedAgain(write, executed, made)
+		made, acts = q.maker(executed, executed.step), []act{executed}
+		if write == q.suspect(c) { // and is not only blamed
+			q.tell(q.betweenTries(write, made))
+		}
+		if c = write; q.firstTry(write).Sum != write.Sum { // the client has changed its request
+			acts = append(acts, q.requested(write))
+		}
+		if !made.sameFunc(executed.step) || q.Shards.Of != nil {
+			acts = append(acts, made)
+		}
 	case !executed.uses(key):
 		acts = []act{executed, q.awaited(write), q.requested(write), made}
 	case made.none():
 		acts = []act{answer, executed.briefly(), q.awaited(c)}
 	case group(c.To) == group(write.To):
 		acts[1].brief = true
-		if made.leads != nil && made.index > write.delivered {
+		if q.isRestoreSince(made, write) {
 			q.tell(contract.Say("%s has restarted or got a snapshot since the missing write",
 				c.To))
 		}
@@ -63,33 +71,36 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 	return acts
 }
 
-// executedAgain returns the acts behind a write that has run twice, and says what has happened
-// between its tries.
-func (q *quoter) executedAgain(write *call, executed, made act) []act {
-	first, acts := q.firstTry(write), []act{executed}
-	if first.Sum != write.Sum {
-		acts = append(acts, q.requested(write))
-	}
-	switch {
+// betweenTries says what has changed since the first try of a write that has run twice. made is
+// the maker of what its last execution has found.
+func (q *quoter) betweenTries(write *call, made act) (change contract.Message) {
+	switch first := q.firstTry(write); {
 	case group(first.To) != group(write.To):
-		q.tell(contract.Say("an earlier try of the write had reached another group: %s", first.To))
+		if a := q.answered(first); a.writes() && a.uses(q.key(write)) {
+			return contract.Say("%s, of another group, had executed an earlier try", first.To)
+		}
 	case first.Sum != write.Sum:
-		q.tell(contract.Say("%s has changed its request between two tries", write.From))
-	case made.leads != nil && made.index > first.delivered:
-		q.tell(contract.Say("%s has restarted or got a snapshot between two tries", write.To))
+		return contract.Say("%s has changed its request between two tries", write.From)
+	case q.isRestoreSince(made, first):
+		return contract.Say("%s has restarted or got a snapshot after the first try", write.To)
 	}
-	if !made.sameFunc(executed.step) || q.Shards.Of != nil {
-		acts = append(acts, made)
-	}
-	return acts
+	return change
+}
+
+// isRestoreSince reports whether a maker belongs to a restart or an InstallSnapshot after a call.
+func (j *journal) isRestoreSince(made act, c *call) bool {
+	return made.leads != nil && made.index > c.delivered &&
+		(made.Boot || slices.ContainsFunc(j.calls, func(o *call) bool {
+			return o.To == made.node() && strings.Contains(o.Method, "Snap") &&
+				c.delivered < o.delivered && o.delivered < made.index
+		}))
 }
 
 // firstTry returns the first call with a client's write that a server may have logged, or else c.
 func (q *quoter) firstTry(c *call) *call {
 	for _, o := range q.requests {
 		if o.From == c.From && o.sent < c.sent && q.isOf(o, c.caller.Op) &&
-			o.Method == c.Method && (o.returned == 0 && o.delivered > 0 || q.hasWaited(o)) &&
-			q.text(o.reply, errField) != "ErrWrongGroup" {
+			o.Method == c.Method && (o.returned == 0 && o.delivered > 0 || q.hasWaited(o)) {
 			return o
 		}
 	}

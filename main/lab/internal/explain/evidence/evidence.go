@@ -3,8 +3,8 @@
 //
 // It decides no verdict: the suites' rules do that during the run. This package collects the
 // rules' findings from the trace. For Raft's own suite, it adds what the rules don't know: facts
-// that distinguish the causes of one broken rule, or explain a lack of progress. A store needs
-// none, since its report follows the operation through the code.
+// that distinguish the causes of one broken rule, or explain a lack of progress. The hints for a
+// store rest on its report instead.
 //
 // It uses only what any implementation shows: messages, crashes, and the servers' fields. It finds
 // fields by their usual names, and reports nothing about those that it can't read. A finding states
@@ -61,7 +61,7 @@ func Find(t *trace.Trace) []Finding {
 	r := &run{Trace: t}
 	for _, s := range r.rafts() {
 		for _, examine := range []func(){s.votes, s.elections, s.roles, s.timers, s.silence,
-			s.appends, s.leads, s.snapshots, s.restarts} {
+			s.appends, s.leads, s.backsUp, s.snapshots, s.restarts} {
 			examine()
 		}
 	}
@@ -85,12 +85,12 @@ func (r *run) note(f fact, event int, format string, args ...any) {
 }
 
 // moment returns the node that acted in an event, and when. There is none for the last event,
-// which stands for the whole run.
+// which stands for the whole run, nor for a stall, which names its own line.
 func (r *run) moment(event int) contract.Moment {
 	e := &r.Events[event]
 	node, _, _ := strings.Cut(e.Node, " ")
 	switch {
-	case event == r.end():
+	case event == r.end(), e.Text == trace.Stalled:
 		return contract.Moment{}
 	case e.Kind == trace.KindDelivered, e.Kind == trace.KindReplied:
 		node = e.To

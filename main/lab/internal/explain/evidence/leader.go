@@ -6,8 +6,10 @@ import (
 )
 
 var (
-	matchTooHigh    = sign("match-beyond-the-replies")
-	oldReplyCounted = breach("old-reply-counted")
+	matchTooHigh     = sign("match-beyond-the-replies")
+	oldReplyCounted  = breach("old-reply-counted")
+	snapshotWithheld = sign("snapshot-never-sent")
+	neverBackedUp    = sign("refused-request-repeated")
 )
 
 // A leadership holds the replies that a leader has received in its term.
@@ -110,5 +112,43 @@ func (r *leadership) neverCommits(v view) {
 		known(last.commit) && last.commit < v.last && r.between(v.event, r.end()) > overdue {
 		r.note(majorityIgnored, v.event, "%s had replies by which %d of %d servers had entry %d "+
 			"of its term, and did not commit it", r, copies, r.size, v.last)
+	}
+}
+
+// repeatedRefusals is how often in a row a leader must repeat a refused request for a finding.
+const repeatedRefusals = 8
+
+// backsUp examines what the leader sends after refusals.
+func (s *raft) backsUp() {
+	last, times := map[*raft]*rpc{}, map[*raft]int{}
+	for _, c := range s.asked {
+		before := last[c.to]
+		if c.kind != appendEntries || c.returned == never || before != nil &&
+			c.sent < before.returned {
+			continue
+		}
+		last[c.to] = c
+		if before == nil || !c.no || c.replyTerm > c.term || !known(c.index) ||
+			c.index != before.index || c.term != before.term {
+			times[c.to] = 0
+		} else if times[c.to]++; times[c.to] == repeatedRefusals {
+			s.stuck(c)
+		}
+	}
+}
+
+// stuck examines why a leader repeats a request that its follower refuses.
+func (s *raft) stuck(c *rpc) {
+	v, id := s.after(c.sent), c.to.id()
+	switch {
+	case id < len(v.match) && c.index > 0 && asNumber(v.match[id]) >= c.index:
+		s.note(matchTooHigh, c.sent, "%s had matchIndex[%d] = %v, while that server kept "+
+			"refusing the previous index %d", s, id, v.match[id], c.index)
+	case c.index > 0 && c.index <= v.base:
+		s.note(snapshotWithheld, c.sent, "%s kept sending %s the previous index %d, which it "+
+			"refused. Only a snapshot has the entries before that", s, c.to, c.index)
+	default:
+		s.note(neverBackedUp, c.sent, "%s kept sending %s the previous index %d, which it refused",
+			s, c.to, c.index)
 	}
 }

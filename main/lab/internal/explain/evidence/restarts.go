@@ -23,17 +23,18 @@ func (s *raft) restarts() {
 		}
 		restart := s.starts[next] // the first view may come later
 		was, now := s.before(crash), s.views[i]
-		switch {
-		case known(now.term) && now.term < was.term:
+		if known(now.term) && now.term < was.term {
 			s.note(termLost, restart, "%s crashed in term %d and restarted in term %d", s,
 				was.term, now.term)
+		}
+		switch {
 		case known(now.base) && now.base < was.base:
 			s.note(snapshotLost, restart,
 				"%s crashed with a snapshot up to %d and restarted with one up to %d",
 				s, was.base, now.base)
 		case known(now.last) && now.last < min(was.last, was.commit):
 			s.note(entriesLost, restart,
-				"%s restarted without entry %d, which it had confirmed or committed", s, now.last+1)
+				"%s restarted without entry %d, which it had committed", s, now.last+1)
 		case known(now.applied) && now.applied < now.base:
 			s.note(restartedBehind, restart, "%s restarted with a snapshot up to %d, but "+
 				"lastApplied = %d", s, now.base, now.applied)

@@ -136,7 +136,6 @@ func TestAReplyLeadsToItsExecutionAndToTheWriteOfItsKey(t *testing.T) {
 
 func TestALostWriteLeadsToTheRestore(t *testing.T) {
 	expect(t, "ByChannel", `
-		g1/0 has restarted or got a snapshot since the missing write
 		g1/0 wrote shards:
 		  kv.shards = shards
 		  kv.restore(m.Snapshot)
