@@ -91,8 +91,8 @@ func withoutRepeats(steps []step) (once []step) {
 	return once
 }
 
-// due returns the steps that must still pass on a tree. Those that have passed on another tree come
-// last, the latest at the end.
+// due returns the steps that must still pass on a tree. Those that have passed on another tree
+// come last, the latest at the end.
 func (r *runner) due(steps []step, done progress, tree string) (due []step) {
 	for _, s := range steps {
 		if p := done[s.name]; p.Tree == tree {

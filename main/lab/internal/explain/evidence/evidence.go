@@ -7,9 +7,9 @@
 // store rest on its report instead.
 //
 // It uses only what any implementation shows: messages, crashes, and the servers' fields. It finds
-// fields by their usual names, and reports nothing about those that it can't read. A finding states
-// what the trace shows. It never draws a conclusion from a delay, a missing field or a field's
-// initial value. Each suite's hints map the facts to mistakes.
+// fields by their usual names, and reports nothing about those that it can't read. A finding
+// states what the trace shows. It never draws a conclusion from a delay, a missing field or a
+// field's initial value. Each suite's hints map the facts to mistakes.
 package evidence
 
 import (

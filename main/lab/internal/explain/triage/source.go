@@ -29,7 +29,8 @@ func addContext(quotes []playpage.Quote, dir string) {
 	for _, q := range quotes {
 		for i := range q.Lines {
 			l := &q.Lines[i]
-			_, all := findLine(dir, contract.SourceLine{File: l.File, Line: l.Number, Code: l.Code})
+			quoted := contract.SourceLine{File: l.File, Line: l.Number, Code: l.Code}
+			_, all := findLine(dir, quoted)
 			if k := l.Number - 1; all != nil {
 				l.Before, l.Code, l.After = all[max(0, k-1):k], all[k], all[k+1:min(len(all), k+2)]
 			}
@@ -37,8 +38,8 @@ func addContext(quotes []playpage.Quote, dir string) {
 	}
 }
 
-// findLine returns the name and the lines of the file below dir that has a quoted line. A quote has
-// only the name of its file, so exactly one file of that name must have its text in that line.
+// findLine returns the name and the lines of the file below dir that has a quoted line. A quote
+// has only the name of its file, so exactly one file of that name must have its text in that line.
 func findLine(dir string, l contract.SourceLine) (file string, lines []string) {
 	code, found := os.DirFS(dir), 0
 	_ = fs.WalkDir(code, ".", func(name string, d fs.DirEntry, err error) error {
