@@ -14,8 +14,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labgob"
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/tier"
+	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/loop"
 	"6.824/raft/consensus"
 )
@@ -546,4 +548,15 @@ func TestNothingFollowsACommandThatCannotBeDecoded(t *testing.T) {
 		close(a.rf.dead)
 		a.close()
 	})
+}
+
+// Pages and the playground show the commands in AppendEntries.
+func TestATraceShowsTheCommandOfAnEntry(t *testing.T) {
+	type shown struct{ Value int }
+	labgob.Register(shown{})
+	for c, want := range map[any]string{"text": `"text"`, shown{7}: `{"_":"shown","Value":7}`} {
+		data, err := encodeCommand(c)
+		require.NoError(t, err)
+		require.Equal(t, want, string(trace.AppendValue(nil, data, 100)))
+	}
 }

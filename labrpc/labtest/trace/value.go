@@ -220,8 +220,8 @@ func (p *printer) bytes(dst []byte, v reflect.Value, depth int) []byte {
 	return appendString(dst, shown+p.rest(all))
 }
 
-// boxed is labgob's encoding of an interface.
-type boxed struct{ Value any }
+// boxed is labgob's encoding of an interface. Raft's log names the field, so it must match.
+type boxed struct{ C any }
 
 var boxes = sync.OnceValue(func() *labgob.Codec {
 	c, err := labgob.CodecFor(reflect.TypeFor[boxed]())
@@ -236,10 +236,10 @@ var boxes = sync.OnceValue(func() *labgob.Codec {
 // hardly ever looks like it.
 func decoded(b []byte) (any, bool) {
 	var x boxed
-	if len(b) < 4 || boxes().Decode(b, &x) != nil || x.Value == nil {
+	if len(b) < 4 || boxes().Decode(b, &x) != nil || x.C == nil {
 		return nil, false
 	}
-	return x.Value, true
+	return x.C, true
 }
 
 // says calls a String method and recovers from its panics.
