@@ -161,7 +161,9 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 			f.Reporter = e.machine()
 		}
 	}
-	c.Code = quote.Lines(steps, f)
+	if quote.Linked {
+		c.Code = quote.Lines(steps, f)
+	}
 }
 
 // panicBreach describes a panic of the calling goroutine. stack was taken after it.

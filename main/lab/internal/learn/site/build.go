@@ -46,7 +46,7 @@ func (b Builder) Native(ctx context.Context) (string, error) {
 // is gzipped, since many web hosts would serve it uncompressed.
 func (b Builder) Wasm(ctx context.Context, part string, p *Progress) ([]byte, error) {
 	program, err := b.build(ctx, b.Tool.In(b.Root, Browser...), "-trimpath", smallKit, smallSuites,
-		"-tags=part,part_"+part)
+		"-tags=lab_noquotes,part,part_"+part)
 	if err != nil {
 		return nil, err
 	}
