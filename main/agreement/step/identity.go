@@ -85,7 +85,7 @@ func Format(disk Disk, cluster string, id ID, replicas int) error {
 	if err := (Membership{Replicas: replicas, Protocol: "any"}).Check(id); err != nil {
 		return err
 	}
-	j, _, err := openJournal[struct{}](disk)
+	j, _, err := openJournal[anyRecord](disk)
 	if err == nil && j.kept > 0 {
 		err = errors.New("it has a log")
 	}

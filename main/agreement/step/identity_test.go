@@ -62,7 +62,7 @@ func TestDiskKnowsItsOwner(t *testing.T) {
 		_, _, err = startScribe(t, d.Open(), other)
 		require.ErrorIs(t, err, ErrIdentity, "%v", other)
 	}
-	require.Error(t, Format(d.Open(), "a", 1, 3))
+	require.ErrorContains(t, Format(d.Open(), "a", 1, 3), "it has a log")
 	_, _, err = startScribe(t, d.Open(), owner)
 	require.NoError(t, err)
 }

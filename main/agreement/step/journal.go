@@ -49,6 +49,9 @@ const file = "log"
 
 var errNoDisk = errors.New("it writes records but has no disk")
 
+// anyRecord stands for the records of an unknown protocol, which are not decoded.
+type anyRecord struct{}
+
 func openJournal[R any](disk Disk) (j *journal[R], written []R, err error) {
 	j = &journal[R]{disk: disk}
 	if disk == nil {
@@ -67,6 +70,9 @@ func openJournal[R any](disk Disk) (j *journal[R], written []R, err error) {
 			return j.readHeader(text)
 		}
 		var r R
+		if _, skip := any(r).(anyRecord); skip {
+			return nil
+		}
 		err := j.codec.Decode(body, &r)
 		written = append(written, r)
 		return err
