@@ -74,11 +74,18 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 // betweenTries says what has changed since the first try of a write that has run twice. made is
 // the maker of what its last execution has found.
 func (q *quoter) betweenTries(write *call, made act) (change contract.Message) {
-	switch first := q.firstTry(write); {
-	case group(first.To) != group(write.To):
-		if a := q.answered(first); a.writes() && a.uses(q.key(write)) {
-			return contract.Say("%s, of another group, had executed an earlier try", first.To)
+	other := lastOf(q.requests, func(o *call) bool {
+		if o.From != write.From || o.sent > write.sent || !q.isOf(o, write.caller.Op) ||
+			group(o.To) == group(write.To) {
+			return false
 		}
+		a := q.answered(o)
+		return a.writes() && a.uses(q.key(write))
+	})
+	switch first := q.firstTry(write); {
+	case other != nil:
+		return contract.Say("%s, of another group, had executed an earlier try", other.To)
+	case group(first.To) != group(write.To): // then its request may rightly differ
 	case first.Sum != write.Sum:
 		return contract.Say("%s has changed its request between two tries", write.From)
 	case q.isRestoreSince(made, first):

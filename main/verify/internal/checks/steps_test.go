@@ -138,7 +138,7 @@ func TestFullRunsWhatRepeatsAStep(t *testing.T) {
 	for _, s := range all {
 		if s.repeatedBy != "" {
 			assert.True(t, slices.ContainsFunc(all,
-				func(o step) bool { return o.name == s.repeatedBy }), s.name)
+				func(o step) bool { return o.name == s.repeatedBy && o.repeatedBy == "" }), s.name)
 		}
 	}
 }

@@ -152,6 +152,22 @@ func TestALostWriteLeadsToTheRestore(t *testing.T) {
 	})
 }
 
+func TestARestartAfterALostWriteIsTold(t *testing.T) {
+	expect(t, "ByChannel", `
+		g1/0 has restarted or got a snapshot since the missing write
+		g1/0 wrote Data:
+		  kv.shards[i].Data = map[string]string{}
+		g1/0 handled ByChannel of client/0:
+		  s.Data[op.Key] = op.Value
+		g1/0 handled ByChannel of client/0:
+		  return Reply{"OK", s.Data[op.Key]}`, func(w world) {
+		w.do("client/0", write("Put", "k", "a"))
+		w.Machine("g1/0").Crash(disk.Keep)
+		w.Machine("g1/0").Start()
+		w.do("client/0", get)
+	})
+}
+
 func TestARepeatedWriteLeadsToItsSecondExecution(t *testing.T) {
 	expect(t, "ByChannel", `
 		g1/0 handled ByChannel of client/1:
