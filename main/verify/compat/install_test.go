@@ -49,6 +49,9 @@ func goTool(t *testing.T, dir string, args ...string) {
 	t.Helper()
 	cmd := exec.Command("go", args...)
 	cmd.Dir = dir
+	// Most of the time goes into linking, which is faster without symbols and debug information.
+	cmd.Env = append(cmd.Environ(), "GOGC=400",
+		"GOFLAGS="+os.Getenv("GOFLAGS")+" -buildvcs=false -ldflags=-s")
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "go %v in %s:\n%s", args, dir, out)
 }
