@@ -42,8 +42,8 @@ func (q *quoter) stuck() (acts []act) {
 	return append(q.raftStuck(c), slices.Insert(acts, min(2, len(acts)), q.pollers(c)...)...)
 }
 
-// holdsUp reports whether the group that has got a call may in turn wait for a waiter: one of its
-// own servers, or whoever is moving the shard of the call's key.
+// holdsUp reports whether a waiter may be why a call is stuck. That is so if it is a server of the
+// group that has got the call, or if it is moving the call's shard.
 func (q *quoter) holdsUp(w waiter, c *call) bool {
 	if q.Shards.Of == nil || c.delivered == 0 {
 		return false

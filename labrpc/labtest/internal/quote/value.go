@@ -19,8 +19,8 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 		q.roles = roles{}
 		return []act{q.handled(c), q.handled(write)}
 	}
-	key, handOff := q.key(c), q.handOff(c)
-	write = cmp.Or(write, q.suspect(c))
+	key, handOff, suspect := q.key(c), q.handOff(c), q.suspect(c)
+	write = cmp.Or(write, suspect)
 	answer, executed := q.answered(c), q.answered(write)
 	submit := first(q.handling(c),
 		func(s step) bool { return s.Indices.Of(stalls.Request) != nil })
@@ -40,7 +40,7 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 	case strings.Contains(q.text(c.reply, valueField), q.text(write.Event, valueField)):
 		// It has run twice, so what matters is the state that its last execution has found.
 		made, acts = q.maker(executed, executed.step), []act{executed}
-		if write == q.suspect(c) { // and is not only blamed
+		if write == suspect { // and is not only blamed
 			q.tell(q.betweenTries(write, made))
 		}
 		if c = write; q.firstTry(write).Sum != write.Sum { // the client has changed its request

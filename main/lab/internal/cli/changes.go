@@ -30,7 +30,7 @@ func (r *seedRun) compareWithLastRun(ctx context.Context) lastrun.Changes {
 // headlines puts the changes since the last run into words.
 func (r *seedRun) headlines(ctx context.Context, c lastrun.Changes) report.Changes {
 	headline := func(rule lastrun.Rule) string {
-		return cmp.Or(r.explainer.Headline(ctx, rule.Suite, rule.Check),
+		return cmp.Or(r.explainer.Hint(ctx, rule.Suite, rule.Check).Headline,
 			r.out.Say("check %s", r.out.Words.Of(rule.Check)))
 	}
 	inWords := func(rules []lastrun.Rule) (all []string) {

@@ -187,7 +187,7 @@ func checkUnmutated(ctx context.Context, c *mutants.Campaign, out screen.Screen)
 		return err
 	}
 	for _, t := range tallies {
-		if t.Failed > 0 || t.Vacuous() != "" {
+		if t.Red() {
 			fmt.Fprintf(out, "%s\n%s the unmutated code fails, so no mutant was tried\n",
 				report.Alone(t), out.Paint(screen.Bad, "FAIL:"))
 			return errFailed

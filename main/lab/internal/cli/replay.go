@@ -142,7 +142,7 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 	var recorded *trace.Trace // nil unless the case fails
 	if !result.OK {
 		word = out.Paint(screen.Bad, out.Say("FAIL"))
-		failure.Report().Trace, _ = triage.OnlyTrace(traces)
+		failure.Report().Trace, _ = testbin.OnlyTrace(traces)
 		// The code may have changed since, so the case need not be the smallest one.
 		failure.Shrunk = &contract.Shrunk{File: file, Digest: result.Digest, Stopped: true}
 		b.WithoutRace = nil // a replay is not worth a second build

@@ -172,7 +172,7 @@ func (c *Campaign) try(ctx context.Context, i int, t *Trial) (Fate, error) {
 			if t.CPU += cpu; err != nil {
 				return Untried, err
 			}
-			if sum.Failed > 0 || sum.Vacuous() != "" {
+			if sum.Red() {
 				c.mu.Lock()
 				defer c.mu.Unlock()
 				c.kills[kill{j, t.Operator}]++

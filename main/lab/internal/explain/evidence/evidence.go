@@ -14,7 +14,6 @@ package evidence
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -37,24 +36,14 @@ type Finding struct {
 	event int
 }
 
-// A fact is a kind of behavior.
-type fact struct {
-	name   string
-	breach bool
+// breaches are among the facts that suites record: see sim.Breach. The others are only signs, such
+// as "committed-by-a-minority", which a wrong matchIndex causes too.
+var breaches = []string{
+	"voted-twice", "vote-not-saved", "vote-for-an-old-term", "vote-for-a-worse-log",
+	"elected-by-old-votes", "elected-by-a-minority", "led-without-an-election",
+	"old-leader-obeyed", "old-term-committed", "cut-without-conflict", "entries-not-saved",
+	"snapshot-saved-apart", "conflicting-tail-kept", "matching-tail-dropped",
 }
-
-var facts = map[string]fact{}
-
-func breach(name string) fact { return declare(fact{name, true}) }
-func sign(name string) fact   { return declare(fact{name, false}) }
-
-func declare(f fact) fact {
-	facts[f.name] = f
-	return f
-}
-
-// Facts returns the names of all facts.
-func Facts() []string { return slices.Sorted(maps.Keys(facts)) }
 
 // Find returns the findings of a run, the earliest first.
 func Find(t *trace.Trace) []Finding {
@@ -65,23 +54,33 @@ func Find(t *trace.Trace) []Finding {
 			examine()
 		}
 	}
-	r.breaches()
+	for i, e := range r.Events {
+		if e.Finding != "" && e.Words != nil {
+			r.add(Finding{Fact: e.Finding, Breach: slices.Contains(breaches, e.Finding), event: i,
+				At: time.Duration(e.N), Text: *e.Words})
+		}
+	}
 	slices.SortStableFunc(r.found, func(a, b Finding) int { return cmp.Compare(a.event, b.event) })
 	return r.found
 }
 
-// note records that a fact was seen at an event, unless it was seen earlier.
-func (r *run) note(f fact, event int, format string, args ...any) {
-	i := slices.IndexFunc(r.found, func(x Finding) bool { return x.Fact == f.name })
-	if i >= 0 && r.found[i].event <= event {
-		return
+// breach adds a fact that breaks a rule.
+func (r *run) breach(fact string, event int, format string, args ...any) {
+	r.add(Finding{Fact: fact, Breach: true, event: event, Text: contract.Say(format, args...)})
+}
+
+// sign adds a fact that correct code may show, too.
+func (r *run) sign(fact string, event int, format string, args ...any) {
+	r.add(Finding{Fact: fact, event: event, Text: contract.Say(format, args...)})
+}
+
+// add adds a finding, unless its fact was seen earlier.
+func (r *run) add(f Finding) {
+	same := func(x Finding) bool { return x.Fact == f.Fact }
+	if i := slices.IndexFunc(r.found, same); i < 0 || f.event < r.found[i].event {
+		f.At, f.Moment, f.Text = cmp.Or(f.At, r.at(f.event)), r.moment(f.event), printable(f.Text)
+		r.found = append(slices.DeleteFunc(r.found, same), f)
 	}
-	if i >= 0 {
-		r.found = slices.Delete(r.found, i, i+1)
-	}
-	r.found = append(r.found, Finding{Fact: f.name, Breach: f.breach, At: r.at(event),
-		Moment: r.moment(event), event: event,
-		Text: printable(contract.Say(format, args...))})
 }
 
 // moment returns the node that acted in an event, and when. There is none for the last event,

@@ -5,13 +5,6 @@ import (
 	"slices"
 )
 
-var (
-	matchTooHigh     = sign("match-beyond-the-replies")
-	oldReplyCounted  = breach("old-reply-counted")
-	snapshotWithheld = sign("snapshot-never-sent")
-	neverBackedUp    = sign("refused-request-repeated")
-)
-
 // A leadership holds the replies that a leader has received in its term.
 type leadership struct {
 	*raft
@@ -23,12 +16,9 @@ type leadership struct {
 
 // leads examines the server as a leader.
 func (s *raft) leads() {
-	leaderships, stood := map[int]*leadership{}, map[int]*rpc{}
+	leaderships, stood := map[int]*leadership{}, byTerm(s.firsts(false))
 	for _, c := range s.firsts(true) {
 		leaderships[c.term] = &leadership{raft: s, term: c.term, acked: map[int]int{}}
-	}
-	for _, c := range s.firsts(false) {
-		stood[c.term] = c
 	}
 	for before, after := range s.changes {
 		first := stood[after.term]
@@ -41,7 +31,7 @@ func (s *raft) leads() {
 		} else if after.last > before.last && after.termAt(after.last) == after.term &&
 			!s.followed(after) {
 			if _, votes := s.votesReceived(first, after.event); votes <= s.size/2 {
-				s.note(followerAppended, after.event,
+				s.breach("appended-without-leading", after.event,
 					"%s appended an entry of term %d without a majority of that term's votes",
 					s, after.term)
 			}
@@ -86,12 +76,12 @@ func (r *leadership) matches(before, after view) bool {
 		case id == r.id():
 		case now > max(was, r.acked[id]) && r.last.rpc != nil && r.last.term < r.term &&
 			r.last.to.id() == id && r.last.kind != requestVote:
-			r.note(oldReplyCounted, after.event,
+			r.breach("old-reply-counted", after.event,
 				"%s, leader of term %d, raised matchIndex[%d] to %d after a reply to its "+
 					"request of term %d", r, r.term, id, now, r.last.term)
 			return false
 		case now > max(r.acked[id], before.commit) && len(r.acked) > 0:
-			r.note(matchTooHigh, after.event,
+			r.sign("match-beyond-the-replies", after.event,
 				"%s had matchIndex[%d] = %d, but in term %d that server had confirmed only %d",
 				r, id, now, r.term, r.acked[id])
 			return false
@@ -110,8 +100,9 @@ func (r *leadership) neverCommits(v view) {
 	}
 	if copies > r.size/2 && !r.unsure && v.termAt(v.last) == r.term && last.term == r.term &&
 		known(last.commit) && last.commit < v.last && r.between(v.event, r.end()) > overdue {
-		r.note(majorityIgnored, v.event, "%s had replies by which %d of %d servers had entry %d "+
-			"of its term, and did not commit it", r, copies, r.size, v.last)
+		r.sign("majority-not-enough", v.event,
+			"%s had replies by which %d of %d servers had entry %d of its term, and did not "+
+				"commit it", r, copies, r.size, v.last)
 	}
 }
 
@@ -142,13 +133,15 @@ func (s *raft) stuck(c *rpc) {
 	v, id := s.after(c.sent), c.to.id()
 	switch {
 	case id < len(v.match) && c.index > 0 && asNumber(v.match[id]) >= c.index:
-		s.note(matchTooHigh, c.sent, "%s had matchIndex[%d] = %v, while that server kept "+
-			"refusing the previous index %d", s, id, v.match[id], c.index)
+		s.sign("match-beyond-the-replies", c.sent,
+			"%s had matchIndex[%d] = %v, while that server kept refusing the previous index %d",
+			s, id, v.match[id], c.index)
 	case c.index > 0 && c.index <= v.base:
-		s.note(snapshotWithheld, c.sent, "%s kept sending %s the previous index %d, which it "+
-			"refused. Only a snapshot has the entries before that", s, c.to, c.index)
+		s.sign("snapshot-never-sent", c.sent,
+			"%s kept sending %s the previous index %d, which it refused. Only a snapshot has "+
+				"the entries before that", s, c.to, c.index)
 	default:
-		s.note(neverBackedUp, c.sent, "%s kept sending %s the previous index %d, which it refused",
-			s, c.to, c.index)
+		s.sign("refused-request-repeated", c.sent,
+			"%s kept sending %s the previous index %d, which it refused", s, c.to, c.index)
 	}
 }

@@ -258,6 +258,14 @@ func (s *raft) firsts(leading bool) (all []*rpc) {
 	return all
 }
 
+func byTerm(calls []*rpc) map[int]*rpc {
+	m := map[int]*rpc{}
+	for _, c := range calls {
+		m[c.term] = c
+	}
+	return m
+}
+
 // undisturbed reports whether the server ran without a crash, pause or stall between two events.
 // Only then can we assume that it had processed the messages that it had received.
 func (s *raft) undisturbed(a, b int) bool {

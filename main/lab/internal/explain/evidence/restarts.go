@@ -5,13 +5,6 @@ import (
 	"sort"
 )
 
-var (
-	termLost        = sign("term-lost-in-a-crash") // harmless if it has promised nothing in it
-	entriesLost     = breach("entries-lost-in-a-crash")
-	snapshotLost    = sign("snapshot-lost-in-a-crash")
-	restartedBehind = sign("restarted-before-its-snapshot")
-)
-
 // restarts compares what the server had before each crash with what it has afterwards.
 func (s *raft) restarts() {
 	for _, crash := range s.crashes {
@@ -23,21 +16,22 @@ func (s *raft) restarts() {
 		}
 		restart := s.starts[next] // the first view may come later
 		was, now := s.before(crash), s.views[i]
-		if known(now.term) && now.term < was.term {
-			s.note(termLost, restart, "%s crashed in term %d and restarted in term %d", s,
-				was.term, now.term)
+		if known(now.term) && now.term < was.term { // harmless if it has promised nothing in it
+			s.sign("term-lost-in-a-crash", restart,
+				"%s crashed in term %d and restarted in term %d", s, was.term, now.term)
 		}
 		switch {
 		case known(now.base) && now.base < was.base:
-			s.note(snapshotLost, restart,
+			s.sign("snapshot-lost-in-a-crash", restart,
 				"%s crashed with a snapshot up to %d and restarted with one up to %d",
 				s, was.base, now.base)
 		case known(now.last) && now.last < min(was.last, was.commit):
-			s.note(entriesLost, restart,
+			s.breach("entries-lost-in-a-crash", restart,
 				"%s restarted without entry %d, which it had committed", s, now.last+1)
 		case known(now.applied) && now.applied < now.base:
-			s.note(restartedBehind, restart, "%s restarted with a snapshot up to %d, but "+
-				"lastApplied = %d", s, now.base, now.applied)
+			s.sign("restarted-before-its-snapshot", restart,
+				"%s restarted with a snapshot up to %d, but lastApplied = %d",
+				s, now.base, now.applied)
 		}
 		s.restored(now)
 	}
@@ -47,12 +41,13 @@ func (s *raft) restarts() {
 func (s *raft) restored(now view) {
 	index := 0
 	for i := s.settled(now.event); i > 0 && s.life(i) >= s.life(now.event)-1; i-- {
-		if a, ok := s.applies(i); ok && a.snapshot {
-			index = max(index, a.index)
+		if upTo, snapshot, _ := s.applies(i); snapshot {
+			index = max(index, upTo)
 		}
 	}
 	if now.base > index {
-		s.note(snapshotLost, now.event, "%s restarted with a log that begins after %d, but its "+
-			"service got a snapshot only up to %d", s, now.base, index)
+		s.sign("snapshot-lost-in-a-crash", now.event,
+			"%s restarted with a log that begins after %d, but its service got a snapshot only "+
+				"up to %d", s, now.base, index)
 	}
 }

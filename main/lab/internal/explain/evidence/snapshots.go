@@ -2,26 +2,14 @@ package evidence
 
 import "cmp"
 
-var (
-	tailDropped     = breach("matching-tail-dropped") // the rules notice only a large loss
-	olderInstalled  = breach("older-snapshot-installed")
-	snapshotSkipped = sign("snapshot-never-applied")
-	emptySnapshot   = sign("empty-snapshot-sent")
-)
-
-// An application is a message that the Raft suite's service has read from applyCh.
-type application struct {
-	index    int
-	snapshot bool
-}
-
-func (s *raft) applies(event int) (a application, ok bool) {
+// applies returns what the suite's service has read from applyCh in an event, if anything.
+func (s *raft) applies(event int) (index int, snapshot, ok bool) {
 	e := &s.Events[event]
 	if e.Text != "applied" || e.Node != s.name+" service" {
-		return a, false
+		return 0, false, false
 	}
 	o := decode(e.State)
-	return application{asNumber(o["Index"]), o["Snapshot"] == true}, true
+	return asNumber(o["Index"]), o["Snapshot"] == true, true
 }
 
 // snapshots examines the snapshots that the server sends and installs.
@@ -36,17 +24,18 @@ func (s *raft) snapshots() {
 	for _, c := range s.asked {
 		if data, ok := c.args["Data"]; c.kind == installSnapshot && ok && cmp.Or(data, "") == "" &&
 			s.life(c.sent) > 1 {
-			s.note(emptySnapshot, c.sent, "after a restart, %s sent a snapshot without data", s)
+			s.sign("empty-snapshot-sent", c.sent,
+				"after a restart, %s sent a snapshot without data", s)
 		}
 	}
 }
 
 func (s *raft) installed(c *rpc, before, after view) {
 	if c.index < before.base {
-		s.note(olderInstalled, c.delivered, "%s replaced its snapshot up to %d by one up to %d", s,
-			before.base, c.index)
+		s.breach("older-snapshot-installed", c.delivered,
+			"%s replaced its snapshot up to %d by one up to %d", s, before.base, c.index)
 	} else if before.termAt(c.index) == c.indexTerm && after.last < before.last {
-		s.note(tailDropped, c.delivered,
+		s.breach("matching-tail-dropped", c.delivered,
 			"%s installed a snapshot up to %d, which matched its log, and dropped the "+
 				"entries after it up to %d", s, c.index, before.last)
 	}
@@ -55,16 +44,15 @@ func (s *raft) installed(c *rpc, before, after view) {
 	}
 	late := s.between(c.delivered, s.end()) > overdue
 	for i := c.delivered; i <= s.end(); i++ {
-		a, ok := s.applies(i)
-		if ok && (a.snapshot || a.index <= c.index) || s.life(i) != s.life(c.delivered) {
+		index, snapshot, ok := s.applies(i)
+		if ok && (snapshot || index <= c.index) || s.life(i) != s.life(c.delivered) {
 			return
 		}
 		late = late || ok
 	}
-	if !late {
-		return
+	if late {
+		s.sign("snapshot-never-applied", c.delivered,
+			"%s installed a snapshot up to %d, and its service had not got it when the run ended",
+			s, c.index)
 	}
-	s.note(snapshotSkipped, c.delivered,
-		"%s installed a snapshot up to %d, and its service had not got it when the run ended",
-		s, c.index)
 }

@@ -6,8 +6,6 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-var stallNeeded = breach("needs-a-stall")
-
 // FindInShrunk is [Find] for a run that has been shrunk completely. If a stall remains, the
 // failure needs it, so its finding comes first: the others are its consequences. In other runs,
 // stalls are no evidence.
@@ -25,7 +23,7 @@ func FindInShrunk(t *trace.Trace) []Finding {
 	r := &run{Trace: t}
 	for i, e := range slices.Backward(t.Events) {
 		if e.Text == trace.Stalled && e.Words != nil {
-			r.note(stallNeeded, i, "the shrunk run fails only if %s %s", e.Node, *e.Words)
+			r.breach("needs-a-stall", i, "the shrunk run fails only if %s %s", e.Node, *e.Words)
 			break
 		}
 	}

@@ -5,13 +5,6 @@ import (
 	"time"
 )
 
-var (
-	heartbeatIgnored = sign("stood-despite-heartbeats")
-	heartbeatsRare   = sign("stood-between-heartbeats")
-	timeoutsEqual    = sign("timeouts-all-equal")
-	neverStoodAgain  = sign("stood-only-once")
-)
-
 const (
 	// Any sensible election timeout lies between these.
 	shortestTimeout = 110 * time.Millisecond
@@ -32,7 +25,7 @@ func (s *raft) timers() {
 			}
 		}
 		if n := len(timeouts); n == equalTimeouts && slices.Min(timeouts) == slices.Max(timeouts) {
-			s.note(timeoutsEqual, c.sent, "%s stood for election again after %v, %d times",
+			s.sign("timeouts-all-equal", c.sent, "%s stood for election again after %v, %d times",
 				s, timeouts[0], n)
 		}
 		for _, a := range slices.Backward(s.arrived(since, c.sent)) {
@@ -52,8 +45,8 @@ func (s *raft) candidacyAfter(heartbeat, stood *rpc) {
 		return
 	}
 	if gap < shortestTimeout {
-		s.note(heartbeatIgnored, stood.sent, "%s stood for election %v after a request of its "+
-			"leader %s", s, gap, leader)
+		s.sign("stood-despite-heartbeats", stood.sent,
+			"%s stood for election %v after a request of its leader %s", s, gap, leader)
 		return
 	}
 	deposed := slices.ContainsFunc(leader.arrived(heartbeat.sent, stood.sent),
@@ -63,7 +56,7 @@ func (s *raft) candidacyAfter(heartbeat, stood *rpc) {
 	})
 	if !deposed && !tried && heartbeat.returned != never && heartbeat.returned < stood.sent &&
 		leader.undisturbed(heartbeat.sent, stood.sent) {
-		s.note(heartbeatsRare, stood.sent,
+		s.sign("stood-between-heartbeats", stood.sent,
 			"%s stood for election after %v, in which its leader %s sent it nothing",
 			s, gap, leader)
 	}
@@ -81,7 +74,7 @@ func (s *raft) silence() {
 	})
 	if last.kind == requestVote && long >= longestTimeout && !obeyed &&
 		s.undisturbed(last.sent, s.end()) && s.after(s.end()).term <= last.term {
-		s.note(neverStoodAgain, s.end(),
+		s.sign("stood-only-once", s.end(),
 			"%s asked for votes, and then neither led nor asked again for %v", s, long)
 	}
 }

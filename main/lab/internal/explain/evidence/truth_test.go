@@ -56,7 +56,7 @@ func (s *script) facts() (names []string) {
 // The first value of a server's role is not a follower's here.
 func TestRolesAreKnownByWhatServersDo(t *testing.T) {
 	const state = `{"Raft.currentTerm":%d,"Raft.votedFor":%d,"Raft.state":%q}`
-	for role, want := range map[string][]string{"follower": nil, "candidate": {roleKept.name}} {
+	for role, want := range map[string][]string{"follower": nil, "candidate": {"role-kept"}} {
 		s := newScript("raft", "raft/0", "raft/1", "raft/2")
 		s.fields("raft/0", state, 0, -1, "starting")
 		s.fields("raft/0", state, 1, 0, "candidate")
@@ -70,7 +70,7 @@ func TestRolesAreKnownByWhatServersDo(t *testing.T) {
 // A restart between two votes is blamed only if votedFor has changed with it.
 func TestSecondVoteAfterARestart(t *testing.T) {
 	const state = `{"Raft.currentTerm":1,"Raft.votedFor":%d}`
-	for restored, want := range map[int]string{0: votedTwice.name, -1: voteLost.name} {
+	for restored, want := range map[int]string{0: "voted-twice", -1: "vote-lost-in-a-crash"} {
 		s := newScript("raft", "raft/0", "raft/1", "raft/2")
 		s.fields("raft/0", state, 0)
 		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":1}`, "")
@@ -88,7 +88,7 @@ func TestSecondVoteAfterARestart(t *testing.T) {
 }
 
 func TestUnreadableReplyIsNoVote(t *testing.T) {
-	for field, want := range map[string][]string{"Granted": {majorityIgnored.name}, "Odd": nil} {
+	for field, want := range map[string][]string{"Granted": {"majority-not-enough"}, "Odd": nil} {
 		s := newScript("raft", "raft/0", "raft/1", "raft/2")
 		s.fields("raft/0", `{"Raft.currentTerm":1}`)
 		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":1}`, `{"`+field+`":true}`)
@@ -107,12 +107,14 @@ func TestALeaderThatHearsItselfRightlyKeepsItsRole(t *testing.T) {
 		s.call(from, "raft/0", "Raft.AppendEntries", `{"Term":1}`, `{"Term":1,"Success":true}`)
 		last := s.Events[len(s.Events)-3:]
 		last[1].At = last[0].At // the handler takes no time
-		require.Equal(t, want, slices.Contains(s.facts(), roleKept.name), from)
+		require.Equal(t, want, slices.Contains(s.facts(), "role-kept"), from)
 	}
 }
 
 func TestTheRaftUnderAStoreIsNotGuessedAbout(t *testing.T) {
-	for suite, want := range map[string][]string{"raft": {noOwnVote.name}, "kvraft": nil} {
+	for suite, want := range map[string][]string{
+		"raft": {"stood-without-its-own-vote"}, "kvraft": nil,
+	} {
 		s := newScript(suite, "raft/0", "raft/1", "raft/2")
 		s.fields("raft/0", `{"Raft.currentTerm":1,"Raft.votedFor":-1}`)
 		s.call("raft/0", "raft/1", "Raft.RequestVote", `{"Term":1}`, "")

@@ -7,39 +7,22 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-var (
-	votedTwice       = breach("voted-twice") // the rules record these two as well
-	voteLost         = sign("vote-lost-in-a-crash")
-	voteCleared      = sign("vote-cleared-in-its-term")
-	noOwnVote        = breach("stood-without-its-own-vote")
-	voteKept         = breach("vote-kept-in-a-new-term")
-	betterLogRefused = sign("no-vote-for-a-good-log")
-	wrongLastTerm    = breach("last-term-misstated")
-	majorityIgnored  = sign("majority-not-enough")
-	roleKept         = sign("role-kept")
-)
-
 // votes examines the server as a voter.
 func (s *raft) votes() {
-	voted := map[int]*rpc{} // by term, its first vote or its own first request
-	for _, c := range s.firsts(false) {
-		voted[c.term] = c
-	}
+	voted := byTerm(s.firsts(false)) // its own first request, or else its first vote
 	for _, c := range s.heard {
 		if c.kind == requestVote && c.no && voted[c.term] == nil {
 			s.refusal(c, strings.TrimPrefix(c.from.name, "client as "))
 		}
 		if c.kind == requestVote && c.yes {
 			s.overwritten(c, voted[c.term])
-			if voted[c.term] == nil {
-				voted[c.term] = c
-			}
+			voted[c.term] = cmp.Or(voted[c.term], c)
 		}
 	}
 	for before, after := range s.changes {
 		if known(before.term) && before.term == after.term && before.vote >= 0 && after.vote < 0 {
-			s.note(voteCleared, after.event, "%s cleared votedFor while it stayed in term %d", s,
-				after.term)
+			s.sign("vote-cleared-in-its-term", after.event,
+				"%s cleared votedFor while it stayed in term %d", s, after.term)
 		}
 	}
 }
@@ -58,11 +41,13 @@ func (s *raft) overwritten(c, first *rpc) {
 	switch before, after := s.around(c); {
 	case was.term != c.term || was.vote < 0 || !known(before.vote) || after.vote == was.vote:
 	case before.term == c.term && before.vote == was.vote:
-		s.note(votedTwice, c.delivered, "%s granted a vote in term %d, although votedFor was "+
-			"still %d from its earlier vote in that term", s, c.term, was.vote)
+		s.breach("voted-twice", c.delivered,
+			"%s granted a vote in term %d, although votedFor was still %d from its earlier vote "+
+				"in that term", s, c.term, was.vote)
 	case s.life(at) != s.life(c.delivered) && before.term == c.term:
-		s.note(voteLost, c.delivered, "%s had votedFor = %d in term %d, and %d in the same term "+
-			"after a restart", s, was.vote, c.term, before.vote)
+		s.sign("vote-lost-in-a-crash", c.delivered,
+			"%s had votedFor = %d in term %d, and %d in the same term after a restart",
+			s, was.vote, c.term, before.vote)
 	}
 }
 
@@ -87,10 +72,11 @@ func (s *raft) refusal(c *rpc, candidate string) {
 	}
 	switch {
 	case after.vote >= 0 && after.vote == before.vote:
-		s.note(voteKept, c.replied, "%s refused %s its vote in the new term %d, and votedFor was "+
-			"still %d, from term %d", s, candidate, c.term, after.vote, before.term)
+		s.breach("vote-kept-in-a-new-term", c.replied,
+			"%s refused %s its vote in the new term %d, and votedFor was still %d, from term %d",
+			s, candidate, c.term, after.vote, before.term)
 	case known(order, after.vote):
-		s.note(betterLogRefused, c.replied,
+		s.sign("no-vote-for-a-good-log", c.replied,
 			"%s refused %s its vote in the new term %d, though the candidate's log was at least "+
 				"as up to date as its own", s, candidate, c.term)
 	}
@@ -98,23 +84,20 @@ func (s *raft) refusal(c *rpc, candidate string) {
 
 // elections examines the server as a candidate.
 func (s *raft) elections() {
-	led := map[int]bool{}
-	for _, c := range s.firsts(true) {
-		led[c.term] = true
-	}
-	stood := s.firsts(false)
+	stood, led := s.firsts(false), byTerm(s.firsts(true))
 	for i, c := range stood {
 		v := s.after(c.sent)
 		if v.term == c.term && known(v.vote) && v.vote < 0 {
-			s.note(noOwnVote, c.sent,
+			s.breach("stood-without-its-own-vote", c.sent,
 				"%s stood for election in term %d, and votedFor stayed empty", s, c.term)
 		}
 		if t := v.termAt(c.index); known(t, c.indexTerm) && t != c.indexTerm && v.term == c.term &&
 			s.undisturbed(c.sent, c.sent) {
-			s.note(wrongLastTerm, c.sent, "%s asked for votes with the last log term %d, but its "+
-				"entry %d is of term %d", s, c.indexTerm, c.index, t)
+			s.breach("last-term-misstated", c.sent,
+				"%s asked for votes with the last log term %d, but its entry %d is of term %d",
+				s, c.indexTerm, c.index, t)
 		}
-		if !led[c.term] && i+1 < len(stood) {
+		if led[c.term] == nil && i+1 < len(stood) {
 			s.lost(c, stood[i+1])
 		}
 	}
@@ -140,8 +123,9 @@ func (s *raft) lost(first, next *rpc) {
 	votes, _ := s.votesReceived(first, next.sent)
 	if votes > s.size/2 && next.term == first.term+1 &&
 		s.undisturbed(first.sent, next.sent) {
-		s.note(majorityIgnored, next.sent, "%s received %d of %d votes in term %d, and sent "+
-			"nothing as its leader", s, votes, s.size, first.term)
+		s.sign("majority-not-enough", next.sent,
+			"%s received %d of %d votes in term %d, and sent nothing as its leader",
+			s, votes, s.size, first.term)
 	}
 }
 
@@ -152,7 +136,7 @@ func (s *raft) roles() {
 		after = s.after(after.event)
 		if role := active[after.role]; !role.IsZero() && after.role == before.role &&
 			known(before.term, after.vote) && after.term > before.term && after.vote != s.id() {
-			s.note(roleKept, after.event, "%s entered term %d, and kept the role of a %s", s,
+			s.sign("role-kept", after.event, "%s entered term %d, and kept the role of a %s", s,
 				after.term, role)
 		}
 	}
@@ -160,7 +144,7 @@ func (s *raft) roles() {
 		before, after := s.around(c)
 		if role := active[after.role]; !role.IsZero() && after.role == before.role &&
 			c.kind == appendEntries && c.yes && before.term == c.term && c.from != c.to {
-			s.note(roleKept, c.replied,
+			s.sign("role-kept", c.replied,
 				"%s heard the leader of term %d, and kept the role of a %s", s, c.term, role)
 		}
 	}

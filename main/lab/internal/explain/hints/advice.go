@@ -41,10 +41,7 @@ const (
 // mistake often fails the check is no evidence. Among findings of equal strength the earliest
 // counts most, since the later ones may follow from it.
 func (b *Book) Likely(f Failure) (all []Guess) {
-	var from []string
-	if h := b.On(f.Check); h != nil {
-		from = h.From
-	}
+	from := cmp.Or(b.On(f.Check), &Hint{}).From
 	for _, m := range b.Mistakes {
 		g, seen := Guess{Mistake: m}, m.seen(f.Findings)
 		for _, s := range m.Typical {

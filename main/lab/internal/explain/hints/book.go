@@ -27,16 +27,15 @@ var textFile embed.FS
 // Texts are what is printed around hints.
 var Texts = words.MustLoad(textFile, "hints.words")
 
-// Hint explains the failure of some checks. In a [File], it has a line "Check: NAME | HEADLINE"
-// for each check, and the lines What, Harm, Rule and From. A headline is a lower-case clause of at
-// most 55 columns, and must be true wherever the check is reported. Harm has at most 85 columns.
+// Hint explains the failure of a check. In a [File], checks can share the lines What, Harm, Rule
+// and From. Each has its own line "Check: NAME | HEADLINE".
 type Hint struct {
-	Checks    []string
-	Headlines []string // for each check, what went wrong; "" if the file does not say
-	What      string   // broke
-	Harm      string   // what could go wrong for a user; may be ""
-	Rule      string   // with its place in the paper
-	From      []string // names of the mistakes that can lead here
+	Check    string
+	Headline string   // a lower-case clause of at most 55 columns, true of each failure; may be ""
+	What     string   // broke
+	Harm     string   // what could go wrong for a user, in at most 85 columns; may be ""
+	Rule     string   // with its place in the paper
+	From     []string // names of the mistakes that can lead here
 }
 
 // Mistake is a usual one. Each of its lines Typical is a [Sign], with conditions such as "check
@@ -61,11 +60,8 @@ type Book struct {
 }
 
 // Load reads the hints of the suites in several directories, those without any included. If two
-// have a text on one check or mistake, the first one counts.
-func Load(dirs ...string) (*Book, error) { return LoadIn(words.English, dirs...) }
-
-// LoadIn is like [Load], in a language. Texts that have no translation stay English.
-func LoadIn(lang words.Language, dirs ...string) (*Book, error) {
+// have a text on one check or mistake, the first one counts. Untranslated texts stay English.
+func Load(lang words.Language, dirs ...string) (*Book, error) {
 	b := &Book{lang: lang}
 	for _, dir := range dirs {
 		path := filepath.Join(dir, File)
@@ -100,14 +96,12 @@ func (b *Book) parse(text string) error {
 		switch {
 		case len(fields) == 0:
 		case fields["Check"] != nil && get("What") != "" && get("Rule") != "" && get("From") != "":
-			h := &Hint{What: prose("What"), Harm: prose("Harm"), Rule: prose("Rule"),
-				From: list(get("From"))}
 			for _, line := range fields["Check"] {
 				check, headline, _ := strings.Cut(line, " | ")
-				h.Checks = append(h.Checks, check)
-				h.Headlines = append(h.Headlines, b.translated.Of(headline))
+				b.Hints = append(b.Hints, &Hint{Check: check, Headline: b.translated.Of(headline),
+					What: prose("What"), Harm: prose("Harm"), Rule: prose("Rule"),
+					From: list(get("From"))})
 			}
-			b.Hints = append(b.Hints, h)
 		case fields["Mistake"] != nil && fields["Mutants"] != nil &&
 			(get("Text") != "" || get("Evidence")+get("Typical")+get("Report") == ""):
 			m := b.mistake(get("Mistake"))
@@ -152,8 +146,7 @@ func fieldsOf(part string) (map[string][]string, error) {
 
 // list splits names that are separated by commas.
 func list(text string) []string {
-	names := strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
-	return slices.Clip(names)
+	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
 }
 
 // Borrow adds the hints and mistakes of a layer below, such as a store's Raft. Only findings lead
@@ -177,29 +170,11 @@ func (b *Book) Borrow(layer string, below *Book) {
 // On returns the hint on a check, nil if there is none.
 func (b *Book) On(check string) *Hint {
 	for _, h := range b.Hints {
-		if slices.Contains(h.Checks, check) {
+		if h.Check == check {
 			return h
 		}
 	}
 	return nil
-}
-
-// Headline says in a lower-case clause what went wrong if a check has failed, as in "no leader was
-// elected". It is "" if the book does not know.
-func (b *Book) Headline(check string) string {
-	if h := b.On(check); h != nil {
-		return h.Headlines[slices.Index(h.Checks, check)]
-	}
-	return ""
-}
-
-// Harm says in a sentence what could go wrong for a user of a system that fails a check. It is ""
-// if the book does not know.
-func (b *Book) Harm(check string) string {
-	if h := b.On(check); h != nil {
-		return h.Harm
-	}
-	return ""
 }
 
 // mistake returns the mistake of a name, nil if there is none.

@@ -22,9 +22,9 @@ func TestLineEndsChangeNoHint(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(clone, name), text, 0o644))
 	}
 	for _, lang := range []words.Language{words.English, words.Chinese} {
-		want, err := LoadIn(lang, suite)
+		want, err := Load(lang, suite)
 		require.NoError(t, err)
-		got, err := LoadIn(lang, clone)
+		got, err := Load(lang, clone)
 		require.NoError(t, err)
 		require.Equal(t, want.Hints, got.Hints)
 		require.Equal(t, want.Mistakes, got.Mistakes)

@@ -3,7 +3,9 @@ package hints
 import (
 	"io"
 	"maps"
+	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -56,7 +58,7 @@ func conformance(t *testing.T) (dirs []string) {
 // load returns the hints of a suite, with the shared ones.
 func load(t *testing.T, dir string) *Book {
 	t.Helper()
-	b, err := Load(append([]string{dir}, shared...)...)
+	b, err := Load(words.English, append([]string{dir}, shared...)...)
 	require.NoError(t, err)
 	return b
 }
@@ -90,18 +92,16 @@ func TestEveryCheckHasAHint(t *testing.T) {
 					t.Errorf("%q has no hint", check)
 				}
 			}
-			own, err := Load(dir)
+			own, err := Load(words.English, dir)
 			require.NoError(t, err)
 			checks = append(checks, common...)
 			for _, h := range own.Hints {
-				for _, check := range h.Checks {
-					if !slices.Contains(checks, check) && !slices.Contains(deaths, check) {
-						t.Errorf("%q is no check", check)
-					}
+				if !slices.Contains(checks, h.Check) && !slices.Contains(deaths, h.Check) {
+					t.Errorf("%q is no check", h.Check)
 				}
 				for _, name := range h.From {
 					if book.mistake(name) == nil {
-						t.Errorf("%q names the mistake %s, which is not explained", h.Checks, name)
+						t.Errorf("%q names the mistake %s, which is not explained", h.Check, name)
 					}
 				}
 			}
@@ -112,21 +112,19 @@ func TestEveryCheckHasAHint(t *testing.T) {
 // A headline and a harm each fit into one row of a report, in both languages.
 func TestEveryCheckHasAHeadlineAndAHarm(t *testing.T) {
 	dirs := conformance(t)
-	english, err := Load(dirs...)
+	english, err := Load(words.English, dirs...)
 	require.NoError(t, err)
-	chinese, err := LoadIn(words.Chinese, dirs...)
+	chinese, err := Load(words.Chinese, dirs...)
 	require.NoError(t, err)
 	for i, h := range english.Hints {
 		zh := chinese.Hints[i]
-		assert.Regexp(t, `^[A-Z].* (can|could) .*\.$`, h.Harm, "the harm of %q", h.Checks)
+		assert.Regexp(t, `^[A-Z].* (can|could) .*\.$`, h.Harm, "the harm of %q", h.Check)
 		assert.NotEqual(t, h.Harm, zh.Harm)
 		assert.LessOrEqual(t, max(screen.Columns(h.Harm), screen.Columns(zh.Harm)), 85, h.Harm)
-		for j, headline := range h.Headlines {
-			assert.Regexp(t, `[^.]$`, headline, "the headline of %q", h.Checks[j])
-			assert.NotEqual(t, headline, zh.Headlines[j])
-			widest := max(screen.Columns(headline), screen.Columns(zh.Headlines[j]))
-			assert.LessOrEqual(t, widest, 55, headline)
-		}
+		assert.Regexp(t, `[^.]$`, h.Headline, "the headline of %q", h.Check)
+		assert.NotEqual(t, h.Headline, zh.Headline)
+		widest := max(screen.Columns(h.Headline), screen.Columns(zh.Headline))
+		assert.LessOrEqual(t, widest, 55, h.Headline)
 	}
 }
 
@@ -137,9 +135,10 @@ func TestHeadlineAndHarm(t *testing.T) {
 	require.NoError(t, b.parse("Check: old\nWhat: w\nRule: r\nFrom: m")) // of an earlier release
 	b.Borrow("Raft", below)
 	for check, want := range map[string][2]string{"a": {"no a", "It can hurt."},
-		"b": {"no b", "It can hurt."}, "old": {}, "unknown": {}} {
-		require.Equal(t, want, [2]string{b.Headline(check), b.Harm(check)}, check)
+		"b": {"no b", "It can hurt."}, "old": {}} {
+		require.Equal(t, want, [2]string{b.On(check).Headline, b.On(check).Harm}, check)
 	}
+	require.Nil(t, b.On("unknown"))
 }
 
 // A misspelled name would leave its check one of safety.
@@ -148,7 +147,7 @@ func TestEveryDeclaredCheckExists(t *testing.T) {
 	var declared []string
 	for _, dir := range conformance(t) {
 		for _, h := range load(t, dir).Hints {
-			hinted = append(hinted, h.Checks...)
+			hinted = append(hinted, h.Check)
 		}
 		checks, err := declaredIn(dir)
 		require.NoError(t, err)
@@ -195,14 +194,37 @@ func TestMistakeIsNamedOnce(t *testing.T) {
 
 // Each fact that a trace can show speaks for a mistake, and mistakes name no others.
 func TestEveryFactHasAMistake(t *testing.T) {
-	book, err := Load(conformance(t)...)
+	book, err := Load(words.English, conformance(t)...)
 	require.NoError(t, err)
 	var named []string
 	for _, m := range book.Mistakes {
 		named = append(named, m.Evidence...)
 	}
 	slices.Sort(named)
-	require.Equal(t, evidence.Facts(), slices.Compact(named))
+	require.Equal(t, factsInSource(t), slices.Compact(named))
+}
+
+// factsInSource returns the hyphenated names in the files that record facts, sorted.
+func factsInSource(t *testing.T) (all []string) {
+	name := regexp.MustCompile(`"([a-z]+(?:-[a-z]+)+)"`)
+	for _, pattern := range []string{"main/lab/internal/explain/evidence/*.go",
+		"raft/internal/rules/*.go", "mr/mrtest/lab1/suspects.go", "shardkv/shardtest/owners.go",
+		"mr/mrtest/internal/system/incidents.go"} {
+		files, err := filepath.Glob(filepath.Join(root, pattern))
+		require.NoError(t, err)
+		for _, file := range files {
+			if strings.HasSuffix(file, "_test.go") {
+				continue
+			}
+			text, err := os.ReadFile(file)
+			require.NoError(t, err)
+			for _, m := range name.FindAllStringSubmatch(string(text), -1) {
+				all = append(all, m[1])
+			}
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 func TestHintsNeedEvidence(t *testing.T) {

@@ -47,7 +47,7 @@ func (v *Verdict) standingOf(l Lab, part string) (s standing) {
 		reduced := slices.ContainsFunc(t.Missed(),
 			func(piece contract.Part) bool { return !slices.Contains(later, piece) })
 		s.all, s.seeds = s.all+1, s.seeds+t.Done-t.Untried
-		s.failed = s.failed || t.Failed > 0 || t.Vacuous() != ""
+		s.failed = s.failed || t.Red()
 		s.unfinished = s.unfinished || !t.OK()
 		s.unwritten = s.unwritten || sc.Cause == contract.Unwritten
 		if sc.Course && own {

@@ -3,7 +3,6 @@ package report
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,7 +12,6 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/run/runner"
-	"6.824/main/lab/internal/run/testbin"
 )
 
 const (
@@ -94,17 +92,12 @@ func (v *Verdict) SaveDetails(out screen.Screen, dir string) {
 		return
 	}
 	var text bytes.Buffer
-	v.printWhole(plain(out, &text))
+	out.Writer, out.Colour = &text, false
+	v.printWhole(out)
 	file := filepath.Join(dir, "report.txt")
 	if text.Len() > 0 && os.WriteFile(file, text.Bytes(), 0o644) == nil { // or there is still -v
 		v.details = file
 	}
-}
-
-// plain returns a screen like out, but without colour, that writes to w.
-func plain(out screen.Screen, w io.Writer) screen.Screen {
-	out.Writer, out.Colour = w, false
-	return out
 }
 
 // Alone returns the report of a scenario on one screen, without the commands that repeat the
@@ -125,23 +118,7 @@ func Alone(t *runner.Tally) string {
 
 // others returns a line about the scenarios that a short verdict leaves out, and about -v.
 func (v *Verdict) others(out screen.Screen) string {
-	// Each part that a scenario tests has a tally of it, and the worst one counts.
-	const isOpen, isRed = 1, 2
-	worst := map[testbin.Scenario]int{}
-	for _, t := range v.Tallies {
-		state := 0
-		if t.Failed > 0 || t.Vacuous() != "" {
-			state = isRed
-		} else if !t.OK() || t.Done == t.Untried {
-			state = isOpen
-		}
-		worst[t.Job.Scenario] = max(worst[t.Job.Scenario], state)
-	}
-	var count [isRed + 1]int
-	for _, state := range worst {
-		count[state]++
-	}
-	passed, open := count[0], count[isOpen]
+	passed, open, _ := v.scenarios()
 	var facts []contract.Message
 	add := func(n int, fact contract.Message) {
 		if n > 0 {

@@ -12,19 +12,11 @@ import (
 
 // summary returns the result in one line.
 func (v *Verdict) summary(out screen.Screen) string {
-	var all runner.Sums
-	scenarios := 0 // that have failed
-	for _, t := range v.Tallies {
-		all.Done, all.Failed = all.Done+t.Done, all.Failed+t.Failed
-		all.Virtual, all.Wall = all.Virtual+t.Virtual, all.Wall+t.Wall
-		if t.Failed > 0 || t.Vacuous() != "" {
-			scenarios++
-		}
-	}
+	all := v.total()
 	if v.Interrupted && all.Done == 0 {
 		return out.Say("interrupted before the first seed ended")
 	}
-	facts := append([]contract.Message{v.counts(all, scenarios)}, v.Incomplete()...)
+	facts := append([]contract.Message{v.counts(all)}, v.Incomplete()...)
 	if v.Changes.Relapses != nil && !v.Failed() {
 		facts[0] = contract.Say("%s pass, but a saved case or a further seed fails", facts[0])
 	}
@@ -34,17 +26,17 @@ func (v *Verdict) summary(out screen.Screen) string {
 	case ProcessesFail:
 		facts = append(facts, contract.Say("mr fails as real processes"))
 	}
-	return out.Say("%s: %s", v.word(out, all.Done),
+	return out.Say("%s: %s", v.word(out, all),
 		contract.Join("; ", append(facts, v.times(all))...))
 }
 
 // word returns the beginning of the summary: the verdict, and why it is not about all seeds.
-func (v *Verdict) word(out screen.Screen, done int) contract.Message {
+func (v *Verdict) word(out screen.Screen, all runner.Sums) contract.Message {
 	word := out.Paint(screen.Good, out.Say("ok"))
-	switch sums, _ := v.sums(); {
+	switch {
 	case v.red():
 		word = fail(out)
-	case done > 0 && v.untried() == done, !contract.NothingDone(sums).IsZero():
+	case all.Done > 0 && all.Untried == all.Done, !contract.NothingDone(all.Happened).IsZero():
 		word = out.Say("no verdict")
 	case v.Incomplete() != nil:
 		word = out.Say("incomplete")
@@ -64,22 +56,39 @@ func (v *Verdict) word(out screen.Screen, done int) contract.Message {
 	return contract.Verbatim(word)
 }
 
-// counts says how many seeds and scenarios have run, and how many of them have failed.
-func (v *Verdict) counts(all runner.Sums, failedScenarios int) contract.Message {
-	distinct := map[testbin.Scenario]bool{} // each part that a scenario tests has a tally of it
+// scenarios counts the scenarios by their results. Each part that a scenario tests has a tally of
+// it, and the worst one counts.
+func (v *Verdict) scenarios() (passed, open, red int) {
+	const isOpen, isRed = 1, 2
+	worst := map[testbin.Scenario]int{}
 	for _, t := range v.Tallies {
-		distinct[t.Job.Scenario] = true
+		state := 0
+		if t.Red() {
+			state = isRed
+		} else if !t.OK() || t.Done == t.Untried {
+			state = isOpen
+		}
+		worst[t.Job.Scenario] = max(worst[t.Job.Scenario], state)
 	}
-	scenarios := number.Scenarios(len(distinct))
-	if v.Failed() {
+	var count [isRed + 1]int
+	for _, state := range worst {
+		count[state]++
+	}
+	return count[0], count[isOpen], count[isRed]
+}
+
+// counts says how many seeds and scenarios have run, and how many of them have failed.
+func (v *Verdict) counts(all runner.Sums) contract.Message {
+	passed, open, red := v.scenarios()
+	scenarios := number.Scenarios(passed + open + red)
+	if red > 0 {
 		return contract.Say("%s of %s failed, in %d of %s", number.Count(all.Failed),
-			number.Seeds(all.Done), failedScenarios, scenarios)
+			number.Seeds(all.Done), red, scenarios)
 	}
-	untried := v.untried()
 	// The verbs tell this key from another "of".
-	m := contract.Say("%v of %v", number.Seeds(all.Done-untried), scenarios)
-	if untried > 0 {
-		m = contract.Say("%s, and %s not tried", m, number.Count(untried))
+	m := contract.Say("%v of %v", number.Seeds(all.Done-all.Untried), scenarios)
+	if all.Untried > 0 {
+		m = contract.Say("%s, and %s not tried", m, number.Count(all.Untried))
 	}
 	if _, untested := SplitSkipped(v.Skipped); untested != nil {
 		m = contract.Say("%s, and %s not run", m, number.Scenarios(len(untested)))

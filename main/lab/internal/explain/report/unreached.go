@@ -19,11 +19,7 @@ const neverLines, rareLines = 3, 2
 // printUnreached names the largest gaps of the run.
 func (v *Verdict) printUnreached(out screen.Screen) {
 	var never, rare []string
-	few, seeds := 0, 0
-	for _, t := range v.Tallies {
-		seeds += t.Done
-	}
-	root := ""
+	few, seeds, root := 0, v.total().Done, ""
 	for _, g := range v.Unreached {
 		if b := v.Tallies[0].Job.Binary; filepath.Dir(g.File) != b.Dir {
 			root = cmp.Or(b.Code, b.Module, filepath.Dir(b.Dir)) // labs have files of one name

@@ -79,10 +79,15 @@ func (v *Verdict) groups() []runner.Group {
 }
 
 // Failed reports whether a scenario has failed.
-func (v *Verdict) Failed() bool {
-	return slices.ContainsFunc(v.Tallies, func(t *runner.Tally) bool {
-		return t.Failed > 0 || t.Vacuous() != ""
-	})
+func (v *Verdict) Failed() bool { return slices.ContainsFunc(v.Tallies, (*runner.Tally).Red) }
+
+// total returns the sums over all scenarios.
+func (v *Verdict) total() runner.Sums {
+	all := runner.NewTally(runner.Job{})
+	for _, t := range v.Tallies {
+		all.Add(t.Sums)
+	}
+	return all.Sums
 }
 
 // red reports whether the code has failed, in a scenario or otherwise.
@@ -101,7 +106,7 @@ func (v *Verdict) Incomplete() (all []contract.Message) {
 
 // Err returns the error that sets the exit status.
 func (v *Verdict) Err() error {
-	switch {
+	switch all := v.total(); {
 	case v.red():
 		return command.Exit(command.Failure)
 	case v.Interrupted:
@@ -109,12 +114,10 @@ func (v *Verdict) Err() error {
 	case v.Broken != nil:
 		return fmt.Errorf("not tested, since the code does not build: %s",
 			strings.Join(v.Broken, ", "))
-	case v.untried() > 0 && !slices.ContainsFunc(v.Tallies,
-		func(t *runner.Tally) bool { return t.Done > t.Untried }):
+	case all.Done > 0 && all.Untried == all.Done:
 		return errors.New("no seed could be tried")
-	}
-	if sums, _ := v.sums(); !contract.NothingDone(sums).IsZero() {
-		return errors.New(contract.NothingDone(sums).String())
+	case !contract.NothingDone(all.Happened).IsZero():
+		return errors.New(contract.NothingDone(all.Happened).String())
 	}
 	return nil
 }
@@ -142,7 +145,7 @@ func (v *Verdict) Print(out screen.Screen) {
 	if n > 0 {
 		faint("%s did not run", number.Scenarios(n))
 	}
-	if seeds := v.untried(); seeds > 0 {
+	if seeds := v.total().Untried; seeds > 0 {
 		faint("%s could not be tried: too little happened with this implementation to test "+
 			"anything", number.Seeds(seeds))
 		for _, s := range ByReason(v.notTried()) {
@@ -222,22 +225,10 @@ func (v *Verdict) printUntested(out screen.Screen) {
 	}
 }
 
-// sums returns the sums of all counters, and the number of seeds that have failed.
-func (v *Verdict) sums() (sums map[string]int64, failed int) {
-	sums = map[string]int64{}
-	for _, t := range v.Tallies {
-		failed += t.Failed
-		for counter, n := range t.Happened {
-			sums[counter] += n
-		}
-	}
-	return sums, failed
-}
-
 // printAdded prints the sums of the runs with added faults, if there were any.
 func (v *Verdict) printAdded(out screen.Screen) {
-	if sums, failed := v.sums(); sums[contract.Disturbed] > 0 {
-		line := contract.SumsOfAdded(sums, failed, len(v.Skipped))
+	if all := v.total(); all.Happened[contract.Disturbed] > 0 {
+		line := contract.SumsOfAdded(all.Happened, all.Failed, len(v.Skipped))
 		fmt.Fprintln(out, screen.Wrap(line.In(out.Words), Width, "\n  "))
 	}
 }
@@ -254,14 +245,6 @@ func (v *Verdict) printVacuous(out screen.Screen) {
 			fmt.Fprintf(out, "\n%s %s\n%s\n", fail(out), nameOf(t), why.In(out.Words))
 		}
 	}
-}
-
-// untried returns the number of seeds in which too little happened to test anything.
-func (v *Verdict) untried() (seeds int) {
-	for _, t := range v.Tallies {
-		seeds += t.Untried
-	}
-	return seeds
 }
 
 // blindSpots are the rules that some code gives nothing to go by. Each has a counter for the times
@@ -286,23 +269,14 @@ var blindSpots = []struct {
 		"the log beside a snapshot: it has no-ops, or the service's bytes are not saved as such")},
 }
 
-// printUnchecked prints a line for each rule that was not checked.
+// printUnchecked prints the parts of the code that some rules could not read, and the rules that
+// could never decide.
 func (v *Verdict) printUnchecked(out screen.Screen) {
-	for _, what := range v.unchecked(out) {
-		fmt.Fprintln(out, out.Paint(screen.Faint, out.Say("not checked: %s", what)))
-	}
-}
-
-// unchecked returns the parts of the code that some rules could not read, and the rules that could
-// never decide.
-func (v *Verdict) unchecked(out screen.Screen) (all []string) {
-	times := map[string]int64{}
-	for _, t := range v.Tallies {
-		for counter, n := range t.Happened {
-			times[counter] += n
-			if part, ok := strings.CutPrefix(counter, contract.Unread); ok {
-				all = append(all, out.Say("the rules can't read %s", contract.Term(part)))
-			}
+	var all []string
+	times := v.total().Happened
+	for counter := range times {
+		if part, ok := strings.CutPrefix(counter, contract.Unread); ok {
+			all = append(all, out.Say("the rules can't read %s", contract.Term(part)))
 		}
 	}
 	for _, rule := range blindSpots {
@@ -311,7 +285,9 @@ func (v *Verdict) unchecked(out screen.Screen) (all []string) {
 		}
 	}
 	slices.Sort(all)
-	return slices.Compact(all)
+	for _, what := range slices.Compact(all) {
+		fmt.Fprintln(out, out.Paint(screen.Faint, out.Say("not checked: %s", what)))
+	}
 }
 
 // notTried returns the scenarios of which no seed tested anything, with the reason.

@@ -97,11 +97,8 @@ func align(a, b []trace.Event) []Row {
 	i, j := 0, 0
 	for i < len(a) || j < len(b) {
 		switch {
-		case i < len(a) && j < len(b) && sameApartFromTime(a[i], b[j]):
-			rows = append(rows, Row{&a[i], &b[j]})
-			i, j = i+1, j+1
-		case i < len(a) && j < len(b) && length[i+1][j+1] == length[i][j]:
-			// neither has a counterpart
+		case i < len(a) && j < len(b) && (sameApartFromTime(a[i], b[j]) ||
+			length[i+1][j+1] == length[i][j]): // or neither has a counterpart
 			rows = append(rows, Row{&a[i], &b[j]})
 			i, j = i+1, j+1
 		case j == len(b) || i < len(a) && length[i+1][j] >= length[i][j+1]:

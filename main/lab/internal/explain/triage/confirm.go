@@ -49,9 +49,7 @@ func confirm(ctx context.Context, failed runner.FailedSeed) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute+10*t.Wall) // another history may not end
 	defer cancel()
 	b.Traces = os.DevNull
-	var res testbin.Result
-	out, err := b.Run(ctx, testbin.Batch{Tests: []string{test}, First: f.Seed, Seeds: 1},
-		func(r testbin.Result) { res = r })
+	res, out, err := b.RunSeed(ctx, test, f.Seed)
 	what, how := contract.Say("the seed"), difference(f, f.Digest, res, out)
 	if err == nil && how.IsZero() && f.Shrunk != nil {
 		res, out, err = b.Replay(ctx, test, f.Shrunk.File)

@@ -103,7 +103,6 @@ func record(ctx context.Context, b testbin.Binary, f runner.FailedSeed, dir stri
 		res, _, err := b.Replay(ctx, test, f.Shrunk.File)
 		return res, err == nil && res.Digest == f.Shrunk.Digest
 	}
-	_, err := b.Run(ctx, testbin.Batch{Tests: []string{test}, First: f.Seed, Seeds: 1},
-		func(r testbin.Result) { res = r })
+	res, _, err := b.RunSeed(ctx, test, f.Seed)
 	return res, err == nil && res.Digest == f.Digest
 }

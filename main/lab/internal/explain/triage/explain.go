@@ -3,6 +3,7 @@
 package triage
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -54,17 +55,16 @@ func (e *Explainer) guide(ctx context.Context, suite string) (*Guide, error) {
 	return g, nil
 }
 
-// Headline says in a few words what has gone wrong if a rule of a suite breaks; "" if the rule has
-// no headline.
-func (e *Explainer) Headline(ctx context.Context, suite, rule string) string {
+// Hint returns the hint on a rule of a suite. It is empty if there is none.
+func (e *Explainer) Hint(ctx context.Context, suite, rule string) *hints.Hint {
 	g, _ := e.guide(ctx, suite)
-	return g.Book.Headline(rule)
+	return cmp.Or(g.Book.On(rule), &hints.Hint{})
 }
 
 // addHeadline sets the headline and the harm of a failure.
 func (e *Explainer) addHeadline(ctx context.Context, suite string, f *runner.Failure) {
-	g, _ := e.guide(ctx, suite)
-	f.Headline, f.Harm = g.Book.Headline(f.Rule()), g.Book.Harm(f.Rule())
+	h := e.Hint(ctx, suite, f.Rule())
+	f.Headline, f.Harm = h.Headline, h.Harm
 }
 
 // Diagnose sets the headline and the harm of each failure, and returns the failures in groups.
@@ -83,8 +83,7 @@ func seen(m hints.Guess) contract.Message {
 // check that the user has written.
 func (e *Explainer) HasHints(ctx context.Context, groups []runner.Group) bool {
 	return slices.ContainsFunc(slices.Concat(groups...), func(f runner.FailedSeed) bool {
-		g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
-		return g.Book.On(f.Rule()) != nil
+		return e.Hint(ctx, f.Tally.Job.Scenario.Suite, f.Rule()).What != ""
 	})
 }
 

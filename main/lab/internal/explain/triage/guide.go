@@ -59,10 +59,10 @@ func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (g *G
 	for _, dir := range shared {
 		dirs = append(dirs, filepath.Join(root, filepath.FromSlash(dir)))
 	}
-	if g.Book, err = hints.LoadIn(lang, dirs...); err != nil || suite == "raft" {
+	if g.Book, err = hints.Load(lang, dirs...); err != nil || suite == "raft" {
 		return g, err
 	}
-	raft, err := hints.LoadIn(lang, filepath.Join(root, "raft", "rafttest"))
+	raft, err := hints.Load(lang, filepath.Join(root, "raft", "rafttest"))
 	if err == nil {
 		g.Book.Borrow("Raft", raft)
 	}

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,20 +22,12 @@ import (
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/learn/playpage"
 	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 )
 
-// OnlyTrace returns the file of the only trace in a directory.
-func OnlyTrace(dir string) (string, error) {
-	found, err := fs.Glob(os.DirFS(dir), "*.jsonl")
-	if err != nil || len(found) == 0 {
-		return "", errors.Join(err, errors.New("the run left no trace"))
-	}
-	return filepath.Join(dir, found[0]), nil
-}
-
-// ReadOnlyTrace reads that trace.
+// ReadOnlyTrace reads the only trace in a directory.
 func ReadOnlyTrace(dir string) (*trace.Trace, error) {
-	path, err := OnlyTrace(dir)
+	path, err := testbin.OnlyTrace(dir)
 	if err != nil {
 		return nil, err
 	}

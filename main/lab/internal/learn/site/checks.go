@@ -20,21 +20,19 @@ func checks(root string) (words.Catalog, error) {
 	for _, dir := range judges {
 		dirs = append(dirs, filepath.Join(root, dir))
 	}
-	english, err := hints.Load(dirs...)
+	english, err := hints.Load(words.English, dirs...)
 	if err != nil {
 		return nil, err
 	}
-	chinese, err := hints.LoadIn(words.Chinese, dirs...)
+	chinese, err := hints.Load(words.Chinese, dirs...)
 	if err != nil {
 		return nil, err
 	}
 	texts := words.Catalog{}
 	for _, h := range english.Hints {
-		for _, check := range h.Checks {
-			en, zh := english.On(check), chinese.On(check)
-			texts["play.what."+check] = words.Text{English: en.What, Chinese: zh.What}
-			texts["play.rule."+check] = words.Text{English: en.Rule, Chinese: zh.Rule}
-		}
+		en, zh := english.On(h.Check), chinese.On(h.Check)
+		texts["play.what."+h.Check] = words.Text{English: en.What, Chinese: zh.What}
+		texts["play.rule."+h.Check] = words.Text{English: en.Rule, Chinese: zh.Rule}
 	}
 	return texts, nil
 }

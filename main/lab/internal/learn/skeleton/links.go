@@ -61,7 +61,7 @@ func newEdition(lab, kit string, m medium, lang words.Language) (edition, error)
 	for i, dir := range dirs {
 		dirs[i] = filepath.Join(kit, filepath.FromSlash(dir))
 	}
-	book, err := hints.LoadIn(lang, dirs...)
+	book, err := hints.Load(lang, dirs...)
 	return edition{m, lab, lang, book}, err
 }
 
@@ -95,7 +95,7 @@ func (e edition) say(key string, args ...any) string { return Texts.Say(e.lang, 
 // report returns a line by which the reader recognizes the report of a failed check.
 func (e edition) report(check string) string {
 	name := zh.For(e.lang).Of(check)
-	headline := cmp.Or(e.book.Headline(check), name)
+	headline := cmp.Or(cmp.Or(e.book.On(check), &hints.Hint{}).Headline, name)
 	return e.say("skeleton.report", "headline", headline, "check", name)
 }
 

@@ -68,6 +68,9 @@ func (t *Tally) OK() bool {
 	return t.Failed == 0 && !t.Cut && t.Done >= t.Job.Seeds && t.Vacuous() == ""
 }
 
+// Red reports whether a seed has failed, or the seeds have tested too little.
+func (t *Tally) Red() bool { return t.Failed > 0 || t.Vacuous() != "" }
+
 // Raced reports whether a seed has found a data race.
 func (t *Tally) Raced() bool {
 	return slices.ContainsFunc(t.Failures(), func(f *Failure) bool { return f.Class == Race })

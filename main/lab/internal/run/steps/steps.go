@@ -237,7 +237,7 @@ func (p *Progress) judge(i int, tallies []*runner.Tally) state {
 		return known && first <= i
 	}
 	switch {
-	case some(func(t *runner.Tally) bool { return t.Failed > 0 || t.Vacuous() != "" }):
+	case some((*runner.Tally).Red):
 		return red
 	case some(func(t *runner.Tally) bool { return !t.OK() }):
 		return notRun

@@ -146,6 +146,14 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	return o, nil
 }
 
+// RunSeed is [Binary.Run] for one seed of one test.
+func (b Binary) RunSeed(ctx context.Context, test string, seed int64) (Result, Outcome, error) {
+	var result Result
+	out, err := b.Run(ctx, Batch{Tests: []string{test}, First: seed, Seeds: 1},
+		func(r Result) { result = r })
+	return result, out, err
+}
+
 // Tracing returns the binary with the flag that records each run in a directory.
 func (b Binary) Tracing(dir string) Binary {
 	b.Flags = append(slices.Clone(b.Flags), "-lab.trace="+dir)

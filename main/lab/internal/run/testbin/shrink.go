@@ -33,9 +33,7 @@ func (b Binary) Shrink(ctx context.Context, test string, seed int64, opt ShrinkO
 	if opt.Save {
 		b.Flags = append(b.Flags, "-lab.save")
 	}
-	var result Result
-	_, err := b.Run(ctx, Batch{Tests: []string{test}, First: seed, Seeds: 1},
-		func(r Result) { result = r })
+	result, _, err := b.RunSeed(ctx, test, seed)
 	var marks []string
 	if b.Code != "" {
 		marks = append(marks, codeMark+b.Code)
@@ -65,9 +63,7 @@ func (b Binary) Shrink(ctx context.Context, test string, seed int64, opt ShrinkO
 func (b Binary) Replay(ctx context.Context, test, file string) (Result, Outcome, error) {
 	run := b
 	run.Flags = append(slices.Clone(b.Flags), "-lab.replay="+file)
-	var result Result
-	out, err := run.Run(ctx, Batch{Tests: []string{test}, First: 1, Seeds: 1},
-		func(r Result) { result = r })
+	result, out, err := run.RunSeed(ctx, test, 1)
 	parent, name := path.Split(test)
 	if renamed := contract.Renamed(name); renamed != name && result.Replayed == "" {
 		return b.Replay(ctx, parent+renamed, file)

@@ -29,16 +29,21 @@ func (b Binary) Trace(ctx context.Context, test string, seed int64, cpu time.Dur
 	b = b.Tracing(dir)
 	out, err := b.Run(ctx, Batch{Tests: []string{test}, First: seed, Seeds: 1, CPU: cpu},
 		func(Result) {})
-	if errors.Is(err, ErrCPULimit) {
-		err = nil
-	}
-	files, _ := fs.Glob(os.DirFS(dir), "*.jsonl")
-	if err == nil && len(files) == 0 {
-		err = errors.New("the run left no trace")
+	if err == nil || errors.Is(err, ErrCPULimit) {
+		path, err = OnlyTrace(dir)
 	}
 	if err != nil {
 		os.RemoveAll(dir)
 		return "", false, err
 	}
-	return filepath.Join(dir, files[0]), out.Reported == 0, nil
+	return path, out.Reported == 0, nil
+}
+
+// OnlyTrace returns the file of the only trace in a directory.
+func OnlyTrace(dir string) (string, error) {
+	found, err := fs.Glob(os.DirFS(dir), "*.jsonl")
+	if err != nil || len(found) == 0 {
+		return "", errors.Join(err, errors.New("the run left no trace"))
+	}
+	return filepath.Join(dir, found[0]), nil
 }
