@@ -24,7 +24,8 @@ func (p Protocol) quorumScenarios() []Scenario {
 	return []Scenario{
 		{Name: "TestOneWay", Seeds: 1, Needs: needs, Run: oneWay,
 			Doc: "each replica in turn is deaf, mute, hidden from the client, or has a hung disk"},
-		{Name: "TestQuorumSwarm", Seeds: 2, Needs: needs, Replicas: AnySize, Run: p.quorumSwarm,
+		{Name: "TestQuorumSwarm", Seeds: 2, Needs: needs, Replicas: AnySize,
+			Run: func(c *Cluster) { p.quorumSwarm(c) },
 			Doc: "a random mix of faults, which then end only for a quorum"},
 	}
 }

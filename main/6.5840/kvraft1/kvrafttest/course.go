@@ -24,7 +24,8 @@ func course() []scenario {
 			servers = 7
 		}
 		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true,
-			Setup: setup{Servers: servers, MaxRaftState: snapshots}, Run: m.run}
+			Setup: setup{Servers: servers, MaxRaftState: snapshots},
+			Run:   func(s *Store) { m.run(s) }}
 		if strings.Contains(name, "Concurrent") {
 			sc.Stalls = sim.BriefStalls
 		}

@@ -59,10 +59,10 @@ func (im Implementation) attacks() []agreetest.Scenario {
 		{Name: "TestLongRange", Seeds: 1,
 			Doc: "those who had all the stake long ago write another history. " +
 				"One who knows a recent checkpoint is not fooled",
-			Paper: "§4.1", Run: im.longRange},
+			Paper: "§4.1", Run: func(c *agreetest.Cluster) { im.longRange(c) }},
 		{Name: "TestGrinding", Seeds: 1,
 			Doc: "a leader tries many blocks, but none makes it lead more often",
-			Run: im.grinding},
+			Run: func(c *agreetest.Cluster) { im.grinding(c) }},
 		{Name: "TestBouncing", Seeds: 1,
 			Doc: "after a partition, less than a third of the stake keeps back " +
 				"what it says until it could make others change sides",
