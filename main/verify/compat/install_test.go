@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -47,11 +48,12 @@ func userModule(t *testing.T, source string) string {
 
 func goTool(t *testing.T, dir string, args ...string) {
 	t.Helper()
+	if args[0] != "mod" { // most of the time goes into linking, which is faster without symbols
+		args = slices.Insert(args, 1, "-ldflags=-s")
+	}
 	cmd := exec.Command("go", args...)
 	cmd.Dir = dir
-	// Most of the time goes into linking, which is faster without symbols and debug information.
-	cmd.Env = append(cmd.Environ(), "GOGC=400",
-		"GOFLAGS="+os.Getenv("GOFLAGS")+" -buildvcs=false -ldflags=-s")
+	cmd.Env = append(cmd.Environ(), "GOGC=400")
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "go %v in %s:\n%s", args, dir, out)
 }

@@ -55,7 +55,7 @@ var long = inParts([]step{
 		split("^Test[A-F]", "^Test[G-L]", "^Test[M-R]", "^TestS"),
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli ./main/lab/internal/learn/..."),
 	race("learn", 350, "./main/lab/internal/learn/...", "./main/lab/internal/learn/traps"),
-	command("traps", 1800, longTier+"make test PKG=./main/lab/internal/learn/traps",
+	command("traps", 1500, longTier+"make test PKG=./main/lab/internal/learn/traps",
 		"main/lab/internal/learn/traps", "main/lab/internal/run/steps", "README.md.txt",
 		"raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest", "shardkv/shardtest", "mr/mrtest",
 		"pow/powtest", "main/6.5840").
@@ -65,7 +65,7 @@ var long = inParts([]step{
 		"./main/agreement/... ./main/lab/... ./main/verify/internal/overload"),
 	command("overload", 150, longTier+"make race PKG='./main/verify/internal/overload'",
 		"main/verify/internal/overload", "raft/rsm", "admit.go"),
-	command("race-today", 810, longTier+"make today TESTFLAGS=-race", "main/6.5840").
+	command("race-today", 900, longTier+"make today TESTFLAGS=-race", "main/6.5840").
 		split("^Test[A-M]", "^Test[N-P]"),
 	// The race detector would distort what these tests measure.
 	command("floods", 15, longTier+"make test PKG=./pow/internal/floodtest", "pow"),
@@ -125,7 +125,7 @@ var long = inParts([]step{
 	module("kv", 130, "main/kv", "labrpc/tcp", "main/internal/kvhost"),
 	driver("versus", 140, "main/kv"),
 	command("torture", 70, "make torture", "main/kv", "main/pow", "main/internal/torture"),
-	module("foreign-libraries", 350, "main/foreign", "raft/rafttest"),
+	module("foreign-libraries", 420, "main/foreign", "raft/rafttest"),
 	module("foreign-dragonboat", 350, "main/foreign", "raft/rafttest"),
 	module("beam", 420, "main/mrbeam", "mr/apps"),
 	command("peers", 20, "cd main/peers && go test -race .", "main/peers"),
@@ -135,7 +135,7 @@ var long = inParts([]step{
 // optional has the steps that CI leaves out. They find little for their time, or need a program
 // which .ci/install can't get.
 var optional = []step{
-	command("handouts", 930, "make check-install TESTFLAGS=-handouts"),
+	command("handouts", 600, "make check-install TESTFLAGS=-handouts"),
 	vet("linux/386"),
 	vet("windows/amd64"),
 	vet("darwin/arm64"),
@@ -198,7 +198,7 @@ func lint(module string, seconds int, inputs ...string) step {
 
 // vet returns the step that runs go vet for one of the Makefile's PLATFORMS.
 func vet(platform string) step {
-	return command("anywhere-vet-"+path.Dir(platform), 180,
+	return command("anywhere-vet-"+path.Dir(platform), 100,
 		"make anywhere HISTORIES= PLATFORMS="+platform)
 }
 
