@@ -24,7 +24,7 @@ const maxStopEvents = 6
 // failure. The directory traces has the trace of the case.
 func debugCase(ctx context.Context, ws *workspace.Workspace, b testbin.Binary, test, file,
 	traces string, at int) error {
-	t, err := triage.ReadOnlyTrace(traces)
+	t, err := triage.ReadTraceIn(traces)
 	if err != nil {
 		return err
 	}

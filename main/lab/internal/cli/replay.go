@@ -150,7 +150,7 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 			Scenario: testbin.Scenario{Suite: result.Suite, Name: result.Scenario, Test: c.Test}}
 		explainer.Investigate(ctx, runner.FailedSeed{Tally: runner.NewTally(job), Failure: failure},
 			triage.Options{}, out)
-		if recorded, err = triage.ReadOnlyTrace(traces); err == nil {
+		if recorded, err = triage.ReadTraceIn(traces); err == nil {
 			failure.Log = triage.SaveLog(recorded, filepath.Join(ws.Traces, "replay.log"))
 		}
 	}

@@ -229,5 +229,5 @@ func recordCase(ctx context.Context, ws *workspace.Workspace, recipe []byte,
 	if result.Replayed == "" {
 		return nil, errors.New(whyNotReplayed(outcome.Output, file, c))
 	}
-	return triage.ReadOnlyTrace(dir)
+	return triage.ReadTraceIn(dir)
 }

@@ -18,10 +18,6 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// ErrNoDelve means that there is no dlv command.
-var ErrNoDelve = errors.New("there is no dlv on PATH. Install Delve with " +
-	"go install github.com/go-delve/delve/cmd/dlv@latest, and add Go's folder bin to PATH")
-
 // A Session is a run of a case in a debugger.
 type Session struct {
 	Binary     testbin.Binary // built for a debugger
@@ -73,7 +69,8 @@ func (s Session) script() string {
 func (s Session) Run(ctx context.Context, in io.Reader, out io.Writer) error {
 	dlv, err := exec.LookPath("dlv")
 	if err != nil {
-		return ErrNoDelve
+		return errors.New("there is no dlv on PATH. Install Delve with " +
+			"go install github.com/go-delve/delve/cmd/dlv@latest, and add Go's folder bin to PATH")
 	}
 	script := filepath.Join(s.Binary.Scratch, "delve.txt")
 	if err := os.WriteFile(script, []byte(s.script()), 0o644); err != nil {

@@ -36,8 +36,8 @@ type Finding struct {
 	event int
 }
 
-// breaches are among the facts that suites record: see sim.Breach. The others are only signs, such
-// as "committed-by-a-minority", which a wrong matchIndex causes too.
+// breaches lists which of the facts that suites record break a rule: see sim.Breach. The others
+// are only signs, such as a commit by a minority, which a wrong matchIndex causes too.
 var breaches = []string{
 	"voted-twice", "vote-not-saved", "vote-for-an-old-term", "vote-for-a-worse-log",
 	"elected-by-old-votes", "elected-by-a-minority", "led-without-an-election",

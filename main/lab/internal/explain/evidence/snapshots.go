@@ -35,7 +35,7 @@ func (s *raft) installed(c *rpc, before, after view) {
 		s.breach("older-snapshot-installed", c.delivered,
 			"%s replaced its snapshot up to %d by one up to %d", s, before.base, c.index)
 	} else if before.termAt(c.index) == c.indexTerm && after.last < before.last {
-		s.breach("matching-tail-dropped", c.delivered,
+		s.breach("matching-tail-dropped", c.delivered, // the rules notice only a large loss
 			"%s installed a snapshot up to %d, which matched its log, and dropped the "+
 				"entries after it up to %d", s, c.index, before.last)
 	}

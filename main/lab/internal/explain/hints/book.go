@@ -28,7 +28,7 @@ var textFile embed.FS
 var Texts = words.MustLoad(textFile, "hints.words")
 
 // Hint explains the failure of a check. In a [File], checks can share the lines What, Harm, Rule
-// and From. Each has its own line "Check: NAME | HEADLINE".
+// and From. Each check has its own line "Check: NAME | HEADLINE".
 type Hint struct {
 	Check    string
 	Headline string   // a lower-case clause of at most 55 columns, true of each failure; may be ""

@@ -209,7 +209,7 @@ func factsInSource(t *testing.T) (all []string) {
 	name := regexp.MustCompile(`"([a-z]+(?:-[a-z]+)+)"`)
 	for _, pattern := range []string{"main/lab/internal/explain/evidence/*.go",
 		"raft/internal/rules/*.go", "mr/mrtest/lab1/suspects.go", "shardkv/shardtest/owners.go",
-		"mr/mrtest/internal/system/incidents.go"} {
+		"mr/mrtest/internal/system/incidents.go", "main/6.5840/shardkv1/shardtest/owners.go"} {
 		files, err := filepath.Glob(filepath.Join(root, pattern))
 		require.NoError(t, err)
 		for _, file := range files {

@@ -81,11 +81,12 @@ func (v *Verdict) groups() []runner.Group {
 // Failed reports whether a scenario has failed.
 func (v *Verdict) Failed() bool { return slices.ContainsFunc(v.Tallies, (*runner.Tally).Red) }
 
-// total returns the sums over all scenarios.
+// total returns the seeds, times and counters of all scenarios.
 func (v *Verdict) total() runner.Sums {
 	all := runner.NewTally(runner.Job{})
 	for _, t := range v.Tallies {
-		all.Add(t.Sums)
+		all.Add(runner.Sums{Done: t.Done, Failed: t.Failed, Untried: t.Untried,
+			Virtual: t.Virtual, Wall: t.Wall, Happened: t.Happened})
 	}
 	return all.Sums
 }

@@ -50,6 +50,12 @@ func TestEachFailureHasItsCommand(t *testing.T) {
 	require.Contains(t, out.String(), "FAIL: 10 of 60 seeds failed, in 5 of 6 scenarios")
 }
 
+func TestAScenarioThatFailsForTwoPartsCountsOnce(t *testing.T) {
+	f := &runner.Failure{Check: "rule", Text: "report"}
+	v := Verdict{Tallies: []*runner.Tally{tally("TestBad", f), tally("TestBad", f)}}
+	require.Contains(t, v.summary(screen.Plain(nil)), "4 of 20 seeds failed, in 1 of 1 scenario")
+}
+
 func TestShortVerdictFitsOneScreen(t *testing.T) {
 	v := Verdict{Short: true, Took: time.Second, Tip: "a tip",
 		Skipped: []testbin.Skip{{Scenario: "TestX", Why: "no"}},

@@ -98,7 +98,7 @@ func align(a, b []trace.Event) []Row {
 	for i < len(a) || j < len(b) {
 		switch {
 		case i < len(a) && j < len(b) && (sameApartFromTime(a[i], b[j]) ||
-			length[i+1][j+1] == length[i][j]): // or neither has a counterpart
+			length[i+1][j+1] == length[i][j]): // they match, or neither has a counterpart
 			rows = append(rows, Row{&a[i], &b[j]})
 			i, j = i+1, j+1
 		case j == len(b) || i < len(a) && length[i+1][j] >= length[i][j+1]:

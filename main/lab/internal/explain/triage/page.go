@@ -25,8 +25,8 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// ReadOnlyTrace reads the only trace in a directory.
-func ReadOnlyTrace(dir string) (*trace.Trace, error) {
+// ReadTraceIn reads the only trace in a directory.
+func ReadTraceIn(dir string) (*trace.Trace, error) {
 	path, err := testbin.OnlyTrace(dir)
 	if err != nil {
 		return nil, err
@@ -36,7 +36,7 @@ func ReadOnlyTrace(dir string) (*trace.Trace, error) {
 
 // WritePage writes the viewer's page of the only trace in a directory.
 func WritePage(path, dir string, lang words.Language) error {
-	t, err := ReadOnlyTrace(dir)
+	t, err := ReadTraceIn(dir)
 	if err != nil {
 		return err
 	}

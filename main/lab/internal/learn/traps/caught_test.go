@@ -131,7 +131,7 @@ func requireRed(t *testing.T, m module, name, at string) *runner.Tally {
 	i := slices.IndexFunc(plan, func(j runner.Job) bool { return j.Scenario.Name == name })
 	require.NotEqual(t, -1, i, "%s: the trap names %s, which does not run", at, name)
 	tally := run(t, plan[i])
-	require.True(t, isRed(tally), "%s: the trap names %s, which passes", at, name)
+	require.True(t, tally.Red(), "%s: the trap names %s, which passes", at, name)
 	return tally
 }
 

@@ -144,7 +144,7 @@ func (m module) follow(t *testing.T, plan []runner.Job, opt runner.Options,
 	var out strings.Builder
 	progress.Print(screen.Plain(&out), steps.Module{Page: m.page})
 	return m.leadIn(t, out.String()),
-		slices.DeleteFunc(tallies, func(t *runner.Tally) bool { return !isRed(t) })
+		slices.DeleteFunc(tallies, func(t *runner.Tally) bool { return !t.Red() })
 }
 
 func anyJob(int) bool { return true }
@@ -172,8 +172,6 @@ func (m module) leadIn(t *testing.T, output string) (l lead) {
 	require.Equal(t, l.next != place{}, strings.Contains(output, "\nNext: "), output)
 	return l
 }
-
-func isRed(t *runner.Tally) bool { return t.Failed > 0 || t.Vacuous() != "" }
 
 // leadOf returns where lab run leads if only one job of the plan fails. Nothing runs,
 // since all jobs come with their results.

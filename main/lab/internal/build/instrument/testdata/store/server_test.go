@@ -188,6 +188,23 @@ func TestARepeatedWriteLeadsToItsSecondExecution(t *testing.T) {
 	})
 }
 
+func TestAWriteThatTwoGroupsHaveExecutedIsTold(t *testing.T) {
+	expect(t, "ByChannel", `
+		g1/0, of another group, had executed an earlier try
+		g2/0 handled ByChannel of client/1:
+		  s.Data[op.Key] += op.Value
+		  kv.last = op.Seq
+		  if op.Seq >= kv.last {
+		  if s.Frozen {`, func(w world) {
+		w.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+			return labrpc.Verdict{Drop: m.Reply && (m.From == "g1/0" || m.To == "g1/0")}
+		})
+		w.logs["g2/0"].shards[1].Data["k"] = "a" // as if the shard had moved between the tries
+		w.do("client/1", write("Append", "k", "a"), "g2/0")
+		w.do("client/0", get, "g2/0")
+	})
+}
+
 // Another shard's state was written later.
 func TestARefusalLeadsToTheStateOfItsShard(t *testing.T) {
 	expect(t, "ByChannel", `
