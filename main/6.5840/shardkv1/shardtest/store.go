@@ -32,7 +32,7 @@ const (
 	courseMaxRaftState = 10_000
 	// patience is how long an operation or a change may take while nothing is in its way.
 	patience = versiontest.Patience
-	healthy  = versiontest.Healthy
+	healthy  = "all groups that have shards are up, and the network is healthy"
 )
 
 // A Store is a sharded store, with its clients and controllers. Groups are numbered from 1,
