@@ -2,6 +2,7 @@ package quote
 
 import (
 	"slices"
+	"strings"
 
 	"6.824/labrpc/labtest/internal/stalls"
 )
@@ -53,7 +54,7 @@ func (j *journal) matters(l lead, to act) bool {
 		return l.shown && l.mentions(restores)
 	case l.shown:
 		return true
-	case l.isAlias():
+	case l.isAlias(), strings.EqualFold(l.Func, "key2shard"): // they only find an element
 		return false
 	case l.Owner.Process == nil: // a client decides by replies
 		return !l.Helper

@@ -130,9 +130,12 @@ func (j *journal) prev(s step) step {
 	} else if j.steps[from].Seq == s.Prev {
 		return j.at(from)
 	}
-	if i, found := slices.BinarySearchFunc(j.steps, s.Prev,
-		func(s stalls.Step, seq int32) int { return cmp.Compare(s.Seq, seq) }); found {
+	i, found := slices.BinarySearchFunc(j.steps, s.Prev,
+		func(s stalls.Step, seq int32) int { return cmp.Compare(s.Seq, seq) })
+	if found {
 		return j.at(i)
+	} else if s.waits() && i > 0 && j.steps[i-1].Task == s.Task && j.steps[i-1].At == s.At {
+		return j.at(i - 1) // of an old select, only the last channel is remembered
 	}
 	return step{}
 }

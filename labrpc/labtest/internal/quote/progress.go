@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
@@ -83,7 +84,7 @@ func (q *quoter) took(c *call) act {
 			continue
 		} else if s.Kind == stalls.Send || q.service && (q.isEntered(s) || s.is(stalls.Loop)) {
 			break
-		} else if s.writes() {
+		} else if s.writes() && !(q.service && fault.IsClient(c.From)) { // a clerk only counts
 			wrote, a.leads = s, append(a.leads, lead{step: s, far: toField})
 		} else if s.tests() && !s.Helper {
 			a.step = s

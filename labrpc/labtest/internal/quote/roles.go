@@ -16,7 +16,7 @@ type roles struct {
 	raft      map[string]bool // the packages that handle only requests from their own group
 	appliers  map[int32]bool  // the goroutines that take Raft's entries
 	plumbing  map[string]bool // the fields in which handlers wait for an applier
-	mutable   map[string]bool // the other fields that change after a start
+	mutable   map[string]bool // the other fields that can change after a start
 	snapshots []step          // that restore one, or encode state for one, in order
 	stateful  map[int]bool    // caches usesState
 }
@@ -59,6 +59,13 @@ func (j *journal) findRoles() {
 	}
 	for s := range j.inService(step.applies) {
 		j.appliers[s.Task] = !handlers[s.Task]
+	}
+	for note, passes := range j.passed { // a write that never ran shows in its conditions
+		if s := j.at(passes[len(passes)-1]); s.tests() && j.appliers[s.Task] && !j.raft[s.Package] {
+			for field := range strings.FieldsSeq(note.On) {
+				j.mutable[field] = sure(field)
+			}
+		}
 	}
 	byHandlers, transient := map[string]bool{}, map[string]bool{}
 	for s := range j.inService(step.writes) {

@@ -184,7 +184,13 @@ func (j *journal) values(of step) (all []lead) {
 			all = append(all, j.field(of, key, j.firstUpdate(of, key))...)
 		}
 		if j.mutable[key] && !of.writes() {
-			all = append(all, j.restored(of, j.written(of, key, of.index))...)
+			w := j.written(of, key, of.index)
+			all = append(all, j.restored(of, w)...)
+			if (w.none() || w.Boot && !w.Owner.Restarted) && !j.appliers[of.Task] {
+				skipped := j.lastOn(key, of.index, // why the applier has never written it
+					func(s step) bool { return s.Owner == of.Owner && j.appliers[s.Task] })
+				all = append(all, lead{step: skipped, far: toField, shown: true})
+			}
 		}
 	}
 	for _, s := range j.sources(of) {
@@ -295,8 +301,11 @@ func (j *journal) assigned(of step, key string) (all []step) {
 func (j *journal) results(of step) (all []step) {
 	if of.Calls == "" || of.Kind == stalls.Enter || j.service && of.is(stalls.Send) {
 		return nil
-	} else if of.returns() { // its note precedes the call
-		begin := first(j.after(of), func(step) bool { return true })
+	}
+	// The note of a return precedes its call, as does that of x in: if x := f(); x {
+	next := first(j.after(of), func(s step) bool { return !s.is(stalls.Local) })
+	if of.returns() || j.service && of.is(stalls.Local) && next.sameLine(of) {
+		begin := first(j.after(of), func(s step) bool { return !s.sameLine(of) })
 		if !j.service || !begin.begins() || !lists(of.Calls, begin.Func) {
 			return nil
 		}

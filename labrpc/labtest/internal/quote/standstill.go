@@ -138,7 +138,7 @@ func (j *journal) decisions(steps []step) (a act) {
 }
 
 // pollers returns the last decisions of the goroutines on which a group's refusal waits: those of
-// its leader that send requests, or read what the refusal has read.
+// its leader that send requests, read what the refusal has read, or no longer propose entries.
 func (q *quoter) pollers(c *call) (acts []act) {
 	if q.Shards.Of == nil || c.reply == nil || c.handler.none() {
 		return nil
@@ -156,18 +156,19 @@ func (q *quoter) pollers(c *call) (acts []act) {
 		}
 		var steps []step
 		var oldest step
-		related := false
+		related, proposes := false, false
 		for s := range q.since(last) {
 			if s.Task == last.Task && !q.raft[s.Package] {
 				oldest, related = s, related || s.is(stalls.Send) || s.reads(fields)
+				proposes = proposes || lists(s.On, "Start#")
 				if s.Package == c.handler.Package && (steps == nil || steps[0].At-s.At < long) {
 					steps = append(steps, s)
 				}
 			}
 		}
-		// A short-lived goroutine has only done one job.
-		if !related || steps == nil || oldest.Handler ||
-			last.At-oldest.At < long && !q.prev(oldest).Boot {
+		polls := related && (last.At-oldest.At >= long || q.prev(oldest).Boot) // not just one job
+		hangs := proposes && last.waits() && q.At-last.At >= recent
+		if steps == nil || oldest.Handler || !polls && !hangs {
 			continue
 		}
 		a := q.decisions(slices.DeleteFunc(slices.Clone(steps), func(s step) bool {

@@ -63,6 +63,9 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 	if move := q.handOver(c, made.step); move != nil && (write == nil ||
 		move.delivered > q.firstTry(write).sent || group(c.To) != group(write.To)) {
 		q.tell(q.shardHistory(c))
+		if made.none() && executed.uses(key) && group(c.To) != group(write.To) {
+			acts = []act{executed, answer.briefly()} // the value has not arrived
+		}
 		if group(move.From) == group(c.To) {
 			return append(acts, q.answered(move))
 		}

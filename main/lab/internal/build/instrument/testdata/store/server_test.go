@@ -227,6 +227,48 @@ func TestARefusalLeadsToTheStateOfItsShard(t *testing.T) {
 	})
 }
 
+func TestARefusalLeadsToAWriteThatNeverRan(t *testing.T) {
+	expect(t, "InOrder", `
+		client/0, in Do for 3.99s, has sent InOrder at least 40 times, and last got
+		  from g1/0: ErrEarly
+		g1/0 handled InOrder of client/0:
+		  return "ErrEarly"
+		  reply.Err = err
+		  if args.Seq > kv.last+1 {
+		  if op.Seq >= kv.last {
+		client/0 sent InOrder:
+		  ok := ck.Ends[try%len(ck.Ends)].Call(ck.Method, &args, &reply)
+		  if ok && reply.Err == "OK" {
+		  for try := range 200 {`, func(w world) {
+		w.do("client/0", Args{Op: "Append", Key: "k", Seq: -1})
+		w.begin("client/0", Args{Op: "Get", Key: "k", Seq: 2})
+		w.stall()
+	})
+}
+
+func TestARefusalLeadsToAPollerThatHasStopped(t *testing.T) {
+	expect(t, "ByChannel", `
+		client/0, in Do for 3.99s, has sent ByChannel at least 27 times, and last got
+		  from g1/0: ErrWrongGroup
+		g1/0 handled ByChannel of client/0:
+		  return Reply{Err: "ErrWrongGroup"}
+		  if s.Frozen {
+		  s.Frozen = true
+		client/0 sent ByChannel:
+		  ok := ck.Ends[try%len(ck.Ends)].Call(ck.Method, &args, &reply)
+		  if ok && reply.Err == "OK" {
+		  for try := range 200 {
+		g1/0 last ran this in the background:
+		  <-timer.C
+		  if leads {`, func(w world) {
+		w.DeclareShards(func(string) int { return 0 })
+		w.do("client/9", Args{Op: "Freeze", Shard: 1})
+		w.on("g1/0", func(l *log) { l.Poll(false) })
+		w.begin("client/0", get)
+		w.stall()
+	})
+}
+
 func TestAStandstillIsFollowedToTheNextGroup(t *testing.T) {
 	expect(t, "ByChannel", `
 		client/0, in Do for 3.99s, has sent ByChannel at least 27 times, and last got
@@ -300,8 +342,8 @@ func TestATimeoutLeadsToABlockedApplier(t *testing.T) {
 		the applier of g1/0 has got no further:
 		  done <- result
 		  if done, ok := kv.waiting[m.CommandIndex]; ok {
+		  return Reply{"OK", s.Data[op.Key]}
 		  case "Get":
-		  if s.Frozen {
 		g1/0 handled ByChannel of client/0:
 		  reply.Err = "ErrTimeout"
 		client/0 sent ByChannel:
