@@ -234,8 +234,10 @@ func (ks *keySet) sharded(down ...int) {
 	config := st.admin.Query()
 	st.crash(down...)
 	var ended []func() bool
+	var clients []string
 	for _, key := range oneOfEach() {
 		k := st.Client()
+		clients = append(clients, k.Name)
 		ended = append(ended, st.Go(k.Name, func(*sim.Actor) { k.Get(key) }))
 	}
 	st.Sleep(2 * time.Second)
@@ -245,9 +247,13 @@ func (ks *keySet) sharded(down ...int) {
 			violate = st.Abort
 		}
 		if ended[i]() == slices.Contains(down, owner) {
+			got := contract.Say("%s has waited 2 s for an answer about it", clients[i])
+			if ended[i]() {
+				got = contract.Say("%s has got an answer about it", clients[i])
+			}
 			violate("each group serves its own shards", "",
-				"The groups %v are down. Shard %d belongs to group %d, and after 2 s a request "+
-					"for it is answered: %v.", down, i, owner, ended[i]())
+				"The groups %v are down. Shard %d belongs to group %d, and %s.",
+				down, i, owner, got)
 		}
 	}
 	st.start(down...)
