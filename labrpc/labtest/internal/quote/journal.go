@@ -135,7 +135,8 @@ func (j *journal) prev(s step) step {
 	if found {
 		return j.at(i)
 	} else if s.waits() && i > 0 && j.steps[i-1].Task == s.Task && j.steps[i-1].At == s.At {
-		return j.at(i - 1) // of an old select, only the last channel is remembered
+		// A select has a step for each channel. All but the last may be forgotten, so skip them.
+		return j.at(i - 1)
 	}
 	return step{}
 }

@@ -132,8 +132,8 @@ func (j *journal) answered(c *call) (a act) {
 	if c == nil || c.handler.none() {
 		return a
 	}
-	key, seen := j.key(c), map[*stalls.Note]bool{}
-	steps := slices.Concat(j.round(j.handOff(c)), slices.Collect(j.handling(c)))
+	key, handOff, seen := j.key(c), j.handOff(c), map[*stalls.Note]bool{}
+	steps := slices.Concat(j.round(handOff), slices.Collect(j.handling(c)))
 	// The candidates for the act's own line, the best first.
 	var (
 		keyed   step // uses the request's key
@@ -178,6 +178,8 @@ func (j *journal) answered(c *call) (a act) {
 	filled := first(j.handling(c), step.fills)
 	if !j.hasWaited(c) { // so the handler has decided to do without the log
 		a.leads = append(a.leads, lead{step: filled, far: toGuard, shown: true})
+	} else if handOff.none() { // something else has ended its wait, such as a timer
+		a.leads = append(a.leads, lead{step: first(j.handling(c), step.resumes), shown: true})
 	}
 	a.step = cmp.Or(keyed, read, wrote, made, decided, filled, c.handler)
 	a.heading = contract.Say("%s handled %s of %s", c.To, short(c.Method), c.From)

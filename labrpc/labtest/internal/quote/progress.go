@@ -65,7 +65,8 @@ func (q *quoter) repeated(e *exchange) []act {
 	return both
 }
 
-// took returns what a caller has made of a reply, and how it had come to send the request.
+// took returns what a caller has made of a reply, and how it had come to send the request. Of a
+// service's client, it has only the conditions, which decide whether it tries again.
 func (q *quoter) took(c *call) act {
 	if c.caller.none() {
 		return act{}
@@ -84,7 +85,7 @@ func (q *quoter) took(c *call) act {
 			continue
 		} else if s.Kind == stalls.Send || q.service && (q.isEntered(s) || s.is(stalls.Loop)) {
 			break
-		} else if s.writes() && !(q.service && fault.IsClient(c.From)) { // a clerk only counts
+		} else if s.writes() && !(q.service && fault.IsClient(c.From)) {
 			wrote, a.leads = s, append(a.leads, lead{step: s, far: toField})
 		} else if s.tests() && !s.Helper {
 			a.step = s

@@ -61,7 +61,8 @@ func (j *journal) findRoles() {
 		j.appliers[s.Task] = !handlers[s.Task]
 	}
 	for note, passes := range j.passed { // a write that never ran shows in its conditions
-		if s := j.at(passes[len(passes)-1]); s.tests() && j.appliers[s.Task] && !j.raft[s.Package] {
+		s := j.at(passes[len(passes)-1])
+		if s.tests() && j.appliers[s.Task] && !j.raft[s.Package] {
 			for field := range strings.FieldsSeq(note.On) {
 				j.mutable[field] = sure(field)
 			}

@@ -187,8 +187,11 @@ func (j *journal) values(of step) (all []lead) {
 			w := j.written(of, key, of.index)
 			all = append(all, j.restored(of, w)...)
 			if (w.none() || w.Boot && !w.Owner.Restarted) && !j.appliers[of.Task] {
-				skipped := j.lastOn(key, of.index, // why the applier has never written it
-					func(s step) bool { return s.Owner == of.Owner && j.appliers[s.Task] })
+				// It has never been written, so quote the applier's last decision not to.
+				skipped := j.lastOn(key, of.index, func(s step) bool {
+					return s.Owner == of.Owner && j.appliers[s.Task] && s.tests() &&
+						sameElement(s, of, key)
+				})
 				all = append(all, lead{step: skipped, far: toField, shown: true})
 			}
 		}
@@ -302,7 +305,7 @@ func (j *journal) results(of step) (all []step) {
 	if of.Calls == "" || of.Kind == stalls.Enter || j.service && of.is(stalls.Send) {
 		return nil
 	}
-	// The note of a return precedes its call, as does that of x in: if x := f(); x {
+	// The note of a return precedes its call, and so does that of an if statement's initializer.
 	next := first(j.after(of), func(s step) bool { return !s.is(stalls.Local) })
 	if of.returns() || j.service && of.is(stalls.Local) && next.sameLine(of) {
 		begin := first(j.after(of), func(s step) bool { return !s.sameLine(of) })

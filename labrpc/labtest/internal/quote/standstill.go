@@ -35,9 +35,9 @@ func (q *quoter) stuck() (acts []act) {
 	for _, backlog := range q.Backlogs {
 		q.tell(backlog(q.leader(c.To)))
 	}
-	// A refusal may also follow from how the shard was last sent to the group.
+	// A refusal may also follow from how the shard was last sent to the group, or installed.
 	if move := q.handOver(c, step{}); move != nil && move.caller.Op != nil && move.From != c.From {
-		acts = append(acts, q.took(move))
+		acts = append(acts, q.took(move), q.answered(move))
 	}
 	return append(q.raftStuck(c), slices.Insert(acts, min(2, len(acts)), q.pollers(c)...)...)
 }
@@ -160,13 +160,14 @@ func (q *quoter) pollers(c *call) (acts []act) {
 		for s := range q.since(last) {
 			if s.Task == last.Task && !q.raft[s.Package] {
 				oldest, related = s, related || s.is(stalls.Send) || s.reads(fields)
-				proposes = proposes || lists(s.On, "Start#")
+				proposes = proposes || lists(s.On, "Start#") // it guards a call of Start
 				if s.Package == c.handler.Package && (steps == nil || steps[0].At-s.At < long) {
 					steps = append(steps, s)
 				}
 			}
 		}
-		polls := related && (last.At-oldest.At >= long || q.prev(oldest).Boot) // not just one job
+		// A short-lived goroutine has only done one job.
+		polls := related && (last.At-oldest.At >= long || q.prev(oldest).Boot)
 		hangs := proposes && last.waits() && q.At-last.At >= recent
 		if steps == nil || oldest.Handler || !polls && !hangs {
 			continue

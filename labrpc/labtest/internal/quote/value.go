@@ -53,6 +53,10 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 		acts = []act{executed, q.awaited(write), q.requested(write), made}
 	case made.none():
 		acts = []act{answer, executed.briefly(), q.awaited(c)}
+		if leads := q.restored(answer.step, executed.step); leads != nil { // it skipped the key
+			acts = slices.Insert(acts, 0, act{step: leads[0].step, leads: leads,
+				heading: contract.Say("%s ran", c.To)})
+		}
 	case group(c.To) == group(write.To):
 		acts[1].brief = true
 		if q.isRestoreSince(made, write) {
@@ -63,7 +67,7 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 	if move := q.handOver(c, made.step); move != nil && (write == nil ||
 		move.delivered > q.firstTry(write).sent || group(c.To) != group(write.To)) {
 		q.tell(q.shardHistory(c))
-		if made.none() && executed.uses(key) && group(c.To) != group(write.To) {
+		if write != nil && made.none() && executed.uses(key) && group(c.To) != group(write.To) {
 			acts = []act{executed, answer.briefly()} // the value has not arrived
 		}
 		if group(move.From) == group(c.To) {

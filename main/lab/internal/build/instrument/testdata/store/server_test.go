@@ -152,6 +152,30 @@ func TestALostWriteLeadsToTheRestore(t *testing.T) {
 	})
 }
 
+func TestALostWriteLeadsToARestoreThatSkippedItsKey(t *testing.T) {
+	expect(t, "ByChannel", `
+		g1/0 ran:
+		  if len(snapshot) == 0 {
+		  kv.lib.Snapshot(snapshot)
+		  snapshot, _ := json.Marshal(kv.shards)
+		g1/0 handled ByChannel of client/0:
+		  return Reply{"OK", s.Data[op.Key]}
+		  if s.Frozen {
+		g1/1 handled ByChannel of client/1:
+		  s.Data[op.Key] = op.Value
+		g1/0 stopped waiting for ByChannel of client/0:
+		  case *reply = <-done:
+		  done <- result
+		  if done, ok := kv.waiting[m.CommandIndex]; ok {`, func(w world) {
+		ck := Clerk{Method: "Server.ByChannel",
+			Ends: []*labrpc.ClientEnd{w.Dial("client/1", "g1/1")}}
+		ck.Do(write("Put", "k", "a"))
+		w.on("g1/1", (*log).Save)
+		w.on("g1/0", func(l *log) { l.applyCh <- Msg{} })
+		w.do("client/0", get)
+	})
+}
+
 func TestARestartAfterALostWriteIsTold(t *testing.T) {
 	expect(t, "ByChannel", `
 		g1/0 has restarted or got a snapshot since the missing write
@@ -304,12 +328,14 @@ func TestAWaiterOffTheChainIsNotQuoted(t *testing.T) {
 		g1/0 handled ByChannel of client/0:
 		  return Reply{Err: "ErrWrongGroup"}
 		  if s.Frozen {
-		  s.Frozen = true
 		client/0 sent ByChannel:
 		  ok := ck.Ends[try%len(ck.Ends)].Call(ck.Method, &args, &reply)
 		  for try := range 200 {
 		client/9 took the reply of g1/0 to ByChannel:
-		  if ok && reply.Err == "OK" {`, func(w world) {
+		  if ok && reply.Err == "OK" {
+		g1/0 handled ByChannel of client/9:
+		  s.Frozen = true
+		  case "Freeze":`, func(w world) {
 		w.DeclareShards(func(string) int { return 2 })
 		w.do("client/9", Args{Op: "Freeze", Shard: 2})
 		w.Machine("g1/1").Crash(disk.Keep)
@@ -343,9 +369,9 @@ func TestATimeoutLeadsToABlockedApplier(t *testing.T) {
 		  done <- result
 		  if done, ok := kv.waiting[m.CommandIndex]; ok {
 		  return Reply{"OK", s.Data[op.Key]}
-		  case "Get":
 		g1/0 handled ByChannel of client/0:
 		  reply.Err = "ErrTimeout"
+		  case <-time.After(time.Second):
 		client/0 sent ByChannel:
 		  ok := ck.Ends[try%len(ck.Ends)].Call(ck.Method, &args, &reply)
 		  if ok && reply.Err == "OK" {
