@@ -54,7 +54,7 @@ func (j *journal) matters(l lead, to act) bool {
 		return l.shown && l.mentions(restores)
 	case l.shown:
 		return true
-	case l.isAlias(), strings.EqualFold(l.Func, "key2shard"): // which the course provides
+	case l.isAlias(), strings.EqualFold(l.Func, "key2shard"): // they only find an element
 		return false
 	case l.Owner.Process == nil: // a client decides by replies
 		return !l.Helper

@@ -178,7 +178,7 @@ func (j *journal) answered(c *call) (a act) {
 	filled := first(j.handling(c), step.fills)
 	if !j.hasWaited(c) { // so the handler has decided to do without the log
 		a.leads = append(a.leads, lead{step: filled, far: toGuard, shown: true})
-	} else if handOff.none() { // something else has ended its wait, such as a timer
+	} else if handOff.none() { // something else may have ended its wait, such as a timer
 		a.leads = append(a.leads, lead{step: first(j.handling(c), step.resumes), shown: true})
 	}
 	a.step = cmp.Or(keyed, read, wrote, made, decided, filled, c.handler)

@@ -65,8 +65,8 @@ func (q *quoter) repeated(e *exchange) []act {
 	return both
 }
 
-// took returns what a caller has made of a reply, and how it had come to send the request. Of a
-// service's client, it has only the conditions, which decide whether it tries again.
+// took returns what a caller has made of a reply, and how it had come to send the request. It
+// leaves out the writes of a service's client, whose conditions decide whether it tries again.
 func (q *quoter) took(c *call) act {
 	if c.caller.none() {
 		return act{}

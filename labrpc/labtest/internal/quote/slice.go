@@ -187,7 +187,7 @@ func (j *journal) values(of step) (all []lead) {
 			w := j.written(of, key, of.index)
 			all = append(all, j.restored(of, w)...)
 			if (w.none() || w.Boot && !w.Owner.Restarted) && !j.appliers[of.Task] {
-				// It has never been written, so quote the applier's last decision not to.
+				// It is unchanged since the first start, so quote the last decision to leave it.
 				skipped := j.lastOn(key, of.index, func(s step) bool {
 					return s.Owner == of.Owner && j.appliers[s.Task] && s.tests() &&
 						sameElement(s, of, key)

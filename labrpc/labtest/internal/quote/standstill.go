@@ -166,7 +166,7 @@ func (q *quoter) pollers(c *call) (acts []act) {
 				}
 			}
 		}
-		// A short-lived goroutine has only done one job.
+		// A poller has run for long, or since the start. Other goroutines do only one job.
 		polls := related && (last.At-oldest.At >= long || q.prev(oldest).Boot)
 		hangs := proposes && last.waits() && q.At-last.At >= recent
 		if steps == nil || oldest.Handler || !polls && !hangs {

@@ -53,9 +53,10 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 		acts = []act{executed, q.awaited(write), q.requested(write), made}
 	case made.none():
 		acts = []act{answer, executed.briefly(), q.awaited(c)}
-		if leads := q.restored(answer.step, executed.step); leads != nil { // it skipped the key
-			acts = slices.Insert(acts, 0, act{step: leads[0].step, leads: leads,
-				heading: contract.Say("%s ran", c.To)})
+		if leads := q.restored(answer.step, executed.step); leads != nil {
+			// A later restore has not brought the write.
+			acts = slices.Insert(acts, 0, act{step: cmp.Or(leads[0].step, leads[1].step),
+				leads: leads, heading: contract.Say("%s ran", c.To)})
 		}
 	case group(c.To) == group(write.To):
 		acts[1].brief = true
