@@ -95,7 +95,10 @@ func (e edition) say(key string, args ...any) string { return Texts.Say(e.lang, 
 // report returns a line by which the reader recognizes the report of a failed check.
 func (e edition) report(check string) string {
 	name := zh.For(e.lang).Of(check)
-	headline := cmp.Or(cmp.Or(e.book.On(check), &hints.Hint{}).Headline, name)
+	headline := name
+	if hint := e.book.On(check); hint != nil {
+		headline = cmp.Or(hint.Headline, name)
+	}
 	return e.say("skeleton.report", "headline", headline, "check", name)
 }
 

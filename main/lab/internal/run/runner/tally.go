@@ -65,7 +65,7 @@ func (t *Tally) WhyVacuous() (why contract.Message) {
 
 // OK reports whether all seeds have run and none failed.
 func (t *Tally) OK() bool {
-	return t.Failed == 0 && !t.Cut && t.Done >= t.Job.Seeds && t.Vacuous() == ""
+	return !t.Cut && t.Done >= t.Job.Seeds && !t.Red()
 }
 
 // Red reports whether a seed has failed, or the seeds have tested too little.
