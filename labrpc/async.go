@@ -2,7 +2,8 @@ package labrpc
 
 // Go is like [ClientEnd.Do] but does not wait. When the call is over, it calls done once, with the
 // result of Do. Args are encoded before Go returns; reply must not be used before done is called.
-// Done runs on another goroutine and must not block.
+// Done runs on another goroutine and must not block. If done is nil, reply is left as it is; a
+// [Network] still counts the call and carries its reply.
 //
 // Go sends the requests of one end in the order of its calls. In a simulation, these must
 // therefore not race with each other; if they do, use [ClientEnd.Begin].
@@ -11,8 +12,8 @@ func (e *ClientEnd) Go(svcMeth string, args, reply any, done func(error)) {
 		e.carry(svcMeth, args, reply, done)
 		return
 	}
-	c := e.net.spare.get()
-	c.end, c.method, c.reply, c.done, c.turn = e, svcMeth, reply, done, e.async.Add(1)
+	c := e.newAsyncCall(svcMeth, reply, done)
+	c.turn = e.async.Add(1)
 	e.net.send(c, args)
 }
 
@@ -23,9 +24,19 @@ func (e *ClientEnd) Begin(svcMeth string, args, reply any, done func(error)) {
 		e.carry(svcMeth, args, reply, done)
 		return
 	}
+	e.net.send(e.newAsyncCall(svcMeth, reply, done), args)
+}
+
+// newAsyncCall returns a call of Go or Begin.
+func (e *ClientEnd) newAsyncCall(svcMeth string, reply any, done func(error)) *call {
 	c := e.net.spare.get()
-	c.end, c.method, c.reply, c.done = e, svcMeth, reply, done
-	e.net.send(c, args)
+	c.end, c.method = e, svcMeth
+	c.reply, c.done = reply, done
+	if done == nil {
+		c.done = func(error) {}
+		c.ignoresReply = true
+	}
+	return c
 }
 
 // Send sends a one-way message to the server's method "Service.Method" and does not wait.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"6.824/labrpc/internal/once"
+	"6.824/labrpc/internal/stale"
 )
 
 // Options configure a network.
@@ -64,6 +65,8 @@ type Network struct {
 	driver  driver
 	base    time.Time // the instant 0
 
+	staleReply func(error) // see stale.Watch; may be nil
+
 	policy atomic.Pointer[policy]
 	closed atomic.Bool
 	calls  atomic.Int64
@@ -100,6 +103,10 @@ func NewNetwork(o Options) *Network {
 	n.policy.Store(&policy{defaults: &Conditions{}, ideal: true})
 	n.startDriver()
 	return n
+}
+
+func init() {
+	stale.Watch = func(network any, report func(error)) { network.(*Network).staleReply = report }
 }
 
 // Seed returns the network's seed.

@@ -414,3 +414,67 @@ func TestNoCallbackRunsAfterCleanup(t *testing.T) {
 		require.Equal(t, []string{"closed"}, got.take())
 	})
 }
+
+// accounts returns what a network has counted, for a server "b".
+func accounts(n *Network) map[string]int {
+	return map[string]int{"server": n.GetCount("b"), "calls": n.GetTotalCount(),
+		"sends": n.GetSendCount(), "bytes": int(n.GetTotalBytes())}
+}
+
+func TestCallWithoutACallbackIsCountedLikeAnyOther(t *testing.T) {
+	for _, observed := range []bool{false, true} {
+		var want map[string]int
+		for _, done := range []func(error){func(error) {}, nil} {
+			inBothModes(t, Options{}, func(t *testing.T, n *Network) {
+				serveInbox(n, "b")
+				var events *eventLog
+				if observed {
+					events = observe(n)
+				}
+				e := n.Dial("a", "b")
+				e.Go("inbox.Add", 1, new(int), done)
+				e.Begin("inbox.Add", 2, new(int), done)
+				time.Sleep(time.Second)
+				if want == nil {
+					want = accounts(n)
+				}
+				require.Equal(t, want, accounts(n))
+				require.Empty(t, n.pending())
+				if observed {
+					require.Equal(t, 2, events.count(Replied))
+				}
+			})
+		}
+	}
+}
+
+func TestCallWithoutACallbackNeedsNoReply(t *testing.T) {
+	var mistakes notes
+	o := Options{Mistaken: func(err error) { mistakes.add(err) }}
+	inBothModes(t, o, func(t *testing.T, n *Network) {
+		b, e := serveInbox(n, "b"), n.Dial("a", "b")
+		n.Hook(func(*Message) Verdict { return Verdict{} })
+		reply := -1
+		e.Go("inbox.Add", 1, &reply, nil)
+		e.Go("inbox.Add", 2, nil, nil)
+		e.Go("inbox.Tell", 3, nil, nil)
+		time.Sleep(time.Second)
+		require.ElementsMatch(t, []int{1, 2, 3}, b.seen())
+		require.Equal(t, -1, reply)
+		require.Empty(t, mistakes.take())
+	})
+}
+
+func TestReusedReplyIsNotPassedToMistaken(t *testing.T) {
+	logged(t)
+	type reply struct{ Old int }
+	var mistakes notes
+	o := Options{Mistaken: func(err error) { mistakes.add(err) }}
+	inBothModes(t, o, func(t *testing.T, n *Network) {
+		s := MakeServer()
+		s.AddService(MakeServiceOf("zero", []string{"Get"}, func(*int, *reply) {}))
+		n.AddServer("b", s)
+		require.NoError(t, n.Dial("a", "b").Do("zero.Get", 1, &reply{Old: 7}))
+		require.Empty(t, mistakes.take())
+	})
+}

@@ -4,6 +4,11 @@ package stale
 
 import "reflect"
 
+// Watch makes a new *labrpc.Network pass an error that wraps a [Field] to report, for each reply
+// that has kept an old value. Package labrpc sets it. Such a call has succeeded, so it is no matter
+// for Options.Mistaken.
+var Watch func(network any, report func(error))
+
 // A Field is the name of one that has kept its old value.
 type Field string
 

@@ -40,6 +40,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/internal/stale"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/bubble"
@@ -162,6 +163,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		options.Settle, options.Unordered = nil, true
 	}
 	w.net = labrpc.NewNetwork(options)
+	stale.Watch(w.net, w.Mistaken)
 	w.inspectable, w.inspector.on = c.Inspect, c.Inspect && c.Recording != nil
 	w.net.SetDefault(fault.Healthy)
 	if !w.free {
