@@ -107,9 +107,8 @@ var long = inParts([]step{
 	command("tiers", 150,
 		"go test -count=1 -timeout 60m ./main/verify/internal/checks -run=Tier -tiers",
 		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
-	command("injected", 200,
-		"make test PKG=./main/verify/internal/injected TESTFLAGS='-count=1 -settings=8'",
-		"main/verify/internal/injected", "labrpc/labtest/sim", "labrpc/labtest/fault"),
+	command("injected", 200, soak+" -fixed=0 -fresh=0 -settings=8",
+		"main/verify/internal/soak", "labrpc/labtest/sim", "labrpc/labtest/fault"),
 	command("stalls", 180, "make stalls", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"labrpc/loop", "main/lab/internal/build/instrument"),
 	command("compat", 420, "make compat", "main/verify/compat", "main/docs/reference/upgrading.md",
@@ -132,9 +131,10 @@ var long = inParts([]step{
 	command("anywhere-histories", 330, "make anywhere PLATFORMS=", "labgob", "labrpc"),
 })
 
-// optional has the steps that CI leaves out. They find little for their time, or need a program
-// which .ci/install can't get.
+// optional has the steps that CI leaves out. They take too long, find little for their time, or
+// need a program which .ci/install can't get.
 var optional = []step{
+	command("soak", 9000, soak),
 	command("handouts", 600, "make check-install TESTFLAGS=-handouts"),
 	vet("linux/386"),
 	vet("windows/amd64"),
@@ -168,6 +168,9 @@ func (s step) needing(check func() error) step {
 	s.needs = check
 	return s
 }
+
+// soak is the command that runs each scenario of each reference with many seeds.
+const soak = "go run ./main/verify/internal/soak"
 
 // longTier begins the command of a step whose quick tier is in the gate.
 const longTier = tier.Variable + "=long "

@@ -1,0 +1,174 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"6.824/labrpc/labtest/contract"
+)
+
+// swarm is the value of -lab.inject that mixes all kinds of fault that a suite takes.
+const swarm = "swarm"
+
+// A soak is one run of the command. The flags in main describe its settings.
+type soak struct {
+	root   string // the root of the clone
+	report *report
+
+	fixed, fresh, settings int
+	firstFresh             int64
+	scenarios              regexp.Regexp
+	stalls                 bool
+	timeLimit              time.Duration
+	jobs                   int
+
+	began time.Time
+}
+
+// run soaks the solutions whose folders match the patterns, or all if there are none. Seeds that
+// fail go to the report. The error says why seeds could not be run.
+func (s *soak) run(ctx context.Context, patterns []string) (err error) {
+	if s.jobs < 1 || min(s.fixed, s.fresh, s.settings) < 0 {
+		return errors.New("-jobs must be positive, and no number of seeds may be negative")
+	}
+	if s.firstFresh == 0 {
+		s.firstFresh, err = seedOfCommit(ctx)
+		if err != nil {
+			return err
+		}
+	}
+	solutions, err := findSolutions(s.root, patterns)
+	if err != nil {
+		return err
+	}
+	scratch, err := os.MkdirTemp("", "soak")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+
+	s.began = time.Now()
+	s.report.begin(s.firstFresh)
+	solutions = slices.DeleteFunc(solutions, func(sol solution) bool {
+		return !s.soaksScenarios(sol) && !s.drawsSettings(sol)
+	})
+	for _, sol := range inOrder(s, solutions) {
+		if s.timeIsUp() {
+			s.report.notStarted(sol.dir)
+			continue
+		}
+		if err := s.runSolution(ctx, sol, scratch); err != nil {
+			return fmt.Errorf("%s: %w", sol.dir, err)
+		}
+	}
+	return s.report.end()
+}
+
+func (s *soak) soaksScenarios(sol solution) bool { return !sol.isSmall() && s.fixed+s.fresh > 0 }
+
+func (s *soak) drawsSettings(sol solution) bool { return sol.takesSettings() && s.settings > 0 }
+
+// runSolution builds a solution's tests in a scratch folder, and runs all its batches.
+func (s *soak) runSolution(ctx context.Context, sol solution, scratch string) error {
+	bin, err := build(ctx, s.root, sol, scratch)
+	if err != nil {
+		return err
+	}
+	var batches []batch
+	if s.soaksScenarios(sol) {
+		batches, err = s.scenarioBatches(ctx, bin)
+		if err != nil {
+			return err
+		}
+	}
+	if s.drawsSettings(sol) {
+		drawn, err := settingBatches(ctx, bin, s.firstFresh, s.settings)
+		if err != nil {
+			return err
+		}
+		batches = append(batches, drawn...)
+	}
+	batches = slices.DeleteFunc(batches, func(b batch) bool {
+		return b.seeds == 0 || !s.scenarios.MatchString(b.test)
+	})
+
+	workers, ctx := errgroup.WithContext(ctx)
+	workers.SetLimit(s.jobs)
+	for _, b := range inOrder(s, batches) {
+		workers.Go(func() error { return s.runBatch(ctx, bin, b) })
+	}
+	return workers.Wait()
+}
+
+// scenarioBatches returns the fixed and the fresh seeds of each scenario of a reference.
+func (s *soak) scenarioBatches(ctx context.Context, bin binary) ([]batch, error) {
+	var batches []batch
+	for _, all := range []batch{
+		{first: 1, seeds: s.fixed},
+		{first: s.firstFresh, seeds: s.fresh, faults: swarm},
+	} {
+		listed, err := bin.list(ctx, all.faults)
+		if err != nil {
+			return nil, err
+		}
+		for _, test := range bin.tests {
+			b := all
+			b.dir = bin.dir
+			b.test = test
+			b.seeds = seedsOf(bin.dir, test, all.seeds)
+			sc, isListed := listed[test]
+			switch {
+			case !isListed:
+				b.skip = "it needs the race detector"
+			case sc.Cause == contract.NoStalls && s.stalls:
+				b.stalls = true
+			default:
+				b.skip = sc.Skip
+			}
+			batches = append(batches, b)
+		}
+	}
+	return batches, nil
+}
+
+// runBatch runs a batch and reports it.
+func (s *soak) runBatch(ctx context.Context, bin binary, b batch) error {
+	if b.skip != "" {
+		s.report.skipped(b)
+		return nil
+	}
+	if s.timeIsUp() {
+		s.report.notStarted(b.String())
+		return nil
+	}
+	run := bin.run
+	if b.stalls {
+		run = bin.runWithStalls
+	}
+	o, err := run(ctx, b)
+	if err != nil {
+		return err
+	}
+	s.report.ran(b, o)
+	return nil
+}
+
+func (s *soak) timeIsUp() bool { return s.timeLimit > 0 && time.Since(s.began) > s.timeLimit }
+
+// inOrder returns work in the order in which it runs. Under a time limit, that is drawn from the
+// first fresh seed, so that each commit gets to other scenarios.
+func inOrder[T any](s *soak, work []T) []T {
+	if s.timeLimit > 0 {
+		r := rand.New(rand.NewPCG(uint64(s.firstFresh), 0))
+		r.Shuffle(len(work), func(i, j int) { work[i], work[j] = work[j], work[i] })
+	}
+	return work
+}
