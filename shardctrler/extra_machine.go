@@ -46,6 +46,9 @@ func (m *extended) Apply(o op) (r result) {
 	case relocate:
 		return m.relocate(o.GID, o.Groups[o.GID])
 	case claim, report:
+		if refusal, ok := m.checkPin(o); !ok {
+			return refusal
+		}
 		return m.report(o.GID, Standing{o.Cluster, o.Steps, o.Num, o.Excused})
 	case acceptLoss:
 		return m.acceptLoss(o.GID, o.Cluster)
@@ -62,6 +65,9 @@ func (m *extended) Apply(o op) (r result) {
 
 // Read implements clerk.Machine.
 func (m *extended) Read(o op) result {
+	if refusal, ok := m.checkPin(o); !ok {
+		return refusal
+	}
 	switch o.Kind {
 	case locate:
 		return m.locate(o.GID)

@@ -21,7 +21,7 @@ type Standing struct {
 
 // Standings returns the standing of all groups, by gid. It is zero for a group that is missing.
 func (c *Client) Standings(ctx context.Context) (map[int]Standing, error) {
-	r, err := c.service.Read(ctx, op{Kind: standings})
+	r, err := c.service.Read(ctx, op{Kind: standings, GIDs: c.pin.encode()})
 	if err == nil {
 		err = refusalOf(r)
 	}
@@ -32,7 +32,7 @@ func (c *Client) Standings(ctx context.Context) (map[int]Standing, error) {
 // another cluster has acted as the group, and may still have shards.
 func (c *Client) Report(ctx context.Context, gid int, s Standing) (Standing, error) {
 	r, err := c.service.Write(ctx, op{Kind: report, GID: gid, Cluster: s.Cluster, Steps: s.Steps,
-		Num: s.Done, Excused: s.Excused})
+		Num: s.Done, Excused: s.Excused, GIDs: c.pin.encode()})
 	if err == nil {
 		err = refusalOf(r)
 	}

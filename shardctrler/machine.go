@@ -20,7 +20,7 @@ const (
 type op struct {
 	Kind   kind
 	Groups map[int][]string // join: the names of the servers, by gid
-	GIDs   []int            // leave: the groups that leave
+	GIDs   []int            // leave: the groups that leave; otherwise see extra_pin.go
 	Shard  int              // move: the shard that moves
 	GID    int              // move: the shard's new owner
 	Num    int              // query: the configuration's number

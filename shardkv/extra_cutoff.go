@@ -93,10 +93,10 @@ func (kv *ShardKV) waitsFor(v *view, timeout time.Duration) (gids []int) {
 }
 
 // previousOwner returns the last owner of a shard before configuration num, or ctrlerGID if the
-// controller does not answer.
+// controller does not answer, or has another history.
 func (kv *ShardKV) previousOwner(ctx context.Context, shard, num int) int {
 	for num--; num > 0; num-- {
-		config, err := kv.ctrler.Query(ctx, num)
+		config, err := kv.pinnedCtrler().Query(ctx, num)
 		if err != nil {
 			break
 		}

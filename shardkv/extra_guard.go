@@ -3,7 +3,6 @@ package shardkv
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync/atomic"
@@ -32,7 +31,7 @@ type guard struct {
 func (g *guard) start() {
 	ctx, cancel := context.WithTimeout(g.ctx, standingTimeout)
 	defer cancel()
-	if _, err := g.lookUpStandings(ctx); err != nil {
+	if _, err := g.lookUpStandings(ctx, g.ctrler); err != nil {
 		g.recorded.Store(&recorded{})
 	}
 	g.reviews = reviews{sure: time.Now()}
@@ -73,16 +72,13 @@ func (g *guard) configToFetch(v *view) int {
 // the controller's ID.
 func (v *view) lacksController() bool { return v.ctrler == 0 && v.config.Num > 0 }
 
-// approve returns an error if it is not safe for the group to go on from v. Otherwise it completes
-// a configure entry with the controller's ID, and with a stamp for the shards that leave.
+// approve returns an error if it is not safe for the group to go on. Otherwise it completes a
+// configure entry with the controller's ID, and with a stamp for the shards that leave.
 //
 // The caller has fetched the entry's configuration before: if that gives the group a shard, no
 // other cluster can take the group's place any more.
-func (g *guard) approve(v *view, entry *op) error {
+func (g *guard) approve(entry *op) error {
 	entry.Ctrler = g.ctrler.Cluster()
-	if err := g.checkHistory(g.ctx, v.config); err != nil {
-		return err
-	}
 	if _, err := g.checkStanding(g.ctx); err != nil {
 		return err
 	}
@@ -90,18 +86,11 @@ func (g *guard) approve(v *view, entry *op) error {
 	return nil
 }
 
-// checkHistory returns an error unless the controller has the group's configuration under the same
-// number. A controller that was restored from a backup has the right ID, but may lack that number,
-// or may have used it again for another configuration.
-func (g *guard) checkHistory(ctx context.Context, own shardctrler.Config) error {
-	if own.Num == 0 {
-		return nil
-	}
-	remote, err := g.ctrler.Query(ctx, own.Num)
-	if err == nil && !equalConfigs(remote, own) {
-		err = fmt.Errorf("%w: the controller has %v instead of %v", ErrWrongCluster, remote, own)
-	}
-	return err
+// pinnedCtrler returns a client that only a controller with the group's configuration answers. One
+// that was restored from a backup has the right ID, but may have another history. All answers that
+// refer to configurations by their numbers must come through this client.
+func (kv *ShardKV) pinnedCtrler() *shardctrler.Client {
+	return kv.ctrler.Pin(kv.view.Load().config)
 }
 
 func equalConfigs(a, b shardctrler.Config) bool {

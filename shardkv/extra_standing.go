@@ -74,8 +74,10 @@ func (g *guard) outdated(v *view, s shardctrler.Standing) bool {
 }
 
 // lookUpStandings returns the standings of all groups, and remembers that of this group.
-func (g *guard) lookUpStandings(ctx context.Context) (map[int]shardctrler.Standing, error) {
-	all, err := g.ctrler.Standings(ctx)
+func (g *guard) lookUpStandings(
+	ctx context.Context, ctrler *shardctrler.Client,
+) (map[int]shardctrler.Standing, error) {
+	all, err := ctrler.Standings(ctx)
 	if err == nil {
 		g.recorded.Store(&recorded{all[g.gid], g.ctrler.Cluster()})
 	}
@@ -85,7 +87,7 @@ func (g *guard) lookUpStandings(ctx context.Context) (map[int]shardctrler.Standi
 // checkStanding returns an error unless the controller takes this cluster, as it is, for the
 // group. It also returns the standings of all groups.
 func (g *guard) checkStanding(ctx context.Context) (map[int]shardctrler.Standing, error) {
-	all, err := g.lookUpStandings(ctx)
+	all, err := g.lookUpStandings(ctx, g.pinnedCtrler())
 	if err != nil || all[g.gid].Steps != 0 && !g.halted(g.view.Load()) {
 		return all, err
 	}
@@ -109,8 +111,9 @@ func (g *guard) checkStanding(ctx context.Context) (map[int]shardctrler.Standing
 
 // report tells the controller that this cluster is the group, and has finished configuration done.
 func (g *guard) report(ctx context.Context, done int) error {
-	s, err := g.ctrler.Report(ctx, g.gid, shardctrler.Standing{Cluster: g.rf.Identity().Cluster,
-		Excused: g.view.Load().excused, Steps: g.machine.steps.Load(), Done: done})
+	own := shardctrler.Standing{Cluster: g.rf.Identity().Cluster,
+		Excused: g.view.Load().excused, Steps: g.machine.steps.Load(), Done: done}
+	s, err := g.pinnedCtrler().Report(ctx, g.gid, own)
 	if errors.Is(err, shardctrler.ErrClaimed) {
 		return errWiped
 	}
@@ -138,7 +141,7 @@ func (g *guard) lookUpIfDue() {
 		}
 		ctx, cancel := context.WithTimeout(g.ctx, standingTimeout)
 		defer cancel()
-		g.lookUpStandings(ctx)
+		g.lookUpStandings(ctx, g.ctrler)
 	}
 	g.reviews.sure = time.Now()
 }
@@ -182,9 +185,6 @@ func (g *guard) reviewIfDue() {
 // review checks the group's standing, reports the progress up to v, and looks for moves that are
 // over.
 func (g *guard) review(ctx context.Context, v *view) error {
-	if err := g.checkHistory(ctx, v.config); err != nil {
-		return err
-	}
 	all, err := g.checkStanding(ctx)
 	if err != nil {
 		return err

@@ -123,7 +123,7 @@ func TestFailedRequestKeepsTheRecordedStanding(t *testing.T) {
 		r.place(3)
 		before := r.kv.guard.recorded.Load()
 		r.fail("standings", "report")
-		_, err := r.kv.guard.lookUpStandings(r.Context())
+		_, err := r.kv.guard.lookUpStandings(r.Context(), r.kv.ctrler)
 		require.Error(r, err)
 		require.Error(r, r.kv.guard.report(r.Context(), 3))
 		require.Same(r, before, r.kv.guard.recorded.Load())
@@ -141,7 +141,7 @@ func TestReviewReportsProgressAndNothingElse(t *testing.T) {
 					Done: want.Done - n[2]})
 			}
 			review := func() error { return r.kv.guard.review(r.Context(), r.view()) }
-			requests := []string{"query 3", "standings", "report"}[:2+max(n[1], n[2])]
+			requests := []string{"standings", "report"}[:1+max(n[1], n[2])]
 			r.failEach(requests, prepare, review)
 			prepare()
 			require.NoError(r, review())
@@ -253,12 +253,12 @@ func TestReviewKeepsItsFinding(t *testing.T) {
 		require.Equal(r, errOutdated, review())
 		require.Len(r, r.logs, 1)
 		r.place(3)
-		r.configs[3].Shards[0] = 1
+		r.forked = true
 		require.ErrorIs(r, review(), ErrWrongCluster)
-		r.fail("query 3")
+		r.fail("standings")
 		require.ErrorIs(r, review(), ErrWrongCluster)
 		r.fail()
-		r.place(3)
+		r.forked = false
 		require.NoError(r, review())
 
 		r.refuse = r.hang
@@ -273,14 +273,14 @@ func TestReviewsDoNotOverlap(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
 		r.place(2, Leaving)
 		r.refuse = func(request string) clerk.Refusal {
-			if request == "query 2" {
+			if len(r.requests) > 1 { // the first is the look-up at the start
 				return r.hang(request)
 			}
 			return ""
 		}
 		go r.kv.followConfigs()
 		r.sleep(standingTimeout)
-		require.Equal(r, []string{"standings", "query 2"}, r.asked())
+		require.Equal(r, []string{"standings", "standings"}, r.asked())
 	})
 }
 

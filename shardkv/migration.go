@@ -66,16 +66,16 @@ var errUpToDate = errors.New("the controller has no new configuration")
 // when machine.configure has run.
 func (kv *ShardKV) adopt(v *view) error {
 	num := kv.guard.configToFetch(v) // v.config.Num + 1, except once after an upgrade
-	next, err := kv.ctrler.Query(kv.ctx, num)
+	next, err := kv.pinnedCtrler().Query(kv.ctx, num)
 	if err != nil {
 		return err
 	}
-	if next.Num < num && next.Num == v.config.Num { // num does not exist, so this is the latest
+	if next.Num < num { // num does not exist, so this is the latest
 		kv.emptyPolls.Add(1)
 		return errUpToDate
 	}
 	entry := op{Kind: configure, Config: next}
-	if err := kv.guard.approve(v, &entry); err != nil {
+	if err := kv.guard.approve(&entry); err != nil {
 		return err
 	}
 	_, err = kv.rsm.Propose(kv.ctx, entry)

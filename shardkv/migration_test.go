@@ -11,6 +11,7 @@ import (
 	"6.824/kvraft/store"
 	"6.824/labrpc"
 	"6.824/raft/rsm/clerk"
+	"6.824/shardctrler"
 )
 
 // count returns how often a request is among those that asked returns.
@@ -23,7 +24,7 @@ func TestAdoptionChecksTheHistoryAndTheStandingFirst(t *testing.T) {
 		adopt := func() error { return r.kv.adopt(r.view()) }
 		for num, requests := range [][]string{
 			{"query 1", "standings"},
-			{"query 2", "query 1", "standings"},
+			{"query 2", "standings"},
 		} {
 			prepare := func() {
 				r.place(num)
@@ -42,6 +43,33 @@ func TestAdoptionChecksTheHistoryAndTheStandingFirst(t *testing.T) {
 		require.ErrorIs(r, adopt(), ErrWrongCluster, "the controller has lost a configuration")
 		require.Equal(r, polls+1, r.kv.emptyPolls.Load())
 		require.Equal(r, 1, r.logged())
+	})
+}
+
+// The controller's disks may be exchanged between any two requests.
+func TestNoRequestTrustsTheHistoryThatAnotherHasSeen(t *testing.T) {
+	withRig(t, 1, func(r *rig) {
+		adopt := func() error { return r.kv.adopt(r.view()) }
+		review := func() error { return r.kv.guard.review(r.Context(), r.view()) }
+		forkAt := func(forked string) {
+			r.refuse = func(request string) clerk.Refusal {
+				r.forked = request == forked
+				return ""
+			}
+		}
+		for request, step := range map[string]func() error{
+			"query 4": adopt, "standings": review, "report": review,
+		} {
+			r.place(3)
+			r.extend()
+			r.stand(shardctrler.Standing{Cluster: r.cluster(), Steps: 1})
+			forkAt(request)
+			require.ErrorIs(r, step(), ErrWrongCluster, request)
+			require.Zero(r, r.logged(), request)
+		}
+		r.place(3, Awaiting)
+		forkAt("query 2")
+		require.Equal(r, ctrlerGID, r.kv.previousOwner(r.Context(), 0, 3))
 	})
 }
 

@@ -34,6 +34,7 @@ type rig struct {
 	configs   []shardctrler.Config
 	standings map[int]shardctrler.Standing
 	claimed   bool             // no other cluster may take the place of group 2
+	forked    bool             // the controller has used the number of the group's configuration again
 	moved     map[int][]string // the servers of groups that are not where configs has them
 
 	// refuse, if set, decides whether a stub refuses a request. It may block.
@@ -323,6 +324,7 @@ type (
 	ctrlerOp struct {
 		Kind     uint8
 		GID, Num int
+		GIDs     []int // the number and the checksum of the pinned configuration, if any
 		Cluster  uint64
 		Steps    int64
 	}
@@ -343,7 +345,15 @@ func (c ctrlerStub) Open(_ *clerk.OpenArgs, reply *clerk.OpenReply) {
 	reply.Session, reply.Cluster = 1, rigCtrler
 }
 
+// checkPin replaces the result of a request whose pinned configuration the controller lacks.
+func (c ctrlerStub) checkPin(o ctrlerOp, reply *ctrlerReply) {
+	if len(o.GIDs) > 0 && (c.r.forked || o.GIDs[0] >= len(c.r.configs)) {
+		reply.Result = ctrlerResult{Err: "ErrOtherHistory"}
+	}
+}
+
 func (c ctrlerStub) Read(args *clerk.ReadArgs[ctrlerOp], reply *ctrlerReply) {
+	defer c.checkPin(args.Op, reply)
 	switch r, o := c.r, args.Op; o.Kind {
 	case queryKind:
 		reply.Answer = r.answer(fmt.Sprint("query ", o.Num), args.To)
@@ -365,6 +375,7 @@ func (c ctrlerStub) Read(args *clerk.ReadArgs[ctrlerOp], reply *ctrlerReply) {
 
 func (c ctrlerStub) Write(args *clerk.WriteArgs[ctrlerOp], reply *ctrlerReply) {
 	r, o := c.r, args.Op
+	defer c.checkPin(o, reply)
 	if o.Kind != reportKind {
 		reply.Answer = r.answer("relocate", args.To)
 		return
