@@ -186,6 +186,11 @@ func wrongController(s *site) {
 	other, g := newPair(s.World, "xctrler", 0, nil), s.groups[1]
 	admin := shardctrler.NewClient(other.Dialer("client").Ends)
 	s.must(admin.Join(soon(), map[int][]string{1: {"g1/0"}})) // the same history so far
+	answered := s.Go("client/1", func(*sim.Actor) {
+		d := other.Dialer("client/1")
+		shardkv.MakeClerk(d.Ends, d.Dial).Get("0")
+	})
+	require.False(s, s.Eventually(3*time.Second, answered), "a new clerk reads another store")
 	s.must(admin.Join(soon(), map[int][]string{2: {"g2/0"}}))
 	g.restart(func() { g.limits.MaxRaftState = 1 }) // the ID must survive a snapshot
 	g.restart(func() { g.ctrler = other })

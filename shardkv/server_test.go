@@ -102,15 +102,9 @@ func TestClientThatExpectsAnotherStoreIsRefused(t *testing.T) {
 }
 
 // A second store's group 1 joins with the addresses of the first store's group 1.
-func TestOnlyANewClerksGetReadsAnotherStore(t *testing.T) {
+func TestNewClerkDoesNotReadAnotherStore(t *testing.T) {
 	withLeaders(t, func(t *testing.T, d *deployment, _ map[int]*ShardKV) {
 		ctx := context.Background()
-		waits := func(f func()) bool {
-			done := make(chan bool, 1)
-			go func() { f(); done <- true }()
-			time.Sleep(3 * time.Second)
-			return len(done) == 0
-		}
 		d.clerk("owner").Put("k", "foreign")
 		for me, name := range serversOf("other") {
 			sc := shardctrler.StartServer(d.dialAll(name, "other"), me, raft.MakePersister())
@@ -129,19 +123,15 @@ func TestOnlyANewClerksGetReadsAnotherStore(t *testing.T) {
 		ck := MakeClerk(ends, dial)
 		_, _, err = ck.Client.Get(ctx, "k")
 		require.ErrorIs(t, err, ErrWrongCluster)
-		require.Equal(t, "foreign", ck.Get("k"))
-		require.True(t, waits(func() { ck.Get("k") }), "a clerk that has had an answer")
-		require.True(t, waits(func() { MakeClerk(ends, dial).Get("missing") }))
-		_, err = admin.Move(ctx, 0, 1)
-		require.NoError(t, err)
-		require.True(t, waits(func() { MakeClerk(ends, dial).Get("k") }), "configuration 2")
+		value := make(chan string, 1)
+		go func() { value <- ck.Get("k") }()
+		time.Sleep(10 * time.Second)
+		require.Empty(t, value)
 
 		_, err = admin.Replace(ctx, 1, serversOf("own"))
 		require.NoError(t, err)
-		MakeClerk(ends, dial).Put("k", "own")
-		_, err = ck.Client.Put(ctx, "k", "foreign+x")
-		require.ErrorIs(t, err, ErrWrongCluster)
-		require.True(t, waits(func() { ck.Put("k", "foreign+x") }))
+		require.Equal(t, "", <-value)
+		ck.Put("k", "own")
 		require.Equal(t, "own", ck.Get("k"))
 	})
 }

@@ -68,10 +68,22 @@ func staticShards(st *Store) {
 	ks.check()
 }
 
+// copyCtrler gives another controller copies of the disks of the store's, and so its cluster ID.
+// Our own store refuses the clients of a controller with another ID before it looks at a shard.
+func (st *Store) copyCtrler(to *rsmtest.Replicas) {
+	st.Config() // the first answer fixes the ID
+	for i, name := range st.Ctrler.Servers {
+		st.Machine(to.Servers[i]).Disk().Restore(st.Machine(name).Disk().Image())
+	}
+}
+
 // rejection gives clients a second controller, which assigns all shards to group 0.
 func rejection(st *Store) {
-	ks := st.twoHalves()
 	second := rsmtest.NewReplicas(st.World, "other", perGroup, st.im.Ctrler)
+	if !st.suite.Foreign {
+		st.copyCtrler(second)
+	}
+	ks := st.twoHalves()
 	second.Start()
 	admin := st.im.Admin(second.Dialer("client/other-admin"))
 	admin.Join(map[int][]string{gidOf(0): st.Groups[0].Servers})

@@ -99,11 +99,6 @@ func shardedWith(wrap func(*shardkv.Clerk) shardtest.Clerk,
 	}, opts...)
 }
 
-// strictStore's clerks get no answer through a second controller.
-func strictStore(opts ...labtest.Option) *labtest.Suite {
-	return shardedWith(func(ck *shardkv.Clerk) shardtest.Clerk { return ck.Clerk }, opts...)
-}
-
 // lateReader sleeps after each get.
 type lateReader struct {
 	shardtest.Clerk
@@ -153,7 +148,7 @@ func TestOnlyTheCoursesCodeHasTheCoursesBounds(t *testing.T) {
 		{storeSlowBy(4 * time.Second), "TestOnePartition3A",
 			"waiting operations are completed when the network heals"},
 		{storeSlowBy(2300 * time.Millisecond), "TestSnapshotRPC3B", sim.TimeLimit},
-		{strictStore, "TestRejection", "a group serves its shards to any client"},
+		{shardedStore, "TestRejection", "a group serves its shards to any client"},
 	} {
 		require.Nil(t, firstSeed(t, c.suite(), c.test).Violation, c.test)
 		v := firstSeed(t, c.suite(labtest.Learners()), c.test).Violation
