@@ -12,6 +12,7 @@ type engine struct {
 	wire    *wireType
 	kind    kind          // of wire
 	fields  []fieldEngine // of a struct, in the sender's order
+	implied []fieldEngine // the fields that a named message may omit although gob sends them
 	key     *engine       // of a map
 	elem    *engine       // of an array, slice or map
 	matched bool          // of a struct: at least one field has a destination, or needs none
@@ -109,6 +110,9 @@ func (c *compiler) build(eng *engine) (err error) {
 				if in = x.Type; in.Kind() == reflect.Pointer {
 					in = in.Elem()
 				}
+			}
+			if f.implied {
+				eng.implied = append(eng.implied, *to)
 			}
 		}
 	}

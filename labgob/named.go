@@ -2,6 +2,7 @@ package labgob
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"sync"
 	"unsafe"
@@ -12,7 +13,8 @@ import (
 //   - The value, and each value in an interface, follows the shape of its type.
 //   - A field does not follow its position. The first time, it follows twice the length of its
 //     name, the name, and its shape. The n-th such field, from 0, later follows the number 2n+1.
-//   - Structs and arrays are omitted if they are zero, as other fields are.
+//   - Structs and arrays are omitted if they are zero, as other fields are. Gob always sends them,
+//     so the decoder acts as if they had been sent: a used variable's arrays are cleared.
 //
 // So it describes only the fields that it has, and each of them once.
 
@@ -86,25 +88,64 @@ func (e *encoder) namedFields(t *typeInfo, p unsafe.Pointer, depth int) error {
 	return nil
 }
 
+// implied reports whether a named message may omit a field of this type although gob sends it.
+func (r *typeRef) implied() bool {
+	switch {
+	case r.indir > 0:
+		return false
+	case r.encKind != kindArray:
+		return r.encKind == kindStruct
+	case r.len == 0:
+		return true
+	case r.elem.encKind == kindArray:
+		return r.elem.implied()
+	}
+	// An element never arrives as nil, and a type that encodes itself has its own zero.
+	return r.elem.indir == 0 && r.elem.encKind != kindMap && r.elem.encKind != kindOpaque
+}
+
 // empty reports whether a named message omits the field at p.
 func (r *typeRef) empty(p unsafe.Pointer) bool {
 	switch {
-	case r.indir == 0 && r.encKind == kindStruct:
+	case !r.implied():
+		p = r.deref(p)
+		return p == nil || r.omit(p, false)
+	case r.encKind == kindStruct:
 		return !slices.ContainsFunc(r.fields, func(f field) bool {
 			return !f.empty(unsafe.Add(p, f.offset))
 		})
-	case r.indir == 0 && r.encKind == kindArray:
-		// An element never arrives as nil, and a type that encodes itself has its own zero.
-		sent := r.elem.indir > 0 || r.elem.encKind == kindMap || r.elem.encKind == kindOpaque
-		for i := range r.len {
-			if sent || !r.elem.empty(unsafe.Add(p, i*r.stride)) {
-				return false
-			}
-		}
-		return true
+	case r.len > 0 && r.elem.encKind <= kindComplex: // as an element, -0.0 keeps its sign
+		memory := unsafe.Slice((*byte)(p), r.size)
+		return !slices.ContainsFunc(memory, func(b byte) bool { return b != 0 })
 	}
-	p = r.deref(p)
-	return p == nil || r.omit(p, false)
+	for i := range r.len {
+		if !r.elem.empty(unsafe.Add(p, i*r.stride)) {
+			return false
+		}
+	}
+	return true
+}
+
+// decodeEmpty changes the variable at p as gob's encoding of an empty value would. It has no effect
+// on the outcome of decoding another value into p afterwards.
+func (eng *engine) decodeEmpty(p unsafe.Pointer) {
+	t := eng.info
+	switch {
+	case eng.kind == kindStruct:
+		for _, f := range eng.implied {
+			f.engine.decodeEmpty(f.locate(p))
+		}
+	case eng.kind == kindBytes || eng.kind == kindSlice:
+		reflect.NewAt(t.typ, p).Elem().SetLen(0)
+	case eng.kind != kindArray:
+		reflect.NewAt(t.typ, p).Elem().SetZero()
+	case t.elem.indir == 0 && eng.elem.kind <= kindComplex: // numbers, such as those of a hash
+		clear(unsafe.Slice((*byte)(p), t.size))
+	default:
+		for i := range t.len {
+			eng.elem.decodeEmpty(t.elem.alloc(unsafe.Add(p, i*t.stride)))
+		}
+	}
 }
 
 // shape reads a shape, and returns an error unless it is that of w.

@@ -3,8 +3,11 @@ package labgob_test
 import (
 	"bytes"
 	"encoding/gob"
+	"math"
+	"math/rand/v2"
 	"os"
 	"os/exec"
+	"reflect"
 	"testing"
 	"time"
 
@@ -40,6 +43,113 @@ func TestNamedMessageDescribesOnlyItsFieldsOnce(t *testing.T) {
 			_ = read[[]row](t, damaged) // must not panic
 		}
 	}
+}
+
+// thin zeroes random parts of v, or all that gob can send as zero. Whole arrays and structs are
+// often among them.
+func thin(r *rand.Rand, v reflect.Value, all bool) {
+	all = all || r.IntN(4) == 0
+	switch v.Kind() {
+	case reflect.Pointer:
+		if !v.IsNil() {
+			thin(r, v.Elem(), all)
+		}
+	case reflect.Struct:
+		for _, field := range v.Fields() {
+			if field.CanSet() {
+				thin(r, field, all)
+			}
+		}
+	case reflect.Array, reflect.Slice:
+		for i := range v.Len() {
+			thin(r, v.Index(i), all)
+		}
+		if all && v.Kind() == reflect.Slice {
+			v.SetZero()
+		}
+	default:
+		if all {
+			v.SetZero()
+		}
+	}
+}
+
+// arrays has arrays in each kind of place, and of each kind of element.
+type arrays struct {
+	Numbers [3]int
+	Hash    [4]byte
+	Floats  [2]float32
+	Nested  [2][2]string
+	Slices  [2][]struct{ A, B int }
+	Bytes   [2][]byte
+	Boxes   [2]any
+	Maps    [2]map[string]int
+	Opaque  [2]valMethod
+	Targets [2][1]*struct{ A [2]bool }
+	Structs [2]struct {
+		N int
+		A [2]uint16
+		P *[2]int
+		V valMethod
+	}
+	Inner struct{ Deep struct{ A [2]int } }
+	Rows  []struct{ A [2]int }
+	Table map[int]struct{ A [2]int }
+	Next  *struct{ A [2]int }
+}
+
+// The simulator uses Append, and TCP AppendNamed. Callers of both reuse their variables.
+func TestUsedVariableGetsWhatGobGivesIt(t *testing.T) {
+	for seed := range uint64(1000) {
+		r := rand.New(rand.NewPCG(seed, 1))
+		typ := reflect.TypeFor[arrays]()
+		if seed%3 > 0 {
+			field := reflect.StructField{Name: "F", Type: randomValue(r).Type().Elem()}
+			typ = reflect.StructOf([]reflect.StructField{field})
+		}
+		used := func() any {
+			v := reflect.New(typ)
+			fill(rand.New(rand.NewPCG(seed, 2)), v.Elem(), 0)
+			return v.Interface()
+		}
+		sent := reflect.New(typ)
+		fill(r, sent.Elem(), 0)
+		thin(r, sent, false)
+		c, err := labgob.CodecFor(typ)
+		require.NoError(t, err)
+		positional := appendTo(t, c, sent.Interface())
+		byName, err := c.AppendNamed(nil, sent.Interface())
+		require.NoError(t, err)
+
+		var stream bytes.Buffer
+		want := used()
+		require.NoError(t, gob.NewEncoder(&stream).EncodeValue(sent), "seed %d", seed)
+		require.NoError(t, gob.NewDecoder(&stream).Decode(want), "seed %d", seed)
+		for name, b := range map[string][]byte{"positional": positional, "named": byName} {
+			got := used()
+			require.NoError(t, c.Decode(b, got), "seed %d: %s", seed, name)
+			require.Equal(t, want, got, "seed %d: %s", seed, name)
+		}
+	}
+}
+
+func TestNamedArrayKeepsTheSignOfZero(t *testing.T) {
+	type point struct{ At [1]float64 }
+	var got point
+	b := named(t, point{[1]float64{math.Copysign(0, -1)}})
+	require.NoError(t, codecFor[point](t).Decode(b, &got))
+	require.True(t, math.Signbit(got.At[0]))
+}
+
+func TestAddedFieldIsZero(t *testing.T) {
+	var got struct {
+		N     int
+		Added struct{ Targets [2][1]*int }
+	}
+	c, err := labgob.CodecFor(reflect.TypeOf(got))
+	require.NoError(t, err)
+	require.NoError(t, c.Decode(named(t, struct{ N int }{1}), &got))
+	require.Zero(t, got.Added)
 }
 
 func TestNamedMessageIsNotReadAsAnotherKind(t *testing.T) {

@@ -19,16 +19,17 @@ type wireType struct {
 }
 
 type wireField struct {
-	name string
-	typ  *wireType
+	name    string
+	typ     *wireType
+	implied bool // see typeRef.implied; false in a stream
 }
 
 // link sets the component types of w, the wire type of t.
 func (w *wireType) link(t *typeInfo) {
 	switch w.kind {
 	case kindStruct:
-		for i := range t.fields {
-			w.fields = append(w.fields, wireField{t.fields[i].name, t.fields[i].wire})
+		for _, f := range t.fields {
+			w.fields = append(w.fields, wireField{f.name, f.wire, f.implied()})
 		}
 	case kindMap:
 		w.key, w.elem = t.key.wire, t.elem.wire
@@ -172,7 +173,7 @@ func (d *definition) wireType(byID func(int32) *wireType) (*wireType, error) {
 			if f.Name == "" {
 				return nil, fmt.Errorf("labgob: empty field name in type %v", &w)
 			}
-			w.fields[i] = wireField{f.Name, byID(f.Id)}
+			w.fields[i] = wireField{name: f.Name, typ: byID(f.Id)}
 		}
 	}
 	if t := d.GobEncoderT; t != nil {
