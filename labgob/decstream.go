@@ -34,11 +34,11 @@ func (s *decStream) typeByID(id int32) *wireType {
 
 // engineFor returns the engine that decodes w into t.
 func (s *decStream) engineFor(w *wireType, t *typeInfo) (*engine, error) {
-	key := engineKey{w, t}
+	key := engineKey{wire: w, info: t}
 	if eng := s.engines[key]; eng != nil {
 		return eng, nil
 	}
-	all, err := compile(w, t)
+	all, err := compile(key)
 	if err != nil {
 		return nil, err
 	}

@@ -36,7 +36,16 @@ type hop struct {
 type engineKey struct {
 	wire *wireType
 	info *typeInfo
+	rule fieldRule
 }
+
+// A fieldRule says what happens to a field whose destination has another kind of type.
+type fieldRule uint8
+
+const (
+	refuseRetyped fieldRule = iota // as gob does
+	skipRetyped                    // see Codec.Convert
+)
 
 // A compiler builds engines. By gob's rules, a field is decoded into the field of the same
 // name, promoted ones included, or skipped if there is none. A signed integer can be
@@ -46,10 +55,12 @@ type engineKey struct {
 type compiler struct {
 	engines map[engineKey]*engine // complete or under construction, as types can be recursive
 	depth   int
+	rule    fieldRule
 }
 
 func (c *compiler) engine(w *wireType, t *typeInfo) (*engine, error) {
-	if eng := c.engines[engineKey{w, t}]; eng != nil {
+	key := engineKey{w, t, c.rule}
+	if eng := c.engines[key]; eng != nil {
 		return eng, nil
 	}
 	if c.depth++; c.depth > maxDepth {
@@ -57,8 +68,9 @@ func (c *compiler) engine(w *wireType, t *typeInfo) (*engine, error) {
 	}
 	defer func() { c.depth-- }()
 	eng := &engine{info: t, wire: w, kind: w.kind}
-	c.engines[engineKey{w, t}] = eng
+	c.engines[key] = eng
 	if err := c.build(eng); err != nil {
+		delete(c.engines, key)
 		return nil, err
 	}
 	return eng, nil
@@ -100,7 +112,12 @@ func (c *compiler) build(eng *engine) (err error) {
 			}
 			eng.matched = true
 			to := &eng.fields[i]
-			if to.engine, err = c.engine(f.typ, typeRefOf(dst.Type).typeInfo); err != nil {
+			to.engine, err = c.engine(f.typ, typeRefOf(dst.Type).typeInfo)
+			if err != nil && c.rule == skipRetyped {
+				err = nil
+				continue
+			}
+			if err != nil {
 				return inField(t, f.name, err)
 			}
 			in := t.typ
@@ -135,11 +152,11 @@ func checkSettable(t reflect.Type, index []int) error {
 	return nil
 }
 
-// compile returns the engine for w and t together with all engines that it uses. If one of
-// them fails, it returns none.
-func compile(w *wireType, t *typeInfo) (map[engineKey]*engine, error) {
-	c := compiler{engines: map[engineKey]*engine{}}
-	if _, err := c.engine(w, t); err != nil {
+// compile returns the engine for key together with all engines that it uses. If one of them
+// fails, it returns none.
+func compile(key engineKey) (map[engineKey]*engine, error) {
+	c := compiler{engines: map[engineKey]*engine{}, rule: key.rule}
+	if _, err := c.engine(key.wire, key.info); err != nil {
 		return nil, err
 	}
 	return c.engines, nil
@@ -150,11 +167,15 @@ var engines sync.Map
 
 // engineFor returns the engine that decodes w, the wire type of a Go type, into t.
 func engineFor(w *wireType, t *typeInfo) (*engine, error) {
-	key := engineKey{w, t}
+	return cachedEngine(engineKey{wire: w, info: t})
+}
+
+// cachedEngine returns the engine for key, which it compiles once.
+func cachedEngine(key engineKey) (*engine, error) {
 	if eng, ok := engines.Load(key); ok {
 		return eng.(*engine), nil
 	}
-	all, err := compile(w, t)
+	all, err := compile(key)
 	if err != nil {
 		return nil, err
 	}

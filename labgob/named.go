@@ -1,9 +1,11 @@
 package labgob
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"unsafe"
 )
@@ -158,19 +160,88 @@ func (d *decoder) shape(w *wireType) error {
 	return nil
 }
 
-// namedField returns the index in w of the field that begins with the number tag.
-func (d *decoder) namedField(w *wireType, tag uint64) (int, error) {
-	var name string
-	var known *wireField
+// anyShape reads a shape, and returns a type that has it. That type is good only for skipping: it
+// has neither the fields of structs nor the lengths of arrays.
+func (d *decoder) anyShape() (*wireType, error) {
+	start := d.off
+	w, err := d.innerShape(nil)
+	if err == nil {
+		w.shape = string(d.b[start:d.off])
+	}
+	return w, err
+}
+
+// innerShape is the inverse of appendShape.
+func (d *decoder) innerShape(outer []*wireType) (w *wireType, err error) {
+	if len(outer) > maxDepth {
+		return nil, errDepth
+	}
+	if !isNamed(d.b[d.off:]) {
+		i, err := d.uint()
+		if err != nil || i >= uint64(len(outer)) {
+			return nil, cmp.Or(err, errUndefined)
+		}
+		return outer[i], nil
+	}
+	w = &wireType{kind: kind(d.b[d.off] - shapeBase)}
+	d.off++
+	switch w.kind {
+	case kindOpaque:
+		_, err = d.uint() // the method that has encoded the value
+	case kindMap:
+		w.key, err = d.innerShape(append(outer, w))
+		if err != nil {
+			return nil, err
+		}
+		fallthrough
+	case kindArray, kindSlice:
+		w.elem, err = d.innerShape(append(outer, w))
+	}
+	return w, err
+}
+
+// fieldName reads the name of the field that begins with the number tag. The name may alias d.b.
+// If the message has named the field before, known is that field. Otherwise its shape follows.
+func (d *decoder) fieldName(tag uint64) (name string, known *wireField, err error) {
 	switch n := tag / 2; {
 	case tag%2 == 1 && n < uint64(len(d.names.fields)):
 		known = d.names.fields[n]
-		name = known.name
+		return known.name, known, nil
 	case tag%2 == 0 && n <= uint64(len(d.b)-d.off):
 		name = unsafe.String(&d.b[d.off], n)
 		d.off += int(n)
-	default:
-		return 0, errField
+		return name, nil, nil
+	}
+	return "", nil, errField
+}
+
+// skipNamedFields discards the fields of a struct, whose Go type need not exist any more.
+func (d *decoder) skipNamedFields(depth int) error {
+	for {
+		tag, err := d.uint()
+		if err != nil || tag == 0 {
+			return err
+		}
+		name, f, err := d.fieldName(tag)
+		if err == nil && f == nil {
+			f = &wireField{name: strings.Clone(name)}
+			f.typ, err = d.anyShape()
+			d.names.fields = append(d.names.fields, f)
+		}
+		if err == nil {
+			err = d.skip(f.typ, depth)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// namedField returns the index in w of the field that begins with the number tag.
+func (d *decoder) namedField(w *wireType, tag uint64) (int, error) {
+	name, known, err := d.fieldName(tag)
+	if err != nil {
+		return 0, err
 	}
 	i := slices.IndexFunc(w.fields, func(f wireField) bool { return f.name == name })
 	switch {

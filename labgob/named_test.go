@@ -174,6 +174,73 @@ func TestSkippedFieldStillIntroducesItsNames(t *testing.T) {
 	require.Equal(t, op{Seq: 2}, got.B)
 }
 
+func TestSkippedValueNeedsNoRegisteredType(t *testing.T) {
+	type both struct{ A, B any }
+	r := rand.New(rand.NewPCG(1, 2))
+	var got struct{ B any }
+	for range 200 {
+		kept := op{Kind: "kept", Seq: 2}
+		b := named(t, both{[]any{cat{"gone"}, randomDynamic(r, 1), op{Seq: 1}}, kept})
+		b = bytes.Replace(b, []byte("labgob_test.cat"), []byte("labgob_test.old"), 1)
+		require.ErrorIs(t, read[both](t, b), labgob.ErrNotRegistered)
+		require.NoError(t, codecFor[both](t).Decode(b, &got))
+		require.Equal(t, kept, got.B)
+	}
+
+	type nest []nest
+	type odd struct {
+		A struct {
+			M map[string][2]valMethod
+			N nest
+		}
+		B any
+	}
+	var v odd
+	v.A.M, v.A.N = map[string][2]valMethod{"k": {}}, nest{{}}
+	b, c := named(t, v), codecFor[odd](t)
+	require.NoError(t, c.Decode(b, &got))
+	for i := range b {
+		require.Error(t, c.Decode(b[:i], &got))
+		for x := range 256 {
+			damaged := bytes.Clone(b)
+			damaged[i] = byte(x)
+			_ = c.Decode(damaged, &got) // must not panic
+		}
+	}
+}
+
+func TestConvertDropsOnlyRetypedFields(t *testing.T) {
+	type (
+		oldRow struct {
+			Kept  int
+			Other []int
+		}
+		newRow struct {
+			Kept  int8
+			Other []string
+		}
+		before struct {
+			A, B []int
+			Rows map[string][]oldRow
+		}
+		after struct {
+			A, B []string
+			Rows map[string][]*newRow
+		}
+	)
+	c := codecFor[before](t)
+	v := before{[]int{1}, []int{2}, map[string][]oldRow{"k": {{3, []int{4}}}}}
+	for _, b := range [][]byte{appendTo(t, c, v), named(t, v)} {
+		var got after
+		require.NoError(t, c.Convert(b, &got))
+		require.Equal(t, after{Rows: map[string][]*newRow{"k": {{Kept: 3}}}}, got)
+		require.ErrorContains(t, c.Decode(b, &got), "cannot decode")
+		require.ErrorContains(t, c.Convert(b, new(int)), "cannot decode")
+	}
+	v.Rows["k"][0].Kept = 300
+	require.ErrorContains(t, c.Convert(named(t, v), new(after)), "overflows")
+}
+
 func TestNextProcessReadsTypesThatOnlyGobKnows(t *testing.T) {
 	type (
 		plain   struct{ X int }

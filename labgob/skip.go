@@ -1,10 +1,5 @@
 package labgob
 
-import (
-	"reflect"
-	"unsafe"
-)
-
 // skip reads a value of type w and discards it.
 func (d *decoder) skip(w *wireType, depth int) error {
 	if depth > maxDepth {
@@ -24,7 +19,7 @@ func (d *decoder) skip(w *wireType, depth int) error {
 		return d.skipInterface(depth + 1)
 	case kindArray, kindSlice:
 		n, err := d.length()
-		if err == nil && w.kind == kindArray && n != w.len {
+		if err == nil && w.kind == kindArray && n != w.len && d.names == nil {
 			err = errLength
 		}
 		for ; n > 0 && err == nil; n-- {
@@ -40,6 +35,9 @@ func (d *decoder) skip(w *wireType, depth int) error {
 		}
 		return err
 	case kindStruct:
+		if d.names != nil {
+			return d.skipNamedFields(depth + 1)
+		}
 		n := len(w.fields)
 		for i := -1; ; {
 			var err error
@@ -66,20 +64,23 @@ func (d *decoder) skipTopLevel(w *wireType, depth int) error {
 }
 
 // skipInterface discards an interface value. In a stream it cannot jump to the end, because
-// encoding/gob defines types inside interface values, and later values may use them.
+// encoding/gob defines types inside interface values, and later values may use them. The same
+// goes for the names of fields in a named message.
 func (d *decoder) skipInterface(depth int) error {
-	if d.names != nil { // likewise for the names of fields
-		return d.interfaceValue(reflect.TypeFor[any](), unsafe.Pointer(new(any)), depth)
-	}
 	name, err := d.bytes()
 	if err != nil || len(name) == 0 {
 		return err
 	}
-	if d.stream == nil {
+	var w *wireType
+	switch {
+	case d.stream != nil:
+		w, err = d.typeSequence()
+	case d.names != nil:
+		w, err = d.anyShape()
+	default:
 		_, err = d.bytes()
 		return err
 	}
-	w, err := d.typeSequence()
 	if err != nil {
 		return err
 	}

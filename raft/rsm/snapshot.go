@@ -184,19 +184,35 @@ func envelope[Result any](
 }
 
 // decodeSnapshot decodes a snapshot after its header. Its results were stored with the type Old.
+// It drops the fields of Old that do not fit Result, and refuses data that fits neither.
 func decodeSnapshot[Old, Result any](envelope int, b []byte) (snap snapshot[Result], err error) {
-	stored := reflect.TypeFor[snapshot[Result]]() // refuses a field that Result lacks
-	if envelope == 1 {
+	stored := reflect.TypeFor[snapshotV3[Old]]()
+	switch {
+	case envelope == 1:
 		stored = reflect.TypeFor[snapshotV1[Old]]()
-	} else if envelope < firstNamed {
-		stored = reflect.TypeFor[snapshotV3[Old]]()
+	case envelope >= firstNamed:
+		// Fields may be added within a version, so Result may have stored ones that Old lacks.
+		stored = reflect.TypeFor[snapshot[Old]]()
+		current, err := decodeCurrent[Result](b)
+		if err == nil || stored == reflect.TypeOf(current) {
+			return current, err
+		}
 	}
 	codec, err := labgob.CodecFor(stored)
 	if err == nil {
-		err = codec.DecodeShared(b, &snap)
+		err = codec.Convert(b, &snap)
 	}
 	if envelope == 1 {
 		renumber(snap.Sessions)
+	}
+	return snap, err
+}
+
+// decodeCurrent decodes a snapshot with named fields, all of which must fit Result.
+func decodeCurrent[Result any](b []byte) (snap snapshot[Result], err error) {
+	codec, err := labgob.CodecFor(reflect.TypeOf(snap))
+	if err == nil {
+		err = codec.DecodeShared(b, &snap)
 	}
 	return snap, err
 }

@@ -141,15 +141,89 @@ func TestDataWithoutNamesIsReported(t *testing.T) {
 	}
 }
 
-func TestResultOfAnEarlierVersionLosesNoField(t *testing.T) {
-	sessions := NewSessions[amountV1](1)
-	_, err := sessions.Do(Request{sessions.Open(0), 1}, func() amountV1 { return amountV1{N: 5} })
+// storedResult returns a snapshot of an envelope, without its header, whose only session has the
+// result last.
+func storedResult[Result any](t *testing.T, envelope int, last Result) []byte {
+	sessions := []Session[Result]{{ID: 1, Used: 1, Seq: 1, Last: last}}
+	var v any = snapshotV3[Result]{Sessions: sessions}
+	encode := (*labgob.Codec).Append
+	if envelope >= firstNamed {
+		v, encode = snapshot[Result]{Sessions: sessions}, (*labgob.Codec).AppendNamed
+	}
+	codec, err := labgob.CodecFor(reflect.TypeOf(v))
 	require.NoError(t, err)
-	b, _, err := envelope(header{envelopeVersion, 1}, 0, sessions, 0)
+	b, err := encode(codec, nil, v)
 	require.NoError(t, err)
-	_, b, _ = cutHeader(b)
-	_, err = decodeSnapshot[amountV1, struct{ Cents int }](envelopeVersion, b)
-	require.ErrorContains(t, err, `field "N"`)
+	return b
+}
+
+// A receipt is a result that has changed in each way since receiptV1.
+type (
+	receiptV1 struct {
+		Removed, Renamed string
+		Retyped          int
+		Widened          int8
+		Parts            []amountV2
+	}
+	receipt struct {
+		Added, NewName string
+		Retyped        string
+		Widened        int
+		Parts          []amountV1
+	}
+)
+
+func TestFormatLetsAResultChangeItsFields(t *testing.T) {
+	for _, envelope := range []int{firstNamed - 1, envelopeVersion} {
+		b := storedResult(t, envelope, receiptV1{"a", "b", 1, 2, []amountV2{{3, 4}}})
+		snap, err := decodeSnapshot[receiptV1, receipt](envelope, b)
+		require.NoError(t, err, "envelope %d", envelope)
+		require.Equal(t, receipt{Widened: 2, Parts: []amountV1{{4}}}, snap.Sessions[0].Last)
+	}
+}
+
+func TestResultLosesNoFieldThatItsFormatLacks(t *testing.T) {
+	b := storedResult(t, envelopeVersion, amountV2{Fee: 1, N: 5})
+	snap, err := decodeSnapshot[amountV1, amountV2](envelopeVersion, b)
+	require.NoError(t, err)
+	require.Equal(t, amountV2{Fee: 1, N: 5}, snap.Sessions[0].Last)
+	_, err = decodeSnapshot[amountV1, amountV1](envelopeVersion, b)
+	require.ErrorContains(t, err, `field "Fee"`)
+	_, err = decodeSnapshot[amountV1, receipt](envelopeVersion, b)
+	require.ErrorContains(t, err, `field "Fee"`)
+}
+
+// feeless is version 3 of the machine, whose operations and results have lost the fee again.
+type feeless struct{ sumV1 }
+
+func (m *feeless) Formats() (int, map[int]Format[amountV1]) {
+	apply := func(a amountV2) amountV1 { return m.Apply(amountV1{a.N - a.Fee}) }
+	return 3, map[int]Format[amountV1]{2: NewFormat[amountV2, amountV2](apply, m.Restore)}
+}
+
+// charging is a sumV2 whose results have the fee.
+type charging struct{ sumV2 }
+
+func (m *charging) Apply(a amountV2) amountV2 { return amountV2{a.Fee, m.sumV2.Apply(a).N} }
+
+func TestMachineRemovesAField(t *testing.T) {
+	for _, limit := range []int{-1, 1} { // only a log, only a snapshot
+		synctest.Test(t, func(t *testing.T) {
+			disk := raft.MakePersister()
+			old := alone(t, &charging{}, disk, limit)
+			id, err := old.Open(t.Context(), 0)
+			require.NoError(t, err)
+			_, err = old.Submit(t.Context(), Request{id, 1}, amountV2{Fee: 1, N: 5})
+			require.NoError(t, err)
+			synctest.Wait()
+			old.Kill()
+
+			s := alone(t, &feeless{}, disk, limit)
+			got, err := s.Submit(t.Context(), Request{id, 1}, amountV1{5}) // a repetition
+			require.NoError(t, err)
+			require.Equal(t, amountV1{4}, got)
+		})
+	}
 }
 
 func TestNewerEnvelopeIsRefused(t *testing.T) {
