@@ -7,4 +7,4 @@ import (
 	"6.824/labrpc/labtest"
 )
 
-func TestMain(m *testing.M) { os.Exit(labtest.Main(m, suite)) }
+func TestMain(m *testing.M) { os.Exit(labtest.ParallelMain(m, suite)) }

@@ -41,7 +41,7 @@ var bin = sync.OnceValues(func() (string, error) {
 })
 
 func TestMain(m *testing.M) {
-	code := labtest.Main(m, suite)
+	code := labtest.ParallelMain(m, suite)
 	if built {
 		dir, _ := bin()
 		os.RemoveAll(dir)

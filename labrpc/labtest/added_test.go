@@ -111,6 +111,31 @@ func TestAddedFaultsEndInTimeAndSpareMachines(t *testing.T) {
 	require.Equal(t, []int{0, 1}, answers)
 }
 
+func TestLongScriptIsCutShortOnlyForALoad(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		load    bool
+		span    time.Duration
+		answers int64 // to the script
+	}{{"neither", false, 0, 30}, {"load", true, 0, 0}, {"span", false, 10 * time.Second, 0}} {
+		r := withFaults(t, "drop=100%", func(w *sim.World, ask func() int) {
+			w.OnRecovery(func() {})
+			if c.load {
+				w.OnLoad(func() func() { return func() {} })
+			}
+			w.Sleep(58 * time.Second)
+			w.Add("answers", int64(ask())) // within the first minute
+			for range 30 {
+				w.Add("answers", int64(ask()))
+			}
+		})
+		r.suite.Span = c.span
+		res := r.run(false)
+		require.True(t, res.OK, res.Failure)
+		require.Equal(t, c.answers, res.Counters["answers"], c.name)
+	}
+}
+
 func TestOnlyAPanicOfTheScenarioItselfIsSetAside(t *testing.T) {
 	for _, inCode := range []bool{true, false} {
 		res := withFaults(t, "drop=100%", func(w *sim.World, ask func() int) {

@@ -29,12 +29,18 @@ var reportsTo io.Writer
 
 // Main is m.Run for the TestMain of a package that has unit tests beside a suite. go test runs
 // those first, and their output would bury the reports of broken rules. So Main runs all tests in
-// other processes, and prints the other output after the reports, shortened. Without flags, the
-// tests that have the names of the suite's scenarios are spread over a process per core: each
-// process runs TestMain, and those tests up to their call of [Suite.Test]. With flags there is one
-// process, and if a panic ends it before any report, those tests run again alone.
-// Main does none of this with -v, -run, or a flag that asks for other output.
-func Main(m *testing.M, suite *Suite) (code int) {
+// one second process, and prints the other output after the reports, shortened. That process runs
+// TestMain, too. If a panic ends it before any report, the tests that have the names of the suite's
+// scenarios run again alone. Main does none of this with -v, -run, or a flag that asks for other
+// output.
+func Main(m *testing.M, suite *Suite) (code int) { return runMain(m, suite, false) }
+
+// ParallelMain is a faster [Main]. Without flags, it spreads the tests that have the names of the
+// suite's scenarios over a process per core. These processes run side by side. Each runs TestMain,
+// and those tests up to their call of [Suite.Test], so that code must share no file and no port.
+func ParallelMain(m *testing.M, suite *Suite) (code int) { return runMain(m, suite, true) }
+
+func runMain(m *testing.M, suite *Suite, parallel bool) (code int) {
 	flag.Parse()
 	readEnvironment()
 	if os.Getenv(heldBack) != "" {
@@ -53,7 +59,14 @@ func Main(m *testing.M, suite *Suite) (code int) {
 	if asked {
 		return runHere(m)
 	}
-	all, err := runSpread(suite)
+	var all *heldRun
+	var err error
+	spread := parallel && maySpread()
+	if spread {
+		all, err = runSpread(suite)
+	} else {
+		all, err = runHeldBack(os.Args[1:])
+	}
 	if err != nil { // as under an emulator
 		return runHere(m)
 	} else if all.state.Success() {
@@ -61,8 +74,7 @@ func Main(m *testing.M, suite *Suite) (code int) {
 		return 0
 	}
 	const panicked = 2 // the exit code
-	if !maySpread() && all.state.ExitCode() == panicked && !all.reported &&
-		!all.interrupted.Load() {
+	if !spread && all.state.ExitCode() == panicked && !all.reported && !all.interrupted.Load() {
 		only := "-test.run=" + suite.simulatedTests()
 		if alone, err := runHeldBack(append([]string{only}, os.Args[1:]...)); err == nil &&
 			alone.reported {

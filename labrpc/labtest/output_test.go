@@ -4,14 +4,18 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 func TestOutputOfGoTest(t *testing.T) {
 	t.Setenv("LAB_TRACES", t.TempDir())
+	t.Setenv("RED_PARALLEL", "1")
 	binary := filepath.Join(t.TempDir(), "red.exe")
 	built, err := exec.Command("go", "test", "-vet=off", "-c", "-o", binary, "./testdata/red").
 		CombinedOutput()
@@ -38,12 +42,21 @@ func TestOutputOfGoTest(t *testing.T) {
 	out = run(1, "-test.v", "-test.run=Green|Idle", "-lab.inject=crash=10s")
 	require.Contains(t, out, "all is well -- 2 seeds, 1 server, 0 RPCs, 0 bytes, 3m20s of "+
 		"virtual time; faults that hit: crash 12\n")
-	require.Contains(t, out, "it is frail\n--- SKIP: TestIdle")
+	require.Regexp(t, `(?s)it is frail\n.*--- SKIP: TestIdle`, out) // TestGreen runs beside it
 	require.Regexp(t, `\nNothing was done .*\nadded faults: 2 of 2 runs .* skipped: 1\n$`, out)
 	require.Less(t, strings.Count(run(2, "-lab.inject=loss=1%"), "\n"), 30)
 	require.Contains(t, run(2, "-lab.inject=help"), "\n  one-way-cuts ")
 	out = run(1, "-test.run=Green|Idle", "-lab.inject=pauses")
 	require.Equal(t, 1, strings.Count(out, "does not take the fault pauses: the code"), out)
+
+	var declared []string
+	for line := range strings.Lines(run(0, "-test.run=Green", "-lab.list")) {
+		if strings.HasPrefix(line, contract.Declared) {
+			declared = append(declared, regexp.MustCompile(`Test\w+`).FindString(line))
+		}
+	}
+	require.Equal(t, []string{"TestGreen", "TestIdle", "TestA", "TestB"}, declared,
+		"a search for data races needs no test function")
 
 	pages := t.TempDir()
 	t.Setenv("LAB_SEEDS", "3")
@@ -75,6 +88,17 @@ func TestOutputOfGoTest(t *testing.T) {
 	require.NoError(t, err)
 	require.Regexp(t, `^# test log\n[^#]*getenv RED_UNITS\n[^#]*getenv RED_SCENARIOS\n[^#]*$`,
 		string(read))
+
+	t.Setenv("GOMAXPROCS", "2")
+	for parallel, want := range map[string]int{"": 2, "1": 4} { // with the one that only prints
+		dir := t.TempDir()
+		t.Setenv("RED_PARALLEL", parallel)
+		t.Setenv("RED_PROCESSES", dir)
+		run(0)
+		processes, err := os.ReadDir(dir)
+		require.NoError(t, err)
+		require.Len(t, processes, want, "RED_PARALLEL=%s", parallel)
+	}
 }
 
 func TestDataRaceIsNotShortened(t *testing.T) {

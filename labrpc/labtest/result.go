@@ -223,9 +223,13 @@ func listScenario(t *testing.T, s *Suite, sc Scenario) { fmt.Println(listed(s, s
 // declared has the lines that listDeclared has printed. Each test may make its suite anew.
 var declared sync.Map
 
-// listDeclared prints the lines of [contract.Declared] for a suite, once.
+// listDeclared prints the lines of [contract.Declared] for a suite, once. It leaves out the
+// searches for data races, which need no test function.
 func listDeclared(s *Suite) {
 	for _, sc := range s.Scenarios {
+		if sc.Stalls == sim.FreeRun {
+			continue
+		}
 		line := contract.Declared + listed(s, sc, "")
 		if _, printed := declared.LoadOrStore(line, true); !printed {
 			fmt.Println(line)

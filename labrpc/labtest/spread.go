@@ -20,8 +20,8 @@ import (
 )
 
 // A world does one thing at a time, so it is fastest on one thread: with more, each wake-up may
-// move it to another core. So [Main] runs the scenarios in a process per core. Unit tests and free
-// runs need goroutines that run side by side, and get one more process with all cores.
+// move it to another core. So [ParallelMain] runs the scenarios in a process per core. Unit tests
+// and free runs need goroutines that run side by side, and get one more process with all cores.
 
 // mostWorkers bounds the processes for scenarios. Each takes some hundred MB with -race.
 const mostWorkers = 8
@@ -64,11 +64,8 @@ func maySpread() bool {
 	return may
 }
 
-// runSpread is [runHeldBack] for all tests, in several processes if the flags allow that.
+// runSpread is [runHeldBack] for all tests, in several processes.
 func runSpread(suite *Suite) (*heldRun, error) {
-	if !maySpread() {
-		return runHeldBack(os.Args[1:])
-	}
 	dir, err := os.MkdirTemp("", "labtest")
 	if err != nil {
 		return nil, err

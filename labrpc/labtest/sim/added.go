@@ -21,6 +21,8 @@ type added struct {
 	swarm []string      // see Config.Swarm
 	limit time.Duration // of the run, and again of the check of progress
 
+	ownSpan bool // the suite has set Config.Span
+
 	held, begun, ended atomic.Bool // the faults
 	stopped            atomic.Bool // the scenario
 	inHook             atomic.Bool // a hook of the stopped scenario runs
@@ -82,7 +84,7 @@ func newAdded(c *Config) *added {
 		return nil
 	}
 	a := &added{Added: c.Added, span: cmp.Or(c.Span, 10*time.Second), swarm: c.Swarm,
-		limit: c.Limit, spared: map[string][]string{},
+		ownSpan: c.Span != 0, limit: c.Limit, spared: map[string][]string{},
 		actors: map[*stalls.Owner]bool{}, waiting: map[*stalls.Owner]*linear.Operation{}}
 	a.begun.Store(c.Plan != nil)
 	return a
@@ -111,7 +113,7 @@ func (w *World) letLoose() {
 		return
 	}
 	w.after(w.Now()+cmp.Or(a.For, scriptSpans*a.span), "added faults over", func() {
-		if a.For == 0 && a.progress != nil {
+		if a.For == 0 && a.progress != nil && a.hasLoad() {
 			w.stopScript(TimeLimit)
 		} else {
 			w.endAdded()
@@ -127,6 +129,10 @@ func (w *World) letLoose() {
 	w.addEvery("crash", a.Crash, a.DrawCrash)
 	w.addNamed()
 }
+
+// hasLoad reports whether the suite has said what runs under the added faults after its script, or
+// for how long. Otherwise they end after a minute, and a longer script goes on without them.
+func (a *added) hasLoad() bool { return a.load != nil || a.ownSpan }
 
 // targets returns the machines that an added fault of a kind may hit now.
 func (w *World) targets(kind string) (names []string) {

@@ -12,7 +12,15 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-func TestMain(m *testing.M) { os.Exit(labtest.Main(m, suite())) }
+func TestMain(m *testing.M) {
+	if dir := os.Getenv("RED_PROCESSES"); dir != "" { // each process leaves a folder there
+		_, _ = os.MkdirTemp(dir, "")
+	}
+	if os.Getenv("RED_PARALLEL") != "" {
+		os.Exit(labtest.ParallelMain(m, suite()))
+	}
+	os.Exit(labtest.Main(m, suite()))
+}
 
 func TestUnit(t *testing.T) {
 	if os.Getenv("RED_UNITS") != "pass" {
@@ -56,5 +64,6 @@ func suite() *labtest.Suite {
 		{Name: "TestGreen", Doc: "all is well", Run: green, Seeds: 2},
 		{Name: "TestIdle", NoAddedFaults: "it is frail",
 			Run: func(w *sim.World) { w.AtLeast("work", int64(len(os.Getenv("RED_IDLE")))) }},
-		{Name: "TestA", Run: red}, {Name: "TestB", Run: red}}}
+		{Name: "TestA", Run: red}, {Name: "TestB", Run: red},
+		{Name: "TestDataRaces", Run: green, Stalls: sim.FreeRun}}}
 }
