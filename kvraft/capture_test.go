@@ -56,6 +56,6 @@ func testSnapshots(t *testing.T, start func(kvtest.Peer, rsm.Config) *kvraft.KVS
 			return kv
 		},
 		Clerk: func(d kvtest.Dialer) kvtest.Clerk { return kvraft.MakeClerk(d.Ends) },
-	}, labtest.Strict(), labtest.Tiered())
+	}, labtest.Strict(), labtest.Tiered(), labtest.Can(labtest.Machines))
 	t.Run("TestSnapshotRPC3B", plain.Test)
 }
