@@ -228,3 +228,25 @@ func TestStartWaitsWhileTheServiceCatchesUp(t *testing.T) {
 		}
 	})
 }
+
+func TestHungLeaderThatRefusesCommandsIsReplaced(t *testing.T) {
+	inBubble(t, 3, func(t *testing.T, c *cluster) {
+		for _, n := range c.nodes {
+			n.ps = NewPersister(&hangingStorage{})
+			n.change = func(c *Config) { c.MaxBacklogBytes = smallBacklog }
+		}
+		leader, _, _ := c.running()
+		defer time.Sleep(hangTime)
+		leader.hangIn("Sync")
+		var err error
+		for err == nil {
+			_, _, err = leader.Propose(tenth)
+			time.Sleep(10 * time.Millisecond)
+		}
+		require.ErrorIs(t, err, ErrBusy)
+		time.Sleep(leader.config.DiskTimeout)
+		_, _, err = leader.Propose(tenth)
+		require.ErrorIs(t, err, ErrDiskHung)
+		c.commit("last", leader)
+	})
+}

@@ -560,3 +560,21 @@ func TestATraceShowsTheCommandOfAnEntry(t *testing.T) {
 		require.Equal(t, want, string(trace.AppendValue(nil, data, 100)))
 	}
 }
+
+type labelled struct{ AFieldWithARatherLongName string }
+
+func TestNamesOfFieldsDoNotCountTowardsTheLimit(t *testing.T) {
+	labgob.Register(labelled{})
+	fits := labelled{string(make([]byte, 2<<20))} // so large that it travels in parts
+	plain, err := commandCodec.Append(nil, &command{fits})
+	require.NoError(t, err)
+	inBubble(t, 3, func(t *testing.T, c *cluster) {
+		for _, n := range c.nodes {
+			n.change = func(c *Config) { c.MaxTransferBytes = len(plain) }
+		}
+		leader, _, _ := c.running()
+		c.commit(fits)
+		_, _, err := leader.Propose(labelled{fits.AFieldWithARatherLongName + "x"})
+		require.ErrorIs(t, err, ErrTooLarge)
+	})
+}

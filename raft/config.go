@@ -35,16 +35,18 @@ type Config struct {
 	// peer, so that both have time for clients. If the log outgrows the snapshot meanwhile, the
 	// next snapshot is sent faster. The default is 64 MiB.
 	SnapshotRate int
-	// MaxTransferBytes is the maximum size of an encoded command. Start refuses larger ones. It
-	// bounds what a faulty leader can make this peer buffer. All peers should have the same limit:
-	// a peer that is sent a larger command stops with [ErrSettings]. The default is 1 GiB.
+	// MaxTransferBytes is the maximum size of an encoded command, without up to 4 KiB for the
+	// names of its fields. Start refuses larger ones. It bounds what a faulty leader can make this
+	// peer buffer. All peers should have the same limit: a peer that is sent a larger command stops
+	// with [ErrSettings]. The default is 1 GiB.
 	MaxTransferBytes int
 	// MaxSnapshotBytes is the same for a snapshot. Once the service's state is larger, the log is
 	// no longer compacted. The default is MaxTransferBytes if that is set, and otherwise no limit.
 	MaxSnapshotBytes int
 	// MaxBacklogBytes bounds the entries that the service has not applied yet: see section
 	// Overload in the package's documentation. It also bounds what is committed in one round trip,
-	// but not the size of a command. The default is 16 MiB.
+	// but not the size of a command. With a bound, [Raft.Start] may wait, and may refuse a command.
+	// By default, only the commands of [Raft.Offer] have a bound, of 16 MiB.
 	MaxBacklogBytes int
 	// MaxOfferedBytes bounds the commands of [Raft.Offer] that wait for room in the backlog. The
 	// default is 64 MiB.
@@ -100,6 +102,9 @@ type Config struct {
 
 // A Host is the machine that a peer runs on, as far as a simulator can control it.
 type Host = loop.Host
+
+// bounded reports whether the service has asked for a bound on its backlog.
+func (c *Config) bounded() bool { return c.MaxBacklogBytes > 0 }
 
 func newConfig(change []func(*Config)) Config {
 	var c Config

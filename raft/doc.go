@@ -88,13 +88,17 @@
 //
 // # Overload
 //
-// More commands than a cluster can take slow their callers down, and cause no election:
+// By default, [Raft.Start] keeps the course's contract: a leader accepts every command, and the
+// service may read applyCh as late as it likes. Its backlog, the entries that it has not received,
+// then has no bound. A service that wants one sets [Config].MaxBacklogBytes, or uses [Raft.Offer].
+// In either case, more commands than a cluster can take cause no election:
 //
-//   - A leader appends commands only while its backlog, the entries that its service has not
-//     received, is below [Config].MaxBacklogBytes. It stops for a write after half of that, or
-//     after 4 MiB if that is less. The other commands wait, or get [ErrBusy].
-//   - A follower whose service lacks as many committed bytes asks the leader for a pause. It still
-//     accepts what is in flight, up to 8 MiB. If the others go on, it later gets a snapshot.
+//   - A leader holds commands back while 8 MiB wait for its disk, or half of the bound.
+//   - With a bound, a leader appends commands only while its backlog is below that. The other
+//     commands wait, or get [ErrBusy].
+//   - With MaxBacklogBytes, a follower whose service lacks as many committed bytes asks the leader
+//     for a pause. It still accepts what is in flight, up to 8 MiB. If the others go on, it later
+//     gets a snapshot.
 //   - During a long write, such as that of one huge command, a timer sends the heartbeats.
 //
 // [Raft.Offer] and [Raft.Next] use the same two queues as Start and applyCh, but don't switch

@@ -31,15 +31,22 @@ func (a *Apply) Size() int { return entryOverhead + len(a.Data) }
 // Uncommitted returns the size in bytes of the entries that are not known to be committed.
 func (n *Node) Uncommitted() int { return n.backlog.uncommitted }
 
-// Busy reports whether this node leads, but the driver should hold commands back: the next write
-// is large enough, or the backlog is full. A leader is never busy before its first entry, since it
-// needs one of its own term to commit the backlog (§5.4.2).
-func (n *Node) Busy() bool {
+// HasRoom reports whether a command of size bytes may be proposed now. If not, the driver should
+// hold it back: the leader's backlog has reached maxBacklog bytes, or its next write is large
+// enough. The first entry of a term always has room, since the leader needs it to commit the
+// backlog (§5.4.2).
+func (n *Node) HasRoom(size, maxBacklog int) bool {
 	if n.role != Leader || n.log.lastIndex() < n.lead.termStart {
+		return true
+	}
+	if n.backlog.uncommitted+n.backlog.unapplied >= maxBacklog {
 		return false
 	}
-	return 2*n.lead.unwritten >= min(n.cfg.MaxBacklogBytes, n.cfg.MaxInflightBytes) ||
-		n.backlog.uncommitted+n.backlog.unapplied >= n.cfg.MaxBacklogBytes
+	// Half of the backlog is written while the other half travels. A write beyond
+	// MaxInflightBytes would not be done in parallel: see takeWrites.
+	unwritten := n.lead.unwritten
+	staysParallel := unwritten+entryOverhead+size <= n.cfg.MaxInflightBytes
+	return unwritten == 0 || (unwritten < maxBacklog/2 && staysParallel)
 }
 
 // recordFull notes whether a peer's backlog is full. While it is, the peer gets no entries, and a

@@ -1,12 +1,11 @@
 package rsm
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"time"
 
-	"6.824/raft/consensus"
+	"6.824/raft/internal/sizelimit"
 )
 
 // This file decides which calls a server accepts, and which get ErrBusy.
@@ -46,39 +45,52 @@ func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) 
 	w *waiter[Result], retry bool, err error,
 ) {
 	w = &waiter[Result]{request: r, size: size, began: time.Now(), done: make(chan struct{})}
+	w.deadline, _ = ctx.Deadline()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	first := s.waiters.byRequest[r]
-	if s.err == nil && s.tooLarge(size) { // ErrBusy would make its client try again
-		w.size = 0 // Raft refuses it at once, so it takes no room from others
-	} else if err = s.checkCalls(); err == nil && first == nil {
-		err = s.checkQueue(ctx, size)
-	}
-	switch {
-	case err != nil:
-		return nil, false, err
-	case first != nil:
+	s.noteInherited()
+	if first := s.waiters.byRequest[r]; first != nil {
+		if s.retries.Load() >= int64(s.config.MaxInFlight) {
+			return nil, false, ErrBusy
+		}
 		s.retries.Add(1)
 		return first, true, nil
+	}
+	if err := s.checkCalls(); err != nil {
+		return nil, false, err
+	}
+	if err := s.checkQueue(w); err != nil {
+		return nil, false, err
 	}
 	s.waiters.add(w)
 	return w, false, nil
 }
 
-// tooLarge reports whether Raft.Offer refuses a command of size bytes with ErrTooLarge. Raft can't
-// be asked without offering the command, so a test checks that the two agree.
-func (s *Server[Op, Result]) tooLarge(size int) bool {
-	limit := cmp.Or(max(s.config.Raft.MaxTransferBytes, 0), consensus.DefaultMaxTransferBytes)
-	return size >= limit
+// checkSize returns an error if a command, whose encoding has size bytes, is too large for the log.
+// Only the leader says so, since its limit is the one that counts.
+func (s *Server[Op, Result]) checkSize(c command, op *Op, size int) error {
+	const tag = 1 // the byte that Raft adds
+	withoutNames := func() int { return tag + s.operations.sizeWithoutNames(c, op) }
+	tooLarge := sizelimit.Check(s.config.maxCommand(), tag+size, withoutNames)
+	if tooLarge == nil {
+		return nil
+	}
+	if s.Err() != nil {
+		return ErrStopped
+	}
+	if _, leads := s.rf.GetState(); !leads {
+		return ErrWrongLeader
+	}
+	return tooLarge
 }
 
-// checkQueue returns an error if the waiters leave no room for one more command of size bytes, or
-// no time. s.mu is held.
-func (s *Server[Op, Result]) checkQueue(ctx context.Context, size int) error {
+// checkQueue returns an error if the waiters leave no room for w, or no time. s.mu is held.
+func (s *Server[Op, Result]) checkQueue(w *waiter[Result]) error {
 	switch {
-	case s.waiters.bytes > 0 && s.waiters.bytes+size > s.config.MaxInFlightBytes:
+	case s.waiters.bytes > 0 && s.waiters.bytes+w.size > s.config.MaxInFlightBytes:
 		return ErrBusy
-	case s.tooSlowFor(ctx):
+	case s.sheds(w) && s.tooSlowFor(w):
+		s.waiters.overload.prolong()
 		return errLate
 	}
 	return nil
@@ -89,7 +101,7 @@ func (s *Server[Op, Result]) checkCalls() error {
 	switch {
 	case s.err != nil:
 		return ErrStopped
-	case len(s.waiters.byRequest)+int(s.retries.Load())+s.reading >= s.config.MaxInFlight:
+	case len(s.waiters.byRequest)+s.reading >= s.config.MaxInFlight:
 		return ErrBusy
 	}
 	return nil
@@ -101,18 +113,47 @@ const fewWaiters = 4
 // errLate means that a request would probably be answered too late. Its caller gets ErrBusy.
 var errLate = errors.New("late")
 
-// tooSlowFor reports whether the caller of one more request may be gone before the answer. A
-// server that accepted all requests would, under overload, work only for such callers. s.mu is
-// held.
-func (s *Server[Op, Result]) tooSlowFor(ctx context.Context) bool {
-	deadline, ok := ctx.Deadline()
-	ws := &s.waiters
-	if !ok || len(ws.byRequest) < fewWaiters {
+// sheds reports whether the server may refuse w because of its deadline. tooSlowFor is only an
+// estimate, which would refuse some bursts that the server can take. So unless the service has
+// asked for a bound, the server first needs proof of an overload. s.mu is held.
+func (s *Server[Op, Result]) sheds(w *waiter[Result]) bool {
+	if w.deadline.IsZero() || len(s.waiters.byRequest) < fewWaiters {
 		return false
 	}
+	return s.config.Raft.MaxBacklogBytes > 0 || s.waiters.overload.affects(w.patience())
+}
+
+// tooSlowFor reports whether the caller of w may be gone before the answer. A server that accepted
+// all requests would, under overload, work only for such callers. s.mu is held.
+func (s *Server[Op, Result]) tooSlowFor(w *waiter[Result]) bool {
+	ws := &s.waiters
 	// The queue may use a third of the time to spare. A snapshot can make it take twice as long.
 	queueing := ws.pace.timeFor(len(ws.byRequest), ws.bytes) - ws.pace.least
-	return queueing > (time.Until(deadline)-ws.pace.least)/3
+	return queueing > (w.patience()-ws.pace.least)/3
+}
+
+// An overload begins when a request misses its deadline because of the requests in front of it. It
+// lasts while requests are late or refused, and then for as long as their callers were willing to
+// wait.
+type overload struct {
+	patience time.Duration // the longest that a caller has waited in vain
+	until    time.Time
+}
+
+// missed records that a caller has waited for this long in vain.
+func (o *overload) missed(patience time.Duration) {
+	if !o.affects(patience) {
+		o.patience = patience
+	}
+	o.until = time.Now().Add(o.patience)
+}
+
+// prolong records that a request was refused.
+func (o *overload) prolong() { o.until = time.Now().Add(o.patience) }
+
+// affects reports whether there is an overload for the callers that wait for this long.
+func (o *overload) affects(patience time.Duration) bool {
+	return patience <= o.patience && time.Now().Before(o.until)
 }
 
 // pace describes the latest answers. gap and size are moving averages.

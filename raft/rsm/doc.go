@@ -16,7 +16,7 @@
 //   - Snapshots whenever raft's state exceeds a limit. The machine only captures its state; it is
 //     encoded in the background. See also Config.LogRatio and [Streamer].
 //   - Back-pressure: [ErrBusy] when too many operations, or too many bytes, are in flight, or when
-//     an operation would miss its deadline.
+//     an operation at an overloaded server would miss its deadline.
 //   - Versions on all logged operations and snapshots: see [Versioned].
 //
 // # Files
@@ -24,7 +24,8 @@
 // A write enters the log in submit.go, waits in waiters.go, and is executed in apply.go, where
 // session.go filters out retries. open.go opens sessions. read.go and snapshot.go are the rest of
 // the lab. command.go encodes and decodes log entries. version.go and old.go read old data.
-// admit.go refuses operations under overload. audit.go checks a machine's Capture in tests.
+// admit.go refuses operations under overload, and attempts.go tells whether one may be a retry.
+// audit.go checks a machine's Capture in tests.
 //
 // # Sessions
 //

@@ -84,7 +84,7 @@ func TestSettingsHaveDefaultsAndReachRaft(t *testing.T) {
 		require.Equal(t, []any{1, -1, "kv east", []bool{true}}, []any{l.config.MaxInFlight,
 			l.config.MaxInFlightBytes, l.Raft().Identity().Name, roles})
 		require.Same(t, given.Rand, l.config.Rand)
-		l.Raft().Start("too large")
+		l.Raft().Start(func() {})
 		require.Contains(t, l.log.String(), "refused a command", "Raft shares the logger")
 		l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 2, LeaderID: 1},
 			new(consensus.AppendEntriesReply))
@@ -92,7 +92,7 @@ func TestSettingsHaveDefaultsAndReachRaft(t *testing.T) {
 	})
 	given.Raft.Logger = slog.New(slog.DiscardHandler)
 	withLoner(t, given, func(l *loner) {
-		l.Raft().Start("too large")
+		l.Raft().Start(func() {})
 		require.Empty(t, l.log.String(), "unless it has its own")
 	})
 }
@@ -240,11 +240,15 @@ func TestLimitsOfOperationsInFlightAreExact(t *testing.T) {
 		return err
 	}
 	require.NoError(t, write(1, 11), "a single operation may have any size")
-	s.advance(1, Request{1, 1}, outcome[int]{})
+	s.waiters.answer(Request{1, 1}, outcome[int]{})
 	require.NoError(t, write(1, 1))
 	require.ErrorIs(t, write(2, 10), ErrBusy)
 	require.NoError(t, write(2, 9))
-	require.NoError(t, write(2, 9), "a retry is a call, but has no bytes of its own")
+	for range 4 {
+		require.NoError(t, write(2, 9), "a retry has no bytes of its own, and a bound of its own")
+	}
+	require.ErrorIs(t, write(2, 9), ErrBusy)
+	require.NoError(t, write(4, 0))
 	first, err := s.beginRead()
 	require.NoError(t, err)
 	_, err = s.beginRead()

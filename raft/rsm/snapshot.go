@@ -51,7 +51,7 @@ func (s *Server[Op, Result]) countEntry(size int) {
 // simpler, but it changes concurrently, and the time of a snapshot would then depend on the
 // scheduler. The backlog changes only in a turn of raft, which Config.Gate has waited for.
 func (s *Server[Op, Result]) compact() error {
-	backlog := min(s.rf.Backlog(), s.config.Raft.MaxBacklogBytes)
+	backlog := min(s.rf.Backlog(), s.config.maxBacklog())
 	if s.saving.Load() || !s.snapshotDue(backlog) || s.inV1 { // old.go explains inV1
 		return nil
 	}
@@ -74,9 +74,10 @@ func (s *Server[Op, Result]) compact() error {
 }
 
 // With each snapshot, raft writes the entries that are not applied yet to the disk again. Unless
-// they are few, a snapshot waits until it replaces backlogRatio times as many bytes.
+// they are few, a snapshot waits until it replaces backlogRatio times as many bytes. A higher ratio
+// would save more writes under overload, but would let the log grow further beyond MaxRaftState.
 const (
-	backlogRatio = 8
+	backlogRatio = 2
 	smallBacklog = 16 << 10 // bytes
 )
 

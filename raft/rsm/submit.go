@@ -26,10 +26,10 @@ func (s *Server[Op, Result]) Submit(ctx context.Context, request Request, op Op)
 		return none, fmt.Errorf("%w: request %+v", ErrSessionExpired, request)
 	}
 	out := s.replicate(ctx, command{Request: request}, &op)
-	if errors.Is(out.err, ErrTooLarge) { // rare: Raft has refused to log the command
-		return s.recall(ctx, request, out.err)
+	if errors.Is(out.err, ErrTooLarge) {
+		out.result, out.err = s.recall(ctx, request, out.err)
 	}
-	return out.result, out.err
+	return out.result, s.qualifyBusy(request, out.err)
 }
 
 // Propose replicates an operation without a session. It is applied once per attempt that reaches
@@ -45,6 +45,9 @@ func (s *Server[Op, Result]) Propose(ctx context.Context, op Op) (Result, error)
 func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) outcome[Result] {
 	c.header = s.formats.header()
 	encoded, err := s.operations.encode(c, op)
+	if err == nil {
+		err = s.checkSize(c, op, len(encoded))
+	}
 	if err != nil {
 		return outcome[Result]{err: err}
 	}
@@ -67,12 +70,10 @@ func (s *Server[Op, Result]) appendToLog(r Request, encoded []byte) {
 	if refusal == nil {
 		return
 	}
-	if _, leads := s.rf.GetState(); !leads || !Refused(refusal) {
-		refusal = ErrWrongLeader
-	}
+	// admit and checkSize have ruled out all other reasons.
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.waiters.answer(r, outcome[Result]{err: refusal})
+	s.waiters.answer(r, outcome[Result]{err: ErrWrongLeader})
 }
 
 // roleChanged is called by raft when its term or role changes, or when this server is removed from

@@ -9,13 +9,17 @@ import (
 // that the command can't be applied unnoticed. It stays until the command is applied or the
 // leadership ends, even if its caller gives up: the command still takes memory and time.
 type waiter[Result any] struct {
-	request Request
-	size    int // of the command in bytes
-	began   time.Time
-	place   int // the number of waiters when it began, itself included
-	out     outcome[Result]
-	done    chan struct{} // closed once out is set
+	request  Request
+	size     int // of the command in bytes
+	began    time.Time
+	deadline time.Time // of the first caller; zero if there is none
+	place    int       // the number of waiters when it began, itself included
+	out      outcome[Result]
+	done     chan struct{} // closed once out is set
 }
+
+// patience returns how long the first caller was willing to wait. w must have a deadline.
+func (w *waiter[Result]) patience() time.Duration { return w.deadline.Sub(w.began) }
 
 // wait returns the outcome, or the error of ctx if that ends first.
 func (w *waiter[Result]) wait(ctx context.Context) outcome[Result] {
@@ -47,7 +51,8 @@ type waiters[Result any] struct {
 	byRequest map[Request]*waiter[Result]
 	bytes     int // total size of their commands
 
-	pace pace
+	pace     pace
+	overload overload
 }
 
 func newWaiters[Result any]() waiters[Result] {
@@ -74,9 +79,21 @@ func (ws *waiters[Result]) answer(r Request, out outcome[Result]) {
 	ws.bytes -= w.size
 	if out.err == nil {
 		ws.pace.answered(w.began, w.size, w.place)
+		if ws.lateForQueue(w) {
+			ws.overload.missed(w.patience())
+		}
 	}
 	w.out = out
 	close(w.done)
+}
+
+// lateForQueue reports whether w, which is being answered, has missed a deadline that the server
+// would have met without a queue.
+func (ws *waiters[Result]) lateForQueue(w *waiter[Result]) bool {
+	if w.deadline.IsZero() || w.place <= fewWaiters {
+		return false
+	}
+	return time.Now().After(w.deadline) && w.patience() > ws.pace.least
 }
 
 // failAll answers all waiters with an error.

@@ -12,6 +12,9 @@ import (
 	"6.824/raft"
 )
 
+// withBacklogBound makes a server refuse late requests without proof of an overload.
+var withBacklogBound = Config{MaxInFlight: 2000, Raft: raft.Config{MaxBacklogBytes: 1 << 20}}
+
 func TestOnlyRequestsThatWouldBeLateAreRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		within := func(d time.Duration) context.Context {
@@ -23,7 +26,7 @@ func TestOnlyRequestsThatWouldBeLateAreRefused(t *testing.T) {
 			within(time.Second): 34, within(time.Millisecond): fewWaiters, t.Context(): 1000,
 		} {
 			s := &Server[string, int]{waiters: newWaiters[int](),
-				config: Config{MaxInFlight: 2000}}
+				config: withBacklogBound}
 			s.waiters.pace.gap = float64(10 * time.Millisecond)
 			for session := range int64(1000) {
 				_, _, _ = s.register(ctx, Request{session, 1}, 0)
@@ -54,10 +57,51 @@ func TestBurstThatTheServerCanTakeIsNotRefused(t *testing.T) {
 	})
 }
 
+// burst proposes n operations at once, and returns how many were answered in time and refused.
+func (l *loner) burst(n int, patience time.Duration) (answered, refused int) {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	outcomes := make(chan error, n)
+	for range n {
+		go func() { _, err := l.Propose(ctx, "a"); outcomes <- err }()
+	}
+	for range n {
+		if err := <-outcomes; err == nil {
+			answered++
+		} else if errors.Is(err, ErrBusy) {
+			refused++
+		}
+	}
+	return answered, refused
+}
+
+func TestDefaultServerRefusesLateRequestsOnlyDuringAnOverload(t *testing.T) {
+	hundredASecond := Config{Servers: only, Gate: func() { time.Sleep(10 * time.Millisecond) }}
+	withLoner(t, hundredASecond, func(l *loner) {
+		for range 50 { // the server learns its pace
+			l.burst(1, time.Second)
+		}
+		answered, _ := l.burst(95, time.Second)
+		require.Equal(t, 95, answered, "a burst that needs almost all of its time")
+
+		_, refused := l.burst(300, time.Second)
+		require.Zero(t, refused, "nobody has missed a deadline yet")
+		time.Sleep(50 * time.Millisecond)
+		_, refused = l.burst(300, time.Second)
+		require.Equal(t, 300, refused, "the last burst is still being applied")
+		answered, _ = l.burst(300, 5*time.Second)
+		require.Equal(t, 300, answered, "callers with more time are not affected")
+
+		time.Sleep(2 * time.Second)
+		answered, _ = l.burst(95, time.Second)
+		require.Equal(t, 95, answered, "the overload is over")
+	})
+}
+
 // Each answer takes more than half of the deadline, but not because of the other requests.
 func TestLongLinkIsNoOverload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &Server[string, int]{waiters: newWaiters[int](), config: Config{MaxInFlight: 2000}}
+		s := &Server[string, int]{waiters: newWaiters[int](), config: withBacklogBound}
 		refused := 0
 		for session := range int64(10_000) {
 			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
@@ -65,7 +109,7 @@ func TestLongLinkIsNoOverload(t *testing.T) {
 				refused++
 			}
 			cancel()
-			s.advance(0, Request{session - 60, 1}, outcome[int]{})
+			s.waiters.answer(Request{session - 60, 1}, outcome[int]{})
 			time.Sleep(time.Millisecond)
 		}
 		require.Zero(t, refused)
@@ -88,11 +132,27 @@ func TestBusyServerSaysThatAnOperationIsTooLarge(t *testing.T) {
 	}
 }
 
-func TestServerAndRaftAgreeOnWhatIsTooLarge(t *testing.T) {
-	withLoner(t, Config{Raft: raft.Config{MaxTransferBytes: 1000}}, func(l *loner) {
-		for size := 990; size < 1010; size++ {
-			err := l.Raft().Offer(make([]byte, size))
-			require.Equal(t, errors.Is(err, ErrTooLarge), l.tooLarge(size), "%d bytes", size)
-		}
+type labelled struct{ AFieldWithARatherLongName string }
+
+type labelledJournal struct{ journal }
+
+func (j *labelledJournal) Apply(op labelled) int {
+	return j.journal.Apply(op.AFieldWithARatherLongName)
+}
+
+func TestNamesOfFieldsDoNotCountTowardsTheLimit(t *testing.T) {
+	const limit = 1000
+	// The command has a tag, a header of 3 bytes, a nonce of 10, and two more numbers. Without
+	// names, the operation has a field's number, a length of 3 bytes, and an end.
+	const overhead = 1 + 3 + 10 + 2 + 5
+	synctest.Test(t, func(t *testing.T) {
+		s := Start(&labelledJournal{}, Config{Servers: only, Persister: raft.MakePersister(),
+			Raft: raft.Config{MaxTransferBytes: limit}})
+		defer s.Kill()
+		time.Sleep(time.Second)
+		_, err := s.Propose(t.Context(), labelled{string(make([]byte, limit-overhead))})
+		require.NoError(t, err)
+		_, err = s.Propose(t.Context(), labelled{string(make([]byte, limit-overhead+1))})
+		require.ErrorIs(t, err, ErrTooLarge)
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"unicode/utf8"
 
 	"6.824/labrpc"
+	"6.824/raft/rsm/internal/errs"
 	"6.824/raft/rsm/service"
 )
 
@@ -23,7 +24,7 @@ import (
 var (
 	// ErrMaybe: the context ended, or the session expired, before there was a result. The
 	// operation may have been executed, or may still be until the client's next write is answered.
-	ErrMaybe = errors.New("the operation may have been executed")
+	ErrMaybe = errs.ErrMaybe
 	// ErrNoServers: the client has no servers.
 	ErrNoServers = errors.New("the list of servers is empty")
 	// ErrExpired: the session is unknown, or has executed a later operation.
