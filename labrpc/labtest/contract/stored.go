@@ -8,7 +8,7 @@ const (
 
 // Release counts the releases of this library, up to this one. A case notes it, since another
 // release may give the case another history.
-const Release = 7
+const Release = 8
 
 // Renamed returns today's name of a scenario that had another one in an earlier release, which
 // saved cases and test functions may still use. It returns any other name unchanged.

@@ -3,10 +3,12 @@ package compat
 import (
 	"archive/zip"
 	"bytes"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,7 +17,7 @@ import (
 // workTree is the root of the code under test.
 const workTree = "../../.."
 
-// The releases, by commit.
+// The releases that a test names, by commit.
 const (
 	first  = "b045d1c"
 	second = "4ec09759"
@@ -23,11 +25,32 @@ const (
 	fourth = "599c6425"
 	fifth  = "33380b72"
 	sixth  = "3be58358"
-	latest = sixth
 )
 
-// releases lists them, the oldest first.
-var releases = []string{first, second, third, fourth, fifth, sixth}
+// releases lists all releases, the oldest first.
+var releases = []string{first, second, third, fourth, fifth, sixth,
+	"08ad94e6",
+}
+
+var latest = releases[len(releases)-1]
+
+var treeFlag = flag.String("tree", "", "run the programs and the release's tests with this "+
+	"`commit`, or this folder by its absolute path, instead of the working tree")
+
+// treeUnderTest returns the folder of the code whose behavior is compared with the releases.
+func treeUnderTest(t *testing.T) string {
+	t.Helper()
+	if *treeFlag == "" {
+		return workTree
+	}
+	if filepath.IsAbs(*treeFlag) {
+		return *treeFlag
+	}
+	// The cache of checkout must not keep a commit under the name of a branch.
+	commit, err := exec.Command("git", "rev-parse", "--verify", "--short=8", *treeFlag).Output()
+	require.NoError(t, err, "-tree=%s is neither a commit nor an absolute path", *treeFlag)
+	return checkout(t, strings.TrimSpace(string(commit)))
+}
 
 // Saved cases tell releases apart by this number.
 func TestReleaseIsCounted(t *testing.T) {

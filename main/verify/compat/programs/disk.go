@@ -1,0 +1,77 @@
+package main
+
+import (
+	"bytes"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// A disk is a raft.Storage in memory whose syncs take time, or never end.
+type disk struct {
+	syncTime time.Duration // of every sync
+	byteTime time.Duration // in addition, for each byte that the sync makes durable
+	hung     atomic.Bool
+
+	mu                      sync.Mutex
+	state, snapshot, staged []byte
+	unsynced                int // bytes
+}
+
+func (d *disk) Append(b []byte) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.state = append(d.state, b...)
+	d.unsynced += len(b)
+	return nil
+}
+
+func (d *disk) Sync() error {
+	d.mu.Lock()
+	writeTime := time.Duration(d.unsynced) * d.byteTime
+	d.unsynced = 0
+	d.mu.Unlock()
+	time.Sleep(d.syncTime + writeTime)
+	if d.hung.Load() {
+		select {}
+	}
+	return nil
+}
+
+func (d *disk) Replace(state, snapshot []byte) error {
+	d.mu.Lock()
+	d.state = bytes.Clone(state)
+	if snapshot != nil {
+		d.snapshot = bytes.Clone(snapshot)
+	}
+	d.unsynced += len(state) + len(snapshot)
+	d.mu.Unlock()
+	return d.Sync()
+}
+
+func (d *disk) Stage(offset int, part []byte) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.staged = append(d.staged[:offset], part...)
+	d.unsynced += len(part)
+	return nil
+}
+
+func (d *disk) Promote(state []byte) error { return d.Replace(state, d.read(&d.staged)) }
+
+func (d *disk) State() []byte     { return d.read(&d.state) }
+func (d *disk) Snapshot() []byte  { return d.read(&d.snapshot) }
+func (d *disk) StateSize() int    { return d.size(&d.state) }
+func (d *disk) SnapshotSize() int { return d.size(&d.snapshot) }
+
+func (d *disk) read(file *[]byte) []byte {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return bytes.Clone(*file)
+}
+
+func (d *disk) size(file *[]byte) int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return len(*file)
+}

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+
+	"6.824/mr"
+	files "6.824/mr/store"
+)
+
+// wordCount is the course's application.
+var wordCount = mr.Course("wc",
+	func(_, contents string) (pairs []mr.KeyValue) {
+		for word := range strings.FieldsSeq(contents) {
+			pairs = append(pairs, mr.KeyValue{Key: word, Value: "1"})
+		}
+		return pairs
+	},
+	func(_ string, values []string) string { return strconv.Itoa(len(values)) })
+
+// countWords runs a job in the current directory. The load's clients are its workers, and each
+// operation is an input file.
+func countWords(w *world) error {
+	const line = "fifteen-letters\n"
+	wordsPerFile := w.size / len(line)
+	text := []byte(strings.Repeat(line, wordsPerFile))
+	var inputs []string
+	for i := range w.operations() {
+		name := fmt.Sprint("input", i)
+		if err := os.WriteFile(name, text, 0o666); err != nil {
+			return err
+		}
+		inputs = append(inputs, name)
+	}
+	dir, err := files.NewDir(".")
+	if err != nil {
+		return err
+	}
+	job := mr.Config{Files: inputs, Reduces: 1, Store: dir, ID: "job"}
+	coordinator, err := mr.NewCoordinator(job)
+	if err != nil {
+		return err
+	}
+	w.serve("coordinator", coordinator)
+	err = w.eachClient(func(name string) error {
+		return mr.RunWorker(context.Background(), mr.WorkerConfig{Name: name, App: wordCount,
+			Coordinator: w.net.Dial(name, "coordinator"), Store: dir})
+	})
+	output, readErr := os.ReadFile(mr.OutputFile(0))
+	if err := errors.Join(err, coordinator.Err(), readErr); err != nil {
+		return err
+	}
+	want := fmt.Sprintln(strings.TrimSpace(line), wordsPerFile*len(inputs))
+	if string(output) != want {
+		return fmt.Errorf("the output is %q instead of %q", output, want)
+	}
+	return nil
+}
