@@ -135,17 +135,29 @@ const patience = 30 * time.Second
 // must a new one.
 func (c *Cluster) Recover(l *Clients) {
 	c.Heal()
-	waiting := func(what string, done func() bool) {
-		if !c.Eventually(patience, done) {
-			c.Abort("liveness after the faults", "", "All replicas have been up and connected "+
-				"for %v, and %s still waits for an answer.", patience, contract.Term(what))
-		}
-	}
 	if l != nil {
 		l.Stop()
-		waiting("a client", l.Ended)
+		c.await("a client", l)
 	}
-	last := c.Load(Load{Clients: 1, Operations: 2})
-	waiting("a new client", last.Ended)
+	c.await("a new client", c.Load(Load{Clients: 1, Operations: 2}))
 	c.Count("recovered")
+}
+
+// await checks that clients get their last answers once all faults have ended.
+func (c *Cluster) await(who string, l *Clients) {
+	if !c.Eventually(patience, l.Ended) {
+		c.Abort("liveness after the faults", "", "All replicas have been up and connected "+
+			"for %v, and %s still waits for an answer.", patience, contract.Term(who))
+	}
+}
+
+// loadUnderAddedFaults starts the clients that go on after a scenario: see [sim.World.OnLoad]. In
+// the end, reads put what the replicas have kept into the history.
+func (c *Cluster) loadUnderAddedFaults() (finish func()) {
+	l := c.Load(Load{Clients: 2, Reads: 0.5})
+	return func() {
+		l.Stop()
+		c.await("a client", l)
+		c.await("a new client", c.Load(Load{Clients: 1, Operations: 10, Reads: 1}))
+	}
 }

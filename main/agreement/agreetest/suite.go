@@ -9,6 +9,7 @@ package agreetest
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
@@ -70,7 +71,13 @@ type Scenario struct {
 	Run  func(*Cluster)
 	// Stalls says how goroutines stall: see [labtest.Scenario].
 	Stalls sim.Stalls
+	// NoAddedFaults says why the scenario is skipped with -lab.inject, "" if it bears added faults.
+	NoAddedFaults string
 }
+
+// addedSpan is how long clients go on under added faults after a scenario's own steps. It is short,
+// because the blockchains sign a block every few milliseconds.
+const addedSpan = 3 * time.Second
 
 // AnySize makes a scenario run with all of the protocol's sizes.
 const AnySize = -1
@@ -79,6 +86,7 @@ const AnySize = -1
 func (p Protocol) Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite(p.Name, []labtest.Ability{labtest.Machines}, opts...)
 	s.Kinds = kinds
+	s.Span = addedSpan
 	for _, sc := range slices.Concat(common(), p.quorumScenarios(), p.Scenarios) {
 		s.Add(sc.scenario(s, p, im))
 	}
@@ -99,7 +107,7 @@ func (sc Scenario) scenario(s *labtest.Suite, p Protocol, im Implementation) lab
 	}
 	return labtest.Scenario{
 		Name: sc.Name, Doc: sc.Doc, Paper: sc.Paper, Seeds: sc.Seeds, Needs: sc.Needs,
-		Breaks: sc.Breaks, Stalls: sc.Stalls,
+		Breaks: sc.Breaks, Stalls: sc.Stalls, NoAddedFaults: sc.NoAddedFaults,
 		Run: func(w *sim.World) {
 			replicas := sc.Replicas
 			switch replicas {
@@ -108,8 +116,11 @@ func (sc Scenario) scenario(s *labtest.Suite, p Protocol, im Implementation) lab
 			case AnySize:
 				replicas = p.Sizes[w.Rand("size").IntN(len(p.Sizes))]
 			}
+			w.HoldAddedFaults()
 			c := newCluster(w, s, p, im, replicas, sc.Breaks)
 			c.operations = cmp.Or(p.Operations, 300)
+			w.OnRecovery(func() { c.Recover(nil) })
+			w.OnLoad(c.loadUnderAddedFaults)
 			sc.Run(c)
 		},
 		Play: sc.player(s, p, im),
@@ -128,12 +139,16 @@ func (sc Scenario) player(s *labtest.Suite, p Protocol, im Implementation) sim.P
 
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
+	// Added faults may delay earlier votes, restart a replica, or silence the majority.
+	contract.Scripted: {"half of the servers can't decide", "nobody decides without a majority",
+		"finality needs two thirds of the stake", "blocks that are deep in the chain stay"},
 	contract.Liveness: {"liveness after the faults", "a connected quorum makes progress",
 		"replicas get the blocks that they missed", "leaders leave no gaps",
 		"every server learns what is chosen", "a majority decides",
 		"somebody tries to lead until somebody leads", "all replicas catch up",
 		"a leader with a quorum stays", "a majority is enough",
 		"a primary can't let one client wait for ever", "finality goes on",
-		"the chain grows without finality"},
+		"the chain grows without finality", "liars lose their deposits",
+		"the evidence pools name the culprits", "a correct primary's new view convinces all"},
 	contract.Cost: {"a change is passed on once"},
 }

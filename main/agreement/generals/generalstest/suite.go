@@ -62,7 +62,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 			[]army{{n: 4, m: 1, signed: true, more: 1, breaks: true}}, 10, (*council).betrayed},
 	} {
 		s.Add(labtest.Scenario{Name: x.name, Doc: x.doc, Paper: x.paper, Seeds: x.seeds,
-			Breaks: x.armies[0].breaks,
+			Breaks: x.armies[0].breaks, NoAddedFaults: synchronous,
 			Run: func(w *sim.World) {
 				a := x.armies[int(w.Seed())%len(x.armies)]
 				x.run(newCouncil(w, im, a))
@@ -78,10 +78,15 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		})
 	}
 	s.Add(labtest.Scenario{Name: "TestTwoGenerals", Paper: "Gray 1978, §5.8.3.3.1", Seeds: 10,
-		Doc: "two loyal generals confirm, and one messenger is caught",
-		Run: func(w *sim.World) { twoGenerals(w, im) }})
+		Doc:           "two loyal generals confirm, and one messenger is caught",
+		NoAddedFaults: "it decides itself which message is lost",
+		Run:           func(w *sim.World) { twoGenerals(w, im) }})
 	return s
 }
+
+// synchronous says why the generals take no added faults.
+const synchronous = "each general that a fault hits counts as a traitor, and the algorithms " +
+	"promise nothing with more traitors than the scenario has already"
 
 // tell tells the story of a run.
 func tell(e sim.Event) contract.Message {

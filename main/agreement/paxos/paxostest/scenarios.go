@@ -34,7 +34,8 @@ func scenarios() []agreetest.Scenario {
 			Seeds: 1, Run: agreetest.LongOutage},
 		{Name: "TestOldBackup", Doc: "a server that is restored from a backup stops", Seeds: 1,
 			Needs: []labtest.Ability{agreetest.Named}, Run: oldBackup,
-			Watch: func(*agreetest.Cluster) {}}, // it starts without its votes, by design
+			NoAddedFaults: "an outdated disk is noticed only if a witness speaks first",
+			Watch:         func(*agreetest.Cluster) {}}, // it starts without its votes, by design
 		{Name: "TestOutsiders", Doc: "promises and votes of others than the servers don't count",
 			Seeds: 1, Run: outsiders},
 	}, agreetest.Liars(func(int) int { return 0 }, learned)...)

@@ -7,6 +7,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
@@ -92,6 +93,8 @@ func (im Implementation) bounds() []agreetest.Scenario {
 				before := c.Counter("notarized")
 				c.Sleep(time.Second)
 				if more := c.Counter("notarized") - before; more > 0 {
+					// Added faults may delay votes from before the partition.
+					c.Declare(sim.Kinds{contract.Scripted: {"two thirds notarize a block"}})
 					c.Violate("two thirds notarize a block", "§3",
 						"half of the players notarize %d", more)
 				}
