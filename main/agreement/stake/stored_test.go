@@ -19,6 +19,7 @@ import (
 func TestStoredChainGoesOn(t *testing.T) {
 	t.Run("4ec09759", func(t *testing.T) { continueChain(t, "4ec09759.wal", 10) })
 	t.Run("184a5fc5", func(t *testing.T) { continueChain(t, "184a5fc5.wal", 11) })
+	t.Run("08ad94e6", func(t *testing.T) { continueChain(t, "08ad94e6.wal", 10) })
 }
 
 func continueChain(t *testing.T, file string, blocks int) {

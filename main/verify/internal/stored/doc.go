@@ -2,5 +2,5 @@
 // release, which that release's code wrote. To add one, copy cluster_test.go and write_test.go
 // into a folder of the release, and run there:
 //
-//	go test -run TestWrite -write DIR
+//	go test -run 'TestWrite$' -write DIR
 package stored
