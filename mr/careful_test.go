@@ -33,7 +33,11 @@ type victim struct {
 func (v *victim) gate(string) { time.Sleep(time.Until(time.Unix(0, v.wake.Load()))) }
 
 func (v *victim) Rename(from, to string) error {
-	v.step("rename")
+	if strings.Contains(to, busySuffix) {
+		v.gate("")
+	} else {
+		v.step("rename")
+	}
 	return v.Store.Rename(from, to)
 }
 
@@ -157,6 +161,26 @@ func runVictims(t *testing.T, step string, fate func(*victim)) (output string) {
 	return disk.files[OutputFile(0)]
 }
 
+// A user's own worker announces its records, and knows nothing of markers.
+func TestRecordIsSkippedWithoutMarkers(t *testing.T) {
+	c, err := NewCoordinator(Config{Files: []string{"in"}, Reduces: 1, Store: newDisk(nil), ID: "j",
+		Tasks: tasks.Config{Skip: true}})
+	require.NoError(t, err)
+	defer c.Close()
+	for i, want := range [][]int64{nil, nil, nil, {1}} {
+		name := fmt.Sprint(i)
+		var reply AskReply
+		c.Ask(&AskArgs{Version: Version, Worker: name, N: 1}, &reply)
+		o := reply.Order
+		require.Equal(t, want, o.Skip)
+		if o.Careful {
+			c.Heartbeat(&HeartbeatArgs{Worker: name, Job: "j", ID: o.ID, Attempt: o.Attempt,
+				Record: 2}, &HeartbeatReply{})
+		}
+		c.WorkerDied(name)
+	}
+}
+
 func TestUnannouncedRecordIsNotUsed(t *testing.T) {
 	for reply, want := range map[HeartbeatReply]error{
 		{}: ErrNoCoordinator, {Known: true, Void: true}: nil,
@@ -167,7 +191,8 @@ func TestUnannouncedRecordIsNotUsed(t *testing.T) {
 				s.orders[0].Order.Careful, s.beat = true, reply
 				written, err := s.run()
 				require.ErrorIs(t, err, want)
-				require.Empty(t, written)
+				require.Len(t, written, 1)
+				require.Contains(t, written[0], idleSuffix)
 				for _, step := range []string{"Map", "Reduce", "Report"} {
 					require.NotContains(t, s.steps, step)
 				}

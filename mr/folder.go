@@ -13,7 +13,8 @@ var (
 	outputName = regexp.MustCompile(`^mr-out-[0-9]+$`)
 	// temporaryName matches [MapFile], [ReduceFile], and the files from which workers make those.
 	temporaryName = regexp.MustCompile(
-		`^mr-([A-Za-z0-9]+)-[mr][0-9]+-[0-9]+\.[0-9]+(\.(tmp|marker|spill[0-9]+|merge[.0-9]*))*$`)
+		`^mr-([A-Za-z0-9]+)-[mr][0-9]+-[0-9]+\.[0-9]+` +
+			`(\.(tmp|marker|idle|spill[0-9]+|merge[.0-9]*))*$`)
 	asideName = regexp.MustCompile(`^mr-[A-Za-z0-9]+\.earlier-[0-9]+$`)
 )
 

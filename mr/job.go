@@ -66,6 +66,7 @@ func NewCoordinator(cfg Config) (*Coordinator, error) {
 		cfg: cfg, started: time.Now(), loop: loop.New[event](cfg.Machine),
 		stopped: make(chan struct{}), committed: map[int]tasks.Attempt{},
 		checksums: map[int]Checksum{}, decoded: decoding.Agreement{},
+		failing: map[output]bool{}, verified: map[string]Checksum{},
 		job: Job{
 			ID: cfg.ID, App: cfg.App, Reduces: cfg.Reduces, Heartbeat: cfg.Tasks.Lease / 5,
 			Durable: cfg.Journal != nil,

@@ -19,7 +19,10 @@ func (w *worker) mapTask(at *attempt, t *Task) (err error) {
 		Partition: w.App.partition(), Combine: w.App.combine(),
 		// A death in Combine or Partition, or in a write, is not the fault of Map's record.
 		Spill: func(spill func() error) error {
-			return errors.Join(w.mark(at, false), spill(), w.mark(at, true))
+			w.mark(at, false)
+			err := spill()
+			w.mark(at, true)
+			return err
 		},
 	})
 	defer func() {

@@ -54,7 +54,7 @@ func (c *Coordinator) restore() error {
 	}
 	t := c.cfg.Tasks
 	t.Maps, t.Reduces, t.Incarnation = len(c.cfg.Splits), c.cfg.Reduces, incarnation
-	t.Hosts, t.Name, t.InRecord = c.cfg.Hosts, c.nameOf, c.hasMarker
+	t.Hosts, t.Name, t.InRecord = c.cfg.Hosts, c.nameOf, c.mayBeInRecord
 	if t.Incarnation > 1 {
 		// If the journal is an outdated copy, an earlier coordinator had the same incarnation, and
 		// its workers and files may still exist. Number attempts from an arbitrary point, so that
@@ -145,7 +145,7 @@ func (c *Coordinator) replay(e journal.Entry) error {
 // it has yet to be committed: that coordinator may have died before the rename. If the file is
 // missing, or its checksum is not the journal's, the task is re-executed.
 func (c *Coordinator) restoreOutput(o output) (waiting bool) {
-	name := ReduceFile(c.job.ID, o.id.N, o.attempt)
+	name := c.fileOf(o)
 	sum, err := checksumOf(c.cfg.Store, name)
 	if waiting = !errors.Is(err, store.ErrNotExist); !waiting {
 		name = OutputFile(o.id.N)
@@ -164,6 +164,7 @@ func (c *Coordinator) restoreOutput(o output) (waiting bool) {
 	}
 	if !waiting {
 		c.earlier = slices.DeleteFunc(c.earlier, func(other string) bool { return other == name })
+		c.verified[name] = c.checksums[o.id.N]
 		c.commit(o, "") // its name may not be durable yet
 	}
 	return waiting

@@ -1,6 +1,7 @@
 package mr
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -46,35 +47,41 @@ func (c *Coordinator) replaceEarlier() {
 // tryToReplace sets the earlier files aside and commits this job's outputs. If it can't, it keeps
 // the job from ending by a hold on the first reduce task.
 func (c *Coordinator) tryToReplace() {
-	first := tasks.ID{Phase: tasks.Reduce}
+	first := output{id: tasks.ID{Phase: tasks.Reduce}}
 	c.replaceFailed = false
 	outputs, err := c.waitingOutputs()
-	if errors.Is(err, store.ErrNotExist) { // tasks are re-executed
-		c.table.Release(first)
+	if errors.Is(err, errUnverified) {
+		c.hold(first, err)
+		c.replaceFailed = true
 		return
 	}
+	clear(c.verified)
 	if err == nil {
 		err = c.setAside()
 	}
-	if err != nil {
+	if err != nil && !isLost(err) {
 		c.cfg.Log.Warn("can't replace the earlier output", "err", err)
-		c.table.Hold(c.now, first, err.Error())
+		c.hold(first, err)
 		c.replaceFailed = c.table.Err() == nil
 		return
 	}
-	c.table.Release(first)
+	c.table.Release(first.id)
+	delete(c.failing, first)
+	if err != nil { // tasks are re-executed
+		return
+	}
 	// Rename all files before the first sync, which is slow. commit repeats a rename that fails.
 	for _, o := range outputs {
-		c.rename(ReduceFile(c.job.ID, o.id.N, o.attempt), OutputFile(o.id.N))
+		c.rename(c.fileOf(o), OutputFile(o.id.N))
 	}
 	for _, o := range outputs {
 		c.commit(o, "")
 	}
 }
 
-// waitingOutputs returns the accepted outputs that are not committed. If files of theirs are gone,
-// it has their tasks re-executed, and the error is [store.ErrNotExist].
-func (c *Coordinator) waitingOutputs() (outputs []output, err error) {
+// waitingOutputs returns the accepted outputs that are not committed, after it has verified them.
+// If files of theirs are lost, it has their tasks re-executed, and returns such a loss.
+func (c *Coordinator) waitingOutputs() (outputs []output, loss error) {
 	for r := range c.cfg.Reduces {
 		id := tasks.ID{Phase: tasks.Reduce, N: r}
 		o := output{id, c.table.Done(id)}
@@ -82,21 +89,30 @@ func (c *Coordinator) waitingOutputs() (outputs []output, err error) {
 			continue
 		}
 		outputs = append(outputs, o)
-		missing := wal.Await(0, func() error {
-			f, err := c.cfg.Store.Open(ReduceFile(c.job.ID, r, o.attempt))
-			if err != nil {
-				return err
-			}
-			return f.Close()
-		})
-		if errors.Is(missing, store.ErrNotExist) {
-			c.table.Redo(id, o.attempt, missing.Error()+otherDirectory)
-			err = missing
-		} else if missing != nil {
-			return nil, errors.Join(err, missing)
+		err := c.checkWaiting(o)
+		switch {
+		case isLost(err):
+			c.redo(o, err)
+			loss = err
+		case err != nil:
+			return nil, cmp.Or(loss, err)
 		}
 	}
-	return outputs, err
+	return outputs, loss
+}
+
+// checkWaiting returns an error if the file of an output is missing or not verified.
+func (c *Coordinator) checkWaiting(o output) error {
+	if c.checksums[o.id.N] != (Checksum{}) {
+		return c.verify(o, c.fileOf(o))
+	}
+	return wal.Await(0, func() error {
+		f, err := c.cfg.Store.Open(c.fileOf(o))
+		if err != nil {
+			return err
+		}
+		return f.Close()
+	})
 }
 
 // setAside renames all earlier output files, or after an error none.

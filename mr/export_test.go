@@ -1,0 +1,40 @@
+package mr
+
+import (
+	"context"
+	"errors"
+	"fmt"
+)
+
+// RunWorkerThen is RunWorker. Before it returns, it calls then with an error if the worker, whose
+// goroutines have ended, still counts an attempt or a file operation as in progress.
+func RunWorkerThen(ctx context.Context, cfg WorkerConfig, then func(miscounted error)) error {
+	w := newWorker(cfg)
+	err := w.serve(ctx)
+	w.disk.Blocked() // an operation counts as blocked when two calls have seen it
+	switch blocked, _ := w.disk.Blocked(); {
+	case blocked:
+		then(errors.New("a file operation counts as in progress"))
+	case w.current != nil:
+		then(errors.New("an attempt counts as running"))
+	default:
+		then(nil)
+	}
+	return err
+}
+
+// Miscounted returns an error if a coordinator whose job has succeeded still counts work as
+// unfinished. Only the coordinator's loop may call it.
+func (c *Coordinator) Miscounted() error {
+	s := c.table.Stats()
+	switch {
+	case s.Done != s.Total, s.Running != [2]int{}:
+		return fmt.Errorf("of %v tasks, %v are done and %v are running", s.Total, s.Done, s.Running)
+	case len(c.committed) != c.cfg.Reduces, len(c.uncommitted) > 0:
+		return fmt.Errorf("%d outputs are committed, and %d wait", len(c.committed),
+			len(c.uncommitted))
+	case len(c.verified) > 0:
+		return fmt.Errorf("the bytes of %d files count as verified", len(c.verified))
+	}
+	return nil
+}
