@@ -8,12 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest"
-	"6.824/pow"
 	"6.824/pow/powtest"
 )
 
-var suite = powtest.Suite(powtest.Adapt(pow.Make), labtest.Strict(), labtest.Tiered(),
-	labtest.Can(powtest.Mishaps, powtest.Operation))
+var suite = referenceSuite()
 
 // The suite of a ledger with no abilities lists every scenario, if only to skip it.
 func TestReferenceRunsEveryScenario(t *testing.T) {

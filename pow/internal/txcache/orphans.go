@@ -43,6 +43,15 @@ func NewOrphanage[P comparable](maxCount, maxBytes int) *Orphanage[P] {
 // Len returns the number of orphans.
 func (o *Orphanage[P]) Len() int { return len(o.order) }
 
+// CountBytes returns the orphanage's running total of bytes and, for tests to compare with it, the
+// sum of the orphans' sizes.
+func (o *Orphanage[P]) CountBytes() (total, sum int) {
+	for _, x := range o.order {
+		sum += x.Size
+	}
+	return o.bytes, sum
+}
+
 // Has reports whether a transaction is in the orphanage.
 func (o *Orphanage[P]) Has(id consensus.Hash) bool { return o.byID[id] != nil }
 
