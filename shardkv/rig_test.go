@@ -34,7 +34,7 @@ type rig struct {
 	configs   []shardctrler.Config
 	standings map[int]shardctrler.Standing
 	claimed   bool             // no other cluster may take the place of group 2
-	forked    bool             // the controller has used the number of the group's configuration again
+	forked    bool             // the controller has another history than the group
 	moved     map[int][]string // the servers of groups that are not where configs has them
 
 	// refuse, if set, decides whether a stub refuses a request. It may block.
