@@ -83,8 +83,11 @@ func drawLimits(w *sim.World, scenario string) limits {
 	if slices.Contains(keepOrphans, scenario) {
 		l.Orphans, l.OrphanBytes = 0, 0
 	}
-	if scenario == "TestRush" { // it polls 400 payments, and each poll would read all blocks
+	switch scenario {
+	case "TestRush": // It polls 400 payments, and each poll would read all blocks.
 		l.CacheBytes = 0
+	case "TestSlowDrip": // A slow peer delays each window of 8×Blocks, and the bound is fixed.
+		l.Blocks = 0
 	}
 	return l
 }
