@@ -129,7 +129,7 @@ lint-ci: ## ShellCheck for the scripts of CI, and actionlint for the workflow
 	$(GO) run $(ACTIONLINT)
 
 compat: ## programs written against a release still work
-	cd main/verify/compat && $(GO) test -count=1 -timeout $(TIMEOUT) ./... $(TESTFLAGS)
+	cd main/verify/compat && $(GO) test -count=1 -timeout $(TIMEOUT) . $(TESTFLAGS)
 
 fmt: ## gofmt in place
 	gofmt -w */
