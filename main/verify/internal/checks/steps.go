@@ -112,6 +112,10 @@ var long = inParts([]step{
 		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
 	command("injected", 200, soak+" -fixed=0 -fresh=0 -settings=8",
 		"main/verify/internal/soak", "labrpc/labtest/sim", "labrpc/labtest/fault"),
+	command("manual", 1750, longTier+"make test PKG=./main/verify/internal/manual",
+		"main/verify/internal/manual", "README.md", "main/docs").
+		split("Work/^(go-test|added-faults|agreement)", "Work/^(course|grading|.*module)",
+			"Work/^(races|playground)", "Work/^(autograder|tours)"),
 	command("stalls", 180, "make stalls", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"labrpc/loop", "main/lab/internal/build/instrument"),
 	command("compat", 420, `make compat TESTFLAGS="-skip='TestPrograms|TestBlackBox'"`,
