@@ -337,3 +337,18 @@ func TestStatusPageHoldsItsPortUntilItIsStopped(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, l.Close())
 }
+
+func TestManyWorkersAreListedAfterEachTick(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, err := NewCoordinator(Config{Files: []string{"in"}, Reduces: 1, Store: newDisk(nil),
+			ID: "j"})
+		require.NoError(t, err)
+		defer c.Close()
+		const workers = 40
+		for i := range workers {
+			c.Ask(&AskArgs{Version: Version, Worker: fmt.Sprint(i), N: 1}, &AskReply{})
+		}
+		time.Sleep(c.cfg.Tasks.Lease / 4)
+		require.Len(t, c.snapshot().Workers, workers)
+	})
+}

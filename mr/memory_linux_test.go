@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/mr/store"
+	"6.824/mr/tasks"
 )
 
 // huge is a file that is larger than any memory.
@@ -38,6 +39,7 @@ func TestInputThatCannotFitInMemoryIsRefused(t *testing.T) {
 	}
 	_, err := Piece{File: "in"}.read(huge{})
 	require.ErrorContains(t, err, "memory is limited")
+	require.True(t, failureOf(failed(tasks.Function, err)).TooLarge)
 	_, err = Sequential(counting, []string{"in"},
 		func(string) (store.Source, error) { return huge{}, nil }, io.Discard)
 	require.ErrorContains(t, err, "memory is limited")

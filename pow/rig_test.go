@@ -86,6 +86,7 @@ func onRig(t *testing.T, cfg Config, f func(*rig)) {
 		f(r)
 		r.expect()
 		r.checkUnchanged()
+		r.checkOpenCalls()
 	})
 }
 
@@ -134,6 +135,7 @@ func (r *rig) checkUnchanged() {
 func (r *rig) checkRequests(deadline time.Duration) {
 	blocks := 0
 	for _, p := range r.puppets {
+		assert.LessOrEqual(r, int(p.peer.openCalls.Load()), maxOpenCalls)
 		for _, req := range p.peer.inFlight {
 			if req == nil {
 				continue
@@ -148,6 +150,14 @@ func (r *rig) checkRequests(deadline time.Duration) {
 		}
 	}
 	assert.Len(r, r.n.blocksInFlight, blocks)
+}
+
+// checkOpenCalls checks that the node, which is at rest, counts exactly its unanswered calls.
+func (r *rig) checkOpenCalls() {
+	for _, p := range r.puppets {
+		unanswered := slices.Concat(p.calls[:]...)
+		assert.Len(r, unanswered, int(p.peer.openCalls.Load()), "open calls to %s", p.name)
+	}
 }
 
 // checkInventory checks that each transaction of the inventory is requested from its current

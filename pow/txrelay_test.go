@@ -264,3 +264,39 @@ func TestBacklogLeavesTheLinkToBlocks(t *testing.T) {
 		r.ignore()
 	})
 }
+
+func TestOnlyATimelyReplyPacesAnnouncements(t *testing.T) {
+	onRig(t, Config{Pool: ledger.PoolConfig{MaxBytes: 1000}}, func(r *rig) {
+		r.fund(8)
+		r.submit(seq("t", 1, 4))
+		a := r.join("a")
+		r.sleep(time.Second)
+		a.answer(txsRequest, nil)
+		r.expectAfter(txAnnouncementInterval, "a Announce t4", "a GetTxs")
+		r.submit("t5")
+		r.expectAfter(time.Minute, "a Announce t5", "a GetTxs")
+		r.submit("t6")
+		a.sendTxs("") // This is the reply to the call before the last.
+		r.expectAfter(time.Minute, "a Announce t6", "a GetTxs")
+
+		a.ban()
+		r.ignore()
+		r.submit("t7")
+		r.sleep(2 * time.Minute)
+		r.expect()
+	})
+}
+
+func TestPacingLeavesABoundedNumberOfCallsOpen(t *testing.T) {
+	onRig(t, Config{Pool: ledger.PoolConfig{MaxBytes: 1000}}, func(r *rig) {
+		r.fund(4)
+		r.submit(seq("t", 1, 4))
+		a := r.join("a")
+		for range maxOpenCalls + 1 {
+			r.do(func() { r.n.reannounceTxs(a.peer) })
+			r.sleep(time.Minute)
+		}
+		r.ignore()
+		require.Len(r, a.calls[txsRequest], maxOpenCalls)
+	})
+}
