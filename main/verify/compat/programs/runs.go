@@ -88,8 +88,9 @@ var programs = []struct {
 	{"snapshot-in-applier", snapshotInApplier, []trial{oneSmall,
 		{load{64, 8, kiB}, anyLink},
 		{load{64, 2, 512 * kiB}, anyLink}}},
+	// On the LAN, the random timeouts of lost calls would make up most of the time.
 	{"catch-up", catchUp, []trial{
-		{load{1, 1000, kiB}, anyLink},
+		{load{1, 1000, kiB}, []link{wan, slow}},
 		{load{1, 640, 256 * kiB}, onlyWAN}}},
 	{"slow-disks", slowDisks, []trial{oneSmall,
 		{load{64, 8, kiB}, anyLink},

@@ -112,10 +112,11 @@ func (w *world) eachRound(operation func() error) error {
 	return nil
 }
 
-// await polls a condition until it holds.
+// await polls a condition until it holds. The polling adds about one percent to the time.
 func await(condition func() bool) {
+	began := time.Now()
 	for !condition() {
-		time.Sleep(time.Millisecond)
+		time.Sleep(time.Microsecond + time.Since(began)/100)
 	}
 }
 
