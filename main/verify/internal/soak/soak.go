@@ -110,33 +110,37 @@ func (s *soak) runSolution(ctx context.Context, sol solution, scratch string) er
 
 // scenarioBatches returns the fixed and the fresh seeds of each scenario of a reference.
 func (s *soak) scenarioBatches(ctx context.Context, bin binary) ([]batch, error) {
+	plain, err := bin.list(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	underSwarm, err := bin.list(ctx, swarm)
+	if err != nil {
+		return nil, err
+	}
 	var batches []batch
-	for _, all := range []batch{
-		{first: 1, seeds: s.fixed},
-		{first: s.firstFresh, seeds: s.fresh, faults: swarm},
-	} {
-		listed, err := bin.list(ctx, all.faults)
-		if err != nil {
-			return nil, err
-		}
-		for _, test := range bin.tests {
-			b := all
-			b.dir = bin.dir
-			b.test = test
-			b.seeds = seedsOf(bin.dir, test, all.seeds)
-			sc, isListed := listed[test]
-			switch {
-			case !isListed:
-				b.skip = "it needs the race detector"
-			case sc.Cause == contract.NoStalls && s.stalls:
-				b.stalls = true
-			default:
-				b.skip = sc.Skip
-			}
-			batches = append(batches, b)
-		}
+	for _, test := range bin.tests {
+		percent := shareOf(bin.dir, test)
+		fixed := batch{dir: bin.dir, test: test, first: 1, seeds: percentOf(s.fixed, percent.fixed)}
+		fresh := batch{dir: bin.dir, test: test, first: s.firstFresh,
+			seeds: percentOf(s.fresh, percent.fresh), faults: swarm}
+		batches = append(batches, s.asListed(fixed, plain), s.asListed(fresh, underSwarm))
 	}
 	return batches, nil
+}
+
+// asListed completes a batch with what -lab.list says about how its scenario can run.
+func (s *soak) asListed(b batch, listed map[string]contract.Scenario) batch {
+	sc, isListed := listed[b.test]
+	switch {
+	case !isListed:
+		b.skip = "it needs the race detector"
+	case sc.Cause == contract.NoStalls && s.stalls:
+		b.stalls = true
+	default:
+		b.skip = sc.Skip
+	}
+	return b
 }
 
 // runBatch runs a batch and reports it.

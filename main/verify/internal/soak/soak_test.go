@@ -32,10 +32,10 @@ func TestFindsTheSolutionsOfAllModules(t *testing.T) {
 }
 
 func TestCostlyScenariosExist(t *testing.T) {
-	for dir, percentages := range costly {
+	for dir, shares := range costly {
 		found, err := findSolutions(root, []string{dir})
 		require.NoError(t, err)
-		for test := range percentages {
+		for test := range shares {
 			assert.True(t, test == others || slices.Contains(found[0].tests, test),
 				path.Join(dir, test))
 		}
@@ -69,9 +69,9 @@ func TestReportsEachRedSeedWithItsCommand(t *testing.T) {
 	}
 	assert.Equal(t, []string{
 		"-test.run=^TestRare$ -lab.seed=4",
+		"-test.run=^TestRare$ -lab.seed=1002 -lab.inject=swarm",
 		"-test.run=^TestExits$ -lab.seed=2",
 		"-test.run=^TestExits$ -lab.seed=5",
-		"-test.run=^TestRare$ -lab.seed=1002 -lab.inject=swarm",
 		"-test.run=^TestNoVerdict$ -lab.seed=1001 -lab.inject=swarm",
 	}, commands, out)
 }
