@@ -13,7 +13,7 @@ import (
 var suite = kvtest.Suite(kvtest.Implementation{
 	Server: func(p kvtest.Peer) kvtest.Server {
 		kv := kvraft.StartKVServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Simulated,
-			p.CheckCapture)
+			p.CheckCapture, p.DrawLimits(withDefaultLimits...))
 		p.Serve(kv, kv.Raft())
 		return kv
 	},
@@ -26,6 +26,12 @@ var suite = kvtest.Suite(kvtest.Implementation{
 }, labtest.Strict(), labtest.Tiered(), labtest.Can(rafttest.Operators),
 	labtest.Can(kvtest.Expiry, kvtest.Ordered, kvtest.Large, kvtest.Prompt, kvtest.Members,
 		kvtest.FollowerReads, kvtest.Leases, kvtest.Background, labtest.Machines))
+
+// withDefaultLimits has the scenarios for which the seed draws no limits.
+var withDefaultLimits = []string{
+	"TestLargeValues", "TestLargeSnapshots", // they bound the time for megabytes
+	"TestReplacedCommands", "TestSkippedCommands", // several commands must wait at one leader
+}
 
 func TestNoScenarioIsSkipped(t *testing.T) {
 	for _, sc := range suite.Scenarios {

@@ -43,8 +43,12 @@ func (o Op) Message() contract.Message {
 type Answer struct {
 	Value   string // that a get read
 	Version int64  // that the key has now, 0 if it does not exist; only for the richer API
-	Refused string // "not found", "version", or "" if the operation was executed
+	Refused string // "not found", "version", "not executed", or "" if the operation was executed
 }
+
+// notExecuted is the refusal of a write whose client has given up, with an error that is not
+// ErrMaybe. It may come in any state.
+const notExecuted = "not executed"
 
 func (a Answer) String() string { return a.Message().String() }
 
@@ -124,6 +128,9 @@ var model = porcupine.Model{
 	Partition: partition,
 	Init:      func() any { return cell{} },
 	Step: func(state, input, output any) (bool, any) {
+		if output == (Answer{Refused: notExecuted}) {
+			return true, state
+		}
 		now := state.(cell)
 		op, ok := input.(Op)
 		if !ok {

@@ -145,6 +145,8 @@ func (s *step) anyRole() {
 	leads := is.role == Leader
 	s.must(leads == (is.leader == is.cfg.ID) && leads == (is.lead.peers != nil),
 		"exactly a leader takes itself for the leader, and has a leader's state")
+	s.must(is.backlog.uncommitted == sizeOf(is.log.slice(is.commitIndex+1, is.log.lastIndex())),
+		"the backlog counts the uncommitted entries")
 	s.must(!is.isCandidate() || is.leader == nobody, "a candidate knows no leader")
 	s.must(is.hardChanged || is.currentTerm == was.currentTerm && is.votedFor == was.votedFor,
 		"a new term or vote is written")

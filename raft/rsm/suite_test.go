@@ -45,6 +45,10 @@ func TestReadAfterRestart(t *testing.T) { suite.Test(t) }
 // The body is in rsmtest/scenarios.go: func sessionOrderRestored.
 func TestSessionOrderRestored(t *testing.T) { suite.Test(t) }
 
+// Clients repeat their requests at a busy service: none that was refused is executed.
+// The body is in rsmtest/refusals.go: func refusals.
+func TestRefusals(t *testing.T) { suite.Test(t) }
+
 // Goroutines stall while leaders are deposed and servers restart.
 // The body is in rsmtest/scenarios.go: func Suite.
 func TestStalls(t *testing.T) { suite.Test(t) }

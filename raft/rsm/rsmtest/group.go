@@ -111,12 +111,17 @@ type group struct {
 	replicas [3]*replica // each server's last incarnation
 }
 
+// withDefaultLimits has the scenarios in which several operations must be in the log at once.
+var withDefaultLimits = []string{"TestCrashInApply", "TestCrashWhilePaused",
+	"TestDiskFailsInApply", "TestSnapshotOvertakes"}
+
 func newGroup(w *sim.World, change func(*rsm.Config)) *group {
 	g := &group{World: w}
 	g.Replicas = NewReplicas(w, "rsm", len(g.replicas), func(p Peer) Server {
 		c := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister}
 		p.Simulated(&c)
 		change(&c)
+		p.DrawLimits(withDefaultLimits...)(&c)
 		r := &replica{journal: &journal{}, process: p.Process}
 		r.Server = rsm.Start[op, int](r.journal, c)
 		p.Serve(r.Raft())

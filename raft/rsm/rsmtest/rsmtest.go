@@ -3,12 +3,14 @@
 package rsmtest
 
 import (
+	"cmp"
 	"log/slog"
 	"math/rand/v2"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
+	"6.824/raft/internal/limits"
 	"6.824/raft/rsm"
 )
 
@@ -102,6 +104,20 @@ func (p Peer) Simulated(c *rsm.Config) {
 			last = now
 			p.Process.Report("role", now)
 		}
+	}
+}
+
+// DrawLimits returns a change of the configuration that must follow [Peer.Simulated]. It lets the
+// seed draw the limits of the service and its Raft, such as the operations in flight, and most of
+// them tiny. A limit that is set already stays. Seed 1 keeps the defaults, and so do the scenarios
+// that keep names.
+func (p Peer) DrawLimits(keep ...string) func(*rsm.Config) {
+	return func(c *rsm.Config) {
+		drawn := limits.Draw(p.replicas.World, keep)
+		drawn.Apply(&c.Raft, p.replicas.World, p.Process)
+		c.MaxInFlight = cmp.Or(c.MaxInFlight, drawn.MaxOperations)
+		c.MaxInFlightBytes = cmp.Or(c.MaxInFlightBytes, drawn.MaxOperationBytes)
+		c.MaxSessions = cmp.Or(c.MaxSessions, drawn.MaxSessions)
 	}
 }
 

@@ -50,6 +50,9 @@ func Suite() *labtest.Suite {
 			Run: sessionOrderRestored,
 			Doc: "a server that has restored a snapshot drops the same sessions as the others",
 		}, {
+			Name: "TestRefusals", Seeds: 10, Run: refusals,
+			Doc: "clients repeat their requests at a busy service: none that was refused is executed",
+		}, {
 			Name: "TestStalls", Seeds: 8, Stalls: sim.LongStalls,
 			Doc: "goroutines stall while leaders are deposed and servers restart",
 			Run: func(w *sim.World) { stalledJournal(w, -1) },
