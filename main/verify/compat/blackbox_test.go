@@ -23,7 +23,13 @@ var unbuildable = map[string]string{
 
 // failing has the latest release's tests that fail with the working tree, as FOLDER/NAME, each
 // with the reason.
-var failing = map[string]string{}
+var failing = map[string]string{
+	"raft/rsm/clerk/TestRoundsAndPauses":                      shorterPauses,
+	"raft/rsm/clerk/TestCallerThatGivesUpLearnsOfTheOverload": shorterPauses,
+}
+
+const shorterPauses = "it expects pauses after Busy that are five times those of 3be58358, and " +
+	"these made a crowd of clients slower than that release"
 
 // TestBlackBox runs the latest release's black-box tests and examples with the tree under test. An
 // exception that is not needed fails too.

@@ -468,9 +468,6 @@ func TestRoundsAndPauses(t *testing.T) {
 			f.answers(answer)
 			order := map[bool][]int{false: {2, 0, 1}, true: {2}}[name == "busy"]
 			pauses, last := []time.Duration{0, 5, 10, 20, 40, 80, 100, 100}, time.Now()
-			if name == "busy" {
-				pauses = []time.Duration{0, 25, 50, 100, 200, 400, 500, 500}
-			}
 			_, err := f.askWith(context.Background(), func() bool {
 				require.Equal(t, order, f.since(), name)
 				took := time.Since(last).Round(time.Millisecond) / time.Millisecond

@@ -84,7 +84,7 @@ func TestCallerThatGivesUpLearnsOfTheOverload(t *testing.T) {
 		require.ErrorIs(t, err, context.DeadlineExceeded)
 		require.ErrorIs(t, err, rsm.ErrBusy)
 		require.False(t, rsm.Refused(err), "a later attempt may have been accepted")
-		require.LessOrEqual(t, sent, 6)
+		require.Equal(t, 14, sent, "five calls while the backoff grows, and then one in 102 ms")
 	})
 }
 

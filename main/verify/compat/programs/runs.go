@@ -107,6 +107,7 @@ var programs = []struct {
 		{load{64, 1, 64 * kiB}, anyLink}}},
 	{"kvraft-large-log", kvraftClerks(miB), []trial{oneSmall,
 		{load{2000, 2, 16}, anyLink},
+		{load{33_000, 1, 16}, []link{lan}}, // twice MaxInFlight
 		{load{64, 4, 64 * kiB}, anyLink},
 		{load{4, 2, 4 * miB}, anyLink}}},
 	{"kvraft-deadlines", kvraftWithDeadlines, []trial{oneSmall,

@@ -117,6 +117,12 @@ func (g *group) slowDown(rate int, applying time.Duration) {
 // offer lets each client begin an operation every period, the first one at its own multiple of
 // spacing. It returns the operations that are done per second.
 func (g *group) offer(clients []client, spacing, period time.Duration) float64 {
+	return g.offerFor(phase, clients, spacing, period)
+}
+
+// offerFor is offer for another duration.
+func (g *group) offerFor(phase time.Duration, clients []client,
+	spacing, period time.Duration) float64 {
 	began, before := g.Now(), g.done.Load()
 	for i, do := range clients {
 		g.Go(fmt.Sprint("load at ", began, "/", i), func(a *sim.Actor) {
@@ -142,16 +148,45 @@ func (g *group) offer(clients []client, spacing, period time.Duration) float64 {
 	return rate
 }
 
-// overload offers ten times the capacity, and compares the rate with that of a few clients. size
-// is that of an operation's value.
-func (g *group) overload(size int, newClient func(name string) client) {
+// overloadWithDefaults offers ten times the capacity to a service that has set no bound. It
+// accepts everything at first, and so needs some time to work off requests that are too late.
+func (g *group) overloadWithDefaults(newClient func(name string) client) {
+	const recovery = 12 * patience
 	g.AtLeast("refused", 1000)
+	clients := g.newClients(newClient)
+	term := g.rafts[g.leader].Status().Term
+	g.slowDown(100*capacity*valueSize, time.Second/capacity)
+	var doneAtRecovery int64
+	g.Go("observer", func(a *sim.Actor) {
+		a.Sleep(recovery)
+		doneAtRecovery = g.done.Load()
+	})
+	g.offerFor(recovery+phase, clients, patience/time.Duration(len(clients)), patience)
+	rate := float64(g.done.Load()-doneAtRecovery) / phase.Seconds()
+	assert.Greater(g, rate, 0.8*capacity, "operations per second once it has recovered")
+	for i, rf := range g.rafts {
+		assert.Equal(g, term, rf.Status().Term, "the term")
+		offered := int64(len(clients) * valueSize) // in one patience
+		assert.Less(g, g.disks[i].longestLog.Load(), 4*offered, "bytes in the log")
+	}
+}
+
+// newClients returns enough clients for ten times the capacity. Each has done one operation.
+func (g *group) newClients(newClient func(name string) client) []client {
 	clients := make([]client, 10*capacity*patience/time.Second)
 	for i := range clients {
 		clients[i] = newClient(fmt.Sprint("client/", i))
 		require.NoError(g, clients[i](context.Background()))
 		g.Yield()
 	}
+	return clients
+}
+
+// overload offers ten times the capacity, and compares the rate with that of a few clients. size
+// is that of an operation's value.
+func (g *group) overload(size int, newClient func(name string) client) {
+	g.AtLeast("refused", 1000)
+	clients := g.newClients(newClient)
 	term := g.rafts[g.leader].Status().Term
 	rate, applying := 10*capacity*valueSize, time.Second/capacity
 	if disksAreSlower := size > 0 && g.Seed()%2 == 1; disksAreSlower {

@@ -23,12 +23,14 @@ import (
 var suite = labtest.Suite{Name: "overload", Scenarios: []labtest.Scenario{
 	{Name: "TestRaft", Doc: "ten times what Raft can take", Run: overloadRaft, Seeds: 2},
 	{Name: "TestKVRaft", Doc: "the same for the store", Run: overloadKVRaft, Seeds: 2},
+	{Name: "TestDefaults", Doc: "the same with the default bounds", Run: overloadDefaults},
 	{Name: "TestShardCtrler", Doc: "the same for the controller", Run: overloadCtrler},
 	{Name: "TestShardKV", Doc: "the same for a replica group", Run: overloadShardKV, Seeds: 2},
 }}
 
 func TestRaft(t *testing.T)        { suite.Test(t) }
 func TestKVRaft(t *testing.T)      { long(t) }
+func TestDefaults(t *testing.T)    { long(t) }
 func TestShardCtrler(t *testing.T) { suite.Test(t) }
 func TestShardKV(t *testing.T)     { long(t) }
 
@@ -88,15 +90,27 @@ func overloadRaft(w *sim.World) {
 }
 
 func overloadKVRaft(w *sim.World) {
-	g := newGroup(w, "kv", func(p *sim.Process, c rsm.Config) *raft.Raft {
+	g := newKVRaft(w, maxBacklog)
+	g.overload(valueSize, g.kvraftClient)
+}
+
+func overloadDefaults(w *sim.World) {
+	g := newKVRaft(w, 0)
+	g.overloadWithDefaults(g.kvraftClient)
+}
+
+func newKVRaft(w *sim.World, maxBacklog int) *group {
+	return newGroup(w, "kv", func(p *sim.Process, c rsm.Config) *raft.Raft {
+		c.Raft.MaxBacklogBytes = maxBacklog
 		kv := kvraft.StartKVServer(nil, c.Me, nil, 0, func(own *rsm.Config) { *own = c })
 		p.Serve(kv, kv.Raft())
 		return kv.Raft()
 	})
-	g.overload(valueSize, func(name string) client {
-		c := kvraft.NewClient(g.ends(name))
-		return func(ctx context.Context) error { return g.count(c.Put(ctx, keyOf(name), value)) }
-	})
+}
+
+func (g *group) kvraftClient(name string) client {
+	c := kvraft.NewClient(g.ends(name))
+	return func(ctx context.Context) error { return g.count(c.Put(ctx, keyOf(name), value)) }
 }
 
 // keyOf returns one of ten keys, whose values are too large to be written as a snapshot at once.
