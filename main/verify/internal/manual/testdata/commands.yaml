@@ -104,9 +104,9 @@
         eval "cp $(cat again) FILE.case"
         cp FILE.case mine.case
     - lab mutants raft -v -run old-term -shrink
-    - lab replay FILE.case
-    - lab replay FILE.case -o out.html
-    - lab replay mine.case -o run.html
+    - {command: lab replay FILE.case, status: 1}
+    - {command: lab replay FILE.case -o out.html, status: 1}
+    - {command: lab replay mine.case -o run.html, status: 1}
     - {command: lab mutants ., in: $REPO/labrpc/labtest/twophase, append: -run not-synced}
 
 - name: course
