@@ -71,6 +71,23 @@ func slowSpool(c *Cluster) {
 	c.Recover(c.electionBound())
 }
 
+// timeForSpools returns how long the server that is furthest behind may wait for its disk to save
+// snapshots before it has applied a new command. It may be saving one already, and takes another
+// for each SnapshotInterval commands that it lacks, rounded up.
+func (c *Cluster) timeForSpools() time.Duration {
+	if c.setup.Spool == 0 {
+		return 0
+	}
+	applied := make([]int, c.N)
+	for i := range applied {
+		if s := c.service(i); s != nil {
+			applied[i] = s.upTo()
+		}
+	}
+	behind := slices.Max(applied) - slices.Min(applied)
+	return time.Duration(2+behind/SnapshotInterval) * c.setup.Spool
+}
+
 // A spooler keeps its spools in memory, which a crash loses like a directory's unnamed files.
 type spooler struct {
 	storage
