@@ -25,9 +25,12 @@ func (n *network) await(d time.Duration, cond func() bool) bool {
 }
 
 // Grow waits until a node's chain has grown by k blocks.
-func (n *network) Grow(i, k int) {
+func (n *network) Grow(i, k int) { n.growAt(i, k, n.spacing()) }
+
+// growAt is Grow for a chain whose blocks are expected at the given spacing.
+func (n *network) growAt(i, k int, spacing time.Duration) {
 	from := max(0, n.Height(i))
-	bound := time.Duration(20*(k+10)) * n.spacing()
+	bound := time.Duration(20*(k+10)) * spacing
 	for end := n.Now() + bound; n.Height(i) < from+k; n.Sleep(n.pollEvery()) {
 		if n.Now() > end {
 			grown := contract.Say("has not grown")

@@ -173,7 +173,9 @@ func (n *network) goOn() (finish func()) {
 	n.Mining(true, n.All()...)
 	n.payAtRandom("new shop ", loadSpan)
 	return func() {
-		n.Grow(0, 3)
+		// A forged chain takes no time, so its difficulty may be far above the miners' hash rate.
+		slowdown := max(1, n.forgedDifficulty/n.difficulty())
+		n.growAt(0, 3, time.Duration(slowdown)*n.spacing())
 		if n.Agree(); n.can(Payments) {
 			n.checkMoney()
 		}

@@ -101,6 +101,7 @@ func (f *forge) grow(e *headers.Entry, k int) (blocks []*ledger.Block) {
 		b := f.block(e, nil)
 		blocks = append(blocks, b)
 		e = f.add(b)
+		f.net.forgedDifficulty = max(f.net.forgedDifficulty, difficultyOf(b.Header.Bits))
 	}
 	return blocks
 }

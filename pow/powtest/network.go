@@ -69,6 +69,8 @@ type network struct {
 	receipts  []receipt // of all payments that the scenario has drafted
 	strangers bool      // accounts that the receipts lack may own money, as attackers do
 
+	forgedDifficulty uint64 // the highest difficulty of a block from forge.grow
+
 	mu         sync.Mutex
 	running    []Node   // nil if the node is down
 	kill       []func() // stops a running node, and leaves its machine up
@@ -133,8 +135,11 @@ func (n *network) spacing() time.Duration {
 }
 
 // difficulty returns the expected number of hashes for the first block.
-func (n *network) difficulty() uint64 {
-	target, _, _ := consensus.DecodeCompact(n.Params.Genesis.Bits)
+func (n *network) difficulty() uint64 { return difficultyOf(n.Params.Genesis.Bits) }
+
+// difficultyOf returns the expected number of hashes for a block with the given compact target.
+func difficultyOf(bits uint32) uint64 {
+	target, _, _ := consensus.DecodeCompact(bits)
 	return consensus.Work(target)[0]
 }
 

@@ -207,6 +207,10 @@ func noRoom(n *network) {
 	n.Sleep(5 * time.Second)
 	n.Add("refused for lack of room", int64(n.N-waiting()))
 	f := n.newForge(0)
+	if f.chain.Confirmations(first.ID()) == 0 { // an added fault has paused or reorganized the node
+		n.Abort("an honest payment confirms", "§5",
+			"a payment has not reached %d confirmations at %s within %v", 1, n.names[0], n.Now())
+	}
 	f.add(f.block(f.chain.Tip(), nil, flood...))
 	peer.serve(f.upTo(f.chain.Tip(), 0)...)
 	peer.announce(f.chain.Block(f.chain.Tip().Hash))
