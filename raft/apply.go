@@ -25,6 +25,7 @@ type applier struct {
 	snapshotIndex atomic.Int64 // of the last queued snapshot; earlier entries are skipped
 	bytes         atomic.Int64 // of the queue and the rest of the batch
 	report        atomic.Bool  // the driver waits for bytes to fall
+	usesNext      atomic.Bool  // the service has called Next
 
 	// These belong to the consumer.
 	batch []consensus.Apply
@@ -33,7 +34,7 @@ type applier struct {
 	mu     sync.Mutex
 	queue  []consensus.Apply
 	closed bool
-	idle   bool // everything is delivered, and run waits for more
+	idle   bool // everything is delivered, and the consumer waits for more
 }
 
 func newApplier(rf *Raft, ch chan ApplyMsg) *applier {
@@ -46,7 +47,7 @@ func (a *applier) add(list []consensus.Apply) {
 		return
 	}
 	a.mu.Lock()
-	if a.idle && len(list) == 1 {
+	if a.idle && a.ch != nil && len(list) == 1 {
 		if sent := a.trySend(list[0]); sent {
 			a.mu.Unlock()
 			return
@@ -115,7 +116,8 @@ func (a *applier) take() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.batch, a.queue, a.taken = a.queue, a.batch[:0], 0
-	a.idle = len(a.batch) == 0 && a.ch != nil && !a.closed
+	a.idle = len(a.batch) == 0 && !a.closed
+	a.usesNext.Store(a.ch == nil)
 }
 
 // pop removes the next element from the batch.

@@ -90,13 +90,13 @@
 //
 // By default, [Raft.Start] keeps the course's contract: a leader accepts every command, and the
 // service may read applyCh as late as it likes. Its backlog, the entries that it has not received,
-// then has no bound. A service that wants one sets [Config].MaxBacklogBytes, or uses [Raft.Offer].
-// In either case, more commands than a cluster can take cause no election:
+// then has no bound. A service that wants one sets [Config].MaxBacklogBytes, or uses only
+// [Raft.Offer] and [Raft.Next]. In any case, too many commands cause no election:
 //
 //   - A leader holds commands back while 8 MiB wait for its disk, or half of the bound.
 //   - With a bound, a leader appends commands only while its backlog is below that. The other
 //     commands wait, or get [ErrBusy].
-//   - With MaxBacklogBytes, a follower whose service lacks as many committed bytes asks the leader
+//   - With a bound, a follower whose service lacks as many committed bytes asks the leader
 //     for a pause. It still accepts what is in flight, up to 8 MiB. If the others go on, it later
 //     gets a snapshot.
 //   - During a long write, such as that of one huge command, a timer sends the heartbeats.

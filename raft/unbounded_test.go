@@ -82,6 +82,7 @@ func TestStartsWaitForASlowDiskAndCauseNoElection(t *testing.T) {
 		leader, _, _ := c.running()
 		term := leader.Status().Term
 		var callers sync.WaitGroup
+		began := time.Now()
 		for range beyondAnyDefault {
 			callers.Go(func() {
 				if _, _, isLeader := leader.Start(mebibyte); !isLeader {
@@ -90,8 +91,21 @@ func TestStartsWaitForASlowDiskAndCauseNoElection(t *testing.T) {
 			})
 		}
 		callers.Wait()
+		require.Greater(t, time.Since(began), time.Second)
 		time.Sleep(time.Minute)
 		require.Equal(t, term, leader.Status().Term)
 		require.Zero(t, leader.Backlog())
 	})
+}
+
+func TestFollowerThatUsesNextPausesItsLeader(t *testing.T) {
+	for _, usesNext := range []bool{false, true} {
+		d := stillLoop(t, MakePersister())
+		d.rf.applier.ch = nil
+		if usesNext {
+			d.rf.Next()
+		}
+		d.rf.applier.add([]consensus.Apply{{Index: 1, Data: mebibyte}})
+		require.Equal(t, usesNext, d.reportUnapplied() > 0)
+	}
 }

@@ -21,8 +21,8 @@ func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 		return w, retry, err
 	}
 	const callSize = 4 << 10 // approximate memory of a goroutine
-	fits := s.pausing.Add(int64(callSize+size)) <= int64(s.config.MaxInFlightBytes)
-	defer s.pausing.Add(-int64(callSize + size))
+	fits := s.countPausing(r, 1, callSize+size) <= s.config.MaxInFlightBytes
+	defer s.countPausing(r, -1, callSize+size)
 	deadline, _ := ctx.Deadline()
 	pause := time.Millisecond + time.Duration(s.nonce())%time.Millisecond // not all at once
 	for ; fits && 8*pause < time.Until(deadline); pause *= 2 {
@@ -36,7 +36,24 @@ func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 			return w, retry, err
 		}
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.waiters.overload.refused()
 	return nil, false, ErrBusy
+}
+
+// countPausing adds n calls of size bytes to those that pause in admit, and returns the bytes of
+// all of them. n is negative for calls that go on.
+func (s *Server[Op, Result]) countPausing(r Request, n, size int) (bytes int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	ws := &s.waiters
+	ws.pausing[r] += n
+	if ws.pausing[r] == 0 {
+		delete(ws.pausing, r)
+	}
+	ws.pausingBytes += n * size
+	return ws.pausingBytes
 }
 
 // register returns the waiter for a request whose command has size bytes. If the request is in
@@ -90,7 +107,6 @@ func (s *Server[Op, Result]) checkQueue(w *waiter[Result]) error {
 	case s.waiters.bytes > 0 && s.waiters.bytes+w.size > s.config.MaxInFlightBytes:
 		return ErrBusy
 	case s.sheds(w) && s.tooSlowFor(w):
-		s.waiters.overload.prolong()
 		return errLate
 	}
 	return nil
@@ -130,30 +146,6 @@ func (s *Server[Op, Result]) tooSlowFor(w *waiter[Result]) bool {
 	// The queue may use a third of the time to spare. A snapshot can make it take twice as long.
 	queueing := ws.pace.timeFor(len(ws.byRequest), ws.bytes) - ws.pace.least
 	return queueing > (w.patience()-ws.pace.least)/3
-}
-
-// An overload begins when a request misses its deadline because of the requests in front of it. It
-// lasts while requests are late or refused, and then for as long as their callers were willing to
-// wait.
-type overload struct {
-	patience time.Duration // the longest that a caller has waited in vain
-	until    time.Time
-}
-
-// missed records that a caller has waited for this long in vain.
-func (o *overload) missed(patience time.Duration) {
-	if !o.affects(patience) {
-		o.patience = patience
-	}
-	o.until = time.Now().Add(o.patience)
-}
-
-// prolong records that a request was refused.
-func (o *overload) prolong() { o.until = time.Now().Add(o.patience) }
-
-// affects reports whether there is an overload for the callers that wait for this long.
-func (o *overload) affects(patience time.Duration) bool {
-	return patience <= o.patience && time.Now().Before(o.until)
 }
 
 // pace describes the latest answers. gap and size are moving averages.

@@ -74,7 +74,7 @@ func (s *Server[Op, Result]) qualifyBusy(r Request, err error) error {
 	defer s.mu.Unlock()
 	s.noteInherited()
 	knowsLog := s.leader && s.applied >= s.attempts.inherited
-	inFlight := s.waiters.byRequest[r] != nil
+	inFlight := s.waiters.byRequest[r] != nil || s.waiters.pausing[r] > 0
 	lastSeq, open := s.attempts.lastSeq[r.Session]
 	if knowsLog && !inFlight && open && lastSeq < r.Seq {
 		return err

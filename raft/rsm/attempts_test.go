@@ -28,8 +28,10 @@ func withCrowded(t *testing.T, f func(*crowded)) {
 		c := &crowded{t: t}
 		c.config = Config{Servers: only, Persister: raft.MakePersister(), MaxInFlight: crowd}
 		c.start(0)
-		defer time.Sleep(time.Hour) // let the applier pass its gate
-		defer func() { c.Kill() }()
+		defer func() {
+			c.Kill()
+			requireAtRest(t, c.Server)
+		}()
 		time.Sleep(time.Minute)
 		var err error
 		c.session, err = c.Open(t.Context(), 0)
@@ -91,6 +93,16 @@ func TestRetriesAreBoundedButNotRefused(t *testing.T) {
 		}
 		synctest.Wait()
 		c.requireBusy(1, false)
+	})
+}
+
+func TestRequestIsNotRefusedWhileAnotherAttemptPauses(t *testing.T) {
+	withCrowded(t, func(c *crowded) {
+		c.fill()
+		c.countPausing(Request{c.session, 1}, 1, 10)
+		c.requireBusy(1, false)
+		c.countPausing(Request{c.session, 1}, -1, 10)
+		c.requireBusy(1, true)
 	})
 }
 

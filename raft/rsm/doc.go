@@ -24,7 +24,7 @@
 // A write enters the log in submit.go, waits in waiters.go, and is executed in apply.go, where
 // session.go filters out retries. open.go opens sessions. read.go and snapshot.go are the rest of
 // the lab. command.go encodes and decodes log entries. version.go and old.go read old data.
-// admit.go refuses operations under overload, and attempts.go tells whether one may be a retry.
+// admit.go and overload.go refuse operations, and attempts.go tells whether one may be a retry.
 // audit.go checks a machine's Capture in tests.
 //
 // # Sessions

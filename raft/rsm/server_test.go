@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
@@ -41,12 +42,26 @@ func withLoner(t *testing.T, config Config, f func(*loner)) {
 			config.Servers = make([]*labrpc.ClientEnd, 3)
 		}
 		l.Server = Start[string, int](&l.journal, config)
-		defer time.Sleep(time.Hour) // let the applier pass its gate
+		defer requireAtRest(t, l.Server)
 		defer l.Kill()
 		time.Sleep(time.Second)
 		synctest.Wait()
 		f(l)
 	})
+}
+
+// requireAtRest lets the applier of a killed server pass its gate, and then checks that the server
+// counts no call and no byte.
+func requireAtRest(t *testing.T, s *Server[string, int]) {
+	time.Sleep(time.Hour)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	assert.Empty(t, s.waiters.byRequest)
+	assert.Empty(t, s.waiters.pausing)
+	assert.Zero(t, s.waiters.bytes)
+	assert.Zero(t, s.waiters.pausingBytes)
+	assert.Zero(t, s.retries.Load())
+	assert.Zero(t, s.reading)
 }
 
 // only is the list of servers of a replica that leads.

@@ -51,12 +51,16 @@ type waiters[Result any] struct {
 	byRequest map[Request]*waiter[Result]
 	bytes     int // total size of their commands
 
+	// The calls that pause in admit, and may still become waiters.
+	pausing      map[Request]int
+	pausingBytes int
+
 	pace     pace
 	overload overload
 }
 
 func newWaiters[Result any]() waiters[Result] {
-	return waiters[Result]{byRequest: map[Request]*waiter[Result]{}}
+	return waiters[Result]{byRequest: map[Request]*waiter[Result]{}, pausing: map[Request]int{}}
 }
 
 // add adds w, whose request must not have a waiter yet.
@@ -79,6 +83,7 @@ func (ws *waiters[Result]) answer(r Request, out outcome[Result]) {
 	ws.bytes -= w.size
 	if out.err == nil {
 		ws.pace.answered(w.began, w.size, w.place)
+		ws.overload.answered()
 		if ws.lateForQueue(w) {
 			ws.overload.missed(w.patience())
 		}

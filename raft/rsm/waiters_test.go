@@ -92,9 +92,31 @@ func TestDefaultServerRefusesLateRequestsOnlyDuringAnOverload(t *testing.T) {
 		answered, _ = l.burst(300, 5*time.Second)
 		require.Equal(t, 300, answered, "callers with more time are not affected")
 
-		time.Sleep(2 * time.Second)
-		answered, _ = l.burst(95, time.Second)
-		require.Equal(t, 95, answered, "the overload is over")
+		// The estimate refuses a part of each of these bursts, which must not prolong the overload.
+		l.burst(150, time.Second)
+		time.Sleep(500 * time.Millisecond)
+		for range 6 {
+			began := time.Now()
+			answered, _ = l.burst(80, time.Second)
+			time.Sleep(900*time.Millisecond - time.Since(began))
+		}
+		require.Equal(t, 80, answered, "the overload is over")
+	})
+}
+
+func TestDefaultServerBoundsItsMemory(t *testing.T) {
+	stuck := Config{Servers: only, Gate: func() { time.Sleep(time.Minute) }}
+	withLoner(t, stuck, func(l *loner) {
+		mebibyte, refused := string(make([]byte, 1<<20)), 0
+		for range 80 {
+			ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
+			if _, err := l.Propose(ctx, mebibyte); errors.Is(err, ErrBusy) {
+				refused++
+			}
+			cancel()
+		}
+		require.Equal(t, 80-63, refused, "the 64th MiB exceeds MaxInFlightBytes by its header")
+		require.Less(t, l.Raft().Backlog(), 18<<20)
 	})
 }
 

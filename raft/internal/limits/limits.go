@@ -38,7 +38,7 @@ func Draw(w *sim.World, keep []string) Limits {
 	if w.Seed() == 1 || slices.Contains(keep, w.Scenario()) || !w.Varies() {
 		return Limits{}
 	}
-	// Each server draws the same numbers whenever it starts, so they can't share a stream.
+	// All servers and restarts must get the same limits, so each call seeds its own generator.
 	name := fnv.New64a()
 	name.Write([]byte("limits of " + w.Scenario()))
 	r := rand.New(rand.NewPCG(uint64(w.Seed()), name.Sum64()))

@@ -26,8 +26,8 @@ type Addressee struct {
 	Cluster uint64 // see raft.Identity; in a sharded store, that of its controller
 	Group   int    // in a sharded store, the gid
 
-	// Within is how long the client will still wait. A server whose queue is too long for that
-	// refuses a write with rsm.ErrBusy.
+	// Within is how long the client will still wait. An overloaded server whose queue is too long
+	// for that refuses a write with rsm.ErrBusy.
 	Within time.Duration `json:",omitempty"`
 }
 
