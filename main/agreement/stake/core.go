@@ -87,6 +87,7 @@ func (c *core) Step(now time.Duration, e step.Event, out *step.Output[Record]) {
 		c.receive(m.Block, e.From, out)
 	case *Ballot:
 		c.ballot(m.Vote, out)
+		c.followVote(m.Vote.Link, e.From, out)
 	case *Fetch:
 		c.serve(m, e.From, out)
 	case *Blocks:

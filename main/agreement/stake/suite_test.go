@@ -42,5 +42,6 @@ func TestWithheldVotes(t *testing.T)  { suite.Test(t) }
 func TestRenewal(t *testing.T)        { suite.Test(t) }
 func TestDeposits(t *testing.T)       { suite.Test(t) }
 func TestExodus(t *testing.T)         { suite.Test(t) }
+func TestOnlyVotes(t *testing.T)      { suite.Test(t) }
 
 func TestStalls(t *testing.T) { suite.Test(t) }

@@ -18,9 +18,22 @@ func (c *core) receive(b *Block, from step.ID, out *step.Output[Record]) {
 	if id := b.Digest(); c.nodes[b.Parent] != nil {
 		c.accept(b, id, out)
 	} else {
-		c.resumed = 0
-		out.Send(from, &Fetch{c.ID, id, []auth.Digest{c.head.id, c.final.id}})
+		c.fetch(id, from, out)
 	}
+}
+
+// followVote asks for a voter's chain if that has justified a later checkpoint than the validator
+// knows. Proposals need not bring that chain: those who have it may have left, and lead no more.
+func (c *core) followVote(link Link, from step.ID, out *step.Output[Record]) {
+	if link.Source.Epoch > c.justified().Epoch && c.nodes[link.Target.Block] == nil {
+		c.fetch(link.Target.Block, from, out)
+	}
+}
+
+// fetch asks a validator for the chain that ends with a block.
+func (c *core) fetch(want auth.Digest, from step.ID, out *step.Output[Record]) {
+	c.resumed = 0
+	out.Send(from, &Fetch{c.ID, want, []auth.Digest{c.head.id, c.final.id}})
 }
 
 // accept adds a block to the tree if it is valid, and chooses the head again. The block is on disk

@@ -30,6 +30,8 @@ func (im Implementation) limits() []agreetest.Scenario {
 			With: im.with(cast{stakes: func(int) []int { return []int{10, 10, 10, 0} }})},
 		{Name: "TestExodus", Doc: "all validators want to leave, while one of them is down",
 			Paper: "§3", Seeds: 1, Run: exodus},
+		{Name: "TestOnlyVotes", Doc: "a validator learns of a later checkpoint only from votes",
+			Paper: "§2.2", Seeds: 1, Run: onlyVotes},
 	}
 }
 
@@ -74,4 +76,18 @@ func exodus(c *agreetest.Cluster) {
 	wish(c, 0, 3, 0)
 	c.Sleep(time.Second)
 	c.Recover(l)
+}
+
+// onlyVotes keeps all proposals from one validator, as if the others had left and led no more.
+func onlyVotes(c *agreetest.Cluster) {
+	behind := c.Replicas[0]
+	release := c.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+		return labrpc.Verdict{Drop: m.Method == "Replica.Proposal" && m.To == behind}
+	})
+	if !c.Eventually(3*time.Second, func() bool { return c.Counter("finalized by "+behind) > 0 }) {
+		c.Violate("replicas get the blocks that they missed", "§2.2",
+			"%s hears the others' votes, but has finalized nothing", behind)
+	}
+	release()
+	c.Recover(nil)
 }
