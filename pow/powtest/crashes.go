@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 )
@@ -171,7 +172,11 @@ func (n *network) goOn() (finish func()) {
 	n.setup.Apart, n.setup.Only = false, nil
 	n.strangers, n.receipts = true, nil // a script may forge payments, or draft one twice
 	n.Mining(true, n.All()...)
+	moves := n.Counter("moved")
 	n.payAtRandom("new shop ", loadSpan)
+	if n.N == 1 { // a lone node sends no messages, which otherwise measure the work
+		n.Add(contract.Work, n.Counter("moved")-moves)
+	}
 	return func() {
 		// A forged chain takes no time, so its difficulty may be far above the miners' hash rate.
 		slowdown := max(1, n.forgedDifficulty/n.difficulty())
