@@ -22,7 +22,7 @@ var gate = []step{
 	command("lint", 110, "make lint lint-windows lint-darwin"),
 	command("lint-scripts", 20, "make lint-js lint-ci"),
 	command("api", 70, "make compat TESTFLAGS=-run=API").within("compat"),
-	command("soak-share", 30, soak+" -fixed=0 -fresh=2 -stalls=false -for=20s",
+	command("soak-share", 30, soak+" -fixed=0 -fresh=2 -stalls=false -for=30s",
 		"labgob", "labrpc", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"main/agreement", "main/6.5840", "main/verify/internal/soak").within("soak"),
 	lint("6.5840", 5),

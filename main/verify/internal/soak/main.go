@@ -38,8 +38,8 @@ func main() {
 	flag.BoolVar(&s.stalls, "stalls", true,
 		"run the scenarios with stalls, for which the lab command builds instrumented code")
 	flag.DurationVar(&s.timeLimit, "for", 0,
-		"take the scenarios in an order drawn from the first fresh seed, and start none after "+
-			"this `time`")
+		"take the scenarios in an order drawn from the first fresh seed, and start none once "+
+			"the seeds have used this much CPU `time`")
 	flag.IntVar(&s.jobs, "jobs", runtime.NumCPU(), "run `N` processes at a time")
 	flag.Parse()
 

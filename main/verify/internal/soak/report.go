@@ -47,6 +47,13 @@ func (r *report) ran(b batch, o outcome) {
 	}
 }
 
+// spent returns the CPU time of the batches that have ended.
+func (r *report) spent() time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.cpu
+}
+
 func (r *report) skipped(b batch) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

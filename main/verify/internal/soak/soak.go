@@ -29,8 +29,6 @@ type soak struct {
 	stalls                 bool
 	timeLimit              time.Duration
 	jobs                   int
-
-	began time.Time
 }
 
 // run soaks the solutions whose folders match the patterns, or all if there are none. Seeds that
@@ -55,7 +53,6 @@ func (s *soak) run(ctx context.Context, patterns []string) (err error) {
 	}
 	defer os.RemoveAll(scratch)
 
-	s.began = time.Now()
 	s.report.begin(s.firstFresh)
 	solutions = slices.DeleteFunc(solutions, func(sol solution) bool {
 		return !s.soaksScenarios(sol) && !s.drawsSettings(sol)
@@ -165,7 +162,8 @@ func (s *soak) runBatch(ctx context.Context, bin binary, b batch) error {
 	return nil
 }
 
-func (s *soak) timeIsUp() bool { return s.timeLimit > 0 && time.Since(s.began) > s.timeLimit }
+// timeIsUp counts only the CPU time of seeds, so that a slow build can't crowd them out.
+func (s *soak) timeIsUp() bool { return s.timeLimit > 0 && s.report.spent() > s.timeLimit }
 
 // inOrder returns work in the order in which it runs. Under a time limit, that is drawn from the
 // first fresh seed, so that each commit gets to other scenarios.

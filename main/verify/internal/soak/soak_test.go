@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -43,17 +44,17 @@ func TestCostlyScenariosExist(t *testing.T) {
 }
 
 // soakPlanted soaks a package with planted bugs, and returns the output.
-func soakPlanted(t *testing.T) (string, error) {
+func soakPlanted(t *testing.T, timeLimit time.Duration) (string, error) {
 	tier.Long(t, "it builds a test binary")
 	var out strings.Builder
-	s := &soak{root: "testdata/planted", report: &report{out: &out},
+	s := &soak{root: "testdata/planted", report: &report{out: &out}, timeLimit: timeLimit,
 		fixed: 5, fresh: 4, firstFresh: 1000, jobs: 1, scenarios: *regexp.MustCompile("")}
 	err := s.run(t.Context(), nil)
 	return out.String(), err
 }
 
 func TestReportsEachRedSeedWithItsCommand(t *testing.T) {
-	out, err := soakPlanted(t)
+	out, err := soakPlanted(t, 0)
 	require.NoError(t, err)
 	assert.Contains(t, out, "ok      . TestSound: seeds 1 to 5 (5)")
 	assert.Contains(t, out, "ok      . TestSound with swarm: seeds 1000 to 1003 (4)")
@@ -78,6 +79,13 @@ func TestReportsEachRedSeedWithItsCommand(t *testing.T) {
 
 func TestRefusesAScenarioWithoutATest(t *testing.T) {
 	t.Setenv("FORGOTTEN_SCENARIO", "TestForgotten")
-	_, err := soakPlanted(t)
+	_, err := soakPlanted(t, 0)
 	assert.ErrorContains(t, err, "lacks func TestForgotten")
+}
+
+func TestATimeLimitLeavesRoomForSomeSeeds(t *testing.T) {
+	out, err := soakPlanted(t, time.Nanosecond)
+	require.NoError(t, err)
+	assert.Contains(t, out, ": seeds ")
+	assert.Contains(t, out, "left    . Test")
 }
