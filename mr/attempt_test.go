@@ -20,11 +20,12 @@ import (
 func TestStepsOfARefusedAttempt(t *testing.T) {
 	mapping, reducing := mapOrder(), reduceOrder()
 	mapping.Input, reducing.Order.Inputs = mapping.Input[1:], reducing.Order.Inputs[:1]
-	const piece = "gate Open Read gate Heartbeat Create Close Map Remove "
-	const key = "gate Heartbeat Create Close Reduce Remove "
+	const piece, marker = "gate Open Read ", "Create Close "
+	const maps = "gate Heartbeat Rename Map Rename "
+	const reduces = "gate Heartbeat Rename Reduce Rename "
 	for steps, order := range map[string]AskReply{
-		piece + piece + "gate Create Write Close":                     mapping,
-		"gate Open Read Read Read Create " + key + "Write gate Close": reducing,
+		piece + marker + maps + piece + maps + "gate Create Write Close":           mapping,
+		"gate Open Read Read Read Create " + marker + reduces + "Write gate Close": reducing,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			order.Order.Careful = true

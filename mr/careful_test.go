@@ -191,8 +191,7 @@ func TestUnannouncedRecordIsNotUsed(t *testing.T) {
 				s.orders[0].Order.Careful, s.beat = true, reply
 				written, err := s.run()
 				require.ErrorIs(t, err, want)
-				require.Len(t, written, 1)
-				require.Contains(t, written[0], idleSuffix)
+				require.Empty(t, written)
 				for _, step := range []string{"Map", "Reduce", "Report"} {
 					require.NotContains(t, s.steps, step)
 				}

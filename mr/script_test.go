@@ -136,6 +136,8 @@ func (s *script) run() (written []string, err error) {
 		require.Contains(s.t, after, name)
 		delete(after, name)
 	}
+	// A careful attempt leaves its idle marker for the coordinator's Close.
+	maps.DeleteFunc(after, func(name, _ string) bool { return strings.HasSuffix(name, idleSuffix) })
 	return slices.Sorted(maps.Keys(after)), err
 }
 
