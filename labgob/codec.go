@@ -99,7 +99,8 @@ func (c *Codec) Decode(b []byte, v any) error { return c.decode(b, v, false) }
 func (c *Codec) DecodeShared(b []byte, v any) error { return c.decode(b, v, true) }
 
 // Convert is like DecodeShared, for a variable whose type has replaced T. Besides the fields that
-// this type lacks, it drops those that have another kind of type there, at any depth.
+// this type lacks, it drops those that have another kind of type there, at any depth. A value in an
+// interface is decoded as by Decode.
 func (c *Codec) Convert(b []byte, v any) error {
 	r, p, err := destination(v)
 	if err != nil {

@@ -29,7 +29,7 @@ var reportsTo io.Writer
 
 // Main is m.Run for the TestMain of a package that has unit tests beside a suite. go test runs
 // those first, and their output would bury the reports of broken rules. So Main runs all tests in
-// one second process, and prints the other output after the reports, shortened. That process runs
+// a child process, and prints the other output after the reports, shortened. That process runs
 // TestMain, too. If a panic ends it before any report, the tests that have the names of the suite's
 // scenarios run again alone. Main does none of this with -v, -run, or a flag that asks for other
 // output.

@@ -200,13 +200,27 @@ func decodeSnapshot[Old, Result any](envelope int, b []byte) (snap snapshot[Resu
 		}
 	}
 	codec, err := labgob.CodecFor(stored)
-	if err == nil {
+	switch {
+	case err != nil:
+		return snap, err
+	case hasFields[Old]() && hasFields[Result]():
 		err = codec.Convert(b, &snap)
+	default: // Convert would drop each result as a whole if its type has changed
+		err = codec.DecodeShared(b, &snap)
 	}
 	if envelope == 1 {
 		renumber(snap.Sessions)
 	}
 	return snap, err
+}
+
+// hasFields reports whether T is a struct, or points to one.
+func hasFields[T any]() bool {
+	t := reflect.TypeFor[T]()
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return t.Kind() == reflect.Struct
 }
 
 // decodeCurrent decodes a snapshot with named fields, all of which must fit Result.

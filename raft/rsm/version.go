@@ -48,8 +48,8 @@ type Format[Result any] struct {
 // NewFormat returns the format of a version whose operations and results had the types OldOp and
 // OldResult. apply executes such an operation on the current machine, and restore reads that
 // version's snapshot. The results in the snapshot's sessions are converted to Result by the names
-// of their fields. A field that Result lacks, or has with another kind of type, is dropped. A
-// Format belongs to one replica.
+// of their fields. A field that Result lacks, or has with another kind of type, is dropped, but
+// not from a value in an interface. A Format belongs to one replica.
 func NewFormat[OldOp, OldResult, Result any](
 	apply func(OldOp) Result, restore func(snapshot []byte) error,
 ) Format[Result] {

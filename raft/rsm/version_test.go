@@ -182,6 +182,16 @@ func TestFormatLetsAResultChangeItsFields(t *testing.T) {
 	}
 }
 
+func TestResultIsNeverDroppedAsAWhole(t *testing.T) {
+	for _, envelope := range []int{firstNamed - 1, envelopeVersion} {
+		b := storedResult(t, envelope, 5)
+		_, err := decodeSnapshot[int, amountV1](envelope, b)
+		require.Error(t, err, "envelope %d", envelope)
+		_, err = decodeSnapshot[int, uint](envelope, b)
+		require.Error(t, err, "envelope %d", envelope)
+	}
+}
+
 func TestResultLosesNoFieldThatItsFormatLacks(t *testing.T) {
 	b := storedResult(t, envelopeVersion, amountV2{Fee: 1, N: 5})
 	snap, err := decodeSnapshot[amountV1, amountV2](envelopeVersion, b)

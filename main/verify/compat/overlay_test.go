@@ -62,18 +62,20 @@ func (r releasedTests) run(t *testing.T, binary string, flags ...string) map[str
 
 	var all strings.Builder
 	outputs, failed := map[string]string{}, map[string]string{}
+	finished := false
 	for line := range bytes.Lines(events) {
 		var event struct{ Action, Test, Output string }
 		require.NoError(t, json.Unmarshal(line, &event))
 		name, subtest, _ := strings.Cut(event.Test, "/")
 		all.WriteString(event.Output)
 		outputs[name] += event.Output
+		finished = finished || (name == "" && event.Output == "FAIL\n")
 		if event.Action == "fail" && name != "" && subtest == "" {
 			failed[path.Join(r.dir, name)] = outputs[name]
 		}
 	}
-	// No exception covers a failure outside of the tests, or a panic, which ends the others too.
-	if len(failed) == 0 || strings.Contains(all.String(), "\npanic: ") {
+	// No exception covers a failure outside of the tests, or a crash, which ends the others too.
+	if len(failed) == 0 || !finished {
 		require.NoError(t, err, all.String())
 	}
 	return failed

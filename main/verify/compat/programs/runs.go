@@ -119,7 +119,8 @@ var programs = []struct {
 		{load{64, 4, 16}, anyLink}}},
 	{"shardkv", moveShards, []trial{oneSmall,
 		{load{64, 8, kiB}, anyLink},
-		{load{64, 1, 64 * kiB}, anyLink}}},
+		{load{64, 1, 64 * kiB}, anyLink},
+		{load{64, 2, 256 * kiB}, fastLinks}}},
 
 	{"counter", countWithClients, []trial{oneSmall,
 		{load{64, 32, 16}, anyLink},

@@ -59,5 +59,8 @@ func (s session) run(t *testing.T, st step) {
 		return
 	}
 	assert.Equal(t, st.Status, cmd.ProcessState.ExitCode(), "%s: %v\n%s", script, err, out)
-	assert.NotRegexp(t, `\[no tests to run\]|\[no test files\]`, string(out), script)
+	// go test reports these with the status of a pass, or of a failed test.
+	const nothingRan = `\[(no tests to run|no test files|build failed|setup failed)\]|` +
+		`flag provided but not defined`
+	assert.NotRegexp(t, nothingRan, string(out), script)
 }

@@ -313,14 +313,19 @@
     - go test ./main/verify/internal/checks -race -run Stubs
     - lab mutants raft -save
 
-- name: long-steps
-  not run: >
-    They take minutes, and the steps overload, torture, mutants-foreign and explained do the same.
+- name: torture
+  in: $REPO
+  replace: [60s, 1s]
   steps:
-    - LAB_TIER=full go test ./main/verify/internal/overload
     - lab torture kv -for 60s
     - lab torture shards -for 60s
     - lab torture pow -for 60s
+
+- name: long-steps
+  not run: >
+    They take minutes, and the steps overload, mutants-foreign and explained do the same.
+  steps:
+    - LAB_TIER=full go test ./main/verify/internal/overload
     - lab mutants -foreign
     - lab mutants -foreign -hints
 
