@@ -87,8 +87,9 @@ func (g *guard) approve(entry *op) error {
 }
 
 // pinnedCtrler returns a client that only a controller with the group's configuration answers. One
-// that was restored from a backup has the right ID, but may have another history. All answers that
-// refer to configurations by their numbers must come through this client.
+// that was restored from a backup has the right ID, but may have another history. All that a
+// leader adopts, reviews or reports goes through this client. Only the look-ups of a server that
+// starts or follows don't, since its own configuration may be out of date.
 func (kv *ShardKV) pinnedCtrler() *shardctrler.Client {
 	return kv.ctrler.Pin(kv.view.Load().config)
 }

@@ -26,10 +26,10 @@ type Limits struct {
 	MaxBatchBytes    int `json:",omitempty"`
 	TailBytes        int `json:",omitempty"`
 
-	// Fields of rsm.Config: MaxInFlight, MaxInFlightBytes and MaxSessions.
+	// Fields of rsm.Config: MaxInFlight and MaxInFlightBytes. MaxSessions is left to the scenarios
+	// that set it: a clerk of the course can't report a write whose session was dropped.
 	MaxOperations     int `json:",omitempty"`
 	MaxOperationBytes int `json:",omitempty"`
-	MaxSessions       int `json:",omitempty"`
 }
 
 // Draw returns the limits of a run. Seed 1 keeps the defaults, since the manual shows its runs. So
@@ -55,7 +55,6 @@ func Draw(w *sim.World, keep []string) Limits {
 		TailBytes:         oneOf(0, 1, 1000),
 		MaxOperations:     oneOf(0, 0, 1, 2, 8),
 		MaxOperationBytes: oneOf(0, 0, 1, 200, 4<<10),
-		MaxSessions:       oneOf(0, 0, 32),
 	}
 }
 

@@ -117,7 +117,6 @@ func (p Peer) DrawLimits(keep ...string) func(*rsm.Config) {
 		drawn.Apply(&c.Raft, p.replicas.World, p.Process)
 		c.MaxInFlight = cmp.Or(c.MaxInFlight, drawn.MaxOperations)
 		c.MaxInFlightBytes = cmp.Or(c.MaxInFlightBytes, drawn.MaxOperationBytes)
-		c.MaxSessions = cmp.Or(c.MaxSessions, drawn.MaxSessions)
 	}
 }
 

@@ -57,16 +57,17 @@ func (s *soak) run(ctx context.Context, patterns []string) (err error) {
 	solutions = slices.DeleteFunc(solutions, func(sol solution) bool {
 		return !s.soaksScenarios(sol) && !s.drawsSettings(sol)
 	})
+	var notRun []error // One solution that can't be run must not cost the others their seeds.
 	for _, sol := range inOrder(s, solutions) {
 		if s.timeIsUp() {
 			s.report.notStarted(sol.dir)
 			continue
 		}
 		if err := s.runSolution(ctx, sol, scratch); err != nil {
-			return fmt.Errorf("%s: %w", sol.dir, err)
+			notRun = append(notRun, fmt.Errorf("%s: %w", sol.dir, err))
 		}
 	}
-	return s.report.end()
+	return errors.Join(append(notRun, s.report.end())...)
 }
 
 func (s *soak) soaksScenarios(sol solution) bool { return !sol.isSmall() && s.fixed+s.fresh > 0 }

@@ -27,6 +27,7 @@ func TestFindsTheSolutionsOfAllModules(t *testing.T) {
 	assert.Contains(t, tests["main/agreement/paxos"], "TestDuel")
 	assert.Contains(t, tests["main/6.5840/kvraft1/rsm"], "TestSwarm")
 	assert.Equal(t, []string{"TestTinyRaft"}, tests["raft/rafttest/tinyraft"])
+	assert.NotContains(t, tests, "main/verify/internal/overload", "it is no reference")
 
 	_, err = findSolutions(root, []string{"raft", "rafts"})
 	assert.ErrorContains(t, err, "rafts")

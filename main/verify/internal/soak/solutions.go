@@ -54,7 +54,8 @@ func allSolutions(tree fs.FS) (all []solution, err error) {
 			return err
 		}
 		isHidden := dir != "." && strings.HasPrefix(entry.Name(), ".")
-		if isHidden || entry.Name() == "testdata" {
+		isCheck := dir == "main/verify" // Its suites belong to steps of their own.
+		if isHidden || isCheck || entry.Name() == "testdata" {
 			return fs.SkipDir
 		}
 		s := solution{dir: dir}
