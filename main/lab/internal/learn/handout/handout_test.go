@@ -33,8 +33,8 @@ var solved = map[string]string{
 // a function before you add it.
 var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	`.*:(String|Error|Unwrap|MarshalText|UnmarshalText|init)`,
-	`raft/(persister|storage).go:.*`,    // the course hands out the Persister
-	`raft/internal/(operator|rules)/.*`, // parts of the suite
+	`raft/(persister|storage).go:.*`,           // the course hands out the Persister
+	`raft/internal/(limits|operator|rules)/.*`, // parts of the suite
 	`raft/consensus/members.go:Check`,
 	`kvraft/lock.go:.*`, // a client of the store
 	`raft/rsm/clerk/.*:(Sleep|ended)`,
