@@ -46,8 +46,8 @@ type Config struct {
 	// MaxBacklogBytes bounds the entries that the service has not applied yet: see section
 	// Overload in the package's documentation. It also bounds what is committed in one round trip,
 	// but not the size of a command. With a bound, [Raft.Start] may wait, and may refuse a command.
-	// By default, only [Raft.Offer] and [Raft.Next] keep to a bound, of 16 MiB. A call of Start then
-	// takes the commands that were offered before it into the log, beyond that bound.
+	// By default, only [Raft.Offer] and [Raft.Next] keep to a bound, of 16 MiB. A call of Start
+	// then takes the commands that were offered before it into the log, beyond that bound.
 	MaxBacklogBytes int
 	// MaxOfferedBytes bounds the commands of [Raft.Offer] that wait for room in the backlog. The
 	// default is 64 MiB.

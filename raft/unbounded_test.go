@@ -15,7 +15,8 @@ import (
 var mebibyte = make(Raw, 1<<20)
 
 // beyondAnyDefault is a number of MiB that exceeds the backlog of Offer and a follower's window.
-const beyondAnyDefault = (consensus.DefaultMaxBacklogBytes+consensus.DefaultMaxInflightBytes)>>20 + 4
+const beyondAnyDefault = 4 +
+	(consensus.DefaultMaxBacklogBytes+consensus.DefaultMaxInflightBytes)>>20
 
 // requireStartsAtOnce requires that a leader accepts n commands of a MiB while no time passes.
 func requireStartsAtOnce(t *testing.T, leader *testNode, n int) (lastIndex int) {

@@ -51,7 +51,8 @@ func Suite() *labtest.Suite {
 			Doc: "a server that has restored a snapshot drops the same sessions as the others",
 		}, {
 			Name: "TestRefusals", Seeds: 10, Run: refusals,
-			Doc: "clients repeat their requests at a busy service: none that was refused is executed",
+			Doc: "clients repeat their requests at a busy service: none that was refused is " +
+				"executed",
 		}, {
 			Name: "TestStalls", Seeds: 8, Stalls: sim.LongStalls,
 			Doc: "goroutines stall while leaders are deposed and servers restart",
