@@ -53,7 +53,7 @@ const (
 type marker struct {
 	inRecord atomic.Bool
 	lock     chan struct{} // guards name; waiting for a mutex would stop a simulation's clock
-	name     string        // of the file; "" if there is none
+	name     string        // the file's current name; "" if there is no file
 }
 
 // startMarker keeps the marker up to date, even while Map, Reduce or a heartbeat blocks.

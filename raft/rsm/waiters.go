@@ -12,7 +12,7 @@ type waiter[Result any] struct {
 	request  Request
 	size     int // of the command in bytes
 	began    time.Time
-	deadline time.Time // of the first caller; zero if there is none
+	deadline time.Time // the first caller's deadline; zero if there is none
 	place    int       // the number of waiters when it began, itself included
 	out      outcome[Result]
 	done     chan struct{} // closed once out is set

@@ -9,7 +9,7 @@ import (
 
 // A disk is a raft.Storage in memory whose syncs take time, or never end.
 type disk struct {
-	syncTime time.Duration // of every sync
+	syncTime time.Duration // how long each sync takes
 	byteTime time.Duration // in addition, for each byte that the sync makes durable
 	hung     atomic.Bool
 

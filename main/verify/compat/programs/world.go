@@ -73,7 +73,7 @@ func (w *world) electLeader(peers []*raft.Raft) error {
 	if winner < 0 {
 		return errors.New("no leader was elected")
 	}
-	// Two transfers make the last step the same, whoever has won.
+	// Two transfers make the last step the same, whichever server was elected.
 	for _, next := range []int{0, leader} {
 		if winner == next {
 			continue
