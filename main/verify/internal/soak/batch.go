@@ -23,6 +23,7 @@ type batch struct {
 type outcome struct {
 	failures []failure
 	cpu      time.Duration
+	notRun   int // the number of seeds, at the end of the batch, for which no time was left
 }
 
 // A failure is a seed that has not passed, or a process that has failed apart from its seeds.

@@ -4,7 +4,7 @@
 //	go run ./main/verify/internal/soak [flags] [FOLDER...]
 //
 // Each scenario gets fixed seeds, which begin at 1, and fresh seeds with the added faults of swarm.
-// The fresh seeds are drawn from the commit. The scenarios in costly.go get fewer of both.
+// The fresh seeds are drawn from the commit. A costly scenario gets fewer of both: see -each.
 //
 // A folder is that of a reference, such as raft/rsm, or a pattern, such as main/agreement/*.
 // Without folders, all references run.
@@ -22,6 +22,7 @@ import (
 	"os/exec"
 	"regexp"
 	"runtime"
+	"time"
 
 	"6.824/main/internal/interrupt"
 )
@@ -40,6 +41,9 @@ func main() {
 	flag.DurationVar(&s.timeLimit, "for", 0,
 		"take the scenarios in an order drawn from the first fresh seed, and start none once "+
 			"the seeds have used this much CPU `time`")
+	flag.DurationVar(&s.budget, "each", 15*time.Second,
+		"end a scenario's fixed seeds, and its fresh ones, after about this much CPU `time`; "+
+			"0 runs all")
 	flag.IntVar(&s.jobs, "jobs", runtime.NumCPU(), "run `N` processes at a time")
 	flag.Parse()
 

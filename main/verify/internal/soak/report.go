@@ -19,6 +19,7 @@ type report struct {
 	mu       sync.Mutex // guards out and the fields below
 	seeds    int        // the number of seeds that have run
 	skips    int        // the number of batches that could not run
+	cuts     int        // the number of batches that were too costly for all their seeds
 	cpu      time.Duration
 	failures []failure
 }
@@ -31,15 +32,21 @@ func (r *report) begin(firstFresh int64) {
 func (r *report) ran(b batch, o outcome) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.seeds += b.seeds
+	seeds := b.seeds - o.notRun
+	r.seeds += seeds
+	count := fmt.Sprint(seeds)
+	if o.notRun > 0 {
+		count = fmt.Sprintf("only %d of %d", seeds, b.seeds)
+		r.cuts++
+	}
 	r.cpu += o.cpu
 	r.failures = append(r.failures, o.failures...)
 	verdict := "ok"
 	if len(o.failures) > 0 {
 		verdict = "FAIL"
 	}
-	fmt.Fprintf(r.out, "%-7s %s: seeds %d to %d (%d), %.2f s\n", verdict, b, b.first,
-		b.first+int64(b.seeds)-1, b.seeds, o.cpu.Seconds())
+	fmt.Fprintf(r.out, "%-7s %s: seeds %d to %d (%s), %.2f s\n", verdict, b, b.first,
+		b.first+int64(seeds)-1, count, o.cpu.Seconds())
 	if len(o.failures) > 0 {
 		first := o.failures[0]
 		text := fmt.Sprintf("%s\n%.*s", first.command, reportLimit, strings.TrimSpace(first.report))
@@ -70,8 +77,9 @@ func (r *report) notStarted(work string) {
 
 // end prints the sums, and the command of each failure. It returns an error if no seed has run.
 func (r *report) end() error {
-	fmt.Fprintf(r.out, "\nseeds: %d; failures: %d; ranges of seeds skipped: %d; CPU time: %v\n",
-		r.seeds, len(r.failures), r.skips, r.cpu.Round(time.Second))
+	fmt.Fprintf(r.out,
+		"\nseeds: %d; failures: %d; ranges of seeds cut short: %d, skipped: %d; CPU time: %v\n",
+		r.seeds, len(r.failures), r.cuts, r.skips, r.cpu.Round(time.Second))
 	for _, f := range r.failures {
 		fmt.Fprintln(r.out, "FAIL", f.command)
 	}

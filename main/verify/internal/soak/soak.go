@@ -27,7 +27,7 @@ type soak struct {
 	firstFresh             int64
 	scenarios              regexp.Regexp
 	stalls                 bool
-	timeLimit              time.Duration
+	timeLimit, budget      time.Duration
 	jobs                   int
 }
 
@@ -36,6 +36,9 @@ type soak struct {
 func (s *soak) run(ctx context.Context, patterns []string) (err error) {
 	if s.jobs < 1 || min(s.fixed, s.fresh, s.settings) < 0 {
 		return errors.New("-jobs must be positive, and no number of seeds may be negative")
+	}
+	if s.budget < 0 || s.timeLimit < 0 {
+		return errors.New("-each and -for must not be negative")
 	}
 	if s.firstFresh == 0 {
 		s.firstFresh, err = seedOfCommit(ctx)
@@ -118,10 +121,9 @@ func (s *soak) scenarioBatches(ctx context.Context, bin binary) ([]batch, error)
 	}
 	var batches []batch
 	for _, test := range bin.tests {
-		percent := shareOf(bin.dir, test)
-		fixed := batch{dir: bin.dir, test: test, first: 1, seeds: percentOf(s.fixed, percent.fixed)}
-		fresh := batch{dir: bin.dir, test: test, first: s.firstFresh,
-			seeds: percentOf(s.fresh, percent.fresh), faults: swarm}
+		fixed := batch{dir: bin.dir, test: test, first: 1, seeds: s.fixed}
+		fresh := batch{dir: bin.dir, test: test, first: s.firstFresh, seeds: s.fresh,
+			faults: swarm}
 		batches = append(batches, s.asListed(fixed, plain), s.asListed(fresh, underSwarm))
 	}
 	return batches, nil
@@ -155,7 +157,7 @@ func (s *soak) runBatch(ctx context.Context, bin binary, b batch) error {
 	if b.stalls {
 		run = bin.runWithStalls
 	}
-	o, err := run(ctx, b)
+	o, err := runWithin(ctx, s.budget, b, run)
 	if err != nil {
 		return err
 	}

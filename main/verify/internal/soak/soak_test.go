@@ -1,9 +1,8 @@
 package main
 
 import (
-	"path"
+	"context"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -33,15 +32,41 @@ func TestFindsTheSolutionsOfAllModules(t *testing.T) {
 	assert.ErrorContains(t, err, "rafts")
 }
 
-func TestCostlyScenariosExist(t *testing.T) {
-	for dir, shares := range costly {
-		found, err := findSolutions(root, []string{dir})
-		require.NoError(t, err)
-		for test := range shares {
-			assert.True(t, test == others || slices.Contains(found[0].tests, test),
-				path.Join(dir, test))
-		}
+func TestABudgetCutsOnlyCostlyBatches(t *testing.T) {
+	for name, c := range map[string]struct {
+		budget, build, perSeed time.Duration
+		seeds                  int
+	}{
+		"cheap":           {10 * time.Second, 0, time.Millisecond, 100},
+		"costly":          {10 * time.Second, 0, time.Second, 12},
+		"over the budget": {10 * time.Second, 0, time.Minute, 4},
+		"a slow build":    {10 * time.Second, time.Hour, time.Millisecond, 100},
+		"no budget":       {0, 0, time.Minute, 100},
+	} {
+		t.Run(name, func(t *testing.T) {
+			next := int64(7)
+			failAll := func(_ context.Context, b batch) (outcome, error) {
+				require.Equal(t, next, b.first, "each seed runs once")
+				next += int64(b.seeds)
+				cpu := c.build + time.Duration(b.seeds)*c.perSeed
+				c.build = 0
+				return outcome{cpu: cpu, failures: make([]failure, b.seeds)}, nil
+			}
+			o, err := runWithin(t.Context(), c.budget, batch{first: 7, seeds: 100}, failAll)
+			require.NoError(t, err)
+			assert.Len(t, o.failures, c.seeds)
+			assert.Equal(t, 100-c.seeds, o.notRun)
+		})
 	}
+}
+
+func TestABatchThatWasCutShortIsNamed(t *testing.T) {
+	var out strings.Builder
+	r := &report{out: &out}
+	r.ran(batch{dir: "pow", test: "TestRace", first: 1, seeds: 100}, outcome{notRun: 88})
+	require.NoError(t, r.end())
+	assert.Contains(t, out.String(), "pow TestRace: seeds 1 to 12 (only 12 of 100)")
+	assert.Contains(t, out.String(), "seeds: 12; failures: 0; ranges of seeds cut short: 1,")
 }
 
 // soakPlanted soaks a package with planted bugs, and returns the output.
@@ -49,7 +74,8 @@ func soakPlanted(t *testing.T, timeLimit time.Duration) (string, error) {
 	tier.Long(t, "it builds a test binary")
 	var out strings.Builder
 	s := &soak{root: "testdata/planted", report: &report{out: &out}, timeLimit: timeLimit,
-		fixed: 5, fresh: 4, firstFresh: 1000, jobs: 1, scenarios: *regexp.MustCompile("")}
+		budget: time.Hour, fixed: 5, fresh: 4, firstFresh: 1000, jobs: 1,
+		scenarios: *regexp.MustCompile("")}
 	err := s.run(t.Context(), nil)
 	return out.String(), err
 }
