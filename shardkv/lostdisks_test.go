@@ -392,7 +392,10 @@ func (o *careless) retire(gid int) {
 	if o.Eventually(2*time.Second, func() bool { return o.dispensable(gid) }) {
 		o.Count("retired")
 		o.groups[gid].swap(raft.MakePersister())
-		o.Sleep(2 * time.Second) // it must be known before it joins
+		o.Sleep(2 * time.Second)
+		// A group that joins before the controller knows its new disk is halted.
+		isKnown := func() bool { return o.standing(gid).Cluster == o.status(gid).Cluster }
+		require.True(o, o.Eventually(time.Minute, isKnown), "group %d stays unknown", gid)
 	}
 }
 
