@@ -31,7 +31,7 @@ func (e *ClientEnd) Begin(svcMeth string, args, reply any, done func(error)) {
 func (e *ClientEnd) newAsyncCall(svcMeth string, reply any, done func(error)) *call {
 	c := e.net.spare.get()
 	c.end, c.method = e, svcMeth
-	c.reply, c.done = reply, done
+	c.replyDest, c.done = reply, done
 	if done == nil {
 		c.done = func(error) {}
 		c.ignoresReply = true

@@ -122,7 +122,7 @@ func (m *message) planCourse(p *policy, now instant, t *trip) {
 	const ms = time.Millisecond
 	f := m.call.fate
 	if p.unreliable {
-		if !m.reply {
+		if !m.isReply {
 			t.due = t.due.add(time.Duration(f.bits(askCourseDelay, m.copy)%27) * ms)
 		}
 		if m.chance(askCourseDropRequest, askCourseDropReply, 0.1) {
@@ -130,7 +130,7 @@ func (m *message) planCourse(p *policy, now instant, t *trip) {
 			return
 		}
 	}
-	if p.longReordering && m.reply && f.bits(askCourseReorder, m.copy)%900 < 600 {
+	if p.longReordering && m.isReply && f.bits(askCourseReorder, m.copy)%900 < 600 {
 		bound := 1 + f.bits(askCourseReorderBound, m.copy)%2000
 		t.due = t.due.add(time.Duration(200+f.bits(askCourseReorderBy, m.copy)%bound) * ms)
 		t.note = "long reordering"

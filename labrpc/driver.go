@@ -31,7 +31,7 @@ type driver interface {
 	// The methods that control a network use these, on any goroutine.
 
 	// at is [Network.At].
-	at(when time.Time, callback *other)
+	at(when time.Time, callback *timerEvent)
 	// resume makes the messages that one link has held arrive, in order.
 	resume(held []*message)
 	// failCanceled calls timeOut for each call.
@@ -63,7 +63,7 @@ func (n *Network) startDriver() {
 // event. Callbacks of one instant run before the messages of that instant, in the order of their
 // keys. Those with equal keys run in the order in which they were added.
 func (n *Network) At(when time.Time, key string, f func()) {
-	n.driver.at(when, &other{key: key, callback: f})
+	n.driver.at(when, &timerEvent{key: key, callback: f})
 }
 
 // execute executes an event whose time has come.
@@ -71,9 +71,9 @@ func (n *Network) execute(x entry) {
 	switch {
 	case x.message != nil:
 		n.arrive(x.message)
-	case x.other.callback != nil:
-		x.other.callback()
+	case x.timer.callback != nil:
+		x.timer.callback()
 	default:
-		x.other.call.finish(nil, x.other.err)
+		x.timer.call.finish(nil, x.timer.err)
 	}
 }

@@ -81,7 +81,7 @@ func (g *engine) sleepsUntil() instant {
 // goroutines.
 func (g *engine) drain(s *step) (again bool) {
 	for _, x := range s.callbacks {
-		g.heap.push(max(x.due, g.clock), nil, x.other)
+		g.heap.push(max(x.due, g.clock), nil, x.timer)
 	}
 	slices.SortStableFunc(s.resumed,
 		func(a, b []*message) int { return a[0].link().compare(b[0].link().linkName) })
@@ -101,13 +101,13 @@ func (g *engine) drain(s *step) (again bool) {
 // call determines its fate.
 func (g *engine) send(sent []*message, p *policy) {
 	for _, m := range sent {
-		if !m.reply {
+		if !m.isReply {
 			m.call.setRoute()
 		}
 	}
 	slices.SortStableFunc(sent, compareSent)
 	for i, m := range sent {
-		if m.reply {
+		if m.isReply {
 			g.net.sendReply(m, p)
 			continue
 		}
@@ -171,7 +171,7 @@ func (g *engine) postReply(m *message) { g.outbox.post(m) }
 func (g *engine) arriveAt(due instant, m *message) { g.heap.push(due, m, nil) }
 
 func (g *engine) failAt(due instant, c *call, err error) {
-	g.heap.push(due, nil, &other{call: c, err: err})
+	g.heap.push(due, nil, &timerEvent{call: c, err: err})
 }
 
 // ended concludes the call, since only the engine may notify observers.
@@ -182,7 +182,7 @@ func (g *engine) ended(c *call) {
 
 func (g *engine) now() instant { return g.clock }
 
-func (g *engine) at(when time.Time, f *other) { g.outbox.postCallback(g.instantOf(when), f) }
+func (g *engine) at(when time.Time, f *timerEvent) { g.outbox.postCallback(g.instantOf(when), f) }
 
 func (g *engine) oneAtATime(f func(Event)) func(Event) { return f }
 

@@ -128,12 +128,12 @@ func TestHeap(t *testing.T) {
 		for i := range r.IntN(50) {
 			x := entry{due: instant(r.IntN(10)), order: uint64(i + 1)}
 			if r.IntN(2) == 0 {
-				x.other = &other{key: strconv.Itoa(r.IntN(3)), callback: func() {}}
+				x.timer = &timerEvent{key: strconv.Itoa(r.IntN(3)), callback: func() {}}
 			} else {
 				x.message = new(message)
 			}
 			want = append(want, x)
-			h.push(x.due, x.message, x.other)
+			h.push(x.due, x.message, x.timer)
 		}
 		slices.SortFunc(want, func(x, y entry) int {
 			if x.before(&y) {

@@ -61,7 +61,7 @@ func (f fate) unit(q question, copy int) float64 {
 
 // ask returns the one of two questions that is about m.
 func (m *message) ask(ofRequest, ofReply question) question {
-	if m.reply {
+	if m.isReply {
 		return ofReply
 	}
 	return ofRequest

@@ -14,7 +14,7 @@ func (n *Network) InFlight() (all []Event) {
 		kind := Sent
 		if x.due == 0 {
 			kind = Held
-		} else if x.message.reply {
+		} else if x.message.isReply {
 			kind = Replied
 		}
 		all = append(all, n.event(kind, x.message, x.due, ""))
@@ -33,7 +33,7 @@ func (n *Network) Intercept(e Event, v Verdict) bool {
 	i := slices.IndexFunc(all, func(x entry) bool {
 		m, l := x.message, x.message.call.route.link
 		return l.from == e.From && l.to == e.To && m.call.number == e.N && m.copy == e.Copy &&
-			m.reply == e.Reply
+			m.isReply == e.Reply
 	})
 	if i < 0 {
 		return false

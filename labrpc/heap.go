@@ -24,18 +24,18 @@ type entry struct {
 	due     instant
 	order   uint64
 	message *message
-	other   *other
+	timer   *timerEvent
 }
 
-// An other is an event that is not an arrival: a callback, or the failure of a call.
-type other struct {
+// A timerEvent is an event that is not an arrival: a callback, or the failure of a call.
+type timerEvent struct {
 	key      string
 	callback func()
 	call     *call
 	err      error
 }
 
-func (x *entry) isCallback() bool { return x.other != nil && x.other.callback != nil }
+func (x *entry) isCallback() bool { return x.timer != nil && x.timer.callback != nil }
 
 // A heap is a priority queue of events. It is not safe for concurrent use.
 type heap struct {
@@ -57,13 +57,13 @@ func (x *entry) before(y *entry) bool {
 	}
 	if back := x.isCallback(); back != y.isCallback() {
 		return back
-	} else if back && x.other.key != y.other.key {
-		return x.other.key < y.other.key
+	} else if back && x.timer.key != y.timer.key {
+		return x.timer.key < y.timer.key
 	}
 	return x.order < y.order
 }
 
-func (h *heap) push(due instant, m *message, o *other) {
+func (h *heap) push(due instant, m *message, o *timerEvent) {
 	h.pushed++
 	x := entry{due, h.pushed, m, o}
 	h.entries = append(h.entries, x)

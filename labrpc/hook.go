@@ -76,7 +76,7 @@ func (n *Network) inspect(m *message, p *policy) (v Verdict, original *message) 
 	}
 	c := m.call
 	shown := Message{From: c.route.link.from, To: c.route.link.to, Method: c.method,
-		Reply: m.reply, OneWay: c.oneWay(), N: c.number, Body: body}
+		Reply: m.isReply, OneWay: c.oneWay(), N: c.number, Body: body}
 	for _, h := range p.hooks {
 		x := h.see(&shown)
 		v.Drop = v.Drop || x.Drop

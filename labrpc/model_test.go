@@ -97,10 +97,10 @@ func TestQueueOfALinkAgreesWithAModel(t *testing.T) {
 }
 
 func TestEventsAreOrderedByTimeThenKindThenKey(t *testing.T) {
-	back := func(key string) *other { return &other{key: key, callback: func() {}} }
+	back := func(key string) *timerEvent { return &timerEvent{key: key, callback: func() {}} }
 	sorted := []entry{
 		{1, 9, nil, back("a")}, {1, 7, nil, back("b")}, {1, 8, nil, back("b")},
-		{1, 2, new(message), nil}, {1, 3, nil, &other{key: "z"}}, {1, 4, nil, &other{}},
+		{1, 2, new(message), nil}, {1, 3, nil, &timerEvent{key: "z"}}, {1, 4, nil, &timerEvent{}},
 		{1, 5, new(message), nil}, {2, 1, nil, back("a")},
 	}
 	for i, x := range sorted {

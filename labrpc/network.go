@@ -254,7 +254,7 @@ func (n *Network) GetTotalBytes() int64 { return n.bytes.Load() }
 
 // countReply adds the reply that has ended c, if any, to the total of bytes.
 func (n *Network) countReply(c *call) {
-	if c.won != nil {
-		n.bytes.Add(int64(len(c.won.payload)))
+	if c.acceptedReply != nil {
+		n.bytes.Add(int64(len(c.acceptedReply.payload)))
 	}
 }

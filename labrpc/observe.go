@@ -91,7 +91,7 @@ func (n *Network) note(kind EventKind, m *message, due instant, why string) {
 // noteSent notifies the observer that m was sent.
 func (n *Network) noteSent(m *message, due instant, why string) {
 	kind := Sent
-	if m.reply {
+	if m.isReply {
 		kind = Replied
 		if m.err != nil {
 			why = m.err.Error()
@@ -117,7 +117,7 @@ func (n *Network) noteCopy(x, m, original *message, t trip) {
 func (n *Network) event(kind EventKind, m *message, due instant, why string) Event {
 	c := m.call
 	e := Event{
-		Kind: kind, From: c.end.from, Method: c.method, N: c.number, Copy: m.copy, Reply: m.reply,
+		Kind: kind, From: c.end.from, Method: c.method, N: c.number, Copy: m.copy, Reply: m.isReply,
 		OneWay: c.oneWay(), Bytes: len(m.payload), Sum: m.sum, Why: why,
 	}
 	if c.route != nil {

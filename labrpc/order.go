@@ -31,7 +31,7 @@ type step struct {
 
 type callback struct {
 	due   instant
-	other *other
+	timer *timerEvent
 }
 
 func newOutbox() *outbox {
@@ -96,7 +96,7 @@ func (o *outbox) post(m *message) {
 	o.unlock(0)
 }
 
-func (o *outbox) postCallback(due instant, f *other) {
+func (o *outbox) postCallback(due instant, f *timerEvent) {
 	o.mu.Lock()
 	o.step.callbacks = append(o.step.callbacks, callback{due, f})
 	o.unlock(due)
@@ -127,14 +127,14 @@ func compareSent(a, b *message) int {
 	if x := a.link().compare(b.link().linkName); x != 0 {
 		return x
 	}
-	if a.reply != b.reply {
-		if b.reply {
+	if a.isReply != b.isReply {
+		if b.isReply {
 			return -1
 		}
 		return 1
 	}
 	c, d := a.call, b.call
-	if a.reply { // numbers are unique on a link
+	if a.isReply { // numbers are unique on a link
 		return cmp.Or(cmp.Compare(c.number, d.number), cmp.Compare(a.copy, b.copy))
 	}
 	if c.turn > 0 && d.turn > 0 { // Go and Send keep their order
@@ -162,7 +162,7 @@ func compareSent(a, b *message) int {
 // step. If the server replies differently to each, however, it remains open who gets which reply.
 func (m *message) sameAs(o *message) bool {
 	c, d := m.call, o.call
-	return !o.reply && c.end == d.end && c.turn == 0 && d.turn == 0 &&
+	return !o.isReply && c.end == d.end && c.turn == 0 && d.turn == 0 &&
 		c.method == d.method && bytes.Equal(m.payload, o.payload)
 }
 
@@ -177,10 +177,10 @@ func (c *call) join(d *call) {
 // cohort returns the cohort of the call that x ends, or nil.
 func (x *entry) cohort() *call {
 	switch {
-	case x.message != nil && x.message.reply:
+	case x.message != nil && x.message.isReply:
 		return x.message.call.cohort
-	case x.other != nil && x.other.call != nil:
-		return x.other.call.cohort
+	case x.timer != nil && x.timer.call != nil:
+		return x.timer.call.cohort
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ func TestMessagesOfAStepHaveOneOrder(t *testing.T) {
 	}
 	reply := func(number uint64, copy int) *message {
 		m := request(back, 0, "", "", nil)
-		m.reply, m.call.number, m.copy = true, number, copy
+		m.isReply, m.call.number, m.copy = true, number, copy
 		return m
 	}
 	sorted := []*message{
@@ -40,7 +40,7 @@ func TestMessagesOfAStepHaveOneOrder(t *testing.T) {
 	for i, a := range sorted {
 		for j, b := range sorted {
 			require.Equal(t, cmp.Compare(i, j), compareSent(a, b), "messages %d and %d", i, j)
-			if !a.reply {
+			if !a.isReply {
 				require.Equal(t, i == j && a.call.turn == 0, a.sameAs(b), "%d and %d", i, j)
 			}
 		}

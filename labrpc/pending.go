@@ -123,10 +123,10 @@ func (c *call) startFailing() bool {
 }
 
 // claim records the outcome of a pending call. Only one caller succeeds; it must finish the call.
-func (c *call) claim(won *message, err error) bool {
+func (c *call) claim(reply *message, err error) bool {
 	e := c.end
 	e.mu.Lock()
-	if c.state == over || won != nil && c.canceled {
+	if c.state == over || (reply != nil && c.canceled) {
 		e.mu.Unlock()
 		return false
 	}
@@ -135,7 +135,7 @@ func (c *call) claim(won *message, err error) bool {
 	if e.deleted.Load() {
 		e.net.forget(e)
 	}
-	c.won, c.err = won, err
+	c.acceptedReply, c.err = reply, err
 	return true
 }
 

@@ -50,7 +50,7 @@ func (r *realTime) arriveAt(due instant, m *message) {
 }
 
 func (r *realTime) failAt(due instant, c *call, err error) {
-	r.scheduler.schedule(r.net, due, nil, &other{call: c, err: err})
+	r.scheduler.schedule(r.net, due, nil, &timerEvent{call: c, err: err})
 }
 
 // ended leaves the decoding of the reply to the goroutine that waits for it.
@@ -58,7 +58,7 @@ func (r *realTime) ended(c *call) { r.net.countReply(c) }
 
 func (r *realTime) now() instant { return instant(time.Since(r.net.base)) }
 
-func (r *realTime) at(when time.Time, callback *other) {
+func (r *realTime) at(when time.Time, callback *timerEvent) {
 	r.scheduler.schedule(r.net, max(instant(when.Sub(r.net.base)), r.now()), nil, callback)
 }
 

@@ -118,7 +118,7 @@ func TestCallThatBeginsUnobservedEndsLikeAnyOther(t *testing.T) {
 		OnRequest(n, func(_ *Message, d *time.Duration) Verdict { *d++; return Verdict{} })
 		n.driver.postRequest(c)
 		<-c.ready
-		require.Zero(t, c.request.sum|c.answer.sum)
+		require.Zero(t, c.request.sum|c.firstReply.sum)
 	})
 }
 

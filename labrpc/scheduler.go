@@ -18,7 +18,7 @@ type scheduler struct {
 }
 
 // schedule adds an event to the heap.
-func (s *scheduler) schedule(n *Network, due instant, m *message, o *other) {
+func (s *scheduler) schedule(n *Network, due instant, m *message, o *timerEvent) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.stopped {

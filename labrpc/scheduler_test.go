@@ -25,7 +25,7 @@ func simulated(n *Network) bool {
 
 // newCall returns a call as Do makes it, with its request encoded but not sent.
 func newCall(e *ClientEnd, method string, args, reply any) *call {
-	c := &call{end: e, method: method, reply: reply, ready: make(chan struct{}, 1)}
+	c := &call{end: e, method: method, replyDest: reply, ready: make(chan struct{}, 1)}
 	c.encode(args)
 	return c
 }

@@ -235,7 +235,7 @@ func TestHistoriesAreForever(t *testing.T) {
 func TestPlansOfTheCoursesSwitchesAreForever(t *testing.T) {
 	var sum instant
 	for i := range uint64(10_000) {
-		m, plan := message{call: &call{fate: fateOf(1, i)}, reply: i%2 == 0}, trip{}
+		m, plan := message{call: &call{fate: fateOf(1, i)}, isReply: i%2 == 0}, trip{}
 		m.planCourse(&policy{unreliable: true, longReordering: true}, 0, &plan)
 		sum += plan.due + instant(plan.timeout)
 	}

@@ -29,7 +29,7 @@ func (u unordered) arriveAt(due instant, m *message) { go u.travel(entry{due: du
 func (u unordered) startHandler(m *message, s *Server) { u.net.serve(m, s) }
 
 func (u unordered) failAt(due instant, c *call, err error) {
-	go u.travel(entry{due: due, other: &other{call: c, err: err}})
+	go u.travel(entry{due: due, timer: &timerEvent{call: c, err: err}})
 }
 
 // ended does not count the reply's bytes, since all calls share that counter.
