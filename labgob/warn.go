@@ -107,7 +107,7 @@ func CheckDefault(v any) {
 		return
 	}
 	p := r.locate(v)
-	if p == nil {
+	if p == nil || isCleared(p, r.size) {
 		return
 	}
 	path, found := r.findNonZero(p, 0)
@@ -127,6 +127,15 @@ func CheckDefault(v any) {
 	default:
 		warn(variable, reused, "variable", variable)
 	}
+}
+
+// zeros is as large as most replies.
+var zeros [512]byte
+
+// isCleared reports whether the variable at p is small, and all its bytes are zero. That is so for
+// a new variable, and takes far less time to find out than a look at each field.
+func isCleared(p unsafe.Pointer, size int) bool {
+	return size <= len(zeros) && string(unsafe.Slice((*byte)(p), size)) == string(zeros[:size])
 }
 
 // findNonZero reports whether the value at p is, or contains, a number, string or boolean that is
