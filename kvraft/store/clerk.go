@@ -12,7 +12,7 @@ type Clerk struct{ Client Client }
 
 // Get returns the value of a key, or "" if the key does not exist.
 func (ck Clerk) Get(key string) string {
-	value, _, err := ck.Client.Get(clerk.WaitForDisks(context.Background()), key)
+	value, _, err := ck.Client.Get(untilDone(), key)
 	if !errors.Is(err, ErrNotFound) {
 		logError("Get", key, err)
 	}
@@ -21,20 +21,23 @@ func (ck Clerk) Get(key string) string {
 
 // Put sets the value of a key.
 func (ck Clerk) Put(key, value string) {
-	_, err := ck.Client.Put(clerk.WaitForDisks(context.Background()), key, value)
+	_, err := ck.Client.Put(untilDone(), key, value)
 	logError("Put", key, err)
 }
 
 // Append appends to the value of a key.
 func (ck Clerk) Append(key, value string) {
-	_, err := ck.Client.Append(clerk.WaitForDisks(context.Background()), key, value)
+	_, err := ck.Client.Append(untilDone(), key, value)
 	logError("Append", key, err)
 }
 
 // logError logs the errors that the course's API can't return: the key or value was too large, or
 // the session expired and nobody knows whether the write was executed.
 func logError(operation, key string, err error) {
-	if err != nil { // Complain's arguments cost an allocation
-		clerk.Complain(err, "operation failed", "operation", operation, "key", key)
+	if err != nil { // LogError's arguments cost an allocation
+		clerk.LogError(err, "operation failed", "operation", operation, "key", key)
 	}
 }
+
+// untilDone returns the context of an operation that has no deadline, and can't return an error.
+func untilDone() context.Context { return clerk.WithRetryUntilRepaired(context.Background()) }

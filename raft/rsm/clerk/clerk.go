@@ -2,8 +2,10 @@
 // answer a request ([Ask]), and executes each write exactly once ([Session]). [Client] does both.
 //
 // The package also has the protocol: the messages, and [Service], the RPC handlers that receive
-// them at a server. The handlers only unpack a message and call package [service], which is the
-// server's half.
+// them at a server. The handlers only unpack a message and call package
+// [6.824/raft/rsm/service], which is the server's half.
+//
+// To read the code, begin with write.go.
 package clerk
 
 import (
@@ -16,37 +18,11 @@ import (
 	"unicode/utf8"
 
 	"6.824/labrpc"
-	"6.824/raft/rsm/internal/errs"
-	"6.824/raft/rsm/service"
 )
 
-// Errors that the clients of all services return, for use with errors.Is.
-var (
-	// ErrMaybe: the context ended, or the session expired, before there was a result. The
-	// operation may have been executed, or may still be until the client's next write is answered.
-	ErrMaybe = errs.ErrMaybe
-	// ErrNoServers: the client has no servers.
-	ErrNoServers = errors.New("the list of servers is empty")
-	// ErrExpired: the session is unknown, or has executed a later operation.
-	ErrExpired = errors.New("the session has expired")
-	// ErrRefused: the servers can't execute the operation, and have not.
-	ErrRefused = errors.New("operation refused")
-	// ErrNoAnswer: no server could answer, and [Request.GiveUp] returned true.
-	ErrNoAnswer = errors.New("no answer from any server")
-	// ErrUnreadable: servers can't open their disks. The error has a server's reason.
-	ErrUnreadable = errors.New("unreadable disk")
-	// ErrWrongCluster: the servers are not those that the client has used so far, or not the group
-	// that a configuration names. The addresses are wrong, or the cluster was created anew.
-	ErrWrongCluster = service.ErrWrongCluster
-)
-
-// errDropped means that the session has expired, and that the servers know that they have not
-// executed the request.
-var errDropped = fmt.Errorf("%w before the request", ErrExpired)
-
-// Complain logs an error that the course's API can't return, unless the network was closed and the
+// LogError logs an error that the course's API can't return, unless the network was closed and the
 // error is expected.
-func Complain(err error, what string, about ...any) {
+func LogError(err error, what string, about ...any) {
 	if err != nil && !errors.Is(err, labrpc.ErrClosed) {
 		const most = 100 // characters of a text, such as a key that is too large
 		about = append(slices.Clip(about), "err", err)

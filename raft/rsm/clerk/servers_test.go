@@ -76,7 +76,7 @@ func TestOnlyUnknownVotersAreDialed(t *testing.T) {
 	require.Equal(t, []any{2, true, 3}, []any{index, known, len(s.all())})
 	require.Equal(t, []int{3, 3, 3}, []int{len(s.former), len(s.avoidUntil), len(s.inFlight)})
 	require.Nil(t, ends[:3][2], "the caller's list has changed")
-	require.Len(t, newLeaderSearch(s, Request{}).calls.ends, 3, "a later request knows them")
+	require.Len(t, begunSearch(s, Request{}).calls.ends, 3, "a later request knows them")
 }
 
 func TestFormerServersAreSkipped(t *testing.T) {
@@ -130,7 +130,7 @@ func TestBytesInFlightAreBounded(t *testing.T) {
 }
 
 func TestNoCallBeginsWhileAReplyWaits(t *testing.T) {
-	cs := newLeaderSearch(numbered(2), Request{}).calls
+	cs := begunSearch(numbered(2), Request{}).calls
 	cs.done <- &call{}
 	cs.start(t.Context(), 1, newCall[Answer]())
 	require.Zero(t, cs.sent)
@@ -141,7 +141,7 @@ func TestWhenARoundIncludesFormerServers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := numbered(2)
 		s.setLeader(2) // as if a concurrent request had just found a new member
-		search := newLeaderSearch(s, Request{})
+		search := begunSearch(s, Request{})
 		require.Equal(t, 1, search.target, "a server that the request knows")
 		for _, earlier := range []int{0, 2} {
 			search.skip(earlier)
@@ -243,4 +243,11 @@ func TestFollowersAreAskedAgainAfterEachFailure(t *testing.T) {
 		u.answered(2, &Answer{Leader: leader})
 		require.Equal(t, want, u.proof(s, 3), "leader %d", leader)
 	}
+}
+
+// begunSearch returns a search as it is before its first call.
+func begunSearch(s *Servers, q Request) leaderSearch {
+	search := newLeaderSearch(s, q)
+	search.begin()
+	return search
 }

@@ -112,7 +112,7 @@ func TestDroppedWriteIsRepeatedOnlyForAClerkOfTheCourse(t *testing.T) {
 			withFakes(t, 1, func(f *fakes) {
 				ctx, s := context.Background(), clerk.NewSession((&opener{}).open)
 				if course {
-					ctx = clerk.WaitForDisks(ctx)
+					ctx = clerk.WithRetryUntilRepaired(ctx)
 				}
 				err := s.Do(ctx, func(r rsm.Request) (int, error) {
 					f.answers(func(int) clerk.Answer {

@@ -13,16 +13,29 @@ import (
 	"6.824/labrpc"
 )
 
-// WaitForDisks returns a context for one operation whose caller has no way to return
-// [ErrUnreadable] or [ErrWrongCluster], such as a clerk of the course. [Ask] logs such an error
-// once, and keeps sending the same request until an operator has repaired the servers.
-func WaitForDisks(ctx context.Context) context.Context {
-	return context.WithValue(ctx, waitKey{}, new(sync.Once))
+// WithRetryUntilRepaired returns a context for one operation whose caller has no way to return
+// [ErrUnreadable] or [ErrWrongCluster], such as a clerk of the course. The client logs such an
+// error once, and keeps sending the same request until an operator has repaired the servers.
+func WithRetryUntilRepaired(ctx context.Context) context.Context {
+	return &untilRepaired{Context: ctx}
+}
+
+// untilRepaired is the context of WithRetryUntilRepaired.
+type untilRepaired struct {
+	context.Context
+	logError sync.Once // the value for waitKey
 }
 
 type waitKey struct{}
 
-// waitsForOperator reports whether ctx is from WaitForDisks.
+func (u *untilRepaired) Value(key any) any {
+	if key == (waitKey{}) {
+		return &u.logError
+	}
+	return u.Context.Value(key)
+}
+
+// waitsForOperator reports whether ctx is from WithRetryUntilRepaired.
 func waitsForOperator(ctx context.Context) bool { return ctx.Value(waitKey{}) != nil }
 
 // unusableServers collects the proof that one request can get no answer until an operator steps
@@ -118,7 +131,7 @@ func (u *unusableServers) proof(s *Servers, n int) error {
 	return nil
 }
 
-// check returns the error of proof. With a context from WaitForDisks, it logs that once instead.
+// check returns the error of proof. If the caller waits for a repair, it logs that once instead.
 // No call may be in flight, since that call could still bring the answer.
 func (u *unusableServers) check(ctx context.Context, s *Servers, n int) error {
 	err := u.proof(s, n)

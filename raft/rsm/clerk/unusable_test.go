@@ -76,7 +76,7 @@ func TestClerkOfTheCourseWaitsForTheOperator(t *testing.T) {
 			withFakes(t, 3, func(f *fakes) {
 				f.answers(func(int) clerk.Answer { return answer })
 				time.AfterFunc(time.Second, func() { f.leads(1) })
-				_, err := f.askWith(clerk.WaitForDisks(context.Background()), nil)
+				_, err := f.askWith(clerk.WithRetryUntilRepaired(context.Background()), nil)
 				require.NoError(t, err)
 			})
 		})
@@ -86,7 +86,7 @@ func TestClerkOfTheCourseWaitsForTheOperator(t *testing.T) {
 
 func TestOnlyUnexpectedErrorsAreComplainedAbout(t *testing.T) {
 	for _, err := range []error{nil, labrpc.ErrClosed, clerk.ErrMaybe} {
-		text := logged(func() { clerk.Complain(err, "Put", "key", "k") })
+		text := logged(func() { clerk.LogError(err, "Put", "key", "k") })
 		require.Equal(t, err == clerk.ErrMaybe, strings.Contains(text, "msg=Put key=k err="))
 	}
 }
