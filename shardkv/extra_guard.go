@@ -112,9 +112,6 @@ func (g *guard) maySend(v *view) bool {
 	return !g.halted(v) && v.config.Num > min(v.excused, g.recorded.Load().Done)
 }
 
-// originOf identifies this group's copies of the Leaving shards of v.
-func (g *guard) originOf(v *view) origin { return origin{g.gid, v.stamp} }
-
 // refusesPiece reports whether this server must neither take nor confirm a piece. If so, it puts
 // the reason into the reply.
 func (g *guard) refusesPiece(v *view, args *installArgs, reply *installReply) bool {

@@ -8,13 +8,14 @@ import (
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/service"
+	"6.824/shardctrler"
 )
 
 // This file has the work of a group's leader. A shard moves by three kinds of log entries, whose
 // effects are in states.go:
 //
-//  1. Both groups log the new configuration: adopt.
-//  2. The old owner sends the shard in pieces, and the new owner logs each: send, Install.
+//  1. Both groups log the new configuration: fetchConfig, adopt.
+//  2. The old owner sends the shard in pieces, and the new owner logs each: send, receive.
 //  3. When the new owner has all pieces, the old owner logs the deletion of its copy: handOver.
 //
 // If a request or a reply of step 2 is lost, the old owner can't tell which. It keeps its copy,
@@ -22,8 +23,8 @@ import (
 // already, and repeats how far it has come. So a lost reply to the last piece only delays step 3:
 // the new owner serves the shard meanwhile, and the repeated piece does not undo its writes.
 //
-// The calls of kv.guard protect against an operator's mistakes. To follow a move, assume that the
-// guard permits everything.
+// The guard wraps these steps in checks for an operator's mistakes: see extra_migration.go. Unless
+// it finds one, it only calls them.
 
 const (
 	// pollInterval is the interval at which a leader asks the controller for the next
@@ -41,43 +42,48 @@ const (
 func (kv *ShardKV) followConfigs() {
 	kv.guard.start()
 	for clerk.Sleep(kv.ctx, applyDelay) == nil {
-		switch v := kv.view.Load(); {
-		case !kv.leads():
-		case !settled(v.states), !kv.guard.mayAct(v):
-			// An earlier leader may have logged the install or forget that the group waits for.
-			// Raft commits such an entry only along with an entry of the current term (Raft
-			// extended, §5.4.2). A read makes Raft append one, if there is none yet.
-			kv.rsm.Read(kv.ctx, func() {})
-		default:
-			err := kv.adopt(v)
-			if err == nil {
-				continue // the next configuration may exist already
-			}
-			kv.guard.adoptionFailed(err)
+		if kv.leads() && kv.advanceConfig(kv.view.Load()) {
+			continue // the next configuration may exist already
 		}
 		kv.guard.reviewIfDue()
 		kv.await(kv.configHint, pollInterval)
 	}
 }
 
+// advanceConfig adopts the configuration after that of v, once all moves of v are over. It reports
+// whether it has done so.
+func (kv *ShardKV) advanceConfig(v *view) bool {
+	if !settled(v.states) {
+		kv.commitEarlierEntries() // one of them may be the end of a move
+		return false
+	}
+	return kv.guard.fetchAndAdoptIfSafe(v)
+}
+
+// commitEarlierEntries has Raft commit what earlier leaders have logged. Raft does that only along
+// with an entry of the current term (Raft extended, §5.4.2). A read makes it append one, if there
+// is none yet.
+func (kv *ShardKV) commitEarlierEntries() {
+	kv.rsm.Read(kv.ctx, func() {})
+}
+
 var errUpToDate = errors.New("the controller has no new configuration")
 
-// adopt fetches the configuration after that of v from the controller, and logs it. It returns nil
-// when machine.configure has run.
-func (kv *ShardKV) adopt(v *view) error {
-	num := kv.guard.configToFetch(v) // v.config.Num + 1, except once after an upgrade
-	next, err := kv.pinnedCtrler().Query(kv.ctx, num)
+// fetchConfig asks the controller for a configuration, and returns the log entry for it.
+func (kv *ShardKV) fetchConfig(ctrler *shardctrler.Client, num int) (entry op, err error) {
+	next, err := ctrler.Query(kv.ctx, num)
 	if err != nil {
-		return err
+		return op{}, err
 	}
 	if next.Num < num { // num does not exist, so this is the latest
 		kv.emptyPolls.Add(1)
-		return errUpToDate
+		return op{}, errUpToDate
 	}
-	entry := op{Kind: configure, Config: next}
-	if err := kv.guard.approve(&entry); err != nil {
-		return err
-	}
+	return op{Kind: configure, Config: next}, nil
+}
+
+// adopt logs the entry of a configuration. It returns nil when machine.configure has run.
+func (kv *ShardKV) adopt(entry op) (err error) {
 	_, err = kv.rsm.Propose(kv.ctx, entry)
 	return err
 }
@@ -92,10 +98,11 @@ func (kv *ShardKV) handOver(i int) {
 			kv.await(kv.leavingHint[i], noTimeout)
 			continue
 		}
-		if err := kv.send(v, i); err != nil {
+		if err := kv.guard.sendIfSafe(v, i); err != nil {
 			kv.pause(retryInterval)
 			continue
 		}
+		// If this entry is lost, the shard stays Leaving, and the next leader repeats both steps.
 		kv.rsm.Propose(kv.ctx, op{Kind: forget, Shard: i, Num: v.config.Num})
 	}
 }
@@ -106,9 +113,6 @@ func (kv *ShardKV) handOver(i int) {
 func (kv *ShardKV) send(v *view, i int) (err error) {
 	if !kv.leads() {
 		return rsm.ErrWrongLeader
-	}
-	if !kv.guard.maySend(v) {
-		return errObsolete
 	}
 	t := kv.newTransfer(v, i)
 	for next := (cursor{}); !next.End; {
@@ -141,15 +145,11 @@ type installReply struct {
 	clerk.Answer
 }
 
-// Install is the RPC handler with which the new owner receives a piece of a shard. It logs the
+// receive handles the RPC Install, by which the new owner gets a piece of a shard. It logs the
 // piece, and replies when machine.install has run. It does not log a piece that this group already
 // has or can't accept yet.
-func (kv *ShardKV) Install(args *installArgs, reply *installReply) {
-	reply.Answer, reply.Err = clerk.AnswerOf(nil, kv.me, kv.rf), OK
-	switch v := kv.view.Load(); {
-	case args.Shard < 0 || args.Shard >= nShards:
-		reply.Refusal = clerk.BadOp
-	case kv.guard.refusesPiece(v, args, reply): // the reply has the reason
+func (kv *ShardKV) receive(v *view, args *installArgs, reply *installReply) {
+	switch {
 	case v.hasReceived(args.Shard, args.Num): // the reply to the last piece may have been lost
 		reply.Next.End = true
 	case !kv.leads():
@@ -157,12 +157,11 @@ func (kv *ShardKV) Install(args *installArgs, reply *installReply) {
 	case v.config.Num < args.Num:
 		reply.Err = errNotYet
 		signal(kv.configHint)
-	case v.arrived[args.Shard] != args.Piece.From && kv.guard.sameCopy(v, args):
+	case v.arrived[args.Shard] != args.Piece.From:
 		reply.Next = v.arrived[args.Shard] // an earlier reply was lost, or the sender is new
 	default:
 		r, err := kv.rsm.Propose(context.Background(), op{Kind: install, Shard: args.Shard,
 			Num: args.Num, Piece: args.Piece, Origin: args.From})
 		reply.Next, reply.Err, reply.Answer = r.Next, r.Err, clerk.AnswerOf(err, kv.me, kv.rf)
 	}
-	kv.guard.confirmCopy(args, reply)
 }

@@ -24,9 +24,11 @@ type transfer struct {
 
 func (kv *ShardKV) newTransfer(v *view, shard int) *transfer {
 	gid := v.config.Shards[shard]
-	return &transfer{kv: kv, ctx: clerk.WaitForDisks(kv.ctx), num: v.config.Num, shard: shard,
-		from: kv.guard.originOf(v), to: service.Addressee{Cluster: v.ctrler, Group: gid},
-		names: v.config.Groups[gid], tuning: untuned}
+	return &transfer{
+		kv: kv, ctx: clerk.WithRetryUntilRepaired(kv.ctx), num: v.config.Num, shard: shard,
+		from: origin{kv.gid, v.stamp}, to: service.Addressee{Cluster: v.ctrler, Group: gid},
+		names: v.config.Groups[gid], tuning: untuned,
+	}
 }
 
 var errObsolete = errors.New("another leader hands over the shard, or has done so")
