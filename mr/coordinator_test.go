@@ -332,6 +332,18 @@ func TestStatusPageHoldsItsPortUntilItIsStopped(t *testing.T) {
 	page, err := io.ReadAll(r.Body)
 	require.NoError(t, errors.Join(err, r.Body.Close()))
 	require.Contains(t, string(page), "running for")
+	for host, status := range map[string]int{
+		"LocalHost:" + port: http.StatusOK, "[::1]:80": http.StatusOK,
+		"other.example": http.StatusForbidden, "localhost.other.example": http.StatusForbidden,
+	} {
+		request, err := http.NewRequest(http.MethodGet, "http://127.0.0.1:"+port, nil)
+		require.NoError(t, err)
+		request.Host = host
+		r, err := client.Do(request)
+		require.NoError(t, err)
+		require.NoError(t, r.Body.Close())
+		require.Equal(t, status, r.StatusCode, host)
+	}
 	stop()
 	l, err := net.Listen("tcp", "127.0.0.1:"+port)
 	require.NoError(t, err)

@@ -77,13 +77,14 @@ func (c *Coordinator) publish() {
 	}
 }
 
-// ServeStatus serves the status page on a port of the loopback interface until stop is called.
+// ServeStatus serves the status page on a port of the loopback interface until stop is called. It
+// refuses a request for a host name other than localhost and this machine's own.
 func ServeStatus(port string, c *Coordinator) (stop func(), err error) {
 	l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", port))
 	if err != nil {
 		return nil, fmt.Errorf("status page: %w", err)
 	}
-	s := &http.Server{Handler: c.StatusPage(), ReadTimeout: 5 * time.Second,
+	s := &http.Server{Handler: onlyLocalNames(c.StatusPage()), ReadTimeout: 5 * time.Second,
 		WriteTimeout: 10 * time.Second, MaxHeaderBytes: 16 << 10}
 	var serving sync.WaitGroup
 	serving.Go(func() { s.Serve(l) })

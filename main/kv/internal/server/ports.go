@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"slices"
 	"strconv"
 
@@ -19,7 +20,10 @@ import (
 )
 
 // Ports are the listeners of a server. Those that are off are nil.
-type Ports struct{ Peers, Etcd, HTTP net.Listener }
+type Ports struct {
+	Peers, Etcd, HTTP net.Listener
+	httpHost          string // the host in the flag -http
+}
 
 // Listen opens all ports or none.
 func Listen(security tcp.Security, peers, etcd, http string) (p Ports, err error) {
@@ -34,6 +38,7 @@ func Listen(security tcp.Security, peers, etcd, http string) (p Ports, err error
 	open(&p.Peers, "peers (-listen)", peers)
 	open(&p.Etcd, "the etcd API (-etcd)", etcd)
 	open(&p.HTTP, "the status page (-http)", http)
+	p.httpHost, _, _ = net.SplitHostPort(http)
 	if err != nil {
 		p.Close()
 	}
@@ -74,13 +79,22 @@ func (f Front) Serve(ctx context.Context, ports Ports) error {
 	if ports.HTTP != nil {
 		page := status.Handler(f.Name, source{f}, api.Metrics())
 		page.HandleFunc("GET /health", api.Health)
+		var pages http.Handler = page
+		if f.Security.Certs == nil && isLoopback(ports.HTTP) {
+			pages = status.OnlyLocalNames(page, ports.httpHost)
+		}
 		group.Go(func() error {
-			return status.Serve(ctx, ports.HTTP, secure.ServerTLS(f.Security), page)
+			return status.Serve(ctx, ports.HTTP, secure.ServerTLS(f.Security), pages)
 		})
 	}
 	<-ctx.Done()
 	api.Close()
 	return group.Wait()
+}
+
+func isLoopback(l net.Listener) bool {
+	addr, isTCP := l.Addr().(*net.TCPAddr)
+	return isTCP && addr.IP.IsLoopback()
 }
 
 // source implements status.Source.
