@@ -49,6 +49,7 @@ func TestMistakesLoseNothing(t *testing.T) {
 		"-data a -http 0.0.0.0:0":                   "-insecure",
 		"-data a -peers s1=" + u.servers + ",c0=x:": "no HOST:PORT",
 		"-data a -peers c0=" + freeAddr(t):          "can't be in one cluster",
+		"-data a " + own + ",s1=" + freeAddr(t):     "kv members add",
 		"-data . " + own:                            "is not empty",
 		"-data b":                                   "needs -name and -peers",
 		"-data b " + own + ",s2=" + freeAddr(t):     "lacks s1",
@@ -90,6 +91,39 @@ func TestMistakesLoseNothing(t *testing.T) {
 	require.NoError(t, os.WriteFile(record, before, 0o600))
 	u.serve("-data a")
 	require.Equal(t, "kept\n", u.ok("get key"))
+}
+
+func TestFounderBesideAnExistingStoreStops(t *testing.T) {
+	u := newUser(t)
+	u.serve("-data a -etcd off -name s0 -peers s0=" + u.servers)
+	u.ok("put key kept")
+	peers := fmt.Sprintf("s0=%s,s1=%s,s2=%s", u.servers, freeAddr(t), freeAddr(t))
+	out := u.run(command.Failure, "serve -data b -etcd off -name s1 -peers "+peers)
+	require.Contains(t, out, "kv members add")
+
+	u.join("s1", "s0")
+	u.ok("members add s1")
+	require.Equal(t, "kept\n", u.ok("get key"))
+}
+
+func TestStatusPagesOnLoopbackRefuseOtherHostNames(t *testing.T) {
+	u := newUser(t)
+	addr := freeAddr(t)
+	u.serve("-data a -etcd off -name s0 -peers s0=" + u.servers + " -http " + addr)
+	client := http.Client{Transport: new(http.Transport), Timeout: patience}
+	for _, path := range []string{"/", "/status.json", "/metrics", "/debug/pprof/heap"} {
+		for host, status := range map[string]int{
+			addr: http.StatusOK, "localhost": http.StatusOK, "other.example": http.StatusForbidden,
+		} {
+			request, err := http.NewRequest(http.MethodGet, "http://"+addr+path, nil)
+			require.NoError(t, err)
+			request.Host = host
+			r, err := client.Do(request)
+			require.NoError(t, err)
+			require.NoError(t, r.Body.Close())
+			require.Equal(t, status, r.StatusCode, host+path)
+		}
+	}
 }
 
 func TestFailingDiskEndsTheServer(t *testing.T) {

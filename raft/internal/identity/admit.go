@@ -103,6 +103,10 @@ func (c *Checker) admitHeader(e envelope) bool {
 		c.warn(err)
 		return false
 	}
+	if err := c.checkLongerList(&h, e.isReply); err != nil {
+		c.err = err
+		return false
+	}
 	err := c.checkCluster(&h)
 	if err == nil && c.record.cluster.final && !c.sameCluster(&h) {
 		// The sender has none of this cluster's committed entries, so it must not lead, and its
@@ -132,6 +136,36 @@ func (c *Checker) admitHeader(e envelope) bool {
 
 func (c *Checker) sameCluster(h *header) bool {
 	return h.cluster.number == c.record.cluster.number && h.cluster.number != 0
+}
+
+// checkLongerList returns an error if this server must stop, because an operator has tried to add
+// servers to a cluster by a longer list of peers. The new servers take themselves for founders. If
+// they are a majority of that list, they found a second cluster, however the old servers object.
+func (c *Checker) checkLongerList(h *header, isReply bool) error {
+	if h.nameSum != c.nameSum || !h.cluster.final || c.sameCluster(h) {
+		return nil
+	}
+	const advice = "a longer list of peers adds no members: start a new server with Join on an " +
+		"empty disk, and call Change"
+	founders := c.record.initialSize
+	if !c.record.cluster.final {
+		// Only a reply shows that the sender is in this server's own list.
+		isNewcomer := 0 < h.initialSize && h.initialSize <= c.record.server && founders > 0
+		if isReply && isNewcomer {
+			return fmt.Errorf("%w: server %d already belongs to a cluster of %d, but this one was "+
+				"started to found a cluster of %d; %s", ErrSettings, h.from, h.initialSize,
+				founders, advice)
+		}
+		return nil
+	}
+	// The newcomers could not reach this server in time. Its own list shows that they are no
+	// strangers, and that clients will use both clusters.
+	fromNewcomer := 0 < founders && founders <= h.from && !c.isVoter(h.from)
+	if fromNewcomer && h.initialSize == c.config.Peers {
+		return fmt.Errorf("%w: server %d has founded a second cluster from the list of %d peers, "+
+			"without this server's data; %s", ErrSettings, h.from, c.config.Peers, advice)
+	}
+	return nil
 }
 
 // Each check below returns an error if the message must be refused. If the mistake is evidently
