@@ -25,7 +25,8 @@
 // session.go filters out retries. open.go opens sessions. read.go and snapshot.go are the rest of
 // the lab. command.go encodes and decodes log entries. version.go and old.go read old data.
 // admit.go and overload.go refuse operations, and attempts.go tells whether one may be a retry.
-// audit.go checks a machine's Capture in tests.
+// unsaved.go deals with results that can't be encoded. In tests, audit.go checks a machine's
+// Capture, and auditrestore.go its Restore.
 //
 // # Sessions
 //

@@ -70,7 +70,7 @@ func cutHeader(b []byte) (h header, rest []byte, err error) {
 		}
 		*field, b = int(v), b[size:]
 	}
-	return h, b, format.Check("rsm envelope", h.envelope, envelopeVersion)
+	return h, b, format.Check("rsm envelope", h.envelope, envelopeWithUnsaved)
 }
 
 // firstNamed is the first envelope that stores fields by name, and not by position.

@@ -2,7 +2,6 @@ package rsm
 
 import (
 	"errors"
-	"io"
 	"log/slog"
 	"reflect"
 	"slices"
@@ -117,17 +116,9 @@ func TestOperationThatCannotBeDecodedIsRefused(t *testing.T) {
 	requireRefused(t, make(chan int))
 }
 
-func TestResultsThatCannotBeEncodedMakeNoSnapshot(t *testing.T) {
+func TestResultTypeThatCannotBeEncodedIsAnError(t *testing.T) {
 	_, _, err := envelope(header{}, 0, NewSessions[[]chan int](0), 1)
 	require.Error(t, err)
 	_, err = decodeSnapshot[[]chan int, int](firstNamed-1, []byte{0})
 	require.Error(t, err)
-
-	s := &Server[string, any]{}
-	all := NewSessions[any](0)
-	require.NoError(t, all.Load(Session[any]{ID: 1, Used: 1, Last: unregistered{}}))
-	require.Error(t, s.save(1, all, func() (int, func(io.Writer) error, error) {
-		return 1, nil,
-			nil
-	}))
 }

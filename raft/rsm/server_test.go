@@ -273,7 +273,7 @@ func TestLimitsOfOperationsInFlightAreExact(t *testing.T) {
 	require.NoError(t, s.checkCalls())
 	s.fail(errPanic)
 	s.fail(ErrStopped)
-	require.Equal(t, []error{ErrStopped, errPanic}, []error{s.checkCalls(), s.Err()})
+	require.Equal(t, []error{ErrStopped, errPanic}, []error{s.checkCalls(), s.err})
 }
 
 func TestIdleReadersAreEmptyAndBounded(t *testing.T) {

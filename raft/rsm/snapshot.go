@@ -13,6 +13,7 @@ import (
 type snapshot[Result any] struct {
 	Sessions []Session[Result] // least recently used first
 	Type     uint64            // see formats.typeHash
+	Unsaved  []Request         // the requests whose results are left out: see unsaved.go
 	Machine  []byte
 }
 
@@ -128,6 +129,11 @@ func (s *Server[Op, Result]) save(index int, sessions *Sessions[Result], state c
 	}
 	before, after, err := envelope(s.formats.header(), s.formats.typeHash, sessions, size)
 	if err != nil {
+		s.config.Logger.Warn("the snapshot leaves out results that can't be encoded; return an "+
+			"error as a string or a code", "server", s.config.Me, "index", index, "err", err)
+		before, after, err = partialEnvelope(s.formats.header(), s.formats.typeHash, sessions, size)
+	}
+	if err != nil {
 		return err
 	}
 	total := len(before) + size + len(after)
@@ -165,6 +171,20 @@ func (c *counter) Write(b []byte) (int, error) {
 func envelope[Result any](
 	h header, typeHash uint64, sessions *Sessions[Result], size int,
 ) (before, after []byte, err error) {
+	snap := snapshot[Result]{Sessions: slices.Collect(sessions.Since(0)), Type: typeHash}
+	for i := range snap.Sessions {
+		if last := snap.Sessions[i].lastRequest(); sessions.unsaved[last] {
+			snap.Unsaved = append(snap.Unsaved, last)
+		}
+	}
+	return snap.encodeAround(h, size)
+}
+
+// encodeAround returns the bytes of a snapshot before and after a machine's state of size bytes.
+func (snap snapshot[Result]) encodeAround(h header, size int) (before, after []byte, err error) {
+	if len(snap.Unsaved) > 0 {
+		h.envelope = envelopeWithUnsaved
+	}
 	codec, err := labgob.CodecFor(reflect.TypeFor[snapshot[Result]]())
 	if err != nil {
 		return nil, nil, fmt.Errorf("rsm: encoding results: %w", err)
@@ -175,8 +195,9 @@ func envelope[Result any](
 		standIn     = 2  // bytes of the stand-in: its length, and its content
 		end         = 1  // bytes that end the struct
 	)
-	b, err := codec.AppendNamed(h.append(make([]byte, 0, sessionSize*(sessions.Len()+1))),
-		snapshot[Result]{slices.Collect(sessions.Since(0)), typeHash, make([]byte, min(size, 1))})
+	snap.Machine = make([]byte, min(size, 1))
+	b := h.append(make([]byte, 0, sessionSize*(len(snap.Sessions)+1)))
+	b, err = codec.AppendNamed(b, snap)
 	if err != nil || size == 0 {
 		return b, nil, err
 	}
@@ -226,9 +247,10 @@ func hasFields[T any]() bool {
 // decodeCurrent decodes a snapshot with named fields, all of which must fit Result.
 func decodeCurrent[Result any](b []byte) (snap snapshot[Result], err error) {
 	codec, err := labgob.CodecFor(reflect.TypeOf(snap))
-	if err == nil {
-		err = codec.DecodeShared(b, &snap)
+	if err != nil {
+		return decodeWithoutResults[Result](b)
 	}
+	err = codec.DecodeShared(b, &snap)
 	return snap, err
 }
 
@@ -257,6 +279,10 @@ func (s *Server[Op, Result]) restore(b []byte) error {
 		if err := s.sessions.Load(session); err != nil {
 			return err
 		}
+	}
+	s.sessions.markUnsaved(snap.Unsaved)
+	if h.machine == s.formats.version {
+		return s.restoreMachine(snap.Machine)
 	}
 	return f.restore(snap.Machine)
 }

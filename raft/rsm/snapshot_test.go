@@ -41,7 +41,7 @@ func TestEnvelopeIsTheEncodingOfASnapshot(t *testing.T) {
 			got, err := encodeSnapshot(h, all, func() ([]byte, error) { return machine, nil })
 			require.NoError(t, err)
 			want, err := codec.AppendNamed(h.append(nil),
-				snapshot[string]{slices.Collect(all.Since(0)), 0, machine})
+				snapshot[string]{slices.Collect(all.Since(0)), 0, nil, machine})
 			require.NoError(t, err)
 			require.True(t, bytes.Equal(want, got), "%d sessions, %d bytes", sessions, size)
 

@@ -24,7 +24,7 @@ func TestStoredLayout(t *testing.T) {
 	require.NoError(t, format.CheckLayout(1, commandV1{}, snapshotV1[int]{}))
 	require.NoError(t, format.CheckLayout(2, snapshotV3[int]{}))
 	require.NoError(t, format.CheckLayout(3, snapshotV3[int]{}))
-	require.NoError(t, format.CheckLayout(envelopeVersion, snapshot[int]{}))
+	require.NoError(t, format.CheckLayout(envelopeWithUnsaved, snapshot[int]{}))
 }
 
 // Version 2 of a machine inserts a field into its operations and its results.
@@ -240,7 +240,7 @@ func TestNewerEnvelopeIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := raft.MakePersister()
 		s := alone(t, &sumV1{}, disk, -1)
-		s.Raft().Start(raft.Raw(header{envelopeVersion + 1, 1}.append(nil)))
+		s.Raft().Start(raft.Raw(header{envelopeWithUnsaved + 1, 1}.append(nil)))
 		synctest.Wait()
 		require.ErrorIs(t, s.Err(), format.ErrNewer)
 		require.ErrorIs(t, alone(t, &sumV1{}, disk, -1).Raft().OpenErr(), format.ErrNewer)

@@ -10,6 +10,7 @@ import (
 
 	"6.824/raft"
 	"6.824/raft/rsm"
+	"6.824/raft/rsm/internal/deadline"
 )
 
 // Machine is a replicated state machine that also answers read-only operations.
@@ -31,21 +32,15 @@ type Addressee struct {
 	Within time.Duration `json:",omitempty"`
 }
 
-// Context returns the context of a request that has just arrived. It has the client's deadline,
-// but does not end then: a late answer is harmless, and the two clocks may differ.
+// Context returns the context of a request that has just arrived, which ends at the client's
+// deadline. If it is passed as it is to a method of [rsm.Server], that method does not give up
+// then: a late answer is harmless, and the two clocks may differ.
 func (to Addressee) Context() context.Context {
 	if to.Within == 0 {
 		return context.Background()
 	}
-	return due{context.Background(), time.Now().Add(to.Within)}
+	return deadline.OfClient(time.Now().Add(to.Within))
 }
-
-type due struct {
-	context.Context
-	at time.Time
-}
-
-func (d due) Deadline() (time.Time, bool) { return d.at, true }
 
 // ErrWrongCluster means that a request is meant for other servers: see [Addressee].
 var ErrWrongCluster = errors.New("wrong cluster or group")
@@ -66,7 +61,8 @@ func Start[Op, Result any](machine Machine[Op, Result], config rsm.Config,
 	return &Server[Op, Result]{machine, rsm.Start(machine, config), config.Raft.ForwardReads}
 }
 
-// Raft returns the server's Raft peer.
+// Raft returns the server's Raft peer. The two stop together, so the peer's Done and Err tell when
+// and why the server has stopped, even if its machine has failed.
 func (s *Server[Op, Result]) Raft() *raft.Raft { return s.rsm.Raft() }
 
 // Change replaces the servers of the service while it runs: see [raft.Raft.Change].
