@@ -7,7 +7,8 @@
 //	kill -9 %1
 //	./counter
 //
-// The service is in counter.go. sim_test.go runs it under the simulator's faults.
+// The service is in counter.go. machine_test.go tests its state machine in one call, and
+// sim_test.go shows how to write a scenario of your own.
 package main
 
 import (

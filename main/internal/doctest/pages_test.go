@@ -160,3 +160,13 @@ func TestReadmeQuotesTheCounter(t *testing.T) {
 	code := regexp.MustCompile(`(?m)^//.*\n`).ReplaceAllString(string(source), "")
 	require.Contains(t, code, ")\n\n"+string(block[1]))
 }
+
+func TestReadmeQuotesTheCountersTest(t *testing.T) {
+	readme, err := fs.ReadFile(repository, "README.md")
+	require.NoError(t, err)
+	source, err := fs.ReadFile(repository, "main/examples/counter/machine_test.go")
+	require.NoError(t, err)
+	_, test, found := strings.Cut(string(source), ")\n\n")
+	require.True(t, found)
+	require.Contains(t, string(readme), "```go\n"+test+"```")
+}

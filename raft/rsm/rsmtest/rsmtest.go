@@ -1,5 +1,5 @@
-// Package rsmtest runs replicated services in a simulated world. The suites of the services on
-// raft share it.
+// Package rsmtest runs replicated services in a simulated world. [TestMachine] tests a state
+// machine of yours in one call. The suites of the services on raft share the rest.
 package rsmtest
 
 import (
@@ -72,9 +72,15 @@ func (p Peer) Dial(server string) *labrpc.ClientEnd { return p.Process.Dial(serv
 // once it has sent the message.
 func (p Peer) Gate() { p.Process.GateOf("service") }
 
-// CheckCapture makes the run fail if applying an entry changes a captured state. It is not for a
-// machine whose encoder sleeps, or whose Apply waits for it: see [rsm.Config.CaptureChanged].
+// CheckCapture makes the run fail if applying an entry changes a captured state, or if Restore is
+// seen to keep a part of the old state. It is not for a machine whose encoder sleeps, or whose
+// Apply waits for it: see [rsm.Config.CaptureChanged]. [TestMachine] checks more.
 func (p Peer) CheckCapture(c *rsm.Config) {
+	c.RestoreMerged = func() {
+		p.replicas.World.ViolateBeyond("Restore replaces the state", "Raft extended, §7",
+			"Restore at %s keeps a part of the state that the machine had before, such as the "+
+				"keys of a map. It must begin with an empty state.", p.Process.Name())
+	}
 	c.CaptureChanged = func(index int) {
 		p.replicas.World.ViolateBeyond("a captured state does not change", "Raft extended, §7",
 			"%s has captured its state for a snapshot, and applying entry %d has changed what "+

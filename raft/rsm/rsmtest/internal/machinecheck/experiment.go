@@ -1,0 +1,133 @@
+package machinecheck
+
+import (
+	"fmt"
+	"time"
+)
+
+// An experiment is one try of a rule. It notes the calls of its machines. After the first mistake
+// its machines do nothing, so a rule needs no error handling.
+type experiment struct {
+	subject *Subject
+	clock   Clock
+	calls   []call
+	mistake *Mistake
+}
+
+// A call is a line of a report. It is formatted only if the experiment fails.
+type call struct {
+	layout string
+	args   []any
+}
+
+func (e *experiment) note(layout string, args ...any) {
+	if e.mistake == nil {
+		e.calls = append(e.calls, call{layout, args})
+	}
+}
+
+// fail ends the experiment with a mistake, unless it has one.
+func (e *experiment) fail(check, format string, args ...any) {
+	if e.mistake == nil {
+		e.mistake = newMistake(check, format, args...)
+	}
+}
+
+// report returns the mistake, with the calls that have led to it.
+func (e *experiment) report() *Mistake {
+	m := *e.mistake
+	for _, c := range e.calls {
+		m.Calls = append(m.Calls, fmt.Sprintf(c.layout, c.args...))
+	}
+	return &m
+}
+
+// sleep lets time pass, if there is a clock and it has that much left. Only shrinking uses it up.
+func (e *experiment) sleep(d time.Duration) {
+	if e.mistake == nil && e.clock != nil && e.clock.Now()+d < MaxTime {
+		e.note("time.Sleep(%v)", d.Round(time.Second))
+		e.clock.Sleep(d)
+	}
+}
+
+// differ gives two machines the same operations until their answers differ, and returns that
+// operation.
+func (e *experiment) differ(a, b machine, ops []Operation) (at Operation, found bool) {
+	for _, op := range ops {
+		first := a.do(op)
+		second := b.do(op)
+		if !first.Equal(second.Value) {
+			return op, e.mistake == nil
+		}
+	}
+	return Operation{}, false
+}
+
+// A machine is an instance in an experiment.
+type machine struct {
+	e        *experiment
+	name     string
+	instance *Instance
+}
+
+// newMachine returns a new machine that has executed some operations.
+func (e *experiment) newMachine(name string, ops []Operation) machine {
+	m := machine{e, name, e.subject.New()}
+	e.note("%s := newMachine()", name)
+	m.doAll(ops)
+	return m
+}
+
+func (m machine) do(op Operation) Answer {
+	if m.e.mistake != nil {
+		return Answer{}
+	}
+	answer, mistake := m.instance.Do(op)
+	if mistake == nil {
+		m.e.note("%s.%v  // returns %v", m.name, op, answer)
+	} else {
+		m.e.note("%s.%v", m.name, op)
+	}
+	m.e.mistake = mistake
+	return answer
+}
+
+func (m machine) doAll(ops []Operation) (answers []Answer) {
+	for _, op := range ops {
+		answers = append(answers, m.do(op))
+	}
+	return answers
+}
+
+// capture captures the state, and returns the function that encodes it.
+func (m machine) capture() (encode func() []byte) {
+	if m.e.mistake != nil {
+		return func() []byte { return nil }
+	}
+	m.e.note("encode := %s.%s()", m.name, m.instance.captureMethod())
+	encoder := m.instance.Capture()
+	return func() (snapshot []byte) {
+		if m.e.mistake == nil {
+			m.e.note("snapshot = encode()")
+			snapshot, m.e.mistake = encoder()
+		}
+		return snapshot
+	}
+}
+
+// snapshot captures the state, and encodes it at once.
+func (m machine) snapshot() (snapshot []byte) {
+	if m.e.mistake == nil {
+		m.e.note("snapshot = %s.%s()()", m.name, m.instance.captureMethod())
+		snapshot, m.e.mistake = m.instance.Capture()()
+	}
+	return snapshot
+}
+
+// restore restores the experiment's latest snapshot.
+func (m machine) restore(snapshot []byte) {
+	if m.e.mistake == nil {
+		m.e.note("%s.Restore(snapshot)", m.name)
+		m.e.mistake = m.instance.Restore(snapshot)
+	}
+}

@@ -1,0 +1,176 @@
+package machinecheck
+
+import "time"
+
+// A rule tries one thing that replication relies on, and fails the experiment if that does not
+// hold.
+type rule func(*experiment, trial)
+
+// ruleOfChance is the index of the one rule whose outcome may vary from try to try.
+const ruleOfChance = 0
+
+// rules returns all rules. Each relies on those before it, so the first that a machine breaks
+// names the method at fault.
+func rules() []rule {
+	const (
+		day  = 25*time.Hour + time.Minute + 1234567891 // changes every digit of the time of day
+		year = 400*24*time.Hour + day                  // and every part of the date
+	)
+	return []rule{
+		ruleOfChance: sameCallsSameAnswers,
+		readChangesNothing,
+		readIgnoresClock(day), applyIgnoresClock(day), applyIgnoresClock(year),
+		resultsStay,
+		captureChangesNothing,
+		snapshotIsWhole,
+		restoreReplaces,
+		applySparesCapture,
+		restoreSparesCapture,
+	}
+}
+
+func sameCallsSameAnswers(e *experiment, t trial) {
+	a := e.newMachine("a", nil)
+	b := e.newMachine("b", nil)
+	op, differ := e.differ(a, b, t.ops(early, late, probe))
+	if !differ {
+		return
+	}
+	method := "Apply" // it has answered differently, or has left different states for Read
+	if op.Read && answersVary(a.instance, op) {
+		method = "Read"
+	}
+	e.fail(Deterministic, "%s depends on more than the state and the operation: two machines "+
+		"answer the same calls differently. Look for a range over a map, a random number, or a "+
+		"variable that machines share.", method)
+}
+
+// answersVary reports whether a machine gives different answers to one read.
+func answersVary(in *Instance, read Operation) bool {
+	first, _ := in.Do(read)
+	for range 200 {
+		if again, _ := in.Do(read); !again.Equal(first.Value) {
+			return true
+		}
+	}
+	return false
+}
+
+func readChangesNothing(e *experiment, t trial) {
+	a := e.newMachine("a", t.ops(early, late))
+	b := e.newMachine("b", t.writes(early, late))
+	if _, differ := e.differ(a, b, t.ops(probe)); differ {
+		e.fail(OnlyApplyWrites, "Read changes the state: a machine that has served reads answers "+
+			"differently from one that has not. Only one replica executes a read.")
+	}
+}
+
+func readIgnoresClock(pause time.Duration) rule {
+	return func(e *experiment, t trial) {
+		a := e.newMachine("a", t.writes(early, late))
+		reads := t.reads(probe)
+		before := a.doAll(reads)
+		e.sleep(pause)
+		failIfClockMatters(a, reads, before, "Read")
+	}
+}
+
+// applyIgnoresClock pauses a machine between two operations, which changes both the time at which
+// it gets the later ones and the time between them.
+func applyIgnoresClock(pause time.Duration) rule {
+	return func(e *experiment, t trial) {
+		a := e.newMachine("a", t.writes(early))
+		rest := t.ops(late, probe)
+		withoutPause := a.doAll(rest)
+		b := e.newMachine("b", t.writes(early))
+		e.sleep(pause)
+		failIfClockMatters(b, rest, withoutPause, "Apply")
+	}
+}
+
+// failIfClockMatters blames a method unless a machine gives the answers of an earlier time.
+func failIfClockMatters(m machine, ops []Operation, earlier []Answer, method string) {
+	for i, op := range ops {
+		if !m.do(op).Equal(earlier[i].Value) {
+			m.e.fail(Deterministic, "%s depends on the clock: the same calls get other answers "+
+				"after a pause. Each replica has its own time, so put the time into the operation.",
+				method)
+			return
+		}
+	}
+}
+
+// resultsStay holds on to results, as sessions do, and replies that are still to be encoded.
+func resultsStay(e *experiment, t trial) {
+	ops := t.ops(early, late, probe)
+	answers := e.newMachine("a", nil).doAll(ops)
+	for i, answer := range answers {
+		now, err := newValue(e.subject.results, answer.original)
+		if err != nil || !now.Equal(answer.Value) {
+			e.fail(StableResult, "%s returns a result that shares memory with the state: later "+
+				"calls have changed it from %s to %s. Return a copy.", ops[i].method(),
+				answer.String(), describe(answer.original))
+			return
+		}
+	}
+}
+
+func captureChangesNothing(e *experiment, t trial) {
+	a := e.newMachine("a", t.writes(early, late))
+	a.snapshot()
+	b := e.newMachine("b", t.writes(early, late))
+	if _, differ := e.differ(a, b, t.ops(probe)); differ {
+		e.fail(OnlyApplyWrites, "%s changes the state: a machine that has made a snapshot answers "+
+			"differently from one that has not.", a.instance.captureMethod())
+	}
+}
+
+func snapshotIsWhole(e *experiment, t trial) {
+	a := e.newMachine("a", t.writes(early, late))
+	b := e.newMachine("b", nil)
+	b.restore(a.snapshot())
+	if _, differ := e.differ(a, b, t.ops(probe)); differ {
+		e.fail(WholeSnapshot, "%s leaves out a part of the state, or Restore does not read it: a "+
+			"new machine with the snapshot answers differently. Look for a field that is missing "+
+			"or not exported.", a.instance.captureMethod())
+	}
+}
+
+// restoreReplaces sends a snapshot to a machine that is behind. Its reads may have filled a cache.
+func restoreReplaces(e *experiment, t trial) {
+	a := e.newMachine("a", t.writes(early, late))
+	b := e.newMachine("b", t.ops(early))
+	b.restore(a.snapshot())
+	if _, differ := e.differ(a, b, t.ops(probe)); differ {
+		e.fail(RestoreReplaces, "Restore keeps a part of the old state: a machine that was behind "+
+			"answers differently after a snapshot. Begin with an empty state, since JSON and gob "+
+			"merge into the maps and fields that are there.")
+	}
+}
+
+func applySparesCapture(e *experiment, t trial) {
+	a := e.newMachine("a", t.writes(early))
+	encode := a.capture()
+	a.doAll(t.ops(late))
+	failIfCaptureChanged(e, t, encode(), "Apply")
+}
+
+func restoreSparesCapture(e *experiment, t trial) {
+	a := e.newMachine("a", t.writes(early))
+	encode := a.capture()
+	a.restore(e.newMachine("leader", t.writes(early, late)).snapshot())
+	failIfCaptureChanged(e, t, encode(), "Restore")
+}
+
+// failIfCaptureChanged fails unless a snapshot has the state after the early operations. It was
+// captured then, but was encoded after a call of method.
+func failIfCaptureChanged(e *experiment, t trial, snapshot []byte, method string) {
+	b := e.newMachine("b", nil)
+	b.restore(snapshot)
+	c := e.newMachine("c", t.writes(early))
+	if _, differ := e.differ(b, c, t.ops(probe)); differ {
+		e.fail(StableCapture, "%s shares memory with the state: %s has changed what was captured, "+
+			"before it was encoded. Copy maps, slices and what pointers point to, at any depth.",
+			b.instance.captureMethod(), method)
+	}
+}

@@ -1,0 +1,71 @@
+// Package machinecheck finds the method with which a state machine breaks the rules of
+// replication, and a short list of calls that shows it. It needs no cluster: it treats two
+// instances of the machine differently in one respect, and then compares their answers.
+//
+// rules.go has these experiments, search.go runs them on random operations, and shrink.go shortens
+// one that has failed. Only instance.go calls the machine. For a test with a cluster, referee.go
+// and replica.go compare the replicas, and ask the rules to explain a difference.
+package machinecheck
+
+import (
+	"math/rand/v2"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/raft/rsm/service"
+)
+
+// A Subject is a machine under test, and the way to draw its operations.
+type Subject struct {
+	newInstance  func() *Instance
+	draw         func(*rand.Rand) (op any, read bool)
+	ops, results codec
+}
+
+// NewSubject returns the subject for the arguments of rsmtest.TestMachine.
+func NewSubject[M service.Machine[Op, Result], Op, Result any](
+	newMachine func() M, draw func(*rand.Rand) (op Op, read bool),
+) *Subject {
+	s := &Subject{ops: codecOf[Op]{}, results: codecOf[Result]{}}
+	s.draw = func(r *rand.Rand) (any, bool) { return draw(r) }
+	s.newInstance = func() *Instance {
+		m := newMachine()
+		return &Instance{
+			subject: s, machine: m,
+			apply: func(op any) any { return m.Apply(as[Op](op)) },
+			read:  func(op any) any { return m.Read(as[Op](op)) },
+		}
+	}
+	return s
+}
+
+// New returns a new instance of the machine.
+func (s *Subject) New() *Instance { return s.newInstance() }
+
+// DecodeResult returns the result that has an encoding from [Value.Encoded].
+func (s *Subject) DecodeResult(encoded []byte) (Value, error) {
+	return decodeValue(s.results, encoded)
+}
+
+// A Mistake is a rule that the machine breaks.
+type Mistake struct {
+	Check string
+	What  contract.Message // names the method at fault
+	Calls []string         // show the mistake, in the syntax of Go; may be nil
+}
+
+func newMistake(check, format string, args ...any) *Mistake {
+	return &Mistake{Check: check, What: contract.Say(format, args...)}
+}
+
+// The checks that a [Mistake] can name.
+const (
+	PureDraw        = "draw depends only on its argument"
+	Encodable       = "operations and results can be encoded"
+	NoFailure       = "the machine's methods succeed"
+	Deterministic   = "the machine is deterministic"
+	OnlyApplyWrites = "only Apply changes the state"
+	StableResult    = "a result does not change"
+	WholeSnapshot   = "a snapshot has the whole state"
+	RestoreReplaces = "Restore replaces the state"
+	StableCapture   = "a captured state does not change"
+)

@@ -1,0 +1,72 @@
+package machinecheck
+
+import (
+	"math/rand/v2"
+	"slices"
+)
+
+// A trial is the input of a rule: operations in three phases. Any of them may be left out, and the
+// rest is still a trial.
+type trial []step
+
+type step struct {
+	op    Operation
+	phase phase
+}
+
+type phase int
+
+const (
+	early phase = iota // builds a state
+	late               // changes it further, while another machine or a captured state stays behind
+	probe              // shows by its answers whether two states are the same
+)
+
+// newTrial returns a trial whose history is divided at a random place.
+func newTrial(r *rand.Rand, history, probes []Operation) (t trial) {
+	cut := r.IntN(len(history) + 1)
+	t = t.with(early, history[:cut]).with(late, history[cut:])
+	// The reads also come first, since a write may cover up a difference.
+	return t.with(probe, readsOf(probes)).with(probe, probes)
+}
+
+func (t trial) with(p phase, ops []Operation) trial {
+	for _, op := range ops {
+		t = append(t, step{op, p})
+	}
+	return t
+}
+
+// ops returns the operations of some phases.
+func (t trial) ops(phases ...phase) (ops []Operation) {
+	for _, s := range t {
+		if slices.Contains(phases, s.phase) {
+			ops = append(ops, s.op)
+		}
+	}
+	return ops
+}
+
+func (t trial) reads(phases ...phase) []Operation { return readsOf(t.ops(phases...)) }
+
+func (t trial) writes(phases ...phase) []Operation {
+	return slices.DeleteFunc(t.ops(phases...), func(op Operation) bool { return op.Read })
+}
+
+func readsOf(ops []Operation) []Operation {
+	return slices.DeleteFunc(slices.Clone(ops), func(op Operation) bool { return !op.Read })
+}
+
+// drawTrials draws n trials. Their histories have from 1 to 256 operations.
+func (s *Subject) drawTrials(r *rand.Rand, n int) ([]trial, *Mistake) {
+	const probes = 32
+	trials := make([]trial, n)
+	for i := range trials {
+		ops, mistake := s.Draw(r, DrawPalette(r), probes+1<<r.IntN(9))
+		if mistake != nil {
+			return nil, mistake
+		}
+		trials[i] = newTrial(r, ops[probes:], ops[:probes])
+	}
+	return trials, nil
+}

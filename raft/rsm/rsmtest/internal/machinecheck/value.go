@@ -1,0 +1,147 @@
+package machinecheck
+
+import (
+	"bytes"
+	"cmp"
+	"encoding"
+	"encoding/gob"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strings"
+
+	"6.824/labgob"
+)
+
+// A Value is an operation or a result as it arrives over the network. It shares no memory with a
+// machine.
+type Value struct {
+	encoded []byte
+	decoded any
+}
+
+// newValue encodes v and decodes it again. It returns an error if that loses anything.
+func newValue(c codec, v any) (Value, error) {
+	encoded, err := c.encode(v)
+	if err != nil {
+		return Value{}, err
+	}
+	if field := unsentField(reflect.ValueOf(v)); field != "" {
+		return Value{}, fmt.Errorf("labgob leaves out the field %s", field)
+	}
+	return decodeValue(c, encoded)
+}
+
+func decodeValue(c codec, encoded []byte) (Value, error) {
+	decoded, err := c.decode(encoded)
+	return Value{encoded, decoded}, err
+}
+
+// Encoded returns the value's bytes.
+func (v Value) Encoded() []byte { return v.encoded }
+
+// Equal reports whether two values mean the same to a client.
+func (v Value) Equal(other Value) bool {
+	return bytes.Equal(v.encoded, other.encoded) ||
+		equivalent(reflect.ValueOf(v.decoded), reflect.ValueOf(other.decoded))
+}
+
+func (v Value) String() string { return describe(v.decoded) }
+
+// describe formats an operation or a result for a report.
+func describe(v any) string {
+	const limit = 200 // characters
+	text := fmt.Sprintf("%+v", v)
+	if _, isString := v.(string); isString {
+		text = fmt.Sprintf("%q", v)
+	} else if hasAddress := strings.Contains(text, "0x"); hasAddress {
+		if b, err := json.Marshal(v); err == nil {
+			text = string(b)
+		}
+	}
+	if runes := []rune(text); len(runes) > limit {
+		return string(runes[:limit]) + "…"
+	}
+	return text
+}
+
+// A codec encodes the values of one type, and decodes them.
+type codec interface {
+	encode(v any) ([]byte, error)
+	decode(b []byte) (any, error)
+}
+
+type codecOf[T any] struct{}
+
+// A message has a value in a field, as the messages of a service do, so that it may be nil.
+type message[T any] struct{ Value T }
+
+func (codecOf[T]) encode(v any) ([]byte, error) {
+	c, err := labgob.CodecFor(reflect.TypeFor[message[T]]())
+	if err != nil {
+		return nil, err
+	}
+	return c.AppendNamed(nil, &message[T]{as[T](v)})
+}
+
+func (codecOf[T]) decode(b []byte) (any, error) {
+	c, err := labgob.CodecFor(reflect.TypeFor[message[T]]())
+	if err != nil {
+		return nil, err
+	}
+	var m message[T]
+	err = c.Decode(b, &m)
+	return m.Value, err
+}
+
+// as returns the T in v. If T is an interface, v may be nil.
+func as[T any](v any) T {
+	t, _ := v.(T)
+	return t
+}
+
+// unsentField returns the name of a field in v that has a value which labgob silently leaves out,
+// or "" if there is none. labgob must have encoded v, which is then free of cycles.
+func unsentField(v reflect.Value) string {
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		return unsentField(v.Elem())
+	case reflect.Struct:
+		return unsentInStruct(v)
+	case reflect.Slice, reflect.Array, reflect.Map:
+		if encodesItself(v.Type()) {
+			return ""
+		}
+		for key, element := range v.Seq2() {
+			if name := cmp.Or(unsentField(key), unsentField(element)); name != "" {
+				return name
+			}
+		}
+	}
+	return ""
+}
+
+func unsentInStruct(v reflect.Value) string {
+	if encodesItself(v.Type()) {
+		return ""
+	}
+	for i := range v.NumField() {
+		field := v.Field(i)
+		if field.IsZero() {
+			continue
+		}
+		if !field.CanInterface() || field.Kind() == reflect.Chan || field.Kind() == reflect.Func {
+			return v.Type().String() + "." + v.Type().Field(i).Name
+		}
+		if name := unsentField(field); name != "" {
+			return name
+		}
+	}
+	return ""
+}
+
+func encodesItself(t reflect.Type) bool {
+	p := reflect.PointerTo(t)
+	return p.Implements(reflect.TypeFor[gob.GobEncoder]()) ||
+		p.Implements(reflect.TypeFor[encoding.BinaryMarshaler]())
+}

@@ -1,0 +1,49 @@
+package shardkv
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"6.824/kvraft/store"
+	"6.824/raft/rsm"
+	"6.824/raft/rsm/rsmtest"
+)
+
+// leaderless is a group's machine that numbers its entries as a leader would, so that random ones
+// take effect.
+type leaderless struct{ *guardedMachine }
+
+func (m leaderless) Apply(o op) result {
+	o.Num, o.Config.Num = m.config.Num, m.config.Num+1
+	return m.guardedMachine.Apply(o)
+}
+
+func (m leaderless) Read(o op) result { return m.read(o.Op) }
+
+func TestReplicasAgree(t *testing.T) {
+	const shards = 2
+	newGroup := func() leaderless { return leaderless{machineOf(1)} }
+	rsmtest.TestMachine(t, newGroup, func(r *rand.Rand) (o op, read bool) {
+		kinds := []kind{open, write, write, write, write, configure, install, forget}
+		o = op{Kind: kinds[r.IntN(len(kinds))], Shard: r.IntN(shards), Ctrler: 1}
+		key, value := fmt.Sprint(keyOf(o.Shard), r.IntN(2)), fmt.Sprint(r.IntN(100))
+		switch o.Kind {
+		case write:
+			o.Request = rsm.Request{Session: 1, Seq: 1 + r.Int64N(100)}
+			o.Op = store.Op{Kind: store.Append, Key: key, Value: value}
+			if r.IntN(2) == 0 {
+				return op{Op: store.Op{Kind: store.Get, Key: key}}, true
+			}
+		case configure:
+			for i := range shards {
+				o.Config.Shards[i] = []int{1, 1, 2, 0}[r.IntN(4)]
+			}
+		case install:
+			o.Origin = origin{2, 1}
+			o.Piece = piece{To: cursor{End: true},
+				Pairs: []store.Pair{{Key: key, Value: value, Version: 1}}}
+		}
+		return o, false
+	})
+}
