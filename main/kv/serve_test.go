@@ -49,7 +49,6 @@ func TestMistakesLoseNothing(t *testing.T) {
 		"-data a -http 0.0.0.0:0":                   "-insecure",
 		"-data a -peers s1=" + u.servers + ",c0=x:": "no HOST:PORT",
 		"-data a -peers c0=" + freeAddr(t):          "can't be in one cluster",
-		"-data a " + own + ",s1=" + freeAddr(t):     "kv members add",
 		"-data . " + own:                            "is not empty",
 		"-data b":                                   "needs -name and -peers",
 		"-data b " + own + ",s2=" + freeAddr(t):     "lacks s1",
@@ -93,16 +92,40 @@ func TestMistakesLoseNothing(t *testing.T) {
 	require.Equal(t, "kept\n", u.ok("get key"))
 }
 
-func TestFounderBesideAnExistingStoreStops(t *testing.T) {
-	u := newUser(t)
-	u.serve("-data a -etcd off -name s0 -peers s0=" + u.servers)
+// growByList stores a key at a single server, and stops it. It returns the flags with which a
+// server starts as one of three.
+func growByList(t *testing.T, u *user) (flagsOf func(name string) string, newcomers string) {
+	alone := u.serve("-data s0 -etcd off -name s0 -peers s0=" + u.servers)
 	u.ok("put key kept")
-	peers := fmt.Sprintf("s0=%s,s1=%s,s2=%s", u.servers, freeAddr(t), freeAddr(t))
-	out := u.run(command.Failure, "serve -data b -etcd off -name s1 -peers "+peers)
-	require.Contains(t, out, "kv members add")
+	require.Zero(t, u.signal(alone, syscall.SIGTERM))
+	newcomers = fmt.Sprintf("s1=%s,s2=%s", freeAddr(t), freeAddr(t))
+	peers := "s0=" + u.servers + "," + newcomers
+	return func(name string) string {
+		return fmt.Sprintf("-etcd off -data %s -name %[1]s -peers %s", name, peers)
+	}, newcomers
+}
+
+func TestNewcomersOfALongerListStop(t *testing.T) {
+	u := newUser(t)
+	flagsOf, _ := growByList(t, u)
+	require.Contains(t, u.serve(flagsOf("s0")).output(), "kv members add")
+	require.Contains(t, u.run(command.Failure, "serve "+flagsOf("s1")), "kv members add")
 
 	u.join("s1", "s0")
 	u.ok("members add s1")
+	require.Equal(t, "kept\n", u.ok("get key"))
+}
+
+func TestOldServerStopsBesideASecondStore(t *testing.T) {
+	u := newUser(t)
+	flagsOf, newcomers := growByList(t, u)
+	s1, s2 := u.serve(flagsOf("s1")), u.serve(flagsOf("s2"))
+	u.ok("put key new -servers " + newcomers)
+	require.Contains(t, u.run(command.Failure, "serve "+flagsOf("s0")), "a second store")
+
+	u.signal(s1, syscall.SIGTERM)
+	u.signal(s2, syscall.SIGTERM)
+	u.serve(flagsOf("s0"))
 	require.Equal(t, "kept\n", u.ok("get key"))
 }
 

@@ -10,7 +10,8 @@ import (
 // If a header disagrees with this server's record, either side may be the wrong one, and a stray
 // message must not stop a healthy server. So a server normally just refuses the message. It stops
 // in two cases: the mistake is evidently its own, or it has not had a leader yet and so many
-// voters disagree with it that the others are no majority.
+// voters disagree with it that the others are no majority. checkLongerList adds the cases in
+// which going on would mean two clusters.
 
 // An envelope is what admitHeader needs to know of a message.
 type envelope struct {
@@ -147,20 +148,21 @@ func (c *Checker) checkLongerList(h *header, isReply bool) error {
 	}
 	const advice = "a longer list of peers adds no members: start a new server with Join on an " +
 		"empty disk, and call Change"
-	founders := c.record.initialSize
+	founders := c.initialSizeInUse() // 0 once the members have changed, which a list may prepare
 	if !c.record.cluster.final {
 		// Only a reply shows that the sender is in this server's own list.
-		isNewcomer := 0 < h.initialSize && h.initialSize <= c.record.server && founders > 0
+		me := c.record.server
+		isNewcomer := 0 < h.initialSize && h.initialSize <= me && me < founders
 		if isReply && isNewcomer {
-			return fmt.Errorf("%w: server %d already belongs to a cluster of %d, but this one was "+
-				"started to found a cluster of %d; %s", ErrSettings, h.from, h.initialSize,
+			return fmt.Errorf("%w: server %d already belongs to a cluster of %d, but this one "+
+				"was started to found a cluster of %d; %s", ErrSettings, h.from, h.initialSize,
 				founders, advice)
 		}
 		return nil
 	}
 	// The newcomers could not reach this server in time. Its own list shows that they are no
 	// strangers, and that clients will use both clusters.
-	fromNewcomer := 0 < founders && founders <= h.from && !c.isVoter(h.from)
+	fromNewcomer := 0 < founders && founders <= h.from
 	if fromNewcomer && h.initialSize == c.config.Peers {
 		return fmt.Errorf("%w: server %d has founded a second cluster from the list of %d peers, "+
 			"without this server's data; %s", ErrSettings, h.from, c.config.Peers, advice)

@@ -168,9 +168,6 @@ func (r *record) update(c Config) error {
 	case c.Hash && !r.Hash:
 		return fmt.Errorf("the cluster in %s was made without -hash, which can't change", c.Dir)
 	}
-	if err := r.checkLongerList(c.Peers); err != nil {
-		return err
-	}
 	r.Entries, r.Peers = cluster.Merge(r.Entries, nil), maps.Clone(r.Peers)
 	if r.Peers == nil {
 		r.Peers = map[string]string{}
@@ -193,33 +190,6 @@ func (r *record) update(c Config) error {
 	r.Listen, r.Etcd, r.HTTP = cmp.Or(c.Listen, r.Listen), cmp.Or(c.Etcd, r.Etcd),
 		cmp.Or(c.HTTP, r.HTTP)
 	r.Tuning = c.Tuning.or(r.Tuning)
-	return nil
-}
-
-// howToGrow follows an error about a list of peers that is longer than the group.
-const howToGrow = "to add a server, start it on an empty folder with kv serve -join, and then " +
-	"run kv members add NAME"
-
-// checkLongerList returns an error if a server that is alone in its group is given further peers.
-// They are no members, since none can have joined without this server's knowledge. Started with
-// the same list, they could found a second store.
-func (r *record) checkLongerList(peers map[string]string) error {
-	servers := 0
-	for name, entry := range r.Entries {
-		if r.inGroup(name) && !entry.Removed {
-			servers++
-		}
-	}
-	_, hasRun := r.Entries[r.Name.String()]
-	if !hasRun || servers > 1 {
-		return nil
-	}
-	for _, name := range slices.Sorted(maps.Keys(peers)) {
-		if _, known := r.Entries[name]; !known && r.inGroup(name) {
-			return fmt.Errorf("-peers lists %s, but %s is the only member. Start %[2]s without "+
-				"the others in -peers; %s", name, r.Name, howToGrow)
-		}
-	}
 	return nil
 }
 
