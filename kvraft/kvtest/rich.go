@@ -126,15 +126,18 @@ type Holder struct {
 func (h *Holder) Section(a *sim.Actor, lock *kvraft.Lock, patience time.Duration,
 	pause, inside func()) {
 	until := func(f func(context.Context) error) {
-		for tries := 0; ; tries++ {
+		maybeDone := false
+		for {
 			ctx, cancel := context.WithTimeout(context.Background(), patience)
 			err := f(ctx)
 			cancel()
 			switch {
 			case err == nil:
 				return
-			case errors.Is(err, kvraft.ErrMaybe), errors.Is(err, context.DeadlineExceeded):
-			case tries > 0 && (errors.Is(err, kvraft.ErrNotFound) ||
+			case errors.Is(err, kvraft.ErrMaybe):
+				maybeDone = true
+			case errors.Is(err, context.DeadlineExceeded): // nothing was executed
+			case maybeDone && (errors.Is(err, kvraft.ErrNotFound) ||
 				errors.Is(err, kvraft.ErrVersion)):
 				return // an earlier try has released it
 			default:

@@ -7,7 +7,6 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
@@ -93,10 +92,9 @@ func (im Implementation) bounds() []agreetest.Scenario {
 				before := c.Counter("notarized")
 				c.Sleep(time.Second)
 				if more := c.Counter("notarized") - before; more > 0 {
-					// Added faults may delay votes from before the partition.
-					c.Declare(sim.Kinds{contract.Scripted: {"two thirds notarize a block"}})
-					c.Violate("two thirds notarize a block", "§3",
-						"half of the players notarize %d", more)
+					// An assertion does not count under added faults, which may delay earlier
+					// votes.
+					c.Errorf("half of the players notarize %d blocks", more)
 				}
 				c.Recover(l)
 			}},
