@@ -128,7 +128,9 @@ lint-ci: ## ShellCheck for the scripts of CI, and actionlint for the workflow
 	shellcheck .ci/run .ci/install .ci/smoke
 	$(GO) run $(ACTIONLINT)
 
-compat: ## programs written against a release still work
+compat: ## programs written against a release still work, and its stored data opens
+	$(if $(TESTFLAGS),,$(GOTEST) ./main/verify/internal/stored)
+	$(if $(TESTFLAGS),,cd main/6.5840 && $(GOTEST) ./internal/stored)
 	cd main/verify/compat && $(GO) test -count=1 -timeout $(TIMEOUT) . $(TESTFLAGS)
 
 fmt: ## gofmt in place
