@@ -65,6 +65,7 @@ func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) 
 	w.deadline, _ = ctx.Deadline()
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.auditWaiters()
 	s.noteInherited()
 	if first := s.waiters.byRequest[r]; first != nil {
 		if s.retries.Load() >= int64(s.config.MaxInFlight) {

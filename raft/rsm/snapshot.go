@@ -127,11 +127,12 @@ func (s *Server[Op, Result]) save(index int, sessions *Sessions[Result], state c
 	if err != nil {
 		return fmt.Errorf("rsm: encoding the machine's state: %w", err)
 	}
-	before, after, err := envelope(s.formats.header(), s.formats.typeHash, sessions, size)
+	h := s.formats.header()
+	before, after, err := envelope(h, s.formats.typeHash, sessions, size)
 	if err != nil {
 		s.config.Logger.Warn("the snapshot leaves out results that can't be encoded; return an "+
 			"error as a string or a code", "server", s.config.Me, "index", index, "err", err)
-		before, after, err = partialEnvelope(s.formats.header(), s.formats.typeHash, sessions, size)
+		before, after, err = partialEnvelope(h, s.formats.typeHash, sessions, size)
 	}
 	if err != nil {
 		return err
@@ -224,7 +225,7 @@ func decodeSnapshot[Old, Result any](envelope int, b []byte) (snap snapshot[Resu
 	switch {
 	case err != nil:
 		return snap, err
-	case hasFields[Old]() && hasFields[Result]():
+	case differOnlyInFields(reflect.TypeFor[Old](), reflect.TypeFor[Result]()):
 		err = codec.Convert(b, &snap)
 	default: // Convert would drop each result as a whole if its type has changed
 		err = codec.DecodeShared(b, &snap)
@@ -233,15 +234,6 @@ func decodeSnapshot[Old, Result any](envelope int, b []byte) (snap snapshot[Resu
 		renumber(snap.Sessions)
 	}
 	return snap, err
-}
-
-// hasFields reports whether T is a struct, or points to one.
-func hasFields[T any]() bool {
-	t := reflect.TypeFor[T]()
-	if t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	return t.Kind() == reflect.Struct
 }
 
 // decodeCurrent decodes a snapshot with named fields, all of which must fit Result.

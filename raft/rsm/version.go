@@ -2,6 +2,8 @@ package rsm
 
 import (
 	"bytes"
+	"encoding"
+	"encoding/gob"
 	"errors"
 	"fmt"
 	"reflect"
@@ -144,4 +146,33 @@ func (fs *formats[Result]) checkCommand(b raft.Raw) error {
 		_, err = f.decode(c.op)
 	}
 	return err
+}
+
+// differOnlyInFields reports whether two types are structs that are encoded by their fields, or
+// slices or maps of the same depth around such structs.
+func differOnlyInFields(a, b reflect.Type) bool {
+	const deepest = 16 // a type such as T []T has no end
+	for range deepest {
+		switch {
+		case a.Kind() == reflect.Pointer:
+			a = a.Elem()
+		case b.Kind() == reflect.Pointer:
+			b = b.Elem()
+		case a.Kind() != b.Kind() || encodesItself(a) || encodesItself(b):
+			return false
+		case a.Kind() == reflect.Slice, a.Kind() == reflect.Map && a.Key() == b.Key():
+			a, b = a.Elem(), b.Elem()
+		default:
+			return a.Kind() == reflect.Struct
+		}
+	}
+	return false
+}
+
+func encodesItself(t reflect.Type) bool {
+	switch reflect.New(t).Interface().(type) {
+	case gob.GobEncoder, encoding.BinaryMarshaler:
+		return true
+	}
+	return false
 }
