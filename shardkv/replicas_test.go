@@ -10,12 +10,17 @@ import (
 	"6.824/raft/rsm/rsmtest"
 )
 
-// leaderless is a group's machine that numbers its entries as a leader would, so that random ones
-// take effect.
+// leaderless is a group's machine that numbers its entries as leaders and clients would, so that
+// random ones take effect.
 type leaderless struct{ *guardedMachine }
 
 func (m leaderless) Apply(o op) result {
 	o.Num, o.Config.Num = m.config.Num, m.config.Num+1
+	if o.Kind == write {
+		opening := op{Kind: open, Shard: o.Shard, Opening: rsm.Opening{Limit: 3}}
+		opened := m.guardedMachine.Apply(opening)
+		o.Request = rsm.Request{Session: opened.Session, Seq: 1}
+	}
 	return m.guardedMachine.Apply(o)
 }
 
@@ -30,7 +35,6 @@ func TestReplicasAgree(t *testing.T) {
 		key, value := fmt.Sprint(keyOf(o.Shard), r.IntN(2)), fmt.Sprint(r.IntN(100))
 		switch o.Kind {
 		case write:
-			o.Request = rsm.Request{Session: 1, Seq: 1 + r.Int64N(100)}
 			o.Op = store.Op{Kind: store.Append, Key: key, Value: value}
 			if r.IntN(2) == 0 {
 				return op{Op: store.Op{Kind: store.Get, Key: key}}, true

@@ -13,8 +13,11 @@ import (
 // proves nothing yet, since a correct machine need not encode one state in only one way.
 type suspicion struct {
 	snapshot []byte
-	tries    int // the number of entries after which auditRestore will still look for proof
+	entries  int // for how many more entries auditRestore looks for proof
 }
+
+// A suspicion is tried at every eighth of 64 entries.
+const tryEvery, suspectFor = 8, 64
 
 // mayAuditRestore reports whether the audit is on, and the machine has no captured state.
 func (s *Server[Op, Result]) mayAuditRestore() bool {
@@ -31,17 +34,20 @@ func (s *Server[Op, Result]) restoreMachine(snapshot []byte) error {
 	}
 	state, err := s.encodeMachine()
 	if err == nil && len(state) > len(snapshot) { // a real snapshot reports the error
-		s.suspicion = suspicion{snapshot: snapshot, tries: 64}
+		s.suspicion = suspicion{snapshot: snapshot, entries: suspectFor}
 	}
 	return nil
 }
 
 // auditRestore looks for proof of a suspicion. An error means that the machine's state is invalid.
 func (s *Server[Op, Result]) auditRestore() error {
-	if s.suspicion.tries == 0 || !s.mayAuditRestore() {
+	if s.suspicion.entries == 0 || !s.mayAuditRestore() {
 		return nil
 	}
-	s.suspicion.tries--
+	s.suspicion.entries--
+	if s.suspicion.entries%tryEvery != 0 {
+		return nil
+	}
 	merges, err := s.restoreKeeps(s.suspicion.snapshot)
 	if err != nil {
 		return fmt.Errorf("rsm: testing Restore: %w", err)
@@ -71,14 +77,14 @@ func (s *Server[Op, Result]) restoreKeeps(older []byte) (bool, error) {
 // sizesAfter restores snapshots in their order, and returns the range of the sizes of the encoded
 // state. One state may have several sizes, for example if a map is compressed in random order.
 func (s *Server[Op, Result]) sizesAfter(snapshots ...[]byte) (smallest, largest int, err error) {
-	for _, snapshot := range snapshots {
-		err := catchPanic(func() error { return s.machine.Restore(bytes.Clone(snapshot)) })
-		if err != nil {
-			return 0, 0, err
-		}
-	}
 	var sizes []int
 	for range auditRepeats / 4 {
+		for _, snapshot := range snapshots { // each time, since each new map has its own order
+			err := catchPanic(func() error { return s.machine.Restore(bytes.Clone(snapshot)) })
+			if err != nil {
+				return 0, 0, err
+			}
+		}
 		state, err := s.encodeMachine()
 		if err != nil {
 			return 0, 0, err

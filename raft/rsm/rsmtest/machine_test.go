@@ -59,6 +59,8 @@ func TestEachMistakeIsNamedAndShownInAFewCalls(t *testing.T) {
 		readSorts:             {"Read changes the state", 7},
 		captureSharesSlice:    {"Capture shares memory with the state: Apply has", 3},
 		captureResets:         {"Capture changes the state", 4},
+		captureExpires:        {"Capture or Restore depends on the clock", 4},
+		startsFromClock:       {"Apply or Read uses what the constructor", 2},
 		resultSharesSlice:     {"Read returns a result that shares memory", 2},
 		resultHasError:        {"Apply returns a result that can't be sent", 1},
 	} {

@@ -74,7 +74,8 @@ func (p Peer) Gate() { p.Process.GateOf("service") }
 
 // CheckCapture makes the run fail if applying an entry changes a captured state, or if Restore is
 // seen to keep a part of the old state. It is not for a machine whose encoder sleeps, or whose
-// Apply waits for it: see [rsm.Config.CaptureChanged]. [TestMachine] checks more.
+// Apply waits for it: see [rsm.Config.CaptureChanged]. To confirm a suspicion of Restore, it
+// sets the machine back for a moment: see [rsm.Config.RestoreMerged]. [TestMachine] checks more.
 func (p Peer) CheckCapture(c *rsm.Config) {
 	c.RestoreMerged = func() {
 		p.replicas.World.ViolateBeyond("Restore replaces the state", "Raft extended, §7",

@@ -50,6 +50,8 @@ const (
 	readSorts
 	captureSharesSlice
 	captureResets
+	captureExpires
+	startsFromClock
 	resultSharesSlice
 	resultHasError
 )
@@ -66,8 +68,12 @@ type shelfResult struct {
 }
 
 func (v variant) newShelf() *shelf {
-	return &shelf{variant: v, cache: map[string]int{},
+	s := &shelf{variant: v, cache: map[string]int{},
 		stock: stock{Counts: map[string]int{}, Recent: make([]int, 3)}}
+	if v == startsFromClock {
+		s.Tickets = time.Now().Nanosecond()
+	}
+	return s
 }
 
 // drawShelfOp returns a function that draws operations on so many keys.
@@ -153,6 +159,10 @@ func (s *shelf) Capture() func() ([]byte, error) {
 		now.Recent = s.Recent
 	case snapshotLacksField:
 		now.Tickets = 0
+	case captureExpires:
+		if s.expired() {
+			now.Counts = map[string]int{}
+		}
 	case captureResets:
 		s.Tickets = 0
 	case paddedSnapshot:

@@ -57,6 +57,7 @@ func (e *experiment) differ(a, b machine, ops []Operation) (at Operation, found 
 		first := a.do(op)
 		second := b.do(op)
 		if !first.Equal(second.Value) {
+			e.note("// The last two answers differ.")
 			return op, e.mistake == nil
 		}
 	}
@@ -74,15 +75,27 @@ type machine struct {
 func (e *experiment) newMachine(name string, ops []Operation) machine {
 	m := machine{e, name, e.subject.New()}
 	e.note("%s := newMachine()", name)
-	m.doAll(ops)
+	m.execute(ops)
 	return m
 }
 
-func (m machine) do(op Operation) Answer {
+// execute executes operations whose results don't matter.
+func (m machine) execute(ops []Operation) {
+	for i := range ops {
+		if m.e.mistake == nil {
+			m.e.note("%s.%v", m.name, &ops[i])
+			_, m.e.mistake = m.instance.execute(ops[i])
+		}
+	}
+}
+
+func (m machine) do(op Operation) Answer { return m.answer(op, encodeValue) }
+
+func (m machine) answer(op Operation, copyOf copier) Answer {
 	if m.e.mistake != nil {
 		return Answer{}
 	}
-	answer, mistake := m.instance.Do(op)
+	answer, mistake := m.instance.answer(op, copyOf)
 	if mistake == nil {
 		m.e.note("%s.%v  // returns %v", m.name, op, answer)
 	} else {

@@ -32,24 +32,32 @@ type Answer struct {
 	original any // what the machine has returned, which may share its memory
 }
 
-// Do passes a copy of an operation to Apply or Read.
-func (in *Instance) Do(op Operation) (Answer, *Mistake) {
-	execute := in.apply
+// execute passes a copy of an operation to Apply or Read.
+func (in *Instance) execute(op Operation) (result any, mistake *Mistake) {
+	method := in.apply
 	if op.Read {
-		execute = in.read
+		method = in.read
 	}
-	var result any
-	mistake := in.call(op.method(), func() error {
-		own, err := in.subject.ops.decode(op.encoded)
-		if err == nil {
-			result = execute(own)
-		}
-		return err
+	mistake = in.call(op.method(), func() error {
+		result = method(op.decoded())
+		return nil
 	})
+	return result, mistake
+}
+
+// Do executes an operation, and checks that its result can be sent.
+func (in *Instance) Do(op Operation) (Answer, *Mistake) { return in.answer(op, newValue) }
+
+// A copier is newValue, or the faster encodeValue.
+type copier func(codec, any) (Value, error)
+
+// answer executes an operation, and copies its result.
+func (in *Instance) answer(op Operation, copyOf copier) (Answer, *Mistake) {
+	result, mistake := in.execute(op)
 	if mistake != nil {
 		return Answer{}, mistake
 	}
-	value, err := newValue(in.subject.results, result)
+	value, err := copyOf(in.subject.results, result)
 	if err != nil {
 		return Answer{}, newMistake(Encodable, "%s returns a result that can't be sent to a "+
 			"client: %s. Use exported fields, and a string or a code in place of an error.\n(%v)",
@@ -111,7 +119,8 @@ func writeTwice(write func(io.Writer) error) ([]byte, error) {
 
 // Restore passes a copy of a snapshot to the machine.
 func (in *Instance) Restore(snapshot []byte) *Mistake {
-	mistake := in.call("Restore", func() error { return in.machine.Restore(bytes.Clone(snapshot)) })
+	own := bytes.Clone(snapshot)
+	mistake := in.call("Restore", func() error { return in.machine.Restore(own) })
 	in.restored = true
 	return mistake
 }

@@ -41,7 +41,7 @@ type Referee struct {
 	palette Palette
 	report  func(*Mistake)
 
-	mu       loop.Mutex // held during all calls of a machine, which may sleep
+	mu       loop.Mutex // also held during a machine's methods, which may sleep
 	rand     *rand.Rand
 	failed   bool
 	requests map[uint64]Operation // by Request.ID
@@ -71,22 +71,34 @@ func NewReferee(s *Subject, r *rand.Rand, report func(*Mistake)) *Referee {
 func (ref *Referee) NewRequest(r *rand.Rand) (request Request, ok bool) {
 	ref.mu.Lock()
 	defer ref.mu.Unlock()
-	palette := ref.palette
-	if r.IntN(4) == 0 { // the palette may lack a kind of operation, or even all writes
-		palette = nil
-	}
-	ops, mistake := ref.subject.Draw(r, palette, 1)
+	op, mistake := ref.draw(r)
 	if mistake != nil {
 		ref.fail(mistake, len(ref.log))
 		return Request{}, false
 	}
-	op, id := ops[0], r.Uint64()
+	id := r.Uint64()
 	ref.requests[id] = op
 	if op.Read {
 		ref.probes = append(ref.probes, op)
 		ref.probes = ref.probes[max(len(ref.probes)-mostProbes, 0):]
 	}
 	return Request{ID: id, Read: op.Read, Call: op.String()}, true
+}
+
+// draw draws an operation. Snapshots need writes, and the palette or the author's function may
+// give few of them. So every third time, it insists on a write, from all random numbers.
+func (ref *Referee) draw(r *rand.Rand) (op Operation, mistake *Mistake) {
+	palette, tries := ref.palette, 1
+	if r.IntN(3) == 0 {
+		palette, tries = nil, 100
+	}
+	for range tries {
+		op, mistake = ref.subject.drawFrom(r.Uint64(), palette)
+		if !op.Read {
+			break
+		}
+	}
+	return op, mistake
 }
 
 // CheckReply checks that a client has got the model's answer for the state that the reply names.
@@ -97,11 +109,11 @@ func (ref *Referee) CheckReply(client string, request Request, reply Reply) {
 		return
 	}
 	op := ref.requests[request.ID]
-	got, err := ref.subject.DecodeResult(reply.Encoded)
+	got := Value{ref.subject.results, reply.Encoded}
 	switch {
-	case err != nil || (!op.Read && ref.placeOf(request.ID) != reply.Writes-1):
-		ref.fail(newMistake(ReplicasAgree, "%s has got a reply that does not belong to %s.", client,
-			request.Call), 0)
+	case !op.Read && ref.placeOf(request.ID) != reply.Writes-1:
+		ref.fail(newMistake(ReplicasAgree, "%s has got a reply that does not belong to %s.",
+			client, request.Call), 0)
 	case op.Read:
 		want := ref.do(ref.modelAfter(reply.Writes), op, reply.Writes)
 		ref.compare(client, op, got, want, reply.Writes)
@@ -154,7 +166,9 @@ func (ref *Referee) modelAfter(writes int) *Instance {
 	}
 	model := ref.subject.New()
 	for i, op := range ref.history(writes) {
-		ref.do(model, op, i)
+		if _, mistake := model.execute(op); mistake != nil {
+			ref.fail(mistake, i, op)
+		}
 	}
 	return model
 }
@@ -174,8 +188,8 @@ func (ref *Referee) do(in *Instance, op Operation, writes int) Value {
 // compare fails the run unless a replica or a client has the model's answer.
 func (ref *Referee) compare(who string, op Operation, got, want Value, writes int) {
 	if !got.Equal(want) {
-		ref.fail(newMistake(ReplicasAgree, "After %d writes, the answer to %s is %s at %s, but %s "+
-			"at a machine that has only applied them.", writes, op.String(), got.String(), who,
+		ref.fail(newMistake(ReplicasAgree, "After %d writes, the answer to %s is %s at %s, but "+
+			"%s at a machine that has only applied them.", writes, op.String(), got.String(), who,
 			want.String()), writes, op)
 	}
 }
@@ -198,7 +212,8 @@ func (ref *Referee) fail(seen *Mistake, writes int, probes ...Operation) {
 	case cause.Check == seen.Check:
 		ref.report(cause)
 	default:
-		cause.What = contract.Join("\n", cause.What, seen.What)
-		ref.report(cause)
+		both := *cause
+		both.What = contract.Join("\n", cause.What, seen.What)
+		ref.report(&both)
 	}
 }

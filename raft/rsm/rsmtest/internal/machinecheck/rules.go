@@ -4,10 +4,15 @@ import "time"
 
 // A rule tries one thing that replication relies on, and fails the experiment if that does not
 // hold.
-type rule func(*experiment, trial)
+type rule struct {
+	try func(*experiment, trial)
+	// atEachWrite says that a mistake may show only for a moment, such as between the release of a
+	// lock and its next use. The rule then also gets the trials of [trial.closeUps].
+	atEachWrite bool
+}
 
 // ruleOfChance is the index of the one rule whose outcome may vary from try to try.
-const ruleOfChance = 0
+const ruleOfChance = 1
 
 // rules returns all rules. Each relies on those before it, so the first that a machine breaks
 // names the method at fault.
@@ -17,15 +22,27 @@ func rules() []rule {
 		year = 400*24*time.Hour + day                  // and every part of the date
 	)
 	return []rule{
-		ruleOfChance: sameCallsSameAnswers,
-		readChangesNothing,
-		readIgnoresClock(day), applyIgnoresClock(day), applyIgnoresClock(year),
-		resultsStay,
-		captureChangesNothing,
-		snapshotIsWhole,
-		restoreReplaces,
-		applySparesCapture,
-		restoreSparesCapture,
+		{try: resultsCanBeSent},
+		ruleOfChance: {try: sameCallsSameAnswers},
+		{try: readChangesNothing},
+		{try: readIgnoresClock(day)},
+		{try: applyIgnoresClock(day)},
+		{try: applyIgnoresClock(year)},
+		{try: constructorIgnoresClock(day)},
+		{try: resultsStay},
+		{try: captureChangesNothing},
+		{try: snapshotIsWhole, atEachWrite: true},
+		{try: snapshotIgnoresClock(day)},
+		{try: restoreReplaces, atEachWrite: true},
+		{try: applySparesCapture},
+		{try: restoreSparesCapture},
+	}
+}
+
+func resultsCanBeSent(e *experiment, t trial) {
+	a := e.newMachine("a", nil)
+	for _, op := range t.ops(early, late, probe) {
+		a.answer(op, newValue)
 	}
 }
 
@@ -65,7 +82,7 @@ func readChangesNothing(e *experiment, t trial) {
 	}
 }
 
-func readIgnoresClock(pause time.Duration) rule {
+func readIgnoresClock(pause time.Duration) func(*experiment, trial) {
 	return func(e *experiment, t trial) {
 		a := e.newMachine("a", t.writes(early, late))
 		reads := t.reads(probe)
@@ -77,7 +94,7 @@ func readIgnoresClock(pause time.Duration) rule {
 
 // applyIgnoresClock pauses a machine between two operations, which changes both the time at which
 // it gets the later ones and the time between them.
-func applyIgnoresClock(pause time.Duration) rule {
+func applyIgnoresClock(pause time.Duration) func(*experiment, trial) {
 	return func(e *experiment, t trial) {
 		a := e.newMachine("a", t.writes(early))
 		rest := t.ops(late, probe)
@@ -93,9 +110,21 @@ func failIfClockMatters(m machine, ops []Operation, earlier []Answer, method str
 	for i, op := range ops {
 		if !m.do(op).Equal(earlier[i].Value) {
 			m.e.fail(Deterministic, "%s depends on the clock: the same calls get other answers "+
-				"after a pause. Each replica has its own time, so put the time into the operation.",
-				method)
+				"after a pause. Each replica has its own time, so put the time into the "+
+				"operation.", method)
 			return
+		}
+	}
+}
+
+func constructorIgnoresClock(pause time.Duration) func(*experiment, trial) {
+	return func(e *experiment, t trial) {
+		a := e.newMachine("a", nil)
+		e.sleep(pause)
+		b := e.newMachine("b", nil)
+		if _, differ := e.differ(a, b, t.ops(early, late, probe)); differ {
+			e.fail(Deterministic, "Apply or Read uses what the constructor has taken from the "+
+				"clock, such as a first ID or a random seed. Each replica starts at its own time.")
 		}
 	}
 }
@@ -105,7 +134,7 @@ func resultsStay(e *experiment, t trial) {
 	ops := t.ops(early, late, probe)
 	answers := e.newMachine("a", nil).doAll(ops)
 	for i, answer := range answers {
-		now, err := newValue(e.subject.results, answer.original)
+		now, err := encodeValue(e.subject.results, answer.original)
 		if err != nil || !now.Equal(answer.Value) {
 			e.fail(StableResult, "%s returns a result that shares memory with the state: later "+
 				"calls have changed it from %s to %s. Return a copy.", ops[i].method(),
@@ -120,8 +149,8 @@ func captureChangesNothing(e *experiment, t trial) {
 	a.snapshot()
 	b := e.newMachine("b", t.writes(early, late))
 	if _, differ := e.differ(a, b, t.ops(probe)); differ {
-		e.fail(OnlyApplyWrites, "%s changes the state: a machine that has made a snapshot answers "+
-			"differently from one that has not.", a.instance.captureMethod())
+		e.fail(OnlyApplyWrites, "%s changes the state: a machine that has made a snapshot "+
+			"answers differently from one that has not.", a.instance.captureMethod())
 	}
 }
 
@@ -136,22 +165,37 @@ func snapshotIsWhole(e *experiment, t trial) {
 	}
 }
 
+func snapshotIgnoresClock(pause time.Duration) func(*experiment, trial) {
+	return func(e *experiment, t trial) {
+		a := e.newMachine("a", t.writes(early, late))
+		b := e.newMachine("b", t.writes(early, late))
+		e.sleep(pause)
+		c := e.newMachine("c", nil)
+		c.restore(a.snapshot())
+		if _, differ := e.differ(b, c, t.ops(probe)); differ {
+			e.fail(Deterministic, "%s or Restore depends on the clock: after a pause, a snapshot "+
+				"has another state. Only Apply may remove what has expired.",
+				a.instance.captureMethod())
+		}
+	}
+}
+
 // restoreReplaces sends a snapshot to a machine that is behind. Its reads may have filled a cache.
 func restoreReplaces(e *experiment, t trial) {
 	a := e.newMachine("a", t.writes(early, late))
 	b := e.newMachine("b", t.ops(early))
 	b.restore(a.snapshot())
 	if _, differ := e.differ(a, b, t.ops(probe)); differ {
-		e.fail(RestoreReplaces, "Restore keeps a part of the old state: a machine that was behind "+
-			"answers differently after a snapshot. Begin with an empty state, since JSON and gob "+
-			"merge into the maps and fields that are there.")
+		e.fail(RestoreReplaces, "Restore keeps a part of the old state: a machine that was "+
+			"behind answers differently after a snapshot. Begin with an empty state, since JSON "+
+			"and gob merge into the maps and fields that are there.")
 	}
 }
 
 func applySparesCapture(e *experiment, t trial) {
 	a := e.newMachine("a", t.writes(early))
 	encode := a.capture()
-	a.doAll(t.ops(late))
+	a.execute(t.ops(late))
 	failIfCaptureChanged(e, t, encode(), "Apply")
 }
 
@@ -169,8 +213,8 @@ func failIfCaptureChanged(e *experiment, t trial, snapshot []byte, method string
 	b.restore(snapshot)
 	c := e.newMachine("c", t.writes(early))
 	if _, differ := e.differ(b, c, t.ops(probe)); differ {
-		e.fail(StableCapture, "%s shares memory with the state: %s has changed what was captured, "+
-			"before it was encoded. Copy maps, slices and what pointers point to, at any depth.",
-			b.instance.captureMethod(), method)
+		e.fail(StableCapture, "%s shares memory with the state: %s has changed what was "+
+			"captured, before it was encoded. Copy maps, slices and what pointers point to, at "+
+			"any depth.", b.instance.captureMethod(), method)
 	}
 }

@@ -16,9 +16,9 @@ type Clock interface {
 const MaxTime = 200 * 365 * 24 * time.Hour
 
 const (
-	searchTrials  = 20 // per call of Search or Explain
-	furtherTrials = 40 // once a rule is broken: for the rules before it, and for a shorter list
-	mostShrunk    = 5  // of those that fail
+	searchTrials  = 20     // per call of Search or Explain
+	furtherTrials = 20     // for the rules before a broken one, and for a shorter list
+	shrinkCalls   = 60_000 // the calls of a machine that one phase of shrinking may make
 )
 
 // A search tries the rules on a subject.
@@ -26,6 +26,12 @@ type search struct {
 	subject *Subject
 	rand    *rand.Rand
 	clock   Clock // nil if no time may pass
+	rules   []rule
+	budget  int // the number of calls that shrinking may still make
+}
+
+func newSearch(s *Subject, r *rand.Rand, clock Clock) *search {
+	return &search{subject: s, rand: r, clock: clock, rules: rules()}
 }
 
 // Search tries all rules on random operations. It returns nil if the machine keeps them.
@@ -34,20 +40,23 @@ func (s *Subject) Search(r *rand.Rand, clock Clock) *Mistake {
 	if mistake != nil {
 		return mistake
 	}
-	return search{s, r, clock}.run(trials)
+	return newSearch(s, r, clock).run(trials)
 }
 
 // Explain looks for the reason that a replica has answered one of the probes wrongly, after a
 // history. It lets no time pass, so it can't find a use of the clock. It may return nil.
 func (s *Subject) Explain(r *rand.Rand, history, probes []Operation) *Mistake {
+	if known := s.explained.Load(); known != nil {
+		return known
+	}
 	trials, mistake := s.drawTrials(r, searchTrials)
 	if mistake != nil {
 		return mistake
 	}
-	for range searchTrials {
+	for range searchTrials / 4 {
 		trials = append(trials, newTrial(r, history, probes))
 	}
-	return search{subject: s, rand: r}.run(trials)
+	return newSearch(s, r, nil).run(trials)
 }
 
 // A failure is an experiment that has failed, with its input.
@@ -57,31 +66,68 @@ type failure struct {
 	experiment *experiment
 }
 
-func (s search) run(trials []trial) *Mistake {
-	found := s.firstFailure(len(rules()), trials)
+func (s *search) run(trials []trial) *Mistake {
+	known := s.subject.explained.Load()
+	if known != nil && s.failureOf(known.rule, trials) != nil {
+		return known
+	}
+	found := s.firstFailure(len(s.rules), trials)
 	if found == nil {
 		return nil
 	}
+	if s.subject.explained.Load() == nil {
+		s.subject.explained.CompareAndSwap(nil, s.explain(found))
+	}
+	return s.subject.explained.Load()
+}
+
+// explain returns the mistake behind a failure, with a short list of calls.
+func (s *search) explain(found *failure) *Mistake {
 	further, mistake := s.subject.drawTrials(s.rand, furtherTrials)
 	if mistake != nil {
 		return mistake
 	}
-	// One mistake may break several rules, and the first of them may have held by luck.
+	s.budget = shrinkCalls
 	found = s.shrink(found)
-	earlier := s.try(ruleOfChance, found.trial, triesByChance)
-	if earlier == nil {
-		earlier = s.firstFailure(found.rule, further)
-	}
-	if earlier != nil {
+	if earlier := s.earlierFailure(found, further); earlier != nil {
+		s.budget = shrinkCalls
 		found = s.shrink(earlier)
 	}
-	return s.shortest(found, further).experiment.report()
+	mistake = s.shortest(found, further).experiment.report()
+	mistake.rule = found.rule
+	return mistake
+}
+
+// earlierFailure tries the rules before that of f once more. One mistake may break several rules,
+// and the first of them may have held by luck.
+func (s *search) earlierFailure(f *failure, further []trial) *failure {
+	if f.rule <= ruleOfChance {
+		return nil
+	}
+	if byChance := s.try(ruleOfChance, f.trial, triesByChance); byChance != nil {
+		return byChance
+	}
+	return s.firstFailure(f.rule, append([]trial{f.trial}, further...))
 }
 
 // firstFailure returns a failure of the first rule that a trial breaks, of the first n rules.
-func (s search) firstFailure(n int, trials []trial) *failure {
+func (s *search) firstFailure(n int, trials []trial) *failure {
 	for rule := range n {
-		for _, t := range trials {
+		if f := s.failureOf(rule, trials); f != nil {
+			return f
+		}
+	}
+	return nil
+}
+
+// failureOf returns the failure of the first trial that breaks a rule, or nil.
+func (s *search) failureOf(rule int, trials []trial) *failure {
+	for _, whole := range trials {
+		all := []trial{whole}
+		if s.rules[rule].atEachWrite {
+			all = append(whole.closeUps(), whole)
+		}
+		for _, t := range all {
 			if f := s.try(rule, t, 1); f != nil {
 				return f
 			}
@@ -91,11 +137,11 @@ func (s search) firstFailure(n int, trials []trial) *failure {
 }
 
 // try runs an experiment until it fails. It returns nil if it has passed all tries.
-func (s search) try(rule int, t trial, tries int) *failure {
-	run := rules()[rule]
+func (s *search) try(rule int, t trial, tries int) *failure {
 	for range tries {
 		e := &experiment{subject: s.subject, clock: s.clock}
-		run(e, t)
+		s.rules[rule].try(e, t)
+		s.budget -= len(e.calls)
 		if e.mistake != nil {
 			return &failure{rule, t, e}
 		}
@@ -104,9 +150,9 @@ func (s search) try(rule int, t trial, tries int) *failure {
 }
 
 // shortest shrinks a few other trials that fail as best does, and returns the shortest failure.
-func (s search) shortest(best *failure, others []trial) *failure {
+func (s *search) shortest(best *failure, others []trial) *failure {
 	slices.SortStableFunc(others, func(a, b trial) int { return len(a) - len(b) })
-	shrunk := 0
+	s.budget = shrinkCalls / 2
 	for _, t := range others {
 		f := s.repeat(best, t)
 		if f == nil {
@@ -115,10 +161,6 @@ func (s search) shortest(best *failure, others []trial) *failure {
 		f = s.shrink(f)
 		if len(f.experiment.calls) < len(best.experiment.calls) {
 			best = f
-		}
-		shrunk++
-		if shrunk == mostShrunk {
-			break
 		}
 	}
 	return best

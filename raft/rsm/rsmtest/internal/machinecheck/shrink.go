@@ -10,8 +10,8 @@ const triesByChance = 50
 const short = 16
 
 // shrink leaves operations out of a failed trial, until the failure needs every one of them, and
-// every pair.
-func (s search) shrink(f *failure) *failure {
+// every pair, or until the budget is used up.
+func (s *search) shrink(f *failure) *failure {
 	for size := len(f.trial) / 2; size > 1; size /= 2 {
 		f = s.withoutRuns(f, size)
 	}
@@ -25,7 +25,7 @@ func (s search) shrink(f *failure) *failure {
 }
 
 // withoutRuns leaves out each run of size operations that the failure does not need.
-func (s search) withoutRuns(f *failure, size int) *failure {
+func (s *search) withoutRuns(f *failure, size int) *failure {
 	for end := len(f.trial); end > 0; end -= size {
 		rest := slices.Concat(f.trial[:max(end-size, 0)], f.trial[end:])
 		if smaller := s.repeat(f, rest); smaller != nil {
@@ -36,7 +36,7 @@ func (s search) withoutRuns(f *failure, size int) *failure {
 }
 
 // withoutPair leaves out two operations that cancel out, such as a push and a pop, if it can.
-func (s search) withoutPair(f *failure) *failure {
+func (s *search) withoutPair(f *failure) *failure {
 	t := f.trial
 	if len(t) > short {
 		return f
@@ -52,7 +52,10 @@ func (s search) withoutPair(f *failure) *failure {
 }
 
 // repeat returns the failure of another trial, if that fails the same check of the same rule as f.
-func (s search) repeat(f *failure, t trial) *failure {
+func (s *search) repeat(f *failure, t trial) *failure {
+	if s.budget <= 0 {
+		return nil
+	}
 	tries := 1
 	if f.rule == ruleOfChance {
 		tries = max(triesByChance*short/max(len(t), short), 1) // a long trial has many chances

@@ -9,6 +9,7 @@ package machinecheck
 
 import (
 	"math/rand/v2"
+	"sync/atomic"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/raft/rsm/service"
@@ -19,6 +20,10 @@ type Subject struct {
 	newInstance  func() *Instance
 	draw         func(*rand.Rand) (op any, read bool)
 	ops, results codec
+
+	// explained is the first mistake that was shrunk. All later failures report it too, since
+	// shrinking is the costly part of a test, and most seeds find the same mistake.
+	explained atomic.Pointer[Mistake]
 }
 
 // NewSubject returns the subject for the arguments of rsmtest.TestMachine.
@@ -41,16 +46,13 @@ func NewSubject[M service.Machine[Op, Result], Op, Result any](
 // New returns a new instance of the machine.
 func (s *Subject) New() *Instance { return s.newInstance() }
 
-// DecodeResult returns the result that has an encoding from [Value.Encoded].
-func (s *Subject) DecodeResult(encoded []byte) (Value, error) {
-	return decodeValue(s.results, encoded)
-}
-
 // A Mistake is a rule that the machine breaks.
 type Mistake struct {
 	Check string
 	What  contract.Message // names the method at fault
-	Calls []string         // show the mistake, in the syntax of Go; may be nil
+	Calls []string         // show the mistake, in a notation like Go; may be nil
+
+	rule int // the index in rules of the one that has found it, if there are Calls
 }
 
 func newMistake(check, format string, args ...any) *Mistake {

@@ -18,7 +18,7 @@ type phase int
 
 const (
 	early phase = iota // builds a state
-	late               // changes it further, while another machine or a captured state stays behind
+	late               // changes it, while another machine or a captured state stays behind
 	probe              // shows by its answers whether two states are the same
 )
 
@@ -30,6 +30,20 @@ func newTrial(r *rand.Rand, history, probes []Operation) (t trial) {
 	return t.with(probe, readsOf(probes)).with(probe, probes)
 }
 
+// closeUps returns a trial for each of the first writes, in which only that write is late. Its
+// probes are a few reads, and then the writes around it, which are likely to touch the same data.
+func (t trial) closeUps() (trials []trial) {
+	const mostWrites, few = 24, 3
+	writes, reads := t.writes(early, late, probe), t.reads(probe)
+	reads = reads[:min(len(reads), few)]
+	for i := range min(len(writes), mostWrites) {
+		closeUp := trial{}.with(early, writes[:i]).with(late, writes[i:i+1]).with(probe, reads)
+		closeUp = closeUp.with(probe, writes[i:min(i+few, len(writes))])
+		trials = append(trials, closeUp.with(probe, writes[max(i-few, 0):i]))
+	}
+	return trials
+}
+
 func (t trial) with(p phase, ops []Operation) trial {
 	for _, op := range ops {
 		t = append(t, step{op, p})
@@ -38,7 +52,8 @@ func (t trial) with(p phase, ops []Operation) trial {
 }
 
 // ops returns the operations of some phases.
-func (t trial) ops(phases ...phase) (ops []Operation) {
+func (t trial) ops(phases ...phase) []Operation {
+	ops := make([]Operation, 0, len(t))
 	for _, s := range t {
 		if slices.Contains(phases, s.phase) {
 			ops = append(ops, s.op)

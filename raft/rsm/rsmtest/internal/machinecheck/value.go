@@ -16,25 +16,39 @@ import (
 // A Value is an operation or a result as it arrives over the network. It shares no memory with a
 // machine.
 type Value struct {
+	codec   codec
 	encoded []byte
-	decoded any
 }
 
-// newValue encodes v and decodes it again. It returns an error if that loses anything.
-func newValue(c codec, v any) (Value, error) {
+// encodeValue returns a copy of v.
+func encodeValue(c codec, v any) (Value, error) {
 	encoded, err := c.encode(v)
+	return Value{c, encoded}, err
+}
+
+// newValue is encodeValue, but also returns an error if a part of v would not arrive.
+func newValue(c codec, v any) (Value, error) {
+	value, err := encodeValue(c, v)
 	if err != nil {
 		return Value{}, err
 	}
 	if field := unsentField(reflect.ValueOf(v)); field != "" {
 		return Value{}, fmt.Errorf("labgob leaves out the field %s", field)
 	}
-	return decodeValue(c, encoded)
+	_, err = c.decode(value.encoded)
+	return value, err
 }
 
-func decodeValue(c codec, encoded []byte) (Value, error) {
-	decoded, err := c.decode(encoded)
-	return Value{encoded, decoded}, err
+// decoded returns a new copy of the value, or the error of its decoding.
+func (v Value) decoded() any {
+	if v.codec == nil { // the value of a call that has failed
+		return nil
+	}
+	decoded, err := v.codec.decode(v.encoded)
+	if err != nil {
+		return err.Error()
+	}
+	return decoded
 }
 
 // Encoded returns the value's bytes.
@@ -43,14 +57,14 @@ func (v Value) Encoded() []byte { return v.encoded }
 // Equal reports whether two values mean the same to a client.
 func (v Value) Equal(other Value) bool {
 	return bytes.Equal(v.encoded, other.encoded) ||
-		equivalent(reflect.ValueOf(v.decoded), reflect.ValueOf(other.decoded))
+		equivalent(reflect.ValueOf(v.decoded()), reflect.ValueOf(other.decoded()))
 }
 
-func (v Value) String() string { return describe(v.decoded) }
+func (v Value) String() string { return describe(v.decoded()) }
 
 // describe formats an operation or a result for a report.
 func describe(v any) string {
-	const limit = 200 // characters
+	const limit = 400 // characters
 	text := fmt.Sprintf("%+v", v)
 	if _, isString := v.(string); isString {
 		text = fmt.Sprintf("%q", v)
