@@ -15,7 +15,8 @@ func TestNoNumberOrTimeIsReadAsAnotherType(t *testing.T) {
 	values := []any{
 		big.NewInt(0), big.NewInt(100), huge,
 		new(big.Rat), big.NewRat(100, 1), big.NewRat(-1, 3), new(big.Rat).SetInt(huge),
-		new(big.Float), big.NewFloat(0.1), new(big.Float).SetInt(huge), new(big.Float).SetInf(true),
+		new(big.Float), big.NewFloat(0.1), new(big.Float).SetInt(huge),
+		new(big.Float).SetInf(true),
 		time.Unix(1e9, 5).UTC(), time.Unix(1e9, 5).In(time.FixedZone("", 61)),
 	}
 	record := func(v any) (reflect.Value, *Codec) {

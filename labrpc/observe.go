@@ -117,8 +117,8 @@ func (n *Network) noteCopy(x, m, original *message, t trip) {
 func (n *Network) event(kind EventKind, m *message, due instant, why string) Event {
 	c := m.call
 	e := Event{
-		Kind: kind, From: c.end.from, Method: c.method, N: c.number, Copy: m.copy, Reply: m.isReply,
-		OneWay: c.oneWay(), Bytes: len(m.payload), Sum: m.sum, Why: why,
+		Kind: kind, From: c.end.from, Method: c.method, N: c.number, Copy: m.copy,
+		Reply: m.isReply, OneWay: c.oneWay(), Bytes: len(m.payload), Sum: m.sum, Why: why,
 	}
 	if c.route != nil {
 		e.To = c.route.link.to

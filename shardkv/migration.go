@@ -57,7 +57,7 @@ func (kv *ShardKV) advanceConfig(v *view) bool {
 		kv.commitEarlierEntries() // one of them may be the end of a move
 		return false
 	}
-	return kv.guard.fetchAndAdoptIfSafe(v)
+	return kv.guard.fetchAndAdoptIfSafe(v) // fetchConfig for v.config.Num + 1, then adopt
 }
 
 // commitEarlierEntries has Raft commit what earlier leaders have logged. Raft does that only along
@@ -92,7 +92,7 @@ func (kv *ShardKV) adopt(entry op) (err error) {
 // Once the new owner has the whole shard, handOver logs the deletion of this group's copy. Each
 // shard has its own goroutine for this, until Kill, so that no shard waits for another.
 func (kv *ShardKV) handOver(i int) {
-	for clerk.Sleep(kv.ctx, applyDelay) == nil {
+	for clerk.Sleep(kv.ctx, applyDelay) == nil { // lets the machine catch up; ends with Kill
 		v := kv.view.Load()
 		if v.states[i] != Leaving {
 			kv.await(kv.leavingHint[i], noTimeout)

@@ -64,7 +64,7 @@ func askUntilAnswered[R any, P Reply[R]](ctx context.Context, search *leaderSear
 // askLikelyLeader makes one attempt at a request, at the server that most likely leads. If that
 // brings no final answer, it chooses the server for the next attempt, and returns errTryAgain.
 func askLikelyLeader[R any, P Reply[R]](ctx context.Context, search *leaderSearch) (*R, error) {
-	server, timeout, err := search.attempt(ctx)
+	server, timeout, err := search.awaitNextAttempt(ctx)
 	if err != nil {
 		return nil, search.explain(err)
 	}
@@ -78,7 +78,7 @@ func askLikelyLeader[R any, P Reply[R]](ctx context.Context, search *leaderSearc
 	case !c.answer.final(): // the server is busy, or is not the leader
 		search.refused(c)
 	default:
-		return c.reply.(P), search.found(c)
+		return c.reply.(P), search.conclude(c)
 	}
 	if err != nil {
 		return nil, search.explain(err)

@@ -2,20 +2,6 @@ package clerk
 
 import "context"
 
-// Write executes an operation once. If it may have been executed but its result is unknown, the
-// error wraps [ErrMaybe].
-func (c *Client[Op, Result]) Write(ctx context.Context, op Op) (result Result, err error) {
-	if err := c.session.lock(ctx); err != nil {
-		return result, err
-	}
-	defer c.session.unlock()
-	result, err = c.sendUntilAnswered(ctx, op)
-	for err == errNeedsNewSession { // rare, and not a retry: see that error
-		result, err = c.sendUntilAnswered(ctx, op)
-	}
-	return result, err
-}
-
 // sendUntilAnswered gives a write a number, and sends that same number until the leader answers
 // (Raft extended, §8).
 //
@@ -46,7 +32,18 @@ func (c *Client[Op, Result]) sendUntilAnswered(ctx context.Context, op Op) (Resu
 	}
 }
 
-// writeRPC describes the RPC that carries a write.
-func (c *Client[Op, Result]) writeRPC(args *WriteArgs[Op]) Request {
-	return Request{Method: c.write, Args: args, To: &args.To, Size: sizeOf(&args.Op)}
+// Write executes an operation once. If it may have been executed but its result is unknown, the
+// error wraps [ErrMaybe].
+func (c *Client[Op, Result]) Write(ctx context.Context, op Op) (result Result, err error) {
+	if err := c.session.lock(ctx); err != nil {
+		return result, err
+	}
+	defer c.session.unlock()
+	result, err = c.sendUntilAnswered(ctx, op)
+	// Rarely, the servers have dropped the session, and know that they have executed no copy of
+	// the write. Only then is it safe to begin anew, with another number.
+	for err == errNeedsNewSession {
+		result, err = c.sendUntilAnswered(ctx, op)
+	}
+	return result, err
 }
