@@ -24,7 +24,8 @@
 //     exception is [Config].LeaseDrift, which is off unless you set it.
 //   - Start may wait for a disk write in progress, and under overload. Apart from that, only
 //     Snapshot, ReadIndex, TransferLeadership and Change wait for the disk or the network. All
-//     methods return when the peer is killed, or its disk hangs: see [ErrDiskHung].
+//     methods return when the peer is killed, or its disk hangs: see [ErrDiskHung]. The exception
+//     is a Snapshot that is writing to a [Spooler].
 //   - Wrong addresses, disks and settings are refused, as far as they can be detected: see
 //     main/docs/reference/operating.md.
 //

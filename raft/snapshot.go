@@ -15,7 +15,8 @@ import (
 // replaces the log up to there. It returns once both are saved. The goroutine that reads applyCh
 // may call it. Snapshot ignores an index that has not been sent on applyCh yet, or that an earlier
 // snapshot covers. It refuses a snapshot that is too large, and logs the reason. If the disk
-// hangs in a write of the log, it returns although the snapshot may not be saved.
+// hangs in a write of the log, it returns although the snapshot may not be saved. On a
+// [Spooler], the caller writes the snapshot itself, and not even Kill ends that wait.
 func (rf *Raft) Snapshot(index int, snapshot []byte) {
 	// This write function fails only if the disk does, and then the peer stops.
 	_ = rf.WriteSnapshot(index, len(snapshot), func(w io.Writer) error {
@@ -26,8 +27,11 @@ func (rf *Raft) Snapshot(index int, snapshot []byte) {
 
 // WriteSnapshot is [Raft.Snapshot] for a snapshot of about size bytes that write produces, in
 // pieces that should not be tiny. On a [Spooler], it is never in memory as a whole. WriteSnapshot
-// returns the error of write, unless the peer has stopped.
+// returns the error of write, unless the peer has stopped. It only logs [ErrTooLarge].
 func (rf *Raft) WriteSnapshot(index, size int, write func(io.Writer) error) error {
+	if rf.stopping() {
+		return nil
+	}
 	if index > rf.applier.sent() {
 		return nil
 	}

@@ -16,7 +16,7 @@ type suspicion struct {
 	entries  int // for how many more entries auditRestore looks for proof
 }
 
-// A suspicion is tried at every eighth of 64 entries.
+// A suspicion is tried after every 8th entry, for 64 entries.
 const tryEvery, suspectFor = 8, 64
 
 // mayAuditRestore reports whether the audit is on, and the machine has no captured state.

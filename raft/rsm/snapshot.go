@@ -56,6 +56,9 @@ func (s *Server[Op, Result]) compact() error {
 	if s.saving.Load() || !s.snapshotDue(backlog) || s.inV1 { // old.go explains inV1
 		return nil
 	}
+	if s.stopped() { // Kill may have come during a read
+		return nil
+	}
 	s.saving.Store(true)
 	s.logGrowth, s.shrunk = 0, false
 	index := s.applied

@@ -148,7 +148,7 @@ func (c *Checker) checkLongerList(h *header, isReply bool) error {
 	}
 	const advice = "a longer list of peers adds no members: start a new server with Join on an " +
 		"empty disk, and call Change"
-	founders := c.initialSizeInUse() // 0 once the members have changed, which a list may prepare
+	founders := c.initialSizeInUse() // 0 after a change of members: a longer list is then right
 	if !c.record.cluster.final {
 		// Only a reply shows that the sender is in this server's own list.
 		me := c.record.server

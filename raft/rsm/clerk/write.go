@@ -41,7 +41,8 @@ func (c *Client[Op, Result]) Write(ctx context.Context, op Op) (result Result, e
 	defer c.session.unlock()
 	result, err = c.sendUntilAnswered(ctx, op)
 	// Rarely, the servers have dropped the session, and know that they have executed no copy of
-	// the write. Only then is it safe to begin anew, with another number.
+	// the write. Only then is it safe to begin anew, with another number. A caller that can return
+	// an error gets ErrExpired instead: see WithRetryUntilRepaired.
 	for err == errNeedsNewSession {
 		result, err = c.sendUntilAnswered(ctx, op)
 	}

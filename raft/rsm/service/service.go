@@ -61,8 +61,8 @@ func Start[Op, Result any](machine Machine[Op, Result], config rsm.Config,
 	return &Server[Op, Result]{machine, rsm.Start(machine, config), config.Raft.ForwardReads}
 }
 
-// Raft returns the server's Raft peer. The two stop together, so the peer's Done and Err tell when
-// and why the server has stopped, even if its machine has failed.
+// Raft returns the server's Raft peer. The peer stops with the server. Once its Done is closed,
+// its Err has the reason, even if it is the machine that has failed.
 func (s *Server[Op, Result]) Raft() *raft.Raft { return s.rsm.Raft() }
 
 // Change replaces the servers of the service while it runs: see [raft.Raft.Change].

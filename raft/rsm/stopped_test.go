@@ -1,0 +1,48 @@
+package rsm_test
+
+import (
+	"log/slog"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/raft/rsm"
+)
+
+func TestMachineIsNeitherReadNorCapturedAfterKill(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var calls []string
+		slow := func(name string) func() error {
+			return func() error {
+				calls = append(calls, name)
+				time.Sleep(time.Second)
+				return nil
+			}
+		}
+		s := startLeader(t, hooked{"Apply": slow("Apply"), "Capture": slow("Capture")})
+		proposeInBackground(s)
+		query := slow("query")
+		for range 2 {
+			go s.Read(t.Context(), func() { _ = query() })
+		}
+		time.Sleep(1500 * time.Millisecond) // the first query runs
+		s.Kill()
+		time.Sleep(time.Minute)
+		synctest.Wait()
+		require.Equal(t, []string{"Apply", "query"}, calls)
+	})
+}
+
+func TestFirstCallAfterAFailedStartGetsErrStopped(t *testing.T) {
+	s := rsm.Start(hooked{}, rsm.Config{Logger: slog.New(slog.DiscardHandler)})
+	_, err := s.Propose(t.Context(), 1)
+	require.ErrorIs(t, err, rsm.ErrStopped)
+}
+
+func TestKillKeepsTheReasonOfAFailedStart(t *testing.T) {
+	s := rsm.Start(hooked{}, rsm.Config{Logger: slog.New(slog.DiscardHandler)})
+	s.Kill()
+	require.Equal(t, s.Raft().Err(), s.Err())
+}
