@@ -17,12 +17,12 @@ import (
 // server keeps running. It stops only if they have founded a second store before that.
 
 // howToGrow follows a complaint about such a list.
-const howToGrow = "to add a server, start it on an empty folder with kv serve -join, and then " +
-	"run kv members add NAME"
+const howToGrow = "to add a server, start it with kv serve -join, an empty folder and an " +
+	"unused name, and then run kv members add NAME"
 
 // withoutStrangers returns the peers that the record may learn. If this server is alone in its
-// group, no other can have joined without its knowledge. Such a name is left out, since -join
-// refuses a name that is taken.
+// group, no other can have joined without its knowledge. So an unknown name of the group is
+// left out, since -join refuses a name that is taken.
 func (s *Server) withoutStrangers(peers map[string]string) map[string]string {
 	r := &s.record
 	var group []string
@@ -45,8 +45,8 @@ func (s *Server) withoutStrangers(peers map[string]string) map[string]string {
 	return known
 }
 
-// watchNonMembers returns an error when a listed server that is no member turns out to run a second
-// store, or when ctx ends.
+// watchNonMembers returns an error when a listed server that is no member turns out to run a
+// second store, or when ctx ends.
 func (s *Server) watchNonMembers(ctx context.Context) error {
 	for {
 		for _, name := range slices.Sorted(maps.Keys(s.listed)) {
@@ -72,7 +72,9 @@ func (s *Server) isNonMember(text string) bool {
 	return name.Group == s.name.Group && changedAt == 0 && 0 < founders && founders <= name.ID
 }
 
-// runsOtherStore reports whether a listed server answers, and has another store of this name.
+// runsOtherStore reports whether a listed server answers, and has another store of this name, in
+// which it takes this server for a member. A sharded store's controller halts a second replica
+// group by itself.
 func (s *Server) runsOtherStore(ctx context.Context, name string) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
@@ -80,5 +82,6 @@ func (s *Server) runsOtherStore(ctx context.Context, name string) bool {
 	if err != nil || d.Self.Name != name || d.Settings != s.settings {
 		return false
 	}
-	return d.Store != 0 && s.storeID() != 0 && d.Store != s.storeID()
+	listsThis := d.Entries[s.name.String()].Addr == s.own.Addr
+	return listsThis && d.Store != 0 && s.storeID() != 0 && d.Store != s.storeID()
 }
