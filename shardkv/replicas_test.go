@@ -16,10 +16,11 @@ type leaderless struct{ *guardedMachine }
 
 func (m leaderless) Apply(o op) result {
 	o.Num, o.Config.Num = m.config.Num, m.config.Num+1
-	if o.Kind == write {
-		opening := op{Kind: open, Shard: o.Shard, Opening: rsm.Opening{Limit: 3}}
-		opened := m.guardedMachine.Apply(opening)
-		o.Request = rsm.Request{Session: opened.Session, Seq: 1}
+	if s := m.shards[o.Shard]; s != nil && o.Kind == write {
+		step := o.Request.Seq // 0 repeats the last request of the latest session
+		for session := range s.sessions.Since(0) {
+			o.Request = rsm.Request{Session: session.ID, Seq: max(session.Seq+step, 1)}
+		}
 	}
 	return m.guardedMachine.Apply(o)
 }
@@ -35,6 +36,7 @@ func TestReplicasAgree(t *testing.T) {
 		key, value := fmt.Sprint(keyOf(o.Shard), r.IntN(2)), fmt.Sprint(r.IntN(100))
 		switch o.Kind {
 		case write:
+			o.Request.Seq = r.Int64N(3)
 			o.Op = store.Op{Kind: store.Append, Key: key, Value: value}
 			if r.IntN(2) == 0 {
 				return op{Op: store.Op{Kind: store.Get, Key: key}}, true

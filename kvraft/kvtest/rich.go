@@ -126,7 +126,6 @@ type Holder struct {
 func (h *Holder) Section(a *sim.Actor, lock *kvraft.Lock, patience time.Duration,
 	pause, inside func()) {
 	until := func(f func(context.Context) error) {
-		maybeDone := false
 		for {
 			ctx, cancel := context.WithTimeout(context.Background(), patience)
 			err := f(ctx)
@@ -134,12 +133,8 @@ func (h *Holder) Section(a *sim.Actor, lock *kvraft.Lock, patience time.Duration
 			switch {
 			case err == nil:
 				return
-			case errors.Is(err, kvraft.ErrMaybe):
-				maybeDone = true
-			case errors.Is(err, context.DeadlineExceeded): // nothing was executed
-			case maybeDone && (errors.Is(err, kvraft.ErrNotFound) ||
-				errors.Is(err, kvraft.ErrVersion)):
-				return // an earlier try has released it
+			case errors.Is(err, kvraft.ErrMaybe), errors.Is(err, context.DeadlineExceeded):
+				// Try again. The lock itself allows for an earlier try, but only after ErrMaybe.
 			default:
 				a.Violate("a lock can be acquired and released", "", "%v", err)
 				return

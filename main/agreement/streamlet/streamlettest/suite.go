@@ -94,7 +94,7 @@ func (im Implementation) bounds() []agreetest.Scenario {
 				if more := c.Counter("notarized") - before; more > 0 {
 					// An assertion does not count under added faults, which may delay earlier
 					// votes.
-					c.Errorf("half of the players notarize %d blocks", more)
+					c.Errorf("half of the players notarize %d", more)
 				}
 				c.Recover(l)
 			}},

@@ -203,13 +203,13 @@ func (ref *Referee) fail(seen *Mistake, writes int, probes ...Operation) {
 	cause := ref.subject.Explain(ref.rand, ref.history(writes), probes)
 	switch {
 	case cause == nil && seen.Check == ReplicasAgree:
-		seen.What = contract.Say("%s\nWithout a cluster and at one instant, the same operations "+
-			"show no mistake. Apply or Read may depend on the clock, which TestAlone checks.",
-			seen.What)
+		seen.What = contract.Say("%s\nWithout a cluster and at one instant, the same writes "+
+			"show no mistake. A method may depend on the clock, or Read may change the state. "+
+			"TestAlone looks for both.", seen.What)
 		ref.report(seen)
 	case cause == nil:
 		ref.report(seen)
-	case cause.Check == seen.Check:
+	case cause.What.String() == seen.What.String():
 		ref.report(cause)
 	default:
 		both := *cause
