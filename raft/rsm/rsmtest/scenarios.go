@@ -200,7 +200,7 @@ func snapshotOvertakes(w *sim.World) {
 	g.Sleep(50 * time.Millisecond)
 	isolated := fault.Fault{Kind: "isolate", For: 2 * time.Second, Nodes: []string{g.Servers[old]}}
 	g.Inject(fault.Schedule{isolated})
-	g.elected(g.Others(old)...)
+	leader := g.elected(g.Others(old)...)
 	for i := range many {
 		c.write(fmt.Sprint("more ", i))
 	}
@@ -215,6 +215,7 @@ func snapshotOvertakes(w *sim.World) {
 		g.Abort("a snapshot brings a slow service up to date", "Raft extended, §7",
 			"A read still waits after 4 s.")
 	}
+	g.agree(g.replica(leader).journal.read()...)
 }
 
 func readAfterRestart(w *sim.World) {
