@@ -1,9 +1,6 @@
 package machinecheck
 
-import (
-	"fmt"
-	"time"
-)
+import "fmt"
 
 // An experiment is one try of a rule. It notes the calls of its machines. After the first mistake
 // its machines do nothing, so a rule needs no error handling.
@@ -40,14 +37,6 @@ func (e *experiment) report() *Mistake {
 		m.Calls = append(m.Calls, fmt.Sprintf(c.layout, c.args...))
 	}
 	return &m
-}
-
-// sleep lets time pass, if there is a clock and it has that much left. Only shrinking uses it up.
-func (e *experiment) sleep(d time.Duration) {
-	if e.mistake == nil && e.clock != nil && e.clock.Now()+d < MaxTime {
-		e.note("time.Sleep(%v)", d.Round(time.Second))
-		e.clock.Sleep(d)
-	}
 }
 
 // differ gives two machines the same operations until their answers differ, and returns that

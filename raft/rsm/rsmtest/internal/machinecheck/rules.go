@@ -17,10 +17,6 @@ const ruleOfChance = 1
 // rules returns all rules. Each relies on those before it, so the first that a machine breaks
 // names the method at fault.
 func rules() []rule {
-	const (
-		day  = 25*time.Hour + time.Minute + 1234567891 // changes every digit of the time of day
-		year = 400*24*time.Hour + day                  // and every part of the date
-	)
 	return []rule{
 		{try: resultsCanBeSent},
 		ruleOfChance: {try: sameCallsSameAnswers},

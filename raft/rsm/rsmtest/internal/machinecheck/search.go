@@ -3,17 +3,7 @@ package machinecheck
 import (
 	"math/rand/v2"
 	"slices"
-	"time"
 )
-
-// A Clock is the virtual time of a world in which nothing else happens.
-type Clock interface {
-	Now() time.Duration
-	Sleep(time.Duration)
-}
-
-// MaxTime is the virtual time that [Subject.Search] may take. Go's clock ends soon after it.
-const MaxTime = 200 * 365 * 24 * time.Hour
 
 const (
 	searchTrials  = 20     // per call of Search or Explain

@@ -1,0 +1,44 @@
+package machinecheck
+
+import "time"
+
+// A Clock is the virtual time of a world in which nothing else happens.
+type Clock interface {
+	Now() time.Duration
+	Sleep(time.Duration)
+	Seed() int64
+}
+
+// MaxTime is the virtual time that [Subject.Search] may take. Go's clock ends soon after it.
+const MaxTime = 200 * 365 * 24 * time.Hour
+
+// The pauses of the rules on clocks. Each also changes all smaller parts of the date and the time.
+const (
+	hour = time.Hour + time.Minute + 1234567891
+	day  = 24*time.Hour + hour
+	year = 400*24*time.Hour + day
+)
+
+// longestPause returns the bound on a seed's pauses. Reports add up the virtual time of all seeds,
+// and a Duration ends at 292 years.
+func longestPause(seed int64) time.Duration {
+	switch {
+	case seed == 1:
+		return year
+	case seed <= 100:
+		return day
+	}
+	return hour
+}
+
+// sleep lets time pass, if there is a clock and it has that much left. Only shrinking uses it up.
+func (e *experiment) sleep(d time.Duration) {
+	if e.mistake != nil || e.clock == nil {
+		return
+	}
+	d = min(d, longestPause(e.clock.Seed()))
+	if e.clock.Now()+d < MaxTime {
+		e.note("time.Sleep(%v)", d.Round(time.Second))
+		e.clock.Sleep(d)
+	}
+}
