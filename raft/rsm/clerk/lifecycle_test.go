@@ -328,7 +328,6 @@ func TestWaitForDisksStillRetriesUntilItsContextEnds(t *testing.T) {
 	text := logged(func() {
 		synctest.Test(t, func(t *testing.T) {
 			_, client, _ := startChores(t, 1, corruptDisk)
-			//lint:ignore SA1019 the former name must keep working
 			ctx := clerk.WaitForDisks(forSeconds(t, 1))
 			_, err := client.Read(ctx, chore{})
 			require.ErrorIs(t, err, context.DeadlineExceeded)
@@ -340,7 +339,6 @@ func TestWaitForDisksStillRetriesUntilItsContextEnds(t *testing.T) {
 
 func TestComplainStillLogsTheError(t *testing.T) {
 	text := logged(func() {
-		//lint:ignore SA1019 the former name must keep working
 		clerk.Complain(errors.New("lost"), "Put", "key", "k")
 	})
 	require.Contains(t, text, "msg=Put key=k err=lost")

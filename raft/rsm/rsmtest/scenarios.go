@@ -215,6 +215,7 @@ func snapshotOvertakes(w *sim.World) {
 		g.Abort("a snapshot brings a slow service up to date", "Raft extended, §7",
 			"A read still waits after 4 s.")
 	}
+	r.journal.take(0, 0)
 	g.agree(g.replica(leader).journal.read()...)
 }
 
