@@ -45,8 +45,11 @@ func (b Builder) Native(ctx context.Context) (string, error) {
 // Wasm returns one of the [catalog.Parts] for the browser. It names no path of this machine, and
 // is gzipped, since many web hosts would serve it uncompressed.
 func (b Builder) Wasm(ctx context.Context, part string, p *Progress) ([]byte, error) {
-	program, err := b.build(ctx, b.Tool.In(b.Root, Browser...), "-trimpath", smallKit, smallSuites,
-		"-tags=lab_noquotes,part,part_"+part)
+	flags := []string{"-trimpath", "-tags=lab_noquotes,part,part_" + part}
+	for _, packages := range notInlined {
+		flags = append(flags, "-gcflags=6.824/"+packages+"=-l")
+	}
+	program, err := b.build(ctx, b.Tool.In(b.Root, Browser...), flags...)
 	if err != nil {
 		return nil, err
 	}
@@ -58,12 +61,12 @@ func (b Builder) Wasm(ctx context.Context, part string, p *Progress) ([]byte, er
 	return zipped.Bytes(), err
 }
 
-// These turn off inlining in the kit and the suites, which makes a download about 3% smaller. The
-// network and the labs are compiled as usual.
-const (
-	smallKit    = "-gcflags=6.824/labrpc/labtest/...=-l"
-	smallSuites = "-gcflags=6.824/...test=-l"
-)
+// notInlined has the packages that are compiled without inlining, which makes a download about 4%
+// smaller. The network, Raft and the ledger are compiled as usual.
+var notInlined = []string{
+	"labrpc/labtest/...", "...test", "raft/rafttest/...", "raft/internal/rules",
+	"main/internal/play/...", "raft/rsm/...", "kvraft...", "shard...",
+}
 
 func (b Builder) build(ctx context.Context, tool gotool.Tool, flags ...string) ([]byte, error) {
 	scratch, err := os.MkdirTemp(b.Scratch, "play-")
