@@ -177,7 +177,7 @@ func envelope[Result any](
 ) (before, after []byte, err error) {
 	snap := snapshot[Result]{Sessions: slices.Collect(sessions.Since(0)), Type: typeHash}
 	for i := range snap.Sessions {
-		if last := snap.Sessions[i].lastRequest(); sessions.unsaved[last] {
+		if last := snap.Sessions[i].lastRequest(); sessions.isUnsaved(last) {
 			snap.Unsaved = append(snap.Unsaved, last)
 		}
 	}

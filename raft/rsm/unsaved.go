@@ -22,15 +22,19 @@ func (s *Session[Result]) lastRequest() Request { return Request{s.ID, s.Seq} }
 
 // markUnsaved records the requests whose results a snapshot has left out.
 func (ss *Sessions[Result]) markUnsaved(requests []Request) {
-	ss.unsaved = map[Request]bool{}
 	for _, r := range requests {
-		ss.unsaved[r] = true
+		ss.unsaved.Set(r.Session, r.Seq)
 	}
+}
+
+func (ss *Sessions[Result]) isUnsaved(r Request) bool {
+	seq, listed := ss.unsaved.Get(r.Session)
+	return listed && seq == r.Seq
 }
 
 // checkSaved returns errUnsaved if the table lacks the result of a session's last request.
 func (ss *Sessions[Result]) checkSaved(last Request) error {
-	if ss.unsaved[last] {
+	if ss.isUnsaved(last) {
 		return errUnsaved
 	}
 	return nil
@@ -44,7 +48,7 @@ func partialEnvelope[Result any](
 	zeroFits := canEncode(Session[Result]{})
 	for session := range sessions.Since(0) {
 		last := session.lastRequest()
-		if !zeroFits || sessions.unsaved[last] || !canEncode(session) {
+		if !zeroFits || sessions.isUnsaved(last) || !canEncode(session) {
 			var none Result
 			session.Last = none
 			snap.Unsaved = append(snap.Unsaved, last)
