@@ -22,7 +22,9 @@ func (t *typeInfo) checkOwnEncoding(b []byte) error {
 	}
 	again, err := t.marshal(number)
 	same := bytes.Equal(again, b)
-	if t.typ.Name() == "Float" { // its mantissa is padded to the words of the writer's platform
+	if t.typ.Name() == "Float" {
+		// A Float is stored in whole machine words, so a 64-bit writer may have used four bytes
+		// more than a 32-bit reader does. Compare only the lengths.
 		const padding = 4
 		same = len(b) <= len(again)+padding
 	}

@@ -49,7 +49,8 @@ func sameCallsSameAnswers(e *experiment, t trial) {
 	if !differ {
 		return
 	}
-	method := "Apply" // it has answered differently, or has left different states for Read
+	// If each machine always gives its own answer to a read, Apply has left different states.
+	method := "Apply"
 	if op.Read && answersVary(a.instance, op) {
 		method = "Read"
 	}
