@@ -75,10 +75,12 @@ func (r *Replica) Capture() func() ([]byte, error) {
 	encode := r.instance.Capture()
 	return func() ([]byte, error) {
 		time.Sleep(encodingTime)
+		// A wrong machine shares memory with its encoder. Without the lock, that would be a data
+		// race, which on a map ends the whole process before the mistake is reported.
+		r.ref.mu.Lock()
+		defer r.ref.mu.Unlock()
 		state, mistake := encode()
 		if mistake != nil {
-			r.ref.mu.Lock()
-			defer r.ref.mu.Unlock()
 			r.ref.fail(mistake, writes)
 			return nil, errReported
 		}
