@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"6.824/raft/internal/sizelimit"
+	"6.824/raft/rsm/internal/deadline"
 )
 
 // This file decides which calls a server accepts, and which get ErrBusy.
@@ -23,9 +24,9 @@ func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 	const callSize = 4 << 10 // approximate memory of a goroutine
 	fits := s.countPausing(r, 1, callSize+size) <= s.config.MaxInFlightBytes
 	defer s.countPausing(r, -1, callSize+size)
-	deadline, _ := ctx.Deadline()
+	due, _ := deadline.Of(ctx)
 	pause := time.Millisecond + time.Duration(s.nonce())%time.Millisecond // not all at once
-	for ; fits && 8*pause < time.Until(deadline); pause *= 2 {
+	for ; fits && 8*pause < time.Until(due); pause *= 2 {
 		select {
 		case <-time.After(pause):
 		case <-s.rf.Done():
@@ -62,7 +63,7 @@ func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) 
 	w *waiter[Result], retry bool, err error,
 ) {
 	w = &waiter[Result]{request: r, size: size, began: time.Now(), done: make(chan struct{})}
-	w.deadline, _ = ctx.Deadline()
+	w.deadline, _ = deadline.Of(ctx)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.auditWaiters()

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-
-	"6.824/raft/rsm/internal/deadline"
 )
 
 // Request identifies an operation: the Seq-th of a session, starting at 1. A client executes its
@@ -45,7 +43,6 @@ func (s *Server[Op, Result]) Propose(ctx context.Context, op Op) (Result, error)
 // longer tell whether it will be. A waiter stands for the request meanwhile. In the first case,
 // advance in apply.go answers it, and in the second, roleChanged.
 func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) outcome[Result] {
-	ctx = deadline.Advisory(ctx)
 	c.header = s.formats.header()
 	encoded, err := s.operations.encode(c, op)
 	if err == nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/raft/rsm/internal/deadline"
 )
 
 // calls are the RPCs of one request, at most one to each server at a time.
@@ -51,8 +52,8 @@ func (cs *calls) start(ctx context.Context, server int, c *call) {
 	if cs.inFlight[server] || len(done) > 0 || !s.reserve(server, q.Size) {
 		return
 	}
-	if deadline, ok := ctx.Deadline(); ok && q.To != nil {
-		q.To.Within = time.Until(deadline)
+	if due, ok := deadline.Of(ctx); ok && q.To != nil {
+		q.To.Within = time.Until(due)
 	}
 	cs.inFlight[server] = true
 	cs.sent++

@@ -18,6 +18,7 @@ import (
 	"unicode/utf8"
 
 	"6.824/labrpc"
+	"6.824/raft/rsm/internal/deadline"
 )
 
 // LogError logs an error that the course's API can't return, unless the network was closed and the
@@ -54,7 +55,7 @@ func ended(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if deadline, ok := ctx.Deadline(); ok && !time.Now().Before(deadline) {
+	if due, ok := deadline.Of(ctx); ok && !time.Now().Before(due) {
 		return context.DeadlineExceeded
 	}
 	return nil

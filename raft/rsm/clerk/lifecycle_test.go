@@ -195,15 +195,8 @@ func TestServiceThatCouldNotStartTellsItsClientsWhy(t *testing.T) {
 
 func TestTimeoutDerivedFromARequestFiresForAnyWithin(t *testing.T) {
 	const timeout = time.Second
-	for within, want := range map[time.Duration]time.Duration{
-		math.MinInt64: 0,
-		-1:            0,
-		0:             timeout,
-		1:             1,
-		timeout / 2:   timeout / 2,
-		timeout:       timeout,
-		2 * timeout:   timeout,
-		math.MaxInt64: timeout,
+	for _, within := range []time.Duration{
+		math.MinInt64, -1, 0, 1, timeout / 2, timeout, 2 * timeout, math.MaxInt64,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
@@ -215,7 +208,7 @@ func TestTimeoutDerivedFromARequestFiresForAnyWithin(t *testing.T) {
 			case <-time.After(time.Minute):
 			}
 			require.ErrorIs(t, ctx.Err(), context.DeadlineExceeded, "within %v", within)
-			require.Equal(t, want, time.Since(began), "within %v", within)
+			require.Equal(t, timeout, time.Since(began), "within %v", within)
 		})
 	}
 }
@@ -225,11 +218,12 @@ func TestServerAnswersAfterTheDeadlineOfARequestsOwnContext(t *testing.T) {
 		s, _, _ := startChores(t, 1)
 		defer time.Sleep(time.Second) // for the machine, if Submit gives up
 		request := firstRequest(t, s)
-		ctx := service.Addressee{Within: time.Millisecond}.Context()
+		ctx, cancel := context.WithCancel(service.Addressee{Within: time.Millisecond}.Context())
+		defer cancel()
 		written, err := s.Submit(ctx, request, chore{Takes: time.Second})
 		require.NoError(t, err)
 		require.Equal(t, 1, written.Done)
-		require.ErrorIs(t, ctx.Err(), context.DeadlineExceeded)
+		require.NoError(t, ctx.Err())
 
 		read, err := s.ReadAll(ctx, []chore{{}})
 		require.NoError(t, err)
@@ -245,13 +239,23 @@ func TestServerAnswersAfterTheDeadlineOfARequestsOwnContext(t *testing.T) {
 	})
 }
 
+func TestAForwardedRequestIsGivenUpAfterItsClientsDeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, client, _ := startChores(t, 1)
+		ctx, cancel := context.WithTimeout(service.Addressee{Within: -1}.Context(), time.Minute)
+		defer cancel()
+		_, err := client.Read(ctx, chore{})
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+	})
+}
+
 func TestServerGivesUpWithAContextDerivedFromARequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _, _ := startChores(t, 1)
 		defer time.Sleep(time.Second) // for the machine
 		request := firstRequest(t, s)
 		to := service.Addressee{Within: time.Millisecond}
-		ctx, cancel := context.WithTimeout(to.Context(), time.Minute)
+		ctx, cancel := context.WithTimeout(to.Context(), 10*time.Millisecond)
 		defer cancel()
 
 		_, err := s.Submit(ctx, request, chore{Takes: time.Second})

@@ -32,9 +32,9 @@ type Addressee struct {
 	Within time.Duration `json:",omitempty"`
 }
 
-// Context returns the context of a request that has just arrived, which ends at the client's
-// deadline. If it is passed as it is to a method of [rsm.Server], that method does not give up
-// then: a late answer is harmless, and the two clocks may differ.
+// Context returns the context of a request that has just arrived. It never ends: a late answer is
+// harmless, and the two clocks may differ. It tells [rsm.Server] and the clients of package clerk
+// how long the request's client will wait, and so does a context that is derived from it.
 func (to Addressee) Context() context.Context {
 	if to.Within == 0 {
 		return context.Background()
