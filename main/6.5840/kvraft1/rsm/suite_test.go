@@ -11,9 +11,14 @@ import (
 var suite = rsmtest.Suite(rsmtest.Implementation{
 	Make: func(p rsmtest.Peer, sm rsmtest.StateMachine) rsmtest.RSM {
 		return rsm.MakeRSM(p.Ends, p.Me, p.Persister, p.MaxRaftState, sm, p.Simulated,
-			p.CheckCapture)
+			p.CheckCapture, p.DrawLimits(withDefaultLimits...))
 	},
 }, labtest.Strict(), labtest.Tiered(), labtest.Can(labtest.Machines, rsmtest.Stops))
+
+// withDefaultLimits has the scenarios in which many requests must wait at one leader.
+var withDefaultLimits = []string{
+	"TestLeaderPartition4A", "TestReplacedRequests", "TestSkippedRequests", "TestLateCommit",
+}
 
 func TestBasic4A(t *testing.T)           { suite.Test(t) }
 func TestConcurrent4A(t *testing.T)      { suite.Test(t) }

@@ -113,7 +113,7 @@ var programs = []struct {
 	{"kvraft-deadlines", kvraftWithDeadlines, []trial{oneSmall,
 		{load{64, 8, kiB}, anyLink},
 		{load{2000, 2, 16}, fastLinks},
-		{load{64, 8, 16 * kiB}, fastLinks},
+		{load{64, 8, 16 * kiB}, anyLink},
 		{load{64, 8, 64 * kiB}, fastLinks}}},
 	{"shardctrler", reconfigure, []trial{oneSmall,
 		{load{64, 4, 16}, anyLink}}},
