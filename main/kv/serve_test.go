@@ -119,7 +119,8 @@ func TestNewcomersOfALongerListStop(t *testing.T) {
 func TestOldServerStopsBesideASecondStore(t *testing.T) {
 	u := newUser(t)
 	flagsOf, newcomers := growByList(t, u)
-	s1, s2 := u.serve(flagsOf("s1")), u.serve(flagsOf("s2"))
+	otherSpelling := strings.NewReplacer("s0=127.0.0.1", "s0=localhost").Replace
+	s1, s2 := u.serve(otherSpelling(flagsOf("s1"))), u.serve(otherSpelling(flagsOf("s2")))
 	u.ok("put key new -servers " + newcomers)
 	require.Contains(t, u.run(command.Failure, "serve "+flagsOf("s0")), "a second store")
 

@@ -21,7 +21,7 @@ func (s *Server[Op, Result]) auditCapture(index int) (check func()) {
 	before := s.checksum(s.freeze())
 	sessions, state, err := s.freeze()
 	return func() {
-		if s.checksum(sessions, state, err) == before {
+		if s.checksum(sessions, state, err) == before || s.stopped() {
 			return
 		}
 		now := s.checksum(s.freeze())

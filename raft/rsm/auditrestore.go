@@ -21,7 +21,7 @@ const tryEvery, suspectFor = 8, 64
 
 // mayAuditRestore reports whether the audit is on, and the machine has no captured state.
 func (s *Server[Op, Result]) mayAuditRestore() bool {
-	return s.config.RestoreMerged != nil && !s.saving.Load()
+	return s.config.RestoreMerged != nil && !s.saving.Load() && !s.stopped()
 }
 
 // restoreMachine passes a snapshot of the current version to Restore, and notes a suspicion.

@@ -37,11 +37,18 @@ type Streamer interface {
 const entryOverhead = 64
 
 // countEntry adds an applied entry of size bytes to the growth of the log.
-func (s *Server[Op, Result]) countEntry(size int) {
+func (s *Server[Op, Result]) countEntry(size int) error {
 	s.logGrowth += size + entryOverhead
-	if machine, ok := s.machine.(Shrinker); ok && machine.Shrunk() {
-		s.logGrowth, s.shrunk = max(s.logGrowth, s.config.MaxRaftState), true
+	machine, ok := s.machine.(Shrinker)
+	if !ok || s.stopped() { // Kill may have come during Apply
+		return nil
 	}
+	return catchPanic(func() error {
+		if machine.Shrunk() {
+			s.logGrowth, s.shrunk = max(s.logGrowth, s.config.MaxRaftState), true
+		}
+		return nil
+	})
 }
 
 // compact takes a snapshot if one is due. If the previous snapshot is still being saved, applyLoop

@@ -70,7 +70,11 @@ func (s *Server[Op, Result]) appendToLog(r Request, encoded []byte) {
 	if refusal == nil {
 		return
 	}
-	// admit and checkSize have ruled out all other reasons.
+	if s.stopped() {
+		s.failWithRaft() // which answers the waiter
+		return
+	}
+	// admit and checkSize have ruled out the other reasons.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.waiters.answer(r, outcome[Result]{err: ErrWrongLeader})

@@ -56,6 +56,7 @@ func TestEachMistakeIsNamedAndShownInAFewCalls(t *testing.T) {
 		applyExpires:          {"Apply depends on the clock", 6},
 		readRangesOverMap:     {"Read depends on more than the state", 6},
 		readExpires:           {"Read depends on the clock", 3},
+		readTellsYear:         {"Read depends on the clock", 2},
 		readSorts:             {"Read changes the state", 7},
 		captureSharesSlice:    {"Capture shares memory with the state: Apply has", 3},
 		captureResets:         {"Capture changes the state", 4},
@@ -70,6 +71,20 @@ func TestEachMistakeIsNamedAndShownInAFewCalls(t *testing.T) {
 			calls := strings.Count(text, ".Apply(") + strings.Count(text, ".Read(")
 			assert.LessOrEqual(t, calls, want.calls)
 		})
+	}
+}
+
+func TestApplyMustNotCompareADrawnDeadlineWithTheClock(t *testing.T) {
+	withDeadline := func(r *rand.Rand) (shelfOp, bool) {
+		op, read := drawShelfOp(5)(r)
+		op.N = int(time.Now().Add(time.Minute).Unix())
+		return op, read
+	}
+	for v, want := range map[variant]string{
+		applyChecksDeadline: "^Apply depends on the clock", inJSON: "^$",
+	} {
+		m := machineTest{machinecheck.NewSubject(v.newShelf, withDeadline)}
+		assert.Regexp(t, want, firstViolation(t, m.alone))
 	}
 }
 

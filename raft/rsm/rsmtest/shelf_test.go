@@ -48,6 +48,8 @@ const (
 	readRangesOverMap
 	readExpires
 	readSorts
+	readTellsYear
+	applyChecksDeadline
 	captureSharesSlice
 	captureResets
 	captureExpires
@@ -126,6 +128,8 @@ func (s *shelf) put(key string, n int) {
 		n = rand.IntN(6)
 	case applyStoresTime:
 		n = time.Now().Nanosecond()
+	case applyChecksDeadline:
+		n = time.Now().Compare(time.Unix(int64(n), 0))
 	case applyStoresYear:
 		n = time.Now().Year()
 	}
@@ -136,6 +140,8 @@ func (s *shelf) Read(o shelfOp) shelfResult {
 	switch {
 	case s.variant == readExpires && s.expired():
 		return shelfResult{}
+	case s.variant == readTellsYear:
+		return shelfResult{N: time.Now().Year()}
 	case o.Kind == "first":
 		return shelfResult{N: s.Counts[s.firstKey(s.variant == readRangesOverMap)]}
 	case o.Kind == "recent" && s.variant == resultSharesSlice:

@@ -82,6 +82,15 @@ func (s *Server) runsOtherStore(ctx context.Context, name string) bool {
 	if err != nil || d.Self.Name != name || d.Settings != s.settings {
 		return false
 	}
-	listsThis := d.Entries[s.name.String()].Addr == s.own.Addr
-	return listsThis && d.Store != 0 && s.storeID() != 0 && d.Store != s.storeID()
+	isOther := d.Store != 0 && s.storeID() != 0 && d.Store != s.storeID()
+	return isOther && s.answersAt(ctx, d.Entries[s.name.String()].Addr)
+}
+
+// answersAt reports whether an address leads to this server, however it is spelled.
+func (s *Server) answersAt(ctx context.Context, addr string) bool {
+	if addr == s.own.Addr {
+		return true
+	}
+	d, err := cluster.Discover(ctx, s.settings.String(), []string{addr}, s.security)
+	return err == nil && d.Self.Name == s.name.String() && d.Store == s.storeID()
 }

@@ -14,9 +14,10 @@ const MaxTime = 200 * 365 * 24 * time.Hour
 
 // The pauses of the rules on clocks. Each also changes all smaller parts of the date and the time.
 const (
-	hour = time.Hour + time.Minute + 1234567891
-	day  = 24*time.Hour + hour
-	year = 400*24*time.Hour + day
+	minute = time.Minute + 1234567891
+	hour   = time.Hour + minute
+	day    = 24*time.Hour + hour
+	year   = 400*24*time.Hour + day
 )
 
 // longestPause returns the bound on a seed's pauses. Reports add up the virtual time of all seeds,
@@ -27,8 +28,10 @@ func longestPause(seed int64) time.Duration {
 		return year
 	case seed <= 100:
 		return day
+	case seed <= 1000:
+		return hour
 	}
-	return hour
+	return minute
 }
 
 // sleep lets time pass, if there is a clock and it has that much left. Only shrinking uses it up.

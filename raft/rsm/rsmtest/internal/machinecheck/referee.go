@@ -202,7 +202,7 @@ func (ref *Referee) fail(seen *Mistake, writes int, probes ...Operation) {
 	ref.failed = true
 	cause := ref.subject.Explain(ref.rand, ref.history(writes), probes)
 	switch {
-	case cause == nil && seen.Check == ReplicasAgree:
+	case cause == nil && seen.Check == ReplicasAgree && len(probes) > 0: // about an answer
 		seen.What = contract.Say("%s\nWithout a cluster and at one instant, the same writes "+
 			"show no mistake. A method may depend on the clock, or Read may change the state. "+
 			"TestAlone looks for both.", seen.What)

@@ -9,6 +9,9 @@ type rule struct {
 	// atEachWrite says that a mistake may show only for a moment, such as between the release of a
 	// lock and its next use. The rule then also gets the trials of [trial.closeUps].
 	atEachWrite bool
+	// needsNewOperations says that the mistake may not show once the deadlines in the operations
+	// have passed: see [search.withNewOperations].
+	needsNewOperations bool
 }
 
 // ruleOfChance is the index of the one rule whose outcome may vary from try to try.
@@ -21,8 +24,9 @@ func rules() []rule {
 		{try: resultsCanBeSent},
 		ruleOfChance: {try: sameCallsSameAnswers},
 		{try: readChangesNothing},
-		{try: readIgnoresClock(day)},
-		{try: applyIgnoresClock(day)},
+		{try: readIgnoresClock(day), needsNewOperations: true},
+		{try: applyIgnoresClock(day), needsNewOperations: true},
+		{try: readIgnoresClock(year)},
 		{try: applyIgnoresClock(year)},
 		{try: constructorIgnoresClock(day)},
 		{try: resultsStay},

@@ -30,7 +30,34 @@ func (s *Subject) Search(r *rand.Rand, clock Clock) *Mistake {
 	if mistake != nil {
 		return mistake
 	}
-	return newSearch(s, r, clock).run(trials)
+	search := newSearch(s, r, clock)
+	if mistake := search.run(trials); mistake != nil {
+		return mistake
+	}
+	return search.withNewOperations()
+}
+
+// withNewOperations draws each trial just before its experiment, since an operation may have a
+// deadline such as "a minute from now". Time does not go back, so such a failure can't be shrunk.
+// The shortest of them is reported instead.
+func (s *search) withNewOperations() *Mistake {
+	for i, rule := range s.rules {
+		var shortest *experiment
+		for n := 0; rule.needsNewOperations && n < searchTrials; n++ {
+			trials, mistake := s.subject.drawTrials(s.rand, 1)
+			if mistake != nil {
+				return mistake
+			}
+			f := s.try(i, trials[0], 1)
+			if f != nil && (shortest == nil || len(f.experiment.calls) < len(shortest.calls)) {
+				shortest = f.experiment
+			}
+		}
+		if shortest != nil {
+			return shortest.report()
+		}
+	}
+	return nil
 }
 
 // Explain looks for the reason that a replica has answered one of the probes wrongly, after a
