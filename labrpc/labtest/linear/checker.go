@@ -19,13 +19,20 @@ type checker struct {
 	equal     func(a, b any) bool // the model's, unguarded
 
 	panic atomic.Value // the model's first
+
+	// aborted ends when a step has ended its goroutine, for which porcupine would wait for ever.
+	aborted context.Context
+	abort   context.CancelFunc
 }
 
 func newChecker(model porcupine.Model, patience time.Duration) *checker {
 	c := &checker{model: model, deadline: time.Now().Add(patience)}
+	c.aborted, c.abort = context.WithCancel(context.Background())
 	c.guard()
 	return c
 }
+
+var stepExited = contract.Say("Step has ended its goroutine, as t.Fatal does. Let it return false.")
 
 // guard keeps a panic of the model from ending the process: porcupine calls the model on its own
 // goroutines.
@@ -38,8 +45,16 @@ func (c *checker) guard() {
 		}
 	}
 	c.model.StepContext = func(ctx context.Context, state, input, output any) (bool, any) {
+		returned := false
+		defer func() {
+			if !returned && c.panic.CompareAndSwap(nil, stepExited) {
+				c.abort()
+			}
+		}()
 		defer c.catch("Step at input %+v, output %+v, state %+v", input, output, state)
-		return inContext(ctx, state, input, output)
+		legal, next := inContext(ctx, state, input, output)
+		returned = true
+		return legal, next
 	}
 	initial, hash := c.model.Init, c.model.Hash
 	c.model.Init = func() any {
@@ -80,7 +95,12 @@ func (c *checker) catch(where string, args ...any) {
 
 // run checks ops, partition by partition.
 func (c *checker) run(ops []porcupine.Operation) porcupine.CheckResult {
-	return c.search(c.parts(ops), false).result
+	parts := c.parts(ops)
+	result := c.search(parts, false).result
+	if result == porcupine.Ok && c.jointlyIllegal(parts) {
+		return porcupine.Illegal
+	}
+	return result
 }
 
 // parts partitions ops as the model does.

@@ -55,6 +55,11 @@ func (m Moment) Compare(n Moment) int {
 // Check returns "" if the history is linearizable, otherwise what is wrong with it. It may take
 // patience, or longer on a busy machine; not to decide in time is a failure. It must be called
 // outside of a bubble.
+//
+// An operation follows those that have returned at an earlier moment, and the answered ones of its
+// own client with a lower number. For the latter, a Partition must keep the operations' Metadata.
+// If several clients go from one partition to another at the same moment, these partitions are
+// also searched together. That search is bounded: if it is undecided, their own verdicts stand.
 func Check(model porcupine.Model, history []*Operation, patience time.Duration) (failure string) {
 	failure, _ = Blame(model, history, patience)
 	return failure
@@ -94,7 +99,7 @@ func Judge(model porcupine.Model, history []*Operation, patience time.Duration) 
 	cputime.Allow(patience, func(timeout time.Duration) bool {
 		c.deadline = time.Now().Add(timeout)
 		result = c.run(ops)
-		return result != porcupine.Unknown
+		return result != porcupine.Unknown || c.aborted.Err() != nil
 	})
 	switch {
 	case c.panic.Load() != nil:
@@ -167,7 +172,7 @@ func operations(history []*Operation) (ops []porcupine.Operation) {
 			continue
 		}
 		// A client's next operation follows its last one, also in one step. Times can express that
-		// only if no other operation returns in that step.
+		// only if no other operation returns in that step. For the rest, see ties.go.
 		if r := returns[op.Call]; len(r) == 1 && r[0].Client == op.Client && r[0].N < op.N {
 			x.Call++
 		}

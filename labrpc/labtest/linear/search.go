@@ -24,6 +24,7 @@ func (s search) orders() (orders [][]porcupine.Operation) {
 		if s.pruned {
 			order = restored(order)
 		}
+		unmarkTies(order)
 		orders = append(orders, order)
 	}
 	slices.SortFunc(orders, func(a, b []porcupine.Operation) int { // porcupine has them in a map
@@ -50,6 +51,14 @@ const refusalsPerStep = 16
 
 // search looks for a linearization of each part. With orders, it keeps the longest ones.
 func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
+	if marked, found := markTies(parts); found {
+		return c.keepingTies().searchBothWays(marked, orders)
+	}
+	return c.searchBothWays(parts, orders)
+}
+
+// searchBothWays runs the plain search, and the pruned one if there are many open operations.
+func (c *checker) searchBothWays(parts [][]porcupine.Operation, orders bool) search {
 	all := slices.Concat(parts...)
 	if countOpen(all) <= fewOpen {
 		return c.askByWindows(c.model, c.model, parts, orders)
@@ -71,14 +80,25 @@ func (c *checker) search(parts [][]porcupine.Operation, orders bool) search {
 func (c *checker) ask(model porcupine.Model, parts [][]porcupine.Operation, orders bool) search {
 	model.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return parts }
 	left := time.Until(c.deadline)
-	switch {
-	case left <= 0:
+	if left <= 0 || c.aborted.Err() != nil {
 		return search{result: porcupine.Unknown}
-	case !orders:
-		return search{result: porcupine.CheckOperationsTimeout(model, nil, left)}
 	}
-	result, info := porcupine.CheckOperationsVerbose(model, nil, left)
-	return search{result: result, info: info}
+	done := make(chan search, 1)
+	go func() {
+		var s search
+		if orders {
+			s.result, s.info = porcupine.CheckOperationsVerbose(model, nil, left)
+		} else {
+			s.result = porcupine.CheckOperationsTimeout(model, nil, left)
+		}
+		done <- s
+	}()
+	select {
+	case s := <-done:
+		return s
+	case <-c.aborted.Done():
+		return search{result: porcupine.Unknown}
+	}
 }
 
 // askFor is askByWindows with a limit on the steps. A comparison of two states counts as one, and
