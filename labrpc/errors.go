@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 
 	"6.824/labrpc/internal/once"
+	"6.824/labrpc/internal/testexit"
 )
 
 // The errors of [ClientEnd.Do], [ClientEnd.Go] and [ClientEnd.Begin] wrap one of these.
@@ -120,7 +121,7 @@ func (n *Network) rescue() {
 	if n.options.Panicked == nil {
 		return
 	}
-	if p := recover(); p != nil {
+	if p := testexit.Or(recover()); p != nil {
 		n.options.Panicked("a callback of the network", p, debug.Stack())
 	}
 }

@@ -39,6 +39,7 @@ type Options struct {
 	// simulation, a callback of At, Hook, Observe or Go. If Panicked is nil, the network logs the
 	// panic of a handler, and that of a callback ends the process. For a handler, where is
 	// "METHOD at SERVER".
+	// A call of t.Fatal or t.Skip in these places counts as a panic.
 	Panicked func(where string, value any, stack []byte)
 
 	// Undeliverable is called with the error of a one-way message that can't be encoded or has no

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -66,4 +67,18 @@ func (res *result) countAdded() {
 		res.Untried = "only safety was judged, since no check of progress was completed: see " +
 			"Fixture.Recover"
 	}
+	res.Counters[res.extent()] = 1
+}
+
+// extent returns the counter that says how much a run has done under added faults.
+func (res *result) extent() string {
+	switch {
+	case res.Counters[contract.Idle] > 0:
+		return checks.RanNothing
+	case res.Counters[contract.Recovered] == 0:
+		return checks.RanUnproven
+	case !contract.SetAside(res.Counters).IsZero():
+		return checks.RanOnlyLoad
+	}
+	return checks.RanOwnSteps
 }

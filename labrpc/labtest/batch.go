@@ -11,7 +11,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -131,12 +133,17 @@ func (b *batch) runner(i int) *runner {
 // run runs a trial when a core is free. It returns nil if no further seed is wanted by then.
 func (b *batch) run(r *runner, i int) (res *result) {
 	b.suite.onACore(func() {
+		hasError := watchErrors(b.t)
 		switch {
 		case b.hung.Load() || b.enough.Load() || thisRun.failsFast():
 		case b.sc.Stalls == sim.FreeRun:
 			res = r.runFree()
 		default:
 			res = r.run(b.trials[i].twice)
+		}
+		alone := len(b.trials) == 1 || runtime.GOMAXPROCS(0) == 1
+		if res != nil && res.OK && alone && hasError() {
+			res.fail(r, newViolation(checks.UsesWorld, contract.Setup, adviceOnErrors), evidence{})
 		}
 		if res != nil && !res.OK && !r.putsOff(res) { // before the core is free
 			thisRun.fail(res)
@@ -158,9 +165,7 @@ func (b *batch) finish(i int, res *result) {
 		b.shrinking.CompareAndSwap(false, true) {
 		r := b.runner(i)
 		r.added = res.added
-		if s := r.shrink(res); s != nil {
-			res.addShrunk(r, s)
-		}
+		r.shrinkReport(res)
 	}
 	if broken && res.Failure != "" {
 		b.t.Log("as it must be: " + res.Failure)

@@ -43,7 +43,7 @@ func TestOutputOfGoTest(t *testing.T) {
 	require.Contains(t, out, "all is well -- 2 seeds, 1 server, 0 RPCs, 0 bytes, 3m20s of "+
 		"virtual time; faults that hit: crash 12\n")
 	require.Regexp(t, `(?s)it is frail\n.*--- SKIP: TestIdle`, out) // TestGreen runs beside it
-	require.Regexp(t, `\nNothing was done .*\nadded faults: 2 of 2 runs .* skipped: 1\n$`, out)
+	require.Regexp(t, `\nNothing was done .*\nadded faults: of 2 runs, .* skipped: 1\n$`, out)
 	require.Less(t, strings.Count(run(2, "-lab.inject=loss=1%"), "\n"), 30)
 	require.Contains(t, run(2, "-lab.inject=help"), "\n  one-way-cuts ")
 	out = run(1, "-test.run=Green|Idle", "-lab.inject=pauses")

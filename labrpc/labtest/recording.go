@@ -74,6 +74,21 @@ func (s *Suite) inspectable() bool {
 	return s.Foreign && (s.learners || alone) && !race.Enabled
 }
 
+// finishTrace ends the trace of a run, and gives the result its story.
+func (r *runner) finishTrace(tr *traceFile, res *result) error {
+	tr.story.conclude(res)
+	last := footer(res.Digest, res.violation)
+	if res.violation != nil || oneSeed() || *flags.page != "" {
+		tr.explain(res.run.Orders())
+	}
+	if res.violation != nil && r.suite.TellsFaults || res.wrongAnswer() != nil {
+		res.story = tr.story.screenful(res)
+	} else if res.violation != nil && isPlain() {
+		res.story = tr.story.latest(res)
+	}
+	return tr.close(last)
+}
+
 // footer returns the last line of a trace.
 func footer(digest string, v *sim.Violation) trace.Footer {
 	f := trace.Footer{Digest: digest, OK: v == nil}

@@ -2,6 +2,7 @@ package labtest
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -80,6 +81,7 @@ func (res *result) fail(r *runner, v *sim.Violation, ev evidence) {
 		ev.again = reproCommand(r)
 	}
 	res.OK, res.violation, res.evidence = false, v, ev
+	delete(res.Counters, res.extent())
 	res.Class, res.Check, res.Page = classOf(v.Check), v.Check, ev.page
 	res.Report = report(r.label(), v, ev)
 	res.add(contract.NewField(contract.TestField, contract.Verbatim(r.sc.source())))
@@ -136,7 +138,9 @@ func classOf(check string) contract.Class {
 // show writes a page beside a trace and returns its file, or why there is none.
 func show(tracePath string) string {
 	page := strings.TrimSuffix(tracePath, ".jsonl") + ".html"
-	if err := writePage(page, tracePath); err != nil {
+	var err error
+	panicked := withoutPanic(func() { err = writePage(page, tracePath) })
+	if err = errors.Join(err, panicked); err != nil {
 		return "none: " + err.Error()
 	}
 	return page

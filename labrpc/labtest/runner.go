@@ -2,6 +2,7 @@ package labtest
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -79,21 +80,7 @@ func (r *runner) run(selfCheck bool) *result {
 		res.tellStory()
 		r.excuse(res)
 	case selfCheck:
-		d := &divergence{first: &events}
-		again := r.once("", d.sink)
-		if again.run.Frozen != "" {
-			res.run = again.run
-			res.fail(r, frozen(again), evidence{})
-			break
-		}
-		d.close()
-		if d.found {
-			res.fail(r, d.violation(), evidence{})
-		} else if again.Digest != res.Digest {
-			res.fail(r, newViolation(sim.OneHistory, contract.Setup, contract.Say(
-				"the digests of two runs differ, though no event does: %s and %s",
-				res.Digest, again.Digest)), evidence{})
-		}
+		r.repeat(res, &events)
 	}
 	if res.OK && *flags.page != "" {
 		res.Page = show(r.tracePath(*flags.trace))
@@ -290,16 +277,8 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 	res := newResult(r, sim.Run(r.t, c, sc.Run))
 	res.late = late
 	if tr != nil && res.run.Frozen == "" { // the frozen world may still write
-		tr.story.conclude(res)
-		last := footer(res.Digest, res.violation)
-		if res.violation != nil || oneSeed() || *flags.page != "" {
-			tr.explain(res.run.Orders())
-		}
-		untraced = tr.close(last)
-		if res.violation != nil && r.suite.TellsFaults || res.wrongAnswer() != nil {
-			res.story = tr.story.screenful(res)
-		} else if res.violation != nil && isPlain() {
-			res.story = tr.story.latest(res)
+		if err := withoutPanic(func() { untraced = r.finishTrace(tr, res) }); err != nil {
+			untraced = errors.Join(err, tr.file.Close())
 		}
 	}
 	if res.untraced = untraced; untraced != nil && res.violation == nil {

@@ -13,6 +13,36 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
+// repeat runs a seed that has passed once more, and fails it unless it passes with the same events.
+func (r *runner) repeat(res *result, events *eventLog) {
+	d := &divergence{first: events}
+	again := r.once("", d.sink)
+	if again.run.Frozen != "" {
+		res.run = again.run
+		res.fail(r, frozen(again), evidence{})
+		return
+	}
+	differs := func(what contract.Message) {
+		res.fail(r, newViolation(sim.OneHistory, contract.Setup, what), evidence{})
+	}
+	d.close()
+	switch {
+	case again.violation != nil && !again.undecided(): // which depends on the machine's load
+		what := contract.Say("This seed passed, but its second run broke %q: %s\n"+
+			"Look for state that outlives a run, such as a package variable.",
+			contract.Term(again.violation.Check), again.violation.Failure.What)
+		if d.found {
+			what = contract.Join("\n", what, d.violation().Failure.What)
+		}
+		differs(what)
+	case d.found:
+		res.fail(r, d.violation(), evidence{})
+	case again.Digest != res.Digest:
+		differs(contract.Say("the digests of two runs differ, though no event does: %s and %s",
+			res.Digest, again.Digest))
+	}
+}
+
 // eventLog keeps all events of a run. It grows in pieces: copying a growing slice over and over
 // would cost more than the rest of the self-check. Only the engine's goroutine touches it.
 type eventLog struct {

@@ -16,6 +16,31 @@ import (
 // overtime is how long runs may go on after the budget, so that the case can still be tidied.
 const overtime = 2 * time.Second
 
+// shrinkReport gives a failure the report of a smaller run, if it can. Shrinking takes long, so the
+// verdict is printed before it.
+func (r *runner) shrinkReport(res *result) {
+	if !res.OK && isPlain() {
+		printNow(r.t, fmt.Sprintf("%s broke %q; shrinking it", r.label(), res.rule()))
+	}
+	err := withoutPanic(func() {
+		if s := r.shrink(res); s != nil {
+			res.addShrunk(r, s)
+		}
+	})
+	if err != nil {
+		res.notShrunk(r, err)
+	}
+}
+
+// notShrunk says why shrinking has failed.
+func (res *result) notShrunk(r *runner, err error) {
+	if res.Report == nil { // the scenario had to break
+		r.t.Errorf("-lab.shrink: %v", err)
+		return
+	}
+	res.add(contract.NewField(contract.ShrunkField, contract.Say("no: %v", err)))
+}
+
 // shrink makes a failure smaller, as long as the same rule is the first to break. It returns nil
 // if it can't, and says so in the report if the reason is the time.
 //
@@ -94,7 +119,7 @@ func (res *result) addShrunk(r *runner, s *shrink.Result) {
 	dir := traceDir()
 	file, err := saveCase(s.Case, dir)
 	if err != nil {
-		r.t.Errorf("-lab.shrink: %v", err)
+		res.notShrunk(r, err)
 		return
 	}
 	small := *r

@@ -27,6 +27,8 @@ type story struct {
 	losses *losses                    // nil if the suite has a storyteller
 	dated  map[*contract.Message]bool // the words of the lines that [story.insert] has added
 
+	tellErr error // why the storyteller has stopped, nil if it has not
+
 	busy    map[string]operation    // of the clients that wait for an answer
 	waiting map[string][]trace.Told // what they are to ask next
 	heard   map[string][]string     // the servers that have replied to them
@@ -62,10 +64,12 @@ func InEnglish(say func(sim.Event) contract.Message) func(sim.Event) string {
 // newStory returns an empty story. Its sink is see.
 func (r *runner) newStory(played bool) *story {
 	var tell func(sim.Event) string
+	var err error
 	if r.suite.Tell != nil {
-		tell = r.suite.Tell()
+		err = withoutPanic(func() { tell = r.suite.Tell() })
 	}
 	s := newStory(tell, played)
+	s.tellErr = err
 	s.terse = r.suite.TellsFaults
 	return s
 }
@@ -259,8 +263,15 @@ func saying(line trace.Told, m contract.Message) trace.Told {
 	return line
 }
 
-// told returns what the suite tells of an event.
-func (s *story) told(e sim.Event) contract.Message {
+// told returns what the suite tells of an event. A storyteller that has panicked tells no more.
+func (s *story) told(e sim.Event) (m contract.Message) {
+	if s.tellErr == nil {
+		s.tellErr = withoutPanic(func() { m = s.askStoryteller(e) })
+	}
+	return m
+}
+
+func (s *story) askStoryteller(e sim.Event) contract.Message {
 	text := s.tell(e)
 	if s.words != nil {
 		if m := s.words(e); m.String() == text {
@@ -319,6 +330,10 @@ func (s *story) conclude(res *result) {
 		}
 		s.tellCauses(res)
 		s.breaks(v)
+	}
+	if s.tellErr != nil {
+		s.lines = append(s.lines, saying(trace.Told{At: res.Virtual(), Seq: res.Events - 1},
+			contract.Say("(The story is incomplete, since Suite.Tell has failed: %v)", s.tellErr)))
 	}
 }
 

@@ -8,18 +8,18 @@ import (
 // A clock is the monotonic clock of a host, which may run too fast or too slow. It belongs to the
 // loop's goroutine.
 type clock struct {
-	host  Host
-	start time.Time     // when the clock was made
-	wall  bool          // start has no monotonic clock, as in a bubble
-	since time.Duration // real time from start until the clock was last read
-	read  time.Duration // the time that the clock showed at that reading
+	pace  func() float64 // of the host
+	start time.Time      // when the clock was made
+	wall  bool           // start has no monotonic clock, as in a bubble
+	since time.Duration  // real time from start until the clock was last read
+	read  time.Duration  // the time that the clock showed at that reading
 	timer *time.Timer
 	armed time.Duration // when the timer fires, as real time since start; 0 if never set
 }
 
 func newClock(h Host) clock {
 	now := time.Now()
-	return clock{host: h, start: now, wall: now == now.Round(0)}
+	return clock{pace: h.Pace, start: now, wall: now == now.Round(0)}
 }
 
 // elapsed returns the time since start. Without a monotonic clock, [time.Since] is slow.
@@ -36,7 +36,7 @@ func (c *clock) now() time.Duration {
 	t := c.elapsed()
 	d := t - c.since
 	c.since = t
-	if pace := c.host.Pace(); pace != 1 {
+	if pace := c.pace(); pace != 1 {
 		d = time.Duration(float64(d) * pace)
 	}
 	c.read += d
@@ -46,7 +46,7 @@ func (c *clock) now() time.Duration {
 // when returns how long after start the clock reaches the given time, at its present pace.
 func (c *clock) when(at time.Duration) time.Duration {
 	d := max(at-c.read, 0)
-	if pace := c.host.Pace(); pace != 1 {
+	if pace := c.pace(); pace != 1 {
 		d = time.Duration(min(math.Ceil(float64(d)/pace), math.MaxInt64/2))
 	}
 	return c.since + d

@@ -1,12 +1,18 @@
 package loop
 
-import "time"
+import (
+	"time"
+
+	"6.824/labrpc/internal/simulated"
+)
 
 // A Node is a loop whose events are functions. They run one at a time on one goroutine, so the
 // state they share needs no lock. They must not block. Start anything that takes time, such as an
 // RPC, on another goroutine and post its result.
 type Node struct {
 	loop *Loop[func()]
+	// A simulator wants to know whether the code uses the clock, which the loop always reads.
+	isSimulated bool
 
 	// These belong to the loop's goroutine.
 	now    time.Duration
@@ -16,6 +22,10 @@ type Node struct {
 // Start starts a node on the given host. It runs until [Node.Close].
 func Start(host Host) *Node {
 	n := &Node{loop: New[func()](host)}
+	if pace := simulated.QuietPace(host); pace != nil {
+		n.loop.clock.pace = pace
+		n.isSimulated = true
+	}
 	go n.loop.Run(n.turn)
 	return n
 }
@@ -51,5 +61,10 @@ func (n *Node) Wait(done <-chan struct{}) bool { return n.loop.Wait(done) }
 func (n *Node) Close() { n.loop.Close() }
 
 // Now returns the time since Start by the host's clock, as of the current batch. Call it on the
-// loop only.
-func (n *Node) Now() time.Duration { return n.now }
+// loop only. A simulator can skew this clock, but not that of package time.
+func (n *Node) Now() time.Duration {
+	if n.isSimulated {
+		n.loop.host.Pace() // which counts as a reading
+	}
+	return n.now
+}

@@ -3,6 +3,8 @@ package loop
 import (
 	"slices"
 	"time"
+
+	"6.824/labrpc/internal/simulated"
 )
 
 // A Timer runs a function on a node's loop at a later time. Use it on the loop only.
@@ -14,6 +16,9 @@ type Timer struct {
 
 // After runs f on the loop after d has passed by the host's clock. Call it on the loop only.
 func (n *Node) After(d time.Duration, f func()) *Timer {
+	if n.isSimulated {
+		simulated.SetsTimer(n.loop.host)
+	}
 	t := &Timer{node: n, f: f}
 	t.Reset(d)
 	return t

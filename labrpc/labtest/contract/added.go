@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"6.824/labrpc/labtest/internal/checks"
 )
 
 // The counters of a run with the faults of -lab.inject.
@@ -31,29 +33,36 @@ func NothingDone(sums map[string]int64) Message {
 
 // SumsOfAdded returns a line about the runs with added faults that have these sums of counters.
 func SumsOfAdded(sums map[string]int64, failed, skipped int) Message {
-	_, stopped := stops(sums)
-	return Say("added faults: %d of %d runs passed in full, %d failed; scripts cut short: %d; "+
-		"runs without work under the faults: %d; scenarios skipped: %d",
-		sums[Recovered], sums[Disturbed], failed, stopped, sums[Idle], skipped)
+	parts := []Message{Say("added faults: of %d runs, %d ran all their own steps, %d were cut "+
+		"short and went on with only the standard load, %d did nothing under the faults, and %d "+
+		"failed", sums[Disturbed], sums[checks.RanOwnSteps], sums[checks.RanOnlyLoad],
+		sums[checks.RanNothing], failed)}
+	if n := sums[checks.RanUnproven]; n > 0 {
+		parts = append(parts, Say("%d ended without a check of progress", n))
+	}
+	if skipped > 0 {
+		parts = append(parts, Say("scenarios skipped: %d", skipped))
+	}
+	return Join("; ", parts...)
 }
 
 // stops returns the checks at which scenarios have stopped, and in how many runs.
-func stops(sums map[string]int64) (checks []Message, runs int64) {
+func stops(sums map[string]int64) (names []Message, runs int64) {
 	for _, counter := range slices.Sorted(maps.Keys(sums)) {
 		if check, ok := strings.CutPrefix(counter, Unjudged); ok {
-			checks, runs = append(checks, Term(check)), runs+sums[counter]
+			names, runs = append(names, Term(check)), runs+sums[counter]
 		}
 	}
-	return checks, runs
+	return names, runs
 }
 
 // SetAside says at which checks scenarios have stopped in runs with these sums of counters, if
 // any.
 func SetAside(sums map[string]int64) Message {
-	checks, stopped := stops(sums)
+	names, stopped := stops(sums)
 	if stopped == 0 {
 		return Message{}
 	}
 	return Say("the script was cut short where added faults can fail correct code: %s",
-		Join("; ", checks...))
+		Join("; ", names...))
 }

@@ -360,6 +360,15 @@ func (a *Active) setHung(_ *Fault, node string) {
 
 func (a *Active) hitIfUp(f *Fault, node string) {
 	if a.stage.Up(node) {
+		a.hit(f, node)
+	}
+}
+
+// hit counts a hit on a machine. A simulated world does so only if the code could notice it.
+func (a *Active) hit(f *Fault, node string) {
+	if world, ok := a.stage.(interface{ Hit(kind, node string) }); ok {
+		world.Hit(f.Kind, node)
+	} else {
 		a.stage.Count("hit:" + f.Kind)
 	}
 }

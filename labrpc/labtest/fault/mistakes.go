@@ -139,7 +139,7 @@ func (a *Active) mixUpDisks(f *Fault, node string) {
 
 func (a *Active) mixUpPeers(f *Fault, node string) {
 	if a.admit(f, node) != nil {
-		a.stage.Count("hit:" + f.Kind)
+		a.hit(f, node)
 		a.operated.Reboot(node, func() string {
 			a.operated.SetPeers(node, f.To)
 			return ""

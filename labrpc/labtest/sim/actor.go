@@ -2,9 +2,7 @@ package sim
 
 import (
 	"runtime"
-	"runtime/debug"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -237,27 +235,4 @@ func inWords(actor string) contract.Message {
 		return contract.Term(theFaults)
 	}
 	return contract.Verbatim(actor)
-}
-
-// catch, deferred, turns a panic into a violation.
-func (w *World) catch(where contract.Message) {
-	if p := recover(); p != nil {
-		w.panicked(where, p, debug.Stack())
-	}
-}
-
-// NoPanic is the check that fails when code under test panics.
-const NoPanic = "no panic"
-
-// networkPanicked is [labrpc.Options].Panicked, which names a handler as "METHOD at SERVER".
-func (w *World) networkPanicked(where string, value any, stack []byte) {
-	words := contract.Term(where)
-	if method, server, ok := strings.Cut(where, " at "); ok {
-		words = contract.Say("%s at %v", method, server)
-	}
-	w.panicked(words, value, stack)
-}
-
-func (w *World) panicked(where contract.Message, value any, stack []byte) {
-	w.breached(panicBreach(where, value, stack), false)
 }

@@ -8,7 +8,6 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/internal/bubble"
 	"6.824/labrpc/labtest/internal/quote"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
@@ -164,17 +163,6 @@ func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
 	if quote.Linked {
 		c.Code = quote.Lines(steps, f)
 	}
-}
-
-// panicBreach describes a panic of the calling goroutine. stack was taken after it.
-func panicBreach(where contract.Message, value any, stack []byte) Breach {
-	b := Breach{Check: NoPanic,
-		What: contract.Say("%s panicked: %v\n%s", where, value, bubble.Panicked(string(stack)))}
-	if o := stalls.Current(); o != nil && o.Process != nil {
-		b.Server = o.Name
-	}
-	b.Quotes = quote.Panic(b.Server, string(stack))
-	return b
 }
 
 // QuoteOnlyWaits is for code that is no replicated service, so that its last decisions say nothing

@@ -16,6 +16,8 @@ type counters struct {
 	network [labrpc.Failed + 1]int64
 	atLeast []Quota
 	overall map[string]int64
+
+	unnoticed []hit // not counted yet: see reach.go
 }
 
 func newCounters() counters {
@@ -45,6 +47,7 @@ func (w *World) Add(name string, n int64) {
 func (w *World) Counter(name string) int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.countLateHits()
 	return w.counters.all()[name]
 }
 

@@ -80,8 +80,12 @@ func (w *World) after(at time.Duration, key string, f func()) {
 	w.net.At(w.start.Add(max(at, w.Now())), key, f)
 }
 
-// Heal ends every fault: links are healthy again, and machines that are down or paused run again.
-// Faults that are scheduled for later still happen. For added faults, see [World.OnRecovery].
+// Heal ends every injected fault, and machines that are down or paused run again. Faults that are
+// scheduled for later still happen. For added faults, see [World.OnRecovery].
+//
+// Settings stay, so that a scenario can heal one partition after another on a lossy network. End
+// [World.Unreliable], and what you have set on [World.Net] or [Machine.Disk], in the same way in
+// which you began it.
 func (w *World) Heal() {
 	if a := w.added; a != nil && a.progress == nil && !a.held.Load() &&
 		(w.plan == nil || !w.plan.Played) {
@@ -101,7 +105,8 @@ func (w *World) Heal() {
 	}
 }
 
-// Unreliable makes the network the course's unreliable one, or ends that.
+// Unreliable makes the network the course's unreliable one, or ends that. [World.Heal] does not
+// end it, but does end an injected fault of the kind "unreliable".
 func (w *World) Unreliable(yes bool) {
 	w.net.Reliable(!yes)
 	w.NoteFault(yes, fault.Fault{Kind: "unreliable"})

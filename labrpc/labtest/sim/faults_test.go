@@ -19,6 +19,7 @@ import (
 func bootClerk(n *Process) func() {
 	quit, gone := make(chan struct{}), make(chan struct{})
 	v := n.Open()
+	n.Peers(nil)
 	n.Serve(&Echo{node: n})
 	var ends []*labrpc.ClientEnd
 	for _, peer := range n.machine.w.Machines() {
@@ -199,7 +200,7 @@ func TestClientNoticesFaults(t *testing.T) {
 			w.Counter("failed during"))
 		require.Equal(t, x.waits, w.Counter("waited during") > 0, "%v: %d", x.f,
 			w.Counter("waited during"))
-		require.Positive(t, w.Counter("hit:"+x.f.Kind), "%v", x.f)
+		require.Equal(t, x.f.Kind != "skew", w.Counter("hit:"+x.f.Kind) > 0, "%v", x.f)
 	}
 }
 

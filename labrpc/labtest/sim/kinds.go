@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/checks"
 )
 
 // Kinds lists names of checks by their kind.
@@ -31,15 +32,15 @@ var kitKinds = Kinds{
 		"no request is left waiting"},
 	contract.Cost: {NothingLeft},
 	contract.Setup: {NotVacuous, OneHistory, saneCase, saneSchedule, contract.Modelled,
-		"a client does one operation at a time"},
+		checks.UsesWorld, "a client does one operation at a time"},
 }
 
 // kindOf returns the kind of a check. w.mu is held, or the run is over.
 func (w *World) kindOf(check string) contract.Kind {
 	for _, kinds := range append(slices.Clip(w.kinds), kitKinds) {
-		for kind, checks := range kinds {
+		for kind, names := range kinds {
 			if kind != contract.Scripted && kind != contract.Safety &&
-				slices.Contains(checks, check) {
+				slices.Contains(names, check) {
 				return kind
 			}
 		}

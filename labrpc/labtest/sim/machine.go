@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"6.824/labrpc/internal/testexit"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
@@ -23,6 +24,7 @@ type Machine struct {
 	boot func(*Process) (stop func())
 	disk *disk.Disk
 	pace atomic.Uint64 // math.Float64bits of the clock's rate
+	used atomic.Uint32 // the facilities that its processes have used
 
 	spared atomic.Bool // see Spare
 	// In a run with added faults, a machine runs only if both they and the scenario let it.
@@ -286,11 +288,11 @@ func (m *Machine) bury() {
 // end calls a process's stop function. A panic in it is a violation, even after the run.
 func (m *Machine) end(stop func()) {
 	defer func() {
-		if v := recover(); v != nil {
+		if v := testexit.Or(recover()); v != nil {
 			b := panicBreach(contract.Say("the stop of %s", m.name), v, debug.Stack())
 			m.w.breached(b, false)
 			m.w.afterwards(func() *Violation {
-				late := newViolation(NoPanic, "", b.What)
+				late := newViolation(b.Check, "", b.What)
 				late.Failure.Code = b.Quotes
 				return late
 			})
@@ -368,6 +370,7 @@ func (m *Machine) release(p *Process) {
 
 // wrote records a write of the machine's disk.
 func (m *Machine) wrote(dw disk.Write) {
+	m.use(usesDisk)
 	if m.w.free {
 		return
 	}

@@ -31,6 +31,7 @@ func (w *World) Quorum() []string {
 // of the kind "wrongpeers" says otherwise. Call it in the boot function.
 func (p *Process) Peers(right []string) []string {
 	m := p.machine
+	m.use(usesPeers)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.peers != nil {

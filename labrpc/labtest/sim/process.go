@@ -2,10 +2,8 @@ package sim
 
 import (
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"runtime"
-	"runtime/debug"
 	"sync/atomic"
 	"time"
 
@@ -52,14 +50,6 @@ func newProcess(m *Machine, incarnation int) *Process {
 func (p *Process) boot() (stop func()) {
 	defer p.catch("the boot of %s")
 	return p.machine.boot(p)
-}
-
-// catch, deferred, turns a panic in the process's code into a violation, unless the process is
-// dead: a real one would be gone, and this one may have tripped over what was taken from it.
-func (p *Process) catch(format string) {
-	if v := recover(); v != nil && p.Alive() {
-		p.machine.w.panicked(contract.Say(format, p.machine.name), v, debug.Stack())
-	}
 }
 
 // Name returns the machine's name, which is also its server's name on the network.
@@ -122,7 +112,10 @@ func (p *Process) Serve(receivers ...any) {
 
 // Open returns a volume on the machine's disk and fences off the one before. That of a dead
 // process is fenced off from the start.
-func (p *Process) Open() *disk.Volume { return p.machine.disk.HeldBy(p).Open() }
+func (p *Process) Open() *disk.Volume {
+	p.machine.use(usesDisk)
+	return p.machine.disk.HeldBy(p).Open()
+}
 
 // Rand returns the process's own stream of random numbers called name.
 func (p *Process) Rand(name string) *rand.Rand {
@@ -162,6 +155,7 @@ func (p *Process) Gate() { p.GateOf("") }
 // GateOf is Gate for another goroutine of the process, called who. Those that come in one step
 // pass in the order of their names.
 func (p *Process) GateOf(who string) {
+	p.machine.use(usesGate)
 	w := p.machine.w
 	if w.free {
 		runtime.Gosched()
@@ -187,8 +181,12 @@ func (p *Process) GateOf(who string) {
 	}
 }
 
-// Pace returns the rate of the machine's clock: 1.1 means 10 % fast.
-func (p *Process) Pace() float64 { return math.Float64frombits(p.machine.pace.Load()) }
+// Pace returns the rate of the machine's clock: 1.1 means 10 % fast. That clock is behind
+// [Process.AfterFunc], [loop.Node.Now] and the timers of a loop. Package time is never skewed.
+func (p *Process) Pace() float64 {
+	p.machine.use(usesClock)
+	return p.machine.currentPace()
+}
 
 // AfterFunc calls f on a goroutine of its own when the machine's clock, at its present pace, has
 // advanced by d, or, if the machine is paused then, when the pause ends. It does not if the
@@ -196,11 +194,12 @@ func (p *Process) Pace() float64 { return math.Float64frombits(p.machine.pace.Lo
 // and then in which they were set, even after a pause.
 func (p *Process) AfterFunc(d time.Duration, f func()) (cancel func()) {
 	m := p.machine
+	m.use(usesTimers)
 	m.mu.Lock()
 	p.timers++
 	n := p.timers
 	m.mu.Unlock()
-	due := time.Now().Add(time.Duration(float64(d) / p.Pace()))
+	due := time.Now().Add(time.Duration(float64(d) / m.currentPace()))
 	order := fmt.Sprintf("%020d %09d", due.Sub(m.w.start), n)
 	var cancelled atomic.Bool
 	m.w.net.At(due, "timer "+m.name+" "+order, func() {

@@ -191,8 +191,10 @@ func (w *World) endScript() {
 	case w.isStopped():
 	case a != nil && a.load != nil:
 		w.stopScript("")
-	default:
+	case w.free:
 		w.end()
+	default: // the checks, and a goroutine that panics, must first finish this step
+		w.net.At(time.Now(), "", w.end)
 	}
 }
 

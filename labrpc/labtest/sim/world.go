@@ -196,7 +196,7 @@ func (w *World) idling() {
 
 // publish publishes the events of a step.
 func (w *World) publish() {
-	defer w.catch(contract.Term("a check"))
+	defer w.catchInCheck()
 	w.rec.flush()
 }
 

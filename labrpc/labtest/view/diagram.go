@@ -36,7 +36,8 @@ type Diagram struct {
 	// explained, or Nowhere.
 	Break int
 
-	lang words.Language // in which the page opens
+	lang  words.Language // in which the page opens
+	total int            // the number of the run's events, of which Events may lack the last
 }
 
 // Band is a period in which a fault was active, or a node down or paused.
@@ -48,13 +49,13 @@ type Band struct {
 }
 
 func newDiagram(t *trace.Trace, most int) *Diagram {
-	d := &Diagram{Trace: t, Break: Nowhere}
+	d := &Diagram{Trace: t, Break: Nowhere, total: len(t.Events)}
 	d.findLanes()
 	d.findCauses()
 	d.findBands()
 	d.First = max(0, len(t.Events)-most)
 	if f := t.Footer; f != nil && !f.OK {
-		if i := d.indexOf(f.Seq); i >= 0 {
+		if i := d.indexOf(f.Seq); i >= d.First {
 			d.Break = i
 		}
 		if i := d.firstUnexplained(); f.Check == checks.Linearizability && i >= d.First {
@@ -62,6 +63,40 @@ func newDiagram(t *trace.Trace, most int) *Diagram {
 		}
 	}
 	return d
+}
+
+// aroundFailure is newDiagram, but leaves out the end of a run that has gone on for so long that
+// its last events lack the first broken rule.
+func aroundFailure(t *trace.Trace, most int) *Diagram {
+	after := most / 10
+	broke := (&Diagram{Trace: t}).firstBreak()
+	if broke == Nowhere || broke >= len(t.Events)-most+after || len(t.Events) <= most {
+		return newDiagram(t, most)
+	}
+	cut := *t
+	cut.Events = t.Events[:max(most, broke+after+1)]
+	d := newDiagram(&cut, most)
+	d.total = len(t.Events)
+	if d.Break == Nowhere {
+		d.Break = broke
+	}
+	return d
+}
+
+// firstBreak returns the index of the event at which the first rule broke, or Nowhere.
+func (d *Diagram) firstBreak() int {
+	f := d.Footer
+	if f == nil || f.OK {
+		return Nowhere
+	}
+	check, seq := f.Check, f.Seq
+	if f.Failure != nil {
+		check, seq = f.Failure.Check, f.Failure.Event
+	}
+	if i := d.firstUnexplained(); check == checks.Linearizability && i >= 0 {
+		return i
+	}
+	return d.indexOf(seq)
 }
 
 // firstUnexplained returns the index of the first answer that porcupine could not explain, or -1.

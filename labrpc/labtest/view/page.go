@@ -45,7 +45,10 @@ func (d *Diagram) writeHTML(w io.Writer, style template.CSS, program template.JS
 		return err
 	}
 	var notes []template.HTML
-	if d.First > 0 && !frame {
+	if len(d.Events) < d.total {
+		notes = append(notes, textElement("view.note.around", "shown", len(d.Events)-d.First,
+			"all", d.total, "time", d.Events[d.First].Stamp()))
+	} else if d.First > 0 && !frame {
 		notes = append(notes, textElement("view.note.last", "shown", len(d.Events)-d.First,
 			"all", len(d.Events), "time", d.Events[d.First].Stamp()))
 	}
@@ -62,7 +65,7 @@ func (d *Diagram) writeHTML(w io.Writer, style template.CSS, program template.JS
 		"D": d, "Notes": notes, "Frame": frame, "Lang": d.lang,
 		// our own files, and JSON that json.Marshal has escaped
 		"Data": template.JS(text), "Style": style, "Script": program,
-		"Last": d.lastRows(25), "Events": len(d.Events), "Shown": len(d.Events) - d.First,
+		"Last": d.lastRows(25), "Events": d.total, "Shown": len(d.Events) - d.First,
 	})
 }
 

@@ -12,7 +12,7 @@ import (
 func writeText(w io.Writer, d *Diagram) error {
 	out := bufio.NewWriter(w)
 	fmt.Fprintf(out, "%s/%s seed %d\n", d.Header.Suite, d.Header.Scenario, d.Header.Seed)
-	if d.First > 0 {
+	if d.First > 0 || len(d.Events) < d.total {
 		fmt.Fprintf(out, "(%s)\n", d.leftOut())
 	}
 	for i := d.First; i < len(d.Events); i++ {
@@ -39,6 +39,10 @@ func writeText(w io.Writer, d *Diagram) error {
 
 // leftOut describes which events are shown.
 func (d *Diagram) leftOut() string {
+	if len(d.Events) < d.total {
+		return fmt.Sprintf("%d of %d events around the first broken rule, from %s on",
+			len(d.Events)-d.First, d.total, d.Events[d.First].Stamp())
+	}
 	return fmt.Sprintf("the last %d of %d events, from %s on", len(d.Events)-d.First,
 		len(d.Events), d.Events[d.First].Stamp())
 }

@@ -56,13 +56,14 @@ func FormatNamed(name string) (Format, error) {
 // MostEvents is the default limit for the number of events.
 const MostEvents = 50_000
 
-// Write writes the last events of a run, at most the given number; 0 means [MostEvents]. The
-// output says how many it omits.
+// Write writes the last events of a run, at most the given number; 0 means [MostEvents]. If a
+// rule broke before those, it writes the events around that. The output says
+// how many it omits.
 func (f Format) Write(w io.Writer, t *trace.Trace, most int) error {
 	if most <= 0 {
 		most = MostEvents
 	}
-	d := newDiagram(t, most)
+	d := aroundFailure(t, most)
 	d.lang = f.lang
 	return f.write(w, d)
 }

@@ -3,6 +3,7 @@ package view_test
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/view"
 )
@@ -212,4 +214,26 @@ func TestUnexplainedAnswer(t *testing.T) {
 	require.Positive(t, broken)
 	require.Contains(t, lines[broken-1], "return")
 	require.Contains(t, lines[broken-1], "client/0")
+}
+
+func TestPageHoldsTheFirstBrokenRuleWhereverItIs(t *testing.T) {
+	const events, most = 100, 20
+	for broke := range events {
+		for _, last := range []int{broke, events - 1} { // at which another check has failed
+			tr := &trace.Trace{Footer: &trace.Footer{Check: "a rule", Seq: last,
+				Failure: &contract.Failure{Event: broke}}}
+			for seq := range events {
+				tr.Events = append(tr.Events, trace.Event{Seq: seq, Kind: trace.KindNote,
+					Text: fmt.Sprintf("(note %d)", seq)})
+			}
+			text := write(t, "text", tr, most)
+			require.Contains(t, text, tr.Events[broke].Text)
+			require.Contains(t, text, "20 of 100 events")
+			if broke%20 == 0 {
+				page := write(t, "html", tr, most)
+				require.Contains(t, page, tr.Events[broke].Text)
+				require.NotEqual(t, view.Nowhere, dataOf(t, page).Break)
+			}
+		}
+	}
 }

@@ -73,6 +73,11 @@ func (b *Bubble) Hold(f func()) {
 // ever, or virtual time is frozen. A frozen bubble can't be ended: it is left behind.
 func (b *Bubble) Run(t *testing.T, f func()) Outcome {
 	labelTracebacks()
+	// This channel is made at its first use. If that were in the bubble, closing it at the end of
+	// the test would be a fatal error.
+	if ctx := t.Context(); ctx != nil { // a program may pass a zero T
+		ctx.Done()
+	}
 	ended := make(chan Outcome, 1)
 	var over atomic.Bool
 	defer over.Store(true)

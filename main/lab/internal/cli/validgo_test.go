@@ -183,7 +183,7 @@ func TestInjectedFaults(t *testing.T) {
 	tier.Long(t, buildsCode)
 	correct := repository(t, "2022", "")
 	out, _ := onCode(t, command.Success, correct, "run", firstTest, "-inject=swarm", "-seeds=2")
-	require.Contains(t, out, "2 of 2 runs passed in full")
+	require.Contains(t, out, "added faults: of 2 runs")
 	for faults, why := range map[string]string{"drop=100%": "Nothing was done",
 		"bit-rot": "does not take the fault bit-rot"} {
 		_, errOut := onCode(t, command.CannotRun, correct, "run", firstTest, "-inject="+faults)

@@ -20,7 +20,8 @@ func (v *Verdict) printCourse(out screen.Screen) {
 	for _, t := range v.Tallies {
 		sc := t.Job.Scenario
 		if t.Job.Binary.Added != "" { // which the course's tests don't have
-			return
+			relevant = false
+			break
 		}
 		relevant = relevant || sc.Course || t.Job.Binary.Code != ""
 		o, asked := opinionOnMapReduce(out, t)

@@ -87,6 +87,7 @@ func Notes(out screen.Screen, f *runner.Failure) string { return textOf(out, not
 
 func notes(out screen.Screen, f *runner.Failure) []contract.Field {
 	all := []contract.Field{prose(out, contract.NoteField, f.Doubt),
+		prose(out, contract.NoteField, f.Missing),
 		contract.NewField(contract.NoteField, f.Origin),
 		contract.NewField(raftField, contract.Verbatim(wrapped(f.Raft.In(out.Words), textWidth)),
 			contract.Verbatim(out.Pasteable(f.RaftCommand)))}

@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/table"
@@ -64,11 +65,12 @@ func VerdictOn(out screen.Screen, t *runner.Tally) table.Cell {
 		return table.Cell{Text: out.Say("not run"), Style: screen.Faint}
 	case t.Cut:
 		return table.Cell{Text: out.Say("cut short"), Style: screen.Faint}
-	case t.Untried == t.Done:
+	case t.Untried == t.Done, !contract.NothingDone(t.Happened).IsZero():
 		return table.Cell{Text: out.Say("not tried"), Style: screen.Faint}
 	case t.Done < t.Job.Seeds:
 		return table.Cell{Text: out.Say("ok so far")}
-	case len(t.Missed()) > 0:
+	case len(t.Missed()) > 0, t.Happened[contract.Idle] > 0,
+		!contract.SetAside(t.Happened).IsZero():
 		return table.Cell{Text: out.Say("in part")}
 	}
 	return table.Cell{Text: out.Say("ok"), Style: screen.Good}

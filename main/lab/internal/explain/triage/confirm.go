@@ -37,6 +37,7 @@ func Confirm(ctx context.Context, groups []runner.Group, jobs int, out screen.Sc
 // confirm runs a failure in a new process, and its shrunk case in another. If one of them does not
 // repeat, it sets the failure's Doubt.
 func confirm(ctx context.Context, failed runner.FailedSeed) {
+	defer survive(failed)
 	f, t := failed.Failure, failed.Tally
 	b, test := t.Job.Binary, t.Job.Scenario.Test
 	if t.Job.Scenario.Races {

@@ -22,6 +22,7 @@ type Options struct {
 // progress on out. Once ctx has ended, it adds only what needs no run.
 func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opt Options,
 	out screen.Screen) {
+	defer survive(f)
 	sc := f.Tally.Job.Scenario
 	e.addHeadline(ctx, sc.Suite, f.Failure)
 	// A run that has exceeded its time limit would do so again. A search for races has no trace.
@@ -30,13 +31,13 @@ func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opt Op
 		f.Doubt = contract.Unrepeatable
 	}
 	if opt.Shrink != nil && mayRun() {
-		shrink(ctx, f, *opt.Shrink, out)
+		attempt(f, func() { shrink(ctx, f, *opt.Shrink, out) })
 	}
 	defer progress.Doing(out, out.Say("examining the failure of %s", sc.Name)).Stop()
 	if mayRun() {
-		traceDeath(ctx, f)
-		addFields(ctx, f)
-		e.addEvidence(ctx, f)
+		attempt(f, func() { traceDeath(ctx, f) })
+		attempt(f, func() { addFields(ctx, f) })
+		attempt(f, func() { e.addEvidence(ctx, f) })
 	}
 	addEarlier(f)
 	if opt.Confirm && mayRun() {

@@ -91,6 +91,7 @@ func (e *Explainer) SavePage(ctx context.Context, path string, p Page, out scree
 // the report. The files are called base, or else like the trace, with other extensions.
 func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, base string,
 	out screen.Screen) {
+	defer survive(f)
 	b, sc, r := f.Tally.Job.Binary, f.Tally.Job.Scenario, f.Report()
 	defer progress.Doing(out, out.Say("examining the failure of %s", sc.Name)).Stop()
 	traceBriefly(ctx, f)
@@ -105,7 +106,8 @@ func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, base strin
 			"or call log.Printf; run it again")
 	}
 	page := Page{Trace: t, Failure: f.Failure, Code: code, Name: b.InYear(sc.Name)}
-	if e.SavePage(ctx, path, page, out) != nil {
+	if err := e.SavePage(ctx, path, page, out); err != nil {
+		f.Missing = contract.Join("\n", f.Missing, contract.Say("there is no page: %v", err))
 		return
 	}
 	if f.Page != path {

@@ -33,6 +33,7 @@ var onRaft = []string{"kvraft", "shardctrler", "shardkv", "rsm", "kvraft1", "sha
 // TryRaft adds to the failure of a service how the learner's Raft under it does in the course's
 // tests. It runs them briefly, unless the tallies of the run have some.
 func TryRaft(ctx context.Context, f runner.FailedSeed, run []*runner.Tally, out screen.Screen) {
+	defer survive(f)
 	job := f.Tally.Job
 	if !slices.Contains(onRaft, job.Scenario.Suite) || f.Class == runner.Race {
 		return

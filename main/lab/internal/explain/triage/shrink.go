@@ -54,6 +54,11 @@ func shrink(ctx context.Context, f runner.FailedSeed, opt testbin.ShrinkOptions,
 	if limited.Err() != nil && ctx.Err() == nil {
 		f.Report().Add(contract.ShrunkField,
 			contract.Say("no: the time ran out (a budget of %v)", opt.Budget))
+	} else if err != nil && ctx.Err() == nil && !f.Died() {
+		f.Missing = contract.Say("shrinking has failed: %v", err)
+	} else if res.Suite == "" && ctx.Err() == nil && !f.Died() {
+		f.Missing = contract.Say("shrinking has failed: %v",
+			contract.Say("the process exited without a result for this seed"))
 	}
 	if err != nil || res.Failure == "" || res.Shrunk == nil && res.Check != f.Check {
 		_ = os.Rename(aside, whole) // if there is one

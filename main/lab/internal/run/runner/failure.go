@@ -36,7 +36,9 @@ type Triaged struct {
 	Page   string           // the file that shows the run
 	Log    contract.Message // says where the code's log lines are, or how to get some
 	Doubt  contract.Message // why the failure may not come back
-	Origin contract.Message // says that the line at fault is in an earlier lab
+	// Missing says which parts of the report could not be made.
+	Missing contract.Message
+	Origin  contract.Message // says that the line at fault is in an earlier lab
 
 	Raft        contract.Message // how the Raft under a service does in its own tests
 	RaftCommand string           // repeats its failure there, if it has one

@@ -1,0 +1,35 @@
+package labtest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/race"
+)
+
+// All seeds of a scenario share one testing.T. This file deals with what tests do with it by habit.
+
+// tryParallel calls t.Parallel, unless the test has called that itself, or must run alone because
+// of t.Setenv or t.Chdir. Package testing tells of those only by a panic.
+func tryParallel(t *testing.T) {
+	defer func() {
+		if p := recover(); p != nil && strings.Contains(fmt.Sprint(p), "synctest") {
+			t.Fatal("a suite gives each run its own bubble: call it outside of synctest.Test")
+		}
+	}()
+	t.Parallel()
+}
+
+// watchErrors returns a function that reports whether t has begun to fail since this call, and not
+// because of a data race.
+func watchErrors(t *testing.T) (hasError func() bool) {
+	races := race.Errors()
+	failed := t.Failed()
+	return func() bool { return !failed && t.Failed() && race.Errors() == races }
+}
+
+var adviceOnErrors = contract.Say("In a run, don't call t.Errorf or assert on t, which all seeds " +
+	"share. With the World w in its place, as in w.Errorf or assert.Equal(w, …), a failure gets " +
+	"its seed, story and page.")
