@@ -65,3 +65,7 @@ func (ck *Clerk) next(try int) {
 		time.Sleep(20 * time.Millisecond)
 	}
 }
+
+// Leader returns the index of the server that the clerk asks first: after a Get or Put, the one
+// that has answered. The course's tests of 2026 call it.
+func (ck *Clerk) Leader() int { return int(ck.leader.Load()) }

@@ -101,3 +101,15 @@ func (ck *Clerk) connect(shard shardcfg.Tshid, servers []string) *group {
 	ck.groups[shard] = &group{servers, shardgrp.MakeClerk(ck.clnt, servers)}
 	return ck.groups[shard]
 }
+
+// GetClerk returns the clerk's connection to a group of the current configuration, and whether it
+// has one. The course's tests of 2026 call it.
+func (ck *Clerk) GetClerk(gid tester.Tgid) (*shardgrp.Clerk, bool) {
+	servers := ck.sck.Query().Groups[gid]
+	for shard := range shardcfg.Tshid(shardcfg.NShards) {
+		if g := ck.known(shard); g != nil && slices.Equal(g.servers, servers) {
+			return g.Clerk, true
+		}
+	}
+	return nil, false
+}

@@ -362,4 +362,8 @@
   not run: The page names a flag of Go, for a repository of the reader's.
   steps:
     - go test -overlay
-    - go test -vet=off
+
+- name: tests-of-the-course
+  not run: It needs the tests of the course, which are in a repository of the reader's.
+  steps:
+    - go test -vet=off $labs
