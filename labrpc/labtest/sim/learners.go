@@ -46,7 +46,8 @@ func (m *Machine) apart() {
 func (w *World) thenStopGoroutines(p *Process, stop func()) func() {
 	return func() {
 		o := p.owner.Load()
-		switch o.Kill(stop); {
+		o.WithVariables(func() { o.Kill(stop) })
+		switch {
 		case !w.learners || w.observesKilled.Load():
 		case w.daemons:
 			o.Stop(0)

@@ -34,6 +34,7 @@ func (w *World) own(name string, p *Process) *stalls.Owner {
 	o := &stalls.Owner{Name: name, Director: w.director, Print: w.printerOf(name),
 		NoteTime: w.bubble.NoteTime, Free: w.free}
 	o.Sibling = func() *stalls.Owner { return w.own(o.Name, nil) }
+	o.NewServer = w.newServer
 	o.Panicked = func(value any) {
 		w.panicked(contract.Say("a goroutine of %s", o.Name), value, debug.Stack())
 	}
@@ -54,8 +55,15 @@ func (w *World) serving(server string) {
 	if o, ok := w.servers.Load(server); ok {
 		o.(*stalls.Owner).Enter()
 	} else { // the scenario has added it to the network by itself
-		w.servers.Store(server, w.own(server, nil))
+		w.newServer(server)
 	}
+}
+
+// newServer makes the calling goroutine the first of an actor that handles a server's requests.
+func (w *World) newServer(name string) *stalls.Owner {
+	o := w.own(name, nil)
+	w.servers.Store(name, o)
+	return o
 }
 
 // callback runs the callback of an asynchronous call. It may need a lock whose holder stalls, and

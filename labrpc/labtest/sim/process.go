@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/loop"
@@ -49,6 +50,9 @@ func newProcess(m *Machine, incarnation int) *Process {
 
 func (p *Process) boot() (stop func()) {
 	defer p.catch("the boot of %s")
+	if !fault.IsClient(p.Name()) {
+		p.owner.Load().InitializeVariables()
+	}
 	return p.machine.boot(p)
 }
 

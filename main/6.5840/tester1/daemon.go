@@ -13,9 +13,10 @@ import (
 )
 
 // In the labs of 2026 each server is a process, a daemon, whose program calls [InitDaemon]. Here
-// daemons run in the process of the test. This has two limits. A daemon that is killed is cut off
+// daemons run in the process of the test. This has three limits. A daemon that is killed is cut off
 // from all others, and its Persister from its successor, but its goroutines stop only under lab.
-// And the size of one daemon's memory can't be told from that of the rest.
+// Only under lab does each daemon have its own package-level variables. And the size
+// of one daemon's memory can't be told from that of the rest.
 
 // MaxRaftState is the size at which a daemon's service takes snapshots, -1 for never. Like
 // [UseRaftStateMachine], it is a flag of the daemon's program, and set when that starts.

@@ -93,13 +93,17 @@ func (sg *ServerGrp) StartServer(i int) {
 	sg.mu.Unlock()
 
 	var services []any
-	stop := stall.Daemon(func() { services = sg.start(ends, sg.gid, i, persister) })
+	var within func(func())
+	stop := stall.Daemon(func() {
+		within = stall.OwnVariables(s.name)
+		services = sg.start(ends, sg.gid, i, persister)
+	})
 	host := labrpc.MakeServer()
 	for _, service := range services {
 		host.AddService(labrpc.MakeService(service))
 	}
 	sg.mu.Lock()
-	s.services = &local{services: services, stop: stop}
+	s.services = &local{services: services, stop: stop, within: within}
 	sg.mu.Unlock()
 	sg.net.AddServer(s.name, host)
 }

@@ -15,7 +15,8 @@ import (
 type local struct {
 	mu       sync.Mutex
 	services []any
-	stop     func() // the goroutines of a server, in a simulation
+	stop     func()       // the goroutines of a server, in a simulation
+	within   func(func()) // calls a function with a server's variables; may be nil
 }
 
 func (l *local) get() []any {
@@ -51,7 +52,12 @@ func (l *local) call(name string, args, reply any) bool {
 		if f.Type().In(0).Kind() != reflect.Pointer {
 			in = in.Elem()
 		}
-		f.Call([]reflect.Value{in, out})
+		call := func() { f.Call([]reflect.Value{in, out}) }
+		if l.within != nil {
+			l.within(call)
+		} else {
+			call()
+		}
 		copyTo(reply, out.Interface())
 		return true
 	}

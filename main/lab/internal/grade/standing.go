@@ -35,7 +35,7 @@ func (s *Standing) AddBeyond(test string, ofCourse bool) {
 
 // Fails reports whether any test failed, or was not finished.
 func (s Standing) Fails() bool {
-	return len(s.FailsCourse)+len(s.FailsBeyond)+len(s.CutOff)+len(s.InPart) > 0
+	return s.Raced || len(s.FailsCourse)+len(s.FailsBeyond)+len(s.CutOff)+len(s.InPart) > 0
 }
 
 // An Opinion is what a repository's own test says about a failure of our scenario of that name.
@@ -52,7 +52,7 @@ type OpinionKind string
 const (
 	Confirmed    OpinionKind = "confirmed"    // it fails too
 	Contradicted OpinionKind = "contradicted" // it passes
-	Unconfirmed  OpinionKind = "unconfirmed"  // it did not run
+	Unconfirmed  OpinionKind = "unconfirmed"  // it did not run, or proves nothing
 )
 
 // Print prints a line for each of the two, with the opinions on tests in FailsCourse. A test whose

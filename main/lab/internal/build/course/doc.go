@@ -32,7 +32,8 @@
 //
 // In the course of 2026, each server is a process behind a socket. We run all servers in one
 // process. So we can't measure the memory of one server, and the goroutines of a killed server
-// block forever instead of ending: see package labrpc/labtest/stall.
+// block forever instead of ending: see package labrpc/labtest/stall. Each server has its own
+// package-level variables: see servers.go.
 //
 // # The repository's own tests
 //

@@ -23,6 +23,8 @@ import (
 //	go f(y), time.AfterFunc(d, f)   labprocess.Go(f) in place of f
 //	time.Sleep                      labprocess.Sleep
 //	gob.Register(x)                 labprocess.Registered(x) in place of x
+//
+// The servers of 2026 get only the first two of these: see servers.go.
 
 // startFile is the generated file that registers a package's initializers for each new process.
 const startFile = "lab_start.go"
@@ -36,12 +38,14 @@ type rewritten struct {
 	types *types.Package
 	texts map[string][]byte // by the paths of the originals
 	start []string          // the functions that initialize it, in their order
+
+	perServer []string // see [writer.variablesPerServer]
 }
 
 // read returns the text of a file of the repository, rewritten if it is to run as processes in
 // the simulator.
 func (w *writer) read(name string) ([]byte, error) {
-	if !w.simulatesProcesses() {
+	if !w.rewrites(filepath.Dir(name)) {
 		return readText(name)
 	}
 	p, err := w.rewrite(filepath.Dir(name))
@@ -52,6 +56,23 @@ func (w *writer) read(name string) ([]byte, error) {
 }
 
 func (w *writer) simulatesProcesses() bool { return w.lab.name == "mr" && !w.real() }
+
+func (w *writer) rewrites(dir string) bool {
+	return w.simulatesProcesses() || w.simulatesServers(dir)
+}
+
+// processPackage returns the path of the package that rewritten code calls.
+func (w *writer) processPackage() string {
+	if w.simulatesProcesses() {
+		return w.kit.Path + standIns + "process"
+	}
+	return w.kit.Path + "/labrpc/labtest/stall"
+}
+
+// hasInstances reports whether each process has its own variables of a package.
+func (w *writer) hasInstances(pkg *types.Package) bool {
+	return w.simulatesProcesses() || len(w.rewritten[pkg.Path()].perServer) > 0
+}
 
 // rewrite rewrites a package, and those of the repository that it imports.
 func (w *writer) rewrite(dir string) (*rewritten, error) {
@@ -67,9 +88,12 @@ func (w *writer) rewrite(dir string) (*rewritten, error) {
 		}
 		p.texts[name] = text
 	}
-	withoutTester(p.texts)
-	r := &rewriter{fset: token.NewFileSet(), info: types.Info{
-		Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}}
+	if w.simulatesProcesses() {
+		withoutTester(p.texts)
+	}
+	r := &rewriter{fset: token.NewFileSet(), hasInstances: w.hasInstances,
+		onlyVariables: !w.simulatesProcesses(), info: types.Info{
+			Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}}
 	var files []*ast.File
 	for _, name := range slices.Sorted(maps.Keys(p.texts)) {
 		file, err := edit.Parse(r.fset, name, p.texts[name])
@@ -78,7 +102,9 @@ func (w *writer) rewrite(dir string) (*rewritten, error) {
 		}
 		files = append(files, file)
 	}
-	if err := w.checkReach(dir, r.fset, files); err != nil {
+	if r.onlyVariables {
+		p.perServer = w.variablesPerServer(dir, files)
+	} else if err := w.checkReach(dir, r.fset, files); err != nil {
 		return nil, err
 	}
 	// Only the scopes of names matter here. The compiler reports what else is wrong.
@@ -88,13 +114,17 @@ func (w *writer) rewrite(dir string) (*rewritten, error) {
 	if imports.err != nil {
 		return nil, imports.err
 	}
-	r.pkg, r.imported = p.types, dir != w.repo.Dir(w.lab.name)
+	r.pkg = p.types
+	r.imported = r.onlyVariables || dir != w.repo.Dir(w.lab.name)
+	if !w.hasInstances(r.pkg) { // it may still use the variables of another package
+		r.info.InitOrder = nil
+	}
 	for i := range r.info.InitOrder {
 		p.start = append(p.start, fmt.Sprint("labVariable", i))
 	}
 	for _, file := range files {
 		name := r.fset.File(file.FileStart).Name()
-		p.texts[name] = r.rewrite(file, p.texts[name], w.kit.Path+standIns+"process")
+		p.texts[name] = r.rewrite(file, p.texts[name], w.processPackage())
 	}
 	p.start = append(p.start, r.inits...)
 	return p, nil
@@ -103,12 +133,16 @@ func (w *writer) rewrite(dir string) (*rewritten, error) {
 // writeStart writes the [startFile] of a package's copy, if it needs one.
 func (w *writer) writeStart(dir, to string) error {
 	p := w.rewritten[dir]
-	if p == nil || len(p.start) == 0 {
+	if p == nil || len(p.start)+len(p.perServer) == 0 {
 		return nil
 	}
+	call := "OnStart(" + strings.Join(p.start, ", ") + ")"
+	if len(p.perServer) > 0 {
+		call = perServerCall(w.rel(dir), p)
+	}
 	return os.WriteFile(filepath.Join(to, startFile), fmt.Appendf(nil,
-		"package %s\n\nimport labprocess %q\n\nfunc init() { labprocess.OnStart(%s) }\n",
-		p.types.Name(), w.kit.Path+standIns+"process", strings.Join(p.start, ", ")), 0o644)
+		"package %s\n\nimport labprocess %q\n\nfunc init() { labprocess.%s }\n",
+		p.types.Name(), w.processPackage(), call), 0o644)
 }
 
 // An importer gives the type checker the packages of the repository, and empty ones for the rest.
@@ -119,7 +153,7 @@ type importer struct {
 }
 
 func (im *importer) Import(name string) (*types.Package, error) {
-	if _, dir := im.imported(im.dir, name); dir != "" {
+	if _, dir := im.imported(im.dir, name); dir != "" && im.rewrites(dir) {
 		p, err := im.rewrite(dir)
 		if im.err = cmp.Or(im.err, err); err == nil && p.types != nil {
 			return p.types, nil
@@ -141,6 +175,9 @@ type rewriter struct {
 	// package's init functions.
 	imported bool
 
+	onlyVariables bool                      // all else stays as it is
+	hasInstances  func(*types.Package) bool // see [writer.hasInstances]
+
 	edits []edit.Edit // for the current file
 	tail  string      // text to append to the current file
 }
@@ -149,9 +186,12 @@ type rewriter struct {
 func (r *rewriter) rewrite(file *ast.File, text []byte, processPackage string) []byte {
 	r.edits = []edit.Edit{
 		edit.Insert(file.Name.End(), fmt.Sprintf("; import labprocess %q", processPackage))}
-	r.tail = "\nvar _ = labprocess.Sleep\n"
+	r.tail = "\nvar _ = labprocess.Var[int]\n"
 	for _, decl := range file.Decls {
 		ast.Inspect(decl, r.visit)
+	}
+	if !r.hasInstances(r.pkg) && len(r.edits) == 1 { // only the import
+		return text
 	}
 	between := func(from, to token.Pos) []byte {
 		return edit.Between(r.edits, file, text, from,
@@ -190,7 +230,7 @@ func (r *rewriter) wrap(x ast.Node, before, after string) {
 func (r *rewriter) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.FuncDecl:
-		if n.Recv == nil && n.Name.Name == "init" {
+		if n.Recv == nil && n.Name.Name == "init" && r.hasInstances(r.pkg) {
 			name := fmt.Sprint("labInit", len(r.inits))
 			r.inits, r.edits = append(r.inits, name), append(r.edits, edit.Replace(n.Name.Pos(), 4,
 				name))
@@ -203,10 +243,13 @@ func (r *rewriter) visit(n ast.Node) bool {
 	case *ast.ArrayType:
 		return false
 	case *ast.GoStmt:
-		if r.isValue(n.Call.Fun) {
+		if !r.onlyVariables && r.isValue(n.Call.Fun) {
 			r.wrap(n.Call.Fun, "labprocess.Go(", ")")
 		}
 	case *ast.CallExpr:
+		if r.onlyVariables {
+			break
+		}
 		if f := r.started(n); f != nil && r.isValue(f) {
 			r.wrap(f, "labprocess.Go(", ")")
 		} else if r.registers(n) {
@@ -221,7 +264,7 @@ func (r *rewriter) visit(n ast.Node) bool {
 		r.selector(n)
 		return false
 	case *ast.Ident:
-		if isGlobal(r.meaning(n)) {
+		if r.isGlobal(r.meaning(n)) {
 			r.wrap(n, "(*labprocess.Var(&", "))")
 		}
 	}
@@ -256,12 +299,14 @@ func (r *rewriter) selector(x *ast.SelectorExpr) {
 	switch pkg := r.packageOf(x); {
 	case pkg == nil:
 		ast.Inspect(x.X, r.visit)
+	case r.isGlobal(pkg.Scope().Lookup(x.Sel.Name)):
+		r.wrap(x, "(*labprocess.Var(&", "))")
+	case r.onlyVariables:
 	case pkg.Path() == "time" && x.Sel.Name == "Sleep":
 		name := x.X.(*ast.Ident).Name
 		r.edits = append(r.edits, edit.Replace(x.Pos(), len(name), "labprocess"))
 		r.tail += fmt.Sprintf("var _ %s.Duration\n", name) // the file may have no other use for it
-	case isGlobal(pkg.Scope().Lookup(x.Sel.Name)),
-		slices.Contains(standInVariables, pkg.Path()+"."+x.Sel.Name):
+	case slices.Contains(standInVariables, pkg.Path()+"."+x.Sel.Name):
 		r.wrap(x, "(*labprocess.Var(&", "))")
 	}
 }
@@ -322,7 +367,8 @@ func (r *rewriter) isValue(fn ast.Expr) bool {
 	return true
 }
 
-func isGlobal(o types.Object) bool {
+// isGlobal reports whether o is a variable that each process has an instance of.
+func (r *rewriter) isGlobal(o types.Object) bool {
 	v, ok := o.(*types.Var)
-	return ok && v.Pkg() != nil && v.Parent() == v.Pkg().Scope()
+	return ok && v.Pkg() != nil && v.Parent() == v.Pkg().Scope() && r.hasInstances(v.Pkg())
 }

@@ -99,8 +99,8 @@ func testFiles(dir string) []string {
 // WriteOwn writes the tests of a package that [Repo.Own] lists, like [Repo.Write].
 func (r *Repo) WriteOwn(dir string, kit Kit, name string) (*Written, error) {
 	w := &writer{repo: r, dir: dir, kit: kit, done: map[string]*source{}, own: true,
-		daemons: map[string]bool{},
-		test:    filepath.Join(r.dir, filepath.FromSlash(name))}
+		daemons: map[string]bool{}, rewritten: map[string]*rewritten{},
+		test: filepath.Join(r.dir, filepath.FromSlash(name))}
 	// An earlier attempt may have left the files of another tester.
 	if err := os.RemoveAll(filepath.Join(dir, theirs)); err != nil {
 		return nil, err
@@ -112,7 +112,8 @@ func (r *Repo) WriteOwn(dir string, kit Kit, name string) (*Written, error) {
 	if err != nil {
 		return nil, err
 	}
-	ready := &Written{ImportPath: path.Join(module, "own", name), Test: "TestCourse", Dir: w.test}
+	ready := &Written{ImportPath: path.Join(module, "own", name), Test: "TestCourse", Dir: w.test,
+		Sharing: w.sharing}
 	if kit.Tester == TheirTypes {
 		if ready.Overlay, err = w.theirTypes(); err != nil {
 			return nil, err

@@ -69,6 +69,8 @@ type Written struct {
 	OtherAPI contract.Message
 	// LikelyAPI is the same for a reason that counts only if the test does fail to build.
 	LikelyAPI contract.Message
+	// Sharing names the variables that servers share here, but not in the course. It may be zero.
+	Sharing contract.Message
 	// Replaced has the import paths for which lab has packages of its own, by their names in code.
 	Replaced map[string]string
 	stubs    map[string]token.Position
@@ -119,6 +121,7 @@ func (r *Repo) Write(dir string, kit Kit, name string) (*Written, error) {
 		files = append(files, pkg.files...)
 	}
 	ready.Unattempted, ready.Replaced = unattempted(name, files), w.replaced
+	ready.Sharing = w.sharing
 	if kit.Tester == TheirTypes {
 		if ready.Overlay, err = w.theirTypes(); err != nil {
 			return nil, err
@@ -160,6 +163,7 @@ type writer struct {
 	moved     struct{ path, name string } // the import of a labrpc in another folder
 	replaced  map[string]string           // see Written
 	rewritten map[string]*rewritten       // by directory, see processes.go
+	sharing   contract.Message            // see Written
 }
 
 // A Tester starts servers and connects them.

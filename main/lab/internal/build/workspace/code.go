@@ -133,6 +133,7 @@ func (ws *Workspace) buildCourse(ctx context.Context, i int, s suites.Suite,
 		return nil, nil, err
 	}
 	o.Binary.Code = repo.String()
+	o.Binary.Sharing = ready.Sharing
 	return o, ready, nil
 }
 

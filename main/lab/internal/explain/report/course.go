@@ -28,8 +28,13 @@ func (v *Verdict) printCourse(out screen.Screen) {
 		if !asked {
 			o, asked = v.Own[t]
 		}
+		if t.MayBeOurs() { // the caveat below says why
+			relevant = false
+			break
+		}
 		s.Raced = s.Raced || t.Raced()
 		switch {
+		case t.Raced() && !sc.Course:
 		case t.Beyond() && o.Kind != grade.Contradicted:
 			s.AddBeyond(sc.Name, sc.Course)
 		case t.Failed > 0 && t.First.OverBudget():

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
@@ -50,7 +51,8 @@ func AskOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Ta
 		}
 		pkg := s.Repo.Meant(t.Job.Binary.Dir, "", true)
 		// The own tests of mr start programs, which no simulation can.
-		if t.Beyond() || t.First.OverBudget() || pkg == "" || t.Job.Scenario.Suite == "mr" {
+		if t.Beyond() || t.MayBeOurs() || t.First.OverBudget() || pkg == "" ||
+			t.Job.Scenario.Suite == "mr" {
 			continue
 		}
 		switch test := namesake(t.Job.Scenario.Name, s.Repo.OwnTests(pkg)); {
@@ -67,6 +69,11 @@ func AskOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Ta
 		}
 	}
 	return all
+}
+
+// mayBeALimit reports whether a failure may not happen in real time, or with a process per server.
+func mayBeALimit(f *runner.Failure) bool {
+	return f.Frozen() || f.Undecided() || f.Class == runner.Memory || f.Check == contract.Modelled
 }
 
 // namesake returns the test that has the name of a scenario, "" if there is none. Years renumber
@@ -160,6 +167,9 @@ func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test strin
 	failed := slices.IndexFunc(failures,
 		func(f *runner.Failure) bool { return f.Class != runner.Late })
 	switch passed := t.Done - t.Failed; {
+	case failed >= 0 && (t.MayBeOurs() || mayBeALimit(failures[failed])):
+		return o.unconfirmed("the repository's own test fails too, but a limit of lab's " +
+			"simulator can cause that: run it with go test")
 	case failed >= 0:
 		return grade.Opinion{Kind: grade.Confirmed,
 			Text: o.out.Say("the repository's own test fails too: %s", failures[failed].Command)}

@@ -125,3 +125,19 @@ func TestEachCauseIsConfirmedButOnlyOneFreeze(t *testing.T) {
 		require.Equal(t, i == 2, g[0].Doubt.IsZero(), i)
 	}
 }
+
+func TestAPanicWhileExplainingCostsOnlyALine(t *testing.T) {
+	f := runner.FailedSeed{Failure: &runner.Failure{Check: "a rule"},
+		Tally: runner.NewTally(runner.Job{})}
+	out := screen.Plain(nil)
+	new(Explainer).Investigate(t.Context(), f, Options{}, out) // which lacks its catalog
+	require.Contains(t, report.Notes(out, f.Failure), "a part of this report is missing")
+}
+
+func TestALimitOfTheSimulatorConfirmsNothing(t *testing.T) {
+	for class, limit := range map[contract.Class]bool{
+		contract.Freeze: true, runner.Memory: true, contract.Violation: false, runner.Race: false,
+	} {
+		require.Equal(t, limit, mayBeALimit(&runner.Failure{Class: class}), class)
+	}
+}

@@ -16,7 +16,9 @@ type FailedSeed struct {
 }
 
 // Beyond reports whether the failure goes beyond what the course asks.
-func (f FailedSeed) Beyond() bool { return !f.Tally.Job.Scenario.Course || f.Excused }
+func (f FailedSeed) Beyond() bool {
+	return f.Class != Race && (!f.Tally.Job.Scenario.Course || f.Excused)
+}
 
 // MostTelling returns a failure for each symptom in each tally, in the order in which to fix them:
 // the course's tests, then usual cluster sizes, and within these safety before progress before

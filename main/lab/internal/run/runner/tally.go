@@ -35,7 +35,11 @@ func AnyFailed(all []*Tally) bool {
 func Caveats(all []*Tally, lang contract.Translation) (lines []string) {
 	for _, t := range all {
 		test := t.Job.Binary.InYear(t.Job.Scenario.Name)
-		for _, m := range contract.Caveats(test, t.Done, t.Happened) {
+		caveats := contract.Caveats(test, t.Done, t.Happened)
+		if t.MayBeOurs() {
+			caveats = append(caveats, t.Job.Binary.Sharing)
+		}
+		for _, m := range caveats {
 			if line := m.In(lang); !slices.Contains(lines, line) {
 				lines = append(lines, line)
 			}
@@ -71,14 +75,19 @@ func (t *Tally) OK() bool {
 // Red reports whether a seed has failed, or the seeds have tested too little.
 func (t *Tally) Red() bool { return t.Failed > 0 || t.Vacuous() != "" }
 
+// MayBeOurs reports whether there are failures that the code may not have in the course, because
+// its servers share variables only here.
+func (t *Tally) MayBeOurs() bool { return t.Failed > 0 && !t.Job.Binary.Sharing.IsZero() }
+
 // Raced reports whether a seed has found a data race.
 func (t *Tally) Raced() bool {
 	return slices.ContainsFunc(t.Failures(), func(f *Failure) bool { return f.Class == Race })
 }
 
-// Beyond reports whether there are failures, and all of them go beyond what the course asks.
+// Beyond reports whether there are failures, and all of them go beyond what the course asks. A
+// data race does not.
 func (t *Tally) Beyond() bool {
-	return t.Failed > 0 && (!t.Job.Scenario.Course || t.Counted() == 0)
+	return t.Failed > 0 && !t.Raced() && (!t.Job.Scenario.Course || t.Counted() == 0)
 }
 
 // Rate returns the seeds per second and core.

@@ -3,6 +3,7 @@ package testbin
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -51,8 +52,27 @@ type Binary struct {
 	Contained bool
 	// Blocks are those of the user's code, by their numbers in [contract.Result.Ran].
 	Blocks []instrument.Block
+	// Sharing names the variables that servers share here, but not in the course. It may be zero.
+	Sharing contract.Message
 	// WithoutRace returns the path of the same tests, built without -race. It may be nil.
 	WithoutRace func() (string, error)
+
+	plain string // the program that runs in place of Path, which still identifies the tests
+}
+
+// OfRaceRun reports whether the binary has the race detector, or stands in for one that has.
+func (b Binary) OfRaceRun() bool { return b.Race || b.plain != "" }
+
+// WithoutDetector returns the binary that [Binary.WithoutRace] builds.
+func (b Binary) WithoutDetector() (Binary, error) {
+	path, err := b.WithoutRace()
+	b.plain = path
+	b.Race = false
+	b.WithoutRace = nil
+	if i := strings.LastIndex(b.Again, " -race"); i >= 0 {
+		b.Again = b.Again[:i] + strings.TrimPrefix(b.Again[i:], " -race")
+	}
+	return b, err
 }
 
 // InYear returns the name that a scenario has in the learner's year.
@@ -60,7 +80,7 @@ func (b Binary) InYear(name string) string { return contract.Renumbered(name, b.
 
 // command returns a command that runs the binary.
 func (b Binary) command(ctx context.Context, args ...string) *exec.Cmd {
-	path := b.Path
+	path := cmp.Or(b.plain, b.Path)
 	if b.Memory > 0 && !b.Race {
 		path, args = limited(path, args, b.Memory)
 	}
