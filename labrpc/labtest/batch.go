@@ -14,6 +14,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/checks"
+	"6.824/labrpc/labtest/internal/race"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -142,7 +143,7 @@ func (b *batch) run(r *runner, i int) (res *result) {
 			res = r.run(b.trials[i].twice)
 		}
 		alone := len(b.trials) == 1 || runtime.GOMAXPROCS(0) == 1
-		if res != nil && res.OK && alone && hasError() {
+		if res != nil && res.OK && alone && !race.Enabled && hasError() {
 			res.fail(r, newViolation(checks.UsesWorld, contract.Setup, adviceOnErrors), evidence{})
 		}
 		if res != nil && !res.OK && !r.putsOff(res) { // before the core is free

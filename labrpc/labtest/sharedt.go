@@ -22,12 +22,19 @@ func tryParallel(t *testing.T) {
 	t.Parallel()
 }
 
-// watchErrors returns a function that reports whether t has begun to fail since this call, and not
-// because of a data race.
+// watchErrors returns a function that reports whether t has begun to fail since this call. A data
+// race also makes it fail.
 func watchErrors(t *testing.T) (hasError func() bool) {
-	races := race.Errors()
 	failed := t.Failed()
-	return func() bool { return !failed && t.Failed() && race.Errors() == races }
+	return func() bool { return !failed && t.Failed() }
+}
+
+// adviseOnErrors is for a test that has failed although all its runs have passed.
+func adviseOnErrors(t *testing.T) {
+	if race.Enabled {
+		fmt.Fprint(t.Output(), "If no data race is reported, a run has failed t itself. ")
+	}
+	fmt.Fprintln(t.Output(), adviceOnErrors)
 }
 
 var adviceOnErrors = contract.Say("In a run, don't call t.Errorf or assert on t, which all seeds " +

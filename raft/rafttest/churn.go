@@ -61,8 +61,12 @@ func churnServers(c *Cluster) {
 	c.AtLeastInTen("terms", 12)
 	stop := false
 	seen := make([][]int, 3)
+	rounds := 20
+	if c.Free() { // a long log is costly under the race detector
+		rounds = 10
+	}
 	c.Go("churn", func(c *Cluster) {
-		for range 20 {
+		for range rounds {
 			c.churnOnce()
 			c.Sleep(700 * time.Millisecond)
 		}

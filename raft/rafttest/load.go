@@ -266,8 +266,9 @@ func (s *service) readIndex(within time.Duration) (int, error) {
 		err   error
 	}
 	got := make(chan result, 1)
+	reader := s.rf.(Reader) // an added fault may have left no server, which stops the script here
 	go func() {
-		index, err := s.rf.(Reader).ReadIndex(ctx)
+		index, err := reader.ReadIndex(ctx)
 		got <- result{index, err}
 	}()
 	select {

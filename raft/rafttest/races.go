@@ -2,6 +2,7 @@ package rafttest
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest"
@@ -9,21 +10,87 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// races returns the scenarios that look for data races, one for each part of the lab.
-func races() []scenario {
-	of := func(part, doc string, parts []contract.Part) scenario {
+// races returns the scenarios that look for data races, one for each part of the lab. The seeds of
+// each take turns at several scripts. For other people's code, those include the course's own.
+func races(ordinary []scenario, foreign bool) []scenario {
+	of := func(part, doc string, parts []contract.Part, rivals func(*Cluster)) scenario {
+		snapshots := slices.Contains(parts, contract.Snapshots)
+		busy := scenario{Setup: setup{Snapshots: snapshots},
+			Run: func(c *Cluster) { seekRaces(c, parts) }}
+		returning := scenario{Run: rivals,
+			Setup: setup{Servers: 5, Snapshots: snapshots, Unreliable: part == "2C"}}
+		scripts := []scenario{busy, returning, busy, returning, busy, busy}
+		for _, sc := range ordinary {
+			if foreign && sc.Course && strings.HasSuffix(sc.Name, part) {
+				sc.Setup.course = true
+				scripts = append(scripts, sc)
+			}
+		}
+		all := setup{Snapshots: snapshots, scripts: scripts}
 		return scenario{
 			Name: "TestDataRaces" + part, Doc: doc, Parts: parts, Stalls: sim.FreeRun,
-			Seeds: 4, ForeignSeeds: 4, Run: func(c *Cluster) { seekRaces(c, parts) },
-			Setup: setup{Snapshots: slices.Contains(parts, contract.Snapshots)},
+			Seeds: len(scripts), ForeignSeeds: len(scripts), Setup: all,
+			Run: func(c *Cluster) { all.scriptOf(c.World).Run(c) },
 		}
 	}
 	return []scenario{
-		of("2A", "goroutines run freely while leaders are deposed", aboutElections),
-		of("2B", "the same with concurrent clients", aboutLog),
-		of("2C", "the same while servers restart", aboutCrashes),
-		of("2D", "the same while followers fall behind snapshots", aboutAll),
+		of("2A", "goroutines run freely while leaders are deposed", aboutElections, rivalTerms),
+		of("2B", "the same with concurrent clients", aboutLog, rivalLogs),
+		of("2C", "the same while servers restart", aboutCrashes, rivalLogs),
+		of("2D", "the same while followers fall behind snapshots", aboutAll, rivalLogs),
 	}
+}
+
+// scriptOf returns the script whose turn it is in a run.
+func (s setup) scriptOf(w *sim.World) scenario {
+	return s.scripts[uint64(w.Seed()-1)%uint64(len(s.scripts))]
+}
+
+// rivalTerms lets the terms of isolated servers drift apart, so that candidates meet later ones.
+func rivalTerms(c *Cluster) {
+	for range 30 {
+		connected := 2 + c.rand.IntN(2)
+		c.only(c.rand.Perm(c.N)[:connected]...)
+		c.Sleep(c.electionPause() / 2)
+	}
+}
+
+// rivalLogs cuts off each leader, gives it entries of its own, and brings it back two elections
+// later. The leader of that time must back up over a conflict while it takes commands.
+func rivalLogs(c *Cluster) {
+	var deposed []int
+	for round := range 8 {
+		leader := c.Leader()
+		if round >= 2 {
+			c.Connect(deposed[round-2])
+			c.rush(leader)
+		}
+		c.Start(leader, c.command())
+		c.Sleep(100 * time.Millisecond)
+		c.Disconnect(leader)
+		c.flood(leader, 30)
+		deposed = append(deposed, leader)
+	}
+}
+
+// repeatsCourse reports whether a search for races runs one of the course's scenarios. It has no
+// events, so the monitor knows no commands, and some counters stay at zero.
+func (c *Cluster) repeatsCourse() bool { return c.Free() && c.setup.course }
+
+// AtLeast is [sim.World.AtLeast], except in a search for races that repeats the course's scenarios.
+func (c *Cluster) AtLeast(counter string, n int64) {
+	if !c.repeatsCourse() {
+		c.World.AtLeast(counter, n)
+	}
+}
+
+// commandAt returns the command that was first applied at an index, nil if there is none.
+func (c *Cluster) commandAt(index int) any {
+	if !c.repeatsCourse() {
+		return c.checks.Command(index)
+	}
+	command, _ := c.firstApplied.Load(index)
+	return command
 }
 
 // seekRaces deposes one leader after the other, with as much else going on as the parts allow.

@@ -154,7 +154,7 @@ func (s *service) admitCommand(m raft.ApplyMsg) bool {
 // catchUp applies the commands between two indices, which Raft has left out.
 func (s *service) catchUp(applied, next int) {
 	for i := applied + 1; i < next; i++ {
-		s.apply(raft.ApplyMsg{CommandIndex: i, Command: s.c.checks.Command(i)})
+		s.apply(raft.ApplyMsg{CommandIndex: i, Command: s.c.commandAt(i)})
 	}
 }
 

@@ -28,7 +28,8 @@ func (r *stallRun) seekRaces() {
 				return true
 			}
 		})
-		for _, step := range []func(*Replicas){r.leaveBehind, r.deposeLeader, r.restartServers} {
+		steps := []func(*Replicas){r.leaveBehind, r.deposeLeader, r.restartServers, r.loseQuorum}
+		for _, step := range steps {
 			if r.Sleep(300 * time.Millisecond); len(r.Groups) > 0 {
 				r.Unreliable(unreliable)
 				step(r.Groups[r.rand.IntN(len(r.Groups))])
@@ -40,6 +41,21 @@ func (r *stallRun) seekRaces() {
 	}
 	r.Unreliable(false)
 	r.verify("all faults have ended")
+}
+
+// loseQuorum keeps a group from committing, so that its leader logs retries beside their first
+// attempts. Only one follower returns at first, so that this log wins the next election.
+func (r *stallRun) loseQuorum(g *Replicas) {
+	follower := r.follower(g)
+	var alone [][]any
+	for _, name := range g.Servers {
+		alone = append(alone, []any{name})
+	}
+	r.Net().Partition(alone...)
+	r.Sleep(1200 * time.Millisecond)
+	r.Net().Heal()
+	defer r.cut(g, follower)()
+	r.Sleep(800 * time.Millisecond)
 }
 
 // rush has the clients make requests without a pause, on links that mostly take no time. So

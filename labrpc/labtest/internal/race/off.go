@@ -5,6 +5,3 @@ package race
 
 // Enabled reports whether this binary has the race detector.
 const Enabled = false
-
-// Errors returns the number of data races that have been reported.
-func Errors() int { return 0 }

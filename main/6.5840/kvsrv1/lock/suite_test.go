@@ -32,4 +32,5 @@ func TestStalls(t *testing.T) { suite.Test(t) }
 
 // Only with -race.
 
-func TestDataRaces(t *testing.T) { suite.Test(t) }
+func TestDataRacesUnreliable(t *testing.T) { suite.Test(t) }
+func TestDataRaces(t *testing.T)           { suite.Test(t) }

@@ -33,3 +33,21 @@ func TestRaceBetweenApplierAndHandlers(t *testing.T) {
 	require.Contains(t, out, "has a data race, so the course's tests can fail")
 	require.NotRegexp(t, `created at|causes|process died|rsmtest`, out)
 }
+
+func TestRacesInRareBranchesOfRaft(t *testing.T) {
+	tier.Long(t, "it builds the seeded runtime with the race detector")
+	const voted = "&args, &reply) {\n\t\t\t\treturn\n\t\t\t}"
+	const appended = "\"Raft.AppendEntries\", &args, &reply) {\n\t\treturn\n\t}"
+	for part, changes := range map[string][]string{
+		"2A": {voted, voted + "; if reply.Term > args.Term { rf.resetTimer() }"},
+		"2B": {"ConflictIndex int", "ConflictIndex, ConflictTerm int",
+			"reply.ConflictIndex = i", "reply.ConflictIndex, reply.ConflictTerm = i, 1",
+			appended, appended + "; if reply.ConflictTerm > 0 { reply.ConflictTerm = rf.last() }"},
+	} {
+		dir := repository(t, "interleavings", "raft/raft.go", changes...)
+		out, _ := onCode(t, command.Failure, dir, "run", "raft/DataRaces"+part, "-race",
+			"-seeds=40", "-failfast")
+		require.Contains(t, out, "has a data race, so the course's tests can fail")
+		require.NotContains(t, out, "beyond the course")
+	}
+}

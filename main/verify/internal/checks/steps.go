@@ -146,6 +146,8 @@ var long = inParts([]step{
 // need a program which .ci/install can't get.
 var optional = []step{
 	command("soak", 9000, soak),
+	command("race-reach", 300,
+		"go test -count=1 -timeout 60m ./main/verify/internal/witness -run=Reaches -reach"),
 	command("handouts", 600, "make check-install TESTFLAGS=-handouts"),
 	vet("linux/386"),
 	vet("windows/amd64"),

@@ -168,6 +168,10 @@ func TestEachEndingInEachPlaceIsReported(t *testing.T) {
 						scenario(w, func() { ending.do(t, w) })
 					}).Test(t)
 				}, flags...)
+				if name == "assert-t" && strings.Contains(out, "If no data race is reported") {
+					require.Contains(t, out, "don't call t.Errorf") // under -race, without a seed
+					return
+				}
 				require.Regexp(t, `(?s)^own/TestUser seed=3 failed\n.*`+ending.report, out)
 				require.Contains(t, out, "-lab.seed=3")
 				require.Equal(t, 1, status, out)

@@ -57,6 +57,12 @@ func scenarios() []scenario {
 			Doc: "clients stall between their requests to the store"},
 		{Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
 			Doc: "goroutines run freely while clients compete for a lock"},
+		{Name: "TestDataRacesUnreliable", Seeds: 4, Stalls: sim.FreeRun, Parts: aboutLosses,
+			Doc: "the same, and messages are lost",
+			Run: func(us *users) {
+				us.Unreliable(true)
+				stalled(us)
+			}},
 	}
 }
 

@@ -94,7 +94,7 @@ func update(tallies []*runner.Tally, change func(history, []*runner.Tally)) {
 	suites := map[string][]*runner.Tally{}
 	for _, t := range tallies {
 		// A run without the race detector can't show that a race is gone.
-		file, err := cacheFile(t.Job, t.Job.Binary.Race)
+		file, err := cacheFile(t.Job, t.Job.Binary.OfRaceRun())
 		if err == nil {
 			files, suites[file] = appendNew(files, file), append(suites[file], t)
 		}

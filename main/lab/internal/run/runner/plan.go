@@ -32,6 +32,8 @@ type work struct {
 	size    int                          // seeds per batch
 	handed  int                          // seeds taken so far
 	cancels map[int64]context.CancelFunc // of running batches, by first seed
+
+	firstAlone bool // the first seed must end before another starts: see detector.go
 }
 
 // next takes up to n seeds.
@@ -67,6 +69,9 @@ func (w *work) stop() {
 // most a worker's fair share of what is left of all jobs. The first batch of a large job is a
 // single seed, to measure.
 func (w *work) batchSize(all []*work, workers int) int {
+	if w.firstAlone {
+		return 1
+	}
 	left := 0
 	for _, other := range all {
 		for _, s := range other.todo {
@@ -98,7 +103,7 @@ func (w *work) took(n int, wall time.Duration) {
 func pick(all []*work) *work {
 	var best *work
 	for _, w := range all {
-		if len(w.todo) == 0 || w.tally.Stopped {
+		if len(w.todo) == 0 || w.tally.Stopped || w.firstAlone && w.handed > 0 {
 			continue
 		}
 		if best == nil || w.share() < best.share() {

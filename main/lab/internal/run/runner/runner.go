@@ -36,6 +36,8 @@ type Options struct {
 	// Enough, if positive, is the processor time after which a binary that has a failure runs only
 	// the scenarios that have had no seed yet. Code without a failure gets all its seeds.
 	Enough time.Duration
+	// SpareDetector runs most seeds without the race detector: see detector.go.
+	SpareDetector bool
 	// Clock, if not nil, follows the seeds that are running.
 	Clock *Clock
 
@@ -81,6 +83,9 @@ func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
 	}
 	if opt.FailFast && AnyFailed(tallies) {
 		r.stopAll()
+	}
+	if opt.SpareDetector {
+		r.planSparing()
 	}
 	workers, working := errgroup.WithContext(ctx)
 	for range max(opt.Workers, 1) {
@@ -173,11 +178,15 @@ func (r *run) worker(ctx context.Context) error {
 		batchCtx, cancel, cpu := r.limited(ctx, w.tally)
 		w.cancels[s.first] = cancel
 		r.running++
+		isFirst := w.firstAlone
 		r.mu.Unlock()
 
 		err := r.batch(ctx, batchCtx, w, s, cpu)
 
 		cancel()
+		if isFirst && err == nil {
+			r.afterFirstSeed(w)
+		}
 		r.mu.Lock()
 		delete(w.cancels, s.first)
 		r.running--

@@ -45,6 +45,10 @@ const (
 	stopTimeout  = 2 * time.Second       // from asking a worker to exit to killing it
 )
 
+// quickDetector keeps the race detector from sleeping for a second at the end, and from mapping new
+// shadow memory for each large allocation, such as a saved log.
+const quickDetector = "atexit_sleep_ms=0 clear_shadow_mmap_threshold=16777216 "
+
 // Run runs a batch in a new process on one core and calls each with every result as it arrives.
 // It returns an error if the process can't be started, if its results can't be read, or if ctx
 // ends.
@@ -70,9 +74,8 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	}
 	cmd := b.command(ctx, args...)
 	cmd.Env = b.environ(fmt.Sprintf("GOMAXPROCS=%d", max(b.Cores, 1)),
-		// A data race ends the process, so that we know its seed; and the race detector doesn't
-		// sleep for a second before the process exits.
-		"GORACE="+strings.TrimSpace("atexit_sleep_ms=0 "+os.Getenv("GORACE")+
+		// A data race ends the process, so that we know its seed.
+		"GORACE="+strings.TrimSpace(quickDetector+os.Getenv("GORACE")+
 			" halt_on_error=1 log_path=stderr exitcode=66 strip_path_prefix= report_bugs=1"))
 	if b.Traces != "" {
 		cmd.Env = append(cmd.Env, "LAB_TRACES="+b.Traces)
