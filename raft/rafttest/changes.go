@@ -92,7 +92,7 @@ func lostTail(c *Cluster) {
 		c.Sleep(time.Second)
 		c.Inject(fault.Fault{Kind: "backup", Nodes: c.Names(i)})
 		c.Sleep(time.Millisecond)
-		c.One(c.command(), 3, true)
+		c.One(c.command(), 4, true) // no Raft survives the loss unless all others have the entry
 		c.Sleep(10 * time.Millisecond)
 		c.Crash(i)
 		c.checks.DiskExchanged(c.Servers[i], false)
