@@ -58,16 +58,21 @@ func (sc Scenario) withoutAdded() string {
 // countAdded marks the result of a run with added faults. It does not pass without a whole
 // verdict.
 func (res *result) countAdded() {
-	if res.Counters == nil { // it has frozen
-		res.Counters = map[string]int64{}
-	}
-	res.Counters[contract.Disturbed] = 1
+	res.countDisturbed()
 	if res.violation == nil && res.run.Frozen == "" && res.Counters[contract.Recovered] == 0 {
 		res.Class = contract.Untried
 		res.Untried = "only safety was judged, since no check of progress was completed: see " +
 			"Fixture.Recover"
 	}
 	res.Counters[res.extent()] = 1
+}
+
+// countDisturbed counts the seed among those that have had added faults.
+func (res *result) countDisturbed() {
+	if res.Counters == nil { // it has frozen
+		res.Counters = map[string]int64{}
+	}
+	res.Counters[contract.Disturbed] = 1
 }
 
 // extent returns the counter that says how much a run has done under added faults.

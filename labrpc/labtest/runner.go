@@ -65,7 +65,9 @@ func (r *runner) run(selfCheck bool) *result {
 	switch {
 	case res.violation == nil && !contract.SetAside(res.Counters).IsZero() && r.failsUndisturbed():
 		r.added = fault.Added{}
-		return r.run(selfCheck)
+		calm := r.run(selfCheck)
+		calm.countDisturbed()
+		return calm
 	case res.run.Frozen != "":
 		res.fail(r, frozen(res), evidence{})
 	case r.putsOff(res):

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/internal/race"
 )
 
 // All seeds of a scenario share one testing.T. This file deals with what tests do with it by habit.
@@ -29,12 +28,10 @@ func watchErrors(t *testing.T) (hasError func() bool) {
 	return func() bool { return !failed && t.Failed() }
 }
 
-// adviseOnErrors is for a test that has failed although all its runs have passed.
+// adviseOnErrors is for a test that has failed in a way that no report explains. The cause may also
+// be a data race, or another subtest.
 func adviseOnErrors(t *testing.T) {
-	if race.Enabled {
-		fmt.Fprint(t.Output(), "If no data race is reported, a run has failed t itself. ")
-	}
-	fmt.Fprintln(t.Output(), adviceOnErrors)
+	fmt.Fprintln(t.Output(), "A run may have failed t itself.", adviceOnErrors)
 }
 
 var adviceOnErrors = contract.Say("In a run, don't call t.Errorf or assert on t, which all seeds " +

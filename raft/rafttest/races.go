@@ -11,8 +11,8 @@ import (
 )
 
 // races returns the scenarios that look for data races, one for each part of the lab. The seeds of
-// each take turns at several scripts. For other people's code, those include the course's own.
-func races(ordinary []scenario, foreign bool) []scenario {
+// each take turns at several scripts. For code of the course, those include the course's own.
+func races(ordinary []scenario, withCourse bool) []scenario {
 	of := func(part, doc string, parts []contract.Part, rivals func(*Cluster)) scenario {
 		snapshots := slices.Contains(parts, contract.Snapshots)
 		busy := scenario{Setup: setup{Snapshots: snapshots},
@@ -21,7 +21,7 @@ func races(ordinary []scenario, foreign bool) []scenario {
 			Setup: setup{Servers: 5, Snapshots: snapshots, Unreliable: part == "2C"}}
 		scripts := []scenario{busy, returning, busy, returning, busy, busy}
 		for _, sc := range ordinary {
-			if foreign && sc.Course && strings.HasSuffix(sc.Name, part) {
+			if withCourse && sc.Course && strings.HasSuffix(sc.Name, part) {
 				sc.Setup.course = true
 				scripts = append(scripts, sc)
 			}
@@ -30,7 +30,11 @@ func races(ordinary []scenario, foreign bool) []scenario {
 		return scenario{
 			Name: "TestDataRaces" + part, Doc: doc, Parts: parts, Stalls: sim.FreeRun,
 			Seeds: len(scripts), ForeignSeeds: len(scripts), Setup: all,
-			Run: func(c *Cluster) { all.scriptOf(c.World).Run(c) },
+			Run: func(c *Cluster) {
+				// Without steps, a script can't rely on the order of its calls and messages.
+				c.Declare(sim.Kinds{contract.Liveness: kinds[contract.Scripted]})
+				all.scriptOf(c.World).Run(c)
+			},
 		}
 	}
 	return []scenario{

@@ -34,7 +34,7 @@ func NothingDone(sums map[string]int64) Message {
 // SumsOfAdded returns a line about the runs with added faults that have these sums of counters.
 func SumsOfAdded(sums map[string]int64, failed, skipped int) Message {
 	parts := []Message{Say("added faults: of %d runs, %d ran all their own steps, %d were cut "+
-		"short and went on with only the standard load, %d did nothing under the faults, and %d "+
+		"short and had at most the standard load, %d did nothing under the faults, and %d "+
 		"failed", sums[Disturbed], sums[checks.RanOwnSteps], sums[checks.RanOnlyLoad],
 		sums[checks.RanNothing], failed)}
 	if n := sums[checks.RanUnproven]; n > 0 {

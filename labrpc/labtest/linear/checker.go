@@ -97,8 +97,8 @@ func (c *checker) catch(where string, args ...any) {
 func (c *checker) run(ops []porcupine.Operation) porcupine.CheckResult {
 	parts := c.parts(ops)
 	result := c.search(parts, false).result
-	if result == porcupine.Ok && c.jointlyIllegal(parts) {
-		return porcupine.Illegal
+	if result == porcupine.Ok {
+		return c.searchJointly(parts)
 	}
 	return result
 }

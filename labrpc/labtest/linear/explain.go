@@ -32,12 +32,13 @@ func asCalled(part, ops []porcupine.Operation) []porcupine.Operation {
 func (c *checker) explain(ops []porcupine.Operation) (v Verdict) {
 	c.deadline = time.Now().Add(explainPatience)
 	parts := c.parts(ops)
-	which := c.illegal(parts)
-	if which < 0 {
+	part := ops
+	if which := c.illegal(parts); which >= 0 {
+		part = asCalled(parts[which], ops)
+	} else if c.searchJointly(parts) != porcupine.Illegal {
 		return Verdict{What: contract.Say(
 			"no order of the %d operations explains what the clients saw", len(ops))}
 	}
-	part := asCalled(parts[which], ops)
 	until := c.breaks(part)
 	begun := upTo(part, until)
 

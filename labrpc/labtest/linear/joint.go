@@ -20,16 +20,19 @@ type jointInput struct {
 	part  int
 }
 
-// jointlyIllegal reports whether it has found that the orders of legal parts contradict each other.
-func (c *checker) jointlyIllegal(parts [][]porcupine.Operation) bool {
+// searchJointly returns Illegal if it finds that the orders of legal parts contradict each other.
+func (c *checker) searchJointly(parts [][]porcupine.Operation) porcupine.CheckResult {
 	linked := linkedByTies(parts)
 	if linked == nil {
-		return false
+		return porcupine.Ok
 	}
 	joint := &checker{model: jointModel(c.model, len(linked))}
 	marked, _ := markTies([][]porcupine.Operation{joined(linked)})
-	found, decided := c.askFor(jointSteps, 1, joint.keepingTies().model, marked, false)
-	return decided && found.result == porcupine.Illegal
+	found, inSteps := c.askFor(jointSteps, 1, joint.keepingTies().model, marked, false)
+	if !inSteps {
+		return porcupine.Ok
+	}
+	return found.result
 }
 
 // joined returns the operations of all parts, each with a [jointInput].

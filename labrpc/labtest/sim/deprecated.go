@@ -52,4 +52,4 @@ func (m *Machine) Gate() { m.Process().Gate() }
 func (m *Machine) GateOf(who string) { m.Process().GateOf(who) }
 
 // Deprecated: Use [Process.Pace].
-func (m *Machine) Pace() float64 { return m.currentPace() }
+func (m *Machine) Pace() float64 { return m.Process().Pace() }

@@ -70,7 +70,10 @@ func (w *World) newServer(name string) *stalls.Owner {
 // the engine, which ends stalls, must not wait for that.
 func (w *World) callback(done func(error), err error) {
 	if w.stalling {
-		go done(err)
+		go func() {
+			defer w.catch(contract.Term("a callback of the network"))
+			done(err)
+		}()
 	} else {
 		done(err)
 	}

@@ -71,7 +71,8 @@ func (w *World) countIfNoticed(h hit) (noticed bool) {
 	case "skew":
 		noticed = h.machine.hasUsed(usesClock | usesTimers)
 	case "pause": // which also holds its messages
-		noticed = h.machine.hasUsed(usesGate) || len(w.links.known) > 0
+		isOwn := func(l link) bool { return l.from == h.machine.name || l.to == h.machine.name }
+		noticed = h.machine.hasUsed(usesGate) || slices.ContainsFunc(w.links.known, isOwn)
 	case "wrongpeers":
 		noticed = h.machine.hasUsed(usesPeers)
 	default:

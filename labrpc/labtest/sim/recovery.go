@@ -191,17 +191,25 @@ func (w *World) endScript() {
 	case w.isStopped():
 	case a != nil && a.load != nil:
 		w.stopScript("")
-	case w.free:
-		w.end()
-	default: // the checks, and a goroutine that panics, must first finish this step
-		w.net.At(time.Now(), "", w.end)
+	default:
+		w.afterThisStep(w.end)
 	}
+}
+
+// afterThisStep calls end once the checks, and a goroutine that is panicking, have had their turn.
+func (w *World) afterThisStep(end func()) {
+	if w.free { // which has no steps, but time passes only when all goroutines are at rest
+		time.Sleep(1)
+		end()
+		return
+	}
+	w.net.At(time.Now(), "", end)
 }
 
 // recovery is the rest of a run whose scenario has stopped: the load, and then the second phase.
 func (w *World) recovery(scriptIsComplete bool) {
 	endRun := w.cutShort
-	defer func() { endRun() }()
+	defer func() { w.afterThisStep(endRun) }()
 	defer w.catch(inWords(theScenario)) // before the run ends
 	a := w.added
 	if a.progress == nil {

@@ -75,11 +75,14 @@ func aroundFailure(t *trace.Trace, most int) *Diagram {
 	}
 	cut := *t
 	cut.Events = t.Events[:max(most, broke+after+1)]
+	if first := t.Footer.Failure; first != nil && first.Event != t.Footer.Seq {
+		footer := *t.Footer // which is about a later check
+		footer.Check, footer.Paper, footer.Text = first.Check, first.Paper, first.What.String()
+		footer.Seq, footer.At = first.Event, t.Events[broke].At
+		cut.Footer = &footer
+	}
 	d := newDiagram(&cut, most)
 	d.total = len(t.Events)
-	if d.Break == Nowhere {
-		d.Break = broke
-	}
 	return d
 }
 

@@ -221,7 +221,7 @@ func TestPageHoldsTheFirstBrokenRuleWhereverItIs(t *testing.T) {
 	for broke := range events {
 		for _, last := range []int{broke, events - 1} { // at which another check has failed
 			tr := &trace.Trace{Footer: &trace.Footer{Check: "a rule", Seq: last,
-				Failure: &contract.Failure{Event: broke}}}
+				Failure: &contract.Failure{Check: "the first", Event: broke}}}
 			for seq := range events {
 				tr.Events = append(tr.Events, trace.Event{Seq: seq, Kind: trace.KindNote,
 					Text: fmt.Sprintf("(note %d)", seq)})
@@ -229,6 +229,9 @@ func TestPageHoldsTheFirstBrokenRuleWhereverItIs(t *testing.T) {
 			text := write(t, "text", tr, most)
 			require.Contains(t, text, tr.Events[broke].Text)
 			require.Contains(t, text, "20 of 100 events")
+			if last != broke && broke < events-most {
+				require.Contains(t, text, "BROKEN  the first")
+			}
 			if broke%20 == 0 {
 				page := write(t, "html", tr, most)
 				require.Contains(t, page, tr.Events[broke].Text)

@@ -1,8 +1,10 @@
 package stalls
 
 import (
+	"math/rand"
 	"reflect"
 	"slices"
+	"time"
 )
 
 // In the course of 2026, each server is a process, and so has its own package-level variables. The
@@ -31,6 +33,12 @@ func (o *Owner) InitializeVariables() {
 	if packages == nil {
 		return
 	}
+	// Real processes start in different milliseconds, so the clock gives them different seeds.
+	time.Sleep(time.Millisecond)
+	// An init may seed the global source from that clock, which is the same in every run.
+	//lint:ignore SA1019 the code under test uses this source
+	defer rand.Seed(rand.Int63())
+
 	// The map is complete before any code runs. So it needs no lock, which would hide data races.
 	o.variables = map[any]any{}
 	for _, p := range packages {

@@ -48,6 +48,9 @@ func TestRacesInRareBranchesOfRaft(t *testing.T) {
 		out, _ := onCode(t, command.Failure, dir, "run", "raft/DataRaces"+part, "-race",
 			"-seeds=40", "-failfast")
 		require.Contains(t, out, "has a data race, so the course's tests can fail")
+		require.Regexp(t, `raft\.\(\*Raft\)\.(resetTimer|last)\n`, out)
 		require.NotContains(t, out, "beyond the course")
 	}
+	onCode(t, command.Success, repository(t, "interleavings", ""), "run", "raft/DataRaces*",
+		"-race")
 }

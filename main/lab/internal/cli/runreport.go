@@ -50,14 +50,16 @@ func (r *seedRun) report(ctx context.Context) error {
 		}
 		r.guideVerdict(&v)
 	}
-	v.Own = triage.AskOwnTests(ctx, &r.what, tallies, jobs, out)
+	r.optionally(func() { v.Own = triage.AskOwnTests(ctx, &r.what, tallies, jobs, out) })
 	if sh.before > 0 {
 		v.Took = 0 // a part ran earlier
 	}
-	if r.hint.steps == 0 && r.explainer.HasHints(ctx, groups) {
-		v.Tip = r.hint.tip()
-	}
-	v.SaveDetails(out, ws.Traces)
+	r.optionally(func() {
+		if r.hint.steps == 0 && r.explainer.HasHints(ctx, groups) {
+			v.Tip = r.hint.tip()
+		}
+		v.SaveDetails(out, ws.Traces)
+	})
 	if v.Incomplete() != nil { // which the last line must say
 		sh.print(out)
 		v.Print(out)
@@ -73,6 +75,17 @@ func (r *seedRun) report(ctx context.Context) error {
 		fmt.Fprintln(out, out.Say("That was the library's code, not yours."))
 	}
 	return v.Err()
+}
+
+// optionally calls a step that adds to the verdict, and must not take it away by a panic.
+func (r *seedRun) optionally(step func()) {
+	defer func() {
+		if p := recover(); p != nil {
+			fmt.Fprintln(r.out,
+				r.out.Say("a part of this report is missing, because of a bug in lab: %v", p))
+		}
+	}()
+	step()
 }
 
 // gaps describes what the run leaves out of the course.

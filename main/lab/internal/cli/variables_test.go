@@ -56,7 +56,7 @@ func TestServersOf2026HaveTheirOwnVariables(t *testing.T) {
 	change(t, dir, "registry/flags.go", "",
 		"package registry\n\nimport \"flag\"\n\nvar _ = flag.Bool(\"debug\", false, \"\")\n")
 	out := run(command.Failure, "2026")
-	require.Regexp(t, `(?s)may be lab's fault.*registry\s+\(Server\).*imports\s+flag`, out)
+	require.Regexp(t, `(?s)may be lab's fault.*\(starts,\s+Server\).*imports\s+flag`, out)
 	require.NotContains(t, out, "fails what the course asks")
 }
 

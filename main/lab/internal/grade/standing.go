@@ -22,6 +22,8 @@ type Standing struct {
 	Undecided []string `json:"-"`
 	// Stricter has the course's own tests among FailsBeyond.
 	Stricter []string `json:"-"`
+	// Unsure says that some failures are in no list, since they may be the simulator's fault.
+	Unsure bool `json:"-"`
 	// Raced says that some test has found a data race.
 	Raced bool `json:"raced,omitempty"`
 }
@@ -74,15 +76,17 @@ func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 		bad(out.Say("fails what the course asks"), firstFew(fails))
 		printOpinions(out, opinions, Confirmed)
 		printOpinions(out, opinions, Unconfirmed)
-	case s.Raced:
-		fmt.Fprintln(out, out.Paint(screen.Bad,
-			out.Say("has a data race, so the course's tests can fail under go test -race")))
+	case s.Raced, s.Unsure:
 	case len(s.Undecided) > 0:
 		fmt.Fprintln(out, out.Say("tests of the course that were stopped early: %s",
 			firstFew(s.Undecided)))
 	case s.CourseTests > 0 && len(contradicted)+len(s.CutOff)+len(s.InPart) == 0:
 		fmt.Fprintln(out, out.Say("%s, in the %d of its tests that ran to the end",
 			out.Paint(screen.Good, out.Say("passes what the course asks")), s.CourseTests))
+	}
+	if s.Raced {
+		fmt.Fprintln(out, out.Paint(screen.Bad,
+			out.Say("has a data race, so the course's tests can fail under go test -race")))
 	}
 	for _, o := range contradicted {
 		bad(out.Say("fails our version of the course's test"),
@@ -141,7 +145,7 @@ func (s *Standing) add(t Test) {
 		s.AddBeyond(t.Name, t.Course)
 	case t.Course && t.Failed == 0 && t.Result == Unwritten && t.Seeds > 0:
 		s.InPart = append(s.InPart, t.Name)
-	case t.Course && (t.Failed > 0 || t.Result == Unwritten):
+	case t.Course && (t.Failed > 0 || t.Result == Unwritten), t.Class == "race":
 		s.FailsCourse = append(s.FailsCourse, t.Name)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/stall"
 	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/loop"
 )
@@ -168,7 +169,7 @@ func TestEachEndingInEachPlaceIsReported(t *testing.T) {
 						scenario(w, func() { ending.do(t, w) })
 					}).Test(t)
 				}, flags...)
-				if name == "assert-t" && strings.Contains(out, "If no data race is reported") {
+				if name == "assert-t" && strings.Contains(out, "A run may have failed t") {
 					require.Contains(t, out, "don't call t.Errorf") // under -race, without a seed
 					return
 				}
@@ -231,6 +232,26 @@ func TestOtherEndingsAreReported(t *testing.T) {
 			test: running(func(_ *testing.T, w *sim.World) {
 				go panic("oops")
 				w.Sleep(1)
+			})},
+		"Fatal-on-own-goroutine": {report: "A run may have failed t",
+			test: running(func(t *testing.T, _ *sim.World) {
+				go endings["require-t"].do(t, nil)
+				select {}
+			})},
+		"callback-panics-under-stalls": {report: "check +no panic", test: func(t *testing.T) {
+			stall.Enable()
+			suite := suiteOf(1, func(w *sim.World) {
+				places["callback"](w, func() { panic("oops") })
+			})
+			suite.Scenarios[0].Stalls = sim.LongStalls
+			suite.Test(t)
+		}},
+		"last-step-of-recovery": {report: "check +my rule", flags: []string{"-lab.inject=drop=1%"},
+			test: running(func(_ *testing.T, w *sim.World) {
+				w.OnLoad(func() func() { return func() {} })
+				w.OnRecovery(func() {
+					places["invariant"](w, func() { w.Violate("my rule", "", "oops") })
+				})
 			})},
 		"Errorf-in-many-seeds": {report: "don't call t.Errorf", test: func(t *testing.T) {
 			suiteOf(9, func(*sim.World) { t.Error("oops") }).Test(t)
@@ -320,6 +341,6 @@ func TestTheSummarySaysWhatRunsDidUnderAddedFaults(t *testing.T) {
 		w.Require(w.Seed() < 7, "my rule", "", "oops")
 		w.Require(w.Seed() < 4 || w.Counter("fault:link") == 0, "liveness", "", "too slow")
 	}).Test, "-lab.inject=delay=10ms", "-lab.seeds=10")
-	require.Contains(t, out, "of 10 runs, 2 ran all their own steps, 3 were cut short and went "+
-		"on with only the standard load, 1 did nothing under the faults, and 4 failed\n")
+	require.Contains(t, out, "of 10 runs, 2 ran all their own steps, 3 were cut short and had "+
+		"at most the standard load, 1 did nothing under the faults, and 4 failed\n")
 }

@@ -108,7 +108,7 @@ func (h printedHistory) String() string {
 	return b.String()
 }
 
-// registers is the model of Raft's clients, shardkv, kvsrv and the agreement protocols.
+// registers is the model of shardkv, kvsrv and the agreement protocols.
 var registers = linear.Registers(func(op kvtest.Op) string { return op.Key },
 	func(old kvtest.Answer, op kvtest.Op) (kvtest.Answer, bool) {
 		switch op.Kind {
@@ -141,7 +141,7 @@ func TestCheckAgreesWithBruteForce(t *testing.T) {
 				seen[legal]++
 				failure := linear.Check(c.model, history, time.Minute)
 				require.Equal(t, legal, failure == "", "%v%s", printedHistory(history), failure)
-				require.NotContains(t, failure, "panicked")
+				require.Equal(t, !legal, strings.Contains(failure, "until this returns"), failure)
 			}
 			require.Greater(t, min(seen[true], seen[false]), histories/10)
 		})

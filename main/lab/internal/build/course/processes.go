@@ -39,7 +39,7 @@ type rewritten struct {
 	texts map[string][]byte // by the paths of the originals
 	start []string          // the functions that initialize it, in their order
 
-	perServer []string // see [writer.variablesPerServer]
+	variables []string // its package-level ones, for servers of 2026
 }
 
 // read returns the text of a file of the repository, rewritten if it is to run as processes in
@@ -69,11 +69,6 @@ func (w *writer) processPackage() string {
 	return w.kit.Path + "/labrpc/labtest/stall"
 }
 
-// hasInstances reports whether each process has its own variables of a package.
-func (w *writer) hasInstances(pkg *types.Package) bool {
-	return w.simulatesProcesses() || len(w.rewritten[pkg.Path()].perServer) > 0
-}
-
 // rewrite rewrites a package, and those of the repository that it imports.
 func (w *writer) rewrite(dir string) (*rewritten, error) {
 	if p, ok := w.rewritten[dir]; ok {
@@ -91,9 +86,8 @@ func (w *writer) rewrite(dir string) (*rewritten, error) {
 	if w.simulatesProcesses() {
 		withoutTester(p.texts)
 	}
-	r := &rewriter{fset: token.NewFileSet(), hasInstances: w.hasInstances,
-		onlyVariables: !w.simulatesProcesses(), info: types.Info{
-			Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}}
+	r := &rewriter{fset: token.NewFileSet(), onlyVariables: w.perServer, info: types.Info{
+		Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}}}
 	var files []*ast.File
 	for _, name := range slices.Sorted(maps.Keys(p.texts)) {
 		file, err := edit.Parse(r.fset, name, p.texts[name])
@@ -103,7 +97,7 @@ func (w *writer) rewrite(dir string) (*rewritten, error) {
 		files = append(files, file)
 	}
 	if r.onlyVariables {
-		p.perServer = w.variablesPerServer(dir, files)
+		p.variables = variablesIn(files)
 	} else if err := w.checkReach(dir, r.fset, files); err != nil {
 		return nil, err
 	}
@@ -116,9 +110,6 @@ func (w *writer) rewrite(dir string) (*rewritten, error) {
 	}
 	r.pkg = p.types
 	r.imported = r.onlyVariables || dir != w.repo.Dir(w.lab.name)
-	if !w.hasInstances(r.pkg) { // it may still use the variables of another package
-		r.info.InitOrder = nil
-	}
 	for i := range r.info.InitOrder {
 		p.start = append(p.start, fmt.Sprint("labVariable", i))
 	}
@@ -133,11 +124,11 @@ func (w *writer) rewrite(dir string) (*rewritten, error) {
 // writeStart writes the [startFile] of a package's copy, if it needs one.
 func (w *writer) writeStart(dir, to string) error {
 	p := w.rewritten[dir]
-	if p == nil || len(p.start)+len(p.perServer) == 0 {
-		return nil
+	if p == nil || len(p.start)+len(p.variables) == 0 {
+		return os.RemoveAll(filepath.Join(to, startFile)) // another lab may have needed one
 	}
 	call := "OnStart(" + strings.Join(p.start, ", ") + ")"
-	if len(p.perServer) > 0 {
+	if w.perServer {
 		call = perServerCall(w.rel(dir), p)
 	}
 	return os.WriteFile(filepath.Join(to, startFile), fmt.Appendf(nil,
@@ -175,8 +166,7 @@ type rewriter struct {
 	// package's init functions.
 	imported bool
 
-	onlyVariables bool                      // all else stays as it is
-	hasInstances  func(*types.Package) bool // see [writer.hasInstances]
+	onlyVariables bool // all else stays as it is
 
 	edits []edit.Edit // for the current file
 	tail  string      // text to append to the current file
@@ -189,9 +179,6 @@ func (r *rewriter) rewrite(file *ast.File, text []byte, processPackage string) [
 	r.tail = "\nvar _ = labprocess.Var[int]\n"
 	for _, decl := range file.Decls {
 		ast.Inspect(decl, r.visit)
-	}
-	if !r.hasInstances(r.pkg) && len(r.edits) == 1 { // only the import
-		return text
 	}
 	between := func(from, to token.Pos) []byte {
 		return edit.Between(r.edits, file, text, from,
@@ -230,7 +217,7 @@ func (r *rewriter) wrap(x ast.Node, before, after string) {
 func (r *rewriter) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.FuncDecl:
-		if n.Recv == nil && n.Name.Name == "init" && r.hasInstances(r.pkg) {
+		if n.Recv == nil && n.Name.Name == "init" {
 			name := fmt.Sprint("labInit", len(r.inits))
 			r.inits, r.edits = append(r.inits, name), append(r.edits, edit.Replace(n.Name.Pos(), 4,
 				name))
@@ -264,7 +251,7 @@ func (r *rewriter) visit(n ast.Node) bool {
 		r.selector(n)
 		return false
 	case *ast.Ident:
-		if r.isGlobal(r.meaning(n)) {
+		if isGlobal(r.meaning(n)) {
 			r.wrap(n, "(*labprocess.Var(&", "))")
 		}
 	}
@@ -299,7 +286,7 @@ func (r *rewriter) selector(x *ast.SelectorExpr) {
 	switch pkg := r.packageOf(x); {
 	case pkg == nil:
 		ast.Inspect(x.X, r.visit)
-	case r.isGlobal(pkg.Scope().Lookup(x.Sel.Name)):
+	case isGlobal(pkg.Scope().Lookup(x.Sel.Name)):
 		r.wrap(x, "(*labprocess.Var(&", "))")
 	case r.onlyVariables:
 	case pkg.Path() == "time" && x.Sel.Name == "Sleep":
@@ -367,8 +354,7 @@ func (r *rewriter) isValue(fn ast.Expr) bool {
 	return true
 }
 
-// isGlobal reports whether o is a variable that each process has an instance of.
-func (r *rewriter) isGlobal(o types.Object) bool {
+func isGlobal(o types.Object) bool {
 	v, ok := o.(*types.Var)
-	return ok && v.Pkg() != nil && v.Parent() == v.Pkg().Scope() && r.hasInstances(v.Pkg())
+	return ok && v.Pkg() != nil && v.Parent() == v.Pkg().Scope()
 }

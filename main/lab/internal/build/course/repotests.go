@@ -105,6 +105,7 @@ func (r *Repo) WriteOwn(dir string, kit Kit, name string) (*Written, error) {
 	if err := os.RemoveAll(filepath.Join(dir, theirs)); err != nil {
 		return nil, err
 	}
+	w.planVariables(w.test)
 	if _, err := w.copy(w.test); err != nil {
 		return nil, err
 	}

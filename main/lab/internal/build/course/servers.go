@@ -3,7 +3,6 @@ package course
 import (
 	"fmt"
 	"go/ast"
-	"go/token"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,7 +12,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// In the course of 2026, each server is a process. This file decides in which packages each server
+// In the course of 2026, each server is a process. This file decides whether each server
 // gets its own package-level variables. processes.go rewrites them, for package stall.
 
 // serversAreProcesses reports whether the course would run the code in that way.
@@ -23,8 +22,7 @@ func (r *Repo) serversAreProcesses() bool {
 
 // simulatesServers reports whether the writer rewrites a package for servers that are processes.
 func (w *writer) simulatesServers(dir string) bool {
-	return !w.hosted && w.lab.name != "mr" && w.repo.serversAreProcesses() &&
-		w.repo.isServersCode(dir)
+	return w.perServer && w.repo.isServersCode(dir)
 }
 
 // isServersCode reports whether a package is the repository's, and no part of the course's tester.
@@ -45,7 +43,7 @@ var harmlessModules = regexp.MustCompile(
 	`^(golang\.org/x/(sync|exp)|github\.com/(anishathalye|sasha-s|stretchr|google/uuid))\b`)
 
 // obstacle returns an import because of which a package can't be initialized once more for each
-// server, or "". All its variables then stay shared, since one of them may be the lock of another.
+// server, or "".
 func (r *Repo) obstacle(files []*ast.File) string {
 	for _, file := range files {
 		for _, spec := range file.Imports {
@@ -59,44 +57,56 @@ func (r *Repo) obstacle(files []*ast.File) string {
 	return ""
 }
 
-// variablesIn returns the names of the package-level variables in some files.
-func variablesIn(files []*ast.File) (names []string) {
-	for _, file := range files {
-		for _, decl := range file.Decls {
-			d, ok := decl.(*ast.GenDecl)
-			if !ok || d.Tok != token.VAR {
-				continue
-			}
-			for _, spec := range d.Specs {
-				for _, id := range spec.(*ast.ValueSpec).Names {
-					names = append(names, id.Name)
+// planVariables decides for some packages and all that they import. It is all or none of them: one
+// package may initialize the variables of another, or have the lock that guards them.
+func (w *writer) planVariables(dirs ...string) {
+	if w.lab.name == "mr" || !w.repo.serversAreProcesses() {
+		return
+	}
+	var all, ofServers []*ast.File
+	for _, dir := range w.withImports(dirs) {
+		all = append(all, parse(w.sources(dir))...)
+		ofServers = append(ofServers, parse(sources(dir))...)
+	}
+	changing := slices.DeleteFunc(variablesIn(ofServers), constantIn(ofServers))
+	switch obstacle := w.repo.obstacle(all); {
+	case len(changing) == 0:
+	case obstacle == "":
+		w.perServer = true
+	default:
+		w.sharing = contract.Say("A failure may be lab's fault. In the course, each server has "+
+			"its own package-level variables. Here, servers share them (%s), because the code "+
+			"imports %s. Make them fields, or remove that import.",
+			strings.Join(changing, ", "), obstacle)
+	}
+}
+
+// withImports returns some packages, and those of the servers' code that they depend on.
+func (w *writer) withImports(dirs []string) (all []string) {
+	for ; len(dirs) > 0; dirs = dirs[1:] {
+		dir := dirs[0]
+		if slices.Contains(all, dir) || !w.repo.isServersCode(dir) {
+			continue
+		}
+		all = append(all, dir)
+		for _, file := range parse(w.sources(dir)) {
+			for _, spec := range file.Imports {
+				path, _ := strconv.Unquote(spec.Path.Value)
+				if _, local := w.imported(dir, path); local != "" {
+					dirs = append(dirs, local)
 				}
 			}
 		}
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return name == "_" })
-}
-
-// variablesPerServer returns the variables of a package that each server gets an instance of. It
-// notes those that must stay shared.
-func (w *writer) variablesPerServer(dir string, files []*ast.File) []string {
-	variables := variablesIn(files)
-	obstacle := w.repo.obstacle(files)
-	if obstacle == "" {
-		return variables
-	}
-	if ofServers := variablesIn(parse(sources(dir))); len(ofServers) > 0 {
-		w.sharing = contract.Join("\n", w.sharing, contract.Say("A failure may be lab's fault. In "+
-			"the course, each server has its own package-level variables. Here, servers share "+
-			"those of %s (%s), because that package imports %s. Make them fields, or move that "+
-			"import to another package.", filepath.ToSlash(w.rel(dir)),
-			strings.Join(ofServers, ", "), obstacle))
-	}
-	return nil
+	return all
 }
 
 // perServerCall returns the call that registers a package's variables.
 func perServerCall(path string, p *rewritten) string {
-	return fmt.Sprintf("PerServer(%q, []interface{}{&%s}, %s)", path,
-		strings.Join(p.perServer, ", &"), strings.Join(p.start, ", "))
+	var pointers []string
+	for _, name := range p.variables {
+		pointers = append(pointers, "&"+name)
+	}
+	return fmt.Sprintf("PerServer(%q, []interface{}{%s}, %s)", path,
+		strings.Join(pointers, ", "), strings.Join(p.start, ", "))
 }

@@ -86,11 +86,14 @@ func (r *Repo) Write(dir string, kit Kit, name string) (*Written, error) {
 	}
 	w := &writer{repo: r, dir: dir, kit: kit, lab: labs[i], done: map[string]*source{},
 		daemons: map[string]bool{}, rewritten: map[string]*rewritten{}}
+	var dirs []string
 	for _, pkg := range append([]string{name}, w.lab.besides...) {
 		if r.Dir(pkg) == "" && !w.borrows(pkg) {
 			return nil, missing("%s has no package %s%s", r, theirName(pkg), r.instead(pkg))
 		}
+		dirs = append(dirs, r.Dir(pkg))
 	}
+	w.planVariables(dirs...)
 	pkg, err := w.copy(r.Dir(name))
 	if err != nil {
 		return nil, err
@@ -163,6 +166,7 @@ type writer struct {
 	moved     struct{ path, name string } // the import of a labrpc in another folder
 	replaced  map[string]string           // see Written
 	rewritten map[string]*rewritten       // by directory, see processes.go
+	perServer bool                        // each server gets its own variables, see servers.go
 	sharing   contract.Message            // see Written
 }
 

@@ -160,10 +160,7 @@ func (f *file) goroutine(op place, fn ast.Expr) {
 		}
 	case *ast.FuncLit:
 		start = next(x.Body.List, x.Body.Rbrace)
-	case *ast.CallExpr: // package course has wrapped it
-		if types.ExprString(x.Fun) != "labprocess.Go" {
-			return
-		}
+	case *ast.CallExpr, *ast.StarExpr: // always values
 	default:
 		return
 	}

@@ -29,8 +29,8 @@ func (v *Verdict) printCourse(out screen.Screen) {
 			o, asked = v.Own[t]
 		}
 		if t.MayBeOurs() { // the caveat below says why
-			relevant = false
-			break
+			s.Unsure = true
+			continue
 		}
 		s.Raced = s.Raced || t.Raced()
 		switch {

@@ -70,7 +70,7 @@ func (e *Explainer) addHeadline(ctx context.Context, suite string, f *runner.Fai
 // Diagnose sets the headline and the harm of each failure, and returns the failures in groups.
 func (e *Explainer) Diagnose(ctx context.Context, tallies []*runner.Tally) []runner.Group {
 	for _, f := range runner.MostTelling(tallies) {
-		e.addHeadline(ctx, f.Tally.Job.Scenario.Suite, f.Failure)
+		attempt(f, func() { e.addHeadline(ctx, f.Tally.Job.Scenario.Suite, f.Failure) })
 	}
 	return runner.Groups(tallies)
 }

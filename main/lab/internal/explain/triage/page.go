@@ -94,9 +94,15 @@ func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, base strin
 	defer survive(f)
 	b, sc, r := f.Tally.Job.Binary, f.Tally.Job.Scenario, f.Report()
 	defer progress.Doing(out, out.Say("examining the failure of %s", sc.Name)).Stop()
+	noPage := func(err error) {
+		f.Missing = contract.Join("\n", f.Missing, contract.Say("there is no page: %v", err))
+	}
 	traceBriefly(ctx, f)
 	t, err := trace.Read(r.Trace)
 	if err != nil {
+		if !errors.Is(err, os.ErrNotExist) { // some runs have no trace
+			noPage(err)
+		}
 		return
 	}
 	base = cmp.Or(base, strings.TrimSuffix(r.Trace, ".jsonl"))
@@ -107,7 +113,7 @@ func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, base strin
 	}
 	page := Page{Trace: t, Failure: f.Failure, Code: code, Name: b.InYear(sc.Name)}
 	if err := e.SavePage(ctx, path, page, out); err != nil {
-		f.Missing = contract.Join("\n", f.Missing, contract.Say("there is no page: %v", err))
+		noPage(err)
 		return
 	}
 	if f.Page != path {

@@ -88,6 +88,19 @@ func NoteCases(tallies []*runner.Tally) {
 	})
 }
 
+// HasRaced reports whether an ordinary scenario has a data race on record. Only seeds under the
+// detector can show that it is gone.
+func HasRaced(job runner.Job) bool {
+	var h history
+	file, err := cacheFile(job, true)
+	if err != nil || job.Scenario.Races || !read(file, &h) {
+		return false
+	}
+	race := runner.Failure{Class: runner.Race}
+	_, broken := h[job.Scenario.Test].Broken[race.Rule()]
+	return broken
+}
+
 // update lets a function change the history of each suite, given that suite's tallies.
 func update(tallies []*runner.Tally, change func(history, []*runner.Tally)) {
 	var files []string

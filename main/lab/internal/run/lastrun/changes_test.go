@@ -83,7 +83,9 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 	require.Equal(t, Changes{Still: rule("k")}, run(tally("K", 1, "k")))
 	raced := tally("H", 1, "no data race")
 	raced.Job.Binary.Race = true
+	require.False(t, HasRaced(raced.Job))
 	run(raced)
+	require.True(t, HasRaced(raced.Job))
 	require.Zero(t, run(tally("H", 1, "")), "without the detector")
 }
 

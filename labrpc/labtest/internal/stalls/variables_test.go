@@ -1,4 +1,4 @@
-package stall_test
+package stalls_test
 
 import (
 	"testing"
