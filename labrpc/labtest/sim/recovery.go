@@ -199,7 +199,7 @@ func (w *World) endScript() {
 // afterThisStep calls end once the checks, and a goroutine that is panicking, have had their turn.
 func (w *World) afterThisStep(end func()) {
 	if w.free { // which has no steps, but time passes only when all goroutines are at rest
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		end()
 		return
 	}

@@ -46,9 +46,10 @@ const (
 	everybodyReturns assumption = "a server is never away for long"
 
 	// countAll relies on nothing, but counts each assumption that is broken.
-	countAll     assumption = ""
-	brokenPrefix            = "broken: "
+	countAll assumption = ""
 )
+
+const brokenPrefix = "broken: "
 
 // A cluster is a scenario with one assumption. It knows what has really happened.
 type cluster struct {
