@@ -37,7 +37,7 @@ var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	`raft/internal/(limits|operator|rules)/.*`, // parts of the suite
 	`raft/consensus/members.go:Check`,
 	`kvraft/lock.go:.*`, // a client of the store
-	`raft/rsm/clerk/.*:(Sleep|ended)`,
+	`raft/rsm/clerk/.*:(Sleep|ended)|raft/rsm/internal/deadline/.*:Of`,
 	`shardctrler/.*:(GIDs|shardsOf)`,
 	// A sequential MapReduce, and how it reads its input
 	`mr/(app|failure|sequential).go:.*|mr/internal/(memlimit|records)/.*`,
