@@ -138,7 +138,8 @@ func protocolScenarios() []scenario {
 
 // kinds has the checks that are not about safety.
 var kinds = sim.Kinds{
-	contract.Scripted: {""},
+	// A pool dies with its node. That check runs on the node's goroutine, so "" does not cover it.
+	contract.Scripted: {"", "disconnected payments return to the pool"},
 	contract.Safety: {"no money is made or lost", "each payment happens once",
 		"balances follow from the chain", "confirmations follow from the chain",
 		"an honest node is never banned"},

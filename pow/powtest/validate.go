@@ -160,7 +160,7 @@ func (o *oracle) header(f *followed, h *consensus.Header, hash consensus.Hash,
 	if now := o.start.Add(at + maxAhead).Unix(); int64(h.Time) > now+p.MaxFutureTime {
 		return contract.Say("its time %d is %d s ahead", h.Time, int64(h.Time)-now)
 	}
-	if p.TimewarpRule && height%p.RetargetInterval == 0 &&
+	if p.TimewarpRule && !p.NoRetarget && height%p.RetargetInterval == 0 &&
 		int64(h.Time) < int64(tip.header.Time)-p.TimewarpGrace {
 		return contract.Say("a period ends at %d, and the next one begins at %d (BIP 94)",
 			tip.header.Time, h.Time)

@@ -121,14 +121,17 @@ func (m mix) run(s *Store) {
 			m.keys = 100
 		}
 	}
-	s.AtLeast("operations", int64(10*m.clients))
+	enough := int64(10 * m.clients)
+	s.AtLeast("operations", enough)
 	if m.unreliable {
 		s.AtLeast("dropped", 5)
 	}
 	if m.crash {
 		s.AtLeast("crash", int64(rounds*len(s.Servers)))
 	}
-	for range rounds {
+	// Tiny limits let few operations through, so our own store may need further rounds.
+	needsMore := func() bool { return !s.suite.Foreign && s.Counter("operations") < enough }
+	for round := 0; round < rounds || round < 2*rounds && needsMore(); round++ {
 		// The course's clients also meet the election. But if many pile up on one key meanwhile,
 		// linearizability takes too long to decide.
 		if !asCourse || m.keys == 0 && m.clients > 5 {
