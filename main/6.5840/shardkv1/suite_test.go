@@ -18,7 +18,7 @@ var suite = shardtest.Suite(shardtest.Implementation[*shardctrler.ShardCtrler]{
 			p.MaxRaftState, func(c *shardgrp.Config) {
 				p.Simulated(&c.Config)
 				p.CheckCapture(&c.Config)
-				p.DrawLimits()(&c.Config)
+				p.DrawLimits("TestBusyShards")(&c.Config) // which needs many puts in flight
 				c.Observe = func(t shardgrp.Transition) {
 					to := shardtest.Transition{GID: t.GID, Moves: t.Moves, Nums: t.Nums}
 					for i, state := range t.States {

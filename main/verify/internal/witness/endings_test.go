@@ -38,7 +38,7 @@ func outputOf(t *testing.T, test func(*testing.T), flags ...string) (string, int
 	cmd := exec.CommandContext(t.Context(), os.Args[0],
 		append([]string{only, "-test.timeout=2m"}, flags...)...)
 	cmd.Env = append(os.Environ(), childVariable+"=1", "LAB_TRACES="+t.TempDir(), "LAB_INJECT=",
-		"GORACE=atexit_sleep_ms=0")
+		"TMPDIR="+t.TempDir(), "GORACE=atexit_sleep_ms=0")
 	out, err := cmd.CombinedOutput()
 	require.NotNil(t, cmd.ProcessState, err)
 	return string(out), cmd.ProcessState.ExitCode()
