@@ -172,7 +172,8 @@ func (k *client) useSharedKey(r *rand.Rand) {
 func stalled(c *clients) {
 	const n = 5
 	c.AtLeastInTen("operations", 300)
-	verifier := c.numbered(n)
+	c.made = n // later clients, such as those under added faults, must get other IDs
+	verifier := c.client()
 	rsmtest.Stalls{
 		Clients: n,
 		Client: func(number int, r *rand.Rand) func(*sim.Actor) {

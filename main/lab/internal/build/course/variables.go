@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"go/types"
 	"regexp"
+	"slices"
 )
 
 // variableSpecs returns the declarations of package-level variables in some files.
@@ -34,8 +35,28 @@ func variablesIn(files []*ast.File) (names []string) {
 	return names
 }
 
-// plainValue matches the initializers that give a value without methods that change it.
-var plainValue = regexp.MustCompile(`^(true$|false$|[0-9"]|errors\.New\(|flag\.[A-Z]\w*\(")`)
+// plainCall matches the functions whose result is as constant as their arguments.
+var plainCall = regexp.MustCompile(`^(errors\.New|flag\.(Bool|Int|String|Duration))$`)
+
+// isPlain reports whether an initializer gives every process the same value, and one without
+// methods that change it.
+func isPlain(x ast.Expr) bool {
+	switch x := ast.Unparen(x).(type) {
+	case *ast.BasicLit:
+		return true
+	case *ast.Ident:
+		return x.Name == "true" || x.Name == "false"
+	case *ast.SelectorExpr: // a unit, such as time.Second
+		return types.ExprString(x.X) == "time"
+	case *ast.BinaryExpr:
+		return isPlain(x.X) && isPlain(x.Y)
+	case *ast.CallExpr:
+		varies := func(arg ast.Expr) bool { return !isPlain(arg) }
+		return plainCall.MatchString(types.ExprString(x.Fun)) &&
+			!slices.ContainsFunc(x.Args, varies)
+	}
+	return false
+}
 
 // constantIn returns a function that reports whether a variable surely keeps its first value, as a
 // switch for debugging does. It goes by names, so a namesake that changes counts, too.
@@ -43,9 +64,8 @@ func constantIn(files []*ast.File) func(name string) bool {
 	changes := map[string]bool{}
 	for _, spec := range variableSpecs(files) {
 		for i, id := range spec.Names {
-			isPlain := spec.Type == nil && i < len(spec.Values) &&
-				plainValue.MatchString(types.ExprString(spec.Values[i]))
-			changes[id.Name] = changes[id.Name] || !isPlain
+			plain := spec.Type == nil && i < len(spec.Values) && isPlain(spec.Values[i])
+			changes[id.Name] = changes[id.Name] || !plain
 		}
 	}
 	for _, file := range files {
