@@ -130,7 +130,10 @@ type Client struct {
 // Client returns a new client. Only the scenario itself may call it, since clients are numbered.
 func (c *Clients) Client() *Client {
 	c.mu.Lock()
-	n := len(c.all)
+	n := 0
+	for _, k := range c.all { // a script that was cut short may have left gaps
+		n = max(n, k.number+1)
+	}
 	c.mu.Unlock()
 	return c.numbered(n)
 }
