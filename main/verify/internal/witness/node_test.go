@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"6.824/labrpc"
@@ -55,17 +56,20 @@ const brokenPrefix = "broken: "
 type cluster struct {
 	*sim.World
 	reliesOn assumption
-	sent     int                   // the number of a's last ping
-	sentAt   map[int]time.Duration // by ping
-	heardAt  map[int]time.Duration // by ping
-	saved    map[string]int        // by node, the last tick that it has written
+	saved    map[string]*int // by node, the last tick that it has written
+
+	mu      sync.Mutex            // once the run is over, nodes run side by side
+	sent    int                   // the number of a's last ping
+	sentAt  map[int]time.Duration // by ping
+	heardAt map[int]time.Duration // by ping
 }
 
 // scenario lets a ping b, and a client ping a. All nodes write to their disks.
 func (a assumption) scenario(w *sim.World) {
 	c := &cluster{World: w, reliesOn: a, sentAt: map[int]time.Duration{},
-		heardAt: map[int]time.Duration{}, saved: map[string]int{}}
+		heardAt: map[int]time.Duration{}, saved: map[string]*int{}}
 	for _, name := range []string{"a", "b", "c"} {
+		c.saved[name] = new(int)
 		w.AddMachine(name, c.boot)
 	}
 	for _, m := range w.Machines() {
@@ -141,7 +145,7 @@ func (n *Node) recover() {
 	case !bytes.Equal(first, second):
 		n.assume(stepsAreAtomic, false)
 	default:
-		n.assume(newestFiles, state[1] == fmt.Sprint(n.saved[n.name]))
+		n.assume(newestFiles, state[1] == fmt.Sprint(*n.saved[n.name]))
 	}
 	log, _ := n.disk.Read("log")
 	n.assume(appendsLast, len(log) > 0)
@@ -173,14 +177,14 @@ func (n *Node) onTick() {
 
 func (n *Node) save() {
 	began := n.Now()
-	state := bytes.Repeat(fmt.Appendf(nil, "%s %d ", n.name, n.saved[n.name]+1), 2)
+	state := bytes.Repeat(fmt.Appendf(nil, "%s %d ", n.name, *n.saved[n.name]+1), 2)
 	for _, file := range []string{"first", "second"} {
 		if err := n.disk.Replace(map[string][]byte{file: state}); err != nil {
 			n.assume(writesSucceed, !errors.Is(err, disk.ErrDisk))
 			return
 		}
 	}
-	n.saved[n.name]++
+	*n.saved[n.name]++
 	n.assume(fastDisk, n.Now() == began)
 	n.assume(writesSucceed, n.disk.Append("log", []byte(line)) == nil)
 }
@@ -189,11 +193,15 @@ func (n *Node) save() {
 type Ping struct{ Claim, Number int }
 
 func (n *Node) ping() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
 	n.sent++
 	number := n.sent
 	n.sentAt[number] = n.Now()
 	n.peer.Go("Node.Ping", &Ping{number, number}, new(int), func(err error) {
 		n.loop.Post(func() {
+			n.mu.Lock()
+			defer n.mu.Unlock()
 			heardAt, heard := n.heardAt[number]
 			n.assume(requestsArrive, heard)
 			n.assume(repliesArrive, err == nil || !heard)
@@ -204,6 +212,8 @@ func (n *Node) ping() {
 
 func (n *Node) Ping(ping *Ping, _ *int) {
 	n.loop.Do(func() {
+		n.mu.Lock()
+		defer n.mu.Unlock()
 		_, again := n.heardAt[ping.Number]
 		n.assume(atMostOnce, !again)
 		n.assume(inOrder, ping.Number >= n.lastPing)
