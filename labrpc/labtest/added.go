@@ -69,7 +69,7 @@ func (res *result) countAdded() {
 
 // countDisturbed counts the seed among those that have had added faults.
 func (res *result) countDisturbed() {
-	if res.Counters == nil { // it has frozen
+	if res.Counters == nil { // a run in which virtual time stopped has no counters
 		res.Counters = map[string]int64{}
 	}
 	res.Counters[contract.Disturbed] = 1

@@ -8,7 +8,7 @@ import (
 // A clock is the monotonic clock of a host, which may run too fast or too slow. It belongs to the
 // loop's goroutine.
 type clock struct {
-	pace  func() float64 // of the host
+	pace  func() float64 // returns the rate of the host's clock: see Host.Pace
 	start time.Time      // when the clock was made
 	wall  bool           // start has no monotonic clock, as in a bubble
 	since time.Duration  // real time from start until the clock was last read

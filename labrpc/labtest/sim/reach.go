@@ -16,7 +16,7 @@ import (
 type facilities uint32
 
 const (
-	usesClock facilities = 1 << iota // it reads the time
+	usesClock facilities = 1 << iota // the code reads the machine's clock, as by Node.Now
 	usesTimers
 	usesGate
 	usesDisk

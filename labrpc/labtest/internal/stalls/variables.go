@@ -15,7 +15,7 @@ import (
 type Package struct {
 	Path         string
 	Variables    []any    // pointers
-	Initializers []func() // of the variables, and then the init functions
+	Initializers []func() // set the variables' first values, and then call each init
 }
 
 // packages are in the order in which Go has initialized them.

@@ -2,7 +2,7 @@ package runner
 
 // An ordinary scenario hides nearly all data races from the detector, which makes its seeds several
 // times as costly. So with [Options.SpareDetector], only its first seed runs under the detector.
-// If that seed fails, the others do, too: all failures of a job must be those of one build.
+// If that seed fails, the others keep the detector, so that a job's failures are of one build.
 
 // fewSpared is the number of seeds that are not worth a second build.
 const fewSpared = 20
