@@ -16,6 +16,8 @@ import (
 type invocation struct {
 	broken  atomic.Bool  // a rule is broken
 	skipped atomic.Int64 // scenarios that take no added faults
+	// unexplained says that a test has failed, and that no run is known to be the cause.
+	unexplained atomic.Bool
 
 	mu      sync.Mutex
 	pending int              // tests that have not ended, and [Main]
@@ -60,6 +62,9 @@ func (in *invocation) end() (ok bool) {
 	}
 	if skipped := in.skipped.Load(); in.sums[contract.Disturbed]+skipped > 0 {
 		fmt.Println(contract.SumsOfAdded(in.sums, in.failed, int(skipped)))
+		if in.unexplained.Load() {
+			fmt.Println("A test has also failed through t, which these counts can't include.")
+		}
 	}
 	return idle.IsZero()
 }

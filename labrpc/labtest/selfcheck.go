@@ -147,8 +147,9 @@ first run:  %s
 second run: %s%s
 Usual causes in a node: the global math/rand or crypto/rand, map order that reaches a message or a
 log, a select over several channels that are ready, goroutines that race for one lock at one
-instant, real time. labrpc/labtest/GUIDE.md says what to write instead. Or
-use the option labtest.MayDiffer(), but then a failure may not come back.%s`,
+instant, real time, a package variable that outlives a run. labrpc/labtest/GUIDE.md says what to
+write instead. Or set Suite.MayDiffer, as the option labtest.MayDiffer() does, but then a failure
+may not come back.%s`,
 			one(d.a), one(d.b), d.diff, d.alike()))
 	v.At, v.Seq, v.Failure.Event = d.at, d.seen, d.seen
 	return v

@@ -31,6 +31,7 @@ func watchErrors(t *testing.T) (hasError func() bool) {
 // adviseOnErrors is for a test that has failed in a way that no report explains. The cause may also
 // be a data race, or another subtest.
 func adviseOnErrors(t *testing.T) {
+	thisRun.unexplained.Store(true)
 	fmt.Fprintln(t.Output(), "A run may have failed t itself.", adviceOnErrors)
 }
 

@@ -215,12 +215,19 @@ func (s *shrinker) first(candidates []*Case) int {
 	outcomes, runs := make([]*sim.Outcome, len(candidates)), make([]int, len(candidates))
 	var all errgroup.Group
 	for i, c := range candidates {
-		all.Go(func() error {
+		all.Go(func() (err error) {
+			defer func() {
+				if p := recover(); p != nil {
+					err = fmt.Errorf("%v", p)
+				}
+			}()
 			outcomes[i], runs[i] = s.attempt(c)
 			return nil
 		})
 	}
-	_ = all.Wait()
+	if err := all.Wait(); err != nil {
+		panic(err) // on this goroutine, where the caller can recover
+	}
 	s.took = time.Since(began)
 	for _, n := range runs {
 		s.runs += n
