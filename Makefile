@@ -40,7 +40,7 @@ MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*'
 .PHONY: all test race bench cover lint lint-race lint-modules lint-js compat fmt mutants peers \
         stalls foreign today browser beam anywhere install dist check-install have-go help \
         kv versus crash torture smoke full lint-windows lint-darwin lint-ci windows \
-        foreign-libraries foreign-dragonboat install-lab test-labs
+        foreign-libraries foreign-dragonboat install-lab test-labs slurm
 
 all: lint test
 
@@ -70,7 +70,7 @@ test-labs: EXCEPT = ./main/...
 test-labs: test ## make test for the labs and the simulator, without the commands
 
 full: ## every check that there is; continues where it was; only some: STEPS='beam kv'
-	.ci/install
+	.ci/install full
 	$(GO) run ./main/verify/internal/checks full $(STEPS)
 
 smoke: ## installs the commands into a temporary folder, and runs the main job of each
@@ -182,6 +182,9 @@ beam: ## MapReduce as a pipeline of Apache Beam's, on its runner Prism
 
 windows: ## the main job of each command under Wine 10: on the path, or in WINE and WINESERVER
 	$(GOTEST) -count=1 -v ./main/verify/internal/wine -wine $(TESTFLAGS)
+
+slurm: ## a sweep on a Slurm of one host, with cancelled and requeued tasks; needs root
+	$(GOTEST) -count=1 -v ./main/verify/internal/slurm -slurm $(TESTFLAGS)
 
 # go vet compiles every package, but needs only its types.
 anywhere: ## go vet for other platforms, and the same histories on other processors

@@ -72,7 +72,9 @@ func TestKubernetesManifest(t *testing.T) {
 	require.Equal(t, "Job", m.Kind)
 	require.Equal(t, "Indexed", m.Spec.CompletionMode)
 	require.Positive(t, m.Spec.BackoffLimitPerIndex)
-	rule := m.Spec.PodFailurePolicy.Rules[0]
+	require.Equal(t, "Ignore", m.Spec.PodFailurePolicy.Rules[0].Action,
+		"a drained pod runs again, whatever its exit status")
+	rule := m.Spec.PodFailurePolicy.Rules[1]
 	require.Equal(t, "FailIndex", rule.Action)
 	require.Equal(t, []int{1}, rule.OnExitCodes.Values, "a failing seed fails again")
 	require.Len(t, m.Spec.Template.Spec.Containers, 1)

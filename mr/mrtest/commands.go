@@ -117,7 +117,7 @@ func (c *checker) check(t *testing.T) {
 		var processes errgroup.Group
 		for i, p := range append(workers, coordinator) {
 			processes.Go(func() error {
-				err := p.Wait()
+				err := s.wait(p)
 				exited <- fmt.Sprintf("process %d (%v)", i, err)
 				return nil
 			})
@@ -224,6 +224,16 @@ func (s *stage) run(cmd *exec.Cmd) *exec.Cmd {
 	return cmd
 }
 
+// wait waits for a command that the test kills only when its time is over. lab reads the line
+// about any other signal, and then blames no failure on the code.
+func (s *stage) wait(cmd *exec.Cmd) error {
+	err := cmd.Wait()
+	if cmd.ProcessState != nil && !cmd.ProcessState.Exited() && s.ctx.Err() == nil {
+		s.t.Logf("a signal that the test did not send has ended a process (%v)", err)
+	}
+	return err
+}
+
 // start starts a coordinator and some workers.
 func (s *stage) start(app string, workers int) (coordinator *exec.Cmd, others []*exec.Cmd) {
 	coordinator = s.run(s.Coordinator(s.ctx, s.files...))
@@ -258,9 +268,9 @@ func (s *stage) appears(file string, within time.Duration) bool {
 // job runs a job.
 func (s *stage) job(app string, workers int) {
 	coordinator, others := s.start(app, workers)
-	require.NoError(s.t, coordinator.Wait(), "the coordinator")
+	require.NoError(s.t, s.wait(coordinator), "the coordinator")
 	for _, w := range others {
-		if err := w.Wait(); !s.AnyExit {
+		if err := s.wait(w); !s.AnyExit {
 			require.NoError(s.t, err, "a worker")
 		}
 	}
@@ -285,7 +295,7 @@ func (s *stage) crash() {
 			return nil
 		})
 	}
-	err := coordinator.Wait()
+	err := s.wait(coordinator)
 	cancel()
 	workers.Wait()
 	require.NoError(s.t, err, "the coordinator")
@@ -338,7 +348,7 @@ func (s *stage) sequential(app string) string {
 	for _, name := range names {
 		require.NoError(s.t, os.Rename(name, filepath.Join(s.dir, "was-"+filepath.Base(name))))
 	}
-	require.NoError(s.t, s.run(s.Sequential(s.ctx, app, s.files...)).Wait(),
+	require.NoError(s.t, s.wait(s.run(s.Sequential(s.ctx, app, s.files...))),
 		"the sequential program")
 	want := s.output()
 	require.NoError(s.t, os.Remove(filepath.Join(s.dir, "mr-out-0")))

@@ -11,6 +11,9 @@
 #
 #     LAB_SHARDS=16 sbatch --array=3,7 main/lab/deploy/slurm.sh raft -seeds 100000
 #
+# The traces and cases of failures are in results/N.jsonl.traces. After a change of the code, move
+# results away and make a new one: tasks refuse the old files, and lab merge then says incomplete.
+#
 #SBATCH --job-name=lab
 #SBATCH --array=1-16
 #SBATCH --cpus-per-task=2
@@ -18,5 +21,8 @@
 #SBATCH --output=results/%a.log
 #SBATCH --open-mode=append
 
-results=${LAB_RESULTS:-results}
-exec "${LAB:-./lab}" run "$@" -shard env -jobs "${SLURM_CPUS_PER_TASK:-1}" -result "$results/$SLURM_ARRAY_TASK_ID.jsonl"
+result=${LAB_RESULTS:-results}/$SLURM_ARRAY_TASK_ID.jsonl
+if [ -e "$result" ]; then # lab removes this mark if the file is of the same run
+	echo "lab did not start; see the task's log" >"$result.pending"
+fi
+exec "${LAB:-./lab}" run "$@" -shard env -jobs "${SLURM_CPUS_PER_TASK:-1}" -result "$result"

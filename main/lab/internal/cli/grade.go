@@ -25,6 +25,7 @@ import (
 	"6.824/main/lab/internal/grade/gradescope"
 	"6.824/main/lab/internal/grade/handin"
 	"6.824/main/lab/internal/lang/zh"
+	"6.824/main/lab/internal/run/sweep"
 	"6.824/main/lab/internal/run/testbin"
 )
 
@@ -35,6 +36,8 @@ type gradeOptions struct {
 	exports                                exports
 	code, class, shard, result, gradescope string
 	budget, deadline                       time.Duration
+
+	task *sweep.Task
 }
 
 // gradeCmd grades one submission, or those of a class.
@@ -42,11 +45,15 @@ func gradeCmd(f *flag.FlagSet) action {
 	defaults := f.Bool("print-parts", false, "print the default of -parts")
 	var o gradeOptions
 	o.register(f)
-	return func(ctx context.Context, args []string, out screen.Screen) error {
+	return func(ctx context.Context, args []string, out screen.Screen) (err error) {
 		if *defaults {
 			_, err := out.Write(grade.Default)
 			return err
 		}
+		if o.task, err = sweep.Begin(o.result); err != nil {
+			return fmt.Errorf("grade: -result: %w", err)
+		}
+		defer func() { o.task.End(ctx, err) }()
 		if err := o.choose(args); err != nil {
 			return fmt.Errorf("grade: %w", err)
 		}
@@ -159,6 +166,9 @@ func (o *gradeOptions) prepare() error {
 	}
 	g.Outputs = append(o.exports.files(), g.Feedback, o.result, o.gradescope,
 		o.exports.rosterFile, o.terms.parts)
+	if o.result != "" {
+		g.Outputs = append(g.Outputs, sweep.PendingFile(o.result), sweep.TracesDir(o.result))
+	}
 	if g.Contained {
 		if err := testbin.CanContain(); err != nil {
 			return fmt.Errorf("-contain: %w", err)
@@ -221,6 +231,11 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 		return err
 	}
 	defer ws.Close()
+	if o.result != "" && o.shard != "" { // a node's temporary folder may not outlive the task
+		if err := ws.KeepTracesIn(sweep.TracesDir(o.result), nil); err != nil {
+			return err
+		}
+	}
 	host := newGradeHost(ws, &o.grader)
 	entries, done, err := o.entries(ctx)
 	if err != nil {
@@ -244,7 +259,8 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 	if err = o.print(book, cut, out); ctx.Err() != nil {
 		return errInterrupted
 	}
-	err = errors.Join(err, o.exports.write(book, out))
+	// Only now has each changed submission lost its earlier grade.
+	err = errors.Join(err, o.task.Accept(), o.exports.write(book, out))
 	for _, folder := range o.grader.Outdated {
 		fmt.Fprintf(os.Stderr, "lab: warning: %s has the grade of a submission that is gone or "+
 			"has another name now; don't hand it out\n", folder)

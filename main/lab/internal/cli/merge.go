@@ -7,6 +7,8 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"os"
+	"slices"
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
@@ -34,8 +36,9 @@ func (e *exports) merge(_ context.Context, args []string, out screen.Screen) err
 	if err != nil {
 		return fmt.Errorf("merge: %w", err)
 	}
+	outdated := sweep.CheckCurrent(paths)
 	if grade.IsClass(paths[0]) {
-		if err := mergeGrades(paths, e, out); err != nil {
+		if err := errors.Join(mergeGrades(paths, e, out), outdated); err != nil {
 			return fmt.Errorf("merge: %w", err)
 		}
 		return nil
@@ -62,13 +65,16 @@ func (e *exports) merge(_ context.Context, args []string, out screen.Screen) err
 	for _, gap := range m.Header.Gaps {
 		v.Gaps = append(v.Gaps, contract.Verbatim(gap))
 	}
+	if outdated != nil {
+		v.Gaps = append(v.Gaps, contract.Verbatim("these results may be of earlier code"))
+	}
 	if e.json {
-		if err := printTallies(out, m.Tallies); err != nil {
+		if err := printTallies(out, m, outdated != nil); err != nil {
 			return err
 		}
 		out = screen.Plain(io.Discard)
 	}
-	source := fmt.Sprintf("merged from %s of %d", number.Plural(len(all), "share"), m.Header.N)
+	source := describeSource(all)
 	if v.Incomplete() != nil { // which the last line must say
 		fmt.Fprintln(out, source)
 		v.Print(out)
@@ -77,6 +83,8 @@ func (e *exports) merge(_ context.Context, args []string, out screen.Screen) err
 		fmt.Fprintln(out, source)
 	}
 	switch {
+	case outdated != nil:
+		return fmt.Errorf("merge: %w", outdated)
 	case v.Failed():
 		if lack != "" {
 			fmt.Fprintln(out, lack)
@@ -86,6 +94,36 @@ func (e *exports) merge(_ context.Context, args []string, out screen.Screen) err
 		return errors.New("merge: " + lack)
 	}
 	return v.Err()
+}
+
+// describeSource says which code the result files of one run are about, and where the traces of
+// its failures are.
+func describeSource(all []*sweep.Results) string {
+	oldest := slices.MinFunc(all, func(a, b *sweep.Results) int {
+		return a.Header.Began.Compare(b.Header.Began)
+	}).Header
+	var text strings.Builder
+	for _, s := range oldest.Suites {
+		fmt.Fprintf(&text, "code %s: %s", s.Code, s.Package)
+		if !oldest.Began.IsZero() { // earlier releases stored neither this nor the folder
+			fmt.Fprintf(&text, " in %s, as of %s", s.Dir,
+				oldest.Began.Local().Format("2006-01-02 15:04 MST"))
+		}
+		text.WriteByte('\n')
+	}
+	var traces []string
+	for _, r := range all {
+		failed := slices.ContainsFunc(slices.Concat(r.Parts...),
+			func(p runner.Part) bool { return p.Failed > 0 })
+		if _, err := os.Stat(sweep.TracesDir(r.Path)); err == nil && failed {
+			traces = append(traces, sweep.TracesDir(r.Path))
+		}
+	}
+	if traces != nil {
+		fmt.Fprintln(&text, "traces, cases and pages:", strings.Join(traces, " "))
+	}
+	fmt.Fprintf(&text, "merged from %s of %d", number.Plural(len(all), "share"), oldest.N)
+	return text.String()
 }
 
 // missing describes what has not run yet; "" if nothing.
@@ -124,18 +162,26 @@ func ranges(numbers []int) string {
 }
 
 // printTallies prints a line of JSON per scenario.
-func printTallies(w io.Writer, tallies []*runner.Tally) error {
+func printTallies(w io.Writer, m *sweep.Merged, outdated bool) error {
+	code := map[string]string{} // by package
+	for _, s := range m.Header.Suites {
+		code[s.Package] = s.Code
+	}
 	lines := json.NewEncoder(w)
-	for _, t := range tallies {
+	for _, t := range m.Tallies {
+		verdict := strings.ToLower(report.VerdictOn(screen.Plain(w), t).Text)
+		if outdated {
+			verdict = "incomplete"
+		}
 		line := struct {
 			Suite    string `json:"suite"`
 			Scenario string `json:"scenario"`
 			Verdict  string `json:"verdict"`
 			Seeds    int    `json:"seeds"`
+			Code     string `json:"code"`
 			runner.Sums
-		}{t.Job.Scenario.Suite, t.Job.Scenario.Name,
-			strings.ToLower(report.VerdictOn(screen.Plain(w), t).Text),
-			t.Job.Seeds, t.Sums}
+		}{t.Job.Scenario.Suite, t.Job.Scenario.Name, verdict, t.Job.Seeds,
+			code[t.Job.Binary.Package], t.Sums}
 		if err := lines.Encode(line); err != nil {
 			return err
 		}

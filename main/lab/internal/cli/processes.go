@@ -9,6 +9,7 @@ import (
 	"6.824/main/internal/progress"
 	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // fallBack runs a MapReduce as real processes, and says why.
@@ -54,6 +55,8 @@ func (r *seedRun) runProcesses(ctx context.Context, code string) error {
 	})
 	if meter.Stop(); ctx.Err() != nil {
 		return errInterrupted
+	} else if errors.Is(err, testbin.ErrKilled) {
+		return fmt.Errorf("no verdict: %w", err)
 	} else if err != nil {
 		return errFailed
 	}

@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"slices"
+	"time"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
@@ -43,14 +45,15 @@ func openShard(ctx context.Context, ws *workspace.Workspace, share sweep.Share, 
 	all []*workspace.Built, plan []runner.Job, skipped []testbin.Skip, gaps []contract.Message,
 	race bool) (*shard, error) {
 	sh := &shard{share: share, path: path, file: &sweep.File{}}
-	header := sweep.Header{Share: share, Race: race, Skipped: skipped, Broken: ws.Broken}
+	header := sweep.Header{Share: share, Race: race, Skipped: skipped, Broken: ws.Broken,
+		Began: time.Now().UTC().Truncate(time.Second)}
 	for _, gap := range gaps {
 		header.Gaps = append(header.Gaps, gap.String())
 	}
 	binaries := map[string]testbin.Binary{}
 	for _, o := range all {
 		binaries[o.Binary.Package] = o.Binary
-		s := sweep.Suite{Package: o.Binary.Package}
+		s := sweep.Suite{Package: o.Binary.Package, Dir: cmp.Or(o.Binary.Code, o.Dir)}
 		if path != "" {
 			var err error
 			if s.Code, err = ws.ToolOf(o.Suite).SourceSum(ctx, o.ImportPath); err != nil {

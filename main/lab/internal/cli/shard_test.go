@@ -3,6 +3,7 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -50,4 +51,26 @@ func TestMergeMissingShares(t *testing.T) {
 	out, errOut := lab(t, command.CannotRun, "merge", dir)
 	require.Contains(t, out, "\nok so far: ")
 	require.Equal(t, "lab: merge: 5 shares of 6 are missing: 1-3,5-6\n", errOut)
+}
+
+func TestATaskThatDoesNotAcceptItsFileMakesTheVerdictIncomplete(t *testing.T) {
+	dir := t.TempDir()
+	result := filepath.Join(dir, "1.jsonl")
+	for name, args := range map[string][]string{
+		"other code": {"./mine"}, "no such lab": {"raftt"}, "bad flag": {"raft", "-jobs=0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			lab(t, command.Success, "run", "raft", "-result", result)
+			out, _ := lab(t, command.Success, "merge", dir)
+			require.Regexp(t, `\ncode [0-9a-f]{16}: 6.824/raft in .*raft, as of 2\d{3}-`, out)
+
+			_, reason := lab(t, command.CannotRun,
+				append([]string{"run", "-result", result}, args...)...)
+			out, errOut := lab(t, command.CannotRun, "merge", dir)
+			require.Contains(t, out, "\nincomplete: ")
+			require.Contains(t, errOut, strings.TrimPrefix(reason, "lab: "))
+			out, _ = lab(t, command.CannotRun, "merge", "-json", result, result+".pending")
+			require.Regexp(t, `"verdict":"incomplete".*"code":"[0-9a-f]{16}"`, out)
+		})
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/tier"
+	"6.824/main/verify/internal/slurm"
 	"6.824/main/verify/internal/wine"
 )
 
@@ -149,6 +150,7 @@ var optional = []step{
 	command("race-reach", 300,
 		"go test -count=1 -timeout 60m ./main/verify/internal/witness -run=Reaches -reach"),
 	command("handouts", 600, "make check-install TESTFLAGS=-handouts"),
+	command("slurm", 300, "make slurm").needing(slurm.Find),
 	vet("linux/386"),
 	vet("windows/amd64"),
 	vet("darwin/arm64"),

@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"6.824/main/internal/goenv"
+	"6.824/main/internal/killed"
 	"6.824/main/internal/procgroup"
 	"6.824/main/lab/internal/build/instrument"
 )
@@ -297,6 +298,8 @@ func (t Tool) compile(ctx context.Context, pkg, scratch string, opt BuildOptions
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
+	case killed.GoCommand(err, string(stderr)): // which says nothing about the code
+		return fmt.Errorf("the build of %s was killed: %s", pkg, complaint(stderr, err))
 	case err != nil:
 		return &BuildError{Package: pkg,
 			Output: strings.TrimSpace(string(stderr) + string(stdout))}
@@ -326,6 +329,14 @@ func (t Tool) run(ctx context.Context, env []string, args ...string) (stdout, st
 			args = slices.Concat(args[:1], []string{"-modfile=" + file, "-mod=mod"}, args[1:])
 		}
 	}
+	killed.Retry(ctx, func() bool {
+		stdout, stderr, err = t.runOnce(ctx, env, args)
+		return killed.GoCommand(err, string(stderr))
+	})
+	return stdout, stderr, err
+}
+
+func (t Tool) runOnce(ctx context.Context, env, args []string) (stdout, stderr []byte, err error) {
 	cmd := exec.CommandContext(ctx, t.path, args...)
 	cmd.Env = t.environ(env)
 	if t.dir != "" {

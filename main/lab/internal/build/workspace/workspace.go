@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"6.824/labrpc/labtest/trace"
@@ -113,6 +114,19 @@ func openIn(ctx context.Context, dir string, out screen.Screen,
 		return nil, nil, err
 	}
 	return ws, all, nil
+}
+
+// KeepTracesIn replaces [Workspace.Traces], also for suites that are built but have not run yet.
+func (ws *Workspace) KeepTracesIn(dir string, built []*Built) error {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return err
+	}
+	for _, o := range built {
+		o.Binary.Traces = filepath.Join(dir, filepath.Base(o.Binary.Traces))
+	}
+	ws.Traces = dir
+	return nil
 }
 
 // Close removes the binaries and all other temporary files.

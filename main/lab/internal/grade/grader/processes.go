@@ -14,6 +14,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/handin"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 var (
@@ -63,6 +64,8 @@ func (a *attempt) processes(ctx context.Context, built *Built) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case err == nil:
+	case errors.Is(err, testbin.ErrKilled):
+		return err
 	case trouble != "":
 		return errors.New("the machine failed: " + trouble)
 	case overloaded():

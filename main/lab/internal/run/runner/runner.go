@@ -6,12 +6,14 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/main/internal/killed"
 	"6.824/main/lab/internal/run/testbin"
 )
 
@@ -114,6 +116,8 @@ type run struct {
 	changed chan struct{}
 	hung    map[string]time.Duration // by the path of a binary: see Options.MaxHung
 	traces  traces
+
+	killsItself atomic.Bool // some seed has ended each of its processes
 
 	unmodelled *UnmodelledError // nil unless a seed has had one
 }
@@ -239,7 +243,8 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	defer abandon(nil)
 	froze, slow := false, false
 	out, err := job.Binary.Run(batchCtx,
-		testbin.Batch{Tests: []string{job.Scenario.Test}, First: s.first, Seeds: s.n, CPU: cpu},
+		testbin.Batch{Tests: []string{job.Scenario.Test}, First: s.first, Seeds: s.n, CPU: cpu,
+			NoPauses: r.killsItself.Load()},
 		func(res testbin.Result) {
 			if lane.next(); r.voided(w, res.Unmodelled) {
 				return
@@ -254,6 +259,9 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 				abandon(errFrozen)
 			}
 		})
+	if out.KilledEachTime {
+		r.killsItself.Store(true)
+	}
 	r.mu.Lock()
 	w.tally.Wall += out.Wall
 	w.tally.CPU += out.CPU
@@ -306,6 +314,9 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	how := contract.Say("the process exited without a result for this seed")
 	if classOfDeath(out.Output) == Race {
 		how = contract.Message{} // the detector has ended it, and says why
+	} else if out.KilledEachTime {
+		how = contract.Say("the process died (%v), in each of %d attempts at this seed", out.Exit,
+			killed.Attempts)
 	} else if out.Exit != nil {
 		how = contract.Say("the process died (%v)", out.Exit)
 	}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -40,12 +41,14 @@ type Header struct {
 	Skipped   []testbin.Skip `json:"skipped,omitempty"`
 	Gaps      []string       `json:"gaps,omitempty"`   // what the run leaves out of the course
 	Broken    []string       `json:"broken,omitempty"` // labs that are begun, but do not build
+	Began     time.Time      `json:"began,omitzero"`   // when the file was created
 }
 
 // Suite is a package whose scenarios run.
 type Suite struct {
 	Package string `json:"package"`
-	Code    string `json:"code"` // fingerprint of its source
+	Code    string `json:"code"`          // fingerprint of its source
+	Dir     string `json:"dir,omitempty"` // where the code under test was
 }
 
 // Scenario is a scenario with the seeds of all shares.
@@ -219,6 +222,9 @@ type File struct {
 	file *os.File // nil if it was complete from the start
 }
 
+// ErrBusy means that another task is running the same share of the same run.
+var ErrBusy = errors.New("another process is writing it")
+
 // Open creates the result file of a share, or continues one that a killed task left behind, whose
 // finished parts are then in its Results. It never overwrites the results of another run.
 func Open(path string, h Header) (*File, error) {
@@ -250,7 +256,10 @@ func Open(path string, h Header) (*File, error) {
 
 func (f *File) begin(part string, h Header) error {
 	if err := lock(f.file); err != nil {
-		return fmt.Errorf("%s: another process is writing it: %w", part, err)
+		if old, unreadable := Read(part); unreadable == nil && old.continues(h) != nil {
+			return old.continues(h)
+		}
+		return fmt.Errorf("%s: %w: %w", part, ErrBusy, err)
 	}
 	// The process that held the lock may have renamed the file.
 	mine, err := f.file.Stat()
@@ -409,6 +418,9 @@ func Files(args []string) ([]string, error) {
 				err = where.Err
 			}
 			return nil, fmt.Errorf("%s: %w", arg, err)
+		}
+		if isBesideResults(arg) && len(args) > 1 { // the shell has expanded results/*
+			continue
 		}
 		if !info.IsDir() {
 			found = append(found, arg)

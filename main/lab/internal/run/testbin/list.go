@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/killed"
 	"6.824/main/lab/internal/build/instrument"
 )
 
@@ -99,7 +100,12 @@ func (e StartError) Unwrap() error { return e.error }
 
 // Tests returns the names of the binary's top-level tests, fuzz tests and examples.
 func (b Binary) Tests(ctx context.Context) ([]string, error) {
-	out, err := b.command(ctx, "-test.list", "^(Test|Fuzz|Example)").Output()
+	var out []byte
+	var err error
+	killed.Retry(ctx, func() bool {
+		out, err = b.command(ctx, "-test.list", "^(Test|Fuzz|Example)").Output()
+		return killed.BySignal(err, "")
+	})
 	if err != nil {
 		return nil, fmt.Errorf("%s: listing its tests: %w", b.Package, err)
 	}
@@ -124,13 +130,23 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 	if b.Module != "" && len(tests) > 0 { // ours skip themselves only to leave out a tier
 		args = append(args, "-test.v")
 	}
-	cmd := b.command(ctx, args...)
-	var stdout beginning
-	var all output
-	cmd.Stdout = &stdout
-	runErr := b.runBrief(cmd, &all)
+	var stdout *beginning
+	var all *output
+	var runErr error
+	wasKilled := false
+	killed.Retry(ctx, func() bool {
+		stdout, all = new(beginning), new(output)
+		cmd := b.command(ctx, args...)
+		cmd.Stdout = stdout
+		runErr = b.runBrief(cmd, all)
+		wasKilled = !errors.Is(runErr, errStuck) && killed.BySignal(runErr, all.String())
+		return wasKilled
+	})
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
+	}
+	if wasKilled { // so its list may be incomplete
+		return nil, StartError{fmt.Errorf("%s -lab.list: %w", b.Package, runErr)}
 	}
 	if errors.Is(runErr, errStuck) {
 		return nil, StartError{fmt.Errorf("%s %w", b.Package, runErr)}

@@ -29,6 +29,8 @@ type Batch struct {
 	CPU time.Duration
 	// Plain means that the tests need not be built on the kit, and report no results.
 	Plain bool
+	// NoPauses restarts a killed process at once. It is for code that is known to kill itself.
+	NoPauses bool
 }
 
 // Outcome is how a process ended.
@@ -38,6 +40,10 @@ type Outcome struct {
 	Output   string        // stdout and stderr
 	Wall     time.Duration // wall time
 	CPU      time.Duration // time that the process had a core
+	// KilledEachTime means that [Binary.Run] has given up on restarting the process.
+	KilledEachTime bool
+
+	stuck bool // we have killed the process, since it did not get to its tests
 }
 
 const (
@@ -49,10 +55,8 @@ const (
 // shadow memory for each large allocation, such as a saved log.
 const quickDetector = "atexit_sleep_ms=0 clear_shadow_mmap_threshold=16777216 "
 
-// Run runs a batch in a new process on one core and calls each with every result as it arrives.
-// It returns an error if the process can't be started, if its results can't be read, or if ctx
-// ends.
-func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcome, error) {
+// runProcess is [Binary.Run] with a single process.
+func (b Binary) runProcess(ctx context.Context, batch Batch, each func(Result)) (Outcome, error) {
 	file, err := os.CreateTemp(b.Scratch, "results-*.jsonl")
 	if err != nil {
 		return Outcome{}, err
@@ -109,6 +113,7 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 			}
 			if r, stuck := b.stuckAtStart(ctx, batch); stuck {
 				procgroup.Kill(cmd.Process)
+				o.stuck = true
 				each(r)
 				o.Reported++
 			}

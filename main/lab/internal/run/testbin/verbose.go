@@ -3,11 +3,20 @@ package testbin
 import (
 	"bufio"
 	"context"
+	"errors"
 	"io"
+	"regexp"
 
 	"6.824/main/internal/interrupt"
+	"6.824/main/internal/killed"
 	"6.824/main/internal/procgroup"
 )
+
+// ErrKilled means that a test without seeds has failed after a signal from outside.
+var ErrKilled = errors.New("a signal has ended a process of the tests; run them again")
+
+// signalled matches the lines by which mrtest and the Go runtime report such a signal.
+var signalled = regexp.MustCompile(`a signal that the test did not send has ended|^SIGQUIT: `)
 
 // Verbose runs one ordinary test, without seeds, and calls each with every line that it prints. It
 // returns an error if the test fails. Whatever the test has started ends with it.
@@ -31,14 +40,21 @@ func (b Binary) Verbose(ctx context.Context, test string, each func(line string)
 		ended <- err
 	}()
 	lines := bufio.NewReaderSize(text, 64<<10)
+	sawSignal := false
 	for {
 		line, cut, err := lines.ReadLine()
 		if err != nil {
-			return <-ended
+			break
 		}
+		sawSignal = sawSignal || signalled.Match(line)
 		each(string(line))
 		for cut && err == nil { // nobody reads such a line to its end
 			_, cut, err = lines.ReadLine()
 		}
 	}
+	err := <-ended
+	if err != nil && ctx.Err() == nil && (sawSignal || killed.BySignal(err, "")) {
+		return ErrKilled
+	}
+	return err
 }

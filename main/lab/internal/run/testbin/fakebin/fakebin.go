@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -39,6 +40,33 @@ type Plan struct {
 	Took    time.Duration // each seed takes this long
 	// a file that gets a line per process: its -test.run, first seed, seeds
 	Starts string
+	Deaths []Death
+}
+
+// A Death is a signal that ends the first few processes that reach a seed.
+type Death struct {
+	Seed   int64 // or one of the constants below
+	Signal syscall.Signal
+	Times  int
+}
+
+// The other moments of a [Death].
+const (
+	WhileListing = -1 // after the first scenario
+	AtExit       = -2 // after the last result
+)
+
+// mayDie ends the process if the plan says so. Folders in the binary's directory count the deaths.
+func (p Plan) mayDie(seed int64) {
+	for _, d := range p.Deaths {
+		for n := range d.Times {
+			if d.Seed == seed && os.Mkdir(fmt.Sprint("death ", seed, n), 0o755) == nil {
+				self, _ := os.FindProcess(os.Getpid()) // it exists
+				_ = self.Signal(d.Signal)
+				time.Sleep(time.Minute)
+			}
+		}
+	}
 }
 
 const env = "LAB_FAKE_PLAN"
@@ -118,6 +146,7 @@ func (p Plan) act() int {
 			if chosen.MatchString(sc.Test) {
 				line, _ := json.Marshal(sc)
 				fmt.Println(string(line))
+				p.mayDie(WhileListing)
 			}
 		}
 		return 0
@@ -141,11 +170,13 @@ func (p Plan) act() int {
 			}
 		}
 	}
+	p.mayDie(AtExit)
 	return status
 }
 
 func (p Plan) one(sc testbin.Scenario, seed int64, results string) bool {
 	time.Sleep(p.Took)
+	p.mayDie(seed)
 	if slices.Contains(p.Crash[sc.Test], seed) {
 		fmt.Println("panic: the fake was told to crash")
 		os.Exit(2)

@@ -1,0 +1,61 @@
+// Package killed recognizes a child process that was ended from outside, and runs it again.
+//
+// A scheduler signals every process of a task, in any order, and the kernel kills one when memory
+// runs out. Neither says anything about the work that the process was doing. Its parent can't see
+// who has sent the signal, but a process that kills itself does so each time.
+package killed
+
+import (
+	"context"
+	"regexp"
+	"time"
+)
+
+// signals matches how package os describes the signals that a crash does not raise.
+const signals = `signal: (killed|terminated|interrupt|hangup|quit|user defined signal \d|` +
+	`(CPU time|cputime) limit exceeded)`
+
+var (
+	// A shell or a container exits with 128 plus the signal that has ended its child.
+	status = regexp.MustCompile(`^(` + signals + `|exit status (129|130|131|137|143)$)`)
+	// A Go program answers these two signals with a traceback and status 2. Code 0 means kill(2).
+	traceback = regexp.MustCompile(`(?m)SIG(QUIT|ABRT): \w+\nPC=\w+ m=\d+ sigcode=0$`)
+	// The go command reports the end of a compiler or linker.
+	tool = regexp.MustCompile(`(?m): ` + signals + `$|Killed signal terminated program`)
+)
+
+// BySignal reports whether a process, whose Wait has returned exit, may have been killed by
+// another.
+func BySignal(exit error, stderr string) bool {
+	return exit != nil && (status.MatchString(exit.Error()) || traceback.MatchString(stderr))
+}
+
+// GoCommand is [BySignal] for the go command and the tools that it starts.
+func GoCommand(exit error, stderr string) bool {
+	return BySignal(exit, stderr) || (exit != nil && tool.MatchString(stderr))
+}
+
+// pauses lie between the attempts, so that our own signal can arrive, or memory can become free.
+var pauses = [...]time.Duration{100 * time.Millisecond, time.Second, 3 * time.Second}
+
+// Attempts is how often [Retry] tries at most.
+const Attempts = len(pauses) + 1
+
+// Retry calls attempt until it reports that its process was not killed. It gives up after
+// [Attempts] calls, or when ctx ends.
+func Retry(ctx context.Context, attempt func() (wasKilled bool)) {
+	for n := 1; attempt() && n < Attempts; n++ {
+		if Pause(ctx, n) != nil {
+			return
+		}
+	}
+}
+
+// Pause waits after the nth attempt in a row that was killed. It returns the error of ctx.
+func Pause(ctx context.Context, n int) error {
+	select {
+	case <-ctx.Done():
+	case <-time.After(pauses[n-1]):
+	}
+	return ctx.Err()
+}
