@@ -14,6 +14,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -74,6 +76,7 @@ func (c Commands) checkAnySocket(t *testing.T) {
 	all := &checker{Commands: c, inputsAbove: true}
 	s := all.newStage(t)
 	ctx, cancel := context.WithCancel(s.ctx)
+	s.ctx = ctx
 	coordinator := s.run(s.Coordinator(ctx, s.files...))
 	all.inTurn = !s.appears(startedFile, coordinatorWithin) || !s.appears(socketFile, startWithin)
 	cancel()
@@ -117,7 +120,7 @@ func (c *checker) check(t *testing.T) {
 		var processes errgroup.Group
 		for i, p := range append(workers, coordinator) {
 			processes.Go(func() error {
-				err := s.wait(p)
+				err := p.Wait()
 				exited <- fmt.Sprintf("process %d (%v)", i, err)
 				return nil
 			})
@@ -206,7 +209,7 @@ func Text(number, size int) string {
 }
 
 // run starts a command in the stage.
-func (s *stage) run(cmd *exec.Cmd) *exec.Cmd {
+func (s *stage) run(cmd *exec.Cmd) process {
 	cmd.Dir = s.dir
 	cmd.Env = append(cmd.Environ(), "MR_SOCKET="+filepath.Join(s.dir, socketFile))
 	if s.Timescale != 0 {
@@ -221,21 +224,37 @@ func (s *stage) run(cmd *exec.Cmd) *exec.Cmd {
 		}
 	})
 	require.NoError(s.t, cmd.Start())
-	return cmd
+	return s.watch(cmd, out)
 }
 
-// wait waits for a command that the test kills only when its time is over. lab reads the line
-// about any other signal, and then blames no failure on the code.
-func (s *stage) wait(cmd *exec.Cmd) error {
-	err := cmd.Wait()
-	if cmd.ProcessState != nil && !cmd.ProcessState.Exited() && s.ctx.Err() == nil {
-		s.t.Logf("a signal that the test did not send has ended a process (%v)", err)
-	}
-	return err
+// A process is a command that has started.
+type process struct{ Wait func() error }
+
+// runtimeGivesUp matches how a Go program ends after SIGQUIT, or for lack of memory.
+var runtimeGivesUp = regexp.MustCompile(`(?m)^(SIGQUIT: |fatal error: .*(of|allocate) memory)`)
+
+// watch follows a command that has started, and that the test kills only when its time is over.
+// lab reads the line about any other death of that kind, and then runs the tests again.
+func (s *stage) watch(cmd *exec.Cmd, out *bytes.Buffer) process {
+	var disturbed atomic.Bool
+	wait := sync.OnceValue(func() error {
+		err := cmd.Wait()
+		if err != nil && s.ctx.Err() == nil {
+			disturbed.Store(cmd.ProcessState.ExitCode() < 0 || runtimeGivesUp.Match(out.Bytes()))
+		}
+		return err
+	})
+	go wait() // the test may fail before it waits for this process
+	s.t.Cleanup(func() {
+		if s.t.Failed() && disturbed.Load() {
+			s.t.Logf("a process may have been ended from outside (%v)", wait())
+		}
+	})
+	return process{Wait: wait}
 }
 
 // start starts a coordinator and some workers.
-func (s *stage) start(app string, workers int) (coordinator *exec.Cmd, others []*exec.Cmd) {
+func (s *stage) start(app string, workers int) (coordinator process, others []process) {
 	coordinator = s.run(s.Coordinator(s.ctx, s.files...))
 	s.awaitSocket()
 	for range workers {
@@ -268,9 +287,9 @@ func (s *stage) appears(file string, within time.Duration) bool {
 // job runs a job.
 func (s *stage) job(app string, workers int) {
 	coordinator, others := s.start(app, workers)
-	require.NoError(s.t, s.wait(coordinator), "the coordinator")
+	require.NoError(s.t, coordinator.Wait(), "the coordinator")
 	for _, w := range others {
-		if err := s.wait(w); !s.AnyExit {
+		if err := w.Wait(); !s.AnyExit {
 			require.NoError(s.t, err, "a worker")
 		}
 	}
@@ -295,7 +314,7 @@ func (s *stage) crash() {
 			return nil
 		})
 	}
-	err := s.wait(coordinator)
+	err := coordinator.Wait()
 	cancel()
 	workers.Wait()
 	require.NoError(s.t, err, "the coordinator")
@@ -348,7 +367,7 @@ func (s *stage) sequential(app string) string {
 	for _, name := range names {
 		require.NoError(s.t, os.Rename(name, filepath.Join(s.dir, "was-"+filepath.Base(name))))
 	}
-	require.NoError(s.t, s.wait(s.run(s.Sequential(s.ctx, app, s.files...))),
+	require.NoError(s.t, s.run(s.Sequential(s.ctx, app, s.files...)).Wait(),
 		"the sequential program")
 	want := s.output()
 	require.NoError(s.t, os.Remove(filepath.Join(s.dir, "mr-out-0")))

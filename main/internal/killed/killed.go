@@ -7,6 +7,7 @@ package killed
 
 import (
 	"context"
+	"errors"
 	"regexp"
 	"time"
 )
@@ -18,21 +19,34 @@ const signals = `signal: (killed|terminated|interrupt|hangup|quit|user defined s
 var (
 	// A shell or a container exits with 128 plus the signal that has ended its child.
 	status = regexp.MustCompile(`^(` + signals + `|exit status (129|130|131|137|143)$)`)
-	// A Go program answers these two signals with a traceback and status 2. Code 0 means kill(2).
-	traceback = regexp.MustCompile(`(?m)SIG(QUIT|ABRT): \w+\nPC=\w+ m=\d+ sigcode=0$`)
-	// The go command reports the end of a compiler or linker.
-	tool = regexp.MustCompile(`(?m): ` + signals + `$|Killed signal terminated program`)
+	// A Go program answers some signals with a traceback and status 2. Code 0 means kill(2).
+	traceback = regexp.MustCompile(`(?m)SIG[A-Z]+: .*\nPC=\w+ m=\d+ sigcode=0\b`)
+	// The Go runtime or the race detector gives up if the system refuses memory or a thread.
+	starved = regexp.MustCompile(`(?m)^fatal error: .*((out of|cannot allocate) memory|` +
+		`failed to reserve)|^runtime.*(failed to create new OS thread|pthread_create failed)|` +
+		`ThreadSanitizer.*(failed to allocate|out of memory)`)
+	// The go command reports the end of a compiler or linker, or that it could not start one.
+	tool = regexp.MustCompile(`(?m): ` + signals + `$|Killed signal terminated program|` +
+		`fork/exec .*: (cannot allocate memory|resource temporarily unavailable)`)
 )
 
-// BySignal reports whether a process, whose Wait has returned exit, may have been killed by
-// another.
-func BySignal(exit error, stderr string) bool {
-	return exit != nil && (status.MatchString(exit.Error()) || traceback.MatchString(stderr))
+// Err means that a process was ended from outside each time. Nothing may be concluded from that
+// about the code that it was building or listing.
+var Err = errors.New("a process was killed, or lacked memory")
+
+// FromOutside reports whether a process, whose Wait has returned exit, may have been killed by
+// another, or has lacked memory.
+func FromOutside(exit error, stderr string) bool {
+	if exit == nil {
+		return false
+	}
+	return status.MatchString(exit.Error()) || traceback.MatchString(stderr) ||
+		starved.MatchString(stderr)
 }
 
-// GoCommand is [BySignal] for the go command and the tools that it starts.
+// GoCommand is [FromOutside] for the go command and the tools that it starts.
 func GoCommand(exit error, stderr string) bool {
-	return BySignal(exit, stderr) || (exit != nil && tool.MatchString(stderr))
+	return FromOutside(exit, stderr) || (exit != nil && tool.MatchString(stderr))
 }
 
 // pauses lie between the attempts, so that our own signal can arrive, or memory can become free.
@@ -51,7 +65,8 @@ func Retry(ctx context.Context, attempt func() (wasKilled bool)) {
 	}
 }
 
-// Pause waits after the nth attempt in a row that was killed. It returns the error of ctx.
+// Pause waits after the nth attempt in a row that was killed, where n is less than [Attempts]. It
+// returns the error of ctx.
 func Pause(ctx context.Context, n int) error {
 	select {
 	case <-ctx.Done():

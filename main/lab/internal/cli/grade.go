@@ -231,7 +231,7 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 		return err
 	}
 	defer ws.Close()
-	if o.result != "" && o.shard != "" { // a node's temporary folder may not outlive the task
+	if o.result != "" { // a node's temporary folder may not outlive the task
 		if err := ws.KeepTracesIn(sweep.TracesDir(o.result), nil); err != nil {
 			return err
 		}
@@ -259,8 +259,11 @@ func (o *gradeOptions) run(ctx context.Context, out screen.Screen) error {
 	if err = o.print(book, cut, out); ctx.Err() != nil {
 		return errInterrupted
 	}
-	// Only now has each changed submission lost its earlier grade.
-	err = errors.Join(err, o.task.Accept(), o.exports.write(book, out))
+	keepsOldGrade := func(m grade.Ungraded) bool { return done.Of(m.Name) != nil }
+	if !slices.ContainsFunc(book.Missing, keepsOldGrade) {
+		err = errors.Join(err, o.task.Accept())
+	}
+	err = errors.Join(err, o.exports.write(book, out))
 	for _, folder := range o.grader.Outdated {
 		fmt.Fprintf(os.Stderr, "lab: warning: %s has the grade of a submission that is gone or "+
 			"has another name now; don't hand it out\n", folder)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -163,6 +164,23 @@ func TestMapReduceFallsBackToProcesses(t *testing.T) {
 	_, errOut := onCode(t, command.CannotRun, dir, "run", "mr")
 	require.Contains(t, errOut, "c.sevre undefined")
 	require.NotContains(t, errOut, "stand-in")
+}
+
+func TestRealProcessesRunAgainAfterASignal(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := mapReduce(t, "")
+	// Each job is over at once, and only that of "job count" has the right output. The coordinators
+	// of the first run, which have one parent, are killed.
+	change(t, dir, "mr/coordinator.go", `"os"`, `"os"; "strconv"; "syscall"`,
+		"c.begin(Map, len(files))", `c.begin(Exit, 0)
+		os.WriteFile("mr-out-0", []byte("a 8\n"), 0o644)`,
+		"c.serve()", fmt.Sprintf(`c.serve()
+		os.Symlink(strconv.Itoa(os.Getppid()), %[1]q)
+		if first, _ := os.Readlink(%[1]q); first == strconv.Itoa(os.Getppid()) {
+			syscall.Kill(os.Getpid(), syscall.SIGKILL)
+		}`, filepath.Join(t.TempDir(), "first")))
+	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-processes")
+	require.Regexp(t, `(?s)FAIL: job_count .*so the tests run again.*PASS: job_count `, out)
 }
 
 func TestProcessesErrors(t *testing.T) {

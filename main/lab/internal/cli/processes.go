@@ -48,15 +48,18 @@ func (r *seedRun) runProcesses(ctx context.Context, code string) error {
 	}
 	test := o.Scenarios[0].Test
 	meter := progress.Doing(ws.Out, ws.Out.Say("running mr as real processes"))
-	err = o.Binary.Verbose(ctx, test, func(line string) {
+	show := func(line string) {
 		if line = strings.TrimSpace(line); !strings.HasPrefix(line, "=== ") {
 			meter.Say("%s", strings.Replace(line, test+"/", "", 1))
 		}
-	})
+	}
+	err = o.Binary.Verbose(ctx, test, show)
+	if errors.Is(err, testbin.ErrDisturbed) {
+		meter.Say("%s", ws.Out.Say("a process was ended from outside, so the tests run again"))
+		err = o.Binary.Verbose(ctx, test, show)
+	}
 	if meter.Stop(); ctx.Err() != nil {
 		return errInterrupted
-	} else if errors.Is(err, testbin.ErrKilled) {
-		return fmt.Errorf("no verdict: %w", err)
 	} else if err != nil {
 		return errFailed
 	}

@@ -53,11 +53,16 @@ func openShard(ctx context.Context, ws *workspace.Workspace, share sweep.Share, 
 	binaries := map[string]testbin.Binary{}
 	for _, o := range all {
 		binaries[o.Binary.Package] = o.Binary
-		s := sweep.Suite{Package: o.Binary.Package, Dir: cmp.Or(o.Binary.Code, o.Dir)}
+		s := sweep.Suite{Package: o.Binary.Package, Dir: cmp.Or(o.Binary.Code, o.Dir),
+			Stalls: o.Binary.Stalls}
 		if path != "" {
 			var err error
 			if s.Code, err = ws.ToolOf(o.Suite).SourceSum(ctx, o.ImportPath); err != nil {
 				return nil, err
+			}
+			isCopy := o.Binary.Code != "" // which nobody edits
+			if !isCopy && o.SourceSum != "" && o.SourceSum != s.Code {
+				return nil, fmt.Errorf("run: the code of %s changed while it was built", o.Name)
 			}
 		}
 		header.Suites = append(header.Suites, s)

@@ -36,7 +36,8 @@ func variablesIn(files []*ast.File) (names []string) {
 }
 
 // plainCall matches the functions whose result is as constant as their arguments.
-var plainCall = regexp.MustCompile(`^(errors\.New|flag\.(Bool|Int|String|Duration))$`)
+var plainCall = regexp.MustCompile(
+	`^(errors\.New|flag\.(Bool|Int|Int64|Uint|Uint64|Float64|String|Duration))$`)
 
 // isPlain reports whether an initializer gives every process the same value, and one without
 // methods that change it.

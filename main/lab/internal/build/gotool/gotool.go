@@ -193,6 +193,8 @@ type BuildOptions struct {
 	// Cached takes the binary from lab's cache if its inputs are the same, and otherwise leaves it
 	// there. It is ignored with Debug: a debugger needs the files where the binary says they are.
 	Cached bool
+	// Summed asks the caller of BuildTest to take the [Tool.SourceSum] before the build.
+	Summed bool
 
 	// packages lists the packages once per build: instrumenting adds only imports of the kit.
 	packages func() ([]dependency, error)
@@ -238,6 +240,11 @@ func (opt BuildOptions) debugFlags() (args []string, err error) {
 // files in the same directory. If the package does not build, the error is a *BuildError.
 func (t Tool) BuildTest(ctx context.Context, pkg, out string, opt BuildOptions) error {
 	opt.packages = t.lister(ctx, pkg, opt)
+	if opt.Instrumented || opt.Seeded { // which the build would do without
+		if _, err := opt.packages(); errors.Is(err, killed.Err) {
+			return err
+		}
+	}
 	if opt.Instrumented {
 		return t.buildInstrumented(ctx, pkg, out, opt)
 	}
@@ -299,7 +306,7 @@ func (t Tool) compile(ctx context.Context, pkg, scratch string, opt BuildOptions
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case killed.GoCommand(err, string(stderr)): // which says nothing about the code
-		return fmt.Errorf("the build of %s was killed: %s", pkg, complaint(stderr, err))
+		return fmt.Errorf("building %s: %w: %.2000s", pkg, killed.Err, complaint(stderr, err))
 	case err != nil:
 		return &BuildError{Package: pkg,
 			Output: strings.TrimSpace(string(stderr) + string(stdout))}

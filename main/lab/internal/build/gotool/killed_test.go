@@ -14,6 +14,7 @@ import (
 func TestAKilledBuildRunsAgain(t *testing.T) {
 	for _, death := range []string{
 		"kill -TERM $$",
+		"echo 'fatal error: runtime: out of memory' >&2; exit 1",
 		"echo 'raft: /go/pkg/tool/linux_amd64/compile: signal: killed' >&2; exit 1",
 	} {
 		dir := t.TempDir()

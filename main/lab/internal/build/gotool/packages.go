@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"6.824/main/internal/killed"
 )
 
 // A dependency is a package that a test is built from.
@@ -32,6 +34,9 @@ func (t Tool) dependencies(ctx context.Context, args []string) ([]dependency, er
 		"SwigFiles,SwigCXXFiles,Module,Standard,DefaultGODEBUG,DepOnly,Error"
 	out, errOut, err := t.run(ctx, nil,
 		slices.Concat([]string{"list", "-e", "-deps", "-json=" + fields}, args)...)
+	if killed.GoCommand(err, string(errOut)) {
+		return nil, fmt.Errorf("go list: %w", killed.Err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("go list: %s", complaint(errOut, err))
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/shell"
+	"6.824/main/internal/killed"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
@@ -77,7 +78,7 @@ func (ws *Workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 		}
 		switch {
 		case err == nil:
-		case len(chosen) == 1 || ctx.Err() != nil:
+		case len(chosen) == 1 || ctx.Err() != nil || errors.Is(err, killed.Err):
 			return nil, err
 		case repo.Dir(s.Name) == "":
 			missing = err

@@ -35,6 +35,7 @@ type Built struct {
 	Repo      *course.Repo        // nil unless a suite of ours runs code for the course
 	Unwritten []contract.Part     // the parts of the lab that the code lacks so far
 	Part      string              // of the rubric, if the scenarios are those that test one
+	SourceSum string              // from before the build; "" unless Options.Summed
 	Narrowed  bool                // a name or a pattern has left out some of its scenarios
 
 	bundle *mutants.Bundle // the mutants that are compiled into Binary, if any
@@ -151,6 +152,10 @@ func (ws *Workspace) build(ctx context.Context, i int, s suites.Suite,
 			b.Again += " -reference"
 		}
 	}
+	var sum string
+	if opt.Summed {
+		sum, _ = ws.ToolOf(s).SourceSum(ctx, s.ImportPath) // the build explains an error better
+	}
 	marking := opt
 	marking.OnBlocks = func(blocks []instrument.Block) { b.Blocks = blocks }
 	if err := ws.ToolOf(s).BuildTest(ctx, s.ImportPath, b.Path, marking); err != nil {
@@ -163,7 +168,7 @@ func (ws *Workspace) build(ctx context.Context, i int, s suites.Suite,
 	if err != nil {
 		return nil, err
 	}
-	o := &Built{Suite: s, Binary: b, Scenarios: scenarios, Options: opt}
+	o := &Built{Suite: s, Binary: b, Scenarios: scenarios, Options: opt, SourceSum: sum}
 	if b.Module == "" || skeleton.LabOf(b.Module) == "" {
 		return o, nil
 	}

@@ -14,6 +14,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/shell"
+	"6.824/main/internal/killed"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/build/course"
@@ -321,7 +322,7 @@ func (s *Subject) build(ctx context.Context, ws *Workspace, opt gotool.BuildOpti
 		var o *Built
 		if suite.RunsProcesses() {
 			o, err = ws.simulate(ctx, i, suite, opt)
-			if err != nil && len(chosen) > 1 && ctx.Err() == nil {
+			if err != nil && len(chosen) > 1 && ctx.Err() == nil && !errors.Is(err, killed.Err) {
 				ws.Skip(suite.ImportPath, err, !errors.Is(err, course.ErrMissing))
 				continue
 			}

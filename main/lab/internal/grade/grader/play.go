@@ -45,7 +45,7 @@ func (a *attempt) play(ctx context.Context, built *Built) error {
 		}
 		a.tallies = append(a.tallies, tallies...)
 		for _, t := range tallies {
-			if err := a.unfair(t.Job.Scenario.Name, t.Sums); err != nil {
+			if err := a.checkFairness(t); err != nil {
 				return err
 			}
 			byPart[a.partOf(t.Job)] = append(byPart[a.partOf(t.Job)], t)

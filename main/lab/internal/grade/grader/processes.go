@@ -64,8 +64,11 @@ func (a *attempt) processes(ctx context.Context, built *Built) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case err == nil:
-	case errors.Is(err, testbin.ErrKilled):
-		return err
+	case errors.Is(err, testbin.ErrDisturbed) && !a.wasDisturbed:
+		a.wasDisturbed = true
+		return a.processes(ctx, built)
+	case errors.Is(err, testbin.ErrDisturbed) && !a.canSignal():
+		return fmt.Errorf("the machine failed: %w", err)
 	case trouble != "":
 		return errors.New("the machine failed: " + trouble)
 	case overloaded():

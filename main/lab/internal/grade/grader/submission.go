@@ -69,6 +69,8 @@ type attempt struct {
 	cases    []string                  // files of shrunk failures
 	// unmodelled is what the code has done in the simulator that only real processes can.
 	unmodelled string
+	// wasDisturbed means that the real processes run for the second time, because of a signal.
+	wasDisturbed bool
 }
 
 // grade returns the report of a lab and writes its feedback. If ctx ends, the error may come with

@@ -27,6 +27,8 @@ type Failure struct {
 	Excused     bool `json:"excused,omitempty"`      // the course's test would not fail
 	UnusualSize bool `json:"unusual_size,omitempty"` // see [contract.UnusualSize]
 
+	KilledEachTime bool `json:"-"` // see [testbin.Outcome]
+
 	Triaged `json:"-"`
 }
 

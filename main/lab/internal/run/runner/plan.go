@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"6.824/main/lab/internal/run/testbin"
@@ -33,7 +34,8 @@ type work struct {
 	handed  int                          // seeds taken so far
 	cancels map[int64]context.CancelFunc // of running batches, by first seed
 
-	firstAlone bool // the first seed must end before another starts: see detector.go
+	firstAlone  bool        // the first seed must end before another starts: see detector.go
+	killsItself atomic.Bool // some seed has ended each of its processes
 }
 
 // next takes up to n seeds.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -116,8 +115,6 @@ type run struct {
 	changed chan struct{}
 	hung    map[string]time.Duration // by the path of a binary: see Options.MaxHung
 	traces  traces
-
-	killsItself atomic.Bool // some seed has ended each of its processes
 
 	unmodelled *UnmodelledError // nil unless a seed has had one
 }
@@ -244,7 +241,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	froze, slow := false, false
 	out, err := job.Binary.Run(batchCtx,
 		testbin.Batch{Tests: []string{job.Scenario.Test}, First: s.first, Seeds: s.n, CPU: cpu,
-			NoPauses: r.killsItself.Load()},
+			NoPauses: w.killsItself.Load()},
 		func(res testbin.Result) {
 			if lane.next(); r.voided(w, res.Unmodelled) {
 				return
@@ -260,7 +257,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 			}
 		})
 	if out.KilledEachTime {
-		r.killsItself.Store(true)
+		w.killsItself.Store(true)
 	}
 	r.mu.Lock()
 	w.tally.Wall += out.Wall
@@ -322,6 +319,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	}
 	f := processFailure(job, seed, classOfDeath(out.Output), "",
 		contract.Join("\n", how, lastWords(out.Output)))
+	f.KilledEachTime = out.KilledEachTime
 	part.crash(job, f)
 	r.update(w, func(t *Tally) { t.crash(job, f) })
 	r.mu.Lock()

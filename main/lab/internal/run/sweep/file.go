@@ -47,8 +47,9 @@ type Header struct {
 // Suite is a package whose scenarios run.
 type Suite struct {
 	Package string `json:"package"`
-	Code    string `json:"code"`          // fingerprint of its source
-	Dir     string `json:"dir,omitempty"` // where the code under test was
+	Code    string `json:"code"`             // fingerprint of its source
+	Dir     string `json:"dir,omitempty"`    // where the code under test was
+	Stalls  bool   `json:"stalls,omitempty"` // the flag -stalls
 }
 
 // Scenario is a scenario with the seeds of all shares.
@@ -248,6 +249,10 @@ func Open(path string, h Header) (*File, error) {
 	f := &File{file: file}
 	if err := f.begin(part, h); err != nil {
 		file.Close()
+		// Another task for this share may have just finished.
+		if done, _ := Read(path); done != nil && done.Complete && done.continues(h) == nil {
+			return &File{Results: *done}, nil
+		}
 		return nil, err
 	}
 	f.Path = path
@@ -399,6 +404,8 @@ func together(a, b Header) error {
 			return fmt.Errorf("one ran %s, the other %s", s.Package, o.Package)
 		case s.Code != o.Code:
 			return fmt.Errorf("the code of %s differs: %s and %s", s.Package, s.Code, o.Code)
+		case s.Stalls != o.Stalls:
+			return errors.New("one ran with -stalls, the other without")
 		}
 	}
 	if d := cmp.Diff(a.Scenarios, b.Scenarios); d != "" {

@@ -113,8 +113,9 @@ func CheckCurrent(results []string) error {
 		text = []byte(err.Error())
 	}
 	return fmt.Errorf("incomplete: %d of %d result files may be out of date, since a later task "+
-		"has not accepted them. That for %s says: %s\n"+
-		"Run these tasks again. To count the earlier results instead, remove %s",
+		"has not accepted them. The task for %s: %s\n"+
+		"Run the tasks again, with a new folder if the code or the flags have changed. To count "+
+		"the earlier results instead, remove %s",
 		len(pending), len(results), pending[0], cmp.Or(strings.TrimSpace(string(text)), notEnded),
 		filepath.Join(filepath.Dir(mark), "*"+pendingSuffix))
 }

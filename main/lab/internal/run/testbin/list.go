@@ -104,7 +104,7 @@ func (b Binary) Tests(ctx context.Context) ([]string, error) {
 	var err error
 	killed.Retry(ctx, func() bool {
 		out, err = b.command(ctx, "-test.list", "^(Test|Fuzz|Example)").Output()
-		return killed.BySignal(err, "")
+		return killed.FromOutside(err, "")
 	})
 	if err != nil {
 		return nil, fmt.Errorf("%s: listing its tests: %w", b.Package, err)
@@ -139,14 +139,15 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 		cmd := b.command(ctx, args...)
 		cmd.Stdout = stdout
 		runErr = b.runBrief(cmd, all)
-		wasKilled = !errors.Is(runErr, errStuck) && killed.BySignal(runErr, all.String())
+		wasKilled = !errors.Is(runErr, errStuck) && killed.FromOutside(runErr, all.String())
 		return wasKilled
 	})
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
 	if wasKilled { // so its list may be incomplete
-		return nil, StartError{fmt.Errorf("%s -lab.list: %w", b.Package, runErr)}
+		return nil, fmt.Errorf("%s -lab.list: %w (%v)\n%.2000s", b.Package, killed.Err, runErr,
+			all.String())
 	}
 	if errors.Is(runErr, errStuck) {
 		return nil, StartError{fmt.Errorf("%s %w", b.Package, runErr)}

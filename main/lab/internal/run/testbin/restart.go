@@ -2,7 +2,7 @@ package testbin
 
 import (
 	"context"
-	"regexp"
+	"time"
 
 	"6.824/main/internal/killed"
 )
@@ -11,9 +11,9 @@ import (
 // It returns an error if the process can't be started, if its results can't be read, or if ctx
 // ends.
 //
-// If the process is ended from outside, another one continues the batch, and each still gets every
-// result once. Run gives up on a seed in which [killed.Attempts] processes in a row have ended so.
-// The outcome's status, output and times are those of the last process.
+// If the process is ended from outside, another one continues the batch, and no result is reported
+// twice. Run gives up on a seed in which [killed.Attempts] processes in a row have ended so. The
+// outcome has the status and output of the last process, and its times leave out the lost work.
 func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcome, error) {
 	type run struct {
 		suite, scenario string
@@ -21,9 +21,10 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	}
 	reportedBy := map[run]int{} // the number of the process
 	reported := 0
-	deaths := 0 // since the latest result
+	deaths := 0                 // since the latest result
+	var cpu, wall time.Duration // of the seeds that earlier processes have finished
 	for process := 1; ; process++ {
-		out, err := b.runProcess(ctx, batch.after(reported), func(r Result) {
+		out, err := b.runProcess(ctx, batch.after(reported, cpu), func(r Result) {
 			key := run{r.Suite, r.Scenario, r.Seed}
 			if earlier, ok := reportedBy[key]; ok && earlier < process {
 				return
@@ -33,11 +34,16 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 			deaths = 0
 			each(r)
 		})
-		endedFromOutside := err == nil && b.endedFromOutside(out)
+		last := out
 		out.Reported = reported
-		if !endedFromOutside {
+		out.CPU += cpu
+		out.Wall += wall
+		if err != nil || out.stuck || !killed.FromOutside(out.Exit, out.Output) {
 			return out, err
 		}
+		begun := time.Duration(last.Reported + 1) // seeds, of which one is lost
+		cpu = out.CPU - last.CPU/begun
+		wall = out.Wall - last.Wall/begun
 		deaths++
 		if deaths == killed.Attempts {
 			out.KilledEachTime = true
@@ -54,27 +60,14 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 
 // after returns what must still run when a batch has had some results. That is at least its last
 // seed, since the exit status is a verdict, too. A batch that is no single range runs again whole.
-func (batch Batch) after(results int) Batch {
+func (batch Batch) after(results int, cpu time.Duration) Batch {
+	if batch.CPU > 0 {
+		batch.CPU = max(batch.CPU-cpu, time.Millisecond)
+	}
 	if len(batch.Tests) == 1 && batch.Seeds > 0 {
 		done := min(results, batch.Seeds-1)
 		batch.First += int64(done)
 		batch.Seeds -= done
 	}
 	return batch
-}
-
-// outOfMemory matches how the Go runtime ends a process to which the system refuses memory.
-var outOfMemory = regexp.MustCompile(`(?m)^fatal error: .*(out of|cannot allocate) memory`)
-
-// endedFromOutside reports whether the end of a process may have nothing to do with its seed.
-func (b Binary) endedFromOutside(out Outcome) bool {
-	switch {
-	case out.Exit == nil || out.stuck:
-		return false
-	case killed.BySignal(out.Exit, out.Output):
-		return true
-	}
-	// If a seed has exceeded our own limit in a new process, nothing else has taken that memory.
-	ownFault := b.Memory > 0 && !b.Race && out.Reported == 0
-	return outOfMemory.MatchString(out.Output) && !ownFault
 }

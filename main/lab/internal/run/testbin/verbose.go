@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"regexp"
 
@@ -12,11 +13,12 @@ import (
 	"6.824/main/internal/procgroup"
 )
 
-// ErrKilled means that a test without seeds has failed after a signal from outside.
-var ErrKilled = errors.New("a signal has ended a process of the tests; run them again")
+// ErrDisturbed means that a test without seeds has failed after one of its processes was ended from
+// outside. If that happens again in the next run, the code probably does it itself.
+var ErrDisturbed = errors.New("a process of the tests was ended from outside")
 
-// signalled matches the lines by which mrtest and the Go runtime report such a signal.
-var signalled = regexp.MustCompile(`a signal that the test did not send has ended|^SIGQUIT: `)
+// signalled matches the lines by which mrtest and the Go runtime report that.
+var signalled = regexp.MustCompile(`a process may have been ended from outside|^SIGQUIT: `)
 
 // Verbose runs one ordinary test, without seeds, and calls each with every line that it prints. It
 // returns an error if the test fails. Whatever the test has started ends with it.
@@ -53,8 +55,8 @@ func (b Binary) Verbose(ctx context.Context, test string, each func(line string)
 		}
 	}
 	err := <-ended
-	if err != nil && ctx.Err() == nil && (sawSignal || killed.BySignal(err, "")) {
-		return ErrKilled
+	if err != nil && ctx.Err() == nil && (sawSignal || killed.FromOutside(err, "")) {
+		return fmt.Errorf("%w: %w", ErrDisturbed, err)
 	}
 	return err
 }

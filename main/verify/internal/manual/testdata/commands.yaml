@@ -300,15 +300,15 @@
     - go test ./main/lab/internal/build/patch -run OursApply -update
     - command: go test ./main/lab/internal/learn/tour -update && go run ./main/lab/translate
       append: -todo
+    - {command: go test ./main/lab/internal/cli -run Tours -update, replace: [Tours, Tours/lock]}
     - go test ./main/lab/internal/learn/traps -v
     - LAB_TIER=full go test ./main/lab/internal/learn/traps -v -run 'Caught/^lock$/reliable/trap'
 
 - name: rewriting
   not run: >
-    They rewrite files of the repository. The steps cli, explained, race-commands and mutants-raft
+    They rewrite files of the repository. The steps explained, race-commands and mutants-raft
     make the same runs, and compare the files instead.
   steps:
-    - go test ./main/lab/internal/cli -run Tours -update
     - go test ./main/lab/internal/cli -run Explained/raft- -explained -update -v
     - go test ./main/verify/internal/checks -race -run Stubs
     - lab mutants raft -save
@@ -322,22 +322,28 @@
     - lab torture pow -for 60s
 
 - name: long-steps
-  not run: >
-    They take minutes, and the steps overload, mutants-foreign and explained do the same.
+  in: $REPO
+  append: -run candidate-keeps-its-vote
   steps:
-    - LAB_TIER=full go test ./main/verify/internal/overload
+    - {command: LAB_TIER=full go test ./main/verify/internal/overload, append: -run ShardCtrler}
     - lab mutants -foreign
     - lab mutants -foreign -hints
 
 - name: real-time
-  not run: It runs the course's tests of MapReduce in real time, which takes minutes.
+  in: $FIXTURES/mapreduce/src/mr
   steps:
     - lab run -processes
 
+- name: other-libraries
+  in: $REPO/main/foreign
+  steps:
+    - {command: go tool lab run ./etcd -seeds 1000, replace: [etcd, etcd/TestBasicAgree2B, "1000", "1"]}
+    - {command: go tool lab replay etcd/testdata/lease-pause.case, status: 1}
+
 - name: other-modules
   not run: >
-    They need etcd, other Raft libraries or Chromium. The steps versus, peers, foreign-libraries and
-    browser test these modules, though without their benchmarks.
+    They need etcd, other Raft libraries or Chromium. The steps versus, peers and browser test
+    these modules, though without their benchmarks.
   steps:
     - go test -count=1 -v .
     - go test -count=1 -v . -seed 7 -requests 20000
@@ -345,8 +351,6 @@
     - go test -run '^$' -bench Keys -benchtime 3x
     - go test -run '^$' -bench Failover -benchtime 9x
     - go test -run '^$' -bench /clients=64 -benchtime 7x -only 'ours|etcd-(batch|whole-yield)'
-    - go tool lab run ./etcd -seeds 1000
-    - go tool lab replay etcd/testdata/lease-pause.case
     - go test -C main/verify/browser -run 'PlayLooks|PlayScenes' -shots /tmp/shots
     - go test -C main/verify/browser -run '^$' -bench . -benchtime 5x
     - go test -C main/verify/browser -run '^$' -bench Play -benchtime 5x

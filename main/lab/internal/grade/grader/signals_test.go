@@ -1,0 +1,36 @@
+//go:build unix
+
+package grader
+
+import (
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/tier"
+	"6.824/main/lab/internal/run/testbin/fakebin"
+)
+
+func TestASignalCostsNoPoints(t *testing.T) {
+	c := newClassroom(t)
+	c.submit("ann", "")
+	c.plan.Deaths = []fakebin.Death{{Seed: 1, Signal: syscall.SIGQUIT, Times: 1}}
+	book := c.run()
+	require.Empty(t, book.Missing)
+	require.Equal(t, 10.0, book.Reports[0].Points)
+}
+
+func TestOnlyCodeThatCanKillItselfIsBlamedForThat(t *testing.T) {
+	tier.Long(t, "the pauses between the attempts take eight seconds")
+	c := newClassroom(t)
+	c.submit("ann", "")
+	c.submit("bob", `import "syscall"; func die() { syscall.Kill(syscall.Getpid(), 9) }`)
+	c.plan.Deaths = []fakebin.Death{{Seed: 1, Signal: syscall.SIGKILL, Times: 100}}
+	book := c.run()
+	require.Len(t, book.Missing, 1)
+	require.Contains(t, book.Missing[0].Name, "ann")
+	require.Contains(t, book.Missing[0].Why, "the machine failed in TestA")
+	require.Len(t, book.Reports, 1)
+	require.Zero(t, book.Reports[0].Points)
+}
