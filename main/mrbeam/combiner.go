@@ -30,7 +30,8 @@ func (c *combiner) add(key, value string, emit func(key, value []byte)) {
 		c.values[strings.Clone(key)] = values // a substring would keep the whole file in memory
 	}
 	*values = append(*values, strings.Clone(value))
-	if c.n++; c.n < maxHeld {
+	c.n++
+	if c.n < maxHeld {
 		return
 	}
 	c.n = len(c.values)

@@ -36,16 +36,28 @@ type Line struct{ Key, Value []byte }
 
 // mapFn calls Map for files.
 type mapFn struct {
-	App      string // for mrcmd.Lookup
+	App      []byte
+	Base     []byte // Relative names of files are resolved against this directory.
 	Encoding string
 	Combine  bool
+	Out      output
 
 	app      mr.App
 	combiner *combiner // of the current bundle, which succeeds or fails as a whole
 }
 
-func (f *mapFn) Setup() (err error) {
-	f.app, err = mrcmd.Lookup(f.App, f.Encoding)
+// Setup also checks the output directory, so that a job that can't deliver fails before its work.
+func (f *mapFn) Setup(ctx context.Context) error {
+	dir, err := f.Out.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer dir.close()
+	err = dir.checkRunning(ctx)
+	if err != nil {
+		return err
+	}
+	f.app, err = mrcmd.Lookup(string(f.App), f.Encoding)
 	return err
 }
 
@@ -55,7 +67,7 @@ func (f *mapFn) StartBundle(context.Context, func(key, value []byte)) {
 
 func (f *mapFn) ProcessElement(ctx context.Context, name string,
 	emit func(key, value []byte)) error {
-	contents, err := read(ctx, name)
+	contents, err := read(ctx, resolve(string(f.Base), name))
 	if err != nil {
 		return fmt.Errorf("can't read the input %s: %w", name, err)
 	}
@@ -81,14 +93,15 @@ func (f *mapFn) call(ctx context.Context, name, contents string,
 
 // reduceFn calls Reduce for a key, and emits the result with its partition.
 type reduceFn struct {
-	App     string
+	App     []byte
 	Reduces int
 
 	app mr.App
 }
 
 func (f *reduceFn) Setup() (err error) {
-	if f.app, err = mrcmd.Lookup(f.App, "raw"); f.app.Partition == nil {
+	f.app, err = mrcmd.Lookup(string(f.App), "raw")
+	if f.app.Partition == nil {
 		f.app.Partition = shuffle.Hash
 	}
 	return err

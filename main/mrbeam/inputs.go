@@ -5,16 +5,12 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/io/filesystem"
 
 	"6.824/main/internal/mrinput"
 	"6.824/mr"
 )
-
-// remote reports whether a path is a URL, and so accessible only through Beam.
-func remote(path string) bool { return strings.Contains(path, "://") }
 
 // inputs lists the local files that [mrinput.Find] finds and the files that match the URLs in
 // args, each once. Local files are opened once as a check.

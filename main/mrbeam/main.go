@@ -8,22 +8,21 @@
 // system that Beam supports (gs://, s3://); URLs of files are patterns. The output is in DIR, as
 // mr-out-0 and so on, identical to the output of mr.
 //
-// The exit status is 0 if the job has succeeded, 1 if it has failed or an input is unreadable, 2
-// after a usage error, and 130 after Ctrl-C.
+// The exit status is 0 if the whole output is in DIR (with -async: if the job is submitted), 1 if
+// the job has failed or an input is unreadable, 2 after a usage error, and 130 after Ctrl-C.
 package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"log/slog"
-	"slices"
 	"strings"
 
 	"github.com/apache/beam/sdks/v2/go/pkg/beam"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/options/jobopts"
-	"github.com/apache/beam/sdks/v2/go/pkg/beam/runners"
 
 	"6.824/main/internal/mrinput"
 	"6.824/main/mr/mrcmd"
@@ -34,16 +33,9 @@ import (
 	_ "github.com/apache/beam/sdks/v2/go/pkg/beam/x/beamx"
 )
 
-func main() {
-	mrcmd.Main("mrbeam", func(args []string) error {
-		return mrcmd.Interruptible(func(ctx context.Context) error { return run(ctx, args) })
-	})
-}
+func main() { mrcmd.Main("mrbeam", run) }
 
 const synopsis = "mrbeam [-runner prism] [-nreduce N] [-o DIR] APP FILE-OR-DIR..."
-
-// engines are the runners in Beam's Go SDK. The first is the default and runs in this process.
-var engines = []string{"prism", "flink", "dataflow", "spark", "universal"}
 
 // These flags are added to Beam's, which are global. Workers only get Beam's.
 var (
@@ -55,59 +47,73 @@ var (
 	verbose  = flag.Bool("v", false, "show the log of Prism in this process")
 )
 
-func run(ctx context.Context, args []string) error {
+func run(args []string) error {
 	name, rest, err := parse(args)
 	if err != nil {
 		return err
 	}
+	if beamFlag[bool]("worker") && beamFlag[string]("control_endpoint") == "" {
+		return mrcmd.Usagef("-worker is for engines, and needs -control_endpoint")
+	}
 	// In a worker started by an engine this does not return. A worker has no APP argument: the
 	// name is in the functions that it receives.
 	beam.Init()
+	var jobErr error
+	err = mrcmd.Interruptible(func(ctx context.Context) error {
+		j, err := newJob(ctx, name, rest)
+		if err != nil {
+			return err
+		}
+		jobErr = j.run(ctx)
+		return jobErr
+	})
+	if errors.Is(jobErr, errMixed) {
+		return jobErr // An interrupt must not hide this error.
+	}
+	return err
+}
+
+// newJob checks the command line and finds the input files.
+func newJob(ctx context.Context, name string, args []string) (*job, error) {
 	if name == "" {
-		return mrcmd.Usagef("missing APP: %s", mrcmd.Apps())
+		return nil, mrcmd.Usagef("missing APP: %s", mrcmd.Apps())
 	}
 	app, err := mrcmd.Lookup(name, *encoding)
-	if err != nil {
-		return mrcmd.Usage(err)
-	}
-	if *runners.Runner == "" {
-		*runners.Runner = engines[0]
-	}
 	switch {
-	case !slices.Contains(engines, *runners.Runner):
-		return mrcmd.Usagef("-runner must be one of %s, not %q", strings.Join(engines, ", "),
-			*runners.Runner)
-	case *runners.Runner != "prism" && *runners.Runner != "dataflow" && *jobopts.Endpoint == "":
-		return mrcmd.Usagef("-runner %s needs its job service: -endpoint HOST:PORT",
-			*runners.Runner)
+	case err != nil:
+		return nil, mrcmd.Usage(err)
 	case *reduces < 1:
-		return mrcmd.Usagef("-nreduce must be 1 or more, not %d", *reduces)
-	case len(rest) == 0:
-		return mrcmd.Usagef("no input files")
+		return nil, mrcmd.Usagef("-nreduce must be 1 or more, not %d", *reduces)
+	case len(args) == 0:
+		return nil, mrcmd.Usagef("no input files")
 	}
-	embedded := *runners.Runner == "prism" && *jobopts.Endpoint == "" // in this process
-	if embedded && !*verbose {
-		slog.SetDefault(slog.New(slog.DiscardHandler)) // errors are returned
+	e := engineFromFlags()
+	err = e.check(ctx, *out)
+	if err != nil {
+		return nil, mrcmd.Usage(err)
+	}
+	*jobopts.WorkerBinary, err = e.workerBinary(ownPlatform, name)
+	if err != nil {
+		return nil, mrcmd.Usage(err)
+	}
+	if e.embedded && !*verbose {
+		slog.SetDefault(slog.New(slog.DiscardHandler)) // Prism also returns the errors it logs.
 	}
 	if !remote(*out) {
 		*out = mrinput.Clean(*out)
 	}
-	files, err := inputs(ctx, rest, *out)
+	files, err := inputs(ctx, args, *out)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	o := output{Dir: *out, Job: mr.NewID()}
-	if err := o.probe(ctx); err != nil {
-		return mrcmd.Usage(err)
-	}
-	unlock, err := o.claim(files)
+	base, err := e.baseDir(files)
 	if err != nil {
-		return mrcmd.Usage(mrinput.Explain(err))
+		return nil, mrcmd.Usage(err)
 	}
-	defer unlock()
-	j := job{app: app.Name, path: name, files: files, out: o, reduces: *reduces,
-		combine: app.Combine != nil && !*nocombine, embedded: embedded, encoding: *encoding}
-	return j.run(ctx)
+	o := output{Dir: []byte(*out), Job: mr.NewID(), Reduces: *reduces,
+		Template: e.mode == template}
+	return &job{engine: e, app: name, appName: app.Name, files: files, encoding: *encoding,
+		combine: app.Combine != nil && !*nocombine, out: o, base: base}, nil
 }
 
 // parse parses the flags, which may precede or follow APP, and APP.
@@ -118,7 +124,7 @@ func parse(args []string) (name string, rest []string, err error) {
 	f.Usage = func() {
 		fmt.Fprintf(f.Output(), "usage: %s\n\nAPP is %s. The runner is one of %s.\n\n"+
 			"Most of these flags are Beam's:\n\n", synopsis, mrcmd.Apps(),
-			strings.Join(engines, ", "))
+			strings.Join(runnerNames, ", "))
 		f.PrintDefaults()
 	}
 	if err = mrcmd.ParseFlags(f, args); err == nil && f.NArg() > 0 {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"iter"
 	"math/rand/v2"
 	"os"
@@ -18,7 +17,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/apache/beam/sdks/v2/go/pkg/beam/io/filesystem"
 	"github.com/stretchr/testify/require"
 
 	"6.824/mr"
@@ -27,42 +25,6 @@ import (
 	"6.824/mr/shuffle"
 	"6.824/mr/store"
 )
-
-// as names the environment variable that makes this binary something other than the tests.
-const as = "MRBEAM_TEST_AS"
-
-func TestMain(m *testing.M) {
-	switch os.Getenv(as) {
-	case "mrbeam":
-		main()
-	case "boot":
-		boot()
-	}
-	os.Exit(m.Run())
-}
-
-// boot starts a worker like the boot program in Beam's containers, for an engine that has all
-// services at one address.
-func boot() {
-	var id, address string
-	for _, arg := range os.Args[1:] {
-		if s, ok := strings.CutPrefix(arg, "--id="); ok {
-			id = strings.Trim(s, "'")
-		}
-		if s, ok := strings.CutPrefix(arg, "--provision_endpoint="); ok {
-			address = s
-		}
-	}
-	os.Setenv(as, "mrbeam")
-	if log := os.Getenv("MRBEAM_TEST_BOOTED"); log != "" {
-		if err := os.WriteFile(log, []byte(id), 0o644); err != nil {
-			panic(err)
-		}
-	}
-	panic(syscall.Exec(os.Args[0],
-		[]string{os.Args[0], "--worker", "--id=" + id, "--logging_endpoint=" + address,
-			"--control_endpoint=" + address}, os.Environ()))
-}
 
 // command returns a command that runs mrbeam in dir.
 func command(t *testing.T, dir string, args ...string) *exec.Cmd {
@@ -73,7 +35,7 @@ func command(t *testing.T, dir string, args ...string) *exec.Cmd {
 	t.Cleanup(cancel)
 	cmd := exec.CommandContext(ctx, self, args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), as+"=mrbeam", "TMPDIR="+t.TempDir())
+	cmd.Env = append(os.Environ(), asCommand.env(), "TMPDIR="+t.TempDir())
 	return cmd
 }
 
@@ -159,24 +121,6 @@ func TestJob(t *testing.T) {
 	}
 }
 
-// Map and Reduce are called in other processes than the one that made the pipeline, as on a
-// cluster.
-func TestWorkerProcesses(t *testing.T) {
-	dir := t.TempDir()
-	files := input(t, dir)
-	self, err := os.Executable()
-	require.NoError(t, err)
-	booted := filepath.Join(dir, "booted")
-	cmd := command(t, dir, "-environment_type", "PROCESS", "-environment_config",
-		fmt.Sprintf(`{"command": %q, "env": {%q: "boot"}}`, self, as), "-worker_binary",
-		os.Args[0], "wc", "-nreduce", "3", "-o", "out", "in")
-	cmd.Env = append(cmd.Env, "MRBEAM_TEST_BOOTED="+booted)
-	said, err := cmd.CombinedOutput()
-	require.NoError(t, err, string(said))
-	require.FileExists(t, booted, "a worker was started")
-	requireOutput(t, "wc", dir, "out", 3, files...)
-}
-
 // With an empty input, all output files exist and are empty.
 func TestNoKeys(t *testing.T) {
 	dir := t.TempDir()
@@ -240,6 +184,14 @@ func TestPlugin(t *testing.T) {
 		"mrbeam: the job failed on prism: Map of in/bad, record 0, panicked: as it was asked\n",
 		stderr)
 	require.Empty(t, glob(t, filepath.Join(dir, "failed", "*")))
+
+	t.Run("relative path", func(t *testing.T) {
+		c := newCluster(t)
+		relative, err := filepath.Rel(c.dir, so)
+		require.NoError(t, err)
+		c.start("-nreduce", "1", relative, "in/z").requireExit(0)
+		require.Contains(t, contents(t, c.out)["mr-out-0"], "\n\xff \xfe\n")
+	})
 }
 
 func TestInterrupt(t *testing.T) {
@@ -276,6 +228,20 @@ func TestBadUse(t *testing.T) {
 		{"-runner spork wc in",
 			`-runner must be one of prism, flink, dataflow, spark, universal, not "spork"`, 2},
 		{"-runner flink wc in", "-runner flink needs its job service", 2},
+		{"-endpoint localhost wc in", "-endpoint must be HOST:PORT", 2},
+		{"-async wc in", "-async needs a job service", 2},
+		{"-execute_async wc in", "-async needs a job service", 2},
+		{"-dry_run wc in", "need -runner dataflow", 2},
+		{"-template_location there wc in", "need -runner dataflow", 2},
+		{"-resource_hints fast wc in", "-resource_hints: ", 2},
+		{"-job_name été wc in", "-job_name must be printable ASCII", 2},
+		{"-worker wc in", "-worker is for engines", 2},
+		{"-environment_type PROCESS wc in", "PROCESS needs -environment_config", 2},
+		{"-environment_type PROCESS -environment_config boot wc in", "syntax error", 2},
+		{`-environment_type process -environment_config {"command":"./lost"} wc in`, "./lost", 2},
+		{`-environment_type PROCESS -environment_config {"command":"go"} -worker_binary no wc in`,
+			"-worker_binary: ", 2},
+		{"-environment_type EXTERNAL wc in", "EXTERNAL needs its worker pool", 2},
 		{"-o in/a.txt wc in", "the output directory in/a.txt is not writable", 2},
 		{"-o hdfs://there wc in", `"hdfs" not registered`, 2},
 		{"nothing.so in", "nothing.so", 2},
@@ -324,41 +290,4 @@ func TestCombiner(t *testing.T) {
 			require.Equal(t, len(want), emitted, "one value per key")
 		}
 	}
-}
-
-// An engine may repeat a commit that has succeeded, wholly or in part.
-func TestCommitAgain(t *testing.T) {
-	dir := t.TempDir()
-	o := output{Dir: dir, Job: "01234567"}
-	fs, err := filesystem.New(t.Context(), dir)
-	require.NoError(t, err)
-	var parts []Part
-	for r := range int64(2) {
-		parts = append(parts, Part{r, o.path(fmt.Sprintf("mr-01234567-out-%d-aa", r))})
-		require.NoError(t, filesystem.Write(t.Context(), fs, parts[r].Temp, []byte{byte('0' + r)}))
-	}
-	late := o.path("mr-01234567-out-1-bb")
-	require.NoError(t, filesystem.Write(t.Context(), fs, late, []byte("of another attempt")))
-	require.NoError(t, filesystem.Write(t.Context(), fs, o.path("mr-out-2"), []byte("earlier")))
-	// the first attempt renamed one file, then failed
-	require.NoError(t, rename(t.Context(), fs, parts[0].Temp, o.path("mr-out-0")))
-	for range 2 {
-		next := 0
-		require.NoError(t, (&commitFn{o}).ProcessElement(t.Context(), 0, func(p *Part) bool {
-			if next == len(parts) {
-				return false
-			}
-			*p = parts[next]
-			next++
-			return true
-		}))
-		for r := range parts {
-			b, err := os.ReadFile(o.path(mr.OutputFile(r)))
-			require.NoError(t, err)
-			require.Equal(t, strconv.Itoa(r), string(b))
-		}
-		require.Len(t, glob(t, filepath.Join(dir, "*")), 2)
-	}
-	require.Error(t, rename(t.Context(), fs, o.path("lost"), o.path("mr-out-7")),
-		"neither file exists")
 }

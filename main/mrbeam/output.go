@@ -1,187 +1,161 @@
 package main
 
 import (
-	"bufio"
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
-	"path/filepath"
-	"slices"
+	"os"
+	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/io/filesystem"
-	"github.com/apache/beam/sdks/v2/go/pkg/beam/register"
 
 	"6.824/mr"
 	"6.824/mr/store"
 )
 
-func init() {
-	register.DoFn5x1[context.Context, int64, func(*int64) bool, func(*Line) bool,
-		func(int64, Part), error](&writeFn{})
-	register.DoFn3x1[context.Context, int64, func(*Part) bool, error](&commitFn{})
-	register.Emitter2[int64, Part]()
-	register.Iter1[int64]()
-	register.Iter1[Line]()
-	register.Iter1[Part]()
-}
-
-// output is the directory that a job writes to. Files get temporary names until all of them are
-// complete; only then are they renamed, so a job that fails leaves no output. On file systems
-// without a rename (gs://, s3://) a file is copied, and appears once the copy is complete.
+// output describes a job's output to the command and to the workers.
 type output struct {
-	Dir string
-	Job string // part of the temporary names
+	Dir      []byte
+	Job      string // Job is the ID in the names of the job's work files.
+	Reduces  int
+	Template bool // A template runs without the command, and so without a running marker.
 }
 
-// path returns the path of a file.
-func (o output) path(name string) string {
-	if remote(o.Dir) {
-		return strings.TrimSuffix(o.Dir, "/") + "/" + name
-	}
-	return filepath.Join(o.Dir, name)
+// A workFile is the part of a work file's name that follows the job's ID.
+type workFile string
+
+const (
+	// probeFile tests whether the directory is writable.
+	probeFile workFile = "probe"
+	// runningMarker permits the job to write. A worker that does not find it is looking at another
+	// directory than the command, or belongs to a job that has been given up.
+	runningMarker workFile = "running"
+	// manifestFile lists the temporary files of all partitions once they are complete.
+	manifestFile workFile = "manifest"
+	// publishingMarker exists for as long as the output may be a mix of two jobs.
+	publishingMarker workFile = "publishing"
+)
+
+// workFileName matches those files and the temporary files of partitions, for any job.
+var workFileName = regexp.MustCompile(
+	`^mr-[0-9a-f]{8}-(probe|running|manifest|publishing|out-[0-9]+-[0-9a-f]{8})$`)
+
+// An outputDir is the open output directory of a job.
+type outputDir struct {
+	folder
+	output
 }
 
-// pattern returns the path of a pattern of names. Special characters in Dir are quoted.
-func (o output) pattern(names string) string {
-	return output{Dir: plain.Replace(o.Dir)}.path(names)
+func (o output) open(ctx context.Context) (outputDir, error) {
+	fs, err := filesystem.New(ctx, string(o.Dir))
+	return outputDir{folder{fs, string(o.Dir)}, o}, err
 }
 
-// plain quotes special characters as character classes: not every file system has other quotes.
-var plain = strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]", `\`, `[\\]`)
+func (o output) name(file workFile) string { return "mr-" + o.Job + "-" + string(file) }
 
-// Part is the file of a partition.
-type Part struct {
-	Partition int64
-	Temp      string // its temporary path
-}
-
-// writeFn sorts the lines of a partition in memory and writes them to a temporary file.
-type writeFn struct{ Out output }
-
-func (f *writeFn) ProcessElement(ctx context.Context, partition int64, _ func(*int64) bool,
-	lines func(*Line) bool, emit func(int64, Part)) error {
-	var all []Line
-	for line := (Line{}); lines(&line); line = (Line{}) {
-		all = append(all, line)
-	}
-	slices.SortFunc(all, func(a, b Line) int { return bytes.Compare(a.Key, b.Key) })
-	// The random number makes the name unique to this attempt.
-	temp := f.Out.path(fmt.Sprintf("mr-%s-out-%d-%08x", f.Out.Job, partition, rand.Uint32()))
-	if err := write(ctx, temp, all); err != nil {
-		return fmt.Errorf("can't write the output %s: %w", temp, err)
-	}
-	emit(0, Part{partition, temp})
-	return nil
-}
-
-func write(ctx context.Context, name string, lines []Line) error {
-	fs, err := filesystem.New(ctx, name)
-	if err != nil {
-		return err
-	}
-	defer fs.Close()
-	f, err := fs.OpenWrite(ctx, name)
-	if err != nil {
-		return err
-	}
-	w := bufio.NewWriterSize(f, 1<<16)
-	for _, line := range lines {
-		w.Write(line.Key)
-		w.WriteByte(' ')
-		w.Write(line.Value)
-		w.WriteByte('\n')
-	}
-	return errors.Join(w.Flush(), f.Close())
-}
-
-// commitFn gives the files of all partitions their final names, and removes the files of other
-// attempts and the rest of an earlier job's output.
-type commitFn struct{ Out output }
-
-func (f *commitFn) ProcessElement(ctx context.Context, _ int64, parts func(*Part) bool) error {
-	fs, err := filesystem.New(ctx, f.Out.Dir)
-	if err != nil {
-		return err
-	}
-	defer fs.Close()
-	written := map[string]bool{}
-	for part := (Part{}); parts(&part); {
-		written[mr.OutputFile(int(part.Partition))] = true
-		name := f.Out.path(mr.OutputFile(int(part.Partition)))
-		if err := rename(ctx, fs, part.Temp, name); err != nil {
-			return fmt.Errorf("can't create the output %s: %w", name, err)
-		}
-	}
-	surplus := func(name string) bool { return mr.IsOutputFile(name) && !written[name] }
-	return errors.Join(f.Out.remove(ctx, "mr-out-*", surplus), f.Out.clean(ctx))
-}
-
-// rename renames a file, unless an earlier attempt has done it.
-func rename(ctx context.Context, fs filesystem.Interface, from, to string) error {
-	err := filesystem.Rename(ctx, fs, from, to)
-	if err == nil {
-		return nil
-	}
-	if there, e := fs.List(ctx, plain.Replace(from)); e != nil || len(there) > 0 {
-		return err
-	}
-	if there, e := fs.List(ctx, plain.Replace(to)); e != nil || len(there) == 0 {
-		return err
-	}
-	return nil
-}
-
-// clean removes the job's temporary files.
-func (o output) clean(ctx context.Context) error {
-	return o.remove(ctx, "mr-"+o.Job+"-*", func(string) bool { return true })
-}
-
-// remove removes the chosen files among those whose names match a pattern.
-func (o output) remove(ctx context.Context, pattern string, chosen func(name string) bool) error {
-	fs, err := filesystem.New(ctx, o.Dir)
-	if err != nil {
-		return err
-	}
-	defer fs.Close()
-	names, err := fs.List(ctx, o.pattern(pattern))
-	if r, ok := fs.(filesystem.Remover); ok {
-		for _, name := range names {
-			if chosen(filepath.Base(name)) {
-				err = errors.Join(err, r.Remove(ctx, name))
-			}
-		}
-	}
-	return err
-}
+// owns reports whether a file is one of this job's work files.
+func (o output) owns(name string) bool { return strings.HasPrefix(name, o.name("")) }
 
 // probe returns an error if files can't be created in the directory.
-func (o output) probe(ctx context.Context) error {
-	if err := write(ctx, o.path("mr-"+o.Job+"-probe"), nil); err != nil {
-		return fmt.Errorf("the output directory %s is not writable: %w", o.Dir, err)
+func (d outputDir) probe(ctx context.Context) error {
+	err := d.write(ctx, d.name(probeFile), nil)
+	if err != nil {
+		return fmt.Errorf("the output directory %s is not writable: %w", d.dir, err)
 	}
-	return o.clean(ctx)
+	return d.remove(context.WithoutCancel(ctx), d.name(probeFile))
 }
 
-// claim keeps other jobs out of the directory, if it is a local one. It returns an error if the
-// output would replace one of the inputs.
-func (o output) claim(inputs []string) (unlock func(), err error) {
-	if remote(o.Dir) {
+// lock keeps other jobs out of the directory, if it is a local one. It returns an error if the job
+// would replace or remove one of the inputs.
+func (d outputDir) lock(inputs []string) (unlock func(), err error) {
+	doomed := func(name string) bool {
+		return mr.IsOutputFile(name) || workFileName.MatchString(name)
+	}
+	if remote(d.dir) {
 		for _, input := range inputs {
-			if name, ok := strings.CutPrefix(input, o.path("")); ok && mr.IsOutputFile(name) {
+			if name, ok := strings.CutPrefix(input, d.path("")); ok && doomed(name) {
 				return nil, &store.InputError{Input: input, File: input}
 			}
 		}
 		return func() {}, nil
 	}
-	dir, err := store.NewDir(o.Dir)
+	dir, err := store.NewDir(d.dir)
 	if err == nil {
-		err = dir.CheckInputs(inputs, mr.IsOutputFile)
+		err = dir.CheckInputs(inputs, doomed)
 	}
 	if err != nil {
 		return nil, err
 	}
 	return dir.Lock()
+}
+
+// takeOver permits this job to write, and no earlier one that has outlived its command.
+func (d outputDir) takeOver(ctx context.Context) error {
+	names, err := d.list(ctx)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		if !workFileName.MatchString(name) || !strings.HasSuffix(name, string(runningMarker)) {
+			continue
+		}
+		fmt.Fprintf(os.Stderr, "warning: this job supersedes the unfinished one that left %s\n",
+			d.path(name))
+		err = d.remove(ctx, name)
+		if err != nil {
+			return err
+		}
+	}
+	return d.write(ctx, d.name(runningMarker), nil)
+}
+
+// checkRunning returns an error unless the job is permitted to write.
+func (d outputDir) checkRunning(ctx context.Context) error {
+	if d.Template {
+		return nil
+	}
+	_, err := d.size(ctx, d.name(runningMarker))
+	if err != nil {
+		return fmt.Errorf("the workers don't share the output directory with the command, "+
+			"or the job was given up or superseded: %w", err)
+	}
+	return nil
+}
+
+// creating is read-locked while a worker in this process creates a work file.
+var creating sync.RWMutex
+
+// create makes a work file by calling write, unless the job is given up before or meanwhile.
+func (d outputDir) create(ctx context.Context, name string, write func() error) error {
+	creating.RLock()
+	defer creating.RUnlock()
+	err := d.checkRunning(ctx)
+	if err != nil {
+		return err
+	}
+	err = write()
+	if err != nil {
+		return fmt.Errorf("can't write the output %s: %w", d.path(name), err)
+	}
+	err = d.checkRunning(ctx)
+	if err != nil {
+		return errors.Join(err, d.remove(ctx, name))
+	}
+	return nil
+}
+
+// giveUp withdraws the job's permission to write, and removes its work files but for the marker of
+// a mix.
+func (d outputDir) giveUp(ctx context.Context) error {
+	creating.Lock()
+	defer creating.Unlock()
+	err := d.removeIf(ctx, func(name string) bool { return name == d.name(runningMarker) })
+	if err != nil {
+		return err
+	}
+	return d.removeIf(ctx, func(name string) bool {
+		return d.owns(name) && name != d.name(publishingMarker)
+	})
 }
