@@ -30,7 +30,7 @@ const (
 // commandFile matches the names of the work files that mr, mrbeam and their probes add to those of
 // [mr.IsWorkFile].
 var commandFile = regexp.MustCompile(
-	`^mr-([0-9a-f]{8}-(running|probe|out-[0-9]+-[0-9a-f]{8})|probe-[0-9]+)$`)
+	`^mr-([0-9a-f]{8}-(running|probe|manifest|publishing|out-[0-9]+-[0-9a-f]{8})|probe-[0-9]+)$`)
 
 func isWorkFile(name string) bool { return mr.IsWorkFile(name) || commandFile.MatchString(name) }
 

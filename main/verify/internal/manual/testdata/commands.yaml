@@ -300,7 +300,7 @@
     - go test ./main/lab/internal/build/patch -run OursApply -update
     - command: go test ./main/lab/internal/learn/tour -update && go run ./main/lab/translate
       append: -todo
-    - {command: go test ./main/lab/internal/cli -run Tours -update, replace: [Tours, Tours/lock]}
+    - {command: go test ./main/lab/internal/cli -run Tours -update, replace: [Tours, Tours/kvsrv]}
     - go test ./main/lab/internal/learn/traps -v
     - LAB_TIER=full go test ./main/lab/internal/learn/traps -v -run 'Caught/^lock$/reliable/trap'
 
