@@ -125,7 +125,7 @@ lint-js: ## ESLint and tsc, which it installs with npm
 	.ci/js/lint
 
 lint-ci: ## ShellCheck for the scripts of CI, and actionlint for the workflow
-	shellcheck .ci/run .ci/install .ci/smoke
+	shellcheck .ci/run .ci/install .ci/smoke main/mrbeam/worker.sh
 	$(GO) run $(ACTIONLINT)
 
 compat: ## programs written against a release still work, and its stored data opens

@@ -93,8 +93,10 @@ func (e engine) checkEnvironment(ctx context.Context, outDir string) error {
 	case external:
 		return e.checkPool(ctx)
 	case docker:
-		if e.runner == prism && !remote(outDir) {
-			return errors.New("the containers of Prism can't write to a local directory: " +
+		// Whoever asks another engine for containers may have mounted the directory in them.
+		isDefault := e.runner == universal && *jobopts.EnvironmentType == ""
+		if (e.runner == prism || isDefault) && !remote(outDir) {
+			return errors.New("workers in containers can't write to a local directory: " +
 				"give -environment_type LOOPBACK, PROCESS or EXTERNAL, or a URL for -o")
 		}
 	default:

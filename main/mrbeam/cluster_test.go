@@ -1,7 +1,9 @@
 package main
 
 import (
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"syscall"
 	"testing"
@@ -22,6 +24,22 @@ func TestCluster(t *testing.T) {
 	require.Contains(t, said, "output in ../out/mr-out-*")
 	requireOutput(t, "indexer", link, c.out, 2, "../in/z", "a.txt")
 	require.Empty(t, contents(t, c.workerDir))
+}
+
+// This is the README's command, with Beam's own boot program.
+func TestWorkerScript(t *testing.T) {
+	c := newStoppedCluster(t)
+	bin := t.TempDir()
+	build := exec.Command("go", "build", "-o", bin, "github.com/apache/beam/sdks/v2/go/container")
+	said, err := build.CombinedOutput()
+	require.NoError(t, err, string(said))
+	script, err := filepath.Abs("worker.sh")
+	require.NoError(t, err)
+	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+	c.startServer()
+	config := fmt.Sprintf(`{"command": %q, "env": {%q: %q}}`, script, roleVariable, asCommand)
+	c.start("-runner", "", "-environment_config", config, "wc", "in").requireExit(0)
+	requireOutput(t, "wc", c.dir, "out", 2, c.files...)
 }
 
 // Prism in the command's process can have worker processes, too.

@@ -13,12 +13,13 @@ import (
 type runner string
 
 const (
-	prism    runner = "prism"
-	dataflow runner = "dataflow"
+	prism     runner = "prism"
+	dataflow  runner = "dataflow"
+	universal runner = "universal"
 )
 
 // runnerNames lists the runners of Beam's Go SDK.
-var runnerNames = []string{string(prism), "flink", string(dataflow), "spark", "universal"}
+var runnerNames = []string{string(prism), "flink", string(dataflow), "spark", string(universal)}
 
 // An environment is a value of -environment_type, which says where workers run.
 type environment string

@@ -30,7 +30,9 @@ func TestCombinationsOfFlags(t *testing.T) {
 		{"environment_type=LOOPBACK endpoint=192.0.2.1:1", ".", "on this machine"},
 		{"environment_type=LOOPBACK endpoint=unix:///prism", ".", ""},
 		{"endpoint=http://127.0.0.1:1", ".", "must be HOST:PORT"},
-		{"endpoint=127.0.0.1:1", ".", "containers of Prism"},
+		{"endpoint=127.0.0.1:1", ".", "workers in containers"},
+		{"runner=universal endpoint=127.0.0.1:1", ".", "can't write to a local directory"},
+		{"runner=universal endpoint=127.0.0.1:1 environment_type=DOCKER", ".", ""},
 		{"runner=flink endpoint=192.0.2.1:1 async=true", "gs://b/o", ""},
 		{cloud + "template_location=gs://b/t", "gs://b/o", ""},
 		{cloud + "dry_run=true", ".", ""},
@@ -85,6 +87,12 @@ func TestWorkerBinary(t *testing.T) {
 			require.Equal(t, c.want, binary)
 		})
 	}
+}
+
+func TestPrismOnAnotherMachineCallsItselfLocalhost(t *testing.T) {
+	service := newJobService("192.0.2.1:8073")
+	require.True(t, service.isAt("localhost:8073"))
+	require.False(t, service.isAt("localhost:8098"))
 }
 
 func TestStandardInputNeedsOwnProcess(t *testing.T) {

@@ -44,8 +44,8 @@ func (f folder) size(ctx context.Context, name string) (int64, error) {
 	return info.Size(), nil
 }
 
-// plain quotes special characters as character classes: not every file system has other quotes.
-var plain = strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]", `\`, `[\\]`)
+// globQuoter turns special characters into character classes, which every file system supports.
+var globQuoter = strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]", `\`, `[\\]`)
 
 // list returns names of files, among them all that belong to jobs.
 func (f folder) list(ctx context.Context) (names []string, err error) {
@@ -56,7 +56,7 @@ func (f folder) list(ctx context.Context) (names []string, err error) {
 		}
 		return names, err
 	}
-	urls, err := f.fs.List(ctx, pathIn(plain.Replace(f.dir), "mr-*"))
+	urls, err := f.fs.List(ctx, pathIn(globQuoter.Replace(f.dir), "mr-*"))
 	for _, url := range urls {
 		if name := path.Base(url); url == f.path(name) {
 			names = append(names, name)

@@ -84,7 +84,7 @@ func (j *job) runIn(ctx context.Context, dir outputDir) error {
 		}
 		fmt.Printf("%s: %d files on %s in %.2f s, output in %s\n", j.appName, len(j.files),
 			e.runner, time.Since(began).Seconds(), dir.path("mr-out-*"))
-		counters(result)
+		printCounters(result)
 	}
 	return nil
 }
@@ -101,8 +101,8 @@ func cause(err error) string {
 	return strings.Join(strings.Fields(s), " ")
 }
 
-// counters prints the app's counters.
-func counters(result beam.PipelineResult) {
+// printCounters prints the app's counters.
+func printCounters(result beam.PipelineResult) {
 	sums := map[string]int64{}
 	ours := func(r metrics.SingleResult) bool { return r.Namespace() == namespace }
 	for _, c := range result.Metrics().Query(ours).Counters() {

@@ -25,7 +25,7 @@ const (
 	asCommand       role = "mrbeam"
 	asBoot          role = "boot"
 	asServer        role = "server"
-	asProbe         role = "probe" // It only tries to set up its network namespace.
+	asProbe         role = "probe" // It only tries to set up its namespaces.
 	asIsolatedTests role = "tests" // It runs the tests in its network namespace.
 )
 
@@ -51,6 +51,7 @@ func TestMain(m *testing.M) {
 		return
 	case asProbe:
 		must(enableLoopback())
+		must(hide(os.TempDir()))
 		return
 	case asIsolatedTests:
 		must(enableLoopback())

@@ -8,7 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/io/filesystem"
@@ -22,7 +24,7 @@ var errMixed = errors.New("the output is incomplete, and may be a mix of old and
 
 // publishingNote is the text of the publishing marker.
 const publishingNote = "A job of mrbeam has begun to replace mr-out-* and has not finished.\n" +
-	"The output may be incomplete, or a mix of old and new files, until a job succeeds here.\n"
+	"The output may be incomplete, or a mix of old and new files, until mrbeam succeeds here.\n"
 
 // publishManifest publishes the parts that the pipeline has listed.
 func (d outputDir) publishManifest(ctx context.Context) error {
@@ -78,13 +80,18 @@ func (d outputDir) publish(ctx context.Context, parts []Part) error {
 	// Without its files, an earlier job can't go on publishing where there are no locks. Leftovers
 	// that can't be removed, such as another user's, are no reason to fail.
 	_ = d.removeIf(ctx, func(name string) bool {
-		return workFileName.MatchString(name) && !d.owns(name)
+		ofLaterJob := strings.HasSuffix(name, string(runningMarker)) && !d.Template
+		return workFileName.MatchString(name) && !d.owns(name) && !ofLaterJob
 	})
 	err = d.replace(ctx, parts, pending)
 	if err != nil {
 		return fmt.Errorf("%w (see %s): %w", errMixed, d.path(marker), err)
 	}
-	return d.removeIf(ctx, d.owns)
+	err = d.removeIf(ctx, d.owns)
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "warning: the output is complete, but work files remain: %v\n", err)
+	}
+	return nil
 }
 
 // verify returns an error unless every partition is there in full. It returns the parts that an

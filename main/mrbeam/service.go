@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"net"
 	"os"
 	"time"
 
@@ -41,10 +42,17 @@ func (s *jobService) client() (*grpc.ClientConn, error) {
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)))
 }
 
+// isAt reports whether an address that Beam dials means this service. Prism calls itself localhost
+// when it asks for the worker's binary, even to a command on another machine.
+func (s *jobService) isAt(address string) bool {
+	_, port, err := net.SplitHostPort(s.endpoint)
+	return address == s.endpoint || (err == nil && address == "localhost:"+port)
+}
+
 // dial stands in for [grpcx.Dial]. It waits for a server that may still be starting, and says so.
 func (s *jobService) dial(ctx context.Context, endpoint string,
 	timeout time.Duration) (*grpc.ClientConn, error) {
-	if endpoint != s.endpoint {
+	if !s.isAt(endpoint) {
 		return grpcx.DefaultDial(ctx, endpoint, timeout)
 	}
 	conn, err := s.client()

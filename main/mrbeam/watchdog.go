@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	fnpb "github.com/apache/beam/sdks/v2/go/pkg/beam/model/fnexecution_v1"
+	jobpb "github.com/apache/beam/sdks/v2/go/pkg/beam/model/jobmanagement_v1"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/util/grpcx"
 	"google.golang.org/grpc"
 )
@@ -35,13 +37,21 @@ func (s *jobService) watchWorker(ctx context.Context, jobName string, fail func(
 		case <-ctx.Done():
 			return
 		}
-		if id != "" && workerGone(ctx, conn, id, jobName) {
+		if id != "" && workerGone(ctx, conn, id, jobName) && !isDone(ctx, conn, id) {
 			misses++
 		} else {
 			misses = 0
 		}
 	}
 	fail(errWorkerGone)
+}
+
+// isDone reports whether a job has succeeded, and so needs no worker any more.
+func isDone(ctx context.Context, conn *grpc.ClientConn, jobID string) bool {
+	all, err := jobpb.NewJobServiceClient(conn).GetJobs(ctx, &jobpb.GetJobsRequest{})
+	return err == nil && slices.ContainsFunc(all.GetJobInfo(), func(job *jobpb.JobInfo) bool {
+		return job.GetJobId() == jobID && job.GetState() == jobpb.JobState_DONE
+	})
 }
 
 // workerGone reports whether Prism says that it has no worker for a job.

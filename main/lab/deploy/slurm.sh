@@ -11,8 +11,9 @@
 #
 #     LAB_SHARDS=16 sbatch --array=3,7 main/lab/deploy/slurm.sh raft -seeds 100000
 #
-# The traces and cases of failures are in results/N.jsonl.traces. After a change of the code, move
-# results away and make a new one: tasks refuse the old files, and lab merge then says incomplete.
+# The traces and cases of failures are in results/N.jsonl.traces. After a change of the code, empty
+# results, or set LAB_RESULTS to another folder: tasks refuse the old files, and lab merge then says
+# incomplete.
 #
 #SBATCH --job-name=lab
 #SBATCH --array=1-16

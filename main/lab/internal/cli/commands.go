@@ -179,11 +179,17 @@ func (c *subcommand) run(ctx context.Context, args []string, out screen.Screen) 
 	operands, err := command.ParseMixed(f, args, line+"\n", out)
 	switch {
 	case err != nil:
-		return fmt.Errorf("%s: %w; %s (-h lists the flags)", f.Name(), err, line)
+		err = fmt.Errorf("%s: %w; %s (-h lists the flags)", f.Name(), err, line)
 	case len(operands) > c.operands:
-		return fmt.Errorf("%s: unexpected argument %q; %s", f.Name(), operands[c.operands], line)
+		err = fmt.Errorf("%s: unexpected argument %q; %s", f.Name(), operands[c.operands], line)
 	case c.forwards:
 		operands = args
+	}
+	if err != nil {
+		if f.Lookup("result") != nil && !errors.Is(err, flag.ErrHelp) {
+			markResult(ctx, args, err)
+		}
+		return err
 	}
 	err = act(ctx, operands, out)
 	if _, ok := errors.AsType[needs](err); ok {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"6.824/main/internal/killed"
 	"6.824/main/internal/progress"
 	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
@@ -56,6 +57,7 @@ func (r *seedRun) runProcesses(ctx context.Context, code string) error {
 	err = o.Binary.Verbose(ctx, test, show)
 	if errors.Is(err, testbin.ErrDisturbed) {
 		meter.Say("%s", ws.Out.Say("a process was ended from outside, so the tests run again"))
+		_ = killed.Pause(ctx, killed.Attempts-1) // the next run ends at once if ctx has
 		err = o.Binary.Verbose(ctx, test, show)
 	}
 	if meter.Stop(); ctx.Err() != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -26,6 +27,22 @@ func shareOf(text string) (sweep.Share, error) {
 		return sweep.ShareFromEnv(os.Getenv)
 	}
 	return sweep.ParseShare(text)
+}
+
+// markResult leaves the mark of a [sweep.Task] for a command line that can't be parsed.
+func markResult(ctx context.Context, args []string, failure error) {
+	for i, arg := range args {
+		name, path, hasValue := strings.Cut(arg, "=")
+		if name != "-result" && name != "--result" {
+			continue
+		}
+		if !hasValue && i+1 < len(args) {
+			path = args[i+1]
+		}
+		if task, err := sweep.Begin(path); err == nil {
+			task.End(ctx, failure)
+		}
+	}
 }
 
 // shard is this process's share of a run.

@@ -3,6 +3,7 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,6 +59,7 @@ func TestATaskThatDoesNotAcceptItsFileMakesTheVerdictIncomplete(t *testing.T) {
 	result := filepath.Join(dir, "1.jsonl")
 	for name, args := range map[string][]string{
 		"other code": {"./mine"}, "no such lab": {"raftt"}, "bad flag": {"raft", "-jobs=0"},
+		"no such flag": {"raft", "-sedes=3"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			lab(t, command.Success, "run", "raft", "-result", result)
@@ -65,7 +67,7 @@ func TestATaskThatDoesNotAcceptItsFileMakesTheVerdictIncomplete(t *testing.T) {
 			require.Regexp(t, `\ncode [0-9a-f]{16}: 6.824/raft in .*raft, as of 2\d{3}-`, out)
 
 			_, reason := lab(t, command.CannotRun,
-				append([]string{"run", "-result", result}, args...)...)
+				slices.Concat([]string{"run"}, args, []string{"-result", result})...)
 			out, errOut := lab(t, command.CannotRun, "merge", dir)
 			require.Contains(t, out, "\nincomplete: ")
 			require.Contains(t, errOut, strings.TrimPrefix(reason, "lab: "))

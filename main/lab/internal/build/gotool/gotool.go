@@ -193,7 +193,7 @@ type BuildOptions struct {
 	// Cached takes the binary from lab's cache if its inputs are the same, and otherwise leaves it
 	// there. It is ignored with Debug: a debugger needs the files where the binary says they are.
 	Cached bool
-	// Summed asks the caller of BuildTest to take the [Tool.SourceSum] before the build.
+	// Summed makes package workspace take the [Tool.SourceSum] before it builds.
 	Summed bool
 
 	// packages lists the packages once per build: instrumenting adds only imports of the kit.
@@ -240,7 +240,7 @@ func (opt BuildOptions) debugFlags() (args []string, err error) {
 // files in the same directory. If the package does not build, the error is a *BuildError.
 func (t Tool) BuildTest(ctx context.Context, pkg, out string, opt BuildOptions) error {
 	opt.packages = t.lister(ctx, pkg, opt)
-	if opt.Instrumented || opt.Seeded { // which the build would do without
+	if opt.Instrumented || opt.Seeded { // after other errors of this listing, the build falls back
 		if _, err := opt.packages(); errors.Is(err, killed.Err) {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/killed"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/handin"
 	"6.824/main/lab/internal/run/testbin"
@@ -21,6 +22,8 @@ var (
 	// Workers print much, and the tests say what went wrong.
 	noise   = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:|=== )`)
 	subtest = regexp.MustCompile(`^--- (PASS|FAIL): \w+/(.*) \(.*s\)$`)
+
+	outOfMemory = regexp.MustCompile(`^fatal error: .*(of|allocate) memory`)
 )
 
 // processes runs the tests of a MapReduce as processes in real time, which have no seeds.
@@ -38,12 +41,14 @@ func (a *attempt) processes(ctx context.Context, built *Built) error {
 	var last []string
 	var tests, failed []grade.Test
 	var trouble string
+	starved := false
 	temporary := regexp.MustCompile(regexp.QuoteMeta(filepath.Clean(os.TempDir())) + `\b`)
 	paths := a.portable()
 	err := b.Verbose(limited, parent, func(line string) {
 		if line = strings.TrimSpace(line); !strings.Contains(line, "signal: ") { // tests kill
 			trouble = cmp.Or(trouble, machineTrouble.FindString(line))
 		}
+		starved = starved || outOfMemory.MatchString(line)
 		if !noise.MatchString(line) {
 			text := temporary.ReplaceAllString(paths.Replace(line), "TMPDIR")
 			last = append(last[max(0, len(last)-MostLines+1):],
@@ -66,8 +71,9 @@ func (a *attempt) processes(ctx context.Context, built *Built) error {
 	case err == nil:
 	case errors.Is(err, testbin.ErrDisturbed) && !a.wasDisturbed:
 		a.wasDisturbed = true
+		_ = killed.Pause(ctx, killed.Attempts-1) // the next run returns the error of ctx
 		return a.processes(ctx, built)
-	case errors.Is(err, testbin.ErrDisturbed) && !a.canSignal():
+	case errors.Is(err, testbin.ErrDisturbed) && !a.canSignal() && !(starved && a.limitsMemory()):
 		return fmt.Errorf("the machine failed: %w", err)
 	case trouble != "":
 		return errors.New("the machine failed: " + trouble)

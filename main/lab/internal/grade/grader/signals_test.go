@@ -24,7 +24,9 @@ func TestASignalCostsNoPoints(t *testing.T) {
 func TestOnlyCodeThatCanKillItselfIsBlamedForThat(t *testing.T) {
 	tier.Long(t, "the pauses between the attempts take eight seconds")
 	c := newClassroom(t)
-	c.submit("ann", "")
+	c.submit("ann", `import "syscall"
+		func exists(pid int) bool { return syscall.Kill(pid, 0) == nil }
+		// syscall.Kill(pid, 9)`)
 	c.submit("bob", `import "syscall"; func die() { syscall.Kill(syscall.Getpid(), 9) }`)
 	c.plan.Deaths = []fakebin.Death{{Seed: 1, Signal: syscall.SIGKILL, Times: 100}}
 	book := c.run()

@@ -103,8 +103,11 @@ func (b Binary) Tests(ctx context.Context) ([]string, error) {
 	var out []byte
 	var err error
 	killed.Retry(ctx, func() bool {
-		out, err = b.command(ctx, "-test.list", "^(Test|Fuzz|Example)").Output()
-		return killed.FromOutside(err, "")
+		var stderr output
+		cmd := b.command(ctx, "-test.list", "^(Test|Fuzz|Example)")
+		cmd.Stderr = &stderr
+		out, err = cmd.Output()
+		return killed.FromOutside(err, stderr.String())
 	})
 	if err != nil {
 		return nil, fmt.Errorf("%s: listing its tests: %w", b.Package, err)
