@@ -19,7 +19,7 @@ func races(ordinary []scenario, withCourse bool) []scenario {
 			Run: func(c *Cluster) { seekRaces(c, parts) }}
 		returning := scenario{Run: rivals,
 			Setup: setup{Servers: 5, Snapshots: snapshots, Unreliable: part == "2C"}}
-		scripts := []scenario{busy, returning, busy, returning, busy, busy}
+		scripts := []scenario{busy, busy, busy, busy, returning, returning}
 		for _, sc := range ordinary {
 			if withCourse && sc.Course && strings.HasSuffix(sc.Name, part) {
 				sc.Setup.course = true

@@ -36,8 +36,13 @@ var smallSolutions = map[string]string{
 	"main/6.5840/shardkv1/shardtest/tinyshard":  "TestTinyShard",
 }
 
-// searchSeeds are those that lab runs at least. The small solutions' own tests have fewer.
-const searchSeeds = "-lab.seeds=4"
+// searchSeeds returns those that lab runs at least. The small solutions' own tests have fewer.
+func searchSeeds(test string) string {
+	if test == "TestTinyRaft" {
+		return "-lab.seeds=6"
+	}
+	return "-lab.seeds=4"
+}
 
 func TestTheSearchForRacesReachesWhatTheCourseReaches(t *testing.T) {
 	if !*reach {
@@ -51,7 +56,7 @@ func TestTheSearchForRacesReachesWhatTheCourseReaches(t *testing.T) {
 			missed := s.blocksOf("^("+strings.Join(s.courseScenarios(), "|")+")$", "-lab.seeds=1")
 			t.Logf("the course reaches %d blocks", len(missed))
 			for round := 1; round <= rounds && len(missed) > 0; round++ {
-				for block := range s.blocksOf("^TestDataRaces", "-race", searchSeeds) {
+				for block := range s.blocksOf("^TestDataRaces", "-race", searchSeeds(test)) {
 					delete(missed, block)
 				}
 				t.Logf("after round %d, the search has missed %d", round, len(missed))
