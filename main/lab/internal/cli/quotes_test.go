@@ -60,6 +60,7 @@ func TestReadmeQuotesARedRun(t *testing.T) {
 	test := exec.CommandContext(t.Context(), "go",
 		append([]string{"test", "-vet=off", "-overlay", overlay}, strings.Fields(line)...)...)
 	test.Dir = moduleDir
+	test.Env = append(test.Environ(), tier.Variable+"=") // the long tier lacks seed 1
 	out, err := test.Output()
 	require.Error(t, err)
 	doctest.Check(t, filepath.Join(moduleDir, "README.md"), "go test "+line, string(out))
