@@ -19,7 +19,7 @@ func (s *Suite) excludes(generator string) string {
 			"Scenarios such as TestOperatorSwarm inject this fault when it can be survived"
 	case "disk-faults", "hung-disks", "zeroed-tails", "pauses", "clock-skew":
 		if !s.Has(Machines) {
-			return "the suite was not told that the code uses its simulated machine's clock and " +
+			return "the code is not declared to use its simulated machine's clock and " +
 				"disk. If it does, pass the option labtest.Can(labtest.Machines) where the suite " +
 				"is made; for a Suite literal, call labtest.Can(labtest.Machines)(suite)"
 		}
