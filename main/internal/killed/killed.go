@@ -40,9 +40,11 @@ func FromOutside(exit error, stderr string) bool {
 	if exit == nil {
 		return false
 	}
-	return status.MatchString(exit.Error()) || traceback.MatchString(stderr) ||
-		starved.MatchString(stderr)
+	return status.MatchString(exit.Error()) || traceback.MatchString(stderr) || Starved(stderr)
 }
+
+// Starved reports whether a Go program has given up for lack of memory or threads.
+func Starved(stderr string) bool { return starved.MatchString(stderr) }
 
 // GoCommand is [FromOutside] for the go command and the tools that it starts.
 func GoCommand(exit error, stderr string) bool {

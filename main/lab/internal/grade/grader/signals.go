@@ -2,6 +2,10 @@ package grader
 
 import (
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -19,12 +23,12 @@ func (a *attempt) checkFairness(t *runner.Tally) error {
 	if f == nil || !f.KilledEachTime {
 		return a.unfair(t.Job.Scenario.Name, t.Sums)
 	}
-	what := f.Report().What.String()
-	bySignal := strings.Contains(what, "(signal: ") || strings.Contains(what, "(exit status 1")
-	if (f.Class == runner.Memory && a.limitsMemory()) || (bySignal && a.canSignal()) {
+	overLimit := f.Starved && f.Class == runner.Memory && a.limitsMemory()
+	if overLimit || (!f.Starved && a.canSignal()) {
 		return nil
 	}
-	return fmt.Errorf("the machine failed in %s: %s", t.Job.Scenario.Name, firstLines(what, 2))
+	return fmt.Errorf("the machine failed in %s: %s", t.Job.Scenario.Name,
+		firstLines(f.Report().What.String(), 2))
 }
 
 // limitsMemory reports whether the terms' limit is in force, so that code which runs out of memory
@@ -33,10 +37,30 @@ func (t Terms) limitsMemory() bool {
 	return t.Memory > 0 && !t.Race && testbin.LimitsMemory(t.Memory<<20)
 }
 
-// sendsSignal matches the calls by which code can end its process as a signal from outside would,
-// unless they follow the start of a comment. Signal 0 only asks whether a process exists.
-var sendsSignal = regexp.MustCompile(`(?m)^[^/\n]*\b((syscall|unix)\.(Kill|Tgkill)\(.*, *[^0 ]|` +
-	`os\.FindProcess\(|os\.Exit\(1[234]\d\))`)
+var (
+	// killingCall matches the calls by which code can end its process as a signal would.
+	killingCall = regexp.MustCompile(
+		`^((syscall|unix)\.(Kill|Tgkill)\(|os\.FindProcess\(|os\.Exit\(1[234]\d\))`)
+	// Signal 0 only asks whether a process exists.
+	signalZero = regexp.MustCompile(`, (0|\w+\.Signal\(0\))\)$`)
+)
+
+// sendsSignal reports whether a Go file has a call that can kill its process.
+func sendsSignal(source []byte) bool {
+	file, err := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution)
+	if err != nil {
+		return false
+	}
+	for node := range ast.Preorder(file) {
+		if call, ok := node.(*ast.CallExpr); ok {
+			text := types.ExprString(call)
+			if killingCall.MatchString(text) && !signalZero.MatchString(text) {
+				return true
+			}
+		}
+	}
+	return false
+}
 
 // canSignal reports whether the lab's own source has a way to kill its process. If it has none, no
 // number of deaths is the student's fault: the machine may have too little memory, say.
@@ -51,6 +75,6 @@ func (a *attempt) canSignal() bool {
 			return false
 		}
 		source, err := os.ReadFile(filepath.Join(dir, file.Name()))
-		return err == nil && sendsSignal.Match(source)
+		return err == nil && sendsSignal(source)
 	})
 }

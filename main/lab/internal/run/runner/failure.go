@@ -28,6 +28,7 @@ type Failure struct {
 	UnusualSize bool `json:"unusual_size,omitempty"` // see [contract.UnusualSize]
 
 	KilledEachTime bool `json:"-"` // see [testbin.Outcome]
+	Starved        bool `json:"-"` // the process has died for lack of memory or threads
 
 	Triaged `json:"-"`
 }

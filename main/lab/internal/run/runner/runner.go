@@ -320,6 +320,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	f := processFailure(job, seed, classOfDeath(out.Output), "",
 		contract.Join("\n", how, lastWords(out.Output)))
 	f.KilledEachTime = out.KilledEachTime
+	f.Starved = killed.Starved(out.Output)
 	part.crash(job, f)
 	r.update(w, func(t *Tally) { t.crash(job, f) })
 	r.mu.Lock()
