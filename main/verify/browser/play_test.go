@@ -62,6 +62,7 @@ func TestPlaySize(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, programs)
 	for _, name := range programs {
+		t.Log(name, len(files[name].Data))
 		require.LessOrEqual(t, len(files[name].Data), 5_000_000, name)
 	}
 }

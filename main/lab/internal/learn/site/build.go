@@ -47,7 +47,7 @@ func (b Builder) Native(ctx context.Context) (string, error) {
 func (b Builder) Wasm(ctx context.Context, part string, p *Progress) ([]byte, error) {
 	flags := []string{"-trimpath", "-tags=lab_noquotes,part,part_" + part}
 	for _, packages := range notInlined {
-		flags = append(flags, "-gcflags=6.824/"+packages+"=-l")
+		flags = append(flags, "-gcflags="+packages+"=-l")
 	}
 	program, err := b.build(ctx, b.Tool.In(b.Root, Browser...), flags...)
 	if err != nil {
@@ -64,8 +64,10 @@ func (b Builder) Wasm(ctx context.Context, part string, p *Progress) ([]byte, er
 // notInlined has the packages that are compiled without inlining, which makes a download about 4%
 // smaller. The network, Raft and the ledger are compiled as usual.
 var notInlined = []string{
-	"labrpc/labtest/...", "...test", "raft/rafttest/...", "raft/internal/rules",
-	"main/internal/play/...", "raft/rsm/...", "kvraft...", "shard...",
+	"6.824/labrpc/labtest/...", "6.824/...test", "6.824/raft/rafttest/...",
+	"6.824/raft/internal/rules", "6.824/main/internal/play/...", "6.824/raft/rsm/...",
+	"6.824/kvraft...", "6.824/shard...", "6.824/mr",
+	"github.com/google/go-cmp/...", "html/template", "text/template/...",
 }
 
 func (b Builder) build(ctx context.Context, tool gotool.Tool, flags ...string) ([]byte, error) {
