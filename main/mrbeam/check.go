@@ -93,7 +93,7 @@ func (e engine) checkEnvironment(ctx context.Context, outDir string) error {
 	case external:
 		return e.checkPool(ctx)
 	case docker:
-		// Whoever asks another engine for containers may have mounted the directory in them.
+		// Other engines can be set up to mount the directory in their containers.
 		isDefault := e.runner == universal && *jobopts.EnvironmentType == ""
 		if (e.runner == prism || isDefault) && !remote(outDir) {
 			return errors.New("workers in containers can't write to a local directory: " +

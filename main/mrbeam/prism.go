@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc"
 )
 
-// Prism's job server starts programs for whoever connects, and Beam's public API can only serve it
+// Prism's job server starts programs for any client, and Beam's public API can only serve it
 // on all interfaces. So this file calls Beam's internal constructor, and gives the server another
 // socket. Compare these declarations with Beam's whenever go.mod gets another version of it.
 

@@ -21,8 +21,9 @@ func (b Binary) Run(ctx context.Context, batch Batch, each func(Result)) (Outcom
 	}
 	reportedBy := map[run]int{} // the number of the process
 	reported := 0
-	deaths := 0                 // since the latest result
-	var cpu, wall time.Duration // of the seeds that earlier processes have finished
+	deaths := 0 // since the latest result
+	// These estimate the time that killed processes have spent on the seeds that they finished.
+	var cpu, wall time.Duration
 	for process := 1; ; process++ {
 		out, err := b.runProcess(ctx, batch.after(reported, cpu), func(r Result) {
 			key := run{r.Suite, r.Scenario, r.Seed}

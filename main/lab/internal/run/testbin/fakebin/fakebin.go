@@ -61,7 +61,7 @@ func (p Plan) mayDie(seed int64) {
 	for _, d := range p.Deaths {
 		for n := range d.Times {
 			if d.Seed == seed && os.Mkdir(fmt.Sprint("death ", seed, n), 0o755) == nil {
-				self, _ := os.FindProcess(os.Getpid()) // it exists
+				self, _ := os.FindProcess(os.Getpid()) // finding our own process can't fail
 				_ = self.Signal(d.Signal)
 				time.Sleep(time.Minute)
 			}
