@@ -7,7 +7,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
-	"6.824/main/internal/play/raftplay"
+	"6.824/main/lab/internal/play/raftplay"
 	"6.824/raft/rafttest"
 )
 

@@ -13,10 +13,10 @@ import (
 	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/grade/grader"
 	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/workspace/grader"
 )
 
 func TestPlayOpensAScene(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"6.824/main/lab/internal/build/course"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // checkEdited returns a note if the repository in code has edited labrpc or labgob. In such a

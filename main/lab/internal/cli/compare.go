@@ -15,12 +15,12 @@ import (
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/compare"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // compareSeeds is the default of -seeds with -compare.

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/workspace"
 )
 
 //go:embed completion

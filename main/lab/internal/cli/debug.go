@@ -10,11 +10,11 @@ import (
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/debugger"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // maxStopEvents is how many events of the debugger's stop are listed.

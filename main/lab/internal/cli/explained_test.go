@@ -24,12 +24,12 @@ import (
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/gotool"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 var explained = flag.Bool("explained", false, "run TestExplained, which takes minutes")

@@ -11,10 +11,10 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/mutants/mutate"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // A scope is the code that gets generated mutants, and the tests that they meet.

@@ -18,15 +18,15 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/build/course"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/grade/grader"
 	"6.824/main/lab/internal/grade/gradescope"
 	"6.824/main/lab/internal/grade/handin"
 	"6.824/main/lab/internal/lang/zh"
 	"6.824/main/lab/internal/run/sweep"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/workspace/grader"
 )
 
 // gradeOptions are the flags of lab grade.

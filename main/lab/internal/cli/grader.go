@@ -10,14 +10,14 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/grade/grader"
 	"6.824/main/lab/internal/grade/handin"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/workspace/grader"
 )
 
 // gradeHost is the [grader.Host] that builds, shows progress and explains as lab run does.

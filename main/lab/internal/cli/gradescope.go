@@ -15,11 +15,11 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/bundle"
 	"6.824/main/lab/internal/build/course"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/grade/grader"
 	"6.824/main/lab/internal/grade/gradescope"
 	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/workspace"
+	"6.824/main/lab/internal/workspace/grader"
 )
 
 // gradescopeCmd writes the autograder of a lab.

@@ -9,12 +9,12 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/build/here"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/explain/steps"
 	"6.824/main/lab/internal/learn/handout"
 	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/runner"
-	"6.824/main/lab/internal/run/steps"
+	"6.824/main/lab/internal/workspace"
 )
 
 // A guide leads a plain lab run through the assignment of a module from lab new.

@@ -13,11 +13,11 @@ import (
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/explain/steps"
 	"6.824/main/lab/internal/learn/skeleton"
-	"6.824/main/lab/internal/run/steps"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // newModule returns a module with the skeleton of a lab, on the library itself.

@@ -10,8 +10,8 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/explain/hints"
 	"6.824/main/lab/internal/explain/triage"
+	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/lang/zh"
 )
 

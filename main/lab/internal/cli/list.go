@@ -12,8 +12,8 @@ import (
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // listCmd prints the labs, or the scenarios of some.

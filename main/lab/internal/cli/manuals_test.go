@@ -16,7 +16,7 @@ import (
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/home"
-	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/workspace"
 )
 
 // manuals returns the texts of the repository, by path.

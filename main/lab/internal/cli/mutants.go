@@ -19,9 +19,9 @@ import (
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/gotool"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // mutantsOptions are the flags of lab mutants.

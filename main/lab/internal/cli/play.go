@@ -19,14 +19,14 @@ import (
 
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/interrupt"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/build/home"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/learn/frontpage"
 	"6.824/main/lab/internal/learn/playpage"
 	"6.824/main/lab/internal/learn/site"
+	"6.824/main/lab/internal/play/catalog"
+	"6.824/main/lab/internal/workspace"
 )
 
 // usualPort is tried first, so that links still work the next time.

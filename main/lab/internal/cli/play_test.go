@@ -14,15 +14,15 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/command"
-	"6.824/main/internal/play"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/learn/site"
+	"6.824/main/lab/internal/play"
+	"6.824/main/lab/internal/workspace"
 )
 
 func TestReplayOfThePlayground(t *testing.T) {
 	tier.Long(t, "it builds all labs with their mutants")
 	file := filepath.Join(moduleDir,
-		"main/internal/play/playgrounds/solutions/raft/two-leaders.case")
+		"main/lab/internal/play/playgrounds/solutions/raft/two-leaders.case")
 	page := filepath.Join(t.TempDir(), "run.html")
 	out, _ := onCode(t, command.Failure, "", "replay", file, "-o", page, "-lang", "zh")
 	require.Contains(t, out, "  check   Election Safety\n")

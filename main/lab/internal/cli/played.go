@@ -15,11 +15,11 @@ import (
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
-	"6.824/main/internal/play"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/learn/site"
+	"6.824/main/lab/internal/play"
+	"6.824/main/lab/internal/play/catalog"
+	"6.824/main/lab/internal/workspace"
 )
 
 // isLink reports whether the argument of lab replay is a link to the playground, and no file.

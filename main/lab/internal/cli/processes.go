@@ -8,9 +8,9 @@ import (
 
 	"6.824/main/internal/killed"
 	"6.824/main/internal/progress"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // fallBack runs a MapReduce as real processes, and says why.

@@ -14,16 +14,16 @@ import (
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/goenv"
 	"6.824/main/internal/outfile"
-	"6.824/main/internal/play"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/gotool"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/mutants"
+	"6.824/main/lab/internal/play"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // replayOptions are the flags of lab replay.

@@ -10,8 +10,8 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/goenv"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/run/sweep"
+	"6.824/main/lab/internal/workspace"
 )
 
 // runOptions are the flags of lab run.

@@ -10,14 +10,14 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/explain/reach"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/lastrun"
-	"6.824/main/lab/internal/run/reach"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // report investigates the failures of a run whose seeds have ended, and prints the verdict.

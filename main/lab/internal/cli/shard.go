@@ -12,10 +12,10 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/sweep"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // shareOf parses -shard. The default is everything.

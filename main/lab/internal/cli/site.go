@@ -12,13 +12,13 @@ import (
 	"sync/atomic"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/learn/frontpage"
 	"6.824/main/lab/internal/learn/labpages"
 	"6.824/main/lab/internal/learn/site"
+	"6.824/main/lab/internal/play/catalog"
 )
 
 // siteCmd writes the playground, the assignments and the tours as static files.

@@ -11,13 +11,13 @@ import (
 	"path/filepath"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/home"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/learn/frontpage"
 	"6.824/main/lab/internal/learn/labpages"
 	"6.824/main/lab/internal/learn/site"
+	"6.824/main/lab/internal/play/catalog"
+	"6.824/main/lab/internal/workspace"
 )
 
 // A siteMaker makes the files of the references' site, for lab play and lab site.

@@ -15,7 +15,7 @@ import (
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/gotool"
-	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/workspace"
 )
 
 func TestRunArchiveOfLooseFiles(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/grade/grader"
 	"6.824/main/lab/internal/grade/gradescope"
+	"6.824/main/lab/internal/workspace/grader"
 )
 
 // termFlags are the flags that lab grade and lab gradescope share.

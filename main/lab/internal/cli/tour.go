@@ -20,11 +20,11 @@ import (
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/learn/site"
 	"6.824/main/lab/internal/learn/tour"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // tourCmd writes the tour of a lab as a page. The runs in it are recorded now.

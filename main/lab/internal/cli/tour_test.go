@@ -18,10 +18,10 @@ import (
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/home"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/learn/frontpage"
 	"6.824/main/lab/internal/learn/site"
 	"6.824/main/lab/internal/learn/tour"
+	"6.824/main/lab/internal/workspace"
 )
 
 var update = flag.Bool("update", false,

@@ -15,11 +15,11 @@ import (
 	"6.824/main/internal/command"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // later are the parts that follow the log.

@@ -15,9 +15,9 @@ import (
 	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/explain/triage"
 	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/workspace"
 )
 
 // viewCmd converts a recorded run to a page or another format.

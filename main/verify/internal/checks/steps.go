@@ -60,7 +60,7 @@ var long = inParts([]step{
 	race("lab", 270, "./main/lab/...", "./main/lab/internal/cli ./main/lab/internal/learn/..."),
 	race("learn", 350, "./main/lab/internal/learn/...", "./main/lab/internal/learn/traps"),
 	command("traps", 1500, longTier+"make test PKG=./main/lab/internal/learn/traps",
-		"main/lab/internal/learn/traps", "main/lab/internal/run/steps", "README.md.txt",
+		"main/lab/internal/learn/traps", "main/lab/internal/explain/steps", "README.md.txt",
 		"raft/rafttest", "kvraft/kvtest", "shardctrler/ctrltest", "shardkv/shardtest", "mr/mrtest",
 		"pow/powtest", "main/6.5840").
 		split("TestCaught/^raft/^2D", "TestCaught/^pow", "TestCaught/^kvraft",
@@ -128,7 +128,7 @@ var long = inParts([]step{
 	command("install", 340, "make check-install", "main/lab/install",
 		"main/lab/internal/build/bundle", "main/lab/internal/learn/handout",
 		"main/lab/internal/build/home").within("handouts"),
-	driver("browser", 840, "main/verify/browser", "labrpc/labtest/view", "main/internal/play",
+	driver("browser", 840, "main/verify/browser", "labrpc/labtest/view", "main/lab/internal/play",
 		"main/lab/internal/learn/frontpage", "main/lab/internal/learn/playpage",
 		"main/lab/internal/learn/site").
 		split("^TestPlay[A-L]", "^TestPlay[M-Z]"),

@@ -10,7 +10,7 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/instrument"
-	"6.824/main/lab/internal/run/reach"
+	"6.824/main/lab/internal/explain/reach"
 )
 
 // The lines for the code that never ran, and for the code that few seeds ran.

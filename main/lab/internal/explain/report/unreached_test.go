@@ -9,7 +9,7 @@ import (
 
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/instrument"
-	"6.824/main/lab/internal/run/reach"
+	"6.824/main/lab/internal/explain/reach"
 	"6.824/main/lab/internal/run/runner"
 )
 

@@ -12,8 +12,8 @@ import (
 	"6.824/main/internal/command"
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/explain/reach"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/run/reach"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
 )

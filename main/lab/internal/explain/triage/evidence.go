@@ -11,8 +11,8 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
-	"6.824/main/lab/internal/explain/evidence"
-	"6.824/main/lab/internal/explain/hints"
+	"6.824/main/lab/internal/hints"
+	"6.824/main/lab/internal/hints/evidence"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
 )

@@ -13,7 +13,7 @@ import (
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/explain/hints"
+	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/lang/zh"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"

@@ -12,11 +12,11 @@ import (
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/build/workspace"
-	"6.824/main/lab/internal/explain/evidence"
-	"6.824/main/lab/internal/explain/hints"
+	"6.824/main/lab/internal/hints"
+	"6.824/main/lab/internal/hints/evidence"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/workspace"
 )
 
 // A Guide has the hints of a suite and its mutants.

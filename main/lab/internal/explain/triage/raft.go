@@ -14,8 +14,8 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/workspace"
 )
 
 // The Raft under a store is tried with its own suite. To run the store on our Raft would prove

@@ -16,10 +16,10 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
-	"6.824/main/lab/internal/build/workspace"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // Our scenarios only follow the course's tests. So before lab run says that code fails what the

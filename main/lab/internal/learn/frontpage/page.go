@@ -9,9 +9,9 @@ import (
 	"maps"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/lab/internal/learn/playpage"
 	"6.824/main/lab/internal/learn/site"
+	"6.824/main/lab/internal/play/catalog"
 )
 
 //go:embed page

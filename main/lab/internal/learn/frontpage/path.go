@@ -2,7 +2,7 @@
 // and the table of protocols. For lab play it also makes the page that waits for a recording.
 package frontpage
 
-import "6.824/main/internal/play/catalog"
+import "6.824/main/lab/internal/play/catalog"
 
 // A stop is a part of the path. Its texts are site.ID.title and site.ID.story.
 type stop struct {

@@ -27,7 +27,7 @@ import (
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/prune"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/explain/hints"
+	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/lang/translation"
 	"6.824/main/lab/internal/learn/skeleton"
 )

@@ -23,7 +23,7 @@ type assignment struct {
 	playground []string
 }
 
-var ownRaft = []string{"main/lab/playground", "main/internal/play/raftplay"}
+var ownRaft = []string{"main/lab/playground", "main/lab/internal/play/raftplay"}
 
 var assignments = map[string]assignment{
 	"mr": {suite: "6.824/mr/mrtest", shared: []string{"6.824/mr/mrtest/lab1",

@@ -15,7 +15,7 @@ import (
 
 	"6.824/labrpc/labtest/view"
 	"6.824/labrpc/labtest/words"
-	"6.824/main/internal/play/catalog"
+	"6.824/main/lab/internal/play/catalog"
 )
 
 //go:embed page

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/internal/play/catalog"
+	"6.824/main/lab/internal/play/catalog"
 )
 
 // TestEveryFileIsUsed fails for a script that the list lacks.

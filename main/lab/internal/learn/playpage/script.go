@@ -8,7 +8,7 @@ import (
 	"path"
 	"strings"
 
-	"6.824/main/internal/play"
+	"6.824/main/lab/internal/play"
 )
 
 // Script is how the page guides through a lab. It is the file page/labs/LAB.json.

@@ -13,12 +13,12 @@ import (
 
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/internal/atomicfile"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/patch"
+	"6.824/main/lab/internal/play/catalog"
 )
 
-const programPackage = "6.824/main/internal/play/program"
+const programPackage = "6.824/main/lab/internal/play/program"
 
 // Browser is the environment in which the go command builds for the browser.
 var Browser = []string{"GOOS=js", "GOARCH=wasm"}
@@ -65,7 +65,7 @@ func (b Builder) Wasm(ctx context.Context, part string, p *Progress) ([]byte, er
 // smaller. The network, Raft and the ledger are compiled as usual.
 var notInlined = []string{
 	"6.824/labrpc/labtest/...", "6.824/...test", "6.824/raft/rafttest/...",
-	"6.824/raft/internal/rules", "6.824/main/internal/play/...", "6.824/raft/rsm/...",
+	"6.824/raft/internal/rules", "6.824/main/lab/internal/play/...", "6.824/raft/rsm/...",
 	"6.824/kvraft...", "6.824/shard...", "6.824/mr",
 	"github.com/google/go-cmp/...", "html/template", "text/template/...",
 }

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/lab/internal/explain/hints"
+	"6.824/main/lab/internal/hints"
 )
 
 // judges are the folders of the suites whose checks watch the playgrounds. If several have a hint

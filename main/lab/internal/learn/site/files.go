@@ -16,8 +16,8 @@ import (
 
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/lab/internal/learn/playpage"
+	"6.824/main/lab/internal/play/catalog"
 )
 
 // Files are the contents of a site, by slash-separated path.
@@ -98,7 +98,7 @@ func DescribeOwn(code map[string]string) ([]byte, error) {
 
 // solution returns the path of the case that wins a challenge.
 func solution(root string, l *catalog.Lab, s *catalog.Setup) string {
-	return filepath.Join(root, "main/internal/play/playgrounds", l.Solution(s))
+	return filepath.Join(root, "main/lab/internal/play/playgrounds", l.Solution(s))
 }
 
 // CheckDir returns an error if writing a site to dir would overwrite somebody's own pages.

@@ -8,8 +8,8 @@ import (
 	"os"
 	"os/exec"
 
-	"6.824/main/internal/play"
-	"6.824/main/internal/play/catalog"
+	"6.824/main/lab/internal/play"
+	"6.824/main/lab/internal/play/catalog"
 )
 
 // Ask runs a native program with the mutant of a setup, and returns its replies to commands.

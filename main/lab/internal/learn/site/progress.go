@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/play/catalog"
 )
 
 // An Activity is what a job is doing. It is the key of a text with {done} and {total}.

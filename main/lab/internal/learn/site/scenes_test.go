@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/tier"
-	"6.824/main/internal/play"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/lab/internal/learn/playpage"
+	"6.824/main/lab/internal/play"
+	"6.824/main/lab/internal/play/catalog"
 )
 
 // TestScenes plays every guided scene against the engine, as the page does. With -v it prints the

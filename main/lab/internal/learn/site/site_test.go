@@ -12,10 +12,10 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/labrpc/labtest/trace"
-	"6.824/main/internal/play"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/patch"
+	"6.824/main/lab/internal/play"
+	"6.824/main/lab/internal/play/catalog"
 )
 
 func builder(t *testing.T) Builder {

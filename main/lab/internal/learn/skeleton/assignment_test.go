@@ -14,10 +14,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/internal/play/catalog"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/learn/playpage"
 	"6.824/main/lab/internal/learn/tour"
+	"6.824/main/lab/internal/play/catalog"
 )
 
 const root = "../../../../.."

@@ -12,9 +12,9 @@ import (
 
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/explain/steps"
 	"6.824/main/lab/internal/learn/labpages"
 	"6.824/main/lab/internal/learn/skeleton"
-	"6.824/main/lab/internal/run/steps"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/explain/hints"
+	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/lang/zh"
 )
 

@@ -21,11 +21,11 @@ import (
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/patch"
-	"6.824/main/lab/internal/build/workspace"
+	"6.824/main/lab/internal/explain/steps"
 	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/runner"
-	"6.824/main/lab/internal/run/steps"
 	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
 )
 
 // A module is a module of lab new with the small solution in it, built as lab run builds it.

@@ -360,7 +360,7 @@
   steps:
     - lab replay FILE.case -debug
     - lab replay FILE.case -debug -at 567
-    - GOOS=js GOARCH=wasm go test ./main/internal/play -run '^$' -bench Play -exec "$(go env GOROOT)/lib/wasm/go_js_wasm_exec"
+    - GOOS=js GOARCH=wasm go test ./main/lab/internal/play -run '^$' -bench Play -exec "$(go env GOROOT)/lib/wasm/go_js_wasm_exec"
 
 - name: flags
   not run: The page names a flag of Go, for a repository of the reader's.

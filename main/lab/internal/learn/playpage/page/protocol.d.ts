@@ -1,4 +1,4 @@
-// What the engine sends and takes: see package main/internal/play. Times are virtual nanoseconds.
+// What the engine sends and takes: see package main/lab/internal/play. Times are virtual nanoseconds.
 // Labels, titles and roles are keys of texts.
 
 interface Phrase { key: string; args?: Record<string, string> }

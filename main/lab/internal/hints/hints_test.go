@@ -1,0 +1,309 @@
+package hints
+
+import (
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"6.824/labgob"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/hints/evidence"
+	"6.824/main/lab/internal/lang/zh"
+	"6.824/main/lab/internal/mutants"
+)
+
+const root = "../../../.."
+
+// shared has the checks and hints that suites have in common.
+var shared = []string{root + "/main/agreement/agreetest", root + "/main/agreement/chain/chaintest",
+	root + "/main/6.5840/versiontest", root + "/labrpc/labtest/standin/own",
+	root + "/raft/internal/operator", root + "/labrpc/labtest"}
+
+// lenders have checks that other suites use, too, with hints of their own.
+var lenders = []string{root + "/raft/rsm/rsmtest", root + "/kvraft/kvtest"}
+
+// conformance lists the directories with the checks of the labs, and the shared ones.
+func conformance(t *testing.T) (dirs []string) {
+	t.Helper()
+	tool, err := gotool.Find()
+	require.NoError(t, err)
+	catalog, err := suites.Load(t.Context(), tool)
+	require.NoError(t, err)
+	require.NoError(t, catalog.LoadNewer(t.Context()))
+	here, err := filepath.Abs(root)
+	require.NoError(t, err)
+	for _, lab := range catalog.Labs {
+		dir, err := filepath.Rel(here, lab.Conformance)
+		require.NoError(t, err)
+		dirs = append(dirs, filepath.Join(root, dir))
+	}
+	require.Greater(t, len(dirs), 17)
+	return append(dirs, shared...)
+}
+
+// load returns the hints of a suite, with the shared ones.
+func load(t *testing.T, dir string) *Book {
+	t.Helper()
+	b, err := Load(words.English, append([]string{dir}, shared...)...)
+	require.NoError(t, err)
+	return b
+}
+
+// deaths stand for the ends of processes that leave no report.
+var deaths = []string{"the process lives", "memory has a limit", "no data race"}
+
+// A check that a suite can report has a hint, and a hint has a check.
+func TestEveryCheckHasAHint(t *testing.T) {
+	var common []string
+	for _, dir := range slices.Concat(shared, lenders) {
+		checks, err := checksOf(dir)
+		require.NoError(t, err)
+		common = append(common, checks...)
+	}
+	for _, dir := range conformance(t) {
+		t.Run(strings.TrimPrefix(dir, root+"/"), func(t *testing.T) {
+			checks, err := checksOf(dir)
+			require.NoError(t, err)
+			require.NotEmpty(t, checks)
+			if dir == root+"/raft/rafttest" { // the services borrow the hints for these
+				rules, err := checksOf(root + "/raft/internal/rules")
+				require.NoError(t, err)
+				require.Contains(t, rules, "one vote per term")
+				checks = append(checks, rules...)
+			}
+			book := load(t, dir)
+			for _, check := range checks {
+				h := book.On(check)
+				if h == nil && check != contract.Modelled { // which is no failure of the code
+					t.Errorf("%q has no hint", check)
+				}
+			}
+			own, err := Load(words.English, dir)
+			require.NoError(t, err)
+			checks = append(checks, common...)
+			for _, h := range own.Hints {
+				if !slices.Contains(checks, h.Check) && !slices.Contains(deaths, h.Check) {
+					t.Errorf("%q is no check", h.Check)
+				}
+				for _, name := range h.From {
+					if book.mistake(name) == nil {
+						t.Errorf("%q names the mistake %s, which is not explained", h.Check, name)
+					}
+				}
+			}
+		})
+	}
+}
+
+// A headline and a harm each fit into one row of a report, in both languages.
+func TestEveryCheckHasAHeadlineAndAHarm(t *testing.T) {
+	dirs := conformance(t)
+	english, err := Load(words.English, dirs...)
+	require.NoError(t, err)
+	chinese, err := Load(words.Chinese, dirs...)
+	require.NoError(t, err)
+	for i, h := range english.Hints {
+		zh := chinese.Hints[i]
+		assert.Regexp(t, `^[A-Z].* (can|could) .*\.$`, h.Harm, "the harm of %q", h.Check)
+		assert.NotEqual(t, h.Harm, zh.Harm)
+		assert.LessOrEqual(t, max(screen.Columns(h.Harm), screen.Columns(zh.Harm)), 85, h.Harm)
+		assert.Regexp(t, `[^.]$`, h.Headline, "the headline of %q", h.Check)
+		assert.NotEqual(t, h.Headline, zh.Headline)
+		widest := max(screen.Columns(h.Headline), screen.Columns(zh.Headline))
+		assert.LessOrEqual(t, widest, 55, h.Headline)
+	}
+}
+
+func TestHeadlineAndHarm(t *testing.T) {
+	below, b := &Book{}, &Book{}
+	require.NoError(t, below.parse("Check: a | no a\nCheck: b |\n  no b\n"+
+		"What: w\nHarm: It can hurt.\nRule: r\nFrom: m"))
+	require.NoError(t, b.parse("Check: old\nWhat: w\nRule: r\nFrom: m")) // of an earlier release
+	b.Borrow("Raft", below)
+	for check, want := range map[string][2]string{"a": {"no a", "It can hurt."},
+		"b": {"no b", "It can hurt."}, "old": {}} {
+		require.Equal(t, want, [2]string{b.On(check).Headline, b.On(check).Harm}, check)
+	}
+	require.Nil(t, b.On("unknown"))
+}
+
+// A misspelled name would leave its check one of safety.
+func TestEveryDeclaredCheckExists(t *testing.T) {
+	hinted := []string{""} // which stands for all checks
+	var declared []string
+	for _, dir := range conformance(t) {
+		for _, h := range load(t, dir).Hints {
+			hinted = append(hinted, h.Check)
+		}
+		checks, err := declaredIn(dir)
+		require.NoError(t, err)
+		declared = append(declared, checks...)
+	}
+	require.Contains(t, declared, "a leader is elected")
+	require.Empty(t, slices.DeleteFunc(declared,
+		func(check string) bool { return slices.Contains(hinted, check) }))
+}
+
+// Each mutant of a lab makes a mistake that the hints explain.
+func TestEveryMutantHasAMistake(t *testing.T) {
+	for _, dir := range conformance(t) {
+		if slices.Contains(shared, dir) { // such as the kit, with the guide's example below it
+			continue
+		}
+		t.Run(strings.TrimPrefix(dir, root+"/"), func(t *testing.T) {
+			all, err := mutants.Load(dir)
+			require.NoError(t, err)
+			book := load(t, dir)
+			known := map[string]bool{}
+			for _, m := range book.Mistakes {
+				for _, name := range m.Mutants {
+					known[name] = true
+				}
+			}
+			for _, m := range all {
+				if !known[m.Name] {
+					t.Errorf("%s is named by no mistake: %s", m.Name, m.Breaks)
+				}
+			}
+		})
+	}
+}
+
+// Suites that build on each other explain some mistakes twice. A reader gets one text.
+func TestMistakeIsNamedOnce(t *testing.T) {
+	b := &Book{}
+	require.NoError(t, b.parse("Mistake: lost\nText: It is gone.\nMutants: a"))
+	require.NoError(t, b.parse("Mistake: lost\nText: It has gone.\nMutants: b"))
+	require.Equal(t, []*Mistake{{Name: "lost", Text: "It is gone.", Mutants: []string{"a", "b"}}},
+		b.Mistakes)
+}
+
+// Each fact that a trace can show speaks for a mistake, and mistakes name no others.
+func TestEveryFactHasAMistake(t *testing.T) {
+	book, err := Load(words.English, conformance(t)...)
+	require.NoError(t, err)
+	var named []string
+	for _, m := range book.Mistakes {
+		named = append(named, m.Evidence...)
+	}
+	slices.Sort(named)
+	require.Equal(t, factsInSource(t), slices.Compact(named))
+}
+
+// factsInSource returns the hyphenated names in the files that record facts, sorted.
+func factsInSource(t *testing.T) (all []string) {
+	name := regexp.MustCompile(`"([a-z]+(?:-[a-z]+)+)"`)
+	for _, pattern := range []string{"main/lab/internal/hints/evidence/*.go",
+		"raft/internal/rules/*.go", "mr/mrtest/lab1/suspects.go", "shardkv/shardtest/owners.go",
+		"mr/mrtest/internal/system/incidents.go", "main/6.5840/shardkv1/shardtest/owners.go"} {
+		files, err := filepath.Glob(filepath.Join(root, pattern))
+		require.NoError(t, err)
+		for _, file := range files {
+			if strings.HasSuffix(file, "_test.go") {
+				continue
+			}
+			text, err := os.ReadFile(file)
+			require.NoError(t, err)
+			for _, m := range name.FindAllStringSubmatch(string(text), -1) {
+				all = append(all, m[1])
+			}
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+func TestHintsNeedEvidence(t *testing.T) {
+	b := &Book{}
+	require.NoError(t, b.parse("Check: c\nWhat: w\nRule: r\nFrom: usual, sign"))
+	for _, name := range []string{"unrelated", "usual", "typical", "sign", "late", "early"} {
+		require.NoError(t, b.parse(strings.ReplaceAll(
+			"Mistake: @\nText: t\nEvidence: @\nTypical: check d\nTypical: key @\nMutants: @",
+			"@", name)))
+	}
+	likely := func(what string, seen ...evidence.Finding) (names []string) {
+		for _, g := range b.Likely(Failure{Check: "c", What: contract.Term(what), Findings: seen}) {
+			require.True(t, g.Seen != nil || g.Reported.Key == "typical", g.Name)
+			names = append(names, g.Name)
+		}
+		return names
+	}
+	sign := evidence.Finding{Fact: "sign"}
+	require.Empty(t, likely("something"))
+	require.Empty(t, likely("something", evidence.Finding{Fact: "unrelated"}))
+	require.Equal(t, []string{"typical"}, likely("typical"))
+	require.Equal(t, []string{"sign", "typical"}, likely("typical", sign))
+	require.Equal(t, []string{"early", "late"}, likely("typical", sign,
+		evidence.Finding{Fact: "early", Breach: true},
+		evidence.Finding{Fact: "late", Breach: true}))
+	require.ErrorContains(t, b.parse("Mistake: m\nText: t\nReport: (\nMutants:"), "the mistake m")
+}
+
+// Rewording a message or renaming a check must not silently turn a hint off.
+func TestEverySignNamesWhatExists(t *testing.T) {
+	messages := slices.Collect(maps.Keys(zh.For(words.Chinese))) // which has no stale entries
+	for _, dir := range conformance(t) {
+		book := load(t, dir)
+		for _, m := range book.Mistakes {
+			for _, s := range m.Typical {
+				assert.Nil(t, s.english, "%s: use Typical, not Report", m.Name)
+				assert.True(t, s.Check == "" || book.On(s.Check) != nil, "no check %q", s.Check)
+				assert.True(t, slices.ContainsFunc(messages,
+					func(key string) bool { return strings.HasPrefix(key, s.Key) }),
+					"no key begins with %q", s.Key)
+			}
+		}
+	}
+}
+
+func TestSigns(t *testing.T) {
+	f := Failure{Check: "no panic",
+		What: contract.Say("%s panicked: %v", contract.Say("the boot of %s", "a"), "index [-1]")}
+	for field, want := range map[string]string{
+		"Typical: check no panic":              "no panic",
+		"Typical: check no":                    "",
+		"Typical: key the boot":                "the boot of a",
+		"Typical: node a":                      "a",
+		"Typical: node index":                  "",
+		"Typical: key index":                   "",
+		"Typical: value panicked":              "",
+		"Typical: value a & value [-":          "[-",
+		"Typical: value z & value [-":          "",
+		"Typical: check other & key the boot":  "",
+		"Typical: check no panic & key absent": "",
+		`Report: ^no panic: the \w+`:           "no panic: the boot", // of an earlier release
+	} {
+		b := &Book{}
+		require.NoError(t, b.parse("Mistake: m\nText: t\nMutants:\n"+field))
+		assert.Equal(t, want, b.Mistakes[0].Typical[0].in(f).String(), field)
+	}
+	for _, wrong := range []string{"", "key", "text a", "key a & key b"} {
+		assert.Error(t, new(Book).parse("Mistake: m\nText: t\nMutants:\nTypical: "+wrong), wrong)
+	}
+}
+
+// No search of the source finds these keys, since labgob knows no messages.
+func TestWarningsOfLabgobAreTranslated(t *testing.T) {
+	type reply struct{ Term, ok int }
+	require.NoError(t, labgob.NewEncoder(io.Discard).Encode(reply{ok: 1}))
+	labgob.CheckDefault(&reply{Term: 1})
+	o := sim.Run(t, sim.Config{Limit: time.Second, Patience: time.Minute},
+		func(w *sim.World) { w.Violate("c", "", "w") })
+	require.Len(t, o.Violation.Mistakes, 1, "a reused variable may have lost nothing")
+	r := contract.Report{Failure: o.Violation.Failure}
+	require.Regexp(t, `reply.ok：小写`, r.In(zh.For(words.Chinese)))
+}
