@@ -161,7 +161,8 @@ func deposedLeaderAnswers(c *Cluster) {
 		leads := true
 		var before []openCall
 		c.Eventually(c.patience(), func() bool {
-			if _, leads = c.Raft(leader).GetState(); leads {
+			_, leads = c.Raft(leader).GetState()
+			if leads {
 				before = waiting(leader)
 			}
 			return !leads
@@ -284,7 +285,8 @@ func sessionsExpire(c *Cluster) {
 // its session has been dropped.
 func (c *Cluster) muteClient(name string) {
 	const long = 400 * time.Millisecond
-	client, servers := []string{name}, []string{"kv*"}
+	client := []string{name}
+	servers := []string{"kv*"}
 	c.Inject(fault.Fault{Kind: "cut", For: long, From: servers, To: client},
 		fault.Fault{Kind: "cut", At: time.Duration(5+c.rand.IntN(40)) * time.Millisecond,
 			For: long, From: client, To: servers})

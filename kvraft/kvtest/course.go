@@ -31,9 +31,10 @@ func course() []scenario {
 		}
 		return sc
 	}
-	five, unreliable := setup{Servers: 5}, setup{Servers: 5, Unreliable: true}
-	snapshots, both := setup{Servers: 5, MaxRaftState: limit},
-		setup{Servers: 5, MaxRaftState: limit, Unreliable: true}
+	five := setup{Servers: 5}
+	unreliable := setup{Servers: 5, Unreliable: true}
+	snapshots := setup{Servers: 5, MaxRaftState: limit}
+	both := setup{Servers: 5, MaxRaftState: limit, Unreliable: true}
 	return []scenario{
 		mixed("TestBasic3A", "one client", five, mix{clients: 1}),
 		{
@@ -163,7 +164,8 @@ func runMix(c *Cluster) {
 				clerks[i] = c.Clerk()
 			}
 		}
-		if m.round(c, clerks); reader != nil {
+		m.round(c, clerks)
+		if reader != nil {
 			reader.expect("all servers are up and connected", func() {
 				for key := range m.clients {
 					reader.Get(fmt.Sprint(key))
@@ -181,7 +183,8 @@ func runMix(c *Cluster) {
 func (m mix) round(c *Cluster, clerks []*clerk) {
 	// Without a gap between operations, most of a run would be more of the same.
 	gap := time.Duration(25+10*m.clients) * time.Millisecond
-	clients, times := sim.NewWorkload(c.World), c.timetable()
+	clients := sim.NewWorkload(c.World)
+	times := c.timetable()
 	for i, k := range clerks {
 		clients.Go(k.name, func(a *sim.Actor) { m.client(c.as(a), k, i, gap, clients.Stopped) })
 	}
@@ -196,7 +199,8 @@ func (m mix) round(c *Cluster, clerks []*clerk) {
 		c.Sleep(times.parted)
 		clients.Stop()
 		c.Eventually(2*c.electionPause(), ended)
-		if c.Net().Heal(); times.healed > 0 {
+		c.Net().Heal()
+		if times.healed > 0 {
 			c.Sleep(times.healed)
 		}
 	} else {
@@ -354,7 +358,9 @@ func onePartition(c *Cluster) {
 	majority := c.Others(minority...)
 	c.Inject(fault.Fault{Kind: "partition",
 		Groups: [][]string{c.Names(majority...), c.Names(minority...)}})
-	inMajority, put, get := c.clerkOf(majority), c.clerkOf(minority), c.clerkOf(minority)
+	inMajority := c.clerkOf(majority)
+	put := c.clerkOf(minority)
+	get := c.clerkOf(minority)
 	inMajority.expect(when, func() {
 		inMajority.Put("1", "14")
 		inMajority.Get("1")

@@ -129,7 +129,8 @@ func snapshotReplaces(c *Cluster) {
 				key := fmt.Sprintf("gone%d", i)
 				op := Op{Kind: kind, Key: key, Version: -1}
 				if kind == "put" {
-					op.Value, op.Version = k.value(), 0
+					op.Value = k.value()
+					op.Version = 0
 				}
 				k.do(context.Background(), op)
 			}

@@ -35,7 +35,9 @@ func readAtFollower(c *Cluster) {
 	for range rounds {
 		old := c.Leader()
 		follower := (old + 1 + c.rand.IntN(c.N-1)) % c.N
-		r, k, w := c.readers(3, follower, "k"), c.clerkOf([]int{follower}), c.Clerk()
+		r := c.readers(3, follower, "k")
+		k := c.clerkOf([]int{follower})
+		w := c.Clerk()
 		// So the follower may hear of an entry that it lacks.
 		c.Inject(fault.Fault{Kind: "link", From: c.Names(old), To: c.Names(follower),
 			Link: &labrpc.Conditions{DropRequest: 0.5}})

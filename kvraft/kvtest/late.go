@@ -88,13 +88,14 @@ func Forgotten(w *sim.World, name string, servers []string, client interface {
 	text := func(n int) string { return fmt.Sprintf("<%d>", n) }
 	rsmtest.Forgotten(w, rounds, name, servers, func(n int) {
 		_, err := client.Append(context.Background(), key, text(n))
-		if unclear[n] = err != nil; unclear[n] {
+		unclear[n] = err != nil
+		if unclear[n] {
 			w.Count("unclear appends")
 		}
 	}, others)
 	value, _, _ := client.Get(context.Background(), key)
 	for n, unclear := range unclear {
-		if times := strings.Count(value, text(n)); times > 1 || times == 0 && !unclear {
+		if times := strings.Count(value, text(n)); times > 1 || (times == 0 && !unclear) {
 			w.Violate("a write happens once", "Ongaro's dissertation, §6.3",
 				"%s was appended once, but the value is %q.", text(n), value)
 		}
@@ -150,7 +151,8 @@ func lateLocks(c *Cluster) {
 	c.Inject(rsmtest.Late(c.Servers, labrpc.Uniform(5*time.Second, time.Minute), 0.15, 0)...)
 	var holder Holder
 	for i := range clients {
-		k, r := c.Rich(), c.Rand(fmt.Sprint("lock ", i))
+		k := c.Rich()
+		r := c.Rand(fmt.Sprint("lock ", i))
 		lock := kvraft.NewLock(k.rich, "lock", fmt.Sprintf("owner%d", i))
 		c.Go(k.name, func(c *Cluster) {
 			pause := func() { c.Sleep(time.Duration(r.Int64N(int64(15 * time.Second)))) }
@@ -186,8 +188,8 @@ func largeValues(c *Cluster) {
 			Link: &labrpc.Conditions{Bandwidth: rate}})
 	}
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind == trace.KindSent && e.Node == k.name ||
-			e.Kind == trace.KindReplied && e.To == k.name {
+		if (e.Kind == trace.KindSent && e.Node == k.name) ||
+			(e.Kind == trace.KindReplied && e.To == k.name) {
 			c.Add("bytes of the client", int64(e.Bytes))
 		}
 	})

@@ -33,8 +33,11 @@ type Load struct {
 
 // Load starts clients, which run until Stop.
 func (c *Cluster) Load(l Load) *Load {
-	l.Clients, l.Keys, l.Reads = cmp.Or(l.Clients, 3), cmp.Or(l.Keys, 3), cmp.Or(l.Reads, 0.5)
-	l.Gap, l.Patience = cmp.Or(l.Gap, 30*time.Millisecond), cmp.Or(l.Patience, 2*time.Second)
+	l.Clients = cmp.Or(l.Clients, 3)
+	l.Keys = cmp.Or(l.Keys, 3)
+	l.Reads = cmp.Or(l.Reads, 0.5)
+	l.Gap = cmp.Or(l.Gap, 30*time.Millisecond)
+	l.Patience = cmp.Or(l.Patience, 2*time.Second)
 	if c.im.Client == nil {
 		l.Rich = 0
 	}
@@ -113,11 +116,13 @@ func (l *Load) richRequest(number int, r *rand.Rand, versions map[string]int64) 
 	case "put", "append":
 		op.Value = k.value()
 	case "putif":
-		op.Value, op.Version = k.value(), versions[op.Key]
+		op.Value = k.value()
+		op.Version = versions[op.Key]
 	case "delete":
 		op.Version = []int64{-1, versions[op.Key]}[r.IntN(2)]
 	}
-	patience, crash := l.Patience, r.Float64() < l.Crash
+	patience := l.Patience
+	crash := r.Float64() < l.Crash
 	if crash {
 		patience = time.Duration(r.Int64N(int64(20 * time.Millisecond)))
 	}

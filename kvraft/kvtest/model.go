@@ -94,7 +94,7 @@ func (s cell) step(o Op) (cell, Answer) {
 			return s, s.conflict()
 		}
 	case "delete":
-		if absent || o.Version >= 0 && o.Version != s.version {
+		if absent || (o.Version >= 0 && o.Version != s.version) {
 			return s, s.conflict()
 		}
 		return cell{}, Answer{}

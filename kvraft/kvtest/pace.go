@@ -19,7 +19,8 @@ func (c *Cluster) measure() {
 		return // it can't be asked
 	}
 	c.Leader()
-	if c.first = c.Now(); c.asCourse() {
+	c.first = c.Now()
+	if c.asCourse() {
 		return
 	}
 	// This took at least the shortest election timeout. The longest is usually twice that. A very

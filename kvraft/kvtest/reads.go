@@ -87,7 +87,8 @@ func readAtDeposedLeader(c *Cluster) {
 	c.AtLeast("operations", 50)
 	for range 3 {
 		old := c.Leader()
-		r, w := c.readers(3, old, "k"), c.writers(1, c.All(), "k")
+		r := c.readers(3, old, "k")
+		w := c.writers(1, c.All(), "k")
 		c.Sleep(50 * time.Millisecond)
 		c.Partition([]int{old}, c.Others(old))
 		w.Stop()
@@ -116,7 +117,8 @@ func readAtPausedLeader(c *Cluster) {
 func readAtNewLeader(c *Cluster) {
 	c.AtLeast("crash", 5)
 	c.AtLeast("operations", 22)
-	k, other := c.Clerk(), c.Clerk()
+	k := c.Clerk()
+	other := c.Clerk()
 	for range 5 {
 		// The leader answers a put and crashes at once, before the others hear that the entry is
 		// committed.
@@ -144,7 +146,8 @@ func readWithLateAcks(c *Cluster) {
 		if !c.deposeUnnoticed(old) {
 			continue
 		}
-		w, r := c.writers(1, c.Others(old), "k"), c.readers(3, old, "k")
+		w := c.writers(1, c.Others(old), "k")
+		r := c.readers(3, old, "k")
 		c.Sleep(c.stretch(1500 * time.Millisecond))
 		c.end(w, r)
 	}

@@ -50,7 +50,8 @@ func retries() []scenario {
 
 func unansweredRequests(c *Cluster) {
 	c.AtLeast("asked again", 12)
-	reader, away := c.Clerk(), 0
+	reader := c.Clerk()
+	away := 0
 	for round, step := range []struct {
 		where             contract.Message
 		before, meanwhile func()
@@ -96,11 +97,14 @@ func unansweredRequests(c *Cluster) {
 func (c *Cluster) unanswered(reader *clerk, round string, where contract.Message,
 	meanwhile func()) bool {
 	const when = "a majority is up and connected"
-	appended, put, got := "append"+round, "put"+round, "get"+round
+	appended := "append" + round
+	put := "put" + round
+	got := "get" + round
 	reader.expect(when, func() { reader.Put(got, reader.value()) })
 
 	clerks := c.establishedClerks(3)
-	names, values := []string{}, []string{}
+	names := []string{}
+	values := []string{}
 	for _, k := range clerks {
 		names, values = append(names, k.name), append(values, k.value())
 	}
@@ -221,8 +225,9 @@ func lostCommands(c *Cluster) {
 	c.AtLeast("lost commands", rounds*clients)
 	waiting := c.watchCalls()
 	for round := range rounds {
-		key, clerks, wrote := fmt.Sprint("k", round), c.establishedClerks(clients),
-			make([][]string, clients)
+		key := fmt.Sprint("k", round)
+		clerks := c.establishedClerks(clients)
+		wrote := make([][]string, clients)
 		// In the last round, other clients' commands with the same sequence numbers replace the
 		// lost ones.
 		var twins []*clerk
@@ -270,7 +275,8 @@ func lostCommands(c *Cluster) {
 
 // checkKey checks that a key has what clients appended: see checkAppends.
 func (c *Cluster) checkKey(key string, wrote [][]string) {
-	k, value := c.Clerk(), ""
+	k := c.Clerk()
+	value := ""
 	k.expect("all faults have ended", func() {
 		value = k.Get(key)
 		k.Get(filler)
@@ -282,8 +288,9 @@ func delayedCommit(c *Cluster) {
 	const rounds, clients = 2, 3
 	c.AtLeast("operations", rounds*clients)
 	for round := range rounds {
-		key, clerks, wrote := fmt.Sprint("k", round), c.establishedClerks(clients),
-			make([][]string, clients)
+		key := fmt.Sprint("k", round)
+		clerks := c.establishedClerks(clients)
+		wrote := make([][]string, clients)
 		for i, k := range clerks {
 			wrote[i] = []string{k.value()}
 		}

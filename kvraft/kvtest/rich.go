@@ -190,7 +190,8 @@ func scans(c *Cluster) {
 	name := func(i int) string { return fmt.Sprintf("s/%d", i) }
 	// A writer writes the number of its round to one key after the other. So at any instant, later
 	// keys are at most one round behind the first.
-	clients, w := sim.NewWorkload(c.World), c.Clerk()
+	clients := sim.NewWorkload(c.World)
+	w := c.Clerk()
 	clients.Go(w.name, func(*sim.Actor) {
 		for round := 1; !clients.Stopped(); round++ {
 			for i := range keys {
@@ -225,7 +226,9 @@ func scans(c *Cluster) {
 // checkScan checks that a scan shows the writer's work at one instant, and no earlier instant than
 // the previous scan. It returns the number of puts up to that instant.
 func (c *Cluster) checkScan(pairs []kvraft.Pair, name func(int) string, atLeast int) int {
-	sum, first, before := 0, 0, 0
+	sum := 0
+	first := 0
+	before := 0
 	for i, p := range pairs {
 		round, err := strconv.Atoi(p.Value)
 		switch {

@@ -132,7 +132,8 @@ func countKeys(c *Cluster, k *clerk, prefix string, want int) {
 			}
 			last = p.Key
 		}
-		if found += len(pairs); len(pairs) == 0 {
+		found += len(pairs)
+		if len(pairs) == 0 {
 			break
 		}
 	}

@@ -142,7 +142,8 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Cl
 	return labtest.Fixture[setup, *Cluster]{
 		Seeds: 5,
 		Start: func(w *sim.World, s setup) *Cluster {
-			s.Servers, s.MaxRaftState = cmp.Or(s.Servers, 3), cmp.Or(s.MaxRaftState, -1)
+			s.Servers = cmp.Or(s.Servers, 3)
+			s.MaxRaftState = cmp.Or(s.MaxRaftState, -1)
 			if s.Servers == anySize {
 				s.Servers = []int{3, 5, 5, 7}[w.Rand("size").IntN(4)]
 			}
@@ -153,7 +154,8 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Cl
 		Load:    (*Cluster).goOn,
 		Recover: func(c *Cluster) { c.Recover(nil) },
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
-			s.Servers, s.MaxRaftState = nodes, cmp.Or(s.MaxRaftState, -1)
+			s.Servers = nodes
+			s.MaxRaftState = cmp.Or(s.MaxRaftState, -1)
 			s.Unreliable = false // an unreliable network is among the recorded faults
 			if s.Operated {
 				s.Servers = max(nodes-otherServers, 1)

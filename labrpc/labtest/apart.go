@@ -38,7 +38,9 @@ func runApart(ctx context.Context, test string) (failure string) {
 	if strings.Contains(out, "--- FAIL: ") || run == nil {
 		return fmt.Sprintf("%s\n(%v)", strings.TrimSpace(out), err)
 	}
-	suite, scenario, seed := run[1], run[2], run[3]
+	suite := run[1]
+	scenario := run[2]
+	seed := run[3]
 	failure = fmt.Sprintf("%s/%s seed=%s: the process died (%v)\n%s",
 		suite, scenario, seed, err, strings.TrimSpace(out))
 	dir := traceDir()

@@ -27,7 +27,8 @@ func (s *Suite) Bench(b *testing.B, scenario string) {
 // the overhead of the trace in per cent.
 func (s *Suite) BenchRecording(b *testing.B, scenario string) {
 	b.Helper()
-	sc, dir := s.benched(b, scenario), b.TempDir()
+	sc := s.benched(b, scenario)
+	dir := b.TempDir()
 	var took [2]time.Duration
 	for seed := int64(1); b.Loop(); seed++ {
 		for i, traceDir := range []string{"", dir} {

@@ -41,7 +41,8 @@ func (s *Suite) AsCourse(w *sim.World) bool { return s.learners && s.OnlyCourse(
 func (s *Suite) LimitCourse() {
 	for i, sc := range s.Scenarios {
 		s.Scenarios[i].Run = func(w *sim.World) {
-			if sc.Run(w); s.AsCourse(w) && w.Now() > courseLimit && !BadLuck(w) {
+			sc.Run(w)
+			if s.AsCourse(w) && w.Now() > courseLimit && !BadLuck(w) {
 				w.Violate(sim.TimeLimit, "the course's bound",
 					"The test took %v, and the course allows %v.",
 					w.Now().Truncate(time.Millisecond), courseLimit)

@@ -106,7 +106,9 @@ func inject(faults string) error {
 // Packages without the kit refuse its flags, but ignore these.
 func readEnvironment() {
 	// They are read during a test, so that go test's cache knows of them.
-	seed, seeds, faults := os.Getenv("LAB_SEED"), os.Getenv("LAB_SEEDS"), os.Getenv("LAB_INJECT")
+	seed := os.Getenv("LAB_SEED")
+	seeds := os.Getenv("LAB_SEEDS")
+	faults := os.Getenv("LAB_INJECT")
 	set := func(variable, name, value string) {
 		if value != "" && flag.Set(name, value) != nil {
 			fmt.Fprintf(os.Stderr, "%s must be a number, not %q\n", variable, value)
@@ -140,7 +142,8 @@ func seedsToRun(byDefault int) []int64 {
 	case first != 0 && count <= 0:
 		count = 1
 	case first == 0 && count <= 0:
-		first, count = 1, max(byDefault, 1)
+		first = 1
+		count = max(byDefault, 1)
 	case first == 0:
 		first = 1
 	}

@@ -49,7 +49,8 @@ func (in *invocation) begin() {
 func (in *invocation) end() (ok bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if in.pending--; in.pending > 0 || !isPlain() || *flags.list {
+	in.pending--
+	if in.pending > 0 || !isPlain() || *flags.list {
 		return true
 	}
 	for _, report := range in.last {

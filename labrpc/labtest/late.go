@@ -42,7 +42,8 @@ type latecomer struct {
 
 // watch follows the messages of a world. The scenario must not have sent any yet.
 func (l *latecomers) watch(w *sim.World) {
-	l.sent, l.newest = map[message]time.Duration{}, map[route]time.Duration{}
+	l.sent = map[message]time.Duration{}
+	l.newest = map[route]time.Duration{}
 	l.answered = map[string][]time.Duration{}
 	w.OnMessage(func(e *labrpc.Event) { l.carried(e, w.Now()) })
 	w.OnEvent(l.see)
@@ -96,7 +97,7 @@ func (l *latecomers) before(answer any, given time.Duration, onlyActed bool) (
 	best *latecomer, suspect bool) {
 	values := valuesOf(answer)
 	for _, m := range slices.Backward(l.all) {
-		if m.arrived > given || onlyActed && !m.acted {
+		if m.arrived > given || (onlyActed && !m.acted) {
 			continue
 		}
 		switch recent := l.repliesBetween(m, given) < manyReplies; {

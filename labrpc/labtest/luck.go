@@ -80,7 +80,7 @@ var controlsOf sync.Map
 func (r *runner) runControls() (c controls) {
 	control := *r
 	control.sc.Stalls, control.checkTime = sim.NoStalls, 0
-	for ; !c.failed && (c.ran < fewControls || c.missed > 0 && c.ran < allControls); c.ran++ {
+	for ; !c.failed && (c.ran < fewControls || (c.missed > 0 && c.ran < allControls)); c.ran++ {
 		control.seed = firstControlSeed + c.ran
 		res := control.once("", nil)
 		c.missed += min(res.Counters[boundsMissed], 1)

@@ -81,7 +81,8 @@ func runMain(m *testing.M, suite *Suite, parallel bool) (code int) {
 			fmt.Print(shortened(alone.held.String()))
 		}
 	}
-	if fmt.Print(shortened(all.held.String())); !all.state.Exited() {
+	fmt.Print(shortened(all.held.String()))
+	if !all.state.Exited() {
 		fmt.Println(all.state)
 	}
 	return max(1, all.state.ExitCode())
@@ -90,7 +91,8 @@ func runMain(m *testing.M, suite *Suite, parallel bool) (code int) {
 // runHere runs the tests in this process.
 func runHere(m *testing.M) (code int) {
 	thisRun.begin()
-	if code = m.Run(); !thisRun.end() {
+	code = m.Run()
+	if !thisRun.end() {
 		return max(code, 1)
 	}
 	return code
@@ -115,7 +117,8 @@ func runHeldBack(args []string, env ...string) (*heldRun, error) {
 	cmd := exec.Command(self, args...)
 	cmd.Env = slices.Concat(os.Environ(), env,
 		[]string{heldBack + "=1", "GORACE=" + quickDetector + os.Getenv("GORACE")})
-	cmd.Stdout, cmd.Stderr = io.MultiWriter(os.Stdout, &reports), &run.held
+	cmd.Stdout = io.MultiWriter(os.Stdout, &reports)
+	cmd.Stderr = &run.held
 	cmd.WaitDelay = time.Second // a process that a test has left behind may keep the pipes open
 	if err := cmd.Start(); err != nil {
 		return nil, err
@@ -140,7 +143,9 @@ var dated = regexp.MustCompile(`^\d{4}/\d\d/\d\d `)
 func shortened(output string) string {
 	const most = 8
 	var b strings.Builder
-	ofTest, ofLog, inTest := 0, 0, false
+	ofTest := 0
+	ofLog := 0
+	inTest := false
 	for line := range strings.Lines(output) {
 		count := &ofTest
 		switch text := strings.TrimLeft(line, " "); {
@@ -151,7 +156,8 @@ func shortened(output string) string {
 		case text == line || !inTest:
 			ofTest, inTest = -1, false
 		}
-		if *count++; *count <= most {
+		*count++
+		if *count <= most {
 			b.WriteString(bounded(line))
 		} else if *count == most+1 {
 			b.WriteString("        (-run or -v shows the rest)\n")

@@ -44,7 +44,7 @@ func (res *result) printOnce(t *testing.T) (test string) {
 	printed = printed || !claim(fmt.Sprint("the report of ", key))
 	if !printed && res.rule() == sim.NotVacuous { // often the sequel of a broken rule
 		thisRun.printLast(res.plainReport())
-	} else if !printed || res.Shrunk != nil && !res.printed { // the user wants each shrunk one
+	} else if !printed || (res.Shrunk != nil && !res.printed) { // the user wants each shrunk one
 		printNow(t, res.plainReport())
 		res.printed = true
 	}
@@ -104,7 +104,8 @@ func bounded(text string) string {
 func reportFailures(t *testing.T, results []*result) {
 	t.Helper()
 	var rules []string
-	runs, in := map[string][]string{}, map[string]string{}
+	runs := map[string][]string{}
+	in := map[string]string{}
 	for _, res := range results {
 		if res.OK {
 			continue
@@ -115,7 +116,8 @@ func reportFailures(t *testing.T, results []*result) {
 			continue
 		}
 		rule := res.rule()
-		if in[rule] = res.printOnce(t); runs[rule] == nil {
+		in[rule] = res.printOnce(t)
+		if runs[rule] == nil {
 			rules = append(rules, rule)
 		}
 		runs[rule] = append(runs[rule], fmt.Sprint(res.Seed))
@@ -146,9 +148,11 @@ func summary(sc Scenario, results []*result) string {
 	var virtual time.Duration
 	var servers []int
 	var bytes int64
-	sums, hits := sumsOf(results), map[string]int64{}
+	sums := sumsOf(results)
+	hits := map[string]int64{}
 	for _, res := range results {
-		virtual, bytes = virtual+res.Virtual(), bytes+res.bytes
+		virtual = virtual + res.Virtual()
+		bytes = bytes + res.bytes
 		servers = append(servers, res.servers)
 		for kind, n := range res.Faults {
 			hits[kind] += n

@@ -11,10 +11,14 @@ import (
 // runFree runs a seed of a scenario with sim.FreeRun. Such a run has no trace and no digest, and
 // takes no faults from the user. The race detector prints its own reports, and fails the test.
 func (r *runner) runFree() *result {
-	r.added, r.faults, r.checkTime = fault.Added{}, nil, 0
+	r.added = fault.Added{}
+	r.faults = nil
+	r.checkTime = 0
 	began := time.Now()
 	res := r.once("", nil)
-	res.WallNS, res.Digest, res.Overall = time.Since(began).Nanoseconds(), "", nil
+	res.WallNS = time.Since(began).Nanoseconds()
+	res.Digest = ""
+	res.Overall = nil
 	v := res.violation
 	if res.run.Frozen != "" {
 		v = frozen(res)

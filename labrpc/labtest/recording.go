@@ -81,7 +81,7 @@ func (r *runner) finishTrace(tr *traceFile, res *result) error {
 	if res.violation != nil || oneSeed() || *flags.page != "" {
 		tr.explain(res.run.Orders())
 	}
-	if res.violation != nil && r.suite.TellsFaults || res.wrongAnswer() != nil {
+	if (res.violation != nil && r.suite.TellsFaults) || res.wrongAnswer() != nil {
 		res.story = tr.story.screenful(res)
 	} else if res.violation != nil && isPlain() {
 		res.story = tr.story.latest(res)
@@ -93,7 +93,11 @@ func (r *runner) finishTrace(tr *traceFile, res *result) error {
 func footer(digest string, v *sim.Violation) trace.Footer {
 	f := trace.Footer{Digest: digest, OK: v == nil}
 	if v != nil {
-		f.Check, f.Paper, f.Text, f.At, f.Seq = v.Check, v.Paper, v.Text, v.At, v.Seq
+		f.Check = v.Check
+		f.Paper = v.Paper
+		f.Text = v.Text
+		f.At = v.At
+		f.Seq = v.Seq
 		f.Stalls, f.Locks, f.Failure = v.Stalls, v.Locks, &firstBroken(v).Failure
 	}
 	return f

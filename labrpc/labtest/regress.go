@@ -31,7 +31,7 @@ func caseFile(c *shrink.Case) string {
 // slug turns a text into a part of a file name.
 func slug(text string) string {
 	parts := strings.FieldsFunc(strings.ToLower(text),
-		func(r rune) bool { return !('a' <= r && r <= 'z' || '0' <= r && r <= '9') })
+		func(r rune) bool { return !(('a' <= r && r <= 'z') || ('0' <= r && r <= '9')) })
 	return strings.Join(parts, "-")
 }
 
@@ -123,7 +123,8 @@ func (s *Suite) again(t *testing.T, sc Scenario, all []regression) (failures []*
 				what = " no longer fails, but must\n"
 			}
 			res.Report.Title = contract.Verbatim(g.Name() + ": a saved case fails again")
-			res.Failure, res.saved = g.path+what+res.Failure, true
+			res.Failure = g.path + what + res.Failure
+			res.saved = true
 			failures = append(failures, res)
 		}
 	}
@@ -152,7 +153,8 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 		case res.run.Frozen != "":
 			res.Class, res.Check = contract.Freeze, frozen(res).Check
 		case v != nil:
-			res.Class, res.Check = classOf(v.Check), v.Check
+			res.Class = classOf(v.Check)
+			res.Check = v.Check
 		}
 	}
 	return res
@@ -224,7 +226,8 @@ func (r *runner) retell(c *shrink.Case, res *result) {
 		report.Add(contract.FrozenField, res.run.FrozenBy)
 		return
 	case v == nil:
-		report.Check, report.Remark = c.Check, contract.Say("holds")
+		report.Check = c.Check
+		report.Remark = contract.Say("holds")
 	default:
 		if *flags.breakAt == 0 { // a second run would stop at the debugger's breakpoints again
 			s, traced := r.follow(c, "")
@@ -237,7 +240,8 @@ func (r *runner) retell(c *shrink.Case, res *result) {
 				addTraced(v, traced.violation)
 			}
 		}
-		if report = newReport(title, v); !fails(v, c.Check) {
+		report = newReport(title, v)
+		if !fails(v, c.Check) {
 			report.Remark = contract.Say("(the file says %s)", contract.Term(c.Check))
 		}
 	}

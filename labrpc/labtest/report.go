@@ -61,7 +61,8 @@ func newReport(title contract.Message, v *sim.Violation) *contract.Report {
 	if v.Earlier != nil {
 		r.Then = &contract.Failure{Check: v.Check, Kind: v.Failure.Kind, What: v.Failure.What,
 			Undecided: v.Failure.Undecided, Nodes: v.Failure.Nodes, Code: v.Failure.Code}
-		if r.Errors, r.Mistakes = v.Failure.Errors, v.Failure.Mistakes; r.Locks.IsZero() {
+		r.Errors, r.Mistakes = v.Failure.Errors, v.Failure.Mistakes
+		if r.Locks.IsZero() {
 			r.Locks = v.Failure.Locks
 		}
 	}
@@ -71,7 +72,8 @@ func newReport(title contract.Message, v *sim.Violation) *contract.Report {
 // report says everything about a failed run: its cause, the event and time, the events that led
 // there, and the evidence.
 func report(run string, v *sim.Violation, ev evidence) *contract.Report {
-	r, first := newReport(contract.Say("%s failed", run), v), firstBroken(v)
+	r := newReport(contract.Say("%s failed", run), v)
+	first := firstBroken(v)
 	if first.At > 0 {
 		r.Add(contract.WhenField, contract.Say("%s of virtual time, after event %d",
 			trace.Stamp(first.At), first.Seq))
@@ -80,7 +82,8 @@ func report(run string, v *sim.Violation, ev evidence) *contract.Report {
 	r.Add(contract.EventsField, messages(first.Last)...)
 	r.Add(contract.AgainField, contract.Verbatim(ev.again))
 	r.Add(contract.WholeField, contract.Verbatim(ev.whole))
-	if r.Trace = ev.trace; ev.trace != "" && ev.page == "" {
+	r.Trace = ev.trace
+	if ev.trace != "" && ev.page == "" {
 		r.Add(contract.TraceField, contract.Say("%s  (lab view shows it)", ev.trace))
 	} else {
 		r.Add(contract.TraceField, contract.Verbatim(ev.trace))

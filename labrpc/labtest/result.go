@@ -80,9 +80,13 @@ func (res *result) fail(r *runner, v *sim.Violation, ev evidence) {
 	if ev.again == "" {
 		ev.again = reproCommand(r)
 	}
-	res.OK, res.violation, res.evidence = false, v, ev
+	res.OK = false
+	res.violation = v
+	res.evidence = ev
 	delete(res.Counters, res.extent())
-	res.Class, res.Check, res.Page = classOf(v.Check), v.Check, ev.page
+	res.Class = classOf(v.Check)
+	res.Check = v.Check
+	res.Page = ev.page
 	res.Report = report(r.label(), v, ev)
 	res.add(contract.NewField(contract.TestField, contract.Verbatim(r.sc.source())))
 }

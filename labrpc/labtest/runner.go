@@ -165,9 +165,11 @@ func frozen(res *result) *sim.Violation {
 // budget returns the processor time and the bytes of memory that a run may use. The labs'
 // scenarios are known to need little, but other suites may simulate anything.
 func (r *runner) budget(traced bool) (cpu time.Duration, memory int64) {
-	cpu, memory = 20**flags.patience, 4<<30
+	cpu = 20 * *flags.patience
+	memory = 4 << 30
 	if r.suite.learners {
-		cpu, memory = 3**flags.patience, 1<<30
+		cpu = 3 * *flags.patience
+		memory = 1 << 30
 	}
 	if race.Enabled {
 		cpu *= 4
@@ -182,7 +184,8 @@ func (r *runner) budget(traced bool) (cpu time.Duration, memory int64) {
 // reader of the trace if that shows another history.
 func (r *runner) traceFailure(dir string, failed *result) (remark contract.Message) {
 	traced := *r
-	if traced.checkTime = 0; failed.undecided() { // the whole time would only run out again
+	traced.checkTime = 0
+	if failed.undecided() { // the whole time would only run out again
 		traced.checkTime = timing.firstCheck
 	}
 	// A broken rule may set off a storm of retries, whose trace would take minutes.
@@ -283,7 +286,8 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 			untraced = errors.Join(err, tr.file.Close())
 		}
 	}
-	if res.untraced = untraced; untraced != nil && res.violation == nil {
+	res.untraced = untraced
+	if untraced != nil && res.violation == nil {
 		res.violation = newViolation("trace", contract.Setup, contract.Verbatim(untraced.Error()))
 	}
 	return res

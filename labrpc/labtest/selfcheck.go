@@ -119,7 +119,8 @@ func (d *divergence) close() {
 // the runs diverged. The scheduler decides which caller gets which answer.
 func (d *divergence) alike() contract.Message {
 	for i := d.seen - 1; i > 0; i-- {
-		a, b := d.first.at(i-1), d.first.at(i)
+		a := d.first.at(i - 1)
+		b := d.first.at(i)
 		if b.Kind == trace.KindSent && a.Kind == trace.KindSent && a.At == b.At &&
 			a.Node == b.Node &&
 			a.To == b.To && a.Method == b.Method && a.Sum == b.Sum {
@@ -151,6 +152,8 @@ instant, real time, a package variable that outlives a run. labrpc/labtest/GUIDE
 write instead. Or set Suite.MayDiffer, as the option labtest.MayDiffer() does, but then a failure
 may not come back.%s`,
 			one(d.a), one(d.b), d.diff, d.alike()))
-	v.At, v.Seq, v.Failure.Event = d.at, d.seen, d.seen
+	v.At = d.at
+	v.Seq = d.seen
+	v.Failure.Event = d.seen
 	return v
 }

@@ -58,7 +58,7 @@ func (s *Suite) simulatedTests() string {
 func maySpread() bool {
 	may := flag.NArg() == 0
 	flag.Visit(func(f *flag.Flag) {
-		may = may && (f.Name == "test.count" && f.Value.String() == "1" || slices.Contains(
+		may = may && ((f.Name == "test.count" && f.Value.String() == "1") || slices.Contains(
 			[]string{"test.paniconexit0", "test.timeout", "test.testlogfile"}, f.Name))
 	})
 	return may
@@ -75,7 +75,8 @@ func runSpread(suite *Suite) (*heldRun, error) {
 	logs := make([]string, len(runs))
 	var processes errgroup.Group
 	for i := range runs {
-		choice, env := "-test.run=", []string{"GOMAXPROCS=1", claimsVariable + "=" + dir}
+		choice := "-test.run="
+		env := []string{"GOMAXPROCS=1", claimsVariable + "=" + dir}
 		if i == 0 {
 			choice, env = "-test.skip=", env[1:]
 		}

@@ -16,7 +16,8 @@ type Stage struct {
 
 // enough returns the name of the first stage that is enough for a scenario, "" if none is.
 func (s *Suite) enough(sc Scenario) string {
-	parts, needs := slices.Clone(sc.Parts), slices.Clone(sc.Needs)
+	parts := slices.Clone(sc.Parts)
+	needs := slices.Clone(sc.Needs)
 	for _, stage := range s.Stages {
 		parts, needs = remove(parts, stage.Adds), remove(needs, stage.Can)
 		if len(parts)+len(needs) == 0 {

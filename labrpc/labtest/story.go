@@ -101,7 +101,8 @@ func Narrator(tell func(sim.Event) string) func(sim.Event) []trace.Told {
 // traceDir, unless that is "".
 func (r *runner) follow(c *shrink.Case, traceDir string) (s *story, res *result) {
 	res = r.failing(c.Check, func() *result {
-		if s = r.newStory(c.Played); r.suite.words != nil {
+		s = r.newStory(c.Played)
+		if r.suite.words != nil {
 			s.words = r.suite.words() // a trace has only the English
 		}
 		again := *r
@@ -125,7 +126,8 @@ func (s *story) see(e sim.Event) {
 	case trace.KindEnded:
 		line.Who, m, line.Minor = "over", faultInWords(e, e.Text), true
 	case trace.KindCrash:
-		if m = contract.Say("crashes"); e.IsExit() {
+		m = contract.Say("crashes")
+		if e.IsExit() {
 			m = wordsFor(e, e.Text)
 		}
 	case trace.KindRestart: // not start, which all do at the beginning
@@ -133,7 +135,8 @@ func (s *story) see(e sim.Event) {
 	case trace.KindPause:
 		m = contract.Say("is paused")
 	case trace.KindResume:
-		m, line.Minor = contract.Say("resumes"), true
+		m = contract.Say("resumes")
+		line.Minor = true
 	case trace.KindLie:
 		m = contract.Say("lies %s", wordsFor(e, e.Text))
 	case sim.Overlooked:
@@ -142,7 +145,8 @@ func (s *story) see(e sim.Event) {
 	case trace.KindDisk:
 		m = wordsFor(e, e.Text)
 	case trace.KindAsked:
-		if m = contract.Say("is asked: %s", e.Text); fault.IsClient(e.Node) {
+		m = contract.Say("is asked: %s", e.Text)
+		if fault.IsClient(e.Node) {
 			m = contract.Say("asks: %s", e.Text)
 		}
 		if _, busy := s.busy[e.Node]; busy {
@@ -152,7 +156,8 @@ func (s *story) see(e sim.Event) {
 		s.asked[e.Node] = len(s.lines)
 	case trace.KindInvoke:
 		s.busy[e.Node] = operation{e.Node, e.N}
-		if line.Minor = true; !s.played {
+		line.Minor = true
+		if !s.played {
 			m = contract.Say("calls %+v", e.State)
 		} else if next := s.waiting[e.Node]; len(next) > 0 {
 			s.waiting[e.Node] = next[1:]
@@ -160,7 +165,8 @@ func (s *story) see(e sim.Event) {
 		}
 	case trace.KindReturn:
 		delete(s.busy, e.Node)
-		m, line.Minor = contract.Say("is answered"), !s.played
+		m = contract.Say("is answered")
+		line.Minor = !s.played
 		if e.State == (linear.Unknown{}) {
 			m = contract.Say("gives up without an answer")
 		} else if e.State != nil {
@@ -183,24 +189,31 @@ func (s *story) see(e sim.Event) {
 		case trace.Fields, trace.Sampled:
 		case trace.Stalled:
 			s.stalls++
-			m, line.Minor = wordsFor(e, fmt.Sprint(e.State)), s.stalls > fewStalls
+			m = wordsFor(e, fmt.Sprint(e.State))
+			line.Minor = s.stalls > fewStalls
 		case trace.Printed:
 			m = contract.Say("» %s", wordsFor(e, fmt.Sprint(e.State)))
 			line.Minor, line.Printed = true, true
 		case trace.Steered:
-			m, line.At = wordsFor(e, fmt.Sprint(e.State)), cmp.Or(time.Duration(e.N), e.At)
+			m = wordsFor(e, fmt.Sprint(e.State))
+			line.At = cmp.Or(time.Duration(e.N), e.At)
 			if s.terse && e.N != 0 {
 				s.insert(saying(line, m))
 				return
 			}
 		default:
-			m, line.Minor, mishap = s.told(e), true, true
+			m = s.told(e)
+			line.Minor = true
+			mishap = true
 		}
 	case trace.KindReport:
-		m, line.Minor = s.told(e), true
+		m = s.told(e)
+		line.Minor = true
 	case trace.KindFailed:
 		if fault.IsClient(e.Node) {
-			m, line.Minor, mishap = s.told(e), true, true
+			m = s.told(e)
+			line.Minor = true
+			mishap = true
 		}
 	}
 	if s.losses != nil {
@@ -250,16 +263,18 @@ func machineOf(e sim.Event) string {
 func (s *story) insert(line trace.Told) {
 	i := len(s.lines)
 	for ; i > 0; i-- {
-		if l := s.lines[i-1]; l.At < line.At || l.At == line.At && s.dated[l.Words] {
+		if l := s.lines[i-1]; l.At < line.At || (l.At == line.At && s.dated[l.Words]) {
 			break
 		}
 	}
-	s.lines, s.dated[line.Words] = slices.Insert(s.lines, i, line), true
+	s.lines = slices.Insert(s.lines, i, line)
+	s.dated[line.Words] = true
 }
 
 // saying returns a line with its text.
 func saying(line trace.Told, m contract.Message) trace.Told {
-	line.Text, line.Words = m.String(), &m
+	line.Text = m.String()
+	line.Words = &m
 	return line
 }
 

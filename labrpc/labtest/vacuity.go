@@ -10,8 +10,10 @@ import (
 // A condition is stated for all default seeds, so a share of them must meet the same share of it,
 // rounded up. Recorded seeds beyond the default ones don't count.
 func vacuous(sc Scenario, results []*result) (unmet []string) {
-	all, ran := int64(max(sc.Seeds, 1)), int64(0)
-	sums, overall := map[string]int64{}, map[string]int64{}
+	all := int64(max(sc.Seeds, 1))
+	ran := int64(0)
+	sums := map[string]int64{}
+	overall := map[string]int64{}
 	for _, r := range results {
 		if r.Seed > all {
 			continue

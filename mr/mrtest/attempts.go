@@ -41,7 +41,8 @@ func zombies(c *cluster) {
 		}
 		left--
 		paused++
-		m, late := c.workers[worker], time.Duration(c.rand.IntN(5000))*time.Millisecond
+		m := c.workers[worker]
+		late := time.Duration(c.rand.IntN(5000)) * time.Millisecond
 		c.Go(fmt.Sprintf("%s for %s", m.Name(), what), func(a *sim.Actor) {
 			for start := a.Now(); c.returned(p, what) == 0 && a.Now()-start < stall/2; {
 				a.Sleep(200 * time.Millisecond)
@@ -126,7 +127,9 @@ func racingAttempts(c *cluster) {
 	)
 	release := func() {
 		c.Machine(first.Name()).Resume()
-		first, second, begun = nil, nil, false
+		first = nil
+		second = nil
+		begun = false
 	}
 	c.onCall = func(worker int, p phase, what string) {
 		process := c.workers[worker].Process()
@@ -148,7 +151,8 @@ func racingAttempts(c *cluster) {
 			c.Machine(p.Name()).Pause()
 			p.GateOf("disk")
 		case second:
-			m, steps := c.Machine(first.Name()), 1
+			m := c.Machine(first.Name())
+			steps := 1
 			if !begun {
 				begun = true
 				steps += lead

@@ -69,13 +69,15 @@ func jobOf(app mr.App, pages []string) (*job, error) {
 	j := &job{texts: map[string]string{}, own: &app}
 	for i, page := range pages {
 		name := fmt.Sprint("page-", i)
-		j.files, j.texts[name] = append(j.files, name), page
+		j.files = append(j.files, name)
+		j.texts[name] = page
 	}
 	var out strings.Builder
 	counters, err := mr.Sequential(app, j.files, func(name string) (store.Source, error) {
 		return source{bytes.NewReader([]byte(j.texts[name]))}, nil
 	}, &out)
-	j.lines, j.words = sortedLines(out.String()), counters["words"]
+	j.lines = sortedLines(out.String())
+	j.words = counters["words"]
 	return j, err
 }
 

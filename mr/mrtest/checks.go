@@ -79,7 +79,8 @@ func (c *cluster) difference() contract.Message {
 	}
 	if c.setup.Nonces {
 		var flaw contract.Message
-		if lines, flaw = mixed(lines); !flaw.IsZero() {
+		lines, flaw = mixed(lines)
+		if !flaw.IsZero() {
 			return flaw
 		}
 	}

@@ -169,7 +169,8 @@ func (c *checker) newStage(t *testing.T) *stage {
 	require.NoError(t, os.Mkdir(s.dir, 0o755))
 	for i, name := range []string{"being_ernest", "dorian_gray", "frankenstein", "grimm",
 		"huckleberry_finn", "metamorphosis", "sherlock_holmes", "tom_sawyer"} {
-		if name = "pg-" + name + ".txt"; c.inputsAbove {
+		name = "pg-" + name + ".txt"
+		if c.inputsAbove {
 			name = "../" + name
 		}
 		s.files = append(s.files, name)
@@ -353,7 +354,9 @@ func (s *stage) requireSame(want, got, complaint string) {
 		return
 	}
 	// The last line of each is the only one without a newline, so the loop stays within both.
-	a, b, i := strings.SplitAfter(want, "\n"), strings.SplitAfter(got, "\n"), 0
+	a := strings.SplitAfter(want, "\n")
+	b := strings.SplitAfter(got, "\n")
+	i := 0
 	for a[i] == b[i] {
 		i++
 	}

@@ -59,7 +59,8 @@ func crashAtCommit(c *cluster) {
 		if op != opRename || !isOutput(name) {
 			return
 		}
-		if left--; left == 0 {
+		left--
+		if left == 0 {
 			c.main.Disk().CrashAtWrite(1, disk.Lose)
 		}
 	}
@@ -137,7 +138,8 @@ func powerFails(c *cluster) {
 	attic := c.addIdleMachine()
 	c.Start()
 	c.main.Disk().CrashAtWrite(1+int(c.Seed())%30, disk.Lose)
-	if c.awaitCrash(); !c.Done() {
+	c.awaitCrash()
+	if !c.Done() {
 		c.powerFailure(attic)
 		c.Start()
 	}

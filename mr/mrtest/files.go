@@ -163,7 +163,8 @@ func fullDisks(c *cluster) {
 		if op != opWrite || c.Now() > 4*time.Second {
 			return nil
 		}
-		if n++; n%2 == 0 {
+		n++
+		if n%2 == 0 {
 			return nil
 		}
 		c.Count("full")

@@ -134,7 +134,8 @@ func mixed(output []string) ([]string, contract.Message) {
 		return isNonce(line)
 	})
 	for k := range nonces {
-		key, first := fmt.Sprint(noncePrefix, k), fmt.Sprint(noncePrefix, 0)
+		key := fmt.Sprint(noncePrefix, k)
+		first := fmt.Sprint(noncePrefix, 0)
 		if values[key] != values[first] || values[key] == "" {
 			return rest, contract.Say("reduce tasks have read different attempts at a map task: "+
 				"every call of Map emits one value for all nonces, but %s has %q and %s has %q",

@@ -58,7 +58,8 @@ func lateMessages(c *cluster) {
 		if m.Reply {
 			return v
 		}
-		if v.Duplicates = r.IntN(3); v.Duplicates > 0 {
+		v.Duplicates = r.IntN(3)
+		if v.Duplicates > 0 {
 			v.Delay = time.Duration(r.IntN(15000)) * time.Millisecond
 			c.Count("late messages")
 		}

@@ -60,7 +60,8 @@ func (f *folder) sync(name string) {
 	if file := f.names[name]; file != nil {
 		file.synced = true
 	}
-	f.disk, f.since = maps.Clone(f.names), nil
+	f.disk = maps.Clone(f.names)
+	f.since = nil
 }
 
 // fail cuts the power and returns the files that are left. Of the unsynced changes of names, only
@@ -78,7 +79,8 @@ func (f *folder) fail(r *rand.Rand) map[string][]byte {
 		}
 		left[name] = file.contents
 	}
-	f.names, f.since = maps.Clone(f.disk), nil
+	f.names = maps.Clone(f.disk)
+	f.since = nil
 	return left
 }
 

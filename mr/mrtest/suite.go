@@ -114,7 +114,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		Recover: func(c *cluster) {
 			c.disarm()
 			co, ok := c.running().(interface{ Err() error })
-			if c.running() == nil || ok && co.Err() != nil {
+			if c.running() == nil || (ok && co.Err() != nil) {
 				c.main.Crash(disk.Keep) // it has given up on its disk
 				c.main.Start()
 			}

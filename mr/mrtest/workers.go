@@ -93,7 +93,8 @@ func crashAtEveryStep(c *cluster) {
 		if fuses[p.Name()] == 0 {
 			return
 		}
-		if fuses[p.Name()]--; fuses[p.Name()] == 0 {
+		fuses[p.Name()]--
+		if fuses[p.Name()] == 0 {
 			c.Count("crashed at a step")
 			m := c.Machine(p.Name())
 			m.Crash(disk.Keep)
@@ -123,13 +124,15 @@ func crashAtEveryWrite(c *cluster) {
 func crashAtEveryMessage(c *cluster) {
 	c.AtLeast("crashed at a message", 1)
 	const most = 16 // crashes
-	left, crashes := int(c.Seed())%7, 0
+	left := int(c.Seed()) % 7
+	crashes := 0
 	c.OnEvent(func(e sim.Event) {
-		if e.Kind != trace.KindDelivered && e.Kind != trace.KindReturned ||
-			!strings.Contains(e.Method, "Report") && left%2 == 0 {
+		if (e.Kind != trace.KindDelivered && e.Kind != trace.KindReturned) ||
+			(!strings.Contains(e.Method, "Report") && left%2 == 0) {
 			return
 		}
-		if left--; left >= 0 || crashes == most {
+		left--
+		if left >= 0 || crashes == most {
 			return
 		}
 		crashes++

@@ -48,7 +48,8 @@ func (p Peer) config() pow.Config {
 		HashRate: p.HashRate, Payout: n.account(p.Name).Key(), Pool: n.setup.Pool,
 		Limits: n.setup.Limits, Observe: n.oracle.observer(p.Process),
 	}
-	if cfg.CacheBytes = n.setup.CacheBytes; cfg.CacheBytes != 0 {
+	cfg.CacheBytes = n.setup.CacheBytes
+	if cfg.CacheBytes != 0 {
 		cfg.Disk = seeker{p.Disk, n}
 	}
 	for _, neighbor := range p.Peers {

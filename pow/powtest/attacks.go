@@ -19,7 +19,10 @@ func attacks() []scenario {
 	fast.Rate = 4 * 32.0 / 10 // four times the rate that the first difficulty is for
 	ahead.Limits = pow.Limits{Blocks: 1}
 	many := consensus.RegTest()
-	many.Name, many.RetargetInterval, many.TargetTimespan, many.MaxFutureTime = "many", 1, 10, 7200
+	many.Name = "many"
+	many.RetargetInterval = 1
+	many.TargetTimespan = 10
+	many.MaxFutureTime = 7200
 	many.PowLimit, _, _ = consensus.DecodeCompact(0x2007ffff)
 	many = many.WithGenesis(consensus.LabEpoch-10, 0x2007ffff)
 	return []scenario{
@@ -238,7 +241,8 @@ func doublePay(n *network) {
 }
 
 func eclipse(n *network) {
-	l, l2 := n.newPuppet("liar"), n.newPuppet("liar 2")
+	l := n.newPuppet("liar")
+	l2 := n.newPuppet("liar 2")
 	for i := 1; i < n.N; i++ {
 		n.nodes[i].Start()
 	}
@@ -280,7 +284,8 @@ func staleRate(n *network) {
 	n.Start()
 	n.Grow(0, 250)
 	n.StopMining()
-	mined, height := float64(n.Counter("mined")), float64(n.Height(0))
+	mined := float64(n.Counter("mined"))
+	height := float64(n.Height(0))
 	stale := 1 - height/mined
 	d := (3 * one).Seconds() / float64(n.Params.Spacing()) * float64(n.N-1) / float64(n.N)
 	want := d / (1 + d)

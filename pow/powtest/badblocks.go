@@ -35,7 +35,8 @@ func (n *network) newBadKit(paid *ledger.Tx) *badKit {
 	f := n.newForge(0)
 	k := &badKit{forge: f, tip: f.chain.Tip(), spent: paid.Inputs[0].Prev}
 	for i := range n.N {
-		k.mine, k.coins = n.wallet(i), nil
+		k.mine = n.wallet(i)
+		k.coins = nil
 		for _, c := range f.chain.Coins(k.mine.Key()) {
 			if f.chain.Mature(c.Coin) {
 				k.coins = append(k.coins, c)
@@ -82,7 +83,9 @@ func eachRuleOnce(n *network) {
 
 // refuses has a liar show an invalid block, and checks that all nodes refuse it by its rule.
 func (n *network) refuses(k *badKit, c badCase, l *puppet) bool {
-	f, tip, held := k.forge, k.tip, k.chain.Tip()
+	f := k.forge
+	tip := k.tip
+	held := k.chain.Tip()
 	bad := f.block(tip, func(b *ledger.Block) {
 		if c.make != nil {
 			c.make(k, b)
@@ -152,7 +155,8 @@ func mutatedBody(n *network) {
 	good := f.block(tip, func(b *ledger.Block) { b.Txs = append(b.Txs, txs...); b.Seal() })
 	mutant := *good
 	mutant.Txs = append(append([]*ledger.Tx(nil), good.Txs...), good.Txs[2])
-	if mutant.Seal(); mutant.Hash() != good.Hash() {
+	mutant.Seal()
+	if mutant.Hash() != good.Hash() {
 		n.Violate("the mutated body has the same root", "CVE-2012-2459", "%v, not %v",
 			mutant.Header.MerkleRoot, good.Header.MerkleRoot)
 	}

@@ -183,11 +183,11 @@ func hugeMessages(n *network) {
 		var headers pow.HeadersReply
 		var blocks pow.BlocksReply
 		var txs pow.TxsReply
-		if end.Call("Node.GetHeaders", &pow.GetHeadersArgs{Locator: many}, &headers) &&
-			len(headers.Headers) > 0 ||
-			end.Call("Node.GetBlocks", &pow.GetBlocksArgs{Hashes: many}, &blocks) &&
-				len(blocks.Blocks) > 0 ||
-			end.Call("Node.GetTxs", &pow.GetTxsArgs{IDs: many}, &txs) && len(txs.Txs) > 0 {
+		if (end.Call("Node.GetHeaders", &pow.GetHeadersArgs{Locator: many}, &headers) &&
+			len(headers.Headers) > 0) ||
+			(end.Call("Node.GetBlocks", &pow.GetBlocksArgs{Hashes: many}, &blocks) &&
+				len(blocks.Blocks) > 0) ||
+			(end.Call("Node.GetTxs", &pow.GetTxsArgs{IDs: many}, &txs) && len(txs.Txs) > 0) {
 			n.Violate("a huge request has no answer", "", "%s has answered one", n.names[i])
 		}
 		for _, b := range [][]byte{nil, {1}, bytes.Repeat([]byte{7}, 79),

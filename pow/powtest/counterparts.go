@@ -14,7 +14,8 @@ import (
 // these face every lie that a learner's node does. A peer tells the lies, since they ask nobody
 // else for blocks.
 func counterpart(sc scenario) scenario {
-	sc.Needs, sc.Seeds = nil, min(sc.Seeds, 2)
+	sc.Needs = nil
+	sc.Seeds = min(sc.Seeds, 2)
 	sc.Setup = setup{Nodes: 1, Rate: -1, Also: []string{"liar"},
 		Limits: pow.Limits{Ban: time.Second}}
 	refuses := func(cases ...string) { sc.Run = func(n *network) { newRival(n).breaks(cases) } }
@@ -79,7 +80,8 @@ func newRival(n *network) *rival {
 // grown adds k blocks on e, of which the first has txs, and returns the last.
 func (r *rival) grown(e *headers.Entry, k int, txs ...*ledger.Tx) *headers.Entry {
 	for range k {
-		e, txs = r.forge.add(r.forge.block(e, nil, txs...)), nil
+		e = r.forge.add(r.forge.block(e, nil, txs...))
+		txs = nil
 	}
 	return e
 }
@@ -102,7 +104,8 @@ func (r *rival) shows(e *headers.Entry) {
 
 // kit returns what payments and invalid blocks on the best chain are made from.
 func (r *rival) kit() *badKit {
-	k, c := &badKit{forge: r.forge, tip: r.best, mine: r.account("forge")}, r.forge.chain
+	k := &badKit{forge: r.forge, tip: r.best, mine: r.account("forge")}
+	c := r.forge.chain
 	k.coins = slices.DeleteFunc(c.Coins(k.mine.Key()),
 		func(u ledger.Unspent) bool { return int(u.Height) > c.Height()-5 })
 	return k
@@ -116,7 +119,9 @@ func (r *rival) breaks(cases []string) {
 			k := r.kit()
 			paid := k.pay(k.coin(0), 1)
 			r.shows(r.grown(r.best, 1, paid))
-			k.tip, k.coins, k.spent = r.best, k.coins[1:], paid.Inputs[0].Prev
+			k.tip = r.best
+			k.coins = k.coins[1:]
+			k.spent = paid.Inputs[0].Prev
 			if depth > 0 { // the fork lacks the payment, and so the coin that it has made
 				k.tip, k.spent = r.best.Parent(), ledger.OutPoint{Tx: paid.ID()}
 			}

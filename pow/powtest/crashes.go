@@ -181,7 +181,8 @@ func (n *network) goOn() (finish func()) {
 		// A forged chain takes no time, so its difficulty may be far above the miners' hash rate.
 		slowdown := max(1, n.forgedDifficulty/n.difficulty())
 		n.growAt(0, 3, time.Duration(slowdown)*n.spacing())
-		if n.Agree(); n.can(Payments) {
+		n.Agree()
+		if n.can(Payments) {
 			n.checkMoney()
 		}
 	}

@@ -35,7 +35,8 @@ func attacker(n *network) {
 	l := newLiar(n, nil)
 	l.pace = time.Millisecond
 	common := l.extended(l.held, mallory, 1)
-	paid, rival := l.payment(common, mallory, shop, 10), l.payment(common, mallory, mallory, 10)
+	paid := l.payment(common, mallory, shop, 10)
+	rival := l.payment(common, mallory, mallory, 10)
 	track := racetrack{liar: l, fork: len(common), paid: paid,
 		honest: plus(common, l.next(common, ann, paid)),
 		secret: plus(common, l.next(common, mallory, rival))}

@@ -43,7 +43,8 @@ func locatorLoop(n *network) {
 	l.serve(f.upTo(f.chain.Tip(), 0)...)
 	batch := l.line[:5*consensus.HeaderSize]
 	l.tricks = func(*pow.GetHeadersArgs) ([]byte, bool) { return batch, true }
-	before, t0 := l.Asked("headers"), n.Now()
+	before := l.Asked("headers")
+	t0 := n.Now()
 	orphan := &ledger.Block{Header: consensus.Header{Version: 4, Prev: consensus.Hash{9}, Time: 1,
 		Bits: f.chain.Tip().Header.Bits}}
 	f.solve(orphan)
@@ -134,7 +135,9 @@ func lowWorkFlood(n *network) {
 		b := &ledger.Block{Header: h}
 		f.solve(b)
 		l.line = b.Header.Append(l.line)
-		h.Prev, h.Time, last = b.Hash(), b.Header.Time, b
+		h.Prev = b.Hash()
+		h.Time = b.Header.Time
+		last = b
 	}
 	// Single headers that are valid, but old, are refused as well.
 	old := f.chain.Tip().Ancestor(2)

@@ -72,7 +72,8 @@ func (f *forge) block(parent *headers.Entry, change func(*ledger.Block),
 // header returns a block without a body on the block on, which builds on parent and which the
 // forge's own ledger would refuse. The two may lie on different sides of a retarget.
 func (f *forge) header(parent *headers.Entry, on *ledger.Block) *ledger.Block {
-	p, height := f.net.Params, parent.Height+2
+	p := f.net.Params
+	height := parent.Height + 2
 	bits := f.chain.Tree().Next(parent, f.net.now()).Bits
 	if p.IsRetarget(height) {
 		bits = p.NextBits(bits, parent.Ancestor(height-p.RetargetInterval).Header.Time,

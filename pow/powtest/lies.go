@@ -32,7 +32,8 @@ func mineAlone(n *network) {
 	if !n.atChain(0, func(_ Payer, blocks []wire.Block) { chain = blocks }) {
 		return
 	}
-	tip, now := tipOf(chain), time.Now().UnixMilli()
+	tip := tipOf(chain)
+	now := time.Now().UnixMilli()
 	n.Require(halfway <= tip.Time && tip.Time <= now, "a mined block has the time of its mining",
 		"§3", "%s has mined block %d between %d and %d, but its Time is %d", n.names[0],
 		tip.Height, halfway, now, tip.Time)
@@ -125,7 +126,8 @@ func changedBlock(l *liar) {
 	}
 	for _, depth := range []int{3, 0, -2} { // below the node's tip
 		l.grows(ann, 5)
-		honest, h := l.extended(l.held, ann, 4), len(l.held)-1-depth
+		honest := l.extended(l.held, ann, 4)
+		h := len(l.held) - 1 - depth
 		changed := change(honest, h)
 		l.refuses(plus(changed, honest[h+1:]...), parentRule)
 		// The node may have taken the blocks of the honest chain, which are valid.
@@ -237,7 +239,8 @@ func falseDifficulty(l *liar) {
 
 // longerChain has Mallory date his blocks far apart, so that the rule lowers his difficulty.
 func longerChain(l *liar) {
-	genesis, period := l.held, l.period()
+	genesis := l.held
+	period := l.period()
 	l.pace = 4 * l.spacing()
 	long := l.extended(genesis, mallory, 3*period+1+l.rand.IntN(4))
 

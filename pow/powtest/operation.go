@@ -93,7 +93,8 @@ func peersChange(n *network) {
 	n.AtLeast("reorgs", 2)
 
 	// The answer of a removed peer arrives, and tells of blocks that the node lacks.
-	peer, f := n.newPuppet("peer"), n.newForge(0)
+	peer := n.newPuppet("peer")
+	f := n.newForge(0)
 	f.grow(f.chain.Tip(), 3)
 	peer.serve(f.upTo(f.chain.Tip(), 0)...)
 	n.addPeer(0, peer.name)

@@ -126,7 +126,8 @@ func (n *network) checkMoney() {
 		var before, after []Block
 		if !n.payer(i, func(p Payer) {
 			before = p.Chain()
-			paid, owned = map[string]int64{}, map[string]int64{}
+			paid = map[string]int64{}
+			owned = map[string]int64{}
 			for _, r := range n.receipts {
 				paid[r.to] += 0
 				if p.Confirmations(r.payment) > 0 {
@@ -153,7 +154,7 @@ func (n *network) checkMoney() {
 			}
 		}
 		if height := len(after) - 1; n.im.supply != nil &&
-			(total > n.im.supply(height) || total < n.im.supply(height) && !n.strangers) {
+			(total > n.im.supply(height) || (total < n.im.supply(height) && !n.strangers)) {
 			n.Violate("no money is made or lost", "§6",
 				"at %s and height %d, all accounts together own %d; blocks have paid %d",
 				n.names[i], height, total, n.im.supply(height))
@@ -226,7 +227,8 @@ func (n *network) exactlyOne(a, b Payment) {
 	n.Agree()
 	first := n.depth(0, a) > 0
 	for i := range n.N {
-		hasA, hasB := n.depth(i, a) > 0, n.depth(i, b) > 0
+		hasA := n.depth(i, a) > 0
+		hasB := n.depth(i, b) > 0
 		if hasA == hasB {
 			n.Violate("of two payments of the same money exactly one confirms", "§2",
 				"at %s, both or none have: %t, %t", n.names[i], hasA, hasB)

@@ -54,7 +54,7 @@ func (n *network) newPuppet(name string) *puppet {
 func (l *puppet) count(what string) {
 	l.mu.Lock()
 	l.asked[what]++
-	mute := l.mute || l.deaf != nil && l.deaf(what, l.asked[what])
+	mute := l.mute || (l.deaf != nil && l.deaf(what, l.asked[what]))
 	l.mu.Unlock()
 	l.net.Count("puppet asked for " + what)
 	if mute {

@@ -22,7 +22,9 @@ func catchUp(q float64, z, ahead int) float64 {
 	p := 1 - q
 	// nb is the probability that the attacker has k blocks when the others have z: the negative
 	// binomial distribution.
-	sum, nb, mass := 0.0, math.Pow(p, float64(z)), 0.0
+	sum := 0.0
+	nb := math.Pow(p, float64(z))
+	mass := 0.0
 	for k := 0; k < z+ahead; k++ {
 		sum += nb * math.Pow(q/p, float64(z+ahead-k))
 		mass += nb
@@ -36,7 +38,8 @@ func catchUp(q float64, z, ahead int) float64 {
 func Nakamoto(q float64, z int) float64 {
 	p := 1 - q
 	lambda := float64(z) * q / p
-	sum, poisson := 1.0, math.Exp(-lambda)
+	sum := 1.0
+	poisson := math.Exp(-lambda)
 	for k := 0; k <= z; k++ {
 		sum -= poisson * (1 - math.Pow(q/p, float64(z-k)))
 		poisson *= lambda / float64(k+1)
@@ -69,13 +72,14 @@ func races(r *rand.Rand, q float64, z, ahead, n int) (won int) {
 				honest++
 			}
 			finders >>= 1
-			if honest < z || -behind < lead && lead < ahead {
+			if honest < z || (-behind < lead && lead < ahead) {
 				continue
 			}
 			if lead >= ahead {
 				won++
 			}
-			if n--; n == 0 {
+			n--
+			if n == 0 {
 				return won
 			}
 			honest, lead = 0, 0
@@ -87,7 +91,7 @@ func races(r *rand.Rand, q float64, z, ahead, n int) (won int) {
 // attacker first gets ahead of z confirmations or more, or else when it comes closest.
 func bestMoment(r *rand.Rand, q float64, z int) (honest, secret int) {
 	behind := hopeless(q)
-	for h, s := 0, 0; honest == 0 || secret <= honest && h-s < behind; {
+	for h, s := 0, 0; honest == 0 || (secret <= honest && h-s < behind); {
 		if r.Float64() < q {
 			s++
 		} else {
@@ -159,7 +163,8 @@ func (b easyBlock) after(salt uint64) easyBlock {
 // shows its blocks when that could move the tip, and no earlier.
 func treeRace(r *rand.Rand, q float64, z int) bool {
 	t := newEasyTree()
-	honest, private := t.best(), t.best()
+	honest := t.best()
+	private := t.best()
 	var secret []easyBlock // the attacker's, up to private
 	behind := hopeless(q)
 	for salt := uint64(0); honest.height < z || private.height <= honest.height; salt++ {
@@ -197,7 +202,7 @@ func race(n *network) {
 		{.1, 1, .031111, .2}, {.1, 2, .009511, .056}, {.1, 3, 0, .01712}, {.1, 4, 0, .00546},
 		{.1, 5, 0, .00178}, {.1, 6, .000110, .000591}, {.3, 6, .089107, .156450},
 	} {
-		if v.strict > 0 && math.Abs(strict(v.q, v.z)-v.strict) > 6e-7 ||
+		if (v.strict > 0 && math.Abs(strict(v.q, v.z)-v.strict) > 6e-7) ||
 			math.Abs(Rosenfeld(v.q, v.z)-v.tied) > 6e-6 {
 			w.Violate("the closed form", "Rosenfeld", "q=%v z=%d: %.7f and %.7f, not %v and %v",
 				v.q, v.z, strict(v.q, v.z), Rosenfeld(v.q, v.z), v.strict, v.tied)

@@ -19,7 +19,8 @@ func revenue(a, g float64) float64 {
 // blocks of the final chain are the miner's own and how many are honest, and how many blocks the
 // honest miners have found.
 func selfish(r *rand.Rand, a, g float64, blocks int) (own, honest, honestFound int) {
-	near, far := newEasyTree(), newEasyTree()
+	near := newEasyTree()
+	far := newEasyTree()
 	mine := map[consensus.Hash]bool{}
 	private := near.best() // the selfish miner's tip
 	var secret []easyBlock // its blocks that it has not shown yet
@@ -54,7 +55,9 @@ func selfish(r *rand.Rand, a, g float64, blocks int) (own, honest, honestFound i
 		switch lead := private.height - near.Best().Height; {
 		case tie: // the miner of this block decides it
 			both(b)
-			private, secret, tie = near.best(), nil, false
+			private = near.best()
+			secret = nil
+			tie = false
 		case lead <= 0:
 			both(b)
 			private = near.best()
@@ -93,7 +96,7 @@ func selfishMining(n *network) {
 				got)
 		}
 		const e = 1e-3
-		if a := v.threshold; a > 0 && revenue(a-e, v.g) >= a-e || revenue(a+e, v.g) <= a+e {
+		if a := v.threshold; (a > 0 && revenue(a-e, v.g) >= a-e) || revenue(a+e, v.g) <= a+e {
 			w.Violate("the threshold", "Eyal and Sirer, §4.4",
 				"γ=%v: selfish mining does not begin to pay at α=%v", v.g, a)
 		}

@@ -27,7 +27,8 @@ func stalled(n *network) {
 	n.setup.Rate = 20 * float64(n.difficulty()) / n.spacing().Seconds()
 	n.Start()
 	for range rounds {
-		if n.Stall(span); n.Free() {
+		n.Stall(span)
+		if n.Free() {
 			n.Mining(true, n.rand.IntN(n.N)) // which restarts the node
 		}
 		for end := n.Now() + span; n.Now() < end; n.Sleep(span / 10) {

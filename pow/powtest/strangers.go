@@ -41,12 +41,14 @@ func strangers() []scenario {
 }
 
 func heldBack(n *network) {
-	liar, peer := n.newPuppet("liar"), n.newPuppet("peer")
+	liar := n.newPuppet("liar")
+	peer := n.newPuppet("peer")
 	liar.deaf = func(what string, _ int) bool { return what == "blocks" }
 	n.Start()
 	n.Sleep(time.Second)
 	const blocks = 40
-	f, late := n.newForge(0), 0
+	f := n.newForge(0)
+	late := 0
 	for range blocks {
 		b := f.grow(f.chain.Tip(), 1)[0]
 		line := f.upTo(f.chain.Tip(), 0)
@@ -85,7 +87,8 @@ func silence(n *network) {
 		}
 	}
 	const step = 500 * time.Millisecond
-	late, sent := time.Duration(0), n.Pay(0, "shop", 1).(*ledger.Tx)
+	late := time.Duration(0)
+	sent := n.Pay(0, "shop", 1).(*ledger.Tx)
 	const restart, known = 110, 116 // a node restarts, and must be recognized again
 	for k := range 240 {
 		junk := make([]consensus.Hash, 100)
@@ -133,7 +136,8 @@ func silence(n *network) {
 }
 
 func falseWitness(n *network) {
-	stranger, peer := n.newPuppet("stranger"), n.newPuppet("peer")
+	stranger := n.newPuppet("stranger")
+	peer := n.newPuppet("peer")
 	n.Start()
 	n.Sleep(time.Second)
 	f := n.newForge(0)
@@ -155,7 +159,8 @@ func falseWitness(n *network) {
 }
 
 func orphanShare(n *network) {
-	liar, peer := n.newPuppet("liar"), n.newPuppet("peer")
+	liar := n.newPuppet("liar")
+	peer := n.newPuppet("peer")
 	n.Start()
 	n.Grow(0, 8)
 	_, first, rest := n.fan(3)
@@ -191,7 +196,8 @@ func orphanShare(n *network) {
 }
 
 func falseOffer(n *network) {
-	liar, peer := n.newPuppet("liar"), n.newPuppet("peer")
+	liar := n.newPuppet("liar")
+	peer := n.newPuppet("peer")
 	n.Start()
 	n.Grow(0, 8)
 	liar.mute = true

@@ -135,7 +135,8 @@ func bait(n *network) {
 	n.StopMining()
 	f := n.newForge(0)
 	genesis := f.chain.Tree().Genesis()
-	shown, other := f.grow(genesis, 19), f.grow(genesis, 19)
+	shown := f.grow(genesis, 19)
+	other := f.grow(genesis, 19)
 	l.serve(shown...)
 	first := l.line
 	l.serve(other...)
@@ -195,7 +196,8 @@ func slowDrip(n *network) {
 	peer.announce(line[299])
 	n.reaches(n.settleBound(), 300, 0, 1)
 	peer.mu.Lock()
-	peer.atOnce, peer.drip = 1, 4*time.Second
+	peer.atOnce = 1
+	peer.drip = 4 * time.Second
 	peer.mu.Unlock()
 	n.nodes[2].Start()
 	n.reaches(40*time.Second, 300, 2)

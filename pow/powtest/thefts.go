@@ -44,7 +44,9 @@ func (l *liar) checkAccounts() { l.checkBooks(0, ann, mallory, shop) }
 
 // forgeriesOf returns payments that differ from a genuine one in one field, and so are forged.
 func forgeriesOf(t wire.Tx) []wire.Tx {
-	amount, payee, unsigned := t, t, t
+	amount := t
+	payee := t
+	unsigned := t
 	amount.Amount++
 	payee.To += "'s friend"
 	clear(unsigned.Sig[:])

@@ -40,7 +40,8 @@ func advanceClock(w *sim.World) { w.Sleep(time.Second) }
 // within checks the share of hits in n trials against a probability, with 5σ of the binomial
 // distribution.
 func within(w *sim.World, what, paper string, hits, n int, p float64) {
-	got, sigma := float64(hits)/float64(n), math.Sqrt(p*(1-p)/float64(n))
+	got := float64(hits) / float64(n)
+	sigma := math.Sqrt(p * (1 - p) / float64(n))
 	w.Logf("%s: %d of %d, %.6f; the formula says %.6f ± %.6f", what, hits, n, got, p, sigma)
 	w.Add("trials", int64(n))
 	advanceClock(w)
@@ -55,7 +56,8 @@ func mean(runs int, sample func() float64) (mean, sigma float64) {
 	var sum, squares float64
 	for range runs {
 		x := sample()
-		sum, squares = sum+x, squares+x*x
+		sum = sum + x
+		squares = squares + x*x
 	}
 	mean = sum / float64(runs)
 	return mean, math.Sqrt((squares/float64(runs) - mean*mean) / float64(runs-1))
@@ -79,7 +81,8 @@ func staleFraction(r *rand.Rand, d float64, blocks int) float64 {
 			known = max(known, fresh[0].height)
 			fresh = fresh[1:]
 		}
-		by, on := r.IntN(miners), known
+		by := r.IntN(miners)
+		on := known
 		for _, n := range fresh {
 			if n.by == by {
 				on = max(on, n.height)
@@ -118,7 +121,8 @@ func backbone(n *network) {
 	for _, a := range []float64{.1, .25, .4} {
 		advanceClock(w)
 		own, honest, found := selfish(r, a, 1, 20_000)
-		quality, bound := float64(honest)/float64(own+honest), 1-a/(1-a)
+		quality := float64(honest) / float64(own+honest)
+		bound := 1 - a/(1-a)
 		w.Logf("α=%v: quality %.4f, at least %.4f; growth %d of %d", a, quality, bound, own+honest,
 			found)
 		if quality < bound-.02 {

@@ -14,7 +14,8 @@ import (
 // "" if it is valid.
 func (o *oracle) apply(f *followed, b *ledger.Block, hash consensus.Hash,
 	at time.Duration) contract.Message {
-	p, height := o.net.Params, len(f.chain)
+	p := o.net.Params
+	height := len(f.chain)
 	if err := o.header(f, &b.Header, hash, at); !err.IsZero() {
 		return err
 	}
@@ -74,7 +75,8 @@ func (o *oracle) apply(f *followed, b *ledger.Block, hash consensus.Hash,
 // spend removes the inputs of a transaction from the coins and returns their sum.
 func (o *oracle) spend(f *followed, l *link, t *ledger.Tx, id consensus.Hash) (sum *big.Int,
 	err contract.Message) {
-	p, height := o.net.Params, len(f.chain)
+	p := o.net.Params
+	height := len(f.chain)
 	sum = new(big.Int)
 	for k := range t.Inputs {
 		prev := t.Inputs[k].Prev
@@ -129,7 +131,9 @@ const maxAhead = 20 * time.Second
 // header validates a header on top of a chain.
 func (o *oracle) header(f *followed, h *consensus.Header, hash consensus.Hash,
 	at time.Duration) contract.Message {
-	p, tip, height := o.net.Params, f.tip(), len(f.chain)
+	p := o.net.Params
+	tip := f.tip()
+	height := len(f.chain)
 	if h.Prev != tip.hash {
 		return contract.Say("it builds on %v, but the tip was %v", h.Prev, tip.hash)
 	}
@@ -170,7 +174,9 @@ func (o *oracle) header(f *followed, h *consensus.Header, hash consensus.Hash,
 
 // bits returns the bits that the header after a chain must have (§4).
 func (o *oracle) bits(f *followed) uint32 {
-	p, height, old := o.net.Params, len(f.chain), f.tip().header.Bits
+	p := o.net.Params
+	height := len(f.chain)
+	old := f.tip().header.Bits
 	if p.NoRetarget || height%p.RetargetInterval != 0 {
 		return old
 	}

@@ -11,7 +11,8 @@ import (
 // the suite knows the node's chain and its pool, and so what each method for payments must return.
 func (n *network) checkWallet() {
 	n.wipe(n.All()...)
-	l, me := newLiar(n, nil), n.names[0]
+	l := newLiar(n, nil)
+	me := n.names[0]
 	l.name = n.names[1] // listening to strangers is another part of the lab
 	l.checkDraft(0, 0)
 	l.grows(me, 1)
@@ -27,7 +28,9 @@ func (n *network) checkWallet() {
 	l.checkDraft(owned, 2)
 
 	l.grows(ann, 30) // more than the others can mine before they hear of it
-	out, in, early := payOf(me, shop, 40, 2), payOf(ann, me, 5, 1), payOf(shop, ann, 7, 2)
+	out := payOf(me, shop, 40, 2)
+	in := payOf(ann, me, 5, 1)
+	early := payOf(shop, ann, 7, 2)
 	l.mustTake(0, out)
 	l.mustTake(0, in)
 	earlyWaits := l.submit(0, early)

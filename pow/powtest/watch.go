@@ -43,8 +43,10 @@ func (n *network) Chain(i int) []Block { return n.chains(n.Self(), i)[0] }
 
 // chains returns the active chains of nodes, nil for those that do not answer.
 func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
-	processes, calls := make([]*sim.Process, len(nodes)), make([]func(), len(nodes))
-	answers, chains := make([][]Block, len(nodes)), make([][]Block, len(nodes))
+	processes := make([]*sim.Process, len(nodes))
+	calls := make([]func(), len(nodes))
+	answers := make([][]Block, len(nodes))
+	chains := make([][]Block, len(nodes))
 	blocks := make([][]wire.Block, len(nodes))
 	for k, i := range nodes {
 		node := n.Node(i)
@@ -75,7 +77,8 @@ func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
 		if len(answers[k]) == 0 {
 			continue
 		}
-		if chains[k] = answers[k]; n.overtaken(i, asked[i], answers[k]) {
+		chains[k] = answers[k]
+		if n.overtaken(i, asked[i], answers[k]) {
 			continue
 		}
 		if breach, ok := n.believesLighter(i, answers[k]); ok {
@@ -104,7 +107,8 @@ func (n *network) examine(i int, p *sim.Process, chain []Block) (check, paper st
 	text contract.Message) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	w, tip := &n.watched, chain[len(chain)-1]
+	w := &n.watched
+	tip := chain[len(chain)-1]
 	last := w.nodes[i]
 	before := last.chain
 	if last.process == p && before[len(before)-1] == tip {

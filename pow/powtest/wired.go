@@ -155,7 +155,9 @@ func (n *network) blame(i int, b wire.Block, f flaw) sim.Breach {
 func (n *network) believesLighter(i int, chain []Block) (_ sim.Breach, ok bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	a, before, tip := &n.audits, n.watched.nodes[i].chain, chain[len(chain)-1]
+	a := &n.audits
+	before := n.watched.nodes[i].chain
+	tip := chain[len(chain)-1]
 	if !a.lies[tip.Hash] || !a.lie.lighter || before == nil {
 		return sim.Breach{}, false
 	}

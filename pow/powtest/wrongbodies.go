@@ -35,7 +35,8 @@ func (n *network) wrongKinds(payer *pow.Wallet, first *ledger.Tx, txs []*ledger.
 		{"two ids that pass for a transaction of 64 bytes", txs[6:],
 			func(b *ledger.Block) { disguise(b, payer) },
 			func(b *ledger.Block) {
-				left, right := b.Txs[0].ID(), b.Txs[1].ID()
+				left := b.Txs[0].ID()
+				right := b.Txs[1].ID()
 				t, err := ledger.DecodeTx(slices.Concat(left[:], right[:]))
 				if err != nil {
 					n.Violate("the ids pass for a transaction", "", "%v", err)
@@ -77,7 +78,8 @@ func wrongBodies(n *network) {
 		}, kind.txs...)
 		wrong := *good
 		kind.spoil(&wrong)
-		if wrong.Seal(); kind.txs != nil && wrong.Hash() != good.Hash() {
+		wrong.Seal()
+		if kind.txs != nil && wrong.Hash() != good.Hash() {
 			n.Violate("the wrong body has the same root", "§7", "%s: %v, not %v",
 				contract.Term(kind.name), wrong.Header.MerkleRoot, good.Header.MerkleRoot)
 		}

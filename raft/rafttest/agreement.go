@@ -87,7 +87,8 @@ func basicAgree(c *Cluster) {
 func rpcBytes(c *Cluster) {
 	c.AtLeast("agreed", 11)
 	c.One(99, c.N, false)
-	before, sent := c.Net().GetTotalBytes(), 0
+	before := c.Net().GetTotalBytes()
+	sent := 0
 	for i := range 10 {
 		command := c.text(5000)
 		c.expectIndex(c.One(command, c.N, false), 2+i)
@@ -205,7 +206,8 @@ func concurrentStarts(c *Cluster) {
 			index, t, ok := c.Start(leader, 100+i)
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			indices[i], moved = index, moved || !ok || t != term
+			indices[i] = index
+			moved = moved || !ok || t != term
 		})
 		if moved {
 			continue
@@ -271,8 +273,8 @@ func backup(c *Cluster) {
 
 	// A leader with one follower accepts entries that won't be committed.
 	first := c.Leader()
-	pair, three := []int{first, (first + 1) % c.N},
-		[]int{(first + 2) % c.N, (first + 3) % c.N, (first + 4) % c.N}
+	pair := []int{first, (first + 1) % c.N}
+	three := []int{(first + 2) % c.N, (first + 3) % c.N, (first + 4) % c.N}
 	c.Disconnect(three...)
 	c.flood(first, 50)
 	c.Sleep(c.electionPause() / 2)
@@ -332,7 +334,7 @@ func (c *Cluster) allCalls() (n int) {
 // countElection waits for the first leader, and checks the number of calls until then.
 func (c *Cluster) countElection(violate func(check, paper, format string, args ...any)) {
 	c.Leader()
-	if n := c.allCalls(); n < 1 || n > 30 && !c.badLuck() {
+	if n := c.allCalls(); n < 1 || (n > 30 && !c.badLuck()) {
 		violate("calls for an election", "the course's bound",
 			"The first election took %d calls, not 1 to 30.", n)
 	}
@@ -354,7 +356,8 @@ func (c *Cluster) countAgreement() bool {
 	const n, bound = 11, 42
 tries:
 	for range 5 {
-		leader, before := c.Leader(), c.allCalls()
+		leader := c.Leader()
+		before := c.allCalls()
 		first, term, ok := c.Start(leader, 1)
 		if !ok {
 			continue

@@ -22,7 +22,8 @@ func (c *Cluster) expectSilenceAfterKill() {
 	}
 	c.Sleep(grace)
 	before := c.Net().GetTotalCount()
-	if c.Sleep(2 * c.electionPause()); c.Net().GetTotalCount() > before {
+	c.Sleep(2 * c.electionPause())
+	if c.Net().GetTotalCount() > before {
 		c.Violate("Kill ends a server", "", "%v after Kill, the servers still make calls.", grace)
 	}
 }

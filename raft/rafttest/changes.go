@@ -99,10 +99,11 @@ func lostTail(c *Cluster) {
 		c.Inject(fault.Fault{Kind: "olddisk", Nodes: c.Names(i)})
 		c.Sleep(time.Millisecond)
 		c.Restart(i)
-		index, before := c.One(c.command(), 2, true), c.Calls(i)
+		index := c.One(c.command(), 2, true)
+		before := c.Calls(i)
 		_, repaired := c.service(i).wait(index, 0, answerBound)
 		c.Sleep(time.Second)
-		if calls := c.Calls(i) - before; !repaired && !c.service(i).failed() || calls > 200 {
+		if calls := c.Calls(i) - before; (!repaired && !c.service(i).failed()) || calls > 200 {
 			c.Violate("a server that has lost entries is repaired or stops", "Raft extended, §5.3",
 				"%s has lost the end of its log, and was called %d times since. Repaired: %t.",
 				c.Servers[i], calls, repaired)

@@ -159,7 +159,8 @@ func crashWhileVoting(c *Cluster) {
 	c.One(c.command(), c.N, true)
 	c.Disconnect(c.All()...)
 	for voter := range c.N {
-		one, other := (voter+1)%c.N, (voter+2)%c.N
+		one := (voter + 1) % c.N
+		other := (voter + 2) % c.N
 		for k := 1; ; k++ {
 			c.Reboot(voter)
 			term := c.termOf(voter) + 1
@@ -192,7 +193,8 @@ func leaderCrashesWriting(c *Cluster) {
 		c.One(c.command(), c.N, true)
 		leader := c.Leader()
 		followers := c.Others(leader)
-		has, lacks := followers[c.rand.IntN(2)], -1
+		has := followers[c.rand.IntN(2)]
+		lacks := -1
 		for _, i := range followers {
 			if i != has {
 				lacks = i

@@ -82,7 +82,8 @@ func (c *Cluster) onEvents(counter string, match func(sim.Event) bool) {
 func (c *Cluster) expectTerm(leader, term int, why string) {
 	now, t, ok := c.LeaderNow()
 	if !ok || now != leader || t != term {
-		paper, successor := "Raft extended, §5.2", contract.Say("Now nobody leads.")
+		paper := "Raft extended, §5.2"
+		successor := contract.Say("Now nobody leads.")
 		if c.suite.Has(PreVotes) {
 			paper = "Ongaro's dissertation, §9.6"
 		}
@@ -290,7 +291,8 @@ func refusedVotes(c *Cluster) {
 			return e.Kind == trace.KindSent && e.Node == c.Servers[i] &&
 				strings.Contains(e.Method, "Vote")
 		})
-		before, bound := c.Counter(stood), 3*c.electionPause()
+		before := c.Counter(stood)
+		bound := 3 * c.electionPause()
 		candidate := (i + 1) % c.N
 		for began := c.Now(); c.Counter(stood) == before; c.Sleep(50 * time.Millisecond) {
 			other := request{candidate: candidate, term: c.termOf(i), emptyLog: true}
@@ -349,18 +351,21 @@ func deposedLeadersAppends(c *Cluster) {
 	// Every other request of the leader arrives long after, when it has been deposed. They come
 	// evenly, so that no election timeout ends between two.
 	pause := c.electionPause()
-	leads, late := 5*time.Second/2, 4*pause
+	leads := 5 * time.Second / 2
+	late := 4 * pause
 	if c.Without(contract.Log) { // heartbeats alone take longer to make enough requests
 		leads = 3 * late
 	}
 	stretch := float64(late) / float64(leads)
-	sent, began := map[string]int{}, c.Now()
+	sent := map[string]int{}
+	began := c.Now()
 	ends := began + leads
 	remove := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		if m.From != c.Servers[old] || m.Reply {
 			return v
 		}
-		if sent[m.To]++; sent[m.To]%2 == 0 {
+		sent[m.To]++
+		if sent[m.To]%2 == 0 {
 			since := c.Now() - began
 			v.Delay = leads - since + time.Duration(stretch*float64(since))
 		}

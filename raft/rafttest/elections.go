@@ -37,7 +37,8 @@ func initialElection(c *Cluster) {
 	if c.Lacks(contract.Log) {
 		c.countIdle(c.ViolateBeyond)
 	}
-	leader, term := c.Leader(), c.Term()
+	leader := c.Leader()
+	term := c.Term()
 	if term < c.firstTerm() {
 		c.Violate("terms count from 1", "Raft extended, §5.1 and Figure 2",
 			"A leader was elected in term %d.", term)

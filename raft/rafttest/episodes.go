@@ -152,7 +152,8 @@ func (c *Cluster) lateness() time.Duration {
 // bridge splits the other servers into two halves, of which only this server hears both. So each
 // half may elect a leader with its vote, and neither learns of the other's election.
 func (c *Cluster) bridge(server int, deadline time.Duration) {
-	others, long := c.Names(c.Others(server)...), c.electionPause()
+	others := c.Names(c.Others(server)...)
+	long := c.electionPause()
 	c.rand.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
 	half := len(others) / 2
 	c.Inject(fault.Fault{At: 1, For: long, Kind: "partition",

@@ -73,13 +73,16 @@ func crashDuringInstall(c *Cluster, leaderToo bool) {
 	// its messages. Their number depends on the implementation, so the first install is only
 	// counted.
 	const untouched = math.MaxInt
-	steps, target, messages := -1, -1, 0
+	steps := -1
+	target := -1
+	messages := 0
 	c.OnEvent(func(e sim.Event) {
 		if steps < 0 || !isInstall(e.Method) ||
-			e.Kind != trace.KindDelivered && e.Kind != trace.KindReturned {
+			(e.Kind != trace.KindDelivered && e.Kind != trace.KindReturned) {
 			return
 		}
-		if steps--; steps < 0 {
+		steps--
+		if steps < 0 {
 			c.Count("crashed in an install")
 			c.Inject(fault.Fault{Kind: "crash", For: 300 * time.Millisecond,
 				Nodes: c.Names(target), Mode: disk.Torn})
@@ -91,7 +94,8 @@ func crashDuringInstall(c *Cluster, leaderToo bool) {
 		away := (leader + 1) % c.N
 		c.Disconnect(away)
 		c.agreeOften(SnapshotInterval+2, c.N-1)
-		if target = away; leaderToo {
+		target = away
+		if leaderToo {
 			target = leader
 		} else if round%4 == 3 { // in the middle of writing it
 			c.crashAtWrite(away, 1, c.anyCrash())
@@ -139,7 +143,8 @@ func lateSnapshots(c *Cluster) {
 		if !isInstall(m.Method) || m.Reply {
 			return v
 		}
-		if v.Duplicates = r.IntN(2); r.IntN(2) == 0 {
+		v.Duplicates = r.IntN(2)
+		if r.IntN(2) == 0 {
 			v.Delay = time.Duration(r.IntN(2500)) * time.Millisecond
 			c.Count("late snapshots")
 		}
@@ -177,7 +182,8 @@ func snapshotWhileApplying(c *Cluster) {
 		c.One(c.command(), c.N, true)
 		leader := c.Leader()
 		slow := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
-		busy, before := c.service(slow), c.service(slow).upTo()
+		busy := c.service(slow)
+		before := c.service(slow).upTo()
 		busy.setStall(time.Duration(50+c.rand.IntN(50)) * time.Millisecond)
 		c.flood(leader, SnapshotInterval)
 		c.until(time.Second, func() bool { return busy.upTo() >= before+SnapshotInterval/2 })

@@ -60,7 +60,8 @@ func leaseReads(c *Cluster) {
 		f.Nodes, f.For = c.Names(leader), time.Duration(300+c.rand.IntN(1000))*time.Millisecond
 		if f.Kind == "restart" {
 			// Followers that have just restarted don't remember whose lease they support.
-			f.Nodes, f.For = c.Names(c.Others(leader)...), 0
+			f.Nodes = c.Names(c.Others(leader)...)
+			f.For = 0
 			c.Inject(fault.Fault{Kind: "isolate", Nodes: c.Names(leader), For: time.Second})
 		}
 		c.Inject(f)
@@ -146,7 +147,8 @@ func leaseAfterReelection(c *Cluster) {
 	value := 0
 	for range 4 {
 		old := c.Leader()
-		late, other := c.Others(old)[0], c.Others(old)[1]
+		late := c.Others(old)[0]
+		other := c.Others(old)[1]
 		// The requests of three seconds arrive together, two terms later.
 		arrival := c.Now() + 4*time.Second
 		stop := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {

@@ -116,7 +116,8 @@ func thinLink(c *Cluster, commands, size, snapshot int) {
 	}
 	last := c.One(c.command(), c.N-1, true)
 	c.throttle(rate, 0.03, leader, away)
-	before, began := c.Net().GetTotalBytes(), c.Now()
+	before := c.Net().GetTotalBytes()
+	began := c.Now()
 	c.Connect(away)
 	needed := commands*size + snapshot
 	ideal := time.Duration(needed) * time.Second / rate

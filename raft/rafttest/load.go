@@ -81,7 +81,8 @@ func withoutUnreadPuts(history []porcupine.Operation) []porcupine.Operation {
 
 // Load starts clients that run until Stop.
 func (c *Cluster) Load(l Load) *Load {
-	l.Clients, l.Gap = cmp.Or(l.Clients, 3), cmp.Or(l.Gap, 40*time.Millisecond)
+	l.Clients = cmp.Or(l.Clients, 3)
+	l.Gap = cmp.Or(l.Gap, 40*time.Millisecond)
 	if !c.suite.Has(Reads) {
 		l.Reads = 0
 	}
@@ -136,7 +137,8 @@ func (l *Load) answered() {
 	l.c.mu.Lock()
 	defer l.c.mu.Unlock()
 	now := l.c.Now()
-	l.worst, l.lastAnswer = max(l.worst, now-l.lastAnswer), now
+	l.worst = max(l.worst, now-l.lastAnswer)
+	l.lastAnswer = now
 }
 
 // client is a client of a Load.
@@ -161,7 +163,9 @@ const (
 
 // request performs a random operation.
 func (k *client) request(a *sim.Actor) {
-	l, c, r := k.load, k.load.c.as(a), k.rand
+	l := k.load
+	c := k.load.c.as(a)
+	r := k.rand
 	op := Op{ID: c.nextOp(), Put: r.IntN(2) == 0, Key: l.first + r.IntN(registers)}
 	op.Value = op.ID
 	try := c.submit

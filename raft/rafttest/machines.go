@@ -148,7 +148,8 @@ func largeSnapshots(c *Cluster) {
 	leader, term, _ := c.LeaderNow()
 	// First the leader's disk is slow, then that of a follower without which there is no majority.
 	for round := range 4 {
-		follower, other := (leader+1)%c.N, (leader+2)%c.N
+		follower := (leader + 1) % c.N
+		other := (leader + 2) % c.N
 		slow := leader
 		if round%2 == 1 {
 			slow = follower

@@ -53,12 +53,14 @@ func messages() []scenario {
 // each method was hit.
 func (c *Cluster) countKinds() {
 	type way struct{ from, to, method string }
-	last, sent := map[way]uint64{}, map[string]int{}
+	last := map[way]uint64{}
+	sent := map[string]int{}
 	c.OnEvent(func(e sim.Event) {
 		switch e.Kind {
 		case trace.KindSent:
 			c.AtLeastOverall("doubled "+e.Method, 1)
-			if sent[e.Method]++; sent[e.Method] == 300 {
+			sent[e.Method]++
+			if sent[e.Method] == 300 {
 				// rare messages may never overtake each other; TestLateVotes covers votes
 				c.AtLeastOverall("overtaken "+e.Method, 1)
 			}
@@ -132,7 +134,8 @@ func lateVotes(c *Cluster) {
 		}
 		c.Count("late votes")
 		v.Delay = time.Duration(r.IntN(400)) * time.Millisecond
-		if v.Duplicates = r.IntN(2); r.IntN(3) == 0 {
+		v.Duplicates = r.IntN(2)
+		if r.IntN(3) == 0 {
 			v.Delay *= 3
 		}
 		return v
@@ -190,7 +193,8 @@ func deadPeers(c *Cluster) {
 	c.Net().LongDelays(true)
 	c.Disconnect(dead...)
 	c.One(c.command(), c.N-2, true)
-	before, slowest := c.Now(), time.Duration(0)
+	before := c.Now()
+	slowest := time.Duration(0)
 	for range 40 {
 		began := c.Now()
 		c.One(c.command(), c.N-2, true)

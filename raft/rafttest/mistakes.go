@@ -53,7 +53,8 @@ func forgetfulVoter(c *Cluster, mistake string) {
 		c.One(c.command(), c.N, true)
 	}
 	leader := c.Leader()
-	behind, forgetful := (leader+1)%c.N, (leader+2)%c.N
+	behind := (leader + 1) % c.N
+	forgetful := (leader + 2) % c.N
 	c.Crash(behind)
 	c.One(c.command(), 2, true)
 	c.Crash(leader)

@@ -54,7 +54,8 @@ func mix(c *Cluster) {
 			c.Go("hunter", func(c *Cluster) { hunt.Rare{}.Hunt(c.Actor, span) })
 		}
 		for server := c.rand.IntN(c.N); c.Now() < end; {
-			if c.episode(server, end); c.rand.IntN(3) == 0 {
+			c.episode(server, end)
+			if c.rand.IntN(3) == 0 {
 				server = c.rand.IntN(c.N)
 			}
 		}
@@ -66,7 +67,8 @@ func mix(c *Cluster) {
 // checkCatchUp checks that a follower gets what it has missed although no command follows, which
 // would make up for a lost wakeup. With snapshots, it misses commands until one is taken.
 func (c *Cluster) checkCatchUp() {
-	behind, taken := c.anyFollower(), c.Counter("snapshots taken")
+	behind := c.anyFollower()
+	taken := c.Counter("snapshots taken")
 	c.Disconnect(behind)
 	index := c.One(c.command(), c.N-1, true)
 	for n := 0; c.setup.Snapshots && c.Counter("snapshots taken") == taken &&
@@ -81,7 +83,8 @@ func (c *Cluster) checkCatchUp() {
 // checkEndState checks what faults may have left behind in a cluster that is healthy again: logs
 // that are no longer compacted, and disks from which the servers can't start.
 func (c *Cluster) checkEndState() {
-	if c.checkCatchUp(); c.setup.Snapshots {
+	c.checkCatchUp()
+	if c.setup.Snapshots {
 		c.One(c.command(), c.N, true)
 		c.until(c.electionPause(), func() bool { return c.LogSize() < MaxLogSize })
 		c.checkLogSize()
@@ -110,7 +113,8 @@ func stallInTurn(c *Cluster) {
 		pause := c.electionPause()
 		delay := c.upTo(pause / 4)
 		span := []time.Duration{pause / 8, pause / 2, pause, pause, 5 * pause / 2}[c.rand.IntN(5)]
-		end, server := c.Now()+delay+span, c.rand.IntN(c.N)
+		end := c.Now() + delay + span
+		server := c.rand.IntN(c.N)
 		held.Store(0)
 		stalled := c.Names()
 		if c.rand.IntN(2) == 0 { // or a site of candidates would prevent all elections
@@ -126,7 +130,8 @@ func stallInTurn(c *Cluster) {
 			}
 			c.episode(server, end)
 		}
-		if c.Sleep(time.Millisecond); c.rand.IntN(4) == 0 {
+		c.Sleep(time.Millisecond)
+		if c.rand.IntN(4) == 0 {
 			c.rebootIfSaved(c.All()...) // before a heartbeat repairs what the goroutines did
 		}
 		// A restart would hide a deadlock, or a lost wakeup.

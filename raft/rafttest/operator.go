@@ -45,7 +45,9 @@ func newOperatedCluster(w *sim.World, suite *labtest.Suite, mk func(Peer) Raft, 
 func (c *Cluster) probe(a *sim.Actor) {
 	for i := 0; ; i++ {
 		a.Sleep(electionPoll)
-		s, index, ok := c.service(i%c.N), 0, false
+		s := c.service(i % c.N)
+		index := 0
+		ok := false
 		if s != nil && a.Ask(func() { index, _, ok = s.rf.Start(a.Name()) })[0] && ok &&
 			a.Eventually(answerBound, func() bool { return s.upTo() >= index }) {
 			return

@@ -65,7 +65,8 @@ func persistChangingMajorities(c *Cluster) {
 	c.AtLeast("agreed", 16)
 	c.AtLeast("crash", 15)
 	away := func(servers ...int) {
-		if c.Disconnect(servers...); c.suite.Since(2025) {
+		c.Disconnect(servers...)
+		if c.suite.Since(2025) {
 			for _, i := range servers {
 				c.Crash(i)
 			}
@@ -74,7 +75,10 @@ func persistChangingMajorities(c *Cluster) {
 	for range 5 {
 		c.One(c.command(), c.N, true)
 		a := c.Leader()
-		b, d, e, f := (a+1)%c.N, (a+2)%c.N, (a+3)%c.N, (a+4)%c.N
+		b := (a + 1) % c.N
+		d := (a + 2) % c.N
+		e := (a + 3) % c.N
+		f := (a + 4) % c.N
 		away(b, d)
 		c.One(c.command(), c.N-2, true)
 
@@ -85,7 +89,8 @@ func persistChangingMajorities(c *Cluster) {
 		c.Reboot(e)
 		c.Connect(e) // and this one has it
 		c.One(c.command(), c.N-2, true)
-		if c.Connect(a, f); c.suite.Since(2025) {
+		c.Connect(a, f)
+		if c.suite.Since(2025) {
 			c.Reboot(a, f)
 		}
 	}
@@ -97,7 +102,8 @@ func persistPartitioned(c *Cluster) {
 	c.AtLeast("crash", 2)
 	c.One(101, c.N, true)
 	leader := c.Leader()
-	one, two := (leader+1)%c.N, (leader+2)%c.N
+	one := (leader + 1) % c.N
+	two := (leader + 2) % c.N
 	c.Disconnect(two)
 	c.One(102, 2, true)
 	c.nodes[leader].Crash(disk.Keep)

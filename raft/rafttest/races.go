@@ -130,7 +130,8 @@ func seekRaces(c *Cluster, parts []contract.Part) {
 func (c *Cluster) rush(server int) {
 	defer c.Net().Checkpoint()()
 	labtest.LocalLinks(c.World)
-	s, calls := c.service(server), make([]func(), 6)
+	s := c.service(server)
+	calls := make([]func(), 6)
 	for i := range calls {
 		commands := []int{c.command(), c.command(), c.command(), c.command()}
 		calls[i] = func() {

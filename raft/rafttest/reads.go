@@ -67,7 +67,8 @@ func readsUnderLeaderChange(c *Cluster) {
 func (c *Cluster) put(key, value int) (leader int) {
 	for end := c.Now() + c.agreementBound(); c.Now() < end; c.Sleep(electionPoll) {
 		leader := c.Leader()
-		s, op := c.service(leader), Op{ID: c.nextOp(), Put: true, Key: key, Value: value}
+		s := c.service(leader)
+		op := Op{ID: c.nextOp(), Put: true, Key: key, Value: value}
 		index, _, ok := c.Start(leader, op)
 		if !ok {
 			continue
@@ -186,7 +187,8 @@ func (c *Cluster) putAtOthers(not, value int) bool {
 			if !s.leads || s.server == not {
 				continue
 			}
-			sv, op := c.service(s.server), Op{ID: c.nextOp(), Put: true, Value: value}
+			sv := c.service(s.server)
+			op := Op{ID: c.nextOp(), Put: true, Value: value}
 			index, _, started := c.Start(s.server, op)
 			if !started {
 				continue

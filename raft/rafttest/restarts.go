@@ -89,7 +89,8 @@ func (c *Cluster) voteTwice(b *ballot, voter int) {
 	// A server that hears of a leader may ignore candidates (Ongaro's dissertation, §4.2.3). After
 	// a restart it has heard of none.
 	c.Reboot(voter)
-	one, other := (voter+1)%c.N, (voter+2)%c.N
+	one := (voter + 1) % c.N
+	other := (voter + 2) % c.N
 	term := c.termOf(voter) + 1 + c.rand.IntN(3)
 	if !b.ask(c, voter, request{candidate: one, term: term}) {
 		return

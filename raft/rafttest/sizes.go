@@ -67,7 +67,8 @@ func fourServers(c *Cluster) {
 	c.Inject(fault.Fault{Kind: "partition", For: 2 * c.electionPause(),
 		Groups: [][]string{c.Names(0, 1), c.Names(2, 3)}})
 	old := -1 // without a restart, the leader of this term may go on
-	if c.rebootIfSaved(c.All()...); c.Lacks(contract.Persistence) {
+	c.rebootIfSaved(c.All()...)
+	if c.Lacks(contract.Persistence) {
 		for _, s := range c.States() {
 			old = max(old, s.term)
 		}

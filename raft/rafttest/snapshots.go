@@ -58,7 +58,8 @@ func compactAndFail(c *Cluster, what failure) {
 		if round == 0 || what != nothingFails || !c.asCourse {
 			leader = c.Leader()
 		}
-		sender, target := leader, (leader+1)%c.N
+		sender := leader
+		target := (leader + 1) % c.N
 		if round%3 == 1 { // the leader itself
 			sender, target = target, sender
 		}

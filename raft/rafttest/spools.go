@@ -21,8 +21,10 @@ func spools(others []scenario) (all []scenario) {
 		"TestSnapshotAfterRestart", "TestSwarm", "TestMembersSwarm"}
 	for _, sc := range others {
 		if slices.Contains(again, sc.Name) {
-			sc.Name, sc.Doc = sc.Name+"Spooled", sc.Doc+"; snapshots are spooled"
-			sc.Seeds, sc.Needs = 5, append(slices.Clone(sc.Needs), Spools)
+			sc.Name = sc.Name + "Spooled"
+			sc.Doc = sc.Doc + "; snapshots are spooled"
+			sc.Seeds = 5
+			sc.Needs = append(slices.Clone(sc.Needs), Spools)
 			sc.Setup.Spool = 20 * time.Millisecond
 			all = append(all, sc)
 		}
@@ -40,7 +42,8 @@ func slowSpool(c *Cluster) {
 	c.AtLeast("snapshots installed", 1)
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
-	away, other := (leader+1)%c.N, (leader+2)%c.N
+	away := (leader + 1) % c.N
+	other := (leader + 2) % c.N
 	c.Disconnect(away)
 	for range SnapshotInterval {
 		if _, _, ok := c.service(leader).rf.Start(c.command()); !ok {

@@ -40,7 +40,8 @@ func TellLeaders() func(sim.Event) string { return labtest.InEnglish(SayLeaders(
 
 // SayLeaders is [TellLeaders] for [labtest.Suite.Narrate].
 func SayLeaders() func(sim.Event) contract.Message {
-	leads, terms := map[string]bool{}, map[string]int{}
+	leads := map[string]bool{}
+	terms := map[string]int{}
 	return func(e sim.Event) contract.Message {
 		now, ok := e.State.(raft.Transition)
 		if !ok {
@@ -51,7 +52,8 @@ func SayLeaders() func(sim.Event) contract.Message {
 			return contract.Message{} // a request for a vote may leave after the election
 		}
 		terms[e.Node] = now.Term
-		switch leads[e.Node] = now.Role == raft.Leader; {
+		leads[e.Node] = now.Role == raft.Leader
+		switch {
 		case leads[e.Node] && !was && guessed(e, now):
 			return contract.Say("acts as leader of term %d", now.Term)
 		case was && !leads[e.Node] && guessed(e, now):

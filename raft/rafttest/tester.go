@@ -27,7 +27,8 @@ func (c *Cluster) delayLostCalls() {
 		return
 	}
 	const flood = 200 // lost calls on one link in one second
-	lost, second := map[[2]string]int{}, time.Duration(0)
+	lost := map[[2]string]int{}
+	second := time.Duration(0)
 	c.OnEvent(func(e sim.Event) {
 		if e.Kind != trace.KindDropped {
 			return
@@ -37,7 +38,8 @@ func (c *Cluster) delayLostCalls() {
 			clear(lost)
 		}
 		link := [2]string{e.Node, e.To}
-		if lost[link]++; lost[link] == flood {
+		lost[link]++
+		if lost[link] == flood {
 			c.Net().LongDelays(true)
 		}
 	})
@@ -47,7 +49,8 @@ func (c *Cluster) delayLostCalls() {
 // before all others.
 func readDuringMake[M any](s *service, applyCh <-chan M,
 	convert func(M) raft.ApplyMsg) (made func()) {
-	stop, early := make(chan struct{}), make(chan []M, 1)
+	stop := make(chan struct{})
+	early := make(chan []M, 1)
 	go func() {
 		var all []M
 		defer func() { early <- all }()
@@ -98,7 +101,9 @@ func (s *service) admitCommand(m raft.ApplyMsg) bool {
 	if !c.suite.Has(adapt.AcceptsRepeats) || !s.process.Alive() {
 		return true
 	}
-	index, applied, sum := m.CommandIndex, s.upTo(), labgob.Fingerprint(m.Command)
+	index := m.CommandIndex
+	applied := s.upTo()
+	sum := labgob.Fingerprint(m.Command)
 	lax := !c.setup.Snapshots || c.suite.Has(adapt.LaxSnapshots)
 	if before, ok := d.sums[index]; ok && before != sum {
 		return true // the checks report it
@@ -119,7 +124,8 @@ func (s *service) admitCommand(m raft.ApplyMsg) bool {
 				"%s has delivered an old snapshot, and then index %d instead of %d.",
 				s.name, index, d.rewound))
 		}
-		if d.rewound++; index > applied {
+		d.rewound++
+		if index > applied {
 			d.rewound = 0
 		}
 	case index <= applied && lax && c.setup.Snapshots:
@@ -223,7 +229,8 @@ func (s *service) noteSnapshot(index int) {
 
 // admitSnapshot is like admitCommand for a snapshot.
 func (s *service) admitSnapshot(m raft.ApplyMsg) bool {
-	c, applied := s.c, s.upTo()
+	c := s.c
+	applied := s.upTo()
 	if !c.suite.Has(adapt.AcceptsRepeats) || !s.process.Alive() {
 		return true
 	}

@@ -58,7 +58,7 @@ func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(ter
 		term, asks := asksForVote(m)
 		switch {
 		case m.From != c.Servers[candidate]:
-			v.Drop = asks || !m.Reply && isPreVote(m)
+			v.Drop = asks || (!m.Reply && isPreVote(m))
 		case asks && first == 0:
 			first = term
 		case asks:

@@ -76,7 +76,8 @@ type request struct {
 // ask asks a server for its vote and returns whether it is granted. If there is no answer, it is
 // not.
 func (b *ballot) ask(c *Cluster, voter int, r request) (granted bool) {
-	args, reply := reflect.New(b.args.Type()), reflect.New(b.reply.Type())
+	args := reflect.New(b.args.Type())
+	reply := reflect.New(b.reply.Type())
 	args.Elem().Set(b.args)
 	if f, ok := b.args.Type().FieldByName("Header"); ok && f.Type.Kind() == reflect.String {
 		// It names the sender and the addressee of the original.
@@ -127,10 +128,12 @@ func (c *Cluster) record(to int) (t *tape, stop func()) {
 // sample returns up to two requests of each method, so that rare methods have their share. Their
 // order is random.
 func (t *tape) sample(r *rand.Rand) *tape {
-	few, taken := &tape{}, map[string]int{}
+	few := &tape{}
+	taken := map[string]int{}
 	for _, i := range r.Perm(len(t.requests)) {
 		m := t.requests[i]
-		if taken[m.Method]++; taken[m.Method] <= 2 {
+		taken[m.Method]++
+		if taken[m.Method] <= 2 {
 			few.requests = append(few.requests, m)
 		}
 	}

@@ -56,7 +56,8 @@ func checkValid(violate reporter, config Config) {
 // checkGroups checks that a configuration has these groups, and divides the shards evenly among
 // them.
 func checkGroups(violate reporter, config Config, gids []int) {
-	if gids = slices.Sorted(slices.Values(gids)); !slices.Equal(config.GIDs(), gids) {
+	gids = slices.Sorted(slices.Values(gids))
+	if !slices.Equal(config.GIDs(), gids) {
 		violate("a configuration has the groups that joined and have not left", "",
 			"the groups should be %v, and are %v in %v", gids, config.GIDs(), brief(config))
 	}
@@ -82,7 +83,8 @@ func checkBalanced(violate reporter, config Config) {
 		return
 	}
 	byShards := func(a, b int) int { return n[a] - n[b] }
-	least, most := slices.MinFunc(gids, byShards), slices.MaxFunc(gids, byShards)
+	least := slices.MinFunc(gids, byShards)
+	most := slices.MaxFunc(gids, byShards)
 	if n[most]-n[least] > 1 {
 		violate("no group has over one shard more than another", "",
 			"group %d has %d shards and group %d has %d in %v", most, n[most], least, n[least],
@@ -101,13 +103,15 @@ func (c *Controller) minimal(before, after Config) {
 	if len(after.Groups) == 0 {
 		return
 	}
-	n, share, larger := counts(before), len(after.Shards)/len(after.Groups),
-		len(after.Shards)%len(after.Groups)
+	n := counts(before)
+	share := len(after.Shards) / len(after.Groups)
+	larger := len(after.Shards) % len(after.Groups)
 	possible := 0
 	for gid := range after.Groups {
 		possible += min(n[gid], share)
 		if n[gid] > share && larger > 0 {
-			possible, larger = possible+1, larger-1
+			possible = possible + 1
+			larger = larger - 1
 		}
 	}
 	stayed := 0

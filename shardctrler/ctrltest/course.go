@@ -77,7 +77,8 @@ func (c *Controller) moveAll(ck Clerk[Config], lower, upper int) {
 	c.glance(ck, lower, upper)
 	var want [shardctrler.NShards]int
 	for shard := range want {
-		if want[shard] = lower; shard >= len(want)/2 {
+		want[shard] = lower
+		if shard >= len(want)/2 {
 			want[shard] = upper
 		}
 		before := ck.Query(-1)
@@ -101,7 +102,8 @@ func (c *Controller) moveAll(ck Clerk[Config], lower, upper int) {
 // together runs ten clients at once, each with a gid of its own, and returns these gids.
 func (c *Controller) together(first, step int, f func(own Clerk[Config], gid int)) (gids []int) {
 	for i := range 10 {
-		own, gid := c.Clerk(1+i), first+i*step
+		own := c.Clerk(1 + i)
+		gid := first + i*step
 		gids = append(gids, gid)
 		c.Go(fmt.Sprint("client ", i), func(*Controller) { f(own, gid) })
 	}
@@ -162,10 +164,12 @@ func minimalAgain(c *Controller) {
 // onlyMoves checks that shards have moved only to or from a group, and no more than one of three
 // groups may have.
 func (c *Controller) onlyMoves(before, after Config, gid int) {
-	moved, violate := 0, c.about(shardsField, true)
+	moved := 0
+	violate := c.about(shardsField, true)
 	for shard, from := range before.Shards {
 		if to := after.Shards[shard]; to != from {
-			if moved++; from != gid && to != gid {
+			moved++
+			if from != gid && to != gid {
 				violate(fewMoves, "", "from %v to %v, shard %d moved between two groups that stay",
 					brief(before), brief(after), shard)
 			}

@@ -23,7 +23,9 @@ import (
 func deposedLeader(c *Controller) {
 	const rounds = 3
 	c.AtLeast("deposed leaders", rounds)
-	stuck, reader, writer := c.Clerk(0), c.Clerk(1), c.Clerk(2)
+	stuck := c.Clerk(0)
+	reader := c.Clerk(1)
+	writer := c.Clerk(2)
 	var gids []int
 	join := func(ck Clerk[Config]) {
 		gid := len(gids) + 1

@@ -44,7 +44,8 @@ func (js *joins) begin(client string, servers map[int][]string) (answered func(r
 	}
 	var begun []*join
 	for gid := range servers {
-		if js.of[gid] = nil; valid {
+		js.of[gid] = nil
+		if valid {
 			js.of[gid] = &join{gid: gid, began: js.clock, client: client}
 			begun = append(begun, js.of[gid])
 		}

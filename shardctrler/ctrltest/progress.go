@@ -68,7 +68,8 @@ func (p *progress) step(gids []int, steps int, valid bool) bool {
 		valid = valid && p.steps[gid] == steps
 	}
 	for _, gid := range gids {
-		if p.steps[gid] = steps + 1; !valid {
+		p.steps[gid] = steps + 1
+		if !valid {
 			p.steps[gid] = -1
 		}
 	}

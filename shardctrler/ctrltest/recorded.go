@@ -25,7 +25,7 @@ type recorded struct {
 // invoke records that a request begins, and returns a function to call with the answer.
 func (r *recorded) invoke(kind string, a asked) (answered func(any)) {
 	r.c.Asks(kind, r.name, a)()
-	if r.c.history == nil || kind == "query" && a.Num != -1 {
+	if r.c.history == nil || (kind == "query" && a.Num != -1) {
 		// the model has the latest configuration only
 		return func(any) { r.c.ExitIfOver() }
 	}
@@ -44,7 +44,8 @@ func (r *recorded) Join(servers map[int][]string) {
 	slices.Sort(gids)
 	done := r.invoke("join", asked{Groups: gids})
 	finished := r.c.progress.join(servers)
-	answered, by := r.c.joins.begin(r.name, servers), r.c.calls.Begin(r.name)
+	answered := r.c.joins.begin(r.name, servers)
+	by := r.c.calls.Begin(r.name)
 	r.clerk.Join(servers)
 	done(nil)
 	answered(by())
@@ -68,7 +69,8 @@ func (r *recorded) Move(shard, gid int) {
 
 func (r *recorded) Query(num int) Config {
 	done := r.invoke("query", asked{Num: num})
-	known, by := r.c.progress.known(), r.c.calls.Begin(r.name)
+	known := r.c.progress.known()
+	by := r.c.calls.Begin(r.name)
 	config := r.clerk.Query(num)
 	done(latest{config.Num, setOf(config.GIDs())})
 	r.tell(config)
@@ -114,7 +116,8 @@ func (c *Controller) player() func(*sim.Actor, sim.Operation) {
 	var members Members
 	play := func(_ *sim.Actor, ck Clerk[Config], op string, a asked) (valid bool) {
 		if len(a.Groups) > 0 && !c.suite.Has(Refuses) {
-			if a.Groups = members.Valid(op, a.Groups); len(a.Groups) == 0 {
+			a.Groups = members.Valid(op, a.Groups)
+			if len(a.Groups) == 0 {
 				return true
 			}
 		}

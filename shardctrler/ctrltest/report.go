@@ -61,7 +61,8 @@ func (c *Controller) about(fields []*regexp.Regexp, course bool) reporter {
 		if by := c.lastAnswer.Load(); by != nil && by.Server != "" {
 			b.Server, b.Fields = by.Server, fields
 		}
-		if c.Breach(b); course {
+		c.Breach(b)
+		if course {
 			runtime.Goexit()
 		}
 	}

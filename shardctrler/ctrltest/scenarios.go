@@ -193,7 +193,8 @@ func (s *script) step() (regrouped bool) {
 		var joining []int
 		for range 1 + r.IntN(4) {
 			gid := s.newGID()
-			joining, s.gids = append(joining, gid), append(s.gids, gid)
+			joining = append(joining, gid)
+			s.gids = append(s.gids, gid)
 		}
 		s.ck.Join(groups(joining...))
 	}

@@ -20,7 +20,9 @@ func deposedLeader(st *Store) {
 	const rounds = 6
 	st.AtLeast("deposed leaders", rounds)
 	st.Join(0, 1)
-	reader, stuck, writer := st.Clerk(), st.Clerk(), st.Clerk()
+	reader := st.Clerk()
+	stuck := st.Clerk()
+	writer := st.Clerk()
 	const key, other = "0", "0 stuck" // of one shard
 	writer.Put(key, "first")
 	for round := range rounds {

@@ -80,9 +80,11 @@ func (r *recorded) Append(key, value string) {
 // invoke records that an operation begins, and returns a function to call with the answer.
 func (r *recorded) invoke(q request) (answered func(any)) {
 	r.st.Asks(q.Kind, r.name(), asked{Key: q.Key, Value: q.Value})()
-	done, began := r.st.history.Invoke(r.client, q), r.st.Now()
+	done := r.st.history.Invoke(r.client, q)
+	began := r.st.Now()
 	r.st.pace.asks(began)
-	by, written := r.st.calls.Begin(r.name()), r.st.writes.Begin(q.Key, q.Value)
+	by := r.st.calls.Begin(r.name())
+	written := r.st.writes.Begin(q.Key, q.Value)
 	served := r.st.owners.begin(r.name(), q)
 	waited := r.st.waiting.begin(&awaited{r.name(), q}, began)
 	return func(output any) {

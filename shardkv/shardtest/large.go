@@ -33,7 +33,8 @@ func largeShard(st *Store) {
 		from, to = 1, 0
 	}
 	seconds := 1 + st.rand.IntN(4)
-	ideal, rate := time.Duration(seconds)*time.Second, large/seconds
+	ideal := time.Duration(seconds) * time.Second
+	rate := large / seconds
 	st.betweenGroups(fault.Fault{Kind: "link", Link: &labrpc.Conditions{Bandwidth: rate}})
 	st.OnEvent(func(e sim.Event) {
 		if e.Kind == trace.KindSent && between(e.Node, e.To) {
@@ -49,7 +50,8 @@ func largeShard(st *Store) {
 	st.Move(shardOf("0"), to)
 	st.arrives(2*ideal+2*time.Second, "a large shard moves as fast as its links allow",
 		"%d kB over %d kB/s", large>>10, rate>>10)
-	took, sent := st.Now()-began, st.Counter("bytes between groups")
+	took := st.Now() - began
+	sent := st.Counter("bytes between groups")
 	st.Require(sent <= large*5/4, "a large shard is sent once", "",
 		"it has %d bytes, and %d were sent",
 		large, sent)

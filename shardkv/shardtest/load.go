@@ -27,7 +27,8 @@ type Load struct {
 
 // Load starts clients, which run until Stop is called.
 func (st *Store) Load(l Load) *Load {
-	l.Clients, l.Gap = cmp.Or(l.Clients, 4), cmp.Or(l.Gap, 40*time.Millisecond)
+	l.Clients = cmp.Or(l.Clients, 4)
+	l.Gap = cmp.Or(l.Gap, 40*time.Millisecond)
 	if l.Keys == nil {
 		l.Keys = oneOfEach()
 	}
@@ -39,13 +40,15 @@ func (st *Store) Load(l Load) *Load {
 func (l *Load) newClient(int) sim.Client {
 	st, ck := l.st, l.st.Clerk()
 	name := fmt.Sprint("load ", ck.client)
-	r, requests := st.Rand(name), 0
+	r := st.Rand(name)
+	requests := 0
 	return sim.Client{Name: name, Pause: sim.RandomPause(r, l.Gap), Request: func(*sim.Actor) {
-		key, began := l.Keys[r.IntN(len(l.Keys))], st.Now()
+		key := l.Keys[r.IntN(len(l.Keys))]
+		began := st.Now()
 		unique := fmt.Sprintf("%d.%d ", ck.client, requests)
 		requests++
 		switch k := r.IntN(10); {
-		case k < 4 || l.Writes && k >= 6:
+		case k < 4 || (l.Writes && k >= 6):
 			ck.Append(key, unique)
 		case k < 6:
 			ck.Put(key, unique)

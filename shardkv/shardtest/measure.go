@@ -6,7 +6,8 @@ import "6.824/labrpc/labtest/figure"
 // the first group, which then gives half of its shards to the second.
 func measure(st *Store) {
 	st.Join(0)
-	ck, keys := st.Clerk(), oneOfEach()
+	ck := st.Clerk()
+	keys := oneOfEach()
 	ck.Put(keys[0], "first") // the client finds the leader
 	n := 0
 	figure.Commands(st.World, func(value string) {

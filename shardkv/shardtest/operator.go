@@ -62,7 +62,8 @@ func operatorSwarm(st *Store) {
 // wrongGroups draws times in which clients and groups reach another group at a group's address.
 func (st *Store) wrongGroups() (s fault.Schedule) {
 	for range st.rand.IntN(4) {
-		order, i := st.rand.Perm(len(st.Groups)), st.rand.IntN(perGroup)
+		order := st.rand.Perm(len(st.Groups))
+		i := st.rand.IntN(perGroup)
 		meant, reached := st.Groups[order[0]], st.Groups[order[1]]
 		outside := slices.DeleteFunc(append(st.names(), "client*"),
 			func(name string) bool { return slices.Contains(meant.Servers, name) })

@@ -104,7 +104,8 @@ func (o *owners) note(e *labrpc.Event, num int, shards assignment) {
 		o.w.Record(sim.Event{Kind: trace.Shown, Node: e.To, Text: "owners",
 			State: map[string]any{"Num": num, "Owners": shards}})
 	}
-	o.configs[num], o.latest = shards, max(o.latest, num)
+	o.configs[num] = shards
+	o.latest = max(o.latest, num)
 	o.assign(num, shards[:])
 	for shard, gid := range shards {
 		o.shards[shard].orphaned = o.shards[shard].orphaned || gid == 0

@@ -67,7 +67,8 @@ func fewSessions(st *Store) {
 	asked := make([][]write, clients)
 	workload := sim.NewWorkload(st.World)
 	for i := range clients {
-		name, key := fmt.Sprint("client/", i), fmt.Sprint("0 ", i)
+		name := fmt.Sprint("client/", i)
+		key := fmt.Sprint("0 ", i)
 		client := st.client(name)
 		workload.Go(name, func(a *sim.Actor) {
 			r := st.Rand(name)
@@ -153,7 +154,8 @@ func lateLocks(st *Store) {
 	workload := sim.NewWorkload(st.World)
 	for i := range clients {
 		name := fmt.Sprint("client/", i)
-		lock, r := kvraft.NewLock(st.client(name), "0 lock", name), st.Rand(name)
+		lock := kvraft.NewLock(st.client(name), "0 lock", name)
+		r := st.Rand(name)
 		workload.Go(name, func(a *sim.Actor) {
 			pause := func() { a.Sleep(time.Duration(r.Int64N(int64(15 * time.Second)))) }
 			for range each {

@@ -20,7 +20,8 @@ func silentOwner(st *Store) {
 		owner := round % 2
 		st.Move(shardOf(key), owner)
 		ck.Put(key, fmt.Sprint(round)) // now the client knows the owner
-		servers, alone := st.Groups[owner].Servers, []string{ck.name()}
+		servers := st.Groups[owner].Servers
+		alone := []string{ck.name()}
 		st.inject(fault.Schedule{{Kind: "cut", From: alone, To: servers},
 			{Kind: "cut", From: servers, To: alone}})
 		var answered atomic.Bool

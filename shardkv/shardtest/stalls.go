@@ -35,7 +35,8 @@ func stalled(st *Store) {
 	st.AtLeastInTen("operations", 500)
 	st.AtLeastInTen("changes", 50)
 	st.Join(0, 1)
-	in, keys := map[int]bool{0: true, 1: true}, oneOfEach()
+	in := map[int]bool{0: true, 1: true}
+	keys := oneOfEach()
 	st.ids = clients
 	verifier := st.Clerk()
 	rsmtest.Stalls{
@@ -48,7 +49,8 @@ func stalled(st *Store) {
 					a.Sleep(st.ms(0, 250))
 				}
 			}
-			ck, writes := st.clerk(number), 0
+			ck := st.clerk(number)
+			writes := 0
 			return func(*sim.Actor) {
 				if key := keys[r.IntN(len(keys))]; r.IntN(2) == 0 {
 					ck.Get(key)
@@ -65,7 +67,8 @@ func stalled(st *Store) {
 					in[g] = true
 				}
 			}
-			config, written := st.Config(), map[int]bool{}
+			config := st.Config()
+			written := map[int]bool{}
 			for _, key := range keys {
 				verifier.Get(key)
 				if gid := config.Shards[shardOf(key)]; !written[gid] {

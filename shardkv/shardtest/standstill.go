@@ -28,7 +28,8 @@ type awaited struct {
 func (w *waiting) begin(op *awaited, now time.Duration) (answered func(now time.Duration)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.open = append(w.open, op); len(w.open) == 1 {
+	w.open = append(w.open, op)
+	if len(w.open) == 1 {
 		w.since = now
 	}
 	return func(now time.Duration) {
@@ -78,7 +79,7 @@ func (o *owners) lastMove(shard int) contract.Message {
 	for num := o.latest; num > 0; num-- {
 		is, seen := o.configs[num]
 		was, seenBefore := o.configs[num-1]
-		if !seen || !seenBefore && num > 1 {
+		if !seen || (!seenBefore && num > 1) {
 			break
 		} else if is[shard] != was[shard] {
 			return contract.Say("Its key is in shard %d, which configuration %d moves from group "+

@@ -53,7 +53,8 @@ func staticShards(st *Store) {
 	ks := st.twoHalves()
 	st.Crash(1)
 	st.checkLogs()
-	died, bound := st.Now(), st.within(2*time.Second)
+	died := st.Now()
+	bound := st.within(2 * time.Second)
 	if n, last := st.countAnswers(ks.readers(st.Ctrler)); n != half {
 		st.Abort("keys of a dead group wait, and no others do", "",
 			"%v after one of two groups died, gets of %d keys were answered, and the other has %d",
@@ -100,7 +101,8 @@ func rejection(st *Store) {
 	}
 	// The other clients must end, too. Some wait until both controllers have one configuration.
 	ended := func() bool { return answers() == 2*half }
-	if st.Leave(1); !st.Eventually(st.healthy(), ended) {
+	st.Leave(1)
+	if !st.Eventually(st.healthy(), ended) {
 		admin.Join(map[int][]string{gidOf(1): st.Groups[1].Servers})
 		admin.Leave([]int{gidOf(1)})
 		st.Eventually(st.healthy(), ended)

@@ -67,7 +67,8 @@ func (st *Store) swarm(span time.Duration) {
 // newUser returns a client of a mix. It only appends, so that values keep the evidence of every
 // write.
 func (st *Store) newUser() rsmtest.User {
-	ck, writes := st.Clerk(), 0
+	ck := st.Clerk()
+	writes := 0
 	name := func(key int) string { return fmt.Sprint(key%10, "/", key) }
 	return rsmtest.User{Name: ck.name(),
 		Read: func(key int) { ck.Get(name(key)) },

@@ -50,7 +50,8 @@ func SumsOfAdded(sums map[string]int64, failed, skipped int) Message {
 func stops(sums map[string]int64) (names []Message, runs int64) {
 	for _, counter := range slices.Sorted(maps.Keys(sums)) {
 		if check, ok := strings.CutPrefix(counter, Unjudged); ok {
-			names, runs = append(names, Term(check)), runs+sums[counter]
+			names = append(names, Term(check))
+			runs = runs + sums[counter]
 		}
 	}
 	return names, runs

@@ -11,7 +11,8 @@ import (
 // if the values are equal, or short enough to be compared at a glance.
 func Difference(got, want any) Message {
 	const long = 40
-	a, b := fmt.Sprint(got), fmt.Sprint(want)
+	a := fmt.Sprint(got)
+	b := fmt.Sprint(want)
 	if a == b || max(len(a), len(b)) <= long {
 		return Message{}
 	}
@@ -26,7 +27,8 @@ func Difference(got, want any) Message {
 // around quotes the part of a text around an offset, in whole characters.
 func around(text string, at int) string {
 	const before, after = 10, 12
-	from, to := 0, len(text)
+	from := 0
+	to := len(text)
 	for i := range text {
 		if i <= at-before {
 			from = i

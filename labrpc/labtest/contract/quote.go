@@ -55,7 +55,9 @@ func (l SourceLine) rows(t Translation) (rows []string) {
 	row := fmt.Sprintf("  %s:%d ", l.File, l.Line)
 	add := func(gap, part string) {
 		if columns(row+gap+part) > codeWidth {
-			rows, row, gap = append(rows, strings.TrimRight(row, " ")), indent, ""
+			rows = append(rows, strings.TrimRight(row, " "))
+			row = indent
+			gap = ""
 		}
 		row += gap + part
 	}
@@ -75,7 +77,8 @@ func (l SourceLine) rows(t Translation) (rows []string) {
 		if columns(indent+remark) <= codeWidth {
 			add("  ", remark)
 		} else {
-			rows, row = append(rows, row), indent+"//"
+			rows = append(rows, row)
+			row = indent + "//"
 			for word := range strings.SplitSeq(l.Remark.In(t), " ") {
 				add(" ", word)
 			}

@@ -186,7 +186,8 @@ const Margin = 10
 // In returns the field as a report has it: the label, and beside it the indented lines. A field
 // without a label is not indented, and one without lines is "".
 func (f Field) In(t Translation) string {
-	text, label := f.Text(t), t.Of(string(f.Label))
+	text := f.Text(t)
+	label := t.Of(string(f.Label))
 	if len(f.Lines) == 0 {
 		return ""
 	} else if label == "" {
@@ -200,7 +201,8 @@ func (f Field) In(t Translation) string {
 func columns(text string) (n int) {
 	const firstCJK = 0x2e80
 	for _, r := range text {
-		if n++; r >= firstCJK {
+		n++
+		if r >= firstCJK {
 			n++
 		}
 	}

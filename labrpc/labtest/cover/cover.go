@@ -24,7 +24,8 @@ func Enable() { enabled.Store(true) }
 // Mark notes that the block with a number runs. Code that is built with -race must not call it:
 // the race detector takes it for synchronization, and would miss data races.
 func Mark(block uint) {
-	word, bit := &marks[block%Capacity/64], uint64(1)<<(block%64)
+	word := &marks[block%Capacity/64]
+	bit := uint64(1) << (block % 64)
 	if word.Load()&bit == 0 {
 		word.Or(bit)
 	}

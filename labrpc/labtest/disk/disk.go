@@ -139,7 +139,8 @@ func (d *Disk) SetLatency(latency labrpc.Dist) {
 func (d *Disk) SetRate(bytesPerSecond int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.rate, d.busy = bytesPerSecond, time.Time{}
+	d.rate = bytesPerSecond
+	d.busy = time.Time{}
 }
 
 // Hang makes every Sync and Replace wait until Hang(false) is called or the machine crashes.
@@ -165,7 +166,8 @@ func (d *Disk) FailWrites(n int) {
 func (d *Disk) CrashAtWrite(k int, mode CrashMode) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.crashIn, d.crashHow = max(k, 0), mode
+	d.crashIn = max(k, 0)
+	d.crashHow = mode
 }
 
 // OnTouched replaces [Events.Touched].
@@ -193,7 +195,8 @@ func (d *Disk) Crash(mode CrashMode) {
 		case Torn:
 			f.cut(f.tear(d.dice("tear "+name, d.crashes)))
 		case Zeros:
-			size, r := f.size, d.dice("tear "+name, d.crashes)
+			size := f.size
+			r := d.dice("tear "+name, d.crashes)
 			f.cut([]int{f.durable, f.tear(r)}[r.IntN(2)])
 			f.append(make([]byte, size-f.size))
 		}
@@ -302,7 +305,7 @@ func (v *Volume) delay(bytes int) time.Duration {
 	d := v.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if v.epoch != d.epoch || d.latency.IsZero() && d.rate == 0 {
+	if v.epoch != d.epoch || (d.latency.IsZero() && d.rate == 0) {
 		return 0
 	}
 	d.slow++
@@ -323,7 +326,8 @@ func (v *Volume) delay(bytes int) time.Duration {
 // judge decides the fate of the present write; d.mu is held.
 func (d *Disk) judge() (f writeFate) {
 	if d.crashIn > 0 {
-		if d.crashIn--; d.crashIn == 0 {
+		d.crashIn--
+		if d.crashIn == 0 {
 			f.crash, f.err = d.crashHow, ErrCrashed
 			return f
 		}
@@ -345,7 +349,7 @@ func (f writeFate) happens(op string, d *Disk) bool {
 	case op == "append":
 		return true // the crash decides how much of it survives
 	case op == "replace":
-		return f.crash == Keep || f.crash != Lose && d.dice("replace", d.crashes).IntN(2) == 0
+		return f.crash == Keep || (f.crash != Lose && d.dice("replace", d.crashes).IntN(2) == 0)
 	}
 	return false
 }

@@ -21,12 +21,14 @@ func (f *file) append(b []byte) {
 	if n := len(f.chunks); n > 0 {
 		c := f.chunks[n-1]
 		room := min(cap(c)-len(c), len(b))
-		f.chunks[n-1], b = append(c, b[:room]...), b[room:]
+		f.chunks[n-1] = append(c, b[:room]...)
+		b = b[room:]
 	}
 	for len(b) > 0 {
 		c := make([]byte, 0, min(max(f.size, minChunk), maxChunk))
 		n := min(cap(c), len(b))
-		f.chunks, b = append(f.chunks, append(c, b[:n]...)), b[n:]
+		f.chunks = append(f.chunks, append(c, b[:n]...))
+		b = b[n:]
 	}
 }
 

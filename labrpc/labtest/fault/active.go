@@ -162,9 +162,10 @@ func (a *Active) Heal() {
 // KeepsDown reports whether an added fault keeps a machine down. If so, the machine starts at the
 // end of that fault, even if something else has crashed it.
 func (a *Active) KeepsDown(node string) (down bool) {
-	crashed, armed := a.addedOn(node, "crash"), a.addedOn(node, "crashatwrite")
+	crashed := a.addedOn(node, "crash")
+	armed := a.addedOn(node, "crashatwrite")
 	a.updateNode(node, func(v *nodeState) {
-		down = crashed || armed && v.crashedAtWrite
+		down = crashed || (armed && v.crashedAtWrite)
 		v.crashedByFault = v.crashedByFault || down
 	})
 	return down
@@ -185,7 +186,8 @@ func (a *Active) all() []*activeFault {
 
 // act changes the stage for a fault that has just begun or ended.
 func (a *Active) act(f *Fault, k *kind, onNode func(*Active, *Fault, string)) {
-	quorum, heals := a.Quorum(), f.Kind == "quorum"
+	quorum := a.Quorum()
+	heals := f.Kind == "quorum"
 	if k.link != nil || heals {
 		a.stage.SetConditions(a.conditions())
 	}
@@ -193,7 +195,7 @@ func (a *Active) act(f *Fault, k *kind, onNode func(*Active, *Fault, string)) {
 		a.stage.SetCourse(quorum == nil && a.any("unreliable"),
 			quorum == nil && a.any("long-reordering"))
 	}
-	if k.routes || heals && a.any("misroute") {
+	if k.routes || (heals && a.any("misroute")) {
 		a.operated.SetRoutes(a.routes())
 	}
 	if onNode == nil {
@@ -218,7 +220,8 @@ func (a *Active) conditions() func(from, to string) labrpc.Conditions {
 	}
 	quorum := a.quorum()
 	return func(from, to string) labrpc.Conditions {
-		c, shielded := Healthy, healed(quorum, from, to)
+		c := Healthy
+		shielded := healed(quorum, from, to)
 		for _, f := range onLinks {
 			if !shielded || f.Added {
 				f.effect(from, to, &c)
@@ -263,7 +266,8 @@ func (a *Active) updateNode(node string, change func(*nodeState)) {
 // crash crashes a machine. If the scenario has crashed the machine already, the end of the fault
 // does not restart it.
 func (a *Active) crash(f *Fault, node string) {
-	up, now := a.stage.Up(node), a.stage.Now()
+	up := a.stage.Up(node)
+	now := a.stage.Now()
 	a.updateNode(node, func(v *nodeState) {
 		up = up || v.restarted == now
 		v.crashedByFault = v.crashedByFault || up
@@ -276,7 +280,8 @@ func (a *Active) crash(f *Fault, node string) {
 
 // letUp restarts a machine that a fault crashed, unless another fault keeps it down.
 func (a *Active) letUp(node string) {
-	crashed, armed := len(a.on(node, "crash")) > 0, len(a.on(node, "crashatwrite")) > 0
+	crashed := len(a.on(node, "crash")) > 0
+	armed := len(a.on(node, "crashatwrite")) > 0
 	up := false
 	a.updateNode(node, func(v *nodeState) {
 		up = v.crashedByFault && !crashed && !(armed && v.crashedAtWrite)

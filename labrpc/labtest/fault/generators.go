@@ -68,7 +68,8 @@ func (d *draw) again(mean time.Duration, f func(at time.Duration)) {
 	at := d.exp(min(mean, d.span/2))
 	for {
 		f(min(at, d.span*9/10))
-		if at += d.exp(mean); at >= d.span {
+		at += d.exp(mean)
+		if at >= d.span {
 			return
 		}
 	}
@@ -215,7 +216,8 @@ func randomPartitions(r *rand.Rand, nodes []string, span time.Duration) Schedule
 func bridge(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	d.inTurn(1500*time.Millisecond, func(at time.Duration) time.Duration {
-		long, all := d.ms(300, 4000), some(r, nodes, len(nodes))
+		long := d.ms(300, 4000)
+		all := some(r, nodes, len(nodes))
 		if bridge, rest := all[0], all[1:]; len(rest) >= 2 {
 			half := len(rest) / 2
 			d.add(at, long, Fault{Kind: "partition", Groups: [][]string{
@@ -236,7 +238,8 @@ func majorityRing(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	reach := (len(nodes)/2 + 1) / 2 // on either side; with the node itself 2·reach+1, a majority
 	d.inTurn(1500*time.Millisecond, func(at time.Duration) time.Duration {
-		long, ring := d.ms(300, 4000), some(r, nodes, len(nodes))
+		long := d.ms(300, 4000)
+		ring := some(r, nodes, len(nodes))
 		groups := make([][]string, len(ring))
 		for i := range ring {
 			for j := range reach + 1 {
@@ -257,8 +260,10 @@ func OneWayCuts(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		return nil
 	}
 	d.again(900*time.Millisecond, func(at time.Duration) {
-		two, long := some(r, nodes, 2), d.ms(100, 3000)
-		one, rest := two[:1], others(nodes, two[0])
+		two := some(r, nodes, 2)
+		long := d.ms(100, 3000)
+		one := two[:1]
+		rest := others(nodes, two[0])
 		switch r.IntN(4) {
 		case 0:
 			d.add(at, long, Fault{Kind: "cut", From: one, To: rest})
@@ -300,7 +305,8 @@ func swizzleClog(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d.inTurn(time.Second, func(at time.Duration) time.Duration {
 		set := some(r, nodes, 1+r.IntN(len(nodes)))
 		var last time.Duration
-		begins, ends := make([]time.Duration, len(set)), make([]time.Duration, len(set))
+		begins := make([]time.Duration, len(set))
+		ends := make([]time.Duration, len(set))
 		for i := range set {
 			begins[i], last = at+last, last+d.ms(10, 300)
 		}
@@ -339,7 +345,8 @@ func slowNode(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 func DiskFaults(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	d.again(800*time.Millisecond, func(at time.Duration) {
-		one, long := some(r, nodes, 1), d.ms(200, 2500)
+		one := some(r, nodes, 1)
+		long := d.ms(200, 2500)
 		switch r.IntN(4) {
 		case 0:
 			d.add(at, long, Fault{Kind: "slowdisk", Nodes: one,

@@ -27,8 +27,8 @@ func (a *Active) Observe(e *labrpc.Event) {
 			Among(f.From, from) {
 			hits = append(hits, f.Kind) // or it was meant for that machine: events don't tell
 		}
-		if f.Kind == "unreliable" && e.Why == "unreliable" ||
-			f.Kind == "long-reordering" && e.Why == "long reordering" {
+		if (f.Kind == "unreliable" && e.Why == "unreliable") ||
+			(f.Kind == "long-reordering" && e.Why == "long reordering") {
 			hits = append(hits, f.Kind)
 		}
 		if f.effect == nil || shielded {

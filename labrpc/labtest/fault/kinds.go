@@ -58,8 +58,8 @@ func init() {
 			fields: "nodes",
 			link: func(f *Fault) effect {
 				return func(from, to string, c *labrpc.Conditions) {
-					if IsClient(from) && Among(f.Nodes, to) ||
-						IsClient(to) && Among(f.Nodes, from) {
+					if (IsClient(from) && Among(f.Nodes, to)) ||
+						(IsClient(to) && Among(f.Nodes, from)) {
 						c.Cut = true
 					}
 				}
@@ -161,7 +161,7 @@ func init() {
 			doc:    "these nodes' disks are slow to make writes durable",
 			fields: "nodes latency? rate?",
 			check: func(f *Fault) error {
-				if f.Rate < 0 || f.Rate == 0 && f.Latency.IsZero() {
+				if f.Rate < 0 || (f.Rate == 0 && f.Latency.IsZero()) {
 					return fmt.Errorf("a slow disk has a latency, or a rate above 0")
 				}
 				return nil
@@ -282,13 +282,15 @@ func partitionEffect(f *Fault) effect {
 	return func(from, to string, c *labrpc.Conditions) {
 		hasFrom, hasTo := false, false
 		for _, g := range f.Groups {
-			a, b := Among(g, from), Among(g, to)
+			a := Among(g, from)
+			b := Among(g, to)
 			if a && b {
 				return
 			}
-			hasFrom, hasTo = hasFrom || a, hasTo || b
+			hasFrom = hasFrom || a
+			hasTo = hasTo || b
 		}
-		c.Cut = c.Cut || hasFrom && hasTo
+		c.Cut = c.Cut || (hasFrom && hasTo)
 	}
 }
 
@@ -306,7 +308,8 @@ func worsen(c, by *labrpc.Conditions) {
 	if !by.Delay.IsZero() {
 		c.Delay = by.Delay
 	}
-	c.Cut, c.Hold = c.Cut || by.Cut, c.Hold || by.Hold
+	c.Cut = c.Cut || by.Cut
+	c.Hold = c.Hold || by.Hold
 	if by.Bandwidth > 0 && (c.Bandwidth == 0 || by.Bandwidth < c.Bandwidth) {
 		c.Bandwidth, c.Queue = by.Bandwidth, by.Queue
 	}

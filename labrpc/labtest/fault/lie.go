@@ -62,7 +62,8 @@ func lie(body any, n int, earlier []any) (changed string) {
 	if len(places) == 0 {
 		return ""
 	}
-	p, how := places[(n-1)/3%len(places)], (n-1)%3
+	p := places[(n-1)/3%len(places)]
+	how := (n - 1) % 3
 	before := text(p.value)
 	switch {
 	case p.value.Kind() == reflect.Bool:

@@ -183,7 +183,8 @@ func (a *Active) admit(f *Fault, node string) *mistake {
 
 // exchange restarts a machine on the disk that other returns, with its description.
 func (a *Active) exchange(f *Fault, node string, other func(own disk.Image) (disk.Image, string)) {
-	m, d := a.admit(f, node), a.stage.Disk(node)
+	m := a.admit(f, node)
+	d := a.stage.Disk(node)
 	if m == nil {
 		return
 	}
@@ -203,7 +204,8 @@ func (a *Active) exchange(f *Fault, node string, other func(own disk.Image) (dis
 // undo ends a mistake. A machine that has written to a damaged disk of its own keeps it, since it
 // may have made new promises.
 func (a *Active) undo(f *Fault, node string) {
-	m, d := a.mistakeOn(node), a.stage.Disk(node)
+	m := a.mistakeOn(node)
+	d := a.stage.Disk(node)
 	if m == nil || m.fault != f || m.ending {
 		return
 	}

@@ -32,7 +32,8 @@ func stragglers(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		return nil
 	}
 	d.again(time.Second, func(at time.Duration) {
-		from, least := some(r, nodes, 1), d.ms(500, 4000)
+		from := some(r, nodes, 1)
+		least := d.ms(500, 4000)
 		to := some(r, others(nodes, from...), 1+r.IntN(len(nodes)-1))
 		d.add(at, d.ms(200, 3000), Fault{Kind: "link", From: from, To: to,
 			Link: &labrpc.Conditions{Reorder: min(1, d.chance(0.1, 1.5)),
@@ -90,8 +91,10 @@ func MixUps(r *rand.Rand, nodes, strangers []string, span time.Duration) Schedul
 		return nil
 	}
 	d.again(time.Second, func(at time.Duration) {
-		i, long := r.IntN(len(nodes)), d.ms(300, 3000)
-		one, rest := []string{nodes[i]}, others(nodes, nodes[i])
+		i := r.IntN(len(nodes))
+		long := d.ms(300, 3000)
+		one := []string{nodes[i]}
+		rest := others(nodes, nodes[i])
 		other := some(r, rest, 1)
 		if len(strangers) > 0 && r.IntN(2) == 0 {
 			other = []string{strangers[i%len(strangers)]} // the same ID is the hardest to notice

@@ -41,7 +41,7 @@ func (a *Active) quorum() (names []string) {
 // healed reports whether a quorum, which may be nil, shields a link from faults.
 func healed(quorum []string, from, to string) bool {
 	return quorum != nil &&
-		(IsClient(from) || IsClient(to) || Among(quorum, from) && Among(quorum, to))
+		(IsClient(from) || IsClient(to) || (Among(quorum, from) && Among(quorum, to)))
 }
 
 // OnlyQuorum draws a liveness phase, which begins at once and lasts until World.Heal. The machines
@@ -50,7 +50,8 @@ func healed(quorum []string, from, to string) bool {
 func OnlyQuorum(r *rand.Rand, nodes, quorum []string) Schedule {
 	s := Schedule{{Kind: "quorum", Nodes: slices.Clone(quorum)}}
 	for _, node := range others(nodes, quorum...) {
-		one, peers := []string{node}, others(nodes, node)
+		one := []string{node}
+		peers := others(nodes, node)
 		if r.IntN(3) == 0 && len(peers) > 0 {
 			peers = some(r, peers, 1+r.IntN(len(peers)))
 		}

@@ -8,7 +8,8 @@ import (
 // some followers, none, or only one direction of its links.
 func Strike(r *rand.Rand, nodes []string, leader string) Fault {
 	d := draw{r: r}
-	one, rest := []string{leader}, others(nodes, leader)
+	one := []string{leader}
+	rest := others(nodes, leader)
 	f := Fault{For: d.ms(100, 1500), Nodes: one}
 	if len(rest) == 0 {
 		f.Kind, f.Mode = "crash", d.mode()

@@ -25,7 +25,8 @@ func Swarm(r *rand.Rand, nodes []string, span time.Duration, generators ...strin
 	}
 	// each generator has a stream of its own, so that it draws the same in any mix
 	key := r.Uint64()
-	streams, on := make([]*rand.Rand, len(all)), make([]bool, len(all))
+	streams := make([]*rand.Rand, len(all))
+	on := make([]bool, len(all))
 	for i, g := range all {
 		streams[i] = rand.New(rand.NewPCG(key, hash(g.Name)))
 		on[i] = streams[i].IntN(2) == 0

@@ -14,7 +14,8 @@ func bind(addr string) (io.Closer, error) {
 	if err != nil {
 		return nil, err
 	}
-	family, name := syscall.AF_INET, syscall.Sockaddr(&syscall.SockaddrInet4{Port: at.Port})
+	family := syscall.AF_INET
+	name := syscall.Sockaddr(&syscall.SockaddrInet4{Port: at.Port})
 	if ip := at.IP.To4(); ip != nil {
 		name = &syscall.SockaddrInet4{Port: at.Port, Addr: [4]byte(ip)}
 	} else if at.IP != nil {

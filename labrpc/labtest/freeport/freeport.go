@@ -39,7 +39,8 @@ func Reserve(n int) (first int, err error) {
 		return 0, fmt.Errorf("can't reserve %d ports", n)
 	}
 	for range 1000 {
-		first, err = from+rand.N(rangeSize-n+1), nil
+		first = from + rand.N(rangeSize-n+1)
+		err = nil
 		for i := 0; i < n && err == nil; i++ {
 			err = Claim(loopback(first + i))
 		}

@@ -65,7 +65,8 @@ func (h Hunter) Hunt(a *sim.Actor, span time.Duration) {
 
 // lookOut makes the hunter strike after some of its moments.
 func (x *hunt) lookOut() {
-	r, n := x.w.Rand("hunter's moments"), 0
+	r := x.w.Rand("hunter's moments")
+	n := 0
 	x.w.OnEvent(func(e sim.Event) {
 		if e.At < x.over && x.Moment(e) && r.IntN(3) == 0 {
 			n++
@@ -104,7 +105,8 @@ func (x *hunt) strike(a *sim.Actor, leader string) {
 		return
 	}
 	f := fault.Strike(x.r, x.Nodes, leader)
-	f.At, f.For = aMoment, min(f.For, x.over-now)
+	f.At = aMoment
+	f.For = min(f.For, x.over-now)
 	x.free = now + f.For + time.Duration(20+x.r.IntN(600))*time.Millisecond
 	x.mu.Unlock()
 	x.w.Count("hunted")

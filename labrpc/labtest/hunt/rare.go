@@ -68,8 +68,8 @@ func (h Rare) Hunt(a *sim.Actor, span time.Duration) {
 
 // observe counts a message that was sent, and may strike at it.
 func (x *rareHunt) observe(e *labrpc.Event) {
-	if e.Kind != labrpc.Sent && e.Kind != labrpc.Replied || e.Due.IsZero() ||
-		x.a.Now() >= x.over || x.Wanted != nil && !x.Wanted(e) {
+	if (e.Kind != labrpc.Sent && e.Kind != labrpc.Replied) || e.Due.IsZero() ||
+		x.a.Now() >= x.over || (x.Wanted != nil && !x.Wanted(e)) {
 		return
 	}
 	kind := x.kindOf(e)
@@ -102,7 +102,8 @@ var codeFields = []string{"Err", "Kind", "Op", "Type"}
 
 // appendShape appends those parts of a message that have few values.
 func appendShape(b []byte, v reflect.Value) []byte {
-	switch v = reflect.Indirect(v); v.Kind() {
+	v = reflect.Indirect(v)
+	switch v.Kind() {
 	case reflect.Bool:
 		return strconv.AppendBool(b, v.Bool())
 	case reflect.Slice, reflect.Map:
@@ -131,11 +132,13 @@ func (x *rareHunt) strike(e *labrpc.Event) {
 	if x.groupOf(target) == nil {
 		target = ends[1-slices.Index(ends, target)]
 	}
-	group, arrival := x.groupOf(target), time.Until(e.Due)+aMoment
+	group := x.groupOf(target)
+	arrival := time.Until(e.Due) + aMoment
 	// From a restart that nobody notices to an absence that outlasts an election.
 	long := sim.LogUniform(x.r, 20*time.Millisecond, 1500*time.Millisecond).
 		Truncate(time.Millisecond)
-	if long = min(long, x.over-x.a.Now()-arrival); group == nil || long <= 0 {
+	long = min(long, x.over-x.a.Now()-arrival)
+	if group == nil || long <= 0 {
 		return
 	}
 	faults := x.draw(ends[0], ends[1], target, group, arrival)

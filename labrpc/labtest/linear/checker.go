@@ -38,7 +38,9 @@ var stepExited = contract.Say("Step has ended its goroutine, as t.Fatal does. Le
 // goroutines.
 func (c *checker) guard() {
 	c.partition, c.model.Partition, c.model.PartitionEvent = c.model.Partition, nil, nil
-	step, inContext, equal := c.model.Step, c.model.StepContext, c.model.Equal
+	step := c.model.Step
+	inContext := c.model.StepContext
+	equal := c.model.Equal
 	if inContext == nil {
 		inContext = func(_ context.Context, state, input, output any) (bool, any) {
 			return step(state, input, output)

@@ -115,7 +115,8 @@ func upTo(ops []porcupine.Operation, t int64) (begun []porcupine.Operation) {
 			if r, ok := op.Input.(ReadOnly); ok && r.ReadOnly() {
 				continue
 			}
-			op.Output, op.Return = Unknown{}, t+1
+			op.Output = Unknown{}
+			op.Return = t + 1
 		}
 		begun = append(begun, op)
 	}

@@ -50,7 +50,8 @@ func (c *checker) order(part, ops []porcupine.Operation) (o trace.Order, ok bool
 			o.Left = append(o.Left, was.inTrace())
 		}
 	}
-	if o.Legal = found.result == porcupine.Ok; !o.Legal {
+	o.Legal = found.result == porcupine.Ok
+	if !o.Legal {
 		called := asCalled(part, ops)
 		until := c.breaks(called)
 		for _, op := range called {

@@ -107,7 +107,9 @@ func (c *checker) askFor(steps, perStep int64, model porcupine.Model,
 	parts [][]porcupine.Operation, orders bool) (s search, ok bool) {
 	var left atomic.Int64 // in illegal steps
 	left.Store(steps * perStep)
-	unlimited, step, equal := model, model.StepContext, model.Equal
+	unlimited := model
+	step := model.StepContext
+	equal := model.Equal
 	model.StepContext = func(ctx context.Context, state, input, output any) (bool, any) {
 		if left.Add(-1) < 0 {
 			return false, nil // without any legal step, porcupine soon ends

@@ -80,7 +80,8 @@ func (c *checker) fitsByWindows(model porcupine.Model, part []porcupine.Operatio
 		for range lookahead {
 			p = p.before
 		}
-		state, placed := p.state, [window]bool{}
+		state := p.state
+		placed := [window]bool{}
 		model.Init = func() any { return state }
 		for ; p.length > 0; p = p.before {
 			placed[p.op] = true

@@ -167,7 +167,9 @@ func Load(r io.Reader) (*Case, error) {
 			return c.parseLine(line)
 		}
 		if c, err = parseHeader(line); err == nil {
-			c.line, c.Release, c.Without = n, release, without
+			c.line = n
+			c.Release = release
+			c.Without = without
 		}
 		return err
 	})
@@ -202,7 +204,8 @@ func parseHeader(line []byte) (*Case, error) {
 		return nil, err
 	}
 	suite, scenario := path.Split(j.Case) // a suite may be called kvraft1/rsm
-	if suite = strings.TrimSuffix(suite, "/"); suite == "" || scenario == "" {
+	suite = strings.TrimSuffix(suite, "/")
+	if suite == "" || scenario == "" {
 		return nil,
 			fmt.Errorf(`the first line must be {"case":"suite/scenario",…}, not %q`,
 				j.Case)
@@ -292,6 +295,8 @@ func (c *Case) Save(path string) error {
 // Clone returns a copy whose lists can be modified.
 func (c *Case) Clone() *Case {
 	d := *c
-	d.Faults, d.Ops, d.Sizes = slices.Clone(c.Faults), slices.Clone(c.Ops), maps.Clone(c.Sizes)
+	d.Faults = slices.Clone(c.Faults)
+	d.Ops = slices.Clone(c.Ops)
+	d.Sizes = maps.Clone(c.Sizes)
 	return &d
 }

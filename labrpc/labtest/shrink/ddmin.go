@@ -20,7 +20,9 @@ func minimize[T any](items []T, beside int, first func(candidates [][]T) int) []
 			case -1:
 				at += chunk * len(candidates)
 			default:
-				items, at, removed = candidates[i], at+chunk*i, true
+				items = candidates[i]
+				at = at + chunk*i
+				removed = true
 			}
 		}
 		switch {

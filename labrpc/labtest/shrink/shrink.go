@@ -80,7 +80,8 @@ func Shrink(f *Failure) *Result {
 	s := &shrinker{Failure: &smaller, deadline: began.Add(f.Budget), spare: spare}
 	searched := s.fewerStalls()
 	if f.MayDiffer {
-		s.retries, s.spare = 19, max(s.Violation.At, time.Second)
+		s.retries = 19
+		s.spare = max(s.Violation.At, time.Second)
 	}
 	if !s.begin() {
 		return nil
@@ -98,21 +99,27 @@ func Shrink(f *Failure) *Result {
 	script := f.Script(true)
 	r := &Result{FaultsBefore: len(withStalls(script.Faults(), f.Stalls)),
 		OpsBefore: len(script.Ops), Stopped: s.late || time.Now().After(s.deadline) ||
-			!searched && len(s.outcome.Stalls) > 1}
+			(!searched && len(s.outcome.Stalls) > 1)}
 	s.late, s.deadline = false, s.deadline.Add(lastRuns)
-	if s.tidy(); s.best.Until > 0 && s.outcome.Ended > s.best.Until {
+	s.tidy()
+	if s.best.Until > 0 && s.outcome.Ended > s.best.Until {
 		// Its last run went on after the failure, and the case now ends sooner.
 		s.runs++
 		if o := s.Run(s.best); alike(o.Violation, s.Violation) {
 			s.best.Digest = o.Digest
 		}
 	}
-	r.Case, r.Outcome, r.Runs = s.best, s.outcome, s.runs
-	r.Faults, r.Ops = len(s.best.Faults), len(s.best.Ops)
+	r.Case = s.best
+	r.Outcome = s.outcome
+	r.Runs = s.runs
+	r.Faults = len(s.best.Faults)
+	r.Ops = len(s.best.Ops)
 	own := 0
 	if !s.best.Played { // the scenario causes faults and drives clients besides
 		script := s.outcome.Script(true)
-		r.Faults, r.Ops, own = len(script.Faults()), len(script.Ops), len(script.Own)
+		r.Faults = len(script.Faults())
+		r.Ops = len(script.Ops)
+		own = len(script.Own)
 	}
 	r.sizes = new(smallerSizes(f.Sizes, s.best.Sizes))
 	r.Sizes = r.sizes.String()
@@ -142,7 +149,7 @@ func (r *Result) Message() contract.Message {
 	if r.Faults == r.FaultsBefore && r.Ops == r.OpsBefore {
 		m = contract.Say("no fault or operation could be left out")
 		// Only a played case can leave out operations, or the faults that a scenario relies on.
-		if r.Stopped || r.Ops+r.Faults > 0 && !r.Case.Played {
+		if r.Stopped || (r.Ops+r.Faults > 0 && !r.Case.Played) {
 			m = contract.Say("no fault or operation was left out")
 		}
 	}
@@ -152,7 +159,8 @@ func (r *Result) Message() contract.Message {
 	if r.sizes != nil && r.sizes.String() == r.Sizes {
 		sizes = *r.sizes
 	}
-	if m = contract.Join("; ", m, sizes); r.Stopped {
+	m = contract.Join("; ", m, sizes)
+	if r.Stopped {
 		m = contract.Say("%s; the time ran out, and a larger budget may leave less", m)
 	}
 	return m
@@ -167,8 +175,8 @@ func (s *shrinker) begin() bool {
 		}
 		for _, apart := range []bool{true, false} {
 			c := s.Case.Clone()
-			c.Check, c.Plan = s.Violation.Check,
-				sim.Plan{Until: s.Violation.At + s.spare, Played: played, Varied: s.Varied}
+			c.Check = s.Violation.Check
+			c.Plan = sim.Plan{Until: s.Violation.At + s.spare, Played: played, Varied: s.Varied}
 			script := s.Script(apart)
 			script.Later = withStalls(script.Later, s.Stalls)
 			if s.Violation.Check == sim.TimeLimit && len(script.Later)+len(s.Sizes) == 0 {
@@ -195,7 +203,8 @@ const spare = 10 * time.Millisecond
 // do, the case fails again in a few runs, and so must all others: what is rare is hard to use.
 func (s *shrinker) settle() {
 	s.runs++
-	if s.retries = 4; s.Run(s.best).Digest == s.outcome.Digest {
+	s.retries = 4
+	if s.Run(s.best).Digest == s.outcome.Digest {
 		s.retries, s.spare = 0, spare
 		s.best.Until = s.outcome.Violation.At + spare
 	}
@@ -209,10 +218,12 @@ func (s *shrinker) size() string { return fmt.Sprint(*s.best) }
 // ones.
 func (s *shrinker) first(candidates []*Case) int {
 	began := time.Now()
-	if s.late = s.late || s.best != nil && began.Add(s.took).After(s.deadline); s.late {
+	s.late = s.late || (s.best != nil && began.Add(s.took).After(s.deadline))
+	if s.late {
 		return -2
 	}
-	outcomes, runs := make([]*sim.Outcome, len(candidates)), make([]int, len(candidates))
+	outcomes := make([]*sim.Outcome, len(candidates))
+	runs := make([]int, len(candidates))
 	var all errgroup.Group
 	for i, c := range candidates {
 		all.Go(func() (err error) {
@@ -385,7 +396,7 @@ func (s *shrinker) fewerMachines() {
 		}
 	}
 	for s.best.Played &&
-		(s.try(drop(2)) || s.try(drop(1)) || s.Learners && s.try(drop(smallestCluster))) {
+		(s.try(drop(2)) || s.try(drop(1)) || (s.Learners && s.try(drop(smallestCluster)))) {
 	}
 }
 
@@ -416,18 +427,24 @@ func withoutNames(s fault.Schedule, gone func(string) bool) fault.Schedule {
 	rest := fault.Schedule{}
 	for _, f := range s {
 		names := func(all []string) []string { return slices.DeleteFunc(slices.Clone(all), gone) }
-		nodes, from, to := names(f.Nodes), names(f.From), names(f.To)
+		nodes := names(f.Nodes)
+		from := names(f.From)
+		to := names(f.To)
 		var groups [][]string
 		for _, g := range f.Groups {
-			if g = names(g); len(g) > 0 {
+			g = names(g)
+			if len(g) > 0 {
 				groups = append(groups, g)
 			}
 		}
-		nobody := len(f.Nodes) > 0 && len(nodes) == 0 ||
-			len(f.From) > 0 && len(from) == 0 || len(f.To) > 0 && len(to) == 0 ||
-			len(f.Groups) > 0 && len(groups) < 2
+		nobody := (len(f.Nodes) > 0 && len(nodes) == 0) ||
+			(len(f.From) > 0 && len(from) == 0) || (len(f.To) > 0 && len(to) == 0) ||
+			(len(f.Groups) > 0 && len(groups) < 2)
 		if !nobody {
-			f.Nodes, f.From, f.To, f.Groups = nodes, from, to, groups
+			f.Nodes = nodes
+			f.From = from
+			f.To = to
+			f.Groups = groups
 			rest = append(rest, f)
 		}
 	}

@@ -115,7 +115,8 @@ func faultVariants(f fault.Fault) (all []fault.Fault) {
 			func(c *labrpc.Conditions) { c.Bandwidth, c.Queue = 0, 0 },
 		} {
 			if healed := *c; true {
-				if heal(&healed); healed != *c {
+				heal(&healed)
+				if healed != *c {
 					vary(func(g *fault.Fault) { g.Link = &healed })
 				}
 			}
@@ -149,7 +150,8 @@ func (s *shrinker) sooner() {
 		if i >= len(times) {
 			return
 		}
-		from, before := times[i], time.Duration(0)
+		from := times[i]
+		before := time.Duration(0)
 		if i > 0 {
 			before = times[i-1]
 		}

@@ -48,13 +48,15 @@ func (s *shrinker) fewerStalls() (inTime bool) {
 	if len(s.Stalls) == 0 || x.longest == 0 || x.gains(nil) {
 		return true
 	}
-	if x.cutTail(); len(s.Stalls) == 0 {
+	x.cutTail()
+	if len(s.Stalls) == 0 {
 		return true
 	}
 	// A goroutine that stalls with a lock makes others queue for it. The bug is then usually in a
 	// gap of one of those, and that is the place to show.
-	if x.onlyGaps = s.Violation.Check != sim.NoDeadlock; x.onlyGaps {
-		x.onlyGaps = len(s.Stalls) == 1 && onlyGaps(s.Outcome) || x.findSite(s.Gaps)
+	x.onlyGaps = s.Violation.Check != sim.NoDeadlock
+	if x.onlyGaps {
+		x.onlyGaps = (len(s.Stalls) == 1 && onlyGaps(s.Outcome)) || x.findSite(s.Gaps)
 	}
 	if !x.onlyGaps && x.goesOn() {
 		x.findSite(s.Stalls)
@@ -79,7 +81,7 @@ func (x *stallSearch) attempt(stalls fault.Schedule) *sim.Outcome {
 	c.Plan = sim.Plan{Faults: slices.Concat(x.others, stalls), Varied: x.Varied}
 	x.runs++
 	o := x.Run(c)
-	if !alike(o.Violation, x.Violation) || x.onlyGaps && !onlyGaps(o) {
+	if !alike(o.Violation, x.Violation) || (x.onlyGaps && !onlyGaps(o)) {
 		return nil
 	}
 	return o

@@ -76,14 +76,16 @@ type alarm struct {
 }
 
 func (w *World) sleep(who string, d time.Duration) {
-	if w.exitIfEnded(); w.free {
+	w.exitIfEnded()
+	if w.free {
 		time.Sleep(w.toTick(d))
 		w.bubble.Step()
 		w.exitIfEnded()
 		return
 	}
 	w.mu.Lock()
-	at, before := time.Now().Add(d), w.alarm.n
+	at := time.Now().Add(d)
+	before := w.alarm.n
 	w.mu.Unlock()
 	woken := make(chan struct{})
 	w.net.At(at, "wake "+who, func() {
@@ -126,7 +128,7 @@ func (w *World) exitIfEnded() {
 // ExitIfOver ends the calling goroutine if the run is over. A client calls it when a call returns,
 // because the call may have returned only since the network was closed, without a real answer.
 func (w *World) ExitIfOver() {
-	if w.rec.over() || w.isStopped() && w.inScript() {
+	if w.rec.over() || (w.isStopped() && w.inScript()) {
 		runtime.Goexit()
 	}
 }
@@ -197,7 +199,8 @@ func (w *World) Wait() {
 func (w *World) actorDone() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.actors--; w.actors == 0 && w.idle != nil {
+	w.actors--
+	if w.actors == 0 && w.idle != nil {
 		close(w.idle)
 		w.idle = nil
 	}

@@ -75,7 +75,7 @@ func (w *World) spares(kind, machine string) bool {
 	defer w.mu.Unlock()
 	m := w.machines[machine]
 	return slices.Contains(w.added.spared[kind], machine) ||
-		kind == "crash" && m != nil && m.spared.Load()
+		(kind == "crash" && m != nil && m.spared.Load())
 }
 
 // newAdded returns nil if a run has no added faults.
@@ -152,7 +152,8 @@ func (w *World) addEvery(kind string, period time.Duration,
 	if period == 0 {
 		return
 	}
-	a, name := w.added, "added "+kind
+	a := w.added
+	name := "added " + kind
 	r := w.Rand(name)
 	var next func()
 	next = func() {
@@ -191,10 +192,13 @@ func (w *World) add(f fault.Fault) {
 		return
 	}
 	if a.spared["*"] != nil && slices.Contains(slices.Concat(f.Nodes, f.From), "*") {
-		f.Nodes, f.From, f.To = w.targets("*"), nil, nil
+		f.Nodes = w.targets("*")
+		f.From = nil
+		f.To = nil
 	}
 	f = w.survivable(f)
-	f.At, f.Added = w.Now(), true
+	f.At = w.Now()
+	f.Added = true
 	a.begun.Store(true)
 	w.schedule(fault.Schedule{f}, "the user", moment{At: -1})
 }

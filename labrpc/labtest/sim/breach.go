@@ -137,9 +137,11 @@ var unquoted = []string{NoDeadlock, TimeGoesOn, NothingLeft}
 // quote adds to a violation the lines behind it at a moment, if any are known. b has what else
 // is known about it. w.mu is held, or the run is over.
 func (w *World) quote(v *Violation, m stalls.Mark, b Breach) {
-	c, kind, panicked := &v.Failure, w.kindOf(v.Check), v.Check == NoPanic
+	c := &v.Failure
+	kind := w.kindOf(v.Check)
+	panicked := v.Check == NoPanic
 	c.Code = b.Quotes
-	if w.director == nil || c.Code != nil && !panicked && !w.quotesWaits ||
+	if w.director == nil || (c.Code != nil && !panicked && !w.quotesWaits) ||
 		kind == contract.Setup || slices.Contains(unquoted, v.Check) {
 		return
 	}

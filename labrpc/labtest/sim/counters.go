@@ -89,7 +89,7 @@ func (w *World) AtLeastInTen(counter string, n int) {
 // depend on lucky seeds. The counters must rise during the rounds.
 func (w *World) Rounds(n int) iter.Seq[int] {
 	return func(yield func(int) bool) {
-		for i := 0; i < n || i < 4*n && w.lacksShare(); i++ {
+		for i := 0; i < n || (i < 4*n && w.lacksShare()); i++ {
 			if !yield(i) {
 				return
 			}

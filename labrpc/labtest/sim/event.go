@@ -40,7 +40,8 @@ type Event struct {
 
 // Described returns the event with a description as its Text and Words.
 func (e Event) Described(words contract.Message) Event {
-	e.Text, e.Words = words.String(), &words
+	e.Text = words.String()
+	e.Words = &words
 	return e
 }
 
@@ -76,7 +77,8 @@ func (e Event) BriefMessage() contract.Message {
 
 // after returns a beginning, followed by the place, the text and the state of e.
 func (e *Event) after(beginning contract.Message, gap string) contract.Message {
-	where, text := contract.Verbatim(e.Node), contract.Verbatim(e.Text)
+	where := contract.Verbatim(e.Node)
+	text := contract.Verbatim(e.Text)
 	if e.To != "" {
 		var copied contract.Message
 		if e.Copy > 0 {

@@ -52,7 +52,8 @@ func (w *World) schedule(s fault.Schedule, by string, now moment) {
 			w.addStall(s[i])
 			continue
 		}
-		f, key := &s[i], fmt.Sprintf("fault %s %06d", by, first+i)
+		f := &s[i]
+		key := fmt.Sprintf("fault %s %06d", by, first+i)
 		w.after(f.At, key, func() {
 			if w.mayBegin(f) {
 				w.faults.Begin(f)

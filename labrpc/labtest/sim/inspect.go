@@ -43,7 +43,8 @@ func (p *Process) Inspect(server any) {
 	in := &w.inspector
 	i := slices.IndexFunc(in.servers, func(s *inspected) bool { return s.process == p })
 	if i < 0 {
-		i, in.servers = len(in.servers), append(in.servers, &inspected{process: p})
+		i = len(in.servers)
+		in.servers = append(in.servers, &inspected{process: p})
 	}
 	in.servers[i].Add(server)
 	in.servers[i].due = 0
@@ -59,17 +60,20 @@ func (w *World) inspect() {
 	defer w.mu.Unlock()
 	in.servers = slices.DeleteFunc(in.servers,
 		func(s *inspected) bool { return !s.process.Alive() })
-	now, sparse := w.Now(), in.sparse()
+	now := w.Now()
+	sparse := in.sparse()
 	for _, s := range in.servers {
 		name := s.process.Name()
 		if now < s.due && !w.ended && (sparse || !w.rec.pendingAt(name)) {
 			continue
 		}
-		if s.due = now + idleInspection; sparse {
+		s.due = now + idleInspection
+		if sparse {
 			s.due += now / 16
 		}
 		changes := s.Changes(w.start)
-		in.read, in.recorded = in.read+s.Size(), in.recorded+len(changes)
+		in.read = in.read + s.Size()
+		in.recorded = in.recorded + len(changes)
 		if changes != nil && !sparse {
 			s.due = now + 1 // another of its goroutines may follow up without an event
 		}

@@ -37,7 +37,8 @@ func (m *Machine) apart() {
 	const slots = 10_000 // nanoseconds, a part of each millisecond
 	name := fnv.New32a()
 	name.Write([]byte(m.name))
-	own, now := int64(name.Sum32()%slots), time.Now().UnixNano()%slots
+	own := int64(name.Sum32() % slots)
+	now := time.Now().UnixNano() % slots
 	time.Sleep(time.Duration((own - now + slots) % slots))
 }
 

@@ -112,7 +112,8 @@ func (m *Machine) Start() {
 		m.noteFault(false, "crashatwrite", "") // in case that was the cause
 	}
 	m.w.do(m.name, func() {
-		if m.keptDown.Store(false); m.w.added == nil || !m.w.faults.KeepsDown(m.name) {
+		m.keptDown.Store(false)
+		if m.w.added == nil || !m.w.faults.KeepsDown(m.name) {
 			m.startAsAllowed()
 		}
 	})
@@ -147,7 +148,8 @@ func (m *Machine) Pause() {
 func (m *Machine) Resume() {
 	m.noteFault(false, "pause", "")
 	m.w.do(m.name, func() {
-		if m.keptPaused.Store(false); !m.w.faults.KeepsPaused(m.name) {
+		m.keptPaused.Store(false)
+		if !m.w.faults.KeepsPaused(m.name) {
 			m.resume()
 		}
 	})
@@ -169,7 +171,8 @@ func (m *Machine) startAsAllowed() {
 	if m.keptDown.Load() {
 		return
 	}
-	if m.start(); m.keptPaused.Load() || m.w.added != nil && m.w.faults.KeepsPaused(m.name) {
+	m.start()
+	if m.keptPaused.Load() || (m.w.added != nil && m.w.faults.KeepsPaused(m.name)) {
 		m.pause()
 	}
 }

@@ -19,12 +19,14 @@ const mostMistakes = 3
 // Mistaken records a mistake in the use of RPCs, such as a call that can never succeed. It fails
 // no check, but the report of a later failure names it: see [Violation].
 func (w *World) Mistaken(err error) {
-	m, all := contract.Say("%s", err), &w.mistakes
+	m := contract.Say("%s", err)
+	all := &w.mistakes
 	if c := (*labrpc.CallError)(nil); errors.As(err, &c) {
 		m = contract.Say("%s: %v", c.Method, c.Err)
 		if field, ok := errors.AsType[stale.Field](err); ok {
-			m, all = contract.Say("%s: the caller has reused its reply, and %s has kept an old "+
-				"value, since zero values are not sent", c.Method, string(field)), &w.staleReplies
+			m = contract.Say("%s: the caller has reused its reply, and %s has kept an old "+
+				"value, since zero values are not sent", c.Method, string(field))
+			all = &w.staleReplies
 		}
 	}
 	w.mu.Lock()
@@ -38,7 +40,8 @@ func (w *World) Mistaken(err error) {
 func (w *World) undeliverable(err error) {
 	b := Breach{Check: handled, What: contract.Say("%v", err)}
 	if c := (*labrpc.CallError)(nil); errors.As(err, &c) {
-		b.Server, b.Sent = c.From, &labrpc.Event{From: c.From, Method: c.Method}
+		b.Server = c.From
+		b.Sent = &labrpc.Event{From: c.From, Method: c.Method}
 	}
 	w.breached(b, false)
 }

@@ -40,7 +40,9 @@ func (w *World) own(name string, p *Process) *stalls.Owner {
 	}
 	kind := "actor"
 	if p != nil {
-		o.Process, kind, name = p, "process", fmt.Sprintf("%s.%d", name, p.incarnation)
+		o.Process = p
+		kind = "process"
+		name = fmt.Sprintf("%s.%d", name, p.incarnation)
 		o.Restarted = p.incarnation > 1
 	}
 	o.Group = goroutine.NewGroup(o, "lab", w.bubble.Label, kind, name)

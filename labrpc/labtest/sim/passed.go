@@ -30,8 +30,8 @@ func (w *World) Passed(machine string) (all []Passed) {
 	const most = 200_000
 	for _, s := range steps[max(0, len(steps)-most):] {
 		if s.Note == nil || s.Dead || s.Owner.Name != machine || s.Kind == stalls.Begin ||
-			s.Kind == stalls.Local || s.Kind == stalls.Enter && s.On == "" ||
-			s.Kind == stalls.Return && s.Helper && !token.IsExported(s.Func) {
+			s.Kind == stalls.Local || (s.Kind == stalls.Enter && s.On == "") ||
+			(s.Kind == stalls.Return && s.Helper && !token.IsExported(s.Func)) {
 			continue
 		}
 		p := Passed{At: s.At, Goroutine: int(s.Task), True: s.True,

@@ -106,7 +106,8 @@ var decoration = regexp.MustCompile(
 
 func (p *printer) endLine(w *World) {
 	line := strings.TrimRightFunc(p.line, unicode.IsSpace)
-	if p.line = ""; line == "" {
+	p.line = ""
+	if line == "" {
 		return
 	}
 	if p.recorded >= lineBurst+int(p.at/lineInterval) {
@@ -120,8 +121,10 @@ func (p *printer) endLine(w *World) {
 	e := Event{At: p.at, Kind: trace.Shown, Node: p.lane, Text: trace.Printed, State: line}
 	if p.dropped > 0 {
 		words := contract.Say("(%d left out) %s", p.dropped, line)
-		e.State, e.Words = words.String(), &words
+		e.State = words.String()
+		e.Words = &words
 	}
-	p.recorded, p.dropped = p.recorded+1, 0
+	p.recorded = p.recorded + 1
+	p.dropped = 0
 	w.rec.add(&e)
 }

@@ -123,7 +123,8 @@ func (r *recorder) flush() {
 			if r.recording != nil {
 				r.recording.Event(e, events[i].message)
 			}
-			if r.unhashed = e.AppendDigest(r.unhashed); len(r.unhashed) >= hashAtOnce {
+			r.unhashed = e.AppendDigest(r.unhashed)
+			if len(r.unhashed) >= hashAtOnce {
 				r.hash.Write(r.unhashed)
 				r.unhashed = r.unhashed[:0]
 			}
@@ -163,7 +164,7 @@ func inOneOrder(events []pendingEvent) {
 }
 
 func (a *pendingEvent) before(b *pendingEvent) bool {
-	return a.At < b.At || a.At == b.At && a.lane < b.lane
+	return a.At < b.At || (a.At == b.At && a.lane < b.lane)
 }
 
 // number gives e its position in the one order, and returns the sinks that are to get it.

@@ -71,7 +71,7 @@ func (w *World) inScript() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	early, isActor := w.added.actors[stalls.Current()]
-	return isActor && (!early || w.added.progress == nil) || w.added.inHook.Load()
+	return (isActor && (!early || w.added.progress == nil)) || w.added.inHook.Load()
 }
 
 // enterScript notes the calling goroutine for [World.inScript].
@@ -83,7 +83,7 @@ func (w *World) enterScript(early bool) {
 
 // scripted returns the function of a new actor, which stops with the scenario if it should.
 func (w *World) scripted(f func(*Actor)) func(*Actor) {
-	if w.added == nil || w.isStopped() && !w.inScript() {
+	if w.added == nil || (w.isStopped() && !w.inScript()) {
 		return f
 	}
 	early := w.added.progress == nil
@@ -132,7 +132,7 @@ func (w *World) isVoid(b Breach) bool {
 		return false
 	}
 	return w.isDeclared(contract.Scripted, b.Check) ||
-		w.inScript() && (b.Check == assertion || w.isDeclared(contract.Scripted, ""))
+		(w.inScript() && (b.Check == assertion || w.isDeclared(contract.Scripted, "")))
 }
 
 // suiteCode matches the functions of the kit and of a package such as rafttest or raft_test.
@@ -161,8 +161,8 @@ func (w *World) setsAside(b Breach) bool {
 	if check == NoPanic {
 		check = assertion
 	}
-	if o := stalls.Current(); o != nil && o == a.checker.Load() ||
-		a.healthy.Load() && !w.inScript() {
+	if o := stalls.Current(); (o != nil && o == a.checker.Load()) ||
+		(a.healthy.Load() && !w.inScript()) {
 		a.unproven.Store(true)
 	}
 	w.stopScript(check)
@@ -242,7 +242,8 @@ func (w *World) recovery(scriptIsComplete bool) {
 	a.healthy.Store(true)
 	finish()
 	a.progress()
-	if w.awaitClients(); !a.unproven.Load() {
+	w.awaitClients()
+	if !a.unproven.Load() {
 		w.Count(contract.Recovered)
 		if scriptIsComplete { // so no goroutine may be left
 			endRun = w.end
@@ -281,7 +282,8 @@ func (w *World) noteWait(op *linear.Operation) {
 		return
 	}
 	w.mu.Lock()
-	if w.added.waiting[stalls.Current()] = op; op == nil {
+	w.added.waiting[stalls.Current()] = op
+	if op == nil {
 		delete(w.added.waiting, stalls.Current())
 	} else {
 		w.added.open = append(w.added.open, op)

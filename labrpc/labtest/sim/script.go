@@ -193,7 +193,8 @@ func (n *script) data(apart bool) (d Script) {
 	for _, o := range own {
 		o.At = place(o.began)
 		if o.over && !o.Instant() {
-			if o.For = place(o.ended) - o.At; o.For <= 0 {
+			o.For = place(o.ended) - o.At
+			if o.For <= 0 {
 				continue
 			}
 		}

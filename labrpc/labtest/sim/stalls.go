@@ -60,7 +60,8 @@ func (w *World) possibleDeadlock() *Violation {
 	}
 	v := newViolation(NoPossibleDeadlock, "", e.Text)
 	v.Failure.Code, v.Failure.Nodes = []contract.Quote{e.Quote}, []string{e.Quote.Node}
-	v.At, v.Seq = w.endedAt, w.rec.seq-1
+	v.At = w.endedAt
+	v.Seq = w.rec.seq - 1
 	return w.complete(v)
 }
 

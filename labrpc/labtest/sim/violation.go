@@ -85,14 +85,16 @@ func (w *World) ViolateBeyond(check, paper, format string, args ...any) {
 // sayRounded is [contract.Say] with durations of three digits. One stays exact if it would then
 // equal another, as a time that has just exceeded its limit does.
 func sayRounded(format string, args ...any) contract.Message {
-	rounded, changed := slices.Clone(args), false
+	rounded := slices.Clone(args)
+	changed := false
 	for i, arg := range args {
 		d, ok := arg.(time.Duration)
 		if ok && !slices.ContainsFunc(args, func(other any) bool {
 			o, ok := other.(time.Duration)
 			return ok && o != d && quote.Round(o) == quote.Round(d)
 		}) {
-			rounded[i], changed = quote.Round(d), true
+			rounded[i] = quote.Round(d)
+			changed = true
 		}
 	}
 	if changed {
@@ -106,16 +108,20 @@ func sayRounded(format string, args ...any) contract.Message {
 func (w *World) breached(b Breach, postpone bool) {
 	b = w.onlySafety(b)
 	v := newViolation(b.Check, b.Paper, contract.Join("", b.What, w.stuckBoots()))
-	if v.Blamed = w.takeBlamed(); w.overlooks(v.Check, b.What.String()) || w.setsAside(b) {
+	v.Blamed = w.takeBlamed()
+	if w.overlooks(v.Check, b.What.String()) || w.setsAside(b) {
 		return
 	}
-	if v.Failure.Finding = b.Finding; b.Server != "" {
+	v.Failure.Finding = b.Finding
+	if b.Server != "" {
 		v.Failure.Nodes = []string{b.Server}
 	}
-	if v.At = w.Now(); !w.free {
+	v.At = w.Now()
+	if !w.free {
 		v.Last, v.Under = w.rec.last(), w.faults.List()
 	}
-	if v.Failure.Mistakes = w.mistakesBehind(v.Check); len(v.Last) > 0 {
+	v.Failure.Mistakes = w.mistakesBehind(v.Check)
+	if len(v.Last) > 0 {
 		v.Seq = v.Last[len(v.Last)-1].Seq
 	}
 	w.mu.Lock()
@@ -124,7 +130,8 @@ func (w *World) breached(b Breach, postpone bool) {
 	case w.failure != nil || w.ended:
 	case !postpone:
 		w.quote(v, w.mark(), b)
-		w.failure, w.ended = w.explain(v), true
+		w.failure = w.explain(v)
+		w.ended = true
 		close(w.done)
 	case w.postponed == nil:
 		w.quote(v, w.mark(), b)

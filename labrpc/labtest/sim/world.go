@@ -159,12 +159,14 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 	options := labrpc.Options{Seed: c.Seed, Settle: w.settle, Panicked: w.networkPanicked,
 		Serving: w.serving, Callback: w.callback, Mistaken: w.Mistaken,
 		Idle: w.idling, Undeliverable: w.undeliverable}
-	if w.free = c.Stalls == FreeRun; w.free {
+	w.free = c.Stalls == FreeRun
+	if w.free {
 		options.Settle, options.Unordered = nil, true
 	}
 	w.net = labrpc.NewNetwork(options)
 	stale.Watch(w.net, w.Mistaken)
-	w.inspectable, w.inspector.on = c.Inspect, c.Inspect && c.Recording != nil
+	w.inspectable = c.Inspect
+	w.inspector.on = c.Inspect && c.Recording != nil
 	w.net.SetDefault(fault.Healthy)
 	if !w.free {
 		w.net.Observe(w.observe)

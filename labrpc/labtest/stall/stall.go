@@ -80,10 +80,11 @@ func Go[F any](site *Site, f F) F {
 	o := stalls.Current()
 	// A method named Go may be the user's own, and recover from the panics of f.
 	catches := o != nil && o.Catches() && site.Op.What != "Go"
-	if o == nil || o.Director == nil && !catches && site.Op.What != "AfterFunc" {
+	if o == nil || (o.Director == nil && !catches && site.Op.What != "AfterFunc") {
 		return f
 	}
-	v, begin := reflect.ValueOf(f), stalls.Fork()
+	v := reflect.ValueOf(f)
+	begin := stalls.Fork()
 	return reflect.MakeFunc(v.Type(), func(args []reflect.Value) (results []reflect.Value) {
 		for i := range v.Type().NumOut() { // in case of a panic
 			results = append(results, reflect.Zero(v.Type().Out(i)))

@@ -76,7 +76,8 @@ func (u *utf16Reader) Read(b []byte) (int, error) {
 		}
 		r, size := utf8.RuneError, 1
 		if len(next) >= 2 {
-			r, size = rune(u.order.Uint16(next)), 2
+			r = rune(u.order.Uint16(next))
+			size = 2
 		}
 		if len(next) == 4 {
 			pair := utf16.DecodeRune(r, rune(u.order.Uint16(next[2:])))

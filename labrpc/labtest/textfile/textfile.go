@@ -37,7 +37,8 @@ func NewScanner(r io.Reader, limits Limits) *Scanner {
 	s := &Scanner{limits: limits}
 	if f, ok := r.(*os.File); ok {
 		if info, err := f.Stat(); err == nil {
-			if s.err = limits.check(info.Size()); s.err != nil {
+			s.err = limits.check(info.Size())
+			if s.err != nil {
 				return s
 			}
 		}
@@ -83,7 +84,8 @@ func (s *Scanner) split(data []byte, atEOF bool) (advance int, line []byte, err 
 	case len(data) == 0, !atEOF && (len(rest) == 0 || string(rest) == "\r"):
 		return 0, nil, nil
 	}
-	advance, s.ended = len(line)+min(len(rest), 1), len(rest) > 0
+	advance = len(line) + min(len(rest), 1)
+	s.ended = len(rest) > 0
 	if bytes.HasPrefix(rest, []byte("\r\n")) {
 		advance++
 	}

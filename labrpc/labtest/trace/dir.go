@@ -67,7 +67,8 @@ func trim(all string, dirs []fs.FileInfo) {
 	var sum int64
 	visit := func(path string, info fs.FileInfo, err error) error {
 		if ext := filepath.Ext(path); err == nil && (ext == ".jsonl" || ext == ".html") {
-			if sum += info.Size(); sum > keepBytes && info.Size() > smallFile {
+			sum += info.Size()
+			if sum > keepBytes && info.Size() > smallFile {
 				os.Remove(path)
 			}
 		}
@@ -98,7 +99,7 @@ func userDir(uid int) string {
 	first := filepath.Join(os.TempDir(), fmt.Sprint("lab.trace-", max(uid, 0))) // -1 on Windows
 	for dir, n := first, 2; ; dir, n = fmt.Sprint(first, "-", n), n+1 {
 		info, err := os.Lstat(dir)
-		if err != nil || info.IsDir() && ownedBy(info, uid) {
+		if err != nil || (info.IsDir() && ownedBy(info, uid)) {
 			return dir
 		}
 	}

@@ -276,7 +276,7 @@ func planOf(t reflect.Type) *plan {
 		base = base.Elem()
 	}
 	p.says = t.Implements(stringer) && t.Kind() != reflect.Interface &&
-		(base.Kind() != reflect.Struct || base.NumField() > 0 && len(exported(base)) == 0)
+		(base.Kind() != reflect.Struct || (base.NumField() > 0 && len(exported(base)) == 0))
 	if t.Kind() == reflect.Struct {
 		p.fields = exported(t)
 	}
@@ -304,7 +304,8 @@ func exported(t reflect.Type) (fields []field) {
 // direct reports whether no pointer leads to the field at index, which might be nil.
 func direct(t reflect.Type, index []int) bool {
 	for _, i := range index[:len(index)-1] {
-		if t = t.Field(i).Type; t.Kind() != reflect.Struct {
+		t = t.Field(i).Type
+		if t.Kind() != reflect.Struct {
 			return false
 		}
 	}

@@ -66,9 +66,11 @@ func appendString(dst []byte, s string) []byte {
 			i++
 			continue
 		}
-		r, size := rune(c), 1
+		r := rune(c)
+		size := 1
 		if c >= utf8.RuneSelf {
-			if r, size = utf8.DecodeRuneInString(s[i:]); (r != utf8.RuneError || size > 1) &&
+			r, size = utf8.DecodeRuneInString(s[i:])
+			if (r != utf8.RuneError || size > 1) &&
 				r != '\u2028' && r != '\u2029' {
 				i += size
 				continue

@@ -24,7 +24,8 @@ var (
 
 // Parse returns the frame that two lines describe, if they do.
 func Parse(first, second string) (f Frame, ok bool) {
-	call, file := callLine.FindStringSubmatch(first), fileLine.FindStringSubmatch(second)
+	call := callLine.FindStringSubmatch(first)
+	file := fileLine.FindStringSubmatch(second)
 	if call == nil || file == nil {
 		return f, false
 	}

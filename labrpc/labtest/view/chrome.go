@@ -47,7 +47,8 @@ func (d *Diagram) chromeSlices() []chromeSlice {
 	var earliest time.Duration
 	for i := d.First; i < len(all); i++ {
 		start := max(d.Events[i].At, earliest)
-		all[i], earliest = chromeSlice{start, instant}, start+minStep
+		all[i] = chromeSlice{start, instant}
+		earliest = start + minStep
 		if before := last[d.Lane[i]]; before != nil {
 			before.length = min(instant, start-before.start-minGap)
 		}
@@ -120,7 +121,8 @@ func (d *Diagram) chromeEvents(out *chromeWriter, i, pid int, slice chromeSlice)
 	} else if e.Text != "" {
 		name += " " + e.Text
 	}
-	at, tid := micros(slice.start), lane+1
+	at := micros(slice.start)
+	tid := lane + 1
 	out.event(chromeEvent{Name: name, Cat: e.Kind, Phase: "X", At: at, Dur: micros(slice.length),
 		PID: pid, TID: tid, Args: args})
 	if d.leaves(i) {
@@ -139,7 +141,9 @@ func (d *Diagram) chromeEvents(out *chromeWriter, i, pid int, slice chromeSlice)
 			PID: pid, TID: tid, ID: len(d.Bands) + i + 1}
 		out.event(out.open[key])
 	case e.Kind == trace.KindReturn && open:
-		op.Phase, op.At, op.Args = "e", at, map[string]any{"answer": e.State}
+		op.Phase = "e"
+		op.At = at
+		op.Args = map[string]any{"answer": e.State}
 		out.event(op)
 		delete(out.open, key)
 	}

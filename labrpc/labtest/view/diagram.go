@@ -202,7 +202,8 @@ type leg struct {
 
 // findCauses finds the sending event for each arrival or loss of a message.
 func (d *Diagram) findCauses() {
-	d.Cause, d.Reply = make([]int, len(d.Events)), make([]bool, len(d.Events))
+	d.Cause = make([]int, len(d.Events))
+	d.Reply = make([]bool, len(d.Events))
 	left := map[leg]int{}
 	delivered := map[leg]bool{}
 	latest := map[leg]bool{} // by call: whether its latest message was a reply
@@ -311,8 +312,9 @@ func (d *Diagram) findBands() {
 
 // faultOf returns an event's kind and text. A scenario's own faults look like injected ones.
 func faultOf(e *trace.Event) (kind, text string) {
-	began, ended := e.Text == trace.FaultBegan, e.Text == trace.FaultEnded
-	if e.Kind != trace.Shown || !began && !ended || json.Unmarshal(e.State, &text) != nil {
+	began := e.Text == trace.FaultBegan
+	ended := e.Text == trace.FaultEnded
+	if e.Kind != trace.Shown || (!began && !ended) || json.Unmarshal(e.State, &text) != nil {
 		return e.Kind, e.Text
 	}
 	if began {

@@ -145,11 +145,13 @@ func (d *Diagram) pageData() (p *pageData, cut int) {
 			p.First++
 		}
 		index[i] = len(p.Seq)
-		p.Seq, p.At = append(p.Seq, e.Seq-before.Seq), append(p.At, int64(e.At-before.At))
+		p.Seq = append(p.Seq, e.Seq-before.Seq)
+		p.At = append(p.At, int64(e.At-before.At))
 		p.Kind, p.Lane, p.Peer = append(p.Kind, stringAt(e.Kind)), append(p.Lane, d.Lane[i]),
 			append(p.Peer, d.peer(i))
 		p.Method, p.Text = append(p.Method, stringAt(e.Method)), append(p.Text, stringAt(e.Text))
-		p.Copy, p.Bytes = append(p.Copy, e.Copy), append(p.Bytes, e.Bytes)
+		p.Copy = append(p.Copy, e.Copy)
+		p.Bytes = append(p.Bytes, e.Bytes)
 		p.N = append(p.N, e.N)
 		cause := Nowhere
 		if c := d.Cause[i]; c >= d.First {
@@ -158,7 +160,8 @@ func (d *Diagram) pageData() (p *pageData, cut int) {
 		p.Cause = append(p.Cause, cause)
 		p.Reply = append(p.Reply, map[bool]int{true: 1}[d.Reply[i]])
 		used := size
-		if p.State = append(p.State, valueAt(e.State)); e.Inside() {
+		p.State = append(p.State, valueAt(e.State))
+		if e.Inside() {
 			size = used // they have bounds of their own
 		}
 		before = *e
@@ -167,7 +170,8 @@ func (d *Diagram) pageData() (p *pageData, cut int) {
 	for k := p.First; k < len(kept) && d.Select > 0 && d.Events[kept[k]].At <= d.Select; k++ {
 		p.Select = k
 	}
-	if p.Break = Nowhere; d.Break >= d.First {
+	p.Break = Nowhere
+	if d.Break >= d.First {
 		p.Break = index[d.Break]
 	}
 	p.Says = make([]int, len(kept))
@@ -205,7 +209,8 @@ func (d *Diagram) kept() (kept []int) {
 			kind[1] = e.Text
 		}
 		if len(kept) < len(d.Events)-d.First+MostEvents/2 || !seen[kind] || e.Text == "owners" {
-			kept, seen[kind] = append(kept, i), i < d.First
+			kept = append(kept, i)
+			seen[kind] = i < d.First
 		}
 	}
 	slices.Reverse(kept)
@@ -218,8 +223,9 @@ func (d *Diagram) peer(i int) int {
 	if e.To == "" {
 		return Nowhere
 	}
-	caller, server := slices.Index(d.Lanes, laneOf(e.Node)), slices.Index(d.Lanes, laneOf(e.To))
-	if d.Lane[i] == caller || d.Lane[i] == Nowhere && !d.Reply[i] {
+	caller := slices.Index(d.Lanes, laneOf(e.Node))
+	server := slices.Index(d.Lanes, laneOf(e.To))
+	if d.Lane[i] == caller || (d.Lane[i] == Nowhere && !d.Reply[i]) {
 		return server
 	}
 	return caller

@@ -64,11 +64,15 @@ func (c Catalog) Add(file string) error {
 			if c.Has(m[1]) {
 				return fmt.Errorf("line %d: %s is defined twice", i+1, m[1])
 			}
-			key, text, field = m[1], Text{Stamp: m[2], Line: i + 1}, nil
+			key = m[1]
+			text = Text{Stamp: m[2], Line: i + 1}
+			field = nil
 		case key != "" && strings.HasPrefix(line, "  en:") && text.English == "":
-			field, text.English = &text.English, strings.TrimSpace(trimmed[len("en:"):])
+			field = &text.English
+			text.English = strings.TrimSpace(trimmed[len("en:"):])
 		case key != "" && strings.HasPrefix(line, "  zh:") && text.Chinese == "":
-			field, text.Chinese = &text.Chinese, strings.TrimSpace(trimmed[len("zh:"):])
+			field = &text.Chinese
+			text.Chinese = strings.TrimSpace(trimmed[len("zh:"):])
 		case field != nil && strings.HasPrefix(line, "   "):
 			*field = Join(*field, trimmed)
 		default:

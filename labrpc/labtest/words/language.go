@@ -57,7 +57,8 @@ func Flag(f *flag.FlagSet) func() (Language, error) {
 	return func() (Language, error) {
 		name, source := *given, "-lang"
 		if name == "" {
-			name, source = os.Getenv(Variable), Variable
+			name = os.Getenv(Variable)
+			source = Variable
 		}
 		lang, err := ParseLanguage(name)
 		if err != nil {

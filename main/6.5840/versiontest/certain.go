@@ -41,7 +41,8 @@ func (c *certain) check(o Op, a Answer, began floor, by seen) (
 	rule string, how contract.Message) {
 	latest := began.latest
 	if c.values == nil {
-		c.values, c.refused = map[rpc.Tversion]string{}, map[rpc.Tversion][]string{}
+		c.values = map[rpc.Tversion]string{}
+		c.refused = map[rpc.Tversion][]string{}
 	}
 	switch {
 	case by.sent == 0 && !by.unknown:
@@ -107,6 +108,7 @@ func (c *certain) has(version rpc.Tversion, value string) (rule string, how cont
 	if slices.Contains(c.refused[version], value) {
 		return notDone, contract.Say("the put of this value has returned an error")
 	}
-	c.values[version], c.latest = value, max(c.latest, version)
+	c.values[version] = value
+	c.latest = max(c.latest, version)
 	return "", how
 }

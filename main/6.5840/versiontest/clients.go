@@ -64,7 +64,8 @@ func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 		switch e.Kind {
 		case trace.KindSent:
 			c.see(e.Node, func(s *seen) {
-				if s.sent++; strings.HasSuffix(e.Method, ".Put") {
+				s.sent++
+				if strings.HasSuffix(e.Method, ".Put") {
 					s.puts++
 				}
 			})
@@ -94,7 +95,8 @@ func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 		// An embedded pointer may be nil.
 		if answer, err := body.FieldByIndexErr(field.Index); err == nil {
 			c.see(m.From, func(s *seen) {
-				if s.last = answer.String(); s.last == rpc.ErrWrongLeader && w.Traced() {
+				s.last = answer.String()
+				if s.last == rpc.ErrWrongLeader && w.Traced() {
 					showRefusal(w, m, w.Now()-s.arrived)
 				}
 			})
@@ -230,7 +232,8 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		returned(a)
 		c.mu.Lock()
 		now := c.seen[k.Name]
-		now.sent, now.puts = now.sent-before.sent, now.puts-before.puts
+		now.sent = now.sent - before.sent
+		now.puts = now.puts - before.puts
 		now.unknown = c.Free()
 		rule, how := key.check(o, a, floor, now)
 		var differs contract.Message

@@ -35,7 +35,9 @@ type Running struct {
 // Load starts clients that run until [Running.Finish]. Each puts at the latest version that it has
 // seen, so clients that write the same key at the same time compete.
 func (c *Clients) Load(l Load) *Running {
-	l.Clients, l.Keys, l.Reads = cmp.Or(l.Clients, 3), cmp.Or(l.Keys, 3), cmp.Or(l.Reads, 1./3)
+	l.Clients = cmp.Or(l.Clients, 3)
+	l.Keys = cmp.Or(l.Keys, 3)
+	l.Reads = cmp.Or(l.Reads, 1./3)
 	l.Gap = cmp.Or(l.Gap, 20*time.Millisecond)
 	workload := sim.NewWorkload(c.World)
 	workload.Start(l.Clients, func(int) sim.Client {

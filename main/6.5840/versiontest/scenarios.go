@@ -164,10 +164,12 @@ func race(c *Clients) {
 func unanswered(c *Clients) {
 	const rounds = 7
 	c.AtLeast("unanswered", rounds)
-	k, other := c.Client(), c.Client()
+	k := c.Client()
+	other := c.Client()
 	all := []string{"*"}
 	for i := range rounds {
-		key, version := fmt.Sprint("k", i), rpc.Tversion(i%3)
+		key := fmt.Sprint("k", i)
+		version := rpc.Tversion(i % 3)
 		if i < rounds-1 {
 			c.Expect(Patience, Healthy, func() {
 				for range version {
@@ -204,7 +206,8 @@ func unanswered(c *Clients) {
 
 // between makes links between clients and servers bad for a while, in both directions.
 func (c *Clients) between(long time.Duration, requests, replies labrpc.Conditions) {
-	clients, all := []string{"client*"}, []string{"*"}
+	clients := []string{"client*"}
+	all := []string{"*"}
 	c.Inject(fault.Schedule{
 		{Kind: "link", For: long, From: clients, To: all, Link: &requests},
 		{Kind: "link", For: long, From: all, To: clients, Link: &replies},
@@ -228,7 +231,8 @@ func oldRequests(c *Clients) {
 	for _, m := range c.Machines() {
 		servers = append(servers, m.Name())
 	}
-	k, other := c.Client(), c.Client()
+	k := c.Client()
+	other := c.Client()
 	old := rsmtest.NewEarlier(c.World, k.Name)
 	for i := range rounds {
 		c.Expect(Patience, Healthy, func() {

@@ -94,8 +94,9 @@ type Clients struct {
 
 // Load starts clients. Only the scenario itself may call it, since clients are numbered.
 func (c *Cluster) Load(l Load) *Clients {
-	l.Clients, l.Keys, l.Gap = cmp.Or(l.Clients, 3), cmp.Or(l.Keys, 3),
-		cmp.Or(l.Gap, 30*time.Millisecond)
+	l.Clients = cmp.Or(l.Clients, 3)
+	l.Keys = cmp.Or(l.Keys, 3)
+	l.Gap = cmp.Or(l.Gap, 30*time.Millisecond)
 	workload := sim.NewWorkload(c.World)
 	workload.Start(l.Clients, func(int) sim.Client {
 		k := c.client(c.clients)

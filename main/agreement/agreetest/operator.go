@@ -55,8 +55,8 @@ func (c *Cluster) mayRefuse(name string, err error) bool {
 	var corrupt *wal.CorruptError
 	return slices.ContainsFunc(c.Injected(), func(f fault.Fault) bool {
 		return fault.Among(f.Nodes, name) && (f.Kind == "wrongpeers" || f.Kind == "wrongdisk" ||
-			f.Kind == "rot" && errors.As(err, &corrupt) ||
-			f.Kind == "wipe" && errors.Is(err, step.ErrLostState))
+			(f.Kind == "rot" && errors.As(err, &corrupt)) ||
+			(f.Kind == "wipe" && errors.Is(err, step.ErrLostState)))
 	})
 }
 

@@ -47,7 +47,8 @@ func oneWay(c *Cluster) {
 	c.Progress("nothing fails")
 	for _, trouble := range []string{"deaf", "mute", "hidden", "waiting for its disk"} {
 		for i, name := range c.Replicas {
-			one, rest := []string{name}, slices.Concat(c.Replicas[:i], c.Replicas[i+1:])
+			one := []string{name}
+			rest := slices.Concat(c.Replicas[:i], c.Replicas[i+1:])
 			c.Inject(map[string]fault.Schedule{
 				"deaf": {{Kind: "cut", From: rest, To: one}},
 				"mute": {{Kind: "cut", From: one, To: rest}},

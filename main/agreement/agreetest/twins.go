@@ -19,7 +19,7 @@ type twins[R any] struct {
 // but together they contradict themselves. They forget everything when they crash.
 func NewTwins[R any](p Peer, liars int, boot func() step.Core[R]) step.Core[R] {
 	return &twins[R]{p.ID, [2]step.Core[R]{boot(), boot()}, func(twin int, id step.ID) bool {
-		return int(id) >= p.Replicas || int(id) < p.Replicas-liars && int(id)%2 == twin
+		return int(id) >= p.Replicas || (int(id) < p.Replicas-liars && int(id)%2 == twin)
 	}}
 }
 

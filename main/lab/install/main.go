@@ -33,7 +33,7 @@ func main() {
 }
 
 func run(ctx context.Context, dist string, tours, onlyLab bool, platforms []string) error {
-	if (dist == "") != (len(platforms) == 0) || onlyLab && dist != "" {
+	if (dist == "") != (len(platforms) == 0) || (onlyLab && dist != "") {
 		return errors.New("usage: install [-lab | -dist DIR [-tours=false] OS/ARCH...]")
 	}
 	var targets []bundle.Target

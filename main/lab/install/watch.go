@@ -16,13 +16,17 @@ func watch(step string, p *gotool.Progress) (done func()) {
 	info, err := os.Stderr.Stat()
 	live := err == nil && info.Mode()&os.ModeCharDevice != 0 && os.Getenv("TERM") != "dumb" &&
 		runtime.GOOS != "windows" // whose console may not know escapes
-	start, stop, stopped := time.Now(), make(chan struct{}), make(chan struct{})
+	start := time.Now()
+	stop := make(chan struct{})
+	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
 		for {
-			pause, end := max(2*time.Second, time.Since(start)), "\n"
+			pause := max(2*time.Second, time.Since(start))
+			end := "\n"
 			if live {
-				pause, end = 200*time.Millisecond, "\x1b[K\r"
+				pause = 200 * time.Millisecond
+				end = "\x1b[K\r"
 			}
 			select {
 			case <-stop:
@@ -34,7 +38,8 @@ func watch(step string, p *gotool.Progress) (done func()) {
 	}()
 	return func() {
 		close(stop)
-		if <-stopped; live {
+		<-stopped
+		if live {
 			fmt.Fprint(os.Stderr, "\x1b[K")
 		}
 	}

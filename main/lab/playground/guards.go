@@ -20,7 +20,8 @@ type Loop struct {
 // Turn counts an iteration, and panics if the loop is endless. The page knows the text.
 func (l *Loop) Turn() {
 	const batch = 1 << 10 // iterations between two looks at the clock
-	if l.turns++; l.turns%batch != 0 {
+	l.turns++
+	if l.turns%batch != 0 {
 		return
 	}
 	if now := time.Now().UnixNano(); now != l.now {

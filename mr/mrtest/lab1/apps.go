@@ -168,7 +168,8 @@ func (c call) dawdle() {
 // sequential returns the lines that one process would write, sorted, and how many values each key
 // has.
 func (j *job) sequential() (lines []string, counts map[string]int) {
-	values, counts := map[string][]string{}, map[string]int{}
+	values := map[string][]string{}
+	counts = map[string]int{}
 	for i, file := range j.files {
 		for _, p := range j.app.mapf(call{job: j}, file, j.texts[i]) {
 			values[p.Key] = append(values[p.Key], p.Value)

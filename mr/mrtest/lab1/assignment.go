@@ -23,11 +23,12 @@ func (j *job) checkTimes() {
 		j.blame(jobEnds, false, contract.Say("no worker has crashed, but the job took %.0f s, "+
 			"more than 45 s", j.doneAt.Seconds()))
 	}
-	uses, calls := j.notes().uses, newCallLog(j.system.Calls())
+	uses := j.notes().uses
+	calls := newCallLog(j.system.Calls())
 	for i, u := range uses {
 		for _, old := range uses[:i] {
 			// Within one task, a worker may call Reduce twice for a key.
-			if old.subject != u.subject || old.By == u.By && u.function == "Reduce" {
+			if old.subject != u.subject || (old.By == u.By && u.function == "Reduce") {
 				continue
 			}
 			// The coordinator's clock may count whole seconds.

@@ -154,7 +154,8 @@ func (j *job) endless(wait contract.Message, calm time.Duration) (giveUp bool) {
 	if !j.app.varies && j.hasOutput() {
 		state = contract.Say("%s, though the output is complete", state)
 	}
-	text, clues := contract.Say("%s, and %s", wait, state), j.obstacles()
+	text := contract.Say("%s, and %s", wait, state)
+	clues := j.obstacles()
 	j.overdue = func() { j.blame(jobEnds, course, text, clues...) }
 	return course || !waits
 }

@@ -55,7 +55,8 @@ func (j *job) blame(check string, course bool, text contract.Message, clues ...c
 	if course {
 		b.Paper = lab
 	}
-	calls, rows := newCallLog(j.system.Calls()), []contract.Message{text}
+	calls := newCallLog(j.system.Calls())
+	rows := []contract.Message{text}
 	var replies []system.Call
 	for _, c := range clues {
 		b.Finding = cmp.Or(b.Finding, c.finding)
@@ -65,7 +66,8 @@ func (j *job) blame(check string, course bool, text contract.Message, clues ...c
 		}
 		rows = append(rows, row)
 		if r := calls.behind(c); r != nil && !slices.Contains(replies, *r) {
-			if replies = append(replies, *r); len(replies) == 1 {
+			replies = append(replies, *r)
+			if len(replies) == 1 {
 				rows = append(rows, contract.Say("its %s was answered at %s: %.200s", r.Name(),
 					trace.Stamp(r.Answered), r.Reply))
 			}
@@ -137,7 +139,8 @@ func (j *job) tell(who string, at time.Duration, text contract.Message) {
 
 // relative shortens the names of the workers' files among the values of a message.
 func (j *job) relative(m contract.Message) contract.Message {
-	m.Text, m.Args = strings.ReplaceAll(m.Text, j.workDir+"/", ""), slices.Clone(m.Args)
+	m.Text = strings.ReplaceAll(m.Text, j.workDir+"/", "")
+	m.Args = slices.Clone(m.Args)
 	for i, arg := range m.Args {
 		m.Args[i] = j.relative(arg)
 	}

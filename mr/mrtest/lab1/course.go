@@ -63,7 +63,8 @@ func courseTests(s *labtest.Suite) []scenario {
 		t.Course = true
 		switch {
 		case t.Run == nil:
-			if t.Run = noFaults; short {
+			t.Run = noFaults
+			if short {
 				t.Setup.limit = 45 * time.Second
 			}
 		case short:
@@ -181,7 +182,8 @@ func mapsOnce(j *job) {
 
 func noEarlyExit(j *job) {
 	j.requireAnyOutput()
-	first, last := j.firstExit.Load(), j.output()
+	first := j.firstExit.Load()
+	last := j.output()
 	if first != nil && !slices.Equal(first.output.lines, last.lines) {
 		c := first.clue
 		if j.isWorker(c.By) {
@@ -197,7 +199,8 @@ func noEarlyExit(j *job) {
 	if j.coordinator.Up() {
 		return
 	}
-	if j.awaitWorkers(patience); j.anyWorker((*sim.Machine).Up) {
+	j.awaitWorkers(patience)
+	if j.anyWorker((*sim.Machine).Up) {
 		j.blame(workersExit, j.suite.Since(2026),
 			contract.Say("the coordinator has been gone for %v, and a worker still runs",
 				patience),

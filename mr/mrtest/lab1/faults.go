@@ -43,7 +43,8 @@ func faultTests() []scenario {
 		Stalls: sim.LongStalls, Parts: twoAttempts,
 		Doc: "the coordinator's goroutines stall while workers ask, report and time out",
 		Run: func(j *job) {
-			if j.Stall(time.Minute, j.coordinator.Name()); j.Seed()%2 == 0 {
+			j.Stall(time.Minute, j.coordinator.Name())
+			if j.Seed()%2 == 0 {
 				j.strike(0, 1).nearTimeout = true
 			}
 		},
@@ -131,12 +132,14 @@ func (s *striker) hits(p *system.Process, step system.Step) bool {
 	for _, z := range s.sleepers {
 		counts := step.Kind != system.Message && (z.file == "" || z.file == step.File)
 		if counts && s.Now() > z.from {
-			if z.steps--; z.steps == 0 {
+			z.steps--
+			if z.steps == 0 {
 				close(z.wake)
 			}
 		}
 	}
-	if s.followUp[p]--; s.followUp[p] == 0 {
+	s.followUp[p]--
+	if s.followUp[p] == 0 {
 		return true
 	}
 	if step.Op == system.MapReturns {

@@ -99,15 +99,21 @@ func newJob(w *sim.World, s *labtest.Suite, code program, how setup) *job {
 		j.workTime = []time.Duration{5e6, 300e6, 2e9}[r.IntN(3)]
 	}
 	const src = system.Home + "/6.5840/src"
-	home, work, input := src+"/main/mr-tmp", src+"/main/mr-tmp", ".."
+	home := src + "/main/mr-tmp"
+	work := src + "/main/mr-tmp"
+	input := ".."
 	if s.Since(2026) {
-		home, work, input = src+"/mr", src+"/mr/mr-tmp-job", "../../main"
+		home = src + "/mr"
+		work = src + "/mr/mr-tmp-job"
+		input = "../../main"
 	}
-	j.dir, j.workDir = j.system.Directory(work), work
+	j.dir = j.system.Directory(work)
+	j.workDir = work
 	main := j.system.Directory(src + "/main")
 	j.system.Directory(src + "/mr")
 	j.system.Directory(src + "/mrapps")
-	if j.texts = texts; how.faithful {
+	j.texts = texts
+	if how.faithful {
 		j.texts = likeBooks(texts)
 	}
 	for i, name := range books {
@@ -150,7 +156,8 @@ func (j *job) stepped(p *system.Process, step system.Step) {
 	}
 	if step.Kind != system.Message {
 		j.mu.Lock()
-		if j.working[p.Name] = true; p.Name != j.coordinator.Name() {
+		j.working[p.Name] = true
+		if p.Name != j.coordinator.Name() {
 			j.lastUse = j.Now()
 		}
 		j.mu.Unlock()
@@ -215,7 +222,8 @@ func (j *job) run() {
 		}
 		j.Go("the shell of "+m.Name(), func(a *sim.Actor) { j.supervise(a, m, delay) })
 	}
-	if j.awaitCoordinator(); j.ordered {
+	j.awaitCoordinator()
+	if j.ordered {
 		j.checkOrder()
 	}
 	if j.overdue != nil {
@@ -232,7 +240,8 @@ func (j *job) run() {
 func (j *job) supervise(a *sim.Actor, m *sim.Machine, delay time.Duration) {
 	for a.Sleep(delay); j.coordinator.Up(); a.Sleep(time.Second) {
 		m.Start()
-		if <-m.Process().Done(); !j.replaced || j.isDone() {
+		<-m.Process().Done()
+		if !j.replaced || j.isDone() {
 			return
 		}
 	}
@@ -269,7 +278,8 @@ func (j *job) awaitCoordinator() {
 		if !overdue.IsZero() && j.endless(overdue, calm) {
 			return
 		}
-		if j.Sleep(time.Second); j.limit > 0 && j.Now() >= j.limit {
+		j.Sleep(time.Second)
+		if j.limit > 0 && j.Now() >= j.limit {
 			j.checkLimit()
 			j.limit = 0
 		}
@@ -279,7 +289,8 @@ func (j *job) awaitCoordinator() {
 // awaitWorkers gives frozen workers the time to wake up, and all some more time to exit.
 func (j *job) awaitWorkers(linger time.Duration) {
 	for end := j.Now() + linger; j.Now() < end && j.anyWorker((*sim.Machine).Up); {
-		if j.Sleep(time.Second); j.anyWorker((*sim.Machine).Paused) {
+		j.Sleep(time.Second)
+		if j.anyWorker((*sim.Machine).Paused) {
 			end = j.Now() + linger
 		}
 	}

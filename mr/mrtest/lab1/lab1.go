@@ -60,7 +60,8 @@ type scenario = labtest.Spec[setup, *job]
 
 func suite(code program, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("mr", nil, append([]labtest.Option{labtest.Learners()}, opts...)...)
-	s.TellsFaults, s.Stages = true, []labtest.Stage{{Name: "1"}}
+	s.TellsFaults = true
+	s.Stages = []labtest.Stage{{Name: "1"}}
 	s.Span = time.Minute // the job is the load
 	course := courseTests(s)
 	labtest.Fixture[setup, *job]{
@@ -73,7 +74,8 @@ func suite(code program, opts ...labtest.Option) *labtest.Suite {
 			for _, m := range j.machines {
 				j.Go("a new shell of "+m.Name(), func(a *sim.Actor) { j.supervise(a, m, 0) })
 			}
-			if j.awaitCoordinator(); j.overdue != nil {
+			j.awaitCoordinator()
+			if j.overdue != nil {
 				j.overdue()
 			}
 		},

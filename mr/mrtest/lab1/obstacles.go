@@ -71,7 +71,8 @@ func (j *job) removal(file *memfs.Node) []clue {
 // abandoned returns the first kill of a worker at a task that nobody has begun again, or else the
 // last fault.
 func (j *job) abandoned(d diary) []clue {
-	calls, fault := newCallLog(j.system.Calls()), d.faults[len(d.faults)-1]
+	calls := newCallLog(j.system.Calls())
+	fault := d.faults[len(d.faults)-1]
 	var since []clue
 	for _, f := range d.faults {
 		if s, ok := d.subjectOf(f, calls); ok && f.fatal && !slices.ContainsFunc(d.uses,
@@ -109,7 +110,7 @@ func (j *job) lastStraw() []clue {
 	late := latest(j.notes().lateReports)
 	call := newCallLog(j.system.Calls()).last(
 		func(c system.Call) bool { return c.Began > 0 && c.Answered == 0 })
-	if call == nil || len(late) > 0 && late[0].By == call.By && late[0].At >= call.Sent {
+	if call == nil || (len(late) > 0 && late[0].By == call.By && late[0].At >= call.Sent) {
 		return late
 	}
 	c := unanswered(*call)
@@ -140,8 +141,9 @@ func (j *job) whereabouts() []clue {
 		}
 		where, step := p.Where()
 		call := calls.last(func(c system.Call) bool { return c.By == p })
-		c, group := clue{Deed: system.Deed{By: p, Step: step, At: j.Now()}, located: true,
-			text: contract.Say("was last seen %s", where)}, &working
+		c := clue{Deed: system.Deed{By: p, Step: step, At: j.Now()}, located: true,
+			text: contract.Say("was last seen %s", where)}
+		group := &working
 		c.quote = func(q *quoter) {
 			q.choice(p, c.At)
 			q.step(c)
@@ -149,7 +151,8 @@ func (j *job) whereabouts() []clue {
 		form := c.text
 		switch exited, _, _ := p.Exited(); {
 		case exited:
-			c, group = j.endOf(p), &gone
+			c = j.endOf(p)
+			group = &gone
 			form = c.Step.Message()
 		case !m.Up():
 			group = &gone
@@ -158,11 +161,15 @@ func (j *job) whereabouts() []clue {
 			c = unanswered(*call)
 			form = contract.Verbatim(call.Name())
 		default:
-			if call = calls.last(answeredBy(p, j.Now())); call != nil {
-				c, group, form = heard(*call), &asking, contract.Verbatim(call.Reply)
+			call = calls.last(answeredBy(p, j.Now()))
+			if call != nil {
+				c = heard(*call)
+				group = &asking
+				form = contract.Verbatim(call.Reply)
 			}
 		}
-		if c.state = true; !slices.Contains(seen, form.String()) {
+		c.state = true
+		if !slices.Contains(seen, form.String()) {
 			seen, *group = append(seen, form.String()), append(*group, c)
 		}
 	}

@@ -49,13 +49,15 @@ func (j *job) outputOf(accepts func(name string) bool) output {
 }
 
 func (o *output) add(name string, file *memfs.Node) {
-	if o.files[name] = file; file.Allows(memfs.Read) != nil {
+	o.files[name] = file
+	if file.Allows(memfs.Read) != nil {
 		o.unreadable = cmp.Or(o.unreadable, name)
 		return
 	}
 	for line := range strings.SplitSeq(string(file.Data), "\n") {
 		if line != "" {
-			o.lines, o.from[line] = append(o.lines, line), name
+			o.lines = append(o.lines, line)
+			o.from[line] = name
 		}
 	}
 }

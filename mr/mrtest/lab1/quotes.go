@@ -52,7 +52,8 @@ func (j *job) quotes(calls callLog, clues []clue) []contract.Quote {
 			own = own[1:]
 		}
 		line := passage{Passed: p}
-		if handled[p.Goroutine] = own; len(own) > 0 && own[0].Began <= p.At {
+		handled[p.Goroutine] = own
+		if len(own) > 0 && own[0].Began <= p.At {
 			line.call = own[0]
 		}
 		q.passed = append(q.passed, line)
@@ -115,7 +116,8 @@ func source(p system.Place) contract.SourceLine {
 // sources returns lines with a remark on each.
 func sources(lines []passage) (all []contract.SourceLine) {
 	for _, p := range lines {
-		if p.Remark = contract.Say("in %s", p.Func); p.Decides {
+		p.Remark = contract.Say("in %s", p.Func)
+		if p.Decides {
 			p.Remark = contract.Say("%t, %s", p.True, p.Remark)
 		}
 		all = append(all, p.SourceLine)
@@ -179,7 +181,7 @@ func (q *quoter) handling(call system.Call) []passage {
 		return lines
 	}
 	return where(q.passed, func(p passage) bool {
-		return own(p) || q.inBackground(p) && p.At == call.Answered
+		return own(p) || (q.inBackground(p) && p.At == call.Answered)
 	})
 }
 
@@ -202,7 +204,8 @@ func gist(lines, usual []passage) (some []passage) {
 		some = distinct(where(lines, unusual))
 		some = append(some[:1:1], tail(some[1:], 1)...)
 	} else {
-		if from = slices.IndexFunc(lines, writes); from < 0 {
+		from = slices.IndexFunc(lines, writes)
+		if from < 0 {
 			from = len(lines)
 		}
 		some = tail(distinct(where(lines[:from], decides)), 2)
@@ -323,7 +326,8 @@ func (q *quoter) lastGiven(at time.Duration) *system.Call {
 // repeats quotes why a task was done again: the coordinator's reply, and what a timer has changed
 // since the first attempt. If both attempts follow one reply, the worker has decided it.
 func (q *quoter) repeats(again, first use) {
-	second, earlier := q.given(again), q.given(first)
+	second := q.given(again)
+	earlier := q.given(first)
 	if second == nil || earlier == nil || second == earlier {
 		q.choice(again.By, again.At)
 		q.step(again.clue())
@@ -367,7 +371,8 @@ func (q *quoter) keeps(task *system.Call) {
 		return q.inBackground(p) && p.At > task.Answered && (p.Decides || writes(p))
 	})
 	due := where(later, func(p passage) bool { return p.At >= task.Answered+timeout })
-	if due = append(due, tail(later, 1)...); len(due) > 0 {
+	due = append(due, tail(later, 1)...)
+	if len(due) > 0 {
 		round := where(later, func(p passage) bool {
 			return p.Goroutine == due[0].Goroutine && p.At == due[0].At
 		})

@@ -18,7 +18,8 @@ type callLog struct {
 }
 
 func newCallLog(calls []system.Call) callLog {
-	l, forms := callLog{calls, map[string]bool{}}, map[string][]string{}
+	l := callLog{calls, map[string]bool{}}
+	forms := map[string][]string{}
 	for _, c := range calls {
 		method := c.Step.Method
 		if l.handsOut[method] || c.Answered == 0 || slices.Contains(forms[method], c.Reply) {

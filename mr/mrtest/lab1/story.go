@@ -66,8 +66,10 @@ func (j *job) noteFault(e sim.Event) {
 	c := clue{Deed: system.Deed{By: p, Step: step, At: e.At}, told: true, fatal: kills,
 		text: contract.Say("is killed %s", where), located: true}
 	j.woken[p.Name] = false
-	if delete(j.frozenAt, p.Name); !kills {
-		c.text, j.frozenAt[p.Name] = contract.Say("freezes %s", where), e.At
+	delete(j.frozenAt, p.Name)
+	if !kills {
+		c.text = contract.Say("freezes %s", where)
+		j.frozenAt[p.Name] = e.At
 	}
 	j.faults = append(j.faults, c)
 	j.Steer(p.Name, "%s", j.relative(c.text))

@@ -26,7 +26,8 @@ const (
 // suspects returns what may have spoilt the output, the most telling first. It follows the key of
 // the first line that differs.
 func (j *job) suspects(o output) []clue {
-	d, flaw := j.notes(), o.differences(j.want)[0]
+	d := j.notes()
+	flaw := o.differences(j.want)[0]
 	key := flaw.key
 	clues := j.fileClues(d, o, key)
 	for _, name := range slices.Sorted(maps.Keys(o.files)) {
@@ -38,7 +39,7 @@ func (j *job) suspects(o output) []clue {
 		}
 	}
 	// Two attempts that write the same bytes into one file often do no harm.
-	if len(clues) == 0 || len(clues) == 1 && clues[0].finding == system.Shared {
+	if len(clues) == 0 || (len(clues) == 1 && clues[0].finding == system.Shared) {
 		clues = append(clues, latest(d.lateReports)...)
 	}
 	for _, c := range j.callClues(d, o, key) {
@@ -99,8 +100,8 @@ func (j *job) fileClues(d diary, o output, key string) (clues []clue) {
 			seen = append(seen, in.File)
 		}
 		_, known := byKind[in.Finding]
-		harmless := in.Finding == system.Emptied && !slices.Contains(seen, in.File) ||
-			in.Finding == system.Removed && (len(d.faults) == 0 || in.At > d.lastUse)
+		harmless := (in.Finding == system.Emptied && !slices.Contains(seen, in.File)) ||
+			(in.Finding == system.Removed && (len(d.faults) == 0 || in.At > d.lastUse))
 		if !known && !harmless && mentions(j.system.Held(in.File), key) {
 			byKind[in.Finding] = clueOf(in)
 		}

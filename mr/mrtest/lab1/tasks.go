@@ -70,7 +70,9 @@ func (j *job) noteReturned(index int, line string) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	u := &j.uses[index]
-	if u.returned, u.line = j.Now(), line; !j.known[u.subject] {
+	u.returned = j.Now()
+	u.line = line
+	if !j.known[u.subject] {
 		j.known[u.subject] = true
 		j.progress.Store(int64(j.Now()))
 	}
@@ -154,7 +156,8 @@ func (j *job) repetition(function string) []clue {
 			func(f clue) bool { return f.By == uses[k].By && f.At <= u.At }) {
 			continue
 		}
-		again, first := u.clue(), uses[k].clue()
+		again := u.clue()
+		first := uses[k].clue()
 		again.text = contract.Say("calls %s again", u.Message())
 		again.quote = func(q *quoter) { q.repeats(u, uses[k]) }
 		first.text = contract.Say("is the first to call %s", u.Message())
@@ -192,7 +195,7 @@ func (j *job) turns(function string) []clue {
 		ask := calls.first(func(c system.Call) bool {
 			return c.By != u.By && calls.handsOut[c.Step.Method] && c.Sent < u.returned &&
 				(c.Answered == 0 || c.Answered >= u.returned ||
-					c.Answered >= u.At && !slices.Contains(taken, &calls.calls[c.Number-1]))
+					(c.Answered >= u.At && !slices.Contains(taken, &calls.calls[c.Number-1])))
 		})
 		if ask != nil {
 			busy := u.clue()

@@ -34,7 +34,8 @@ func (o *Operator) watchQuorum(a *sim.Actor) {
 // serves starts a client, and reports whether it is served in time or excused returns true first.
 func (o *Operator) serves(a *sim.Actor, excused func() bool) bool {
 	o.probes++
-	began, ended := a.Now(), a.Go(fmt.Sprint("client/probe", o.probes), o.probe)
+	began := a.Now()
+	ended := a.Go(fmt.Sprint("client/probe", o.probes), o.probe)
 	ok := a.Eventually(timeLimit, func() bool { return ended() || excused() })
 	if ended() {
 		o.served = began
@@ -143,15 +144,18 @@ func (c *cluster) watchTraffic() {
 		if e.Kind != trace.KindSent {
 			return
 		}
-		from, to := slices.Index(c.Servers, e.Node), slices.Index(c.Servers, e.To)
+		from := slices.Index(c.Servers, e.Node)
+		to := slices.Index(c.Servers, e.To)
 		if from < 0 || to < 0 {
 			return
 		}
-		p, index := periods[[2]int{from, to}], c.servers[to].status.LastIndex
+		p := periods[[2]int{from, to}]
+		index := c.servers[to].status.LastIndex
 		if index != p.index || e.At > p.began+time.Second {
 			p = period{began: e.At, index: index}
 		}
-		if p.calls++; p.calls > limit {
+		p.calls++
+		if p.calls > limit {
 			c.w.Violate("no server spins", "",
 				"%s has called %s %d times in %v, and that log still ends at index %d.",
 				e.Node, e.To, p.calls, e.At-p.began, index)

@@ -88,6 +88,7 @@ func (s *server) restart(why error) {
 
 // stoppedForGood reports whether a server has lost state that no repair can bring back.
 func (c *cluster) stoppedForGood(id int) bool {
-	l, rf := c.servers[id].loss, c.raft(id)
+	l := c.servers[id].loss
+	rf := c.raft(id)
 	return l != nil && l.disk == nil && rf != nil && errors.Is(rf.Err(), raft.ErrLostState)
 }

@@ -55,7 +55,8 @@ func (c *cluster) change(a *sim.Actor, to raft.Members) error {
 	}
 	rf := c.raft(leader)
 	a.Asks("change", c.Servers[leader], to)()
-	c.changed, c.voters = true, append(c.voters, to.Voters)
+	c.changed = true
+	c.voters = append(c.voters, to.Voters)
 	err := call(a, func(ctx context.Context) error {
 		if c.Change != nil {
 			return c.Change(ctx, leader, to)

@@ -71,8 +71,10 @@ func (c *cluster) drawFaults(r *rand.Rand, generators []string) fault.Schedule {
 // targeted faults of one kind.
 func (c *cluster) administer(a *sim.Actor, kind int) {
 	r := a.Rand(a.Name())
-	changes, gap := r.IntN(3) == 0, time.Duration(200+r.IntN(2000))*time.Millisecond
-	targets, favorite := kind != noTargeted, r.IntN(c.Founders)
+	changes := r.IntN(3) == 0
+	gap := time.Duration(200+r.IntN(2000)) * time.Millisecond
+	targets := kind != noTargeted
+	favorite := r.IntN(c.Founders)
 	if targets {
 		gap /= 3
 	}
@@ -126,7 +128,9 @@ func (c *cluster) drawTargeted(r *rand.Rand, kind, leader int) fault.Schedule {
 		f.From, f.To = one, c.Servers
 		f.Link = &labrpc.Conditions{Reorder: 0.3, ReorderBy: labrpc.Uniform(time.Second, span/2)}
 	default: // only replies get through
-		f.From, f.To, f.Link = one, c.Servers, &labrpc.Conditions{DropRequest: 1}
+		f.From = one
+		f.To = c.Servers
+		f.Link = &labrpc.Conditions{DropRequest: 1}
 		back := f
 		back.From, back.To = f.To, f.From
 		return fault.Schedule{f, back}

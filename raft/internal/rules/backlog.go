@@ -19,7 +19,9 @@ func (b *backlog) update(commit int, last entry, now time.Duration) {
 	if commit > b.commit || b.last.index <= b.commit {
 		b.since = now
 	}
-	if b.commit, b.until = max(b.commit, commit), now; last.index > b.last.index {
+	b.commit = max(b.commit, commit)
+	b.until = now
+	if last.index > b.last.index {
 		b.last = last
 	}
 }

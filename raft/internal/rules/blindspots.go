@@ -23,7 +23,8 @@ func (m *Monitor) looked(at blindSpot, seen bool) {
 	if m.sightings[sighting{at, seen}] {
 		return
 	}
-	if m.sightings[sighting{at, seen}] = true; seen {
+	m.sightings[sighting{at, seen}] = true
+	if seen {
 		m.w.Count(string(at) + " checked")
 	} else {
 		m.w.Count(string(at) + ": can't tell")

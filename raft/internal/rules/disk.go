@@ -91,7 +91,9 @@ func (t tapped) write(state, snapshot []byte, do func() error) error {
 	s := m.servers[t.process.Name()]
 	if err != nil || state == nil { // a write that fails may still take effect
 		s.writes++
-		s.state, s.stored, s.offeredAtWrite = nil, nil, s.offered
+		s.state = nil
+		s.stored = nil
+		s.offeredAtWrite = s.offered
 		s.foreignSnapshot = s.foreignSnapshot || !m.options.NoSnapshots
 		return err
 	}
@@ -102,8 +104,11 @@ func (t tapped) write(state, snapshot []byte, do func() error) error {
 // wrote records and checks a successful write.
 func (m *Monitor) wrote(s *server, state, snapshot []byte) {
 	if !bytes.Equal(state, s.state) {
-		s.writes, s.grew = s.writes+1, len(state) > len(s.state)
-		s.state, s.stored, s.offeredAtWrite = append(s.state[:0], state...), nil, s.offered
+		s.writes = s.writes + 1
+		s.grew = len(state) > len(s.state)
+		s.state = append(s.state[:0], state...)
+		s.stored = nil
+		s.offeredAtWrite = s.offered
 		m.sawSave = true
 	}
 	before := s.snapshotIndex
@@ -114,7 +119,8 @@ func (m *Monitor) wrote(s *server, state, snapshot []byte) {
 	default:
 		var ok bool
 		s.snapshotIndex, ok = index(snapshot)
-		s.foreignSnapshot, m.sawSnapshot = !ok, m.sawSnapshot || ok
+		s.foreignSnapshot = !ok
+		m.sawSnapshot = m.sawSnapshot || ok
 		s.highestSnapshot = max(s.highestSnapshot, s.snapshotIndex)
 		m.lookedAtSnapshots()
 	}
@@ -150,16 +156,19 @@ func (m *Monitor) readLog(s *server) bool {
 		}
 		if int(i.N) != term {
 			stored[term] += n
-			term, n = int(i.N), 0
+			term = int(i.N)
+			n = 0
 		}
-		n, total = n+1, total+1
+		n = n + 1
+		total = total + 1
 	})
 	if err != nil {
 		m.cannotRead(savedLogs)
 		return false
 	}
 	stored[term] += n
-	if s.stored, s.lastTerm = stored, term; total < 2 {
+	s.stored, s.lastTerm = stored, term
+	if total < 2 {
 		s.lastTerm = 0
 	}
 	return true

@@ -111,7 +111,9 @@ func (m *Monitor) sentInTermZero(r *request) {
 // entries have the term 0, the origin is the lowest previous index of any request.
 func (m *Monitor) findOrigin(r *request) {
 	if !m.hasOrigin {
-		m.origin, m.announced, m.hasOrigin = r.prev.index, r.prev.index, true
+		m.origin = r.prev.index
+		m.announced = r.prev.index
+		m.hasOrigin = true
 	}
 	if m.ledInTermZero {
 		m.origin = min(m.origin, r.prev.index)
@@ -122,11 +124,13 @@ func (m *Monitor) findOrigin(r *request) {
 // sendsEntries adds a request's entries to the tree, and checks that they fit what has been sent
 // before: Log Matching, Leader Append-Only and Leader Completeness.
 func (m *Monitor) sendsEntries(l *leadership, r *request) {
-	s, last := l.leader, r.last()
+	s := l.leader
+	last := r.last()
 	if r.prev.term <= 0 {
 		m.findOrigin(r)
 	}
-	m.entryType, m.extraEntries = r.entryType, m.extraEntries || r.noCommand
+	m.entryType = r.entryType
+	m.extraEntries = m.extraEntries || r.noCommand
 	m.lookForMap(s)
 	m.highest = max(m.highest, last.index)
 	before := r.prev
@@ -225,7 +229,8 @@ func (m *Monitor) commits(l *leadership, index int, event string) {
 		return
 	}
 	m.announced = index
-	s, copies := l.leader, m.copies(l, index)
+	s := l.leader
+	copies := m.copies(l, index)
 	switch {
 	case copies == len(m.servers) || m.isCommitted(index):
 	case copies < m.majority():
@@ -241,7 +246,8 @@ func (m *Monitor) commits(l *leadership, index int, event string) {
 	if !known {
 		return
 	}
-	m.committed, m.committedBy = entry{index, term}, l.term
+	m.committed = entry{index, term}
+	m.committedBy = l.term
 	if term == l.term && copies == m.majority() { // so the leader has counted its own copy
 		m.promise(s, l.term, m.committed, event)
 	}
@@ -254,7 +260,8 @@ func (m *Monitor) matches(l *leadership) (all []int) {
 		for _, c := range m.open {
 			if c.kind == appendEntries && c.to == s && c.term == l.term &&
 				(!ok || c.last().index > match) {
-				match, ok = c.last().index, true
+				match = c.last().index
+				ok = true
 			}
 		}
 		if ok && s != l.leader {

@@ -38,7 +38,8 @@ func (m *Monitor) lookForMap(s *server) {
 	home := pointee(s.raft.Type()).PkgPath()
 	var search func(t reflect.Type)
 	search = func(t reflect.Type) {
-		switch t = pointee(t); {
+		t = pointee(t)
+		switch {
 		case t.Kind() == reflect.Map && pointee(t.Elem()) == pointee(m.entryType):
 			m.cannotRead(mappedLogs)
 		case t.Kind() == reflect.Struct && t.PkgPath() == home && !seen[t]:
@@ -74,7 +75,7 @@ func (m *Monitor) inMemory(s *server) termCounts {
 		case reflect.Struct:
 			// Don't descend into other packages' types, or follow a pointer back to the Raft.
 			own := v.Type().PkgPath() == root.Type().PkgPath()
-			if !own || depth > deepest || depth > 0 && v.Type() == root.Type() {
+			if !own || depth > deepest || (depth > 0 && v.Type() == root.Type()) {
 				return
 			}
 			for i := range v.NumField() {

@@ -128,7 +128,8 @@ var (
 var ourPackages = []string{"6.824/raft", "6.824/raft/consensus"}
 
 func readRequest(method string, body any) *request {
-	r, v := &request{method: method}, viewOf(body)
+	r := &request{method: method}
+	v := viewOf(body)
 	method = methodName(method)
 	if v.IsValid() {
 		r.ours = slices.Contains(ourPackages, v.Type().PkgPath())
@@ -185,7 +186,8 @@ func (r *request) readAppend(v view, mayBeEmpty bool) {
 	}
 	if len(others) != 1 || others[0].Type.Kind() != reflect.Slice || !hasPrev ||
 		!r.readEntries(v.field(others[0])) {
-		r.runs, r.unread = nil, append(r.unread, entries)
+		r.runs = nil
+		r.unread = append(r.unread, entries)
 	}
 }
 
@@ -214,7 +216,8 @@ func (r *request) readEntries(list reflect.Value) bool {
 		r.noCommand = r.noCommand || viewOfValue(list.Index(i)).hasNil()
 	}
 	if n := list.Len(); n > 0 {
-		first, last := viewOfValue(list.Index(0)), viewOfValue(list.Index(n-1))
+		first := viewOfValue(list.Index(0))
+		last := viewOfValue(list.Index(n - 1))
 		r.noCommand = r.noCommand || last.hasNil()
 		from, _ := first.number(names.EntryIndex)
 		to, _ := last.number(names.EntryIndex)
@@ -225,7 +228,7 @@ func (r *request) readEntries(list reflect.Value) bool {
 
 func readReply(k kind, body any) (r reply) {
 	v := viewOf(body)
-	if !v.IsValid() || k != requestVote && k != appendEntries {
+	if !v.IsValid() || (k != requestVote && k != appendEntries) {
 		return r // the handler has failed, or no rule needs the reply
 	}
 	unreadable := reply{unread: appendReplies}

@@ -45,7 +45,8 @@ func (m *Monitor) leaderRequestArrived(c *call) {
 	}
 	s.leader = c.from
 	if c.term > s.leaderTerm {
-		s.leaderTerm, s.offered = c.term, entry{m.origin, c.term}
+		s.leaderTerm = c.term
+		s.offered = entry{m.origin, c.term}
 		s.mustKeep = m.irreplaceable(s.mustKeep, c.term)
 	}
 	if c.kind == installSnapshot {
@@ -73,7 +74,8 @@ func (m *Monitor) irreplaceable(last entry, term int) entry {
 
 // acknowledged checks a follower that has accepted entries: Figure 2, AppendEntries RPC.
 func (m *Monitor) acknowledged(c *call, r reply) {
-	s, last := c.to, c.last()
+	s := c.to
+	last := c.last()
 	if c.term < c.promisedTerm {
 		m.broke(s, oldTermsAreRefused, trace.KindReplied, "old-leader-obeyed",
 			"%s accepts entries from the leader of term %d, after it has been in term %d.",
@@ -105,14 +107,16 @@ func (m *Monitor) acknowledged(c *call, r reply) {
 // promise records that a server has, in a term, vouched for its log up to an entry, and checks its
 // disk. A follower does so by acknowledging the entry, and a leader by counting its own copy.
 func (m *Monitor) promise(s *server, term int, last entry, event string) {
-	if term < s.leaderTerm || s.mustKeep.term > 0 && last.index <= s.mustKeep.index {
+	if term < s.leaderTerm || (s.mustKeep.term > 0 && last.index <= s.mustKeep.index) {
 		return
 	}
 	if !m.w.Lacks(contract.Persistence) {
 		m.looked(diskWrites, m.sawSave)
 	}
 	extends := s.mustKeep.term == last.term
-	s.mustKeep, s.keptIn, s.foundInMemory = last, s.incarnation, false
+	s.mustKeep = last
+	s.keptIn = s.incarnation
+	s.foundInMemory = false
 	if extends && s.onlyGrew() {
 		return
 	}
@@ -216,7 +220,7 @@ func (m *Monitor) checkMemory(s *server) {
 	doubtful := s.doubtful
 	s.doubtful = entry{}
 	if m.canReadDisks || !m.options.NoSnapshots || m.w.Stalled() || m.unread[entries] ||
-		s.mustKeep.term == 0 && doubtful.term == 0 {
+		(s.mustKeep.term == 0 && doubtful.term == 0) {
 		return
 	}
 	stored := m.inMemory(s)

@@ -28,7 +28,8 @@ var TimerFields = fields(regexp.MustCompile(
 
 // inSource returns a regular expression for the names of p in any case, and with underscores.
 func inSource(p *names.Pattern) *regexp.Regexp {
-	plain, letter := strings.Join(p.Choices(), "|"), regexp.MustCompile(`[a-z]`)
+	plain := strings.Join(p.Choices(), "|")
+	letter := regexp.MustCompile(`[a-z]`)
 	return regexp.MustCompile("(?i)" + letter.ReplaceAllString(plain, "(?:${0}_*)"))
 }
 
@@ -78,5 +79,5 @@ func isRoutine(request, reply *labrpc.Event) bool {
 	}
 	r := readRequest(request.Method, request.Body())
 	return r.kind == otherRPC ||
-		r.kind == appendEntries && len(r.runs) == 0 && !readReply(r.kind, reply.Body()).no
+		(r.kind == appendEntries && len(r.runs) == 0 && !readReply(r.kind, reply.Body()).no)
 }

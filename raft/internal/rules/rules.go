@@ -109,9 +109,9 @@ func (m *Monitor) Stop() { m.off.Store(true) }
 
 // onMessage handles an event of the network.
 func (m *Monitor) onMessage(e *labrpc.Event) {
-	if m.off.Load() || e.Kind != labrpc.Sent && e.Kind != labrpc.Delivered &&
+	if m.off.Load() || (e.Kind != labrpc.Sent && e.Kind != labrpc.Delivered &&
 		e.Kind != labrpc.Replied && e.Kind != labrpc.Tampered &&
-		(e.Kind != labrpc.Returned || !voteMethod.Matches(methodName(e.Method))) {
+		(e.Kind != labrpc.Returned || !voteMethod.Matches(methodName(e.Method)))) {
 		return
 	}
 	to := m.servers[e.To]
@@ -159,7 +159,8 @@ func (m *Monitor) onMessage(e *labrpc.Event) {
 		c := &call{request: r, id: id, from: from, to: to, promisedTerm: to.promisedTerm,
 			repliedTerm: to.repliedTerm, mustKeep: to.mustKeep, writes: to.writes}
 		to.handling, to.handlingAt = e.Method, m.w.Now()
-		if m.delivered(c); e.OneWay {
+		m.delivered(c)
+		if e.OneWay {
 			m.replied(c, reply{})
 		} else {
 			m.open[id] = c
@@ -326,7 +327,8 @@ const (
 // cannotRead turns off the rules that need p, and records that in a counter and in the trace.
 func (m *Monitor) cannotRead(p part) {
 	if !m.unread[p] {
-		if m.unread[p] = true; m.isUnwritten(p) {
+		m.unread[p] = true
+		if m.isUnwritten(p) {
 			return
 		}
 		m.w.Count(contract.Unread + string(p))

@@ -15,7 +15,7 @@ func (e entry) Message() contract.Message {
 // olderThan reports whether a log that ends with e is less up to date than one that ends with
 // other (§5.4.1).
 func (e entry) olderThan(other entry) bool {
-	return e.term < other.term || e.term == other.term && e.index < other.index
+	return e.term < other.term || (e.term == other.term && e.index < other.index)
 }
 
 // A tree holds all logs of a run. It maps each term to the entry before that term's first one.
@@ -47,7 +47,7 @@ func (t tree) includes(last, e entry) bool {
 // excludes reports whether the log that ends with last is known not to have e.
 func (t tree) excludes(last, e entry) bool {
 	term, known := t.termAt(last, e.index)
-	return last.index < e.index || known && term != e.term
+	return last.index < e.index || (known && term != e.term)
 }
 
 // A termCounts has the number of entries of each term in a stored log. Counting needs no knowledge

@@ -21,7 +21,8 @@ var layouts sync.Map
 func viewOf(body any) view { return viewOfValue(reflect.ValueOf(body)) }
 
 func viewOfValue(v reflect.Value) view {
-	if v = reflect.Indirect(v); v.Kind() != reflect.Struct {
+	v = reflect.Indirect(v)
+	if v.Kind() != reflect.Struct {
 		return view{}
 	}
 	return view{v, layoutOf(v.Type())}
@@ -33,7 +34,7 @@ func layoutOf(t reflect.Type) []reflect.StructField {
 		fields = slices.DeleteFunc(reflect.VisibleFields(t), func(f reflect.StructField) bool {
 			_, behindPointer := reflect.Zero(t).FieldByIndexErr(f.Index)
 			return !f.IsExported() || behindPointer != nil ||
-				f.Anonymous && f.Type.Kind() == reflect.Struct
+				(f.Anonymous && f.Type.Kind() == reflect.Struct)
 		})
 		layouts.Store(t, fields)
 	}
@@ -63,7 +64,8 @@ type Field struct{ reflect.Value }
 
 // FieldOf returns the field with such a name of the struct that body points to.
 func FieldOf(body any, n *names.Pattern) Field {
-	v, fits := reflect.Indirect(reflect.ValueOf(body)), isInteger
+	v := reflect.Indirect(reflect.ValueOf(body))
+	fits := isInteger
 	if n == names.Granted || n == names.Success || n == names.PreVote {
 		fits = isBool
 	}
@@ -126,7 +128,8 @@ func (v view) hasNil() bool {
 
 // termFieldOf returns the field with the term in a type of entries, which may be pointers.
 func termFieldOf(entryType reflect.Type) (reflect.StructField, bool) {
-	if entryType = pointee(entryType); entryType.Kind() != reflect.Struct {
+	entryType = pointee(entryType)
+	if entryType.Kind() != reflect.Struct {
 		return reflect.StructField{}, false
 	}
 	return pick(layoutOf(entryType), names.EntryTerm, isInteger)
@@ -136,7 +139,8 @@ func termFieldOf(entryType reflect.Type) (reflect.StructField, bool) {
 func termReader(entryType reflect.Type) (termOf func(reflect.Value) int, ok bool) {
 	f, ok := termFieldOf(entryType)
 	return func(e reflect.Value) int {
-		if e = reflect.Indirect(e); !e.IsValid() {
+		e = reflect.Indirect(e)
+		if !e.IsValid() {
 			return 0
 		}
 		return integer(e.FieldByIndex(f.Index))

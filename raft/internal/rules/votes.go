@@ -101,7 +101,9 @@ func (m *Monitor) sentVoteRequest(candidate *server, r *request) {
 	m.anyStood = true
 	// A candidate's log can still grow, by a snapshot that waited for CondInstallSnapshot.
 	if e := m.election(candidate, r.term); !e.stood {
-		e.stood, e.last, candidate.oldestVoteReceived = true, r.prev, 0
+		e.stood = true
+		e.last = r.prev
+		candidate.oldestVoteReceived = 0
 	} else if e.last.olderThan(r.prev) {
 		e.last = r.prev
 	}
@@ -167,7 +169,8 @@ func (m *Monitor) diskMayNameCandidate(c *call) bool {
 }
 
 func (s *server) vote(term int, candidate *server) {
-	s.votes[term], s.promisedTerm = candidate, max(s.promisedTerm, term)
+	s.votes[term] = candidate
+	s.promisedTerm = max(s.promisedTerm, term)
 	s.votedFor, s.votedIn[term] = candidate, s.incarnation
 }
 
@@ -254,5 +257,5 @@ func (m *Monitor) lacksCommitted(last entry) bool {
 	// the part before that term does.
 	before, known := m.tree[last.term]
 	return m.isBehind(last, m.committed) ||
-		last.term > m.committed.term && known && m.tree.excludes(before, m.committed)
+		(last.term > m.committed.term && known && m.tree.excludes(before, m.committed))
 }

@@ -10,7 +10,8 @@ import (
 // fields. It returns an error if From lacks one of those that are needed, or if that has another
 // type. Other fields may be missing on either side.
 func Fields[From, To any](needed ...string) (convert func(From) To, err error) {
-	from, to := reflect.TypeFor[From](), reflect.TypeFor[To]()
+	from := reflect.TypeFor[From]()
+	to := reflect.TypeFor[To]()
 	if from == to {
 		return func(v From) To { return any(v).(To) }, nil
 	}
@@ -40,7 +41,8 @@ func Fields[From, To any](needed ...string) (convert func(From) To, err error) {
 		}
 	}
 	return func(v From) (w To) {
-		source, target := reflect.ValueOf(v), reflect.ValueOf(&w).Elem()
+		source := reflect.ValueOf(v)
+		target := reflect.ValueOf(&w).Elem()
 		for _, p := range pairs {
 			f := target.Field(p[1])
 			f.Set(source.Field(p[0]).Convert(f.Type()))

@@ -60,7 +60,8 @@ func (n *Numbers) Index(number int) (index uint64, ok bool) {
 // Compact notes that a snapshot with this number of commands replaces the log up to index.
 func (n *Numbers) Compact(index uint64, commands int) {
 	i, _ := slices.BinarySearch(n.indices, index+1)
-	n.before, n.indices = commands, slices.Clone(n.indices[i:])
+	n.before = commands
+	n.indices = slices.Clone(n.indices[i:])
 }
 
 // Deliver returns a function that sends messages to the service, in order, and never waits for it.

@@ -18,7 +18,8 @@ func Messages[M any]() (convert func(M) raft.ApplyMsg, err error) {
 	}
 	return func(m M) raft.ApplyMsg { // of 2017 or earlier
 		msg := fields(m)
-		if msg.CommandValid = !msg.SnapshotValid; msg.SnapshotValid {
+		msg.CommandValid = !msg.SnapshotValid
+		if msg.SnapshotValid {
 			msg.SnapshotIndex = msg.CommandIndex
 		}
 		return msg

@@ -111,7 +111,8 @@ func Saving(persister any) (done func()) {
 		return func() {}
 	}
 	r := persister.(reader)
-	state, snapshot := string(r.ReadRaftState()), string(r.ReadSnapshot())
+	state := string(r.ReadRaftState())
+	snapshot := string(r.ReadSnapshot())
 	return func() {
 		if state != string(r.ReadRaftState()) || snapshot != string(r.ReadSnapshot()) {
 			Saved(persister)

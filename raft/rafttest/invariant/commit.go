@@ -16,7 +16,7 @@ type commitment struct {
 // committed.
 func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 	n := t.CommitIndex
-	if s.reports && n <= s.last.CommitIndex || n >= len(s.log) {
+	if (s.reports && n <= s.last.CommitIndex) || n >= len(s.log) {
 		return
 	}
 	known := len(m.committed) - 1
@@ -28,7 +28,7 @@ func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 			m.committed[i].by)
 		return
 	}
-	counting := leads(t) && (n > known || s.reports && leads(s.last) && s.last.Term == t.Term)
+	counting := leads(t) && (n > known || (s.reports && leads(s.last) && s.last.Term == t.Term))
 	if counting && s.log[n].term != t.Term {
 		m.violate("leaders commit by their own term's entries",
 			"Raft extended, §5.4.2 and Figure 8",

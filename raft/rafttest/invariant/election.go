@@ -42,7 +42,7 @@ func (m *Monitor) checkVotes(s *server, t raft.Transition) {
 		vote, known := m.ballots[ballot{voter, t.Term}]
 		// it may have voted in that term and left it between two reports
 		passed := !known && voter.ever && voter.last.Term > t.Term
-		return passed || known && vote == t.VotedFor
+		return passed || (known && vote == t.VotedFor)
 	}
 	if t.VotedFor == -1 || !m.majority(s, voted) {
 		m.violate("elected by a majority", "Raft extended, §5.2",

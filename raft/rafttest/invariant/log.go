@@ -130,9 +130,11 @@ func (m *Monitor) checkReport(s *server, t raft.Transition) {
 	last, lastTerm := t.SnapshotIndex, t.SnapshotTerm
 	switch {
 	case len(t.Log) > 0:
-		last, lastTerm = t.From+len(t.Log)-1, t.Log[len(t.Log)-1].Term
+		last = t.From + len(t.Log) - 1
+		lastTerm = t.Log[len(t.Log)-1].Term
 	case t.Log != nil && t.From > t.SnapshotIndex+1 && t.From <= len(s.log) && s.reports:
-		last, lastTerm = t.From-1, s.log[t.From-1].term
+		last = t.From - 1
+		lastTerm = s.log[t.From-1].term
 	case t.Log == nil && s.reports && s.last.LastIndex > t.SnapshotIndex:
 		last, lastTerm = s.last.LastIndex, s.last.LastTerm
 	}

@@ -119,7 +119,9 @@ func Pick[T any](p *Pattern, fields iter.Seq2[string, T]) (field T, ok bool) {
 		if rank := p.rank(name); rank == best {
 			ok = false
 		} else if rank >= 0 && rank < best {
-			best, field, ok = rank, f, true
+			best = rank
+			field = f
+			ok = true
 		}
 	}
 	return field, ok

@@ -37,12 +37,13 @@ type operation struct {
 func NewCalls(w *sim.World, groups ...*Replicas) *Calls {
 	c := &Calls{w: w, open: map[string]*operation{}}
 	w.OnMessage(func(e *labrpc.Event) {
-		if e.Kind != labrpc.Sent && e.Kind != labrpc.Returned || !fault.IsClient(e.From) {
+		if (e.Kind != labrpc.Sent && e.Kind != labrpc.Returned) || !fault.IsClient(e.From) {
 			return
 		}
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		op, g := c.open[e.From], groupOf(groups, e.To)
+		op := c.open[e.From]
+		g := groupOf(groups, e.To)
 		if op == nil || g == nil {
 			return
 		}
@@ -70,7 +71,8 @@ func (c *Calls) Begin(client string) (answered func() Answer) {
 		if !op.last.Reply || op.lastAt != c.w.Now() {
 			return a
 		}
-		if a.Server, a.Method = op.last.To, op.last.Method; !op.several {
+		a.Server, a.Method = op.last.To, op.last.Method
+		if !op.several {
 			a.Group = op.first
 		}
 		return a

@@ -52,7 +52,8 @@ func (j *journal) Apply(o op) int {
 func (j *journal) Capture() func() ([]byte, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	text, takes := strings.Join(j.lines, "\n"), j.saving
+	text := strings.Join(j.lines, "\n")
+	takes := j.saving
 	return func() ([]byte, error) {
 		time.Sleep(takes)
 		return []byte(text), nil

@@ -54,8 +54,10 @@ func (m *Markers) Leftover(patience time.Duration) (server string, shard int) {
 	}
 	w.Count("leftovers looked for")
 	for end, pause := w.Now()+patience, settling; ; pause *= 2 {
-		fresh, last := m.refresh(false), w.Now() >= end
-		if server, shard = m.find(fresh, last); server == "" || last {
+		fresh := m.refresh(false)
+		last := w.Now() >= end
+		server, shard = m.find(fresh, last)
+		if server == "" || last {
 			return server, shard
 		}
 		w.Sleep(min(pause, end-w.Now()))

@@ -185,7 +185,8 @@ func (m *Mix) disturb(kind string, from, to []string, delay, end time.Duration) 
 func (m *Mix) cutOff(servers []int, deaf, mute, end time.Duration) {
 	heard := end + time.Duration(m.rand.IntN(3))*m.Election/10
 	for i, g := range m.Groups {
-		one, peers := g.Names(servers[i]), g.Names(g.Others(servers[i])...)
+		one := g.Names(servers[i])
+		peers := g.Names(g.Others(servers[i])...)
 		m.disturb("cut", peers, one, deaf, end)
 		m.disturb("cut", one, peers, mute, heard)
 	}
@@ -226,7 +227,8 @@ func (m *Mix) anyKey(r *rand.Rand) int { return r.IntN(m.Keys) }
 // earlier clients are soon all stuck at the old leader, so only a new client can ask that leader
 // about what the majority has done since.
 func (m *Mix) arrivals() {
-	w, key := m.World, m.anyKey(m.rand)
+	w := m.World
+	key := m.anyKey(m.rand)
 	writes := 0.3
 	if m.rand.IntN(3) == 0 { // a key that the old leader has never heard of
 		key, writes = m.keys, 0
@@ -252,9 +254,12 @@ func (m *Mix) arrivals() {
 	}
 	m.cutOff(leaders, deaf, mute, end)
 	for n := 0; w.Now() < end; n++ {
-		user, write, unreachable := m.NewUser(), m.rand.IntN(4) > 0, old
+		user := m.NewUser()
+		write := m.rand.IntN(4) > 0
+		unreachable := old
 		if n%2 == 0 {
-			write, unreachable = m.rand.IntN(5) == 0, others
+			write = m.rand.IntN(5) == 0
+			unreachable = others
 			w.Count("clients at a leader that is cut off")
 		}
 		m.disturb("cut", []string{user.Name}, unreachable, 0, end)
@@ -273,8 +278,11 @@ func (m *Mix) straggler() {
 	const before = 200 * time.Millisecond // for a first request
 	end := w.Now() + before + m.between(m.Election/2, 3*m.Election)
 	for range 1 + m.rand.IntN(3) {
-		user, key, write := m.NewUser(), m.anyKey(m.rand), m.rand.IntN(4) > 0
-		me, begin := []string{user.Name}, w.Now()+before+time.Millisecond
+		user := m.NewUser()
+		key := m.anyKey(m.rand)
+		write := m.rand.IntN(4) > 0
+		me := []string{user.Name}
+		begin := w.Now() + before + time.Millisecond
 		switch m.rand.IntN(4) {
 		case 0:
 			m.disturb("hold", me, leaders, before, end)
@@ -311,7 +319,8 @@ func (m *Mix) straggler() {
 // another follower. Clients and other groups may still ask them. In the end the leaders may be cut
 // off, so that a server that has just caught up is needed.
 func (m *Mix) lagging() {
-	w, first := m.World, m.rand.IntN(4)
+	w := m.World
+	first := m.rand.IntN(4)
 	for turn := range 2 {
 		var followers []int
 		for i, leader := range m.leaders() {

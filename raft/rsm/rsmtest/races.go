@@ -30,7 +30,8 @@ func (r *stallRun) seekRaces() {
 		})
 		steps := []func(*Replicas){r.leaveBehind, r.deposeLeader, r.restartServers, r.loseQuorum}
 		for _, step := range steps {
-			if r.Sleep(300 * time.Millisecond); len(r.Groups) > 0 {
+			r.Sleep(300 * time.Millisecond)
+			if len(r.Groups) > 0 {
 				r.Unreliable(unreliable)
 				step(r.Groups[r.rand.IntN(len(r.Groups))])
 			}
@@ -63,7 +64,8 @@ func (r *stallRun) loseQuorum(g *Replicas) {
 func (r *stallRun) rush() {
 	const span, most = 20 * time.Millisecond, 200
 	var made atomic.Int32
-	restore, end := r.Net().Checkpoint(), r.Now()+span
+	restore := r.Net().Checkpoint()
+	end := r.Now() + span
 	labtest.LocalLinks(r.World)
 	clients := r.start(r.Clients, func(*sim.Actor, *rand.Rand) bool {
 		return r.Now() < end && made.Add(1) < most

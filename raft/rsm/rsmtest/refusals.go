@@ -62,7 +62,8 @@ type impatientClient struct {
 func (c *impatientClient) write(a *sim.Actor) {
 	c.seq++
 	request := rsm.Request{Session: c.session, Seq: c.seq}
-	line, r := fmt.Sprint(request), a.Rand(a.Name())
+	line := fmt.Sprint(request)
+	r := a.Rand(a.Name())
 	for giveUp := a.Now() + answerBound; a.Now() < giveUp; c.g.Count("repeated attempts") {
 		a.Sleep(sim.LogUniform(r, time.Millisecond, 200*time.Millisecond))
 		patience := sim.LogUniform(r, time.Millisecond, 200*time.Millisecond)

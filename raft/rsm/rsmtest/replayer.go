@@ -90,7 +90,8 @@ func (p *Replayer) follow(e sim.Event) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.busy[e.Node] = e.At; e.Kind == trace.KindReturn {
+	p.busy[e.Node] = e.At
+	if e.Kind == trace.KindReturn {
 		delete(p.busy, e.Node)
 	}
 }

@@ -102,9 +102,11 @@ func (rs *Replicas) LeaderNow() (leader, term int, found bool) {
 }
 
 func (rs *Replicas) leaderNow(a *sim.Actor) (leader, term int, found bool) {
-	terms, calls := make([]int, len(rs.Servers)), make([]func(), len(rs.Servers))
+	terms := make([]int, len(rs.Servers))
+	calls := make([]func(), len(rs.Servers))
 	for i := range rs.Servers {
-		rf, process := rs.Raft(i), rs.machines[i].Process()
+		rf := rs.Raft(i)
+		process := rs.machines[i].Process()
 		calls[i] = func() {
 			if rf == nil {
 				return
@@ -117,7 +119,9 @@ func (rs *Replicas) leaderNow(a *sim.Actor) (leader, term int, found bool) {
 	}
 	for i, answered := range a.Ask(calls...) {
 		if answered && terms[i] > 0 && (!found || terms[i]-1 > term) {
-			leader, term, found = i, terms[i]-1, true
+			leader = i
+			term = terms[i] - 1
+			found = true
 		}
 	}
 	return leader, term, found

@@ -72,7 +72,8 @@ func Suite() *labtest.Suite {
 
 func slowApply(w *sim.World) {
 	g := newGroup(w, func(*rsm.Config) {})
-	c, old := g.client(), g.elected()
+	c := g.client()
+	old := g.elected()
 	slow := g.Others(old)[w.Rand("scenario").IntN(2)]
 	g.replica(slow).journal.take(4*time.Second, 0)
 	c.write("a")

@@ -41,13 +41,15 @@ func (s *Sequences) Write(key string) (done func(becomes func(old string) (value
 	k := s.of(key)
 	k.writes++
 	k.writing++
-	mine, alone := k.writes, k.writing == 1
+	mine := k.writes
+	alone := k.writing == 1
 	return func(becomes func(string) (string, bool)) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		k.writing--
 		value, certain := becomes(k.value)
-		if k.value = value; !alone || k.writes != mine {
+		k.value = value
+		if !alone || k.writes != mine {
 			k.unclear = true
 		} else if certain {
 			k.unclear = false
@@ -61,7 +63,8 @@ func (s *Sequences) Read(key string) (want func() (value string, certain bool)) 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	k := s.of(key)
-	before, quiet := k.writes, k.writing == 0
+	before := k.writes
+	quiet := k.writing == 0
 	return func() (string, bool) {
 		s.mu.Lock()
 		defer s.mu.Unlock()

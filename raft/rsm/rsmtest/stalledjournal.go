@@ -39,7 +39,8 @@ func (c *client) writeAndRead(a *sim.Actor) {
 		})
 	}
 	c.seq++
-	line, n := fmt.Sprint(c.session, ".", c.seq), 0
+	line := fmt.Sprint(c.session, ".", c.seq)
+	n := 0
 	c.anywhere(a, func(r *replica) (err error) {
 		n, err = r.Submit(ctx, rsm.Request{Session: c.session, Seq: c.seq}, op{Line: line})
 		return err

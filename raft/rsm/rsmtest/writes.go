@@ -49,7 +49,8 @@ func (ws *Writes) Begin(key, text string) (done func(Answer)) {
 			answered: map[string]Answer{}, counts: map[string]int{}}
 		ws.keys[key] = k
 	}
-	if k.unsplit = k.unsplit || strings.IndexByte(text, k.end) != len(text)-1; k.unsplit {
+	k.unsplit = k.unsplit || strings.IndexByte(text, k.end) != len(text)-1
+	if k.unsplit {
 		return func(Answer) {}
 	}
 	k.times[text]++
@@ -108,7 +109,8 @@ func (ws *Writes) twice(key, value string) (text string, by Answer, known bool) 
 		}
 		text, rest = rest[:n], rest[n:]
 		k.prefix = value[:len(value)-len(rest)]
-		if k.counts[text]++; k.times[text] > 0 && k.counts[text] > k.times[text] {
+		k.counts[text]++
+		if k.times[text] > 0 && k.counts[text] > k.times[text] {
 			return text, k.answered[text], true
 		}
 	}

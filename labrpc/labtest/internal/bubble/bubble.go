@@ -131,7 +131,7 @@ func (b *Bubble) leftBehind() string {
 	left := b.members(all)
 	tries := map[string]bool{}
 	for _, g := range left {
-		tries[g.actor] = tries[g.actor] || g.actor != "" && g.state == "sleep"
+		tries[g.actor] = tries[g.actor] || (g.actor != "" && g.state == "sleep")
 	}
 	var text strings.Builder
 	for _, g := range left {

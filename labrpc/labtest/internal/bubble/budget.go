@@ -44,7 +44,8 @@ func (a *account) charge(b *Bubble, had, passed time.Duration,
 	}
 	resume := b.stopTime()
 	runtime.GC() // garbage does not count
-	if now = read(); now.memory-a.memory <= most {
+	now = read()
+	if now.memory-a.memory <= most {
 		resume()
 		return none
 	}
@@ -69,7 +70,8 @@ const manyLooks, fewLooks = 40, 3
 // that began in the same function count as one. It is empty if none was in the code under test.
 func (b *Bubble) busiest(looks int) (none contract.Message) {
 	const pause, mostTime = 5 * time.Millisecond, 2 * time.Second
-	byStart, samples := map[string]*suspect{}, 0
+	byStart := map[string]*suspect{}
+	samples := 0
 	spare := 4 * looks // for those that find nobody, as most do with the race detector's scheduler
 	for began := cpuTime(); looks > 0 && cpuTime()-began < mostTime; {
 		var p profile
@@ -120,7 +122,8 @@ func (b *Bubble) largest(now reading) (none contract.Message) {
 	if !complete {
 		return none
 	}
-	bytes, places := map[string]int64{}, map[string]contract.Message{}
+	bytes := map[string]int64{}
+	places := map[string]contract.Message{}
 	for _, r := range records[:n] {
 		calls := ownCalls(r.Stack())
 		where := calls.String()
@@ -162,7 +165,8 @@ func ownCalls(stack []uintptr) (calls contract.Message) {
 func (b *Bubble) mostGoroutines() contract.Message {
 	const sampled = 2000 // parsing all of them would take minutes
 	all, _ := goroutines()
-	members, at := b.members(all), map[string]int64{}
+	members := b.members(all)
+	at := map[string]int64{}
 	for _, g := range members[max(0, len(members)-sampled):] {
 		at[g.place().String()]++
 	}

@@ -54,32 +54,40 @@ func (b *Bubble) watch(ended <-chan Outcome) Outcome {
 		case <-tick.C:
 		}
 		// A loop may keep the watch from its ticks, so more than one may have passed.
-		had, passed, before := cpuTime()-used, time.Since(at), seen
+		had := cpuTime() - used
+		passed := time.Since(at)
+		before := seen
 		seen = b.steps.Load() + b.virtual.Load() // either is progress
-		now, stepped := read(), seen != before
+		now := read()
+		stepped := seen != before
 		if !b.held.Load() {
 			if why := account.charge(b, had, passed, now); !why.IsZero() {
 				return Outcome{Frozen: why, OverBudget: true}
 			}
 		}
-		if before < 0 || b.held.Load() || stepped && !now.since(h.from).creeps() {
+		if before < 0 || b.held.Load() || (stepped && !now.since(h.from).creeps()) {
 			h = halt{from: now}
 			continue
 		}
 		if stepped {
-			h.still, h.suspicion, h.worlds = 0, suspicion{}, max(h.worlds, 1)
+			h.still = 0
+			h.suspicion = suspicion{}
+			h.worlds = max(h.worlds, 1)
 		}
-		if h.ticks++; h.ticks < 2 {
+		h.ticks++
+		if h.ticks < 2 {
 			continue
 		}
 		spent := every
-		if h.pause -= passed; h.pause <= 0 && h.look(b, stepped) {
+		h.pause -= passed
+		if h.pause <= 0 && h.look(b, stepped) {
 			return Outcome{Frozen: explainFreeze(h.members), Culprits: lockCulprits(h.members)}
 		}
 		if h.worlds > 0 {
 			spent = min(passed, had/time.Duration(h.worlds))
 		}
-		if h.spent += spent; !stepped {
+		h.spent += spent
+		if !stepped {
 			h.still += spent
 		}
 		if why := h.tooLong(b.Patience, now); !why.IsZero() {
@@ -125,7 +133,8 @@ func (h *halt) look(b *Bubble, stepped bool) bool {
 	// time: on a busy machine they take long, but cost no more. Enough of them for a proof fit
 	// into any patience.
 	frozen := complete && h.suspicion.look(b, all, steps)
-	if h.pause = 10 * (cpuTime() - began); h.suspicion.picture != "" {
+	h.pause = 10 * (cpuTime() - began)
+	if h.suspicion.picture != "" {
 		h.pause = min(h.pause, b.Patience/(2*looksAlike))
 	}
 	return frozen
@@ -222,7 +231,9 @@ func (s *suspicion) look(b *Bubble, all []goroutine, steps map[*Bubble]int64) bo
 	last := s.steps
 	s.steps = steps
 	if !locked || picture.String() != s.picture {
-		s.picture, s.looks, s.holders = picture.String(), 0, nil
+		s.picture = picture.String()
+		s.looks = 0
+		s.holders = nil
 		return false
 	}
 	if !s.inStep(b, all, last) {
@@ -233,7 +244,8 @@ func (s *suspicion) look(b *Bubble, all []goroutine, steps map[*Bubble]int64) bo
 		maps.DeleteFunc(outside, func(id string, _ bool) bool { return !s.holders[id] })
 	}
 	// When their work ends, the mutex is not released at once. So the proof takes further looks.
-	if s.holders = outside; len(outside) > 0 {
+	s.holders = outside
+	if len(outside) > 0 {
 		s.looks = min(s.looks, looksAlike-3)
 	}
 	return s.looks >= looksAlike

@@ -34,20 +34,23 @@ const (
 // look counts as at work, too.
 func (p *profile) look(members []goroutine) {
 	const runaway = 1000 // so many goroutines show a loop even at the first look
-	started, known := map[string]int{}, map[string]bool{}
+	started := map[string]int{}
+	known := map[string]bool{}
 	for _, g := range members {
-		if known[g.id] = true; !p.known[g.id] {
+		known[g.id] = true
+		if !p.known[g.id] {
 			started[g.parent()]++
 		}
 	}
 	sampled := 0
 	for _, g := range members {
-		starts := started[g.id] >= runaway || started[g.id] > 0 && p.looks > 0
+		starts := started[g.id] >= runaway || (started[g.id] > 0 && p.looks > 0)
 		if sampled < maxPerLook && (g.works() || starts) && p.sample(g, starts) {
 			sampled++
 		}
 	}
-	p.known, p.looks = known, p.looks+1
+	p.known = known
+	p.looks = p.looks + 1
 }
 
 // complete adds looks if there were too few to tell the loop from a goroutine that was at work by
@@ -90,16 +93,19 @@ func (g *goroutine) works() bool {
 func (p *profile) sample(g goroutine, moved bool) bool {
 	g, _ = parseGoroutine(strings.Clone(g.text)) // don't keep the whole traceback alive
 	calls := slices.DeleteFunc(g.frames(), func(f frame) bool { return f.ours() })
-	if slices.Reverse(calls); len(calls) == 0 {
+	slices.Reverse(calls)
+	if len(calls) == 0 {
 		return false
 	}
 	i := slices.IndexFunc(p.suspects, func(s *suspect) bool { return s.last.id == g.id })
 	if i < 0 {
-		i, p.suspects = len(p.suspects), append(p.suspects, &suspect{last: g})
+		i = len(p.suspects)
+		p.suspects = append(p.suspects, &suspect{last: g})
 	}
 	s := p.suspects[i]
 	s.moved = s.moved || moved || s.last.stack != g.stack
-	s.last, s.looks = g, s.looks+1
+	s.last = g
+	s.looks = s.looks + 1
 	s.samples = append(s.samples[max(0, len(s.samples)+1-keptSamples):], calls)
 	return true
 }
@@ -133,7 +139,7 @@ func (s *suspect) loop() (loop frame) {
 			same := slices.DeleteFunc(slices.Clone(left), func(other []frame) bool {
 				return min(len(one), len(other)) <= depth ||
 					other[depth].function != one[depth].function ||
-					depth > 0 && other[depth-1].at != one[depth-1].at
+					(depth > 0 && other[depth-1].at != one[depth-1].at)
 			})
 			if len(same) > len(most) {
 				most = same

@@ -33,7 +33,8 @@ func goroutines() (all []goroutine, complete bool) {
 	buf := make([]byte, min(max(1<<20, runtime.NumGoroutine()<<11), maxTraceback))
 	for {
 		n := runtime.Stack(buf, true)
-		if complete = n < len(buf); complete || len(buf) >= maxTraceback {
+		complete = n < len(buf)
+		if complete || len(buf) >= maxTraceback {
 			buf = buf[:n]
 			break
 		}

@@ -32,7 +32,8 @@ type encoder struct {
 }
 
 func (e *encoder) value(v reflect.Value, depth int) {
-	if e.room--; e.room < 0 || depth > maxDepth {
+	e.room--
+	if e.room < 0 || depth > maxDepth {
 		e.text("…")
 		return
 	}

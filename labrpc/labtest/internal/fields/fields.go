@@ -57,7 +57,8 @@ func (r *Reader) Changes(start time.Time) []byte {
 		e.value(f.value, 0)
 		r.buf = e.out
 		if !bytes.Equal(e.out, f.last) {
-			changed, f.last = true, append(f.last[:0], e.out...)
+			changed = true
+			f.last = append(f.last[:0], e.out...)
 		} else if r.changes%FullEvery != 0 {
 			continue
 		}

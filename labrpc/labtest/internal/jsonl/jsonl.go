@@ -30,7 +30,8 @@ func EachWithComments(r io.Reader, comment func(line []byte),
 	f func(n int, line []byte) error) (next int, err error) {
 	lines := textfile.NewScanner(r, textfile.Limits{Line: MaxLine, File: maxFile})
 	for lines.Scan() {
-		n, line := lines.Line(), lines.Bytes()
+		n := lines.Line()
+		line := lines.Bytes()
 		if line[0] == '#' {
 			comment(line)
 			continue

@@ -65,16 +65,17 @@ func (q *quoter) result() []act {
 	reply := func(at time.Duration) *call {
 		return lastOf(q.calls, func(c *call) bool {
 			return c.returned > 0 && q.steps[c.returned].At == at &&
-				(fault.IsClient(c.From) || q.Task != 0 && c.caller.Task == q.Task)
+				(fault.IsClient(c.From) || (q.Task != 0 && c.caller.Task == q.Task))
 		})
 	}
-	blamed, now := reply(q.Blamed), reply(q.At)
+	blamed := reply(q.Blamed)
+	now := reply(q.At)
 	c, at := now, q.At
 	if blamed != nil {
 		c, at = blamed, q.Blamed
 	}
 	returned := q.returned(q.last(func(s step) bool {
-		return s.At == at && (s.Task == q.Task || c != nil && s.Owner == c.caller.Owner) &&
+		return s.At == at && (s.Task == q.Task || (c != nil && s.Owner == c.caller.Owner)) &&
 			(at == q.At || s.returns())
 	}))
 	if entry := q.entry(returned.step); c == nil && !entry.none() { // a client may return later
@@ -107,19 +108,21 @@ func (q *quoter) result() []act {
 // named returns how the server that the check names has last handled its method. If the check also
 // names a client, the request is the last one whose reply that client has got.
 func (q *quoter) named() []act {
-	last, anyClient := new(call), !names(q.What, fault.IsClient)
+	last := new(call)
+	anyClient := !names(q.What, fault.IsClient)
 	for _, c := range q.calls {
 		if c.To == q.Server && c.Method == q.Method &&
 			max(c.delivered, c.replied) > max(last.delivered, last.replied) &&
-			(anyClient || c.returned > 0 &&
-				names(q.What, func(name string) bool { return name == c.From })) {
+			(anyClient || (c.returned > 0 &&
+				names(q.What, func(name string) bool { return name == c.From }))) {
 			last = c
 		}
 	}
 	if last.Event == nil || sameGroup(last) || len(q.Fields) > 0 {
 		return []act{q.withFields(q.handled(last))}
 	}
-	if q.findRoles(); q.Fields != nil { // only the handler matters
+	q.findRoles()
+	if q.Fields != nil { // only the handler matters
 		return []act{q.answered(last), q.awaited(last)}
 	}
 	q.tell(q.shardHistory(last))
@@ -192,7 +195,7 @@ func (q *quoter) sent(e *labrpc.Event) act {
 	to := q.end()
 	for ; to > 0; to-- {
 		if m := q.steps[to-1].Message; m != nil && m.Kind == labrpc.Sent && m.From == e.From &&
-			m.Method == e.Method && (e.N == 0 || m.To == e.To && m.N == e.N) {
+			m.Method == e.Method && (e.N == 0 || (m.To == e.To && m.N == e.N)) {
 			break
 		}
 	}
@@ -203,7 +206,7 @@ func (q *quoter) sent(e *labrpc.Event) act {
 	var end step
 	var lines []step // at which the method is computed
 	for s := range q.between(from, to) {
-		if s.Kind != stalls.Send || s.node() != e.From || s.What != "" && s.What != e.Method {
+		if s.Kind != stalls.Send || s.node() != e.From || (s.What != "" && s.What != e.Method) {
 			continue
 		}
 		named := s.What != ""
@@ -255,14 +258,17 @@ func (q *quoter) handled(c *call) (a act) {
 				a.leads = append(a.leads, lead{step: s, far: toLocal})
 			}
 		case s.writes() && q.Fields == nil:
-			wrote, a.leads = cmp.Or(wrote, s), append(a.leads, lead{step: s, far: toSetting})
+			wrote = cmp.Or(wrote, s)
+			a.leads = append(a.leads, lead{step: s, far: toSetting})
 		case s.tests() && !s.Helper && decided.none():
-			if decided = s; q.Fields == nil {
+			decided = s
+			if q.Fields == nil {
 				a.leads = append(a.leads, lead{step: s, far: toGuard})
 			}
 		}
 	}
-	a.step, a.end = cmp.Or(filled, wrote, decided, last), last
+	a.step = cmp.Or(filled, wrote, decided, last)
+	a.end = last
 	a.heading = contract.Say("%s handled %s of %s", c.To, short(c.Method), c.From)
 	return a
 }

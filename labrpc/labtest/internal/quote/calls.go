@@ -53,9 +53,10 @@ func (j *journal) findCalls() {
 			key.copy = 0 // the network has duplicated the only reply
 		}
 		c := open[key]
-		if e.Kind == labrpc.Sent || e.Kind == labrpc.Delivered && c == nil {
+		if e.Kind == labrpc.Sent || (e.Kind == labrpc.Delivered && c == nil) {
 			c = &call{Event: e, sent: i}
-			if open[key] = c; !sameGroup(c) && !e.OneWay {
+			open[key] = c
+			if !sameGroup(c) && !e.OneWay {
 				j.requests = append(j.requests, c)
 			}
 		}
@@ -67,7 +68,8 @@ func (j *journal) findCalls() {
 				c.handler = next
 			}
 		case e.Kind == labrpc.Returned, e.Kind == labrpc.Failed:
-			if c.failed = e.Kind == labrpc.Failed; !c.failed {
+			c.failed = e.Kind == labrpc.Failed
+			if !c.failed {
 				c.returned = i
 			}
 			if !next.none() && (next.node() == e.From || next.Owner.Process == nil) &&
@@ -75,7 +77,8 @@ func (j *journal) findCalls() {
 				c.caller = next
 			}
 		default: // a reply may be lost long after it was sent
-			c.replied, c.reply = cmp.Or(c.replied, i), cmp.Or(c.reply, e)
+			c.replied = cmp.Or(c.replied, i)
+			c.reply = cmp.Or(c.reply, e)
 		}
 	}
 }
@@ -143,7 +146,8 @@ func (j *journal) text(e *labrpc.Event, name *regexp.Regexp) (text string) {
 
 // anyField reports whether a field of a struct fits, or one of a struct within it.
 func anyField(v reflect.Value, fits func(name string, v reflect.Value) bool) bool {
-	if v = reflect.Indirect(v); v.Kind() != reflect.Struct {
+	v = reflect.Indirect(v)
+	if v.Kind() != reflect.Struct {
 		return false
 	}
 	for field, v := range v.Fields() {

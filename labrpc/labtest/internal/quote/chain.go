@@ -32,7 +32,9 @@ func (q *quoter) quoteChain(all []act) {
 		}
 		for _, l := range q.leadsTo(a) {
 			if !isAct(l.step) && l.telling() && q.matters(l, a) {
-				if l.act, l.far = i, l.far+i+inChain; l.is(stalls.Local) && l.selects() {
+				l.act = i
+				l.far = l.far + i + inChain
+				if l.is(stalls.Local) && l.selects() {
 					l.far += toExecution // it only names an element
 				}
 				leads = append(leads, l)
@@ -61,5 +63,5 @@ func (j *journal) matters(l lead, to act) bool {
 	}
 	// If the act only sets a constant, the nearest condition has made the choice.
 	chooses := l.governs(to.step) && l.far <= toGuard && l.Task == to.Task
-	return j.usesState(l.step) || chooses && to.Reads == ""
+	return j.usesState(l.step) || (chooses && to.Reads == "")
 }

@@ -39,7 +39,7 @@ func (q *quoter) withFields(a act) act {
 		own := func(s step) bool { return q.concerns(s) && (a.none() || s.node() == a.node()) }
 		w, key := q.lastNamed(names, func(s step) bool {
 			return own(s) && (q.Sent == nil || a.none() || s.index < a.end.index) &&
-				(s.writes() || i > 0 && !s.tests() && !names.MatchString(s.Func))
+				(s.writes() || (i > 0 && !s.tests() && !names.MatchString(s.Func)))
 		})
 		filled := first(q.since(a.step), func(s step) bool {
 			return i == 0 && q.Sent != nil && s.Kind == stalls.Local &&

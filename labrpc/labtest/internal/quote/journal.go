@@ -39,7 +39,7 @@ func (s step) is(k stalls.Kind) bool { return !s.none() && s.Kind == k }
 
 func (s step) none() bool    { return s.Note == nil }
 func (s step) tests() bool   { return s.is(stalls.Condition) || s.is(stalls.Exit) }
-func (s step) begins() bool  { return s.is(stalls.Begin) || !s.none() && s.Handler }
+func (s step) begins() bool  { return s.is(stalls.Begin) || (!s.none() && s.Handler) }
 func (s step) writes() bool  { return s.is(stalls.Write) }
 func (s step) returns() bool { return s.is(stalls.Return) }
 func (s step) resumes() bool { return s.is(stalls.Resume) }
@@ -87,7 +87,8 @@ func newJournal(steps []stalls.Step) *journal {
 		if before, ok := final[s.Task]; ok && steps[before].Seq == s.Prev {
 			j.next[before] = int32(i)
 		}
-		j.passed[s.Note], final[s.Task] = append(j.passed[s.Note], i), i
+		j.passed[s.Note] = append(j.passed[s.Note], i)
+		final[s.Task] = i
 		if s.offers() {
 			j.sends[s.Channel] = append(j.sends[s.Channel], i)
 		}
@@ -158,7 +159,8 @@ func (j *journal) before(s step) iter.Seq[step] { return j.since(j.prev(s)) }
 func (j *journal) after(s step) iter.Seq[step] {
 	return func(yield func(step) bool) {
 		for s := s; !s.none() && j.next[s.index] > 0; {
-			if s = j.at(int(j.next[s.index])); !yield(s) {
+			s = j.at(int(j.next[s.index]))
+			if !yield(s) {
 				return
 			}
 		}

@@ -17,7 +17,7 @@ import (
 func (j *journal) handling(c *call) iter.Seq[step] {
 	return func(yield func(step) bool) {
 		for s := range j.since(j.finalOf[c.handler.Task]) {
-			if s.index < c.delivered || !j.raft[s.Package] && !yield(s) {
+			if s.index < c.delivered || (!j.raft[s.Package] && !yield(s)) {
 				return
 			}
 		}
@@ -73,7 +73,8 @@ func (j *journal) submitted(by step) step {
 
 // sameRequest reports whether two steps may be about one request of Submit and DoOp.
 func sameRequest(a, b step) bool {
-	x, y := a.Indices.Of(stalls.Request), b.Indices.Of(stalls.Request)
+	x := a.Indices.Of(stalls.Request)
+	y := b.Indices.Of(stalls.Request)
 	return x == nil || y == nil || x.Value == y.Value
 }
 
@@ -81,7 +82,7 @@ func sameRequest(a, b step) bool {
 // latest first.
 func (j *journal) round(at step) (all []step) {
 	starts := func(s step) bool {
-		return !j.raft[s.Package] && (j.isEntered(s) || s.resumes() && !j.prev(s).offers())
+		return !j.raft[s.Package] && (j.isEntered(s) || (s.resumes() && !j.prev(s).offers()))
 	}
 	for s := range j.after(at) {
 		if starts(s) {
@@ -118,7 +119,7 @@ func (j *journal) origins(c *call, steps []step) (all []step) {
 		}
 		constant := s.Reads == "" && len(from) == 0 && !s.begins() && s.Calls == ""
 		passes := s.Helper && slices.ContainsFunc(from, step.returns)
-		if !j.isIncidental(s) && (constant || s.reads(j.mutable) && !passes) {
+		if !j.isIncidental(s) && (constant || (s.reads(j.mutable) && !passes)) {
 			all = append(all, s)
 		}
 		open = append(open, from...)
@@ -132,7 +133,9 @@ func (j *journal) answered(c *call) (a act) {
 	if c == nil || c.handler.none() {
 		return a
 	}
-	key, handOff, seen := j.key(c), j.handOff(c), map[*stalls.Note]bool{}
+	key := j.key(c)
+	handOff := j.handOff(c)
+	seen := map[*stalls.Note]bool{}
 	steps := slices.Concat(j.round(handOff), slices.Collect(j.handling(c)))
 	// The candidates for the act's own line, the best first.
 	var (
@@ -152,11 +155,13 @@ func (j *journal) answered(c *call) (a act) {
 		case s.uses(key) && !keyed.writes() && (s.writes() || s.index > keyed.index):
 			keyed = s
 		case origin && s.Reads != "" && !s.writes():
-			read, a.leads = cmp.Or(read, s), append(a.leads, lead{step: s, far: toGuard})
+			read = cmp.Or(read, s)
+			a.leads = append(a.leads, lead{step: s, far: toGuard})
 		case origin && s.Reads == "" && j.prev(s).governs(s) && j.prev(s).True:
 			made = cmp.Or(made, s)
 		case s.writes():
-			if a.leads = append(a.leads, lead{step: s, far: toExecution}); key == "" {
+			a.leads = append(a.leads, lead{step: s, far: toExecution})
+			if key == "" {
 				wrote = cmp.Or(wrote, s)
 			}
 		case origin && decided.none() && key != "":
@@ -164,7 +169,8 @@ func (j *journal) answered(c *call) (a act) {
 		case s.tests() && (j.usesState(s) || s.Task == c.handler.Task):
 			l := lead{step: s, far: toExecution}
 			if s.Task != c.handler.Task {
-				if decided = cmp.Or(decided, s); s.reads(j.mutable) && s.keys() == nil {
+				decided = cmp.Or(decided, s)
+				if s.reads(j.mutable) && s.keys() == nil {
 					l.far = toLocal // such as the test for a duplicate, or for the shard's state
 				}
 			}
@@ -192,7 +198,7 @@ func (j *journal) awaited(c *call) act {
 	a := act{step: first(j.handling(c), step.resumes), leads: []lead{{step: handOff, shown: true}},
 		heading: contract.Say("%s stopped waiting for %s of %s", c.To, short(c.Method), c.From)}
 	for s := range j.handling(c) {
-		if s.index > a.index && s.tests() || s.fills() {
+		if (s.index > a.index && s.tests()) || s.fills() {
 			a.leads = append(a.leads, lead{step: s, shown: true, far: toGuard})
 		}
 	}

@@ -81,12 +81,13 @@ func (q *quoter) took(c *call) act {
 	for i := c.caller.index; i < to && len(a.leads) < mostLeads; i++ {
 		s := q.at(i)
 		if s.none() || s.Owner != c.caller.Owner || s.Package != c.caller.Package ||
-			s.Task != c.caller.Task && sameGroup(c) {
+			(s.Task != c.caller.Task && sameGroup(c)) {
 			continue
-		} else if s.Kind == stalls.Send || q.service && (q.isEntered(s) || s.is(stalls.Loop)) {
+		} else if s.Kind == stalls.Send || (q.service && (q.isEntered(s) || s.is(stalls.Loop))) {
 			break
 		} else if s.writes() && !(q.service && fault.IsClient(c.From)) {
-			wrote, a.leads = s, append(a.leads, lead{step: s, far: toField})
+			wrote = s
+			a.leads = append(a.leads, lead{step: s, far: toField})
 		} else if s.tests() && !s.Helper {
 			a.step = s
 		}
@@ -110,7 +111,8 @@ type exchange struct {
 func (q *quoter) futile(among func(*call) bool) (best *exchange) {
 	var top []int
 	for _, e := range q.exchanges(among) {
-		layer, lines := 0, map[*stalls.Note]bool{}
+		layer := 0
+		lines := map[*stalls.Note]bool{}
 		if e.reply == nil {
 			layer = 1
 		} else if e.stuck {
@@ -136,9 +138,11 @@ func (q *quoter) exchanges(among func(*call) bool) (all []*exchange) {
 		link
 		request, reply uint64
 	}
-	last, same := map[link]*exchange{}, map[content]*exchange{}
+	last := map[link]*exchange{}
+	same := map[content]*exchange{}
 	for _, c := range q.calls {
-		l, at := link{c.From, c.To, c.Method}, q.steps[c.delivered].At
+		l := link{c.From, c.To, c.Method}
+		at := q.steps[c.delivered].At
 		switch {
 		case c.handler.none() && c.caller.none(), c.OneWay, !among(c):
 		case q.isOpen(c):
@@ -173,7 +177,8 @@ func (q *quoter) busiest() act {
 	count := map[string]int{}
 	for _, c := range q.calls {
 		if q.At-q.steps[c.delivered].At < recent {
-			if count[c.Method]++; count[c.Method] >= count[cmp.Or(most, c).Method] {
+			count[c.Method]++
+			if count[c.Method] >= count[cmp.Or(most, c).Method] {
 				most = c
 			}
 		}

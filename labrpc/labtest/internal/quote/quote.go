@@ -68,7 +68,8 @@ func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote) {
 	q := &quoter{journal: newJournal(steps), Failure: f, quotes: slices.Clone(f.Known)}
 	switch {
 	case Asked != nil:
-		q.quotes, q.Failure = nil, Failure{At: Asked.At, Server: Asked.Node}
+		q.quotes = nil
+		q.Failure = Failure{At: Asked.At, Server: Asked.Node}
 		q.quote(q.ofMoment(*Asked), fewLines)
 	case f.Panic:
 		q.panicked()
@@ -196,8 +197,10 @@ func (q *quoter) lines(act step, leads []lead) (lines []contract.SourceLine) {
 		if l.Func != fn && !l.begins() {
 			remarks = append(remarks, contract.Say("in %s", l.Func))
 		}
-		if fn = l.Func; (at - l.At).Abs() > moment {
-			remarks, at = append(remarks, contract.Say("at %.3fs", l.At.Seconds())), l.At
+		fn = l.Func
+		if (at - l.At).Abs() > moment {
+			remarks = append(remarks, contract.Say("at %.3fs", l.At.Seconds()))
+			at = l.At
 		}
 		lines = append(lines, contract.SourceLine{File: l.File, Line: l.Line, Func: l.Func,
 			Code: l.Code, Remark: contract.Join(", ", remarks...)})

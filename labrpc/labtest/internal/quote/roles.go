@@ -32,7 +32,7 @@ var (
 
 func (s step) mentions(r *regexp.Regexp) bool { return r.MatchString(s.Reads + " " + s.Calls) }
 
-func (s step) applies() bool { return s.begins() && s.Func == "DoOp" || s.mentions(applies) }
+func (s step) applies() bool { return (s.begins() && s.Func == "DoOp") || s.mentions(applies) }
 
 // field returns the key of the field that a step writes.
 func (s step) field() string {
@@ -68,7 +68,8 @@ func (j *journal) findRoles() {
 			}
 		}
 	}
-	byHandlers, transient := map[string]bool{}, map[string]bool{}
+	byHandlers := map[string]bool{}
+	transient := map[string]bool{}
 	for s := range j.inService(step.writes) {
 		for field := range strings.FieldsSeq(s.On) {
 			j.mutable[field] = j.mutable[field] || !s.Boot
@@ -77,7 +78,7 @@ func (j *journal) findRoles() {
 			byHandlers[s.field()] = true
 		}
 		if strings.Contains(s.Code, "delete(") ||
-			s.selects() && strings.Contains(s.Indices.What, "chan ") {
+			(s.selects() && strings.Contains(s.Indices.What, "chan ")) {
 			transient[s.field()] = true
 		}
 	}
@@ -88,9 +89,9 @@ func (j *journal) findRoles() {
 	}
 	takes := func(s step) bool { return s.Func == "Snapshot" || lists(s.Calls, "Snapshot") }
 	j.snapshots = slices.SortedFunc(j.inService(func(s step) bool {
-		return s.mentions(restores) || s.begins() && s.Func == "Restore" ||
+		return s.mentions(restores) || (s.begins() && s.Func == "Restore") ||
 			lists(s.Calls, "Snapshot") ||
-			s.mentions(encodes) && s.Func != "encode" && slices.ContainsFunc(j.round(s), takes)
+			(s.mentions(encodes) && s.Func != "encode" && slices.ContainsFunc(j.round(s), takes))
 	}), func(a, b step) int { return a.index - b.index })
 }
 
@@ -108,8 +109,8 @@ func (j *journal) inService(fits func(step) bool) iter.Seq[step] {
 
 // isIncidental reports whether a step is only about waiting handlers or about the log.
 func (j *journal) isIncidental(s step) bool {
-	return j.service && (s.writes() && j.plumbing[s.field()] || s.keys() == nil &&
-		(s.reads(j.plumbing) || j.appliers[s.Task] && s.mentions(bookkeeping)))
+	return j.service && ((s.writes() && j.plumbing[s.field()]) || (s.keys() == nil &&
+		(s.reads(j.plumbing) || (j.appliers[s.Task] && s.mentions(bookkeeping)))))
 }
 
 // usesState reports whether the service's state has a part in a step's value. Other lines do the

@@ -85,7 +85,9 @@ func (q *quoter) shardHistory(of *call) contract.Message {
 		return contract.Message{}
 	}
 	var owners, messages []contract.Message
-	shard, owner, latest := shards[0], 0, 0
+	shard := shards[0]
+	owner := 0
+	latest := 0
 	for _, latest = range slices.Sorted(maps.Keys(q.Shards.Configs)) {
 		if groups := q.Shards.Configs[latest]; uint(shard) < uint(len(groups)) &&
 			groups[shard] != owner {
@@ -123,7 +125,7 @@ func (q *quoter) handOver(of *call, write step) *call {
 	pull := lastOf(moves, func(c *call) bool {
 		return group(c.From) == group(of.To) && anyField(q.body(c.reply), isCollection)
 	})
-	if pull == nil || got != nil && got.delivered > pull.delivered && !write.none() {
+	if pull == nil || (got != nil && got.delivered > pull.delivered && !write.none()) {
 		return got
 	}
 	return pull

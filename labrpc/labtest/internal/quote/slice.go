@@ -47,14 +47,17 @@ const mostLeads = 64
 // follow returns the steps on which some leads depend, and those leads, the nearest first.
 func (j *journal) follow(open []lead) (found []lead) {
 	const mostRounds = 2 // of one line
-	seen, rounds := map[int]bool{}, map[*stalls.Note]int{}
+	seen := map[int]bool{}
+	rounds := map[*stalls.Note]int{}
 	for len(open) > 0 {
 		slices.SortStableFunc(open, func(a, b lead) int { return a.far - b.far })
 		l := open[0]
-		if open = open[1:]; l.none() || l.far > farthest {
+		open = open[1:]
+		if l.none() || l.far > farthest {
 			continue
 		}
-		if found = append(found, l); seen[l.index] || rounds[l.Note] == mostRounds ||
+		found = append(found, l)
+		if seen[l.index] || rounds[l.Note] == mostRounds ||
 			!l.remark.IsZero() {
 			continue
 		}
@@ -65,7 +68,7 @@ func (j *journal) follow(open []lead) (found []lead) {
 			values[i].far, values[i].replied = values[i].far/nearer, true
 		}
 		for _, next := range slices.Concat(j.conditions(l.step), values) {
-			if next.none() || j.raft[next.Package] && !j.raft[l.Package] {
+			if next.none() || (j.raft[next.Package] && !j.raft[l.Package]) {
 				continue
 			} else if j.isIncidental(next.step) {
 				next.far += passing
@@ -110,14 +113,17 @@ func (l lead) telling() bool {
 // conditions returns those on a goroutine's way to a step, also in the callers of its function. A
 // caller without any is there with its call.
 func (j *journal) conditions(to step) (all []lead) {
-	in, far, guarded := to, toGuard, true
+	in := to
+	far := toGuard
+	guarded := true
 	if !to.writes() && !to.returns() && to.Kind != stalls.Fill && to.Kind != stalls.Send {
 		far += inPassing
 	}
-	seen, line := map[*stalls.Note]bool{}, to.Line
+	seen := map[*stalls.Note]bool{}
+	line := to.Line
 	for s := range j.since(to) {
 		if s.index <= in.index && s.sameFunc(in) && s.Kind != stalls.Range && !s.begins() {
-			if s.Line > line || s.Line == in.Line && s.tests() {
+			if s.Line > line || (s.Line == in.Line && s.tests()) {
 				continue // an earlier round of a loop
 			}
 			line = s.Line
@@ -128,9 +134,12 @@ func (j *journal) conditions(to step) (all []lead) {
 		case s.index > in.index, seen[s.Note], s.Package != in.Package:
 		case s.begins() && s.sameFunc(in):
 			if !guarded && !in.Boot && !j.prev(in).Boot {
-				all, far = append(all, lead{step: in, far: far, shown: true}), far+toNextGuard
+				all = append(all, lead{step: in, far: far, shown: true})
+				far = far + toNextGuard
 			}
-			if in, guarded = j.callSite(s), false; in.none() || in.Boot && in.Task != s.Task {
+			in = j.callSite(s)
+			guarded = false
+			if in.none() || (in.Boot && in.Task != s.Task) {
 				return all
 			}
 			line = in.Line
@@ -139,7 +148,9 @@ func (j *journal) conditions(to step) (all []lead) {
 			if s.Kind == stalls.Exit && !s.True {
 				l.far += notTaken
 			}
-			all, far, guarded = append(all, l), far+toNextGuard, true
+			all = append(all, l)
+			far = far + toNextGuard
+			guarded = true
 		case s.At != to.At:
 		case s.Kind == stalls.Range:
 			all = append(all, lead{step: s, far: toLocal})
@@ -186,7 +197,7 @@ func (j *journal) values(of step) (all []lead) {
 		if j.mutable[key] && !of.writes() {
 			w := j.written(of, key, of.index)
 			all = append(all, j.restored(of, w)...)
-			if (w.none() || w.Boot && !w.Owner.Restarted) && !j.appliers[of.Task] {
+			if (w.none() || (w.Boot && !w.Owner.Restarted)) && !j.appliers[of.Task] {
 				// It is unchanged since the first start, so quote the last decision to leave it.
 				skipped := j.lastOn(key, of.index, func(s step) bool {
 					return s.Owner == of.Owner && j.appliers[s.Task] && s.tests() &&
@@ -227,7 +238,7 @@ func (j *journal) sources(of step) []step {
 	}
 	return slices.DeleteFunc(append(all, send), func(s step) bool {
 		// The note before x := f() lists x among its reads, which would lead to an earlier entry.
-		return s.none() || j.service && of.is(stalls.Enter) && s.sameLine(of)
+		return s.none() || (j.service && of.is(stalls.Enter) && s.sameLine(of))
 	})
 }
 
@@ -248,7 +259,8 @@ func (j *journal) firstUpdate(of step, key string) int {
 // field returns the last write before an index to a field that a step reads. If it has not changed
 // since a restart, it adds the last write before that, and what only a restart has written.
 func (j *journal) field(read step, key string, before int) []lead {
-	o, w := read.Owner, j.written(read, key, before)
+	o := read.Owner
+	w := j.written(read, key, before)
 	if !w.none() && !w.Boot {
 		return []lead{{step: w, far: toField}}
 	} else if !o.Restarted || !sure(key) {
@@ -290,7 +302,7 @@ func (j *journal) assigned(of step, key string) (all []step) {
 	for s := range j.before(of) {
 		switch {
 		case !strings.Contains(s.On, whole) || !s.sameFunc(of):
-		case lists(s.On, whole) || part != "" && s.On == key:
+		case lists(s.On, whole) || (part != "" && s.On == key):
 			return append(all, s)
 		case part == "" && strings.HasPrefix(s.On, whole+".") &&
 			!slices.ContainsFunc(all, func(o step) bool { return o.Note == s.Note }):
@@ -302,12 +314,12 @@ func (j *journal) assigned(of step, key string) (all []step) {
 
 // results returns how the functions have ended that a step has called.
 func (j *journal) results(of step) (all []step) {
-	if of.Calls == "" || of.Kind == stalls.Enter || j.service && of.is(stalls.Send) {
+	if of.Calls == "" || of.Kind == stalls.Enter || (j.service && of.is(stalls.Send)) {
 		return nil
 	}
 	// The note of a return precedes its call, and so does that of an if statement's initializer.
 	next := first(j.after(of), func(s step) bool { return !s.is(stalls.Local) })
-	if of.returns() || j.service && of.is(stalls.Local) && next.sameLine(of) {
+	if of.returns() || (j.service && of.is(stalls.Local) && next.sameLine(of)) {
 		begin := first(j.after(of), func(s step) bool { return !s.sameLine(of) })
 		if !j.service || !begin.begins() || !lists(of.Calls, begin.Func) {
 			return nil

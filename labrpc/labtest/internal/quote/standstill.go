@@ -23,7 +23,8 @@ func (q *quoter) stuck() (acts []act) {
 	var c *call
 	about := all[0].call
 	for i, hops := 0, 0; i >= 0 && hops < mostHops; hops++ {
-		if c = q.asked(all[i]); q.shardsOf(c) != nil {
+		c = q.asked(all[i])
+		if q.shardsOf(c) != nil {
 			about = c
 		}
 		// Of the hop before, only the refusal stays.
@@ -48,7 +49,7 @@ func (q *quoter) holdsUp(w waiter, c *call) bool {
 	if q.Shards.Of == nil || c.delivered == 0 {
 		return false
 	}
-	return group(w.From) == group(c.To) || q.key(c) != "" && q.isMoveOf(w.call, c)
+	return group(w.From) == group(c.To) || (q.key(c) != "" && q.isMoveOf(w.call, c))
 }
 
 // Reaches reports whether the chain in the quotes of a standstill has come to a node's group. If
@@ -65,7 +66,8 @@ func (q *quoter) retried(w waiter, c *call) act {
 	} else if c.caller.none() {
 		c = cmp.Or(lastOf(w.tries, func(c *call) bool { return !c.caller.none() }), c)
 	}
-	a, next := q.requested(c), lead{step: q.took(c).step, shown: true}
+	a := q.requested(c)
+	next := lead{step: q.took(c).step, shown: true}
 	if next.tests() { // with a remark, it is not followed
 		next.remark = contract.Say("%t", next.True)
 	}
@@ -74,8 +76,8 @@ func (q *quoter) retried(w waiter, c *call) act {
 	lately := w.tries[max(0, len(w.tries)-lastTries)].sent
 	for s := range q.since(a.step) {
 		if s.index > lately && s.is(stalls.Loop) &&
-			(loop.none() || s.sameFunc(loop) && s.Line < loop.Line ||
-				!s.sameFunc(loop) && w.op != nil && s.Func == w.op.Func) {
+			(loop.none() || (s.sameFunc(loop) && s.Line < loop.Line) ||
+				(!s.sameFunc(loop) && w.op != nil && s.Func == w.op.Func)) {
 			loop = s
 		}
 	}
@@ -143,10 +145,11 @@ func (q *quoter) pollers(c *call) (acts []act) {
 	if q.Shards.Of == nil || c.reply == nil || c.handler.none() {
 		return nil
 	}
-	refusal, fields := q.answered(c), map[string]bool{}
+	refusal := q.answered(c)
+	fields := map[string]bool{}
 	for _, l := range append(q.leadsTo(refusal), lead{step: refusal.step}) {
 		for key := range strings.FieldsSeq(l.Reads) {
-			fields[key] = fields[key] || q.mutable[key] && l.index > c.delivered
+			fields[key] = fields[key] || (q.mutable[key] && l.index > c.delivered)
 		}
 	}
 	leader := q.leader(c.To)
@@ -169,7 +172,7 @@ func (q *quoter) pollers(c *call) (acts []act) {
 		// A poller has run for long, or since the start. Other goroutines do only one job.
 		polls := related && (last.At-oldest.At >= long || q.prev(oldest).Boot)
 		hangs := proposes && last.waits() && q.At-last.At >= recent
-		if steps == nil || oldest.Handler || !polls && !hangs {
+		if steps == nil || oldest.Handler || (!polls && !hangs) {
 			continue
 		}
 		a := q.decisions(slices.DeleteFunc(slices.Clone(steps), func(s step) bool {

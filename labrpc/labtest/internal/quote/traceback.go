@@ -24,7 +24,8 @@ func fromTraceback(node string, heading contract.Message, at ...bubble.Line) con
 		if stalls.Instrumented.Load() {
 			l.Code = sourceOf(place)
 		}
-		q.Lines, q.InText = append(q.Lines, l), q.InText || l.Code == ""
+		q.Lines = append(q.Lines, l)
+		q.InText = q.InText || l.Code == ""
 	}
 	return q
 }

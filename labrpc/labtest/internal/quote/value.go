@@ -15,13 +15,17 @@ import (
 // wrongAnswer returns the acts behind the wrong reply to a call, the likeliest origin first. write
 // is the call that the check blames, or nil.
 func (q *quoter) wrongAnswer(c, write *call) []act {
-	if q.findRoles(); len(q.appliers) == 0 { // the handler does it all
+	q.findRoles()
+	if len(q.appliers) == 0 { // the handler does it all
 		q.roles = roles{}
 		return []act{q.handled(c), q.handled(write)}
 	}
-	key, handOff, suspect := q.key(c), q.handOff(c), q.suspect(c)
+	key := q.key(c)
+	handOff := q.handOff(c)
+	suspect := q.suspect(c)
 	write = cmp.Or(write, suspect)
-	answer, executed := q.answered(c), q.answered(write)
+	answer := q.answered(c)
+	executed := q.answered(write)
 	submit := first(q.handling(c),
 		func(s step) bool { return s.Indices.Of(stalls.Request) != nil })
 	switch {
@@ -39,11 +43,13 @@ func (q *quoter) wrongAnswer(c, write *call) []act {
 		acts = []act{made, answer, q.took(c).briefly()}
 	case strings.Contains(q.text(c.reply, valueField), q.text(write.Event, valueField)):
 		// It has run twice, so what matters is the state that its last execution has found.
-		made, acts = q.maker(executed, executed.step), []act{executed}
+		made = q.maker(executed, executed.step)
+		acts = []act{executed}
 		if write == suspect { // and is not only blamed
 			q.tell(q.betweenTries(write, made))
 		}
-		if c = write; q.firstTry(write).Sum != write.Sum { // the client has changed its request
+		c = write
+		if q.firstTry(write).Sum != write.Sum { // the client has changed its request
 			acts = append(acts, q.requested(write))
 		}
 		if !made.sameFunc(executed.step) || q.Shards.Of != nil {
@@ -115,7 +121,7 @@ func (j *journal) isRestoreSince(made act, c *call) bool {
 func (q *quoter) firstTry(c *call) *call {
 	for _, o := range q.requests {
 		if o.From == c.From && o.sent < c.sent && q.isOf(o, c.caller.Op) &&
-			o.Method == c.Method && (o.returned == 0 && o.delivered > 0 || q.hasWaited(o)) {
+			o.Method == c.Method && ((o.returned == 0 && o.delivered > 0) || q.hasWaited(o)) {
 			return o
 		}
 	}
@@ -130,10 +136,12 @@ func (j *journal) hasWaited(c *call) bool {
 // suspect returns the last try of the last write to a call's key that the reply lacks, or has
 // twice. It returns nil if there is none.
 func (q *quoter) suspect(c *call) *call {
-	key, got := q.key(c), q.text(c.reply, valueField)
+	key := q.key(c)
+	got := q.text(c.reply, valueField)
 	seen := map[string]bool{"": true, q.text(c.Event, valueField): true}
 	for _, w := range slices.Backward(q.requests) {
-		value, err := q.text(w.Event, valueField), q.text(w.reply, errField)
+		value := q.text(w.Event, valueField)
+		err := q.text(w.reply, errField)
 		if q.key(w) != key || seen[value] {
 			continue
 		}
@@ -192,8 +200,8 @@ func (j *journal) maker(of act, suspect step) act {
 			w = last
 		}
 	}
-	if w.none() || w.Boot && !w.Owner.Restarted ||
-		suspect != of.step && w.Owner == suspect.Owner && w.index < suspect.index {
+	if w.none() || (w.Boot && !w.Owner.Restarted) ||
+		(suspect != of.step && w.Owner == suspect.Owner && w.index < suspect.index) {
 		return act{}
 	}
 	return act{step: w, heading: contract.Say("%s wrote %s", w.node(), w.What),
@@ -213,10 +221,12 @@ func (j *journal) restored(read, w step) []lead {
 		} else if lists(s.Calls, "Snapshot") {
 			taken = s
 		} else if s.Owner == read.Owner && !encoded.none() {
-			begin, made = s, [2]step{encoded, taken}
+			begin = s
+			made = [2]step{encoded, taken}
 		}
 	}
-	encoded, taken = cmp.Or(made[0], encoded), cmp.Or(made[1], taken)
+	encoded = cmp.Or(made[0], encoded)
+	taken = cmp.Or(made[1], taken)
 	last := first(slices.Values(j.round(begin)),
 		func(s step) bool { return s.writes() && j.mutable[s.field()] && !j.isIncidental(s) })
 	last = cmp.Or(last, j.decisions(j.round(begin)).step) // it may have ignored the snapshot

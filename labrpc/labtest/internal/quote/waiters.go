@@ -69,7 +69,7 @@ func (q *quoter) waiterOf(calls []*call) (w waiter, waits bool) {
 			w.tries = calls // it has gone on to polling
 		}
 	case !fault.IsClient(last.From) &&
-		(q.isOpen(last) || q.age(last) < recent && q.age(calls[0])-q.age(last) >= long):
+		(q.isOpen(last) || (q.age(last) < recent && q.age(calls[0])-q.age(last) >= long)):
 		w.tries = q.withoutRoutine(calls)
 	}
 	w.call = lastOf(w.tries, func(*call) bool { return true })
@@ -146,7 +146,8 @@ func (q *quoter) reach(c *call) int {
 
 // asked says what has come back for a waiter's last tries, and returns the one that got furthest.
 func (q *quoter) asked(w waiter) *call {
-	best, latest := w.call, map[string]*call{}
+	best := w.call
+	latest := map[string]*call{}
 	tries := slices.DeleteFunc(slices.Clone(w.tries),
 		func(c *call) bool { return c.Method != w.Method || group(c.To) != group(w.To) })
 	for _, c := range tries[max(0, len(tries)-lastTries):] {

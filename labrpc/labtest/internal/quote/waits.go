@@ -24,14 +24,16 @@ func (q *quoter) waits() (acts []act) {
 			continue
 		}
 		var a act
-		if alike[s.Note]++; s.What == "a send" && !q.leftOver(s) {
+		alike[s.Note]++
+		if s.What == "a send" && !q.leftOver(s) {
 			a = act{step: s,
 				heading: contract.Say("nobody has received what %s began to send", s.node())}
 		} else if q.concerns(s) {
 			a = q.asleep(s)
 		}
 		if !a.none() {
-			acts, alike[s.Note] = append(acts, a), mostAlike
+			acts = append(acts, a)
+			alike[s.Note] = mostAlike
 		}
 	}
 	return append(acts, q.killed(), q.inFunc())
@@ -113,7 +115,7 @@ func (q *quoter) precedesRequests(wait step) bool {
 	for i := range q.steps {
 		if s := q.at(i); !s.none() {
 			prev := q.prev(s)
-			after[i] = s.Note == wait.Note || !prev.none() && after[prev.index]
+			after[i] = s.Note == wait.Note || (!prev.none() && after[prev.index])
 			if after[i] && s.Kind == stalls.Send {
 				return true
 			}
@@ -129,7 +131,8 @@ func (q *quoter) killed() (a act) {
 		*stalls.Owner
 		*stalls.Note
 	}
-	count, most := map[place]int{}, 1
+	count := map[place]int{}
+	most := 1
 	for _, s := range q.final {
 		at := place{s.Owner, s.Note}
 		switch {
@@ -137,7 +140,8 @@ func (q *quoter) killed() (a act) {
 		case s.Owner.Alive():
 			return act{}
 		case s.Kind == stalls.Wait:
-			if count[at]++; count[at] > most {
+			count[at]++
+			if count[at] > most {
 				most, a.step = count[at], s
 			}
 		}

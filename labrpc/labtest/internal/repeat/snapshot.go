@@ -106,7 +106,8 @@ func (s *snapshot) followFields(v reflect.Value) {
 }
 
 func (s *snapshot) saveMap(m reflect.Value) {
-	at, was := m.UnsafePointer(), reflect.MakeMap(m.Type())
+	at := m.UnsafePointer()
+	was := reflect.MakeMap(m.Type())
 	hooks.LabCopyMap(was.UnsafePointer(), m.Interface())
 	s.undo = append(s.undo, func() { hooks.LabCopyMap(at, was.Interface()) })
 	for key, value := range m.Seq2() {

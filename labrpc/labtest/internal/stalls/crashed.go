@@ -51,7 +51,8 @@ func Proceed() {
 	if o == nil {
 		return
 	}
-	if o.NoteTime(); o.ending.begun.Load() {
+	o.NoteTime()
+	if o.ending.begun.Load() {
 		for resume := o.ending.stopped(); resume != nil; resume = o.ending.stopped() {
 			<-resume
 		}
@@ -66,7 +67,8 @@ func (e *ending) stopped() <-chan struct{} {
 	case e.needed > 0 || now == e.instant:
 		return nil
 	case e.grace > 0:
-		e.grace, e.instant = e.grace-1, now
+		e.grace = e.grace - 1
+		e.instant = now
 		return nil
 	case e.resume == nil:
 		e.resume = make(chan struct{})
@@ -81,7 +83,8 @@ func (o *Owner) KeepRunning() (done func()) {
 	e := &o.ending
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.needed++; e.resume != nil {
+	e.needed++
+	if e.resume != nil {
 		close(e.resume)
 		e.resume = nil
 	}

@@ -168,7 +168,8 @@ func (c cycle) explain() Explanation {
 		default:
 			x.say(contract.Say("goroutine %d, a writer, keeps new readers out", i+1))
 		}
-		next, at := (i+1)%len(c)+1, x.where(e.wants.site)
+		next := (i+1)%len(c) + 1
+		at := x.where(e.wants.site)
 		switch receiver, locks := e.held.channel != nil, e.wants.lock != nil; {
 		case receiver && locks:
 			x.say(contract.Say("but first waits for goroutine %d's lock, %s", next, at))

@@ -45,7 +45,8 @@ func (o *Owner) Index(note *Note, key any) {
 	d := o.Director
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	j, t := d.journal, d.task(o)
+	j := d.journal
+	t := d.task(o)
 	if j == nil {
 		return
 	}
@@ -69,5 +70,5 @@ func (d *Director) indices(t *task) *Index {
 // Covers reports whether another note is on the line of n, or within its return statement.
 func Covers(n, o *Note) bool {
 	return n.File == o.File && n.Func == o.Func &&
-		(o.Line == n.Line || n.Kind == Return && n.Line < o.Line && o.Line <= n.Until)
+		(o.Line == n.Line || (n.Kind == Return && n.Line < o.Line && o.Line <= n.Until))
 }

@@ -129,23 +129,29 @@ func (j *journal) forget(n int) {
 		*Owner
 		*Note
 	}
-	seen, kept := map[line]bool{}, make([]Step, 0, mostSteps)
-	passes, events, wentOn := map[*Note]int{}, map[string]int{}, map[int32]bool{}
+	seen := map[line]bool{}
+	kept := make([]Step, 0, mostSteps)
+	passes := map[*Note]int{}
+	events := map[string]int{}
+	wentOn := map[int32]bool{}
 	for _, s := range slices.Backward(j.steps[:n]) {
 		switch l := (line{s.Owner, s.Note}); {
 		case s.Message != nil:
-			if events[s.Message.Method]++; events[s.Message.Method] <= few {
+			events[s.Message.Method]++
+			if events[s.Message.Method] <= few {
 				kept = append(kept, s)
 			}
 		case s.Kind == Wait && wentOn[s.Task]:
 		case !seen[l] || passes[s.Note] < few:
-			seen[l], kept = true, append(kept, s)
+			seen[l] = true
+			kept = append(kept, s)
 			passes[s.Note]++
 		}
 		wentOn[s.Task] = true
 	}
 	slices.Reverse(kept)
-	j.forgotten, j.limit = j.steps[n-1].Seq, max(mostSteps, len(kept)+mostSteps*3/4)
+	j.forgotten = j.steps[n-1].Seq
+	j.limit = max(mostSteps, len(kept)+mostSteps*3/4)
 	j.steps = append(kept, j.steps[n:]...)
 }
 
@@ -161,8 +167,9 @@ func (o *Owner) Pass(note *Note, value bool) {
 func (d *Director) pass(t *task, s Step) {
 	o := t.owner
 	// Of a dead process, a report only asks where its goroutines still wait.
-	if s.Dead = !o.Alive(); d.journal == nil || s.Note == nil ||
-		s.Dead && s.Kind != Wait && s.Kind != Resume {
+	s.Dead = !o.Alive()
+	if d.journal == nil || s.Note == nil ||
+		(s.Dead && s.Kind != Wait && s.Kind != Resume) {
 		return
 	}
 	s.Owner, s.At, s.Task, s.Prev = o, d.world.Now(), t.number, t.seq
@@ -178,8 +185,9 @@ func passChannel(v reflect.Value, sends bool) {
 		return
 	}
 	update(func(d *Director, t *task) {
-		j, at := d.journal, v.UnsafePointer()
-		if j == nil || t.note == nil || t.note.Kind != Wait && t.note.What != "select" {
+		j := d.journal
+		at := v.UnsafePointer()
+		if j == nil || t.note == nil || (t.note.Kind != Wait && t.note.What != "select") {
 			return
 		}
 		if j.channels[at] == 0 {
@@ -212,7 +220,8 @@ func (d *Director) Mark() (m Mark) {
 	if d.journal == nil {
 		return m
 	}
-	if m.seq = d.journal.seq; o != nil && o.Director == d {
+	m.seq = d.journal.seq
+	if o != nil && o.Director == d {
 		m.task = d.task(o).number
 	}
 	return m

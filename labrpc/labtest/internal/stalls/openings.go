@@ -23,7 +23,8 @@ const (
 
 // noteOpening notes the site that a goroutine has come to, if it is an opening. d.mu is held.
 func (d *Director) noteOpening(t *task, site *Site) {
-	locks, now := site.Op.What == "Lock" || site.Op.What == "RLock", d.world.Now()
+	locks := site.Op.What == "Lock" || site.Op.What == "RLock"
+	now := d.world.Now()
 	var kind opening
 	switch {
 	case locks && t.locked != nil && t.locked != site && t.lockedAt == now:
@@ -77,7 +78,8 @@ func (d *Director) NextSite() (site string, ok bool) {
 	if len(shares) == 0 {
 		return "", false
 	}
-	turn, n := uint64(d.seed)*turnsPerSeed+d.turns, uint64(len(shares))
+	turn := uint64(d.seed)*turnsPerSeed + d.turns
+	n := uint64(len(shares))
 	d.turns++
 	sites := shares[turn%n]
 	return sites[turn/n%uint64(len(sites))], true

@@ -23,7 +23,8 @@ const overdue = 8 * time.Second
 func (o *Owner) Operate(name string) (end func()) {
 	d := o.Director
 	d.mu.Lock()
-	j, t := d.journal, d.task(o)
+	j := d.journal
+	t := d.task(o)
 	if j == nil || t.operation != nil {
 		d.mu.Unlock()
 		return func() {}
@@ -47,7 +48,8 @@ func (d *Director) await(op *Operation, waited time.Duration) {
 		d.mu.Lock()
 		ended := op.End > 0
 		d.mu.Unlock()
-		switch waited += time.Second; {
+		waited += time.Second
+		switch {
 		case ended:
 		case d.world.Faulty():
 			d.await(op, 0)

@@ -82,7 +82,8 @@ func (c clock) join(other clock) clock {
 			continue
 		}
 		if !copied {
-			joined, copied = make(clock, max(len(c), len(other))), true
+			joined = make(clock, max(len(c), len(other)))
+			copied = true
 			copy(joined, c)
 		}
 		joined[line] = serial
@@ -144,7 +145,8 @@ func Fork() (begin func()) {
 	var seq int32
 	var op *Operation
 	update(func(d *Director, t *task) {
-		if seq, op = t.seq, t.operation; d.follows(t) {
+		seq, op = t.seq, t.operation
+		if d.follows(t) {
 			parent = t.learn()
 		}
 	})
@@ -157,7 +159,8 @@ func Fork() (begin func()) {
 func (t *task) learn() clock {
 	t.knows = t.knows.join(t.owner.boot)
 	if t.waited { // for a WaitGroup, whose goroutines are not known
-		t.knows, t.waited = t.knows.join(t.owner.all), false
+		t.knows = t.knows.join(t.owner.all)
+		t.waited = false
 	}
 	for _, c := range t.claims {
 		if ch := c.channel; ch != nil && ch.sender != nil {
@@ -174,7 +177,8 @@ func (t *task) passInOrder(site *Site) {
 			t.knows = t.knows.join(ch.received).join(ch.receiver.learn())
 		}
 	}
-	if t.fresh, t.choice = true, nil; site.Op.What == "select" {
+	t.fresh, t.choice = true, nil
+	if site.Op.What == "select" {
 		t.choice = &choice{}
 	}
 	switch site.Op.What {
@@ -195,16 +199,19 @@ func (t *task) passInOrder(site *Site) {
 
 // takeInOrder records that a goroutine has taken a lock.
 func (d *Director) takeInOrder(t *task, l *Lock) {
-	c, what := claim{resource: resource{lock: l}}, ""
+	c := claim{resource: resource{lock: l}}
+	what := ""
 	if t.fresh && !t.last.After {
 		what = strings.ToLower(t.last.Op.What)
 	}
 	switch what {
 	case "wait": // of a sync.Cond
-		t.knows, t.waited = t.knows.join(l.signalled), false
+		t.knows = t.knows.join(l.signalled)
+		t.waited = false
 		fallthrough
 	case "lock", "rlock":
-		c.site, c.shared = t.last, what == "rlock"
+		c.site = t.last
+		c.shared = what == "rlock"
 		// A writer that holds nothing can still keep a reader from a second RLock.
 		writer := l.read && !c.shared
 		if len(t.claims) > 0 || writer {
@@ -214,14 +221,16 @@ func (d *Director) takeInOrder(t *task, l *Lock) {
 		}
 		l.read = l.read || c.shared
 	case "trylock", "tryrlock":
-		c.site, c.shared = t.last, what == "tryrlock"
+		c.site = t.last
+		c.shared = what == "tryrlock"
 	}
 	for _, held := range t.claims {
 		if ch := held.channel; ch != nil && !slices.Contains(ch.taken, l) {
 			ch.taken = append(ch.taken, l)
 		}
 	}
-	t.claims, t.fresh = append(t.claims, c), false
+	t.claims = append(t.claims, c)
+	t.fresh = false
 }
 
 // releaseInOrder records that a goroutine no longer holds a lock.
@@ -259,7 +268,8 @@ func Sends(v reflect.Value, waits bool, others int) {
 		if ch.sender != nil {
 			ch.sent = ch.sent.join(ch.sender.knows)
 		}
-		if ch.sends++; ch.sends == 2 {
+		ch.sends++
+		if ch.sends == 2 {
 			ch.guards = ch.taken
 		} else {
 			ch.guards = slices.DeleteFunc(ch.guards,
@@ -283,14 +293,15 @@ func Receives(v reflect.Value, site *Site) {
 		ch := d.channel(v)
 		if ch.receiver != t {
 			if ch.receiver != nil {
-				ch.received, ch.shared = ch.received.join(ch.receiver.knows), true
+				ch.received = ch.received.join(ch.receiver.knows)
+				ch.shared = true
 			}
 			ch.receiver = t
 		}
 		t.learn()
 		// A line that gets a new channel each time holds only the latest.
 		t.claims = slices.DeleteFunc(t.claims, func(c claim) bool {
-			return c.channel == ch || c.channel != nil && c.site == site
+			return c.channel == ch || (c.channel != nil && c.site == site)
 		})
 		t.claims = append(t.claims, claim{resource: resource{channel: ch}, site: site})
 	})

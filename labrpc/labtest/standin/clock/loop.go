@@ -27,7 +27,8 @@ type Loop struct {
 
 // Turn counts an iteration.
 func (l *Loop) Turn() {
-	if l.turns++; l.turns%batch == 0 {
+	l.turns++
+	if l.turns%batch == 0 {
 		l.look()
 	}
 }
@@ -45,7 +46,8 @@ func (l *Loop) look() {
 		return
 	}
 	// The loop may be endless by mistake, so the story of a failure names it.
-	if l.pauses++; l.pauses == int(time.Second/time.Millisecond) {
+	l.pauses++
+	if l.pauses == int(time.Second/time.Millisecond) {
 		if w := sim.Current(); w != nil && w.Traced() {
 			_, file, line, _ := runtime.Caller(2)
 			w.Record(sim.Event{Kind: trace.Shown, Finding: trace.BusyLoop}.Described(contract.Say(

@@ -11,7 +11,8 @@ var outside struct {
 }
 
 func init() {
-	outside.work, outside.done = make(chan func()), make(chan struct{})
+	outside.work = make(chan func())
+	outside.done = make(chan struct{})
 	go func() {
 		for f := range outside.work {
 			f()

@@ -202,7 +202,8 @@ func (t *T) Setenv(key, value string) {
 	before, had := os.LookupEnv(key)
 	os.Setenv(key, value)
 	t.Cleanup(func() {
-		if os.Unsetenv(key); had {
+		os.Unsetenv(key)
+		if had {
 			os.Setenv(key, before)
 		}
 	})

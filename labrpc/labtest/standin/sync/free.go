@@ -47,7 +47,8 @@ func (l *freeLock) lock(writer bool) {
 }
 
 func (l *freeLock) try(writer bool) bool {
-	if stalls.Linger(); writer {
+	stalls.Linger()
+	if writer {
 		return l.TryLock()
 	}
 	return l.TryRLock()

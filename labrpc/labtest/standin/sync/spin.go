@@ -23,7 +23,8 @@ type spin struct {
 func (s *spin) lock() {
 	const patience, pause = 1000, time.Millisecond
 	s.mu.Lock()
-	if s.asked++; s.asked < patience && !(s.impatient && s.asked >= patience/20) {
+	s.asked++
+	if s.asked < patience && !(s.impatient && s.asked >= patience/20) {
 		s.mu.Unlock()
 		return
 	}
@@ -31,7 +32,8 @@ func (s *spin) lock() {
 	spins := now.Equal(s.since)
 	s.asked, s.since = 0, now
 	if spins {
-		s.since, s.spun = now.Add(pause), now
+		s.since = now.Add(pause)
+		s.spun = now
 	}
 	// Several goroutines that spin wake at different instants, so time moves between two looks.
 	s.impatient = now.Sub(s.spun) <= pause

@@ -175,10 +175,11 @@ func (m *RWMutex) take(w waiter) bool { return len(m.waiting) == 0 && m.grant(w)
 
 // grant takes the lock if it is free. m.mu is held.
 func (m *RWMutex) grant(w waiter) bool {
-	if m.writing || w.writer && m.readers > 0 {
+	if m.writing || (w.writer && m.readers > 0) {
 		return false
 	}
-	if m.holder, m.told = w.at, false; m.readers == 0 {
+	m.holder, m.told = w.at, false
+	if m.readers == 0 {
 		m.takers = m.takers[:0]
 	}
 	if !slices.Contains(m.takers, w.owner) {

@@ -113,8 +113,10 @@ type mix struct {
 
 func (m mix) run(s *Store) {
 	const span, pause = time.Second, time.Second
-	onlyCourse, asCourse := s.suite.OnlyCourse(s.Clients.World), s.asCourse()
-	rounds, down := 2, 200*time.Millisecond
+	onlyCourse := s.suite.OnlyCourse(s.Clients.World)
+	asCourse := s.asCourse()
+	rounds := 2
+	down := 200 * time.Millisecond
 	if asCourse {
 		rounds, down = 3, time.Second
 		if m.keys > 0 {
@@ -131,10 +133,10 @@ func (m mix) run(s *Store) {
 	}
 	// Tiny limits let few operations through, so our own store may need further rounds.
 	needsMore := func() bool { return !s.suite.Foreign && s.Counter("operations") < enough }
-	for round := 0; round < rounds || round < 2*rounds && needsMore(); round++ {
+	for round := 0; round < rounds || (round < 2*rounds && needsMore()); round++ {
 		// The course's clients also meet the election. But if many pile up on one key meanwhile,
 		// linearizability takes too long to decide.
-		if !asCourse || m.keys == 0 && m.clients > 5 {
+		if !asCourse || (m.keys == 0 && m.clients > 5) {
 			s.elected()
 		}
 		s.Unreliable(m.unreliable)
@@ -225,7 +227,9 @@ func onePartition(s *Store) {
 	minority := []int{leader, (leader + 1) % 5}
 	majority := []int{(leader + 2) % 5, (leader + 3) % 5, (leader + 4) % 5}
 	s.part(0, minority...)
-	in, put, get := s.Client(), s.Client(), s.Client()
+	in := s.Client()
+	put := s.Client()
+	get := s.Client()
 	s.only(in, majority...)
 	s.only(put, minority...)
 	s.only(get, minority...)

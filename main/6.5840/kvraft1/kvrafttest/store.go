@@ -29,7 +29,8 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *St
 	newStore := func(w *sim.World, s setup) *Store {
 		limit := cmp.Or(s.MaxRaftState, -1)
 		if n, varied := replicas.Vary(w, limit); s.Varied && w.Varies() {
-			s.Servers, limit = cmp.Or(s.Servers, n), varied
+			s.Servers = cmp.Or(s.Servers, n)
+			limit = varied
 		} else if s.Varied { // cases of release 184a5fc5 ran on five servers
 			s.Servers = cmp.Or(s.Servers, 5)
 		}

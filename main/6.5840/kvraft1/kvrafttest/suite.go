@@ -43,7 +43,8 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		{Name: "4B", Adds: []contract.Part{contract.Persistence, versiontest.Retries}},
 		{Name: "4C", Adds: replicas.AboutSnapshots}}
 	s.Narrate(func() func(sim.Event) contract.Message {
-		leaders, unanswered := rafttest.SayLeaders(), versiontest.SayUnanswered()
+		leaders := rafttest.SayLeaders()
+		unanswered := versiontest.SayUnanswered()
 		return func(e sim.Event) contract.Message {
 			return contract.Join("", leaders(e), unanswered(e))
 		}

@@ -42,21 +42,24 @@ func memory() []scenario {
 		{Name: "TestMemGet2", Course: true, Doc: "a value that was read and replaced is gone",
 			Parts: frugality, Run: func(c *clients) {
 				c.Unreliable(true)
-				a, b := c.client(), c.client()
+				a := c.client()
+				b := c.client()
 				c.expect(func() { a.put("k", large); a.get("k"); b.get("k"); a.put("k", "0") })
 				c.holds(size, "when a value of %d bytes was read, and replaced by a short one",
 					size)
 			}},
 		{Name: "TestMemPut2", Course: true, Doc: "a value that was replaced is gone",
 			Parts: frugality, Run: func(c *clients) {
-				a, b := c.client(), c.client()
+				a := c.client()
+				b := c.client()
 				c.expect(func() { a.put("k", large); b.put("k", "") })
 				c.holds(size, "when a value of %d bytes was replaced by an empty one", size)
 			}},
 		{Name: "TestMemAppend2", Course: true, Parts: frugality,
 			Doc: "of two appends, the server keeps the value and one old value",
 			Run: func(c *clients) {
-				a, b := c.client(), c.client()
+				a := c.client()
+				b := c.client()
 				c.expect(func() { a.append("k", large); b.append("k", strings.ToUpper(large)) })
 				c.holds(3*size+own, "after two appends of %d bytes each", size)
 			}},

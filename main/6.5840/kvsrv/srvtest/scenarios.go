@@ -61,7 +61,8 @@ func (c *clients) load(n int) {
 func (c *clients) round(n int) {
 	workload := sim.NewWorkload(c.World)
 	for i := range n {
-		k, key := c.client(), fmt.Sprint(i)
+		k := c.client()
+		key := fmt.Sprint(i)
 		r := c.Rand(fmt.Sprint("client ", c.made))
 		workload.Go(k.name, func(a *sim.Actor) {
 			k.put(key, "")
@@ -110,7 +111,8 @@ func (c *clients) oneKey(n, each int) {
 			c.Require(at > last && strings.Count(final, a.value) == 1, "a write happens once", "",
 				"%s must be in the value once, after its client's earlier appends: %s", a.value,
 				final)
-			last, size = at, size+len(a.value)
+			last = at
+			size = size + len(a.value)
 			if a.old != final[:at] {
 				c.ViolateBeyond("linearizability", "",
 					"%sThe append of %s returned %q, but the value before it was %q.",

@@ -63,7 +63,8 @@ type loadBrake struct {
 func brakeLoad(w *sim.World) *loadBrake {
 	b := new(loadBrake)
 	w.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
-		served, kind := b.served.Load(), kindOf(m.Method)
+		served := b.served.Load()
+		kind := kindOf(m.Method)
 		if served != nil && m.Reply && group(m.To) > 0 && (kind == "Get" || kind == "Put") &&
 			served.Add(1) > mostInWait {
 			v.Delay = loadDelay

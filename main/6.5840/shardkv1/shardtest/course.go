@@ -211,7 +211,8 @@ func (st *Store) decide(c *Controller, change func(*Controller, int) *shardcfg.S
 
 // inForce checks that the configuration now is next, in which a group has joined or left.
 func (st *Store) inForce(next, now *shardcfg.ShardConfig, g int) {
-	violate, gid := st.Abort, tester.Tgid(g)
+	violate := st.Abort
+	gid := tester.Tgid(g)
 	if next != nil && now.Num == next.Num && now.IsMember(gid) == next.IsMember(gid) {
 		violate = st.ViolateBeyond // the course compares no more
 	}
@@ -242,7 +243,8 @@ func (ks *keySet) sharded(down ...int) {
 	}
 	st.Sleep(2 * time.Second)
 	for i := range ended {
-		owner, violate := int(config.Shards[i]), st.ViolateBeyond
+		owner := int(config.Shards[i])
+		violate := st.ViolateBeyond
 		if sim.Ended(ended) {
 			violate = st.Abort
 		}
@@ -293,16 +295,19 @@ func deletes(st *Store) {
 	const size = 1000
 	ks := st.write(size - len("<0.10>")) // which begins a value
 	snapshot := func(g int) int { return slices.Max(st.groups[g].SnapshotSizes()) }
-	before, first := st.groups[1].Stored(), snapshot(1)
+	before := st.groups[1].Stored()
+	first := snapshot(1)
 	st.joins(2)
 	for range 5 { // so that all servers make a snapshot
 		ks.check()
 	}
 	const check = "groups delete what they have given away"
 	// Logs, and what servers remember of clients, may take half the bytes of the keys that moved.
-	most, violate := before+perGroup*len(ks.keys)/2*size/2, st.Abort
+	most := before + perGroup*len(ks.keys)/2*size/2
+	violate := st.Abort
 	if st.suite.AsCourse(st.World) { // which looks only at snapshots, and has longer logs
-		most, violate = most+2*perGroup*courseMaxRaftState, st.ViolateBeyond
+		most = most + 2*perGroup*courseMaxRaftState
+		violate = st.ViolateBeyond
 		const growth = 10_000
 		st.Require(snapshot(1)+snapshot(2) <= first+growth, check, "",
 			"The snapshot of one group had %d bytes, and now those of two have %d; the limit "+
@@ -396,7 +401,7 @@ func progressJoin(st *Store) {
 		st.Add("reads", int64(len(stable.keys)))
 		reads += len(stable.keys)
 		took := st.Now() - began
-		inTime := func() bool { return took < span || reads >= least && took < 2*span }
+		inTime := func() bool { return took < span || (reads >= least && took < 2*span) }
 		st.Require(bound.Met(st.suite, st.World, 0, inTime), "operations are answered",
 			"the course's bound", "While groups joined and left, %d reads of shards that don't "+
 				"move took %v. The course asks for %d in %v, and waits %v for the last one.",
@@ -504,7 +509,7 @@ func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 			"Configuration %d was in force before, and is still.", config.Num)
 		// With many lost messages, a second may be too short for c to store its goal.
 		inTime := func() bool { return int64(config.Num) >= c.goal.Load() }
-		st.Require(inTime() || st.setup.Unreliable && bound.Met(st.suite, st.World, 0, inTime),
+		st.Require(inTime() || (st.setup.Unreliable && bound.Met(st.suite, st.World, 0, inTime)),
 			"a new controller completes every change", "",
 			"%s had not stored its goal, configuration %d, when it was cut off.", c.Name,
 			c.goal.Load())

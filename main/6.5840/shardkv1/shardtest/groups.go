@@ -21,7 +21,8 @@ const betweenChanges = 200 * time.Millisecond
 func (st *Store) add(servers int) int {
 	st.mu.Lock()
 	defer st.mu.Unlock()
-	gid, limit := tester.Tgid(len(st.groups)), st.setup.MaxRaftState
+	gid := tester.Tgid(len(st.groups))
+	limit := st.setup.MaxRaftState
 	st.groups = append(st.groups, rsmtest.NewReplicas(st.world, fmt.Sprint("g", gid), servers,
 		func(p rsmtest.Peer) rsmtest.Server {
 			return versiontest.Serve(p,

@@ -5,7 +5,8 @@ import "6.824/labrpc/labtest/figure"
 // measure measures a store of two groups with one client, on a healthy network. The commands go to
 // the first group, which then gives half of its shards to the second.
 func measure(st *Store) {
-	k, keys := st.Client(), oneOfEach()
+	k := st.Client()
+	keys := oneOfEach()
 	k.Overwrite(keys[0], k.Value()) // the client finds the leader
 	n := 0
 	figure.Commands(st.World, func(value string) {

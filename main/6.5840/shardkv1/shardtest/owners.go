@@ -61,7 +61,7 @@ func watchOwners(w *sim.World) *owners {
 	o := &owners{w: w, shards: map[holding]*tenure{}, calls: map[call]request{},
 		first: map[uint64]tenure{}, told: map[[2]string]bool{}}
 	w.OnMessage(func(e *labrpc.Event) {
-		if e.Kind != labrpc.Sent && e.Kind != labrpc.Replied ||
+		if (e.Kind != labrpc.Sent && e.Kind != labrpc.Replied) ||
 			strings.HasPrefix(e.Method, "Raft.") || group(e.To) == 0 ||
 			group(e.From) == group(e.To) {
 			return
@@ -108,7 +108,9 @@ func field(message reflect.Value, name string) (v reflect.Value) {
 // sent notes a request.
 func (o *owners) sent(e *labrpc.Event, kind string, args reflect.Value) {
 	q := request{holding: holding{gid: group(e.To)}, kind: kind}
-	key, shard, num := field(args, "Key"), field(args, "Shard"), field(args, "Num")
+	key := field(args, "Key")
+	shard := field(args, "Shard")
+	num := field(args, "Num")
 	switch {
 	case (kind == "Get" || kind == "Put") && key.Kind() == reflect.String:
 		q.key, q.shard = key.String(), int(shardcfg.Key2Shard(key.String()))
@@ -154,7 +156,9 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 		return
 	}
 	o.showHolders(e.To, q)
-	t, gone, lost := o.tenure(q.holding), max(q.before.frozen, q.before.deleted), "frozen shard %d"
+	t := o.tenure(q.holding)
+	gone := max(q.before.frozen, q.before.deleted)
+	lost := "frozen shard %d"
 	switch q.kind {
 	case "Freeze":
 		t.frozen = max(t.frozen, q.num)

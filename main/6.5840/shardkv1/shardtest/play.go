@@ -23,7 +23,7 @@ func (st *Store) player() func(*sim.Actor, sim.Operation) {
 			c.Init()
 			return
 		}
-		if json.Unmarshal(o.Arg, &group) != nil || o.Op != "join" && o.Op != "leave" {
+		if json.Unmarshal(o.Arg, &group) != nil || (o.Op != "join" && o.Op != "leave") {
 			st.Violate("the case makes sense", "",
 				"%s %v: expected init, or join or leave with the number of a group", o.Node, o)
 		}

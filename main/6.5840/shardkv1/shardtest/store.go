@@ -59,7 +59,8 @@ type Store struct {
 
 // newStore starts groups with this total of servers, and stores the first configuration.
 func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers int) *Store {
-	if setup.Varied = setup.Varied && w.Varies(); setup.Varied {
+	setup.Varied = setup.Varied && w.Varies()
+	if setup.Varied {
 		_, setup.MaxRaftState = rsmtest.Vary(w, setup.MaxRaftState)
 	}
 	if setup.MaxRaftState > 0 && suite.AsCourse(w) && w.Varies() { // older cases keep their limit
@@ -67,7 +68,8 @@ func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers 
 	}
 	owners := watchOwners(w)
 	// Our own store reports the states of its shards, which say more.
-	if owners.tells = suite.Foreign && w.Traced(); owners.tells {
+	owners.tells = suite.Foreign && w.Traced()
+	if owners.tells {
 		tellStored(w)
 	}
 	brakeRetries(w)

@@ -23,10 +23,11 @@ func tellStored(w *sim.World) {
 	puts := map[call]reflect.Value{}
 	w.OnMessage(func(e *labrpc.Event) {
 		if e.To != configServer || kindOf(e.Method) != "Put" ||
-			e.Kind != labrpc.Sent && e.Kind != labrpc.Replied {
+			(e.Kind != labrpc.Sent && e.Kind != labrpc.Replied) {
 			return
 		}
-		id, body := call{e.From, e.To, e.N}, reflect.Indirect(reflect.ValueOf(e.Body()))
+		id := call{e.From, e.To, e.N}
+		body := reflect.Indirect(reflect.ValueOf(e.Body()))
 		switch args, known := puts[id]; {
 		case body.Kind() != reflect.Struct:
 		case !e.Reply:
@@ -36,7 +37,8 @@ func tellStored(w *sim.World) {
 				Num    int
 				Shards []int
 			}
-			key, value := field(args, "Key").String(), field(args, "Value").String()
+			key := field(args, "Key").String()
+			value := field(args, "Value").String()
 			if json.Unmarshal([]byte(value), &config) == nil && config.Num > 0 {
 				assign(config.Num, config.Shards)
 				w.Steer(e.From, "stores configuration %d under the key %q", config.Num, key)
@@ -70,7 +72,9 @@ func (o *owners) showHolders(server string, q request) {
 	}
 	if i := q.shard; i >= 0 && i < shardcfg.NShards &&
 		(q.kind == "Freeze" && q.num > h.Nums[i] || q.kind == "Install" && q.num >= h.Nums[i]) {
-		h.Owners[i], h.Nums[i], h.Frozen[i] = q.gid, q.num, q.kind == "Freeze"
+		h.Owners[i] = q.gid
+		h.Nums[i] = q.num
+		h.Frozen[i] = q.kind == "Freeze"
 	}
 	if o.tells && !o.unknown && h != o.shown {
 		o.shown = h
@@ -81,7 +85,8 @@ func (o *owners) showHolders(server string, q request) {
 // storyteller tells who leads, which puts had no certain answer, and how the states of a group's
 // shards change.
 func storyteller() func(sim.Event) contract.Message {
-	leaders, unanswered := rafttest.SayLeaders(), versiontest.SayUnanswered()
+	leaders := rafttest.SayLeaders()
+	unanswered := versiontest.SayUnanswered()
 	latest := map[tester.Tgid]Transition{}
 	return func(e sim.Event) contract.Message {
 		// A controller only tries again.

@@ -113,7 +113,8 @@ type setup struct {
 }
 
 func (s setup) withDefaults() setup {
-	s.Groups, s.MaxRaftState = cmp.Or(s.Groups, 3), cmp.Or(s.MaxRaftState, -1)
+	s.Groups = cmp.Or(s.Groups, 3)
+	s.MaxRaftState = cmp.Or(s.MaxRaftState, -1)
 	return s
 }
 

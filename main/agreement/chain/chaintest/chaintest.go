@@ -77,7 +77,8 @@ func Return(c *agreetest.Cluster) {
 	c.Sleep(500 * time.Millisecond)
 	c.Inject(fault.Schedule{{Kind: "isolate", Nodes: []string{lost}}})
 	c.Sleep(2 * time.Second)
-	before, all := final(), c.Counter("finalized")
+	before := final()
+	all := c.Counter("finalized")
 	c.Heal()
 	if all == 0 || !c.Eventually(5*time.Second, func() bool { return final() > before }) {
 		c.Violate("replicas get the blocks that they missed", "",

@@ -110,7 +110,8 @@ func (c *council) forge() func(from, to string, message any) {
 				m.Signers[n-1] = id
 			}
 			if n == 1 && m.Battle%3 == 0 { // it signs twice, so that two seem to know the order
-				m.Signers, m.Signatures = append(m.Signers, id), append(m.Signatures, nil)
+				m.Signers = append(m.Signers, id)
+				m.Signatures = append(m.Signatures, nil)
 				n++
 			}
 			for i, signer := range m.Signers[:n] {
@@ -183,7 +184,8 @@ func (c *council) afflict(with func(others []string) fault.Fault) {
 func (c *council) traitor(name string) bool {
 	faults := c.Injected()
 	if len(faults) != c.faults { // a run injects them all at once
-		c.faults, c.traitors = len(faults), map[string]bool{}
+		c.faults = len(faults)
+		c.traitors = map[string]bool{}
 		for _, f := range faults {
 			for _, name := range c.generals {
 				if f.Liar(name) || fault.Among(slices.Concat(f.Nodes, f.From), name) {

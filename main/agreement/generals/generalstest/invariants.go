@@ -17,7 +17,8 @@ type invariants struct {
 }
 
 func (c *council) watch() {
-	c.ordered, c.agreed = map[int]generals.Order{}, map[int]generals.Order{}
+	c.ordered = map[int]generals.Order{}
+	c.agreed = map[int]generals.Order{}
 	c.decided = map[int]int{}
 	c.OnEvent(func(e sim.Event) {
 		switch r := e.State.(type) {

@@ -42,7 +42,8 @@ func outsiders(c *agreetest.Cluster) {
 		}
 	})
 	l := c.Load(agreetest.Load{Clients: 1})
-	end, from := c.World.Dial("client/outsider", c.Replicas[0]), step.ID(len(c.Replicas))
+	end := c.World.Dial("client/outsider", c.Replicas[0])
+	from := step.ID(len(c.Replicas))
 	for range 10 {
 		c.Sleep(70 * time.Millisecond)
 		end.Send("Replica.Promise", &paxos.Promise{From: from, Ballot: ballot})

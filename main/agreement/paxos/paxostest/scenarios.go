@@ -170,7 +170,8 @@ func half(c *agreetest.Cluster) {
 	c.Sleep(time.Second)
 	names := slices.Clone(c.Replicas)
 	c.Rand.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
-	some, others := names[:len(names)/2], names[len(names)/2:]
+	some := names[:len(names)/2]
+	others := names[len(names)/2:]
 	crash := c.Rand.IntN(2) == 0
 	if crash {
 		for _, name := range some {
@@ -200,7 +201,9 @@ func half(c *agreetest.Cluster) {
 // accepted.
 func amnesia(c *agreetest.Cluster) {
 	c.AtLeast("two values chosen", 1)
-	a, b, both := c.Replicas[0], c.Replicas[1], c.Replicas[2]
+	a := c.Replicas[0]
+	b := c.Replicas[1]
+	both := c.Replicas[2]
 	apart := func(one string, others ...string) fault.Schedule {
 		return fault.Schedule{{For: 2 * time.Second, Kind: "partition",
 			Groups: [][]string{{one}, others}}}

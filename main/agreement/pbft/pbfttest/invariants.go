@@ -65,7 +65,7 @@ func once[K comparable](k *checker, seen map[K]auth.Digest, key K, d auth.Digest
 // again with the state that is on their disks.
 func (k *checker) execute(node string, e pbft.Executed) {
 	last, running := k.executed[node]
-	if k.committed[e.Seq] != e.Digest || running && e.Seq != last+1 {
+	if k.committed[e.Seq] != e.Digest || (running && e.Seq != last+1) {
 		k.Violate("all replicas execute the same requests in the same order", "PBFT §4.5.1",
 			"%s has executed request %d, %s, after %d. %s has committed.", node, e.Seq, e.Digest,
 			last, k.committed[e.Seq])

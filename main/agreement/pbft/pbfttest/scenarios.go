@@ -200,7 +200,8 @@ func fastReads(im agreetest.Implementation) agreetest.Implementation {
 	client := im.Client
 	im.Client = func(cfg service.ClientConfig) service.ClientConfig {
 		cfg = client(cfg)
-		cfg.Need, cfg.FastReads = quorum.Byzantine(cfg.Replicas), true
+		cfg.Need = quorum.Byzantine(cfg.Replicas)
+		cfg.FastReads = true
 		return cfg
 	}
 	return im

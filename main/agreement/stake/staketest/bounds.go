@@ -79,7 +79,8 @@ func (im Implementation) bounds() []agreetest.Scenario {
 // stalls checks that nothing becomes final for a while, though the chain grows.
 func stalls(c *agreetest.Cluster, span time.Duration) {
 	c.Sleep(100 * time.Millisecond) // what was on its way has arrived
-	final, blocks := c.Counter("finalized"), c.Counter("blocks")
+	final := c.Counter("finalized")
+	blocks := c.Counter("blocks")
 	c.Sleep(span)
 	if more := c.Counter("finalized") - final; more > 0 {
 		c.Violate("finality needs two thirds of the stake", "§2",

@@ -230,7 +230,7 @@ func (m *monitor) lost(from, to auth.Digest) (n int64) {
 		switch {
 		case a == nil && b == nil:
 			return n
-		case b == nil || a != nil && a.Slot > b.Slot:
+		case b == nil || (a != nil && a.Slot > b.Slot):
 			from = a.Parent
 			n++
 		default:
@@ -259,7 +259,7 @@ func (m *monitor) finalizes(r stake.Finalized, who string) {
 	m.c.Count("finalized by " + who)
 	direct := false
 	for l := range m.links {
-		direct = direct || l.Source == r.Checkpoint && l.Target.Epoch == r.Checkpoint.Epoch+1
+		direct = direct || (l.Source == r.Checkpoint && l.Target.Epoch == r.Checkpoint.Epoch+1)
 	}
 	if !direct {
 		m.c.Violate("a final checkpoint has a justified direct child", "§2", "%s: %v", who,

@@ -46,7 +46,8 @@ func deposits(c *agreetest.Cluster) {
 	c.AtLeast("declined", 1)
 	c.Net().Hook(func(m *labrpc.Message) (pass labrpc.Verdict) {
 		if m.Method == "Replica.Change" {
-			if c.Count("changes"); c.Counter("changes") > 100 {
+			c.Count("changes")
+			if c.Counter("changes") > 100 {
 				c.Violate("a change is passed on once", "", "three changes make 100 messages")
 				pass.Drop = true
 			}

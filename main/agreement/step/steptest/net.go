@@ -59,7 +59,8 @@ func (n *Net[R]) Start(count int) {
 // Restart crashes a participant, if it is up, and starts it with what it has written.
 func (n *Net[R]) Restart(id step.ID) {
 	x := n.nodes[id]
-	x.core, x.since = n.Boot(id, slices.Clone(x.written)), n.now
+	x.core = n.Boot(id, slices.Clone(x.written))
+	x.since = n.now
 	n.step(step.Event{From: id}, id)
 }
 

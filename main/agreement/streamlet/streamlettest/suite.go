@@ -163,7 +163,8 @@ func restarts(c *agreetest.Cluster) {
 	proposed := map[int]auth.Digest{}
 	c.Net().Hook(func(m *labrpc.Message) (pass labrpc.Verdict) {
 		if p, ok := m.Body.(*streamlet.Proposal); ok {
-			epoch, id := p.Block.Epoch, p.Block.Digest()
+			epoch := p.Block.Epoch
+			id := p.Block.Digest()
 			if other, known := proposed[epoch]; known && other != id {
 				c.Violate("one vote per epoch", "§3", "the leader of epoch %d signs %v and %v",
 					epoch, other, id)

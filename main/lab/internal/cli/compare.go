@@ -116,7 +116,8 @@ func (r *seedRun) requireGreen(ctx context.Context, o *workspace.Built) error {
 		return nil
 	}
 	f := failures[0]
-	name, again := f.Tally.Job.Scenario.Name, r.out.Command(contract.AgainField, f.Command)
+	name := f.Tally.Job.Scenario.Name
+	again := r.out.Command(contract.AgainField, f.Command)
 	if f.Beyond() && !slices.ContainsFunc(tallies, func(t *runner.Tally) bool { return t.Cut }) {
 		r.sayLine(contract.Say("%s fails beyond the course, which does not stop the comparison.",
 			name))
@@ -139,7 +140,8 @@ func (r *seedRun) measureAll(ctx context.Context, lab compare.Lab, yours *worksp
 	if err != nil {
 		return err
 	}
-	first, seeds := max(r.seed, 1), cmp.Or(r.seeds, compareSeeds)
+	first := max(r.seed, 1)
+	seeds := cmp.Or(r.seeds, compareSeeds)
 	if r.seed > 0 && r.seeds == 0 {
 		seeds = 1
 	}

@@ -64,7 +64,8 @@ func keepBinary(ws *workspace.Workspace, b testbin.Binary) (testbin.Binary, erro
 		return b, err
 	}
 	built := b.Path
-	if b.Path = filepath.Join(ws.Traces, "debug.test"); strings.HasPrefix(b.Dir, ws.Scratch) {
+	b.Path = filepath.Join(ws.Traces, "debug.test")
+	if strings.HasPrefix(b.Dir, ws.Scratch) {
 		b.Dir = ws.Traces
 	}
 	return b, os.Rename(built, b.Path) // both are in the temporary directory

@@ -157,7 +157,8 @@ func row(out screen.Screen, r tracediff.Row, width int) {
 	switch {
 	case width >= wide:
 		half := (width - 4) / 2
-		left, right := screen.Cut(text(r.A), half), screen.Cut(text(r.B), half)
+		left := screen.Cut(text(r.A), half)
+		right := screen.Cut(text(r.B), half)
 		pad := strings.Repeat(" ", half-utf8.RuneCountInString(left))
 		fmt.Fprintln(out, strings.TrimRight(left+pad+" "+out.Paint(style, mark)+" "+right, " "))
 	case mark == " ":

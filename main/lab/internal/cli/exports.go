@@ -126,7 +126,8 @@ func (e *exports) printClass(book grade.Gradebook, out screen.Screen) error {
 func printChecked(out screen.Screen, print func(screen.Screen)) error {
 	w := &errWriter{Writer: out.Writer}
 	out.Writer = w
-	if print(out); w.err != nil && !errors.Is(w.err, syscall.EPIPE) {
+	print(out)
+	if w.err != nil && !errors.Is(w.err, syscall.EPIPE) {
 		return errors.New("the grades could not be printed")
 	}
 	return nil

@@ -40,7 +40,8 @@ type generateFlags struct {
 }
 
 func newGenerateFlags(f *flag.FlagSet) *generateFlags {
-	g, with := &generateFlags{}, "with -generate, "
+	g := &generateFlags{}
+	with := "with -generate, "
 	f.BoolVar(&g.on, "generate", false,
 		"make mechanical mutants of the code that lab run would test, and list the survivors")
 	f.StringVar(&g.code, "code", "", codeUsage)
@@ -128,7 +129,8 @@ func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) 
 	if c.Others, err = s.otherTests(ctx); err != nil {
 		return err
 	}
-	if c.Plan, _ = jobsOf([]*workspace.Built{o}, 0, g.seeds); len(c.Plan)+len(c.Others) == 0 {
+	c.Plan, _ = jobsOf([]*workspace.Built{o}, 0, g.seeds)
+	if len(c.Plan)+len(c.Others) == 0 {
 		return fmt.Errorf("mutants: no test of %s can run", o.Name)
 	}
 	if g.verbose || g.shrink != nil {
@@ -140,7 +142,8 @@ func (g *generateFlags) run(ctx context.Context, arg string, out screen.Screen) 
 	if err := r.collect(ctx, c, out); err != nil && ctx.Err() == nil {
 		return err
 	}
-	if r.print(out, c); ctx.Err() != nil {
+	r.print(out, c)
+	if ctx.Err() != nil {
 		return errInterrupted
 	}
 	return nil
@@ -154,13 +157,14 @@ func (g *generateFlags) choose(s scope) ([]*mutate.Mutant, error) {
 	}
 	total := len(all)
 	all = slices.DeleteFunc(all, func(m *mutate.Mutant) bool {
-		return !g.chosen.MatchString(m.Name) || g.half != "" && m.Half() != g.half
+		return !g.chosen.MatchString(m.Name) || (g.half != "" && m.Half() != g.half)
 	})
 	if len(all) == 0 {
 		return nil, fmt.Errorf("mutants: %s has %s, and none matches", s.suite.Name,
 			number.Plural(total, "generated mutant"))
 	}
-	if mutate.Shuffle(all); g.sample > 0 {
+	mutate.Shuffle(all)
+	if g.sample > 0 {
 		all = all[:min(g.sample, len(all))]
 	}
 	if !g.diff {

@@ -46,13 +46,16 @@ func (r *generatedReport) collect(ctx context.Context, c *mutants.Campaign,
 	})
 	defer meter.Stop()
 	c.Done = func(t *mutants.Trial) {
-		word, how, failure := out.Paint(screen.Bad, "alive"), survival(t), ""
+		word := out.Paint(screen.Bad, "alive")
+		how := survival(t)
+		failure := ""
 		if t.Test != nil {
 			word = out.Paint(screen.Good, "killed")
 			how = fmt.Sprintf("by %s of %s", t.Test.Name, t.Test.Binary.Package)
 			failure = t.Output
 		} else if t.Killer != nil {
-			word, how = out.Paint(screen.Good, "killed"), "by "+t.Killer.Job.Scenario.Name
+			word = out.Paint(screen.Good, "killed")
+			how = "by " + t.Killer.Job.Scenario.Name
 			if f := t.Killer.First; f != nil {
 				how += fmt.Sprint(", seed ", f.Seed)
 			}
@@ -86,7 +89,8 @@ func isQuoted(t *mutants.Trial) bool {
 // which would run the unmutated code.
 func (r *generatedReport) failure(ctx context.Context, t *mutants.Trial) string {
 	if t.Killer.First != nil {
-		start, f := time.Now(), runner.FailedSeed{Tally: t.Killer, Failure: t.Killer.First}
+		start := time.Now()
+		f := runner.FailedSeed{Tally: t.Killer, Failure: t.Killer.First}
 		r.explainer.Investigate(ctx, f, triage.Options{Shrink: r.flags.shrink},
 			screen.Plain(io.Discard))
 		t.CPU += time.Since(start)
@@ -123,9 +127,11 @@ func (r *generatedReport) print(out screen.Screen, c *mutants.Campaign) {
 	for _, operator := range mutate.Operators {
 		fates[operator] = map[mutants.Fate]int{}
 	}
-	quoted, alive := map[bool]int{}, 0
+	quoted := map[bool]int{}
+	alive := 0
 	for _, t := range r.trials {
-		if fates["all"][t.Fate]++; t.Fate == mutants.Untried {
+		fates["all"][t.Fate]++
+		if t.Fate == mutants.Untried {
 			continue
 		}
 		fates[t.Operator][t.Fate]++
@@ -181,7 +187,8 @@ func (r *generatedReport) printSummary(out screen.Screen, c *mutants.Campaign,
 	} else if n > 0 {
 		fmt.Fprintf(out, "Interrupted before the last %s.\n", number.Plural(n, "mutant"))
 	}
-	killed, tried := all[mutants.Killed], len(r.trials)-all[mutants.Untried]
+	killed := all[mutants.Killed]
+	tried := len(r.trials) - all[mutants.Untried]
 	bySuite := quoted[false] + quoted[true]
 	if killed > bySuite {
 		fmt.Fprintf(out, "The suite has killed %d, and the other tests %d.\n", bySuite,

@@ -34,7 +34,8 @@ func openScope(ctx context.Context, what *workspace.Subject, out screen.Screen) 
 		if s.ws, err = workspace.New(ctx, "", out); err != nil {
 			return s, err
 		}
-		if s.suite = withoutScenarios(ctx, s.ws, what.Arg); s.suite != nil {
+		s.suite = withoutScenarios(ctx, s.ws, what.Arg)
+		if s.suite != nil {
 			return s, s.find(ctx)
 		}
 		s.ws.Close()
@@ -68,9 +69,11 @@ func withoutScenarios(ctx context.Context, ws *workspace.Workspace, dir string) 
 // find fills in the code and its other tests. A reference, or a package without scenarios, has all
 // packages below it except test kits, even those that the suite does not import.
 func (s *scope) find(ctx context.Context) (err error) {
-	o, tool := s.suite, s.ws.ToolOf(s.suite.Suite)
-	tree, pattern := o.ImportPath+"/...", o.ImportPath
-	whole := o.Repo == nil && o.Conformance != "" || o.Scenarios == nil
+	o := s.suite
+	tool := s.ws.ToolOf(s.suite.Suite)
+	tree := o.ImportPath + "/..."
+	pattern := o.ImportPath
+	whole := (o.Repo == nil && o.Conformance != "") || o.Scenarios == nil
 	if whole {
 		pattern = tree
 	}
@@ -108,7 +111,8 @@ func (s *scope) find(ctx context.Context) (err error) {
 // other tests likewise.
 func (s *scope) build(ctx context.Context, all []*mutate.Mutant) (*mutate.Program, error) {
 	defer s.ws.ShowBuild("the mutants").Stop()
-	o, tool := s.suite, s.ws.ToolOf(s.suite.Suite)
+	o := s.suite
+	tool := s.ws.ToolOf(s.suite.Suite)
 	o.Binary.Path, o.Binary.Memory = filepath.Join(s.ws.Scratch, "mutants.test"), mutantMemory
 	return mutate.Build(all, func(texts map[string]string) (err error) {
 		if o.Scenarios != nil {

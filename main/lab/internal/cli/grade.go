@@ -98,7 +98,8 @@ func (o *gradeOptions) register(f *flag.FlagSet) {
 func (o *gradeOptions) choose(args []string) error {
 	known := grade.Labs()
 	if len(args) > 0 && slices.Contains(known, course.Today(args[0])) {
-		o.terms.Lab, args = course.Today(args[0]), args[1:]
+		o.terms.Lab = course.Today(args[0])
+		args = args[1:]
 	}
 	dirs := slices.DeleteFunc(slices.Concat(args, []string{o.code, o.class}),
 		func(dir string) bool { return dir == "" })
@@ -131,7 +132,8 @@ func (o *gradeOptions) chooseHere() error {
 	case !what.IsUsers():
 		return errors.New(which)
 	}
-	if o.code = what.Place.Root; o.terms.Lab == "" && o.terms.part == "" {
+	o.code = what.Place.Root
+	if o.terms.Lab == "" && o.terms.part == "" {
 		o.terms.Lab = grade.LabOf(what.Arg)
 	}
 	return nil
@@ -158,9 +160,11 @@ func (o *gradeOptions) prepare() error {
 	case o.deadline > 0:
 		g.Deadline = time.Now().Add(o.deadline)
 	}
-	g.Terms, g.Portable = o.terms.Terms, o.gradescope != ""
+	g.Terms = o.terms.Terms
+	g.Portable = o.gradescope != ""
 	g.Uniform = o.class != "" || o.gradescope != ""
-	g.Latest, g.Hints = o.gradescope != "", o.terms.hints.steps
+	g.Latest = o.gradescope != ""
+	g.Hints = o.terms.hints.steps
 	if o.terms.hints.lang == words.Chinese {
 		g.Lang = string(words.Chinese)
 	}

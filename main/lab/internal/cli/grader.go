@@ -89,7 +89,8 @@ func (host *gradeHost) Build(ctx context.Context, t grader.Target) (*grader.Buil
 
 func (host *gradeHost) Watch(parts []string, plan []runner.Job, opt *runner.Options) {
 	w := newWatch(plan, host.ws.Out)
-	w.parts, opt.Clock = w.out.Say("parts %s", strings.Join(parts, ", ")), &w.clock
+	w.parts = w.out.Say("parts %s", strings.Join(parts, ", "))
+	opt.Clock = &w.clock
 	if len(parts) == 1 {
 		w.parts = w.out.Say("part %s", parts[0])
 	}

@@ -77,7 +77,8 @@ func (t *termFlags) checkTests(ctx context.Context, out screen.Screen) error {
 		return err
 	}
 	defer ws.Close()
-	g, dir := &grader.Grader{}, filepath.Join(ws.Scratch, "skeleton")
+	g := &grader.Grader{}
+	dir := filepath.Join(ws.Scratch, "skeleton")
 	ws.Host(g)
 	if err := skeleton.Write(t.Lab, dir, g.Kit); err != nil {
 		return err

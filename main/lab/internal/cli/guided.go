@@ -62,14 +62,16 @@ func (r *seedRun) begin() error {
 // planSteps fits the plan to the steps of the assignment. A module whose own package does not run
 // the lab's suite gets no guide.
 func (r *seedRun) planSteps() {
-	g, suite := r.guide, skeleton.SuiteOf(r.guide.lab)
+	g := r.guide
+	suite := skeleton.SuiteOf(r.guide.lab)
 	i := slices.IndexFunc(r.all,
 		func(o *workspace.Built) bool { return o.Scenarios[0].Suite == suite })
 	if i < 0 {
 		r.guide = nil
 		return
 	}
-	g.suite, g.others = r.all[i], slices.Delete(slices.Clone(r.all), i, i+1)
+	g.suite = r.all[i]
+	g.others = slices.Delete(slices.Clone(r.all), i, i+1)
 	g.progress = steps.New(g.parts, g.suite.Scenarios)
 	r.shard.plan = g.progress.Plan(r.shard.plan, g.isOurs)
 }

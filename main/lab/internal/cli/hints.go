@@ -56,7 +56,8 @@ func (h *hintFlags) tip() string { return hints.Texts.Say(h.lang, "hint.tip") }
 type hintScore struct{ right, wrong, none []string }
 
 func (s *hintScore) add(o hintScore) {
-	s.right, s.wrong = append(s.right, o.right...), append(s.wrong, o.wrong...)
+	s.right = append(s.right, o.right...)
+	s.wrong = append(s.wrong, o.wrong...)
 	s.none = append(s.none, o.none...)
 }
 
@@ -87,7 +88,9 @@ func (r *mutantReport) guide(catalog *suites.Catalog, suite string) error {
 		if v == nil || !v.Killed() {
 			continue
 		}
-		f, name, s := *v.Failure, v.Mutant.Name, &r.hints
+		f := *v.Failure
+		name := v.Mutant.Name
+		s := &r.hints
 		f.Shrunk = v.Shrunk
 		if !slices.ContainsFunc(g.Book.Mistakes,
 			func(m *hints.Mistake) bool { return slices.Contains(m.Mutants, name) }) {

@@ -38,7 +38,7 @@ func languageFlag(f *flag.FlagSet) func() (words.Language, error) {
 func forTeacher(f *flag.FlagSet) bool {
 	teacher := f.Name() == "gradescope"
 	f.Visit(func(given *flag.Flag) {
-		teacher = teacher || f.Name() == "grade" && slices.Contains(teachersFlags, given.Name)
+		teacher = teacher || (f.Name() == "grade" && slices.Contains(teachersFlags, given.Name))
 	})
 	return teacher
 }

@@ -38,7 +38,7 @@ func (r *mutantReport) failed() bool {
 			return true
 		}
 	}
-	return len(r.alarms()) > 0 || len(r.unlisted) > 0 || len(r.missing()) > 0 && r.saved == ""
+	return len(r.alarms()) > 0 || len(r.unlisted) > 0 || (len(r.missing()) > 0 && r.saved == "")
 }
 
 // missing returns the seeds that go test lacks to kill the mutants.

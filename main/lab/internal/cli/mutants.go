@@ -77,7 +77,9 @@ func (o *mutantsOptions) run(ctx context.Context, args []string, out screen.Scre
 		return err
 	}
 	if gen.on {
-		gen.chosen, gen.jobs, gen.verbose = chosen, o.jobs, o.verbose
+		gen.chosen = chosen
+		gen.jobs = o.jobs
+		gen.verbose = o.verbose
 		if o.shrink {
 			gen.shrink = &testbin.ShrinkOptions{Budget: o.budget}
 		}
@@ -210,7 +212,10 @@ func testMutants(ctx context.Context, ws *workspace.Workspace, o *workspace.Buil
 			len(all), killed.Load(), number.Clock(time.Since(start)))
 	})
 	tester := o.Tester(ws)
-	tester.Budget, tester.Others, tester.Jobs, tester.Shrink = seeds, (seeds+9)/10, jobs, shrink
+	tester.Budget = seeds
+	tester.Others = (seeds + 9) / 10
+	tester.Jobs = jobs
+	tester.Shrink = shrink
 	if quick {
 		tester.Quick = o.Scenarios
 	}

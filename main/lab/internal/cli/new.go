@@ -39,7 +39,8 @@ func newCmd(f *flag.FlagSet) action {
 		if lang == "" && *from != "" {
 			lang, _ = skeleton.LanguageOf(*from) // English, if it has none
 		}
-		if out.Words = zh.For(lang); *update {
+		out.Words = zh.For(lang)
+		if *update {
 			return updateModule(ctx, args, *from, lang, out)
 		}
 		if len(args) == 0 {
@@ -159,7 +160,8 @@ func updateModule(ctx context.Context, args []string, from string, lang words.La
 		return errors.New("new: -update takes only the directory of the module")
 	}
 	dir := cmp.Or(strings.Join(args, ""), ".")
-	module, lab := course.ModuleAround(dir), ""
+	module := course.ModuleAround(dir)
+	lab := ""
 	if module != "" && home.IsDir(dir) {
 		lab = skeleton.ChoiceOf(module)
 	}

@@ -259,7 +259,8 @@ func showJobs(ctx context.Context, jobs []*site.Job, out screen.Screen) (wait fu
 				defer terminal.Unlock()
 				meter := showProgress(out, job.Name, p)
 				err := <-ended
-				if meter.Stop(); err != nil && ctx.Err() == nil {
+				meter.Stop()
+				if err != nil && ctx.Err() == nil {
 					fmt.Fprintf(out, "%s: %s\n", job.Name, site.Explain(err))
 				}
 			})

@@ -75,7 +75,8 @@ func replayPlayed(ctx context.Context, arg, code, page string, lang words.Langua
 	} else if err = requireReferences(ws.Catalog.Root); err == nil {
 		program, err = siteBuilder(ws).Native(ctx)
 	}
-	if meter.Stop(); err != nil {
+	meter.Stop()
+	if err != nil {
 		return err
 	}
 	commands := []play.Command{{Cmd: "open", Case: text}, {Cmd: "export"}}
@@ -115,7 +116,8 @@ func printPlayed(out screen.Screen, run *play.Frame, setup *catalog.Setup, text,
 		}
 		fmt.Fprint(out, out.Field(label, strings.Join(lines, "\n")))
 	}
-	v, word := run.Verdict, out.Paint(screen.Good, "ok")
+	v := run.Verdict
+	word := out.Paint(screen.Good, "ok")
 	if v.Check != "" {
 		word = out.Paint(screen.Bad, "FAIL")
 	}

@@ -50,7 +50,8 @@ func (r *seedRun) runProcesses(ctx context.Context, code string) error {
 	test := o.Scenarios[0].Test
 	meter := progress.Doing(ws.Out, ws.Out.Say("running mr as real processes"))
 	show := func(line string) {
-		if line = strings.TrimSpace(line); !strings.HasPrefix(line, "=== ") {
+		line = strings.TrimSpace(line)
+		if !strings.HasPrefix(line, "=== ") {
 			meter.Say("%s", strings.Replace(line, test+"/", "", 1))
 		}
 	}
@@ -60,7 +61,8 @@ func (r *seedRun) runProcesses(ctx context.Context, code string) error {
 		_ = killed.Pause(ctx, killed.Attempts-1) // the next run ends at once if ctx has
 		err = o.Binary.Verbose(ctx, test, show)
 	}
-	if meter.Stop(); ctx.Err() != nil {
+	meter.Stop()
+	if ctx.Err() != nil {
 		return errInterrupted
 	} else if err != nil {
 		return errFailed

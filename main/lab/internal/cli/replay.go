@@ -101,7 +101,9 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 		return played()
 	}
 	if o.code != "" {
-		c.Code, c.Mutant, c.Graded = o.code, "", !c.Own
+		c.Code = o.code
+		c.Mutant = ""
+		c.Graded = !c.Own
 	}
 	if o.debug && c.Mutant != "" {
 		return fmt.Errorf("replay: -debug would show the source without the mutant: apply %s, "+
@@ -138,7 +140,8 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 				contract.Verbatim(field.Text(nil)+" -code "+shell.Path(o.code)))
 		}
 	}
-	word, explainer := out.Paint(screen.Good, out.Say("ok")), o.hint.explainer(ws.Catalog)
+	word := out.Paint(screen.Good, out.Say("ok"))
+	explainer := o.hint.explainer(ws.Catalog)
 	var recorded *trace.Trace // nil unless the case fails
 	if !result.OK {
 		word = out.Paint(screen.Bad, out.Say("FAIL"))
@@ -154,7 +157,8 @@ func (o *replayOptions) run(ctx context.Context, args []string, out screen.Scree
 			failure.Log = triage.SaveLog(recorded, filepath.Join(ws.Traces, "replay.log"))
 		}
 	}
-	text, cut := report.Whole(out, failure), false
+	text := report.Whole(out, failure)
+	cut := false
 	if !result.OK && !o.verbose {
 		const others = 3 // rows: the first line, the page and the tip
 		text, cut = report.Brief(out, failure, report.Screenful-others)

@@ -131,7 +131,7 @@ func (o *runOptions) check(f *flag.FlagSet) (err error) {
 	if o.failures < 0 {
 		return errors.New("run: -failures must be 0 or more")
 	}
-	if o.patience < 0 || o.patience > 0 && o.patience < time.Second {
+	if o.patience < 0 || (o.patience > 0 && o.patience < time.Second) {
 		return errors.New("run: -patience must be 1s or more")
 	}
 	if err := o.hint.check(f); err != nil {

@@ -22,7 +22,10 @@ import (
 
 // report investigates the failures of a run whose seeds have ended, and prints the verdict.
 func (r *seedRun) report(ctx context.Context) error {
-	tallies, ws, sh, out := r.tallies, r.ws, r.shard, r.out
+	tallies := r.tallies
+	ws := r.ws
+	sh := r.shard
+	out := r.out
 	budget, jobs := r.effort()
 	groups := r.investigate(ctx, budget, jobs)
 	lastrun.NoteCases(tallies)
@@ -124,7 +127,8 @@ func (r *seedRun) effort() (budget time.Duration, jobs int) {
 	budget, jobs = r.budget, r.jobs
 	overtime := func(t *runner.Tally) bool { return t.Overtime }
 	if !r.hasBudget && (r.shard.hung || slices.ContainsFunc(r.tallies, overtime)) {
-		budget, jobs = 20*time.Second, 1
+		budget = 20 * time.Second
+		jobs = 1
 	}
 	if !r.hasBudget && !r.verbose && !r.save {
 		budget = briefBudget
@@ -137,7 +141,8 @@ const briefBudget = 5 * time.Second
 
 // investigate groups the failures, and completes the reports of those that the verdict will show.
 func (r *seedRun) investigate(ctx context.Context, budget time.Duration, jobs int) []runner.Group {
-	groups, n := r.explainer.Diagnose(ctx, r.tallies), 1
+	groups := r.explainer.Diagnose(ctx, r.tallies)
+	n := 1
 	if r.verbose || r.save {
 		n = report.MaxReports
 	}

@@ -47,7 +47,9 @@ func (r *mutantReport) printShrunk(out screen.Screen) {
 		t.Row(v.Mutant.Name, what, number.Count(s.FaultsBefore), number.Count(s.Faults),
 			number.Count(s.OpsBefore), number.Count(s.Ops), number.Count(s.Runs),
 			number.Seconds(s.Took))
-		faults, ops, took = append(faults, s.Faults), append(ops, s.Ops), append(took, s.Took)
+		faults = append(faults, s.Faults)
+		ops = append(ops, s.Ops)
+		took = append(took, s.Took)
 	}
 	if len(faults) == 0 {
 		return

@@ -71,7 +71,8 @@ func buildSite(ctx context.Context, tours bool, lang words.Language,
 	paths := map[string]string{site.Loader: site.Loader} // by their names in the store
 	if tours {
 		for _, path := range slices.Sorted(maps.Keys(frontpage.Recorded())) {
-			jobs, paths[path] = append(jobs, m.recorded(ctx, path, lang)), path
+			jobs = append(jobs, m.recorded(ctx, path, lang))
+			paths[path] = path
 		}
 	}
 	if err := runJobs(jobs, files, out); err != nil {
@@ -81,7 +82,9 @@ func buildSite(ctx context.Context, tours bool, lang words.Language,
 	for part := range catalog.Parts {
 		name := site.Program(part)
 		path := site.Versioned(part, files[name])
-		programs[part], paths[name], files[path] = path, path, files[name]
+		programs[part] = path
+		paths[name] = path
+		files[path] = files[name]
 		delete(files, name)
 	}
 	if sources := home.SourceID(); sources != "" && home.IsCached(m.store.Root) && lang == "" {

@@ -60,7 +60,8 @@ func (m *siteMaker) quickFiles(ctx context.Context, tours bool, lang words.Langu
 	if err != nil {
 		return nil, err
 	}
-	if files[site.Loader] = m.store.Carried[site.Loader]; files[site.Loader] == nil {
+	files[site.Loader] = m.store.Carried[site.Loader]
+	if files[site.Loader] == nil {
 		if files[site.Loader], err = site.ReadLoader(ctx, m.store.Root); err != nil {
 			return nil, err
 		}

@@ -67,7 +67,8 @@ func (t *termFlags) check(f *flag.FlagSet) error {
 }
 
 func (t *termFlags) readParts() (err error) {
-	if t.text = grade.Default; t.parts != "" {
+	t.text = grade.Default
+	if t.parts != "" {
 		if t.text, err = textfile.ReadFile(t.parts); err != nil {
 			return fmt.Errorf("-parts: %w", err)
 		}

@@ -65,7 +65,8 @@ func tourCmd(f *flag.FlagSet) action {
 		var p site.Progress
 		meter := showProgress(out, lab.Name, &p)
 		page, err := tourPage(ctx, reportingTo(ws, &p), lab, lang, &p)
-		if meter.Stop(); err != nil {
+		meter.Stop()
+		if err != nil {
 			return err
 		}
 		if err := atomicfile.Save(*to, page); err != nil {

@@ -80,7 +80,8 @@ func viewCmd(f *flag.FlagSet) action {
 // viewFailure writes the page of a failure of which there is only the trace.
 func viewFailure(ctx context.Context, w io.Writer, t *trace.Trace, most int,
 	lang words.Language) error {
-	flags, out := hintFlags{lang: lang}, screen.Plain(io.Discard)
+	flags := hintFlags{lang: lang}
+	out := screen.Plain(io.Discard)
 	explainer := flags.explainer(nil)
 	if ws, err := workspace.InSourceTree(ctx, out); err == nil { // or the page has no headline
 		defer ws.Close()

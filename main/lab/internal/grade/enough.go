@@ -44,7 +44,7 @@ func addsNothing(part string) bool { return part == "networks" || part == "beyon
 func Tests(part string, sc contract.Scenario) bool {
 	first := place(sc, FirstPart(sc))
 	return OwnPart(sc) == part ||
-		sc.Skip == "" && !addsNothing(part) && 0 <= first && first <= place(sc, part)
+		(sc.Skip == "" && !addsNothing(part) && 0 <= first && first <= place(sc, part))
 }
 
 // Later returns the pieces of a lab, such as snapshots, that only the parts after one add. The
@@ -55,7 +55,8 @@ func Later(part string, all []contract.Scenario) []contract.Part {
 		added := false
 		for _, sc := range all {
 			if first := FirstPart(sc); sc.About.Has(piece) && !addsNothing(first) {
-				if added = true; place(sc, first) <= place(sc, part) {
+				added = true
+				if place(sc, first) <= place(sc, part) {
 					return true
 				}
 			}

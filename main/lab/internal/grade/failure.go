@@ -33,7 +33,8 @@ func (f *Failure) SetReport(r *contract.Report, lang contract.Translation) {
 
 // WithoutFiles returns a copy without the fields that name files, for a reader who can't get them.
 func (f Failure) WithoutFiles(lang contract.Translation) *Failure {
-	if f.Page = ""; f.Report != nil {
+	f.Page = ""
+	if f.Report != nil {
 		r := *f.Report
 		r.More = slices.DeleteFunc(slices.Clone(r.More), func(x contract.Field) bool {
 			return x.Label == contract.TraceField || x.Label == contract.PageField ||

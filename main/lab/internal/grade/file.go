@@ -76,7 +76,7 @@ func IsClass(path string) bool {
 	lines := textfile.NewScanner(f, sweep.Limits)
 	var first struct{ Grades int }
 	return lines.Scan() && (bytes.HasPrefix(lines.Bytes(), []byte(`{"grades":`)) ||
-		json.Unmarshal(lines.Bytes(), &first) == nil && first.Grades != 0)
+		(json.Unmarshal(lines.Bytes(), &first) == nil && first.Grades != 0))
 }
 
 // Read reads a file of reports. Its last line may be incomplete.
@@ -209,7 +209,8 @@ func same(a, b Header) error {
 
 // Merge returns the reports of all shares, by submission, and the submissions without one.
 func Merge(all []*Class) (b Gradebook, err error) {
-	first, ledger := all[0], map[string]float64{}
+	first := all[0]
+	ledger := map[string]float64{}
 	for i, c := range all {
 		if err := same(first.Header, c.Header); err != nil {
 			return b, fmt.Errorf("%s and %s are from different runs: %w", first.Path,
@@ -236,7 +237,8 @@ func Merge(all []*Class) (b Gradebook, err error) {
 	}
 	b.Ignored, b.Senders = first.Header.Ignored, first.Header.Senders
 	for _, name := range first.Header.Submissions {
-		if b.Reports = append(b.Reports, reports[name]...); reports[name] == nil {
+		b.Reports = append(b.Reports, reports[name]...)
+		if reports[name] == nil {
 			b.Missing = append(b.Missing, Ungraded{name, "not graded yet"})
 		}
 	}

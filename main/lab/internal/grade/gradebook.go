@@ -78,7 +78,8 @@ func (b Gradebook) Sheets() (all []Sheet) {
 	for _, r := range b.Reports {
 		i := slices.IndexFunc(all, func(s Sheet) bool { return s.Lab == r.Lab })
 		if i < 0 {
-			i, all = len(all), append(all,
+			i = len(all)
+			all = append(all,
 				Sheet{Lab: r.Lab, twins: map[string][]string{}, book: b})
 		}
 		s := &all[i]
@@ -122,7 +123,8 @@ func (s Sheet) PartNames() (names []string) {
 				titles = append(titles, r.Parts[i].Title())
 			}
 		}
-		if titles = slices.Compact(titles); len(titles) != 1 {
+		titles = slices.Compact(titles)
+		if len(titles) != 1 {
 			titles = []string{p.Part}
 		}
 		names = append(names, titles[0])
@@ -177,7 +179,8 @@ func (s Sheet) YearNote() string {
 	if warning := s.MixedYears(); warning != "" {
 		return warning
 	}
-	year, counts := 0, map[int]int{}
+	year := 0
+	counts := map[int]int{}
 	for _, r := range s.Graded() {
 		if r.LooksLike != 0 && r.Problem == "" && !r.Full() {
 			year = r.Year
@@ -219,7 +222,8 @@ func (s Sheet) Average() (mean Report) {
 		mean.Parts = append(mean.Parts, PartReport{Part: p.Part, InYear: name, What: p.What})
 	}
 	for _, r := range graded {
-		mean.Points, mean.Of = mean.Points+r.Points/n, mean.Of+r.Of/n
+		mean.Points = mean.Points + r.Points/n
+		mean.Of = mean.Of + r.Of/n
 		for i, p := range r.Parts[:min(len(r.Parts), len(mean.Parts))] {
 			mean.Parts[i].Points += p.Points / n
 			mean.Parts[i].Of += p.Of / n
@@ -246,7 +250,8 @@ func (s Sheet) CommonFailures() (all []*Common) {
 		add := func(what, test string) {
 			i := slices.IndexFunc(all, func(c *Common) bool { return c.What == what })
 			if i < 0 {
-				i, all = len(all), append(all, &Common{What: what})
+				i = len(all)
+				all = append(all, &Common{What: what})
 			}
 			if !counted[what] {
 				counted[what] = true

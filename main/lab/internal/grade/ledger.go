@@ -25,7 +25,8 @@ var ledgerWithoutLiars = []Part{
 // withEarlierLedger returns the scheme with [ledgerWithoutLiars] in place of today's default parts
 // of pow. The checksum covers all labs, and result files of the other labs must stay valid.
 func (s Scheme) withEarlierLedger() Scheme {
-	today, earlier := slices.Clone(s["pow"]), slices.Clone(ledgerWithoutLiars)
+	today := slices.Clone(s["pow"])
+	earlier := slices.Clone(ledgerWithoutLiars)
 	dropped := map[string]bool{}
 	for i := range today {
 		dropped[today[i].Name], today[i].dropped = today[i].dropped, false

@@ -33,7 +33,9 @@ func (r *Report) Print(out screen.Screen) {
 		table.Column{Head: out.Say("tests"), Right: true},
 		table.Column{Head: out.Say("seeds"), Right: true}, table.Column{Head: "", Gives: 20})
 	for _, p := range r.Parts {
-		passed, tests, seeds := 0, 0, 0
+		passed := 0
+		tests := 0
+		seeds := 0
 		for _, test := range p.Tests {
 			seeds += test.Seeds
 			if test.Result == Passed {

@@ -78,7 +78,8 @@ func (r *Report) uncountedForAuthor(lang contract.Translation) string {
 func (r *Report) byReason(lang contract.Translation, format, ifRan string, results ...Result) (
 	phrases []string) {
 	var reasons []string
-	tests, parts := map[string][]string{}, map[string][]string{}
+	tests := map[string][]string{}
+	parts := map[string][]string{}
 	ran := map[string]bool{} // by reason
 	for _, p := range r.Parts {
 		for _, t := range p.Tests {

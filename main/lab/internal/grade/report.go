@@ -130,7 +130,10 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 			part.Failure = new(*f)
 			part.Failure.Test = GradedName(lab, f.Test)
 		}
-		passed, unchecked, count, otherYear := 0, 0, 0, false
+		passed := 0
+		unchecked := 0
+		count := 0
+		otherYear := false
 		for _, t := range tests {
 			if s.find(lab, t.Name) != i {
 				continue
@@ -149,7 +152,8 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 			}
 		}
 		if count == 0 && otherYear {
-			part.Of, part.What = 0, p.What+notThisYear
+			part.Of = 0
+			part.What = p.What + notThisYear
 		}
 		if count > 0 {
 			part.Points = math.Round(100*p.Points*float64(passed)/float64(count)) / 100
@@ -160,7 +164,8 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 		r.Points += part.Points
 		r.Of += part.Of
 	}
-	r.Points, r.Of = math.Round(100*r.Points)/100, math.Round(100*r.Of)/100
+	r.Points = math.Round(100*r.Points) / 100
+	r.Of = math.Round(100*r.Of) / 100
 	return r
 }
 

@@ -30,7 +30,8 @@ type Standing struct {
 
 // AddBeyond adds a test that fails only beyond what the course asks.
 func (s *Standing) AddBeyond(test string, ofCourse bool) {
-	if s.FailsBeyond = append(s.FailsBeyond, test); ofCourse {
+	s.FailsBeyond = append(s.FailsBeyond, test)
+	if ofCourse {
 		s.Stricter = append(s.Stricter, test)
 	}
 }
@@ -65,7 +66,8 @@ func (s Standing) Print(out screen.Screen, opinions ...Opinion) {
 	var contradicted []Opinion
 	for _, o := range opinions {
 		if i := slices.Index(fails, o.Test); i >= 0 && o.Kind == Contradicted {
-			fails, contradicted = slices.Delete(fails, i, i+1), append(contradicted, o)
+			fails = slices.Delete(fails, i, i+1)
+			contradicted = append(contradicted, o)
 		}
 	}
 	bad := func(how string, tests contract.Message) {

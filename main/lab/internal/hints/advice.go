@@ -43,17 +43,23 @@ const (
 func (b *Book) Likely(f Failure) (all []Guess) {
 	from := cmp.Or(b.On(f.Check), &Hint{}).From
 	for _, m := range b.Mistakes {
-		g, seen := Guess{Mistake: m}, m.seen(f.Findings)
+		g := Guess{Mistake: m}
+		seen := m.seen(f.Findings)
 		for _, s := range m.Typical {
-			if g.Reported = s.in(f); !g.Reported.IsZero() {
+			g.Reported = s.in(f)
+			if !g.Reported.IsZero() {
 				break
 			}
 		}
 		switch {
 		case seen >= 0 && f.Findings[seen].Breach:
-			g.Seen, g.basis, g.order = &f.Findings[seen], breach, seen
+			g.Seen = &f.Findings[seen]
+			g.basis = breach
+			g.order = seen
 		case seen >= 0 && (slices.Contains(from, m.Name) || !g.Reported.IsZero()):
-			g.Seen, g.basis, g.order = &f.Findings[seen], fittingSign, seen
+			g.Seen = &f.Findings[seen]
+			g.basis = fittingSign
+			g.order = seen
 		case !g.Reported.IsZero():
 			g.basis = reported
 		default:
@@ -72,7 +78,7 @@ func (m *Mistake) seen(findings []evidence.Finding) int {
 	best := -1
 	for i, f := range findings {
 		if slices.Contains(m.Evidence, f.Fact) &&
-			(best < 0 || f.Breach && !findings[best].Breach) {
+			(best < 0 || (f.Breach && !findings[best].Breach)) {
 			best = i
 		}
 	}

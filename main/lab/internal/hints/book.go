@@ -124,7 +124,8 @@ func (b *Book) parse(text string) error {
 }
 
 func fieldsOf(part string) (map[string][]string, error) {
-	fields, last := map[string][]string{}, ""
+	fields := map[string][]string{}
+	last := ""
 	for line := range strings.Lines(part) {
 		trimmed := strings.TrimSpace(line)
 		switch {

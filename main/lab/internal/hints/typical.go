@@ -57,7 +57,7 @@ func (s Sign) in(f Failure) (words contract.Message) {
 		return contract.Verbatim(s.english.FindString(f.Check + ": " + f.What.String()))
 	}
 	isNode := func(m contract.Message) bool { return m.Text == s.Node }
-	if s.Check != "" && s.Check != f.Check || s.Node != "" && find(f.What, isNode).IsZero() {
+	if (s.Check != "" && s.Check != f.Check) || (s.Node != "" && find(f.What, isNode).IsZero()) {
 		return words
 	}
 	words = contract.Term(cmp.Or(s.Check, s.Node))

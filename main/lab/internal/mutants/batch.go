@@ -130,7 +130,8 @@ func byParent(scenarios []testbin.Scenario) (groups [][]testbin.Scenario) {
 			return path.Dir(group[0].Test) == path.Dir(sc.Test)
 		})
 		if i < 0 {
-			i, groups = len(groups), append(groups, nil)
+			i = len(groups)
+			groups = append(groups, nil)
 		}
 		groups[i] = append(groups[i], sc)
 	}

@@ -102,7 +102,8 @@ func (c *Campaign) Check(ctx context.Context) ([]*runner.Tally, error) {
 			return tallies, err
 		}
 	}
-	c.unmutated, c.kills = tallies, map[kill]int{}
+	c.unmutated = tallies
+	c.kills = map[kill]int{}
 	c.Each = cmp.Or(c.Each, 2*c.spent+4*patience)
 	for i := range jobs {
 		reached, err := c.Program.Reached(notes(i))
@@ -154,7 +155,8 @@ func (c *Campaign) Run(ctx context.Context) ([]*Trial, error) {
 // try runs the i-th mutant in three rounds: the first seed of each scenario, an eighth of its
 // seeds, and the rest.
 func (c *Campaign) try(ctx context.Context, i int, t *Trial) (Fate, error) {
-	order, tallies := c.order(i), map[int]*runner.Tally{}
+	order := c.order(i)
+	tallies := map[int]*runner.Tally{}
 	if len(order) == 0 {
 		return Unreached, nil
 	}
@@ -169,7 +171,8 @@ func (c *Campaign) try(ctx context.Context, i int, t *Trial) (Fate, error) {
 				return Untried, err
 			}
 			cpu, err := c.topUp(ctx, sum)
-			if t.CPU += cpu; err != nil {
+			t.CPU += cpu
+			if err != nil {
 				return Untried, err
 			}
 			if sum.Red() {
@@ -208,7 +211,8 @@ func (c *Campaign) advance(ctx context.Context, t *Trial, sum, usual *runner.Tal
 			runner.Options{MaxFailures: 1, OneProcess: true, Limit: limit})
 		more := ran[0].Sums
 		t.CPU += more.CPU
-		if c.spend(more.CPU); err != nil {
+		c.spend(more.CPU)
+		if err != nil {
 			return err
 		}
 		// A process may be killed from outside, or lack the memory that its earlier seeds have
@@ -216,12 +220,14 @@ func (c *Campaign) advance(ctx context.Context, t *Trial, sum, usual *runner.Tal
 		f := more.First
 		repeat := f != nil && f.Died() && f.Seed != repeated &&
 			(f.Class == runner.Exit || f.Class == runner.Memory)
-		if repeat || more.Late || f != nil && f.Undecided() { // neither passed nor failed
-			more.Done, more.Failed = int(f.Seed-step.First), 0
+		if repeat || more.Late || (f != nil && f.Undecided()) { // neither passed nor failed
+			more.Done = int(f.Seed - step.First)
+			more.Failed = 0
 			more.First, more.Others = nil, nil
 		}
 		sum.Add(more)
-		if t.Seeds += more.Done; !repeat {
+		t.Seeds += more.Done
+		if !repeat {
 			return nil
 		}
 		repeated = f.Seed
@@ -242,7 +248,8 @@ func (c *Campaign) topUp(ctx context.Context, sum *runner.Tally) (time.Duration,
 // job returns the j-th job of the plan for the i-th mutant.
 func (c *Campaign) job(j, i int) runner.Job {
 	job := configured(c.Plan[j], c.Program.Env(i))
-	if job.Binary.Traces = os.DevNull; c.Traces != "" {
+	job.Binary.Traces = os.DevNull
+	if c.Traces != "" {
 		job.Binary.Traces = filepath.Join(c.Traces, fmt.Sprint(i+1))
 	}
 	return job
@@ -252,7 +259,8 @@ func (c *Campaign) job(j, i int) runner.Job {
 // have the same patience, so that a slow step of the unmutated code does not kill every mutant.
 func configured(job runner.Job, env []string) runner.Job {
 	b := &job.Binary
-	b.Env, b.Flags = env, append(slices.Clone(b.Flags), fmt.Sprint("-lab.patience=", patience))
+	b.Env = env
+	b.Flags = append(slices.Clone(b.Flags), fmt.Sprint("-lab.patience=", patience))
 	return job
 }
 

@@ -117,7 +117,8 @@ func (m *Mutant) header(text string) error {
 		*field, last = strings.TrimSpace(value), field
 	}
 	for _, name := range strings.Split(killedBy, ",") {
-		if name = strings.TrimSpace(name); name != "" && !slices.Contains(m.KilledBy, name) {
+		name = strings.TrimSpace(name)
+		if name != "" && !slices.Contains(m.KilledBy, name) {
 			m.KilledBy = append(m.KilledBy, name)
 		}
 	}

@@ -71,7 +71,8 @@ func (c *Campaign) meetOthers(ctx context.Context, i int, t *Trial, fate Fate) (
 			t.Test = test
 			return Killed, nil
 		}
-		if t.Tests++; fate == Unreached {
+		t.Tests++
+		if fate == Unreached {
 			fate = Survived
 		}
 	}
@@ -86,7 +87,8 @@ func (c *Campaign) fails(ctx context.Context, test *Test, i int, t *Trial) (bool
 		out, err := test.run(ctx, c.Program.Env(i), slower*test.usual.CPU+patience,
 			slower*(test.usual.Wall+patience))
 		t.CPU += out.CPU
-		if c.spend(out.CPU); errors.Is(err, testbin.ErrCPULimit) {
+		c.spend(out.CPU)
+		if errors.Is(err, testbin.ErrCPULimit) {
 			return true, nil
 		} else if err != nil || out.Exit == nil {
 			return false, err
@@ -105,7 +107,10 @@ func (t *Test) run(ctx context.Context, env []string, cpu, wall time.Duration) (
 		return testbin.Outcome{}, err
 	}
 	defer os.RemoveAll(traces)
-	b.Env, b.Again, b.Traces, b.Cores = env, "", traces, 2
+	b.Env = env
+	b.Again = ""
+	b.Traces = traces
+	b.Cores = 2
 	b.Flags = []string{"-test.failfast", "-test.paniconexit0", fmt.Sprint("-test.timeout=", wall)}
 	return b.Run(ctx, testbin.Batch{Tests: []string{t.Name}, CPU: cpu, Plain: true},
 		func(testbin.Result) {})

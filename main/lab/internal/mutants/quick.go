@@ -93,7 +93,8 @@ func (of tierOf) run(ctx context.Context, b testbin.Binary) (failed bool, seeds 
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	out, err := b.Run(running, testbin.Batch{Tests: []string{of.test}}, func(r testbin.Result) {
-		if seeds++; !r.OK {
+		seeds++
+		if !r.OK {
 			failed = true
 			stop()
 		}

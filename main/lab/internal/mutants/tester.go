@@ -137,7 +137,9 @@ func (t *Tester) try(ctx context.Context, v *Verdict) error {
 			v.Alarms = append(v.Alarms, t.Reference.Command(found.scenario.Test, found.Seed))
 			continue
 		}
-		v.Killer, v.Failure, v.Seeds = found.scenario.Name, found.Failure, int(found.Seed)
+		v.Killer = found.scenario.Name
+		v.Failure = found.Failure
+		v.Seeds = int(found.Seed)
 		v.Expected = len(v.Mutant.KilledBy) == 0 || slices.Contains(v.Mutant.KilledBy, v.Killer)
 		if err := t.checkQuick(ctx, b, found, v); err != nil {
 			return err
@@ -160,14 +162,16 @@ func (t *Tester) binary(ctx context.Context, m *Mutant, scratch string) (testbin
 	if b.Traces != "" && b.Traces != os.DevNull { // two mutants may fail the same seed
 		b.Traces = filepath.Join(b.Traces, strings.TrimSuffix(filepath.Base(m.File), ".patch"))
 	}
-	if b.Again = m.Again(t.Suite.Name); t.Budget > DefaultBudget {
+	b.Again = m.Again(t.Suite.Name)
+	if t.Budget > DefaultBudget {
 		b.Again += " -seeds " + strconv.Itoa(t.Budget)
 	}
 	if b.Code != "" {
 		b.Again += " -code " + shell.Path(b.Code)
 	}
 	if t.Built != nil && t.Built.chosen[m.File] != "" {
-		b.Path, b.Env = t.Built.Path, []string{t.Built.chosen[m.File]}
+		b.Path = t.Built.Path
+		b.Env = []string{t.Built.chosen[m.File]}
 		return b, nil
 	}
 	overlay, err := m.Patch.Overlay(t.Suite.Root, scratch)

@@ -125,9 +125,9 @@ func valueOf(f catalog.Field, given any) (value any, ok bool) {
 		return v, f.Kind == catalog.Int && f.Min <= v && v <= f.Max
 	case string:
 		fits := f.Min <= len(v) && len(v) <= f.Max
-		return v, f.Kind == catalog.OneNode || f.Kind == catalog.LongText && fits ||
-			f.Kind == catalog.Text && fits && !strings.ContainsAny(v, "\r\n") ||
-			f.Kind == catalog.Choice && slices.Contains(f.Options, v)
+		return v, f.Kind == catalog.OneNode || (f.Kind == catalog.LongText && fits) ||
+			(f.Kind == catalog.Text && fits && !strings.ContainsAny(v, "\r\n")) ||
+			(f.Kind == catalog.Choice && slices.Contains(f.Options, v))
 	case []any:
 		names := make([]string, len(v))
 		for i := range v {

@@ -71,7 +71,8 @@ func read(labs []*catalog.Lab, text string) (r record, wrong *Text) {
 	if !ok || !c.Played || len(c.Faults) > 0 || c.Nodes != 0 {
 		return r, Say("play.error.foreign")
 	}
-	if r.script, wrong = choose(labs, lab, c.Scenario, c.Seed); wrong != nil {
+	r.script, wrong = choose(labs, lab, c.Scenario, c.Seed)
+	if wrong != nil {
 		return r, wrong
 	}
 	for name, ms := range c.Sizes {
@@ -80,7 +81,9 @@ func read(labs []*catalog.Lab, text string) (r record, wrong *Text) {
 		}
 		r.delay = time.Duration(ms) * time.Millisecond
 	}
-	r.until, r.digest, r.release = c.Until, c.Digest, c.Release
+	r.until = c.Until
+	r.digest = c.Digest
+	r.release = c.Release
 	if r.until > r.lab.End()+tick {
 		return r, Say("play.error.long", "most", r.lab.End())
 	}

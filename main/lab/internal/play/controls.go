@@ -70,7 +70,7 @@ func (v *view) applies(a Action) bool {
 		return v.cuts.has(a.Node, "")
 	case "cut":
 		to := a.Text("to")
-		return to == "" || to != a.Node && !v.cuts.has(a.Node, to)
+		return to == "" || (to != a.Node && !v.cuts.has(a.Node, to))
 	case "partition":
 		return len(a.Nodes("side")) < len(v.names)
 	}
@@ -204,7 +204,7 @@ func (cs *cuts) has(a, b string) bool {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	return slices.ContainsFunc(cs.all, func(c cut) bool {
-		return c.a == a && (b == "" || c.b == b) || c.b == a && (b == "" || c.a == b)
+		return (c.a == a && (b == "" || c.b == b)) || (c.b == a && (b == "" || c.a == b))
 	})
 }
 

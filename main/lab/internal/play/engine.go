@@ -111,7 +111,8 @@ func (e *Engine) open(c Command) Reply {
 // recordOf returns the case that a command opens.
 func (e *Engine) recordOf(c Command) (rec record, wrong *Text) {
 	if c.Link != "" {
-		if c.Case, wrong = Unlink(c.Link); wrong != nil {
+		c.Case, wrong = Unlink(c.Link)
+		if wrong != nil {
 			return rec, wrong
 		}
 	} else if c.Lab != "" && c.Case == "" {
@@ -129,7 +130,8 @@ func (s script) header() trace.Header {
 // record returns what has happened as a case.
 func (r *run) record() record {
 	rec := record{script: r.script, until: r.now, digest: r.digest(), release: contract.Release}
-	if rec.actions = r.actions[:r.done]; r.over || r.isGone() {
+	rec.actions = r.actions[:r.done]
+	if r.over || r.isGone() {
 		rec.until = after(r.now) // the run has ended in the middle of this instant
 	}
 	return rec
@@ -147,11 +149,13 @@ func (e *Engine) act(a Action) Reply {
 	}
 	rec := r.record()
 	rec.actions = append(slices.Clone(rec.actions), a)
-	if rec.until += tick; len(rec.actions) > MostActions {
+	rec.until += tick
+	if len(rec.actions) > MostActions {
 		return Reply{Error: Say("play.error.many", "most", MostActions)}
 	}
 	const rest = 1 << 10 // for the name of a check, and a later end
-	if wrong = a.checkInCase(r.controls, 0, rec.until); wrong != nil {
+	wrong = a.checkInCase(r.controls, 0, rec.until)
+	if wrong != nil {
 		return Reply{Error: wrong}
 	} else if len(rec.text(""))+rest > MostBytes {
 		return Reply{Error: tooLarge()}
@@ -169,7 +173,8 @@ func (e *Engine) query(a Action) Reply {
 	}
 	if c.Query {
 		r.inside(func() {
-			if reply.Error = r.refuse(&a); reply.Error == nil {
+			reply.Error = r.refuse(&a)
+			if reply.Error == nil {
 				reply.Panels = r.world.lab.Query(a)
 			}
 		})
@@ -179,7 +184,8 @@ func (e *Engine) query(a Action) Reply {
 
 func (e *Engine) rewind(to time.Duration, keep bool) Reply {
 	s := e.run.script
-	if to = min(to, e.run.now); !keep {
+	to = min(to, e.run.now)
+	if !keep {
 		s.actions = slices.DeleteFunc(slices.Clone(s.actions),
 			func(a Action) bool { return a.At >= to })
 	}
@@ -189,7 +195,8 @@ func (e *Engine) rewind(to time.Duration, keep bool) Reply {
 		return e.firstFrame(refused)
 	}
 	t := e.run.recorder
-	if t.trim(); t.first < e.kept { // the page lacks some of the latest messages
+	t.trim()
+	if t.first < e.kept { // the page lacks some of the latest messages
 		return e.firstFrame(refused)
 	}
 	e.run.tell(t.take())
@@ -211,7 +218,8 @@ func (r *run) tell(events []recorded) []trace.Told {
 // firstFrame returns a frame that replaces all that the page has.
 func (e *Engine) firstFrame(refused *Text) Reply {
 	e.kept = 0
-	reply, header := e.frame(refused), e.run.header()
+	reply := e.frame(refused)
+	header := e.run.header()
 	reply.Reset, reply.Header = true, &header
 	return reply
 }
@@ -225,11 +233,14 @@ func (e *Engine) frame(refused *Text) Reply {
 		f.Events, f.Told, f.Seq = appendEvents(nil, events), r.tell(events), r.recorder.seen
 		e.kept = max(e.kept, r.recorder.first, r.recorder.all-mostInPage)
 	}
-	f.Scene, f.Verdict, f.Met = r.scene, r.verdict, r.met
+	f.Scene = r.scene
+	f.Verdict = r.verdict
+	f.Met = r.met
 	f.Orders, r.ordered = r.ordered, nil
 	if now := [2]int{len(r.actions), r.done}; r.listed == nil || *r.listed != now {
 		r.listed = &now
-		f.Actions, f.Done = append([]Action{}, r.actions...), &now[1]
+		f.Actions = append([]Action{}, r.actions...)
+		f.Done = &now[1]
 	}
 	return Reply{Error: refused, Frame: f, Panels: r.scene.Panels}
 }

@@ -14,7 +14,8 @@ func Peek[T any](v any, path ...string) (field T) {
 		if !at.IsValid() {
 			return field
 		}
-		if at = at.FieldByName(name); at.CanAddr() {
+		at = at.FieldByName(name)
+		if at.CanAddr() {
 			at = reflect.NewAt(at.Type(), at.Addr().UnsafePointer()).Elem()
 		}
 	}

@@ -72,7 +72,8 @@ func (t *recorder) add(e *sim.Event, message *labrpc.Event) {
 		t.follow(&r)
 		t.messages++
 	}
-	if t.events = append(t.events, r); t.messages >= 2*mostMessageEvents {
+	t.events = append(t.events, r)
+	if t.messages >= 2*mostMessageEvents {
 		t.trim()
 	}
 	for _, sink := range t.sinks {
@@ -102,7 +103,7 @@ func (t *recorder) follow(r *recorded) {
 	switch r.Kind {
 	case trace.KindSent, trace.KindReplied, trace.KindDuplicated:
 		r.reply = r.Kind == trace.KindReplied ||
-			r.Kind == trace.KindDuplicated && len(flying) > 0 && flying[len(flying)-1].reply
+			(r.Kind == trace.KindDuplicated && len(flying) > 0 && flying[len(flying)-1].reply)
 		t.flying[c] = append(flying, departure{r.Copy, r.reply, r.Seq, r.At})
 	case trace.KindDelivered, trace.KindDropped, trace.KindReturned, trace.KindIgnored,
 		trace.KindReplyDropped, trace.KindHeld, trace.KindTampered:
@@ -115,7 +116,8 @@ func (t *recorder) follow(r *recorded) {
 		if r.Kind == trace.KindHeld || r.Kind == trace.KindTampered {
 			return
 		}
-		if t.flying[c] = slices.Delete(flying, i, i+1); len(flying) == 1 {
+		t.flying[c] = slices.Delete(flying, i, i+1)
+		if len(flying) == 1 {
 			delete(t.flying, c)
 		}
 	}

@@ -136,7 +136,8 @@ func (r *run) holdAt(at time.Duration) {
 // hold pauses the world, and executes the engine's orders until it gets nil. It runs in the bubble.
 func (r *run) hold() {
 	r.holds++
-	r.now, r.stepping = r.world.Now(), false
+	r.now = r.world.Now()
+	r.stepping = false
 	for {
 		r.held <- struct{}{}
 		order := <-r.orders
@@ -166,7 +167,8 @@ func (r *run) saw(e *recorded) {
 		r.reached = r.world.lab.Won()
 	}
 	if r.met == nil && e.meets(r.cues) {
-		r.met, r.stepping = new(e.Seq), true
+		r.met = new(e.Seq)
+		r.stepping = true
 	}
 	if r.stepping || r.reached || e.Kind == trace.KindReturn && r.holds > 0 || e.Seq == mostEvents {
 		r.stepping = false
@@ -215,7 +217,8 @@ func (r *run) advance(to time.Duration, step bool) (refused *Text) {
 					stop = min(stop, a.At)
 					return
 				}
-				if refused = r.refuse(&a); refused != nil {
+				refused = r.refuse(&a)
+				if refused != nil {
 					r.actions = r.actions[:r.done]
 					refused = inAction(a, refused)
 					return
@@ -230,7 +233,8 @@ func (r *run) advance(to time.Duration, step bool) (refused *Text) {
 			r.stepping = step
 			r.holdAt(stop)
 		})
-		if r.inside(nil); r.isGone() || step && r.now < stop {
+		r.inside(nil)
+		if r.isGone() || (step && r.now < stop) {
 			break
 		}
 		if r.reached || r.judged < r.recorder.answers {
@@ -315,6 +319,8 @@ func (r *run) conclude(v Verdict) {
 	if slices.Contains(r.setup.Wins, v.Check) {
 		v.State = "won"
 	}
-	v.State, v.At, v.Seq = cmp.Or(v.State, "broken"), r.now, cmp.Or(v.Seq, r.recorder.seen-1)
+	v.State = cmp.Or(v.State, "broken")
+	v.At = r.now
+	v.Seq = cmp.Or(v.Seq, r.recorder.seen-1)
 	r.verdict = v
 }

@@ -102,7 +102,8 @@ func (g *Playground) scene(controls []catalog.Control) *Scene {
 	can := func(on catalog.Target, a Action) []string {
 		ops := []string{}
 		for i, c := range controls {
-			if a.Op = c.Op; c.On == on && v.refuse(&controls[i], a) == nil {
+			a.Op = c.Op
+			if c.On == on && v.refuse(&controls[i], a) == nil {
 				ops = append(ops, c.Op)
 			}
 		}
@@ -124,7 +125,8 @@ func (g *Playground) scene(controls []catalog.Control) *Scene {
 		f := Flight{ID: idOf(m), Seq: left.seq, From: m.From, To: m.To, Method: m.Method,
 			Reply: m.Reply, Copy: m.Copy, Sent: left.at, Due: g.Now(), Held: m.Kind == labrpc.Held,
 			Says: content(&m)}
-		if f.Can = can(catalog.Message, Action{Message: f.ID}); m.Reply {
+		f.Can = can(catalog.Message, Action{Message: f.ID})
+		if m.Reply {
 			f.From, f.To = f.To, f.From
 		}
 		if !f.Held {
@@ -154,7 +156,8 @@ func (g *Playground) node(name string) Node {
 		n.Group = name[:i]
 	}
 	if m := g.Machine(name); m != nil {
-		if n.Timer = g.timer(m); !m.Up() {
+		n.Timer = g.timer(m)
+		if !m.Up() {
 			n.State = "down"
 		} else if m.Paused() {
 			n.State = "paused"

@@ -44,7 +44,8 @@ func openYear(ctx context.Context, code string, year int, args []string, opt got
 			return nil, fmt.Errorf("-code %s: %w", code, err)
 		}
 		for _, o := range all {
-			if o.Binary.Year = year; year != 0 {
+			o.Binary.Year = year
+			if year != 0 {
 				o.Binary.Again += fmt.Sprint(" -year ", year)
 			}
 		}
@@ -103,7 +104,8 @@ func (ws *Workspace) openCourse(ctx context.Context, repo *course.Repo, args []s
 		}
 		meter := progress.Doing(ws.Out, ws.Out.Say("finding out which parts are written"))
 		err = o.findUnwritten(ctx, ready.Unattempted)
-		if meter.Stop(); err != nil {
+		meter.Stop()
+		if err != nil {
 			return nil, err
 		}
 		all = append(all, o)
@@ -123,8 +125,11 @@ func (ws *Workspace) buildCourse(ctx context.Context, i int, s suites.Suite,
 	write func(course.Kit) (*course.Written, error)) (*Built, *course.Written, error) {
 	var o *Built
 	build := func(ready *course.Written) (err error) {
-		s.ImportPath, s.Dir, s.Tests, s.Conformance, s.Within = ready.ImportPath, ready.Dir,
-			[]string{ready.Test}, "", ""
+		s.ImportPath = ready.ImportPath
+		s.Dir = ready.Dir
+		s.Tests = []string{ready.Test}
+		s.Conformance = ""
+		s.Within = ""
 		opt.Overlay = ready.Overlay
 		o, err = ws.build(ctx, i, s, opt)
 		return err
@@ -162,7 +167,8 @@ func (ws *Workspace) tryTesters(ctx context.Context, repo *course.Repo, testers 
 			}
 			broken.Output += ready.Notes(broken.Output)
 		}
-		if first = cmp.Or(first, err); ctx.Err() != nil {
+		first = cmp.Or(first, err)
+		if ctx.Err() != nil {
 			break
 		}
 		if tester == course.TheirTypes { // the other testers lack what students have added

@@ -20,13 +20,13 @@ import (
 func (s *Subject) findHandedIn(why error) error {
 	info, err := os.Stat(s.Code)
 	archive := err == nil && !info.IsDir() && handin.IsArchive(s.Code)
-	if s.Own || !archive && !errors.Is(why, course.ErrNoRepo) {
+	if s.Own || (!archive && !errors.Is(why, course.ErrNoRepo)) {
 		return fmt.Errorf("-code %s: %w", s.Code, why)
 	}
 	if err := s.findPart(); err != nil {
 		return err
 	}
-	if s.part != nil && (len(s.args()) > 1 || s.Year == 0 && len(s.part.meanings) > 1) {
+	if s.part != nil && (len(s.args()) > 1 || (s.Year == 0 && len(s.part.meanings) > 1)) {
 		return fmt.Errorf("-code %s: several labs have a part %s; name one: %s/%[2]s, say", s.Code,
 			s.part.name, s.Arg)
 	}
@@ -51,7 +51,8 @@ func (s *Subject) buildHandedIn(ctx context.Context, ws *Workspace, race bool) (
 		return nil, &NeedsProcessesError{s.Code, built.Processes}
 	}
 	o := &Built{Suite: suites.Suite{Name: lab}, Binary: built.Binary, Scenarios: built.Scenarios}
-	if o.Binary.Again = again(lab, o.Binary.Code, race); s.Year != 0 {
+	o.Binary.Again = again(lab, o.Binary.Code, race)
+	if s.Year != 0 {
 		o.Binary.Again += fmt.Sprint(" -year ", s.Year)
 	}
 	return keep([]*Built{o}, scenario, s.args())

@@ -26,7 +26,9 @@ type Host struct {
 // Host makes a grader build and run in the workspace, and returns the grader's new host.
 func (ws *Workspace) Host(g *grader.Grader) *Host {
 	host := &Host{ws: ws, g: g}
-	g.Host, g.Tool, g.Kit = host, ws.Tool, ws.Catalog.Root
+	g.Host = host
+	g.Tool = ws.Tool
+	g.Kit = ws.Catalog.Root
 	g.Scratch, g.Traces = ws.Scratch, ws.Traces
 	return host
 }
@@ -40,10 +42,14 @@ func (*Host) Explain(context.Context, runner.FailedSeed, *grade.Failure) {}
 // Build builds the tests of a target. A MapReduce that can't be simulated is built as real
 // processes.
 func (host *Host) Build(ctx context.Context, t grader.Target) (*grader.Built, error) {
-	built, ws := &grader.Built{}, *host.ws
+	built := &grader.Built{}
+	ws := *host.ws
 	ws.Out, ws.note, ws.Tool = screen.Plain(io.Discard), &built.Note, ws.Tool.InWritten(t.Dir)
-	ws.Scratch, ws.Traces, ws.uncached = t.Scratch, t.Traces, true
-	ws.memory, ws.contained = host.g.Memory<<20, host.g.Contained
+	ws.Scratch = t.Scratch
+	ws.Traces = t.Traces
+	ws.uncached = true
+	ws.memory = host.g.Memory << 20
+	ws.contained = host.g.Contained
 	opt := gotool.BuildOptions{Race: host.g.Race, Debug: host.debug}
 	var o *Built
 	err := error(&NeedsProcessesError{Why: cmp.Or(t.Processes, "-processes asks for that")})
@@ -55,7 +61,9 @@ func (host *Host) Build(ctx context.Context, t grader.Target) (*grader.Built, er
 		// The grader checks the imports of the module in t.Dir.
 		if o, err = ws.buildProcesses(ctx, t.Repo, t.Dir, opt.Race); err == nil {
 			b := &o.Binary
-			b.Memory, b.Contained, b.Scratch = ws.memory, ws.contained, ws.Scratch
+			b.Memory = ws.memory
+			b.Contained = ws.contained
+			b.Scratch = ws.Scratch
 		}
 	}
 	if err != nil {

@@ -55,7 +55,7 @@ func (l *lender) modFile(ctx context.Context, dir string) string {
 func (l *lender) lend(ctx context.Context, module string) (string, error) {
 	named, found := home.Named(module)
 	if named == "" || suites.SameDir(named, l.root) ||
-		found && !(home.IsCarried(named) && home.Covers(l.root, named)) {
+		(found && !(home.IsCarried(named) && home.Covers(l.root, named))) {
 		return "", nil
 	}
 	if goenv.Read().Flag("modfile") != "" { // the user has chosen another go.mod

@@ -75,7 +75,8 @@ func (o *Built) Tester(ws *Workspace) mutants.Tester {
 // once returns each scenario once, although the package may run it with several variants of its
 // implementation. It chooses the main variant, which is the one with the most seeds.
 func (o *Built) once() (scenarios []testbin.Scenario) {
-	at, seeds := map[string]int{}, map[string]int{}
+	at := map[string]int{}
+	seeds := map[string]int{}
 	for _, sc := range o.Scenarios {
 		seeds[path.Dir(sc.Test)] += sc.Seeds
 	}

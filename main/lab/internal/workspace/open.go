@@ -77,7 +77,8 @@ func (ws *Workspace) Choose(ctx context.Context, args []string) (chosen []suites
 	switch {
 	case len(args) == 0:
 	case args[0] == Foreign:
-		if chosen = ws.Catalog.Foreign(); len(chosen) == 0 {
+		chosen = ws.Catalog.Foreign()
+		if len(chosen) == 0 {
 			return nil, "", errors.New("mutants: there are none of other implementations")
 		}
 	default:
@@ -140,12 +141,14 @@ func (ws *Workspace) build(ctx context.Context, i int, s suites.Suite,
 	// Reports repeat a seed with go test by default. But go test has Go's stock runtime, and works
 	// only at the root of the module. In other cases, reports must use lab run.
 	reference := s.Conformance != "" && !suites.IsPackage(s.Name)
-	if opt = ws.options(s, opt); opt.Seeded || reference || !suites.SameDir(s.Root, ".") {
+	opt = ws.options(s, opt)
+	if opt.Seeded || reference || !suites.SameDir(s.Root, ".") {
 		b.Again = fmt.Sprintf("lab run %s/{scenario} -seed {seed}", shell.Quote(s.Name))
 		if opt.Race {
 			b.Again += " -race"
 		}
-		if b.Stalls = opt.StallReferences; b.Stalls {
+		b.Stalls = opt.StallReferences
+		if b.Stalls {
 			b.Again += " -stalls"
 		}
 		if reference { // in a student's folder, the name alone means the student's code
@@ -183,7 +186,8 @@ func (ws *Workspace) build(ctx context.Context, i int, s suites.Suite,
 // stall.
 func (ws *Workspace) options(s suites.Suite, opt gotool.BuildOptions) gotool.BuildOptions {
 	opt.StallReferences = opt.StallReferences && s.Conformance != ""
-	opt.Seeded, opt.OnStock = s.Conformance == "" || opt.StallReferences, warnOfStock
+	opt.Seeded = s.Conformance == "" || opt.StallReferences
+	opt.OnStock = warnOfStock
 	opt.Instrumented = opt.Seeded
 	opt.OnNoStalls = func(why error) {
 		text := fmt.Sprintf("%s runs without stalls, as it can't be instrumented: %v", s.Name, why)
@@ -262,7 +266,8 @@ func (o *Built) Renumber() {
 func (ws *Workspace) withoutRace(ctx context.Context, s suites.Suite, path string,
 	opt gotool.BuildOptions) func() (string, error) {
 	tool := ws.ToolOf(s)
-	opt.Race, path = false, strings.TrimSuffix(path, ".test")+"-plain.test"
+	opt.Race = false
+	path = strings.TrimSuffix(path, ".test") + "-plain.test"
 	return sync.OnceValues(func() (string, error) {
 		return path, tool.BuildTest(ctx, s.ImportPath, path, opt)
 	})

@@ -29,7 +29,8 @@ type part struct {
 
 // resolve finds the meanings of the part in a lab, or in any for "".
 func (p *part) resolve(lab string) error {
-	if p.meanings = p.scheme.Meanings(p.name, lab, p.year); len(p.meanings) > 0 {
+	p.meanings = p.scheme.Meanings(p.name, lab, p.year)
+	if len(p.meanings) > 0 {
 		return nil
 	}
 	known := describeParts(p.scheme.Names(lab, p.year))
@@ -62,7 +63,7 @@ func describeParts(all []grade.Named) string {
 func (p *part) has(lab, test string, own bool) bool {
 	return slices.ContainsFunc(p.meanings[0], func(n grade.Named) bool {
 		if named := course.PartOf(test); own && named != "" && grade.Numbered(n.As) {
-			return named == n.As || n.Lab == lab && named == n.Part
+			return named == n.As || (n.Lab == lab && named == n.Part)
 		}
 		belongs, _ := p.scheme.Of(lab, test)
 		return n.Lab == lab && belongs.Name == n.Part
@@ -99,12 +100,14 @@ func (s *Subject) findPart() (err error) {
 	if p.scheme, err = grade.Parse(grade.Default); err != nil {
 		return err
 	}
-	if where = strings.TrimSuffix(where, "/"); where == "*" {
+	where = strings.TrimSuffix(where, "/")
+	if where == "*" {
 		where = ""
 	}
 	lab := course.Today(where)
 	if s.Repo != nil {
-		if p.year = s.Repo.Year(); where != "" {
+		p.year = s.Repo.Year()
+		if where != "" {
 			lab = course.Today(s.Repo.Meant(s.cwd, where, false))
 		}
 	} else if lab == "" && s.Place.Kind == here.Module && !grade.Numbered(name) {
@@ -118,7 +121,8 @@ func (s *Subject) findPart() (err error) {
 		func(known grade.Part) bool { return known.Name == name }) {
 		return nil
 	}
-	if s.part = p; s.Repo == nil && suites.IsPackage(where) {
+	s.part = p
+	if s.Repo == nil && suites.IsPackage(where) {
 		s.Arg = where
 		return nil
 	}
@@ -180,10 +184,11 @@ func (s *Subject) partOfUser(ctx context.Context, ws *Workspace) (chosen []suite
 				return nil, err
 			}
 			if len(of) > 0 {
-				has, found = append(has, n), append(found, of...)
+				has = append(has, n)
+				found = append(found, of...)
 			}
 		}
-		if len(found) > 0 && (chosen == nil || !isNear(chosen) && isNear(found)) {
+		if len(found) > 0 && (chosen == nil || (!isNear(chosen) && isNear(found))) {
 			best, chosen = has, found
 		}
 	}
@@ -206,7 +211,8 @@ func (s *Subject) keepPart(all []*Built) (kept []*Built, err error) {
 		if s.Own {
 			lab = s.Repo.LabAt(filepath.Join(s.Repo.String(), o.Name))
 		}
-		if lab = grade.LabOf(lab); p.meanings == nil {
+		lab = grade.LabOf(lab)
+		if p.meanings == nil {
 			if err := p.resolve(lab); err != nil {
 				return nil, err
 			}

@@ -40,7 +40,8 @@ func (ws *Workspace) OwnProgram(ctx context.Context, code string, env ...string)
 	if err != nil {
 		return "", fmt.Errorf("-code %s: %w", code, err)
 	}
-	dir, program := filepath.Join(ws.Scratch, "code"), filepath.Join(ws.Scratch, "own.test")
+	dir := filepath.Join(ws.Scratch, "code")
+	program := filepath.Join(ws.Scratch, "own.test")
 	write := func(kit course.Kit) (*course.Written, error) {
 		kit.Playground = true
 		return repo.Write(dir, kit, "raft")

@@ -43,7 +43,7 @@ func (s *Subject) ChooseProcesses(out screen.Screen) error {
 // MeansOneLab reports whether the command line names neither a scenario nor all labs of a
 // repository. Call it before [Subject.Open], which changes Arg.
 func (s *Subject) MeansOneLab() bool {
-	return s.Arg == "mr" || s.Repo == nil && (s.Arg == "" || home.IsDir(s.Arg))
+	return s.Arg == "mr" || (s.Repo == nil && (s.Arg == "" || home.IsDir(s.Arg)))
 }
 
 // NeedsProcessesError is the error for a MapReduce that builds, but not for the simulator.

@@ -108,7 +108,8 @@ func (ws *Workspace) openOwn(ctx context.Context, repo *course.Repo, packages []
 			return nil, err
 		}
 		o.Binary.Again = again(name, repo.String(), opt.Race) + " -own"
-		if o.Binary.Own = true; opt.StallReferences { // which is what -stalls sets
+		o.Binary.Own = true
+		if opt.StallReferences { // which is what -stalls sets
 			o.Binary.Stalls, o.Binary.Again = true, o.Binary.Again+" -stalls"
 			o.Binary.Env = append(o.Binary.Env, "LAB_STALLS=1")
 		}

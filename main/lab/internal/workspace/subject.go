@@ -86,7 +86,7 @@ func (s *Subject) Find() (err error) {
 		}
 		first, _, _ := strings.Cut(strings.TrimPrefix(s.Arg, "./"), "/")
 		if up := s.WayUp(); strings.HasPrefix(up, "..") &&
-			(s.Arg == "." || strings.HasPrefix(s.Arg, "./") && !home.IsDir(first)) {
+			(s.Arg == "." || (strings.HasPrefix(s.Arg, "./") && !home.IsDir(first))) {
 			s.Arg = up + s.Arg[1:]
 		}
 	}
@@ -95,7 +95,7 @@ func (s *Subject) Find() (err error) {
 			return err
 		}
 	}
-	if s.Year != 0 && (s.Code == "" && s.part == nil || s.Own) {
+	if s.Year != 0 && ((s.Code == "" && s.part == nil) || s.Own) {
 		return errors.New("-year needs a repository of the course, and does not go with -own")
 	}
 	if s.Code == "" {
@@ -249,7 +249,8 @@ func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
 
 // add adds faults to a suite's runs. The suite says which scenarios take none, or refuses them.
 func (o *Built) add(ctx context.Context, faults fault.Added) error {
-	if o.Binary = o.Binary.Adding(faults); faults.IsZero() || len(o.Scenarios) == 0 {
+	o.Binary = o.Binary.Adding(faults)
+	if faults.IsZero() || len(o.Scenarios) == 0 {
 		return nil
 	}
 	var tests []string

@@ -42,7 +42,9 @@ func (o *Built) findUnwritten(ctx context.Context, suspects []contract.Part,
 		o.Binary.Flags = append(o.Binary.Flags, testbin.Unwritten(part))
 		for i := range o.Scenarios {
 			if sc := &o.Scenarios[i]; about(*sc) && (sc.Skip == "" || sc.Ability == string(part)) {
-				sc.Skip, sc.Cause, sc.Ability = whyUnwritten[part], contract.Unwritten, ""
+				sc.Skip = whyUnwritten[part]
+				sc.Cause = contract.Unwritten
+				sc.Ability = ""
 			}
 		}
 	}
@@ -69,7 +71,7 @@ func (o *Built) try(ctx context.Context, part contract.Part,
 	}
 	t := tallies[0]
 	died := len(t.Happened) == 0 // a run that died proves nothing
-	return t.Happened[part.Seen()] > 0 || early && died, nil
+	return t.Happened[part.Seen()] > 0 || (early && died), nil
 }
 
 // leaveOut makes the suite's runs do without some parts, and skips the scenarios about those.

@@ -66,7 +66,8 @@ func New(ctx context.Context, dir string, out screen.Screen) (*Workspace, error)
 		return nil, err
 	}
 	compiling := new(gotool.Progress)
-	if tool = tool.InTree(root).WithProgress(compiling); home.IsCached(root) {
+	tool = tool.InTree(root).WithProgress(compiling)
+	if home.IsCached(root) {
 		tool = tool.Frozen(root)
 	}
 	catalog, err := suites.Load(ctx, tool)
@@ -150,7 +151,8 @@ func (ws *Workspace) Skip(lab string, err error, begun bool) {
 // UnskipMapReduce undoes [Workspace.Skip] for Unsimulated, once real processes have tested it.
 func (ws *Workspace) UnskipMapReduce() {
 	i := slices.Index(ws.Untested, ws.unsimulated)
-	ws.Untested, ws.Skipped = slices.Delete(ws.Untested, i, i+1), slices.Delete(ws.Skipped, i, i+1)
+	ws.Untested = slices.Delete(ws.Untested, i, i+1)
+	ws.Skipped = slices.Delete(ws.Skipped, i, i+1)
 }
 
 // skipReason returns one line that says why a lab can't be tested.

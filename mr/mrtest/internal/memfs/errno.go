@@ -19,6 +19,6 @@ func (e Errno) Error() string { return string(e) }
 
 // Is makes errors.Is treat e as it treats the system's number.
 func (e Errno) Is(target error) bool {
-	return e == ENOENT && (target == fs.ErrNotExist || target == syscall.ENOENT) ||
-		e == ENOTDIR && target == syscall.ENOTDIR
+	return (e == ENOENT && (target == fs.ErrNotExist || target == syscall.ENOENT)) ||
+		(e == ENOTDIR && target == syscall.ENOTDIR)
 }

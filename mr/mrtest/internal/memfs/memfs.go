@@ -89,7 +89,8 @@ func (e entry) isDots() bool { return e.name == "." || e.name == ".." || e.name 
 
 // set gives the name to a node, or frees it for nil.
 func (e entry) set(node *Node) {
-	if e.dir.Modified = time.Now(); node == nil {
+	e.dir.Modified = time.Now()
+	if node == nil {
 		delete(e.dir.children, e.name)
 	} else {
 		e.dir.children[e.name], node.parent = node, e.dir
@@ -145,7 +146,8 @@ func (n *Node) find(path string) (entry, error) {
 		case len(name) > longestName:
 			return e, syscall.ENAMETOOLONG
 		}
-		switch e.dir, e.name = e.node, name; name {
+		e.dir, e.name = e.node, name
+		switch name {
 		case ".":
 		case "..":
 			e.node = e.dir.parent
@@ -198,7 +200,8 @@ func (n *Node) Open(path string, flag int, perm fs.FileMode) (*Node, error) {
 	const known = os.O_WRONLY | os.O_RDWR | os.O_APPEND | os.O_CREATE | os.O_EXCL | os.O_SYNC |
 		os.O_TRUNC
 	e, err := n.find(path)
-	creates, access := flag&os.O_CREATE != 0, accessOf(flag)
+	creates := flag&os.O_CREATE != 0
+	access := accessOf(flag)
 	switch {
 	case flag&^known != 0:
 		return nil, ErrUnknown
@@ -320,7 +323,7 @@ func (n *Node) Rename(from, to string) error {
 
 // isWithin reports whether a directory is dir, or below it.
 func (n *Node) isWithin(dir *Node) bool {
-	return n == dir || n != n.parent && n.parent.isWithin(dir)
+	return n == dir || (n != n.parent && n.parent.isWithin(dir))
 }
 
 // WriteAt writes to a file, and fills a gap before the offset with zeros.
@@ -334,7 +337,8 @@ func (n *Node) WriteAt(data []byte, offset int) {
 // Truncate cuts a file off, or extends it with zeros.
 func (n *Node) Truncate(size int) {
 	kept := min(size, len(n.Data))
-	n.Data, n.Modified = append(n.Data[:kept], make([]byte, size-kept)...), time.Now()
+	n.Data = append(n.Data[:kept], make([]byte, size-kept)...)
+	n.Modified = time.Now()
 }
 
 // Info describes the node as it is now.

@@ -58,7 +58,7 @@ func (a address) isAbstract() bool { return a.name[0] == '@' || a.name[0] == 0 }
 // tooLong reports whether the name of a Unix socket exceeds what the system call takes.
 func (a address) tooLong() bool {
 	const longest = 108 // with the zero byte that ends the name of a file
-	return len(a.name) > longest || len(a.name) == longest && !a.isAbstract()
+	return len(a.name) > longest || (len(a.name) == longest && !a.isAbstract())
 }
 
 func (a address) Network() string { return strings.TrimSuffix(a.network, "4") }
@@ -110,7 +110,8 @@ func splitHostPort(name string) (host string, port int, err error) {
 	if colon < 0 {
 		return "", 0, fmt.Errorf("address %s: missing port in address", name)
 	}
-	host, digits := name[:colon], name[colon+1:]
+	host = name[:colon]
+	digits := name[colon+1:]
 	if strings.Contains(host, ":") && host[0] != '[' {
 		return "", 0, fmt.Errorf("address %s: too many colons in address", name)
 	}
@@ -180,7 +181,8 @@ func (p *Process) listener(a address) (*Listener, error) {
 		if err == nil {
 			err = node.Allows(memfs.Write)
 		}
-		if key = node; err != nil {
+		key = node
+		if err != nil {
 			return nil, err
 		}
 	}

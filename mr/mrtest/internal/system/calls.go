@@ -23,7 +23,8 @@ func (c Call) Name() string { return c.Step.Method[strings.LastIndexByte(c.Step.
 
 // NoteCall notes that the process sends a call, and returns its number.
 func (p *Process) NoteCall(step Step, args string) int {
-	s, now := p.system, p.does(step).At
+	s := p.system
+	now := p.does(step).At
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.calls = append(s.calls, Call{Number: len(s.calls) + 1, By: p, Step: step, Args: args,
@@ -37,7 +38,8 @@ func (p *Process) Handle(number int, handler func() (reply string)) string {
 	if w == nil {
 		return handler()
 	}
-	now, goroutine := w.Now(), w.Goroutine()
+	now := w.Now()
+	goroutine := w.Goroutine()
 	p.Locked(func() { s.calls[number-1].Began, s.calls[number-1].Goroutine = now, goroutine })
 	reply := handler()
 	now = w.Now()

@@ -83,7 +83,8 @@ func (p *Process) Open(op, name string, flag int, perm fs.FileMode) (*File, erro
 	if err != nil {
 		return nil, pathError("open", name, p.checked(op, name, err))
 	}
-	if f.node, f.opened = node, step; emptied {
+	f.node, f.opened = node, step
+	if emptied {
 		p.changed(trace.KindReplace, name, 0)
 	}
 	return f, nil
@@ -117,7 +118,9 @@ func (f *File) use(call, op string, do func(*Process, Step) error) error {
 	if f == nil {
 		return fs.ErrInvalid
 	}
-	p, step, from := calling(), Step{}, caller()
+	p := calling()
+	step := Step{}
+	from := caller()
 	if !f.logs(from) {
 		step = Current().take(from.step(Use, op, f.name))
 	} else if p == nil {
@@ -236,7 +239,8 @@ func (f *File) write(b []byte, offset *int) (int, error) {
 	if f.logs(from) {
 		return f.log(b, offset)
 	}
-	p, step := Current(), from.step(Use, "Write", f.name)
+	p := Current()
+	step := from.step(Use, "Write", f.name)
 	f.transfer(len(b))
 	p.begin(step)
 	torn := f.tear(p, step, b, offset)
@@ -301,7 +305,8 @@ func (f *File) tear(p *Process, step Step, b []byte, offset *int) (torn tornWrit
 	n := int(p.Draw(int64(max(len(b), 1))))
 	_ = f.locked("write", func() error { // the second part reports an error
 		if n > 0 && !f.tearing && f.put(p, step, b[:n], offset) == nil {
-			f.tearing, torn = true, tornWrite{n, *offset}
+			f.tearing = true
+			torn = tornWrite{n, *offset}
 			*offset += len(b) - n
 		}
 		return nil
@@ -345,7 +350,8 @@ func (f *File) Seek(offset int64, whence int) (int64, error) {
 			return syscall.EINVAL
 		}
 		offset += int64(from[whence])
-		f.offset, f.unread = int(offset), nil
+		f.offset = int(offset)
+		f.unread = nil
 		return nil
 	})
 	if err != nil {

@@ -61,7 +61,8 @@ func (p *Process) borrowed(v reflect.Value) (t reflect.Type) {
 		if v.IsNil() {
 			return nil
 		}
-		t, own := base(v.Elem().Type()), false
+		t := base(v.Elem().Type())
+		own := false
 		p.Locked(func() { own = p.gobTypes[t] })
 		if _, known := registered.Load(t); known && !own {
 			return t

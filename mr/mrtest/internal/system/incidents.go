@@ -98,7 +98,7 @@ func (s *System) Unfinished(node *memfs.Node) Deed {
 	defer s.mu.Unlock()
 	h := s.historyOf(node)
 	if by := h.changed.By; by == nil || h.finished || by.exited ||
-		by.alive() && !by.machine.Paused() {
+		(by.alive() && !by.machine.Paused()) {
 		return Deed{}
 	}
 	return h.changed
@@ -120,7 +120,8 @@ func (p *Process) other(q *Process) contract.Message {
 }
 
 func (p *Process) noteTruncated(node *memfs.Node, name string, size int, step Step) {
-	h, d := p.system.historyOf(node), p.does(step)
+	h := p.system.historyOf(node)
+	d := p.does(step)
 	if by := h.changed.By; by != nil && by != p && size < len(node.Data) && !isLog(name) {
 		if size > 0 {
 			d.note(Emptied, node, "shortens %s, which %s has written", name, p.other(by))
@@ -138,7 +139,8 @@ func (f *File) noteWrite(p *Process, step Step) {
 	if f.isLog {
 		return
 	}
-	h, d := f.system.historyOf(f.node), p.does(step)
+	h := f.system.historyOf(f.node)
+	d := p.does(step)
 	if by := h.changed.By; by != nil && by != p && step.Op != "" {
 		f.system.OnIncident(Incident{Deed: d, Finding: Shared, File: f.node, Opened: f.opened,
 			Text: contract.Say("writes into %s, which %s has made or changed", f.name,
@@ -157,7 +159,8 @@ func (f *File) noteClosed(p *Process) {
 }
 
 func (f *File) noteReadToEnd(p *Process, step Step) {
-	h, d := f.system.historyOf(f.node), p.does(step)
+	h := f.system.historyOf(f.node)
+	d := p.does(step)
 	if by := h.changed.By; by != nil && by != p && !h.finished &&
 		len(f.node.Data) < len(h.longest) {
 		d.note(ReadEarly, f.node, "reads %s, which has been cut, and which %s has not closed",
@@ -176,7 +179,8 @@ func (p *Process) absolute(name string) string {
 }
 
 func (p *Process) noteRemoved(name string, node *memfs.Node, step Step) {
-	h, d := p.system.historyOf(node), p.does(step)
+	h := p.system.historyOf(node)
+	d := p.does(step)
 	h.Removed, p.system.missed[p.absolute(name)] = d, missed{removed: d, file: node}
 	// A process that copies its own temporary file and then removes it harms nobody.
 	if h.read.By != nil && (h.read.By != p || h.changed.By != p) {
@@ -185,7 +189,8 @@ func (p *Process) noteRemoved(name string, node *memfs.Node, step Step) {
 }
 
 func (p *Process) noteMissed(name string, step Step) {
-	key, d := p.absolute(name), p.does(step)
+	key := p.absolute(name)
+	d := p.does(step)
 	if gone := p.system.missed[key]; gone.removed.By != nil && gone.removed.By != p {
 		d.note(ReadAfter, gone.file, "finds no %s, which %s has removed", name,
 			p.other(gone.removed.By))
@@ -196,13 +201,15 @@ func (p *Process) noteMissed(name string, step Step) {
 
 // noteNamed notes that a name has a new file, instead of another one or of nil.
 func (p *Process) noteNamed(name string, replaced *memfs.Node, step Step) {
-	s, d := p.system, p.does(step)
+	s := p.system
+	d := p.does(step)
 	node, _ := p.dir.Lookup(name)
 	if node == nil || isLog(name) {
 		return
 	}
 	h := s.historyOf(node)
-	if h.Named = d; h.changed.By == nil {
+	h.Named = d
+	if h.changed.By == nil {
 		h.changed = d
 	}
 	if replaced != nil && len(node.Data) < len(replaced.Data) {

@@ -184,7 +184,9 @@ func (p *Process) exit(status int, why contract.Message, place Place) {
 	p.system.mu.Lock()
 	first := !p.exited
 	if first {
-		p.exited, p.status, p.why = true, status, why
+		p.exited = true
+		p.status = status
+		p.why = why
 	}
 	p.system.mu.Unlock()
 	if first {

@@ -86,7 +86,8 @@ func (l *Listener) Accept() (c *Conn, err error) {
 	case <-l.closed.c:
 	case <-l.process.done():
 	}
-	if l.process.Proceed(); !l.open() {
+	l.process.Proceed()
+	if !l.open() {
 		if c != nil {
 			c.closed.release()
 		}
@@ -98,7 +99,8 @@ func (l *Listener) Accept() (c *Conn, err error) {
 // Close stops listening, and removes the file of a Unix socket. Connections stay open.
 func (l *Listener) Close() error {
 	p := Current()
-	if p.Step(Message, StopListening, ""); !l.closed.release() {
+	p.Step(Message, StopListening, "")
+	if !l.closed.release() {
 		return l.address.fail("close", ErrClosed)
 	}
 	for waiting := true; waiting; {
@@ -164,7 +166,8 @@ func (c *Conn) LocalAddr() Addr { return c.address }
 // Close ends the connection.
 func (c *Conn) Close() error {
 	Current() // a dead process does nothing
-	if Hangup(c); c.closedHere.Swap(true) {
+	Hangup(c)
+	if c.closedHere.Swap(true) {
 		return c.address.fail("close", ErrClosed)
 	}
 	return nil
@@ -205,7 +208,8 @@ func Handler(c *Conn) (*Process, any) {
 	case <-c.server.done():
 	case <-c.client.done():
 	}
-	if Current().Proceed(); Ended(c) {
+	Current().Proceed()
+	if Ended(c) {
 		return nil, nil
 	}
 	return c.server, c.handler

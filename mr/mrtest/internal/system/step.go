@@ -126,7 +126,8 @@ func caller() origin {
 	var o origin
 	for frames, more := runtime.CallersFrames(calls[:n]), true; more; {
 		var f runtime.Frame
-		switch f, more = frames.Next(); {
+		f, more = frames.Next()
+		switch {
 		case !underTest(f):
 		case o.place.File == "":
 			o.place = placeOf(f)
@@ -144,7 +145,7 @@ func caller() origin {
 func underTest(f runtime.Frame) bool {
 	return strings.HasPrefix(f.Function, "your.code/") ||
 		strings.HasPrefix(f.Function, "your%2ecode.") ||
-		strings.HasPrefix(f.Function, "6.824/") && strings.HasSuffix(f.File, "_test.go")
+		(strings.HasPrefix(f.Function, "6.824/") && strings.HasSuffix(f.File, "_test.go"))
 }
 
 // Step takes a step, after which the caller does what the step is about.
@@ -181,7 +182,10 @@ func (p *Process) begin(step Step) {
 		p.Poll(step.Op + step.File)
 	}
 	s.mu.Lock()
-	if p.last, p.within, p.lasting = step, true, nil; kind == Use || kind == Compute {
+	p.last = step
+	p.within = true
+	p.lasting = nil
+	if kind == Use || kind == Compute {
 		p.polling = polling{}
 	}
 	s.mu.Unlock()
@@ -278,13 +282,16 @@ func (p *Process) Poll(question string) {
 	now := time.Now()
 	p.system.mu.Lock()
 	w := &p.polling
-	if w.total++; w.asked == nil {
-		w.since, w.asked = now, map[string]asked{}
+	w.total++
+	if w.asked == nil {
+		w.since = now
+		w.asked = map[string]asked{}
 	}
 	if w.total > questions {
 		question = ""
 	}
-	a, wait := w.asked[question], time.Duration(0)
+	a := w.asked[question]
+	wait := time.Duration(0)
 	if gap := min(now.Sub(w.since)/8, longestGap); a.times > repeats {
 		// Goroutines that ask together don't queue up: a heartbeat would be ever later.
 		wait = max(0, min(gap, gap-now.Sub(a.last)))

@@ -78,7 +78,8 @@ func temporary(call, dir, pattern string, create func(name string) error) (strin
 	}
 	prefix, suffix := pattern, ""
 	if star := strings.LastIndexByte(pattern, '*'); star >= 0 {
-		prefix, suffix = pattern[:star], pattern[star+1:]
+		prefix = pattern[:star]
+		suffix = pattern[star+1:]
 	}
 	dir = strings.TrimSuffix(cmp.Or(dir, TempDir()), "/")
 	for {

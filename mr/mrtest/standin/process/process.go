@@ -28,11 +28,13 @@ func Sleep(d time.Duration) { system.Current().Sleep(d) }
 // Go wraps the function of a new goroutine, so that it belongs to the calling process and a panic
 // ends only that: go f(x) becomes go Go(f)(x).
 func Go[F any](f F) F {
-	p, v := system.Current(), reflect.ValueOf(f)
+	p := system.Current()
+	v := reflect.ValueOf(f)
 	return reflect.MakeFunc(v.Type(), func(args []reflect.Value) []reflect.Value {
 		p.Enter()
 		defer p.Recover() // which does not return after a panic
-		if p.Proceed(); v.Type().IsVariadic() {
+		p.Proceed()
+		if v.Type().IsVariadic() {
 			return v.CallSlice(args)
 		}
 		return v.Call(args)

@@ -100,7 +100,8 @@ func (in *inbox) handle(request, reply *Message) {
 // answer decodes the arguments, calls the handler and encodes its reply, which it describes.
 func (in *inbox) answer(x *exchange) string {
 	t := x.handler.Type()
-	byValue, args := t.In(0).Kind() != reflect.Pointer, reflect.New(t.In(0))
+	byValue := t.In(0).Kind() != reflect.Pointer
+	args := reflect.New(t.In(0))
 	if !byValue {
 		args = reflect.New(t.In(0).Elem())
 	}

@@ -24,7 +24,8 @@ func (x *exchange) encode(in *inbox, value any) (*stream, error) {
 		system.Current().Mistakenf("%s: %v", x.method, err)
 		return nil, err
 	}
-	if system.Current().CheckRegistered(value); !raceEnabled { // these fields may lack a lock
+	system.Current().CheckRegistered(value)
+	if !raceEnabled { // these fields may lack a lock
 		if lost := lowerCase(nil, reflect.ValueOf(value), 0); lost != nil {
 			system.Current().Mistakenf("%s: lower-case field is not sent, and arrives as zero",
 				strings.Join(lost, ", "))
@@ -109,7 +110,8 @@ func zeroFields(v reflect.Value, prefix string, depth int) (paths []string) {
 // fieldAt returns the field at a path of [zeroFields], or the zero Value if v has none.
 func fieldAt(v reflect.Value, path string) reflect.Value {
 	for name := range strings.SplitSeq(path[1:], ".") {
-		if v = reflect.Indirect(v); v.Kind() != reflect.Struct {
+		v = reflect.Indirect(v)
+		if v.Kind() != reflect.Struct {
 			return reflect.Value{}
 		}
 		f, ok := v.Type().FieldByName(name)
@@ -123,7 +125,7 @@ func fieldAt(v reflect.Value, path string) reflect.Value {
 
 // isOmitted reports whether gob would leave out a field with this value.
 func isOmitted(v reflect.Value) bool {
-	return v.IsZero() || v.Kind() == reflect.Slice && v.Len() == 0
+	return v.IsZero() || (v.Kind() == reflect.Slice && v.Len() == 0)
 }
 
 // isData reports whether anybody could expect a field of a type to be sent.

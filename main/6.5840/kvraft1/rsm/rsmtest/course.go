@@ -90,7 +90,8 @@ func restartAfter(g *Group) {
 // election excuses that.
 func (g *Group) counted() {
 	g.agree()
-	executed, answered := int64(g.replica(0).counter.count()), g.Counter("operations")
+	executed := int64(g.replica(0).counter.count())
+	answered := g.Counter("operations")
 	if g.suite.AsCourse(g.World) && executed > answered &&
 		(executed > answered+g.Counter(deposed) || !labtest.BadLuck(g.World)) {
 		g.Abort("a healthy leader answers", "",

@@ -61,7 +61,8 @@ func killedWhileWaiting(g *Group) {
 func killLeader(g *Group) {
 	const requests = 20
 	g.AtLeastInTen("in flight", 2*requests)
-	leader, before := g.elected(), g.Counter("operations")
+	leader := g.elected()
+	before := g.Counter("operations")
 	submitters := g.start(requests, func(a *sim.Actor, c *client) { c.once(a, leader) })
 	g.Sleep(time.Duration(g.rand.IntN(2000)) * time.Microsecond)
 	if submitters.Ended() && g.Counter("operations") == before && g.elected() == leader {

@@ -56,7 +56,8 @@ func (r *replica) Kill() {
 }
 
 func newGroup(w *sim.World, suite *labtest.Suite, im Implementation, s setup, n int) *Group {
-	n, limit := cmp.Or(n, 3), cmp.Or(s.MaxRaftState, -1)
+	n = cmp.Or(n, 3)
+	limit := cmp.Or(s.MaxRaftState, -1)
 	g := &Group{World: w, suite: suite, rand: w.Rand("scenario"), limit: limit, away: -1,
 		history:  &history{World: w, at: map[[2]int]int{}},
 		replicas: make([]*replica, n)}
@@ -177,7 +178,8 @@ func (g *Group) ask(a *sim.Actor, server int, r request) (rpc.Err, any) {
 			return x.err, x.got
 		default:
 		}
-		if a.Sleep(time.Millisecond); !asked.counter.process.Alive() {
+		a.Sleep(time.Millisecond)
+		if !asked.counter.process.Alive() {
 			return rpc.ErrWrongLeader, nil
 		}
 	}

@@ -49,7 +49,8 @@ func stalled(g *Group) {
 // only if it is restored before the next one is taken.
 func restoreOften(g *Group) {
 	const span = 2 * time.Second
-	follower, end := g.Others(g.elected())[0], g.Now()+span
+	follower := g.Others(g.elected())[0]
+	end := g.Now() + span
 	g.Stall(span)
 	submitters := g.start(4, func(a *sim.Actor, c *client) {
 		for g.Now() < end {

@@ -123,7 +123,8 @@ func lostReplies(us *users) {
 
 func oldRequests(us *users) {
 	us.AtLeast("old requests", 30)
-	a, b := us.user("lock"), us.user("lock")
+	a := us.user("lock")
+	b := us.user("lock")
 	old := []*rsmtest.Earlier{rsmtest.NewEarlier(us.World, a.name),
 		rsmtest.NewEarlier(us.World, b.name)}
 	done := us.Go("client of the scenario", func(actor *sim.Actor) {
@@ -147,7 +148,8 @@ func oldRequests(us *users) {
 
 func twoLocks(us *users) {
 	us.AtLeast("acquired", 3)
-	a, b := us.user("a"), us.user("b")
+	a := us.user("a")
+	b := us.user("b")
 	for _, u := range []*user{a, b} {
 		us.Go(u.name, func(*sim.Actor) { u.acquire() })
 		us.await("Acquire of a lock that nobody holds", func() bool { return u.holds })

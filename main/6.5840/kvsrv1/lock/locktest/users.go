@@ -153,7 +153,7 @@ func (us *users) player() func(*sim.Actor, sim.Operation) {
 	return sim.InTurn(func(string) map[string]*user { return map[string]*user{} },
 		func(_ *sim.Actor, mine map[string]*user, o sim.Operation) {
 			var a asked
-			if json.Unmarshal(o.Arg, &a) != nil || o.Op != "acquire" && o.Op != "release" {
+			if json.Unmarshal(o.Arg, &a) != nil || (o.Op != "acquire" && o.Op != "release") {
 				us.Violate("the case makes sense", "", `%s %v: expected acquire or release, with `+
 					`{"lock":…}`, o.Node, o)
 				return

@@ -123,7 +123,8 @@ func (b *builder) build(ctx context.Context, dir string, t Target, out string,
 		"-X %[1]s/main/lab/internal/build/home.archiveID=%[3]s", suites.Module, b.version(),
 		b.sourceID)}
 	if !t.Native {
-		flags, step = append(flags, "-trimpath"), step+" for "+t.OS+"/"+t.Arch
+		flags = append(flags, "-trimpath")
+		step = step + " for " + t.OS + "/" + t.Arch
 	}
 	var p gotool.Progress
 	defer b.watch(step, &p)()

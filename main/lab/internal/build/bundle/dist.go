@@ -70,7 +70,8 @@ func (b *builder) site(ctx context.Context, targets []Target,
 	if err := write(lab, filepath.Join(b.scratch, "site")); err != nil {
 		return nil, err
 	}
-	files, scratch := Files{}, os.DirFS(b.scratch)
+	files := Files{}
+	scratch := os.DirFS(b.scratch)
 	return files, fs.WalkDir(scratch, "site", func(name string, e fs.DirEntry, err error) error {
 		if err == nil && !e.IsDir() {
 			files[name], err = fs.ReadFile(scratch, name)

@@ -78,7 +78,8 @@ func (c Cache) trim() {
 	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	var size int64
 	for _, f := range files {
-		if size += f.Size(); size > c.Limit {
+		size += f.Size()
+		if size > c.Limit {
 			_ = os.Remove(filepath.Join(c.Dir, f.Name())) // another process may be first
 		}
 	}

@@ -29,7 +29,8 @@ func Unattempted(lab, dir string) (parts, stubs []contract.Part) {
 			return fs.SkipDir
 		}
 		pkg := parse(sources(name))
-		if files = append(files, pkg...); filepath.Dir(name) != filepath.Join(dir, Earlier) {
+		files = append(files, pkg...)
+		if filepath.Dir(name) != filepath.Join(dir, Earlier) {
 			own = append(own, pkg...)
 		}
 		return nil
@@ -131,8 +132,8 @@ func ofTester(file *ast.File) bool {
 	return file.Name.Name == "tester" || hasNode(file, func(n ast.Node) bool {
 		t, isType := n.(*ast.TypeSpec)
 		spec, isImport := n.(*ast.ImportSpec)
-		return isType && testerType.MatchString(t.Name.Name) ||
-			isImport && spec.Path.Value == `"testing"`
+		return (isType && testerType.MatchString(t.Name.Name)) ||
+			(isImport && spec.Path.Value == `"testing"`)
 	})
 }
 

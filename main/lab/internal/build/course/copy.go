@@ -273,6 +273,7 @@ func (w *writer) resultTypes(dir string, file *ast.File) (edits []edit.Edit) {
 
 // isKit reports whether dir is the repository's labrpc or labgob, which ours replace.
 func (w *writer) isKit(dir string) bool {
-	base, above := filepath.Base(dir), filepath.Dir(dir)
+	base := filepath.Base(dir)
+	above := filepath.Dir(dir)
 	return (above == w.repo.dir || above == w.repo.root) && (base == "labrpc" || base == "labgob")
 }

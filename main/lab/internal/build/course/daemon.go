@@ -28,7 +28,8 @@ func (w *writer) inProcess(dir string, file *ast.File) (edits []edit.Edit) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			f, ok := n.Fun.(*ast.SelectorExpr)
-			name, program := "", ast.Expr(nil)
+			name := ""
+			program := ast.Expr(nil)
 			switch {
 			case ok && f.Sel.Name == "MakeConfig" && len(n.Args) == 5:
 				name, program = "MakeDaemons", n.Args[3]

@@ -101,7 +101,8 @@ func readText(name string) ([]byte, error) {
 // copyAssets copies a package's other inputs: embedded files, assembly and C.
 func copyAssets(from, to string) error {
 	pkg, _ := buildContext().ImportDir(from, 0) // the build reports the error
-	names, tree := slices.Concat(pkg.SFiles, pkg.CFiles, pkg.HFiles), os.DirFS(from)
+	names := slices.Concat(pkg.SFiles, pkg.CFiles, pkg.HFiles)
+	tree := os.DirFS(from)
 	for _, pattern := range pkg.EmbedPatterns {
 		matches, _ := fs.Glob(tree, strings.TrimPrefix(pattern, "all:"))
 		names = append(names, matches...)

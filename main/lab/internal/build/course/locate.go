@@ -33,7 +33,8 @@ func (r *Repo) LabAt(dir string) (name string) {
 		at := r.Dir(l.name)
 		if rel, err := filepath.Rel(at, dir); err == nil && filepath.IsLocal(rel) &&
 			len(at) > longest {
-			name, longest = r.Lab(l.name), len(at)
+			name = r.Lab(l.name)
+			longest = len(at)
 		}
 	}
 	return name
@@ -97,7 +98,8 @@ func (r *Repo) folder(cwd, name string) string {
 // ownAt returns the name that [Repo.Own] has for dir, or "" if dir has no tests.
 func (r *Repo) ownAt(dir string) string {
 	rel, _ := filepath.Rel(r.dir, dir)
-	if rel = filepath.ToSlash(rel); slices.Contains(r.Own(), rel) {
+	rel = filepath.ToSlash(rel)
+	if slices.Contains(r.Own(), rel) {
 		return rel
 	}
 	return ""

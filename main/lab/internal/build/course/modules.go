@@ -215,7 +215,8 @@ func (k Kit) Standalone(dir string) []byte {
 
 // Inherit gives a module the requirements of another one that it lacks, and its newer go line.
 func Inherit(module, from string) error {
-	file, theirs := filepath.Join(module, "go.mod"), filepath.Join(from, "go.mod")
+	file := filepath.Join(module, "go.mod")
+	theirs := filepath.Join(from, "go.mod")
 	mod, err := readText(file)
 	if err != nil {
 		return err

@@ -146,7 +146,8 @@ type importer struct {
 func (im *importer) Import(name string) (*types.Package, error) {
 	if _, dir := im.imported(im.dir, name); dir != "" && im.rewrites(dir) {
 		p, err := im.rewrite(dir)
-		if im.err = cmp.Or(im.err, err); err == nil && p.types != nil {
+		im.err = cmp.Or(im.err, err)
+		if err == nil && p.types != nil {
 			return p.types, nil
 		}
 	}
@@ -192,7 +193,8 @@ func (r *rewriter) rewrite(file *ast.File, text []byte, processPackage string) [
 		}
 		var left []string
 		for _, v := range initializer.Lhs {
-			if left = append(left, "*labprocess.Var(&"+v.Name()+")"); v.Name() == "_" {
+			left = append(left, "*labprocess.Var(&"+v.Name()+")")
+			if v.Name() == "_" {
 				left[len(left)-1] = "_"
 			}
 		}
@@ -331,7 +333,8 @@ func (r *rewriter) isValue(fn ast.Expr) bool {
 	case *ast.IndexExpr:
 		fn, given = x.X, 1
 	case *ast.IndexListExpr:
-		fn, given = x.X, len(x.Indices)
+		fn = x.X
+		given = len(x.Indices)
 	}
 	var meant types.Object
 	switch x := ast.Unparen(fn).(type) {

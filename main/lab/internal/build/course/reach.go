@@ -95,7 +95,8 @@ func firstMatch(files []*ast.File, pattern *regexp.Regexp) (at token.Pos, match 
 		for n := range ast.Preorder(file) {
 			switch n.(type) {
 			case *ast.Ident, *ast.SelectorExpr, *ast.BasicLit:
-				if match = pattern.FindString(types.ExprString(n.(ast.Expr))); match != "" {
+				match = pattern.FindString(types.ExprString(n.(ast.Expr)))
+				if match != "" {
 					return n.Pos(), match
 				}
 			}

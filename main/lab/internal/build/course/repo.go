@@ -133,7 +133,8 @@ func Open(dir string) (*Repo, error) {
 		candidates = append(candidates, filepath.Dir(abs))
 	}
 	if !slices.ContainsFunc(candidates, hasLab) {
-		if candidates = Below(abs); len(candidates) > 1 {
+		candidates = Below(abs)
+		if len(candidates) > 1 {
 			return nil, fmt.Errorf("there are %d repositories of the course below it; "+
 				"choose one, such as %s", len(candidates), candidates[len(candidates)-1])
 		}
@@ -159,7 +160,8 @@ var ErrNoRepo = contract.Errorf(
 func OpenAt(dir, top string) (*Repo, error) {
 	r := &Repo{dir: dir, root: dir, top: top}
 	if root := nearest("go.mod", dir, top); root != "" {
-		if r.root, r.module = root, ModulePath(root); r.module == "" {
+		r.root, r.module = root, ModulePath(root)
+		if r.module == "" {
 			return nil, missing("%s has no module line", filepath.Join(root, "go.mod"))
 		}
 	}
@@ -170,8 +172,8 @@ func OpenAt(dir, top string) (*Repo, error) {
 // otherwise "".
 func PackageDir(dir, lab string) string {
 	pkg := (&Repo{dir: dir}).Dir(lab)
-	if !Has(lab) || !hasLab(dir) && lab != "shardctrler" &&
-		(!Newer(lab) || pkg != filepath.Join(dir, Place(lab))) {
+	if !Has(lab) || (!hasLab(dir) && lab != "shardctrler" &&
+		(!Newer(lab) || pkg != filepath.Join(dir, Place(lab)))) {
 		return ""
 	}
 	return pkg
@@ -207,7 +209,7 @@ func hasLab(dir string) bool {
 
 // Dir returns the directory of a lab's package, "" if there is none.
 func (r *Repo) Dir(lab string) string {
-	if lab == "mr" && r.Alone() || r.flat != "" && theirName(lab) == r.flat {
+	if (lab == "mr" && r.Alone()) || (r.flat != "" && theirName(lab) == r.flat) {
 		return r.dir
 	}
 	if strings.HasPrefix(lab, "shardkv1/") && PackageName(r.Dir("shardkv1")) == "shardkv1" {

@@ -26,9 +26,10 @@ func (r *Repo) Own() (packages []string) {
 			return nil
 		}
 		rel, _ := filepath.Rel(r.dir, name)
-		switch rel = filepath.ToSlash(rel); {
+		rel = filepath.ToSlash(rel)
+		switch {
 		case rel == "labrpc" || rel == "labgob" || rel == tester || rel == "main" ||
-			rel != "." && strings.HasPrefix(path.Base(rel), "."):
+			(rel != "." && strings.HasPrefix(path.Base(rel), ".")):
 			return filepath.SkipDir
 		case len(tests(name)) > 0:
 			packages = append(packages, rel)
@@ -180,7 +181,8 @@ func (w *writer) ours(by, name string) (renamed, dir string) {
 	if !inside {
 		return name, ""
 	}
-	if dir = filepath.Join(w.repo.dir, rest); len(sources(dir)) == 0 {
+	dir = filepath.Join(w.repo.dir, rest)
+	if len(sources(dir)) == 0 {
 		dir = filepath.Join(w.kit.today(), rest)
 	}
 	return path.Join(theirs, filepath.ToSlash(w.rel(dir))), dir

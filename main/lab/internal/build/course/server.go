@@ -83,7 +83,7 @@ func (r *Repo) WriteServer(dir string, kit Kit) (overlay string, err error) {
 
 // real reports whether the copy runs in real time, and so needs no stand-ins.
 func (w *writer) real() bool {
-	return w.hosted || w.lab.name == "mr" && (w.kit.Processes || w.own)
+	return w.hosted || (w.lab.name == "mr" && (w.kit.Processes || w.own))
 }
 
 // modulePath returns the path of the temporary module. A server's module lies below main, so that

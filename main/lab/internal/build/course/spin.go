@@ -65,7 +65,7 @@ func counts(loop *ast.ForStmt) bool {
 			case *ast.IncDecStmt:
 				return contains(loop.Cond, s.X)
 			case *ast.AssignStmt: // i += 2, or queue = queue[1:]
-				steps := s.Tok != token.ASSIGN && s.Tok != token.DEFINE ||
+				steps := (s.Tok != token.ASSIGN && s.Tok != token.DEFINE) ||
 					contains(s.Rhs[0], s.Lhs[0])
 				return steps && contains(loop.Cond, s.Lhs[0])
 			}

@@ -12,7 +12,8 @@ import (
 // all methods with that name are stubs. It ignores the Clerk, whose methods may have the same
 // names as the server's.
 func (s *source) stubs() map[string]token.Position {
-	found, p := map[string]token.Position{}, newIndex(s.files)
+	found := map[string]token.Position{}
+	p := newIndex(s.files)
 	for name, all := range p.functions {
 		all = slices.DeleteFunc(slices.Clone(all), func(f *ast.FuncDecl) bool {
 			return f.Recv.NumFields() == 0 || typeOf(f.Recv.List[0].Type) == "Clerk"
@@ -33,7 +34,7 @@ func (p *index) isBegun(f *ast.FuncDecl) bool {
 	receiver := f.Recv.List[0].Names
 	return hasNode(f.Body, func(n ast.Node) bool {
 		id, ok := n.(*ast.Ident)
-		return ok && (p.variables[id.Name] || len(receiver) > 0 && id.Name == receiver[0].Name)
+		return ok && (p.variables[id.Name] || (len(receiver) > 0 && id.Name == receiver[0].Name))
 	}) || hasNode(f.Body, func(n ast.Node) bool {
 		call, ok := n.(*ast.CallExpr)
 		return ok && !readOnlyCall.MatchString(types.ExprString(call.Fun))

@@ -18,14 +18,16 @@ import (
 // In 2026, package mr has a file that is not named _test.go, but imports testing and starts
 // programs. Functions that the other files use, such as RandString, are kept.
 func withoutTester(texts map[string][]byte) {
-	fset, testers := token.NewFileSet(), map[string]*ast.File{}
+	fset := token.NewFileSet()
+	testers := map[string]*ast.File{}
 	var files []*ast.File
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		file, err := edit.Parse(fset, name, texts[name])
 		if err != nil {
 			return // the caller reports it
 		}
-		if files = append(files, file); slices.ContainsFunc(file.Imports,
+		files = append(files, file)
+		if slices.ContainsFunc(file.Imports,
 			func(spec *ast.ImportSpec) bool { return spec.Path.Value == `"testing"` }) {
 			testers[name] = file
 		}

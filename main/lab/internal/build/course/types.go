@@ -15,7 +15,8 @@ var extended = []string{"raftapi", "shardkv1/shardcfg"}
 func (w *writer) theirTypes() (overlay string, err error) {
 	replace := map[string]string{}
 	for _, name := range extended {
-		their, our := filepath.Join(w.repo.dir, name), filepath.Join(w.kit.today(), name)
+		their := filepath.Join(w.repo.dir, name)
+		our := filepath.Join(w.kit.today(), name)
 		files := sources(their)
 		if len(files) == 0 {
 			continue

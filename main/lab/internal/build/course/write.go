@@ -123,7 +123,8 @@ func (r *Repo) Write(dir string, kit Kit, name string) (*Written, error) {
 	for _, pkg := range w.done { // in any order
 		files = append(files, pkg.files...)
 	}
-	ready.Unattempted, ready.Replaced = unattempted(name, files), w.replaced
+	ready.Unattempted = unattempted(name, files)
+	ready.Replaced = w.replaced
 	ready.Sharing = w.sharing
 	if kit.Tester == TheirTypes {
 		if ready.Overlay, err = w.theirTypes(); err != nil {
@@ -245,7 +246,7 @@ func (w *writer) module() error {
 			"replace (\n\t%[1]s => %[3]q\n\t%[2]s => ./%[2]s\n)\n",
 		w.kit.Path, theirs, w.kit.Dir)
 	if w.lab.newer || w.newer ||
-		w.ourTester(filepath.Join(w.repo.dir, tester)) && w.repo.HasTester() {
+		(w.ourTester(filepath.Join(w.repo.dir, tester)) && w.repo.HasTester()) {
 		main = fmt.Appendf(main, "\nrequire %s v0.0.0\n\nreplace %[1]s => %q\n", today,
 			w.kit.today())
 	}
@@ -302,16 +303,20 @@ var options = []labtest.Option{labtest.Year({{.Year}}),
 
 // suite writes the test that runs the suite.
 func (w *writer) suite(ready *Written, pkg *source) error {
-	packages, parsed := map[string]string{}, map[string]*source{}
+	packages := map[string]string{}
+	parsed := map[string]*source{}
 	for _, name := range append([]string{w.lab.name}, w.lab.besides...) {
 		packages[importName(name)] = path.Join(theirs,
 			filepath.ToSlash(w.rel(w.repo.Dir(name))))
-		if parsed[name] = w.done[w.repo.Dir(name)]; w.borrows(name) {
+		parsed[name] = w.done[w.repo.Dir(name)]
+		if w.borrows(name) {
 			packages[name] = w.kit.Path + "/" + name
 			parsed[name] = &source{files: parse(sources(filepath.Join(w.kit.Dir, name)))}
 		}
 	}
-	start, options, suite := w.lab.start, "", w.kit.Path+"/"+w.lab.suite
+	start := w.lab.start
+	options := ""
+	suite := w.kit.Path + "/" + w.lab.suite
 	if w.kit.Playground {
 		suite = w.kit.Path + playgroundPackage
 		if err := w.writeRoles(ready.Dir, pkg); err != nil {
@@ -321,7 +326,8 @@ func (w *writer) suite(ready *Written, pkg *source) error {
 	if w.lab.newer {
 		suite = today + "/" + w.lab.suite
 	}
-	daemon, year := w.lab.daemon != "" && w.repo.Daemons(), w.repo.Year()
+	daemon := w.lab.daemon != "" && w.repo.Daemons()
+	year := w.repo.Year()
 	if w.lab.name == "mr" { // its files may come without the tester
 		daemon, year = takesSocket(pkg.files), w.repo.yearOfMapReduce(pkg.files)
 	}

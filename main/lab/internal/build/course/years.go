@@ -98,7 +98,8 @@ func (r *Repo) SetYear(year int) error {
 // ApparentYear returns the year that the repository's files suggest.
 func (r *Repo) ApparentYear() int {
 	has := func(pkg string) bool { return len(sources(filepath.Join(r.dir, pkg))) > 0 }
-	tests, code := r.OwnTests("raft"), parse(sources(r.Dir("raft")))
+	tests := r.OwnTests("raft")
+	code := parse(sources(r.Dir("raft")))
 	tested := func(name string) bool { // other universities have other suffixes
 		return slices.ContainsFunc(tests,
 			func(test string) bool { return strings.HasPrefix(test, "Test"+name) })
@@ -123,9 +124,9 @@ func (r *Repo) ApparentYear() int {
 	case tested("SnapshotBasic"):
 		return 2021
 	case has("mapreduce") || has("linearizability") ||
-		tested("BasicAgree") && !tested("RPCBytes") && !uses(code, "SnapshotValid"):
+		(tested("BasicAgree") && !tested("RPCBytes") && !uses(code, "SnapshotValid")):
 		return 2018
-	case has("shardmaster") || len(code) > 0 && !uses(code, "SnapshotValid") ||
+	case has("shardmaster") || (len(code) > 0 && !uses(code, "SnapshotValid")) ||
 		declares(mapReduce, "MakeMaster"):
 		return 2020
 	}
@@ -196,9 +197,10 @@ func (r *Repo) raftTester() []string {
 	does := slices.Clone(editions[i].tester)
 	config := parse([]string{filepath.Join(r.Dir("raft"), "config.go")})
 	early := startsReaderFirst(config)
-	calls := uses(config, "CondInstallSnapshot") || len(config) == 0 && r.ApparentYear() < 2025
+	calls := uses(config, "CondInstallSnapshot") || (len(config) == 0 && r.ApparentYear() < 2025)
 	if r.pinned {
-		early, calls = r.year == 2021, false
+		early = r.year == 2021
+		calls = false
 	}
 	if early && !slices.Contains(does, readsDuringMake) {
 		does = append(does, readsDuringMake)
@@ -281,8 +283,8 @@ func (r *Repo) Asks(lab, test string) bool { return Asks(r.Year(), lab, test) }
 func Asks(year int, lab, test string) bool {
 	name := decoration.ReplaceAllString(test, "")
 	for _, e := range editions {
-		if e.year > year && slices.Contains(e.adds, lab+"/"+name) ||
-			e.year <= year && slices.Contains(e.drops, lab+"/"+name) {
+		if (e.year > year && slices.Contains(e.adds, lab+"/"+name)) ||
+			(e.year <= year && slices.Contains(e.drops, lab+"/"+name)) {
 			return false
 		}
 	}

@@ -52,7 +52,8 @@ func (t Tool) fingerprint(ctx context.Context, pkg string, opt BuildOptions, fla
 	if err != nil {
 		return fingerprint{}, err
 	}
-	key, times := sha256.New(), sha256.New()
+	key := sha256.New()
+	times := sha256.New()
 	fmt.Fprintf(key, "test %q %q\n", pkg, flags)
 	goroot, err := t.describeGo(ctx, key)
 	if err != nil {
@@ -64,8 +65,8 @@ func (t Tool) fingerprint(ctx context.Context, pkg string, opt BuildOptions, fla
 	}
 	byPath := func(a, b dependency) int { return strings.Compare(a.ImportPath, b.ImportPath) }
 	for _, p := range slices.SortedFunc(slices.Values(packages), byPath) {
-		if p.Error != nil || !p.Standard && len(p.CgoFiles)+len(p.SwigFiles)+
-			len(p.SwigCXXFiles) > 0 { // C includes and links what it likes
+		if p.Error != nil || (!p.Standard && len(p.CgoFiles)+len(p.SwigFiles)+
+			len(p.SwigCXXFiles) > 0) { // C includes and links what it likes
 			return fingerprint{}, errUnknownInputs
 		}
 		if p.Standard { // the list may be from before [linkTo]
@@ -171,7 +172,8 @@ func (t Tool) describeGo(ctx context.Context, w io.Writer) (goroot string, err e
 // importsBeyond reports whether the overlay makes one of some packages import a further one, as
 // instrumenting may. If so, they are not all that is built.
 func (o overlay) importsBeyond(packages []dependency) bool {
-	listed, dirs := map[string]bool{}, map[string]bool{}
+	listed := map[string]bool{}
+	dirs := map[string]bool{}
 	for _, p := range packages {
 		path, _, _ := strings.Cut(p.ImportPath, " ")
 		listed[path], dirs[p.Dir] = true, !p.Standard

@@ -96,19 +96,25 @@ func (t Tool) WithModFiles(modFile func(dir string) string) Tool {
 
 // In returns a tool that works in another directory, with further environment variables.
 func (t Tool) In(dir string, env ...string) Tool {
-	t.dir, t.env, t.module = dir, env, goenv.Users
+	t.dir = dir
+	t.env = env
+	t.module = goenv.Users
 	return t
 }
 
 // InOurs is [Tool.In] for a module to which the user's go.work, -mod and -modfile don't apply.
 func (t Tool) InOurs(dir string, env ...string) Tool {
-	t.dir, t.env, t.module = dir, env, goenv.Ours
+	t.dir = dir
+	t.env = env
+	t.module = goenv.Ours
 	return t
 }
 
 // InWritten is [Tool.InOurs] for a temporary module, whose go.mod the go command completes.
 func (t Tool) InWritten(dir string, env ...string) Tool {
-	t.dir, t.env, t.module = dir, env, goenv.Written
+	t.dir = dir
+	t.env = env
+	t.module = goenv.Written
 	return t
 }
 
@@ -138,7 +144,8 @@ func (t Tool) List(ctx context.Context, patterns ...string) ([]Package, error) {
 	args := append([]string{"list", "-e", "-json=" + fields}, patterns...)
 	lists, err := openCache()
 	key, keep := t.listKey(ctx, args)
-	if keep = keep && err == nil; keep {
+	keep = keep && err == nil
+	if keep {
 		if out, ok := lists.Get(key); ok {
 			return decodeAll[Package](out)
 		}

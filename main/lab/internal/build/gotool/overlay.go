@@ -31,9 +31,11 @@ func (t Tool) withUsersOverlay(args []string) (with []string, remove func(), err
 		!slices.Contains([]string{"list", "build", "test", "run", "install"}, args[0]) {
 		return args, func() {}, nil
 	}
-	with, i := slices.Clone(args), slices.Index(args, "-overlay")
+	with = slices.Clone(args)
+	i := slices.Index(args, "-overlay")
 	if i < 0 {
-		with, i = slices.Insert(with, 1, "-overlay", ""), 1
+		with = slices.Insert(with, 1, "-overlay", "")
+		i = 1
 	}
 	both, err := t.readOverlay(with[i+1])
 	if err != nil {

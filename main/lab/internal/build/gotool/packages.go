@@ -59,5 +59,5 @@ func (opt BuildOptions) editables() (packages []dependency, err error) {
 func (p source) editable() bool {
 	m := p.Module
 	return m != nil && !strings.HasSuffix(p.ImportPath, ".test") &&
-		(m.Version == "" || m.Replace != nil && m.Replace.Version == "")
+		(m.Version == "" || (m.Replace != nil && m.Replace.Version == ""))
 }

@@ -23,8 +23,10 @@ func (t Tool) buildInstrumented(ctx context.Context, pkg, out string, opt BuildO
 	with := opt
 	var why error
 	var blocks []instrument.Block
-	if with.Overlay, why = t.instrument(dir, opt, &blocks); why == nil {
-		if why = t.buildOnRuntime(ctx, pkg, out, with); why == nil && blocks != nil {
+	with.Overlay, why = t.instrument(dir, opt, &blocks)
+	if why == nil {
+		why = t.buildOnRuntime(ctx, pkg, out, with)
+		if why == nil && blocks != nil {
 			opt.OnBlocks(blocks)
 		}
 		broken, ok := errors.AsType[*BuildError](why)

@@ -38,7 +38,8 @@ func Find(dir string) (Place, error) {
 	var labs string // the nearest directory with packages that are named as the course's
 	for at := dir; ; at = filepath.Dir(at) {
 		mod, err := os.ReadFile(filepath.Join(at, "go.mod"))
-		isModule, isClone := err == nil, exists(at, ".git")
+		isModule := err == nil
+		isClone := exists(at, ".git")
 		switch {
 		case isModule && isKit(at):
 			return Place{Kit, at}, nil
@@ -117,7 +118,7 @@ func elsewhere(dir string) (Place, error) {
 // isKit reports whether a directory is the root of one of this library's two modules.
 func isKit(dir string) bool {
 	return exists(dir, "labrpc/labtest") ||
-		filepath.Base(dir) == suites.Newer && exists(dir, "../../labrpc/labtest")
+		(filepath.Base(dir) == suites.Newer && exists(dir, "../../labrpc/labtest"))
 }
 
 // InLibrary reports whether a directory has code of this library: it is a copy of the library, or
@@ -154,7 +155,8 @@ func Implements(root, lab string) (found bool) {
 			return fs.SkipDir
 		}
 		name := course.PackageIn(dir)
-		if found = name != "" && (lab == "" || lab == name || lab == name+"1"); found {
+		found = name != "" && (lab == "" || lab == name || lab == name+"1")
+		if found {
 			return fs.SkipAll
 		}
 		return nil

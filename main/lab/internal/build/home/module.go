@@ -35,7 +35,8 @@ func Named(module string) (dir string, found bool) {
 		if m[2] != suites.Module {
 			continue
 		}
-		if dir = m[3]; strings.HasPrefix(dir, `"`) {
+		dir = m[3]
+		if strings.HasPrefix(dir, `"`) {
 			dir, _ = strconv.Unquote(dir)
 		}
 		if strings.HasPrefix(dir, ".") {
@@ -52,7 +53,8 @@ func Redirect(module, root, name string) (mod, sum []byte, err error) {
 		return nil, nil, err
 	}
 	mod = replacement.ReplaceAllFunc(mod, func(line []byte) []byte {
-		m, dir := replacement.FindSubmatch(line), filepath.ToSlash(name)
+		m := replacement.FindSubmatch(line)
+		dir := filepath.ToSlash(name)
 		if string(m[2]) == suites.Newer {
 			dir += "/" + suites.NewerDir
 		}

@@ -25,7 +25,7 @@ func (p *persister) isStored(x ast.Expr) bool {
 	case *ast.StarExpr:
 		return p.typeOf(x) == p.typ || p.isStored(x.X)
 	case *ast.SelectorExpr:
-		return p.isStored(x.Sel) && (p.refers(x.X) || p.pointer(x.X) != "") || p.isStored(x.X)
+		return (p.isStored(x.Sel) && (p.refers(x.X) || p.pointer(x.X) != "")) || p.isStored(x.X)
 	}
 	return p.isStored(wholeOf(x))
 }

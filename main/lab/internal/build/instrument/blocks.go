@@ -191,7 +191,7 @@ func (m marker) guarded(b Block, list []ast.Stmt, conditions []ast.Expr) Block {
 		text := types.ExprString(x)
 		b.Guard += text + " "
 		b.Routine = b.Routine || ending.MatchString(text) ||
-			(stopping.MatchString(text) || failing.MatchString(text)) && !m.changesState(list)
+			((stopping.MatchString(text) || failing.MatchString(text)) && !m.changesState(list))
 	}
 	return b
 }
@@ -201,9 +201,9 @@ func (m marker) guarded(b Block, list []ast.Stmt, conditions []ast.Expr) Block {
 func (m marker) changesState(list []ast.Stmt) bool {
 	for n := range ast.Preorder(&ast.BlockStmt{List: list}) {
 		call, ok := n.(*ast.CallExpr)
-		if ok && slices.ContainsFunc(m.callees(call), func(fn function) bool {
+		if (ok && slices.ContainsFunc(m.callees(call), func(fn function) bool {
 			return fn.effect().acts
-		}) || m.writesState(n) {
+		})) || m.writesState(n) {
 			return true
 		}
 	}

@@ -51,7 +51,7 @@ func (f *file) noteRetries(loop ast.Stmt, body *ast.BlockStmt) {
 	retries := ok && endless.Cond == nil && f.isClient()
 	for n := range ast.Preorder(body) {
 		call, ok := n.(*ast.CallExpr)
-		retries = retries || ok && lastName(call.Fun) == "Call"
+		retries = retries || (ok && lastName(call.Fun) == "Call")
 	}
 	if retries && f.detail == Indices {
 		f.insert(body.Lbrace+1,
@@ -67,7 +67,7 @@ func counts(cond ast.Expr) bool {
 	}
 	call, isCall := test.Y.(*ast.CallExpr)
 	_, number := test.Y.(*ast.BasicLit)
-	return number || isCall && lastName(call.Fun) == "len"
+	return number || (isCall && lastName(call.Fun) == "len")
 }
 
 func (f *file) noteIf(s *ast.IfStmt) {
@@ -93,7 +93,7 @@ func (f *file) noteIf(s *ast.IfStmt) {
 func (f *file) decides(stmt ast.Stmt) bool {
 	s, ok := stmt.(*ast.IfStmt)
 	return ok && !checksStorage(s) && !f.isRoutine(s.Cond) &&
-		(f.effectOf(s.Body).acts || s.Else != nil && f.effectOf(s.Else).acts)
+		(f.effectOf(s.Body).acts || (s.Else != nil && f.effectOf(s.Else).acts))
 }
 
 // checksStorage reports whether an if tests for an error, and either panics or has got that error

@@ -28,7 +28,7 @@ func (f *file) channels(n ast.Node) {
 			f.receive(n.X, n.Pos())
 		}
 	case *ast.RangeStmt:
-		if rangesOverChannel(n) || n.Value == nil && f.channelNames[lastName(n.X)] {
+		if rangesOverChannel(n) || (n.Value == nil && f.channelNames[lastName(n.X)]) {
 			f.receive(n.X, n.For)
 		}
 	}

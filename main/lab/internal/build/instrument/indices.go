@@ -22,7 +22,7 @@ func (f *file) noteIndex(n ast.Node) {
 	case ast.Stmt:
 		for part := range partsOf(n) {
 			u, unary := part.(*ast.UnaryExpr)
-			if _, call := part.(*ast.CallExpr); call || unary && u.Op == token.ARROW {
+			if _, call := part.(*ast.CallExpr); call || (unary && u.Op == token.ARROW) {
 				f.lastCall = max(f.lastCall, part.End())
 			}
 		}
@@ -72,17 +72,18 @@ func (f *file) noteRequest() {
 
 // noteElement wraps an index into state. It leaves out logs, whose indices shift.
 func (f *file) noteElement(whole, index ast.Expr) {
-	field, t := f.stateOf(whole, true), f.typeOf(whole)
+	field := f.stateOf(whole, true)
+	t := f.typeOf(whole)
 	call, computed := index.(*ast.CallExpr) // as in key2shard(key)
 	if field == nil || f.appended[field] ||
-		!f.isOperand(index) && !(computed && slices.ContainsFunc(call.Args, f.isOperand)) {
+		(!f.isOperand(index) && !(computed && slices.ContainsFunc(call.Args, f.isOperand))) {
 		return
 	}
 	// Go loads a variable after the calls of its statement, which may change it. A wrapper would
 	// load it before.
 	mayChange := slices.ContainsFunc(f.reads(index),
 		func(key string) bool { return strings.ContainsAny(key, "#&") })
-	if mayChange && !computed && f.lastCall > index.End() || index.Pos() < f.lastConst {
+	if (mayChange && !computed && f.lastCall > index.End()) || index.Pos() < f.lastConst {
 		return
 	}
 	// The type tells the levels of a map of maps apart.

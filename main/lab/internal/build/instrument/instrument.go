@@ -62,7 +62,8 @@ func Package(sources map[string][]byte, blocks *[]Block, detail Detail) (map[str
 			generic: generic, table: fmt.Sprint("labSites", i), imports: map[string]string{},
 			selected: map[*ast.SendStmt]string{}, detail: detail})
 	}
-	changed, own := map[string][]byte{}, ownPrints(files)
+	changed := map[string][]byte{}
+	own := ownPrints(files)
 	channels := channelsOf(files)
 	for _, f := range files {
 		f.durableLocks()
@@ -71,7 +72,8 @@ func Package(sources map[string][]byte, blocks *[]Block, detail Detail) (map[str
 	for _, f := range files {
 		f.channelNames = channels
 		f.instrument(blocks)
-		if f.prints(own); len(f.edits) > 0 {
+		f.prints(own)
+		if len(f.edits) > 0 {
 			changed[f.path] = f.result()
 		}
 	}
@@ -208,7 +210,8 @@ func (f *file) imported(x ast.Expr) string {
 
 // isTester reports whether a file has tests, or is one of the course's testers.
 func isTester(path string) bool {
-	name, dir := filepath.Base(path), filepath.Base(filepath.Dir(path))
+	name := filepath.Base(path)
+	dir := filepath.Base(filepath.Dir(path))
 	return name == "test.go" || strings.HasSuffix(name, "_test.go") ||
 		strings.HasSuffix(name, "_test_.go") || dir == "tester1" || dir == "kvtest1"
 }
@@ -223,7 +226,7 @@ func exempt(fn *ast.FuncDecl) bool {
 	// lock is a site already, which says more than one inside.
 	name := fn.Name.Name
 	return name == "String" || name == "Error" ||
-		fn.Type.Results == nil && fn.Recv != nil && isLocking(name)
+		(fn.Type.Results == nil && fn.Recv != nil && isLocking(name))
 }
 
 // isAboutKill reports whether a function kills its server, or only says whether that was done.

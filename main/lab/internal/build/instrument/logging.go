@@ -59,7 +59,8 @@ func analyze(files []*file) {
 		}
 	}
 	for _, fn := range all {
-		if p.loggers[fn.FuncDecl] = fn.isLogger(); isHandler(fn.FuncDecl) {
+		p.loggers[fn.FuncDecl] = fn.isLogger()
+		if isHandler(fn.FuncDecl) {
 			params := fn.Type.Params.List
 			for i, set := range []map[string]bool{p.requests, p.replies} {
 				name := typeName(params[min(i, len(params)-1)].Type)
@@ -101,8 +102,8 @@ func (fn function) isLogger() bool {
 // hasLoggerForm reports whether the function has no results, or those of fmt.Printf.
 func (fn function) hasLoggerForm() bool {
 	r := fn.Type.Results
-	return r == nil || len(r.List) == 2 && typeName(r.List[0].Type) == "int" &&
-		typeName(r.List[1].Type) == "error"
+	return r == nil || (len(r.List) == 2 && typeName(r.List[0].Type) == "int" &&
+		typeName(r.List[1].Type) == "error")
 }
 
 // formats reports whether the function's parameters end as those of fmt.Printf do.
@@ -127,10 +128,11 @@ var (
 // something, whereas a statement that does so acts, as does one that jumps.
 func (f *file) effectOf(root ast.Node) (e effect) {
 	_, isFunc := root.(*ast.FuncDecl)
-	locals, statements := declaredIn(root), map[ast.Node]bool{}
+	locals := declaredIn(root)
+	statements := map[ast.Node]bool{}
 	assigns := func(x ast.Expr) {
 		id, plain := x.(*ast.Ident)
-		e.acts = e.acts || !(plain && (locals[id.Name] != nil || id.Name == "_") ||
+		e.acts = e.acts || !((plain && (locals[id.Name] != nil || id.Name == "_")) ||
 			isFresh(locals[rootName(x)]))
 	}
 	ast.Inspect(root, func(n ast.Node) bool {
@@ -156,7 +158,8 @@ func (f *file) effectOf(root ast.Node) (e effect) {
 			if fatal.MatchString(lastName(n.Fun)) {
 				c = effect{logs: true, acts: !isFunc}
 			}
-			e.logs, e.acts = e.logs || c.logs, e.acts || c.acts
+			e.logs = e.logs || c.logs
+			e.acts = e.acts || c.acts
 			return !c.logs || c.acts // what is printed is only computed
 		}
 		return true
@@ -166,7 +169,8 @@ func (f *file) effectOf(root ast.Node) (e effect) {
 
 // effectOfCall returns what a call may do. forEffect says that its caller uses no result.
 func (f *file) effectOfCall(call *ast.CallExpr, forEffect bool) (e effect) {
-	name, pkg := lastName(call.Fun), ""
+	name := lastName(call.Fun)
+	pkg := ""
 	if x, ok := call.Fun.(*ast.SelectorExpr); ok {
 		pkg = f.packageOf(x.X)
 	}
@@ -251,7 +255,8 @@ func (p *program) findSwitches(files []*file, all []function) {
 		for _, decl := range f.Decls {
 			if values, ok := decl.(*ast.GenDecl); ok {
 				for name, value := range declaredIn(values) {
-					if p.switches[name] = true; values.Tok != token.TYPE {
+					p.switches[name] = true
+					if values.Tok != token.TYPE {
 						p.values[name] = value
 					}
 				}
@@ -283,8 +288,8 @@ func (f *file) isRoutine(cond ast.Expr) bool {
 	case *ast.BasicLit:
 		return true
 	case *ast.Ident:
-		return f.locals[x.Name] == nil && (f.switches[x.Name] || x.Name == "true" ||
-			x.Name == "false" || x.Name == "nil") || stopping.MatchString(x.Name)
+		return (f.locals[x.Name] == nil && (f.switches[x.Name] || x.Name == "true" ||
+			x.Name == "false" || x.Name == "nil")) || stopping.MatchString(x.Name)
 	case *ast.StarExpr:
 		return f.isRoutine(x.X)
 	case *ast.UnaryExpr:
@@ -292,9 +297,9 @@ func (f *file) isRoutine(cond ast.Expr) bool {
 	case *ast.BinaryExpr:
 		last := types.ExprString(x.Y)
 		_, plain := x.X.(*ast.Ident)
-		return x.Op == token.LAND && last == "false" || x.Op == token.LOR && last == "true" ||
-			(x.Op == token.EQL || x.Op == token.NEQ) && plain && fieldName(x.Y) == "me" ||
-			f.isRoutine(x.X) && f.isRoutine(x.Y)
+		return (x.Op == token.LAND && last == "false") || x.Op == token.LOR && last == "true" ||
+			((x.Op == token.EQL || x.Op == token.NEQ) && plain && fieldName(x.Y) == "me") ||
+			(f.isRoutine(x.X) && f.isRoutine(x.Y))
 	case *ast.SelectorExpr:
 		if f.packageOf(x.X) != "" { // a constant or a switch of another package
 			return true

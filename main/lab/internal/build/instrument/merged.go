@@ -14,7 +14,8 @@ func mergedBodies(f *ast.FuncDecl) (bodies []*ast.BlockStmt) {
 		if !ok || !strings.HasPrefix(types.ExprString(choice.Cond), "labPatch == ") {
 			break
 		}
-		bodies, own.List = append(bodies, choice.Body), own.List[1:]
+		bodies = append(bodies, choice.Body)
+		own.List = own.List[1:]
 	}
 	return append(bodies, &own)
 }

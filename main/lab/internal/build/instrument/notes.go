@@ -87,7 +87,7 @@ func (f *file) notesOf(s ast.Stmt) (before, after []note) {
 	if n, ok := f.opening(s); ok {
 		before = append(before, n)
 		_, returns := s.(*ast.ReturnStmt)
-		if n.kind == "wait" && returns || (n.kind == "wait" || n.kind == "send") && goesOn(s) {
+		if (n.kind == "wait" && returns) || (n.kind == "wait" || n.kind == "send") && goesOn(s) {
 			after = append(after, note{place: n.place, kind: "resume"})
 		}
 	}
@@ -131,8 +131,8 @@ func (f *file) opening(s ast.Stmt) (n note, ok bool) {
 			n.kind = "return"
 		}
 		// An accessor would be in every report.
-		n.plain = n.plain || f.helper && !returnsOnly(f.fn, "bool") &&
-			!slices.ContainsFunc(s.Results, f.refers)
+		n.plain = n.plain || (f.helper && !returnsOnly(f.fn, "bool") &&
+			!slices.ContainsFunc(s.Results, f.refers))
 		if s.Results == nil {
 			n.reads = f.reads(parameters(f.fn.Type.Results)...)
 		}
@@ -150,7 +150,8 @@ func (f *file) opening(s ast.Stmt) (n note, ok bool) {
 
 // describeCall adds a call to the note of its statement.
 func (f *file) describeCall(n *note, call *ast.CallExpr) {
-	name, of := lastName(call.Fun), wholeOf(call.Fun)
+	name := lastName(call.Fun)
+	of := wholeOf(call.Fun)
 	_, own := f.callee(call)
 	method := !own && of != nil && f.packageOf(of) == ""
 	args := call.Args
@@ -217,8 +218,9 @@ func (f *file) writesIn(s ast.Stmt) (all []note) {
 // called returns the names of the functions that a node calls, and that may have notes.
 func (f *file) called(n ast.Node) (names keys) {
 	for _, call := range callsIn(n) {
-		name, of := lastName(call.Fun), wholeOf(call.Fun)
-		if (f.callees(call) != nil || of != nil && f.packageOf(of) != "time") &&
+		name := lastName(call.Fun)
+		of := wholeOf(call.Fun)
+		if (f.callees(call) != nil || (of != nil && f.packageOf(of) != "time")) &&
 			!isLocking(name) && !stopping.MatchString(name) {
 			names.add(name)
 		}

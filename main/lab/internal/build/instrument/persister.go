@@ -82,13 +82,14 @@ func (p *persister) findHelpers(used map[types.Object]bool) {
 		}
 	}
 	for _, fn := range p.bodies {
-		locks, inside := p.locks(fn), p.self(fn) != nil
+		locks := p.locks(fn)
+		inside := p.self(fn) != nil
 		p.addCallees(p.helpers, fn, func(call ast.Node, callee function) bool {
 			if inside && callee != fn && !used[p.info.Defs[callee.Name]] && !isSave(callee) {
 				return true
 			}
 			return p.locks(callee) == nil && (holds(locks, call) ||
-				inside && (p.self(callee) == nil || !callee.Name.IsExported()))
+				(inside && (p.self(callee) == nil || !callee.Name.IsExported())))
 		})
 	}
 }
@@ -144,10 +145,12 @@ func (p *persister) self(fn function) ast.Expr {
 
 // pointer returns the source of a pointer to x if that is a Persister or embeds one, and else "".
 func (p *persister) pointer(x ast.Expr) string {
-	t, source := p.typeOf(x), types.ExprString(x)
+	t := p.typeOf(x)
+	source := types.ExprString(x)
 	field, _, _ := types.LookupFieldOrMethod(t, true, p.pkg, "Persister")
 	if v, ok := field.(*types.Var); ok && v.Embedded() {
-		t, source = v.Type(), source+".Persister"
+		t = v.Type()
+		source = source + ".Persister"
 	}
 	if types.Identical(t, p.typ) {
 		return "&" + source
@@ -174,7 +177,8 @@ func (p *persister) owner(x ast.Expr) ast.Expr {
 func (p *persister) writesIn(fn function, callers []function) map[ast.Node]ast.Expr {
 	writes := map[ast.Node]ast.Expr{}
 	ast.PreorderStack(fn.Body, nil, func(n ast.Node, stack []ast.Node) bool {
-		at, targets := n, targetsOf(n)
+		at := n
+		targets := targetsOf(n)
 		for _, outer := range stack[max(0, len(stack)-3):] { // a call that is a statement
 			if _, ok := outer.(*ast.ExprStmt); ok {
 				at = outer

@@ -18,7 +18,8 @@ var writerFirst = map[string]int{"log.New": 3, "log.SetOutput": 1,
 // prints sends what the file prints or logs into the trace as well. own has the names that the
 // package declares in place of the built-in print and println.
 func (f *file) prints(own map[string]bool) {
-	before, fmtName := len(f.edits), ""
+	before := len(f.edits)
+	fmtName := ""
 	ast.Inspect(f.File, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.SelectorExpr:
@@ -76,7 +77,8 @@ func isPrint(id *ast.Ident) bool { return id.Name == "print" || id.Name == "prin
 // ownPrints returns which of print and println the files mention without calling it. That is not
 // possible with a built-in function, so they declare it.
 func ownPrints(files []*file) map[string]bool {
-	own, called := map[string]bool{}, map[ast.Node]bool{}
+	own := map[string]bool{}
+	called := map[ast.Node]bool{}
 	for _, f := range files {
 		ast.Inspect(f.File, func(n ast.Node) bool {
 			if call, ok := n.(*ast.CallExpr); ok {

@@ -41,7 +41,7 @@ func TellSaves(sources map[string][]byte, hook string, others ...string) map[str
 		return nil
 	}
 	for _, fn := range p.bodies {
-		if p.hidesLock(fn) || !p.helpers[fn] && !p.readers[fn] && !p.tell(fn) {
+		if p.hidesLock(fn) || (!p.helpers[fn] && !p.readers[fn] && !p.tell(fn)) {
 			return nil
 		}
 	}
@@ -65,7 +65,8 @@ func TellSaves(sources map[string][]byte, hook string, others ...string) map[str
 
 // tell adds calls of Saved to a function, and reports whether they follow all its writes.
 func (p *persister) tell(fn function) bool {
-	writes, locks := p.writesIn(fn, nil), p.locks(fn)
+	writes := p.writesIn(fn, nil)
+	locks := p.locks(fn)
 	saved := func(x ast.Expr) string {
 		p.told = true
 		return fmt.Sprintf("labadapt.Saved(%s)", p.pointer(x))
@@ -109,7 +110,8 @@ func (p *persister) tell(fn function) bool {
 				continue
 			}
 			// Adjacent writes are one save, such as those of the state and the snapshot.
-			if delete(writes, s); i+1 == len(list) || writes[list[i+1]] == nil {
+			delete(writes, s)
+			if i+1 == len(list) || writes[list[i+1]] == nil {
 				fn.file.insert(s.End(), "; "+saved(to))
 			}
 		}
@@ -134,13 +136,13 @@ func (p *persister) hidesLock(fn function) (hides bool) {
 	for n := range ast.Preorder(fn.Body) {
 		switch n := n.(type) {
 		case *ast.UnaryExpr:
-			hides = hides || n.Op == token.AND && p.owner(n.X) != nil
+			hides = hides || (n.Op == token.AND && p.owner(n.X) != nil)
 		case *ast.SelectorExpr: // an alias of a lock that the Persister points to
-			hides = hides || isLocking(n.Sel.Name) && p.variable(n.X) != nil && p.isStored(n.X)
+			hides = hides || (isLocking(n.Sel.Name) && p.variable(n.X) != nil && p.isStored(n.X))
 		case *ast.CallExpr:
 			callee, ok := p.called(n)
-			hides = hides || ok && (p.self(callee) != nil || p.locks(callee) != nil) &&
-				(p.returnsFunc(callee) || slices.ContainsFunc(n.Args, isFunc))
+			hides = hides || (ok && (p.self(callee) != nil || p.locks(callee) != nil) &&
+				(p.returnsFunc(callee) || slices.ContainsFunc(n.Args, isFunc)))
 		}
 	}
 	return hides && p.self(fn) == nil

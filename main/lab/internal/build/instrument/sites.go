@@ -106,7 +106,8 @@ func (f *file) statement(s ast.Stmt, previous, following place) {
 	}
 	op, ok := f.operationIn(s)
 	if f.writesUnguarded(s) {
-		op, ok = operation{place{"a write", s.Pos()}, true, false}, true
+		op = operation{place{"a write", s.Pos()}, true, false}
+		ok = true
 	}
 	if ok && op.before {
 		f.insert(s.Pos(), "labstall.At("+f.site(op.place, false, previous)+"); ")

@@ -170,7 +170,7 @@ func partsOf(s ast.Node) iter.Seq[ast.Node] {
 			case nil, *ast.BlockStmt, *ast.FuncLit:
 				return false
 			}
-			if _, isIf := n.(*ast.IfStmt); isIf && n != s || loop != nil && n == loop.Post {
+			if _, isIf := n.(*ast.IfStmt); (isIf && n != s) || (loop != nil && n == loop.Post) {
 				return false
 			}
 			parts = append(parts, n)
@@ -196,7 +196,8 @@ var sorting = regexp.MustCompile(`^(sort\.(Ints|Strings)|slices\.Sort)$`)
 // dependsOnOrder reports whether the result of a loop may depend on the order of its rounds: it
 // leaves early, or keeps a value of one round in an outer variable that is not sorted afterwards.
 func (f *file) dependsOnOrder(loop *ast.RangeStmt) bool {
-	inner, sorted := declaredIn(loop), map[string]bool{}
+	inner := declaredIn(loop)
+	sorted := map[string]bool{}
 	for n := range ast.Preorder(f.body) {
 		if call, ok := n.(*ast.CallExpr); ok && n.Pos() > loop.End() && len(call.Args) == 1 &&
 			sorting.MatchString(types.ExprString(call.Fun)) {

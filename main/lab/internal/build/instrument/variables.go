@@ -130,7 +130,7 @@ func (p *program) holdsState(x ast.Expr) bool {
 	if ok {
 		_, ok = t.Elem().Underlying().(*types.Struct)
 	}
-	return ok && p.state[t.Elem()] || p.servers[p.typeOf(x)]
+	return (ok && p.state[t.Elem()]) || p.servers[p.typeOf(x)]
 }
 
 // stateOf returns the field of state or the global variable that x is, or is a part of. Otherwise
@@ -151,8 +151,8 @@ func (p *program) stateOf(x ast.Expr, indirect bool) *types.Var {
 	_, star := x.(*ast.StarExpr)
 	outer := p.stateOf(whole, indirect || star || p.refers(whole))
 	if s, ok := x.(*ast.SelectorExpr); ok && p.variable(s.Sel) != nil &&
-		(outer != nil || p.holdsState(whole) || indirect && p.state[p.typeOf(whole)] &&
-			p.isReceiver(whole)) {
+		(outer != nil || p.holdsState(whole) || (indirect && p.state[p.typeOf(whole)] &&
+			p.isReceiver(whole))) {
 		return p.variable(s.Sel)
 	}
 	return outer
@@ -257,7 +257,8 @@ func (f *file) reads(list ...ast.Expr) (all keys) {
 
 func (f *file) addReads(all *keys, n ast.Node, depth int) {
 	const deepest = 3
-	methods, wholes := map[ast.Node]bool{}, map[ast.Node]bool{}
+	methods := map[ast.Node]bool{}
+	wholes := map[ast.Node]bool{}
 	ast.Inspect(n, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.ExprStmt: // it locks or logs
@@ -280,7 +281,8 @@ func (f *file) addReads(all *keys, n ast.Node, depth int) {
 			if v := f.stateOf(x, f.refers(x)); v != nil {
 				all.add(f.stateKey(v))
 			}
-			if wholes[wholeOf(x)] = !methods[n]; depth == 0 && !methods[n] && !wholes[n] {
+			wholes[wholeOf(x)] = !methods[n]
+			if depth == 0 && !methods[n] && !wholes[n] {
 				all.add(f.localKey(x))
 			}
 		}

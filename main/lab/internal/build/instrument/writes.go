@@ -64,7 +64,8 @@ func (f *file) writesOf(n ast.Node) []write {
 		return assignments(n)
 	}
 	var changed []ast.Expr
-	name, method := lastName(call.Fun), wholeOf(call.Fun)
+	name := lastName(call.Fun)
+	method := wholeOf(call.Fun)
 	switch fn, own := f.callee(call); {
 	case own:
 		args := call.Args
@@ -212,10 +213,12 @@ func (f *file) writeNotes(n ast.Node) (all []note) {
 		if _, element := w.target.(*ast.IndexExpr); w.updates || element {
 			t.reads.add(f.reads(w.target)...)
 		}
-		state, key := f.stateOf(w.target, w.indirect), f.localKey(w.target)
+		state := f.stateOf(w.target, w.indirect)
+		key := f.localKey(w.target)
 		switch {
 		case f.inReply(w.target):
-			t.kind, t.on = "fill", keys{key}
+			t.kind = "fill"
+			t.on = keys{key}
 		case state != nil:
 			t.kind, t.what, t.on = "write", state.Name(), keys{f.stateKey(state)}
 		case key != "":
@@ -226,7 +229,7 @@ func (f *file) writeNotes(n ast.Node) (all []note) {
 		if pointer, ok := whole.(*types.Pointer); ok && w.indirect {
 			whole = pointer.Elem()
 		}
-		if star, ok := w.target.(*ast.StarExpr); state != nil || ok && f.holdsState(star.X) {
+		if star, ok := w.target.(*ast.StarExpr); state != nil || (ok && f.holdsState(star.X)) {
 			for _, field := range fieldsOf(whole) {
 				t.kind = "write"
 				t.on.add(f.stateKey(field))
@@ -256,7 +259,9 @@ func (f *file) literalNotes(x ast.Expr, local string) (all []note) {
 	for i, value := range literal.Elts {
 		field := s.Field(i)
 		if pair, ok := value.(*ast.KeyValueExpr); ok {
-			if field, value = f.variable(pair.Key), pair.Value; field == nil {
+			field = f.variable(pair.Key)
+			value = pair.Value
+			if field == nil {
 				continue
 			}
 		}
@@ -278,7 +283,7 @@ func (f *file) inReply(x ast.Expr) bool {
 			return true
 		} else if id, ok := x.(*ast.Ident); ok {
 			return f.replies[typeName(f.locals[id.Name])] ||
-				isHandler(f.fn) && rootName(parameters(f.fn.Type.Params)[1]) == id.Name
+				(isHandler(f.fn) && rootName(parameters(f.fn.Type.Params)[1]) == id.Name)
 		}
 	}
 	return false

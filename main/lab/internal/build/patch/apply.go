@@ -53,7 +53,8 @@ func (t target) edits(hunks []*gitdiff.TextFragment) ([]edit, error) {
 		if err != nil {
 			return nil, hunkError(i, hunk, err)
 		}
-		shifted, done = at-expected, at
+		shifted = at - expected
+		done = at
 		add := func(e edit, extend bool) {
 			if last := len(edits) - 1; extend {
 				edits[last].to, edits[last].fresh = e.to, append(edits[last].fresh, e.fresh...)
@@ -66,17 +67,20 @@ func (t target) edits(hunks []*gitdiff.TextFragment) ([]edit, error) {
 			e := edit{from: done, to: done}
 			if line.Old() {
 				place := places[0]
-				if places = places[1:]; place == ignored {
+				places = places[1:]
+				if place == ignored {
 					continue
 				}
-				e.from, e.to = place, place+1
+				e.from = place
+				e.to = place + 1
 			} else {
 				e.fresh = []string{line.Line}
 			}
 			if line.Op != gitdiff.OpContext {
 				add(e, changing)
 			}
-			done, changing = e.to, line.Op != gitdiff.OpContext
+			done = e.to
+			changing = line.Op != gitdiff.OpContext
 		}
 	}
 	return edits, nil

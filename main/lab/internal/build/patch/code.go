@@ -54,7 +54,8 @@ func (t target) code(lines []string) (codes []string, at []int) {
 			indent := line[:len(line)-len(strings.TrimLeft(line, "\t"))]
 			line = indent + strings.Join(strings.Fields(line), " ")
 		}
-		codes, at = append(codes, line), append(at, i)
+		codes = append(codes, line)
+		at = append(at, i)
 	}
 	return codes, at
 }

@@ -23,7 +23,8 @@ const Chosen = "LAB_PATCH"
 // and change nothing but the bodies of functions, and imports. For root, scratch and the overlay
 // see [Patch.Overlay].
 func Merge(root, scratch string, patches []*Patch) (overlay string, merged []bool, err error) {
-	originals, versions := map[string]string{}, make([]map[string]string, len(patches))
+	originals := map[string]string{}
+	versions := make([]map[string]string, len(patches))
 	for i, p := range patches {
 		if texts, err := p.texts(root); err == nil {
 			versions[i] = texts
@@ -153,7 +154,8 @@ func (s *source) add(path string, patched *source, n int) {
 		if text == s.text[b.from:b.to] {
 			continue
 		}
-		if text = p.nested(text, n); p.decl.Type.Results == nil {
+		text = p.nested(text, n)
+		if p.decl.Type.Results == nil {
 			text += "\nreturn\n"
 		}
 		b.patched += fmt.Sprintf("if labPatch == %d {%s%s}\n", n, p.directive(path), text)

@@ -64,7 +64,8 @@ func (p *Patch) Overlay(root, scratch string) (string, error) {
 func (p *Patch) texts(root string) (map[string]string, error) {
 	texts := map[string]string{}
 	err := p.each(root, func(path string, f *gitdiff.File, t target) (err error) {
-		if texts[path] = ""; !f.IsDelete {
+		texts[path] = ""
+		if !f.IsDelete {
 			texts[path], err = t.apply(f.TextFragments)
 		}
 		return err

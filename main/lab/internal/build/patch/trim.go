@@ -17,7 +17,9 @@ func (p *Patch) Trim(root string) (string, error) {
 	out := p.Preamble
 	err := p.each(root, func(_ string, f *gitdiff.File, t target) error {
 		name := filepath.ToSlash(stripPrefix(f))
-		before, after, hunks := "a/"+name, "b/"+name, f.TextFragments
+		before := "a/" + name
+		after := "b/" + name
+		hunks := f.TextFragments
 		switch {
 		case f.IsNew:
 			before = "/dev/null"
@@ -53,10 +55,12 @@ func (p *Patch) CheckTrimmed(root string) error {
 			if !x.unique(old) {
 				return hunkError(i, hunk, errors.New("its code does not identify one place"))
 			}
-			places, last := x.find(old, 0)[0], len(old)-1
-			leads, trails := hunk.LeadingContext > 0, hunk.TrailingContext > 0
-			if leads && places[0] == ignored || trails && places[last] == ignored ||
-				leads && trails && (x.unique(old[1:]) || x.unique(old[:last])) {
+			places := x.find(old, 0)[0]
+			last := len(old) - 1
+			leads := hunk.LeadingContext > 0
+			trails := hunk.TrailingContext > 0
+			if (leads && places[0] == ignored) || (trails && places[last] == ignored) ||
+				(leads && trails && (x.unique(old[1:]) || x.unique(old[:last]))) {
 				return hunkError(i, hunk, errors.New("it has more context than it needs"))
 			}
 		}
@@ -101,7 +105,8 @@ func (x index) hunks(edits []edit) (hunks []*gitdiff.TextFragment) {
 			done = e.to
 		}
 		add(gitdiff.OpContext, x.lines[done:s.to])
-		if h.NewPosition = h.OldPosition + grown; h.NewLines == 0 {
+		h.NewPosition = h.OldPosition + grown
+		if h.NewLines == 0 {
 			h.NewPosition-- // an empty range is named by the line before it
 		}
 		grown += h.NewLines - h.OldLines
@@ -113,11 +118,15 @@ func (x index) hunks(edits []edit) (hunks []*gitdiff.TextFragment) {
 // widen returns the cheapest unique range of lines that includes the given one. In a tie it
 // prefers leading context, which tends to say where the change is.
 func (x index) widen(from, to int) (int, int) {
-	least, bestFrom, bestTo := math.MaxInt, 0, len(x.lines)
+	least := math.MaxInt
+	bestFrom := 0
+	bestTo := len(x.lines)
 	for lo, before := from, 0; lo >= 0 && before <= least; lo-- {
 		for hi, cost := to, before; hi <= len(x.lines) && cost <= least; hi++ {
 			if x.unique(x.lines[lo:hi]) {
-				least, bestFrom, bestTo = cost, lo, hi
+				least = cost
+				bestFrom = lo
+				bestTo = hi
 				break
 			}
 			cost += x.cost(hi)

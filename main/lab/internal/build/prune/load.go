@@ -79,7 +79,8 @@ func (p *Program) check(pkg *Package, prunable bool) (err error) {
 		if err != nil && prunable {
 			return err
 		}
-		if trees = append(trees, f.syntax); prunable {
+		trees = append(trees, f.syntax)
+		if prunable {
 			pkg.files = append(pkg.files, f)
 		}
 	}

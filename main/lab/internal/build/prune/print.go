@@ -18,7 +18,8 @@ import (
 // Prune returns what is left of the prunable packages, by file path. A package with files for
 // other platforms stays whole or not at all, since there is no telling what those need.
 func (p *Program) Prune(rules Rules) (left map[string][]byte, err error) {
-	w, left := p.walk(rules), map[string][]byte{}
+	w := p.walk(rules)
+	left = map[string][]byte{}
 	for pkg := range w.reached {
 		for _, f := range pkg.files {
 			if !slices.ContainsFunc(f.syntax.Decls, func(d ast.Decl) bool { return w.kept[d] }) {

@@ -114,7 +114,7 @@ func (w *walk) needs(d *declaration) bool {
 		return false
 	}
 	name := d.Decl.(*ast.FuncDecl).Name
-	return name.IsExported() && w.Reflected(path, d.names[0]) ||
+	return (name.IsExported() && w.Reflected(path, d.names[0])) ||
 		slices.Contains([]string{"Is", "As", "Unwrap"}, name.Name) || // package errors calls them
 		slices.ContainsFunc(w.interfaces[name.Name], func(i *types.Interface) bool {
 			return hasMethods(d.receiver, i)

@@ -63,7 +63,8 @@ func hooked(path string, hooks []hook) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	source, blocks := string(text), blocksOf(text)
+	source := string(text)
+	blocks := blocksOf(text)
 	edits := make([]edit, len(hooks))
 	for i, h := range hooks {
 		if edits[i], err = h.locate(source, blocks); err != nil {

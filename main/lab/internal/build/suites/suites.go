@@ -239,7 +239,9 @@ func (c *Catalog) lab(arg string) (s Suite, scenario string, found bool) {
 	for _, lab := range c.Labs {
 		rest, ok := strings.CutPrefix(arg+"/", lab.Name+"/")
 		if ok && len(lab.Name) > len(s.Name) { // raft/rsm is no scenario of raft
-			s, scenario, found = lab, strings.TrimSuffix(rest, "/"), true
+			s = lab
+			scenario = strings.TrimSuffix(rest, "/")
+			found = true
 		}
 	}
 	return s, scenario, found
@@ -254,7 +256,9 @@ func (c *Catalog) other(ctx context.Context, arg string) (s Suite, scenario stri
 	for _, also := range c.Also {
 		rest, ok := strings.CutPrefix(arg+"/", also.Name+"/")
 		if _, err := os.Stat(also.Name); ok && err != nil && len(also.Name) > len(s.Name) {
-			s, scenario, found = also, strings.TrimSuffix(rest, "/"), true
+			s = also
+			scenario = strings.TrimSuffix(rest, "/")
+			found = true
 		}
 	}
 	return s, scenario, found
@@ -273,10 +277,11 @@ func (c *Catalog) resolveDir(ctx context.Context, arg string) (Suite, string, er
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		above, last := filepath.Split(dir)
 		if info, err := os.Stat(filepath.Clean(above)); err != nil || !info.IsDir() ||
-			!strings.HasPrefix(last, "Test") && !IsPattern(last) && !hasTestFiles(above) {
+			(!strings.HasPrefix(last, "Test") && !IsPattern(last) && !hasTestFiles(above)) {
 			return Suite{}, "", fmt.Errorf("no directory %s", dir)
 		}
-		dir, scenario = strings.TrimRight(above, "/"), last
+		dir = strings.TrimRight(above, "/")
+		scenario = last
 	}
 	abs, err := filepath.Abs(dir)
 	if err == nil && c.isNewer(abs) {

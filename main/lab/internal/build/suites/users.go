@@ -19,13 +19,17 @@ func (c *Catalog) OfUser(ctx context.Context, root, cwd, arg string) (all []Suit
 	if err := c.LoadNewer(ctx); err != nil {
 		return nil, "", err
 	}
-	labs, wanted := c.Labs, []string{kit}
+	labs := c.Labs
+	wanted := []string{kit}
 	lab, scenario, named := c.lab(strings.Replace(arg, "raft1", "raft", 1))
 	if l, rest, ok := c.lab(arg); ok {
-		lab, scenario, named = l, rest, true
+		lab = l
+		scenario = rest
+		named = true
 	}
 	if named {
-		labs, wanted = []Suite{lab}, nil
+		labs = []Suite{lab}
+		wanted = nil
 	} else {
 		scenario = strings.TrimPrefix(arg, "*/")
 	}
@@ -54,7 +58,8 @@ func (c *Catalog) OfUser(ctx context.Context, root, cwd, arg string) (all []Suit
 		if !isDir(name) {
 			name = "./" + name
 		}
-		if all = append(all, c.suiteIn(name, p)); filepath.IsLocal(rel) {
+		all = append(all, c.suiteIn(name, p))
+		if filepath.IsLocal(rel) {
 			near = append(near, all[len(all)-1])
 		}
 	}

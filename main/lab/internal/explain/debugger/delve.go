@@ -79,7 +79,9 @@ func (s Session) Run(ctx context.Context, in io.Reader, out io.Writer) error {
 	cmd := exec.CommandContext(ctx, dlv, append([]string{"exec", s.Binary.Path, "--init", script,
 		"--wd", s.Binary.Dir, "--allow-non-terminal-interactive", "--"}, s.args()...)...)
 	cmd.Env = append(os.Environ(), s.env()...)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = in, out, out
+	cmd.Stdin = in
+	cmd.Stdout = out
+	cmd.Stderr = out
 	if err := cmd.Start(); err != nil {
 		return err
 	}

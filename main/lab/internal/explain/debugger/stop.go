@@ -33,7 +33,9 @@ func AtFailure(t *trace.Trace) (Stop, error) {
 	if t.Footer == nil || t.Footer.OK {
 		return Stop{}, errors.New("no check fails, so say where to stop: -at N")
 	}
-	events, at, check := history(t), t.Footer.At, t.Footer.Check
+	events := history(t)
+	at := t.Footer.At
+	check := t.Footer.Check
 	if i := slices.IndexFunc(t.Story,
 		func(line trace.Told) bool { return line.Who == "BROKEN" }); i >= 0 {
 		at, check = t.Story[i].At, t.Story[i].Text

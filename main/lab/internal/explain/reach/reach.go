@@ -26,7 +26,8 @@ type Gap struct {
 // unless every seed has told what it has run.
 func Gaps(tallies []*runner.Tally) []Gap {
 	// A package may be in several binaries: a store's seeds run its Raft, too.
-	ran, seeds := map[instrument.Spot]int{}, map[string]int{}
+	ran := map[instrument.Spot]int{}
+	seeds := map[string]int{}
 	byBinary := map[string][]*runner.Tally{}
 	for _, t := range tallies {
 		b := t.Job.Binary
@@ -71,9 +72,12 @@ type search struct {
 }
 
 func (s *search) run() {
-	s.inner, s.functions, s.seen = map[int][]int{}, map[string][]int{}, map[int]bool{}
+	s.inner = map[int][]int{}
+	s.functions = map[string][]int{}
+	s.seen = map[int]bool{}
 	for i, b := range s.blocks {
-		if s.inner[b.Parent] = append(s.inner[b.Parent], i); b.Kind == instrument.Function {
+		s.inner[b.Parent] = append(s.inner[b.Parent], i)
+		if b.Kind == instrument.Function {
 			s.functions[b.Name] = append(s.functions[b.Name], i)
 		}
 	}
@@ -89,7 +93,7 @@ func (s *search) run() {
 func (s *search) visit(i int) (size int) {
 	b := s.blocks[i]
 	n := s.ran[b.Spot]
-	if s.seen[i] || !s.scope.has(b) || n == 0 && b.Routine || s.isRare(b) && s.isUnasked(b) {
+	if s.seen[i] || !s.scope.has(b) || (n == 0 && b.Routine) || (s.isRare(b) && s.isUnasked(b)) {
 		return 0
 	}
 	s.seen[i], size = true, b.Size
@@ -102,7 +106,7 @@ func (s *search) visit(i int) (size int) {
 		}
 	}
 	isFirst := b.Parent < 0 || !s.isRare(s.blocks[b.Parent]) ||
-		n == 0 && s.ran[s.blocks[b.Parent].Spot] > 0
+		(n == 0 && s.ran[s.blocks[b.Parent].Spot] > 0)
 	if s.isRare(b) && isFirst && !b.Routine {
 		s.gaps[b.Spot] = Gap{b.Spot, n, size}
 	}
@@ -115,8 +119,8 @@ func (s *search) isRare(b instrument.Block) bool { return s.ran[b.Spot]*rareIn <
 // isUnasked reports whether a block's condition, or a function that it calls, belongs to a part of
 // the lab that the run has not tested.
 func (s *search) isUnasked(b instrument.Block) bool {
-	return s.scope.isUnasked(b.Guard) || b.Kind != instrument.Function &&
+	return s.scope.isUnasked(b.Guard) || (b.Kind != instrument.Function &&
 		slices.ContainsFunc(b.Uses, func(name string) bool {
 			return s.functions[name] != nil && s.scope.isUnasked(name)
-		})
+		}))
 }

@@ -41,7 +41,8 @@ type scope struct {
 
 // scopeOf returns the scope of the tallies of one binary.
 func scopeOf(tallies []*runner.Tally) scope {
-	s, first := scope{binary: tallies[0].Job.Binary}, tallies[0].Job.Scenario
+	s := scope{binary: tallies[0].Job.Binary}
+	first := tallies[0].Job.Scenario
 	for _, topic := range topics {
 		about := func(t *runner.Tally) bool {
 			sc := t.Job.Scenario

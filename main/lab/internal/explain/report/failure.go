@@ -38,7 +38,8 @@ func Rows(text string) (n int) {
 // fieldsOf returns the fields of a failure's report, with those that triage has found. There is
 // always a field "again" if the failure has a command.
 func fieldsOf(out screen.Screen, f *runner.Failure) []contract.Field {
-	r, seen := *f.Report(), f.Seen
+	r := *f.Report()
+	seen := f.Seen
 	if f.HintsHaveSeen {
 		seen = contract.Message{}
 	}
@@ -127,9 +128,12 @@ func fail(out screen.Screen) string { return out.Paint(screen.Bad, out.Say("FAIL
 
 // title returns the line above a failure.
 func title(out screen.Screen, f runner.FailedSeed) string {
-	t, known, sameRule := f.Tally, 0, 0
+	t := f.Tally
+	known := 0
+	sameRule := 0
 	for _, o := range t.Failures() {
-		if known += 1 + o.Alike; o.Rule() == f.Rule() {
+		known += 1 + o.Alike
+		if o.Rule() == f.Rule() {
 			sameRule += 1 + o.Alike
 		}
 	}
@@ -169,7 +173,8 @@ func alike(out screen.Screen, g runner.Group) string {
 	for _, f := range g[1:] {
 		names = append(names, fmt.Sprintf("%s(%d)", f.Tally.Job.Scenario.Name, f.Seed))
 	}
-	if slices.Sort(names); names == nil {
+	slices.Sort(names)
+	if names == nil {
 		return ""
 	}
 	fact := contract.Say("with the same check and place in the code")

@@ -46,7 +46,7 @@ func ForPage(out screen.Screen, f *runner.Failure, t *trace.Trace) *playpage.Fai
 // breakingEvent returns the number of the event that broke a report's rule, or -1 if none did.
 func breakingEvent(r *contract.Report, t *trace.Trace) int {
 	first := cmp.Or(t.Footer, &trace.Footer{}).Failure
-	if first == nil || first.Check != r.Check || r.Kind != "" && r.Kind != contract.Safety {
+	if first == nil || first.Check != r.Check || (r.Kind != "" && r.Kind != contract.Safety) {
 		return -1
 	} else if first.Check != t.Footer.Check { // the run went on
 		return first.Event
@@ -61,7 +61,7 @@ func breakingEvent(r *contract.Report, t *trace.Trace) int {
 		if e.Seq <= first.Event && e.Kind != trace.Shown {
 			// A check that follows an event, but blames no node or answer, may have found old
 			// damage.
-			if e.At < t.Footer.At || r.Nodes == nil && e.Kind != trace.KindReturn {
+			if e.At < t.Footer.At || (r.Nodes == nil && e.Kind != trace.KindReturn) {
 				break
 			}
 			return e.Seq

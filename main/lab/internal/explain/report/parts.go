@@ -46,7 +46,8 @@ func (v *Verdict) standingOf(l Lab, part string) (s standing) {
 		t := v.tallyOf(l, sc)
 		reduced := slices.ContainsFunc(t.Missed(),
 			func(piece contract.Part) bool { return !slices.Contains(later, piece) })
-		s.all, s.seeds = s.all+1, s.seeds+t.Done-t.Untried
+		s.all = s.all + 1
+		s.seeds = s.seeds + t.Done - t.Untried
 		s.failed = s.failed || t.Red()
 		s.unfinished = s.unfinished || !t.OK()
 		s.unwritten = s.unwritten || sc.Cause == contract.Unwritten
@@ -101,7 +102,8 @@ func (v *Verdict) printParts(out screen.Screen) {
 	for _, l := range v.Labs {
 		t.Row(table.Cell{Text: l.Scenarios[0].Suite, Style: screen.Bold})
 		for _, part := range grade.PartsOf(l.Scenarios[0]) {
-			s, course := v.standingOf(l, part.Name), ""
+			s := v.standingOf(l, part.Name)
+			course := ""
 			if s.course > 0 {
 				course = out.Say("%d of %d passed", s.coursePassed, s.course)
 			}

@@ -61,7 +61,8 @@ func printCauses(out screen.Screen, groups []runner.Group) {
 	var rows [][3]string
 	widest := 0
 	for i, g := range groups {
-		number, place := fmt.Sprint(i+1), g[0].Place
+		number := fmt.Sprint(i + 1)
+		place := g[0].Place
 		for _, part := range g.ByRule() {
 			what := out.Say("%s (%s)", headline(out, part[0].Failure), seedsIn(part))
 			rows, widest = append(rows, [3]string{number, what, place}),
@@ -69,7 +70,8 @@ func printCauses(out screen.Screen, groups []runner.Group) {
 			number, place = "", ""
 		}
 		for _, f := range g.Sequels(groups) {
-			if place = ""; f.Report().Then != nil { // shrinking may have replaced the report
+			place = ""
+			if f.Report().Then != nil { // shrinking may have replaced the report
 				place = runner.PlaceOf(f.Report().Then)
 			}
 			what := out.Say("later in a run, this check fails: %s", out.Words.Of(f.Symptom().Then))
@@ -107,7 +109,8 @@ func Alone(t *runner.Tally) string {
 	if t.First == nil {
 		return fmt.Sprintf("\n%s %s\n%s\n", fail(out), nameOf(t), t.Vacuous())
 	}
-	f, r := *t.First, *t.First.Report()
+	f := *t.First
+	r := *t.First.Report()
 	r.More = slices.DeleteFunc(slices.Clone(r.More), func(x contract.Field) bool {
 		return x.Label == contract.AgainField || x.Label == contract.WholeField
 	})

@@ -120,7 +120,8 @@ func (v *Verdict) times(all runner.Sums) contract.Message {
 
 // reduced says how many scenarios have done without a part. It is empty if none has.
 func reduced(tallies []*runner.Tally) (m contract.Message) {
-	n, missed := 0, map[contract.Part]bool{}
+	n := 0
+	missed := map[contract.Part]bool{}
 	for _, t := range tallies {
 		for _, part := range t.Missed() {
 			missed[part] = true

@@ -24,7 +24,8 @@ func (v *Verdict) printTable(out screen.Screen) {
 		table.Column{Head: out.Say("messages"), Right: true, Spare: true},
 		table.Column{Head: out.Say("lost"), Right: true, Spare: true},
 		table.Column{Head: out.Say("faults"), Right: true, Spare: true})
-	suite, notRun := "", v.notRun()
+	suite := ""
+	notRun := v.notRun()
 	for _, tally := range v.Tallies {
 		if slices.Contains(notRun, tally) ||
 			slices.ContainsFunc(v.Labs, func(l Lab) bool { return l.Has(tally) }) {

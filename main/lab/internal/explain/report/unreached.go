@@ -19,14 +19,17 @@ const neverLines, rareLines = 3, 2
 // printUnreached names the largest gaps of the run.
 func (v *Verdict) printUnreached(out screen.Screen) {
 	var never, rare []string
-	few, seeds, root := 0, v.total().Done, ""
+	few := 0
+	seeds := v.total().Done
+	root := ""
 	for _, g := range v.Unreached {
 		if b := v.Tallies[0].Job.Binary; filepath.Dir(g.File) != b.Dir {
 			root = cmp.Or(b.Code, b.Module, filepath.Dir(b.Dir)) // labs have files of one name
 		}
 	}
 	for _, g := range v.Unreached {
-		if few = max(few, g.Seeds); g.Seeds == 0 {
+		few = max(few, g.Seeds)
+		if g.Seeds == 0 {
 			never = append(never, nameOfGap(out, g, root))
 		} else {
 			rare = append(rare, nameOfGap(out, g, root))

@@ -167,7 +167,8 @@ func (v *Verdict) Print(out screen.Screen) {
 	v.printCourse(out)
 	v.printChanges(out)
 	if v.Users && v.Err() == nil {
-		if v.printUnreached(out); !v.Race {
+		v.printUnreached(out)
+		if !v.Race {
 			fmt.Fprintln(out, RacesUnseen(out))
 		} else if suites := v.unsought(); suites != nil {
 			fmt.Fprintln(out, out.Say("Most data races show only in scenarios such as "+
@@ -182,7 +183,7 @@ func (v *Verdict) unsought() []string {
 	sought := map[string]bool{}
 	for _, t := range v.Tallies {
 		sc := t.Job.Scenario
-		sought[sc.Suite] = sought[sc.Suite] || sc.Races && t.Done > t.Untried
+		sought[sc.Suite] = sought[sc.Suite] || (sc.Races && t.Done > t.Untried)
 	}
 	maps.DeleteFunc(sought, func(_ string, done bool) bool { return done })
 	return slices.Sorted(maps.Keys(sought))

@@ -36,7 +36,8 @@ func (p *Progress) PrintLead(out screen.Screen) {
 	if i < 1 || p.steps[i-1].state != green {
 		return
 	}
-	done, s := p.steps[i-1], p.steps[i]
+	done := p.steps[i-1]
+	s := p.steps[i]
 	fmt.Fprintf(out, "\n%s\n%s\n", out.Paint(screen.Good,
 		out.Say("Step %d of part %s is green: %s", done.Number, done.part.As, done.Title)),
 		out.Say("The report below is about step %d of part %s: %s", s.Number, s.part.As, s.Title))
@@ -147,7 +148,8 @@ func (p *Progress) inState(states ...state) (names []contract.Message) {
 		if _, err := strconv.Atoi(part.As); err == nil { // which would read as a count
 			name = contract.Say("part %s", part.As)
 		}
-		switch rest = rest[len(part.Steps):]; len(numbers) {
+		rest = rest[len(part.Steps):]
+		switch len(numbers) {
 		case 0:
 		case len(part.Steps):
 			names = append(names, name)

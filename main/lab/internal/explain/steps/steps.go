@@ -69,7 +69,7 @@ func New(parts []skeleton.Part, scenarios []testbin.Scenario) *Progress {
 
 // has reports whether a step needs a scenario to pass.
 func (s *step) has(sc testbin.Scenario) bool {
-	return s.Whole && grade.Tests(s.part.Name, sc) || s.names(sc)
+	return (s.Whole && grade.Tests(s.part.Name, sc)) || s.names(sc)
 }
 
 // names reports whether a step has a scenario's name, or a pattern for it.
@@ -186,7 +186,8 @@ func (p *Progress) Relapse(t *runner.Tally) {
 // the first part and no others.
 func (p *Progress) PassedAsProcesses() {
 	for _, s := range p.steps {
-		if s.state = untested; s.part == p.steps[0].part {
+		s.state = untested
+		if s.part == p.steps[0].part {
 			s.state = green
 		}
 	}

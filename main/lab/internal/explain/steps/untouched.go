@@ -15,11 +15,12 @@ import (
 // Untouched reports whether the Go files of a module are still those of its skeleton, but for
 // comments and layout.
 func Untouched(dir, lab string) bool {
-	module, untouched := os.DirFS(dir), false
+	module := os.DirFS(dir)
+	untouched := false
 	_ = fs.WalkDir(module, ".", func(name string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
-		case e.IsDir() && (name != "." && e.Name()[0] == '.' || name == course.Earlier):
+		case e.IsDir() && ((name != "." && e.Name()[0] == '.') || name == course.Earlier):
 			return fs.SkipDir
 		case strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go"):
 			text, err := fs.ReadFile(module, name)

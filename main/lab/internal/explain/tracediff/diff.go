@@ -33,7 +33,8 @@ type Field struct{ Name, A, B string }
 // Diff returns the first difference between two traces at a level, with some events of context, or
 // nil if there is none.
 func Diff(a, b *trace.Trace, level Level, context int) *Divergence {
-	lanesA, lanesB := level.lanes(a), level.lanes(b)
+	lanesA := level.lanes(a)
+	lanesB := level.lanes(b)
 	var first *Divergence
 	for _, name := range keysOf(lanesA, lanesB) {
 		p := diffLane(lanesA[name], lanesB[name], level, context)
@@ -65,7 +66,8 @@ func diffLane(a, b []trace.Event, level Level, context int) *Divergence {
 	for i := max(0, n-context); i < n; i++ {
 		p.Common = append(p.Common, Row{&a[i], &b[i]})
 	}
-	a, b = a[n:min(len(a), n+context)], b[n:min(len(b), n+context)]
+	a = a[n:min(len(a), n+context)]
+	b = b[n:min(len(b), n+context)]
 	switch {
 	case len(a) == 0:
 		p.At = b[0].At
@@ -88,7 +90,8 @@ func align(a, b []trace.Event) []Row {
 	}
 	for i := len(a) - 1; i >= 0; i-- {
 		for j := len(b) - 1; j >= 0; j-- {
-			if length[i][j] = max(length[i+1][j], length[i][j+1]); sameApartFromTime(a[i], b[j]) {
+			length[i][j] = max(length[i+1][j], length[i][j+1])
+			if sameApartFromTime(a[i], b[j]) {
 				length[i][j] = length[i+1][j+1] + 1
 			}
 		}
@@ -100,8 +103,9 @@ func align(a, b []trace.Event) []Row {
 		case i < len(a) && j < len(b) && (sameApartFromTime(a[i], b[j]) ||
 			length[i+1][j+1] == length[i][j]): // they match, or neither has a counterpart
 			rows = append(rows, Row{&a[i], &b[j]})
-			i, j = i+1, j+1
-		case j == len(b) || i < len(a) && length[i+1][j] >= length[i][j+1]:
+			i = i + 1
+			j = j + 1
+		case j == len(b) || (i < len(a) && length[i+1][j] >= length[i][j+1]):
 			rows = append(rows, Row{A: &a[i]})
 			i++
 		default:
@@ -118,7 +122,8 @@ func fields(a, b trace.Event) []Field {
 	if a.Kind != b.Kind || a.Node != b.Node || a.To != b.To || a.Method != b.Method {
 		return nil
 	}
-	partsA, partsB := parts(a), parts(b)
+	partsA := parts(a)
+	partsB := parts(b)
 	var differ []Field
 	for _, name := range keysOf(partsA, partsB) {
 		if x, y := partsA[name], partsB[name]; x != y {

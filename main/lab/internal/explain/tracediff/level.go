@@ -51,7 +51,8 @@ func (l Level) sees(e trace.Event) bool {
 // Lacking explains which traces have no events at this level, such as those of an implementation
 // that does not report its state; "" if both have some.
 func (l Level) Lacking(a, b *trace.Trace) string {
-	hasA, hasB := slices.ContainsFunc(a.Events, l.sees), slices.ContainsFunc(b.Events, l.sees)
+	hasA := slices.ContainsFunc(a.Events, l.sees)
+	hasB := slices.ContainsFunc(b.Events, l.sees)
 	switch {
 	case !hasA && !hasB:
 		return "neither has any"

@@ -29,7 +29,7 @@ func Confirm(ctx context.Context, groups []runner.Group, jobs int, out screen.Sc
 		if !froze || !g[0].Frozen() {
 			workers.Go(func() error { confirm(ctx, g[0]); return nil })
 		}
-		froze = froze || g[0].Frozen() && !g[0].OverBudget()
+		froze = froze || (g[0].Frozen() && !g[0].OverBudget())
 	}
 	_ = workers.Wait()
 }
@@ -51,7 +51,8 @@ func confirm(ctx context.Context, failed runner.FailedSeed) {
 	defer cancel()
 	b.Traces = os.DevNull
 	res, out, err := b.RunSeed(ctx, test, f.Seed)
-	what, how := contract.Say("the seed"), difference(f, f.Digest, res, out)
+	what := contract.Say("the seed")
+	how := difference(f, f.Digest, res, out)
 	if err == nil && how.IsZero() && f.Shrunk != nil {
 		res, out, err = b.Replay(ctx, test, f.Shrunk.File)
 		what, how = contract.Say("the shrunk case"), difference(f, f.Shrunk.Digest, res, out)

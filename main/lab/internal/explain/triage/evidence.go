@@ -35,7 +35,8 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 			strings.Contains(f.Report().What.String(), fmt.Sprint(m.Seen.Text)) {
 			continue
 		}
-		f.Seen, f.HintsHaveSeen = seen(m), e.Steps == hints.Steps
+		f.Seen = seen(m)
+		f.HintsHaveSeen = e.Steps == hints.Steps
 		quoteFinding(ctx, f, *m.Seen)
 		return
 	}
@@ -51,8 +52,9 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 
 // quoteFinding adds to a report the lines that ran in the step of a finding.
 func quoteFinding(ctx context.Context, f runner.FailedSeed, seen evidence.Finding) {
-	r, b := f.Report(), f.Tally.Job.Binary
-	if seen.Moment.Node == "" || r.Code == nil || f.Shrunk == nil && isSlow(f) {
+	r := f.Report()
+	b := f.Tally.Job.Binary
+	if seen.Moment.Node == "" || r.Code == nil || (f.Shrunk == nil && isSlow(f)) {
 		return
 	}
 	dir, err := os.MkdirTemp(filepath.Dir(r.Trace), "quote-")

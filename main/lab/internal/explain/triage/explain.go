@@ -105,7 +105,8 @@ func (e *Explainer) addHints(ctx context.Context, sc testbin.Scenario, f *runner
 	if hint == nil {
 		return
 	}
-	if add("hint.broke", hint.What); e.Steps > 1 {
+	add("hint.broke", hint.What)
+	if e.Steps > 1 {
 		add("hint.rule", hint.Rule)
 	}
 	if e.Steps > 2 {
@@ -114,7 +115,8 @@ func (e *Explainer) addHints(ctx context.Context, sc testbin.Scenario, f *runner
 			add("hint.hint", say("hint.none"))
 		}
 		for i, m := range likely {
-			if add([]string{"hint.usually", "hint.or"}[min(i, 1)], m.Text); m.Seen != nil {
+			add([]string{"hint.usually", "hint.or"}[min(i, 1)], m.Text)
+			if m.Seen != nil {
 				add("hint.seen", seen(m))
 			} else {
 				const most = 70 // columns: the report has all of it

@@ -13,7 +13,8 @@ import (
 // detector records the run again. The new trace replaces the first only if both have the same
 // history.
 func addFields(ctx context.Context, f runner.FailedSeed) {
-	b, traced := f.Tally.Job.Binary, f.Report().Trace
+	b := f.Tally.Job.Binary
+	traced := f.Report().Trace
 	if b.WithoutRace == nil || f.Died() || traced == "" {
 		return
 	}

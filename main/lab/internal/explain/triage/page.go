@@ -92,7 +92,9 @@ func (e *Explainer) SavePage(ctx context.Context, path string, p Page, out scree
 func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, base string,
 	out screen.Screen) {
 	defer survive(f)
-	b, sc, r := f.Tally.Job.Binary, f.Tally.Job.Scenario, f.Report()
+	b := f.Tally.Job.Binary
+	sc := f.Tally.Job.Scenario
+	r := f.Report()
 	defer progress.Doing(out, out.Say("examining the failure of %s", sc.Name)).Stop()
 	noPage := func(err error) {
 		f.Missing = contract.Join("\n", f.Missing, contract.Say("there is no page: %v", err))
@@ -106,8 +108,10 @@ func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, base strin
 		return
 	}
 	base = cmp.Or(base, strings.TrimSuffix(r.Trace, ".jsonl"))
-	code, path := cmp.Or(b.Code, b.Module), base+".html"
-	if f.Log = SaveLog(t, base+".log"); f.Log.IsZero() && code != "" {
+	code := cmp.Or(b.Code, b.Module)
+	path := base + ".html"
+	f.Log = SaveLog(t, base+".log")
+	if f.Log.IsZero() && code != "" {
 		f.Log = contract.Say("no log lines: set Debug = true if you have DPrintf, " +
 			"or call log.Printf; run it again")
 	}

@@ -87,7 +87,8 @@ func testRaft(ctx context.Context, code string) (ended []*runner.Tally) {
 		tallies, _ := runner.Run(ctx, []runner.Job{{Binary: b, Scenario: sc, First: 1, Seeds: 1}},
 			runner.Options{Limit: min(left, raftPerTest)})
 		t := tallies[0]
-		if left -= t.CPU; t.Done > t.Untried && !t.Late {
+		left -= t.CPU
+		if t.Done > t.Untried && !t.Late {
 			ended = append(ended, t)
 		}
 	}

@@ -43,7 +43,8 @@ func AskOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Ta
 	own := ownTester{code: s.Code, jobs: jobs, out: out,
 		left: ownInAll, built: map[string]ownPackage{}}
 	defer own.close()
-	all, confirmed := map[*runner.Tally]grade.Opinion{}, false
+	all := map[*runner.Tally]grade.Opinion{}
+	confirmed := false
 	for _, f := range runner.MostTelling(tallies) {
 		t := f.Tally
 		if f.Failure != t.First {
@@ -84,8 +85,8 @@ func namesake(scenario string, tests []string) string {
 	}
 	part := course.PartLetter(scenario)
 	alike := slices.DeleteFunc(slices.Clone(tests), func(test string) bool {
-		return !course.SameTest(test, scenario) || part != "" &&
-			cmp.Or(course.PartLetter(test), part) != part
+		return !course.SameTest(test, scenario) || (part != "" &&
+			cmp.Or(course.PartLetter(test), part) != part)
 	})
 	if len(alike) > 1 { // a name without a part fits only if there is no other
 		alike = slices.DeleteFunc(alike,

@@ -60,7 +60,7 @@ func shrink(ctx context.Context, f runner.FailedSeed, opt testbin.ShrinkOptions,
 		f.Missing = contract.Say("shrinking has failed: %v",
 			contract.Say("the process exited without a result for this seed"))
 	}
-	if err != nil || res.Failure == "" || res.Shrunk == nil && res.Check != f.Check {
+	if err != nil || res.Failure == "" || (res.Shrunk == nil && res.Check != f.Check) {
 		_ = os.Rename(aside, whole) // if there is one
 		return
 	}

@@ -32,7 +32,9 @@ func addContext(quotes []playpage.Quote, dir string) {
 			quoted := contract.SourceLine{File: l.File, Line: l.Number, Code: l.Code}
 			_, all := findLine(dir, quoted)
 			if k := l.Number - 1; all != nil {
-				l.Before, l.Code, l.After = all[max(0, k-1):k], all[k], all[k+1:min(len(all), k+2)]
+				l.Before = all[max(0, k-1):k]
+				l.Code = all[k]
+				l.After = all[k+1 : min(len(all), k+2)]
 			}
 		}
 	}
@@ -41,7 +43,8 @@ func addContext(quotes []playpage.Quote, dir string) {
 // findLine returns the name and the lines of the file below dir that has a quoted line. A quote
 // has only the name of its file, so exactly one file of that name must have its text in that line.
 func findLine(dir string, l contract.SourceLine) (file string, lines []string) {
-	code, found := os.DirFS(dir), 0
+	code := os.DirFS(dir)
+	found := 0
 	_ = fs.WalkDir(code, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() || d.Name() != path.Base(l.File) {
 			return nil // dir need not exist
@@ -49,7 +52,9 @@ func findLine(dir string, l contract.SourceLine) (file string, lines []string) {
 		text, _ := fs.ReadFile(code, name)
 		all := strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n")
 		if 0 < l.Line && l.Line <= len(all) && beginAlike(all[l.Line-1], l.Code) {
-			file, lines, found = name, all, found+1
+			file = name
+			lines = all
+			found = found + 1
 		}
 		return nil
 	})
@@ -61,7 +66,8 @@ func findLine(dir string, l contract.SourceLine) (file string, lines []string) {
 
 // beginAlike reports whether a line of a file is the one of a quote, which may be longer or cut.
 func beginAlike(line, quote string) bool {
-	line, quote = strings.Join(strings.Fields(line), ""), strings.Join(strings.Fields(quote), "")
+	line = strings.Join(strings.Fields(line), "")
+	quote = strings.Join(strings.Fields(quote), "")
 	n := min(len(line), len(quote), 20)
 	return n > 1 && line[:n] == quote[:n]
 }

@@ -28,7 +28,8 @@ func CSV(w io.Writer, b grade.Gradebook) error {
 	if len(b.Senders) > 0 || b.Authors != nil {
 		header = append(header, "id", "name")
 	}
-	rows, renamed := [][]string{header}, map[int]string{}
+	rows := [][]string{header}
+	renamed := map[int]string{}
 	add := func(student string, results []string, submission string, author grade.Author,
 		remarks ...string) {
 		remark := strings.Join(slices.DeleteFunc(remarks, func(s string) bool { return s == "" }),

@@ -69,7 +69,8 @@ func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translatio
 	res.Extra.Graded = true
 	for _, p := range r.Parts {
 		var lost strings.Builder
-		if out.Writer = &lost; p.Failure != nil {
+		out.Writer = &lost
+		if p.Failure != nil {
 			p.Failure = p.Failure.WithoutFiles(lang)
 		}
 		p.PrintLost(out)

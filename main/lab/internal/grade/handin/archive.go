@@ -90,7 +90,8 @@ func isHiddenPath(name string) bool {
 }
 
 func (c *Copy) addSymlink(name, target string) {
-	if c.links[name] = target; !path.IsAbs(target) {
+	c.links[name] = target
+	if !path.IsAbs(target) {
 		c.links[name] = path.Join(path.Dir(name), readable(target))
 	}
 }
@@ -99,7 +100,8 @@ func (c *Copy) addTar(ctx context.Context, r io.Reader, under string) error {
 	// Headers and padding, too, could go on for ever, and in any number of archives.
 	limited := &io.LimitedReader{R: r, N: 2*maxBytes - c.tarred}
 	err := c.addTarMembers(ctx, limited, under)
-	if c.tarred = 2*maxBytes - limited.N; limited.N == 0 {
+	c.tarred = 2*maxBytes - limited.N
+	if limited.N == 0 {
 		return errTooLarge
 	}
 	return err

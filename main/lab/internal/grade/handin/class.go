@@ -65,7 +65,8 @@ func (e Entry) isWhole() bool { return e.isDir || IsArchive(e.Path) }
 // Single returns the entry for a submission that is not in a class.
 func Single(path string) Entry {
 	e := Entry{Path: path, Name: readable(path)}
-	if e.Folder = Student(e.Name); e.Folder == ".." {
+	e.Folder = Student(e.Name)
+	if e.Folder == ".." {
 		e.Folder = "."
 	}
 	return e
@@ -120,7 +121,7 @@ func List(ctx context.Context, class, scratch string, outputs []string, roster R
 		rel, _ := filepath.Rel(top, dir) // it is below top
 		e := Single(filepath.Join(class, rel, decode(file.Name(), page)))
 		info, err := os.Stat(path) // Unpack reports the error
-		e.Path, e.isDir, e.zipped = path, file.IsDir() || err == nil && info.IsDir(), z
+		e.Path, e.isDir, e.zipped = path, file.IsDir() || (err == nil && info.IsDir()), z
 		switch {
 		case isForOutputs(path, outputs):
 			e.Ignored = "it is lab's own output or input"
@@ -130,10 +131,12 @@ func List(ctx context.Context, class, scratch string, outputs []string, roster R
 		all = append(all, e)
 	}
 	all = bySender(all, roster)
-	names, folders := map[string]bool{}, map[string]bool{}
+	names := map[string]bool{}
+	folders := map[string]bool{}
 	for i := range all {
 		if e := &all[i]; e.Ignored == "" {
-			if e.Transient = e.Files != nil || top != class; e.Transient || roster != nil {
+			e.Transient = e.Files != nil || top != class
+			if e.Transient || roster != nil {
 				e.Sender.Student = e.Sender.label()
 			}
 			e.Name = unique(e.Name, names, strings.Clone)

@@ -121,7 +121,8 @@ func (c *Copy) nameOfLoose(f File) string {
 	if f.As != "." {
 		return f.As
 	}
-	c.Moved, c.LeftOut = true, append(c.LeftOut, "its author's other files, if there are any")
+	c.Moved = true
+	c.LeftOut = append(c.LeftOut, "its author's other files, if there are any")
 	return readable(filepath.Base(f.Path))
 }
 
@@ -171,7 +172,8 @@ func (c *Copy) path(name string) string { return filepath.Join(c.Dir, filepath.F
 
 // count counts entries and bytes against the limits.
 func (c *Copy) count(entries int, size int64) error {
-	if c.entries += entries; c.entries > maxEntries {
+	c.entries += entries
+	if c.entries > maxEntries {
 		return Refuse("it has more than %d files", maxEntries)
 	}
 	if size < 0 || size > maxBytes-c.bytes {

@@ -32,7 +32,8 @@ func IsGBK(text string) bool {
 	high, paired := 0, 0
 	for i := range len(text) {
 		if text[i] >= utf8.RuneSelf {
-			if high++; i > 0 && text[i-1] >= utf8.RuneSelf {
+			high++
+			if i > 0 && text[i-1] >= utf8.RuneSelf {
 				paired++
 			}
 		}
@@ -50,7 +51,8 @@ func codePageOf(paths []string, roster Roster) encoding.Encoding {
 		for _, path := range paths {
 			for i, name := range strings.Split(path, "/") {
 				if (i == depth || depth < 0) && !seen[name] && !isASCII(name) {
-					names, seen[name] = append(names, name), true
+					names = append(names, name)
+					seen[name] = true
 				}
 			}
 		}
@@ -90,11 +92,14 @@ func isASCII(s string) bool {
 
 // likeliest returns the encoding that names suggest by themselves.
 func likeliest(names []string) encoding.Encoding {
-	invalid, chinese, garbled := 0, 0, 0
+	invalid := 0
+	chinese := 0
+	garbled := 0
 	for _, name := range names {
 		switch {
 		case !utf8.ValidString(name):
-			if invalid++; IsGBK(name) {
+			invalid++
+			if IsGBK(name) {
 				chinese++
 			}
 		case mixesAlphabets(name) && IsGBK(name):
@@ -174,7 +179,8 @@ func decodeNames(members []*zip.File, roster Roster) {
 		if name := unicodePath(m); name != "" {
 			m.Name = name
 		} else if m.NonUTF8 || !utf8.ValidString(m.Name) {
-			unknown, paths = append(unknown, m), append(paths, m.Name)
+			unknown = append(unknown, m)
+			paths = append(paths, m.Name)
 		}
 	}
 	page := codePageOf(paths, roster)

@@ -186,7 +186,7 @@ func Enclosing(dir string) string {
 			continue
 		}
 		repo, err := course.OpenAt(src, src) // grading reports the error
-		if err != nil || repo.LabAt(abs) != "" || src == parent && repo.Twin(abs) == "" {
+		if err != nil || repo.LabAt(abs) != "" || (src == parent && repo.Twin(abs) == "") {
 			abs = src
 		}
 		break

@@ -25,7 +25,7 @@ func CheckFeedback(class, dir string) error {
 // isForOutputs reports whether an entry of a class is an output, or a folder with one and no code.
 func isForOutputs(entry string, outputs []string) bool {
 	inside := func(output string) bool { return holds(entry, output) }
-	return isOneOf(entry, outputs) || slices.ContainsFunc(outputs, inside) && !hasCode(entry)
+	return isOneOf(entry, outputs) || (slices.ContainsFunc(outputs, inside) && !hasCode(entry))
 }
 
 // holds reports whether a path, which need not exist, is dir or in it.

@@ -92,7 +92,8 @@ func canvasReadings(e Entry, name string) (all []upload) {
 			all = append(all, u)
 		}
 	}
-	if read("", name); all != nil && !strings.HasPrefix(all[0].Sender.ID, "anon_") {
+	read("", name)
+	if all != nil && !strings.HasPrefix(all[0].Sender.ID, "anon_") {
 		all = nil // only anonymous students have no name
 	}
 	for i, r := range name {
@@ -147,7 +148,8 @@ func bySender(entries []Entry, roster Roster) (joined []Entry) {
 // lab_1_2024_ann.zip and lab_1_2024_bob.zip. senders is how many the class seems to have. In doubt
 // they are of several, since a row too many is noticed, and a missing one is not.
 func byChance(all []upload, senders int) bool {
-	byNumber, seen := map[string]string{}, map[string]bool{}
+	byNumber := map[string]string{}
+	seen := map[string]bool{}
 	rivals, marked := 0, false // rivals are uploads that would replace or hide each other
 	for _, u := range all {
 		if u.Sender.System != Canvas {
@@ -155,7 +157,7 @@ func byChance(all []upload, senders int) bool {
 		}
 		other, taken := byNumber[u.number]
 		if u.Sender.Name != all[0].Sender.Name ||
-			taken && u.number != "" && other != Student(u.as) {
+			(taken && u.number != "" && other != Student(u.as)) {
 			return true
 		}
 		if u.isWhole() {
@@ -163,10 +165,11 @@ func byChance(all []upload, senders int) bool {
 		} else if seen[u.as] { // Canvas would have numbered it
 			rivals = max(rivals, 1) + 1
 		}
-		byNumber[u.number], seen[u.as] = Student(u.as), true
+		byNumber[u.number] = Student(u.as)
+		seen[u.as] = true
 		marked = marked || u.Sender.Late || copyNumber.MatchString(u.as)
 	}
-	return senders == 1 && (rivals > 2 || rivals == 2 && !marked)
+	return senders == 1 && (rivals > 2 || (rivals == 2 && !marked))
 }
 
 // join returns the entry for the uploads of one sender.
@@ -179,7 +182,9 @@ func join(all []upload) Entry {
 		return cmp.Or(len(b.number)-len(a.number), strings.Compare(b.number, a.number))
 	})
 	e := Single(filepath.Join(filepath.Dir(all[0].Name), all[0].Sender.label()))
-	e.Path, e.Sender, e.zipped = "", all[0].Sender, all[0].zipped
+	e.Path = ""
+	e.Sender = all[0].Sender
+	e.zipped = all[0].zipped
 	for _, u := range all {
 		name := u.as
 		if u.Sender.System == Canvas && !u.isDir {

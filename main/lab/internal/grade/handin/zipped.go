@@ -52,7 +52,8 @@ func openZipped(ctx context.Context, file, top string, roster Roster) (*zipped, 
 			return nil, fmt.Errorf("%s: %s: %w; download it again, or unpack it yourself", file,
 				readable(m.Name), err)
 		}
-		if m.Name = name; isDir {
+		m.Name = name
+		if isDir {
 			m.Name += "/"
 		}
 	}

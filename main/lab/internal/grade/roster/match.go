@@ -49,7 +49,8 @@ func (s *student) isNamedIn(text string) bool { return longest(s.spellings(), ru
 
 // runs returns the [key] of every sequence of words in a text.
 func runs(text string) map[string]bool {
-	all, parts := map[string]bool{}, words(text)
+	all := map[string]bool{}
+	parts := words(text)
 	for i := range parts {
 		for j := i + 1; j <= len(parts); j++ {
 			all[strings.TrimLeft(strings.Join(parts[i:j], ""), "0")] = true
@@ -79,15 +80,18 @@ type match struct {
 // search finds the student whose ID or name is in a text.
 func (r *Roster) search(text string) match {
 	const shortestID = 4 // in a longer name: the 2 of lab2 is no ID
-	in, whole := runs(text), key(text)
+	in := runs(text)
+	whole := key(text)
 	var byID, byName []*student
 	evidence := map[*student]string{}
 	for _, s := range r.students {
-		id, name := longest(s.keys, in), longest(s.spellings(), in)
+		id := longest(s.keys, in)
+		name := longest(s.spellings(), in)
 		if len(id) < shortestID && id != whole {
 			id = ""
 		}
-		if evidence[s] = cmp.Or(id, name); id != "" {
+		evidence[s] = cmp.Or(id, name)
+		if id != "" {
 			byID = append(byID, s)
 		}
 		if name != "" {
@@ -133,7 +137,8 @@ func (r *Roster) find(submission string, from handin.Sender, a assignment) match
 		return r.search(handin.Student(submission))
 	case from.System == handin.Canvas && r.system == handin.Canvas:
 		m := match{students: r.where(func(s *student) bool { return s.systemID == from.ID })}
-		if m.sure = m.students != nil; m.sure && !named(m.students[0]) {
+		m.sure = m.students != nil
+		if m.sure && !named(m.students[0]) {
 			m.remark = "taken for " + m.students[0].String() + " by its ID, not its name"
 		}
 		return m
@@ -176,7 +181,8 @@ func (r *Roster) Knows(submission string, from handin.Sender) handin.Fit {
 
 // match returns whose each submission of a gradebook is.
 func (r *Roster) match(b grade.Gradebook) map[string]match {
-	all, uploads := map[string]match{}, map[*student]int{}
+	all := map[string]match{}
+	uploads := map[*student]int{}
 	a := r.assignmentOf(b.Senders)
 	for _, name := range b.Submissions() {
 		m := r.find(name, b.Senders[name], a)
@@ -206,14 +212,17 @@ func (r *Roster) match(b grade.Gradebook) map[string]match {
 
 // Assign fills in the authors of a gradebook's submissions, and the students who have none.
 func (r *Roster) Assign(b *grade.Gradebook) {
-	matches, present := r.match(*b), map[*student]bool{}
+	matches := r.match(*b)
+	present := map[*student]bool{}
 	b.Authors = map[string]grade.Author{}
 	for _, name := range slices.Sorted(maps.Keys(matches)) {
 		m := matches[name]
 		var ids, names []string
 		for _, s := range m.students {
-			if present[s] = present[s] || m.sure; m.sure {
-				ids, names = append(ids, s.id), append(names, s.name)
+			present[s] = present[s] || m.sure
+			if m.sure {
+				ids = append(ids, s.id)
+				names = append(names, s.name)
 			}
 		}
 		b.Authors[name] = grade.Author{ID: strings.Join(ids, " / "),

@@ -68,7 +68,7 @@ func worksheetOf(rows []row) (w worksheet, ok bool) {
 	if w.grade != 2 && 2*len(distinct(students, 1)) > len(students) {
 		w.name = 1
 	}
-	return w, w.grade >= 0 && times != nil || len(times) >= 2
+	return w, (w.grade >= 0 && times != nil) || len(times) >= 2
 }
 
 // mostHave reports whether a condition holds for most cells of a column. It need not hold for all,
@@ -99,7 +99,8 @@ func participants(rows []row, column int) (most []row) {
 	for _, r := range rows {
 		m := participant.FindStringSubmatch(r.cell(column))
 		if m != nil && utf8.RuneCountInString(m[1]) >= shortestWord {
-			if byWord[m[1]] = append(byWord[m[1]], r); len(byWord[m[1]]) > len(most) {
+			byWord[m[1]] = append(byWord[m[1]], r)
+			if len(byWord[m[1]]) > len(most) {
 				most = byWord[m[1]]
 			}
 		}
@@ -149,10 +150,14 @@ type assignment struct {
 
 func (r *Roster) assignmentOf(senders map[string]handin.Sender) assignment {
 	const least = 3 // two students may have one name
-	names, uploads, single := map[string]bool{}, 0, 0
+	names := map[string]bool{}
+	uploads := 0
+	single := 0
 	for _, from := range senders {
 		if from.System == handin.Moodle && r.system == handin.Moodle {
-			if names[from.Name], uploads = true, uploads+1; r.participant(from, false) != nil {
+			names[from.Name] = true
+			uploads = uploads + 1
+			if r.participant(from, false) != nil {
 				single++
 			}
 		}

@@ -76,7 +76,9 @@ func Read(path string) (*Roster, error) {
 		rows, err := split(text, separator)
 		for i := range min(len(rows), maxTitleRows) {
 			if n := headerCells(rows[i:]); n > most {
-				best, most, bestErr = rows[i:], n, err
+				best = rows[i:]
+				most = n
+				bestErr = err
 			}
 		}
 	}
@@ -158,7 +160,8 @@ func (r *Roster) addStudents(rows []row) error {
 		case other != nil: // a student of two sections is listed twice
 			other.again = append(other.again, row.line)
 		default:
-			if r.students = append(r.students, s); id != "" {
+			r.students = append(r.students, s)
+			if id != "" {
 				byID[id] = s
 			}
 		}
@@ -190,7 +193,8 @@ func (r *Roster) studentIn(row row) *student {
 		s.systemID = row.cell(h.column("id"))
 	case handin.Moodle:
 		s.systemID = participant.FindStringSubmatch(r.identifier(row))[2]
-		if s.id = cmp.Or(s.id, r.identifier(row)); s.name == "" {
+		s.id = cmp.Or(s.id, r.identifier(row))
+		if s.name == "" {
 			s.name = row.cell(r.sheet.name) // under a header in another language
 		}
 		for _, cell := range row.cells[:max(0, min(r.sheet.grade, len(row.cells)))] {

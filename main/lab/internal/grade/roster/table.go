@@ -92,7 +92,10 @@ func split(text string, separator rune) ([]row, error) {
 func splitQuoted(text string, separator rune, lazily bool) (rows []row, err error) {
 	reader := func(text string, trim bool) *csv.Reader {
 		r := csv.NewReader(strings.NewReader(text))
-		r.Comma, r.FieldsPerRecord, r.LazyQuotes, r.TrimLeadingSpace = separator, -1, lazily, trim
+		r.Comma = separator
+		r.FieldsPerRecord = -1
+		r.LazyQuotes = lazily
+		r.TrimLeadingSpace = trim
 		return r
 	}
 	for r := reader(text, separator != '\t'); ; {

@@ -52,7 +52,7 @@ func (r *Roster) Column(title string) (int, error) {
 	switch {
 	case len(found) == 1:
 		return found[0], nil
-	case found != nil || refusal == nil && r.system != "":
+	case found != nil || (refusal == nil && r.system != ""):
 		refusal = fmt.Errorf("%d columns of the roster are called %q", len(found), title)
 	case refusal == nil:
 		return -1, nil
@@ -116,7 +116,8 @@ func (r *Roster) Upload(b grade.Gradebook, title string) (*Upload, error) {
 		scaled = fmt.Sprintf(", scaled from %s to %s points", grade.Number(of),
 			grade.Number(possible))
 	}
-	points, matches := map[*student]string{}, r.match(b)
+	points := map[*student]string{}
+	matches := r.match(b)
 	for _, report := range sheets[0].Graded() {
 		for _, s := range matches[report.Submission].students {
 			// In Canvas, EX is a student who is excused.
@@ -140,7 +141,8 @@ func (r *Roster) Upload(b grade.Gradebook, title string) (*Upload, error) {
 	case handin.Moodle:
 		u.rows = r.forMoodle(column, points)
 	default:
-		u.rows, u.bom = r.withColumn(column, title, points), true
+		u.rows = r.withColumn(column, title, points)
+		u.bom = true
 	}
 	return u, nil
 }
@@ -214,7 +216,8 @@ func (r *Roster) forMoodle(column int, points map[*student]string) (rows [][]str
 func (r *Roster) withColumn(column int, title string, points map[*student]string) [][]string {
 	width := len(r.header.cells)
 	if column < 0 {
-		column, width = width, width+1
+		column = width
+		width = width + 1
 	}
 	rows := [][]string{r.header.with(width, column, title)}
 	byLine := map[int]string{}

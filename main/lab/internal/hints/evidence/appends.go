@@ -4,8 +4,8 @@ package evidence
 func (s *raft) appends() {
 	for _, c := range s.heard {
 		before, after := s.around(c)
-		taken := c.yes || c.replied == never && after.last != before.last &&
-			(c.index <= before.base || before.termAt(c.index) == c.indexTerm)
+		taken := c.yes || (c.replied == never && after.last != before.last &&
+			(c.index <= before.base || before.termAt(c.index) == c.indexTerm))
 		if c.kind != appendEntries || !taken || !known(c.reach) {
 			continue
 		}
@@ -44,7 +44,7 @@ func (s *raft) accepted(c *rpc, before, after view) {
 				s, before.base, before.last, c.index, c.reach, after.last)
 		}
 		return
-	case c.index > before.last || known(had) && had != c.indexTerm:
+	case c.index > before.last || (known(had) && had != c.indexTerm):
 		if len(c.entries) > 0 || after.commit > before.commit { // otherwise it had no effect
 			s.breach("mismatch-accepted", c.delivered,
 				"%s reported success to %s, though it had no entry %d of term %d",

@@ -16,7 +16,8 @@ type leadership struct {
 
 // leads examines the server as a leader.
 func (s *raft) leads() {
-	leaderships, stood := map[int]*leadership{}, byTerm(s.firsts(false))
+	leaderships := map[int]*leadership{}
+	stood := byTerm(s.firsts(false))
 	for _, c := range s.firsts(true) {
 		leaderships[c.term] = &leadership{raft: s, term: c.term, acked: map[int]int{}}
 	}
@@ -55,7 +56,8 @@ func (r *leadership) change(before, after view) {
 			continue
 		}
 		r.unsure = r.unsure || !a.yes || !known(a.reach)
-		if r.acked[a.to.id()] = max(r.acked[a.to.id()], a.reach); !known(a.reach) {
+		r.acked[a.to.id()] = max(r.acked[a.to.id()], a.reach)
+		if !known(a.reach) {
 			r.acked[a.to.id()] = math.MaxInt
 		}
 	}
@@ -66,12 +68,13 @@ func (r *leadership) change(before, after view) {
 
 // matches reports whether the replies justify matchIndex, and adds a finding if they don't.
 func (r *leadership) matches(before, after view) bool {
-	if len(r.acked) == 0 && after.commit == before.commit && r.last.rpc != nil &&
-		r.last.kind == requestVote || len(after.match) != len(before.match) {
+	if (len(r.acked) == 0 && after.commit == before.commit && r.last.rpc != nil &&
+		r.last.kind == requestVote) || len(after.match) != len(before.match) {
 		return true // it may not lead yet
 	}
 	for id := range after.match {
-		was, now := asNumber(before.match[id]), asNumber(after.match[id])
+		was := asNumber(before.match[id])
+		now := asNumber(after.match[id])
 		switch {
 		case id == r.id():
 		case now > max(was, r.acked[id]) && r.last.rpc != nil && r.last.term < r.term &&
@@ -92,7 +95,8 @@ func (r *leadership) matches(before, after view) bool {
 
 // neverCommits looks for an entry that the leader could have committed until the end of the run.
 func (r *leadership) neverCommits(v view) {
-	copies, last := 1, r.after(r.end())
+	copies := 1
+	last := r.after(r.end())
 	for _, acked := range r.acked {
 		if acked >= v.last {
 			copies++
@@ -111,11 +115,12 @@ const repeatedRefusals = 8
 
 // backsUp examines what the leader sends after refusals.
 func (s *raft) backsUp() {
-	last, times := map[*raft]*rpc{}, map[*raft]int{}
+	last := map[*raft]*rpc{}
+	times := map[*raft]int{}
 	for _, c := range s.asked {
 		before := last[c.to]
-		if c.kind != appendEntries || c.returned == never || before != nil &&
-			c.sent < before.returned {
+		if c.kind != appendEntries || c.returned == never || (before != nil &&
+			c.sent < before.returned) {
 			continue
 		}
 		last[c.to] = c
@@ -130,7 +135,8 @@ func (s *raft) backsUp() {
 
 // stuck examines why a leader repeats a request that its follower refuses.
 func (s *raft) stuck(c *rpc) {
-	v, id := s.after(c.sent), c.to.id()
+	v := s.after(c.sent)
+	id := c.to.id()
 	switch {
 	case id < len(v.match) && c.index > 0 && asNumber(v.match[id]) >= c.index:
 		s.sign("match-beyond-the-replies", c.sent,

@@ -81,7 +81,8 @@ func (v view) termAt(index int) int {
 // pre-vote.
 func (r *run) request(sent int) *rpc {
 	e := &r.Events[sent]
-	method, args := strings.ToLower(e.Method), decode(r.Contents[e.Seq])
+	method := strings.ToLower(e.Method)
+	args := decode(r.Contents[e.Seq])
 	c := &rpc{method: e.Method, from: r.node(e.Node), to: r.node(e.To), args: args,
 		sent: sent, delivered: never, replied: never, returned: never,
 		kind: appendEntries, term: args.number(names.Term), replyTerm: unknown}
@@ -92,9 +93,13 @@ func (r *run) request(sent int) *rpc {
 	index, term := names.PrevIndex, names.PrevTerm
 	switch {
 	case strings.Contains(method, "vote"):
-		c.kind, index, term = requestVote, names.LastIndex, names.LastTerm
+		c.kind = requestVote
+		index = names.LastIndex
+		term = names.LastTerm
 	case strings.Contains(method, "snap"):
-		c.kind, index, term = installSnapshot, names.SnapshotIndex, names.SnapshotTerm
+		c.kind = installSnapshot
+		index = names.SnapshotIndex
+		term = names.SnapshotTerm
 	}
 	c.index, c.indexTerm = args.number(index), args.number(term)
 	for _, field := range args {
@@ -102,7 +107,8 @@ func (r *run) request(sent int) *rpc {
 			c.entries = append(c.entries, termsOf(list)...)
 		}
 	}
-	if c.reach = c.index + len(c.entries); !known(c.index) || !known(c.entries...) {
+	c.reach = c.index + len(c.entries)
+	if !known(c.index) || !known(c.entries...) {
 		c.reach = unknown
 	}
 	c.from.asked = append(c.from.asked, c)
@@ -116,7 +122,8 @@ func (c *rpc) answer(event int, reply object) {
 		answer = reply.get(names.Granted)
 	}
 	c.replied, c.replyTerm = event, reply.number(names.Term)
-	c.yes, c.no = answer == true, answer == false
+	c.yes = answer == true
+	c.no = answer == false
 	if c.kind == installSnapshot {
 		c.yes = reply != nil && !c.no && c.replyTerm <= c.term
 	}
@@ -146,7 +153,8 @@ func viewOf(event int, fields object) view {
 		entries, length = lastItems(log.get(names.Log))
 		v.base = max(v.base, log.number(names.SnapshotIndex))
 	}
-	if v.tail = termsOf(entries); known(length) {
+	v.tail = termsOf(entries)
+	if known(length) {
 		v.last = max(0, v.base) + length
 	}
 	if len(entries) > 1 && !known(v.base) { // the first entry may stand for the snapshot
@@ -164,7 +172,9 @@ func viewOf(event int, fields object) view {
 // requests for votes, and corrects each view's last index. If neither assumption fits all
 // requests, the last indices become unknown.
 func calibrate(all []*raft) {
-	offsets, samples, misread := map[int]int{}, 0, false
+	offsets := map[int]int{}
+	samples := 0
+	misread := false
 	for _, s := range all {
 		for _, c := range s.asked {
 			v := s.after(c.sent)
@@ -239,7 +249,8 @@ func (s *raft) around(c *rpc) (before, after view) {
 // disturbs.
 func (s *raft) changes(yield func(before, after view) bool) {
 	for i := 1; i < len(s.views); i++ {
-		a, b := s.views[i-1], s.views[i]
+		a := s.views[i-1]
+		b := s.views[i]
 		if s.undisturbed(a.event, b.event) && !yield(a, b) {
 			return
 		}
@@ -252,7 +263,8 @@ func (s *raft) firsts(leading bool) (all []*rpc) {
 	seen := map[int]bool{}
 	for _, c := range s.asked {
 		if (c.kind != requestVote) == leading && !seen[c.term] {
-			seen[c.term], all = true, append(all, c)
+			seen[c.term] = true
+			all = append(all, c)
 		}
 	}
 	return all

@@ -15,7 +15,8 @@ func (s *raft) restarts() {
 			continue
 		}
 		restart := s.starts[next] // the first view may come later
-		was, now := s.before(crash), s.views[i]
+		was := s.before(crash)
+		now := s.views[i]
 		if known(now.term) && now.term < was.term { // harmless if it has promised nothing in it
 			s.sign("term-lost-in-a-crash", restart,
 				"%s crashed in term %d and restarted in term %d", s, was.term, now.term)

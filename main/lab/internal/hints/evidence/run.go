@@ -36,7 +36,8 @@ func (r *run) rafts() (all []*raft) {
 		return nil
 	}
 	r.sampled = len(r.Events)
-	calls, guessed := map[callID]*rpc{}, false
+	calls := map[callID]*rpc{}
+	guessed := false
 	for i, e := range r.Events {
 		guessed = guessed || strings.HasPrefix(e.Text, trace.Guessed)
 		if e.To != "" {
@@ -52,7 +53,7 @@ func (r *run) rafts() (all []*raft) {
 	for _, s := range servers {
 		s.size = len(servers)
 		slices.SortStableFunc(s.asked, func(a, b *rpc) int { return a.sent - b.sent })
-		if guessed || len(s.views) > 0 && known(s.views[0].term) {
+		if guessed || (len(s.views) > 0 && known(s.views[0].term)) {
 			all = append(all, s)
 		}
 	}
@@ -70,7 +71,8 @@ type callID struct {
 func (r *run) message(i int, calls map[callID]*rpc) {
 	e := &r.Events[i]
 	id := callID{e.Node, e.To, e.N, e.Copy}
-	c, first := calls[id], calls[callID{e.Node, e.To, e.N, 0}]
+	c := calls[id]
+	first := calls[callID{e.Node, e.To, e.N, 0}]
 	switch {
 	case e.Kind == trace.KindSent:
 		calls[id] = r.request(i)

@@ -45,7 +45,7 @@ func (s *raft) installed(c *rpc, before, after view) {
 	late := s.between(c.delivered, s.end()) > overdue
 	for i := c.delivered; i <= s.end(); i++ {
 		index, snapshot, ok := s.applies(i)
-		if ok && (snapshot || index <= c.index) || s.life(i) != s.life(c.delivered) {
+		if (ok && (snapshot || index <= c.index)) || s.life(i) != s.life(c.delivered) {
 			return
 		}
 		late = late || ok

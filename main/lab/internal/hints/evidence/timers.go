@@ -20,7 +20,8 @@ func (s *raft) timers() {
 	for i, c := range stood {
 		since := 0
 		if i > 0 {
-			if since = stood[i-1].sent; stood[i-1].term == c.term-1 {
+			since = stood[i-1].sent
+			if stood[i-1].term == c.term-1 {
 				timeouts = append(timeouts, s.between(since, c.sent))
 			}
 		}
@@ -40,7 +41,8 @@ func (s *raft) timers() {
 // candidacyAfter examines the time between the last heartbeat of a term and the server's candidacy
 // in the next.
 func (s *raft) candidacyAfter(heartbeat, stood *rpc) {
-	leader, gap := heartbeat.from, s.between(heartbeat.delivered, stood.sent)
+	leader := heartbeat.from
+	gap := s.between(heartbeat.delivered, stood.sent)
 	if leader.starts == nil || !s.undisturbed(heartbeat.delivered, stood.sent) {
 		return
 	}

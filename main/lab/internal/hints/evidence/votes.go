@@ -30,7 +30,7 @@ func (s *raft) votes() {
 // overwritten examines a vote in a term in which the server has voted or stood before, by the RPC
 // first. The value of votedFor shows whether the server has ignored or lost its first vote.
 func (s *raft) overwritten(c, first *rpc) {
-	if first == nil || first.from == s && first.sent > c.delivered {
+	if first == nil || (first.from == s && first.sent > c.delivered) {
 		return
 	}
 	at := first.replied
@@ -67,7 +67,7 @@ func compareLogs(c *rpc, voter view) int {
 func (s *raft) refusal(c *rpc, candidate string) {
 	before, after := s.around(c)
 	order := compareLogs(c, before)
-	if after.term != c.term || before.term >= c.term || known(order) && order < 0 {
+	if after.term != c.term || before.term >= c.term || (known(order) && order < 0) {
 		return
 	}
 	switch {
@@ -84,7 +84,8 @@ func (s *raft) refusal(c *rpc, candidate string) {
 
 // elections examines the server as a candidate.
 func (s *raft) elections() {
-	stood, led := s.firsts(false), byTerm(s.firsts(true))
+	stood := s.firsts(false)
+	led := byTerm(s.firsts(true))
 	for i, c := range stood {
 		v := s.after(c.sent)
 		if v.term == c.term && known(v.vote) && v.vote < 0 {
@@ -106,11 +107,13 @@ func (s *raft) elections() {
 // votesReceived counts the votes that have reached a candidate between its first request and an
 // event, its own included. The upper bound includes the replies that can't be read for certain.
 func (s *raft) votesReceived(first *rpc, until int) (atLeast, atMost int) {
-	certain, possible := map[*raft]bool{s: true}, map[*raft]bool{s: true}
+	certain := map[*raft]bool{s: true}
+	possible := map[*raft]bool{s: true}
 	for _, a := range s.arrived(first.sent, until) {
 		if a.from == s && a.kind == requestVote && a.term == first.term &&
 			(!a.no || a.repeated) {
-			if possible[a.to] = true; a.yes {
+			possible[a.to] = true
+			if a.yes {
 				certain[a.to] = true
 			}
 		}
@@ -168,7 +171,8 @@ func (s *raft) activeRoles() map[string]contract.Message {
 			}
 		}
 	}
-	if delete(roles, ""); len(s.views) > 0 {
+	delete(roles, "")
+	if len(s.views) > 0 {
 		delete(roles, s.views[0].role)
 	}
 	return roles

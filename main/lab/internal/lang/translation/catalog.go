@@ -45,8 +45,10 @@ func StampCatalog(file string, same bool) (string, error) {
 	var errs []error
 	for _, key := range slices.Sorted(maps.Keys(c)) {
 		t := c[key]
-		en, zh := words.Placeholders(t.English), words.Placeholders(t.Chinese)
-		source, target := hash(t.English)[:6], hash(t.Chinese)[:6]
+		en := words.Placeholders(t.English)
+		zh := words.Placeholders(t.Chinese)
+		source := hash(t.English)[:6]
+		target := hash(t.Chinese)[:6]
 		problem := ""
 		switch {
 		case t.English == "":

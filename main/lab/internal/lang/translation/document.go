@@ -74,7 +74,8 @@ func (d *Document) missing() (parts []part) {
 	seen := map[string]bool{}
 	for _, p := range d.parts {
 		if id := hash(p.text); p.prose && d.translated[id] == "" && !seen[id] {
-			seen[id], parts = true, append(parts, p)
+			seen[id] = true
+			parts = append(parts, p)
 		}
 	}
 	return parts
@@ -100,9 +101,11 @@ var sentence = regexp.MustCompile(`\b[a-z]+ [a-z]+ [a-z]+\b`)
 
 // compare returns an error if a text can't be the translation of a passage.
 func (d *Document) compare(p part, chinese string) error {
-	want, got := shape(englishLinks(p.text, d.name)), shape(chinese)
+	want := shape(englishLinks(p.text, d.name))
+	got := shape(chinese)
 	if d.plain { // but the file must read back as it was written
-		want, got = []string{"Paragraph"}, nil
+		want = []string{"Paragraph"}
+		got = nil
 		for _, b := range Split([]byte(chinese)) {
 			got = append(got, b.Node.Kind().String())
 		}

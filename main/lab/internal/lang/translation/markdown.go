@@ -37,7 +37,8 @@ func Split(source []byte) (blocks []Block) {
 		return bytes.LastIndexByte(source[:n.Pos()], '\n') + 1
 	}
 	for n := parser.Parse(gmtext.NewReader(source)).FirstChild(); n != nil; n = n.NextSibling() {
-		from, to := lineStart(n), lineStart(n.NextSibling())
+		from := lineStart(n)
+		to := lineStart(n.NextSibling())
 		blocks = append(blocks, Block{n, strings.TrimRight(string(source[from:to]), " \t\n") + "\n",
 			1 + bytes.Count(source[:from], []byte("\n"))})
 	}

@@ -33,7 +33,8 @@ var sheetLine = regexp.MustCompile(`(?m)^@@ *(\S*) *$`)
 // refuses, and takes the others.
 func (d *Document) Put(sheet string) error {
 	sheet = strings.ReplaceAll(sheet, "\r\n", "\n")
-	ids, texts := sheetLine.FindAllStringSubmatch(sheet, -1), sheetLine.Split(sheet, -1)
+	ids := sheetLine.FindAllStringSubmatch(sheet, -1)
+	texts := sheetLine.Split(sheet, -1)
 	if len(ids) == 0 || strings.TrimSpace(texts[0]) != "" {
 		return errors.New(`a sheet begins with a line "@@ HASH"`)
 	}

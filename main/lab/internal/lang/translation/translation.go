@@ -70,7 +70,8 @@ func Load(tree fs.FS, document string) (Passages, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return Passages{}, nil
 	}
-	p, blocks := Passages{}, Split([]byte(text))
+	p := Passages{}
+	blocks := Split([]byte(text))
 	for i := 0; i+1 < len(blocks); i++ {
 		if m := marker.FindStringSubmatch(strings.TrimSpace(blocks[i].Text)); m != nil {
 			p[m[1]] = englishLinks(strings.TrimSpace(blocks[i+1].Text), document)

@@ -44,7 +44,8 @@ func parse(name, text string) (*catalog, error) {
 			comments = append(comments, line)
 			continue
 		case keyword == "msgid" && !awaited:
-			c.entries, comments = append(c.entries, entry{comments: comments}), nil
+			c.entries = append(c.entries, entry{comments: comments})
+			comments = nil
 			e = &c.entries[len(c.entries)-1]
 			open = &e.key
 		case keyword == "msgstr" && awaited:
@@ -82,7 +83,8 @@ func (c *catalog) String() string {
 func wrap(keyword, text string) string {
 	const width = 99
 	var b strings.Builder
-	before, line := keyword+" ", ""
+	before := keyword + " "
+	line := ""
 	for state := -1; text != ""; {
 		var word string
 		word, text, _, state = uniseg.FirstLineSegmentInString(text, state)

@@ -149,7 +149,7 @@ func (p *Project) Check() error {
 func (p *Project) check(c *catalog) error {
 	var errs []error
 	for _, k := range p.keys {
-		if k.Text != "" && !p.lacks(k.Text) || p.catalogOf(k.File) != c {
+		if (k.Text != "" && !p.lacks(k.Text)) || p.catalogOf(k.File) != c {
 			continue
 		}
 		problem := fmt.Sprintf("%q has no Chinese", k.Text)
@@ -184,7 +184,7 @@ func fits(e entry) error {
 		m.Args = append(m.Args, contract.Verbatim(fmt.Sprintf("<argument %d>", len(m.Args)+1)))
 	}
 	if english := m.String(); strings.Contains(english, "%!") ||
-		strings.Contains(english, "contract.") && !strings.Contains(e.key, "contract.") {
+		(strings.Contains(english, "contract.") && !strings.Contains(e.key, "contract.")) {
 		return errors.New("cannot be translated: print %T and widths with * beforehand")
 	}
 	got := m.In(contract.Translation{e.key: e.chinese})

@@ -42,7 +42,8 @@ func Waiting(lang words.Language, status site.Status) ([]byte, error) {
 // render executes a template. Its texts are filled in, for readers without JavaScript, and the
 // program at its end gets those that it has used.
 func (p page) render(name string) ([]byte, error) {
-	all, used := catalog.Texts(), words.Catalog{}
+	all := catalog.Texts()
+	used := words.Catalog{}
 	maps.Copy(all, texts)
 	text := func(key string) (string, error) {
 		if !all.Has(key) {

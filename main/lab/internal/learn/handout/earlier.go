@@ -90,7 +90,8 @@ func ReadEarlier(from, lab, into string) (*Earlier, error) {
 // CopyTo puts the solutions into a module, and makes its code import them in place of ours. It
 // changes nothing if that would overwrite edits of an earlier copy.
 func (e *Earlier) CopyTo(module string) error {
-	below, all := course.ModulePath(module)+"/"+course.Earlier+"/", map[string]bundle.Files{}
+	below := course.ModulePath(module) + "/" + course.Earlier + "/"
+	all := map[string]bundle.Files{}
 	renames := []string{`"` + e.path + "/" + course.Earlier + "/", `"` + below,
 		`"` + e.path + "/", `"` + below + e.lab + "/",
 		`"` + e.path + `"`, `"` + below + e.lab + `"`}
@@ -122,11 +123,13 @@ func (e *Earlier) CopyTo(module string) error {
 		edited[lab] = false
 	}
 	for lab, old := range all {
-		dir, files := filepath.Join(module, course.Earlier, lab), old
+		dir := filepath.Join(module, course.Earlier, lab)
+		files := old
 		if e.code[lab] != nil {
 			files = renamed(e.code[lab], renames)
 		}
-		if files = renamed(files, imports); !edited[lab] {
+		files = renamed(files, imports)
+		if !edited[lab] {
 			files[sumFile] = []byte(sumOf(formatted(files)))
 		}
 		if code := e.code[lab]; code != nil {
@@ -170,7 +173,7 @@ func isEdited(dir string, files bundle.Files) bool {
 // supersedes reports whether e's code of a lab is known to be no older than the copy in dir.
 func (e *Earlier) supersedes(lab, dir string) bool {
 	from, edited := originOf(dir)
-	return from == e.path || lab == e.lab && !edited
+	return from == e.path || (lab == e.lab && !edited)
 }
 
 // originOf returns the module that the copy in dir came from, and whether it was edited on the

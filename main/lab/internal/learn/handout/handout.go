@@ -51,7 +51,8 @@ func Write(ctx context.Context, root, lab, dir string, lang words.Language) (err
 	if dir, err = filepath.Abs(dir); err != nil {
 		return err
 	}
-	library, work := filepath.Join(dir, suites.Module), filepath.Join(dir, "work")
+	library := filepath.Join(dir, suites.Module)
+	work := filepath.Join(dir, "work")
 	defer func() {
 		if err != nil { // half a handout must not reach a class
 			os.RemoveAll(library)
@@ -193,7 +194,8 @@ func (s *source) library(lab string) (bundle.Files, error) {
 		name = filepath.ToSlash(name)
 		files[name] = text
 		for _, book := range books {
-			if book = path.Join(path.Dir(name), book); s.files[book] != nil {
+			book = path.Join(path.Dir(name), book)
+			if s.files[book] != nil {
 				files[book] = s.files[book]
 			}
 		}
@@ -234,9 +236,9 @@ func (s *source) common() bundle.Files {
 	files := bundle.Files{}
 	for name, text := range s.files {
 		code := path.Ext(name) == ".s" ||
-			path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go")
+			(path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go"))
 		if slices.Contains(names, name) || within(name, home.Modules) ||
-			folders[path.Dir(name)] && (code || slices.Contains(books, path.Base(name))) {
+			(folders[path.Dir(name)] && (code || slices.Contains(books, path.Base(name)))) {
 			files[name] = text
 		}
 	}

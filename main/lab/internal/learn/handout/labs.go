@@ -100,7 +100,7 @@ func (a assignment) rules(skeleton string) prune.Rules {
 					mentions(skeleton, path.Base(pkg)+"."+name)
 			}
 			return within(pkg, standIns...) || within(pkg, a.shared...) ||
-				slices.Contains(imported, pkg) && token.IsExported(name)
+				(slices.Contains(imported, pkg) && token.IsExported(name))
 		},
 		Reflected: func(pkg, name string) bool {
 			return strings.HasSuffix(pkg, "test") || strings.HasPrefix(name, "Persister.") ||

@@ -120,7 +120,8 @@ func carry(module string, library bundle.Files) error {
 // are all written: it may have the only lab that can repeat an update.
 func replaceFolder(dir string, files bundle.Files) error {
 	temp := dir + "-update.tmp"
-	fresh, old := filepath.Join(temp, "new"), filepath.Join(temp, "old")
+	fresh := filepath.Join(temp, "new")
+	old := filepath.Join(temp, "old")
 	if err := os.RemoveAll(temp); err != nil { // of a killed update
 		return err
 	}

@@ -30,7 +30,8 @@ func checks(root string) (words.Catalog, error) {
 	}
 	texts := words.Catalog{}
 	for _, h := range english.Hints {
-		en, zh := english.On(h.Check), chinese.On(h.Check)
+		en := english.On(h.Check)
+		zh := chinese.On(h.Check)
 		texts["play.what."+h.Check] = words.Text{English: en.What, Chinese: zh.What}
 		texts["play.rule."+h.Check] = words.Text{English: en.Rule, Chinese: zh.Rule}
 	}

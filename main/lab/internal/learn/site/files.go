@@ -92,7 +92,9 @@ func Describe(programs map[string]string) ([]byte, error) {
 // page quotes.
 func DescribeOwn(code map[string]string) ([]byte, error) {
 	m := catalog.NewManifest([]*catalog.Lab{catalog.OwnRaft})
-	m.Wasm, m.Own, m.Code = path.Base(OwnProgram), true, code
+	m.Wasm = path.Base(OwnProgram)
+	m.Own = true
+	m.Code = code
 	return json.Marshal(m)
 }
 

@@ -69,7 +69,8 @@ func (s Store) fingerprint(ctx context.Context, name string) (f fingerprint, kno
 	}
 	settings, err := tool.InOurs(s.Root).Output(ctx, "env", "GOVERSION", "GOFLAGS", "GOEXPERIMENT",
 		"GOWASM", "GOOS", "GOARCH")
-	key, times := sha256.New(), sha256.New()
+	key := sha256.New()
+	times := sha256.New()
 	fmt.Fprintf(key, "%q %x %q\n", name, lab, settings)
 	if home.IsCached(s.Root) { // its name is a hash
 		fmt.Fprintln(key, filepath.Base(s.Root))

@@ -106,7 +106,8 @@ func Text(lab string) (text string, err error) {
 // being included.
 func expand(tree fs.FS, lab string, blocks []block, including []string) (out []block, err error) {
 	for len(blocks) > 0 {
-		b, more := blocks[0], []block(nil)
+		b := blocks[0]
+		more := []block(nil)
 		blocks = blocks[1:]
 		switch b.verb {
 		case "", "check", "see":
@@ -151,7 +152,8 @@ func enclosed(begin block, blocks []block) (inside, rest []block, err error) {
 		case "only", "passage":
 			depth++
 		case "end":
-			if depth--; depth < 0 {
+			depth--
+			if depth < 0 {
 				return blocks[:i], blocks[i+1:], nil
 			}
 		}

@@ -118,13 +118,15 @@ func (e edition) see(arg string) string {
 	kind, id, _ := strings.Cut(arg, " ")
 	lab, name, _ := strings.Cut(id, "/")
 	play := "../play/index.html#lab=" + url.QueryEscape(lab)
-	label, href := e.say("skeleton.scene"), play+"&scene="+url.QueryEscape(name)
+	label := e.say("skeleton.scene")
+	href := play + "&scene=" + url.QueryEscape(name)
 	how := "`lab play " + id + "`"
 	switch kind {
 	case "challenge":
 		label, href = e.say("skeleton.challenge"), play+"&setup="+url.QueryEscape(name)
 	case "run":
-		label, href = e.say("skeleton.run"), "../tours/"+lab+".html#"+name
+		label = e.say("skeleton.run")
+		href = "../tours/" + lab + ".html#" + name
 		how = e.say("skeleton.run.how", "tour", lab, "heading", name)
 	}
 	if e.site && (e.tours || kind != "run") {

@@ -68,7 +68,8 @@ func sections(blocks []block, level int) (all [][]block) {
 	inside := false
 	for _, b := range blocks {
 		if l := b.level(); l > 0 && l <= level {
-			if inside = l == level; inside {
+			inside = l == level
+			if inside {
 				all = append(all, nil)
 			}
 		}

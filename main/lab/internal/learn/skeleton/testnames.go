@@ -58,7 +58,8 @@ func testNames(lab string) ([]byte, error) {
 
 // meanings returns the fields Means and OnlyLab of a lab's testnames.Names.
 func meanings(lab string) (means map[string]string, onlyLab []string) {
-	means, onlyLab = map[string]string{}, []string{"TestStalls*"}
+	means = map[string]string{}
+	onlyLab = []string{"TestStalls*"}
 	anyOf := func(patterns ...string) string {
 		return "^(Test)?(" + strings.ReplaceAll(strings.Join(patterns, "|"), "*", ".*") + ")$"
 	}

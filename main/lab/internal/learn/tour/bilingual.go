@@ -30,7 +30,8 @@ func (p *page) bilingual(b translation.Block, source string) {
 	id := ""
 	if isHeading {
 		id = anchor(p.content(heading))
-		if p.anchors[id]++; p.anchors[id] > 1 {
+		p.anchors[id]++
+		if p.anchors[id] > 1 {
 			id += "-" + strconv.Itoa(p.anchors[id])
 		}
 		heading.SetAttributeString("id", id)
@@ -38,7 +39,8 @@ func (p *page) bilingual(b translation.Block, source string) {
 	out := p.html(p.text, b)
 	if source != b.Text {
 		chinese := p.html([]byte(source), translation.Split([]byte(source))...)
-		en, zh := titled.FindStringSubmatch(out), titled.FindStringSubmatch(chinese)
+		en := titled.FindStringSubmatch(out)
+		zh := titled.FindStringSubmatch(chinese)
 		if en != nil && zh != nil {
 			out = en[1] + either("span", en[2], zh[2]) + en[3]
 		} else {

@@ -67,10 +67,14 @@ const (
 // arrange puts numbered panels into rows.
 func arrange(panels []panel) []byte {
 	var body bytes.Buffer
-	x, y, tallest := 0, 0, 0
+	x := 0
+	y := 0
+	tallest := 0
 	for i, p := range panels {
 		if x > 0 && x+p.width > pictureWidth {
-			x, y, tallest = 0, y+tallest+gap, 0
+			x = 0
+			y = y + tallest + gap
+			tallest = 0
 		}
 		fmt.Fprintf(&body, `<g transform="translate(%d %d)">`, x, y)
 		if len(panels) > 1 {
@@ -110,7 +114,8 @@ func (s *sketch) text(x, y int, class, text string) {
 func (s *sketch) box(x, y, w, h int, class, text string) {
 	fmt.Fprintf(s, `<rect class="box %s" x="%d" y="%d" width="%d" height="%d" rx="3"/>`,
 		class, x, y, w, h)
-	if class = "m"; len([]rune(text))*8 > w {
+	class = "m"
+	if len([]rune(text))*8 > w {
 		class = "m small"
 	}
 	s.text(x+w/2, y+h/2+5, class, text)

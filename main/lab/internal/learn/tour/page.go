@@ -185,7 +185,8 @@ func (p *page) relink(n ast.Node) {
 	case *ast.Image:
 		n.Destination = []byte(p.picture(string(n.Destination)))
 	case *ast.Link:
-		if n.Destination = []byte(p.href(string(n.Destination))); len(n.Destination) == 0 {
+		n.Destination = []byte(p.href(string(n.Destination)))
+		if len(n.Destination) == 0 {
 			parent := n.Parent()
 			for n.HasChildren() {
 				parent.InsertBefore(parent, n, n.FirstChild())

@@ -57,14 +57,18 @@ var errNoEnd = errors.New("the block has no end")
 func (b *block) classify(n ast.Node) (err error) {
 	switch n := n.(type) {
 	case *ast.FencedCodeBlock:
-		lines, last := slices.Collect(strings.Lines(b.text)), 1+n.Lines().Len()
+		lines := slices.Collect(strings.Lines(b.text))
+		last := 1 + n.Lines().Len()
 		if last >= len(lines) {
 			return errNoEnd
 		}
-		b.kind, b.opening, b.closing = fence, lines[0], lines[last]
+		b.kind = fence
+		b.opening = lines[0]
+		b.closing = lines[last]
 		b.text = strings.Join(lines[1:last], "")
 	case *ast.HTMLBlock:
-		if b.kind = raw; !isComment(n) {
+		b.kind = raw
+		if !isComment(n) {
 			return nil
 		}
 		b.kind = comment

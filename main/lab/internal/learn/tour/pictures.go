@@ -14,7 +14,8 @@ func logs(lines []string) panel {
 	var s sketch
 	width := 0
 	for i, line := range lines[1:] {
-		server, rest := line[:2], []rune(line[2:])
+		server := line[:2]
+		rest := []rune(line[2:])
 		y := 18 + i*row
 		class := ""
 		switch {
@@ -79,7 +80,8 @@ func tree(lines []string) panel {
 	var s sketch
 	deepest := 0
 	for _, b := range blocks {
-		x, y := b.depth*step, 20+b.row*row
+		x := b.depth * step
+		y := 20 + b.row*row
 		if b.parent >= 0 {
 			s.line(x, y+11, (b.depth-1)*step+wide, 20+blocks[b.parent].row*row+11)
 		}

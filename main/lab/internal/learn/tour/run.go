@@ -57,7 +57,9 @@ func newRun(comment string) (*Run, error) {
 	if err != nil {
 		return nil, fmt.Errorf("run: %w", err)
 	}
-	r.Suite, r.Package, r.Check = c.Suite, c.Package, c.Check
+	r.Suite = c.Suite
+	r.Package = c.Package
+	r.Check = c.Check
 	return r, nil
 }
 

@@ -91,7 +91,8 @@ func (p *Program) blame(output string) map[*Mutant]bool {
 // texts returns the files that contain the mutants, and after them the version that
 // [Program.Unmutated] chooses.
 func (p *Program) texts() (map[string]string, error) {
-	originals, probes := map[string]string{}, map[*file][]edit.Edit{}
+	originals := map[string]string{}
+	probes := map[*file][]edit.Edit{}
 	var versions []map[string]string
 	for i, m := range p.Mutants {
 		f := m.fn.file

@@ -40,7 +40,8 @@ func Generate(packages map[string]gotool.Code, dir string) ([]*Mutant, error) {
 				continue
 			}
 			fn.mutate(splits)
-			if all = append(all, fn.mutants...); filepath.IsLocal(fn.name) {
+			all = append(all, fn.mutants...)
+			if filepath.IsLocal(fn.name) {
 				near = append(near, fn.mutants...)
 			}
 		}
@@ -142,7 +143,8 @@ func (f *file) with(edits []edit.Edit) string {
 // locate returns the line and column of a position in the author's file, from 0 on. Behind what
 // was added to the line, it counts from the end.
 func (f *file) locate(p token.Pos) (line, column int) {
-	at, line := f.offset(p), f.line(p)-1
+	at := f.offset(p)
+	line = f.line(p) - 1
 	before := f.text[strings.LastIndexByte(f.text[:at], '\n')+1 : at]
 	if strings.HasPrefix(f.lines[line], before) {
 		return line, len(before)

@@ -64,19 +64,22 @@ func (m *Mutant) Source() string { return strings.TrimSpace(m.fn.lines[m.Line-1]
 func (m *Mutant) Diff(root string) string {
 	f := m.fn.file
 	changed := slices.Clone(f.lines)
-	first, last := len(changed), 0
+	first := len(changed)
+	last := 0
 	for _, e := range slices.Backward(edit.Sorted(m.edits)) {
 		line, column := f.locate(e.At)
 		changed[line] = changed[line][:column] + e.Text +
 			changed[line][min(column+e.Length, len(changed[line])):]
-		first, last = min(first, line), max(last, line)
+		first = min(first, line)
+		last = max(last, line)
 	}
 	name, err := filepath.Rel(root, f.original)
 	if err != nil {
 		name = f.original
 	}
 	const context = 3
-	from, to := max(0, first-context), min(len(changed), last+1+context)
+	from := max(0, first-context)
+	to := min(len(changed), last+1+context)
 	text := fmt.Sprintf("Name: %s\nBreaks: %s\n--- a/%s\n+++ b/%[3]s\n@@ -%d,%d +%[4]d,%[5]d @@\n",
 		m.Name, m.Change, filepath.ToSlash(name), from+1, to-from)
 	for i := from; i < to; i++ {

@@ -109,7 +109,7 @@ func ends(list []ast.Stmt, branches ...token.Token) bool {
 	}
 	_, returns := list[len(list)-1].(*ast.ReturnStmt)
 	branch, ok := list[len(list)-1].(*ast.BranchStmt)
-	return returns || ok && slices.Contains(branches, branch.Tok)
+	return returns || (ok && slices.Contains(branches, branch.Tok))
 }
 
 // called returns the call that a statement consists of, the name of its function, and that of the
@@ -138,7 +138,7 @@ func (f *file) called(s ast.Stmt) (call *ast.CallExpr, pkg, name string) {
 func (f *file) onlyPrints(s ast.Stmt) bool {
 	call, pkg, name := f.called(s)
 	return call != nil && (diagnostic.MatchString(name) || pkg == "log" || pkg == "slog" ||
-		pkg == "os" && name == "Exit" || strings.HasPrefix(f.source(call), "labloop"))
+		(pkg == "os" && name == "Exit") || strings.HasPrefix(f.source(call), "labloop"))
 }
 
 // isAssertion reports whether a block is that of an assertion, whose condition decides nothing in
@@ -239,8 +239,10 @@ func (f *file) without(s *ast.AssignStmt, i int) string {
 	for _, x := range s.Rhs {
 		right = append(right, f.source(x))
 	}
-	if left[i] = "_"; len(right) > 1 && !f.hasEffect(s.Rhs[i]) {
-		left, right = slices.Delete(left, i, i+1), slices.Delete(right, i, i+1)
+	left[i] = "_"
+	if len(right) > 1 && !f.hasEffect(s.Rhs[i]) {
+		left = slices.Delete(left, i, i+1)
+		right = slices.Delete(right, i, i+1)
 	}
 	return strings.Join(left, ", ") + " = " + strings.Join(right, ", ")
 }

@@ -50,7 +50,8 @@ func (m *Manifest) key(format string, args ...any) string {
 }
 
 func (m *Manifest) control(area string, c Control) object {
-	label, fields := m.key("%s.op.%s", area, c.Op), []object{}
+	label := m.key("%s.op.%s", area, c.Op)
+	fields := []object{}
 	for _, f := range c.Fields {
 		options := []object{}
 		for _, o := range f.Options {
@@ -64,7 +65,8 @@ func (m *Manifest) control(area string, c Control) object {
 }
 
 func (m *Manifest) setup(l *Lab, s Setup) object {
-	area, hints := fmt.Sprintf("play.%s.%s", l.ID, s.ID), []string{}
+	area := fmt.Sprintf("play.%s.%s", l.ID, s.ID)
+	hints := []string{}
 	for i := range s.Hints {
 		hints = append(hints, m.key("%s.hint%d", area, i+1))
 	}

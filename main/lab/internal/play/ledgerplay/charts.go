@@ -26,7 +26,8 @@ func halving(p *consensus.Params) play.Panel {
 	for from := 0; p.Subsidy(from) > 0; from += p.HalvingInterval {
 		next := from + p.HalvingInterval
 		total = p.Supply(next - 1)
-		years, millions := float64(int64(next)*p.Spacing())/year, float64(total)/consensus.Coin/1e6
+		years := float64(int64(next)*p.Spacing()) / year
+		millions := float64(total) / consensus.Coin / 1e6
 		supply.Points = append(supply.Points, [2]float64{math.Round(years), millions})
 		panel.Rows = append(panel.Rows,
 			play.Literals(from, inCoins(p.Subsidy(from)), inCoins(total)))
@@ -54,14 +55,16 @@ func retargeting(p *consensus.Params, factor float64) play.Panel {
 	}
 	panel := play.Table("play.ledger.retargeting", "period", "power", "difficulty", "minutes")
 	minutes := play.Series{Name: play.Say("play.ledger.retargeting.minutes")}
-	bits, power := uint32(firstBits), 1.0
+	bits := uint32(firstBits)
+	power := 1.0
 	for period := range periods {
 		if period == change {
 			power = factor
 		}
 		difficulty := work(bits) / work(firstBits)
 		seconds := float64(p.Spacing()) * difficulty / power
-		x, y := float64(period), math.Round(seconds/6)/10
+		x := float64(period)
+		y := math.Round(seconds/6) / 10
 		minutes.Points = append(minutes.Points, [2]float64{x, y}, [2]float64{x + 1, y})
 		panel.Rows = append(panel.Rows, play.Literals(period, fmt.Sprintf("×%.2f", power),
 			fmt.Sprintf("×%.2f", difficulty), fmt.Sprintf("%.1f", seconds/60)))

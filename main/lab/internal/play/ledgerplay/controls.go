@@ -9,7 +9,8 @@ import (
 
 // refuse says why an action is impossible now, or returns nil.
 func (n *network) refuse(a play.Action) *play.Text {
-	w, height := n.bench, a.Int("height")
+	w := n.bench
+	height := a.Int("height")
 	absent := func(name string) *play.Text {
 		if n.works(name) {
 			return nil
@@ -41,7 +42,8 @@ func (n *network) do(actor *sim.Actor, a play.Action) {
 	if n.refuse(a) != nil { // because of another action at this instant
 		return
 	}
-	w, height := n.bench, a.Int("height")
+	w := n.bench
+	height := a.Int("height")
 	w.last, w.guesses = 0, nil
 	switch a.Op {
 	case "copy":

@@ -37,12 +37,15 @@ func nodeName(i int) string { return fmt.Sprint("pow/", i) }
 // rules returns the rules: blocks that a person can mine, and a retarget every ten of them. The
 // setup "zeros" has a target that can be read at a glance, and keeps it.
 func (n *network) rules() *consensus.Params {
-	p, bits := consensus.Lab(), uint32(0x2007ffff)
+	p := consensus.Lab()
+	bits := uint32(0x2007ffff)
 	p.Name, p.CoinbaseMaturity = "playground", 3
-	p.RetargetInterval, p.TargetTimespan = 10, 10*spacing
+	p.RetargetInterval = 10
+	p.TargetTimespan = 10 * spacing
 	if n.zeros() {
 		bits = 0x20010000 // 0100…0: the hashes below it are those that begin with 00
-		p.RetargetInterval, p.TargetTimespan = 2016, 2016*spacing
+		p.RetargetInterval = 2016
+		p.TargetTimespan = 2016 * spacing
 	}
 	return p.WithGenesis(consensus.LabEpoch-(past+1)*spacing, bits)
 }
@@ -120,7 +123,7 @@ func (n *network) minePast() *headers.Entry {
 	tip := n.tree.Genesis()
 	for h := 1; h <= past; h++ {
 		miner := nodeName(h % nodes)
-		if h <= coins || n.zeros() && h == pastCoin {
+		if h <= coins || (n.zeros() && h == pastCoin) {
 			miner = you
 		}
 		at := n.tree.Next(tip, int64(tip.Header.Time)+spacing)
@@ -185,7 +188,8 @@ func (n *network) learn(b *ledger.Block) *headers.Entry {
 	if err != nil {
 		panic(fmt.Sprintf("a block on a chain is invalid: %v", err))
 	}
-	n.blocks[e.Hash], n.found = b, append(n.found, e)
+	n.blocks[e.Hash] = b
+	n.found = append(n.found, e)
 	n.rewards[b.Txs[0].ID()] = b.Txs[0]
 	n.rig.saw(e, b)
 	n.shops.saw(e, b)

@@ -68,7 +68,8 @@ func (r *rig) key(identity int) ledger.Key {
 
 // panel compares the user's share of the identities with that of the blocks.
 func (r *rig) panel() play.Panel {
-	all, won := map[int]int{}, map[int]int{}
+	all := map[int]int{}
+	won := map[int]int{}
 	for e := r.net.best(); e.Height > 0; e = e.Parent() {
 		identities := r.foundWith[e.Hash]
 		all[identities]++

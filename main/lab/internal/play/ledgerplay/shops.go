@@ -50,7 +50,8 @@ func (s *shops) saw(e *headers.Entry, b *ledger.Block) {
 
 // pay signs a payment, and hands it to the shop's node.
 func (s *shops) pay(a *sim.Actor, coin int, shop string) {
-	n, source := s.net, s.coins[coin-1]
+	n := s.net
+	source := s.coins[coin-1]
 	t := n.spend(source, shop, source.Outputs[0].Value)
 	p := s.find(func(p *payment) bool { return p.id == t.ID() })
 	if p == nil {
@@ -95,7 +96,7 @@ func (s *shops) replaced(p *payment) bool {
 func (s *shops) watch() {
 	for _, p := range s.payments {
 		p.delivered = p.delivered || s.confirmations(p, shopNodes[p.shop]) >= enough
-		s.robbed = s.robbed || p.delivered && s.replaced(p)
+		s.robbed = s.robbed || (p.delivered && s.replaced(p))
 	}
 }
 

@@ -105,7 +105,8 @@ func (n *network) declines(name string) bool {
 		return false
 	}
 	chain := play.Peek[*ledger.Chain](n.running[name], "chain")
-	tip, yours := chain.Tip(), chain.Tree().Get(n.bench.ledger.Tip().Hash)
+	tip := chain.Tip()
+	yours := chain.Tree().Get(n.bench.ledger.Tip().Hash)
 	return yours != nil && yours.Work.Cmp(tip.Work) <= 0 &&
 		(yours.Height > tip.Height || tip.Ancestor(yours.Height) != yours)
 }
@@ -154,7 +155,9 @@ func (n *network) machineOf(b *ledger.Block) string {
 // view returns the payments in a block.
 func (s *shops) view(b *ledger.Block) (payments []paymentView) {
 	for _, t := range b.Txs[1:] {
-		id, paid, owners := t.ID(), t.Outputs[0], s.net.owners
+		id := t.ID()
+		paid := t.Outputs[0]
+		owners := s.net.owners
 		v := paymentView{From: owners[s.net.sourceOf(t).Outputs[0].Owner],
 			Shop: owners[paid.Owner], Amount: float64(paid.Value) / consensus.Coin}
 		if p := s.find(func(p *payment) bool { return p.id == id }); p != nil {
@@ -169,7 +172,8 @@ func (s *shops) view(b *ledger.Block) (payments []paymentView) {
 func (w *workbench) view() (blocks []blockView) {
 	n := w.net
 	for i := max(0, len(w.blocks)-shown); i < len(w.blocks); i++ {
-		b, before := w.blocks[i], n.params.Genesis.Hash()
+		b := w.blocks[i]
+		before := n.params.Genesis.Hash()
 		if i > 0 {
 			before = w.blocks[i-1].Hash()
 		}

@@ -44,7 +44,8 @@ func newWorkbench(n *network, tip *headers.Entry) *workbench {
 
 // copy replaces the chain by the one that ends with tip.
 func (w *workbench) copy(tip *headers.Entry) {
-	w.blocks, w.notes = w.net.chain(tip), map[int]string{}
+	w.blocks = w.net.chain(tip)
+	w.notes = map[int]string{}
 	w.validate()
 }
 
@@ -135,7 +136,8 @@ func (w *workbench) extend(blocks int, solve bool) {
 			w.count(1)
 		}
 		_, err := w.ledger.AddBlock(b, w.net.date())
-		w.blocks, w.refused = append(w.blocks, b), append(w.refused, err)
+		w.blocks = append(w.blocks, b)
+		w.refused = append(w.refused, err)
 		if err != nil {
 			return
 		}

@@ -56,7 +56,8 @@ func (t *traitors) serve(player func(*sim.Actor, sim.Operation), most int,
 			return cmp.Or(r.refuse(a), t.refuse(a, most))
 		},
 		Node: func(n *play.Node) {
-			if r.describe(n); !n.Client && n.State != "down" {
+			r.describe(n)
+			if !n.Client && n.State != "down" {
 				describe(n)
 			}
 			t.describe(n)
@@ -80,7 +81,8 @@ func startPaxos(g *play.Playground) play.Lab {
 	sc.Breaks = false // with Breaks, the clients' history would go unchecked
 	suite := agreetest.Protocol{Name: "paxos", Scenarios: []agreetest.Scenario{sc}}.
 		Suite(t.with(paxostest.Reference))
-	ballots, leads := map[string]paxos.Ballot{}, map[string]bool{}
+	ballots := map[string]paxos.Ballot{}
+	leads := map[string]bool{}
 	g.OnEvent(func(e sim.Event) {
 		switch r := e.State.(type) {
 		case paxos.Started:
@@ -92,7 +94,8 @@ func startPaxos(g *play.Playground) play.Lab {
 		}
 	})
 	return t.serve(playerOf(g, suite, sc.Name, servers), 1, func(n *play.Node) {
-		if n.Role = "play.paxos.acceptor"; leads[n.ID] {
+		n.Role = "play.paxos.acceptor"
+		if leads[n.ID] {
 			n.Role, n.Tone = "play.paxos.proposer", "lead"
 		}
 		n.Lines = []*play.Text{play.Say("play.paxos.ballot", "ballot", ballots[n.ID])}
@@ -127,13 +130,15 @@ func startPBFT(g *play.Playground) play.Lab {
 	const replicas = 4
 	t := newTraitors(g, "pbft", "pbft", replicas)
 	t.lie = func(from, to step.ID, says string, message any) (lie any, changed string) {
-		if lie, changed = lieInPBFT(says, message); changed != "" {
+		lie, changed = lieInPBFT(says, message)
+		if changed != "" {
 			pbfttest.Forge(replicas, from, to, lie)
 		}
 		return lie, changed
 	}
 	suite := pbfttest.Suite(t.with(pbfttest.Reference))
-	views, suspects := map[string]uint64{}, map[string]bool{}
+	views := map[string]uint64{}
+	suspects := map[string]bool{}
 	g.OnEvent(func(e sim.Event) {
 		switch r := e.State.(type) {
 		case pbft.Suspected:
@@ -143,7 +148,8 @@ func startPBFT(g *play.Playground) play.Lab {
 		}
 	})
 	return t.serve(playerOf(g, suite, "TestAgreement", replicas), 2, func(n *play.Node) {
-		switch n.Role = "play.pbft.backup"; {
+		n.Role = "play.pbft.backup"
+		switch {
 		case suspects[n.ID]:
 			n.Role, n.Tone = "play.pbft.suspects", "busy"
 		case n.ID == t.replicas[views[n.ID]%replicas]:

@@ -57,10 +57,12 @@ func (a *army) betray(from, to step.ID, says string, message any) (lie any, chan
 	}
 	switch m := message.(type) {
 	case *generals.Oral:
-		was, lie = m.Order, &generals.Oral{Battle: m.Battle, Order: order,
+		was = m.Order
+		lie = &generals.Oral{Battle: m.Battle, Order: order,
 			Path: slices.Clone(m.Path)}
 	case *generals.Signed:
-		was, lie = m.Order, &generals.Signed{Battle: m.Battle, Order: order,
+		was = m.Order
+		lie = &generals.Signed{Battle: m.Battle, Order: order,
 			Signers: slices.Clone(m.Signers), Signatures: slices.Clone(m.Signatures)}
 	}
 	if was == order {
@@ -82,7 +84,8 @@ func (a *army) see(e sim.Event) {
 		note(r.Battle, r.Order)
 	case generals.Decided:
 		note(r.Battle, r.Order)
-		a.ended, a.endedAt = r.Battle+1, e.At
+		a.ended = r.Battle + 1
+		a.endedAt = e.At
 	}
 }
 
@@ -119,7 +122,8 @@ func (a *army) panels() []play.Panel {
 		row := play.Literals(b)
 		for _, name := range a.replicas {
 			order, known := a.battles[b][name]
-			key, traitor := strings.ToLower(order.String()), slices.Contains(a.names, name)
+			key := strings.ToLower(order.String())
+			traitor := slices.Contains(a.names, name)
 			switch commands := name == a.commander(b); {
 			case traitor && commands:
 				key = "you-command"

@@ -43,7 +43,8 @@ func followSlips(g *play.Playground, write string, read func(answer any) string)
 			s.latest[e.Node] = &slip{Op: fmt.Sprint(play.Peek[any](e.State, "Kind")),
 				Key: play.Peek[string](e.State, "Key"), Value: play.Peek[string](e.State, "Value")}
 		case trace.KindReturn:
-			if q.Done = true; q.Op == "get" {
+			q.Done = true
+			if q.Op == "get" {
 				q.Value = shorten(read(e.State))
 			}
 		}

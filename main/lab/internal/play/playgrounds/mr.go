@@ -170,13 +170,15 @@ func (c *mrCluster) panels() []play.Panel {
 	for _, line := range lines {
 		word, number, _ := strings.Cut(line, " ")
 		n, _ := strconv.Atoi(number) // the suite has checked the line
-		counts, sum = append(counts, count{word, n}), sum+n
+		counts = append(counts, count{word, n})
+		sum = sum + n
 	}
 	slices.SortStableFunc(counts, func(a, b count) int { return cmp.Compare(b.n, a.n) })
 	for _, c := range counts[:min(most, len(counts))] {
 		p.Rows = append(p.Rows, play.Literals(c.word, c.n))
 	}
-	if p.Note = play.Say("play.mr.counts.running"); over {
+	p.Note = play.Say("play.mr.counts.running")
+	if over {
 		p.Note = play.Say("play.mr.counts.over", "words", sum, "different", len(counts),
 			"shown", len(p.Rows))
 	}

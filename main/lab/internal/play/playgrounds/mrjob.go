@@ -174,7 +174,8 @@ func (j *mrJob) gather(pile int) {
 				counts[i].Parts = slices.Concat(counts[i].Parts, c.Parts)
 				counts[i].n += c.n
 			} else {
-				index[c.whole], counts = len(counts), append(counts, c)
+				index[c.whole] = len(counts)
+				counts = append(counts, c)
 			}
 		}
 	}

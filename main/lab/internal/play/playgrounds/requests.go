@@ -37,8 +37,10 @@ func newRequests(g *play.Playground, player func(*sim.Actor, sim.Operation),
 		switch q := r.latest[e.Node]; e.Kind {
 		case trace.KindInvoke:
 			q = &request{client: e.Node, asked: fmt.Sprint(e.State)}
-			r.all, r.latest[e.Node] = append(r.all, q), q
-			if q.reads = e.State.(interface{ ReadOnly() bool }).ReadOnly(); q.reads {
+			r.all = append(r.all, q)
+			r.latest[e.Node] = q
+			q.reads = e.State.(interface{ ReadOnly() bool }).ReadOnly()
+			if q.reads {
 				q.asked = strings.TrimSuffix(q.asked, ` ""`) // it has no value
 			}
 		case trace.KindReturn:

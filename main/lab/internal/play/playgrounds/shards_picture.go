@@ -86,7 +86,8 @@ func (p *shardsPicture) team(gid int) (t team) {
 	machine := play.Peek[any](p.servers[ahead], "machine")
 	t.Plan = play.Peek[int](machine, "config", "Num")
 	for i, state := range play.Peek[[shardctrler.NShards]shardkv.State](machine, "states") {
-		if t.Boxes[i].State = state.String(); state == shardkv.Absent {
+		t.Boxes[i].State = state.String()
+		if state == shardkv.Absent {
 			continue
 		}
 		shard := reflect.ValueOf(play.Peek[any](machine, "shards")).Index(i).Interface()

@@ -105,7 +105,8 @@ func decodeCommand(data []byte) (r rsm.Request, op store.Op) {
 		n, size := binary.Varint(data)
 		numbers[i], data = n, data[size:]
 	}
-	if r = (rsm.Request{Session: numbers[2], Seq: numbers[3]}); r.Session > 0 {
+	r = (rsm.Request{Session: numbers[2], Seq: numbers[3]})
+	if r.Session > 0 {
 		_ = opCodec.Decode(data, &op) // or else the page shows a question mark
 	}
 	return r, op
@@ -123,7 +124,8 @@ func (p *storePicture) extra() any {
 		d := desk{p.contents(pairs.From(""), sessions), s.SnapshotIndex, []line{}}
 		for i := max(s.SnapshotIndex, s.LastIndex-mostLines) + 1; i <= s.LastIndex; i++ {
 			l := p.commands[[2]int{i, p.terms[name][i]}]
-			l.Index, l.Committed = i, i <= s.CommitIndex
+			l.Index = i
+			l.Committed = i <= s.CommitIndex
 			d.Log = append(d.Log, l)
 		}
 		desks[name] = d

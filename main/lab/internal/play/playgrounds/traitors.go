@@ -55,7 +55,8 @@ func newTraitors(g *play.Playground, lab, prefix string, replicas int) *traitors
 func (t *traitors) findLie(e sim.Event) {
 	link := [2]string{e.Node, e.To}
 	if waiting := t.unrecorded[link]; e.Kind == trace.KindSent && len(waiting) > 0 {
-		if t.unrecorded[link] = waiting[1:]; waiting[0] {
+		t.unrecorded[link] = waiting[1:]
+		if waiting[0] {
 			t.lies = append(t.lies, e.Seq)
 		}
 	}
@@ -84,7 +85,8 @@ func (t *traitors) connect(machine step.Config) step.Config {
 			send(to, message)
 			return
 		}
-		says, lied := t.said(from, t.replicas[to]), false
+		says := t.said(from, t.replicas[to])
+		lied := false
 		if says == silence {
 			return
 		}

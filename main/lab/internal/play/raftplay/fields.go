@@ -53,7 +53,8 @@ func fieldsOf(rf reflect.Value) (all fields) {
 				}
 			}
 		}
-		all, structs = append(all, level), below
+		all = append(all, level)
+		structs = below
 	}
 	return all
 }
@@ -99,7 +100,8 @@ func find[T any](all fields, name *names.Pattern, read func(field) (T, bool)) (v
 					continue
 				}
 				if v, fits := read(f); fits {
-					if found = true; !yield(f.name, v) {
+					found = true
+					if !yield(f.name, v) {
 						return
 					}
 				}
@@ -159,7 +161,8 @@ func perPeer(n int) func(field) ([]int, bool) {
 		numbers := slices.Repeat([]int{-1}, n)
 		ok := true
 		set := func(i int, v reflect.Value) {
-			if v = plain(v); v.IsValid() && ok && i >= 0 && i < n {
+			v = plain(v)
+			if v.IsValid() && ok && i >= 0 && i < n {
 				numbers[i], ok = integer(v)
 			}
 		}

@@ -135,7 +135,9 @@ func (o *onlooker) show(name string) {
 	o.reader.meet(s.rf)
 	now := o.state(s)
 	t, changed := now.since(s.shown, slices.Index(o.names, name))
-	if s.shown, o.led = now, o.led || now.Role == raft.Leader; !changed {
+	s.shown = now
+	o.led = o.led || now.Role == raft.Leader
+	if !changed {
 		return
 	}
 	text := fromFields
@@ -147,7 +149,9 @@ func (o *onlooker) show(name string) {
 
 // extend makes a lab say what is known of the servers, and what is not.
 func (o *onlooker) extend(lab play.Lab) play.Lab {
-	lab.Node, lab.Unchecked, lab.Warnings = o.describe, o.unchecked, o.warnings
+	lab.Node = o.describe
+	lab.Unchecked = o.unchecked
+	lab.Warnings = o.warnings
 	tell := lab.Tell
 	lab.Tell = func(e sim.Event) string {
 		text := tell(e)

@@ -49,13 +49,15 @@ const (
 // try runs a Raft without faults, and reports how far it gets and whether a check has failed.
 func try(e *play.Engine) (got achievement, broken bool) {
 	const bound = 5 * time.Second // what the course allows for an election
-	f, asked := e.Do(play.Command{Cmd: "open", Lab: catalog.OwnRaft.ID}).Frame, ""
+	f := e.Do(play.Command{Cmd: "open", Lab: catalog.OwnRaft.ID}).Frame
+	asked := ""
 	for f.Now < bound && f.Verdict.State == "ok" {
 		for _, n := range f.Nodes {
 			if n.Tone != "lead" {
 				continue
 			}
-			if got = election; n.Facts.(State).Commit > 0 {
+			got = election
+			if n.Facts.(State).Commit > 0 {
 				return commit, false
 			}
 			if asked != n.ID {

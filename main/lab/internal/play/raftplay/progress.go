@@ -45,7 +45,8 @@ func (o *onlooker) follow(a *sim.Actor) {
 		var calls []func()
 		for _, name := range o.names {
 			s := o.servers[name]
-			if s.calls = 0; s.running() && (s.asked != s.process || s.process.Paused()) {
+			s.calls = 0
+			if s.running() && (s.asked != s.process || s.process.Paused()) {
 				s.askedAt = a.Now() // a frozen server is excused
 			}
 			if s.running() && s.asked != s.process {
@@ -59,11 +60,13 @@ func (o *onlooker) follow(a *sim.Actor) {
 
 // question returns a function that calls GetState.
 func (s *server) question() func() {
-	p, rf := s.process, s.rf.Interface().(rafttest.Raft)
+	p := s.process
+	rf := s.rf.Interface().(rafttest.Raft)
 	s.asked = p
 	return func() {
 		p.Enter()
-		if rf.GetState(); p.Alive() {
+		rf.GetState()
+		if p.Alive() {
 			s.asked = nil
 		}
 	}
@@ -108,7 +111,7 @@ func (o *onlooker) hasQuorum(name string) bool {
 	awake := func(name string) bool { m := o.g.Machine(name); return m.Up() && !m.Paused() }
 	n := 0
 	for _, peer := range o.names {
-		if awake(peer) && (peer == name || !o.g.Cut(name, peer) && !o.g.Cut(peer, name)) {
+		if awake(peer) && (peer == name || (!o.g.Cut(name, peer) && !o.g.Cut(peer, name))) {
 			n++
 		}
 	}
@@ -121,7 +124,8 @@ func (o *onlooker) count(m *labrpc.Event) {
 	if s == nil || m.Reply {
 		return
 	}
-	if s.calls++; s.calls == flood {
+	s.calls++
+	if s.calls == flood {
 		o.g.Breach(sim.Breach{Check: "nothing is sent without need", Server: m.From,
 			Fields: []*regexp.Regexp{}, // so that the report quotes the sender
 			Text: fmt.Sprintf("%s has made %d calls within %v, the last of them %s.", m.From,
@@ -151,7 +155,8 @@ func (o *onlooker) warnings() (all []*play.Text) {
 	warn := func(key string, args ...any) {
 		all = append(all, play.Say("play.raft.warning."+key, args...))
 	}
-	now, p := o.g.Now(), o.progress
+	now := o.g.Now()
+	p := o.progress
 	for _, name := range o.names {
 		if o.servers[name].stuck(now) {
 			warn("stuck", "node", name)

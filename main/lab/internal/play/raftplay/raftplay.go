@@ -62,14 +62,16 @@ func Start(g *play.Playground, suite *labtest.Suite) play.Lab {
 }
 
 func (c *cluster) do(actor *sim.Actor, a play.Action) {
-	op, arg := "start", any(nil)
+	op := "start"
+	arg := any(nil)
 	switch a.Op {
 	case "transfer":
 		op, arg = a.Op, slices.Index(c.servers, a.Text("to"))
 	case "put":
 		arg = rafttest.Op{ID: int(c.ops.Add(1)), Put: true, Value: a.Int("value")}
 	case "get":
-		if arg = (rafttest.Op{ID: int(c.ops.Add(1))}); c.suite.Has(rafttest.Reads) {
+		arg = (rafttest.Op{ID: int(c.ops.Add(1))})
+		if c.suite.Has(rafttest.Reads) {
 			op = "read"
 		}
 	}
@@ -84,9 +86,9 @@ func (c *cluster) refuse(a play.Action) *play.Text {
 	}
 	m := c.g.Machine(a.Node)
 	switch {
-	case m == nil || !m.Up() || a.Op == "transfer" && (m.Paused() || a.Text("to") == a.Node):
+	case m == nil || !m.Up() || (a.Op == "transfer" && (m.Paused() || a.Text("to") == a.Node)):
 		return play.Say("play.error.now", "op", a.Op)
-	case a.Op == "get" && c.suite.Has(rafttest.Reads) || c.suite.Foreign:
+	case (a.Op == "get" && c.suite.Has(rafttest.Reads)) || c.suite.Foreign:
 		return nil
 	case c.states[a.Node].Role != raft.Leader:
 		return play.Say("play.raft.not-leader", "node", a.Node)

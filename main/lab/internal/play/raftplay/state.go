@@ -67,12 +67,15 @@ func (r *reader) meet(rf reflect.Value) {
 	all := fieldsOf(rf)
 	log, _ := all.log()
 	commit, _ := find(all, names.CommitIndex, field.number)
-	r.met, r.placeholders, r.origin = true, len(log), commit
+	r.met = true
+	r.placeholders = len(log)
+	r.origin = commit
 }
 
 // read returns the state of a server. What its fields don't tell is taken from the guess.
 func (r *reader) read(rf reflect.Value, guess State) State {
-	s, all := guess, fieldsOf(rf)
+	s := guess
+	all := fieldsOf(rf)
 	guessed := func(part string) { s.Guessed = append(s.Guessed, part) }
 	f, _ := find(all, names.Role, func(f field) (field, bool) {
 		_, ok := f.constant()
@@ -141,7 +144,10 @@ func (s State) status(id int) raft.Status {
 
 // follow returns the state after a transition. It leaves the log of s as it is.
 func (s State) follow(t raft.Transition) State {
-	s.Role, s.Term, s.VotedFor, s.Commit = t.Role, t.Term, t.VotedFor, t.CommitIndex
+	s.Role = t.Role
+	s.Term = t.Term
+	s.VotedFor = t.VotedFor
+	s.Commit = t.CommitIndex
 	if t.Log != nil {
 		log := make([]int, t.From-1, t.From-1+len(t.Log))
 		copy(log, s.Log)
@@ -161,7 +167,8 @@ func (s State) since(was State, id int) (raft.Transition, bool) {
 		for same < min(len(s.Log), len(was.Log)) && s.Log[same] == was.Log[same] {
 			same++
 		}
-		t.From, t.Log = same+1, []raft.EntryID{}
+		t.From = same + 1
+		t.Log = []raft.EntryID{}
 		for _, term := range s.Log[same:] {
 			t.Log = append(t.Log, raft.EntryID{Term: term})
 		}

@@ -48,7 +48,8 @@ func (r *Result) Print(out screen.Screen, width int) {
 		table.Column{Head: out.Say("our full"), Right: true})
 	var causes []string
 	for _, row := range r.Lab.rows {
-		label, yours := row.label.In(out.Words), table.Cell{Text: format(out, row.figure, r.Yours)}
+		label := row.label.In(out.Words)
+		yours := table.Cell{Text: format(out, row.figure, r.Yours)}
 		if gap := r.gap(row.figure); gap >= largeGap {
 			cause := row.cause
 			if other := r.gap(row.follows); other >= largeGap && gap <= alike*other {

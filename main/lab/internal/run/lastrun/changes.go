@@ -36,7 +36,8 @@ type outcome struct {
 // in no list.
 func Compare(ctx context.Context, tallies []*runner.Tally, recheck *Recheck) (c Changes) {
 	if recheck != nil {
-		recheck.passed, recheck.idle = map[*runner.Tally]int{}, map[*runner.Tally]int{}
+		recheck.passed = map[*runner.Tally]int{}
+		recheck.idle = map[*runner.Tally]int{}
 	}
 	update(tallies, func(h history, tallies []*runner.Tally) {
 		for _, rule := range h.compare(tallies, &c) {
@@ -109,7 +110,8 @@ func update(tallies []*runner.Tally, change func(history, []*runner.Tally)) {
 		// A run without the race detector can't show that a race is gone.
 		file, err := cacheFile(t.Job, t.Job.Binary.OfRaceRun())
 		if err == nil {
-			files, suites[file] = appendNew(files, file), append(suites[file], t)
+			files = appendNew(files, file)
+			suites[file] = append(suites[file], t)
 		}
 	}
 	for _, file := range files {
@@ -139,7 +141,8 @@ func (h history) compare(tallies []*runner.Tally, c *Changes) (before []Rule) {
 	}
 	broken := map[Rule]bool{}
 	for _, f := range runner.MostTelling(tallies) {
-		rule, last := Rule{suite, f.Rule()}, h[f.Tally.Job.Scenario.Test]
+		rule := Rule{suite, f.Rule()}
+		last := h[f.Tally.Job.Scenario.Test]
 		broken[rule] = true
 		if dependsOnMachine(f.Failure) {
 			continue
@@ -177,7 +180,8 @@ func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule,
 	for _, t := range tallies {
 		o := h[t.Job.Scenario.Test]
 		before, broke := o.Seen[rule.Check], false
-		if before.Seed, broke = o.Broken[rule.Check]; !broke || !tried(t, before.Seed) {
+		before.Seed, broke = o.Broken[rule.Check]
+		if !broke || !tried(t, before.Seed) {
 			continue
 		}
 		left--
@@ -185,12 +189,14 @@ func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule,
 		case ctx.Err() != nil:
 			return
 		case found != nil:
-			before.Late, before.Masked = cmp.Or(found.Seed, before.Late), false
+			before.Late = cmp.Or(found.Seed, before.Late)
+			before.Masked = false
 			o.Seen[rule.Check] = before
 			c.Relapses = appendNew(c.Relapses, *found)
 			return
 		case t.Failed > 0: // another bug is in the way
-			masked, news = true, news || !before.Masked
+			masked = true
+			news = news || !before.Masked
 			before.Masked = true
 			o.Seen[rule.Check] = before
 		case enough:
@@ -220,7 +226,8 @@ func (h history) settle(ctx context.Context, tallies []*runner.Tally, rule Rule,
 // record adds the failures of the seeds that have run.
 func (h history) record(tallies []*runner.Tally) {
 	for _, t := range tallies {
-		o, broken := h[t.Job.Scenario.Test], map[string]int64{}
+		o := h[t.Job.Scenario.Test]
+		broken := map[string]int64{}
 		maps.Copy(broken, o.Broken)
 		for _, f := range slices.Backward(t.Failures()) {
 			if !dependsOnMachine(f) {
@@ -231,8 +238,10 @@ func (h history) record(tallies []*runner.Tally) {
 		for check := range broken {
 			seen[check] = o.Seen[check].updated(t, check)
 		}
-		if o.Broken, o.Seen = broken, seen; ran(t, t.Job.First) {
-			o.From, o.To = t.Job.First, t.Job.First+int64(t.Job.Seeds)
+		o.Broken, o.Seen = broken, seen
+		if ran(t, t.Job.First) {
+			o.From = t.Job.First
+			o.To = t.Job.First + int64(t.Job.Seeds)
 		}
 		h[t.Job.Scenario.Test] = o
 	}
@@ -247,7 +256,8 @@ func (s Sighting) updated(t *runner.Tally, check string) Sighting {
 			failed += 1 + f.Alike
 		}
 	}
-	if s.Masked = s.Masked && failed == 0; failed > 0 && t.Done >= s.Of {
+	s.Masked = s.Masked && failed == 0
+	if failed > 0 && t.Done >= s.Of {
 		s.Failed, s.Of = failed, t.Done
 	}
 	return s
@@ -275,5 +285,5 @@ func ran(t *runner.Tally, seed int64) bool {
 // seed, or has passed a search or as many seeds as a plain run has.
 func tried(t *runner.Tally, seed int64) bool {
 	return ran(t, seed) ||
-		t.OK() && t.Untried < t.Done && (t.Searched || t.Done >= t.Job.Scenario.Seeds)
+		(t.OK() && t.Untried < t.Done && (t.Searched || t.Done >= t.Job.Scenario.Seeds))
 }

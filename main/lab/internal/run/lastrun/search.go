@@ -30,10 +30,13 @@ func (s *Search) Run(ctx context.Context, plan []runner.Job,
 	opt runner.Options) ([]*runner.Tally, error) {
 	timed, cancel := context.WithTimeout(ctx, s.For)
 	defer cancel()
-	failed, fresh, next := slices.Clone(plan), slices.Clone(plan), make([]int64, len(plan))
+	failed := slices.Clone(plan)
+	fresh := slices.Clone(plan)
+	next := make([]int64, len(plan))
 	for i, job := range plan {
 		r := load(job)
-		if failed[i].First, failed[i].Seeds = r.Failed, 0; r.Failed > 0 {
+		failed[i].First, failed[i].Seeds = r.Failed, 0
+		if r.Failed > 0 {
 			failed[i].Seeds = 1
 			s.Retry(failed[i])
 		}
@@ -47,7 +50,7 @@ func (s *Search) Run(ctx context.Context, plan []runner.Job,
 		return retried, err
 	}
 	for i, t := range retried {
-		if t.Stopped || voided && unmodelled.Voids(t) {
+		if t.Stopped || (voided && unmodelled.Voids(t)) {
 			fresh[i].Seeds = 0
 		}
 	}
@@ -66,12 +69,15 @@ func (s *Search) Run(ctx context.Context, plan []runner.Job,
 	for i, t := range tallies {
 		r := load(t.Job)
 		r.Next = max(r.Next, next[i], t.Job.First+int64(t.Done))
-		if t.Add(retried[i].Sums); t.First != nil {
+		t.Add(retried[i].Sums)
+		if t.First != nil {
 			r.Failed = t.First.Seed
 		} else if retried[i].Done > 0 {
 			r.Failed = 0
 		}
-		t.Job.Seeds, t.Cut, t.Searched = max(t.Done, 1), failedFast && t.Failed == 0, true
+		t.Job.Seeds = max(t.Done, 1)
+		t.Cut = failedFast && t.Failed == 0
+		t.Searched = true
 		s.Unsaved = cmp.Or(s.Unsaved, save(t.Job, r))
 	}
 	return tallies, err

@@ -104,7 +104,8 @@ func Groups(tallies []*Tally) (groups []Group) {
 		if i := slices.IndexFunc(groups, f.readsLike); !known && i >= 0 {
 			index[k] = i
 		} else if !known {
-			index[k], groups = len(groups), append(groups, nil)
+			index[k] = len(groups)
+			groups = append(groups, nil)
 		}
 		if _, ok := index[placeless]; !ok {
 			index[placeless] = index[k]
@@ -122,7 +123,7 @@ func (f FailedSeed) readsLike(g Group) bool {
 }
 
 func (f FailedSeed) sameRule(g Group) bool {
-	return f.Rule() == g[0].Rule() || f.Headline != "" && f.Headline == g[0].Headline
+	return f.Rule() == g[0].Rule() || (f.Headline != "" && f.Headline == g[0].Headline)
 }
 
 // ByRule splits a group by the rules that its failures break, unless these have one headline.
@@ -130,7 +131,8 @@ func (g Group) ByRule() (parts []Group) {
 	for _, f := range g {
 		i := slices.IndexFunc(parts, f.sameRule)
 		if i < 0 {
-			i, parts = len(parts), append(parts, nil)
+			i = len(parts)
+			parts = append(parts, nil)
 		}
 		parts[i] = append(parts[i], f)
 	}

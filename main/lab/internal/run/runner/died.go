@@ -48,7 +48,8 @@ func lastWords(output string) contract.Message {
 			continue
 		}
 		if sign.class == Race {
-			lines, i = accesses(lines[i:]), 0
+			lines = accesses(lines[i:])
+			i = 0
 		}
 		if end := i + reason; end < len(lines) {
 			return contract.Say("%s\n… %d more lines", strings.Join(lines[i:end], "\n"),

@@ -74,7 +74,9 @@ func (f *Failure) Report() *contract.Report {
 
 // Rewrite replaces the report by that of another run of the same failure.
 func (f *Failure) Rewrite(r testbin.Result) {
-	f.Text, f.Stored, f.parsed = r.Failure, r.Report, nil
+	f.Text = r.Failure
+	f.Stored = r.Report
+	f.parsed = nil
 }
 
 // Rule returns the first rule that broke. That is Check, unless the run went on after a rule
@@ -135,7 +137,7 @@ func (f *Failure) OverBudget() bool { return f.Check == contract.WithinBudget }
 // machine. That shows no bug.
 func (f *Failure) Undecided() bool {
 	r := f.Report()
-	return r.Undecided || r.Then != nil && r.Then.Undecided
+	return r.Undecided || (r.Then != nil && r.Then.Undecided)
 }
 
 // Hangs reports whether the run came to no end: virtual time stood still, or its limit was over.

@@ -20,9 +20,10 @@ func parseText(text string, class contract.Class) *contract.Report {
 	r.Undecided = strings.Contains(text, "undecided after")
 	fields := splitFields(rest)
 	// If a process has died or was ended, the title has the reason, and its output may follow.
-	ofProcess := fields != nil && fields[0].Label == "" || class == Exit || class == Late
+	ofProcess := (fields != nil && fields[0].Label == "") || class == Exit || class == Late
 	if run, reason, ok := strings.Cut(title, ": "); ok && ofProcess {
-		r.Title, r.What = contract.Say("%s failed", run), contract.Verbatim(reason)
+		r.Title = contract.Say("%s failed", run)
+		r.What = contract.Verbatim(reason)
 	}
 	for _, f := range fields {
 		text := f.Text(nil)

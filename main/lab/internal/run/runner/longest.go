@@ -57,7 +57,9 @@ func (c *Clock) Longest() (job Job, seed int64, took time.Duration) {
 	defer c.mu.Unlock()
 	for l := range c.running {
 		if t := time.Since(l.since); t > took {
-			job, seed, took = l.job, l.seed, t
+			job = l.job
+			seed = l.seed
+			took = t
 		}
 	}
 	return job, seed, took

@@ -105,7 +105,7 @@ func (w *work) took(n int, wall time.Duration) {
 func pick(all []*work) *work {
 	var best *work
 	for _, w := range all {
-		if len(w.todo) == 0 || w.tally.Stopped || w.firstAlone && w.handed > 0 {
+		if len(w.todo) == 0 || w.tally.Stopped || (w.firstAlone && w.handed > 0) {
 			continue
 		}
 		if best == nil || w.share() < best.share() {
@@ -142,7 +142,8 @@ func (j Job) left() []span {
 	slices.SortFunc(done, func(a, b Part) int { return cmp.Compare(a.From, b.From) })
 	for _, p := range done {
 		last := &todo[len(todo)-1]
-		end, after := last.first+int64(last.n), p.From+int64(p.Done)
+		end := last.first + int64(last.n)
+		after := p.From + int64(p.Done)
 		last.n = int(p.From - last.first)
 		todo = append(todo, span{after, int(end - after)})
 	}

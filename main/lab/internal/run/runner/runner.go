@@ -76,7 +76,7 @@ func Run(ctx context.Context, jobs []Job, opt Options) ([]*Tally, error) {
 		tallies[i] = NewTally(job)
 		w := &work{index: i, size: 1, tally: tallies[i], cancels: map[int64]context.CancelFunc{},
 			todo: job.left(), handed: tallies[i].Done}
-		if opt.OneProcess || job.Seeds <= fewSeeds && !opt.FailFast {
+		if opt.OneProcess || (job.Seeds <= fewSeeds && !opt.FailFast) {
 			w.size = job.Seeds
 		}
 		w.tally.Stopped = r.enough(w.tally)
@@ -141,7 +141,8 @@ func (r *run) stopOvertime(job Job) {
 	var cpu time.Duration
 	failed := false
 	for _, w := range own {
-		cpu, failed = cpu+w.tally.CPU, failed || w.tally.Failed > 0
+		cpu = cpu + w.tally.CPU
+		failed = failed || w.tally.Failed > 0
 	}
 	if r.opt.Enough <= 0 || cpu < r.opt.Enough || !failed {
 		return
@@ -243,7 +244,8 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 		testbin.Batch{Tests: []string{job.Scenario.Test}, First: s.first, Seeds: s.n, CPU: cpu,
 			NoPauses: w.killsItself.Load()},
 		func(res testbin.Result) {
-			if lane.next(); r.voided(w, res.Unmodelled) {
+			lane.next()
+			if r.voided(w, res.Unmodelled) {
 				return
 			}
 			r.boundTraces(job, &res)
@@ -251,7 +253,7 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 			r.update(w, func(t *Tally) { t.add(job, res) })
 			// Only at the end of a process is its processor time known on every system.
 			froze = froze || res.Class == contract.Freeze
-			slow = slow || !res.OK && r.opt.Slow > 0 && time.Duration(res.WallNS) > r.opt.Slow
+			slow = slow || (!res.OK && r.opt.Slow > 0 && time.Duration(res.WallNS) > r.opt.Slow)
 			if froze || slow {
 				abandon(errFrozen)
 			}
@@ -264,7 +266,8 @@ func (r *run) batch(ctx, batchCtx context.Context, w *work, s span, cpu time.Dur
 	w.tally.CPU += out.CPU
 	part.Wall, part.CPU = out.Wall, out.CPU
 	w.took(s.n, out.Wall)
-	if slow = slow && out.CPU > time.Duration(out.Reported)*r.opt.Slow; slow {
+	slow = slow && out.CPU > time.Duration(out.Reported)*r.opt.Slow
+	if slow {
 		w.stop()
 	}
 	if froze {
@@ -342,8 +345,8 @@ func (r *run) record(w *work, p Part) error {
 // enough reports whether a job has failed often enough to stop it. One hanging seed is enough,
 // since the other seeds would probably hang, too.
 func (r *run) enough(t *Tally) bool {
-	return r.opt.MaxFailures > 0 &&
-		(t.Counted() >= r.opt.MaxFailures || t.First != nil && t.First.Hangs()) ||
+	return (r.opt.MaxFailures > 0 &&
+		(t.Counted() >= r.opt.MaxFailures || (t.First != nil && t.First.Hangs()))) ||
 		t.Late
 }
 

@@ -57,7 +57,8 @@ func (s *Sums) add(job Job, r testbin.Result) {
 		f.Excused = r.Counters[contract.BeyondCourse] > 0
 		one.fail(job, *f)
 	}
-	if s.Add(one); r.Ran != nil {
+	s.Add(one)
+	if r.Ran != nil {
 		s.Told++
 	}
 	for _, block := range r.Ran {
@@ -121,7 +122,8 @@ const mostSymptoms = 64
 // addFailure keeps a failure, or counts it if one with its symptom precedes it. It changes none of
 // those that it has, since a [Snapshot] may share them.
 func (s *Sums) addFailure(f *Failure) {
-	all, symptom := s.Failures(), f.Symptom()
+	all := s.Failures()
+	symptom := f.Symptom()
 	if i := slices.IndexFunc(all, func(o *Failure) bool { return o.Symptom() == symptom }); i < 0 {
 		all = append(all, f)
 	} else {

@@ -26,7 +26,8 @@ func (f *Failure) Symptom() Symptom {
 	if f.grouped != nil {
 		return *f.grouped
 	}
-	r, s := f.Report(), Symptom{Rule: f.Rule()}
+	r := f.Report()
+	s := Symptom{Rule: f.Rule()}
 	if r.Then != nil {
 		s.Then = r.Then.Check
 	}

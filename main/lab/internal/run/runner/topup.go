@@ -25,7 +25,8 @@ func TopUp(ctx context.Context, tallies []*Tally, opt Options) error {
 func (r Refill) Run(ctx context.Context, tallies []*Tally, opt Options) error {
 	for _, t := range tallies {
 		for n := 0; n < r.Rounds && r.Needed(t); n++ {
-			if t.Cut = opt.FailFast && AnyFailed(tallies); t.Cut {
+			t.Cut = opt.FailFast && AnyFailed(tallies)
+			if t.Cut {
 				break
 			}
 			more := Job{Binary: t.Job.Binary, Scenario: t.Job.Scenario,

@@ -29,7 +29,8 @@ func (r *run) boundTraces(job Job, res *testbin.Result) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	t, s := &r.traces, FailureOf(*res).Symptom()
+	t := &r.traces
+	s := FailureOf(*res).Symptom()
 	if !slices.Contains(t.symptoms, s) {
 		t.symptoms = append(t.symptoms, s)
 	} else if t.bytes+info.Size() > traceBytes && os.Remove(res.Report.Trace) == nil {

@@ -51,7 +51,10 @@ func ShareFromEnv(getenv func(string) string) (Share, error) {
 
 func (e engine) share(getenv func(string) string) (Share, error) {
 	vars := reader{getenv: getenv}
-	index, first, n, step := vars.number(e.index), e.first, 0, 1
+	index := vars.number(e.index)
+	first := e.first
+	n := 0
+	step := 1
 	switch {
 	case getenv(CountVariable) != "":
 		n = vars.number(CountVariable)
@@ -61,7 +64,7 @@ func (e engine) share(getenv func(string) string) (Share, error) {
 			break
 		}
 		n = (vars.number(e.max)-first)/step + 1
-		if e.count != "" && vars.number(e.count) != n || (index-first)%step != 0 {
+		if (e.count != "" && vars.number(e.count) != n) || (index-first)%step != 0 {
 			return Share{},
 				fmt.Errorf("the array's task numbers have no constant step; set %s "+
 					"and number them from %d", CountVariable, e.first)

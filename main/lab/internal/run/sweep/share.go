@@ -40,7 +40,8 @@ func ParseShare(text string) (Share, error) {
 // extra seed rotates with turn, so that the totals over many scenarios are even.
 func (s Share) Of(first int64, seeds, turn int) (int64, int) {
 	k := (s.I - 1 + turn) % s.N
-	begin, end := cut(seeds, k, s.N), cut(seeds, k+1, s.N)
+	begin := cut(seeds, k, s.N)
+	end := cut(seeds, k+1, s.N)
 	return first + int64(begin), end - begin
 }
 

@@ -56,11 +56,14 @@ func ReadCase(path string) (Case, error) {
 	}
 	defer f.Close()
 	lines := textfile.NewScanner(f, textfile.Limits{Line: 1 << 20, File: 256 << 20}) // the kit's
-	mutant, code, module := "", "", ""
+	mutant := ""
+	code := ""
+	module := ""
 	var own, stalls, graded bool
 	year := 0
 	for lines.Scan() {
-		n, line := lines.Line(), lines.Bytes()
+		n := lines.Line()
+		line := lines.Bytes()
 		if name, ok := bytes.CutPrefix(line, []byte(mutantMark)); ok {
 			mutant = string(name)
 		}
@@ -76,7 +79,8 @@ func ReadCase(path string) (Case, error) {
 			}
 		}
 		graded = graded || string(line) == gradedMark
-		own, stalls = own || string(line) == ownMark, stalls || string(line) == stallsMark
+		own = own || string(line) == ownMark
+		stalls = stalls || string(line) == stallsMark
 		if line[0] == '#' {
 			continue
 		}
@@ -92,8 +96,13 @@ func ReadCase(path string) (Case, error) {
 			return c, fmt.Errorf(`%s: line %d: the first line must identify the case: `+
 				`{"case":"suite/scenario","package":"./dir","test":"TestName",…}`, path, n)
 		}
-		c.Mutant, c.Code, c.Own, c.Stalls = mutant, code, own, stalls
-		c.Graded, c.Year, c.Module = graded, year, module
+		c.Mutant = mutant
+		c.Code = code
+		c.Own = own
+		c.Stalls = stalls
+		c.Graded = graded
+		c.Year = year
+		c.Module = module
 		return c, nil
 	}
 	if err := lines.Err(); err != nil {

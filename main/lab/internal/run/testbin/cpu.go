@@ -42,7 +42,8 @@ func usageOf(pid int) (used usage) {
 	used.memory = pages * int64(os.Getpagesize())
 	for _, child := range children(pid) {
 		more := usageOf(child)
-		used.cpu, used.memory = used.cpu+more.cpu, used.memory+more.memory
+		used.cpu = used.cpu + more.cpu
+		used.memory = used.memory + more.memory
 	}
 	return used
 }

@@ -138,7 +138,8 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 	var runErr error
 	wasKilled := false
 	killed.Retry(ctx, func() bool {
-		stdout, all = new(beginning), new(output)
+		stdout = new(beginning)
+		all = new(output)
 		cmd := b.command(ctx, args...)
 		cmd.Stdout = stdout
 		runErr = b.runBrief(cmd, all)

@@ -98,7 +98,8 @@ func (b Binary) runProcess(ctx context.Context, batch Batch, each func(Result)) 
 	exited := make(chan error, 1)
 	go func() { exited <- cmd.Wait() }()
 
-	o, spent := Outcome{}, false
+	o := Outcome{}
+	spent := false
 	late := time.After(b.patience())
 	lines := tail{r: file}
 	ticker := time.NewTicker(pollInterval)
@@ -120,7 +121,8 @@ func (b Binary) runProcess(ctx context.Context, batch Batch, each func(Result)) 
 		case <-ticker.C:
 			if batch.CPU > 0 {
 				o.CPU = max(o.CPU, CPUTime(cmd.Process.Pid))
-				if spent = o.CPU > batch.CPU; spent {
+				spent = o.CPU > batch.CPU
+				if spent {
 					procgroup.Kill(cmd.Process)
 				}
 			}

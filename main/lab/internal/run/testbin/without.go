@@ -14,12 +14,14 @@ func Unwritten(part contract.Part) string { return "-lab.unwritten=" + string(pa
 // Leaving returns the binary with runs that do without some parts, written or not. Its Again must
 // be a lab run.
 func (b Binary) Leaving(parts []contract.Part) Binary {
-	b.Flags, b.Without = slices.Clone(b.Flags), slices.Concat(b.Without, parts)
+	b.Flags = slices.Clone(b.Flags)
+	b.Without = slices.Concat(b.Without, parts)
 	b.Written = slices.Clip(b.Written)
 	before := len(b.Written)
 	for _, part := range parts {
 		if !slices.Contains(b.Flags, Unwritten(part)) {
-			b.Flags, b.Written = append(b.Flags, Unwritten(part)), append(b.Written, part)
+			b.Flags = append(b.Flags, Unwritten(part))
+			b.Written = append(b.Written, part)
 		}
 	}
 	b.Again += WithoutFlag(b.Written[before:])
@@ -30,17 +32,20 @@ func (b Binary) Leaving(parts []contract.Part) Binary {
 func WithoutFlag(parts []contract.Part) (flag string) {
 	separator := " -without "
 	for _, part := range parts {
-		flag, separator = flag+separator+string(part), ","
+		flag = flag + separator + string(part)
+		separator = ","
 	}
 	return flag
 }
 
 // Adding returns the binary with runs that have added faults.
 func (b Binary) Adding(faults fault.Added) Binary {
-	if b.Added = faults.String(); b.Added == "" {
+	b.Added = faults.String()
+	if b.Added == "" {
 		return b
 	}
-	if b.Flags = append(slices.Clip(b.Flags), "-lab.inject="+b.Added); b.Again != "" {
+	b.Flags = append(slices.Clip(b.Flags), "-lab.inject="+b.Added)
+	if b.Again != "" {
 		b.Again += " -inject " + shell.Quote(b.Added)
 	}
 	return b

@@ -75,7 +75,8 @@ func (a *attempt) blame(err error, dir string) error {
 }
 
 func (a *attempt) blameBuild(output, dir string) error {
-	theirs, ours := mistake.MatchString(output), false
+	theirs := mistake.MatchString(output)
+	ours := false
 	output = position.ReplaceAllStringFunc(output, func(at string) string {
 		file := position.FindStringSubmatch(at)[1]
 		line := at[len(file):]
@@ -141,7 +142,7 @@ func (t Terms) unfair(test string, s runner.Sums) error {
 	if line := machineTrouble.FindString(observed); line != "" {
 		return fmt.Errorf("the machine failed in %s: %s", test, strings.TrimSpace(line))
 	}
-	if s.Late && s.CPU < t.Limit*9/10 || s.First.Undecided() && s.CPU < s.Wall/3 {
+	if (s.Late && s.CPU < t.Limit*9/10) || (s.First.Undecided() && s.CPU < s.Wall/3) {
 		return fmt.Errorf("the machine is too busy: %s had a core for only %v of %v", test,
 			s.CPU.Round(time.Millisecond), s.Wall.Round(time.Millisecond))
 	}

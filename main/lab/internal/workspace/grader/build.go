@@ -112,7 +112,8 @@ func (a *attempt) target() (t Target, err error) {
 	for _, name := range a.copy.Unopened {
 		a.remarks = append(a.remarks, "graded the code beside "+name+", not what is in it")
 	}
-	a.code, a.notes = *code, append(a.notes, a.copy.Unread...)
+	a.code = *code
+	a.notes = append(a.notes, a.copy.Unread...)
 	t = Target{Lab: a.lab, Dir: filepath.Join(a.top(), code.Dir), Scratch: a.scratch,
 		Traces: a.evidence(), Processes: a.unmodelled}
 	switch {
@@ -133,7 +134,8 @@ func (a *attempt) target() (t Target, err error) {
 	if a.Uniform && a.Year > 2024 && a.repo.Lab(a.lab) != a.lab {
 		return t, problemf("it has the %s of 2024, not of %d", a.lab, a.Year)
 	}
-	t.Repo, t.Dir = a.repo, filepath.Join(a.scratch, "code")
+	t.Repo = a.repo
+	t.Dir = filepath.Join(a.scratch, "code")
 	return t, os.RemoveAll(t.Dir) // of the previous lab
 }
 

@@ -161,7 +161,8 @@ func (a *attempt) writeFeedback(r *grade.Report) error {
 	var text strings.Builder
 	out := screen.Plain(&text)
 	out.Words = zh.For(words.Language(r.Lang))
-	if r.Print(out); strings.Contains(text.String(), " DIR") {
+	r.Print(out)
+	if strings.Contains(text.String(), " DIR") {
 		fmt.Fprintf(out, "\n%s\n",
 			out.Say("Run the commands in this folder, with that of your code for DIR."))
 	}

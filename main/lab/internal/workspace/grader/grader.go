@@ -60,7 +60,7 @@ func (t Terms) String() string {
 // Labs lists the labs that are to be graded.
 func (t Terms) Labs() []string {
 	return slices.DeleteFunc(grade.Labs(), func(lab string) bool {
-		return t.Lab != "" && lab != t.Lab || !t.Scheme.Wants(lab)
+		return (t.Lab != "" && lab != t.Lab) || !t.Scheme.Wants(lab)
 	})
 }
 

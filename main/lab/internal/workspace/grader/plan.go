@@ -23,7 +23,7 @@ func (a *attempt) plan(built *Built, part grade.Part) (jobs []runner.Job, other 
 			other = append(other, ofOtherYear(sc.Name))
 			continue
 		}
-		sc.Course = sc.Course || a.repo != nil && !a.repo.Asks(a.lab, sc.Name)
+		sc.Course = sc.Course || (a.repo != nil && !a.repo.Asks(a.lab, sc.Name))
 		if sc.Skip != "" {
 			other = append(other, a.notRun(sc))
 			continue

@@ -112,7 +112,8 @@ func (a *attempt) explain(ctx context.Context, part string, all []*runner.Tally)
 	f := telling[0]
 	kept := &grade.Failure{Test: f.Tally.Job.Scenario.Name, Seed: f.Seed, Class: f.Class,
 		Check: f.Check, Text: f.Text, Again: f.Command}
-	if a.Host.Explain(ctx, f, kept); f.Shrunk != nil {
+	a.Host.Explain(ctx, f, kept)
+	if f.Shrunk != nil {
 		a.cases = append(a.cases, f.Shrunk.File)
 	}
 	kept.Page, kept.Commands, a.failures[part] = f.Page, f.Commands(), kept
@@ -130,7 +131,7 @@ func (a *attempt) seedsOf(ctx context.Context, plan []runner.Job) (all []*runner
 	opt := a.options()
 	opt.Record = func(job int, p runner.Part) error {
 		part := a.partOf(plan[job])
-		works[part] = works[part] || !p.Idle() && !plan[job].Scenario.Races
+		works[part] = works[part] || (!p.Idle() && !plan[job].Scenario.Races)
 		plan[job].Before = append(plan[job].Before, p)
 		return nil
 	}
@@ -146,7 +147,8 @@ func (a *attempt) seedsOf(ctx context.Context, plan []runner.Job) (all []*runner
 			plan[i].Seeds = 1
 		}
 	}
-	if opt.Record = nil; a.Deadline.IsZero() {
+	opt.Record = nil
+	if a.Deadline.IsZero() {
 		return runner.Run(ctx, plan, opt)
 	}
 	// One by one and the cheapest first, so that the deadline cuts off as few as possible.
@@ -154,7 +156,8 @@ func (a *attempt) seedsOf(ctx context.Context, plan []runner.Job) (all []*runner
 	slices.SortStableFunc(plan, func(x, y runner.Job) int { return cmp.Compare(cost(x), cost(y)) })
 	for job := range slices.Chunk(plan, 1) {
 		tallies, e := runner.Run(ctx, job, opt)
-		all, err = append(all, tallies...), cmp.Or(err, e)
+		all = append(all, tallies...)
+		err = cmp.Or(err, e)
 	}
 	return all, err
 }
@@ -192,7 +195,7 @@ func nothingWorks(tests []grade.Test) bool {
 	fails, works := false, false
 	for _, t := range tests {
 		works = works || t.Result == grade.Passed || t.Result == grade.Flaky ||
-			t.Result == grade.Unchecked && t.Class != contract.Untried
+			(t.Result == grade.Unchecked && t.Class != contract.Untried)
 		fails = fails || t.Result == grade.Failed || t.Result == grade.Unfinished
 	}
 	return fails && !works
@@ -244,7 +247,9 @@ func testOf(t *runner.Tally, cut contract.Message) grade.Test {
 		r.SetResult(grade.Unchecked, "the rules can't read %s", unread(t))
 	}
 	if t.First != nil {
-		r.Class, r.Check, r.Again = t.First.Class, t.First.Check, t.First.Command
+		r.Class = t.First.Class
+		r.Check = t.First.Check
+		r.Again = t.First.Command
 	}
 	return r
 }

@@ -45,7 +45,8 @@ func (a *attempt) processes(ctx context.Context, built *Built) error {
 	temporary := regexp.MustCompile(regexp.QuoteMeta(filepath.Clean(os.TempDir())) + `\b`)
 	paths := a.portable()
 	err := b.Verbose(limited, parent, func(line string) {
-		if line = strings.TrimSpace(line); !strings.Contains(line, "signal: ") { // tests kill
+		line = strings.TrimSpace(line)
+		if !strings.Contains(line, "signal: ") { // tests kill
 			trouble = cmp.Or(trouble, machineTrouble.FindString(line))
 		}
 		starved = starved || outOfMemory.MatchString(line)
@@ -58,7 +59,9 @@ func (a *attempt) processes(ctx context.Context, built *Built) error {
 			t := grade.Test{Name: strings.ReplaceAll(m[2], "_", " "), Result: grade.Passed,
 				Seeds: 1}
 			if m[1] == "FAIL" {
-				t.Result, t.Failed, t.Class = grade.Failed, 1, contract.Violation
+				t.Result = grade.Failed
+				t.Failed = 1
+				t.Class = contract.Violation
 				failed = append(failed, t)
 			}
 			tests = append(tests, t)
@@ -106,7 +109,8 @@ func (a *attempt) allSeven(tests []grade.Test) []grade.Test {
 		name := grade.GradedName("mr", simulated)
 		i := slices.IndexFunc(tests, func(t grade.Test) bool { return t.Name == name })
 		if i < 0 {
-			i, tests = len(tests), append(tests, grade.Test{Name: name})
+			i = len(tests)
+			tests = append(tests, grade.Test{Name: name})
 			tests[i].SetResult(grade.Blocked, grade.NotRun+"the process of the tests ended early")
 		}
 		if !a.asks(simulated) {

@@ -94,14 +94,16 @@ func (s *submission) grade(ctx context.Context, lab string) (*grade.Report, erro
 	case ctx.Err() != nil:
 		return r.Rewritten(a.local), errors.Join(ctx.Err(), a.copyEvidence())
 	case theirs && s.copy.LeftOut != nil:
-		r.Refused, why = true, contract.Say("it may need what was left out: %.500s\n%v",
+		r.Refused = true
+		why = contract.Say("it may need what was left out: %.500s\n%v",
 			strings.Join(s.copy.LeftOut, ", "), err)
 	case theirs || r.Refused:
 		why = contract.Say("%v", err)
 	case err != nil:
 		return nil, errors.New(a.local(err.Error()))
 	}
-	if r.Problem = why.String(); a.Lang != "" {
+	r.Problem = why.String()
+	if a.Lang != "" {
 		r.ProblemInLang = why.In(zh.For(words.Language(a.Lang)))
 	}
 	portable := r.Rewritten(a.portable().Replace)
@@ -161,7 +163,8 @@ func (a *attempt) report() *grade.Report {
 	r.NoCourse = a.code.Module && a.Year == 0
 	notes := a.notes
 	if a.repo != nil {
-		if r.Year = a.year; a.repo.Year() != a.repo.ApparentYear() && a.repo.Dated() {
+		r.Year = a.year
+		if a.repo.Year() != a.repo.ApparentYear() && a.repo.Dated() {
 			r.LooksLike = a.repo.ApparentYear()
 		}
 		if r.Fails() && a.lab != "mr" { // which uses neither labrpc nor labgob
@@ -171,8 +174,11 @@ func (a *attempt) report() *grade.Report {
 			a.remarks = append(a.remarks, why)
 		}
 	}
-	r.Hints, r.Lang, r.Remarks = a.Hints, a.Lang, a.remarks
+	r.Hints = a.Hints
+	r.Lang = a.Lang
+	r.Remarks = a.remarks
 	r.Caveats = runner.Caveats(a.tallies, zh.For(words.Language(a.Lang)))
-	r.Digest, r.Note = a.digest, strings.TrimSpace(strings.Join(notes, "\n"))
+	r.Digest = a.digest
+	r.Note = strings.TrimSpace(strings.Join(notes, "\n"))
 	return r
 }

@@ -34,7 +34,8 @@ func newTrial(r *rand.Rand, history, probes []Operation) (t trial) {
 // probes are a few reads, and then the writes around it, which are likely to touch the same data.
 func (t trial) closeUps() (trials []trial) {
 	const mostWrites, few = 24, 3
-	writes, reads := t.writes(early, late, probe), t.reads(probe)
+	writes := t.writes(early, late, probe)
+	reads := t.reads(probe)
 	reads = reads[:min(len(reads), few)]
 	for i := range min(len(writes), mostWrites) {
 		closeUp := trial{}.with(early, writes[:i]).with(late, writes[i:i+1]).with(probe, reads)

@@ -43,7 +43,8 @@ func Find(tree fs.FS) ([]Key, error) {
 		{kit + "/contract.Say", 0}: Format, {kit + "/contract:Of", 0}: Label,
 		{kit + "/contract.Term", 0}: Label}}
 	for known := 0; known < len(s.takes); { // until no more functions pass a key on
-		known, s.found = len(s.takes), nil
+		known = len(s.takes)
+		s.found = nil
 		for _, sc := range src.scopes {
 			s.scope = sc
 			s.visit()
@@ -218,7 +219,8 @@ func (s *source) texts(in *scope, e ast.Expr, depth int) (all []string, constant
 		}
 		return all, leftOK && rightOK
 	case *ast.Ident:
-		if values = in.locals[e.Name]; values == nil {
+		values = in.locals[e.Name]
+		if values == nil {
 			values = s.globals[in.qualified(e)]
 		}
 	case *ast.SelectorExpr:
@@ -230,7 +232,8 @@ func (s *source) texts(in *scope, e ast.Expr, depth int) (all []string, constant
 	constant = true
 	for _, v := range values {
 		texts, ok := s.texts(v.in, v.expr, depth+1)
-		all, constant = append(all, texts...), constant && ok
+		all = append(all, texts...)
+		constant = constant && ok
 	}
 	return all, constant
 }

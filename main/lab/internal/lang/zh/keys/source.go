@@ -72,7 +72,7 @@ func newFunction(id string, t *ast.FuncType, whole ast.Node) *function {
 }
 
 func (f *function) accepts(call *ast.CallExpr) bool {
-	return len(call.Args) == len(f.params) || f.variadic && len(call.Args) >= len(f.params)-1
+	return len(call.Args) == len(f.params) || (f.variadic && len(call.Args) >= len(f.params)-1)
 }
 
 // load parses the packages in which a file mentions the kit.
@@ -81,11 +81,12 @@ func load(tree fs.FS) (*source, error) {
 		fields: map[string][]string{}, declared: map[string][]*function{},
 		exported: map[string][]*function{}, typed: map[string][]string{}}
 	var names []string
-	texts, uses := map[string][]byte{}, map[string]bool{}
+	texts := map[string][]byte{}
+	uses := map[string]bool{}
 	err := fs.WalkDir(tree, ".", func(name string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
-		case e.IsDir() && (name != "." && e.Name()[0] == '.' ||
+		case e.IsDir() && ((name != "." && e.Name()[0] == '.') ||
 			slices.Contains(skipped, name) || slices.Contains(skipped, e.Name())):
 			return fs.SkipDir
 		case isSource(name):
