@@ -18,6 +18,19 @@ import (
 	"6.824/raft/rsm/rsmtest"
 )
 
+var (
+	leaderChangeIsNoticedCheck = checks.Add(sim.Check{
+		Name:  "a leader change is noticed",
+		Kind:  contract.Liveness,
+		Paper: "Raft extended, §8",
+	})
+	oldSessionsAreDropped = checks.Add(sim.Check{
+		Name:  "old sessions are dropped",
+		Kind:  contract.Space,
+		Paper: "Ongaro's dissertation, §6.3",
+	})
+)
+
 // exactlyOnce is where the papers say how a request is executed once.
 const exactlyOnce = "§8; Ongaro's dissertation, §6.3"
 
@@ -62,15 +75,15 @@ func clients() []scenario {
 }
 
 func duplicatedRequests(c *Cluster) {
-	c.AtLeast("duplicated", 50)
-	c.AtLeast("operations", 35)
+	c.AtLeast(trace.KindDuplicated, 50)
+	c.AtLeast(sim.CountOperations, 35)
 	c.Inject(rsmtest.Late(c.Servers, labrpc.Uniform(100*time.Millisecond, 1500*time.Millisecond),
 		0.08, 0.5)...)
 	l := c.Load(Load{Clients: 5, Gap: 10 * time.Millisecond, Reads: 0.4, Rich: 0.4})
 	for range 5 {
 		c.Sleep(c.stretch(time.Duration(500+c.rand.IntN(500)) * time.Millisecond))
 		if leader, _, ok := c.LeaderNow(); ok {
-			c.Inject(fault.Fault{Kind: "crash", For: 300 * time.Millisecond,
+			c.Inject(fault.Fault{Kind: fault.KindCrash, For: 300 * time.Millisecond,
 				Nodes: c.Names(leader), Mode: disk.Lose})
 		}
 	}
@@ -78,10 +91,10 @@ func duplicatedRequests(c *Cluster) {
 }
 
 func lostReplies(c *Cluster) {
-	c.AtLeast("reply-dropped", 40)
-	c.AtLeast("operations", 25)
-	c.AtLeast("crash", 9)
-	c.Inject(fault.Fault{Kind: "link", From: []string{"kv*"}, To: []string{"client*"},
+	c.AtLeast(trace.KindReplyDropped, 40)
+	c.AtLeast(sim.CountOperations, 25)
+	c.AtLeast(trace.KindCrash, 9)
+	c.Inject(fault.Fault{Kind: fault.KindLink, From: []string{"kv*"}, To: []string{"client*"},
 		Link: &labrpc.Conditions{DropReply: 0.5}})
 	l := c.Load(Load{Clients: 4, Gap: 10 * time.Millisecond, Reads: 0.3, Rich: 0.25})
 	for range 6 {
@@ -93,31 +106,31 @@ func lostReplies(c *Cluster) {
 }
 
 func retryAtNewLeader(c *Cluster) {
-	c.AtLeast("operations", 80)
-	c.AtLeast("crashed before the answer", 8)
+	c.AtLeast(sim.CountOperations, 80)
+	c.AtLeast(countCrashedBeforeAnswer, 8)
 	l := c.Load(Load{Clients: 4, Gap: 25 * time.Millisecond, Reads: 0.3})
 	for range 8 {
 		leader := c.Leader()
 		// The leader executes requests, but clients don't hear from it any more. Then it crashes.
-		c.Inject(fault.Fault{Kind: "cut", For: c.stretch(500 * time.Millisecond),
+		c.Inject(fault.Fault{Kind: fault.KindCut, For: c.stretch(500 * time.Millisecond),
 			From: c.Names(leader), To: []string{"client*"}})
 		c.Sleep(time.Duration(2+c.rand.IntN(20)) * time.Millisecond)
-		c.Inject(fault.Fault{Kind: "crash", For: c.stretch(400 * time.Millisecond),
+		c.Inject(fault.Fault{Kind: fault.KindCrash, For: c.stretch(400 * time.Millisecond),
 			Nodes: c.Names(leader), Mode: c.anyCrash()})
-		c.Count("crashed before the answer")
+		c.Count(countCrashedBeforeAnswer)
 		c.Sleep(c.stretch(time.Duration(800+c.rand.IntN(200)) * time.Millisecond))
 	}
 	c.Recover(l)
 }
 
 func leaderChangeIsNoticed(c *Cluster) {
-	c.AtLeast("operations", 30)
+	c.AtLeast(sim.CountOperations, 30)
 	l := c.Load(Load{Clients: 5, Gap: 80 * time.Millisecond})
 	for range 2 {
 		c.Sleep(300 * time.Millisecond)
 		leader := c.Leader()
 		friend := (leader + 1) % c.N
-		c.Inject(fault.Fault{Kind: "partition",
+		c.Inject(fault.Fault{Kind: fault.KindPartition,
 			Groups: [][]string{c.Names(leader, friend), c.Names(c.Others(leader, friend)...)}})
 		c.Sleep(c.electionPause())
 		if c.suite.Has(Prompt) {
@@ -141,7 +154,7 @@ func (l *Load) expectAnswers(bound time.Duration, when string) {
 		return !slices.ContainsFunc(l.clerks, waits)
 	})
 	if !ok {
-		c.Abort("a leader change is noticed", "Raft extended, §8",
+		c.FailAndExit(leaderChangeIsNoticedCheck,
 			"For %v, %s, and clients still wait for answers: %v. A leader that took their "+
 				"commands must find out that it was deposed.", bound, contract.Term(when),
 			c.waiting())
@@ -150,8 +163,8 @@ func (l *Load) expectAnswers(bound time.Duration, when string) {
 
 func deposedLeaderAnswers(c *Cluster) {
 	const rounds, slack = 3, 50 * time.Millisecond
-	c.AtLeast("operations", 60)
-	c.AtLeast("waited at a deposed leader", rounds)
+	c.AtLeast(sim.CountOperations, 60)
+	c.AtLeast(countWaitedAtDeposedLeader, rounds)
 	waiting := c.watchCalls()
 	l := c.Load(Load{Clients: 5, Gap: 40 * time.Millisecond, Reads: 0.4})
 	for range rounds {
@@ -167,12 +180,12 @@ func deposedLeaderAnswers(c *Cluster) {
 			}
 			return !leads
 		})
-		c.Add("waited at a deposed leader", int64(len(before)))
+		c.Add(countWaitedAtDeposedLeader, int64(len(before)))
 		c.Sleep(slack)
 		still := waiting(leader)
 		for _, call := range before {
 			if !leads && slices.Contains(still, call) {
-				c.Violate("a leader change is noticed", "Raft extended, §8",
+				c.Fail(leaderChangeIsNoticedCheck,
 					"%s stepped down %v ago and has not answered %s, which came before that.",
 					c.Servers[leader], slack, call)
 			}
@@ -225,8 +238,8 @@ func (c *Cluster) watchCalls() (waiting func(server int) []openCall) {
 }
 
 func clientsCrash(c *Cluster) {
-	c.AtLeast("clients crashed", 10)
-	c.AtLeast("operations", 100)
+	c.AtLeast(countClientsCrashed, 10)
+	c.AtLeast(sim.CountOperations, 100)
 	// With many open operations per key, the history could not be checked in time. So there are
 	// many keys.
 	l := c.Load(Load{Clients: 5, Keys: 30, Gap: 15 * time.Millisecond, Rich: 1, Reads: 0.3,
@@ -234,7 +247,7 @@ func clientsCrash(c *Cluster) {
 	for range 6 {
 		c.Sleep(time.Duration(500+c.rand.IntN(500)) * time.Millisecond)
 		if leader, _, ok := c.LeaderNow(); ok {
-			c.Inject(fault.Fault{Kind: "isolate", For: 600 * time.Millisecond,
+			c.Inject(fault.Fault{Kind: fault.KindIsolate, For: 600 * time.Millisecond,
 				Nodes: c.Names(leader)})
 		}
 	}
@@ -243,9 +256,9 @@ func clientsCrash(c *Cluster) {
 
 func sessionsExpire(c *Cluster) {
 	const waves, visitors = 24, 6
-	c.AtLeast("operations", waves*visitors)
-	c.AtLeastInTen("unclear operations", 3)
-	c.Inject(fault.Fault{Kind: "link", From: []string{"client*"}, To: []string{"kv*"},
+	c.AtLeast(sim.CountOperations, waves*visitors)
+	c.AtLeastInTen(countUnclearOperations, 3)
+	c.Inject(fault.Fault{Kind: fault.KindLink, From: []string{"client*"}, To: []string{"kv*"},
 		Link: &labrpc.Conditions{Duplicate: 0.3, DropReply: 0.1,
 			Delay: labrpc.Bimodal(labrpc.Uniform(0, 3*time.Millisecond),
 				labrpc.Uniform(20*time.Millisecond, 200*time.Millisecond), 0.1)}})
@@ -265,7 +278,7 @@ func sessionsExpire(c *Cluster) {
 			})
 		}
 		if !c.Eventually(c.patience(), visit.Ended) {
-			c.Abort("operations are answered", "Raft extended, §8",
+			c.FailAndExit(rsmtest.CheckOperationsAreAnswered.Citing("Raft extended, §8"),
 				"After %v, clients still wait for the answer to their only operation: %v.",
 				c.patience(), c.waiting())
 		}
@@ -274,7 +287,7 @@ func sessionsExpire(c *Cluster) {
 	// There are 21 keys of some dozens of bytes, and 12 sessions.
 	const most = 2500
 	if size := c.snapshotSize(); size > most || size == 0 {
-		c.Violate("old sessions are dropped", "Ongaro's dissertation, §6.3",
+		c.Fail(oldSessionsAreDropped,
 			"Servers may keep at most %d of %d sessions, but the snapshot has %d "+
 				"bytes instead of 1 to %d.", c.setup.MaxSessions, waves*visitors, size, most)
 	}
@@ -287,7 +300,7 @@ func (c *Cluster) muteClient(name string) {
 	const long = 400 * time.Millisecond
 	client := []string{name}
 	servers := []string{"kv*"}
-	c.Inject(fault.Fault{Kind: "cut", For: long, From: servers, To: client},
-		fault.Fault{Kind: "cut", At: time.Duration(5+c.rand.IntN(40)) * time.Millisecond,
+	c.Inject(fault.Fault{Kind: fault.KindCut, For: long, From: servers, To: client},
+		fault.Fault{Kind: fault.KindCut, At: time.Duration(5+c.rand.IntN(40)) * time.Millisecond,
 			For: long, From: client, To: servers})
 }

@@ -71,7 +71,7 @@ func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) 
 	}}
 	c.calls = rsmtest.NewCalls(w, c.Replicas)
 	if s.LeaseDrift > 0 { // leases assume better clocks
-		w.SpareFrom("skew", c.Servers...)
+		w.SpareFrom(fault.KindSkew, c.Servers...)
 	}
 	if s.Founders > 0 {
 		c.Founders = s.Founders
@@ -87,7 +87,8 @@ func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) 
 // crashAtWrite makes a server crash in the middle of its k-th write from now. A k of 0 cancels
 // that.
 func (c *Cluster) crashAtWrite(i, k int, mode disk.CrashMode) {
-	c.NoteFault(k > 0, fault.Fault{Kind: "crashatwrite", Nodes: c.Names(i), N: k, Mode: mode})
+	c.NoteFault(k > 0,
+		fault.Fault{Kind: fault.KindCrashAtWrite, Nodes: c.Names(i), N: k, Mode: mode})
 	c.Machine(c.Servers[i]).Disk().CrashAtWrite(k, mode)
 }
 
@@ -95,7 +96,7 @@ func (c *Cluster) crashAtWrite(i, k int, mode disk.CrashMode) {
 func (c *Cluster) Partition(groups ...[]int) {
 	c.Logf("partition: %v", groups)
 	names := make([][]any, len(groups))
-	part := fault.Fault{Kind: "partition"}
+	part := fault.Fault{Kind: fault.KindPartition}
 	for k, g := range groups {
 		for _, i := range g {
 			names[k] = append(names[k], c.Servers[i])
@@ -104,7 +105,7 @@ func (c *Cluster) Partition(groups ...[]int) {
 			part.Groups = append(part.Groups, c.Names(g...))
 		}
 	}
-	c.NoteFault(false, fault.Fault{Kind: "partition"}) // the previous one
+	c.NoteFault(false, fault.Fault{Kind: fault.KindPartition}) // the previous one
 	if len(part.Groups) > 1 {
 		c.NoteFault(true, part)
 	}
@@ -120,7 +121,7 @@ func (c *Cluster) Leader() int { return c.Replicas.Leader(c.patience()) }
 // HealAll ends all faults.
 func (c *Cluster) HealAll() {
 	c.Net().Heal()
-	c.NoteFault(false, fault.Fault{Kind: "partition"})
+	c.NoteFault(false, fault.Fault{Kind: fault.KindPartition})
 	c.Unreliable(false)
 	c.Net().LongReordering(false)
 	c.Heal()
@@ -155,7 +156,7 @@ func (c *Cluster) Recover(l *Load) {
 		k.Get("recovered")
 	})
 	c.Logf("recovered %v after the faults had ended", c.Now()-began)
-	c.Count("recovered")
+	c.Count(countRecovered)
 }
 
 // snapshotSize returns the size in bytes of the largest snapshot.

@@ -10,8 +10,15 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 )
+
+var appendsOnceInOrder = checks.Add(sim.Check{
+	Name:  "each append happens once, in order",
+	Kind:  contract.Safety,
+	Paper: "Raft extended, §8",
+})
 
 // course returns the 23 scenarios of the course, under the course's names. Most follow one recipe:
 // see mix.
@@ -142,16 +149,16 @@ func (c *Cluster) timetable() timetable {
 
 func runMix(c *Cluster) {
 	m := c.setup.mix
-	c.AtLeast("operations", int64(6*m.clients))
+	c.AtLeast(sim.CountOperations, int64(6*m.clients))
 	if m.crash {
-		c.AtLeast("crash", int64(mixRounds*c.N))
+		c.AtLeast(trace.KindCrash, int64(mixRounds*c.N))
 	}
 	if m.partitions {
-		c.AtLeast("partitions", 4)
-		c.AtLeastInTen("dropped", 500)
+		c.AtLeast(countPartitions, 4)
+		c.AtLeastInTen(trace.KindDropped, 500)
 	}
 	if c.setup.Unreliable {
-		c.AtLeast("dropped", 5)
+		c.AtLeast(trace.KindDropped, 5)
 	}
 	clerks := make([]*clerk, m.clients)
 	var reader *clerk
@@ -175,8 +182,7 @@ func runMix(c *Cluster) {
 		c.checkSizes()
 	}
 	if c.setup.MaxRaftState > 0 && c.snapshotSize() == 0 && m.clients > 1 {
-		c.ViolateBeyond("snapshots keep the Raft state small", "Raft extended, §7",
-			"There is no snapshot on any server.")
+		c.FailBeyond(rsmtest.CheckRaftStateStaysSmall, "There is no snapshot on any server.")
 	}
 }
 
@@ -258,7 +264,7 @@ func (c *Cluster) partAtRandom() {
 		groups[g] = append(groups[g], i)
 	}
 	c.Partition(groups...)
-	c.Count("partitions")
+	c.Count(countPartitions)
 }
 
 func speed(c *Cluster) {
@@ -268,7 +274,7 @@ func speed(c *Cluster) {
 		appends = 1000
 		c.Count(contract.Timed)
 	}
-	c.AtLeast("operations", int64(appends))
+	c.AtLeast(sim.CountOperations, int64(appends))
 	if c.suite.OnlyCourse(c.World) {
 		labtest.LocalLinks(c.World)
 	}
@@ -285,7 +291,7 @@ func speed(c *Cluster) {
 	})
 	c.Logf("an append took %v", took)
 	if took > bound && !(c.asCourse() && labtest.BadLuck(c.World)) {
-		c.Violate("operations are fast", "the course's TestSpeed",
+		c.Fail(rsmtest.CheckOperationsAreFast,
 			"An append took %v on average, more than %v. "+
 				"Does the leader wait for its next heartbeat?",
 			took.Round(time.Microsecond), bound.Round(time.Microsecond))
@@ -296,8 +302,8 @@ func speed(c *Cluster) {
 func unreliableOneKey(c *Cluster) {
 	const clients, appends = 5, 10
 	const when = "only one message in ten is lost"
-	c.AtLeast("operations", clients*appends)
-	c.AtLeast("dropped", 5)
+	c.AtLeast(sim.CountOperations, clients*appends)
+	c.AtLeast(trace.KindDropped, 5)
 	k := c.Clerk()
 	k.expect(when, func() { k.Put("k", "") })
 	clerks := make([]*clerk, clients)
@@ -324,7 +330,7 @@ func unreliableOneKey(c *Cluster) {
 func (c *Cluster) checkAppends(value string, wrote ...[]string) {
 	wrong := func(blamed, format string, args ...any) {
 		c.Blame(blamed)
-		c.Abort("each append happens once, in order", "Raft extended, §8", format, args...)
+		c.FailAndExit(appendsOnceInOrder, format, args...)
 	}
 	size := 0
 	for _, list := range wrote {
@@ -338,7 +344,8 @@ func (c *Cluster) checkAppends(value string, wrote ...[]string) {
 			case at != strings.LastIndex(value, v):
 				wrong(v, "A client appended %s once, but the value is %q.", v, value)
 			case at < last:
-				wrong(v, "A client appended %s after %s, but the value is %q.", v, list[i-1], value)
+				wrong(v, "A client appended %s after %s, but the value is %q.", v, list[i-1],
+					value)
 			}
 			last = at
 		}
@@ -350,13 +357,13 @@ func (c *Cluster) checkAppends(value string, wrote ...[]string) {
 
 func onePartition(c *Cluster) {
 	const when = "three of five servers are connected"
-	c.AtLeast("operations", 6)
+	c.AtLeast(sim.CountOperations, 6)
 	k := c.Clerk()
 	k.expect("nothing is wrong", func() { k.Put("1", "13") })
 	leader := c.Leader()
 	minority := []int{leader, (leader + 1) % c.N}
 	majority := c.Others(minority...)
-	c.Inject(fault.Fault{Kind: "partition",
+	c.Inject(fault.Fault{Kind: fault.KindPartition,
 		Groups: [][]string{c.Names(majority...), c.Names(minority...)}})
 	inMajority := c.clerkOf(majority)
 	put := c.clerkOf(minority)
@@ -370,7 +377,7 @@ func onePartition(c *Cluster) {
 	getDone := c.Go(get.name, func(*Cluster) { get.Get("1") })
 	c.Sleep(c.electionPause())
 	if putDone() || getDone() {
-		c.Violate("nothing is completed in a minority", "Raft extended, §5.2",
+		c.Fail(rsmtest.CheckMinorityCompletesNothing,
 			"Two of five servers, cut off from the others, have completed a put (%t) or a get "+
 				"(%t).", putDone(), getDone())
 	}
@@ -383,7 +390,7 @@ func onePartition(c *Cluster) {
 	healed := c.Now()
 	late := c.asCourse() && !c.Eventually(4*time.Second, putDone) && !labtest.BadLuck(c.World)
 	if late || !c.Eventually(c.patience(), func() bool { return putDone() && getDone() }) {
-		c.Violate("waiting operations are completed when the network heals", "Raft extended, §8",
+		c.Fail(rsmtest.CheckCompletesAfterHealing,
 			"A put and a get waited in the minority. %v after the partition ended, the put is "+
 				"completed: %t, the get: %t.", (c.Now() - healed).Truncate(time.Second),
 			putDone(), getDone())
@@ -393,7 +400,7 @@ func onePartition(c *Cluster) {
 
 func snapshotRPC(c *Cluster) {
 	const when = "two of three servers are connected"
-	c.AtLeast("operations", 50)
+	c.AtLeast(sim.CountOperations, 50)
 	away := 2
 	k := c.Clerk()
 	k.expect("nothing is wrong", func() {
@@ -411,7 +418,7 @@ func snapshotRPC(c *Cluster) {
 	two.expect(when, func() { two.Put("b", "B") })
 	c.checkSizes()
 	if c.snapshotSize() == 0 {
-		c.ViolateBeyond("snapshots keep the Raft state small", "Raft extended, §7",
+		c.FailBeyond(rsmtest.CheckRaftStateStaysSmall,
 			"After 50 puts there is no snapshot on any server.")
 	}
 	// Now a majority needs the server that was away.
@@ -436,7 +443,7 @@ func snapshotRPC(c *Cluster) {
 
 func snapshotSize(c *Cluster) {
 	const rounds, most = 200, 500
-	c.AtLeast("operations", 4*rounds)
+	c.AtLeast(sim.CountOperations, 4*rounds)
 	k := c.Clerk()
 	// In the course, a server that waits for a core falls behind, and gets the leader's snapshot
 	// while it takes its own. The last rounds show whether it still trims its log.
@@ -457,11 +464,11 @@ func snapshotSize(c *Cluster) {
 	})
 	c.checkSizes()
 	if size := c.snapshotSize(); size > most || size == 0 {
-		violate := c.Violate
+		violate := c.Fail
 		if size == 0 {
-			violate = c.ViolateBeyond
+			violate = c.FailBeyond
 		}
-		violate("snapshots are no larger than the state", "Raft extended, §7",
+		violate(rsmtest.CheckSnapshotsAreSmall,
 			"There is one key and one client. After 800 small operations, the snapshot has %d "+
 				"bytes instead of 1 to %d.", size, most)
 	}

@@ -54,21 +54,21 @@ func (c *Cluster) anyCrash() disk.CrashMode {
 func (c *Cluster) countInstalls() {
 	c.OnEvent(func(e sim.Event) {
 		if e.Kind == trace.KindDelivered && strings.Contains(strings.ToLower(e.Method), "snap") {
-			c.Count("snapshots sent")
+			c.Count(countSnapshotsSent)
 		}
 	})
 }
 
 func crashAtEveryWrite(c *Cluster) {
-	c.AtLeast("crashed in a write", 10)
-	c.AtLeast("operations", 50)
+	c.AtLeast(countCrashedInWrite, 10)
+	c.AtLeast(sim.CountOperations, 50)
 	l := c.Load(Load{Gap: 20 * time.Millisecond, Reads: 0.3, Rich: 0.4})
 	for k := 1; k <= 6; k++ {
 		for _, i := range c.rand.Perm(c.N) {
 			node := c.Machine(c.Servers[i])
 			c.crashAtWrite(i, k, c.anyCrash())
 			if c.Eventually(c.stretch(time.Second), func() bool { return !node.Up() }) {
-				c.Count("crashed in a write")
+				c.Count(countCrashedInWrite)
 			}
 			c.Sleep(c.stretch(time.Duration(c.rand.IntN(300)) * time.Millisecond))
 			c.crashAtWrite(i, 0, disk.Keep)
@@ -81,13 +81,13 @@ func crashAtEveryWrite(c *Cluster) {
 }
 
 func powerFailures(c *Cluster) {
-	c.AtLeast("crash", 30)
-	c.AtLeast("operations", 40)
+	c.AtLeast(trace.KindCrash, 30)
+	c.AtLeast(sim.CountOperations, 40)
 	l := c.Load(Load{Gap: 15 * time.Millisecond, Reads: 0.3, Rich: 0.4})
 	for range 6 {
 		c.Leader()
 		c.Sleep(time.Duration(200+c.rand.IntN(300)) * time.Millisecond)
-		c.Inject(fault.Fault{Kind: "crash",
+		c.Inject(fault.Fault{Kind: fault.KindCrash,
 			For: time.Duration(1+c.rand.IntN(200)) * time.Millisecond, Nodes: c.Names(),
 			Mode: c.anyCrash()})
 		c.Sleep(250 * time.Millisecond)
@@ -97,19 +97,19 @@ func powerFailures(c *Cluster) {
 }
 
 func farBehindFollower(c *Cluster) {
-	c.AtLeast("operations", 150)
-	c.AtLeast("snapshots sent", 3)
+	c.AtLeast(sim.CountOperations, 150)
+	c.AtLeast(countSnapshotsSent, 3)
 	c.countInstalls()
 	l := c.Load(Load{Clients: 4, Gap: 50 * time.Millisecond, Reads: 0.3, Rich: 0.5})
 	for range 4 {
 		away := c.rand.IntN(c.N)
 		long := c.stretch(1500 * time.Millisecond)
-		c.Inject(fault.Fault{Kind: "isolate", For: long, Nodes: c.Names(away)})
+		c.Inject(fault.Fault{Kind: fault.KindIsolate, For: long, Nodes: c.Names(away)})
 		c.Sleep(long + 50*time.Millisecond)
 		// It is back, and another server crashes. Now a majority needs it, and if the leader
 		// crashes, it may be elected.
 		gone := (away + 1 + c.rand.IntN(c.N-1)) % c.N
-		c.Inject(fault.Fault{Kind: "crash", For: c.stretch(700 * time.Millisecond),
+		c.Inject(fault.Fault{Kind: fault.KindCrash, For: c.stretch(700 * time.Millisecond),
 			Nodes: c.Names(gone), Mode: disk.Lose})
 		c.Sleep(c.electionPause())
 	}
@@ -119,8 +119,8 @@ func farBehindFollower(c *Cluster) {
 
 func snapshotReplaces(c *Cluster) {
 	const keys = 10
-	c.AtLeast("snapshots sent", 1)
-	c.AtLeast("operations", 2*keys)
+	c.AtLeast(countSnapshotsSent, 1)
+	c.AtLeast(sim.CountOperations, 2*keys)
 	c.countInstalls()
 	k := c.Rich()
 	each := func(kind string) {

@@ -6,6 +6,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 )
 
 // followers returns the scenarios in which followers answer reads, or a leader by lease. In all
@@ -30,8 +31,8 @@ func followers() []scenario {
 
 func readAtFollower(c *Cluster) {
 	const rounds = 3
-	c.AtLeast("reads at one server", 10*rounds)
-	c.AtLeast("operations", 60)
+	c.AtLeast(countReadsAtOneServer, 10*rounds)
+	c.AtLeast(sim.CountOperations, 60)
 	for range rounds {
 		old := c.Leader()
 		follower := (old + 1 + c.rand.IntN(c.N-1)) % c.N
@@ -39,7 +40,7 @@ func readAtFollower(c *Cluster) {
 		k := c.clerkOf([]int{follower})
 		w := c.Clerk()
 		// So the follower may hear of an entry that it lacks.
-		c.Inject(fault.Fault{Kind: "link", From: c.Names(old), To: c.Names(follower),
+		c.Inject(fault.Fault{Kind: fault.KindLink, From: c.Names(old), To: c.Names(follower),
 			Link: &labrpc.Conditions{DropRequest: 0.5}})
 		for range 10 {
 			w.expect("nothing is wrong", func() { w.Put("k", w.value()) })
@@ -59,7 +60,7 @@ const leaseDrift = 0.1
 
 func readByLease(c *Cluster) {
 	for i := range c.N {
-		c.Inject(fault.Fault{Kind: "skew", Nodes: c.Names(i),
+		c.Inject(fault.Fault{Kind: fault.KindSkew, Nodes: c.Names(i),
 			Pace: 1 + leaseDrift*(2*c.rand.Float64()-1)})
 	}
 	readAtDeposedLeader(c)

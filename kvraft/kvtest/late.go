@@ -10,10 +10,27 @@ import (
 	"6.824/kvraft"
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
+)
+
+var (
+	writesKeepClientOrder = checks.Add(sim.Check{
+		Name:  "a write is not executed after the same client's next one",
+		Kind:  contract.Safety,
+		Paper: "Ongaro's dissertation, §6.3",
+	})
+	largeValuesUseLinkSpeed = checks.Add(sim.Check{
+		Name: "large values take as long as their links need",
+		Kind: contract.Cost,
+	})
+	largeValuesAreSentOnce = checks.Add(sim.Check{
+		Name: "large values are sent once",
+		Kind: contract.Cost,
+	})
 )
 
 // late returns the scenarios of requests that arrive long after their clients have given up, or
@@ -53,9 +70,9 @@ func late() []scenario {
 }
 
 func fewSessions(c *Cluster) {
-	c.AtLeast("operations", 60)
-	c.AtLeast("unclear operations", 3)
-	c.AtLeast("duplicated", 30)
+	c.AtLeast(sim.CountOperations, 60)
+	c.AtLeast(countUnclearOperations, 3)
+	c.AtLeast(trace.KindDuplicated, 30)
 	c.Inject(rsmtest.Late(c.Servers, labrpc.Uniform(50*time.Millisecond, 2*time.Second), 0.1,
 		0.5)...)
 	l := c.Load(Load{
@@ -83,20 +100,20 @@ func Forgotten(w *sim.World, name string, servers []string, client interface {
 	Append(ctx context.Context, key, value string) (version int64, err error)
 }, others func()) {
 	const rounds, key = 5, "0"
-	w.AtLeastInTen("unclear appends", 10)
+	w.AtLeastInTen(countUnclearAppends, 10)
 	unclear := make([]bool, 2*rounds)
 	text := func(n int) string { return fmt.Sprintf("<%d>", n) }
 	rsmtest.Forgotten(w, rounds, name, servers, func(n int) {
 		_, err := client.Append(context.Background(), key, text(n))
 		unclear[n] = err != nil
 		if unclear[n] {
-			w.Count("unclear appends")
+			w.Count(countUnclearAppends)
 		}
 	}, others)
 	value, _, _ := client.Get(context.Background(), key)
 	for n, unclear := range unclear {
 		if times := strings.Count(value, text(n)); times > 1 || (times == 0 && !unclear) {
-			w.Violate("a write happens once", "Ongaro's dissertation, §6.3",
+			w.Fail(rsmtest.CheckWriteHappensOnce.Citing("Ongaro's dissertation, §6.3"),
 				"%s was appended once, but the value is %q.", text(n), value)
 		}
 	}
@@ -104,12 +121,12 @@ func Forgotten(w *sim.World, name string, servers []string, client interface {
 
 func lateWrites(c *Cluster) {
 	const rounds = 3
-	c.AtLeast("hit:link", rounds)
+	c.AtLeast(fault.HitCounter(fault.KindLink), rounds)
 	k := c.Rich()
 	put := func(value string) {
 		k.expect("nothing is wrong", func() {
 			if _, err := k.rich.Put(context.Background(), "k", value); err != nil {
-				c.Violate("operations are answered", "", "A put failed: %v", err)
+				c.Fail(rsmtest.CheckOperationsAreAnswered, "A put failed: %v", err)
 			}
 		})
 	}
@@ -117,14 +134,14 @@ func lateWrites(c *Cluster) {
 		put("before")
 		behind := 15*time.Second + time.Duration(c.rand.Int64N(int64(20*time.Second)))
 		const patience = 200 * time.Millisecond
-		c.Inject(fault.Fault{Kind: "link", For: 2 * patience, From: []string{k.name},
+		c.Inject(fault.Fault{Kind: fault.KindLink, For: 2 * patience, From: []string{k.name},
 			To: []string{"kv*"}, Link: &labrpc.Conditions{Delay: labrpc.Constant(behind)}})
 		c.Sleep(time.Millisecond)
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		_, err := k.rich.Put(ctx, "k", "late")
 		cancel()
 		if !errors.Is(err, kvraft.ErrMaybe) {
-			c.Violate("a context ends an operation", "",
+			c.Fail(contextEndsOperation,
 				"A put was to end after %v, and its request was delayed by %v. It returned: %v",
 				patience, behind, err)
 		}
@@ -135,8 +152,7 @@ func lateWrites(c *Cluster) {
 		c.Sleep(behind)
 		got, _, err := k.rich.Get(context.Background(), "k")
 		if err != nil || got != after {
-			c.Violate("a write is not executed after the same client's next one",
-				"Ongaro's dissertation, §6.3",
+			c.Fail(writesKeepClientOrder,
 				"A client gave up a put of \"late\" and then put %q. After the delayed request "+
 					"had arrived, the value was %q (error: %v).", after, got, err)
 		}
@@ -146,8 +162,8 @@ func lateWrites(c *Cluster) {
 
 func lateLocks(c *Cluster) {
 	const clients, each = 3, 6
-	c.AtLeast("sections", clients*each)
-	c.AtLeastInTen("hit:link", 500)
+	c.AtLeast(CountSections, clients*each)
+	c.AtLeastInTen(fault.HitCounter(fault.KindLink), 500)
 	c.Inject(rsmtest.Late(c.Servers, labrpc.Uniform(5*time.Second, time.Minute), 0.15, 0)...)
 	var holder Holder
 	for i := range clients {
@@ -170,7 +186,7 @@ func lateLocks(c *Cluster) {
 	k.expect("all clients have released the lock", func() {
 		err := kvraft.NewLock(k.rich, "lock", "last").Acquire(context.Background())
 		if err != nil {
-			c.Violate("a lock can be acquired and released", "", "%v", err)
+			c.Fail(rsmtest.CheckLockIsUsable, "%v", err)
 		}
 	})
 	c.Recover(nil)
@@ -184,13 +200,13 @@ func largeValues(c *Cluster) {
 	rate := []int{4 << 20, 2 << 20, 1 << 20}[c.rand.IntN(3)]
 	ideal := time.Duration(size/rate) * time.Second
 	for _, way := range [][2]string{{k.name, "kv*"}, {"kv*", k.name}} {
-		c.Inject(fault.Fault{Kind: "link", From: way[:1], To: way[1:],
+		c.Inject(fault.Fault{Kind: fault.KindLink, From: way[:1], To: way[1:],
 			Link: &labrpc.Conditions{Bandwidth: rate}})
 	}
 	c.OnEvent(func(e sim.Event) {
 		if (e.Kind == trace.KindSent && e.Node == k.name) ||
 			(e.Kind == trace.KindReplied && e.To == k.name) {
-			c.Add("bytes of the client", int64(e.Bytes))
+			c.Add(countBytesOfClient, int64(e.Bytes))
 		}
 	})
 	value := strings.Repeat("x", size)
@@ -199,7 +215,7 @@ func largeValues(c *Cluster) {
 		began := c.Now()
 		k.expect("nothing is wrong", f)
 		if took := c.Now() - began; took > bound {
-			c.Violate("large values take as long as their links need", "",
+			c.Fail(largeValuesUseLinkSpeed,
 				"A %s of %d MB over a link that carries %d MB/s took %v, more than %v.",
 				what, size>>20, rate>>20, took, bound)
 		}
@@ -207,12 +223,12 @@ func largeValues(c *Cluster) {
 	expect("put", func() { k.ck.Put("k", value) })
 	expect("get", func() {
 		if got := k.ck.Get("k"); got != value {
-			c.Violate("a client reads what was written", "Raft extended, §8",
+			c.Fail(rsmtest.CheckClientReadsWhatWasWritten,
 				"A client put %d bytes and got %d others.", len(value), len(got))
 		}
 	})
-	if sent := c.Counter("bytes of the client"); sent > 2*size*5/4 {
-		c.Violate("large values are sent once", "",
+	if sent := c.Counter(countBytesOfClient); sent > 2*size*5/4 {
+		c.Fail(largeValuesAreSentOnce,
 			"To put and get %d bytes, the client and the servers sent %d.", size, sent)
 	}
 	c.Recover(nil)

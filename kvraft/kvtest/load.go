@@ -13,6 +13,12 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
+var livenessAfterFaults = checks.Add(sim.Check{
+	Name:  "liveness after the faults",
+	Kind:  contract.Liveness,
+	Paper: "Ongaro's dissertation, §10",
+})
+
 // Load describes clients that put, append and get while the scenario does other things. Their
 // history must be linearizable.
 type Load struct {
@@ -132,7 +138,7 @@ func (l *Load) richRequest(number int, r *rand.Rand, versions map[string]int64) 
 	switch {
 	case !answered:
 		if crash {
-			l.c.Count("clients crashed")
+			l.c.Count(countClientsCrashed)
 		}
 		l.replaceClerk(number)
 	case a.Refused != "":
@@ -156,7 +162,7 @@ func (l *Load) replaceClerk(number int) {
 // it is a violation if that takes long.
 func (c *Cluster) await(workload *sim.Workload) {
 	for wait := labtest.BeginWait(c.World); !c.Eventually(c.patience(), workload.Ended); {
-		wait.Overdue("liveness after the faults", "Ongaro's dissertation, §10",
+		wait.Fail(livenessAfterFaults,
 			"A majority has been up and connected for %v, and clients still wait for answers: "+
 				"%v.", wait.Lasted().Truncate(time.Millisecond), c.waiting())
 	}

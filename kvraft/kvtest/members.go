@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // members returns the scenarios in which the servers of the store change while it runs.
@@ -21,7 +23,7 @@ func members() []scenario {
 }
 
 func replacedServers(c *Cluster) {
-	c.AtLeast("operations", 50)
+	c.AtLeast(sim.CountOperations, 50)
 	l := c.Load(Load{Rich: 1})
 	c.Sleep(time.Second)
 	for i := range 3 {
@@ -40,7 +42,7 @@ func (c *Cluster) replace(to raft.Members) {
 	if !c.Change(func(ctx context.Context, leader Server) error {
 		return leader.(Changer).Change(ctx, to)
 	}) {
-		c.Violate("servers can be replaced", "Raft extended, §6",
+		c.Fail(rsmtest.CheckServersCanBeReplaced,
 			"The servers could not be changed to %v within a minute.", to.Voters)
 	}
 }

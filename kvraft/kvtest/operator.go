@@ -23,7 +23,7 @@ func (c *Cluster) operate(start func(rsmtest.Peer) Server) {
 }
 
 func operatorSwarm(c *Cluster) {
-	c.AtLeastInTen("operations", 200)
+	c.AtLeastInTen(sim.CountOperations, 200)
 	generators := slices.DeleteFunc(c.suite.Generators(),
 		func(name string) bool { return name == "clock-skew" && c.setup.LeaseDrift > 0 })
 	var l *Load

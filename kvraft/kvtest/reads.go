@@ -8,6 +8,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // reads returns the scenarios of servers that may answer reads with old values.
@@ -48,7 +49,7 @@ func reads() []scenario {
 func (c *Cluster) readers(n, server int, key string) *sim.Workload {
 	return c.repeat(n, []int{server}, func(a *sim.Actor, k *clerk) {
 		k.Get(key)
-		c.Count("reads at one server")
+		c.Count(countReadsAtOneServer)
 		a.Sleep(6 * time.Millisecond)
 	})
 }
@@ -83,8 +84,8 @@ func (c *Cluster) end(workloads ...*sim.Workload) {
 }
 
 func readAtDeposedLeader(c *Cluster) {
-	c.AtLeast("reads at one server", 8)
-	c.AtLeast("operations", 50)
+	c.AtLeast(countReadsAtOneServer, 8)
+	c.AtLeast(sim.CountOperations, 50)
 	for range 3 {
 		old := c.Leader()
 		r := c.readers(3, old, "k")
@@ -100,13 +101,13 @@ func readAtDeposedLeader(c *Cluster) {
 }
 
 func readAtPausedLeader(c *Cluster) {
-	c.AtLeast("pause", 3)
-	c.AtLeast("operations", 100)
+	c.AtLeast(trace.KindPause, 3)
+	c.AtLeast(sim.CountOperations, 100)
 	for range 3 {
 		old := c.Leader()
 		r := c.readers(3, old, "k")
 		c.Sleep(50 * time.Millisecond)
-		c.Inject(fault.Fault{Kind: "pause", For: c.electionPause(), Nodes: c.Names(old)})
+		c.Inject(fault.Fault{Kind: fault.KindPause, For: c.electionPause(), Nodes: c.Names(old)})
 		others := c.writers(2, c.Others(old), "k")
 		c.Sleep(c.electionPause() + 300*time.Millisecond)
 		c.end(r, others)
@@ -115,8 +116,8 @@ func readAtPausedLeader(c *Cluster) {
 }
 
 func readAtNewLeader(c *Cluster) {
-	c.AtLeast("crash", 5)
-	c.AtLeast("operations", 22)
+	c.AtLeast(trace.KindCrash, 5)
+	c.AtLeast(sim.CountOperations, 22)
 	k := c.Clerk()
 	other := c.Clerk()
 	for range 5 {
@@ -126,7 +127,7 @@ func readAtNewLeader(c *Cluster) {
 		leader := c.Leader()
 		k.expect("nothing is wrong", func() {
 			k.Put("k", k.value())
-			c.Inject(fault.Fault{Kind: "crash", Nodes: c.Names(leader), Mode: disk.Lose})
+			c.Inject(fault.Fault{Kind: fault.KindCrash, Nodes: c.Names(leader), Mode: disk.Lose})
 		})
 		for range 2 {
 			other.expect("four of five servers are up", func() { other.Get("k") })
@@ -137,8 +138,8 @@ func readAtNewLeader(c *Cluster) {
 }
 
 func readWithLateAcks(c *Cluster) {
-	c.AtLeastInTen("reads at one server", 20)
-	c.AtLeastInTen("late acknowledgments", 5)
+	c.AtLeastInTen(countReadsAtOneServer, 20)
+	c.AtLeastInTen(countLateAcknowledgments, 5)
 	for range 2 {
 		k := c.Clerk()
 		k.expect("nothing is wrong", func() { k.Put("k", k.value()) })
@@ -162,7 +163,7 @@ func (c *Cluster) deposeUnnoticed(old int) bool {
 	// Messages from the followers to the leader take longer and longer, at last most of a second.
 	for step := range 8 {
 		delay := labrpc.Constant(time.Duration(step+1) * 110 * time.Millisecond)
-		c.Inject(fault.Fault{Kind: "link", For: 4 * time.Second, From: others,
+		c.Inject(fault.Fault{Kind: fault.KindLink, For: 4 * time.Second, From: others,
 			To: c.Names(old), Link: &labrpc.Conditions{Delay: delay}})
 		c.Sleep(250 * time.Millisecond)
 	}
@@ -170,8 +171,8 @@ func (c *Cluster) deposeUnnoticed(old int) bool {
 		c.end() // the leader took its followers for dead
 		return false
 	}
-	c.Count("late acknowledgments")
-	c.Inject(fault.Fault{Kind: "cut", For: c.stretch(3 * time.Second), From: c.Names(old),
+	c.Count(countLateAcknowledgments)
+	c.Inject(fault.Fault{Kind: fault.KindCut, For: c.stretch(3 * time.Second), From: c.Names(old),
 		To: others})
 	return true
 }
@@ -180,7 +181,7 @@ func (c *Cluster) deposeUnnoticed(old int) bool {
 // clients read that key at the old leader, whose log gives them the indexes of the earlier reads.
 func replacedReads(c *Cluster) {
 	const clients = 3
-	c.AtLeastInTen("late acknowledgments", 5)
+	c.AtLeastInTen(countLateAcknowledgments, 5)
 	for range 2 {
 		k := c.Clerk()
 		k.expect("nothing is wrong", func() { k.Put("k", k.value()) })
@@ -189,7 +190,8 @@ func replacedReads(c *Cluster) {
 			continue
 		}
 		// However long the clerk takes, the old leader must not come back before the reads.
-		c.Inject(fault.Fault{Kind: "cut", From: c.Names(old), To: c.Names(c.Others(old)...)})
+		c.Inject(fault.Fault{Kind: fault.KindCut, From: c.Names(old),
+			To: c.Names(c.Others(old)...)})
 		k.cutOff(old)
 		k.expect("two of three servers are connected", func() {
 			for range clients {

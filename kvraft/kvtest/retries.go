@@ -49,7 +49,7 @@ func retries() []scenario {
 }
 
 func unansweredRequests(c *Cluster) {
-	c.AtLeast("asked again", 12)
+	c.AtLeast(countAskedAgain, 12)
 	reader := c.Clerk()
 	away := 0
 	for round, step := range []struct {
@@ -108,7 +108,7 @@ func (c *Cluster) unanswered(reader *clerk, round string, where contract.Message
 	for _, k := range clerks {
 		names, values = append(names, k.name), append(values, k.value())
 	}
-	c.Inject(fault.Fault{Kind: "cut", From: []string{"kv*"}, To: names})
+	c.Inject(fault.Fault{Kind: fault.KindCut, From: []string{"kv*"}, To: names})
 	unanswered := sim.NewWorkload(c.World)
 	unanswered.Go(clerks[0].name, func(*sim.Actor) { clerks[0].Append(appended, values[0]) })
 	unanswered.Go(clerks[1].name, func(*sim.Actor) { clerks[1].Put(put, values[1]) })
@@ -123,7 +123,7 @@ func (c *Cluster) unanswered(reader *clerk, round string, where contract.Message
 		c.HealAll()
 		return false
 	}
-	c.Add("asked again", int64(len(clerks)))
+	c.Add(countAskedAgain, int64(len(clerks)))
 	reader.expect(when, func() { reader.Put(put, "later") })
 	meanwhile()
 	c.HealAll()
@@ -136,7 +136,7 @@ func (c *Cluster) unanswered(reader *clerk, round string, where contract.Message
 	if a != values[0] || p != "later" {
 		c.Blame(values[0])
 		c.Blame(values[1])
-		c.Abort("a request is executed once", exactlyOnce,
+		c.FailAndExit(rsmtest.CheckRequestIsExecutedOnce,
 			"A client appended %s to a key, and another put %s into a second key. Then the "+
 				"second key was set to \"later\". The answers to both clients were lost, so "+
 				"they asked again, at %s. Now the keys are %q and %q.", values[0], values[1],
@@ -183,7 +183,7 @@ func (c *Cluster) makeLeader(server int) {
 
 func oldRequests(c *Cluster) {
 	const when = "all servers are up and connected"
-	c.AtLeast("old requests", 50)
+	c.AtLeast(rsmtest.CountOldRequests, 50)
 	k := c.Clerk()
 	old := rsmtest.NewEarlier(c.World, k.name)
 	for _, change := range []func(){
@@ -222,7 +222,7 @@ func oldRequests(c *Cluster) {
 
 func lostCommands(c *Cluster) {
 	const rounds, clients = 4, 3
-	c.AtLeast("lost commands", rounds*clients)
+	c.AtLeast(countLostCommands, rounds*clients)
 	waiting := c.watchCalls()
 	for round := range rounds {
 		key := fmt.Sprint("k", round)
@@ -246,11 +246,11 @@ func lostCommands(c *Cluster) {
 		c.Partition([]int{old}, others)
 		// Each request reaches the old leader twice. It must not answer the second copy just
 		// because the first one is in its log.
-		c.Inject(fault.Fault{Kind: "link", From: []string{"client*"}, To: c.Names(old),
+		c.Inject(fault.Fault{Kind: fault.KindLink, From: []string{"client*"}, To: c.Names(old),
 			Link: &labrpc.Conditions{Duplicate: 1}})
 		appending := c.append(clerks, key, wrote)
 		c.Eventually(c.electionPause()/2, func() bool { return len(waiting(old)) == clients })
-		c.Add("lost commands", int64(len(waiting(old))))
+		c.Add(countLostCommands, int64(len(waiting(old))))
 		replacing := sim.NewWorkload(c.World)
 		for _, k := range twins {
 			replacing.Go(k.name, func(*sim.Actor) { k.Append(k.name, k.value()) })
@@ -286,7 +286,7 @@ func (c *Cluster) checkKey(key string, wrote [][]string) {
 
 func delayedCommit(c *Cluster) {
 	const rounds, clients = 2, 3
-	c.AtLeast("operations", rounds*clients)
+	c.AtLeast(sim.CountOperations, rounds*clients)
 	for round := range rounds {
 		key := fmt.Sprint("k", round)
 		clerks := c.establishedClerks(clients)

@@ -10,8 +10,23 @@ import (
 
 	"6.824/kvraft"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
+)
+
+var (
+	conditionalPutIsAtomic = checks.Add(sim.Check{
+		Name:  "a conditional put happens once, on the version that its client saw",
+		Kind:  contract.Safety,
+		Paper: "Raft extended, §8",
+	})
+	scanSeesOneInstant = checks.Add(sim.Check{
+		Name:  "a scan sees one instant",
+		Kind:  contract.Safety,
+		Paper: "Raft extended, §8",
+	})
 )
 
 // rich returns the scenarios of the richer API.
@@ -43,10 +58,10 @@ func rich() []scenario {
 func (c *Cluster) deposeLeaders(times int) {
 	for range times {
 		c.Sleep(time.Duration(200+c.rand.IntN(400)) * time.Millisecond)
-		f := fault.Fault{Kind: "isolate", For: 600 * time.Millisecond,
+		f := fault.Fault{Kind: fault.KindIsolate, For: 600 * time.Millisecond,
 			Nodes: c.Names(c.Leader())}
 		if c.rand.IntN(2) == 0 {
-			f.Kind, f.Mode = "crash", c.anyCrash()
+			f.Kind, f.Mode = fault.KindCrash, c.anyCrash()
 		}
 		c.Inject(f)
 		c.Sleep(f.For)
@@ -55,8 +70,8 @@ func (c *Cluster) deposeLeaders(times int) {
 
 func counters(c *Cluster) {
 	const clients, each = 4, 25
-	c.AtLeast("increments", clients*each/2)
-	c.AtLeastInTen("conflicts", 20)
+	c.AtLeast(countIncrements, clients*each/2)
+	c.AtLeastInTen(countConflicts, 20)
 	var sure, maybe int
 	for range clients {
 		k := c.Rich()
@@ -81,8 +96,8 @@ func counters(c *Cluster) {
 	value := ""
 	k.expect("all faults have ended", func() { value = k.Get("n") })
 	if n, err := strconv.Atoi(value); err != nil || n < sure || n > sure+maybe {
-		c.Violate("a conditional put happens once, on the version that its client saw",
-			"Raft extended, §8", "There were %d increments, and %d more whose result is unknown. "+
+		c.Fail(conditionalPutIsAtomic,
+			"There were %d increments, and %d more whose result is unknown. "+
 				"The counter is %q.", sure, maybe, value)
 	}
 	c.Recover(nil)
@@ -106,10 +121,10 @@ func increment(c *Cluster, k *clerk, key string) (ok, clear bool) {
 		case !ok:
 			return false, false
 		case a.Refused == "":
-			c.Count("increments")
+			c.Count(countIncrements)
 			return true, true
 		}
-		c.Count("conflicts")
+		c.Count(countConflicts)
 		c.Sleep(time.Millisecond)
 	}
 }
@@ -136,7 +151,7 @@ func (h *Holder) Section(a *sim.Actor, lock *kvraft.Lock, patience time.Duration
 			case errors.Is(err, kvraft.ErrMaybe), errors.Is(err, context.DeadlineExceeded):
 				// Try again. The lock itself allows for an earlier try, but only after ErrMaybe.
 			default:
-				a.Violate("a lock can be acquired and released", "", "%v", err)
+				a.Fail(rsmtest.CheckLockIsUsable, "%v", err)
 				return
 			}
 			pause()
@@ -144,12 +159,12 @@ func (h *Holder) Section(a *sim.Actor, lock *kvraft.Lock, patience time.Duration
 	}
 	until(lock.Acquire)
 	if other := h.swap(a.Name()); other != "" {
-		a.Violate("a lock has one holder", "Raft extended, §8",
+		a.Fail(rsmtest.CheckLockHasOneHolder.Citing("Raft extended, §8"),
 			"%s has acquired the lock while %s held it.", a.Name(), other)
 	}
 	inside()
 	h.swap("")
-	a.Count("sections")
+	a.Count(CountSections)
 	until(lock.Release)
 }
 
@@ -162,8 +177,8 @@ func (h *Holder) swap(now string) (before string) {
 
 func locks(c *Cluster) {
 	const clients, each = 4, 8
-	c.AtLeast("sections", clients*each)
-	c.AtLeast("operations", clients*each)
+	c.AtLeast(CountSections, clients*each)
+	c.AtLeast(sim.CountOperations, clients*each)
 	var holder Holder
 	for i := range clients {
 		k := c.Rich()
@@ -185,8 +200,8 @@ func locks(c *Cluster) {
 
 func scans(c *Cluster) {
 	const keys = 8
-	c.AtLeast("scans", 30)
-	c.AtLeast("rounds written", 10)
+	c.AtLeast(countScans, 30)
+	c.AtLeast(countRoundsWritten, 10)
 	name := func(i int) string { return fmt.Sprintf("s/%d", i) }
 	// A writer writes the number of its round to one key after the other. So at any instant, later
 	// keys are at most one round behind the first.
@@ -197,7 +212,7 @@ func scans(c *Cluster) {
 			for i := range keys {
 				w.Put(name(i), fmt.Sprint(round))
 			}
-			c.Count("rounds written")
+			c.Count(countRoundsWritten)
 		}
 	})
 	for range 2 {
@@ -209,7 +224,7 @@ func scans(c *Cluster) {
 				pairs, err := k.rich.Scan(ctx, "s/", "", 0)
 				cancel()
 				if err == nil {
-					c.Count("scans")
+					c.Count(countScans)
 					atLeast = c.checkScan(pairs, name, atLeast)
 				}
 				a.Sleep(10 * time.Millisecond)
@@ -233,12 +248,12 @@ func (c *Cluster) checkScan(pairs []kvraft.Pair, name func(int) string, atLeast 
 		round, err := strconv.Atoi(p.Value)
 		switch {
 		case err != nil || p.Key != name(i):
-			c.Violate("scans are in order", "", "Pair %d of a scan is %+v.", i, p)
+			c.Fail(scansAreInOrder, "Pair %d of a scan is %+v.", i, p)
 		case p.Version != int64(round):
-			c.Violate("a write happens once", "Ongaro's dissertation, §6.3",
+			c.Fail(rsmtest.CheckWriteHappensOnce.Citing("Ongaro's dissertation, §6.3"),
 				"After %d puts to %q, a scan has it at version %d.", round, p.Key, p.Version)
 		case i > 0 && (round > before || round < first-1):
-			c.Violate("a scan sees one instant", "Raft extended, §8",
+			c.Fail(scanSeesOneInstant,
 				"A client writes its round's number to one key after the other, and a scan "+
 					"returned %+v.", pairs)
 		}
@@ -249,7 +264,7 @@ func (c *Cluster) checkScan(pairs []kvraft.Pair, name func(int) string, atLeast 
 		sum += round
 	}
 	if sum < atLeast {
-		c.Violate("a scan sees one instant", "Raft extended, §8",
+		c.Fail(scanSeesOneInstant,
 			"A scan saw %d puts, and the same client's next scan %d.", atLeast, sum)
 	}
 	return max(sum, atLeast)
@@ -257,8 +272,8 @@ func (c *Cluster) checkScan(pairs []kvraft.Pair, name func(int) string, atLeast 
 
 func deadlines(c *Cluster) {
 	const patience, slack = 700 * time.Millisecond, 50 * time.Millisecond
-	c.AtLeast("returned in time", 12)
-	c.AtLeast("unclear operations", 4)
+	c.AtLeast(countReturnedInTime, 12)
+	c.AtLeast(countUnclearOperations, 4)
 	k := c.Clerk()
 	k.expect("nothing is wrong", func() { k.Put("k", k.value()) })
 	leader := c.Leader()
@@ -274,16 +289,16 @@ func deadlines(c *Cluster) {
 				ctx, cancel := context.WithTimeout(context.Background(), patience)
 				began := c.Now()
 				if _, ok := k.do(ctx, op); ok {
-					c.Violate("nothing is completed in a minority", "Raft extended, §5.2",
+					c.Fail(rsmtest.CheckMinorityCompletesNothing,
 						"Two of five servers, cut off from the others, have completed %v.", op)
 				}
 				cancel()
 				if took := c.Now() - began; took > patience+slack {
-					c.Violate("a context ends an operation", "",
+					c.Fail(contextEndsOperation,
 						"The context of %v ended after %v, but it returned after %v.", op,
 						patience, took)
 				}
-				c.Count("returned in time")
+				c.Count(countReturnedInTime)
 			}
 		})
 	}

@@ -7,11 +7,29 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
+)
+
+var (
+	scansAreComplete = checks.Add(sim.Check{
+		Name: "scans are complete",
+		Kind: contract.Safety,
+	})
+	leadsDuringSnapshot = checks.Add(sim.Check{
+		Name:  "a leader leads while it saves a snapshot",
+		Kind:  contract.Cost,
+		Paper: "Raft extended, §7",
+	})
+	snapshotsDelayNoClient = checks.Add(sim.Check{
+		Name:  "clients don't wait for snapshots",
+		Kind:  contract.Cost,
+		Paper: "Raft extended, §7",
+	})
 )
 
 // scale returns the scenarios of large numbers and unusual data.
@@ -45,12 +63,12 @@ func scale() []scenario {
 }
 
 func hotKey(c *Cluster) {
-	c.AtLeast("operations", 200)
-	c.AtLeast("crash", 3)
+	c.AtLeast(sim.CountOperations, 200)
+	c.AtLeast(trace.KindCrash, 3)
 	l := c.Load(Load{Clients: 10, Keys: 1, Gap: 50 * time.Millisecond})
 	for range 3 {
 		c.Sleep(400 * time.Millisecond)
-		c.Inject(fault.Fault{Kind: "crash", For: c.stretch(300 * time.Millisecond),
+		c.Inject(fault.Fault{Kind: fault.KindCrash, For: c.stretch(300 * time.Millisecond),
 			Nodes: c.Names(c.Leader()), Mode: disk.Lose})
 		c.Sleep(c.stretch(700 * time.Millisecond))
 	}
@@ -60,10 +78,10 @@ func hotKey(c *Cluster) {
 
 func hundredClients(c *Cluster) {
 	const clients = 100
-	c.AtLeast("operations", 2*clients)
+	c.AtLeast(sim.CountOperations, 2*clients)
 	l := c.Load(Load{Clients: clients, Keys: clients / 2, Gap: 250 * time.Millisecond})
 	c.Sleep(700 * time.Millisecond)
-	c.Inject(fault.Fault{Kind: "crash", For: c.stretch(500 * time.Millisecond),
+	c.Inject(fault.Fault{Kind: fault.KindCrash, For: c.stretch(500 * time.Millisecond),
 		Nodes: c.Names(c.Leader()), Mode: disk.Lose})
 	c.Sleep(c.electionPause())
 	c.Recover(l)
@@ -74,8 +92,8 @@ func thousandsOfKeys(c *Cluster) {
 	// More clients at a time would only make implementations that save their whole log with each
 	// command slow.
 	const clients, each = 10, 400
-	c.AtLeast("operations", clients*each)
-	c.AtLeast("snapshots sent", 1)
+	c.AtLeast(sim.CountOperations, clients*each)
+	c.AtLeast(countSnapshotsSent, 1)
 	c.countInstalls()
 	away := (c.Leader() + 1) % c.N
 	c.Partition([]int{away}, c.Others(away))
@@ -92,7 +110,7 @@ func thousandsOfKeys(c *Cluster) {
 	c.Wait()
 	c.checkSizes()
 	if c.snapshotSize() < clients*each*len(key(0, 0)) {
-		c.Violate("snapshots keep the Raft state small", "Raft extended, §7",
+		c.Fail(rsmtest.CheckRaftStateStaysSmall,
 			"There are %d keys of %d bytes, but the largest snapshot has %d bytes.", clients*each,
 			len(key(0, 0)), c.snapshotSize())
 	}
@@ -122,12 +140,12 @@ func countKeys(c *Cluster, k *clerk, prefix string, want int) {
 	for from := ""; ; from = last + "\x00" {
 		pairs, err := k.rich.Scan(context.Background(), prefix, from, 1000)
 		if err != nil {
-			c.Violate("scans are in order", "", "A scan for %q failed: %v", prefix, err)
+			c.Fail(scansAreInOrder, "A scan for %q failed: %v", prefix, err)
 			return
 		}
 		for _, p := range pairs {
 			if !strings.HasPrefix(p.Key, prefix) || p.Key <= last {
-				c.Violate("scans are in order", "", "A scan for %q from %q has %q after %q.",
+				c.Fail(scansAreInOrder, "A scan for %q from %q has %q after %q.",
 					prefix, from, p.Key, last)
 			}
 			last = p.Key
@@ -138,13 +156,13 @@ func countKeys(c *Cluster, k *clerk, prefix string, want int) {
 		}
 	}
 	if found != want {
-		c.Violate("scans are complete", "",
+		c.Fail(scansAreComplete,
 			"There are %d keys with the prefix %q, but scans found %d.", want, prefix, found)
 	}
 }
 
 func anyBytes(c *Cluster) {
-	c.AtLeast("operations", 60)
+	c.AtLeast(sim.CountOperations, 60)
 	r := c.Rand("bytes")
 	k := c.Clerk()
 	bytes := func(n int) string {
@@ -178,8 +196,8 @@ func anyBytes(c *Cluster) {
 // largeSnapshots is about a store of 64 MiB on disks with 64 MB/s, at a smaller scale.
 func largeSnapshots(c *Cluster) {
 	const size, values, operations, long = 2 << 20, 8, 1000, 5 * time.Second
-	c.AtLeast("operations", operations)
-	c.AtLeast("snapshots saved", 6)
+	c.AtLeast(sim.CountOperations, operations)
+	c.AtLeast(countSnapshotsSaved, 6)
 	k := c.Clerk()
 	k.expect("nothing is wrong", func() {
 		for i := range values {
@@ -188,15 +206,16 @@ func largeSnapshots(c *Cluster) {
 	})
 	c.OnEvent(func(e sim.Event) {
 		if e.Kind == trace.KindReplace && strings.Contains(e.Text, "snapshot") {
-			c.Count("snapshots saved")
+			c.Count(countSnapshotsSaved)
 		}
 	})
 	_, before, _ := c.LeaderNow()
-	slowDisks := fault.Fault{Kind: "slowdisk", For: long, Nodes: c.Names(), Rate: size}
+	slowDisks := fault.Fault{Kind: fault.KindSlowDisk, For: long, Nodes: c.Names(), Rate: size}
 	c.Inject(slowDisks)
 	l := c.Load(Load{Clients: 10, Gap: 10 * time.Millisecond, Keys: 10})
 	keepServing(c, l, before, long)
-	if c.Counter("operations") < operations { // how many fit into the time depends on the seed
+	// How many fit into the time depends on the seed.
+	if c.Counter(sim.CountOperations) < operations {
 		c.Inject(slowDisks)
 		keepServing(c, l, before, long)
 	}
@@ -208,7 +227,7 @@ func largeSnapshots(c *Cluster) {
 func keepServing(c *Cluster, l *Load, before int, long time.Duration) {
 	for end := c.Now() + long; c.Now() < end; c.Sleep(20 * time.Millisecond) {
 		if leader, term, _ := c.LeaderNow(); term != before {
-			c.Violate("a leader leads while it saves a snapshot", "Raft extended, §7",
+			c.Fail(leadsDuringSnapshot,
 				"Nothing has failed, but the leader of term %d was replaced: now %s leads in "+
 					"term %d. Heartbeats must not wait for a disk.",
 				before, c.Servers[leader], term)
@@ -216,7 +235,7 @@ func keepServing(c *Cluster, l *Load, before int, long time.Duration) {
 		for number := range l.Clients {
 			k := l.clerk(number)
 			if wait := k.waits(); wait > c.first {
-				c.Violate("clients don't wait for snapshots", "Raft extended, §7",
+				c.Fail(snapshotsDelayNoClient,
 					"%s has waited for an answer for %v, longer than for an election. The log "+
 						"must grow while a snapshot is written.", k.name, wait)
 			}

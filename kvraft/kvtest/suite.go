@@ -97,7 +97,10 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		abilities = append(abilities, Clients)
 	}
 	s := labtest.NewSuite("kvraft", abilities, opts...)
-	s.Kinds = kinds
+	s.Kinds = checks.Kinds()
+	// Added faults may keep a client away until its session has expired.
+	s.Kinds[contract.Scripted] = append(s.Kinds[contract.Scripted],
+		rsmtest.CheckSessionInUseIsKept.Name)
 	s.Stages = []labtest.Stage{
 		{Name: "3A", Adds: rsmtest.AboutRestarts, Can: []labtest.Ability{Disk}},
 		{Name: "3B", Adds: rsmtest.AboutSnapshots}}
@@ -164,19 +167,4 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Cl
 			return rsmtest.NewReplayer(w, c.Replicas).Player(c.operator.Player(c.player()))
 		},
 	}
-}
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Scripted: {"a session in use is kept"},
-	contract.Liveness: {"operations are answered",
-		"waiting operations are completed when the network heals", "liveness after the faults",
-		"a leader is elected", "a leader change is noticed", "a context ends an operation",
-		"a lock can be acquired and released", "servers can be replaced"},
-	contract.Cost: {"operations are fast", "a leader leads while it saves a snapshot",
-		"clients don't wait for snapshots", "large values are sent once",
-		"large values take as long as their links need"},
-	contract.Space: {"snapshots keep the Raft state small",
-		"no snapshots when there should be none", "snapshots are no larger than the state",
-		"old sessions are dropped"},
 }

@@ -11,9 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
-	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/internal/race"
 	"6.824/labrpc/labtest/sim"
 )
@@ -144,7 +142,7 @@ func (b *batch) run(r *runner, i int) (res *result) {
 		}
 		alone := len(b.trials) == 1 || runtime.GOMAXPROCS(0) == 1
 		if res != nil && res.OK && alone && !race.Enabled && hasError() {
-			res.fail(r, newViolation(checks.UsesWorld, contract.Setup, adviceOnErrors), evidence{})
+			res.fail(r, newViolation(sim.CheckUsesWorld, adviceOnErrors), evidence{})
 		}
 		if res != nil && !res.OK && !r.putsOff(res) { // before the core is free
 			thisRun.fail(res)

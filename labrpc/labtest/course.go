@@ -12,7 +12,7 @@ import (
 
 // A scenario with the name of one of the course's tests decides whether other people's code does
 // what that test asks. This file has what such scenarios need to tell the course's demands from
-// ours. See also [sim.World.ViolateBeyond].
+// ours. See also [sim.World.FailBeyond].
 
 // Year says for which year of the course the implementation was written.
 func Year(year int) Option { return func(s *Suite) { s.year = year } }
@@ -43,7 +43,7 @@ func (s *Suite) LimitCourse() {
 		s.Scenarios[i].Run = func(w *sim.World) {
 			sc.Run(w)
 			if s.AsCourse(w) && w.Now() > courseLimit && !BadLuck(w) {
-				w.Violate(sim.TimeLimit, "the course's bound",
+				w.Fail(sim.CheckTimeLimit.Citing("the course's bound"),
 					"The test took %v, and the course allows %v.",
 					w.Now().Truncate(time.Millisecond), courseLimit)
 			}
@@ -72,15 +72,28 @@ func BeginWait(w *sim.World) Wait { return Wait{w, w.Now(), w.Net().GetTotalCoun
 // Lasted returns the time since the wait began.
 func (t Wait) Lasted() time.Duration { return t.w.Now() - t.began }
 
-// Overdue reports that the wait has outlasted our bound, which is a failure beyond the course. The
-// caller must go on waiting, and call Overdue again from time to time. Once the run has taken
+// Fail reports that the wait has outlasted our bound, which is a failure beyond the course. The
+// caller must go on waiting, and call Fail again from time to time. Once the run has taken
 // longer than a test of the course may, or thousands of calls have not ended the wait, the failure
-// is the course's too, and Overdue does not return.
+// is the course's too, and Fail does not return.
+func (t Wait) Fail(check sim.Check, format string, args ...any) {
+	if t.failsCourse() {
+		t.w.FailAndExit(check, format, args...)
+	}
+	t.w.FailBeyond(check, format, args...)
+}
+
+// Overdue is [Wait.Fail] for a check that is given by its name and paper.
 func (t Wait) Overdue(check, paper, format string, args ...any) {
-	if t.w.Now() >= courseLimit || t.w.Net().GetTotalCount()-t.calls > mostFutileCalls {
+	if t.failsCourse() {
 		t.w.Abort(check, paper, format, args...)
 	}
 	t.w.ViolateBeyond(check, paper, format, args...)
+}
+
+// failsCourse reports whether the wait has gone on so long that the course's test would fail, too.
+func (t Wait) failsCourse() bool {
+	return t.w.Now() >= courseLimit || t.w.Net().GetTotalCount()-t.calls > mostFutileCalls
 }
 
 // LocalLinks makes healthy links as fast as the course's, whose messages never leave the process.
@@ -97,14 +110,16 @@ func (r *runner) decidesCourse() bool {
 
 // passesCourse reports whether a run has passed all that the course checks.
 func (res *result) passesCourse() bool {
-	return res.run.Frozen == "" && (res.violation == nil || res.Counters[contract.BeyondCourse] > 0)
+	return res.run.Frozen == "" &&
+		(res.violation == nil || res.Counters[contract.BeyondCourse] > 0)
 }
 
 // excuse counts the failure of one of the course's scenarios as beyond the course if it needs what
 // the course's test does not have: stalls, or else the inputs and speeds of our version. It runs
 // the seed without them to find out.
 func (r *runner) excuse(failed *result) {
-	if !r.decidesCourse() || failed.Counters[contract.BeyondCourse] > 0 || failed.Unmodelled != "" {
+	if !r.decidesCourse() || failed.Counters[contract.BeyondCourse] > 0 ||
+		failed.Unmodelled != "" {
 		return
 	}
 	passes := func(run func(*sim.World)) bool {

@@ -10,7 +10,6 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
 )
@@ -89,7 +88,7 @@ func TestCrashWhileTheWrongAnswerTravelsIsNotMarked(t *testing.T) {
 	s.see(sim.Event{Kind: "crash", Node: "a", Seq: 2, At: 30})
 	var wrong linear.Operation
 	wrong.Return.At = 40
-	v := newViolation(checks.Linearizability, "", contract.Verbatim("wrong"))
+	v := newViolation(sim.CheckLinearizable, contract.Verbatim("wrong"))
 	v.Blamed = []*linear.Operation{&wrong}
 	s.tellCauses(&result{violation: v,
 		late: &latecomers{answered: map[string][]time.Duration{linear.ClientName(0): {20}}}})

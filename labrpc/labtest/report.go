@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/internal/gotest"
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/sim"
@@ -34,10 +35,18 @@ func fails(v *sim.Violation, check string) bool {
 	return v != nil && (v.Check == check || firstBroken(v).Check == check)
 }
 
+// runnerChecks has the checks that only the runner makes, outside of the world.
+var runnerChecks = sim.NewCheckSet()
+
+var (
+	checkBudget = runnerChecks.Add(sim.Check{Name: contract.WithinBudget, Kind: contract.Cost})
+	checkTrace  = runnerChecks.Add(sim.Check{Name: checks.TraceWritten, Kind: contract.Setup})
+)
+
 // newViolation returns a violation that the runner has found, outside of the world.
-func newViolation(check string, kind contract.Kind, what contract.Message) *sim.Violation {
-	return &sim.Violation{Check: check, Text: what.String(),
-		Failure: contract.Failure{Check: check, Kind: kind, What: what}}
+func newViolation(check sim.Check, what contract.Message) *sim.Violation {
+	return &sim.Violation{Check: check.Name, Text: what.String(),
+		Failure: contract.Failure{Check: check.Name, Kind: check.Kind, What: what}}
 }
 
 // addTraced adds to v what only a traced run of the same history knows.

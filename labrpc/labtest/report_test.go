@@ -115,8 +115,8 @@ func TestReportBeginsWithTheFirstBrokenRule(t *testing.T) {
 }
 
 func TestReportQuotesTheLinesThatATracedRunKnows(t *testing.T) {
-	v := newViolation("b", contract.Safety, contract.Say("later"))
-	v.Earlier = newViolation("a", contract.Safety, contract.Say("so"))
+	v := newViolation(sim.Check{Name: "b", Kind: contract.Safety}, contract.Say("later"))
+	v.Earlier = newViolation(sim.Check{Name: "a", Kind: contract.Safety}, contract.Say("so"))
 	quoting := func(check, code string, earlier *sim.Violation) *sim.Violation {
 		return &sim.Violation{Check: check, Earlier: earlier,
 			Failure: contract.Failure{Code: []contract.Quote{{Heading: contract.Verbatim(code)}}}}
@@ -181,7 +181,8 @@ func TestStoryKeepsTheLastMishapsOfTheBlamedOperation(t *testing.T) {
 		s.see(sim.Event{Kind: "return", Node: "client/1", N: n, State: n})
 	}
 	res := &result{violation: &sim.Violation{Blamed: []*linear.Operation{{Client: 1, N: 3}}}}
-	require.Regexp(t, `calls put\n +\(3 lines left out\)\n>.* loses 3\n>.* loses 4\n>.* answered 3`,
+	require.Regexp(t,
+		`calls put\n +\(3 lines left out\)\n>.* loses 3\n>.* loses 4\n>.* answered 3`,
 		s.end(res).Text(nil))
 }
 

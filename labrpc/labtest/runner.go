@@ -149,15 +149,15 @@ var ownTraces = sync.OnceValue(trace.NewDir)
 func frozen(res *result) *sim.Violation {
 	why := res.run.FrozenBy
 	if res.run.Unmodelled {
-		return newViolation(contract.Modelled, contract.Setup, why)
+		return newViolation(sim.CheckModelled, why)
 	}
 	if res.run.OverBudget {
 		if !res.added.IsZero() {
 			why = contract.Say("%s\nUnder added faults, that need not be a bug. Try fewer.", why)
 		}
-		return newViolation(contract.WithinBudget, contract.Cost, why)
+		return newViolation(checkBudget, why)
 	}
-	v := newViolation(sim.TimeGoesOn, contract.Liveness, why)
+	v := newViolation(sim.CheckTimeGoesOn, why)
 	v.Failure.Code = res.run.FrozenAt
 	return v
 }
@@ -288,7 +288,7 @@ func (r *runner) once(traceDir string, sink func(sim.Event)) *result {
 	}
 	res.untraced = untraced
 	if untraced != nil && res.violation == nil {
-		res.violation = newViolation("trace", contract.Setup, contract.Verbatim(untraced.Error()))
+		res.violation = newViolation(checkTrace, contract.Verbatim(untraced.Error()))
 	}
 	return res
 }

@@ -13,7 +13,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// repeat runs a seed that has passed once more, and fails it unless it passes with the same events.
+// repeat runs a seed that has passed once more, and fails it unless it passes with the same
+// events.
 func (r *runner) repeat(res *result, events *eventLog) {
 	d := &divergence{first: events}
 	again := r.once("", d.sink)
@@ -23,7 +24,7 @@ func (r *runner) repeat(res *result, events *eventLog) {
 		return
 	}
 	differs := func(what contract.Message) {
-		res.fail(r, newViolation(sim.OneHistory, contract.Setup, what), evidence{})
+		res.fail(r, newViolation(sim.CheckOneHistory, what), evidence{})
 	}
 	d.close()
 	switch {
@@ -142,7 +143,7 @@ func (d *divergence) violation() *sim.Violation {
 		}
 		return line
 	}
-	v := newViolation(sim.OneHistory, contract.Setup,
+	v := newViolation(sim.CheckOneHistory,
 		contract.Say(`two runs of this seed differ, first in this event:
 first run:  %s
 second run: %s%s

@@ -16,8 +16,8 @@ import (
 // overtime is how long runs may go on after the budget, so that the case can still be tidied.
 const overtime = 2 * time.Second
 
-// shrinkReport gives a failure the report of a smaller run, if it can. Shrinking takes long, so the
-// verdict is printed before it.
+// shrinkReport gives a failure the report of a smaller run, if it can. Shrinking takes long, so
+// the verdict is printed before it.
 func (r *runner) shrinkReport(res *result) {
 	if !res.OK && isPlain() {
 		printNow(r.t, fmt.Sprintf("%s broke %q; shrinking it", r.label(), res.rule()))
@@ -89,7 +89,7 @@ func abandoned(sc Scenario, late *atomic.Bool) Scenario {
 	return watched(sc, func(w *sim.World) {
 		w.OnEvent(func(sim.Event) {
 			if late.Load() {
-				w.Violate(sim.TimeGoesOn, "", "the time ran out") // a check that is never shrunk
+				w.Fail(sim.CheckTimeGoesOn, "the time ran out") // a check that is never shrunk
 			}
 		})
 	})

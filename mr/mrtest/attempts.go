@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // attempts is the scenarios in which several workers work on the same task, because one of them
@@ -33,7 +34,7 @@ func attempts() []scenario {
 
 // zombies pauses workers in a call until another worker has made the same call.
 func zombies(c *cluster) {
-	c.AtLeast("pause", 1)
+	c.AtLeast(trace.KindPause, 1)
 	left, paused := 4, 0
 	c.onCall = func(worker int, p phase, what string) {
 		if left == 0 || paused == len(c.workers)-1 || c.rand.IntN(4) > 0 {
@@ -69,7 +70,7 @@ func (c *cluster) returned(p phase, what string) int {
 // first one goes on, step by step, up to the moment in which it has created that very file and not
 // written it yet. If it writes to files of its own, it gets to its end instead.
 func zombieWrites(c *cluster) {
-	c.AtLeast("pause", 1)
+	c.AtLeast(trace.KindPause, 1)
 	var (
 		file   string       // whose map task it is
 		zombie *sim.Process // nil when it is at its end
@@ -117,7 +118,7 @@ func zombieWrites(c *cluster) {
 // about to write the same. From then on, both do their file operations in turn, with the first
 // worker ahead: by none in the first such task, by one in the next, and so on.
 func racingAttempts(c *cluster) {
-	c.AtLeast("pause", 1)
+	c.AtLeast(trace.KindPause, 1)
 	const most = 4 // operations ahead
 	var (
 		file          string // whose map task it is

@@ -77,7 +77,7 @@ func jobOf(app mr.App, pages []string) (*job, error) {
 		return source{bytes.NewReader([]byte(j.texts[name]))}, nil
 	}, &out)
 	j.lines = sortedLines(out.String())
-	j.words = counters["words"]
+	j.words = counters[countWords]
 	return j, err
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"6.824/mr"
+	"6.824/mr/mrtest/internal/jobcheck"
 )
 
 // phase is a phase of a job, and of the calls that belong to it.
@@ -56,7 +57,7 @@ func (c *cluster) app(worker int) mr.App {
 			for line := range strings.Lines(contents) {
 				number, word, _ := strings.Cut(strings.TrimSpace(line), " ")
 				if word == poison {
-					c.Count("poison")
+					c.Count(countPoison)
 					if c.setup.Deadly {
 						c.die(worker)
 						return
@@ -64,7 +65,7 @@ func (c *cluster) app(worker int) mr.App {
 					panic("a bug in the library that parses records")
 				}
 				t.Emit(word, c.value(file, number))
-				t.Count("words", 1)
+				t.Count(countWords, 1)
 			}
 		},
 		Reduce: func(_ *mr.Task, key string, values iter.Seq[string]) string {
@@ -93,7 +94,7 @@ func (c *cluster) enter(worker int, ph phase, what string) (leave func()) {
 	c.progress = c.Now()
 	c.mu.Unlock()
 	if f := c.unmapped(); ph == reducing && len(f) > 0 {
-		c.Violate("reduce begins when map is done", "MapReduce §3.1",
+		c.Fail(jobcheck.ReduceBeginsWhenMapIsDone,
 			"%s calls Reduce for the key %q, but Map has not returned for %s", p.Name(), what,
 			f[0])
 	}
@@ -140,7 +141,7 @@ func (c *cluster) calledOnce(phases ...phase) {
 func (c *cluster) calledAtMost(p phase, n int) {
 	for _, call := range c.calls[p].log {
 		if k := c.calls[p].began[call.what]; k > n {
-			c.Violate("no task is repeated without need", "course lab 1",
+			c.Fail(jobcheck.NoTaskIsRepeatedWithoutNeed,
 				"%v was called %d times for %q; %d would do", p, k, call.what, n)
 			return
 		}

@@ -11,7 +11,54 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/mr"
+	"6.824/mr/mrtest/internal/jobcheck"
 	"6.824/mr/tasks"
+)
+
+// checks has all checks that this package can report. A check that only one file makes is declared
+// in that file.
+var checks = sim.NewCheckSet(jobcheck.Checks.List...)
+
+var (
+	outputFilesAppearComplete = checks.Add(sim.Check{
+		Name:  "output files appear complete",
+		Kind:  contract.Safety,
+		Paper: "MapReduce §3.3",
+	})
+	outputsAreRight = checks.Add(sim.Check{
+		Name:  "outputs are right",
+		Kind:  contract.Safety,
+		Paper: "MapReduce §3.3",
+	})
+	keysAreSorted = checks.Add(sim.Check{
+		Name:  "keys are sorted",
+		Kind:  contract.Safety,
+		Paper: "MapReduce §4.2",
+	})
+	jobSucceeds = checks.Add(sim.Check{
+		Name:  "the job succeeds",
+		Kind:  contract.Safety,
+		Paper: "MapReduce §3.3",
+	})
+	countersCountEachTaskOnce = checks.Add(sim.Check{
+		Name:  "counters count each task once",
+		Kind:  contract.Safety,
+		Paper: "MapReduce §4.9",
+	})
+	workersLearnResult = checks.Add(sim.Check{
+		Name: "workers learn the result",
+		Kind: contract.Safety,
+	})
+	onlyAssignedIsAccepted = checks.Add(sim.Check{
+		Name:  "only attempts that were handed out are accepted",
+		Kind:  contract.Safety,
+		Paper: "MapReduce §3.3",
+	})
+	oneAttemptPerTaskIsAccepted = checks.Add(sim.Check{
+		Name:  "one attempt per task is accepted",
+		Kind:  contract.Safety,
+		Paper: "MapReduce §3.3",
+	})
 )
 
 // isOutput reports whether a file is an output file by its name.
@@ -26,7 +73,7 @@ func (c *cluster) checkFile(name string, contents []byte) {
 	if !isOutput(name) {
 		return
 	}
-	c.Count("outputs")
+	c.Count(countOutputs)
 	var lines []string
 	for line := range strings.Lines(string(contents)) {
 		if !isNonce(line) {
@@ -39,20 +86,19 @@ func (c *cluster) checkFile(name string, contents []byte) {
 	c.seen[name] = now
 	c.mu.Unlock()
 	if seen && now != before {
-		c.Violate("output files appear complete", "MapReduce §3.3",
+		c.Fail(outputFilesAppearComplete,
 			"%s had %d bytes when it appeared, and then it changed. Write to a temporary file "+
 				"and rename that.", name, len(before))
 	}
 	last := ""
 	for i, line := range lines {
 		if _, ok := slices.BinarySearch(c.lines, line); !ok {
-			c.Violate("outputs are right", "MapReduce §3.3",
+			c.Fail(outputsAreRight,
 				"%s has the line %q, which a sequential run does not have", name, line)
 		}
 		key, _, _ := strings.Cut(line, " ")
 		if i > 0 && key <= last && c.suite.Has(Sorting) {
-			c.Violate("keys are sorted", "MapReduce §4.2", "%s has the key %q after %q", name, key,
-				last)
+			c.Fail(keysAreSorted, "%s has the key %q after %q", name, key, last)
 		}
 		last = key
 	}
@@ -97,12 +143,11 @@ func (c *cluster) Done() bool {
 		return over
 	}
 	if f, ok := co.(interface{ Err() error }); ok && f.Err() != nil {
-		c.Violate("the job succeeds", "MapReduce §3.3", "the coordinator says that it failed: %v",
-			f.Err())
+		c.Fail(jobSucceeds, "the coordinator says that it failed: %v", f.Err())
 		return true
 	}
 	if flaw := c.difference(); !flaw.IsZero() {
-		c.Violate("the output is that of a sequential run", "MapReduce §3.3",
+		c.Fail(jobcheck.OutputIsSequential,
 			"the coordinator says that the job is over, but %v", flaw)
 	}
 	if k, ok := co.(Counter); ok {
@@ -111,22 +156,21 @@ func (c *cluster) Done() bool {
 	c.mu.Lock()
 	c.over, c.final = true, c.output()
 	c.mu.Unlock()
-	c.Count("jobs done")
+	c.Count(countJobsDone)
 	return true
 }
 
 // keptOutput requires that the output has not changed since the job was over.
-func (c *cluster) keptOutput(check string) {
+func (c *cluster) keptOutput(check sim.Check) {
 	if now := c.output(); now != c.final {
-		c.Violate(check, "MapReduce §3.3",
-			"the output has changed since the job was over (-was +is):\n%s",
+		c.Fail(check, "the output has changed since the job was over (-was +is):\n%s",
 			cmp.Diff(c.final, now))
 	}
 }
 
 func (c *cluster) checkCounters(who contract.Message, counters map[string]int64) {
-	if n := counters["words"]; n != c.words {
-		c.Violate("counters count each task once", "MapReduce §4.9",
+	if n := counters[countWords]; n != c.words {
+		c.Fail(countersCountEachTaskOnce,
 			`%s says that the counter "words" is %d; in a sequential run it is %d`, who, n,
 			c.words)
 	}
@@ -139,8 +183,7 @@ func (c *cluster) checkResult(p *sim.Process, outputs []string, counters map[str
 		now = slices.DeleteFunc(c.share.allNames(""), func(s string) bool { return !isOutput(s) })
 	}
 	if !slices.Equal(slices.Sorted(slices.Values(outputs)), now) {
-		c.Violate("workers learn the result", "",
-			"%s was told that the outputs are %q; they are %q",
+		c.Fail(workersLearnResult, "%s was told that the outputs are %q; they are %q",
 			p.Name(), outputs, now)
 	}
 	c.checkCounters(contract.Verbatim(p.Name()), counters)
@@ -170,7 +213,7 @@ func (c *cluster) checkReports() {
 			if _, done := accepted[ch.ID]; !done && ch.ID.Phase == tasks.Map {
 				mapping[ch.ID] = true
 			} else if ch.ID.Phase == tasks.Reduce && len(mapping) > 0 {
-				c.Violate("reduce begins when map is done", "MapReduce §3.1",
+				c.Fail(jobcheck.ReduceBeginsWhenMapIsDone,
 					"%v was handed out before %d of the map tasks had finished",
 					ch.ID, len(mapping))
 			}
@@ -180,14 +223,14 @@ func (c *cluster) checkReports() {
 				accepted[ch.ID] = h
 			}
 		case "finished":
-			c.Count("finished")
+			c.Count(countFinished)
 			delete(mapping, ch.ID)
 			if id, ok := given[ch.Attempt]; !ok || id != ch.ID {
-				c.Violate("only attempts that were handed out are accepted", "MapReduce §3.3",
+				c.Fail(onlyAssignedIsAccepted,
 					"attempt %v at %v was accepted, but never handed out", ch.Attempt, ch.ID)
 			}
 			if h, ok := accepted[ch.ID]; ok && h.attempt != ch.Attempt && !h.redo {
-				c.Violate("one attempt per task is accepted", "MapReduce §3.3",
+				c.Fail(oneAttemptPerTaskIsAccepted,
 					"attempts %v and %v at %v were both accepted", h.attempt, ch.Attempt, ch.ID)
 			}
 			accepted[ch.ID] = holder{attempt: ch.Attempt}

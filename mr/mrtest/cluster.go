@@ -14,21 +14,19 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
+	"6.824/mr/mrtest/internal/jobcheck"
 	"6.824/mr/store"
 )
 
-const coordinator = "mr/coordinator"
+var nothingHappensWhenJobIsOver = checks.Add(sim.Check{
+	Name: "nothing happens when the job is over",
+	Kind: contract.Safety,
+})
 
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Scripted: {"a broken disk stops the coordinator", "a worker serves one job",
-		"workers stay until the job is over"},
-	contract.Liveness: {"the job ends", "workers exit when the job is over"},
-	contract.Cost: {"tasks run in parallel", "no task is repeated without need",
-		"stragglers get backups", "bad records are skipped"},
-}
+const coordinator = "mr/coordinator"
 
 // cluster is a coordinator, its workers and their job, in a world of their own.
 type cluster struct {
@@ -73,8 +71,8 @@ func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) 
 	c := withoutMachines(w, suite, im, s, newJob(w.Rand("input"), s))
 	c.main = w.AddMachine(coordinator, c.bootCoordinator)
 	if s.LocalDisks { // the output is on its disk, which the checks can't read while it is down
-		w.SpareFrom("crash", coordinator)
-		w.SpareFrom("crashatwrite", coordinator)
+		w.SpareFrom(fault.KindCrash, coordinator)
+		w.SpareFrom(fault.KindCrashAtWrite, coordinator)
 	}
 	for i := range s.Workers {
 		c.workers = append(c.workers, w.AddMachine(workerName(i),
@@ -95,7 +93,8 @@ func withoutMachines(w *sim.World, suite *labtest.Suite, im Implementation, s se
 		calls: [2]calls{newCalls(), newCalls()},
 	}
 	c.disarm()
-	w.Declare(kinds)
+	w.Declare(checks.Kinds())
+	w.Declare(sim.Kinds{contract.Scripted: {jobcheck.WorkersStayUntilJobIsOver.Name}})
 	c.share.changed = c.checkFile
 	c.checkReports()
 	c.OnEvent(func(e sim.Event) {
@@ -183,7 +182,7 @@ func (c *cluster) bootWorker(i int, p *sim.Process) (stop func()) {
 	go func() {
 		defer func() {
 			if v := recover(); v != nil && p.Alive() {
-				c.Violate("no panic", "", "%s panicked: %v\n%s", p.Name(), v, debug.Stack())
+				c.Fail(sim.CheckNoPanic, "%s panicked: %v\n%s", p.Name(), v, debug.Stack())
 			}
 		}()
 		err := c.im.Worker(ctx, env)
@@ -210,18 +209,17 @@ func (c *cluster) workerReturned(i int, err error, hasResult bool) {
 	}
 	switch {
 	case err != nil:
-		c.Count("workers that gave up")
+		c.Count(countWorkersThatGaveUp)
 		c.Logf("%s gave up: %v", m.Name(), err)
 		c.restart(m, restartAfter)
 	case !c.difference().IsZero() && !over:
-		c.Violate("workers stay until the job is over", "course lab 1",
+		c.Fail(jobcheck.WorkersStayUntilJobIsOver,
 			"%s has exited, but the output is incomplete: %v", m.Name(), c.difference())
 	case c.suite.Has(Results) && !hasResult:
-		c.Declare(sim.Kinds{contract.Scripted: {"workers learn the result"}})
-		c.Violate("workers learn the result", "", "%s has exited without the job's result",
-			m.Name())
+		c.Declare(sim.Kinds{contract.Scripted: {workersLearnResult.Name}})
+		c.Fail(workersLearnResult, "%s has exited without the job's result", m.Name())
 	default:
-		c.Count("workers that left")
+		c.Count(countWorkersThatLeft)
 	}
 }
 
@@ -264,7 +262,7 @@ func (c *cluster) AwaitDone() {
 		if state.IsZero() {
 			state = contract.Say("the output is complete")
 		}
-		c.Abort("the job ends", "MapReduce §3.3",
+		c.FailAndExit(jobcheck.JobEnds,
 			"Done is still false after %v, %v after the last call of a function; %s",
 			(c.Now() - start).Round(time.Second), idle.Round(time.Second), state)
 	}
@@ -283,17 +281,17 @@ func (c *cluster) finish() {
 	}
 	c.AwaitDone()
 	c.Sleep(lingerTime)
-	c.keptOutput("nothing happens when the job is over")
+	c.keptOutput(nothingHappensWhenJobIsOver)
 	if c.main.Up() {
-		c.Add("own:crash", -1) // the next one is no fault
+		c.Add(fault.OwnCounter(fault.KindCrash), -1) // the next one is no fault
 	}
 	c.main.Crash(disk.Keep) // as the course's coordinator exits
 	c.awaitWorkers()
 	if !c.setup.LocalDisks {
-		c.keptOutput("nothing happens when the job is over")
+		c.keptOutput(nothingHappensWhenJobIsOver)
 	}
-	c.Add("map calls", int64(len(c.calls[mapping].log)))
-	c.AtLeast("jobs done", 1)
+	c.Add(countMapCalls, int64(len(c.calls[mapping].log)))
+	c.AtLeast(countJobsDone, 1)
 }
 
 // awaitWorkers waits until all workers have returned. Those that were not told to exit can tell
@@ -302,7 +300,7 @@ func (c *cluster) awaitWorkers() {
 	for i, m := range c.workers {
 		for start := c.Now(); c.isWorking(i); c.Sleep(time.Second) {
 			if c.Now()-start > stall {
-				c.Abort("workers exit when the job is over", "course lab 1",
+				c.FailAndExit(jobcheck.WorkersExitWhenJobIsOver,
 					"%s still runs %v after the coordinator has exited", m.Name(), stall)
 			}
 		}

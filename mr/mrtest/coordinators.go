@@ -10,6 +10,12 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
+var completedTasksStayCompleted = checks.Add(sim.Check{
+	Name:  "completed tasks stay completed",
+	Kind:  contract.Safety,
+	Paper: "MapReduce §3.3",
+})
+
 // coordinators is the scenarios in which the coordinator crashes.
 func coordinators() []scenario {
 	needs := []labtest.Ability{Journal}
@@ -46,14 +52,14 @@ func coordinators() []scenario {
 }
 
 func coordinatorCrash(c *cluster) {
-	c.AtLeastInTen("coordinator crashes", 7)
+	c.AtLeastInTen(countCoordinatorCrashes, 7)
 	c.Start()
 	c.main.Disk().CrashAtWrite(1+int(c.Seed())%20, crashModes[c.rand.IntN(3)])
 	c.surviveCrash()
 }
 
 func crashAtCommit(c *cluster) {
-	c.AtLeast("coordinator crashes", 1)
+	c.AtLeast(countCoordinatorCrashes, 1)
 	left := 1 + int(c.Seed())%c.setup.Reduces
 	c.share.before = func(_ *sim.Process, op operation, name string) {
 		if op != opRename || !isOutput(name) {
@@ -77,7 +83,7 @@ func (c *cluster) awaitCrash() bool {
 // surviveCrash restarts the coordinator after its crash. Nothing that was done may be lost.
 func (c *cluster) surviveCrash() {
 	if c.awaitCrash() {
-		c.Count("coordinator crashes")
+		c.Count(countCoordinatorCrashes)
 		c.Sleep(200 * time.Millisecond)
 		c.main.Start()
 	}
@@ -89,8 +95,8 @@ func (c *cluster) surviveCrash() {
 // worker.
 func (c *cluster) keptWork() {
 	if n := len(c.calls[mapping].log); n > len(c.files)+len(c.workers) {
-		c.Declare(sim.Kinds{contract.Scripted: {"completed tasks stay completed"}})
-		c.Violate("completed tasks stay completed", "MapReduce §3.3",
+		c.Declare(sim.Kinds{contract.Scripted: {completedTasksStayCompleted.Name}})
+		c.Fail(completedTasksStayCompleted,
 			"Map was called %d times for %d files by %d workers, after a single crash", n,
 			len(c.files),
 			len(c.workers))
@@ -98,8 +104,8 @@ func (c *cluster) keptWork() {
 }
 
 func zombieAfterCrash(c *cluster) {
-	c.AtLeast("hit:pause", 1)
-	c.AtLeast("hit:crash", 1)
+	c.AtLeast(fault.HitCounter(fault.KindPause), 1)
+	c.AtLeast(fault.HitCounter(fault.KindCrash), 1)
 	c.mapTime = func(int) time.Duration { return time.Second }
 	c.reduceTime = func(int) time.Duration { return 300 * time.Millisecond }
 	// The others begin to reduce after a good second. They have three tasks each, of about two
@@ -112,8 +118,8 @@ func zombieAfterCrash(c *cluster) {
 		}
 		first = false
 		c.Inject(fault.Schedule{
-			{Kind: "pause", For: pause, Nodes: []string{c.workers[worker].Name()}},
-			{Kind: "crash", At: 100 * time.Millisecond, For: 100 * time.Millisecond,
+			{Kind: fault.KindPause, For: pause, Nodes: []string{c.workers[worker].Name()}},
+			{Kind: fault.KindCrash, At: 100 * time.Millisecond, For: 100 * time.Millisecond,
 				Nodes: []string{coordinator}},
 		})
 	}
@@ -122,19 +128,19 @@ func zombieAfterCrash(c *cluster) {
 }
 
 func coordinatorRestarts(c *cluster) {
-	c.AtLeast("coordinator crashes", 3)
+	c.AtLeast(countCoordinatorCrashes, 3)
 	c.Start()
 	for range 4 {
 		c.Sleep(time.Duration(50+c.rand.IntN(600)) * time.Millisecond)
 		c.main.Crash(crashModes[c.rand.IntN(3)])
-		c.Count("coordinator crashes")
+		c.Count(countCoordinatorCrashes)
 		c.Sleep(time.Duration(c.rand.IntN(2000)) * time.Millisecond)
 		c.main.Start()
 	}
 }
 
 func powerFails(c *cluster) {
-	c.AtLeast("power failures", 1)
+	c.AtLeast(countPowerFailures, 1)
 	attic := c.addIdleMachine()
 	c.Start()
 	c.main.Disk().CrashAtWrite(1+int(c.Seed())%30, disk.Lose)
@@ -146,5 +152,5 @@ func powerFails(c *cluster) {
 	c.AwaitDone()
 	c.keptWork()
 	c.powerFailure(attic) // nobody need come back to repair anything
-	c.keptOutput("completed tasks stay completed")
+	c.keptOutput(completedTasksStayCompleted)
 }

@@ -85,7 +85,7 @@ func (c *cluster) flip(b []byte) []byte {
 
 // damage loses or corrupts some intermediate files around the end of the map phase.
 func damage(c *cluster, lose bool) {
-	c.AtLeastInTen("damaged", 20)
+	c.AtLeastInTen(countDamaged, 20)
 	attic := c.addIdleMachine()
 	c.Start()
 	c.reduceTime = func(int) time.Duration { return 100 * time.Millisecond }
@@ -98,7 +98,7 @@ func damage(c *cluster, lose bool) {
 			if c.Done() {
 				return
 			}
-			c.Count("damaged")
+			c.Count(countDamaged)
 			switch {
 			case lose:
 				c.share.lose(name)
@@ -112,7 +112,7 @@ func damage(c *cluster, lose bool) {
 }
 
 func bitRot(c *cluster) {
-	c.AtLeast("damaged", 4)
+	c.AtLeast(countDamaged, 4)
 	attic := c.addIdleMachine()
 	c.reduceTime = func(int) time.Duration { return 100 * time.Millisecond }
 	c.Start()
@@ -120,13 +120,13 @@ func bitRot(c *cluster) {
 	c.Sleep(10 * time.Millisecond)
 	for name, b := range c.intermediate {
 		c.share.spoil(name, c.flip(b), attic)
-		c.Count("damaged")
+		c.Count(countDamaged)
 	}
 	c.AwaitDone()
 }
 
 func localDisks(c *cluster) {
-	c.AtLeast("crash", 1)
+	c.AtLeast(trace.KindCrash, 1)
 	c.reduceTime = func(int) time.Duration { return 200 * time.Millisecond }
 	c.Start()
 	target := c.workers[c.rand.IntN(len(c.workers))]
@@ -136,7 +136,7 @@ func localDisks(c *cluster) {
 }
 
 func lostOnReport(c *cluster) {
-	c.AtLeastInTen("damaged", 20)
+	c.AtLeastInTen(countDamaged, 20)
 	left := 5
 	c.OnEvent(func(e sim.Event) {
 		if e.Kind != trace.KindSent || e.To != coordinator || left == 0 {
@@ -147,7 +147,7 @@ func lostOnReport(c *cluster) {
 		}
 		if name := c.share.latest(e.Node); name != "" && !isOutput(name) && c.rand.IntN(3) == 0 {
 			c.share.lose(name)
-			c.Count("damaged")
+			c.Count(countDamaged)
 			left--
 		}
 	})
@@ -157,7 +157,7 @@ func lostOnReport(c *cluster) {
 
 // fullDisks lets every other write fail for some seconds, though files can be created and renamed.
 func fullDisks(c *cluster) {
-	c.AtLeast("full", 2)
+	c.AtLeast(countFull, 2)
 	n := 0
 	c.share.refuse = func(op operation, _ string) error {
 		if op != opWrite || c.Now() > 4*time.Second {
@@ -167,7 +167,7 @@ func fullDisks(c *cluster) {
 		if n%2 == 0 {
 			return nil
 		}
-		c.Count("full")
+		c.Count(countFull)
 		return errors.New("no space left on device")
 	}
 	c.Start()
@@ -175,12 +175,12 @@ func fullDisks(c *cluster) {
 }
 
 func failingDisks(c *cluster) {
-	c.AtLeast("hit:failwrites", 2)
+	c.AtLeast(fault.HitCounter(fault.KindFailWrites), 2)
 	c.Start()
 	c.Inject(fault.Schedule{
-		{Kind: "failwrites", N: -1, For: 4 * time.Second,
+		{Kind: fault.KindFailWrites, N: -1, For: 4 * time.Second,
 			Nodes: []string{c.workers[0].Name(), c.workers[1%len(c.workers)].Name()}},
-		{Kind: "failwrites", N: -1, At: 5 * time.Second, For: 10 * time.Second,
+		{Kind: fault.KindFailWrites, N: -1, At: 5 * time.Second, For: 10 * time.Second,
 			Nodes: []string{"mr/worker*"}},
 	})
 	c.mapTime = func(int) time.Duration { return time.Second }
@@ -188,20 +188,20 @@ func failingDisks(c *cluster) {
 }
 
 func slowDisks(c *cluster) {
-	c.AtLeast("hit:slowdisk", 20)
-	c.Inject(fault.Schedule{{Kind: "slowdisk", For: time.Minute, Nodes: []string{"mr/*"},
+	c.AtLeast(fault.HitCounter(fault.KindSlowDisk), 20)
+	c.Inject(fault.Schedule{{Kind: fault.KindSlowDisk, For: time.Minute, Nodes: []string{"mr/*"},
 		Latency: labrpc.Uniform(0, time.Second)}})
 	c.Start()
 	c.AwaitDone()
 }
 
 func outputsRefused(c *cluster) {
-	c.AtLeast("refused", 2)
+	c.AtLeast(countRefused, 2)
 	c.share.refuse = func(op operation, name string) error {
 		if op == opWrite || !isOutput(name) || c.Now() > 12*time.Second {
 			return nil
 		}
-		c.Count("refused")
+		c.Count(countRefused)
 		return fs.ErrPermission
 	}
 	c.Start()

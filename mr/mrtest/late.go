@@ -7,6 +7,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // late is the scenarios in which messages are late or come again.
@@ -38,8 +39,8 @@ func late() []scenario {
 }
 
 func doubled(c *cluster) {
-	c.AtLeast("duplicated", 20)
-	c.Inject(fault.Schedule{{Kind: "link", For: time.Minute, Nodes: []string{"*"},
+	c.AtLeast(trace.KindDuplicated, 20)
+	c.Inject(fault.Schedule{{Kind: fault.KindLink, For: time.Minute, Nodes: []string{"*"},
 		Link: &labrpc.Conditions{
 			Duplicate: 0.5, Reorder: 0.3, ReorderBy: labrpc.Uniform(0, time.Second),
 		}}})
@@ -52,7 +53,7 @@ func doubled(c *cluster) {
 }
 
 func lateMessages(c *cluster) {
-	c.AtLeast("late messages", 5)
+	c.AtLeast(countLateMessages, 5)
 	r := c.Rand("late")
 	c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		if m.Reply {
@@ -61,7 +62,7 @@ func lateMessages(c *cluster) {
 		v.Duplicates = r.IntN(3)
 		if v.Duplicates > 0 {
 			v.Delay = time.Duration(r.IntN(15000)) * time.Millisecond
-			c.Count("late messages")
+			c.Count(countLateMessages)
 		}
 		return v
 	})
@@ -98,10 +99,10 @@ func (all requests) repeat(dial func(from string) *labrpc.ClientEnd) {
 // done and everything was repeated. So a coordinator that counts reports instead of tasks ends the
 // phase early.
 func repeatedRequests(c *cluster) {
-	c.AtLeast("repeated", 2)
+	c.AtLeast(countRepeated, 2)
 	sent := c.recordRequests()
 	again := func() {
-		c.Count("repeated")
+		c.Count(countRepeated)
 		sent.repeat(func(from string) *labrpc.ClientEnd { return c.World.Dial(from, coordinator) })
 	}
 	left := [2]func() int{
@@ -147,8 +148,8 @@ func concurrentCalls(c *cluster) {
 	if second == nil {
 		return
 	}
-	c.Add("concurrent calls", int64(len(*sent)))
-	c.AtLeast("concurrent calls", 10)
+	c.Add(countConcurrentCalls, int64(len(*sent)))
+	c.AtLeast(countConcurrentCalls, 10)
 	net := labrpc.NewNetwork(labrpc.Options{})
 	defer net.Cleanup()
 	server := labrpc.MakeServer()

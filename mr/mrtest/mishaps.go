@@ -5,8 +5,25 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+	"6.824/mr/mrtest/internal/jobcheck"
+)
+
+var (
+	brokenDiskStopsCoordinator = checks.Add(sim.Check{
+		Name:     "a broken disk stops the coordinator",
+		Kind:     contract.Safety,
+		Scripted: true,
+	})
+	workerServesOneJob = checks.Add(sim.Check{
+		Name:     "a worker serves one job",
+		Kind:     contract.Safety,
+		Scripted: true,
+	})
 )
 
 // mishaps is the scenarios with broken disks and operators' mistakes.
@@ -51,8 +68,8 @@ func mishaps() []scenario {
 }
 
 func hungWorker(c *cluster) {
-	c.AtLeast("hit:hangdisk", 1)
-	c.Inject(fault.Schedule{{Kind: "hangdisk", Nodes: []string{c.workers[0].Name()}}})
+	c.AtLeast(fault.HitCounter(fault.KindHangDisk), 1)
+	c.Inject(fault.Schedule{{Kind: fault.KindHangDisk, Nodes: []string{c.workers[0].Name()}}})
 	c.main.Start()
 	c.workers[0].Start()
 	c.Sleep(time.Second)
@@ -61,9 +78,10 @@ func hungWorker(c *cluster) {
 }
 
 func oneFullDisk(c *cluster) {
-	c.AtLeast("hit:failwrites", 2)
+	c.AtLeast(fault.HitCounter(fault.KindFailWrites), 2)
 	c.mapTime = func(worker int) time.Duration { return time.Duration(worker) * time.Minute }
-	c.Inject(fault.Schedule{{Kind: "failwrites", N: -1, Nodes: []string{c.workers[0].Name()}}})
+	c.Inject(
+		fault.Schedule{{Kind: fault.KindFailWrites, N: -1, Nodes: []string{c.workers[0].Name()}}})
 	c.Start()
 	c.AwaitDone()
 }
@@ -82,12 +100,12 @@ func (c *cluster) startMapping() {
 }
 
 func hungJournal(c *cluster) {
-	c.AtLeast("hit:hangdisk", 1)
+	c.AtLeast(fault.HitCounter(fault.KindHangDisk), 1)
 	c.startMapping()
-	c.Inject(fault.Schedule{{Kind: "hangdisk", Nodes: []string{coordinator}}})
+	c.Inject(fault.Schedule{{Kind: fault.KindHangDisk, Nodes: []string{coordinator}}})
 	c.Sleep(2 * time.Minute)
 	if co, ok := c.running().(interface{ Err() error }); !ok || co.Err() == nil {
-		c.Violate("a broken disk stops the coordinator", "",
+		c.Fail(brokenDiskStopsCoordinator,
 			"its disk has hung for two minutes, and Err returns no reason")
 	}
 	c.main.Crash(disk.Lose)
@@ -101,7 +119,7 @@ func rottenJournal(c *cluster) {
 	c.main.Disk().Restore(rotten)
 	c.main.Start()
 	if c.running() != nil {
-		c.Violate("a broken disk stops the coordinator", "", "it starts with a damaged journal")
+		c.Fail(brokenDiskStopsCoordinator, "it starts with a damaged journal")
 	}
 	c.main.Crash(disk.Keep)
 	c.main.Disk().Restore(good)
@@ -119,8 +137,8 @@ func jobRestarted(c *cluster) {
 	c.loseJournal()
 	c.main.Start()
 	c.AwaitDone()
-	if n := c.Counter("workers that gave up"); n > 0 {
-		c.Violate("workers stay until the job is over", "", "%d left when it began again", n)
+	if n := c.Counter(countWorkersThatGaveUp); n > 0 {
+		c.Fail(jobcheck.WorkersStayUntilJobIsOver, "%d left when it began again", n)
 	}
 }
 
@@ -129,14 +147,14 @@ func jobReplaced(c *cluster) {
 	c.files = slices.Concat(c.files[1:], c.files[:1]) // other tasks, with the same output
 	c.main.Start()
 	c.AwaitDone()
-	if n := c.Counter("workers that gave up"); n < int64(len(c.workers)) {
-		c.Violate("a worker serves one job", "", "only %d of the %d workers of the first job left",
+	if n := c.Counter(countWorkersThatGaveUp); n < int64(len(c.workers)) {
+		c.Fail(workerServesOneJob, "only %d of the %d workers of the first job left",
 			n, len(c.workers))
 	}
 }
 
 func mishapSwarm(c *cluster) {
-	c.AtLeastInTen("crash", 5)
+	c.AtLeastInTen(trace.KindCrash, 5)
 	names := []string{coordinator}
 	for _, m := range c.workers {
 		names = append(names, m.Name())

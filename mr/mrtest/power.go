@@ -87,7 +87,7 @@ func (f *folder) fail(r *rand.Rand) map[string][]byte {
 // powerFailure stops all machines at once. Files that have lost something move to the attic, a
 // machine that is not part of the cluster.
 func (c *cluster) powerFailure(attic *sim.Machine) {
-	c.Count("power failures")
+	c.Count(countPowerFailures)
 	for _, n := range append(slices.Clone(c.workers), c.main) {
 		n.Crash(disk.Lose)
 	}

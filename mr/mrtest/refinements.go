@@ -5,6 +5,21 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
+
+var (
+	stragglersGetBackups = checks.Add(sim.Check{
+		Name:  "stragglers get backups",
+		Kind:  contract.Cost,
+		Paper: "MapReduce §3.6",
+	})
+	badRecordsAreSkipped = checks.Add(sim.Check{
+		Name:  "bad records are skipped",
+		Kind:  contract.Cost,
+		Paper: "MapReduce §4.6",
+	})
 )
 
 // refinements is the scenarios about backup tasks and the paper's section 4.
@@ -60,15 +75,15 @@ func straggler(c *cluster) {
 	// With four equal workers: six rounds of map tasks, and two of reduce tasks with ten keys
 	// each.
 	equal := 6*time.Second + 2*time.Second
-	c.Add("straggler percent", int64(100*took/equal))
+	c.Add(countStragglerPercent, int64(100*took/equal))
 	if took > equal*3/2 {
-		c.Violate("stragglers get backups", "MapReduce §3.6",
+		c.Fail(stragglersGetBackups,
 			"the job took %v; with equal workers it takes %v", took, equal)
 	}
 }
 
 func attemptsDoNotMix(c *cluster) {
-	c.AtLeast("late maps", 1)
+	c.AtLeast(countLateMaps, 1)
 	// The slow worker finishes its map task while the others, who have repeated it, reduce.
 	slow := 7*time.Second + time.Duration(c.Rand("slow").Int64N(int64(4*time.Second)))
 	c.mapTime = func(w int) time.Duration {
@@ -81,12 +96,12 @@ func attemptsDoNotMix(c *cluster) {
 	c.Start()
 	c.AwaitDone()
 	if len(c.calls[mapping].log) > len(c.files) {
-		c.Count("late maps")
+		c.Count(countLateMaps)
 	}
 }
 
 func badRecords(c *cluster) {
-	c.AtLeast("poison", 2)
+	c.AtLeast(countPoison, 2)
 	c.Start()
 	c.AwaitDone()
 	most := int64(4)
@@ -95,8 +110,8 @@ func badRecords(c *cluster) {
 		// backup.
 		most = 6
 	}
-	if n := c.Counter("poison"); n > most {
-		c.Violate("bad records are skipped", "MapReduce §4.6",
+	if n := c.Counter(countPoison); n > most {
+		c.Fail(badRecordsAreSkipped,
 			"Map was called %d times with the same bad record; %d would do", n, most)
 	}
 }
@@ -106,8 +121,8 @@ func locality(c *cluster) {
 	c.AwaitDone()
 	for _, call := range c.calls[mapping].log {
 		if slices.Index(c.files, call.what)%len(c.workers) == call.worker {
-			c.Count("local")
+			c.Count(countLocal)
 		}
 	}
-	c.AtLeast("local", int64(len(c.files)*8/10))
+	c.AtLeast(countLocal, int64(len(c.files)*8/10))
 }

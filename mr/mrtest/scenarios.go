@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/trace"
+	"6.824/mr/mrtest/internal/jobcheck"
 )
 
 // scenarios lists all scenarios: the course's, then those about what fails.
@@ -68,7 +70,7 @@ func course() []scenario {
 }
 
 func plain(c *cluster) {
-	c.AtLeast("map calls", int64(len(c.files)))
+	c.AtLeast(countMapCalls, int64(len(c.files)))
 	c.Start()
 	c.AwaitDone()
 }
@@ -80,7 +82,7 @@ func parallel(c *cluster, p phase) {
 	c.AwaitDone()
 	tasks := []int{len(c.files), c.setup.Reduces}[p]
 	if most := c.calls[p].most; most < min(2, len(c.workers), tasks) {
-		c.Violate("tasks run in parallel", "course lab 1",
+		c.Fail(jobcheck.TasksRunInParallel,
 			"there are %d workers, but never more than %d calls of %v at a time", len(c.workers),
 			most, p)
 	}
@@ -118,15 +120,15 @@ func earlyExit(c *cluster) {
 }
 
 func crash(c *cluster) {
-	c.AtLeastInTen("crash", 5)
+	c.AtLeastInTen(trace.KindCrash, 5)
 	r := c.Rand("crashes") // the calls draw from it in their order
 	c.onCall = func(worker int, _ phase, _ string) {
 		node := []string{c.workers[worker].Name()}
 		switch p := r.IntN(1000); {
 		case p < 60:
-			c.Inject(fault.Schedule{{Kind: "crash", For: time.Second, Nodes: node}})
+			c.Inject(fault.Schedule{{Kind: fault.KindCrash, For: time.Second, Nodes: node}})
 		case p < 120:
-			c.Inject(fault.Schedule{{Kind: "pause", Nodes: node,
+			c.Inject(fault.Schedule{{Kind: fault.KindPause, Nodes: node,
 				For: time.Duration(r.IntN(12000)) * time.Millisecond}})
 		}
 		time.Sleep(time.Millisecond)

@@ -39,7 +39,7 @@ func stalled(c *cluster) {
 func stalledWithFaults(c *cluster) {
 	const span, timeout = time.Minute, 10 * time.Second
 	c.Stall(span)
-	c.Inject(fault.Schedule{{Kind: "link", For: span, Nodes: []string{"*"},
+	c.Inject(fault.Schedule{{Kind: fault.KindLink, For: span, Nodes: []string{"*"},
 		Link: &labrpc.Conditions{Duplicate: 0.3}}})
 	slow := timeout - time.Duration(c.rand.IntN(50))*time.Millisecond
 	c.mapTime = func(worker int) time.Duration {

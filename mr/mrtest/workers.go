@@ -58,8 +58,8 @@ func workers() []scenario {
 }
 
 func lossy(c *cluster) {
-	c.AtLeast("dropped", 3)
-	c.Inject(fault.Schedule{{Kind: "link", For: time.Minute, Nodes: []string{"*"},
+	c.AtLeast(trace.KindDropped, 3)
+	c.Inject(fault.Schedule{{Kind: fault.KindLink, For: time.Minute, Nodes: []string{"*"},
 		Link: &labrpc.Conditions{
 			DropRequest: 0.25, DropReply: 0.25, Duplicate: 0.2, Reorder: 0.2,
 			ReorderBy: labrpc.Uniform(0, time.Second),
@@ -72,7 +72,7 @@ func lossy(c *cluster) {
 // their task is attempted again, the worker gets one file operation further before its process
 // crashes. The files stay as they are, as when a real process is killed.
 func crashAtEveryStep(c *cluster) {
-	c.AtLeast("crashed at a step", 2)
+	c.AtLeast(countCrashedAtStep, 2)
 	var chosen [2]string
 	var attempts [2]int
 	fuses := map[string]int{} // by worker, the operations until it crashes
@@ -95,7 +95,7 @@ func crashAtEveryStep(c *cluster) {
 		}
 		fuses[p.Name()]--
 		if fuses[p.Name()] == 0 {
-			c.Count("crashed at a step")
+			c.Count(countCrashedAtStep)
 			m := c.Machine(p.Name())
 			m.Crash(disk.Keep)
 			c.restart(m, restartAfter)
@@ -108,7 +108,7 @@ func crashAtEveryStep(c *cluster) {
 var crashModes = []disk.CrashMode{disk.Keep, disk.Lose, disk.Torn}
 
 func crashAtEveryWrite(c *cluster) {
-	c.AtLeastInTen("crash", 20)
+	c.AtLeastInTen(trace.KindCrash, 20)
 	c.Start()
 	for k := 0; !c.Done() && k <= 12; k++ {
 		target := c.workers[c.rand.IntN(len(c.workers))]
@@ -122,7 +122,7 @@ func crashAtEveryWrite(c *cluster) {
 }
 
 func crashAtEveryMessage(c *cluster) {
-	c.AtLeast("crashed at a message", 1)
+	c.AtLeast(countCrashedAtMessage, 1)
 	const most = 16 // crashes
 	left := int(c.Seed()) % 7
 	crashes := 0
@@ -137,8 +137,8 @@ func crashAtEveryMessage(c *cluster) {
 		}
 		crashes++
 		left = 1 + c.rand.IntN(9)
-		c.Count("crashed at a message")
-		c.Inject(fault.Schedule{{Kind: "crash", For: 400 * time.Millisecond,
+		c.Count(countCrashedAtMessage)
+		c.Inject(fault.Schedule{{Kind: fault.KindCrash, For: 400 * time.Millisecond,
 			Nodes: []string{e.Node}, Mode: crashModes[c.rand.IntN(3)]}})
 	})
 	c.Start()
@@ -153,7 +153,7 @@ func longTasks(c *cluster) {
 }
 
 func oneLives(c *cluster) {
-	c.AtLeast("crash", 4)
+	c.AtLeast(trace.KindCrash, 4)
 	c.Start()
 	for _, i := range c.rand.Perm(len(c.workers))[1:] {
 		c.Sleep(time.Duration(c.rand.IntN(400)) * time.Millisecond)
@@ -163,8 +163,8 @@ func oneLives(c *cluster) {
 }
 
 func swarm(c *cluster) {
-	c.AtLeastInTen("crash", 5)
-	c.AtLeastInTen("dropped", 10)
+	c.AtLeastInTen(trace.KindCrash, 5)
+	c.AtLeastInTen(trace.KindDropped, 10)
 	r := c.Rand("swarm")
 	var names []string
 	for _, m := range c.workers {

@@ -5,11 +5,19 @@ import (
 	"sync"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
 	"6.824/pow/headers"
 	"6.824/pow/ledger"
 )
+
+var paymentMovesItsAmount = checks.Add(sim.Check{
+	Name:  "a payment moves exactly its amount and its fee",
+	Kind:  contract.Safety,
+	Paper: "§9",
+})
 
 // FullNode is a node with the protocol and the ledger of package pow, such as *pow.Node. It calls
 // its Config's Observe as that does.
@@ -85,7 +93,7 @@ func (a *Adapted) Chain() (chain []Block) {
 		}
 		chain = a.last
 		if best := heaviest(c, c.At(0)); c.Err() == nil && best.Work.Cmp(c.Tip().Work) > 0 {
-			a.peer.net.Violate("the chain with the most work is the best", "§5",
+			a.peer.net.Fail(chainWithMostWorkIsBest,
 				"%s has all blocks of a chain with height %d and work %v, but its tip has height "+
 					"%d and work %v",
 				a.peer.Name, best.Height, best.Work[0], c.Height(), c.Tip().Work[0])
@@ -141,7 +149,7 @@ func (n *network) checkedDraft(from string, c *ledger.Chain, p *ledger.Pool, to 
 		excess[out.Owner] += out.Value
 	}
 	if excess[payer.Key()] != 0 || excess[to] != 0 {
-		n.Violate("a payment moves exactly its amount and its fee", "§9",
+		n.Fail(paymentMovesItsAmount,
 			"%s pays %v with a fee of %v: it loses %v more than that, and the payee gets %v less",
 			from, amount, fee, -excess[payer.Key()], -excess[to])
 	}

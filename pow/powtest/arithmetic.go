@@ -4,7 +4,21 @@ import (
 	"fmt"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow/consensus"
+)
+
+var (
+	bitcoinArithmetic = checks.Add(sim.Check{
+		Name:  "Bitcoin's arithmetic",
+		Kind:  contract.Safety,
+		Paper: "Bitcoin Core",
+	})
+	supplyFollowsSchedule = checks.Add(sim.Check{
+		Name:  "the supply follows the schedule",
+		Kind:  contract.Safety,
+		Paper: "§6",
+	})
 )
 
 // arithmetic lists Bitcoin's numbers, and the schedule of new money on a network of nodes.
@@ -25,10 +39,9 @@ func vectors(n *network) {
 	w := n.World
 	p := consensus.MainNet()
 	equal := func(what contract.Message, got, want any) {
-		w.Count("vectors")
+		w.Count(countVectors)
 		if g, v := fmt.Sprint(got), fmt.Sprint(want); g != v {
-			w.Violate("Bitcoin's arithmetic", "Bitcoin Core", "%s%s: %s, not %s",
-				contract.Difference(g, v), what, g, v)
+			w.Fail(bitcoinArithmetic, "%s%s: %s, not %s", contract.Difference(g, v), what, g, v)
 		}
 	}
 	equal(contract.Say("genesis"), p.Genesis.Hash(),
@@ -72,7 +85,7 @@ func vectors(n *network) {
 	}
 	equal(contract.Say("all the money"), p.Supply(33*210_000), int64(2_099_999_997_690_000))
 	equal(contract.Say("era 33"), p.Subsidy(33*210_000), 0)
-	w.AtLeast("vectors", 25)
+	w.AtLeast(countVectors, 25)
 }
 
 func halvings(n *network) {
@@ -87,10 +100,10 @@ func halvings(n *network) {
 			want += n.oracle.subsidy(h)
 		}
 		if !ok || int64(s.Supply) != want {
-			n.Violate("the supply follows the schedule", "§6",
+			n.Fail(supplyFollowsSchedule,
 				"%s has %d at height %d, the schedule says %d", n.names[i], s.Supply, s.Height,
 				want)
 		}
 	}
-	n.AtLeast("moved", 100)
+	n.AtLeast(countMoved, 100)
 }

@@ -5,11 +5,41 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
 	"6.824/pow/headers"
 	"6.824/pow/ledger"
+)
+
+var (
+	// A pool dies with its node, so an added crash may make this check fail.
+	paymentsReturnToPool = checks.Add(sim.Check{
+		Name:     "disconnected payments return to the pool",
+		Kind:     contract.Safety,
+		Paper:    "§5",
+		Scripted: true,
+	})
+	nextBlockBreaksTie = checks.Add(sim.Check{
+		Name:  "the next block breaks a tie",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
+	chainDecidesConflict = checks.Add(sim.Check{
+		Name:  "the chain decides between two payments",
+		Kind:  contract.Safety,
+		Paper: "§2",
+	})
+	eclipsedNodeBelievesPeers = checks.Add(sim.Check{
+		Name: "an eclipsed node believes its peers",
+		Kind: contract.Safety,
+	})
+	eclipsedNodeHearsNobodyElse = checks.Add(sim.Check{
+		Name: "an eclipsed node hears nobody else",
+		Kind: contract.Safety,
+	})
 )
 
 // attacks lists those that spend real work or cut off a node.
@@ -71,7 +101,7 @@ func deepReorg(n *network) {
 	l.serve(f.upTo(e, 0)...)
 	l.announce(f.chain.Block(e.Hash))
 	if !n.Eventually(n.settleBound(), func() bool { return n.tipIs(1, e) }) {
-		n.Violate("the chain with the most work is the best", "§5",
+		n.Fail(chainWithMostWorkIsBest,
 			"%v with work %v is not the tip, though %v has only %v", e.Hash, e.Work, old.Tip,
 			old.Work)
 	}
@@ -79,15 +109,14 @@ func deepReorg(n *network) {
 	for i := range n.N {
 		n.View(i, func(_ *ledger.Chain, p *ledger.Pool) {
 			if p.Get(t.ID()) == nil {
-				n.Violate("disconnected payments return to the pool", "§5",
-					"%s has lost a payment", n.names[i])
+				n.Fail(paymentsReturnToPool, "%s has lost a payment", n.names[i])
 			}
 		})
 	}
 	n.Mining(true, n.All()...)
 	n.SubmitTx(0, t) // again, since pools die with their nodes
 	n.Confirmed(t, 1)
-	n.AtLeast("reorgs", int64(n.N))
+	n.AtLeast(countReorgs, int64(n.N))
 }
 
 func lessWork(n *network) {
@@ -113,12 +142,12 @@ func lessWork(n *network) {
 		}
 		e = f.add(next)
 	}
-	n.AtLeast("longer chains with less work", 1)
-	n.AtLeast("puppet asked for headers", 1)
+	n.AtLeast(countLongerChainsWithLessWork, 1)
+	n.AtLeast(requestHeaders.counter(), 1)
 	if e.Height <= honest.Height || e.Work.Cmp(honest.Work) >= 0 {
 		return // vacuous, and so a failure
 	}
-	n.Count("longer chains with less work")
+	n.Count(countLongerChainsWithLessWork)
 	l.serve(f.upTo(e, 0)...)
 	for range 3 {
 		l.announce(f.chain.Block(e.Hash))
@@ -126,7 +155,7 @@ func lessWork(n *network) {
 	}
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
-			n.Violate("work counts, not length", "§5",
+			n.Fail(workCountsNotLength,
 				"%s went from height %d with work %v to height %d with work %d", n.names[i],
 				honest.Height, honest.Work, n.Height(i), now.Work)
 		}
@@ -148,7 +177,7 @@ func tieStays(n *network) {
 	}
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
-			n.Violate("a tie stays with the block seen first", "§5",
+			n.Fail(tieStaysWithBlockSeenFirst,
 				"%s has left %s for %s, which came later", n.names[i], short(tip), short(now.Hash))
 		}
 	}
@@ -158,9 +187,9 @@ func tieStays(n *network) {
 	l.announce(next[0])
 	if !n.Eventually(n.settleBound(),
 		func() bool { now, _ := n.Tip(2); return now.Hash == next[0].Hash() }) {
-		n.Violate("the next block breaks a tie", "§5", "%v is not adopted", next[0].Hash())
+		n.Fail(nextBlockBreaksTie, "%v is not adopted", next[0].Hash())
 	}
-	n.AtLeast("reorgs", int64(n.N))
+	n.AtLeast(countReorgs, int64(n.N))
 }
 
 // withheld plays the selfish strategy with half of the honest rate: the miner shows its blocks
@@ -194,9 +223,9 @@ func withheld(n *network) {
 	}
 	n.Grow(0, 6)
 	n.Agree()
-	n.Add("shown", shown)
-	n.AtLeast("shown", 2)
-	n.AtLeastOverall("reorgs", 5)
+	n.Add(countShown, shown)
+	n.AtLeast(countShown, 2)
+	n.AtLeastOverall(countReorgs, 5)
 }
 
 // known returns the forge's own entry of a header on a node's chain.
@@ -233,11 +262,10 @@ func doublePay(n *network) {
 	n.SubmitTx(1, a)
 	n.exactlyOne(a, b)
 	if n.Confirmations(0, b.ID()) == 0 {
-		n.Violate("the chain decides between two payments", "§2",
-			"the one on the chain with more work has no confirmations")
+		n.Fail(chainDecidesConflict, "the one on the chain with more work has no confirmations")
 	}
-	n.AtLeast("decided", 1)
-	n.AtLeast("reorgs", int64(n.N))
+	n.AtLeast(countDecided, 1)
+	n.AtLeast(countReorgs, int64(n.N))
 }
 
 func eclipse(n *network) {
@@ -258,13 +286,12 @@ func eclipse(n *network) {
 	l.announce(lie[4], 0)
 	believes := func() bool { tip, _ := n.Tip(0); return tip.Hash == lie[4].Hash() }
 	if !n.Eventually(n.settleBound(), believes) {
-		n.Violate("an eclipsed node believes its peers", "",
-			"it does not, so the scenario tests nothing")
+		n.Fail(eclipsedNodeBelievesPeers, "it does not, so the scenario tests nothing")
 	}
-	n.Count("eclipsed")
+	n.Count(countEclipsed)
 	n.Grow(1, 5)
 	if !believes() {
-		n.Violate("an eclipsed node hears nobody else", "", "it is at height %d", n.Height(0))
+		n.Fail(eclipsedNodeHearsNobodyElse, "it is at height %d", n.Height(0))
 	}
 	n.mu.Lock()
 	n.extraPeers = []string{n.names[1]}
@@ -272,8 +299,8 @@ func eclipse(n *network) {
 	n.nodes[0].Crash(disk.Keep)
 	n.nodes[0].Start()
 	n.Agree()
-	n.AtLeast("eclipsed", 1)
-	n.AtLeast("reorgs", 1)
+	n.AtLeast(countEclipsed, 1)
+	n.AtLeast(countReorgs, 1)
 }
 
 // staleRate has eight nodes mine while messages take half a second. A block reaches the others
@@ -284,7 +311,7 @@ func staleRate(n *network) {
 	n.Start()
 	n.Grow(0, 250)
 	n.StopMining()
-	mined := float64(n.Counter("mined"))
+	mined := float64(n.Counter(countMined))
 	height := float64(n.Height(0))
 	stale := 1 - height/mined
 	d := (3 * one).Seconds() / float64(n.Params.Spacing()) * float64(n.N-1) / float64(n.N)
@@ -293,9 +320,9 @@ func staleRate(n *network) {
 	n.Logf("%v of %v blocks are stale, %.3f; the delay predicts %.3f ± %.3f", mined-height, mined,
 		stale, want, sigma)
 	if stale < want-5*sigma || stale > want+5*sigma {
-		n.Violate("the stale rate follows from the delay", "Decker and Wattenhofer, §IV",
+		n.Fail(staleRateFollowsFromDelay,
 			"%.4f of %v blocks are stale, the formula predicts %.4f ± %.4f (1σ)", stale, mined,
 			want, sigma)
 	}
-	n.AtLeast("mined", 250)
+	n.AtLeast(countMined, 250)
 }

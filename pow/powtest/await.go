@@ -4,7 +4,14 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 )
+
+var honestNodesConverge = checks.Add(sim.Check{
+	Name:  "honest nodes that can talk converge",
+	Kind:  contract.Liveness,
+	Paper: "§5",
+})
 
 // pollEvery is how often a scenario looks at its nodes.
 func (n *network) pollEvery() time.Duration { return n.spacing() / 10 }
@@ -37,8 +44,7 @@ func (n *network) growAt(i, k int, spacing time.Duration) {
 			if by := max(0, n.Height(i)) - from; by != 0 {
 				grown = contract.Say("has grown by %d", by)
 			}
-			n.Abort("chain growth",
-				"Garay, Kiayias and Leonardos, \"The Bitcoin Backbone Protocol\", Theorem 13",
+			n.FailAndExit(chainGrowth,
 				"within %v, the chain of %s should have grown by %d blocks, and %s",
 				bound, n.names[i], k, grown)
 		}
@@ -78,7 +84,7 @@ func (n *network) Agree(nodes ...int) Hash {
 		tips = append(tips, contract.Say("%s %s at height %d", n.names[i], short(tip.Hash),
 			n.Height(i)))
 	}
-	n.Abort("honest nodes that can talk converge", "§5",
+	n.FailAndExit(honestNodesConverge,
 		"%d nodes have not agreed on a tip within %v: [%v]", len(nodes), n.settleBound(),
 		contract.Join(" ", tips...))
 	return Hash{}
@@ -111,7 +117,7 @@ func (n *network) CommonPrefix(k int) {
 		for j := range i {
 			for h := range min(len(chains[i]), len(chains[j])) {
 				if chains[i][h] != chains[j][h] {
-					n.Violate("common prefix", "Garay, Kiayias and Leonardos, Theorem 15",
+					n.Fail(commonPrefixCheck,
 						"%s and %s differ at height %d, more than %d blocks deep", n.names[i],
 						n.names[j], h, k)
 					return

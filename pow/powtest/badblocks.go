@@ -4,9 +4,44 @@ import (
 	"fmt"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow/headers"
 	"6.824/pow/ledger"
+)
+
+var (
+	invalidBlockIsPunished = checks.Add(sim.Check{
+		Name:  "nodes refuse a block that breaks a rule, and ban its sender",
+		Kind:  contract.Safety,
+		Paper: "§5, step 5",
+	})
+	refusedByRightRule = checks.Add(sim.Check{
+		Name:  "a block is refused by the rule that it breaks",
+		Kind:  contract.Safety,
+		Paper: "§5, step 5",
+	})
+	invalidBlockLeavesTipAlone = checks.Add(sim.Check{
+		Name:  "an invalid block leaves the tip alone",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
+	mutatedBodyHasSameRoot = checks.Add(sim.Check{
+		Name:  "the mutated body has the same root",
+		Kind:  contract.Safety,
+		Paper: "CVE-2012-2459",
+	})
+	mutatedBodySparesHeader = checks.Add(sim.Check{
+		Name:  "a mutated body is not held against its header",
+		Kind:  contract.Safety,
+		Paper: "CVE-2012-2459",
+	})
+	failedReorgRollsBack = checks.Add(sim.Check{
+		Name:  "a reorganization that fails is rolled back",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
 )
 
 // badBlocks lists how nodes treat blocks that break a rule.
@@ -68,9 +103,9 @@ func eachRuleOnce(n *network) {
 	n.Grow(0, 3)
 	n.StopMining()
 	k := n.newBadKit(paid)
-	n.AtLeast("refused blocks", int64(n.N*len(liars)))
-	n.AtLeast("payments", 1)
-	n.AtLeast("valid signatures seen", 1)
+	n.AtLeast(countRefusedBlocks, int64(n.N*len(liars)))
+	n.AtLeast(countPayments, 1)
+	n.AtLeast(countValidSignaturesSeen, 1)
 	for _, c := range badCases() {
 		if !n.refuses(k, c, liars[c.name]) {
 			return
@@ -107,21 +142,21 @@ func (n *network) refuses(k *badKit, c badCase, l *puppet) bool {
 	}
 	l.announce(child)
 	if !n.Eventually(n.settleBound(), func() bool { return n.bans(l.name) == n.N }) {
-		n.Violate("nodes refuse a block that breaks a rule, and ban its sender", "§5, step 5",
+		n.Fail(invalidBlockIsPunished,
 			"%d of %d nodes have refused a block with %q", n.bans(l.name), n.N, c.name)
 		return false
 	}
 	for by, why := range n.oracle.reasons(l.name) {
-		n.Add("refused blocks", 1)
+		n.Add(countRefusedBlocks, 1)
 		if !strings.Contains(why, c.rule.Name) {
-			n.Violate("a block is refused by the rule that it breaks", "§5, step 5",
+			n.Fail(refusedByRightRule,
 				"%s refuses %q not by %s, but by: %s", by, c.name, c.rule.Name, why)
 			return false
 		}
 	}
 	for i := range n.N {
 		if !n.tipIs(i, held) {
-			n.Violate("an invalid block leaves the tip alone", "§5",
+			n.Fail(invalidBlockLeavesTipAlone,
 				"after %q, %s is at height %d and has left %v", c.name, n.names[i], n.Height(i),
 				held.Hash)
 			return false
@@ -148,7 +183,7 @@ func mutatedBody(n *network) {
 			}
 		}
 	}
-	n.AtLeast("honest bodies accepted", 1)
+	n.AtLeast(countHonestBodiesAccepted, 1)
 	if len(txs) < 2 {
 		return // vacuous, and so a failure
 	}
@@ -157,7 +192,7 @@ func mutatedBody(n *network) {
 	mutant.Txs = append(append([]*ledger.Tx(nil), good.Txs...), good.Txs[2])
 	mutant.Seal()
 	if mutant.Hash() != good.Hash() {
-		n.Violate("the mutated body has the same root", "CVE-2012-2459", "%v, not %v",
+		n.Fail(mutatedBodyHasSameRoot, "%v, not %v",
 			mutant.Header.MerkleRoot, good.Header.MerkleRoot)
 	}
 	f.add(good)
@@ -169,10 +204,9 @@ func mutatedBody(n *network) {
 	n.handTo(0, f, good)
 	if !n.Eventually(n.settleBound(),
 		func() bool { tip, _ := n.Tip(2); return tip.Hash == good.Hash() }) {
-		n.Violate("a mutated body is not held against its header", "CVE-2012-2459",
-			"the honest body of %v is not accepted", good.Hash())
+		n.Fail(mutatedBodySparesHeader, "the honest body of %v is not accepted", good.Hash())
 	}
-	n.Count("honest bodies accepted")
+	n.Count(countHonestBodiesAccepted)
 }
 
 // handTo restarts a node with a new honest peer, which has a block of the forge's chain.
@@ -224,7 +258,7 @@ func badBelow(n *network) {
 	n.expectBans("liar", n.N)
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
-			n.Violate("a reorganization that fails is rolled back", "§5",
+			n.Fail(failedReorgRollsBack,
 				"%s was at %s and is at %s, height %d", n.names[i], short(tip), short(now.Hash),
 				n.Height(i))
 		}

@@ -162,7 +162,7 @@ func badSpends() []badCase {
 			make: one(func(k *badKit) *ledger.Tx {
 				t := k.pay(k.coin(0), 7)
 				if k.net.SubmitTx(0, t) == nil {
-					k.net.Count("valid signatures seen")
+					k.net.Count(countValidSignaturesSeen)
 					k.net.Sleep(time.Second) // all nodes have verified it
 				}
 				forged := *t

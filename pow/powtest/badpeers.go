@@ -6,9 +6,37 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/pow"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
+)
+
+var (
+	refusedPaymentIsDropped = checks.Add(sim.Check{
+		Name: "a refused payment is not requested again",
+		Kind: contract.Cost,
+	})
+	chainPassesMissingBody = checks.Add(sim.Check{
+		Name:  "the chain overtakes a header without a body",
+		Kind:  contract.Liveness,
+		Paper: "§5",
+	})
+	hugeRequestHasNoAnswer = checks.Add(sim.Check{
+		Name: "a huge request has no answer",
+		Kind: contract.Safety,
+	})
+	survivesBadRequests = checks.Add(sim.Check{
+		Name: "a node survives malformed requests",
+		Kind: contract.Safety,
+	})
+	namesHaveNoVote = checks.Add(sim.Check{
+		Name:  "names have no vote",
+		Kind:  contract.Safety,
+		Paper: "§4",
+	})
 )
 
 // badPeers lists what Byzantine peers do besides sending invalid blocks: they lie about what they
@@ -98,12 +126,11 @@ func badTxs(n *network) {
 		liars["late"].offer([]*ledger.Tx{late})
 		n.Sleep(time.Second)
 	}
-	if asked := liars["late"].Asked("txs"); asked == 0 || asked > n.N {
-		n.Violate("a refused payment is not requested again", "",
-			"%d nodes requested the same payment %d times", n.N, asked)
+	if asked := liars["late"].Asked(requestTxs); asked == 0 || asked > n.N {
+		n.Fail(refusedPaymentIsDropped, "%d nodes requested the same payment %d times", n.N, asked)
 	}
 	n.expectNoBans("late")
-	n.AtLeast("banned", int64(n.N*len(lies)))
+	n.AtLeast(countBanned, int64(n.N*len(lies)))
 	n.Agree()
 }
 
@@ -114,8 +141,8 @@ func stall(n *network) {
 	n.Start()
 	n.Grow(0, 25)
 	n.Agree()
-	n.AtLeast("stalled", 3)
-	n.AtLeast("puppet asked for headers", 1)
+	n.AtLeast(countStalled, 3)
+	n.AtLeast(requestHeaders.counter(), 1)
 }
 
 func noBody(n *network) {
@@ -131,10 +158,9 @@ func noBody(n *network) {
 	n.Grow(0, 15)
 	n.Agree()
 	if chain := n.Chain(0); chain[ghost.Txs[0].Height].Hash == ghost.Hash() {
-		n.Violate("the chain overtakes a header without a body", "§5", "%v is on the chain",
-			ghost.Hash())
+		n.Fail(chainPassesMissingBody, "%v is on the chain", ghost.Hash())
 	}
-	n.AtLeast("puppet asked for blocks", 1)
+	n.AtLeast(requestBlocks.counter(), 1)
 }
 
 // framing has a liar speak in the names of all honest nodes.
@@ -170,7 +196,7 @@ func framing(n *network) {
 	n.expectNoHonestBans()
 	n.Grow(0, 10)
 	n.Agree()
-	n.AtLeast("delivered", 1500)
+	n.AtLeast(trace.KindDelivered, 1500)
 }
 
 func hugeMessages(n *network) {
@@ -188,7 +214,7 @@ func hugeMessages(n *network) {
 			(end.Call("Node.GetBlocks", &pow.GetBlocksArgs{Hashes: many}, &blocks) &&
 				len(blocks.Blocks) > 0) ||
 			(end.Call("Node.GetTxs", &pow.GetTxsArgs{IDs: many}, &txs) && len(txs.Txs) > 0) {
-			n.Violate("a huge request has no answer", "", "%s has answered one", n.names[i])
+			n.Fail(hugeRequestHasNoAnswer, "%s has answered one", n.names[i])
 		}
 		for _, b := range [][]byte{nil, {1}, bytes.Repeat([]byte{7}, 79),
 			bytes.Repeat([]byte{7}, 80), make([]byte, 200_000)} {
@@ -199,14 +225,13 @@ func hugeMessages(n *network) {
 		headers = pow.HeadersReply{}
 		if !end.Call("Node.GetHeaders", &pow.GetHeadersArgs{}, &headers) ||
 			len(headers.Headers) == 0 {
-			n.Violate("a node survives malformed requests", "",
-				"%s does not answer a valid one", n.names[i])
+			n.Fail(survivesBadRequests, "%s does not answer a valid one", n.names[i])
 		}
-		n.Count("requests answered")
+		n.Count(countRequestsAnswered)
 	}
 	n.Grow(0, 3)
 	n.Agree()
-	n.AtLeast("requests answered", int64(n.N))
+	n.AtLeast(countRequestsAnswered, int64(n.N))
 }
 
 func sybilsTest(n *network) {
@@ -222,7 +247,7 @@ func sybilsTest(n *network) {
 	n.Grow(0, 3)
 	n.Agree()
 	if n.Chain(0)[1].Hash == fork[0].Hash() {
-		n.Violate("names have no vote", "§4", "the Sybils' chain has won")
+		n.Fail(namesHaveNoVote, "the Sybils' chain has won")
 	}
-	n.AtLeast("sent", 16_000)
+	n.AtLeast(trace.KindSent, 16_000)
 }

@@ -8,6 +8,24 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+)
+
+var (
+	difficultyFollowsHashRate = checks.Add(sim.Check{
+		Name:  "difficulty follows the hash rate",
+		Kind:  contract.Safety,
+		Paper: "§4",
+	})
+	networkWasSplit = checks.Add(sim.Check{
+		Name: "the network was split",
+		Kind: contract.Setup,
+	})
+	nodeIsSilentAfterKill = checks.Add(sim.Check{
+		Name: "a node is silent after Kill",
+		Kind: contract.Safety,
+	})
 )
 
 // convergence lists what must hold among honest nodes, whatever the network does.
@@ -46,7 +64,7 @@ func converge(n *network) {
 	n.Grow(0, 60)
 	n.Agree()
 	n.CommonPrefix(10)
-	n.AtLeast("moved", 40)
+	n.AtLeast(countMoved, 40)
 }
 
 // retarget changes the hash rate by starting and stopping miners.
@@ -60,7 +78,7 @@ func retarget(n *network) {
 	n.Grow(0, 4*period)
 	n.expectSpacing(4 * period)
 	n.Agree()
-	n.AtLeast("moved", 200)
+	n.AtLeast(countMoved, 200)
 	if n.can(wireFormat) {
 		n.mineAtLimits()
 	}
@@ -88,16 +106,17 @@ func (n *network) mineAtLimits() {
 	}
 }
 
-// expectSpacing checks that the next k blocks come at about the intended rate. Both the difficulty,
-// which follows from the times of 20 blocks, and the mean of 40 more are random: three times too
-// short or too long comes up in less than one of a million runs, twice too long in one of 1,000.
+// expectSpacing checks that the next k blocks come at about the intended rate. Both the
+// difficulty, which follows from the times of 20 blocks, and the mean of 40 more are random: three
+// times too short or too long comes up in less than one of a million runs, twice too long in one
+// of 1,000.
 func (n *network) expectSpacing(k int) {
 	t0 := n.Now()
 	n.Grow(0, k)
 	mean := (n.Now() - t0) / time.Duration(k)
 	n.Logf("a block every %v", mean)
 	if spacing := n.spacing(); mean < spacing/3 || mean > 3*spacing {
-		n.Violate("difficulty follows the hash rate", "§4",
+		n.Fail(difficultyFollowsHashRate,
 			"some time after the hash rate has changed, %d blocks take %v each instead of %v", k,
 			mean, spacing)
 	}
@@ -141,11 +160,11 @@ func partition(n *network) {
 	a, _ := n.Tip(0)
 	b, _ := n.Tip(2)
 	if a == b {
-		n.Violate("the network was split", "", "both halves have block %x", a.Hash)
+		n.Fail(networkWasSplit, "both halves have block %x", a.Hash)
 	}
 	n.Net().Heal()
 	n.Agree()
-	n.AtLeast("reorgs", 1)
+	n.AtLeast(countReorgs, 1)
 	n.Grow(0, 3)
 	n.Agree()
 }
@@ -159,17 +178,17 @@ func workNotLength(n *network) {
 	t0 := n.Now()
 	n.Grow(1, 60)
 	n.Mining(false, 1, 2, 3)
-	n.AtLeastInTen("longer chains with less work", 2)
+	n.AtLeastInTen(countLongerChainsWithLessWork, 2)
 	// If it takes longer, the single miner may have done more work.
 	if !n.await(n.Now()-t0, func() bool { return n.Height(0) > n.Height(1) }) {
 		return
 	}
 	best := n.Chain(1)
 	if len(best) > 0 && len(best) < 50 { // or any chain would be the longer one
-		n.Abort("a node keeps its chain on its disk", "§5",
+		n.FailAndExit(nodeKeepsChainOnDisk,
 			"%s had more than 60 blocks; after a restart it has %d", n.names[1], len(best)-1)
 	}
-	n.Count("longer chains with less work")
+	n.Count(countLongerChainsWithLessWork)
 	n.Net().Heal()
 	n.Grow(0, 3) // so that all hear of the longer chain
 	n.Mining(true, 1, 2, 3)
@@ -177,7 +196,7 @@ func workNotLength(n *network) {
 	n.Agree()
 	height := len(best) - 1
 	if chain := n.Chain(0); len(chain) <= height || chain[height] != best[height] {
-		n.Violate("work counts, not length", "§5",
+		n.Fail(workCountsNotLength,
 			"a chain of one miner has replaced the chain that three miners had found in the "+
 				"same time")
 	}
@@ -218,7 +237,7 @@ func (n *network) catchesUp(i, peer int) {
 	// The peer may say nothing until there is a new block.
 	bound := 20 * n.spacing()
 	if !n.await(bound, func() bool { return n.Height(i) >= tip }) {
-		n.Abort("a node catches up from any one honest peer", "§5, step 6",
+		n.FailAndExit(catchesUpFromOnePeer,
 			"%v after its start, %s is at height %d; %s was at height %d then", bound, n.names[i],
 			n.Height(i), n.names[peer], tip)
 	}
@@ -244,7 +263,7 @@ func (n *network) checkKill() {
 	messages := func() int { return n.Net().GetSendCount() + n.Net().GetTotalCount() }
 	before := messages()
 	n.Sleep(n.settleBound() / 2)
-	n.Require(messages() == before, "a node is silent after Kill", "",
+	n.Assert(messages() == before, nodeIsSilentAfterKill,
 		"%v after Kill, the nodes still send messages", n.settleBound())
 }
 
@@ -259,8 +278,8 @@ func lossy(n *network) {
 	n.Grow(0, 60)
 	n.Agree()
 	n.CommonPrefix(15)
-	n.AtLeast("dropped", 50)
-	n.AtLeast("duplicated", 50)
+	n.AtLeast(trace.KindDropped, 50)
+	n.AtLeast(trace.KindDuplicated, 50)
 }
 
 // ties makes messages take about half as long as a block, so forks are the rule.
@@ -271,5 +290,5 @@ func ties(n *network) {
 	n.Net().SetDefault(labrpc.Conditions{Delay: labrpc.Uniform(time.Millisecond,
 		5*time.Millisecond)})
 	n.Agree()
-	n.AtLeast("reorgs", 3)
+	n.AtLeast(countReorgs, 3)
 }

@@ -96,7 +96,7 @@ func (r *rival) shows(e *headers.Entry) {
 	r.Sleep(r.spacing())
 	if !r.await(r.settleBound(), func() bool { return r.tipIs(0, r.best) }) {
 		tip, _ := r.Tip(0)
-		r.Abort("the chain with the most work is the best", "§5",
+		r.FailAndExit(chainWithMostWorkIsBest,
 			"%v with work %v is not the tip, though %v has only %v", r.best.Hash, r.best.Work[0],
 			short(tip.Hash), tip.Work)
 	}
@@ -132,7 +132,7 @@ func (r *rival) breaks(cases []string) {
 			r.shows(r.grown(k.tip, 3))
 		}
 	}
-	r.AtLeast("refused blocks", int64(2*len(cases)))
+	r.AtLeast(countRefusedBlocks, int64(2*len(cases)))
 }
 
 // showsLighter shows a later fork with less work, under further names too, and lets it catch up.
@@ -154,7 +154,7 @@ func (r *rival) showsLighter(names int) {
 	r.Mining(false, 0) // which restarts it
 	r.shows(tie)
 	r.shows(r.grown(tie, 2))
-	r.AtLeast("reorgs", 1)
+	r.AtLeast(countReorgs, 1)
 }
 
 // showsLonger has a long chain of easy blocks and a short one of hard blocks overtake each other.
@@ -168,14 +168,14 @@ func (r *rival) showsLonger() {
 			heavy = r.forge.add(r.forge.block(heavy,
 				func(b *ledger.Block) { b.Header.Time = heavy.MedianTime() + 1 }))
 		}
-		r.Add("blocks fewer", int64(long.Height-heavy.Height))
+		r.Add(countBlocksFewer, int64(long.Height-heavy.Height))
 		r.shows(heavy)
 		for r.best == heavy {
 			long = r.grown(long, 3)
 			r.shows(long)
 		}
 	}
-	r.AtLeast("blocks fewer", 20)
+	r.AtLeast(countBlocksFewer, 20)
 }
 
 // races has the two branches of each race of §11 begin with a payment of the same coin.
@@ -191,9 +191,9 @@ func (r *rival) races() {
 			honest = 0
 		}
 		got := r.Confirmations(0, paid.ID())
-		r.Require(got == honest, "confirmations follow from the chain", "§11",
+		r.Assert(got == honest, confirmationsMatchChain,
 			"%s says that a payment has %d confirmations; its own chain gives %d", r.names[0], got,
 			honest)
 	}
-	r.AtLeastInTen("reorgs", 10)
+	r.AtLeastInTen(countReorgs, 10)
 }

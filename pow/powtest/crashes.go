@@ -8,6 +8,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/trace"
 )
 
 // crashes lists what must hold when nodes die and disks misbehave.
@@ -34,7 +35,7 @@ func crash(n *network) {
 	n.Heal()
 	n.Grow(0, 5)
 	n.Agree()
-	n.AtLeast("crash", 3)
+	n.AtLeast(trace.KindCrash, 3)
 }
 
 func powerFailure(n *network) {
@@ -48,7 +49,7 @@ func powerFailure(n *network) {
 	}
 	n.Grow(0, 3)
 	n.Agree()
-	n.AtLeast("chains found", int64(3*n.N))
+	n.AtLeast(countChainsFound, int64(3*n.N))
 }
 
 // failPower crashes all nodes once they agree, and checks that each finds its chain on its disk,
@@ -65,11 +66,11 @@ func (n *network) failPower(mode disk.CrashMode) {
 		chain := n.Chain(i)
 		last := len(before) - 1 - 3
 		if len(chain) <= last || chain[last] != before[last] {
-			n.Abort("a node keeps its chain on its disk", "§5",
+			n.FailAndExit(nodeKeepsChainOnDisk,
 				"all nodes had agreed on %d blocks; after a crash %s is at height %d, and has "+
 					"lost or replaced block %d", len(before)-1, n.names[i], len(chain)-1, last)
 		}
-		n.Count("chains found")
+		n.Count(countChainsFound)
 	}
 	n.Net().Heal()
 }
@@ -87,25 +88,24 @@ func crashInReorg(n *network) {
 		own, _ := n.Tip(0)
 		others, _ := n.Tip(1)
 		if own.Work < others.Work {
-			n.Count("behind")
+			n.Count(countBehind)
 		}
 		n.Mining(false, 0) // so that all writes belong to the reorganization
 		had := n.Chain(0)
 		n.nodes[0].Disk().CrashAtWrite(k,
 			[]disk.CrashMode{disk.Lose, disk.Torn, disk.Keep}[k%3])
-		before := n.Counter("crash")
+		before := n.Counter(trace.KindCrash)
 		n.Net().Heal()
 		n.Sleep(20 * time.Second)
-		if n.Counter("crash") > before {
-			n.Count("crashed in a reorg")
+		if n.Counter(trace.KindCrash) > before {
+			n.Count(countCrashedInReorg)
 		}
 		n.nodes[0].Disk().CrashAtWrite(0, disk.Keep)
 		n.Mining(true, 0)
 		// No message has reached it yet. Only these two contracts say what it must have kept.
 		if now := n.Chain(0); (n.can(wireFormat) || n.can(Protocol)) && len(now) > 0 &&
 			len(had) > 3 {
-			n.Require(now[len(now)-1].Work >= had[len(had)-1-3].Work,
-				"a node keeps its chain on its disk", "§5",
+			n.Assert(now[len(now)-1].Work >= had[len(had)-1-3].Work, nodeKeepsChainOnDisk,
 				"%s had %d blocks; after a crash while it changed chains it has %d", n.names[0],
 				len(had)-1, len(now)-1)
 		}
@@ -113,11 +113,11 @@ func crashInReorg(n *network) {
 	n.Grow(0, 3)
 	n.Agree()
 	if n.can(Protocol) {
-		n.AtLeast("crashed in a reorg", 4)
+		n.AtLeast(countCrashedInReorg, 4)
 	} else { // the number of writes in a reorganization is the implementation's business
-		n.AtLeast("crashed in a reorg", 1)
+		n.AtLeast(countCrashedInReorg, 1)
 	}
-	n.AtLeast("behind", 4)
+	n.AtLeast(countBehind, 4)
 }
 
 func disks(n *network) {
@@ -128,16 +128,16 @@ func disks(n *network) {
 	n.Grow(0, 5)
 	n.Agree()
 	// One write fails. The node may go on or stop, but must not lose what it saves afterwards.
-	n.Inject(fault.Schedule{{Kind: "failwrites", Nodes: n.names[1:2], N: 1}})
+	n.Inject(fault.Schedule{{Kind: fault.KindFailWrites, Nodes: n.names[1:2], N: 1}})
 	n.Grow(0, 6)
 	if n.Chain(1) == nil {
 		n.Mining(true, 1)
 	}
 	n.failPower(disk.Lose)
 	n.Agree()
-	n.AtLeast("hit:failwrites", 1)
+	n.AtLeast(fault.HitCounter(fault.KindFailWrites), 1)
 	if n.can(Protocol) {
-		n.AtLeastOverall("failed", 2)
+		n.AtLeastOverall(countStoppedNodes, 2)
 	}
 }
 
@@ -159,7 +159,7 @@ func (n *network) payAtRandom(to string, span time.Duration) (sent []Payment) {
 		// A second draft to the same shop might be the first payment again, if that was lost.
 		if p := n.draft(i, fmt.Sprint(to, len(n.receipts)), 3); p != nil && n.submit(i, p) {
 			sent = append(sent, p)
-			n.Count("payments")
+			n.Count(countPayments)
 		}
 		n.Sleep(time.Duration(n.rand.Int64N(int64(20 * time.Second))))
 	}
@@ -172,10 +172,10 @@ func (n *network) goOn() (finish func()) {
 	n.setup.Apart, n.setup.Only = false, nil
 	n.strangers, n.receipts = true, nil // a script may forge payments, or draft one twice
 	n.Mining(true, n.All()...)
-	moves := n.Counter("moved")
+	moves := n.Counter(countMoved)
 	n.payAtRandom("new shop ", loadSpan)
 	if n.N == 1 { // a lone node sends no messages, which otherwise measure the work
-		n.Add(contract.Work, n.Counter("moved")-moves)
+		n.Add(contract.Work, n.Counter(countMoved)-moves)
 	}
 	return func() {
 		// A forged chain takes no time, so its difficulty may be far above the miners' hash rate.
@@ -196,8 +196,8 @@ func swarm(n *network) {
 	n.Grow(0, 10)
 	n.Agree()
 	n.CommonPrefix(10)
-	n.AtLeastInTen("reorgs", 10)
-	n.AtLeastInTen("crash", 5)
+	n.AtLeastInTen(countReorgs, 10)
+	n.AtLeastInTen(trace.KindCrash, 5)
 	if !n.can(Payments) {
 		return
 	}
@@ -205,8 +205,8 @@ func swarm(n *network) {
 	n.checkMoney()
 	for _, p := range sent {
 		if n.depth(0, p) > 0 {
-			n.Count("confirmed")
+			n.Count(countConfirmed)
 		}
 	}
-	n.AtLeastInTen("confirmed", 20)
+	n.AtLeastInTen(countConfirmed, 20)
 }

@@ -4,9 +4,34 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
+)
+
+var (
+	blockFromFutureWaits = checks.Add(sim.Check{
+		Name:  "a block from the future waits",
+		Kind:  contract.Safety,
+		Paper: "§3",
+	})
+	noBanForEarlyBlock = checks.Add(sim.Check{
+		Name:  "nobody is banned for a block that is early",
+		Kind:  contract.Safety,
+		Paper: "§3",
+	})
+	earlyBlockIsAcceptedLater = checks.Add(sim.Check{
+		Name:  "a block from the future is accepted when its time has come",
+		Kind:  contract.Liveness,
+		Paper: "§3",
+	})
+	timeWarpIsRefusedAsOne = checks.Add(sim.Check{
+		Name:  "a time warp is refused as one",
+		Kind:  contract.Safety,
+		Paper: "BIP 94",
+	})
 )
 
 // dates lists how nodes treat the times in blocks.
@@ -40,21 +65,19 @@ func timeTooNew(n *network) {
 	n.Sleep(20 * time.Second)
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
-			n.Violate("a block from the future waits", "§3",
+			n.Fail(blockFromFutureWaits,
 				"%s has accepted a block dated %d s beyond the limit", n.names[i], early)
 		}
 	}
 	if n.bans("liar") > 0 {
-		n.Violate("nobody is banned for a block that is early", "§3",
-			"%d nodes have banned the peer", n.bans("liar"))
+		n.Fail(noBanForEarlyBlock, "%d nodes have banned the peer", n.bans("liar"))
 	}
-	n.AtLeast("puppet asked for headers", 1)
+	n.AtLeast(requestHeaders.counter(), 1)
 	n.Sleep(early * time.Second)
 	l.announce(b)
 	if !n.Eventually(n.settleBound(),
 		func() bool { tip, _ := n.Tip(1); return tip.Hash == b.Hash() }) {
-		n.Violate("a block from the future is accepted when its time has come", "§3", "%v is not",
-			b.Hash())
+		n.Fail(earlyBlockIsAcceptedLater, "%v is not", b.Hash())
 	}
 	n.Agree()
 }
@@ -85,16 +108,16 @@ func timeWarp(n *network) {
 	n.expectBans("liar", n.N)
 	for by, why := range n.oracle.reasons("liar") {
 		if !strings.Contains(why, consensus.ErrTimeWarp.Name) {
-			n.Violate("a time warp is refused as one", "BIP 94", "%s: %s", by, why)
+			n.Fail(timeWarpIsRefusedAsOne, "%s: %s", by, why)
 		}
 	}
-	n.AtLeast("banned", int64(n.N))
+	n.AtLeast(countBanned, int64(n.N))
 }
 
 func wrongDates(n *network) {
 	n.Inject(fault.Schedule{
-		{Kind: "skew", Nodes: []string{n.names[0]}, Pace: 1.02},
-		{Kind: "skew", Nodes: []string{n.names[3]}, Pace: 0.98},
+		{Kind: fault.KindSkew, Nodes: []string{n.names[0]}, Pace: 1.02},
+		{Kind: fault.KindSkew, Nodes: []string{n.names[3]}, Pace: 0.98},
 	})
 	n.Start()
 	n.Grow(1, 50)

@@ -96,7 +96,7 @@ func (t *racetrack) undoes(honest, secret int) bool {
 		t.Sleep(transit)
 		t.look() // which checks that the tip moves only to more work
 	}
-	t.Count("races")
+	t.Count(countRaces)
 	return t.depth(0, t.paid) == 0
 }
 

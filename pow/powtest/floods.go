@@ -4,9 +4,53 @@ import (
 	"fmt"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/pow"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
+)
+
+var (
+	emptyAnswerEndsRequests = checks.Add(sim.Check{
+		Name: "an answer without news is not followed up",
+		Kind: contract.Cost,
+	})
+	worklessHeaderIsIgnored = checks.Add(sim.Check{
+		Name: "a header without work is not worth a request",
+		Kind: contract.Cost,
+	})
+	orphanedHeadersAreBounded = checks.Add(sim.Check{
+		Name: "orphaned headers are bounded",
+		Kind: contract.Space,
+	})
+	floodIsNotAmplified = checks.Add(sim.Check{
+		Name: "a flood does not cause a flood of requests",
+		Kind: contract.Cost,
+	})
+	weakChainIsGivenUp = checks.Add(sim.Check{
+		Name:  "a chain with too little work is not requested for ever",
+		Kind:  contract.Cost,
+		Paper: "nMinimumChainWork in Bitcoin Core",
+	})
+	weakChainIsNotStored = checks.Add(sim.Check{
+		Name:  "a chain with too little work is not stored",
+		Kind:  contract.Space,
+		Paper: "nMinimumChainWork in Bitcoin Core",
+	})
+	feeBeatsFlood = checks.Add(sim.Check{
+		Name: "a payment with a fee gets through a flood",
+		Kind: contract.Liveness,
+	})
+	poolIsBounded = checks.Add(sim.Check{
+		Name: "the pool is bounded",
+		Kind: contract.Space,
+	})
+	falseAnnouncementsAreCheap = checks.Add(sim.Check{
+		Name: "false announcements cause a bounded number of requests",
+		Kind: contract.Cost,
+	})
 )
 
 // floods lists what a peer may send without end. None of it makes nodes store, ask or answer
@@ -43,7 +87,7 @@ func locatorLoop(n *network) {
 	l.serve(f.upTo(f.chain.Tip(), 0)...)
 	batch := l.line[:5*consensus.HeaderSize]
 	l.tricks = func(*pow.GetHeadersArgs) ([]byte, bool) { return batch, true }
-	before := l.Asked("headers")
+	before := l.Asked(requestHeaders)
 	t0 := n.Now()
 	orphan := &ledger.Block{Header: consensus.Header{Version: 4, Prev: consensus.Hash{9}, Time: 1,
 		Bits: f.chain.Tip().Header.Bits}}
@@ -53,13 +97,13 @@ func locatorLoop(n *network) {
 		n.Sleep(3 * time.Second)
 	}
 	n.Grow(0, 5)
-	asked := l.Asked("headers") - before
+	asked := l.Asked(requestHeaders) - before
 	// Each announcement may cause one request, and so may each poll.
 	if most := n.N * (10 + int((n.Now()-t0)/time.Second)); asked > most {
-		n.Violate("an answer without news is not followed up", "",
+		n.Fail(emptyAnswerEndsRequests,
 			"the liar got %d requests for headers in %v", asked, n.Now()-t0)
 	}
-	n.AtLeast("puppet asked for headers", 10)
+	n.AtLeast(requestHeaders.counter(), 10)
 	n.Agree()
 }
 
@@ -78,7 +122,7 @@ func orphanFlood(n *network) {
 	n.StopMining()
 	before := n.known(1)
 	// First, headers without work: they are not worth a request.
-	asked := l.Asked("headers")
+	asked := l.Asked(requestHeaders)
 	for k := range 50 {
 		h := consensus.Header{Version: 4, Prev: consensus.DoubleSHA256(fmt.Append(nil, "free", k)),
 			Time: 5, Bits: 0x1d00ffff}
@@ -86,9 +130,8 @@ func orphanFlood(n *network) {
 		n.Sleep(10 * time.Millisecond)
 	}
 	// Polls, and requests that were in flight, are allowed.
-	if more := l.Asked("headers") - asked; more > 10*n.N {
-		n.Violate("a header without work is not worth a request", "",
-			"%d requests followed fifty of them", more)
+	if more := l.Asked(requestHeaders) - asked; more > 10*n.N {
+		n.Fail(worklessHeaderIsIgnored, "%d requests followed fifty of them", more)
 	}
 	for k := range 1000 {
 		b := &ledger.Block{Header: consensus.Header{Version: 4,
@@ -105,15 +148,14 @@ func orphanFlood(n *network) {
 	n.Sleep(10 * time.Second)
 	for i := range n.N {
 		if n.known(i) > before+5 {
-			n.Violate("orphaned headers are bounded", "",
+			n.Fail(orphanedHeadersAreBounded,
 				"%s stores %d headers, and %d before the flood", n.names[i], n.known(i), before)
 		}
 	}
-	if asked := l.Asked("headers"); asked > 500 {
-		n.Violate("a flood does not cause a flood of requests", "", "the flooder got %d requests",
-			asked)
+	if asked := l.Asked(requestHeaders); asked > 500 {
+		n.Fail(floodIsNotAmplified, "the flooder got %d requests", asked)
 	}
-	n.AtLeast("delivered", 2000)
+	n.AtLeast(trace.KindDelivered, 2000)
 	n.Mining(true, n.All()...)
 	n.Grow(0, 3)
 	n.Agree()
@@ -154,26 +196,24 @@ func lowWorkFlood(n *network) {
 		}
 		return l.line[:20*consensus.HeaderSize], true
 	}
-	asked := l.Asked("headers")
+	asked := l.Asked(requestHeaders)
 	for range 30 {
 		l.announce(last)
 		n.Sleep(2 * time.Second)
 	}
 	// A node gives up after three messages, which have less work than any first period, and then
 	// leaves the peer alone for a while.
-	if more := l.Asked("headers") - asked; more > 8*n.N {
-		n.Violate("a chain with too little work is not requested for ever",
-			"nMinimumChainWork in Bitcoin Core", "%d requests in a minute", more)
+	if more := l.Asked(requestHeaders) - asked; more > 8*n.N {
+		n.Fail(weakChainIsGivenUp, "%d requests in a minute", more)
 	}
 	n.expectNoBans("liar")
 	for i := range n.N {
 		if n.known(i) != before {
-			n.Violate("a chain with too little work is not stored",
-				"nMinimumChainWork in Bitcoin Core",
+			n.Fail(weakChainIsNotStored,
 				"%s stores %d headers, and %d before the flood", n.names[i], n.known(i), before)
 		}
 	}
-	n.AtLeast("puppet asked for headers", 6)
+	n.AtLeast(requestHeaders.counter(), 6)
 }
 
 func txFlood(n *network) {
@@ -209,23 +249,23 @@ func txFlood(n *network) {
 	}
 	paid := spend(150, 500, "shop")
 	if err := n.SubmitTx(1, paid); err != nil {
-		n.Violate("a payment with a fee gets through a flood", "", "%v", err)
+		n.Fail(feeBeatsFlood, "%v", err)
 	}
 	for i := range n.N {
 		n.View(i, func(_ *ledger.Chain, p *ledger.Pool) {
 			if p.Bytes() > n.setup.Pool.MaxBytes {
-				n.Violate("the pool is bounded", "", "%s holds %d bytes of at most %d", n.names[i],
+				n.Fail(poolIsBounded, "%s holds %d bytes of at most %d", n.names[i],
 					p.Bytes(), n.setup.Pool.MaxBytes)
 			}
 			if p.Bytes() > n.setup.Pool.MaxBytes*3/4 {
-				n.Count("full pools")
+				n.Count(countFullPools)
 			}
 		})
 	}
 	n.Mining(true, n.All()...)
 	n.SubmitTx(1, paid) // again, since pools die with their nodes
 	n.Confirmed(paid, 1)
-	n.AtLeast("full pools", int64(n.N))
+	n.AtLeast(countFullPools, int64(n.N))
 }
 
 func falseInventory(n *network) {
@@ -244,9 +284,8 @@ func falseInventory(n *network) {
 	n.Confirmed(n.Pay(n.richest(), "shop", 20), 1)
 	// Nodes handle 200 announcements in ten seconds and ask at most once for each. The flood
 	// touches two such intervals.
-	if asked := l.Asked("txs"); asked > 410*n.N {
-		n.Violate("false announcements cause a bounded number of requests", "", "%d requests",
-			asked)
+	if asked := l.Asked(requestTxs); asked > 410*n.N {
+		n.Fail(falseAnnouncementsAreCheap, "%d requests", asked)
 	}
-	n.AtLeast("puppet asked for txs", int64(n.N))
+	n.AtLeast(requestTxs.counter(), int64(n.N))
 }

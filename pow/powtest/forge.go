@@ -4,11 +4,18 @@ import (
 	"encoding/binary"
 	"math"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow/consensus"
 	"6.824/pow/headers"
 	"6.824/pow/ledger"
 	"6.824/pow/mining"
 )
+
+var scenarioOwnBlocksAreValid = checks.Add(sim.Check{
+	Name: "the scenario's own blocks are valid",
+	Kind: contract.Setup,
+})
 
 // forge makes blocks, valid and invalid. It has a ledger of its own, in memory, which follows an
 // honest node's chain as far as it is told to, and forks anywhere. It has all the hash power that
@@ -22,7 +29,7 @@ type forge struct {
 func (n *network) newForge(like int) *forge {
 	c, err := ledger.Open(ledger.Config{Params: n.Params, Sigs: n.sigs})
 	if err != nil {
-		n.Violate("the scenario's own ledger opens", "", "%v", err)
+		n.Fail(scenarioOwnLedgerOpens, "%v", err)
 	}
 	f := &forge{n, c}
 	f.follow(like)
@@ -46,7 +53,7 @@ func (f *forge) follow(node int) {
 func (f *forge) add(b *ledger.Block) *headers.Entry {
 	if _, err := f.chain.AddBlock(b, math.MaxInt64/2); err != nil {
 		if class, ok := consensus.ClassOf(err); !ok || class != consensus.Known {
-			f.net.Violate("the scenario's own blocks are valid", "", "%v", err)
+			f.net.Fail(scenarioOwnBlocksAreValid, "%v", err)
 		}
 	}
 	return f.chain.Tree().Get(b.Hash())

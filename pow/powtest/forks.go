@@ -5,8 +5,22 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow/headers"
 	"6.824/pow/ledger"
+)
+
+var (
+	blocksReachAllNodes = checks.Add(sim.Check{
+		Name:  "blocks reach all nodes",
+		Kind:  contract.Liveness,
+		Paper: "§5, step 5",
+	})
+	oneChainRemains = checks.Add(sim.Check{
+		Name:  "one chain remains",
+		Kind:  contract.Liveness,
+		Paper: "§5",
+	})
 )
 
 // forks lists the picture that explains the longest chain.
@@ -32,8 +46,7 @@ func fork(n *network) {
 		miner.announce(b, nodes...)
 		for _, i := range nodes {
 			if !n.await(n.settleBound(), func() bool { return n.tipIs(i, found) }) {
-				n.Violate("the chain with the most work is the best", "§5",
-					"%s does not adopt %v", n.names[i], found.Hash)
+				n.Fail(chainWithMostWorkIsBest, "%s does not adopt %v", n.names[i], found.Hash)
 			}
 		}
 		return found
@@ -59,12 +72,11 @@ func fork(n *network) {
 		return known == n.N*n.N
 	}
 	if !n.await(n.settleBound(), allKnown) {
-		n.Violate("blocks reach all nodes", "§5, step 5",
-			"some nodes have not heard of all blocks at height 2")
+		n.Fail(blocksReachAllNodes, "some nodes have not heard of all blocks at height 2")
 	}
 	for i, own := range second {
 		if !n.tipIs(i, own) {
-			n.Violate("a tie stays with the block seen first", "§5",
+			n.Fail(tieStaysWithBlockSeenFirst,
 				"%s has left %v for another block at height 2", n.names[i], own.Hash)
 		}
 	}
@@ -78,10 +90,10 @@ func fork(n *network) {
 			chain = append(chain, b.Hash)
 		}
 		if !slices.Equal(chain, want) {
-			n.Violate("one chain remains", "§5", "%s%s has the chain %x, not %x",
+			n.Fail(oneChainRemains, "%s%s has the chain %x, not %x",
 				contract.Difference(fmt.Sprintf("%x", chain), fmt.Sprintf("%x", want)), n.names[i],
 				chain, want)
 		}
 	}
-	n.AtLeast("reorgs", int64(n.N-1))
+	n.AtLeast(countReorgs, int64(n.N-1))
 }

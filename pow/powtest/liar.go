@@ -13,16 +13,22 @@ import (
 	"6.824/pow/powtest/wire"
 )
 
+var heavierChainIsAccepted = checks.Add(sim.Check{
+	Name:  "a valid chain with more work is accepted",
+	Kind:  contract.Liveness,
+	Paper: "§5",
+})
+
 // A lie is something that a stranger wants a node to believe.
 type lie struct {
-	Check, Paper string           // as in [sim.Breach]
-	what         contract.Message // a noun phrase
-	lighter      bool             // its chains are valid, but have less work than the node's
+	Check   sim.Check        // fails if a node believes the lie
+	what    contract.Message // a noun phrase
+	lighter bool             // its chains are valid, but have less work than the node's
 }
 
 // believed describes a node that has believed the lie. proof is a sentence that shows it.
-func (l *lie) believed(node string, proof contract.Message) sim.Breach {
-	return sim.Breach{Check: l.Check, Paper: l.Paper, Server: node,
+func (l *lie) believed(node string, proof contract.Message) (sim.Check, sim.Breach) {
+	return l.Check, sim.Breach{Server: node,
 		What: contract.Say("%s believed a lie: %s. %s", node, l.what, proof)}
 }
 
@@ -155,8 +161,7 @@ func (l *liar) accepts(chain []wire.Block, what contract.Message) {
 		if l.name != "" {
 			sender = contract.Say("its peer %s", l.name)
 		}
-		l.Breach(sim.Breach{Check: "a valid chain with more work is accepted", Paper: "§5",
-			Server: l.names[0],
+		l.FailWith(heavierChainIsAccepted, sim.Breach{Server: l.names[0],
 			What: contract.Say(
 				"%s did not change to %s within %v. The test sent that chain in the name of %s; "+
 					"it is valid, and has height %d and work %d. The last chain that the node "+
@@ -165,7 +170,7 @@ func (l *liar) accepts(chain []wire.Block, what contract.Message) {
 		l.FailNow()
 	}
 	l.held = chain
-	l.Count("honest chains accepted")
+	l.Count(countHonestChainsAccepted)
 }
 
 // transit is more than a message takes in these scenarios.
@@ -220,7 +225,7 @@ func (l *liar) settle() {
 	l.look()
 	l.Sleep(l.spacing())
 	l.look()
-	l.Count("lies")
+	l.Count(countLies)
 }
 
 // A pair makes two blocks to follow a chain: one that is valid, and one that differs from it in

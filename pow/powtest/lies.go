@@ -6,7 +6,62 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow/powtest/wire"
+)
+
+var (
+	minedBlockHasTimeOfMining = checks.Add(sim.Check{
+		Name:  "a mined block has the time of its mining",
+		Kind:  contract.Safety,
+		Paper: "§3",
+	})
+	minerKeepsToHashRate = checks.Add(sim.Check{
+		Name:  "a miner keeps to its hash rate",
+		Kind:  contract.Liveness,
+		Paper: "§4",
+		Act:   &sim.Act{},
+	})
+	weakBlockIsRefused = checks.Add(sim.Check{
+		Name:  "a block without enough work is refused",
+		Kind:  contract.Safety,
+		Paper: "§4",
+	})
+	changedOldBlockIsRefused = checks.Add(sim.Check{
+		Name:  "a changed old block is refused",
+		Kind:  contract.Safety,
+		Paper: "§3, §4",
+	})
+	minerExcessRewardIsRefused = checks.Add(sim.Check{
+		Name:  "a miner's excess reward is refused",
+		Kind:  contract.Safety,
+		Paper: "§6",
+	})
+	fresherWeakChainIsRefused = checks.Add(sim.Check{
+		Name:  "a fresher chain with less work is refused",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
+	sybilsCountForNothing = checks.Add(sim.Check{
+		Name:  "names without work count for nothing",
+		Kind:  contract.Safety,
+		Paper: "§4",
+	})
+	falseDifficultyIsRefused = checks.Add(sim.Check{
+		Name:  "a false difficulty is refused",
+		Kind:  contract.Safety,
+		Paper: "§4",
+	})
+	longerWeakChainIsRefused = checks.Add(sim.Check{
+		Name:  "a longer chain with less work is refused",
+		Kind:  contract.Safety,
+		Paper: "§4, §5",
+	})
+	smallRewardIsRefused = checks.Add(sim.Check{
+		Name:  "a reward that is too small is refused",
+		Kind:  contract.Safety,
+		Paper: "§6",
+	})
 )
 
 // wireScenarios lists the scenarios for nodes that speak the format of package wire.
@@ -34,28 +89,27 @@ func mineAlone(n *network) {
 	}
 	tip := tipOf(chain)
 	now := time.Now().UnixMilli()
-	n.Require(halfway <= tip.Time && tip.Time <= now, "a mined block has the time of its mining",
-		"§3", "%s has mined block %d between %d and %d, but its Time is %d", n.names[0],
+	n.Assert(halfway <= tip.Time && tip.Time <= now, minedBlockHasTimeOfMining,
+		"%s has mined block %d between %d and %d, but its Time is %d", n.names[0],
 		tip.Height, halfway, now, tip.Time)
 
 	// A correct miner is off by a factor of two in less than one of ten million runs.
-	const check = "a miner keeps to its hash rate"
 	want := time.Duration(float64(tip.Difficulty) / n.rate() * float64(time.Second))
 	mean := (n.Now() / time.Duration(tip.Height)).Round(time.Millisecond)
-	n.Require(want/2 <= mean && mean <= 2*want, check, "§4",
+	n.Assert(want/2 <= mean && mean <= 2*want, minerKeepsToHashRate,
 		"%s finds a block every %v on average; difficulty %d and HashRate %v give %v", n.names[0],
 		mean, tip.Difficulty, n.rate(), want)
 	var gaps []int64
 	for h := 2; h < len(chain); h++ {
 		gaps = append(gaps, chain[h].Time-chain[h-1].Time)
 	}
-	n.Require(slices.Max(gaps)-slices.Min(gaps) > want.Milliseconds()/10, check, "§4",
+	n.Assert(slices.Max(gaps)-slices.Min(gaps) > want.Milliseconds()/10, minerKeepsToHashRate,
 		"%s finds a block every %v, and not at random times", n.names[0], mean)
 }
 
 // lying completes a scenario in which node 0 is told a lie. Afterwards node 1 joins, and mines.
 func lying(told lie, tell func(*liar), sc scenario) scenario {
-	sc.Paper, sc.Seeds = told.Paper, 3
+	sc.Paper, sc.Seeds = told.Check.Paper, 3
 	sc.Setup.Nodes, sc.Setup.Miners, sc.Setup.Exactly = 2, 1, true
 	if sc.Setup.Retargets {
 		sc.Needs = []labtest.Ability{Retargeting}
@@ -71,33 +125,33 @@ func lying(told lie, tell func(*liar), sc scenario) scenario {
 // chainLies lists the lies that need no payments.
 func chainLies() []scenario {
 	return []scenario{
-		lying(lie{Check: "a block without enough work is refused", Paper: "§4",
+		lying(lie{Check: weakBlockIsRefused,
 			what: contract.Say("a block without enough work")},
 			noWork, scenario{Name: "TestNoWork",
 				Doc: "a stranger sends blocks whose hashes are a little too large"}),
-		lying(lie{Check: "a changed old block is refused", Paper: "§3, §4",
+		lying(lie{Check: changedOldBlockIsRefused,
 			what: contract.Say("a chain in which an old block was changed")},
 			changedBlock, scenario{Name: "TestChangedBlock",
 				Doc: "a stranger changes an old block, and does not redo the blocks after it"}),
-		lying(lie{Check: "a miner's excess reward is refused", Paper: "§6",
+		lying(lie{Check: minerExcessRewardIsRefused,
 			what: contract.Say("a miner who pays himself too much")},
 			greedyMiner, scenario{Name: "TestGreedyMiner",
 				Doc: "a miner takes one coin too many or too few, or the old reward after it " +
 					"has halved"}),
-		lying(lie{Check: "a fresher chain with less work is refused", Paper: "§5", lighter: true,
+		lying(lie{Check: fresherWeakChainIsRefused, lighter: true,
 			what: contract.Say("a fresher chain with less work")},
 			fresherChain, scenario{Name: "TestFresherChain",
 				Doc: "a valid chain comes later and has later times, but less work; others have " +
 					"more work, and odd times or names"}),
-		lying(lie{Check: "names without work count for nothing", Paper: "§4", lighter: true,
+		lying(lie{Check: sybilsCountForNothing, lighter: true,
 			what: contract.Say("a chain with less work that a thousand names have sent")},
 			thousandNames, scenario{Name: "TestThousandNames",
 				Doc: "a thousand names without hash rate vouch for a chain that has lost"}),
-		lying(lie{Check: "a false difficulty is refused", Paper: "§4",
+		lying(lie{Check: falseDifficultyIsRefused,
 			what: contract.Say("a block with a false difficulty")},
 			falseDifficulty, scenario{Name: "TestFalseDifficulty", Setup: setup{Retargets: true},
 				Doc: "a miner does the work, but for a difficulty of his own choice"}),
-		lying(lie{Check: "a longer chain with less work is refused", Paper: "§4, §5",
+		lying(lie{Check: longerWeakChainIsRefused,
 			lighter: true, what: contract.Say("a longer chain with less work")},
 			longerChain, scenario{Name: "TestLongerChain", Setup: setup{Retargets: true},
 				Doc: "a stranger lets the difficulty fall, and mines many cheap blocks"}),
@@ -164,7 +218,7 @@ func greedyMiner(l *liar) {
 		l.grows(ann, height-len(l.held))
 		l.tryAfter(l.held, 0, rewardRule, takes(dueReward(height-1)))
 	}
-	l.tells(&lie{Check: "a reward that is too small is refused", Paper: "§6",
+	l.tells(&lie{Check: smallRewardIsRefused,
 		what: contract.Say("a miner who pays himself too little")})
 	l.tryAfter(l.held, 0, rewardRule, takes(dueReward(len(l.held))-1))
 	l.tryAfter(l.held, 0, rewardRule, takes(0))

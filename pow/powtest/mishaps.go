@@ -6,12 +6,24 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
+)
+
+var (
+	wrongOrBrokenDiskStopsNode = checks.Add(sim.Check{
+		Name: "a wrong or broken disk stops a node",
+		Kind: contract.Safety,
+	})
+	hopelessPaymentIsRefused = checks.Add(sim.Check{
+		Name: "a payment that can't confirm is refused",
+		Kind: contract.Safety,
+	})
 )
 
 // mishaps lists the scenarios with broken disks and operators' mistakes.
@@ -62,16 +74,16 @@ func otherNetwork(n *network) {
 		other.InitialSubsidy++
 	}
 	if err := n.startOutsider("outsider", other, disk.Image{}); err != nil {
-		n.Violate("the scenario's own ledger opens", "", "%v", err)
+		n.Fail(scenarioOwnLedgerOpens, "%v", err)
 	}
-	n.Inject(fault.Schedule{{Kind: "misroute", From: n.names[:1], To: n.names[1:],
+	n.Inject(fault.Schedule{{Kind: fault.KindMisroute, From: n.names[:1], To: n.names[1:],
 		Nodes: []string{"outsider"}}})
 	n.Sleep(time.Minute)
 	n.Start()
 	n.Sleep(time.Minute)
 	n.Heal()
 	n.Agree()
-	n.AtLeast("refused", 1)
+	n.AtLeast(countRefused, 1)
 }
 
 func otherRules(n *network) {
@@ -80,7 +92,7 @@ func otherRules(n *network) {
 	other := small()
 	other.HalvingInterval++
 	if n.startOutsider("outsider", other, n.nodes[0].Disk().Image()) == nil {
-		n.Violate("a wrong or broken disk stops a node", "",
+		n.Fail(wrongOrBrokenDiskStopsNode,
 			"a node starts on the disk of a network with another halving interval")
 	}
 }
@@ -101,17 +113,17 @@ func peerLosesChain(n *network) {
 	n.Sleep(time.Second)
 	peer.serve(shorter...)
 	if !n.await(n.settleBound(), func() bool { return n.Height(0) == len(shorter) }) {
-		n.Violate("a node catches up from any one honest peer", "§5",
+		n.Fail(catchesUpFromOnePeer,
 			"%s still waits for the chain that its peer has lost", n.names[0])
 	}
-	n.AtLeast("puppet asked for blocks", 2)
+	n.AtLeast(requestBlocks.counter(), 2)
 }
 
 func hungDisk(n *network) {
 	n.Start()
-	n.Inject(fault.Schedule{{Kind: "hangdisk", Nodes: n.names[:1]}})
-	if !n.await(n.settleBound(), func() bool { return n.Counter("stopped nodes") > 0 }) {
-		n.Violate("a wrong or broken disk stops a node", "",
+	n.Inject(fault.Schedule{{Kind: fault.KindHangDisk, Nodes: n.names[:1]}})
+	if !n.await(n.settleBound(), func() bool { return n.Counter(countStoppedNodes) > 0 }) {
+		n.Fail(wrongOrBrokenDiskStopsNode,
 			"the disk of %s has hung for %v, and it reports nothing", n.names[0], n.settleBound())
 	}
 	n.nodes[0].Crash(disk.Lose)
@@ -133,22 +145,22 @@ func hugePayment(n *network) {
 	}
 	if err := errors.Join(n.wallet(0).Sign(t), n.SubmitTx(0, t)); !errors.Is(err,
 		ledger.ErrPoolSize) {
-		n.Violate("a payment that can't confirm is refused", "",
+		n.Fail(hopelessPaymentIsRefused,
 			"Submit returns %v for %d bytes; blocks have %d", err, t.Size(),
 			n.Params.MaxBlockBytes)
 	}
 }
 
 func mishapSwarm(n *network) {
-	n.AtLeastInTen("crash", 5)
+	n.AtLeastInTen(trace.KindCrash, 5)
 	n.Permit(func(f fault.Fault, _ string) bool {
-		if f.Kind == "rot" {
-			n.Count("rotten disks")
+		if f.Kind == fault.KindRot {
+			n.Count(countRottenDisks)
 		}
 		return true
 	})
 	n.OnEvent(func(e sim.Event) { // another disk may have less on it; a rotten one must be refused
-		if e.Kind == trace.KindDisk && n.Machine(e.Node).Mistake() != "rot" {
+		if e.Kind == trace.KindDisk && n.Machine(e.Node).Mistake() != fault.KindRot {
 			delete(n.oracle.follow, e.Node)
 		}
 	})
@@ -161,7 +173,8 @@ func mishapSwarm(n *network) {
 		s[i].At, s[i].For = 10*s[i].At, min(10*s[i].For, 30*time.Second)
 	}
 	// Any list of peers is a right one.
-	n.Inject(slices.DeleteFunc(s, func(f fault.Fault) bool { return f.Kind == "wrongpeers" }))
+	n.Inject(slices.DeleteFunc(s,
+		func(f fault.Fault) bool { return f.Kind == fault.KindWrongPeers }))
 	n.Sleep(span)
 	healthy := n.All()[:n.N/2+1]
 	n.Inject(fault.OnlyQuorum(r, n.names, n.names[:len(healthy)]))

@@ -17,6 +17,17 @@ import (
 	"6.824/pow/ledger"
 )
 
+var (
+	nodeStartsAfterCrash = checks.Add(sim.Check{
+		Name: "a node starts from whatever a crash leaves on its disk",
+		Kind: contract.Safety,
+	})
+	implementationServesRPCs = checks.Add(sim.Check{
+		Name: "the implementation serves RPCs",
+		Kind: contract.Safety,
+	})
+)
+
 // setup describes a network.
 type setup struct {
 	Nodes   int  // honest nodes; 0 means 4
@@ -197,22 +208,21 @@ func (n *network) boot(i int, p *sim.Process) (stop func()) {
 	made, err := n.im.make(peer)
 	switch {
 	case errors.Is(err, disk.ErrDisk):
-		n.Count("failed starts")
+		n.Count(countFailedStarts)
 		n.nodes[i].Crash(disk.Keep) // until the disk works and somebody starts it again
 		return nil
 	case errors.Is(err, disk.ErrCrashed), errors.Is(err, disk.ErrFenced):
 		return nil // it has crashed while it started
-	case errors.Is(err, ledger.ErrCorrupt) && n.Counter("rotten disks") > 0:
-		n.Count("refused disks")
+	case errors.Is(err, ledger.ErrCorrupt) && n.Counter(countRottenDisks) > 0:
+		n.Count(countRefusedDisks)
 		type Node struct{ stopped } // gives the RPC service its name
 		p.Serve(&Node{})
 		return nil
 	case err != nil:
-		n.Violate("a node starts from whatever a crash leaves on its disk", "",
-			"%s does not start: %v", p.Name(), err)
+		n.Fail(nodeStartsAfterCrash, "%s does not start: %v", p.Name(), err)
 		return nil
 	case !served:
-		n.Violate("the implementation serves RPCs", "",
+		n.Fail(implementationServesRPCs,
 			"Implementation.Make has not called Peer.Serve, so nobody can reach %s", p.Name())
 	}
 	var killed atomic.Bool

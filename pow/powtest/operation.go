@@ -7,11 +7,18 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
 )
+
+var nodeDoesWhatOperatorAsks = checks.Add(sim.Check{
+	Name: "a node does what its operator asks",
+	Kind: contract.Safety,
+})
 
 // operable is a FullNode with the ability [Operation].
 type operable interface {
@@ -47,7 +54,7 @@ func (n *network) operate(i int, f func(operable) error) {
 	err := errors.New("it lacks AddPeer, RemovePeer or Generate")
 	node, ok := n.full(i).(operable)
 	if !ok || !n.Self().Ask(func() { err = f(node) })[0] || err != nil {
-		n.Abort("a node does what its operator asks", "", "%s: %v", n.names[i], err)
+		n.FailAndExit(nodeDoesWhatOperatorAsks, "%s: %v", n.names[i], err)
 	}
 }
 
@@ -77,20 +84,20 @@ func peersChange(n *network) {
 		n.generate(1-ahead, 3)
 		n.Sleep(time.Minute)
 		if n.Height(1-ahead) != before+3 {
-			n.Violate("a node does what its operator asks", "",
+			n.Fail(nodeDoesWhatOperatorAsks,
 				"%s has got blocks from a node that is not its peer", n.names[1-ahead])
 		}
 		n.addPeer(0, n.names[1])
 		n.addPeer(1, n.names[0])
 		n.Sleep(n.spacing() / 10)
 		if _, ok := n.agreed(n.All()); !ok || n.Height(0) != before+5 {
-			n.Violate("a node catches up from any one honest peer", "§5",
+			n.Fail(catchesUpFromOnePeer,
 				"new peers are at heights %d and %d", n.Height(0), n.Height(1))
 		}
 		n.removePeer(0, n.names[1])
 		n.removePeer(1, n.names[0])
 	}
-	n.AtLeast("reorgs", 2)
+	n.AtLeast(countReorgs, 2)
 
 	// The answer of a removed peer arrives, and tells of blocks that the node lacks.
 	peer := n.newPuppet("peer")
@@ -100,8 +107,8 @@ func peersChange(n *network) {
 	n.addPeer(0, peer.name)
 	n.removePeer(0, peer.name)
 	n.Sleep(time.Minute)
-	n.AtLeast("puppet asked for headers", 1)
-	n.Require(peer.Asked("blocks") == 0, "a node does what its operator asks", "",
+	n.AtLeast(requestHeaders.counter(), 1)
+	n.Assert(peer.Asked(requestBlocks) == 0, nodeDoesWhatOperatorAsks,
 		"%s has got blocks from a node that is not its peer", n.names[0])
 }
 
@@ -111,12 +118,12 @@ func banOutlastsPeer(n *network) {
 	n.Start()
 	n.addPeer(0, liar.name)
 	n.expectBans(liar.name, 1)
-	asked := liar.Asked("headers")
+	asked := liar.Asked(requestHeaders)
 	n.removePeer(0, liar.name)
 	n.addPeer(0, liar.name)
 	n.Sleep(time.Minute)
-	if liar.Asked("headers") > asked {
-		n.Violate("a peer that lies is banned", "§5", "it is asked again after it was added again")
+	if liar.Asked(requestHeaders) > asked {
+		n.Fail(peerThatLiesIsBanned, "it is asked again after it was added again")
 	}
 }
 
@@ -135,16 +142,16 @@ func blocksOnDisk(n *network) {
 		n.Confirmed(n.Pay(1, "shop", 500), 3)
 		n.failPower(mode)
 	}
-	if n.Counter("stopped nodes") > 0 {
-		n.Violate("a node keeps its chain on its disk", "§5", "a node can't read what it wrote")
+	if n.Counter(countStoppedNodes) > 0 {
+		n.Fail(nodeKeepsChainOnDisk, "a node can't read what it wrote")
 	}
 	n.Confirmed(old, 10)
 	if n.submit(2, old) {
-		n.Violate("each payment happens once", "§2", "%s accepts one of long ago", n.names[2])
+		n.Fail(eachPaymentHappensOnce, "%s accepts one of long ago", n.names[2])
 	}
 	n.checkMoney()
-	n.AtLeast("reorgs", 2)
-	n.AtLeast("parts read", 100)
+	n.AtLeast(countReorgs, 2)
+	n.AtLeast(countPartsRead, 100)
 }
 
 func fastMiners(n *network) {
@@ -153,7 +160,7 @@ func fastMiners(n *network) {
 	n.Sleep(expected * n.spacing())
 	n.Agree()
 	if got := n.Height(0); got < expected/4 || got > expected*5/2 {
-		n.Violate("chain growth", "§11", "%d blocks in the time for %d", got, expected)
+		n.Fail(chainGrowth, "%d blocks in the time for %d", got, expected)
 	}
 }
 
@@ -164,7 +171,7 @@ type seeker struct {
 }
 
 func (s seeker) ReadAt(file string, b []byte, offset int64) error {
-	s.net.Count("parts read")
+	s.net.Count(countPartsRead)
 	all, _ := s.Read(file)
 	if copy(b, all[min(int(offset), len(all)):]) < len(b) {
 		return io.ErrUnexpectedEOF

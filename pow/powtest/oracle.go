@@ -13,6 +13,44 @@ import (
 	"6.824/pow/ledger"
 )
 
+var (
+	minerOwnBlocksAreValid = checks.Add(sim.Check{
+		Name:  "a miner's own blocks are valid",
+		Kind:  contract.Safety,
+		Paper: "§5, step 3",
+	})
+	nodeFindsValidChainOnDisk = checks.Add(sim.Check{
+		Name:  "a node finds a valid chain on its disk",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
+	crashTakesNothingBack = checks.Add(sim.Check{
+		Name:  "a crash takes nothing back",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
+	reorgStartsAtTip = checks.Add(sim.Check{
+		Name:  "a reorganization disconnects blocks from the tip down",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
+	onlyValidBlocksAreOnChain = checks.Add(sim.Check{
+		Name:  "only valid blocks are on a chain",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
+	nodeKnowsTip = checks.Add(sim.Check{
+		Name:  "a node knows its tip",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
+	supplyStaysWithinSchedule = checks.Add(sim.Check{
+		Name:  "the supply stays within the schedule",
+		Kind:  contract.Safety,
+		Paper: "§6",
+	})
+)
+
 // oracle follows the chain of every full node, block by block. It validates with its own rules,
 // which are written a second time, in math/big and plain maps, so that it does not share a mistake
 // with what it checks. Nodes report each move, and the oracle sees the reports in the order of the
@@ -93,7 +131,7 @@ func (o *oracle) observer(p *sim.Process) func(pow.Event) {
 			hash := b.Hash()
 			m.Connected = append(m.Connected, hash)
 			if o.blocks[hash] == nil {
-				o.net.Count("blocks")
+				o.net.Count(countBlocks)
 			}
 			o.blocks[hash] = b
 		}
@@ -106,10 +144,10 @@ func (o *oracle) observer(p *sim.Process) func(pow.Event) {
 		o.mu.Unlock()
 		o.net.Count(m.Kind)
 		if e.Kind == pow.Failed { // "failed" counts calls, too
-			o.net.Count("stopped nodes")
+			o.net.Count(countStoppedNodes)
 		}
 		if len(m.Disconnected) > 0 {
-			o.net.Count("reorgs")
+			o.net.Count(countReorgs)
 		}
 		if e.Kind == pow.Started || e.Kind == pow.Moved || e.Kind == pow.Banned ||
 			e.Kind == pow.Mined {
@@ -131,7 +169,7 @@ func (o *oracle) check(e sim.Event, m move) {
 		ok = o.follow[e.Node] != nil && o.moved(e, m)
 	case pow.Mined:
 		if m.Err != "" {
-			o.violate(e, "a miner's own blocks are valid", "§5, step 3", contract.Verbatim(m.Err))
+			o.violate(e, minerOwnBlocksAreValid, contract.Verbatim(m.Err))
 		}
 	}
 	if ok {
@@ -147,17 +185,17 @@ func (o *oracle) started(e sim.Event, m move) (ok bool) {
 	before := o.follow[e.Node]
 	o.follow[e.Node] = f
 	if err := o.connect(f, m.Connected, e.At); !err.IsZero() {
-		o.violate(e, "a node finds a valid chain on its disk", "§5", err)
+		o.violate(e, nodeFindsValidChainOnDisk, err)
 		return false
 	}
 	if before != nil && f.tip().work.Cmp(before.most) < 0 {
-		o.violate(e, "a crash takes nothing back", "§5",
+		o.violate(e, crashTakesNothingBack,
 			contract.Say("it had a chain with work %v, and starts with work %v at height %d",
 				before.most, f.tip().work, m.Height))
 		return false
 	}
 	if before != nil && f.tip().work.Cmp(before.most) == 0 && f.tip().hash != before.tip().hash {
-		o.violate(e, "a tie stays with the block seen first", "§5",
+		o.violate(e, tieStaysWithBlockSeenFirst,
 			contract.Say("its tip was %v, and it starts with %v, which has the same work",
 				before.tip().hash, f.tip().hash))
 		return false
@@ -171,18 +209,18 @@ func (o *oracle) moved(e sim.Event, m move) (ok bool) {
 	before := f.tip().work
 	for _, hash := range m.Disconnected {
 		if f.tip().hash != hash {
-			o.violate(e, "a reorganization disconnects blocks from the tip down", "§5",
+			o.violate(e, reorgStartsAtTip,
 				contract.Say("it disconnects %v, but its tip was %v", hash, f.tip().hash))
 			return false
 		}
 		f.disconnect()
 	}
 	if err := o.connect(f, m.Connected, e.At); !err.IsZero() {
-		o.violate(e, "only valid blocks are on a chain", "§5", err)
+		o.violate(e, onlyValidBlocksAreOnChain, err)
 		return false
 	}
 	if f.tip().work.Cmp(before) <= 0 {
-		o.violate(e, "the tip moves to more work, and to nothing else", "§5",
+		o.violate(e, tipMovesToMoreWork,
 			contract.Say("from work %v to work %v at height %d", before, f.tip().work, m.Height))
 		return false
 	}
@@ -197,12 +235,12 @@ func (o *oracle) compare(e sim.Event, m move) {
 		f.most = tip.work
 	}
 	if tip.hash != m.Tip || len(f.chain)-1 != m.Height {
-		o.violate(e, "a node knows its tip", "§5",
+		o.violate(e, nodeKnowsTip,
 			contract.Say("it reports %v at height %d, but its moves lead to %v at height %d",
 				m.Tip, m.Height, tip.hash, len(f.chain)-1))
 	}
 	if f.total != m.Supply {
-		o.violate(e, "no money is made or lost", "§6",
+		o.violate(e, noMoneyIsMadeOrLost,
 			contract.Say("it counts %d in coins, but the blocks of its chain add up to %d",
 				m.Supply, f.total))
 	}
@@ -211,14 +249,14 @@ func (o *oracle) compare(e sim.Event, m move) {
 		schedule += o.subsidy(h)
 	}
 	if f.total > schedule {
-		o.violate(e, "the supply stays within the schedule", "§6",
+		o.violate(e, supplyStaysWithinSchedule,
 			contract.Say("%d at height %d, where the schedule allows %d", f.total, m.Height,
 				schedule))
 	}
 }
 
-func (o *oracle) violate(e sim.Event, check, paper string, text contract.Message) {
-	o.net.Violate(check, paper, "%s: %s", e.Node, text)
+func (o *oracle) violate(e sim.Event, check sim.Check, text contract.Message) {
+	o.net.Fail(check, "%s: %s", e.Node, text)
 }
 
 // connect appends blocks to a chain and returns why one of them is invalid, if one is.

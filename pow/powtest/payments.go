@@ -6,7 +6,32 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow/powtest/wire"
+)
+
+var (
+	honestPaymentIsAccepted = checks.Add(sim.Check{
+		Name:  "an honest payment is accepted",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
+	minerHasMoney = checks.Add(sim.Check{
+		Name:  "a miner has money",
+		Kind:  contract.Safety,
+		Paper: "§6",
+	})
+	oneDoubleSpendConfirms = checks.Add(sim.Check{
+		Name:  "of two payments of the same money exactly one confirms",
+		Kind:  contract.Safety,
+		Paper: "§2",
+	})
+	nodesAgreeOnDoubleSpend = checks.Add(sim.Check{
+		Name:  "all nodes confirm the same one of two conflicting payments",
+		Kind:  contract.Safety,
+		Paper: "§2",
+	})
 )
 
 // payments lists what must hold for money, in any ledger that has some.
@@ -80,11 +105,11 @@ func (n *network) Pay(i int, to string, amount int64) (p Payment) {
 		p = n.draft(i, to, amount)
 		return p != nil && n.submit(i, p)
 	}) {
-		n.Abort("an honest payment is accepted", "§5",
+		n.FailAndExit(honestPaymentIsAccepted,
 			"%s has made no payment of %d within %v, though it mines", n.names[i], amount,
 			n.settleBound())
 	}
-	n.Count("payments")
+	n.Count(countPayments)
 	return p
 }
 
@@ -109,12 +134,12 @@ func (n *network) confirmedAt(i int, p Payment, depth int) bool {
 func (n *network) Confirmed(p Payment, depth int) {
 	for i := range n.N {
 		if !n.confirmedAt(i, p, depth) {
-			n.Abort("an honest payment confirms", "§5",
+			n.FailAndExit(honestPaymentConfirms,
 				"a payment has not reached %d confirmations at %s within %v", depth, n.names[i],
 				n.settleBound())
 		}
 	}
-	n.Count("confirmed")
+	n.Count(countConfirmed)
 }
 
 // checkMoney waits until all nodes agree on a tip, and checks their accounts: each owns what
@@ -141,13 +166,13 @@ func (n *network) checkMoney() {
 		}) || len(before) == 0 || len(before) != len(after) {
 			continue // another node will answer
 		}
-		n.Count("balances")
+		n.Count(countBalances)
 		total := int64(0)
 		for _, account := range slices.Sorted(maps.Keys(owned)) {
 			got := owned[account]
 			total += got
 			if want := paid[account]; got != want && !slices.Contains(n.names, account) {
-				n.Violate("each payment happens once", "§2",
+				n.Fail(eachPaymentHappensOnce,
 					"at %s, the account %q owns %d; payments of %d have confirmed", n.names[i],
 					account, got, want)
 				return
@@ -155,14 +180,14 @@ func (n *network) checkMoney() {
 		}
 		if height := len(after) - 1; n.im.supply != nil &&
 			(total > n.im.supply(height) || (total < n.im.supply(height) && !n.strangers)) {
-			n.Violate("no money is made or lost", "§6",
+			n.Fail(noMoneyIsMadeOrLost,
 				"at %s and height %d, all accounts together own %d; blocks have paid %d",
 				n.names[i], height, total, n.im.supply(height))
 			return
 		}
 		n.checkBooks(i)
 	}
-	n.AtLeast("balances", 1)
+	n.AtLeast(countBalances, 1)
 }
 
 func payEachOther(n *network) {
@@ -186,7 +211,7 @@ func payEachOther(n *network) {
 	}
 	n.checkMoney()
 	n.checkHistory("shop", total)
-	n.AtLeast("confirmed", 20)
+	n.AtLeast(countConfirmed, 20)
 	if n.can(wireFormat) && n.N > 2 {
 		n.checkWallet()
 	}
@@ -211,7 +236,7 @@ func (n *network) drafts(i int, amount int64, payees ...string) []Payment {
 			}
 		}) && err == nil
 	}) {
-		n.Abort("a miner has money", "§6", "%s can't pay %d within %v", n.names[i], amount,
+		n.FailAndExit(minerHasMoney, "%s can't pay %d within %v", n.names[i], amount,
 			n.settleBound())
 	}
 	for k, to := range payees {
@@ -230,16 +255,15 @@ func (n *network) exactlyOne(a, b Payment) {
 		hasA := n.depth(i, a) > 0
 		hasB := n.depth(i, b) > 0
 		if hasA == hasB {
-			n.Violate("of two payments of the same money exactly one confirms", "§2",
+			n.Fail(oneDoubleSpendConfirms,
 				"at %s, both or none have: %t, %t", n.names[i], hasA, hasB)
 		}
 		if hasA != first {
-			n.Violate("all nodes confirm the same one of two conflicting payments", "§2",
-				"%s and %s differ", n.names[0], n.names[i])
+			n.Fail(nodesAgreeOnDoubleSpend, "%s and %s differ", n.names[0], n.names[i])
 		}
 	}
 	n.checkPools(a, b)
-	n.Count("decided")
+	n.Count(countDecided)
 }
 
 func doubleSpend(n *network) {
@@ -248,13 +272,13 @@ func doubleSpend(n *network) {
 	for k := range 4 {
 		a, b := n.rivals(k % n.N)
 		if inBoth := n.submit(1, a); n.submit(2, b) && inBoth {
-			n.Count("both accepted")
+			n.Count(countBothAccepted)
 		}
 		n.exactlyOne(a, b)
 	}
 	n.checkMoney()
-	n.AtLeast("decided", 4)
-	n.AtLeastInTen("both accepted", 2)
+	n.AtLeast(countDecided, 4)
+	n.AtLeastInTen(countBothAccepted, 2)
 }
 
 func returnAfterReorg(n *network) {
@@ -268,7 +292,7 @@ func returnAfterReorg(n *network) {
 	n.submit(0, a)
 	n.submit(2, b)
 	if !n.submit(2, alone) || !n.confirmedAt(2, alone, 1) {
-		n.Violate("an honest payment confirms", "§5", "it does not in the smaller half")
+		n.Fail(honestPaymentConfirms, "it does not in the smaller half")
 	}
 	// Wait until the other half is clearly ahead.
 	n.await(10*n.settleBound(), func() bool {
@@ -279,7 +303,7 @@ func returnAfterReorg(n *network) {
 	n.Confirmed(alone, 2)
 	n.exactlyOne(a, b)
 	n.checkMoney()
-	n.AtLeast("reorgs", 1)
+	n.AtLeast(countReorgs, 1)
 }
 
 // lostReward has node 3 find its only blocks on the losing side of a partition, and spend them.
@@ -292,7 +316,7 @@ func lostReward(n *network) {
 	n.Mining(true, 3)
 	p := n.Pay(3, "shop", 20)
 	if !n.confirmedAt(3, p, 1) {
-		n.Violate("an honest payment confirms", "§5", "it does not in the smaller half")
+		n.Fail(honestPaymentConfirms, "it does not in the smaller half")
 	}
 	n.Mining(false, 3) // so that it never earns the money again
 	n.await(10*n.settleBound(), func() bool { return n.Height(0) > n.Height(2)+2 })
@@ -300,7 +324,7 @@ func lostReward(n *network) {
 	n.Agree()
 	n.Grow(0, 10)
 	n.checkMoney()
-	n.AtLeast("reorgs", 1)
+	n.AtLeast(countReorgs, 1)
 }
 
 func replay(n *network) {
@@ -310,14 +334,14 @@ func replay(n *network) {
 	n.Confirmed(p, 2)
 	for i := range n.N {
 		if n.submit(i, p) {
-			n.Count("replays accepted")
+			n.Count(countReplaysAccepted)
 		} else {
-			n.Count("replays refused")
+			n.Count(countReplaysRefused)
 		}
 		n.Grow(0, 2)
 	}
 	n.checkMoney()
 	if n.can(Protocol) { // other nodes may accept it, as long as it has no effect
-		n.AtLeast("replays refused", int64(n.N))
+		n.AtLeast(countReplaysRefused, int64(n.N))
 	}
 }

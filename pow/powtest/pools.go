@@ -4,8 +4,38 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/ledger"
+)
+
+var (
+	historyAddsUpToBalance = checks.Add(sim.Check{
+		Name:  "the history adds up to the balance",
+		Kind:  contract.Safety,
+		Paper: "§2",
+	})
+	conflictsLeavePool = checks.Add(sim.Check{
+		Name:  "what conflicts with the chain leaves the pool",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
+	minerHasCoins = checks.Add(sim.Check{
+		Name:  "a miner has coins",
+		Kind:  contract.Safety,
+		Paper: "§6",
+	})
+	gossipReachesAll = checks.Add(sim.Check{
+		Name:  "all nodes hear of payments and blocks",
+		Kind:  contract.Liveness,
+		Paper: "§5, steps 1 and 4",
+	})
+	poolWithRoomAccepts = checks.Add(sim.Check{
+		Name:  "a payment is accepted when there is room",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
 )
 
 // pools lists how payments reach the pools of full nodes, and leave them.
@@ -35,7 +65,7 @@ func (n *network) checkHistory(account string, total int64) {
 				received += m.Received - m.Spent
 			}
 			if int64(received) != total {
-				n.Violate("the history adds up to the balance", "§2",
+				n.Fail(historyAddsUpToBalance,
 					"at %s, the history of %s adds up to %d; it was paid %d", n.names[i], account,
 					received, total)
 			}
@@ -52,8 +82,7 @@ func (n *network) checkPools(decided ...Payment) {
 		n.View(i, func(_ *ledger.Chain, p *ledger.Pool) {
 			for _, t := range decided {
 				if p.Get(t.(*ledger.Tx).ID()) != nil {
-					n.Violate("what conflicts with the chain leaves the pool", "§5",
-						"%s has kept it", n.names[i])
+					n.Fail(conflictsLeavePool, "%s has kept it", n.names[i])
 				}
 			}
 		})
@@ -87,7 +116,7 @@ func (n *network) drafted(i int, to ledger.Key, amount, fee ledger.Amount) *ledg
 		return err == nil
 	})
 	if err != nil {
-		n.Abort("a miner has coins", "§6", "%s: %v", n.names[i], err)
+		n.FailAndExit(minerHasCoins, "%s: %v", n.names[i], err)
 	}
 	return t
 }
@@ -95,7 +124,7 @@ func (n *network) drafted(i int, to ledger.Key, amount, fee ledger.Amount) *ledg
 // mustSubmit hands a valid transaction to a full node, which must accept it.
 func (n *network) mustSubmit(i int, t *ledger.Tx) {
 	if err := n.SubmitTx(i, t); err != nil {
-		n.Abort("a valid payment is accepted", "§5", "%s: %v", n.names[i], err)
+		n.FailAndExit(validPaymentIsAccepted, "%s: %v", n.names[i], err)
 	}
 }
 
@@ -146,8 +175,8 @@ func orphanPayments(n *network) {
 	for _, t := range chain {
 		n.Confirmed(t, 1)
 	}
-	n.AtLeast("puppet asked for txs", 4)
-	n.AtLeast("confirmed", 4)
+	n.AtLeast(requestTxs.counter(), 4)
+	n.AtLeast(countConfirmed, 4)
 }
 
 func rush(n *network) {
@@ -173,11 +202,11 @@ func rush(n *network) {
 		return missing == 0 && n.Height(1) >= n.Height(0)
 	}
 	if !n.Eventually(5*time.Second, told) {
-		n.Violate("all nodes hear of payments and blocks", "§5, steps 1 and 4",
+		n.Fail(gossipReachesAll,
 			"%s has not heard of %d payments of %d, and is at height %d of %d", n.names[1],
 			missing, len(rest), n.Height(1), n.Height(0))
 	}
-	n.AtLeast("moved", 16)
+	n.AtLeast(countMoved, 16)
 }
 
 func noRoom(n *network) {
@@ -205,10 +234,10 @@ func noRoom(n *network) {
 	n.Sleep(5 * time.Second)
 	peer.offer([]*ledger.Tx{last})
 	n.Sleep(5 * time.Second)
-	n.Add("refused for lack of room", int64(n.N-waiting()))
+	n.Add(countRefusedForLackOfRoom, int64(n.N-waiting()))
 	f := n.newForge(0)
 	if f.chain.Confirmations(first.ID()) == 0 { // an added fault has paused or reorganized the node
-		n.Abort("an honest payment confirms", "§5",
+		n.FailAndExit(honestPaymentConfirms,
 			"a payment has not reached %d confirmations at %s within %v", 1, n.names[0], n.Now())
 	}
 	f.add(f.block(f.chain.Tip(), nil, flood...))
@@ -217,8 +246,7 @@ func noRoom(n *network) {
 	n.Sleep(5 * time.Second)
 	peer.offer([]*ledger.Tx{last})
 	if !n.Eventually(5*time.Second, func() bool { return waiting() == n.N }) {
-		n.Violate("a payment is accepted when there is room", "§5", "%d nodes of %d have it",
-			waiting(), n.N)
+		n.Fail(poolWithRoomAccepts, "%d nodes of %d have it", waiting(), n.N)
 	}
-	n.AtLeast("refused for lack of room", int64(n.N))
+	n.AtLeast(countRefusedForLackOfRoom, int64(n.N))
 }

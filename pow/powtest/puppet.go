@@ -7,10 +7,37 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
+)
+
+// A requestKind says what a node asks a puppet for.
+type requestKind string
+
+const (
+	requestHeaders requestKind = "headers"
+	requestBlocks  requestKind = "blocks"
+	requestTxs     requestKind = "txs"
+)
+
+// counter names the counter of the requests of this kind that puppets have received.
+func (k requestKind) counter() string { return "puppet asked for " + string(k) }
+
+var (
+	honestNodeIsNeverBanned = checks.Add(sim.Check{
+		Name:           "an honest node is never banned",
+		Kind:           contract.Safety,
+		Paper:          "§5",
+		UnderAnyFaults: true,
+	})
+	truthfulPeerIsNotBanned = checks.Add(sim.Check{
+		Name:  "a peer that tells the truth is not banned",
+		Kind:  contract.Safety,
+		Paper: "§5",
+	})
 )
 
 // puppet is a peer that the scenario controls, honest or Byzantine. It speaks pow's protocol,
@@ -26,11 +53,11 @@ type puppet struct {
 	txs    map[consensus.Hash][]byte
 	echoes bool                                     // it passes on announcements as its own
 	mute   bool                                     // it never answers
-	deaf   func(what string, k int) bool            // selects the requests that it does not answer
+	deaf   func(what requestKind, k int) bool       // selects the requests that it does not answer
 	atOnce int                                      // the most blocks in an answer; 0: no limit
 	drip   time.Duration                            // how long it takes to send blocks
 	tricks func(*pow.GetHeadersArgs) ([]byte, bool) // overrides line if it returns true
-	asked  map[string]int
+	asked  map[requestKind]int
 	silent chan struct{} // closed when it is killed
 }
 
@@ -38,7 +65,8 @@ type puppet struct {
 // setup.Also.
 func (n *network) newPuppet(name string) *puppet {
 	l := &puppet{net: n, name: name, bodies: map[consensus.Hash][]byte{},
-		txs: map[consensus.Hash][]byte{}, asked: map[string]int{}, silent: make(chan struct{})}
+		txs: map[consensus.Hash][]byte{}, asked: map[requestKind]int{},
+		silent: make(chan struct{})}
 	n.AddMachine(name, func(p *sim.Process) func() {
 		for _, to := range n.names {
 			l.ends = append(l.ends, p.Dial(to))
@@ -51,19 +79,19 @@ func (n *network) newPuppet(name string) *puppet {
 }
 
 // count counts a request. It does not return if the puppet is not to answer.
-func (l *puppet) count(what string) {
+func (l *puppet) count(what requestKind) {
 	l.mu.Lock()
 	l.asked[what]++
 	mute := l.mute || (l.deaf != nil && l.deaf(what, l.asked[what]))
 	l.mu.Unlock()
-	l.net.Count("puppet asked for " + what)
+	l.net.Count(what.counter())
 	if mute {
 		<-l.silent
 	}
 }
 
-// Asked returns the number of requests for "headers", "blocks" or "txs".
-func (l *puppet) Asked(what string) int {
+// Asked returns the number of requests of a kind.
+func (l *puppet) Asked(what requestKind) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.asked[what]
@@ -83,7 +111,7 @@ func (l *puppet) Announce(args *pow.AnnounceArgs) {
 
 // GetHeaders is an RPC handler. It answers with the headers that follow the locator.
 func (l *puppet) GetHeaders(args *pow.GetHeadersArgs, reply *pow.HeadersReply) {
-	l.count("headers")
+	l.count(requestHeaders)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.tricks != nil {
@@ -105,14 +133,14 @@ func (l *puppet) GetHeaders(args *pow.GetHeadersArgs, reply *pow.HeadersReply) {
 
 // GetBlocks is an RPC handler.
 func (l *puppet) GetBlocks(args *pow.GetBlocksArgs, reply *pow.BlocksReply) {
-	l.count("blocks")
+	l.count(requestBlocks)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if drip := l.drip; drip > 0 {
 		l.mu.Unlock()
 		time.Sleep(drip)
 		l.mu.Lock()
-		l.net.Count("slow answers")
+		l.net.Count(countSlowAnswers)
 	}
 	for _, h := range args.Hashes {
 		if b, ok := l.bodies[h]; ok && (l.atOnce == 0 || len(reply.Blocks) < l.atOnce) {
@@ -123,7 +151,7 @@ func (l *puppet) GetBlocks(args *pow.GetBlocksArgs, reply *pow.BlocksReply) {
 
 // GetTxs is an RPC handler.
 func (l *puppet) GetTxs(args *pow.GetTxsArgs, reply *pow.TxsReply) {
-	l.count("txs")
+	l.count(requestTxs)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, id := range args.IDs {
@@ -191,8 +219,7 @@ func (n *network) bans(name string) int {
 // has banned an honest node.
 func (n *network) expectBans(name string, count int) {
 	if !n.Eventually(n.settleBound(), func() bool { return n.bans(name) >= count }) {
-		n.Violate("a peer that lies is banned", "§5", "%d nodes have banned %s, not %d",
-			n.bans(name), name, count)
+		n.Fail(peerThatLiesIsBanned, "%d nodes have banned %s, not %d", n.bans(name), name, count)
 	}
 	n.expectNoHonestBans()
 }
@@ -201,7 +228,7 @@ func (n *network) expectBans(name string, count int) {
 func (n *network) expectNoHonestBans() {
 	for _, name := range n.names {
 		if k := n.bans(name); k > 0 {
-			n.Violate("an honest node is never banned", "§5", "%d nodes have banned %s", k, name)
+			n.Fail(honestNodeIsNeverBanned, "%d nodes have banned %s", k, name)
 		}
 	}
 }
@@ -209,7 +236,6 @@ func (n *network) expectNoHonestBans() {
 // expectNoBans checks that no honest node has banned a puppet that told the truth.
 func (n *network) expectNoBans(name string) {
 	if k := n.bans(name); k > 0 {
-		n.Violate("a peer that tells the truth is not banned", "§5", "%d nodes have banned %s", k,
-			name)
+		n.Fail(truthfulPeerIsNotBanned, "%d nodes have banned %s", k, name)
 	}
 }

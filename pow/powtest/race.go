@@ -5,8 +5,33 @@ import (
 	"math"
 	"math/rand/v2"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow/consensus"
 	"6.824/pow/headers"
+)
+
+var (
+	raceWithTiesLost = checks.Add(sim.Check{
+		Name:  "a race with ties lost",
+		Kind:  contract.Safety,
+		Paper: "§11",
+	})
+	raceWithTiesWon = checks.Add(sim.Check{
+		Name:  "a race with ties won",
+		Kind:  contract.Safety,
+		Paper: "Rosenfeld, §3",
+	})
+	raceOnTreeOfHeaders = checks.Add(sim.Check{
+		Name:  "a race on a tree of headers",
+		Kind:  contract.Safety,
+		Paper: "§5, §11",
+	})
+	paperTableIsRight = checks.Add(sim.Check{
+		Name:  "the paper's table",
+		Kind:  contract.Safety,
+		Paper: "§11",
+	})
 )
 
 // strict returns the probability that an attacker with a share q of the hash power, who starts
@@ -204,13 +229,13 @@ func race(n *network) {
 	} {
 		if (v.strict > 0 && math.Abs(strict(v.q, v.z)-v.strict) > 6e-7) ||
 			math.Abs(Rosenfeld(v.q, v.z)-v.tied) > 6e-6 {
-			w.Violate("the closed form", "Rosenfeld", "q=%v z=%d: %.7f and %.7f, not %v and %v",
+			w.Fail(closedFormIsRight, "q=%v z=%d: %.7f and %.7f, not %v and %v",
 				v.q, v.z, strict(v.q, v.z), Rosenfeld(v.q, v.z), v.strict, v.tied)
 		}
 		const trials = 200_000
-		within(w, "a race with ties lost", "§11", races(r, v.q, v.z, 1, trials), trials,
+		within(w, raceWithTiesLost, races(r, v.q, v.z, 1, trials), trials,
 			strict(v.q, v.z))
-		within(w, "a race with ties won", "Rosenfeld, §3", races(r, v.q, v.z, 0, trials), trials,
+		within(w, raceWithTiesWon, races(r, v.q, v.z, 0, trials), trials,
 			Rosenfeld(v.q, v.z))
 	}
 	for _, v := range []struct {
@@ -224,7 +249,7 @@ func race(n *network) {
 				hits++
 			}
 		}
-		within(w, "a race on a tree of headers", "§5, §11", hits, trials, strict(v.q, v.z))
+		within(w, raceOnTreeOfHeaders, hits, trials, strict(v.q, v.z))
 
 		const drawn = 20_000 // as for TestAttacker
 		hits = 0
@@ -233,18 +258,18 @@ func race(n *network) {
 				hits++
 			}
 		}
-		within(w, "a race with ties lost", "§11", hits, drawn, strict(v.q, v.z))
+		within(w, raceWithTiesLost, hits, drawn, strict(v.q, v.z))
 	}
-	w.AtLeast("trials", 2_800_000)
+	w.AtLeast(countTrials, 2_800_000)
 }
 
 func nakamotoTable(n *network) {
 	w := n.World
 	for z, want := range []float64{1, .2045873, .0509779, .0131722, .0034552, .0009137, .0002428} {
 		if got := Nakamoto(.1, z); math.Abs(got-want) > 6e-8 {
-			w.Violate("the paper's table", "§11", "q=0.1 z=%d: %.7f, not %.7f", z, got, want)
+			w.Fail(paperTableIsRight, "q=0.1 z=%d: %.7f, not %.7f", z, got, want)
 		}
-		w.Count("rows")
+		w.Count(countRows)
 	}
-	w.AtLeast("rows", 7)
+	w.AtLeast(countRows, 7)
 }

@@ -4,7 +4,22 @@ import (
 	"math"
 	"math/rand/v2"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow/consensus"
+)
+
+var (
+	selfishThreshold = checks.Add(sim.Check{
+		Name:  "the threshold",
+		Kind:  contract.Safety,
+		Paper: "Eyal and Sirer, §4.4",
+	})
+	selfishMinerRevenue = checks.Add(sim.Check{
+		Name:  "a selfish miner's revenue",
+		Kind:  contract.Safety,
+		Paper: "Eyal and Sirer, equation 8",
+	})
 )
 
 // revenue returns a selfish miner's share of the blocks (Eyal and Sirer, equation 8). It has a
@@ -92,31 +107,29 @@ func selfishMining(n *network) {
 		{.5, .525581, .25}, {1, .567442, 0}} {
 		advanceClock(w)
 		if got := revenue(.4, v.g); math.Abs(got-v.at4) > 6e-7 {
-			w.Violate("the closed form", "Eyal and Sirer, equation 8", "α=0.4 γ=%v: %.7f", v.g,
-				got)
+			w.Fail(closedFormIsRight, "α=0.4 γ=%v: %.7f", v.g, got)
 		}
 		const e = 1e-3
 		if a := v.threshold; (a > 0 && revenue(a-e, v.g) >= a-e) || revenue(a+e, v.g) <= a+e {
-			w.Violate("the threshold", "Eyal and Sirer, §4.4",
-				"γ=%v: selfish mining does not begin to pay at α=%v", v.g, a)
+			w.Fail(selfishThreshold, "γ=%v: selfish mining does not begin to pay at α=%v", v.g, a)
 		}
 		r := w.Rand("selfish")
 		const runs, blocks = 20, 1500
 		share, sigma := mean(runs, func() float64 {
 			own, honest, found := selfish(r, .4, v.g, blocks)
 			if own+honest < found {
-				w.Violate("chain growth", "Garay, Kiayias and Leonardos, Theorem 13",
+				w.Fail(chainGrowth,
 					"honest miners found %d blocks, and the chain has %d", found, own+honest)
 			}
 			return float64(own) / float64(own+honest)
 		})
 		sigma += 1. / blocks
 		w.Logf("γ=%v: revenue %.4f ± %.4f; the formula says %.4f", v.g, share, sigma, v.at4)
-		w.Add("selfish blocks", runs*blocks)
+		w.Add(countSelfishBlocks, runs*blocks)
 		if math.Abs(share-v.at4) > 5*sigma {
-			w.Violate("a selfish miner's revenue", "Eyal and Sirer, equation 8",
+			w.Fail(selfishMinerRevenue,
 				"α=0.4 γ=%v: %.4f ± %.4f (1σ); the formula says %.6f", v.g, share, sigma, v.at4)
 		}
 	}
-	w.AtLeast("selfish blocks", 90_000)
+	w.AtLeast(countSelfishBlocks, 90_000)
 }

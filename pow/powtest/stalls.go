@@ -22,7 +22,7 @@ func stalls() []scenario {
 
 func stalled(n *network) {
 	const rounds, span = 6, 5 * time.Second
-	n.AtLeastInTen("moved", 500)
+	n.AtLeastInTen(countMoved, 500)
 	// At the usual spacing, hardly any block would arrive during a stall.
 	n.setup.Rate = 20 * float64(n.difficulty()) / n.spacing().Seconds()
 	n.Start()

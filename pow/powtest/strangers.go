@@ -3,10 +3,42 @@ package powtest
 import (
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
+)
+
+var (
+	blocksCannotBeWithheld = checks.Add(sim.Check{
+		Name:  "nobody can hold back blocks that others have",
+		Kind:  contract.Liveness,
+		Paper: "§5, step 4",
+	})
+	nobodyCanSilenceAnotherNode = checks.Add(sim.Check{
+		Name: "nobody can silence another node",
+		Kind: contract.Liveness,
+	})
+	blockReachesAllWhoLackIt = checks.Add(sim.Check{
+		Name:  "a block reaches all who lack it",
+		Kind:  contract.Liveness,
+		Paper: "§5, step 4",
+	})
+	orphanedPaymentsAreBounded = checks.Add(sim.Check{
+		Name: "orphaned payments are bounded",
+		Kind: contract.Space,
+	})
+	orphansAreRequestedOnce = checks.Add(sim.Check{
+		Name: "orphaned payments that wait are not requested again",
+		Kind: contract.Cost,
+	})
+	paymentRequestFailsOver = checks.Add(sim.Check{
+		Name:  "nodes request a payment from the next peer that has it",
+		Kind:  contract.Liveness,
+		Paper: "§5",
+	})
 )
 
 // strangers lists how liars try to come between honest nodes. These hear of each other's blocks
@@ -43,7 +75,7 @@ func strangers() []scenario {
 func heldBack(n *network) {
 	liar := n.newPuppet("liar")
 	peer := n.newPuppet("peer")
-	liar.deaf = func(what string, _ int) bool { return what == "blocks" }
+	liar.deaf = func(what requestKind, _ int) bool { return what == requestBlocks }
 	n.Start()
 	n.Sleep(time.Second)
 	const blocks = 40
@@ -63,13 +95,12 @@ func heldBack(n *network) {
 		}
 		n.Sleep(8 * time.Second)
 	}
-	n.Add("late blocks", int64(late))
+	n.Add(countLateBlocks, int64(late))
 	if late > blocks/2 {
-		n.Violate("nobody can hold back blocks that others have", "§5, step 4",
-			"%d blocks of %d were late", late, blocks)
+		n.Fail(blocksCannotBeWithheld, "%d blocks of %d were late", late, blocks)
 	}
-	n.AtLeast("late blocks", 1)
-	n.AtLeast("moved", 2*blocks)
+	n.AtLeast(countLateBlocks, 1)
+	n.AtLeast(countMoved, 2*blocks)
 }
 
 func silence(n *network) {
@@ -125,14 +156,14 @@ func silence(n *network) {
 		if informed {
 			late = 0
 		} else if late += step; late > 3*time.Second {
-			n.Violate("nobody can silence another node", "",
+			n.Fail(nobodyCanSilenceAnotherNode,
 				"for %v, %s has not heard of a block or payment that %s has", late, n.names[1],
 				n.names[0])
 			return
 		}
 	}
-	n.AtLeast("moved", 10)
-	n.AtLeast("payments", 7)
+	n.AtLeast(countMoved, 10)
+	n.AtLeast(countPayments, 7)
 }
 
 func falseWitness(n *network) {
@@ -150,12 +181,12 @@ func falseWitness(n *network) {
 		n.Sleep(3 * time.Second)
 		for i := range n.N {
 			if tip, _ := n.Tip(i); tip.Hash != b.Hash() {
-				n.Violate("a block reaches all who lack it", "§5, step 4",
+				n.Fail(blockReachesAllWhoLackIt,
 					"%s has not heard of block %d", n.names[i], f.chain.Height())
 			}
 		}
 	}
-	n.AtLeast("moved", 10)
+	n.AtLeast(countMoved, 10)
 }
 
 func orphanShare(n *network) {
@@ -178,21 +209,20 @@ func orphanShare(n *network) {
 	for i := range n.N {
 		s, _ := n.Status(i)
 		if s.Orphans > n.setup.Limits.Orphans {
-			n.Violate("orphaned payments are bounded", "", "%s holds %d of at most %d", n.names[i],
+			n.Fail(orphanedPaymentsAreBounded, "%s holds %d of at most %d", n.names[i],
 				s.Orphans, n.setup.Limits.Orphans)
 		}
 	}
-	asked := peer.Asked("txs")
+	asked := peer.Asked(requestTxs)
 	peer.offer([]*ledger.Tx{first})
 	n.Confirmed(first, 1)
 	for _, t := range rest {
 		n.Confirmed(t, 1)
 	}
-	if more := peer.Asked("txs") - asked; more > n.N {
-		n.Violate("orphaned payments that wait are not requested again", "",
-			"%d requests for one payment", more)
+	if more := peer.Asked(requestTxs) - asked; more > n.N {
+		n.Fail(orphansAreRequestedOnce, "%d requests for one payment", more)
 	}
-	n.AtLeast("confirmed", 4)
+	n.AtLeast(countConfirmed, 4)
 }
 
 func falseOffer(n *network) {
@@ -205,10 +235,9 @@ func falseOffer(n *network) {
 	liar.say(&pow.AnnounceArgs{From: "liar", Txs: []consensus.Hash{t.ID()}})
 	n.Sleep(100 * time.Millisecond)
 	peer.offer([]*ledger.Tx{t})
-	if !n.Eventually(10*time.Second, func() bool { return peer.Asked("txs") >= n.N }) {
-		n.Violate("nodes request a payment from the next peer that has it", "§5",
-			"%d nodes of %d have asked", peer.Asked("txs"), n.N)
+	if !n.Eventually(10*time.Second, func() bool { return peer.Asked(requestTxs) >= n.N }) {
+		n.Fail(paymentRequestFailsOver, "%d nodes of %d have asked", peer.Asked(requestTxs), n.N)
 	}
 	n.Confirmed(t, 1)
-	n.AtLeast("stalled", int64(n.N))
+	n.AtLeast(countStalled, int64(n.N))
 }

@@ -64,7 +64,10 @@ type Implementation[N Node] struct {
 // handle payments; opts declare the other abilities.
 func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("pow", abilitiesOf[N](), opts...)
-	s.Kinds, s.Span = kinds, loadSpan
+	s.Kinds = checks.Kinds()
+	// The empty name stands for each check that a scenario makes itself.
+	s.Kinds[contract.Scripted] = append(s.Kinds[contract.Scripted], "")
+	s.Span = loadSpan
 	// The scenarios of beyond mix all parts. The others run from the part that has their points.
 	s.Stages = []labtest.Stage{
 		{Name: "theft", Can: []labtest.Ability{Persistence, Retargeting, Payments, wireFormat}}}
@@ -136,46 +139,7 @@ func protocolScenarios() []scenario {
 	return powOnly
 }
 
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	// A pool dies with its node. That check runs on the node's goroutine, so "" does not cover it.
-	contract.Scripted: {"", "disconnected payments return to the pool"},
-	contract.Safety: {"no money is made or lost", "each payment happens once",
-		"balances follow from the chain", "confirmations follow from the chain",
-		"an honest node is never banned"},
-	contract.Liveness: {"honest nodes that can talk converge", "one chain remains",
-		"blocks reach all nodes", "nodes follow a peer that was behind and has caught up",
-		"a node catches up from any one honest peer", "a node downloads a chain to its end",
-		"a block reaches all who lack it", "chain growth",
-		"a block from the future is accepted when its time has come",
-		"an honest payment confirms", "a payment with a fee gets through a flood",
-		"all nodes hear of payments and blocks",
-		"nodes request a payment from the next peer that has it",
-		"nobody can silence another node", "nobody can hold back blocks that others have",
-		"a miner keeps to its hash rate",
-		"the chain overtakes a header without a body", "a valid chain with more work is accepted"},
-	contract.Cost: {"a refused payment is not requested again",
-		"an answer without news is not followed up",
-		"a flood does not cause a flood of requests",
-		"false announcements cause a bounded number of requests",
-		"a header without work is not worth a request",
-		"a chain with too little work is not requested for ever",
-		"orphaned payments that wait are not requested again"},
-	contract.Space: {"the pool is bounded", "a chain with too little work is not stored",
-		"only headers that have shown their work are stored", "orphaned headers are bounded",
-		"orphaned payments are bounded"},
-	contract.Setup: {"the network was split", "the scenario's own blocks are valid",
-		"the scenario's own ledger opens"},
-}
-
-// acts says what the checks judge. For most, that is the last change of a node's chain.
+// acts gives the checks without an act of their own the last change of a node's chain.
 var acts = map[string]sim.Act{
 	"": {Fields: []*regexp.Regexp{regexp.MustCompile(`(?i)chain|tip|blocks`)}},
-	"an honest payment confirms": {
-		Fields: []*regexp.Regexp{regexp.MustCompile(`(?i)pool|pending`)}},
-
-	"a miner keeps to its hash rate":              {},
-	"a draft follows from the chain and the pool": {Func: "Draft"},
-	"confirmations follow from the chain":         {Func: "Confirmations"},
-	"balances follow from the chain":              {Func: "Balance"},
 }

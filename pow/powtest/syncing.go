@@ -4,9 +4,28 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
+)
+
+var (
+	nodeDownloadsChainToEnd = checks.Add(sim.Check{
+		Name:  "a node downloads a chain to its end",
+		Kind:  contract.Liveness,
+		Paper: "§5, step 6",
+	})
+	caughtUpPeerIsFollowed = checks.Add(sim.Check{
+		Name:  "nodes follow a peer that was behind and has caught up",
+		Kind:  contract.Liveness,
+		Paper: "§5",
+	})
+	storedHeadersHaveWork = checks.Add(sim.Check{
+		Name: "only headers that have shown their work are stored",
+		Kind: contract.Space,
+	})
 )
 
 // syncing lists how a node gets a long chain from peers that are behind, slow, forgetful or
@@ -65,7 +84,7 @@ func (n *network) reaches(d time.Duration, height int, nodes ...int) {
 	}
 	for _, i := range nodes {
 		if h := n.Height(i); h != height {
-			n.Abort("a node downloads a chain to its end", "§5, step 6",
+			n.FailAndExit(nodeDownloadsChainToEnd,
 				"after %v %s is at height %d of %d", d, n.names[i], h, height)
 		}
 	}
@@ -83,20 +102,19 @@ func syncingPeer(n *network) {
 	// From now on, the peer has only 34 of the blocks. The locators' steps are wide there, so its
 	// answers contain many known headers.
 	peer.serve(line[:34]...)
-	before := peer.Asked("headers")
+	before := peer.Asked(requestHeaders)
 	n.Sleep(5 * time.Minute)
 	n.expectNoBans("peer")
-	n.Add("requests to a peer that is behind", int64(peer.Asked("headers")-before))
+	n.Add(countRequestsToPeerThatIsBehind, int64(peer.Asked(requestHeaders)-before))
 	// Then it has caught up and found a block.
 	next := f.grow(f.chain.Tip(), 1)
 	peer.serve(append(line, next...)...)
 	peer.announce(next[0])
 	if !n.Eventually(n.settleBound(),
 		func() bool { tip, _ := n.Tip(1); return tip.Hash == next[0].Hash() }) {
-		n.Violate("nodes follow a peer that was behind and has caught up", "§5",
-			"they don't accept its block")
+		n.Fail(caughtUpPeerIsFollowed, "they don't accept its block")
 	}
-	n.AtLeast("requests to a peer that is behind", 5)
+	n.AtLeast(countRequestsToPeerThatIsBehind, 5)
 }
 
 func longHalves(n *network) {
@@ -106,7 +124,7 @@ func longHalves(n *network) {
 	n.growApart(20)
 	n.Net().Heal()
 	n.Agree()
-	n.AtLeast("reorgs", 1)
+	n.AtLeast(countReorgs, 1)
 	n.Grow(0, 3)
 	n.Agree()
 }
@@ -120,11 +138,11 @@ func lostHeaders(n *network) {
 	line := f.grow(f.chain.Tree().Genesis(), 60)
 	peer.serve(line...)
 	peer.mu.Lock()
-	peer.deaf = func(what string, k int) bool { return what == "headers" && k%4 == 0 }
+	peer.deaf = func(what requestKind, k int) bool { return what == requestHeaders && k%4 == 0 }
 	peer.mu.Unlock()
 	peer.announce(line[59])
 	n.reaches(n.settleBound(), 60, 0)
-	n.AtLeast("stalled", 2)
+	n.AtLeast(countStalled, 2)
 	n.expectNoBans("peer")
 }
 
@@ -163,14 +181,14 @@ func bait(n *network) {
 	}
 	for i := range n.N {
 		if n.known(i) != before {
-			n.Violate("only headers that have shown their work are stored", "",
+			n.Fail(storedHeadersHaveWork,
 				"%s stores %d headers, and %d before", n.names[i], n.known(i), before)
 		}
 	}
 	l.mu.Lock()
-	n.Add("baits", int64(surveyed))
+	n.Add(countBaits, int64(surveyed))
 	l.mu.Unlock()
-	n.AtLeast("baits", 4)
+	n.AtLeast(countBaits, 4)
 }
 
 func partAnswers(n *network) {
@@ -182,7 +200,7 @@ func partAnswers(n *network) {
 	peer.serve(line...)
 	peer.announce(line[59])
 	n.reaches(time.Minute, 60, 0, 1)
-	n.AtLeast("puppet asked for blocks", 40)
+	n.AtLeast(requestBlocks.counter(), 40)
 	n.expectNoBans("peer")
 }
 
@@ -201,7 +219,7 @@ func slowDrip(n *network) {
 	peer.mu.Unlock()
 	n.nodes[2].Start()
 	n.reaches(40*time.Second, 300, 2)
-	n.AtLeast("slow answers", 1)
+	n.AtLeast(countSlowAnswers, 1)
 }
 
 // thinLink slows the network down until a full block takes three times as long as a call's
@@ -225,5 +243,5 @@ func thinLink(n *network) {
 		Bandwidth: n.Params.MaxBlockBytes / 15})
 	peer.announce(big)
 	n.reaches(3*time.Minute, f.chain.Height(), 0, 1)
-	n.AtLeast("stalled", 1)
+	n.AtLeast(countStalled, 1)
 }

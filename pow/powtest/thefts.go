@@ -2,22 +2,41 @@ package powtest
 
 import (
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow/powtest/wire"
+)
+
+var (
+	forgedSignatureIsRefused = checks.Add(sim.Check{
+		Name:  "a forged signature is refused",
+		Kind:  contract.Safety,
+		Paper: "§2",
+	})
+	wrongAmountIsRefused = checks.Add(sim.Check{
+		Name:  "a payment of a wrong amount is refused",
+		Kind:  contract.Safety,
+		Paper: "§2",
+	})
+	doubleSpendIsRefused = checks.Add(sim.Check{
+		Name:  "a coin that is spent twice is refused",
+		Kind:  contract.Safety,
+		Paper: "§2, §5",
+	})
 )
 
 // moneyLies lists the lies about payments.
 func moneyLies() []scenario {
 	return []scenario{
-		lying(lie{Check: "a forged signature is refused", Paper: "§2",
+		lying(lie{Check: forgedSignatureIsRefused,
 			what: contract.Say("a payment with a forged signature")},
 			forgedSignature, scenario{Name: "TestForgedSignature",
 				Doc: "a stranger pays with another's money, in a block and outside of one"}),
-		lying(lie{Check: "a payment of a wrong amount is refused", Paper: "§2",
+		lying(lie{Check: wrongAmountIsRefused,
 			what: contract.Say("a payment of too much, or of less than 1")},
 			overdraft, scenario{Name: "TestOverdraft",
 				Doc: "a stranger pays more than he owns, or less than 1, in a block and outside " +
 					"of one"}),
-		lying(lie{Check: "a coin that is spent twice is refused", Paper: "§2, §5",
+		lying(lie{Check: doubleSpendIsRefused,
 			what: contract.Say("one coin spent twice across a fork")},
 			spentTwice, scenario{Name: "TestSpentTwice",
 				Doc: "a fork has a payment beside its rival, or again, or spends what only the " +

@@ -5,7 +5,31 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+)
+
+var (
+	chainQuality = checks.Add(sim.Check{
+		Name:  "chain quality",
+		Kind:  contract.Safety,
+		Paper: "Theorem 16",
+	})
+	majorityLeavesNoQuality = checks.Add(sim.Check{
+		Name:  "a majority leaves no quality",
+		Kind:  contract.Safety,
+		Paper: "Theorem 16",
+	})
+	prefixOfDepthKIsUndone = checks.Add(sim.Check{
+		Name:  "a prefix of depth k is undone",
+		Kind:  contract.Safety,
+		Paper: "Theorem 15",
+	})
+	majorityUndoesAnyDepth = checks.Add(sim.Check{
+		Name:  "a majority undoes any depth",
+		Kind:  contract.Safety,
+		Paper: "§11",
+	})
 )
 
 // theory lists results of the literature that have formulas. Each is simulated, with package
@@ -39,14 +63,14 @@ func advanceClock(w *sim.World) { w.Sleep(time.Second) }
 
 // within checks the share of hits in n trials against a probability, with 5σ of the binomial
 // distribution.
-func within(w *sim.World, what, paper string, hits, n int, p float64) {
+func within(w *sim.World, check sim.Check, hits, n int, p float64) {
 	got := float64(hits) / float64(n)
 	sigma := math.Sqrt(p * (1 - p) / float64(n))
-	w.Logf("%s: %d of %d, %.6f; the formula says %.6f ± %.6f", what, hits, n, got, p, sigma)
-	w.Add("trials", int64(n))
+	w.Logf("%s: %d of %d, %.6f; the formula says %.6f ± %.6f", check.Name, hits, n, got, p, sigma)
+	w.Add(countTrials, int64(n))
 	advanceClock(w)
 	if math.Abs(got-p) > 5*sigma {
-		w.Violate(what, paper, "%d of %d trials, %.6f; the formula says %.6f ± %.6f (1σ)", hits, n,
+		w.Fail(check, "%d of %d trials, %.6f; the formula says %.6f ± %.6f (1σ)", hits, n,
 			got, p, sigma)
 	}
 }
@@ -103,13 +127,13 @@ func forksAgainstDelay(n *network) {
 		stale, sigma := mean(20, func() float64 { return staleFraction(r, d, blocks) })
 		want := d / (1 + d)
 		w.Logf("D/T=%v: %.5f ± %.5f; the formula says %.5f", d, stale, sigma, want)
-		w.Count("delays")
+		w.Count(countDelays)
 		if math.Abs(stale-want) > 5*sigma+1./blocks {
-			w.Violate("the stale rate follows from the delay", "Decker and Wattenhofer",
+			w.Fail(staleRateFollowsFromDelay,
 				"D/T=%v: %.5f ± %.5f (1σ); the formula says %.5f", d, stale, sigma, want)
 		}
 	}
-	w.AtLeast("delays", 5)
+	w.AtLeast(countDelays, 5)
 }
 
 func backbone(n *network) {
@@ -126,20 +150,19 @@ func backbone(n *network) {
 		w.Logf("α=%v: quality %.4f, at least %.4f; growth %d of %d", a, quality, bound, own+honest,
 			found)
 		if quality < bound-.02 {
-			w.Violate("chain quality", "Theorem 16",
+			w.Fail(chainQuality,
 				"α=%v: %.4f of the blocks are honest, the bound is %.4f", a, quality, bound)
 		}
 		if own+honest < found {
-			w.Violate("chain growth", "Theorem 13", "α=%v: %d blocks of %d", a, own+honest, found)
+			w.Fail(chainGrowth, "α=%v: %d blocks of %d", a, own+honest, found)
 		}
-		w.Count("qualities")
+		w.Count(countQualities)
 	}
 	if own, honest, _ := selfish(r, .6, 1, 20_000); float64(honest)/float64(own+honest) > .05 {
-		w.Violate("a majority leaves no quality", "Theorem 16", "%d of %d blocks are honest",
-			honest, own+honest)
+		w.Fail(majorityLeavesNoQuality, "%d of %d blocks are honest", honest, own+honest)
 	}
-	w.AtLeast("qualities", 3)
-	w.AtLeast("trials", 400_000)
+	w.AtLeast(countQualities, 3)
+	w.AtLeast(countTrials, 400_000)
 }
 
 // commonPrefix has a private chain try to undo k blocks.
@@ -149,9 +172,9 @@ func commonPrefix(w *sim.World, r *rand.Rand) {
 	for _, k := range []int{2, 6, 12, 24} {
 		advanceClock(w)
 		hits := races(r, .3, k, 1, trials)
-		within(w, "a prefix of depth k is undone", "Theorem 15", hits, trials, strict(.3, k))
+		within(w, prefixOfDepthKIsUndone, hits, trials, strict(.3, k))
 		if got := float64(hits) / trials; got > last/2 {
-			w.Violate("common prefix", "Theorem 15",
+			w.Fail(commonPrefixCheck,
 				"depth %d is undone with probability %.5f, half the depth with %.5f", k, got, last)
 		} else {
 			last = got
@@ -161,7 +184,7 @@ func commonPrefix(w *sim.World, r *rand.Rand) {
 	for _, k := range []int{6, 24} {
 		advanceClock(w)
 		if hits := races(r, .6, k, 1, 2000); hits < 1990 {
-			w.Violate("a majority undoes any depth", "§11", "%d of 2000 at depth %d", hits, k)
+			w.Fail(majorityUndoesAnyDepth, "%d of 2000 at depth %d", hits, k)
 		}
 	}
 }

@@ -7,6 +7,13 @@ import (
 	"6.824/pow/powtest/wire"
 )
 
+var draftMatchesChainAndPool = checks.Add(sim.Check{
+	Name:  "a draft follows from the chain and the pool",
+	Kind:  contract.Safety,
+	Paper: "§2",
+	Act:   &sim.Act{Func: "Draft"},
+})
+
 // checkWallet starts a network of wired nodes again with node 0 alone, which does not mine. Then
 // the suite knows the node's chain and its pool, and so what each method for payments must return.
 func (n *network) checkWallet() {
@@ -64,11 +71,10 @@ func (n *network) checkWallet() {
 // money is the node's balance less its payments that wait.
 func (l *liar) checkDraft(free int64, seq int) {
 	wrong := func(amount int64, how contract.Message) {
-		l.Breach(sim.Breach{Check: "a draft follows from the chain and the pool", Paper: "§2",
-			Server: l.names[0], What: contract.Say(
-				"%s has %d left after its payments that wait, and its next Seq is %d. "+
-					"Draft(%q, %d) %s",
-				l.names[0], free, seq, shop, amount, how)})
+		l.FailWith(draftMatchesChainAndPool, sim.Breach{Server: l.names[0], What: contract.Say(
+			"%s has %d left after its payments that wait, and its next Seq is %d. "+
+				"Draft(%q, %d) %s",
+			l.names[0], free, seq, shop, amount, how)})
 		l.FailNow()
 	}
 	if l.draft(0, shop, free+1) != nil {
@@ -88,7 +94,7 @@ func (l *liar) checkDraft(free int64, seq int) {
 
 // mustTake submits a payment that is new, and valid in the next block.
 func (l *liar) mustTake(i int, t wire.Tx) {
-	l.Require(l.submit(i, t), "a valid payment is accepted", "§5",
+	l.Assert(l.submit(i, t), validPaymentIsAccepted,
 		"%s does not take a valid payment of %d from %q to %q at once", l.names[i], t.Amount,
 		t.From, t.To)
 }
@@ -97,7 +103,7 @@ func (l *liar) mustTake(i int, t wire.Tx) {
 // payment has reached the node.
 func (l *liar) confirms(i int, t wire.Tx, how contract.Message) {
 	if !l.confirmedAt(i, t, 1) {
-		l.Breach(sim.Breach{Check: "an honest payment confirms", Paper: "§5", Server: l.names[i],
+		l.FailWith(honestPaymentConfirms, sim.Breach{Server: l.names[i],
 			What: contract.Say("%s has not confirmed a valid payment within "+
 				"%v. %s", l.names[i], l.settleBound(), how)})
 		l.FailNow()

@@ -11,6 +11,19 @@ import (
 	"6.824/pow/powtest/wire"
 )
 
+var (
+	eachBlockAddsWork = checks.Add(sim.Check{
+		Name:  "each block adds work",
+		Kind:  contract.Safety,
+		Paper: "§4",
+	})
+	hashIdentifiesBlock = checks.Add(sim.Check{
+		Name:  "a hash identifies a block",
+		Kind:  contract.Safety,
+		Paper: "§3",
+	})
+)
+
 // watched is what the suite remembers of the chains that nodes have shown.
 type watched struct {
 	genesis *Block
@@ -81,10 +94,10 @@ func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
 		if n.overtaken(i, asked[i], answers[k]) {
 			continue
 		}
-		if breach, ok := n.believesLighter(i, answers[k]); ok {
-			n.Breach(breach)
-		} else if check, paper, text := n.examine(i, processes[k], answers[k]); check != "" {
-			n.Breach(sim.Breach{Check: check, Paper: paper, Course: true, Server: n.names[i],
+		if check, breach, ok := n.believesLighter(i, answers[k]); ok {
+			n.FailWith(check, breach)
+		} else if check, text := n.examine(i, processes[k], answers[k]); check != nil {
+			n.FailWith(*check, sim.Breach{Course: true, Server: n.names[i],
 				What: contract.Say("%s: %s", n.names[i], text)})
 		}
 	}
@@ -102,9 +115,8 @@ func (n *network) overtaken(i int, whenAsked lastSeen, chain []Block) bool {
 }
 
 // examine checks what holds for every longest-chain ledger, and returns the rule that a chain
-// breaks, "" if there is none.
-func (n *network) examine(i int, p *sim.Process, chain []Block) (check, paper string,
-	text contract.Message) {
+// breaks and how, or nil if there is none.
+func (n *network) examine(i int, p *sim.Process, chain []Block) (*sim.Check, contract.Message) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	w := &n.watched
@@ -112,45 +124,45 @@ func (n *network) examine(i int, p *sim.Process, chain []Block) (check, paper st
 	last := w.nodes[i]
 	before := last.chain
 	if last.process == p && before[len(before)-1] == tip {
-		return "", "", text
+		return nil, contract.Message{}
 	}
 	w.nodes[i] = lastSeen{p, chain, last.changes + 1}
 	if w.genesis == nil {
 		w.genesis = &chain[0]
 	}
 	if *w.genesis != chain[0] {
-		return "all chains begin with one genesis block", "§3", contract.Say(
+		return &oneGenesisBlock, contract.Say(
 			"its chain begins with %x, another node's with %x", chain[0].Hash, w.genesis.Hash)
 	}
 	for h := 1; h < len(chain); h++ {
 		b := chain[h]
 		if b.Prev != chain[h-1].Hash {
-			return "each block names the one before", "§3", contract.Say(
+			return &eachBlockNamesOneBefore, contract.Say(
 				"the block at height %d names %x as its parent, which is %x", h, b.Prev,
 				chain[h-1].Hash)
 		}
 		if b.Work <= chain[h-1].Work {
-			return "each block adds work", "§4", contract.Say(
+			return &eachBlockAddsWork, contract.Say(
 				"the chain has work %d up to height %d, and %d up to height %d", chain[h-1].Work,
 				h-1, b.Work, h)
 		}
 		if other, known := w.blocks[b.Hash]; known && other != b {
-			return "a hash identifies a block", "§3", contract.Say(
+			return &hashIdentifiesBlock, contract.Say(
 				"block %x has parent %x and work %d here, and parent %x and work %d elsewhere",
 				b.Hash, b.Prev, b.Work, other.Prev, other.Work)
 		}
 		w.blocks[b.Hash] = b
 	}
 	if last.process != p {
-		return "", "", text
+		return nil, contract.Message{}
 	}
 	if old := before[len(before)-1]; tip.Work <= old.Work {
-		return "the tip moves to more work, and to nothing else", "§5", contract.Say(
+		return &tipMovesToMoreWork, contract.Say(
 			"it went from height %d with work %d to height %d with work %d", len(before)-1,
 			old.Work, len(chain)-1, tip.Work)
 	}
 	n.tellMove(p, before, chain)
-	return "", "", text
+	return nil, contract.Message{}
 }
 
 // tellMove counts a move that the node does not report, and shows it to those who look at the run.
@@ -162,9 +174,9 @@ func (n *network) tellMove(p *sim.Process, before, after []Block) {
 	for fork < min(len(before), len(after)) && before[fork].Hash == after[fork].Hash {
 		fork++
 	}
-	n.Count("moved")
+	n.Count(countMoved)
 	if fork < len(before) {
-		n.Count("reorgs")
+		n.Count(countReorgs)
 	}
 	if !p.Traced() {
 		return

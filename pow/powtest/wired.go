@@ -10,6 +10,51 @@ import (
 	"6.824/pow/powtest/wire"
 )
 
+var (
+	noBlockWithoutHashRate = checks.Add(sim.Check{
+		Name:  "a node without hash rate finds no block",
+		Kind:  contract.Safety,
+		Paper: "§4",
+	})
+	minedBlockNamesMiner = checks.Add(sim.Check{
+		Name:  "a mined block names its miner",
+		Kind:  contract.Safety,
+		Paper: "§6",
+	})
+	minedBlockHasRightHeight = checks.Add(sim.Check{
+		Name:  "a mined block has the right height",
+		Kind:  contract.Safety,
+		Paper: "§3",
+	})
+	minedDifficultyIsRight = checks.Add(sim.Check{
+		Name:  "a mined block has the right difficulty",
+		Kind:  contract.Safety,
+		Paper: "§4",
+	})
+	minedBlockHasProofOfWork = checks.Add(sim.Check{
+		Name:  "a mined block has its proof of work",
+		Kind:  contract.Safety,
+		Paper: "§4",
+	})
+	minedBlockHasRightReward = checks.Add(sim.Check{
+		Name:  "a mined block has the right reward",
+		Kind:  contract.Safety,
+		Paper: "§6",
+	})
+	minedPaymentsAreValid = checks.Add(sim.Check{
+		Name:  "a mined block has only valid payments",
+		Kind:  contract.Safety,
+		Paper: "§2",
+	})
+	balancesFollowFromChain = checks.Add(sim.Check{
+		Name:           "balances follow from the chain",
+		Kind:           contract.Safety,
+		Paper:          "§2",
+		UnderAnyFaults: true,
+		Act:            &sim.Act{Func: "Balance"},
+	})
+)
+
 // wired is a node that speaks the format of package wire.
 type wired interface {
 	Payer
@@ -76,7 +121,7 @@ func (n *network) auditNode(i int, chain []wire.Block) []Block {
 		return last.outline
 	}
 	if flaws, _ := n.audit(chain); flaws != nil {
-		n.Breach(n.blame(i, chain[flaws[0].height], flaws[0]))
+		n.FailWith(n.blame(i, chain[flaws[0].height], flaws[0]))
 		return nil
 	}
 	now := audited{slices.Clone(chain), outline(chain)}
@@ -101,70 +146,70 @@ func (n *network) auditMiner(i int, b wire.Block, hash Hash) bool {
 	switch {
 	case known:
 	case slices.Contains(n.names, b.Miner):
-		n.Breach(sim.Breach{Check: "a node without hash rate finds no block", Paper: "§4",
-			Server: b.Miner, What: contract.Say("the HashRate of %s is 0, but it is the Miner of "+
+		n.FailWith(noBlockWithoutHashRate, sim.Breach{Server: b.Miner,
+			What: contract.Say("the HashRate of %s is 0, but it is the Miner of "+
 				"block %d of the chain of %s", b.Miner, b.Height, n.names[i])})
 	default:
-		n.Breach(sim.Breach{Check: "a mined block names its miner", Paper: "§6",
-			Server: n.names[i], What: contract.Say("block %d of the chain of %s has the Miner "+
+		n.FailWith(minedBlockNamesMiner, sim.Breach{Server: n.names[i],
+			What: contract.Say("block %d of the chain of %s has the Miner "+
 				"%q, which is no node's Name", b.Height, n.names[i], b.Miner)})
 	}
 	return known
 }
 
 // ownBlockCheck returns the check that fails if a block that is no lie of the suite breaks a rule.
-func ownBlockCheck(broken rule) (check, paper string) {
+func ownBlockCheck(broken rule) sim.Check {
 	switch broken {
 	case genesisRule:
-		return "all chains begin with one genesis block", "§3"
+		return oneGenesisBlock
 	case parentRule:
-		return "each block names the one before", "§3"
+		return eachBlockNamesOneBefore
 	case heightRule:
-		return "a mined block has the right height", "§3"
+		return minedBlockHasRightHeight
 	case difficultyRule:
-		return "a mined block has the right difficulty", "§4"
+		return minedDifficultyIsRight
 	case workRule:
-		return "a mined block has its proof of work", "§4"
+		return minedBlockHasProofOfWork
 	case rewardRule:
-		return "a mined block has the right reward", "§6"
+		return minedBlockHasRightReward
 	}
-	return "a mined block has only valid payments", "§2"
+	return minedPaymentsAreValid
 }
 
 // blame describes the flaw of a block on a node's chain: the node has believed a lie, or a node
 // has made the block wrongly.
-func (n *network) blame(i int, b wire.Block, f flaw) sim.Breach {
+func (n *network) blame(i int, b wire.Block, f flaw) (sim.Check, sim.Breach) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if a := &n.audits; a.lies[b.Hash()] || a.falseTxs[f.tx] {
 		return a.lie.believed(n.names[i], contract.Say("Block %d of its chain is invalid: %s",
 			f.height, f.what))
 	}
-	check, paper := ownBlockCheck(f.rule)
-	breach := sim.Breach{Check: check, Paper: paper, Server: n.names[i]}
+	breach := sim.Breach{Server: n.names[i]}
 	breach.What = contract.Say("block %d of the chain of %s is invalid: %s", f.height, n.names[i],
 		f.what)
 	if b.Miner != n.names[i] && slices.Contains(n.names, b.Miner) {
 		breach.Server = b.Miner
 		breach.What = contract.Say("%s. Its miner is %s", breach.What, b.Miner)
 	}
-	return breach
+	return ownBlockCheck(f.rule), breach
 }
 
 // believesLighter reports whether a node has just left its chain for a lie with less work.
-func (n *network) believesLighter(i int, chain []Block) (_ sim.Breach, ok bool) {
+func (n *network) believesLighter(i int, chain []Block) (sim.Check, sim.Breach, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	a := &n.audits
 	before := n.watched.nodes[i].chain
 	tip := chain[len(chain)-1]
 	if !a.lies[tip.Hash] || !a.lie.lighter || before == nil {
-		return sim.Breach{}, false
+		return sim.Check{}, sim.Breach{}, false
 	}
 	old := before[len(before)-1]
-	return a.lie.believed(n.names[i], contract.Say(
+	check, breach := a.lie.believed(n.names[i], contract.Say(
 		"It went from height %d with work %d to height %d with work %d", len(before)-1, old.Work,
-		len(chain)-1, tip.Work)), tip.Work < old.Work
+		len(chain)-1, tip.Work))
+	return check, breach, tip.Work < old.Work
 }
 
 // atChain calls f with a wired node and its chain. It reports whether that chain is valid, and was
@@ -193,10 +238,9 @@ func (n *network) checkedDepth(i int, t wire.Tx) int {
 		return 0
 	}
 	if got != want {
-		n.Breach(sim.Breach{Check: "confirmations follow from the chain", Paper: "§11",
-			Server: n.names[i], What: contract.Say(
-				"%s says that the payment of %d from %q to %q has %d confirmations; its own "+
-					"chain gives %d", n.names[i], t.Amount, t.From, t.To, got, want)})
+		n.FailWith(confirmationsMatchChain, sim.Breach{Server: n.names[i], What: contract.Say(
+			"%s says that the payment of %d from %q to %q has %d confirmations; its own "+
+				"chain gives %d", n.names[i], t.Amount, t.From, t.To, got, want)})
 	}
 	return got
 }
@@ -225,10 +269,9 @@ func (n *network) checkBooks(i int, others ...string) {
 	_, want := n.audit(chain)
 	for _, account := range slices.Sorted(maps.Keys(owned)) {
 		if owned[account] != want.balance[account] {
-			n.Breach(sim.Breach{Check: "balances follow from the chain", Paper: "§2",
-				Server: n.names[i], What: contract.Say(
-					"%s says that %q owns %d; the %d blocks of its own chain give %d", n.names[i],
-					account, owned[account], len(chain)-1, want.balance[account])})
+			n.FailWith(balancesFollowFromChain, sim.Breach{Server: n.names[i], What: contract.Say(
+				"%s says that %q owns %d; the %d blocks of its own chain give %d", n.names[i],
+				account, owned[account], len(chain)-1, want.balance[account])})
 			return
 		}
 	}

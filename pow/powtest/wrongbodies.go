@@ -6,8 +6,26 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/ledger"
+)
+
+var (
+	idsPassForTransaction = checks.Add(sim.Check{
+		Name: "the ids pass for a transaction",
+		Kind: contract.Safety,
+	})
+	wrongBodyHasSameRoot = checks.Add(sim.Check{
+		Name:  "the wrong body has the same root",
+		Kind:  contract.Safety,
+		Paper: "§7",
+	})
+	wrongBodySparesHeader = checks.Add(sim.Check{
+		Name:  "a wrong body is not held against its header",
+		Kind:  contract.Safety,
+		Paper: "CVE-2012-2459",
+	})
 )
 
 // wrongBody is a way to make a wrong body for a valid header.
@@ -39,7 +57,7 @@ func (n *network) wrongKinds(payer *pow.Wallet, first *ledger.Tx, txs []*ledger.
 				right := b.Txs[1].ID()
 				t, err := ledger.DecodeTx(slices.Concat(left[:], right[:]))
 				if err != nil {
-					n.Violate("the ids pass for a transaction", "", "%v", err)
+					n.Fail(idsPassForTransaction, "%v", err)
 				}
 				b.Txs = []*ledger.Tx{t}
 			}},
@@ -80,7 +98,7 @@ func wrongBodies(n *network) {
 		kind.spoil(&wrong)
 		wrong.Seal()
 		if kind.txs != nil && wrong.Hash() != good.Hash() {
-			n.Violate("the wrong body has the same root", "§7", "%s: %v, not %v",
+			n.Fail(wrongBodyHasSameRoot, "%s: %v, not %v",
 				contract.Term(kind.name), wrong.Header.MerkleRoot, good.Header.MerkleRoot)
 		}
 		wrong.Header = good.Header
@@ -97,11 +115,11 @@ func wrongBodies(n *network) {
 			tip, ok := n.agreed(n.All())
 			return ok && tip.Hash == good.Hash()
 		}) {
-			n.Violate("a wrong body is not held against its header", "CVE-2012-2459",
+			n.Fail(wrongBodySparesHeader,
 				"after one with %s the honest body is not accepted", contract.Term(kind.name))
 			return
 		}
 	}
 	n.expectNoBans("peer")
-	n.AtLeast("moved", int64(4*n.N))
+	n.AtLeast(countMoved, int64(4*n.N))
 }

@@ -2,11 +2,67 @@ package rafttest
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/internal/property"
+)
+
+var (
+	indicesCountCommands = checks.Add(sim.Check{
+		Name:     "indices count commands",
+		Kind:     contract.Safety,
+		Paper:    "Raft extended, §5.3 and Figure 2",
+		Scripted: true,
+	})
+	noCommitmentWithoutMajority = checks.Add(sim.Check{
+		Name:  "no commitment without a majority",
+		Kind:  contract.Safety,
+		Paper: "Raft extended, §5.3",
+	})
+	commandsAreSentOnce = checks.Add(sim.Check{
+		Name:  "each command is sent to each server once",
+		Kind:  contract.Cost,
+		Paper: "the course's bound on bytes",
+		Act:   &sim.Act{Request: true},
+	})
+	leaderTakesCommands = checks.Add(sim.Check{
+		Name:  "a leader takes commands",
+		Kind:  contract.Liveness,
+		Paper: "Raft extended, §5.3",
+	})
+	acceptedCommandsCommit = checks.Add(sim.Check{
+		Name:  "every accepted command is committed",
+		Kind:  contract.Liveness,
+		Paper: "Raft extended, §5.3",
+		Act:   &sim.Act{Fields: []*regexp.Regexp{property.CommitField}},
+	})
+	termsHold = checks.Add(sim.Check{
+		Name:  "terms hold",
+		Kind:  contract.Cost,
+		Paper: "Raft extended, §5.2",
+	})
+	callsForElection = checks.Add(sim.Check{
+		Name:  "calls for an election",
+		Kind:  contract.Cost,
+		Paper: "the course's bound",
+		Act:   &sim.Act{Request: true},
+	})
+	callsWhileIdle = checks.Add(sim.Check{
+		Name:  "calls while idle",
+		Kind:  contract.Cost,
+		Paper: "the course's bound",
+		Act:   &sim.Act{Request: true},
+	})
+	callsForAgreement = checks.Add(sim.Check{
+		Name:  "calls for agreement",
+		Kind:  contract.Cost,
+		Paper: "the course's bound",
+		Act:   &sim.Act{Request: true},
+	})
 )
 
 // agreement returns the scenarios of the course's part 2B.
@@ -62,7 +118,7 @@ func agreement() []scenario {
 // expectIndex checks the index of a command.
 func (c *Cluster) expectIndex(got, want int) {
 	if got != want {
-		c.Violate("indices count commands", "Raft extended, §5.3 and Figure 2",
+		c.Fail(indicesCountCommands,
 			"A command got index %d, but it is command number %d of this log.", got, want)
 	}
 }
@@ -70,14 +126,14 @@ func (c *Cluster) expectIndex(got, want int) {
 // expectNobody checks that no server has applied index.
 func (c *Cluster) expectNobody(index int, why string) {
 	if n, command := c.Applied(index); n > 0 {
-		c.Violate("no commitment without a majority", "Raft extended, §5.3",
+		c.Fail(noCommitmentWithoutMajority,
 			"%d servers have applied %v at index %d, though %s.", n, command, index,
 			contract.Term(why))
 	}
 }
 
 func basicAgree(c *Cluster) {
-	c.AtLeast("agreed", 3)
+	c.AtLeast(countAgreed, 3)
 	for index := 1; index <= 3; index++ {
 		c.expectNobody(index, "no command has been proposed yet")
 		c.expectIndex(c.One(index*100, c.N, false), index)
@@ -85,7 +141,7 @@ func basicAgree(c *Cluster) {
 }
 
 func rpcBytes(c *Cluster) {
-	c.AtLeast("agreed", 11)
+	c.AtLeast(countAgreed, 11)
 	c.One(99, c.N, false)
 	before := c.Net().GetTotalBytes()
 	sent := 0
@@ -96,13 +152,13 @@ func rpcBytes(c *Cluster) {
 	}
 	took := c.Net().GetTotalBytes() - before
 	if bound := int64(c.N*sent + 50000); took > bound && !c.badLuck() {
-		c.Violate("each command is sent to each server once", "the course's bound on bytes",
+		c.Fail(commandsAreSentOnce,
 			"Commands of %d bytes took %d bytes on the network, more than %d.", sent, took, bound)
 	}
 }
 
 func followerFailure(c *Cluster) {
-	c.AtLeast("agreed", 3)
+	c.AtLeast(countAgreed, 3)
 	c.One(101, c.N, false)
 	first := c.Leader()
 	c.Disconnect((first + 1) % c.N)
@@ -114,7 +170,7 @@ func followerFailure(c *Cluster) {
 	c.Disconnect(c.Others(second)...)
 	index, _, ok := c.Start(second, 104)
 	if !ok {
-		c.Violate("a leader takes commands", "Raft extended, §5.3",
+		c.Fail(leaderTakesCommands,
 			"%s led a moment ago but rejects a command.", c.Servers[second])
 	}
 	c.expectIndex(index, 4)
@@ -123,8 +179,8 @@ func followerFailure(c *Cluster) {
 }
 
 func leaderFailure(c *Cluster) {
-	c.AtLeast("agreed", 3)
-	c.AtLeast("terms", 2)
+	c.AtLeast(countAgreed, 3)
+	c.AtLeast(countTerms, 2)
 	c.One(101, c.N, false)
 	c.Disconnect(c.Leader())
 	c.One(102, c.N-1, false)
@@ -140,7 +196,7 @@ func leaderFailure(c *Cluster) {
 }
 
 func failAgree(c *Cluster) {
-	c.AtLeast("agreed", 7)
+	c.AtLeast(countAgreed, 7)
 	c.One(101, c.N, false)
 	away := (c.Leader() + 1) % c.N
 	c.Disconnect(away)
@@ -157,15 +213,14 @@ func failAgree(c *Cluster) {
 }
 
 func failNoAgree(c *Cluster) {
-	c.AtLeast("agreed", 2)
+	c.AtLeast(countAgreed, 2)
 	c.One(10, c.N, false)
 	first := c.Leader()
 	away := []int{(first + 1) % c.N, (first + 2) % c.N, (first + 3) % c.N}
 	c.Disconnect(away...)
 	index, _, ok := c.Start(first, 20)
 	if !ok {
-		c.Violate("a leader takes commands", "Raft extended, §5.3",
-			"%s led a moment ago but rejects a command.", c.Servers[first])
+		c.Fail(leaderTakesCommands, "%s led a moment ago but rejects a command.", c.Servers[first])
 	}
 	c.expectIndex(index, 2)
 	c.Sleep(2 * c.electionPause())
@@ -175,7 +230,7 @@ func failNoAgree(c *Cluster) {
 	second := c.Leader() // if one of the three isolated servers leads, index 2 is lost
 	index, _, ok = c.Start(second, 30)
 	if !ok || index < 2 || index > 3 {
-		c.Violate("indices count commands", "Raft extended, §5.3",
+		c.Fail(indicesCountCommands,
 			"The command should have been accepted at index 2 or 3. Accepted: %v, index: %d.", ok,
 			index)
 	}
@@ -192,7 +247,7 @@ func (c *Cluster) together(n int, f func(c *Cluster, i int)) {
 }
 
 func concurrentStarts(c *Cluster) {
-	c.AtLeast("checked", 1)
+	c.AtLeast(countChecked, 1)
 	for range 5 {
 		leader := c.Leader()
 		_, term, ok := c.Start(leader, 1)
@@ -225,12 +280,12 @@ func concurrentStarts(c *Cluster) {
 		}
 		for i := range n {
 			if !slices.Contains(commands, any(100+i)) {
-				c.Violate("every accepted command is committed", "Raft extended, §5.3",
+				c.Fail(acceptedCommandsCommit,
 					"The leader accepted commands 100 to 104 in one term, but %v were applied "+
 						"at their indices %v.", commands, indices)
 			}
 		}
-		c.Count("checked")
+		c.Count(countChecked)
 		return
 	}
 	c.reportNoStableLeader()
@@ -238,18 +293,17 @@ func concurrentStarts(c *Cluster) {
 
 // reportNoStableLeader fails the run because no leader stayed long enough to take commands.
 func (c *Cluster) reportNoStableLeader() {
-	if c.Counter("started") == 0 {
-		c.Violate("agreement", "Raft extended, §5.3",
+	if c.Counter(countStarted) == 0 {
+		c.Fail(agreementIsReached,
 			"GetState says that a server leads, but its Start takes no command.")
 		return
 	}
-	c.Violate("terms hold", "Raft extended, §5.2",
-		"Nothing has failed, but the leader changed too often.")
+	c.Fail(termsHold, "Nothing has failed, but the leader changed too often.")
 }
 
 func rejoin(c *Cluster) {
-	c.AtLeast("agreed", 4)
-	c.AtLeast("terms", 2)
+	c.AtLeast(countAgreed, 4)
+	c.AtLeast(countTerms, 2)
 	c.One(101, c.N, true)
 	first := c.Leader()
 	c.Disconnect(first)
@@ -267,8 +321,8 @@ func rejoin(c *Cluster) {
 }
 
 func backup(c *Cluster) {
-	c.AtLeast("agreed", 102)
-	c.AtLeast("terms", 3)
+	c.AtLeast(countAgreed, 102)
+	c.AtLeast(countTerms, 3)
 	c.One(c.command(), c.N, true)
 
 	// A leader with one follower accepts entries that won't be committed.
@@ -315,12 +369,12 @@ func (c *Cluster) agreeOften(times, expected int) {
 }
 
 func countCalls(c *Cluster) {
-	c.AtLeast("checked", 1)
-	c.countElection(c.Violate)
+	c.AtLeast(countChecked, 1)
+	c.countElection(c.Fail)
 	if !c.countAgreement() {
 		c.reportNoStableLeader()
 	}
-	c.countIdle(c.Violate)
+	c.countIdle(c.Fail)
 }
 
 // allCalls returns the number of calls to all servers.
@@ -332,21 +386,19 @@ func (c *Cluster) allCalls() (n int) {
 }
 
 // countElection waits for the first leader, and checks the number of calls until then.
-func (c *Cluster) countElection(violate func(check, paper, format string, args ...any)) {
+func (c *Cluster) countElection(violate func(check sim.Check, format string, args ...any)) {
 	c.Leader()
 	if n := c.allCalls(); n < 1 || (n > 30 && !c.badLuck()) {
-		violate("calls for an election", "the course's bound",
-			"The first election took %d calls, not 1 to 30.", n)
+		violate(callsForElection, "The first election took %d calls, not 1 to 30.", n)
 	}
 }
 
 // countIdle checks the number of calls in the next second.
-func (c *Cluster) countIdle(violate func(check, paper, format string, args ...any)) {
+func (c *Cluster) countIdle(violate func(check sim.Check, format string, args ...any)) {
 	before := c.allCalls()
 	c.Sleep(time.Second)
 	if n := c.allCalls() - before; n > 3*20 {
-		violate("calls while idle", "the course's bound",
-			"An idle second took %d calls, more than %d.", n, 3*20)
+		violate(callsWhileIdle, "An idle second took %d calls, more than %d.", n, 3*20)
 	}
 }
 
@@ -378,7 +430,7 @@ tries:
 				continue tries
 			case command:
 			default:
-				c.Violate("State Machine Safety", "Raft extended, §5.4.3",
+				c.Fail(property.StateMachineSafety,
 					"Command %d got index %d, but %v was applied there in the same term.",
 					command, first+1+i, got)
 			}
@@ -389,11 +441,11 @@ tries:
 			}
 		}
 		if took := c.allCalls() - before; took > bound && !c.badLuck() {
-			c.Violate("calls for agreement", "the course's bound",
+			c.Fail(callsForAgreement,
 				"Agreement on %d commands that were proposed at once took %d calls, more than %d.",
 				n+1, took, bound)
 		}
-		c.Count("checked")
+		c.Count(countChecked)
 		return true
 	}
 	return false

@@ -4,7 +4,14 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 )
+
+var killEndsServer = checks.Add(sim.Check{
+	Name: "Kill ends a server",
+	Kind: contract.Safety,
+})
 
 // assignment says that the code follows the assignment of lab new, whose contract has rules that
 // the course leaves open. The test of such a module states it.
@@ -24,6 +31,6 @@ func (c *Cluster) expectSilenceAfterKill() {
 	before := c.Net().GetTotalCount()
 	c.Sleep(2 * c.electionPause())
 	if c.Net().GetTotalCount() > before {
-		c.Violate("Kill ends a server", "", "%v after Kill, the servers still make calls.", grace)
+		c.Fail(killEndsServer, "%v after Kill, the servers still make calls.", grace)
 	}
 }

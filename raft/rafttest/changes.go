@@ -5,8 +5,29 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
+)
+
+var (
+	changeLeavesQuorum = checks.Add(sim.Check{
+		Name:     "a change leaves a quorum",
+		Kind:     contract.Safety,
+		Paper:    "Ongaro's dissertation, §4.2.1",
+		Scripted: true,
+	})
+	removedServerLearnsOfIt = checks.Add(sim.Check{
+		Name:  "a removed server learns of it",
+		Kind:  contract.Liveness,
+		Paper: "Ongaro's dissertation, §4.2.3",
+	})
+	lostEntriesAreRepaired = checks.Add(sim.Check{
+		Name:  "a server that has lost entries is repaired or stops",
+		Kind:  contract.Liveness,
+		Paper: "Raft extended, §5.3",
+	})
 )
 
 // changes returns the scenarios in which an operator's change of members or disks goes wrong.
@@ -39,7 +60,7 @@ func changeWithoutQuorum(c *Cluster) {
 		c.Crash(dead)
 		c.change(raft.Members{Voters: []int{leader, dead}}, 10*time.Second)
 		if _, ok := c.try(c.command(), 1, true, c.agreementBound()); !ok {
-			c.Violate("a change leaves a quorum", "Ongaro's dissertation, §4.2.1",
+			c.Fail(changeLeavesQuorum,
 				"Nothing is committed since a change that needs %s, which was down.",
 				c.Servers[dead])
 		}
@@ -48,14 +69,14 @@ func changeWithoutQuorum(c *Cluster) {
 }
 
 func canceledChange(c *Cluster) {
-	c.AtLeast("changes canceled", 1)
+	c.AtLeast(countChangesCanceled, 1)
 	c.One(c.text(200_000), 3, true)
 	c.throttle(2000, 0, c.Leader(), 3)
 	if !c.change(raft.Members{Voters: c.All()}, time.Second) {
-		c.Count("changes canceled")
+		c.Count(countChangesCanceled)
 	}
 	if !c.change(raft.Members{Voters: []int{0, 1, 2}}, answerBound) {
-		c.Violate("a change ends", "Ongaro's dissertation, §4.2.1",
+		c.Fail(changeEnds,
 			"The context of a change has ended while %s was catching up, but the change can't be "+
 				"taken back.", c.Servers[3])
 	}
@@ -77,7 +98,7 @@ func removedServerLearns(c *Cluster) {
 		for _, i := range removed {
 			m, _ := c.service(i).rf.(interface{ Members() (raft.Members, int) }).Members()
 			if slices.Contains(m.Voters, i) || slices.Contains(m.Learners, i) {
-				c.Violate("a removed server learns of it", "Ongaro's dissertation, §4.2.3",
+				c.Fail(removedServerLearnsOfIt,
 					"%s still lists itself as a member, %v after its removal.", c.Servers[i],
 					c.electionBound())
 			}
@@ -86,17 +107,17 @@ func removedServerLearns(c *Cluster) {
 }
 
 func lostTail(c *Cluster) {
-	c.AtLeast("hit:olddisk", 2)
+	c.AtLeast(fault.HitCounter(fault.KindOldDisk), 2)
 	c.setMembers(raft.Members{Voters: []int{0, 1, 2}, Learners: []int{3}})
 	for _, i := range []int{3, c.Others(c.Leader(), 3)[0]} {
 		c.Sleep(time.Second)
-		c.Inject(fault.Fault{Kind: "backup", Nodes: c.Names(i)})
+		c.Inject(fault.Fault{Kind: fault.KindBackup, Nodes: c.Names(i)})
 		c.Sleep(time.Millisecond)
 		c.One(c.command(), 4, true) // no Raft survives the loss unless all others have the entry
 		c.Sleep(10 * time.Millisecond)
 		c.Crash(i)
-		c.checks.DiskExchanged(c.Servers[i], false)
-		c.Inject(fault.Fault{Kind: "olddisk", Nodes: c.Names(i)})
+		c.monitor.DiskExchanged(c.Servers[i], false)
+		c.Inject(fault.Fault{Kind: fault.KindOldDisk, Nodes: c.Names(i)})
 		c.Sleep(time.Millisecond)
 		c.Restart(i)
 		index := c.One(c.command(), 2, true)
@@ -104,7 +125,7 @@ func lostTail(c *Cluster) {
 		_, repaired := c.service(i).wait(index, 0, answerBound)
 		c.Sleep(time.Second)
 		if calls := c.Calls(i) - before; (!repaired && !c.service(i).failed()) || calls > 200 {
-			c.Violate("a server that has lost entries is repaired or stops", "Raft extended, §5.3",
+			c.Fail(lostEntriesAreRepaired,
 				"%s has lost the end of its log, and was called %d times since. Repaired: %t.",
 				c.Servers[i], calls, repaired)
 		}

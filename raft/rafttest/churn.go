@@ -6,6 +6,8 @@ import (
 
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+	"6.824/raft/internal/property"
 )
 
 // churn returns the last scenarios of the course's part 2C.
@@ -38,8 +40,8 @@ func churn() []scenario {
 }
 
 func unreliableAgree(c *Cluster) {
-	c.AtLeast("agreed", 245)
-	c.AtLeast("dropped", 20)
+	c.AtLeast(countAgreed, 245)
+	c.AtLeast(trace.KindDropped, 20)
 	const rounds, clients = 49, 4
 	others := sim.NewWorkload(c.World)
 	for round := range rounds {
@@ -56,9 +58,9 @@ func unreliableAgree(c *Cluster) {
 }
 
 func churnServers(c *Cluster) {
-	c.AtLeast("client saw its command", 5)
-	c.AtLeastInTen("crash", 10)
-	c.AtLeastInTen("terms", 12)
+	c.AtLeast(countClientSawCommand, 5)
+	c.AtLeastInTen(trace.KindCrash, 10)
+	c.AtLeastInTen(countTerms, 12)
 	stop := false
 	seen := make([][]int, 3)
 	rounds := 20
@@ -90,7 +92,7 @@ func churnServers(c *Cluster) {
 			}
 			if command := freshCommand(r, me+1, n); c.sawCommand(command) {
 				seen[me] = append(seen[me], command)
-				c.Count("client saw its command")
+				c.Count(countClientSawCommand)
 				c.Sleep(time.Duration(49+me*7) * time.Millisecond)
 			} else {
 				c.Sleep(time.Duration(79+me*17) * time.Millisecond)
@@ -110,7 +112,7 @@ func churnServers(c *Cluster) {
 	for me := range seen {
 		for _, command := range seen[me] {
 			if !survived[command] {
-				c.Violate("acknowledged entries survive", "Raft extended, §5.4.3",
+				c.Fail(property.AcknowledgedEntriesSurvive,
 					"Client %d saw its command %d applied, but it is not among the %d commands "+
 						"that all servers have agreed on.", me, command, last)
 			}
@@ -156,9 +158,9 @@ func (c *Cluster) sawCommand(command int) bool {
 
 func longChurn(c *Cluster) {
 	const span = 20 * time.Second
-	c.AtLeastInTen("crash", 100)
-	c.AtLeastInTen("operations", 700)
-	c.AtLeastInTen("terms", 16)
+	c.AtLeastInTen(trace.KindCrash, 100)
+	c.AtLeastInTen(sim.CountOperations, 700)
+	c.AtLeastInTen(countTerms, 16)
 	l := c.Load(Load{Clients: 2, Gap: 250 * time.Millisecond, Reads: 0.3})
 	c.World.Inject(fault.Churn(c.Rand("churn"), c.Names(), span))
 	c.Sleep(span)

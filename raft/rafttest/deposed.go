@@ -9,6 +9,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
+	"6.824/raft/internal/property"
 	"6.824/raft/internal/rules"
 	"6.824/raft/rafttest/names"
 )
@@ -28,7 +29,7 @@ const messageBound = 50 * time.Millisecond
 
 func commandAtDeposedLeader(c *Cluster) {
 	rounds := c.Size("rounds", 12)
-	c.AtLeast("deposed by a leader", int64(rounds/4))
+	c.AtLeast(countDeposedByLeader, int64(rounds/4))
 	b := c.learnBallot()
 	if b == nil {
 		return // the run is then reported as vacuous
@@ -47,8 +48,10 @@ func commandAtDeposedLeader(c *Cluster) {
 		c.One(c.command(), c.N, true)
 		later := c.termOf(leader) + 5
 		by := "candidate"
+		counter := countDeposedByCandidate
 		if round%2 == 0 {
 			by = "leader"
+			counter = countDeposedByLeader
 			heard.lead(c, later)
 		} else {
 			b.ask(c, leader, request{candidate: other, term: later, emptyLog: true})
@@ -56,10 +59,10 @@ func commandAtDeposedLeader(c *Cluster) {
 		if !c.until(messageBound, func() bool { return c.termOf(leader) >= later }) {
 			continue // a leader may ignore candidates
 		}
-		c.Count("deposed by a " + by)
+		c.Count(counter)
 		// To lead again, the deposed leader would have to enter an even later term.
 		if index, term, ok := c.Start(leader, c.command()); ok && term == later {
-			c.Abort("only a term's leader creates its entries", "Raft extended, §5.1 and §5.3",
+			c.FailAndExit(property.OnlyLeaderCreatesEntries,
 				"%s led an earlier term when it heard of term %d from another %s, and then took "+
 					"a command as entry %d of term %d. It must become a follower, and refuse. "+
 					"The leader of that term can have another entry there.",

@@ -5,9 +5,19 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+	"6.824/raft/internal/property"
 )
+
+var twoOfThreeServersGoOn = checks.Add(sim.Check{
+	Name:  "two of three servers go on",
+	Kind:  contract.Liveness,
+	Paper: "Raft extended, §5",
+})
 
 // disks returns the scenarios in which writes are lost, torn or fail.
 func disks() []scenario {
@@ -34,7 +44,7 @@ func disks() []scenario {
 			Paper: "§5.1, §7", Seeds: 3, Needs: []labtest.Ability{labtest.Machines, Background},
 			Setup: setup{Servers: 5, Snapshots: true, Pad: 200_000},
 			Run: func(c *Cluster) {
-				c.Inject(fault.Fault{Kind: "slowdisk", Nodes: c.Names(), Rate: 2 << 20})
+				c.Inject(fault.Fault{Kind: fault.KindSlowDisk, Nodes: c.Names(), Rate: 2 << 20})
 				powerFailures(c)
 			},
 		}, {
@@ -77,13 +87,14 @@ func (c *Cluster) anyCrash() disk.CrashMode {
 // crashAtWrite makes a server crash in the middle of its kth write from now. A k of 0 cancels the
 // crash.
 func (c *Cluster) crashAtWrite(i, k int, mode disk.CrashMode) {
-	c.NoteFault(k > 0, fault.Fault{Kind: "crashatwrite", Nodes: c.Names(i), N: k, Mode: mode})
+	c.NoteFault(k > 0,
+		fault.Fault{Kind: fault.KindCrashAtWrite, Nodes: c.Names(i), N: k, Mode: mode})
 	c.nodes[i].Disk().CrashAtWrite(k, mode)
 }
 
 func crashAtEveryWrite(c *Cluster) {
-	c.AtLeast("crashed in a write", 15)
-	c.AtLeast("operations", 30)
+	c.AtLeast(countCrashedInWrite, 15)
+	c.AtLeast(sim.CountOperations, 30)
 	l := c.Load(Load{Gap: 30 * time.Millisecond})
 	// Over all seeds, this hits every kind of write in every state.
 	for k := 1; k <= 8; k++ {
@@ -91,7 +102,7 @@ func crashAtEveryWrite(c *Cluster) {
 			node := c.nodes[i]
 			c.crashAtWrite(i, k, c.anyCrash())
 			if c.until(2*time.Second, func() bool { return !node.Up() }) {
-				c.Count("crashed in a write")
+				c.Count(countCrashedInWrite)
 			}
 			c.Sleep(time.Duration(c.rand.IntN(400)) * time.Millisecond)
 			c.crashAtWrite(i, 0, disk.Keep)
@@ -104,13 +115,13 @@ func crashAtEveryWrite(c *Cluster) {
 }
 
 func powerFailures(c *Cluster) {
-	c.AtLeast("crash", 25)
-	c.AtLeast("operations", 30)
+	c.AtLeast(trace.KindCrash, 25)
+	c.AtLeast(sim.CountOperations, 30)
 	l := c.Load(Load{Gap: 40 * time.Millisecond, Reads: 0.2})
 	for range 6 {
 		c.Leader()
 		c.Sleep(time.Duration(200+c.rand.IntN(300)) * time.Millisecond)
-		c.Inject(fault.Fault{Kind: "crash",
+		c.Inject(fault.Fault{Kind: fault.KindCrash,
 			For: time.Duration(1+c.rand.IntN(200)) * time.Millisecond, Nodes: c.Names(),
 			Mode: c.anyCrash()})
 		c.Sleep(250 * time.Millisecond)
@@ -122,8 +133,8 @@ func powerFailures(c *Cluster) {
 // votesAreOnDisk crashes servers in the middle of elections. A restart takes no time and messages
 // take some, so the other candidates of the same election ask the server again.
 func votesAreOnDisk(c *Cluster) {
-	c.AtLeast("crash", 8)
-	c.AtLeastInTen("terms", 40)
+	c.AtLeast(trace.KindCrash, 8)
+	c.AtLeastInTen(countTerms, 40)
 	for range 12 {
 		c.Disconnect(c.All()...)
 		c.Sleep(time.Duration(700+c.rand.IntN(600)) * time.Millisecond)
@@ -151,7 +162,7 @@ func votesAreOnDisk(c *Cluster) {
 // and crash in the middle of each write that this takes. If the new term is saved but not the new
 // vote, the old vote must not count in the new term.
 func crashWhileVoting(c *Cluster) {
-	c.AtLeast("crashed while voting", 3)
+	c.AtLeast(countCrashedWhileVoting, 3)
 	b := c.learnBallot()
 	if b == nil {
 		return // the run is then reported as vacuous
@@ -173,10 +184,10 @@ func crashWhileVoting(c *Cluster) {
 				c.crashAtWrite(voter, 0, disk.Keep)
 				break
 			}
-			c.Count("crashed while voting")
+			c.Count(countCrashedWhileVoting)
 			c.Restart(voter)
 			if b.ask(c, voter, request{candidate: one, term: term + 1, emptyLog: true}) {
-				c.Abort("only a complete log is elected", "Raft extended, §5.4.1",
+				c.FailAndExit(property.OnlyCompleteLogIsElected,
 					"%s crashed while it saved a vote for %s in term %d. Then it voted in that "+
 						"term for %s, whose log is empty, though a command is committed.",
 					c.Servers[voter], c.Servers[other], term+1, c.Servers[one])
@@ -188,7 +199,7 @@ func crashWhileVoting(c *Cluster) {
 }
 
 func leaderCrashesWriting(c *Cluster) {
-	c.AtLeast("crashed while it wrote", 5)
+	c.AtLeast(countCrashedWhileItWrote, 5)
 	for range 5 {
 		c.One(c.command(), c.N, true)
 		leader := c.Leader()
@@ -202,7 +213,7 @@ func leaderCrashesWriting(c *Cluster) {
 		}
 		c.Disconnect(lacks)
 		const long = 50 * time.Millisecond
-		slow := fault.Fault{Kind: "slowdisk", For: 10 * long, Nodes: c.Names(leader),
+		slow := fault.Fault{Kind: fault.KindSlowDisk, For: 10 * long, Nodes: c.Names(leader),
 			Latency: labrpc.Constant(long)}
 		c.Inject(slow)
 		c.One(c.command(), 2, true)
@@ -213,7 +224,7 @@ func leaderCrashesWriting(c *Cluster) {
 		c.Start(leader, c.command())
 		c.Sleep(long/2 + time.Duration(c.rand.Int64N(int64(long))))
 		c.Crash(leader)
-		c.Count("crashed while it wrote")
+		c.Count(countCrashedWhileItWrote)
 		c.Disconnect(has)
 		c.Connect(lacks)
 		c.Restart(leader)
@@ -224,26 +235,26 @@ func leaderCrashesWriting(c *Cluster) {
 }
 
 func deposedLeaderCrashes(c *Cluster) {
-	c.AtLeast("crashed after a pause", 4)
+	c.AtLeast(countCrashedAfterPause, 4)
 	for range 4 {
 		c.One(c.command(), c.N, true)
 		leader := c.Leader()
 		const slow = 50 * time.Millisecond
 		long := 2 * c.electionPause() // long enough for the others to elect a new leader
-		c.Inject(fault.Fault{Kind: "slowdisk", For: long + 2*slow, Nodes: c.Names(leader),
+		c.Inject(fault.Fault{Kind: fault.KindSlowDisk, For: long + 2*slow, Nodes: c.Names(leader),
 			Latency: labrpc.Constant(slow)})
-		c.Inject(fault.Fault{Kind: "pause", For: long, Nodes: c.Names(leader)})
+		c.Inject(fault.Fault{Kind: fault.KindPause, For: long, Nodes: c.Names(leader)})
 		c.Sleep(long + time.Duration(c.rand.Int64N(int64(slow))))
 		c.Crash(leader)
-		c.Count("crashed after a pause")
+		c.Count(countCrashedAfterPause)
 		c.Restart(leader)
 	}
 	c.Recover(c.electionBound())
 }
 
 func failingDisk(c *Cluster) {
-	c.AtLeast("fault:failwrites", 6)
-	c.AtLeast("operations", 60)
+	c.AtLeast(fault.BegunCounter(fault.KindFailWrites), 6)
+	c.AtLeast(sim.CountOperations, 60)
 	c.Leader()
 	fails := c.electionPause() + 200*time.Millisecond
 	l := c.Load(Load{Gap: 50 * time.Millisecond})
@@ -252,18 +263,18 @@ func failingDisk(c *Cluster) {
 		if round%2 == 0 {
 			target = c.Leader()
 		}
-		before := c.Counter("operations")
-		broken := fault.Fault{Kind: "failwrites", For: fails, Nodes: c.Names(target),
+		before := c.Counter(sim.CountOperations)
+		broken := fault.Fault{Kind: fault.KindFailWrites, For: fails, Nodes: c.Names(target),
 			N: 1 + c.rand.IntN(3)}
 		c.Inject(broken)
 		c.Sleep(broken.For)
-		if c.Counter("operations") == before { // the votes may have been split, even twice
+		if c.Counter(sim.CountOperations) == before { // the votes may have been split, even twice
 			broken.For = c.electionBound()
 			c.Inject(broken)
 			c.Sleep(broken.For)
 		}
-		if c.Counter("operations") == before {
-			c.Violate("two of three servers go on", "Raft extended, §5",
+		if c.Counter(sim.CountOperations) == before {
+			c.Fail(twoOfThreeServersGoOn,
 				"The disk of %s fails writes, and for %v no client had an answer. A server "+
 					"that can't write must fall silent, so that the others replace it.",
 				c.Servers[target], fails+broken.For)

@@ -1,6 +1,7 @@
 package rafttest
 
 import (
+	"regexp"
 	"runtime"
 	"strings"
 	"time"
@@ -11,7 +12,25 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
-	"6.824/raft/internal/rules"
+	"6.824/raft/internal/property"
+)
+
+var (
+	candidateFollowsLeader = checks.Add(sim.Check{
+		Name:  "a candidate follows the leader that it hears",
+		Kind:  contract.Liveness,
+		Paper: "Raft extended, §5.2",
+	})
+	isolatedLeaderStepsDown = checks.Add(sim.Check{
+		Name:  "a leader without a majority steps down",
+		Kind:  contract.Liveness,
+		Paper: "Ongaro's dissertation, §6.2",
+	})
+	clientsFindNewLeader = checks.Add(sim.Check{
+		Name:  "clients find the new leader",
+		Kind:  contract.Liveness,
+		Paper: "Ongaro's dissertation, §3.10",
+	})
 )
 
 // disturbances returns the scenarios in which one server could keep the healthy others from having
@@ -90,19 +109,19 @@ func (c *Cluster) expectTerm(leader, term int, why string) {
 		if ok {
 			successor = contract.Say("Now %s leads, in term %d.", c.Servers[now], t)
 		}
-		c.violate("no election without need", paper,
+		c.violate(noElectionWithoutNeed.Citing(paper),
 			"%s led in term %d and should still lead: %s. %s",
 			c.Servers[leader], term, contract.Term(why), successor)
 	}
 }
 
 func flappingLink(c *Cluster) {
-	c.AtLeast("hit:cut", 20)
-	c.AtLeast("asked for votes", 5)
+	c.AtLeast(fault.HitCounter(fault.KindCut), 20)
+	c.AtLeast(countAskedForVotes, 5)
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
 	deaf := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
-	c.onEvents("asked for votes", func(e sim.Event) bool {
+	c.onEvents(countAskedForVotes, func(e sim.Event) bool {
 		return e.Kind == trace.KindSent && e.Node == c.Servers[deaf] &&
 			strings.Contains(e.Method, "Vote")
 	})
@@ -112,7 +131,8 @@ func flappingLink(c *Cluster) {
 		if c.rand.IntN(2) == 0 {
 			from = []int{leader}
 		}
-		c.Inject(fault.Fault{Kind: "cut", For: long, From: c.Names(from...), To: c.Names(deaf)})
+		c.Inject(fault.Fault{Kind: fault.KindCut, For: long, From: c.Names(from...),
+			To: c.Names(deaf)})
 		c.Sleep(long + time.Duration(c.rand.IntN(400))*time.Millisecond)
 		c.One(c.command(), c.N-1, true)
 		c.expectTerm(leader, term,
@@ -122,7 +142,7 @@ func flappingLink(c *Cluster) {
 }
 
 func bridge(c *Cluster) {
-	c.AtLeast("hit:partition", 50)
+	c.AtLeast(fault.HitCounter(fault.KindPartition), 50)
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
 	for range 3 {
@@ -132,7 +152,7 @@ func bridge(c *Cluster) {
 				rest[0], rest[i] = rest[i], rest[0]
 			}
 		}
-		c.Inject(fault.Fault{Kind: "partition", For: 2 * time.Second,
+		c.Inject(fault.Fault{Kind: fault.KindPartition, For: 2 * time.Second,
 			Groups: [][]string{c.Names(rest[:2]...), c.Names(rest[2:4]...)}})
 		for range 4 {
 			c.Sleep(550 * time.Millisecond)
@@ -147,8 +167,8 @@ func bridge(c *Cluster) {
 // star cuts all links but the leader's. Only the leader can refuse votes, and only its appends can
 // end a candidacy.
 func star(c *Cluster) {
-	c.AtLeast("agreed in a star", 1)
-	c.AtLeast("hit:isolate", 6)
+	c.AtLeast(countAgreedInStar, 1)
+	c.AtLeast(fault.HitCounter(fault.KindIsolate), 6)
 	c.Leader()
 	// Only one of the servers can be elected, and others may stand before it several times.
 	bound := 2 * c.electionBound()
@@ -159,17 +179,17 @@ func star(c *Cluster) {
 		var s fault.Schedule
 		for i, a := range others {
 			for _, b := range others[i+1:] {
-				s = append(s, fault.Fault{Kind: "cut", For: long, From: c.Names(a),
-					To: c.Names(b)}, fault.Fault{Kind: "cut", For: long, From: c.Names(b),
+				s = append(s, fault.Fault{Kind: fault.KindCut, For: long, From: c.Names(a),
+					To: c.Names(b)}, fault.Fault{Kind: fault.KindCut, For: long, From: c.Names(b),
 					To: c.Names(a)})
 			}
 		}
 		lost := others[c.rand.IntN(len(others))]
 		began := c.Now()
-		c.Inject(append(s, fault.Fault{Kind: "isolate", For: c.electionPause(),
+		c.Inject(append(s, fault.Fault{Kind: fault.KindIsolate, For: c.electionPause(),
 			Nodes: c.Names(lost)})...)
 		c.Sleep(c.electionPause() + 100*time.Millisecond)
-		terms := c.checks.Terms()
+		terms := c.monitor.Terms()
 		_, ok := c.try(c.command(), c.N, true, bound)
 		excused := false
 		if !ok && !c.suite.Has(PreVotes) {
@@ -178,12 +198,12 @@ func star(c *Cluster) {
 			_, late, _ := c.LeaderNow()
 			_, ok = c.try(c.command(), c.N, true, c.electionPause())
 			_, term, leads := c.LeaderNow()
-			excused = c.checks.Terms() <= terms+1 && (!leads || term > late)
+			excused = c.monitor.Terms() <= terms+1 && (!leads || term > late)
 		}
 		if ok {
-			c.Count("agreed in a star")
+			c.Count(countAgreedInStar)
 		} else if !excused {
-			c.Violate("a candidate follows the leader that it hears", "Raft extended, §5.2",
+			c.Fail(candidateFollowsLeader,
 				"%s was isolated for %v. Since then all servers can reach the leader, %s, but "+
 					"not each other, and after %v not all of them have applied a new command.",
 				c.Servers[lost], c.electionPause(), c.Servers[leader], bound)
@@ -194,17 +214,17 @@ func star(c *Cluster) {
 }
 
 func deafLeader(c *Cluster) {
-	c.AtLeast("hit:cut", 20)
-	c.AtLeast("terms", 3)
+	c.AtLeast(fault.HitCounter(fault.KindCut), 20)
+	c.AtLeast(countTerms, 3)
 	for range 3 {
 		leader := c.Leader()
 		c.One(c.command(), c.N, true)
 		long := c.electionBound() + time.Second
-		c.Inject(fault.Fault{Kind: "cut", For: long,
+		c.Inject(fault.Fault{Kind: fault.KindCut, For: long,
 			From: c.Names(c.Others(leader)...), To: c.Names(leader)})
 		began := c.Now()
 		if _, ok := c.try(c.command(), c.N-1, true, c.electionBound()); !ok {
-			c.Violate("a leader without a majority steps down", "Ongaro's dissertation, §6.2",
+			c.Fail(isolatedLeaderStepsDown,
 				"%s gets no messages, so it can't commit anything, but its heartbeats keep the "+
 					"others from an election. After %v there is still no progress.",
 				c.Servers[leader],
@@ -216,17 +236,17 @@ func deafLeader(c *Cluster) {
 }
 
 func leaderWithoutMajority(c *Cluster) {
-	c.AtLeast("hit:partition", 10)
+	c.AtLeast(fault.HitCounter(fault.KindPartition), 10)
 	for range 3 {
 		c.One(c.command(), c.N, true)
 		leader := c.Leader()
 		friend := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
-		c.Inject(fault.Fault{Kind: "partition", For: 3 * c.electionPause(),
+		c.Inject(fault.Fault{Kind: fault.KindPartition, For: 3 * c.electionPause(),
 			Groups: [][]string{c.Names(leader, friend), c.Names(c.Others(leader, friend)...)}})
 		c.Sleep(2 * c.electionPause())
 		for _, s := range c.States() {
 			if s.server == leader && s.leads {
-				c.Violate("a leader without a majority steps down", "Ongaro's dissertation, §6.2",
+				c.Fail(isolatedLeaderStepsDown,
 					"%s has reached only one other server for %v "+
 						"and still believes that it leads.",
 					c.Servers[leader], 2*c.electionPause())
@@ -239,10 +259,10 @@ func leaderWithoutMajority(c *Cluster) {
 }
 
 func hopelessCandidate(c *Cluster) {
-	c.AtLeast("asked for votes", 4)
+	c.AtLeast(countAskedForVotes, 4)
 	c.One(c.command(), c.N, true)
 	stale := -1
-	c.onEvents("asked for votes", func(e sim.Event) bool {
+	c.onEvents(countAskedForVotes, func(e sim.Event) bool {
 		return stale >= 0 && e.Kind == trace.KindSent && e.Node == c.Servers[stale] &&
 			strings.Contains(e.Method, "Vote")
 	})
@@ -252,12 +272,13 @@ func hopelessCandidate(c *Cluster) {
 		stale = (leader + 1) % c.N
 		c.Disconnect(stale)
 		c.One(c.command(), c.N-1, true)
-		c.Inject(fault.Fault{Kind: "skew", For: c.electionBound(), Nodes: c.Names(stale), Pace: 3})
+		c.Inject(fault.Fault{Kind: fault.KindSkew, For: c.electionBound(), Nodes: c.Names(stale),
+			Pace: 3})
 		c.Crash(leader)
 		c.Connect(stale)
 		began := c.Now()
 		if _, ok := c.try(c.command(), 2, true, c.electionBound()); !ok {
-			c.Violate("a leader is elected", "Raft extended, §5.2 and §5.4.1",
+			c.Fail(property.LeaderIsElected,
 				"Only %s has a log that can win an election. %s keeps asking for votes and is "+
 					"refused. %s must not restart its election timer for that: only a granted "+
 					"vote restarts it.",
@@ -272,7 +293,7 @@ func hopelessCandidate(c *Cluster) {
 
 // refusedVotes isolates a server and keeps asking it for votes that it must refuse.
 func refusedVotes(c *Cluster) {
-	c.AtLeast("votes refused", 10)
+	c.AtLeast(countVotesRefused, 10)
 	b := c.learnBallot()
 	if b == nil {
 		return // the run is then reported as vacuous
@@ -297,22 +318,23 @@ func refusedVotes(c *Cluster) {
 		for began := c.Now(); c.Counter(stood) == before; c.Sleep(50 * time.Millisecond) {
 			other := request{candidate: candidate, term: c.termOf(i), emptyLog: true}
 			if !b.ask(c, i, other) {
-				c.Count("votes refused")
+				c.Count(countVotesRefused)
 			} else { // a server may repeat its vote without comparing logs again
 				candidate = (i + 2) % c.N
 			}
 			if c.Now() > began+bound {
-				c.Breach(sim.Breach{Check: "a leader is elected", Paper: "Raft extended, §5.2",
+				c.FailWith(property.LeaderIsElected, sim.Breach{
 					What: contract.Say("%s has heard of no leader for %v and has not stood for "+
 						"election. It was asked for its vote and refused, which must not "+
 						"restart its election timer.", c.Servers[i], bound),
 					Course: true, Server: c.Servers[i], Method: b.method,
-					Fields: rules.TimerFields})
+					Fields: []*regexp.Regexp{property.TimerField}})
 				runtime.Goexit()
 			}
 		}
 		if c.Lacks(contract.Persistence) { // otherwise TestTermSurvivesCrash does this
-			b.ask(c, i, request{candidate: candidate, term: c.termOf(i) + farAhead, emptyLog: true})
+			b.ask(c, i,
+				request{candidate: candidate, term: c.termOf(i) + farAhead, emptyLog: true})
 			c.learnFromReplies(i)
 			c.Connect(c.All()...)
 		} else {
@@ -334,7 +356,7 @@ func (c *Cluster) expectLeadersVotes(b *ballot) {
 		}
 	}
 	if granted > (c.N-1)/2 {
-		c.Abort("one vote per term", "Raft extended, §5.2",
+		c.FailAndExit(property.OneVotePerTerm,
 			"%s leads in term %d, and then %d of %d servers voted for another candidate in that "+
 				"term. One of them has voted twice: a vote is only forgotten "+
 				"when a new term begins.",
@@ -343,8 +365,8 @@ func (c *Cluster) expectLeadersVotes(b *ballot) {
 }
 
 func deposedLeadersAppends(c *Cluster) {
-	c.AtLeast("late messages", 10)
-	c.AtLeastInTen("late messages", 200)
+	c.AtLeast(countLateMessages, 10)
+	c.AtLeastInTen(countLateMessages, 200)
 	c.One(c.command(), c.N, true)
 	old := c.Leader()
 
@@ -377,7 +399,7 @@ func deposedLeadersAppends(c *Cluster) {
 	}
 	remove()
 	var crashed time.Duration
-	c.onEvents("late messages", func(e sim.Event) bool {
+	c.onEvents(countLateMessages, func(e sim.Event) bool {
 		return crashed > 0 && e.Kind == trace.KindDelivered && e.Node == c.Servers[old]
 	})
 
@@ -390,7 +412,7 @@ func deposedLeadersAppends(c *Cluster) {
 	crashed = c.Now()
 	c.Connect(old)
 	if _, ok := c.try(c.command(), c.N-2, true, 5*pause/2); !ok {
-		c.Violate("a leader is elected", "Raft extended, §5.1 and §5.2",
+		c.Fail(property.LeaderIsElected,
 			"The leader is dead, and three of five servers have elected no other within %v. A "+
 				"server must refuse what arrives from the leader of an earlier term, and must "+
 				"not restart its election timer for it.", 5*pause/2)
@@ -400,14 +422,14 @@ func deposedLeadersAppends(c *Cluster) {
 }
 
 func leaderWithoutClients(c *Cluster) {
-	c.AtLeast("operations", 30)
-	c.AtLeast("refused clients", 10)
+	c.AtLeast(sim.CountOperations, 30)
+	c.AtLeast(countRefusedClients, 10)
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
 	reachable := true
 	l := c.Load(Load{Reads: 0.5, Reach: func(server int) bool {
 		if server == leader && !reachable {
-			c.Count("refused clients")
+			c.Count(countRefusedClients)
 			return false
 		}
 		return true
@@ -418,10 +440,10 @@ func leaderWithoutClients(c *Cluster) {
 	c.expectTerm(leader, term, "the other servers can reach it, though clients can't")
 	if c.suite.Has(Transfers) { // what an operator would do
 		c.transfer(leader, (leader+1)%c.N)
-		before := c.Counter("operations")
+		before := c.Counter(sim.CountOperations)
 		c.Sleep(c.electionPause())
-		if c.Counter("operations") == before {
-			c.Violate("clients find the new leader", "Ongaro's dissertation, §3.10",
+		if c.Counter(sim.CountOperations) == before {
+			c.Fail(clientsFindNewLeader,
 				"Leadership was transferred to a server that clients can reach, and for %v none "+
 					"had an answer.", c.electionPause())
 		}

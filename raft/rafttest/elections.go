@@ -4,7 +4,14 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 )
+
+var termsCountFrom1 = checks.Add(sim.Check{
+	Name:  "terms count from 1",
+	Kind:  contract.Safety,
+	Paper: "Raft extended, §5.1 and Figure 2",
+})
 
 // elections returns the scenarios of the course's part 2A.
 func elections() []scenario {
@@ -28,24 +35,23 @@ func elections() []scenario {
 }
 
 func initialElection(c *Cluster) {
-	c.AtLeast("terms", 1)
+	c.AtLeast(countTerms, 1)
 	if c.Lacks(contract.Log) { // the course counts calls only in its next part
-		c.countElection(c.ViolateBeyond)
+		c.countElection(c.FailBeyond)
 	}
 	c.Leader()
 	c.Sleep(300 * time.Millisecond) // for elections that were just about to begin
 	if c.Lacks(contract.Log) {
-		c.countIdle(c.ViolateBeyond)
+		c.countIdle(c.FailBeyond)
 	}
 	leader := c.Leader()
 	term := c.Term()
 	if term < c.firstTerm() {
-		c.Violate("terms count from 1", "Raft extended, §5.1 and Figure 2",
-			"A leader was elected in term %d.", term)
+		c.Fail(termsCountFrom1, "A leader was elected in term %d.", term)
 	}
 	c.Sleep(2 * c.electionPause())
 	if c.Term() != term || c.Leader() != leader {
-		c.violate("no election without need", "Raft extended, §5.2",
+		c.violate(noElectionWithoutNeed,
 			"Nothing has failed, but the leader has changed or the term went from %d to %d. "+
 				"Heartbeats must prevent elections, and a candidate must "+
 				"follow a leader of its term.", term, c.Term())
@@ -53,7 +59,7 @@ func initialElection(c *Cluster) {
 }
 
 func reElection(c *Cluster) {
-	c.AtLeast("terms", 2)
+	c.AtLeast(countTerms, 2)
 	first := c.Leader()
 	c.Disconnect(first)
 	c.Leader()
@@ -75,7 +81,7 @@ func reElection(c *Cluster) {
 }
 
 func manyElections(c *Cluster) {
-	c.AtLeastInTen("terms", 20)
+	c.AtLeastInTen(countTerms, 20)
 	c.Leader()
 	for range 10 {
 		away := c.rand.Perm(c.N)[:3]

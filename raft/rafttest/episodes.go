@@ -138,8 +138,8 @@ func (c *Cluster) succession(server int, deadline time.Duration) {
 // the same term, and their requests arrive at once, mixed with those of the old leader.
 func (c *Cluster) rivals(server int, deadline time.Duration) {
 	long := c.electionPause()/4 + c.upTo(c.electionPause()/2)
-	c.Inject(fault.Fault{At: 1, For: long, Kind: "hold", Nodes: c.Names()})
-	c.Count("rivals")
+	c.Inject(fault.Fault{At: 1, For: long, Kind: fault.KindHold, Nodes: c.Names()})
+	c.Count(countRivals)
 	c.burst(server, deadline)
 	c.sleepUntil(deadline, long)
 }
@@ -156,7 +156,7 @@ func (c *Cluster) bridge(server int, deadline time.Duration) {
 	long := c.electionPause()
 	c.rand.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
 	half := len(others) / 2
-	c.Inject(fault.Fault{At: 1, For: long, Kind: "partition",
+	c.Inject(fault.Fault{At: 1, For: long, Kind: fault.KindPartition,
 		Groups: [][]string{others[:half], others[half:]}})
 	c.sleepUntil(deadline, c.upTo(long))
 }
@@ -165,16 +165,18 @@ func (c *Cluster) bridge(server int, deadline time.Duration) {
 func (c *Cluster) straggler(server int, _ time.Duration) {
 	ends := [][]string{c.Names(server), c.Names(c.another(server))}
 	way := c.rand.IntN(2)
-	c.Inject(fault.Fault{At: 1, For: c.lateness(), Kind: "hold", From: ends[way], To: ends[1-way]})
-	c.Count("stragglers")
+	c.Inject(fault.Fault{At: 1, For: c.lateness(), Kind: fault.KindHold, From: ends[way],
+		To: ends[1-way]})
+	c.Count(countStragglers)
 }
 
 // echoes duplicates some of a server's next messages, and delays some by up to several election
 // timeouts.
 func (c *Cluster) echoes(server int, _ time.Duration) {
 	late := labrpc.Uniform(time.Millisecond, c.lateness())
-	c.Inject(fault.Fault{At: 1, For: c.electionPause() / 2, Kind: "link", Nodes: c.Names(server),
-		Link: &labrpc.Conditions{Duplicate: 0.5, Reorder: 0.3, ReorderBy: late}})
+	c.Inject(fault.Fault{At: 1, For: c.electionPause() / 2, Kind: fault.KindLink,
+		Nodes: c.Names(server),
+		Link:  &labrpc.Conditions{Duplicate: 0.5, Reorder: 0.3, ReorderBy: late}})
 }
 
 // restartOther restarts another server than the one that the episodes are about.

@@ -67,8 +67,8 @@ func installs() []scenario {
 func isInstall(method string) bool { return strings.Contains(strings.ToLower(method), "snap") }
 
 func crashDuringInstall(c *Cluster, leaderToo bool) {
-	c.AtLeast("crashed in an install", 3)
-	c.AtLeastInTen("snapshots installed", 10)
+	c.AtLeast(countCrashedInInstall, 3)
+	c.AtLeastInTen(countSnapshotsInstalled, 10)
 	// Crash the target at the given step of the next install: the delivery or the reply of one of
 	// its messages. Their number depends on the implementation, so the first install is only
 	// counted.
@@ -83,8 +83,8 @@ func crashDuringInstall(c *Cluster, leaderToo bool) {
 		}
 		steps--
 		if steps < 0 {
-			c.Count("crashed in an install")
-			c.Inject(fault.Fault{Kind: "crash", For: 300 * time.Millisecond,
+			c.Count(countCrashedInInstall)
+			c.Inject(fault.Fault{Kind: fault.KindCrash, For: 300 * time.Millisecond,
 				Nodes: c.Names(target), Mode: disk.Torn})
 		}
 	})
@@ -120,7 +120,7 @@ func crashDuringInstall(c *Cluster, leaderToo bool) {
 }
 
 func snapshotAfterRestart(c *Cluster) {
-	c.AtLeast("snapshots installed", 2)
+	c.AtLeast(countSnapshotsInstalled, 2)
 	c.One(c.command(), c.N, true)
 	for range 3 {
 		away := (c.Leader() + 1) % c.N
@@ -136,8 +136,8 @@ func snapshotAfterRestart(c *Cluster) {
 }
 
 func lateSnapshots(c *Cluster) {
-	c.AtLeastInTen("late snapshots", 30)
-	c.AtLeastInTen("snapshots installed", 20)
+	c.AtLeastInTen(countLateSnapshots, 30)
+	c.AtLeastInTen(countSnapshotsInstalled, 20)
 	r := c.Rand("late")
 	c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		if !isInstall(m.Method) || m.Reply {
@@ -146,14 +146,15 @@ func lateSnapshots(c *Cluster) {
 		v.Duplicates = r.IntN(2)
 		if r.IntN(2) == 0 {
 			v.Delay = time.Duration(r.IntN(2500)) * time.Millisecond
-			c.Count("late snapshots")
+			c.Count(countLateSnapshots)
 		}
 		return v
 	})
 	l := c.Load(Load{Gap: 30 * time.Millisecond})
 	for range c.Rounds(10) {
 		away := c.rand.IntN(c.N)
-		c.Inject(fault.Fault{Kind: "isolate", For: 500 * time.Millisecond, Nodes: c.Names(away)})
+		c.Inject(fault.Fault{Kind: fault.KindIsolate, For: 500 * time.Millisecond,
+			Nodes: c.Names(away)})
 		c.Sleep(time.Duration(600+c.rand.IntN(400)) * time.Millisecond)
 	}
 	l.Stop()
@@ -162,7 +163,7 @@ func lateSnapshots(c *Cluster) {
 }
 
 func snapshotOverConflicts(c *Cluster) {
-	c.AtLeast("snapshots installed", 2)
+	c.AtLeast(countSnapshotsInstalled, 2)
 	c.One(c.command(), c.N, true)
 	for range 4 {
 		// The old leader's uncommitted entries may be more or fewer than what the others commit.
@@ -177,7 +178,7 @@ func snapshotOverConflicts(c *Cluster) {
 }
 
 func snapshotWhileApplying(c *Cluster) {
-	c.AtLeastInTen("snapshots installed", 10)
+	c.AtLeastInTen(countSnapshotsInstalled, 10)
 	for round := range c.Rounds(4) {
 		c.One(c.command(), c.N, true)
 		leader := c.Leader()
@@ -206,9 +207,9 @@ func snapshotWhileApplying(c *Cluster) {
 // snapshotBehindLog sends a follower a snapshot that is late: by then, the leader has committed
 // later entries with the follower's help. Then the leader dies, and only the follower has them.
 func snapshotBehindLog(c *Cluster) {
-	c.AtLeast("commits concealed", 4)
+	c.AtLeast(countCommitsConcealed, 4)
 	if !c.suite.Has(FlowControl) { // with it, a leader may keep entries for such a follower
-		c.AtLeastInTen("delivered again", 20)
+		c.AtLeastInTen(countDeliveredAgain, 20)
 	}
 	c.Leader()
 	late := time.Duration(c.firstMessage.Load()) / 3 // less than an election timeout
@@ -235,7 +236,7 @@ func snapshotBehindLog(c *Cluster) {
 				commit := rules.FieldOf(m.Body, names.Commit)
 				if commit.IsValid() && commit.Number() > known {
 					commit.SetNumber(known)
-					c.Count("commits concealed")
+					c.Count(countCommitsConcealed)
 				}
 			}
 			return v
@@ -263,7 +264,7 @@ func snapshotBehindLog(c *Cluster) {
 }
 
 func followerCompactedFurther(c *Cluster) {
-	c.AtLeast("replies lost", 20)
+	c.AtLeast(countRepliesLost, 20)
 	for range 6 {
 		c.One(c.command(), c.N, true)
 		leader := c.Leader()
@@ -271,7 +272,7 @@ func followerCompactedFurther(c *Cluster) {
 		remove := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 			v.Drop = m.Reply && m.From == c.Servers[leader] && m.To == c.Servers[unheard]
 			if v.Drop {
-				c.Count("replies lost")
+				c.Count(countRepliesLost)
 			}
 			return v
 		})

@@ -41,12 +41,12 @@ func leases() []scenario {
 
 // skew sets the paces of clocks.
 func (c *Cluster) skew(pace float64, servers ...int) {
-	c.Inject(fault.Fault{Kind: "skew", Nodes: c.Names(servers...), Pace: pace})
+	c.Inject(fault.Fault{Kind: fault.KindSkew, Nodes: c.Names(servers...), Pace: pace})
 }
 
 func leaseReads(c *Cluster) {
-	c.AtLeastInTen("reads without the log", 500)
-	c.AtLeast("terms", 2)
+	c.AtLeastInTen(countReadsWithoutLog, 500)
+	c.AtLeast(countTerms, 2)
 	for i := range c.N {
 		c.skew(1+leaseDrift*(2*c.rand.Float64()-1), i)
 	}
@@ -54,15 +54,16 @@ func leaseReads(c *Cluster) {
 	for range 6 {
 		leader := c.Leader()
 		c.Sleep(time.Duration(c.rand.IntN(200)) * time.Millisecond)
-		kinds := []fault.Fault{{Kind: "pause"}, {Kind: "isolate"},
-			{Kind: "restart", Mode: disk.Lose}}
+		kinds := []fault.Fault{{Kind: fault.KindPause}, {Kind: fault.KindIsolate},
+			{Kind: fault.KindRestart, Mode: disk.Lose}}
 		f := kinds[c.rand.IntN(len(kinds))]
 		f.Nodes, f.For = c.Names(leader), time.Duration(300+c.rand.IntN(1000))*time.Millisecond
-		if f.Kind == "restart" {
+		if f.Kind == fault.KindRestart {
 			// Followers that have just restarted don't remember whose lease they support.
 			f.Nodes = c.Names(c.Others(leader)...)
 			f.For = 0
-			c.Inject(fault.Fault{Kind: "isolate", Nodes: c.Names(leader), For: time.Second})
+			c.Inject(fault.Fault{Kind: fault.KindIsolate, Nodes: c.Names(leader),
+				For: time.Second})
 		}
 		c.Inject(f)
 		c.Sleep(time.Second + f.For)
@@ -72,7 +73,7 @@ func leaseReads(c *Cluster) {
 }
 
 func leaseAfterTransfer(c *Cluster) {
-	c.AtLeastOverall("transfers", 1)
+	c.AtLeastOverall(countTransfers, 1)
 	value := 0
 	for range 4 {
 		value++
@@ -81,10 +82,10 @@ func leaseAfterTransfer(c *Cluster) {
 		to := others[c.rand.IntN(len(others))]
 		// The request to stand for election arrives, but the old leader does not hear of the
 		// result.
-		c.Inject(fault.Fault{Kind: "cut", From: c.Names(others...), To: c.Names(old),
+		c.Inject(fault.Fault{Kind: fault.KindCut, From: c.Names(others...), To: c.Names(old),
 			For: 2 * time.Second})
 		if s := c.service(old); s != nil && c.suite.Has(Transfers) {
-			c.Count("transfers")
+			c.Count(countTransfers)
 			c.Go("transfer", func(c *Cluster) { c.transfer(old, to) })
 		}
 		for range 20 {
@@ -108,14 +109,15 @@ func leaseWithLateAcks(c *Cluster) {
 	for range 5 {
 		value++
 		old := c.put(0, value)
-		late := fault.Fault{Kind: "link", From: c.Names(c.Others(old)...), To: c.Names(old),
+		late := fault.Fault{Kind: fault.KindLink, From: c.Names(c.Others(old)...),
+			To:   c.Names(old),
 			Link: &labrpc.Conditions{Delay: labrpc.Constant(250 * time.Millisecond)}}
 		c.Inject(late)
 		c.skew(1-leaseDrift, old)
 		c.skew(1+leaseDrift, c.Others(old)...)
 		c.Sleep(time.Second + time.Duration(c.rand.IntN(100))*time.Millisecond)
 		// Answers to earlier messages still arrive.
-		c.deposeAndRead(old, &value, fault.Fault{Kind: "cut", From: c.Names(old),
+		c.deposeAndRead(old, &value, fault.Fault{Kind: fault.KindCut, From: c.Names(old),
 			To: c.Names(c.Others(old)...)})
 	}
 	c.Recover(c.agreementBound())
@@ -130,12 +132,13 @@ func leaseAfterRestart(c *Cluster) {
 		rival, voter := others[0], others[1]
 		// The rival wants to lead, and only the voter's word for the leader prevents it.
 		for _, ends := range [][2]int{{old, rival}, {rival, old}} {
-			c.Inject(fault.Fault{Kind: "cut", From: c.Names(ends[0]), To: c.Names(ends[1])})
+			c.Inject(fault.Fault{Kind: fault.KindCut, From: c.Names(ends[0]),
+				To: c.Names(ends[1])})
 		}
 		c.Sleep(time.Second)
 		if leader, _, ok := c.LeaderNow(); ok && leader == old {
-			c.Inject(fault.Fault{Kind: "restart", Nodes: c.Names(voter)})
-			c.deposeAndRead(old, &value, fault.Fault{Kind: "isolate", Nodes: c.Names(old)})
+			c.Inject(fault.Fault{Kind: fault.KindRestart, Nodes: c.Names(voter)})
+			c.deposeAndRead(old, &value, fault.Fault{Kind: fault.KindIsolate, Nodes: c.Names(old)})
 		}
 		c.Heal()
 	}
@@ -143,7 +146,7 @@ func leaseAfterRestart(c *Cluster) {
 }
 
 func leaseAfterReelection(c *Cluster) {
-	c.AtLeast("reelections", 1)
+	c.AtLeast(countReelections, 1)
 	value := 0
 	for range 4 {
 		old := c.Leader()
@@ -162,7 +165,7 @@ func leaseAfterReelection(c *Cluster) {
 		if !c.transfer(old, other) || !c.transfer(other, old) {
 			continue
 		}
-		c.Count("reelections")
+		c.Count(countReelections)
 		value++
 		c.put(0, value)
 		// By then, their refusals are all that the leader hears.
@@ -211,12 +214,12 @@ func (c *Cluster) deposeAndRead(old int, value *int, off ...fault.Fault) {
 // leaseBeyondDrift shows that the bound is needed: the reads of a leader whose clock almost stands
 // still are stale.
 func leaseBeyondDrift(c *Cluster) {
-	c.AtLeastOverall("stale reads", 1)
+	c.AtLeastOverall(countStaleReads, 1)
 	old := c.put(0, 1)
 	others := c.Others(old)
 	c.Sleep(200 * time.Millisecond)
 	c.skew(0.1, old)
-	c.Inject(fault.Fault{Kind: "isolate", Nodes: c.Names(old), For: 5 * time.Second})
+	c.Inject(fault.Fault{Kind: fault.KindIsolate, Nodes: c.Names(old), For: 5 * time.Second})
 	for range 200 {
 		c.Sleep(10 * time.Millisecond)
 		for _, s := range c.States() {
@@ -227,7 +230,7 @@ func leaseBeyondDrift(c *Cluster) {
 				}
 				c.service(others[0]).wait(index, 0, answerBound)
 				if got, ok := c.get(old, 0, 50*time.Millisecond); ok && got == 1 {
-					c.Count("stale reads")
+					c.Count(countStaleReads)
 				}
 				c.Heal()
 				c.Recover(c.agreementBound())

@@ -8,6 +8,25 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+)
+
+var (
+	linkIsUsed = checks.Add(sim.Check{
+		Name:  "a link is used",
+		Kind:  contract.Cost,
+		Paper: "Ongaro's dissertation, §10.2",
+	})
+	slowServerCatchesUp = checks.Add(sim.Check{
+		Name:  "a slow server catches up",
+		Kind:  contract.Liveness,
+		Paper: "Raft extended, §7",
+	})
+	heartbeatsDoNotQueue = checks.Add(sim.Check{
+		Name:  "heartbeats don't queue behind commands",
+		Kind:  contract.Cost,
+		Paper: "Ongaro's dissertation, §6.4",
+	})
 )
 
 // links returns the scenarios with slow or thin links that lose little.
@@ -49,7 +68,7 @@ const readBound = 200 * time.Millisecond
 // a share of the messages.
 func (c *Cluster) throttle(rate int, drop float64, from int, to ...int) {
 	c.Inject(fault.Fault{
-		Kind: "link", For: time.Hour, From: c.Names(from), To: c.Names(to...),
+		Kind: fault.KindLink, For: time.Hour, From: c.Names(from), To: c.Names(to...),
 		Link: &labrpc.Conditions{Bandwidth: rate, DropRequest: drop},
 	})
 	c.Yield() // so that the fault has begun
@@ -59,14 +78,14 @@ func (c *Cluster) throttle(rate int, drop float64, from int, to ...int) {
 // count had the value before.
 func (c *Cluster) expectBytes(before int64, needed int, why string) {
 	if sent := c.Net().GetTotalBytes() - before; float64(sent) > 1.2*float64(needed)+10_000 {
-		c.Violate("nothing is sent without need", "Ongaro's dissertation, §10.2",
+		c.Fail(nothingIsSentWithoutNeed,
 			"%d bytes were sent where %d are enough: %s.", sent, needed, contract.Term(why))
 	}
 }
 
 func wideArea(c *Cluster) {
 	const commands, size = 30, 5000
-	c.AtLeast("agreed", commands/5)
+	c.AtLeast(countAgreed, commands/5)
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
 	// A call takes up to 27 ms in the course's network, and some Rafts give up on it after 50 ms.
@@ -78,7 +97,7 @@ func wideArea(c *Cluster) {
 		}
 	}
 	c.Inject(fault.Fault{
-		Kind: "link", For: time.Hour, Nodes: c.Names(),
+		Kind: fault.KindLink, For: time.Hour, Nodes: c.Names(),
 		Link: &labrpc.Conditions{Delay: labrpc.Uniform(way-way/10, way)},
 	})
 	c.Sleep(time.Second)
@@ -101,9 +120,9 @@ func wideArea(c *Cluster) {
 // each, and perhaps a snapshot.
 func thinLink(c *Cluster, commands, size, snapshot int) {
 	const rate = 200_000 // bytes per second
-	c.AtLeast("caught up", 1)
+	c.AtLeast(countCaughtUp, 1)
 	if snapshot > 0 {
-		c.AtLeast("snapshots installed", 1)
+		c.AtLeast(countSnapshotsInstalled, 1)
 	}
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
@@ -123,11 +142,11 @@ func thinLink(c *Cluster, commands, size, snapshot int) {
 	ideal := time.Duration(needed) * time.Second / rate
 	caughtUp := func() bool { return c.service(away).upTo() >= last }
 	if !c.until(ideal*13/10+300*time.Millisecond, caughtUp) {
-		c.Violate("a link is used", "Ongaro's dissertation, §10.2",
+		c.Fail(linkIsUsed,
 			"%s lacks %d bytes, which its link carries in %v, but it has not caught up after %v.",
 			c.Servers[away], needed, ideal, c.Now()-began)
 	}
-	c.Count("caught up")
+	c.Count(countCaughtUp)
 	c.expectBytes(before, needed, "only lost messages are retransmitted")
 	c.expectTerm(leader, term, "sending to one server must not delay heartbeats to any")
 	c.Recover(c.electionBound())
@@ -135,9 +154,9 @@ func thinLink(c *Cluster, commands, size, snapshot int) {
 
 func slowFollower(c *Cluster) {
 	const rate = 200_000 // bytes per second: four snapshots
-	c.AtLeast("caught up", 1)
-	c.AtLeast("snapshots taken", 50)
-	c.AtLeast("snapshots installed", 1)
+	c.AtLeast(countCaughtUp, 1)
+	c.AtLeast(countSnapshotsTaken, 50)
+	c.AtLeast(countSnapshotsInstalled, 1)
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
 	away := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
@@ -148,13 +167,13 @@ func slowFollower(c *Cluster) {
 	c.Connect(away)
 	behind := func() int { return c.service(leader).upTo() - c.service(away).upTo() }
 	if !c.until(2*time.Second, func() bool { return behind() <= SnapshotInterval }) {
-		c.Violate("a slow server catches up", "Raft extended, §7",
+		c.Fail(slowServerCatchesUp,
 			"The link to %s carries a snapshot in 250 ms, and what clients write meanwhile in "+
 				"far less. After 2 s the server is still %d commands behind: does the leader "+
 				"start over with each new snapshot?",
 			c.Servers[away], behind())
 	}
-	c.Count("caught up")
+	c.Count(countCaughtUp)
 	c.expectTerm(leader, term, "sending to one server must not delay heartbeats to any")
 	l.Stop()
 	c.Recover(c.electionBound())
@@ -162,7 +181,7 @@ func slowFollower(c *Cluster) {
 
 func largeCommands(c *Cluster) {
 	const size, rate = 4 << 20, 4 << 20
-	c.AtLeast("agreed", 2)
+	c.AtLeast(countAgreed, 2)
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
 	c.throttle(rate, 0, leader, c.Others(leader)...)
@@ -175,7 +194,7 @@ func largeCommands(c *Cluster) {
 	applied := func() bool { n, _ := c.Applied(index); return n == c.N }
 	for began := c.Now(); !applied(); c.Sleep(20 * time.Millisecond) {
 		if took := c.Now() - began; took > 1300*time.Millisecond {
-			c.Violate("a link is used", "Ongaro's dissertation, §10.2",
+			c.Fail(linkIsUsed,
 				"A command of %d bytes has not been applied everywhere after %v, though each "+
 					"link carries it in a second.",
 				size, took)
@@ -186,7 +205,7 @@ func largeCommands(c *Cluster) {
 		asked := c.Now()
 		_, err := c.service(leader).readIndex(answerBound)
 		if took := c.Now() - asked; err != nil || took > readBound {
-			c.Violate("heartbeats don't queue behind commands", "Ongaro's dissertation, §6.4",
+			c.Fail(heartbeatsDoNotQueue,
 				"While a large command was in flight, a read waited %v for its round of "+
 					"heartbeats (error: %v).",
 				took, err)

@@ -238,7 +238,7 @@ func (c *Cluster) submit(server int, op Op) (int, outcome) {
 	case res.id != op.ID:
 		return 0, refused // another command was committed at its index
 	}
-	c.checks.Acknowledge(index)
+	c.monitor.Acknowledge(index)
 	return res.value, done
 }
 
@@ -257,7 +257,7 @@ func (c *Cluster) readByIndex(server int, op Op) (int, outcome) {
 	if !ok {
 		return 0, refused
 	}
-	c.Count("reads without the log")
+	c.Count(countReadsWithoutLog)
 	return value, done
 }
 

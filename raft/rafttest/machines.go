@@ -5,7 +5,33 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+)
+
+var (
+	livenessWithBadClocks = checks.Add(sim.Check{
+		Name:  "liveness with bad clocks",
+		Kind:  contract.Liveness,
+		Paper: "Raft extended, §5.6",
+	})
+	slowServiceDelaysNobody = checks.Add(sim.Check{
+		Name:  "a slow service delays no other server",
+		Kind:  contract.Cost,
+		Paper: "Raft extended, §5.3",
+		Act:   &sim.Act{Channel: true},
+	})
+	slowFollowerDelaysNobody = checks.Add(sim.Check{
+		Name:  "a slow follower delays nobody",
+		Kind:  contract.Cost,
+		Paper: "Raft extended, §5.3",
+	})
+	logGrowsDuringSnapshot = checks.Add(sim.Check{
+		Name:  "the log grows while a snapshot is saved",
+		Kind:  contract.Cost,
+		Paper: "Raft extended, §7",
+	})
 )
 
 // machines returns the scenarios with pauses, wrong clocks, slow disks and slow services.
@@ -42,22 +68,23 @@ func machines() []scenario {
 }
 
 func clockSkew(c *Cluster) {
-	c.AtLeast("hit:skew", 3)
-	c.AtLeastInTen("operations", 500)
+	c.AtLeast(fault.HitCounter(fault.KindSkew), 3)
+	c.AtLeastInTen(sim.CountOperations, 500)
 	l := c.Load(Load{Reads: 0.5, Anyone: true})
 	for _, i := range c.rand.Perm(c.N)[:3] {
-		c.Inject(fault.Fault{Kind: "skew", Nodes: c.Names(i), Pace: 0.75 + 0.5*c.rand.Float64()})
+		c.Inject(fault.Fault{Kind: fault.KindSkew, Nodes: c.Names(i),
+			Pace: 0.75 + 0.5*c.rand.Float64()})
 	}
 	for range 5 {
 		c.Sleep(time.Second)
 		if leader, _, ok := c.LeaderNow(); ok {
-			c.Inject(fault.Fault{Kind: "isolate", For: 700 * time.Millisecond,
+			c.Inject(fault.Fault{Kind: fault.KindIsolate, For: 700 * time.Millisecond,
 				Nodes: c.Names(leader)})
 		}
 	}
 	l.Stop()
 	if _, ok := c.try(c.command(), c.N, true, c.electionBound()); !ok {
-		c.Violate("liveness with bad clocks", "Raft extended, §5.6",
+		c.Fail(livenessWithBadClocks,
 			"With clocks that are up to 25 %% fast or slow, the cluster has not agreed on a "+
 				"command for %v.", c.electionBound())
 	}
@@ -65,16 +92,16 @@ func clockSkew(c *Cluster) {
 }
 
 func pauses(c *Cluster) {
-	c.AtLeast("hit:pause", 5)
-	c.AtLeastInTen("operations", 500)
-	c.AtLeast("terms", 3)
+	c.AtLeast(fault.HitCounter(fault.KindPause), 5)
+	c.AtLeastInTen(sim.CountOperations, 500)
+	c.AtLeast(countTerms, 3)
 	l := c.Load(Load{Reads: 0.5, Anyone: true})
 	for range 5 {
 		leader := c.Leader()
 		long := time.Duration(1000+c.rand.IntN(2000)) * time.Millisecond
-		c.Inject(fault.Fault{Kind: "pause", For: long, Nodes: c.Names(leader)})
+		c.Inject(fault.Fault{Kind: fault.KindPause, For: long, Nodes: c.Names(leader)})
 		if c.rand.IntN(2) == 0 {
-			c.Inject(fault.Fault{Kind: "pause", For: long / 2,
+			c.Inject(fault.Fault{Kind: fault.KindPause, For: long / 2,
 				Nodes: c.Names((leader + 1) % c.N)})
 		}
 		c.Sleep(long + 200*time.Millisecond)
@@ -84,7 +111,7 @@ func pauses(c *Cluster) {
 }
 
 func slowService(c *Cluster) {
-	c.AtLeast("the slow service was behind", 8)
+	c.AtLeast(countSlowServiceWasBehind, 8)
 	c.One(c.command(), c.N, true)
 	leader := c.Leader()
 	_, term, _ := c.LeaderNow()
@@ -94,10 +121,10 @@ func slowService(c *Cluster) {
 		began := c.Now()
 		index := c.One(c.command(), c.N-1, true)
 		if s.behind(index) {
-			c.Count("the slow service was behind")
+			c.Count(countSlowServiceWasBehind)
 		}
 		if took := c.Now() - began; took > time.Second/2 {
-			c.Violate("a slow service delays no other server", "Raft extended, §5.3",
+			c.Fail(slowServiceDelaysNobody,
 				"The leader's service takes a second for each command, and now agreement takes "+
 					"%v. Never send on applyCh while holding a lock.", took)
 		}
@@ -108,8 +135,8 @@ func slowService(c *Cluster) {
 }
 
 func slowDisk(c *Cluster) {
-	c.AtLeast("hit:slowdisk", 2)
-	c.AtLeast("agreed", 20)
+	c.AtLeast(fault.HitCounter(fault.KindSlowDisk), 2)
+	c.AtLeast(countAgreed, 20)
 	c.One(c.command(), c.N, true)
 	// Followers may learn only from the next heartbeat that an entry is committed.
 	bound := 100 * time.Millisecond
@@ -120,18 +147,19 @@ func slowDisk(c *Cluster) {
 	}
 	leader := c.Leader()
 	slow := (leader + 1) % c.N
-	c.Inject(fault.Fault{Kind: "slowdisk", For: 2 * time.Second, Nodes: c.Names(slow),
+	c.Inject(fault.Fault{Kind: fault.KindSlowDisk, For: 2 * time.Second, Nodes: c.Names(slow),
 		Latency: labrpc.Constant(150 * time.Millisecond)})
 	for range 10 {
 		began := c.Now()
 		c.One(c.command(), c.N-1, true)
 		if took := c.Now() - began; took > bound {
-			c.Violate("a slow follower delays nobody", "Raft extended, §5.3",
+			c.Fail(slowFollowerDelaysNobody,
 				"Agreement took %v because one disk of five is slow.", took)
 		}
 	}
 	c.Sleep(2 * time.Second)
-	c.Inject(fault.Fault{Kind: "slowdisk", For: 3 * time.Second, Nodes: c.Names(c.Leader()),
+	c.Inject(fault.Fault{Kind: fault.KindSlowDisk, For: 3 * time.Second,
+		Nodes:   c.Names(c.Leader()),
 		Latency: labrpc.Exponential(20 * time.Millisecond)})
 	l := c.Load(Load{Reads: 0.3})
 	c.agreeOften(10, c.N)
@@ -143,7 +171,7 @@ func slowDisk(c *Cluster) {
 const largeSnapshot = 1 << 20 // bytes
 
 func largeSnapshots(c *Cluster) {
-	c.AtLeast("hit:slowdisk", 8)
+	c.AtLeast(fault.HitCounter(fault.KindSlowDisk), 8)
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
 	// First the leader's disk is slow, then that of a follower without which there is no majority.
@@ -156,13 +184,13 @@ func largeSnapshots(c *Cluster) {
 			c.Disconnect(other)
 		}
 		const long = 2 * time.Second
-		c.Inject(fault.Fault{Kind: "slowdisk", For: long, Nodes: c.Names(slow),
+		c.Inject(fault.Fault{Kind: fault.KindSlowDisk, For: long, Nodes: c.Names(slow),
 			Rate: largeSnapshot})
 		for end := c.Now() + long; c.Now() < end; c.Sleep(50 * time.Millisecond) {
 			began := c.Now()
 			c.One(c.command(), 1, true) // the service of the slow server waits for its snapshot
 			if took := c.Now() - began; took > 200*time.Millisecond {
-				c.Violate("the log grows while a snapshot is saved", "Raft extended, §7",
+				c.Fail(logGrowsDuringSnapshot,
 					"The disk of %s needs a second for a snapshot, and agreement has taken %v.",
 					c.Servers[slow], took)
 			}

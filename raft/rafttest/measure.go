@@ -70,7 +70,7 @@ func (c *Cluster) commitOnce(command any) {
 			_, now, _ := c.LeaderNow()
 			accepted = now <= term && c.Now() < end
 		}
-		if accepted && c.checks.Command(index) == command {
+		if accepted && c.monitor.Command(index) == command {
 			return
 		}
 	}

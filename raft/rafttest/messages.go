@@ -11,6 +11,12 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
+var deadServersDelayNobody = checks.Add(sim.Check{
+	Name:  "dead servers delay nobody",
+	Kind:  contract.Cost,
+	Paper: "Raft extended, §5.5",
+})
+
 // messages returns the scenarios in which the network delays, reorders, duplicates and drops
 // messages.
 func messages() []scenario {
@@ -58,18 +64,18 @@ func (c *Cluster) countKinds() {
 	c.OnEvent(func(e sim.Event) {
 		switch e.Kind {
 		case trace.KindSent:
-			c.AtLeastOverall("doubled "+e.Method, 1)
+			c.AtLeastOverall(countDoubledPrefix+e.Method, 1)
 			sent[e.Method]++
 			if sent[e.Method] == 300 {
 				// rare messages may never overtake each other; TestLateVotes covers votes
-				c.AtLeastOverall("overtaken "+e.Method, 1)
+				c.AtLeastOverall(countOvertakenPrefix+e.Method, 1)
 			}
 		case trace.KindDuplicated:
-			c.Count("doubled " + e.Method)
+			c.Count(countDoubledPrefix + e.Method)
 		case trace.KindDelivered:
 			w := way{e.Node, e.To, e.Method}
 			if e.N < last[w] {
-				c.Count("overtaken " + e.Method)
+				c.Count(countOvertakenPrefix + e.Method)
 			}
 			last[w] = max(last[w], e.N)
 		}
@@ -77,21 +83,24 @@ func (c *Cluster) countKinds() {
 }
 
 func duplicatesAndReordering(c *Cluster) {
-	c.AtLeast("duplicated", 200)
-	c.AtLeastInTen("operations", 500)
-	c.AtLeastInTen("snapshots installed", 5)
+	c.AtLeast(trace.KindDuplicated, 200)
+	c.AtLeastInTen(sim.CountOperations, 500)
+	c.AtLeastInTen(countSnapshotsInstalled, 5)
 	c.countKinds()
-	c.Inject(fault.Fault{Kind: "link", From: c.Names(), To: c.Names(), Link: &labrpc.Conditions{
-		Duplicate: 0.3, Reorder: 0.3,
-		// One in ten is later than an election, so that even votes, which are rare, meet others.
-		ReorderBy: labrpc.Bimodal(labrpc.Uniform(0, 200*time.Millisecond),
-			labrpc.Uniform(300*time.Millisecond, 1500*time.Millisecond), 0.1),
-	}})
+	c.Inject(fault.Fault{Kind: fault.KindLink, From: c.Names(), To: c.Names(),
+		Link: &labrpc.Conditions{
+			Duplicate: 0.3, Reorder: 0.3,
+			// One in ten is later than an election, so that even votes, which are rare, meet
+			// others.
+			ReorderBy: labrpc.Bimodal(labrpc.Uniform(0, 200*time.Millisecond),
+				labrpc.Uniform(300*time.Millisecond, 1500*time.Millisecond), 0.1),
+		}})
 	l := c.Load(Load{Gap: 80 * time.Millisecond, Reads: 0.3})
 	for range 6 {
 		c.Sleep(500 * time.Millisecond)
 		away := c.rand.IntN(c.N)
-		c.Inject(fault.Fault{Kind: "isolate", For: 900 * time.Millisecond, Nodes: c.Names(away)})
+		c.Inject(fault.Fault{Kind: fault.KindIsolate, For: 900 * time.Millisecond,
+			Nodes: c.Names(away)})
 		if leader, _, ok := c.LeaderNow(); ok && c.suite.Has(Transfers) {
 			c.transfer(leader, (leader+1)%c.N)
 		}
@@ -102,18 +111,19 @@ func duplicatesAndReordering(c *Cluster) {
 }
 
 func lateMessages(c *Cluster) {
-	c.AtLeast("hit:link", 200)
-	c.AtLeastInTen("terms", 30)
-	c.AtLeastInTen("operations", 300)
-	c.Inject(fault.Fault{Kind: "link", From: c.Names(), To: c.Names(), Link: &labrpc.Conditions{
-		Delay: labrpc.Bimodal(labrpc.Uniform(0, 5*time.Millisecond),
-			labrpc.Uniform(200*time.Millisecond, 1500*time.Millisecond), 0.33),
-	}})
+	c.AtLeast(fault.HitCounter(fault.KindLink), 200)
+	c.AtLeastInTen(countTerms, 30)
+	c.AtLeastInTen(sim.CountOperations, 300)
+	c.Inject(fault.Fault{Kind: fault.KindLink, From: c.Names(), To: c.Names(),
+		Link: &labrpc.Conditions{
+			Delay: labrpc.Bimodal(labrpc.Uniform(0, 5*time.Millisecond),
+				labrpc.Uniform(200*time.Millisecond, 1500*time.Millisecond), 0.33),
+		}})
 	l := c.Load(Load{Reads: 0.5, Anyone: true})
 	for range 6 {
 		c.Sleep(800 * time.Millisecond)
 		if leader, _, ok := c.LeaderNow(); ok {
-			c.Inject(fault.Fault{Kind: "isolate", For: 800 * time.Millisecond,
+			c.Inject(fault.Fault{Kind: fault.KindIsolate, For: 800 * time.Millisecond,
 				Nodes: c.Names(leader)})
 		}
 		c.Sleep(800 * time.Millisecond)
@@ -125,14 +135,14 @@ func lateMessages(c *Cluster) {
 // lateVotes delays votes and requests for votes, so that candidates ask while another already
 // leads their term, and get votes that they asked for in an earlier one.
 func lateVotes(c *Cluster) {
-	c.AtLeast("late votes", 60)
-	c.AtLeastInTen("terms", 60)
+	c.AtLeast(countLateVotes, 60)
+	c.AtLeastInTen(countTerms, 60)
 	r := c.Rand("late")
 	remove := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		if !strings.Contains(m.Method, "Vote") {
 			return v
 		}
-		c.Count("late votes")
+		c.Count(countLateVotes)
 		v.Delay = time.Duration(r.IntN(400)) * time.Millisecond
 		v.Duplicates = r.IntN(2)
 		if r.IntN(3) == 0 {
@@ -149,14 +159,14 @@ func lateVotes(c *Cluster) {
 }
 
 func lostReplies(c *Cluster) {
-	c.AtLeast("reply-dropped", 100)
-	c.AtLeastInTen("operations", 250)
-	c.Inject(fault.Fault{Kind: "link", From: c.Names(), To: c.Names(),
+	c.AtLeast(trace.KindReplyDropped, 100)
+	c.AtLeastInTen(sim.CountOperations, 250)
+	c.Inject(fault.Fault{Kind: fault.KindLink, From: c.Names(), To: c.Names(),
 		Link: &labrpc.Conditions{DropReply: 0.6}})
 	l := c.Load(Load{Reads: 0.3})
 	for range 5 {
 		c.Sleep(time.Second)
-		c.Inject(fault.Fault{Kind: "isolate", For: 700 * time.Millisecond,
+		c.Inject(fault.Fault{Kind: fault.KindIsolate, For: 700 * time.Millisecond,
 			Nodes: c.Names(c.rand.IntN(c.N))})
 	}
 	l.Stop()
@@ -164,8 +174,8 @@ func lostReplies(c *Cluster) {
 }
 
 func oneWayCuts(c *Cluster) {
-	c.AtLeastInTen("hit:cut", 500)
-	c.AtLeastInTen("operations", 200)
+	c.AtLeastInTen(fault.HitCounter(fault.KindCut), 500)
+	c.AtLeastInTen(sim.CountOperations, 200)
 	l := c.Load(Load{Gap: 80 * time.Millisecond, Reads: 0.5, Anyone: true})
 	c.World.Inject(fault.OneWayCuts(c.Rand("faults"), c.Names(), 8*time.Second))
 	c.World.Inject(fault.OneWayCuts(c.Rand("faults"), c.Names(), 8*time.Second))
@@ -175,7 +185,7 @@ func oneWayCuts(c *Cluster) {
 }
 
 func deadPeers(c *Cluster) {
-	c.AtLeast("dropped", 80)
+	c.AtLeast(trace.KindDropped, 80)
 	c.One(c.command(), c.N, true)
 	if c.Without(contract.Log) {
 		c.Sleep(300 * time.Millisecond) // for elections that were just about to begin
@@ -202,7 +212,7 @@ func deadPeers(c *Cluster) {
 		c.Sleep(50 * time.Millisecond)
 	}
 	if slowest > time.Second {
-		c.Violate("dead servers delay nobody", "Raft extended, §5.5",
+		c.Fail(deadServersDelayNobody,
 			"Two of five servers are dead, calls to them hang for up to 7 s, and one of 40 "+
 				"commands took %v. A leader must send to all servers in parallel.", slowest)
 	}

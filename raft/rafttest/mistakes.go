@@ -6,6 +6,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/fault"
+	"6.824/raft/internal/property"
 )
 
 // mistakes returns the scenarios with one mistake of an operator, or one bad disk.
@@ -17,13 +18,13 @@ func mistakes() []scenario {
 			Name: "TestWipedVoter", Doc: "one of two servers with a committed entry is wiped",
 			Paper: "§5.4.1", Needs: needs, Setup: setup{Servers: 3},
 			NoAddedFaults: witnessed,
-			Run:           func(c *Cluster) { forgetfulVoter(c, "wipe") },
+			Run:           func(c *Cluster) { forgetfulVoter(c, fault.KindWipe) },
 		}, {
 			Name:  "TestOutdatedVoter",
 			Doc:   "a voter with a committed entry is restored from a backup",
 			Paper: "§5.4.1", Needs: needs, Setup: setup{Servers: 3},
 			NoAddedFaults: witnessed,
-			Run:           func(c *Cluster) { forgetfulVoter(c, "olddisk") },
+			Run:           func(c *Cluster) { forgetfulVoter(c, fault.KindOldDisk) },
 		}, {
 			Name: "TestReusedAddress", Doc: "one server answers at the addresses of several",
 			Paper: "§5.2", Needs: needs, Setup: setup{Servers: 5}, Run: reusedAddress,
@@ -45,9 +46,9 @@ func mistakes() []scenario {
 // server that is behind has had time to learn that the other server's disk once held more entries
 // than it does afterwards.
 func forgetfulVoter(c *Cluster, mistake string) {
-	c.AtLeast("fault:"+mistake, 1)
+	c.AtLeast(fault.BegunCounter(mistake), 1)
 	c.One(c.command(), c.N, true)
-	c.Inject(fault.Fault{Kind: "backup", Nodes: c.Names()})
+	c.Inject(fault.Fault{Kind: fault.KindBackup, Nodes: c.Names()})
 	for range 3 {
 		c.Sleep(time.Second)
 		c.One(c.command(), c.N, true)
@@ -59,7 +60,7 @@ func forgetfulVoter(c *Cluster, mistake string) {
 	c.One(c.command(), 2, true)
 	c.Crash(leader)
 	c.Crash(forgetful)
-	c.checks.DiskExchanged(c.Servers[forgetful], false)
+	c.monitor.DiskExchanged(c.Servers[forgetful], false)
 	c.Inject(fault.Fault{Kind: mistake, Nodes: c.Names(forgetful)})
 	c.Sleep(electionPoll)
 	c.Reboot(behind, forgetful)
@@ -69,12 +70,13 @@ func forgetfulVoter(c *Cluster, mistake string) {
 }
 
 func reusedAddress(c *Cluster) {
-	c.AtLeast("hit:misroute", 1)
+	c.AtLeast(fault.HitCounter(fault.KindMisroute), 1)
 	c.One(c.command(), c.N, true)
 	for i := range c.N {
 		c.Crash(i)
 	}
-	c.Inject(fault.Fault{Kind: "misroute", From: c.Names(0), To: c.Names(2, 3), Nodes: c.Names(1)})
+	c.Inject(fault.Fault{Kind: fault.KindMisroute, From: c.Names(0), To: c.Names(2, 3),
+		Nodes: c.Names(1)})
 	c.Reboot(0, 1)
 	c.staysLeaderless()
 	c.Restart(4)
@@ -82,11 +84,11 @@ func reusedAddress(c *Cluster) {
 }
 
 func shortPeerList(c *Cluster) {
-	c.AtLeast("fault:wrongpeers", 1)
+	c.AtLeast(fault.BegunCounter(fault.KindWrongPeers), 1)
 	c.One(c.command(), c.N, true)
 	c.Crash(1)
 	c.Crash(2)
-	c.Inject(fault.Fault{Kind: "wrongpeers", Nodes: c.Names(0), To: c.Names(0)})
+	c.Inject(fault.Fault{Kind: fault.KindWrongPeers, Nodes: c.Names(0), To: c.Names(0)})
 	c.staysLeaderless()
 	c.Reboot(1, 2)
 	c.One(c.command(), 2, true)
@@ -94,10 +96,10 @@ func shortPeerList(c *Cluster) {
 
 // foreignDisk mixes up two clusters with one entry each, which their terms rarely tell apart.
 func foreignDisk(c *Cluster) {
-	c.AtLeast("fault:wrongdisk", 1)
+	c.AtLeast(fault.BegunCounter(fault.KindWrongDisk), 1)
 	c.One(c.command(), c.N, true)
 	c.Sleep(2 * time.Second)
-	c.Inject(fault.Fault{Kind: "wrongdisk", For: 4 * time.Second, Nodes: c.Names(2),
+	c.Inject(fault.Fault{Kind: fault.KindWrongDisk, For: 4 * time.Second, Nodes: c.Names(2),
 		From: MakeServers("other", otherServers).Names(2)})
 	c.Sleep(electionPoll)
 	c.Crash(0)
@@ -108,19 +110,19 @@ func foreignDisk(c *Cluster) {
 }
 
 func hungLeader(c *Cluster) {
-	c.AtLeast("fault:hangdisk", 1)
+	c.AtLeast(fault.BegunCounter(fault.KindHangDisk), 1)
 	// A leader writes in the background only if writes take time.
-	c.Inject(fault.Fault{Kind: "slowdisk", Nodes: c.Names(),
+	c.Inject(fault.Fault{Kind: fault.KindSlowDisk, Nodes: c.Names(),
 		Latency: labrpc.Constant(time.Millisecond)})
 	c.One(c.command(), c.N, true)
-	c.Inject(fault.Fault{Kind: "hangdisk", Nodes: c.Names(c.Leader())})
+	c.Inject(fault.Fault{Kind: fault.KindHangDisk, Nodes: c.Names(c.Leader())})
 	for range 30 {
 		c.One(c.command(), 2, true)
 	}
 	c.Sleep(5 * time.Second)
 	index := c.One(c.command(), 2, true)
 	if leader := c.Leader(); c.service(leader).upTo() < index {
-		c.Violate("a connected quorum makes progress", "Raft extended, §2",
+		c.Fail(property.QuorumMakesProgress,
 			"%s still leads, but its service waits for the disk, and can answer no client.",
 			c.Servers[leader])
 	}

@@ -42,10 +42,10 @@ func (s setup) vary(w *sim.World, suite *labtest.Suite) setup {
 }
 
 func mix(c *Cluster) {
-	c.AtLeastInTen("terms", 30)
-	c.AtLeastInTen("rivals", 10)
-	c.AtLeastInTen("stragglers", 10)
-	c.AtLeastInTen("struck at a rare message", 10)
+	c.AtLeastInTen(countTerms, 30)
+	c.AtLeastInTen(countRivals, 10)
+	c.AtLeastInTen(countStragglers, 10)
+	c.AtLeastInTen(hunt.CountRareStrikes, 10)
 	c.Leader()
 	for round := range 3 {
 		span := 3 * c.electionPause()
@@ -68,10 +68,10 @@ func mix(c *Cluster) {
 // would make up for a lost wakeup. With snapshots, it misses commands until one is taken.
 func (c *Cluster) checkCatchUp() {
 	behind := c.anyFollower()
-	taken := c.Counter("snapshots taken")
+	taken := c.Counter(countSnapshotsTaken)
 	c.Disconnect(behind)
 	index := c.One(c.command(), c.N-1, true)
-	for n := 0; c.setup.Snapshots && c.Counter("snapshots taken") == taken &&
+	for n := 0; c.setup.Snapshots && c.Counter(countSnapshotsTaken) == taken &&
 		n < SnapshotInterval; n++ {
 		index = c.One(c.command(), c.N-1, true)
 	}
@@ -98,8 +98,8 @@ func (c *Cluster) checkEndState() {
 // the sites in turn.
 func stallInTurn(c *Cluster) {
 	const rounds = 6
-	c.AtLeastInTen("terms", 30)
-	c.AtLeastInTen("hit:"+fault.Stall, 30)
+	c.AtLeastInTen(countTerms, 30)
+	c.AtLeastInTen(fault.HitCounter(fault.Stall), 30)
 	var held atomic.Int32 // the number of the first server with a stall in this round, plus 1
 	c.OnEvent(func(e sim.Event) {
 		for i, name := range c.Servers {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft/internal/operator"
@@ -26,7 +27,7 @@ func newOperatedCluster(w *sim.World, suite *labtest.Suite, mk func(Peer) Raft, 
 	c := startCluster(w, suite, mk, MakeServers("raft", n), s)
 	w.OnEvent(func(e sim.Event) {
 		if e.Kind == trace.KindDisk {
-			c.checks.DiskExchanged(e.Node, w.Machine(e.Node).Mistake() == "wrongdisk")
+			c.monitor.DiskExchanged(e.Node, w.Machine(e.Node).Mistake() == fault.KindWrongDisk)
 		}
 	})
 	c.operator = operator.New(w, c.probe, operator.Cluster{
@@ -56,7 +57,7 @@ func (c *Cluster) probe(a *sim.Actor) {
 }
 
 func operatorSwarm(c *Cluster) {
-	c.AtLeastInTen("operations", 200)
+	c.AtLeastInTen(sim.CountOperations, 200)
 	generators := slices.DeleteFunc(c.generators(),
 		func(name string) bool { return name == "clock-skew" && c.setup.LeaseDrift > 0 })
 	var l *Load

@@ -1,6 +1,9 @@
 package rafttest
 
-import "6.824/labrpc/labtest/disk"
+import (
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/trace"
+)
 
 // persistence returns the first scenarios of the course's part 2C.
 func persistence() []scenario {
@@ -35,8 +38,8 @@ func (c *Cluster) Reboot(servers ...int) {
 }
 
 func persistAllAndOne(c *Cluster) {
-	c.AtLeast("agreed", 6)
-	c.AtLeast("crash", 6)
+	c.AtLeast(countAgreed, 6)
+	c.AtLeast(trace.KindCrash, 6)
 	away, back := c.Crash, c.Restart
 	if c.asCourse && !c.suite.Since(2025) { // a server ran in isolation until its restart
 		away, back = func(i int) { c.Disconnect(i) }, func(i int) { c.Reboot(i); c.Connect(i) }
@@ -62,8 +65,8 @@ func persistAllAndOne(c *Cluster) {
 }
 
 func persistChangingMajorities(c *Cluster) {
-	c.AtLeast("agreed", 16)
-	c.AtLeast("crash", 15)
+	c.AtLeast(countAgreed, 16)
+	c.AtLeast(trace.KindCrash, 15)
 	away := func(servers ...int) {
 		c.Disconnect(servers...)
 		if c.suite.Since(2025) {
@@ -98,8 +101,8 @@ func persistChangingMajorities(c *Cluster) {
 }
 
 func persistPartitioned(c *Cluster) {
-	c.AtLeast("agreed", 4)
-	c.AtLeast("crash", 2)
+	c.AtLeast(countAgreed, 4)
+	c.AtLeast(trace.KindCrash, 2)
 	c.One(101, c.N, true)
 	leader := c.Leader()
 	one := (leader + 1) % c.N

@@ -65,7 +65,7 @@ func (c *Cluster) play(history *sim.History, client int, o sim.Operation) {
 			c.Recover(d)
 		}
 	default:
-		c.Violate("the case makes sense", "",
+		c.Fail(sim.CheckValidCase,
 			"unknown operation %q: the operations of a Raft are start, read, transfer, "+
 				"change and recover",
 			o.Op)

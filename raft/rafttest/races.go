@@ -32,7 +32,7 @@ func races(ordinary []scenario, withCourse bool) []scenario {
 			Seeds: len(scripts), ForeignSeeds: len(scripts), Setup: all,
 			Run: func(c *Cluster) {
 				// Without steps, a script can't rely on the order of its calls and messages.
-				c.Declare(sim.Kinds{contract.Liveness: kinds[contract.Scripted]})
+				c.Declare(sim.Kinds{contract.Liveness: checks.Kinds()[contract.Scripted]})
 				all.scriptOf(c.World).Run(c)
 			},
 		}
@@ -81,7 +81,8 @@ func rivalLogs(c *Cluster) {
 // events, so the monitor knows no commands, and some counters stay at zero.
 func (c *Cluster) repeatsCourse() bool { return c.Free() && c.setup.course }
 
-// AtLeast is [sim.World.AtLeast], except in a search for races that repeats the course's scenarios.
+// AtLeast is [sim.World.AtLeast], except in a search for races that repeats the course's
+// scenarios.
 func (c *Cluster) AtLeast(counter string, n int64) {
 	if !c.repeatsCourse() {
 		c.World.AtLeast(counter, n)
@@ -91,7 +92,7 @@ func (c *Cluster) AtLeast(counter string, n int64) {
 // commandAt returns the command that was first applied at an index, nil if there is none.
 func (c *Cluster) commandAt(index int) any {
 	if !c.repeatsCourse() {
-		return c.checks.Command(index)
+		return c.monitor.Command(index)
 	}
 	command, _ := c.firstApplied.Load(index)
 	return command
@@ -102,11 +103,11 @@ func seekRaces(c *Cluster, parts []contract.Part) {
 	rush := func(int) {}
 	if slices.Contains(parts, contract.Log) {
 		rush = c.rush
-		c.AtLeast("operations", 10)
+		c.AtLeast(sim.CountOperations, 10)
 		defer c.Load(Load{Clients: 5, Gap: 60 * time.Millisecond, Reads: 0.3}).Stop()
 	}
 	if c.setup.Snapshots {
-		c.AtLeast("snapshots taken", 1)
+		c.AtLeast(countSnapshotsTaken, 1)
 	}
 	for round := range 4 {
 		c.Unreliable(round >= 2)

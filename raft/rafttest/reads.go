@@ -5,9 +5,18 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft/internal/property"
 )
+
+var readsAreLinearizable = checks.Add(sim.Check{
+	Name:  "reads are linearizable",
+	Kind:  contract.Safety,
+	Paper: "Ongaro's dissertation, §6.4",
+})
 
 // reads returns the scenarios with reads that need no log entry.
 func reads() []scenario {
@@ -37,23 +46,23 @@ func reads() []scenario {
 }
 
 func readsUnderLeaderChange(c *Cluster) {
-	c.AtLeastInTen("reads without the log", 500)
-	c.AtLeast("terms", 2)
+	c.AtLeastInTen(countReadsWithoutLog, 500)
+	c.AtLeast(countTerms, 2)
 	c.Leader()
 	l := c.Load(Load{Clients: 4, Gap: 50 * time.Millisecond, Reads: 0.8, Anyone: true})
 	for range c.Rounds(6) {
 		leader := c.Leader()
 		c.Sleep(time.Duration(c.rand.IntN(200)) * time.Millisecond)
 		f := fault.Fault{For: time.Duration(500+c.rand.IntN(500)) * time.Millisecond,
-			Nodes: c.Names(leader), Kind: "isolate"}
+			Nodes: c.Names(leader), Kind: fault.KindIsolate}
 		switch c.rand.IntN(4) {
 		case 0:
-			f.Kind, f.Mode = "crash", disk.Lose
+			f.Kind, f.Mode = fault.KindCrash, disk.Lose
 		case 1: // the leader receives nothing
-			f = fault.Fault{For: f.For, Kind: "cut", From: c.Names(c.Others(leader)...),
+			f = fault.Fault{For: f.For, Kind: fault.KindCut, From: c.Names(c.Others(leader)...),
 				To: f.Nodes}
 		case 2: // the leader's messages are lost
-			f = fault.Fault{For: f.For, Kind: "cut", From: f.Nodes,
+			f = fault.Fault{For: f.For, Kind: fault.KindCut, From: f.Nodes,
 				To: c.Names(c.Others(leader)...)}
 		}
 		c.Inject(f)
@@ -75,12 +84,12 @@ func (c *Cluster) put(key, value int) (leader int) {
 		}
 		if _, ok := s.wait(index, key, answerBound); ok {
 			if r, _ := s.result(index); r.id == op.ID {
-				c.checks.Acknowledge(index)
+				c.monitor.Acknowledge(index)
 				return leader
 			}
 		}
 	}
-	c.Abort("agreement", "Raft extended, §5.3", "No leader could put a register within %v.",
+	c.FailAndExit(agreementIsReached, "No leader could put a register within %v.",
 		c.agreementBound())
 	return 0
 }
@@ -103,34 +112,34 @@ func (c *Cluster) get(server, key int, within time.Duration) (value int, ok bool
 // expectRead checks that a read returns the value of a put that had been answered before it began.
 func (c *Cluster) expectRead(server, got, want int) {
 	if got != want {
-		c.Violate("reads are linearizable", "Ongaro's dissertation, §6.4",
+		c.Fail(readsAreLinearizable,
 			"A put of %d was answered, and a read at %s that began after that returned %d.", want,
 			c.Servers[server], got)
 	}
 }
 
 func readAtDeposedLeader(c *Cluster) {
-	c.AtLeast("read", 3)
+	c.AtLeast(countRead, 3)
 	value := 0
 	for range 4 {
 		value++
 		old := c.put(0, value)
 		if got, ok := c.get(old, 0, time.Second); ok {
-			c.Count("read")
+			c.Count(countRead)
 			c.expectRead(old, got, value)
 		}
 		c.Disconnect(old)
 		value++
 		heir := c.put(0, value)
 		c.Connect(old) // clients reach all servers, and only the servers are partitioned
-		c.Inject(fault.Fault{Kind: "isolate", For: time.Second, Nodes: c.Names(old)})
+		c.Inject(fault.Fault{Kind: fault.KindIsolate, For: time.Second, Nodes: c.Names(old)})
 		for range 2 {
 			if got, ok := c.get(old, 0, 400*time.Millisecond); ok {
 				c.expectRead(old, got, value)
 			}
 		}
 		if got, ok := c.get(heir, 0, time.Second); ok {
-			c.Count("read")
+			c.Count(countRead)
 			c.expectRead(heir, got, value)
 		}
 		c.Sleep(time.Second)
@@ -139,7 +148,7 @@ func readAtDeposedLeader(c *Cluster) {
 }
 
 func readWithLateAcks(c *Cluster) {
-	c.AtLeast("reads tried", 6)
+	c.AtLeast(countReadsTried, 6)
 	value := 0
 	for range 4 {
 		value++
@@ -152,7 +161,7 @@ func readWithLateAcks(c *Cluster) {
 		for step := range 8 {
 			delay := time.Duration(step+1) * 110 * time.Millisecond
 			late := &labrpc.Conditions{Delay: labrpc.Constant(delay)}
-			c.Inject(fault.Fault{Kind: "link", For: 4 * time.Second,
+			c.Inject(fault.Fault{Kind: fault.KindLink, For: 4 * time.Second,
 				From: c.Names(c.Others(old)...), To: c.Names(old), Link: late})
 			c.Sleep(250 * time.Millisecond)
 		}
@@ -162,12 +171,12 @@ func readWithLateAcks(c *Cluster) {
 		}
 		// So the old leader still gets messages from its followers after they have lost contact
 		// with it and have elected another leader.
-		c.Inject(fault.Fault{Kind: "cut", For: 3 * time.Second, From: c.Names(old),
+		c.Inject(fault.Fault{Kind: fault.KindCut, For: 3 * time.Second, From: c.Names(old),
 			To: c.Names(c.Others(old)...)})
 		value++
 		if c.putAtOthers(old, value) {
 			for range 5 {
-				c.Count("reads tried")
+				c.Count(countReadsTried)
 				if got, ok := c.get(old, 0, 100*time.Millisecond); ok {
 					c.expectRead(old, got, value)
 				}
@@ -206,11 +215,11 @@ func (c *Cluster) putAtOthers(not, value int) bool {
 }
 
 func readAtNewLeader(c *Cluster) {
-	c.AtLeast("read at a new leader", 6)
+	c.AtLeast(countReadAtNewLeader, 6)
 	// There is time for a read before the new leader has committed anything, and the messages that
 	// confirm the read may overtake those that commit.
 	slow := &labrpc.Conditions{Delay: labrpc.Exponential(25 * time.Millisecond)}
-	c.Inject(fault.Fault{Kind: "link", For: time.Hour, Nodes: c.Names(), Link: slow})
+	c.Inject(fault.Fault{Kind: fault.KindLink, For: time.Hour, Nodes: c.Names(), Link: slow})
 	for value := 1; value <= 10; value++ {
 		// The put is answered, and the leader crashes before the others learn that its entry is
 		// committed.
@@ -225,12 +234,12 @@ func readAtNewLeader(c *Cluster) {
 			return ok
 		})
 		if heir < 0 {
-			c.Violate("a leader is elected", "Raft extended, §5.2",
+			c.Fail(property.LeaderIsElected,
 				"The leader is dead, and two of three servers have elected no other within %v.",
 				c.electionBound())
 		}
 		if got, ok := c.get(heir, 0, time.Second); ok {
-			c.Count("read at a new leader")
+			c.Count(countReadAtNewLeader)
 			c.expectRead(heir, got, value)
 		}
 		c.Restart(old)

@@ -8,6 +8,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/internal/property"
 )
 
 // restarts returns the scenarios that crash a server just when the cluster depends on its promise.
@@ -63,7 +64,7 @@ func restarts() []scenario {
 // votesSurvive lets the log grow to each of the lengths, and there makes each server vote, crash,
 // and vote again.
 func votesSurvive(c *Cluster, lengths ...int) {
-	c.AtLeast("voted and crashed", int64(c.N*len(lengths)))
+	c.AtLeast(countVotedAndCrashed, int64(c.N*len(lengths)))
 	b := c.learnBallot()
 	if b == nil {
 		return // the run is then reported as vacuous
@@ -97,7 +98,7 @@ func (c *Cluster) voteTwice(b *ballot, voter int) {
 	}
 	c.nodes[voter].Crash(c.anyCrash())
 	c.Restart(voter)
-	c.Count("voted and crashed")
+	c.Count(countVotedAndCrashed)
 	second := request{candidate: other, term: term}
 	expectNoVote := func() {
 		if b.ask(c, voter, second) {
@@ -136,8 +137,7 @@ func (c *Cluster) expectOwnVote(b *ballot, server, term int) {
 
 // votedTwice ends the run, since a server has just granted its second vote in a term.
 func (c *Cluster) votedTwice(b *ballot, voter int, what contract.Message) {
-	const check = "one vote per term"
-	c.Breach(sim.Breach{Check: check, Paper: "Raft extended, §5.2 and Figure 2", What: what,
+	c.FailWith(property.OneVotePerTerm, sim.Breach{What: what,
 		Course: true, Server: c.Servers[voter], Method: b.method})
 	runtime.Goexit()
 }
@@ -156,7 +156,7 @@ func (c *Cluster) termOf(server int) int {
 // never fall: see promisedState. Each server in turn is away while the others commit as many
 // commands as it is to miss.
 func termsSurvive(c *Cluster, missed int) {
-	c.AtLeast("entered a term and crashed", 6)
+	c.AtLeast(countEnteredTermAndCrashed, 6)
 	b := c.learnBallot()
 	if b == nil {
 		return // the run is then reported as vacuous
@@ -206,7 +206,7 @@ func (c *Cluster) learnFromReplies(ahead int) {
 	})()
 	c.Connect(ahead)
 	if !c.until(c.electionBound(), func() bool { return c.termOf(asks) >= term }) {
-		c.Abort("servers agree on the term", "Raft extended, §5.1 and Figure 2",
+		c.FailAndExit(serversAgreeOnTerm,
 			"%s was in term %d when it was reconnected. Its replies have got through for %v, but "+
 				"%s is only in term %d. A server that sees a later term in a reply enters it "+
 				"and becomes a follower.", c.Servers[ahead], term,
@@ -230,7 +230,7 @@ func (c *Cluster) crashInTerm(server, term int) bool {
 	}
 	c.nodes[server].Crash(c.anyCrash())
 	c.Restart(server)
-	c.Count("entered a term and crashed")
+	c.Count(countEnteredTermAndCrashed)
 	return c.termOf(server) == term
 }
 
@@ -238,8 +238,8 @@ func (c *Cluster) crashInTerm(server, term int) bool {
 // restarts or gets old messages again. The third server does not have the entry.
 func lastCopy(c *Cluster, missed int) {
 	const rounds = 4
-	c.AtLeast("brought back", rounds)
-	c.AtLeast("delivered again", 10)
+	c.AtLeast(countBroughtBack, rounds)
+	c.AtLeast(countDeliveredAgain, 10)
 	for round := range rounds {
 		c.One(c.command(), c.N, true)
 		// The survivor misses some commands. Every other time it has more of its own, which nobody
@@ -276,7 +276,7 @@ func lastCopy(c *Cluster, missed int) {
 		}
 		c.Connect(third)
 		c.expectAfter(last, leader, survivor)
-		c.Count("brought back")
+		c.Count(countBroughtBack)
 		c.Restart(leader)
 	}
 	c.Recover(c.electionBound())
@@ -286,7 +286,7 @@ func lastCopy(c *Cluster, missed int) {
 // survivor and a leader that has died had committed.
 func (c *Cluster) expectAfter(last, leader, survivor int) {
 	if next := c.One(c.command(), c.N-1, true); next <= last {
-		c.Abort("acknowledged entries survive", "Raft extended, §5.4.1 and Figure 2",
+		c.FailAndExit(property.AcknowledgedEntriesSurvive,
 			"%s and %s had committed index %d. Then %s died, and a new command got index %d. "+
 				"What a server has acknowledged it must keep, after a restart and whatever old "+
 				"messages it gets.",
@@ -300,7 +300,7 @@ const answerToVote = 100 * time.Millisecond
 // leaderReturns makes a follower drop entries that it has acknowledged to a leader, and then
 // elects that leader again. Half of the acknowledgements arrive only then.
 func leaderReturns(c *Cluster) {
-	c.AtLeast("returned", 2)
+	c.AtLeast(countReturned, 2)
 	for range 2 {
 		c.One(c.command(), c.N, true)
 		first := c.Leader()
@@ -328,7 +328,7 @@ func leaderReturns(c *Cluster) {
 		if !c.elect(first, c.electionBound()) {
 			continue
 		}
-		c.Count("returned")
+		c.Count(countReturned)
 		c.only(first, follower, rest[0])
 		remove = c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 			v.Drop = !m.Reply && (m.From == c.Servers[follower] || m.To == c.Servers[follower])

@@ -7,6 +7,8 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // sizes returns the scenarios with other than three or five servers.
@@ -32,8 +34,8 @@ func sizes() []scenario {
 }
 
 func oneServer(c *Cluster) {
-	c.AtLeast("agreed", 10)
-	c.AtLeast("crash", 3)
+	c.AtLeast(countAgreed, 10)
+	c.AtLeast(trace.KindCrash, 3)
 	for round := range 3 {
 		for i := range 3 {
 			c.expectIndex(c.One(c.command(), 1, true), 3*round+i+1)
@@ -44,12 +46,12 @@ func oneServer(c *Cluster) {
 }
 
 func fourServers(c *Cluster) {
-	c.AtLeast("hit:partition", 100)
+	c.AtLeast(fault.HitCounter(fault.KindPartition), 100)
 	c.One(c.command(), c.N, true)
 	for range 3 {
 		leader := c.Leader()
 		friend := (leader + 1 + c.rand.IntN(3)) % c.N
-		c.Inject(fault.Fault{Kind: "partition", For: 2 * time.Second,
+		c.Inject(fault.Fault{Kind: fault.KindPartition, For: 2 * time.Second,
 			Groups: [][]string{c.Names(leader, friend), c.Names(c.Others(leader, friend)...)}})
 		c.Sleep(20 * time.Millisecond)
 		last := c.LastApplied()
@@ -64,7 +66,7 @@ func fourServers(c *Cluster) {
 	}
 
 	// Both halves stand for election in the same terms.
-	c.Inject(fault.Fault{Kind: "partition", For: 2 * c.electionPause(),
+	c.Inject(fault.Fault{Kind: fault.KindPartition, For: 2 * c.electionPause(),
 		Groups: [][]string{c.Names(0, 1), c.Names(2, 3)}})
 	old := -1 // without a restart, the leader of this term may go on
 	c.rebootIfSaved(c.All()...)
@@ -92,17 +94,17 @@ func (c *Cluster) LastApplied() (index int) {
 
 func minorityFails(c *Cluster) {
 	const rounds = 4
-	c.AtLeast("operations", 15)
-	c.AtLeast("crash", 2)
-	c.AtLeastInTen("terms", 15)
+	c.AtLeast(sim.CountOperations, 15)
+	c.AtLeast(trace.KindCrash, 2)
+	c.AtLeastInTen(countTerms, 15)
 	c.Leader()
 	l := c.Load(Load{Clients: 2, Gap: 80 * time.Millisecond, Reads: 0.3})
 	for range rounds {
 		for k, i := range c.rand.Perm(c.N)[:c.N/2] {
 			long := time.Duration(800+c.rand.IntN(400)) * time.Millisecond
-			f := fault.Fault{For: long, Nodes: c.Names(i), Kind: "crash", Mode: disk.Lose}
+			f := fault.Fault{For: long, Nodes: c.Names(i), Kind: fault.KindCrash, Mode: disk.Lose}
 			if k%2 == 1 {
-				f.Kind = "isolate"
+				f.Kind = fault.KindIsolate
 			}
 			c.Inject(f)
 		}
@@ -113,14 +115,14 @@ func minorityFails(c *Cluster) {
 }
 
 func manyCandidates(c *Cluster) {
-	c.AtLeast("terms", 4)
+	c.AtLeast(countTerms, 4)
 	for range 4 {
 		c.Leader()
 		c.Sleep(300 * time.Millisecond) // for others who were just about to stand for election
 		leader, term, _ := c.LeaderNow()
 		c.Sleep(c.electionPause())
 		if now, t, ok := c.LeaderNow(); !ok || now != leader || t != term {
-			c.Violate("no election without need", "Raft extended, §5.2",
+			c.Fail(noElectionWithoutNeed,
 				"%s led in term %d, and nothing has failed, but now the leader is server %d "+
 					"(found: %v) in term %d. A candidate must follow a leader of its term.",
 				c.Servers[leader], term, now, ok, t)
@@ -129,7 +131,7 @@ func manyCandidates(c *Cluster) {
 		c.forgetLeader()
 	}
 	// With equal delays, only random timeouts break the tie (§5.2).
-	c.Inject(fault.Fault{Kind: "link", From: c.Names(), To: c.Names(),
+	c.Inject(fault.Fault{Kind: fault.KindLink, From: c.Names(), To: c.Names(),
 		Link: &labrpc.Conditions{Delay: labrpc.Constant(2 * time.Millisecond)}})
 	c.One(c.command(), c.N, true)
 }

@@ -1,11 +1,21 @@
 package rafttest
 
 import (
+	"regexp"
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+	"6.824/raft/internal/property"
 )
+
+var logIsCompacted = checks.Add(sim.Check{
+	Name:  "the log is compacted",
+	Kind:  contract.Space,
+	Paper: "Raft extended, §7",
+	Act:   &sim.Act{Fields: []*regexp.Regexp{property.SnapshotIndexField}},
+})
 
 // snapshots returns the scenarios of the course's part 2D.
 func snapshots() []scenario {
@@ -48,9 +58,9 @@ const (
 
 func compactAndFail(c *Cluster, what failure) {
 	const rounds = 30
-	c.AtLeast("snapshots taken", rounds)
+	c.AtLeast(countSnapshotsTaken, rounds)
 	if what != nothingFails {
-		c.AtLeastInTen("snapshots installed", 10)
+		c.AtLeastInTen(countSnapshotsInstalled, 10)
 	}
 	c.One(c.command(), c.N, true)
 	var leader int
@@ -93,7 +103,7 @@ func compactAndFail(c *Cluster, what failure) {
 	}
 	// The state of a Raft that saves no log is short without any compaction.
 	if c.suite.Has(courseCode) && !c.usesSnapshots() {
-		c.Violate(sim.NotVacuous, "", "no server has saved or installed a snapshot")
+		c.Fail(sim.CheckNotVacuous, "no server has saved or installed a snapshot")
 	}
 }
 
@@ -104,13 +114,13 @@ func (c *Cluster) usesSnapshots() bool {
 			return true
 		}
 	}
-	return c.Counter("snapshots installed") > 0
+	return c.Counter(countSnapshotsInstalled) > 0
 }
 
 // checkLogSize checks that snapshots keep the logs short.
 func (c *Cluster) checkLogSize() {
 	if size := c.LogSize(); !c.Without(contract.Persistence) && size >= MaxLogSize {
-		c.Violate("the log is compacted", "Raft extended, §7",
+		c.Fail(logIsCompacted,
 			"A server's persistent state has %d bytes. With a snapshot every %d commands it "+
 				"should stay below %d.", size, SnapshotInterval, MaxLogSize)
 	}
@@ -118,15 +128,15 @@ func (c *Cluster) checkLogSize() {
 
 func allCrash(c *Cluster) {
 	const rounds = 5
-	c.AtLeast("crash", rounds*int64(c.N))
-	c.AtLeast("snapshots taken", rounds)
+	c.AtLeast(trace.KindCrash, rounds*int64(c.N))
+	c.AtLeast(countSnapshotsTaken, rounds)
 	c.One(c.command(), c.N, true)
 	for range rounds {
 		c.agreeOften(SnapshotInterval/2+c.rand.IntN(SnapshotInterval), c.N)
 		before := c.One(c.command(), c.N, true)
 		c.Reboot(c.All()...)
 		if after := c.One(c.command(), c.N, true); after <= before {
-			c.Violate("acknowledged entries survive", "Raft extended, §7 and Figure 2",
+			c.Fail(property.AcknowledgedEntriesSurvive,
 				"The last command before all servers crashed was at index %d, the first after "+
 					"it at index %d: servers have lost entries.", before, after)
 		}
@@ -135,8 +145,8 @@ func allCrash(c *Cluster) {
 
 // restartTwice makes the servers save their state between two restarts, without a new snapshot.
 func restartTwice(c *Cluster) {
-	c.AtLeast("crash", 2*int64(c.N))
-	c.AtLeast("snapshots taken", 1)
+	c.AtLeast(trace.KindCrash, 2*int64(c.N))
+	c.AtLeast(countSnapshotsTaken, 1)
 	c.agreeOften(SnapshotInterval+2, c.N)
 	for range 2 {
 		c.Reboot(c.All()...)

@@ -39,7 +39,7 @@ func spools(others []scenario) (all []scenario) {
 }
 
 func slowSpool(c *Cluster) {
-	c.AtLeast("snapshots installed", 1)
+	c.AtLeast(countSnapshotsInstalled, 1)
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
 	away := (leader + 1) % c.N
@@ -68,7 +68,7 @@ func slowSpool(c *Cluster) {
 	c.One(c.command(), c.N, true)
 	// The last chunk counts as lost until it is answered, once per heartbeat interval at most.
 	if repeats := int(c.setup.Spool / consensus.DefaultHeartbeat); sent > repeats*c.setup.Pad {
-		c.Violate("nothing is sent without need", "Ongaro's dissertation, §10.2",
+		c.Fail(nothingIsSentWithoutNeed,
 			"The leader has sent %d bytes for a snapshot of %d.", sent, c.setup.Pad)
 	}
 	c.Recover(c.electionBound())

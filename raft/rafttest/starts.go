@@ -3,7 +3,14 @@ package rafttest
 import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/internal/property"
 )
+
+var startResultIsValid = checks.Add(sim.Check{
+	Name:  "Start",
+	Kind:  contract.Safety,
+	Paper: "the course's Start",
+})
 
 // starts holds, by term, the server whose Start has accepted commands and the indices that it
 // returned.
@@ -19,12 +26,12 @@ type promises struct {
 func (c *Cluster) sawStart(i, index, term int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	violate := func(check, paper, format string, args ...any) {
-		c.Breach(sim.Breach{Check: check, Paper: paper, What: contract.Say(format, args...),
+	violate := func(check sim.Check, format string, args ...any) {
+		c.FailWith(check, sim.Breach{What: contract.Say(format, args...),
 			Server: c.Servers[i], Func: "Start"})
 	}
 	if index < 1 || term < c.firstTerm() {
-		violate("Start", "the course's Start",
+		violate(startResultIsValid,
 			"%s accepted a command at index %d in term %d. Both count from 1.", c.Servers[i],
 			index, term)
 		return
@@ -35,12 +42,12 @@ func (c *Cluster) sawStart(i, index, term int) {
 		c.starts[term] = p
 	}
 	if p.server != i {
-		violate("Election Safety", "Raft extended, Figure 3",
+		violate(property.ElectionSafety,
 			"%s accepted a command as the leader of term %d, and so did %s.", c.Servers[i], term,
 			c.Servers[p.server])
 	}
 	if p.indices[index] {
-		violate("Start", "the course's Start",
+		violate(startResultIsValid,
 			"%s returned index %d for two commands in term %d. It must reject commands when it "+
 				"no longer leads, or while it transfers its leadership.",
 			c.Servers[i], index, term)

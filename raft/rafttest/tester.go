@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
+	"6.824/raft/internal/property"
 	"6.824/raft/rafttest/adapt"
 )
 
@@ -85,13 +86,13 @@ type deliveries struct {
 
 // A violation is a failed check that has not been reported yet.
 type violation struct {
-	Check, Paper string
-	What         contract.Message
+	Check sim.Check
+	What  contract.Message
 }
 
 func outOfOrder(format string, args ...any) violation {
-	return violation{Check: "entries are applied in order",
-		Paper: "Raft extended, §5.3 and Figure 2", What: contract.Say(format, args...)}
+	return violation{Check: property.EntriesAreAppliedInOrder,
+		What: contract.Say(format, args...)}
 }
 
 // admitCommand deals with the commands out of order that some tester accepts, and reports whether
@@ -185,7 +186,7 @@ func (s *service) loadForeign(saved []byte) {
 			year = contract.Say(
 				" The course's tester does so since 2022; for code of 2021, pass -year 2021.")
 		}
-		c.Violate("snapshots come back as they were taken", "Raft extended, §7 and Figure 13",
+		c.Fail(snapshotsAreUnchanged,
 			"%s restarts with a saved snapshot of %d bytes that no service has taken. Raft must "+
 				"save exactly the bytes that it was given, and their index and term with its own "+
 				"state, because a service that restarts reads them with ReadSnapshot.%s",
@@ -243,8 +244,7 @@ func (s *service) admitSnapshot(m raft.ApplyMsg) bool {
 		return true
 	}
 	s.deliveries.rewound = m.SnapshotIndex + 1
-	c.overlook(violation{Check: "a snapshot does not take the service back",
-		Paper: "Raft extended, §7",
+	c.overlook(violation{Check: property.SnapshotMovesForward,
 		What: contract.Say(
 			"%s had applied index %d and then got a snapshot that ends at index %d.",
 			s.name, applied, m.SnapshotIndex)})
@@ -262,15 +262,15 @@ func (c *Cluster) firstTerm() int {
 // violate reports a failed check. Two checks are overlooked for code of the course: none of the
 // course's testers compares the terms of one server over time, and they only warn of an election
 // without need.
-func (c *Cluster) violate(check, paper, format string, args ...any) {
-	v := violation{Check: check, Paper: paper, What: contract.Say(format, args...)}
+func (c *Cluster) violate(check sim.Check, format string, args ...any) {
+	v := violation{Check: check, What: contract.Say(format, args...)}
 	if c.suite.Has(courseCode) &&
-		(check == "terms never fall" || check == "no election without need") {
+		(check.Name == property.TermsNeverFall.Name || check.Name == noElectionWithoutNeed.Name) {
 		c.overlook(v)
 		return
 	}
 	// The course looks for two leaders only now and then: see LeaderNow.
-	c.breach(v, check != "Election Safety")
+	c.breach(v, check.Name != property.ElectionSafety.Name)
 }
 
 func (c *Cluster) report(v violation) { c.breach(v, true) }
@@ -286,7 +286,7 @@ func (c *Cluster) overlook(v violation) {
 // breach reports a violation with the lines of the server that is the first argument of its
 // message. ofCourse says that the course's tests make this check.
 func (c *Cluster) breach(v violation, ofCourse bool) {
-	c.Breach(sim.Breach{Check: v.Check, Paper: v.Paper, What: v.What, Course: ofCourse,
+	c.FailWith(v.Check, sim.Breach{What: v.What, Course: ofCourse,
 		Server: c.serverIn(v.What)})
 }
 

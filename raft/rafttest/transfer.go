@@ -5,7 +5,39 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+)
+
+var (
+	transferEnds = checks.Add(sim.Check{
+		Name:  "a transfer ends",
+		Kind:  contract.Liveness,
+		Paper: "Ongaro's dissertation, §3.10",
+	})
+	healthyTransferSucceeds = checks.Add(sim.Check{
+		Name:  "a transfer succeeds when all is well",
+		Kind:  contract.Liveness,
+		Paper: "Ongaro's dissertation, §3.10",
+	})
+	transferGoesToChosenServer = checks.Add(sim.Check{
+		Name:     "a transfer goes to the chosen server",
+		Kind:     contract.Safety,
+		Paper:    "Ongaro's dissertation, §3.10",
+		Scripted: true,
+	})
+	transferIsNoOutage = checks.Add(sim.Check{
+		Name:  "a transfer is no outage",
+		Kind:  contract.Cost,
+		Paper: "Ongaro's dissertation, §3.10",
+	})
+	reportedTransferHasHappened = checks.Add(sim.Check{
+		Name:     "a reported transfer has happened",
+		Kind:     contract.Safety,
+		Paper:    "Ongaro's dissertation, §3.10",
+		Scripted: true,
+	})
 )
 
 // transfers returns the scenarios in which leaders transfer their leadership.
@@ -53,20 +85,20 @@ func (c *Cluster) transfer(from, to int) bool {
 		return over
 	})
 	if !returned {
-		c.Violate("a transfer ends", "Ongaro's dissertation, §3.10",
+		c.Fail(transferEnds,
 			"TransferLeadership of %s has not returned after %v, though its context had ended.",
 			s.name, transferBound+100*time.Millisecond)
 	}
 	if err != nil {
 		return false
 	}
-	c.Count("transferred")
+	c.Count(countTransferred)
 	return true
 }
 
 func transferUnderLoad(c *Cluster) {
-	c.AtLeast("transferred", 15)
-	c.AtLeast("operations", 50)
+	c.AtLeast(countTransferred, 15)
+	c.AtLeast(sim.CountOperations, 50)
 	c.Leader()
 	l := c.Load(Load{Gap: 30 * time.Millisecond, Reads: 0.3})
 	c.Sleep(200 * time.Millisecond)
@@ -74,20 +106,19 @@ func transferUnderLoad(c *Cluster) {
 		leader := c.Leader()
 		heir := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
 		if !c.transfer(leader, heir) {
-			c.Violate("a transfer succeeds when all is well", "Ongaro's dissertation, §3.10",
+			c.Fail(healthyTransferSucceeds,
 				"%s could not transfer its leadership to %s, though nothing has failed.",
 				c.Servers[leader], c.Servers[heir])
 		}
 		if now := c.Leader(); now != heir {
-			c.Violate("a transfer goes to the chosen server",
-				"Ongaro's dissertation, §3.10",
+			c.Fail(transferGoesToChosenServer,
 				"%s reported a transfer of its leadership to %s, but %s leads.", c.Servers[leader],
 				c.Servers[heir], c.Servers[now])
 		}
 		c.Sleep(time.Duration(c.rand.IntN(150)) * time.Millisecond)
 	}
 	if worst := l.Worst(); worst > 250*time.Millisecond {
-		c.Violate("a transfer is no outage", "Ongaro's dissertation, §3.10",
+		c.Fail(transferIsNoOutage,
 			"During transfers of leadership no client had an answer for %v. That is as long as "+
 				"an election timeout, which a transfer avoids.", worst)
 	}
@@ -96,8 +127,8 @@ func transferUnderLoad(c *Cluster) {
 }
 
 func transferToLaggard(c *Cluster) {
-	c.AtLeast("snapshots installed", 3)
-	c.AtLeastInTen("transferred", 10)
+	c.AtLeast(countSnapshotsInstalled, 3)
+	c.AtLeastInTen(countTransferred, 10)
 	c.One(c.command(), c.N, true)
 	for range 3 {
 		// Transfer to a server so far behind that it needs a snapshot first.
@@ -120,7 +151,7 @@ func transferToLaggard(c *Cluster) {
 			}
 		})
 		if c.tryTransfer(leader, heir) {
-			c.Violate("a reported transfer has happened", "Ongaro's dissertation, §3.10",
+			c.Fail(reportedTransferHasHappened,
 				"%s reported a transfer of its leadership to %s, which is isolated.",
 				c.Servers[leader],
 				c.Servers[heir])
@@ -132,7 +163,7 @@ func transferToLaggard(c *Cluster) {
 		leader = c.Leader()
 		heir = (leader + 1) % c.N
 		c.Inject(fault.Fault{At: time.Duration(c.rand.IntN(3000)) * time.Microsecond,
-			For: 700 * time.Millisecond, Kind: "isolate", Nodes: c.Names(heir)})
+			For: 700 * time.Millisecond, Kind: fault.KindIsolate, Nodes: c.Names(heir)})
 		c.tryTransfer(leader, heir)
 		c.One(c.command(), c.N-1, true)
 		c.Sleep(700 * time.Millisecond)

@@ -5,7 +5,16 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 )
+
+var votesCountInTerm = checks.Add(sim.Check{
+	Name:     "votes count in their term",
+	Kind:     contract.Safety,
+	Paper:    "Raft extended, §5.2",
+	Scripted: true,
+})
 
 // oldVotes returns the scenarios in which a candidate gets votes when their term is over.
 func oldVotes() []scenario {
@@ -24,7 +33,7 @@ func oldVotes() []scenario {
 }
 
 func votesOfEarlierTerm(c *Cluster) {
-	c.AtLeast("late votes", 2)
+	c.AtLeast(countLateVotes, 2)
 	for range 3 {
 		c.One(c.command(), c.N, true)
 		candidate := (c.Leader() + 1) % c.N
@@ -34,7 +43,7 @@ func votesOfEarlierTerm(c *Cluster) {
 }
 
 func votesAfterHeartbeat(c *Cluster) {
-	c.AtLeast("late votes", 2)
+	c.AtLeast(countLateVotes, 2)
 	for range 3 {
 		c.One(c.command(), c.N, true)
 		candidate := (c.Leader() + 1) % c.N
@@ -65,7 +74,7 @@ func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(ter
 			v.Drop = term > first
 		case m.Reply && strings.Contains(m.Method, "Vote") && !isPreVote(m):
 			v.Delay = delay
-			c.Count("late votes")
+			c.Count(countLateVotes)
 		}
 		return v
 	})
@@ -79,7 +88,7 @@ func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(ter
 			asked(first)
 		}
 		if leader, term, ok := c.LeaderNow(); ok && term > first {
-			c.Violate("votes count in their term", "Raft extended, §5.2",
+			c.Fail(votesCountInTerm,
 				"%s leads in term %d, but no server got its requests for votes in that "+
 					"term: it has counted votes of term %d.",
 				c.Servers[leader], term, first)

@@ -59,7 +59,7 @@ func (c *Cluster) learnBallot() *ballot {
 	defer remove()
 	c.Leader()
 	if !b.args.IsValid() || !b.reply.IsValid() {
-		c.Violate(sim.NotVacuous, "", "the suite could not read a request for a vote, or its "+
+		c.Fail(sim.CheckNotVacuous, "the suite could not read a request for a vote, or its "+
 			"reply. It knows their fields by the names of Figure 2: Term, CandidateId, "+
 			"LastLogIndex, LastLogTerm; Term, VoteGranted.")
 		return nil
@@ -149,7 +149,7 @@ func (t *tape) replay(c *Cluster, n int) {
 	}
 	for _, m := range slices.Backward(latest) {
 		c.World.Dial("client as "+m.From, m.To).Send(m.Method, m.Body)
-		c.Count("delivered again")
+		c.Count(countDeliveredAgain)
 		c.Sleep(time.Millisecond)
 	}
 }

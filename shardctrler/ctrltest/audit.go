@@ -1,9 +1,34 @@
 package ctrltest
 
-import "slices"
+import (
+	"slices"
 
-// A reporter reports a failed check: it is World.Abort or World.ViolateBeyond.
-type reporter func(check, paper, format string, args ...any)
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
+)
+
+var (
+	groupKeepsItsServers = checks.Add(sim.Check{
+		Name: "a group has the servers that it joined with",
+		Kind: contract.Safety,
+	})
+	shardsHaveValidOwners = checks.Add(sim.Check{
+		Name: "each shard belongs to a group of its configuration, or to 0 if there is none",
+		Kind: contract.Safety,
+	})
+	configHasJoinedGroups = checks.Add(sim.Check{
+		Name: "a configuration has the groups that joined and have not left",
+		Kind: contract.Safety,
+	})
+	shardsAreBalanced = checks.Add(sim.Check{
+		Name: "no group has over one shard more than another",
+		Kind: contract.Safety,
+	})
+)
+
+// A reporter reports a failed check: it is World.FailAndExit or World.FailBeyond.
+type reporter func(check sim.Check, format string, args ...any)
 
 // audit checks a configuration that a client has received: it must be valid, the same as whenever
 // it was received before, and follow from the previous one, if some client has received that, too.
@@ -13,7 +38,7 @@ func (c *Controller) audit(config Config) {
 	defer c.mu.Unlock()
 	if before, known := c.seen[config.Num]; known {
 		if !equal(before, config) {
-			c.about(changed(config, before), false)("configurations never change", "",
+			c.about(changed(config, before), false)(rsmtest.CheckConfigurationsNeverChange,
 				"%snumber %d was %v and is now %v", difference(config, before), config.Num,
 				brief(before), brief(config))
 		}
@@ -22,7 +47,7 @@ func (c *Controller) audit(config Config) {
 	c.seen[config.Num] = config
 	// The course leaves open whose the shards are when the last group has left.
 	if len(config.Groups) > 0 || config.Num == 0 || !c.suite.Foreign || c.suite.Has(Unassigns) {
-		checkValid(c.ViolateBeyond, config)
+		checkValid(c.FailBeyond, config)
 	}
 	if previous, ok := c.seen[config.Num-1]; ok {
 		c.follows(previous, config)
@@ -36,7 +61,7 @@ func (c *Controller) audit(config Config) {
 func checkValid(violate reporter, config Config) {
 	for _, gid := range config.GIDs() {
 		if !slices.Equal(config.Groups[gid], serversOf(gid)) {
-			violate("a group has the servers that it joined with", "", "%v", config)
+			violate(groupKeepsItsServers, "%v", config)
 		}
 	}
 	for shard, gid := range config.Shards {
@@ -44,11 +69,11 @@ func checkValid(violate reporter, config Config) {
 		if len(config.Groups) == 0 {
 			ok = gid == 0
 		}
-		const check = "each shard belongs to a group of its configuration, or to 0 if there is none"
 		if !ok && gid == 0 {
-			violate(check, "", "shard %d has no group in %v", shard, brief(config))
+			violate(shardsHaveValidOwners, "shard %d has no group in %v", shard, brief(config))
 		} else if !ok {
-			violate(check, "", "shard %d belongs to %d in %v", shard, gid, brief(config))
+			violate(shardsHaveValidOwners, "shard %d belongs to %d in %v", shard, gid,
+				brief(config))
 		}
 	}
 }
@@ -58,7 +83,7 @@ func checkValid(violate reporter, config Config) {
 func checkGroups(violate reporter, config Config, gids []int) {
 	gids = slices.Sorted(slices.Values(gids))
 	if !slices.Equal(config.GIDs(), gids) {
-		violate("a configuration has the groups that joined and have not left", "",
+		violate(configHasJoinedGroups,
 			"the groups should be %v, and are %v in %v", gids, config.GIDs(), brief(config))
 	}
 	if len(gids) > 0 { // the course leaves open whose the shards are otherwise
@@ -86,13 +111,11 @@ func checkBalanced(violate reporter, config Config) {
 	least := slices.MinFunc(gids, byShards)
 	most := slices.MaxFunc(gids, byShards)
 	if n[most]-n[least] > 1 {
-		violate("no group has over one shard more than another", "",
+		violate(shardsAreBalanced,
 			"group %d has %d shards and group %d has %d in %v", most, n[most], least, n[least],
 			brief(config))
 	}
 }
-
-const fewMoves = "as few shards as possible move"
 
 // minimal checks that after is balanced, and that as few shards as possible have moved since
 // before. In a balanced configuration each group has either the smaller share of the shards or one
@@ -121,11 +144,11 @@ func (c *Controller) minimal(before, after Config) {
 		}
 	}
 	if stayed != possible {
-		c.about(shardsField, false)(fewMoves, "",
+		c.about(shardsField, false)(asFewShardsAsPossibleMove,
 			"from %v to %v only %d shards stayed where they were, but %d could have",
 			brief(before), brief(after), stayed, possible)
 	}
-	c.Count("rebalanced")
+	c.Count(countRebalanced)
 }
 
 // follows checks that one request can have turned before into after.
@@ -141,7 +164,7 @@ func (c *Controller) follows(before, after Config) {
 		}
 	}
 	if moved > 1 {
-		c.about(shardsField, false)("a move moves one shard", "",
+		c.about(shardsField, false)(moveMovesOneShard,
 			"from %v to %v no group has joined or left, but %d shards have moved", brief(before),
 			brief(after), moved)
 	}

@@ -4,27 +4,39 @@ import (
 	"fmt"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 	"6.824/shardctrler"
 )
 
 // The scenarios in this file make the requests of the course's tests, with the same gids: whether
 // a controller moves too many shards often depends on their order.
 
-const firstIsZero = "the first configuration has number 0"
+var (
+	moveMakesConfiguration = checks.Add(sim.Check{
+		Name: "a move makes a configuration",
+		Kind: contract.Safety,
+	})
+	shardIsWhereItWasMovedTo = checks.Add(sim.Check{
+		Name: "a shard is where it was moved to",
+		Kind: contract.Safety,
+	})
+)
 
 // glance is expect at a point where the course's test does not look.
 func (c *Controller) glance(ck Clerk[Config], gids ...int) Config {
 	config := ck.Query(-1)
-	checkGroups(c.ViolateBeyond, config, gids)
+	checkGroups(c.FailBeyond, config, gids)
 	return config
 }
 
 func basic(c *Controller) {
-	c.AtLeast("rebalanced", 2)
+	c.AtLeast(countRebalanced, 2)
 	ck := c.Clerk(0)
 	history := []Config{c.expect(ck)}
 	if history[0].Num != 0 {
-		c.ViolateBeyond(firstIsZero, "", "%v", history[0])
+		c.FailBeyond(firstConfigIsZero, "%v", history[0])
 	}
 	ck.Join(groups(1))
 	history = append(history, c.expect(ck, 1))
@@ -38,7 +50,7 @@ func basic(c *Controller) {
 		c.Crash(i)
 		for _, was := range history {
 			if is := ck.Query(was.Num); !equal(is, was) {
-				c.about(changed(is, was), true)("configurations never change", "",
+				c.about(changed(is, was), true)(rsmtest.CheckConfigurationsNeverChange,
 					"%snumber %d was %v, and without server %d it is %v", difference(is, was),
 					was.Num, brief(was), i, brief(is))
 			}
@@ -84,14 +96,14 @@ func (c *Controller) moveAll(ck Clerk[Config], lower, upper int) {
 		before := ck.Query(-1)
 		ck.Move(shard, want[shard])
 		after := ck.Query(-1)
-		c.Require(before.Shards[shard] == want[shard] || after.Num > before.Num,
-			"a move makes a configuration", "",
+		c.Assert(before.Shards[shard] == want[shard] || after.Num > before.Num,
+			moveMakesConfiguration,
 			"Move(%d, %d) has returned, but %v is still the latest", shard, want[shard],
 			brief(after))
 	}
 	moved := ck.Query(-1)
 	for shard, gid := range moved.Shards {
-		c.Require(gid == want[shard], "a shard is where it was moved to", "",
+		c.Assert(gid == want[shard], shardIsWhereItWasMovedTo,
 			"Move(%d, %d) has returned, but shard %d is at group %d in %v", shard, want[shard],
 			shard, gid, brief(moved))
 	}
@@ -112,7 +124,7 @@ func (c *Controller) together(first, step int, f func(own Clerk[Config], gid int
 }
 
 func multi(c *Controller) {
-	c.AtLeast("rebalanced", 5)
+	c.AtLeast(countRebalanced, 5)
 	ck := c.Clerk(0)
 	c.expect(ck)
 	ck.Join(groups(1, 2))
@@ -135,21 +147,21 @@ func multi(c *Controller) {
 	ck.Leave(slices.Clone(visitors))
 	want := c.glance(ck, stay...)
 
-	violate := c.Abort
+	violate := c.FailAndExit
 	if c.suite.Before(2021) { // the test ended here
-		violate = c.ViolateBeyond
+		violate = c.FailBeyond
 	}
 	leader, _, _ := c.LeaderNow() // any server will do if the Raft can't be asked
 	c.Crash(leader)
 	if is := ck.Query(-1); !equal(is, want) {
-		violate("all servers have the same configurations", "",
+		violate(serversAgreeOnConfigs,
 			"%swithout server %d the latest is %v, and with all it was %v",
 			difference(is, want), leader, brief(is), brief(want))
 	}
 }
 
 func minimalAgain(c *Controller) {
-	c.AtLeast("rebalanced", 2)
+	c.AtLeast(countRebalanced, 2)
 	ck := c.Clerk(0)
 	ck.Join(groups(1))
 	ck.Join(groups(2))
@@ -170,12 +182,14 @@ func (c *Controller) onlyMoves(before, after Config, gid int) {
 		if to := after.Shards[shard]; to != from {
 			moved++
 			if from != gid && to != gid {
-				violate(fewMoves, "", "from %v to %v, shard %d moved between two groups that stay",
+				violate(asFewShardsAsPossibleMove,
+					"from %v to %v, shard %d moved between two groups that stay",
 					brief(before), brief(after), shard)
 			}
 		}
 	}
 	if moved > len(before.Shards)/3+1 {
-		violate(fewMoves, "", "from %v to %v, %d shards moved", brief(before), brief(after), moved)
+		violate(asFewShardsAsPossibleMove, "from %v to %v, %d shards moved", brief(before),
+			brief(after), moved)
 	}
 }

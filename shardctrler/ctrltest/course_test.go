@@ -79,7 +79,7 @@ func TestNeedlessMovesAreBeyondTheCourse(t *testing.T) {
 			o := sim.Run(t, sim.Config{Scenario: sc.Name, Seed: 1, Limit: sc.Limit,
 				Patience: time.Minute, Course: true}, sc.Run)
 			if o.Violation != nil {
-				require.Equal(t, fewMoves, o.Violation.Check, sc.Name)
+				require.Equal(t, asFewShardsAsPossibleMove.Name, o.Violation.Check, sc.Name)
 				beyond = append(beyond, o.Counters[contract.BeyondCourse])
 			}
 		}

@@ -22,7 +22,7 @@ import (
 // wait for its answer until the network has healed.
 func deposedLeader(c *Controller) {
 	const rounds = 3
-	c.AtLeast("deposed leaders", rounds)
+	c.AtLeast(countDeposedLeaders, rounds)
 	stuck := c.Clerk(0)
 	reader := c.Clerk(1)
 	writer := c.Clerk(2)
@@ -40,7 +40,7 @@ func deposedLeader(c *Controller) {
 		if !ok {
 			continue
 		}
-		c.Inject(fault.Schedule{{Kind: "partition",
+		c.Inject(fault.Schedule{{Kind: fault.KindPartition,
 			Groups: [][]string{{c.Servers[old], clientName(0)},
 				append(c.Names(c.Others(old)...), clientName(2))}}})
 		gid := 1000 + len(gids)
@@ -48,11 +48,10 @@ func deposedLeader(c *Controller) {
 		for range 10 { // more requests than the old leader has accepted from its client
 			join(writer)
 		}
-		c.Count("deposed leaders")
+		c.Count(countDeposedLeaders)
 		c.Go(clientName(1), func(c *Controller) {
 			seen := reader.Query(-1)
-			c.Require(seen.Groups[len(gids)] != nil,
-				"a query sees every change that was made before", "",
+			c.Assert(seen.Groups[len(gids)] != nil, querySeesEarlierChanges,
 				"group %d has joined, and then a client that knew the leader before is told %v",
 				len(gids), brief(seen))
 		})
@@ -61,7 +60,7 @@ func deposedLeader(c *Controller) {
 		c.Wait()
 		join(writer) // so a report can tell a lost join from an old answer: see joins
 		after := writer.Query(-1)
-		c.Require(after.Groups[gid] != nil, carriedOut, "",
+		c.Assert(after.Groups[gid] != nil, answeredIsCarriedOut,
 			"group %d has joined, by its client's account, and there is %v", gid, brief(after))
 		writer.Leave([]int{gid})
 		c.Sleep(500 * time.Millisecond)
@@ -75,8 +74,8 @@ func deposedLeader(c *Controller) {
 // their leader, and no others come.
 func replacedCommands(c *Controller) {
 	const rounds, clients = 4, 9
-	c.AtLeastInTen("deposed leaders", 10)
-	c.AtLeastInTen("abandoned requests", 5)
+	c.AtLeastInTen(countDeposedLeaders, 10)
+	c.AtLeastInTen(countAbandonedRequests, 5)
 	var clerks []Clerk[Config]
 	for n := range clients {
 		clerks = append(clerks, c.Clerk(n))
@@ -110,11 +109,11 @@ func replacedCommands(c *Controller) {
 		for _, n := range rest {
 			majority = append(majority, clientName(n))
 		}
-		c.Inject(fault.Schedule{{Kind: "partition",
+		c.Inject(fault.Schedule{{Kind: fault.KindPartition,
 			Groups: [][]string{{c.Servers[old], clientName(stuck)}, majority}}})
 		waiting := join(stuck)
 		if c.Eventually(5*time.Second, func() bool { _, t, _ := c.LeaderNow(); return t > term }) {
-			c.Count("deposed leaders")
+			c.Count(countDeposedLeaders)
 		}
 		for range c.rand.IntN(2) * clients {
 			previous.Repeat(others)
@@ -140,11 +139,11 @@ func replacedCommands(c *Controller) {
 	for n := range clients {
 		alone = append(alone, clientName(n))
 	}
-	c.Inject(fault.Schedule{{Kind: "partition",
+	c.Inject(fault.Schedule{{Kind: fault.KindPartition,
 		Groups: [][]string{alone, c.Names(c.Others(old)...)}}})
 	waiting := join(c.rand.Perm(clients)...)
 	if c.Eventually(5*time.Second, func() bool { _, t, _ := c.LeaderNow(); return t > term }) {
-		c.Count("abandoned requests")
+		c.Count(countAbandonedRequests)
 	}
 	c.Heal()
 	c.await(waiting)

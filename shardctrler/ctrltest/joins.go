@@ -10,8 +10,6 @@ import (
 	"6.824/raft/rsm/rsmtest"
 )
 
-const carriedOut = "a request that is answered is carried out"
-
 // joins follow the order of the joins, to tell one that was lost from an answer that is old. A
 // configuration with some group must have all groups whose joins were answered before that group's
 // join began, however old it is.
@@ -94,7 +92,7 @@ func (js *joins) lost(config Config) (lost, later join, found bool) {
 // complete checks that no join is missing from a configuration that has a later one.
 func (c *Controller) complete(config Config) {
 	if lost, later, found := c.joins.lost(config); found {
-		c.Breach(sim.Breach{Check: carriedOut, Paper: "Raft extended, §8", Server: lost.by.Server,
+		c.FailWith(answeredIsCarriedOut, sim.Breach{Server: lost.by.Server,
 			Method: lost.by.Method, Fields: noFields,
 			What: contract.Say("%v told %s that group %d had joined. But configuration %d lacks "+
 				"that group, and has group %d, which joined later.", lost.by, lost.client,

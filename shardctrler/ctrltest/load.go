@@ -5,10 +5,17 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 )
+
+var configurationsAreNumbered = checks.Add(sim.Check{
+	Name: "configurations are numbered",
+	Kind: contract.Safety,
+})
 
 // A load is a set of clients that make random requests, each about groups of its own.
 type load struct {
@@ -59,7 +66,7 @@ func (l *load) count(late time.Duration) (Clerk[Config], Config) {
 	c.history.Close()
 	c.Sleep(late)
 	ck := c.Clerk(len(l.changes))
-	sum := int(c.Counter("changes")) // of other clients
+	sum := int(c.Counter(countChanges)) // of other clients
 	for i, n := range l.changes {
 		sum += n
 		c.Logf("client %d has made %d changes", i, n)
@@ -72,36 +79,33 @@ func (l *load) count(late time.Duration) (Clerk[Config], Config) {
 // numbered returns a configuration that exists.
 func (c *Controller) numbered(ck Clerk[Config], num int) Config {
 	config := ck.Query(num)
-	c.Require(config.Num == num, "configurations are numbered", "", "number %d is %v", num,
-		brief(config))
+	c.Assert(config.Num == num, configurationsAreNumbered, "number %d is %v", num, brief(config))
 	return config
 }
 
-// oncePerRequest is the check of exactly-once semantics.
-const oncePerRequest = "each request makes one configuration"
-
 // madeAll checks the latest configuration after a number of changes.
 func (c *Controller) madeAll(changes int, latest Config) {
-	c.Require(latest.Num == changes, oncePerRequest, "",
+	c.Assert(latest.Num == changes, oneConfigPerRequest,
 		"clients have made %d joins, leaves and moves, but the latest configuration has number %d",
 		changes, latest.Num)
 }
 
 // madeOne checks the latest configurations before and after one change.
 func (c *Controller) madeOne(before, after Config) {
-	c.Require(after.Num == before.Num+1, oncePerRequest, "",
+	c.Assert(after.Num == before.Num+1, oneConfigPerRequest,
 		"one request has taken the number of the latest configuration from %d to %d", before.Num,
 		after.Num)
 }
 
 func retriesOnce(c *Controller) {
-	c.AtLeast("operations", 50)
-	c.AtLeast("reply-dropped", 20)
+	c.AtLeast(sim.CountOperations, 50)
+	c.AtLeast(trace.KindReplyDropped, 20)
 	const long = 4 * time.Second
 	l := c.load(4, 20)
 	c.Unreliable(true)
-	c.Inject(fault.Schedule{{Kind: "link", For: long, From: c.Servers, To: []string{"client*"},
-		Link: &labrpc.Conditions{DropReply: 0.35}}})
+	c.Inject(
+		fault.Schedule{{Kind: fault.KindLink, For: long, From: c.Servers, To: []string{"client*"},
+			Link: &labrpc.Conditions{DropReply: 0.35}}})
 	c.Sleep(long)
 	l.finish(0)
 }
@@ -109,16 +113,16 @@ func retriesOnce(c *Controller) {
 // duplicates has most requests arrive twice. The second copy arrives while the first one is in the
 // log and not committed yet, or after the client has made other requests.
 func duplicates(c *Controller) {
-	c.AtLeast("operations", 30)
-	c.AtLeast("duplicated", 30)
+	c.AtLeast(sim.CountOperations, 30)
+	c.AtLeast(trace.KindDuplicated, 30)
 	const late = time.Second
 	c.Inject(rsmtest.Late(c.Servers, labrpc.Uniform(50*time.Millisecond, late), 0.3, 0.8))
 	c.load(3, 15).finish(late)
 }
 
 func leaderCrash(c *Controller) {
-	c.AtLeast("operations", 40)
-	c.AtLeast("crash", 5)
+	c.AtLeast(sim.CountOperations, 40)
+	c.AtLeast(trace.KindCrash, 5)
 	l := c.load(3, 20)
 	for range 5 {
 		c.Sleep(time.Duration(300+c.rand.IntN(500)) * time.Millisecond)

@@ -18,7 +18,7 @@ func (c *Controller) operate() {
 }
 
 func operatorSwarm(c *Controller) {
-	c.AtLeast("operations", 80)
+	c.AtLeast(sim.CountOperations, 80)
 	var l *load
 	c.operator.Swarm(c.suite.Generators(), func() func() {
 		l = c.load(2, 40)

@@ -83,8 +83,7 @@ func (r *recorded) fresh(num int, config Config, known int, by rsmtest.Answer) {
 		least = min(num, known)
 	}
 	if config.Num < least {
-		r.c.Breach(sim.Breach{Check: "a query sees every change that was made before",
-			Paper: "Raft extended, §8", Server: by.Server, Method: by.Method,
+		r.c.FailWith(querySeesEarlierChanges, sim.Breach{Server: by.Server, Method: by.Method,
 			What: contract.Say("%s asked for configuration %d when number %d had been made, and "+
 				"got number %d from %v.", r.name, num, known, config.Num, by)})
 	}

@@ -55,13 +55,12 @@ var (
 // the query itself is rarely at fault. If course is true, the course's test makes this check, and
 // the reporter does not return.
 func (c *Controller) about(fields []*regexp.Regexp, course bool) reporter {
-	return func(check, paper, format string, args ...any) {
-		b := sim.Breach{Check: check, Paper: paper, Course: course,
-			What: contract.Say(format, args...)}
+	return func(check sim.Check, format string, args ...any) {
+		b := sim.Breach{Course: course, What: contract.Say(format, args...)}
 		if by := c.lastAnswer.Load(); by != nil && by.Server != "" {
 			b.Server, b.Fields = by.Server, fields
 		}
-		c.Breach(b)
+		c.FailWith(check, b)
 		if course {
 			runtime.Goexit()
 		}

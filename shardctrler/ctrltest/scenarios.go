@@ -6,9 +6,22 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rafttest"
 	"6.824/raft/rsm/rsmtest"
+)
+
+var (
+	latestConfigIsDefault = checks.Add(sim.Check{
+		Name: "-1 and numbers that are too large mean the latest configuration",
+		Kind: contract.Safety,
+	})
+	invalidRequestHasNoEffect = checks.Add(sim.Check{
+		Name: "an invalid request makes no configuration",
+		Kind: contract.Safety,
+	})
 )
 
 // scenarios returns the whole suite.
@@ -101,17 +114,16 @@ func scenarios() []scenario {
 // same checks that past configurations have not changed, and that -1 and numbers that are too
 // large mean the latest.
 func (c *Controller) same(ck Clerk[Config], history []Config) {
-	c.Require(history[0].Num == 0, firstIsZero, "", "%v", history[0])
+	c.Assert(history[0].Num == 0, firstConfigIsZero, "%v", history[0])
 	for num, was := range history {
 		is := ck.Query(num)
-		c.Require(equal(is, was) && is.Num == num, "configurations never change", "",
+		c.Assert(equal(is, was) && is.Num == num, rsmtest.CheckConfigurationsNeverChange,
 			"%snumber %d was %v and is now %v", difference(is, was), num, brief(was), brief(is))
 	}
 	latest := history[len(history)-1]
 	for _, num := range []int{-1, latest.Num + 1, latest.Num + 1000} {
 		is := ck.Query(num)
-		c.Require(equal(is, latest),
-			"-1 and numbers that are too large mean the latest configuration", "",
+		c.Assert(equal(is, latest), latestConfigIsDefault,
 			"%sthe answer for %d is %v, and the latest is %v", difference(is, latest), num,
 			brief(is), brief(latest))
 	}
@@ -123,7 +135,7 @@ func equal(a, b Config) bool {
 }
 
 func manyAtOnce(c *Controller) {
-	c.AtLeast("rebalanced", 6)
+	c.AtLeast(countRebalanced, 6)
 	ck := c.Clerk(0)
 	before := c.expect(ck)
 	change := func(f func(), gids ...int) {
@@ -150,7 +162,7 @@ func (c *Controller) agree(ck Clerk[Config]) {
 		c.Crash(i)
 		c.Sleep(100 * time.Millisecond)
 		is := ck.Query(-1)
-		c.Require(equal(is, want), "all servers have the same configurations", "",
+		c.Assert(equal(is, want), serversAgreeOnConfigs,
 			"%swithout server %d the latest is %v, and with all it was %v",
 			difference(is, want), i, brief(is), brief(want))
 		c.Start(i)
@@ -202,7 +214,7 @@ func (s *script) step() (regrouped bool) {
 }
 
 func randomRequests(c *Controller) {
-	c.AtLeast("rebalanced", 25)
+	c.AtLeast(countRebalanced, 25)
 	s := &script{c: c, ck: c.Clerk(0), stream: "script", from: 1}
 	history := []Config{s.ck.Query(-1)}
 	for range 60 {
@@ -220,7 +232,7 @@ func randomRequests(c *Controller) {
 }
 
 func moveHolds(c *Controller) {
-	c.AtLeast("rebalanced", 2)
+	c.AtLeast(countRebalanced, 2)
 	ck := c.Clerk(0)
 	ck.Join(groups(10, 20, 30))
 	history := []Config{ck.Query(0), c.expect(ck, 10, 20, 30)}
@@ -230,7 +242,7 @@ func moveHolds(c *Controller) {
 		after := ck.Query(-1)
 		want := before.Shards
 		want[shard] = 20
-		c.Require(after.Num == before.Num+1 && after.Shards == want, "a move moves one shard", "",
+		c.Assert(after.Num == before.Num+1 && after.Shards == want, moveMovesOneShard,
 			"moving shard %d to 20 made %v of %v", shard, brief(after), brief(before))
 		history = append(history, after)
 	}
@@ -249,8 +261,7 @@ func refusals(c *Controller) {
 	ck.Leave([]int{1})
 	ck.Join(groups(1, 2))
 	want := c.expect(ck, 1, 2)
-	c.Require(want.Num == 1, "an invalid request makes no configuration", "",
-		"there is %v after one valid join", want)
+	c.Assert(want.Num == 1, invalidRequestHasNoEffect, "there is %v after one valid join", want)
 	for _, request := range []func(){
 		func() { ck.Join(groups(2, 3)) },
 		func() { ck.Join(map[int][]string{}) },
@@ -266,7 +277,7 @@ func refusals(c *Controller) {
 	} {
 		request()
 		is := ck.Query(-1)
-		c.Require(equal(is, want), "an invalid request makes no configuration", "",
+		c.Assert(equal(is, want), invalidRequestHasNoEffect,
 			"%sthere is %v after %v", difference(is, want), brief(is), brief(want))
 	}
 	ck.Join(groups(3))
@@ -274,7 +285,7 @@ func refusals(c *Controller) {
 }
 
 func restart(c *Controller) {
-	c.AtLeast("restart", 9)
+	c.AtLeast(trace.KindRestart, 9)
 	s := &script{c: c, ck: c.Clerk(0), stream: "script", from: 1}
 	history := []Config{s.ck.Query(-1)}
 	for range 3 {

@@ -7,8 +7,22 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 	"6.824/shardctrler"
+)
+
+var (
+	validRequestSucceeds = checks.Add(sim.Check{
+		Name: "a valid request succeeds",
+		Kind: contract.Safety,
+	})
+	configsKeepClientOrder = checks.Add(sim.Check{
+		Name: "each request makes one configuration, before the client's next request does",
+		Kind: contract.Safety,
+	})
 )
 
 // attempt is a move that a client has requested.
@@ -18,7 +32,7 @@ type attempt struct {
 }
 
 func fewSessions(c *Controller) {
-	c.AtLeastInTen("duplicated", 200)
+	c.AtLeastInTen(trace.KindDuplicated, 200)
 	c.move(15, 200*time.Millisecond, 3*time.Second)
 }
 
@@ -29,8 +43,8 @@ func lateRequests(c *Controller) { c.move(10, 15*time.Second, 30*time.Second) }
 // and some requests are delayed by up to the duration late.
 func (c *Controller) move(moves int, gap, late time.Duration) {
 	const clients = 3
-	c.AtLeast("moves done", int64(clients*moves/2))
-	c.AtLeastInTen("unclear moves", 10)
+	c.AtLeast(countMovesDone, int64(clients*moves/2))
+	c.AtLeastInTen(countUnclearMoves, 10)
 	var all []int
 	for i := range moves + 1 {
 		all = append(all, 1+i)
@@ -57,13 +71,13 @@ func (c *Controller) move(moves int, gap, late time.Duration) {
 				a := attempt{gid: all[i], unclear: errors.Is(err, shardctrler.ErrMaybe)}
 				switch {
 				case err == nil:
-					c.Count("moves done")
+					c.Count(countMovesDone)
 				case a.unclear:
-					c.Count("unclear moves")
+					c.Count(countUnclearMoves)
 				case errors.Is(err, context.DeadlineExceeded): // it was never sent
 					continue
 				default:
-					c.Violate("a valid request succeeds", "",
+					c.Fail(validRequestSucceeds,
 						"%s moves shard %d to group %d: %v", name, shard, a.gid, err)
 				}
 				attempts[shard] = append(attempts[shard], a)
@@ -87,14 +101,13 @@ func (c *Controller) trace(first, last Config, ck Clerk[Config], attempts [][]at
 				moved = shard
 			}
 		}
-		c.Require(moved >= 0 && moved < len(attempts), oncePerRequest, "",
+		c.Assert(moved >= 0 && moved < len(attempts), oneConfigPerRequest,
 			"nobody requested %v, which follows %v", next, before)
 		left := attempts[moved]
 		for len(left) > 0 && left[0].gid != next.Shards[moved] && left[0].unclear {
 			left = left[1:] // never executed
 		}
-		c.Require(len(left) > 0 && left[0].gid == next.Shards[moved],
-			"each request makes one configuration, before the client's next request does", "",
+		c.Assert(len(left) > 0 && left[0].gid == next.Shards[moved], configsKeepClientOrder,
 			"%v follows %v, and these moves of shard %d were left: %v", next, before, moved,
 			attempts[moved])
 		attempts[moved] = left[1:]
@@ -102,7 +115,7 @@ func (c *Controller) trace(first, last Config, ck Clerk[Config], attempts [][]at
 	}
 	for shard, left := range attempts {
 		for _, a := range left {
-			c.Require(a.unclear, carriedOut, "",
+			c.Assert(a.unclear, answeredIsCarriedOut,
 				"shard %d never moved to group %d", shard, a.gid)
 		}
 	}
@@ -112,7 +125,7 @@ func (c *Controller) trace(first, last Config, ck Clerk[Config], attempts [][]at
 // the client's session.
 func forgotten(c *Controller) {
 	const rounds = 5
-	c.AtLeastInTen("unclear moves", 5)
+	c.AtLeastInTen(countUnclearMoves, 5)
 	ck := c.Clerk(1)
 	ck.Join(groups(1, 2))
 	before := ck.Query(-1).Num
@@ -126,7 +139,7 @@ func forgotten(c *Controller) {
 			return
 		}
 		unclear++
-		c.Count("unclear moves")
+		c.Count(countUnclearMoves)
 	}
 	name := clientName(0)
 	client := c.im.Client(c.Dialer(name))
@@ -137,7 +150,7 @@ func forgotten(c *Controller) {
 			}
 		})
 	made := ck.Query(-1).Num - before
-	c.Require(made >= answered && made <= answered+unclear, oncePerRequest, "",
+	c.Assert(made >= answered && made <= answered+unclear, oneConfigPerRequest,
 		"%d moves were answered and %d were not, and there are %d configurations", answered,
 		unclear, made)
 }

@@ -10,13 +10,13 @@ import (
 // stalled has clients make requests about groups of their own while goroutines stall.
 func stalled(c *Controller) {
 	const clients = 4
-	c.AtLeastInTen("operations", 200)
+	c.AtLeastInTen(sim.CountOperations, 200)
 	client := func(n int) *script {
 		return &script{c: c, ck: c.Clerk(n), stream: clientName(n), from: 1 + n<<20}
 	}
 	change := func(s *script) {
 		s.step()
-		c.Count("changes")
+		c.Count(countChanges)
 	}
 	verifier := client(clients)
 	rsmtest.Stalls{
@@ -35,7 +35,7 @@ func stalled(c *Controller) {
 			verifier.ck.Query(-1) // a query that the previous leader has answered, too
 			change(verifier)
 			last := verifier.ck.Query(-1)
-			c.madeAll(int(c.Counter("changes")), last)
+			c.madeAll(int(c.Counter(countChanges)), last)
 		},
 	}.Run(c.World)
 }

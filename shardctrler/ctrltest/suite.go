@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
 	"6.824/shardctrler"
@@ -79,7 +78,7 @@ func Suite[C Configuration](im Implementation[C], opts ...labtest.Option) *labte
 		abilities = append(abilities, Clients)
 	}
 	s := labtest.NewSuite("shardctrler", abilities, opts...)
-	s.Kinds = kinds
+	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{{Name: "4A", Adds: rsmtest.AboutRestarts}}
 	s.Narrate(storyteller)
 	ours := implementation{Server: im.Server, Client: im.Client,
@@ -152,11 +151,4 @@ func fixture(suite *labtest.Suite, im implementation) labtest.Fixture[setup, *Co
 			return rsmtest.NewReplayer(w, c.Replicas).Player(c.operator.Player(c.player()))
 		},
 	}
-}
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Liveness: {"every request is answered", "a leader is elected"},
-	contract.Cost:     {"as few shards as possible move"},
-	contract.Safety:   {"as few shards as possible move"}, // it holds under any faults
 }

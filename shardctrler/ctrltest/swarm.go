@@ -3,21 +3,28 @@ package ctrltest
 import (
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 )
 
+var everyRequestIsAnswered = checks.Add(sim.Check{
+	Name: "every request is answered",
+	Kind: contract.Liveness,
+})
+
 // linearizable is the swarm of this suite.
 func linearizable(c *Controller) {
-	c.AtLeast("operations", 30)
-	c.AtLeastInTen("crash", 3)
-	c.AtLeastInTen("faults", 10)
+	c.AtLeast(sim.CountOperations, 30)
+	c.AtLeastInTen(trace.KindCrash, 3)
+	c.AtLeastInTen(countFaults, 10)
 	const clients = 2
 	l := c.load(clients, 10)
 	schedule := fault.VariedSwarm(c.Rand("swarm"), c.Servers, rsmtest.MixSpan, 3,
 		c.suite.Generators()...)
-	c.Add("faults", int64(len(schedule)))
+	c.Add(countFaults, int64(len(schedule)))
 	c.Inject(schedule)
 	number := clients // of the client that finishes the load
 	mix := rsmtest.Mix{World: c.World, Groups: []*rsmtest.Replicas{c.Replicas}, Keys: 2,
@@ -52,14 +59,14 @@ func (c *Controller) newUser(number int) rsmtest.User {
 		},
 		Write: func(int) {
 			s.step()
-			c.Count("changes")
+			c.Count(countChanges)
 		}}
 }
 
 // await waits until clients have ended. A majority is up and connected.
 func (c *Controller) await(clients *sim.Workload) {
 	const patience = 30 * time.Second
-	c.Require(c.Eventually(patience, clients.Ended), "every request is answered", "",
+	c.Assert(c.Eventually(patience, clients.Ended), everyRequestIsAnswered,
 		"%v after the last fault, these clients still wait: %v", patience, clients.Running())
 }
 

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 // deposedLeader cuts the leader of a group off from the group's other servers until they have
@@ -18,7 +20,7 @@ import (
 // end. Once, the group hands the shard over in the meantime.
 func deposedLeader(st *Store) {
 	const rounds = 6
-	st.AtLeast("deposed leaders", rounds)
+	st.AtLeast(countDeposedLeaders, rounds)
 	st.Join(0, 1)
 	reader := st.Clerk()
 	stuck := st.Clerk()
@@ -31,7 +33,7 @@ func deposedLeader(st *Store) {
 		stuck.Get(other)
 		config := st.Config()
 		group := slices.Index(gidsOf(st.all()), config.Shards[shardOf(key)])
-		st.Require(group >= 0, "shards are balanced", "", "no group has key %q: %v", key, config)
+		st.Assert(group >= 0, shardsAreBalanced, "no group has key %q: %v", key, config)
 		replicas := st.Groups[group]
 		old, _, ok := replicas.LeaderNow()
 		if !ok {
@@ -40,8 +42,9 @@ func deposedLeader(st *Store) {
 		peers := replicas.Names(replicas.Others(old)...)
 		alone := []string{replicas.Servers[old], reader.name(), stuck.name()}
 		writing := []string{writer.name()}
-		cuts := fault.Schedule{{Kind: "cut", From: alone, To: peers},
-			{Kind: "cut", From: peers, To: alone}, {Kind: "cut", From: writing, To: alone[:1]}}
+		cuts := fault.Schedule{{Kind: fault.KindCut, From: alone, To: peers},
+			{Kind: fault.KindCut, From: peers, To: alone},
+			{Kind: fault.KindCut, From: writing, To: alone[:1]}}
 		if round%2 == 1 {
 			cuts[1].To = alone[1:]
 		}
@@ -54,7 +57,7 @@ func deposedLeader(st *Store) {
 			st.Move(shardOf(key), 1-group)
 			st.Clerk().Put(key, fmt.Sprint(round, " moved"))
 		}
-		st.Count("deposed leaders")
+		st.Count(countDeposedLeaders)
 		st.Go("reader", func(*Store) { reader.Get(key) })
 		st.Sleep(300 * time.Millisecond)
 		st.Heal()
@@ -68,8 +71,8 @@ func deposedLeader(st *Store) {
 // snapshot, or some moves of the shard.
 func duplicates(st *Store) {
 	const late = 1500 * time.Millisecond
-	st.AtLeastInTen("duplicated", 400)
-	st.AtLeastInTen("operations", 500)
+	st.AtLeastInTen(trace.KindDuplicated, 400)
+	st.AtLeastInTen(sim.CountOperations, 500)
 	st.Join(0, 1)
 	st.late(0.35, 0.8, late)
 	ks := st.newKeySet(4, 3)

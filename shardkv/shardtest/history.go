@@ -7,6 +7,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/linear"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // request is an operation of a client, as the model knows it.
@@ -50,9 +51,9 @@ func (r *recorded) Get(key string) string {
 	got := r.ck.Get(key)
 	done(got)
 	if want, certain := known(); certain {
-		r.st.Count("values checked")
+		r.st.Count(countValuesChecked)
 		if got != want {
-			r.st.Abort("a client reads what was written", "",
+			r.st.FailAndExit(rsmtest.CheckClientReadsWhatWasWritten,
 				"%sthe value of %q is %s, and %s was written", contract.Difference(got, want), key,
 				shorten(got), shorten(want))
 		}

@@ -12,13 +12,29 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
+	"6.824/raft/rsm/rsmtest"
+)
+
+var (
+	largeShardUsesLinkSpeed = checks.Add(sim.Check{
+		Name: "a large shard moves as fast as its links allow",
+		Kind: contract.Cost,
+	})
+	largeShardIsSentOnce = checks.Add(sim.Check{
+		Name: "a large shard is sent once",
+		Kind: contract.Cost,
+	})
+	largeShardResumes = checks.Add(sim.Check{
+		Name: "a large shard continues after a crash",
+		Kind: contract.Liveness,
+	})
 )
 
 // largeShard moves 3 MB to another group and back, over links that take one to four seconds for
 // them. On the way back, leaders of both groups crash.
 func largeShard(st *Store) {
 	const large, part = 3 << 20, 300 << 10
-	st.AtLeast("operations", 50)
+	st.AtLeast(sim.CountOperations, 50)
 	st.Join(0, 1)
 	ck := st.Clerk().ck // without a history, which would copy the values
 	content := func(i int) (key, value string) {
@@ -35,10 +51,10 @@ func largeShard(st *Store) {
 	seconds := 1 + st.rand.IntN(4)
 	ideal := time.Duration(seconds) * time.Second
 	rate := large / seconds
-	st.betweenGroups(fault.Fault{Kind: "link", Link: &labrpc.Conditions{Bandwidth: rate}})
+	st.betweenGroups(fault.Fault{Kind: fault.KindLink, Link: &labrpc.Conditions{Bandwidth: rate}})
 	st.OnEvent(func(e sim.Event) {
 		if e.Kind == trace.KindSent && between(e.Node, e.To) {
-			st.Add("bytes between groups", int64(e.Bytes))
+			st.Add(countBytesBetweenGroups, int64(e.Bytes))
 		}
 	})
 
@@ -48,15 +64,14 @@ func largeShard(st *Store) {
 	l := st.Load(Load{Keys: stay, Clients: 3, Gap: 50 * time.Millisecond})
 	began := st.Now()
 	st.Move(shardOf("0"), to)
-	st.arrives(2*ideal+2*time.Second, "a large shard moves as fast as its links allow",
+	st.arrives(2*ideal+2*time.Second, largeShardUsesLinkSpeed,
 		"%d kB over %d kB/s", large>>10, rate>>10)
 	took := st.Now() - began
-	sent := st.Counter("bytes between groups")
-	st.Require(sent <= large*5/4, "a large shard is sent once", "",
-		"it has %d bytes, and %d were sent",
+	sent := st.Counter(countBytesBetweenGroups)
+	st.Assert(sent <= large*5/4, largeShardIsSentOnce, "it has %d bytes, and %d were sent",
 		large, sent)
 	worst := l.Worst()
-	st.Require(worst <= unmovedBound, "shards that don't move are served throughout", "",
+	st.Assert(worst <= unmovedBound, unmovedShardsAreServed,
 		"an operation on one of the keys %v took %v, while a large shard moved for %v", stay,
 		worst,
 		took)
@@ -67,27 +82,26 @@ func largeShard(st *Store) {
 		st.Sleep(ideal / (crashes + 1))
 		group := st.Groups[[]int{from, to}[i%2]]
 		if leader, _, ok := group.LeaderNow(); ok {
-			st.Inject(fault.Schedule{{Kind: "crash", For: 300 * time.Millisecond,
+			st.Inject(fault.Schedule{{Kind: fault.KindCrash, For: 300 * time.Millisecond,
 				Nodes: group.Names(leader), Mode: disk.Torn}})
 		}
 	}
-	st.arrives(2*ideal+st.healthy(), "a large shard continues after a crash",
-		"%d kB over %d kB/s", large>>10, rate>>10)
-	again := st.Counter("bytes between groups") - sent
-	st.Require(again <= large*3/2, "a large shard continues after a crash", "",
+	st.arrives(2*ideal+st.healthy(), largeShardResumes, "%d kB over %d kB/s", large>>10, rate>>10)
+	again := st.Counter(countBytesBetweenGroups) - sent
+	st.Assert(again <= large*3/2, largeShardResumes,
 		"it has %d bytes, and %d were sent, with %d crashes", large, again, crashes)
 	l.Stop()
 	for i := range large / part {
 		key, want := content(i)
-		st.Require(ck.Get(key) == want, "a client reads what was written", "",
+		st.Assert(ck.Get(key) == want, rsmtest.CheckClientReadsWhatWasWritten,
 			"%q has another value after two moves", key)
 	}
 }
 
 // arrives waits until all shards are where the latest configuration wants them.
-func (st *Store) arrives(within time.Duration, check, format string, args ...any) {
+func (st *Store) arrives(within time.Duration, check sim.Check, format string, args ...any) {
 	config := st.Config()
 	arrived := st.Eventually(within, func() bool { return st.moves.settled(config) })
-	st.Require(arrived, check, "", "%s: not there after %v: %s", contract.Say(format, args...),
+	st.Assert(arrived, check, "%s: not there after %v: %s", contract.Say(format, args...),
 		within, st.moves)
 }

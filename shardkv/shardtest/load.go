@@ -103,7 +103,7 @@ func (st *Store) goOn() (finish func()) {
 // await waits until clients have ended. All groups must be healthy, or become so soon.
 func (st *Store) await(clients *sim.Workload) {
 	for wait := labtest.BeginWait(st.World); !st.Eventually(st.healthy(), clients.Ended); {
-		wait.Overdue("every operation is answered", "",
+		wait.Fail(everyOperationIsAnswered,
 			"%s", contract.Join(" ", contract.Say(
 				"No fault has begun for at least %v, and clients still wait for an answer.",
 				wait.Lasted().Truncate(time.Millisecond)), st.moves.reports()))
@@ -120,6 +120,6 @@ func (l *Load) Worst() time.Duration {
 }
 
 func (st *Store) inject(s fault.Schedule) {
-	st.Add("faults", int64(len(s)))
+	st.Add(countFaults, int64(len(s)))
 	st.Inject(s)
 }

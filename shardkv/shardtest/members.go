@@ -6,20 +6,22 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // replacedServers replaces all servers of two groups, one after the other, while the groups can't
 // reach each other and owe each other a shard. In the end, none of the servers that they and the
 // clients knew at first is up.
 func replacedServers(st *Store) {
-	st.AtLeast("operations", 50)
-	st.AtLeast("shards moved", 2)
+	st.AtLeast(sim.CountOperations, 50)
+	st.AtLeast(countShardsMoved, 2)
 	st.Join(0, 1)
 	l := st.Load(Load{})
 	st.Sleep(500 * time.Millisecond)
 	const span = 2 * time.Second
-	st.betweenGroups(fault.Fault{Kind: "cut", For: span})
+	st.betweenGroups(fault.Fault{Kind: fault.KindCut, For: span})
 	end := st.Now() + span
 	owners := st.Config().Shards
 	for g := range st.Groups { // each group gets the first shard of the other group
@@ -38,11 +40,11 @@ func replacedServers(st *Store) {
 // returningServers replaces the servers of a group while another one owes it a shard, and then
 // brings the first ones back. By then, the other group has learned to look for the replacements.
 func returningServers(st *Store) {
-	st.AtLeast("shards moved", 2)
+	st.AtLeast(countShardsMoved, 2)
 	st.Join(0, 1)
 	st.Sleep(500 * time.Millisecond)
 	const span = 2 * time.Second
-	st.betweenGroups(fault.Fault{Kind: "cut", For: span})
+	st.betweenGroups(fault.Fault{Kind: fault.KindCut, For: span})
 	move := func() {
 		owners := st.Config().Shards
 		st.Move(slices.Index(owners[:], gidOf(1)), 0)
@@ -52,15 +54,16 @@ func returningServers(st *Store) {
 		st.replace(0, i+1)
 		st.Groups[0].Crash(i)
 	}
-	const check = "servers can be replaced"
-	st.arrives(span+st.healthy(), check, "a shard for servers that were replaced")
+	st.arrives(span+st.healthy(), rsmtest.CheckServersCanBeReplaced,
+		"a shard for servers that were replaced")
 	for i := range perGroup {
 		st.Groups[0].Start(perGroup - 1 - i)
 		st.replace(0, perGroup-1-i)
 		st.Groups[0].Crash(2*perGroup - 1 - i)
 	}
 	move()
-	st.arrives(st.healthy(), check, "a shard for servers that have come back")
+	st.arrives(st.healthy(), rsmtest.CheckServersCanBeReplaced,
+		"a shard for servers that have come back")
 }
 
 // replace makes the servers of a group those from number first on, and tries again until that has
@@ -71,6 +74,6 @@ func (st *Store) replace(g, first int) {
 	ok := group.Change(func(ctx context.Context, leader Server) error {
 		return leader.(Changer).Change(ctx, to, group.Names(to.Voters...))
 	})
-	st.Require(ok, "servers can be replaced", "",
+	st.Assert(ok, rsmtest.CheckServersCanBeReplaced,
 		"the servers of %s could not be changed to %v within a minute", group.Name, to.Voters)
 }

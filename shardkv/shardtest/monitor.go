@@ -9,8 +9,24 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 	"6.824/shardctrler"
 	"6.824/shardkv"
+)
+
+var (
+	oneConfigAtATime = checks.Add(sim.Check{
+		Name: "configurations are adopted one at a time",
+		Kind: contract.Safety,
+	})
+	configsAdoptedInOrder = checks.Add(sim.Check{
+		Name: "configurations are adopted in order",
+		Kind: contract.Safety,
+	})
+	oneOwnerPerConfig = checks.Add(sim.Check{
+		Name: "one group serves a shard under a configuration",
+		Kind: contract.Safety,
+	})
 )
 
 // monitor follows the shards from group to group, if the servers report their transitions: a
@@ -42,7 +58,7 @@ func (m *monitor) observe(e sim.Event) {
 	defer m.mu.Unlock()
 	key := [2]int64{int64(t.GID), t.Moves}
 	if was, seen := m.before[key]; seen && was != t {
-		m.w.ViolateBeyond("the servers of a group go through the same states", "",
+		m.w.FailBeyond(rsmtest.CheckGroupServersAgree,
 			"%s reports what follows +, and another server what follows -:\n%s", e.Node,
 			cmp.Diff(was, t))
 	}
@@ -54,16 +70,15 @@ func (m *monitor) observe(e sim.Event) {
 	m.latest[t.GID] = t
 	switch {
 	case t.Moves == old.Moves+1 && t.Num > old.Num+1:
-		m.w.ViolateBeyond("configurations are adopted one at a time", "", "%s: %s follows %s",
-			e.Node, describe(t), describe(old))
+		m.w.FailBeyond(oneConfigAtATime, "%s: %s follows %s", e.Node, describe(t), describe(old))
 	case t.Num < old.Num:
-		m.w.ViolateBeyond("configurations are adopted in order", "", "%s: %s follows %s", e.Node,
+		m.w.FailBeyond(configsAdoptedInOrder, "%s: %s follows %s", e.Node,
 			describe(t), describe(old))
 	}
 	m.serves(e.Node, t)
 	for i, state := range t.States {
 		if old.States[i] == shardkv.Awaiting && state == shardkv.Serving {
-			m.w.Count("shards moved")
+			m.w.Count(countShardsMoved)
 		}
 	}
 }
@@ -76,14 +91,14 @@ func (m *monitor) serves(node string, t shardkv.Transition) {
 		}
 		span := [2]int{t.Num, i}
 		if gid, served := m.owners[span]; served && gid != t.GID {
-			m.w.ViolateBeyond("one group serves a shard under a configuration", "",
+			m.w.FailBeyond(oneOwnerPerConfig,
 				"%s serves shard %d under configuration %d, as group %d has done", node, i,
 				t.Num, gid)
 		}
 		m.owners[span] = t.GID
 		for gid, other := range m.latest {
 			if gid != t.GID && other.States[i] == shardkv.Serving {
-				m.w.ViolateBeyond("no two groups serve one shard", "",
+				m.w.FailBeyond(noTwoGroupsServeOneShard,
 					"shard %d: %s reports %s, and the last report of group %d was %s", i, node,
 					describe(t),
 					gid, describe(other))

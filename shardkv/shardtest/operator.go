@@ -38,7 +38,7 @@ func (st *Store) probe(a *sim.Actor) {
 }
 
 func operatorSwarm(st *Store) {
-	st.AtLeastInTen("operations", 200)
+	st.AtLeastInTen(sim.CountOperations, 200)
 	in := map[int]bool{0: true, 1: true}
 	st.Join(0, 1)
 	var l *Load
@@ -55,7 +55,7 @@ func operatorSwarm(st *Store) {
 		return l.workload.Stop
 	})
 	l.Stop()
-	st.Require(st.Eventually(st.healthy(), moved), "every operation is answered", "",
+	st.Assert(st.Eventually(st.healthy(), moved), everyOperationIsAnswered,
 		"after the last fault, the administrator still waits for the controller")
 }
 
@@ -67,8 +67,9 @@ func (st *Store) wrongGroups() (s fault.Schedule) {
 		meant, reached := st.Groups[order[0]], st.Groups[order[1]]
 		outside := slices.DeleteFunc(append(st.names(), "client*"),
 			func(name string) bool { return slices.Contains(meant.Servers, name) })
-		s = append(s, fault.Fault{Kind: "misroute", At: st.ms(0, 3900), For: 2 * time.Second,
-			From: outside, To: meant.Servers, Nodes: reached.Names(i)})
+		s = append(s,
+			fault.Fault{Kind: fault.KindMisroute, At: st.ms(0, 3900), For: 2 * time.Second,
+				From: outside, To: meant.Servers, Nodes: reached.Names(i)})
 	}
 	return s
 }

@@ -95,10 +95,13 @@ func (o *owners) note(e *labrpc.Event, num int, shards assignment) {
 		return
 	}
 	if was, seen := o.configs[num]; seen && was != shards {
-		o.w.Breach(sim.Breach{Check: "configurations never change", Server: e.To, Method: e.Method,
-			What: contract.Say("%s%s told %s in %s that configuration %d assigns the shards to "+
-				"%v. An earlier reply had %v.", contract.Difference(shards, was), e.To, e.From,
-				e.Method, num, shards, was)})
+		o.w.FailWith(rsmtest.CheckConfigurationsNeverChange,
+			sim.Breach{Server: e.To, Method: e.Method,
+				What: contract.Say(
+					"%s%s told %s in %s that configuration %d assigns the shards to "+
+						"%v. An earlier reply had %v.", contract.Difference(shards, was), e.To,
+					e.From,
+					e.Method, num, shards, was)})
 	}
 	if num > o.latest && o.shows { // see owners.js in package view
 		o.w.Record(sim.Event{Kind: trace.Shown, Node: e.To, Text: "owners",
@@ -125,10 +128,10 @@ func (o *owners) begin(client string, q request) (answered func(rsmtest.Answer))
 		defer o.mu.Unlock()
 		now := &o.shards[shard]
 		if a.Group == nil || o.latest == 0 || now.orphaned {
-			o.w.Count("one owner: can't tell")
+			o.w.Count(countOneOwnerCannotTell)
 			return
 		}
-		o.w.Count("owners checked")
+		o.w.Count(countOwnersChecked)
 		gid := gidOf(slices.Index(o.groups, a.Group))
 		for num := max(before.num, 1); num <= o.latest; num++ {
 			if shards, seen := o.configs[num]; !seen || shards[shard] == gid {
@@ -143,8 +146,8 @@ func (o *owners) begin(client string, q request) (answered func(rsmtest.Answer))
 			why = contract.Say("%s had served that shard under configuration %d before, and from "+
 				"then on %s", before.server, before.num, why)
 		}
-		o.w.Breach(sim.Breach{Check: "no two groups serve one shard", Server: a.Server,
-			Method: a.Method, Finding: "served-without-the-shard",
+		o.w.FailWith(noTwoGroupsServeOneShard, sim.Breach{Server: a.Server,
+			Method: a.Method, Finding: contract.FactServedWithoutShard.Name,
 			What: contract.Say("%v answered %.60v of %s, which is about shard %d. But %s.",
 				a, q, client, shard, why)})
 	}

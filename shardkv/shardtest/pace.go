@@ -69,7 +69,7 @@ func (st *Store) healthy() time.Duration {
 	election := st.pace.election
 	st.pace.mu.Unlock()
 	// all changes may still be outstanding, and a change takes some commits
-	changes := time.Duration(st.Counter("changes"))
+	changes := time.Duration(st.Counter(countChanges))
 	return bound + 4*election + 10*changes*st.pace.median()
 }
 

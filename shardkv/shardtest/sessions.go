@@ -11,8 +11,26 @@ import (
 	"6.824/kvraft/kvtest"
 	"6.824/labrpc"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
+)
+
+var (
+	validOperationSucceeds = checks.Add(sim.Check{
+		Name:     "a valid operation succeeds",
+		Kind:     contract.Safety,
+		Scripted: true,
+	})
+	writesKeepClientOrder = checks.Add(sim.Check{
+		Name: "a write happens once, before the client's next one does",
+		Kind: contract.Safety,
+	})
+	releasedLockCanBeAcquired = checks.Add(sim.Check{
+		Name: "a released lock can be acquired",
+		Kind: contract.Liveness,
+	})
 )
 
 // sessions returns the scenarios about sessions that expire.
@@ -54,10 +72,10 @@ func (st *Store) late(share, duplicates float64, most time.Duration) {
 // moves.
 func fewSessions(st *Store) {
 	const clients, appends = 3, 20
-	st.AtLeast("appended", clients*appends/4)
-	st.AtLeastInTen("unclear appends", 40)
-	st.AtLeast("duplicated", 20)
-	st.AtLeastInTen("shards moved", 20)
+	st.AtLeast(countAppended, clients*appends/4)
+	st.AtLeastInTen(countUnclearAppends, 40)
+	st.AtLeast(trace.KindDuplicated, 20)
+	st.AtLeastInTen(countShardsMoved, 20)
 	st.Join(0, 1)
 	st.late(0.1, 0.4, 3*time.Second)
 	type write struct {
@@ -82,13 +100,13 @@ func fewSessions(st *Store) {
 				w.unclear = errors.Is(err, kvraft.ErrMaybe)
 				switch {
 				case err == nil:
-					st.Count("appended")
+					st.Count(countAppended)
 				case w.unclear:
-					st.Count("unclear appends")
+					st.Count(countUnclearAppends)
 				case errors.Is(err, context.DeadlineExceeded): // it was never sent
 					continue
 				default:
-					st.Violate("a valid operation succeeds", "", "%s appends: %v", name, err)
+					st.Fail(validOperationSucceeds, "%s appends: %v", name, err)
 				}
 				asked[i] = append(asked[i], w)
 			}
@@ -103,12 +121,11 @@ func fewSessions(st *Store) {
 		left := value
 		for _, w := range writes {
 			rest, done := strings.CutPrefix(left, w.text)
-			st.Require(done || w.unclear,
-				"a write happens once, before the client's next one does", "",
+			st.Assert(done || w.unclear, writesKeepClientOrder,
 				"client %d appended %+v, and its key is %q", i, writes, value)
 			left = rest
 		}
-		st.Require(left == "", "a write happens once, before the client's next one does", "",
+		st.Assert(left == "", writesKeepClientOrder,
 			"client %d appended %+v, and its key is %q", i, writes, value)
 	}
 }
@@ -116,14 +133,14 @@ func fewSessions(st *Store) {
 // regulars has one client write all the time, and many others once.
 func regulars(st *Store) {
 	const visitors = 40
-	st.AtLeast("visitors", visitors)
-	st.AtLeast("appended", visitors)
+	st.AtLeast(countVisitors, visitors)
+	st.AtLeast(countAppended, visitors)
 	st.Join(0, 1)
 	append := func(client Client, key string) {
 		ctx, cancel := context.WithTimeout(context.Background(), st.healthy())
 		defer cancel()
 		_, err := client.Append(ctx, key, "x")
-		st.Require(err == nil, "a session in use is kept", "",
+		st.Assert(err == nil, rsmtest.CheckSessionInUseIsKept,
 			"%d clients write to a shard once, and another one all the time; a write failed: %v",
 			visitors, err)
 	}
@@ -131,15 +148,15 @@ func regulars(st *Store) {
 	append(regular, "0")
 	for i := range visitors {
 		append(st.client(fmt.Sprint("client/", i)), "0 visitors")
-		st.Count("visitors")
+		st.Count(countVisitors)
 		append(regular, "0")
-		st.Count("appended")
+		st.Count(countAppended)
 		if i%10 == 0 {
 			st.Move(shardOf("0"), i/10%2)
 		}
 	}
 	ck := st.Clerk().ck // without a history, which lacks the appends
-	st.Require(len(ck.Get("0")) == visitors+1, "a write happens once", "",
+	st.Assert(len(ck.Get("0")) == visitors+1, rsmtest.CheckWriteHappensOnce,
 		"x was appended %d times, and the value is %q", visitors+1, ck.Get("0"))
 }
 
@@ -147,7 +164,7 @@ func regulars(st *Store) {
 // lock's shard moves.
 func lateLocks(st *Store) {
 	const clients, each, late = 2, 3, time.Minute
-	st.AtLeast("sections", clients*each)
+	st.AtLeast(kvtest.CountSections, clients*each)
 	st.Join(0, 1)
 	st.late(0.15, 0.4, late)
 	var holder kvtest.Holder
@@ -172,7 +189,7 @@ func lateLocks(st *Store) {
 	ctx, cancel := context.WithTimeout(context.Background(), healthy)
 	defer cancel()
 	err := kvraft.NewLock(st.client("client/last"), "0 lock", "last").Acquire(ctx)
-	st.Require(err == nil, "a released lock can be acquired", "",
+	st.Assert(err == nil, releasedLockCanBeAcquired,
 		"all clients have released it, and an attempt of %v failed: %v", healthy, err)
 }
 

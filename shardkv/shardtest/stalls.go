@@ -32,8 +32,8 @@ func stalls() []scenario {
 
 func stalled(st *Store) {
 	const clients = 6
-	st.AtLeastInTen("operations", 500)
-	st.AtLeastInTen("changes", 50)
+	st.AtLeastInTen(sim.CountOperations, 500)
+	st.AtLeastInTen(countChanges, 50)
 	st.Join(0, 1)
 	in := map[int]bool{0: true, 1: true}
 	keys := oneOfEach()

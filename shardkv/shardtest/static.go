@@ -4,10 +4,23 @@ import (
 	"sync/atomic"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
 )
 
 // The course's two tests in which no shard moves. In each, only group 0 of two can be reached.
+
+var (
+	onlyDeadGroupsKeysWait = checks.Add(sim.Check{
+		Name: "keys of a dead group wait, and no others do",
+		Kind: contract.Liveness,
+	})
+	groupServesAnyClient = checks.Add(sim.Check{
+		Name: "a group serves its shards to any client",
+		Kind: contract.Liveness,
+	})
+)
 
 // half is the number of keys that each of the two groups has.
 const half = 5
@@ -19,7 +32,7 @@ func (st *Store) twoHalves() *keySet {
 	ks := st.newKeySet(2*half, 20)
 	ks.check()
 	config := st.Config()
-	st.Require(len(ks.keysOf(config.Shards, 0)) == half, "shards are balanced", "", "%v", config)
+	st.Assert(len(ks.keysOf(config.Shards, 0)) == half, shardsAreBalanced, "%v", config)
 	return ks
 }
 
@@ -43,7 +56,8 @@ func (ks *keySet) readers(ctrler *rsmtest.Replicas) (answers func() int64) {
 func (st *Store) countAnswers(answers func() int64) (n int64, last time.Duration) {
 	lull := inCourse(st, 2*time.Second, st.within(2*time.Second))
 	more := func() bool { return answers() > n }
-	for st.Eventually(lull, more) || n < half && st.badLuck() && st.Eventually(st.healthy(), more) {
+	for st.Eventually(lull, more) || n < half && st.badLuck() &&
+		st.Eventually(st.healthy(), more) {
 		n, last = answers(), st.Now()
 	}
 	return n, last
@@ -56,11 +70,11 @@ func staticShards(st *Store) {
 	died := st.Now()
 	bound := st.within(2 * time.Second)
 	if n, last := st.countAnswers(ks.readers(st.Ctrler)); n != half {
-		st.Abort("keys of a dead group wait, and no others do", "",
+		st.FailAndExit(onlyDeadGroupsKeysWait,
 			"%v after one of two groups died, gets of %d keys were answered, and the other has %d",
 			(st.Now() - died).Truncate(time.Millisecond), n, half)
 	} else if last > died+bound {
-		st.ViolateBeyond("keys of a dead group wait, and no others do", "",
+		st.FailBeyond(onlyDeadGroupsKeysWait,
 			"%v after one of two groups died, gets of the other's keys were still waiting",
 			bound.Truncate(time.Millisecond))
 	}
@@ -93,7 +107,7 @@ func rejection(st *Store) {
 	n, _ := st.countAnswers(answers)
 	// A library, or code from before 2024, may refuse all clients with another configuration.
 	mayRefuse := inCourse(st, st.suite.Before(2024), st.suite.Foreign && !st.suite.Since(2024))
-	st.Require(n == half || n < half && mayRefuse, "a group serves its shards to any client", "",
+	st.Assert(n == half || n < half && mayRefuse, groupServesAnyClient,
 		"A second controller has sent the gets of all keys to one group. That group has %d of "+
 			"the keys, and %d gets were answered.", half, n)
 	if st.asCourse() {

@@ -12,9 +12,9 @@ import (
 
 // reconfigurations is the swarm of this suite.
 func reconfigurations(st *Store) {
-	st.AtLeastInTen("operations", 500)
-	st.AtLeastInTen("changes", 40)
-	st.AtLeastInTen("faults", 40)
+	st.AtLeastInTen(sim.CountOperations, 500)
+	st.AtLeastInTen(countChanges, 40)
+	st.AtLeastInTen(countFaults, 40)
 	in := map[int]bool{0: true}
 	st.Join(0)
 	markers := st.markers()
@@ -41,7 +41,7 @@ func reconfigurations(st *Store) {
 	st.spread(in)
 	mix.Verify()
 	if server, shard := markers.Leftover(st.healthy()); server != "" {
-		st.Breach(sim.Breach{Check: "groups delete what they have handed over", Server: server,
+		st.FailWith(movedShardsAreDeleted, sim.Breach{Server: server,
 			What: contract.Say("Long after the last change, a new snapshot of %s still has an "+
 				"old copy of shard %d. Other copies were deleted.", server, shard)})
 	}

@@ -117,7 +117,7 @@ func (a *Active) Begin(f *Fault) {
 		a.some.Store(true)
 		a.mu.Unlock()
 	}
-	a.stage.Count("fault:" + f.Kind)
+	a.stage.Count(BegunCounter(f.Kind))
 	a.stage.Began(*f)
 	a.act(f, k, k.begin)
 }
@@ -128,7 +128,7 @@ func (a *Active) End(f *Fault) {
 	switch {
 	case a.Quorum() == nil, f.Added:
 		a.end(f)
-	case f.Kind == "quorum" &&
+	case f.Kind == KindQuorum &&
 		slices.ContainsFunc(a.all(), func(x *activeFault) bool { return x.Fault == f }):
 		a.Heal()
 	}
@@ -162,8 +162,8 @@ func (a *Active) Heal() {
 // KeepsDown reports whether an added fault keeps a machine down. If so, the machine starts at the
 // end of that fault, even if something else has crashed it.
 func (a *Active) KeepsDown(node string) (down bool) {
-	crashed := a.addedOn(node, "crash")
-	armed := a.addedOn(node, "crashatwrite")
+	crashed := a.addedOn(node, KindCrash)
+	armed := a.addedOn(node, KindCrashAtWrite)
 	a.updateNode(node, func(v *nodeState) {
 		down = crashed || (armed && v.crashedAtWrite)
 		v.crashedByFault = v.crashedByFault || down
@@ -172,7 +172,7 @@ func (a *Active) KeepsDown(node string) (down bool) {
 }
 
 // KeepsPaused reports whether an added fault keeps a machine paused.
-func (a *Active) KeepsPaused(node string) bool { return a.addedOn(node, "pause") }
+func (a *Active) KeepsPaused(node string) bool { return a.addedOn(node, KindPause) }
 
 func (a *Active) addedOn(node, kind string) bool {
 	return slices.ContainsFunc(a.on(node, kind), func(f *Fault) bool { return f.Added })
@@ -187,15 +187,15 @@ func (a *Active) all() []*activeFault {
 // act changes the stage for a fault that has just begun or ended.
 func (a *Active) act(f *Fault, k *kind, onNode func(*Active, *Fault, string)) {
 	quorum := a.Quorum()
-	heals := f.Kind == "quorum"
+	heals := f.Kind == KindQuorum
 	if k.link != nil || heals {
 		a.stage.SetConditions(a.conditions())
 	}
 	if k.switches || heals {
-		a.stage.SetCourse(quorum == nil && a.any("unreliable"),
-			quorum == nil && a.any("long-reordering"))
+		a.stage.SetCourse(quorum == nil && a.any(KindUnreliable),
+			quorum == nil && a.any(KindLongReordering))
 	}
-	if k.routes || (heals && a.any("misroute")) {
+	if k.routes || (heals && a.any(KindMisroute)) {
 		a.operated.SetRoutes(a.routes())
 	}
 	if onNode == nil {
@@ -273,15 +273,15 @@ func (a *Active) crash(f *Fault, node string) {
 		v.crashedByFault = v.crashedByFault || up
 	})
 	if up {
-		a.stage.Count("hit:" + f.Kind)
+		a.stage.Count(HitCounter(f.Kind))
 		a.stage.Crash(node, orKeep(f.Mode))
 	}
 }
 
 // letUp restarts a machine that a fault crashed, unless another fault keeps it down.
 func (a *Active) letUp(node string) {
-	crashed := len(a.on(node, "crash")) > 0
-	armed := len(a.on(node, "crashatwrite")) > 0
+	crashed := len(a.on(node, KindCrash)) > 0
+	armed := len(a.on(node, KindCrashAtWrite)) > 0
 	up := false
 	a.updateNode(node, func(v *nodeState) {
 		up = v.crashedByFault && !crashed && !(armed && v.crashedAtWrite)
@@ -296,7 +296,7 @@ func (a *Active) restart(node string) {
 	now := a.stage.Now()
 	a.updateNode(node, func(v *nodeState) { *v = nodeState{restarted: now} })
 	a.stage.Restart(node)
-	if len(a.on(node, "pause")) > 0 {
+	if len(a.on(node, KindPause)) > 0 {
 		a.stage.Pause(node)
 	}
 }
@@ -304,7 +304,7 @@ func (a *Active) restart(node string) {
 // repair lets a machine's writes succeed again. If one has failed, the process has stopped or
 // can't be trusted: it is restarted, as its operator would do.
 func (a *Active) repair(node string) {
-	if len(a.on(node, "failwrites")) > 0 {
+	if len(a.on(node, KindFailWrites)) > 0 {
 		return
 	}
 	a.disk(node).FailWrites(0)
@@ -329,12 +329,12 @@ func (a *Active) touched(node, kind string) {
 	if len(a.on(node, kind)) == 0 {
 		return // the scenario did this itself
 	}
-	a.stage.Count("hit:" + kind)
+	a.stage.Count(HitCounter(kind))
 	a.updateNode(node, func(v *nodeState) {
 		switch kind {
-		case "failwrites":
+		case KindFailWrites:
 			v.writeFailed = true
-		case "crashatwrite":
+		case KindCrashAtWrite:
 			v.crashedByFault, v.crashedAtWrite = true, true
 		}
 	})
@@ -343,7 +343,7 @@ func (a *Active) touched(node, kind string) {
 // setPace sets a machine's clock to the product of its skews.
 func (a *Active) setPace(node string) {
 	pace := 1.0
-	for _, f := range a.on(node, "skew") {
+	for _, f := range a.on(node, KindSkew) {
 		pace *= f.Pace
 	}
 	a.stage.SetPace(node, pace)
@@ -352,7 +352,7 @@ func (a *Active) setPace(node string) {
 // setDiskSpeed makes a machine's disk as slow as the latest fault says.
 func (a *Active) setDiskSpeed(node string) {
 	var latest Fault
-	for _, f := range a.on(node, "slowdisk") {
+	for _, f := range a.on(node, KindSlowDisk) {
 		latest = *f
 	}
 	a.disk(node).SetLatency(latest.Latency)
@@ -360,7 +360,7 @@ func (a *Active) setDiskSpeed(node string) {
 }
 
 func (a *Active) setHung(_ *Fault, node string) {
-	a.disk(node).Hang(len(a.on(node, "hangdisk")) > 0)
+	a.disk(node).Hang(len(a.on(node, KindHangDisk)) > 0)
 }
 
 func (a *Active) hitIfUp(f *Fault, node string) {
@@ -374,6 +374,6 @@ func (a *Active) hit(f *Fault, node string) {
 	if world, ok := a.stage.(interface{ Hit(kind, node string) }); ok {
 		world.Hit(f.Kind, node)
 	} else {
-		a.stage.Count("hit:" + f.Kind)
+		a.stage.Count(HitCounter(f.Kind))
 	}
 }

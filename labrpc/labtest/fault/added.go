@@ -141,7 +141,7 @@ func (a Added) String() string {
 // OnLinks returns the faults for Drop and Delay, without their times.
 func (a Added) OnLinks() (s Schedule) {
 	add := func(c labrpc.Conditions) {
-		s = append(s, Fault{Kind: "link", Nodes: []string{"*"}, Link: &c})
+		s = append(s, Fault{Kind: KindLink, Nodes: []string{"*"}, Link: &c})
 	}
 	if a.Drop > 0 {
 		add(labrpc.Conditions{DropRequest: a.Drop / 100, DropReply: a.Drop / 100})
@@ -155,16 +155,16 @@ func (a Added) OnLinks() (s Schedule) {
 // DrawPartition draws a partition of some machines. A single one is cut off from its clients.
 func (a Added) DrawPartition(r *rand.Rand, nodes []string) Fault {
 	if len(nodes) == 1 {
-		return Fault{For: a.Partition / 2, Kind: "isolate", Nodes: nodes}
+		return Fault{For: a.Partition / 2, Kind: KindIsolate, Nodes: nodes}
 	}
 	side := some(r, nodes, 1+r.IntN(len(nodes)/2))
-	return Fault{For: a.Partition / 2, Kind: "partition",
+	return Fault{For: a.Partition / 2, Kind: KindPartition,
 		Groups: [][]string{side, others(nodes, side...)}}
 }
 
 // DrawCrash draws a crash of one of some machines.
 func (a Added) DrawCrash(r *rand.Rand, nodes []string) Fault {
-	return Fault{For: a.Crash / 2, Kind: "crash", Nodes: some(r, nodes, 1), Mode: disk.Lose}
+	return Fault{For: a.Crash / 2, Kind: KindCrash, Nodes: some(r, nodes, 1), Mode: disk.Lose}
 }
 
 // DrawNamed draws the faults of Generators for a span of time. A swarm mixes the generators in

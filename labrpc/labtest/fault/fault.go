@@ -313,7 +313,7 @@ func (f *Fault) what() contract.Message {
 	m := contract.Term(f.Kind)
 	part := func(text string) { b = append(append(b, ' '), text...) }
 	say := func(words contract.Message) { m, b = contract.Say("%s%s %s", m, b, words), nil }
-	if len(f.Nodes) > 0 && f.Kind != "misroute" {
+	if len(f.Nodes) > 0 && f.Kind != KindMisroute {
 		part(strings.Join(f.Nodes, " "))
 	}
 	for i, g := range f.Groups {
@@ -323,11 +323,11 @@ func (f *Fault) what() contract.Message {
 		part(strings.Join(g, " "))
 	}
 	switch from, to := strings.Join(f.From, ","), strings.Join(f.To, ","); {
-	case f.Kind == "wrongdisk":
+	case f.Kind == KindWrongDisk:
 		say(contract.Say("from %v", from))
-	case f.Kind == "wrongpeers":
+	case f.Kind == KindWrongPeers:
 		part("peers=" + to)
-	case f.Kind == "misroute":
+	case f.Kind == KindMisroute:
 		say(contract.Say("%s → %s reaches %s", from, to, strings.Join(f.Nodes, " ")))
 	case len(f.From)+len(f.To) > 0:
 		part(from + " → " + to)

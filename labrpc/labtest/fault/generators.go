@@ -138,8 +138,8 @@ func (s Schedule) withinMinority(nodes []string) Schedule {
 	until := map[string]time.Duration{}
 	return slices.DeleteFunc(s.Sorted(), func(f Fault) bool {
 		switch f.Kind {
-		case "crash", "restart", "pause", "crashatwrite", "failwrites", "hangdisk",
-			"wipe", "olddisk", "rot", "wrongdisk", "wrongpeers":
+		case KindCrash, KindRestart, KindPause, KindCrashAtWrite, KindFailWrites, KindHangDisk,
+			KindWipe, KindOldDisk, KindRot, KindWrongDisk, KindWrongPeers:
 		default:
 			return false
 		}
@@ -155,7 +155,7 @@ func (s Schedule) withinMinority(nodes []string) Schedule {
 		for _, n := range nodes {
 			if Among(f.Nodes, n) {
 				end := f.At + f.For
-				if f.For == 0 && f.Kind != "restart" {
+				if f.For == 0 && f.Kind != KindRestart {
 					end = math.MaxInt64
 				}
 				until[n] = max(until[n], end)
@@ -170,7 +170,7 @@ func (s Schedule) withinMinority(nodes []string) Schedule {
 func Churn(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	d.again(1200*time.Millisecond, func(at time.Duration) {
-		d.add(at, d.ms(50, 2000), Fault{Kind: "crash", Nodes: some(r, nodes, 1), Mode: d.mode()})
+		d.add(at, d.ms(50, 2000), Fault{Kind: KindCrash, Nodes: some(r, nodes, 1), Mode: d.mode()})
 	})
 	return d.s.withinMinority(nodes)
 }
@@ -182,7 +182,7 @@ func RollingRestarts(r *rand.Rand, nodes []string, span time.Duration) Schedule 
 	for i, n := range some(r, nodes, len(nodes)) {
 		at := turn * time.Duration(i+1)
 		d.add(at, min(d.ms(50, 1000), turn*3/4),
-			Fault{Kind: "crash", Nodes: []string{n}, Mode: disk.Keep})
+			Fault{Kind: KindCrash, Nodes: []string{n}, Mode: disk.Keep})
 	}
 	return d.s.withinMinority(nodes)
 }
@@ -204,7 +204,7 @@ func randomPartitions(r *rand.Rand, nodes []string, span time.Duration) Schedule
 		}
 		long := d.ms(200, 3000)
 		if count > 1 {
-			d.add(at, long, Fault{Kind: "partition", Groups: groups})
+			d.add(at, long, Fault{Kind: KindPartition, Groups: groups})
 		}
 		return long + d.ms(0, 1000)
 	})
@@ -220,7 +220,7 @@ func bridge(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		all := some(r, nodes, len(nodes))
 		if bridge, rest := all[0], all[1:]; len(rest) >= 2 {
 			half := len(rest) / 2
-			d.add(at, long, Fault{Kind: "partition", Groups: [][]string{
+			d.add(at, long, Fault{Kind: KindPartition, Groups: [][]string{
 				append([]string{bridge}, rest[:half]...),
 				append([]string{bridge}, rest[half:]...)}})
 		}
@@ -246,7 +246,7 @@ func majorityRing(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 				groups[i] = append(groups[i], ring[(i+j)%len(ring)])
 			}
 		}
-		d.add(at, long, Fault{Kind: "partition", Groups: groups})
+		d.add(at, long, Fault{Kind: KindPartition, Groups: groups})
 		return long + d.ms(0, 1000)
 	})
 	return d.s
@@ -266,11 +266,11 @@ func OneWayCuts(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		rest := others(nodes, two[0])
 		switch r.IntN(4) {
 		case 0:
-			d.add(at, long, Fault{Kind: "cut", From: one, To: rest})
+			d.add(at, long, Fault{Kind: KindCut, From: one, To: rest})
 		case 1:
-			d.add(at, long, Fault{Kind: "cut", From: rest, To: one})
+			d.add(at, long, Fault{Kind: KindCut, From: rest, To: one})
 		default:
-			d.add(at, long, Fault{Kind: "cut", From: one, To: two[1:]})
+			d.add(at, long, Fault{Kind: KindCut, From: one, To: two[1:]})
 		}
 	})
 	return d.s
@@ -287,7 +287,7 @@ func flakyLinks(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		long := d.ms(300, 4000)
 		for _, from := range some(r, nodes, 1+r.IntN(len(nodes))) {
 			to := some(r, others(nodes, from), 1+r.IntN(len(nodes)-1))
-			d.add(at, long, Fault{Kind: "link", From: []string{from}, To: to,
+			d.add(at, long, Fault{Kind: KindLink, From: []string{from}, To: to,
 				Link: &labrpc.Conditions{
 					DropRequest: d.chance(0.02, 0.4), DropReply: d.chance(0.02, 0.4),
 					Delay: labrpc.Exponential(d.ms(1, 60)),
@@ -316,7 +316,7 @@ func swizzleClog(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		}
 		for i, n := range set {
 			if begins[i] < span {
-				d.add(begins[i], ends[i]-begins[i], Fault{Kind: "hold", Nodes: []string{n}})
+				d.add(begins[i], ends[i]-begins[i], Fault{Kind: KindHold, Nodes: []string{n}})
 			}
 		}
 		return last + d.ms(200, 1500)
@@ -332,7 +332,7 @@ func slowNode(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		long := d.ms(500, 5000)
 		tail := labrpc.Bimodal(labrpc.Exponential(d.ms(5, 30)), labrpc.Exponential(d.ms(100, 500)),
 			d.chance(0.05, 0.3))
-		d.add(at, long, Fault{Kind: "link", Nodes: some(r, nodes, 1),
+		d.add(at, long, Fault{Kind: KindLink, Nodes: some(r, nodes, 1),
 			Link: &labrpc.Conditions{Delay: tail, Bandwidth: 1000 * (20 + r.IntN(200)),
 				Queue: 200}})
 		return long + d.ms(0, 500)
@@ -349,12 +349,12 @@ func DiskFaults(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		long := d.ms(200, 2500)
 		switch r.IntN(4) {
 		case 0:
-			d.add(at, long, Fault{Kind: "slowdisk", Nodes: one,
+			d.add(at, long, Fault{Kind: KindSlowDisk, Nodes: one,
 				Latency: labrpc.Exponential(d.ms(1, 100))})
 		case 1:
-			d.add(at, long, Fault{Kind: "failwrites", Nodes: one, N: 1 + r.IntN(3)})
+			d.add(at, long, Fault{Kind: KindFailWrites, Nodes: one, N: 1 + r.IntN(3)})
 		default:
-			d.add(at, long, Fault{Kind: "crashatwrite", Nodes: one, N: 1 + r.IntN(8),
+			d.add(at, long, Fault{Kind: KindCrashAtWrite, Nodes: one, N: 1 + r.IntN(8),
 				Mode: d.mode()})
 		}
 	})
@@ -372,7 +372,7 @@ func clockSkew(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		}
 		pace := math.Pow(widest, 2*r.Float64()-1)
 		d.add(at, d.ms(500, 6000),
-			Fault{Kind: "skew", Nodes: some(r, nodes, 1), Pace: math.Round(100*pace) / 100})
+			Fault{Kind: KindSkew, Nodes: some(r, nodes, 1), Pace: math.Round(100*pace) / 100})
 	})
 	return d.s
 }
@@ -382,7 +382,7 @@ func clockSkew(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 func pauses(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	d.again(1200*time.Millisecond, func(at time.Duration) {
-		d.add(at, d.ms(20, 2500), Fault{Kind: "pause", Nodes: some(r, nodes, 1)})
+		d.add(at, d.ms(20, 2500), Fault{Kind: KindPause, Nodes: some(r, nodes, 1)})
 	})
 	return d.s.withinMinority(nodes)
 }
@@ -392,7 +392,7 @@ func duplicates(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	d.inTurn(1500*time.Millisecond, func(at time.Duration) time.Duration {
 		long := d.ms(500, 5000)
-		d.add(at, long, Fault{Kind: "link", From: []string{"*"}, To: []string{"*"},
+		d.add(at, long, Fault{Kind: KindLink, From: []string{"*"}, To: []string{"*"},
 			Link: &labrpc.Conditions{Duplicate: d.chance(0.05, 0.5)}})
 		return long + d.ms(0, 1000)
 	})
@@ -405,7 +405,7 @@ func reorder(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	d.inTurn(1500*time.Millisecond, func(at time.Duration) time.Duration {
 		long := d.ms(500, 5000)
-		d.add(at, long, Fault{Kind: "link", From: []string{"*"}, To: []string{"*"},
+		d.add(at, long, Fault{Kind: KindLink, From: []string{"*"}, To: []string{"*"},
 			Link: &labrpc.Conditions{Reorder: d.chance(0.05, 0.6),
 				ReorderBy: labrpc.Uniform(0, d.ms(5, 800))}})
 		return long + d.ms(0, 1000)

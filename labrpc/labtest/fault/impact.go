@@ -23,12 +23,12 @@ func (a *Active) Observe(e *labrpc.Event) {
 	a.mu.Lock()
 	shielded := healed(a.quorum(), from, to)
 	for _, f := range a.faults {
-		if f.Kind == "misroute" && e.Kind == labrpc.Sent && to == f.Nodes[0] &&
+		if f.Kind == KindMisroute && e.Kind == labrpc.Sent && to == f.Nodes[0] &&
 			Among(f.From, from) {
 			hits = append(hits, f.Kind) // or it was meant for that machine: events don't tell
 		}
-		if (f.Kind == "unreliable" && e.Why == "unreliable") ||
-			(f.Kind == "long-reordering" && e.Why == "long reordering") {
+		if (f.Kind == KindUnreliable && e.Why == "unreliable") ||
+			(f.Kind == KindLongReordering && e.Why == "long reordering") {
 			hits = append(hits, f.Kind)
 		}
 		if f.effect == nil || shielded {
@@ -41,13 +41,13 @@ func (a *Active) Observe(e *labrpc.Event) {
 			continue
 		}
 		hits = append(hits, f.Kind)
-		if f.Kind == "link" {
+		if f.Kind == KindLink {
 			hits = append(hits, did...)
 		}
 	}
 	a.mu.Unlock()
 	for _, hit := range hits {
-		a.stage.Count("hit:" + hit)
+		a.stage.Count(HitCounter(hit))
 	}
 }
 

@@ -40,20 +40,20 @@ var kinds map[string]*kind
 
 func init() {
 	kinds = map[string]*kind{
-		"partition": {
+		KindPartition: {
 			doc: "names of different groups don't hear each other; one that is in several " +
 				"groups hears all of them, and one that is in none hears everybody",
 			fields: "groups", link: partitionEffect,
 		},
-		"cut": {
+		KindCut: {
 			doc:    "nothing gets from these to those: one way",
 			fields: "from to", link: cutEffect,
 		},
-		"isolate": {
+		KindIsolate: {
 			doc:    "these nodes hear nobody, and nobody hears them",
 			fields: "nodes", link: cutEffect,
 		},
-		"clients": {
+		KindClients: {
 			doc:    "these nodes and the clients don't hear each other",
 			fields: "nodes",
 			link: func(f *Fault) effect {
@@ -65,7 +65,7 @@ func init() {
 				}
 			},
 		},
-		"hold": {
+		KindHold: {
 			doc:    "what goes this way waits until the end, and then goes on in its order",
 			fields: "ends",
 			link: func(f *Fault) effect {
@@ -75,7 +75,7 @@ func init() {
 				}
 			},
 		},
-		"link": {
+		KindLink: {
 			doc: "what goes this way is lost, duplicated, delayed, reordered, " +
 				"or waits for bandwidth",
 			fields: "ends conditions", check: checkConditions,
@@ -87,22 +87,22 @@ func init() {
 				}
 			},
 		},
-		"unreliable": {
+		KindUnreliable: {
 			doc: "the network is the course's unreliable one: messages are lost, " +
 				"and requests come late",
 			switches: true,
 		},
-		"long-reordering": {
+		KindLongReordering: {
 			doc:      "two of three replies come late, as in the course's network",
 			switches: true,
 		},
-		"crash": {
+		KindCrash: {
 			doc:    "these nodes crash, and start again at the end",
 			fields: "nodes mode?",
 			begin:  func(a *Active, f *Fault, node string) { a.crash(f, node) },
 			end:    func(a *Active, f *Fault, node string) { a.letUp(node) },
 		},
-		"restart": {
+		KindRestart: {
 			doc: "these nodes crash, if they are up, and start at once, " +
 				"whatever keeps them down",
 			fields: "nodes mode?", instant: true,
@@ -111,7 +111,7 @@ func init() {
 				a.restart(node)
 			},
 		},
-		"pause": {
+		KindPause: {
 			doc: "these nodes stand still, as in a long garbage collection, " +
 				"and go on at the end",
 			fields: "nodes",
@@ -120,13 +120,13 @@ func init() {
 				a.stage.Pause(node)
 			},
 			end: func(a *Active, f *Fault, node string) {
-				if len(a.on(node, "pause")) == 0 {
+				if len(a.on(node, KindPause)) == 0 {
 					a.stage.Resume(node)
 				}
 			},
 		},
 		Stall: stallKind, Stalls: stallsKind,
-		"lie": {
+		KindLie: {
 			doc:    "what these tell those is a little wrong; n chooses what, and how",
 			fields: "from to n", byzantine: true,
 			check: func(f *Fault) error {
@@ -136,19 +136,19 @@ func init() {
 				return nil
 			},
 		},
-		"twin": {
+		KindTwin: {
 			doc: "each of these nodes has a twin: a second one with its identity and an empty " +
 				"disk, named like it, with a ' at the end",
 			fields: "nodes", byzantine: true,
 			begin: func(a *Active, f *Fault, node string) {
-				a.stage.Count("hit:" + f.Kind)
+				a.stage.Count(HitCounter(f.Kind))
 				a.stage.SetTwin(node, true)
 			},
 			end: func(a *Active, f *Fault, node string) {
-				a.stage.SetTwin(node, len(a.on(node, "twin")) > 0)
+				a.stage.SetTwin(node, len(a.on(node, KindTwin)) > 0)
 			},
 		},
-		"skew": {
+		KindSkew: {
 			doc:    "these nodes' clocks advance by pace seconds per second",
 			fields: "nodes pace",
 			begin: func(a *Active, f *Fault, node string) {
@@ -157,7 +157,7 @@ func init() {
 			},
 			end: func(a *Active, f *Fault, node string) { a.setPace(node) },
 		},
-		"slowdisk": {
+		KindSlowDisk: {
 			doc:    "these nodes' disks are slow to make writes durable",
 			fields: "nodes latency? rate?",
 			check: func(f *Fault) error {
@@ -169,12 +169,12 @@ func init() {
 			begin: func(a *Active, f *Fault, node string) { a.setDiskSpeed(node) },
 			end:   func(a *Active, f *Fault, node string) { a.setDiskSpeed(node) },
 		},
-		"hangdisk": {
+		KindHangDisk: {
 			doc:    "these nodes' disks make nothing durable until the end, and report no error",
 			fields: "nodes", begin: (*Active).setHung, end: (*Active).setHung,
 		},
-		"quorum": quorumKind,
-		"failwrites": {
+		KindQuorum: quorumKind,
+		KindFailWrites: {
 			doc: "these nodes' next n writes fail (-1: all); at the end the disk works " +
 				"again, and a node whose write failed restarts without its unsynced writes",
 			fields: "nodes n",
@@ -187,7 +187,7 @@ func init() {
 			begin: func(a *Active, f *Fault, node string) { a.disk(node).FailWrites(f.N) },
 			end:   func(a *Active, f *Fault, node string) { a.repair(node) },
 		},
-		"crashatwrite": {
+		KindCrashAtWrite: {
 			doc: "these nodes crash in the middle of their n-th write from now, " +
 				"and start again at the end",
 			fields: "nodes n? mode?",
@@ -202,7 +202,7 @@ func init() {
 				a.disk(node).CrashAtWrite(max(f.N, 1), orKeep(f.Mode))
 			},
 			end: func(a *Active, f *Fault, node string) {
-				if len(a.on(node, "crashatwrite")) == 0 {
+				if len(a.on(node, KindCrashAtWrite)) == 0 {
 					a.disk(node).CrashAtWrite(0, disk.Keep)
 				}
 				a.letUp(node)

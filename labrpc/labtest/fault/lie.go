@@ -41,7 +41,7 @@ func (a *Active) Lie(m *labrpc.Message) (changed string) {
 	defer a.mu.Unlock()
 	kind := fmt.Sprint(from, " ", m.Method, " ", m.Reply)
 	for _, f := range a.faults {
-		if f.Kind == "lie" && f.onLink(from, to) && changed == "" {
+		if f.Kind == KindLie && f.onLink(from, to) && changed == "" {
 			changed = lie(m.Body, f.N, a.said[kind])
 		}
 	}

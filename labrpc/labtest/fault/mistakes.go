@@ -33,35 +33,35 @@ type mistake struct {
 func mistakeKinds() map[string]*kind {
 	const undone = "; undone at the end, unless they have written to it"
 	all := map[string]*kind{
-		"wipe": {
+		KindWipe: {
 			doc:    "these nodes restart on an empty disk" + undone,
 			fields: "nodes", begin: (*Active).wipe, end: (*Active).undo,
 		},
-		"backup": {
+		KindBackup: {
 			doc:    "these nodes' disks are copied, for a later olddisk",
 			fields: "nodes", instant: true, begin: (*Active).backUp,
 		},
-		"olddisk": {
+		KindOldDisk: {
 			doc:    "these nodes restart on their latest backup, if there is one" + undone,
 			fields: "nodes", begin: (*Active).rollBack, end: (*Active).undo,
 		},
-		"rot": {
+		KindRot: {
 			doc:    "these nodes restart on a disk with a flipped bit, which n chooses" + undone,
 			fields: "nodes n?", begin: (*Active).rot, end: (*Active).undo,
 		},
-		"wrongdisk": {
+		KindWrongDisk: {
 			doc: "these nodes restart on a copy of the disk of the machine in from, " +
 				"and on their own at the end",
 			fields: "nodes from", begin: (*Active).mixUpDisks, end: (*Active).undo,
 			check: func(f *Fault) error { return oneMachine("from", f.From) },
 		},
-		"wrongpeers": {
+		KindWrongPeers: {
 			doc: "these nodes restart with to as their list of peers, " +
 				"and with the right one at the end",
 			fields: "nodes to", begin: (*Active).mixUpPeers, end: (*Active).undo,
 			check: func(f *Fault) error { return machines("to", f.To) },
 		},
-		"misroute": {
+		KindMisroute: {
 			doc: "what these send to those reaches the machine in nodes instead, " +
 				"as when an address is reused",
 			fields: "from to nodes", routes: true,
@@ -98,7 +98,7 @@ func (a *Active) wipe(f *Fault, node string) {
 
 func (a *Active) backUp(f *Fault, node string) {
 	im := a.ownDisk(node)
-	a.stage.Count("hit:" + f.Kind)
+	a.stage.Count(HitCounter(f.Kind))
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.backups[node] = im
@@ -149,7 +149,7 @@ func (a *Active) mixUpPeers(f *Fault, node string) {
 
 // ownDisk returns a machine's own disk, even while it runs on that of another.
 func (a *Active) ownDisk(node string) disk.Image {
-	if m := a.mistakeOn(node); m != nil && m.own != nil && m.fault.Kind == "wrongdisk" {
+	if m := a.mistakeOn(node); m != nil && m.own != nil && m.fault.Kind == KindWrongDisk {
 		return m.own
 	}
 	return a.stage.Disk(node).Image()
@@ -194,7 +194,7 @@ func (a *Active) exchange(f *Fault, node string, other func(own disk.Image) (dis
 		if given.Equal(own) {
 			return ""
 		}
-		a.stage.Count("hit:" + f.Kind)
+		a.stage.Count(HitCounter(f.Kind))
 		m.own, m.given = own, given
 		d.Restore(given)
 		return text
@@ -215,7 +215,7 @@ func (a *Active) undo(f *Fault, node string) {
 		defer a.mu.Unlock()
 		delete(a.mistakes, node)
 	}
-	keeps := func() bool { return f.Kind != "wrongdisk" && !d.Image().Equal(m.given) }
+	keeps := func() bool { return f.Kind != KindWrongDisk && !d.Image().Equal(m.given) }
 	if m.own != nil && keeps() {
 		forget()
 		return

@@ -35,7 +35,7 @@ func stragglers(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		from := some(r, nodes, 1)
 		least := d.ms(500, 4000)
 		to := some(r, others(nodes, from...), 1+r.IntN(len(nodes)-1))
-		d.add(at, d.ms(200, 3000), Fault{Kind: "link", From: from, To: to,
+		d.add(at, d.ms(200, 3000), Fault{Kind: KindLink, From: from, To: to,
 			Link: &labrpc.Conditions{Reorder: min(1, d.chance(0.1, 1.5)),
 				ReorderBy: labrpc.Uniform(least, least+d.ms(1, 2000))}})
 	})
@@ -45,7 +45,7 @@ func stragglers(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 func zeroedTails(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	d.again(time.Second, func(at time.Duration) {
-		d.add(at, d.ms(200, 1500), Fault{Kind: "crashatwrite", Nodes: some(r, nodes, 1),
+		d.add(at, d.ms(200, 1500), Fault{Kind: KindCrashAtWrite, Nodes: some(r, nodes, 1),
 			N: 1 + r.IntN(4), Mode: disk.Zeros})
 	})
 	return d.s.withinMinority(nodes)
@@ -54,7 +54,7 @@ func zeroedTails(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 func hungDisks(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	d.again(1500*time.Millisecond, func(at time.Duration) {
-		d.add(at, d.ms(300, 5000), Fault{Kind: "hangdisk", Nodes: some(r, nodes, 1)})
+		d.add(at, d.ms(300, 5000), Fault{Kind: KindHangDisk, Nodes: some(r, nodes, 1)})
 	})
 	return d.s.withinMinority(nodes)
 }
@@ -63,7 +63,7 @@ func bitRot(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	d.again(time.Second, func(at time.Duration) {
 		d.add(at, d.ms(100, 1000),
-			Fault{Kind: "rot", Nodes: some(r, nodes, 1), N: 1 + r.IntN(1000)})
+			Fault{Kind: KindRot, Nodes: some(r, nodes, 1), N: 1 + r.IntN(1000)})
 	})
 	return d.s.withinMinority(nodes)
 }
@@ -71,11 +71,11 @@ func bitRot(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 func lostDisks(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	d := draw{r: r, span: span}
 	d.again(time.Second, func(at time.Duration) {
-		f := Fault{Kind: "wipe", Nodes: some(r, nodes, 1)}
+		f := Fault{Kind: KindWipe, Nodes: some(r, nodes, 1)}
 		if r.IntN(2) == 0 {
-			f.Kind = "olddisk"
+			f.Kind = KindOldDisk
 			d.s = append(d.s,
-				Fault{At: round(max(at/2, at-d.ms(50, 2000))), Kind: "backup", Nodes: f.Nodes})
+				Fault{At: round(max(at/2, at-d.ms(50, 2000))), Kind: KindBackup, Nodes: f.Nodes})
 		}
 		d.add(at, d.ms(200, 2000), f)
 	})
@@ -101,19 +101,19 @@ func MixUps(r *rand.Rand, nodes, strangers []string, span time.Duration) Schedul
 		}
 		switch r.IntN(6) {
 		case 0:
-			d.add(at, long, Fault{Kind: "wrongdisk", Nodes: other, From: one})
+			d.add(at, long, Fault{Kind: KindWrongDisk, Nodes: other, From: one})
 			fallthrough
 		case 1:
-			d.add(at, long, Fault{Kind: "wrongdisk", Nodes: one, From: other})
+			d.add(at, long, Fault{Kind: KindWrongDisk, Nodes: one, From: other})
 		case 2, 3, 4:
 			from := some(r, rest, 1+r.IntN(len(rest)))
-			d.add(at, long, Fault{Kind: "misroute", From: from, To: one, Nodes: other})
+			d.add(at, long, Fault{Kind: KindMisroute, From: from, To: one, Nodes: other})
 		case 5:
 			peers := slices.Clone(nodes[:i+1+r.IntN(len(nodes)-i)])
 			if len(peers) == len(nodes) {
 				peers = some(r, nodes, len(nodes))
 			}
-			d.add(at, long, Fault{Kind: "wrongpeers", Nodes: one, To: peers})
+			d.add(at, long, Fault{Kind: KindWrongPeers, Nodes: one, To: peers})
 		}
 	})
 	return d.s.withinMinority(nodes)

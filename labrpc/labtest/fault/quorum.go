@@ -12,7 +12,7 @@ var quorumKind = &kind{
 		"faults outlast their time; at the end all faults end",
 	fields: "nodes",
 	begin: func(a *Active, f *Fault, node string) {
-		a.stage.Count("hit:" + f.Kind)
+		a.stage.Count(HitCounter(f.Kind))
 		for _, other := range a.all() {
 			if end := kinds[other.Kind].end; end != nil && Among(other.Nodes, node) {
 				end(a, other.Fault, node)
@@ -31,7 +31,7 @@ func (a *Active) Quorum() []string {
 // quorum is Quorum with a.mu held.
 func (a *Active) quorum() (names []string) {
 	for _, f := range a.faults {
-		if f.Kind == "quorum" {
+		if f.Kind == KindQuorum {
 			names = append(names, f.Nodes...)
 		}
 	}
@@ -48,17 +48,17 @@ func healed(quorum []string, from, to string) bool {
 // of quorum are healed. Each other one of nodes keeps its faults, and most get one more: they are
 // down, deaf, mute, or cut off from some machines in one direction or both.
 func OnlyQuorum(r *rand.Rand, nodes, quorum []string) Schedule {
-	s := Schedule{{Kind: "quorum", Nodes: slices.Clone(quorum)}}
+	s := Schedule{{Kind: KindQuorum, Nodes: slices.Clone(quorum)}}
 	for _, node := range others(nodes, quorum...) {
 		one := []string{node}
 		peers := others(nodes, node)
 		if r.IntN(3) == 0 && len(peers) > 0 {
 			peers = some(r, peers, 1+r.IntN(len(peers)))
 		}
-		deaf := Fault{Kind: "cut", From: peers, To: one}
-		mute := Fault{Kind: "cut", From: one, To: peers}
+		deaf := Fault{Kind: KindCut, From: peers, To: one}
+		mute := Fault{Kind: KindCut, From: one, To: peers}
 		choices := []Schedule{
-			nil, {deaf}, {deaf}, {mute}, {deaf, mute}, {{Kind: "crash", Nodes: one}},
+			nil, {deaf}, {deaf}, {mute}, {deaf, mute}, {{Kind: KindCrash, Nodes: one}},
 		}
 		s = append(s, choices[r.IntN(len(choices))]...)
 	}

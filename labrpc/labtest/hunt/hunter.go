@@ -11,6 +11,9 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
+// countStrikes names the counter of the faults that a Hunter has injected.
+const countStrikes = "hunted"
+
 // Hunter is a nemesis that hits the leader at the worst moments: right after its election, some
 // time into its leadership, and at moments that the suite chooses. It injects ordinary faults, so
 // the schedule of the run, given back with -lab.faults, repeats them without a hunter.
@@ -109,6 +112,6 @@ func (x *hunt) strike(a *sim.Actor, leader string) {
 	f.For = min(f.For, x.over-now)
 	x.free = now + f.For + time.Duration(20+x.r.IntN(600))*time.Millisecond
 	x.mu.Unlock()
-	x.w.Count("hunted")
+	x.w.Count(countStrikes)
 	a.Inject(fault.Schedule{f})
 }

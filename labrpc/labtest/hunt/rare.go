@@ -13,6 +13,9 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
+// CountRareStrikes names the counter of the faults that were injected at a rare message.
+const CountRareStrikes = "struck at a rare message"
+
 // Rare is a nemesis that strikes at rare kinds of message. Most messages are heartbeats, so a
 // fault at a random time seldom falls next to a granted vote or the last step of a hand-over.
 // Rare strikes a rare kind almost as often as a common one.
@@ -51,7 +54,7 @@ type call struct {
 	n        uint64
 }
 
-// Hunt hunts for span, as an actor, and counts its strikes as "struck at a rare message". All
+// Hunt hunts for span, as an actor, and counts its strikes in [CountRareStrikes]. All
 // strikes end within the span.
 func (h Rare) Hunt(a *sim.Actor, span time.Duration) {
 	if h.Groups == nil {
@@ -146,7 +149,7 @@ func (x *rareHunt) strike(e *labrpc.Event) {
 		faults[i].For = long
 	}
 	x.free = x.a.Now() + arrival + long + time.Duration(x.r.IntN(300))*time.Millisecond
-	x.a.Count("struck at a rare message")
+	x.a.Count(CountRareStrikes)
 	x.a.Inject(faults)
 }
 
@@ -169,15 +172,15 @@ func (x *rareHunt) draw(from, to, target string, group []string,
 	mode := []disk.CrashMode{disk.Keep, disk.Lose, disk.Torn}[x.r.IntN(3)]
 	switch n := x.r.IntN(8); {
 	case n < 2:
-		kind := []string{"hold", "cut"}[n]
+		kind := []string{fault.KindHold, fault.KindCut}[n]
 		return fault.Schedule{{At: aMoment, Kind: kind, From: []string{from}, To: []string{to}}}
 	case n < 4:
-		return fault.Schedule{{At: aMoment, Kind: "crashatwrite", Nodes: one, Mode: mode,
+		return fault.Schedule{{At: aMoment, Kind: fault.KindCrashAtWrite, Nodes: one, Mode: mode,
 			N: 1 + x.r.IntN(3)}}
 	case n < 6 || len(peers) == 0:
-		return fault.Schedule{{At: arrival, Kind: "crash", Nodes: one, Mode: mode}}
+		return fault.Schedule{{At: arrival, Kind: fault.KindCrash, Nodes: one, Mode: mode}}
 	case n == 6: // its group has what it sends, and it does not learn that
-		return fault.Schedule{{At: at, Kind: "cut", From: peers, To: one}}
+		return fault.Schedule{{At: at, Kind: fault.KindCut, From: peers, To: one}}
 	}
-	return fault.Schedule{{At: at, Kind: "partition", Groups: [][]string{one, peers}}}
+	return fault.Schedule{{At: at, Kind: fault.KindPartition, Groups: [][]string{one, peers}}}
 }

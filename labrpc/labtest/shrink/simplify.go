@@ -123,7 +123,7 @@ func faultVariants(f fault.Fault) (all []fault.Fault) {
 		}
 	}
 	for _, n := range []int{1, f.N / 2, f.N - 1} {
-		if n >= 1 && n < f.N && f.Kind != "rot" { // no bit is simpler than another
+		if n >= 1 && n < f.N && f.Kind != fault.KindRot { // no bit is simpler than another
 			vary(func(g *fault.Fault) { g.N = n })
 		}
 	}

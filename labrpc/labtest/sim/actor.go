@@ -28,7 +28,7 @@ const theScenario = "the scenario"
 // clients begin with "client". A panic in f is a violation.
 func (w *World) Go(name string, f func(*Actor)) (ended func() bool) {
 	w.mu.Lock()
-	w.actors++
+	w.sched.actors++
 	w.mu.Unlock()
 	var returned atomic.Bool
 	f = w.scripted(f)
@@ -77,7 +77,7 @@ type alarm struct {
 
 func (w *World) sleep(who string, d time.Duration) {
 	w.exitIfEnded()
-	if w.free {
+	if w.sched.free {
 		time.Sleep(w.toTick(d))
 		w.bubble.Step()
 		w.exitIfEnded()
@@ -85,20 +85,20 @@ func (w *World) sleep(who string, d time.Duration) {
 	}
 	w.mu.Lock()
 	at := time.Now().Add(d)
-	before := w.alarm.n
+	before := w.sched.lastAlarm.n
 	w.mu.Unlock()
 	woken := make(chan struct{})
 	w.net.At(at, "wake "+who, func() {
 		// Two alarms with one name must not go off at one instant: the Go scheduler would decide
 		// which sleeper continues first. Such alarms have equal keys and so are adjacent in the
 		// queue, which is why a look at the previous alarm is enough.
-		if last := w.alarm; last.n > before && last.who == who && last.at.Equal(at) {
-			w.Violate(OneHistory, "", "Two goroutines sleep as %q until the same instant, and "+
+		if last := w.sched.lastAlarm; last.n > before && last.who == who && last.at.Equal(at) {
+			w.Fail(CheckOneHistory, "Two goroutines sleep as %q until the same instant, and "+
 				"the scheduler decides who goes on first. Start each with World.Go, and let it "+
 				"sleep by its own handle.", who)
 		}
 		w.mu.Lock()
-		w.alarm = alarm{who, at, w.alarm.n + 1}
+		w.sched.lastAlarm = alarm{who, at, w.sched.lastAlarm.n + 1}
 		w.mu.Unlock()
 		close(woken)
 	})
@@ -109,14 +109,14 @@ func (w *World) sleep(who string, d time.Duration) {
 func (w *World) await(c <-chan struct{}) {
 	select {
 	case <-c:
-	case <-w.done:
+	case <-w.ending.done:
 	}
 	w.exitIfEnded()
 }
 
 func (w *World) exitIfEnded() {
 	select {
-	case <-w.done:
+	case <-w.ending.done:
 		runtime.Goexit()
 	default:
 		if w.isStopped() && w.inScript() {
@@ -164,7 +164,7 @@ func (a *Actor) Ask(calls ...func()) (answered []bool) {
 	for i, call := range calls {
 		go func() {
 			defer a.catch(contract.Term("a node that was asked"))
-			a.drift()
+			a.jitter()
 			call()
 			returned[i].Store(true)
 		}()
@@ -184,14 +184,14 @@ func (a *Actor) Ask(calls ...func()) (answered []bool) {
 // Wait blocks until every actor has returned. Only the scenario itself may call it.
 func (w *World) Wait() {
 	w.mu.Lock()
-	if w.actors == 0 {
+	if w.sched.actors == 0 {
 		w.mu.Unlock()
 		return
 	}
-	if w.idle == nil {
-		w.idle = make(chan struct{})
+	if w.sched.idle == nil {
+		w.sched.idle = make(chan struct{})
 	}
-	idle := w.idle
+	idle := w.sched.idle
 	w.mu.Unlock()
 	w.await(idle)
 }
@@ -199,10 +199,10 @@ func (w *World) Wait() {
 func (w *World) actorDone() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.actors--
-	if w.actors == 0 && w.idle != nil {
-		close(w.idle)
-		w.idle = nil
+	w.sched.actors--
+	if w.sched.actors == 0 && w.sched.idle != nil {
+		close(w.sched.idle)
+		w.sched.idle = nil
 	}
 }
 

@@ -73,9 +73,9 @@ func (w *World) SpareFrom(kind string, machines ...string) {
 func (w *World) spares(kind, machine string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	m := w.machines[machine]
+	m := w.cluster.machines[machine]
 	return slices.Contains(w.added.spared[kind], machine) ||
-		(kind == "crash" && m != nil && m.spared.Load())
+		(kind == fault.KindCrash && m != nil && m.spared.Load())
 }
 
 // newAdded returns nil if a run has no added faults.
@@ -109,7 +109,7 @@ func (w *World) letLoose() {
 	w.mu.Lock()
 	a.before = w.counters.clone()
 	w.mu.Unlock()
-	if w.plan != nil && w.plan.Played {
+	if w.config.Plan != nil && w.config.Plan.Played {
 		return
 	}
 	w.after(w.Now()+cmp.Or(a.For, scriptSpans*a.span), "added faults over", func() {
@@ -119,14 +119,14 @@ func (w *World) letLoose() {
 			w.endAdded()
 		}
 	})
-	if w.plan != nil { // which lists the added faults among its own
+	if w.config.Plan != nil { // which lists the added faults among its own
 		return
 	}
 	for _, f := range a.OnLinks() {
 		w.add(f)
 	}
-	w.addEvery("partition", a.Partition, a.DrawPartition)
-	w.addEvery("crash", a.Crash, a.DrawCrash)
+	w.addEvery(fault.KindPartition, a.Partition, a.DrawPartition)
+	w.addEvery(fault.KindCrash, a.Crash, a.DrawCrash)
 	w.addNamed()
 }
 
@@ -139,7 +139,7 @@ func (w *World) targets(kind string) (names []string) {
 	for _, m := range w.Machines() {
 		if (w.added.targets == nil || slices.Contains(w.added.targets, m)) &&
 			!fault.IsClient(m.name) && !w.spares("*", m.name) && !w.spares(kind, m.name) &&
-			(kind != "crash" || m.Up()) {
+			(kind != fault.KindCrash || m.Up()) {
 			names = append(names, m.name)
 		}
 	}
@@ -221,7 +221,7 @@ func (w *World) endAdded() {
 	w.script.endAdded(w.Now())
 	w.mu.Unlock()
 	for _, f := range w.added.faults {
-		w.faults.End(f)
+		w.faults.active.End(f)
 	}
 }
 
@@ -230,8 +230,8 @@ func (w *World) countWork() {
 	before := w.added.before
 	switch {
 	case !w.isDisturbed():
-	case w.histories != nil:
-		w.Add(contract.Work, w.Counter("operations")-before["operations"])
+	case w.checker.histories != nil:
+		w.Add(contract.Work, w.Counter(CountOperations)-before[CountOperations])
 	default: // without the messages that were on their way
 		w.Add(contract.Work, max(0, w.Counter(trace.KindDelivered)-before[trace.KindSent]))
 	}

@@ -145,7 +145,7 @@ func TestProcessThatNeverGivesUp(t *testing.T) {
 				w.Sleep(time.Second)
 			})
 			require.Empty(t, res.Frozen)
-			require.Equal(t, 3*time.Second, w.endedAt.Truncate(time.Second))
+			require.Equal(t, 3*time.Second, w.ending.at.Truncate(time.Second))
 			require.ErrorContains(t, res.Violation, "nothing is left running")
 			require.ErrorContains(t, res.Violation, `"process": "a.1"`)
 			require.ErrorContains(t, res.Violation, `"process": "a.2"`)

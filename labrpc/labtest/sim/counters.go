@@ -81,7 +81,7 @@ func (w *World) AtLeastOverall(counter string, n int64) {
 
 // AtLeastInTen is AtLeastOverall for n per ten default seeds, however many there are.
 func (w *World) AtLeastInTen(counter string, n int) {
-	w.AtLeastOverall(counter, int64(n*w.seeds/10))
+	w.AtLeastOverall(counter, int64(n*w.config.Seeds/10))
 }
 
 // Rounds yields 0 to n-1, and goes on, to at most four times as many, until the run has its share
@@ -101,7 +101,7 @@ func (w *World) lacksShare() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for name, need := range w.counters.overall {
-		if w.counters.all()[name]*int64(max(w.seeds, 1)) < need {
+		if w.counters.all()[name]*int64(max(w.config.Seeds, 1)) < need {
 			return true
 		}
 	}

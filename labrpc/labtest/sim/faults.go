@@ -11,6 +11,24 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
+// An injector is the part of a [World] that holds the injected faults.
+type injector struct {
+	active   *fault.Active                    // the faults that have begun and not yet ended
+	override fault.Schedule                   // replaces the scenario's faults, unless nil
+	permits  []func(fault.Fault, string) bool // see [World.Permit]
+	liars    liars
+}
+
+// overridingFaults returns the faults that replace those of the scenario, or nil if the scenario
+// injects its own. A plan always replaces them, even if it has no faults.
+func overridingFaults(c *Config) fault.Schedule {
+	if c.Plan == nil {
+		return onceSetUp(c.Faults)
+	}
+	// The faults are sorted, as they would be in a case file.
+	return append(fault.Schedule{}, onceSetUp(c.Plan.Faults.Sorted())...)
+}
+
 // Inject makes the faults of s happen; their times count from now. All faults that a run injects
 // make up its schedule, which a failure report saves in absolute times: given back with
 // -lab.faults it replaces everything that the scenario would inject.
@@ -20,7 +38,7 @@ func (a *Actor) Inject(s fault.Schedule) { a.inject(a.name, s) }
 func (w *World) Inject(s fault.Schedule) { w.inject(theScenario, s) }
 
 func (w *World) inject(by string, s fault.Schedule) {
-	if w.override != nil || w.isStopped() {
+	if w.faults.override != nil || w.isStopped() {
 		return
 	}
 	s = slices.Clone(s)
@@ -56,11 +74,11 @@ func (w *World) schedule(s fault.Schedule, by string, now moment) {
 		key := fmt.Sprintf("fault %s %06d", by, first+i)
 		w.after(f.At, key, func() {
 			if w.mayBegin(f) {
-				w.faults.Begin(f)
+				w.faults.active.Begin(f)
 			}
 		})
 		if f.For > 0 {
-			w.after(f.At+f.For, key+" over", func() { w.faults.End(f) })
+			w.after(f.At+f.For, key+" over", func() { w.faults.active.End(f) })
 		}
 	}
 }
@@ -89,15 +107,15 @@ func (w *World) after(at time.Duration, key string, f func()) {
 // which you began it.
 func (w *World) Heal() {
 	if a := w.added; a != nil && a.progress == nil && !a.held.Load() &&
-		(w.plan == nil || !w.plan.Played) {
+		(w.config.Plan == nil || !w.config.Plan.Played) {
 		w.do(theScenario, w.endAdded)
 		a.healthy.Store(true)
 	}
 	w.noteHealed()
-	if w.stalling {
-		w.director.Heal()
+	if w.sched.stalling {
+		w.sched.director.Heal()
 	}
-	w.do(theScenario, w.faults.Heal)
+	w.do(theScenario, w.faults.active.Heal)
 	for _, m := range w.Machines() {
 		m.Resume()
 		if !w.isStopped() || !m.spared.Load() { // which would begin without its state
@@ -110,7 +128,7 @@ func (w *World) Heal() {
 // end it, but does end an injected fault of the kind "unreliable".
 func (w *World) Unreliable(yes bool) {
 	w.net.Reliable(!yes)
-	w.NoteFault(yes, fault.Fault{Kind: "unreliable"})
+	w.NoteFault(yes, fault.Fault{Kind: fault.KindUnreliable})
 }
 
 // stage is the World as faults see it.
@@ -121,7 +139,7 @@ func (s stage) Now() time.Duration { return s.w.Now() }
 func (s stage) Nodes() []string {
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
-	return slices.Clone(s.w.order)
+	return slices.Clone(s.w.cluster.order)
 }
 
 func (s stage) Knows(name string) bool {
@@ -130,10 +148,10 @@ func (s stage) Knows(name string) bool {
 	}
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
-	return slices.ContainsFunc(s.w.order, func(n string) bool {
+	return slices.ContainsFunc(s.w.cluster.order, func(n string) bool {
 		return fault.Matches(name, n) || name == fault.TwinOf(n)
 	}) ||
-		slices.ContainsFunc(s.w.links.known,
+		slices.ContainsFunc(s.w.cluster.links.known,
 			func(l link) bool { return fault.Matches(name, l.from) })
 }
 
@@ -177,13 +195,13 @@ func (s stage) Began(f fault.Fault) { s.w.cause(trace.KindBegan, f.Message()) }
 func (s stage) Ended(f fault.Fault) { s.w.cause(trace.KindEnded, f.Message()) }
 func (s stage) Count(c string)      { s.w.Count(c) }
 func (s stage) Complain(format string, args ...any) {
-	s.w.Violate(saneSchedule, "", format, args...)
+	s.w.Fail(checkValidSchedule, format, args...)
 }
 
 // showFault makes a trace tell of a fault that the scenario causes itself, in the same words when
 // it begins and when it ends. Crashes and pauses have events of their own.
 func (w *World) showFault(what string, f fault.Fault) {
-	if w.Traced() && f.Kind != "crash" && f.Kind != "pause" {
+	if w.Traced() && f.Kind != fault.KindCrash && f.Kind != fault.KindPause {
 		words := fault.Fault{Kind: f.Kind, Nodes: f.Nodes}.Message()
 		w.Record(Event{Kind: trace.Shown, Text: what, State: words.String(), Words: &words})
 	}

@@ -127,7 +127,7 @@ func TestEveryKindOfFaultHitsAWorld(t *testing.T) {
 			require.Equal(w, 1.0, n.Process().Pace(), n.Name())
 		}
 		require.Equal(w, fault.Healthy, w.Net().Conditions(names[0], names[1]))
-		require.Empty(w, w.faults.List())
+		require.Empty(w, w.faults.active.List())
 		before := w.Counter("dropped")
 		w.Sleep(time.Second)
 		require.Equal(w, before, w.Counter("dropped"), "healed")
@@ -193,7 +193,7 @@ func TestClientNoticesFaults(t *testing.T) {
 				}
 			})
 			w.Wait()
-			require.Empty(w, w.faults.List())
+			require.Empty(w, w.faults.active.List())
 		})
 		requireOK(t, res)
 		require.Equal(t, x.fail, w.Counter("failed during") > 5, "%v: %d", x.f,

@@ -3,7 +3,6 @@ package sim
 import (
 	"math/rand/v2"
 	"runtime"
-	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -17,15 +16,15 @@ import (
 // for the goroutines to come to rest, each message travels by itself, and nothing is recorded.
 
 // Free reports whether the run is a free one: see [FreeRun].
-func (w *World) Free() bool { return w.free }
+func (w *World) Free() bool { return w.sched.free }
 
 // Free is [World.Free].
-func (p *Process) Free() bool { return p.machine.w.free }
+func (p *Process) Free() bool { return p.machine.w.sched.free }
 
-// drift lets a random time pass in a free run. What other goroutines do meanwhile is not ordered
+// jitter lets a random time pass in a free run. What other goroutines do meanwhile is not ordered
 // with the caller's next step by the locks that the suite has taken before.
-func (w *World) drift() {
-	if w.free {
+func (w *World) jitter() {
+	if w.sched.free {
 		time.Sleep(rand.N(3*time.Millisecond).Truncate(time.Millisecond) + w.toTick(0))
 		runtime.Gosched()
 	}
@@ -37,14 +36,8 @@ func (w *World) toTick(d time.Duration) time.Duration {
 	return (w.Now() + d + time.Millisecond - 1).Truncate(time.Millisecond) - w.Now()
 }
 
-// onlySafety turns the breach of any other kind of check in a free run into one of [NotVacuous].
-func (w *World) onlySafety(b Breach) Breach {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if !w.free || slices.Contains([]contract.Kind{contract.Safety, contract.Setup},
-		w.kindOf(b.Check)) {
-		return b
-	}
-	return Breach{Check: NotVacuous,
-		What: contract.Say("the search for data races ended early: %s", b.What)}
+// countsInFreeRun reports whether a failure of the check means anything in a free run. While races
+// are sought, only safety and setup checks count. Any other failure makes the run inconclusive.
+func countsInFreeRun(check Check) bool {
+	return check.Kind == contract.Safety || check.Kind == contract.Setup
 }

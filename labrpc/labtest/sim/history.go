@@ -11,11 +11,13 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/trace"
 )
+
+// CountOperations names the counter of the clients' operations that were answered.
+const CountOperations = "operations"
 
 // History records what concurrent clients called and were answered, in virtual time. When the run
 // is over, porcupine decides whether it is linearizable: whether each operation can be given an
@@ -43,7 +45,7 @@ type moment = linear.Moment
 func (w *World) moment() moment {
 	w.rec.mu.Lock()
 	defer w.rec.mu.Unlock()
-	if w.free { // no event tells the moments of one instant apart
+	if w.sched.free { // no event tells the moments of one instant apart
 		w.rec.seq++
 	}
 	return moment{At: w.Now(), Seq: w.rec.seq}
@@ -59,11 +61,11 @@ const historyPatience = time.Minute
 // A history without an answer proves nothing. That is fine in one run of many; in all of them it
 // makes the scenario vacuous.
 func NewHistory(w *World, model porcupine.Model) *History {
-	h := &History{w: w, model: model, patience: cmp.Or(w.checkTime, historyPatience),
+	h := &History{w: w, model: model, patience: cmp.Or(w.config.CheckTime, historyPatience),
 		calls: map[int]uint64{}, returns: map[*linear.Operation]stalls.Mark{}}
-	w.afterwards(h.failure)
-	w.histories = append(w.histories, h)
-	w.AtLeastOverall("operations", 1)
+	w.addFinalCheck(h.failure)
+	w.checker.histories = append(w.checker.histories, h)
+	w.AtLeastOverall(CountOperations, 1)
 	return h
 }
 
@@ -71,7 +73,7 @@ func NewHistory(w *World, model porcupine.Model) *History {
 // done with the answer when it comes. A client that gives up calls done(linear.Unknown{}), as in
 // the example: then, or if done is never called, the operation stays open. After the run done does
 // not return: see [World.ExitIfOver]. Call and answer are in the record as events "invoke" and
-// "return", and the counter "operations" counts answers. Input and output must not be modified
+// "return", and [CountOperations] counts answers. Input and output must not be modified
 // afterwards.
 func (h *History) Invoke(client int, input any) (done func(output any)) {
 	op := &linear.Operation{Client: client, Input: input, Call: h.w.moment()}
@@ -101,13 +103,13 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		if next := h.calls[client]; next != n+1 {
-			h.w.Violate("a client does one operation at a time", "",
+			h.w.Fail(checkSequentialClient,
 				"%s has called its operation %d before operation %d (%+v) returned. Give each "+
 					"goroutine a client number of its own.", name, next-1, n, input)
 		}
 		if !op.Answered && !h.closed {
 			op.Answered, op.Output, op.Return = true, output, h.w.moment()
-			h.w.Count("operations")
+			h.w.Count(CountOperations)
 			if h.w.Traced() {
 				h.returns[op] = h.w.mark()
 			}
@@ -132,14 +134,14 @@ func (h *History) failure() *Violation {
 	if verdict.What.IsZero() {
 		return nil
 	}
-	v := newViolation(checks.Linearizability, "", verdict.What)
+	v := h.w.newViolation(CheckLinearizable, verdict.What)
 	v.Failure.Undecided, h.undecided = verdict.Undecided, verdict.Undecided
 	if verdict.Wrong != nil {
 		v.Blamed = []*linear.Operation{verdict.Wrong}
 	}
 	if returned, traced := h.returns[verdict.Wrong]; traced {
 		v.At = verdict.Wrong.Return.At
-		h.w.quote(v, returned, Breach{})
+		h.w.addQuotes(v, CheckLinearizable, returned, Breach{})
 	}
 	return v
 }
@@ -148,10 +150,10 @@ func (h *History) failure() *Violation {
 // that is unique in the run. The report's story then keeps the call and the answer of the latest
 // operation whose input has that value.
 func (w *World) Blame(value string) {
-	for _, h := range w.histories {
+	for _, h := range w.checker.histories {
 		if op := h.lastWith(value); op != nil {
 			w.mu.Lock()
-			w.blamed = append(w.blamed, op)
+			w.checker.blamed = append(w.checker.blamed, op)
 			w.mu.Unlock()
 		}
 	}
@@ -161,7 +163,7 @@ func (w *World) Blame(value string) {
 func (w *World) takeBlamed() (ops []*linear.Operation) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	ops, w.blamed = w.blamed, nil
+	ops, w.checker.blamed = w.checker.blamed, nil
 	return ops
 }
 

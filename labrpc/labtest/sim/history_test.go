@@ -382,7 +382,7 @@ func TestCheckAgreesWithBruteForce(t *testing.T) {
 			}
 			return open // what got no answer need not happen
 		}
-		h := &History{model: registers, patience: time.Minute}
+		h := &History{w: new(World), model: registers, patience: time.Minute}
 		answered := false
 		for _, c := range calls {
 			op := &linear.Operation{Input: c.op, Call: moment{At: time.Duration(c.from)}}

@@ -35,12 +35,12 @@ const (
 // configured for that: see [Config.Inspect]. [Process.Serve] calls it for each receiver.
 func (p *Process) Inspect(server any) {
 	w := p.machine.w
-	if !w.inspector.on {
+	if !w.observers.inspector.on {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	in := &w.inspector
+	in := &w.observers.inspector
 	i := slices.IndexFunc(in.servers, func(s *inspected) bool { return s.process == p })
 	if i < 0 {
 		i = len(in.servers)
@@ -52,7 +52,7 @@ func (p *Process) Inspect(server any) {
 
 // inspect records the fields that have changed in a step. All other goroutines are at rest.
 func (w *World) inspect() {
-	in := &w.inspector
+	in := &w.observers.inspector
 	if !in.on || w.rec.over() {
 		return
 	}
@@ -64,7 +64,7 @@ func (w *World) inspect() {
 	sparse := in.sparse()
 	for _, s := range in.servers {
 		name := s.process.Name()
-		if now < s.due && !w.ended && (sparse || !w.rec.pendingAt(name)) {
+		if now < s.due && !w.ending.ended && (sparse || !w.rec.pendingAt(name)) {
 			continue
 		}
 		s.due = now + idleInspection

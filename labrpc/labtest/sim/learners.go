@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/bubble"
 	"6.824/labrpc/labtest/internal/repeat"
 	"6.824/labrpc/labtest/internal/stalls"
@@ -49,8 +48,8 @@ func (w *World) thenStopGoroutines(p *Process, stop func()) func() {
 		o := p.owner.Load()
 		o.WithVariables(func() { o.Kill(stop) })
 		switch {
-		case !w.learners || w.observesKilled.Load():
-		case w.daemons:
+		case !w.config.Learners || w.cluster.observesKilled.Load():
+		case w.config.Daemons:
 			o.Stop(0)
 		default:
 			o.Stop(stalls.Grace)
@@ -60,7 +59,7 @@ func (w *World) thenStopGoroutines(p *Process, stop func()) func() {
 
 // ObserveKilled lets the goroutines of the course's code run on after Kill for as long as they
 // want, for a scenario that checks what they do then.
-func (w *World) ObserveKilled() { w.observesKilled.Store(true) }
+func (w *World) ObserveKilled() { w.cluster.observesKilled.Store(true) }
 
 // initialize gives the run its own channels, timers and goroutines of package initialization.
 func (w *World) initialize() {
@@ -69,12 +68,12 @@ func (w *World) initialize() {
 	}
 	w.do(bubble.Initializer, func() {
 		if v := repeat.Initialize(); v != nil {
-			w.Violate(contract.Modelled, "", "The code makes a channel, a timer or a goroutine "+
+			w.Fail(CheckModelled, "The code makes a channel, a timer or a goroutine "+
 				"during initialization, so lab initializes it again for each seed. That has "+
 				"panicked: %v. Make these in a constructor instead, such as Make.", v)
 		}
 	})
-	if w.learners { // the code may have seeded it from the clock
+	if w.config.Learners { // the code may have seeded it from the clock
 		w.seedGlobal()
 	}
 }

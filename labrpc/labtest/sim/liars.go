@@ -24,14 +24,14 @@ type liars struct {
 func (w *World) Lies(name string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.liars.faults) == 0 {
+	if len(w.faults.liars.faults) == 0 {
 		return false
 	}
-	lies, ok := w.liars.known[name]
+	lies, ok := w.faults.liars.known[name]
 	if !ok {
-		lies = slices.ContainsFunc(w.liars.faults,
+		lies = slices.ContainsFunc(w.faults.liars.faults,
 			func(f fault.Fault) bool { return f.Liar(name) })
-		w.liars.known[name] = lies
+		w.faults.liars.known[name] = lies
 	}
 	return lies
 }
@@ -48,19 +48,20 @@ func (w *World) Injected() fault.Schedule {
 func (w *World) OnLie(forge func(from, to string, message any)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.liars.forge = forge
+	w.faults.liars.forge = forge
 }
 
 // watchLiars prepares for faults that will come; w.mu is held. Liars' messages are watched from
 // now on, since lies may repeat them.
 func (w *World) watchLiars(s fault.Schedule) {
 	for _, f := range s {
-		if f.Kind != "lie" && f.Kind != "twin" {
+		if f.Kind != fault.KindLie && f.Kind != fault.KindTwin {
 			continue
 		}
-		w.liars.faults, w.liars.known = append(w.liars.faults, f), map[string]bool{}
-		if f.Kind == "lie" && !w.liars.watched {
-			w.liars.watched = true
+		w.faults.liars.faults, w.faults.liars.known = append(w.faults.liars.faults, f),
+			map[string]bool{}
+		if f.Kind == fault.KindLie && !w.faults.liars.watched {
+			w.faults.liars.watched = true
 			w.net.Hook(w.lie)
 		}
 	}
@@ -75,13 +76,13 @@ func (w *World) lie(m *labrpc.Message) (pass labrpc.Verdict) {
 	if !w.Lies(from) {
 		return pass
 	}
-	changed := w.faults.Lie(m)
+	changed := w.faults.active.Lie(m)
 	if changed == "" {
 		return pass
 	}
-	w.Count("hit:lie")
+	w.Count(fault.HitCounter(fault.KindLie))
 	w.mu.Lock()
-	forge := w.liars.forge
+	forge := w.faults.liars.forge
 	w.mu.Unlock()
 	if forge != nil {
 		forge(from, to, m.Body)
@@ -100,7 +101,7 @@ func (m *Machine) setTwin(up bool) {
 		w.mu.Unlock()
 		t := w.newMachine(fault.TwinOf(m.name), m.boot)
 		w.mu.Lock()
-		m.twin, w.machines[t.name] = t, t
+		m.twin, w.cluster.machines[t.name] = t, t
 	}
 	w.mu.Unlock()
 	if up {

@@ -23,9 +23,9 @@ func (w *World) knowLink(a, b string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, l := range []link{{a, b}, {b, a}} {
-		if _, ok := w.links.now[l]; !ok {
-			w.links.known = append(w.links.known, l)
-			w.links.now[l] = fault.Healthy
+		if _, ok := w.cluster.links.now[l]; !ok {
+			w.cluster.links.known = append(w.cluster.links.known, l)
+			w.cluster.links.now[l] = fault.Healthy
 			w.setLink(l)
 		}
 	}
@@ -34,7 +34,7 @@ func (w *World) knowLink(a, b string) {
 // setConditions makes fold decide the conditions of all links from now on.
 func (w *World) setConditions(fold func(from, to string) labrpc.Conditions) {
 	w.mu.Lock()
-	w.links.fold = fold
+	w.cluster.links.fold = fold
 	w.mu.Unlock()
 	w.recompute()
 }
@@ -43,7 +43,7 @@ func (w *World) setConditions(fold func(from, to string) labrpc.Conditions) {
 func (w *World) recompute() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, l := range w.links.known {
+	for _, l := range w.cluster.links.known {
 		w.setLink(l)
 	}
 }
@@ -51,19 +51,19 @@ func (w *World) recompute() {
 // setLink updates one link; w.mu is held.
 func (w *World) setLink(l link) {
 	c := fault.Healthy
-	if w.links.fold != nil {
-		c = w.links.fold(l.from, l.to)
+	if w.cluster.links.fold != nil {
+		c = w.cluster.links.fold(l.from, l.to)
 	}
-	if w.links.delay != (labrpc.Dist{}) && c.Delay == fault.Healthy.Delay {
-		c.Delay = w.links.delay
+	if w.cluster.links.delay != (labrpc.Dist{}) && c.Delay == fault.Healthy.Delay {
+		c.Delay = w.cluster.links.delay
 	}
 	for _, end := range []string{l.from, l.to} {
-		if m := w.machines[end]; m != nil && m.Paused() {
+		if m := w.cluster.machines[end]; m != nil && m.Paused() {
 			c.Hold = true
 		}
 	}
-	if w.links.now[l] != c {
-		w.links.now[l] = c
+	if w.cluster.links.now[l] != c {
+		w.cluster.links.now[l] = c
 		w.net.SetLink(l.from, l.to, c)
 	}
 }
@@ -72,7 +72,7 @@ func (w *World) setLink(l link) {
 func (w *World) resetLinks() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, l := range w.links.known {
-		w.net.SetLink(l.from, l.to, w.links.now[l])
+	for _, l := range w.cluster.links.known {
+		w.net.SetLink(l.from, l.to, w.cluster.links.now[l])
 	}
 }

@@ -18,7 +18,7 @@ type Live struct{ w *World }
 // Otherwise the events of messages that were just sent wait for the next step to be checked, and
 // so the time at which they fail a check would depend on the holds.
 func Steer(w *World) Live {
-	w.steered = true
+	w.observers.steered = true
 	return Live{w}
 }
 
@@ -41,7 +41,7 @@ func (l Live) Violation() *Violation {
 	w := l.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.failure
+	return w.checker.failure
 }
 
 // Linearize checks the histories so far, as the end of the run would, but with the given patience.
@@ -49,7 +49,7 @@ func (l Live) Violation() *Violation {
 // hold, from outside of the bubble.
 func (l Live) Linearize(patience time.Duration) (failure string, orders []trace.Order) {
 	w := l.w
-	for _, h := range w.histories {
+	for _, h := range w.checker.histories {
 		h.mu.Lock()
 		if failure == "" {
 			failure = linear.Check(h.model, h.ops, patience)
@@ -64,18 +64,18 @@ func (l Live) Linearize(patience time.Duration) (failure string, orders []trace.
 // first failure is a note in the history. Call Overlook before anything happens.
 func (l Live) Overlook(checks ...string) {
 	w := l.w
-	w.overlooked = map[string]bool{}
+	w.checker.overlooked = map[string]bool{}
 	for _, check := range checks {
-		w.overlooked[check] = false
+		w.checker.overlooked[check] = false
 	}
 }
 
 // overlooks reports whether a check that has failed is overlooked.
 func (w *World) overlooks(check, text string) bool {
 	w.mu.Lock()
-	noted, yes := w.overlooked[check]
+	noted, yes := w.checker.overlooked[check]
 	if yes {
-		w.overlooked[check] = true
+		w.checker.overlooked[check] = true
 	}
 	w.mu.Unlock()
 	if yes && !noted {
@@ -92,8 +92,8 @@ const Overlooked = "overlooked"
 func (l Live) Begin(f fault.Fault) (end func()) {
 	w := l.w
 	f.At = w.Now()
-	w.after(0, "fault begun", func() { w.faults.Begin(&f) })
-	return func() { w.after(0, "fault begun", func() { w.faults.End(&f) }) }
+	w.after(0, "fault begun", func() { w.faults.active.Begin(&f) })
+	return func() { w.after(0, "fault begun", func() { w.faults.active.End(&f) }) }
 }
 
 // Cut reports whether a fault cuts the link between two names, in this direction.
@@ -101,7 +101,7 @@ func (l Live) Cut(from, to string) bool {
 	w := l.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.links.fold != nil && w.links.fold(from, to).Cut
+	return w.cluster.links.fold != nil && w.cluster.links.fold(from, to).Cut
 }
 
 // Names returns the sorted names at the ends of all links that were dialled.
@@ -109,7 +109,7 @@ func (l Live) Names() (names []string) {
 	w := l.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, l := range w.links.known {
+	for _, l := range w.cluster.links.known {
 		names = append(names, l.from)
 	}
 	slices.Sort(names)

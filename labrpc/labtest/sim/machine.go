@@ -8,12 +8,33 @@ import (
 	"sync/atomic"
 	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/internal/testexit"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/trace"
 )
+
+// A cluster is the part of a [World] that holds the machines and the links between them.
+type cluster struct {
+	machines map[string]*Machine
+	order    []string // the machines' names, in the order in which they were added
+	links    links
+	routes   routes
+
+	// booting maps each *Process whose boot function is running to the time when that began.
+	booting        syncMap
+	observesKilled atomic.Bool // see [World.ObserveKilled]
+}
+
+func newCluster(c *Config) cluster {
+	return cluster{
+		machines: map[string]*Machine{},
+		links:    links{now: map[link]labrpc.Conditions{}, delay: c.Delay},
+		booting:  new(sync.Map),
+	}
+}
 
 // Machine is a machine as the scenario sees it: it has a name on the network, a disk, a clock that
 // may run fast or slow, and a life cycle. What runs on it is a [Process], a new one after each
@@ -45,11 +66,11 @@ func (w *World) AddMachine(name string, boot func(*Process) (stop func())) *Mach
 	m := w.newMachine(name, boot)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.machines[name] != nil {
+	if w.cluster.machines[name] != nil {
 		panic(fmt.Sprintf("sim: two machines are called %q", name))
 	}
-	w.machines[name] = m
-	w.order = append(w.order, name)
+	w.cluster.machines[name] = m
+	w.cluster.order = append(w.cluster.order, name)
 	return m
 }
 
@@ -68,16 +89,16 @@ func (w *World) newMachine(name string, boot func(*Process) (stop func())) *Mach
 func (w *World) Machine(name string) *Machine {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.machines[name]
+	return w.cluster.machines[name]
 }
 
 // Machines returns all machines, as they were added.
 func (w *World) Machines() []*Machine {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	all := make([]*Machine, 0, len(w.order))
-	for _, name := range w.order {
-		all = append(all, w.machines[name])
+	all := make([]*Machine, 0, len(w.cluster.order))
+	for _, name := range w.cluster.order {
+		all = append(all, w.cluster.machines[name])
 	}
 	return all
 }
@@ -108,12 +129,12 @@ func (m *Machine) Incarnation() int { return m.Process().incarnation }
 // Start boots the machine. It does nothing if the machine is up.
 func (m *Machine) Start() {
 	if !m.Up() {
-		m.noteFault(false, "crash", "")
-		m.noteFault(false, "crashatwrite", "") // in case that was the cause
+		m.noteFault(false, fault.KindCrash, "")
+		m.noteFault(false, fault.KindCrashAtWrite, "") // in case that was the cause
 	}
 	m.w.do(m.name, func() {
 		m.keptDown.Store(false)
-		if m.w.added == nil || !m.w.faults.KeepsDown(m.name) {
+		if m.w.added == nil || !m.w.faults.active.KeepsDown(m.name) {
 			m.startAsAllowed()
 		}
 	})
@@ -123,7 +144,7 @@ func (m *Machine) Start() {
 // survive, and then stops the process's goroutines.
 func (m *Machine) Crash(mode disk.CrashMode) {
 	if m.Up() || m.w.added != nil {
-		m.noteFault(true, "crash", mode)
+		m.noteFault(true, fault.KindCrash, mode)
 	}
 	m.w.do(m.name, func() {
 		m.keptDown.Store(m.w.added != nil)
@@ -136,7 +157,7 @@ func (m *Machine) Crash(mode disk.CrashMode) {
 // keeps its state but handles no events (see [Process.Gate]), and messages to and from it wait.
 func (m *Machine) Pause() {
 	if m.Up() {
-		m.noteFault(true, "pause", "")
+		m.noteFault(true, fault.KindPause, "")
 	}
 	m.w.do(m.name, func() {
 		m.keptPaused.Store(m.w.added != nil)
@@ -146,10 +167,10 @@ func (m *Machine) Pause() {
 
 // Resume ends a pause.
 func (m *Machine) Resume() {
-	m.noteFault(false, "pause", "")
+	m.noteFault(false, fault.KindPause, "")
 	m.w.do(m.name, func() {
 		m.keptPaused.Store(false)
-		if !m.w.faults.KeepsPaused(m.name) {
+		if !m.w.faults.active.KeepsPaused(m.name) {
 			m.resume()
 		}
 	})
@@ -158,7 +179,7 @@ func (m *Machine) Resume() {
 // noteFault notes what the scenario does to the machine.
 func (m *Machine) noteFault(on bool, kind string, mode disk.CrashMode) {
 	if on {
-		m.w.Count("own:" + kind)
+		m.w.Count(fault.OwnCounter(kind))
 	}
 	m.w.NoteFault(on, fault.Fault{Kind: kind, Nodes: []string{m.name}, Mode: mode})
 }
@@ -172,7 +193,7 @@ func (m *Machine) startAsAllowed() {
 		return
 	}
 	m.start()
-	if m.keptPaused.Load() || (m.w.added != nil && m.w.faults.KeepsPaused(m.name)) {
+	if m.keptPaused.Load() || (m.w.added != nil && m.w.faults.active.KeepsPaused(m.name)) {
 		m.pause()
 	}
 }
@@ -198,13 +219,13 @@ func (m *Machine) start() {
 	}
 	m.note(kind, contract.Say("incarnation %d", p.incarnation))
 	p.owner.Store(m.w.own(m.name, p))
-	m.w.servers.Store(m.name, p.owner.Load())
-	if m.w.learners && !m.w.free {
+	m.w.sched.servers.Store(m.name, p.owner.Load())
+	if m.w.config.Learners && !m.w.sched.free {
 		m.apart()
 	}
-	m.w.booting.Store(p, m.w.Now())
+	m.w.cluster.booting.Store(p, m.w.Now())
 	stop := p.boot()
-	m.w.booting.Delete(p)
+	m.w.cluster.booting.Delete(p)
 	p.owner.Load().Booted()
 	if stop == nil {
 		stop = func() {}
@@ -292,10 +313,10 @@ func (m *Machine) bury() {
 func (m *Machine) end(stop func()) {
 	defer func() {
 		if v := testexit.Or(recover()); v != nil {
-			b := panicBreach(contract.Say("the stop of %s", m.name), v, debug.Stack())
-			m.w.breached(b, false)
-			m.w.afterwards(func() *Violation {
-				late := newViolation(b.Check, "", b.What)
+			check, b := panicBreach(contract.Say("the stop of %s", m.name), v, debug.Stack())
+			m.w.fail(check, b)
+			m.w.addFinalCheck(func() *Violation {
+				late := m.w.newViolation(check, b.What)
 				late.Failure.Code = b.Quotes
 				return late
 			})
@@ -374,7 +395,7 @@ func (m *Machine) release(p *Process) {
 // wrote records a write of the machine's disk.
 func (m *Machine) wrote(dw disk.Write) {
 	m.use(usesDisk)
-	if m.w.free {
+	if m.w.sched.free {
 		return
 	}
 	text := dw.File

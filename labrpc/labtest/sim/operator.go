@@ -17,12 +17,12 @@ import (
 func (w *World) Permit(may func(f fault.Fault, node string) bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.permits = append(w.permits, may)
+	w.faults.permits = append(w.faults.permits, may)
 }
 
 // Quorum returns the machines that a fault of the kind "quorum" keeps healthy now.
 func (w *World) Quorum() []string {
-	names := w.faults.Quorum()
+	names := w.faults.active.Quorum()
 	return slices.DeleteFunc(stage{w}.Nodes(),
 		func(node string) bool { return !fault.Among(names, node) })
 }
@@ -42,7 +42,7 @@ func (p *Process) Peers(right []string) []string {
 
 // Mistake returns the kind of the active fault that has given the machine a wrong disk or wrong
 // peers, "" if there is none.
-func (m *Machine) Mistake() string { return m.w.faults.Mistake(m.name) }
+func (m *Machine) Mistake() string { return m.w.faults.active.Mistake(m.name) }
 
 // Repair restarts the machine, with own on its disk unless that is nil. It does not wait. It is no
 // fault, so a case does not record it: a [Player] has to repair, too.
@@ -58,7 +58,7 @@ func (m *Machine) Repair(own disk.Image) {
 
 func (s stage) Permits(f fault.Fault, node string) bool {
 	s.w.mu.Lock()
-	permits := s.w.permits
+	permits := s.w.faults.permits
 	s.w.mu.Unlock()
 	for _, may := range permits {
 		if !may(f, node) {
@@ -118,8 +118,8 @@ type dialled struct {
 func (s stage) SetRoutes(reach func(from, address string) string) {
 	w := s.w
 	w.mu.Lock()
-	w.routes.reach = reach
-	ends := w.routes.ends
+	w.cluster.routes.reach = reach
+	ends := w.cluster.routes.ends
 	w.mu.Unlock()
 	for _, d := range ends {
 		w.route(d, reach)
@@ -129,8 +129,8 @@ func (s stage) SetRoutes(reach func(from, address string) string) {
 // addEnd makes a new end follow the routes.
 func (w *World) addEnd(d dialled) {
 	w.mu.Lock()
-	w.routes.ends = append(w.routes.ends, d)
-	reach := w.routes.reach
+	w.cluster.routes.ends = append(w.cluster.routes.ends, d)
+	reach := w.cluster.routes.reach
 	w.mu.Unlock()
 	if reach != nil {
 		w.route(d, reach)

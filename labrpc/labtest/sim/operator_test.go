@@ -139,7 +139,7 @@ func TestOnlyTheQuorumHeals(t *testing.T) {
 func TestRoundsGoOnUntilTheRunHasItsShare(t *testing.T) {
 	for need, want := range map[int64]int64{1: 2, 5: 5, 100: 8} {
 		_, w := runOnce(t, func(w *World) {
-			w.AtLeastOverall("rounds", need*int64(max(w.seeds, 1)))
+			w.AtLeastOverall("rounds", need*int64(max(w.config.Seeds, 1)))
 			for range w.Rounds(2) {
 				w.Count("rounds")
 			}

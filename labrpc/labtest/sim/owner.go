@@ -9,6 +9,20 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
+// A scheduler is the part of a [World] that keeps track of the run's goroutines.
+type scheduler struct {
+	free     bool             // the goroutines run in no fixed order: see [FreeRun]
+	stalling bool             // goroutines may stall: see [Stalls]
+	director *stalls.Director // nil unless goroutines stall or the run is traced
+
+	servers syncMap           // maps a server's name to the *stalls.Owner of its handlers
+	groups  []goroutine.Group // one for each process and each actor
+
+	actors    int           // the number of actors that have not returned
+	idle      chan struct{} // closed when the last actor has returned; nil while nobody waits
+	lastAlarm alarm         // only the engine writes it, with World.mu held
+}
+
 // Calling returns the process that the calling goroutine belongs to, or nil. A goroutine belongs
 // to the process that it boots or whose request it handles, or else to that of the goroutine that
 // started it.
@@ -31,8 +45,8 @@ func (p *Process) Enter() {
 
 // own makes the calling goroutine the first of a process or, if p is nil, of an actor.
 func (w *World) own(name string, p *Process) *stalls.Owner {
-	o := &stalls.Owner{Name: name, Director: w.director, Print: w.printerOf(name),
-		NoteTime: w.bubble.NoteTime, Free: w.free}
+	o := &stalls.Owner{Name: name, Director: w.sched.director, Print: w.printerOf(name),
+		NoteTime: w.bubble.NoteTime, Free: w.sched.free}
 	o.Sibling = func() *stalls.Owner { return w.own(o.Name, nil) }
 	o.NewServer = w.newServer
 	o.Panicked = func(value any) {
@@ -48,13 +62,13 @@ func (w *World) own(name string, p *Process) *stalls.Owner {
 	o.Group = goroutine.NewGroup(o, "lab", w.bubble.Label, kind, name)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.groups = append(w.groups, o.Group)
+	w.sched.groups = append(w.sched.groups, o.Group)
 	return o
 }
 
 // serving gives the goroutine of a handler to the process of its server.
 func (w *World) serving(server string) {
-	if o, ok := w.servers.Load(server); ok {
+	if o, ok := w.sched.servers.Load(server); ok {
 		o.(*stalls.Owner).Enter()
 	} else { // the scenario has added it to the network by itself
 		w.newServer(server)
@@ -64,14 +78,14 @@ func (w *World) serving(server string) {
 // newServer makes the calling goroutine the first of an actor that handles a server's requests.
 func (w *World) newServer(name string) *stalls.Owner {
 	o := w.own(name, nil)
-	w.servers.Store(name, o)
+	w.sched.servers.Store(name, o)
 	return o
 }
 
 // callback runs the callback of an asynchronous call. It may need a lock whose holder stalls, and
 // the engine, which ends stalls, must not wait for that.
 func (w *World) callback(done func(error), err error) {
-	if w.stalling {
+	if w.sched.stalling {
 		go func() {
 			defer w.catch(contract.Term("a callback of the network"))
 			done(err)

@@ -9,16 +9,12 @@ import (
 	"6.824/labrpc/internal/testexit"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/bubble"
-	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/internal/quote"
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
 // This file reports code that does not return: it panics, or a method of the test ends its
 // goroutine.
-
-// NoPanic is the check that fails when code under test panics.
-const NoPanic = "no panic"
 
 func init() { simulated.RunLoop = runLoop }
 
@@ -66,21 +62,21 @@ func (w *World) networkPanicked(where string, value any, stack []byte) {
 }
 
 func (w *World) panicked(where contract.Message, value any, stack []byte) {
-	w.breached(panicBreach(where, value, stack), false)
+	w.fail(panicBreach(where, value, stack))
 }
 
 // panicBreach describes why the calling goroutine ends. stack was taken in a deferred function.
-func panicBreach(where contract.Message, value any, stack []byte) Breach {
+func panicBreach(where contract.Message, value any, stack []byte) (Check, Breach) {
 	if advice := adviceOnT(value); !advice.IsZero() {
-		return Breach{Check: checks.UsesWorld, What: advice}
+		return CheckUsesWorld, Breach{Course: true, What: advice}
 	}
-	b := Breach{Check: NoPanic,
+	b := Breach{Course: true,
 		What: contract.Say("%s panicked: %v\n%s", where, value, bubble.Panicked(string(stack)))}
 	if o := stalls.Current(); o != nil && o.Process != nil {
 		b.Server = o.Name
 	}
 	b.Quotes = quote.Panic(b.Server, string(stack))
-	return b
+	return CheckNoPanic, b
 }
 
 // adviceOnT says what to write instead, if a method of the test has ended a goroutine or panicked.

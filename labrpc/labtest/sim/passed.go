@@ -23,10 +23,10 @@ type Passed struct {
 // They are known only in a traced run of code that lab has instrumented. Of a long run it
 // returns only the end, so that a report does not use up the run's memory.
 func (w *World) Passed(machine string) (all []Passed) {
-	if w.director == nil {
+	if w.sched.director == nil {
 		return nil
 	}
-	steps, _ := w.director.Steps(w.mark())
+	steps, _ := w.sched.director.Steps(w.mark())
 	const most = 200_000
 	for _, s := range steps[max(0, len(steps)-most):] {
 		if s.Note == nil || s.Dead || s.Owner.Name != machine || s.Kind == stalls.Begin ||
@@ -49,9 +49,9 @@ func (w *World) Passed(machine string) (all []Passed) {
 // Goroutine returns the number that the calling goroutine has in [World.Passed], or 0. A goroutine
 // that starts after its end may get the same number.
 func (w *World) Goroutine() int {
-	if w.director == nil {
+	if w.sched.director == nil {
 		return 0
 	}
-	_, task := w.director.Steps(w.mark())
+	_, task := w.sched.director.Steps(w.mark())
 	return int(task)
 }

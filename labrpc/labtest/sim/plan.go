@@ -133,15 +133,15 @@ func InTurn[C any](client func(name string) C,
 
 // play is a scenario that plays the plan.
 func (w *World) play(player Player) {
-	do := player(w, w.plan.Nodes)
-	for i, op := range InOrder(w.plan.Ops) {
+	do := player(w, w.config.Plan.Nodes)
+	for i, op := range InOrder(w.config.Plan.Ops) {
 		w.Go(fmt.Sprintf("client/%06d", i), func(a *Actor) {
 			a.Sleep(max(0, op.At-w.Now()))
 			w.Record(Event{Kind: trace.KindAsked, Node: op.Node, Text: op.String()})
 			do(a, op)
 		})
 	}
-	w.Sleep(max(0, w.plan.Until-w.Now()) + time.Second) // the plan ends it
+	w.Sleep(max(0, w.config.Plan.Until-w.Now()) + time.Second) // the plan ends it
 }
 
 // Size returns how large something in the scenario is, normally n: the number of machines, say, or
@@ -150,8 +150,8 @@ func (w *World) play(player Player) {
 func (w *World) Size(name string, n int) int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.plan != nil && w.plan.Sizes[name] > 0 {
-		n = w.plan.Sizes[name]
+	if w.config.Plan != nil && w.config.Plan.Sizes[name] > 0 {
+		n = w.config.Plan.Sizes[name]
 	}
 	w.script.sizes[name] = n
 	return n
@@ -163,6 +163,6 @@ func (w *World) Size(name string, n int) int {
 func (w *World) Varies() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.script.varied = w.plan == nil || w.plan.Varied
+	w.script.varied = w.config.Plan == nil || w.config.Plan.Varied
 	return w.script.varied
 }

@@ -71,11 +71,11 @@ func (w *World) printerOf(name string) func(text string) {
 	}
 	return func(text string) {
 		lane := name
-		if _, serves := w.servers.Load(name); !serves && Calling() == nil &&
+		if _, serves := w.sched.servers.Load(name); !serves && Calling() == nil &&
 			(!fault.IsClient(name) || strings.Contains(name, " ")) {
 			lane = ""
 		}
-		p := &w.printer
+		p := &w.observers.printer
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if now := w.Now(); lane != p.lane || now != p.at {

@@ -161,7 +161,7 @@ func (p *Process) Gate() { p.GateOf("") }
 func (p *Process) GateOf(who string) {
 	p.machine.use(usesGate)
 	w := p.machine.w
-	if w.free {
+	if w.sched.free {
 		runtime.Gosched()
 		return
 	}
@@ -170,7 +170,7 @@ func (p *Process) GateOf(who string) {
 		w.net.At(time.Now(), p.gateName+who, func() { close(rested) })
 		select {
 		case <-rested:
-		case <-w.done:
+		case <-w.ending.done:
 			return
 		}
 		gate := p.gate.Load()
@@ -179,7 +179,7 @@ func (p *Process) GateOf(who string) {
 		}
 		select {
 		case <-*gate:
-		case <-w.done:
+		case <-w.ending.done:
 			return
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/internal/simulated"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/checks"
 )
 
@@ -68,18 +69,18 @@ func (s stage) Hit(kind, node string) {
 // countIfNoticed counts a hit if the code could notice it. w.mu is held.
 func (w *World) countIfNoticed(h hit) (noticed bool) {
 	switch h.kind {
-	case "skew":
+	case fault.KindSkew:
 		noticed = h.machine.hasUsed(usesClock | usesTimers)
-	case "pause": // which also holds its messages
+	case fault.KindPause: // which also holds its messages
 		isOwn := func(l link) bool { return l.from == h.machine.name || l.to == h.machine.name }
-		noticed = h.machine.hasUsed(usesGate) || slices.ContainsFunc(w.links.known, isOwn)
-	case "wrongpeers":
+		noticed = h.machine.hasUsed(usesGate) || slices.ContainsFunc(w.cluster.links.known, isOwn)
+	case fault.KindWrongPeers:
 		noticed = h.machine.hasUsed(usesPeers)
 	default:
 		noticed = true
 	}
 	if noticed {
-		w.counters.n["hit:"+h.kind]++
+		w.counters.n[fault.HitCounter(h.kind)]++
 	}
 	return noticed
 }
@@ -95,17 +96,18 @@ var reachedBy = []struct {
 	counter  string
 	kinds    []string
 }{
-	{usesClock, checks.ClockUnused, []string{"skew"}},
-	{usesGate, checks.GateUnused, []string{"pause"}},
-	{usesPeers, checks.PeersUnused, []string{"wrongpeers"}},
-	{usesDisk, checks.DiskUnused, []string{"slowdisk", "hangdisk", "failwrites", "crashatwrite",
-		"wipe", "olddisk", "rot", "wrongdisk"}},
+	{usesClock, checks.ClockUnused, []string{fault.KindSkew}},
+	{usesGate, checks.GateUnused, []string{fault.KindPause}},
+	{usesPeers, checks.PeersUnused, []string{fault.KindWrongPeers}},
+	{usesDisk, checks.DiskUnused, []string{fault.KindSlowDisk, fault.KindHangDisk,
+		fault.KindFailWrites, fault.KindCrashAtWrite,
+		fault.KindWipe, fault.KindOldDisk, fault.KindRot, fault.KindWrongDisk}},
 }
 
 // countUnreached notes the faults of a finished run whose facility no machine has used.
 func (w *World) countUnreached() {
 	happened := func(kind string) bool {
-		return w.Counter("fault:"+kind)+w.Counter("own:"+kind) > 0
+		return w.Counter(fault.BegunCounter(kind))+w.Counter(fault.OwnCounter(kind)) > 0
 	}
 	for _, r := range reachedBy {
 		uses := func(m *Machine) bool { return m.hasUsed(r.facility) }

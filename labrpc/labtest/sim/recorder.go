@@ -198,7 +198,7 @@ func (r *recorder) last() []Event {
 
 // Record adds an event to the record. At defaults to now; Seq is set at the end of the step.
 func (w *World) Record(e Event) {
-	if w.free {
+	if w.sched.free {
 		return
 	}
 	if e.At == 0 {
@@ -237,16 +237,16 @@ func (w *World) OnEvent(check func(Event)) {
 
 // observe records a network event.
 func (w *World) observe(e labrpc.Event) {
-	w.faults.Observe(&e)
-	if w.stalling {
-		w.director.Observe(&e)
+	w.faults.active.Observe(&e)
+	if w.sched.stalling {
+		w.sched.director.Observe(&e)
 	}
-	if w.director != nil && w.Traced() {
-		w.director.Carry(&e)
+	if w.sched.director != nil && w.Traced() {
+		w.sched.director.Carry(&e)
 	}
-	for _, see := range w.watchers {
-		w.watched = e // or e would have to be on the heap, also in runs without a watcher
-		see(&w.watched)
+	for _, see := range w.observers.onMessage {
+		w.observers.message = e // or e would have to be on the heap, also in runs without a watcher
+		see(&w.observers.message)
 	}
 	w.counters.network[e.Kind]++
 	var message *labrpc.Event

@@ -108,31 +108,33 @@ func scriptedHook[E any](w *World, hook func(E)) func(E) {
 	}
 }
 
-// isVoid reports whether added faults may cause a breach in correct code.
-func (w *World) isVoid(b Breach) bool {
-	w.mu.Lock()
-	kind := w.kindOf(b.Check)
-	w.mu.Unlock()
-	switch {
-	case b.Check == NoDeadlock, b.Check == NoPossibleDeadlock, b.Check == TimeGoesOn:
+// isVoid reports whether added faults may make correct code fail a check in the way that b says.
+func (w *World) isVoid(check Check, b Breach) bool {
+	switch check.Name {
+	case NoDeadlock, NoPossibleDeadlock, TimeGoesOn:
 		return false
-	case b.Check == NoPanic:
+	case NoPanic:
 		return w.inScript() && isPanicOfSuite()
-	case w.isStopped() && w.inScript(): // Violate has returned to a scenario that can't go on
+	}
+	switch {
+	case w.isStopped() && w.inScript(): // Fail has returned to a scenario that can't go on
 		return true
-	case w.isDeclared(contract.Safety, b.Check):
+	case check.UnderAnyFaults:
 		return false
-	case kind == contract.Liveness:
+	case check.Kind == contract.Liveness:
 		return !w.added.healthy.Load()
-	case kind == contract.Setup:
-		return b.Check == NotVacuous
-	case kind != contract.Safety:
+	case check.Kind == contract.Setup:
+		return check.Name == NotVacuous
+	case check.Kind != contract.Safety:
 		return true
 	case b.Server != "":
 		return false
+	case check.Scripted:
+		return true
 	}
-	return w.isDeclared(contract.Scripted, b.Check) ||
-		(w.inScript() && (b.Check == assertion || w.isDeclared(contract.Scripted, "")))
+	// The empty name stands for all checks that the script makes: see [contract.Scripted].
+	allAreScripted := w.classify(Check{Name: ""}).Scripted
+	return w.inScript() && (allAreScripted || check.Name == CheckAssertion.Name)
 }
 
 // suiteCode matches the functions of the kit and of a package such as rafttest or raft_test.
@@ -153,19 +155,19 @@ func isPanicOfSuite() bool {
 
 // setsAside reports whether a breach says nothing about the code. The first such breach stops the
 // scenario.
-func (w *World) setsAside(b Breach) bool {
-	if !w.isDisturbed() || w.Failed() || w.rec.over() || !w.isVoid(b) {
+func (w *World) setsAside(check Check, b Breach) bool {
+	if !w.isDisturbed() || w.Failed() || w.rec.over() || !w.isVoid(check, b) {
 		return false
 	}
-	a, check := w.added, b.Check
-	if check == NoPanic {
-		check = assertion
+	a := w.added
+	if check.Name == NoPanic {
+		check = CheckAssertion
 	}
 	if o := stalls.Current(); (o != nil && o == a.checker.Load()) ||
 		(a.healthy.Load() && !w.inScript()) {
 		a.unproven.Store(true)
 	}
-	w.stopScript(check)
+	w.stopScript(check.Name)
 	return true
 }
 
@@ -198,7 +200,7 @@ func (w *World) endScript() {
 
 // afterThisStep calls end once the checks, and a goroutine that is panicking, have had their turn.
 func (w *World) afterThisStep(end func()) {
-	if w.free { // which has no steps, but time passes only when all goroutines are at rest
+	if w.sched.free { // which has no steps, but time passes only when all goroutines are at rest
 		time.Sleep(time.Nanosecond)
 		end()
 		return
@@ -271,7 +273,7 @@ func (w *World) countAdded(v *Violation) {
 	}
 	if v != nil {
 		delete(w.counters.n, contract.Recovered)
-	} else if !w.isStopped() && !w.short { // the scenario has made all its checks
+	} else if !w.isStopped() && !w.ending.cutShort { // the scenario has made all its checks
 		w.Count(contract.Recovered)
 	}
 }
@@ -304,7 +306,7 @@ func (w *World) checkWaiting() {
 	piledUp := len(a.open) > most && w.Now()-a.open[most].Call.At >= time.Second
 	w.mu.Unlock()
 	if piledUp && !a.ended.Load() {
-		w.stopScript("no request is left waiting")
+		w.stopScript(CheckNoRequestWaits.Name)
 	}
 }
 
@@ -321,7 +323,7 @@ func (w *World) awaitClients() {
 		}
 		return clients == nil
 	}) {
-		w.Violate("no request is left waiting", "", "%v after all faults have ended, %s still "+
+		w.Fail(CheckNoRequestWaits, "%v after all faults have ended, %s still "+
 			"waits for an answer.", patience, linear.ClientName(slices.Min(clients)))
 	}
 }

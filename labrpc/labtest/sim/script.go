@@ -65,8 +65,8 @@ func (w *World) NoteFault(on bool, f fault.Fault) {
 // end ends the fault. A crash that takes no time is a restart.
 func (f *ownFault) end(now moment) {
 	f.ended, f.over = now, true
-	if f.Kind == "crash" && now.At == f.At {
-		f.Kind = "restart"
+	if f.Kind == fault.KindCrash && now.At == f.At {
+		f.Kind = fault.KindRestart
 	}
 }
 
@@ -77,7 +77,8 @@ func (w *World) noteHealed() {
 	defer w.mu.Unlock()
 	w.script.healed = append(w.script.healed, now)
 	for i := range w.script.own {
-		if f := &w.script.own[i]; !f.over && (f.Kind == "crash" || f.Kind == "pause") {
+		if f := &w.script.own[i]; !f.over &&
+			(f.Kind == fault.KindCrash || f.Kind == fault.KindPause) {
 			f.end(now)
 		}
 	}
@@ -109,7 +110,7 @@ func (n *script) endAdded(now time.Duration) {
 // JSON can express, nil if there is none. It must not be modified afterwards. Call matters once
 // the request is known to matter, perhaps later.
 func (w *World) Asks(op, node string, arg any) (matters func()) {
-	if w.plan != nil && w.plan.Played {
+	if w.config.Plan != nil && w.config.Plan.Played {
 		return func() {}
 	}
 	when := w.moment()
@@ -217,10 +218,10 @@ func (n *script) data(apart bool) (d Script) {
 
 // noSuchSize returns a size of the plan that the scenario has not asked for, "" if there is none.
 func (w *World) noSuchSize() string {
-	if w.plan == nil {
+	if w.config.Plan == nil {
 		return ""
 	}
-	for _, name := range slices.Sorted(maps.Keys(w.plan.Sizes)) {
+	for _, name := range slices.Sorted(maps.Keys(w.config.Plan.Sizes)) {
 		if _, ok := w.script.sizes[name]; !ok {
 			return name
 		}

@@ -35,99 +35,48 @@ import (
 	"hash/fnv"
 	"math/rand/v2"
 	"sync"
-	"sync/atomic"
-	"testing/synctest"
 	"time"
 
 	"6.824/labrpc"
 	"6.824/labrpc/internal/stale"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/bubble"
-	"6.824/labrpc/labtest/internal/goroutine"
-	"6.824/labrpc/labtest/internal/quote"
-	"6.824/labrpc/labtest/internal/stalls"
-	"6.824/labrpc/labtest/linear"
 )
 
 // World is one run of one scenario. Its methods may be called by the scenario, and by actors
 // unless the documentation says otherwise. It implements testify's require.TestingT: a failed
 // assertion ends the run as a violation.
 type World struct {
-	scenario string
-	seed     int64
-	seeds    int  // how many run by default
-	learners bool // see Config
-	daemons  bool // see Config
-	course   bool // see Config; false if a plan is played
-	start    time.Time
-	net      *labrpc.Network
-	rec      *recorder
-	bubble   *bubble.Bubble
-	faults   *fault.Active
-	plan     *Plan          // runs instead of the scenario as it is; nil if there is none
-	override fault.Schedule // replaces everything that the scenario injects, unless nil
+	config Config // never changes
 
-	unwritten []contract.Part // see Without
-	added     *added          // nil without Config.Added
+	// mu guards the fields of the parts below that change during the run, unless a part says
+	// otherwise.
+	mu sync.Mutex
 
-	director *stalls.Director // nil unless goroutines stall or their locks are followed
-	stalling bool
-	free     bool    // see FreeRun
-	servers  syncMap // the *stalls.Owner of each server's handlers, by name
+	// These parts simulate.
+	start   time.Time // the virtual time at which the run began
+	net     *labrpc.Network
+	bubble  *bubble.Bubble
+	streams map[string]*rand.Rand // see [World.Rand]
+	cluster cluster
+	sched   scheduler
+	faults  injector
+	added   *added // nil without [Config.Added]
+	ending  ending
 
-	// done is closed when the run is over: the scenario has returned, or there is a violation.
-	done chan struct{}
+	// These parts record what happens.
+	rec       *recorder
+	observers observers
+	counters  counters
+	script    script
 
-	mu           sync.Mutex
-	ended        bool
-	short        bool // the plan ended the run
-	failure      *Violation
-	streams      map[string]*rand.Rand
-	machines     map[string]*Machine
-	order        []string // the machines' names, as they were added
-	links        links
-	routes       routes
-	permits      []func(fault.Fault, string) bool // see Permit
-	liars        liars
-	groups       []goroutine.Group
-	actors       int
-	idle         chan struct{} // closed when the last actor has returned; nil while nobody waits
-	counters     counters
-	script       script
-	verdicts     []func() *Violation
-	mistakes     []contract.Message // see Violation
-	staleReplies []contract.Message // see Mistaken
+	// These parts judge the run.
+	checker checker
+	grading grading
 
-	blamed      []*linear.Operation                       // for the next violation: see Blame
-	acts        []map[string]Act                          // see DeclareActs
-	routine     []func(request, reply *labrpc.Event) bool // see DeclareRoutine
-	shards      quote.Shards                              // see DeclareShards
-	backlogs    []func(server string) contract.Message    // see DeclareBacklog
-	quotesWaits bool                                      // see QuoteOnlyWaits
-	kinds       []Kinds                                   // see Declare
-
-	postponed *Violation // the first of ViolateBeyond that did not end the run
-
-	steered    bool            // see Steer
-	overlooked map[string]bool // see Overlook; true once the check has failed
-
-	watchers    []func(*labrpc.Event) // see OnMessage
-	watched     labrpc.Event          // the one that they see
-	inspectable bool
-
-	inspector inspector
-	printer   printer
-	histories []*History
-	checkTime time.Duration // see Config
-	endedAt   time.Duration
-	bytes     int64 // that the network had carried by then
-
-	booting syncMap // for each *Process whose boot function runs, when that began
-
-	observesKilled atomic.Bool // see ObserveKilled
-
-	alarm alarm // the latest; only the engine writes it, with mu held
+	// These parts explain a failure.
+	quoter   quoter
+	mistakes rpcMistakes
 }
 
 // syncMap is a *sync.Map. With a field of that type itself, each package that uses a World would
@@ -139,74 +88,59 @@ type syncMap interface {
 	Range(yield func(key, value any) bool)
 }
 
+// newWorld returns the world for a run in the bubble b. It has no machines yet.
 func newWorld(c *Config, b *bubble.Bubble) *World {
 	w := &World{
-		scenario: c.Scenario, seed: c.Seed, seeds: c.Seeds, learners: c.Learners,
-		daemons: c.Daemons, start: time.Now(), bubble: b, rec: newRecorder(c),
-		plan: c.Plan, override: onceSetUp(c.Faults), done: make(chan struct{}),
-		streams: map[string]*rand.Rand{}, machines: map[string]*Machine{},
-		links: links{now: map[link]labrpc.Conditions{}, delay: c.Delay}, counters: newCounters(),
-		script:  script{injectors: map[string]int{}, sizes: map[string]int{}},
-		servers: new(sync.Map), booting: new(sync.Map),
+		config:   *c,
+		start:    time.Now(),
+		bubble:   b,
+		streams:  map[string]*rand.Rand{},
+		cluster:  newCluster(c),
+		sched:    scheduler{free: c.Stalls == FreeRun, servers: new(sync.Map)},
+		faults:   injector{override: overridingFaults(c)},
+		added:    newAdded(c),
+		ending:   ending{done: make(chan struct{})},
+		rec:      newRecorder(c),
+		counters: newCounters(),
+		script:   script{injectors: map[string]int{}, sizes: map[string]int{}},
+		grading:  newGrading(c),
 	}
-	w.unwritten, w.checkTime = c.Unwritten, c.CheckTime
-	w.added = newAdded(c)
-	w.course = c.Course && w.added == nil && (c.Plan == nil || !c.Plan.Played)
-	if c.Plan != nil {
-		// Sorted, as they would be in a file. And no faults are not nil.
-		w.override = append(fault.Schedule{}, onceSetUp(c.Plan.Faults.Sorted())...)
-	}
-	options := labrpc.Options{Seed: c.Seed, Settle: w.settle, Panicked: w.networkPanicked,
-		Serving: w.serving, Callback: w.callback, Mistaken: w.Mistaken,
-		Idle: w.idling, Undeliverable: w.undeliverable}
-	w.free = c.Stalls == FreeRun
-	if w.free {
-		options.Settle, options.Unordered = nil, true
-	}
-	w.net = labrpc.NewNetwork(options)
-	stale.Watch(w.net, w.Mistaken)
-	w.inspectable = c.Inspect
-	w.inspector.on = c.Inspect && c.Recording != nil
-	w.net.SetDefault(fault.Healthy)
-	if !w.free {
-		w.net.Observe(w.observe)
-	}
-	w.faults = fault.NewActive(stage{w})
+	w.observers.inspector.on = c.Inspect && c.Recording != nil
+	w.startNetwork()
+	w.faults.active = fault.NewActive(stage{w})
 	w.direct(c.Stalls)
 	return w
 }
 
-// settle waits until the last event has had all its consequences, and publishes them. Only the
-// engine calls it, which is what makes the order one.
-func (w *World) settle() {
-	synctest.Wait()
-	w.bubble.Step()
-	w.printer.endStep(w)
-	w.inspect()
-	if w.rec.hasPending() {
-		w.publish()
+// startNetwork creates the world's network, whose engine is also the world's clock.
+func (w *World) startNetwork() {
+	options := labrpc.Options{
+		Seed:          w.config.Seed,
+		Settle:        w.settle,
+		Panicked:      w.networkPanicked,
+		Serving:       w.serving,
+		Callback:      w.callback,
+		Mistaken:      w.Mistaken,
+		Idle:          w.idling,
+		Undeliverable: w.undeliverable,
 	}
-}
-
-// idling is called before the engine lets time pass. It has the messages that were just sent
-// checked now, as a hook does, so that course code fails in the instant in which it sends.
-func (w *World) idling() {
-	if (w.steered || w.learners) && w.rec.hasPending() {
-		w.publish()
+	if w.sched.free {
+		options.Settle = nil
+		options.Unordered = true
 	}
-}
-
-// publish publishes the events of a step.
-func (w *World) publish() {
-	defer w.catchInCheck()
-	w.rec.flush()
+	w.net = labrpc.NewNetwork(options)
+	stale.Watch(w.net, w.Mistaken)
+	w.net.SetDefault(fault.Healthy)
+	if !w.sched.free {
+		w.net.Observe(w.observe)
+	}
 }
 
 // Scenario returns the scenario's name.
-func (w *World) Scenario() string { return w.scenario }
+func (w *World) Scenario() string { return w.config.Scenario }
 
 // Seed returns the run's seed.
-func (w *World) Seed() int64 { return w.seed }
+func (w *World) Seed() int64 { return w.config.Seed }
 
 // Net returns the world's network.
 func (w *World) Net() *labrpc.Network { return w.net }
@@ -227,7 +161,7 @@ func (w *World) Rand(name string) *rand.Rand {
 	if !ok {
 		h := fnv.New64a()
 		h.Write([]byte(name))
-		r = rand.New(rand.NewPCG(uint64(w.seed), h.Sum64()))
+		r = rand.New(rand.NewPCG(uint64(w.config.Seed), h.Sum64()))
 		w.streams[name] = r
 	}
 	return r
@@ -240,6 +174,3 @@ func (w *World) Dial(from, to string) *labrpc.ClientEnd {
 	w.addEnd(dialled{link{from, to}, end})
 	return end
 }
-
-// Traced reports whether somebody will look at the run: what only they need is recorded, too.
-func (w *World) Traced() bool { return w.rec.recording != nil || w.rec.shown != nil }

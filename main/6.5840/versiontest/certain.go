@@ -5,6 +5,30 @@ import (
 
 	"6.5840/kvsrv1/rpc"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
+
+var (
+	answersComeFromStore = checks.Add(sim.Check{
+		Name: "answers come from the store",
+		Kind: contract.Safety,
+	})
+	clientSeesEarlierWrites = checks.Add(sim.Check{
+		Name: "a client sees what was written before",
+		Kind: contract.Safety,
+	})
+	errMaybeOnlyIfUnknown = checks.Add(sim.Check{
+		Name: "ErrMaybe is for what a clerk can't know",
+		Kind: contract.Safety,
+	})
+	failedPutHasNoEffect = checks.Add(sim.Check{
+		Name: "a put that returned an error was not executed",
+		Kind: contract.Safety,
+	})
+	versionHasOneValue = checks.Add(sim.Check{
+		Name: "a version has one value",
+		Kind: contract.Safety,
+	})
 )
 
 // certain holds what clients know for certain about a key. It catches most mistakes as soon as a
@@ -25,20 +49,10 @@ type floor struct {
 	due rpc.Tversion
 }
 
-// Rules that an answer can break.
-const (
-	fromStore = "answers come from the store"
-	oneValue  = "a version has one value"
-	notStale  = "a client sees what was written before"
-	notDone   = "a put that returned an error was not executed"
-	maybeOnly = "ErrMaybe is for what a clerk can't know"
-	inOrder   = "errors are the course's"
-)
-
-// check returns the rule that an answer breaks and in what way, "" if it breaks none. began is
+// check returns the rule that an answer breaks and in what way, nil if it breaks none. began is
 // from when the operation began, and by is what the network saw of it.
 func (c *certain) check(o Op, a Answer, began floor, by seen) (
-	rule string, how contract.Message) {
+	rule *sim.Check, how contract.Message) {
 	latest := began.latest
 	if c.values == nil {
 		c.values = map[rpc.Tversion]string{}
@@ -46,69 +60,72 @@ func (c *certain) check(o Op, a Answer, began floor, by seen) (
 	}
 	switch {
 	case by.sent == 0 && !by.unknown:
-		return fromStore, contract.Say("the clerk has sent no request")
+		return &answersComeFromStore, contract.Say("the clerk has sent no request")
 	case o.Put:
 		return c.checkPut(o, a, latest, by)
 	case a.Version >= latest && a.Version < began.due:
-		return inOrder, contract.Say("a put at version %d has returned ErrMaybe after a group "+
-			"had answered ErrWrongGroup. In the course's tests, ErrMaybe means that a put was "+
-			"executed or met another version, so the clerk must ask the next group", began.due-1)
+		return &CheckErrorsMatchCourse,
+			contract.Say("a put at version %d has returned ErrMaybe after a group "+
+				"had answered ErrWrongGroup. In the course's tests, ErrMaybe means that a put was "+
+				"executed or met another version, so the clerk must ask the next group",
+				began.due-1)
 	case a.Err == rpc.OK:
 		if a.Version < latest {
-			return notStale, contract.Say("the key had version %d before", latest)
+			return &clientSeesEarlierWrites, contract.Say("the key had version %d before", latest)
 		}
 		return c.has(a.Version, a.Value)
 	case a.Err != rpc.ErrNoKey:
-		return inOrder, contract.Say("a get returns OK or ErrNoKey")
+		return &CheckErrorsMatchCourse, contract.Say("a get returns OK or ErrNoKey")
 	case latest > 0:
-		return notStale, contract.Say("the key had version %d before", latest)
+		return &clientSeesEarlierWrites, contract.Say("the key had version %d before", latest)
 	}
-	return "", how
+	return nil, how
 }
 
 func (c *certain) checkPut(o Op, a Answer, latest rpc.Tversion, by seen) (
-	rule string, how contract.Message) {
+	rule *sim.Check, how contract.Message) {
 	next := o.Version + 1
 	switch {
 	case a.Err == rpc.OK && c.latest > 0 && o.Version > c.latest &&
 		c.begun[o.Version] == len(c.refused[o.Version]):
-		return inOrder, contract.Say("no put has given the key that version")
+		return &CheckErrorsMatchCourse, contract.Say("no put has given the key that version")
 	case a.Err == rpc.OK:
 		c.acknowledged++
 		return c.has(next, o.Value)
 	case a.Err == rpc.ErrMaybe && by.sent < 2 && !by.unknown:
-		return maybeOnly,
+		return &errMaybeOnlyIfUnknown,
 			contract.Say("the clerk has sent one request, and the answer to that is certain")
 	case a.Err == rpc.ErrMaybe && by.last == rpc.OK:
-		return maybeOnly, contract.Say("the last answer was OK")
+		return &errMaybeOnlyIfUnknown, contract.Say("the last answer was OK")
 	case a.Err == rpc.ErrMaybe:
 		if by.last == rpc.ErrWrongGroup && latest >= o.Version {
 			c.due = max(c.due, next)
 		}
-		return "", how
+		return nil, how
 	case a.Err == rpc.ErrNoKey && latest > 0:
-		return notStale, contract.Say("the key had version %d before", latest)
+		return &clientSeesEarlierWrites, contract.Say("the key had version %d before", latest)
 	case a.Err == rpc.ErrNoKey && o.Version == 0:
-		return inOrder, contract.Say("a put at version 0 creates the key")
+		return &CheckErrorsMatchCourse, contract.Say("a put at version 0 creates the key")
 	case a.Err != rpc.ErrVersion && a.Err != rpc.ErrNoKey:
-		return inOrder, contract.Say("a put returns OK, ErrVersion, ErrNoKey or ErrMaybe")
+		return &CheckErrorsMatchCourse,
+			contract.Say("a put returns OK, ErrVersion, ErrNoKey or ErrMaybe")
 	}
 	if value, known := c.values[next]; known && value == o.Value {
-		return notDone, contract.Say("a client has read that value")
+		return &failedPutHasNoEffect, contract.Say("a client has read that value")
 	}
 	c.refused[next] = append(c.refused[next], o.Value)
-	return "", how
+	return nil, how
 }
 
 // has notes that a version exists and has this value.
-func (c *certain) has(version rpc.Tversion, value string) (rule string, how contract.Message) {
+func (c *certain) has(version rpc.Tversion, value string) (rule *sim.Check, how contract.Message) {
 	if old, known := c.values[version]; known && old != value {
-		return oneValue, contract.Say("version %d was %.99q", version, old)
+		return &versionHasOneValue, contract.Say("version %d was %.99q", version, old)
 	}
 	if slices.Contains(c.refused[version], value) {
-		return notDone, contract.Say("the put of this value has returned an error")
+		return &failedPutHasNoEffect, contract.Say("the put of this value has returned an error")
 	}
 	c.values[version] = value
 	c.latest = max(c.latest, version)
-	return "", how
+	return nil, how
 }

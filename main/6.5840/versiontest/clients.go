@@ -19,6 +19,7 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
+	"6.824/raft/rsm/rsmtest"
 )
 
 // A Clerk is the course's client of a store. Its methods return when they have an answer, however
@@ -56,7 +57,7 @@ type seen struct {
 func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 	c := &Clients{World: w, clerk: clerk, history: sim.NewHistory(w, Model),
 		seen: map[string]seen{}, keys: map[string]*certain{}, retried: map[string]string{}}
-	w.Declare(sim.Kinds{contract.Scripted: {"a put makes one version"}}) // assumes no ErrMaybe
+	w.Declare(checks.Kinds())
 	if w.Free() {
 		return c
 	}
@@ -172,7 +173,8 @@ func (k *Client) Get(key string) (string, rpc.Tversion, rpc.Err) {
 // Missing reads a key that does not exist, and checks that the store says so.
 func (k *Client) Missing(key string) {
 	if _, _, err := k.Get(key); err == rpc.OK {
-		k.clients.Abort(inOrder, "", "%s: get %.99q returned OK, and no such key was ever put.",
+		k.clients.FailAndExit(CheckErrorsMatchCourse,
+			"%s: get %.99q returned OK, and no such key was ever put.",
 			k.Name, key)
 	}
 }
@@ -183,8 +185,9 @@ func (k *Client) refusedAsMissing(key string) {
 	wrong := k.Put(key, k.Value(), 1) == rpc.ErrVersion
 	k.clients.see(k.Name, func(s *seen) { wrong = wrong || s.last == rpc.ErrVersion })
 	if wrong {
-		k.clients.Abort(inOrder, "", "A put at version 1 to a key that does not exist was "+
-			"refused with ErrVersion, not with ErrNoKey.")
+		k.clients.FailAndExit(CheckErrorsMatchCourse,
+			"A put at version 1 to a key that does not exist was "+
+				"refused with ErrVersion, not with ErrNoKey.")
 	}
 }
 
@@ -237,9 +240,9 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		now.unknown = c.Free()
 		rule, how := key.check(o, a, floor, now)
 		var differs contract.Message
-		if rule == oneValue && o.Put {
+		if rule == &versionHasOneValue && o.Put {
 			differs = contract.Difference(o.Value, key.values[o.Version+1])
-		} else if rule == oneValue {
+		} else if rule == &versionHasOneValue {
 			differs = contract.Difference(a.Value, key.values[a.Version])
 		}
 		value := cmp.Or(a.Value, o.Value) // names the put, also if this is a get
@@ -248,27 +251,29 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		}
 		var clerk string // whose result does not follow from the replies
 		switch {
-		case rule == notDone:
+		case rule == &failedPutHasNoEffect:
 			clerk = c.retried[value]
-		case rule == maybeOnly, now.lost:
+		case rule == &errMaybeOnlyIfUnknown, now.lost:
 			clerk = k.Name
 		}
 		c.mu.Unlock()
 		if a.Err == rpc.ErrMaybe {
-			c.Count("maybe")
+			c.Count(CountMaybe)
 		}
-		if rule == "" {
+		if rule == nil {
 			return
-		} else if rule == notDone || rule == maybeOnly {
+		} else if rule == &failedPutHasNoEffect || rule == &errMaybeOnlyIfUnknown {
 			c.Blame(value)
 		}
-		course := rule != fromStore && rule != maybeOnly // its tests don't see the network
-		c.Breach(sim.Breach{Check: rule, Course: course, Server: clerk,
+		// The course's tests don't see the network.
+		course := rule != &answersComeFromStore && rule != &errMaybeOnlyIfUnknown
+		c.FailWith(*rule, sim.Breach{Course: course, Server: clerk,
 			What: contract.Say("%s%s: %v returned %v, but %s.", differs, k.Name, o, a, how)})
 		if course {
-			runtime.Goexit() // as Abort does
+			runtime.Goexit() // as FailAndExit does
 		}
-		if rule == fromStore { // the answer took no time, so a client that retries would spin
+		// The answer took no time, so a client that retries would spin.
+		if rule == &answersComeFromStore {
 			time.Sleep(time.Millisecond)
 		}
 	}
@@ -281,7 +286,7 @@ func (c *Clients) CheckAllAcknowledged() {
 	defer c.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(c.keys)) {
 		if key := c.keys[name]; key.acknowledged != key.latest {
-			c.Violate("a put makes one version", "",
+			c.Fail(CheckPutMakesOneVersion,
 				"%d puts to the key %q returned OK, and it has version %d.", key.acknowledged,
 				name, key.latest)
 		}
@@ -317,7 +322,7 @@ func (c *Clients) await(patience time.Duration, when string, over func() bool) {
 		}
 		c.mu.Unlock()
 		if late >= 0 {
-			wait.Overdue("operations are answered", "", "For %v, %s, and %s.", waited,
+			wait.Fail(rsmtest.CheckOperationsAreAnswered, "For %v, %s, and %s.", waited,
 				contract.Term(when), what)
 		} else {
 			wait = labtest.BeginWait(c.World)

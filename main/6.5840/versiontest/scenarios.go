@@ -30,7 +30,8 @@ const Retries contract.Part = "retries"
 // Scenarios returns those that every store must pass: its servers are healthy, but the network
 // between them and the clients is not.
 func Scenarios(start Start) []labtest.Scenario {
-	scenario := func(name, doc string, run func(*Clients), parts ...contract.Part) labtest.Scenario {
+	scenario := func(name, doc string, run func(*Clients),
+		parts ...contract.Part) labtest.Scenario {
 		return Scenario(labtest.Scenario{Name: name, Doc: doc, Seeds: 5, Parts: parts}, start, run)
 	}
 	return []labtest.Scenario{
@@ -111,7 +112,7 @@ func Excludes() map[string]string {
 const Healthy = "all servers are up, and the network is healthy"
 
 func versions(c *Clients) {
-	c.AtLeast("operations", 40)
+	c.AtLeast(sim.CountOperations, 40)
 	k := c.Client()
 	c.Expect(Patience, Healthy, func() {
 		for _, key := range []string{"k", "", "a\x00\xff", strings.Repeat("long", 1000)} {
@@ -136,7 +137,7 @@ func versions(c *Clients) {
 
 func race(c *Clients) {
 	const clients, each = 8, 10
-	c.AtLeast("conflicts", 20)
+	c.AtLeast(countConflicts, 20)
 	writers := sim.NewWorkload(c.World)
 	for range clients {
 		k := c.Client()
@@ -145,7 +146,7 @@ func race(c *Clients) {
 				if k.Put("k", k.Value(), k.Known("k")) == rpc.OK {
 					written++
 				} else {
-					c.Count("conflicts")
+					c.Count(countConflicts)
 					k.Get("k")
 				}
 			}
@@ -155,15 +156,14 @@ func race(c *Clients) {
 	k := c.Client()
 	c.Expect(Patience, Healthy, func() { k.Get("k") })
 	if v := k.Known("k"); v != clients*each {
-		c.Violate("a put makes one version", "",
-			"%d puts returned OK, and the key has version %d.",
+		c.Fail(CheckPutMakesOneVersion, "%d puts returned OK, and the key has version %d.",
 			clients*each, v)
 	}
 }
 
 func unanswered(c *Clients) {
 	const rounds = 7
-	c.AtLeast("unanswered", rounds)
+	c.AtLeast(countUnanswered, rounds)
 	k := c.Client()
 	other := c.Client()
 	all := []string{"*"}
@@ -181,7 +181,7 @@ func unanswered(c *Clients) {
 			version = 1 // of a key that does not exist
 		}
 		// The server gets the request in every second round.
-		lost := fault.Fault{Kind: "cut", For: 300 * time.Millisecond, From: all,
+		lost := fault.Fault{Kind: fault.KindCut, For: 300 * time.Millisecond, From: all,
 			To: []string{k.Name}}
 		if i%2 == 0 {
 			lost.From, lost.To = lost.To, lost.From
@@ -190,7 +190,7 @@ func unanswered(c *Clients) {
 		answered := c.Go(k.Name, func(*sim.Actor) { k.Put(key, k.Value(), version) })
 		c.Sleep(100 * time.Millisecond)
 		if !answered() {
-			c.Count("unanswered")
+			c.Count(countUnanswered)
 		}
 		if i%3 > 0 { // somebody writes in between
 			c.Expect(Patience, Healthy, func() {
@@ -209,15 +209,15 @@ func (c *Clients) between(long time.Duration, requests, replies labrpc.Condition
 	clients := []string{"client*"}
 	all := []string{"*"}
 	c.Inject(fault.Schedule{
-		{Kind: "link", For: long, From: clients, To: all, Link: &requests},
-		{Kind: "link", For: long, From: all, To: clients, Link: &replies},
+		{Kind: fault.KindLink, For: long, From: clients, To: all, Link: &requests},
+		{Kind: fault.KindLink, For: long, From: all, To: clients, Link: &replies},
 	})
 }
 
 func lostMessages(c *Clients) {
 	const span = 5 * time.Second
-	c.AtLeast("operations", 50)
-	c.AtLeastInTen("maybe", 20)
+	c.AtLeast(sim.CountOperations, 50)
+	c.AtLeastInTen(CountMaybe, 20)
 	c.between(span, labrpc.Conditions{DropRequest: 0.2}, labrpc.Conditions{DropReply: 0.2})
 	l := c.Load(Load{Clients: 5, Keys: 2})
 	c.Sleep(span)
@@ -226,7 +226,7 @@ func lostMessages(c *Clients) {
 
 func oldRequests(c *Clients) {
 	const rounds = 12
-	c.AtLeast("old requests", 2*rounds)
+	c.AtLeast(rsmtest.CountOldRequests, 2*rounds)
 	var servers []string
 	for _, m := range c.Machines() {
 		servers = append(servers, m.Name())
@@ -249,7 +249,7 @@ func oldRequests(c *Clients) {
 
 func anyNetwork(c *Clients) {
 	const span = 5 * time.Second
-	c.AtLeastInTen("operations", 300)
+	c.AtLeastInTen(sim.CountOperations, 300)
 	r := c.Rand("network")
 	draw := func() labrpc.Conditions {
 		return labrpc.Conditions{

@@ -10,7 +10,7 @@ import (
 // Stalls returns the scenario in which clients compete for keys while goroutines stall.
 func (c *Clients) Stalls(keys []string, groups ...*rsmtest.Replicas) rsmtest.Stalls {
 	const clients = 5
-	c.AtLeastInTen("operations", 300)
+	c.AtLeastInTen(sim.CountOperations, 300)
 	verifier := c.numbered(clients)
 	return rsmtest.Stalls{
 		Groups: groups, Clients: clients,

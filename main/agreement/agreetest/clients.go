@@ -5,13 +5,14 @@ import (
 
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/service"
 )
 
 var clientRestarts = Scenario{Name: "TestClientRestarts", Seeds: 1,
 	Doc: "a client restarts with the same ID, and its new requests are not taken for old ones",
 	Run: func(c *Cluster) {
-		c.AtLeast("operations", 3)
+		c.AtLeast(sim.CountOperations, 3)
 		k := c.client(c.clients)
 		c.clients++
 		for _, value := range []string{"a", "b", "c"} {
@@ -25,7 +26,7 @@ var clientRestarts = Scenario{Name: "TestClientRestarts", Seeds: 1,
 
 // LongOutage keeps a client from all replicas for minutes. Then it must soon have its answer.
 func LongOutage(c *Cluster) {
-	c.Inject(fault.Schedule{{Kind: "crash", Nodes: c.Replicas}})
+	c.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: c.Replicas}})
 	l := c.Load(Load{Clients: 1})
 	c.Sleep(2 * time.Minute)
 	c.Recover(l)

@@ -18,6 +18,17 @@ import (
 	"6.824/main/agreement/step"
 )
 
+var (
+	livenessAfterFaults = checks.Add(sim.Check{
+		Name: "liveness after the faults",
+		Kind: contract.Liveness,
+	})
+	replicaRecoversFromDisk = checks.Add(sim.Check{
+		Name: "a replica starts from what it has written",
+		Kind: contract.Safety,
+	})
+)
+
 // Cluster is a number of replicas that run, and their clients.
 type Cluster struct {
 	*sim.World
@@ -74,7 +85,7 @@ func (c *Cluster) start(adjust func(*Peer)) {
 			}
 			if err != nil && process.Alive() && !errors.Is(err, disk.ErrDisk) &&
 				!c.mayRefuse(name, err) {
-				c.Violate("a replica starts from what it has written", "", "%s: %v", name, err)
+				c.Fail(replicaRecoversFromDisk, "%s: %v", name, err)
 			}
 			if err != nil {
 				serveNothing(process)
@@ -140,13 +151,13 @@ func (c *Cluster) Recover(l *Clients) {
 		c.await("a client", l)
 	}
 	c.await("a new client", c.Load(Load{Clients: 1, Operations: 2}))
-	c.Count("recovered")
+	c.Count(countRecovered)
 }
 
 // await checks that clients get their last answers once all faults have ended.
 func (c *Cluster) await(who string, l *Clients) {
 	if !c.Eventually(patience, l.Ended) {
-		c.Abort("liveness after the faults", "", "All replicas have been up and connected "+
+		c.FailAndExit(livenessAfterFaults, "All replicas have been up and connected "+
 			"for %v, and %s still waits for an answer.", patience, contract.Term(who))
 	}
 }

@@ -6,12 +6,18 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/byzantine"
 	"6.824/main/agreement/step"
 )
+
+var correctReplicasAgree = checks.Add(sim.Check{
+	Name: "correct replicas agree",
+	Kind: contract.Safety,
+})
 
 // Decides says which decision a report of a replica is, if it is one: the value at a position.
 type Decides func(report any) (position int, value string, ok bool)
@@ -56,7 +62,7 @@ func (d Decides) watch(c *Cluster) {
 		if f, known := first[position]; !known {
 			first[position] = decision{value, e.Node}
 		} else if f.value != value {
-			c.Violate("correct replicas agree", "", "%s decides %s at %d, and %s decides %s",
+			c.Fail(correctReplicasAgree, "%s decides %s at %d, and %s decides %s",
 				f.who, f.value, position, e.Node, value)
 		}
 	})
@@ -65,9 +71,9 @@ func (d Decides) watch(c *Cluster) {
 // lie runs clients for a span while some replicas lie and, half of the time, others have trouble
 // with the network. Then the cluster must recover.
 func (c *Cluster) lie(span time.Duration, liars int) {
-	c.AtLeastInTen("operations", c.operations)
-	c.AtLeastInTen("hit:lie", 4)
-	c.AtLeastInTen("hit:twin", 4)
+	c.AtLeastInTen(sim.CountOperations, c.operations)
+	c.AtLeastInTen(fault.HitCounter(fault.KindLie), 4)
+	c.AtLeastInTen(fault.HitCounter(fault.KindTwin), 4)
 	// Requests that arrive together are in another order elsewhere: liars thrive on that.
 	l := c.Load(Load{Clients: 2 + c.Rand.IntN(3), Reads: 0.6 * c.Rand.Float64(),
 		Gap: 10 * time.Millisecond})

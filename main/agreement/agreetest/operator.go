@@ -25,10 +25,10 @@ var operatorSwarm = Scenario{Name: "TestOperatorSwarm", Seeds: 2, Needs: []labte
 			"random-partitions", "stragglers"))
 		c.Inject(fault.MixUps(c.Rand, c.Replicas, c.other.Replicas, span))
 		i := c.Rand.IntN(len(c.Replicas))
-		c.Inject(fault.Schedule{{Kind: "misroute", At: span / 4, For: span / 2,
+		c.Inject(fault.Schedule{{Kind: fault.KindMisroute, At: span / 4, For: span / 2,
 			From: c.other.Replicas, To: c.other.Replicas[i : i+1],
 			Nodes: c.Replicas[i : i+1]}})
-		c.AtLeastInTen("hit:misroute", 1)
+		c.AtLeastInTen(fault.HitCounter(fault.KindMisroute), 1)
 		c.Sleep(span)
 		theirs.Stop()
 		c.Recover(l)
@@ -44,7 +44,7 @@ func (c *Cluster) startOtherCluster() {
 	}
 	c.other.start(func(p *Peer) { p.Observe = nil })
 	// An outdated disk is noticed only if a witness speaks first.
-	c.Permit(func(f fault.Fault, _ string) bool { return f.Kind != "olddisk" })
+	c.Permit(func(f fault.Fault, _ string) bool { return f.Kind != fault.KindOldDisk })
 }
 
 // firstOtherClient is the number of the other cluster's first client.
@@ -54,9 +54,10 @@ const firstOtherClient = 50
 func (c *Cluster) mayRefuse(name string, err error) bool {
 	var corrupt *wal.CorruptError
 	return slices.ContainsFunc(c.Injected(), func(f fault.Fault) bool {
-		return fault.Among(f.Nodes, name) && (f.Kind == "wrongpeers" || f.Kind == "wrongdisk" ||
-			(f.Kind == "rot" && errors.As(err, &corrupt)) ||
-			(f.Kind == "wipe" && errors.Is(err, step.ErrLostState)))
+		return fault.Among(f.Nodes, name) &&
+			(f.Kind == fault.KindWrongPeers || f.Kind == fault.KindWrongDisk ||
+				(f.Kind == fault.KindRot && errors.As(err, &corrupt)) ||
+				(f.Kind == fault.KindWipe && errors.Is(err, step.ErrLostState)))
 	})
 }
 

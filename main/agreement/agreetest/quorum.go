@@ -11,6 +11,11 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
+var quorumMakesProgress = checks.Add(sim.Check{
+	Name: "a connected quorum makes progress",
+	Kind: contract.Liveness,
+})
+
 // AnyQuorum is the ability to serve a single client as long as a quorum is connected, whatever the
 // links and disks of the other replicas do.
 const AnyQuorum labtest.Ability = "any quorum"
@@ -36,7 +41,7 @@ func (c *Cluster) Progress(despite string) { c.progress(contract.Term(despite)) 
 func (c *Cluster) progress(despite contract.Message) {
 	goal := c.completed.Load() + 2 // the first may have been decided before
 	if !c.Eventually(patience, func() bool { return c.completed.Load() >= goal }) {
-		c.Abort("a connected quorum makes progress", "", "A client has waited for %v while %s.",
+		c.FailAndExit(quorumMakesProgress, "A client has waited for %v while %s.",
 			patience, despite)
 	}
 }
@@ -50,11 +55,12 @@ func oneWay(c *Cluster) {
 			one := []string{name}
 			rest := slices.Concat(c.Replicas[:i], c.Replicas[i+1:])
 			c.Inject(map[string]fault.Schedule{
-				"deaf": {{Kind: "cut", From: rest, To: one}},
-				"mute": {{Kind: "cut", From: one, To: rest}},
-				"hidden": {{Kind: "clients", Nodes: one}, // the first forwarded request is lost
-					{Kind: "cut", From: rest, To: one, For: 300 * time.Millisecond}},
-				"waiting for its disk": {{Kind: "hangdisk", Nodes: one}},
+				"deaf": {{Kind: fault.KindCut, From: rest, To: one}},
+				"mute": {{Kind: fault.KindCut, From: one, To: rest}},
+				// The first forwarded request is lost.
+				"hidden": {{Kind: fault.KindClients, Nodes: one},
+					{Kind: fault.KindCut, From: rest, To: one, For: 300 * time.Millisecond}},
+				"waiting for its disk": {{Kind: fault.KindHangDisk, Nodes: one}},
 			}[trouble])
 			c.progress(contract.Say("%s is %s", name, contract.Term(trouble)))
 			c.Heal()
@@ -65,7 +71,7 @@ func oneWay(c *Cluster) {
 
 func (p Protocol) quorumSwarm(c *Cluster) {
 	const span = 2 * time.Second
-	c.AtLeast("hit:quorum", 1)
+	c.AtLeast(fault.HitCounter(fault.KindQuorum), 1)
 	leader := c.Replicas[0] // probably: it has answered last
 	c.OnEvent(func(e sim.Event) {
 		if e.Kind == trace.KindSent && fault.IsClient(e.To) {

@@ -15,7 +15,7 @@ func common() []Scenario {
 	}
 	return []Scenario{
 		{Name: "TestAgreement", Doc: "nothing fails", Replicas: AnySize, Run: func(c *Cluster) {
-			c.AtLeast("operations", 60)
+			c.AtLeast(sim.CountOperations, 60)
 			l := c.Load(Load{Operations: 20, Reads: 0.3})
 			c.Sleep(3 * time.Second)
 			c.Recover(l)
@@ -48,7 +48,7 @@ func (c *Cluster) Endure(span time.Duration, trouble ...string) {
 	if len(trouble) == 0 {
 		trouble = c.suite.Generators()
 	}
-	c.AtLeastInTen("operations", c.operations)
+	c.AtLeastInTen(sim.CountOperations, c.operations)
 	l := c.Load(Load{Clients: 1 + c.Rand.IntN(4), Keys: 1 + c.Rand.IntN(3),
 		Reads: 0.6 * c.Rand.Float64()})
 	c.Inject(fault.VariedSwarm(c.Rand, c.Replicas, span, 3, trouble...))

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/service"
 	"6.824/main/agreement/step"
 )
@@ -37,7 +37,7 @@ type Implementation struct {
 type Protocol struct {
 	Name string
 	// Watch begins to check the protocol's invariants in a new world, by [sim.World.OnEvent] and
-	// [Cluster.Violate]. Events of kind "report" have what the replicas report in State.
+	// [Cluster.Fail]. Events of kind "report" have what the replicas report in State.
 	Watch func(*Cluster)
 	// Operations is how many operations ten runs of [Cluster.Endure] must complete together, so
 	// that they mean something. 0 means 300, which suits protocols that need a majority.
@@ -71,12 +71,13 @@ type Scenario struct {
 	Run  func(*Cluster)
 	// Stalls says how goroutines stall: see [labtest.Scenario].
 	Stalls sim.Stalls
-	// NoAddedFaults says why the scenario is skipped with -lab.inject, "" if it bears added faults.
+	// NoAddedFaults says why the scenario is skipped with -lab.inject, "" if it bears added
+	// faults.
 	NoAddedFaults string
 }
 
-// addedSpan is how long clients go on under added faults after a scenario's own steps. It is short,
-// because the blockchains sign a block every few milliseconds.
+// addedSpan is how long clients go on under added faults after a scenario's own steps. It is
+// short, because the blockchains sign a block every few milliseconds.
 const addedSpan = 3 * time.Second
 
 // AnySize makes a scenario run with all of the protocol's sizes.
@@ -85,7 +86,10 @@ const AnySize = -1
 // Suite returns the common scenarios and the protocol's own for an implementation.
 func (p Protocol) Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite(p.Name, []labtest.Ability{labtest.Machines}, opts...)
-	s.Kinds = kinds
+	s.Kinds = checks.Kinds()
+	for kind, names := range progress.Checks.Kinds() {
+		s.Kinds[kind] = append(s.Kinds[kind], names...)
+	}
 	s.Span = addedSpan
 	for _, sc := range slices.Concat(common(), p.quorumScenarios(), p.Scenarios) {
 		s.Add(sc.scenario(s, p, im))
@@ -135,20 +139,4 @@ func (sc Scenario) player(s *labtest.Suite, p Protocol, im Implementation) sim.P
 		}
 		return newCluster(w, s, p, im, nodes, sc.Breaks).player()
 	}
-}
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	// Added faults may delay earlier votes, restart a replica, or silence the majority.
-	contract.Scripted: {"half of the servers can't decide", "nobody decides without a majority",
-		"finality needs two thirds of the stake", "blocks that are deep in the chain stay"},
-	contract.Liveness: {"liveness after the faults", "a connected quorum makes progress",
-		"replicas get the blocks that they missed", "leaders leave no gaps",
-		"every server learns what is chosen", "a majority decides",
-		"somebody tries to lead until somebody leads", "all replicas catch up",
-		"a leader with a quorum stays", "a majority is enough",
-		"a primary can't let one client wait for ever", "finality goes on",
-		"the chain grows without finality", "liars lose their deposits",
-		"the evidence pools name the culprits", "a correct primary's new view convinces all"},
-	contract.Cost: {"a change is passed on once"},
 }

@@ -97,7 +97,7 @@ func (c *campaign) twins() {
 	if c.r.IntN(4) == 0 {
 		at = time.Duration(c.r.Int64N(int64(c.span)))
 	}
-	c.add(at, c.span, fault.Fault{Kind: "twin", Nodes: c.liars})
+	c.add(at, c.span, fault.Fault{Kind: fault.KindTwin, Nodes: c.liars})
 	var second []string
 	for _, name := range c.liars {
 		second = append(second, fault.TwinOf(name))
@@ -115,7 +115,8 @@ func (c *campaign) twins() {
 		}
 		for i, twins := range [][]string{c.liars, second} {
 			if len(deaf[i]) > 0 {
-				c.add(at, long, fault.Fault{Kind: "partition", Groups: [][]string{twins, deaf[i]}})
+				c.add(at, long,
+					fault.Fault{Kind: fault.KindPartition, Groups: [][]string{twins, deaf[i]}})
 			}
 		}
 	}
@@ -131,7 +132,7 @@ const mostLies = 60
 
 func (c *campaign) lies(liar string) {
 	c.again(true, func(at, long time.Duration) {
-		c.add(at, long, fault.Fault{Kind: "lie", From: []string{liar}, To: c.some(liar),
+		c.add(at, long, fault.Fault{Kind: fault.KindLie, From: []string{liar}, To: c.some(liar),
 			N: 1 + c.r.IntN(mostLies)})
 	})
 }
@@ -141,12 +142,12 @@ func (c *campaign) silence(liar string) {
 		f := fault.Fault{From: []string{liar}, To: c.some(liar)}
 		switch c.r.IntN(3) {
 		case 0:
-			f.Kind = "cut"
+			f.Kind = fault.KindCut
 		case 1:
-			f.Kind = "hold"
+			f.Kind = fault.KindHold
 		case 2:
 			late := labrpc.Exponential(time.Duration(2+c.r.IntN(20)) * time.Millisecond)
-			f.Kind, f.Link = "link", &labrpc.Conditions{Delay: late}
+			f.Kind, f.Link = fault.KindLink, &labrpc.Conditions{Delay: late}
 		}
 		c.add(at, long, f)
 	})

@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
+	"6.824/mr/mrtest/internal/jobcheck"
 )
 
 // assignment says that the code follows the assignment of lab new, whose contract has rules that
@@ -20,8 +21,9 @@ func (j *job) checkTimes() {
 		return
 	}
 	if !j.replaced && j.doneAt > 45*time.Second {
-		j.blame(jobEnds, false, contract.Say("no worker has crashed, but the job took %.0f s, "+
-			"more than 45 s", j.doneAt.Seconds()))
+		j.blame(jobcheck.JobEnds, false,
+			contract.Say("no worker has crashed, but the job took %.0f s, "+
+				"more than 45 s", j.doneAt.Seconds()))
 	}
 	uses := j.notes().uses
 	calls := newCallLog(j.system.Calls())
@@ -34,8 +36,9 @@ func (j *job) checkTimes() {
 			// The coordinator's clock may count whole seconds.
 			given := calls.task(old.By, old.At, old.input())
 			if given != nil && u.At-given.Answered < timeout-time.Second {
-				j.blame(noRepeats, false, contract.Say("a worker has 10 s for a task, but it "+
-					"was begun again after %.1f s", (u.At-given.Answered).Seconds()),
+				j.blame(jobcheck.NoTaskIsRepeatedWithoutNeed, false,
+					contract.Say("a worker has 10 s for a task, but it "+
+						"was begun again after %.1f s", (u.At-given.Answered).Seconds()),
 					old.clue(), u.clue())
 				return
 			}
@@ -46,8 +49,9 @@ func (j *job) checkTimes() {
 // checkPrompt checks that a function of the coordinator has returned at once.
 func (j *job) checkPrompt(function string, began time.Duration) {
 	if took := j.Now() - began; j.suite.Has(assignment) && j.verdict != nil && took > time.Second {
-		j.blame(jobEnds, false, contract.Say("%s must return at once, but took %.1f s", function,
-			took.Seconds()))
+		j.blame(jobcheck.JobEnds, false,
+			contract.Say("%s must return at once, but took %.1f s", function,
+				took.Seconds()))
 	}
 }
 
@@ -61,8 +65,9 @@ func (j *job) checkPartition(o output) {
 		ihash := fnv.New32a()
 		ihash.Write([]byte(key))
 		if want := fmt.Sprint("mr-out-", ihash.Sum32()&0x7fffffff%reduces); o.from[line] != want {
-			j.blame(rightOutput, false, contract.Say("by ihash, the key %q belongs in %s, but it "+
-				"is in %s", key, want, o.from[line]), j.namer(o, o.from[line])...)
+			j.blame(jobcheck.OutputIsSequential, false,
+				contract.Say("by ihash, the key %q belongs in %s, but it "+
+					"is in %s", key, want, o.from[line]), j.namer(o, o.from[line])...)
 			return
 		}
 	}

@@ -7,27 +7,31 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/mr/mrtest/internal/jobcheck"
 	"6.824/mr/mrtest/internal/system"
 )
 
-// The checks that hold in every scenario. The course's tests make only some of them, and only at
-// some times: see course.go.
-const (
-	rightOutput = "the output is that of a sequential run"
-	onlyOutput  = "only the output is named mr-out*"
-	outputStays = "the output stays as it is"
-	jobEnds     = "the job ends"
-	mapsFirst   = "reduce begins when map is done"
-	survives    = "the coordinator survives"
+// checks has all checks that this package can report. A check that only one file makes is declared
+// in that file.
+var checks = sim.NewCheckSet(jobcheck.Checks.List...)
 
-	faultTolerance = "MapReduce §3.3"
+var (
+	onlyOutputIsNamedMrOut = checks.Add(sim.Check{
+		Name:  "only the output is named mr-out*",
+		Kind:  contract.Safety,
+		Paper: faultTolerance,
+	})
+	outputStaysAsItIs = checks.Add(sim.Check{
+		Name:  "the output stays as it is",
+		Kind:  contract.Safety,
+		Paper: faultTolerance,
+	})
+	coordinatorSurvives = checks.Add(sim.Check{
+		Name:  "the coordinator survives",
+		Kind:  contract.Safety,
+		Paper: faultTolerance,
+	})
 )
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Liveness: {jobEnds, workersExit},
-	contract.Cost:     {parallel, noRepeats},
-}
 
 // declareDone checks the output when the coordinator says that the job is over, in some way.
 func (j *job) declareDone(how contract.Message) {
@@ -53,14 +57,16 @@ func (j *job) checkOutput(o output, course bool, when func(contract.Message) con
 	switch {
 	case o.is(j.want):
 	case o.unreadable != "":
-		j.blame(rightOutput, course, when(o.difference(j.want)), j.namer(o, o.unreadable)...)
+		j.blame(jobcheck.OutputIsSequential, course, when(o.difference(j.want)),
+			j.namer(o, o.unreadable)...)
 	case !j.outputOf(finalName.MatchString).is(j.want):
-		j.blame(rightOutput, course, when(o.difference(j.want)), j.suspects(o)...)
+		j.blame(jobcheck.OutputIsSequential, course, when(o.difference(j.want)), j.suspects(o)...)
 	default:
 		stray := j.outputOf(func(name string) bool { return !finalName.MatchString(name) })
 		name := stray.from[stray.lines[0]]
-		j.blame(onlyOutput, course, when(contract.Say("%s lies beside the output, and the "+
-			"course's test reads all of mr-out*", name)), j.namer(stray, name)...)
+		j.blame(onlyOutputIsNamedMrOut, course,
+			when(contract.Say("%s lies beside the output, and the "+
+				"course's test reads all of mr-out*", name)), j.namer(stray, name)...)
 	}
 }
 
@@ -88,7 +94,7 @@ func (j *job) changed(p *system.Process) {
 			clue{Deed: system.Deed{By: p, Step: step, At: j.Now()},
 				text: contract.Say("changes the output: %s of %s", step.Op, step.File)})
 	}
-	j.blame(outputStays, false,
+	j.blame(outputStaysAsItIs, false,
 		contract.Say("the job was over, but now %s", o.difference(j.want)), clues...)
 }
 
@@ -96,7 +102,7 @@ func (j *job) changed(p *system.Process) {
 // that waits for the file may have its reduce task early.
 func (j *job) checkOrder() {
 	if clues := j.notes().tooEarly(); clues != nil {
-		j.blame(mapsFirst, false,
+		j.blame(jobcheck.ReduceBeginsWhenMapIsDone, false,
 			contract.Say("a worker had a task before its input was there, and has exited"),
 			clues...)
 	}
@@ -125,7 +131,7 @@ func (j *job) exited(p *system.Process) {
 	case status == 0:
 		j.declareDone(contract.Say("exits"))
 	default:
-		j.blame(survives, j.suite.Since(2026),
+		j.blame(coordinatorSurvives, j.suite.Since(2026),
 			contract.Say("the coordinator has ended with an error"),
 			append([]clue{c}, j.lastStraw()...)...)
 	}
@@ -156,7 +162,7 @@ func (j *job) endless(wait contract.Message, calm time.Duration) (giveUp bool) {
 	}
 	text := contract.Say("%s, and %s", wait, state)
 	clues := j.obstacles()
-	j.overdue = func() { j.blame(jobEnds, course, text, clues...) }
+	j.overdue = func() { j.blame(jobcheck.JobEnds, course, text, clues...) }
 	return course || !waits
 }
 

@@ -48,12 +48,12 @@ func (c clue) sentence() contract.Message {
 // blame reports a violation with its clues, the most telling first. course says whether the
 // course's test makes this check. Every check of the suite fails through blame, so that its report
 // names a worker, the time and the reply that it had, tells that in its story, and quotes lines.
-func (j *job) blame(check string, course bool, text contract.Message, clues ...clue) {
+func (j *job) blame(check sim.Check, course bool, text contract.Message, clues ...clue) {
 	clues = j.choose(clues)
 	tells := !j.blamed.Swap(true) && j.Traced() // what fails later is a consequence
-	b := sim.Breach{Check: check, Paper: faultTolerance, Course: course}
+	b := sim.Breach{Course: course}
 	if course {
-		b.Paper = lab
+		check = check.Citing(lab)
 	}
 	calls := newCallLog(j.system.Calls())
 	rows := []contract.Message{text}
@@ -87,7 +87,7 @@ func (j *job) blame(check string, course bool, text contract.Message, clues ...c
 	if len(b.Quotes) > 0 {
 		b.Server = b.Quotes[0].Node
 	}
-	j.Breach(b)
+	j.FailWith(check, b)
 }
 
 // choose returns the clues that a report has room for. It leaves out repetitions, and adds where a

@@ -9,18 +9,11 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/mr/mrtest/internal/jobcheck"
 	"6.824/mr/mrtest/internal/system"
 )
 
 const lab = "course lab 1"
-
-// The checks that only one or two of the course's tests make.
-const (
-	parallel    = "tasks run in parallel"
-	noRepeats   = "no task is repeated without need"
-	workersStay = "workers stay until the job is over"
-	workersExit = "workers exit when the job is over"
-)
 
 // courseTests returns the course's tests, with the names that they have had since 2026. Each
 // verdict looks at the output when all processes have had time to end, which asks no more than the
@@ -115,8 +108,9 @@ func (j *job) checkLimit() {
 	if j.isDone() || j.hasOutput() || labtest.BadLuck(j.World) {
 		return
 	}
-	j.blame(jobEnds, true, contract.Say("the course's test ends the job after %v, and the output "+
-		"is not complete by then", j.limit), j.obstacles()...)
+	j.blame(jobcheck.JobEnds, true,
+		contract.Say("the course's test ends the job after %v, and the output "+
+			"is not complete by then", j.limit), j.obstacles()...)
 }
 
 // matching counts the lines of the output that match a regular expression.
@@ -131,7 +125,7 @@ func (j *job) matching(pattern string) (n int) {
 }
 
 // abort is [job.blame] for a check of the course, and ends the run's verdict.
-func (j *job) abort(check string, text contract.Message, clues ...clue) {
+func (j *job) abort(check sim.Check, text contract.Message, clues ...clue) {
 	j.blame(check, true, text, clues...)
 	runtime.Goexit()
 }
@@ -143,19 +137,21 @@ func (j *job) requireAnyOutput() {
 		if o.unreadable != "" {
 			why = o.difference(nil)
 		}
-		j.abort(rightOutput, inTheEnd(why), j.withoutModel(o)...)
+		j.abort(jobcheck.OutputIsSequential, inTheEnd(why), j.withoutModel(o)...)
 	}
 }
 
 func mapsInParallel(j *job) {
 	j.requireAnyOutput()
 	if n := j.matching(`^times-`); n != 2 {
-		j.abort(parallel, contract.Say("the output must have a key times-PID for each of the 2 "+
-			"workers, but has %d", n), j.turns("Map")...)
+		j.abort(jobcheck.TasksRunInParallel,
+			contract.Say("the output must have a key times-PID for each of the 2 "+
+				"workers, but has %d", n), j.turns("Map")...)
 	}
 	// Since 2026 the course does not look at the number.
 	if j.matching(`^parallel.* 2`) == 0 && !j.suite.Since(2026) {
-		j.abort(parallel, contract.Say("the output shows no two calls of Map at a time"),
+		j.abort(jobcheck.TasksRunInParallel,
+			contract.Say("the output shows no two calls of Map at a time"),
 			j.turns("Map")...)
 	}
 }
@@ -163,8 +159,9 @@ func mapsInParallel(j *job) {
 func reducesInParallel(j *job) {
 	j.requireAnyOutput()
 	if n := j.matching(`^[a-z] 2`); n < 2 {
-		j.abort(parallel, contract.Say("the output shows that %d calls of Reduce began while "+
-			"another ran; at least 2 must", n), j.turns("Reduce")...)
+		j.abort(jobcheck.TasksRunInParallel,
+			contract.Say("the output shows that %d calls of Reduce began while "+
+				"another ran; at least 2 must", n), j.turns("Reduce")...)
 	}
 }
 
@@ -173,11 +170,13 @@ func mapsOnce(j *job) {
 		return
 	}
 	if calls := j.Counter(slowMaps); calls > int64(len(j.files)) {
-		j.abort(noRepeats, contract.Say("no worker was killed or frozen, but Map was called %d "+
-			"times for %d files", calls, len(j.files)), j.repetition("Map")...)
+		j.abort(jobcheck.NoTaskIsRepeatedWithoutNeed,
+			contract.Say("no worker was killed or frozen, but Map was called %d "+
+				"times for %d files", calls, len(j.files)), j.repetition("Map")...)
 	}
 	o := j.output()
-	j.abort(rightOutput, inTheEnd(o.difference([]string{"a 8"})), j.withoutModel(o)...)
+	j.abort(jobcheck.OutputIsSequential, inTheEnd(o.difference([]string{"a 8"})),
+		j.withoutModel(o)...)
 }
 
 func noEarlyExit(j *job) {
@@ -189,7 +188,7 @@ func noEarlyExit(j *job) {
 		if j.isWorker(c.By) {
 			c.finding = workerLeft
 		}
-		j.blame(workersStay, true,
+		j.blame(jobcheck.WorkersStayUntilJobIsOver, true,
 			contract.Say("a process exited at %.1f s, and the output was not final then: %s",
 				first.At.Seconds(), first.output.difference(last.lines)),
 			append([]clue{c}, j.unfinishedAt(first.At)...)...)
@@ -201,7 +200,7 @@ func noEarlyExit(j *job) {
 	}
 	j.awaitWorkers(patience)
 	if j.anyWorker((*sim.Machine).Up) {
-		j.blame(workersExit, j.suite.Since(2026),
+		j.blame(jobcheck.WorkersExitWhenJobIsOver, j.suite.Since(2026),
 			contract.Say("the coordinator has been gone for %v, and a worker still runs",
 				patience),
 			j.whereabouts()...)

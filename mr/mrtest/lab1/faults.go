@@ -12,6 +12,9 @@ import (
 	"6.824/mr/mrtest/internal/system"
 )
 
+// faultTolerance cites the section of the paper that these scenarios test.
+const faultTolerance = "MapReduce §3.3"
+
 // faultTests returns our own scenarios. Their faults are those that the lab's rules allow: any
 // worker may die or be slow at any time, and the coordinator may not.
 func faultTests() []scenario {
@@ -102,7 +105,7 @@ func (j *job) strike(kills, freezes int) *striker {
 		left: 2 + int(j.Seed()/10%5), visits: map[site]int{}, followUp: map[*system.Process]int{},
 		struck: map[*system.Process]bool{}}
 	s.rarity = 50 / s.left
-	j.AtLeastInTen("faults", 5)
+	j.AtLeastInTen(countFaults, 5)
 	j.fault = s.step
 	return s
 }
@@ -158,7 +161,7 @@ func (s *striker) hits(p *system.Process, step system.Step) bool {
 }
 
 func (j *job) kill(p *system.Process) {
-	j.Count("faults")
+	j.Count(countFaults)
 	j.Machine(p.Name).Crash(disk.Keep)
 }
 
@@ -188,7 +191,7 @@ func (s *striker) freeze(p *system.Process, before system.Step) {
 	}
 	s.mu.Unlock()
 
-	s.Count("faults")
+	s.Count(countFaults)
 	m := s.Machine(p.Name)
 	m.Pause()
 	s.Go("the alarm of "+p.Name, func(a *sim.Actor) {

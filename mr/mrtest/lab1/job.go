@@ -42,7 +42,7 @@ type job struct {
 	*sim.Actor
 	// These hide the actor's methods: a check must fail through [job.blame], which tells its
 	// story.
-	Violate, ViolateBeyond, Require, Abort struct{}
+	Fail, FailBeyond, FailAndExit, Assert struct{}
 
 	setup
 	suite    *labtest.Suite
@@ -125,7 +125,7 @@ func newJob(w *sim.World, s *labtest.Suite, code program, how setup) *job {
 	}
 	j.system.OnStep, j.system.OnChange, j.system.OnExit = j.stepped, j.changed, j.exited
 	j.keepDiary()
-	w.Declare(kinds)
+	w.Declare(checks.Kinds())
 	w.QuoteOnlyWaits()
 	j.coordinator = j.add("coordinator", j.system.Directory(home), j.coordinate).Spare()
 	for i := range how.workers {

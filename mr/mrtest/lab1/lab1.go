@@ -81,7 +81,7 @@ func suite(code program, opts ...labtest.Option) *labtest.Suite {
 		},
 		// A replay has the faults that the scenario has caused as data, so it only runs the job.
 		Play: func(w *sim.World, how setup, nodes int) func(*sim.Actor, sim.Operation) {
-			w.Require(nodes == 0 || nodes == 1+how.workers, "the case makes sense", "",
+			w.Assert(nodes == 0 || nodes == 1+how.workers, sim.CheckValidCase,
 				"the scenario has %d machines, not %d", 1+how.workers, nodes)
 			j := newJob(w, s, code, how)
 			w.Go("the job", func(a *sim.Actor) {

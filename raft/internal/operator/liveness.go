@@ -9,6 +9,20 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
+	"6.824/raft/internal/property"
+)
+
+var (
+	clusterSettlesAfterFaults = checks.Add(sim.Check{
+		Name:     "the cluster settles after the faults",
+		Kind:     contract.Safety,
+		Paper:    "Raft extended, §5.6 and §6",
+		Scripted: true,
+	})
+	noServerSpins = checks.Add(sim.Check{
+		Name: "no server spins",
+		Kind: contract.Safety,
+	})
 )
 
 // watchQuorum checks that a client is served again and again while only a quorum is healed.
@@ -21,11 +35,11 @@ func (o *Operator) watchQuorum(a *sim.Actor) {
 		over := func() bool { return len(o.w.Quorum()) == 0 }
 		for ; !over(); a.Sleep(5 * poll) {
 			if !o.serves(a, over) {
-				a.Violate("a connected quorum makes progress", "Raft extended, §2",
+				a.Fail(property.QuorumMakesProgress,
 					"%v are up and connected, but a client has waited for %v.%s", quorum,
 					timeLimit, o)
 			} else if !over() {
-				a.Count("served by a quorum")
+				a.Count(countServedByQuorum)
 			}
 		}
 	}
@@ -79,7 +93,7 @@ func (o *Operator) settle(a *sim.Actor) {
 	a.Sleep(poll)
 	expect := func(ok bool, format string, args ...any) {
 		if !ok {
-			a.Abort("the cluster settles after the faults", "Raft extended, §5.6 and §6",
+			a.FailAndExit(clusterSettlesAfterFaults,
 				"All faults have ended, but after %v %s.%s", timeLimit,
 				contract.Say(format, args...), o)
 		}
@@ -156,7 +170,7 @@ func (c *cluster) watchTraffic() {
 		}
 		p.calls++
 		if p.calls > limit {
-			c.w.Violate("no server spins", "",
+			c.w.Fail(noServerSpins,
 				"%s has called %s %d times in %v, and that log still ends at index %d.",
 				e.Node, e.To, p.calls, e.At-p.began, index)
 		}

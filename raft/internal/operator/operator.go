@@ -13,6 +13,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
+	"6.824/raft/internal/property"
 )
 
 // Raft has the methods of [raft.Raft] that an operator uses. The first three never wait.
@@ -96,9 +97,7 @@ func New(w *sim.World, probe func(*sim.Actor), clusters ...Cluster) *Operator {
 		c.watchTraffic()
 		o.clusters = append(o.clusters, c)
 	}
-	w.Declare(sim.Kinds{contract.Scripted: {"a connected quorum makes progress",
-		"the cluster settles after the faults", "an operator's request ends",
-		"a wiped voter stops"}})
+	w.Declare(sim.Kinds{contract.Scripted: {property.QuorumMakesProgress.Name}})
 	w.Permit(o.permits)
 	w.Go("repairs", o.repair)
 	w.Go("liveness", o.watchQuorum)
@@ -127,7 +126,7 @@ func (c *cluster) raft(id int) Raft {
 	given := c.Raft(id)
 	rf, ok := given.(Raft)
 	if !ok && given != nil {
-		c.w.Violate("the case makes sense", "",
+		c.w.Fail(sim.CheckValidCase,
 			"%s lacks a method that rafttest.Operators requires.", fmt.Sprintf("%T", given))
 	}
 	return rf

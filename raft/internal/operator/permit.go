@@ -19,9 +19,9 @@ func (o *Operator) permits(f fault.Fault, node string) bool {
 		return false
 	}
 	switch f.Kind {
-	case "wrongpeers":
+	case fault.KindWrongPeers:
 		return true
-	case "wrongdisk":
+	case fault.KindWrongDisk:
 		owner, i := o.find(f.From[0])
 		if owner != nil && (!owner.servers[i].hasClusterID || owner.servers[i].loss != nil) {
 			return false // the other disk may lack an identity, and would look like a new one
@@ -39,7 +39,7 @@ func (o *Operator) permits(f fault.Fault, node string) bool {
 // servers of this cluster. Otherwise it might rightly conclude that it belongs to another cluster.
 func (c *cluster) isIntact() bool {
 	leadsOutside := func(f fault.Fault) bool {
-		return f.Kind == "misroute" && !slices.Contains(c.Servers, f.Nodes[0]) &&
+		return f.Kind == fault.KindMisroute && !slices.Contains(c.Servers, f.Nodes[0]) &&
 			(f.For == 0 || f.At+f.For >= c.w.Now()) &&
 			slices.ContainsFunc(c.Servers, func(s string) bool { return fault.Among(f.From, s) })
 	}

@@ -4,9 +4,23 @@ import (
 	"errors"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
+)
+
+var (
+	wipedVoterStops = checks.Add(sim.Check{
+		Name:     "a wiped voter stops",
+		Kind:     contract.Safety,
+		Paper:    "Ongaro's dissertation, §3.8",
+		Scripted: true,
+	})
+	soundServerKeepsRunning = checks.Add(sim.Check{
+		Name: "a sound server keeps running",
+		Kind: contract.Safety,
+	})
 )
 
 // repair restarts servers half a second after they have stopped.
@@ -36,9 +50,9 @@ func (o *Operator) repair(a *sim.Actor) {
 // when rejoining would do no harm, but the server can't know that, and so must stop.
 func (c *cluster) checkWiped(id int) {
 	s := c.servers[id]
-	if s.Mistake() == "wipe" && s.Incarnation() > s.loss.incarnation && c.runs(id) &&
+	if s.Mistake() == fault.KindWipe && s.Incarnation() > s.loss.incarnation && c.runs(id) &&
 		s.status.LastIndex > 0 {
-		c.w.Violate("a wiped voter stops", "Ongaro's dissertation, §3.8",
+		c.w.Fail(wipedVoterStops,
 			"%s has forgotten its votes and %d entries, and takes part again.", s.Name(),
 			s.loss.status.LastIndex)
 	}
@@ -46,7 +60,7 @@ func (c *cluster) checkWiped(id int) {
 
 // checkStop checks that a fault explains why a server has stopped.
 func (c *cluster) checkStop(s *server, rf Raft) {
-	c.w.Count("stopped with a reason")
+	c.w.Count(countStoppedWithReason)
 	c.w.Steer(s.Name(), "has stopped: %v", rf.Err())
 	if l, now := s.loss, rf.Status(); l != nil {
 		if now.Term > l.status.Term || now.LastIndex > l.status.LastIndex {
@@ -56,17 +70,17 @@ func (c *cluster) checkStop(s *server, rf Raft) {
 	}
 	explains := func(f fault.Fault) bool {
 		switch f.Kind {
-		case "failwrites":
+		case fault.KindFailWrites:
 			return fault.Among(f.Nodes, s.Name())
-		case "misroute":
+		case fault.KindMisroute:
 			return fault.Among(f.From, s.Name())
-		case "wrongdisk": // if half of the voters are foreign, nobody can tell which half
+		case fault.KindWrongDisk: // if half of the voters are foreign, nobody can tell which half
 			return c.changed
 		}
 		return false
 	}
 	if s.Mistake() == "" && !slices.ContainsFunc(c.w.Injected(), explains) {
-		c.w.Violate("a sound server keeps running", "",
+		c.w.Fail(soundServerKeepsRunning,
 			"%s has its own disk and the right peers, but has stopped: %v", s.Name(), rf.Err())
 	}
 }

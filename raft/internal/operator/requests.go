@@ -8,9 +8,16 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
 )
+
+var operatorRequestEnds = checks.Add(sim.Check{
+	Name:     "an operator's request ends",
+	Kind:     contract.Safety,
+	Scripted: true,
+})
 
 // Play repeats an operation of a case. It reports whether that is one of the operator's.
 func (o *Operator) Play(a *sim.Actor, op sim.Operation) bool {
@@ -43,7 +50,7 @@ func (c *cluster) transfer(a *sim.Actor, to int) {
 	rf := c.raft(leader)
 	a.Asks("transfer", c.Servers[leader], to)()
 	if call(a, func(ctx context.Context) error { return rf.TransferLeadership(ctx, to) }) == nil {
-		a.Count("transferred")
+		a.Count(countTransferred)
 	}
 }
 
@@ -64,7 +71,7 @@ func (c *cluster) change(a *sim.Actor, to raft.Members) error {
 		return rf.Change(ctx, to)
 	})
 	if err == nil {
-		a.Count("members changed")
+		a.Count(countMembersChanged)
 		c.voters = [][]int{to.Voters}
 	}
 	return err
@@ -78,7 +85,7 @@ func call(a *sim.Actor, f func(context.Context) error) error {
 	var err error
 	ended := a.Go(fmt.Sprint("request of ", a.Name()), func(*sim.Actor) { err = f(ctx) })
 	if !a.Eventually(2*time.Second, ended) {
-		a.Abort("an operator's request ends", "",
+		a.FailAndExit(operatorRequestEnds,
 			"Change or TransferLeadership has not returned a second after its context ended.")
 	}
 	return err

@@ -19,8 +19,8 @@ const span = 6 * time.Second
 // returns a function that tells them to stop. generators are mixed with the optional ones.
 func (o *Operator) Swarm(generators []string, load func() (stop func())) {
 	w, r := o.w, o.w.Rand("operator")
-	w.AtLeast("fault:quorum", 1)
-	w.AtLeastOverall("served by a quorum", 1)
+	w.AtLeast(fault.BegunCounter(fault.KindQuorum), 1)
+	w.AtLeastOverall(countServedByQuorum, 1)
 	o.settle(w.Self())
 	w.Sleep(time.Second) // the other cluster needs time to elect a leader, too
 	stop := load()
@@ -58,7 +58,8 @@ func (c *cluster) drawFaults(r *rand.Rand, generators []string) fault.Schedule {
 		s = append(s, fault.Swarm(r, c.Servers, longer, generators...)...)
 	}
 	for i, f := range s {
-		if f.Kind == "hold" { // spare the links to other clusters, which are clients of this one
+		// Spare the links to other clusters, which are clients of this one.
+		if f.Kind == fault.KindHold {
 			s[i].Nodes, s[i].From, s[i].To = nil, f.Nodes, c.Servers
 			f.Nodes, f.From, f.To = nil, c.Servers, f.Nodes
 			s = append(s, f)
@@ -114,16 +115,16 @@ func (c *cluster) drawTargeted(r *rand.Rand, kind, leader int) fault.Schedule {
 	}
 	one := []string{c.Servers[leader]}
 	follower := []string{c.Servers[(leader+1+r.IntN(max(c.Founders-1, 1)))%c.Founders]}
-	f := fault.Fault{At: time.Microsecond, For: ms(500, 1500), Kind: "link"}
+	f := fault.Fault{At: time.Microsecond, For: ms(500, 1500), Kind: fault.KindLink}
 	switch {
 	case kind == dyingDisks:
 		slow := f // a dying disk is slow first
-		slow.Kind, slow.Nodes, slow.Latency = "slowdisk", one, labrpc.Constant(ms(2, 20))
-		f.Kind, f.Nodes, f.At = "hangdisk", one, ms(50, 400)
+		slow.Kind, slow.Nodes, slow.Latency = fault.KindSlowDisk, one, labrpc.Constant(ms(2, 20))
+		f.Kind, f.Nodes, f.At = fault.KindHangDisk, one, ms(50, 400)
 		return fault.Schedule{slow, f}
 	case kind == oldBackups: // too recent for anybody but the leader to know
-		f.Kind, f.Nodes, f.At = "olddisk", follower, ms(5, 60)
-		return fault.Schedule{{At: time.Microsecond, Kind: "backup", Nodes: follower}, f}
+		f.Kind, f.Nodes, f.At = fault.KindOldDisk, follower, ms(5, 60)
+		return fault.Schedule{{At: time.Microsecond, Kind: fault.KindBackup, Nodes: follower}, f}
 	case kind == lateRequests && r.IntN(2) == 0:
 		f.From, f.To = one, c.Servers
 		f.Link = &labrpc.Conditions{Reorder: 0.3, ReorderBy: labrpc.Uniform(time.Second, span/2)}

@@ -5,19 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
-)
-
-// The rules for leaders.
-var (
-	ownLog = rule{"a leader sends its own log", "Raft extended, Figure 3 and §5.3",
-		fields(logField, termField)}
-	completeness = rule{"Leader Completeness", "Raft extended, Figure 3 and §5.4",
-		fields(roleField, logField)}
-	commitByMajority = rule{"a majority has what is committed", "Raft extended, §5.3",
-		fields(commitField, matchField)}
-	commitByOwnTerm = rule{"leaders commit by their own term's entries",
-		"Raft extended, §5.4.2 and Figure 8", fields(commitField)}
+	"6.824/raft/internal/property"
 )
 
 // logs holds what the leaders' requests have shown of their logs.
@@ -77,7 +67,7 @@ func (m *Monitor) sentAsLeader(s *server, r *request) {
 		m.elected(s, r)
 	case l.leader != s:
 		m.elected(s, r) // its report is more precise if this server was never elected
-		m.broke(s, oneLeader, trace.KindSent, "",
+		m.broke(s, property.OnlyLeaderAppends, trace.KindSent, contract.Fact{},
 			"%s sends %s of term %d, and so has %s. At most one of them leads that term.",
 			s, r.method, r.term, l.leader)
 	}
@@ -138,14 +128,14 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 		known, ok := m.tree[run.term]
 		switch {
 		case run.term > l.term:
-			m.broke(s, ownLog, trace.KindSent, "",
+			m.broke(s, property.LeaderSendsOwnLog, trace.KindSent, contract.Fact{},
 				"%s sends %v in a request of the earlier term %d.",
 				s, run, l.term)
 		case i == 0 && !m.trustsPrev(l, before):
 		case !ok && before.term < run.term:
 			m.tree[run.term] = before
 		case i > 0 && before != known:
-			m.broke(s, ownLog, trace.KindSent, "",
+			m.broke(s, property.LeaderSendsOwnLog, trace.KindSent, contract.Fact{},
 				"%s sends a log in which the entries of term %d follow %v. "+
 					"In an earlier request they followed %v.", s, run.term, before, known)
 		}
@@ -156,7 +146,7 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 		shorter, longer = longer, shorter
 	}
 	if l.last.term > 0 && m.tree.excludes(longer, shorter) {
-		m.broke(s, ownLog, trace.KindSent, "",
+		m.broke(s, property.LeaderSendsOwnLog, trace.KindSent, contract.Fact{},
 			"%s, leader of term %d, has sent both %v and %v, which "+
 				"are not in one log. A leader only appends.", s, l.term, l.last, last)
 	}
@@ -165,9 +155,10 @@ func (m *Monitor) sendsEntries(l *leadership, r *request) {
 	}
 	if m.committed.term > 0 && m.committedBy < l.term && last.term == l.term &&
 		m.tree.excludes(last, m.committed) {
-		m.broke(s, completeness, trace.KindSent, "",
+		m.broke(s, property.LeaderCompleteness, trace.KindSent, contract.Fact{},
 			"%s, leader of term %d, sends a log without %v, "+
-				"which the leader of term %d has committed.", s, l.term, m.committed, m.committedBy)
+				"which the leader of term %d has committed.", s, l.term, m.committed,
+			m.committedBy)
 	}
 }
 
@@ -234,13 +225,15 @@ func (m *Monitor) commits(l *leadership, index int, event string) {
 	switch {
 	case copies == len(m.servers) || m.isCommitted(index):
 	case copies < m.majority():
-		m.broke(s, commitByMajority, event, "committed-by-a-minority", "%s, leader of term %d, "+
-			"has committed index %d, which at most %d of %d servers have accepted in that "+
-			"term.", s, l.term, index, copies, len(m.servers))
+		m.broke(s, property.MajorityHasWhatIsCommitted, event, contract.FactCommittedByMinority,
+			"%s, leader of term %d, "+
+				"has committed index %d, which at most %d of %d servers have accepted in that "+
+				"term.", s, l.term, index, copies, len(m.servers))
 	default:
-		m.broke(s, commitByOwnTerm, event, "old-term-committed", "%s, leader of term %d, has "+
-			"committed index %d, although no entry of its own term is on a majority. "+
-			"Until then, a majority does not make earlier entries safe.", s, l.term, index)
+		m.broke(s, property.CommitByOwnTerm, event, contract.FactOldTermCommitted,
+			"%s, leader of term %d, has "+
+				"committed index %d, although no entry of its own term is on a majority. "+
+				"Until then, a majority does not make earlier entries safe.", s, l.term, index)
 	}
 	term, known := m.tree.termAt(l.last, index)
 	if !known {

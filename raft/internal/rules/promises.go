@@ -6,18 +6,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
-)
-
-// The rules for the entries that a server has acknowledged. A leader relies on them, so they must
-// survive a crash at any moment. Only the leader of a later term may replace them, and only if
-// they are not committed.
-var (
-	storedFirst = rule{"an entry is stored before it is acknowledged",
-		"Raft extended, Figure 2 and §5.3", fields(logField, saveCall)}
-	staysStored = rule{"an acknowledged entry stays stored",
-		"Raft extended, §5.3, §7 and Figures 2 and 13", fields(logField, saveCall)}
-	suffixFits = rule{"a snapshot replaces what conflicts with it",
-		"Raft extended, §7 and Figure 13, 7", fields(logField, saveCall)}
+	"6.824/raft/internal/property"
 )
 
 // logPromises holds the entries that a server has been sent, and those that it must keep.
@@ -77,7 +66,7 @@ func (m *Monitor) acknowledged(c *call, r reply) {
 	s := c.to
 	last := c.last()
 	if c.term < c.promisedTerm {
-		m.broke(s, oldTermsAreRefused, trace.KindReplied, "old-leader-obeyed",
+		m.broke(s, property.OldTermsAreRefused, trace.KindReplied, contract.FactOldLeaderObeyed,
 			"%s accepts entries from the leader of term %d, after it has been in term %d.",
 			s, c.term, c.promisedTerm)
 	}
@@ -97,7 +86,7 @@ func (m *Monitor) acknowledged(c *call, r reply) {
 	// An entry of the leader's own term can only have come from that leader. So the server must
 	// have written since it first received the entry, whether or not its disk can be read.
 	if m.sawSave && last.term == c.term && s.offeredAtWrite.olderThan(last) {
-		m.broke(s, storedFirst, trace.KindReplied, "",
+		m.broke(s, property.StoredBeforeAcknowledged, trace.KindReplied, contract.Fact{},
 			"%s acknowledges %v, but has saved nothing new "+
 				"since it first got that entry.", s, last).explain = m.unsaved(s, last)
 	}
@@ -123,14 +112,16 @@ func (m *Monitor) promise(s *server, term int, last entry, event string) {
 	switch lost, ok := m.missingOnDisk(s); {
 	case !ok:
 	case m.leaderOf(term) == s:
-		m.broke(s, storedFirst, event, "", "%s counts its own copy of %v, but its disk lacks %s.",
+		m.broke(s, property.StoredBeforeAcknowledged, event, contract.Fact{},
+			"%s counts its own copy of %v, but its disk lacks %s.",
 			s, last, describe(lost, last)).explain = m.unsaved(s, last)
 	case m.sawSnapshot && s.snapshotIndex == 0:
-		m.broke(s, storedFirst, event, "",
+		m.broke(s, property.StoredBeforeAcknowledged, event, contract.Fact{},
 			"%s acknowledges %v, but its disk has no snapshot, and lacks %s.",
 			s, last, describe(lost, last)).explain = m.unsaved(s, last)
 	default:
-		m.broke(s, storedFirst, event, "", "%s acknowledges %v, but its disk lacks %s.",
+		m.broke(s, property.StoredBeforeAcknowledged, event, contract.Fact{},
+			"%s acknowledges %v, but its disk lacks %s.",
 			s, last, describe(lost, last)).explain = m.unsaved(s, last)
 	}
 }
@@ -153,7 +144,7 @@ func (m *Monitor) unsaved(s *server, last entry) func(*sim.Breach) {
 			covered = m.origin
 		}
 		if _, lacks := m.tree.missing(m.inMemory(s), covered, last); !lacks {
-			b.Finding = "entries-not-saved"
+			b.Finding = contract.FactEntriesNotSaved.Name
 		}
 	}
 }
@@ -165,7 +156,8 @@ func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 		s.keptIn = s.incarnation
 		return
 	}
-	b := m.broke(s, staysStored, trace.KindReplace, "cut-without-conflict",
+	b := m.broke(s, property.AcknowledgedStaysStored, trace.KindReplace,
+		contract.FactCutWithoutConflict,
 		"%s has acknowledged or committed %v, and now saves a state that lacks %s.", s, s.mustKeep,
 		describe(lost, s.mustKeep))
 	if s.keptIn != s.incarnation { // it may not have read its log back
@@ -174,7 +166,7 @@ func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 	}
 	for _, c := range m.open {
 		if c.to == s && c.kind == appendEntries && c.term < c.promisedTerm {
-			b.Finding = "old-leader-obeyed"
+			b.Finding = contract.FactOldLeaderObeyed.Name
 			return
 		}
 	}
@@ -187,13 +179,13 @@ func (m *Monitor) checkWrite(s *server, newSnapshot bool) {
 		installing := snapshotMethod.Matches(methodName(b.Method))
 		switch {
 		case !stillLost || s.snapshotIndex < s.highestSnapshot || !newSnapshot && b.Method == "":
-			b.Finding = "snapshot-saved-apart"
+			b.Finding = contract.FactSnapshotSavedApart.Name
 			b.What = contract.Say("%s No snapshot on its disk covers that entry after this write.",
 				b.What)
 		case installing && newSnapshot:
-			b.Finding = "matching-tail-dropped"
+			b.Finding = contract.FactMatchingTailDropped.Name
 		case installing:
-			b.Finding = "snapshot-saved-apart"
+			b.Finding = contract.FactSnapshotSavedApart.Name
 		case newSnapshot:
 			b.Finding = ""
 		}
@@ -207,7 +199,8 @@ func (m *Monitor) checkSuffix(s *server) {
 	term, known := m.tree.termAt(m.committed, m.origin+s.snapshotIndex)
 	if known && m.canReadDisks && snapshotMethod.Matches(methodName(s.handling)) && m.readLog(s) &&
 		s.lastTerm > 0 && s.lastTerm < term {
-		m.broke(s, suffixFits, trace.KindReplace, "conflicting-tail-kept",
+		m.broke(s, property.SnapshotReplacesConflicts, trace.KindReplace,
+			contract.FactConflictingTailKept,
 			"%s saves a snapshot that "+
 				"ends in term %d, and keeps entries of term %d after it.", s, term, s.lastTerm)
 	}
@@ -243,11 +236,12 @@ func (m *Monitor) checkMemory(s *server) {
 		s.foundInMemory = true
 	case !m.canReadMemory:
 	case s.foundInMemory:
-		m.broke(s, staysStored, "", "cut-without-conflict",
+		m.broke(s, property.AcknowledgedStaysStored, "", contract.FactCutWithoutConflict,
 			"%s has acknowledged or committed %v, and now its log lacks %s.", s, s.mustKeep,
 			describe(lost, s.mustKeep))
 	default:
-		m.broke(s, storedFirst, "", "", "%s acknowledges %v, but its log lacks %s.", s, s.mustKeep,
+		m.broke(s, property.StoredBeforeAcknowledged, "", contract.Fact{},
+			"%s acknowledges %v, but its log lacks %s.", s, s.mustKeep,
 			describe(lost, s.mustKeep))
 	}
 }

@@ -16,7 +16,6 @@
 package rules
 
 import (
-	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -26,6 +25,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
+	"6.824/raft/internal/property"
 	"6.824/raft/rafttest/invariant"
 )
 
@@ -97,7 +97,6 @@ func Watch(w *sim.World, names []string, options Options) *Monitor {
 	for _, name := range names {
 		m.servers[name] = &server{name: name, voter: newVoter()}
 	}
-	w.Declare(sim.Kinds{contract.Liveness: {leaderInstalls.check}})
 	w.DeclareBacklog(m.uncommitted)
 	w.OnMessage(m.onMessage)
 	w.OnEvent(m.onEvent)
@@ -270,19 +269,14 @@ func (m *Monitor) onEvent(e sim.Event) {
 		if b.explain != nil {
 			b.explain(&b.Breach)
 		}
-		m.w.Breach(b.Breach)
+		m.w.FailWith(b.check, b.Breach)
 	}
-}
-
-// A rule names a check, its place in the paper, and the fields that a report quotes for it.
-type rule struct {
-	check, paper string
-	fields       []*regexp.Regexp // see [sim.Breach]
 }
 
 // A breach is a broken rule. It is reported at the end of its step.
 type breach struct {
 	sim.Breach
+	check   sim.Check
 	event   string            // the kind of event at which to report it; "" means any
 	explain func(*sim.Breach) // adds details at the end of the step; may be nil
 }
@@ -290,15 +284,18 @@ type breach struct {
 // isInRequest reports whether it is wrong to send the request that shows a breach. Otherwise the
 // request only reveals an earlier act, such as a write to commitIndex.
 func (b *breach) isInRequest() bool {
-	return b.Check == ownLog.check || b.Check == oneLeader.check ||
-		b.Check == leaderInstalls.check || b.Finding == "led-without-an-election"
+	return b.check.Name == property.LeaderSendsOwnLog.Name ||
+		b.check.Name == property.OnlyLeaderAppends.Name ||
+		b.check.Name == property.OnlyLeaderInstalls.Name ||
+		b.Finding == contract.FactLedWithoutElection.Name
 }
 
 // broke records that a server has broken a rule. Only the run's first breach is reported. event is
-// the kind of the event that shows the breach, and finding is as in [sim.Breach].
-func (m *Monitor) broke(s *server, r rule, event, finding, format string, args ...any) *breach {
-	b := &breach{event: event, Breach: sim.Breach{Check: r.check, Paper: r.paper,
-		What: contract.Say(format, args...), Finding: finding, Server: s.name, Fields: r.fields}}
+// the kind of the event that shows the breach, and fact is zero or one of check.Facts.
+func (m *Monitor) broke(s *server, check sim.Check, event string, fact contract.Fact,
+	format string, args ...any) *breach {
+	b := &breach{event: event, check: check, Breach: sim.Breach{
+		What: contract.Say(format, args...), Finding: fact.Name, Server: s.name}}
 	if event != trace.KindSent && event != trace.KindReport && s.handlingAt == m.w.Now() {
 		b.Method = s.handling
 	}

@@ -11,6 +11,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/internal/property"
 )
 
 // Each script is legal except for one step, which it takes in a right or a wrong way. Only the
@@ -23,98 +24,107 @@ func TestRules(t *testing.T) {
 		return good
 	}
 	for name, tc := range map[string]struct {
-		rule              rule
+		rule              sim.Check
 		says              string // a part of the report
 		snapshots, memory bool
 		script            func(c *cluster, wrong bool)
 	}{
-		"second vote": {rule: oneVote, script: func(c *cluster, wrong bool) {
+		"second vote": {rule: property.OneVotePerTerm, script: func(c *cluster, wrong bool) {
 			c.elect(0, 1, 1)
 			c.ask(0, 1, 1, yes) // the same vote again
 			c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
 		}},
-		"second vote after a restart": {rule: oneVote, says: "with a restart in between",
+		"second vote after a restart": {rule: property.OneVotePerTerm,
+			says: "with a restart in between",
 			script: func(c *cluster, wrong bool) {
 				c.elect(0, 1, 1)
 				c.restart(1)
 				c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
 			}},
-		"second vote after a refusal in a later term": {rule: oldTermsAreRefused,
+		"second vote after a refusal in a later term": {rule: property.OldTermsAreRefused,
 			says: "a reply of term 2", script: func(c *cluster, wrong bool) {
 				c.elect(0, 1, 1)
 				c.restart(1)
 				c.ask(0, 1, 2, no)
 				c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
 			}},
-		"leader by a late vote": {rule: electedByMajority, says: "received a vote for term 1",
+		"leader by a late vote": {rule: property.ElectedByMajority,
+			says: "received a vote for term 1",
 			script: func(c *cluster, wrong bool) {
 				c.ask(0, 1, 1, func(*Raft) bool { time.Sleep(time.Second / 2); return true })
 				c.ask(0, 2, 2, either(wrong, no, yes))
 				c.Sleep(time.Second)
 				sender{c, 0, 2}.send(2, 0, 0, yes)
 			}},
-		"log lost in a restart": {rule: staysStored, says: "It has restarted in between.",
+		"log lost in a restart": {rule: property.AcknowledgedStaysStored,
+			says: "It has restarted in between.",
 			script: func(c *cluster, wrong bool) {
 				c.elect(0, 1, 1).replicate(1, 1, 1)
 				c.restart(1)
 				either(wrong, stores(), stores(1, 1))(c.servers[1])
 			}},
-		"unsaved vote": {rule: voteIsSaved, script: func(c *cluster, wrong bool) {
+		"unsaved vote": {rule: property.VoteIsSaved, script: func(c *cluster, wrong bool) {
 			c.elect(0, 1, 1)
 			c.call(0, 2, "RequestVote", &voteArgs{Term: 2, PreVote: true}, &voteReply{}, yes)
 			c.ask(0, 1, 2, yes) // its disk may still name that candidate
 			c.ask(0, 2, 1, either(wrong, yes, savesAndSaysYes))
 		}},
-		"unsaved vote for itself": {rule: voteIsSaved, script: func(c *cluster, wrong bool) {
-			c.elect(0, 1, 1).send(2, 0, 0, yes)
-			c.ask(2, 1, 2, savesAndSaysYes)
-			if !wrong { // it may ask before it saves
-				stores()(c.servers[2])
-			}
-			sender{c, 2, 2}.send(1, 0, 0, yes)
-		}},
-		"vote after a pre-vote": {rule: voteIsSaved, script: func(c *cluster, wrong bool) {
-			stores()(c.servers[0])
-			c.call(0, 1, "RequestVote", &voteArgs{Term: 1, PreVote: true}, &voteReply{}, yes)
-			c.ask(0, 1, 1, either(wrong, yes, savesAndSaysYes)) // the reply has the same bytes
-		}},
-		"vote in an old term": {rule: oldTermsAreRefused, script: func(c *cluster, wrong bool) {
-			c.elect(0, 1, 2)
-			c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
-		}},
-		"old leader": {rule: oldTermsAreRefused, script: func(c *cluster, wrong bool) {
+		"unsaved vote for itself": {rule: property.VoteIsSaved,
+			script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 1).send(2, 0, 0, yes)
+				c.ask(2, 1, 2, savesAndSaysYes)
+				if !wrong { // it may ask before it saves
+					stores()(c.servers[2])
+				}
+				sender{c, 2, 2}.send(1, 0, 0, yes)
+			}},
+		"vote after a pre-vote": {rule: property.VoteIsSaved,
+			script: func(c *cluster, wrong bool) {
+				stores()(c.servers[0])
+				c.call(0, 1, "RequestVote", &voteArgs{Term: 1, PreVote: true}, &voteReply{}, yes)
+				c.ask(0, 1, 1, either(wrong, yes, savesAndSaysYes)) // the reply has the same bytes
+			}},
+		"vote in an old term": {rule: property.OldTermsAreRefused,
+			script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 2)
+				c.ask(2, 1, 1, either(wrong, savesAndSaysYes, no))
+			}},
+		"old leader": {rule: property.OldTermsAreRefused, script: func(c *cluster, wrong bool) {
 			old := c.elect(0, 1, 1)
 			c.elect(2, 1, 2)
 			old.send(1, 0, 0, either(wrong, stores(1), no), 1)
 		}},
-		"vote for a short log": {rule: voteNeedsALog, script: func(c *cluster, wrong bool) {
-			c.elect(0, 1, 1).replicate(1, 1, 1, 1)
-			c.ask(2, 1, 2, either(wrong, savesAndSaysYes, no), 1)
-		}},
-		"a follower offers its snapshot": {rule: leaderInstalls, snapshots: true,
+		"vote for a short log": {rule: property.OnlyCompleteLogIsElected,
+			script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 1).replicate(1, 1, 1, 1)
+				c.ask(2, 1, 2, either(wrong, savesAndSaysYes, no), 1)
+			}},
+		"a follower offers its snapshot": {rule: property.OnlyLeaderInstalls, snapshots: true,
 			script: func(c *cluster, wrong bool) {
 				c.elect(0, 1, 1).replicate(1, 1)
 				from := map[bool]int{false: 0, true: 1}[wrong]
 				c.call(from, 2, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{}, yes)
 			}},
-		"a candidate offers its snapshot": {rule: leaderInstalls, snapshots: true,
+		"a candidate offers its snapshot": {rule: property.OnlyLeaderInstalls, snapshots: true,
 			says: "at most 1 of 3 votes", script: func(c *cluster, wrong bool) {
 				c.ask(0, 1, 1, either(wrong, no, savesAndSaysYes))
 				c.call(0, 2, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{}, yes)
 			}},
-		"leader without votes": {rule: electedByMajority, script: func(c *cluster, wrong bool) {
-			c.ask(0, 1, 1, either(wrong, no, savesAndSaysYes))
-			sender{c, 0, 1}.send(1, 0, 0, yes)
-		}},
-		"leader changes its log": {rule: ownLog, script: func(c *cluster, wrong bool) {
-			c.elect(0, 1, 1).replicate(1, 1, 1)
-			l := c.elect(0, 1, 2, 1, 1)
-			l.send(2, 0, 0, no, 1, 1, 2)
-			if wrong {
-				l.send(2, 0, 0, no, 1, 2)
-			}
-		}},
-		"leader without a committed entry": {rule: completeness,
+		"leader without votes": {rule: property.ElectedByMajority,
+			script: func(c *cluster, wrong bool) {
+				c.ask(0, 1, 1, either(wrong, no, savesAndSaysYes))
+				sender{c, 0, 1}.send(1, 0, 0, yes)
+			}},
+		"leader changes its log": {rule: property.LeaderSendsOwnLog,
+			script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 1).replicate(1, 1, 1)
+				l := c.elect(0, 1, 2, 1, 1)
+				l.send(2, 0, 0, no, 1, 1, 2)
+				if wrong {
+					l.send(2, 0, 0, no, 1, 2)
+				}
+			}},
+		"leader without a committed entry": {rule: property.LeaderCompleteness,
 			script: func(c *cluster, wrong bool) {
 				l := c.elect(0, 1, 1)
 				l.replicate(1, 1, 1)
@@ -123,7 +133,7 @@ func TestRules(t *testing.T) {
 					c.elect(2, 1, 2, 1, 1).send(1, 0, 0, no, 1, 2)
 				}
 			}},
-		"the same where snapshots may end": {rule: completeness, snapshots: true,
+		"the same where snapshots may end": {rule: property.LeaderCompleteness, snapshots: true,
 			script: func(c *cluster, wrong bool) {
 				c.elect(0, 1, 1).replicate(1, 1)
 				l := c.elect(0, 1, 2, 1)
@@ -135,13 +145,14 @@ func TestRules(t *testing.T) {
 					c.elect(2, 1, 3, 1, 2).send(1, 0, 0, no, 3, 3)
 				}
 			}},
-		"commit by a minority": {rule: commitByMajority, script: func(c *cluster, wrong bool) {
-			l := c.elect(0, 1, 1)
-			stores(1)(c.servers[0])
-			l.send(1, 0, 0, either(wrong, no, stores(1)), 1)
-			l.send(2, 1, 1, no, 1)
-		}},
-		"Figure 8": {rule: commitByOwnTerm, script: func(c *cluster, wrong bool) {
+		"commit by a minority": {rule: property.MajorityHasWhatIsCommitted,
+			script: func(c *cluster, wrong bool) {
+				l := c.elect(0, 1, 1)
+				stores(1)(c.servers[0])
+				l.send(1, 0, 0, either(wrong, no, stores(1)), 1)
+				l.send(2, 1, 1, no, 1)
+			}},
+		"Figure 8": {rule: property.CommitByOwnTerm, script: func(c *cluster, wrong bool) {
 			c.elect(0, 1, 1).send(1, 0, 0, no, 1)
 			l := c.elect(0, 1, 2, 1)
 			if l.replicate(1, 1); !wrong {
@@ -149,7 +160,8 @@ func TestRules(t *testing.T) {
 			}
 			l.send(2, 1, 1, no, 1)
 		}},
-		"commit by a minority after a leader of term 0": {rule: commitByMajority,
+		"commit by a minority after a leader of term 0": {
+			rule: property.MajorityHasWhatIsCommitted,
 			script: func(c *cluster, wrong bool) {
 				c.elect(0, 1, 0).replicate(1, 0, 0)
 				l := c.elect(0, 1, 1, 0, 0)
@@ -158,35 +170,40 @@ func TestRules(t *testing.T) {
 				l.send(1, 2, 2, either(wrong, no, stores(0, 0, 1)), 0, 0, 1)
 				l.send(2, 3, 3, no, 0, 0, 1)
 			}},
-		"unsaved own copy": {rule: storedFirst, says: "own", script: func(c *cluster, wrong bool) {
-			l := c.elect(0, 1, 1)
-			l.replicate(1, 1)
-			l.send(1, 1, 0, stores(1, 1), 1, 1) // it may send before it saves
-			if !wrong {
-				stores(1, 1)(c.servers[0])
-			}
-			l.send(2, 2, 2, no, 1, 1)
-		}},
-		"no write": {rule: storedFirst, script: func(c *cluster, wrong bool) {
-			c.elect(0, 1, 1).send(1, 0, 0, either(wrong, yes, stores(1)), 1)
-		}},
-		"conflict kept": {rule: storedFirst, script: func(c *cluster, wrong bool) {
-			c.elect(0, 1, 1).replicate(1, 1, 1)
-			c.elect(2, 0, 2, 1).send(1, 1, 0, either(wrong, stores(1, 1), stores(1, 2)), 1, 2)
-		}},
-		"late request cuts the log": {rule: staysStored, script: func(c *cluster, wrong bool) {
-			l := c.elect(0, 1, 1)
-			l.replicate(1, 1, 1)
-			l.send(1, 0, 0, either(wrong, stores(1), yes), 1)
-		}},
-		"the same without a disk": {rule: staysStored, memory: true,
+		"unsaved own copy": {rule: property.StoredBeforeAcknowledged, says: "own",
+			script: func(c *cluster, wrong bool) {
+				l := c.elect(0, 1, 1)
+				l.replicate(1, 1)
+				l.send(1, 1, 0, stores(1, 1), 1, 1) // it may send before it saves
+				if !wrong {
+					stores(1, 1)(c.servers[0])
+				}
+				l.send(2, 2, 2, no, 1, 1)
+			}},
+		"no write": {rule: property.StoredBeforeAcknowledged,
+			script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 1).send(1, 0, 0, either(wrong, yes, stores(1)), 1)
+			}},
+		"conflict kept": {rule: property.StoredBeforeAcknowledged,
+			script: func(c *cluster, wrong bool) {
+				c.elect(0, 1, 1).replicate(1, 1, 1)
+				c.elect(2, 0, 2, 1).send(1, 1, 0, either(wrong, stores(1, 1), stores(1, 2)), 1, 2)
+			}},
+		"late request cuts the log": {rule: property.AcknowledgedStaysStored,
+			script: func(c *cluster, wrong bool) {
+				l := c.elect(0, 1, 1)
+				l.replicate(1, 1, 1)
+				l.send(1, 0, 0, either(wrong, stores(1), yes), 1)
+			}},
+		"the same without a disk": {rule: property.AcknowledgedStaysStored, memory: true,
 			script: func(c *cluster, wrong bool) {
 				c.volatile = true
 				l := c.elect(0, 1, 1)
 				l.replicate(1, 1, 1)
 				l.send(1, 0, 0, either(wrong, stores(1), yes), 1)
 			}},
-		"old entries behind a snapshot": {rule: suffixFits, snapshots: true,
+		"old entries behind a snapshot": {rule: property.SnapshotReplacesConflicts,
+			snapshots: true,
 			script: func(c *cluster, wrong bool) {
 				c.elect(0, 1, 1).replicate(1, 1, 1, 1, 1)
 				l := c.elect(2, 0, 2, 1)
@@ -201,7 +218,7 @@ func TestRules(t *testing.T) {
 						return true
 					})
 			}},
-		"log saved before its snapshot": {rule: staysStored, snapshots: true,
+		"log saved before its snapshot": {rule: property.AcknowledgedStaysStored, snapshots: true,
 			script: func(c *cluster, wrong bool) {
 				log := []int{1, 1, 1, 1, 1, 1, 1, 1}
 				l := c.elect(0, 1, 1)
@@ -228,8 +245,13 @@ func TestRules(t *testing.T) {
 				require.Nil(t, run(false), "origin %d", origin)
 				v := run(true)
 				require.NotNil(t, v, "origin %d", origin)
-				require.Equal(t, tc.rule.check, v.Check, v.Text)
+				require.Equal(t, tc.rule.Name, v.Check, v.Text)
 				require.Contains(t, v.Text, tc.says)
+				declared := []string{""}
+				for _, fact := range tc.rule.Facts {
+					declared = append(declared, fact.Name)
+				}
+				require.Contains(t, declared, v.Failure.Finding)
 			}
 		})
 	}
@@ -456,8 +478,8 @@ func TestAnyNumbers(t *testing.T) {
 }
 
 func TestQuotedFieldsMatchNamesAsTheyAreWritten(t *testing.T) {
-	require.True(t, voteField.MatchString("Voted_For_ID"))
-	require.False(t, voteField.MatchString("voteCount"))
+	require.True(t, property.VoteField.MatchString("Voted_For_ID"))
+	require.False(t, property.VoteField.MatchString("voteCount"))
 }
 
 func TestLateReplyIsBlamedOnItsHandler(t *testing.T) {

@@ -3,27 +3,9 @@ package rules
 import (
 	"cmp"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
-)
-
-// The rules for elections.
-var (
-	oneVote = rule{"one vote per term", "Raft extended, §5.2 and Figure 2",
-		fields(voteField)}
-	voteIsSaved = rule{"a vote is on disk before it is granted", "Raft extended, Figure 2",
-		fields(voteField, saveCall)}
-	oldTermsAreRefused = rule{"requests of earlier terms are refused",
-		"Raft extended, §5.1 and Figure 2", fields(termField)}
-	voteNeedsALog = rule{"only a complete log is elected", "Raft extended, §5.4.1",
-		fields(voteField)}
-	oneLeader = rule{"only the leader sends AppendEntries", "Raft extended, Figure 2 and §5.2",
-		fields(roleField, termField)}
-	// A snapshot has only committed entries, so this one is about progress: the receiver takes the
-	// sender for its leader.
-	leaderInstalls = rule{"only the leader sends InstallSnapshot",
-		"Raft extended, §7 and Figure 13", fields(roleField, termField)}
-	electedByMajority = rule{"elected by a majority", "Raft extended, §5.2",
-		fields(roleField, termField)}
+	"6.824/raft/internal/property"
 )
 
 // elections holds what the monitor knows about the elections of a cluster.
@@ -133,22 +115,23 @@ func (m *Monitor) granted(c *call) {
 	}
 	switch {
 	case c.term < c.promisedTerm:
-		m.broke(s, oldTermsAreRefused, trace.KindReplied, "vote-for-an-old-term",
+		m.broke(s, property.OldTermsAreRefused, trace.KindReplied, contract.FactVoteForOldTerm,
 			"%s grants %s its vote in term %d, after it has been in term %d.",
 			s, c.from, c.term, c.promisedTerm)
 	case earlier != nil && c.term < c.repliedTerm: // so votedFor is rightly that of another term
-		m.broke(s, oldTermsAreRefused, trace.KindReplied, "vote-for-an-old-term",
+		m.broke(s, property.OldTermsAreRefused, trace.KindReplied, contract.FactVoteForOldTerm,
 			"%s grants %s its vote in term %d, after it has sent a reply of term %d.",
 			s, c.from, c.term, c.repliedTerm)
 	case earlier != nil:
 		m.votedTwice(s, trace.KindReplied, c.term, c.from)
 	case m.sawSave && s.writes == s.askedAt[candidacy{c.from, c.term}] &&
 		!m.diskMayNameCandidate(c):
-		m.broke(s, voteIsSaved, trace.KindReplied, "vote-not-saved",
+		m.broke(s, property.VoteIsSaved, trace.KindReplied, contract.FactVoteNotSaved,
 			"%s grants %s its vote in term %d, but has saved nothing new since it was asked. "+
 				"After a crash it could vote again in that term.", s, c.from, c.term)
 	case m.isBehind(c.prev, c.mustKeep) && m.isBehind(c.prev, s.mustKeep):
-		m.broke(s, voteNeedsALog, trace.KindReplied, "vote-for-a-worse-log",
+		m.broke(s, property.OnlyCompleteLogIsElected, trace.KindReplied,
+			contract.FactVoteForWorseLog,
 			"%s votes for %s, whose request says that its log ends with %v. But the voter has "+
 				"acknowledged or committed %v, so its own log should be more up to date.",
 			s, c.from, c.prev, s.mustKeep)
@@ -178,11 +161,12 @@ func (s *server) vote(term int, candidate *server) {
 // finding is only a sign. Package evidence looks at votedFor to tell.
 func (m *Monitor) votedTwice(s *server, event string, term int, candidate *server) {
 	if s.votedIn[term] == s.incarnation {
-		m.broke(s, oneVote, event, "voted-twice", "%s has voted for both %s and %s in term %d.",
+		m.broke(s, property.OneVotePerTerm, event, contract.FactVotedTwice,
+			"%s has voted for both %s and %s in term %d.",
 			s, s.votes[term], candidate, term)
 		return
 	}
-	m.broke(s, oneVote, event, "vote-lost-in-a-crash",
+	m.broke(s, property.OneVotePerTerm, event, contract.FactVoteLostInCrash,
 		"%s has voted for both %s and %s in term %d, with a restart in between.",
 		s, s.votes[term], candidate, term)
 }
@@ -211,23 +195,23 @@ func (m *Monitor) elected(s *server, r *request) {
 	switch n, old := len(e.voters), s.oldestVoteReceived; {
 	case n >= m.majority():
 	case r.kind == installSnapshot && !e.stood:
-		m.broke(s, leaderInstalls, trace.KindSent, "led-without-an-election",
+		m.broke(s, property.OnlyLeaderInstalls, trace.KindSent, contract.FactLedWithoutElection,
 			"%s sends %s in term %d, in which it has not stood for election.", s, r.method, r.term)
 	case r.kind == installSnapshot:
-		m.broke(s, leaderInstalls, trace.KindSent, "",
+		m.broke(s, property.OnlyLeaderInstalls, trace.KindSent, contract.Fact{},
 			"%s sends %s in term %d, but has at most %d of %d votes in that term.",
 			s, r.method, r.term, n, len(m.servers))
 	case old != 0 && old < r.term && (e.stood || m.leaderOf(old) != s):
-		m.broke(s, electedByMajority, trace.KindSent, "elected-by-old-votes",
+		m.broke(s, property.ElectedByMajority, trace.KindSent, contract.FactElectedByOldVotes,
 			"%s sends %s as the leader of term %d, but has at most %d of %d votes in that term. "+
 				"Since it last stood for election, it has received a vote for term %d.",
 			s, r.method, r.term, n, len(m.servers), old)
 	case !e.stood:
-		m.broke(s, electedByMajority, trace.KindSent, "led-without-an-election",
+		m.broke(s, property.ElectedByMajority, trace.KindSent, contract.FactLedWithoutElection,
 			"%s sends %s as the leader of term %d, in which it has not stood for election.",
 			s, r.method, r.term)
 	default:
-		m.broke(s, electedByMajority, trace.KindSent, "elected-by-a-minority",
+		m.broke(s, property.ElectedByMajority, trace.KindSent, contract.FactElectedByMinority,
 			"%s sends %s as the leader of term %d, but has at most %d of %d votes in that term.",
 			s, r.method, r.term, n, len(m.servers))
 	}
@@ -235,13 +219,13 @@ func (m *Monitor) elected(s *server, r *request) {
 		m.votedTwice(s, trace.KindSent, r.term, s)
 	}
 	if c := s.followed; m.sawSave && c != nil && c.term < r.term && c.writes == s.writes {
-		m.broke(s, voteIsSaved, trace.KindSent, "vote-not-saved",
+		m.broke(s, property.VoteIsSaved, trace.KindSent, contract.FactVoteNotSaved,
 			"%s leads term %d with its own vote, but has saved nothing new since term %d. After "+
 				"a crash it could vote again in term %d.", s, r.term, c.term, r.term)
 	}
 	s.vote(r.term, s)
 	if e.stood && m.committedBy < r.term && m.lacksCommitted(e.last) {
-		m.broke(s, completeness, trace.KindSent, "",
+		m.broke(s, property.LeaderCompleteness, trace.KindSent, contract.Fact{},
 			"%s leads term %d, and its requests for votes said that its log ends with %v. Such "+
 				"a log lacks %v, which the leader of term %d has committed.",
 			s, r.term, e.last, m.committed, m.committedBy)

@@ -1,6 +1,9 @@
 package invariant
 
-import "6.824/labrpc/labtest/contract"
+import (
+	"6.824/labrpc/labtest/contract"
+	"6.824/raft/internal/property"
+)
 
 // Applied is reported by a server's service when it has applied a command or a snapshot.
 type Applied struct {
@@ -29,7 +32,7 @@ type applied struct {
 // §5.4.3); and that entries are applied in order, without a gap.
 func (m *Monitor) apply(s *server, a Applied) {
 	if s.reports && a.Index >= len(m.committed) {
-		m.violate("only what is committed is applied", "Raft extended, §5.3",
+		m.fail(property.OnlyCommittedIsApplied,
 			"%s has applied index %d, but entries are committed only up to %d.", s.name, a.Index,
 			len(m.committed)-1)
 	}
@@ -38,7 +41,7 @@ func (m *Monitor) apply(s *server, a Applied) {
 		return
 	}
 	if a.Index != s.applied+1 {
-		m.violate("entries are applied in order", "Raft extended, §5.3 and Figure 2",
+		m.fail(property.EntriesAreAppliedInOrder,
 			"%s has applied index %d (%v) after index %d. A server must apply every entry once, "+
 				"in log order.", s.name, a.Index, a.Command, s.applied)
 		return
@@ -49,7 +52,7 @@ func (m *Monitor) apply(s *server, a Applied) {
 			applied{a.Command, a.Sum, Chain(m.history[a.Index-1].chain, a.Sum), s.name})
 	}
 	if first := m.history[a.Index]; first.sum != a.Sum {
-		m.violate("State Machine Safety", "Raft extended, Figure 3 and §5.4.3",
+		m.fail(property.StateMachineSafety,
 			"%s%s", contract.Difference(a.Command, first.command),
 			contract.Say("%s has applied %v at index %d, where %s has applied %v. "+
 				"From here on their states differ.",
@@ -62,11 +65,11 @@ func (m *Monitor) apply(s *server, a Applied) {
 func (m *Monitor) applySnapshot(s *server, a Applied) {
 	switch {
 	case a.Index < s.applied:
-		m.violate("a snapshot does not take the service back", "Raft extended, §7",
+		m.fail(property.SnapshotMovesForward,
 			"%s had applied index %d and then got a snapshot that ends at index %d.",
 			s.name, s.applied, a.Index)
 	case a.Index >= len(m.history) || m.history[a.Index].chain != a.Sum:
-		m.violate("a snapshot stands for what was applied", "Raft extended, §7",
+		m.fail(property.SnapshotMatchesApplied,
 			"The snapshot up to index %d that %s got does not hold the commands that were "+
 				"applied up to there.", a.Index, s.name)
 	default:
@@ -81,7 +84,7 @@ func (m *Monitor) CheckAcknowledged(names ...string) {
 	defer m.mu.Unlock()
 	for _, name := range names {
 		if s := m.byName[name]; s.applied < m.acked {
-			m.violate("acknowledged entries survive", "Raft extended, §5.3 and §8",
+			m.fail(property.AcknowledgedEntriesSurvive,
 				"Index %d was committed and acknowledged to a client, but %s has applied only "+
 					"up to %d, though the cluster is healthy.", m.acked, name, s.applied)
 		}

@@ -3,6 +3,7 @@ package invariant
 import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/raft"
+	"6.824/raft/internal/property"
 )
 
 // A commitment is a committed entry.
@@ -21,7 +22,7 @@ func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 	}
 	known := len(m.committed) - 1
 	if i := min(n, known); s.log[i].chain != m.committed[i].chain {
-		m.violate("committed entries are the same everywhere", "Raft extended, §5.4.3",
+		m.fail(property.CommittedEntriesAgree,
 			"%s has commit index %d, but at or below index %d its entries differ from those "+
 				"that a leader of term %d has committed. A follower may commit only up to the "+
 				"last entry that the leader's message has shown to match.", s.name, n, i,
@@ -30,8 +31,7 @@ func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 	}
 	counting := leads(t) && (n > known || (s.reports && leads(s.last) && s.last.Term == t.Term))
 	if counting && s.log[n].term != t.Term {
-		m.violate("leaders commit by their own term's entries",
-			"Raft extended, §5.4.2 and Figure 8",
+		m.fail(property.CommitByOwnTerm,
 			"%s, leader of term %d, has moved its commit index to %d, an entry of term %d. Even "+
 				"if a majority has an entry of an earlier term, a server without it can be "+
 				"elected. Such entries are committed together with one of the current term.",
@@ -42,7 +42,7 @@ func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 	}
 	if !leads(t) && !(s.reports && leads(s.last)) {
 		// a leader may commit and be deposed in one batch
-		m.violate("followers commit what a leader has committed", "Raft extended, §5.3",
+		m.fail(property.FollowersCommitAfterLeader,
 			"%s (%s) has commit index %d, but no leader has committed beyond %d.", s.name,
 			contract.Term(t.Role.String()), n, known)
 	}
@@ -54,7 +54,7 @@ func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 		return n < len(o.log)-unwritten && o.log[n].chain == s.log[n].chain
 	}
 	if !m.majority(s, holds) {
-		m.violate("a majority has what is committed", "Raft extended, §5.3",
+		m.fail(property.MajorityHasWhatIsCommitted,
 			"%s, leader of term %d, has committed up to index %d, which only %s have on disk.",
 			s.name, t.Term, n, m.count(s, holds))
 	}
@@ -86,7 +86,7 @@ func (m *Monitor) checkCompleteness(s *server, term int) {
 	for first < min(i, len(s.log)) && s.log[first].chain == m.committed[first].chain {
 		first++
 	}
-	m.violate("Leader Completeness", "Raft extended, Figure 3 and §5.4",
+	m.fail(property.LeaderCompleteness,
 		"%s leads in term %d without the entry at index %d, which a leader of term %d has "+
 			"committed (the commit index is %d, its log ends at %d). A server must refuse its "+
 			"vote to a candidate whose log is less up-to-date, and must keep acknowledged "+

@@ -3,6 +3,7 @@ package invariant
 import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/raft"
+	"6.824/raft/internal/property"
 )
 
 // restore adopts the log that a server has after a start and checks that nothing is missing that
@@ -12,7 +13,7 @@ import (
 // committed entries must be there.
 func (m *Monitor) restore(s *server, t raft.Transition) {
 	if t.Log == nil || t.From != t.SnapshotIndex+1 {
-		m.violate("reports fit together", "",
+		m.fail(property.ReportsFitTogether,
 			"The first report of %s since it was started must have its whole log, from index %d.",
 			s.name, t.SnapshotIndex+1)
 		return
@@ -25,7 +26,7 @@ func (m *Monitor) restore(s *server, t raft.Transition) {
 	m.extend(s, t.Log, false)
 
 	if s.ever && t.SnapshotIndex < s.last.SnapshotIndex {
-		m.violate("what is on disk survives", "Raft extended, §7",
+		m.fail(property.WhatIsOnDiskSurvives,
 			"%s had a snapshot up to index %d and has one up to %d after a restart.", s.name,
 			s.last.SnapshotIndex, t.SnapshotIndex)
 	}
@@ -43,7 +44,7 @@ func (m *Monitor) restore(s *server, t raft.Transition) {
 	for lost < min(last, len(s.log)) && s.log[lost].chain == before[lost].chain {
 		lost++
 	}
-	m.violate("what is on disk survives", "Raft extended, §5.1 and Figure 2",
+	m.fail(property.WhatIsOnDiskSurvives,
 		"%s had an entry at index %d that others may rely on, but after a restart it is gone or "+
 			"different (the log ended at index %d and ends at %d now). "+
 			"Entries must be on disk before they are acknowledged.", s.name, lost, len(before)-1,
@@ -57,7 +58,7 @@ func (m *Monitor) checkTermAndVote(s *server, t raft.Transition) {
 		return
 	}
 	if t.Term < s.last.Term {
-		m.violate("terms never fall", "Raft extended, §5.1 and Figure 2",
+		m.fail(property.TermsNeverFall,
 			"%s was in term %d and is in term %d now.", s.name, s.last.Term, t.Term)
 	}
 	if t.Term == s.last.Term && s.last.VotedFor != -1 && t.VotedFor != s.last.VotedFor {
@@ -66,7 +67,7 @@ func (m *Monitor) checkTermAndVote(s *server, t raft.Transition) {
 		if !s.reports {
 			what = contract.Say("%s It has restarted in between.", what)
 		}
-		m.violate("one vote per term", "Raft extended, §5.2 and Figure 2", "%s", what)
+		m.fail(property.OneVotePerTerm, "%s", what)
 	}
 }
 
@@ -81,7 +82,7 @@ func (m *Monitor) checkMonotonic(s *server, t raft.Transition) {
 		{contract.Term("snapshot's index"), s.last.SnapshotIndex, t.SnapshotIndex},
 	} {
 		if x.now < x.before {
-			m.violate("commit indices never go back", "Raft extended, Figure 2 and §7",
+			m.fail(property.CommitIndicesNeverGoBack,
 				"The %s of %s was %d and is %d now.", x.what, s.name, x.before, x.now)
 		}
 	}

@@ -1,6 +1,9 @@
 package invariant
 
-import "6.824/raft"
+import (
+	"6.824/raft"
+	"6.824/raft/internal/property"
+)
 
 // A tenure is a server's time as the leader of a term.
 type tenure struct {
@@ -18,12 +21,12 @@ func (m *Monitor) checkElection(s *server, incarnation, term int) {
 	case !ok:
 		m.leaders[term] = now
 	case before.server != s:
-		m.violate("Election Safety", "Raft extended, Figure 3 and §5.2",
+		m.fail(property.ElectionSafety,
 			"%s leads in term %d, and so did %s. A leader needs the votes of a majority in its "+
 				"own term, and each server has one vote per term.",
 			s.name, term, before.server.name)
 	case before.incarnation != incarnation:
-		m.violate("Election Safety", "Raft extended, Figure 3 and §5.2",
+		m.fail(property.ElectionSafety,
 			"%s leads in term %d again after a restart. A server starts as a follower and can "+
 				"win only an election of a new term.", s.name, term)
 	}
@@ -45,7 +48,7 @@ func (m *Monitor) checkVotes(s *server, t raft.Transition) {
 		return passed || (known && vote == t.VotedFor)
 	}
 	if t.VotedFor == -1 || !m.majority(s, voted) {
-		m.violate("elected by a majority", "Raft extended, §5.2",
+		m.fail(property.ElectedByMajority,
 			"%s leads in term %d, in which it voted for %d (-1 means no vote), as did at most "+
 				"%s. A vote counts once, and only in the term in which the "+
 				"candidate asked for it.",
@@ -71,7 +74,7 @@ func (m *Monitor) State(name string, incarnation, term int, isLeader bool) {
 		return
 	}
 	if term < s.term {
-		m.violate("terms never fall", "Raft extended, §5.1 and Figure 2",
+		m.fail(property.TermsNeverFall,
 			"GetState of %s returned term %d after it had returned %d. The current term never "+
 				"falls, even over crashes.", name, term, s.term)
 	}

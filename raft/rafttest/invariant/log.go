@@ -1,6 +1,9 @@
 package invariant
 
-import "6.824/raft"
+import (
+	"6.824/raft"
+	"6.824/raft/internal/property"
+)
 
 // checkAppendOnly checks that a leader never overwrites or deletes entries in its log; it only
 // appends new ones (Leader Append-Only: Figure 3, §5.3).
@@ -9,7 +12,7 @@ func (m *Monitor) checkAppendOnly(s *server, t raft.Transition) {
 		return
 	}
 	if t.From <= s.last.LastIndex {
-		m.violate("Leader Append-Only", "Raft extended, Figure 3 and §5.3",
+		m.fail(property.LeaderAppendOnly,
 			"%s, leader of term %d, had entries up to index %d and has rewritten its log from "+
 				"index %d on. A leader may have sent any entry in its log, "+
 				"and others rely on it.",
@@ -30,7 +33,7 @@ func (m *Monitor) follow(s *server, t raft.Transition) {
 		return
 	}
 	if t.From > len(s.log) {
-		m.violate("reports fit together", "",
+		m.fail(property.ReportsFitTogether,
 			"%s reports that its log continues at index %d, but it ended at index %d.", s.name,
 			t.From, len(s.log)-1)
 		return
@@ -62,14 +65,14 @@ func (m *Monitor) checkMatching(s *server, index int, e entry, live bool) {
 	if !known {
 		m.prefixes[at] = e.chain
 		if live && m.leaders[e.term].server != s {
-			m.violate("only a term's leader creates its entries", "Raft extended, §5.3",
+			m.fail(property.OnlyLeaderCreatesEntries,
 				"The first server with an entry of term %d at index %d is %s, which is not the "+
 					"leader of that term.", e.term, index, s.name)
 		}
 		return
 	}
 	if chain != e.chain {
-		m.violate("Log Matching", "Raft extended, Figure 3 and §5.3",
+		m.fail(property.LogMatching,
 			"%s has an entry of term %d at index %d, as another server had, but the two logs "+
 				"differ there or before. A follower must refuse AppendEntries unless its entry "+
 				"at prevLogIndex has prevLogTerm, and must delete conflicting entries.", s.name,
@@ -87,8 +90,7 @@ func (m *Monitor) compact(s *server, t raft.Transition) {
 		return // the server has compacted its own log
 	}
 	if t.Log == nil && t.LastIndex > index {
-		m.violate("a snapshot replaces what conflicts with it",
-			"Raft extended, §7 and Figure 13, 7",
+		m.fail(property.SnapshotReplacesConflicts,
 			"%s has installed a snapshot up to index %d and kept the entries behind it, but it "+
 				"had a different entry at index %d, so these entries may conflict with "+
 				"committed ones.",
@@ -102,12 +104,12 @@ func (m *Monitor) checkSnapshot(s *server, t raft.Transition) bool {
 	index := t.SnapshotIndex
 	switch {
 	case index >= len(m.committed):
-		m.violate("a snapshot is of committed entries", "Raft extended, §7",
+		m.fail(property.SnapshotIsCommitted,
 			"%s has a snapshot up to index %d, but only %d entries are committed.",
 			s.name, index, len(m.committed)-1)
 		return false
 	case t.SnapshotTerm != m.committed[index].term:
-		m.violate("a snapshot is of committed entries", "Raft extended, §7",
+		m.fail(property.SnapshotIsCommitted,
 			"%s has a snapshot that ends with an entry of term %d at index %d, but the "+
 				"committed entry there is of term %d.", s.name, t.SnapshotTerm, index,
 			m.committed[index].term)
@@ -139,14 +141,14 @@ func (m *Monitor) checkReport(s *server, t raft.Transition) {
 		last, lastTerm = s.last.LastIndex, s.last.LastTerm
 	}
 	if t.LastIndex != last || t.LastTerm != lastTerm {
-		m.violate("reports fit together", "",
+		m.fail(property.ReportsFitTogether,
 			"%s reports that its log ends at index %d with term %d, but by its earlier reports "+
 				"it ends at index %d with term %d.",
 			s.name, t.LastIndex, t.LastTerm, last, lastTerm)
 	}
 	if t.Applied > t.CommitIndex || t.CommitIndex > t.LastIndex ||
 		t.SnapshotIndex > t.CommitIndex {
-		m.violate("snapshot ≤ committed ≤ in the log", "Raft extended, Figure 2 and §7",
+		m.fail(property.IndicesAreOrdered,
 			"%s has a snapshot up to index %d, has applied up to %d, and has commit index %d, "+
 				"with a log that ends at %d.", s.name, t.SnapshotIndex, t.Applied, t.CommitIndex,
 			t.LastIndex)

@@ -90,6 +90,6 @@ func (r *Earlier) send(m labrpc.Message, server string) {
 	if reply := r.replies[m.Method]; reply != nil {
 		r.world.Dial(m.From+earlier, server).Go(m.Method, m.Body,
 			reflect.New(reply).Interface(), func(error) {})
-		r.world.Count("old requests")
+		r.world.Count(CountOldRequests)
 	}
 }

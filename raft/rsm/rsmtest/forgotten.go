@@ -19,9 +19,9 @@ func Forgotten(w *sim.World, rounds int, client string, servers []string, write 
 	me := []string{client}
 	copies := labrpc.Bimodal(labrpc.Constant(2*time.Millisecond), labrpc.Constant(between), 0.5)
 	doubled := fault.Schedule{
-		{Kind: "link", For: 4 * time.Millisecond, From: me, To: servers,
+		{Kind: fault.KindLink, For: 4 * time.Millisecond, From: me, To: servers,
 			Link: &labrpc.Conditions{Duplicate: 1, Delay: copies}},
-		{Kind: "link", For: between / 2, From: servers, To: me,
+		{Kind: fault.KindLink, For: between / 2, From: servers, To: me,
 			Link: &labrpc.Conditions{Delay: labrpc.Constant(3 * between)}},
 	}
 	for round := range rounds {
@@ -39,6 +39,6 @@ func Forgotten(w *sim.World, rounds int, client string, servers []string, write 
 // that late draws, and duplicates another share.
 func Late(servers []string, late labrpc.Dist, share, twice float64) fault.Schedule {
 	delay := labrpc.Bimodal(labrpc.Uniform(0, 3*time.Millisecond), late, share)
-	return fault.Schedule{{Kind: "link", From: []string{"client*"}, To: servers,
+	return fault.Schedule{{Kind: fault.KindLink, From: []string{"client*"}, To: servers,
 		Link: &labrpc.Conditions{Duplicate: twice, Delay: delay}}}
 }

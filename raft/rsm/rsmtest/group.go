@@ -159,7 +159,7 @@ func (g *group) elected(among ...int) (leader int) {
 		return i >= 0
 	})
 	if !found {
-		g.Abort("a leader is elected", "Raft extended, §5.2",
+		g.FailAndExit(CheckLeaderIsElected,
 			"None of the servers %v leads within %v.", among, electionBound)
 	}
 	return leader
@@ -181,7 +181,7 @@ func (g *group) agree(lines ...string) {
 		return differs < 0
 	}) {
 		has := g.replica(differs).journal.read()
-		g.Abort("replicas apply the same operations", "Raft extended, §5.4.3",
+		g.FailAndExit(replicasApplySameOperations,
 			"%sServer %d has %q instead of %q.", contract.Difference(has, lines), differs, has,
 			lines)
 	}
@@ -211,7 +211,7 @@ func (c *client) submit(o op) (result int, err error) {
 		return err
 	})
 	if err == nil {
-		c.g.Count("operations")
+		c.g.Count(sim.CountOperations)
 	}
 	return result, err
 }
@@ -220,8 +220,7 @@ func (c *client) submit(o op) (result int, err error) {
 func (c *client) write(line string) int {
 	n, err := c.submit(op{Line: line})
 	if err != nil {
-		c.g.Abort("a session in use is kept", "Ongaro's dissertation, §6.3",
-			"The operation %q is refused: %v.", line, err)
+		c.g.FailAndExit(CheckSessionInUseIsKept, "The operation %q is refused: %v.", line, err)
 	}
 	return n
 }
@@ -236,6 +235,6 @@ func (c *client) until(ask func(context.Context, *replica) error) error {
 			return err
 		}
 	}
-	c.g.Abort("liveness", "", "No answer within %v.", answerBound)
+	c.g.FailAndExit(sim.CheckLiveness, "No answer within %v.", answerBound)
 	return nil
 }

@@ -48,7 +48,6 @@ func (m machineTest) suite() *labtest.Suite {
 	// Two runs of a seed may differ in the bytes of their snapshots.
 	suite := labtest.NewSuite("machine", []labtest.Ability{labtest.Machines}, labtest.Strict(),
 		labtest.MayDiffer())
-	suite.Kinds = sim.Kinds{contract.Setup: {machinecheck.PureDraw}}
 	suite.Add(labtest.Scenario{
 		Name: "TestAlone", Doc: "reads, snapshots, chance and the clock change no answer",
 		Seeds: 5, Run: m.alone, Limit: machinecheck.MaxTime + time.Hour,
@@ -73,5 +72,5 @@ func reportMistake(w *sim.World, m *machinecheck.Mistake) {
 	if len(m.Calls) > 0 {
 		what = contract.Say("%s\nThese calls show it:\n  %s", what, strings.Join(m.Calls, "\n  "))
 	}
-	w.Breach(sim.Breach{Check: m.Check, What: what})
+	w.FailWith(m.Check, sim.Breach{What: what})
 }

@@ -43,7 +43,7 @@ func (m machineTest) replicated(w *sim.World) {
 	c.servers.Start()
 	w.OnRecovery(c.checkProgress)
 	w.OnLoad(c.startClients)
-	w.AtLeastInTen("operations", 300)
+	w.AtLeastInTen(sim.CountOperations, 300)
 	w.AtLeastOverall(restoredWhileRunning, 1)
 
 	stopClients := c.startClients()
@@ -73,7 +73,8 @@ func (c *machineCluster) leaveFollowerBehind() {
 	leader := c.servers.Leader(patienceAfterFaults)
 	follower := c.servers.Names()[(leader+1)%3]
 	c.w.Inject(fault.Schedule{
-		{At: 500 * time.Millisecond, For: time.Second, Kind: "isolate", Nodes: []string{follower}},
+		{At: 500 * time.Millisecond, For: time.Second, Kind: fault.KindIsolate,
+			Nodes: []string{follower}},
 	})
 	c.w.Sleep(2 * time.Second)
 }
@@ -106,7 +107,7 @@ func (c *machineCluster) newClient() sim.Client {
 		}
 		done := c.history.Invoke(number, request)
 		reply, err := send(clerk.WithRetryUntilRepaired(context.Background()), request)
-		c.w.Require(err == nil, "liveness", "", "%s has failed: %v", request.Call, err)
+		c.w.Assert(err == nil, sim.CheckLiveness, "%s has failed: %v", request.Call, err)
 		done(reply)
 		c.referee.CheckReply(name, request, reply)
 	}
@@ -115,7 +116,7 @@ func (c *machineCluster) newClient() sim.Client {
 
 func (c *machineCluster) await(clients *sim.Workload) {
 	ended := c.w.Eventually(patienceAfterFaults, clients.Ended)
-	c.w.Require(ended, "liveness", "", "%v after the faults, these clients have no answer: %v",
+	c.w.Assert(ended, sim.CheckLiveness, "%v after the faults, these clients have no answer: %v",
 		patienceAfterFaults, clients.Running())
 }
 
@@ -128,7 +129,7 @@ func (c *machineCluster) checkProgress() {
 	c.await(last)
 	noneBehind := func() bool { return c.referee.Behind() == nil }
 	caughtUp := c.w.Eventually(patienceAfterFaults, noneBehind)
-	c.w.Require(caughtUp, "liveness", "", "%v after the faults, these replicas are behind: %v",
+	c.w.Assert(caughtUp, sim.CheckLiveness, "%v after the faults, these replicas are behind: %v",
 		patienceAfterFaults, c.referee.Behind())
 	c.referee.CompareReplicas()
 }

@@ -49,10 +49,10 @@ func (m *Markers) Leftover(patience time.Duration) (server string, shard int) {
 	}
 	w := m.World
 	if !m.deletes() {
-		w.Count("leftovers: can't tell")
+		w.Count(countLeftoversCannotTell)
 		return "", 0
 	}
-	w.Count("leftovers looked for")
+	w.Count(countLeftoversLookedFor)
 	for end, pause := w.Now()+patience, settling; ; pause *= 2 {
 		fresh := m.refresh(false)
 		last := w.Now() >= end

@@ -74,11 +74,11 @@ const MixSpan = 5 * time.Second
 func (m *Mix) Run() {
 	w := m.World
 	m.rand, m.users, m.keys = w.Rand("mix"), sim.NewWorkload(w), m.Keys
-	w.AtLeastInTen("clients at a leader that is cut off", 10)
-	w.AtLeastInTen("stragglers", 5)
-	w.AtLeastInTen("lagging servers", 5)
-	w.AtLeastInTen("struck at a rare message", 10)
-	w.AtLeastInTen("old requests", 30)
+	w.AtLeastInTen(countClientsAtLeaderThatIsCutOff, 10)
+	w.AtLeastInTen(countStragglers, 5)
+	w.AtLeastInTen(countLaggingServers, 5)
+	w.AtLeastInTen(hunt.CountRareStrikes, 10)
+	w.AtLeastInTen(CountOldRequests, 30)
 	if w.Seed()%4 != 0 { // code that can't cope with old requests still gets the rest of some runs
 		m.replayer = NewReplayer(w, m.Groups...)
 		m.users.Go("replayer", m.replay)
@@ -174,7 +174,7 @@ func (m *Mix) sides(chosen []int) (those, others []string) {
 func (m *Mix) disturb(kind string, from, to []string, delay, end time.Duration) {
 	delay += time.Microsecond
 	if long := end - m.World.Now() - delay; long > 0 {
-		m.World.Count("faults")
+		m.World.Count(countFaults)
 		m.World.Inject(fault.Schedule{{At: delay, For: long, Kind: kind, From: from, To: to}})
 	}
 }
@@ -187,8 +187,8 @@ func (m *Mix) cutOff(servers []int, deaf, mute, end time.Duration) {
 	for i, g := range m.Groups {
 		one := g.Names(servers[i])
 		peers := g.Names(g.Others(servers[i])...)
-		m.disturb("cut", peers, one, deaf, end)
-		m.disturb("cut", one, peers, mute, heard)
+		m.disturb(fault.KindCut, peers, one, deaf, end)
+		m.disturb(fault.KindCut, one, peers, mute, heard)
 	}
 }
 
@@ -260,9 +260,9 @@ func (m *Mix) arrivals() {
 		if n%2 == 0 {
 			write = m.rand.IntN(5) == 0
 			unreachable = others
-			w.Count("clients at a leader that is cut off")
+			w.Count(countClientsAtLeaderThatIsCutOff)
 		}
-		m.disturb("cut", []string{user.Name}, unreachable, 0, end)
+		m.disturb(fault.KindCut, []string{user.Name}, unreachable, 0, end)
 		w.Sleep(time.Millisecond)
 		m.users.Go(user.Name, func(*sim.Actor) { m.request(user, write, key) })
 		w.Sleep(min(m.between(long/24, long/6), end-w.Now()))
@@ -285,14 +285,15 @@ func (m *Mix) straggler() {
 		begin := w.Now() + before + time.Millisecond
 		switch m.rand.IntN(4) {
 		case 0:
-			m.disturb("hold", me, leaders, before, end)
+			m.disturb(fault.KindHold, me, leaders, before, end)
 		case 1:
-			m.disturb("hold", leaders, me, before, end)
+			m.disturb(fault.KindHold, leaders, me, before, end)
 		default:
-			m.disturb("hold", leaders, me, before, end)
-			m.disturb("cut", leaders, me, end-w.Now()-time.Millisecond, end+time.Millisecond)
+			m.disturb(fault.KindHold, leaders, me, before, end)
+			m.disturb(fault.KindCut, leaders, me, end-w.Now()-time.Millisecond,
+				end+time.Millisecond)
 		}
-		w.Count("stragglers")
+		w.Count(countStragglers)
 		m.users.Go(user.Name, func(a *sim.Actor) {
 			m.request(user, true, key)
 			a.Sleep(max(0, begin-a.Now()))
@@ -326,7 +327,7 @@ func (m *Mix) lagging() {
 		for i, leader := range m.leaders() {
 			others := m.Groups[i].Others(leader)
 			followers = append(followers, others[(first+turn)%len(others)])
-			w.Count("lagging servers")
+			w.Count(countLaggingServers)
 		}
 		long := m.between(m.Election/2, 3*m.Election/2)
 		m.cutOff(followers, 0, 0, w.Now()+long)

@@ -6,18 +6,24 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm"
 )
+
+var refusedHasNoEffect = checks.Add(sim.Check{
+	Name: "a refused operation is not executed",
+	Kind: contract.Safety,
+})
 
 // refusals overloads a slow service whose leaders crash. Its clients give up attempts quickly and
 // repeat them, and they believe [rsm.Refused].
 func refusals(w *sim.World) {
 	const clients, crashes = 5, 3
 	const applying = 30 * time.Millisecond
-	w.AtLeast("operations", 5)
-	w.AtLeast("refusals", 5)
-	w.AtLeastInTen("repeated attempts", 100)
+	w.AtLeast(sim.CountOperations, 5)
+	w.AtLeast(countRefusals, 5)
+	w.AtLeastInTen(countRepeatedAttempts, 100)
 	g := newGroup(w, func(c *rsm.Config) { c.MaxInFlight, c.MaxRaftState = 2, 1000 })
 	end := g.Now() + 7*time.Second
 	writers := make([]*impatientClient, clients)
@@ -64,7 +70,7 @@ func (c *impatientClient) write(a *sim.Actor) {
 	request := rsm.Request{Session: c.session, Seq: c.seq}
 	line := fmt.Sprint(request)
 	r := a.Rand(a.Name())
-	for giveUp := a.Now() + answerBound; a.Now() < giveUp; c.g.Count("repeated attempts") {
+	for giveUp := a.Now() + answerBound; a.Now() < giveUp; c.g.Count(countRepeatedAttempts) {
 		a.Sleep(sim.LogUniform(r, time.Millisecond, 200*time.Millisecond))
 		patience := sim.LogUniform(r, time.Millisecond, 200*time.Millisecond)
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -73,11 +79,11 @@ func (c *impatientClient) write(a *sim.Actor) {
 		a.Yield()
 		switch {
 		case err == nil:
-			c.g.Count("operations")
+			c.g.Count(sim.CountOperations)
 			c.answered = append(c.answered, line)
 			return
 		case rsm.Refused(err):
-			c.g.Count("refusals")
+			c.g.Count(countRefusals)
 			c.refused = append(c.refused, line)
 			return
 		}
@@ -99,13 +105,13 @@ func (c *impatientClient) leader() (server *replica) {
 func (c *impatientClient) check(lines []string) {
 	for _, line := range c.refused {
 		if slices.Contains(lines, line) {
-			c.g.Abort("a refused operation is not executed", "",
+			c.g.FailAndExit(refusedHasNoEffect,
 				"The request %s was refused, and it was executed.", line)
 		}
 	}
 	for _, line := range c.answered {
 		if !slices.Contains(lines, line) {
-			c.g.Abort("a write happens once", "Ongaro's dissertation, §6.3",
+			c.g.FailAndExit(CheckWriteHappensOnce.Citing("Ongaro's dissertation, §6.3"),
 				"The request %s was answered, and it was not executed.", line)
 		}
 	}

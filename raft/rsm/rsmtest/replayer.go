@@ -149,7 +149,7 @@ func (p *Replayer) send(q request) {
 	for _, server := range q.group.Servers {
 		p.w.Dial(q.From+earlier, server).Go(q.Method, args, reflect.New(reply).Interface(),
 			func(error) {})
-		p.w.Count("old requests")
+		p.w.Count(CountOldRequests)
 	}
 }
 

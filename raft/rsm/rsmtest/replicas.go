@@ -140,7 +140,7 @@ func (rs *Replicas) Leader(within time.Duration) (leader int) {
 		leader, _, found = rs.LeaderNow()
 		return found
 	}) {
-		rs.World.Abort("a leader is elected", "Raft extended, §5.2",
+		rs.World.FailAndExit(CheckLeaderIsElected,
 			"No server has become leader within %v. "+
 				"(The suite calls GetState on the receivers of Peer.Serve.)", within)
 	}
@@ -219,11 +219,11 @@ const largest = 8
 
 // CheckSizes checks that snapshots keep the servers' Raft state small, or that there are none if
 // limit, the maxraftstate, is -1.
-func (rs *Replicas) CheckSizes(limit int) { rs.checkSizes(rs.World.Violate, limit, largest) }
+func (rs *Replicas) CheckSizes(limit int) { rs.checkSizes(rs.World.Fail, limit, largest) }
 
 // CheckSizesBeyond is CheckSizes at a point where the course's test does not look.
 func (rs *Replicas) CheckSizesBeyond(limit int) {
-	rs.checkSizes(rs.World.ViolateBeyond, limit, largest)
+	rs.checkSizes(rs.World.FailBeyond, limit, largest)
 }
 
 // CheckSizesOfYear is CheckSizes with the bound of the implementation's year.
@@ -232,14 +232,14 @@ func (rs *Replicas) CheckSizesOfYear(suite *labtest.Suite, limit int) {
 	if (suite.Before(2020) || suite.Has(adapt.ShortLogs)) && suite.OnlyCourse(rs.World) {
 		times = 2
 	}
-	rs.checkSizes(rs.World.Violate, limit, times)
+	rs.checkSizes(rs.World.Fail, limit, times)
 }
 
-func (rs *Replicas) checkSizes(violate func(check, paper, format string, args ...any), limit,
+func (rs *Replicas) checkSizes(violate func(check sim.Check, format string, args ...any), limit,
 	times int) {
 	if limit < 0 {
 		if size := slices.Max(rs.SnapshotSizes()); size > 0 {
-			violate("no snapshots when there should be none", "",
+			violate(CheckNoUnwantedSnapshots,
 				"maxraftstate is -1, but there is a snapshot of %d bytes.", size)
 		}
 		return
@@ -249,7 +249,7 @@ func (rs *Replicas) checkSizes(violate func(check, paper, format string, args ..
 	}
 	for i, size := range rs.StateSizes() {
 		if size > times*limit {
-			violate("snapshots keep the Raft state small", "Raft extended, §7",
+			violate(CheckRaftStateStaysSmall,
 				"The Raft state of %s has %d bytes, more than %d times maxraftstate, which is %d.",
 				rs.Servers[i], size, times, limit)
 		}

@@ -12,6 +12,7 @@ import (
 	"6.824/raft"
 	"6.824/raft/internal/limits"
 	"6.824/raft/rsm"
+	"6.824/raft/rsm/rsmtest/internal/machinecheck"
 )
 
 // Server is a server of a service. It registers its RPC handlers, and those of its Raft, with
@@ -78,14 +79,15 @@ func (p Peer) Gate() { p.Process.GateOf("service") }
 // sets the machine back for a moment: see [rsm.Config.RestoreMerged]. [TestMachine] checks more.
 func (p Peer) CheckCapture(c *rsm.Config) {
 	c.RestoreMerged = func() {
-		p.replicas.World.ViolateBeyond("Restore replaces the state", "Raft extended, §7",
+		p.replicas.World.FailBeyond(machinecheck.RestoreReplaces,
 			"Restore at %s keeps a part of the state that the machine had before, such as the "+
 				"keys of a map. It must begin with an empty state.", p.Process.Name())
 	}
 	c.CaptureChanged = func(index int) {
-		p.replicas.World.ViolateBeyond("a captured state does not change", "Raft extended, §7",
+		p.replicas.World.FailBeyond(machinecheck.StableCapture,
 			"%s has captured its state for a snapshot, and applying entry %d has changed what "+
-				"was captured. Apply goes on while a snapshot is encoded.", p.Process.Name(), index)
+				"was captured. Apply goes on while a snapshot is encoded.", p.Process.Name(),
+			index)
 	}
 }
 

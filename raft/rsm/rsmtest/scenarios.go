@@ -16,35 +16,74 @@ import (
 	"6.824/raft/rsm"
 )
 
+var (
+	killEndsAllWaitingCalls = checks.Add(sim.Check{
+		Name: "Kill ends all waiting calls",
+		Kind: contract.Liveness,
+	})
+	noCallsAfterKill = checks.Add(sim.Check{
+		Name: "a killed server's service is not called",
+		Kind: contract.Safety,
+	})
+	serverStopsWithRaft = checks.Add(sim.Check{
+		Name: "a server stops with its Raft",
+		Kind: contract.Liveness,
+	})
+	snapshotThatIsDueIsTaken = checks.Add(sim.Check{
+		Name:  "a snapshot that is due is taken",
+		Kind:  contract.Space,
+		Paper: "Raft extended, §7",
+	})
+	confirmedReadIsAnswered = checks.Add(sim.Check{
+		Name: "a read that was confirmed is answered",
+		Kind: contract.Liveness,
+	})
+	snapshotUpdatesService = checks.Add(sim.Check{
+		Name:  "a snapshot brings a slow service up to date",
+		Kind:  contract.Liveness,
+		Paper: "Raft extended, §7",
+	})
+	oldestSessionIsDropped = checks.Add(sim.Check{
+		Name:     "the session that was used least recently is dropped",
+		Kind:     contract.Safety,
+		Paper:    "Ongaro's dissertation, §6.3",
+		Scripted: true,
+	})
+)
+
 // Suite returns the suite of package rsm itself. It covers slow state machines, which the services
 // don't have.
 func Suite() *labtest.Suite {
-	s := &labtest.Suite{Name: "raft/rsm", Kinds: kinds, Scenarios: []labtest.Scenario{
+	s := &labtest.Suite{Name: "raft/rsm", Kinds: checks.Kinds(), Scenarios: []labtest.Scenario{
 		{
 			Name: "TestSlowApply", Paper: "Raft extended, §5.2", Run: slowApply,
-			Doc: "a server whose service takes seconds to apply an operation still votes, follows and " +
-				"leads",
+			Doc: "a server whose service takes seconds to apply an operation still votes, " +
+				"follows and leads",
 		}, {
 			Name: "TestCrashInApply", Run: crashInApply,
-			Doc: "a server is killed while its service applies an operation: all waiting calls return " +
-				"at once",
+			Doc: "a server is killed while its service applies an operation: all waiting " +
+				"calls return at once",
 		}, {
 			Name: "TestCrashWhilePaused", Run: crashWhilePaused,
-			Doc: "a server crashes while it is paused before an operation: its service never applies it",
+			Doc: "a server crashes while it is paused before an operation: its service never " +
+				"applies it",
 		}, {
 			Name: "TestDiskFailsInApply", Run: diskFailsInApply,
-			Doc: "a server's Raft fails while its service is busy: all waiting calls return at once",
+			Doc: "a server's Raft fails while its service is busy: all waiting calls return " +
+				"at once",
 		}, {
 			Name: "TestSnapshotFallsDue", Paper: "Raft extended, §7", Run: snapshotFallsDue,
-			Doc: "a snapshot that falls due while another is being saved is taken next, even if no " +
-				"operation follows",
+			Doc: "a snapshot that falls due while another is being saved is taken next, even " +
+				"if no operation follows",
 		}, {
 			Name: "TestSnapshotOvertakes", Paper: "Raft extended, §7", Run: snapshotOvertakes,
-			Doc: "a service that is far behind continues from a snapshot, and waiting reads are answered",
+			Doc: "a service that is far behind continues from a snapshot, and waiting reads " +
+				"are answered",
 		}, {
 			Name: "TestReadAfterRestart", Paper: "Ongaro's dissertation, §6.4",
 			Run: readAfterRestart,
-			Doc: "a read at a server that is still replaying its log waits for what was committed before",
+			Doc: "a read at a server that is still replaying its log waits for what was " +
+				"committed before",
 		}, {
 			Name: "TestSessionOrderRestored", Paper: "Ongaro's dissertation, §6.3",
 			Run: sessionOrderRestored,
@@ -119,7 +158,7 @@ func crashInApply(w *sim.World) {
 	g.Crash(leader)
 	g.Sleep(50 * time.Millisecond)
 	if n := told(); n != 3 {
-		g.Abort("Kill ends all waiting calls", "", "%d of 3 have returned.", n)
+		g.FailAndExit(killEndsAllWaitingCalls, "%d of 3 have returned.", n)
 	}
 }
 
@@ -133,9 +172,7 @@ func crashWhilePaused(w *sim.World) {
 	g.Crash(leader)
 	g.Sleep(time.Second)
 	if late := r.journal.calledLate(); late > 0 {
-		g.Abort("a killed server's service is not called", "",
-			"Apply was called %d times after Kill.",
-			late)
+		g.FailAndExit(noCallsAfterKill, "Apply was called %d times after Kill.", late)
 	}
 }
 
@@ -147,10 +184,10 @@ func diskFailsInApply(w *sim.World) {
 	g.Go("writer", func(*sim.Actor) { r.Propose(context.Background(), op{Line: "c"}) })
 	g.Sleep(50 * time.Millisecond)
 	if n := told(); n != 3 {
-		g.Abort("a server stops with its Raft", "", "%d of 3 waiting calls have returned.", n)
+		g.FailAndExit(serverStopsWithRaft, "%d of 3 waiting calls have returned.", n)
 	}
 	if err := r.Err(); err == nil || err != r.Raft().Err() {
-		g.Abort("a server stops with its Raft", "",
+		g.FailAndExit(serverStopsWithRaft,
 			"The server's error is %v, that of its Raft is %v.", err, r.Raft().Err())
 	}
 }
@@ -165,11 +202,11 @@ func snapshotFallsDue(w *sim.World) {
 	c.write(strings.Repeat("x", size))
 	g.Sleep(time.Duration(w.Rand("scenario").IntN(30)) * time.Millisecond)
 	if _, err := c.submit(op{Empty: true}); err != nil {
-		g.Abort("a session in use is kept", "", "%v", err)
+		g.FailAndExit(CheckSessionInUseIsKept, "%v", err)
 	}
 	g.Sleep(time.Second)
 	if stored := g.Stored(); stored >= size {
-		g.Abort("a snapshot that is due is taken", "Raft extended, §7",
+		g.FailAndExit(snapshotThatIsDueIsTaken,
 			"A second after the store was emptied, the disks hold %d bytes, of which %v are logs.",
 			stored, g.StateSizes())
 	}
@@ -194,12 +231,13 @@ func snapshotOvertakes(w *sim.World) {
 		lines := 0
 		if err := r.Read(context.Background(),
 			func() { lines = len(r.journal.read()) }); err != nil {
-			g.Abort("a read that was confirmed is answered", "", "%v", err)
+			g.FailAndExit(confirmedReadIsAnswered, "%v", err)
 		}
 		seen <- lines
 	})
 	g.Sleep(50 * time.Millisecond)
-	isolated := fault.Fault{Kind: "isolate", For: 2 * time.Second, Nodes: []string{g.Servers[old]}}
+	isolated := fault.Fault{Kind: fault.KindIsolate, For: 2 * time.Second,
+		Nodes: []string{g.Servers[old]}}
 	g.Inject(fault.Schedule{isolated})
 	leader := g.elected(g.Others(old)...)
 	for i := range many {
@@ -209,12 +247,10 @@ func snapshotOvertakes(w *sim.World) {
 	select {
 	case lines := <-seen:
 		if lines <= many {
-			g.Abort("a read sees all that was answered before", "Ongaro's dissertation, §6.4",
-				"It sees %d lines.", lines)
+			g.FailAndExit(readSeesEarlierWrites, "It sees %d lines.", lines)
 		}
 	default:
-		g.Abort("a snapshot brings a slow service up to date", "Raft extended, §7",
-			"A read still waits after 4 s.")
+		g.FailAndExit(snapshotUpdatesService, "A read still waits after 4 s.")
 	}
 	r.journal.take(0, 0)
 	g.agree(g.replica(leader).journal.read()...)
@@ -237,8 +273,7 @@ func readAfterRestart(w *sim.World) {
 		return r.Read(ctx, func() { seen = len(r.journal.read()) })
 	})
 	if seen != many {
-		g.Abort("a read sees all that was answered before", "Ongaro's dissertation, §6.4",
-			"It sees %d of %d operations.", seen, many)
+		g.FailAndExit(readSeesEarlierWrites, "It sees %d of %d operations.", seen, many)
 	}
 }
 
@@ -263,19 +298,7 @@ func sessionOrderRestored(w *sim.World) {
 		}
 	}
 	if len(lines) != 2*len(clients)-1 {
-		g.Abort("the session that was used least recently is dropped",
-			"Ongaro's dissertation, §6.3",
-			"The lines are %q.", lines)
+		g.FailAndExit(oldestSessionIsDropped, "The lines are %q.", lines)
 	}
 	g.agree(lines...)
-}
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Scripted: {"the session that was used least recently is dropped"},
-	contract.Liveness: {"Kill ends all waiting calls", "a server stops with its Raft",
-		"a leader is elected", "a read that was confirmed is answered",
-		"a snapshot brings a slow service up to date"},
-	contract.Space: {"snapshots keep the Raft state small",
-		"no snapshots when there should be none", "a snapshot that is due is taken"},
 }

@@ -13,7 +13,7 @@ import (
 // stalledJournal runs [Stalls] on package rsm itself.
 func stalledJournal(w *sim.World, maxRaftState int) {
 	const clients = 4
-	w.AtLeastInTen("operations", 200)
+	w.AtLeastInTen(sim.CountOperations, 200)
 	g := newGroup(w, func(c *rsm.Config) { c.MaxRaftState = maxRaftState })
 	verifier := &client{g: g}
 	Stalls{
@@ -21,8 +21,8 @@ func stalledJournal(w *sim.World, maxRaftState int) {
 		Client: func(int, *rand.Rand) func(*sim.Actor) { return (&client{g: g}).writeAndRead },
 	}.Run(w)
 	lines := g.replica(g.elected()).journal.read()
-	if written := g.Counter("operations"); int64(len(lines)) != written {
-		g.Abort("replicas apply the same operations", "Raft extended, §8",
+	if written := g.Counter(sim.CountOperations); int64(len(lines)) != written {
+		g.FailAndExit(replicasApplySameOperations,
 			"Clients wrote %d lines, and the leader has %q.", written, lines)
 	}
 	g.agree(lines...)
@@ -45,13 +45,13 @@ func (c *client) writeAndRead(a *sim.Actor) {
 		n, err = r.Submit(ctx, rsm.Request{Session: c.session, Seq: c.seq}, op{Line: line})
 		return err
 	})
-	c.g.Count("operations")
+	c.g.Count(sim.CountOperations)
 	var lines []string
 	c.anywhere(a, func(r *replica) error {
 		return r.Read(ctx, func() { lines = r.journal.read() })
 	})
 	if n < 1 || n > len(lines) || lines[n-1] != line {
-		c.g.Abort("a read sees all that was answered before", "Ongaro's dissertation, §6.4",
+		c.g.FailAndExit(readSeesEarlierWrites,
 			"%q became line %d, and a read sees %q.", line, n, lines)
 	}
 }

@@ -66,7 +66,7 @@ func (ws *Writes) Begin(key, text string) (done func(Answer)) {
 func (ws *Writes) Check(w *sim.World, client, key, value string) {
 	text, by, known := ws.twice(key, value)
 	if !known {
-		w.Count("executed once: can't tell")
+		w.Count(countExecutedOnceCannotTell)
 	}
 	if text == "" {
 		return
@@ -85,8 +85,7 @@ func (ws *Writes) Check(w *sim.World, client, key, value string) {
 		what = contract.Say("%s The write was answered by %v.", what, by)
 	}
 	w.Blame(text)
-	w.Breach(sim.Breach{Check: "a write happens once", Paper: "Ongaro's dissertation, §6.3",
-		Server: by.Server, Method: by.Method, What: what})
+	w.FailWith(CheckWriteHappensOnce, sim.Breach{Server: by.Server, Method: by.Method, What: what})
 }
 
 // twice returns a text that a value has too often, "" if there is none, and the answer to its

@@ -5,5 +5,5 @@ package checks
 // middle of the run.
 const Linearizability = "linearizability"
 
-// UsesWorld fails when a run calls a method of the Go test, which all seeds share.
-const UsesWorld = "a run reports to its World"
+// TraceWritten is the check that fails when the trace of a run can't be written.
+const TraceWritten = "trace"

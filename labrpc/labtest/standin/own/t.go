@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -26,7 +27,7 @@ type T struct {
 }
 
 // failed is the check that a failed test violates.
-const failed = "the test passes"
+var failed = sim.NewCheckSet().Add(sim.Check{Name: "the test passes", Kind: contract.Safety})
 
 // fail ends the run with a text and the lines of the tests that led here.
 func (t *T) fail(text string) { fail(t.world, text) }
@@ -38,7 +39,7 @@ func fail(w *sim.World, text string) {
 			text += "\nat " + line
 		}
 	}
-	w.Violate(failed, "", "%s", text)
+	w.Fail(failed, "%s", text)
 }
 
 // Fatalf replaces that of package log, and ends the run instead of the process.

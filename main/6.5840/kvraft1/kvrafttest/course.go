@@ -12,6 +12,8 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+	"6.824/raft/rsm/rsmtest"
 	replicas "6.824/raft/rsm/rsmtest"
 )
 
@@ -124,15 +126,15 @@ func (m mix) run(s *Store) {
 		}
 	}
 	enough := int64(10 * m.clients)
-	s.AtLeast("operations", enough)
+	s.AtLeast(sim.CountOperations, enough)
 	if m.unreliable {
-		s.AtLeast("dropped", 5)
+		s.AtLeast(trace.KindDropped, 5)
 	}
 	if m.crash {
-		s.AtLeast("crash", int64(rounds*len(s.Servers)))
+		s.AtLeast(trace.KindCrash, int64(rounds*len(s.Servers)))
 	}
 	// Tiny limits let few operations through, so our own store may need further rounds.
-	needsMore := func() bool { return !s.suite.Foreign && s.Counter("operations") < enough }
+	needsMore := func() bool { return !s.suite.Foreign && s.Counter(sim.CountOperations) < enough }
 	for round := 0; round < rounds || (round < 2*rounds && needsMore()); round++ {
 		// The course's clients also meet the election. But if many pile up on one key meanwhile,
 		// linearizability takes too long to decide.
@@ -208,7 +210,7 @@ func speed(s *Store) {
 		k.Get("x")
 	})
 	if took > most && !(s.asCourse() && labtest.BadLuck(s.Clients.World)) {
-		s.Violate("operations are fast", "the course's TestSpeed",
+		s.Fail(rsmtest.CheckOperationsAreFast,
 			"A put took %v on average, more than %v. Does the leader wait for its next heartbeat?",
 			took, most.Truncate(time.Millisecond))
 	}
@@ -245,7 +247,7 @@ func onePartition(s *Store) {
 	read := s.Go(get.Name, func(*sim.Actor) { get.Get("1") })
 	s.Sleep(time.Second)
 	if wrote() || read() {
-		s.Violate("nothing is completed in a minority", "Raft extended, §5.2",
+		s.Fail(rsmtest.CheckMinorityCompletesNothing,
 			"Two of five servers, cut off from the others, have answered: put %v, get %v.",
 			wrote(), read())
 	}
@@ -257,7 +259,7 @@ func onePartition(s *Store) {
 	healed := s.Now()
 	if !bound.Met(s.suite, s.Clients.World, 4*time.Second, wrote) ||
 		!s.Eventually(versiontest.Patience, func() bool { return wrote() && read() }) {
-		s.Violate("waiting operations are completed when the network heals", "Raft extended, §8",
+		s.Fail(rsmtest.CheckCompletesAfterHealing,
 			"%v after the partition ended, some have no answer: put %v, get %v.",
 			(s.Now() - healed).Round(time.Second), wrote(), read())
 	}
@@ -267,7 +269,7 @@ func onePartition(s *Store) {
 
 func snapshotRPC(s *Store) {
 	const away, when = 2, "two of three servers are connected"
-	s.AtLeast("operations", 60)
+	s.AtLeast(sim.CountOperations, 60)
 	k := s.Client()
 	s.Expect(versiontest.Patience, healthy, func() { k.Put("a", k.Value(), 0) })
 	s.part(0, away)
@@ -309,11 +311,11 @@ func snapshotSize(s *Store) {
 	})
 	s.CheckSizes(s.limit)
 	if size := slices.Max(s.SnapshotSizes()); size > most || size == 0 {
-		violate := s.Violate
+		violate := s.Fail
 		if size == 0 {
-			violate = s.ViolateBeyond
+			violate = s.FailBeyond
 		}
-		violate("snapshots are no larger than the state", "Raft extended, §7",
+		violate(rsmtest.CheckSnapshotsAreSmall,
 			"There is one key. After 800 small operations, a snapshot has %d bytes instead of "+
 				"1 to %d.",
 			size, most)

@@ -5,6 +5,8 @@ import (
 
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	replicas "6.824/raft/rsm/rsmtest"
 )
 
@@ -40,13 +42,14 @@ func further() []scenario {
 
 func lastCommands(s *Store) {
 	const rounds = 4
-	s.AtLeastInTen("maybe", 10)
-	s.AtLeast("operations", 50)
+	s.AtLeastInTen(versiontest.CountMaybe, 10)
+	s.AtLeast(sim.CountOperations, 50)
 	l := s.Load(versiontest.Load{Clients: 4, Keys: 8, Reads: 0.2})
 	for range rounds {
 		leader := s.elected()
-		s.Inject(fault.Schedule{{Kind: "cut", For: 1500 * time.Millisecond, From: []string{"kv*"},
-			To: s.Names(leader)}})
+		s.Inject(fault.Schedule{{Kind: fault.KindCut, For: 1500 * time.Millisecond,
+			From: []string{"kv*"},
+			To:   s.Names(leader)}})
 		s.Sleep(time.Duration(20+s.rand.IntN(40)) * time.Millisecond)
 		s.part(1400*time.Millisecond, leader)
 		s.Sleep(2 * time.Second)
@@ -57,7 +60,7 @@ func lastCommands(s *Store) {
 // readAtDeposedLeader has some clients that reach only the old leader, and read there, while
 // others write at its successor.
 func readAtDeposedLeader(s *Store) {
-	s.AtLeast("operations", 100)
+	s.AtLeast(sim.CountOperations, 100)
 	for range 4 {
 		old := s.elected()
 		others := []int{(old + 1) % 3, (old + 2) % 3}
@@ -75,13 +78,13 @@ func readAtDeposedLeader(s *Store) {
 }
 
 func beforeAnswer(s *Store) {
-	s.AtLeast("operations", 50)
-	s.AtLeast("crash", 5)
+	s.AtLeast(sim.CountOperations, 50)
+	s.AtLeast(trace.KindCrash, 5)
 	l := s.Load(versiontest.Load{Clients: 4, Keys: 2, Reads: 0.2})
 	for range 5 {
 		leader := s.elected()
 		// The leader executes requests, but clients don't hear from it any more. Then it crashes.
-		s.Inject(fault.Schedule{{Kind: "cut", For: 500 * time.Millisecond,
+		s.Inject(fault.Schedule{{Kind: fault.KindCut, For: 500 * time.Millisecond,
 			From: s.Names(leader), To: []string{"client*"}}})
 		s.Sleep(time.Duration(2+s.rand.IntN(30)) * time.Millisecond)
 		s.Crash(leader)
@@ -92,8 +95,8 @@ func beforeAnswer(s *Store) {
 }
 
 func powerFailures(s *Store) {
-	s.AtLeast("operations", 50)
-	s.AtLeast("crash", 15)
+	s.AtLeast(sim.CountOperations, 50)
+	s.AtLeast(trace.KindCrash, 15)
 	l := s.Load(versiontest.Load{Clients: 4, Reads: 0.2})
 	for range 6 {
 		s.elected()
@@ -106,14 +109,14 @@ func powerFailures(s *Store) {
 }
 
 func swarm(s *Store) {
-	s.AtLeastInTen("operations", 200)
-	s.AtLeastInTen("faults", 10)
+	s.AtLeastInTen(sim.CountOperations, 200)
+	s.AtLeastInTen(countFaults, 10)
 	r := s.Rand("swarm")
 	l := s.Load(versiontest.Load{Clients: 1 + r.IntN(3), Keys: 1 + r.IntN(6),
 		Reads: 0.1 + 0.6*r.Float64(), Gap: time.Duration(20+r.IntN(100)) * time.Millisecond})
 	schedule := fault.VariedSwarm(r, s.Servers, replicas.MixSpan, 6,
 		versiontest.Generators(s.suite)...)
-	s.Add("faults", int64(len(schedule)))
+	s.Add(countFaults, int64(len(schedule)))
 	s.Inject(schedule)
 	mix := s.Mix([]string{"key0", "key1", "a", "b"}, s.limit, s.Replicas)
 	mix.Run()

@@ -86,12 +86,13 @@ func (s *Store) part(long time.Duration, group ...int) {
 			others = append(others, name)
 		}
 	}
-	s.Inject(fault.Schedule{{Kind: "partition", For: long, Groups: [][]string{those, others}}})
+	s.Inject(
+		fault.Schedule{{Kind: fault.KindPartition, For: long, Groups: [][]string{those, others}}})
 }
 
 // only lets a client reach some servers only, until the network heals.
 func (s *Store) only(k *versiontest.Client, servers ...int) {
-	s.Inject(fault.Schedule{{Kind: "cut", From: []string{k.Name},
+	s.Inject(fault.Schedule{{Kind: fault.KindCut, From: []string{k.Name},
 		To: s.Names(s.Others(servers...)...)}})
 }
 

@@ -38,7 +38,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvraft1", nil, opts...)
 	s.Excludes = versiontest.Excludes()
-	s.Kinds = kinds
+	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{
 		{Name: "4B", Adds: []contract.Part{contract.Persistence, versiontest.Retries}},
 		{Name: "4C", Adds: replicas.AboutSnapshots}}
@@ -78,13 +78,4 @@ func RunCourse(t *testing.T, start func(servers []*labrpc.ClientEnd, gid tester.
 	}}, append([]labtest.Option{labtest.Learners()}, opts...)...)
 	adapt.Watch(s)
 	s.Run(t)
-}
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Liveness: {"a leader is elected",
-		"waiting operations are completed when the network heals", "operations are answered"},
-	contract.Cost: {"operations are fast"},
-	contract.Space: {"snapshots keep the Raft state small",
-		"no snapshots when there should be none", "snapshots are no larger than the state"},
 }

@@ -7,6 +7,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 )
 
 const server = "kv/0"
@@ -66,7 +67,7 @@ func (k *client) put(key, value string) { k.do(op{"put", key, value}) }
 func (k *client) append(key, value string) (old string) {
 	old = k.do(op{"append", key, value})
 	if value != "" && strings.Contains(old, value) {
-		k.Abort("a write happens once", "",
+		k.FailAndExit(rsmtest.CheckWriteHappensOnce,
 			"%s has appended %.20q to the key %q, and the old value already ended with that.",
 			k.name, value, key)
 	}
@@ -94,7 +95,7 @@ const patience = 5 * time.Minute
 
 // await checks that ended reports true within patience.
 func (c *clients) await(ended func() bool) {
-	c.Require(c.Eventually(patience, ended), "operations are answered", "",
+	c.Assert(c.Eventually(patience, ended), rsmtest.CheckOperationsAreAnswered,
 		"Clients have waited for %v.", patience)
 }
 

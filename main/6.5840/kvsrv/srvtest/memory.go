@@ -7,7 +7,13 @@ import (
 	"6.5840/internal/bound"
 	memory2025 "6.5840/kvsrv1/srvtest"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 )
+
+var serverForgetsOldReplies = checks.Add(sim.Check{
+	Name: "a server forgets what nobody asks for again",
+	Kind: contract.Space,
+})
 
 // memory returns the course's scenarios of a server that must not remember much. The course looks
 // at the heap; we add up what the server holds, which is always the same.
@@ -90,7 +96,7 @@ func (c *clients) size() int { return memory2025.SizeOf(c.server) }
 // holds checks that the server holds no more than most bytes; when says after what.
 func (c *clients) holds(most int, when string, args ...any) {
 	if now := c.size(); now > most {
-		c.Abort("a server forgets what nobody asks for again", "",
+		c.FailAndExit(serverForgetsOldReplies,
 			"%s, the server holds %d bytes, and %d are enough.", contract.Say(when, args...), now,
 			most)
 	}

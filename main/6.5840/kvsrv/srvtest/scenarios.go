@@ -11,6 +11,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 )
 
@@ -47,7 +48,7 @@ func scenarios() []scenario {
 
 // load runs three rounds on the same keys. After each, another client reads them.
 func (c *clients) load(n int) {
-	c.AtLeast("operations", int64(20*n))
+	c.AtLeast(sim.CountOperations, int64(20*n))
 	reader := c.client()
 	for range 3 {
 		c.round(n)
@@ -108,27 +109,28 @@ func (c *clients) oneKey(n, each int) {
 		last := -1
 		for _, a := range all {
 			at := strings.Index(final, a.value)
-			c.Require(at > last && strings.Count(final, a.value) == 1, "a write happens once", "",
+			c.Assert(at > last && strings.Count(final, a.value) == 1,
+				rsmtest.CheckWriteHappensOnce,
 				"%s must be in the value once, after its client's earlier appends: %s", a.value,
 				final)
 			last = at
 			size = size + len(a.value)
 			if a.old != final[:at] {
-				c.ViolateBeyond("linearizability", "",
+				c.FailBeyond(sim.CheckLinearizable,
 					"%sThe append of %s returned %q, but the value before it was %q.",
 					contract.Difference(a.old, final[:at]), a.value, a.old, final[:at])
 			}
 		}
 	}
 	if size != len(final) {
-		c.ViolateBeyond("linearizability", "", "Clients appended %d bytes, but the value is %q.",
+		c.FailBeyond(sim.CheckLinearizable, "Clients appended %d bytes, but the value is %q.",
 			size, final)
 	}
 }
 
 func lostReplies(c *clients) {
-	c.AtLeast("reply-dropped", 20)
-	c.Inject(fault.Schedule{{Kind: "link", From: []string{server}, To: []string{"client*"},
+	c.AtLeast(trace.KindReplyDropped, 20)
+	c.Inject(fault.Schedule{{Kind: fault.KindLink, From: []string{server}, To: []string{"client*"},
 		Link: &labrpc.Conditions{DropReply: 0.5}}})
 	c.share(20)
 }
@@ -136,7 +138,7 @@ func lostReplies(c *clients) {
 func anyNetwork(c *clients) {
 	r := c.Rand("network")
 	for _, way := range [][2]string{{server, "client*"}, {"client*", server}} {
-		c.Inject(fault.Schedule{{Kind: "link", From: way[:1], To: way[1:],
+		c.Inject(fault.Schedule{{Kind: fault.KindLink, From: way[:1], To: way[1:],
 			Link: &labrpc.Conditions{
 				DropRequest: 0.4 * r.Float64(), DropReply: 0.4 * r.Float64(),
 				Reorder:   0.3 * r.Float64(),
@@ -173,7 +175,7 @@ func (k *client) useSharedKey(r *rand.Rand) {
 
 func stalled(c *clients) {
 	const n = 5
-	c.AtLeastInTen("operations", 300)
+	c.AtLeastInTen(sim.CountOperations, 300)
 	c.made = n // later clients, such as those under added faults, must get other IDs
 	verifier := c.client()
 	rsmtest.Stalls{

@@ -34,7 +34,7 @@ type Implementation struct {
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv2024", nil, opts...)
-	s.Kinds = kinds
+	s.Kinds = checks.Kinds()
 	s.Excludes = map[string]string{"duplicates": "the lab lets a server forget a request once " +
 		"its client has sent the next one"}
 	s.Stages = []labtest.Stage{{Name: "reliable"}, {Name: "unreliable", Adds: retries}}
@@ -73,9 +73,3 @@ func RunCourse[S any, C Clerk](t *testing.T, start func() S, clerk func(*labrpc.
 
 // The parts that scenarios declare. No stage adds the second.
 var retries, frugality = []contract.Part{versiontest.Retries}, []contract.Part{"frugality"}
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Liveness: {"operations are answered"},
-	contract.Space:    {"a server forgets what nobody asks for again"},
-}

@@ -11,6 +11,11 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
+var soleMaybeWasExecuted = checks.Add(sim.Check{
+	Name: "ErrMaybe from the only client means that its put was executed",
+	Kind: contract.Safety,
+})
+
 // course returns the course's four scenarios.
 func course(suite *labtest.Suite, im Implementation) []labtest.Scenario {
 	scenario := func(name, doc string, run func(*versiontest.Clients)) labtest.Scenario {
@@ -28,7 +33,7 @@ func course(suite *labtest.Suite, im Implementation) []labtest.Scenario {
 			reliablePut),
 		scenario("TestPutConcurrentReliable", "ten clients put to one key as fast as they can",
 			func(c *versiontest.Clients) {
-				c.AtLeast("operations", 500)
+				c.AtLeast(sim.CountOperations, 500)
 				l := c.Load(versiontest.Load{Clients: 10, Keys: 1, Gap: time.Microsecond,
 					PutFirst: suite.OnlyCourse(c.World)})
 				c.Sleep(time.Second)
@@ -48,9 +53,9 @@ func reliablePut(c *versiontest.Clients) {
 	c.Expect(versiontest.Patience, healthy, func() {
 		put := func(key string, version rpc.Tversion, want rpc.Err, which string) {
 			if err := k.Put(key, k.Value(), version); err != want {
-				const check = "errors are the course's"
-				c.Declare(sim.Kinds{contract.Scripted: {check}}) // a lost reply means ErrMaybe
-				c.Violate(check, "",
+				// With added faults, a lost reply makes the put return ErrMaybe.
+				c.Declare(sim.Kinds{contract.Scripted: {versiontest.CheckErrorsMatchCourse.Name}})
+				c.Fail(versiontest.CheckErrorsMatchCourse,
 					"A put at version %d to a key that %s returned %v.", version,
 					contract.Term(which), err)
 			}
@@ -65,7 +70,7 @@ func reliablePut(c *versiontest.Clients) {
 
 func unreliableNet(c *versiontest.Clients) {
 	const puts = 100
-	c.AtLeast("maybe", 1)
+	c.AtLeast(versiontest.CountMaybe, 1)
 	c.Unreliable(true)
 	k := c.Client()
 	c.Expect(versiontest.Patience, "four of five messages arrive", func() {
@@ -77,12 +82,13 @@ func unreliableNet(c *versiontest.Clients) {
 					err = k.Put("k", k.Value(), version)
 				}
 				if err != rpc.ErrVersion {
-					c.Violate("ErrMaybe from the only client means that its put was executed", "",
+					c.Fail(soleMaybeWasExecuted,
 						"A second put at version %d returned %v.", version, err)
 				}
 			}
 			if _, now, _ := k.Get("k"); now != version+1 {
-				c.Violate("a put makes one version", "", "After a put at version %d there is %d.",
+				c.Fail(versiontest.CheckPutMakesOneVersion,
+					"After a put at version %d there is %d.",
 					version, now)
 			}
 		}

@@ -10,8 +10,15 @@ import (
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
+
+var serverForgetsClients = checks.Add(sim.Check{
+	Name:  "a server forgets its clients",
+	Kind:  contract.Space,
+	Paper: "the course's TestMemPutManyClientsReliable",
+})
 
 // memory returns the scenario of a server that must not remember much of its clients. The course
 // compares the heap before and after; we add up what the server holds, which is always the same.
@@ -33,7 +40,7 @@ func memory(suite *labtest.Suite, im Implementation) labtest.Scenario {
 			return services
 		}}
 		c := versiontest.New(w, watched.start(w, 0))
-		c.AtLeast("operations", clients)
+		c.AtLeast(sim.CountOperations, clients)
 		// The course measures after each client has made a put that fails.
 		var all []*versiontest.Client
 		empty := SizeOf(services)
@@ -58,16 +65,15 @@ func memory(suite *labtest.Suite, im Implementation) labtest.Scenario {
 				held = SizeOf(services)
 			}
 		}
-		grown := func(violate func(check, paper, format string, args ...any), since, most int) {
+		grown := func(violate func(check sim.Check, format string, args ...any), since, most int) {
 			if each := (SizeOf(services) - since) / clients; each > most {
-				violate("a server forgets its clients",
-					"the course's TestMemPutManyClientsReliable",
+				violate(serverForgetsClients,
 					"After %d clients have put %d bytes each to one key, the server holds %d "+
 						"bytes more for each of them.", clients, size, each)
 			}
 		}
-		grown(c.Violate, held, allowed)
-		grown(c.ViolateBeyond, empty+size, most)
+		grown(c.Fail, held, allowed)
+		grown(c.FailBeyond, empty+size, most)
 		bound.CheckPace(suite, w, puts, took/time.Duration(2*len(all)))
 	}
 	return sc

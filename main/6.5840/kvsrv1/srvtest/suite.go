@@ -27,7 +27,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvsrv", nil, opts...)
 	s.Excludes = versiontest.Excludes()
-	s.Kinds = kinds
+	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{{Name: "reliable"},
 		{Name: "unreliable", Adds: []contract.Part{versiontest.Retries}}}
 	s.Narrate(versiontest.SayUnanswered)
@@ -75,10 +75,4 @@ func (im Implementation) start(w *sim.World, _ int) func(client string) versiont
 	return func(client string) versiontest.Clerk {
 		return im.Clerk(versiontest.Connect(w, client), server)
 	}
-}
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Liveness: {"operations are answered"},
-	contract.Space:    {"a server forgets its clients"},
 }

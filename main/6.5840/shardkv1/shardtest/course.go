@@ -19,6 +19,27 @@ import (
 	"6.824/raft/rsm/rsmtest"
 )
 
+var (
+	onlyControllerDecides = checks.Add(sim.Check{
+		Name: "the only controller decides",
+		Kind: contract.Safety,
+		Act:  &sim.Act{Func: "ChangeConfigTo"},
+	})
+	eachGroupServesOwnShards = checks.Add(sim.Check{
+		Name:     "each group serves its own shards",
+		Kind:     contract.Safety,
+		Scripted: true,
+	})
+	groupHasLeader = checks.Add(sim.Check{
+		Name: "a group has a leader",
+		Kind: contract.Liveness,
+	})
+	snapshotHasKeys = checks.Add(sim.Check{
+		Name: "a snapshot has the keys",
+		Kind: contract.Safety,
+	})
+)
+
 // fromCourse returns the course's scenarios. Their clients stop when the changes are over, since a
 // minute in which nothing new happens finds nothing.
 func fromCourse() []scenario {
@@ -202,7 +223,7 @@ func (st *Store) changed(change func(*Controller, int) *shardcfg.ShardConfig, gr
 func (st *Store) decide(c *Controller, change func(*Controller, int) *shardcfg.ShardConfig,
 	g int) {
 	var next, now *shardcfg.ShardConfig
-	st.within(patience, "a change ends", func() {
+	st.within(patience, changeEnds, func() {
 		next = change(c, g)
 		now = c.Query()
 	})
@@ -211,18 +232,17 @@ func (st *Store) decide(c *Controller, change func(*Controller, int) *shardcfg.S
 
 // inForce checks that the configuration now is next, in which a group has joined or left.
 func (st *Store) inForce(next, now *shardcfg.ShardConfig, g int) {
-	violate := st.Abort
+	violate := st.FailAndExit
 	gid := tester.Tgid(g)
 	if next != nil && now.Num == next.Num && now.IsMember(gid) == next.IsMember(gid) {
-		violate = st.ViolateBeyond // the course compares no more
+		violate = st.FailBeyond // the course compares no more
 	}
 	if next != nil && now.Num != next.Num {
-		violate("the only controller decides", "",
+		violate(onlyControllerDecides,
 			"ChangeConfigTo has returned for configuration %d, but configuration %d is in force.",
 			next.Num, now.Num)
 	} else if next == nil || now.String() != next.String() {
-		violate("the only controller decides", "",
-			"%sAfter ChangeConfigTo(%v), configuration %v is in force.",
+		violate(onlyControllerDecides, "%sAfter ChangeConfigTo(%v), configuration %v is in force.",
 			contract.Difference(now, next), next, now)
 	}
 }
@@ -244,16 +264,16 @@ func (ks *keySet) sharded(down ...int) {
 	st.Sleep(2 * time.Second)
 	for i := range ended {
 		owner := int(config.Shards[i])
-		violate := st.ViolateBeyond
+		violate := st.FailBeyond
 		if sim.Ended(ended) {
-			violate = st.Abort
+			violate = st.FailAndExit
 		}
 		if ended[i]() == slices.Contains(down, owner) {
 			got := contract.Say("%s has waited 2 s for an answer about it", clients[i])
 			if ended[i]() {
 				got = contract.Say("%s has got an answer about it", clients[i])
 			}
-			violate("each group serves its own shards", "",
+			violate(eachGroupServesOwnShards,
 				"The groups %v are down. Shard %d belongs to group %d, and %s.",
 				down, i, owner, got)
 		}
@@ -262,7 +282,7 @@ func (ks *keySet) sharded(down ...int) {
 	ks.check()
 	for i := range ended {
 		if !st.Eventually(patience, ended[i]) {
-			st.ViolateBeyond("operations are answered", "",
+			st.FailBeyond(rsmtest.CheckOperationsAreAnswered,
 				"The groups %v run again, and a request for shard %d is not answered.", down, i)
 			return
 		}
@@ -271,16 +291,16 @@ func (ks *keySet) sharded(down ...int) {
 
 func initQuery(st *Store) {
 	config := st.admin.Query()
-	st.Require(config.Num == 1 && config.Shards[0] == shardcfg.Gid1 && len(config.Groups) == 1,
-		"a configuration is what was stored", "", "%v", config)
+	st.Assert(config.Num == 1 && config.Shards[0] == shardcfg.Gid1 && len(config.Groups) == 1,
+		configIsAsStored, "%v", config)
 }
 
 func oneGroup(st *Store) {
 	ks := st.write(20)
 	ks.check()
 	leader, _, found := st.groups[1].LeaderNow()
-	st.Require(found, "a group has a leader", "", "It has answered, and nobody leads.")
-	st.Inject(fault.Schedule{{Kind: "crash", Nodes: st.groups[1].Names(leader)}})
+	st.Assert(found, groupHasLeader, "It has answered, and nobody leads.")
+	st.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: st.groups[1].Names(leader)}})
 	ks.check()
 }
 
@@ -301,25 +321,24 @@ func deletes(st *Store) {
 	for range 5 { // so that all servers make a snapshot
 		ks.check()
 	}
-	const check = "groups delete what they have given away"
 	// Logs, and what servers remember of clients, may take half the bytes of the keys that moved.
 	most := before + perGroup*len(ks.keys)/2*size/2
-	violate := st.Abort
+	violate := st.FailAndExit
 	if st.suite.AsCourse(st.World) { // which looks only at snapshots, and has longer logs
 		most = most + 2*perGroup*courseMaxRaftState
-		violate = st.ViolateBeyond
+		violate = st.FailBeyond
 		const growth = 10_000
-		st.Require(snapshot(1)+snapshot(2) <= first+growth, check, "",
+		st.Assert(snapshot(1)+snapshot(2) <= first+growth, movedShardsAreDeleted,
 			"The snapshot of one group had %d bytes, and now those of two have %d; the limit "+
 				"is %d.", first, snapshot(1)+snapshot(2), first+growth)
 		if first < len(ks.keys)*size/4 { // too few even if it is old and compressed
-			st.ViolateBeyond("a snapshot has the keys", "",
+			st.FailBeyond(snapshotHasKeys,
 				"Group 1 had %d keys of %d bytes, and its snapshot had %d bytes.", len(ks.keys),
 				size, first)
 		}
 	}
 	if after := st.groups[1].Stored() + st.groups[2].Stored(); after > most {
-		violate(check, "",
+		violate(movedShardsAreDeleted,
 			"%d keys of %d bytes took %d bytes on the disks of one group, and now take %d on "+
 				"those of two; the limit is %d.", len(ks.keys), size, before, after, most)
 	}
@@ -363,8 +382,9 @@ func progressShutdown(st *Store) {
 	st.crash(2, 3)
 	bound.LocalLinks(st.suite, st.World)
 	ended := st.Go(ks.client.Name, func(*sim.Actor) { served.read() })
-	st.Require(bound.Met(st.suite, st.World, 2*time.Second, ended) &&
-		st.Eventually(patience, ended), "operations are answered", "the course's bound",
+	st.Assert(bound.Met(st.suite, st.World, 2*time.Second, ended) &&
+		st.Eventually(patience, ended),
+		rsmtest.CheckOperationsAreAnswered.Citing("the course's bound"),
 		"Groups 2 and 3 are down. A client has not read %d keys of groups 4 and 5 within 2 s.",
 		len(served.keys))
 	st.Net().SetDefault(fault.Healthy) // clients that retry without a pause cost less there
@@ -375,7 +395,7 @@ func progressShutdown(st *Store) {
 // hand others over.
 func progressJoin(st *Store) {
 	const span, least = 4 * time.Second, 100
-	st.AtLeast("reads", least)
+	st.AtLeast(countReads, least)
 	ks := st.write(20)
 	st.joins(2, 3, 4, 5)
 	with := st.admin.Query().Copy()
@@ -398,12 +418,13 @@ func progressJoin(st *Store) {
 	})
 	for reads := 0; reads < least || st.Now() < began+span; {
 		st.Expect(time.Second, "the shard does not move", stable.read)
-		st.Add("reads", int64(len(stable.keys)))
+		st.Add(countReads, int64(len(stable.keys)))
 		reads += len(stable.keys)
 		took := st.Now() - began
 		inTime := func() bool { return took < span || (reads >= least && took < 2*span) }
-		st.Require(bound.Met(st.suite, st.World, 0, inTime), "operations are answered",
-			"the course's bound", "While groups joined and left, %d reads of shards that don't "+
+		st.Assert(bound.Met(st.suite, st.World, 0, inTime),
+			rsmtest.CheckOperationsAreAnswered.Citing("the course's bound"),
+			"While groups joined and left, %d reads of shards that don't "+
 				"move took %v. The course asks for %d in %v, and waits %v for the last one.",
 			reads, took.Truncate(time.Millisecond), least, span, 2*span)
 		if reads >= least { // more would only cost time
@@ -411,7 +432,7 @@ func progressJoin(st *Store) {
 			st.Sleep(100 * time.Millisecond)
 		}
 	}
-	st.await(patience, ended, "a change ends", contract.Term(healthy))
+	st.await(patience, ended, changeEnds, contract.Term(healthy))
 }
 
 func (st *Store) concurrentClerks(clients int) {
@@ -419,7 +440,7 @@ func (st *Store) concurrentClerks(clients int) {
 	if st.onlyCourse() { // without those of quiesce
 		least /= 2
 	}
-	st.AtLeast("operations", least)
+	st.AtLeast(sim.CountOperations, least)
 	l := st.load(clients)
 	st.joins(eightGroups...)
 	st.leaves(st.admin, eightGroups...)
@@ -434,15 +455,15 @@ func waitForGroups(st *Store) {
 		var next *shardcfg.ShardConfig
 		ended := st.Go("administrator", func(*sim.Actor) { next = change(of) })
 		st.Sleep(away)
-		st.Require(!ended(), "a change waits for all groups", "",
+		st.Assert(!ended(), changeWaitsForAllGroups,
 			"It has ended, and group %d was down all the time.", group)
 		st.launch(group)
 		bound.LocalLinks(st.suite, st.World)
 		const late = "%v after group %d came back, it has not."
-		st.Require(bound.Met(st.suite, st.World, limit, ended), "a change ends",
-			"the course's bound", late, limit, group)
+		st.Assert(bound.Met(st.suite, st.World, limit, ended),
+			changeEnds.Citing("the course's bound"), late, limit, group)
 		st.Net().SetDefault(fault.Healthy)
-		st.Require(st.Eventually(patience, ended), "a change ends", "", late, patience, group)
+		st.Assert(st.Eventually(patience, ended), changeEnds, late, patience, group)
 		st.inForce(next, st.admin.Query(), of)
 	}
 	away := 2 * time.Second
@@ -466,7 +487,7 @@ func recoverController(st *Store) {
 // partitionRecovery cuts controllers off while a group is down, so that they can't complete
 // their changes. The next one must do it. Then the old one may come back.
 func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
-	st.AtLeast("cut off", int64(rounds))
+	st.AtLeast(countCutOff, int64(rounds))
 	ks := &keySet{st: st}
 	var l *versiontest.Running
 	if clients > 0 {
@@ -478,7 +499,7 @@ func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 	var ended []func() bool
 	for range rounds {
 		c := st.Controller()
-		st.within(patience, "a new controller completes every change", c.Init)
+		st.within(patience, newControllerRecovers, c.Init)
 		before := st.admin.Query().Num
 		var stored atomic.Int64 // c's goal when a put of c last reached the store
 		st.OnEvent(func(e sim.Event) {
@@ -502,15 +523,14 @@ func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 		}
 		st.start(1)
 		next := st.Controller()
-		st.within(patience, "a new controller completes every change", next.Init)
+		st.within(patience, newControllerRecovers, next.Init)
 		config := next.Query()
-		st.Require(config.Num > before && int64(config.Num) >= stored.Load(),
-			"a new controller completes every change", "",
+		st.Assert(config.Num > before && int64(config.Num) >= stored.Load(), newControllerRecovers,
 			"Configuration %d was in force before, and is still.", config.Num)
 		// With many lost messages, a second may be too short for c to store its goal.
 		inTime := func() bool { return int64(config.Num) >= c.goal.Load() }
-		st.Require(inTime() || (st.setup.Unreliable && bound.Met(st.suite, st.World, 0, inTime)),
-			"a new controller completes every change", "",
+		st.Assert(inTime() || (st.setup.Unreliable && bound.Met(st.suite, st.World, 0, inTime)),
+			newControllerRecovers,
 			"%s had not stored its goal, configuration %d, when it was cut off.", c.Name,
 			c.goal.Load())
 		if g := slices.Max(config.Shards[:]); g != shardcfg.Gid1 {
@@ -531,7 +551,7 @@ func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 	st.Heal()
 	for i, c := range old {
 		if !st.Eventually(patience, ended[i]) { // the course does not wait for it
-			st.ViolateBeyond("a change ends", "",
+			st.FailBeyond(changeEnds,
 				"%s is connected again, and its change has not ended.", c.Name)
 			return
 		}
@@ -540,13 +560,13 @@ func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 
 // isolate cuts a controller off until the world is healed.
 func (st *Store) isolate(c *Controller) {
-	st.Count("cut off")
-	st.Inject(fault.Schedule{{Kind: "isolate", Nodes: []string{c.Name}}})
+	st.Count(countCutOff)
+	st.Inject(fault.Schedule{{Kind: fault.KindIsolate, Nodes: []string{c.Name}}})
 }
 
 // rivals has controllers join and leave groups of their own.
 func rivals(st *Store) {
-	st.AtLeast("changes", 10)
+	st.AtLeast(countChanges, 10)
 	ks := st.write(20)
 	var ended []func() bool
 	for i := range 4 {
@@ -559,8 +579,7 @@ func rivals(st *Store) {
 		}))
 	}
 	for i := range ended {
-		st.await(4*patience, ended[i], "a change ends",
-			contract.Say("four controllers compete"))
+		st.await(4*patience, ended[i], changeEnds, contract.Say("four controllers compete"))
 	}
 	ks.check()
 }
@@ -577,12 +596,11 @@ func partitionedJoin(st *Store) {
 	st.Sleep(time.Second)
 	st.start(2)
 	next := st.Controller()
-	st.within(patience, "a new controller completes every change", next.Init)
+	st.within(patience, newControllerRecovers, next.Init)
 	config := next.Query()
-	st.Require(config.IsMember(2), "a new controller completes every change", "",
-		"Group 2 has no shard: %v.", config)
+	st.Assert(config.IsMember(2), newControllerRecovers, "Group 2 has no shard: %v.", config)
 	st.Heal()
-	st.await(patience, ended, "a change ends", contract.Say("%s is connected again", c.Name))
+	st.await(patience, ended, changeEnds, contract.Say("%s is connected again", c.Name))
 	st.Sleep(time.Second)
 	ks.check()
 }

@@ -9,7 +9,13 @@ import (
 	tester "6.5840/tester1"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 )
+
+var groupForgetsNoConfiguration = checks.Add(sim.Check{
+	Name: "a group forgets no configuration",
+	Kind: contract.Safety,
+})
 
 // A State is what a group does with a shard.
 type State uint8
@@ -75,7 +81,7 @@ func (m *monitor) observe(node string, t Transition) {
 	defer m.mu.Unlock()
 	key := [2]int{int(t.GID), t.Moves}
 	if was, seen := m.seen[key]; seen && was != t {
-		m.w.ViolateBeyond("the servers of a group go through the same states", "",
+		m.w.FailBeyond(rsmtest.CheckGroupServersAgree,
 			"%s%s reports %v, and another server has reported %v.",
 			contract.Difference(t, was), node, t, was)
 	}
@@ -87,15 +93,14 @@ func (m *monitor) observe(node string, t Transition) {
 	m.latest[t.GID] = t
 	for i, state := range t.States {
 		if t.Nums[i] < old.Nums[i] {
-			m.w.ViolateBeyond("a group forgets no configuration", "", "%s: %v follows %v.", node,
-				t, old)
+			m.w.FailBeyond(groupForgetsNoConfiguration, "%s: %v follows %v.", node, t, old)
 		}
 		if state != Serving || old.States[i] == Serving {
 			continue
 		}
 		for gid, other := range m.latest {
 			if gid != t.GID && other.States[i] == Serving {
-				m.w.ViolateBeyond("one group serves a shard", "",
+				m.w.FailBeyond(oneGroupServesShard,
 					"Shard %d: %s reports %v, and the last report of group %d was %v.", i, node, t,
 					gid, other)
 			}

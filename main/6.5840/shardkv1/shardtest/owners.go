@@ -171,10 +171,10 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 		gone, lost = q.before.deleted, "deleted shard %d"
 		fallthrough
 	case "Put":
-		o.w.Count("owners checked")
+		o.w.Count(countOwnersChecked)
 		if gone > t.installed && !o.unknown {
-			o.w.Breach(sim.Breach{Check: "one group serves a shard", Server: e.To,
-				Method: e.Method, Finding: "served-without-the-shard",
+			o.w.FailWith(oneGroupServesShard, sim.Breach{Server: e.To,
+				Method: e.Method, Finding: contract.FactServedWithoutShard.Name,
 				What: contract.Say("%s answered %s of %.40q with OK. But its group had %s for "+
 					"configuration %d before, and has not been given that shard since.",
 					e.To, e.Method, q.key, contract.Say(lost, q.shard), gone)})

@@ -35,7 +35,7 @@ func stalled(st *Store) { reconfigure(st, st.Controller(), st.Controller()) }
 
 // reconfigure has controllers move shards while clients compete for keys.
 func reconfigure(st *Store, rivals ...*Controller) {
-	st.AtLeastInTen("changes", 30)
+	st.AtLeastInTen(countChanges, 30)
 	clerks := st.Stalls(oneOfEach(), st.groups[1:]...)
 	all := clerks
 	all.Clients += len(rivals)

@@ -161,17 +161,17 @@ func (st *Store) ms(lo, hi int) time.Duration {
 }
 
 // within runs f, which must end within d while the store is healthy.
-func (st *Store) within(d time.Duration, check string, f func()) {
+func (st *Store) within(d time.Duration, check sim.Check, f func()) {
 	ended := st.Go("within", func(*sim.Actor) { f() })
 	st.await(d, ended, check, contract.Term(healthy))
 }
 
 // await checks that something ends within d. when says why that can be expected.
-func (st *Store) await(d time.Duration, ended func() bool, check string, when contract.Message) {
+func (st *Store) await(d time.Duration, ended func() bool, check sim.Check,
+	when contract.Message) {
 	defer st.brake.watch()()
 	for wait := labtest.BeginWait(st.World); !st.Eventually(d, ended); {
-		wait.Overdue(check, "", "%v have passed, and %s.",
-			wait.Lasted().Truncate(time.Millisecond), when)
+		wait.Fail(check, "%v have passed, and %s.", wait.Lasted().Truncate(time.Millisecond), when)
 	}
 }
 
@@ -182,7 +182,7 @@ func (st *Store) quiesce() {
 	st.Heal()
 	st.Unreliable(false)
 	st.start(st.all()...)
-	st.within(patience, "a new controller completes every change", func() {
+	st.within(patience, newControllerRecovers, func() {
 		st.Controller().Init()
 	})
 	k := st.Client()
@@ -204,15 +204,14 @@ func (st *Store) settled() {
 	for i, key := range oneOfEach() {
 		for _, g := range st.all() {
 			if config.Shards[i] != tester.Tgid(g) {
-				st.Require(!st.finds(g, key), "one group serves a shard", "",
+				st.Assert(!st.finds(g, key), oneGroupServesShard,
 					"Group %d still finds the key %q of shard %d, which belongs to group %d: %v",
 					g, key, i, config.Shards[i], config)
 			}
 		}
 	}
-	st.Require(st.Eventually(patience, func() bool { return st.moves.settled(config) }),
-		"groups delete what they have given away", "", "%v after the last change: %v; %v",
-		patience, config, st.moves)
+	st.Assert(st.Eventually(patience, func() bool { return st.moves.settled(config) }),
+		movedShardsAreDeleted, "%v after the last change: %v; %v", patience, config, st.moves)
 }
 
 // finds reports whether a group returns a value for a key. A group that does not answer counts as

@@ -118,7 +118,6 @@ func storyteller() func(sim.Event) contract.Message {
 
 // declareQuotes tells a world what its reports quote.
 func declareQuotes(w *sim.World) {
-	w.DeclareActs(map[string]sim.Act{"the only controller decides": {Func: "ChangeConfigTo"}})
 	w.DeclareRoutine(func(request, _ *labrpc.Event) bool { // clerks and controllers poll
 		return request.To == configServer && kindOf(request.Method) == "Get"
 	})

@@ -20,7 +20,6 @@ import (
 	tester "6.5840/tester1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/rsmtest"
 )
@@ -63,7 +62,8 @@ const (
 func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("shardkv1", nil, opts...)
 	s.Excludes = versiontest.Excludes()
-	s.Kinds, s.Stages = kinds, stages
+	s.Kinds = checks.Kinds()
+	s.Stages = stages
 	s.Narrate(storyteller)
 	code := code{im.Start, func(controller *tester.Clnt) Ctrler { return im.Ctrler(controller) },
 		func(clnt, controller *tester.Clnt) versiontest.Clerk {
@@ -142,8 +142,7 @@ func fixture(suite *labtest.Suite, im code) labtest.Fixture[setup, *Store] {
 		Load: func(st *Store) func() {
 			finish := st.GoOn()
 			return func() { // the scenario may have left shards frozen
-				st.within(patience, "a new controller completes every change",
-					st.Controller().Init)
+				st.within(patience, newControllerRecovers, st.Controller().Init)
 				finish()
 			}
 		},
@@ -153,13 +152,4 @@ func fixture(suite *labtest.Suite, im code) labtest.Fixture[setup, *Store] {
 			return rsmtest.NewReplayer(w, st.groups[1:]...).Player(st.player())
 		},
 	}
-}
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Scripted: {"each group serves its own shards",
-		"a controller that was superseded changes nothing"},
-	contract.Liveness: {"a new controller completes every change", "a change ends",
-		"a group has a leader", "operations are answered"},
-	contract.Space: {"groups delete what they have given away"},
 }

@@ -15,8 +15,8 @@ import (
 
 // reconfigurations is the swarm of this suite.
 func reconfigurations(st *Store) {
-	st.AtLeastInTen("operations", 300)
-	st.AtLeastInTen("changes", 40)
+	st.AtLeastInTen(sim.CountOperations, 300)
+	st.AtLeastInTen(countChanges, 40)
 	markers := st.markers()
 	markers.Place()
 	st.observe()
@@ -31,16 +31,16 @@ func reconfigurations(st *Store) {
 	controllers.Stop()
 	st.Heal()
 	st.start(st.all()...)
-	st.Require(st.Eventually(2*patience, controllers.Ended), "a change ends", "",
+	st.Assert(st.Eventually(2*patience, controllers.Ended), changeEnds,
 		"%v after the last fault, a controller has not ended.", 2*patience)
-	st.within(patience, "a new controller completes every change", st.admin.Init)
+	st.within(patience, newControllerRecovers, st.admin.Init)
 	l.Finish(patience, healthy)
 	for _, g := range st.all() { // only a group with shards gets requests
-		st.within(patience, "a change ends", func() { st.admin.Join(g) })
+		st.within(patience, changeEnds, func() { st.admin.Join(g) })
 	}
 	mix.Verify()
 	if server, shard := markers.Leftover(patience); server != "" {
-		st.Breach(sim.Breach{Check: "groups delete what they have given away", Server: server,
+		st.FailWith(movedShardsAreDeleted, sim.Breach{Server: server,
 			What: contract.Say("Long after the last change, a new snapshot of %s still has an "+
 				"old copy of shard %d. Other copies were deleted.", server, shard)})
 	}
@@ -73,12 +73,13 @@ func (st *Store) swarm(span time.Duration) {
 		}
 	}
 	controllers := []string{"client/ctrler*"}
-	st.Inject(fault.Schedule{{Kind: "isolate", Nodes: controllers, At: st.ms(0, 4000),
+	st.Inject(fault.Schedule{{Kind: fault.KindIsolate, Nodes: controllers, At: st.ms(0, 4000),
 		For: st.ms(100, 1000)}})
 	if r.IntN(2) == 0 {
-		st.Inject(fault.Schedule{{Kind: "link", From: controllers, To: []string{"*"}, For: span,
-			Link: &labrpc.Conditions{DropRequest: 0.1, Duplicate: 0.3, Reorder: 0.3,
-				ReorderBy: labrpc.Uniform(0, time.Second)}}})
+		st.Inject(
+			fault.Schedule{{Kind: fault.KindLink, From: controllers, To: []string{"*"}, For: span,
+				Link: &labrpc.Conditions{DropRequest: 0.1, Duplicate: 0.3, Reorder: 0.3,
+					ReorderBy: labrpc.Uniform(0, time.Second)}}})
 	}
 }
 

@@ -7,9 +7,11 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
 	"6.824/main/agreement/chain"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/service"
 	"6.824/main/agreement/step"
@@ -49,19 +51,19 @@ func TooMany(n int) int { return quorum.ByzantineFaults(n) + 1 }
 
 // Split cuts the replicas into the first k and the others.
 func Split(c *agreetest.Cluster, k int) {
-	c.Inject(fault.Schedule{{Kind: "partition",
+	c.Inject(fault.Schedule{{Kind: fault.KindPartition,
 		Groups: [][]string{c.Replicas[:k], c.Replicas[k:]}}})
 }
 
 // Restarts crashes replicas again and again, and starts them at once, while messages take longer
 // than they should. So a replica that has forgotten what it has signed signs something else.
 func Restarts(c *agreetest.Cluster) {
-	c.AtLeast("restart", 50)
+	c.AtLeast(trace.KindRestart, 50)
 	l := c.Load(agreetest.Load{})
-	c.Inject(fault.Schedule{{Kind: "link", Nodes: c.Replicas,
+	c.Inject(fault.Schedule{{Kind: fault.KindLink, Nodes: c.Replicas,
 		Link: &labrpc.Conditions{Delay: labrpc.Uniform(0, 15*time.Millisecond)}}})
 	for range 100 {
-		c.Inject(fault.Schedule{{Kind: "restart", Mode: disk.Lose,
+		c.Inject(fault.Schedule{{Kind: fault.KindRestart, Mode: disk.Lose,
 			Nodes: []string{c.Replicas[c.Rand.IntN(len(c.Replicas))]}}})
 		c.Sleep(time.Duration(1+c.Rand.IntN(20)) * time.Millisecond)
 	}
@@ -72,17 +74,16 @@ func Restarts(c *agreetest.Cluster) {
 // which go on without it. The suite must count "finalized by NAME".
 func Return(c *agreetest.Cluster) {
 	lost := c.Replicas[c.Rand.IntN(len(c.Replicas))]
-	final := func() int64 { return c.Counter("finalized by " + lost) }
+	final := func() int64 { return c.Counter(progress.CountFinalizedBy(lost)) }
 	l := c.Load(agreetest.Load{})
 	c.Sleep(500 * time.Millisecond)
-	c.Inject(fault.Schedule{{Kind: "isolate", Nodes: []string{lost}}})
+	c.Inject(fault.Schedule{{Kind: fault.KindIsolate, Nodes: []string{lost}}})
 	c.Sleep(2 * time.Second)
 	before := final()
-	all := c.Counter("finalized")
+	all := c.Counter(progress.CountFinalized)
 	c.Heal()
 	if all == 0 || !c.Eventually(5*time.Second, func() bool { return final() > before }) {
-		c.Violate("replicas get the blocks that they missed", "",
-			"%s has finalized nothing since it is back", lost)
+		c.Fail(progress.MissedBlocksAreFetched, "%s has finalized nothing since it is back", lost)
 	}
 	c.Recover(l)
 }

@@ -9,14 +9,22 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
 	"6.824/main/agreement/byzantine"
 	"6.824/main/agreement/generals"
 	"6.824/main/agreement/step"
 )
+
+var messagesPerDecision = checks.Add(sim.Check{
+	Name:  "messages per decision",
+	Kind:  contract.Cost,
+	Paper: "§3, §4",
+})
 
 // army says how many generals there are, and how many traitors they are configured to tolerate.
 type army struct {
@@ -127,7 +135,7 @@ func (c *council) forge() func(from, to string, message any) {
 // is over.
 func (c *council) fight() (sent int64) {
 	c.Sleep(c.war() - round/2)
-	sent = c.Counter("sent")
+	sent = c.Counter(trace.KindSent)
 	c.Sleep(round)
 	c.ended()
 	return sent
@@ -136,7 +144,7 @@ func (c *council) fight() (sent int64) {
 // loyal is a war without traitors. It takes exactly as many messages as the algorithms say.
 func (c *council) loyal() {
 	if got := c.fight(); got != int64(c.messages()*c.battles()) {
-		c.Violate("messages per decision", "§3, §4", "%d battles took %d messages, not %d each",
+		c.Fail(messagesPerDecision, "%d battles took %d messages, not %d each",
 			c.battles(), got, c.messages())
 	}
 }
@@ -146,8 +154,8 @@ func (c *council) betrayed() {
 	r := c.Rand("traitors")
 	traitors := byzantine.Liars(r, c.generals, c.m+c.more)
 	c.Inject(byzantine.Campaign(r, c.generals, traitors, c.war()))
-	for _, kind := range []string{"lie", "twin", "cut"} {
-		c.AtLeastOverall("hit:"+kind, 1)
+	for _, kind := range []string{fault.KindLie, fault.KindTwin, fault.KindCut} {
+		c.AtLeastOverall(fault.HitCounter(kind), 1)
 	}
 	c.fight()
 }
@@ -155,14 +163,14 @@ func (c *council) betrayed() {
 // silent is a war with traitors whom half of the others don't hear.
 func (c *council) silent() {
 	c.afflict(func(others []string) fault.Fault {
-		return fault.Fault{Kind: "cut", To: others[len(others)/2:]}
+		return fault.Fault{Kind: fault.KindCut, To: others[len(others)/2:]}
 	})
 }
 
 // late is a war with traitors whose messages take up to three rounds.
 func (c *council) late() {
 	c.afflict(func(others []string) fault.Fault {
-		return fault.Fault{Kind: "link", To: others,
+		return fault.Fault{Kind: fault.KindLink, To: others,
 			Link: &labrpc.Conditions{Delay: labrpc.Uniform(0, 3*round)}}
 	})
 }

@@ -3,8 +3,32 @@ package generalstest
 import (
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/generals"
+)
+
+var (
+	roundsPerDecision = checks.Add(sim.Check{
+		Name:  "m+1 rounds",
+		Kind:  contract.Cost,
+		Paper: "§3: OM(m) invokes OM(m-1) … OM(0)",
+	})
+	ic2 = checks.Add(sim.Check{
+		Name:  "IC2: loyal lieutenants obey a loyal commander",
+		Kind:  contract.Safety,
+		Paper: "§1",
+	})
+	ic1 = checks.Add(sim.Check{
+		Name:  "IC1: loyal lieutenants obey the same order",
+		Kind:  contract.Safety,
+		Paper: "§1",
+	})
+	allDecide = checks.Add(sim.Check{
+		Name:  "all decide",
+		Kind:  contract.Liveness,
+		Paper: "§1",
+	})
 )
 
 // invariants are the conditions of interactive consistency, checked with each decision.
@@ -34,22 +58,22 @@ func (c *council) watch() {
 
 // obeys checks a decision of a loyal lieutenant.
 func (c *council) obeys(e sim.Event, d generals.Decided) {
-	c.Count("decisions")
+	c.Count(countDecisions)
 	c.decided[d.Battle]++
 	if end := c.battle() * time.Duration(d.Battle+1); e.At < end || e.At > end+time.Millisecond {
-		c.violate("m+1 rounds", "§3: OM(m) invokes OM(m-1) … OM(0)",
+		c.violate(roundsPerDecision,
 			"%s decides battle %d at %v, not at %v", e.Node, d.Battle, e.At, end)
 	}
 	commander := c.generals[d.Battle%c.n]
 	if order := c.ordered[d.Battle]; d.Order != order && !c.traitor(commander) {
-		c.violate("IC2: loyal lieutenants obey a loyal commander", "§1",
+		c.violate(ic2,
 			"In battle %d the order is %v, and %s obeys %v.", d.Battle, order, e.Node, d.Order)
 	}
 	first, ok := c.agreed[d.Battle]
 	if !ok {
 		c.agreed[d.Battle] = d.Order
 	} else if d.Order != first {
-		c.violate("IC1: loyal lieutenants obey the same order", "§1",
+		c.violate(ic1,
 			"In battle %d %s obeys %v, and another one %v.", d.Battle, e.Node, d.Order, first)
 	}
 }
@@ -68,15 +92,15 @@ func (c *council) ended() {
 			lieutenants--
 		}
 		if c.decided[b] != lieutenants {
-			c.violate("all decide", "§1", "%d of %d loyal lieutenants have decided battle %d",
+			c.violate(allDecide, "%d of %d loyal lieutenants have decided battle %d",
 				c.decided[b], lieutenants, b)
 		}
 	}
 }
 
 // violate reports a violation. In a schedule by hand there may be too many traitors for one.
-func (c *council) violate(check, paper, format string, args ...any) {
+func (c *council) violate(check sim.Check, format string, args ...any) {
 	if c.breaks || len(c.traitors) <= c.m {
-		c.Violate(check, paper, format, args...)
+		c.Fail(check, format, args...)
 	}
 }

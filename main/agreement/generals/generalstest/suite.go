@@ -33,7 +33,7 @@ func Run(t *testing.T, im Implementation, opts ...labtest.Option) { Suite(im, op
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("generals", nil, opts...)
-	s.Kinds = kinds
+	s.Kinds = checks.Kinds()
 	s.Narrate(func() func(sim.Event) contract.Message { return tell })
 	oral := []army{{n: 4, m: 1}, {n: 7, m: 2}}
 	written := []army{{n: 3, m: 1, signed: true}, {n: 4, m: 2, signed: true},
@@ -101,9 +101,3 @@ func tell(e sim.Event) contract.Message {
 
 // round is the length of a round: a healthy network takes at most 2 ms.
 const round = 5 * time.Millisecond
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Liveness: {"all decide"},
-	contract.Cost:     {"m+1 rounds", "messages per decision"},
-}

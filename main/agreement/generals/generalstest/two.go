@@ -3,11 +3,23 @@ package generalstest
 import (
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/generals"
 	"6.824/main/agreement/step"
+)
+
+var (
+	bothAttack = checks.Add(sim.Check{
+		Name: "both attack",
+		Kind: contract.Safety,
+	})
+	oneLostMessageSplitsThem = checks.Add(sim.Check{
+		Name: "one lost message splits them",
+		Kind: contract.Safety,
+	})
 )
 
 // twoGenerals lets two generals agree by any number of confirmations, and then loses the last
@@ -43,13 +55,12 @@ func twoGenerals(w *sim.World, im Implementation) {
 		return obeyed
 	}
 	if got := war(); len(got) != 2 || got[0] != generals.Attack || got[1] != generals.Attack {
-		w.Violate("both attack", "", "All messengers arrive, and the generals choose %v.", got)
+		w.Fail(bothAttack, "All messengers arrive, and the generals choose %v.", got)
 	}
 	w.Inject(fault.Schedule{{At: round*time.Duration(k) - round/2*min(1, time.Duration(k)),
 		For:  round,
-		Kind: "cut", From: names[k%2 : k%2+1], To: names[(k+1)%2 : (k+1)%2+1]}})
+		Kind: fault.KindCut, From: names[k%2 : k%2+1], To: names[(k+1)%2 : (k+1)%2+1]}})
 	if got := war(); len(got) != 2 || got[0] == got[1] {
-		w.Violate("one lost message splits them", "", "%d confirmations, and they choose %v.",
-			k, got)
+		w.Fail(oneLostMessageSplitsThem, "%d confirmations, and they choose %v.", k, got)
 	}
 }

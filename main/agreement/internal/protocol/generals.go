@@ -89,7 +89,7 @@ func loyal(algorithm func(*sim.World, int) *battle) func(*sim.World, int) Work {
 // start starts the generals. lie returns what a traitor sends instead of a message.
 func (b *battle) start(traitors []string, lie func(to step.ID, message any) any) {
 	if b.traitors = traitors; len(traitors) > 0 {
-		b.w.NoteFault(true, fault.Fault{Kind: "lie", Nodes: traitors})
+		b.w.NoteFault(true, fault.Fault{Kind: fault.KindLie, Nodes: traitors})
 	}
 	for id, name := range b.names {
 		cfg := generals.Config{ID: step.ID(id), Generals: len(b.names), Traitors: b.m,
@@ -177,11 +177,11 @@ func (b *battle) finish() Work {
 	army := fmt.Sprintf("%d of %d generals are traitors.", len(b.traitors), len(b.names))
 	switch {
 	case len(obeyed) > 1:
-		b.w.Violate(sameOrder, "§1", "%s ATTACK is obeyed by %s, and RETREAT by %s.", army,
+		b.w.Fail(sameOrder, "%s ATTACK is obeyed by %s, and RETREAT by %s.", army,
 			who(generals.Attack), who(generals.Retreat))
 	case len(obeyed) == 1 && who(generals.Attack) == "" &&
 		!slices.Contains(b.traitors, b.names[0]):
-		b.w.Violate(loyalOrder, "§1", "%s No loyal lieutenant obeys the loyal commander.", army)
+		b.w.Fail(loyalOrder, "%s No loyal lieutenant obeys the loyal commander.", army)
 	}
 	return work
 }

@@ -56,7 +56,7 @@ func (r race) lead() int {
 // hide cuts the attackers off from the honest nodes and their clients.
 func (r race) hide(nodes racers, clients ...string) {
 	all, attackers := nodes.Replicas(), min(r.liars, poolsPerSide)
-	r.w.Inject(fault.Schedule{{Kind: "partition",
+	r.w.Inject(fault.Schedule{{Kind: fault.KindPartition,
 		Groups: [][]string{all[:attackers], append(clients, all[attackers:]...)}}})
 }
 
@@ -82,7 +82,7 @@ func (r race) finish(nodes racers, confirmations func() int) {
 	r.w.Heal()
 	r.await("common chain", nodes.Converged)
 	if confirmations() == 0 {
-		r.w.Violate(confirmedStays, "Nakamoto 2008, §11", "A request had %d confirmations, and "+
+		r.w.Fail(confirmedStays, "A request had %d confirmations, and "+
 			"is undone: %d of %d participants had a secret chain that led by %d blocks.",
 			k, r.liars, r.n, ahead)
 	}

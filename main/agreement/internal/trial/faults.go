@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
@@ -17,8 +18,13 @@ type Crashes struct {
 	Failover time.Duration
 }
 
-// othersGoOn is the check that one crash too many violates.
-const othersGoOn = "the others go on"
+var (
+	// othersGoOn is the check that one crash too many violates.
+	othersGoOn = sim.Check{Name: "the others go on", Kind: contract.Safety}
+
+	halfIsNoQuorum = sim.Check{Name: "half is no quorum", Kind: contract.Safety}
+	onlyForksUndo  = sim.Check{Name: "only a fork undoes decisions", Kind: contract.Safety}
+)
 
 // MeasureCrashes crashes one replica after the other, each time the one that the client asks,
 // until there are no more decisions. The lack of decisions is the violation that ends the run.
@@ -46,14 +52,14 @@ func MeasureCrashes(t *testing.T, c protocol.Protocol, n int, seed int64, show *
 			}
 			// The first answer may have been on its way.
 			if !protocol.Eventually(w, limit, func() bool { return client.since(crashed) >= 2 }) {
-				w.Violate(othersGoOn, "", "%d of %d replicas are down, and for %v no new request "+
+				w.Fail(othersGoOn, "%d of %d replicas are down, and for %v no new request "+
 					"has been decided.", down, n, limit.Round(time.Second))
 				return
 			}
 			result = Crashes{Survived: down, Failover: max(0, client.wait(asked)-usual)}
 		}
 	})
-	return result, failure(outcome, othersGoOn)
+	return result, failure(outcome, othersGoOn.Name)
 }
 
 // Split is what an even partition does.
@@ -76,7 +82,7 @@ func MeasureSplit(t *testing.T, c protocol.Protocol, n int, seed int64) (s Split
 		}
 		protocol.Await(w, c.Patience(), "decision", both(0, 2))
 		patience, span := max(left.patience(), right.patience()), max(left.span(), right.span())
-		w.Inject(fault.Schedule{{Kind: "partition", Groups: [][]string{
+		w.Inject(fault.Schedule{{Kind: fault.KindPartition, Groups: [][]string{
 			append([]string{left.name}, all[:half]...),
 			append([]string{right.name}, all[half:]...)}}})
 		w.Sleep(time.Second) // let the messages in flight arrive
@@ -87,7 +93,7 @@ func MeasureSplit(t *testing.T, c protocol.Protocol, n int, seed int64) (s Split
 		}
 		s.Left, s.Right = left.since(cut), right.since(cut)
 		if !c.Forks && s.Left+s.Right > 0 {
-			w.Violate("half is no quorum", "", "the halves made %d and %d decisions",
+			w.Fail(halfIsNoQuorum, "the halves made %d and %d decisions",
 				s.Left, s.Right)
 		}
 		w.Heal()
@@ -108,7 +114,7 @@ func undone(w *sim.World, c protocol.Protocol, cluster protocol.Cluster, forked 
 	}
 	k := cluster.Undone()
 	if (k > 0) != forked {
-		w.Violate("only a fork undoes decisions", "", "%d decisions were taken back", k)
+		w.Fail(onlyForksUndo, "%d decisions were taken back", k)
 	}
 	return k
 }

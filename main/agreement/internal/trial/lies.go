@@ -90,8 +90,8 @@ func twoStories(w *sim.World, cluster protocol.Cluster, liars int) {
 	for i := range sides {
 		sides[i] = append(sides[i], clientName(i))
 	}
-	w.Inject(fault.Schedule{{Kind: "twin", Nodes: all[:liars]},
-		{Kind: "partition", Groups: sides[:]}})
+	w.Inject(fault.Schedule{{Kind: fault.KindTwin, Nodes: all[:liars]},
+		{Kind: fault.KindPartition, Groups: sides[:]}})
 	w.Sleep(time.Millisecond)
 	for i := range sides {
 		dial(cluster, i).keepAsking(w)
@@ -112,13 +112,13 @@ func falseAnswers(w *sim.World, cluster protocol.Cluster, liars int) {
 	all = slices.Concat(all[first:], all[:first])
 	names := all[:liars]
 	// A client believes the first answers that agree, so the honest ones are delayed.
-	lies := fault.Schedule{{Kind: "link", From: all[liars:], To: []string{decided.name},
+	lies := fault.Schedule{{Kind: fault.KindLink, From: all[liars:], To: []string{decided.name},
 		Link: &labrpc.Conditions{Delay: labrpc.Constant(3 * protocol.Delta)}}}
 	for i := range places {
-		lies = append(lies, fault.Fault{Kind: "lie", At: time.Duration(i) * each,
+		lies = append(lies, fault.Fault{Kind: fault.KindLie, At: time.Duration(i) * each,
 			For: each, From: names, To: []string{decided.name}, N: i + 1})
 	}
 	w.Inject(lies)
-	w.AtLeast("hit:lie", 1)
+	w.AtLeast(fault.HitCounter(fault.KindLie), 1)
 	w.Sleep(places * each)
 }

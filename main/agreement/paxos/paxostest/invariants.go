@@ -5,16 +5,76 @@ import (
 	"reflect"
 	"slices"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/paxos"
 	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/service"
 )
 
+var (
+	promisesSurviveCrashes = checks.Add(sim.Check{
+		Name:  "promises survive crashes",
+		Kind:  contract.Safety,
+		Paper: "§2.5",
+	})
+	noBallotIsUsedTwice = checks.Add(sim.Check{
+		Name:  "no ballot is used twice",
+		Kind:  contract.Safety,
+		Paper: "§2.5",
+	})
+	leaderHasPromises = checks.Add(sim.Check{
+		Name:  "a majority has promised the ballot of a leader",
+		Kind:  contract.Safety,
+		Paper: "§2.2, phase 2 (a)",
+	})
+	promisesNeverGoBack = checks.Add(sim.Check{
+		Name:  "promises never go back",
+		Kind:  contract.Safety,
+		Paper: "§2.2, P1a",
+	})
+	ballotHasOneProposalPerSlot = checks.Add(sim.Check{
+		Name:  "a ballot has one proposal per slot",
+		Kind:  contract.Safety,
+		Paper: "§2.2",
+	})
+	chosenValueIsKept = checks.Add(sim.Check{
+		Name:  "once a value is chosen, every higher ballot proposes it",
+		Kind:  contract.Safety,
+		Paper: "§2.2, P2c",
+	})
+	acceptorsKeepPromises = checks.Add(sim.Check{
+		Name:  "acceptors ignore what they have promised to ignore",
+		Kind:  contract.Safety,
+		Paper: "§2.2, P1a",
+	})
+	onlyProposedIsAccepted = checks.Add(sim.Check{
+		Name:  "only proposed values are accepted",
+		Kind:  contract.Safety,
+		Paper: "§2.1",
+	})
+	onlyOneValueIsChosen = checks.Add(sim.Check{
+		Name:  "only one value is chosen",
+		Kind:  contract.Safety,
+		Paper: "§2.1",
+	})
+	onlyChosenValuesAreLearned = checks.Add(sim.Check{
+		Name:  "only chosen values are learned",
+		Kind:  contract.Safety,
+		Paper: "§2.1",
+	})
+	equalServersHaveEqualStates = checks.Add(sim.Check{
+		Name:  "equal servers have equal states",
+		Kind:  contract.Safety,
+		Paper: "§3",
+	})
+)
+
 // A monitor checks the invariants of Paxos after each event that a server reports. It knows which
 // values are chosen before any server does: it counts the votes.
 type monitor struct {
-	violate  func(check, paper, format string, args ...any)
+	violate  func(check sim.Check, format string, args ...any)
 	count    func(counter string)
 	majority int
 
@@ -38,7 +98,7 @@ type proposal struct {
 	voters map[string]bool
 }
 
-func newMonitor(servers int, violate func(check, paper, format string, args ...any),
+func newMonitor(servers int, violate func(check sim.Check, format string, args ...any),
 	count func(string)) *monitor {
 	return &monitor{
 		violate: violate, count: count, majority: quorum.Majority(servers),
@@ -74,7 +134,7 @@ func (m *monitor) see(e sim.Event) {
 // have more of them than it could report before.
 func (m *monitor) starts(s paxos.Started, who string) {
 	if last := m.promised[who]; s.Promised.Less(last) {
-		m.violate("promises survive crashes", "§2.5", "%s had promised ballot %v, and now has %v",
+		m.violate(promisesSurviveCrashes, "%s had promised ballot %v, and now has %v",
 			who, last, s.Promised)
 	} else if last.Less(s.Promised) {
 		m.promises(s.Promised, who)
@@ -95,7 +155,7 @@ func (m *monitor) starts(s paxos.Started, who string) {
 			}
 		}
 		if last != has[i] {
-			m.violate("votes survive crashes", "§2.5",
+			m.violate(votesSurviveCrashes,
 				"%s had accepted a value in slot %d with ballot %v, and now has %v",
 				who, i, last, has[i])
 		}
@@ -104,18 +164,18 @@ func (m *monitor) starts(s paxos.Started, who string) {
 
 // begins checks that a ballot is used once. Otherwise, two proposals could have one number (§2.5).
 func (m *monitor) begins(b paxos.Ballot, who string) {
-	m.count("ballots")
+	m.count(countBallots)
 	if m.began[b] {
-		m.violate("no ballot is used twice", "§2.5", "%s begins ballot %v again", who, b)
+		m.violate(noBallotIsUsedTwice, "%s begins ballot %v again", who, b)
 	}
 	m.began[b] = true
 }
 
 // leads checks that phase 2 begins only after a majority of the acceptors has promised (§2.2).
 func (m *monitor) leads(b paxos.Ballot, who string) {
-	m.count("leaders")
+	m.count(countLeaders)
 	if n := m.promisers[b]; n < m.majority {
-		m.violate("a majority has promised the ballot of a leader", "§2.2, phase 2 (a)",
+		m.violate(leaderHasPromises,
 			"%s leads ballot %v, which %d acceptors have promised", who, b, n)
 	}
 }
@@ -123,8 +183,7 @@ func (m *monitor) leads(b paxos.Ballot, who string) {
 // promises checks that an acceptor keeps its promises: it never promises a lower ballot again.
 func (m *monitor) promises(b paxos.Ballot, who string) {
 	if last := m.promised[who]; b.Less(last) {
-		m.violate("promises never go back", "§2.2, P1a",
-			"%s promises ballot %v after ballot %v", who, b, last)
+		m.violate(promisesNeverGoBack, "%s promises ballot %v after ballot %v", who, b, last)
 		return
 	}
 	m.promised[who] = b
@@ -139,24 +198,24 @@ func (m *monitor) proposes(p paxos.Proposed, who string) {
 		next++
 	}
 	if next < p.Slot {
-		m.violate("leaders leave no gaps", "§3", "%s proposes in slot %d and not in slot %d",
+		m.violate(progress.LeadersLeaveNoGaps, "%s proposes in slot %d and not in slot %d",
 			who, p.Slot, next)
 	}
 	m.next[p.Ballot] = max(next, p.Slot+1)
 	s := m.slot(p.Slot)
 	if old := s.proposals[p.Ballot]; old != nil {
 		if !old.value.Same(p.Value) {
-			m.violate("a ballot has one proposal per slot", "§2.2", "%s proposes %s and then %s "+
+			m.violate(ballotHasOneProposalPerSlot, "%s proposes %s and then %s "+
 				"in slot %d with ballot %v", who, show(old.value), show(p.Value), p.Slot, p.Ballot)
 		}
 		return
 	}
 	if p.Value.Noop() {
-		m.count("no-ops")
+		m.count(countNoOps)
 	}
 	for _, other := range s.proposals {
 		if !other.value.Same(p.Value) {
-			m.count("rivals")
+			m.count(countRivals)
 			break
 		}
 	}
@@ -168,7 +227,7 @@ func (m *monitor) proposes(p paxos.Proposed, who string) {
 // follows checks P2c for a chosen proposal and another one.
 func (m *monitor) follows(slot int, chosen, p *proposal) {
 	if chosen != nil && chosen.ballot.Less(p.ballot) && !chosen.value.Same(p.value) {
-		m.violate("once a value is chosen, every higher ballot proposes it", "§2.2, P2c",
+		m.violate(chosenValueIsKept,
 			"slot %d: %s is chosen with ballot %v, and ballot %v proposes %s",
 			slot, show(chosen.value), chosen.ballot, p.ballot, show(p.value))
 	}
@@ -178,8 +237,7 @@ func (m *monitor) follows(slot int, chosen, p *proposal) {
 // ignore, and that only one value is chosen.
 func (m *monitor) votes(v paxos.Voted, who string) {
 	if last := m.promised[who]; v.Ballot.Less(last) {
-		m.violate("acceptors ignore what they have promised to ignore", "§2.2, P1a",
-			"%s has promised ballot %v and accepts %s with ballot %v",
+		m.violate(acceptorsKeepPromises, "%s has promised ballot %v and accepts %s with ballot %v",
 			who, last, show(v.Value), v.Ballot)
 	} else {
 		m.promised[who] = v.Ballot
@@ -192,7 +250,7 @@ func (m *monitor) accepts(v paxos.Vote, who string) {
 	s := m.slot(v.Slot)
 	p := s.proposals[v.Ballot]
 	if p == nil || !p.value.Same(v.Value) {
-		m.violate("only proposed values are accepted", "§2.1",
+		m.violate(onlyProposedIsAccepted,
 			"%s accepts %s in slot %d with ballot %v", who, show(v.Value), v.Slot, v.Ballot)
 		return
 	}
@@ -208,10 +266,10 @@ func (m *monitor) accepts(v paxos.Vote, who string) {
 // chooses handles that a majority has accepted a proposal.
 func (m *monitor) chooses(slot int, s *slot, p *proposal) {
 	if s.chosen == nil {
-		m.count("chosen")
+		m.count(countChosen)
 	} else if !s.chosen.value.Same(p.value) {
-		m.count("two values chosen")
-		m.violate("only one value is chosen", "§2.1",
+		m.count(countTwoValuesChosen)
+		m.violate(onlyOneValueIsChosen,
 			"slot %d: %s is chosen with ballot %v, and %s with ballot %v",
 			slot, show(s.chosen.value), s.chosen.ballot, show(p.value), p.ballot)
 	}
@@ -227,20 +285,20 @@ func (m *monitor) chooses(slot int, s *slot, p *proposal) {
 func (m *monitor) learns(l paxos.Learned, who string) {
 	chosen := m.slot(l.Slot).chosen
 	if chosen == nil || !chosen.value.Same(l.Value) {
-		m.violate("only chosen values are learned", "§2.1",
+		m.violate(onlyChosenValuesAreLearned,
 			"%s learns %s in slot %d", who, show(l.Value), l.Slot)
 	}
 }
 
 // snapshots checks that a snapshot is the result of the chosen requests in their order (§3).
 func (m *monitor) snapshots(s paxos.Snapshotted, who string) {
-	m.count("snapshots")
+	m.count(countSnapshots)
 	if s.Installed {
-		m.count("installed")
+		m.count(countInstalled)
 	}
 	want, ok := m.replay.state(s.Snapshot.Slot, m.slots)
 	if !ok || !reflect.DeepEqual(want, s.Snapshot.State) {
-		m.violate("equal servers have equal states", "§3",
+		m.violate(equalServersHaveEqualStates,
 			"%s has another state after slot %d than the chosen requests make",
 			who, s.Snapshot.Slot-1)
 	}

@@ -23,7 +23,7 @@ func oldBackup(c *agreetest.Cluster) {
 	m.Disk().Restore(backup)
 	c.OnEvent(func(e sim.Event) {
 		if _, voted := e.State.(paxos.Voted); voted && e.Node == name {
-			c.Violate("votes survive crashes", "§2.5", "%s votes with an outdated disk", name)
+			c.Fail(votesSurviveCrashes, "%s votes with an outdated disk", name)
 		}
 	})
 	m.Start()
@@ -33,8 +33,8 @@ func oldBackup(c *agreetest.Cluster) {
 
 // outsiders sends a lone server the answers that a server of a larger cluster would give.
 func outsiders(c *agreetest.Cluster) {
-	c.AtLeast("ballots", 1)
-	c.Inject(fault.Schedule{{Kind: "crash", Nodes: c.Replicas[1:]}})
+	c.AtLeast(countBallots, 1)
+	c.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: c.Replicas[1:]}})
 	var ballot paxos.Ballot
 	c.OnEvent(func(e sim.Event) {
 		if began, ok := e.State.(paxos.Began); ok {

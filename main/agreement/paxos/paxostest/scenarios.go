@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/paxos"
 )
 
@@ -52,7 +53,7 @@ func learned(report any) (slot int, value string, ok bool) {
 func duel(c *agreetest.Cluster) {
 	const rounds = 20
 	late := map[string]bool{"Replica.Accept": true, "Replica.Heartbeat": true}
-	c.AtLeast("undecided ballots", rounds)
+	c.AtLeast(countUndecidedBallots, rounds)
 	release := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		if late[m.Method] {
 			v.Delay = 10 * time.Second
@@ -60,12 +61,11 @@ func duel(c *agreetest.Cluster) {
 		return v
 	})
 	l := c.Load(agreetest.Load{Clients: 1, Operations: 2})
-	if !c.Eventually(5*time.Minute, func() bool { return c.Counter("leaders") >= rounds }) {
-		c.Violate("somebody tries to lead until somebody leads", "§2.4",
-			"%d ballots in 5 minutes", c.Counter("ballots"))
+	if !c.Eventually(5*time.Minute, func() bool { return c.Counter(countLeaders) >= rounds }) {
+		c.Fail(progress.LeaderEmerges, "%d ballots in 5 minutes", c.Counter(countBallots))
 	}
-	if c.Counter("chosen") == 0 {
-		c.Add("undecided ballots", c.Counter("leaders"))
+	if c.Counter(countChosen) == 0 {
+		c.Add(countUndecidedBallots, c.Counter(countLeaders))
 	}
 	release()
 	c.Recover(l)
@@ -75,9 +75,9 @@ func duel(c *agreetest.Cluster) {
 // acceptors, or reaches them when there is another leader. Then it matters which value the next
 // one takes, and who has promised what.
 func rivals(c *agreetest.Cluster) {
-	c.AtLeastInTen("rivals", 50)
-	c.AtLeastInTen("no-ops", 20)
-	c.Inject(fault.Schedule{{Kind: "link", From: c.Replicas, To: c.Replicas,
+	c.AtLeastInTen(countRivals, 50)
+	c.AtLeastInTen(countNoOps, 20)
+	c.Inject(fault.Schedule{{Kind: fault.KindLink, From: c.Replicas, To: c.Replicas,
 		Link: &labrpc.Conditions{DropRequest: 0.4, Duplicate: 0.3, Reorder: 0.3,
 			ReorderBy: labrpc.Uniform(0, 500*time.Millisecond)}}})
 	l := c.Load(agreetest.Load{Clients: 8, Gap: time.Millisecond})
@@ -87,7 +87,7 @@ func rivals(c *agreetest.Cluster) {
 		c.Eventually(2*time.Second, func() bool { return leader() != was })
 		c.Sleep(time.Duration(c.Rand.IntN(300)) * time.Millisecond)
 		c.Inject(fault.Schedule{{For: time.Duration(300+c.Rand.IntN(300)) * time.Millisecond,
-			Kind: "isolate", Nodes: []string{leader()}}})
+			Kind: fault.KindIsolate, Nodes: []string{leader()}}})
 	}
 	c.Recover(l)
 }
@@ -105,14 +105,14 @@ func leader(c *agreetest.Cluster) func() string {
 
 // deposed cuts the leader off, together with a client.
 func deposed(c *agreetest.Cluster) {
-	c.AtLeast("leaders", 2)
+	c.AtLeast(countLeaders, 2)
 	l := c.Load(agreetest.Load{Keys: 1, Reads: 0.5})
 	leader := leader(c)
 	for range 2 {
 		c.Sleep(500 * time.Millisecond)
 		others := slices.DeleteFunc(slices.Clone(c.Replicas),
 			func(name string) bool { return name == leader() })
-		c.Inject(fault.Schedule{{For: time.Second, Kind: "partition", Groups: [][]string{
+		c.Inject(fault.Schedule{{For: time.Second, Kind: fault.KindPartition, Groups: [][]string{
 			{leader(), "client/0"}, append(others, "client/1", "client/2")}}})
 		c.Sleep(time.Second)
 	}
@@ -120,7 +120,7 @@ func deposed(c *agreetest.Cluster) {
 }
 
 func powerFailures(c *agreetest.Cluster) {
-	c.AtLeast("operations", 50)
+	c.AtLeast(sim.CountOperations, 50)
 	l := c.Load(agreetest.Load{})
 	for range 5 {
 		c.Sleep(time.Duration(300+c.Rand.IntN(500)) * time.Millisecond)
@@ -136,7 +136,7 @@ func powerFailures(c *agreetest.Cluster) {
 
 // laggard cuts one server off until its slots are only in snapshots, and then another one.
 func laggard(c *agreetest.Cluster) {
-	c.AtLeast("installed", 1)
+	c.AtLeast(countInstalled, 1)
 	executed := map[string]int{} // how many slots, by server
 	c.OnEvent(func(e sim.Event) {
 		switch r := e.State.(type) {
@@ -149,23 +149,23 @@ func laggard(c *agreetest.Cluster) {
 	l := c.Load(agreetest.Load{Gap: 20 * time.Millisecond})
 	for _, i := range c.Rand.Perm(len(c.Replicas))[:2] {
 		c.Inject(fault.Schedule{
-			{For: 2 * time.Second, Kind: "isolate", Nodes: c.Replicas[i : i+1]}})
+			{For: 2 * time.Second, Kind: fault.KindIsolate, Nodes: c.Replicas[i : i+1]}})
 		c.Sleep(2 * time.Second)
 	}
 	c.Recover(l)
-	all := int(c.Counter("chosen"))
+	all := int(c.Counter(countChosen))
 	if !c.Eventually(time.Second, func() bool {
 		return !slices.ContainsFunc(c.Replicas,
 			func(name string) bool { return executed[name] < all })
 	}) {
-		c.Violate("every server learns what is chosen", "§2.3",
+		c.Fail(progress.AllLearnChosenValue,
 			"%d values are chosen, and the servers have executed %v", all, executed)
 	}
 }
 
 // half crashes half of the servers, or cuts the network into halves.
 func half(c *agreetest.Cluster) {
-	c.AtLeast("stalled", 1)
+	c.AtLeast(countStalled, 1)
 	l := c.Load(agreetest.Load{})
 	c.Sleep(time.Second)
 	names := slices.Clone(c.Replicas)
@@ -178,20 +178,19 @@ func half(c *agreetest.Cluster) {
 			c.Machine(name).Crash(disk.Lose)
 		}
 	} else {
-		c.Inject(fault.Schedule{{Kind: "partition", Groups: [][]string{some, others}}})
+		c.Inject(fault.Schedule{{Kind: fault.KindPartition, Groups: [][]string{some, others}}})
 	}
 	c.Sleep(100 * time.Millisecond) // for what is on its way
-	before := c.Counter("chosen")
+	before := c.Counter(countChosen)
 	c.Sleep(5 * time.Second)
-	if now := c.Counter("chosen"); now != before {
-		c.Violate("half of the servers can't decide", "§2.2", "%d values were chosen", now-before)
+	if now := c.Counter(countChosen); now != before {
+		c.Fail(progress.HalfOfServersCannotDecide, "%d values were chosen", now-before)
 	}
-	c.Count("stalled")
+	c.Count(countStalled)
 	if crash {
 		c.Machine(some[0]).Start()
-		if !c.Eventually(10*time.Second, func() bool { return c.Counter("chosen") > before }) {
-			c.Violate("a majority decides", "§2.4",
-				"One more server is up, and nothing is chosen.")
+		if !c.Eventually(10*time.Second, func() bool { return c.Counter(countChosen) > before }) {
+			c.Fail(progress.MajorityDecides, "One more server is up, and nothing is chosen.")
 		}
 	}
 	c.Recover(l)
@@ -200,12 +199,12 @@ func half(c *agreetest.Cluster) {
 // amnesia makes the only server that two majorities share forget what it has promised and
 // accepted.
 func amnesia(c *agreetest.Cluster) {
-	c.AtLeast("two values chosen", 1)
+	c.AtLeast(countTwoValuesChosen, 1)
 	a := c.Replicas[0]
 	b := c.Replicas[1]
 	both := c.Replicas[2]
 	apart := func(one string, others ...string) fault.Schedule {
-		return fault.Schedule{{For: 2 * time.Second, Kind: "partition",
+		return fault.Schedule{{For: 2 * time.Second, Kind: fault.KindPartition,
 			Groups: [][]string{{one}, others}}}
 	}
 	c.Inject(apart(b, a, both))

@@ -1,12 +1,51 @@
 package pbfttest
 
 import (
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
 	"6.824/main/agreement/pbft"
 	"6.824/main/agreement/quorum"
+)
+
+var (
+	onePreparePerNumber = checks.Add(sim.Check{
+		Name:  "one request prepares with a number in a view",
+		Kind:  contract.Safety,
+		Paper: "PBFT §4.2",
+	})
+	oneCommitPerNumber = checks.Add(sim.Check{
+		Name:  "one request commits with a number, in all views",
+		Kind:  contract.Safety,
+		Paper: "PBFT §4.5.1",
+	})
+	sameExecutionOrder = checks.Add(sim.Check{
+		Name:  "all replicas execute the same requests in the same order",
+		Kind:  contract.Safety,
+		Paper: "PBFT §4.5.1",
+	})
+	watermarkNeedsQuorum = checks.Add(sim.Check{
+		Name:  "the low watermark moves on 2f+1 equal checkpoints",
+		Kind:  contract.Safety,
+		Paper: "PBFT §4.3",
+	})
+	stableCheckpointsAreEqual = checks.Add(sim.Check{
+		Name:  "stable checkpoints are equal",
+		Kind:  contract.Safety,
+		Paper: "PBFT §4.3",
+	})
+	newViewFollowsFromProofs = checks.Add(sim.Check{
+		Name:  "the O of a new-view message is a function of its V",
+		Kind:  contract.Safety,
+		Paper: "PBFT §4.4",
+	})
+	newViewLeavesNoGaps = checks.Add(sim.Check{
+		Name:  "a new view leaves no gaps",
+		Kind:  contract.Safety,
+		Paper: "PBFT §4.4",
+	})
 )
 
 // checker checks what correct replicas report. Liars report nothing.
@@ -38,10 +77,10 @@ func (k *checker) see(e sim.Event) {
 	switch s := e.State.(type) {
 	case pbft.Prepared:
 		once(k, k.prepared, viewSeq{s.View, s.Seq}, s.Digest,
-			"one request prepares with a number in a view", "PBFT §4.2", e.Node)
+			onePreparePerNumber, e.Node)
 	case pbft.Committed:
 		once(k, k.committed, s.Seq, s.Digest,
-			"one request commits with a number, in all views", "PBFT §4.5.1", e.Node)
+			oneCommitPerNumber, e.Node)
 	case pbft.Executed:
 		k.execute(e.Node, s)
 	case pbft.Stable:
@@ -53,10 +92,9 @@ func (k *checker) see(e sim.Event) {
 
 // once checks that a key always has the same value.
 func once[K comparable](k *checker, seen map[K]auth.Digest, key K, d auth.Digest,
-	check, paper, node string) {
+	check sim.Check, node string) {
 	if was, ok := seen[key]; ok && was != d {
-		k.Violate(check, paper, "At %s, %v has %s, but it was %s elsewhere.", node, key,
-			d, was)
+		k.Fail(check, "At %s, %v has %s, but it was %s elsewhere.", node, key, d, was)
 	}
 	seen[key] = d
 }
@@ -66,7 +104,7 @@ func once[K comparable](k *checker, seen map[K]auth.Digest, key K, d auth.Digest
 func (k *checker) execute(node string, e pbft.Executed) {
 	last, running := k.executed[node]
 	if k.committed[e.Seq] != e.Digest || (running && e.Seq != last+1) {
-		k.Violate("all replicas execute the same requests in the same order", "PBFT §4.5.1",
+		k.Fail(sameExecutionOrder,
 			"%s has executed request %d, %s, after %d. %s has committed.", node, e.Seq, e.Digest,
 			last, k.committed[e.Seq])
 	}
@@ -82,14 +120,14 @@ func (k *checker) checkpoint(node string, c *pbft.Certificate) {
 		}
 	}
 	if n := len(k.Replicas); signers.Len() < quorum.Byzantine(n) {
-		k.Violate("the low watermark moves on 2f+1 equal checkpoints", "PBFT §4.3",
+		k.Fail(watermarkNeedsQuorum,
 			"%s takes checkpoint %d for stable, which %d of %d replicas have signed.", node, c.Seq,
 			signers.Len(), n)
 	}
-	once(k, k.stable, c.Seq, c.Digest, "stable checkpoints are equal", "PBFT §4.3", node)
-	k.Count("stable checkpoints")
+	once(k, k.stable, c.Seq, c.Digest, stableCheckpointsAreEqual, node)
+	k.Count(countStableCheckpoints)
 	if last, running := k.executed[node]; running && c.Seq > last {
-		k.Count("state transfers")
+		k.Count(countStateTransfers)
 		k.executed[node] = c.Seq
 	}
 }
@@ -97,12 +135,11 @@ func (k *checker) checkpoint(node string, c *pbft.Certificate) {
 // enter checks that replicas begin a view alike.
 func (k *checker) enter(node string, m *pbft.NewView) {
 	once(k, k.views, auth.DigestOf(&m.V), auth.DigestOf(&m.O),
-		"the O of a new-view message is a function of its V", "PBFT §4.4", node)
+		newViewFollowsFromProofs, node)
 	for i, p := range m.O {
 		if p.View != m.View || p.Seq != m.O[0].Seq+uint64(i) {
-			k.Violate("a new view leaves no gaps", "PBFT §4.4", "%s begins view %d with %d at %d.",
-				node, m.View, p.Seq, i)
+			k.Fail(newViewLeavesNoGaps, "%s begins view %d with %d at %d.", node, m.View, p.Seq, i)
 		}
 	}
-	k.Count("new views")
+	k.Count(countNewViews)
 }

@@ -9,6 +9,7 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/pbft"
 	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/service"
@@ -67,7 +68,7 @@ func busy(c *agreetest.Cluster) {
 
 // failover makes one replica after the other stand still for a while.
 func failover(c *agreetest.Cluster) {
-	c.AtLeast("new views", 3)
+	c.AtLeast(countNewViews, 3)
 	l := c.Load(agreetest.Load{})
 	for i := range 4 {
 		c.Sleep(time.Duration(50+c.Rand.IntN(100)) * time.Millisecond)
@@ -83,14 +84,14 @@ func failover(c *agreetest.Cluster) {
 // next view. So numbers have orders of several views, and it matters which one is taken in the
 // end.
 func rivals(c *agreetest.Cluster) {
-	c.AtLeastInTen("new views", 50)
+	c.AtLeastInTen(countNewViews, 50)
 	primary := primary(c)
 	l := c.Load(agreetest.Load{Clients: 5, Gap: time.Millisecond})
 	for range 5 {
 		was := primary()
 		release := prepareOnly(c, was)
 		c.Sleep(time.Duration(5+c.Rand.IntN(20)) * time.Millisecond)
-		c.Inject(fault.Schedule{{For: time.Second, Kind: "isolate", Nodes: []string{was}}})
+		c.Inject(fault.Schedule{{For: time.Second, Kind: fault.KindIsolate, Nodes: []string{was}}})
 		c.Eventually(5*time.Second, func() bool { return primary() != was })
 		release()
 		c.Sleep(time.Duration(c.Rand.IntN(200)) * time.Millisecond)
@@ -119,9 +120,9 @@ func primary(c *agreetest.Cluster) func() string {
 
 // slowNetwork works only with timeouts that grow.
 func slowNetwork(c *agreetest.Cluster) {
-	c.AtLeast("operations", 10)
+	c.AtLeast(sim.CountOperations, 10)
 	delay := labrpc.Conditions{Delay: labrpc.Uniform(300*time.Millisecond, 500*time.Millisecond)}
-	c.Inject(fault.Schedule{{Kind: "link", Nodes: []string{"*"}, Link: &delay}})
+	c.Inject(fault.Schedule{{Kind: fault.KindLink, Nodes: []string{"*"}, Link: &delay}})
 	l := c.Load(agreetest.Load{})
 	c.Sleep(20 * time.Second)
 	c.Recover(l)
@@ -141,8 +142,7 @@ func starvation(c *agreetest.Cluster) {
 		rest = c.Load(agreetest.Load{})
 	}
 	if !c.Eventually(5*time.Second, one.Ended) {
-		c.Violate("a primary can't let one client wait for ever", "PBFT §4.5.2",
-			"%s has had no answer for 5 s.", "client/0")
+		c.Fail(progress.NoClientStarves, "%s has had no answer for 5 s.", "client/0")
 	}
 	c.Recover(rest)
 }
@@ -151,7 +151,7 @@ func starvation(c *agreetest.Cluster) {
 // only. Every other time, the primary comes back late, and until then the rest can't agree again
 // on what they knew: the next view has only what is on their disks.
 func powerFailures(c *agreetest.Cluster) {
-	c.AtLeast("new views", 2)
+	c.AtLeast(countNewViews, 2)
 	primary := primary(c)
 	l := c.Load(agreetest.Load{Clients: 5})
 	for i := range 4 {
@@ -182,13 +182,13 @@ func powerFailures(c *agreetest.Cluster) {
 
 // laggard cuts one replica off until the others have forgotten what it misses, and then another.
 func laggard(c *agreetest.Cluster) {
-	c.AtLeastInTen("state transfers", 10)
+	c.AtLeastInTen(countStateTransfers, 10)
 	l := c.Load(agreetest.Load{Gap: 10 * time.Millisecond})
 	order := c.Rand.Perm(len(c.Replicas))
 	for k := range c.Rounds(2) {
 		i := order[k%len(order)]
 		c.Inject(fault.Schedule{
-			{For: 500 * time.Millisecond, Kind: "isolate", Nodes: c.Replicas[i : i+1]}})
+			{For: 500 * time.Millisecond, Kind: fault.KindIsolate, Nodes: c.Replicas[i : i+1]}})
 		c.Sleep(500 * time.Millisecond)
 	}
 	c.Recover(l)
@@ -209,10 +209,10 @@ func fastReads(im agreetest.Implementation) agreetest.Implementation {
 
 // readFast reads without agreement while replicas come and go.
 func readFast(c *agreetest.Cluster) {
-	c.AtLeast("fast reads", 20)
+	c.AtLeast(countFastReads, 20)
 	labrpc.OnRequest(c.Net(), func(m *labrpc.Message, q *service.Request) (pass labrpc.Verdict) {
 		if q.Fast && m.To == c.Replicas[0] {
-			c.Count("fast reads")
+			c.Count(countFastReads)
 		}
 		return pass
 	})
@@ -228,7 +228,7 @@ func readFast(c *agreetest.Cluster) {
 
 // loneSuspect lets a request commit at a single backup.
 func loneSuspect(c *agreetest.Cluster) {
-	c.Inject(fault.Schedule{{Kind: "crash", Nodes: c.Replicas[3:]}})
+	c.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: c.Replicas[3:]}})
 	release := c.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
 		return labrpc.Verdict{Drop: m.Method == "Replica.Commit" && m.To != c.Replicas[1]}
 	})
@@ -242,17 +242,17 @@ func loneSuspect(c *agreetest.Cluster) {
 // lateForView keeps a replica away while the others change the view and pass checkpoints. It must
 // then enter their view.
 func lateForView(c *agreetest.Cluster) {
-	c.AtLeast("stable checkpoints", 1)
-	c.AtLeast("new views", 1)
+	c.AtLeast(countStableCheckpoints, 1)
+	c.AtLeast(countNewViews, 1)
 	views := map[string]uint64{}
 	c.OnEvent(func(e sim.Event) {
 		if entered, ok := e.State.(pbft.Entered); ok {
 			views[e.Node] = entered.NewView.View
 		}
 	})
-	c.Inject(fault.Schedule{{Kind: "isolate", Nodes: c.Replicas[3:]}})
+	c.Inject(fault.Schedule{{Kind: fault.KindIsolate, Nodes: c.Replicas[3:]}})
 	l := c.Load(agreetest.Load{Clients: 1, Gap: 10 * time.Millisecond})
-	c.Eventually(10*time.Second, func() bool { return c.Counter("stable checkpoints") > 1 })
+	c.Eventually(10*time.Second, func() bool { return c.Counter(countStableCheckpoints) > 1 })
 	c.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
 		return labrpc.Verdict{Drop: m.Method == "Replica.PrePrepare" && m.From == c.Replicas[0]}
 	})
@@ -261,7 +261,7 @@ func lateForView(c *agreetest.Cluster) {
 	late, other := c.Replicas[3], c.Replicas[1]
 	if !c.Eventually(5*time.Second,
 		func() bool { return views[late] > 0 && views[late] == views[other] }) {
-		c.Violate("a correct primary's new view convinces all", "PBFT §4.4",
+		c.Fail(progress.NewViewIsAccepted,
 			"%s is in view %d, and %s in view %d.", late, views[late], other, views[other])
 	}
 	c.Recover(l)

@@ -5,17 +5,25 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
 	"6.824/main/agreement/chain"
 	"6.824/main/agreement/chain/chaintest"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/service"
 	"6.824/main/agreement/stake"
 	"6.824/main/agreement/step"
 )
+
+var trustedCheckpointStays = checks.Add(sim.Check{
+	Name:  "a trusted checkpoint stays",
+	Kind:  contract.Safety,
+	Paper: "§4.1",
+})
 
 // attacks returns the known attacks on proof of stake, each with what stops it.
 func (im Implementation) attacks() []agreetest.Scenario {
@@ -44,7 +52,7 @@ func (im Implementation) attacks() []agreetest.Scenario {
 			Doc:   "a leader counts votes twice, or makes up the numbers of the lottery",
 			Paper: "§2", With: im.with(cast{liars: one, lie: forger}),
 			Run: func(c *agreetest.Cluster) {
-				c.AtLeast("refused", 1)
+				c.AtLeast(countRefused, 1)
 				c.Sleep(300 * time.Millisecond)
 				chaintest.Split(c, len(c.Replicas)/2)
 				c.Sleep(time.Second)
@@ -72,15 +80,15 @@ func (im Implementation) attacks() []agreetest.Scenario {
 				c.Sleep(300 * time.Millisecond)
 				c.Heal()
 				c.Sleep(100 * time.Millisecond)
-				final := c.Counter("finalized")
+				final := c.Counter(progress.CountFinalized)
 				for range 25 {
 					span := time.Duration(1+c.Rand.IntN(2*stake.SlotsPerEpoch)) * slot
-					c.Inject(fault.Schedule{{Kind: "hold", For: span, From: c.Replicas[5:],
+					c.Inject(fault.Schedule{{Kind: fault.KindHold, For: span, From: c.Replicas[5:],
 						To: c.Replicas[:5]}})
 					c.Sleep(span + time.Millisecond)
 				}
-				if more := c.Counter("finalized") - final; more < 5*4 {
-					c.Violate("finality goes on", "Theorem 2", "only %d times", more)
+				if more := c.Counter(progress.CountFinalized) - final; more < 5*4 {
+					c.Fail(progress.FinalityGoesOn, "only %d times", more)
 				}
 				c.Recover(nil)
 			}},
@@ -90,9 +98,9 @@ func (im Implementation) attacks() []agreetest.Scenario {
 // punished waits until the chain has taken a validator's deposit.
 func punished(c *agreetest.Cluster, id int) {
 	if !c.Eventually(10*time.Second, func() bool {
-		return c.Counter(fmt.Sprintf("slashed %d", id)) > 0
+		return c.Counter(countSlashed(int(id))) > 0
 	}) {
-		c.Violate("liars lose their deposits", "§2", "validator %d has not", id)
+		c.Fail(progress.LiarsLoseDeposits, "validator %d has not", id)
 	}
 }
 
@@ -113,15 +121,15 @@ func leaving(c *agreetest.Cluster) {
 		end.Send("Replica.Ballot", &stake.Ballot{From: 3, Vote: v})
 	}
 	punished(c, 3)
-	c.AtLeast("joined", 2)
-	c.AtLeast("left", 2)
+	c.AtLeast(countJoined, 2)
+	c.AtLeast(countLeft, 2)
 	c.Recover(nil)
 }
 
 // longRange shows two histories to two newcomers: the true one, and one that is made by all who
 // were validators at the beginning. Only one newcomer knows a checkpoint of the true one.
 func (im Implementation) longRange(c *agreetest.Cluster) {
-	c.AtLeast("fooled", 1)
+	c.AtLeast(countFooled, 1)
 	var truth []*stake.Block
 	var recent stake.Checkpoint
 	c.OnEvent(func(e sim.Event) {
@@ -167,10 +175,9 @@ func (im Implementation) longRange(c *agreetest.Cluster) {
 		})
 		switch {
 		case trusted == (stake.Checkpoint{}) && !known:
-			c.Count("fooled")
+			c.Count(countFooled)
 		case trusted != (stake.Checkpoint{}) && !known:
-			c.Violate("a trusted checkpoint stays", "§4.1",
-				"a newcomer that trusts %v finalizes %v",
+			c.Fail(trustedCheckpointStays, "a newcomer that trusts %v finalizes %v",
 				trusted, final)
 		}
 	}
@@ -206,7 +213,7 @@ func (im Implementation) grinding(c *agreetest.Cluster) {
 			first = leaders
 		}
 		if !slices.Equal(first, leaders) || len(leaders) == 0 {
-			c.Violate("nobody can steer the draw of the leaders", "", "%v and %v", first, leaders)
+			c.Fail(nobodyCanSteerDrawOfLeaders, "%v and %v", first, leaders)
 			return
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/chain/chaintest"
+	"6.824/main/agreement/internal/progress"
 )
 
 // bounds returns the scenarios that show how many faults the protocol tolerates: a third of the
@@ -51,7 +52,7 @@ func (im Implementation) bounds() []agreetest.Scenario {
 		{Name: "TestEvenPartition", Seeds: 2,
 			Doc:   "in two halves, the chain forks and finality waits",
 			Paper: "§4.2", Run: func(c *agreetest.Cluster) {
-				c.AtLeast("forks", 1)
+				c.AtLeast(countForks, 1)
 				l := c.Load(agreetest.Load{})
 				c.Sleep(300 * time.Millisecond)
 				chaintest.Split(c, len(c.Replicas)/2)
@@ -79,15 +80,14 @@ func (im Implementation) bounds() []agreetest.Scenario {
 // stalls checks that nothing becomes final for a while, though the chain grows.
 func stalls(c *agreetest.Cluster, span time.Duration) {
 	c.Sleep(100 * time.Millisecond) // what was on its way has arrived
-	final := c.Counter("finalized")
-	blocks := c.Counter("blocks")
+	final := c.Counter(progress.CountFinalized)
+	blocks := c.Counter(countBlocks)
 	c.Sleep(span)
-	if more := c.Counter("finalized") - final; more > 0 {
-		c.Violate("finality needs two thirds of the stake", "§2",
-			"%d checkpoints were finalized without them", more)
+	if more := c.Counter(progress.CountFinalized) - final; more > 0 {
+		c.Fail(progress.FinalityNeedsTwoThirds, "%d checkpoints were finalized without them", more)
 	}
-	if made := int(c.Counter("blocks") - blocks); made < int(span/slot)/4 {
-		c.Violate("the chain grows without finality", "§2.2", "%d blocks in %v", made, span)
+	if made := int(c.Counter(countBlocks) - blocks); made < int(span/slot)/4 {
+		c.Fail(progress.ChainGrowsWithoutFinality, "%d blocks in %v", made, span)
 	}
 }
 
@@ -102,16 +102,16 @@ func conflict(c *agreetest.Cluster, liars int) {
 	for i := range groups {
 		groups[i] = append(groups[i], c.Replicas[len(correct):]...)
 	}
-	c.Inject(fault.Schedule{{Kind: "partition", Groups: groups[:]}})
+	c.Inject(fault.Schedule{{Kind: fault.KindPartition, Groups: groups[:]}})
 	c.Sleep(1200 * time.Millisecond)
 	c.Heal()
 	for _, name := range correct {
 		if !c.Eventually(5*time.Second, func() bool {
-			return int(c.Counter("named by "+name)) >= liars
+			return int(c.Counter(countNamedBy+name)) >= liars
 		}) {
-			c.World.Violate("the evidence pools name the culprits", "Theorem 1",
+			c.World.Fail(progress.EvidencePoolsNameCulprits,
 				"%s knows %d guilty validators, and %d have lied", name,
-				c.Counter("named by "+name),
+				c.Counter(countNamedBy+name),
 				liars)
 		}
 	}
@@ -119,14 +119,14 @@ func conflict(c *agreetest.Cluster, liars int) {
 
 // withheldVotes begins a private chain with a block that justifies a checkpoint.
 func withheldVotes(c *agreetest.Cluster) {
-	c.AtLeast("withheld", 1)
-	for try := 0; try < 50 && c.Counter("withheld") == 0; try++ {
+	c.AtLeast(countWithheld, 1)
+	for try := 0; try < 50 && c.Counter(countWithheld) == 0; try++ {
 		c.Heal()
 		c.Sleep(10 * slot)
-		c.Inject(fault.Schedule{{Kind: "cut", From: c.Replicas[1:], To: c.Replicas[:1]}})
+		c.Inject(fault.Schedule{{Kind: fault.KindCut, From: c.Replicas[1:], To: c.Replicas[:1]}})
 		c.Sleep(10 * slot)
-		c.Add("withheld", max(0, c.Counter("justified by "+c.Replicas[1])-
-			c.Counter("justified by "+c.Replicas[0])))
+		c.Add(countWithheld, max(0, c.Counter(countJustifiedBy+c.Replicas[1])-
+			c.Counter(countJustifiedBy+c.Replicas[0])))
 	}
 	returns(c)
 }
@@ -146,9 +146,8 @@ func returns(c *agreetest.Cluster) {
 	stalls(c, 6*time.Second)
 	c.Heal()
 	c.Sleep(500 * time.Millisecond)
-	if lost := c.Counter("lost by " + c.Replicas[0]); lost > deep {
-		c.Violate("blocks that are deep in the chain stay", "",
-			"%d blocks are lost, and %d were deep", lost, lost-deep)
+	if lost := c.Counter(countLostBy + c.Replicas[0]); lost > deep {
+		c.Fail(progress.DeepBlocksStay, "%d blocks are lost, and %d were deep", lost, lost-deep)
 	}
 	c.Recover(nil)
 }

@@ -2,16 +2,64 @@ package staketest
 
 import (
 	"crypto/sha256"
-	"fmt"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/stake"
 	"6.824/main/agreement/step"
+)
+
+var (
+	noSlashableVotes = checks.Add(sim.Check{
+		Name:  "a correct validator signs no slashable votes",
+		Kind:  contract.Safety,
+		Paper: "§2, Fig. 2",
+	})
+	sourceIsJustified = checks.Add(sim.Check{
+		Name:  "links lead from justified checkpoints",
+		Kind:  contract.Safety,
+		Paper: "§2",
+	})
+	targetIsAncestor = checks.Add(sim.Check{
+		Name:  "a target is an ancestor of the votes for it",
+		Kind:  contract.Safety,
+		Paper: "§2",
+	})
+	justifiedByTwoThirds = checks.Add(sim.Check{
+		Name:  "two thirds of the stake justify a checkpoint",
+		Kind:  contract.Safety,
+		Paper: "§2, §3",
+	})
+	forkChoiceRule = checks.Add(sim.Check{
+		Name:  "follow the chain with the highest justified checkpoint",
+		Kind:  contract.Safety,
+		Paper: "§2.2",
+	})
+	finalHasJustifiedChild = checks.Add(sim.Check{
+		Name:  "a final checkpoint has a justified direct child",
+		Kind:  contract.Safety,
+		Paper: "§2",
+	})
+	accountableSafety = checks.Add(sim.Check{
+		Name:  "accountable safety",
+		Kind:  contract.Safety,
+		Paper: "Theorem 1",
+	})
+	noConflictingFinality = checks.Add(sim.Check{
+		Name:  "no conflicting checkpoints are final",
+		Kind:  contract.Safety,
+		Paper: "Theorem 1",
+	})
+	evidenceNamesGuilty = checks.Add(sim.Check{
+		Name:  "evidence names the guilty",
+		Kind:  contract.Safety,
+		Paper: "§2, Fig. 2",
+	})
 )
 
 // A monitor checks the promises of the paper on what correct validators report. It has its own
@@ -49,9 +97,9 @@ func (m *monitor) see(e sim.Event) {
 	case stake.Added:
 		m.added(r)
 	case stake.Refused:
-		m.c.Count("refused")
+		m.c.Count(countRefused)
 	case stake.Declined:
-		m.c.Count("declined")
+		m.c.Count(countDeclined)
 	case stake.Voted:
 		m.voted(r.Vote, e.Node)
 	case stake.Justified:
@@ -70,14 +118,18 @@ func (m *monitor) added(r stake.Added) {
 	if m.blocks[r.ID] != nil {
 		return
 	}
-	m.c.Count("blocks")
+	m.c.Count(countBlocks)
 	m.blocks[r.ID] = r.Block
 	for _, v := range r.Block.Votes {
 		m.signed(v)
 	}
 	m.reveals(r.Block)
 	for _, change := range r.Block.Changes {
-		m.c.Count(map[bool]string{true: "joined", false: "left"}[change.Deposit > 0])
+		if change.Deposit > 0 {
+			m.c.Count(countJoined)
+		} else {
+			m.c.Count(countLeft)
+		}
 	}
 }
 
@@ -86,8 +138,7 @@ func (m *monitor) reveals(b *stake.Block) {
 	for before := m.blocks[b.Parent]; before != nil; before = m.blocks[before.Parent] {
 		if before.Proposer == b.Proposer {
 			if sha256.Sum256(b.Reveal[:]) != before.Reveal && !m.renewed(b) {
-				m.c.Violate("nobody can steer the draw of the leaders", "",
-					"%d has made up a number in %v",
+				m.c.Fail(nobodyCanSteerDrawOfLeaders, "%d has made up a number in %v",
 					b.Proposer, b)
 			}
 			return
@@ -99,7 +150,7 @@ func (m *monitor) reveals(b *stake.Block) {
 func (m *monitor) renewed(b *stake.Block) bool {
 	for before := m.blocks[b.Parent]; before != nil; before = m.blocks[before.Parent] {
 		if before.Proposer == b.Proposer && before.Renewal != nil {
-			m.c.Count("renewals")
+			m.c.Count(countRenewals)
 			return sha256.Sum256(b.Reveal[:]) == *before.Renewal
 		}
 	}
@@ -128,10 +179,9 @@ func (m *monitor) signed(v stake.Vote) (slashable bool) {
 // voted checks that a correct validator never gives anybody a reason to slash it, whatever crashes
 // it has been through.
 func (m *monitor) voted(v stake.Vote, who string) {
-	m.c.Count("votes")
+	m.c.Count(countVotes)
 	if m.signed(v) {
-		m.c.Violate("a correct validator signs no slashable votes", "§2, Fig. 2",
-			"%s votes for %v, after %v", who, v.Link, m.votes[v.Validator])
+		m.c.Fail(noSlashableVotes, "%s votes for %v, after %v", who, v.Link, m.votes[v.Validator])
 	}
 }
 
@@ -140,21 +190,21 @@ func (m *monitor) voted(v stake.Vote, who string) {
 func (m *monitor) justifies(r stake.Justified, who string) {
 	if l := m.latest[who]; r.Link.Target.Epoch > l.Epoch {
 		m.latest[who] = r.Link.Target
-		m.c.Add("justified by "+who, int64(r.Link.Target.Epoch-l.Epoch)) // sums to the epoch
+		m.c.Add(countJustifiedBy+who, int64(r.Link.Target.Epoch-l.Epoch)) // sums to the epoch
 	}
 	if m.links[r.Link] {
 		return
 	}
-	m.c.Count("justified")
+	m.c.Count(countJustified)
 	m.links[r.Link], m.justified[r.Link.Target] = true, true
 	if s := r.Link.Source; s.Epoch > 0 && !m.justified[s] {
-		m.c.Violate("links lead from justified checkpoints", "§2", "%s: %v", who, r.Link)
+		m.c.Fail(sourceIsJustified, "%s: %v", who, r.Link)
 	}
 	var voters quorum.Set
 	for id := r.Block; id != r.Link.Target.Block; {
 		b := m.blocks[id]
 		if b == nil {
-			m.c.Violate("a target is an ancestor of the votes for it", "§2", "%s: %v", who, r.Link)
+			m.c.Fail(targetIsAncestor, "%s: %v", who, r.Link)
 			return
 		}
 		for _, v := range b.Votes {
@@ -171,7 +221,7 @@ func (m *monitor) justifies(r stake.Justified, who string) {
 		func(v stake.Validator) bool { return v.Start < d && d <= v.End })
 	for id, v := range r.Validators {
 		if v.Slashed {
-			m.c.Count(fmt.Sprintf("slashed %d", id))
+			m.c.Count(countSlashed(int(id)))
 		}
 	}
 	m.validators = r.Validators
@@ -190,7 +240,7 @@ func (m *monitor) majority(r stake.Justified, voters quorum.Set, set string,
 		}
 	}
 	if 3*voted < 2*total {
-		m.c.Violate("two thirds of the stake justify a checkpoint", "§2, §3",
+		m.c.Fail(justifiedByTwoThirds,
 			"%v is justified with %d of %d in the %s set", r.Link.Target, voted, total,
 			contract.Term(set))
 	}
@@ -200,13 +250,13 @@ func (m *monitor) majority(r stake.Justified, voters quorum.Set, set string,
 func (m *monitor) follows(r stake.Head, who string) {
 	if latest := m.latest[who]; !m.broken &&
 		(r.Justified.Epoch < latest.Epoch || m.bypasses(r.Block, r.Justified.Block)) {
-		m.c.Violate("follow the chain with the highest justified checkpoint", "§2.2",
+		m.c.Fail(forkChoiceRule,
 			"%s follows %v with %v, though it knows %v", who, r.Block, r.Justified, latest)
 	}
 	if lost := m.lost(m.heads[who], r.Block); lost > 0 {
-		m.c.Count("forks")
-		if already := m.c.Counter("lost by " + who); lost > already {
-			m.c.Add("lost by "+who, lost-already)
+		m.c.Count(countForks)
+		if already := m.c.Counter(countLostBy + who); lost > already {
+			m.c.Add(countLostBy+who, lost-already)
 		}
 	}
 	m.heads[who] = r.Block
@@ -255,15 +305,14 @@ func (m *monitor) stakeOf(some quorum.Set) (stake, total int) {
 // safety (Theorem 1): two conflicting checkpoints are final only if a third of the stake is
 // guilty.
 func (m *monitor) finalizes(r stake.Finalized, who string) {
-	m.c.Count("finalized")
-	m.c.Count("finalized by " + who)
+	m.c.Count(progress.CountFinalized)
+	m.c.Count(progress.CountFinalizedBy(who))
 	direct := false
 	for l := range m.links {
 		direct = direct || (l.Source == r.Checkpoint && l.Target.Epoch == r.Checkpoint.Epoch+1)
 	}
 	if !direct {
-		m.c.Violate("a final checkpoint has a justified direct child", "§2", "%s: %v", who,
-			r.Checkpoint)
+		m.c.Fail(finalHasJustifiedChild, "%s: %v", who, r.Checkpoint)
 	}
 	for i, id := range r.Blocks {
 		height := r.Height - len(r.Blocks) + 1 + i
@@ -274,11 +323,11 @@ func (m *monitor) finalizes(r stake.Finalized, who string) {
 		}
 		m.broken = true
 		if guilty, total := m.stakeOf(m.guilty); 3*guilty < total {
-			m.c.World.Violate("accountable safety", "Theorem 1",
+			m.c.World.Fail(accountableSafety,
 				"%s finalizes block %v at height %d, others %v. Guilty are only %v.", who, id,
 				height, other, slices.Collect(m.guilty.All()))
 		}
-		m.c.Violate("no conflicting checkpoints are final", "Theorem 1",
+		m.c.Fail(noConflictingFinality,
 			"%s finalizes block %v at height %d, others %v.", who, id, height, other)
 	}
 }
@@ -288,7 +337,7 @@ func (m *monitor) accuses(e stake.Evidence, who string) {
 	m.signed(e.A)
 	m.signed(e.B)
 	if !m.guilty.Has(e.A.Validator) || e.A.Validator != e.B.Validator {
-		m.c.Violate("evidence names the guilty", "§2, Fig. 2", "%s has %v", who, e)
+		m.c.Fail(evidenceNamesGuilty, "%s has %v", who, e)
 	}
-	m.c.Count("named by " + who)
+	m.c.Count(countNamedBy + who)
 }

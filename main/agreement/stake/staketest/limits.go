@@ -7,6 +7,7 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/chain/chaintest"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/stake"
 	"6.824/main/agreement/step"
 )
@@ -22,7 +23,7 @@ func (im Implementation) limits() []agreetest.Scenario {
 	return []agreetest.Scenario{
 		{Name: "TestRenewal", Doc: "validators use up their numbers many times, and restart",
 			Seeds: 1, With: short.with(cast{}), Run: func(c *agreetest.Cluster) {
-				c.AtLeast("renewals", 4)
+				c.AtLeast(countRenewals, 4)
 				chaintest.Restarts(c)
 			}},
 		{Name: "TestDeposits", Doc: "a newcomer offers several deposits, one beyond its funds",
@@ -42,13 +43,13 @@ func wish(c *agreetest.Cluster, replica int, id step.ID, deposit int) {
 }
 
 func deposits(c *agreetest.Cluster) {
-	c.AtLeast("joined", 1)
-	c.AtLeast("declined", 1)
+	c.AtLeast(countJoined, 1)
+	c.AtLeast(countDeclined, 1)
 	c.Net().Hook(func(m *labrpc.Message) (pass labrpc.Verdict) {
 		if m.Method == "Replica.Change" {
-			c.Count("changes")
-			if c.Counter("changes") > 100 {
-				c.Violate("a change is passed on once", "", "three changes make 100 messages")
+			c.Count(countChanges)
+			if c.Counter(countChanges) > 100 {
+				c.Fail(progress.ChangeIsPassedOnOnce, "three changes make 100 messages")
 				pass.Drop = true
 			}
 		}
@@ -58,15 +59,15 @@ func deposits(c *agreetest.Cluster) {
 		wish(c, replica, 3, deposit)
 	}
 	c.Sleep(500 * time.Millisecond)
-	c.Inject(fault.Schedule{{Kind: "crash", Nodes: c.Replicas[3:]}})
+	c.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: c.Replicas[3:]}})
 	l := c.Load(agreetest.Load{Clients: 1})
 	c.Progress("the newcomer is down")
 	c.Recover(l)
 }
 
 func exodus(c *agreetest.Cluster) {
-	c.AtLeast("left", 3)
-	c.Inject(fault.Schedule{{Kind: "crash", Nodes: c.Replicas[3:]}})
+	c.AtLeast(countLeft, 3)
+	c.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: c.Replicas[3:]}})
 	for id := range step.ID(3) {
 		wish(c, int(id), id, 0)
 	}
@@ -85,8 +86,9 @@ func onlyVotes(c *agreetest.Cluster) {
 	release := c.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
 		return labrpc.Verdict{Drop: m.Method == "Replica.Proposal" && m.To == behind}
 	})
-	if !c.Eventually(3*time.Second, func() bool { return c.Counter("finalized by "+behind) > 0 }) {
-		c.Violate("replicas get the blocks that they missed", "§2.2",
+	if !c.Eventually(3*time.Second,
+		func() bool { return c.Counter(progress.CountFinalizedBy(behind)) > 0 }) {
+		c.Fail(progress.MissedBlocksAreFetched,
 			"%s hears the others' votes, but has finalized nothing", behind)
 	}
 	release()

@@ -1,10 +1,35 @@
 package streamlettest
 
 import (
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/streamlet"
+)
+
+var (
+	votesExtendLongestChain = checks.Add(sim.Check{
+		Name:  "votes extend a longest notarized chain",
+		Kind:  contract.Safety,
+		Paper: "§3",
+	})
+	oneNotarizedBlockPerEpoch = checks.Add(sim.Check{
+		Name:  "one notarized block per epoch",
+		Kind:  contract.Safety,
+		Paper: "§3",
+	})
+	threeEpochsFinalize = checks.Add(sim.Check{
+		Name:  "three consecutive epochs finalize a block",
+		Kind:  contract.Safety,
+		Paper: "§3",
+	})
+	consistency = checks.Add(sim.Check{
+		Name:  "consistency",
+		Kind:  contract.Safety,
+		Paper: "§3",
+	})
 )
 
 // A monitor checks the rules of the protocol and its consistency theorem (§3) on what honest
@@ -38,11 +63,10 @@ func watch(c *agreetest.Cluster) {
 // notarized chains that it has seen, whatever crashes it has been through.
 func (m *monitor) votes(r streamlet.Voted, who string) {
 	if r.Epoch <= m.voted[who] {
-		m.c.Violate("one vote per epoch", "§3", "%s votes in epoch %d after %d", who, r.Epoch,
-			m.voted[who])
+		m.c.Fail(oneVotePerEpoch, "%s votes in epoch %d after %d", who, r.Epoch, m.voted[who])
 	}
 	if r.Length <= m.longest[who] {
-		m.c.Violate("votes extend a longest notarized chain", "§3",
+		m.c.Fail(votesExtendLongestChain,
 			"%s votes for a chain of %d blocks, and knows a notarized one of %d", who, r.Length,
 			m.longest[who])
 	}
@@ -53,17 +77,16 @@ func (m *monitor) votes(r streamlet.Voted, who string) {
 func (m *monitor) notarizes(r streamlet.Notarized, who string) {
 	m.longest[who] = max(m.longest[who], r.Length)
 	if 3*r.Voters.Len() < 2*len(m.c.Replicas) {
-		m.c.Violate("two thirds notarize a block", "§3", "%s counts %d votes of %d", who,
+		m.c.Fail(twoThirdsNotarizeBlock, "%s counts %d votes of %d", who,
 			r.Voters.Len(), len(m.c.Replicas))
 	}
 	if _, known := m.notarized[r.Block]; known {
 		return
 	}
-	m.c.Count("notarized")
+	m.c.Count(countNotarized)
 	m.notarized[r.Block] = r
 	if other, taken := m.epochs[r.Epoch]; taken && other != r.Block {
-		m.c.Violate("one notarized block per epoch", "§3",
-			"epoch %d has %v and %v", r.Epoch, other, r.Block)
+		m.c.Fail(oneNotarizedBlockPerEpoch, "epoch %d has %v and %v", r.Epoch, other, r.Block)
 	}
 	m.epochs[r.Epoch] = r.Block
 }
@@ -71,21 +94,18 @@ func (m *monitor) notarizes(r streamlet.Notarized, who string) {
 // finalizes checks the rule of the three consecutive epochs, and consistency: what two players
 // have finalized is the same, as far as both have got.
 func (m *monitor) finalizes(r streamlet.Finalized, who string) {
-	m.c.Count("finalized")
-	m.c.Count("finalized by " + who)
+	m.c.Count(progress.CountFinalized)
+	m.c.Count(progress.CountFinalizedBy(who))
 	last := r.Blocks[len(r.Blocks)-1]
 	parent := m.notarized[m.notarized[last].Parent].Epoch // 0 for the first block
 	next, ok := m.notarized[m.epochs[r.Epoch+1]]
 	if parent != r.Epoch-1 || !ok || next.Parent != last {
-		m.c.Violate("three consecutive epochs finalize a block", "§3",
-			"%s finalizes %v of epoch %d",
-			who, last, r.Epoch)
+		m.c.Fail(threeEpochsFinalize, "%s finalizes %v of epoch %d", who, last, r.Epoch)
 	}
 	for i, id := range r.Blocks {
 		length := r.Length - len(r.Blocks) + 1 + i
 		if other, known := m.final[length]; known && other != id {
-			m.c.Violate("consistency", "§3",
-				"%s finalizes %v as block %d, others %v", who, id, length, other)
+			m.c.Fail(consistency, "%s finalizes %v as block %d, others %v", who, id, length, other)
 		}
 		m.final[length] = id
 	}

@@ -89,9 +89,9 @@ func (im Implementation) bounds() []agreetest.Scenario {
 				c.Sleep(time.Second)
 				chaintest.Split(c, len(c.Replicas)/2)
 				c.Sleep(100 * time.Millisecond) // what was on its way has arrived
-				before := c.Counter("notarized")
+				before := c.Counter(countNotarized)
 				c.Sleep(time.Second)
-				if more := c.Counter("notarized") - before; more > 0 {
+				if more := c.Counter(countNotarized) - before; more > 0 {
 					// An assertion does not count under added faults, which may delay earlier
 					// votes.
 					c.Errorf("half of the players notarize %d", more)
@@ -129,7 +129,7 @@ func conflict(c *agreetest.Cluster, liars int) {
 	for i, name := range c.Replicas[:len(c.Replicas)-liars] {
 		groups[i%2] = append(groups[i%2][:len(groups[i%2]):len(groups[i%2])], name)
 	}
-	c.Inject(fault.Schedule{{Kind: "partition", Groups: groups}})
+	c.Inject(fault.Schedule{{Kind: fault.KindPartition, Groups: groups}})
 	c.Sleep(2 * time.Second)
 	c.Heal()
 	c.Sleep(200 * time.Millisecond)
@@ -137,13 +137,13 @@ func conflict(c *agreetest.Cluster, liars int) {
 
 // clientsVote offers two of four players the signature of a client as the third vote.
 func clientsVote(c *agreetest.Cluster) {
-	c.AtLeast("offered", 1)
+	c.AtLeast(countOffered, 1)
 	chaintest.Split(c, 2)
 	var block auth.Digest
 	c.OnEvent(func(e sim.Event) {
 		if v, ok := e.State.(streamlet.Voted); ok && e.Node == c.Replicas[0] {
 			block = v.Block
-			c.Count("offered")
+			c.Count(countOffered)
 		}
 	})
 	c.Sleep(20*epoch + epoch/2)
@@ -152,8 +152,8 @@ func clientsVote(c *agreetest.Cluster) {
 		Vote: streamlet.Vote{Voter: client, Block: block,
 			Signature: chaintest.KeysOf(client).Sign(block)}})
 	c.Sleep(epoch)
-	if c.Counter("notarized") > 0 {
-		c.Violate("two thirds notarize a block", "§3", "two players and a client notarize one")
+	if c.Counter(countNotarized) > 0 {
+		c.Fail(twoThirdsNotarizeBlock, "two players and a client notarize one")
 	}
 	c.Recover(nil)
 }
@@ -166,8 +166,7 @@ func restarts(c *agreetest.Cluster) {
 			epoch := p.Block.Epoch
 			id := p.Block.Digest()
 			if other, known := proposed[epoch]; known && other != id {
-				c.Violate("one vote per epoch", "§3", "the leader of epoch %d signs %v and %v",
-					epoch, other, id)
+				c.Fail(oneVotePerEpoch, "the leader of epoch %d signs %v and %v", epoch, other, id)
 			}
 			proposed[epoch] = id
 		}

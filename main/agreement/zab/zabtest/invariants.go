@@ -11,6 +11,64 @@ import (
 	"6.824/main/agreement/zab"
 )
 
+var (
+	noEpochIsPromisedTwice = checks.Add(sim.Check{
+		Name:  "no epoch is promised twice",
+		Kind:  contract.Safety,
+		Paper: "step f.1.2",
+	})
+	oneLeaderPerEpoch = checks.Add(sim.Check{
+		Name:  "an epoch has one established leader",
+		Kind:  contract.Safety,
+		Paper: "step ℓ.1.2",
+	})
+	epochsNeverGoBack = checks.Add(sim.Check{
+		Name:  "epochs never go back",
+		Kind:  contract.Safety,
+		Paper: "steps f.1.2 and f.2.1",
+	})
+	followsPromisedLeader = checks.Add(sim.Check{
+		Name:  "a replica follows only whom it has promised to",
+		Kind:  contract.Safety,
+		Paper: "step f.2.1",
+	})
+	snapshotMatchesLog = checks.Add(sim.Check{
+		Name:  "a snapshot is the effect of its transactions",
+		Kind:  contract.Safety,
+		Paper: "Junqueira et al. 2011, PO atomic broadcast: integrity",
+	})
+	onlyLeaderBroadcasts = checks.Add(sim.Check{
+		Name:  "only the established leader broadcasts",
+		Kind:  contract.Safety,
+		Paper: "step ℓ.3.1",
+	})
+	primaryIntegrity = checks.Add(sim.Check{
+		Name:  "primary integrity",
+		Kind:  contract.Safety,
+		Paper: "Junqueira et al. 2011, PO atomic broadcast: primary integrity",
+	})
+	integrityCheck = checks.Add(sim.Check{
+		Name:  "integrity",
+		Kind:  contract.Safety,
+		Paper: "Junqueira et al. 2011, PO atomic broadcast: integrity",
+	})
+	globalPrimaryOrder = checks.Add(sim.Check{
+		Name:  "global primary order",
+		Kind:  contract.Safety,
+		Paper: "Junqueira et al. 2011, PO atomic broadcast: global primary order",
+	})
+	localPrimaryOrder = checks.Add(sim.Check{
+		Name:  "local primary order",
+		Kind:  contract.Safety,
+		Paper: "Junqueira et al. 2011, PO atomic broadcast: local primary order",
+	})
+	totalOrderAndAgreement = checks.Add(sim.Check{
+		Name:  "total order and agreement",
+		Kind:  contract.Safety,
+		Paper: "Junqueira et al. 2011, PO atomic broadcast: total order, agreement",
+	})
+)
+
 // po is the paper's name for what Zab promises: primary order atomic broadcast.
 const po = "Junqueira et al. 2011, PO atomic broadcast"
 
@@ -49,9 +107,9 @@ func watch(c *agreetest.Cluster) {
 }
 
 // violate counts which checks fail, for scenarios in which some must.
-func (k *checker) violate(check, paper, format string, args ...any) {
-	k.Count("broken: " + check)
-	k.Cluster.Violate(check, paper, format, args...)
+func (k *checker) violate(check sim.Check, format string, args ...any) {
+	k.Count(countBroken(check))
+	k.Cluster.Fail(check, format, args...)
 }
 
 func (k *checker) check(name string, r *replica, event any) {
@@ -62,16 +120,13 @@ func (k *checker) check(name string, r *replica, event any) {
 		k.snapshot(name, r, e.Snapshot)
 	case zab.Promised:
 		if e.Epoch == r.acceptedEpoch {
-			k.violate("no epoch is promised twice", "step f.1.2", "%s promises epoch %d again",
-				name,
-				e.Epoch)
+			k.violate(noEpochIsPromisedTwice, "%s promises epoch %d again", name, e.Epoch)
 		}
 		k.epochs(name, r, e.Epoch, r.currentEpoch)
 	case zab.Established:
-		k.Count("established")
+		k.Count(countEstablished)
 		if p := k.primaries[e.Epoch]; p != nil {
-			k.violate("an epoch has one established leader", "step ℓ.1.2",
-				"epoch %d has %s and %s", e.Epoch, p.name, name)
+			k.violate(oneLeaderPerEpoch, "epoch %d has %s and %s", e.Epoch, p.name, name)
 		}
 		k.primaries[e.Epoch] = &primary{name: name}
 	case zab.Synchronized:
@@ -89,12 +144,12 @@ func (k *checker) check(name string, r *replica, event any) {
 // epochs checks that a replica's epochs never go back, whatever happens to it.
 func (k *checker) epochs(name string, r *replica, accepted, current uint64) {
 	if accepted < r.acceptedEpoch || current < r.currentEpoch {
-		k.violate("epochs never go back", "steps f.1.2 and f.2.1",
+		k.violate(epochsNeverGoBack,
 			"%s had promised epoch %d and followed epoch %d; now these are %d and %d",
 			name, r.acceptedEpoch, r.currentEpoch, accepted, current)
 	}
 	if current > accepted {
-		k.violate("a replica follows only whom it has promised to", "step f.2.1",
+		k.violate(followsPromisedLeader,
 			"%s follows epoch %d but has promised epoch %d", name, current, accepted)
 	}
 	r.acceptedEpoch, r.currentEpoch = accepted, current
@@ -110,7 +165,7 @@ func (k *checker) snapshot(name string, r *replica, s zab.Snapshot) {
 	}
 	want := registers.State()
 	if len(want.Values)+len(s.State.Values) > 0 && !reflect.DeepEqual(want, s.State) {
-		k.violate("a snapshot is the effect of its transactions", po+": integrity",
+		k.violate(snapshotMatchesLog,
 			"%s%s has at %v: %v; the transactions make %v", contract.Difference(s.State, want),
 			name, s.Last, s.State, want)
 	}
@@ -130,8 +185,7 @@ func (k *checker) unreported(name string, r *replica, written []zab.Txn) {
 func (k *checker) broadcast(name string, r *replica, t zab.Txn) {
 	p := k.primaries[t.Zxid.Epoch]
 	if p == nil || p.name != name {
-		k.violate("only the established leader broadcasts", "step ℓ.3.1", "%s broadcasts %v", name,
-			t)
+		k.violate(onlyLeaderBroadcasts, "%s broadcasts %v", name, t)
 		return
 	}
 	if len(p.broadcast) == 0 {
@@ -146,7 +200,7 @@ func (k *checker) broadcast(name string, r *replica, t zab.Txn) {
 
 // integrity reports that a primary has missed a transaction.
 func (k *checker) integrity(epoch uint64, p *primary, missed zab.Txn) {
-	k.violate("primary integrity", po+": primary integrity", "%s, the primary of epoch %d, "+
+	k.violate(primaryIntegrity, "%s, the primary of epoch %d, "+
 		"broadcasts without having delivered %v, which somebody delivers", p.name, epoch, missed)
 }
 
@@ -154,22 +208,21 @@ func (k *checker) deliver(name string, r *replica, t zab.Txn) {
 	p := k.primaries[t.Zxid.Epoch]
 	i := int(t.Zxid.Counter) - 1
 	if p == nil || i < 0 || i >= len(p.broadcast) || !p.broadcast[i].Request.Same(t.Request) {
-		k.violate("integrity", po+": integrity", "%s delivers %v, which nobody has broadcast",
-			name, t)
+		k.violate(integrityCheck, "%s delivers %v, which nobody has broadcast", name, t)
 		return
 	}
 	if n := r.delivered; n > 0 && k.order[n-1].Zxid.Epoch > t.Zxid.Epoch {
-		k.violate("global primary order", po+": global primary order",
+		k.violate(globalPrimaryOrder,
 			"%s delivers %v after %v, of a later primary", name, t, k.order[n-1])
 	}
 	if i > 0 && (r.delivered == 0 || k.order[r.delivered-1].Zxid != p.broadcast[i-1].Zxid) {
-		k.violate("local primary order", po+": local primary order",
+		k.violate(localPrimaryOrder,
 			"%s delivers %v, but not right after %v, as its primary has broadcast it", name, t,
 			p.broadcast[i-1])
 	}
 	if r.delivered < len(k.order) {
 		if other := k.order[r.delivered]; other.Zxid != t.Zxid {
-			k.violate("total order and agreement", po+": total order, agreement",
+			k.violate(totalOrderAndAgreement,
 				"%s delivers %v as number %d, and others deliver %v", name, t, r.delivered+1,
 				other)
 		}

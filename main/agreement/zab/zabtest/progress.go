@@ -7,18 +7,19 @@ import (
 
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/zab"
 )
 
-// progress is what a scenario wants to know about its replicas.
-type progress struct {
+// deliveries is what a scenario wants to know about its replicas.
+type deliveries struct {
 	mu        sync.Mutex
 	leader    string              // the latest one that was established
 	delivered map[string]zab.Zxid // the last transaction, by replica
 }
 
-func watchProgress(c *agreetest.Cluster) *progress {
-	p := &progress{delivered: map[string]zab.Zxid{}}
+func watchProgress(c *agreetest.Cluster) *deliveries {
+	p := &deliveries{delivered: map[string]zab.Zxid{}}
 	c.OnEvent(func(e sim.Event) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -37,7 +38,7 @@ func watchProgress(c *agreetest.Cluster) *progress {
 }
 
 // followers returns the replicas without the leader.
-func (p *progress) followers(c *agreetest.Cluster) []string {
+func (p *deliveries) followers(c *agreetest.Cluster) []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(c.Replicas),
@@ -45,7 +46,7 @@ func (p *progress) followers(c *agreetest.Cluster) []string {
 }
 
 // even reports whether all replicas have delivered the same.
-func (p *progress) even(c *agreetest.Cluster) bool {
+func (p *deliveries) even(c *agreetest.Cluster) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return !slices.ContainsFunc(c.Replicas, func(r string) bool {
@@ -54,9 +55,9 @@ func (p *progress) even(c *agreetest.Cluster) bool {
 }
 
 // converge checks that nobody is left behind once clients are silent and all faults are over.
-func (p *progress) converge(c *agreetest.Cluster) {
+func (p *deliveries) converge(c *agreetest.Cluster) {
 	if !c.Eventually(5*time.Second, func() bool { return p.even(c) }) {
-		c.Violate("all replicas catch up", "step ℓ.3.3",
+		c.Fail(progress.AllReplicasCatchUp,
 			"5 s after the last request they have delivered %v", p.delivered)
 	}
 }

@@ -7,7 +7,9 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
 	"6.824/main/agreement/agreetest"
+	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/quorum"
 )
 
@@ -35,11 +37,11 @@ var scenarios = []agreetest.Scenario{
 // acknowledgements must not have come in the wrong order.
 func synchronization(c *agreetest.Cluster) {
 	const span = 7 * time.Second
-	c.AtLeastInTen("operations", 500)
-	c.AtLeastInTen("established", 50)
-	c.AtLeastInTen("DIFF", 50)
-	c.AtLeastInTen("TRUNC", 3)
-	c.AtLeastInTen("SNAP", 3)
+	c.AtLeastInTen(sim.CountOperations, 500)
+	c.AtLeastInTen(countEstablished, 50)
+	c.AtLeastInTen(countDiff, 50)
+	c.AtLeastInTen(countTrunc, 3)
+	c.AtLeastInTen(countSnap, 3)
 	p := watchProgress(c)
 	l := c.Load(agreetest.Load{Clients: 4, Reads: 0.2, Gap: 10 * time.Millisecond})
 	majority := quorum.Majority(len(c.Replicas))
@@ -50,10 +52,10 @@ func synchronization(c *agreetest.Cluster) {
 		for _, i := range c.Rand.Perm(len(c.Replicas)) {
 			order = append(order, c.Replicas[i])
 		}
-		faults = append(faults, fault.Fault{At: at, For: round, Kind: "partition",
+		faults = append(faults, fault.Fault{At: at, For: round, Kind: fault.KindPartition,
 			Groups: [][]string{order[:majority], order[majority:]}})
 		if c.Rand.IntN(2) == 0 {
-			faults = append(faults, fault.Fault{At: at, For: round, Kind: "crashatwrite",
+			faults = append(faults, fault.Fault{At: at, For: round, Kind: fault.KindCrashAtWrite,
 				Nodes: order[:1], N: 1 + c.Rand.IntN(8),
 				Mode: []disk.CrashMode{disk.Lose, disk.Torn}[c.Rand.IntN(2)]})
 		}
@@ -71,24 +73,25 @@ func synchronization(c *agreetest.Cluster) {
 // with what the others have given up long ago.
 func rivals(c *agreetest.Cluster) {
 	const span = 8 * time.Second
-	c.AtLeastInTen("operations", 200)
-	c.AtLeastInTen("established", 15)
+	c.AtLeastInTen(sim.CountOperations, 200)
+	c.AtLeastInTen(countEstablished, 15)
 	ms := func(lo, hi int) time.Duration {
 		return time.Duration(lo+c.Rand.IntN(hi-lo)) * time.Millisecond
 	}
 	p := watchProgress(c)
 	l := c.Load(agreetest.Load{Clients: 2, Reads: 0.2})
-	faults := fault.Schedule{{For: span, Kind: "link", Nodes: c.Replicas, Link: &labrpc.Conditions{
-		Delay: labrpc.Uniform(0, ms(10, 40)), Duplicate: 0.3,
-		Reorder: 0.1, ReorderBy: labrpc.Uniform(0, 500*time.Millisecond)}}}
+	faults := fault.Schedule{{For: span, Kind: fault.KindLink, Nodes: c.Replicas,
+		Link: &labrpc.Conditions{
+			Delay: labrpc.Uniform(0, ms(10, 40)), Duplicate: 0.3,
+			Reorder: 0.1, ReorderBy: labrpc.Uniform(0, 500*time.Millisecond)}}}
 	for _, i := range c.Rand.Perm(len(c.Replicas))[:2] {
-		faults = append(faults, fault.Fault{For: span, Kind: "skew",
+		faults = append(faults, fault.Fault{For: span, Kind: fault.KindSkew,
 			Pace:  0.1 + 0.4*c.Rand.Float64(),
 			Nodes: []string{c.Replicas[i]}})
 	}
 	for at := time.Duration(0); at < span; at += ms(20, 200) {
 		order := c.Rand.Perm(len(c.Replicas))
-		f := fault.Fault{At: at, For: ms(50, 400), Kind: "cut",
+		f := fault.Fault{At: at, For: ms(50, 400), Kind: fault.KindCut,
 			From: []string{c.Replicas[order[0]]}}
 		for _, i := range order[1 : 2+c.Rand.IntN(3)] {
 			f.To = append(f.To, c.Replicas[i])
@@ -103,19 +106,19 @@ func rivals(c *agreetest.Cluster) {
 
 // rejoin crashes followers, one at a time. Some are away for so long that they need a snapshot.
 func rejoin(c *agreetest.Cluster) {
-	c.AtLeastInTen("SNAP", 5)
+	c.AtLeastInTen(countSnap, 5)
 	p := watchProgress(c)
 	l := c.Load(agreetest.Load{Clients: 4, Gap: 25 * time.Millisecond})
 	c.Sleep(time.Second)
 	for range 3 {
 		followers := p.followers(c)
 		away := time.Duration(50+c.Rand.IntN(800)) * time.Millisecond
-		c.Inject(fault.Schedule{{For: away, Kind: "crash",
+		c.Inject(fault.Schedule{{For: away, Kind: fault.KindCrash,
 			Nodes: followers[c.Rand.IntN(len(followers)):][:1]}})
 		c.Sleep(away + 500*time.Millisecond)
 	}
-	if n := c.Counter("established"); n != 1 {
-		c.Violate("a leader with a quorum stays", "step ℓ.3.3",
+	if n := c.Counter(countEstablished); n != 1 {
+		c.Fail(progress.LeaderWithQuorumStays,
 			"Only followers failed, and yet %d leaders were established.", n)
 	}
 	c.Recover(l)
@@ -127,7 +130,7 @@ func stall(c *agreetest.Cluster) {
 	f := quorum.CrashFaults(len(c.Replicas))
 	order := c.Rand.Perm(len(c.Replicas))
 	stop := func(i int) {
-		c.Inject(fault.Schedule{{Kind: "crash", Nodes: []string{c.Replicas[order[i]]}}})
+		c.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: []string{c.Replicas[order[i]]}}})
 		c.Sleep(time.Second) // requests on their way are answered, or there is another leader
 	}
 	l := c.Load(agreetest.Load{Clients: 1})
@@ -135,17 +138,17 @@ func stall(c *agreetest.Cluster) {
 	for i := range f {
 		stop(i)
 	}
-	before := c.Counter("operations")
+	before := c.Counter(sim.CountOperations)
 	c.Sleep(2 * time.Second)
-	if c.Counter("operations") == before {
-		c.Violate("a majority is enough", "quorums", "%d of %d replicas have stopped, and nobody "+
+	if c.Counter(sim.CountOperations) == before {
+		c.Fail(progress.MajorityIsEnough, "%d of %d replicas have stopped, and nobody "+
 			"answers.", f, len(order))
 	}
 	stop(f)
-	before = c.Counter("operations")
+	before = c.Counter(sim.CountOperations)
 	c.Sleep(2 * time.Second)
-	if c.Counter("operations") != before {
-		c.Violate("nobody decides without a majority", "quorums",
+	if c.Counter(sim.CountOperations) != before {
+		c.Fail(progress.DecisionNeedsMajority,
 			"%d of %d replicas have stopped, and the others still answer.", f+1, len(order))
 	}
 	c.Recover(l)
@@ -155,7 +158,7 @@ func stall(c *agreetest.Cluster) {
 // its disk. So the third one, which has heard nothing, makes up a quorum without a memory.
 // Replicas may crash as often as they like, but stable storage must be stable.
 func forget(c *agreetest.Cluster) {
-	c.AtLeastOverall("broken: total order and agreement", 1)
+	c.AtLeastOverall(countBroken(totalOrderAndAgreement), 1)
 	decide := func() {
 		c.Load(agreetest.Load{Operations: 5})
 		c.Sleep(3 * time.Second)
@@ -163,9 +166,9 @@ func forget(c *agreetest.Cluster) {
 	decide()
 	order := c.Rand.Perm(len(c.Replicas))
 	one := func(i int) []string { return []string{c.Replicas[order[i]]} }
-	c.Inject(fault.Schedule{{For: 3 * time.Second, Kind: "isolate", Nodes: one(2)}})
+	c.Inject(fault.Schedule{{For: 3 * time.Second, Kind: fault.KindIsolate, Nodes: one(2)}})
 	decide()
-	c.Inject(fault.Schedule{{Kind: "crash", Nodes: one(1)}})
+	c.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: one(1)}})
 	forgetful := c.Machine(one(0)[0])
 	forgetful.Crash(disk.Keep)
 	forgetful.Disk().Clear()
@@ -175,11 +178,11 @@ func forget(c *agreetest.Cluster) {
 
 // halfLinks lets replica 0 reach only one of the three that must form a quorum.
 func halfLinks(c *agreetest.Cluster) {
-	c.Inject(fault.Schedule{{Kind: "crash", Nodes: c.Replicas[1:2]},
-		{Kind: "cut", From: c.Replicas[:1], To: c.Replicas[3:]}})
+	c.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: c.Replicas[1:2]},
+		{Kind: fault.KindCut, From: c.Replicas[:1], To: c.Replicas[3:]}})
 	l := c.Load(agreetest.Load{Clients: 1, Operations: 1})
 	if !c.Eventually(time.Second, l.Ended) {
-		c.Violate("a majority is enough", "phase 0",
+		c.Fail(progress.MajorityIsEnough,
 			"%s has no quorum, and keeps three others from electing a leader", c.Replicas[0])
 	}
 	c.Recover(l)

@@ -1,67 +1,130 @@
 package hints
 
 import (
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"go/types"
-	"io/fs"
+	"encoding/json"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
+	"testing"
 
-	"6.824/main/lab/internal/lang/zh/keys"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/words"
+	"6.824/main/lab/internal/hints/evidence"
 )
 
-var allKeys = sync.OnceValues(func() ([]keys.Key, error) { return keys.Find(os.DirFS(root)) })
+// newerModule has the suites for the course's newer labs. This test can't import them.
+const newerModule = root + "/main/6.5840"
 
-// checksOf lists the names of the checks that the packages in and below a directory can report.
-func checksOf(dir string) (checks []string, err error) {
-	all, err := allKeys()
-	for _, k := range all {
-		if k.Role == keys.Check && strings.HasPrefix(root+"/"+k.File, filepath.ToSlash(dir)+"/") {
-			checks = append(checks, k.Text)
-		}
+// lister is a program that prints the checks of the packages that it imports.
+const lister = `package main
+
+import (
+	"encoding/json"
+	"os"
+
+	"6.824/labrpc/labtest/sim"
+	%s
+)
+
+func main() { json.NewEncoder(os.Stdout).Encode(sim.CheckSets()) }
+`
+
+func importPath(dir string) string {
+	dir = filepath.ToSlash(dir)
+	if rest, ok := strings.CutPrefix(dir, newerModule); ok {
+		return "6.5840" + rest
 	}
-	slices.Sort(checks)
-	return slices.Compact(checks), err
+	return "6.824" + strings.TrimPrefix(dir, root)
 }
 
-// declaredIn lists the checks that the values of sim.Kinds in and below a directory name.
-func declaredIn(dir string) (checks []string, err error) {
-	files, err := parse(dir)
-	for _, file := range files {
-		for n := range ast.Preorder(file) {
-			lit, ok := n.(*ast.CompositeLit)
-			if !ok || lit.Type == nil || !strings.HasSuffix(types.ExprString(lit.Type), "Kinds") {
-				continue
+// declaredSets returns the checks that the suites in dirs declare, with those of their imports.
+func declaredSets(t *testing.T, dirs []string) (sets []*sim.CheckSet) {
+	var imports strings.Builder
+	for _, dir := range append(slices.Clone(dirs), root+"/mr/mrtest/lab1") {
+		if !strings.Contains(dir, "/internal/") {
+			fmt.Fprintf(&imports, "_ %q\n", importPath(dir))
+		}
+	}
+	program := filepath.Join(t.TempDir(), "main.go")
+	require.NoError(t, os.WriteFile(program, fmt.Appendf(nil, lister, &imports), 0o600))
+
+	cmd := exec.Command("go", "run", "-C", newerModule, program)
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(out, &sets))
+	return sets
+}
+
+// checksBelow returns the checks of the packages whose import paths begin with prefix.
+func checksBelow(sets []*sim.CheckSet, prefix string) (checks []sim.Check) {
+	for _, set := range sets {
+		if strings.HasPrefix(set.Package+"/", prefix) {
+			checks = append(checks, set.List...)
+		}
+	}
+	return checks
+}
+
+// deaths stand for the ends of processes that leave no report.
+var deaths = []string{"the process lives", "memory has a limit", "no data race"}
+
+// lenders have checks that fail in other suites, too, which may have hints of their own for them.
+var lenders = []string{root + "/raft/rsm/rsmtest", root + "/kvraft/kvtest"}
+
+// A check that a suite can report has a hint, and a hint has a check.
+func TestEveryCheckHasAHint(t *testing.T) {
+	dirs := conformance(t)
+	sets := declaredSets(t, dirs)
+	var common []sim.Check
+	for _, dir := range slices.Concat(shared, lenders) {
+		common = append(common, checksBelow(sets, importPath(dir)+"/")...)
+	}
+	for _, dir := range dirs {
+		t.Run(importPath(dir), func(t *testing.T) {
+			checks := checksBelow(sets, importPath(dir)+"/")
+			require.NotEmpty(t, checks)
+			book := load(t, dir)
+			if strings.HasPrefix(importPath(dir), "6.824/shard") { // as lab does for the services on Raft
+				book.Borrow("Raft", load(t, root+"/raft/rafttest"))
 			}
-			for n := range ast.Preorder(lit) {
-				if name, ok := n.(*ast.BasicLit); ok {
-					checks = append(checks, strings.Trim(name.Value, `"`))
+			for _, check := range checks {
+				assertExplained(t, book, check)
+			}
+
+			names := slices.Clone(deaths)
+			for _, check := range slices.Concat(checks, common) {
+				names = append(names, check.Name)
+			}
+			own, err := Load(words.English, dir)
+			require.NoError(t, err)
+			for _, h := range own.Hints {
+				assert.True(t, slices.Contains(names, h.Check), "%q is no check", h.Check)
+				for _, name := range h.From {
+					assert.NotNil(t, book.mistake(name), "the mistake %s of %q", name, h.Check)
 				}
 			}
-		}
+		})
 	}
-	return checks, err
 }
 
-// parse parses the files below a directory, without tests and their data.
-func parse(dir string) (files []*ast.File, err error) {
-	err = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case entry.IsDir() && (entry.Name() == "testdata" || entry.Name() == "mutants"):
-			return fs.SkipDir
-		case filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go"):
-			return nil
-		}
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
-		files = append(files, file)
-		return err
-	})
-	return files, err
+// assertExplained asserts that a check has a hint, and that each of its facts leads to a mistake.
+func assertExplained(t *testing.T, book *Book, check sim.Check) {
+	if check.Name == contract.Modelled { // this is no failure of the code
+		return
+	}
+	assert.NotNil(t, book.On(check.Name), "%q has no hint", check.Name)
+	for _, fact := range check.Facts {
+		seen := evidence.Finding{Fact: fact.Name, Breach: fact.BreaksRule}
+		likely := book.Likely(Failure{Check: check.Name, Findings: []evidence.Finding{seen}})
+		assert.True(t, len(likely) > 0 && likely[0].Seen != nil,
+			"the fact %s of %q leads to no mistake", fact.Name, check.Name)
+	}
 }

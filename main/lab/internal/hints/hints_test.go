@@ -3,9 +3,7 @@ package hints
 import (
 	"io"
 	"maps"
-	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -33,9 +31,6 @@ var shared = []string{root + "/main/agreement/agreetest", root + "/main/agreemen
 	root + "/main/6.5840/versiontest", root + "/labrpc/labtest/standin/own",
 	root + "/raft/internal/operator", root + "/labrpc/labtest"}
 
-// lenders have checks that other suites use, too, with hints of their own.
-var lenders = []string{root + "/raft/rsm/rsmtest", root + "/kvraft/kvtest"}
-
 // conformance lists the directories with the checks of the labs, and the shared ones.
 func conformance(t *testing.T) (dirs []string) {
 	t.Helper()
@@ -61,52 +56,6 @@ func load(t *testing.T, dir string) *Book {
 	b, err := Load(words.English, append([]string{dir}, shared...)...)
 	require.NoError(t, err)
 	return b
-}
-
-// deaths stand for the ends of processes that leave no report.
-var deaths = []string{"the process lives", "memory has a limit", "no data race"}
-
-// A check that a suite can report has a hint, and a hint has a check.
-func TestEveryCheckHasAHint(t *testing.T) {
-	var common []string
-	for _, dir := range slices.Concat(shared, lenders) {
-		checks, err := checksOf(dir)
-		require.NoError(t, err)
-		common = append(common, checks...)
-	}
-	for _, dir := range conformance(t) {
-		t.Run(strings.TrimPrefix(dir, root+"/"), func(t *testing.T) {
-			checks, err := checksOf(dir)
-			require.NoError(t, err)
-			require.NotEmpty(t, checks)
-			if dir == root+"/raft/rafttest" { // the services borrow the hints for these
-				rules, err := checksOf(root + "/raft/internal/rules")
-				require.NoError(t, err)
-				require.Contains(t, rules, "one vote per term")
-				checks = append(checks, rules...)
-			}
-			book := load(t, dir)
-			for _, check := range checks {
-				h := book.On(check)
-				if h == nil && check != contract.Modelled { // which is no failure of the code
-					t.Errorf("%q has no hint", check)
-				}
-			}
-			own, err := Load(words.English, dir)
-			require.NoError(t, err)
-			checks = append(checks, common...)
-			for _, h := range own.Hints {
-				if !slices.Contains(checks, h.Check) && !slices.Contains(deaths, h.Check) {
-					t.Errorf("%q is no check", h.Check)
-				}
-				for _, name := range h.From {
-					if book.mistake(name) == nil {
-						t.Errorf("%q names the mistake %s, which is not explained", h.Check, name)
-					}
-				}
-			}
-		})
-	}
 }
 
 // A headline and a harm each fit into one row of a report, in both languages.
@@ -139,23 +88,6 @@ func TestHeadlineAndHarm(t *testing.T) {
 		require.Equal(t, want, [2]string{b.On(check).Headline, b.On(check).Harm}, check)
 	}
 	require.Nil(t, b.On("unknown"))
-}
-
-// A misspelled name would leave its check one of safety.
-func TestEveryDeclaredCheckExists(t *testing.T) {
-	hinted := []string{""} // which stands for all checks
-	var declared []string
-	for _, dir := range conformance(t) {
-		for _, h := range load(t, dir).Hints {
-			hinted = append(hinted, h.Check)
-		}
-		checks, err := declaredIn(dir)
-		require.NoError(t, err)
-		declared = append(declared, checks...)
-	}
-	require.Contains(t, declared, "a leader is elected")
-	require.Empty(t, slices.DeleteFunc(declared,
-		func(check string) bool { return slices.Contains(hinted, check) }))
 }
 
 // Each mutant of a lab makes a mistake that the hints explain.
@@ -201,30 +133,11 @@ func TestEveryFactHasAMistake(t *testing.T) {
 		named = append(named, m.Evidence...)
 	}
 	slices.Sort(named)
-	require.Equal(t, factsInSource(t), slices.Compact(named))
-}
-
-// factsInSource returns the hyphenated names in the files that record facts, sorted.
-func factsInSource(t *testing.T) (all []string) {
-	name := regexp.MustCompile(`"([a-z]+(?:-[a-z]+)+)"`)
-	for _, pattern := range []string{"main/lab/internal/hints/evidence/*.go",
-		"raft/internal/rules/*.go", "mr/mrtest/lab1/suspects.go", "shardkv/shardtest/owners.go",
-		"mr/mrtest/internal/system/incidents.go", "main/6.5840/shardkv1/shardtest/owners.go"} {
-		files, err := filepath.Glob(filepath.Join(root, pattern))
-		require.NoError(t, err)
-		for _, file := range files {
-			if strings.HasSuffix(file, "_test.go") {
-				continue
-			}
-			text, err := os.ReadFile(file)
-			require.NoError(t, err)
-			for _, m := range name.FindAllStringSubmatch(string(text), -1) {
-				all = append(all, m[1])
-			}
-		}
+	var declared []string
+	for _, fact := range evidence.Facts() {
+		declared = append(declared, fact.Name)
 	}
-	slices.Sort(all)
-	return slices.Compact(all)
+	require.ElementsMatch(t, declared, slices.Compact(named))
 }
 
 func TestHintsNeedEvidence(t *testing.T) {

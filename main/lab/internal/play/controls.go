@@ -111,17 +111,19 @@ func (g *Playground) Act(actor *sim.Actor, a Action) {
 	case "timeout":
 		g.timeOut(actor, m)
 	case "isolate":
-		g.cuts.add(g, a.Node, a.Node, fault.Fault{Kind: "isolate", Nodes: []string{a.Node}})
+		g.cuts.add(g, a.Node, a.Node,
+			fault.Fault{Kind: fault.KindIsolate, Nodes: []string{a.Node}})
 	case "cut":
 		to := a.Text("to")
 		g.cuts.add(g, a.Node, to,
-			fault.Fault{Kind: "partition", Groups: [][]string{{a.Node}, {to}}})
+			fault.Fault{Kind: fault.KindPartition, Groups: [][]string{{a.Node}, {to}}})
 	case "partition":
 		side := a.Nodes("side")
 		v, _ := g.look()
 		rest := slices.DeleteFunc(v.names, func(n string) bool { return slices.Contains(side, n) })
 		g.cuts.end(func(c cut) bool { return c.a == "" })
-		g.cuts.add(g, "", "", fault.Fault{Kind: "partition", Groups: [][]string{side, rest}})
+		g.cuts.add(g, "", "",
+			fault.Fault{Kind: fault.KindPartition, Groups: [][]string{side, rest}})
 	case "rejoin":
 		g.cuts.end(func(c cut) bool { return c.a == a.Node || c.b == a.Node })
 	case "heal":

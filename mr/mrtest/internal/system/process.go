@@ -121,7 +121,7 @@ func (p *Process) Mistakenf(format string, args ...any) {
 func (p *Process) Unmodelled(what string) error {
 	err := fmt.Errorf("%s is not simulated", caller().place.locate(contract.Say("%.200s", what)))
 	if p.machine != nil {
-		p.system.world.Violate(contract.Modelled, "", "%v", err)
+		p.system.world.Fail(sim.CheckModelled, "%v", err)
 	}
 	return err
 }

@@ -6,7 +6,36 @@ import (
 	"sync"
 
 	"6.5840/labgob"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
+)
+
+var (
+	requestsAreUnchanged = checks.Add(sim.Check{
+		Name: "requests are executed as they were submitted",
+		Kind: contract.Safety,
+	})
+	snapshotIsUnchanged = checks.Add(sim.Check{
+		Name:  "a snapshot is restored as it was taken",
+		Kind:  contract.Safety,
+		Paper: "Raft extended, §7",
+	})
+	replicasExecuteSameRequests = checks.Add(sim.Check{
+		Name:  "replicas execute the same requests",
+		Kind:  contract.Safety,
+		Paper: "Raft extended, §5.4.3",
+	})
+	clientGetsOwnResult = checks.Add(sim.Check{
+		Name:  "a client gets the result of its own request",
+		Kind:  contract.Safety,
+		Paper: "Raft extended, §8",
+	})
+	requestsTakeEffectInOrder = checks.Add(sim.Check{
+		Name:  "requests take effect in order",
+		Kind:  contract.Safety,
+		Paper: "Raft extended, §8",
+	})
 )
 
 // A request is what clients submit. Each is unique, so that a result shows which request it
@@ -41,8 +70,7 @@ type counter struct {
 func (c *counter) DoOp(req any) any {
 	r, ok := req.(request)
 	if !ok && c.process.Alive() {
-		c.history.Violate("requests are executed as they were submitted", "",
-			"%s is to execute a %s.",
+		c.history.Fail(requestsAreUnchanged, "%s is to execute a %s.",
 			c.process.Name(), fmt.Sprintf("%T", req))
 		return nil
 	}
@@ -63,7 +91,7 @@ func (c *counter) Snapshot() []byte { return binary.AppendUvarint(nil, uint64(c.
 func (c *counter) Restore(state []byte) {
 	n, size := binary.Uvarint(state)
 	if (size != len(state) || size <= 0) && c.process.Alive() {
-		c.history.Violate("a snapshot is restored as it was taken", "Raft extended, §7",
+		c.history.Fail(snapshotIsUnchanged,
 			"%s restores %d bytes: %x.", c.process.Name(), len(state), state)
 	}
 	c.mu.Lock()
@@ -98,21 +126,21 @@ func (h *history) executed(server string, n int, r request) {
 	before, known := h.at[id]
 	switch {
 	case n > len(h.order):
-		h.Violate("replicas execute the same requests", "Raft extended, §5.4.3",
+		h.Fail(replicasExecuteSameRequests,
 			"%s executes request %d of client %d as number %d, and nobody has executed number %d.",
 			server, r.Seq, r.Client, n, len(h.order))
 	case n < len(h.order) && known && before < n:
-		h.Violate("replicas execute the same requests", "Raft extended, §5.4.3",
+		h.Fail(replicasExecuteSameRequests,
 			"%s executes request %d of client %d a second time, as number %d: its state has it "+
 				"already, as number %d.", server, r.Seq, r.Client, n, before)
 	case n < len(h.order) && h.order[n] != r:
 		was := h.order[n]
-		h.Violate("replicas execute the same requests", "Raft extended, §5.4.3",
+		h.Fail(replicasExecuteSameRequests,
 			"%s executes request %d of client %d as number %d, where another has "+
 				"executed request %d of client %d.",
 			server, r.Seq, r.Client, n, was.Seq, was.Client)
 	case known && before != n:
-		h.Violate("a request is executed once", "Raft extended, §8",
+		h.Fail(rsmtest.CheckRequestIsExecutedOnce,
 			"%s executes request %d of client %d as number %d, and it was number %d before.",
 			server,
 			r.Seq, r.Client, n, before)
@@ -129,19 +157,19 @@ func (h *history) answered(r request, got any, seen int) (n int) {
 	defer h.mu.Unlock()
 	res, ok := got.(result)
 	if ok && (res.Client != r.Client || res.Seq != r.Seq) {
-		h.Violate("a client gets the result of its own request", "Raft extended, §8",
+		h.Fail(clientGetsOwnResult,
 			"Client %d submitted its request %d, and got OK and the result of request %d of "+
 				"client %d, which was executed as number %d.",
 			r.Client, r.Seq, res.Seq, res.Client, res.Position)
 		return res.Position
 	}
 	if at, executed := h.at[[2]int{r.Client, r.Seq}]; !ok || !executed || res.Position != at {
-		h.Violate("a client gets the result of its own request", "Raft extended, §8",
+		h.Fail(clientGetsOwnResult,
 			"Client %d submitted its request %d, and got OK and %+v.", r.Client, r.Seq, got)
 		return res.Position
 	}
 	if res.Position < seen {
-		h.Violate("requests take effect in order", "Raft extended, §8",
+		h.Fail(requestsTakeEffectInOrder,
 			"Client %d submitted its request %d when number %d had been answered, and it became "+
 				"number %d.", r.Client, r.Seq, seen-1, res.Position)
 	}

@@ -5,8 +5,29 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 	replicas "6.824/raft/rsm/rsmtest"
+)
+
+var (
+	healthyLeaderAnswers = checks.Add(sim.Check{
+		Name:     "a healthy leader answers",
+		Kind:     contract.Safety,
+		Scripted: true,
+	})
+	minorityExecutesNothing = checks.Add(sim.Check{
+		Name:  "a minority executes nothing",
+		Kind:  contract.Safety,
+		Paper: "Raft extended, §5.2",
+	})
+	submitWaitsWhenCutOff = checks.Add(sim.Check{
+		Name:     "Submit waits while a leader is cut off",
+		Kind:     contract.Safety,
+		Paper:    "the course's TestLeaderPartition4A",
+		Scripted: true,
+	})
 )
 
 // course returns the course's scenarios.
@@ -91,17 +112,17 @@ func restartAfter(g *Group) {
 func (g *Group) counted() {
 	g.agree()
 	executed := int64(g.replica(0).counter.count())
-	answered := g.Counter("operations")
+	answered := g.Counter(sim.CountOperations)
 	if g.suite.AsCourse(g.World) && executed > answered &&
 		(executed > answered+g.Counter(deposed) || !labtest.BadLuck(g.World)) {
-		g.Abort("a healthy leader answers", "",
+		g.FailAndExit(healthyLeaderAnswers,
 			"%d requests were executed, but Submit has returned OK for only %d.", executed,
 			answered)
 	}
 }
 
 func basic(g *Group) {
-	g.AtLeast("operations", 10)
+	g.AtLeast(sim.CountOperations, 10)
 	g.calm = true
 	for range 10 {
 		g.all(1, Patience, healthy, one)
@@ -115,7 +136,7 @@ func leaderFailure(g *Group) {
 	if g.suite.OnlyCourse(g.World) {
 		rounds, clients = 1, 1
 	}
-	g.AtLeast("operations", int64(1+rounds*clients))
+	g.AtLeast(sim.CountOperations, int64(1+rounds*clients))
 	g.all(1, Patience, healthy, one)
 	g.agree()
 	for range rounds {
@@ -129,23 +150,23 @@ func leaderFailure(g *Group) {
 
 func leaderPartition(g *Group) {
 	const requests = 100
-	g.AtLeast("submitted in a minority", requests)
+	g.AtLeast(countSubmittedInMinority, requests)
 	g.all(1, Patience, healthy, one)
 	g.agree()
 	old := g.elected()
 	g.cut(old)
 	submitters := g.start(requests, func(a *sim.Actor, c *client) {
 		if c.once(a, old) {
-			g.Violate("a minority executes nothing", "Raft extended, §5.2",
+			g.Fail(minorityExecutesNothing,
 				"One of three servers, cut off from the others, has answered a request with OK.")
 		}
 	})
 	g.Sleep(10 * time.Millisecond)
-	g.Add("submitted in a minority", int64(len(submitters.Running())))
+	g.Add(countSubmittedInMinority, int64(len(submitters.Running())))
 	g.all(1, Patience, "two of three servers are connected", one)
 	g.Sleep(time.Second)
 	if submitters.Ended() {
-		g.Violate("Submit waits while a leader is cut off", "the course's TestLeaderPartition4A",
+		g.Fail(submitWaitsWhenCutOff,
 			"A leader that can't reach the others does not know whether its requests will be "+
 				"executed, and its clients could not ask anybody else. But Submit has returned.")
 	}
@@ -169,7 +190,7 @@ func shutdown(g *Group) {
 }
 
 func snapshots(g *Group) {
-	g.AtLeast("operations", 201)
+	g.AtLeast(sim.CountOperations, 201)
 	for range 2 {
 		g.all(1, time.Minute, healthy, func(a *sim.Actor, c *client) {
 			for range 100 {
@@ -190,13 +211,12 @@ func snapshots(g *Group) {
 func (g *Group) checkSizes(times int) {
 	for i, size := range g.StateSizes() {
 		if size > times*g.limit {
-			g.Abort("snapshots keep the Raft state small", "Raft extended, §7",
+			g.FailAndExit(rsmtest.CheckRaftStateStaysSmall,
 				"maxraftstate is %d, and the Raft state of server %d has %d bytes.", g.limit, i,
 				size)
 		}
 	}
 	if slices.Max(g.SnapshotSizes()) == 0 {
-		g.ViolateBeyond("snapshots keep the Raft state small", "Raft extended, §7",
-			"No server has a snapshot.")
+		g.FailBeyond(rsmtest.CheckRaftStateStaysSmall, "No server has a snapshot.")
 	}
 }

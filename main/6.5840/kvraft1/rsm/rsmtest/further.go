@@ -60,26 +60,26 @@ func killedWhileWaiting(g *Group) {
 // if the code is slow enough.
 func killLeader(g *Group) {
 	const requests = 20
-	g.AtLeastInTen("in flight", 2*requests)
+	g.AtLeastInTen(countInFlight, 2*requests)
 	leader := g.elected()
-	before := g.Counter("operations")
+	before := g.Counter(sim.CountOperations)
 	submitters := g.start(requests, func(a *sim.Actor, c *client) { c.once(a, leader) })
 	g.Sleep(time.Duration(g.rand.IntN(2000)) * time.Microsecond)
-	if submitters.Ended() && g.Counter("operations") == before && g.elected() == leader {
-		g.Abort("requests are answered", "Raft extended, §8",
+	if submitters.Ended() && g.Counter(sim.CountOperations) == before && g.elected() == leader {
+		g.FailAndExit(requestsAreAnswered,
 			"Server %d leads, and has refused all requests.", leader)
 	}
-	g.Add("in flight", int64(len(submitters.Running())))
+	g.Add(countInFlight, int64(len(submitters.Running())))
 	g.Crash()
 	if !g.Eventually(afterKill, submitters.Ended) {
-		g.ViolateBeyond("requests are answered", "Raft extended, §8", stillWaiting,
+		g.FailBeyond(requestsAreAnswered, stillWaiting,
 			len(submitters.Running()), afterKill, contract.Say("the servers were killed"))
 	}
 }
 
 func replaced(g *Group) {
 	const rounds, requests = 3, 15
-	g.AtLeast("submitted in a minority", rounds*requests)
+	g.AtLeast(countSubmittedInMinority, rounds*requests)
 	for range rounds {
 		// Give each server a different number of requests. A server that numbers its requests must
 		// not mistake another server's request for its own.
@@ -95,7 +95,7 @@ func replaced(g *Group) {
 		g.cut(old)
 		submitters := g.start(requests, func(a *sim.Actor, c *client) { c.once(a, old) })
 		g.Sleep(10 * time.Millisecond)
-		g.Add("submitted in a minority", int64(len(submitters.Running())))
+		g.Add(countSubmittedInMinority, int64(len(submitters.Running())))
 		next := g.successor(old)
 		for range 2 {
 			g.all(requests, Patience, "two of three servers are connected",
@@ -112,7 +112,7 @@ func replaced(g *Group) {
 
 func lateCommit(g *Group) {
 	const requests = 10
-	g.AtLeast("in flight", requests)
+	g.AtLeast(countInFlight, requests)
 	g.all(1, Patience, healthy, one)
 	leader := g.elected()
 	for i := range g.Servers {
@@ -122,7 +122,7 @@ func lateCommit(g *Group) {
 	}
 	submitters := g.start(requests, func(a *sim.Actor, c *client) { c.once(a, leader) })
 	g.Sleep(10 * time.Millisecond)
-	g.Add("in flight", int64(len(submitters.Running())))
+	g.Add(countInFlight, int64(len(submitters.Running())))
 	g.Sleep(2 * time.Second)
 	g.Start()
 	g.await(submitters, Patience, healthy)
@@ -131,7 +131,7 @@ func lateCommit(g *Group) {
 }
 
 func restored(g *Group) {
-	g.AtLeast("operations", 60)
+	g.AtLeast(sim.CountOperations, 60)
 	for range 2 {
 		away := (g.elected() + 1) % len(g.Servers)
 		g.cut(away)
@@ -147,7 +147,7 @@ func restored(g *Group) {
 }
 
 func large(g *Group) {
-	g.AtLeast("operations", 10)
+	g.AtLeast(sim.CountOperations, 10)
 	g.all(1, time.Minute, healthy, func(a *sim.Actor, c *client) {
 		for range 10 {
 			c.do(a, 2*g.limit)
@@ -162,8 +162,8 @@ func large(g *Group) {
 const swarmSpan = 5 * time.Second
 
 func swarm(g *Group) {
-	g.AtLeastInTen("operations", 200)
-	g.AtLeastInTen("faults", 10)
+	g.AtLeastInTen(sim.CountOperations, 200)
+	g.AtLeastInTen(countFaults, 10)
 	r := g.Rand("swarm")
 	stop := false // guarded by mu
 	over := func() bool {
@@ -179,7 +179,7 @@ func swarm(g *Group) {
 		}
 	})
 	schedule := fault.VariedSwarm(r, g.Servers, swarmSpan, 6, g.suite.Generators()...)
-	g.Add("faults", int64(len(schedule)))
+	g.Add(countFaults, int64(len(schedule)))
 	g.Inject(schedule)
 	g.Sleep(swarmSpan)
 	g.Heal()

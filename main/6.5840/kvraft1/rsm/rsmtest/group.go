@@ -14,7 +14,21 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm/rsmtest"
 	replicas "6.824/raft/rsm/rsmtest"
+)
+
+var (
+	followerRefusesAtOnce = checks.Add(sim.Check{
+		Name:  "a follower refuses at once",
+		Kind:  contract.Liveness,
+		Paper: "Raft extended, §8",
+	})
+	allReplicasCatchUp = checks.Add(sim.Check{
+		Name:  "all replicas catch up",
+		Kind:  contract.Liveness,
+		Paper: "Raft extended, §5.3",
+	})
 )
 
 // Patience is how long a healthy group may take to elect a leader or to execute a request.
@@ -64,8 +78,7 @@ func newGroup(w *sim.World, suite *labtest.Suite, im Implementation, s setup, n 
 	if suite.Has(Stops) { // clients wait in Submit of servers that were killed
 		w.ObserveKilled()
 	}
-	w.DeclareActs(map[string]sim.Act{"no request is left waiting": {Func: "Submit"},
-		"requests are answered": {Func: "Submit"}})
+	w.DeclareActs(map[string]sim.Act{sim.CheckNoRequestWaits.Name: {Func: "Submit"}})
 	g.Replicas = replicas.NewReplicas(w, "rsm", n, func(p replicas.Peer) replicas.Server {
 		r := &replica{counter: &counter{process: p.Process, history: g.history}}
 		r.RSM = im.Make(Peer{p, replicas.MaxRaftState(w, limit)}, r.counter)
@@ -94,7 +107,7 @@ func (g *Group) elected() int { return g.Leader(Patience) }
 // successor waits until another server leads than the old leader, and returns its number.
 func (g *Group) successor(old int) (next int) {
 	if !g.Eventually(Patience, func() bool { next = g.elected(); return next != old }) {
-		g.Abort("a leader is elected", "Raft extended, §5.2",
+		g.FailAndExit(rsmtest.CheckLeaderIsElected,
 			"Two of three servers are connected, and none of them leads after %v.", Patience)
 	}
 	return next
@@ -104,7 +117,7 @@ func (g *Group) successor(old int) (next int) {
 // course lets Submit wait for as long as a server is cut off.
 func (g *Group) cut(server int) {
 	g.away = server
-	g.Inject(fault.Schedule{{Kind: "partition",
+	g.Inject(fault.Schedule{{Kind: fault.KindPartition,
 		Groups: [][]string{g.Names(server), g.Names(g.Others(server)...)}}})
 }
 
@@ -152,7 +165,7 @@ func (c *client) submit(a *sim.Actor, server, size int) (n int, ok bool) {
 	if err != rpc.OK {
 		return 0, false
 	}
-	c.g.Count("operations")
+	c.g.Count(sim.CountOperations)
 	return h.answered(r, got, seen), true
 }
 
@@ -201,7 +214,7 @@ func (g *Group) submit(asked *replica, r request) (rpc.Err, any) {
 		return rpc.ErrWrongLeader, nil
 	}
 	if took := g.Now() - began; g.calm && !leads && err != rpc.OK && took > atOnce {
-		g.ViolateBeyond("a follower refuses at once", "Raft extended, §8",
+		g.FailBeyond(followerRefusesAtOnce,
 			"%s does not lead, and has refused a request only after %v.", process.Name(),
 			took.Truncate(time.Millisecond))
 	}
@@ -241,7 +254,7 @@ func (c *client) do(a *sim.Actor, size int) {
 			a.Sleep(20 * time.Millisecond)
 			if g := c.g; a.Now() > began+Patience && g.suite.AsCourse(g.World) &&
 				!labtest.BadLuck(g.World) {
-				g.Abort("requests are answered", "the course's bound",
+				g.FailAndExit(requestsAreAnswered.Citing("the course's bound"),
 					"For %v, all servers have refused a request.", Patience)
 			}
 		}
@@ -273,7 +286,7 @@ func (g *Group) start(n int, f func(*sim.Actor, *client)) *sim.Workload {
 // await checks that clients end within patience. when says why that can be expected.
 func (g *Group) await(clients *sim.Workload, patience time.Duration, when string) {
 	for wait := labtest.BeginWait(g.World); !g.Eventually(patience, clients.Ended); {
-		wait.Overdue("requests are answered", "Raft extended, §8", stillWaiting,
+		wait.Fail(requestsAreAnswered, stillWaiting,
 			len(clients.Running()), wait.Lasted().Truncate(time.Millisecond), contract.Term(when))
 	}
 }
@@ -283,7 +296,7 @@ func (g *Group) require(clients *sim.Workload, bound time.Duration, when string)
 	if !g.Eventually(bound, clients.Ended) &&
 		!(g.suite.AsCourse(g.World) && labtest.BadLuck(g.World) &&
 			g.Eventually(Patience, clients.Ended)) {
-		g.Abort("requests are answered", "Raft extended, §8", stillWaiting,
+		g.FailAndExit(requestsAreAnswered, stillWaiting,
 			len(clients.Running()), bound, contract.Term(when))
 	}
 }
@@ -312,7 +325,7 @@ func (g *Group) agree() {
 	}
 	for leaders := 0; !g.Eventually(Patience, agreed); leaders++ {
 		if leaders == mostLeaders || !g.leaderIsNew() {
-			g.Abort("all replicas catch up", "Raft extended, §5.3",
+			g.FailAndExit(allReplicasCatchUp,
 				"After %v, the servers that are connected have executed %v requests.", Patience,
 				counts)
 		}

@@ -29,7 +29,7 @@ func stalls() []scenario {
 
 func stalled(g *Group) {
 	const clients = 5
-	g.AtLeastInTen("operations", 200)
+	g.AtLeastInTen(sim.CountOperations, 200)
 	newClient := func(number int, _ *rand.Rand) func(*sim.Actor) {
 		c := &client{g: g, number: number}
 		return func(a *sim.Actor) { c.do(a, 0) }

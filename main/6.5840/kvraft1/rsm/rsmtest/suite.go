@@ -20,7 +20,6 @@ import (
 	"6.5840/raftapi"
 	tester "6.5840/tester1"
 	"6.824/labrpc/labtest"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest/adapt"
 	replicas "6.824/raft/rsm/rsmtest"
@@ -57,7 +56,7 @@ const Stops labtest.Ability = "stops"
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("rsm", nil, opts...)
-	s.Kinds = kinds
+	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{
 		{Name: "4A", Adds: replicas.AboutRestarts, Can: []labtest.Ability{Stops}},
 		{Name: "4C", Adds: replicas.AboutSnapshots}}
@@ -125,13 +124,4 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Gr
 			return newGroup(w, suite, im, s, nodes).player()
 		},
 	}
-}
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Scripted: {"Submit waits while a leader is cut off", "a healthy leader answers"},
-	contract.Liveness: {"a leader is elected", "requests are answered",
-		"all replicas catch up", "a follower refuses at once"},
-	contract.Space: {"snapshots keep the Raft state small",
-		"no snapshots when there should be none"},
 }

@@ -9,6 +9,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm/rsmtest"
 )
 
@@ -75,7 +76,7 @@ const hold = 10 * time.Millisecond
 
 // contend has clients acquire and release one lock, each several times.
 func (us *users) contend(clients, each int, hold time.Duration) {
-	us.AtLeast("acquired", int64(clients*each))
+	us.AtLeast(countAcquired, int64(clients*each))
 	workload := sim.NewWorkload(us.World)
 	workload.Start(clients, func(int) sim.Client {
 		u := us.user("lock")
@@ -114,15 +115,16 @@ func nested(us *users) {
 }
 
 func lostReplies(us *users) {
-	us.AtLeast("reply-dropped", 30)
+	us.AtLeast(trace.KindReplyDropped, 30)
 	// A client that has freed the lock without knowing that it has, then finds another holder.
-	us.Inject(fault.Schedule{{Kind: "link", From: []string{server}, To: []string{"client*"},
-		Link: &labrpc.Conditions{DropReply: 0.5}}})
+	us.Inject(
+		fault.Schedule{{Kind: fault.KindLink, From: []string{server}, To: []string{"client*"},
+			Link: &labrpc.Conditions{DropReply: 0.5}}})
 	us.contend(4, 8, 120*time.Millisecond)
 }
 
 func oldRequests(us *users) {
-	us.AtLeast("old requests", 30)
+	us.AtLeast(rsmtest.CountOldRequests, 30)
 	a := us.user("lock")
 	b := us.user("lock")
 	old := []*rsmtest.Earlier{rsmtest.NewEarlier(us.World, a.name),
@@ -147,7 +149,7 @@ func oldRequests(us *users) {
 }
 
 func twoLocks(us *users) {
-	us.AtLeast("acquired", 3)
+	us.AtLeast(countAcquired, 3)
 	a := us.user("a")
 	b := us.user("b")
 	for _, u := range []*user{a, b} {
@@ -163,7 +165,7 @@ func twoLocks(us *users) {
 }
 
 func holderDies(us *users) {
-	us.AtLeast("acquired", 1)
+	us.AtLeast(countAcquired, 1)
 	dies := us.user("lock")
 	us.Go(dies.name, func(*sim.Actor) { dies.acquire() })
 	us.await("Acquire of a lock that nobody holds", func() bool { return dies.holds })
@@ -175,17 +177,18 @@ func holderDies(us *users) {
 	us.Sleep(3 * time.Second)
 	// Slow replies let the minutes pass with few requests.
 	const long = 5 * time.Minute
-	us.Inject(fault.Schedule{{Kind: "link", For: long, From: []string{server},
+	us.Inject(fault.Schedule{{Kind: fault.KindLink, For: long, From: []string{server},
 		To: []string{"client*"}, Link: &labrpc.Conditions{Delay: labrpc.Constant(time.Second)}}})
 	us.Sleep(long + time.Second)
 }
 
 func clientsDie(us *users) {
 	const clients = 6
-	us.AtLeastInTen("acquired", 50)
+	us.AtLeastInTen(countAcquired, 50)
 	r := us.Rand("deaths")
-	us.Inject(fault.Schedule{{Kind: "link", From: []string{server}, To: []string{"client*"},
-		Link: &labrpc.Conditions{DropReply: 0.2}}})
+	us.Inject(
+		fault.Schedule{{Kind: fault.KindLink, From: []string{server}, To: []string{"client*"},
+			Link: &labrpc.Conditions{DropReply: 0.2}}})
 	var names []string
 	for range clients {
 		u := us.user("lock")
@@ -209,7 +212,7 @@ func clientsDie(us *users) {
 
 // isolate cuts a client off for the rest of the run: for everybody else, it has died.
 func (us *users) isolate(client string) {
-	us.Inject(fault.Schedule{{Kind: "isolate", Nodes: []string{client}}})
+	us.Inject(fault.Schedule{{Kind: fault.KindIsolate, Nodes: []string{client}}})
 }
 
 // goOn starts the load under added faults. The scenario's clients may never release their locks.

@@ -12,7 +12,7 @@ import (
 // stalled has clients contend for a lock while goroutines stall.
 func stalled(us *users) {
 	const clients = 4
-	us.AtLeastInTen("acquired", 100)
+	us.AtLeastInTen(countAcquired, 100)
 	client := func(number int, r *rand.Rand) func(*sim.Actor) {
 		u := us.named(fmt.Sprint("client/", number), "lock")
 		return func(a *sim.Actor) {

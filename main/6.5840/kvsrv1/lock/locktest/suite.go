@@ -16,7 +16,6 @@ import (
 	kvtest "6.5840/kvtest1"
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -36,7 +35,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("lock", nil, opts...)
 	s.Excludes = versiontest.Excludes()
-	s.Kinds = kinds
+	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{{Name: "reliable"}, {Name: "unreliable", Adds: aboutLosses}}
 	s.Narrate(storyteller)
 	labtest.Fixture[struct{}, *users]{
@@ -77,9 +76,4 @@ func store(w *sim.World) (clerk func(client string) kvtest.IKVClerk) {
 	return func(client string) kvtest.IKVClerk {
 		return shownClerk{tinysrv.MakeClerk(versiontest.Connect(w, client), server), w, client}
 	}
-}
-
-// kinds has the checks that are not about safety.
-var kinds = sim.Kinds{
-	contract.Liveness: {"a free lock can be acquired", "operations are answered"},
 }

@@ -12,6 +12,18 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
+	"6.824/raft/rsm/rsmtest"
+)
+
+var (
+	lockIsInStore = checks.Add(sim.Check{
+		Name: "a lock is in the store",
+		Kind: contract.Safety,
+	})
+	freeLockCanBeAcquired = checks.Add(sim.Check{
+		Name: "a free lock can be acquired",
+		Kind: contract.Liveness,
+	})
 )
 
 // users are the clients that share locks in one run.
@@ -30,7 +42,7 @@ type users struct {
 func newUsers(w *sim.World, suite *labtest.Suite, im Implementation) *users {
 	us := &users{World: w, suite: suite, im: im, clerk: store(w), holders: map[string]string{},
 		sent: map[string]int{}}
-	w.DeclareActs(map[string]sim.Act{"a lock has one holder": {Func: "Acquire"}})
+	w.DeclareActs(map[string]sim.Act{rsmtest.CheckLockHasOneHolder.Name: {Func: "Acquire"}})
 	w.OnEvent(func(e sim.Event) {
 		if e.Kind == trace.KindSent {
 			us.mu.Lock()
@@ -100,14 +112,14 @@ func (u *user) acquire() {
 	u.holds = true
 	u.mu.Unlock()
 	if !asked && !u.Free() { // a free run does not see requests
-		u.ViolateBeyond("a lock is in the store", "",
+		u.FailBeyond(lockIsInStore,
 			"%s has acquired the lock %q without a request to the store.", u.name, u.lock)
 	}
 	if holder != "" && holder != u.name {
-		u.Violate("a lock has one holder", "",
+		u.Fail(rsmtest.CheckLockHasOneHolder,
 			"%s has acquired the lock %q while %s held it.", u.name, u.lock, holder)
 	}
-	u.Count("acquired")
+	u.Count(countAcquired)
 }
 
 // release releases the lock.
@@ -128,7 +140,7 @@ func (us *users) await(what string, cond func() bool) {
 		defer us.mu.Unlock()
 		return cond()
 	}) {
-		us.Abort("a free lock can be acquired", "", "%s has not happened within %v.%s",
+		us.FailAndExit(freeLockCanBeAcquired, "%s has not happened within %v.%s",
 			contract.Term(what), patience, us.held())
 	}
 }
@@ -154,7 +166,7 @@ func (us *users) player() func(*sim.Actor, sim.Operation) {
 		func(_ *sim.Actor, mine map[string]*user, o sim.Operation) {
 			var a asked
 			if json.Unmarshal(o.Arg, &a) != nil || (o.Op != "acquire" && o.Op != "release") {
-				us.Violate("the case makes sense", "", `%s %v: expected acquire or release, with `+
+				us.Fail(sim.CheckValidCase, `%s %v: expected acquire or release, with `+
 					`{"lock":…}`, o.Node, o)
 				return
 			}

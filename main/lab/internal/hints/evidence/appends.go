@@ -13,7 +13,7 @@ func (s *raft) appends() {
 			s.accepted(c, before, after)
 		}
 		if known(before.commit) && after.commit > max(before.commit, c.reach) {
-			s.sign("committed-beyond-the-request", c.delivered,
+			s.note(factCommittedBeyondRequest, c.delivered,
 				"%s committed up to %d after a request that matched its log only up to %d",
 				s, after.commit, c.reach)
 		}
@@ -38,7 +38,7 @@ func (s *raft) accepted(c *rpc, before, after view) {
 	switch had := before.termAt(c.index); {
 	case c.index < before.base:
 		if after.last != want && after.last != before.last && (readable || after.last != c.reach) {
-			s.breach("entries-misplaced-behind-a-snapshot", c.delivered,
+			s.note(factEntriesMisplacedBehindSnapshot, c.delivered,
 				"%s, with a snapshot up to %d and a log up to %d, got the entries after %d "+
 					"up to %d; then its log ended at %d",
 				s, before.base, before.last, c.index, c.reach, after.last)
@@ -46,19 +46,19 @@ func (s *raft) accepted(c *rpc, before, after view) {
 		return
 	case c.index > before.last || (known(had) && had != c.indexTerm):
 		if len(c.entries) > 0 || after.commit > before.commit { // otherwise it had no effect
-			s.breach("mismatch-accepted", c.delivered,
+			s.note(factMismatchAccepted, c.delivered,
 				"%s reported success to %s, though it had no entry %d of term %d",
 				s, c.method, c.index, c.indexTerm)
 		}
 		return
 	case conflict && after.last > want:
-		s.breach("conflict-kept", c.delivered,
+		s.note(factConflictKept, c.delivered,
 			"%s received conflicting entries up to %d, and kept its log up to %d",
 			s, c.reach, after.last)
 	}
 	for i, term := range c.entries {
 		if now := after.termAt(c.index + 1 + i); conflict && known(now) && now != term {
-			s.breach("conflict-kept", c.delivered,
+			s.note(factConflictKept, c.delivered,
 				"%s accepted entry %d of term %d, and kept its own of term %d",
 				s, c.index+1+i, term, now)
 		}

@@ -36,15 +36,6 @@ type Finding struct {
 	event int
 }
 
-// breaches lists which of the facts that suites record break a rule: see sim.Breach. The others
-// are only signs, such as a commit by a minority, which a wrong matchIndex causes too.
-var breaches = []string{
-	"voted-twice", "vote-not-saved", "vote-for-an-old-term", "vote-for-a-worse-log",
-	"elected-by-old-votes", "elected-by-a-minority", "led-without-an-election",
-	"old-leader-obeyed", "old-term-committed", "cut-without-conflict", "entries-not-saved",
-	"snapshot-saved-apart", "conflicting-tail-kept", "matching-tail-dropped",
-}
-
 // Find returns the findings of a run, the earliest first.
 func Find(t *trace.Trace) []Finding {
 	r := &run{Trace: t}
@@ -56,7 +47,7 @@ func Find(t *trace.Trace) []Finding {
 	}
 	for i, e := range r.Events {
 		if e.Finding != "" && e.Words != nil {
-			r.add(Finding{Fact: e.Finding, Breach: slices.Contains(breaches, e.Finding), event: i,
+			r.add(Finding{Fact: e.Finding, Breach: factNamed(e.Finding).BreaksRule, event: i,
 				At: time.Duration(e.N), Text: *e.Words})
 		}
 	}
@@ -64,14 +55,10 @@ func Find(t *trace.Trace) []Finding {
 	return r.found
 }
 
-// breach adds a fact that breaks a rule.
-func (r *run) breach(fact string, event int, format string, args ...any) {
-	r.add(Finding{Fact: fact, Breach: true, event: event, Text: contract.Say(format, args...)})
-}
-
-// sign adds a fact that correct code may show, too.
-func (r *run) sign(fact string, event int, format string, args ...any) {
-	r.add(Finding{Fact: fact, event: event, Text: contract.Say(format, args...)})
+// note records that the event with the given index shows a fact.
+func (r *run) note(fact contract.Fact, event int, format string, args ...any) {
+	text := contract.Say(format, args...)
+	r.add(Finding{Fact: fact.Name, Breach: fact.BreaksRule, event: event, Text: text})
 }
 
 // add adds a finding, unless its fact was seen earlier.

@@ -1,13 +1,9 @@
 package evidence
 
 import (
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -62,22 +58,4 @@ func TestShapesOfLogs(t *testing.T) {
 		require.Equal(t, []int{5, 7, unknown, 2, 3},
 			[]int{v.base, v.last, v.termAt(5), v.termAt(6), v.termAt(7)}, fields)
 	}
-}
-
-// A new rule of Raft must not become a sign by default.
-func TestEachFactOfTheRulesIsABreachOrAKnownSign(t *testing.T) {
-	files, err := filepath.Glob("../../../../../raft/internal/rules/*.go")
-	require.NoError(t, err)
-	name, recorded := regexp.MustCompile(`"([a-z]+(?:-[a-z]+)+)"`), map[string]bool{}
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		require.NoError(t, err)
-		for _, m := range name.FindAllStringSubmatch(string(text), -1) {
-			if !strings.HasSuffix(file, "_test.go") {
-				recorded[m[1]] = true
-			}
-		}
-	}
-	signs := []string{"committed-by-a-minority", "vote-lost-in-a-crash"}
-	require.ElementsMatch(t, slices.Concat(breaches, signs), slices.Collect(maps.Keys(recorded)))
 }

@@ -32,7 +32,7 @@ func (s *raft) leads() {
 		} else if after.last > before.last && after.termAt(after.last) == after.term &&
 			!s.followed(after) {
 			if _, votes := s.votesReceived(first, after.event); votes <= s.size/2 {
-				s.breach("appended-without-leading", after.event,
+				s.note(factAppendedWithoutLeading, after.event,
 					"%s appended an entry of term %d without a majority of that term's votes",
 					s, after.term)
 			}
@@ -79,12 +79,12 @@ func (r *leadership) matches(before, after view) bool {
 		case id == r.id():
 		case now > max(was, r.acked[id]) && r.last.rpc != nil && r.last.term < r.term &&
 			r.last.to.id() == id && r.last.kind != requestVote:
-			r.breach("old-reply-counted", after.event,
+			r.note(factOldReplyCounted, after.event,
 				"%s, leader of term %d, raised matchIndex[%d] to %d after a reply to its "+
 					"request of term %d", r, r.term, id, now, r.last.term)
 			return false
 		case now > max(r.acked[id], before.commit) && len(r.acked) > 0:
-			r.sign("match-beyond-the-replies", after.event,
+			r.note(factMatchBeyondReplies, after.event,
 				"%s had matchIndex[%d] = %d, but in term %d that server had confirmed only %d",
 				r, id, now, r.term, r.acked[id])
 			return false
@@ -104,7 +104,7 @@ func (r *leadership) neverCommits(v view) {
 	}
 	if copies > r.size/2 && !r.unsure && v.termAt(v.last) == r.term && last.term == r.term &&
 		known(last.commit) && last.commit < v.last && r.between(v.event, r.end()) > overdue {
-		r.sign("majority-not-enough", v.event,
+		r.note(factMajorityNotEnough, v.event,
 			"%s had replies by which %d of %d servers had entry %d of its term, and did not "+
 				"commit it", r, copies, r.size, v.last)
 	}
@@ -139,15 +139,15 @@ func (s *raft) stuck(c *rpc) {
 	id := c.to.id()
 	switch {
 	case id < len(v.match) && c.index > 0 && asNumber(v.match[id]) >= c.index:
-		s.sign("match-beyond-the-replies", c.sent,
+		s.note(factMatchBeyondReplies, c.sent,
 			"%s had matchIndex[%d] = %v, while that server kept refusing the previous index %d",
 			s, id, v.match[id], c.index)
 	case c.index > 0 && c.index <= v.base:
-		s.sign("snapshot-never-sent", c.sent,
+		s.note(factSnapshotNeverSent, c.sent,
 			"%s kept sending %s the previous index %d, which it refused. Only a snapshot has "+
 				"the entries before that", s, c.to, c.index)
 	default:
-		s.sign("refused-request-repeated", c.sent,
+		s.note(factRefusedRequestRepeated, c.sent,
 			"%s kept sending %s the previous index %d, which it refused", s, c.to, c.index)
 	}
 }

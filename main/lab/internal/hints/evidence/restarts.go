@@ -18,19 +18,19 @@ func (s *raft) restarts() {
 		was := s.before(crash)
 		now := s.views[i]
 		if known(now.term) && now.term < was.term { // harmless if it has promised nothing in it
-			s.sign("term-lost-in-a-crash", restart,
+			s.note(factTermLostInCrash, restart,
 				"%s crashed in term %d and restarted in term %d", s, was.term, now.term)
 		}
 		switch {
 		case known(now.base) && now.base < was.base:
-			s.sign("snapshot-lost-in-a-crash", restart,
+			s.note(factSnapshotLostInCrash, restart,
 				"%s crashed with a snapshot up to %d and restarted with one up to %d",
 				s, was.base, now.base)
 		case known(now.last) && now.last < min(was.last, was.commit):
-			s.breach("entries-lost-in-a-crash", restart,
+			s.note(factEntriesLostInCrash, restart,
 				"%s restarted without entry %d, which it had committed", s, now.last+1)
 		case known(now.applied) && now.applied < now.base:
-			s.sign("restarted-before-its-snapshot", restart,
+			s.note(factRestartedBeforeSnapshot, restart,
 				"%s restarted with a snapshot up to %d, but lastApplied = %d",
 				s, now.base, now.applied)
 		}
@@ -47,7 +47,7 @@ func (s *raft) restored(now view) {
 		}
 	}
 	if now.base > index {
-		s.sign("snapshot-lost-in-a-crash", now.event,
+		s.note(factSnapshotLostInCrash, now.event,
 			"%s restarted with a log that begins after %d, but its service got a snapshot only "+
 				"up to %d", s, now.base, index)
 	}

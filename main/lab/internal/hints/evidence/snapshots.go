@@ -1,6 +1,10 @@
 package evidence
 
-import "cmp"
+import (
+	"cmp"
+
+	"6.824/labrpc/labtest/contract"
+)
 
 // applies returns what the suite's service has read from applyCh in an event, if anything.
 func (s *raft) applies(event int) (index int, snapshot, ok bool) {
@@ -24,7 +28,7 @@ func (s *raft) snapshots() {
 	for _, c := range s.asked {
 		if data, ok := c.args["Data"]; c.kind == installSnapshot && ok && cmp.Or(data, "") == "" &&
 			s.life(c.sent) > 1 {
-			s.sign("empty-snapshot-sent", c.sent,
+			s.note(factEmptySnapshotSent, c.sent,
 				"after a restart, %s sent a snapshot without data", s)
 		}
 	}
@@ -32,10 +36,10 @@ func (s *raft) snapshots() {
 
 func (s *raft) installed(c *rpc, before, after view) {
 	if c.index < before.base {
-		s.breach("older-snapshot-installed", c.delivered,
+		s.note(factOlderSnapshotInstalled, c.delivered,
 			"%s replaced its snapshot up to %d by one up to %d", s, before.base, c.index)
 	} else if before.termAt(c.index) == c.indexTerm && after.last < before.last {
-		s.breach("matching-tail-dropped", c.delivered, // the rules notice only a large loss
+		s.note(contract.FactMatchingTailDropped, c.delivered, // the rules notice only a large loss
 			"%s installed a snapshot up to %d, which matched its log, and dropped the "+
 				"entries after it up to %d", s, c.index, before.last)
 	}
@@ -51,7 +55,7 @@ func (s *raft) installed(c *rpc, before, after view) {
 		late = late || ok
 	}
 	if late {
-		s.sign("snapshot-never-applied", c.delivered,
+		s.note(factSnapshotNeverApplied, c.delivered,
 			"%s installed a snapshot up to %d, and its service had not got it when the run ended",
 			s, c.index)
 	}

@@ -23,7 +23,7 @@ func FindInShrunk(t *trace.Trace) []Finding {
 	r := &run{Trace: t}
 	for i, e := range slices.Backward(t.Events) {
 		if e.Text == trace.Stalled && e.Words != nil {
-			r.breach("needs-a-stall", i, "the shrunk run fails only if %s %s", e.Node, *e.Words)
+			r.note(factNeedsStall, i, "the shrunk run fails only if %s %s", e.Node, *e.Words)
 			break
 		}
 	}

@@ -26,7 +26,7 @@ func (s *raft) timers() {
 			}
 		}
 		if n := len(timeouts); n == equalTimeouts && slices.Min(timeouts) == slices.Max(timeouts) {
-			s.sign("timeouts-all-equal", c.sent, "%s stood for election again after %v, %d times",
+			s.note(factTimeoutsAllEqual, c.sent, "%s stood for election again after %v, %d times",
 				s, timeouts[0], n)
 		}
 		for _, a := range slices.Backward(s.arrived(since, c.sent)) {
@@ -47,7 +47,7 @@ func (s *raft) candidacyAfter(heartbeat, stood *rpc) {
 		return
 	}
 	if gap < shortestTimeout {
-		s.sign("stood-despite-heartbeats", stood.sent,
+		s.note(factStoodDespiteHeartbeats, stood.sent,
 			"%s stood for election %v after a request of its leader %s", s, gap, leader)
 		return
 	}
@@ -58,7 +58,7 @@ func (s *raft) candidacyAfter(heartbeat, stood *rpc) {
 	})
 	if !deposed && !tried && heartbeat.returned != never && heartbeat.returned < stood.sent &&
 		leader.undisturbed(heartbeat.sent, stood.sent) {
-		s.sign("stood-between-heartbeats", stood.sent,
+		s.note(factStoodBetweenHeartbeats, stood.sent,
 			"%s stood for election after %v, in which its leader %s sent it nothing",
 			s, gap, leader)
 	}
@@ -76,7 +76,7 @@ func (s *raft) silence() {
 	})
 	if last.kind == requestVote && long >= longestTimeout && !obeyed &&
 		s.undisturbed(last.sent, s.end()) && s.after(s.end()).term <= last.term {
-		s.sign("stood-only-once", s.end(),
+		s.note(factStoodOnlyOnce, s.end(),
 			"%s asked for votes, and then neither led nor asked again for %v", s, long)
 	}
 }

@@ -21,7 +21,7 @@ func (s *raft) votes() {
 	}
 	for before, after := range s.changes {
 		if known(before.term) && before.term == after.term && before.vote >= 0 && after.vote < 0 {
-			s.sign("vote-cleared-in-its-term", after.event,
+			s.note(factVoteClearedInTerm, after.event,
 				"%s cleared votedFor while it stayed in term %d", s, after.term)
 		}
 	}
@@ -41,11 +41,11 @@ func (s *raft) overwritten(c, first *rpc) {
 	switch before, after := s.around(c); {
 	case was.term != c.term || was.vote < 0 || !known(before.vote) || after.vote == was.vote:
 	case before.term == c.term && before.vote == was.vote:
-		s.breach("voted-twice", c.delivered,
+		s.note(contract.FactVotedTwice, c.delivered,
 			"%s granted a vote in term %d, although votedFor was still %d from its earlier vote "+
 				"in that term", s, c.term, was.vote)
 	case s.life(at) != s.life(c.delivered) && before.term == c.term:
-		s.sign("vote-lost-in-a-crash", c.delivered,
+		s.note(contract.FactVoteLostInCrash, c.delivered,
 			"%s had votedFor = %d in term %d, and %d in the same term after a restart",
 			s, was.vote, c.term, before.vote)
 	}
@@ -72,11 +72,11 @@ func (s *raft) refusal(c *rpc, candidate string) {
 	}
 	switch {
 	case after.vote >= 0 && after.vote == before.vote:
-		s.breach("vote-kept-in-a-new-term", c.replied,
+		s.note(factVoteKeptInNewTerm, c.replied,
 			"%s refused %s its vote in the new term %d, and votedFor was still %d, from term %d",
 			s, candidate, c.term, after.vote, before.term)
 	case known(order, after.vote):
-		s.sign("no-vote-for-a-good-log", c.replied,
+		s.note(factNoVoteForGoodLog, c.replied,
 			"%s refused %s its vote in the new term %d, though the candidate's log was at least "+
 				"as up to date as its own", s, candidate, c.term)
 	}
@@ -89,12 +89,12 @@ func (s *raft) elections() {
 	for i, c := range stood {
 		v := s.after(c.sent)
 		if v.term == c.term && known(v.vote) && v.vote < 0 {
-			s.breach("stood-without-its-own-vote", c.sent,
+			s.note(factStoodWithoutOwnVote, c.sent,
 				"%s stood for election in term %d, and votedFor stayed empty", s, c.term)
 		}
 		if t := v.termAt(c.index); known(t, c.indexTerm) && t != c.indexTerm && v.term == c.term &&
 			s.undisturbed(c.sent, c.sent) {
-			s.breach("last-term-misstated", c.sent,
+			s.note(factLastTermMisstated, c.sent,
 				"%s asked for votes with the last log term %d, but its entry %d is of term %d",
 				s, c.indexTerm, c.index, t)
 		}
@@ -126,7 +126,7 @@ func (s *raft) lost(first, next *rpc) {
 	votes, _ := s.votesReceived(first, next.sent)
 	if votes > s.size/2 && next.term == first.term+1 &&
 		s.undisturbed(first.sent, next.sent) {
-		s.sign("majority-not-enough", next.sent,
+		s.note(factMajorityNotEnough, next.sent,
 			"%s received %d of %d votes in term %d, and sent nothing as its leader",
 			s, votes, s.size, first.term)
 	}
@@ -139,7 +139,7 @@ func (s *raft) roles() {
 		after = s.after(after.event)
 		if role := active[after.role]; !role.IsZero() && after.role == before.role &&
 			known(before.term, after.vote) && after.term > before.term && after.vote != s.id() {
-			s.sign("role-kept", after.event, "%s entered term %d, and kept the role of a %s", s,
+			s.note(factRoleKept, after.event, "%s entered term %d, and kept the role of a %s", s,
 				after.term, role)
 		}
 	}
@@ -147,7 +147,7 @@ func (s *raft) roles() {
 		before, after := s.around(c)
 		if role := active[after.role]; !role.IsZero() && after.role == before.role &&
 			c.kind == appendEntries && c.yes && before.term == c.term && c.from != c.to {
-			s.sign("role-kept", c.replied,
+			s.note(factRoleKept, c.replied,
 				"%s heard the leader of term %d, and kept the role of a %s", s, c.term, role)
 		}
 	}

@@ -73,7 +73,7 @@ func (t *traitors) turn(a *sim.Actor, name string) {
 		t.names = append(t.names, name)
 		// This is how the suites know a liar. It changes no message that matters.
 		a.Inject(fault.Schedule{
-			{Kind: "lie", From: []string{name}, To: []string{"client/none"}, N: 1}})
+			{Kind: fault.KindLie, From: []string{name}, To: []string{"client/none"}, N: 1}})
 	}
 }
 

@@ -1,6 +1,10 @@
 package machinecheck
 
-import "fmt"
+import (
+	"fmt"
+
+	"6.824/labrpc/labtest/sim"
+)
 
 // An experiment is one try of a rule. It notes the calls of its machines. After the first mistake
 // its machines do nothing, so a rule needs no error handling.
@@ -24,7 +28,7 @@ func (e *experiment) note(layout string, args ...any) {
 }
 
 // fail ends the experiment with a mistake, unless it has one.
-func (e *experiment) fail(check, format string, args ...any) {
+func (e *experiment) fail(check sim.Check, format string, args ...any) {
 	if e.mistake == nil {
 		e.mistake = newMistake(check, format, args...)
 	}

@@ -9,9 +9,6 @@ import (
 	"6.824/labrpc/loop"
 )
 
-// ReplicasAgree is the check for a wrong answer that no rule explains.
-const ReplicasAgree = "replicas answer like one machine"
-
 // A Request is an operation of a client, as the replicas log it.
 type Request struct {
 	ID   uint64 // see Referee.requests
@@ -202,7 +199,8 @@ func (ref *Referee) fail(seen *Mistake, writes int, probes ...Operation) {
 	ref.failed = true
 	cause := ref.subject.Explain(ref.rand, ref.history(writes), probes)
 	switch {
-	case cause == nil && seen.Check == ReplicasAgree && len(probes) > 0: // about an answer
+	case cause == nil && seen.Check.Name == ReplicasAgree.Name && len(probes) > 0:
+		// The mistake is about an answer.
 		seen.What = contract.Say("%s\nWithout a cluster and at one instant, the same writes "+
 			"show no mistake. A method may depend on the clock, or Read may change the state. "+
 			"TestAlone looks for both.", seen.What)

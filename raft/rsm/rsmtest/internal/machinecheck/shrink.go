@@ -61,7 +61,7 @@ func (s *search) repeat(f *failure, t trial) *failure {
 		tries = max(triesByChance*short/max(len(t), short), 1) // a long trial has many chances
 	}
 	again := s.try(f.rule, t, tries)
-	if again == nil || again.experiment.mistake.Check != f.experiment.mistake.Check {
+	if again == nil || again.experiment.mistake.Check.Name != f.experiment.mistake.Check.Name {
 		return nil
 	}
 	return again

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm/service"
 )
 
@@ -48,26 +49,13 @@ func (s *Subject) New() *Instance { return s.newInstance() }
 
 // A Mistake is a rule that the machine breaks.
 type Mistake struct {
-	Check string
+	Check sim.Check
 	What  contract.Message // names the method at fault
 	Calls []string         // show the mistake, in a notation like Go; may be nil
 
 	rule int // the index in rules of the one that has found it, if there are Calls
 }
 
-func newMistake(check, format string, args ...any) *Mistake {
+func newMistake(check sim.Check, format string, args ...any) *Mistake {
 	return &Mistake{Check: check, What: contract.Say(format, args...)}
 }
-
-// The checks that a [Mistake] can name.
-const (
-	PureDraw        = "draw depends only on its argument"
-	Encodable       = "operations and results can be encoded"
-	NoFailure       = "the machine's methods succeed"
-	Deterministic   = "the machine is deterministic"
-	OnlyApplyWrites = "only Apply changes the state"
-	StableResult    = "a result does not change"
-	WholeSnapshot   = "a snapshot has the whole state"
-	RestoreReplaces = "Restore replaces the state"
-	StableCapture   = "a captured state does not change"
-)

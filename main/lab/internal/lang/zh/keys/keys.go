@@ -142,7 +142,9 @@ func (s *search) literal(lit *ast.CompositeLit) {
 	for i, e := range lit.Elts {
 		if pair, ok := e.(*ast.KeyValueExpr); ok {
 			name, _ := pair.Key.(*ast.Ident)
-			if name != nil && name.Name == "Name" {
+			if name != nil && name.Name == "Name" && s.qualified(lit.Type) == kit+"/sim.Check" {
+				s.note(pair.Value, Check)
+			} else if name != nil && name.Name == "Name" {
 				return // a scenario, whose paper is in no report
 			} else if name != nil {
 				s.note(pair.Value, roleOf(name.Name))

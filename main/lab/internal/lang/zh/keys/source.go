@@ -22,7 +22,8 @@ const (
 
 // skipped are the directories whose checks are in no report of lab's.
 var skipped = []string{"testdata", "mutants", "main/foreign", "main/kv", "main/internal/torture",
-	"main/agreement/internal"}
+	"main/agreement/internal/protocol", "main/agreement/internal/trial",
+	"main/agreement/internal/report", "main/pow/internal/target"}
 
 // A source is what the packages that use the kit declare. Its names are DIR.Name, and DIR:Name for
 // a method or a field.
@@ -304,8 +305,8 @@ func (s *source) callees(in *scope, e ast.Expr) (all []*function) {
 	return nil
 }
 
-// stringNames returns the names of parameters, results or fields, "" for those that are no
-// strings.
+// stringNames returns the names of parameters, results or fields, "" for those that are neither
+// strings nor checks.
 func stringNames(fields *ast.FieldList) (all []string) {
 	if fields == nil {
 		return nil
@@ -316,7 +317,7 @@ func stringNames(fields *ast.FieldList) (all []string) {
 			all = append(all, "")
 		}
 		for _, name := range f.Names {
-			if of == nil || of.Name != "string" {
+			if (of == nil || of.Name != "string") && types.ExprString(f.Type) != "sim.Check" {
 				name = &ast.Ident{}
 			}
 			all = append(all, name.Name)

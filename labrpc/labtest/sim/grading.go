@@ -7,6 +7,20 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
+// grading is the part of a [World] that judges a student's code by what the course asks of it.
+type grading struct {
+	// course is true if the run decides about one of the course's tests. A failed check that the
+	// course does not make is then postponed: see [World.FailBeyond].
+	course    bool
+	postponed *Violation      // the first postponed failure, or nil
+	unwritten []contract.Part // the parts of the lab that the code lacks: see [World.Without]
+}
+
+func newGrading(c *Config) grading {
+	isPlayed := c.Plan != nil && c.Plan.Played
+	return grading{course: c.Course && c.Added.IsZero() && !isPlayed, unwritten: c.Unwritten}
+}
+
 // Without reports whether the code lacks a part, so that the caller must leave out what needs it.
 // The run then counts as one that has tested less: see [contract.Part.Missed].
 //
@@ -22,20 +36,23 @@ func (w *World) Without(part contract.Part) bool {
 }
 
 // Lacks is [World.Without] for a caller that leaves out nothing.
-func (w *World) Lacks(part contract.Part) bool { return slices.Contains(w.unwritten, part) }
+func (w *World) Lacks(part contract.Part) bool {
+	return slices.Contains(w.grading.unwritten,
+		part)
+}
 
 // reduced reports whether the run has left something out. Its conditions on counters are then
 // not the right ones.
 func (w *World) reduced() bool {
-	return slices.ContainsFunc(w.unwritten,
+	return slices.ContainsFunc(w.grading.unwritten,
 		func(part contract.Part) bool { return w.Counter(part.Missed()) > 0 })
 }
 
 // survivable returns a fault, or the one that takes its place if the code has no persistence.
 func (w *World) survivable(f fault.Fault) fault.Fault {
-	if (f.Kind == "crash" || f.Kind == "crashatwrite") && f.For > 0 &&
+	if (f.Kind == fault.KindCrash || f.Kind == fault.KindCrashAtWrite) && f.For > 0 &&
 		w.Without(contract.Persistence) {
-		return fault.Fault{At: f.At, For: f.For, Kind: "isolate", Nodes: f.Nodes}
+		return fault.Fault{At: f.At, For: f.For, Kind: fault.KindIsolate, Nodes: f.Nodes}
 	}
 	return f
 }

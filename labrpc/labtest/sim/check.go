@@ -1,0 +1,158 @@
+package sim
+
+import (
+	"fmt"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+
+	"6.824/labrpc/labtest/contract"
+)
+
+// A Check is a property that a suite tests, such as Raft's Election Safety. A suite declares each
+// check once, with [CheckSet.Add], and passes it to [World.Fail] or [World.Assert]:
+//
+//	var checks = sim.NewCheckSet()
+//
+//	var leaderIsElected = checks.Add(sim.Check{
+//		Name:  "a leader is elected",
+//		Kind:  contract.Liveness,
+//		Paper: "Raft extended, §5.2",
+//	})
+type Check struct {
+	// Name identifies the check in reports, hints and stored cases, so it must never change.
+	Name string
+	// Kind is the check's class: safety, liveness, cost, space or setup.
+	Kind contract.Kind
+	// Paper cites the section that states the property. It is empty if no paper does.
+	Paper string
+	// Facts lists the facts that a failure of the check may report as its [Breach.Finding].
+	Facts []contract.Fact
+
+	// Scripted marks a safety check that holds only if each step of its scenario goes as planned.
+	// Its failure does not count once a fault of [Config.Added] has begun.
+	Scripted bool
+	// UnderAnyFaults marks a check whose failure counts under added faults, whatever its Kind.
+	UnderAnyFaults bool
+
+	// Act tells a report where to look for lines to quote. If it is nil, the suite's default
+	// applies: see [World.DeclareActs].
+	Act *Act
+}
+
+// Citing returns a copy of the check that cites another source, for a scenario that tests a
+// special case of the property.
+func (c Check) Citing(paper string) Check {
+	c.Paper = paper
+	return c
+}
+
+// An Act is the step of the code under test that a check judges, such as a send on the apply
+// channel. A report quotes the line that took the step, the conditions on the way there, and the
+// last writes to what those lines read. For a liveness check, it is the step that is overdue.
+//
+// A check without an act judges what its goroutine has just got from the code under test: a reply,
+// or the result of a function.
+type Act struct {
+	Func    string // a return from the function of this name; in a check of space, its call
+	Channel bool   // a send on a channel from which the suite receives
+	Request bool   // the sending of the request that has lately been sent most
+	// Fields match the names of the fields that the check is about, or of functions that must be
+	// called, the most important first. The report quotes the last write or call for each.
+	Fields []*regexp.Regexp
+}
+
+// Kinds lists names of checks by their kind. It classifies the checks that are reported by name,
+// as with [World.Violate].
+type Kinds map[contract.Kind][]string
+
+// A CheckSet holds the checks that one package can report. It is filled while the package is
+// initialized, and only read afterwards.
+type CheckSet struct {
+	Package string  // the import path of the package that created the set
+	List    []Check // the checks, in the order in which they were added
+}
+
+// allSets holds the result of each call of NewCheckSet.
+var allSets struct {
+	sync.Mutex
+	list []*CheckSet
+}
+
+// NewCheckSet returns a set for the calling package. shared are checks that the package reports,
+// but that another package declares.
+func NewCheckSet(shared ...Check) *CheckSet {
+	s := &CheckSet{Package: callingPackage()}
+	for _, c := range shared {
+		s.Add(c)
+	}
+	allSets.Lock()
+	defer allSets.Unlock()
+	allSets.list = append(allSets.list, s)
+	return s
+}
+
+// callingPackage returns the import path of the package that has called NewCheckSet.
+func callingPackage() string {
+	pc, _, _, _ := runtime.Caller(2)
+	function := runtime.FuncForPC(pc).Name() // such as "6.824/raft/rafttest.init"
+	lastElement := strings.LastIndex(function, "/") + 1
+	name, _, _ := strings.Cut(function[lastElement:], ".")
+	return function[:lastElement] + name
+}
+
+// CheckSets returns the sets of all packages in the program. It lets a test verify, for example,
+// that each check has a hint.
+func CheckSets() []*CheckSet {
+	allSets.Lock()
+	defer allSets.Unlock()
+	return slices.Clone(allSets.list)
+}
+
+// classes are the values that a [Check.Kind] may have.
+var classes = []contract.Kind{
+	contract.Safety, contract.Liveness, contract.Cost, contract.Space, contract.Setup,
+}
+
+// Add adds a check to the set, and returns it. It panics if the check lacks a name or a valid
+// kind, or if the set has a check of that name already.
+func (s *CheckSet) Add(c Check) Check {
+	if c.Name == "" || !slices.Contains(classes, c.Kind) {
+		panic(fmt.Sprintf("sim: the check %q needs a Name, and a Kind out of %v", c.Name, classes))
+	}
+	if _, exists := s.Lookup(c.Name); exists {
+		panic(fmt.Sprintf("sim: the check %q is declared twice", c.Name))
+	}
+	s.List = append(s.List, c)
+	return c
+}
+
+// Lookup returns the check with the given name, and whether the set has one.
+func (s *CheckSet) Lookup(name string) (Check, bool) {
+	for _, c := range s.List {
+		if c.Name == name {
+			return c, true
+		}
+	}
+	return Check{}, false
+}
+
+// Kinds returns the classes of the set's checks. A suite passes them on in [Config.Kinds], so that
+// a scenario which reports one of the checks by its name gets the same class.
+func (s *CheckSet) Kinds() Kinds {
+	kinds := Kinds{}
+	for _, c := range s.List {
+		if c.Kind != contract.Safety {
+			kinds[c.Kind] = append(kinds[c.Kind], c.Name)
+		}
+		if c.Scripted {
+			kinds[contract.Scripted] = append(kinds[contract.Scripted], c.Name)
+		}
+		if c.UnderAnyFaults {
+			kinds[contract.Safety] = append(kinds[contract.Safety], c.Name)
+		}
+	}
+	return kinds
+}

@@ -1,0 +1,74 @@
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
+)
+
+func TestAFailureHasTheClassAndPaperOfItsCheck(t *testing.T) {
+	set := NewCheckSet()
+	fast := set.Add(Check{Name: "fast", Kind: contract.Cost, Paper: "§1"})
+	byValue := func(w *World) { w.Fail(fast, "slow") }
+	byName := func(w *World) { w.Violate("fast", "§1", "slow") }
+	for name, tc := range map[string]struct {
+		kinds Kinds
+		fail  func(*World)
+		want  contract.Kind
+	}{
+		"by value":                {nil, byValue, contract.Cost},
+		"by value, overridden":    {Kinds{contract.Space: {"fast"}}, byValue, contract.Space},
+		"by name, in its suite":   {set.Kinds(), byName, contract.Cost},
+		"by name, in other suite": {nil, byName, contract.Safety},
+	} {
+		failure := Run(t, Config{Kinds: tc.kinds}, tc.fail).Violation.Failure
+		require.Equal(t, "fast", failure.Check, name)
+		require.Equal(t, "§1", failure.Paper, name)
+		require.Equal(t, tc.want, failure.Kind, name)
+	}
+}
+
+func TestACheckSaysWhetherItCountsUnderAddedFaults(t *testing.T) {
+	set := NewCheckSet(
+		Check{Name: "safety", Kind: contract.Safety},
+		Check{Name: "scripted", Kind: contract.Safety, Scripted: true},
+		Check{Name: "cost", Kind: contract.Cost},
+		Check{Name: "cost under any faults", Kind: contract.Cost, UnderAnyFaults: true},
+	)
+	counted := func(kinds Kinds, fail func(*World, Check)) (names []string) {
+		for _, check := range set.List {
+			config := Config{Kinds: kinds, Added: fault.Added{Crash: time.Second}}
+			outcome := Run(t, config, func(w *World) {
+				w.AddMachine("a", func(*Process) func() { return func() {} }).Start()
+				w.Sleep(3 * time.Second)
+				fail(w, check)
+			})
+			if outcome.Violation != nil {
+				names = append(names, outcome.Violation.Check)
+			}
+		}
+		return names
+	}
+	want := []string{"safety", "cost under any faults"}
+	require.Equal(t, want, counted(nil, func(w *World, c Check) { w.Fail(c, "no") }))
+	require.Equal(t, want,
+		counted(set.Kinds(), func(w *World, c Check) { w.Violate(c.Name, "", "no") }))
+}
+
+func TestACheckSetRefusesBadDeclarations(t *testing.T) {
+	set := NewCheckSet(CheckLiveness)
+	require.Equal(t, "6.824/labrpc/labtest/sim", set.Package)
+	require.Contains(t, CheckSets(), set)
+	for name, check := range map[string]Check{
+		"twice":    CheckLiveness,
+		"no name":  {Kind: contract.Safety},
+		"no kind":  {Name: "a"},
+		"no class": {Name: "a", Kind: contract.Scripted},
+	} {
+		require.Panics(t, func() { set.Add(check) }, name)
+	}
+}

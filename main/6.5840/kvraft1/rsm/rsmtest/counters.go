@@ -1,0 +1,9 @@
+package rsmtest
+
+// The counters of this package. Scenarios use them to require that a run has tried what it claims
+// to test: see sim.World.AtLeast. Results store the names.
+const (
+	countFaults              = "faults"
+	countInFlight            = "in flight"
+	countSubmittedInMinority = "submitted in a minority"
+)

@@ -1,0 +1,7 @@
+package agreetest
+
+// The counters of this package. Scenarios use them to require that a run has tried what it claims
+// to test: see sim.World.AtLeast. Results store the names.
+const (
+	countRecovered = "recovered"
+)

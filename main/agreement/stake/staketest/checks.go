@@ -1,0 +1,25 @@
+package staketest
+
+import (
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/main/agreement/internal/progress"
+)
+
+// checks has all checks that this package can report. A check that only one file makes is declared
+// in that file.
+var checks = sim.NewCheckSet(
+	progress.MissedBlocksAreFetched,
+	progress.FinalityGoesOn,
+	progress.LiarsLoseDeposits,
+	progress.FinalityNeedsTwoThirds,
+	progress.ChainGrowsWithoutFinality,
+	progress.EvidencePoolsNameCulprits,
+	progress.DeepBlocksStay,
+	progress.ChangeIsPassedOnOnce,
+)
+
+var nobodyCanSteerDrawOfLeaders = checks.Add(sim.Check{
+	Name: "nobody can steer the draw of the leaders",
+	Kind: contract.Safety,
+})

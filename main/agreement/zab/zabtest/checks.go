@@ -1,0 +1,15 @@
+package zabtest
+
+import (
+	"6.824/labrpc/labtest/sim"
+	"6.824/main/agreement/internal/progress"
+)
+
+// checks has all checks that this package can report. A check that only one file makes is declared
+// in that file.
+var checks = sim.NewCheckSet(
+	progress.AllReplicasCatchUp,
+	progress.LeaderWithQuorumStays,
+	progress.MajorityIsEnough,
+	progress.DecisionNeedsMajority,
+)

@@ -1,0 +1,10 @@
+package operator
+
+// The counters of this package. Scenarios use them to require that a run has tried what it claims
+// to test: see sim.World.AtLeast. Results store the names.
+const (
+	countMembersChanged    = "members changed"
+	countServedByQuorum    = "served by a quorum"
+	countStoppedWithReason = "stopped with a reason"
+	countTransferred       = "transferred"
+)
