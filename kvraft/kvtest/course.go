@@ -27,9 +27,7 @@ func course() []scenario {
 	mixed := func(name, doc string, s setup, m mix) scenario {
 		s.mix = m
 		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true, Setup: s, Run: runMix}
-		if strings.Contains(name, "Concurrent") {
-			sc.Stalls = sim.BriefStalls
-		}
+		sc.Stalls = m.stalls
 		if m.crash {
 			sc.Parts = rsmtest.AboutRestarts
 		}
@@ -49,7 +47,7 @@ func course() []scenario {
 			Doc: "many appends, one after the other, take at most 33 ms each on average",
 			Run: speed,
 		},
-		mixed("TestConcurrent3A", "many clients", five, mix{clients: 5}),
+		mixed("TestConcurrent3A", "many clients", five, mix{clients: 5, stalls: sim.BriefStalls}),
 		mixed("TestUnreliable3A", "many clients, lost messages", unreliable, mix{clients: 5}),
 		{
 			Name: "TestUnreliableOneKey3A", Paper: "§8", Course: true,
@@ -68,10 +66,10 @@ func course() []scenario {
 		mixed("TestPersistOneClient3A", "all servers restart, one client", five,
 			mix{clients: 1, crash: true}),
 		mixed("TestPersistConcurrent3A", "all servers restart, many clients", five,
-			mix{clients: 5, crash: true}),
+			mix{clients: 5, crash: true, stalls: sim.BriefStalls}),
 		mixed("TestPersistConcurrentUnreliable3A",
 			"all servers restart, lost messages, many clients", unreliable,
-			mix{clients: 5, crash: true}),
+			mix{clients: 5, crash: true, stalls: sim.BriefStalls}),
 		mixed("TestPersistPartition3A",
 			"all servers restart, changing partitions, many clients", five,
 			mix{clients: 5, crash: true, partitions: true}),
@@ -111,11 +109,12 @@ func course() []scenario {
 			mix{clients: 5, crash: true}),
 		mixed("TestSnapshotUnreliableRecoverConcurrentPartition3B",
 			"all servers restart from snapshots, lost messages, changing partitions, many clients",
-			both, mix{clients: 5, crash: true, partitions: true}),
+			both, mix{clients: 5, crash: true, partitions: true, stalls: sim.BriefStalls}),
 		mixed("TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable3B",
 			"the same with seven servers and 15 clients that share keys",
 			setup{Servers: 7, MaxRaftState: limit, Unreliable: true},
-			mix{clients: 15, crash: true, partitions: true, shared: true}),
+			mix{clients: 15, crash: true, partitions: true, shared: true,
+				stalls: sim.BriefStalls}),
 	}
 }
 
@@ -124,6 +123,7 @@ func course() []scenario {
 type mix struct {
 	clients           int
 	crash, partitions bool
+	stalls            sim.Stalls
 	// The clients share their keys. Otherwise each has its own and knows its value.
 	shared bool
 }

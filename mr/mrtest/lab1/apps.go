@@ -85,7 +85,7 @@ var wordCount = app{byteTime: 50 * time.Microsecond,
 // slowLastMap is wordCount, but the call of Map that begins last takes 5 s.
 var slowLastMap = app{byteTime: wordCount.byteTime, reducef: wordCount.reducef,
 	mapf: func(c call, file, contents string) []pair {
-		if c.process != nil && len(c.notes().usesOf("Map")) == len(books) {
+		if c.process != nil && len(c.logSnapshot().invocationsOf("Map")) == len(books) {
 			c.work(5*time.Second, 5*time.Second)
 		}
 		return wordCount.mapf(c, file, contents)

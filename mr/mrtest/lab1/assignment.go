@@ -2,7 +2,6 @@ package lab1
 
 import (
 	"fmt"
-	"hash/fnv"
 	"strings"
 	"time"
 
@@ -25,7 +24,7 @@ func (j *job) checkTimes() {
 			contract.Say("no worker has crashed, but the job took %.0f s, "+
 				"more than 45 s", j.doneAt.Seconds()))
 	}
-	uses := j.notes().uses
+	uses := j.logSnapshot().invocations
 	calls := newCallLog(j.system.Calls())
 	for i, u := range uses {
 		for _, old := range uses[:i] {
@@ -62,12 +61,14 @@ func (j *job) checkPartition(o output) {
 	}
 	for _, line := range o.lines {
 		key, _, _ := strings.Cut(line, " ")
-		ihash := fnv.New32a()
-		ihash.Write([]byte(key))
-		if want := fmt.Sprint("mr-out-", ihash.Sum32()&0x7fffffff%reduces); o.from[line] != want {
-			j.blame(jobcheck.OutputIsSequential, false,
-				contract.Say("by ihash, the key %q belongs in %s, but it "+
-					"is in %s", key, want, o.from[line]), j.namer(o, o.from[line])...)
+		if want := fmt.Sprint("mr-out-", partitionOf(key)); o.from[line] != want {
+			clues := j.filedFor(j.logSnapshot(), key, o.from[line])
+			if clues == nil {
+				clues = j.namer(o, o.from[line])
+			}
+			text := contract.Say("by ihash, the key %q belongs in %s, but it is in %s",
+				key, want, o.from[line])
+			j.blame(jobcheck.OutputIsSequential, false, text, clues...)
 			return
 		}
 	}

@@ -43,8 +43,8 @@ func (j *job) declareDone(how contract.Message) {
 	close(j.done)
 	j.Steer(j.coordinator.Name(), "%s", how)
 	if !j.app.varies {
-		j.checkOutput(o, false, func(flaw contract.Message) contract.Message {
-			return contract.Say("the coordinator %s, but %s", how, flaw)
+		j.checkOutput(o, false, func(mismatch contract.Message) contract.Message {
+			return contract.Say("the coordinator %s, but %s", how, mismatch)
 		})
 	}
 }
@@ -52,7 +52,8 @@ func (j *job) declareDone(how contract.Message) {
 // finalName matches the names that the lab gives to output files.
 var finalName = regexp.MustCompile(`(^|/)mr-out-\d\d?$`)
 
-// checkOutput compares an output with that of a sequential run. when adds the occasion to a flaw.
+// checkOutput compares an output with that of a sequential run. when adds the occasion to a
+// mismatch.
 func (j *job) checkOutput(o output, course bool, when func(contract.Message) contract.Message) {
 	switch {
 	case o.is(j.want):
@@ -62,11 +63,10 @@ func (j *job) checkOutput(o output, course bool, when func(contract.Message) con
 	case !j.outputOf(finalName.MatchString).is(j.want):
 		j.blame(jobcheck.OutputIsSequential, course, when(o.difference(j.want)), j.suspects(o)...)
 	default:
-		stray := j.outputOf(func(name string) bool { return !finalName.MatchString(name) })
-		name := stray.from[stray.lines[0]]
+		name := o.strayFile()
 		j.blame(onlyOutputIsNamedMrOut, course,
 			when(contract.Say("%s lies beside the output, and the "+
-				"course's test reads all of mr-out*", name)), j.namer(stray, name)...)
+				"course's test reads all of mr-out*", name)), j.namer(o, name)...)
 	}
 }
 
@@ -91,7 +91,7 @@ func (j *job) changed(p *system.Process) {
 	named := slices.ContainsFunc(clues, func(c clue) bool { return c.Step.Place == step.Place })
 	if !named && step.File != "" { // without a file it is the step of another goroutine
 		clues = slices.Insert(clues, min(1, len(clues)),
-			clue{Deed: system.Deed{By: p, Step: step, At: j.Now()},
+			clue{Action: system.Action{By: p, Step: step, At: j.Now()},
 				text: contract.Say("changes the output: %s of %s", step.Op, step.File)})
 	}
 	j.blame(outputStaysAsItIs, false,
@@ -101,7 +101,7 @@ func (j *job) changed(p *system.Process) {
 // checkOrder checks that no worker has exited for lack of a file that was still to be made. One
 // that waits for the file may have its reduce task early.
 func (j *job) checkOrder() {
-	if clues := j.notes().tooEarly(); clues != nil {
+	if clues := j.logSnapshot().tooEarly(); clues != nil {
 		j.blame(jobcheck.ReduceBeginsWhenMapIsDone, false,
 			contract.Say("a worker had a task before its input was there, and has exited"),
 			clues...)
@@ -133,7 +133,7 @@ func (j *job) exited(p *system.Process) {
 	default:
 		j.blame(coordinatorSurvives, j.suite.Since(2026),
 			contract.Say("the coordinator has ended with an error"),
-			append([]clue{c}, j.lastStraw()...)...)
+			append([]clue{c}, j.callsBeforeCrash()...)...)
 	}
 }
 

@@ -14,23 +14,23 @@ import (
 
 // A clue is something that a process has done, and that may explain a failure.
 type clue struct {
-	system.Deed                  // without a process, text is a whole sentence about the job
-	text        contract.Message // what the process does
-	finding     string           // its kind, for hints; may be ""
-	input       string           // the file of the map task that it is about, if that is known
+	system.Action                  // without a process, text is a whole sentence about the job
+	text          contract.Message // what the process does
+	fact          contract.Fact    // for hints; may be zero
+	input         string           // the file of the map task that it is about, if that is known
 
 	// quote adds the lines that have decided it, if they are not just that of its step.
 	quote func(*quoter)
 
-	told     bool // the story has it already. It gets the others if they explain the failure.
+	inStory  bool // the story has it already. It gets the others if they explain the failure.
 	located  bool // text names the line of the step
 	answered bool // text names the call or the reply that it follows
 	fatal    bool // the process is killed
-	state    bool // it says where a worker is at the verdict
+	isState  bool // it says where a worker is at the verdict
 }
 
-// deed returns the clue without its process.
-func (c clue) deed() contract.Message {
+// predicate returns the clue without its process.
+func (c clue) predicate() contract.Message {
 	if c.located || c.Step.Line().File == "" {
 		return c.text
 	}
@@ -42,7 +42,7 @@ func (c clue) sentence() contract.Message {
 	if c.By == nil {
 		return c.text
 	}
-	return contract.Join(" ", contract.Verbatim(c.By.Name), c.deed())
+	return contract.Join(" ", contract.Verbatim(c.By.Name), c.predicate())
 }
 
 // blame reports a violation with its clues, the most telling first. course says whether the
@@ -59,7 +59,7 @@ func (j *job) blame(check sim.Check, course bool, text contract.Message, clues .
 	rows := []contract.Message{text}
 	var replies []system.Call
 	for _, c := range clues {
-		b.Finding = cmp.Or(b.Finding, c.finding)
+		b.Finding = cmp.Or(b.Finding, c.fact.Name)
 		row := c.sentence()
 		if c.By != nil {
 			row = contract.Say("at %s, %s", trace.Stamp(c.At), row)
@@ -76,7 +76,7 @@ func (j *job) blame(check sim.Check, course bool, text contract.Message, clues .
 	b.What = j.relative(contract.Join("\n", rows...))
 	if tells {
 		for _, r := range replies {
-			j.tell(j.coordinator.Name(), r.Answered,
+			j.addToStory(j.coordinator.Name(), r.Answered,
 				contract.Say("answers %s of %s: %s", r.Name(), r.By.Name, r.Reply))
 		}
 		for _, c := range clues {
@@ -97,17 +97,18 @@ func (j *job) choose(clues []clue) (chosen []clue) {
 	room := most
 	for _, c := range clues {
 		if c.By != nil && slices.ContainsFunc(chosen, func(o clue) bool {
-			return o.Deed == c.Deed || c.state && c.Step.Op == system.Exiting && o.Step == c.Step
+			return o.Action == c.Action || c.isState && c.Step.Op == system.Exiting &&
+				o.Step == c.Step
 		}) {
 			continue
-		} else if c.state || c.By == nil {
+		} else if c.isState || c.By == nil {
 			chosen = append(chosen, c)
 		} else if room--; room >= 0 {
 			chosen = append(chosen, c)
 		}
 	}
 	if !slices.ContainsFunc(chosen, func(c clue) bool { return j.isWorker(c.By) }) {
-		states := j.whereabouts()
+		states := j.workerStates()
 		chosen = append(chosen, states[:min(1, len(states))]...)
 	}
 	return chosen
@@ -120,18 +121,19 @@ func (j *job) isWorker(p *system.Process) bool {
 
 // show gives a clue to the hints and to the story.
 func (j *job) show(c clue) {
-	if c.finding != "" { // without a node, so that the findings keep their order
+	if c.fact.Name != "" { // without a node, so that the findings keep their order
 		words := j.relative(c.sentence())
-		j.Record(sim.Event{Kind: trace.Shown, Text: trace.Found + c.finding, N: uint64(c.At),
-			State: words.String(), Words: &words, Finding: c.finding})
+		j.Record(sim.Event{Kind: trace.Shown, Text: trace.Found + c.fact.Name, N: uint64(c.At),
+			State: words.String(), Words: &words, Finding: c.fact.Name})
 	}
-	if c.By != nil && !c.told {
-		j.tell(c.By.Name, c.At, c.deed())
+	if c.By != nil && !c.inStory {
+		j.addToStory(c.By.Name, c.At, c.predicate())
 	}
 }
 
-// tell adds something that has happened at a time to the story, before a fault of that instant.
-func (j *job) tell(who string, at time.Duration, text contract.Message) {
+// addToStory adds something that has happened at a time to the story, before a fault of that
+// instant.
+func (j *job) addToStory(who string, at time.Duration, text contract.Message) {
 	text = j.relative(text)
 	j.Record(sim.Event{Kind: trace.Shown, Node: who, Text: trace.Steered, N: uint64(at),
 		State: text.String(), Words: &text})

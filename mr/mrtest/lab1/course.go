@@ -87,8 +87,8 @@ func crashes(j *job) {
 
 func (j *job) requireOutput() { j.checkOutput(j.output(), !j.rightOnce.Load(), inTheEnd) }
 
-func inTheEnd(flaw contract.Message) contract.Message {
-	return contract.Say("in the end, %s", flaw)
+func inTheEnd(mismatch contract.Message) contract.Message {
+	return contract.Say("in the end, %s", mismatch)
 }
 
 // readsOutputAfter reports whether the course's test reads the output as soon as a process has
@@ -186,7 +186,7 @@ func noEarlyExit(j *job) {
 	if first != nil && !slices.Equal(first.output.lines, last.lines) {
 		c := first.clue
 		if j.isWorker(c.By) {
-			c.finding = workerLeft
+			c.fact = contract.FactWorkerLeftEarly
 		}
 		j.blame(jobcheck.WorkersStayUntilJobIsOver, true,
 			contract.Say("a process exited at %.1f s, and the output was not final then: %s",
@@ -203,6 +203,6 @@ func noEarlyExit(j *job) {
 		j.blame(jobcheck.WorkersExitWhenJobIsOver, j.suite.Since(2026),
 			contract.Say("the coordinator has been gone for %v, and a worker still runs",
 				patience),
-			j.whereabouts()...)
+			j.workerStates()...)
 	}
 }

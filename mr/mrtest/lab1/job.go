@@ -83,7 +83,7 @@ type job struct {
 	processes map[string]*system.Process // the latest of each machine
 	busy      map[*system.Process]bool   // see call.inParallel
 	finisher  Finisher                   // nil until the coordinator has one
-	diary
+	jobLog
 }
 
 // reduces is the number of reduce tasks, as in the course.
@@ -124,7 +124,7 @@ func newJob(w *sim.World, s *labtest.Suite, code program, how setup) *job {
 		j.want, j.values = j.sequential()
 	}
 	j.system.OnStep, j.system.OnChange, j.system.OnExit = j.stepped, j.changed, j.exited
-	j.keepDiary()
+	j.startLog()
 	w.Declare(checks.Kinds())
 	w.QuoteOnlyWaits()
 	j.coordinator = j.add("coordinator", j.system.Directory(home), j.coordinate).Spare()

@@ -12,9 +12,9 @@ import (
 // obstacles returns what may keep the job from ending, the most telling first, and then where the
 // workers are.
 func (j *job) obstacles() (clues []clue) {
-	d := j.notes()
+	d := j.logSnapshot()
 	for _, in := range d.incidents {
-		if in.Finding == system.ReadAfter {
+		if in.Fact == contract.FactFileReadAfterRemoval {
 			clues = append([]clue{clueOf(in)}, j.removal(in.File)...)
 			break
 		}
@@ -22,20 +22,21 @@ func (j *job) obstacles() (clues []clue) {
 	if clues == nil {
 		clues = d.tooEarly()
 	}
-	clues = slices.Concat(clues, latest(d.lateReports), latest(d.exits))
+	clues = slices.Concat(clues, j.lateReport(d), latest(d.exits))
 	if len(clues) == 0 && len(d.faults) > 0 && !j.hasOutput() {
 		clues = j.abandoned(d)
 	}
-	return slices.Concat(clues, j.unreached(), j.whereabouts())
+	return slices.Concat(clues, j.unreached(), j.workerStates())
 }
 
 // tooEarly returns the clues of a worker that has looked for a file before another one made it,
 // and has exited at once. It is nil if there is none.
-func (d diary) tooEarly() []clue {
+func (d jobLog) tooEarly() []clue {
 	const atOnce = 100 * time.Millisecond
 	for _, exit := range d.exits {
 		for _, in := range d.incidents {
-			if in.Finding == system.ReadBefore && in.By == exit.By && exit.At-in.At < atOnce {
+			if in.Fact == contract.FactFileReadBeforeExists && in.By == exit.By &&
+				exit.At-in.At < atOnce {
 				c := clueOf(in)
 				c.quote = func(q *quoter) { q.begins(c) }
 				return []clue{c, exit}
@@ -55,8 +56,9 @@ func (j *job) unreached() []clue {
 		return []clue{{text: contract.Say("the coordinator listens nowhere")}}
 	}
 	l.Step.From = system.Place{}
-	return []clue{{Deed: l.Deed, text: contract.Say("listens on %s %s, and no handler is ever "+
-		"called", l.Addr.Network(), l.Addr.String())}}
+	return []clue{{Action: l.Action,
+		text: contract.Say("listens on %s %s, and no handler is ever "+
+			"called", l.Addr.Network(), l.Addr.String())}}
 }
 
 // removal returns who has removed a file, if that is known.
@@ -65,37 +67,37 @@ func (j *job) removal(file *memfs.Node) []clue {
 	if d.By == nil {
 		return nil
 	}
-	return []clue{{Deed: d, text: contract.Say("removes %s", d.Step.File)}}
+	return []clue{{Action: d, text: contract.Say("removes %s", d.Step.File)}}
 }
 
 // abandoned returns the first kill of a worker at a task that nobody has begun again, or else the
 // last fault.
-func (j *job) abandoned(d diary) []clue {
+func (j *job) abandoned(d jobLog) []clue {
 	calls := newCallLog(j.system.Calls())
 	fault := d.faults[len(d.faults)-1]
 	var since []clue
 	for _, f := range d.faults {
-		if s, ok := d.subjectOf(f, calls); ok && f.fatal && !slices.ContainsFunc(d.uses,
-			func(u use) bool { return u.subject == s && u.At > f.At }) {
+		if s, ok := d.subjectOf(f, calls); ok && f.fatal && !slices.ContainsFunc(d.invocations,
+			func(u invocation) bool { return u.subject == s && u.At > f.At }) {
 			fault = f
 			since = []clue{{text: contract.Say("since then, no worker has called %s",
 				s.Message())}}
 			break
 		}
 	}
-	fault.finding = taskKept
+	fault.fact = contract.FactStandstillAfterFailure
 	fault.quote = func(q *quoter) { q.keeps(calls.behind(fault)) }
 	return append([]clue{fault}, since...)
 }
 
 // subjectOf returns what a worker was working on when a fault hit it, if that is known. It is not
 // if the worker was in a call, since that may have been its report.
-func (d diary) subjectOf(fault clue, calls callLog) (s subject, ok bool) {
+func (d jobLog) subjectOf(fault clue, calls callLog) (s subject, ok bool) {
 	task := calls.behind(fault)
 	if task == nil || fault.Step.Kind == system.Message {
 		return s, false
 	}
-	for _, u := range slices.Backward(d.uses) {
+	for _, u := range slices.Backward(d.invocations) {
 		if u.By == fault.By && u.At >= task.Answered {
 			return u.subject, true
 		}
@@ -104,10 +106,10 @@ func (d diary) subjectOf(fault clue, calls callLog) (s subject, ok bool) {
 	return s, s.name != "" && d.firstReturn(s.name) == 0
 }
 
-// lastStraw returns the call that the coordinator was handling when it failed, or else the last
-// report that came late.
-func (j *job) lastStraw() []clue {
-	late := latest(j.notes().lateReports)
+// callsBeforeCrash returns the call that the coordinator was handling when it failed, or else the
+// last report that came late.
+func (j *job) callsBeforeCrash() []clue {
+	late := j.lateReport(j.logSnapshot())
 	call := newCallLog(j.system.Calls()).last(
 		func(c system.Call) bool { return c.Began > 0 && c.Answered == 0 })
 	if call == nil || (len(late) > 0 && late[0].By == call.By && late[0].At >= call.Sent) {
@@ -120,7 +122,7 @@ func (j *job) lastStraw() []clue {
 
 // unanswered returns the clue of a call whose handler has not returned.
 func unanswered(call system.Call) clue {
-	return clue{Deed: system.Deed{By: call.By, Step: call.Step, At: call.Sent}, answered: true,
+	return clue{Action: system.Action{By: call.By, Step: call.Step, At: call.Sent}, answered: true,
 		text:  contract.Say("calls %s(%.80s), which has not returned", call.Name(), call.Args),
 		quote: func(q *quoter) { q.answer(call, nil) }}
 }
@@ -128,9 +130,9 @@ func unanswered(call system.Call) clue {
 // longCall is the time after which a worker counts as waiting for its reply.
 const longCall = time.Second
 
-// whereabouts returns a clue for each state that workers are in: first those that are at work or
+// workerStates returns a clue for each state that workers are in: first those that are at work or
 // wait for a reply, then those that ask again and again, then those that have exited.
-func (j *job) whereabouts() []clue {
+func (j *job) workerStates() []clue {
 	calls := newCallLog(j.system.Calls())
 	var working, asking, gone []clue
 	var seen []string
@@ -141,7 +143,7 @@ func (j *job) whereabouts() []clue {
 		}
 		where, step := p.Where()
 		call := calls.last(func(c system.Call) bool { return c.By == p })
-		c := clue{Deed: system.Deed{By: p, Step: step, At: j.Now()}, located: true,
+		c := clue{Action: system.Action{By: p, Step: step, At: j.Now()}, located: true,
 			text: contract.Say("was last seen %s", where)}
 		group := &working
 		c.quote = func(q *quoter) {
@@ -163,12 +165,12 @@ func (j *job) whereabouts() []clue {
 		default:
 			call = calls.last(answeredBy(p, j.Now()))
 			if call != nil {
-				c = heard(*call)
+				c = lastReply(*call)
 				group = &asking
 				form = contract.Verbatim(call.Reply)
 			}
 		}
-		c.state = true
+		c.isState = true
 		if !slices.Contains(seen, form.String()) {
 			seen, *group = append(seen, form.String()), append(*group, c)
 		}
@@ -176,9 +178,9 @@ func (j *job) whereabouts() []clue {
 	return slices.Concat(working, asking, gone)
 }
 
-// heard returns the clue of a worker's last call.
-func heard(call system.Call) clue {
-	return clue{Deed: system.Deed{By: call.By, At: call.Answered}, answered: true,
+// lastReply returns the clue of a worker's last call.
+func lastReply(call system.Call) clue {
+	return clue{Action: system.Action{By: call.By, At: call.Answered}, answered: true,
 		text:  contract.Say("last heard: %s returned %.200s", call.Name(), call.Reply),
 		quote: func(q *quoter) { q.refusal(call) }}
 }

@@ -2,6 +2,7 @@ package lab1
 
 import (
 	"cmp"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ type output struct {
 	lines []string          // of all files, sorted, without the empty ones
 	from  map[string]string // the file of each line
 	files map[string]*memfs.Node
+	keys  map[string][]string // the keys in each file that has any
 	// pattern matches the names of the files.
 	pattern string
 	// unreadable is the first file that the user may not read, "" if there is none.
@@ -31,7 +33,8 @@ func (j *job) outputOf(accepts func(name string) bool) output {
 	if j.suite.Since(2026) && !j.app.varies {
 		pattern = "mr-out-[0-9]"
 	}
-	o := output{from: map[string]string{}, files: map[string]*memfs.Node{}, pattern: pattern}
+	o := output{from: map[string]string{}, files: map[string]*memfs.Node{},
+		keys: map[string][]string{}, pattern: pattern}
 	var read func(dir *memfs.Node, above string)
 	read = func(dir *memfs.Node, above string) {
 		for _, name := range dir.Names() {
@@ -58,8 +61,27 @@ func (o *output) add(name string, file *memfs.Node) {
 		if line != "" {
 			o.lines = append(o.lines, line)
 			o.from[line] = name
+			key, _, _ := strings.Cut(line, " ")
+			o.keys[name] = append(o.keys[name], key)
 		}
 	}
+}
+
+// filesWith returns the sorted names of the files that have a line for a key.
+func (o output) filesWith(key string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(o.keys)), func(name string) bool {
+		return !slices.Contains(o.keys[name], key)
+	})
+}
+
+// strayFile returns the first file that has lines, but not the name of an output file, or "".
+func (o output) strayFile() string {
+	for _, name := range slices.Sorted(maps.Keys(o.keys)) {
+		if !finalName.MatchString(name) {
+			return name
+		}
+	}
+	return ""
 }
 
 // is reports whether the output can be read, and has the lines that are wanted.
@@ -82,18 +104,18 @@ func (o output) difference(want []string) contract.Message {
 	return contract.Say("%s (%d lines differ)", all[0].text, len(all))
 }
 
-// A flaw is a line that is wrong or missing.
-type flaw struct {
+// A mismatch is a line that is wrong or missing.
+type mismatch struct {
 	key  string
 	file string // that has it; "" if it is missing
 	text contract.Message
 }
 
-// differences returns the flaws of an output: first its wrong lines, then the missing ones.
-func (o output) differences(want []string) (all []flaw) {
+// differences returns the mismatches of an output: first its wrong lines, then the missing ones.
+func (o output) differences(want []string) (all []mismatch) {
 	add := func(line, format string, args ...any) {
 		key, _, _ := strings.Cut(line, " ")
-		all = append(all, flaw{key, o.from[line], contract.Say(format, args...)})
+		all = append(all, mismatch{key, o.from[line], contract.Say(format, args...)})
 	}
 	missing := without(want, o.lines)
 	for _, line := range without(o.lines, want) {

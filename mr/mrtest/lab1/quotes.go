@@ -34,8 +34,8 @@ type passage struct {
 	call *system.Call // that it was handling, or nil
 }
 
-// quotes returns the lines behind some clues, and where faults have hit their workers.
-func (j *job) quotes(calls callLog, clues []clue) []contract.Quote {
+// newQuoter returns a quoter that knows for each of the coordinator's lines which call it handled.
+func (j *job) newQuoter(calls callLog) *quoter {
 	q := &quoter{job: j, callLog: calls}
 	handled := map[int][]*system.Call{} // by goroutine
 	for i, c := range calls.calls {
@@ -58,6 +58,12 @@ func (j *job) quotes(calls callLog, clues []clue) []contract.Quote {
 		}
 		q.passed = append(q.passed, line)
 	}
+	return q
+}
+
+// quotes returns the lines behind some clues, and where faults have hit their workers.
+func (j *job) quotes(calls callLog, clues []clue) []contract.Quote {
+	q := j.newQuoter(calls)
 	for _, c := range clues {
 		if c.quote != nil {
 			c.quote(q)
@@ -65,7 +71,7 @@ func (j *job) quotes(calls callLog, clues []clue) []contract.Quote {
 			q.step(c)
 		}
 	}
-	for _, f := range slices.Backward(j.notes().faults) {
+	for _, f := range slices.Backward(j.logSnapshot().faults) {
 		if slices.ContainsFunc(clues, func(c clue) bool { return c.By == f.By }) {
 			q.step(f)
 			break
@@ -75,8 +81,6 @@ func (j *job) quotes(calls callLog, clues []clue) []contract.Quote {
 		for _, c := range clues {
 			q.step(c)
 		}
-		q.add(j.coordinator.Name(), contract.Say("the last line that the coordinator has run"),
-			sources(tail(q.passed, 1))...)
 	}
 	return q.quoted
 }
@@ -183,6 +187,17 @@ func (q *quoter) handling(call system.Call) []passage {
 	return where(q.passed, func(p passage) bool {
 		return own(p) || (q.inBackground(p) && p.At == call.Answered)
 	})
+}
+
+// wasIgnored reports whether the coordinator is known to have answered a call without an effect:
+// its handler has only tested conditions, and no goroutine has written a field for it.
+func (q *quoter) wasIgnored(call system.Call) bool {
+	lines := where(q.passed, func(p passage) bool {
+		isHandler := p.call != nil && p.call.Number == call.Number
+		return isHandler || (q.inBackground(p) && p.At == call.Answered)
+	})
+	return call.Answered > 0 && slices.ContainsFunc(lines, decides) &&
+		!slices.ContainsFunc(lines, writes)
 }
 
 // inBackground reports whether a line was run neither by a handler nor by Done.
@@ -311,11 +326,11 @@ func named(lines []passage) func(passage) bool {
 }
 
 // given returns the call after whose reply a worker has called Map or Reduce, or nil.
-func (q *quoter) given(u use) *system.Call { return q.task(u.By, u.At, u.input()) }
+func (q *quoter) given(u invocation) *system.Call { return q.task(u.By, u.At, u.input()) }
 
 // lastGiven returns the last call up to some time that has brought a worker a task, or nil.
 func (q *quoter) lastGiven(at time.Duration) *system.Call {
-	for _, u := range slices.Backward(q.notes().uses) {
+	for _, u := range slices.Backward(q.logSnapshot().invocations) {
 		if u.At <= at {
 			return q.given(u)
 		}
@@ -325,7 +340,7 @@ func (q *quoter) lastGiven(at time.Duration) *system.Call {
 
 // repeats quotes why a task was done again: the coordinator's reply, and what a timer has changed
 // since the first attempt. If both attempts follow one reply, the worker has decided it.
-func (q *quoter) repeats(again, first use) {
+func (q *quoter) repeats(again, first invocation) {
 	second := q.given(again)
 	earlier := q.given(first)
 	if second == nil || earlier == nil || second == earlier {

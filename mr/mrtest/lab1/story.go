@@ -12,36 +12,43 @@ import (
 	"6.824/mr/mrtest/standin/rpc"
 )
 
-// A diary has what a report may need to know about a job. job.mu guards it.
-type diary struct {
+// A jobLog has what a report may need to know about a job. job.mu guards it.
+type jobLog struct {
 	frozenAt    map[string]time.Duration
 	woken       map[string]bool // workers that have made no call since a freeze
 	working     map[string]bool // workers that have used files since their last call
 	lastUse     time.Duration   // when a worker last began to use a file
 	faults      []clue
-	lateReports []clue
+	lateReports []lateReport
 	exits       []clue // those before the job was over
 	ends        []clue // all exits
 	incidents   []system.Incident
-	uses        []use
+	invocations []invocation
 	known       map[subject]bool // Map or Reduce has returned for it
 }
 
-// keepDiary makes the job take notes, and tell its story.
-func (j *job) keepDiary() {
-	j.diary = diary{frozenAt: map[string]time.Duration{},
+// A lateReport is the first call of a worker that was frozen in the middle of a task.
+type lateReport struct {
+	clue
+	callNumber int
+}
+
+// startLog makes the job take notes, and tell its story.
+func (j *job) startLog() {
+	j.jobLog = jobLog{frozenAt: map[string]time.Duration{},
 		woken: map[string]bool{}, working: map[string]bool{}, known: map[subject]bool{}}
 	j.OnEvent(j.noteFault)
 	j.OnMessage(j.noteCall)
 	j.system.OnIncident = j.noteIncident
 }
 
-// notes returns the diary as it is now. Its lists only grow, so they can be read without the lock.
-func (j *job) notes() diary {
+// logSnapshot returns the log as it is now. Its lists only grow, so they can be read without the
+// lock.
+func (j *job) logSnapshot() jobLog {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	d := j.diary
-	d.uses = slices.Clone(d.uses) // whose elements change
+	d := j.jobLog
+	d.invocations = slices.Clone(d.invocations) // whose elements change
 	return d
 }
 
@@ -63,7 +70,7 @@ func (j *job) noteFault(e sim.Event) {
 	where, step := p.Where()
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	c := clue{Deed: system.Deed{By: p, Step: step, At: e.At}, told: true, fatal: kills,
+	c := clue{Action: system.Action{By: p, Step: step, At: e.At}, inStory: true, fatal: kills,
 		text: contract.Say("is killed %s", where), located: true}
 	j.woken[p.Name] = false
 	delete(j.frozenAt, p.Name)
@@ -84,7 +91,7 @@ func (j *job) noteAwake(name string) {
 	if since, ok := j.frozenAt[name]; ok && !paused {
 		delete(j.frozenAt, name)
 		j.woken[name] = true
-		j.tell(name, j.Now(), contract.Say("wakes %.3g s later", (j.Now()-since).Seconds()))
+		j.addToStory(name, j.Now(), contract.Say("wakes %.3g s later", (j.Now()-since).Seconds()))
 	}
 }
 
@@ -105,13 +112,14 @@ func (j *job) noteCall(e *labrpc.Event) {
 		return
 	}
 	call := j.system.Calls()[request.Call-1]
-	c := clue{Deed: system.Deed{By: call.By, At: call.Sent}, finding: lateReport, told: true,
-		text:  contract.Say("calls after its freeze: %s(%.80s)", call.Name(), call.Args),
-		quote: func(q *quoter) { q.answer(q.calls[call.Number-1], nil) }}
-	j.tell(e.From, c.At, c.text)
+	c := clue{Action: system.Action{By: call.By, At: call.Sent}, fact: contract.FactLateReport,
+		inStory: true,
+		text:    contract.Say("calls after its freeze: %s(%.80s)", call.Name(), call.Args),
+		quote:   func(q *quoter) { q.answer(q.calls[call.Number-1], nil) }}
+	j.addToStory(e.From, c.At, c.text)
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.lateReports = append(j.lateReports, c)
+	j.lateReports = append(j.lateReports, lateReport{clue: c, callNumber: call.Number})
 	j.woken[e.From], j.working[e.From] = false, false
 }
 
@@ -125,8 +133,8 @@ func (j *job) noteIncident(in system.Incident) {
 func (j *job) exitOf(p *system.Process) clue {
 	_, status, why := p.Exited()
 	// The story tells anyway when the coordinator takes the job for done.
-	c := clue{Deed: system.Deed{By: p, At: j.Now()}, text: contract.Say("exits: %s", why),
-		told: status == 0 && !j.isWorker(p)}
+	c := clue{Action: system.Action{By: p, At: j.Now()}, text: contract.Say("exits: %s", why),
+		inStory: status == 0 && !j.isWorker(p)}
 	if step := p.Last(); step.Op == system.Exiting {
 		c.Step = step
 	}
@@ -142,7 +150,7 @@ func (j *job) exitOf(p *system.Process) clue {
 
 // endOf returns the exit of a worker that has ended by itself.
 func (j *job) endOf(p *system.Process) clue {
-	for _, c := range j.notes().ends {
+	for _, c := range j.logSnapshot().ends {
 		if c.By == p {
 			return c
 		}
@@ -160,10 +168,10 @@ func (j *job) noteExit(c clue, status int) {
 	if over || slices.ContainsFunc(j.exits, func(old clue) bool { return old.Step == c.Step }) {
 		return
 	} else if status == 0 {
-		c.finding = workerLeft
+		c.fact = contract.FactWorkerLeftEarly
 	} else {
-		c.told = true
-		j.Steer(c.By.Name, "%s", j.relative(c.deed()))
+		c.inStory = true
+		j.Steer(c.By.Name, "%s", j.relative(c.predicate()))
 	}
 	j.exits = append(j.exits, c)
 }

@@ -9,65 +9,95 @@ import (
 	"6.824/mr/mrtest/internal/system"
 )
 
-// Findings for hints, beside the incidents of package system.
-const (
-	unfinishedOutput = "unfinished-output"
-	lateReport       = "late-report"
-	reducedEarly     = "reduce-before-the-maps-end"
-	neverMapped      = "file-never-mapped"
-	neverReduced     = "key-never-reduced"
-	valuesLost       = "values-lost"
-	valuesRepeated   = "values-repeated"
-	lineLost         = "result-in-no-file"
-	taskKept         = "standstill-after-a-failure"
-	workerLeft       = "worker-left-early"
-)
-
-// suspects returns what may have spoilt the output, the most telling first. It follows the key of
-// the first line that differs.
+// suspects returns what may have spoilt the output, the most telling first. It begins at the first
+// line that differs, and follows that line's key back through the files and calls that had it.
 func (j *job) suspects(o output) []clue {
-	d := j.notes()
-	flaw := o.differences(j.want)[0]
-	key := flaw.key
-	clues := j.fileClues(d, o, key)
-	for _, name := range slices.Sorted(maps.Keys(o.files)) {
-		if last := j.system.Unfinished(o.files[name]); last.By != nil {
-			clues = append(clues, clue{Deed: last, finding: unfinishedOutput,
-				text:  contract.Say("changes %s, and is dead or frozen before it closes it", name),
-				quote: (*quoter).done})
-			break
-		}
+	d := j.logSnapshot()
+	wrong := o.differences(j.want)[0]
+	if stray := o.strayFile(); stray != "" && j.outputOf(finalName.MatchString).is(j.want) {
+		return j.namer(o, stray)
 	}
+	clues := slices.Concat(j.fileClues(d, o, wrong.key), j.unfinishedOutput(o))
 	// Two attempts that write the same bytes into one file often do no harm.
-	if len(clues) == 0 || (len(clues) == 1 && clues[0].finding == system.Shared) {
-		clues = append(clues, latest(d.lateReports)...)
+	if len(clues) == 0 || (len(clues) == 1 && clues[0].fact == contract.FactFileWrittenByTwo) {
+		clues = append(clues, j.lateReport(d)...)
 	}
-	for _, c := range j.callClues(d, o, key) {
-		switch {
-		case len(clues) > 0 && c.finding == lineLost: // the other clues say where it went
-			return clues
-		case len(clues) > 0 && c.finding == valuesLost:
-			c.finding = ""
-		case c.finding == valuesRepeated && (len(clues) == 0 || clues[0].finding != system.Shared):
-			return append([]clue{c}, clues...)
+	for _, c := range j.callClues(d, o, wrong.key) {
+		if len(clues) > 0 && c.fact == contract.FactResultInNoFile {
+			return clues // they say where the result went
 		}
-		clues = append(clues, c)
+		clues = addCallClue(clues, c)
 	}
+	if len(clues) == 0 && wrong.file != "" {
+		return j.writer(o, wrong.file)
+	}
+	return j.withRepetition(clues)
+}
+
+// addCallClue adds a clue about a call of Reduce to the clues about files.
+func addCallClue(clues []clue, c clue) []clue {
 	switch {
-	case len(clues) == 0 && flaw.file != "":
-		return j.writer(o, flaw.file)
 	case len(clues) == 0:
-	case clues[0].finding == neverMapped: // another task may have been counted twice
+		return []clue{c}
+	case c.fact == contract.FactValuesRepeated && clues[0].fact != contract.FactFileWrittenByTwo:
+		return slices.Insert(clues, 0, c) // nothing else makes a file hold values twice
+	case c.fact == contract.FactValuesLost:
+		c.fact = contract.Fact{} // the loss is a consequence, and needs no hint of its own
+	}
+	return append(clues, c)
+}
+
+// withRepetition adds a task that was done twice to clues about a task that was not done. The
+// coordinator may have counted the one in place of the other.
+func (j *job) withRepetition(clues []clue) []clue {
+	if len(clues) == 0 {
+		return nil
+	}
+	switch fact := clues[0].fact; {
+	case fact == contract.FactFileNeverMapped:
 		return slices.Insert(clues, 1, j.repetition("Map")...)
-	case clues[0].finding == neverReduced, clues[0].finding == lineLost && len(clues) == 1:
+	case fact == contract.FactKeyNeverReduced,
+		fact == contract.FactResultInNoFile && len(clues) == 1:
 		return slices.Insert(clues, 1, j.repetition("Reduce")...)
 	}
 	return clues
 }
 
+// unfinishedOutput returns the last change of an output file whose writer a fault has hit, or nil.
+func (j *job) unfinishedOutput(o output) []clue {
+	for _, name := range slices.Sorted(maps.Keys(o.files)) {
+		if last := j.system.Unfinished(o.files[name]); last.By != nil {
+			return []clue{{
+				Action: last,
+				fact:   contract.FactUnfinishedOutput,
+				text: contract.Say("changes %s, and is dead or frozen before it closes it",
+					name),
+				quote: (*quoter).done,
+			}}
+		}
+	}
+	return nil
+}
+
+// lateReport returns the last report after a freeze that may have had an effect, or nil. A report
+// that the coordinator has answered without changing anything is no cause. Only a traced run of
+// instrumented code can show that.
+func (j *job) lateReport(d jobLog) []clue {
+	if len(d.lateReports) == 0 {
+		return nil
+	}
+	q := j.newQuoter(newCallLog(j.system.Calls()))
+	for _, report := range slices.Backward(d.lateReports) {
+		if !q.wasIgnored(q.calls[report.callNumber-1]) {
+			return []clue{report.clue}
+		}
+	}
+	return nil
+}
+
 // withoutModel is [job.suspects] for an output that no sequential run predicts.
 func (j *job) withoutModel(o output) []clue {
-	d := j.notes()
+	d := j.logSnapshot()
 	if o.unreadable != "" {
 		return j.namer(o, o.unreadable)
 	}
@@ -77,7 +107,7 @@ func (j *job) withoutModel(o output) []clue {
 			return append(clues, j.writer(o, name)...)
 		}
 	}
-	if reduces := d.usesOf("Reduce"); len(reduces) > 0 {
+	if reduces := d.invocationsOf("Reduce"); len(reduces) > 0 {
 		clues = append(clues, reduces[len(reduces)-1].clue())
 	}
 	return clues
@@ -86,24 +116,32 @@ func (j *job) withoutModel(o output) []clue {
 func latest(clues []clue) []clue { return slices.Clone(clues[max(0, len(clues)-1):]) }
 
 // causesFirst has the kinds of incidents. Each may follow from those before it.
-var causesFirst = []string{system.Removed, system.ReadAfter, system.Emptied, system.ReadEarly,
-	system.Shared, system.ReadBefore, system.Replaced}
+var causesFirst = []contract.Fact{
+	contract.FactUsedFileRemoved,
+	contract.FactFileReadAfterRemoval,
+	contract.FactFinishedFileEmptied,
+	contract.FactUnfinishedFileRead,
+	contract.FactFileWrittenByTwo,
+	contract.FactFileReadBeforeExists,
+	contract.FactFileReplacedByShorterOne,
+}
 
 // fileClues returns the latest incident of each kind among the files that have held a key.
-func (j *job) fileClues(d diary, o output, key string) (clues []clue) {
+func (j *job) fileClues(d jobLog, o output, key string) (clues []clue) {
 	// An emptied file matters only if somebody has seen it so: the check, or a reader. A removal
 	// matters only if a second attempt may have come after it.
 	seen := slices.Collect(maps.Values(o.files))
-	byKind := map[string]clue{}
+	byKind := map[contract.Fact]clue{}
 	for _, in := range slices.Backward(d.incidents) {
-		if in.Finding == system.ReadEarly {
+		if in.Fact == contract.FactUnfinishedFileRead {
 			seen = append(seen, in.File)
 		}
-		_, known := byKind[in.Finding]
-		harmless := (in.Finding == system.Emptied && !slices.Contains(seen, in.File)) ||
-			(in.Finding == system.Removed && (len(d.faults) == 0 || in.At > d.lastUse))
+		_, known := byKind[in.Fact]
+		harmless := (in.Fact == contract.FactFinishedFileEmptied &&
+			!slices.Contains(seen, in.File)) ||
+			(in.Fact == contract.FactUsedFileRemoved && (len(d.faults) == 0 || in.At > d.lastUse))
 		if !known && !harmless && mentions(j.system.Held(in.File), key) {
-			byKind[in.Finding] = clueOf(in)
+			byKind[in.Fact] = clueOf(in)
 		}
 	}
 	for _, kind := range causesFirst {
@@ -122,38 +160,30 @@ func mentions(text, key string) bool {
 }
 
 // callClues returns what the calls of Map and Reduce say about a key whose line is wrong.
-func (j *job) callClues(d diary, o output, key string) []clue {
+func (j *job) callClues(d jobLog, o output, key string) []clue {
 	if clues := d.unmapped(); clues != nil {
 		return clues
 	}
-	calls := slices.DeleteFunc(d.usesOf("Reduce"),
-		func(u use) bool { return u.name != key || u.returned == 0 })
+	calls := slices.DeleteFunc(d.invocationsOf("Reduce"),
+		func(u invocation) bool { return u.name != key || u.returned == 0 })
 	if len(calls) == 0 && j.values[key] > 0 {
-		return d.unfinished(subject{"Reduce", key}, neverReduced)
+		if lost := j.lostByMap(d, key, 0); lost != nil {
+			return lost
+		}
+		return d.unfinished(subject{"Reduce", key}, contract.FactKeyNeverReduced)
 	}
 	for _, u := range slices.Backward(calls) {
 		if _, written := o.from[u.line]; !written || u.values == j.values[key] {
 			continue
 		}
-		c := clue{Deed: u.Deed, finding: valuesLost,
-			text: contract.Say("calls Reduce for %.60q with %d instead of %d values", key,
-				u.values, j.values[key])}
-		if u.values > j.values[key] {
-			c.finding = valuesRepeated
-		}
-		if file := d.mappedAfter(u.At); file != "" {
-			c.finding = reducedEarly
-			c.text = contract.Say("%s, before Map has returned for %s", c.text, file)
-			c.quote = func(q *quoter) { q.begins(u.clue()) }
-		}
-		return []clue{c}
+		return j.wrongValues(d, o, u)
 	}
 	hasKey := func(line string) bool { return strings.HasPrefix(line, key+" ") }
 	if len(calls) == 0 || slices.ContainsFunc(o.lines, hasKey) {
 		return nil
 	}
 	u := calls[len(calls)-1]
-	c := clue{Deed: u.Deed, finding: lineLost,
+	c := clue{Action: u.Action, fact: contract.FactResultInNoFile,
 		text: contract.Say("calls Reduce for %.60q, but no line of the output has that key", key)}
 	c.quote = func(q *quoter) {
 		q.done()
@@ -165,8 +195,41 @@ func (j *job) callClues(d diary, o output, key string) []clue {
 		return []clue{c}
 	}
 	c.quote = func(q *quoter) { q.step(u.clue()) }
-	return []clue{c, {Deed: system.Deed{By: u.By, Step: next.Step, At: next.Sent}, answered: true,
-		text: contract.Say("next calls %s(%.80s)", next.Name(), next.Args)}}
+	return []clue{c,
+		{Action: system.Action{By: u.By, Step: next.Step, At: next.Sent}, answered: true,
+			text: contract.Say("next calls %s(%.80s)", next.Name(), next.Args)}}
+}
+
+// wrongValues returns the clues about a call of Reduce that has got too many values or too few.
+func (j *job) wrongValues(d jobLog, o output, call invocation) []clue {
+	key := call.name
+	c := clue{Action: call.Action, fact: contract.FactValuesLost}
+	c.text = contract.Say("calls Reduce for %.60q with %d instead of %d values", key,
+		call.values, j.values[key])
+	if file := d.mappedAfter(call.At); file != "" {
+		c.fact = contract.FactReduceBeforeMapsEnd
+		c.text = contract.Say("%s, before Map has returned for %s", c.text, file)
+		c.quote = func(q *quoter) { q.begins(call.clue()) }
+		return []clue{c}
+	}
+	if call.values > j.values[key] {
+		c.fact = contract.FactValuesRepeated
+		return []clue{c}
+	}
+
+	var clues, cause []clue
+	if files := o.filesWith(key); len(files) > 1 {
+		text := contract.Say("the key %.60q is in both %s and %s", key, files[0], files[1])
+		clues = append(clues, clue{text: text})
+		cause = j.wrongPartition(d, key)
+	} else {
+		cause = j.lostByMap(d, key, call.values)
+	}
+	if cause == nil {
+		return append([]clue{c}, clues...)
+	}
+	cause[0].fact = c.fact // the reduce task has only passed on what it was given
+	return append(cause, clues...)
 }
 
 // writer returns who has last changed one file of an output, if that is known.
@@ -175,7 +238,7 @@ func (j *job) writer(o output, name string) []clue {
 	if last.By == nil {
 		return nil
 	}
-	return []clue{{Deed: last, text: contract.Say("is the last to change %s", name)}}
+	return []clue{{Action: last, text: contract.Say("is the last to change %s", name)}}
 }
 
 // namer returns who has made one file of an output, or has given it its name.
@@ -184,14 +247,14 @@ func (j *job) namer(o output, name string) []clue {
 	if named.By == nil {
 		return j.writer(o, name)
 	}
-	return []clue{{Deed: named, text: contract.Say("makes %s with %s", name, named.Step.Op)}}
+	return []clue{{Action: named, text: contract.Say("makes %s with %s", name, named.Step.Op)}}
 }
 
 func clueOf(in system.Incident) clue {
-	c := clue{Deed: in.Deed, finding: in.Finding, text: in.Text}
+	c := clue{Action: in.Action, fact: in.Fact, text: in.Text}
 	if in.Opened.Op != "" { // whose name and flags decide what is overwritten
 		c.quote = func(q *quoter) {
-			q.step(clue{Deed: system.Deed{By: in.By, Step: in.Opened},
+			q.step(clue{Action: system.Action{By: in.By, Step: in.Opened},
 				text: contract.Say("has opened %s", in.Opened.File)})
 			q.step(c)
 		}

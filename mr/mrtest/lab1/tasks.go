@@ -33,21 +33,21 @@ func (s subject) input() string {
 	return ""
 }
 
-// A use is a call of Map or Reduce.
-type use struct {
-	system.Deed
+// An invocation is a call of Map or Reduce.
+type invocation struct {
+	system.Action
 	subject
 	returned time.Duration // 0 if it has not
 	values   int           // how many Reduce has got
 	line     string        // of the output, from the result of Reduce
 }
 
-func (u use) clue() clue {
-	return clue{Deed: u.Deed, input: u.input(), text: contract.Say("calls %s", u.Message())}
+func (u invocation) clue() clue {
+	return clue{Action: u.Action, input: u.input(), text: contract.Say("calls %s", u.Message())}
 }
 
 // runsAt reports whether the call has begun at some time, and returns only later.
-func (u use) runsAt(at time.Duration) bool { return u.At <= at && at < u.returned }
+func (u invocation) runsAt(at time.Duration) bool { return u.At <= at && at < u.returned }
 
 // inputOf returns the name of what Map is called for. The code may call a file what it likes.
 func (j *job) inputOf(file, contents string) string {
@@ -61,15 +61,16 @@ func (j *job) inputOf(file, contents string) string {
 func (j *job) noteBegun(p *system.Process, step system.Step, name string, values int) int {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.uses = append(j.uses, use{Deed: system.Deed{By: p, Step: step, At: j.Now()},
-		subject: subject{step.Op, name}, values: values})
-	return len(j.uses) - 1
+	j.invocations = append(j.invocations,
+		invocation{Action: system.Action{By: p, Step: step, At: j.Now()},
+			subject: subject{step.Op, name}, values: values})
+	return len(j.invocations) - 1
 }
 
 func (j *job) noteReturned(index int, line string) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	u := &j.uses[index]
+	u := &j.invocations[index]
 	u.returned = j.Now()
 	u.line = line
 	if !j.known[u.subject] {
@@ -78,15 +79,15 @@ func (j *job) noteReturned(index int, line string) {
 	}
 }
 
-// usesOf returns the calls of Map, or those of Reduce.
-func (d diary) usesOf(function string) []use {
-	return slices.DeleteFunc(slices.Clone(d.uses),
-		func(u use) bool { return u.function != function })
+// invocationsOf returns the calls of Map, or those of Reduce.
+func (d jobLog) invocationsOf(function string) []invocation {
+	return slices.DeleteFunc(slices.Clone(d.invocations),
+		func(u invocation) bool { return u.function != function })
 }
 
 // firstReturn returns when Map has first returned for a file, 0 if it has not.
-func (d diary) firstReturn(file string) (at time.Duration) {
-	for _, u := range d.uses {
+func (d jobLog) firstReturn(file string) (at time.Duration) {
+	for _, u := range d.invocations {
 		if u.input() == file && u.returned > 0 && (at == 0 || u.returned < at) {
 			at = u.returned
 		}
@@ -95,7 +96,7 @@ func (d diary) firstReturn(file string) (at time.Duration) {
 }
 
 // mappedAfter returns a file for which Map has first returned after some time, or "".
-func (d diary) mappedAfter(at time.Duration) string {
+func (d jobLog) mappedAfter(at time.Duration) string {
 	for _, file := range books {
 		if d.firstReturn(file) > at {
 			return file
@@ -106,25 +107,25 @@ func (d diary) mappedAfter(at time.Duration) string {
 
 // unmapped returns the clues about a file for which Map has not returned. It has none for code
 // that splits its input in a way of its own.
-func (d diary) unmapped() []clue {
-	for _, u := range d.usesOf("Map") {
+func (d jobLog) unmapped() []clue {
+	for _, u := range d.invocationsOf("Map") {
 		if !slices.Contains(books, u.name) {
 			return nil
 		}
 	}
 	for _, file := range books {
 		if d.firstReturn(file) == 0 {
-			return d.unfinished(subject{"Map", file}, neverMapped)
+			return d.unfinished(subject{"Map", file}, contract.FactFileNeverMapped)
 		}
 	}
 	return nil
 }
 
 // unfinished returns the clues about a call that has never returned, with who has last begun it.
-func (d diary) unfinished(s subject, finding string) []clue {
-	clues := []clue{{finding: finding, quote: (*quoter).done,
+func (d jobLog) unfinished(s subject, fact contract.Fact) []clue {
+	clues := []clue{{fact: fact, quote: (*quoter).done,
 		text: contract.Say("no call of %s has returned", s.Message())}}
-	for _, u := range slices.Backward(d.uses) {
+	for _, u := range slices.Backward(d.invocations) {
 		if u.subject == s {
 			return append(clues, u.clue())
 		}
@@ -134,7 +135,7 @@ func (d diary) unfinished(s subject, finding string) []clue {
 
 // unfinishedAt returns a call that had yet to return at some time, if there was one.
 func (j *job) unfinishedAt(at time.Duration) []clue {
-	for _, u := range j.notes().uses {
+	for _, u := range j.logSnapshot().invocations {
 		if u.returned > at {
 			c := u.clue()
 			c.text = contract.Say("%s, which returns at %.1f s", c.text, u.returned.Seconds())
@@ -148,10 +149,10 @@ func (j *job) unfinishedAt(at time.Duration) []clue {
 // repetition returns the first call of a function that repeats one of a worker that no fault had
 // hit, and that one.
 func (j *job) repetition(function string) []clue {
-	d := j.notes()
-	uses := d.usesOf(function)
+	d := j.logSnapshot()
+	uses := d.invocationsOf(function)
 	for i, u := range uses {
-		k := slices.IndexFunc(uses[:i], func(old use) bool { return old.name == u.name })
+		k := slices.IndexFunc(uses[:i], func(old invocation) bool { return old.name == u.name })
 		if k < 0 || slices.ContainsFunc(d.faults,
 			func(f clue) bool { return f.By == uses[k].By && f.At <= u.At }) {
 			continue
@@ -169,11 +170,11 @@ func (j *job) repetition(function string) []clue {
 
 // turns returns why the output does not show that workers call a function at the same time.
 func (j *job) turns(function string) []clue {
-	d := j.notes()
-	uses := d.usesOf(function)
+	d := j.logSnapshot()
+	uses := d.invocationsOf(function)
 	var together []clue
 	for i, u := range uses {
-		if k := slices.IndexFunc(uses[:i], func(old use) bool {
+		if k := slices.IndexFunc(uses[:i], func(old invocation) bool {
 			return old.By != u.By && old.runsAt(u.At)
 		}); k >= 0 {
 			c := u.clue()
@@ -188,7 +189,7 @@ func (j *job) turns(function string) []clue {
 	}
 	calls := newCallLog(j.system.Calls())
 	var taken []*system.Call
-	for _, u := range d.uses {
+	for _, u := range d.invocations {
 		taken = append(taken, calls.task(u.By, u.At, u.input()))
 	}
 	for _, u := range uses {
@@ -208,8 +209,8 @@ func (j *job) turns(function string) []clue {
 
 // idle returns the clue of a worker whose call brings it no work while another one is busy. given
 // is the call that has brought that one its work.
-func idle(ask system.Call, busy use, given *system.Call) clue {
-	c := clue{Deed: system.Deed{By: ask.By, Step: ask.Step, At: ask.Answered},
+func idle(ask system.Call, busy invocation, given *system.Call) clue {
+	c := clue{Action: system.Action{By: ask.By, Step: ask.Step, At: ask.Answered},
 		text: contract.Say("gets a reply after which it calls neither Map nor Reduce, while %s "+
 			"is in %s", busy.By.Name, busy.function)}
 	if ask.Answered == 0 || ask.Answered >= busy.returned {

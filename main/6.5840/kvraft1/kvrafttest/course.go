@@ -3,7 +3,6 @@ package kvrafttest
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"6.5840/internal/bound"
@@ -28,9 +27,7 @@ func course() []scenario {
 		sc := scenario{Name: name, Doc: doc, Paper: "§8", Course: true,
 			Setup: setup{Servers: servers, MaxRaftState: snapshots},
 			Run:   func(s *Store) { m.run(s) }}
-		if strings.Contains(name, "Concurrent") {
-			sc.Stalls = sim.BriefStalls
-		}
+		sc.Stalls = m.stalls
 		if m.crash {
 			sc.Parts = replicas.AboutRestarts
 		}
@@ -43,7 +40,7 @@ func course() []scenario {
 		mixed("TestBasic4B", "one client", 0, mix{clients: 1}),
 		{Name: "TestSpeed4B", Paper: "§8", Course: true, Run: speed,
 			Doc: "hundreds of puts, one after the other, take at most 33 ms each on average"},
-		mixed("TestConcurrent4B", "many clients", 0, mix{clients: 5}),
+		mixed("TestConcurrent4B", "many clients", 0, mix{clients: 5, stalls: sim.BriefStalls}),
 		mixed("TestUnreliable4B", "many clients, lost messages", 0,
 			mix{clients: 5, unreliable: true}),
 		{Name: "TestOnePartition4B", Paper: "§5.2, §8", Course: true, Setup: setup{Servers: 5},
@@ -56,10 +53,10 @@ func course() []scenario {
 		mixed("TestPersistOneClient4B", "all servers restart, one client", 0,
 			mix{clients: 1, crash: true}),
 		mixed("TestPersistConcurrent4B", "all servers restart, many clients", 0,
-			mix{clients: 5, crash: true}),
+			mix{clients: 5, crash: true, stalls: sim.BriefStalls}),
 		mixed("TestPersistConcurrentUnreliable4B",
 			"all servers restart, lost messages, many clients",
-			0, mix{clients: 5, crash: true, unreliable: true}),
+			0, mix{clients: 5, crash: true, unreliable: true, stalls: sim.BriefStalls}),
 		mixed("TestPersistPartition4B", "all servers restart, changing partitions, many clients",
 			0,
 			mix{clients: 5, crash: true, partitions: true}),
@@ -94,10 +91,12 @@ func course() []scenario {
 			mix{clients: 5, crash: true, unreliable: true}),
 		mixed("TestSnapshotUnreliableRecoverConcurrentPartition4C", "all servers restart from "+
 			"snapshots, lost messages, changing partitions, many clients", limit,
-			mix{clients: 5, crash: true, partitions: true, unreliable: true}),
+			mix{clients: 5, crash: true, partitions: true, unreliable: true,
+				stalls: sim.BriefStalls}),
 		mixed("TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable4C",
 			"the same with 7 servers, 15 clients and many keys", limit,
-			mix{clients: 15, keys: 15, crash: true, partitions: true, unreliable: true}),
+			mix{clients: 15, keys: 15, crash: true, partitions: true, unreliable: true,
+				stalls: sim.BriefStalls}),
 	}
 }
 
@@ -111,6 +110,7 @@ func (s *Store) asCourse() bool { return s.suite.AsCourse(s.Clients.World) }
 type mix struct {
 	clients, keys                 int
 	unreliable, crash, partitions bool
+	stalls                        sim.Stalls
 }
 
 func (m mix) run(s *Store) {

@@ -1,7 +1,6 @@
 package srvtest
 
 import (
-	"strings"
 	"time"
 
 	"6.5840/kvsrv1/rpc"
@@ -18,31 +17,36 @@ var soleMaybeWasExecuted = checks.Add(sim.Check{
 
 // course returns the course's four scenarios.
 func course(suite *labtest.Suite, im Implementation) []labtest.Scenario {
-	scenario := func(name, doc string, run func(*versiontest.Clients)) labtest.Scenario {
-		sc := labtest.Scenario{Name: name, Doc: doc, Course: true, Seeds: 3}
-		if strings.Contains(name, "Concurrent") {
-			sc.Stalls = sim.BriefStalls
-		}
-		if strings.Contains(name, "Unreliable") {
-			sc.Parts = []contract.Part{versiontest.Retries}
-		}
+	scenario := func(sc labtest.Scenario, run func(*versiontest.Clients)) labtest.Scenario {
+		sc.Course = true
+		sc.Seeds = 3
 		return versiontest.Scenario(sc, im.start, run)
 	}
+	concurrentPuts := func(c *versiontest.Clients) {
+		c.AtLeast(sim.CountOperations, 500)
+		l := c.Load(versiontest.Load{Clients: 10, Keys: 1, Gap: time.Microsecond,
+			PutFirst: suite.OnlyCourse(c.World)})
+		c.Sleep(time.Second)
+		l.Finish(versiontest.Patience, healthy)
+		c.CheckAllAcknowledged()
+	}
 	return []labtest.Scenario{
-		scenario("TestReliablePut", "one client puts and gets, and gets the right errors",
-			reliablePut),
-		scenario("TestPutConcurrentReliable", "ten clients put to one key as fast as they can",
-			func(c *versiontest.Clients) {
-				c.AtLeast(sim.CountOperations, 500)
-				l := c.Load(versiontest.Load{Clients: 10, Keys: 1, Gap: time.Microsecond,
-					PutFirst: suite.OnlyCourse(c.World)})
-				c.Sleep(time.Second)
-				l.Finish(versiontest.Patience, healthy)
-				c.CheckAllAcknowledged()
-			}),
+		scenario(labtest.Scenario{
+			Name: "TestReliablePut",
+			Doc:  "one client puts and gets, and gets the right errors",
+		}, reliablePut),
+		scenario(labtest.Scenario{
+			Name:   "TestPutConcurrentReliable",
+			Doc:    "ten clients put to one key as fast as they can",
+			Stalls: sim.BriefStalls,
+		}, concurrentPuts),
 		memory(suite, im),
-		scenario("TestUnreliableNet", "one client on an unreliable network: a put that returns "+
-			"ErrMaybe has happened, since nobody else writes", unreliableNet),
+		scenario(labtest.Scenario{
+			Name: "TestUnreliableNet",
+			Doc: "one client on an unreliable network: a put that returns ErrMaybe has " +
+				"happened, since nobody else writes",
+			Parts: []contract.Part{versiontest.Retries},
+		}, unreliableNet),
 	}
 }
 

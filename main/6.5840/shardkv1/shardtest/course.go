@@ -83,20 +83,22 @@ func fromCourse() []scenario {
 		Name: "TestProgressJoin5A", Run: progressJoin, Setup: setup{Groups: 5},
 		Doc: "shards that don't move are served while others do",
 	}, {
-		Name: "TestOneConcurrentClerkReliable5A", Run: concurrent(1), Setup: setup{Groups: 9},
+		Name: "TestOneConcurrentClerkReliable5A", Run: concurrent(1),
+		Setup:  setup{Groups: 9, ConfirmOnOneKey: true},
 		Stalls: sim.BriefStalls,
 		Doc:    "a client puts while groups join and leave",
 	}, {
-		Name: "TestManyConcurrentClerkReliable5A", Run: concurrent(10), Setup: setup{Groups: 9},
+		Name: "TestManyConcurrentClerkReliable5A", Run: concurrent(10),
+		Setup:  setup{Groups: 9, ConfirmOnOneKey: true},
 		Stalls: sim.BriefStalls,
 		Doc:    "ten clients put while groups join and leave",
 	}, {
 		Name: "TestOneConcurrentClerkUnreliable5A", Run: concurrent(1),
-		Setup: setup{Groups: 9, Unreliable: true}, Stalls: sim.BriefStalls,
+		Setup: setup{Groups: 9, Unreliable: true, ConfirmOnOneKey: true}, Stalls: sim.BriefStalls,
 		Doc: "a client puts while groups join and leave, on an unreliable network",
 	}, {
 		Name: "TestManyConcurrentClerkUnreliable5A", Run: concurrent(10),
-		Setup: setup{Groups: 9, Unreliable: true}, Stalls: sim.BriefStalls,
+		Setup: setup{Groups: 9, Unreliable: true, ConfirmOnOneKey: true}, Stalls: sim.BriefStalls,
 		Doc: "ten clients put while groups join and leave, on an unreliable network",
 	}, {
 		Name: "TestJoinLeave5B", Run: waitForGroups, Setup: setup{Groups: 2},
@@ -126,11 +128,11 @@ func fromCourse() []scenario {
 		Doc:   "the same on an unreliable network",
 	}, {
 		Name: "TestPartitionRecoveryReliableClerks5C", Run: partitions(5, 5),
-		Setup: setup{Groups: 1},
+		Setup: setup{Groups: 1, ConfirmOnOneKey: true},
 		Doc:   "controllers lose their connections and come back, and clients go on",
 	}, {
 		Name: "TestPartitionRecoveryUnreliableClerks5C", Run: partitions(3, 5),
-		Setup: setup{Groups: 1, Unreliable: true},
+		Setup: setup{Groups: 1, Unreliable: true, ConfirmOnOneKey: true},
 		Doc:   "the same on an unreliable network",
 	}}
 	for i := range all {

@@ -12,7 +12,6 @@ package shardtest
 
 import (
 	"cmp"
-	"strings"
 	"testing"
 	"time"
 
@@ -75,8 +74,12 @@ func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suit
 		s.Add(sc)
 	}
 	s.LimitCourse()
+	confirmed := map[string]bool{}
+	for _, spec := range scenarios() {
+		confirmed[spec.Name] = spec.Setup.ConfirmOnOneKey
+	}
 	for i, sc := range s.Scenarios {
-		if strings.Contains(sc.Name, "ConcurrentClerk") || strings.HasSuffix(sc.Name, "Clerks5C") {
+		if confirmed[sc.Name] {
 			s.Scenarios[i].Confirm = func(w *sim.World) {
 				w.Count(oneKey)
 				sc.Run(w)
@@ -110,6 +113,9 @@ type setup struct {
 	Unreliable   bool // the network is the course's unreliable one
 	// MaxRaftState and the size of the last group depend on the seed: see rsmtest.Vary.
 	Varied bool
+	// ConfirmOnOneKey says that the clients of the course's test share a single key. A failure
+	// counts as the course's only if it also happens that way: see [labtest.Scenario.Confirm].
+	ConfirmOnOneKey bool
 }
 
 func (s setup) withDefaults() setup {

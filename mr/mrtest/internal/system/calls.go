@@ -24,7 +24,7 @@ func (c Call) Name() string { return c.Step.Method[strings.LastIndexByte(c.Step.
 // NoteCall notes that the process sends a call, and returns its number.
 func (p *Process) NoteCall(step Step, args string) int {
 	s := p.system
-	now := p.does(step).At
+	now := p.action(step).At
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.calls = append(s.calls, Call{Number: len(s.calls) + 1, By: p, Step: step, Args: args,

@@ -196,7 +196,11 @@ func (f *File) readAt(p *Process, step Step, b []byte, offset int) (int, error) 
 		return 0, syscall.EISDIR
 	case f.isDevice():
 		return p.readDevice(f.node, b)
-	case offset >= len(f.node.Data):
+	}
+	if offset == 0 {
+		f.system.historyOf(f.node).reads++
+	}
+	if offset >= len(f.node.Data) {
 		f.noteReadToEnd(p, step)
 		return 0, io.EOF
 	}

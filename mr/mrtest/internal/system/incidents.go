@@ -12,33 +12,23 @@ import (
 // An Incident is a use of a file by one process that gets in the way of another. It need not do
 // harm, but it is where to look if the output is wrong.
 type Incident struct {
-	Deed
-	Finding string           // its kind, for hints
-	Text    contract.Message // what the process did
-	File    *memfs.Node
-	Opened  Step // for [Shared]: with which the process has opened the file
+	Action
+	Fact contract.Fact    // its kind, for hints
+	Text contract.Message // what the process did
+	File *memfs.Node
+	// Opened is the step that opened the file. It is set for [contract.FactFileWrittenByTwo].
+	Opened Step
 }
 
-// The kinds of incidents.
-const (
-	Emptied    = "finished-file-emptied"
-	Shared     = "file-written-by-two"
-	ReadEarly  = "unfinished-file-read"
-	ReadBefore = "file-read-before-it-exists"
-	ReadAfter  = "file-read-after-its-removal"
-	Removed    = "used-file-removed"
-	Replaced   = "file-replaced-by-a-shorter-one"
-)
-
-// A Deed is a step of a process.
-type Deed struct {
+// An Action is a step that a particular process has taken at a particular time.
+type Action struct {
 	By   *Process // nil if there was none
 	Step Step
 	At   time.Duration // when the step took effect
 }
 
-func (p *Process) does(step Step) Deed {
-	d := Deed{By: p, Step: step}
+func (p *Process) action(step Step) Action {
+	d := Action{By: p, Step: step}
 	if w := p.system.world; w != nil {
 		d.At = w.Now()
 	}
@@ -47,33 +37,38 @@ func (p *Process) does(step Step) Deed {
 
 // A history says who has used a file. The notes in this file are taken with system.mu held.
 type history struct {
-	changed  Deed   // the last change of its contents
+	changed  Action // the last change of its contents
 	finished bool   // the process that changed it has closed it
 	longest  []byte // the most that it has held before it was cut
-	read     Deed   // the last read at its end, since the last change
+	read     Action // the last read at its end, since the last change
+	reads    int    // the number of reads at its start, since the last change
 	Naming
 }
 
 // A Naming says how a file has last got a name and lost one, if it has.
-type Naming struct{ Named, Removed Deed }
+type Naming struct {
+	Name           string // the last name that the file has got
+	Named, Removed Action
+}
 
 // missed is a name that a process has removed, or has failed to open.
 type missed struct {
-	removed, opened Deed
+	removed, opened Action
 	file            *memfs.Node // that was removed
 }
 
 func (s *System) historyOf(node *memfs.Node) *history {
 	if s.files[node] == nil {
 		s.files[node] = &history{}
+		s.usedFiles = append(s.usedFiles, node)
 	}
 	return s.files[node]
 }
 
-func (d Deed) note(finding string, file *memfs.Node, format string, args ...any) {
+func (d Action) note(fact contract.Fact, file *memfs.Node, format string, args ...any) {
 	if d.Step.Op != "" { // or it was no step
 		d.By.system.OnIncident(
-			Incident{Deed: d, Finding: finding, Text: contract.Say(format, args...), File: file})
+			Incident{Action: d, Fact: fact, Text: contract.Say(format, args...), File: file})
 	}
 }
 
@@ -93,19 +88,19 @@ func (s *System) Naming(node *memfs.Node) Naming {
 
 // Unfinished returns the last change of a file, if a fault has hit its process before that could
 // close the file.
-func (s *System) Unfinished(node *memfs.Node) Deed {
+func (s *System) Unfinished(node *memfs.Node) Action {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	h := s.historyOf(node)
 	if by := h.changed.By; by == nil || h.finished || by.exited ||
 		(by.alive() && !by.machine.Paused()) {
-		return Deed{}
+		return Action{}
 	}
 	return h.changed
 }
 
 // Writer returns the last change of a file, if there was one.
-func (s *System) Writer(node *memfs.Node) Deed {
+func (s *System) Writer(node *memfs.Node) Action {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.historyOf(node).changed
@@ -121,12 +116,14 @@ func (p *Process) other(q *Process) contract.Message {
 
 func (p *Process) noteTruncated(node *memfs.Node, name string, size int, step Step) {
 	h := p.system.historyOf(node)
-	d := p.does(step)
+	d := p.action(step)
 	if by := h.changed.By; by != nil && by != p && size < len(node.Data) && !isLog(name) {
 		if size > 0 {
-			d.note(Emptied, node, "shortens %s, which %s has written", name, p.other(by))
+			d.note(contract.FactFinishedFileEmptied, node, "shortens %s, which %s has written",
+				name, p.other(by))
 		} else {
-			d.note(Emptied, node, "empties %s, which %s has written", name, p.other(by))
+			d.note(contract.FactFinishedFileEmptied, node, "empties %s, which %s has written",
+				name, p.other(by))
 		}
 	}
 	*h = history{changed: d, longest: h.longest, Naming: h.Naming}
@@ -140,14 +137,16 @@ func (f *File) noteWrite(p *Process, step Step) {
 		return
 	}
 	h := f.system.historyOf(f.node)
-	d := p.does(step)
+	d := p.action(step)
 	if by := h.changed.By; by != nil && by != p && step.Op != "" {
-		f.system.OnIncident(Incident{Deed: d, Finding: Shared, File: f.node, Opened: f.opened,
+		f.system.OnIncident(Incident{Action: d, Fact: contract.FactFileWrittenByTwo, File: f.node,
+			Opened: f.opened,
 			Text: contract.Say("writes into %s, which %s has made or changed", f.name,
 				p.other(by))})
 	}
 	if by := h.read.By; by != nil && by != p {
-		h.read.note(ReadEarly, f.node, "reads %s before %s has finished it", f.name, by.other(p))
+		h.read.note(contract.FactUnfinishedFileRead, f.node, "reads %s before %s has finished it",
+			f.name, by.other(p))
 	}
 	*h = history{changed: d, longest: h.longest, Naming: h.Naming}
 }
@@ -160,10 +159,11 @@ func (f *File) noteClosed(p *Process) {
 
 func (f *File) noteReadToEnd(p *Process, step Step) {
 	h := f.system.historyOf(f.node)
-	d := p.does(step)
+	d := p.action(step)
 	if by := h.changed.By; by != nil && by != p && !h.finished &&
 		len(f.node.Data) < len(h.longest) {
-		d.note(ReadEarly, f.node, "reads %s, which has been cut, and which %s has not closed",
+		d.note(contract.FactUnfinishedFileRead, f.node,
+			"reads %s, which has been cut, and which %s has not closed",
 			f.name, p.other(by))
 	} else {
 		h.read = d
@@ -180,19 +180,20 @@ func (p *Process) absolute(name string) string {
 
 func (p *Process) noteRemoved(name string, node *memfs.Node, step Step) {
 	h := p.system.historyOf(node)
-	d := p.does(step)
+	d := p.action(step)
 	h.Removed, p.system.missed[p.absolute(name)] = d, missed{removed: d, file: node}
 	// A process that copies its own temporary file and then removes it harms nobody.
 	if h.read.By != nil && (h.read.By != p || h.changed.By != p) {
-		d.note(Removed, node, "removes %s, which has been read", name)
+		d.note(contract.FactUsedFileRemoved, node, "removes %s, which has been read", name)
 	}
 }
 
 func (p *Process) noteMissed(name string, step Step) {
 	key := p.absolute(name)
-	d := p.does(step)
+	d := p.action(step)
 	if gone := p.system.missed[key]; gone.removed.By != nil && gone.removed.By != p {
-		d.note(ReadAfter, gone.file, "finds no %s, which %s has removed", name,
+		d.note(contract.FactFileReadAfterRemoval, gone.file, "finds no %s, which %s has removed",
+			name,
 			p.other(gone.removed.By))
 		return
 	}
@@ -202,25 +203,28 @@ func (p *Process) noteMissed(name string, step Step) {
 // noteNamed notes that a name has a new file, instead of another one or of nil.
 func (p *Process) noteNamed(name string, replaced *memfs.Node, step Step) {
 	s := p.system
-	d := p.does(step)
+	d := p.action(step)
 	node, _ := p.dir.Lookup(name)
 	if node == nil || isLog(name) {
 		return
 	}
 	h := s.historyOf(node)
+	h.Name = name
 	h.Named = d
 	if h.changed.By == nil {
 		h.changed = d
 	}
 	if replaced != nil && len(node.Data) < len(replaced.Data) {
-		d.note(Replaced, replaced, "replaces %s with a shorter file", name)
+		d.note(contract.FactFileReplacedByShorterOne, replaced, "replaces %s with a shorter file",
+			name)
 	}
 	if len(s.missed) == 0 {
 		return
 	}
 	key := p.absolute(name)
 	if early := s.missed[key].opened; early.By != nil && early.By != p {
-		early.note(ReadBefore, node, "looks for %s before %s has made it", name,
+		early.note(contract.FactFileReadBeforeExists, node, "looks for %s before %s has made it",
+			name,
 			early.By.other(p))
 	}
 	delete(s.missed, key)

@@ -44,7 +44,7 @@ func (l *Listener) open() bool { return l != nil && l.process.alive() && !l.clos
 
 // A Listening is a call of net.Listen that has succeeded.
 type Listening struct {
-	Deed
+	Action
 	Addr Addr
 }
 
@@ -67,7 +67,7 @@ func (p *Process) Listen(network, name string) (*Listener, error) {
 	p.Locked(func() {
 		var key any
 		if key, err = p.bind(&l.address); err == nil {
-			p.system.sockets[key], p.listens = l, Listening{p.does(step), l.address}
+			p.system.sockets[key], p.listens = l, Listening{p.action(step), l.address}
 		}
 	})
 	if err != nil {

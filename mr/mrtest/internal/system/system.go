@@ -30,13 +30,14 @@ type System struct {
 	world *sim.World // nil for the system outside of runs
 
 	// mu guards the system and its processes, and is never held while time passes.
-	mu      sync.Mutex
-	root    *memfs.Node
-	files   map[*memfs.Node]*history
-	missed  map[string]missed
-	sockets map[any]*Listener // by the node or abstract name of a Unix socket, or by a port
-	pids    int
-	calls   []Call
+	mu        sync.Mutex
+	root      *memfs.Node
+	files     map[*memfs.Node]*history
+	usedFiles []*memfs.Node // the keys of files, in the order of their first use
+	missed    map[string]missed
+	sockets   map[any]*Listener // by the node or abstract name of a Unix socket, or by a port
+	pids      int
+	calls     []Call
 }
 
 // New returns a system without processes. Its files are those of [newTree].
