@@ -10,9 +10,9 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// Actor is somebody who acts in a world: the scenario itself, or a client, say. What it does
-// through its handle is attributed to it, whatever goroutine does it. So actors that wake at one
-// instant go on one after the other, in the order of their names.
+// An Actor is a named participant of a run that is no machine: the scenario itself, or a client.
+// Calls through an Actor are attributed to its name, whatever goroutine makes them. Actors that
+// wake at one instant continue one after the other, in the order of their names.
 type Actor struct {
 	*World
 	name string
@@ -32,7 +32,7 @@ func (w *World) Go(name string, f func(*Actor)) (ended func() bool) {
 	w.mu.Unlock()
 	var returned atomic.Bool
 	f = w.scripted(f)
-	w.act(name, func() {
+	w.spawn(name, func() {
 		defer w.actorDone()
 		defer returned.Store(true)
 		f(&Actor{w, name})
@@ -72,9 +72,10 @@ func (w *World) Yield() { w.sleep(theScenario, 0) }
 type alarm struct {
 	who string
 	at  time.Time
-	n   int // its number, from 1
+	n   int // the number of alarms so far, with this one
 }
 
+// sleep blocks the actor with the given name for d of virtual time.
 func (w *World) sleep(who string, d time.Duration) {
 	w.exitIfEnded()
 	if w.sched.free {
@@ -114,12 +115,14 @@ func (w *World) await(c <-chan struct{}) {
 	w.exitIfEnded()
 }
 
+// exitIfEnded ends the calling goroutine if the run has ended, or if the goroutine belongs to a
+// script that added faults have stopped.
 func (w *World) exitIfEnded() {
 	select {
 	case <-w.ending.done:
 		runtime.Goexit()
 	default:
-		if w.isStopped() && w.inScript() {
+		if w.scriptIsStopped() && w.inScript() {
 			runtime.Goexit()
 		}
 	}
@@ -128,7 +131,7 @@ func (w *World) exitIfEnded() {
 // ExitIfOver ends the calling goroutine if the run is over. A client calls it when a call returns,
 // because the call may have returned only since the network was closed, without a real answer.
 func (w *World) ExitIfOver() {
-	if w.rec.over() || (w.isStopped() && w.inScript()) {
+	if w.rec.isClosed() || (w.scriptIsStopped() && w.inScript()) {
 		runtime.Goexit()
 	}
 }
@@ -172,7 +175,7 @@ func (a *Actor) Ask(calls ...func()) (answered []bool) {
 	a.Yield()
 	a.Yield() // a node passes its gate in an event of its own
 	answered = make([]bool, len(calls))
-	a.outwait(func() bool {
+	a.waitOutStalls(func() bool {
 		for i := range calls {
 			answered[i] = returned[i].Load()
 		}
@@ -206,31 +209,32 @@ func (w *World) actorDone() {
 	}
 }
 
-// act runs f on a goroutine of its own, as the consequence of an event.
-func (w *World) act(name string, f func()) {
+// spawn runs f on a goroutine of its own, as the consequence of an event.
+func (w *World) spawn(name string, f func()) {
 	w.net.At(time.Now(), "go "+name, func() {
 		go func() {
-			w.own(name, nil)
-			defer w.catch(inWords(name))
+			w.newOwner(name, nil)
+			defer w.catch(actorName(name))
 			f()
 		}()
 	})
 }
 
-// do runs f, which may block, as the consequence of an event, and waits for it. What several
-// actors do to different machines at one instant happens in the order of the machines' names.
-func (w *World) do(machine string, f func()) {
+// spawnAndWait runs f, which may block, as the consequence of an event, and waits for it. What
+// several actors do to different machines at one instant happens in the order of the machines'
+// names.
+func (w *World) spawnAndWait(machine string, f func()) {
 	w.exitIfEnded()
 	done := make(chan struct{})
-	w.act(machine, func() {
+	w.spawn(machine, func() {
 		defer close(done)
 		f()
 	})
 	w.await(done)
 }
 
-// inWords returns the name of an actor. Only the kit's own are translated.
-func inWords(actor string) contract.Message {
+// actorName returns the name of an actor as a message. Only the kit's own names are translated.
+func actorName(actor string) contract.Message {
 	switch actor {
 	case theScenario:
 		return contract.Term(theScenario)

@@ -82,7 +82,7 @@ func (w *World) fail(check Check, b Breach) {
 		}
 	}
 	blamed := w.takeBlamed()
-	if w.overlooks(check.Name, b.What.String()) || w.setsAside(check, b) {
+	if w.overlooks(check.Name, b.What.String()) || w.excuse(check, b) {
 		return
 	}
 	v := w.violationNow(check, b)
@@ -162,13 +162,13 @@ func (w *World) judge(leaked string) *Violation {
 	if v := w.possibleDeadlock(); v != nil {
 		return v
 	}
-	if name := w.noSuchSize(); name != "" {
+	if name := w.unknownSize(); name != "" {
 		return w.violationAtEnd(CheckValidCase, "the scenario has no size %q", name)
 	}
 	if leaked != "" && !w.ending.cutShort { // a run that is cut short stops goroutines anywhere
 		return w.violationAtEnd(checkNothingLeft,
 			"%v after every process was stopped these goroutines still wait. Let them end, or "+
-				"use the option labtest.MayLeak().%s", shutdown, leaked)
+				"use the option labtest.MayLeak().%s", shutdownTime, leaked)
 	}
 	return w.checkQuotas()
 }
@@ -177,8 +177,8 @@ func (w *World) judge(leaked string) *Violation {
 // quotas apply only to the scenario as it is written, with its own faults and all its steps.
 func (w *World) checkQuotas() *Violation {
 	counts := w.counters.all()
-	quota, unmet := w.counters.vacuous()
-	if !unmet || w.faults.override != nil || w.reduced() || w.isDisturbed() {
+	quota, unmet := w.counters.unmetQuota()
+	if !unmet || w.faults.override != nil || w.skippedAPart() || w.addedFaultsBegun() {
 		return nil
 	}
 	return w.violationAtEnd(CheckNotVacuous,

@@ -3,7 +3,6 @@ package sim
 import (
 	"iter"
 	"maps"
-	"strings"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/fault"
@@ -11,20 +10,23 @@ import (
 
 // counters are a run's counters and the conditions on them, guarded by World.mu.
 type counters struct {
-	n map[string]int64
-	// network events that n does not have yet: they are frequent, and few ask for them
+	values map[string]int64
+	// network counts the network's events by kind. They are frequent and rarely read, so they are
+	// moved into values only on demand.
 	network [labrpc.Failed + 1]int64
-	atLeast []Quota
-	overall map[string]int64
 
-	unnoticed []hit // not counted yet: see reach.go
+	atLeast []Quota          // see [World.AtLeast]
+	overall map[string]int64 // see [World.AtLeastOverall]
+
+	unnoticed []hit // faults that count as hits only if the code turns out to notice them
 }
 
 func newCounters() counters {
-	return counters{n: map[string]int64{}, overall: map[string]int64{}}
+	return counters{values: map[string]int64{}, overall: map[string]int64{}}
 }
 
-// Quota is a vacuity condition: a counter and the least value that it must reach.
+// A Quota is the least value that a counter must reach, or else the run is vacuous: it has not
+// tested what it claims to.
 type Quota struct {
 	Counter string
 	N       int64
@@ -39,7 +41,7 @@ func (w *World) Count(name string) { w.Add(name, 1) }
 // Add adds n to a counter.
 func (w *World) Add(name string, n int64) {
 	w.mu.Lock()
-	w.counters.n[name] += n
+	w.counters.values[name] += n
 	w.mu.Unlock()
 }
 
@@ -51,16 +53,16 @@ func (w *World) Counter(name string) int64 {
 	return w.counters.all()[name]
 }
 
-// all returns the counters with the latest network events. The engine, which counts those, rests
-// while somebody asks.
+// all returns the counters, including the latest network events. It is safe to read those, because
+// the engine that counts them waits while any other goroutine runs.
 func (c *counters) all() map[string]int64 {
 	for kind, n := range c.network {
 		if n > 0 {
-			c.n[labrpc.EventKind(kind).String()] += n
+			c.values[labrpc.EventKind(kind).String()] += n
 			c.network[kind] = 0
 		}
 	}
-	return c.n
+	return c.values
 }
 
 // AtLeast states a vacuity condition: a run whose counter ends below n has not tested what it
@@ -97,6 +99,8 @@ func (w *World) Rounds(n int) iter.Seq[int] {
 	}
 }
 
+// lacksShare reports whether a counter is below the average that each seed needs for
+// [World.AtLeastOverall].
 func (w *World) lacksShare() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -111,20 +115,18 @@ func (w *World) lacksShare() bool {
 // hits returns per kind of fault how many messages, writes and processes it affected.
 func (c *counters) hits() map[string]int64 {
 	hits := map[string]int64{}
-	for name, n := range c.n {
-		// Not also what link faults did, such as "hit:drop".
-		how, kind, _ := strings.Cut(name, ":")
-		if (how == "hit" || how == "own") && fault.KindDoc(kind) != "" && n > 0 {
-			hits[kind] += n
+	for _, kind := range fault.Kinds() {
+		if n := c.values[fault.HitCounter(kind)] + c.values[fault.OwnCounter(kind)]; n > 0 {
+			hits[kind] = n
 		}
 	}
 	return hits
 }
 
-// vacuous returns the first quota of a finished run that is not met.
-func (c *counters) vacuous() (Quota, bool) {
+// unmetQuota returns the first quota of a finished run that is not met.
+func (c *counters) unmetQuota() (Quota, bool) {
 	for _, q := range c.atLeast {
-		if c.n[q.Counter] < q.N {
+		if c.values[q.Counter] < q.N {
 			return q, true
 		}
 	}

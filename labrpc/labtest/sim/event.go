@@ -14,7 +14,7 @@ import (
 // Event is one thing that happened in a world. Which fields are set depends on Kind. Package trace
 // has the same type for files, and the kinds as constants, such as [trace.KindSent].
 type Event struct {
-	Seq    int           // position in the one order, from 0
+	Seq    int           // position in the run's total order, from 0
 	At     time.Duration // virtual time since the world began
 	Kind   string
 	Node   string // where it happened; a message's sender; an operation's client
@@ -48,7 +48,8 @@ func (e Event) Described(words contract.Message) Event {
 // IsExit reports whether a process has ended of its own accord: see [Process.Exit].
 func (e Event) IsExit() bool { return e.Words != nil && e.Words.Key == trace.Exits+"%s" }
 
-// machine returns where e has happened. A process may report as several lanes.
+// machine returns the name of the machine at which e has happened. That is the first word of
+// e.Node, since a process may report under several names, such as "kv/0 raft".
 func (e *Event) machine() string {
 	name, _, _ := strings.Cut(e.Node, " ")
 	return name
@@ -59,7 +60,7 @@ func (e Event) String() string { return e.Message().String() }
 
 // Message is [Event.String] in a form that can be translated.
 func (e Event) Message() contract.Message {
-	return e.after(contract.Say("%6d %12s  %-10s", e.Seq, trace.Stamp(e.At),
+	return e.describe(contract.Say("%6d %12s  %-10s", e.Seq, trace.Stamp(e.At),
 		contract.Term(e.Kind)),
 		"  ")
 }
@@ -69,14 +70,15 @@ func (e Event) Brief() string { return strings.Join(strings.Fields(e.String())[2
 
 // BriefMessage is [Event.Brief] in a form that can be translated.
 func (e Event) BriefMessage() contract.Message {
-	if m := e.after(contract.Term(e.Kind), " "); m.String() == e.Brief() {
+	if m := e.describe(contract.Term(e.Kind), " "); m.String() == e.Brief() {
 		return m
 	}
 	return contract.Verbatim(e.Brief())
 }
 
-// after returns a beginning, followed by the place, the text and the state of e.
-func (e *Event) after(beginning contract.Message, gap string) contract.Message {
+// describe returns beginning, followed by the place, the text and the state of e. gap separates
+// these three.
+func (e *Event) describe(beginning contract.Message, gap string) contract.Message {
 	where := contract.Verbatim(e.Node)
 	text := contract.Verbatim(e.Text)
 	if e.To != "" {

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"6.824/labrpc"
-	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/trace"
 )
@@ -23,10 +21,10 @@ type injector struct {
 // injects its own. A plan always replaces them, even if it has no faults.
 func overridingFaults(c *Config) fault.Schedule {
 	if c.Plan == nil {
-		return onceSetUp(c.Faults)
+		return afterSetup(c.Faults)
 	}
 	// The faults are sorted, as they would be in a case file.
-	return append(fault.Schedule{}, onceSetUp(c.Plan.Faults.Sorted())...)
+	return append(fault.Schedule{}, afterSetup(c.Plan.Faults.Sorted())...)
 }
 
 // Inject makes the faults of s happen; their times count from now. All faults that a run injects
@@ -38,7 +36,7 @@ func (a *Actor) Inject(s fault.Schedule) { a.inject(a.name, s) }
 func (w *World) Inject(s fault.Schedule) { w.inject(theScenario, s) }
 
 func (w *World) inject(by string, s fault.Schedule) {
-	if w.faults.override != nil || w.isStopped() {
+	if w.faults.override != nil || w.scriptIsStopped() {
 		return
 	}
 	s = slices.Clone(s)
@@ -55,15 +53,15 @@ func (w *World) inject(by string, s fault.Schedule) {
 func (w *World) schedule(s fault.Schedule, by string, now moment) {
 	w.mu.Lock()
 	for i := range s {
-		w.script.when = append(w.script.when, now)
+		w.replay.injectedAt = append(w.replay.injectedAt, now)
 		if s[i].Added && w.added != nil {
 			w.added.faults = append(w.added.faults, &s[i])
 		}
 	}
-	w.script.injected = append(w.script.injected, s...)
+	w.replay.injected = append(w.replay.injected, s...)
 	w.watchLiars(s)
-	first := w.script.injectors[by]
-	w.script.injectors[by] += len(s)
+	first := w.replay.injectors[by]
+	w.replay.injectors[by] += len(s)
 	w.mu.Unlock()
 	for i := range s {
 		if fault.IsStall(s[i]) {
@@ -72,20 +70,20 @@ func (w *World) schedule(s fault.Schedule, by string, now moment) {
 		}
 		f := &s[i]
 		key := fmt.Sprintf("fault %s %06d", by, first+i)
-		w.after(f.At, key, func() {
+		w.scheduleAt(f.At, key, func() {
 			if w.mayBegin(f) {
 				w.faults.active.Begin(f)
 			}
 		})
 		if f.For > 0 {
-			w.after(f.At+f.For, key+" over", func() { w.faults.active.End(f) })
+			w.scheduleAt(f.At+f.For, key+" over", func() { w.faults.active.End(f) })
 		}
 	}
 }
 
-// onceSetUp moves faults that would begin with the world itself to just after the scenario has
+// afterSetup moves faults that would begin with the world itself to just after the scenario has
 // added its machines.
-func onceSetUp(s fault.Schedule) fault.Schedule {
+func afterSetup(s fault.Schedule) fault.Schedule {
 	later := slices.Clone(s)
 	for i := range later {
 		later[i].At = max(later[i].At, 1)
@@ -93,9 +91,9 @@ func onceSetUp(s fault.Schedule) fault.Schedule {
 	return later
 }
 
-// after runs f as an event of the engine at a time since the world began, or at once if that has
-// passed. f must not block.
-func (w *World) after(at time.Duration, key string, f func()) {
+// scheduleAt runs f as an event of the engine at a time since the world began, or at once if that
+// has passed. f must not block.
+func (w *World) scheduleAt(at time.Duration, key string, f func()) {
 	w.net.At(w.start.Add(max(at, w.Now())), key, f)
 }
 
@@ -106,22 +104,31 @@ func (w *World) after(at time.Duration, key string, f func()) {
 // [World.Unreliable], and what you have set on [World.Net] or [Machine.Disk], in the same way in
 // which you began it.
 func (w *World) Heal() {
-	if a := w.added; a != nil && a.progress == nil && !a.held.Load() &&
-		(w.config.Plan == nil || !w.config.Plan.Played) {
-		w.do(theScenario, w.endAdded)
-		a.healthy.Store(true)
+	if w.healEndsAddedFaults() {
+		w.spawnAndWait(theScenario, w.endAdded)
+		w.added.healthy.Store(true)
 	}
 	w.noteHealed()
 	if w.sched.stalling {
 		w.sched.director.Heal()
 	}
-	w.do(theScenario, w.faults.active.Heal)
+	w.spawnAndWait(theScenario, w.faults.active.Heal)
 	for _, m := range w.Machines() {
 		m.Resume()
-		if !w.isStopped() || !m.spared.Load() { // which would begin without its state
+		// After the script, a spared machine stays down: it would restart without its state.
+		if !w.scriptIsStopped() || !m.spared.Load() {
 			m.Start()
 		}
 	}
+}
+
+// healEndsAddedFaults reports whether the run has added faults that end at [World.Heal], because
+// its scenario does not call [World.OnRecovery].
+func (w *World) healEndsAddedFaults() bool {
+	if plan := w.config.Plan; plan != nil && plan.Played {
+		return false
+	}
+	return w.added != nil && w.added.checkProgress == nil && !w.added.held.Load()
 }
 
 // Unreliable makes the network the course's unreliable one, or ends that. [World.Heal] does not
@@ -131,78 +138,19 @@ func (w *World) Unreliable(yes bool) {
 	w.NoteFault(yes, fault.Fault{Kind: fault.KindUnreliable})
 }
 
-// stage is the World as faults see it.
-type stage struct{ w *World }
-
-func (s stage) Now() time.Duration { return s.w.Now() }
-
-func (s stage) Nodes() []string {
-	s.w.mu.Lock()
-	defer s.w.mu.Unlock()
-	return slices.Clone(s.w.cluster.order)
-}
-
-func (s stage) Knows(name string) bool {
-	if fault.IsClient(name) {
-		return true
-	}
-	s.w.mu.Lock()
-	defer s.w.mu.Unlock()
-	return slices.ContainsFunc(s.w.cluster.order, func(n string) bool {
-		return fault.Matches(name, n) || name == fault.TwinOf(n)
-	}) ||
-		slices.ContainsFunc(s.w.cluster.links.known,
-			func(l link) bool { return fault.Matches(name, l.from) })
-}
-
-func (s stage) Up(node string) bool { return s.w.Machine(node).Up() }
-
-// theFaults is the name under which injected faults act.
-const theFaults = "the faults"
-
-func (s stage) Crash(node string, mode disk.CrashMode) {
-	m := s.w.Machine(node)
-	s.w.act(theFaults, func() { m.crash(mode) })
-}
-
-func (s stage) Pause(node string)   { s.w.act(theFaults, s.w.Machine(node).pause) }
-func (s stage) Restart(node string) { s.w.act(theFaults, s.w.Machine(node).startAsAllowed) }
-
-func (s stage) Resume(node string) {
-	m := s.w.Machine(node)
-	s.w.act(theFaults, func() {
-		if !m.keptPaused.Load() {
-			m.resume()
-		}
-	})
-}
-
-func (s stage) SetPace(node string, pace float64) { s.w.Machine(node).setPace(pace) }
-func (s stage) Disk(node string) *disk.Disk       { return s.w.Machine(node).disk }
-
-func (s stage) SetTwin(node string, up bool) { s.w.Machine(node).setTwin(up) }
-
-func (s stage) SetConditions(fold func(from, to string) labrpc.Conditions) {
-	s.w.setConditions(fold)
-}
-
-func (s stage) SetCourse(unreliable, longReordering bool) {
-	s.w.net.Reliable(!unreliable)
-	s.w.net.LongReordering(longReordering)
-}
-
-func (s stage) Began(f fault.Fault) { s.w.cause(trace.KindBegan, f.Message()) }
-func (s stage) Ended(f fault.Fault) { s.w.cause(trace.KindEnded, f.Message()) }
-func (s stage) Count(c string)      { s.w.Count(c) }
-func (s stage) Complain(format string, args ...any) {
-	s.w.Fail(checkValidSchedule, format, args...)
-}
-
-// showFault makes a trace tell of a fault that the scenario causes itself, in the same words when
-// it begins and when it ends. Crashes and pauses have events of their own.
+// showFault adds the begin or end of a fault that the scenario causes directly to the trace. Both
+// have the same description, so that a viewer can pair them. Crashes and pauses have events of
+// their own.
 func (w *World) showFault(what string, f fault.Fault) {
 	if w.Traced() && f.Kind != fault.KindCrash && f.Kind != fault.KindPause {
 		words := fault.Fault{Kind: f.Kind, Nodes: f.Nodes}.Message()
 		w.Record(Event{Kind: trace.Shown, Text: what, State: words.String(), Words: &words})
 	}
+}
+
+// Injected returns the faults that were injected so far, in absolute times.
+func (w *World) Injected() fault.Schedule {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.Clone(w.replay.injected)
 }

@@ -41,9 +41,9 @@ func (w *World) Lacks(part contract.Part) bool {
 		part)
 }
 
-// reduced reports whether the run has left something out. Its conditions on counters are then
-// not the right ones.
-func (w *World) reduced() bool {
+// skippedAPart reports whether the run has left out steps for an unwritten part. Its quotas do not
+// apply then.
+func (w *World) skippedAPart() bool {
 	return slices.ContainsFunc(w.grading.unwritten,
 		func(part contract.Part) bool { return w.Counter(part.Missed()) > 0 })
 }

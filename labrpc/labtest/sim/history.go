@@ -35,13 +35,13 @@ type History struct {
 
 	undecided bool // the check has run out of time
 
-	returns map[*linear.Operation]stalls.Mark // in a traced run
+	returns map[*linear.Operation]stalls.Mark // where each answer lies in a traced run's journal
 }
 
 // A moment is a point of the run.
 type moment = linear.Moment
 
-// moment returns the present one.
+// moment returns the present point of the run.
 func (w *World) moment() moment {
 	w.rec.mu.Lock()
 	defer w.rec.mu.Unlock()
@@ -90,10 +90,10 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 	h.w.noteWait(op)
 	return func(output any) {
 		h.w.noteWait(nil)
-		if h.w.rec.over() {
+		if h.w.rec.isClosed() {
 			runtime.Goexit()
 		}
-		if h.w.isStopped() { // the answer counts, but a client of the script ends here
+		if h.w.scriptIsStopped() { // the answer counts, but a client of the script ends here
 			defer h.w.ExitIfOver()
 		}
 		h.w.Record(Event{Kind: trace.KindReturn, Node: name, N: n, State: output})
@@ -108,7 +108,9 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 					"goroutine a client number of its own.", name, next-1, n, input)
 		}
 		if !op.Answered && !h.closed {
-			op.Answered, op.Output, op.Return = true, output, h.w.moment()
+			op.Answered = true
+			op.Output = output
+			op.Return = h.w.moment()
 			h.w.Count(CountOperations)
 			if h.w.Traced() {
 				h.returns[op] = h.w.mark()
@@ -121,7 +123,7 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 // the history ends with the run, as it always does if the load of [World.OnLoad] is to follow.
 func (h *History) Close() {
 	h.mu.Lock()
-	h.closed = h.w.added == nil || h.w.added.load == nil
+	h.closed = h.w.added == nil || h.w.added.startLoad == nil
 	h.mu.Unlock()
 }
 

@@ -12,12 +12,13 @@ import (
 // An inspector records the fields of servers: see [Config.Inspect]. World.mu guards it.
 type inspector struct {
 	on       bool
-	servers  []*inspected
-	read     int // bytes of JSON
-	recorded int // those of them that had changed
+	servers  []*inspectedServer
+	read     int // the bytes of JSON that have been read from the servers
+	recorded int // the bytes of JSON that have been recorded as changes
 }
 
-type inspected struct {
+// An inspectedServer is a process whose fields are recorded.
+type inspectedServer struct {
 	fields.Reader
 	process *Process
 	due     time.Duration // when to read it even without an event
@@ -41,10 +42,10 @@ func (p *Process) Inspect(server any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	in := &w.observers.inspector
-	i := slices.IndexFunc(in.servers, func(s *inspected) bool { return s.process == p })
+	i := slices.IndexFunc(in.servers, func(s *inspectedServer) bool { return s.process == p })
 	if i < 0 {
 		i = len(in.servers)
-		in.servers = append(in.servers, &inspected{process: p})
+		in.servers = append(in.servers, &inspectedServer{process: p})
 	}
 	in.servers[i].Add(server)
 	in.servers[i].due = 0
@@ -53,27 +54,28 @@ func (p *Process) Inspect(server any) {
 // inspect records the fields that have changed in a step. All other goroutines are at rest.
 func (w *World) inspect() {
 	in := &w.observers.inspector
-	if !in.on || w.rec.over() {
+	if !in.on || w.rec.isClosed() {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	in.servers = slices.DeleteFunc(in.servers,
-		func(s *inspected) bool { return !s.process.Alive() })
+		func(s *inspectedServer) bool { return !s.process.Alive() })
 	now := w.Now()
 	sparse := in.sparse()
 	for _, s := range in.servers {
 		name := s.process.Name()
-		if now < s.due && !w.ending.ended && (sparse || !w.rec.pendingAt(name)) {
+		isDue := now >= s.due || w.ending.ended
+		if !isDue && (sparse || !w.rec.pendingAt(name)) {
 			continue
 		}
 		s.due = now + idleInspection
 		if sparse {
-			s.due += now / 16
+			s.due += now / 16 // so the number of samples grows only with the logarithm of time
 		}
 		changes := s.Changes(w.start)
-		in.read = in.read + s.Size()
-		in.recorded = in.recorded + len(changes)
+		in.read += s.Size()
+		in.recorded += len(changes)
 		if changes != nil && !sparse {
 			s.due = now + 1 // another of its goroutines may follow up without an event
 		}
@@ -87,6 +89,7 @@ func (w *World) inspect() {
 	}
 }
 
+// sparse reports whether the run has used up its budget, so that servers are only sampled.
 func (in *inspector) sparse() bool { return in.read > maxRead || in.recorded > maxRecorded }
 
 // pendingAt reports whether an event of the present step happened at a machine.

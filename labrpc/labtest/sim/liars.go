@@ -10,12 +10,12 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// liars are what a world knows of its Byzantine machines. World.mu guards them.
+// liars keeps track of a world's Byzantine machines. World.mu guards it.
 type liars struct {
-	faults  fault.Schedule  // that make machines lie
-	known   map[string]bool // answers of Lies; nil after new faults
-	watched bool            // their messages pass a hook
-	forge   func(from, to string, message any)
+	faults  fault.Schedule                     // the injected faults of the kinds lie and twin
+	known   map[string]bool                    // caches the results of [World.Lies]
+	watched bool                               // [World.lie] is a hook of the network
+	forge   func(from, to string, message any) // see [World.OnLie]; may be nil
 }
 
 // Lies reports whether a machine, or the twin of one, is Byzantine: a fault that was injected into
@@ -36,13 +36,6 @@ func (w *World) Lies(name string) bool {
 	return lies
 }
 
-// Injected returns the faults that were injected so far, in absolute times.
-func (w *World) Injected() fault.Schedule {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return slices.Clone(w.script.injected)
-}
-
 // OnLie makes the world call forge with each message that a lie has changed, before it is sent.
 // Forge makes it look genuine as far as the liar can: with its own signature, say.
 func (w *World) OnLie(forge func(from, to string, message any)) {
@@ -51,15 +44,15 @@ func (w *World) OnLie(forge func(from, to string, message any)) {
 	w.faults.liars.forge = forge
 }
 
-// watchLiars prepares for faults that will come; w.mu is held. Liars' messages are watched from
-// now on, since lies may repeat them.
+// watchLiars registers the Byzantine faults of a schedule. The hook is installed at once, before
+// these faults begin, because a lie may replay an earlier message. w.mu is held.
 func (w *World) watchLiars(s fault.Schedule) {
 	for _, f := range s {
 		if f.Kind != fault.KindLie && f.Kind != fault.KindTwin {
 			continue
 		}
-		w.faults.liars.faults, w.faults.liars.known = append(w.faults.liars.faults, f),
-			map[string]bool{}
+		w.faults.liars.faults = append(w.faults.liars.faults, f)
+		w.faults.liars.known = map[string]bool{}
 		if f.Kind == fault.KindLie && !w.faults.liars.watched {
 			w.faults.liars.watched = true
 			w.net.Hook(w.lie)
@@ -67,7 +60,7 @@ func (w *World) watchLiars(s fault.Schedule) {
 	}
 }
 
-// lie lets a message pass, perhaps changed.
+// lie is the hook of the network that changes the messages of liars. It never drops or delays one.
 func (w *World) lie(m *labrpc.Message) (pass labrpc.Verdict) {
 	from, to := m.From, m.To
 	if m.Reply {
@@ -101,12 +94,13 @@ func (m *Machine) setTwin(up bool) {
 		w.mu.Unlock()
 		t := w.newMachine(fault.TwinOf(m.name), m.boot)
 		w.mu.Lock()
-		m.twin, w.cluster.machines[t.name] = t, t
+		m.twin = t
+		w.cluster.machines[t.name] = t
 	}
 	w.mu.Unlock()
 	if up {
-		w.act(theFaults, m.twin.start)
+		w.spawn(theFaults, m.twin.start)
 	} else {
-		w.act(theFaults, func() { m.twin.crash(disk.Keep) })
+		w.spawn(theFaults, func() { m.twin.crash(disk.Keep) })
 	}
 }

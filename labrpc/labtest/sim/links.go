@@ -12,20 +12,20 @@ type link struct{ from, to string }
 // whenever one begins or ends, a machine is paused or resumed, or a new link comes into use. So
 // faults may overlap and end in any order.
 type links struct {
-	known []link // in the order of first use
-	now   map[link]labrpc.Conditions
-	fold  func(from, to string) labrpc.Conditions // applies the active faults to a link
-	delay labrpc.Dist                             // see Config.Delay
+	known        []link // in the order of first use
+	current      map[link]labrpc.Conditions
+	conditionsOf func(from, to string) labrpc.Conditions // applies the active faults to a link
+	delay        labrpc.Dist                             // see Config.Delay
 }
 
-// knowLink applies the active faults to a link and its reverse, unless they are known already.
-func (w *World) knowLink(a, b string) {
+// registerLink applies the active faults to a link and its reverse, unless they are known already.
+func (w *World) registerLink(a, b string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, l := range []link{{a, b}, {b, a}} {
-		if _, ok := w.cluster.links.now[l]; !ok {
+		if _, ok := w.cluster.links.current[l]; !ok {
 			w.cluster.links.known = append(w.cluster.links.known, l)
-			w.cluster.links.now[l] = fault.Healthy
+			w.cluster.links.current[l] = fault.Healthy
 			w.setLink(l)
 		}
 	}
@@ -34,13 +34,13 @@ func (w *World) knowLink(a, b string) {
 // setConditions makes fold decide the conditions of all links from now on.
 func (w *World) setConditions(fold func(from, to string) labrpc.Conditions) {
 	w.mu.Lock()
-	w.cluster.links.fold = fold
+	w.cluster.links.conditionsOf = fold
 	w.mu.Unlock()
-	w.recompute()
+	w.updateLinks()
 }
 
-// recompute updates all links.
-func (w *World) recompute() {
+// updateLinks updates all links.
+func (w *World) updateLinks() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, l := range w.cluster.links.known {
@@ -51,8 +51,8 @@ func (w *World) recompute() {
 // setLink updates one link; w.mu is held.
 func (w *World) setLink(l link) {
 	c := fault.Healthy
-	if w.cluster.links.fold != nil {
-		c = w.cluster.links.fold(l.from, l.to)
+	if w.cluster.links.conditionsOf != nil {
+		c = w.cluster.links.conditionsOf(l.from, l.to)
 	}
 	if w.cluster.links.delay != (labrpc.Dist{}) && c.Delay == fault.Healthy.Delay {
 		c.Delay = w.cluster.links.delay
@@ -62,8 +62,8 @@ func (w *World) setLink(l link) {
 			c.Hold = true
 		}
 	}
-	if w.cluster.links.now[l] != c {
-		w.cluster.links.now[l] = c
+	if w.cluster.links.current[l] != c {
+		w.cluster.links.current[l] = c
 		w.net.SetLink(l.from, l.to, c)
 	}
 }
@@ -73,6 +73,6 @@ func (w *World) resetLinks() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, l := range w.cluster.links.known {
-		w.net.SetLink(l.from, l.to, w.cluster.links.now[l])
+		w.net.SetLink(l.from, l.to, w.cluster.links.current[l])
 	}
 }

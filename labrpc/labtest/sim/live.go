@@ -10,13 +10,14 @@ import (
 	"6.824/labrpc/loop"
 )
 
-// Live is the handle of somebody who steers a run while it goes on.
+// Live controls a run while it goes on, as the playground does: it can hold the run, look at it,
+// and inject faults.
 type Live struct{ w *World }
 
-// Steer returns that handle of a world. Call it before anything happens.
+// Steer returns the Live of a world. Call it before anything happens.
 //
-// Otherwise the events of messages that were just sent wait for the next step to be checked, and
-// so the time at which they fail a check would depend on the holds.
+// From then on, a message is checked in the instant in which it is sent. Otherwise it would be
+// checked in the next step, and the time of a failure would depend on the calls of [Live.Hold].
 func Steer(w *World) Live {
 	w.observers.steered = true
 	return Live{w}
@@ -27,7 +28,7 @@ func Steer(w *World) Live {
 // that was made outside of the bubble, but for nothing in it. A hold is no part of the history.
 func (l Live) Hold(at time.Duration, f func()) {
 	w := l.w
-	w.after(at, "", func() { w.bubble.Hold(f) })
+	w.scheduleAt(at, "", func() { w.bubble.Hold(f) })
 }
 
 // Stop ends the run in the middle of everything.
@@ -92,8 +93,8 @@ const Overlooked = "overlooked"
 func (l Live) Begin(f fault.Fault) (end func()) {
 	w := l.w
 	f.At = w.Now()
-	w.after(0, "fault begun", func() { w.faults.active.Begin(&f) })
-	return func() { w.after(0, "fault begun", func() { w.faults.active.End(&f) }) }
+	w.scheduleAt(0, "fault begun", func() { w.faults.active.Begin(&f) })
+	return func() { w.scheduleAt(0, "fault begun", func() { w.faults.active.End(&f) }) }
 }
 
 // Cut reports whether a fault cuts the link between two names, in this direction.
@@ -101,7 +102,7 @@ func (l Live) Cut(from, to string) bool {
 	w := l.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.cluster.links.fold != nil && w.cluster.links.fold(from, to).Cut
+	return w.cluster.links.conditionsOf != nil && w.cluster.links.conditionsOf(from, to).Cut
 }
 
 // Names returns the sorted names at the ends of all links that were dialled.

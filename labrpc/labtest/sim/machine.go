@@ -3,17 +3,13 @@ package sim
 import (
 	"fmt"
 	"math"
-	"runtime/debug"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"6.824/labrpc"
-	"6.824/labrpc/internal/testexit"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
-	"6.824/labrpc/labtest/trace"
 )
 
 // A cluster is the part of a [World] that holds the machines and the links between them.
@@ -31,7 +27,7 @@ type cluster struct {
 func newCluster(c *Config) cluster {
 	return cluster{
 		machines: map[string]*Machine{},
-		links:    links{now: map[link]labrpc.Conditions{}, delay: c.Delay},
+		links:    links{current: map[link]labrpc.Conditions{}, delay: c.Delay},
 		booting:  new(sync.Map),
 	}
 }
@@ -49,12 +45,13 @@ type Machine struct {
 
 	spared atomic.Bool // see Spare
 	// In a run with added faults, a machine runs only if both they and the scenario let it.
-	keptDown, keptPaused atomic.Bool // by the scenario
+	// These two say that the scenario has crashed or paused it.
+	keptDown, keptPaused atomic.Bool
 
 	mu      sync.Mutex // also guards its processes
-	process *Process   // the latest; a dead one before the first start
-	twin    *Machine   // nil if it has never had one
-	peers   []string   // a wrong list to start with; nil if there is none
+	process *Process   // the latest process; a dead one before the first start
+	twin    *Machine   // the copy that a fault of the kind twin runs, or nil
+	peers   []string   // the list from a fault of the kind wrongpeers, or nil
 	dying   func()     // stops a process that crashed during its own write; nil once called
 }
 
@@ -81,7 +78,7 @@ func (w *World) newMachine(name string, boot func(*Process) (stop func())) *Mach
 	m.process.dead.Store(true)
 	close(m.process.done)
 	m.disk = disk.New(w.Rand("disk of "+name),
-		disk.Events{Wrote: m.wrote, Crashed: m.crashInWrite})
+		disk.Events{Wrote: m.recordWrite, Crashed: m.crashInWrite})
 	return m
 }
 
@@ -132,7 +129,7 @@ func (m *Machine) Start() {
 		m.noteFault(false, fault.KindCrash, "")
 		m.noteFault(false, fault.KindCrashAtWrite, "") // in case that was the cause
 	}
-	m.w.do(m.name, func() {
+	m.w.spawnAndWait(m.name, func() {
 		m.keptDown.Store(false)
 		if m.w.added == nil || !m.w.faults.active.KeepsDown(m.name) {
 			m.startAsAllowed()
@@ -146,7 +143,7 @@ func (m *Machine) Crash(mode disk.CrashMode) {
 	if m.Up() || m.w.added != nil {
 		m.noteFault(true, fault.KindCrash, mode)
 	}
-	m.w.do(m.name, func() {
+	m.w.spawnAndWait(m.name, func() {
 		m.keptDown.Store(m.w.added != nil)
 		m.keptPaused.Store(false)
 		m.crash(mode)
@@ -159,7 +156,7 @@ func (m *Machine) Pause() {
 	if m.Up() {
 		m.noteFault(true, fault.KindPause, "")
 	}
-	m.w.do(m.name, func() {
+	m.w.spawnAndWait(m.name, func() {
 		m.keptPaused.Store(m.w.added != nil)
 		m.pause()
 	})
@@ -168,7 +165,7 @@ func (m *Machine) Pause() {
 // Resume ends a pause.
 func (m *Machine) Resume() {
 	m.noteFault(false, fault.KindPause, "")
-	m.w.do(m.name, func() {
+	m.w.spawnAndWait(m.name, func() {
 		m.keptPaused.Store(false)
 		if !m.w.faults.active.KeepsPaused(m.name) {
 			m.resume()
@@ -186,214 +183,8 @@ func (m *Machine) noteFault(on bool, kind string, mode disk.CrashMode) {
 
 func (m *Machine) setPace(pace float64) { m.pace.Store(math.Float64bits(pace)) }
 
-// startAsAllowed starts the machine unless the scenario keeps it down, and pauses it if the
-// scenario or an added fault says so.
-func (m *Machine) startAsAllowed() {
-	if m.keptDown.Load() {
-		return
-	}
-	m.start()
-	if m.keptPaused.Load() || (m.w.added != nil && m.w.faults.active.KeepsPaused(m.name)) {
-		m.pause()
-	}
-}
-
-func (m *Machine) start() {
-	m.mu.Lock()
-	if m.process.Alive() {
-		m.mu.Unlock()
-		return
-	}
-	if m.process.incarnation > 0 && m.w.Without(contract.Persistence) {
-		m.mu.Unlock()
-		m.w.cutShort()
-		return
-	}
-	p := newProcess(m, m.process.incarnation+1)
-	m.process = p
-	m.mu.Unlock()
-
-	kind := trace.KindStart
-	if p.incarnation > 1 {
-		kind = trace.KindRestart
-	}
-	m.note(kind, contract.Say("incarnation %d", p.incarnation))
-	p.owner.Store(m.w.own(m.name, p))
-	m.w.sched.servers.Store(m.name, p.owner.Load())
-	if m.w.config.Learners && !m.w.sched.free {
-		m.apart()
-	}
-	m.w.cluster.booting.Store(p, m.w.Now())
-	stop := p.boot()
-	m.w.cluster.booting.Delete(p)
-	p.owner.Load().Booted()
-	if stop == nil {
-		stop = func() {}
-	}
-
-	stop = m.w.thenStopGoroutines(p, stop)
-
-	m.mu.Lock()
-	alive := p.Alive()
-	if alive {
-		p.stop = stop
-		m.w.net.AddServer(m.name, p.server)
-	}
-	m.mu.Unlock()
-	if !alive { // it crashed while booting
-		m.end(stop)
-	}
-}
-
-// crash must be called on a goroutine that may block.
-func (m *Machine) crash(mode disk.CrashMode) {
-	p, stop := m.kill()
-	if stop == nil {
-		return
-	}
-	m.disk.Crash(mode)
-	m.note(trace.KindCrash, contract.Term(string(mode)))
-	close(p.done)
-	stopped := make(chan struct{})
-	go func() {
-		defer close(stopped)
-		m.end(stop)
-	}()
-	m.releaseDead(p)
-	<-stopped
-}
-
-// releaseDead lets the goroutines of a process that died while paused run to their end, which its
-// stop function may wait for. It does so once that function has come to rest: before, they would
-// handle events as if the process were alive.
-func (m *Machine) releaseDead(p *Process) {
-	if p.Paused() {
-		m.w.net.At(time.Now(), "release "+m.name, func() { m.release(p) })
-	}
-}
-
-// crashInWrite is crash called by a goroutine of the process, in the middle of a write.
-func (m *Machine) crashInWrite(mode disk.CrashMode) {
-	m.endFromWithin(mode,
-		contract.Say("%s, in the middle of a write", contract.Term(string(mode))))
-}
-
-// endFromWithin ends the process on one of its own goroutines. That goroutine, and those that it
-// wakes, run until they rest before the process is stopped. Otherwise the scheduler would decide
-// how far they get.
-func (m *Machine) endFromWithin(mode disk.CrashMode, text contract.Message) {
-	p, stop := m.kill()
-	if stop == nil {
-		return
-	}
-	m.disk.Crash(mode)
-	m.note(trace.KindCrash, text)
-	close(p.done)
-	m.mu.Lock()
-	m.dying = stop
-	m.mu.Unlock()
-	m.w.net.At(time.Now(), "stop "+m.name, func() {
-		go m.bury()
-		m.releaseDead(p)
-	})
-}
-
-// bury stops a process that crashed from within, unless that is done.
-func (m *Machine) bury() {
-	m.mu.Lock()
-	stop := m.dying
-	m.dying = nil
-	m.mu.Unlock()
-	if stop != nil {
-		m.end(stop)
-	}
-}
-
-// end calls a process's stop function. A panic in it is a violation, even after the run.
-func (m *Machine) end(stop func()) {
-	defer func() {
-		if v := testexit.Or(recover()); v != nil {
-			check, b := panicBreach(contract.Say("the stop of %s", m.name), v, debug.Stack())
-			m.w.fail(check, b)
-			m.w.addFinalCheck(func() *Violation {
-				late := m.w.newViolation(check, b.What)
-				late.Failure.Code = b.Quotes
-				return late
-			})
-		}
-	}()
-	stop()
-}
-
-// kill takes the process off the network and hangs up its calls. It returns the function that
-// stops its goroutines, nil if it was dead already. The caller closes done only after the disk is
-// fenced off, too: once it is closed, nothing that the process held must work.
-func (m *Machine) kill() (p *Process, stop func()) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	p = m.process
-	if !p.Alive() {
-		return p, nil
-	}
-	stop = p.stop
-	if stop == nil { // still booting: start will stop it
-		stop = func() {}
-	}
-	p.dead.Store(true)
-	m.w.net.DeleteServer(m.name)
-	for _, end := range p.ends {
-		m.w.net.Hangup(end)
-	}
-	p.ends = nil
-	return p, stop
-}
-
-// halt ends the machine with the world; nothing of that is recorded.
-func (m *Machine) halt() {
-	if m.twin != nil {
-		m.twin.halt()
-	}
-	m.disk.Hang(false) // or the process could not be stopped
-	m.bury()
-	if p, stop := m.kill(); stop != nil {
-		close(p.done)
-		m.release(p)
-		m.end(stop)
-	}
-}
-
-func (m *Machine) pause() {
-	m.mu.Lock()
-	p := m.process
-	if !p.Alive() || p.Paused() {
-		m.mu.Unlock()
-		return
-	}
-	gate := make(chan struct{})
-	p.gate.Store(&gate)
-	m.mu.Unlock()
-	m.note(trace.KindPause, contract.Message{})
-	m.w.recompute()
-}
-
-func (m *Machine) resume() {
-	if p := m.Process(); p.Paused() {
-		// before the gate opens, so that it precedes what the process does
-		m.note(trace.KindResume, contract.Message{})
-		m.release(p)
-	}
-}
-
-// release ends a process's pause, if there is one.
-func (m *Machine) release(p *Process) {
-	if gate := p.gate.Swap(nil); gate != nil {
-		close(*gate)
-		m.w.recompute()
-	}
-}
-
-// wrote records a write of the machine's disk.
-func (m *Machine) wrote(dw disk.Write) {
+// recordWrite records a write of the machine's disk.
+func (m *Machine) recordWrite(dw disk.Write) {
 	m.use(usesDisk)
 	if m.w.sched.free {
 		return
@@ -406,7 +197,8 @@ func (m *Machine) wrote(dw disk.Write) {
 	m.w.Record(Event{Kind: dw.Op, Node: m.name, Bytes: dw.Bytes, Sum: dw.Sum, Text: text})
 }
 
-func (m *Machine) note(kind string, text contract.Message) {
+// recordEvent counts and records a change in the machine's life cycle.
+func (m *Machine) recordEvent(kind string, text contract.Message) {
 	m.w.Count(kind)
 	m.w.Record(Event{Kind: kind, Node: m.name}.Described(text))
 }

@@ -27,11 +27,12 @@ func (w *World) OnMessage(see func(*labrpc.Event)) {
 // without a lock: see [Config.Inspect].
 func (w *World) Inspectable() bool { return w.config.Inspect }
 
-// Traced reports whether somebody will look at the run: what only they need is recorded, too.
+// Traced reports whether the run is recorded for display. Events that only a reader needs are
+// recorded only then.
 func (w *World) Traced() bool { return w.rec.recording != nil || w.rec.shown != nil }
 
 // settle waits until the last event has had all its consequences, and publishes them. Only the
-// engine calls it, which is what makes the order one.
+// engine calls it, so all events get into a single order.
 func (w *World) settle() {
 	synctest.Wait()
 	w.bubble.Step()
@@ -42,9 +43,9 @@ func (w *World) settle() {
 	}
 }
 
-// idling is called before the engine lets time pass. It has the messages that were just sent
-// checked now, as a hook does, so that course code fails in the instant in which it sends.
-func (w *World) idling() {
+// beforeIdle is called before the engine lets time pass. It publishes the messages that were just
+// sent, so that a check on them fails in the instant of the send, and not at the next event.
+func (w *World) beforeIdle() {
 	if (w.observers.steered || w.config.Learners) && w.rec.hasPending() {
 		w.publish()
 	}

@@ -3,15 +3,17 @@ package sim
 import (
 	"slices"
 
-	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/trace"
 )
 
-// Permit makes the world ask may before a fault gives a machine a wrong disk or wrong peers: wipe,
-// olddisk, rot, wrongdisk and wrongpeers. If one such function returns false, the machine is
+// This file has the faults that stand for an operator's mistakes, such as starting a machine with
+// the wrong disk or the wrong list of peers.
+
+// Permit registers a function that can veto faults which give a machine a wrong disk or wrong
+// peers: wipe, olddisk, rot, wrongdisk and wrongpeers. If may returns false, the machine is
 // spared. So a suite stays within what its protocol can survive, in shrunk and edited cases too.
 // may is called between two events and must not block.
 func (w *World) Permit(may func(f fault.Fault, node string) bool) {
@@ -27,8 +29,8 @@ func (w *World) Quorum() []string {
 		func(node string) bool { return !fault.Among(names, node) })
 }
 
-// Peers returns the list of peers that the process is started with. That is right, unless a fault
-// of the kind "wrongpeers" says otherwise. Call it in the boot function.
+// Peers returns the list of peers that the process is started with: the given list, or a wrong one
+// during a fault of the kind wrongpeers. Call it in the boot function.
 func (p *Process) Peers(right []string) []string {
 	m := p.machine
 	m.use(usesPeers)
@@ -44,8 +46,9 @@ func (p *Process) Peers(right []string) []string {
 // peers, "" if there is none.
 func (m *Machine) Mistake() string { return m.w.faults.active.Mistake(m.name) }
 
-// Repair restarts the machine, with own on its disk unless that is nil. It does not wait. It is no
-// fault, so a case does not record it: a [Player] has to repair, too.
+// Repair restarts the machine, and first restores its disk from the image own, unless that is nil.
+// It does not wait. A repair is no fault, so a case does not record it: a [Player] has to repair,
+// too.
 func (m *Machine) Repair(own disk.Image) {
 	stage{m.w}.Reboot(m.name, func() string {
 		if own == nil {
@@ -56,6 +59,7 @@ func (m *Machine) Repair(own disk.Image) {
 	})
 }
 
+// Permits reports whether all functions of [World.Permit] allow a fault on a machine.
 func (s stage) Permits(f fault.Fault, node string) bool {
 	s.w.mu.Lock()
 	permits := s.w.faults.permits
@@ -70,26 +74,28 @@ func (s stage) Permits(f fault.Fault, node string) bool {
 	return true
 }
 
+// Reboot crashes a machine, calls change, and returns the machine to its former state: down,
+// running or paused. change returns a description of what it did to the disk, or "".
 func (s stage) Reboot(node string, change func() string) {
 	m := s.w.Machine(node)
 	var up, paused bool
-	s.w.act(theFaults, func() {
+	s.w.spawn(theFaults, func() {
 		up, paused = m.Up(), m.Paused()
 		m.crash(disk.Lose)
 	})
-	s.w.act(theFaults, func() {
+	s.w.spawn(theFaults, func() {
 		if m.Up() { // the scenario has started it at this instant
 			s.Reboot(node, change)
 			return
 		}
 		if text := change(); text != "" {
-			m.note(trace.KindDisk, contract.Term(text))
+			m.recordEvent(trace.KindDisk, contract.Term(text))
 		}
 		if up {
 			m.start()
 		}
 	})
-	s.w.act(theFaults, func() {
+	s.w.spawn(theFaults, func() {
 		if paused {
 			m.pause()
 		}
@@ -101,44 +107,4 @@ func (s stage) SetPeers(node string, peers []string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.peers = peers
-}
-
-// routes say who is reached at which address. World.mu guards them.
-type routes struct {
-	reach func(from, address string) string // nil until a fault has changed a route
-	ends  []dialled
-}
-
-// dialled is an end with the address that it was made for.
-type dialled struct {
-	link
-	end *labrpc.ClientEnd
-}
-
-func (s stage) SetRoutes(reach func(from, address string) string) {
-	w := s.w
-	w.mu.Lock()
-	w.cluster.routes.reach = reach
-	ends := w.cluster.routes.ends
-	w.mu.Unlock()
-	for _, d := range ends {
-		w.route(d, reach)
-	}
-}
-
-// addEnd makes a new end follow the routes.
-func (w *World) addEnd(d dialled) {
-	w.mu.Lock()
-	w.cluster.routes.ends = append(w.cluster.routes.ends, d)
-	reach := w.cluster.routes.reach
-	w.mu.Unlock()
-	if reach != nil {
-		w.route(d, reach)
-	}
-}
-
-func (w *World) route(d dialled, reach func(from, address string) string) {
-	to := reach(d.from, d.to)
-	w.knowLink(d.from, to)
-	w.net.Redirect(d.end, to)
 }

@@ -1,20 +1,16 @@
 package sim
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/json"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
 	"6.824/labrpc/labtest/fault"
-	"6.824/labrpc/labtest/internal/jsonl"
 	"6.824/labrpc/labtest/trace"
 )
 
-// Plan is a run as data, to be run again instead of the scenario as it is.
+// A Plan describes a run as data. Shrinking edits plans, and case files store them. With
+// [Config.Plan], it overrides the choices that the scenario would make.
 type Plan struct {
 	Nodes  int            // how many machines there are; 0 means as many as the scenario has
 	Sizes  map[string]int // replace those of the scenario: see World.Size
@@ -26,68 +22,6 @@ type Plan struct {
 	// drives its clients and causes its own faults, and there are no Ops.
 	Played bool
 	Ops    []Operation
-}
-
-// Operation is one thing that a client asked of a machine. The suite defines what Op and Arg mean.
-type Operation struct {
-	At   time.Duration   // since the world began
-	Op   string          // the request
-	Node string          // the machine or the client, "" if it does not matter
-	Arg  json.RawMessage // the argument, nil if there is none
-}
-
-// operationJSON is an Operation as written.
-type operationJSON struct {
-	At   string          `json:"at"`
-	Op   string          `json:"op"`
-	Node string          `json:"node,omitempty"`
-	Arg  json.RawMessage `json:"arg,omitempty"`
-}
-
-// MarshalJSON writes o as one object, its time as Go formats durations.
-func (o Operation) MarshalJSON() ([]byte, error) {
-	return jsonl.Marshal(operationJSON{o.At.String(), o.Op, o.Node, o.Arg})
-}
-
-// UnmarshalJSON reads what MarshalJSON writes. Unknown and missing fields are errors.
-func (o *Operation) UnmarshalJSON(b []byte) error {
-	var j operationJSON
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&j); err != nil {
-		return err
-	}
-	at, err := time.ParseDuration(j.At)
-	if err != nil || at < 0 {
-		return fmt.Errorf(`"at" must be a time such as "1.5s", not %q`, j.At)
-	}
-	if j.Op == "" {
-		return fmt.Errorf(`an operation needs "op"`)
-	}
-	*o = Operation{at, j.Op, j.Node, j.Arg}
-	return nil
-}
-
-// String returns o as one readable line, without its time.
-func (o Operation) String() string {
-	text := o.Op
-	if len(o.Arg) > 0 {
-		arg := string(o.Arg)
-		if len(arg) > 60 {
-			arg = fmt.Sprintf("%.57s… (%d bytes)", arg, len(o.Arg))
-		}
-		text += " " + arg
-	}
-	return text
-}
-
-// InOrder sorts operations by time, and those of one instant by content: the scheduler decides
-// which of them was noted first.
-func InOrder(ops []Operation) []Operation {
-	return slices.SortedStableFunc(slices.Values(ops), func(a, b Operation) int {
-		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Node, b.Node),
-			cmp.Compare(a.Op, b.Op), bytes.Compare(a.Arg, b.Arg))
-	})
 }
 
 // Player sets up a scenario's world with the given number of machines, or as many as the scenario
@@ -112,7 +46,7 @@ func InTurn[C any](client func(name string) C,
 	turns := map[string]*turn{}
 	return func(a *Actor, op Operation) {
 		if a != nil {
-			a.own(op.Node, nil) // stalls name the client
+			a.newOwner(op.Node, nil) // stalls name the client
 		}
 		mu.Lock()
 		t := turns[op.Node]
@@ -121,11 +55,16 @@ func InTurn[C any](client func(name string) C,
 			turns[op.Node] = t
 		}
 		t.waiting = append(t.waiting, op)
-		for first := len(t.waiting) == 1; first && len(t.waiting) > 0; t.waiting = t.waiting[1:] {
+		if len(t.waiting) > 1 { // the actor of the first waiting operation will do this one, too
+			mu.Unlock()
+			return
+		}
+		for len(t.waiting) > 0 {
 			next := t.waiting[0]
 			mu.Unlock()
 			do(a, t.client, next)
 			mu.Lock()
+			t.waiting = t.waiting[1:]
 		}
 		mu.Unlock()
 	}
@@ -153,7 +92,7 @@ func (w *World) Size(name string, n int) int {
 	if w.config.Plan != nil && w.config.Plan.Sizes[name] > 0 {
 		n = w.config.Plan.Sizes[name]
 	}
-	w.script.sizes[name] = n
+	w.replay.sizes[name] = n
 	return n
 }
 
@@ -163,6 +102,6 @@ func (w *World) Size(name string, n int) int {
 func (w *World) Varies() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.script.varied = w.config.Plan == nil || w.config.Plan.Varied
-	return w.script.varied
+	w.replay.varied = w.config.Plan == nil || w.config.Plan.Varied
+	return w.replay.varied
 }

@@ -26,17 +26,17 @@ type Process struct {
 	server      *labrpc.Server
 	done        chan struct{} // closed when it has died
 
-	owner atomic.Pointer[stalls.Owner] // of its goroutines; nil until it boots
+	owner atomic.Pointer[stalls.Owner] // labels the process's goroutines; nil until it boots
 
 	dead atomic.Bool // set with machine.mu held
-	// closed when the pause ends; nil when not paused
+	// gate is closed when the pause ends. It is nil while the process is not paused.
 	gate     atomic.Pointer[chan struct{}]
-	gateName string // begins the names of its gates
+	gateName string // the prefix of the keys under which GateOf queues events
 
 	// Guarded by machine.mu.
 	ends   []*labrpc.ClientEnd
 	stop   func() // ends its goroutines; nil until it has booted
-	timers int    // how many were set
+	timers int    // the number of calls of AfterFunc
 	alarms []loop.Alarm
 }
 

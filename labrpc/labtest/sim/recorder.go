@@ -10,14 +10,13 @@ import (
 	"sync"
 
 	"6.824/labrpc"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
 
 // recentEvents is how many of the last events a violation shows.
 const recentEvents = 25
 
-// A Recording keeps a run for those who look at it.
+// A Recording stores the events of a run, as a trace file does.
 type Recording interface {
 	// Event takes an event and the message that it is about, or nil.
 	Event(e *Event, message *labrpc.Event)
@@ -25,8 +24,8 @@ type Recording interface {
 	Step()
 }
 
-// A recorder collects the events of a run, puts them into the one order, and hands each to the
-// digest, the recording and the checks.
+// A recorder collects the events of a run, puts them into the run's total order, and hands each to
+// the digest, the recording and the checks.
 //
 // Events come from any goroutine. They wait until the engine calls flush at the end of the step,
 // because only then are all events of that step known. Events of one step are sorted by (time,
@@ -42,16 +41,17 @@ type recorder struct {
 
 	// The rest belongs to the goroutine that flushes, of which there is one at a time.
 	hash      hash.Hash
-	unhashed  []byte         // the digests of the latest events
-	flushed   []pendingEvent // memory for pending
+	unhashed  []byte         // encoded events that have not been written to hash yet
+	flushed   []pendingEvent // an empty slice that pending reuses
 	recording Recording      // nil if there is none
 	shown     func(Event)    // gets events outside of the history; may be nil
 }
 
+// A pendingEvent waits for the end of its step.
 type pendingEvent struct {
 	Event
 	lane string
-	// for the recording: the message, if the event is that it was sent
+	// message is the message that the event has sent, for the recording. It may be nil.
 	message *labrpc.Event
 }
 
@@ -84,8 +84,8 @@ func (r *recorder) close() {
 	r.mu.Unlock()
 }
 
-// over reports whether the record is closed.
-func (r *recorder) over() bool {
+// isClosed reports whether the record is closed.
+func (r *recorder) isClosed() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.closed
@@ -106,31 +106,9 @@ func (r *recorder) flush() {
 		events := r.pending
 		r.pending, r.flushed = r.flushed, nil
 		r.mu.Unlock()
-		inOneOrder(events)
+		sortEvents(events)
 		for i := range events {
-			e := &events[i].Event
-			if e.Kind == trace.Shown {
-				e.Seq = max(0, r.seq-1)
-				if r.recording != nil {
-					r.recording.Event(e, nil)
-				}
-				if r.shown != nil {
-					r.shown(*e)
-				}
-				continue
-			}
-			sinks := r.number(e)
-			if r.recording != nil {
-				r.recording.Event(e, events[i].message)
-			}
-			r.unhashed = e.AppendDigest(r.unhashed)
-			if len(r.unhashed) >= hashAtOnce {
-				r.hash.Write(r.unhashed)
-				r.unhashed = r.unhashed[:0]
-			}
-			for _, sink := range sinks {
-				sink(*e)
-			}
+			r.publish(&events[i].Event, events[i].message)
 		}
 		clear(events)
 		r.flushed = events[:0]
@@ -140,13 +118,41 @@ func (r *recorder) flush() {
 	}
 }
 
+// publish hands an event to its consumers. An event of the kind [trace.Shown] is only for display:
+// it gets no number of its own, and reaches neither the digest nor the checks.
+func (r *recorder) publish(e *Event, message *labrpc.Event) {
+	if e.Kind == trace.Shown {
+		e.Seq = max(0, r.seq-1)
+		if r.recording != nil {
+			r.recording.Event(e, nil)
+		}
+		if r.shown != nil {
+			r.shown(*e)
+		}
+		return
+	}
+	sinks := r.number(e)
+	if r.recording != nil {
+		r.recording.Event(e, message)
+	}
+	r.unhashed = e.AppendDigest(r.unhashed)
+	if len(r.unhashed) >= hashAtOnce {
+		r.hash.Write(r.unhashed)
+		r.unhashed = r.unhashed[:0]
+	}
+	for _, sink := range sinks {
+		sink(*e)
+	}
+}
+
 // hashAtOnce is how many bytes are worth a call to the hash.
 const hashAtOnce = 4096
 
-// inOneOrder sorts the events of a step, stably. Usually they are few, large and in order, so it
+// sortEvents sorts the events of a step, stably. Usually they are few, large and in order, so it
 // copies as little as possible.
-func inOneOrder(events []pendingEvent) {
-	if len(events) > 64 { // in a world with many machines
+func sortEvents(events []pendingEvent) {
+	const maxForInsertionSort = 64
+	if len(events) > maxForInsertionSort { // in a world with many machines
 		slices.SortStableFunc(events, func(a, b pendingEvent) int {
 			return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.lane, b.lane))
 		})
@@ -167,7 +173,7 @@ func (a *pendingEvent) before(b *pendingEvent) bool {
 	return a.At < b.At || (a.At == b.At && a.lane < b.lane)
 }
 
-// number gives e its position in the one order, and returns the sinks that are to get it.
+// number gives e its position in the run's total order, and returns the sinks that are to get it.
 func (r *recorder) number(e *Event) []func(Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -194,69 +200,4 @@ func (r *recorder) last() []Event {
 		events = append(events, r.recent[i%recentEvents])
 	}
 	return events
-}
-
-// Record adds an event to the record. At defaults to now; Seq is set at the end of the step.
-func (w *World) Record(e Event) {
-	if w.sched.free {
-		return
-	}
-	if e.At == 0 {
-		e.At = w.Now()
-	}
-	w.rec.add(&e)
-}
-
-// cause records an event of the engine.
-func (w *World) cause(kind string, words contract.Message) {
-	e := Event{At: w.Now(), Kind: kind}.Described(words)
-	w.rec.addCause(&e, nil)
-}
-
-// Logf records a note, which shows in the trace and in failure reports.
-func (w *World) Logf(format string, args ...any) {
-	w.Record(Event{Kind: trace.KindNote}.Described(contract.Say(format, args...)))
-}
-
-// Steer says in the run's story what the scenario does with messages to or from a machine or
-// client. It is no part of the history.
-func (w *World) Steer(who, format string, args ...any) {
-	words := contract.Say(format, args...)
-	w.Record(Event{Kind: trace.Shown, Node: who, Text: trace.Steered, State: words.String(),
-		Words: &words})
-}
-
-// OnEvent calls check with every event from now on, in the one order, at the end of the event's
-// step. Checks run one at a time and must not block.
-func (w *World) OnEvent(check func(Event)) {
-	check = scriptedHook(w, check)
-	w.rec.mu.Lock()
-	defer w.rec.mu.Unlock()
-	w.rec.sinks = append(w.rec.sinks, check)
-}
-
-// observe records a network event.
-func (w *World) observe(e labrpc.Event) {
-	w.faults.active.Observe(&e)
-	if w.sched.stalling {
-		w.sched.director.Observe(&e)
-	}
-	if w.sched.director != nil && w.Traced() {
-		w.sched.director.Carry(&e)
-	}
-	for _, see := range w.observers.onMessage {
-		w.observers.message = e // or e would have to be on the heap, also in runs without a watcher
-		see(&w.observers.message)
-	}
-	w.counters.network[e.Kind]++
-	var message *labrpc.Event
-	if w.Traced() && (e.Kind == labrpc.Sent || e.Kind == labrpc.Replied ||
-		e.Kind == labrpc.Tampered) {
-		message = new(labrpc.Event)
-		*message = e
-	}
-	w.rec.addCause(&Event{
-		At: w.Now(), Kind: e.Kind.String(), Node: e.From, To: e.To, Method: e.Method,
-		N: e.N, Copy: e.Copy, Bytes: e.Bytes, Sum: e.Sum, Text: e.Why, Lost: e.Lost,
-	}, message)
 }

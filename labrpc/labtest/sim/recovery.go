@@ -1,26 +1,22 @@
 package sim
 
 import (
-	"regexp"
-	"runtime/debug"
-	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/internal/stalls"
-	"6.824/labrpc/labtest/linear"
-	"6.824/labrpc/labtest/traceback"
 )
 
 // A run with the faults of [Config.Added] has two phases, as in the simulators of FoundationDB and
 // TigerBeetle.
 //
-// In the first, only safety is judged. The scenario's script does not expect these faults, so a
+// The script is the scenario's function, with the actors and hooks that it starts after its setup.
+//
+// In the first phase, only safety is judged. The script does not expect these faults, so a
 // bound on time or cost may fail with correct code, and so may a check that relies on the script's
-// steps. Such a failure is set aside, and stops the script. After the script, the suite's load
+// steps. Such a failure is excused, and stops the script. After the script, the suite's load
 // runs under the added faults for [Config.Span].
 //
 // In the second phase, all faults have ended. The system must make progress, and have all data
@@ -42,11 +38,13 @@ func (w *World) OnRecovery(check func()) {
 		targets := w.Machines()
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if a.before == nil && a.progress == nil {
+		if a.countersAtStart == nil && a.checkProgress == nil {
 			a.held.Store(true)
-			w.after(w.Now()+time.Microsecond, "added faults", w.letLoose)
+			w.scheduleAt(w.Now()+time.Microsecond, "added faults", w.startAddedFaults)
 		}
-		a.progress, a.targets, a.restore = check, targets, w.net.Checkpoint()
+		a.checkProgress = check
+		a.targets = targets
+		a.restoreNetwork = w.net.Checkpoint()
 	}
 }
 
@@ -56,122 +54,62 @@ func (w *World) OnRecovery(check func()) {
 // check of [World.OnRecovery] follows, and is required.
 func (w *World) OnLoad(start func() (finish func())) {
 	if w.added != nil {
-		w.added.load = start
+		w.added.startLoad = start
 	}
 }
 
-// isDisturbed reports whether an added fault has begun.
-func (w *World) isDisturbed() bool { return w.added != nil && w.added.begun.Load() }
+// addedFaultsBegun reports whether an added fault has begun.
+func (w *World) addedFaultsBegun() bool { return w.added != nil && w.added.begun.Load() }
 
-// isStopped reports whether added faults have stopped the scenario.
-func (w *World) isStopped() bool { return w.added != nil && w.added.stopped.Load() }
+// scriptIsStopped reports whether added faults have stopped the scenario.
+func (w *World) scriptIsStopped() bool { return w.added != nil && w.added.stopped.Load() }
 
-// inScript reports whether the calling goroutine stops with the scenario.
+// inScript reports whether the calling goroutine belongs to the script, and so stops with it.
 func (w *World) inScript() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	early, isActor := w.added.actors[stalls.Current()]
-	return (isActor && (!early || w.added.progress == nil)) || w.added.inHook.Load()
+	isSystem, isActor := w.added.actors[stalls.Current()]
+	return (isActor && (!isSystem || w.added.checkProgress == nil)) || w.added.inHook.Load()
 }
 
-// enterScript notes the calling goroutine for [World.inScript].
-func (w *World) enterScript(early bool) {
+// enterScript registers the calling actor for [World.inScript]. isSystem says that it was started
+// during the setup, before [World.OnRecovery].
+func (w *World) enterScript(isSystem bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.added.actors[stalls.Current()] = early
+	w.added.actors[stalls.Current()] = isSystem
 }
 
-// scripted returns the function of a new actor, which stops with the scenario if it should.
+// scripted wraps the function of a new actor, so that the actor stops with the script if it
+// belongs to the script.
 func (w *World) scripted(f func(*Actor)) func(*Actor) {
-	if w.added == nil || (w.isStopped() && !w.inScript()) {
+	if w.added == nil || (w.scriptIsStopped() && !w.inScript()) {
 		return f
 	}
-	early := w.added.progress == nil
+	isSystem := w.added.checkProgress == nil
 	return func(a *Actor) {
-		w.enterScript(early)
+		w.enterScript(isSystem)
 		defer w.noteWait(nil)
 		w.exitIfEnded()
 		f(a)
 	}
 }
 
-// scriptedHook returns a new hook. If it is the script's, then once that has stopped, its breaches
-// are set aside and its actors don't start.
+// scriptedHook wraps a hook that the script installs. Once the script has stopped, the failures
+// that the hook reports are excused, and the actors that it starts do not run.
 func scriptedHook[E any](w *World, hook func(E)) func(E) {
-	if w.added == nil || w.added.progress == nil || !w.inScript() {
+	if w.added == nil || w.added.checkProgress == nil || !w.inScript() {
 		return hook
 	}
 	return func(e E) {
-		w.added.inHook.Store(w.isStopped())
+		w.added.inHook.Store(w.scriptIsStopped())
 		defer w.added.inHook.Store(false)
 		hook(e)
 	}
 }
 
-// isVoid reports whether added faults may make correct code fail a check in the way that b says.
-func (w *World) isVoid(check Check, b Breach) bool {
-	switch check.Name {
-	case NoDeadlock, NoPossibleDeadlock, TimeGoesOn:
-		return false
-	case NoPanic:
-		return w.inScript() && isPanicOfSuite()
-	}
-	switch {
-	case w.isStopped() && w.inScript(): // Fail has returned to a scenario that can't go on
-		return true
-	case check.UnderAnyFaults:
-		return false
-	case check.Kind == contract.Liveness:
-		return !w.added.healthy.Load()
-	case check.Kind == contract.Setup:
-		return check.Name == NotVacuous
-	case check.Kind != contract.Safety:
-		return true
-	case b.Server != "":
-		return false
-	case check.Scripted:
-		return true
-	}
-	// The empty name stands for all checks that the script makes: see [contract.Scripted].
-	allAreScripted := w.classify(Check{Name: ""}).Scripted
-	return w.inScript() && (allAreScripted || check.Name == CheckAssertion.Name)
-}
-
-// suiteCode matches the functions of the kit and of a package such as rafttest or raft_test.
-var suiteCode = regexp.MustCompile(`^6\.824/labrpc/labtest/sim\.|test\.[^/]*$`)
-
-// isPanicOfSuite reports whether the calling goroutine panics outside of the code under test, as a
-// scenario may when it turns to a server that has crashed.
-func isPanicOfSuite() bool {
-	lines := strings.Split(string(debug.Stack()), "\n")
-	for i := range len(lines) - 1 {
-		if f, ok := traceback.Parse(lines[i], lines[i+1]); ok && !f.InDependency() &&
-			!suiteCode.MatchString(f.Function) {
-			return false
-		}
-	}
-	return true
-}
-
-// setsAside reports whether a breach says nothing about the code. The first such breach stops the
-// scenario.
-func (w *World) setsAside(check Check, b Breach) bool {
-	if !w.isDisturbed() || w.Failed() || w.rec.over() || !w.isVoid(check, b) {
-		return false
-	}
-	a := w.added
-	if check.Name == NoPanic {
-		check = CheckAssertion
-	}
-	if o := stalls.Current(); (o != nil && o == a.checker.Load()) ||
-		(a.healthy.Load() && !w.inScript()) {
-		a.unproven.Store(true)
-	}
-	w.stopScript(check.Name)
-	return true
-}
-
-// stopScript stops the scenario and its actors at a check, or with "" at the scenario's end.
+// stopScript stops the script and begins the recovery. check names the excused failure that is the
+// reason. It is empty if the script has reached its end.
 func (w *World) stopScript(check string) {
 	if w.added.stopped.Swap(true) {
 		return
@@ -182,25 +120,27 @@ func (w *World) stopScript(check string) {
 			contract.Term(check))
 	}
 	// An instant of its own, so that the load never wakes with the scenario.
-	w.after(w.Now()+1, "recovery", func() {
-		w.act(theScenario, func() { w.recovery(check == "") })
+	w.scheduleAt(w.Now()+1, "recovery", func() {
+		w.spawn(theScenario, func() { w.recovery(check == "") })
 	})
 }
 
-// endScript follows the scenario's last step.
+// endScript is called when the scenario has returned. It ends the run, unless a load is to follow.
 func (w *World) endScript() {
-	switch a := w.added; {
-	case w.isStopped():
-	case a != nil && a.load != nil:
-		w.stopScript("")
-	default:
-		w.afterThisStep(w.end)
+	if w.scriptIsStopped() {
+		return
 	}
+	if w.added != nil && w.added.startLoad != nil {
+		w.stopScript("")
+		return
+	}
+	w.afterThisStep(w.end)
 }
 
 // afterThisStep calls end once the checks, and a goroutine that is panicking, have had their turn.
 func (w *World) afterThisStep(end func()) {
-	if w.sched.free { // which has no steps, but time passes only when all goroutines are at rest
+	if w.sched.free {
+		// A free run has no steps, but time passes only when all goroutines are at rest.
 		time.Sleep(time.Nanosecond)
 		end()
 		return
@@ -212,26 +152,27 @@ func (w *World) afterThisStep(end func()) {
 func (w *World) recovery(scriptIsComplete bool) {
 	endRun := w.cutShort
 	defer func() { w.afterThisStep(endRun) }()
-	defer w.catch(inWords(theScenario)) // before the run ends
+	defer w.catch(actorName(theScenario)) // before the run ends
 	a := w.added
-	if a.progress == nil {
+	if a.checkProgress == nil {
 		return
 	}
-	a.checker.Store(stalls.Current())
-	w.after(w.Now()+a.span+a.limit, "limit", func() {
+	a.recoveryActor.Store(stalls.Current())
+	w.scheduleAt(w.Now()+a.span+a.limit, "limit", func() {
 		a.healthy.Store(true)
-		w.overrun(a.limit)
+		w.failTimeLimit(a.limit)
 	})
 	w.undoScript()
-	finish, end := func() {}, w.Now()+a.span
-	if a.load != nil {
-		finish = a.load()
+	finish := func() {}
+	end := w.Now() + a.span
+	if a.startLoad != nil {
+		finish = a.startLoad()
 	}
 	for w.Now() < end && !a.ended.Load() {
 		w.Sleep(a.span / 10)
 	}
 
-	w.do(theScenario, w.endAdded)
+	w.spawnAndWait(theScenario, w.endAdded)
 	for _, m := range w.Machines() {
 		m.disk.CrashAtWrite(0, disk.Keep)
 		m.disk.FailWrites(0)
@@ -243,7 +184,7 @@ func (w *World) recovery(scriptIsComplete bool) {
 	w.Steer("", "all faults have ended")
 	a.healthy.Store(true)
 	finish()
-	a.progress()
+	a.checkProgress()
 	w.awaitClients()
 	if !a.unproven.Load() {
 		w.Count(contract.Recovered)
@@ -255,7 +196,7 @@ func (w *World) recovery(scriptIsComplete bool) {
 
 // undoScript ends the scenario's own faults and hooks.
 func (w *World) undoScript() {
-	w.added.restore()
+	w.added.restoreNetwork()
 	w.resetLinks()
 	w.Unreliable(false)
 	w.net.LongReordering(false)
@@ -272,58 +213,8 @@ func (w *World) countAdded(v *Violation) {
 		w.Count(contract.Idle)
 	}
 	if v != nil {
-		delete(w.counters.n, contract.Recovered)
-	} else if !w.isStopped() && !w.ending.cutShort { // the scenario has made all its checks
+		delete(w.counters.values, contract.Recovered)
+	} else if !w.scriptIsStopped() && !w.ending.cutShort { // the scenario has made all its checks
 		w.Count(contract.Recovered)
-	}
-}
-
-// noteWait notes the operation for whose answer the calling actor waits, nil for none.
-func (w *World) noteWait(op *linear.Operation) {
-	if w.added == nil || !w.inScript() {
-		return
-	}
-	w.mu.Lock()
-	w.added.waiting[stalls.Current()] = op
-	if op == nil {
-		delete(w.added.waiting, stalls.Current())
-	} else {
-		w.added.open = append(w.added.open, op)
-	}
-	w.mu.Unlock()
-	if op != nil && w.added.progress != nil {
-		w.after(w.Now()+time.Second, "waiting clients", w.checkWaiting)
-	}
-}
-
-// checkWaiting stops a script that would pile up operations without an answer. The check of a
-// history takes time exponential in their number.
-func (w *World) checkWaiting() {
-	const most = 12
-	w.mu.Lock()
-	a := w.added
-	a.open = slices.DeleteFunc(a.open, func(op *linear.Operation) bool { return op.Answered })
-	piledUp := len(a.open) > most && w.Now()-a.open[most].Call.At >= time.Second
-	w.mu.Unlock()
-	if piledUp && !a.ended.Load() {
-		w.stopScript(CheckNoRequestWaits.Name)
-	}
-}
-
-// awaitClients checks that the calls return which were in progress when the scenario stopped.
-func (w *World) awaitClients() {
-	const patience = time.Minute
-	var clients []int
-	if !w.Eventually(patience, func() bool {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		clients = nil
-		for _, op := range w.added.waiting {
-			clients = append(clients, op.Client)
-		}
-		return clients == nil
-	}) {
-		w.Fail(CheckNoRequestWaits, "%v after all faults have ended, %s still "+
-			"waits for an answer.", patience, linear.ClientName(slices.Min(clients)))
 	}
 }

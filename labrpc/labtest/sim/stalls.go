@@ -112,9 +112,9 @@ func (w *World) Stalled() bool {
 	return some
 }
 
-// direct prepares a new world for stalls. A traced run follows the locks in any case, and
+// setUpDirector prepares a new world for stalls. A traced run follows the locks in any case, and
 // keeps a journal of the lines that it passes.
-func (w *World) direct(mode Stalls) {
+func (w *World) setUpDirector(mode Stalls) {
 	if !stalls.Instrumented.Load() || w.sched.free {
 		return
 	}
@@ -148,8 +148,8 @@ func (w *World) addStall(f fault.Fault) {
 	}
 }
 
-// outwait sleeps until done reports true, as long as brief stalls may be why it does not.
-func (a *Actor) outwait(done func() bool) {
+// waitOutStalls sleeps until done reports true, as long as brief stalls may be why it does not.
+func (a *Actor) waitOutStalls(done func() bool) {
 	for limit := a.Now() + time.Second; a.sched.free && !done() && a.Now() < limit; {
 		a.Sleep(2 * briefStall)
 	}
@@ -165,7 +165,7 @@ func (a *Actor) outwait(done func() bool) {
 // directed is the World as its director sees it.
 type directed struct{ *World }
 
-func (w directed) At(at time.Duration, key string, f func()) { w.after(at, key, f) }
+func (w directed) At(at time.Duration, key string, f func()) { w.scheduleAt(at, key, f) }
 func (w directed) Done() <-chan struct{}                     { return w.ending.done }
 
 func (w directed) Deadlocked(e stalls.Explanation) {

@@ -15,7 +15,7 @@ type Violation struct {
 	Paper string        // the section that states the check, "" if none does
 	Text  string        // what was observed
 	At    time.Duration // virtual time
-	Seq   int           // of the last event before the violation
+	Seq   int           // the number of the last event before the violation
 	Last  []Event       // the last events before the violation
 	Under []fault.Fault // the faults that were active
 

@@ -23,7 +23,7 @@ type Workload struct {
 
 // Client describes a client of a [Workload], which makes one request after the other.
 type Client struct {
-	Name     string               // of the client's actor: see [World.Go]
+	Name     string               // the name of the client's actor: see [World.Go]
 	Requests int                  // how many requests it makes; 0 means until [Workload.Stop]
 	Pause    func() time.Duration // how long it sleeps before each request; nil means not at all
 	Request  func(*Actor)         // makes one request and checks the answer

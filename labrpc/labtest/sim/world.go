@@ -61,14 +61,14 @@ type World struct {
 	cluster cluster
 	sched   scheduler
 	faults  injector
-	added   *added // nil without [Config.Added]
+	added   *addedFaults // nil without [Config.Added]
 	ending  ending
 
 	// These parts record what happens.
 	rec       *recorder
 	observers observers
 	counters  counters
-	script    script
+	replay    replayLog
 
 	// These parts judge the run.
 	checker checker
@@ -102,13 +102,13 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		ending:   ending{done: make(chan struct{})},
 		rec:      newRecorder(c),
 		counters: newCounters(),
-		script:   script{injectors: map[string]int{}, sizes: map[string]int{}},
+		replay:   replayLog{injectors: map[string]int{}, sizes: map[string]int{}},
 		grading:  newGrading(c),
 	}
 	w.observers.inspector.on = c.Inspect && c.Recording != nil
 	w.startNetwork()
 	w.faults.active = fault.NewActive(stage{w})
-	w.direct(c.Stalls)
+	w.setUpDirector(c.Stalls)
 	return w
 }
 
@@ -118,10 +118,10 @@ func (w *World) startNetwork() {
 		Seed:          w.config.Seed,
 		Settle:        w.settle,
 		Panicked:      w.networkPanicked,
-		Serving:       w.serving,
+		Serving:       w.enterHandler,
 		Callback:      w.callback,
 		Mistaken:      w.Mistaken,
-		Idle:          w.idling,
+		Idle:          w.beforeIdle,
 		Undeliverable: w.undeliverable,
 	}
 	if w.sched.free {
@@ -169,8 +169,8 @@ func (w *World) Rand(name string) *rand.Rand {
 
 // Dial returns a new end for calls from one name to another. Names of clients begin with "client".
 func (w *World) Dial(from, to string) *labrpc.ClientEnd {
-	w.knowLink(from, to)
+	w.registerLink(from, to)
 	end := w.net.Dial(from, to)
-	w.addEnd(dialled{link{from, to}, end})
+	w.addEnd(dialledEnd{link{from, to}, end})
 	return end
 }

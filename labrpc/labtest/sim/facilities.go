@@ -80,7 +80,7 @@ func (w *World) countIfNoticed(h hit) (noticed bool) {
 		noticed = true
 	}
 	if noticed {
-		w.counters.n[fault.HitCounter(h.kind)]++
+		w.counters.values[fault.HitCounter(h.kind)]++
 	}
 	return noticed
 }

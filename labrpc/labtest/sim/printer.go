@@ -21,15 +21,15 @@ import (
 // lane of the goroutine that wrote it. The lines are no part of the history. What goes to
 // [io.Discard] is not shown.
 func Printing(out io.Writer) io.Writer {
-	if _, already := out.(printing); already || out == io.Discard {
+	if _, already := out.(tracingWriter); already || out == io.Discard {
 		return out
 	}
-	return printing{out}
+	return tracingWriter{out}
 }
 
-type printing struct{ out io.Writer }
+type tracingWriter struct{ out io.Writer }
 
-func (p printing) Write(text []byte) (int, error) {
+func (p tracingWriter) Write(text []byte) (int, error) {
 	o, _ := goroutine.Value().(*stalls.Owner)
 	if o != nil && o.Print != nil && (o.Process == nil || o.Process.Alive()) {
 		o.Print(string(text))
@@ -56,23 +56,24 @@ const (
 // A printer records what the goroutines of a world print.
 type printer struct {
 	mu       sync.Mutex
-	line     string // not ended yet
-	lane     string
-	at       time.Duration
-	recorded int
-	dropped  int // since the last line that was recorded
+	line     string        // the text since the last newline
+	lane     string        // the machine or client that has printed line; "" for the scenario
+	at       time.Duration // when line was printed
+	recorded int           // the number of lines recorded
+	dropped  int           // the number of lines dropped since the last recorded one
 }
 
-// printerOf returns the function that records what a process or an actor prints, nil if nobody
-// will look.
+// printerOf returns the function that records what a process or an actor prints, or nil if the run
+// is not traced.
 func (w *World) printerOf(name string) func(text string) {
 	if !w.Traced() {
 		return nil
 	}
 	return func(text string) {
 		lane := name
-		if _, serves := w.sched.servers.Load(name); !serves && Calling() == nil &&
-			(!fault.IsClient(name) || strings.Contains(name, " ")) {
+		_, isServer := w.sched.servers.Load(name)
+		isClient := fault.IsClient(name) && !strings.Contains(name, " ")
+		if !isServer && !isClient && Calling() == nil {
 			lane = ""
 		}
 		p := &w.observers.printer
@@ -104,6 +105,8 @@ func (p *printer) endStep(w *World) {
 var decoration = regexp.MustCompile(
 	`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)?|time=\d{4}-\S+) |\x1b\[[0-9;]*[a-zA-Z]`)
 
+// endLine records the present line, unless it is blank or the run has printed too much. p.mu is
+// held.
 func (p *printer) endLine(w *World) {
 	line := strings.TrimRightFunc(p.line, unicode.IsSpace)
 	p.line = ""
@@ -124,7 +127,7 @@ func (p *printer) endLine(w *World) {
 		e.State = words.String()
 		e.Words = &words
 	}
-	p.recorded = p.recorded + 1
+	p.recorded++
 	p.dropped = 0
 	w.rec.add(&e)
 }

@@ -21,8 +21,8 @@ func (w *World) Free() bool { return w.sched.free }
 // Free is [World.Free].
 func (p *Process) Free() bool { return p.machine.w.sched.free }
 
-// jitter lets a random time pass in a free run. What other goroutines do meanwhile is not ordered
-// with the caller's next step by the locks that the suite has taken before.
+// jitter sleeps for a random time in a free run, so that the suite's own locks add no
+// happens-before edge that hides a data race.
 func (w *World) jitter() {
 	if w.sched.free {
 		time.Sleep(rand.N(3*time.Millisecond).Truncate(time.Millisecond) + w.toTick(0))

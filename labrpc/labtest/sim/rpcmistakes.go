@@ -19,8 +19,8 @@ type rpcMistakes struct {
 	staleReplies []contract.Message // reused replies in which a field has kept its old value
 }
 
-// mostMistakes is how many mistakes a run notes. One is usually enough.
-const mostMistakes = 3
+// maxMistakes is how many mistakes a run notes. One is usually enough.
+const maxMistakes = 3
 
 // Mistaken records a mistake in the use of RPCs, such as a call that can never succeed. It fails
 // no check, but the report of a later failure names it: see [Violation].
@@ -37,7 +37,7 @@ func (w *World) Mistaken(err error) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(*all) < mostMistakes && !slices.Contains(inEnglish(*all), m.String()) {
+	if len(*all) < maxMistakes && !slices.Contains(inEnglish(*all), m.String()) {
 		*all = append(*all, m)
 	}
 }

@@ -29,10 +29,10 @@ func (w *World) seedGlobal() {
 	rand.Seed(w.Rand("math/rand").Int64())
 }
 
-// apart sleeps for less than 10 µs, until the clock shows a remainder that belongs to the machine.
-// Otherwise servers that begin at one instant would wake at one instant, again and again, and the
-// scheduler would decide who draws the next random number.
-func (m *Machine) apart() {
+// staggerStart delays the machine's start by less than 10 µs, to an offset that is a hash of its
+// name. Otherwise servers that begin at one instant would wake at one instant, again and again,
+// and the Go scheduler would decide who draws the next random number.
+func (m *Machine) staggerStart() {
 	const slots = 10_000 // nanoseconds, a part of each millisecond
 	name := fnv.New32a()
 	name.Write([]byte(m.name))
@@ -41,17 +41,18 @@ func (m *Machine) apart() {
 	time.Sleep(time.Duration((own - now + slots) % slots))
 }
 
-// thenStopGoroutines extends the stop function of a process. In the course's code, the goroutines
-// that ignore it then stop at their next site: see package stall.
-func (w *World) thenStopGoroutines(p *Process, stop func()) func() {
+// withGoroutineStop wraps the stop function of a process. In the course's code, goroutines that
+// ignore Kill are then ended at the next instrumented line that they reach: see package stall.
+func (w *World) withGoroutineStop(p *Process, stop func()) func() {
 	return func() {
 		o := p.owner.Load()
 		o.WithVariables(func() { o.Kill(stop) })
-		switch {
-		case !w.config.Learners || w.cluster.observesKilled.Load():
-		case w.config.Daemons:
+		if !w.config.Learners || w.cluster.observesKilled.Load() {
+			return
+		}
+		if w.config.Daemons {
 			o.Stop(0)
-		default:
+		} else {
 			o.Stop(stalls.Grace)
 		}
 	}
@@ -61,12 +62,13 @@ func (w *World) thenStopGoroutines(p *Process, stop func()) func() {
 // want, for a scenario that checks what they do then.
 func (w *World) ObserveKilled() { w.cluster.observesKilled.Store(true) }
 
-// initialize gives the run its own channels, timers and goroutines of package initialization.
+// initialize runs the package initializers of the code under test again, if they create channels,
+// timers or goroutines. These must belong to the run's bubble.
 func (w *World) initialize() {
 	if !repeat.MustInitialize() {
 		return
 	}
-	w.do(bubble.Initializer, func() {
+	w.spawnAndWait(bubble.Initializer, func() {
 		if v := repeat.Initialize(); v != nil {
 			w.Fail(CheckModelled, "The code makes a channel, a timer or a goroutine "+
 				"during initialization, so lab initializes it again for each seed. That has "+

@@ -43,11 +43,12 @@ func (p *Process) Enter() {
 	}
 }
 
-// own makes the calling goroutine the first of a process or, if p is nil, of an actor.
-func (w *World) own(name string, p *Process) *stalls.Owner {
+// newOwner makes the calling goroutine, and those that it starts, belong to the process p. If p is
+// nil, they belong to the actor with the given name.
+func (w *World) newOwner(name string, p *Process) *stalls.Owner {
 	o := &stalls.Owner{Name: name, Director: w.sched.director, Print: w.printerOf(name),
 		NoteTime: w.bubble.NoteTime, Free: w.sched.free}
-	o.Sibling = func() *stalls.Owner { return w.own(o.Name, nil) }
+	o.Sibling = func() *stalls.Owner { return w.newOwner(o.Name, nil) }
 	o.NewServer = w.newServer
 	o.Panicked = func(value any) {
 		w.panicked(contract.Say("a goroutine of %s", o.Name), value, debug.Stack())
@@ -66,8 +67,8 @@ func (w *World) own(name string, p *Process) *stalls.Owner {
 	return o
 }
 
-// serving gives the goroutine of a handler to the process of its server.
-func (w *World) serving(server string) {
+// enterHandler gives the goroutine of a handler to the process of its server.
+func (w *World) enterHandler(server string) {
 	if o, ok := w.sched.servers.Load(server); ok {
 		o.(*stalls.Owner).Enter()
 	} else { // the scenario has added it to the network by itself
@@ -77,7 +78,7 @@ func (w *World) serving(server string) {
 
 // newServer makes the calling goroutine the first of an actor that handles a server's requests.
 func (w *World) newServer(name string) *stalls.Owner {
-	o := w.own(name, nil)
+	o := w.newOwner(name, nil)
 	w.sched.servers.Store(name, o)
 	return o
 }

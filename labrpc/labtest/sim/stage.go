@@ -1,0 +1,79 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/trace"
+)
+
+// stage implements [fault.Stage], through which package fault acts on a world. Its methods are
+// called by the engine, which must not block. So they change machines on goroutines of their own.
+type stage struct{ w *World }
+
+func (s stage) Now() time.Duration { return s.w.Now() }
+
+func (s stage) Nodes() []string {
+	s.w.mu.Lock()
+	defer s.w.mu.Unlock()
+	return slices.Clone(s.w.cluster.order)
+}
+
+func (s stage) Knows(name string) bool {
+	if fault.IsClient(name) {
+		return true
+	}
+	s.w.mu.Lock()
+	defer s.w.mu.Unlock()
+	return slices.ContainsFunc(s.w.cluster.order, func(n string) bool {
+		return fault.Matches(name, n) || name == fault.TwinOf(n)
+	}) ||
+		slices.ContainsFunc(s.w.cluster.links.known,
+			func(l link) bool { return fault.Matches(name, l.from) })
+}
+
+func (s stage) Up(node string) bool { return s.w.Machine(node).Up() }
+
+// theFaults is the name under which injected faults act.
+const theFaults = "the faults"
+
+func (s stage) Crash(node string, mode disk.CrashMode) {
+	m := s.w.Machine(node)
+	s.w.spawn(theFaults, func() { m.crash(mode) })
+}
+
+func (s stage) Pause(node string)   { s.w.spawn(theFaults, s.w.Machine(node).pause) }
+func (s stage) Restart(node string) { s.w.spawn(theFaults, s.w.Machine(node).startAsAllowed) }
+
+func (s stage) Resume(node string) {
+	m := s.w.Machine(node)
+	s.w.spawn(theFaults, func() {
+		if !m.keptPaused.Load() {
+			m.resume()
+		}
+	})
+}
+
+func (s stage) SetPace(node string, pace float64) { s.w.Machine(node).setPace(pace) }
+func (s stage) Disk(node string) *disk.Disk       { return s.w.Machine(node).disk }
+
+func (s stage) SetTwin(node string, up bool) { s.w.Machine(node).setTwin(up) }
+
+func (s stage) SetConditions(fold func(from, to string) labrpc.Conditions) {
+	s.w.setConditions(fold)
+}
+
+func (s stage) SetCourse(unreliable, longReordering bool) {
+	s.w.net.Reliable(!unreliable)
+	s.w.net.LongReordering(longReordering)
+}
+
+func (s stage) Began(f fault.Fault) { s.w.recordEngineEvent(trace.KindBegan, f.Message()) }
+func (s stage) Ended(f fault.Fault) { s.w.recordEngineEvent(trace.KindEnded, f.Message()) }
+func (s stage) Count(c string)      { s.w.Count(c) }
+func (s stage) Complain(format string, args ...any) {
+	s.w.Fail(checkValidSchedule, format, args...)
+}
