@@ -407,7 +407,7 @@ func TestChunksHoldWhatWasWritten(t *testing.T) {
 		for range 200 {
 			if r.IntN(5) == 0 {
 				n := r.IntN(len(want) + 1)
-				f.cut(n)
+				f.truncate(n)
 				want = want[:n]
 			} else {
 				b := []byte(strings.Repeat(fmt.Sprint(r.IntN(10)), r.IntN(600)))

@@ -1,70 +1,70 @@
 package disk
 
-import "math/rand/v2"
-
-// file holds a file's contents in chunks, so that an append does not copy the rest.
+// A file holds the contents of a simulated file. The contents are stored in chunks, so that an
+// append does not copy the existing data.
 type file struct {
-	chunks  [][]byte // only the last has room
-	size    int      // bytes of all chunks
-	durable int      // bytes that survive any crash
-	created bool     // the file itself survives any crash, even if it is empty
-	last    int      // bytes of the last append
+	chunks         [][]byte // only the last chunk has spare capacity
+	size           int      // total length of the chunks
+	durableSize    int      // length of the prefix that survives any crash
+	existsDurably  bool     // whether the file survives a crash even if it is empty
+	lastAppendSize int      // length of the most recent append
 }
 
-// Chunks grow with the file, so that small files stay small and large ones have few chunks. The
-// race detector maps new shadow memory for each allocation of more than 64 KiB, which is slow.
-const minChunk, maxChunk = 256, 64 << 10
+// Chunks grow with the file, so that small files stay small and large files have few chunks.
+const (
+	minChunk = 256
+	maxChunk = 64 << 10 // the race detector maps shadow memory for larger allocations, slowly
+)
 
-func (f *file) append(b []byte) {
-	f.last = len(b)
-	f.size += len(b)
+// newDurableFile returns a synced file that contains a copy of data.
+func newDurableFile(data []byte) *file {
+	f := &file{}
+	f.append(data)
+	f.sync(f.size)
+	return f
+}
+
+// append adds a copy of data to the end of f.
+func (f *file) append(data []byte) {
+	f.lastAppendSize = len(data)
+	f.size += len(data)
 	if n := len(f.chunks); n > 0 {
-		c := f.chunks[n-1]
-		room := min(cap(c)-len(c), len(b))
-		f.chunks[n-1] = append(c, b[:room]...)
-		b = b[room:]
+		chunk := f.chunks[n-1]
+		room := min(cap(chunk)-len(chunk), len(data))
+		f.chunks[n-1] = append(chunk, data[:room]...)
+		data = data[room:]
 	}
-	for len(b) > 0 {
-		c := make([]byte, 0, min(max(f.size, minChunk), maxChunk))
-		n := min(cap(c), len(b))
-		f.chunks = append(f.chunks, append(c, b[:n]...))
-		b = b[n:]
+	for len(data) > 0 {
+		chunk := make([]byte, 0, min(max(f.size, minChunk), maxChunk))
+		n := min(cap(chunk), len(data))
+		f.chunks = append(f.chunks, append(chunk, data[:n]...))
+		data = data[n:]
 	}
 }
 
-// sync makes the first size bytes durable. It returns how many of them were not yet.
+// sync makes the first size bytes durable, and returns how many of them were not durable before.
 func (f *file) sync(size int) int {
-	more := max(0, size-f.durable)
-	f.durable += more
-	f.created = true
-	return more
+	flushed := max(0, size-f.durableSize)
+	f.durableSize += flushed
+	f.existsDurably = true
+	return flushed
 }
 
-// cut shortens f to size bytes.
-func (f *file) cut(size int) {
+// truncate shortens f to at most size bytes.
+func (f *file) truncate(size int) {
 	if size >= f.size {
 		return
 	}
-	f.last = 0
+	f.lastAppendSize = 0
 	for f.size > size {
-		n := len(f.chunks) - 1
-		c := f.chunks[n]
-		if drop := f.size - size; drop < len(c) {
-			f.chunks[n] = c[:len(c)-drop]
+		last := len(f.chunks) - 1
+		chunk := f.chunks[last]
+		if excess := f.size - size; excess < len(chunk) {
+			f.chunks[last] = chunk[:len(chunk)-excess]
 			f.size = size
 			return
 		}
-		f.chunks = f.chunks[:n]
-		f.size -= len(c)
+		f.chunks = f.chunks[:last]
+		f.size -= len(chunk)
 	}
-}
-
-// tear draws how many bytes survive a torn crash: half of the time all but a part of the last
-// append, where a reader most easily goes wrong, otherwise any prefix of what was not synced.
-func (f *file) tear(r *rand.Rand) (size int) {
-	from := f.durable
-	if r.IntN(2) == 0 {
-		from = max(from, f.size-f.last)
-	}
-	return from + r.IntN(f.size-from+1)
 }

@@ -7,7 +7,8 @@ import (
 	"slices"
 )
 
-// An Image is a copy of a disk's files, by name. It does not include an [Attachment].
+// An Image is a copy of a disk's files: a map from file name to contents. It does not include the
+// disk's [Attachment].
 type Image map[string][]byte
 
 // Image returns what would be on the disk after a power failure.
@@ -16,48 +17,51 @@ func (d *Disk) Image() Image {
 	defer d.mu.Unlock()
 	im := Image{}
 	for name, f := range d.files {
-		if f.created {
-			im[name] = bytes.Join(f.chunks, nil)[:f.durable]
+		if f.existsDurably {
+			im[name] = bytes.Join(f.chunks, nil)[:f.durableSize]
 		}
 	}
 	return im
 }
 
-// Restore replaces all files by those of im, and fences off the present volume.
+// Restore replaces the disk's files with the files of im. Further writes through the current
+// [Volume] fail with [ErrFenced].
 func (d *Disk) Restore(im Image) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.epoch++
 	clear(d.files)
-	for name, b := range im {
-		f := &file{}
-		f.append(b)
-		f.sync(f.size)
-		d.files[name] = f
+	for name, data := range im {
+		d.files[name] = newDurableFile(data)
 	}
 }
 
 // Equal reports whether two images have the same files with the same contents.
 func (im Image) Equal(other Image) bool { return maps.EqualFunc(im, other, bytes.Equal) }
 
-// Flip returns a copy of im with one bit flipped, and where that bit is. n chooses it. If im has
-// no bytes, name is "".
-func (im Image) Flip(n int) (rotten Image, name string, offset int) {
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(im)),
-		func(name string) bool { return len(im[name]) == 0 })
+// Flip returns a copy of im in which one pseudorandom bit, determined by seed, is inverted. It also
+// returns the file name and byte offset of that bit. If all files are empty, Flip returns im itself
+// and an empty name.
+func (im Image) Flip(seed int) (corrupted Image, name string, offset int) {
+	names := slices.Sorted(maps.Keys(im))
+	names = slices.DeleteFunc(names, func(name string) bool { return len(im[name]) == 0 })
 	if len(names) == 0 {
 		return im, "", 0
 	}
-	r := rand.New(rand.NewPCG(uint64(n), 0))
+	r := rand.New(rand.NewPCG(uint64(seed), 0))
 	name = names[r.IntN(len(names))]
-	b := bytes.Clone(im[name])
-	reach := len(b)
-	if r.IntN(4) == 0 { // damage near the end looks like a torn write
-		reach = min(reach, 16)
+	data := bytes.Clone(im[name])
+
+	// One time in four, aim at the file's tail, where damage can be mistaken for a torn write.
+	const tailSize = 16
+	targetSize := len(data)
+	if r.IntN(4) == 0 {
+		targetSize = min(targetSize, tailSize)
 	}
-	offset = len(b) - 1 - r.IntN(reach)
-	b[offset] ^= 1 << r.IntN(8)
-	rotten = maps.Clone(im)
-	rotten[name] = b
-	return rotten, name, offset
+	offset = len(data) - 1 - r.IntN(targetSize)
+	data[offset] ^= 1 << r.IntN(8)
+
+	corrupted = maps.Clone(im)
+	corrupted[name] = data
+	return corrupted, name, offset
 }

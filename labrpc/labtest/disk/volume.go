@@ -9,70 +9,73 @@ import (
 	"sync/atomic"
 )
 
-// Volume is a process's hold on its disk. When the machine crashes, or the disk is opened again,
-// it is fenced off: its writes return ErrFenced and change nothing. It can still be read.
+// A Volume gives one process access to the files of a [Disk]. When the machine crashes or the disk
+// is opened again, the volume is fenced off: its writes return [ErrFenced] and change nothing.
+// Reads still work.
 type Volume struct {
-	disk     *Disk
-	epoch    int
-	failures atomic.Int64 // in a row
+	disk                *Disk
+	epoch               int          // the disk's epoch when the volume was opened
+	consecutiveFailures atomic.Int64 // number of failed writes since the last successful write
 }
 
-// Append appends a copy of b to a file, which need not exist. It is durable only after Sync. It
-// costs O(len(b)), however large the file is.
+// Append appends a copy of b to the named file, creating the file if necessary. The data is durable
+// only after [Volume.Sync]. The cost is O(len(b)), regardless of the size of the file.
 func (v *Volume) Append(name string, b []byte) error {
-	return v.write(Write{Op: "append", File: name, Bytes: len(b), Sum: sum(b)}, -1,
-		func(*Write) {
-			f := v.disk.files[name]
-			if f == nil {
-				f = &file{}
-				v.disk.files[name] = f
-			}
-			f.append(b)
-		})
-}
-
-// Sync makes everything durable that was appended to any file before the call, and then returns.
-func (v *Volume) Sync() error {
-	d := v.disk
-	d.mu.Lock()
-	marks := make([]mark, 0, len(d.files))
-	unsynced := 0
-	for name, f := range d.files {
-		marks = append(marks, mark{name, f, f.size})
-		unsynced += f.size - f.durable
-	}
-	d.mu.Unlock()
-	return v.write(Write{Op: "sync"}, unsynced, func(w *Write) {
-		for _, m := range marks {
-			if d.files[m.name] == m.file { // not replaced meanwhile
-				w.Bytes += m.file.sync(m.size)
-			}
+	w := Write{Op: opAppend, File: name, Bytes: len(b), Sum: updateHash(initialHash, b)}
+	return v.write(w, 0, func(*Write) {
+		f := v.disk.files[name]
+		if f == nil {
+			f = &file{}
+			v.disk.files[name] = f
 		}
+		f.append(b)
 	})
 }
 
-// mark is the size of a file when a Sync began.
-type mark struct {
+// A syncPoint records the size of a file at the start of a Sync.
+type syncPoint struct {
 	name string
 	file *file
 	size int
 }
 
-// Replace sets the contents of files to copies of the given ones; nil removes the file. A crash
-// leaves either all of them replaced or none, and once Replace returns they are durable. Unsynced
-// appends to other files stay unsynced.
-func (v *Volume) Replace(files map[string][]byte) error {
-	w, do := v.replacing(files)
-	return v.write(w, w.Bytes, do)
+// Sync blocks until all data that was appended to any file before the call is durable.
+func (v *Volume) Sync() error {
+	d := v.disk
+	d.mu.Lock()
+	points := make([]syncPoint, 0, len(d.files))
+	flushBytes := 0
+	for name, f := range d.files {
+		points = append(points, syncPoint{name: name, file: f, size: f.size})
+		flushBytes += f.size - f.durableSize
+	}
+	d.mu.Unlock()
+
+	return v.write(Write{Op: opSync}, flushBytes, func(w *Write) {
+		for _, point := range points {
+			// Skip files that were replaced while the sync was waiting.
+			if d.files[point.name] == point.file {
+				w.Bytes += point.file.sync(point.size)
+			}
+		}
+	})
 }
 
-// Rename is Replace, and in the same step gives another file a new name. What was appended to that
-// file becomes durable, too.
+// Replace atomically sets each named file to a copy of the given contents. Nil contents remove the
+// file. After a crash, either all the files are replaced or none. The new contents are durable when
+// Replace returns. Unsynced appends to other files stay unsynced.
+func (v *Volume) Replace(files map[string][]byte) error {
+	w, apply := v.prepareReplace(files)
+	return v.write(w, w.Bytes, apply)
+}
+
+// Rename renames the file from to the name to, and replaces files as [Volume.Replace] does, in one
+// atomic step. Unsynced appends to the renamed file become durable.
 func (v *Volume) Rename(from, to string, files map[string][]byte) error {
-	w, replace := v.replacing(files)
+	w, replace := v.prepareReplace(files)
 	w.File += " " + from + "→" + to
 	d := v.disk
-	return v.write(w, w.Bytes+v.unsynced(from), func(w *Write) {
+	return v.write(w, w.Bytes+v.unsyncedSize(from), func(w *Write) {
 		replace(w)
 		if f := d.files[from]; f != nil {
 			f.sync(f.size)
@@ -82,40 +85,29 @@ func (v *Volume) Rename(from, to string, files map[string][]byte) error {
 	})
 }
 
-func (v *Volume) unsynced(name string) int {
-	v.disk.mu.Lock()
-	defer v.disk.mu.Unlock()
-	if f := v.disk.files[name]; f != nil {
-		return f.size - f.durable
-	}
-	return 0
-}
-
-// replacing returns the write that replaces files, and what it does.
-func (v *Volume) replacing(files map[string][]byte) (w Write, do func(*Write)) {
+// prepareReplace copies files. It returns the description of the write, and a function that
+// installs the copies. That function must be called with the disk's mutex held.
+func (v *Volume) prepareReplace(files map[string][]byte) (Write, func(*Write)) {
 	names := slices.Sorted(maps.Keys(files))
-	w = Write{Op: "replace", File: strings.Join(names, " ")}
-	contents := make([]*file, len(names))
-	w.Sum = sum(nil)
+	w := Write{Op: opReplace, File: strings.Join(names, " "), Sum: initialHash}
+	copies := make([]*file, len(names))
 	for i, name := range names {
-		b := files[name]
-		w.Bytes += len(b)
-		w.Sum = hash(w.Sum, []byte(name))
-		w.Sum = hash(w.Sum, binary.LittleEndian.AppendUint32(nil, uint32(len(b))))
-		w.Sum = hash(w.Sum, b)
-		if b != nil {
-			f := &file{created: true}
-			f.append(b)
-			f.durable = f.size
-			contents[i] = f
+		data := files[name]
+		w.Bytes += len(data)
+		w.Sum = updateHash(w.Sum, []byte(name))
+		w.Sum = updateHash(w.Sum, binary.LittleEndian.AppendUint32(nil, uint32(len(data))))
+		w.Sum = updateHash(w.Sum, data)
+		if data != nil {
+			copies[i] = newDurableFile(data)
 		}
 	}
+
 	return w, func(*Write) {
 		for i, name := range names {
-			if contents[i] == nil {
+			if copies[i] == nil {
 				delete(v.disk.files, name)
 			} else {
-				v.disk.files[name] = contents[i]
+				v.disk.files[name] = copies[i]
 			}
 		}
 	}
@@ -143,43 +135,22 @@ func (v *Volume) Size(name string) int {
 	return 0
 }
 
-// sum returns the FNV-1a hash of b, which is the same in every process.
-func sum(b []byte) uint64 { return hash(14695981039346656037, b) }
-
-// hash continues a hash. It is FNV-1a, but takes eight bytes at a time: much code writes its whole
-// state each time, and the hash of that took a twentieth of a run.
-func hash(h uint64, b []byte) uint64 {
-	const prime = 1099511628211
-	for ; len(b) >= 8; b = b[8:] {
-		h = (h ^ binary.LittleEndian.Uint64(b)) * prime
-		h ^= h >> 32 // or the high bytes would never reach the low ones
-	}
-	for _, c := range b {
-		h = (h ^ uint64(c)) * prime
-	}
-	return h
-}
-
-// An Attachment is an object in which code keeps its state instead of in files.
-type Attachment interface {
-	// Crash is called when the machine crashes, before its process is stopped: what that process
-	// saves from then on must be lost. It must not call the disk.
-	Crash()
-}
-
-// Attach leaves a with the disk, where it outlives crashes as files do. The disk's faults don't
-// touch it.
-func (v *Volume) Attach(a Attachment) {
+// DurableSize returns how many bytes at the start of a file would survive a power failure now.
+func (v *Volume) DurableSize(name string) int {
 	v.disk.mu.Lock()
 	defer v.disk.mu.Unlock()
-	if v.epoch == v.disk.epoch {
-		v.disk.attached = a
+	if f := v.disk.files[name]; f != nil {
+		return f.durableSize
 	}
+	return 0
 }
 
-// Attached returns what [Volume.Attach] has left with the disk, nil if nothing.
-func (v *Volume) Attached() Attachment {
+// unsyncedSize returns how many bytes at the end of a file a power failure could destroy now.
+func (v *Volume) unsyncedSize(name string) int {
 	v.disk.mu.Lock()
 	defer v.disk.mu.Unlock()
-	return v.disk.attached
+	if f := v.disk.files[name]; f != nil {
+		return f.size - f.durableSize
+	}
+	return 0
 }

@@ -1,0 +1,56 @@
+package disk
+
+import (
+	"time"
+
+	"6.824/labrpc"
+)
+
+// SetLatency delays every Sync and Replace by a virtual duration drawn from latency. The zero Dist
+// removes the delay.
+func (d *Disk) SetLatency(latency labrpc.Dist) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.latency = latency
+}
+
+// SetRate limits the disk's throughput. Every Sync and Replace queues behind the earlier ones, and
+// waits until its bytes have been written at the given rate. A rate of 0 removes the limit.
+func (d *Disk) SetRate(bytesPerSecond int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.rate = bytesPerSecond
+	d.busyUntil = time.Time{}
+}
+
+// Hang sets whether the disk hangs. After Hang(true), every Sync and Replace blocks until
+// Hang(false) is called or the machine crashes.
+func (d *Disk) Hang(hung bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.hung = hung
+}
+
+// FailWrites makes the next n writes (Append, Sync, Replace) fail with [ErrDisk]. A negative n
+// makes all writes fail, and 0 ends the fault. A failed write changes nothing, and data that was
+// appended earlier stays unsynced.
+func (d *Disk) FailWrites(n int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.writesToFail = n
+}
+
+// CrashAtWrite makes the machine crash during its k-th write (Append, Sync, Replace) from now,
+// where 1 is the next write. A k of 0 or less cancels the crash. The interrupted write returns
+// [ErrCrashed], and its effect depends on the mode:
+//
+//   - [Keep]: an Append or Replace takes effect, and survives without a Sync.
+//   - [Lose]: the write has no effect.
+//   - [Torn], [Zeros]: an Append may be cut off at any byte. A Replace takes effect entirely or
+//     not at all.
+func (d *Disk) CrashAtWrite(k int, mode CrashMode) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.writesUntilCrash = max(k, 0)
+	d.crashMode = mode
+}
