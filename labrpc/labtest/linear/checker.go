@@ -6,123 +6,84 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
-
-	"6.824/labrpc/labtest/contract"
 )
 
-// A checker runs porcupine over a history and its partitions.
+// A checker checks histories against one model, with a deadline.
 type checker struct {
-	model porcupine.Model // guarded, without a Partition
-	// the model's; nil if it has none
+	// model is the user's model without its Partition, wrapped by guardModel to catch panics.
+	model porcupine.Model
+	// partition is the Partition of the user's model, or nil.
 	partition func([]porcupine.Operation) [][]porcupine.Operation
-	deadline  time.Time           // in real time
-	equal     func(a, b any) bool // the model's, unguarded
+	// unguardedEqual compares two states. Unlike model.Equal, it may panic.
+	unguardedEqual func(a, b any) bool
 
-	panic atomic.Value // the model's first
+	deadline   time.Time    // real time at which searches give up
+	firstPanic atomic.Value // contract.Message that describes the model's first panic
 
-	// aborted ends when a step has ended its goroutine, for which porcupine would wait for ever.
-	aborted context.Context
-	abort   context.CancelFunc
+	// abortCtx is canceled if the model's Step calls runtime.Goexit, after which porcupine would
+	// wait forever for the exited goroutine.
+	abortCtx context.Context
+	abort    context.CancelFunc
 }
 
-func newChecker(model porcupine.Model, patience time.Duration) *checker {
-	c := &checker{model: model, deadline: time.Now().Add(patience)}
-	c.aborted, c.abort = context.WithCancel(context.Background())
-	c.guard()
+// newChecker returns a checker for model whose searches give up after timeout.
+func newChecker(model porcupine.Model, timeout time.Duration) *checker {
+	model = withDefaults(model)
+	c := &checker{
+		partition:      model.Partition,
+		unguardedEqual: model.Equal,
+		deadline:       time.Now().Add(timeout),
+	}
+	c.abortCtx, c.abort = context.WithCancel(context.Background())
+
+	model.Partition = nil
+	model.PartitionEvent = nil
+	c.model = c.guardModel(model)
 	return c
 }
 
-var stepExited = contract.Say("Step has ended its goroutine, as t.Fatal does. Let it return false.")
-
-// guard keeps a panic of the model from ending the process: porcupine calls the model on its own
-// goroutines.
-func (c *checker) guard() {
-	c.partition, c.model.Partition, c.model.PartitionEvent = c.model.Partition, nil, nil
-	step := c.model.Step
-	inContext := c.model.StepContext
-	equal := c.model.Equal
-	if inContext == nil {
-		inContext = func(_ context.Context, state, input, output any) (bool, any) {
-			return step(state, input, output)
+// withDefaults returns model with StepContext and Equal filled in, if they are nil.
+func withDefaults(model porcupine.Model) porcupine.Model {
+	if model.StepContext == nil {
+		model.StepContext = func(_ context.Context, state, input, output any) (bool, any) {
+			return model.Step(state, input, output)
 		}
 	}
-	c.model.StepContext = func(ctx context.Context, state, input, output any) (bool, any) {
-		returned := false
-		defer func() {
-			if !returned && c.panic.CompareAndSwap(nil, stepExited) {
-				c.abort()
-			}
-		}()
-		defer c.catch("Step at input %+v, output %+v, state %+v", input, output, state)
-		legal, next := inContext(ctx, state, input, output)
-		returned = true
-		return legal, next
+	if model.Equal == nil {
+		model.Equal = func(a, b any) bool { return a == b } // Panics for states such as maps.
 	}
-	initial, hash := c.model.Init, c.model.Hash
-	c.model.Init = func() any {
-		defer c.catch("Init")
-		return initial()
-	}
-	c.model.Hash = func(state any) uint64 {
-		if hash == nil {
-			return 0
-		}
-		defer c.catch("Hash of %+v", state)
-		return hash(state)
-	}
-	if equal == nil {
-		equal = func(a, b any) bool { return a == b } // which panics for states such as maps
-	}
-	c.equal = equal
-	c.model.Equal = func(a, b any) (same bool) {
-		same = true // after a panic, which ends the search soonest
-		defer c.catch("Equal of %+v and %+v", a, b)
-		return equal(a, b)
-	}
+	return model
 }
 
-// same reports whether two states are known to be equal. A model whose states can't be compared
-// fails only if porcupine itself has to compare them.
-func (c *checker) same(a, b any) bool {
-	defer func() { _ = recover() }()
-	return c.equal(a, b)
-}
-
-// catch, deferred, keeps the first panic. A step that has panicked is illegal.
-func (c *checker) catch(where string, args ...any) {
-	if p := recover(); p != nil {
-		c.panic.CompareAndSwap(nil, contract.Say("%v, in %s", p, contract.Say(where, args...)))
+// checkHistory checks whether ops is linearizable. It searches each partition separately, and then
+// any partitions that may constrain each other together.
+func (c *checker) checkHistory(ops []porcupine.Operation) porcupine.CheckResult {
+	parts := c.split(ops)
+	if result := c.search(parts, resultOnly).result; result != porcupine.Ok {
+		return result
 	}
+	return c.searchJointly(parts)
 }
 
-// run checks ops, partition by partition.
-func (c *checker) run(ops []porcupine.Operation) porcupine.CheckResult {
-	parts := c.parts(ops)
-	result := c.search(parts, false).result
-	if result == porcupine.Ok {
-		return c.searchJointly(parts)
-	}
-	return result
-}
-
-// parts partitions ops as the model does.
-func (c *checker) parts(ops []porcupine.Operation) [][]porcupine.Operation {
+// split divides ops into the model's partitions. Without a Partition function there is only one.
+func (c *checker) split(ops []porcupine.Operation) [][]porcupine.Operation {
 	if c.partition == nil {
 		return [][]porcupine.Operation{ops}
 	}
 	return c.partition(ops)
 }
 
-// illegal returns the index of the smallest part that is not linearizable, -1 if there is none.
-func (c *checker) illegal(parts [][]porcupine.Operation) int {
-	which := -1
+// smallestIllegalPart returns the index of the smallest partition that is not linearizable, or -1
+// if there is none.
+func (c *checker) smallestIllegalPart(parts [][]porcupine.Operation) int {
+	smallest := -1
 	for i, part := range parts {
-		if which >= 0 && len(part) >= len(parts[which]) {
+		if smallest >= 0 && len(part) >= len(parts[smallest]) {
 			continue
 		}
-		if c.search(parts[i:i+1], false).result == porcupine.Illegal {
-			which = i
+		if c.search(parts[i:i+1], resultOnly).result == porcupine.Illegal {
+			smallest = i
 		}
 	}
-	return which
+	return smallest
 }

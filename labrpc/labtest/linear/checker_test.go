@@ -11,7 +11,7 @@ import (
 func TestPanicInAnyFunctionOfTheModelIsAVerdict(t *testing.T) {
 	for _, name := range []string{"Init", "Step", "StepContext", "Equal", "Hash", "Partition",
 		"DescribeOperation", "DescribeState"} {
-		for _, n := range []int{40, window + 40} {
+		for _, n := range []int{40, windowSize + 40} {
 			history, model := busyRegister(1, n, 3, 0), register
 			history[30].Input, history[30].Output = 0, -1
 			f := reflect.ValueOf(&model).Elem().FieldByName(name)

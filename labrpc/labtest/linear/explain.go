@@ -1,6 +1,7 @@
 package linear
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sort"
@@ -12,138 +13,118 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// asCalled returns the operations of a part as they were called and answered. A Partition may have
-// added what it knows from later answers, which would make an operation look wrong before anybody
-// could see it.
-func asCalled(part, ops []porcupine.Operation) []porcupine.Operation {
-	in := map[any]bool{}
-	for _, op := range part {
-		if op.Metadata == nil { // the Partition dropped it
-			return ops
-		}
-		in[op.Metadata] = true
-	}
-	others := func(op porcupine.Operation) bool { return !in[op.Metadata] }
-	return slices.DeleteFunc(slices.Clone(ops), others)
-}
+const (
+	explainTimeout = 20 * time.Second // real time allowed for the searches of an explanation
+	maxListedOps   = 16               // number of recent calls that an explanation lists
+)
 
-// explain shows why a history is not linearizable: the smallest partition that is not, up to the
-// first answer that fits no order, and the operations around it.
-func (c *checker) explain(ops []porcupine.Operation) (v Verdict) {
-	c.deadline = time.Now().Add(explainPatience)
-	parts := c.parts(ops)
+// explainViolation explains why ops is not linearizable. It takes the smallest partition that is
+// not linearizable, and shows the first answer that fits no order and the calls before that answer.
+func (c *checker) explainViolation(ops []porcupine.Operation) Verdict {
+	c.deadline = time.Now().Add(explainTimeout)
+	parts := c.split(ops)
 	part := ops
-	if which := c.illegal(parts); which >= 0 {
-		part = asCalled(parts[which], ops)
+	if i := c.smallestIllegalPart(parts); i >= 0 {
+		part = originalOps(parts[i], ops)
 	} else if c.searchJointly(parts) != porcupine.Illegal {
+		// The violation was not found again before the deadline, so there are no details.
 		return Verdict{What: contract.Say(
 			"no order of the %d operations explains what the clients saw", len(ops))}
 	}
-	until := c.breaks(part)
-	begun := upTo(part, until)
+	violationTime := c.firstViolationTime(part)
+	prefix := historyUpTo(part, violationTime)
 
-	lines := []contract.Message{contract.Say(
-		"no order explains what the clients saw in %d of their %d operations.", len(part),
-		len(ops))}
-	if len(part) == len(ops) {
-		lines[0] = contract.Say("no order explains what the clients saw in their %d operations.",
-			len(ops))
+	headline := contract.Say("no order explains what the clients saw in their %d operations.",
+		len(ops))
+	if len(part) != len(ops) {
+		headline = contract.Say(
+			"no order explains what the clients saw in %d of their %d operations.",
+			len(part), len(ops))
 	}
-	var last []porcupine.Operation // those that return when it goes wrong
-	for _, op := range begun {
-		if op.Return == until {
-			last = append(last, op)
-		}
+	lines := []contract.Message{headline}
+
+	var verdict Verdict
+	if wrong := opsReturningAt(prefix, violationTime); len(wrong) > 0 {
+		lines = append(lines, contract.Say("All is well until this returns:"), c.formatOps(wrong))
+		verdict.Wrong, _ = wrong[0].Metadata.(*Operation)
 	}
-	if len(last) > 0 {
-		lines = append(lines, contract.Say("All is well until this returns:"), c.list(last))
-		v.Wrong, _ = last[0].Metadata.(*Operation)
-	}
-	// A short report has only the first lines.
+
+	// The newest calls come first, because a short report shows only the first lines.
 	lines = append(lines, contract.Say(
-		"By then %d had been called%s.\nThe last calls, newest first:", len(begun),
-		c.longest(begun)))
-	slices.SortStableFunc(begun,
-		func(a, b porcupine.Operation) int { return int(b.Call - a.Call) })
-	lines = append(lines, c.list(begun[:min(len(begun), shownOperations)]))
-	if more := len(begun) - shownOperations; more > 0 {
-		lines = append(lines, contract.Say("  (%d earlier ones)", more))
+		"By then %d had been called%s.\nThe last calls, newest first:", len(prefix),
+		c.describeLongestOrder(prefix)))
+	slices.SortStableFunc(prefix,
+		func(a, b porcupine.Operation) int { return cmp.Compare(b.Call, a.Call) })
+	lines = append(lines, c.formatOps(prefix[:min(len(prefix), maxListedOps)]))
+	if omitted := len(prefix) - maxListedOps; omitted > 0 {
+		lines = append(lines, contract.Say("  (%d earlier ones)", omitted))
 	}
-	v.What = contract.Join("\n", lines...)
-	return v
+	verdict.What = contract.Join("\n", lines...)
+	return verdict
 }
 
-// longestOrder returns the longest partial linearization.
-func longestOrder(s search) (longest []porcupine.Operation) {
-	for _, order := range s.orders() {
-		if len(order) > len(longest) {
-			longest = order
+// originalOps returns the elements of ops that belong to the partition part. A model's Partition
+// may rewrite operations using knowledge from later answers, which would make an operation look
+// wrong before any client could have noticed. If Partition has dropped the Metadata that identifies
+// the operations, originalOps returns all of ops.
+func originalOps(part, ops []porcupine.Operation) []porcupine.Operation {
+	inPart := map[any]bool{}
+	for _, op := range part {
+		if op.Metadata == nil {
+			return ops
 		}
+		inPart[op.Metadata] = true
 	}
-	return longest
+	return slices.DeleteFunc(slices.Clone(ops),
+		func(op porcupine.Operation) bool { return !inPart[op.Metadata] })
 }
 
-// explainPatience is the real time that an explanation may take, shownOperations how many
-// operations it shows.
-const (
-	explainPatience = 20 * time.Second
-	shownOperations = 16
-)
-
-// breaks returns the first time by which the history is not linearizable.
-func (c *checker) breaks(ops []porcupine.Operation) int64 {
-	var returns []int64
+// firstViolationTime returns the timestamp of the earliest return after which the history is no
+// longer linearizable. ops as a whole must not be linearizable.
+func (c *checker) firstViolationTime(ops []porcupine.Operation) int64 {
+	var returnTimes []int64
 	for _, op := range ops {
 		if !isOpen(op) {
-			returns = append(returns, op.Return)
+			returnTimes = append(returnTimes, op.Return)
 		}
 	}
-	slices.Sort(returns)
-	i := sort.Search(len(returns)-1, func(i int) bool {
-		return c.run(upTo(ops, returns[i])) == porcupine.Illegal
+	slices.Sort(returnTimes)
+	i := sort.Search(len(returnTimes)-1, func(i int) bool {
+		return c.checkHistory(historyUpTo(ops, returnTimes[i])) == porcupine.Illegal
 	})
-	return returns[i]
+	return returnTimes[i]
 }
 
-// upTo returns the history as it was at a time: operations that returned later are still open.
-func upTo(ops []porcupine.Operation, t int64) (begun []porcupine.Operation) {
-	for _, op := range ops {
-		if op.Call > t {
-			continue
-		}
-		if op.Return > t {
-			if r, ok := op.Input.(ReadOnly); ok && r.ReadOnly() {
-				continue
-			}
-			op.Output = Unknown{}
-			op.Return = t + 1
-		}
-		begun = append(begun, op)
-	}
-	return begun
+// opsReturningAt returns the operations that return at the given timestamp.
+func opsReturningAt(ops []porcupine.Operation, timestamp int64) []porcupine.Operation {
+	return slices.DeleteFunc(slices.Clone(ops),
+		func(op porcupine.Operation) bool { return op.Return != timestamp })
 }
 
-// longest describes the longest partial linearization of a history that is not linearizable.
-func (c *checker) longest(ops []porcupine.Operation) (m contract.Message) {
-	parts := c.parts(ops)
-	which := c.illegal(parts)
-	if which < 0 {
-		return m
+// describeLongestOrder returns a clause with the length and the final state of the longest partial
+// linearization of ops. The message is empty if no such linearization is found.
+func (c *checker) describeLongestOrder(ops []porcupine.Operation) contract.Message {
+	parts := c.split(ops)
+	i := c.smallestIllegalPart(parts)
+	if i < 0 {
+		return contract.Message{}
 	}
-	found := c.search(parts[which:which+1], true)
-	longest := longestOrder(found)
+	outcome := c.search(parts[i:i+1], withOrders)
+	longest := longestOrder(outcome)
 	if len(longest) == 0 {
-		return m
+		return contract.Message{}
 	}
+
 	state := c.model.Init()
 	for _, op := range longest {
 		_, state = c.model.StepContext(context.Background(), state, op.Input, op.Output)
 	}
 	text := contract.Say("%+v", state)
 	if c.model.DescribeState != nil {
-		text = described(text, c.model.DescribeState(state))
+		text = preferTranslatable(text, c.model.DescribeState(state))
 	}
-	if found.pruned { // with more open operations, another order may be longer
+
+	if outcome.isPruned { // The search skipped some open operations, so longer orders may exist.
 		return contract.Say("; an order that fits has %d of them and leaves the state %s",
 			len(longest), text)
 	}
@@ -151,36 +132,70 @@ func (c *checker) longest(ops []porcupine.Operation) (m contract.Message) {
 		len(longest), text)
 }
 
-// described returns a model's text for a value, in a form that can be translated if the value's
-// own words read the same.
-func described(own contract.Message, text string) contract.Message {
-	if own.String() == text {
-		return own
+// preferTranslatable returns a message that reads as text. It uses translatable if that has the
+// same English wording, because a verbatim message cannot be translated.
+func preferTranslatable(translatable contract.Message, text string) contract.Message {
+	if translatable.String() == text {
+		return translatable
 	}
 	return contract.Verbatim(text)
 }
 
-// list returns operations, one per line.
-func (c *checker) list(ops []porcupine.Operation) contract.Message {
+// formatOps formats one line per operation, with its client, times, input and output.
+func (c *checker) formatOps(ops []porcupine.Operation) contract.Message {
 	var lines []contract.Message
 	for _, op := range ops {
-		call, back := "", "…"
-		open := isOpen(op)
-		if was, ok := op.Metadata.(*Operation); ok { // a Partition may have dropped it
-			call = trace.Stamp(was.Call.At)
-			if !open {
-				back = trace.Stamp(was.Return.At)
+		callTime, returnTime := "", "…"
+		// The model's Partition may have dropped the Metadata.
+		if original, ok := op.Metadata.(*Operation); ok {
+			callTime = trace.Stamp(original.Call.At)
+			if !isOpen(op) {
+				returnTime = trace.Stamp(original.Return.At)
 			}
 		}
-		what := contract.Say("%+v → %+v", op.Input, op.Output)
-		switch {
-		case open:
-			what = contract.Say("%+v, no answer yet", op.Input)
-		case c.model.DescribeOperation != nil:
-			what = described(what, c.model.DescribeOperation(op.Input, op.Output))
-		}
-		lines = append(lines,
-			contract.Say("  client %-3d %12s – %-12s  %s", op.ClientId, call, back, what))
+		lines = append(lines, contract.Say("  client %-3d %12s – %-12s  %s",
+			op.ClientId, callTime, returnTime, c.describeOp(op)))
 	}
+	return contract.Join("\n", lines...)
+}
+
+// describeOp describes the input and output of op.
+func (c *checker) describeOp(op porcupine.Operation) contract.Message {
+	if isOpen(op) {
+		return contract.Say("%+v, no answer yet", op.Input)
+	}
+	text := contract.Say("%+v → %+v", op.Input, op.Output)
+	if c.model.DescribeOperation == nil {
+		return text
+	}
+	return preferTranslatable(text, c.model.DescribeOperation(op.Input, op.Output))
+}
+
+// explainUndecided reports that the search timed out, and suggests how to make it cheaper.
+func (c *checker) explainUndecided(ops []porcupine.Operation,
+	timeout time.Duration) contract.Message {
+	numOpen := countOpen(ops)
+	mayHaveOpenReads := slices.ContainsFunc(ops, func(op porcupine.Operation) bool {
+		_, hasReadOnlyMethod := op.Input.(ReadOnly)
+		return isOpen(op) && !hasReadOnlyMethod
+	})
+
+	lines := []contract.Message{contract.Say("undecided after %v: %d operations, %d without an "+
+		"answer (partitions: %d).\nA history that stays undecided is a failure. To make it "+
+		"easier to decide:", timeout, len(ops), numOpen, len(c.split(ops)))}
+	if mayHaveOpenReads {
+		lines = append(lines, contract.Say("- Give the inputs a method ReadOnly() bool, so that "+
+			"reads without an answer are left out: see linear.ReadOnly."))
+	}
+	if numOpen > 0 {
+		lines = append(lines, contract.Say("- Let clients wait or retry until they have an "+
+			"answer. Each operation without one can double the work."))
+	}
+	if c.partition == nil {
+		lines = append(lines, contract.Say("- If keys are independent, give the model a "+
+			"Partition, or make it with linear.Registers."))
+	}
+	lines = append(lines,
+		contract.Say("- Run fewer clients at a time, or spread them over more keys."))
 	return contract.Join("\n", lines...)
 }

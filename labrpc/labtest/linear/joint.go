@@ -7,69 +7,96 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// With ties, each part may have an order although the whole history has none. For example, two
-// clients write different keys and are answered at one moment. At once, each reads the other's key
-// and misses that write. This takes two clients that change parts at the same moment.
+// This file searches several partitions of a history together.
+//
+// Normally a history is linearizable if each of its partitions is. That fails when there are ties,
+// where a client makes its next call at the very moment at which its previous call returns. For
+// example, two clients write different keys and are answered at the same moment. Each immediately
+// reads the other's key and misses the write. Either key alone is linearizable, but the history is
+// not. Such a cycle needs at least two clients that switch partitions at the same moment.
 
-// jointSteps bounds the search of several parts together, which can be exponential in their number.
-const jointSteps = 200_000
+// maxJointSteps limits the joint search, whose cost can be exponential in the number of partitions.
+const maxJointSteps = 200_000
 
-// A jointInput is the input of an operation, and the index of its part.
+// A jointInput wraps the input of an operation with the index of the operation's partition.
 type jointInput struct {
 	input any
 	part  int
 }
 
-// searchJointly returns Illegal if it finds that the orders of legal parts contradict each other.
+// searchJointly checks whether partitions that are linearizable separately are also linearizable
+// together. If the search exceeds maxJointSteps, it returns Ok.
 func (c *checker) searchJointly(parts [][]porcupine.Operation) porcupine.CheckResult {
-	linked := linkedByTies(parts)
+	linked := linkedParts(parts)
 	if linked == nil {
 		return porcupine.Ok
 	}
-	joint := &checker{model: jointModel(c.model, len(linked))}
-	marked, _ := markTies([][]porcupine.Operation{joined(linked)})
-	found, inSteps := c.askFor(jointSteps, 1, joint.keepingTies().model, marked, false)
-	if !inSteps {
+	model := tieModel(jointModel(c.model, len(linked)))
+	merged, _ := markTies([][]porcupine.Operation{mergeParts(linked)})
+	outcome, finished := c.searchWithLimit(stepLimit{steps: maxJointSteps}, model, merged,
+		resultOnly)
+	if !finished {
 		return porcupine.Ok
 	}
-	return found.result
+	return outcome.result
 }
 
-// joined returns the operations of all parts, each with a [jointInput].
-func joined(parts [][]porcupine.Operation) (all []porcupine.Operation) {
+// mergeParts concatenates the partitions, and wraps each input in a [jointInput].
+func mergeParts(parts [][]porcupine.Operation) []porcupine.Operation {
+	var merged []porcupine.Operation
 	for i, part := range parts {
 		for _, op := range part {
-			op.Input = jointInput{op.Input, i}
-			all = append(all, op)
+			op.Input = jointInput{input: op.Input, part: i}
+			merged = append(merged, op)
 		}
 	}
-	return all
+	return merged
 }
 
-// linkedByTies returns the parts between which several clients change at one moment.
-func linkedByTies(parts [][]porcupine.Operation) (linked [][]porcupine.Operation) {
+// A partSwitch is a tie whose two operations are in different partitions.
+type partSwitch struct {
+	client   int
+	from, to int // indexes of the partitions
+}
+
+// findSwitches returns the switches between partitions, grouped by timestamp.
+func findSwitches(parts [][]porcupine.Operation) map[int64][]partSwitch {
+	byTime := map[int64][]partSwitch{}
+	ops := mergeParts(parts)
+	for _, t := range findTies(ops) {
+		first, second := ops[t.first], ops[t.second]
+		s := partSwitch{
+			client: second.ClientId,
+			from:   first.Input.(jointInput).part,
+			to:     second.Input.(jointInput).part,
+		}
+		if s.from != s.to {
+			byTime[second.Call] = append(byTime[second.Call], s)
+		}
+	}
+	return byTime
+}
+
+// linkedParts returns the partitions that are involved when several clients switch partitions at
+// the same moment.
+func linkedParts(parts [][]porcupine.Operation) [][]porcupine.Operation {
 	if len(parts) < 2 {
 		return nil
 	}
-	type change struct{ client, from, to int }
-	byTime := map[int64][]change{}
-	all := joined(parts)
-	for _, t := range findTies(all) {
-		first, second := all[t.first], all[t.second]
-		from, to := first.Input.(jointInput).part, second.Input.(jointInput).part
-		if from != to {
-			byTime[second.Call] = append(byTime[second.Call], change{second.ClientId, from, to})
-		}
-	}
 	isLinked := make([]bool, len(parts))
-	for _, changes := range byTime {
-		byAnother := func(c change) bool { return c.client != changes[0].client }
-		if slices.ContainsFunc(changes, byAnother) {
-			for _, c := range changes {
-				isLinked[c.from], isLinked[c.to] = true, true
-			}
+	for _, switches := range findSwitches(parts) {
+		hasSeveralClients := slices.ContainsFunc(switches,
+			func(s partSwitch) bool { return s.client != switches[0].client })
+		if !hasSeveralClients {
+			continue
+		}
+		for _, s := range switches {
+			isLinked[s.from] = true
+			isLinked[s.to] = true
 		}
 	}
+
+	var linked [][]porcupine.Operation
 	for i, part := range parts {
 		if isLinked[i] {
 			linked = append(linked, part)
@@ -78,10 +105,11 @@ func linkedByTies(parts [][]porcupine.Operation) (linked [][]porcupine.Operation
 	return linked
 }
 
-// jointModel returns a model whose state is a slice, with a state of the given model for each part.
-func jointModel(model porcupine.Model, parts int) porcupine.Model {
+// jointModel returns a model for the result of [mergeParts]. Its state is a slice that holds one
+// state of model per partition.
+func jointModel(model porcupine.Model, numParts int) porcupine.Model {
 	return porcupine.Model{
-		Init:  func() any { return slices.Repeat([]any{model.Init()}, parts) },
+		Init:  func() any { return slices.Repeat([]any{model.Init()}, numParts) },
 		Equal: func(a, b any) bool { return slices.EqualFunc(a.([]any), b.([]any), model.Equal) },
 		Hash:  func(any) uint64 { return 0 },
 		StepContext: func(ctx context.Context, state, input, output any) (bool, any) {

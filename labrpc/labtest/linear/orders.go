@@ -8,83 +8,101 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Orders returns an order of the operations of each partition, for those who look at a run: a
-// linearization if there is one, otherwise the longest partial one, as far as time allows.
+// Orders returns an order of the operations in each partition of history, for display in the trace
+// viewer. The order is a linearization if one exists, and otherwise the longest partial
+// linearization. Partitions whose search times out are omitted.
 func Orders(model porcupine.Model, history []*Operation) (orders []trace.Order) {
 	defer func() {
-		if recover() != nil { // in Partition; Check reports it
+		// The model's Partition may panic. Reporting that is left to Check.
+		if recover() != nil {
 			orders = nil
 		}
 	}()
-	ops := operations(history)
+	ops := toPorcupine(history)
 	if len(ops) == 0 {
 		return nil
 	}
-	c := newChecker(model, explainPatience)
-	for _, part := range c.parts(ops) {
-		if order, ok := c.order(part, ops); ok {
+	c := newChecker(model, explainTimeout)
+	for _, part := range c.split(ops) {
+		if order, ok := c.findOrder(part, ops); ok {
 			orders = append(orders, order)
 		}
 	}
 	return orders
 }
 
-// order finds the longest order of a part of ops. ok is false if the time was up or the Partition
-// has dropped the operations' metadata.
-func (c *checker) order(part, ops []porcupine.Operation) (o trace.Order, ok bool) {
-	found := c.search([][]porcupine.Operation{part}, true)
-	if found.result == porcupine.Unknown {
-		return o, false
+// findOrder finds the longest order of part, which is a partition of ops. It returns false if the
+// search times out, or if the model's Partition has dropped the Metadata of the operations.
+func (c *checker) findOrder(part, ops []porcupine.Operation) (trace.Order, bool) {
+	outcome := c.search([][]porcupine.Operation{part}, withOrders)
+	if outcome.result == porcupine.Unknown {
+		return trace.Order{}, false
 	}
-	in := map[*Operation]bool{}
-	for _, op := range longestOrder(found) {
-		was, known := op.Metadata.(*Operation)
-		if !known {
-			return o, false
+
+	order := trace.Order{Legal: outcome.result == porcupine.Ok}
+	covered := map[*Operation]bool{}
+	for _, op := range longestOrder(outcome) {
+		original, ok := op.Metadata.(*Operation)
+		if !ok {
+			return trace.Order{}, false
 		}
-		in[was] = true
-		o.Order = append(o.Order, was.inTrace())
+		covered[original] = true
+		order.Order = append(order.Order, original.traceID())
 	}
-	for _, op := range part {
-		if was, known := op.Metadata.(*Operation); known && !in[was] && was.Answered {
-			o.Left = append(o.Left, was.inTrace())
+	for _, op := range answeredOps(part) {
+		if !covered[op] {
+			order.Left = append(order.Left, op.traceID())
 		}
 	}
-	o.Legal = found.result == porcupine.Ok
-	if !o.Legal {
-		called := asCalled(part, ops)
-		until := c.breaks(called)
-		for _, op := range called {
-			if was, known := op.Metadata.(*Operation); known && was.Answered &&
-				op.Return == until {
-				o.Breaks = append(o.Breaks, was.inTrace())
-			}
-		}
-		o.Partial = partials(found.orders(), in)
+	if order.Legal {
+		return order, true
 	}
-	return o, true
+
+	originals := originalOps(part, ops)
+	firstWrong := opsReturningAt(originals, c.firstViolationTime(originals))
+	for _, op := range answeredOps(firstWrong) {
+		order.Breaks = append(order.Breaks, op.traceID())
+	}
+	order.Partial = alternativeOrders(outcome.orders(), covered)
+	return order, true
 }
 
-// partials returns, the longest first, the partial linearizations that contain operations which no
-// earlier one has. The operations in seen are those of the longest.
-func partials(found [][]porcupine.Operation, seen map[*Operation]bool) (all [][]trace.Operation) {
-	slices.SortStableFunc(found, func(a, b []porcupine.Operation) int { return len(b) - len(a) })
-	for _, partial := range found {
-		fresh := false
+// answeredOps returns the [Operation] in the Metadata of each element of ops that has an answer.
+func answeredOps(ops []porcupine.Operation) []*Operation {
+	var answered []*Operation
+	for _, op := range ops {
+		if original, ok := op.Metadata.(*Operation); ok && original.Answered {
+			answered = append(answered, original)
+		}
+	}
+	return answered
+}
+
+// alternativeOrders goes through the partial linearizations from longest to shortest, and returns
+// each one that contains an operation not yet in covered. It adds these operations to covered.
+func alternativeOrders(partials [][]porcupine.Operation,
+	covered map[*Operation]bool) [][]trace.Operation {
+	slices.SortStableFunc(partials, func(a, b []porcupine.Operation) int { return len(b) - len(a) })
+	var alternatives [][]trace.Operation
+	for _, partial := range partials {
+		hasNewOp := false
 		var order []trace.Operation
 		for _, op := range partial {
-			was := op.Metadata.(*Operation)
-			fresh = fresh || !seen[was]
-			seen[was] = true
-			order = append(order, was.inTrace())
+			original := op.Metadata.(*Operation)
+			if !covered[original] {
+				covered[original] = true
+				hasNewOp = true
+			}
+			order = append(order, original.traceID())
 		}
-		if fresh {
-			all = append(all, order)
+		if hasNewOp {
+			alternatives = append(alternatives, order)
 		}
 	}
-	return all
+	return alternatives
 }
 
-func (op *Operation) inTrace() trace.Operation {
+// traceID returns the value that identifies op in a trace.
+func (op *Operation) traceID() trace.Operation {
 	return trace.Operation{Client: ClientName(op.Client), N: op.N}
 }

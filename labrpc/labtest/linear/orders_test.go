@@ -47,7 +47,7 @@ func TestPartialOrdersOfAHistory(t *testing.T) {
 		}
 	}
 	for _, o := range history[:4] {
-		require.Contains(t, shown, o.inTrace())
+		require.Contains(t, shown, o.traceID())
 	}
 	require.Greater(t, len(shown), len(orders[0].Order), "the partial orders add something")
 }

@@ -50,9 +50,9 @@ func TestPrunedSearchAgreesWithPorcupine(t *testing.T) {
 					Call: Moment{At: call}, Return: Moment{At: call + time.Duration(r.IntN(4))},
 					Answered: r.IntN(2) == 0})
 			}
-			ops := operations(history)
-			found, ok := newChecker(model, time.Minute).pruned(mostSteps,
-				[][]porcupine.Operation{ops}, true)
+			ops := toPorcupine(history)
+			found, ok := newChecker(model, time.Minute).searchPruned(maxStepsPerRound,
+				[][]porcupine.Operation{ops}, withOrders)
 			if !ok {
 				require.Equal(t, "refuses Unknown", name)
 				continue
@@ -124,7 +124,7 @@ func TestOpenAddsCostLittleMoreThanInPorcupine(t *testing.T) {
 	model := porcupine.Model{Init: func() any { return 0 }, Step: add,
 		Equal: func(a, b any) bool { work.Add(1); return a == b }}
 	history := openAdds(13, 0)
-	require.True(t, porcupine.CheckOperations(model, operations(history)))
+	require.True(t, porcupine.CheckOperations(model, toPorcupine(history)))
 	plain := work.Swap(0)
 	require.Zero(t, Judge(model, history, time.Minute))
 	require.Less(t, work.Load(), 8*plain)

@@ -9,30 +9,35 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// A client's operation follows its last one, even if it is called at the moment at which that
-// returns. porcupine knows only times, and they can't always say this without also ordering the
-// operations of other clients. In those cases, this file lets the model keep the order.
+// A tie is a pair of operations by one client in which the second is called at the same timestamp
+// at which the first returns.
+//
+// The two operations must be linearized in that order, but porcupine treats them as concurrent.
+// Shifting a timestamp could wrongly order the operations of other clients as well. So this file
+// wraps the model in one that rejects the second operation until the first has been placed.
+type tie struct {
+	first, second int // indexes into a partition of the history
+}
 
-// A tie is two operations of one client that have an order, although their times touch. They are
-// given as indexes into a part of the history.
-type tie struct{ first, second int }
-
-// findTies returns the ties of a part.
-func findTies(part []porcupine.Operation) (ties []tie) {
-	var byNumber []int
+// findTies returns the ties in a partition, with each client's ties in program order. It ignores
+// operations whose Metadata the model's Partition has dropped.
+func findTies(part []porcupine.Operation) []tie {
+	var indexes []int
 	for i, op := range part {
-		if _, ok := op.Metadata.(*Operation); ok { // a Partition may have dropped it
-			byNumber = append(byNumber, i)
+		if _, ok := op.Metadata.(*Operation); ok {
+			indexes = append(indexes, i)
 		}
 	}
-	number := func(i int) uint64 { return part[i].Metadata.(*Operation).N }
-	slices.SortFunc(byNumber, func(i, j int) int { return cmp.Compare(number(i), number(j)) })
-	lastAnswered := map[int]int{} // by client
-	for _, i := range byNumber {
+	seqNum := func(i int) uint64 { return part[i].Metadata.(*Operation).N }
+	slices.SortFunc(indexes, func(i, j int) int { return cmp.Compare(seqNum(i), seqNum(j)) })
+
+	var ties []tie
+	lastAnswered := map[int]int{} // maps a client to the index of its latest answered operation
+	for _, i := range indexes {
 		op := part[i]
-		last, ok := lastAnswered[op.ClientId]
-		if ok && number(last) < number(i) && part[last].Return == op.Call {
-			ties = append(ties, tie{last, i})
+		previous, ok := lastAnswered[op.ClientId]
+		if ok && seqNum(previous) < seqNum(i) && part[previous].Return == op.Call {
+			ties = append(ties, tie{first: previous, second: i})
 		}
 		if !isOpen(op) {
 			lastAnswered[op.ClientId] = i
@@ -41,87 +46,96 @@ func findTies(part []porcupine.Operation) (ties []tie) {
 	return ties
 }
 
-// A tiedInput is the input of an operation that is in a tie. Turns count the ties of a part from 1.
-type tiedInput struct {
-	input  any
-	client int
-	needs  int // the turn that the client must have reached
-	grants int // the turn that it reaches by this operation
+// A tieInput wraps the input of an operation that is in a tie. Ties are numbered from 1 within a
+// partition, and 0 means none.
+type tieInput struct {
+	input     any
+	client    int
+	startsTie int // the tie in which this operation comes first
+	endsTie   int // the tie in which this operation comes second
 }
 
-// markTies returns the parts with a [tiedInput] for each operation in a tie, and whether there is
-// one.
-func markTies(parts [][]porcupine.Operation) (marked [][]porcupine.Operation, found bool) {
+// markTies returns the partitions with the input of each operation in a tie wrapped in a
+// [tieInput]. It does not modify parts.
+func markTies(parts [][]porcupine.Operation) (marked [][]porcupine.Operation, hasTies bool) {
 	for _, part := range parts {
 		ties := findTies(part)
 		if ties != nil {
 			part = slices.Clone(part)
-			found = true
+			hasTies = true
 		}
 		for i, t := range ties {
-			markTied(&part[t.first]).grants = i + 1
-			markTied(&part[t.second]).needs = i + 1
+			wrapInput(&part[t.first]).startsTie = i + 1
+			wrapInput(&part[t.second]).endsTie = i + 1
 		}
 		marked = append(marked, part)
 	}
-	return marked, found
+	return marked, hasTies
 }
 
-func markTied(op *porcupine.Operation) *tiedInput {
-	tied, ok := op.Input.(*tiedInput)
+// wrapInput wraps the input of op in a tieInput, unless it already is one, and returns the wrapper.
+func wrapInput(op *porcupine.Operation) *tieInput {
+	wrapper, ok := op.Input.(*tieInput)
 	if !ok {
-		tied = &tiedInput{input: op.Input, client: op.ClientId}
-		op.Input = tied
+		wrapper = &tieInput{input: op.Input, client: op.ClientId}
+		op.Input = wrapper
 	}
-	return tied
+	return wrapper
 }
 
-// unmarkTies gives operations their own inputs again.
+// unmarkTies restores, in place, the inputs that [markTies] has wrapped.
 func unmarkTies(ops []porcupine.Operation) {
 	for i, op := range ops {
-		if tied, ok := op.Input.(*tiedInput); ok {
-			ops[i].Input = tied.input
+		if wrapper, ok := op.Input.(*tieInput); ok {
+			ops[i].Input = wrapper.input
 		}
 	}
 }
 
-// A tiedState is a state of the model, and the turn that each client has reached. The turns follow
-// from the set of answered operations that have been placed, so they need no comparison.
-type tiedState struct {
-	state any
-	turns map[int]int
+// A tieState is a state of the model that [tieModel] returns.
+type tieState struct {
+	state any // state of the wrapped model
+	// latestTie maps a client to its latest tie whose first operation has been placed. Equal and
+	// Hash ignore the map: it follows from the set of placed operations, which porcupine compares.
+	latestTie map[int]int
 }
 
-// keepingTies returns a checker for the result of [markTies].
-func (c *checker) keepingTies() *checker {
-	own := func(state any) any { return state.(tiedState).state }
+func unwrapState(state any) any { return state.(tieState).state }
+
+// tieChecker returns a checker like c for partitions that have passed through [markTies].
+func (c *checker) tieChecker() *checker {
 	return &checker{
+		model:    tieModel(c.model),
 		deadline: c.deadline,
-		aborted:  c.aborted,
-		equal:    func(a, b any) bool { return c.equal(own(a), own(b)) },
-		model: porcupine.Model{
-			Init:        func() any { return tiedState{c.model.Init(), map[int]int{}} },
-			Equal:       func(a, b any) bool { return c.model.Equal(own(a), own(b)) },
-			Hash:        func(state any) uint64 { return c.model.Hash(own(state)) },
-			StepContext: c.stepInTurn,
+		abortCtx: c.abortCtx,
+		unguardedEqual: func(a, b any) bool {
+			return c.unguardedEqual(unwrapState(a), unwrapState(b))
 		},
 	}
 }
 
-// stepInTurn is the model's step, but refuses the second operation of a tie before the first.
-func (c *checker) stepInTurn(ctx context.Context, state, input, output any) (bool, any) {
-	from := state.(tiedState)
-	turns := from.turns
-	if tied, ok := input.(*tiedInput); ok {
-		if turns[tied.client] < tied.needs {
-			return false, nil
+// tieModel wraps model so that it rejects the second operation of a tie before the first.
+func tieModel(model porcupine.Model) porcupine.Model {
+	step := func(ctx context.Context, state, input, output any) (bool, any) {
+		from := state.(tieState)
+		latestTie := from.latestTie
+		if wrapper, ok := input.(*tieInput); ok {
+			if latestTie[wrapper.client] < wrapper.endsTie {
+				return false, nil
+			}
+			if latestTie[wrapper.client] < wrapper.startsTie {
+				latestTie = maps.Clone(latestTie)
+				latestTie[wrapper.client] = wrapper.startsTie
+			}
+			input = wrapper.input
 		}
-		if turns[tied.client] < tied.grants {
-			turns = maps.Clone(turns)
-			turns[tied.client] = tied.grants
-		}
-		input = tied.input
+		legal, next := model.StepContext(ctx, from.state, input, output)
+		return legal, tieState{state: next, latestTie: latestTie}
 	}
-	legal, next := c.model.StepContext(ctx, from.state, input, output)
-	return legal, tiedState{next, turns}
+	return porcupine.Model{
+		Init:        func() any { return tieState{state: model.Init(), latestTie: map[int]int{}} },
+		Equal:       func(a, b any) bool { return model.Equal(unwrapState(a), unwrapState(b)) },
+		Hash:        func(state any) uint64 { return model.Hash(unwrapState(state)) },
+		StepContext: step,
+	}
 }

@@ -9,123 +9,153 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// At each step, porcupine stores a bit for each operation, which is quadratic. So a long part is
-// first searched a window of operations at a time. The last lookahead operations of a window's
-// order are searched again with the next window, whose answers may need them in another order.
-const window, lookahead = 1024, 128
+// At each step, porcupine stores one bit per operation, so its memory use is quadratic in the
+// length of a history. This file first tries to linearize a long partition one window of operations
+// at a time, and falls back to the full search if that fails.
 
-// windowSteps bounds the search of a window, whose time is lost if a later one fails.
-const windowSteps = 500 * window
+const (
+	// windowSize is the number of operations in a window.
+	windowSize = 1024
+	// windowOverlap is the number of operations at the end of a window's order that are searched
+	// again with the next window, because later answers may require them in a different order.
+	windowOverlap = 128
+	// maxWindowSteps limits the search of one window, whose work is wasted if a later window fails.
+	maxWindowSteps = 500 * windowSize
+)
 
-// askByWindows is ask, but first tries the windows of long parts, with a model that does not use up
-// the steps of the full search. As in porcupine, all parts run at once until one is illegal.
-func (c *checker) askByWindows(forWindows, model porcupine.Model, parts [][]porcupine.Operation,
-	orders bool) search {
-	long := func(part []porcupine.Operation) bool { return len(part) > window }
-	if orders || !slices.ContainsFunc(parts, long) {
-		return c.ask(model, parts, orders)
+// searchWindowsFirst looks for a linearization of each partition. As in porcupine, the partitions
+// are searched concurrently until one fails. The windows use windowModel and the full search uses
+// fullModel, so that the windows do not count against a step limit that is built into fullModel.
+func (c *checker) searchWindowsFirst(windowModel, fullModel porcupine.Model,
+	parts [][]porcupine.Operation, mode searchMode) searchOutcome {
+	isLong := func(part []porcupine.Operation) bool { return len(part) > windowSize }
+	if mode == withOrders || !slices.ContainsFunc(parts, isLong) {
+		return c.runPorcupine(fullModel, parts, mode)
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	var searches sync.WaitGroup
 	defer searches.Wait()
 	defer cancel()
-	results := make(chan search, len(parts))
+	outcomes := make(chan searchOutcome, len(parts))
 	for i, part := range parts {
 		searches.Go(func() {
-			if long(part) && c.fitsByWindows(until(ctx, forWindows), part) {
-				results <- search{result: porcupine.Ok}
-			} else {
-				results <- c.ask(until(ctx, model), parts[i:i+1], false)
+			if isLong(part) && c.linearizesByWindows(cancelableModel(ctx, windowModel), part) {
+				outcomes <- searchOutcome{result: porcupine.Ok}
+				return
 			}
+			outcomes <- c.runPorcupine(cancelableModel(ctx, fullModel), parts[i:i+1], resultOnly)
 		})
 	}
+
 	for range parts {
-		if s := <-results; s.result != porcupine.Ok {
-			return s
+		outcome := <-outcomes
+		if outcome.result != porcupine.Ok {
+			return outcome
 		}
 	}
-	return search{result: porcupine.Ok}
+	return searchOutcome{result: porcupine.Ok}
 }
 
-// until returns a model that has no legal step after ctx has ended.
-func until(ctx context.Context, model porcupine.Model) porcupine.Model {
+// cancelableModel returns a copy of model that rejects every step once ctx is canceled.
+func cancelableModel(ctx context.Context, model porcupine.Model) porcupine.Model {
 	step := model.StepContext
-	model.StepContext = func(inner context.Context, state, input, output any) (bool, any) {
+	model.StepContext = func(stepCtx context.Context, state, input, output any) (bool, any) {
 		if ctx.Err() != nil {
 			return false, nil
 		}
-		return step(inner, state, input, output)
+		return step(stepCtx, state, input, output)
 	}
 	return model
 }
 
-// A path is a state of the model, and the order of a window's operations that led to it.
+// A path is a legal order of some of a window's operations, as a list that is linked backwards.
 type path struct {
-	state      any
-	op, length int // the index of the last operation; the number of operations
-	before     *path
+	state    any   // model state after the last operation
+	lastOp   int   // index of the last operation in the window
+	length   int   // number of operations
+	previous *path // the path without its last operation
 }
 
-// fitsByWindows reports whether it has found a linearization of a long part. False proves nothing,
-// since it never revises the order of an earlier window.
-func (c *checker) fitsByWindows(model porcupine.Model, part []porcupine.Operation) bool {
-	part = slices.Clone(part)
-	slices.SortStableFunc(part,
+// linearizesByWindows reports whether it finds a linearization of part, window by window. A false
+// result proves nothing, because the order of an earlier window is never revised.
+func (c *checker) linearizesByWindows(model porcupine.Model, part []porcupine.Operation) bool {
+	remaining := slices.Clone(part)
+	slices.SortStableFunc(remaining,
 		func(a, b porcupine.Operation) int { return cmp.Compare(a.Call, b.Call) })
-	for len(part) > window {
-		p := c.pathToLast(model, part[:window])
-		if p == nil || p.length < 2*lookahead {
+
+	for len(remaining) > windowSize {
+		order := c.orderWindow(model, remaining[:windowSize])
+		// Give up unless the window makes at least as much progress as it has to repeat.
+		if order == nil || order.length < 2*windowOverlap {
 			return false
 		}
-		for range lookahead {
-			p = p.before
+		for range windowOverlap {
+			order = order.previous
 		}
-		state := p.state
-		placed := [window]bool{}
+		state := order.state
 		model.Init = func() any { return state }
-		for ; p.length > 0; p = p.before {
-			placed[p.op] = true
-		}
-		first := window
-		for i, op := range slices.Backward(part[:window]) {
-			if !placed[i] {
-				first--
-				part[first] = op
-			}
-		}
-		part = part[first:]
+		remaining = removePlaced(remaining, order)
 	}
-	s, _ := c.askFor(windowSteps, 1, model, [][]porcupine.Operation{part}, false)
-	return s.result == porcupine.Ok
+	return c.linearizesWindow(model, remaining)
 }
 
-// pathToLast returns a legal order that has all operations which return before the last one is
-// called, and perhaps others. It returns nil if it finds none.
-func (c *checker) pathToLast(model porcupine.Model, ops []porcupine.Operation) *path {
-	ops, inputs := slices.Clone(ops), make([]any, len(ops))
-	for i := range ops {
-		inputs[i], ops[i].Input = ops[i].Input, i
+// removePlaced removes the operations of order from the first window of ops. It shifts the window's
+// other operations to the right, so that the long remainder of ops is not copied.
+func removePlaced(ops []porcupine.Operation, order *path) []porcupine.Operation {
+	var isPlaced [windowSize]bool
+	for p := order; p.length > 0; p = p.previous {
+		isPlaced[p.lastOp] = true
 	}
+	start := windowSize
+	for i, op := range slices.Backward(ops[:windowSize]) {
+		if !isPlaced[i] {
+			start--
+			ops[start] = op
+		}
+	}
+	return ops[start:]
+}
+
+// orderWindow returns a legal order that contains at least the operations that return before the
+// window's last operation is called. It returns nil if it finds no such order.
+func (c *checker) orderWindow(model porcupine.Model, window []porcupine.Operation) *path {
+	// Replace each input by its index, so that the model below can record the order.
+	indexed := slices.Clone(window)
+	for i := range indexed {
+		indexed[i].Input = i
+	}
+
 	var found *path
-	tracing := porcupine.Model{
+	recorder := porcupine.Model{
 		Init:  func() any { return &path{state: model.Init()} },
 		Equal: func(a, b any) bool { return model.Equal(a.(*path).state, b.(*path).state) },
 		Hash:  func(p any) uint64 { return model.Hash(p.(*path).state) },
 		StepContext: func(ctx context.Context, state, input, output any) (bool, any) {
-			p, i := state.(*path), input.(int)
-			if i == len(ops)-1 || found != nil {
-				found = p
-				return true, p
+			from := state.(*path)
+			i := input.(int)
+			// Once porcupine tries the last operation, the goal is reached. Accept all further
+			// steps, so that the search ends.
+			if i == len(window)-1 || found != nil {
+				found = from
+				return true, from
 			}
-			if legal, next := model.StepContext(ctx, p.state, inputs[i], output); legal {
-				return true, &path{next, i, p.length + 1, p}
+			legal, next := model.StepContext(ctx, from.state, window[i].Input, output)
+			if !legal {
+				return false, nil
 			}
-			return false, nil
+			return true, &path{state: next, lastOp: i, length: from.length + 1, previous: from}
 		},
 	}
-	s, _ := c.askFor(windowSteps, 1, tracing, [][]porcupine.Operation{ops}, false)
-	if s.result != porcupine.Ok {
+	if !c.linearizesWindow(recorder, indexed) {
 		return nil
 	}
 	return found
+}
+
+// linearizesWindow reports whether a linearization of window is found within maxWindowSteps.
+func (c *checker) linearizesWindow(model porcupine.Model, window []porcupine.Operation) bool {
+	parts := [][]porcupine.Operation{window}
+	outcome, _ := c.searchWithLimit(stepLimit{steps: maxWindowSteps}, model, parts, resultOnly)
+	return outcome.result == porcupine.Ok
 }

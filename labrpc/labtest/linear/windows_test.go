@@ -28,12 +28,13 @@ func busyRegister(seed uint64, n, clients, open int) (history []*Operation) {
 func TestWindowsAgreeWithPorcupine(t *testing.T) {
 	seen := map[bool]int{}
 	for seed := range 40 {
-		history := busyRegister(uint64(seed), 2*window, 3, seed%2)
-		at := []int{window - lookahead, window, 2*window - 6, 9}[seed/10] + seed%10 - 5
+		history := busyRegister(uint64(seed), 2*windowSize, 3, seed%2)
+		edges := []int{windowSize - windowOverlap, windowSize, 2*windowSize - 6, 9}
+		at := edges[seed/10] + seed%10 - 5
 		history[at].Input, history[at].Output = 0, history[at-seed%4].Output
-		ops, c := operations(history), newChecker(register, time.Minute)
+		ops, c := toPorcupine(history), newChecker(register, time.Minute)
 		legal := porcupine.CheckOperations(register, ops)
-		require.Equal(t, legal, c.fitsByWindows(c.model, ops), "seed %d", seed)
+		require.Equal(t, legal, c.linearizesByWindows(c.model, ops), "seed %d", seed)
 		seen[legal]++
 	}
 	require.Greater(t, min(seen[true], seen[false]), 5)
@@ -41,11 +42,11 @@ func TestWindowsAgreeWithPorcupine(t *testing.T) {
 
 func TestLateAnswerRevisesAnEarlyWindow(t *testing.T) {
 	history := []*Operation{{Input: -1}}
-	for i := range 2 * window {
+	for i := range 2 * windowSize {
 		at := Moment{Seq: 1 + i}
 		history = append(history, &Operation{Input: 1, Call: at, Return: at, Answered: true})
 	}
-	last := history[2*window]
+	last := history[2*windowSize]
 	last.Input, last.Output = 0, -1
 	require.Zero(t, Judge(register, history, time.Minute))
 	last.Output = -2
@@ -70,25 +71,26 @@ func TestSlowPartDoesNotHideAnIllegalOne(t *testing.T) {
 		time.Sleep(10 * time.Millisecond)
 		return register.Step(state, in, out)
 	}
-	for _, n := range []int{1, 2 * window} {
+	for _, n := range []int{1, 2 * windowSize} {
 		wrong := busyRegister(1, n, 1, 0)
 		wrong[0].Input, wrong[0].Output = 0, -1
-		parts := [][]porcupine.Operation{operations(busyRegister(1, 2*window, 1, 0)),
-			operations(wrong)}
-		got := newChecker(model, 10*time.Second).search(parts, false)
+		parts := [][]porcupine.Operation{toPorcupine(busyRegister(1, 2*windowSize, 1, 0)),
+			toPorcupine(wrong)}
+		got := newChecker(model, 10*time.Second).search(parts, resultOnly)
 		require.Equal(t, porcupine.Illegal, got.result)
 	}
 }
 
 func TestWindowsLeaveTheFullSearchItsSteps(t *testing.T) {
 	var history []*Operation
-	for i := range 2 * window {
+	for i := range 2 * windowSize {
 		at := Moment{Seq: i}
 		history = append(history, &Operation{Input: 1, Call: at, Return: at, Answered: true})
 	}
-	history[2*window-1].Input, history[2*window-1].Output = 0, -1
+	history[2*windowSize-1].Input, history[2*windowSize-1].Output = 0, -1
 	c := newChecker(register, time.Minute)
-	s, ok := c.askFor(3*window, 1, c.model, c.parts(operations(history)), false)
+	s, ok := c.searchWithLimit(stepLimit{steps: 3 * windowSize}, c.model,
+		c.split(toPorcupine(history)), resultOnly)
 	require.True(t, ok)
 	require.Equal(t, porcupine.Illegal, s.result)
 }
