@@ -14,93 +14,130 @@ import (
 	"time"
 )
 
-// Bounds on what earlier processes have left.
+// Limits on the traces that earlier processes have left behind.
 const (
-	keep      = 7 * 24 * time.Hour
-	fresh     = 15 * time.Minute // their reports may still be on the screen
-	keepBytes = 256 << 20
-	smallFile = 64 << 10 // not worth removing, and perhaps a schedule that the user has edited
+	// maxAge is the age at which a process's directory is removed.
+	maxAge = 7 * 24 * time.Hour
+	// maxTotalBytes is the total size beyond which the oldest traces are removed.
+	maxTotalBytes = 256 << 20
+	// gracePeriod exempts recent directories from the size limit, because reports that name their
+	// files may still be on the user's screen.
+	gracePeriod = 15 * time.Minute
+	// smallFileBytes exempts small files from the size limit. Removing them gains little, and they
+	// may be fault schedules that the user has edited.
+	smallFileBytes = 64 << 10
 )
 
-// dirName matches the names that NewDir gives. They sort by time.
-var dirName = regexp.MustCompile(`^\d{4}-\d{6}-\d+$`)
+// processDirName matches the names that NewDir generates: MMDD-hhmmss-PID.
+var processDirName = regexp.MustCompile(`^\d{4}-\d{6}-\d+$`)
 
-// NewDir returns a directory for the traces of this process, which it does not create: it is below
-// lab.trace-UID in [os.TempDir], so that no process overwrites another's. It removes those that
-// are a week old, and the oldest traces beyond 256 MB, unless the process may have an input there.
+// NewDir returns the path of a directory for this process's traces, without creating it. The path
+// is unique to the process, and lies below lab.trace-UID in [os.TempDir].
+//
+// NewDir also cleans up after earlier processes. It removes directories that are a week old, and
+// the oldest traces beyond a total of 256 MB. It spares directories that this process may read
+// from, judging by its arguments and working directory.
 func NewDir() string {
-	all := userDir(os.Getuid())
-	dirs, _ := os.ReadDir(all) // there may be none yet
-	inputs := possibleInputs()
-	var ended []fs.FileInfo
-	for _, dir := range dirs {
-		info, err := dir.Info()
-		switch path := filepath.Join(all, dir.Name()); {
-		case err != nil || !dirName.MatchString(dir.Name()):
-		case strings.Contains(inputs, dir.Name()): // child processes must keep it, too
-			_ = os.Chtimes(path, time.Time{}, time.Now())
-		case time.Since(info.ModTime()) > keep:
-			os.RemoveAll(path)
-		case time.Since(info.ModTime()) > fresh && !isRunning(dir.Name()):
-			ended = append(ended, info)
-		}
-	}
-	trim(all, ended)
-	return filepath.Join(all, fmt.Sprintf("%s-%d", time.Now().Format("0102-150405"), os.Getpid()))
+	root := userDir(os.Getuid())
+	cleanUp(root)
+	name := fmt.Sprintf("%s-%d", time.Now().Format("0102-150405"), os.Getpid())
+	return filepath.Join(root, name)
 }
 
-// isRunning reports whether the process that a directory is named after may still need it.
-func isRunning(dir string) bool {
-	pid, _ := strconv.Atoi(dir[strings.LastIndexByte(dir, '-')+1:])
-	p, err := os.FindProcess(pid)
-	if err != nil {
-		return false
-	}
-	defer p.Release()
-	return !errors.Is(p.Signal(syscall.Signal(0)), os.ErrProcessDone)
-}
-
-// trim removes the oldest traces and pages of some directories in all, so that keepBytes are left
-// beside the newest directory. Cases stay: a later run replays them.
-func trim(all string, dirs []fs.FileInfo) {
-	slices.SortFunc(dirs, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-	var sum int64
-	visit := func(path string, info fs.FileInfo, err error) error {
-		if ext := filepath.Ext(path); err == nil && (ext == ".jsonl" || ext == ".html") {
-			sum += info.Size()
-			if sum > keepBytes && info.Size() > smallFile {
-				os.Remove(path)
-			}
-		}
-		return nil
-	}
-	for _, dir := range dirs[min(1, len(dirs)):] {
-		path := filepath.Join(all, dir.Name())
-		_ = filepath.Walk(path, visit)
-		_ = os.Chtimes(path, time.Time{}, dir.ModTime()) // or a removal would make it the newest
-	}
-}
-
-// possibleInputs returns the working directory and the arguments of the process as absolute paths,
-// one on each line, with links both kept and resolved.
-func possibleInputs() string {
-	var paths []string
-	for _, arg := range append([]string{"."}, os.Args...) {
-		path, _ := filepath.Abs(arg)
-		real, _ := filepath.EvalSymlinks(path)
-		paths = append(paths, path, real)
-	}
-	return strings.Join(paths, "\n")
-}
-
-// userDir returns the directory for all traces of a user. It avoids a name that somebody else has
-// taken, since all users share the temporary directory.
+// userDir returns the directory for all traces of a user. The temporary directory is shared, so if
+// another user has taken the name, userDir appends -2, -3 and so on.
 func userDir(uid int) string {
-	first := filepath.Join(os.TempDir(), fmt.Sprint("lab.trace-", max(uid, 0))) // -1 on Windows
-	for dir, n := first, 2; ; dir, n = fmt.Sprint(first, "-", n), n+1 {
+	// The user ID is -1 on Windows.
+	base := filepath.Join(os.TempDir(), fmt.Sprintf("lab.trace-%d", max(uid, 0)))
+	dir := base
+	for suffix := 2; ; suffix++ {
 		info, err := os.Lstat(dir)
 		if err != nil || (info.IsDir() && ownedBy(info, uid)) {
 			return dir
 		}
+		dir = fmt.Sprintf("%s-%d", base, suffix)
+	}
+}
+
+// cleanUp applies the age and size limits to the process directories in root. It ignores errors.
+func cleanUp(root string) {
+	entries, _ := os.ReadDir(root)
+	inputs := possibleInputs()
+	var inactive []fs.FileInfo
+	for _, entry := range entries {
+		name := entry.Name()
+		info, err := entry.Info()
+		if err != nil || !processDirName.MatchString(name) {
+			continue
+		}
+
+		path := filepath.Join(root, name)
+		age := time.Since(info.ModTime())
+		holdsInput := slices.ContainsFunc(inputs,
+			func(input string) bool { return strings.Contains(input, name) })
+		switch {
+		case holdsInput:
+			// Touch the directory, so that child processes do not remove it either.
+			_ = os.Chtimes(path, time.Time{}, time.Now())
+		case age > maxAge:
+			_ = os.RemoveAll(path)
+		case age > gracePeriod && !creatorIsRunning(name):
+			inactive = append(inactive, info)
+		}
+	}
+	enforceSizeLimit(root, inactive)
+}
+
+// possibleInputs returns the working directory and the arguments of this process as absolute paths,
+// both with and without symbolic links resolved.
+func possibleInputs() []string {
+	var paths []string
+	for _, arg := range append([]string{"."}, os.Args...) {
+		path, _ := filepath.Abs(arg)
+		resolved, _ := filepath.EvalSymlinks(path)
+		paths = append(paths, path, resolved)
+	}
+	return paths
+}
+
+// creatorIsRunning reports whether the process whose ID ends dirName may still be running.
+func creatorIsRunning(dirName string) bool {
+	pid, _ := strconv.Atoi(dirName[strings.LastIndexByte(dirName, '-')+1:])
+	process, err := os.FindProcess(pid)
+	if err != nil {
+		return false
+	}
+	defer process.Release()
+	return !errors.Is(process.Signal(syscall.Signal(0)), os.ErrProcessDone)
+}
+
+// enforceSizeLimit removes the oldest traces and HTML pages in the given subdirectories of root,
+// until about maxTotalBytes remain. The newest directory is exempt. Other files are kept, because
+// they include the failing cases that a later run replays.
+func enforceSizeLimit(root string, dirs []fs.FileInfo) {
+	if len(dirs) == 0 {
+		return
+	}
+	var totalBytes int64
+	removeIfOverLimit := func(path string, info fs.FileInfo, err error) error {
+		ext := filepath.Ext(path)
+		isRemovable := ext == ".jsonl" || ext == ".html"
+		if err != nil || !isRemovable {
+			return nil
+		}
+		totalBytes += info.Size()
+		if totalBytes > maxTotalBytes && info.Size() > smallFileBytes {
+			_ = os.Remove(path)
+		}
+		return nil
+	}
+
+	newestFirst := func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) }
+	slices.SortFunc(dirs, newestFirst)
+	for _, dir := range dirs[1:] {
+		path := filepath.Join(root, dir.Name())
+		_ = filepath.Walk(path, removeIfOverLimit)
+		// Restore the directory's modification time, which removing a file updates.
+		_ = os.Chtimes(path, time.Time{}, dir.ModTime())
 	}
 }

@@ -15,7 +15,7 @@ import (
 func TestOldTracesAreRemoved(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	all := userDir(os.Getuid())
-	old, recent := time.Now().Add(-2*keep), time.Now().Add(-keep/2)
+	old, recent := time.Now().Add(-2*maxAge), time.Now().Add(-maxAge/2)
 	for name, at := range map[string]time.Time{
 		"0102-030405-67": old, "0203-040506-78": recent, "mine": old,
 	} {
@@ -24,7 +24,7 @@ func TestOldTracesAreRemoved(t *testing.T) {
 	}
 	dir := NewDir()
 	require.Equal(t, all, filepath.Dir(dir))
-	require.Regexp(t, dirName, filepath.Base(dir))
+	require.Regexp(t, processDirName, filepath.Base(dir))
 	left, err := os.ReadDir(all)
 	require.NoError(t, err)
 	require.Len(t, left, 2)
@@ -34,7 +34,7 @@ func TestOldTracesAreRemoved(t *testing.T) {
 
 func TestAnOldDirectoryWithAnInputIsKept(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
-	all, old := userDir(os.Getuid()), time.Now().Add(-2*keep)
+	all, old := userDir(os.Getuid()), time.Now().Add(-2*maxAge)
 	named, current := filepath.Join(all, "0102-030405-1"), filepath.Join(all, "0102-030405-2")
 	for _, dir := range []string{named, current} {
 		require.NoError(t, os.MkdirAll(dir, 0o777))

@@ -1,23 +1,21 @@
-// Package trace, for tools, defines the files in which the kit records runs, for programs that
-// show, compare or search them.
+// Package trace, for tools, defines the files in which simulated runs are recorded. It serves
+// programs that display, compare or search those files.
 //
-// A file consists of JSON lines: a [Header], the [Event]s and, if the run completed, the [Order]
-// of operations in each history and a [Footer]. Runs that failed, and runs of a single seed, also
-// have a story, line by line as [Told], and the [Content] of messages.
+// A trace file has one JSON object per line. It begins with a [Header], followed by an [Event] for
+// everything that happened. If the run completed, the file also has the linearizability checker's
+// results, each an [Order], and ends with a [Footer]. The trace of a failed run, or of a single
+// requested seed, also has the [Content] of messages and a story: a short timeline for human
+// readers, whose lines have the type [Told].
 package trace
 
 import (
 	"encoding/json"
-	"fmt"
-	"slices"
-	"strings"
 	"time"
-	"unicode"
 
 	"6.824/labrpc/labtest/contract"
 )
 
-// Version is the version of the format.
+// Version is the version of the file format.
 const Version = 2
 
 // Header identifies a run.
@@ -26,161 +24,59 @@ type Header struct {
 	Suite    string `json:"suite"`
 	Scenario string `json:"scenario"`
 	Seed     int64  `json:"seed"`
-	Doc      string `json:"doc,omitempty"`   // of the scenario
-	Paper    string `json:"paper,omitempty"` // source of the scenario
-	Again    string `json:"again,omitempty"` // command that repeats the run
+	Doc      string `json:"doc,omitempty"`   // description of the scenario
+	Paper    string `json:"paper,omitempty"` // section of a paper on which the scenario is based
+	Again    string `json:"again,omitempty"` // shell command that reproduces the run
 }
 
-// Event is an event of the history, of a kind such as [KindSent]. Those of kind [Shown] are not
-// part of the history or its digest, and have the number of the event before them.
-type Event struct {
-	Seq    int             `json:"seq"`
-	At     time.Duration   `json:"at"` // virtual ns since the world began
-	Kind   string          `json:"kind"`
-	Node   string          `json:"node,omitempty"`
-	To     string          `json:"to,omitempty"`
-	Method string          `json:"method,omitempty"`
-	N      uint64          `json:"n,omitempty"`
-	Copy   int             `json:"copy,omitempty"`
-	Bytes  int             `json:"bytes,omitempty"`
-	Sum    uint64          `json:"sum,omitempty"`
-	Text   string          `json:"text,omitempty"`
-	State  json.RawMessage `json:"state,omitempty"` // see AppendValue
-
-	// Words is the State of an event [Stalled] or [Found] in a form that can be translated, or nil.
-	Words *contract.Message `json:"words,omitempty"`
-	// Finding names the behaviour that an event [Found] is about, such as "voted-twice".
-	Finding string `json:"finding,omitempty"`
-}
-
-// Shown is the kind of events that are recorded for readers only.
-const Shown = "shown"
-
-// Texts of the [Shown] events for a scenario's own faults, whose description is the event's State.
-// Faults injected by the kit are events "began" and "ended".
-const (
-	FaultBegan = "fault began"
-	FaultEnded = "fault ended"
-)
-
-// Exits begins the text of an event "crash" if the process has ended of its own accord. The reason
-// follows.
-const Exits = "exits: "
-
-// Steered is the text of the [Shown] events for what a scenario does with messages. The State says
-// it in words. If the event tells of something in retrospect, N is the time of that; the same
-// holds for [Found].
-const Steered = "steered"
-
-// Stalled is the text of the [Shown] event for a goroutine that begins to stall. The State says
-// where, in words, and N for how many nanoseconds.
-const Stalled = "stalled"
-
-// Content is the decoded message that event number Of sent.
+// Content is the decoded payload of a message.
 type Content struct {
-	Of      int             `json:"of"`
-	Content json.RawMessage `json:"content"` // see AppendValue
+	Of      int             `json:"of"`      // sequence number of the event that sent the message
+	Content json.RawMessage `json:"content"` // the payload, encoded by [AppendValue]
 }
 
-// Order is porcupine's result for one partition of a history, such as the operations on one key: a
-// linearization or, if there is none, the longest partial one.
+// Order is the linearizability checker's result for one partition of the clients' operations, such
+// as all operations on one key.
 type Order struct {
+	// Order is a linearization of the operations or, if none exists, the longest partial one.
 	Order []Operation `json:"order"`
-	Legal bool        `json:"legal"` // it is a complete linearization
-	// Left are the answered operations that Order lacks.
+	// Legal reports whether Order is a complete linearization.
+	Legal bool `json:"legal"`
+	// Left lists the answered operations that are left out of Order.
 	Left []Operation `json:"left,omitempty"`
-	// Partial are other partial linearizations: for operations that Order lacks, the longest that
-	// has them.
+	// Partial lists alternative partial linearizations. For each operation that is missing from
+	// Order, it has the longest one that contains the operation, if any does.
 	Partial [][]Operation `json:"partial,omitempty"`
-	// Breaks are the operations with the first answer that can't be explained. Later ones are Left
-	// because of it.
+	// Breaks lists the earliest operations whose answers break linearizability. Later operations
+	// may be in Left merely as a consequence.
 	Breaks []Operation `json:"breaks,omitempty"`
 }
 
-// Operation identifies a client's operation: the events "invoke" and "return" with this Node and
-// N.
+// Operation identifies a client's operation. Its fields equal Node and N of the operation's
+// [KindInvoke] and [KindReturn] events.
 type Operation struct {
 	Client string `json:"client"`
 	N      uint64 `json:"n"`
 }
 
-// Footer is the result of a run. Check, Paper, Text, At and Seq describe the violation.
+// Footer is the result of a run.
 type Footer struct {
-	Digest string        `json:"digest"`
-	OK     bool          `json:"ok"`
-	Check  string        `json:"check,omitempty"`
-	Paper  string        `json:"paper,omitempty"`
-	Text   string        `json:"text,omitempty"`
-	At     time.Duration `json:"at,omitempty"`
-	Seq    int           `json:"seq,omitempty"` // of the last event before the violation
+	Digest string `json:"digest"` // hash of the run's events
+	OK     bool   `json:"ok"`     // whether the run passed
 
-	Stalls string `json:"stalls,omitempty"` // between which lines goroutines stalled
-	Locks  string `json:"locks,omitempty"`  // why a goroutine has long been waiting for a lock
+	// The violation that ended a failed run.
+	Check string        `json:"check,omitempty"` // name of the violated check
+	Paper string        `json:"paper,omitempty"` // section of a paper that states the rule
+	Text  string        `json:"text,omitempty"`  // description of the violation
+	At    time.Duration `json:"at,omitempty"`    // virtual time of the violation
+	Seq   int           `json:"seq,omitempty"`   // sequence number of the preceding event
 
-	// Failure is the first rule that broke, or nil, as in the traces of earlier releases.
+	// Stalls describes the source lines at which the simulator delayed goroutines.
+	Stalls string `json:"stalls,omitempty"`
+	// Locks explains why a goroutine had been waiting for a lock for a long time.
+	Locks string `json:"locks,omitempty"`
+
+	// Failure describes the first rule that was broken, which may precede the violation above. It
+	// may be nil, and always is in traces from earlier releases.
 	Failure *contract.Failure `json:"failure,omitempty"`
-}
-
-// Trace is a whole file.
-type Trace struct {
-	Path     string
-	Header   Header
-	Events   []Event
-	Contents map[int]json.RawMessage // by event number
-	Orders   []Order
-	Story    []Told
-	Footer   *Footer // nil if the process died during the run
-}
-
-// Unexplained reports whether an event is the answer to one of the operations in [Order.Breaks].
-func (t *Trace) Unexplained(e Event) bool {
-	return e.Kind == KindReturn && slices.ContainsFunc(t.Orders,
-		func(o Order) bool { return slices.Contains(o.Breaks, Operation{e.Node, e.N}) })
-}
-
-// End describes the end of the run in one line.
-func (t *Trace) End() string {
-	switch f := t.Footer; {
-	case f == nil:
-		return fmt.Sprintf("incomplete: the process died after %d events", len(t.Events))
-	case !f.OK:
-		return "failed: " + Printable(f.Check+": "+f.Text)
-	default:
-		return "ok, digest " + f.Digest
-	}
-}
-
-// What describes the event in one line, without its number and time.
-func (e *Event) What() string {
-	var b strings.Builder
-	b.WriteString(e.Kind)
-	switch {
-	case e.To != "":
-		fmt.Fprintf(&b, " %s→%s %s #%d", e.Node, e.To, e.Method, e.N)
-		if e.Copy > 0 {
-			fmt.Fprintf(&b, " copy %d", e.Copy)
-		}
-		fmt.Fprintf(&b, " %dB", e.Bytes)
-	case e.Node != "":
-		b.WriteString(" " + e.Node)
-	}
-	if e.Text != "" {
-		b.WriteString(" " + e.Text)
-	}
-	if len(e.State) > 0 {
-		b.WriteString(" " + string(e.State))
-	}
-	return Printable(b.String())
-}
-
-// Stamp is the event's virtual time.
-func (e *Event) Stamp() string { return Stamp(e.At) }
-
-// Stamp renders a virtual time with a fixed number of decimals, so that columns line up.
-func Stamp(at time.Duration) string { return fmt.Sprintf("%.6fs", at.Seconds()) }
-
-// Printable turns any text into one printable line.
-func Printable(s string) string {
-	return strings.Join(strings.FieldsFunc(s,
-		func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
 }

@@ -24,7 +24,7 @@ func TestFindingsAreValuesAlsoInOldTraces(t *testing.T) {
 		AppendEvent(nil, &Event{Kind: Shown, Finding: "twice", Words: &words}),
 		[]byte(`{"seq":1,"at":2,"kind":"shown","text":"found twice","state":"a votes"}`),
 	} {
-		require.NoError(t, tr.further(line))
+		require.NoError(t, tr.parseRecord(line))
 		e := tr.Events[len(tr.Events)-1]
 		require.Equal(t, []string{"twice", "a votes"}, []string{e.Finding, e.Words.String()})
 	}

@@ -4,5 +4,6 @@ package trace
 
 import "io/fs"
 
-// On Windows, each user has a temporary directory.
+// ownedBy reports whether a file in the temporary directory belongs to the given user. This version
+// always returns true, because Windows gives each user a private temporary directory.
 func ownedBy(fs.FileInfo, int) bool { return true }

@@ -14,8 +14,8 @@ import (
 	"6.824/labrpc/labtest/textfile"
 )
 
-// A trace is as long as its run, so only its lines are bounded.
-var limits = textfile.Limits{Line: 64 << 20}
+// maxLineBytes limits a line of a trace. The file as a whole is unlimited, since runs can be long.
+const maxLineBytes = 64 << 20
 
 // Read reads a trace file. It ignores an incomplete last line, which a killed process may leave.
 func Read(path string) (*Trace, error) {
@@ -24,16 +24,18 @@ func Read(path string) (*Trace, error) {
 		return nil, err
 	}
 	defer file.Close()
+
 	t := &Trace{Path: path, Contents: map[int]json.RawMessage{}}
-	lines := textfile.NewScanner(file, limits)
+	lines := textfile.NewScanner(file, textfile.Limits{Line: maxLineBytes})
 	for lines.ScanRecord() {
-		if err := t.line(lines.Line(), lines.Bytes()); err != nil {
+		if err := t.parseLine(lines.Line(), lines.Bytes()); err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 	}
-	if err := lines.Err(); errors.As(err, new(*os.PathError)) {
-		return nil, err // which names the file
-	} else if err != nil {
+	if err := lines.Err(); err != nil {
+		if _, includesPath := errors.AsType[*os.PathError](err); includesPath {
+			return nil, err
+		}
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if t.Header.Version == 0 {
@@ -42,72 +44,92 @@ func Read(path string) (*Trace, error) {
 	return t, nil
 }
 
-// line parses the n-th line.
-func (t *Trace) line(n int, text []byte) error {
+// parseLine adds one line of the file to t.
+func (t *Trace) parseLine(lineNumber int, line []byte) error {
 	if t.Header.Version == 0 {
-		return t.header(text)
+		return t.parseHeader(line)
 	}
 	if t.Footer != nil {
-		return fmt.Errorf("line %d: more data after the end", n)
+		return fmt.Errorf("line %d: more data after the end", lineNumber)
 	}
-	if err := t.further(text); err != nil {
-		return fmt.Errorf("line %d: %w", n, err)
+	if err := t.parseRecord(line); err != nil {
+		return fmt.Errorf("line %d: %w", lineNumber, err)
 	}
 	return nil
 }
 
-func (t *Trace) header(text []byte) error {
-	if err := format.CheckJSON("trace", text, "version", Version); err != nil {
+// parseHeader parses the first line of the file and checks its version.
+func (t *Trace) parseHeader(line []byte) error {
+	if err := format.CheckJSON("trace", line, "version", Version); err != nil {
 		return err
 	}
-	switch err := json.Unmarshal(text, &t.Header); {
-	case err != nil || t.Header.Version == 0 || t.Header.Scenario == "":
+	err := json.Unmarshal(line, &t.Header)
+	if err != nil || t.Header.Version == 0 || t.Header.Scenario == "" {
 		return errors.New("not a trace of labtest")
-	case t.Header.Version != Version:
+	}
+	if t.Header.Version != Version {
 		return fmt.Errorf("a trace of version %d; this lab reads version %d", t.Header.Version,
 			Version)
 	}
 	return nil
 }
 
-var eventStart = regexp.MustCompile(`^\{"seq":\d+,"at":\d+,"kind":`)
+// eventPrefix matches the beginning of a line that [AppendEvent] has written.
+var eventPrefix = regexp.MustCompile(`^\{"seq":\d+,"at":\d+,"kind":`)
 
-// further parses a line after the first. A field gives its type: the first one, unless a tool
-// such as jq has rewritten the line.
-func (t *Trace) further(text []byte) error {
-	var fields map[string]json.RawMessage
-	if !bytes.HasPrefix(text, []byte(`{"of":`)) && !eventStart.Match(text) { // most lines
-		if err := json.Unmarshal(text, &fields); err != nil {
-			return err
-		}
+// parseRecord parses a line after the header. Each type of record except Event is recognized by a
+// JSON field that only it has.
+func (t *Trace) parseRecord(line []byte) error {
+	// Most lines can be recognized by their prefix, which avoids decoding them twice.
+	if bytes.HasPrefix(line, []byte(`{"of":`)) {
+		return t.parseContent(line)
 	}
-	has := func(field string) bool {
-		return fields[field] != nil || bytes.HasPrefix(text, []byte(`{"`+field+`":`))
+	if eventPrefix.Match(line) {
+		return t.parseEvent(line)
+	}
+
+	// The line has a less common type, or a tool such as jq has reordered its fields.
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(line, &fields); err != nil {
+		return err
 	}
 	switch {
-	case has("digest"):
-		var f Footer
-		err := json.Unmarshal(text, &f)
-		t.Footer = &f
-		return err
-	case has("of"):
-		var c Content
-		err := json.Unmarshal(text, &c)
-		t.Contents[c.Of] = c.Content
-		return err
-	case has("told"):
-		var l Told
-		err := json.Unmarshal(text, &l)
-		t.Story = append(t.Story, l)
-		return err
-	case has("order"):
-		var o Order
-		err := json.Unmarshal(text, &o)
-		t.Orders = append(t.Orders, o)
+	case fields["digest"] != nil:
+		t.Footer = &Footer{}
+		return json.Unmarshal(line, t.Footer)
+	case fields["of"] != nil:
+		return t.parseContent(line)
+	case fields["told"] != nil:
+		return decodeAndAppend(line, &t.Story)
+	case fields["order"] != nil:
+		return decodeAndAppend(line, &t.Orders)
+	default:
+		return t.parseEvent(line)
+	}
+}
+
+// decodeAndAppend decodes line as a T and appends the result to list.
+func decodeAndAppend[T any](line []byte, list *[]T) error {
+	var record T
+	if err := json.Unmarshal(line, &record); err != nil {
 		return err
 	}
+	*list = append(*list, record)
+	return nil
+}
+
+func (t *Trace) parseContent(line []byte) error {
+	var c Content
+	if err := json.Unmarshal(line, &c); err != nil {
+		return err
+	}
+	t.Contents[c.Of] = c.Content
+	return nil
+}
+
+func (t *Trace) parseEvent(line []byte) error {
 	var e Event
-	if err := json.Unmarshal(text, &e); err != nil {
+	if err := json.Unmarshal(line, &e); err != nil {
 		return err
 	}
 	if e.Kind == "" {
@@ -118,7 +140,8 @@ func (t *Trace) further(text []byte) error {
 	return nil
 }
 
-// upgrade sets the fields that earlier releases had only within other ones.
+// upgrade fills in Finding and Words for an annotation written by an earlier release, which stored
+// that information only in Text and State.
 func (e *Event) upgrade() {
 	if e.Kind != Shown {
 		return
@@ -126,9 +149,13 @@ func (e *Event) upgrade() {
 	if name, ok := strings.CutPrefix(e.Text, Found); ok && e.Finding == "" {
 		e.Finding = name
 	}
+
+	needsWords := e.Finding != "" || e.Text == Stalled
+	if !needsWords || e.Words != nil {
+		return
+	}
 	var text string
-	if e.Words == nil && (e.Finding != "" || e.Text == Stalled) &&
-		json.Unmarshal(e.State, &text) == nil {
+	if err := json.Unmarshal(e.State, &text); err == nil {
 		e.Words = new(contract.Verbatim(text))
 	}
 }

@@ -11,161 +11,209 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// Told is a line of a run's story: something that happened, in the words of its suite.
+// Told is one line of a run's story. The story is a short timeline for human readers, which
+// describes the important events in the terms of the protocol under test.
 type Told struct {
-	At    time.Duration `json:"told"` // virtual time, ns
-	Who   string        `json:"who"`  // a node or client, or FAULT
-	Text  string        `json:"text"`
-	Minor bool          `json:"minor,omitempty"` // left out first when there is no room
-	Seq   int           `json:"seq"`             // number of its event
-	// Printed says that the code under test wrote the line.
+	At time.Duration `json:"told"` // virtual time
+	// Who is the subject of the line: the name of a node or client, or one of the labels "FAULT" (a
+	// fault began), "over" (a fault ended) and "BROKEN" (a rule was broken).
+	Who  string `json:"who"`
+	Text string `json:"text"`
+	// Minor marks a line that is among the first to be omitted when space is short.
+	Minor bool `json:"minor,omitempty"`
+	// Seq is the sequence number of the event that the line describes.
+	Seq int `json:"seq"`
+	// Printed marks a line of output from the code under test.
 	Printed bool `json:"printed,omitempty"`
-	// Blamed says that the line has the call or the answer of an operation that a report is about.
+	// Blamed marks the call or the answer of an operation that the failure report is about.
 	Blamed bool `json:"-"`
-	// Words is Text in a form that can be translated, or nil. Files don't have it.
+	// Words is a translatable form of Text, or nil. It is not stored in files.
 	Words *contract.Message `json:"-"`
 }
 
-// BlameMark begins a line that is [Told.Blamed].
+// The labels that can appear in [Told.Who].
+const (
+	labelFaultBegan = "FAULT"
+	labelFaultEnded = "over"
+	labelViolation  = "BROKEN"
+)
+
+// BlameMark is printed at the start of each line that has [Told.Blamed] set.
 const BlameMark = ">"
 
-// Screenful is the most lines that [Tell] should write for a reader who sees the whole run.
+// Screenful is the usual line limit for the story of a whole run.
 const Screenful = 32
 
-// Tell writes a story's lines in columns, at most the given number: the blamed ones, those that
-// matter, then the latest of the minor ones. It says how many it leaves out. The latest printed
-// lines get a third of the room, and what the others don't need.
-func Tell(w io.Writer, lines []Told, most int) {
-	for _, l := range Lines(lines, most) {
-		fmt.Fprintln(w, l.Message)
+// Tell writes the result of [Lines] to w.
+func Tell(w io.Writer, story []Told, maxLines int) {
+	for _, line := range Lines(story, maxLines) {
+		fmt.Fprintln(w, line.Message)
 	}
 }
 
-// Lines returns what [Tell] writes.
-func Lines(lines []Told, most int) (all []contract.Line) {
-	lines, earlier := latestPrinted(lines, most)
-	if earlier > 0 {
-		all = append(all, contract.Line{Message: contract.Say(
-			"%12s  (earlier printed lines are in the trace: %d)", "", earlier)})
+// Lines formats up to maxLines lines of story in three columns: time, subject and text. It adds a
+// note wherever it omits lines.
+//
+// Blamed lines have priority, then ordinary lines, then minor lines. Output from the code under
+// test is limited to a third of maxLines, unless the other lines leave more room.
+func Lines(story []Told, maxLines int) []contract.Line {
+	var out []contract.Line
+	story, dropped := limitPrintedLines(story, maxLines)
+	if dropped > 0 {
+		note := contract.Say("%12s  (earlier printed lines are in the trace: %d)", "", dropped)
+		out = append(out, contract.Line{Message: note})
 	}
-	keep := fitting(lines, most)
-	wide := len("BROKEN  ")
-	for i, l := range lines {
-		if keep[i] {
-			wide = max(wide, utf8.RuneCountInString(l.Who))
+
+	const minSubjectWidth = 8
+	isSelected := selectLines(story, maxLines)
+	subjectWidth := minSubjectWidth
+	for i, line := range story {
+		if isSelected[i] {
+			subjectWidth = max(subjectWidth, utf8.RuneCountInString(line.Who))
 		}
 	}
-	out := 0
-	gap := func() {
-		m := contract.Say("%12s  (%d lines left out)", "", out)
-		if out == 1 {
-			m = contract.Say("%12s  (1 line left out)", "")
-		}
-		if out > 0 {
-			all = append(all, contract.Line{Message: m, Gap: true})
-		}
-		out = 0
-	}
-	for i, l := range lines {
-		if !keep[i] {
-			out++
+
+	omitted := 0
+	for i, line := range story {
+		if !isSelected[i] {
+			omitted++
 			continue
 		}
-		gap()
-		stamp := Stamp(l.At)
-		if l.Blamed {
-			stamp = fmt.Sprintf("%s%11s", BlameMark, stamp)
+		out = appendGap(out, omitted)
+		omitted = 0
+		out = append(out, line.formatColumns(subjectWidth))
+	}
+	return appendGap(out, omitted)
+}
+
+// limitPrintedLines drops the oldest output of the code under test that exceeds its share of
+// maxLines. It clears Minor in the remaining output.
+func limitPrintedLines(story []Told, maxLines int) (kept []Told, dropped int) {
+	numPrinted := 0
+	for _, line := range story {
+		if line.Printed {
+			numPrinted++
 		}
-		m := contract.Message{Key: fmt.Sprintf("%%12s  %%-%ds %%s", wide),
-			Args: []contract.Message{contract.Verbatim(stamp), l.who(wide), l.what()}}
-		all = append(all,
-			contract.Line{Message: m, Blamed: l.Blamed, At: l.At, Fault: l.Who == "FAULT"})
 	}
-	gap()
-	return all
+	numOthers := len(story) - numPrinted
+	maxPrinted := max(maxLines/3, maxLines-numOthers)
+	dropped = max(0, numPrinted-maxPrinted)
+
+	toSkip := dropped
+	for _, line := range story {
+		if line.Printed {
+			if toSkip > 0 {
+				toSkip--
+				continue
+			}
+			line.Minor = false
+		}
+		kept = append(kept, line)
+	}
+	return kept, dropped
 }
 
-// who returns the first column after the time.
-func (l *Told) who(width int) contract.Message {
-	switch l.Who {
-	case "FAULT":
-		return contract.Say("FAULT")
-	case "over":
-		return contract.Say("over")
-	case "BROKEN":
-		return contract.Say("BROKEN")
+// selectLines reports, for each line of story, whether it is among the maxLines most important.
+// Among ordinary lines and among minor lines, it prefers the latest.
+func selectLines(story []Told, maxLines int) []bool {
+	isSelected := make([]bool, len(story))
+	count := 0
+	add := func(i int) {
+		if count < maxLines && !isSelected[i] {
+			isSelected[i] = true
+			count++
+		}
 	}
-	return contract.Verbatim(fmt.Sprintf("%-*s", width, l.Who))
+	for i, line := range story {
+		if line.Blamed {
+			add(i)
+		}
+	}
+	for i, line := range slices.Backward(story) {
+		if !line.Minor {
+			add(i)
+		}
+	}
+	for i := range slices.Backward(story) {
+		add(i)
+	}
+	return isSelected
 }
 
-// what returns the text, shortened. If one argument is what makes it long, the rest can still be
-// translated.
-func (l *Told) what() contract.Message {
-	short := middleOut(strings.TrimSpace(l.Text))
-	if l.Words == nil {
+// appendGap appends a note with the number of omitted lines, unless that number is 0.
+func appendGap(out []contract.Line, omitted int) []contract.Line {
+	if omitted == 0 {
+		return out
+	}
+	note := contract.Say("%12s  (%d lines left out)", "", omitted)
+	if omitted == 1 {
+		note = contract.Say("%12s  (1 line left out)", "")
+	}
+	return append(out, contract.Line{Message: note, Gap: true})
+}
+
+// formatColumns formats the time, subject and text of the line.
+func (t *Told) formatColumns(subjectWidth int) contract.Line {
+	stamp := Stamp(t.At)
+	if t.Blamed {
+		stamp = fmt.Sprintf("%s%11s", BlameMark, stamp)
+	}
+	message := contract.Message{
+		Key:  fmt.Sprintf("%%12s  %%-%ds %%s", subjectWidth), // for example "%12s  %-8s %s"
+		Args: []contract.Message{contract.Verbatim(stamp), t.subject(subjectWidth), t.shortText()},
+	}
+	return contract.Line{
+		Message: message,
+		Blamed:  t.Blamed,
+		At:      t.At,
+		Fault:   t.Who == labelFaultBegan,
+	}
+}
+
+// subject returns t.Who as a translatable label, or as a name that is padded to width.
+func (t *Told) subject(width int) contract.Message {
+	// Each label needs its own call, because only constant arguments of Say get translated.
+	switch t.Who {
+	case labelFaultBegan:
+		return contract.Say(labelFaultBegan)
+	case labelFaultEnded:
+		return contract.Say(labelFaultEnded)
+	case labelViolation:
+		return contract.Say(labelViolation)
+	}
+	return contract.Verbatim(fmt.Sprintf("%-*s", width, t.Who))
+}
+
+// shortText returns t.Text, shortened if necessary, and in a translatable form if possible.
+func (t *Told) shortText() contract.Message {
+	short := elideMiddle(strings.TrimSpace(t.Text))
+	if t.Words == nil {
 		return contract.Verbatim(short)
-	} else if l.Words.String() == short {
-		return *l.Words
 	}
-	for i, arg := range l.Words.Args {
-		before, after, _ := strings.Cut(l.Text, arg.String())
-		m := contract.Message{Key: l.Words.Key, Args: slices.Clone(l.Words.Args)}
-		m.Args[i] = contract.Verbatim(strings.TrimSuffix(strings.TrimPrefix(short, before), after))
-		if m.String() == short {
-			return m
+	if t.Words.String() == short {
+		return *t.Words
+	}
+
+	// If the elided part lies within one argument of the message, shorten only that argument, so
+	// that the rest stays translatable.
+	for i, arg := range t.Words.Args {
+		before, after, _ := strings.Cut(t.Text, arg.String())
+		shortArg := strings.TrimSuffix(strings.TrimPrefix(short, before), after)
+		candidate := contract.Message{Key: t.Words.Key, Args: slices.Clone(t.Words.Args)}
+		candidate.Args[i] = contract.Verbatim(shortArg)
+		if candidate.String() == short {
+			return candidate
 		}
 	}
 	return contract.Verbatim(short)
 }
 
-// latestPrinted returns the lines without the printed ones that don't fit, and their number. Those
-// that remain are no longer minor.
-func latestPrinted(lines []Told, room int) (kept []Told, earlier int) {
-	printed := 0
-	for _, l := range lines {
-		if l.Printed {
-			printed++
-		}
-	}
-	earlier = max(0, printed-max(room/3, room-(len(lines)-printed)))
-	skip := earlier
-	for _, l := range lines {
-		if l.Printed && skip > 0 {
-			skip--
-			continue
-		}
-		l.Minor = l.Minor && !l.Printed
-		kept = append(kept, l)
-	}
-	return kept, earlier
-}
-
-// middleOut shortens a long text, such as a large value that a client reads. Its end is often the
-// part that was written last.
-func middleOut(text string) string {
+// elideMiddle replaces the middle of a long text by "…". It keeps the end, because in a large value
+// that a client reads, the end is often the most recently written part.
+func elideMiddle(text string) string {
 	const head, tail = 160, 80
-	if r := []rune(text); len(r) > head+tail+1 {
-		return string(r[:head]) + "…" + string(r[len(r)-tail:])
+	if runes := []rune(text); len(runes) > head+tail+1 {
+		return string(runes[:head]) + "…" + string(runes[len(runes)-tail:])
 	}
 	return text
-}
-
-// fitting selects the lines to write.
-func fitting(lines []Told, room int) []bool {
-	keep := make([]bool, len(lines))
-	for i, l := range lines {
-		if l.Blamed && room > 0 {
-			keep[i] = true
-			room--
-		}
-	}
-	for _, minor := range []bool{false, true} {
-		for i := len(lines) - 1; i >= 0 && room > 0; i-- {
-			if lines[i].Minor == minor && !keep[i] {
-				keep[i] = true
-				room--
-			}
-		}
-	}
-	return keep
 }

@@ -1,249 +1,83 @@
 package trace
 
 import (
-	"encoding/hex"
+	"bytes"
 	"fmt"
 	"math"
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
-	"sync"
-	"unicode"
 	"unicode/utf8"
-
-	"6.824/labgob"
 )
 
-// AppendValue appends v to dst as readable JSON:
-//   - structs by their exported fields, and other types with a String method as its result
-//   - bytes as the value that labgob encoded in them, or as text if they are printable
-//   - a struct in an interface with its type name as the field "_"
-//   - numbers that JavaScript would round as strings
-//   - lists, strings and bytes cut after most items, with a note
-func AppendValue(dst []byte, v any, most int) []byte {
-	p := printer{most: most}
-	return p.value(dst, reflect.ValueOf(v), 0)
+// AppendValue appends v to dst as JSON that is meant for human readers:
+//
+//   - A struct is shown by its exported fields. Other values use their String method, if any.
+//   - A struct inside an interface also gets the field "_", with the name of its type.
+//   - Bytes are shown as the value that labgob encoded in them, as text, or in hexadecimal.
+//   - A number that JavaScript cannot represent exactly becomes a string.
+//   - Lists, maps, strings and bytes are truncated after maxItems elements, with a note.
+func AppendValue(dst []byte, v any, maxItems int) []byte {
+	e := valueEncoder{maxItems: maxItems}
+	return e.appendValue(dst, reflect.ValueOf(v), 0)
 }
 
-// deepest limits the nesting, since values may be cyclic.
-const deepest = 24
-
-type printer struct{ most int }
-
-var (
-	stringer = reflect.TypeFor[fmt.Stringer]()
-	byteType = reflect.TypeFor[byte]()
+const (
+	// maxDepth limits the nesting, since values may be cyclic.
+	maxDepth = 24
+	// maxSafeInteger is JavaScript's Number.MAX_SAFE_INTEGER.
+	maxSafeInteger = 1<<53 - 1
 )
 
-func (p *printer) value(dst []byte, v reflect.Value, depth int) []byte {
+// A valueEncoder implements [AppendValue].
+type valueEncoder struct{ maxItems int }
+
+// appendValue appends v, which is nested at the given depth.
+func (e *valueEncoder) appendValue(dst []byte, v reflect.Value, depth int) []byte {
 	if !v.IsValid() {
 		return append(dst, "null"...)
 	}
-	if depth > deepest {
+	if depth > maxDepth {
 		return append(dst, `"…"`...)
 	}
-	return p.planned(dst, v, planOf(v.Type()), depth)
+	return e.appendWithInfo(dst, v, typeInfoOf(v.Type()), depth)
 }
 
-func (p *printer) planned(dst []byte, v reflect.Value, plan *plan, depth int) []byte {
-	if plan.says {
-		if text, ok := says(v); ok {
-			return p.text(dst, text)
+// appendWithInfo is like appendValue, for a caller that already has the typeInfo of v.
+func (e *valueEncoder) appendWithInfo(dst []byte, v reflect.Value, info *typeInfo,
+	depth int) []byte {
+	if info.useStringer {
+		if text, ok := callString(v); ok {
+			return e.appendText(dst, text)
 		}
+	}
+	if v.CanInt() || v.CanUint() || v.CanFloat() {
+		return appendNumber(dst, v)
 	}
 	switch v.Kind() {
 	case reflect.Bool:
 		return strconv.AppendBool(dst, v.Bool())
-	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
-		return safely(dst, strconv.FormatInt(v.Int(), 10), v.Int() < 1<<53 && v.Int() > -1<<53)
-	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64,
-		reflect.Uintptr:
-		return safely(dst, strconv.FormatUint(v.Uint(), 10), v.Uint() < 1<<53)
-	case reflect.Float32, reflect.Float64:
-		f := v.Float()
-		return safely(dst, strconv.FormatFloat(f, 'g', -1, 64),
-			!math.IsNaN(f) && !math.IsInf(f, 0))
 	case reflect.String:
-		return p.text(dst, v.String())
+		return e.appendText(dst, v.String())
 	case reflect.Interface:
-		return p.inside(dst, v.Elem(), depth)
+		return e.appendDynamic(dst, v.Elem(), depth)
 	case reflect.Pointer:
-		return p.value(dst, v.Elem(), depth+1)
+		return e.appendValue(dst, v.Elem(), depth+1)
 	case reflect.Struct:
-		return p.fields(append(dst, '{'), v, plan, depth)
+		dst = append(dst, '{')
+		dst = e.appendFields(dst, v, info, depth)
+		return append(dst, '}')
 	case reflect.Map:
-		return p.pairs(dst, v, depth)
+		return e.appendMap(dst, v, depth)
 	case reflect.Slice, reflect.Array:
-		if v.Kind() == reflect.Slice && v.IsNil() {
-			return append(dst, "null"...)
-		}
-		if v.Type().Elem() == byteType {
-			return p.bytes(dst, v, depth)
-		}
-		return p.list(dst, v, depth)
+		return e.appendList(dst, v, depth)
+	default: // For channels, functions and the like, show only the type.
+		return e.appendText(dst, v.Type().String())
 	}
-	return p.text(dst, v.Type().String()) // a channel, a function
 }
 
-// safely appends a number, as a string unless JavaScript represents it exactly.
-func safely(dst []byte, number string, exact bool) []byte {
-	if exact {
-		return append(dst, number...)
-	}
-	return append(append(append(dst, '"'), number...), '"')
-}
-
-// text appends a string.
-func (p *printer) text(dst []byte, s string) []byte {
-	return appendString(dst, s[:p.cut(s)]+p.rest(s))
-}
-
-// cut returns how many bytes of s to show, without splitting a rune.
-func (p *printer) cut(s string) int {
-	if len(s) <= p.most {
-		return len(s)
-	}
-	cut := p.most
-	for cut > 0 && cut > p.most-utf8.UTFMax && !utf8.RuneStart(s[cut]) {
-		cut--
-	}
-	return cut
-}
-
-// rest returns a note if s is cut.
-func (p *printer) rest(s string) string {
-	if len(s) <= p.most {
-		return ""
-	}
-	return fmt.Sprintf("… (%d bytes)", len(s))
-}
-
-// inside appends the value in an interface.
-func (p *printer) inside(dst []byte, v reflect.Value, depth int) []byte {
-	for v.IsValid() && v.Kind() == reflect.Pointer && !v.IsNil() && !planOf(v.Type()).says {
-		v = v.Elem()
-	}
-	if !v.IsValid() || v.Kind() != reflect.Struct || v.Type().Name() == "" {
-		return p.value(dst, v, depth+1)
-	}
-	dst = appendString(append(dst, `{"_":`...), v.Type().Name())
-	return p.fields(dst, v, planOf(v.Type()), depth+1)
-}
-
-// fields appends a struct's fields and the closing brace. dst ends in the opening brace or a
-// field.
-func (p *printer) fields(dst []byte, v reflect.Value, plan *plan, depth int) []byte {
-	for _, f := range plan.fields {
-		if dst[len(dst)-1] != '{' {
-			dst = append(dst, ',')
-		}
-		dst = append(dst, f.name...)
-		if f.plan != nil {
-			dst = p.planned(dst, v.FieldByIndex(f.index), f.plan, depth+1)
-		} else {
-			dst = p.value(dst, v.FieldByIndex(f.index), depth+1)
-		}
-	}
-	return append(dst, '}')
-}
-
-// pairs appends a map, sorted by its keys as text.
-func (p *printer) pairs(dst []byte, v reflect.Value, depth int) []byte {
-	type pair struct{ key, value string }
-	var all []pair
-	for it := v.MapRange(); it.Next(); {
-		key := string(p.value(nil, it.Key(), depth+1))
-		if key[0] != '"' {
-			key = string(appendString(nil, key))
-		}
-		all = append(all, pair{key, string(p.value(nil, it.Value(), depth+1))})
-	}
-	slices.SortFunc(all, func(a, b pair) int { return strings.Compare(a.key, b.key) })
-	dst = append(dst, '{')
-	for i, x := range all {
-		if i == p.most {
-			dst = append(dst, fmt.Sprintf(`,"…":"%d in all"`, len(all))...)
-			break
-		}
-		if i > 0 {
-			dst = append(dst, ',')
-		}
-		dst = append(append(append(dst, x.key...), ':'), x.value...)
-	}
-	return append(dst, '}')
-}
-
-func (p *printer) list(dst []byte, v reflect.Value, depth int) []byte {
-	dst = append(dst, '[')
-	for i := range v.Len() {
-		if i > 0 {
-			dst = append(dst, ',')
-		}
-		if i == p.most {
-			dst = append(dst, fmt.Sprintf(`"… (%d in all)"`, v.Len())...)
-			break
-		}
-		dst = p.value(dst, v.Index(i), depth+1)
-	}
-	return append(dst, ']')
-}
-
-// bytes appends bytes as an encoded value, text or hexadecimal digits, whichever fits.
-func (p *printer) bytes(dst []byte, v reflect.Value, depth int) []byte {
-	var b []byte
-	if v.Kind() == reflect.Slice {
-		b = v.Bytes()
-	} else {
-		b = make([]byte, v.Len())
-		reflect.Copy(reflect.ValueOf(b), v)
-	}
-	if x, ok := decoded(b); ok {
-		return p.inside(dst, reflect.ValueOf(x), depth)
-	}
-	all := string(b)
-	shown := all[:p.cut(all)]
-	printable := 0
-	for _, r := range shown {
-		if r != utf8.RuneError && unicode.IsPrint(r) {
-			printable += utf8.RuneLen(r)
-		}
-	}
-	switch {
-	case printable == len(shown):
-	case 2*printable >= len(shown): // text with some binary data
-		quoted := strconv.Quote(shown)
-		shown = quoted[1 : len(quoted)-1]
-	default:
-		shown = "0x" + hex.EncodeToString([]byte(shown))
-	}
-	return appendString(dst, shown+p.rest(all))
-}
-
-// boxed is labgob's encoding of an interface. Raft's log names the field, so it must match.
-type boxed struct{ C any }
-
-var boxes = sync.OnceValue(func() *labgob.Codec {
-	c, err := labgob.CodecFor(reflect.TypeFor[boxed]())
-	if err != nil {
-		panic(err) // the type is constant
-	}
-	return c
-})
-
-// decoded returns the value in b if b encodes a struct with a single interface, such as the
-// command of a log entry. That encoding begins with the name of a registered type, so other data
-// hardly ever looks like it.
-func decoded(b []byte) (any, bool) {
-	var x boxed
-	if len(b) < 4 || boxes().Decode(b, &x) != nil || x.C == nil {
-		return nil, false
-	}
-	return x.C, true
-}
-
-// says calls a String method and recovers from its panics.
-func says(v reflect.Value) (text string, ok bool) {
+// callString calls the String method of v. ok is false if the method panics.
+func callString(v reflect.Value) (text string, ok bool) {
 	defer func() {
 		if recover() != nil {
 			text, ok = "", false
@@ -252,62 +86,127 @@ func says(v reflect.Value) (text string, ok bool) {
 	return v.Interface().(fmt.Stringer).String(), true
 }
 
-// plan describes how to print values of a type.
-type plan struct {
-	says   bool // use the String method
-	fields []field
+// appendNumber appends an integer or a float, in quotes unless JavaScript can read it exactly.
+func appendNumber(dst []byte, v reflect.Value) []byte {
+	var text string
+	var isExact bool
+	switch {
+	case v.CanInt():
+		text = strconv.FormatInt(v.Int(), 10)
+		isExact = -maxSafeInteger <= v.Int() && v.Int() <= maxSafeInteger
+	case v.CanUint():
+		text = strconv.FormatUint(v.Uint(), 10)
+		isExact = v.Uint() <= maxSafeInteger
+	default:
+		text = strconv.FormatFloat(v.Float(), 'g', -1, 64)
+		isExact = !math.IsNaN(v.Float()) && !math.IsInf(v.Float(), 0)
+	}
+	if !isExact {
+		return appendString(dst, text)
+	}
+	return append(dst, text...)
 }
 
-type field struct {
-	index []int  // for reflect.Value.FieldByIndex
-	name  string // as JSON, with the colon
-	plan  *plan  // nil if the type may be recursive
+// appendText appends s as a JSON string, truncated if necessary.
+func (e *valueEncoder) appendText(dst []byte, s string) []byte {
+	prefix, note := e.truncate(s)
+	return appendString(dst, prefix+note)
 }
 
-var plans sync.Map // reflect.Type → *plan
-
-func planOf(t reflect.Type) *plan {
-	if p, ok := plans.Load(t); ok {
-		return p.(*plan)
+// truncate returns up to e.maxItems bytes of s, without splitting a rune. If that is not all of s,
+// it also returns a note with the full length.
+func (e *valueEncoder) truncate(s string) (prefix, note string) {
+	if len(s) <= e.maxItems {
+		return s, ""
 	}
-	p := &plan{}
-	base := t
-	for base.Kind() == reflect.Pointer {
-		base = base.Elem()
+	end := e.maxItems
+	minEnd := max(0, end-utf8.UTFMax)
+	for end > minEnd && !utf8.RuneStart(s[end]) {
+		end--
 	}
-	p.says = t.Implements(stringer) && t.Kind() != reflect.Interface &&
-		(base.Kind() != reflect.Struct || (base.NumField() > 0 && len(exported(base)) == 0))
-	if t.Kind() == reflect.Struct {
-		p.fields = exported(t)
-	}
-	plans.Store(t, p)
-	return p
+	return s[:end], fmt.Sprintf("… (%d bytes)", len(s))
 }
 
-// exported lists the exported fields of a struct. Those of embedded structs are promoted, as in
-// encoding/json.
-func exported(t reflect.Type) (fields []field) {
-	for _, f := range reflect.VisibleFields(t) {
-		embedded := f.Anonymous && f.Type.Kind() == reflect.Struct
-		if !f.IsExported() || embedded || !direct(t, f.Index) {
-			continue
+// appendDynamic appends the dynamic value of an interface. A named struct gets its type name as the
+// first field, as in {"_":"PutArgs","Key":"k"}.
+func (e *valueEncoder) appendDynamic(dst []byte, v reflect.Value, depth int) []byte {
+	for v.Kind() == reflect.Pointer && !v.IsNil() && !typeInfoOf(v.Type()).useStringer {
+		v = v.Elem()
+	}
+	if v.Kind() != reflect.Struct || v.Type().Name() == "" {
+		return e.appendValue(dst, v, depth+1)
+	}
+	dst = append(dst, `{"_":`...)
+	dst = appendString(dst, v.Type().Name())
+	dst = e.appendFields(dst, v, typeInfoOf(v.Type()), depth+1)
+	return append(dst, '}')
+}
+
+// appendFields appends the fields of the struct v to the unfinished JSON object at the end of dst.
+func (e *valueEncoder) appendFields(dst []byte, v reflect.Value, info *typeInfo, depth int) []byte {
+	for _, field := range info.fields {
+		if dst[len(dst)-1] != '{' {
+			dst = append(dst, ',')
 		}
-		x := field{index: f.Index, name: string(appendString(nil, f.Name)) + ":"}
-		if k := f.Type.Kind(); k <= reflect.Complex128 || k == reflect.String {
-			x.plan = planOf(f.Type)
+		dst = append(dst, field.jsonPrefix...)
+		value := v.FieldByIndex(field.index)
+		if field.scalarInfo != nil {
+			dst = e.appendWithInfo(dst, value, field.scalarInfo, depth+1)
+		} else {
+			dst = e.appendValue(dst, value, depth+1)
 		}
-		fields = append(fields, x)
 	}
-	return fields
+	return dst
 }
 
-// direct reports whether no pointer leads to the field at index, which might be nil.
-func direct(t reflect.Type, index []int) bool {
-	for _, i := range index[:len(index)-1] {
-		t = t.Field(i).Type
-		if t.Kind() != reflect.Struct {
-			return false
+// appendMap appends a map as a JSON object, sorted by the text of its keys.
+func (e *valueEncoder) appendMap(dst []byte, v reflect.Value, depth int) []byte {
+	type member struct{ key, value []byte }
+	var members []member
+	for it := v.MapRange(); it.Next(); {
+		key := e.appendValue(nil, it.Key(), depth+1)
+		if key[0] != '"' { // JSON requires keys to be strings.
+			key = appendString(nil, string(key))
 		}
+		members = append(members, member{key: key, value: e.appendValue(nil, it.Value(), depth+1)})
 	}
-	return true
+	slices.SortFunc(members, func(a, b member) int { return bytes.Compare(a.key, b.key) })
+
+	dst = append(dst, '{')
+	for i, m := range members {
+		if i == e.maxItems {
+			dst = fmt.Appendf(dst, `,"…":"%d in all"`, len(members))
+			break
+		}
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		dst = append(dst, m.key...)
+		dst = append(dst, ':')
+		dst = append(dst, m.value...)
+	}
+	return append(dst, '}')
+}
+
+// appendList appends a slice or an array.
+func (e *valueEncoder) appendList(dst []byte, v reflect.Value, depth int) []byte {
+	if v.Kind() == reflect.Slice && v.IsNil() {
+		return append(dst, "null"...)
+	}
+	if v.Type().Elem() == reflect.TypeFor[byte]() {
+		return e.appendBytes(dst, v, depth)
+	}
+
+	dst = append(dst, '[')
+	for i := range v.Len() {
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		if i == e.maxItems {
+			dst = fmt.Appendf(dst, `"… (%d in all)"`, v.Len())
+			break
+		}
+		dst = e.appendValue(dst, v.Index(i), depth+1)
+	}
+	return append(dst, ']')
 }

@@ -6,90 +6,104 @@ import (
 	"unicode/utf8"
 )
 
-// AppendEvent appends an event's line to dst. It is equivalent to encoding/json but several times
-// as fast, so that recording does not slow down the simulation.
+// AppendEvent appends e to dst as a line of JSON. It is equivalent to encoding/json but several
+// times as fast, so that recording does not slow down the simulation.
 func AppendEvent(dst []byte, e *Event) []byte {
 	dst = append(dst, `{"seq":`...)
 	dst = strconv.AppendInt(dst, int64(e.Seq), 10)
 	dst = append(dst, `,"at":`...)
 	dst = strconv.AppendInt(dst, int64(e.At), 10)
-	dst = appendField(dst, `,"kind":`, e.Kind)
-	dst = appendField(dst, `,"node":`, e.Node)
-	dst = appendField(dst, `,"to":`, e.To)
-	dst = appendField(dst, `,"method":`, e.Method)
-	dst = appendNumber(dst, `,"n":`, e.N)
-	dst = appendNumber(dst, `,"copy":`, uint64(e.Copy))
-	dst = appendNumber(dst, `,"bytes":`, uint64(e.Bytes))
-	dst = appendNumber(dst, `,"sum":`, e.Sum)
-	dst = appendField(dst, `,"text":`, e.Text)
+	dst = appendStringField(dst, `,"kind":`, e.Kind)
+	dst = appendStringField(dst, `,"node":`, e.Node)
+	dst = appendStringField(dst, `,"to":`, e.To)
+	dst = appendStringField(dst, `,"method":`, e.Method)
+	dst = appendUintField(dst, `,"n":`, e.N)
+	dst = appendUintField(dst, `,"copy":`, uint64(e.Copy))
+	dst = appendUintField(dst, `,"bytes":`, uint64(e.Bytes))
+	dst = appendUintField(dst, `,"sum":`, e.Sum)
+	dst = appendStringField(dst, `,"text":`, e.Text)
 	if len(e.State) > 0 {
-		dst = append(append(dst, `,"state":`...), e.State...)
+		dst = append(dst, `,"state":`...)
+		dst = append(dst, e.State...)
 	}
 	if e.Words != nil {
-		words, _ := json.Marshal(e.Words) // which has only strings
-		dst = append(append(dst, `,"words":`...), words...)
+		words, _ := json.Marshal(e.Words) // A message holds only strings, so this cannot fail.
+		dst = append(dst, `,"words":`...)
+		dst = append(dst, words...)
 	}
-	dst = appendField(dst, `,"finding":`, e.Finding)
+	dst = appendStringField(dst, `,"finding":`, e.Finding)
 	return append(dst, "}\n"...)
 }
 
-// AppendLine appends the line of a Header, Content, Order or Footer to dst.
+// AppendLine appends v to dst as a line of JSON. Use it for all records other than events.
 func AppendLine(dst []byte, v any) ([]byte, error) {
 	line, err := json.Marshal(v)
 	if err != nil {
 		return dst, err
 	}
-	return append(append(dst, line...), '\n'), nil
+	dst = append(dst, line...)
+	return append(dst, '\n'), nil
 }
 
-func appendField(dst []byte, name, value string) []byte {
+// appendStringField appends prefix, such as `,"node":`, and value, unless value is empty.
+func appendStringField(dst []byte, prefix, value string) []byte {
 	if value == "" {
 		return dst
 	}
-	return appendString(append(dst, name...), value)
+	return appendString(append(dst, prefix...), value)
 }
 
-func appendNumber(dst []byte, name string, value uint64) []byte {
+// appendUintField appends prefix, such as `,"bytes":`, and value, unless value is 0.
+func appendUintField(dst []byte, prefix string, value uint64) []byte {
 	if value == 0 {
 		return dst
 	}
-	return strconv.AppendUint(append(dst, name...), value, 10)
+	return strconv.AppendUint(append(dst, prefix...), value, 10)
 }
 
 // appendString appends s as a JSON string. Invalid UTF-8 becomes U+FFFD.
 func appendString(dst []byte, s string) []byte {
 	dst = append(dst, '"')
-	from := 0
+	start := 0 // s[start:i] needs no escaping, and has not been appended yet
 	for i := 0; i < len(s); {
-		c := s[i]
-		if c >= ' ' && c < utf8.RuneSelf && c != '"' && c != '\\' && c != '<' {
+		if isSafeASCII(s[i]) {
 			i++
 			continue
 		}
-		r := rune(c)
-		size := 1
-		if c >= utf8.RuneSelf {
-			r, size = utf8.DecodeRuneInString(s[i:])
-			if (r != utf8.RuneError || size > 1) &&
-				r != '\u2028' && r != '\u2029' {
-				i += size
-				continue
-			}
-		}
-		dst = append(dst, s[from:i]...)
-		switch r {
-		case '"', '\\':
-			dst = append(dst, '\\', byte(r))
-		case '\n':
-			dst = append(dst, `\n`...)
-		case '\t':
-			dst = append(dst, `\t`...)
-		default:
-			const hex = "0123456789abcdef"
-			dst = append(dst, '\\', 'u', hex[r>>12&15], hex[r>>8&15], hex[r>>4&15], hex[r&15])
+		r, size := utf8.DecodeRuneInString(s[i:])
+		isJavaScriptNewline := r == '\u2028' || r == '\u2029'
+		// A size of 1 means an unsafe ASCII character or an invalid byte.
+		if size == 1 || isJavaScriptNewline {
+			dst = append(dst, s[start:i]...)
+			dst = appendEscape(dst, r)
+			start = i + size
 		}
 		i += size
-		from = i
 	}
-	return append(append(dst, s[from:]...), '"')
+	dst = append(dst, s[start:]...)
+	return append(dst, '"')
+}
+
+// isSafeASCII reports whether c is an ASCII character that needs no escaping. "<" is escaped so
+// that the JSON can be embedded in HTML.
+func isSafeASCII(c byte) bool {
+	if c < ' ' || c >= utf8.RuneSelf {
+		return false
+	}
+	return c != '"' && c != '\\' && c != '<'
+}
+
+// appendEscape appends the JSON escape sequence for r, which must be at most U+FFFF.
+func appendEscape(dst []byte, r rune) []byte {
+	switch r {
+	case '"', '\\':
+		return append(dst, '\\', byte(r))
+	case '\n':
+		return append(dst, `\n`...)
+	case '\t':
+		return append(dst, `\t`...)
+	default:
+		const hex = "0123456789abcdef"
+		return append(dst, '\\', 'u', hex[r>>12&0xf], hex[r>>8&0xf], hex[r>>4&0xf], hex[r&0xf])
+	}
 }

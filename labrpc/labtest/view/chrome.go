@@ -10,173 +10,238 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// chromeEvent is one of Chrome's trace events; times are in microseconds.
+// A chromeEvent is a record in Chrome's Trace Event Format. Times are in microseconds.
 type chromeEvent struct {
-	Name  string         `json:"name"`
-	Cat   string         `json:"cat,omitempty"`
-	Phase string         `json:"ph"`
-	At    float64        `json:"ts"`
-	Dur   float64        `json:"dur,omitempty"`
-	PID   int            `json:"pid"`
-	TID   int            `json:"tid"`
-	ID    int            `json:"id,omitempty"`
-	Bind  string         `json:"bp,omitempty"`
-	Scope string         `json:"s,omitempty"`
-	Args  map[string]any `json:"args,omitempty"`
+	Name         string         `json:"name"`
+	Category     string         `json:"cat,omitempty"`
+	Phase        string         `json:"ph"`
+	Time         float64        `json:"ts"`
+	Duration     float64        `json:"dur,omitempty"`
+	PID          int            `json:"pid"`
+	TID          int            `json:"tid"`
+	ID           int            `json:"id,omitempty"` // links the ends of a flow or async slice
+	BindingPoint string         `json:"bp,omitempty"`
+	Scope        string         `json:"s,omitempty"`
+	Args         map[string]any `json:"args,omitempty"`
 }
 
-// instant is the duration given to events without one: something to click on, and for arrows to
-// start and end at.
-const instant = time.Microsecond
-
-// Slices on a track must not overlap (perfetto.dev/docs/faq), and an arrow attaches to the slice
-// that encloses its time. So each event starts at least minStep after the one before it, and ends
-// minGap before the next one in its lane, which leaves room for rounding.
+// Field values that the Trace Event Format defines. A slice is a bar on the timeline, and a flow is
+// an arrow between two slices.
 const (
-	minStep = 4 * time.Nanosecond
-	minGap  = 2 * time.Nanosecond
+	phaseMetadata   = "M"
+	phaseSlice      = "X"
+	phaseInstant    = "i"
+	phaseAsyncBegin = "b"
+	phaseAsyncEnd   = "e"
+	phaseFlowStart  = "s"
+	phaseFlowEnd    = "f"
+
+	bindToEnclosingSlice = "e"
+	scopeGlobal          = "g"
 )
 
-// chromeSlice is where an event is drawn.
-type chromeSlice struct{ start, length time.Duration }
+// The output has two pseudo-processes: one with a thread per fault, and one with a thread per lane.
+const (
+	faultsPID = 1
+	lanesPID  = 2
+)
 
-// chromeSlices returns the slices of the events, by index.
-func (d *Diagram) chromeSlices() []chromeSlice {
-	all := make([]chromeSlice, len(d.Events))
-	last := map[int]*chromeSlice{} // by lane
-	var earliest time.Duration
-	for i := d.First; i < len(all); i++ {
-		start := max(d.Events[i].At, earliest)
-		all[i] = chromeSlice{start, instant}
-		earliest = start + minStep
-		if before := last[d.Lane[i]]; before != nil {
-			before.length = min(instant, start-before.start-minGap)
-		}
-		last[d.Lane[i]] = &all[i]
-	}
-	return all
+// chromeID converts an index to a thread or event ID. IDs start at 1, because 0 means none.
+func chromeID(index int) int { return index + 1 }
+
+func microseconds(d time.Duration) float64 { return float64(d) / float64(time.Microsecond) }
+
+// An operationID identifies a client's operation.
+type operationID struct {
+	lane   int
+	number uint64
 }
 
-// writeChrome writes a thread per lane, its events as short slices, messages as flows, and
-// operations and bands as slices with their duration.
+// A chromeWriter writes a diagram in the Trace Event Format.
+type chromeWriter struct {
+	diagram    *Diagram
+	out        *bufio.Writer               // write errors are reported by Flush
+	pendingOps map[operationID]chromeEvent // begin records of operations in progress
+	needsComma bool                        // whether a record has been written
+	encodeErr  error                       // first error from encoding JSON
+}
+
+// writeChrome writes d for Chrome's trace viewer and Perfetto. Each lane becomes a thread, each
+// event a short slice, and each message a flow. Operations and faults become long slices.
 func writeChrome(w io.Writer, d *Diagram) error {
-	out := &chromeWriter{w: bufio.NewWriter(w), open: map[[2]int64]chromeEvent{}}
-	out.raw(`{"displayTimeUnit":"ms","otherData":`)
-	out.json(map[string]any{"suite": d.Header.Suite, "scenario": d.Header.Scenario,
-		"seed": d.Header.Seed, "verdict": d.verdict()})
-	out.raw(`,"traceEvents":[` + "\n")
-	const faults, lanes = 1, 2 // "processes"
-	out.event(chromeEvent{Name: "process_name", Phase: "M", PID: lanes,
-		Args: map[string]any{"name": d.Header.Scenario}})
-	out.event(chromeEvent{Name: "process_name", Phase: "M", PID: faults,
-		Args: map[string]any{"name": "faults"}})
-	for i, name := range d.Lanes {
-		out.event(chromeEvent{Name: "thread_name", Phase: "M", PID: lanes, TID: i + 1,
-			Args: map[string]any{"name": name}})
-		out.event(chromeEvent{Name: "thread_sort_index", Phase: "M", PID: lanes, TID: i + 1,
-			Args: map[string]any{"sort_index": i}})
+	c := &chromeWriter{
+		diagram:    d,
+		out:        bufio.NewWriter(w),
+		pendingOps: map[operationID]chromeEvent{},
 	}
-	for i, b := range d.Bands {
-		if len(b.Lanes) == 1 && b.Down {
-			out.event(chromeEvent{Name: b.Text, Cat: "fault", Phase: "b", At: micros(b.From),
-				PID: lanes, TID: b.Lanes[0] + 1, ID: i + 1})
-			out.event(chromeEvent{Name: b.Text, Cat: "fault", Phase: "e", At: micros(b.To),
-				PID: lanes, TID: b.Lanes[0] + 1, ID: i + 1})
+	c.out.WriteString(`{"displayTimeUnit":"ms","otherData":`)
+	c.writeJSON(map[string]any{
+		"suite":    d.Header.Suite,
+		"scenario": d.Header.Scenario,
+		"seed":     d.Header.Seed,
+		"verdict":  d.verdict(),
+	})
+	c.out.WriteString(`,"traceEvents":[` + "\n")
+
+	c.writeMetadata()
+	c.writeBands()
+	layout := d.layOutChromeSlices()
+	for i := d.First; i < len(d.Events); i++ {
+		if d.Lane[i] == Nowhere {
 			continue
 		}
-		out.event(chromeEvent{Name: b.Text, Cat: "fault", Phase: "X", At: micros(b.From),
-			Dur: micros(max(b.To-b.From, instant)), PID: faults, TID: i + 1})
-	}
-	slices := d.chromeSlices()
-	for i := d.First; i < len(d.Events); i++ {
-		d.chromeEvents(out, i, lanes, slices[i])
+		c.writeSlice(i, layout[i])
+		c.writeFlows(i, layout[i].start)
+		c.writeOperation(i, layout[i].start)
 	}
 	if d.Break != Nowhere {
-		out.event(chromeEvent{Name: "BROKEN: " + d.Footer.Check, Phase: "i",
-			At: micros(d.Events[d.Break].At), PID: lanes, Scope: "g"})
+		c.writeRecord(chromeEvent{
+			Name:  "BROKEN: " + d.Footer.Check,
+			Phase: phaseInstant,
+			Time:  microseconds(d.Events[d.Break].At),
+			PID:   lanesPID,
+			Scope: scopeGlobal,
+		})
 	}
-	out.raw("\n]}\n")
-	if out.err != nil {
-		return out.err
+
+	c.out.WriteString("\n]}\n")
+	if c.encodeErr != nil {
+		return c.encodeErr
 	}
-	return out.w.Flush()
+	return c.out.Flush()
 }
 
-// chromeEvents writes the trace events for one event.
-func (d *Diagram) chromeEvents(out *chromeWriter, i, pid int, slice chromeSlice) {
-	e, lane := &d.Events[i], d.Lane[i]
-	if lane == Nowhere {
-		return
+// writeMetadata names the processes, and names and orders the threads of the lanes.
+func (c *chromeWriter) writeMetadata() {
+	write := func(name string, pid, tid int, args map[string]any) {
+		c.writeRecord(chromeEvent{Name: name, Phase: phaseMetadata, PID: pid, TID: tid, Args: args})
 	}
-	args := map[string]any{"seq": e.Seq, "at": e.At.String(), "text": e.What()}
-	if content, ok := d.Contents[e.Seq]; ok && e.Kind != "shown" {
-		args["content"] = content
+	write("process_name", lanesPID, 0, map[string]any{"name": c.diagram.Header.Scenario})
+	write("process_name", faultsPID, 0, map[string]any{"name": "faults"})
+	for i, name := range c.diagram.Lanes {
+		write("thread_name", lanesPID, chromeID(i), map[string]any{"name": name})
+		write("thread_sort_index", lanesPID, chromeID(i), map[string]any{"sort_index": i})
+	}
+}
+
+// writeBands writes the periods of faults. A crash or pause is shown in the node's lane. Any other
+// fault gets a thread of its own.
+func (c *chromeWriter) writeBands() {
+	for i, band := range c.diagram.Bands {
+		if !band.Down || len(band.Lanes) != 1 {
+			c.writeRecord(chromeEvent{
+				Name:     band.Text,
+				Category: "fault",
+				Phase:    phaseSlice,
+				Time:     microseconds(band.From),
+				Duration: microseconds(max(band.To-band.From, nominalSliceLength)),
+				PID:      faultsPID,
+				TID:      chromeID(i),
+			})
+			continue
+		}
+		begin := laneRecord(phaseAsyncBegin, band.Lanes[0], band.From)
+		begin.Name = band.Text
+		begin.Category = "fault"
+		begin.ID = chromeID(i)
+		c.writeRecord(begin)
+		c.writeRecord(asyncEnd(begin, band.To))
+	}
+}
+
+// writeSlice writes the slice for the event at index i, with the event's details as arguments.
+func (c *chromeWriter) writeSlice(i int, slice chromeSlice) {
+	d := c.diagram
+	e := &d.Events[i]
+	record := laneRecord(phaseSlice, d.Lane[i], slice.start)
+	record.Duration = microseconds(slice.length)
+	record.Category = e.Kind
+	record.Name = e.Kind
+	if e.Method != "" {
+		record.Name += " " + e.Method
+	} else if e.Text != "" {
+		record.Name += " " + e.Text
+	}
+
+	record.Args = map[string]any{"seq": e.Seq, "at": e.At.String(), "text": e.What()}
+	if content, ok := d.Contents[e.Seq]; ok && e.Kind != trace.Shown {
+		record.Args["content"] = content
 	}
 	if len(e.State) > 0 {
-		args["state"] = e.State
+		record.Args["state"] = e.State
 	}
-	name := e.Kind
-	if e.Method != "" {
-		name += " " + e.Method
-	} else if e.Text != "" {
-		name += " " + e.Text
+	c.writeRecord(record)
+}
+
+// writeFlows writes the start or the end of an arrow, if event i sends or receives a message.
+func (c *chromeWriter) writeFlows(i int, at time.Duration) {
+	d := c.diagram
+	flow := func(phase string, sendIndex int) chromeEvent {
+		record := laneRecord(phase, d.Lane[i], at)
+		record.Name = d.Events[sendIndex].Method
+		record.Category = "message"
+		record.ID = chromeID(sendIndex)
+		return record
 	}
-	at := micros(slice.start)
-	tid := lane + 1
-	out.event(chromeEvent{Name: name, Cat: e.Kind, Phase: "X", At: at, Dur: micros(slice.length),
-		PID: pid, TID: tid, Args: args})
-	if d.leaves(i) {
-		out.event(chromeEvent{Name: e.Method, Cat: "message", Phase: "s", At: at, PID: pid,
-			TID: tid, ID: i + 1})
+	if d.sendsMessage(i) {
+		c.writeRecord(flow(phaseFlowStart, i))
 	}
-	if cause := d.Cause[i]; cause >= d.First {
-		out.event(chromeEvent{Name: d.Events[cause].Method, Cat: "message", Phase: "f", Bind: "e",
-			At: at, PID: pid, TID: tid, ID: cause + 1})
-	}
-	// Both ends of an operation have the same name, and an id that no band or other operation has.
-	key := [2]int64{int64(lane), int64(e.N)}
-	switch op, open := out.open[key]; {
-	case e.Kind == trace.KindInvoke:
-		out.open[key] = chromeEvent{Name: string(e.State), Cat: "operation", Phase: "b", At: at,
-			PID: pid, TID: tid, ID: len(d.Bands) + i + 1}
-		out.event(out.open[key])
-	case e.Kind == trace.KindReturn && open:
-		op.Phase = "e"
-		op.At = at
-		op.Args = map[string]any{"answer": e.State}
-		out.event(op)
-		delete(out.open, key)
+	if sendIndex := d.Cause[i]; sendIndex >= d.First {
+		end := flow(phaseFlowEnd, sendIndex)
+		end.BindingPoint = bindToEnclosingSlice
+		c.writeRecord(end)
 	}
 }
 
-func micros(d time.Duration) float64 { return float64(d) / 1e3 }
-
-// chromeWriter writes a list of events and keeps the first error.
-type chromeWriter struct {
-	w     *bufio.Writer
-	open  map[[2]int64]chromeEvent // operations that have not returned, by lane and number
-	begun bool
-	err   error
+// writeOperation begins or ends an async slice, if event i begins or ends a client's operation.
+func (c *chromeWriter) writeOperation(i int, at time.Duration) {
+	d := c.diagram
+	e := &d.Events[i]
+	op := operationID{lane: d.Lane[i], number: e.N}
+	switch e.Kind {
+	case trace.KindInvoke:
+		begin := laneRecord(phaseAsyncBegin, op.lane, at)
+		begin.Name = string(e.State)
+		begin.Category = "operation"
+		begin.ID = chromeID(len(d.Bands) + i) // The lower IDs belong to the bands.
+		c.writeRecord(begin)
+		c.pendingOps[op] = begin
+	case trace.KindReturn:
+		if begin, ok := c.pendingOps[op]; ok {
+			end := asyncEnd(begin, at)
+			end.Args = map[string]any{"answer": e.State}
+			c.writeRecord(end)
+			delete(c.pendingOps, op)
+		}
+	}
 }
 
-func (c *chromeWriter) event(e chromeEvent) {
-	if c.begun {
-		c.raw(",\n")
-	}
-	c.begun = true
-	c.json(e)
+// laneRecord returns a record that is positioned in the thread of a lane.
+func laneRecord(phase string, lane int, at time.Duration) chromeEvent {
+	return chromeEvent{Phase: phase, Time: microseconds(at), PID: lanesPID, TID: chromeID(lane)}
 }
 
-func (c *chromeWriter) json(v any) {
-	b, err := json.Marshal(v)
-	if err != nil && c.err == nil {
-		c.err = fmt.Errorf("event: %w", err)
-	}
-	c.raw(string(b))
+// asyncEnd returns the record that ends an async slice. It must repeat the name and ID of begin.
+func asyncEnd(begin chromeEvent, at time.Duration) chromeEvent {
+	end := begin
+	end.Phase = phaseAsyncEnd
+	end.Time = microseconds(at)
+	return end
 }
 
-func (c *chromeWriter) raw(s string) {
-	if _, err := c.w.WriteString(s); err != nil && c.err == nil {
-		c.err = err
+// writeRecord writes the next element of the JSON array of records.
+func (c *chromeWriter) writeRecord(record chromeEvent) {
+	if c.needsComma {
+		c.out.WriteString(",\n")
 	}
+	c.needsComma = true
+	c.writeJSON(record)
+}
+
+func (c *chromeWriter) writeJSON(v any) {
+	data, err := json.Marshal(v)
+	if err != nil && c.encodeErr == nil {
+		c.encodeErr = fmt.Errorf("event: %w", err)
+	}
+	c.out.Write(data)
 }

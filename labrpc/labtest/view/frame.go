@@ -1,66 +1,62 @@
 package view
 
 import (
-	"html/template"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc/labtest/trace"
 )
 
-// Part is the part of a run that a frame shows. Zero values mean the beginning of the run, its
-// end, and the event that a page selects by itself.
+// Part selects the part of a run that [WriteFrame] shows. All times are virtual.
 type Part struct {
-	From, To time.Duration // virtual time
-	Select   time.Duration // the last event up to then is selected first
-	Details  bool          // of the violation; without them, the frame only names the check
+	// From and To delimit the period. A To of 0 means the end of the run.
+	From, To time.Duration
+	// Select makes the page initially select the last event at or before this time. If it is 0, the
+	// page chooses an event.
+	Select time.Duration
+	// Details includes the description of the violation. Otherwise only the check is named.
+	Details bool
 }
 
-// Frames of several runs in one page share a style and a program. These stand for them in each
-// frame's text, to be replaced before a browser reads it.
+// Placeholders in the output of [WriteFrame]. They allow a page with several frames to store the
+// style sheet and the script only once. Replace them with [Style] and [Program] before a browser
+// loads the frame.
 const (
 	StyleHere   = "/*the style*/"
 	ProgramHere = "/*the program*/"
 )
 
-// Style returns what belongs in place of [StyleHere].
-func Style() string { return file("page.css") + file("chat.css") }
-
-// Program returns what belongs in place of [ProgramHere].
-func Program() string {
-	var script strings.Builder
-	script.WriteString(Texts())
-	for _, name := range scripts {
-		script.WriteString(file(name))
-	}
-	return script.String()
-}
-
-// Story returns the lines of the run's story that belong to the part.
-func (p Part) Story(t *trace.Trace) (lines []trace.Told) {
-	for _, l := range t.Story {
-		if l.At >= p.From && (p.To == 0 || l.At <= p.To) {
-			lines = append(lines, l)
+// Story returns the lines of t.Story, the run's timeline, that fall within the period of p.
+func (p Part) Story(t *trace.Trace) []trace.Told {
+	var lines []trace.Told
+	for _, line := range t.Story {
+		if line.At >= p.From && (p.To == 0 || line.At <= p.To) {
+			lines = append(lines, line)
 		}
 	}
 	return lines
 }
 
-// WriteFrame writes a page with part of a run, to be a frame in another page. It has the diagram,
-// the story and the states; a button gives it the whole screen. The returned number of lanes says
-// how high the frame should be.
+// WriteFrame writes a web page for part of a run, to be embedded in another page as a frame. It has
+// the diagram, the timeline, the nodes' states and a full-screen button. WriteFrame returns the
+// number of lanes in the diagram, from which the caller can compute the height of the frame.
 func WriteFrame(w io.Writer, t *trace.Trace, p Part) (lanes int, err error) {
-	cut := *t
+	truncated := *t
 	if p.To > 0 {
 		end := slices.IndexFunc(t.Events, func(e trace.Event) bool { return e.At > p.To })
 		if end >= 0 {
-			cut.Events = t.Events[:end]
+			truncated.Events = t.Events[:end]
 		}
 	}
-	before := slices.IndexFunc(cut.Events, func(e trace.Event) bool { return e.At >= p.From })
-	d := newDiagram(&cut, min(MostEvents, len(cut.Events)-max(0, before)))
-	d.Select, d.Told, d.Brief = p.Select, p.Story(t), !p.Details
-	return len(d.Lanes), d.writeHTML(w, template.CSS(StyleHere), template.JS(ProgramHere), true)
+	// Events before the period stay in the trace, since they determine the nodes' states.
+	start := slices.IndexFunc(truncated.Events, func(e trace.Event) bool { return e.At >= p.From })
+	numShown := len(truncated.Events) - max(0, start)
+
+	d := newDiagram(&truncated, min(numShown, MostEvents))
+	d.Select = p.Select
+	d.Told = p.Story(t)
+	d.Brief = !p.Details
+	err = d.writeHTML(w, pageOptions{style: StyleHere, script: ProgramHere, isFrame: true})
+	return len(d.Lanes), err
 }

@@ -6,59 +6,64 @@ import (
 	"fmt"
 	"io"
 	"maps"
-
-	"6.824/labrpc/labtest/trace"
 )
 
 // shivizParser is the regular expression with which ShiViz parses the log.
 const shivizParser = `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`
 
-// writeShiViz writes a log for ShiViz: the parser, a blank line for "one execution", and two lines
-// per event, with host and vector clock, and the text. Lost messages appear in the sender's lane.
-// Faults are omitted.
+// A vectorClock maps the name of each lane to the number of its events that have happened so far.
+type vectorClock map[string]int
+
+// merge raises each entry of c to at least its value in other.
+func (c vectorClock) merge(other vectorClock) {
+	for name, count := range other {
+		c[name] = max(c[name], count)
+	}
+}
+
+// writeShiViz writes d as a log for the visualizer ShiViz. The log begins with shivizParser and a
+// blank line, which means that it holds a single execution. Each event then takes two lines:
+//
+//	raft/1 {"raft/0":3,"raft/1":2}
+//	0.150000s delivered raft/0→raft/1 Raft.RequestVote #1 42B
+//
+// Lost and held messages appear in the sender's lane. Events without a lane, such as faults, are
+// omitted.
 func writeShiViz(w io.Writer, d *Diagram) error {
 	out := bufio.NewWriter(w)
 	fmt.Fprintf(out, "%s\n\n", shivizParser)
-	clocks := make([]map[string]int, len(d.Lanes))
-	for i := range clocks {
-		clocks[i] = map[string]int{}
+
+	laneClocks := make([]vectorClock, len(d.Lanes))
+	for i := range laneClocks {
+		laneClocks[i] = vectorClock{}
 	}
-	sent := map[int]map[string]int{} // clocks of messages, by the sending event
+	messageClocks := map[int]vectorClock{} // keyed by the index of the sending event
+
 	for i := d.First; i < len(d.Events); i++ {
-		e := &d.Events[i]
 		lane := d.Lane[i]
-		if lane == Nowhere {
-			if cause := d.Cause[i]; cause >= d.First {
-				lane = d.Lane[cause]
-			}
+		sendIndex := d.Cause[i]
+		if lane != Nowhere {
+			laneClocks[lane].merge(messageClocks[sendIndex])
+		} else if sendIndex >= d.First {
+			lane = d.Lane[sendIndex]
 		}
 		if lane == Nowhere {
 			continue
 		}
-		clock := clocks[lane]
-		if d.Lane[i] != Nowhere {
-			for name, n := range sent[d.Cause[i]] {
-				clock[name] = max(clock[name], n)
-			}
+
+		host := d.Lanes[lane]
+		clock := laneClocks[lane]
+		clock[host]++
+		if d.sendsMessage(i) {
+			messageClocks[i] = maps.Clone(clock)
 		}
-		clock[d.Lanes[lane]]++
-		if d.leaves(i) {
-			sent[i] = maps.Clone(clock)
-		}
-		stamp, err := json.Marshal(clock)
+
+		clockJSON, err := json.Marshal(clock)
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(out, "%s %s\n%s %s\n", d.Lanes[lane], stamp, e.Stamp(), e.What())
+		e := &d.Events[i]
+		fmt.Fprintf(out, "%s %s\n%s %s\n", host, clockJSON, e.Stamp(), e.What())
 	}
 	return out.Flush()
-}
-
-// leaves reports whether an event sends a message.
-func (d *Diagram) leaves(i int) bool {
-	switch d.Events[i].Kind {
-	case trace.KindSent, trace.KindReplied, trace.KindDuplicated, trace.KindTampered:
-		return true
-	}
-	return false
 }

@@ -4,66 +4,76 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
+
+	"6.824/labrpc/labtest/trace"
 )
 
-// writeText writes a line per event with message contents below it, and the violation at its
-// place.
+// writeText writes d as plain text, with one line per event. A message's contents follow the event
+// that sent it. The verdict follows the event at which the run failed, or else comes last.
 func writeText(w io.Writer, d *Diagram) error {
 	out := bufio.NewWriter(w)
 	fmt.Fprintf(out, "%s/%s seed %d\n", d.Header.Suite, d.Header.Scenario, d.Header.Seed)
-	if d.First > 0 || len(d.Events) < d.total {
-		fmt.Fprintf(out, "(%s)\n", d.leftOut())
+	if d.First > 0 || len(d.Events) < d.totalEvents {
+		fmt.Fprintf(out, "(%s)\n", d.describeRange())
 	}
+
 	for i := d.First; i < len(d.Events); i++ {
 		e := &d.Events[i]
-		number := fmt.Sprint(e.Seq)
-		if i > 0 && d.Events[i-1].Seq == e.Seq {
-			number = "" // not part of the history
+		// An annotation has no sequence number of its own, and repeats the preceding event's.
+		isAnnotation := i > 0 && d.Events[i-1].Seq == e.Seq
+		seq := ""
+		if !isAnnotation {
+			seq = strconv.Itoa(e.Seq)
 		}
-		fmt.Fprintf(out, "%7s %12s  %s\n", number, e.Stamp(), e.What())
-		if content, ok := d.Contents[e.Seq]; ok && number != "" {
+		fmt.Fprintf(out, "%7s %12s  %s\n", seq, e.Stamp(), e.What())
+		if content, ok := d.Contents[e.Seq]; ok && !isAnnotation {
 			fmt.Fprintf(out, "%22s %s\n", "", content)
 		}
 		if i == d.Break {
-			fmt.Fprintf(out, "%s\n", d.verdict())
+			fmt.Fprintln(out, d.verdict())
 		}
 	}
-	if d.Footer == nil {
-		fmt.Fprintln(out, d.End())
-	} else if d.Footer.OK || d.Break == Nowhere {
+
+	if d.Break == Nowhere {
 		fmt.Fprintln(out, d.verdict())
 	}
 	return out.Flush()
 }
 
-// leftOut describes which events are shown.
-func (d *Diagram) leftOut() string {
-	if len(d.Events) < d.total {
+// writeStory writes only the run's story: a plain-text timeline that fits on one screen.
+func writeStory(w io.Writer, d *Diagram) error {
+	trace.Tell(w, d.Story, trace.Screenful)
+	return nil
+}
+
+// describeRange says which events are shown, for a diagram that omits part of the run.
+func (d *Diagram) describeRange() string {
+	if len(d.Events) < d.totalEvents {
 		return fmt.Sprintf("%d of %d events around the first broken rule, from %s on",
-			len(d.Events)-d.First, d.total, d.Events[d.First].Stamp())
+			len(d.Events)-d.First, d.totalEvents, d.Events[d.First].Stamp())
 	}
 	return fmt.Sprintf("the last %d of %d events, from %s on", len(d.Events)-d.First,
 		len(d.Events), d.Events[d.First].Stamp())
 }
 
-// verdict describes the result of the run.
+// verdict describes the result of the run. For a failure, it gives the violated check, the details,
+// the relevant section of the paper, and the command that reproduces the run.
 func (d *Diagram) verdict() string {
-	f := d.Footer
-	switch {
-	case f == nil:
+	const indent = "        "
+	footer := d.Footer
+	if footer == nil || footer.OK {
 		return d.End()
-	case f.OK:
-		return "ok, digest " + f.Digest
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "BROKEN  %s\n        %s\n", f.Check,
-		strings.ReplaceAll(strings.TrimSpace(f.Text), "\n", "\n        "))
-	if f.Paper != "" {
-		fmt.Fprintf(&b, "        %s\n", f.Paper)
+
+	lines := []string{"BROKEN  " + footer.Check}
+	lines = append(lines, strings.Split(strings.TrimSpace(footer.Text), "\n")...)
+	if footer.Paper != "" {
+		lines = append(lines, footer.Paper)
 	}
 	if d.Header.Again != "" {
-		fmt.Fprintf(&b, "        again: %s\n", d.Header.Again)
+		lines = append(lines, "again: "+d.Header.Again)
 	}
-	return strings.TrimRight(b.String(), "\n")
+	return strings.TrimRight(strings.Join(lines, "\n"+indent), "\n")
 }

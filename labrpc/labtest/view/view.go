@@ -1,9 +1,9 @@
-// Package view, for tools, converts recorded runs: to a page to step through, to text, and to the
+// Package view, for tools, renders a recorded run as an interactive web page, as text, or in the
 // formats of ShiViz and Chrome's trace viewer.
 //
-// All of them are based on the run's space-time diagram (Lamport, "Time, Clocks, and the Ordering
-// of Events"): a lane with the events of each node and client, and the messages between lanes. See
-// [Diagram].
+// All formats are based on the run's space-time diagram (Lamport, "Time, Clocks, and the Ordering
+// of Events"), which has a lane with the events of each node and client, and arrows for the
+// messages between lanes. See [Diagram].
 package view
 
 import (
@@ -17,30 +17,49 @@ import (
 
 // Format is an output format.
 type Format struct {
-	Name, Doc string
-	Ext       string // file name extension
-	write     func(io.Writer, *Diagram) error
-	lang      words.Language
+	Name string // name by which users select the format
+	Doc  string // one-line description
+	Ext  string // file name extension
+
+	write func(io.Writer, *Diagram) error
+	lang  words.Language
 }
 
-// Formats are the output formats, beginning with the page.
+// Formats lists the output formats. The first is the web page.
 var Formats = []Format{
-	{Name: "html", Ext: ".html", Doc: "a self-contained page to step through", write: writePage},
-	{Name: "text", Ext: ".txt",
-		Doc: "a line per event, with message contents and states", write: writeText},
-	{Name: "story", Ext: ".story.txt", Doc: "what happened, in a screenful",
-		write: func(w io.Writer, d *Diagram) error {
-			trace.Tell(w, d.Story, trace.Screenful)
-			return nil
-		}},
-	{Name: "shiviz", Ext: ".shiviz.log",
+	{
+		Name:  "html",
+		Ext:   ".html",
+		Doc:   "a self-contained page to step through",
+		write: writePage,
+	},
+	{
+		Name:  "text",
+		Ext:   ".txt",
+		Doc:   "a line per event, with message contents and states",
+		write: writeText,
+	},
+	{
+		Name:  "story",
+		Ext:   ".story.txt",
+		Doc:   "what happened, in a screenful",
+		write: writeStory,
+	},
+	{
+		Name:  "shiviz",
+		Ext:   ".shiviz.log",
 		Doc:   "ShiViz's log with vector clocks, for https://bestchai.bitbucket.io/shiviz",
-		write: writeShiViz},
-	{Name: "chrome", Ext: ".chrome.json",
-		Doc: "Chrome's trace events, for https://ui.perfetto.dev", write: writeChrome},
+		write: writeShiViz,
+	},
+	{
+		Name:  "chrome",
+		Ext:   ".chrome.json",
+		Doc:   "Chrome's trace events, for https://ui.perfetto.dev",
+		write: writeChrome,
+	},
 }
 
-// FormatNamed returns a format by name.
+// FormatNamed returns the format with the given name, or an error that lists the known names.
 func FormatNamed(name string) (Format, error) {
 	var names []string
 	for _, f := range Formats {
@@ -53,17 +72,23 @@ func FormatNamed(name string) (Format, error) {
 		strings.Join(names, ", "))
 }
 
-// MostEvents is the default limit for the number of events.
+// In returns a copy of f whose web page opens in lang. Formats other than html are always English.
+func (f Format) In(lang words.Language) Format {
+	f.lang = lang
+	return f
+}
+
+// MostEvents is the default maximum number of events that [Format.Write] renders.
 const MostEvents = 50_000
 
-// Write writes the last events of a run, at most the given number; 0 means [MostEvents]. If a
-// rule broke before those, it writes the events around that. The output says
-// how many it omits.
-func (f Format) Write(w io.Writer, t *trace.Trace, most int) error {
-	if most <= 0 {
-		most = MostEvents
+// Write renders the last maxEvents events of t to w. If the run's first violation precedes these,
+// it renders the events around that violation instead. The output notes any omission. A maxEvents
+// of 0 means [MostEvents].
+func (f Format) Write(w io.Writer, t *trace.Trace, maxEvents int) error {
+	if maxEvents <= 0 {
+		maxEvents = MostEvents
 	}
-	d := aroundFailure(t, most)
-	d.lang = f.lang
-	return f.write(w, d)
+	diagram := newDiagramAroundFailure(t, maxEvents)
+	diagram.lang = f.lang
+	return f.write(w, diagram)
 }

@@ -1,0 +1,178 @@
+package view
+
+import (
+	"encoding/json"
+
+	"6.824/labrpc/labtest/trace"
+)
+
+// pageData is the JSON form of a [Diagram] that the web page's script reads. To keep it small,
+// events are stored in columns, and strings and JSON values are interned in two tables.
+type pageData struct {
+	Header trace.Header  `json:"header"`
+	Footer *trace.Footer `json:"footer"`
+	Orders []trace.Order `json:"orders"`
+	Story  []trace.Told  `json:"told"`
+	Bands  []Band        `json:"bands"`
+	Lanes  []string      `json:"lanes"`
+
+	FirstRow     int `json:"first"`  // first event to draw
+	ViolationRow int `json:"break"`  // event at which the violation is drawn, or Nowhere
+	SelectedRow  int `json:"select"` // initially selected event; Nowhere lets the page choose
+
+	Strings []string          `json:"strings"` // interned strings; index 0 is ""
+	Values  []json.RawMessage `json:"values"`  // interned JSON values; index 0 is null
+
+	// The columns, with one row per event. See [trace.Event] for the meaning of the values.
+	SeqDelta  []int    `json:"seq"`    // difference from the previous row
+	TimeDelta []int64  `json:"at"`     // nanoseconds since the previous row
+	Kind      []int    `json:"kind"`   // index into Strings
+	Lane      []int    `json:"lane"`   // index into Lanes, or Nowhere
+	Peer      []int    `json:"peer"`   // lane at the message's other end, or Nowhere
+	Method    []int    `json:"method"` // index into Strings
+	N         []uint64 `json:"n"`
+	Copy      []int    `json:"copy"`
+	Bytes     []int    `json:"bytes"`
+	Text      []int    `json:"text"`  // index into Strings
+	Cause     []int    `json:"cause"` // row of the event that sent the message, or Nowhere
+	Reply     []int    `json:"reply"` // 1 if the message is a reply, otherwise 0
+	State     []int    `json:"state"` // index into Values
+	Payload   []int    `json:"says"`  // index into Values of the message's contents
+}
+
+// maxValueBytes is the total size of states and payloads beyond which a page omits payloads.
+const maxValueBytes = 6 << 20
+
+// A pageBuilder fills a pageData from a diagram.
+type pageBuilder struct {
+	*pageData
+	diagram     *Diagram
+	rowOfEvent  []int          // maps an index into diagram.Events to a row
+	stringIndex map[string]int // inverse of Strings
+	valueIndex  map[string]int // inverse of Values
+	valueBytes  int            // bytes counted against maxValueBytes
+}
+
+// buildPageData converts d, and also returns the number of message payloads that did not fit.
+func (d *Diagram) buildPageData() (data *pageData, omittedPayloads int) {
+	data = &pageData{
+		Header:      d.Header,
+		Footer:      d.Footer,
+		Orders:      d.Orders,
+		Story:       d.Told,
+		Bands:       d.Bands,
+		Lanes:       d.Lanes,
+		SelectedRow: Nowhere,
+		Strings:     []string{""},
+		Values:      []json.RawMessage{json.RawMessage("null")},
+	}
+	b := pageBuilder{
+		pageData:    data,
+		diagram:     d,
+		rowOfEvent:  make([]int, len(d.Events)),
+		stringIndex: map[string]int{"": 0},
+		valueIndex:  map[string]int{"null": 0, "": 0},
+	}
+
+	eventOfRow := d.contextEvents()
+	data.FirstRow = len(eventOfRow)
+	for i := d.First; i < len(d.Events); i++ {
+		eventOfRow = append(eventOfRow, i)
+	}
+	previous := &trace.Event{}
+	for row, i := range eventOfRow {
+		b.rowOfEvent[i] = row
+		b.addRow(i, previous)
+		previous = &d.Events[i]
+	}
+
+	data.ViolationRow = b.visibleRow(d.Break)
+	if d.Select > 0 {
+		for i := d.First; i < len(d.Events) && d.Events[i].At <= d.Select; i++ {
+			data.SelectedRow = b.rowOfEvent[i]
+		}
+	}
+	omittedPayloads = b.addPayloads()
+	return data, omittedPayloads
+}
+
+// visibleRow returns the row of the event at index i, or Nowhere if the event is not drawn.
+func (b *pageBuilder) visibleRow(i int) int {
+	if i < b.diagram.First {
+		return Nowhere
+	}
+	return b.rowOfEvent[i]
+}
+
+// addRow appends the event at index i to every column except Payload.
+func (b *pageBuilder) addRow(i int, previous *trace.Event) {
+	d := b.diagram
+	e := &d.Events[i]
+	b.SeqDelta = append(b.SeqDelta, e.Seq-previous.Seq)
+	b.TimeDelta = append(b.TimeDelta, int64(e.At-previous.At))
+	b.Kind = append(b.Kind, b.internString(e.Kind))
+	b.Lane = append(b.Lane, d.Lane[i])
+	b.Peer = append(b.Peer, d.peerLane(i))
+	b.Method = append(b.Method, b.internString(e.Method))
+	b.N = append(b.N, e.N)
+	b.Copy = append(b.Copy, e.Copy)
+	b.Bytes = append(b.Bytes, e.Bytes)
+	b.Text = append(b.Text, b.internString(e.Text))
+	b.Cause = append(b.Cause, b.visibleRow(d.Cause[i]))
+
+	reply := 0
+	if d.Reply[i] {
+		reply = 1
+	}
+	b.Reply = append(b.Reply, reply)
+
+	state, addedBytes := b.internValue(e.State)
+	b.State = append(b.State, state)
+	if !e.Inside() { // Server fields and printed lines were already limited during recording.
+		b.valueBytes += addedBytes
+	}
+}
+
+// addPayloads fills the column Payload, from the latest message backwards, until maxValueBytes is
+// exceeded. It returns the number of payloads that it omits.
+func (b *pageBuilder) addPayloads() int {
+	d := b.diagram
+	b.Payload = make([]int, len(b.Kind))
+	omitted := 0
+	for i := len(d.Events) - 1; i >= d.First; i-- {
+		content, ok := d.Contents[d.Events[i].Seq]
+		if !ok || !d.sendsMessage(i) {
+			continue
+		}
+		if b.valueBytes > maxValueBytes {
+			omitted++
+			continue
+		}
+		index, addedBytes := b.internValue(content)
+		b.Payload[b.rowOfEvent[i]] = index
+		b.valueBytes += addedBytes
+	}
+	return omitted
+}
+
+// internString returns the index of s in b.Strings, adding s if necessary.
+func (b *pageBuilder) internString(s string) int {
+	index, ok := b.stringIndex[s]
+	if !ok {
+		index = len(b.Strings)
+		b.stringIndex[s] = index
+		b.Strings = append(b.Strings, s)
+	}
+	return index
+}
+
+// internValue returns the index of value in b.Values, adding value if necessary.
+func (b *pageBuilder) internValue(value json.RawMessage) (index, addedBytes int) {
+	if index, ok := b.valueIndex[string(value)]; ok {
+		return index, 0
+	}
+	index = len(b.Values)
+	b.valueIndex[string(value)] = index
+	b.Values = append(b.Values, value)
+	return index, len(value)
+}
