@@ -1,13 +1,13 @@
-// Package bubble runs a function in a testing/synctest bubble, watched from outside: it notices
-// when virtual time has stopped for good and says why, and which goroutines are left at the end.
+// Package bubble runs a function in a testing/synctest bubble, where time is virtual, under a
+// watchdog that runs outside the bubble. The watchdog detects and explains freezes, in which
+// virtual time stops for good, and enforces limits on CPU time and memory. The package also reports
+// goroutines that leak from the bubble.
 package bubble
 
 import (
 	"context"
 	"os"
 	"runtime/pprof"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -17,38 +17,50 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// Bubble is a bubble that has not run yet.
+// A Bubble is the configuration and state of one run. Set the exported fields, then call Run once.
 type Bubble struct {
-	Label    string        // put on all goroutines, so that the traceback of a crash names the run
-	Patience time.Duration // without progress before the bubble counts as frozen; see watch
-	MayLeak  bool          // don't report goroutines that are left at the end
-	Budget   Budget
+	// Label is attached to all goroutines, so that the traceback of a crash identifies the run.
+	Label string
+	// Patience is the CPU time without progress after which the bubble counts as frozen.
+	Patience time.Duration
+	// MayLeak disables the report of goroutines that are still blocked at the end.
+	MayLeak bool
+	// Budget limits the resources of the whole run.
+	Budget Budget
 
-	id    atomic.Value // the bubble's name in a traceback; none until it runs
-	steps atomic.Int64
-	held  atomic.Bool // see Hold
+	id     atomic.Value // string that names the bubble in tracebacks; unset before Run
+	steps  atomic.Int64 // number of calls of Step
+	isHeld atomic.Bool  // whether a call of Hold is in progress
 
-	// Unless it is nil, Step waits until this channel is closed. It belongs to no bubble, so
-	// virtual time stands still meanwhile.
+	// If pause is not nil, Step blocks until the channel is closed. The channel is created outside
+	// the bubble, so virtual time does not advance during that wait.
 	pause atomic.Pointer[chan struct{}]
 
-	began   int64        // by the bubble's clock, in nanoseconds
-	virtual atomic.Int64 // from then to the last call of NoteTime
+	start       int64        // virtual time at the start of the run, in Unix nanoseconds
+	virtualTime atomic.Int64 // virtual nanoseconds from start to the latest call of NoteTime
 }
 
-// Outcome says what was wrong with a bubble. At most one of the texts is set.
+// Outcome describes what went wrong in a bubble. It is zero if nothing did. At most one of Frozen
+// and Leaked is set.
 type Outcome struct {
-	Frozen contract.Message // virtual time stopped for good: the goroutines that stop it
-	Leaked string           // the goroutines that were still blocked at the end
+	Frozen contract.Message // explanation of why virtual time stopped for good
+	Leaked string           // stacks of the goroutines that were still blocked at the end
 
-	OverBudget bool // the watch has stopped virtual time, and Frozen says why
-	Unmodelled bool // Frozen is a limit of virtual time, and no mistake of the code
-
-	Culprits []Culprit // the lines that Frozen blames, if it names any
+	// These fields classify the freeze.
+	OverBudget bool      // the watchdog itself stopped the run, for exceeding its Budget
+	Unmodelled bool      // the code may be correct, but waits for something outside the bubble
+	Culprits   []Culprit // the source lines that Frozen blames, if any
 }
 
-// Step notes progress: what runs in the bubble calls it from time to time. Once the bubble has
-// exceeded its budget, Step does not return.
+var (
+	// runningBubbles is the set of bubbles in this process that have started and not finished.
+	runningBubbles sync.Map // map[*Bubble]bool
+	// finishedVirtualTime is the total virtual time of the finished bubbles, in nanoseconds.
+	finishedVirtualTime atomic.Int64
+)
+
+// Step reports progress to the watchdog. Code in the bubble must call it regularly. Once the bubble
+// has exceeded its budget, Step blocks forever.
 func (b *Bubble) Step() {
 	if pause := b.pause.Load(); pause != nil {
 		<-*pause
@@ -57,62 +69,67 @@ func (b *Bubble) Step() {
 	b.steps.Add(1)
 }
 
-// NoteTime tells the watch the virtual time, which also moves between steps while goroutines
-// sleep.
-func (b *Bubble) NoteTime() { b.virtual.Store(time.Now().UnixNano() - b.began) }
+// NoteTime reports the current virtual time to the watchdog. Use it where time can advance without
+// a call of Step, as it does while goroutines sleep.
+func (b *Bubble) NoteTime() { b.virtualTime.Store(time.Now().UnixNano() - b.start) }
 
-// Hold calls f, which may wait for something outside of the bubble. That is no freeze.
+// Hold suspends the watchdog while it calls f, so that f may wait for something outside the bubble.
 func (b *Bubble) Hold(f func()) {
-	b.held.Store(true)
-	defer b.held.Store(false)
+	b.isHeld.Store(true)
+	defer b.isHeld.Store(false)
 	defer b.Step()
 	f()
 }
 
-// Run executes f in the bubble and waits until all its goroutines have ended or are blocked for
-// ever, or virtual time is frozen. A frozen bubble can't be ended: it is left behind.
+// Run calls f in the bubble. It returns when all goroutines of the bubble have exited or are
+// blocked forever, or when the bubble is frozen. The goroutines of a frozen bubble cannot be
+// stopped, so they are abandoned.
 func (b *Bubble) Run(t *testing.T, f func()) Outcome {
 	labelTracebacks()
-	// This channel is made at its first use. If that were in the bubble, closing it at the end of
-	// the test would be a fatal error.
-	if ctx := t.Context(); ctx != nil { // a program may pass a zero T
+	// The context creates its Done channel lazily. Force that now: if the channel were created in
+	// the bubble, closing it at the end of the test would be fatal. A zero T has no context.
+	if ctx := t.Context(); ctx != nil {
 		ctx.Done()
 	}
-	ended := make(chan Outcome, 1)
-	var over atomic.Bool
-	defer over.Store(true)
-	never := make(chan struct{})
-	running.Store(b, true)
+
+	// An abandoned bubble may become unfrozen later. It must not finish then, because package
+	// testing would write to a completed test, which is a data race.
+	var isAbandoned atomic.Bool
+	defer isAbandoned.Store(true)
+	neverClosed := make(chan struct{})
+	blockIfAbandoned := func() {
+		if isAbandoned.Load() {
+			<-neverClosed
+		}
+	}
+
+	finished := make(chan Outcome, 1)
+	runningBubbles.Store(b, true)
 	go func() {
-		var out Outcome
 		defer func() {
+			var outcome Outcome
+			// synctest.Test panics if goroutines remain blocked when f has returned.
 			if p := recover(); p != nil && !b.MayLeak {
-				out.Leaked = b.leftBehind()
+				outcome.Leaked = b.leakedStacks()
 			}
-			endedTime.Add(b.virtual.Load())
-			running.Delete(b)
-			ended <- out
+			finishedVirtualTime.Add(b.virtualTime.Load())
+			runningBubbles.Delete(b)
+			finished <- outcome
 		}()
 		pprof.SetGoroutineLabels(
 			pprof.WithLabels(context.Background(), pprof.Labels("lab", b.Label)))
 		synctest.Test(t, func(*testing.T) {
-			// A frozen bubble may thaw. If it ended then, package testing would write to a test
-			// that is over, and the race detector would report that.
-			defer func() {
-				if over.Load() {
-					<-never
-				}
-			}()
+			defer blockIfAbandoned()
 			b.id.Store(currentBubble())
-			b.began = time.Now().UnixNano()
+			b.start = time.Now().UnixNano()
 			f()
 		})
 	}()
-	return b.watch(ended)
+	return b.watch(finished)
 }
 
-// labelTracebacks makes tracebacks show the labels of goroutines: so a panic that ends the process
-// tells in which run it happened.
+// labelTracebacks makes the runtime include the labels of goroutines in tracebacks, so that a fatal
+// panic shows in which run it happened.
 var labelTracebacks = sync.OnceFunc(func() {
 	settings := os.Getenv("GODEBUG")
 	if settings != "" {
@@ -120,65 +137,3 @@ var labelTracebacks = sync.OnceFunc(func() {
 	}
 	os.Setenv("GODEBUG", settings+"tracebacklabels=1")
 })
-
-// leftBehind returns the stacks of goroutines that are still blocked after the bubble has ended,
-// "" if there are none.
-//
-// Course clients retry until they succeed. After the run such a client sleeps between two calls
-// for ever, since time has ended, too. It and the goroutines that wait for it are not reported.
-func (b *Bubble) leftBehind() string {
-	all, _ := goroutines()
-	left := b.members(all)
-	tries := map[string]bool{}
-	for _, g := range left {
-		tries[g.actor] = tries[g.actor] || (g.actor != "" && g.state == "sleep")
-	}
-	var text strings.Builder
-	for _, g := range left {
-		if !tries[g.actor] && g.actor != Initializer {
-			text.WriteString("\n\n" + g.text)
-		}
-	}
-	return text.String()
-}
-
-// Initializer is the actor that initializes packages. Its goroutines need never end.
-const Initializer = "package initialization"
-
-// Actors says where in the code under test each actor is, a line each.
-func (b *Bubble) Actors() contract.Message {
-	return b.places("\n%s is in %s", func(g goroutine) bool { return g.actor != "" })
-}
-
-// Starting is like Actors, for the goroutines within a function that starts processes.
-func (b *Bubble) Starting(function string) contract.Message {
-	return b.places("\n%s is still starting, in %s",
-		func(g goroutine) bool { return strings.Contains(g.stack, function+"(") })
-}
-
-func (b *Bubble) places(format string, chosen func(goroutine) bool) contract.Message {
-	all, _ := goroutines()
-	var lines []contract.Message
-	for _, g := range b.members(all) {
-		if f, ok := g.caller(); ok && chosen(g) {
-			lines = append(lines, contract.Say(format, g.whose(), f.place()))
-		}
-	}
-	order := func(a, b contract.Message) int { return strings.Compare(a.String(), b.String()) }
-	slices.SortFunc(lines, order)
-	return contract.Join("",
-		slices.CompactFunc(lines, func(a, b contract.Message) bool { return order(a, b) == 0 })...)
-}
-
-// members returns the goroutines that run in the bubble, without the kit's own.
-func (b *Bubble) members(all []goroutine) (ours []goroutine) {
-	id, _ := b.id.Load().(string)
-	for _, g := range all {
-		kit := strings.Contains(g.stack, "internal/synctest.Run(") ||
-			strings.Contains(g.stack, "testing/synctest.testingSynctestTest(")
-		if g.bubble != "" && g.bubble == id && !kit {
-			ours = append(ours, g)
-		}
-	}
-	return ours
-}

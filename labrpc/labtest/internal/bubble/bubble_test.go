@@ -54,7 +54,7 @@ func TestFrozenBubbleThatThawsDoesNotEnd(t *testing.T) {
 	require.NotZero(t, b.Run(t, func() { <-thaw }).Frozen)
 	close(thaw)
 	require.Never(t, func() bool {
-		_, runs := running.Load(b)
+		_, runs := runningBubbles.Load(b)
 		return !runs
 	}, 100*time.Millisecond, time.Millisecond)
 }

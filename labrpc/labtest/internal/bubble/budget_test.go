@@ -97,10 +97,11 @@ func TestLoopIsNamedWhileItIsOutOfItsBubble(t *testing.T) {
 			}
 		}()
 	})
-	require.Contains(t, (&Bubble{Label: t.Name()}).busiest(fewLooks).String(),
+	b := &Bubble{Label: t.Name()}
+	require.Contains(t, b.describeHotSpot(dumpsAfterMemoryLimit).String(),
 		"most often was bubble."+t.Name())
-	require.Zero(t, (&Bubble{Label: "another run"}).busiest(fewLooks))
-	require.Zero(t, (&Bubble{}).busiest(fewLooks))
+	require.Zero(t, (&Bubble{Label: "another run"}).describeHotSpot(dumpsAfterMemoryLimit))
+	require.Zero(t, (&Bubble{}).describeHotSpot(dumpsAfterMemoryLimit))
 }
 
 // processTime is cpuTime before any test has replaced that.

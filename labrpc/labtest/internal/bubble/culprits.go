@@ -1,140 +1,61 @@
 package bubble
 
-import (
-	"slices"
-	"strings"
+import "strings"
 
-	"6.824/labrpc/labtest/contract"
+// A Culprit is a goroutine that keeps virtual time from advancing, and the line at which it does.
+type Culprit struct {
+	Line
+	Node string // name of the machine or client that runs the goroutine; empty if unknown
+	Role Role
+}
+
+// A Role is the way in which a [Culprit] keeps virtual time from advancing.
+type Role int
+
+// The roles of culprits.
+const (
+	Spins Role = iota // the goroutine runs a busy loop
+	Wants             // the goroutine waits for a mutex
+	Holds             // the goroutine holds the mutex, and waits for something else
 )
 
-// explainFreeze says which goroutines of a bubble stop the clock: the one that wants a mutex, and
-// the one that holds it.
-func explainFreeze(members []goroutine) contract.Message {
-	var busy, wanting, resting []goroutine
-	for _, g := range members {
-		switch {
-		case g.wantsLock():
-			wanting = append(wanting, g)
-		case g.rests:
-			resting = append(resting, g)
-		default:
-			busy = append(busy, g)
-		}
+// newCulprit returns the Culprit for g at the call f.
+func newCulprit(g *goroutine, f frame, role Role) Culprit {
+	node := g.actor
+	// A process is named "machine.incarnation".
+	if dot := strings.LastIndexByte(g.process, '.'); node == "" && dot >= 0 {
+		node = g.process[:dot]
 	}
-	var parts []contract.Message
-	say := func(format string, args ...any) {
-		parts = append(parts, contract.Say(format, args...))
-	}
-	show := func(heading string, gs []goroutine) {
-		if len(gs) == 0 {
-			return
-		}
-		say("\n%s", contract.Term(heading))
-		for i, g := range gs {
-			if i == shownGoroutines {
-				say("\n\n(and %d more)", len(gs)-i)
-				break
-			}
-			say("\n\n%s", g.text)
-		}
-		say("\n")
-	}
-	if len(wanting) == 0 {
-		say("Some goroutine never does: it spins, " +
-			"or waits for something outside of the world.")
-		show("These hold up time:", busy)
-		show("These wait:", resting)
-		return contract.Join("", parts...)
-	}
-	waiter := wanting[0]
-	holders := holdersOf(&waiter, resting)
-	say("Virtual time has stopped: a goroutine wants a mutex whose holder is " +
-		"waiting, too. Don't hold a mutex across a sleep, an RPC, a channel operation or a disk " +
-		"write, or use loop.Mutex.\n")
-	say("%s wants the mutex in %s.\n", waiter.whose(), waiter.place())
-	if outer, ok := waiter.mayHoldItself(); ok && len(holders) != 1 {
-		say("Does it already hold it, in %s? A Go mutex can't be locked twice.\n",
-			outer)
-	}
-	if len(holders) == 1 {
-		holder := holders[0]
-		say("%s holds it in %s, and waits in %s.\n",
-			holder.whose(), holder.place(), holder.waitsIn())
-		show("The goroutine that wants the mutex:", wanting[:1])
-		show("The one that holds it:", holders)
-	} else {
-		show("The goroutine that wants the mutex:", wanting[:1])
-		show("One of these holds it:", holders)
-	}
-	show("These also want a mutex:", wanting[1:])
-	show("These are running:", busy)
-	return contract.Join("", parts...)
+	return Culprit{Line: f.sourceLine(), Node: node, Role: role}
 }
 
-// shownGoroutines is how many goroutines an explanation shows under each heading.
-const shownGoroutines = 5
-
-// holdersOf returns the blocked goroutines that most likely hold the mutex that waiter wants,
-// which the runtime does not tell. Best are those in a method of the same value, then those in the
-// same function or one of its closures, then those in a method of the same type. Otherwise it may
-// be any.
-func holdersOf(waiter *goroutine, resting []goroutine) []goroutine {
-	wants, ok := waiter.caller()
-	if !ok {
-		return resting
+// loopCulprits returns the goroutine that runs a busy loop according to p, or nil if there is none.
+func loopCulprits(p *profile) []Culprit {
+	s := p.topSuspect()
+	if s == nil {
+		return nil
 	}
-	var best []goroutine
-	most := 0
-	for _, g := range resting {
-		score := 0
-		for _, f := range g.frames() {
-			if !f.ours() {
-				score = max(score, wants.kinship(f))
-			}
-		}
-		if score > most {
-			best, most = nil, score
-		}
-		if score == most && most > 0 {
-			best = append(best, g)
-		}
-	}
-	if most == 0 {
-		return resting
-	}
-	return best
+	return []Culprit{newCulprit(&s.latest, s.loopFrame(), Spins)}
 }
 
-// mayHoldItself returns an outer call of g that may have locked the mutex that g wants.
-func (g *goroutine) mayHoldItself() (place string, ok bool) {
-	frames := slices.DeleteFunc(g.frames(), func(f frame) bool { return f.ours() })
-	for _, f := range frames[min(1, len(frames)):] {
-		if frames[0].kinship(f) > 0 {
-			return f.place(), true
-		}
+// mutexCulprits returns the culprits among the goroutines of a bubble that is frozen on a mutex:
+// the holder, if it can be identified, and the first goroutine that waits for a mutex.
+func mutexCulprits(members []goroutine) []Culprit {
+	groups := groupByState(members)
+	if len(groups.mutexWaiters) == 0 {
+		return nil
 	}
-	return "", false
-}
 
-// kinship rates how likely two calls use the same mutex.
-func (f *frame) kinship(other frame) int {
-	method := func(function string) string { // "p.(*T)" of "p.(*T).M.func1"
-		if i := strings.Index(function, ")."); i >= 0 {
-			return function[:i]
+	var culprits []Culprit
+	add := func(g *goroutine, role Role) {
+		if f, ok := g.innermostUserFrame(); ok {
+			culprits = append(culprits, newCulprit(g, f, role))
 		}
-		return ""
 	}
-	outer := func(function string) string { // "p.F" of "p.F.func1.2"
-		name, _, _ := strings.Cut(function, ".func")
-		return name
+	waiter := &groups.mutexWaiters[0]
+	if holders := likelyHolders(waiter, groups.durablyBlocked); len(holders) == 1 {
+		add(&holders[0], Holds)
 	}
-	switch {
-	case len(f.args) > 0 && slices.Contains(other.args, f.args[0]):
-		return 3
-	case outer(f.function) == outer(other.function):
-		return 2
-	case method(f.function) != "" && method(f.function) == method(other.function):
-		return 1
-	}
-	return 0
+	add(waiter, Wants)
+	return culprits
 }

@@ -34,7 +34,7 @@ func holdAMutexAcrossASleep() {
 // somebody else takes long with it.
 func TestWorldThatWaitsForOthersIsNotFrozen(t *testing.T) {
 	const patience = 10 * time.Second
-	const long = 2 * looksAlike * patience / 100
+	const long = 2 * dumpsForProof * patience / 100
 	work := func() {
 		for began := time.Now(); time.Since(began) < long; {
 		}
@@ -108,8 +108,8 @@ func TestWorldThatWaitsForOthersIsNotFrozen(t *testing.T) {
 // A traceback that was cut off may lack the goroutine that is at work. So if it shows none, that
 // proves no freeze, and costs no patience on a busy machine.
 func TestCutOffTracebackProvesNothing(t *testing.T) {
-	defer func(most int) { maxTraceback = most }(maxTraceback)
-	maxTraceback = 1 << 16
+	defer func(most int) { maxDumpBytes = most }(maxDumpBytes)
+	maxDumpBytes = 1 << 16
 	defer func() { cpuTime = processTime }()
 	cpuTime = func() time.Duration { return processTime() / 50 }
 	b := &Bubble{Label: "many", Patience: 100 * time.Millisecond}
@@ -176,13 +176,13 @@ func (c *counter) add() {
 
 // A look may come just when a helper has ended, and the holder is about to release the mutex.
 func TestHandOverOutsideIsNoFreeze(t *testing.T) {
-	b, s := &Bubble{}, suspicion{}
+	b, s := &Bubble{}, freezeDetector{}
 	b.id.Store("synctest bubble 1")
 	look := func(atWork string) bool {
-		return s.look(b, []goroutine{{id: "watch"}, {id: atWork, state: "runnable"},
+		return s.addDump(b, []goroutine{{id: "watch"}, {id: atWork, state: "runnable"},
 			{id: "waiter", state: "sync.Mutex.Lock", bubble: "synctest bubble 1"}}, nil)
 	}
-	for range 2 * looksAlike {
+	for range 2 * dumpsForProof {
 		require.False(t, look("helper"))
 	}
 	require.False(t, look("holder"))

@@ -93,9 +93,9 @@ func TestCreepOnBusyMachineCostsLittlePatience(t *testing.T) {
 }
 
 func TestLoopThatAllocatesIsCutOffEarly(t *testing.T) {
-	defer func(real func() reading) { read = real }(read)
+	defer func(real func() usage) { readUsage = real }(readUsage)
 	var memory atomic.Int64
-	read = func() reading { return reading{memory: memory.Add(maxGrowth)} }
+	readUsage = func() usage { return usage{memory: memory.Add(maxHangGrowth)} }
 	out := new(spinner).run(t, 10*time.Second, func(*Bubble) {})
 	require.Contains(t, out.Frozen.String(), "while memory grew by ")
 	require.Contains(t, out.Frozen.String(), "spins in bubble.")
@@ -110,7 +110,7 @@ func TestProfileWithTooFewLooksIsCompleted(t *testing.T) {
 		for !spins.Load() {
 			runtime.Gosched()
 		}
-		p.complete(b)
+		p.ensureEnoughDumps(b)
 		s.over.Store(true)
 	}()
 	require.Zero(t, b.Run(t, func() { s.loop(b, func(*Bubble) { spins.Store(true) }) }))
@@ -120,9 +120,10 @@ func TestProfileWithTooFewLooksIsCompleted(t *testing.T) {
 // The figures are those of a sharded store with twelve servers that poll every millisecond.
 func TestManyGoroutinesThatPollAreNoLoop(t *testing.T) {
 	const patience = 10 * time.Second
-	now := reading{virtual: 7 * time.Second, wakeUps: 1_700_000}
+	now := usage{virtualTime: 7 * time.Second, wakeUps: 1_700_000}
 	for goroutines, loops := range map[int]bool{20: true, 112: false} {
-		h := halt{spent: patience, members: make([]goroutine, goroutines)}
-		require.Equal(t, loops, !h.tooLong(patience, now).IsZero(), "%d goroutines", goroutines)
+		h := hang{duration: patience, members: make([]goroutine, goroutines)}
+		require.Equal(t, loops, !h.timeoutReason(patience, now).IsZero(),
+			"%d goroutines", goroutines)
 	}
 }

@@ -16,7 +16,7 @@ func TestPlaceIsInTheCodeUnderTest(t *testing.T) {
 		"lab.code/tester1.(*Clnt).Call(0x1)\n\t/kit/client.go:31 +0xf",
 	} {
 		g := goroutine{stack: call + asks}
-		require.Equal(t, "shardgrp.(*Clerk).Put (/lab/client.go:74)", g.place().String())
+		require.Equal(t, "shardgrp.(*Clerk).Put (/lab/client.go:74)", g.location().String())
 	}
 }
 

@@ -1,0 +1,96 @@
+package bubble
+
+import (
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+)
+
+// This file lists and describes the members of a bubble: the goroutines that run in it. An actor is
+// a named activity of a scenario, such as a client. Its goroutines carry its name as a label.
+
+// Initializer is the name of the actor that initializes packages. Its goroutines may run forever.
+const Initializer = "package initialization"
+
+// members returns the goroutines in dump that run in b, except for those of package synctest.
+func (b *Bubble) members(dump []goroutine) []goroutine {
+	id, _ := b.id.Load().(string)
+	var members []goroutine
+	for _, g := range dump {
+		if g.bubble == "" || g.bubble != id {
+			continue
+		}
+		if !g.isIn("internal/synctest.Run") && !g.isIn("testing/synctest.testingSynctestTest") {
+			members = append(members, g)
+		}
+	}
+	return members
+}
+
+// membersInGC returns the goroutines in dump that have temporarily left b to start or assist a
+// garbage collection. A loop that allocates is often caught in this state, because taking the dump
+// allocates too. The result may include goroutines of another run with the same label, so use it
+// only for explanations.
+func (b *Bubble) membersInGC(dump []goroutine) []goroutine {
+	var members []goroutine
+	for _, g := range dump {
+		if g.bubble == "" && g.runLabel != "" && g.runLabel == b.Label {
+			members = append(members, g)
+		}
+	}
+	return members
+}
+
+// leakedStacks returns the stacks of the goroutines that are still blocked after the bubble has
+// ended, or "" if there are none.
+//
+// It ignores any actor that has a sleeping goroutine. Clients written for the course retry until
+// they succeed, so once virtual time ends, they sleep between two attempts forever.
+func (b *Bubble) leakedStacks() string {
+	dump, _ := dumpGoroutines()
+	members := b.members(dump)
+	ignoredActors := map[string]bool{Initializer: true}
+	for _, g := range members {
+		if g.actor != "" && g.state == "sleep" {
+			ignoredActors[g.actor] = true
+		}
+	}
+
+	var stacks strings.Builder
+	for _, g := range members {
+		if !ignoredActors[g.actor] {
+			stacks.WriteString("\n\n" + g.text)
+		}
+	}
+	return stacks.String()
+}
+
+// Actors describes the current position of each actor in the code under test, one per line.
+func (b *Bubble) Actors() contract.Message {
+	return b.describeMembers("\n%s is in %s", func(g goroutine) bool { return g.actor != "" })
+}
+
+// Starting describes the position of each process that is still starting, one per line. It finds
+// these by looking for startFunc, the name of the function that starts a process, in the stacks.
+func (b *Bubble) Starting(startFunc string) contract.Message {
+	return b.describeMembers("\n%s is still starting, in %s",
+		func(g goroutine) bool { return g.isIn(startFunc) })
+}
+
+// describeMembers applies format to the owner and the position of each member that is in the code
+// under test and satisfies include. It returns the results sorted and without duplicates.
+func (b *Bubble) describeMembers(format string, include func(goroutine) bool) contract.Message {
+	dump, _ := dumpGoroutines()
+	var lines []contract.Message
+	for _, g := range b.members(dump) {
+		if f, ok := g.innermostUserFrame(); ok && include(g) {
+			lines = append(lines, contract.Say(format, g.describeOwner(), f.location()))
+		}
+	}
+	slices.SortFunc(lines,
+		func(a, b contract.Message) int { return strings.Compare(a.String(), b.String()) })
+	lines = slices.CompactFunc(lines,
+		func(a, b contract.Message) bool { return a.String() == b.String() })
+	return contract.Join("", lines...)
+}
